@@ -117,7 +117,7 @@ func TestS3RoleIsAssumed(t *testing.T) {
 	})
 	t.Setenv("AWS_ENDPOINT_URL", server.URL)
 	if got := describeRequest(t, "s3://bucket?region=r&role=arn:role&role_external_id=outside"); !strings.Contains(got, "Credential=assumed/") {
-		t.Error(got)
+		t.Errorf("got the request %s, want the assumed role's credential", got)
 	}
 }
 
@@ -139,6 +139,6 @@ func TestS3RetriesEndWithTheirBudget(t *testing.T) {
 		w.WriteHeader(http.StatusInternalServerError)
 	})
 	if err := a.Delete(t.Context(), "x"); err == nil || requests.Load() != 1 {
-		t.Errorf("%d requests: %v", requests.Load(), err)
+		t.Errorf("got %d requests and error %v, want 1 request and an error", requests.Load(), err)
 	}
 }

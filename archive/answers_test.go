@@ -37,7 +37,8 @@ func TestAFalseSuccessIsTriedAgain(t *testing.T) {
 			for _, listing := range []string{body, "", `{"items": [`, "<ListBucketResult>"} {
 				s.answerFirst(answerWith(listing))
 				if sizes, err := a.List(t.Context(), "d"); sizes["x"] != int64(len(body)) {
-					t.Errorf("after %q and %q: %v, %v", body, listing, sizes, err)
+					t.Errorf("after %q and %q: got sizes %v and error %v, want x with %d bytes",
+						body, listing, sizes, err, len(body))
 				}
 			}
 			// An object may look like an error.
@@ -57,7 +58,7 @@ func TestS3RetriesByTheCodeOfAnError(t *testing.T) {
 		for _, name := range []string{"write", "list", "read", "remove"} {
 			s.answerFirst(refuse("s3", http.StatusBadRequest, code))
 			if err := calls(t.Context(), a)[name](); (err == nil) != retried {
-				t.Errorf("%s, %s: %v", code, name, err)
+				t.Errorf("%s, %s: got error %v, want success: %t", code, name, err, retried)
 			}
 		}
 	}
@@ -66,7 +67,7 @@ func TestS3RetriesByTheCodeOfAnError(t *testing.T) {
 func TestGoogleUploadWithAnotherChecksumFails(t *testing.T) {
 	a := openMocked(t, "gs", "", answerWith(`{"crc32c": "AAAAAA=="}`))
 	if err := calls(t.Context(), a)["write"](); !strings.Contains(fmt.Sprint(err), "checksum is") {
-		t.Error(err)
+		t.Errorf("got error %v, want a checksum mismatch", err)
 	}
 }
 
@@ -93,7 +94,7 @@ func TestTheStoreSetsThePauseBeforeARetry(t *testing.T) {
 				start := time.Now()
 				must(t, a.Delete(t.Context(), "x"))
 				if got := time.Since(start).Truncate(time.Second); got != c.want {
-					t.Errorf("%s, %v: the pause is %v", scheme, c, got)
+					t.Errorf("%s, %v: the pause is %v; want %v", scheme, c, got, c.want)
 				}
 			})
 		}

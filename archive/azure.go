@@ -28,7 +28,8 @@ func (s azureStore) put(ctx context.Context, to target, data []byte) error {
 	return s.write(ctx, request{http.MethodPut, s.objectURL(to.key), nil, header, data})
 }
 
-// write sends a request of an upload. Any success but the status 201 does not come from Azure.
+// write sends a request of an upload. Azure answers with status 201, so any other success must come
+// from something else.
 func (s azureStore) write(ctx context.Context, q request) error {
 	response, _, err := s.call(ctx, q)
 	if err == nil && response.StatusCode != http.StatusCreated {
@@ -43,7 +44,8 @@ func (s azureStore) begin(_ context.Context, to target) (*upload, error) {
 	return &upload{
 		parallel: 2,
 		send: func(ctx context.Context, p part) (string, error) {
-			// The IDs of all writers to an object must differ, but have one length: 64 in Azure's own library.
+			// Block IDs must differ between all writers of an object, but have the same length.
+			// Azure's own library uses 64 bytes.
 			id := base64.StdEncoding.EncodeToString(fmt.Appendf(nil, "%32.32s%032d", writer, p.number))
 			return "<Latest>" + id + "</Latest>", s.write(ctx, request{http.MethodPut, address, fields{"comp": "block", "blockid": id}, nil, p.data})
 		},

@@ -24,7 +24,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 )
 
-// azureAccount is a storage account, with one of key, sas and identity.
+// azureAccount is a storage account. Only one of key, sas and identity is set.
 type azureAccount struct {
 	name, endpoint string
 	key            []byte
@@ -60,8 +60,8 @@ func (a *azureAccount) container(client *rest, name string) azureStore {
 	return azureStore{client}
 }
 
-// azureConnection returns the connection string, or "" if there is none. If the URL names an
-// account, a connection string for another one is passed over.
+// azureConnection returns the connection string, or "" if there is none. If account is not empty, a
+// connection string for another account is ignored.
 func azureConnection(account string) string {
 	connection := os.Getenv("AZURE_STORAGE_CONNECTION_STRING")
 	if account == "" || slices.Contains(strings.Split(connection, ";"), "AccountName="+account) ||
@@ -75,12 +75,15 @@ func parseAzureConnection(connection string) (a *azureAccount, err error) {
 	set := map[string]string{}
 	for setting := range strings.SplitSeq(strings.TrimRight(connection, ";"), ";") {
 		name, value, ok := strings.Cut(setting, "=")
-		if set[name] = value; !ok {
+		set[name] = value
+		if !ok {
 			return nil, errors.New("expected settings of the form NAME=VALUE with semicolons between them")
 		}
 	}
 	a = &azureAccount{name: set["AccountName"]}
-	usual := cmp.Or(set["DefaultEndpointsProtocol"], "https") + "://" + a.name + ".blob." + cmp.Or(set["EndpointSuffix"], "core.windows.net")
+	protocol := cmp.Or(set["DefaultEndpointsProtocol"], "https")
+	suffix := cmp.Or(set["EndpointSuffix"], "core.windows.net")
+	usual := protocol + "://" + a.name + ".blob." + suffix
 	a.endpoint = cmp.Or(set["BlobEndpoint"], onlyIf(a.name != "", usual))
 	switch {
 	case a.endpoint == "":
@@ -97,7 +100,10 @@ func parseAzureConnection(connection string) (a *azureAccount, err error) {
 
 // namedAzureAccount returns the account that a query and the environment name.
 func namedAzureAccount(query url.Values) (a *azureAccount, err error) {
-	a = &azureAccount{name: cmp.Or(query.Get("storage_account"), os.Getenv("AZURE_STORAGE_ACCOUNT")), sas: os.Getenv("AZURE_STORAGE_SAS_TOKEN")}
+	a = &azureAccount{
+		name: cmp.Or(query.Get("storage_account"), os.Getenv("AZURE_STORAGE_ACCOUNT")),
+		sas:  os.Getenv("AZURE_STORAGE_SAS_TOKEN"),
+	}
 	if a.endpoint, err = azureEndpoint(a.name, query); err != nil || a.sas != "" {
 		return a, err
 	}
@@ -111,12 +117,18 @@ func namedAzureAccount(query url.Values) (a *azureAccount, err error) {
 
 var azureAccountName = regexp.MustCompile(`^[\pL\pN]+$`)
 
-// azureEndpoint returns the address of an account, which is Azure's or on this machine: the URL may
-// come from stored settings, and the address gets the user's credentials.
+// azureEndpoint returns the address of an account. It allows only Azure's own domains and this
+// machine, because the URL may come from stored settings and the address receives the user's
+// credentials.
 func azureEndpoint(account string, query url.Values) (string, error) {
-	clouds := []string{"blob.core.windows.net", "blob.core.usgovcloudapi.net", "blob.core.chinacloudapi.cn", "blob.core.cloudapi.de"}
-	domain := strings.ToLower(cmp.Or(query.Get("domain"), os.Getenv("AZURE_STORAGE_DOMAIN"), clouds[0]))
-	protocol := strings.ToLower(cmp.Or(query.Get("protocol"), os.Getenv("AZURE_STORAGE_PROTOCOL"), "https"))
+	clouds := []string{
+		"blob.core.windows.net", "blob.core.usgovcloudapi.net", "blob.core.chinacloudapi.cn",
+		"blob.core.cloudapi.de",
+	}
+	domain := strings.ToLower(cmp.Or(query.Get("domain"), os.Getenv("AZURE_STORAGE_DOMAIN"),
+		clouds[0]))
+	protocol := strings.ToLower(cmp.Or(query.Get("protocol"), os.Getenv("AZURE_STORAGE_PROTOCOL"),
+		"https"))
 	cdn, _ := strconv.ParseBool(os.Getenv("AZURE_STORAGE_IS_CDN"))
 	emulated, _ := strconv.ParseBool(os.Getenv("AZURE_STORAGE_IS_LOCAL_EMULATOR"))
 	emulated, err := takeSwitch(query, "localemu", emulated)
@@ -134,7 +146,8 @@ func azureEndpoint(account string, query url.Values) (string, error) {
 		return "https://" + onlyIf(!cdn, account+".") + domain, nil
 	}
 	return "", fmt.Errorf("%s with the domain %q is not allowed: expected https with one of %s, or "+
-		"localemu=true&protocol=http&domain=127.0.0.1:PORT", protocol, domain, strings.Join(clouds, ", "))
+		"localemu=true&protocol=http&domain=127.0.0.1:PORT", protocol, domain,
+		strings.Join(clouds, ", "))
 }
 
 // isLoopback reports whether address is a host on this machine, with or without a port.
@@ -144,7 +157,8 @@ func isLoopback(address string) bool {
 		return false
 	}
 	host := strings.TrimSuffix(u.Hostname(), ".")
-	return host == "localhost" || strings.HasSuffix(host, ".localhost") || net.ParseIP(host).IsLoopback()
+	return host == "localhost" || strings.HasSuffix(host, ".localhost") ||
+		net.ParseIP(host).IsLoopback()
 }
 
 // authorize adds the account's SAS token or signature. The pipeline adds the token of an identity.
@@ -162,11 +176,14 @@ func (a *azureAccount) authorize(r *http.Request, _ []byte) error {
 	return nil
 }
 
-// signature signs a request with the account's key, as "Authorize with Shared Key" in Azure's manual
-// says. The empty lines stand for headers that are never sent.
+// signature signs a request with the account's key, as "Authorize with Shared Key" in Azure's
+// manual says. The empty lines stand for headers that are never sent.
 func (a *azureAccount) signature(r *http.Request) string {
 	length := onlyIf(r.ContentLength > 0, strconv.FormatInt(r.ContentLength, 10))
-	lines := []string{r.Method, "", "", length, "", r.Header.Get("Content-Type"), "", "", "", r.Header.Get("If-None-Match"), "", r.Header.Get("Range")}
+	lines := []string{
+		r.Method, "", "", length, "", r.Header.Get("Content-Type"), "", "", "",
+		r.Header.Get("If-None-Match"), "", r.Header.Get("Range"),
+	}
 	for _, name := range slices.Sorted(maps.Keys(r.Header)) {
 		if strings.HasPrefix(name, "X-Ms-") {
 			lines = append(lines, strings.ToLower(name)+":"+r.Header.Get(name))

@@ -11,8 +11,8 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 )
 
-// azurePipeline sends requests through the pipeline of azcore, which keeps the token of an identity,
-// renews it in time or after the status 401, and answers challenges for further claims.
+// azurePipeline sends requests through the pipeline of azcore, which keeps the token of an
+// identity, renews it in time or after the status 401, and answers challenges for further claims.
 type azurePipeline struct{ runtime.Pipeline }
 
 // newAzurePipeline returns a pipeline that ends in client.send. identity may be nil.
@@ -65,7 +65,9 @@ func (t azureTransport) Do(r *http.Request) (_ *http.Response, err error) {
 // azureIdentity marks the errors of an identity as a credentialsError.
 type azureIdentity struct{ azcore.TokenCredential }
 
-func (i azureIdentity) GetToken(ctx context.Context, o policy.TokenRequestOptions) (azcore.AccessToken, error) {
+func (i azureIdentity) GetToken(
+	ctx context.Context, o policy.TokenRequestOptions,
+) (azcore.AccessToken, error) {
 	token, err := i.TokenCredential.GetToken(ctx, o)
 	if err != nil {
 		return token, credentialsError{err}

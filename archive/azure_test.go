@@ -40,7 +40,8 @@ func TestAzureTokenIsKeptUntilItNearlyExpiresOrIsRefused(t *testing.T) {
 		client := newREST(defaultStallTimeout)
 		client.send = func(r *http.Request) (*http.Response, error) {
 			if body, _ := io.ReadAll(r.Body); string(body) != "x" || r.ContentLength != 1 {
-				t.Errorf("the body is %q", body)
+				t.Errorf("got body %q with length %d, want \"x\" with length 1",
+					body, r.ContentLength)
 			}
 			response := &http.Response{StatusCode: http.StatusCreated, Header: http.Header{}, Body: http.NoBody}
 			if r.Header.Get("Authorization") != "Bearer "+valid {
@@ -72,7 +73,7 @@ func TestAzureTokenIsKeptUntilItNearlyExpiresOrIsRefused(t *testing.T) {
 			identity.failure = step.failure
 			err := container.put(t.Context(), target{key: "k"}, []byte("x"))
 			if httpStatus(err) != step.status || step.status == 0 && err != nil {
-				t.Errorf("%s: %v", step.name, err)
+				t.Errorf("%s: got error %v, want status %d", step.name, err, step.status)
 			}
 		}
 	})
@@ -120,7 +121,7 @@ func TestClearInAHierarchicalNamespace(t *testing.T) {
 		store := &namespace{mark: mark, entries: slices.Compact(entries)}
 		a := openMocked(t, "azblob", "", store.ServeHTTP)
 		if sizes, err := a.List(t.Context(), "files"); !maps.Equal(sizes, map[string]int64{"a/1": 0}) {
-			t.Errorf("the listing is %v: %v", sizes, err)
+			t.Errorf("got listing %v and error %v, want only the empty a/1", sizes, err)
 		}
 		must(t, a.Clear(t.Context()))
 		store.mu.Lock()

@@ -24,12 +24,15 @@ func announcedChecksum(h http.Header) *checksum {
 	if h.Get("X-Goog-Stored-Content-Encoding") == "gzip" { // Google sends the object unpacked
 		return nil
 	}
-	if _, sums, ok := strings.Cut(strings.Join(h.Values("X-Goog-Hash"), ","), "crc32c="); ok {
+	hashes := strings.Join(h.Values("X-Goog-Hash"), ",")
+	if _, sums, ok := strings.Cut(hashes, "crc32c="); ok {
 		want, _, _ := strings.Cut(sums, ",")
 		return &checksum{newCRC32C(), want}
 	}
 	const nvme = 0x9a6c9329ac4bc9b5 // the polynomial of CRC-64/NVME
-	sums := []hash.Hash{crc32.NewIEEE(), newCRC32C(), crc64.New(crc64.MakeTable(nvme)), sha1.New(), sha256.New()}
+	sums := []hash.Hash{
+		crc32.NewIEEE(), newCRC32C(), crc64.New(crc64.MakeTable(nvme)), sha1.New(), sha256.New(),
+	}
 	for i, kind := range []string{"Crc32", "Crc32c", "Crc64nvme", "Sha1", "Sha256"} {
 		// With a dash, the value is a checksum of the parts' checksums.
 		if want := h.Get("X-Amz-Checksum-" + kind); want != "" && !strings.Contains(want, "-") {

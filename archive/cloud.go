@@ -57,7 +57,7 @@ func (b *cloudBucket) exists(ctx context.Context, key string) (bool, error) {
 	case http.StatusNotFound:
 		return false, nil
 	case http.StatusBadRequest, http.StatusForbidden:
-		// The refusal of a HEAD request has no body to give a reason, but that of a listing has.
+		// The response to a HEAD request has no body, so request a listing to learn the reason.
 		if listed := b.check(ctx, key); httpStatus(listed) == status {
 			return false, listed
 		}

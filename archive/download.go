@@ -11,10 +11,10 @@ import (
 	"strings"
 )
 
-// download is the rest of an object.
+// download is the body of a response, which holds an object from some offset to its end.
 type download struct {
 	io.ReadCloser
-	// size is that of the whole object, or -1 if the store does not tell it.
+	// size is the size of the whole object, or -1 if the store does not report it.
 	size int64
 	// version changes when the object is replaced.
 	version string
@@ -26,7 +26,9 @@ type download struct {
 }
 
 // download gets the object at a URL from offset on.
-func (c *rest) download(ctx context.Context, address string, header fields, offset int64) (*download, error) {
+func (c *rest) download(
+	ctx context.Context, address string, header fields, offset int64,
+) (*download, error) {
 	header["Range"] = onlyIf(offset > 0, fmt.Sprintf("bytes=%d-", offset))
 	response, err := c.start(ctx, request{method: http.MethodGet, url: address, header: header})
 	if err != nil {
@@ -66,11 +68,14 @@ func sizeInRange(contentRange string, offset int64) (size int64, err error) {
 	return 0, garbled("it has the range %q instead of one from byte %d", contentRange, offset)
 }
 
-// skip passes over n bytes.
+// skip discards n bytes.
 func (d *download) skip(n int64) error {
 	_, err := io.CopyN(io.Discard, d, n)
 	if err == io.EOF {
-		return &storeError{status: http.StatusRequestedRangeNotSatisfiable, text: "the object is too short"}
+		return &storeError{
+			status: http.StatusRequestedRangeNotSatisfiable,
+			text:   "the object is too short",
+		}
 	}
 	return err
 }
@@ -105,7 +110,7 @@ type cloudReader struct {
 	ctx          context.Context
 	bucket       *cloudBucket
 	key, version string
-	// size is -1 until a response has told it.
+	// size is -1 until a response has reported the object's size.
 	size   int64
 	offset int64
 	// sum covers the bytes of all requests. It may be nil.
@@ -191,7 +196,8 @@ func (r *cloudReader) reconnect() (err error) {
 // Close ends the current request.
 func (r *cloudReader) Close() (err error) {
 	if r.body != nil {
-		err, r.body = r.body.Close(), nil
+		err = r.body.Close()
+		r.body = nil
 	}
 	return err
 }

@@ -49,7 +49,8 @@ func TestADownloadWithoutALengthContinuesFromAnyByte(t *testing.T) {
 						}
 					})
 					if got, err := a.readAll(t.Context(), "x", 4); string(got) != content {
-						t.Errorf("%s, ignores ranges %v, cut at %d: %q, %v", encoding, ignoresRanges, cutAt, got, err)
+						t.Errorf("%s, ignores ranges %v, cut at %d: got %q and error %v, want %q",
+							encoding, ignoresRanges, cutAt, got, err, content)
 					}
 				}
 			}
@@ -62,10 +63,10 @@ func TestADownloadWithoutALengthKeepsItsLimit(t *testing.T) {
 		sendWithoutLength(w, r, answerWith("0123"), "chunked", -1)
 	})
 	if got, err := a.readAll(t.Context(), "x", 3); !isDamage(err) {
-		t.Errorf("%q, %v", got, err)
+		t.Errorf("got %q and error %v, want an error about damage", got, err)
 	}
 	if got, err := Download(t.Context(), "gs://bucket/x", 3); !strings.Contains(fmt.Sprint(err), "more than 3 bytes") {
-		t.Errorf("%q, %v", got, err)
+		t.Errorf("got %q and error %v, want an error about more than 3 bytes", got, err)
 	}
 }
 
@@ -83,7 +84,8 @@ func TestAContinuedDownloadIsCheckedAsAWhole(t *testing.T) {
 				})
 			}
 			if err := a.Get(t.Context(), "x", io.Discard); !strings.Contains(fmt.Sprint(err), "checksum is") || isDamage(err) {
-				t.Errorf("%s, response %d: %v", scheme, altered, err)
+				t.Errorf("%s, response %d: got error %v, want a checksum mismatch that is not damage",
+					scheme, altered, err)
 			}
 		}
 	}

@@ -131,7 +131,8 @@ func TestAFailingRequestIsTriedAFewTimes(t *testing.T) {
 			err := call()
 			s.with(func() {
 				if s.requests != want || !strings.Contains(fmt.Sprint(err), "overloaded or failing") {
-					t.Errorf("%s: %d requests: %v", name, s.requests, err)
+					t.Errorf("%s: got %d requests and error %v, want %d and an overloaded store",
+						name, s.requests, err, want)
 				}
 			})
 		}
@@ -143,7 +144,7 @@ func TestAFailedUploadLeavesNoObjectAndNoBilledParts(t *testing.T) {
 		content := writeBytes([]byte("0123456789abcdefghij"))
 		_, err := putInSmallParts(t, a, "x", func(w io.Writer) error { return errors.Join(content(w), io.ErrClosedPipe) })
 		if !errors.Is(err, io.ErrClosedPipe) {
-			t.Errorf("when the content fails: %v", err)
+			t.Errorf("when the content fails: got error %v, want io.ErrClosedPipe", err)
 		}
 		s.with(func() {
 			s.fault = func(w http.ResponseWriter, r *http.Request, _ int, proceed http.HandlerFunc) {
@@ -155,11 +156,12 @@ func TestAFailedUploadLeavesNoObjectAndNoBilledParts(t *testing.T) {
 			}
 		})
 		if _, err := putInSmallParts(t, a, "x", content); httpStatus(err) != http.StatusForbidden {
-			t.Errorf("when a part is refused: %v", err)
+			t.Errorf("when a part is refused: got error %v, want status 403", err)
 		}
 		s.with(func() {
 			if len(s.objects) > 0 || s.scheme == "s3" && len(s.uploads) > 0 {
-				t.Errorf("the objects %q and the uploads %q are left", s.objects, s.uploads)
+				t.Errorf("the objects %q and the uploads %q are left, want none",
+					s.objects, s.uploads)
 			}
 		})
 	})
@@ -225,7 +227,8 @@ func TestS3CompletionFailsInSpiteOfItsStatus(t *testing.T) {
 		got := fmt.Sprint(putInSmallParts(t, a, "x", writeBytes([]byte("0123456789"))))
 		s.with(func() {
 			if !strings.Contains(got, want) || len(s.uploads) > 0 {
-				t.Errorf("%q leaves %d uploads: %s", answer, len(s.uploads), got)
+				t.Errorf("%q: got %d uploads and error %q, want no uploads and %q",
+					answer, len(s.uploads), got, want)
 			}
 		})
 	}
@@ -248,7 +251,7 @@ func TestOneOfSeveralWritersCreatesAnObject(t *testing.T) {
 		}
 		all.Wait()
 		if got, err := a.readAll(t.Context(), "x", 10); len(winners) != 1 || string(got) != <-winners {
-			t.Errorf("the object has %q: %v", got, err)
+			t.Errorf("got object %q and error %v, want the content of a single winner", got, err)
 		}
 	})
 }
@@ -283,7 +286,7 @@ func TestACutDownloadContinuesUnlessTheObjectChanged(t *testing.T) {
 			var got strings.Builder
 			err := a.Get(t.Context(), "x", &got)
 			if !strings.Contains(got.String()+fmt.Sprint(err), c.want) || isDamage(err) {
-				t.Errorf("%s: %q, %v", name, &got, err)
+				t.Errorf("%s: got %q and error %v, want %q and no damage", name, &got, err, c.want)
 			}
 		}
 	})
@@ -297,7 +300,7 @@ func TestADownloadWithAWrongChecksumFails(t *testing.T) {
 			sendChanged(w, r, proceed, bytes.ToUpper)
 		}
 		if err := a.Get(t.Context(), "x", io.Discard); !strings.Contains(fmt.Sprint(err), "checksum is") || isDamage(err) {
-			t.Errorf("%s: %v", scheme, err)
+			t.Errorf("%s: got error %v, want a checksum mismatch that is not damage", scheme, err)
 		}
 	}
 }
@@ -314,7 +317,8 @@ func TestS3DownloadIsCheckedByEachKindOfChecksum(t *testing.T) {
 		})
 		right, wrong := a.Get(t.Context(), "123456789", io.Discard), a.Get(t.Context(), "123456780", io.Discard)
 		if right != nil || !strings.Contains(fmt.Sprint(wrong), "checksum is") {
-			t.Errorf("%s: %v; with other content: %v", kind, right, wrong)
+			t.Errorf("%s: got error %v, and %v with other content; want nil and a checksum mismatch",
+				kind, right, wrong)
 		}
 	}
 }
@@ -333,7 +337,7 @@ func TestRedirectsAreFollowedIfTheyKeepTheMethod(t *testing.T) {
 			if follows {
 				must(t, useObjects(t, a))
 			} else if err := a.Put(t.Context(), "x", strings.NewReader("x"), 1); httpStatus(err) != status {
-				t.Errorf("%s: %v", scheme, err)
+				t.Errorf("%s: got error %v, want status %d", scheme, err, status)
 			}
 		}
 	}
@@ -354,7 +358,7 @@ func TestADownloadOfUnknownSizeIsWhole(t *testing.T) {
 		})
 		err := errors.Join(a.Get(t.Context(), "x", &got), a.GetTable(t.Context(), stored.Hash([]byte("content")), &got))
 		if got.String() != "contentcontent" || err != nil {
-			t.Errorf("%s: %q, %v", scheme, &got, err)
+			t.Errorf("%s: got %q and error %v, want \"contentcontent\"", scheme, &got, err)
 		}
 	}
 }
@@ -365,7 +369,7 @@ func TestSubdirectoriesAreListedAcrossEmptyPages(t *testing.T) {
 			s.objects["name/"+key] = nil
 		}
 		if names, err := a.Names(t.Context()); err != nil || !slices.Equal(names, []string{"a", "b", "e", "f"}) {
-			t.Errorf("%v, %v", names, err)
+			t.Errorf("got names %v and error %v, want [a b e f]", names, err)
 		}
 	})
 }
@@ -380,7 +384,8 @@ func TestAGarbledListingIsAnError(t *testing.T) {
 		} {
 			a := openMocked(t, scheme, "", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, answer) })
 			if _, err := a.List(t.Context(), "d"); !strings.Contains(fmt.Sprint(err), scheme+"://bucket/name: the store's answer makes no sense") {
-				t.Errorf("%s, %q: %v", scheme, answer, err)
+				t.Errorf("%s, %q: got error %v, want one that says the answer makes no sense",
+					scheme, answer, err)
 			}
 		}
 	}
@@ -399,11 +404,13 @@ func TestKeysAreEscapedAsInExistingArchives(t *testing.T) {
 			must(t, a.Put(t.Context(), "d/"+key, strings.NewReader("x"), 1))
 			s.with(func() {
 				if _, ok := s.objects["name/d/"+names[slices.Index(schemes, s.scheme)]]; !ok {
-					t.Errorf("%q is stored as %q", key, s.objects)
+					t.Errorf("%q is stored as %q, want the name %q",
+						key, s.objects, names[slices.Index(schemes, s.scheme)])
 				}
 			})
 			if sizes, err := a.List(t.Context(), "d"); err != nil || !maps.Equal(sizes, map[string]int64{key: 1}) {
-				t.Errorf("%q is listed as %v: %v", key, sizes, err)
+				t.Errorf("%q: got listing %v and error %v, want only that key, with 1 byte",
+					key, sizes, err)
 			}
 			must(t, errors.Join(a.Get(t.Context(), "d/"+key, io.Discard), a.Delete(t.Context(), "d/"+key)))
 		}
@@ -415,6 +422,6 @@ func TestOverWritesALargeObjectWholeOrNotAtAll(t *testing.T) {
 	must(t, useObjects(t, a))
 	_, err := putInSmallParts(t, a, "x", func(w io.Writer) error { return errors.Join(writeBytes([]byte("0123456789"))(w), io.ErrClosedPipe) })
 	if there, _ := a.exists(t.Context(), "x"); there || !errors.Is(err, io.ErrClosedPipe) {
-		t.Errorf("exists is %v: %v", there, err)
+		t.Errorf("got exists = %v and error %v, want false and io.ErrClosedPipe", there, err)
 	}
 }

@@ -125,7 +125,7 @@ func (r *objectReader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// copyTo copies the object to w, whose errors are no damage to the object.
+// copyTo copies the object to w. An error from w is not reported as damage to the object.
 func (r *objectReader) copyTo(w io.Writer) error {
 	var content io.Reader = r
 	if r.size >= 0 {

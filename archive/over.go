@@ -29,7 +29,8 @@ func openMemory(where string) (*Archive, error) { return Over(memblob.OpenBucket
 // bucket's driver has its own retries.
 type blobStore struct{ bucket *blob.Bucket }
 
-// blobError returns gocloud's error as a *storeError, with what Amazon's SDK may have put into it.
+// blobError converts an error of gocloud to a *storeError, and keeps any status and code from
+// Amazon's SDK.
 func blobError(ctx context.Context, err error) error {
 	if err == nil || err == io.EOF {
 		return err
@@ -38,16 +39,19 @@ func blobError(ctx context.Context, err error) error {
 		return ctx.Err()
 	}
 	e := newStoreError(err)
-	if response := interface{ HTTPStatusCode() int }(nil); errors.As(err, &response) {
+	var response interface{ HTTPStatusCode() int }
+	if errors.As(err, &response) {
 		e.status = response.HTTPStatusCode()
 	}
 	if api, ok := errors.AsType[smithy.APIError](err); ok {
 		e.code = api.ErrorCode()
 	}
-	switch explainS3(e); {
+	explainS3(e)
+	switch {
 	case gcerrors.Code(err) == gcerrors.FailedPrecondition:
 		e.status = http.StatusPreconditionFailed
-	case gcerrors.Code(err) == gcerrors.NotFound && e.advice == "": // the code is also that of an unknown host of Azure
+	case gcerrors.Code(err) == gcerrors.NotFound && e.advice == "":
+		// An unknown Azure host has the code NotFound too, but comes with advice.
 		e.status = http.StatusNotFound
 	}
 	e.transient = false
@@ -68,7 +72,12 @@ func (s blobStore) get(ctx context.Context, key string, offset int64) (*download
 }
 
 func writerOptions(to target) *blob.WriterOptions {
-	return &blob.WriterOptions{ContentType: contentType, IfNotExist: !to.replace, BufferSize: to.partSize, MaxConcurrency: 2}
+	return &blob.WriterOptions{
+		ContentType:    contentType,
+		IfNotExist:     !to.replace,
+		BufferSize:     to.partSize,
+		MaxConcurrency: 2,
+	}
 }
 
 func (s blobStore) put(ctx context.Context, to target, data []byte) error {
@@ -106,7 +115,8 @@ func (s blobStore) delete(ctx context.Context, key string) error {
 
 func (s blobStore) list(ctx context.Context, l listing) (p page, err error) {
 	token := cmp.Or(l.token, string(blob.FirstPageToken))
-	entries, next, err := s.bucket.ListPage(ctx, []byte(token), l.limit, &blob.ListOptions{Prefix: l.prefix, Delimiter: l.delimiter})
+	entries, next, err := s.bucket.ListPage(ctx, []byte(token), l.limit,
+		&blob.ListOptions{Prefix: l.prefix, Delimiter: l.delimiter})
 	for _, entry := range entries {
 		if entry.IsDir {
 			p.dirs = append(p.dirs, entry.Key)

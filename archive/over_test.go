@@ -20,15 +20,16 @@ func TestOverUsesAndClosesTheCallersBucket(t *testing.T) {
 	inParts := bytes.Repeat([]byte("abc"), minUploadPart)
 	must(t, a.Put(ctx, "d/large", bytes.NewReader(inParts), int64(len(inParts))))
 	if got, err := bucket.ReadAll(ctx, "d/large"); err != nil || !bytes.Equal(got, inParts) {
-		t.Errorf("the bucket has %d of %d bytes: %v", len(got), len(inParts), err)
+		t.Errorf("the bucket has %d bytes, want the %d that were written (error %v)",
+			len(got), len(inParts), err)
 	}
 	must(t, bucket.WriteAll(ctx, "d/small", []byte("text"), nil))
 	var got strings.Builder
 	if err := a.Get(ctx, "d/small", &got); err != nil || got.String() != "text" {
-		t.Errorf("got %q, %v", got.String(), err)
+		t.Errorf("got %q, %v; want \"text\"", got.String(), err)
 	}
 	if err := a.Get(ctx, "d/none", &got); err == nil || !strings.Contains(err.Error(), "my bucket") {
-		t.Errorf("a missing object gives %v", err)
+		t.Errorf("a missing object gives %v, want an error that names the bucket", err)
 	}
 	must(t, a.Close())
 	if _, err := bucket.Exists(ctx, "d/small"); err == nil {

@@ -17,7 +17,8 @@ import (
 	"github.com/aws/smithy-go/encoding/httpbinding"
 )
 
-// rest sends the requests of a dialect, which fills in the first four fields and may replace others.
+// rest sends HTTP requests to an object store. The store's dialect sets the first four fields, and
+// may replace others.
 type rest struct {
 	// base is the URL to which a slash and a key are appended.
 	base string
@@ -25,7 +26,8 @@ type rest struct {
 	special func(byte) bool
 	// authorize adds credentials to a request with the given body. It may be nil.
 	authorize func(r *http.Request, body []byte) error
-	// explain adds advice to an error, and corrects its status to what the interface store promises.
+	// explain adds advice to an error, and corrects its status to what the interface store
+	// promises.
 	explain func(*storeError) *storeError
 
 	// pipeline, if set, gets each request first, and passes it on to send.
@@ -58,17 +60,21 @@ func onlyIf(wanted bool, value string) string {
 	return ""
 }
 
-// start sends a request, and returns a response that is no refusal. The caller must close its body.
+// start sends a request, and returns the response if it is a success. The caller must close its
+// body.
 func (c *rest) start(ctx context.Context, q request) (*http.Response, error) {
 	w := c.startWatch(ctx)
 	response, err := c.roundTrip(w, q)
-	if w.timer.Stop(); err != nil {
+	w.timer.Stop()
+	if err != nil {
 		defer w.end()
 		return nil, w.failure(err)
 	}
 	response.Body = responseBody{response.Body, w}
 	// Google acknowledges a part with the status 308.
-	if response.StatusCode/100 == 2 || response.StatusCode == http.StatusPermanentRedirect && q.header["Content-Range"] != "" {
+	acknowledged := response.StatusCode == http.StatusPermanentRedirect &&
+		q.header["Content-Range"] != ""
+	if response.StatusCode/100 == 2 || acknowledged {
 		return response, nil
 	}
 	body, _ := readBody(response) // the status is enough
@@ -92,8 +98,11 @@ func (c *rest) roundTrip(w *watch, q request) (*http.Response, error) {
 			r.Header.Set(name, value)
 		}
 	}
-	if r.ContentLength = int64(len(q.body)); r.ContentLength > 0 {
-		r.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(requestBody{bytes.NewReader(q.body), w}), nil }
+	r.ContentLength = int64(len(q.body))
+	if r.ContentLength > 0 {
+		r.GetBody = func() (io.ReadCloser, error) {
+			return io.NopCloser(requestBody{bytes.NewReader(q.body), w}), nil
+		}
 		r.Body, _ = r.GetBody()
 	}
 	if c.authorize != nil {
@@ -101,7 +110,8 @@ func (c *rest) roundTrip(w *watch, q request) (*http.Response, error) {
 			return nil, err
 		}
 	}
-	r.Header.Set("Accept-Encoding", "identity") // not signed: Google's front end and some proxies rewrite it
+	// Set this header after signing, since Google's front end and some proxies rewrite it.
+	r.Header.Set("Accept-Encoding", "identity")
 	if r.ContentLength > 0 {
 		ctx, stop := w.followUpload(r.ContentLength)
 		defer stop()
@@ -113,7 +123,8 @@ func (c *rest) roundTrip(w *watch, q request) (*http.Response, error) {
 	return c.send(r)
 }
 
-// maxAnswer is the limit on a response that is not an object, in bytes. A page of a listing has about 1 MB.
+// maxAnswer is the limit on a response that is not an object, in bytes. A page of a listing has
+// about 1 MB.
 const maxAnswer = 64 << 20
 
 func readBody(response *http.Response) ([]byte, error) {
@@ -137,7 +148,7 @@ func (c *rest) call(ctx context.Context, q request) (*http.Response, []byte, err
 	return response, body, nil
 }
 
-// do sends a request whose response says no more than whether it has succeeded.
+// do sends a request for which only success or failure matters.
 func (c *rest) do(ctx context.Context, q request) error {
 	_, body, err := c.call(ctx, q)
 	if strings.EqualFold(rootElement(body), "html") {
@@ -147,7 +158,9 @@ func (c *rest) do(ctx context.Context, q request) error {
 }
 
 // decode sends a request, and unmarshals the response.
-func (c *rest) decode(ctx context.Context, q request, unmarshal func([]byte, any) error, answer any) error {
+func (c *rest) decode(
+	ctx context.Context, q request, unmarshal func([]byte, any) error, answer any,
+) error {
 	_, body, err := c.call(ctx, q)
 	if err != nil {
 		return err
@@ -179,12 +192,14 @@ func (c *rest) close() error {
 // escapeSequence matches a character in the form __0xHEX__, whose number has up to 31 bits.
 var escapeSequence = regexp.MustCompile(`__0x[+-]?0*[0-7]?[[:xdigit:]]{1,7}__`)
 
-// escape returns the name under which gocloud.dev stores a key, and so do existing archives. It
-// escapes the special bytes, the slash of "../", and whatever would be taken for an escape sequence.
+// escape returns the name of a key's object. The names must match those of gocloud.dev, which
+// existing archives use. It escapes the special bytes, the slash of "../", and anything that looks
+// like an escape sequence.
 func (c *rest) escape(key string) (name string) {
 	for i := len(key) - 1; i >= 0; i-- {
 		name = key[i:i+1] + name
-		mistakable := strings.HasPrefix(name, "__0x") && strings.HasPrefix(name, cmp.Or(escapeSequence.FindString(name), "none"))
+		mistakable := strings.HasPrefix(name, "__0x") &&
+			strings.HasPrefix(name, cmp.Or(escapeSequence.FindString(name), "none"))
 		if mistakable || c.special(key[i]) || strings.HasSuffix(key[:i+1], "../") {
 			name = fmt.Sprintf("__%#x__", key[i]) + name[1:]
 		}

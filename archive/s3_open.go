@@ -33,12 +33,20 @@ import (
 func openS3(ctx context.Context, client *rest, bucket string, query url.Values) (store, error) {
 	if query.Has("endpoint") {
 		// Many other stores, Google's among them, refuse S3's checksums.
-		query.Set("request_checksum_calculation", cmp.Or(query.Get("request_checksum_calculation"), "when_required"))
-		query.Set("region", cmp.Or(query.Get("region"), os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), "us-east-1"))
+		const checksums = "request_checksum_calculation"
+		query.Set(checksums, cmp.Or(query.Get(checksums), "when_required"))
+		region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), "us-east-1")
+		query.Set("region", cmp.Or(query.Get("region"), region))
 	}
-	s := &s3Store{rest: client, encryption: strings.Replace(strings.ToLower(query.Get("ssetype")), "aes", "AES", 1), kmsKey: query.Get("kmskeyid")}
-	if !slices.Contains([]string{"", "AES256", "aws:kms", "aws:kms:dsse", "aws:fsx", "aws:backup"}, s.encryption) {
-		return nil, fmt.Errorf("ssetype is %q: expected AES256, aws:kms or aws:kms:dsse", query.Get("ssetype"))
+	s := &s3Store{
+		rest:       client,
+		encryption: strings.Replace(strings.ToLower(query.Get("ssetype")), "aes", "AES", 1),
+		kmsKey:     query.Get("kmskeyid"),
+	}
+	encryptions := []string{"", "AES256", "aws:kms", "aws:kms:dsse", "aws:fsx", "aws:backup"}
+	if !slices.Contains(encryptions, s.encryption) {
+		return nil, fmt.Errorf("ssetype is %q: expected AES256, aws:kms or aws:kms:dsse",
+			query.Get("ssetype"))
 	}
 	query.Del("ssetype")
 	query.Del("kmskeyid")
@@ -53,12 +61,20 @@ func openS3(ctx context.Context, client *rest, bucket string, query url.Values) 
 	s.sendsChecksums = cfg.RequestChecksumCalculation != aws.RequestChecksumCalculationWhenRequired
 	s.wantsChecksums = cfg.ResponseChecksumValidation != aws.ResponseChecksumValidationWhenRequired
 
-	session := &s3Session{credentials: cfg.Credentials, retries: cfg.Retryer(), signer: v4.NewSigner(func(o *v4.SignerOptions) { o.DisableURIPathEscaping = true })}
+	session := &s3Session{
+		credentials: cfg.Credentials,
+		retries:     cfg.Retryer(),
+		signer:      v4.NewSigner(func(o *v4.SignerOptions) { o.DisableURIPathEscaping = true }),
+	}
 	session.s3Address, session.unknown = place.resolve(ctx, cfg)
 	buildable, _ := cfg.HTTPClient.(*awshttp.BuildableClient) // it has AWS_CA_BUNDLE
-	session.client = cmp.Or(buildable, awshttp.NewBuildableClient()).WithTransportOptions(avoidDeadConnections)
-	s.base, s.special = session.base, func(c byte) bool { return c < ' ' }
-	s.authorize, s.send, s.explain = session.sign, session.send, session.explain
+	buildable = cmp.Or(buildable, awshttp.NewBuildableClient())
+	session.client = buildable.WithTransportOptions(avoidDeadConnections)
+	s.base = session.base
+	s.special = func(c byte) bool { return c < ' ' }
+	s.authorize = session.sign
+	s.send = session.send
+	s.explain = session.explain
 	return s, nil
 }
 
@@ -69,7 +85,8 @@ func loadAWSConfig(ctx context.Context, query url.Values) (aws.Config, error) {
 		return cfg, err
 	}
 	// The client for the machine's role would print warnings.
-	quiet, err := config.LoadDefaultConfig(ctx, config.WithLogger(logging.Nop{}), config.WithSharedConfigProfile(query.Get("profile")))
+	quiet, err := config.LoadDefaultConfig(ctx, config.WithLogger(logging.Nop{}),
+		config.WithSharedConfigProfile(query.Get("profile")))
 	cfg.Credentials = quiet.Credentials
 	return cfg, err
 }
@@ -84,12 +101,14 @@ type s3Place struct {
 func takeS3Place(bucket string, query url.Values) (p s3Place, err error) {
 	var bad [5]error
 	var immutable bool
-	p.bucket, p.endpoint = bucket, query.Get("endpoint")
+	p.bucket = bucket
+	p.endpoint = query.Get("endpoint")
 	p.pathStyle, bad[0] = takeSwitch(query, "use_path_style", query.Has("endpoint"))
 	p.pathStyle, bad[1] = takeSwitch(query, "s3ForcePathStyle", p.pathStyle)
 	p.accelerate, bad[2] = takeSwitch(query, "accelerate", false)
 	p.plainHTTP, bad[3] = takeSwitch(query, "disable_https", false)
-	if immutable, bad[4] = takeSwitch(query, "hostname_immutable", false); immutable && p.endpoint != "" {
+	immutable, bad[4] = takeSwitch(query, "hostname_immutable", false)
+	if immutable && p.endpoint != "" {
 		p.pathStyle, p.plainHTTP = true, false
 	}
 	return p, cmp.Or(bad[:]...)
@@ -103,28 +122,43 @@ var (
 	hostLabel = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$`)
 	// directoryBucket matches the name of a bucket of S3 Express, and gives its zone.
 	directoryBucket = regexp.MustCompile(`^.*--(.+)--xa?-s3$`)
-	// outpostAlias matches the alias of an access point on Outposts, and gives the hardware and the outpost.
+	// outpostAlias matches the alias of an access point on Outposts, and gives the hardware and the
+	// outpost.
 	outpostAlias = regexp.MustCompile(`([eo])(.{17}).{25}--op-s3$`)
 )
 
 // resolve follows Amazon's rules for the address of a bucket.
 func (p s3Place) resolve(ctx context.Context, cfg aws.Config) (a s3Address, err error) {
-	// The client of STS, which the credentials need anyway, knows the options and the domain of each region.
+	// The client of STS, which the credentials need anyway, knows the options and the domain of
+	// each region.
 	options := sts.NewFromConfig(cfg).Options().EndpointOptions
-	a.service, a.region = "s3", strings.NewReplacer("aws-global", "us-east-1", "-fips-", "-", "fips-", "", "-fips", "").Replace(cfg.Region)
-	regional, err := sts.NewDefaultEndpointResolverV2().ResolveEndpoint(ctx, sts.EndpointParameters{Region: &a.region})
-	fips := onlyIf(options.UseFIPSEndpoint == aws.FIPSEndpointStateEnabled || strings.Contains(cfg.Region, "fips"), "-fips")
-	dualStack := onlyIf(options.UseDualStackEndpoint == aws.DualStackEndpointStateEnabled, ".dualstack")
+	a.service = "s3"
+	plainRegion := strings.NewReplacer("aws-global", "us-east-1", "-fips-", "-", "fips-", "",
+		"-fips", "")
+	a.region = plainRegion.Replace(cfg.Region)
+	resolver := sts.NewDefaultEndpointResolverV2()
+	regional, err := resolver.ResolveEndpoint(ctx, sts.EndpointParameters{Region: &a.region})
+	fipsEnabled := options.UseFIPSEndpoint == aws.FIPSEndpointStateEnabled
+	fips := onlyIf(fipsEnabled || strings.Contains(cfg.Region, "fips"), "-fips")
+	dualStack := onlyIf(options.UseDualStackEndpoint == aws.DualStackEndpointStateEnabled,
+		".dualstack")
 	endpoint := cmp.Or(p.endpoint, configuredEndpoint(ctx, cfg))
 	if a.region == "" || endpoint == "" && (err != nil || strings.ContainsAny(a.region, "./@:")) {
-		return a, fmt.Errorf("the region is %q: add the bucket's to the URL, as in ?region=eu-central-1, or set AWS_REGION", a.region)
+		return a, fmt.Errorf("the region is %q: add the bucket's region to the URL, as in ?region=eu-central-1, or set AWS_REGION",
+			a.region)
 	}
 	domain := strings.TrimPrefix(regional.URI.Host, "sts."+a.region)
 	host := "s3" + fips + dualStack + "." + a.region + domain
 	if zone := directoryBucket.FindStringSubmatch(p.bucket); zone != nil {
-		a.service, host = "s3express", "s3express"+fips+"-"+zone[1]+dualStack+"."+a.region+domain
+		a.service = "s3express"
+		host = "s3express" + fips + "-" + zone[1] + dualStack + "." + a.region + domain
 	} else if outpost := outpostAlias.FindStringSubmatch(p.bucket); outpost != nil {
-		a.service, host = "s3-outposts", cmp.Or(onlyIf(outpost[1] == "e", "ec2"), "op-"+outpost[2])+".s3-outposts."+a.region+domain
+		a.service = "s3-outposts"
+		label := "op-" + outpost[2]
+		if outpost[1] == "e" {
+			label = "ec2"
+		}
+		host = label + ".s3-outposts." + a.region + domain
 	} else if p.accelerate {
 		host = "s3-accelerate" + dualStack + domain
 	}
@@ -133,12 +167,22 @@ func (p s3Place) resolve(ctx context.Context, cfg aws.Config) (a s3Address, err 
 		return a, errors.New("the endpoint is malformed: expected https://HOST:PORT")
 	}
 	// A certificate covers only one label in front of the host.
-	inHost := !p.pathStyle && hostLabel.MatchString(p.bucket) && net.ParseIP(u.Hostname()) == nil && (u.Scheme == "http" || !strings.Contains(p.bucket, "."))
+	covered := u.Scheme == "http" || !strings.Contains(p.bucket, ".")
+	hostIsName := net.ParseIP(u.Hostname()) == nil
+	inHost := !p.pathStyle && hostLabel.MatchString(p.bucket) && hostIsName && covered
 	if p.accelerate && (!inHost || endpoint != "" || fips != "") {
 		return a, errors.New("accelerate does not go with an endpoint, fips, use_path_style or dots in the bucket's name: remove it from the URL")
 	}
-	a.base = cmp.Or(onlyIf(p.plainHTTP, "http"), u.Scheme) + "://" + onlyIf(inHost, p.bucket+".") + u.Host +
-		strings.TrimSuffix(u.EscapedPath(), "/") + onlyIf(!inHost, "/"+httpbinding.EscapePath(p.bucket, true))
+	if p.plainHTTP {
+		u.Scheme = "http"
+	}
+	location := u.Host + strings.TrimSuffix(u.EscapedPath(), "/")
+	if inHost {
+		location = p.bucket + "." + location
+	} else {
+		location += "/" + httpbinding.EscapePath(p.bucket, true)
+	}
+	a.base = u.Scheme + "://" + location
 	return a, nil
 }
 
@@ -148,10 +192,11 @@ func configuredEndpoint(ctx context.Context, cfg aws.Config) string {
 	if ignored || os.Getenv("AWS_ENDPOINT_URL") != "" && os.Getenv("AWS_ENDPOINT_URL_S3") == "" {
 		return aws.ToString(cfg.BaseEndpoint)
 	}
+	type endpointSource interface {
+		GetServiceBaseEndpoint(context.Context, string) (string, bool, error)
+	}
 	for _, source := range cfg.ConfigSources {
-		if s, ok := source.(interface {
-			GetServiceBaseEndpoint(context.Context, string) (string, bool, error)
-		}); ok {
+		if s, ok := source.(endpointSource); ok {
 			if endpoint, _, _ := s.GetServiceBaseEndpoint(ctx, "S3"); endpoint != "" {
 				return endpoint
 			}
@@ -163,7 +208,8 @@ func configuredEndpoint(ctx context.Context, cfg aws.Config) string {
 // s3Session signs and sends the requests to a bucket.
 type s3Session struct {
 	s3Address
-	// unknown says why the bucket has no address. Like an unreachable address, it fails each request.
+	// unknown says why the bucket has no address. Like an unreachable address, it fails each
+	// request.
 	unknown     error
 	credentials aws.CredentialsProvider
 	signer      *v4.Signer
@@ -187,13 +233,14 @@ func (s *s3Session) sign(r *http.Request, body []byte) error {
 	}
 	sum := fmt.Sprintf("%x", sha256.Sum256(body))
 	r.Header.Set("X-Amz-Content-Sha256", sum)
-	return s.signer.SignHTTP(r.Context(), credentials, r, sum, s.service, s.region, time.Now().Add(time.Duration(s.skew.Load())))
+	storeTime := time.Now().Add(time.Duration(s.skew.Load()))
+	return s.signer.SignHTTP(r.Context(), credentials, r, sum, s.service, s.region, storeTime)
 }
 
-// send sends a request. If the store refuses a signature whose time is off, the next attempt goes
-// by the store's clock.
+// send sends a request. If the store refuses the signature because the clocks differ, the next
+// attempt is signed with the store's time.
 func (s *s3Session) send(r *http.Request) (*http.Response, error) {
-	const tolerance = 4 * time.Minute // S3's is 15 minutes, that of some other stores 5
+	const tolerance = 4 * time.Minute // S3 allows 15 minutes, and some other stores only 5
 	if r.ContentLength >= 2<<20 {
 		r.Header.Set("Expect", "100-continue") // a refusal then comes before the data is sent
 	}
@@ -202,11 +249,16 @@ func (s *s3Session) send(r *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	date, undated := http.ParseTime(response.Header.Get("Date"))
-	if response.StatusCode == http.StatusForbidden && undated == nil && (time.Until(date)-skew).Abs() > tolerance {
+	date, err := http.ParseTime(response.Header.Get("Date"))
+	clocksDiffer := err == nil && (time.Until(date)-skew).Abs() > tolerance
+	if response.StatusCode == http.StatusForbidden && clocksDiffer {
 		s.skew.Store(int64(time.Until(date)))
 		_ = response.Body.Close()
-		return nil, &storeError{transient: true, advice: wrongClock, text: "its time is " + date.String()}
+		return nil, &storeError{
+			transient: true,
+			advice:    wrongClock,
+			text:      "its time is " + date.String(),
+		}
 	}
 	if response.StatusCode < http.StatusInternalServerError {
 		_ = s.retries.GetInitialToken()(nil) // earns a share of a retry

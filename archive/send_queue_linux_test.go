@@ -54,7 +54,7 @@ func TestAnUploadMovesAsLongAsTheKernelSendsIt(t *testing.T) {
 		must(t, context.Cause(ctx))
 		<-ctx.Done()
 		if err := context.Cause(ctx); !errors.Is(err, ErrStalled) {
-			t.Errorf("when nothing moves: %v", err)
+			t.Errorf("when nothing moves: got error %v, want ErrStalled", err)
 		}
 	})
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 )
 
-// An upload that has left this machine may still be in the buffers of a tunnel, a proxy or the store,
-// where its progress cannot be seen. So its response gets one more stall timeout for each
+// An upload that has left this machine may still be in the buffers of a tunnel, a proxy or the
+// store, where its progress cannot be seen. So its response gets one more stall timeout for each
 // bytesPerGrace of the upload, up to maxGraces.
 const (
 	bytesPerGrace = 256 << 10
@@ -46,7 +46,8 @@ func (p *uploadProgress) queued() (n int) {
 	if current == nil {
 		return 0
 	}
-	for conn := *current; ; {
+	conn := *current
+	for {
 		switch c := conn.(type) {
 		case *tls.Conn:
 			conn = c.NetConn()
@@ -61,9 +62,9 @@ func (p *uploadProgress) queued() (n int) {
 	}
 }
 
-// followUpload restarts the timer while the kernel sends a body of size bytes. The reads of the body
-// do not show that, since the kernel takes megabytes at once. The request must have the returned
-// context, and the caller must call stop when the response has come.
+// followUpload keeps restarting the stall timer while the kernel sends a body of size bytes. Reads
+// of the body do not show this progress, since the kernel buffers megabytes at once. The request
+// must use the returned context, and the caller must call stop when the response has arrived.
 func (w *watch) followUpload(size int64) (ctx context.Context, stop func()) {
 	progress := new(uploadProgress)
 	polling, cancel := context.WithCancel(w.ctx)

@@ -15,8 +15,9 @@ import (
 )
 
 const (
-	// minUploadPart is the minimum size of a part, in bytes. A large object has larger parts, because
-	// S3 accepts at most 10,000 of them. The size is whole MiB, as Google needs multiples of 256 KiB.
+	// minUploadPart is the minimum size of a part, in bytes. A large object has larger parts,
+	// because S3 accepts at most 10,000 of them. The size is whole MiB, as Google needs multiples
+	// of 256 KiB.
 	minUploadPart = 8 << 20
 	contentType   = "application/octet-stream"
 )
@@ -49,11 +50,15 @@ type part struct {
 	last   bool
 }
 
-func (b *cloudBucket) put(ctx context.Context, key string, size int64, replace bool, f func(io.Writer) error) (exists bool, err error) {
+func (b *cloudBucket) put(
+	ctx context.Context, key string, size int64, replace bool, f func(io.Writer) error,
+) (exists bool, err error) {
 	if !utf8.ValidString(key) {
 		return false, errors.New("the name of an object must be UTF-8")
 	}
-	to := target{key, replace, int(max(b.minPart, size/5000>>20<<20))}
+	const mebibyte = 1 << 20
+	partSize := max(b.minPart, size/5000/mebibyte*mebibyte)
+	to := target{key: key, replace: replace, partSize: int(partSize)}
 	err = b.retryConflicts(ctx, func() error { return b.write(ctx, to, size, f) })
 	// The object may also be this call's own, if the response to an earlier attempt was lost.
 	if !replace && httpStatus(err) == http.StatusPreconditionFailed {
@@ -63,8 +68,11 @@ func (b *cloudBucket) put(ctx context.Context, key string, size int64, replace b
 }
 
 // write makes one attempt at a whole object of about size bytes.
-func (b *cloudBucket) write(ctx context.Context, to target, size int64, f func(io.Writer) error) (err error) {
-	w := &partWriter{ctx: ctx, bucket: b, to: to, next: part{number: 1, data: make([]byte, 0, min(max(size, 0), int64(to.partSize)))}}
+func (b *cloudBucket) write(
+	ctx context.Context, to target, size int64, f func(io.Writer) error,
+) (err error) {
+	buffer := make([]byte, 0, min(max(size, 0), int64(to.partSize)))
+	w := &partWriter{ctx: ctx, bucket: b, to: to, next: part{number: 1, data: buffer}}
 	partsCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	w.parts, w.partsCtx = errgroup.WithContext(partsCtx)
@@ -73,14 +81,16 @@ func (b *cloudBucket) write(ctx context.Context, to target, size int64, f func(i
 	}
 	if err != nil && w.upload != nil {
 		cancel()
-		if _ = w.parts.Wait(); w.upload.abort != nil {
+		_ = w.parts.Wait()
+		if w.upload.abort != nil {
 			w.upload.abort(ctx)
 		}
 	}
 	return err
 }
 
-// partWriter cuts what is written into parts, and holds only the next part and those under way.
+// partWriter splits its input into parts. It keeps in memory only the next part and the parts that
+// are being sent.
 type partWriter struct {
 	ctx    context.Context
 	bucket *cloudBucket
@@ -100,7 +110,11 @@ func (w *partWriter) Write(p []byte) (written int, err error) {
 			if err := w.sendNext(); err != nil {
 				return written, err
 			}
-			w.next = part{number: w.next.number + 1, offset: w.next.offset + int64(w.to.partSize), data: make([]byte, 0, w.to.partSize)}
+			w.next = part{
+				number: w.next.number + 1,
+				offset: w.next.offset + int64(w.to.partSize),
+				data:   make([]byte, 0, w.to.partSize),
+			}
 		}
 		n := min(len(p)-written, w.to.partSize-len(w.next.data))
 		w.next.data = append(w.next.data, p[written:written+n]...)
@@ -112,15 +126,17 @@ func (w *partWriter) Write(p []byte) (written int, err error) {
 // sendNext starts to send the next part, as soon as few enough parts are under way.
 func (w *partWriter) sendNext() error {
 	if w.upload == nil {
-		if err := w.bucket.retry(w.ctx, func() (err error) {
+		begin := func() (err error) {
 			w.upload, err = w.bucket.begin(w.ctx, w.to)
 			return err
-		}); err != nil {
+		}
+		if err := w.bucket.retry(w.ctx, begin); err != nil {
 			return err
 		}
 		w.parts.SetLimit(w.upload.parallel)
 	}
-	p, receipt := w.next, new(string)
+	p := w.next
+	receipt := new(string)
 	w.receipts = append(w.receipts, receipt)
 	w.parts.Go(func() error {
 		return w.bucket.retry(w.partsCtx, func() (err error) {
@@ -137,7 +153,9 @@ func (w *partWriter) sendNext() error {
 // finish sends the rest, and creates the object.
 func (w *partWriter) finish() error {
 	if w.upload == nil {
-		return w.bucket.retry(w.ctx, func() error { return w.bucket.store.put(w.ctx, w.to, w.next.data) })
+		return w.bucket.retry(w.ctx, func() error {
+			return w.bucket.store.put(w.ctx, w.to, w.next.data)
+		})
 	}
 	w.next.last = true
 	if err := cmp.Or(w.sendNext(), w.parts.Wait()); err != nil || w.upload.finish == nil {

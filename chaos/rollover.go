@@ -49,7 +49,7 @@ func (o *roller) attempt() {
 	w.after(o.r.exp(o.every), func() { w.log.user(control.Command{Key: name, Take: take}) })
 }
 
-// checkRollOver checks the log after its answer to a roll-over. A late one may be refused.
+// checkRollOver checks the log after it has answered a roll-over. A late roll-over may be refused.
 func (w *world) checkRollOver(c *control.Take, answer control.Answered) {
 	job := w.log.last().Job(c.Job)
 	x := w.user.of(job)
@@ -58,7 +58,8 @@ func (w *world) checkRollOver(c *control.Take, answer control.Answered) {
 		w.inputs.RollOvers++
 	}
 	if before := job.Gate.Forgotten.Before; before != x.rolledAt {
-		w.fail("the journal of %s starts at %v, but has rolled over at %v", job.ID, before, x.rolledAt)
+		w.fail("the journal of %s starts at %v, but has rolled over at %v",
+			job.ID, before, x.rolledAt)
 	}
 	for _, p := range x.participants {
 		w.checkInputs(p)

@@ -25,6 +25,6 @@ func TestTheFloorOfARoundCoversMigrations(t *testing.T) {
 	t.Parallel()
 	w := scene{settings: slowRounds}.world(86, newReferences())
 	if w.run(); w.wrong != "" {
-		t.Error(w.wrong)
+		t.Errorf("the simulation broke an invariant: %s", w.wrong)
 	}
 }

@@ -84,7 +84,7 @@ type settings struct {
 	batched bool
 	// window is node.PartOptions.Window. The narrower it is, the fewer members are neighbours.
 	window int
-	// synchronization is that of all jobs.
+	// synchronization applies to all jobs.
 	synchronization lbts.Sync
 	// relays is zero unless the members are grouped.
 	relays nodeloop.Relays

@@ -102,7 +102,8 @@ func (c *Cluster) tune(rep *replica) {
 		rc.HeartbeatTimeout = 20 * c.c.Timing.Heartbeat
 	}
 	rc.ElectionTimeout = max(rc.HeartbeatTimeout, timeoutFactor*max(vote, rep.trans.votes.high()))
-	// Raft bounds its log by entries, and those with inputs would make it gigabytes long.
+	// Raft limits its log by the number of entries, so entries with inputs could make it gigabytes
+	// long.
 	const logBytes = 64 << 20
 	entries := logBytes / max(rep.entrySize.Load(), 1)
 	rc.SnapshotThreshold, rc.TrailingLogs = min(c.c.snapshotAfter, entries), min(c.c.kept, entries)

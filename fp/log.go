@@ -21,7 +21,7 @@ func Log(x float64) float64 {
 		}
 		return math.NaN()
 	}
-	// x is (1+f) 2^k, with 1+f above the root of 1/2 and at most that of 2.
+	// Write x as (1+f) 2^k, with sqrt(1/2) < 1+f <= sqrt(2).
 	exponent := int64(bits-aboveRoot) >> 52
 	f := math.Float64frombits(bits-uint64(exponent<<52)) - 1
 	k := float64(exponent)

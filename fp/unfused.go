@@ -19,7 +19,8 @@ func poly7(x, c7, c6, c5, c4, c3, c2, c1, c0 float64) float64 {
 // Norm returns the length of the vector (x, y).
 func Norm(x, y float64) float64 { return math.Sqrt(float64(x*x) + float64(y*y)) }
 
-// Hypot is Norm without overflow or underflow in the squares. Their last bits can differ.
+// Hypot is like Norm, but avoids overflow and underflow in the squares. The results of the two
+// functions can differ in their last bits.
 func Hypot(x, y float64) float64 {
 	long, short := math.Abs(x), math.Abs(y)
 	if long < short {
@@ -37,8 +38,8 @@ func Hypot(x, y float64) float64 {
 	return float64(long * math.Sqrt(1+float64(ratio*ratio)))
 }
 
-// Int64 returns x without its fraction. For NaN and for numbers out of range, where int64(x) depends
-// on the architecture, it returns math.MinInt64.
+// Int64 returns x without its fraction. For NaN and for numbers out of range, where int64(x)
+// depends on the architecture, it returns math.MinInt64.
 func Int64(x float64) int64 {
 	if math.Abs(x) < 1<<63 {
 		return int64(x)

@@ -17,7 +17,8 @@ func timedPair(b *testing.B, scenario, flags, first, second string) (x, y timedR
 	x = c.timed(b, flags+" "+first)
 	y = c.timed(b, flags+" "+second)
 	if x.Digest != y.Digest {
-		b.Errorf("got the digest %s with %q, and %s with %q", x.Digest, first, y.Digest, second)
+		b.Errorf("got the digest %s with %q, and %s with %q; want equal digests",
+			x.Digest, first, y.Digest, second)
 	}
 	return x, y
 }

@@ -24,7 +24,8 @@ func ParseSync(text string) (Sync, error) {
 	case "speculative":
 		return Speculative, nil
 	}
-	return Auto, fmt.Errorf("%q is no synchronization: expected auto, conservative or speculative", text)
+	return Auto, fmt.Errorf("unknown synchronization %q: expected auto, conservative or speculative",
+		text)
 }
 
 // String returns the text that ParseSync reads.
@@ -56,12 +57,12 @@ func (s Speculation) Beside(o Speculation) Speculation {
 	return Speculation{max(s.Rounds, o.Rounds), s.Kept + o.Kept, s.Undone + o.Undone}
 }
 
-// mostUndone is the number of undone events for each kept one beyond which waiting is better.
+// mostUndone is the highest ratio of undone to kept events at which speculation still pays.
 const mostUndone = 4
 
-// BeatsWaiting reports whether the same regions would have been slower without speculation, in a
-// period with so many events in all. A round costs about as much as two waits for a bound, so it
-// must hold twice the events that were safe.
+// BeatsWaiting reports whether the same regions would have been slower without speculation. events
+// is the total number of events in the period. A round costs about as much as two waits for a
+// bound, so it must run twice as many events as were safe.
 func (s Speculation) BeatsWaiting(events uint64) bool {
 	return 2*s.Kept >= events && s.Undone <= mostUndone*s.Kept
 }

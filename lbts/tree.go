@@ -121,7 +121,8 @@ func (q *search) visit(k int) {
 	k *= 2
 	first, second := uint64(q.low[k])+uint64(q.near[k]), uint64(q.low[k+1])+uint64(q.near[k+1])
 	if second < first {
-		k, first, second = k+1, second, first
+		k++
+		first, second = second, first
 	}
 	if first < q.least {
 		q.visit(k)

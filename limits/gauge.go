@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// MemoryGauge returns a function that reads the memory in use and the most that can be used, in
-// bytes. The figures are those of this process's cgroup or of the machine, whichever has less left,
-// and include swap space. Both are 0 if they are unknown.
+// MemoryGauge returns a function that reads the memory in use and the memory limit, in bytes. The
+// figures describe this process's cgroup or the machine, whichever has less memory left, and
+// include swap space. Both are 0 if they are unknown.
 func MemoryGauge() func() (used, limit int64) { return ownCgroup("memory").gauge() }
 
 func (c cgroup) gauge() func() (used, limit int64) {

@@ -64,7 +64,9 @@ func (c cgroup) watchPressure(stop <-chan struct{}, processes int64, see func(Pr
 			p.Used += c.swapped()
 		}
 		if low = min(low, p.Used); age >= growthWindow {
-			low, lowBefore, age = p.Used, low, 0
+			lowBefore = low
+			low = p.Used
+			age = 0
 		}
 		room := p.Limit - p.Limit/20 - p.Used
 		p.Full = room <= 0

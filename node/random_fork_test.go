@@ -87,7 +87,8 @@ func TestRandomModelsEqualReferenceInForks(t *testing.T) {
 		}
 	}
 	if met["forks"] < int(end-first)/4 {
-		t.Errorf("too few models have come to their fork: %v", met)
+		t.Errorf("too few models have come to their fork: %v, want at least %d forks",
+			met, (end-first)/4)
 	}
 }
 

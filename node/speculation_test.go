@@ -202,7 +202,9 @@ func TestAModelWithoutTheDeclarationOnlyLearnsWhetherSpeculationWouldPay(t *test
 				o := node.Options{Regions: 2, Workers: 2, Sync: lbts.Auto, ChooseRegions: chooses}
 				out := mustRun(t, loadProgram(t, c.end, c.setup), o)
 				if out.Speculation.Rounds > 0 || out.SpeculationWouldPay != c.pays {
-					t.Errorf("%s in %d regions: %+v; speculation would pay: %t", c.name, len(out.Regions), out.Speculation, out.SpeculationWouldPay)
+					t.Errorf("%s in %d regions: %+v; speculation would pay: %t, "+
+						"want no rounds and %t",
+						c.name, len(out.Regions), out.Speculation, out.SpeculationWouldPay, c.pays)
 				}
 			})
 		}
@@ -235,7 +237,9 @@ func TestTheRunChoosesItsSynchronization(t *testing.T) {
 			want := mustRun(t, loadProgram(t, end, c.setup), node.Options{Bins: o.Bins})
 			compareOutcomes(t, c.name, got, want)
 			if len(got.Regions) != c.regions || got.Speculation.Rounds > 0 != c.tried || got.Speculative != c.stays {
-				t.Errorf("%s: %d regions, %+v, speculative at the end: %t", c.name, len(got.Regions), got.Speculation, got.Speculative)
+				t.Errorf("%s: %d regions, %+v, speculative at the end: %t; "+
+					"want %d regions, any rounds: %t, at the end: %t",
+					c.name, len(got.Regions), got.Speculation, got.Speculative, c.regions, c.tried, c.stays)
 			}
 			bins := make([]uint64, o.Bins)
 			for _, r := range got.Regions {
@@ -256,7 +260,8 @@ func TestLargeRegionsSpeculate(t *testing.T) {
 	program := func() *sim.Program { return pholdWithLookahead(t, 13_000, sim.Microsecond, 6*sim.Second) }
 	got := mustRun(t, program(), node.Options{Regions: 2, Sync: lbts.Speculative})
 	if compareOutcomes(t, "PHOLD", got, mustRun(t, program(), node.Options{})); got.Speculation.Kept < got.Events/2 {
-		t.Errorf("%+v of %d events", got.Speculation, got.Events)
+		t.Errorf("got %+v for %d events, want at least half of them kept",
+			got.Speculation, got.Events)
 	}
 }
 

@@ -15,13 +15,14 @@ import (
 
 func (in *Input) isBlock() bool { return in.IDs != nil || in.Columns != nil }
 
-// listOf returns the values of a field that a block has in Values, if each row has its own.
+// listOf returns in.Values[field] if the input is a block and the value is a list, with an element
+// for each row.
 func (in *Input) listOf(field string) ([]any, bool) {
 	list, ok := in.Values[field].([]any)
 	return list, ok && in.isBlock()
 }
 
-// column is a field of a block whose rows have values of their own: in numbers, or else in list.
+// column is a field of a block that has a value for each row, in either numbers or list.
 type column struct {
 	index   int
 	numbers []float64
@@ -37,7 +38,8 @@ func (in *Input) columns(info *sim.InputInfo) (columns []column, err error) {
 		case packed && in.Values[f.Name] != nil:
 			return nil, fmt.Errorf("%s is given twice: as a column, and among the values", f.Name)
 		case n != len(in.IDs):
-			return nil, fmt.Errorf("%s has %d values for %d entities: give one for each, or a single value for all", f.Name, n, len(in.IDs))
+			return nil, fmt.Errorf("%s has %d values for %d entities: give one for each, or a single value for all",
+				f.Name, n, len(in.IDs))
 		default:
 			columns = append(columns, column{i, numbers, list})
 		}
@@ -55,19 +57,22 @@ func (c *column) value(p *sim.Program, f *sim.InputField, row int) (sim.InputVal
 	case f.Type == sim.DurationInput || f.Type == sim.TextInput || x != math.Trunc(x):
 		return valueOrDefault(p, f, x)
 	case math.Abs(x) > 1<<53:
-		return sim.InputValue{}, fmt.Errorf("%s: %g is too large to be exact as a float: give whole numbers", f.Name, x)
+		return sim.InputValue{}, fmt.Errorf("%s: %g is too large to be exact as a float: give whole numbers",
+			f.Name, x)
 	default:
 		return sim.InputValue{Whole: int64(x)}, nil
 	}
 }
 
-// pack checks the rows of a block, and gives them to out, whose Values are those that all share.
+// pack checks the rows of a block, and stores them in out. On entry, out.Values holds the values
+// that all rows share.
 func (in *Input) pack(p *sim.Program, info *sim.InputInfo, out *sim.Input) error {
 	columns, err := in.columns(info)
 	if err != nil {
 		return err
-	} else if in.Entity != "" || in.ID != 0 {
-		return errors.New("it has both a receiver and a list of them: give one of these")
+	}
+	if in.Entity != "" || in.ID != 0 {
+		return errors.New("it has both a receiver and a list of receivers: give only one")
 	}
 	values := out.Values
 	journal.SetRows(out, len(values), func(yield func(sim.EntityID, []sim.InputValue) bool) {
@@ -83,7 +88,7 @@ func (in *Input) pack(p *sim.Program, info *sim.InputInfo, out *sim.Input) error
 				err = in.inRow(row, err)
 				return
 			}
-			yield(id, values) // SetRows takes all
+			yield(id, values) // SetRows never stops early
 		}
 	})
 	if err != nil {
@@ -96,13 +101,14 @@ func (in *Input) inRow(row int, err error) error {
 	return fmt.Errorf("row %d, entity %d: %w", row, int64(in.IDs[row]), err)
 }
 
-// checkDistinct refuses an entity with two rows, of which a column could hold only one.
+// checkDistinct returns an error if an entity has more than one row.
 func (in *Input) checkDistinct() error {
 	ids := slices.Clone(in.IDs)
 	slices.Sort(ids)
 	for i := 1; i < len(ids); i++ {
 		if ids[i] == ids[i-1] {
-			return in.inRow(slices.Index(in.IDs, ids[i]), errors.New("a later row has that entity too: give each once"))
+			return in.inRow(slices.Index(in.IDs, ids[i]),
+				errors.New("a later row has that entity too: give each once"))
 		}
 	}
 	return nil
@@ -110,7 +116,9 @@ func (in *Input) checkDistinct() error {
 
 // CheckReceivers is CheckReceiver for all receivers of an input or a block. resolved is from
 // Resolve, and kindOf reports false for an entity that does not exist.
-func (in *Input) CheckReceivers(p *sim.Program, resolved *sim.Input, kindOf func(sim.EntityID) (uint16, bool)) error {
+func (in *Input) CheckReceivers(
+	p *sim.Program, resolved *sim.Input, kindOf func(sim.EntityID) (uint16, bool),
+) error {
 	if !in.isBlock() {
 		kind, exists := kindOf(resolved.Entity)
 		return in.CheckReceiver(p, kind, exists)
@@ -125,7 +133,7 @@ func (in *Input) CheckReceivers(p *sim.Program, resolved *sim.Input, kindOf func
 	return err
 }
 
-// rowsSize returns a bound of the size that the rows of a block have in a request.
+// rowsSize returns an upper bound on the size of a block's rows in a request.
 func (in *Input) rowsSize() int {
 	const word = 11 // 8 bytes in base64
 	size := word * len(in.IDs)

@@ -22,7 +22,7 @@ func TestBlockMeansItsSingleInputsAlsoAfterJSON(t *testing.T) {
 		Values:  values{"count": []any{int64(math.MaxInt64), nil, "-5"}, "note": "for all"}}
 	var sent Input
 	if text, err := json.Marshal(block.portable()); err != nil || json.Unmarshal(text, &sent) != nil {
-		t.Fatalf("%s: %v", text, err)
+		t.Fatalf("got %s and error %v, want JSON that decodes", text, err)
 	}
 	resolved, err := sent.Resolve(p, second)
 	i := 0
@@ -37,7 +37,7 @@ func TestBlockMeansItsSingleInputsAlsoAfterJSON(t *testing.T) {
 		i++
 	}
 	if err != nil || i != 3 {
-		t.Errorf("%d rows, %v", i, err)
+		t.Errorf("got %d rows and error %v, want 3 rows", i, err)
 	}
 }
 
@@ -79,7 +79,9 @@ func TestBlockTravelsAloneAndAsItWasSent(t *testing.T) {
 	c := joined(t, func(q Request) (*Reply, error) {
 		text, _ := json.Marshal(q)
 		if counts = append(counts, len(q.Inputs)); len(text) > gate.MaxBlock || len(counts) == 2 && q.Inputs[0].Columns["speed"][0] != 0 {
-			t.Errorf("request %d has %d bytes, or a later value", len(counts), len(text))
+			t.Errorf("request %d has %d bytes, or a later value; "+
+				"want at most %d bytes and the original value",
+				len(counts), len(text), gate.MaxBlock)
 		}
 		return arrived(q), nil
 	})
@@ -93,6 +95,8 @@ func TestBlockTravelsAloneAndAsItWasSent(t *testing.T) {
 	large.Columns["speed"][0] = 1
 	step := advance(t, c, 2*second)
 	if !reflect.DeepEqual(counts, []int{1, 1, 2}) || len(step.Refused) != 1 || !strings.Contains(step.Refused[0].Reason, "split the entities") {
-		t.Errorf("requests with %v inputs, and %d refusals", counts, len(step.Refused))
+		t.Errorf("requests with %v inputs, and %d refusals; "+
+			"want [1 1 2] and 1 refusal that suggests a split",
+			counts, len(step.Refused))
 	}
 }

@@ -240,8 +240,8 @@ func (c *Client) batch() (n int) {
 	return n
 }
 
-// sizeOf returns a bound of the size of an input, both in a request and in the journal. A block
-// that is not too large fills a request.
+// sizeOf returns an upper bound on the size of an input, both in a request and in the journal. A
+// block within the size limit counts as a full request.
 func (c *Client) sizeOf(in *Input) int {
 	bound := sim.Input{Participant: c.name, Name: in.Name, Values: []sim.InputValue{{Text: in.Receiver()}}}
 	for name, v := range in.Values {

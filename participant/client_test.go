@@ -61,14 +61,17 @@ func TestNoInputIsLostOrRenumbered(t *testing.T) {
 				number := q.Sequence + uint64(i)
 				resolved, err := in.Resolve(p, second)
 				if err != nil || resolved.Time != second || resolved.Values[1].Whole != int64(number) {
-					draw.Fatalf("input %d is %v, for %v: %v", number, in.Values["count"], in.Time, err)
+					draw.Fatalf("input %d is %v, for %v: %v; want its own number at 1s",
+						number, in.Values["count"], in.Time, err)
 				}
 				if seen[number], size = true, size+gate.SizeOf(&resolved); number%3 == 0 {
 					r.Refused = append(r.Refused, Refusal{number, "no"})
 				}
 			}
 			if size > gate.MaxChange || q.Until > 0 && len(seen) < total {
-				draw.Fatalf("a request of %d bytes goes to %v after %d of %d inputs", size, q.Until, len(seen), total)
+				draw.Fatalf("a request of %d bytes goes to %v after %d of %d inputs, "+
+					"want at most %d bytes, and no advance before the last input",
+					size, q.Until, len(seen), total, gate.MaxChange)
 			}
 			if failures > 0 && rapid.Bool().Draw(draw, "lost") {
 				failures--
@@ -112,7 +115,7 @@ func TestManyInputsGoInRequestsThatFitTheGate(t *testing.T) {
 		c.Send(steer(nil)) // the defaults make up most of its size
 	}
 	if advance(t, c, 2*second); sent != 4000 || requests < 2 || requests > 4 {
-		t.Errorf("%d inputs in %d requests", sent, requests)
+		t.Errorf("got %d inputs in %d requests, want 4000 in 2 to 4", sent, requests)
 	}
 }
 
@@ -130,7 +133,9 @@ func TestInputThatFitsNoRequestIsRefusedWithoutANumber(t *testing.T) {
 	}
 	refused, err := c.Leave(t.Context())
 	if err != nil || len(refused) != 4 || !strings.Contains(refused[0].Reason, "too large") || fmt.Sprint(sent) != "[5:1 6:2]" {
-		t.Errorf("sent %v, %d refused, %v", sent, len(refused), err)
+		t.Errorf("got %v sent, %d refused and error %v, "+
+			"want [5:1 6:2] and 4 refused, the first as too large",
+			sent, len(refused), err)
 	}
 }
 
@@ -169,10 +174,10 @@ func TestAdvanceToAsksUntilTheRunArrivesOrEnds(t *testing.T) {
 		return &Reply{Now: now, Bound: q.Until, Over: now == 6*second}, nil
 	})
 	if advance(t, c, 4*second); now != 4*second || c.Now() != now || c.Over() {
-		t.Errorf("the run is at %v, and the client at %v", now, c.Now())
+		t.Errorf("the run is at %v, and the client at %v; want both running at 4s", now, c.Now())
 	}
 	if advance(t, c, end); c.Now() != 6*second || !c.Over() {
-		t.Errorf("after an early end the client is at %v", c.Now())
+		t.Errorf("after an early end the client is at %v, want it over at 6s", c.Now())
 	}
 }
 
@@ -191,7 +196,7 @@ func TestRowsContinueWhereTheLastStepEnded(t *testing.T) {
 	}
 	advance(t, c, 2*second)
 	if step := advance(t, c, 3*second); step.Rows["track"].First != 5 || fmt.Sprint(asked) != "[{track 3} {track 5}]" {
-		t.Errorf("asked for %v", asked)
+		t.Errorf("asked for %v, want [{track 3} {track 5}] and rows from 5", asked)
 	}
 	gone = 1
 	_, err := c.AdvanceTo(t.Context(), 4*second, nil)
@@ -221,7 +226,7 @@ func TestRedoPassesOverRepeatsAndReportsDivergence(t *testing.T) {
 		}
 		step := advance(t, c, 2*second)
 		if got := fmt.Sprint(sent, " ", step.Diverged); got != x.want {
-			t.Errorf("%+v: got %s", x, got)
+			t.Errorf("%+v: got %s, want %s", x, got, x.want)
 		}
 		if c.Send(steer(nil)); advance(t, c, 3*second).Diverged || comparisons != 1 {
 			t.Errorf("%+v: the next step is compared too", x)
@@ -234,7 +239,8 @@ func TestShowSendsNoInputsAndHidesTheEnd(t *testing.T) {
 	c := joined(t, func(q Request) (*Reply, error) { got = q; return &Reply{Now: end, Over: true}, nil })
 	c.Send(steer(nil))
 	if err := c.Show(t.Context(), nil); err != nil || c.Over() || c.Now() != second || got.Federates == nil || len(got.Inputs) > 0 {
-		t.Errorf("%+v, %v; the client is at %v", got, err, c.Now())
+		t.Errorf("got request %+v, error %v and the client at %v, want only federates, at 1s",
+			got, err, c.Now())
 	}
 }
 
@@ -246,15 +252,19 @@ func TestAbridgedFederatesAreSmallValidAndStayAsTheyAre(t *testing.T) {
 		got := Abridge(slices.Repeat([]Federate{f}, n))
 		text, _ := json.Marshal(got)
 		if len(text) > 1<<20 || len(got) > maxShown+1 || (n > maxShown) != (got[len(got)-1].Name == "…") || len(got[0].WaitsFor) != min(len(f.WaitsFor), maxShownWait+1) {
-			t.Fatalf("%d of %d federates in %d bytes, the first %+v", len(got), n, len(text), got[0])
+			t.Fatalf("%d of %d federates in %d bytes, the first %+v; "+
+				"want a list abridged to %d and 1 MiB",
+				len(got), n, len(text), got[0], maxShown)
 		}
 		for _, s := range append(got[0].WaitsFor, got[0].Name, got[0].Request) {
 			if len(s) > maxShownText || !utf8.ValidString(s) {
-				t.Fatalf("the text %q is shown", s)
+				t.Fatalf("the text %q is shown, want valid UTF-8 of at most %d bytes",
+					s, maxShownText)
 			}
 		}
 		if again := Abridge(got); !reflect.DeepEqual(again, got) { // the client and the run both abridge
-			t.Fatalf("%d federates become %d", len(got), len(again))
+			t.Fatalf("%d federates become %d, want a second Abridge to change nothing",
+				len(got), len(again))
 		}
 	})
 }

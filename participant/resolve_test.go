@@ -153,7 +153,7 @@ func TestInputsLieFromTheBoundUntilBeforeTheEnd(t *testing.T) {
 		if got, err := in.Resolve(p, second); want != "" {
 			wantError(t, err, want)
 		} else if err != nil || got.Time != at {
-			t.Errorf("at %v: %+v, %v", at, got, err)
+			t.Errorf("at %v: got %+v and error %v, want that time", at, got, err)
 		}
 	}
 }
@@ -189,7 +189,7 @@ func TestNumberInJSONIsAnIDAndTextIsAName(t *testing.T) {
 func TestALargeWholeFloatIsAnID(t *testing.T) {
 	in := steer(values{"after": float64(1 << 20)})
 	if got, err := in.Resolve(carts(t), 0); err != nil || got.Values[5].Whole != 1<<20 {
-		t.Errorf("%+v, %v", got, err)
+		t.Errorf("got %+v and error %v, want 1<<20 as value 5", got, err)
 	}
 }
 
@@ -209,7 +209,8 @@ func TestInputsMeanTheSameAfterJSON(t *testing.T) {
 		}
 		want, refused := in.Resolve(p, 0)
 		if got, err := sent.Resolve(p, 0); !reflect.DeepEqual(got, want) || (err == nil) != (refused == nil) {
-			t.Fatalf("%s gives %+v, %v; without JSON %+v, %v", text, got, err, want, refused)
+			t.Fatalf("%s: got %+v and error %v, want %+v and %v, as without JSON",
+				text, got, err, want, refused)
 		}
 	})
 }
@@ -220,7 +221,9 @@ func TestDurationsKeepTheirUnit(t *testing.T) {
 		given := values{"for": d}
 		in := steer(given).portable()
 		if got, err := in.Resolve(p, 0); err != nil || got.Values[4].Whole != 1e9+1 || given["for"] != d {
-			t.Errorf("%T: %+v, %v; the caller's map holds %v", d, got, err, given)
+			t.Errorf("%T: got %+v, error %v and the caller's map %v, "+
+				"want 1e9+1 ns and an unchanged map",
+				d, got, err, given)
 		}
 	}
 }
@@ -232,10 +235,10 @@ func TestDescriptionListsWhatCanBeSentAndRead(t *testing.T) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	if q, err := d.Question([]string{"wall"}, []string{"height"}); err != nil || q.Kinds != 2 {
-		t.Errorf("one kind: %+v, %v", q, err)
+		t.Errorf("one kind: got %+v and error %v, want Kinds = 2", q, err)
 	}
 	if q, err := d.Question(nil, []string{"LOAD", "height"}); err != nil || q.Kinds != 3 {
-		t.Errorf("all kinds: %+v, %v", q, err)
+		t.Errorf("all kinds: got %+v and error %v, want Kinds = 3", q, err)
 	}
 	_, err := d.Question([]string{"wall"}, []string{"load"})
 	wantError(t, err, `unknown attribute "load"`)

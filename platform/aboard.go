@@ -144,7 +144,9 @@ func (p *Platform) follow(r *ride, stage rideStage, m sim.Motion) {
 	case m.Moving() && m.Stop > now:
 		next = m.Stop
 		if m.Start == 0 { // the engine would take that start for a forgotten one
-			m.From, m.Vel, m.Start = to, space.Velocity(m, now), now
+			m.Vel = space.Velocity(m, now)
+			m.From = to
+			m.Start = now
 		}
 	}
 	p.setMotion(m)

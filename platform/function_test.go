@@ -99,7 +99,7 @@ results: {share: percent(platforms.calf / 12)}
 		r.Expect(name, want, 2e-9)
 	}
 	if notes := fmt.Sprint(c.Load().Notes); !strings.Contains(notes, "speed: 10 m/s") {
-		t.Errorf("the notes are %s", notes)
+		t.Errorf("the notes are %s, want \"speed: 10 m/s\"", notes)
 	}
 }
 
@@ -154,7 +154,7 @@ func TestCallsThatDoubleAtEachLevelAreRefusedQuickly(t *testing.T) {
 func TestAFunctionThatFailsInTheRunNamesItsLine(t *testing.T) {
 	_, err := scenarioOf(t, computing("functions:\n  f(x): |\n    y = x - 1\n    return 1 / y", "observe(x, f(one))")).Try(node.Options{})
 	if !strings.Contains(fmt.Sprint(err), "s.yaml:6:14: division by zero") {
-		t.Error(err)
+		t.Errorf("got error %v, want a division by zero at s.yaml:6:14", err)
 	}
 }
 

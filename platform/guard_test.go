@@ -72,7 +72,7 @@ results: {share: 12 / params.boats if params.boats > 0 else -1, unguarded: 12 / 
 	r.Expect("x.sum", 12, 1e-9)
 	r.Expect("share", -1, 0)
 	if got := r.Results["unguarded"]; got != nil {
-		t.Errorf("a division by zero gives %v", got)
+		t.Errorf("a division by zero gives %v, want no value", got)
 	}
 }
 
@@ -95,11 +95,11 @@ func TestAnUnguardedConstantThatFailsIsRefused(t *testing.T) {
 func TestAFailureThatOnlyTheRunCanAvoidGetsAWarning(t *testing.T) {
 	avoided := guarded(t, 0, `{on: start, if: n > 0, do: x = 1 + 12 / params.boats}`)
 	if avoided.Run().Expect("out.sum", 0, 0); failureWarnings(avoided) != 1 {
-		t.Errorf("the warnings are %q", avoided.Load().Warnings)
+		t.Errorf("the warnings are %q, want one about a failure", avoided.Load().Warnings)
 	}
 	_, err := guarded(t, 0, `{on: start, if: n == 0, do: x = 1 + 12 / params.boats}`).Try(node.Options{Regions: 1, Workers: 1})
 	if err == nil || !strings.Contains(err.Error(), "s.yaml:7:52: division by zero") {
-		t.Error(err)
+		t.Errorf("got error %v, want a division by zero at s.yaml:7:52", err)
 	}
 }
 
@@ -115,7 +115,8 @@ func TestPeerGuardedRulesEqualPython(t *testing.T) {
 		Result         *float64
 	}
 	if err != nil || json.Unmarshal(out, &cases) != nil || len(cases) < int(end-first)/2 {
-		t.Fatalf("%d cases: %v", len(cases), err)
+		t.Fatalf("got %d cases and error %v, want at least %d cases",
+			len(cases), err, (end-first)/2)
 	}
 	near := func(got any, want float64) bool {
 		x, ok := got.(float64)

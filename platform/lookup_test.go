@@ -72,11 +72,11 @@ func TestMistakesInTablesAreNamed(t *testing.T) {
 	}
 	for call, want := range map[string]string{"strict(4 * one)": "strict has no value for 4:", "care(status)": `care has no value for ""`} {
 		if _, err := scenarioOf(t, computing(someTables, "observe(x, "+call+")"), tableFiles...).Try(node.Options{}); !strings.Contains(fmt.Sprint(err), want) {
-			t.Errorf("%s: %v", call, err)
+			t.Errorf("%s: got error %v, want %q", call, err, want)
 		}
 	}
 	if s := scenarioOf(t, computing("tables: {t: {rows: {1: 1}}}", "pass")).Load(); !strings.Contains(fmt.Sprint(s.Warnings), "tables.t: not used") {
-		t.Errorf("the warnings are %q", s.Warnings)
+		t.Errorf("the warnings are %q, want \"tables.t: not used\"", s.Warnings)
 	}
 }
 
@@ -85,7 +85,7 @@ func TestTimesOfDayInATableFollowTheStart(t *testing.T) {
 		c := scenarioOf(t, computing("start: 2024-03-01 06:00\ntables: {d: {repeat: 1 d, "+source+"}}",
 			"observe(x, d(now) + 10 * d(1 h) + 100 * d(14 h) + 1000 * d(23 h))"), "d.csv", "time,n\n5:00,1\n7:00 am,2\n20 h,3\n")
 		if c.Run().Expect("x.sum", 1321, 0); c.Load().Warnings != nil {
-			t.Errorf("the warnings are %q", c.Load().Warnings)
+			t.Errorf("the warnings are %q, want none", c.Load().Warnings)
 		}
 	}
 	for _, source := range []string{`rows: {"2024-03-01 06:00": 0, "2024-03-01 08:00": 4}`, "file: d.csv, columns: {time: time, n: number}"} {
@@ -168,14 +168,14 @@ func TestARateThatCannotBeDrawnIsRefused(t *testing.T) {
 		scenarioOf(t, fmt.Sprintf(text, rate)).Refused(want)
 	}
 	if _, err := scenarioOf(t, fmt.Sprintf(text, "n * 1/s")).Try(node.Options{}); !strings.Contains(fmt.Sprint(err), "rate: -1 1/s is out of range") {
-		t.Error(err)
+		t.Errorf("got error %v, want a rate of -1 that is out of range", err)
 	}
 }
 
 func TestAScenarioWithoutTheAddedSectionsKeepsItsHash(t *testing.T) {
 	const released = "6a422819f8abe6bed9a1fd3c2ee5732cddda604eddc0e1e2177f8063436fcbc8"
 	if got := fmt.Sprintf("%x", scenarioOf(t, "end: 1 s\ntemplates: {a: {}}\nplatforms: [{template: a}]").Load().Hash); got != released {
-		t.Errorf("the hash is %s", got)
+		t.Errorf("the hash is %s, want %s", got, released)
 	}
 }
 
@@ -187,7 +187,7 @@ func TestDaysOfTheWeekFollowTheCalendarOfTheStart(t *testing.T) {
 				fmt.Sprintf("f = %g h\nobserve(x, d(f - 1 s) + 10 * d(f) + 100 * d(f + 1 week + 30 h) + 1000 * d(f + 54 h))", hours)),
 				"d.csv", "day,n\nMonday,1\nFri 6:00 pm,2\nSun,3\n")
 			if c.Run().Expect("x.sum", 1321, 0); c.Load().Warnings != nil {
-				t.Errorf("the warnings are %q", c.Load().Warnings)
+				t.Errorf("the warnings are %q, want none", c.Load().Warnings)
 			}
 		}
 	}
@@ -209,7 +209,7 @@ func TestTimesThatATableWouldMisreadAreNamed(t *testing.T) {
 	} {
 		text := strings.Replace(computing("tables: {t: {"+source+"}}", "observe(x, t(now))"), "1 s", "2 d", 1)
 		if got := scenarioOf(t, text, "t.csv", "a,b\n0:00,2\n18:00,3\n").Load().Warnings; strings.Contains(fmt.Sprint(got), "repeat: 1 d") != warns {
-			t.Errorf("%s has the warnings %q", source, got)
+			t.Errorf("%s has the warnings %q, want a hint at repeat: %t", source, got, warns)
 		}
 	}
 }

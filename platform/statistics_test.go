@@ -83,12 +83,12 @@ func TestMistakesInLabelsQuantilesAndUnitsAreNamed(t *testing.T) {
 	}
 	warnings := scenarioOf(t, onStart(`count(x, label="high")`, `p: x.of("high"), q: x.of("hihg")`)).Load().Warnings
 	if len(warnings) != 1 || !strings.Contains(warnings[0], "hihg") {
-		t.Errorf("the warnings are %q", warnings)
+		t.Errorf("the warnings are %q, want one about \"hihg\"", warnings)
 	}
 	scenarioOf(t, onStart("for i in range(2000):\n  count(x, label=i % 1000)", "")).Run().Expect("x.of.999", 2, 0)
 	_, err := scenarioOf(t, onStart("for i in range(1001):\n  count(x, label=i)", "")).Try(node.Options{})
 	if err == nil || !strings.Contains(err.Error(), `label "1000" is one more`) {
-		t.Errorf("too many labels: %v", err)
+		t.Errorf("got error %v, want label \"1000\" refused as one too many", err)
 	}
 }
 
@@ -122,7 +122,7 @@ platforms: [{template: town}]
 `
 	names := scenarioOf(t, text).Run().Results["calls"].(map[string]any)["of"].(map[string]any)
 	if len(names) != 1000 {
-		t.Errorf("1000 platforms have %d names", len(names))
+		t.Errorf("1000 platforms have %d names, want 1000", len(names))
 	}
 	pattern := regexp.MustCompile(`^[b-z][b-z0-9]{8}[b-z]$`)
 	for name := range names {

@@ -58,10 +58,11 @@ e,d,2,no,72,,,,,,
 34 2000 144 1 0.5 false  0.15 [5]
 43 2000 100 1 0.5 false  0.15 [3]`
 	if strings.Join(got, "\n") != want || len(s.Warnings) > 0 || n != (*read)[1] {
-		t.Errorf("got\n%s\n%v", strings.Join(got, "\n"), s.Warnings)
+		t.Errorf("got\n%s\n%v\nwant no warnings, one shared network and\n%s",
+			strings.Join(got, "\n"), s.Warnings, want)
 	}
 	if notes := fmt.Sprint(s.Notes); strings.Count(notes, "roads: kept 6 links") != 1 || !strings.Contains(notes, "no way leads to 2 links") {
-		t.Error(notes)
+		t.Errorf("got notes %s, want one about 6 kept links and 2 unreachable links", notes)
 	}
 }
 
@@ -90,7 +91,7 @@ templates: {t: {parts: {a: {is: reader, file: v.osm}}, rules: [{on: start, do: "
 platforms: [{template: t, count: 100, in: park}]
 `, "v.osm", village).Run()
 	if r.Expect("away.max", 115, 20); len(roads.Spec.Edges) != 3 {
-		t.Errorf("the roads are %v", roads.Spec.Edges)
+		t.Errorf("the roads are %v, want 3 edges", roads.Spec.Edges)
 	}
 }
 

@@ -181,7 +181,7 @@ func TestMistakesWithListsAreNamed(t *testing.T) {
 		"q.remove(1 m)":                    `the value is not in the list q: test it with "in q" first`,
 	} {
 		if _, err := scenarioOf(t, withList(plain, fmt.Sprintf("do: %q", script))).Try(node.Options{}); !strings.Contains(fmt.Sprint(err), want) {
-			t.Errorf("%s: %v", script, err)
+			t.Errorf("%s: got error %v, want %q", script, err, want)
 		}
 	}
 }

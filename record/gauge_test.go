@@ -50,7 +50,9 @@ func TestLabeledGaugeAgainstEverySecond(t *testing.T) {
 				sum += v
 			}
 			if st.Min != slices.Min(held[i]) || st.Max != slices.Max(held[i]) || !near(st.Mean, sum/float64(seconds)) {
-				t.Fatalf("seed %d, series %d: min %g, mean %g and max %g of the levels %v", seed, i, st.Min, st.Mean, st.Max, held[i])
+				t.Fatalf("seed %d, series %d: got min %g, mean %g and max %g, "+
+					"want those of the levels %v",
+					seed, i, st.Min, st.Mean, st.Max, held[i])
 			}
 		}
 	}

@@ -64,13 +64,14 @@ s,k3,sample,m,1,9,9,,9,9,9
 		for cut := range len(obs) + 1 {
 			r, got := resumed(t, keyedProgram(firstEnd), keyedProgram(8*sim.Second), obs, cut, "series.labels.csv")
 			if one, all := r.Quantile(2, 0, 0.25), r.Quantile(2, -1, 0.75); got != want || one != 2 || all != 7 {
-				t.Errorf("after %d observations, the quantiles are %g and %g, and the file is\n%s", cut, one, all, got)
+				t.Errorf("after %d observations, the quantiles are %g and %g, and the file is\n%s\nwant 2, 7 and\n%s",
+					cut, one, all, got, want)
 			}
 		}
 	}
 	r, err := New(keyedProgram(8*sim.Second), Options{})
 	if err != nil || r.Observe(obs[:1]) != nil {
-		t.Fatal("the first observation is refused", err)
+		t.Fatalf("got error %v or a refusal, want the first observation accepted", err)
 	}
 	if peak := r.Peak(1); peak.Observe(obs[1:]) != nil || peak.Max != 10 {
 		t.Errorf("the peak of the gauge is %g, not 10", peak.Max)
@@ -92,7 +93,7 @@ func TestATableKeepsTheColumnsOfNamesThatItBeganWith(t *testing.T) {
 		false: "time_s,time_ns,entity,target\n0,0,1,2\n0,0,1,2\n",
 	} {
 		if _, got := resumed(t, program(named), program(true), []sim.Observation{row, row}, 1, "seen.csv"); got != want {
-			t.Errorf("the table is\n%sand not\n%s", got, want)
+			t.Errorf("got the table\n%swant\n%s", got, want)
 		}
 	}
 }

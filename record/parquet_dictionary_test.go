@@ -23,7 +23,7 @@ func TestDictionaryIndexesHaveTheBytesOfAVX2(t *testing.T) {
 			t.Fatal(err)
 		}
 		if back, err := parquet.RLEDictionary.DecodeInt32(nil, got); err != nil || !slices.Equal(back, indexes) {
-			t.Fatalf("%v is read back as %v: %v", indexes, back, err)
+			t.Fatalf("want %v read back, got %v and error %v", indexes, back, err)
 		}
 		if want, _ := parquet.RLEDictionary.EncodeInt32(nil, indexes); cpu.X86.HasAVX2 && !bytes.Equal(got, want) {
 			t.Fatalf("%v is encoded as %x, want %x", indexes, got, want)

@@ -41,6 +41,7 @@ func TestPlacesOutlastAResumeOrSaySinceWhenTheyCount(t *testing.T) {
 		}
 	}
 	if got, since := sample(false, 9000); len(got) != 1000 || since != 44 {
-		t.Errorf("from a state without places: %d since %v", len(got), since)
+		t.Errorf("from a state without places: got %d since %v, want 1000 since 44",
+			len(got), since)
 	}
 }

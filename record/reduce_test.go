@@ -158,7 +158,8 @@ func compareReduced(t *testing.T, o Options, extra func(*sim.Context, *countingS
 	_, err := node.Run(t.Context(), periods.prog, node.Options{Regions: 1, Sink: periods})
 	check("periods", periods.Recorder, errors.Join(err, periods.endPeriod()))
 	if o.Rebin && periods.reduced > 0 || !o.Rebin && periods.reduced < 4000 {
-		t.Errorf("%d increments are reduced", periods.reduced)
+		t.Errorf("%d increments are reduced, want none with Rebin, and otherwise at least 4000",
+			periods.reduced)
 	}
 	for _, sync := range []lbts.Sync{lbts.Conservative, lbts.Speculative} {
 		r := start()
@@ -195,6 +196,7 @@ func TestLeastRanksLeaveThePlacesAsTheyAre(t *testing.T) {
 		return positions
 	}
 	if got, want := sample(6), sample(1); !slices.Equal(got, want) || len(want) < 500 {
-		t.Errorf("%d places differ from the %d of one region", len(got), len(want))
+		t.Errorf("got %d places, want the same %d as in one region, and at least 500",
+			len(got), len(want))
 	}
 }

@@ -40,7 +40,7 @@ func TestWorkersDoNotChangeTheFiles(t *testing.T) {
 		}
 		r.SetWorkers(t.Context(), 3)
 		if err := r.Observe(obs); !errors.As(err, new(*ObservationError)) {
-			t.Fatalf("error %v", err)
+			t.Fatalf("got error %v, want an ObservationError", err)
 		}
 		if err := r.Finish(n); err != nil {
 			t.Fatal(err)
@@ -97,6 +97,7 @@ func TestParquetByColumnsEqualsTheLibraryByRows(t *testing.T) {
 		return err
 	})
 	if !bytes.Equal(got, want) {
-		t.Errorf("the files differ: %d and %d bytes", len(got), len(want))
+		t.Errorf("got a file of %d bytes that differs from the wanted one of %d",
+			len(got), len(want))
 	}
 }

@@ -15,9 +15,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A fork takes its states and events from the checkpoint, so whatever a parameter does in setup and
-// in start handlers is lost. A Go model does not tell where it reads a parameter. So it is set up
-// and started with the old and the new values, and the two beginnings are compared.
+// A fork takes its states and events from the checkpoint, so a changed parameter has no effect
+// through setup or start handlers. A Go model does not declare where it reads a parameter. To find
+// out, the model is set up and started with both the old and the new values, and the two beginnings
+// are compared.
 
 // original is the program of the run that took a checkpoint. It is safe for concurrent use.
 type original struct {
@@ -26,7 +27,7 @@ type original struct {
 	// at is the time of the checkpoint.
 	at        sim.Time
 	beginning func() (*node.Beginning, error)
-	// plans holds a func() (sim.ForkPlan, error) by the hash of the changed values.
+	// plans maps the hash of the changed values to a func() (sim.ForkPlan, error).
 	plans sync.Map
 }
 
@@ -53,7 +54,8 @@ func (o *original) admit(p *sim.Program) error {
 	p.Warnings = append(p.Warnings, plan.Warnings...)
 	if hooks.Planner == nil && len(hooks.Handlers) == 0 && p.Steps.Every == 0 && o.at > 0 {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("all forks share the waits that are under way at %v, and spread too "+
-			"little if those are random: model %s has no handler of sim.OnFork to draw them anew", o.at, p.Model.Name))
+			"little if those are random: model %s has no handler of sim.OnFork to draw them anew",
+			o.at, p.Model.Name))
 	}
 	return nil
 }
@@ -87,7 +89,8 @@ func (o *original) planChanges(changes []change) (sim.ForkPlan, error) {
 		}
 	}
 	if err := o.compareShapes(changes); err != nil {
-		return plan, fmt.Errorf("a fork cannot change %s: %w", blame(changes, o.compareShapes, err), err)
+		return plan, fmt.Errorf("a fork cannot change %s: %w",
+			blame(changes, o.compareShapes, err), err)
 	}
 	if len(undeclared) == 0 {
 		return plan, nil
@@ -113,12 +116,13 @@ const declareHelp = `a model that applies the change says so with the tag fork:"
 
 // What a change does to the beginning of a run.
 var (
-	errStates    = errors.New("the value shapes the initial states, and a fork has those of its checkpoint")
-	errEvents    = errors.New("the value shapes the first events, and a fork has those of its checkpoint")
+	errStates    = errors.New("the value shapes the initial states, but a fork takes them from its checkpoint")
+	errEvents    = errors.New("the value shapes the first events, but a fork takes them from its checkpoint")
 	errPastTimes = errors.New("the value sets the times of events before the checkpoint")
 )
 
-// blame names the changes that each make compare fail with err or, if none does alone, all of them.
+// blame names each change that makes compare fail with err on its own. If no single change does, it
+// names all changes.
 func blame(changes []change, compare func([]change) error, err error) string {
 	var guilty []change
 	for i := 0; i < len(changes) && len(changes) > 1; i++ {
@@ -180,7 +184,7 @@ func (o *original) compareBeginnings(changes []change) error {
 	return nil
 }
 
-// withoutPastTimes counts the events of b as if all before a time were at time 0.
+// withoutPastTimes counts the events of b, treating every event before now as if it were at time 0.
 func withoutPastTimes(b *node.Beginning, now sim.Time) map[sim.InitialEvent]int {
 	counts := make(map[sim.InitialEvent]int, len(b.Events))
 	for e, n := range b.Events {
@@ -237,7 +241,8 @@ func contentOf(param reflect.Value) any {
 	if !ok || table.Source() == nil {
 		return param.Interface()
 	}
-	hash, row := sha256.New(), reflect.New(table.RowType())
+	hash := sha256.New()
+	row := reflect.New(table.RowType())
 	err := table.Source().Each(row.Interface(), func() bool {
 		fmt.Fprintf(hash, "%#v", row.Elem())
 		return true
@@ -255,13 +260,14 @@ func (c change) check(at sim.Time) error {
 	}
 	if c.field.Tag.Get("time") == "point" && c.was.CanInt() {
 		if first := sim.Time(min(c.was.Int(), c.now.Int())); first < at {
-			return fmt.Errorf("the time %v has passed: keep the value, or choose an earlier checkpoint", first)
+			return fmt.Errorf("the time %v has passed: keep the value, or choose an earlier checkpoint",
+				first)
 		}
 	}
 	return nil
 }
 
-// undeclared returns the change without what is tagged fork:"yes", and whether anything is left.
+// undeclared returns the part of the change that is not tagged fork:"yes", and whether any is left.
 func (c change) undeclared() (rest change, some bool) {
 	if c.field.Tag.Get("fork") == "yes" {
 		return c, false

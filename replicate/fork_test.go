@@ -183,7 +183,9 @@ func TestForksKeepWaitsWithMemory(t *testing.T) {
 		fork, err := s.fork(s.snapshot(sim.Second))
 		check(t, err)
 		if want := faults(run(t, s.setup(), replicate.Options{Seed: 1}).Result); faults(fork) != want || want <= 1 {
-			t.Errorf("%s: the fault comes after %g s in a fork, and %g s in its run", trigger, faults(fork), want)
+			t.Errorf("%s: the fault comes after %g s in a fork, and %g s in its run; "+
+				"want the same time, above 1 s",
+				trigger, faults(fork), want)
 		}
 	}
 }

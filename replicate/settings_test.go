@@ -120,7 +120,8 @@ func (c partCase) try(t *testing.T) {
 				delete(want.Series, gauge)
 			}
 			if fmt.Sprint(got.Series) != fmt.Sprint(want.Series) {
-				t.Errorf("got %s, and with the value from the start %s", got.Results, want.Results)
+				t.Errorf("got %s, want %s, as with the value from the start",
+					got.Results, want.Results)
 			}
 			if fmt.Sprint(want.Series) == fmt.Sprint(unchanged.Series) {
 				t.Errorf("the scenario does not show the change: %s", want.Results)

@@ -26,7 +26,7 @@ type Snapshot struct {
 	seed uint64
 	// sent holds the inputs that its participants had sent, in order.
 	sent []sim.Input
-	// gone describes the earlier ones, if the run's journal had rolled over.
+	// gone describes the inputs that the run's journal had forgotten in a roll-over.
 	gone sim.ForgottenInputs
 
 	// A checkpoint does not describe its program, so the original program is set up once, when the

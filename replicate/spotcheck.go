@@ -15,8 +15,11 @@ import (
 )
 
 // PackChecked is Pack for forks with this program's models. If another executable has written the
-// checkpoint, it makes the spot check of a resume, and returns a usage error or a note for the user.
-func PackChecked(ctx context.Context, dirOrArchive string, number uint64, models []sim.Model) (data []byte, note string, err error) {
+// checkpoint, it makes the spot check of a resume, and returns a usage error or a note for the
+// user.
+func PackChecked(
+	ctx context.Context, dirOrArchive string, number uint64, models []sim.Model,
+) (data []byte, note string, err error) {
 	image, err := saved.ReadImage(ctx, dirOrArchive, number)
 	if err != nil {
 		return nil, "", err

@@ -20,7 +20,8 @@ func TestBareCellsRoundLikeExactOnes(t *testing.T) {
 		quick, f1 := f.parse(number, true)
 		slow, f2 := f.parse(number+" m", true)
 		if f1 != nil || f2 != nil || quick.Float() != slow.Float() {
-			t.Fatalf("%s: %v %v, %v %v", number, quick, f1, slow, f2)
+			t.Fatalf("%s: got %v (flaw %v) by the fast path, want %v (flaw %v)",
+				number, quick, f1, slow, f2)
 		}
 	})
 }
@@ -31,7 +32,7 @@ func TestDurationsRoundTrip(t *testing.T) {
 		d := sim.Duration(rapid.Int64Range(0, math.MaxInt64-1).Draw(t, "d"))
 		v, fault := f.parse(d.String(), false)
 		if fault != nil || v.Interface() != d {
-			t.Fatalf("%v: got %v, %v", d, v, fault)
+			t.Fatalf("want %v, got %v and flaw %v", d, v, fault)
 		}
 	})
 }
@@ -55,11 +56,11 @@ func FuzzField(f *testing.F) {
 				v, fault := field.parse(text, bare)
 				switch {
 				case fault != nil && (fault.Text == "" || len(fault.Text)+len(fault.Help) > 1000):
-					t.Errorf("%s: fault %q", field.name, fault)
+					t.Errorf("%s: got flaw %q, want a text of 1 to 1000 bytes", field.name, fault)
 				case fault == nil && field.kind == floatField && (math.IsNaN(v.Float()) || math.IsInf(v.Float(), 0)):
-					t.Errorf("%s: %q gives %v", field.name, text, v)
+					t.Errorf("%s: %q gives %v, want a finite number", field.name, text, v)
 				case fault == nil && field.kind == durationField && v.Int() < 0:
-					t.Errorf("%s: %q gives %v", field.name, text, v)
+					t.Errorf("%s: %q gives %v, want no negative duration", field.name, text, v)
 				}
 			}
 		}

@@ -159,7 +159,9 @@ func (v *rivals) mayEnd(ctx context.Context, n *Node, job *control.Job) (bool, e
 // watch looks at the heartbeats until the node stops.
 func (v *rivals) watch(n *Node) {
 	var looked time.Time
-	for led, failing, tick := false, false, time.Tick(rankTick); ; {
+	var led, failing bool
+	tick := time.Tick(rankTick)
+	for {
 		leader, _ := n.cluster.Leader()
 		job, every := rankJob(n.machine.state.Load()), v.every
 		leads := job != nil && leader == n.Name()

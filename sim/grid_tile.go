@@ -149,7 +149,10 @@ func (t *gridTile[A]) show(i uint16, id EntityID, v A) {
 // collect appends the occupants of a cell, which has index i, that are of the given kinds and are
 // not self. The cell must be occupied.
 func (t *gridTile[A]) collect(list []Occupant[A], i uint16, cell Cell, kinds KindSet, self EntityID) []Occupant[A] {
-	for tag, v, l := t.tags[i], t.values[i], &t.links[i]; ; {
+	tag := t.tags[i]
+	v := t.values[i]
+	l := &t.links[i]
+	for {
 		if kinds>>(tag%maxKinds)&1 != 0 && l.id != self {
 			list = append(list, Occupant[A]{l.id, cell, uint16(tag % maxKinds), v})
 		}

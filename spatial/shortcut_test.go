@@ -46,6 +46,6 @@ func TestNearPassingEqualsAFilteredNearWhileTheFewChange(t *testing.T) {
 		sc.Release()
 	}
 	if shortlisted < 500 {
-		t.Errorf("a shortlist has answered only %d queries", shortlisted)
+		t.Errorf("a shortlist has answered only %d queries, want at least 500", shortlisted)
 	}
 }

@@ -83,7 +83,7 @@ func logOfOnePlus(x float64) float64 {
 	return fp.Log(sum) + (x-(sum-1))/sum
 }
 
-// polynomial takes the coefficient of the highest power first.
+// polynomial evaluates a polynomial whose coefficients start with the highest power.
 func polynomial(x float64, coefficients ...float64) (y float64) {
 	for _, c := range coefficients {
 		y = fp.Unfused(y*x) + c

@@ -11,7 +11,7 @@ import (
 
 func (r Row) build() spotcheck.Build { return spotcheck.Build{Hash: r.Build, Commit: r.Commit} }
 
-// ofThisBuild returns the row as one that this executable has computed.
+// ofThisBuild returns the row, marked as computed by this executable.
 func (r Row) ofThisBuild() Row {
 	this := spotcheck.ThisBuild()
 	r.Build = this.Hash
@@ -19,7 +19,7 @@ func (r Row) ofThisBuild() Row {
 	return r
 }
 
-// addBuilds appends the builds that have computed a row to a list, unless it has them.
+// addBuilds appends the builds that have computed the row to list, without duplicates.
 func (r Row) addBuilds(list []spotcheck.Build) []spotcheck.Build {
 	for _, b := range append([]spotcheck.Build{r.build()}, r.combined...) {
 		if !slices.Contains(list, b) {
@@ -40,8 +40,8 @@ func (s *Sweep) sameResults(was, now Row) bool {
 }
 
 // CheckRepetition compares a successful run with its repetition by another executable. It returns a
-// usage error if that executable must add no rows to the sweep, and any other error if the
-// repetition has shown nothing. A run from before a correction of the model may differ.
+// usage error if that executable must not add rows to the sweep, and another error if the
+// repetition was inconclusive. A run from before a correction of the model may differ.
 func (s *Sweep) CheckRepetition(was, now Row) error {
 	run := fmt.Sprintf("replication %d of point %d", was.Replication, was.Point)
 	switch {

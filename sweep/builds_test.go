@@ -23,7 +23,8 @@ func TestRepetitionDecidesWhetherABuildMayAddRows(t *testing.T) {
 		now := row()
 		c.change(&now)
 		if err := new(Sweep).CheckRepetition(row(), now); (err == nil) != c.accepted || usage.Is(err) != c.refused {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: got error %v, want accepted: %t, usage error: %t",
+				name, err, c.accepted, c.refused)
 		}
 	}
 }
@@ -31,6 +32,6 @@ func TestRepetitionDecidesWhetherABuildMayAddRows(t *testing.T) {
 func TestCombinedRowKeepsAllItsBuilds(t *testing.T) {
 	row := Row{Build: "a"}.combine(Row{Build: "b"}).combine(Row{Build: "b"})
 	if builds := row.addBuilds(nil); len(builds) != 2 {
-		t.Errorf("builds %v", builds)
+		t.Errorf("got builds %v, want 2", builds)
 	}
 }

@@ -132,7 +132,10 @@ func (c *crew) watch(ctx context.Context) (lost *Part, err error) {
 	}
 	defer func() { endBeat(!errors.As(err, new(*StoreError)) || ctx.Err() != nil) }()
 	var saidAt time.Time
-	for began, said, wasEmpty := time.Now(), 0, false; ; {
+	began := time.Now()
+	said := 0
+	wasEmpty := false
+	for {
 		if err := c.look(ctx); err != nil {
 			return nil, err
 		}

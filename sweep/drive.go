@@ -53,7 +53,8 @@ type Drive struct {
 	// earlier, unless nil, finds runs that other designs have stored.
 	earlier func(ctx context.Context, point int, replications []int) (map[int]Row, error)
 	course  fitCourse
-	// agrees is set once this executable has repeated a run of each other one, with the same results.
+	// agrees is set once this executable has repeated a run of every other executable, with the
+	// same results.
 	agrees bool
 
 	mu sync.Mutex

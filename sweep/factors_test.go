@@ -120,7 +120,7 @@ func TestMorrisScalesByTheStepItTook(t *testing.T) {
 			t.Errorf("%s: mu %v, mu* %v, sigma %v, want %v", c.vary, e.Mu, e.MuStar, *e.Sigma, c.want)
 		}
 		if mentions(t, got.Warnings, c.warning); len(got.Warnings) != min(len(c.warning), 1) {
-			t.Errorf("%s: warnings %q", c.vary, got.Warnings)
+			t.Errorf("%s: got warnings %q, want only %q", c.vary, got.Warnings, c.warning)
 		}
 	}
 }
@@ -129,11 +129,11 @@ func TestMorrisTakesAChangeOfTextAsItIs(t *testing.T) {
 	s := typedSweep(t, 1, "design: morris, points: 12, vary: {params.text.0: [a, b, c]}")
 	e := ranked(t, s, func(x []float64) float64 { return 5 * math.Floor(x[0]/2) }).Sensitivity[0].Effects[0]
 	if e.MuStar.Mean != 5 || *e.Sigma != 0 {
-		t.Errorf("mu* %v, sigma %v", e.MuStar, *e.Sigma)
+		t.Errorf("got mu* %v and sigma %v, want 5 and 0", e.MuStar, *e.Sigma)
 	}
 	mentions(t, s.Template.Warnings, `of these 3 values, design morris compares only "a" with "c", and "b" with "c"`)
 	if got := (Estimate{Mean: 60.00000000003, Interval: [2]Number{60.00000000002, 60.00000000004}}).String(); got != "60" {
-		t.Errorf("rounding errors are shown: %s", got)
+		t.Errorf("got %s, want 60, without rounding errors", got)
 	}
 	s = typedSweep(t, 1, "design: morris, points: 12, vary: {params.text.0: [a, b, c, d, e]}")
 	mentions(t, s.Template.Warnings, `of these 5 values, design morris compares only "a" with "d", and "b" with "e"`)
@@ -144,7 +144,7 @@ func TestLinkedFactorsTakeOneStep(t *testing.T) {
 		"vary: {params.real.0: [1, 2, 3], params.real.1: [30, 20, 10]}")
 	e := ranked(t, s, func(x []float64) float64 { return x[0] + x[1] }).Sensitivity[0].Effects[0]
 	if e.Mu.Mean != -18 || *e.Sigma != 0 {
-		t.Errorf("mu %v, sigma %v", e.Mu, *e.Sigma)
+		t.Errorf("got mu %v and sigma %v, want -18 and 0", e.Mu, *e.Sigma)
 	}
 }
 
@@ -153,14 +153,14 @@ func TestLeadIsClearOnlyOverAllOthers(t *testing.T) {
 	for slope, want := range map[float64]string{12: "clear", 10: "not certain"} {
 		row := ranked(t, s, func(x []float64) float64 { return 10*x[0] + slope*x[1] }).Sensitivity[0].leaders()
 		if row[5] != want || slope == 12 && row[1] != "real.1" {
-			t.Errorf("slope %v: %q", slope, row)
+			t.Errorf("slope %v: got row %q, want %q in column 5", slope, row, want)
 		}
 	}
 	effect := func(low, high Number) Effect {
 		return Effect{Total: &Estimate{Mean: (low + high) / 2, Interval: [2]Number{low, high}}}
 	}
 	if row := (Sensitivity{Effects: []Effect{effect(8, 9), effect(6, 7), effect(0, 10)}}).leaders(); row[5] != "not certain" {
-		t.Errorf("the third may lead: %q", row)
+		t.Errorf("got row %q, want \"not certain\", since the third may lead", row)
 	}
 }
 
@@ -168,7 +168,7 @@ func TestFitWarningsFollowTheValuesOfWholeNumbers(t *testing.T) {
 	s := typedSweep(t, 1, "fit: {minimize: y, starts: 4}, vary: {params.whole.0: {from: 1, to: 3}, params.real.0: {from: 0, to: 1}}")
 	got := driven(t, s, func(x []float64) float64 { return x[0] + math.Pow(x[1]-0.4, 2) })
 	if mentions(t, got.Warnings, "the best params.whole.0 is at an end"); len(got.Warnings) != 1 {
-		t.Errorf("the searches agree, but: %q", got.Warnings)
+		t.Errorf("got warnings %q, want only 1, since the searches agree", got.Warnings)
 	}
 }
 
@@ -201,6 +201,6 @@ sweep: {replications: 1, on_error: skip, outputs: [share, good]}
 	}
 	// Runs that all fail do not tell which outputs are booleans.
 	if got := types("[-1]"); got != strings.Replace(want, "boolean good", "double good", 1) {
-		t.Errorf("all runs failed: %s", got)
+		t.Errorf("all runs failed: got %s, want %s with good as a double", got, want)
 	}
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/simnode/simnode/fp"
 )
 
-// simplex is the state of the method of Nelder and Mead, with the coefficients of Gao and Han (2012).
-// A stored fit continues only if its points are tried again to the last bit, so the order of the
-// arithmetic must stay.
+// simplex is the state of the method of Nelder and Mead, with the coefficients of Gao and Han
+// (2012). A stored fit can continue only if exactly the same points are computed again, so the
+// order of the arithmetic must not change.
 type simplex struct {
 	// vertices is sorted by loss, and centre is the mean of all but the last.
 	vertices []vertex
@@ -24,7 +24,8 @@ type vertex struct {
 
 // newSimplex tries start, and a point at the distance size from start along each axis.
 func newSimplex(start []float64, size float64, try func([]float64) vertex) *simplex {
-	x, first := &simplex{try: try}, try(start)
+	x := &simplex{try: try}
+	first := try(start)
 	for axis := range start {
 		at := slices.Clone(start)
 		at[axis] += size
@@ -59,10 +60,14 @@ func (x *simplex) along(from, to []float64, share float64) vertex {
 // better point, the simplex shrinks towards the best vertex.
 func (x *simplex) step() {
 	n := len(x.centre)
-	best, worst, dims := x.vertices[0], x.vertices[n], float64(max(n, 2))
-	contraction, improves := 0.75-1/(2*dims), true
-	next := x.along(x.centre, worst.at, -1)
-	switch reflected := next; {
+	best := x.vertices[0]
+	worst := x.vertices[n]
+	dims := float64(max(n, 2))
+	contraction := 0.75 - 1/(2*dims)
+	improves := true
+	reflected := x.along(x.centre, worst.at, -1)
+	next := reflected
+	switch {
 	case reflected.loss < best.loss:
 		if expanded := x.along(x.centre, worst.at, -(1 + 2/dims)); expanded.loss < reflected.loss {
 			next = expanded
@@ -84,7 +89,9 @@ func (x *simplex) step() {
 	}
 	place := slices.IndexFunc(x.vertices, func(v vertex) bool { return v.loss >= next.loss })
 	x.vertices = slices.Insert(x.vertices[:n], place, next)
-	for axis, share := 0, 1/float64(n); axis < n; axis++ {
-		x.centre[axis] = x.centre[axis] - fp.Unfused(share*x.vertices[n].at[axis]) + fp.Unfused(share*next.at[axis])
+	share := 1 / float64(n)
+	for axis := range n {
+		x.centre[axis] -= fp.Unfused(share * x.vertices[n].at[axis])
+		x.centre[axis] += fp.Unfused(share * next.at[axis])
 	}
 }

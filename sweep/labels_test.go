@@ -34,20 +34,22 @@ sweep: {replications: 12, vary: {params.heads: [0, 0.5]}`+more+"}\n"), 0o600))
 	}
 	all := sweep("")
 	if slices.ContainsFunc(all.Outputs, func(name string) bool { return strings.Contains(name, "any") }) {
-		t.Errorf("the outputs are %q", all.Outputs)
+		t.Errorf("the outputs are %q, want none with \"any\"", all.Outputs)
 	}
 	for i, p := range all.Points {
 		heads, tails, height := p.Outputs["throws.of.a.head"], p.Outputs["height.of.tail.count"], p.Outputs["height.of.a.head.mean"]
 		if heads.N != 12 || tails.N != 12 || math.Abs(float64(heads.Mean+tails.Mean)-1) > 1e-12 || (heads.Mean > 0) != (i == 1) ||
 			height.N != int(math.Round(12*float64(heads.Mean))) {
-			t.Errorf("point %d has heads %v, tails %v and heights %v", i, heads.Estimate, tails.Estimate, height.Estimate)
+			t.Errorf("point %d has heads %v, tails %v and heights %v; "+
+				"want 12 throws, heads only at point 1, and a height for each head",
+				i, heads.Estimate, tails.Estimate, height.Estimate)
 		}
 	}
 	if got := all.withUnit("height.of.a.head.mean") + all.withUnit("height.of.tail.count"); got != "height.of.a.head.mean (m)height.of.tail.count" {
-		t.Errorf("the names with units are %q", got)
+		t.Errorf("the names with units are %q, want (m) on the mean and no unit on the count", got)
 	}
 	if edge := sweep(", outputs: [throws.of.edge]").Points[1].Outputs["throws.of.edge"]; edge.N != 12 || edge.Mean != 0 {
-		t.Errorf("a label that never occurs has %v", edge.Estimate)
+		t.Errorf("a label that never occurs has %v, want 12 values of 0", edge.Estimate)
 	}
 }
 
@@ -66,6 +68,8 @@ sweep: {replications: 2, vary: {params.n: [0, 1]}}`), 0o600))
 	result, _ := ran(t, s, Options{Workers: 1})
 	if !slices.Equal(result.Shown[:3], []string{"top", "number", "height.count"}) || !slices.IsSorted(result.Outputs) ||
 		len(result.Warnings) != 1 || !strings.HasPrefix(result.Warnings[0], "top is NaN or missing in 2 of 4") {
-		t.Errorf("the outputs are %q, and the warnings %q", result.Outputs, result.Warnings)
+		t.Errorf("the outputs are %q, and the warnings %q; "+
+			"want sorted outputs, top shown first, and 1 warning about top",
+			result.Outputs, result.Warnings)
 	}
 }

@@ -11,12 +11,14 @@ import (
 	"github.com/simnode/simnode/stats"
 )
 
-// morrisSteps returns, by axis and path, the step from the lower level to the higher, as a multiple
-// of two thirds of the range. Rounding and lists make a step other than 1, and even 0 or negative.
-// Linked factors have the longest of their steps, and the direction of the first.
+// morrisSteps returns the step from the lower level to the higher, indexed by axis and path. The
+// unit is two thirds of the range, so a step is normally 1. With rounding or a list of values it
+// can differ, and even be 0 or negative. Linked factors share the longest of their steps, with the
+// direction of the first factor.
 func (s *Sweep) morrisSteps() [][]float64 {
 	t, axes := s.Template, s.block-1
-	steps, spans := make([][]float64, axes), t.Spans()
+	steps := make([][]float64, axes)
+	spans := t.Spans()
 	for axis := range steps {
 		steps[axis] = make([]float64, t.Points/s.block)
 	}
@@ -27,7 +29,8 @@ func (s *Sweep) morrisSteps() [][]float64 {
 			if design.Morris(t.Seed, axes, path*s.block, span.Axis) > 0.5 {
 				from, to = to, from
 			}
-			step, longest := morrisStep(t.Factors[k], span, from, to), &steps[span.Axis][path]
+			step := morrisStep(t.Factors[k], span, from, to)
+			longest := &steps[span.Axis][path]
 			*longest = math.Copysign(max(math.Abs(*longest), math.Abs(step)), cmp.Or(*longest, step))
 		}
 	}
@@ -50,9 +53,12 @@ func morrisStep(f scenario.Factor, span scenario.Span, from, to scenario.Value) 
 	return 1 // The values of a continuous range are off only by their rounding to 12 digits.
 }
 
-// morrisEffects sums up the effects along an axis, and their sizes. values has the output along the
-// paths with the given numbers. A path that does not move says nothing, unless no path moves.
-func (w *sensitivityWriter) morrisEffects(values [][]float64, paths []int, axis int) (signed, size stats.Moments) {
+// morrisEffects returns the moments of the effects along an axis, and of their absolute values.
+// values[i] holds the output along path paths[i]. A path whose step is 0 is skipped, unless all
+// steps are 0.
+func (w *sensitivityWriter) morrisEffects(
+	values [][]float64, paths []int, axis int,
+) (signed, size stats.Moments) {
 	still := isStill(w.steps[axis])
 	for i, path := range paths {
 		if step := w.steps[axis][path]; step != 0 || still {

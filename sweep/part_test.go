@@ -10,7 +10,7 @@ func TestPartsCountFromZeroOrOne(t *testing.T) {
 	}
 	for _, text := range []string{"4/3", "-1/3", "0/0", "1/100001", "1", "a/3", ""} {
 		if got, err := ParsePart(text); err == nil {
-			t.Errorf("%q gives %+v", text, got)
+			t.Errorf("%q gives %+v, want an error", text, got)
 		}
 	}
 }

@@ -106,7 +106,10 @@ func (p *Pool) replicate(ctx context.Context, w **process, task Row) (r reply, e
 	if earlier == guilty {
 		return reply{Row: task.tooLarge()}, nil
 	}
-	for retries, kills, alone := p.sweep.Retries, maxKillRetries, earlier == suspected; ; {
+	retries := p.sweep.Retries
+	kills := maxKillRetries
+	alone := earlier == suspected
+	for {
 		var dead *process
 		if r, dead, err = p.attempt(ctx, w, task, alone); err != nil && dead == nil {
 			return r, err

@@ -83,7 +83,7 @@ func (r Row) output(name string) any {
 	return r.Outputs[key]
 }
 
-// complete adds the named outputs that are about a label which has not occurred in the run.
+// complete adds the named outputs whose labels never occurred in the run.
 func (r Row) complete(names []string) {
 	for _, name := range names {
 		if key, found := resultpath.Find(r.Outputs, name); found && key != name {

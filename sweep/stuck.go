@@ -33,7 +33,7 @@ func (o *workerOutput) send(message any) error {
 }
 
 // watchModel writes notes about the runs that the calling goroutine makes with ctx, until end is
-// called. It ignores errors, which the next reply meets too.
+// called. It ignores write errors, since writing the next reply will fail too.
 func (o *workerOutput) watchModel() (ctx context.Context, end func()) {
 	watch := stuck.NewWatch()
 	watch.Eager = true
@@ -59,11 +59,13 @@ func (w *process) takeNote(line []byte, task Row) {
 	}
 	w.stuck = note.Stuck
 	if note.Warn {
-		w.notify(fmt.Sprintf("warning: in replication %d of point %d, %s", task.Replication, task.Point, note.Stuck))
+		w.notify(fmt.Sprintf("warning: in replication %d of point %d, %s",
+			task.Replication, task.Point, note.Stuck))
 	}
 }
 
-// heldUpBy adds a call, unless that is empty, to the error of a run that has timed out.
+// heldUpBy appends the description of a stuck call, if any, to the error of a run that has timed
+// out.
 func (r Row) heldUpBy(call string) Row {
 	if call == "" {
 		return r

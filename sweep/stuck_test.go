@@ -21,5 +21,5 @@ func TestATimeoutNamesTheStuckHandler(t *testing.T) {
 			return
 		}
 	}
-	t.Errorf("the reason is %q", row.Error)
+	t.Errorf("got reason %q, want the handler of entity 1 and its line", row.Error)
 }

@@ -223,7 +223,8 @@ func (p *Point) Label() string {
 	return cmp.Or(strings.Join(parts, ", "), "-")
 }
 
-// firstShown returns the names of up to n outputs, in the order for people.
+// firstShown returns the names of the first n outputs, or fewer, in the order in which they are
+// shown.
 func (s *Summary) firstShown(n int) []string {
 	names := s.Outputs
 	if s.Shown != nil {

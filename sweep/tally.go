@@ -85,7 +85,8 @@ func (m *outputStats) add(replication int, value any) {
 	m.previous, m.last = replication, x
 }
 
-// outputType is what runs have shown of the type of an output. If they differ, the highest holds.
+// outputType is the type of an output, as far as runs have shown it. If runs disagree, the highest
+// value wins.
 type outputType int
 
 const (

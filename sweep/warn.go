@@ -20,7 +20,7 @@ type summaryWarnings struct {
 	imprecise int
 	// unreached lists the points of a splitting at which no trial has reached the last level.
 	unreached []unreachedLevel
-	// builds lists those that have computed the rows.
+	// builds lists the builds that have computed the rows.
 	builds []spotcheck.Build
 	// constant counts, by output, the points that stopped while all values of the output were
 	// equal.

@@ -118,7 +118,8 @@ func (d *Drive) newWriter() *writer {
 	return w
 }
 
-// order sorts names of outputs: those that the sweep names come first, and then the user's own.
+// order sorts the names of outputs. The outputs that the sweep names come first, followed by the
+// user's own results.
 func (s *Sweep) order(names iter.Seq[string], own []string) []string {
 	first := slices.Concat(s.wanted, own)
 	rank := func(name string) uint { return uint(slices.Index(first, name)) }

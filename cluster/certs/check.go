@@ -36,8 +36,8 @@ func Names(c *x509.Certificate) []string {
 	return c.DNSNames
 }
 
-// IsClientOnly reports whether a certificate is that of a user, which no node may present: it is
-// restricted to purposes other than server authentication.
+// IsClientOnly reports whether a certificate is restricted to purposes other than server
+// authentication. Such a certificate belongs to a user, and no node may present it.
 func IsClientOnly(c *x509.Certificate) bool {
 	uses := c.ExtKeyUsage
 	return len(uses) > 0 && !slices.Contains(uses, x509.ExtKeyUsageServerAuth) && !slices.Contains(uses, x509.ExtKeyUsageAny)

@@ -23,7 +23,8 @@ func TestTheLastEntryCanBeReadWhileOthersAreStored(t *testing.T) {
 				last, _ := l.LastIndex()
 				var got raft.Log
 				if err := l.GetLog(last, &got); last > 0 && (err != nil || !bytes.Equal(got.Data, entry(last, 10).Data)) {
-					t.Errorf("entry %d: %v, %v", last, got.Data, err)
+					t.Errorf("entry %d: got %v and error %v, want %v",
+						last, got.Data, err, entry(last, 10).Data)
 					return
 				}
 			}

@@ -10,7 +10,7 @@ import (
 // deepSpace holds what the sun, the moon and a resonance with the earth do to a high orbit.
 type deepSpace struct {
 	bodies [2]body
-	// rate is the drift of the elements by both bodies.
+	// rate is the drift of the elements caused by both bodies.
 	rate shape
 	// resonance is nil unless the period is about a day, or half a day in an eccentric orbit.
 	resonance *resonance
@@ -18,23 +18,26 @@ type deepSpace struct {
 
 // body is the sun or the moon.
 type body struct {
-	// These describe its orbit around the earth.
+	// These fields describe the body's orbit around the earth.
 	anomaly, motion, eccentricity float64
 	// waves holds the amplitudes of the terms in f₂, f₃ and sin f. Their node is multiplied by the
 	// sine of the inclination, and their perigee includes the node's share.
 	waves [3]shape
 }
 
-// direction is a unit vector in the plane of the satellite's orbit, from its node (a1, a2) and from
-// its perigee (x1, x3), and out of that plane.
+// direction is a unit vector, relative to the satellite's orbit. (a1, a2) is its component in the
+// orbit's plane, measured from the node, and (x1, x3) is the same measured from the perigee. out is
+// perpendicular to the plane.
 type direction struct{ a1, a2, x1, x3, out float64 }
 
 func newDeepSpace(s *Satellite, epoch time.Time) *deepSpace {
 	day := daysSince2000(epoch) + 36525 // since noon of 31 December 1899
-	ecliptic, node := angle{0.39785416, 0.91744867}, angleOf(s.initial.node)
+	ecliptic := angle{0.39785416, 0.91744867}
+	node := angleOf(s.initial.node)
 
 	// The moon's orbit turns around the ecliptic's pole, and is needed relative to the equator.
-	lunarNode, lunarPerigee := reduced(poly(day, 4.5236020, -9.2422029e-4)), poly(day, 5.8351514, 0.0019443680)
+	lunarNode := reduced(poly(day, 4.5236020, -9.2422029e-4))
+	lunarPerigee := poly(day, 5.8351514, 0.0019443680)
 	onEcliptic := angleOf(lunarNode)
 	var tilt, onEquator, between angle
 	tilt.cos = poly(onEcliptic.cos, 0.91375164, -0.03568096)
@@ -42,14 +45,24 @@ func newDeepSpace(s *Satellite, epoch time.Time) *deepSpace {
 	onEquator.sin = 0.089683511 * onEcliptic.sin / tilt.sin
 	onEquator.cos = math.Sqrt(sum(1, -onEquator.sin*onEquator.sin))
 	between.cos, between.sin = onEquator.rotate(node.cos, node.sin)
-	arc := fp.Atan2(ecliptic.sin*onEcliptic.sin/tilt.sin, sum(onEquator.cos*onEcliptic.cos, ecliptic.cos*onEquator.sin*onEcliptic.sin))
+	arc := fp.Atan2(ecliptic.sin*onEcliptic.sin/tilt.sin,
+		sum(onEquator.cos*onEcliptic.cos, ecliptic.cos*onEquator.sin*onEcliptic.sin))
 
 	d := &deepSpace{bodies: [2]body{
-		{anomaly: reduced(poly(day, 6.2565837, 0.017201977)), motion: 1.19459e-5, eccentricity: 0.01675},
-		{anomaly: reduced(sum(4.7199672, 0.22997150*day, -lunarPerigee)), motion: 1.5835218e-4, eccentricity: 0.05490},
+		{
+			anomaly:      reduced(poly(day, 6.2565837, 0.017201977)),
+			motion:       1.19459e-5,
+			eccentricity: 0.01675,
+		},
+		{
+			anomaly:      reduced(sum(4.7199672, 0.22997150*day, -lunarPerigee)),
+			motion:       1.5835218e-4,
+			eccentricity: 0.05490,
+		},
 	}}
 	sun := d.bodies[0].pull(s, 2.9864797e-6, angle{-0.98088458, 0.1945905}, ecliptic, node)
-	moon := d.bodies[1].pull(s, 4.7968065e-7, angleOf(sum(lunarPerigee, arc, -lunarNode)), tilt, between)
+	perigee := angleOf(sum(lunarPerigee, arc, -lunarNode))
+	moon := d.bodies[1].pull(s, 4.7968065e-7, perigee, tilt, between)
 	d.rate = sun.after(1, moon)
 	if i := s.initial.inclination; min(i, math.Pi-i) < 5.2359877e-2 {
 		d.rate.node = 0
@@ -61,19 +74,23 @@ func newDeepSpace(s *Satellite, epoch time.Time) *deepSpace {
 	return d
 }
 
-// pull sets the waves of a body, and returns the drift by it. The angles are the body's perigee and
-// inclination, and that from its node to the satellite's.
+// pull sets the waves of a body, and returns the drift that the body causes. perigee and
+// inclination describe the body's orbit, and node is the angle from the body's node to the
+// satellite's.
 func (b *body) pull(s *Satellite, strength float64, perigee, inclination, node angle) (rate shape) {
-	e, w, k := s.initial.eccentricity, angleOf(s.initial.perigee), strength/s.n
-	e2, beta := e*e, math.Sqrt(sum(1, -e*e))
+	e := s.initial.eccentricity
+	w := angleOf(s.initial.perigee)
+	k := strength / s.n
+	e2 := e * e
+	beta := math.Sqrt(sum(1, -e*e))
 	toward := func(x, y float64) (d direction) {
 		d.a1, d.a2 = node.rotate(x, y*inclination.cos)
 		d.a2, d.out = angleOf(s.initial.inclination).rotate(d.a2, y*inclination.sin)
 		d.x1, d.x3 = w.rotate(d.a1, d.a2)
 		return d
 	}
-	// The report's Z are this bilinear form of two directions in the body's orbit: that to its
-	// perigee, and that a quarter of a turn further.
+	// The Z coefficients of Spacetrack Report No. 3 are values of this bilinear form. Its arguments
+	// are p, the direction to the body's perigee, and q, which is a quarter of a turn further.
 	form := func(u, v direction) shape {
 		z3 := sum(12*u.x1*v.x1, -3*u.x3*v.x3)
 		return shape{
@@ -84,7 +101,8 @@ func (b *body) pull(s *Satellite, strength float64, perigee, inclination, node a
 			anomaly:      -k * sum(6*u.a1*v.a1, 6*u.a2*v.a2, sum(1, e2)*z3),
 		}
 	}
-	p, q := toward(perigee.cos, perigee.sin), toward(-perigee.sin, perigee.cos)
+	p := toward(perigee.cos, perigee.sin)
+	q := toward(-perigee.sin, perigee.cos)
 	constant := shape{perigee: -6 * k * beta, anomaly: k * poly(e2, 14, 6)}
 	b.waves[0] = shape{}.after(2, form(p, q)).after(2, form(q, p))
 	b.waves[1] = shape{}.after(2, form(q, q)).after(-2, form(p, p))
@@ -92,10 +110,12 @@ func (b *body) pull(s *Satellite, strength float64, perigee, inclination, node a
 	return shape{}.after(b.motion, form(p, p)).after(b.motion, form(q, q)).after(b.motion, constant)
 }
 
-// secular adds the drift by the bodies and the resonance. It returns the semi-major axis too.
+// secular adds the drift caused by the bodies and the resonance. It also returns the semi-major
+// axis.
 func (d *deepSpace) secular(s *Satellite, m shape, t float64) (shape, float64) {
 	r := d.resonance
-	if m = m.after(t, d.rate); r == nil {
+	m = m.after(t, d.rate)
+	if r == nil {
 		return m, s.a
 	}
 	now := r.at(t)
@@ -110,7 +130,9 @@ func (d *deepSpace) periodic(m shape, t float64) shape {
 		b := &d.bodies[i]
 		mean := poly(t, b.anomaly, b.motion)
 		sin, cos := fp.Sincos(sum(mean, 2*b.eccentricity*fp.Sin(mean)))
-		by = by.after(sum(sin*sin/2, -0.25), b.waves[0]).after(-sin*cos/2, b.waves[1]).after(sin, b.waves[2])
+		by = by.after(sum(sin*sin/2, -0.25), b.waves[0])
+		by = by.after(-sin*cos/2, b.waves[1])
+		by = by.after(sin, b.waves[2])
 	}
 	inclination := m.inclination + by.inclination
 	sin, cos := fp.Sincos(inclination)
@@ -124,18 +146,19 @@ func (d *deepSpace) periodic(m shape, t float64) shape {
 	return m.after(1, by)
 }
 
-// A resonance is integrated from the epoch, in steps of so many minutes.
+// resonanceStep is the step, in minutes, by which a resonance is integrated from the epoch.
 const resonanceStep = 720
 
 // resonance is the pull of the earth's uneven mass on an orbit that keeps step with its rotation.
 type resonance struct {
-	// The resonant longitude holds the node and the perigee so many times.
+	// nodes and perigees are the coefficients of the node and the perigee in the resonant
+	// longitude.
 	nodes, perigees float64
 	terms           []harmonic
-	// These are at the epoch. drift is the rate of the longitude, less the mean motion.
+	// These values apply at the epoch. drift is the rate of the longitude minus the mean motion.
 	sidereal, perigee, perigeeRate, drift float64
-	// initial is the state at the epoch. mark is that at the last step before the start of the run,
-	// which saves time and changes no result.
+	// initial is the state at the epoch, and mark is the state at the last step before the run
+	// starts. Integrating from mark saves time and changes no result.
 	initial, mark resonant
 }
 
@@ -147,11 +170,17 @@ type resonant struct{ t, longitude, motion float64 }
 
 func newResonance(s *Satellite, rate shape, sidereal float64) *resonance {
 	r := &resonance{sidereal: sidereal, perigee: s.initial.perigee, perigeeRate: s.rate.perigee}
-	switch e, i, k := s.initial.eccentricity, angleOf(s.initial.inclination), 3*s.n*s.n; {
+	e := s.initial.eccentricity
+	i := angleOf(s.initial.inclination)
+	k := 3 * s.n * s.n
+	switch {
 	case s.n > 0.0034906585 && s.n < 0.0052359877:
-		r.nodes, r.perigees, r.terms = 1, 1, dailyTerms(k, s.a, e*e, i)
+		r.nodes = 1
+		r.perigees = 1
+		r.terms = dailyTerms(k, s.a, e*e, i)
 	case s.n >= 8.26e-3 && s.n <= 9.24e-3 && e >= 0.5:
-		r.nodes, r.terms = 2, halfDailyTerms(k, s.a, e, i)
+		r.nodes = 2
+		r.terms = halfDailyTerms(k, s.a, e, i)
 	default:
 		return nil
 	}
@@ -179,49 +208,73 @@ func (r *resonance) at(t float64) resonant {
 
 func (r *resonance) step(x resonant, dt float64) resonant {
 	var pull, slope float64
-	perigee, speed := poly(x.t, r.perigee, r.perigeeRate), x.motion+r.drift
+	perigee := poly(x.t, r.perigee, r.perigeeRate)
+	speed := x.motion + r.drift
 	for _, h := range r.terms {
 		sin, cos := fp.Sincos(sum(h.perigees*perigee, h.longitudes*x.longitude, -h.phase))
-		pull, slope = sum(pull, h.amplitude*sin), sum(slope, h.longitudes*h.amplitude*cos)
+		pull = sum(pull, h.amplitude*sin)
+		slope = sum(slope, h.longitudes*h.amplitude*cos)
 	}
-	return resonant{x.t + dt, poly(dt, x.longitude, speed, pull/2), poly(dt, x.motion, pull, slope*speed/2)}
+	return resonant{
+		t:         x.t + dt,
+		longitude: poly(dt, x.longitude, speed, pull/2),
+		motion:    poly(dt, x.motion, pull, slope*speed/2),
+	}
 }
 
-// dailyTerms, like halfDailyTerms, multiplies a coefficient of the earth's gravity, a function F of
-// the inclination and a function G of the eccentricity.
+// dailyTerms returns the harmonics of an orbit with a period of one day. As in halfDailyTerms, each
+// amplitude is the product of a coefficient of the earth's gravity, a function F of the inclination
+// and a function G of the eccentricity.
 func dailyTerms(k, a, e2 float64, i angle) []harmonic {
 	c := sum(1, i.cos)
+	f311 := sum(0.9375*i.sin*i.sin*poly(i.cos, 1, 3), -0.75*c)
+	g310 := poly(e2, 1, 2)
+	g200 := poly(e2, 1, -2.5, 0.8125)
+	g300 := poly(e2, 1, -6, 6.60937)
 	return []harmonic{
-		{k / cube(a) * 2.1460748e-6 * sum(0.9375*i.sin*i.sin*poly(i.cos, 1, 3), -0.75*c) * poly(e2, 1, 2), 0, 1, 0.13130908},
-		{2 * k / (a * a) * 1.7891679e-6 * 0.75 * c * c * poly(e2, 1, -2.5, 0.8125), 0, 2, 2 * 2.8843198},
-		{3 * k / cube(a) * 2.2123015e-7 * 1.875 * cube(c) * poly(e2, 1, -6, 6.60937), 0, 3, 3 * 0.37448087},
+		{k / cube(a) * 2.1460748e-6 * f311 * g310, 0, 1, 0.13130908},
+		{2 * k / (a * a) * 1.7891679e-6 * 0.75 * c * c * g200, 0, 2, 2 * 2.8843198},
+		{3 * k / cube(a) * 2.2123015e-7 * 1.875 * cube(c) * g300, 0, 3, 3 * 0.37448087},
 	}
 }
 
 func halfDailyTerms(k, a, e float64, i angle) []harmonic {
-	g211, g310 := poly(e, 3.616, -13.247, 16.29), poly(e, -19.302, 117.39, -228.419, 156.591)
-	g322, g410 := poly(e, -18.9068, 109.7927, -214.6334, 146.5816), poly(e, -41.122, 242.694, -471.094, 313.953)
-	g422, g520 := poly(e, -146.407, 841.88, -1629.014, 1083.435), poly(e, -532.114, 3017.977, -5740.032, 3708.276)
-	g521, g532 := poly(e, -822.71072, 4568.6173, -8491.4146, 5337.524), poly(e, -853.666, 4690.25, -8624.77, 5341.4)
+	g211 := poly(e, 3.616, -13.247, 16.29)
+	g310 := poly(e, -19.302, 117.39, -228.419, 156.591)
+	g322 := poly(e, -18.9068, 109.7927, -214.6334, 146.5816)
+	g410 := poly(e, -41.122, 242.694, -471.094, 313.953)
+	g422 := poly(e, -146.407, 841.88, -1629.014, 1083.435)
+	g520 := poly(e, -532.114, 3017.977, -5740.032, 3708.276)
+	g521 := poly(e, -822.71072, 4568.6173, -8491.4146, 5337.524)
+	g532 := poly(e, -853.666, 4690.25, -8624.77, 5341.4)
 	g533 := poly(e, -919.2277, 4988.61, -9064.77, 5542.21)
 	if e > 0.65 {
-		g211, g310 = poly(e, -72.099, 331.819, -508.738, 266.724), poly(e, -346.844, 1582.851, -2415.925, 1246.113)
-		g322, g410 = poly(e, -342.585, 1554.908, -2366.899, 1215.972), poly(e, -1052.797, 4758.686, -7193.992, 3651.957)
-		g422, g520 = poly(e, -3581.69, 16178.11, -24462.77, 12422.52), poly(e, 1464.74, -4664.75, 3763.64)
+		g211 = poly(e, -72.099, 331.819, -508.738, 266.724)
+		g310 = poly(e, -346.844, 1582.851, -2415.925, 1246.113)
+		g322 = poly(e, -342.585, 1554.908, -2366.899, 1215.972)
+		g410 = poly(e, -1052.797, 4758.686, -7193.992, 3651.957)
+		g422 = poly(e, -3581.69, 16178.11, -24462.77, 12422.52)
+		g520 = poly(e, 1464.74, -4664.75, 3763.64)
 	}
 	if e >= 0.7 {
-		g521, g532 = poly(e, -51752.104, 218913.95, -309468.16, 146349.42), poly(e, -40023.88, 170470.89, -242699.48, 115605.82)
+		g521 = poly(e, -51752.104, 218913.95, -309468.16, 146349.42)
+		g532 = poly(e, -40023.88, 170470.89, -242699.48, 115605.82)
 		g533 = poly(e, -37995.78, 161616.52, -229838.2, 109377.94)
 	}
 	if e > 0.715 {
 		g520 = poly(e, -5149.66, 29936.92, -54087.36, 31324.56)
 	}
-	s, s2, c := i.sin, i.sin*i.sin, i.cos
+	s := i.sin
+	s2 := i.sin * i.sin
+	c := i.cos
 	f220 := 0.75 * poly(c, 1, 2, 1)
 	f522 := 9.84375 * s * sum(s2*poly(c, 1, -2, -5), 0.33333333*poly(c, -2, 4, 6))
 	f523 := s * sum(4.92187512*s2*poly(c, -2, -4, 10), 6.56250012*poly(c, 1, 2, -3))
-	k22, k32, k44 := 1.7891679e-6*k/(a*a), 3.7393792e-7*k/cube(a), 2*7.3636953e-9*k/fp.Pow(a, 4)
-	k52, k54 := 1.1428639e-7*k/fp.Pow(a, 5), 2*2.1765803e-9*k/fp.Pow(a, 5)
+	k22 := 1.7891679e-6 * k / (a * a)
+	k32 := 3.7393792e-7 * k / cube(a)
+	k44 := 2 * 7.3636953e-9 * k / fp.Pow(a, 4)
+	k52 := 1.1428639e-7 * k / fp.Pow(a, 5)
+	k54 := 2 * 2.1765803e-9 * k / fp.Pow(a, 5)
 	return []harmonic{
 		{k22 * f220 * poly(e-0.64, -0.306, -0.44), 2, 1, 5.7686396},
 		{k22 * 1.5 * s2 * g211, 0, 1, 5.7686396},

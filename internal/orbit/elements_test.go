@@ -19,7 +19,8 @@ const (
 func TestElementsAreReadHoweverTheyWereSaved(t *testing.T) {
 	want := parsed(t, station)
 	if want.Name != "ISS (ZARYA)" || want.bStar != -0.11606e-4 || !want.Epoch.Equal(time.Date(2008, 9, 20, 12, 25, 40, 104192000, time.UTC)) {
-		t.Errorf("%+v", want)
+		t.Errorf("got %+v, want ISS (ZARYA) with B* -0.11606e-4 at 2008-09-20 12:25:40.104192",
+			want)
 	}
 	for _, text := range []string{
 		"\ufeff" + strings.ReplaceAll(station, "\n", "   \r\n"), strings.ReplaceAll(station, "\n", "\r"),
@@ -27,12 +28,12 @@ func TestElementsAreReadHoweverTheyWereSaved(t *testing.T) {
 		"0 " + station, strings.TrimSpace(station) + "  0.0 1440.0", "# stations\n" + strings.TrimSpace(station), "\xff\xfe" + strings.Join(strings.Split(station, ""), "\x00") + "\x00",
 	} {
 		if f, err := Read([]byte(text)); err != nil || f.Warnings != nil || !slices.Equal(f.Sets, []Elements{want}) {
-			t.Errorf("%q: %+v", text, f)
+			t.Errorf("%q: got %+v, want only %+v", text, f, want)
 		}
 	}
 	for year, want := range map[string]int{"57": 1957, "99": 1999, "00": 2000, "56": 2056} {
 		if got := parsed(t, strings.Replace(station, "08264", year+"264", 1)).Epoch.Year(); got != want {
-			t.Errorf("year %s is %d", year, got)
+			t.Errorf("year %s is %d, want %d", year, got, want)
 		}
 	}
 }
@@ -60,7 +61,7 @@ func TestWhatIsWrongWithElementsIsNamed(t *testing.T) {
 		"Stations\n" + station + "End":        `line 1: "Stations" is not followed by elements, and is not used`,
 	} {
 		if f, err := Read([]byte(text)); !strings.Contains(fmt.Sprint(err, f.Warnings), want) {
-			t.Errorf("%q: %v %v", text, err, f.Warnings)
+			t.Errorf("%q: got error %v and warnings %v, want %q", text, err, f.Warnings, want)
 		}
 	}
 }
@@ -76,7 +77,7 @@ func FuzzRead(f *testing.F) {
 		}
 		s := New(file.Sets[0], file.Sets[0].Epoch)
 		if at, _ := s.Position(sim.Time(sim.Hour)); at.Length()*0 != 0 {
-			t.Error(at)
+			t.Errorf("got position %v, want a finite one", at)
 		}
 		siteAt(sim.Vec{}, 0, 180).Follow(s, 0, sim.Time(sim.Hour))
 	})

@@ -34,7 +34,7 @@ func parsed(t testing.TB, text string) Elements {
 	t.Helper()
 	f, err := Read([]byte(text))
 	if err != nil {
-		t.Fatal(text, err)
+		t.Fatalf("reading %q: %v", text, err)
 	}
 	return f.Sets[0]
 }
@@ -54,7 +54,7 @@ func TestValladosVectorsComeOutWithinACentimetre(t *testing.T) {
 			case n == 1 && err != nil:
 				failures++
 			case n == 1 || !(miss < 0.01):
-				t.Errorf("%s at %s: %v, %v", v.Number, line, got, err)
+				t.Errorf("%s: want %s within 0.01 m, got %v and error %v", v.Number, line, got, err)
 			default:
 				worst, positions = max(worst, miss), positions+1
 			}
@@ -85,7 +85,8 @@ func TestADecayedSatelliteDoesNotComeBack(t *testing.T) {
 	for _, v := range vallado(t) {
 		for days := 1; v.Number == "29141" && days < 400; days++ {
 			if at, err := New(v.Elements, v.Epoch).TEME(float64(days * 86400)); err == nil {
-				t.Fatalf("after %d days it is at %v", days, at)
+				t.Fatalf("after %d days it is at %v, want an error for a decayed satellite",
+					days, at)
 			}
 		}
 	}
@@ -99,12 +100,13 @@ func TestGeodeticPositionsAreThoseOfTheFixedAxes(t *testing.T) {
 			want, err := s.Fixed(at)
 			position, _ := s.Position(at)
 			if got, _ := Cartesian(position); err == nil && !(apart(got, want) < 1e-4) {
-				t.Fatalf("%s at %v: %v is %g m off", v.Number, at, position, apart(got, want))
+				t.Fatalf("%s at %v: %v is %g m off, want less than 0.1 mm",
+					v.Number, at, position, apart(got, want))
 			}
 		}
 	}
 	if pole, _ := Cartesian(sim.Vec{Y: 90}); math.Abs(pole.Z-6356752.3142) > 1e-3 {
-		t.Errorf("the pole is at %v", pole)
+		t.Errorf("the pole is at %v, want z = 6356752.3142", pole)
 	}
 }
 
@@ -118,7 +120,7 @@ func TestAWalkerConstellationHasItsPlanesAndPhases(t *testing.T) {
 		}
 	}
 	if len(all) != 24 || all[17].Name != "w_3_2" {
-		t.Error(all)
+		t.Errorf("got %v, want 24 satellites with w_3_2 at index 17", all)
 	}
 }
 

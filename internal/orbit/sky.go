@@ -16,12 +16,13 @@ const (
 	siderealRate  = 7.2921158553e-5 // rad/s
 )
 
-// daysSince2000 counts from noon of 1 January.
+// daysSince2000 returns the days since noon on 1 January 2000.
 func daysSince2000(date time.Time) float64 { return float64(date.UnixMicro()-946728000e6) / 86400e6 }
 
 // siderealAngle is Greenwich mean sidereal time by the model of 1982, with UTC taken for UT1.
 func siderealAngle(date time.Time) float64 {
-	seconds := poly(daysSince2000(date)/36525, 67310.54841, 876600*3600+8640184.812866, 0.093104, -6.2e-6)
+	centuries := daysSince2000(date) / 36525
+	seconds := poly(centuries, 67310.54841, 876600*3600+8640184.812866, 0.093104, -6.2e-6)
 	return reduced(seconds * turn / 86400)
 }
 
@@ -38,15 +39,21 @@ func (s *Satellite) Position(t sim.Time) (sim.Vec, error) {
 	if err != nil {
 		return sim.Vec{}, err
 	}
-	// The normal through the position meets the axis so far below the centre. Each round gains more
-	// than two digits.
-	fromAxis, below, normal := fp.Norm(at.X, at.Y), 0.0, 0.0
+	// below is how far below the earth's centre the normal through the position meets the axis.
+	// Each iteration gains more than two digits.
+	fromAxis := fp.Norm(at.X, at.Y)
+	below := 0.0
+	normal := 0.0
 	for range 6 {
 		sin := (at.Z + below) / fp.Norm(fromAxis, at.Z+below)
 		normal = normalLength(sin)
 		below = fp.Unfused(eccentricity2 * normal * sin)
 	}
-	return sim.Vec{X: fp.Atan2(at.Y, at.X) / degree, Y: fp.Atan2(at.Z+below, fromAxis) / degree, Z: fp.Norm(fromAxis, at.Z+below) - normal}, nil
+	return sim.Vec{
+		X: fp.Atan2(at.Y, at.X) / degree,
+		Y: fp.Atan2(at.Z+below, fromAxis) / degree,
+		Z: fp.Norm(fromAxis, at.Z+below) - normal,
+	}, nil
 }
 
 // normalLength returns the distance from the ellipsoid to the axis, along the vertical.
@@ -57,7 +64,8 @@ func normalLength(sinLatitude float64) float64 {
 // Cartesian returns a geodetic position along the axes of Satellite.Fixed, and its vertical.
 func Cartesian(at sim.Vec) (fixed, up sim.Vec) {
 	lon, lat := angleOf(at.X*degree), angleOf(at.Y*degree)
-	up, normal := sim.Vec{X: lat.cos * lon.cos, Y: lat.cos * lon.sin, Z: lat.sin}, normalLength(lat.sin)
+	up = sim.Vec{X: lat.cos * lon.cos, Y: lat.cos * lon.sin, Z: lat.sin}
+	normal := normalLength(lat.sin)
 	return up.Times(normal + at.Z).Plus(sim.Vec{Z: normal}.Times(-eccentricity2 * lat.sin)), up
 }
 
@@ -70,13 +78,17 @@ const Tick = sim.Time(sim.Millisecond)
 type Sight struct {
 	satellite *Satellite
 	site      func(sim.Time) (fixed, up sim.Vec)
-	// cones holds the cosines of half the openings of the two limits.
+	// cones holds the cosines of the half-angles of the two cones that limit the view: around the
+	// site's vertical, and around the satellite's nadir.
 	cones [2]float64
 }
 
-// NewSight takes the site as Cartesian gives it, and two limits in degrees: the least elevation,
-// and the greatest angle at the satellite between the site and the centre of the earth.
-func NewSight(s *Satellite, site func(sim.Time) (fixed, up sim.Vec), elevation, offNadir float64) *Sight {
+// NewSight returns the line of sight to a satellite. site returns the same as Cartesian does. The
+// two limits are in degrees: the least elevation, and the greatest angle at the satellite between
+// the site and the centre of the earth.
+func NewSight(
+	s *Satellite, site func(sim.Time) (fixed, up sim.Vec), elevation, offNadir float64,
+) *Sight {
 	return &Sight{s, site, [2]float64{fp.Sin(elevation * degree), fp.Cos(offNadir * degree)}}
 }
 
@@ -92,9 +104,9 @@ type Stretch struct {
 type glimpse struct {
 	offset           sim.Vec
 	distance, radius float64
-	// sine is that of the elevation.
+	// sine is the sine of the elevation.
 	sine float64
-	// margins are in metres, and negative where the limit of elevation or that off nadir is broken.
+	// margins holds a margin in metres for each of Sight.cones, which is negative outside the cone.
 	margins [2]float64
 	inView  bool
 }
@@ -102,20 +114,30 @@ type glimpse struct {
 // Follow returns the stretch that begins at a time. It ends at the first Tick at which the
 // satellite has risen or set, or else at a limit.
 func (s *Sight) Follow(from, limit sim.Time) Stretch {
-	t, before, now := from, from, s.at(from)
-	inView, highest, climbed := now.inView, now.sine, false
+	t := from
+	before := from
+	now := s.at(from)
+	inView := now.inView
+	highest := now.sine
+	climbed := false
 	for {
 		next := s.at(t + Tick)
 		if inView && climbed && next.sine <= now.sine {
-			top := bisect(before, t, func(t sim.Time) bool { return s.at(t+Tick).sine <= s.at(t).sine })
+			top := bisect(before, t, func(t sim.Time) bool {
+				return s.at(t+Tick).sine <= s.at(t).sine
+			})
 			highest = max(highest, s.at(top).sine)
 		}
-		if highest = max(highest, now.sine); t >= limit || now.inView != inView {
+		highest = max(highest, now.sine)
+		if t >= limit || now.inView != inView {
 			return Stretch{from, t, fp.Asin(min(highest, 1)) / degree, inView}
 		}
-		before, climbed = t, next.sine > now.sine
-		t = min((t+max(sim.Time(sim.FromSeconds(s.safeStep(now, next))), Tick))/Tick*Tick, limit)
-		if now = s.at(t); now.inView != inView && t-before > Tick { // SGP4 has failed or jumped
+		before = t
+		climbed = next.sine > now.sine
+		step := max(sim.Time(sim.FromSeconds(s.safeStep(now, next))), Tick)
+		t = min((t+step)/Tick*Tick, limit)
+		now = s.at(t)
+		if now.inView != inView && t-before > Tick { // SGP4 has failed or jumped
 			t = bisect(before, t, func(t sim.Time) bool { return s.at(t).inView != inView })
 			now = s.at(t)
 		}
@@ -143,14 +165,16 @@ func (s *Sight) at(t sim.Time) glimpse {
 	g := glimpse{offset: position.Plus(here.Times(-1)), radius: position.Length()}
 	g.distance = g.offset.Length()
 	g.sine = dot(g.offset, up) / g.distance
-	g.margins = [2]float64{g.distance * (g.sine - s.cones[0]), sum(dot(g.offset, position)/g.radius, -g.distance*s.cones[1])}
+	g.margins[0] = g.distance * (g.sine - s.cones[0])
+	g.margins[1] = sum(dot(g.offset, position)/g.radius, -g.distance*s.cones[1])
 	g.inView = g.margins[0] >= 0 && g.margins[1] >= 0
 	return g
 }
 
-// safeStep returns the seconds within which the satellite cannot rise or set, from two glimpses a
-// Tick apart. A margin cannot reach 0 sooner than the parabola with its slope and a bound of its
-// curvature. Those steps are long far from a pass, and close in on a crossing as Newton's do.
+// safeStep returns a number of seconds within which the satellite cannot rise or set, given two
+// glimpses one Tick apart. It bounds each margin by a parabola that has the margin's slope and the
+// greatest possible curvature. The steps are long far from a pass, and converge on a rise or set
+// like Newton's method.
 func (s *Sight) safeStep(now, next glimpse) (step float64) {
 	speed := next.offset.Plus(now.offset.Times(-1)).Length() / Tick.Seconds()
 	if now.radius == 0 || !(speed < sum(2*Fastest, siderealRate*now.radius)) {

@@ -65,7 +65,8 @@ func TestStretchesAgreeWithLookingEveryFewSeconds(t *testing.T) {
 			for at := x.From; at < x.Until; at = min(at+sim.Time(11*sim.Second), max(x.Until-Tick, at+Tick)) {
 				elevation, _ := angles(site, s, at)
 				if highest = max(highest, elevation); inView(at) != x.InView {
-					t.Fatalf("seed %d: %+v is wrong at %v", seed, x, at)
+					t.Fatalf("seed %d: got stretch %+v, want the opposite InView at %v",
+						seed, x, at)
 				}
 			}
 			if x.InView {
@@ -91,12 +92,13 @@ func TestAPassOfAFewMillisecondsIsFound(t *testing.T) {
 			grazing := siteAt(sim.Vec{Y: lat}, x.Highest-1e-7, 180).Follow(s, max(x.From-sim.Time(40*sim.Minute), 0), x.Until)
 			short := siteAt(sim.Vec{Y: lat}, x.Highest-1e-7, 180).Follow(s, grazing.Until, x.Until)
 			if found++; !short.InView || short.Until-short.From > 200*Tick {
-				t.Errorf("at %g°, the top of %+v is %+v", lat, x, short)
+				t.Errorf("at %g°, the top of %+v is %+v; want a pass of at most 200 ticks",
+					lat, x, short)
 			}
 		}
 	}
 	if found < 50 {
-		t.Errorf("%d passes", found)
+		t.Errorf("got %d passes, want at least 50", found)
 	}
 }
 
@@ -121,7 +123,7 @@ func TestPeerPositionsAndPassesEqualThoseOfSkyfield(t *testing.T) {
 	out, err := cmd.Output()
 	var cases []peerCase
 	if err != nil || json.Unmarshal(out, &cases) != nil || len(cases) == 0 {
-		t.Fatalf("%v: %.200s", err, out)
+		t.Fatalf("got error %v and output %.200s, want cases in JSON", err, out)
 	}
 	var teme, ground, seconds, degrees float64
 	passes := 0
@@ -130,7 +132,8 @@ func TestPeerPositionsAndPassesEqualThoseOfSkyfield(t *testing.T) {
 		for _, want := range c.Positions {
 			got, err := s.TEME(want.Time)
 			if (err != nil) != want.Failed {
-				t.Errorf("%s\nat %g s: %v", c.Lines, want.Time, err)
+				t.Errorf("%s\nat %g s: got error %v, want failure: %t",
+					c.Lines, want.Time, err, want.Failed)
 			} else if err == nil {
 				at, _ := s.Fixed(sim.Time(sim.FromSeconds(want.Time)))
 				fixed, _ := Cartesian(want.Geodetic)
@@ -154,6 +157,8 @@ func TestPeerPositionsAndPassesEqualThoseOfSkyfield(t *testing.T) {
 	}
 	t.Logf("%d sets: TEME within %.2g m, geodetic within %.2g m; %d passes within %.2g s and %.2g°", len(cases), teme, ground, passes, seconds, degrees)
 	if !(teme < 0.1 && ground < 1 && seconds < 0.01 && degrees < 0.01) {
-		t.Error("that is too far")
+		t.Errorf("off by %g m in TEME, %g m over the ground, %g s and %g°, "+
+			"want below 0.1, 1, 0.01 and 0.01",
+			teme, ground, seconds, degrees)
 	}
 }

@@ -10,31 +10,34 @@ import (
 	"github.com/simnode/simnode/internal/geo/streets"
 )
 
-// Assignment is Wardrop's equilibrium under the travel-time functions of the links: no route that is
-// used costs more than another between the same junctions.
+// Assignment is Wardrop's equilibrium under the travel-time functions of the links: no route that
+// is used costs more than another between the same junctions.
 type Assignment struct {
-	// Flows holds the trips on each link, which need not be whole, and Times its seconds.
-	Flows, Times []float64
+	// Flows holds the number of trips on each link, which need not be whole.
+	Flows []float64
+	// Times holds the travel time of each link, in seconds.
+	Times []float64
 	// Seconds is the time over which the trips start.
 	Seconds float64
-	// Gap is the share of the total cost that all would save on their cheapest routes.
+	// Gap is the share of the total cost that would be saved if every trip took its cheapest route.
 	Gap    float64
 	Rounds int
-	// Longest is the most seconds that a route takes.
+	// Longest is the cost of the most expensive route that a trip takes, in seconds.
 	Longest float64
 	// routes holds the route of each trip, or nil if there is none.
 	routes [][]int32
 }
 
 const (
-	// maxRounds limits the searches for new routes, and shiftsInRound is how often the trips are
-	// shifted among the known ones after each.
-	maxRounds, shiftsInRound = 200, 12
+	// maxRounds limits the number of rounds, each of which searches for new routes.
+	maxRounds = 200
+	// shiftsInRound is how many times a round shifts trips among the known routes.
+	shiftsInRound = 12
 	// maxAssignment limits the product of origins and links, and so the time of a round.
 	maxAssignment = 1e8
 )
 
-// pair is the trips between two junctions.
+// pair holds the trips from one junction to another.
 type pair struct {
 	from, to int32
 	trips    float64
@@ -52,38 +55,55 @@ type routeFlow struct {
 type assigner struct {
 	Assignment
 	net *streets.Network
-	// fixed holds the cost of each link besides its time, and slopes the derivative of that time.
-	fixed, slopes []float64
-	// costs and previous are those of the cheapest way from one origin to the end of each link.
-	costs    []float64
+	// fixed holds the cost of each link besides its travel time.
+	fixed []float64
+	// slopes holds the derivative of each link's travel time with respect to its flow.
+	slopes []float64
+	// costs holds the cost of the cheapest route from the current origin to the end of each link.
+	costs []float64
+	// previous holds the link that precedes each link on its cheapest route.
 	previous []int32
-	// arrivals holds, by junction, the last link of the cheapest way there.
+	// arrivals holds the last link of the cheapest route to each junction.
 	arrivals []int32
 	exits    [][]int32
-	// marks tells which of two routes have a link.
+	// marks is scratch space for eachDifference. It is all zeros between calls.
 	marks []int8
 }
 
-// Assign computes the equilibrium of a demand, until its gap is at most the given one. fixed returns
-// what a link costs besides its time, in seconds.
-func Assign(net *streets.Network, d *Demand, fixed func(l *streets.Link) float64, gap float64) (*Assignment, error) {
+// Assign computes the equilibrium of a demand, and stops once Assignment.Gap is at most gap. fixed
+// returns the cost of a link besides its travel time, in seconds.
+func Assign(
+	net *streets.Network, d *Demand, fixed func(l *streets.Link) float64, gap float64,
+) (*Assignment, error) {
 	n := len(net.Links)
 	a := &assigner{
-		net: net, fixed: make([]float64, n), slopes: make([]float64, n), costs: make([]float64, n), previous: make([]int32, n),
-		marks: make([]int8, n), arrivals: make([]int32, len(net.Junctions)), exits: make([][]int32, len(net.Junctions)),
+		net:      net,
+		fixed:    make([]float64, n),
+		slopes:   make([]float64, n),
+		costs:    make([]float64, n),
+		previous: make([]int32, n),
+		marks:    make([]int8, n),
+		arrivals: make([]int32, len(net.Junctions)),
+		exits:    make([][]int32, len(net.Junctions)),
 	}
-	a.Flows, a.Times, a.Seconds = make([]float64, n), make([]float64, n), float64(d.Hours())*3600
+	a.Flows = make([]float64, n)
+	a.Times = make([]float64, n)
+	a.Seconds = float64(d.Hours()) * 3600
 	for i := range net.Links {
 		l := &net.Links[i]
-		a.fixed[i], a.exits[l.From] = max(fixed(l), 0), append(a.exits[l.From], int32(i))
+		a.fixed[i] = max(fixed(l), 0)
+		a.exits[l.From] = append(a.exits[l.From], int32(i))
 		a.load(int32(i), 0)
 	}
 	pairs := d.pairs()
-	origins := len(slices.CompactFunc(slices.Clone(pairs), func(p, q pair) bool { return p.from == q.from }))
+	sameOrigin := func(p, q pair) bool { return p.from == q.from }
+	origins := len(slices.CompactFunc(slices.Clone(pairs), sameOrigin))
 	if origins*n > maxAssignment {
-		return nil, fmt.Errorf("%d origins times %d links are more than %d", origins, n, int(maxAssignment))
+		return nil, fmt.Errorf("%d origins times %d links are more than %d",
+			origins, n, int(maxAssignment))
 	}
-	for a.Gap = math.Inf(1); a.Gap > gap && a.Rounds < maxRounds; a.Rounds++ {
+	a.Gap = math.Inf(1)
+	for ; a.Gap > gap && a.Rounds < maxRounds; a.Rounds++ {
 		a.addRoutes(pairs)
 		for range shiftsInRound {
 			for i := range pairs {
@@ -96,7 +116,9 @@ func Assign(net *streets.Network, d *Demand, fixed func(l *streets.Link) float64
 	return &a.Assignment, nil
 }
 
-func comparePairs(p, q pair) int { return cmp.Or(cmp.Compare(p.from, q.from), cmp.Compare(p.to, q.to)) }
+func comparePairs(p, q pair) int {
+	return cmp.Or(cmp.Compare(p.from, q.from), cmp.Compare(p.to, q.to))
+}
 
 // pairs sums the trips, as they were before rounding, by origin and destination.
 func (d *Demand) pairs() (pairs []pair) {
@@ -104,7 +126,9 @@ func (d *Demand) pairs() (pairs []pair) {
 	add := func(from, to int32, trips float64) {
 		i, ok := index[[2]int32{from, to}]
 		if !ok {
-			i, index[[2]int32{from, to}], pairs = len(pairs), len(pairs), append(pairs, pair{from: from, to: to})
+			i = len(pairs)
+			index[[2]int32{from, to}] = i
+			pairs = append(pairs, pair{from: from, to: to})
 		}
 		pairs[i].trips += trips
 	}
@@ -118,19 +142,20 @@ func (d *Demand) pairs() (pairs []pair) {
 	return pairs
 }
 
-// load changes the flow of a link, and so its time.
+// load adds change to the flow of a link, and updates the link's time and slope.
 func (a *assigner) load(link int32, change float64) {
 	l := &a.net.Links[link]
 	a.Flows[link] = max(a.Flows[link]+change, 0)
 	capacity := l.Capacity * a.Seconds
-	// The least load keeps the slope finite for a power below 1.
+	// A lower limit on the load keeps the slope finite for a power below 1.
 	load := max(a.Flows[link]/capacity, 1e-12)
 	extra := fp.Unfused(l.FreeTime * l.B * min(power(load, l.Power), 1e100))
-	a.Times[link], a.slopes[link] = l.FreeTime+extra, extra*l.Power/(load*capacity)
+	a.Times[link] = l.FreeTime + extra
+	a.slopes[link] = extra * l.Power / (load * capacity)
 }
 
 func power(x, exponent float64) float64 {
-	if exponent == 4 { // the usual one
+	if exponent == 4 { // a fast path for the usual exponent
 		return x * x * x * x
 	}
 	return fp.Pow(x, exponent)
@@ -138,7 +163,7 @@ func power(x, exponent float64) float64 {
 
 func (a *assigner) cost(link int32) float64 { return a.Times[link] + a.fixed[link] }
 
-// search finds the cheapest ways from an origin, by Dijkstra's algorithm.
+// search finds the cheapest routes from an origin, by Dijkstra's algorithm.
 func (a *assigner) search(origin int32) {
 	for i := range a.costs {
 		a.costs[i] = math.Inf(1)
@@ -155,7 +180,8 @@ func (a *assigner) search(origin int32) {
 			}
 		}
 	}
-	for offer(a.exits[origin], noLink, 0); len(frontier) > 0; {
+	offer(a.exits[origin], noLink, 0)
+	for len(frontier) > 0 {
 		if e := frontier.pop(); e.key == math.Float64bits(a.costs[e.item]) {
 			l := &a.net.Links[e.item]
 			if a.arrivals[l.To] == noLink {
@@ -166,7 +192,8 @@ func (a *assigner) search(origin int32) {
 	}
 }
 
-// eachReached calls f for each pair that has a route, with the last link of the cheapest.
+// eachReached calls f for each pair whose destination can be reached, with the last link of the
+// pair's cheapest route.
 func (a *assigner) eachReached(pairs []pair, f func(p *pair, last int32)) {
 	for i := range pairs {
 		p := &pairs[i]
@@ -179,11 +206,13 @@ func (a *assigner) eachReached(pairs []pair, f func(p *pair, last int32)) {
 	}
 }
 
-// addRoutes gives each pair its cheapest route, if that is new.
+// addRoutes adds the cheapest route of each pair to the pair's routes, unless it is known already.
 func (a *assigner) addRoutes(pairs []pair) {
 	var links []int32
+	isKnown := func(r routeFlow) bool { return slices.Equal(r.links, links) }
 	a.eachReached(pairs, func(p *pair, last int32) {
-		for links = links[:0]; last != noLink; last = a.previous[last] {
+		links = links[:0]
+		for ; last != noLink; last = a.previous[last] {
 			links = append(links, last)
 		}
 		slices.Reverse(links)
@@ -192,7 +221,7 @@ func (a *assigner) addRoutes(pairs []pair) {
 			for _, link := range links {
 				a.load(link, p.trips)
 			}
-		} else if !slices.ContainsFunc(p.routes, func(r routeFlow) bool { return slices.Equal(r.links, links) }) {
+		} else if !slices.ContainsFunc(p.routes, isKnown) {
 			p.routes = append(p.routes, routeFlow{links: slices.Clone(links)})
 			a.shift(p)
 		}
@@ -206,7 +235,8 @@ func (a *assigner) costOf(r *routeFlow) (sum float64) {
 	return sum
 }
 
-// shift moves trips from the dearer routes of a pair to its cheapest, by a step of Newton's method.
+// shift moves trips from the other routes of a pair to its cheapest route, by one step of Newton's
+// method. It drops the other routes that have no trips left.
 func (a *assigner) shift(p *pair) {
 	if len(p.routes) < 2 {
 		return
@@ -218,21 +248,26 @@ func (a *assigner) shift(p *pair) {
 	}
 	best := &p.routes[0]
 	for i := range p.routes[1:] {
-		r, slope := &p.routes[i+1], 0.0
+		r := &p.routes[i+1]
 		excess := a.costOf(r) - a.costOf(best)
 		if excess <= 0 {
 			continue
 		}
+		slope := 0.0
 		a.eachDifference(best, r, func(link int32, _ float64) { slope += a.slopes[link] })
 		moved := min(r.trips, excess/slope)
-		r.trips, best.trips = r.trips-moved, best.trips+moved
-		a.eachDifference(best, r, func(link int32, sign float64) { a.load(link, fp.Unfused(sign*moved)) })
+		r.trips -= moved
+		best.trips += moved
+		a.eachDifference(best, r, func(link int32, sign float64) {
+			a.load(link, fp.Unfused(sign*moved))
+		})
 	}
-	p.routes = p.routes[:1+len(slices.DeleteFunc(p.routes[1:], func(r routeFlow) bool { return r.trips == 0 }))]
+	used := slices.DeleteFunc(p.routes[1:], func(r routeFlow) bool { return r.trips == 0 })
+	p.routes = p.routes[:1+len(used)]
 }
 
-// eachDifference calls f for the links that only one of two routes has, with 1 for those of the
-// first and -1 for the others.
+// eachDifference calls f for each link that is on only one of two routes. The sign is 1 for a link
+// of the first route, and -1 for a link of the second.
 func (a *assigner) eachDifference(first, second *routeFlow, f func(link int32, sign float64)) {
 	for _, link := range first.links {
 		a.marks[link]++
@@ -256,12 +291,14 @@ func (a *assigner) measureGap(pairs []pair) {
 	for link, flow := range a.Flows {
 		total += fp.Unfused(flow * a.cost(int32(link)))
 	}
-	if a.Gap = 0; total > least {
+	a.Gap = 0
+	if total > least {
 		a.Gap = (total - least) / total
 	}
 }
 
-// routeTrips gives each trip the route of its pair that is furthest below its share.
+// routeTrips gives each trip one of its pair's routes: the route that is furthest below its share
+// of the trips so far.
 func (a *assigner) routeTrips(trips []Trip, pairs []pair) {
 	a.routes = make([][]int32, len(trips))
 	for i, trip := range trips {
@@ -271,7 +308,9 @@ func (a *assigner) routeTrips(trips []Trip, pairs []pair) {
 			continue
 		}
 		p.sent++
-		lack := func(r *routeFlow) float64 { return fp.Unfused(r.trips*p.sent) - fp.Unfused(r.sent*p.trips) }
+		lack := func(r *routeFlow) float64 {
+			return fp.Unfused(r.trips*p.sent) - fp.Unfused(r.sent*p.trips)
+		}
 		chosen := &p.routes[0]
 		for k := range p.routes {
 			if lack(&p.routes[k]) > lack(chosen) {
@@ -279,6 +318,7 @@ func (a *assigner) routeTrips(trips []Trip, pairs []pair) {
 			}
 		}
 		chosen.sent++
-		a.routes[i], a.Longest = chosen.links, max(a.Longest, a.costOf(chosen))
+		a.routes[i] = chosen.links
+		a.Longest = max(a.Longest, a.costOf(chosen))
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Trip is the way of one vehicle between two junctions. Its departure counts from the start of an
-// iteration.
+// Trip is one vehicle's trip between two junctions. Its departure time is relative to the start of
+// an iteration.
 type Trip struct {
 	Depart   sim.Time
 	From, To int32
@@ -28,7 +28,7 @@ type Demand struct {
 	Rand  *sim.Rand
 	// fractions holds what rounding has taken from the trips between two junctions.
 	fractions []fraction
-	// owed is the sum of those, which the next trips make up for.
+	// owed is the total that rounding has taken so far. The next trips make up for it.
 	owed float64
 }
 
@@ -53,7 +53,8 @@ func (d *Demand) Add(from, to []int32, trips float64, depart sim.Time) bool {
 	if whole > float64(MaxTrips-len(d.Trips)) {
 		return false
 	}
-	if d.owed += trips - whole; single && trips != whole {
+	d.owed += trips - whole
+	if single && trips != whole {
 		d.fractions = append(d.fractions, fraction{from[0], to[0], trips - whole})
 	}
 	offset := 0.0
@@ -61,7 +62,12 @@ func (d *Demand) Add(from, to []int32, trips float64, depart sim.Time) bool {
 		offset = fp.Unfused(d.Rand.Float64())
 	}
 	for i := range int(whole) {
-		trip := Trip{Depart: depart, From: d.pick(from), To: d.pick(to), Number: int32(len(d.Trips) + 1)}
+		trip := Trip{
+			Depart: depart,
+			From:   d.pick(from),
+			To:     d.pick(to),
+			Number: int32(len(d.Trips) + 1),
+		}
 		for trip.From == trip.To {
 			trip.From, trip.To = d.pick(from), d.pick(to)
 		}
@@ -86,7 +92,8 @@ func (d *Demand) timeAt(share float64) sim.Time {
 	for _, weight := range d.Profile {
 		total += weight
 	}
-	hour, left := 0, fp.Unfused(share*total)
+	hour := 0
+	left := fp.Unfused(share * total)
 	for ; hour < len(d.Profile)-1 && left >= d.Profile[hour]; hour++ {
 		left -= d.Profile[hour]
 	}

@@ -3,23 +3,25 @@ package roads
 import "github.com/simnode/simnode/sim"
 
 // A gridlock is a ring of full links, in each of which the first vehicle waits for the next link. A
-// probe that follows those vehicles finds it (Chandy, Misra and Haas, 1983), so that an ordinary
-// jam is never taken for one. The ring then turns: in one link after the other, the first vehicle
-// moves on. Each link gains a vehicle and loses one, so nobody else gets in.
+// probe follows the waiting vehicles to find the ring (Chandy, Misra and Haas, 1983), so an
+// ordinary jam is never mistaken for a gridlock. The ring then turns: in one link after the other,
+// the first vehicle moves on. Each link gains a vehicle and loses one, so no other vehicle can
+// enter the ring.
 
-// probe is on its way around what may be a ring.
+// probe is an event that follows blocked vehicles from link to link.
 type probe struct {
-	// Origin is the link that has sent it, and Link the one that it has reached.
+	// Origin is the link at which the probe started, and Link is the link that it has reached.
 	Origin, Link int32
-	// Links counts those that it has passed.
+	// Links counts the links that the probe has passed.
 	Links int32
 }
 
-// longestRing ends a probe that has run into a ring to which its origin does not belong.
+// longestRing limits the links that a probe passes. Without a limit, a probe would circle forever
+// in a ring that does not include its origin.
 const longestRing = 2000
 
-// probeIfDue sends a probe if the first vehicle of a link has lacked room for long enough. It
-// returns the time of the next.
+// probeIfDue sends a probe if the first vehicle of a link has waited for room long enough. It
+// returns the time at which the next probe is due.
 func (t *Traffic) probeIfDue(c *sim.Context, q *queue, open sim.Time) sim.Time {
 	w := &q.Waiting[0]
 	if at := max(open, w.Arrived, q.Probed).Add(t.Patience); at > c.Now() {
@@ -30,7 +32,8 @@ func (t *Traffic) probeIfDue(c *sim.Context, q *queue, open sim.Time) sim.Time {
 	return c.Now().Add(t.Patience)
 }
 
-// forward sends a probe to the end of a link. Only that of a ring's first link gets around.
+// forward sends a probe to the end of a link. It drops the probe at a link with a lower index than
+// the origin, so that only one link's probe gets around a ring.
 func (t *Traffic) forward(c *sim.Context, p probe, link int32) {
 	if link >= p.Origin && p.Links < longestRing {
 		t.probed.Send(c, t.entityOf(t.links[link].to), Reaction, probe{p.Origin, link, p.Links + 1})
@@ -53,29 +56,37 @@ func (t *Traffic) takeProbe(c *sim.Context, s *junction, p probe) {
 		t.forward(c, p, w.Next)
 	default:
 		t.noteGridlock(c, s, w, p.Links)
-		// A turn takes a second for each link. Further ones follow it meanwhile, as vehicles would.
-		for d := sim.Duration(0); d < Reaction.Mul(int64(p.Links)); d += max(t.links[p.Link].headway, Reaction) {
+		// Turning the ring takes one Reaction per link. Meanwhile, further turns start at the rate
+		// at which vehicles can leave the link.
+		lap := Reaction.Mul(int64(p.Links))
+		headway := max(t.links[p.Link].headway, Reaction)
+		for d := sim.Duration(0); d < lap; d += headway {
 			t.turned.Schedule(c, d, p)
 		}
 	}
 }
 
-// turnRing moves the first vehicle of a link on, whatever the room, lights and capacity. Until then
-// the origin has lost a vehicle and the link has gained one, of which their room knows nothing.
+// turnRing moves the first vehicle of a link on, regardless of room, lights and capacity. While a
+// turn is under way, its origin has one vehicle fewer and its current link one more than their
+// counts of room say. The counts are corrected when the turn ends.
 func (t *Traffic) turnRing(c *sim.Context, s *junction, p probe) {
-	l, origin, blocked := &t.links[p.Link], &t.links[p.Origin], t.blocked(s, p.Link) != nil
+	l := &t.links[p.Link]
+	origin := &t.links[p.Origin]
+	blocked := t.blocked(s, p.Link) != nil
 	if !blocked && l == origin {
 		return
 	}
-	if len(s.Queues[l.queue].Waiting) == 0 { // all that fill the link are still driving
+	if len(s.Queues[l.queue].Waiting) == 0 { // all of the link's vehicles are still driving
 		t.vacate(c, l, -1)
 		t.vacate(c, origin, 1)
 		return
 	}
 	w := s.take(l.queue, 0)
-	if t.notePassage(c, s, l.queue, &w); blocked && w.Guest == 0 {
+	t.notePassage(c, s, l.queue, &w)
+	if blocked && w.Guest == 0 {
 		t.sendOn(c, &w)
-		t.turned.Send(c, t.entityOf(t.links[w.Next].to), Reaction, probe{Origin: p.Origin, Link: w.Next})
+		t.turned.Send(c, t.entityOf(t.links[w.Next].to), Reaction,
+			probe{Origin: p.Origin, Link: w.Next})
 	} else {
 		t.enter(c, s, &w)
 		t.vacate(c, origin, 1)

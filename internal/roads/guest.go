@@ -7,20 +7,25 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Ticket tells the requests of a guest apart.
+// Ticket identifies one of a guest's requests.
 type Ticket uint32
 
-// request is a guest at the end of a link. It replaces the guest's earlier one there.
+// request announces a guest at the end of a link. It replaces any earlier request that the guest
+// has in the same queue.
 type request struct {
-	// Next is noLink if the guest has left the queue, and parks if its way ends on the link.
-	Link, Next int32
-	// Beyond is the number of waiting vehicles that fit between the end of that way and of the link.
+	Link int32
+	// Next is the link that the guest wants to enter, noLink if the guest has left the queue, or
+	// parks.
+	Next int32
+	// Beyond is the number of vehicles that fit between a parking guest's destination and the end
+	// of the link.
 	Beyond int32
 	Ticket Ticket
-	// Permit is the index of the answer in Traffic.permits.
+	// Permit is the index in Traffic.permits of the event that answers the request.
 	Permit uint32
 }
 
+// parks is the value of request.Next for a guest whose destination lies on the link.
 const parks = -2
 
 // Gate lets entities that drive by themselves, the guests, queue with the other vehicles. A guest
@@ -43,8 +48,8 @@ func (g Gate) Ask(c *sim.Context, link, next int32, ticket Ticket) {
 	g.send(c, request{Link: link, Next: next, Ticket: ticket})
 }
 
-// AskToPark is Ask for a guest whose way ends at a share of a link's length. Its permit comes when
-// the queue ahead of it no longer reaches back that far.
+// AskToPark is like Ask for a guest whose destination lies at a share of a link's length. The
+// permit comes when the queue ahead of the guest no longer reaches back to the destination.
 func (g Gate) AskToPark(c *sim.Context, link int32, share float64, ticket Ticket) {
 	beyond := math.Round(max(1-share, 0) * float64(g.traffic.links[link].room))
 	g.send(c, request{Link: link, Next: parks, Beyond: int32(beyond), Ticket: ticket})
@@ -61,15 +66,23 @@ func (g Gate) Withdraw(c *sim.Context, link int32) { g.Ask(c, link, noLink, 0) }
 
 func (t *Traffic) takeRequest(c *sim.Context, s *junction, r request) {
 	l := &t.links[r.Link]
-	q, v := &s.Queues[l.queue], vehicle{Trip: uint32(r.Ticket), Link: r.Link, Turns: turnList{uint64(r.Permit), uint64(r.Beyond)}}
+	q := &s.Queues[l.queue]
+	v := vehicle{
+		Trip:  uint32(r.Ticket),
+		Link:  r.Link,
+		Turns: turnList{uint64(r.Permit), uint64(r.Beyond)},
+	}
 	w := waiter{Journey: journey{Vehicle: v}, Arrived: c.Now(), Next: r.Next, Guest: c.Source()}
-	switch i := slices.IndexFunc(q.Waiting, func(other waiter) bool { return other.Guest == w.Guest }); {
+	i := slices.IndexFunc(q.Waiting, func(other waiter) bool { return other.Guest == w.Guest })
+	switch {
 	case i >= 0 && r.Next == noLink:
 		s.take(l.queue, i)
 		t.vacate(c, l, 1)
 		t.serve(c, s)
 	case i >= 0:
-		q.Waiting[i].Journey, q.Waiting[i].Next, q.Parking = w.Journey, r.Next, q.Parking || r.Next == parks
+		q.Waiting[i].Journey = w.Journey
+		q.Waiting[i].Next = r.Next
+		q.Parking = q.Parking || r.Next == parks
 		t.serve(c, s)
 	case r.Next == noLink:
 	case r.Next == parks && len(q.Waiting) <= int(r.Beyond):
@@ -83,7 +96,7 @@ func (t *Traffic) takeRequest(c *sim.Context, s *junction, r request) {
 	}
 }
 
-// park lets go the guests that have come far enough in their queues.
+// park releases the parking guests that have advanced to their destinations.
 func (t *Traffic) park(c *sim.Context, s *junction) {
 	for b := len(s.Busy) - 1; b >= 0; b-- {
 		k := s.Busy[b]
@@ -93,7 +106,9 @@ func (t *Traffic) park(c *sim.Context, s *junction) {
 		}
 		q.Parking = false
 		for i := 0; i < len(q.Waiting); i++ {
-			if w := q.Waiting[i]; w.Next == parks && i <= int(w.Journey.Vehicle.Turns[1]) {
+			w := q.Waiting[i]
+			beyond := int(w.Journey.Vehicle.Turns[1])
+			if w.Next == parks && i <= beyond {
 				s.take(k, i)
 				t.vacate(c, &t.links[w.Journey.Vehicle.Link], 1)
 				t.sendOn(c, &w)

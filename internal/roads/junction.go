@@ -8,17 +8,17 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// junction is the state of an entity that holds the queues of the links that end there, and counts
-// the room on those that start there.
+// junction is the state of a junction's entity. It holds the queues of its entries, the links that
+// end there, and counts the room on its exits, the links that start there.
 type junction struct {
-	// Ports is all that a vehicle touches if it need not wait. It fills the one cache line that the
-	// engine prefetches. MorePorts continues it.
+	// Ports holds all the state that a vehicle touches if it need not wait, and fills the one cache
+	// line that the engine prefetches. Any further ports are in MorePorts.
 	Ports     [4]port
 	MorePorts []port
-	// Queues has one for each of the Entries, the links that end here, and then one for each exit, in
-	// which trips wait to start. The latter are called driveways.
+	// Queues has a queue for each entry, followed by a driveway for each exit. A driveway is a
+	// queue of trips that wait to start.
 	Queues []queue
-	// Contests is empty until queues have competed for room, and then has one for each exit.
+	// Contests is empty until queues have competed for room, and then has an element for each exit.
 	Contests []contest
 	// Busy lists the queues in which vehicles wait.
 	Busy []int32
@@ -30,7 +30,7 @@ type junction struct {
 	Iteration int32
 	// Reporting is set while an event is due that ends the current interval.
 	Reporting bool
-	_         [8]byte // makes it three cache lines
+	_         [8]byte // pads the struct to three cache lines
 }
 
 // port is an entry and an exit of a junction, which share nothing but their index.
@@ -55,11 +55,11 @@ func (s *junction) port(k int32) *port {
 
 type queue struct {
 	Waiting []waiter
-	// Probed is when it has last looked for a gridlock.
+	// Probed is the time at which the queue last sent a probe for a gridlock.
 	Probed sim.Time
-	// Parking is set if a guest may be waiting whose way ends within the queue.
+	// Parking is set if the queue may hold a guest whose destination lies on the link.
 	Parking bool
-	// Tallies has one for each interval of the iteration, up to the last in which anything happened.
+	// Tallies has a tally for each interval of the iteration, up to the last interval with traffic.
 	Tallies []tally
 }
 
@@ -67,21 +67,21 @@ type queue struct {
 type waiter struct {
 	Journey journey
 	Arrived sim.Time
-	// Next is the link that it will enter, or noLink.
+	// Next is the link that the vehicle will enter, or noLink.
 	Next int32
-	// Guest is 0 unless the vehicle stands for another entity; see Gate. Its trip is then its
-	// ticket, and its turns are request.Permit and request.Beyond.
+	// Guest is the entity that the vehicle stands for, or 0; see Gate. For a guest, vehicle.Trip
+	// holds the ticket, and vehicle.Turns holds request.Permit and request.Beyond.
 	Guest sim.EntityID
 }
 
-// contest decides which queue gets the last room on an exit, by start-time fair queueing (Goyal, Vin
-// and Cheng, 1996): each vehicle advances its queue's share by the headway of its link.
+// contest decides which queue gets the last room on an exit, by start-time fair queueing (Goyal,
+// Vin and Cheng, 1996): each vehicle advances its queue's share by the headway of its link.
 type contest struct {
 	Clock  sim.Duration
 	Shares []sim.Duration
 }
 
-// vacancy tells a junction of a change of the room on one of its exits.
+// vacancy tells a junction by how much the room on one of its exits has changed.
 type vacancy struct{ Exit, Room int32 }
 
 // arrive handles a vehicle that has driven to the end of its link.
@@ -93,21 +93,25 @@ func (t *Traffic) arrive(c *sim.Context, s *junction, j journey) {
 		return
 	}
 	w := waiter{Journey: j, Arrived: c.Now()}
-	if w.Next = t.router.turn(&w.Journey); t.passesAtOnce(c, s, l, &w) {
+	w.Next = t.router.turn(&w.Journey)
+	if t.passesAtOnce(c, s, l, &w) {
 		t.vacate(c, l, 1)
 	}
 }
 
 // passesAtOnce lets a vehicle leave its link if nothing holds it up, and otherwise queues it.
 func (t *Traffic) passesAtOnce(c *sim.Context, s *junction, from *link, w *waiter) bool {
-	p, now := s.port(from.queue), c.Now()
+	p := s.port(from.queue)
+	now := c.Now()
 	if p.Queued || p.Open > now || !t.hasRoom(s, w.Next) || from.signal.greenFrom(now) != now {
 		p.Queued = true
 		t.join(c, s, from.queue, w)
 		return false
 	}
-	// The first of an interval sees that the interval will be ended, and the last makes room to count.
-	if p.Passed++; p.Passed == 1 || p.Passed == math.MaxUint16 {
+	// The first vehicle of an interval makes sure that endInterval is scheduled. The count is also
+	// moved to the tally before it can overflow.
+	p.Passed++
+	if p.Passed == 1 || p.Passed == math.MaxUint16 {
 		t.current(c, s, &s.Queues[from.queue]).addPassed(p, p.Passed-1)
 	}
 	p.Open = from.signal.afterGreen(now, from.headway)
@@ -144,7 +148,7 @@ func (t *Traffic) hasRoom(s *junction, link int32) bool {
 	return link == noLink || s.port(t.links[link].exit).Room > 0
 }
 
-// linkOf returns the link at whose end a queue with vehicles is, or nil for a driveway.
+// linkOf returns the link that ends at queue k, or nil for a driveway. The queue must not be empty.
 func (t *Traffic) linkOf(s *junction, k int32) *link {
 	if k >= s.Entries {
 		return nil
@@ -152,11 +156,13 @@ func (t *Traffic) linkOf(s *junction, k int32) *link {
 	return &t.links[s.Queues[k].Waiting[0].Journey.Vehicle.Link]
 }
 
-// due returns the first time from now on at which the first vehicle of a queue may leave. While that
-// vehicle lacks room, due looks for a gridlock, and returns when to look again.
+// due returns the first time from now on at which the first vehicle of a queue may leave. While
+// that vehicle lacks room, due looks for a gridlock, and returns when to look again.
 func (t *Traffic) due(c *sim.Context, s *junction, k int32) sim.Time {
-	q, from := &s.Queues[k], t.linkOf(s, k)
-	switch hasRoom := t.hasRoom(s, q.Waiting[0].Next); {
+	q := &s.Queues[k]
+	from := t.linkOf(s, k)
+	hasRoom := t.hasRoom(s, q.Waiting[0].Next)
+	switch {
 	case from == nil && hasRoom:
 		return c.Now()
 	case from == nil:
@@ -167,11 +173,14 @@ func (t *Traffic) due(c *sim.Context, s *junction, k int32) sim.Time {
 	return t.probeIfDue(c, q, s.port(k).Open)
 }
 
-// serve lets all vehicles go that may, and sets the time at which to look again.
+// serve releases every vehicle that may leave now, and schedules the next call.
 func (t *Traffic) serve(c *sim.Context, s *junction) {
-	for now := c.Now(); ; {
+	now := c.Now()
+	for {
 		t.park(c, s)
-		chosen, least, wake := int32(-1), sim.Duration(0), sim.Never
+		chosen := int32(-1)
+		least := sim.Duration(0)
+		wake := sim.Never
 		for _, k := range s.Busy {
 			if due := t.due(c, s, k); due > now {
 				wake = min(wake, due)
@@ -187,7 +196,8 @@ func (t *Traffic) serve(c *sim.Context, s *junction) {
 	}
 }
 
-// shareOf returns the rank of a queue among those that want the same exit. The lowest goes first.
+// shareOf returns the rank of queue k among the queues that compete for the same exit. The lowest
+// rank goes first.
 func (t *Traffic) shareOf(s *junction, k int32) sim.Duration {
 	next := s.Queues[k].Waiting[0].Next
 	if next == noLink || len(s.Contests) == 0 {
@@ -207,9 +217,11 @@ func (t *Traffic) release(c *sim.Context, s *junction, k int32, share sim.Durati
 	if w.Next != noLink && s.port(t.links[w.Next].exit).Room == 1 {
 		next := &t.links[w.Next]
 		x := s.contest(next.exit)
-		x.Clock, x.Shares[k] = share, share+cmp.Or(from, next).headway
+		x.Clock = share
+		x.Shares[k] = share + cmp.Or(from, next).headway
 	}
-	if t.notePassage(c, s, k, &w); from != nil {
+	t.notePassage(c, s, k, &w)
+	if from != nil {
 		s.port(k).Open = from.signal.afterGreen(c.Now(), from.headway)
 		t.vacate(c, from, 1)
 	}
@@ -231,7 +243,8 @@ func (s *junction) contest(exit int32) *contest {
 func (s *junction) take(k int32, i int) waiter {
 	q := &s.Queues[k]
 	w := q.Waiting[i]
-	// A short queue keeps its memory, and a long one is not copied for each vehicle.
+	// Deleting in place lets a short queue reuse its memory. Reslicing avoids copying a long queue
+	// for each vehicle.
 	if len(q.Waiting) <= 8 || i > 0 {
 		q.Waiting = slices.Delete(q.Waiting, i, i+1)
 	} else {
@@ -277,12 +290,13 @@ func (t *Traffic) vacate(c *sim.Context, l *link, room int32) {
 
 func (t *Traffic) takeVacancy(c *sim.Context, s *junction, v vacancy) {
 	p := s.port(v.Exit)
-	if p.Room += v.Room; p.Room <= v.Room && len(s.Busy) > 0 {
+	p.Room += v.Room
+	if p.Room <= v.Room && len(s.Busy) > 0 {
 		t.serve(c, s)
 	}
 }
 
-// wakeAt has serve called at a time, unless it will be earlier.
+// wakeAt schedules a call of serve, unless an earlier call is already scheduled.
 func (t *Traffic) wakeAt(c *sim.Context, s *junction, at sim.Time) {
 	if at != sim.Never && (s.Wake == 0 || at < s.Wake) {
 		s.Wake = at

@@ -7,7 +7,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// recording is the part of a Traffic that observes it.
+// recording holds the series and tables that a Traffic records.
 type recording struct {
 	driving  sim.Gauge
 	tripTime sim.Sample
@@ -20,11 +20,11 @@ type recording struct {
 	linkRows     sim.Table[linkRow]
 	gridlockRows sim.Table[gridlockRow]
 	report       sim.Event[sim.None]
-	// names holds that of each junction, as tables have it.
+	// names holds the name of each junction, as it appears in tables.
 	names []name
 }
 
-// name is that of a junction, cut to fit a column.
+// name is the name of a junction, truncated to fit a column.
 type name [24]byte
 
 type tripRow struct {
@@ -57,16 +57,19 @@ type gridlockRow struct {
 type tally struct {
 	// Left counts the vehicles that have left, and LeftWait sums their waits.
 	Left int32
-	// Came counts those that reached the queue in the interval, once they have left.
+	// Came counts the vehicles that arrived in the interval and have left since. CameWait sums
+	// their waits.
 	Came               int32
 	LeftWait, CameWait sim.Duration
-	// Longest is the most vehicles that have waited at once.
+	// Longest is the greatest length of the queue.
 	Longest int32
 }
 
-// addPassed moves so many of the vehicles that have passed a port to the tally.
+// addPassed moves n vehicles from a port's count to the tally.
 func (y *tally) addPassed(p *port, n uint16) {
-	y.Left, y.Came, p.Passed = y.Left+int32(n), y.Came+int32(n), p.Passed-n
+	y.Left += int32(n)
+	y.Came += int32(n)
+	p.Passed -= n
 }
 
 func (t *Traffic) defineRecording() {
@@ -75,28 +78,40 @@ func (t *Traffic) defineRecording() {
 	for i := range iterations {
 		iterations[i] = strconv.Itoa(i + 1)
 	}
-	t.driving = sim.DefineGauge(b, prefix+"driving", "", "vehicles that are under way or wait to start", 0)
-	t.tripTime = sim.DefineSample(b, prefix+"trip_time", "s", "time from the planned departure to the arrival, in the last iteration")
-	t.unrouted = sim.DefineCounter(b, prefix+"without_route", "", "trips to a junction that no route leads to")
-	t.gridlocks = sim.DefineLabeledCounter(b, prefix+"gridlocks", "", "rings of full links that have had to turn, by iteration", iterations)
+	t.driving = sim.DefineGauge(b, prefix+"driving", "",
+		"vehicles that are under way or wait to start", 0)
+	t.tripTime = sim.DefineSample(b, prefix+"trip_time", "s",
+		"time from the planned departure to the arrival, in the last iteration")
+	t.unrouted = sim.DefineCounter(b, prefix+"without_route", "",
+		"trips to a junction that no route leads to")
+	t.gridlocks = sim.DefineLabeledCounter(b, prefix+"gridlocks", "",
+		"rings of full links that have had to turn, by iteration", iterations)
 	if t.Iterations > 1 {
-		t.iterationTime = sim.DefineLabeledSample(b, prefix+"time_by_iteration", "s", "time of a trip", iterations)
+		t.iterationTime = sim.DefineLabeledSample(b, prefix+"time_by_iteration", "s",
+			"time of a trip", iterations)
 		t.saving = sim.DefineLabeledSample(b, prefix+"saving", "s",
-			"time that a trip would have saved on the fastest route, by iteration", iterations[:t.Iterations-1])
+			"time that a trip would have saved on the fastest route, by iteration",
+			iterations[:t.Iterations-1])
 	}
-	t.tripRows = sim.DefineTable[tripRow](b, t.Name+"_trips", "the trips that have arrived in the last iteration")
-	t.linkRows = sim.DefineTable[linkRow](b, t.Name+"_links", "the traffic of the last iteration, by link and interval")
-	t.gridlockRows = sim.DefineTable[gridlockRow](b, t.Name+"_gridlocks", "the rings of full links that have had to turn")
+	t.tripRows = sim.DefineTable[tripRow](b, t.Name+"_trips",
+		"the trips that have arrived in the last iteration")
+	t.linkRows = sim.DefineTable[linkRow](b, t.Name+"_links",
+		"the traffic of the last iteration, by link and interval")
+	t.gridlockRows = sim.DefineTable[gridlockRow](b, t.Name+"_gridlocks",
+		"the rings of full links that have had to turn")
 	t.report = defineEvent(t, t.junctions, "report", sim.Statistics, t.endInterval)
 	t.names = make([]name, len(t.Network.Junctions))
 	for j, at := range t.Network.Junctions {
-		copy(t.names[j][:], strings.ToValidUTF8(at.Name[:min(len(at.Name), len(name{}))], ""))
+		truncated := at.Name[:min(len(at.Name), len(name{}))]
+		copy(t.names[j][:], strings.ToValidUTF8(truncated, ""))
 	}
 }
 
-// intervalAt returns the interval of an iteration that holds a time.
+// intervalAt returns the index of the interval that contains a time, within the junction's current
+// iteration.
 func (t *Traffic) intervalAt(s *junction, at sim.Time) int {
-	return int(min(max(at.Sub(t.startOf(s.Iteration)), 0)/t.Interval, MaxIntervals-1))
+	elapsed := max(at.Sub(t.startOf(s.Iteration)), 0)
+	return int(min(elapsed/t.Interval, MaxIntervals-1))
 }
 
 func (q *queue) tally(interval int) *tally {
@@ -106,7 +121,8 @@ func (q *queue) tally(interval int) *tally {
 	return &q.Tallies[interval]
 }
 
-// current returns a queue's tally of the present interval, and sees that the interval will be ended.
+// current returns a queue's tally for the current interval, and makes sure that endInterval is
+// scheduled.
 func (t *Traffic) current(c *sim.Context, s *junction, q *queue) *tally {
 	interval := t.intervalAt(s, c.Now())
 	if !s.Reporting {
@@ -115,13 +131,15 @@ func (t *Traffic) current(c *sim.Context, s *junction, q *queue) *tally {
 	return q.tally(interval)
 }
 
-// reportAfter has an interval ended in its last instant, unless that has passed.
+// reportAfter schedules endInterval for the last instant of an interval, unless that instant has
+// passed.
 func (t *Traffic) reportAfter(c *sim.Context, s *junction, interval int) {
 	end := t.end
 	if !t.isLast(s.Iteration) {
 		end = t.startOf(s.Iteration + 1)
 	}
-	if at := min(t.startOf(s.Iteration).Add(t.Interval.Mul(int64(interval)+1)), end) - 1; at >= c.Now() {
+	intervalEnd := t.startOf(s.Iteration).Add(t.Interval.Mul(int64(interval) + 1))
+	if at := min(intervalEnd, end) - 1; at >= c.Now() {
 		s.Reporting = true
 		t.report.ScheduleAt(c, at, sim.None{})
 	}
@@ -134,21 +152,24 @@ func (t *Traffic) noteQueue(c *sim.Context, s *junction, q *queue) {
 
 // notePassage counts a vehicle that leaves a queue.
 func (t *Traffic) notePassage(c *sim.Context, s *junction, k int32, w *waiter) {
-	if q := &s.Queues[k]; !t.isLast(s.Iteration) {
+	q := &s.Queues[k]
+	if !t.isLast(s.Iteration) {
 		t.noteWait(s, q, w, c.Now())
 	} else if k < s.Entries {
 		now := t.current(c, s, q)
-		now.Left, now.LeftWait = now.Left+1, now.LeftWait.Add(c.Now().Sub(w.Arrived))
+		now.Left++
+		now.LeftWait = now.LeftWait.Add(c.Now().Sub(w.Arrived))
 	}
 }
 
 // noteWait counts a vehicle's wait for the routes of the next iteration.
 func (t *Traffic) noteWait(s *junction, q *queue, w *waiter, now sim.Time) {
 	then := q.tally(t.intervalAt(s, w.Arrived))
-	then.Came, then.CameWait = then.Came+1, then.CameWait.Add(now.Sub(w.Arrived))
+	then.Came++
+	then.CameWait = then.CameWait.Add(now.Sub(w.Arrived))
 }
 
-// tallyPassed completes the tallies of the interval that holds a time.
+// tallyPassed moves the counts of all ports to the tallies of the interval that contains a time.
 func (t *Traffic) tallyPassed(s *junction, at sim.Time) {
 	for k := range s.Entries {
 		if p := s.port(k); p.Passed > 0 {
@@ -160,14 +181,17 @@ func (t *Traffic) tallyPassed(s *junction, at sim.Time) {
 // endInterval completes the tallies of an interval. In the last iteration, it writes a row for each
 // link to the junction that has had traffic.
 func (t *Traffic) endInterval(c *sim.Context, s *junction, _ sim.None) {
-	here, interval := t.junctionOf(c.Self()), t.intervalAt(s, c.Now())
-	if s.Reporting = false; c.Now() < t.startOf(s.Iteration) { // the interval's iteration was closed
+	here := t.junctionOf(c.Self())
+	interval := t.intervalAt(s, c.Now())
+	s.Reporting = false
+	if c.Now() < t.startOf(s.Iteration) { // the interval's iteration was closed
 		if c.Now() < t.end-1 {
 			t.reportAfter(c, s, 0)
 		}
 		return
 	}
-	if t.tallyPassed(s, c.Now()); !t.isLast(s.Iteration) {
+	t.tallyPassed(s, c.Now())
+	if !t.isLast(s.Iteration) {
 		return
 	}
 	continues := c.Now() < t.end-1 && len(s.Busy) > 0
@@ -176,8 +200,13 @@ func (t *Traffic) endInterval(c *sim.Context, s *junction, _ sim.None) {
 		if interval < len(q.Tallies) && q.Tallies[interval] != (tally{}) {
 			was := q.Tallies[interval]
 			t.linkRows.Write(c, linkRow{
-				Link: i + 1, From: t.names[l.from], To: t.names[here], Start: t.Interval.Mul(int64(interval)).Seconds(),
-				Vehicles: was.Left, Time: t.meanTime(l, was), Queue: was.Longest,
+				Link:     i + 1,
+				From:     t.names[l.from],
+				To:       t.names[here],
+				Start:    t.Interval.Mul(int64(interval)).Seconds(),
+				Vehicles: was.Left,
+				Time:     t.meanTime(l, was),
+				Queue:    was.Longest,
 			})
 		}
 		if continues && len(q.Waiting) > 0 {
@@ -189,8 +218,8 @@ func (t *Traffic) endInterval(c *sim.Context, s *junction, _ sim.None) {
 	}
 }
 
-// meanTime returns the seconds that the vehicles which have left a link took for it. If all are
-// still waiting, it counts the interval as their wait.
+// meanTime returns the mean travel time in seconds of the vehicles that have left a link. If all
+// vehicles are still waiting, it assumes a wait of one interval.
 func (t *Traffic) meanTime(l *link, sum tally) float64 {
 	switch {
 	case sum.Left > 0:
@@ -211,17 +240,25 @@ func (t *Traffic) noteGridlock(c *sim.Context, s *junction, w *waiter, links int
 
 // finish ends a trip at its destination.
 func (t *Traffic) finish(c *sim.Context, v *vehicle) {
-	trip, seconds := &t.trips[v.trip()], t.abandon(c, v)
+	trip := &t.trips[v.trip()]
+	seconds := t.abandon(c, v)
 	if t.isLast(v.iteration()) {
 		t.tripTime.Observe(c, seconds)
-		t.tripRows.Write(c, tripRow{trip.Number, t.names[trip.From], t.names[trip.To], trip.Depart.Seconds(), seconds})
+		t.tripRows.Write(c, tripRow{
+			Trip:   trip.Number,
+			From:   t.names[trip.From],
+			To:     t.names[trip.To],
+			Depart: trip.Depart.Seconds(),
+			Time:   seconds,
+		})
 	}
 }
 
-// abandon ends a trip wherever it is, and returns its seconds so far.
+// abandon ends a trip wherever its vehicle is, and returns the seconds since the planned departure.
 func (t *Traffic) abandon(c *sim.Context, v *vehicle) float64 {
 	seconds := (c.Now() - t.startOf(v.iteration()) - t.trips[v.trip()].Depart).Seconds()
-	if t.driving.Add(c, -1); t.Iterations > 1 {
+	t.driving.Add(c, -1)
+	if t.Iterations > 1 {
 		t.iterationTime.Observe(c, int(v.iteration()), seconds)
 	}
 	return seconds

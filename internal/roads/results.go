@@ -21,7 +21,7 @@ type Result struct {
 	Of         func(f *sim.Final) float64
 }
 
-// Results lists the results, which are those of the last iteration.
+// Results lists the results of the traffic. Most describe the last iteration.
 func (t *Traffic) Results() []Result {
 	mean := func(s sim.Stats) float64 { return s.Sum / float64(s.Count) }
 	list := []Result{
@@ -31,7 +31,9 @@ func (t *Traffic) Results() []Result {
 		{"without_route", "", func(f *sim.Final) float64 { return t.unrouted.Of(f).Sum }},
 		{"trip_time", "s", func(f *sim.Final) float64 { return mean(t.tripTime.Of(f)) }},
 		{"distance", "m", t.distance},
-		{"gridlocks", "", func(f *sim.Final) float64 { return t.gridlocks.Of(f).ByLabel[t.Iterations-1].Sum }},
+		{"gridlocks", "", func(f *sim.Final) float64 {
+			return t.gridlocks.Of(f).ByLabel[t.Iterations-1].Sum
+		}},
 	}
 	if t.assigned != nil {
 		return append(list, Result{"gap", "", func(*sim.Final) float64 { return t.assigned.Gap }})
@@ -40,14 +42,17 @@ func (t *Traffic) Results() []Result {
 		return list
 	}
 	return append(list,
-		Result{"first_trip_time", "s", func(f *sim.Final) float64 { return mean(t.iterationTime.Of(f).ByLabel[0]) }},
+		Result{"first_trip_time", "s", func(f *sim.Final) float64 {
+			return mean(t.iterationTime.Of(f).ByLabel[0])
+		}},
 		Result{"gap", "", func(f *sim.Final) float64 {
-			return mean(t.saving.Of(f).ByLabel[t.Iterations-2]) / mean(t.iterationTime.Of(f).ByLabel[t.Iterations-2])
+			previous := t.Iterations - 2
+			return mean(t.saving.Of(f).ByLabel[previous]) / mean(t.iterationTime.Of(f).ByLabel[previous])
 		}})
 }
 
-// tallies returns those of each link at the end of the run, and the most that any has. They must
-// not be changed.
+// tallies returns the tallies of each link at the end of the run, and the length of the longest
+// list. The caller must not modify the tallies.
 func (t *Traffic) tallies(f *sim.Final) (byLink [][]tally, intervals int) {
 	byLink = make([][]tally, len(t.links))
 	sim.Each(f, t.junctions, func(id sim.EntityID, s *junction) {
@@ -60,7 +65,8 @@ func (t *Traffic) tallies(f *sim.Final) (byLink [][]tally, intervals int) {
 				q.Tallies = slices.Clone(q.Tallies)
 				q.tally(t.intervalAt(s, f.End-1)).addPassed(&p, p.Passed)
 			}
-			byLink[link], intervals = q.Tallies, max(intervals, len(q.Tallies))
+			byLink[link] = q.Tallies
+			intervals = max(intervals, len(q.Tallies))
 		}
 	})
 	return byLink, intervals
@@ -68,7 +74,9 @@ func (t *Traffic) tallies(f *sim.Final) (byLink [][]tally, intervals int) {
 
 func sum(tallies []tally) (all tally) {
 	for _, one := range tallies {
-		all.Left, all.LeftWait, all.Longest = all.Left+one.Left, all.LeftWait.Add(one.LeftWait), max(all.Longest, one.Longest)
+		all.Left += one.Left
+		all.LeftWait = all.LeftWait.Add(one.LeftWait)
+		all.Longest = max(all.Longest, one.Longest)
 	}
 	return all
 }
@@ -88,8 +96,8 @@ func (t *Traffic) distance(f *sim.Final) (metres float64) {
 	return metres
 }
 
-// load returns the share of a link's room that so many waiting vehicles take. Without queues, it is
-// the share of the link's capacity that is used.
+// load returns the share of a link's room that the waiting vehicles take. Without queues, it
+// returns the share of the link's capacity that is used.
 func (t *Traffic) load(link int32, waiting float64) float64 {
 	if a := t.assigned; a != nil {
 		return a.Flows[link] / (t.Network.Links[link].Capacity * a.Seconds)
@@ -97,12 +105,14 @@ func (t *Traffic) load(link int32, waiting float64) float64 {
 	return min(waiting/float64(t.links[link].room), 1)
 }
 
-// Draw shows the load of the links on a network, in which edge e is a piece of link linkOf[e], and
-// has the links written as GeoJSON.
+// Draw shows the load of the links on a network, whose edge e is a piece of link linkOf[e]. It also
+// adds a GeoJSON file of the links to the run's output.
 func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 	sim.Draw(t.junctions, sim.Style[junction]{
 		Hidden: true,
-		Label:  func(id sim.EntityID, _ *junction) string { return t.Network.Junctions[t.junctionOf(id)].Name },
+		Label: func(id sim.EntityID, _ *junction) string {
+			return t.Network.Junctions[t.junctionOf(id)].Name
+		},
 	})
 	sim.DrawEdges(net, t.junctions, sim.EdgeStyle[junction]{
 		Name:   "load",
@@ -128,7 +138,8 @@ func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 		})
 		return history
 	})
-	t.builder.File(strings.Map(inFileName, strings.ToLower(t.Name))+"_links.geojson", t.writeGeoJSON)
+	prefix := strings.Map(inFileName, strings.ToLower(t.Name))
+	t.builder.File(prefix+"_links.geojson", t.writeGeoJSON)
 }
 
 // inFileName replaces the letters that sim.Builder.File refuses.
@@ -182,34 +193,53 @@ type linkProperties struct {
 func thousandths(x float64) float64 { return math.Round(x*1000) / 1000 }
 
 func (t *Traffic) properties(i int, tallies []tally, intervals int) linkProperties {
-	given, l, all := &t.Network.Links[i], &t.links[i], sum(tallies)
+	given := &t.Network.Links[i]
+	l := &t.links[i]
+	all := sum(tallies)
 	p := linkProperties{
-		Link: i + 1, From: t.Network.Junctions[l.from].Name, To: t.Network.Junctions[l.to].Name, Name: given.Name,
-		Length: thousandths(given.Length), Lanes: given.Lanes, Capacity: thousandths(given.Capacity * 3600), Room: l.room,
-		FreeTime: thousandths(given.FreeTime), Signal: l.signal != nil,
-		Vehicles: all.Left, Time: thousandths(t.meanTime(l, all)), Queue: all.Longest, Interval: t.Interval.Seconds(),
-		VehiclesBy: make([]int32, intervals), TimeBy: make([]float64, intervals), QueueBy: make([]int32, intervals),
+		Link:       i + 1,
+		From:       t.Network.Junctions[l.from].Name,
+		To:         t.Network.Junctions[l.to].Name,
+		Name:       given.Name,
+		Length:     thousandths(given.Length),
+		Lanes:      given.Lanes,
+		Capacity:   thousandths(given.Capacity * 3600),
+		Room:       l.room,
+		FreeTime:   thousandths(given.FreeTime),
+		Signal:     l.signal != nil,
+		Vehicles:   all.Left,
+		Time:       thousandths(t.meanTime(l, all)),
+		Queue:      all.Longest,
+		Interval:   t.Interval.Seconds(),
+		VehiclesBy: make([]int32, intervals),
+		TimeBy:     make([]float64, intervals),
+		QueueBy:    make([]int32, intervals),
 	}
 	if t.assigned != nil {
-		p.Equilibrium, p.Room = new(thousandths(t.assigned.Flows[i])), 0
+		p.Equilibrium = new(thousandths(t.assigned.Flows[i]))
+		p.Room = 0
 	}
 	for k := range intervals {
 		var one tally
 		if k < len(tallies) {
 			one = tallies[k]
 		}
-		p.VehiclesBy[k], p.TimeBy[k], p.QueueBy[k] = one.Left, thousandths(t.meanTime(l, one)), one.Longest
+		p.VehiclesBy[k] = one.Left
+		p.TimeBy[k] = thousandths(t.meanTime(l, one))
+		p.QueueBy[k] = one.Longest
 	}
 	return p
 }
 
-// writeGeoJSON writes every link with its traffic in the last iteration, a line for each.
+// writeGeoJSON writes one line for each link, with the link's traffic in the last iteration.
 func (t *Traffic) writeGeoJSON(f *sim.Final, to io.Writer) error {
 	w := bufio.NewWriter(to) // keeps its first error for Flush
 	credit, _ := json.Marshal(t.Network.Credit)
-	w.WriteString(`{"type":"FeatureCollection","attribution":` + string(credit) + `,"features":[` + "\n")
+	w.WriteString(`{"type":"FeatureCollection","attribution":` + string(credit))
+	w.WriteString(`,"features":[` + "\n")
 	byLink, intervals := t.tallies(f)
-	// A piece has about 100 kB of text. One task writes a round's pieces while the others encode the next.
+	// Links are encoded in pieces of about 100 kB. One task writes the finished pieces while the
+	// other tasks encode the next ones.
 	linksPerPiece := 1 + 10_000/(intervals+40)
 	ready := make([]bytes.Buffer, 2*f.Team.Size()-1)
 	next := make([]bytes.Buffer, len(ready))
@@ -225,7 +255,9 @@ func (t *Traffic) writeGeoJSON(f *sim.Final, to io.Writer) error {
 		for i := range next {
 			from := min(first+i*linksPerPiece, len(byLink))
 			piece := byLink[from:min(from+linksPerPiece, len(byLink))]
-			tasks = append(tasks, func() { errs[i] = t.encodeLinks(&next[i], from, piece, intervals) })
+			tasks = append(tasks, func() {
+				errs[i] = t.encodeLinks(&next[i], from, piece, intervals)
+			})
 		}
 		f.Team.Do(tasks...)
 		if err := cmp.Or(errs...); err != nil {
@@ -238,9 +270,10 @@ func (t *Traffic) writeGeoJSON(f *sim.Final, to io.Writer) error {
 	return w.Flush()
 }
 
-// encodeLinks appends the features of the links from first on, whose tallies are given.
+// encodeLinks appends a feature for each element of byLink, which starts at the link first.
 func (t *Traffic) encodeLinks(to *bytes.Buffer, first int, byLink [][]tally, intervals int) error {
-	encoder, feature := json.NewEncoder(to), linkFeature{Type: "Feature"}
+	encoder := json.NewEncoder(to)
+	feature := linkFeature{Type: "Feature"}
 	feature.Geometry.Type = "LineString"
 	for k, tallies := range byLink {
 		link := first + k

@@ -17,41 +17,44 @@ import (
 type Router struct {
 	net   *streets.Network
 	steps []step
-	// exits and entries list, by junction, the links that leave and that reach it.
+	// exits and entries list the links that start and that end at each junction.
 	exits, entries [][]int32
 	bearings       []bearing
-	// scratch holds *search.
+	// scratch is a pool of *search.
 	scratch sync.Pool
 }
 
-// step repeats what a search needs of a link, so that the search reads little memory.
+// step is a compact copy of the fields of a link that a search reads.
 type step struct {
 	to, cost int32
-	// turns is the length of streets.Link.Next, and next a copy of that if it fits.
+	// turns is the length of streets.Link.Next, and next is a copy of that slice if it fits.
 	turns int32
 	next  [5]int32
 }
 
 const (
 	landmarks = 8
-	// unreachable is the highest cost of a link, and that of a landmark without a way.
+	// unreachable is the highest cost of a link. It also stands for the cost between a landmark and
+	// a junction that no route connects.
 	unreachable = 1 << 29
 )
 
-// bearing holds the costs from each landmark to a junction, and then the negated costs back.
+// bearing holds the cost from each landmark to a junction, followed by the negated cost from the
+// junction to each landmark.
 type bearing [2 * landmarks]int32
 
 // linksPerTask is the number of links that a worker takes at once.
 const linksPerTask = 1024
 
-// NewRouter returns a router for the given cost of each link, which counts to a thousandth. The
+// NewRouter returns a router for the given cost of each link. Costs are rounded to thousandths. The
 // team's workers call cost concurrently.
 func NewRouter(team sim.Team, net *streets.Network, cost func(link int) float64) *Router {
 	r := &Router{net: net, steps: hugepages.Resize[step](nil, len(net.Links))}
 	team.Ranges(len(net.Links), linksPerTask, func(from, to int) {
 		for i := from; i < to; i++ {
 			l := &net.Links[i]
-			r.steps[i] = step{to: l.To, cost: int32(min(math.Round(cost(i)*1000), unreachable)), turns: int32(len(l.Next))}
+			rounded := int32(min(math.Round(cost(i)*1000), unreachable))
+			r.steps[i] = step{to: l.To, cost: rounded, turns: int32(len(l.Next))}
 			copy(r.steps[i].next[:], l.Next)
 		}
 	})
@@ -75,7 +78,8 @@ func (r *Router) next(link int32) []int32 {
 	return r.net.Links[link].Next
 }
 
-// placeLandmarks puts each landmark as far as it can be from those before it.
+// placeLandmarks puts each landmark as far as possible from the earlier landmarks, and computes the
+// bearings.
 func (r *Router) placeLandmarks(team sim.Team, forth, back graph) {
 	r.bearings = hugepages.Resize[bearing](nil, len(r.net.Junctions))
 	nearest := forth.spread(r.net.Links[0].From)
@@ -84,7 +88,8 @@ func (r *Router) placeLandmarks(team sim.Team, forth, back graph) {
 		var from, to []int32
 		team.Do(func() { from = forth.spread(mark) }, func() { to = back.spread(mark) })
 		for j := range r.bearings {
-			r.bearings[j][k], r.bearings[j][landmarks+k] = from[j], -to[j]
+			r.bearings[j][k] = from[j]
+			r.bearings[j][landmarks+k] = -to[j]
 			if away := min(from[j], to[j]); k == 0 || away < nearest[j] {
 				nearest[j] = away
 			}
@@ -117,7 +122,8 @@ func (r *Router) newGraph(links [][]int32, farEnd func(link int32) int32) graph 
 func (g graph) spread(source int32) []int32 {
 	costs := slices.Repeat([]int32{unreachable}, len(g.first)-1)
 	costs[source] = 0
-	for frontier := (heap{{0, source}}); len(frontier) > 0; {
+	frontier := heap{{0, source}}
+	for len(frontier) > 0 {
 		e := frontier.pop()
 		if e.key != uint64(costs[e.item]) {
 			continue
@@ -132,7 +138,8 @@ func (g graph) spread(source int32) []int32 {
 	return costs
 }
 
-// leastCost returns a lower bound of the cost from a junction to the one with the bearing goal.
+// leastCost returns a lower bound on the cost from a junction to the destination, whose bearing is
+// goal.
 func (r *Router) leastCost(junction int32, goal *bearing) (least int32) {
 	for k, cost := range &r.bearings[junction] {
 		least = max(least, goal[k]-cost)
@@ -140,7 +147,7 @@ func (r *Router) leastCost(junction int32, goal *bearing) (least int32) {
 	return least
 }
 
-// query asks for a route that begins with one of some links, and ends at a junction.
+// query asks for a route that begins with one of the links in first, and ends at the junction to.
 type query struct {
 	first []int32
 	to    int32
@@ -159,25 +166,27 @@ const noLink = -1
 type search struct {
 	labels   []label
 	frontier heap
-	// round tells the labels of this query from those of earlier ones.
+	// round distinguishes the labels of this query from the stale labels of earlier queries.
 	round uint32
 	route []int32
 }
 
-// label is the cheapest way found to the end of a link.
+// label describes the cheapest route found so far to the end of a link.
 type label struct {
 	cost     int64
 	previous int32
-	// round is search.round, or one more once the way is final.
+	// round equals search.round while the route is tentative, and search.round + 1 once it is
+	// final.
 	round uint32
 }
 
-// find calls use with the cheapest route and its cost, and reports whether there is one. The route
-// is valid during the call.
+// find calls use with the cheapest route and its cost, and reports whether a route exists. The
+// slice is valid only until use returns.
 func (r *Router) find(q query, use func(route []int32, cost int64)) bool {
 	s := r.scratch.Get().(*search)
 	defer r.scratch.Put(s)
-	if s.round += 2; s.round == 0 {
+	s.round += 2
+	if s.round == 0 {
 		clear(s.labels)
 		s.round = 2
 	}
@@ -196,48 +205,63 @@ func (r *Router) find(q query, use func(route []int32, cost int64)) bool {
 
 // explore returns the last link of the cheapest route, or noLink.
 func (r *Router) explore(s *search, q *query) int32 {
-	// Among equal estimates the latest comes first, so that the search of a regular grid goes
-	// straight to its goal.
+	// The low bits of a heap key break ties in favour of the newest entry, so that the search of a
+	// regular grid goes straight to its goal.
 	const orderBits = 24
-	goal, order, salt := &r.bearings[q.to], uint64(0), q.salt
+	goal := &r.bearings[q.to]
+	order := uint64(0)
+	salt := q.salt
 	s.frontier = s.frontier[:0]
-	for from, links, reached := int32(noLink), q.first, int64(0); ; {
+	from := int32(noLink)
+	links := q.first
+	reached := int64(0)
+	for {
 		for _, link := range links { // lets the cache misses of all turns overlap
 			prefetch.Value(&s.labels[link])
 			prefetch.Value(&r.bearings[r.steps[link].to])
 		}
+		// Start at a pseudo-random turn, so that trips spread over routes of equal cost.
 		salt = salt*747796405 + 2891336453
 		k := int(uint64(salt>>8) * uint64(len(links)) >> 24)
 		for range links {
-			if k++; k >= len(links) {
+			k++
+			if k >= len(links) {
 				k = 0
 			}
 			link := links[k]
-			cost, held := reached+r.cost(q, link, from == noLink, reached), &s.labels[link]
+			cost := reached + r.cost(q, link, from == noLink, reached)
+			held := &s.labels[link]
 			if held.round > s.round || held.round == s.round && held.cost <= cost {
 				continue
 			}
-			*held, order = label{cost, from, s.round}, (order-1)&(1<<orderBits-1)
-			s.frontier.push(entry{uint64(cost+int64(r.leastCost(r.steps[link].to, goal)))<<orderBits | order, link})
+			*held = label{cost, from, s.round}
+			order = (order - 1) & (1<<orderBits - 1)
+			estimate := cost + int64(r.leastCost(r.steps[link].to, goal))
+			s.frontier.push(entry{uint64(estimate)<<orderBits | order, link})
 		}
-		for from = noLink; from == noLink || s.labels[from].round > s.round; from = s.frontier.pop().item {
+		// Continue from the most promising link whose label is not final yet.
+		from = noLink
+		for from == noLink || s.labels[from].round > s.round {
 			if len(s.frontier) == 0 {
 				return noLink
 			}
+			from = s.frontier.pop().item
 		}
 		s.labels[from].round++
-		links, reached = r.next(from), s.labels[from].cost
+		links = r.next(from)
+		reached = s.labels[from].cost
 		if r.steps[from].to == q.to && (q.onto == noLink || slices.Contains(links, q.onto)) {
 			return from
 		}
 	}
 }
 
-// cost returns that of a link for a vehicle that reaches it so long after its departure.
-func (r *Router) cost(q *query, link int32, isFirst bool, after int64) int64 {
+// cost returns the cost of a link, including delays, for a vehicle that enters the link elapsed
+// milliseconds into its trip.
+func (r *Router) cost(q *query, link int32, isFirst bool, elapsed int64) int64 {
 	cost := int64(r.steps[link].cost)
 	if q.delays != nil {
-		cost += q.delays.onLink(link, isFirst, q.depart+after, cost)
+		cost += q.delays.onLink(link, isFirst, q.depart+elapsed, cost)
 	}
 	return cost
 }
@@ -255,7 +279,8 @@ func (r *Router) Between(from, to int32) (route []int32, ok bool) {
 	if slices.Contains(r.next(from), to) {
 		return nil, true
 	}
-	ok = r.find(query{first: r.next(from), to: r.net.Links[to].From, onto: to}, func(found []int32, _ int64) { route = slices.Clone(found) })
+	q := query{first: r.next(from), to: r.net.Links[to].From, onto: to}
+	ok = r.find(q, func(found []int32, _ int64) { route = slices.Clone(found) })
 	return route, ok
 }
 
@@ -272,7 +297,7 @@ func (h *heap) push(e entry) {
 	h.raise(len(*h)-1, e)
 }
 
-// raise puts e into the free place i, or above it.
+// raise sifts e up from the free index i to its place in the heap.
 func (h heap) raise(i int, e entry) {
 	for ; i > 0 && e.key < h[(i-1)/2].key; i = (i - 1) / 2 {
 		h[i] = h[(i-1)/2]
@@ -281,13 +306,16 @@ func (h heap) raise(i int, e entry) {
 }
 
 func (h *heap) pop() entry {
-	s, n := *h, len(*h)-1
-	least, free := s[0], 0
+	s := *h
+	n := len(s) - 1
+	least := s[0]
+	free := 0
 	for child := 1; child < n; child = 2*free + 1 {
 		if child+1 < n && s[child+1].key < s[child].key {
 			child++
 		}
-		s[free], free = s[child], child
+		s[free] = s[child]
+		free = child
 	}
 	s.raise(free, s[n])
 	*h = s[:n]

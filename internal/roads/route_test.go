@@ -61,7 +61,7 @@ func checkRoute(t *testing.T, net *streets.Network, route []int32, from, to int3
 		ok = ok && slices.Contains(net.Links[route[i]].Next, link)
 	}
 	if !ok {
-		t.Fatalf("%v is no route from %d to %d", route, from, to)
+		t.Fatalf("got %v, want a route from %d to %d", route, from, to)
 	}
 }
 
@@ -77,7 +77,8 @@ func TestRoutesAreCheapest(t *testing.T) {
 			router.find(q, func(route []int32, cost int64) {
 				checkRoute(t, net, route, from, to)
 				if got = float64(cost) / 1000; router.costOf(q, route) != cost {
-					t.Fatalf("seed %d: %v does not cost %d", seed, route, cost)
+					t.Fatalf("seed %d: route %v: want cost %d, got %d",
+						seed, route, cost, router.costOf(q, route))
 				}
 			})
 			if want := cheapest(net, from, to, cost); got != want {
@@ -101,7 +102,7 @@ func TestJourneysKeepTheirRoutes(t *testing.T) {
 		}
 		j := router.pack(route)
 		if got := router.unpack(nil, j); !slices.Equal(got, route) {
-			t.Fatalf("seed %d: %v became %v", seed, route, got)
+			t.Fatalf("seed %d: packed %v and unpacked %v, want the same route", seed, route, got)
 		}
 		longest = max(longest, len(j.Rest))
 	}
@@ -136,7 +137,9 @@ func TestAssignmentIsAnEquilibrium(t *testing.T) {
 			}
 		}
 		if math.Abs(total-least) > 1e-6*total {
-			t.Errorf("seed %d: the trips take %g s, and %g s on their cheapest routes; gap %g after %d rounds", seed, total, least, a.Gap, a.Rounds)
+			t.Errorf("seed %d: the trips take %g s, and %g s on their cheapest routes; gap %g after %d rounds; "+
+				"want equal times",
+				seed, total, least, a.Gap, a.Rounds)
 		}
 		for i, route := range a.routes {
 			if route != nil {

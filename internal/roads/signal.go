@@ -28,13 +28,14 @@ func (s *Signal) greenFrom(t sim.Time) sim.Time {
 	return t
 }
 
-// afterGreen returns the time at which the lights have been green for d since t, when they are
-// green too. s may be nil.
+// afterGreen returns the time at which d of green time has passed since t. The lights must be green
+// at t. s may be nil.
 func (s *Signal) afterGreen(t sim.Time, d sim.Duration) sim.Time {
 	if s == nil {
 		return t.Add(d)
 	}
-	return t.Add(d).Add((s.Cycle - s.Green).Mul(int64((s.intoCycle(t) + d) / s.Green)))
+	redPhases := int64((s.intoCycle(t) + d) / s.Green)
+	return t.Add(d).Add((s.Cycle - s.Green).Mul(redPhases))
 }
 
 // meanWait returns the seconds that a lone vehicle waits on average. s may be nil.
@@ -46,27 +47,30 @@ func (s *Signal) meanWait() float64 {
 	return red * red / (2 * s.Cycle.Seconds())
 }
 
-// clearance is the time between the phases of a usual plan in which all lights are red.
+// clearance is how long all lights are red between the two phases of UsualSignals.
 const clearance = 3 * sim.Second
 
-// widestCrossing is the length in metres up to which a link between two sets of lights lies within
-// one crossing. Such a link has no lights, or it would let only as many turn as it can hold.
+// widestCrossing is the length in metres up to which a link between two sets of lights counts as
+// part of one crossing. Such a link gets no lights, because they would limit the vehicles that turn
+// in each cycle to the few that fit on the link.
 const widestCrossing = 40
 
 // UsualSignals returns a plan for each link, which is zero unless the link ends at lights. Roads
-// from north and south have the first half of the cycle, and the others the second. So the several
-// junctions of one wide crossing agree.
+// from north and south are green in the first half of the cycle, and the other roads in the second
+// half. This keeps all junctions of one wide crossing in step.
 func UsualSignals(net *streets.Network, earth bool, cycle sim.Duration) []Signal {
-	// Directions count from the widest road of a junction, in case the streets run diagonally.
+	// Measure directions from the widest road of each junction, in case the streets run diagonally.
 	widest := make([]*streets.Link, len(net.Junctions))
 	for i := range net.Links {
-		if l := &net.Links[i]; l.Signal && (widest[l.To] == nil || l.Capacity > widest[l.To].Capacity) {
+		l := &net.Links[i]
+		if l.Signal && (widest[l.To] == nil || l.Capacity > widest[l.To].Capacity) {
 			widest[l.To] = l
 		}
 	}
 	plans := make([]Signal, len(net.Links))
 	for i := range net.Links {
-		if l := &net.Links[i]; l.Signal && (widest[l.From] == nil || l.Length > widestCrossing) {
+		l := &net.Links[i]
+		if l.Signal && (widest[l.From] == nil || l.Length > widestCrossing) {
 			skew := math.Remainder(quarterTurns(widest[l.To], earth), 1)
 			phase := sim.Duration(math.Round(quarterTurns(l, earth)-skew)) & 1
 			plans[i] = Signal{Cycle: cycle, Start: phase * cycle / 2, Green: cycle/2 - clearance}

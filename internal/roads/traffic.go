@@ -19,34 +19,36 @@ import (
 )
 
 const (
-	// Reaction is the time after which the room that a vehicle has left can be taken. It is also the
-	// least time on a link, and so the least delay between junctions.
+	// Reaction is the time after which the room that a vehicle has left can be taken. It is also
+	// the least time on a link, and so the least delay between junctions.
 	Reaction = sim.Second
-	// MaxTrips, MaxIterations and MaxIntervals limit a run. The last is for each iteration.
+	// MaxTrips and MaxIterations limit a run, and MaxIntervals limits each iteration.
 	MaxTrips      = 1 << tripBits
 	MaxIterations = 200
 	MaxIntervals  = 3000
-	// longest bounds the seconds on a link, and between two vehicles.
+	// longest limits the travel time and the headway of a link, in seconds.
 	longest = 1e6
 )
 
 // Options describes the traffic on a network.
 type Options struct {
-	// Name starts the names of its kinds, events, series and files.
+	// Name is the prefix for the names of the traffic's kinds, events, series and files.
 	Name    string
 	Network *streets.Network
 	// Signals is empty, or holds the plan of each link.
 	Signals []Signal
 	// Spacing is the length of a lane that a vehicle takes in a jam, in metres.
 	Spacing float64
-	// Patience is how long the first vehicle of a link waits for room before it looks for a gridlock.
+	// Patience is how long the first vehicle of a link waits for room before it looks for a
+	// gridlock.
 	Patience sim.Duration
-	// Interval is the length of those in which vehicles are counted and times are learned.
+	// Interval is the length of the intervals in which vehicles are counted and delays are learned.
 	Interval sim.Duration
-	// Iterations follow each other, and each takes Period.
+	// Iterations is the number of times that the trips are made. Each iteration lasts for Period.
 	Iterations int
 	Period     sim.Duration
-	// Planners is the number of entities that choose routes, or 0 for a number that suits the trips.
+	// Planners is the number of entities that choose routes, or 0 for a number that suits the
+	// trips.
 	Planners int
 	// Team does the work of setup.
 	Team sim.Team
@@ -58,14 +60,14 @@ type Traffic struct {
 	builder *sim.Builder
 	links   []link
 	router  *Router
-	// trips is ordered by origin and departure. Those of junction j start at firstTrip[j].
+	// trips is ordered by origin and departure. The trips from junction j start at firstTrip[j].
 	trips     []Trip
 	firstTrip []int32
 	// assigned is nil unless travel-time functions replace the queues.
 	assigned *Assignment
 	// first is the entity of junction 0.
 	first sim.EntityID
-	// end is that of the run.
+	// end is the end time of the run.
 	end sim.Time
 	// lookahead is the delay of events between guests and junctions.
 	lookahead sim.Duration
@@ -84,36 +86,54 @@ type Traffic struct {
 // link holds what junctions need of a streets.Link.
 type link struct {
 	from, to int32
-	// exit and queue are its indexes in the Exits of junction from and the Queues of junction to.
+	// exit is the link's index among the exits of the junction at its start, and queue is its index
+	// among the queues of the junction at its end.
 	exit, queue int32
 	room        int32
-	// time is what it takes to its end, and headway the least time between two that leave.
-	time, headway sim.Duration
+	// time is the driving time from the start of the link to its queue.
+	time sim.Duration
+	// headway is the least time between two vehicles that leave the link.
+	headway sim.Duration
 	// signal is nil without lights.
 	signal *Signal
 }
 
 func bounded(seconds float64) sim.Duration { return sim.FromSeconds(min(seconds, longest)) }
 
-// New prepares the traffic of some trips, and takes over their slice. With an assignment, links take
-// the times that it gives them, and have no queues.
+// New prepares the traffic of the trips, and takes ownership of the slice. If assigned is not nil,
+// links have the assignment's travel times and no queues.
 func New(o Options, trips []Trip, assigned *Assignment) *Traffic {
 	net := o.Network
-	t := &Traffic{Options: o, links: hugepages.Resize[link](nil, len(net.Links)), trips: trips, assigned: assigned}
-	exits, queues := make([]int32, len(net.Junctions)), make([]int32, len(net.Junctions))
+	t := &Traffic{
+		Options:  o,
+		links:    hugepages.Resize[link](nil, len(net.Links)),
+		trips:    trips,
+		assigned: assigned,
+	}
+	exits := make([]int32, len(net.Junctions))
+	queues := make([]int32, len(net.Junctions))
 	for i := range net.Links {
 		given, l := &net.Links[i], &t.links[i]
-		*l = link{from: given.From, to: given.To, exit: exits[given.From], queue: queues[given.To], room: 1}
+		*l = link{
+			from:  given.From,
+			to:    given.To,
+			exit:  exits[given.From],
+			queue: queues[given.To],
+			room:  1,
+		}
 		exits[l.from]++
 		queues[l.to]++
 		if assigned != nil {
 			l.time = max(bounded(assigned.Times[i]), Reaction)
 			continue
 		}
-		l.time, l.headway = max(bounded(given.FreeTime), Reaction), max(bounded(1/given.Capacity), 1)
-		// A short link must hold all that are under way at its capacity, or it would lower that.
+		l.time = max(bounded(given.FreeTime), Reaction)
+		l.headway = max(bounded(1/given.Capacity), 1)
+		// Even a short link needs room for all vehicles that are under way at full capacity.
+		// Otherwise the room would limit the flow.
 		underWay := math.Ceil(given.Capacity * (l.time + Reaction).Seconds())
-		l.room = int32(min(max(math.Floor(given.Length*given.Lanes/o.Spacing), underWay+1), MaxTrips))
+		inJam := math.Floor(given.Length * given.Lanes / o.Spacing)
+		l.room = int32(min(max(inJam, underWay+1), MaxTrips))
 		if len(o.Signals) > 0 && o.Signals[i].Green < o.Signals[i].Cycle {
 			l.signal = &o.Signals[i]
 		}
@@ -147,7 +167,9 @@ func (t *Traffic) orderTrips() {
 	}
 	t.trips = ordered
 	for j := range t.Network.Junctions {
-		slices.SortStableFunc(t.tripsFrom(int32(j)), func(a, b Trip) int { return cmp.Compare(a.Depart, b.Depart) })
+		slices.SortStableFunc(t.tripsFrom(int32(j)), func(a, b Trip) int {
+			return cmp.Compare(a.Depart, b.Depart)
+		})
 	}
 }
 
@@ -158,8 +180,10 @@ func (t *Traffic) tripsFrom(junction int32) []Trip {
 func (t *Traffic) entityOf(junction int32) sim.EntityID { return t.first + sim.EntityID(junction) }
 func (t *Traffic) junctionOf(id sim.EntityID) int32     { return int32(id - t.first) }
 
-// startOf returns the time at which an iteration starts. The first has the number 0.
-func (t *Traffic) startOf(iteration int32) sim.Time { return sim.Time(t.Period.Mul(int64(iteration))) }
+// startOf returns the time at which an iteration starts. Iterations are numbered from 0.
+func (t *Traffic) startOf(iteration int32) sim.Time {
+	return sim.Time(t.Period.Mul(int64(iteration)))
+}
 
 // closingOf returns the time at which the roads are cleared after an iteration.
 func (t *Traffic) closingOf(iteration int32) sim.Time {
@@ -168,12 +192,16 @@ func (t *Traffic) closingOf(iteration int32) sim.Time {
 
 func (t *Traffic) isLast(iteration int32) bool { return int(iteration) == t.Iterations-1 }
 
-// Add declares the kinds, events and series, and adds the entities. The run must have its end.
+// Add declares the kinds, events and series, and adds the entities. The builder's end time must be
+// set already.
 func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
-	t.builder, t.end, t.lookahead = b, b.End(), lookahead
-	t.junctions = sim.DefineKindOf[junction](b, t.Name+".junction", "holds the queues of the roads that end there",
-		reflect.TypeFor[junction]())
-	t.arrival, t.departure = defineJourneyEvent(t, "arrive", t.arrive), defineJourneyEvent(t, "depart", t.depart)
+	t.builder = b
+	t.end = b.End()
+	t.lookahead = lookahead
+	t.junctions = sim.DefineKindOf[junction](b, t.Name+".junction",
+		"holds the queues of the roads that end there", reflect.TypeFor[junction]())
+	t.arrival = defineJourneyEvent(t, "arrive", t.arrive)
+	t.departure = defineJourneyEvent(t, "depart", t.depart)
 	t.vacated = defineEvent(t, t.junctions, "room", sim.Interaction, t.takeVacancy)
 	t.wake = defineEvent(t, t.junctions, "serve", sim.State, t.takeWake)
 	t.probed = defineEvent(t, t.junctions, "probe", sim.Planned, t.takeProbe)
@@ -190,13 +218,15 @@ func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
 	})
 	t.defineRecording()
 	for j, at := range t.Network.Junctions {
-		entries, exits := len(t.router.entries[j]), t.router.exits[j]
+		entries := len(t.router.entries[j])
+		exits := t.router.exits[j]
 		s := junction{Entries: int32(entries), Queues: make([]queue, entries+len(exits))}
 		s.MorePorts = make([]port, max(entries, len(exits), len(s.Ports))-len(s.Ports))
 		for k, link := range exits {
 			s.port(int32(k)).Room = t.links[link].room
 		}
-		if id := sim.AddWith(t.junctions, at.At, func(own *junction) { *own = s }); j == 0 {
+		id := sim.AddWith(t.junctions, at.At, func(own *junction) { *own = s })
+		if j == 0 {
 			t.first = id
 		}
 	}
@@ -205,7 +235,9 @@ func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
 	}
 }
 
-func defineEvent[S, P any](t *Traffic, k sim.Kind[S], name string, class sim.Priority, h func(*sim.Context, *S, P)) sim.Event[P] {
+func defineEvent[S, P any](
+	t *Traffic, k sim.Kind[S], name string, class sim.Priority, h func(*sim.Context, *S, P),
+) sim.Event[P] {
 	e := sim.DefineEvent[P](t.builder, t.Name+"."+name, class)
 	sim.Handle(k, e, h)
 	return e
@@ -219,12 +251,14 @@ func (t *Traffic) setOut(c *sim.Context, s *junction, _ sim.None) {
 	} else {
 		t.unrouted.Add(c, 1)
 	}
-	if s.Departed++; int(s.Departed) < len(t.tripsFrom(here)) {
+	s.Departed++
+	if int(s.Departed) < len(t.tripsFrom(here)) {
 		c.Again(t.tripsFrom(here)[s.Departed].Depart.Sub(c.Now()))
 	}
 }
 
-// firstJourney returns the journey of a trip in the first iteration, if any route leads there.
+// firstJourney returns the journey of a trip in the first iteration, and whether the trip has a
+// route.
 func (t *Traffic) firstJourney(trip int32) (j journey, ok bool) {
 	if t.assigned == nil {
 		ok = t.router.find(t.queryOf(trip), func(route []int32, _ int64) { j = t.router.pack(route) })
@@ -243,7 +277,7 @@ func (t *Traffic) queryOf(index int32) query {
 	}
 }
 
-// WithoutRoute returns a trip that no route serves, among a sample of the trips.
+// WithoutRoute checks a sample of the trips, and returns the first trip that has no route.
 func (t *Traffic) WithoutRoute() (trip Trip, found bool) {
 	const sample = 200
 	stride := len(t.trips)/sample + 1

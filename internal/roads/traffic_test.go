@@ -13,7 +13,8 @@ import (
 
 func TestJunctionFillsItsCacheLines(t *testing.T) {
 	if s := (junction{}); unsafe.Sizeof(uintptr(0)) == 8 && (unsafe.Sizeof(s) != 192 || unsafe.Sizeof(s.Ports) != 64) {
-		t.Errorf("a junction has %d bytes, and its ports %d", unsafe.Sizeof(s), unsafe.Sizeof(s.Ports))
+		t.Errorf("a junction has %d bytes, and its ports %d; want 192 and 64",
+			unsafe.Sizeof(s), unsafe.Sizeof(s.Ports))
 	}
 }
 
@@ -62,7 +63,9 @@ func TestEveryTripEndsAndLeavesItsRoomFree(t *testing.T) {
 		traffic, f, digest := crowdedRun(t, seed, 1)
 		arrived, unrouted := traffic.tripTime.Of(f).Count, traffic.unrouted.Of(f).Sum
 		if int(arrived)+int(unrouted) != len(traffic.trips) || traffic.driving.Of(f).Last != 0 {
-			t.Errorf("seed %d: of %d trips, %d have arrived and %g have no route", seed, len(traffic.trips), arrived, unrouted)
+			t.Errorf("seed %d: of %d trips, %d have arrived and %g have no route; "+
+				"want none left over",
+				seed, len(traffic.trips), arrived, unrouted)
 		}
 		sim.Each(f, traffic.junctions, func(id sim.EntityID, s *junction) {
 			for k, link := range traffic.router.exits[traffic.junctionOf(id)] {
@@ -79,7 +82,9 @@ func TestEveryTripEndsAndLeavesItsRoomFree(t *testing.T) {
 		}
 		if gridlocks += traffic.gridlocks.Of(f).Sum; seed%8 == 0 {
 			if _, _, other := crowdedRun(t, seed, 3); other != digest {
-				t.Errorf("seed %d: the digest is %x in three regions, and %x in one", seed, other, digest)
+				t.Errorf("seed %d: the digest is %x in three regions, and %x in one; "+
+					"want equal digests",
+					seed, other, digest)
 			}
 		}
 	}

@@ -9,7 +9,7 @@ import (
 // vehicle is the payload of the event at which a vehicle reaches the end of a link. It carries its
 // route, and still fits into an event, so that driving allocates nothing.
 type vehicle struct {
-	// Trip holds the index of the trip, and above tripBits the iteration.
+	// Trip holds the index of the trip in its low tripBits bits, and the iteration in the rest.
 	Trip  uint32
 	Link  int32
 	Turns turnList
@@ -20,11 +20,11 @@ const tripBits = 24
 func (v *vehicle) trip() int32      { return int32(v.Trip & (1<<tripBits - 1)) }
 func (v *vehicle) iteration() int32 { return int32(v.Trip >> tripBits) }
 
-// turnList holds the next turns of a route, from the lowest bit on. A turn is a number from 1 among
-// those that its link allows, in as few bits as those need. The number 0 ends the list.
+// turnList packs the next turns of a route, starting at the lowest bit. A turn is 1 plus an index
+// into its link's allowed turns, and takes turnWidth bits. The value 0 ends the list.
 type turnList [3]uint64
 
-// journey is a vehicle with the further lists of a route that is too long for one.
+// journey is a vehicle, with the rest of its route if the route does not fit into one turnList.
 type journey struct {
 	Vehicle vehicle
 	Rest    []turnList
@@ -32,13 +32,14 @@ type journey struct {
 
 func turnWidth(turns []int32) int { return bits.Len(uint(len(turns))) }
 
-// pack returns the journey along a route, at its first link.
+// pack returns a journey that follows a route, with the vehicle on the first link.
 func (r *Router) pack(route []int32) (j journey) {
 	j.Vehicle.Link = route[0]
 	var list turnList
 	lists, used := 0, 0
 	flush := func() {
-		if lists++; lists == 1 {
+		lists++
+		if lists == 1 {
 			j.Vehicle.Turns = list
 		} else {
 			j.Rest = append(j.Rest, list)
@@ -46,7 +47,8 @@ func (r *Router) pack(route []int32) (j journey) {
 		list, used = turnList{}, 0
 	}
 	for i, link := range route[1:] {
-		turns, turn := r.next(route[i]), uint64(1)
+		turns := r.next(route[i])
+		turn := uint64(1)
 		for turns[turn-1] != link {
 			turn++
 		}
@@ -54,7 +56,8 @@ func (r *Router) pack(route []int32) (j journey) {
 		if used+width > 64*len(list) {
 			flush()
 		}
-		if list[used/64] |= turn << (used % 64); used%64+width > 64 {
+		list[used/64] |= turn << (used % 64)
+		if used%64+width > 64 {
 			list[used/64+1] = turn >> (64 - used%64)
 		}
 		used += width
@@ -65,7 +68,8 @@ func (r *Router) pack(route []int32) (j journey) {
 
 // turn takes the next turn from a journey, and returns the link that follows, or noLink.
 func (r *Router) turn(j *journey) int32 {
-	turns, t := r.next(j.Vehicle.Link), &j.Vehicle.Turns
+	turns := r.next(j.Vehicle.Link)
+	t := &j.Vehicle.Turns
 	width := uint(turnWidth(turns))
 	if t[0]&(1<<width-1) == 0 {
 		if len(j.Rest) == 0 {
@@ -86,18 +90,23 @@ func (r *Router) unpack(route []int32, j journey) []int32 {
 	return route
 }
 
-// journeyEvent is an event that carries a journey, in two forms.
+// journeyEvent is a pair of events that carry a journey. The short event allocates nothing, and is
+// used when journey.Rest is empty.
 type journeyEvent struct {
 	short sim.Event[vehicle]
 	long  sim.Event[journey]
 }
 
-func defineJourneyEvent(t *Traffic, name string, h func(c *sim.Context, s *junction, j journey)) journeyEvent {
+func defineJourneyEvent(
+	t *Traffic, name string, h func(c *sim.Context, s *junction, j journey),
+) journeyEvent {
 	e := journeyEvent{
 		sim.DefineEvent[vehicle](t.builder, t.Name+"."+name, sim.Planned),
 		sim.DefineEvent[journey](t.builder, t.Name+"."+name+"_far", sim.Planned),
 	}
-	sim.Handle(t.junctions, e.short, func(c *sim.Context, s *junction, v vehicle) { h(c, s, journey{Vehicle: v}) })
+	sim.Handle(t.junctions, e.short, func(c *sim.Context, s *junction, v vehicle) {
+		h(c, s, journey{Vehicle: v})
+	})
 	sim.Handle(t.junctions, e.long, h)
 	return e
 }

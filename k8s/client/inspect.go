@@ -34,7 +34,10 @@ func (c *Client) Inspect(ctx context.Context, j *Job) error {
 			c.consult(ctx, j)
 		}
 		if j.State == Failed && j.placeNamed && j.Stored != nil && j.Stored.State == Done {
-			j.State, j.ExitCode, j.Reason, j.Messages = Done, 0, "", []string{earlierResults + j.Reason}
+			j.State = Done
+			j.ExitCode = 0
+			j.Messages = []string{earlierResults + j.Reason}
+			j.Reason = ""
 		}
 		return ctx.Err()
 	}

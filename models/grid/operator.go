@@ -158,7 +158,7 @@ func (m *model) balanceIsland(c *sim.Context, s *operator, is *island) watts {
 			ordered = true
 		}
 	}
-	// A resume forgets is.balanced, so only new orders show that the deficit is news.
+	// is.balanced is lost on a resume, so only new orders show that the deficit is new.
 	if ordered && deficit > 0 {
 		c.Logf("the island of bus %s lacks %.4g MW", m.buses[is.buses[0]].Name, deficit.mw())
 	}

@@ -35,7 +35,12 @@ type spin struct {
 
 func setup(b *sim.Builder, p *Params) error {
 	side := float64(p.Side)
-	b.SetSpace(sim.Space{Kind: sim.Torus, Dims: 2, Periodic: [3]bool{true, true}, Bounds: sim.Box{Max: sim.Vec{X: side, Y: side}}})
+	b.SetSpace(sim.Space{
+		Kind:     sim.Torus,
+		Dims:     2,
+		Periodic: [3]bool{true, true},
+		Bounds:   sim.Box{Max: sim.Vec{X: side, Y: side}},
+	})
 	b.AllowSpeculation()
 	b.SetLimits(sim.Limits{Lookahead: p.Delay})
 	b.SetEnd(sim.Time(40 * sim.Second))
@@ -44,16 +49,23 @@ func setup(b *sim.Builder, p *Params) error {
 	attempt := sim.DefineEvent[sim.None](b, "attempt", sim.Planned)
 	flipped := sim.DefineEvent[int8](b, "flipped", sim.Interaction)
 	flips := sim.DefineCounter(b, "flips", "1", "attempts that succeeded")
-	seen := sim.DefineSample(b, "magnetisation", "1", "the spins at one attempt in 16 after the warm-up")
+	seen := sim.DefineSample(b, "magnetisation", "1",
+		"the spins at one attempt in 16 after the warm-up")
 	sim.Draw(spins, sim.Style[spin]{Colour: "Value", Side: 1})
 
 	var chance [5]float64 // of a flip, by the number of neighbours that agree
 	for agree := range chance {
 		chance[agree] = 1 / (1 + sim.Exp(float64(4*agree-8)/p.Temperature))
 	}
-	site := func(x, y int) sim.EntityID { return sim.EntityID((y+p.Side)%p.Side*p.Side + (x+p.Side)%p.Side + 1) }
+	site := func(x, y int) sim.EntityID {
+		row := (y + p.Side) % p.Side
+		column := (x + p.Side) % p.Side
+		return sim.EntityID(row*p.Side + column + 1)
+	}
 
-	wait := func(c *sim.Context, _ *spin) { attempt.Schedule(c, c.Rand().ExpDuration(sim.Second), sim.None{}) }
+	wait := func(c *sim.Context, _ *spin) {
+		attempt.Schedule(c, c.Rand().ExpDuration(sim.Second), sim.None{})
+	}
 	sim.OnStart(spins, wait)
 	sim.OnFork(spins, func(c *sim.Context, s *spin) {
 		attempt.Withdraw(c)
@@ -66,11 +78,14 @@ func setup(b *sim.Builder, p *Params) error {
 		if c.Now() >= sim.Time(p.Warmup) && c.Rand().IntN(16) == 0 {
 			seen.Observe(c, float64(s.Value))
 		}
-		if c.Rand().Bernoulli(chance[(s.Value*s.Field+4)/2]) {
+		agree := (s.Value*s.Field + 4) / 2
+		if c.Rand().Bernoulli(chance[agree]) {
 			s.Value = -s.Value
 			flips.Add(c, 1)
 			x, y := int(c.Self()-1)%p.Side, int(c.Self()-1)/p.Side
-			for _, to := range [...]sim.EntityID{site(x-1, y), site(x+1, y), site(x, y-1), site(x, y+1)} {
+			for _, to := range [...]sim.EntityID{
+				site(x-1, y), site(x+1, y), site(x, y-1), site(x, y+1),
+			} {
 				flipped.Send(c, to, p.Delay, s.Value)
 			}
 		}
@@ -80,7 +95,8 @@ func setup(b *sim.Builder, p *Params) error {
 
 	for y := range p.Side {
 		for x := range p.Side {
-			sim.Add(spins, sim.Vec{X: float64(x) + 0.5, Y: float64(y) + 0.5}, spin{Value: 1, Field: 4})
+			sim.Add(spins, sim.Vec{X: float64(x) + 0.5, Y: float64(y) + 0.5},
+				spin{Value: 1, Field: 4})
 		}
 	}
 	b.Results(func(f *sim.Final) (map[string]any, error) {

@@ -21,6 +21,6 @@ func TestMagnetisationIsOnsagers(t *testing.T) {
 func TestEitherSynchronizationGivesTheSameMagnetisation(t *testing.T) {
 	results := modeltest.SameInRegions(t, modeltest.Open(t, Model(), "ising", "params.side=48", "end=80 s"))
 	if got := results["magnetisation"].(float64); !(math.Abs(got-0.9113) < 0.04) {
-		t.Errorf("magnetisation %.4f", got)
+		t.Errorf("got magnetisation %.4f, want 0.9113 ± 0.04", got)
 	}
 }

@@ -62,7 +62,7 @@ platforms: [{template: ship}]
 	r.Expect("given.sum", r.Number("used.sum"), 1e-15)
 	r.Expect("stock.min", 0.1-r.Number("given.sum"), 1e-15)
 	if r.Number("given.min") < 0.002 {
-		t.Errorf("a sortie has used too little: %v", r.Results)
+		t.Errorf("got results %v, want given.min of at least 0.002", r.Results)
 	}
 }
 
@@ -94,7 +94,7 @@ platforms: [{template: ship, name: liner}]
 			r.Expect("settled.max", 0, 1e-6)
 			r.Expect("leaves.sum", 0, 1e-6)
 			if out, err := node.Run(t.Context(), c.Load().Program, node.Options{}); err != nil || len(out.Warnings) > 0 {
-				t.Error(err, out.Warnings)
+				t.Errorf("got error %v and warnings %v, want neither", err, out.Warnings)
 			}
 		}
 	}

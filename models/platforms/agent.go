@@ -86,7 +86,7 @@ func installAgent(slot *platform.Slot, set *agentSettings) {
 	a.ended.Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		a.state.Of(p).Ended = true
 		values, reward := a.completeStep(p)
-		// The rules on ended have yet to run, and may give a prize.
+		// Write the row later, since the rules for the signal ended may still add a reward.
 		p.AtEnd(func() { a.write(p, a.declared.End, values, reward+a.state.Of(p).tell()) })
 	})
 	a.declareForks()
@@ -206,7 +206,8 @@ func (a *agent) takeTurn(p *platform.Platform) {
 	}
 }
 
-// completeStep computes a row also if nobody is to read it, since that may draw random numbers.
+// completeStep computes a step's row even if nobody reads it, since the computation may draw random
+// numbers.
 func (a *agent) completeStep(p *platform.Platform) (values []float64, reward float64) {
 	s := a.state.Of(p)
 	if s.Asked > 0 {

@@ -70,7 +70,7 @@ type aggregate struct {
 	// each is the strength of a full member.
 	each float64
 
-	// These are for Keep.
+	// The following fields implement the setting keep.
 	kept        platform.State[[]keptMember]
 	stay, rouse sim.Event[keptMember]
 	carry       sim.Event[sim.Motion]

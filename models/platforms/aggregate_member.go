@@ -187,11 +187,12 @@ func (m *aggregateMember) removed(p *platform.Platform, _ *sim.None) {
 // keptMember is a member on its way into or out of the aggregate, or kept there.
 type keptMember struct {
 	ID sim.EntityID
-	// Strength is what it brought, and Change what the receiver adds to its own.
+	// Strength is the strength that the member brought, and Change is what the receiver adds to its
+	// own strength.
 	Strength, Change float64
 	Place            int32
 	Leg              memberLeg
-	// Told is the last motion that it was sent.
+	// Told is the last motion that was sent to the member.
 	Told sim.Motion
 }
 
@@ -237,7 +238,7 @@ func (a *aggregate) weaken(p *platform.Platform, by float64) {
 	}
 }
 
-// rouseKept shares out a strength among the kept members, and drops those for whom none is left.
+// rouseKept divides a strength among the kept members, and drops the members that get none.
 func (a *aggregate) rouseKept(p *platform.Platform, strength float64) (members []memberEntry, left float64) {
 	left = strength
 	for _, m := range *a.kept.Of(p) {

@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file holds what radars, passive sensors, radios and jammers share: waves in free space.
+// This file models radio waves in free space, for radars, passive sensors, radios and jammers.
 
 const (
 	lightSpeed = 299792458    // m/s
@@ -36,12 +36,16 @@ type receiverSettings struct {
 	Sidelobes   float64 `unit:"dB" min:"-150 dB" max:"0 dB" default:"-30 dB" doc:"the gain outside the main lobe, relative to that within"`
 }
 
-// waveSettings names those settings, other than power.
+// waveSettings returns the names of antennaSettings and receiverSettings, except for power.
 func waveSettings() []string {
-	return []string{"gain", "frequency", "bandwidth", "noise_figure", "temperature", "losses", "threshold", "sensitivity", "beamwidth", "sidelobes"}
+	return []string{
+		"gain", "frequency", "bandwidth", "noise_figure", "temperature", "losses", "threshold",
+		"sensitivity", "beamwidth", "sidelobes",
+	}
 }
 
-// warnUnless warns of those of some settings that are written, unless they have an effect.
+// warnUnless warns that the named settings have no effect, unless used is true. It skips settings
+// that the scenario does not set.
 func warnUnless(slot *platform.Slot, used bool, help string, settings ...string) {
 	for _, name := range settings {
 		if node := slot.Setting(name); !used && node.Exists() {
@@ -53,48 +57,56 @@ func warnUnless(slot *platform.Slot, used bool, help string, settings ...string)
 // emitter is a part that sends waves while it is working.
 type emitter struct {
 	slot *platform.Slot
-	// power is that of an antenna without gain that is as strong as the main lobe, in W.
+	// power is the effective isotropic radiated power of the main lobe, in W.
 	power                float64
 	frequency, bandwidth float64
-	// height is that of the antenna above the platform.
+	// height is the height of the antenna above the platform.
 	height float64
 	jams   bool
 	// working is nil unless some part can hear the emitter.
 	working func(other *sim.Seen) bool
 }
 
-// emitters returns those of the scenario, which are all known in Slot.Later.
+// emitters returns the scenario's emitters. The list is complete once Slot.Later functions run.
 func emitters(slot *platform.Slot) *[]*emitter { return platform.Shared[[]*emitter](slot) }
 
 func newEmitter(slot *platform.Slot, set antennaSettings, height float64) *emitter {
 	if !slot.Setting("frequency").Exists() {
-		slot.Errorf("add one, as in frequency: 3 GHz", "%s has a power, so it needs a frequency", slot)
+		slot.Errorf("add one, as in frequency: 3 GHz",
+			"%s has a power, so it needs a frequency", slot)
 	}
 	needSlant(slot)
-	e := &emitter{slot: slot, power: set.Power * fromDecibels(set.Gain), frequency: max(set.Frequency, 1), bandwidth: set.Bandwidth, height: height}
+	e := &emitter{
+		slot:      slot,
+		power:     set.Power * fromDecibels(set.Gain),
+		frequency: max(set.Frequency, 1),
+		bandwidth: set.Bandwidth,
+		height:    height,
+	}
 	*emitters(slot) = append(*emitters(slot), e)
 	return e
 }
 
 func needSlant(slot *platform.Slot) {
 	if w := slot.World(); w.Space().Spec().Kind == sim.Earth && !w.Slant() {
-		slot.Errorf(`add "ranges: slant" at the top of the scenario`, "waves go along straight lines, but the ranges of this scenario are over the ground")
+		slot.Errorf(`add "ranges: slant" at the top of the scenario`,
+			"waves go along straight lines, but the ranges of this scenario are over the ground")
 	}
 }
 
-// at returns the power that an antenna without gain takes in at a distance, after Friis.
+// at returns the power that an antenna without gain receives at a distance, by the Friis equation.
 func (e *emitter) at(distance float64) float64 {
 	share := min(lightSpeed/e.frequency/(4*math.Pi*distance), 1)
 	return e.power * share * share
 }
 
-// reach returns the distance at which that power has fallen to a level.
+// reach returns the distance at which the received power falls to level. It is the inverse of at.
 func (e *emitter) reach(level float64) float64 {
 	return lightSpeed / e.frequency / (4 * math.Pi) * math.Sqrt(e.power/level)
 }
 
-// share returns how much of the emitter's power is within a band. If either has no width, that is
-// all or nothing.
+// share returns the fraction of the emitter's power that lies within a band. The result is 0 or 1
+// if either the emitter or the band has no width.
 func (e *emitter) share(frequency, width float64) float64 {
 	overlap := fp.Unfused((e.bandwidth+width)/2) - math.Abs(e.frequency-frequency)
 	switch {
@@ -106,7 +118,7 @@ func (e *emitter) share(frequency, width float64) float64 {
 	return min(overlap, width, e.bandwidth) / e.bandwidth
 }
 
-// antenna is the receiving side of a part. Its gains and ratios are factors.
+// antenna is the receiving side of a part. Its gains and ratios are linear, not in decibels.
 type antenna struct {
 	slot   *platform.Slot
 	sight  lineOfSight
@@ -125,41 +137,55 @@ type antenna struct {
 }
 
 func newAntenna(slot *platform.Slot, set antennaSettings, rx receiverSettings) *antenna {
-	a := &antenna{slot: slot, gain: fromDecibels(set.Gain), losses: fromDecibels(rx.Losses), sidelobes: fromDecibels(rx.Sidelobes),
-		beamwidth: rx.Beamwidth, least: fromDecibels(rx.Threshold), bandwidth: set.Bandwidth}
+	a := &antenna{
+		slot:      slot,
+		gain:      fromDecibels(set.Gain),
+		losses:    fromDecibels(rx.Losses),
+		sidelobes: fromDecibels(rx.Sidelobes),
+		beamwidth: rx.Beamwidth,
+		least:     fromDecibels(rx.Threshold),
+		bandwidth: set.Bandwidth,
+	}
 	sensitive := slot.Setting("sensitivity").Exists()
-	switch a.noise = boltzmann * rx.Temperature * fromDecibels(rx.NoiseFigure) * a.bandwidth; {
+	a.noise = boltzmann * rx.Temperature * fromDecibels(rx.NoiseFigure) * a.bandwidth
+	switch {
 	case a.bandwidth == 0 && !sensitive:
-		slot.Errorf("add a bandwidth, as in 1 MHz, or a sensitivity, as in -110 dBm", "the noise of %s is unknown", slot)
+		slot.Errorf("add a bandwidth, as in 1 MHz, or a sensitivity, as in -110 dBm",
+			"the noise of %s is unknown", slot)
 	case a.bandwidth == 0:
 		a.noise = rx.Sensitivity / a.least
 		warnUnless(slot, false, "add a bandwidth", "noise_figure", "temperature")
 	case sensitive && slot.Setting("threshold").Exists():
-		slot.Setting("threshold").Errorf("remove one of the three", "the bandwidth and the sensitivity give the threshold")
+		slot.Setting("threshold").Errorf("remove the threshold, the bandwidth or the sensitivity",
+			"the bandwidth and the sensitivity give the threshold")
 	case sensitive:
 		a.least = rx.Sensitivity / a.noise
 	}
 	return a
 }
 
-// hasThreshold reports whether the part has said how much signal it needs.
+// hasThreshold reports whether the part's settings say how much signal it needs.
 func (a *antenna) hasThreshold() bool {
 	return a.slot.Setting("threshold").Exists() || a.slot.Setting("sensitivity").Exists()
 }
 
 func (a *antenna) needThreshold() {
 	if !a.hasThreshold() && a.bandwidth > 0 {
-		a.slot.Errorf("add a threshold, as in 10 dB, or a sensitivity, as in -110 dBm", "%s does not say how much signal it needs", a.slot)
+		a.slot.Errorf("add a threshold, as in 10 dB, or a sensitivity, as in -110 dBm",
+			"%s does not say how much signal it needs", a.slot)
 	}
 }
 
-// findJammers finds those that reach into the band at any of some frequencies. It is for
-// Slot.Later.
+// findJammers finds the jammers that overlap the antenna's band at any of the frequencies. It must
+// be called from Slot.Later.
 func (a *antenna) findJammers(frequencies ...float64) {
 	var templates []platform.Template
 	for _, e := range *emitters(a.slot) {
-		if e.jams && slices.ContainsFunc(frequencies, func(f float64) bool { return e.share(f, a.bandwidth) > 0 }) {
-			e.working, a.jammers, templates = e.slot.Announce(), append(a.jammers, e), append(templates, e.slot.Template())
+		overlaps := func(f float64) bool { return e.share(f, a.bandwidth) > 0 }
+		if e.jams && slices.ContainsFunc(frequencies, overlaps) {
+			e.working = e.slot.Announce()
+			a.jammers = append(a.jammers, e)
+			templates = append(templates, e.slot.Template())
 			a.slot.Looks(math.Inf(1))
 		}
 	}
@@ -169,7 +195,7 @@ func (a *antenna) findJammers(frequencies ...float64) {
 // jam is the noise from one jammer.
 type jam struct {
 	from sim.Vec
-	// power is what the main lobe would take in, in W.
+	// power is the power that the main lobe would receive, in W.
 	power float64
 }
 
@@ -178,10 +204,12 @@ func (a *antenna) jams(p *platform.Platform, frequency float64) (list []jam) {
 	if a.jammers == nil {
 		return nil
 	}
-	own, near := p.Position(), p.Near(math.Inf(1), a.jamming)
+	own := p.Position()
+	near := p.Near(math.Inf(1), a.jamming)
 	for i := range near {
+		other := &near[i]
 		for _, e := range a.jammers {
-			if other := &near[i]; e.working(other) && !p.Rides(other.ID) && a.sees(own, other, e) {
+			if e.working(other) && !p.Rides(other.ID) && a.sees(own, other, e) {
 				power := e.at(p.World().Range(own, other.Position)) * e.share(frequency, a.bandwidth)
 				list = append(list, jam{other.Position, power * a.gain})
 			}
@@ -192,10 +220,12 @@ func (a *antenna) jams(p *platform.Platform, frequency float64) (list []jam) {
 
 // sees reports whether nothing is between the antenna and the emitter of another platform.
 func (a *antenna) sees(own sim.Vec, other *sim.Seen, e *emitter) bool {
-	return a.sight.clear(a.sight.raised(own, a.height), a.sight.raised(other.Position, e.height), other.Distance)
+	from := a.sight.raised(own, a.height)
+	to := a.sight.raised(other.Position, e.height)
+	return a.sight.clear(from, to, other.Distance)
 }
 
-// noiseToward returns all noise while the main lobe points at a position, in W.
+// noiseToward returns the total noise in W while the main lobe points at a position.
 func (a *antenna) noiseToward(p *platform.Platform, to sim.Vec, jams []jam) float64 {
 	noise := a.noise
 	for _, j := range jams {
@@ -211,6 +241,9 @@ func (a *antenna) noiseToward(p *platform.Platform, to sim.Vec, jams []jam) floa
 func angleBetween(w *platform.World, from, a, b sim.Vec) float64 {
 	_, x := w.Sight(from, a)
 	_, y := w.Sight(from, b)
-	x, y, apart := x*radiansPerDegree, y*radiansPerDegree, (w.Bearing(from, a)-w.Bearing(from, b))*radiansPerDegree
-	return fp.Acos(max(-1, min(fp.Unfused(fp.Sin(x)*fp.Sin(y))+fp.Unfused(fp.Cos(x)*fp.Cos(y)*fp.Cos(apart)), 1))) / radiansPerDegree
+	x *= radiansPerDegree
+	y *= radiansPerDegree
+	apart := (w.Bearing(from, a) - w.Bearing(from, b)) * radiansPerDegree
+	cosine := fp.Unfused(fp.Sin(x)*fp.Sin(y)) + fp.Unfused(fp.Cos(x)*fp.Cos(y)*fp.Cos(apart))
+	return fp.Acos(max(-1, min(cosine, 1))) / radiansPerDegree
 }

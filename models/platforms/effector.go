@@ -50,7 +50,8 @@ type effector struct {
 	receivers map[platform.Template]platform.Store
 	// givers are the effectors of the template that give from the same store, with this one.
 	givers []*effector
-	// rivals are the other effectors of the template whose work would make its own pointless.
+	// rivals lists the template's other effectors whose work on a target would make this effector's
+	// work pointless.
 	rivals []*effector
 
 	repeat, due, end sim.Event[sim.None]
@@ -195,8 +196,8 @@ func (e *effector) checkSettings() {
 	}
 }
 
-// checkTargets warns of targets that are too high or low, and of those that the effectors of
-// several platforms would work on all at once.
+// checkTargets warns of targets that are too high or too low, and of targets that the effectors of
+// several platforms would work on at the same time.
 func (e *effector) checkTargets(target platform.Template, height, _ float64) {
 	all, name := platform.Shared[effects](e.slot), e.slot.World().TemplateName(target)
 	if _, reach := e.Reach.Range(); height > reach {
@@ -285,13 +286,14 @@ func (e *effector) firstFree(p *platform.Platform, targets []sim.Seen) int {
 	})
 }
 
-// claimNext follows a lost claim with one on the next nearest target, and reports whether there is
-// one. Only a target knows whether it is taken.
+// claimNext claims the next nearest target after a claim was lost, and reports whether such a
+// target exists. Only the target itself knows whether it is taken.
 func (e *effector) claimNext(p *platform.Platform) bool {
 	s, near := e.state.Of(p), e.inReach(p)
 	lost, began := slices.IndexFunc(near, func(target sim.Seen) bool { return target.ID == s.Target }), s.Began
 	next := e.firstFree(p, near[lost+1:])
-	// Targets that move may change their order for ever, so each gets only one turn on average.
+	// Moving targets could change their order forever, so allow only as many claims as there are
+	// targets.
 	if lost < 0 || next < 0 || p.Now().Sub(began)/(2*p.World().Lookahead()) >= sim.Duration(len(near)) {
 		return false
 	}

@@ -47,7 +47,8 @@ func TestEffectorsShareOutTheirTargets(t *testing.T) {
 		s := battery(t, c.guns, c.parts, c.marks, c.action, "")
 		r := s.Run(3)
 		if n, last := r.Number("fell.count"), r.Number("fell.max"); n != float64(c.marks) || last != c.last || s.Load().Warnings != nil {
-			t.Errorf("%+v: %g have fallen by %g s: %q", c, n, last, s.Load().Warnings)
+			t.Errorf("%+v: got %g fallen by %g s and warnings %q, want %v by %v s and no warning",
+				c, n, last, s.Load().Warnings, c.marks, c.last)
 		}
 	}
 }
@@ -62,7 +63,7 @@ func TestACommandedUseKeepsToItsTarget(t *testing.T) {
 func TestRemoversThatCannotShareGetAWarning(t *testing.T) {
 	warnings := battery(t, 2, 2, 12, "removes: true", "").Load().Warnings
 	if len(warnings) != 1 || !strings.Contains(warnings[0], "gun.g0 and gun.g1 may spend their time on the same mark") {
-		t.Errorf("the warnings are %q", warnings)
+		t.Errorf("the warnings are %q, want one about two guns on the same mark", warnings)
 	}
 	const remover = "{is: effector, reach: 1 km, every: 1 s, targets: hostile, removes: true}"
 	opposed := platformtest.New(t, platforms.Model(), `
@@ -71,7 +72,7 @@ sides: {blue: {hostile: [red]}, red: {}}
 templates: {tank: {side: blue, parts: {gun: `+remover+`}}, truck: {side: red, parts: {rocket: `+remover+`}}}
 platforms: [{template: tank, count: 2}, {template: truck, count: 2}]`)
 	if warnings := opposed.Load().Warnings; warnings != nil {
-		t.Errorf("enemies get the warnings %q", warnings)
+		t.Errorf("enemies get the warnings %q, want none", warnings)
 	}
 }
 
@@ -85,7 +86,8 @@ func TestPeerEngagementsEqualSimPy(t *testing.T) {
 		Results  map[string]float64
 	}
 	if err != nil || json.Unmarshal(out, &cases) != nil || len(cases) < int(end-first)/2 {
-		t.Fatalf("%d cases: %v", len(cases), err)
+		t.Fatalf("got %d cases and error %v, want at least %d cases",
+			len(cases), err, (end-first)/2)
 	}
 	for _, c := range cases {
 		t.Run(fmt.Sprint(c.Seed), func(t *testing.T) {

@@ -19,7 +19,8 @@ const (
 	useStopping
 	useWorking
 	useStruck
-	// useCommanded is useClaiming for the command use of an effector that otherwise seeks.
+	// useCommanded replaces useClaiming when the command use names the target of an effector that
+	// normally seeks its own.
 	useCommanded
 )
 
@@ -143,7 +144,7 @@ func (e *effector) unpromised(p *platform.Platform) float64 {
 	return max(level, 0)
 }
 
-// start begins a use on a fit target in reach. Its time counts from began, which is that of the
+// start begins a use on a suitable target in reach. The use is timed from began, the time of the
 // first claim.
 func (e *effector) start(p *platform.Platform, seen *sim.Seen, began sim.Time) {
 	target, cost := p.Contact(seen), max(e.uses.Of(p), 0)

@@ -5,7 +5,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file has the parts whose states or pending events need work at a fork.
+// This file declares how parts adjust their states and pending events at a fork.
 
 func (f *failure) declareForks() {
 	moveWhile := func(down bool) func(*platform.Platform, platform.Retime) {
@@ -35,7 +35,8 @@ func (s *sensor) declareForks() {
 	if _, fixed := s.Range.Fixed(); fixed { // see rangeOf
 		s.slot.Adjustable("range")
 	}
-	// Nothing tells a first scan from a later one, unless the first never waits.
+	// A pending first scan cannot be told from a later scan, so scans can be retimed only if the
+	// first scan has no delay.
 	if _, latest := s.First.Range(); latest > 0 {
 		return
 	}
@@ -51,10 +52,12 @@ func (s *sensor) declareForks() {
 	})
 }
 
-// budgetSettings lists the settings of radars and radios that only decide whether a signal is strong
-// enough.
+// budgetSettings lists the settings of radars and radios that only decide whether a signal is
+// strong enough.
 func budgetSettings() []string {
-	return []string{"power", "gain", "noise_figure", "temperature", "losses", "threshold", "sensitivity"}
+	return []string{
+		"power", "gain", "noise_figure", "temperature", "losses", "threshold", "sensitivity",
+	}
 }
 
 func (r *radio) declareForks() {
@@ -69,7 +72,8 @@ func (r *radio) declareForks() {
 
 func (e *effector) declareForks() {
 	e.slot.Adjustable("reach", "takes", "probability", "pick")
-	// The amount of a use that is under way must keep its meaning.
+	// A fork may change damage or gives, but not add either, since that would change the meaning of
+	// a use that is under way.
 	if e.Damage.Given() {
 		e.slot.Adjustable("damage")
 	}
@@ -92,7 +96,7 @@ func (a *agent) declareForks() {
 	})
 }
 
-// retime moves the event of ref, which is zero for a wait without an end.
+// retime moves the event that ref refers to. A zero ref stands for a wait that never ends.
 func retime(p *platform.Platform, e sim.Event[sim.None], ref *sim.Ref, to platform.Retime) {
 	due := sim.Never
 	if *ref != (sim.Ref{}) {
@@ -101,10 +105,12 @@ func retime(p *platform.Platform, e sim.Event[sim.None], ref *sim.Ref, to platfo
 	platform.Reschedule(p, e, ref, to(due))
 }
 
-// noHolding is the number in an event end that ends no holding, and sets a fork's capacity instead.
+// noHolding is a special payload of resource.end. Instead of ending a holding, the event applies
+// the capacity that a fork has set.
 const noHolding = 0
 
-// declareForks lets a fork change a capacity that the setting alone decides.
+// declareForks lets a fork change the queue limit, and also the capacity if it is a fixed number
+// and no rule calls resize.
 func (r *resource) declareForks(setting platform.Number, resize *platform.Member) {
 	r.slot.Adjustable("queue")
 	r.slot.Later(func() {
@@ -121,7 +127,7 @@ func (r *resource) declareForks(setting platform.Number, resize *platform.Member
 	})
 }
 
-// declareForks has the ticket's resources draw its holds and patience anew.
+// declareForks makes the ticket's resources redraw the hold and patience of its requests at a fork.
 func (t *ticket) declareForks(request *platform.Member) {
 	isOwn := func(l *loan) bool { return l.Ticket == t.number }
 	hold := t.slot.Redraws(request, "hold")
@@ -136,7 +142,7 @@ func (t *ticket) declareForks(request *platform.Member) {
 	}
 }
 
-// redrawHolds draws the holds of the chosen loans anew, whether those are granted or wait.
+// redrawHolds redraws the holds of the chosen loans, both granted and waiting.
 func (r *resource) redrawHolds(p *platform.Platform, mean sim.Duration, chosen func(*loan) bool) {
 	random := p.Context().Rand()
 	holdings := r.state.Of(p).Holdings

@@ -31,7 +31,7 @@ func compareWithScript(t *testing.T, script string, usual uint64) {
 	out, err := cmd.Output()
 	var scenarios []peerScenario
 	if err != nil || json.Unmarshal(out, &scenarios) != nil || len(scenarios) == 0 {
-		t.Fatalf("%v: %.200s", err, out)
+		t.Fatalf("got error %v and output %.200s, want scenarios in JSON", err, out)
 	}
 	for _, s := range scenarios {
 		t.Run(s.Name, func(t *testing.T) {

@@ -58,7 +58,7 @@ templates: {post: {`+c.post+`}, craft: {`+c.craft+`}, probe: {}}
 platforms: [{template: post, side: blue, at: ground}, {template: craft, `+c.start+`}]`,
 			"track.csv", "id,time,lat,lon,alt (m)\n1,0,0,0,0\n1,600,0,0,500000\n").Load().Warnings
 		if all := strings.Join(warnings, "\n"); !strings.Contains(all, c.want) || c.want == "" && strings.Contains(all, " height ") {
-			t.Errorf("%+v: %q", c, warnings)
+			t.Errorf("%+v: got warnings %q, want %q", c, warnings, c.want)
 		}
 	}
 }
@@ -68,7 +68,7 @@ func TestNoShippedScenarioHasAHeightBeyondARange(t *testing.T) {
 	for _, file := range files {
 		if text, _ := os.ReadFile(file); bytes.Contains(text, []byte("model: platforms")) {
 			if warnings := platformtest.Open(t, platforms.Model(), file).Load().Warnings; strings.Contains(strings.Join(warnings, "\n"), " height ") {
-				t.Errorf("%s: %q", file, warnings)
+				t.Errorf("%s: got warnings %q, want none about height", file, warnings)
 			}
 		}
 	}

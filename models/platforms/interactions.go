@@ -25,14 +25,22 @@ type interaction struct {
 
 func interactionsService() platform.Part {
 	return platform.DefineService(platform.About{
-		Name: "interactions", Author: author, Version: 1, Example: "{is: interactions, kinds: [told, affected]}",
+		Name:    "interactions",
+		Author:  author,
+		Version: 1,
+		Example: "{is: interactions, kinds: [told, affected]}",
 		Summary: "writes the table interactions: who detected, lost, told and affected whom",
 	}, installInteractions)
 }
 
 func installInteractions(slot *platform.Slot, set *interactionSettings) {
-	w, table, none := slot.World(), platform.DefineTable[interaction](slot, "interactions"), math.NaN()
-	detected, lost, told, affected := w.Text("detected"), w.Text("lost"), w.Text("told"), w.Text("affected")
+	w := slot.World()
+	table := platform.DefineTable[interaction](slot, "interactions")
+	none := math.NaN()
+	detected := w.Text("detected")
+	lost := w.Text("lost")
+	told := w.Text("told")
+	affected := w.Text("affected")
 	write := func(p *platform.Platform, row interaction) {
 		if len(set.Kinds) == 0 || slices.Contains(set.Kinds, w.String(row.Kind)) {
 			table(p, row)
@@ -55,9 +63,10 @@ func installInteractions(slot *platform.Slot, set *interactionSettings) {
 			} else if r, ok := part.Provided().(platform.Radio); ok {
 				for _, t := range w.Messages() {
 					what := w.Text(t.Name)
-					r.Inbox().Signal(t).Overhear(part, func(p *platform.Platform, m *platform.Message) {
-						write(p, interaction{told, m.Sender, p.ID(), name, what, none, none})
-					})
+					r.Inbox().Signal(t).Overhear(part,
+						func(p *platform.Platform, m *platform.Message) {
+							write(p, interaction{told, m.Sender, p.ID(), name, what, none, none})
+						})
 				}
 			}
 		}
@@ -66,7 +75,9 @@ func installInteractions(slot *platform.Slot, set *interactionSettings) {
 		for _, e := range platform.Shared[effects](slot).effectors {
 			name, effect := w.Text(e.slot.Name()), w.Text(e.Effect)
 			e.witness = func(p *platform.Platform, r receipt) {
-				write(p, interaction{affected, p.Context().Source(), p.ID(), name, cmp.Or(e.reasons[r.Miss], effect), none, r.Amount})
+				what := cmp.Or(e.reasons[r.Miss], effect)
+				write(p,
+					interaction{affected, p.Context().Source(), p.ID(), name, what, none, r.Amount})
 			}
 		}
 	})

@@ -30,7 +30,7 @@ platforms: [{template: post, name: Gate}, {template: car, name: Red, at: [-200 m
 	}
 	without, all, some := answer(""), answer("services: {log: interactions}"), answer("services: {log: {is: interactions, kinds: [told]}}")
 	if all.failure != "" || all.summary != without.summary || all.results != without.results {
-		t.Errorf("with the table:\n%+v\nwithout:\n%+v", all, without)
+		t.Errorf("with the table:\n%+v\nwithout:\n%+v\nwant equal, successful runs", all, without)
 	}
 	rows := []string{
 		"detected,1,2,eye,\"\",100,,Gate,Gate,Red", "detected,1,2,radar,\"\",60,,Gate,Gate,Red",

@@ -22,11 +22,13 @@ func jammerPart() platform.Part {
 
 func installJammer(slot *platform.Slot, set *jammerSettings) {
 	slot.Adjustable("power", "gain")
-	e := newEmitter(slot, antennaSettings{set.Power, set.Gain, set.Frequency, set.Bandwidth}, set.Height)
+	e := newEmitter(slot, antennaSettings{set.Power, set.Gain, set.Frequency, set.Bandwidth},
+		set.Height)
 	e.jams = true
 	slot.Later(func() {
 		slot.Later(func() { // after the receivers have found their emitters
-			warnUnless(slot, e.working != nil, "give a sensor or radio a power and a frequency in its band", "power")
+			warnUnless(slot, e.working != nil,
+				"give a sensor or radio a power and a frequency in its band", "power")
 		})
 	})
 }

@@ -180,7 +180,7 @@ func TestWhatATrackDoesNotKnowIsUnknown(t *testing.T) {
 	}
 	for _, script := range []string{"observe(v, it.speed)", "observe(d, distance(log.track(7)))"} {
 		if _, err := sensing(t, fmt.Sprintf(unknownCar, filter, script)).Try(node.Options{}); err == nil || !strings.Contains(err.Error(), "known(") {
-			t.Errorf("%s ends with %v", script, err)
+			t.Errorf("%s ends with %v, want an error that suggests known(...)", script, err)
 		}
 	}
 }
@@ -225,7 +225,8 @@ platforms: [{template: car}]
 func TestTheScenarioOfTheManualTracksPlanesAmongFalseAlarms(t *testing.T) {
 	r := runWithoutWarnings(t, yamlBlocks(t, "tracking.md")[0])
 	if t.Log(r.Results); r.Number("real.sum") < 8 || r.Number("off_by.mean") > 2*r.Number("claimed.mean") {
-		t.Error("the tracks are too few, or too far off")
+		t.Errorf("got %g tracks that are off by %g, want at least 8 within twice the claimed %g",
+			r.Number("real.sum"), r.Number("off_by.mean"), r.Number("claimed.mean"))
 	}
 }
 
@@ -262,6 +263,6 @@ platforms: [{template: site, at: [200 km, 0 km]}]
 		got = append(got, fmt.Sprint(r.Number("hits.count"), r.Number("hits.sum")))
 	}
 	if got[0] != got[1] || got[0] == "0 0" {
-		t.Errorf("the counts and sums are %q", got)
+		t.Errorf("the counts and sums are %q, want them equal and not 0", got)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// lineSettings are those that a resource and a dispatcher share.
+// lineSettings holds the settings that a resource and a dispatcher share.
 type lineSettings struct {
 	Queue platform.Number `min:"0" enum:"unlimited" default:"unlimited" doc:"how many may wait; the latest to come is refused"`
 }
@@ -23,12 +23,12 @@ type terms struct {
 // job is a request or a task.
 type job[T any] struct {
 	What T
-	// Arrival counts the jobs that have joined the line.
+	// Arrival numbers the jobs in the order in which they joined the line.
 	Arrival         int64
 	Priority        float64
 	Since, Deadline sim.Time
 	Expiry          sim.Ref
-	// Served is set once its wait has been counted.
+	// Served is set once the job's wait has been counted.
 	Served bool
 }
 
@@ -36,8 +36,8 @@ func (j job[T]) compare(o job[T]) int {
 	return cmp.Or(cmp.Compare(j.Priority, o.Priority), cmp.Compare(j.Arrival, o.Arrival))
 }
 
-// endOfPriority returns the index after the last job that has the priority of jobs[first]. Its steps
-// double, so that it is fast for few priorities and for many.
+// endOfPriority returns the index after the last job that has the priority of jobs[first]. It uses
+// exponential search, which is fast for both short and long runs of one priority.
 func endOfPriority[T any](jobs []job[T], first int) int {
 	differs := func(ahead int) bool {
 		return first+ahead >= len(jobs) || cmp.Less(jobs[first].Priority, jobs[first+ahead].Priority)
@@ -49,7 +49,7 @@ func endOfPriority[T any](jobs []job[T], first int) int {
 	return first + sort.Search(ahead, differs)
 }
 
-// latestOf returns the index of the job that has come last.
+// latestOf returns the index of the job that arrived last.
 func latestOf[T any](jobs []job[T]) (latest int) {
 	for end := 0; end < len(jobs); {
 		end = endOfPriority(jobs, end)
@@ -60,7 +60,7 @@ func latestOf[T any](jobs []job[T]) (latest int) {
 	return latest
 }
 
-// indexOfArrival returns the index of the job with an Arrival, or -1.
+// indexOfArrival returns the index of the job with the given Arrival, or -1.
 func indexOfArrival[T any](jobs []job[T], arrival int64) int {
 	for first := 0; first < len(jobs); {
 		equals := jobs[first:endOfPriority(jobs, first)]
@@ -74,7 +74,7 @@ func indexOfArrival[T any](jobs []job[T], arrival int64) int {
 }
 
 type lineState[T any] struct {
-	// Jobs wait, in the order of compare.
+	// Jobs holds the waiting jobs, sorted by job.compare.
 	Jobs     []job[T]
 	Arrivals int64
 	// Gauged is what the platform has added to the gauges.
@@ -89,7 +89,7 @@ type lineLevels struct{ Waiting, Busy, Capacity int }
 type server[T any] interface {
 	// serve takes the jobs that can start now.
 	serve(p *platform.Platform)
-	// refuse tells of a job that has left the line unserved.
+	// refuse is called for a job that has left the line without being served.
 	refuse(p *platform.Platform, j *job[T], reason platform.Text)
 	load(p *platform.Platform) (busy, capacity int)
 }
@@ -100,36 +100,49 @@ type line[T any] struct {
 	slot   *platform.Slot
 	server server[T]
 	state  platform.State[lineState[T]]
-	// review follows all that arrives at one instant, so that the order of those does not matter.
+	// review serves the line after all arrivals of one instant, so that their order does not
+	// matter.
 	review sim.Event[sim.None]
-	// expire follows review, so that a job is still served at its deadline.
+	// expire refuses a job at its deadline. It runs after review, so that the job can still be
+	// served at that instant.
 	expire sim.Event[int64]
-	// full is a reason for which a job is refused.
+	// full is the reason given to a job that is refused because the line is full.
 	full platform.Text
-	// These write the series.
+	// Each of these functions writes the series of the same name.
 	wait, delayed, refused, waiting, busy, capacity func(p *platform.Platform, x float64)
 }
 
 func newLine[T any](slot *platform.Slot, set lineSettings, s server[T]) *line[T] {
-	l := &line[T]{lineSettings: set, slot: slot, server: s, state: platform.DefineState[lineState[T]](slot)}
+	l := &line[T]{
+		lineSettings: set,
+		slot:         slot,
+		server:       s,
+		state:        platform.DefineState[lineState[T]](slot),
+	}
 	slot.Later(l.defineSeries)
 	w := slot.World()
 	tooLate, ownerGone := w.Text("patience"), w.Text("gone")
 	l.full = w.Text("full")
-	l.review = platform.DefineEvent(slot, "review", sim.Planned, func(p *platform.Platform, _ sim.None) { l.serve(p) })
-	l.expire = platform.DefineEvent(slot, "expire", sim.Statistics, func(p *platform.Platform, arrival int64) {
-		l.refuse(p, indexOfArrival(l.jobs(p), arrival), tooLate)
-		l.changed(p)
+	l.review = platform.DefineEvent(slot, "review", sim.Planned,
+		func(p *platform.Platform, _ sim.None) { l.serve(p) })
+	l.expire = platform.DefineEvent(slot, "expire", sim.Statistics,
+		func(p *platform.Platform, arrival int64) {
+			l.refuse(p, indexOfArrival(l.jobs(p), arrival), tooLate)
+			l.changed(p)
+		})
+	platform.Attribute(slot, "waiting", "", "how many wait", func(p *platform.Platform) int {
+		return len(l.jobs(p))
 	})
-	platform.Attribute(slot, "waiting", "", "how many wait", func(p *platform.Platform) int { return len(l.jobs(p)) })
-	platform.Attribute(slot, "busy", "", "how much of the capacity is in use", func(p *platform.Platform) int {
-		busy, _ := s.load(p)
-		return busy
-	})
-	platform.Attribute(slot, "capacity", "", "how much there is, in use or free", func(p *platform.Platform) int {
-		_, capacity := s.load(p)
-		return capacity
-	})
+	platform.Attribute(slot, "busy", "", "how much of the capacity is in use",
+		func(p *platform.Platform) int {
+			busy, _ := s.load(p)
+			return busy
+		})
+	platform.Attribute(slot, "capacity", "", "how much there is, in use or free",
+		func(p *platform.Platform) int {
+			_, capacity := s.load(p)
+			return capacity
+		})
 	platform.Attribute(slot, "free", "", "how much is not in use", func(p *platform.Platform) int {
 		busy, capacity := s.load(p)
 		return max(capacity-busy, 0)
@@ -147,12 +160,15 @@ func newLine[T any](slot *platform.Slot, set lineSettings, s server[T]) *line[T]
 func (l *line[T]) defineSeries() {
 	define := func(kind sim.SeriesKind, name, unit, doc string) func(*platform.Platform, float64) {
 		if l.slot.Single() {
-			return seriesWriter(l.slot, kind, name, unit, doc, func(*platform.Platform) sim.None { return sim.None{} })
+			return seriesWriter(l.slot, kind, name, unit, doc, func(*platform.Platform) sim.None {
+				return sim.None{}
+			})
 		}
 		return seriesWriter(l.slot, kind, name, unit, doc, (*platform.Platform).ID)
 	}
 	l.wait = define(sim.SampleSeries, "wait", "s", "the time in the queue of those that were served")
-	l.delayed = define(sim.SampleSeries, "delayed", "", "1 for each that was served after a wait, and 0 if at once")
+	l.delayed = define(sim.SampleSeries, "delayed", "",
+		"1 for each that was served after a wait, and 0 if at once")
 	l.refused = define(sim.CounterSeries, "refused", "", "those that were not served")
 	l.waiting = define(sim.GaugeSeries, "waiting", "", "the length of the queue")
 	l.busy = define(sim.GaugeSeries, "busy", "", "the capacity in use")
@@ -174,14 +190,20 @@ func seriesWriter[L sim.None | sim.EntityID](slot *platform.Slot, kind sim.Serie
 
 func (l *line[T]) jobs(p *platform.Platform) []job[T] { return l.state.Of(p).Jobs }
 
-// add lets a new job join.
+// add puts a new job into the line.
 func (l *line[T]) add(p *platform.Platform, what T, t terms) {
 	state := l.state.Of(p)
 	state.Arrivals++
-	l.insert(p, job[T]{What: what, Arrival: state.Arrivals, Priority: t.Priority, Since: p.Now(), Deadline: p.Now().Add(t.Patience)})
+	l.insert(p, job[T]{
+		What:     what,
+		Arrival:  state.Arrivals,
+		Priority: t.Priority,
+		Since:    p.Now(),
+		Deadline: p.Now().Add(t.Patience),
+	})
 }
 
-// insert gives a job its place, which is the old one if it has been taken before.
+// insert puts a job into the line in order. A job that returns to the line gets its old place.
 func (l *line[T]) insert(p *platform.Platform, j job[T]) {
 	l.scheduleExpiry(p, &j)
 	state := l.state.Of(p)
@@ -212,7 +234,7 @@ func (l *line[T]) remove(p *platform.Platform, at int) job[T] {
 	return j
 }
 
-// take removes a job that is served, and returns how long it has waited.
+// take removes a job in order to serve it, and returns the job and how long it has waited.
 func (l *line[T]) take(p *platform.Platform, at int) (job[T], sim.Duration) {
 	j := l.remove(p, at)
 	waited := p.Now().Sub(j.Since)
@@ -232,7 +254,8 @@ func (l *line[T]) refuse(p *platform.Platform, at int, reason platform.Text) {
 
 // changed is called after each change of the jobs or of the load.
 func (l *line[T]) changed(p *platform.Platform) {
-	switch state := l.state.Of(p); {
+	state := l.state.Of(p)
+	switch {
 	case state.Due || p.Removed():
 	case len(state.Jobs) > 0:
 		state.Due = true

@@ -40,7 +40,8 @@ func (l lineOfSight) horizonOf(a, b float64) float64 {
 	return straight(a) + straight(b) + bent
 }
 
-// groundReach returns the longest distance of the space between two positions within a range.
+// groundReach returns the greatest Space.Distance between two positions that are within reach of
+// each other.
 func (l lineOfSight) groundReach(reach float64) float64 {
 	if !l.slant {
 		return reach
@@ -73,7 +74,7 @@ func warnOfHeights(slot *platform.Slot, whom platform.Selection, reach float64, 
 	})
 }
 
-// clear reports whether two antennas at a distance of the space see each other.
+// clear reports whether two antennas see each other. distance is the Space.Distance between them.
 func (l lineOfSight) clear(from, to sim.Vec, distance float64) bool {
 	return (!l.horizon || distance <= l.horizonOf(from.Z, to.Z)) && (l.terrain == nil || l.terrain.Clear(from, to))
 }

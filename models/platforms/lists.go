@@ -6,10 +6,12 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// longList is the length from which the additions of one scan are merged into a list together.
+// longList is the length from which a scan merges all its additions into a list at once, instead of
+// inserting them one by one.
 const longList = 64
 
-// mergeByID adds elements to a list. Both are ordered by ID, and each element moves only once.
+// mergeByID merges added into list, and moves each element at most once. Both slices must be sorted
+// by ID.
 func mergeByID[T any](list, added []T, id func(*T) sim.EntityID) []T {
 	old := len(list)
 	list = append(list, added...)
@@ -26,7 +28,8 @@ func mergeByID[T any](list, added []T, id func(*T) sim.EntityID) []T {
 	return list
 }
 
-// deleteAt removes an element. A long list is not moved for an element near its front.
+// deleteAt removes an element. Near the front of the list, it moves the few elements before the
+// index instead of the many after it.
 func deleteAt[T any](list []T, at int) []T {
 	if at > len(list)/8 {
 		return slices.Delete(list, at, at+1)

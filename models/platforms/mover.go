@@ -107,7 +107,7 @@ type mover struct {
 	lost     platform.Signal[moverLoss]
 	// supply is nil unless it draws on a store.
 	supply *moverSupply
-	// helm is nil unless it has limits of turn or acceleration.
+	// helm is nil unless the mover's turns or acceleration are limited.
 	helm *platform.State[helm]
 	// fastest and climbs are what the settings and the scripts may ask of it.
 	fastest float64

@@ -121,7 +121,8 @@ func TestAMoverKeepsItsLimitsAndReachesEveryGoal(t *testing.T) {
 			}
 			got := sensing(t, fmt.Sprintf(limitedTrips, seed, spaces[seed%3], []float64{30, 400}[r.IntN(2)], limits)).Run()
 			if got.Number("took.count") != 14 || got.Number("took.max") > 900 {
-				t.Errorf("with %s: %v; stuck: %v", limits, got.Results["took"], got.Results["stuck"])
+				t.Errorf("with %s: got times %v and stuck %v, want 14 times of at most 900 s",
+					limits, got.Results["took"], got.Results["stuck"])
 			}
 			got.Expect("off.max", 0, 0.002)
 			if got.Number("rolled.count") > 0 {

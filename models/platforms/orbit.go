@@ -14,13 +14,17 @@ type orbiterSettings struct {
 	Tolerance float64 `unit:"m" default:"100 m" min:"1 m" max:"100 km" doc:"how far its legs may stray from the orbit"`
 }
 
-// The bounds of a leg's duration. The shortest bridges the small jumps that SGP4 has.
-const shortestLeg, longestLeg = sim.Time(sim.Second), sim.Time(10 * sim.Minute)
+// These constants bound the duration of a leg. The lower bound lets a leg bridge the small
+// discontinuities of SGP4.
+const (
+	shortestLeg = sim.Time(sim.Second)
+	longestLeg  = sim.Time(10 * sim.Minute)
+)
 
 type orbiter struct {
 	set   *orbiterSettings
 	fleet orbit.Fleet
-	// renew begins a leg, which tries the duration that it is given.
+	// renew begins the next leg. Its payload is the duration to try first.
 	renew   sim.Event[sim.Time]
 	decayed platform.Signal[sim.None]
 }
@@ -46,8 +50,12 @@ func orbiterPart() platform.Part {
 }
 
 func installOrbiter(slot *platform.Slot, set *orbiterSettings) {
-	o := &orbiter{set: set, fleet: *platform.Shared[orbit.Fleet](slot),
-		decayed: platform.DefineSignal[sim.None](slot, "decayed", "SGP4 has no further position for it, and it is removed")}
+	o := &orbiter{
+		set:   set,
+		fleet: *platform.Shared[orbit.Fleet](slot),
+		decayed: platform.DefineSignal[sim.None](slot, "decayed",
+			"SGP4 has no further position for it, and it is removed"),
+	}
 	o.renew = platform.DefineEvent(slot, "leg", sim.System, o.fly)
 	if !geometryOf(slot.World()).earth {
 		slot.Errorf(`add "space: {kind: earth}"`, "a satellite needs the earth")
@@ -55,18 +63,21 @@ func installOrbiter(slot *platform.Slot, set *orbiterSettings) {
 	slot.Provide(o)
 	slot.Moves(orbit.Fastest)
 	slot.OnStart(func(p *platform.Platform) { o.fly(p, longestLeg) })
-	platform.Attribute(slot, "position", "", "its exact position", func(p *platform.Platform) sim.Vec {
-		at, _ := o.of(p).Position(p.Now()) // the platform is removed before that fails
-		return at
-	}).Drifts()
-	platform.Attribute(slot, "epoch", "s", "that of its elements, since the start", func(p *platform.Platform) float64 { return o.of(p).Epoch })
-	platform.Function(slot, "teme", "", "its position at any time, in the inertial axes of SGP4", func(p *platform.Platform, m moment) inertial {
-		at, err := o.of(p).TEME(m.Time)
-		if err != nil {
-			p.Fail("%s has no position at %g s: %v", slot, m.Time, err)
-		}
-		return inertial(at)
-	})
+	platform.Attribute(slot, "position", "", "its exact position",
+		func(p *platform.Platform) sim.Vec {
+			at, _ := o.of(p).Position(p.Now()) // fly removes the platform before SGP4 fails
+			return at
+		}).Drifts()
+	platform.Attribute(slot, "epoch", "s", "that of its elements, since the start",
+		func(p *platform.Platform) float64 { return o.of(p).Epoch })
+	platform.Function(slot, "teme", "", "its position at any time, in the inertial axes of SGP4",
+		func(p *platform.Platform, m moment) inertial {
+			at, err := o.of(p).TEME(m.Time)
+			if err != nil {
+				p.Fail("%s has no position at %g s: %v", slot, m.Time, err)
+			}
+			return inertial(at)
+		})
 }
 
 func (o *orbiter) of(p *platform.Platform) orbit.Member { return satellite(p, o.fleet, p.ID()) }
@@ -84,7 +95,8 @@ func satellite(p *platform.Platform, fleet orbit.Fleet, id sim.EntityID) orbit.M
 func (o *orbiter) Go(*platform.Platform, sim.Vec) {}
 func (o *orbiter) Stop(*platform.Platform)        {}
 
-// fly begins a leg that keeps the tolerance. A leg's error grows with the square of its duration.
+// fly begins a leg that stays within the tolerance, halving span as often as needed. A leg's error
+// grows with the square of its duration.
 func (o *orbiter) fly(p *platform.Platform, span sim.Time) {
 	for ; ; span /= 2 {
 		span = min(max(span/orbit.Tick*orbit.Tick, shortestLeg), longestLeg)
@@ -96,7 +108,8 @@ func (o *orbiter) fly(p *platform.Platform, span sim.Time) {
 			o.renew.ScheduleAt(p.Context(), p.Now()+span, sim.Time(float64(span)*growth))
 			return
 		case span == shortestLeg:
-			if at, err := o.of(p).Position(p.Now()); err == nil && p.World().Space().Distance(at, p.Position()) > 100 {
+			at, err := o.of(p).Position(p.Now())
+			if err == nil && p.World().Space().Distance(at, p.Position()) > 100 {
 				p.Fail(otherOrbit, p.ID())
 			}
 			o.decayed.Raise(p, sim.None{})
@@ -106,12 +119,14 @@ func (o *orbiter) fly(p *platform.Platform, span sim.Time) {
 	}
 }
 
-// leg returns a motion to where the satellite is after a time, and how far that strays from the
-// orbit, which is infinite if SGP4 fails. The motion never stops, as others see the next one late.
+// leg returns a motion to the satellite's position after span, and how far the motion strays from
+// the orbit. stray is infinite if SGP4 fails. The motion has no stop, because other platforms see
+// the next leg only after a delay.
 func (o *orbiter) leg(p *platform.Platform, span sim.Time) (motion sim.Motion, stray float64) {
 	w, from := p.World(), p.Position()
 	to, err := o.of(p).Position(p.Now() + span)
-	motion = w.Heading(from, w.Bearing(from, to), w.Space().Distance(from, to)/span.Seconds(), p.Now())
+	speed := w.Space().Distance(from, to) / span.Seconds()
+	motion = w.Heading(from, w.Bearing(from, to), speed, p.Now())
 	motion.Vel.Z = (to.Z - from.Z) / span.Seconds()
 	for t := p.Now() + span/4; t < p.Now()+span && err == nil; t += span / 4 {
 		var exact sim.Vec
@@ -133,7 +148,7 @@ type passesSettings struct {
 
 type passesState struct {
 	Sky []followed
-	// Motion is that of the platform when the stretches were found.
+	// Motion is the platform's motion for which the stretches in Sky were computed.
 	Motion sim.Motion
 	Count  int
 	// Set is when the last pass ended, or 0.
@@ -152,12 +167,13 @@ func (s *passesState) openGap(now sim.Time) sim.Duration {
 	return now.Sub(max(s.Set, s.Began))
 }
 
-// followed is one satellite. It is in a pass while it is in view, exists and is chosen by sees.
+// followed is a satellite that a platform watches. The satellite is passing while it is in view,
+// exists and matches the setting sees.
 type followed struct {
 	ID      sim.EntityID
 	Stretch orbit.Stretch
 	Rose    sim.Time
-	// Highest is the greatest elevation of the pass before the stretch.
+	// Highest is the greatest elevation that the pass reached before the current stretch.
 	Highest float64
 	Passing bool
 }
@@ -197,34 +213,49 @@ func passesPart() platform.Part {
 }
 
 func installPasses(slot *platform.Slot, set *passesSettings) {
-	w := &passes{slot: slot, set: set, fleet: *platform.Shared[orbit.Fleet](slot), state: platform.DefineState[passesState](slot),
-		rose:      platform.DefineSignal[pass](slot, "rose", "a satellite has come into view, or is in view at the start"),
-		sunk:      platform.DefineSignal[pass](slot, "set", "a satellite has gone out of view"),
-		revisited: platform.DefineSignal[revisit](slot, "revisited", "a gap between two passes, with no satellite in view, has ended")}
-	w.wake = platform.DefineEvent(slot, "look", sim.Interaction, func(p *platform.Platform, _ sim.None) {
-		w.state.Of(p).Wake = sim.Ref{}
-		w.update(p)
-	})
+	w := &passes{
+		slot:  slot,
+		set:   set,
+		fleet: *platform.Shared[orbit.Fleet](slot),
+		state: platform.DefineState[passesState](slot),
+		rose: platform.DefineSignal[pass](slot, "rose",
+			"a satellite has come into view, or is in view at the start"),
+		sunk: platform.DefineSignal[pass](slot, "set", "a satellite has gone out of view"),
+		revisited: platform.DefineSignal[revisit](slot, "revisited",
+			"a gap between two passes, with no satellite in view, has ended"),
+	}
+	w.wake = platform.DefineEvent(slot, "look", sim.Interaction,
+		func(p *platform.Platform, _ sim.None) {
+			w.state.Of(p).Wake = sim.Ref{}
+			w.update(p)
+		})
 	var sky []followed
 	for _, id := range slices.Sorted(maps.Keys(w.fleet)) {
 		if t := platform.Template(w.fleet[id].Template); t == slot.Template() {
-			slot.Errorf("give it to a platform on the ground, at sea or in the air", "a satellite cannot watch passes")
+			slot.Errorf("give it to a platform on the ground, at sea or in the air",
+				"a satellite cannot watch passes")
 		} else if slot.World().Includes(set.Sees, t) {
 			sky = append(sky, followed{ID: id})
 		}
 	}
 	if sky == nil {
-		slot.Setting("sees").Warnf("list some under platforms, with elements or walker", "%s has no satellite to watch", slot)
+		slot.Setting("sees").Warnf("list some under platforms, with elements or walker",
+			"%s has no satellite to watch", slot)
 	}
 	slot.Looks(math.Inf(1))
-	slot.OnStart(func(p *platform.Platform) { *w.state.Of(p) = passesState{Sky: slices.Clone(sky), Began: p.Now()} })
+	slot.OnStart(func(p *platform.Platform) {
+		*w.state.Of(p) = passesState{Sky: slices.Clone(sky), Began: p.Now()}
+	})
 	slot.OnChange(w.update) // a start is a change too
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { w.update(p) })
-	platform.Attribute(slot, "count", "", "how many are in view", func(p *platform.Platform) int { return w.state.Of(p).Count })
+	platform.Attribute(slot, "count", "", "how many are in view", func(p *platform.Platform) int {
+		return w.state.Of(p).Count
+	})
 	empty := func(p *platform.Platform) float64 { return float64(1 - min(w.state.Of(p).Count, 1)) }
-	platform.Attribute(slot, "gap", "s", "how long none has been in view", func(p *platform.Platform) float64 {
-		return empty(p) * p.Now().Sub(max(w.state.Of(p).Set, p.Since())).Seconds()
-	}).Linear(empty)
+	platform.Attribute(slot, "gap", "s", "how long none has been in view",
+		func(p *platform.Platform) float64 {
+			return empty(p) * p.Now().Sub(max(w.state.Of(p).Set, p.Since())).Seconds()
+		}).Linear(empty)
 	slot.Outcome("longest_gap", "s", func(p *platform.Platform, end sim.Time) float64 {
 		return max(w.state.Of(p).Longest, w.state.Of(p).openGap(end)).Seconds()
 	})
@@ -234,9 +265,10 @@ func installPasses(slot *platform.Slot, set *passesSettings) {
 	})
 }
 
-// update raises the events that are due, and waits for the next.
+// update raises the signals that are due, and schedules the next update.
 func (w *passes) update(p *platform.Platform) {
-	s, working := w.state.Of(p), w.slot.Working(p)
+	s := w.state.Of(p)
+	working := w.slot.Working(p)
 	index := sim.Memo[skyIndex](p.Context(), w)
 	turned := s.Motion != p.Motion()
 	if turned {
@@ -254,13 +286,14 @@ func (w *passes) update(p *platform.Platform) {
 		next = min(next, f.Stretch.Until)
 		inView := f.Stretch.InView
 		index.setInView(i, inView)
-		if passing := inView && working && index.isChosen(p, f.ID, w.set.Sees); passing != f.Passing {
+		passing := inView && working && index.isChosen(p, f.ID, w.set.Sees)
+		if passing != f.Passing {
 			w.toggle(p, s, f)
 		}
 		if anew || f.Stretch.Until != oldEnd {
 			index.ends.Add(i, f.Stretch.Until)
 		}
-		if f.Stretch.InView != inView { // toggle has come less than a tick after a rise or set
+		if f.Stretch.InView != inView { // toggle ran less than a tick after a rise or set
 			index.complete = false
 		}
 	}
@@ -272,25 +305,31 @@ func (w *passes) update(p *platform.Platform) {
 	platform.Reschedule(p, w.wake, &s.Wake, next)
 }
 
-// nextMultiple lets the looks at many satellites fall into one event.
+// nextMultiple returns the first multiple of a duration after t. Such round times let one event
+// check many satellites.
 func nextMultiple(t sim.Time, of sim.Duration) sim.Time { return (t - t%sim.Time(of)).Add(of) }
 
-// follow ends a satellite's stretch, in which the platform had a motion, and finds the next.
+// follow ends a satellite's current stretch and finds the next one. before is the platform's motion
+// during the stretch that ends.
 func (w *passes) follow(p *platform.Platform, f *followed, before sim.Motion) {
 	find := func(m sim.Motion, from, limit sim.Time) orbit.Stretch {
 		fixed, up := orbit.Cartesian(m.From)
 		path := func(sim.Time) (sim.Vec, sim.Vec) { return fixed, up }
 		if m.Moving() {
-			path = func(t sim.Time) (sim.Vec, sim.Vec) { return orbit.Cartesian(p.World().Space().Position(m, t)) }
+			path = func(t sim.Time) (sim.Vec, sim.Vec) {
+				return orbit.Cartesian(p.World().Space().Position(m, t))
+			}
 		}
-		return orbit.NewSight(satellite(p, w.fleet, f.ID).Satellite, path, w.set.Elevation, w.set.OffNadir).Follow(from, limit)
+		target := satellite(p, w.fleet, f.ID).Satellite
+		return orbit.NewSight(target, path, w.set.Elevation, w.set.OffNadir).Follow(from, limit)
 	}
 	if f.Passing && p.Now() < f.Stretch.Until {
 		f.Stretch = find(before, f.Stretch.From, p.Now())
 	}
 	f.Highest = max(f.Highest, f.Stretch.Highest)
 	limit := nextMultiple(p.Now(), sim.Hour)
-	if f.Stretch = find(p.Motion(), p.Now(), limit); f.Stretch.InView && f.Stretch.Until == limit {
+	f.Stretch = find(p.Motion(), p.Now(), limit)
+	if f.Stretch.InView && f.Stretch.Until == limit {
 		f.Stretch = find(p.Motion(), p.Now(), p.Now().Add(24*sim.Hour))
 	}
 }
@@ -301,13 +340,18 @@ func (w *passes) toggle(p *platform.Platform, s *passesState, f *followed) {
 		w.follow(p, f, p.Motion())
 	}
 	name := platform.Text(w.fleet[f.ID].Name)
-	if f.Passing = !f.Passing; !f.Passing {
-		s.Count, s.Set = s.Count-1, p.Now()
+	f.Passing = !f.Passing
+	if !f.Passing {
+		s.Count--
+		s.Set = p.Now()
 		w.sunk.Raise(p, pass{f.ID, name, f.Highest, p.Now().Sub(f.Rose), s.Count})
 		return
 	}
-	s.Longest, s.Uncovered = max(s.Longest, s.openGap(p.Now())), s.Uncovered+s.openGap(p.Now())
-	s.Count, f.Rose, f.Highest = s.Count+1, p.Now(), -90
+	s.Longest = max(s.Longest, s.openGap(p.Now()))
+	s.Uncovered += s.openGap(p.Now())
+	s.Count++
+	f.Rose = p.Now()
+	f.Highest = -90
 	w.rose.Raise(p, pass{f.ID, name, f.Stretch.Highest, f.Stretch.Until.Sub(p.Now()), s.Count})
 	if s.Count == 1 && s.Set > 0 && s.Set < p.Now() {
 		w.revisited.Raise(p, revisit{p.Now().Sub(s.Set)})

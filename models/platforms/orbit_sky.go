@@ -7,23 +7,24 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// skyIndex is the memo by which a site checks only the satellites whose passes may have begun or
-// ended. It knows satellites by their indices in passesState.Sky.
+// skyIndex is a memo that lets a site check only the satellites whose passes may have begun or
+// ended. It identifies satellites by their indices in passesState.Sky.
 type skyIndex struct {
 	// complete is set while ends and inView cover the whole sky.
 	complete bool
-	// ends has the ends of the stretches.
+	// ends holds the time at which each satellite's stretch ends.
 	ends sim.Agenda[int]
-	// inView is in ascending order.
+	// inView lists the satellites that are in view, in ascending order.
 	inView []int
-	// due is the memory of what takeDue returns.
+	// due is the buffer for the result of takeDue.
 	due []int
 
-	// Whether a satellite in view is passing cannot change while the remaining fields stay true.
+	// The remaining fields record what the last check of the satellites in view depended on. These
+	// satellites need no new check until one of the fields is out of date.
 	outlook outlook
 	// kinds holds the kinds of the satellites that the site has looked for.
 	kinds sim.KindSet
-	// regards holds how the site regards the sides of those satellites.
+	// regards holds the site's relation to the side of each satellite that it has looked for.
 	regards []regard
 }
 
@@ -61,14 +62,16 @@ func (x *skyIndex) takeDue(p *platform.Platform, satellites int, working bool) [
 	hasChanged := func(r regard) bool { return p.Relation(r.side) != r.relation }
 	if x.outlook != x.outlookNow(p, working) || slices.ContainsFunc(x.regards, hasChanged) {
 		x.due = append(x.due, x.inView...)
-		x.kinds, x.regards = 0, x.regards[:0]
+		x.kinds = 0
+		x.regards = x.regards[:0]
 	}
 	slices.Sort(x.due)
 	return slices.Compact(x.due)
 }
 
 func (x *skyIndex) setInView(satellite int, inView bool) {
-	switch at, listed := slices.BinarySearch(x.inView, satellite); {
+	at, listed := slices.BinarySearch(x.inView, satellite)
+	switch {
 	case inView && !listed:
 		x.inView = slices.Insert(x.inView, at, satellite)
 	case listed && !inView:
@@ -76,7 +79,8 @@ func (x *skyIndex) setInView(satellite int, inView bool) {
 	}
 }
 
-// isChosen reports whether a satellite exists and is selected, and notes what the answer rests on.
+// isChosen reports whether a satellite exists and is selected. It records what the answer depends
+// on in kinds and regards.
 func (x *skyIndex) isChosen(p *platform.Platform, id sim.EntityID, by platform.Selection) bool {
 	seen, exists := p.See(id)
 	if !exists {

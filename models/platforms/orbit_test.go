@@ -35,7 +35,8 @@ func TestTheScenarioOfThePageOnSatellitesRuns(t *testing.T) {
 	blocks := yamlBlocks(t, "satellites.md")
 	r := runWithoutWarnings(t, []byte(strings.Replace(string(blocks[0]), "end: 1 d", "end: 4 h", 1)))
 	if mean := r.Number("revisit.mean"); r.Number("revisit.count") < 300 || mean < 300 || mean > 3600 {
-		t.Error(r.Results)
+		t.Errorf("got results %v, want at least 300 revisits with a mean of 300 to 3600 s",
+			r.Results)
 	}
 	inOrbit(t, "\nend: 1 h\ntemplates: {satellite: {parts: {orbit: orbiter}}}\nplatforms:\n"+string(blocks[1]), "iridium.tle", stationElements).
 		Run().Expect("platforms.satellite", 2, 0)
@@ -64,7 +65,7 @@ templates:
         do: |
 `+rules+"platforms: [{template: satellite, elements: a.tle}]", "a.tle", lines[0]+"\n"+lines[1]).Run()
 		if miss := r.Number("miss.max"); miss > 0.02 {
-			t.Errorf("%s is %g m off", number, miss)
+			t.Errorf("%s is %g m off, want at most 0.02 m", number, miss)
 		}
 	}
 }
@@ -121,7 +122,7 @@ platforms: [{template: satellite, elements: a.tle}, {template: site}]`,
 	r.Expect("pass_length.sum", r.Number("decay.max")+0.5, 0.5)
 	r.Expect("platforms.satellite", 0, 0)
 	if warnings := fmt.Sprint(c.Load().Warnings); !strings.Contains(warnings, "satellite 33334 has no position at the start") {
-		t.Error(warnings)
+		t.Errorf("got warnings %s, want one that satellite 33334 has no position", warnings)
 	}
 }
 
@@ -217,7 +218,8 @@ platforms:
 	r.Expect("platforms.satellite", 5, 0)
 	r.Expect("epoch.sum", 273.51782528-306, 1e-9)
 	if warnings := fmt.Sprint(c.Load().Warnings); !regexp.MustCompile(`(?s)line 8: the checksum.*1 sets repeat.*A0001, 2008-09-20, is 41 days`).MatchString(warnings) {
-		t.Error(warnings)
+		t.Errorf("got warnings %s, want a wrong checksum, a repeated set and an old epoch",
+			warnings)
 	}
 }
 
@@ -258,7 +260,7 @@ platforms: [{template: satellite, walker: {altitude: params.altitude, inclinatio
 	for set, o := range map[string]node.Options{"params.spawn_at=1 min": {}, "params.altitude=600 km": {Restore: image.Fork()}} {
 		c.Set = []string{set}
 		if _, err := c.Try(o); err == nil || !strings.Contains(err.Error(), "not on an orbit of the scenario") {
-			t.Errorf("with %s: %v", set, err)
+			t.Errorf("with %s: got error %v, want \"not on an orbit of the scenario\"", set, err)
 		}
 	}
 }

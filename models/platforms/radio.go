@@ -265,7 +265,7 @@ func (r *radio) onWire(p *platform.Platform, k *packet) []sim.EntityID {
 	return nil
 }
 
-// inRange returns the platforms within a distance of the space that a packet may be for.
+// inRange returns the possible receivers of a packet whose Space.Distance is within reach.
 func (r *radio) inRange(p *platform.Platform, k *packet, a *radioAudience, reach float64) []sim.Seen {
 	if k.To == 0 || k.Hops > 0 {
 		return p.Near(reach, a.platforms)

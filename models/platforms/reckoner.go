@@ -163,7 +163,8 @@ func (r *reckoner) takeErrors() {
 	}
 }
 
-// compare raises deviated if a report is too far from where the one before leads.
+// compare raises deviated if a report is too far from the position that the previous report
+// predicts.
 func (r *reckoner) compare(p *platform.Platform, f fix) {
 	if !r.deviated.Heard(p.Template()) {
 		return

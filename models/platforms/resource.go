@@ -17,7 +17,8 @@ type resourceSettings struct {
 // loan is what a ticket has asked for.
 type loan struct {
 	User sim.EntityID
-	// Ticket is the number of the user's part, and Request counts the requests of that.
+	// Ticket is the index of the user's part in lending.tickets, and Request numbers that part's
+	// requests.
 	Ticket, Request int64
 	Amount          int
 	Hold            sim.Duration
@@ -53,7 +54,7 @@ type resourceNews struct {
 	Reason platform.Text `param:"reason" enum:"full,patience,gone" doc:"why it was refused: the queue was full, its patience ran out, or the owner is gone"`
 }
 
-// resourceSignals has the signals of a resource or a ticket, by what has become of a request.
+// resourceSignals holds the signals of a resource or a ticket, indexed by the outcome of a request.
 type resourceSignals [3]platform.Signal[resourceNews]
 
 const (
@@ -64,9 +65,11 @@ const (
 
 func defineResourceSignals(slot *platform.Slot) resourceSignals {
 	return resourceSignals{
-		granted:  platform.DefineSignal[resourceNews](slot, "granted", "a request has been granted"),
-		refused:  platform.DefineSignal[resourceNews](slot, "refused", "a request has ended without being granted"),
-		released: platform.DefineSignal[resourceNews](slot, "released", "what was granted has been released"),
+		granted: platform.DefineSignal[resourceNews](slot, "granted", "a request has been granted"),
+		refused: platform.DefineSignal[resourceNews](slot, "refused",
+			"a request has ended without being granted"),
+		released: platform.DefineSignal[resourceNews](slot, "released",
+			"what was granted has been released"),
 	}
 }
 
@@ -91,13 +94,19 @@ func resourcePart() platform.Part {
 }
 
 func installResource(slot *platform.Slot, set *resourceSettings) {
-	r := &resource{slot: slot, state: platform.DefineState[resourceState](slot), signals: defineResourceSignals(slot),
-		lending: lendingOf(slot), roll: slot.Roll()}
+	r := &resource{
+		slot:    slot,
+		state:   platform.DefineState[resourceState](slot),
+		signals: defineResourceSignals(slot),
+		lending: lendingOf(slot),
+		roll:    slot.Roll(),
+	}
 	r.line = newLine[loan](slot, set.lineSettings, r)
 	r.lending.resources = append(r.lending.resources, r)
 	resize := func(p *platform.Platform, capacity float64) {
 		if float64(fp.Int64(capacity)) != capacity {
-			p.Decline("%s is given a capacity of %g, which is not a whole number: use round(...)", slot, capacity)
+			p.Decline("%s is given a capacity of %g, which is not a whole number: use round(...)",
+				slot, capacity)
 			return
 		}
 		r.state.Of(p).Capacity = int(capacity)
@@ -109,7 +118,8 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 			return
 		}
 		held := r.state.Of(p).Holdings
-		r.release(p, sort.Search(len(held), func(i int) bool { return held[i].Number >= number }))
+		at := sort.Search(len(held), func(i int) bool { return held[i].Number >= number })
+		r.release(p, at)
 	})
 	if n, fixed := set.Capacity.Fixed(); fixed && float64(fp.Int64(n)) != n {
 		slot.Setting("capacity").Errorf("use round(...)", "%g is not a whole number", n)
@@ -127,8 +137,10 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 		}
 	})
 	slot.Later(func() {
-		if !slices.ContainsFunc(r.lending.tickets, func(t *ticket) bool { return t.For == slot.Name() }) {
-			slot.Setting("is").Warnf("give its users a part such as {is: ticket, for: "+slot.Name()+"}", "no ticket is for %s", slot)
+		isFor := func(t *ticket) bool { return t.For == slot.Name() }
+		if !slices.ContainsFunc(r.lending.tickets, isFor) {
+			help := "give its users a part such as {is: ticket, for: " + slot.Name() + "}"
+			slot.Setting("is").Warnf(help, "no ticket is for %s", slot)
 		}
 	})
 }
@@ -137,9 +149,15 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 func (r *resource) receive(p *platform.Platform, m ticketMessage) {
 	if !m.Ends {
 		r.line.add(p, m.Loan, m.Terms)
-	} else if at := slices.IndexFunc(r.state.Of(p).Holdings, func(h holding) bool { return h.Loan.is(m.Loan) }); at >= 0 {
+		return
+	}
+	isHeld := func(h holding) bool { return h.Loan.is(m.Loan) }
+	if at := slices.IndexFunc(r.state.Of(p).Holdings, isHeld); at >= 0 {
 		r.release(p, at)
-	} else if at := slices.IndexFunc(r.line.jobs(p), func(j job[loan]) bool { return j.What.is(m.Loan) }); at >= 0 {
+		return
+	}
+	isWaiting := func(j job[loan]) bool { return j.What.is(m.Loan) }
+	if at := slices.IndexFunc(r.line.jobs(p), isWaiting); at >= 0 {
 		r.line.remove(p, at)
 		r.line.changed(p)
 	}
@@ -154,15 +172,18 @@ func (r *resource) serve(p *platform.Platform) {
 	state := r.state.Of(p)
 	for len(r.line.jobs(p)) > 0 && state.Busy+r.line.jobs(p)[0].What.Amount <= state.Capacity {
 		j, waited := r.line.take(p, 0)
-		gap := sort.Search(len(state.Holdings), func(i int) bool { return state.Holdings[i].Number > i+1 })
+		gap := sort.Search(len(state.Holdings), func(i int) bool {
+			return state.Holdings[i].Number > i+1
+		})
 		h := holding{Loan: j.What, Number: gap + 1, Since: p.Now()}
 		r.endAfter(p, &h, h.Loan.Hold)
-		state.Holdings, state.Busy = slices.Insert(state.Holdings, h.Number-1, h), state.Busy+h.Loan.Amount
+		state.Holdings = slices.Insert(state.Holdings, h.Number-1, h)
+		state.Busy += h.Loan.Amount
 		r.tell(p, granted, h.Loan, resourceNews{Number: h.Number, Waited: waited})
 	}
 }
 
-// endAfter sets the time that is left of a holding.
+// endAfter schedules the end of a holding, and cancels any end that was scheduled before.
 func (r *resource) endAfter(p *platform.Platform, h *holding, left sim.Duration) {
 	if h.End != (sim.Ref{}) {
 		p.Context().Cancel(h.End)
@@ -181,14 +202,17 @@ func (r *resource) release(p *platform.Platform, at int) {
 	state := r.state.Of(p)
 	h := state.Holdings[at]
 	r.endAfter(p, &h, sim.Forever)
-	state.Holdings, state.Busy = slices.Delete(state.Holdings, at, at+1), state.Busy-h.Loan.Amount
+	state.Holdings = slices.Delete(state.Holdings, at, at+1)
+	state.Busy -= h.Loan.Amount
 	r.tell(p, released, h.Loan, resourceNews{Number: h.Number, Held: p.Now().Sub(h.Since)})
 	r.line.changed(p)
 }
 
 // tell raises a signal, and sends it to the ticket.
 func (r *resource) tell(p *platform.Platform, what int, l loan, news resourceNews) {
-	news.User, news.Owner, news.Amount = l.User, p.ID(), l.Amount
+	news.User = l.User
+	news.Owner = p.ID()
+	news.Amount = l.Amount
 	r.signals[what].Raise(p, news)
 	r.lending.answer.Send(p.Context(), l.User, p.World().Lookahead(), resourceAnswer{what, l, news})
 }

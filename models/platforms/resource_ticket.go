@@ -14,13 +14,14 @@ type ticketSettings struct {
 }
 
 type ticketState struct {
-	// Loan is the last request, and Owner is 0 once that has ended.
+	// Loan is the latest request. Owner has the resource, and is 0 once the request has ended.
 	Loan  loan
 	Owner sim.EntityID
-	// Number is 0 until the request is granted, and Since is the time of the one or the other.
+	// Number is 0 until the request is granted.
 	Number int
-	Since  sim.Time
-	Check  sim.Ref
+	// Since is the time of the grant or, until then, of the request.
+	Since sim.Time
+	Check sim.Ref
 }
 
 // ticketMessage makes a request, or ends it.
@@ -45,20 +46,23 @@ type lending struct {
 	answer    sim.Event[resourceAnswer]
 }
 
-// lendingOf is called by each resource and ticket before it adds itself.
+// lendingOf returns the scenario's lending. Each resource and ticket must call it before adding
+// itself, because the first call defines the events.
 func lendingOf(slot *platform.Slot) *lending {
 	all := platform.Shared[lending](slot)
 	if all.resources == nil && all.tickets == nil {
-		all.ask = platform.DefineEvent(slot, "ask", sim.Interaction, func(p *platform.Platform, m ticketMessage) {
-			for _, r := range all.tickets[m.Loan.Ticket].resources {
-				if r.slot.Template() == p.Template() {
-					r.receive(p, m)
+		all.ask = platform.DefineEvent(slot, "ask", sim.Interaction,
+			func(p *platform.Platform, m ticketMessage) {
+				for _, r := range all.tickets[m.Loan.Ticket].resources {
+					if r.slot.Template() == p.Template() {
+						r.receive(p, m)
+					}
 				}
-			}
-		})
-		all.answer = platform.DefineEvent(slot, "answer", sim.Interaction, func(p *platform.Platform, a resourceAnswer) {
-			all.tickets[a.Loan.Ticket].receive(p, a)
-		})
+			})
+		all.answer = platform.DefineEvent(slot, "answer", sim.Interaction,
+			func(p *platform.Platform, a resourceAnswer) {
+				all.tickets[a.Loan.Ticket].receive(p, a)
+			})
 	}
 	return all
 }
@@ -96,46 +100,70 @@ type resourceRequest struct {
 }
 
 func installTicket(slot *platform.Slot, set *ticketSettings) {
-	t := &ticket{ticketSettings: set, slot: slot, state: platform.DefineState[ticketState](slot), signals: defineResourceSignals(slot),
-		lending: lendingOf(slot), gone: slot.World().Text("gone")}
-	t.number, t.lending.tickets = int64(len(t.lending.tickets)), append(t.lending.tickets, t)
-	t.check = platform.DefineEvent(slot, "check", sim.Statistics, func(p *platform.Platform, _ sim.None) {
-		if state := t.state.Of(p); !slices.ContainsFunc(t.resources, func(r *resource) bool { return r.roll.Has(p, state.Owner) }) {
-			t.miss(p)
-		}
-	})
+	t := &ticket{
+		ticketSettings: set,
+		slot:           slot,
+		state:          platform.DefineState[ticketState](slot),
+		signals:        defineResourceSignals(slot),
+		lending:        lendingOf(slot),
+		gone:           slot.World().Text("gone"),
+	}
+	t.number = int64(len(t.lending.tickets))
+	t.lending.tickets = append(t.lending.tickets, t)
+	t.check = platform.DefineEvent(slot, "check", sim.Statistics,
+		func(p *platform.Platform, _ sim.None) {
+			owner := t.state.Of(p).Owner
+			hasOwner := func(r *resource) bool { return r.roll.Has(p, owner) }
+			if !slices.ContainsFunc(t.resources, hasOwner) {
+				t.miss(p)
+			}
+		})
 	slot.Later(t.findResources)
-	request := platform.Command(slot, "request", "asks for the resource", t.request).OnUse(func(u platform.Use) {
+	request := platform.Command(slot, "request", "asks for the resource", t.request)
+	request.OnUse(func(u platform.Use) {
 		if !u.Has("at") {
-			slot.Later(func() {
-				if len(t.resources) > 0 && !t.isOwner() && (len(t.resources) > 1 || !t.resources[0].slot.Single()) {
-					u.Errorf("list one under platforms, or name one of several, as in request(at=north)", "not exactly one platform has the resource %s", t.For)
-				}
-			})
+			slot.Later(func() { t.checkDefaultOwner(u) })
 		}
 	})
 	slot.Later(func() { t.declareForks(request) })
-	platform.Command(slot, "release", "releases what it holds, or stops waiting", func(p *platform.Platform, _ sim.None) { t.release(p) })
+	platform.Command(slot, "release", "releases what it holds, or stops waiting",
+		func(p *platform.Platform, _ sim.None) { t.release(p) })
 	platform.Attribute(slot, "waits", "", "whether it waits", func(p *platform.Platform) bool {
 		return t.state.Of(p).Owner != 0 && t.state.Of(p).Number == 0
 	})
-	platform.Attribute(slot, "holds", "", "whether it holds the resource", func(p *platform.Platform) bool { return t.state.Of(p).Number > 0 })
-	platform.Attribute(slot, "number", "", "the number of what it holds, or 0", func(p *platform.Platform) int { return t.state.Of(p).Number })
-	platform.Attribute(slot, "owner", "", "the platform where it waits or holds, or nobody", func(p *platform.Platform) sim.EntityID { return t.state.Of(p).Owner })
+	platform.Attribute(slot, "holds", "", "whether it holds the resource",
+		func(p *platform.Platform) bool { return t.state.Of(p).Number > 0 })
+	platform.Attribute(slot, "number", "", "the number of what it holds, or 0",
+		func(p *platform.Platform) int { return t.state.Of(p).Number })
+	platform.Attribute(slot, "owner", "", "the platform where it waits or holds, or nobody",
+		func(p *platform.Platform) sim.EntityID { return t.state.Of(p).Owner })
 	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { t.release(p) })
+}
+
+// checkDefaultOwner reports an error if a request that names no owner is ambiguous.
+func (t *ticket) checkDefaultOwner(u platform.Use) {
+	if len(t.resources) == 0 || t.isOwner() {
+		return
+	}
+	if len(t.resources) > 1 || !t.resources[0].slot.Single() {
+		u.Errorf("list one under platforms, or name one of several, as in request(at=north)",
+			"the request names no owner, and the resource %s has none or several", t.For)
+	}
 }
 
 func (t *ticket) findResources() {
 	var names []string
 	for _, r := range t.lending.resources {
-		if names = append(names, r.slot.Name()); r.slot.Name() == t.For {
+		names = append(names, r.slot.Name())
+		if r.slot.Name() == t.For {
 			t.resources = append(t.resources, r)
 		}
 	}
 	if node := t.slot.Setting("for"); t.resources == nil && node.Exists() {
 		help := "give a platform a part such as \"" + t.For + ": {is: resource, capacity: 3}\""
 		if names != nil {
-			help = spelling.Help(t.For, "resources", slices.Compact(slices.Sorted(slices.Values(names))))
+			help = spelling.Help(t.For, "resources",
+				slices.Compact(slices.Sorted(slices.Values(names))))
 		}
 		node.Errorf(help, "no platform has a resource called %q", t.For)
 	}
@@ -143,7 +171,9 @@ func (t *ticket) findResources() {
 
 // isOwner reports whether the ticket's template has the resource too.
 func (t *ticket) isOwner() bool {
-	return slices.ContainsFunc(t.resources, func(r *resource) bool { return r.slot.Template() == t.slot.Template() })
+	return slices.ContainsFunc(t.resources, func(r *resource) bool {
+		return r.slot.Template() == t.slot.Template()
+	})
 }
 
 func (t *ticket) request(p *platform.Platform, a resourceRequest) {
@@ -152,7 +182,8 @@ func (t *ticket) request(p *platform.Platform, a resourceRequest) {
 	case p.Removed():
 		return
 	case state.Owner != 0:
-		p.Decline("%s: %s already waits for %s or holds it: release it first, or use a second ticket", t.slot.Setting("for").Where(), t.slot, t.For)
+		p.Decline("%s: %s already waits for %s or holds it: release it first, or use a second ticket",
+			t.slot.Setting("for").Where(), t.slot, t.For)
 		return
 	case a.Amount != float64(fp.Int64(a.Amount)):
 		p.Decline("%s asks for %g, which is not a whole number: use ceil(...)", t.slot, a.Amount)
@@ -163,13 +194,23 @@ func (t *ticket) request(p *platform.Platform, a resourceRequest) {
 	case len(t.resources[0].roll.All(p)) > 0:
 		a.At = t.resources[0].roll.All(p)[0]
 	}
-	*state = ticketState{Owner: a.At, Since: p.Now(),
-		Loan: loan{User: p.ID(), Ticket: t.number, Request: state.Loan.Request + 1, Amount: int(a.Amount), Hold: a.Hold}}
+	*state = ticketState{
+		Owner: a.At,
+		Since: p.Now(),
+		Loan: loan{
+			User:    p.ID(),
+			Ticket:  t.number,
+			Request: state.Loan.Request + 1,
+			Amount:  int(a.Amount),
+			Hold:    a.Hold,
+		},
+	}
 	if a.At == 0 {
 		t.miss(p)
 		return
 	}
-	// An owner that is removed before the request arrives has left the roll a lookahead after that.
+	// The request takes one lookahead. If the owner is removed meanwhile, the roll shows that after
+	// at most one more lookahead.
 	lookahead := p.World().Lookahead()
 	t.lending.ask.Send(p.Context(), a.At, lookahead, ticketMessage{Loan: state.Loan, Terms: a.terms})
 	state.Check = t.check.Schedule(p.Context(), lookahead.Mul(2), sim.None{})
@@ -178,7 +219,8 @@ func (t *ticket) request(p *platform.Platform, a resourceRequest) {
 // miss refuses a request that has found no resource.
 func (t *ticket) miss(p *platform.Platform) {
 	state := t.state.Of(p)
-	t.receive(p, resourceAnswer{refused, state.Loan, resourceNews{User: p.ID(), Owner: state.Owner, Amount: state.Loan.Amount, Reason: t.gone}})
+	news := resourceNews{User: p.ID(), Owner: state.Owner, Amount: state.Loan.Amount, Reason: t.gone}
+	t.receive(p, resourceAnswer{refused, state.Loan, news})
 }
 
 func (t *ticket) receive(p *platform.Platform, a resourceAnswer) {
@@ -186,8 +228,10 @@ func (t *ticket) receive(p *platform.Platform, a resourceAnswer) {
 	if state.Owner == 0 && a.News.Owner != 0 || !a.Loan.is(state.Loan) {
 		return // the request was released while the answer was on its way
 	}
-	if t.cancelCheck(p); a.What == granted {
-		state.Number, state.Since = a.News.Number, p.Now()
+	t.cancelCheck(p)
+	if a.What == granted {
+		state.Number = a.News.Number
+		state.Since = p.Now()
 	} else {
 		state.Owner, state.Number = 0, 0
 	}
@@ -200,10 +244,16 @@ func (t *ticket) release(p *platform.Platform) {
 		return
 	}
 	t.cancelCheck(p)
-	t.lending.ask.Send(p.Context(), state.Owner, p.World().Lookahead(), ticketMessage{Loan: state.Loan, Ends: true})
+	message := ticketMessage{Loan: state.Loan, Ends: true}
+	t.lending.ask.Send(p.Context(), state.Owner, p.World().Lookahead(), message)
 	if state.Number > 0 {
-		t.signals[released].Raise(p, resourceNews{User: p.ID(), Owner: state.Owner, Amount: state.Loan.Amount,
-			Number: state.Number, Held: p.Now().Sub(state.Since)})
+		t.signals[released].Raise(p, resourceNews{
+			User:   p.ID(),
+			Owner:  state.Owner,
+			Amount: state.Loan.Amount,
+			Number: state.Number,
+			Held:   p.Now().Sub(state.Since),
+		})
 	}
 	state.Owner, state.Number = 0, 0
 }

@@ -36,7 +36,8 @@ type roadMap struct {
 // roadMaps holds the maps of a scenario by what they are made from.
 type roadMaps struct {
 	made map[roadSource]*roadMap
-	// services holds those of the services roads, by name. One is nil after a problem.
+	// services holds the map of each roads service, by name. A map is nil if its service has an
+	// error.
 	services map[string]*roadMap
 }
 
@@ -91,7 +92,7 @@ func readRoads(slot *platform.Slot, set *driverSettings, terrain platform.Terrai
 	return maps.made[source]
 }
 
-// warnOfUnused warns of those of some settings that the scenario gives.
+// warnOfUnused warns that the named settings are not used, if the scenario sets them.
 func warnOfUnused(slot *platform.Slot, because string, settings ...string) {
 	for _, name := range settings {
 		if slot.Setting(name).Exists() {
@@ -331,8 +332,8 @@ func (w roadWays) links(s roadSpot, leaving bool) (links []roadLink) {
 	return links
 }
 
-// between chooses the cheapest way from one of some spots to one of others. It returns its end,
-// and the legs to the last node before that. There are no legs if the way stays on one edge.
+// between chooses the cheapest route from any of starts to any of ends. It returns the chosen end,
+// and the legs up to the last node before it. There are no legs if the route stays on one edge.
 func (w roadWays) between(starts, ends []roadSpot) (to roadSpot, legs []roadLeg, ok bool) {
 	if w.streets != nil {
 		return w.alongLinks(starts, ends)

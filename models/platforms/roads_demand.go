@@ -30,7 +30,8 @@ type demandReader struct {
 	slot   *platform.Slot
 	roads  *roadMap
 	demand roads.Demand
-	// ends holds the junctions that a name stands for. The names are those of the zones, if there are any.
+	// ends maps the name of each zone to its junctions. Without zones, it maps the name of each
+	// junction to that junction.
 	ends map[string][]int32
 	// all holds the numbers of all junctions.
 	all    []int32
@@ -42,11 +43,22 @@ const farFromRoads = 1000
 
 func newDemandReader(slot *platform.Slot, m *roadMap, set *demandSettings) *demandReader {
 	junctions := m.streets.Junctions
-	r := &demandReader{demandSettings: set, slot: slot, roads: m, ends: make(map[string][]int32, len(junctions)), all: make([]int32, len(junctions))}
-	for j, junction := range junctions {
-		r.all[j], r.ends[junction.Name] = int32(j), r.all[j:j+1:j+1]
+	r := &demandReader{
+		demandSettings: set,
+		slot:           slot,
+		roads:          m,
+		ends:           make(map[string][]int32, len(junctions)),
+		all:            make([]int32, len(junctions)),
 	}
-	r.demand = roads.Demand{Profile: []float64{1}, Scale: set.Scale, Rand: slot.Builder().Stream("trips of " + slot.Name())}
+	for j, junction := range junctions {
+		r.all[j] = int32(j)
+		r.ends[junction.Name] = r.all[j : j+1 : j+1]
+	}
+	r.demand = roads.Demand{
+		Profile: []float64{1},
+		Scale:   set.Scale,
+		Rand:    slot.Builder().Stream("trips of " + slot.Name()),
+	}
 	return r
 }
 
@@ -64,12 +76,13 @@ func (r *demandReader) fail(at scenario.Node, help, format string, args ...any) 
 }
 
 func (r *demandReader) junctionHelp() string {
-	return "junctions have the names in " + r.slot.Setting("file").Text() + ", such as " + r.roads.streets.Junctions[0].Name
+	return "junctions have the names in " + r.slot.Setting("file").Text() + ", such as " +
+		r.roads.streets.Junctions[0].Name
 }
 
 func (r *demandReader) onEarth() bool { return r.slot.World().Space().Spec().Kind == sim.Earth }
 
-// read returns the demand, or nil after a problem.
+// read returns the demand, or nil if it has reported an error.
 func (r *demandReader) read() *roads.Demand {
 	r.readProfile()
 	r.readZones()
@@ -80,7 +93,8 @@ func (r *demandReader) read() *roads.Demand {
 	case r.Trips.Exists():
 		count, fixed := r.slot.Number(r.Trips, "").Fixed()
 		if !fixed || count < 0 {
-			r.fail(r.Trips, "give a number, or name a table", "the number of trips must be known before the run, and not below 0")
+			r.fail(r.Trips, "give a number, or name a table",
+				"the number of trips must be known before the run, and not below 0")
 		}
 		r.add(r.Trips, r.all, r.all, count, roads.ByProfile)
 	}
@@ -97,20 +111,23 @@ func (r *demandReader) read() *roads.Demand {
 	if r.failed {
 		return nil
 	}
-	if r.slot.Note("%d trips", len(r.demand.Trips)); r.demand.Circular > 0 {
+	r.slot.Note("%d trips", len(r.demand.Trips))
+	if r.demand.Circular > 0 {
 		at := r.Trips
 		if r.Matrix.Exists() {
 			at = r.Matrix
 		}
-		at.Warnf("remove them, or give their zones several junctions", "%.6g trips end at the junction where they start, and are left out", r.demand.Circular)
+		at.Warnf("remove them, or give their zones several junctions",
+			"%.6g trips end at the junction where they start, and are left out", r.demand.Circular)
 	}
 	return &r.demand
 }
 
-// namesTable tells the name of a file from a number or an expression.
+// namesTable reports whether a node is a file name, rather than a number or an expression.
 func namesTable(node scenario.Node) bool {
 	extension := strings.TrimPrefix(path.Ext(node.Text()), ".")
-	return extension != "" && !strings.Contains(node.Text(), "params.") && !strings.ContainsAny(extension, "0123456789 )")
+	return extension != "" && !strings.Contains(node.Text(), "params.") &&
+		!strings.ContainsAny(extension, "0123456789 )")
 }
 
 func (r *demandReader) add(at scenario.Node, from, to []int32, trips float64, depart sim.Time) {
@@ -126,11 +143,14 @@ func (r *demandReader) readProfile() {
 	var weights []float64
 	for _, item := range r.Profile.Items() {
 		weight, fixed := r.slot.Number(item, "").Fixed()
-		if weights = append(weights, weight); !fixed || weight < 0 {
-			r.fail(item, "give a number from 0 on", "the weight of an hour must be known before the run, and not below 0")
+		weights = append(weights, weight)
+		if !fixed || weight < 0 {
+			r.fail(item, "give a number of at least 0",
+				"the weight of an hour must be known before the run, and not below 0")
 		}
 	}
-	if r.demand.Profile = weights; !slices.ContainsFunc(weights, func(w float64) bool { return w > 0 }) {
+	r.demand.Profile = weights
+	if !slices.ContainsFunc(weights, func(w float64) bool { return w > 0 }) {
 		r.fail(r.Profile, "write a list such as [1, 3, 2]", "no hour has a weight")
 	}
 }
@@ -149,13 +169,15 @@ type earthZone struct {
 	Radius float64 `col:"radius" unit:"m" default:"0 m" min:"0 m"`
 }
 
-// readZones gives each zone the junctions in it, or else the one that is nearest to its middle.
+// readZones finds the junctions in each zone. A zone without any gets the junction that is nearest
+// to its middle.
 func (r *demandReader) readZones() {
 	if !r.Zones.Exists() {
 		warnOfUnused(r.slot, "there are no zones", "zone_name")
 		return
 	}
-	w, zones := r.slot.World(), map[string][]int32{}
+	w := r.slot.World()
+	zones := map[string][]int32{}
 	add := func(at scenario.Node, name string, middle sim.Vec, contains func(sim.Vec) bool) {
 		for j, junction := range r.roads.streets.Junctions {
 			if contains(junction.At) && !slices.Contains(zones[name], int32(j)) {
@@ -164,8 +186,11 @@ func (r *demandReader) readZones() {
 		}
 		if zones[name] == nil {
 			j, distance := r.roads.nearestJunction(middle)
-			if zones[name] = []int32{j}; distance > farFromRoads {
-				at.Warnf("are both in the same coordinates?", "zone %q is %.1f km from the nearest road, where its trips start and end", name, distance/1000)
+			zones[name] = []int32{j}
+			if distance > farFromRoads {
+				at.Warnf("are both in the same coordinates?",
+					"zone %q is %.1f km from the nearest road, where its trips start and end",
+					name, distance/1000)
 			}
 		}
 	}
@@ -180,17 +205,21 @@ func (r *demandReader) readZones() {
 		for i, z := range rows {
 			middle := sim.Vec{X: z.X, Y: z.Y}
 			add(table.Cell(i, "name", z.Name), z.Name, middle, func(at sim.Vec) bool {
-				return z.Radius > 0 && w.Space().Distance(middle, sim.Vec{X: at.X, Y: at.Y}) <= z.Radius
+				return z.Radius > 0 &&
+					w.Space().Distance(middle, sim.Vec{X: at.X, Y: at.Y}) <= z.Radius
 			})
 		}
 	}
-	if r.ends = zones; isFeatures && len(zones) == 0 {
-		r.failed = true // ReadDistricts has said why
+	r.ends = zones
+	if isFeatures && len(zones) == 0 {
+		r.failed = true // ReadDistricts has reported the error
 	}
 }
 
 // readEither reads a table whose rows have one type on a plane, and another on the earth.
-func readEither[P, E any](r *demandReader, node scenario.Node, convert func(E) P) (scenario.Table, []P) {
+func readEither[P, E any](
+	r *demandReader, node scenario.Node, convert func(E) P,
+) (scenario.Table, []P) {
 	if !r.onEarth() {
 		return readTable[P](node)
 	}
@@ -202,15 +231,19 @@ func readEither[P, E any](r *demandReader, node scenario.Node, convert func(E) P
 	return table, rows
 }
 
-// named returns the junctions of a zone or junction. It reports the first name that is unknown.
+// named returns the junctions that a name stands for. It reports an error for an unknown name,
+// unless reading has failed already.
 func (r *demandReader) named(name string, at func() scenario.Node) []int32 {
 	ends := r.ends[name]
 	switch {
 	case ends != nil || r.failed:
 	case r.Zones.Exists():
-		r.fail(at(), spelling.Help(name, "zones", slices.Sorted(maps.Keys(r.ends))), "there is no zone called %q", name)
+		r.fail(at(), spelling.Help(name, "zones", slices.Sorted(maps.Keys(r.ends))),
+			"there is no zone called %q", name)
 	default:
-		r.fail(at(), r.junctionHelp()+"; one may have been dropped, or lie within a link; for zones, add the setting zones", "there is no junction called %q", name)
+		r.fail(at(),
+			r.junctionHelp()+"; one may have been dropped, or lie within a link; for zones, add the setting zones",
+			"there is no junction called %q", name)
 	}
 	return ends
 }
@@ -241,29 +274,38 @@ func (r *demandReader) readTrips() {
 	if r.onEarth() {
 		x, y = "lon", "lat"
 	}
-	snapped, far := map[sim.Vec]int32{}, 0
+	snapped := map[sim.Vec]int32{}
+	far := 0
 	end := func(i int, column, name string, at sim.Vec) []int32 {
 		cell := func() scenario.Node { return table.Cell(i, column, name) }
 		if name != "" {
 			return r.named(name, cell)
 		}
-		if !table.Has(column+"_"+x) || !table.Has(column+"_"+y) || r.onEarth() && at == (sim.Vec{}) {
-			r.fail(cell(), "name a zone or junction under "+column+", or give "+column+"_"+x+" and "+column+"_"+y, "the trip lacks an end")
+		xColumn, yColumn := column+"_"+x, column+"_"+y
+		if !table.Has(xColumn) || !table.Has(yColumn) || r.onEarth() && at == (sim.Vec{}) {
+			r.fail(cell(),
+				"name a zone or junction under "+column+", or give "+xColumn+" and "+yColumn,
+				"the trip has no origin or no destination")
 			return nil
 		}
 		j, known := snapped[at]
 		if !known {
 			var distance float64
-			if j, distance = r.roads.nearestJunction(at); distance > farFromRoads {
-				if far++; far == 1 {
-					cell().Warnf("are both in the same coordinates?", "this end of a trip, and perhaps others, is %.1f km from the nearest road", distance/1000)
+			j, distance = r.roads.nearestJunction(at)
+			if distance > farFromRoads {
+				far++
+				if far == 1 {
+					cell().Warnf("are both in the same coordinates?",
+						"this end of a trip, and perhaps others, is %.1f km from the nearest road",
+						distance/1000)
 				}
 			}
 			snapped[at] = j
 		}
 		return r.all[j : j+1]
 	}
-	// Known names are looked up in parallel. All other ends may need a report, and are taken in order.
+	// Look up known names in parallel. Any other origin or destination may cause an error or a
+	// warning, so those are resolved in order.
 	known := make([][2][]int32, len(rows))
 	r.slot.World().Team().Ranges(len(rows), roadItemsPerTask, func(from, to int) {
 		for i := from; i < to; i++ {
@@ -296,7 +338,8 @@ func (r *demandReader) readMatrix() {
 		read = streets.ReadTNTPDemand
 	}
 	flows, ok := scenario.ReadFile(r.Matrix, read)
-	if r.failed = r.failed || !ok; flows != nil || !ok || holdsStreets(r.Matrix) {
+	r.failed = r.failed || !ok
+	if flows != nil || !ok || holdsStreets(r.Matrix) {
 		at := func() scenario.Node { return r.Matrix }
 		for _, f := range flows {
 			if f.Trips > 0 {

@@ -21,19 +21,22 @@ type streetMap struct {
 	*geo.Streets
 	// linkOf holds the link of each edge. The edges of link i start at firstEdge[i].
 	linkOf, firstEdge []int32
-	// traffic is nil unless the map is that of a service.
+	// traffic is nil unless the map belongs to a roads service.
 	traffic *roads.Traffic
 }
 
-// holdsStreets reports whether a file has a format that is only read as links.
+// holdsStreets reports whether a file's format is always read as a network of links.
 func holdsStreets(file scenario.Node) bool {
 	name := strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(file.Text()), ".gz"), ".bz2")
 	return slices.Contains([]string{".osm", ".pbf", ".tntp"}, path.Ext(name))
 }
 
-// newStreetMap returns the map of some links, each of which takes so many seconds, or nil after a
-// problem. The first nodes of its network are the junctions.
-func newStreetMap(slot *platform.Slot, node scenario.Node, streets *geo.Streets, seconds func(link int) float64, terrain platform.Terrain) *roadMap {
+// newStreetMap returns the map of a network of links, or nil if it has reported an error. seconds
+// returns the travel time of a link. The junctions become the first nodes of the map's network.
+func newStreetMap(
+	slot *platform.Slot, node scenario.Node, streets *geo.Streets,
+	seconds func(link int) float64, terrain platform.Terrain,
+) *roadMap {
 	s := &streetMap{Streets: streets, firstEdge: make([]int32, len(streets.Links)+1)}
 	for i := range streets.Links {
 		s.firstEdge[i+1] = s.firstEdge[i] + int32(len(streets.Links[i].Shape)-1)
@@ -66,13 +69,16 @@ func newStreetMap(slot *platform.Slot, node scenario.Node, streets *geo.Streets,
 const roadItemsPerTask = 1024
 
 // firstBend returns the node at which the bends of a link start.
-func (s *streetMap) firstBend(link int) int { return len(s.Junctions) + int(s.firstEdge[link]) - link }
+func (s *streetMap) firstBend(link int) int {
+	return len(s.Junctions) + int(s.firstEdge[link]) - link
+}
 
-// cutLink fills in the edges and bends of a link that takes so many seconds.
+// cutLink fills in the edges and bends of a link, given its travel time in seconds.
 func (s *streetMap) cutLink(link int, seconds float64, space *spatial.Space, pieces *platform.Roads) {
 	l, spec := &s.Links[link], &pieces.Spec
 	first, end := int(s.firstEdge[link]), int(s.firstEdge[link+1])
-	from, drawn := spec.Nodes[l.From], 0.0
+	from := spec.Nodes[l.From]
+	drawn := 0.0 // the length of the shape, which may differ from l.Length
 	for k, at := range l.Shape[1:] {
 		to := spec.Nodes[l.To]
 		if k < len(l.Shape)-2 {
@@ -93,7 +99,7 @@ func (s *streetMap) cutLink(link int, seconds float64, space *spatial.Space, pie
 	}
 }
 
-// router returns the router for a cost of each edge.
+// router returns a router in which a link costs the sum of the costs of its edges.
 func (s *streetMap) router(team sim.Team, cost func(edge int) float64) *roads.Router {
 	return roads.NewRouter(team, s.Streets, func(link int) (sum float64) {
 		for e := s.firstEdge[link]; e < s.firstEdge[link+1]; e++ {
@@ -105,7 +111,7 @@ func (s *streetMap) router(team sim.Team, cost func(edge int) float64) *roads.Ro
 
 func (s *streetMap) endsLink(edge int32) bool { return edge+1 == s.firstEdge[s.linkOf[edge]+1] }
 
-// meanWait returns the mean seconds at the lights at the end of an edge. s may be nil.
+// meanWait returns the mean wait in seconds at the lights at the end of an edge. s may be nil.
 func (s *streetMap) meanWait(edge int) float64 {
 	if s == nil || s.traffic == nil || !s.endsLink(int32(edge)) {
 		return 0
@@ -113,10 +119,11 @@ func (s *streetMap) meanWait(edge int) float64 {
 	return s.traffic.MeanWait(int(s.linkOf[edge]))
 }
 
-// shareOfLink returns how much of its link lies before a position on an edge.
+// shareOfLink returns how far along its link a position on an edge lies, as a fraction.
 func (m *roadMap) shareOfLink(edge int32, at sim.Vec) float64 {
 	spot, _ := m.project(int(edge), m.flatten(at))
-	link, edges := m.streets.linkOf[edge], m.net.Edges()
+	link := m.streets.linkOf[edge]
+	edges := m.net.Edges()
 	before := fp.Unfused(spot.share * edges[edge].Length)
 	for _, e := range edges[m.streets.firstEdge[link]:edge] {
 		before += e.Length
@@ -124,14 +131,16 @@ func (m *roadMap) shareOfLink(edge int32, at sim.Vec) float64 {
 	return before / max(m.streets.Links[link].Length, atNode)
 }
 
-// nearestJunction returns the nearer end of the link that is nearest to a position, and the distance
-// to that link.
+// nearestJunction returns the nearer end of the link that is nearest to a position, and the
+// distance to that link.
 func (m *roadMap) nearestJunction(at sim.Vec) (junction int32, distance float64) {
 	m.buildIndex()
-	spot, flat := m.nearest(at)[0], m.flatten(at)
+	spot := m.nearest(at)[0]
+	flat := m.flatten(at)
 	from := func(p sim.Vec) float64 { return flat.Plus(p.Times(-1)).Length() }
 	l := &m.streets.Links[m.streets.linkOf[spot.edge]]
-	if junction = l.From; from(m.flat[l.To]) < from(m.flat[l.From]) {
+	junction = l.From
+	if from(m.flat[l.To]) < from(m.flat[l.From]) {
 		junction = l.To
 	}
 	return junction, from(m.flatAt(spot))
@@ -147,11 +156,16 @@ func (w roadWays) alongLinks(starts, ends []roadSpot) (to roadSpot, legs []roadL
 			for _, e := range edges {
 				cost += w.cost(int(e))
 			}
-			// Rounding must not decide between ways of the same cost, but fewer junctions do.
-			if !found || cost > least*(1+1e-9) || cost >= least*(1-1e-9) && len(edges) >= len(legs) {
+			// Treat costs that differ only by rounding as equal, and then prefer fewer edges.
+			costlier := cost > least*(1+1e-9)
+			noCheaper := cost >= least*(1-1e-9)
+			if !found || costlier || noCheaper && len(edges) >= len(legs) {
 				continue
 			}
-			least, to, legs, ok = max(cost, 0), end, legs[:0], true
+			least = max(cost, 0)
+			to = end
+			legs = legs[:0]
+			ok = true
 			for _, e := range edges {
 				legs = append(legs, roadLeg{e, int32(w.net.Edges()[e].To)})
 			}
@@ -163,7 +177,8 @@ func (w roadWays) alongLinks(starts, ends []roadSpot) (to roadSpot, legs []roadL
 // partOf returns the cost from the start of an edge to a spot on it.
 func (w roadWays) partOf(s roadSpot) float64 { return fp.Unfused(s.share * w.cost(s.edge)) }
 
-// edgesBetween returns the edges of the cheapest way between two spots, without that of the second.
+// edgesBetween returns the edges of the cheapest route between two spots, excluding the edge on
+// which the route ends.
 func (w roadWays) edgesBetween(from, to roadSpot) (edges []int32, ok bool) {
 	s := w.streets
 	add := func(first, end int32) {

@@ -45,11 +45,13 @@ func roadsService() platform.Part {
 }
 
 func installRoads(slot *platform.Slot, set *roadsSettings) {
-	w, maps := slot.World(), platform.Shared[roadMaps](slot)
+	w := slot.World()
+	maps := platform.Shared[roadMaps](slot)
 	if maps.services == nil {
 		maps.services = map[string]*roadMap{}
 	}
-	// Even after a problem, drivers know the name, and the scenario needs no platforms.
+	// Register the service first, so that an error below does not cause further errors about an
+	// unknown name or a scenario without platforms.
 	maps.services[slot.Name()] = nil
 	var add func()
 	slot.Populate(func() { add() })
@@ -65,7 +67,8 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 		return
 	}
 	terrain, _ := platform.Find[platform.Terrain](slot, platform.TerrainRole, "terrain")
-	m := newStreetMap(slot, set.File, net, func(link int) float64 { return net.Links[link].FreeTime }, terrain)
+	freeTime := func(link int) float64 { return net.Links[link].FreeTime }
+	m := newStreetMap(slot, set.File, net, freeTime, terrain)
 	if m == nil {
 		return
 	}
@@ -77,7 +80,8 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 	for e, link := range m.streets.linkOf {
 		m.limits[e] = max(net.Links[link].Length, atNode) / traffic.DrivingTime(int(link))
 	}
-	m.streets.traffic, maps.services[slot.Name()] = traffic, m
+	m.streets.traffic = traffic
+	maps.services[slot.Name()] = m
 	slot.Delays(roads.Reaction)
 	for _, r := range traffic.Results() {
 		slot.Result(r.Name, r.Unit, r.Of)
@@ -88,12 +92,19 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 	}
 }
 
-// newTraffic returns the traffic of a service, or nil after a problem.
+// newTraffic returns the traffic of a service, or nil if it has reported an error.
 func newTraffic(slot *platform.Slot, set *roadsSettings, reader *demandReader) *roads.Traffic {
 	net := reader.roads.streets.Streets
-	o := roads.Options{Name: slot.Name(), Network: net, Spacing: set.Spacing, Patience: set.Patience, Interval: set.Interval, Iterations: set.Iterations}
-	o.Planners = set.Planners
-	o.Team = slot.World().Team()
+	o := roads.Options{
+		Name:       slot.Name(),
+		Network:    net,
+		Spacing:    set.Spacing,
+		Patience:   set.Patience,
+		Interval:   set.Interval,
+		Iterations: set.Iterations,
+		Planners:   set.Planners,
+		Team:       slot.World().Team(),
+	}
 	demand := reader.read()
 	if demand == nil {
 		return nil
@@ -101,15 +112,18 @@ func newTraffic(slot *platform.Slot, set *roadsSettings, reader *demandReader) *
 	var assigned *roads.Assignment
 	lastTrip := sim.Hour
 	if set.Delays == "functions" {
-		if assigned = assign(slot, set, net, demand); assigned == nil {
+		assigned = assign(slot, set, net, demand)
+		if assigned == nil {
 			return nil
 		}
-		o.Iterations, lastTrip = 1, sim.Hour.Mul(int64(min(assigned.Longest/3600, 2400))+1)
+		o.Iterations = 1
+		lastTrip = sim.Hour.Mul(int64(min(assigned.Longest/3600, 2400)) + 1)
 	} else {
 		warnOfUnused(slot, "delays come from queues", "gap", "toll_cost", "length_cost")
 		o.Signals = readSignals(slot, set, reader)
 	}
-	if o.Period = set.Period; o.Period == 0 {
+	o.Period = set.Period
+	if o.Period == 0 {
 		o.Period = sim.Hour.Mul(int64(demand.Hours())).Add(lastTrip)
 	}
 	if !fitToRun(slot, &o, demand) {
@@ -120,51 +134,69 @@ func newTraffic(slot *platform.Slot, set *roadsSettings, reader *demandReader) *
 	}
 	traffic := roads.New(o, demand.Trips, assigned)
 	if trip, found := traffic.WithoutRoute(); found {
-		set.File.Warnf("connect them, or look at the directions of the links", "no route leads from junction %s to %s, so such trips do not start",
+		set.File.Warnf("connect them, or look at the directions of the links",
+			"no route leads from junction %s to %s, so such trips do not start",
 			net.Junctions[trip.From].Name, net.Junctions[trip.To].Name)
 	}
 	return traffic
 }
 
-func assign(slot *platform.Slot, set *roadsSettings, net *geo.Streets, demand *roads.Demand) *roads.Assignment {
-	warnOfUnused(slot, "delays come from functions", "signals", "cycle", "spacing", "patience", "iterations")
+func assign(
+	slot *platform.Slot, set *roadsSettings, net *geo.Streets, demand *roads.Demand,
+) *roads.Assignment {
+	warnOfUnused(slot, "delays come from functions", "signals", "cycle", "spacing", "patience",
+		"iterations")
 	assigned, err := roads.Assign(net, demand, func(l *streets.Link) float64 {
 		return fp.Unfused(l.Toll*set.TollCost.Seconds()) + fp.Unfused(l.Length*set.LengthCost)
 	}, set.Gap)
 	if err != nil {
-		slot.Setting("delays").Errorf("start the trips at fewer junctions, or use queues", "the equilibrium would take too long: %v", err)
+		slot.Setting("delays").Errorf("start the trips at fewer junctions, or use queues",
+			"the equilibrium would take too long: %v", err)
 		return nil
 	}
 	slot.Note("the equilibrium has a gap of %.2g after %d rounds", assigned.Gap, assigned.Rounds)
 	if assigned.Gap > set.Gap {
-		slot.Setting("delays").Warnf("accept a larger gap", "the equilibrium still has a gap of %.2g after %d rounds", assigned.Gap, assigned.Rounds)
+		slot.Setting("delays").Warnf("accept a larger gap",
+			"the equilibrium still has a gap of %.2g after %d rounds", assigned.Gap, assigned.Rounds)
 	}
 	return assigned
 }
 
-// fitToRun gives a scenario without an end that of the last iteration, and checks that the times
-// fit each other.
+// fitToRun reports whether the iterations, intervals and trips fit into the run. If the scenario
+// has no end, it makes the run end with the last iteration.
 func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool {
-	b, all := slot.Builder(), sim.Time(o.Period.Mul(int64(o.Iterations)))
+	b := slot.Builder()
+	all := sim.Time(o.Period.Mul(int64(o.Iterations)))
 	if b.End() == sim.Never {
 		b.SetEnd(all)
 	}
 	if started := int(max(b.End()-1, 0)/sim.Time(o.Period)) + 1; started < o.Iterations {
 		slot.Setting("iterations").Warnf("remove the scenario's end, or make it "+all.String(),
-			"the run ends in iteration %d of %d, since each takes %v", started, o.Iterations, o.Period)
+			"the run ends in iteration %d of %d, since each takes %v",
+			started, o.Iterations, o.Period)
 		o.Iterations = started
 	}
-	if i := slices.IndexFunc(demand.Trips, func(t roads.Trip) bool { return t.Depart >= sim.Time(o.Period-roads.ClosingTime) }); i >= 0 && o.Iterations > 1 {
-		slot.Setting("period").Errorf("make it longer, with time for the last trips to arrive", "trip %d starts at %v, when its iteration is over", i+1, demand.Trips[i].Depart)
+	missesIteration := func(t roads.Trip) bool {
+		return t.Depart >= sim.Time(o.Period-roads.ClosingTime)
+	}
+	if i := slices.IndexFunc(demand.Trips, missesIteration); i >= 0 && o.Iterations > 1 {
+		slot.Setting("period").Errorf("make it longer, with time for the last trips to arrive",
+			"trip %d starts at %v, when its iteration is over", i+1, demand.Trips[i].Depart)
 		return false
 	}
 	lastStart := sim.Time(o.Period.Mul(int64(o.Iterations - 1)))
-	if last := max(b.End().Sub(lastStart), min(o.Period, sim.Duration(b.End()))); last > o.Interval.Mul(roads.MaxIntervals) {
-		slot.Setting("interval").Errorf("make it longer, or the run shorter", "an iteration of %v has more than %d intervals of %v", last, roads.MaxIntervals, o.Interval)
+	longest := max(b.End().Sub(lastStart), min(o.Period, sim.Duration(b.End())))
+	if longest > o.Interval.Mul(roads.MaxIntervals) {
+		slot.Setting("interval").Errorf("make it longer, or the run shorter",
+			"an iteration of %v has more than %d intervals of %v",
+			longest, roads.MaxIntervals, o.Interval)
 		return false
 	}
-	if i := slices.IndexFunc(demand.Trips, func(t roads.Trip) bool { return t.Depart >= b.End() }); i >= 0 {
-		slot.Setting("file").Key().Warnf("remove the scenario's end, or correct its start", "trip %d, and perhaps others, would start at %v, after the end", i+1, demand.Trips[i].Depart)
+	missesRun := func(t roads.Trip) bool { return t.Depart >= b.End() }
+	if i := slices.IndexFunc(demand.Trips, missesRun); i >= 0 {
+		slot.Setting("file").Key().Warnf("remove the scenario's end, or correct the trip's departure",
+			"trip %d, and perhaps others, would start at %v, after the end",
+			i+1, demand.Trips[i].Depart)
 	}
 	if o.Iterations > 1 {
 		slot.Note("%d iterations of %v each", o.Iterations, o.Period)
@@ -192,7 +224,8 @@ func readSignals(slot *platform.Slot, set *roadsSettings, reader *demandReader) 
 		return plans
 	}
 	table, rows := readTable[signalRow](set.Signals)
-	entries, planned := map[string][]int{}, map[int]bool{}
+	entries := map[string][]int{}
+	planned := map[int]bool{}
 	for i, l := range net.Links {
 		entries[net.Junctions[l.To].Name] = append(entries[net.Junctions[l.To].Name], i)
 	}
@@ -202,16 +235,21 @@ func readSignals(slot *platform.Slot, set *roadsSettings, reader *demandReader) 
 		})
 		switch {
 		case entries[row.Junction] == nil:
-			table.Cell(i, "junction", row.Junction).Errorf(reader.junctionHelp(), "no link ends at a junction called %q", row.Junction)
+			table.Cell(i, "junction", row.Junction).Errorf(reader.junctionHelp(),
+				"no link ends at a junction called %q", row.Junction)
 		case len(links) == 0:
-			table.Cell(i, "from", row.From).Errorf("name the junction at which the link starts", "no link leads from %q to %q", row.From, row.Junction)
+			table.Cell(i, "from", row.From).Errorf("name the junction at which the link starts",
+				"no link leads from %q to %q", row.From, row.Junction)
 		case row.Green > row.Cycle:
-			table.Cell(i, "green", "").Errorf("give the length of the green time", "%v of green are more than the cycle of %v", row.Green, row.Cycle)
+			table.Cell(i, "green", "").Errorf("give the length of the green time",
+				"%v of green are more than the cycle of %v", row.Green, row.Cycle)
 		case slices.ContainsFunc(links, func(link int) bool { return planned[link] }):
-			table.Cell(i, "junction", row.Junction).Errorf("give each link one row", "a link to %q has a plan already", row.Junction)
+			table.Cell(i, "junction", row.Junction).Errorf("give each link one row",
+				"a link to %q has a plan already", row.Junction)
 		}
 		for _, link := range links {
-			plans[link], planned[link] = roads.Signal{Cycle: row.Cycle, Start: row.Start, Green: row.Green}, true
+			plans[link] = roads.Signal{Cycle: row.Cycle, Start: row.Start, Green: row.Green}
+			planned[link] = true
 		}
 	}
 	return plans

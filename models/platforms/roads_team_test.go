@@ -89,11 +89,12 @@ func TestSetupAndResultsDoNotDependOnTheTeam(t *testing.T) {
 		Features []struct{ Properties struct{ Link int } }
 	}
 	if err := json.Unmarshal(want["city_links.geojson"], &links); err != nil || len(links.Features) != 4*30*29+1 {
-		t.Fatalf("the GeoJSON has %d links: %v", len(links.Features), err)
+		t.Fatalf("got %d links in the GeoJSON and error %v, want %d links",
+			len(links.Features), err, 4*30*29+1)
 	}
 	for i, f := range links.Features {
 		if f.Properties.Link != i+1 {
-			t.Fatalf("feature %d is link %d", i, f.Properties.Link)
+			t.Fatalf("feature %d is link %d, want %d", i, f.Properties.Link, i+1)
 		}
 	}
 	for _, team := range []sim.Team{{Workers: 3}, {Ledger: parallel.NewLedger(64)}} {

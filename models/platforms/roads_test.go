@@ -165,11 +165,11 @@ func TestGridlockIsReportedAndResolved(t *testing.T) {
 	r.Expect("city.under_way", 0, 0)
 	rows := tablesOf(t, c)("city_gridlocks")
 	if r.Expect("city.gridlocks", float64(len(rows)), 0); len(rows) == 0 {
-		t.Fatal("no gridlock")
+		t.Fatal("got no gridlock, want at least one")
 	}
 	for _, waited := range columnWhere(rows, "waited_s") {
 		if waited < 30 {
-			t.Fatalf("a vehicle was in a gridlock after %g s", waited)
+			t.Fatalf("a vehicle was in a gridlock after %g s, want at least 30 s", waited)
 		}
 	}
 }
@@ -220,7 +220,7 @@ func TestSiouxFallsHasThePublishedFlows(t *testing.T) {
 		}
 	}
 	if compared != 76 {
-		t.Errorf("%d links were compared", compared)
+		t.Errorf("%d links were compared, want 76", compared)
 	}
 }
 
@@ -278,7 +278,9 @@ func TestDemandHasOneMeaningInAllItsForms(t *testing.T) {
 			hours[int(depart/3600)]++
 		}
 		if len(trips) != 401 || hours != [3]int{75, 0, 225} || fmt.Sprint(columnWhere(trips, "depart_s")) != first {
-			t.Errorf("%q gives %d trips, of which these go east in each hour: %v", form, len(trips), hours)
+			t.Errorf("%q gives %d trips, of which these go east in each hour: %v; "+
+				"want 401, [75 0 225] and the same departures for all forms",
+				form, len(trips), hours)
 		}
 	}
 	byPosition := "depart,from_x (m),from_y (m),to_x (m),to_y (m)\n1 min,-20,3,110,-4\n"
@@ -289,7 +291,7 @@ func TestRoadsRefuseWhatMakesNoSense(t *testing.T) {
 	const links = "s,a,600,10,1800 a,t,600,10,1800"
 	for _, c := range []struct{ settings, file, want string }{
 		{"trips: f.csv", tripsHeader + "1 s,s,nowhere\n", `f.csv:2:1: services.city.trips.to: there is no junction called "nowhere"`},
-		{"trips: f.csv", tripsHeader + "1 s,s,\n", "the trip lacks an end"},
+		{"trips: f.csv", tripsHeader + "1 s,s,\n", "the trip has no origin or no destination"},
 		{"trips: f.csv, iterations: 2, period: 1 h", tripsHeader + "1 h,s,t\n", "when its iteration is over"},
 		{"trips: 1e9", "", "more than 16777216 trips"},
 		{"trips: 5, profile: [0, 0]", "", "no hour has a weight"},
@@ -310,7 +312,7 @@ func TestRoadsRefuseWhatMakesNoSense(t *testing.T) {
 	town(t, "s,t,600,10,0", "trips: 1", "").Refused("out of range")
 	c := town(t, links, "trips: f.csv", "", "f.csv", tripsHeader+"1 s,t,s\n")
 	if warnings := fmt.Sprint(c.Load().Warnings); !strings.Contains(warnings, "no route leads from junction t to s") {
-		t.Errorf("the warnings are %s", warnings)
+		t.Errorf("the warnings are %s, want one about no route from t to s", warnings)
 	}
 	c.Run().Expect("city.without_route", 1, 0)
 }

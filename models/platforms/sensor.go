@@ -76,7 +76,7 @@ type sensor struct {
 	// equation is nil unless the sensor is a radar or passive.
 	equation *equation
 	drawn    []drawnTarget
-	// highest is the greatest known altitude of what it sees, or 0.
+	// highest is the greatest known altitude of the sensor's targets, or 0.
 	highest float64
 }
 

@@ -45,7 +45,7 @@ space: {kind: earth}
 templates: {site: {parts: {radar: {is: sensor, range: 150 km, horizon: true, height: 30 m, every: 9 s}}}, jet: {}, ship: {}}
 platforms: [{template: site}, {template: jet, at: {lat: 9 deg, lon: 0 deg, alt: 9 km}}, {template: ship}]`)
 	if len(figures) != 2 || figures[0].Radius != 150e3 || math.Abs(figures[1].Radius-22576) > 1 {
-		t.Errorf("%+v", figures)
+		t.Errorf("got figures %+v, want the radii 150000 and 22576", figures)
 	}
 }
 
@@ -58,7 +58,8 @@ templates: {site: {parts: {eye: {is: sensor, range: 5 km, height: 10 m, every: 9
 platforms: [{template: site}, {template: drone, at: [0 m, 0 m, 90 m]}]`,
 		"ridge.asc", "ncols 9\nnrows 3\nxllcenter -4000\nyllcenter -1000\ncellsize 1000\n"+row+row+row)
 	if west, east := figures[0].Points[18], figures[0].Points[54]; west.X > -4950 || east.X < 1000 || east.X > 2000 {
-		t.Errorf("it sees from %v to %v", west, east)
+		t.Errorf("the sensor sees from %v to %v, want from x <= -4950 to x in [1000, 2000]",
+			west, east)
 	}
 }
 
@@ -70,7 +71,7 @@ templates:
   drone: {}
 platforms: [{template: site}, {template: drone, at: [0 m, 0 m, 4 km]}]`).Volumes[0]
 	if far := float64(v.Distances[len(v.Distances)-1]); math.Abs(far-5000*math.Cos(math.Pi/18)) > 1 || v.Angle != 90 || v.Bearing != 30 {
-		t.Errorf("%+v", v)
+		t.Errorf("got volume %+v, want reach 4924, angle 90 and bearing 30", v)
 	}
 	for i, ground := range v.Distances {
 		d := float64(ground)

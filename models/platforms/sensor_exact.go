@@ -82,7 +82,7 @@ func (s *sensor) inSlant(p *platform.Platform, other *sim.Seen, until sim.Time) 
 	for from := now; from < until && until != sim.Never; from = from.Add(shortSearch) {
 		until = min(until, now.Add(longestSearch))
 		for border := range 3 {
-			// The tick after the piece shows whether a change at its end is one.
+			// Include one more tick, to confirm a change at the very end of the piece.
 			end := min(from.Add(shortSearch+1), until)
 			if t := nextSignChange(func(t sim.Time) float64 { return margins(t)[border] }, from, end); t < end {
 				until = t

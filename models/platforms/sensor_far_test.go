@@ -37,6 +37,6 @@ platforms:
 		t.Fatal(err)
 	}
 	if out.Events > 2000 {
-		t.Errorf("%d events", out.Events)
+		t.Errorf("got %d events, want at most 2000", out.Events)
 	}
 }

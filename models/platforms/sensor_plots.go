@@ -18,43 +18,53 @@ type falseAlarm struct {
 	Distance float64 `param:"distance" unit:"m" doc:"how far away that is"`
 }
 
-// plotSignals are what a tracker of plots needs of a sensor besides its detections.
+// plotSignals holds the signals, besides detections, that a tracker of plots needs from a sensor.
 type plotSignals struct {
 	falseAlarm platform.Signal[falseAlarm]
 	scanEnded  platform.Signal[sim.None]
 }
 
 func (s *sensor) declarePlots() {
-	s.falseAlarm = platform.DefineSignal[falseAlarm](s.slot, "false_alarm", "a scan has shown something where nothing is")
-	s.scanEnded = platform.DefineSignal[sim.None](s.slot, "scanned", "a scan has ended, after its detections and false alarms")
+	s.falseAlarm = platform.DefineSignal[falseAlarm](s.slot, "false_alarm",
+		"a scan has shown something where nothing is")
+	s.scanEnded = platform.DefineSignal[sim.None](s.slot, "scanned",
+		"a scan has ended, after its detections and false alarms")
 	if s.Follows() && s.written("false_alarms") {
-		s.slot.Setting("false_alarms").Errorf("add a period, as in every: 5 s", "only a scan has false alarms")
+		s.slot.Setting("false_alarms").Errorf("add a period, as in every: 5 s",
+			"only a scan has false alarms")
 	} else if s.hasEquation() && s.written("false_alarms") && !s.written("range") {
-		s.slot.Setting("false_alarms").Warnf("add a range", "they are spread over the derived range, which changes with the targets of the scenario")
+		s.slot.Setting("false_alarms").Warnf("add a range",
+			"false alarms are spread over the derived range, which changes with the targets of the scenario")
 	}
 }
 
-// endScan raises the false alarms of a scan that has reached so far, and then the scan's end.
+// endScan raises a scan's false alarms, which lie within reach, and then the signal scanEnded.
 func (s *sensor) endScan(p *platform.Platform, state *sensorState, reach float64) {
 	if s.FalseAlarms.Given() {
-		middle, half, r := state.Direction, fp.Unfused(s.Sector/2), p.Rand()
+		middle := state.Direction
+		half := fp.Unfused(s.Sector / 2)
+		r := p.Rand()
 		if s.Sector < 360 && s.Relative {
 			middle += s.course(p, p.Now())
 		}
 		for range r.Poisson(s.FalseAlarms.Of(p)) {
-			bearing, distance := middle+r.Uniform(-half, half), reach*math.Sqrt(r.Float64())
-			s.falseAlarm.Raise(p, falseAlarm{p.World().Ahead(p.Position(), bearing, distance), distance})
+			bearing := middle + r.Uniform(-half, half)
+			distance := reach * math.Sqrt(r.Float64())
+			at := p.World().Ahead(p.Position(), bearing, distance)
+			s.falseAlarm.Raise(p, falseAlarm{at, distance})
 		}
 	}
 	s.scanEnded.Raise(p, sim.None{})
 }
 
-// errsAlongSight reports whether the error of a range lies along the line of sight, or is level.
+// errsAlongSight reports whether range errors lie along the line of sight. Otherwise they are
+// horizontal.
 func (s *sensor) errsAlongSight() bool { return s.sight.slant || s.equation != nil }
 
-// alongSight returns the end of a straight line. It is the inverse of World.Sight.
+// alongSight returns the position at a bearing, elevation and slant range. It is the inverse of
+// World.Sight.
 func alongSight(w *platform.World, from sim.Vec, bearing, elevation, slant float64) sim.Vec {
-	v := courseVector(elevation, slant) // X is up, and Y level
+	v := courseVector(elevation, slant) // X is vertical, and Y is horizontal
 	if !w.Slant() {
 		return w.Ahead(from.Plus(sim.Vec{Z: v.X}), bearing, v.Y)
 	}
@@ -70,7 +80,12 @@ func (s *sensor) faces(p *platform.Platform, at sim.Vec) bool {
 
 // couldSee reports whether a scan covers a position.
 func (s *sensor) couldSee(p *platform.Platform, at sim.Vec) bool {
-	state, rest := s.state.Of(p), sim.At(at)
-	there := sim.Seen{Position: at, Motion: &rest, Distance: p.World().Space().Distance(p.Position(), at)}
+	state := s.state.Of(p)
+	rest := sim.At(at)
+	there := sim.Seen{
+		Position: at,
+		Motion:   &rest,
+		Distance: p.World().Space().Distance(p.Position(), at),
+	}
 	return there.Distance <= s.rangeOf(state) && s.covers(p, state, &there, s.rangeOf(state))
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file makes a sensor with a power a radar, and a passive one a receiver of emitters.
+// This file implements radars, which are sensors with a power, and passive sensors, which detect
+// emitters.
 
 type radarSettings struct {
 	antennaSettings
@@ -31,25 +32,26 @@ type detection struct {
 	SNR float64 `param:"snr" unit:"dB" doc:"the mean signal-to-noise ratio of one pulse, jamming included"`
 }
 
-// equation is what a radar or a passive sensor has besides a sensor's state.
+// equation computes signal-to-noise ratios for a radar or a passive sensor.
 type equation struct {
 	*antenna
-	// snr has that of the last detection of each contact, in dB, in the order of sensorState.Held.
+	// snr holds the signal-to-noise ratio of each contact's last detection, in dB, in the order of
+	// sensorState.Held.
 	snr platform.State[[]float64]
 	// reach is the distance beyond which nothing is detected.
 	reach float64
 
 	// detector is zero if there is a threshold.
 	detector detector
-	// echo is the power from 1 m² at 1 m, in W.
+	// echo is the power received from a cross-section of 1 m² at a distance of 1 m, in W.
 	echo float64
-	// crossSections is the greatest of each template.
+	// crossSections holds the greatest cross-section of each template.
 	crossSections []float64
 
 	hears []*emitter
 }
 
-// rarest is by how much the probability of a detection exceeds pfa where a radar's range ends.
+// rarest sets a radar's range, which ends where the probability of detection falls to pfa + rarest.
 const rarest = 1e-3
 
 var usesSNR = regexp.MustCompile(`\bit\s*\.\s*snr\b`)
@@ -60,9 +62,11 @@ func (s *sensor) checkEquation() {
 	isRadar := s.written("power")
 	warnUnless(s.slot, s.Passive, "add passive: true", "min_frequency", "max_frequency")
 	if !s.hasEquation() {
-		warnUnless(s.slot, false, "add a power", append(waveSettings(), "pulse_width", "pulses", "swerling", "pfa")...)
+		warnUnless(s.slot, false, "add a power",
+			append(waveSettings(), "pulse_width", "pulses", "swerling", "pfa")...)
 		if node := s.slot.Setting("probability"); node.IsText() && usesSNR.MatchString(node.Text()) {
-			node.Errorf("add a power", "only a radar or a passive sensor knows the signal-to-noise ratio")
+			node.Errorf("add a power",
+				"only a radar or a passive sensor knows the signal-to-noise ratio")
 		}
 		return
 	}
@@ -70,13 +74,16 @@ func (s *sensor) checkEquation() {
 	case isRadar && s.Passive:
 		s.slot.Setting("power").Errorf("use two sensors", "a passive sensor sends nothing")
 	case s.written("law"):
-		s.slot.Setting("law").Errorf("remove it", "the signal-to-noise ratio decides what this sensor detects")
+		s.slot.Setting("law").Errorf("remove it",
+			"the signal-to-noise ratio decides what this sensor detects")
 	case s.written("pulse_width") && s.written("bandwidth"):
-		s.slot.Setting("bandwidth").Errorf("remove it, also for a compressed pulse", "the pulse_width gives the band of noise")
+		s.slot.Setting("bandwidth").Errorf("remove it, also for a compressed pulse",
+			"the pulse_width gives the band of noise")
 	case s.Follows():
 		s.slot.Errorf("add a period, as in every: 5 s", "a radar or a passive sensor needs scans")
 	}
-	warnUnless(s.slot, isRadar, "use it in a radar", "frequency", "pulse_width", "beamwidth", "sidelobes", "target_height")
+	warnUnless(s.slot, isRadar, "use it in a radar", "frequency", "pulse_width", "beamwidth",
+		"sidelobes", "target_height")
 	warnUnless(s.slot, isRadar && !s.written("threshold") && !s.written("sensitivity"),
 		"use it in a radar without threshold and sensitivity", "pulses", "swerling", "pfa")
 }
@@ -85,8 +92,13 @@ func (s *sensor) installEquation() {
 	if s.PulseWidth > 0 && !s.Passive {
 		s.Bandwidth = 1 / s.PulseWidth
 	}
-	q := &equation{antenna: newAntenna(s.slot, s.antennaSettings, s.receiverSettings), snr: platform.DefineState[[]float64](s.slot)}
-	s.equation, q.sight, q.height = q, s.sight, s.Height
+	q := &equation{
+		antenna: newAntenna(s.slot, s.antennaSettings, s.receiverSettings),
+		snr:     platform.DefineState[[]float64](s.slot),
+	}
+	s.equation = q
+	q.sight = s.sight
+	q.height = s.Height
 	if s.Passive {
 		s.installPassive(q)
 	} else {
@@ -95,7 +107,8 @@ func (s *sensor) installEquation() {
 	s.slot.Later(func() {
 		if !s.Range.Given() && math.IsInf(q.reach, 1) && q.noise > 0 {
 			s.slot.Errorf("add a range, or bound each cross_section, as in min(..., 100 m2)",
-				"the range of %s is unknown, because a cross-section or signature has no greatest value before the run", s.slot)
+				"the range of %s is unknown, because a cross-section or signature has no greatest value before the run",
+				s.slot)
 		} else if !s.Range.Given() {
 			s.slot.Looks(s.sight.groundReach(q.reach))
 			s.warnOfEarth(q.reach)
@@ -105,7 +118,7 @@ func (s *sensor) installEquation() {
 
 func (s *sensor) installRadar(q *equation) {
 	sends := newEmitter(s.slot, s.antennaSettings, s.Height)
-	// A beam that holds all the power covers the 41,253 square degrees of a sphere over its gain.
+	// An ideal beam covers 1/gain of a sphere, which has 41,253 square degrees.
 	q.beamwidth = cmp.Or(q.beamwidth, math.Sqrt(41253/q.gain))
 	wavelength := lightSpeed / sends.frequency
 	q.echo = sends.power * q.gain * wavelength * wavelength / (64 * math.Pi * math.Pi * math.Pi * q.losses)
@@ -126,7 +139,7 @@ func (s *sensor) installRadar(q *equation) {
 		})
 }
 
-// needs returns the signal-to-noise ratio at which a scan has a probability of detection.
+// needs returns the signal-to-noise ratio at which a scan detects with the given probability.
 func (q *equation) needs(probability float64) float64 {
 	if q.detector.below == nil {
 		return q.least
@@ -134,7 +147,7 @@ func (q *equation) needs(probability float64) float64 {
 	return q.detector.needs(probability)
 }
 
-// rangeFor returns the distance at which a cross-section has a signal-to-noise ratio.
+// rangeFor returns the distance at which a cross-section yields the given signal-to-noise ratio.
 func (q *equation) rangeFor(crossSection, snr float64) float64 {
 	return math.Sqrt(math.Sqrt(q.echo * crossSection / (q.noise * snr)))
 }
@@ -145,35 +158,47 @@ func (s *sensor) installPassive(q *equation) {
 	low, high := s.MinFrequency, s.MaxFrequency
 	s.slot.Later(func() {
 		for _, e := range *emitters(s.slot) {
-			if math.Abs(e.frequency-max(low, min(e.frequency, high))) <= e.bandwidth/2 && s.slot.World().Includes(s.Sees, e.slot.Template()) {
+			nearest := max(low, min(e.frequency, high))
+			inBand := math.Abs(e.frequency-nearest) <= e.bandwidth/2
+			if inBand && s.slot.World().Includes(s.Sees, e.slot.Template()) {
 				e.working = e.slot.Announce()
-				q.hears, q.reach = append(q.hears, e), max(q.reach, e.reach(q.least*q.noise/s.gainFor(e)))
+				q.hears = append(q.hears, e)
+				q.reach = max(q.reach, e.reach(q.least*q.noise/s.gainFor(e)))
 			}
 		}
 		if q.hears == nil {
-			s.slot.Setting("passive").Warnf("give a sensor or radio a power, or widen the band or sees", "there is no emitter that %s can hear", s.slot)
+			s.slot.Setting("passive").Warnf("give a sensor or radio a power, or widen the band or sees",
+				"there is no emitter that %s can hear", s.slot)
 		}
 	})
 }
 
-// gainFor returns the factor from what an emitter brings to a passive sensor to what counts there.
+// gainFor returns a passive sensor's net gain for an emitter, including its losses and the share of
+// the emitter's power that fits into its bandwidth.
 func (s *sensor) gainFor(e *emitter) float64 {
 	return s.equation.gain / s.equation.losses * e.share(e.frequency, s.Bandwidth)
 }
 
-// measure detects a platform that Near has found, if the signal-to-noise ratio has it so.
-func (s *sensor) measure(p *platform.Platform, other *sim.Seen, reach float64, jams []jam, fresh *[]platform.Contact) {
-	q, state := s.equation, s.state.Of(p)
+// measure decides, by the signal-to-noise ratio, whether the sensor detects a platform that Near
+// has found, and records the detection.
+func (s *sensor) measure(
+	p *platform.Platform, other *sim.Seen, reach float64, jams []jam, fresh *[]platform.Contact,
+) {
+	q := s.equation
+	state := s.state.Of(p)
 	if !s.covers(p, state, other, reach) {
 		return
 	}
-	c, signal, chance := p.Contact(other), 0.0, 1.0
+	c := p.Contact(other)
+	signal := 0.0
+	chance := 1.0
 	for _, e := range q.hears {
 		if e.working(other) && q.sees(p.Position(), other, e) {
 			signal = max(signal, e.at(c.Distance)*s.gainFor(e))
 		}
 	}
-	if r := max(c.Distance, 1); !s.Passive {
+	if !s.Passive {
+		r := max(c.Distance, 1)
 		signal = q.echo * p.CrossSection(c) / (r * r * r * r)
 	}
 	snr := signal / q.noiseToward(p, c.Position, jams)
@@ -211,7 +236,8 @@ func (s *sensor) detections(p *platform.Platform) (list []detection) {
 	return list
 }
 
-// contactSignal is a signal of a sensor. With an equation, parts get contacts and rules detections.
+// contactSignal is a signal of a sensor. Other parts always receive a Contact. Rules receive a
+// detection instead if the sensor has an equation.
 type contactSignal struct {
 	platform.Signal[platform.Contact]
 	sensor   *sensor
@@ -220,14 +246,18 @@ type contactSignal struct {
 
 func (s *sensor) defineSignal(name, doc string) contactSignal {
 	if s.hasEquation() {
-		return contactSignal{platform.NewSignal[platform.Contact](), s, platform.DefineSignal[detection](s.slot, name, doc)}
+		return contactSignal{
+			platform.NewSignal[platform.Contact](), s,
+			platform.DefineSignal[detection](s.slot, name, doc),
+		}
 	}
 	return contactSignal{Signal: platform.DefineSignal[platform.Contact](s.slot, name, doc)}
 }
 
 // raise raises the signal for the contact at an index of sensorState.Held.
 func (c *contactSignal) raise(p *platform.Platform, it platform.Contact, index int) {
-	if c.Raise(p, it); c.sensor != nil {
+	c.Raise(p, it)
+	if c.sensor != nil {
 		c.forRules.Raise(p, detection{it, (*c.sensor.equation.snr.Of(p))[index]})
 	}
 }

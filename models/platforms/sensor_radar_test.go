@@ -41,7 +41,8 @@ platforms: [{template: site}, {template: jet, at: [0 km, 100 km]}]`, aRadar, pow
 	}
 	weak, strong := first("62.5 kW"), first("60 dBW")
 	if math.Abs(strong-2*weak) > 100 || math.Abs(echoAt(1e6, 1, strong)-13) > 0.03 {
-		t.Errorf("16 times the power gives %g m for %g m", strong, weak)
+		t.Errorf("16 times the power gives %g m for %g m, want twice the range, at 13 dB",
+			strong, weak)
 	}
 }
 
@@ -301,7 +302,9 @@ func TestTheRadarOfTheManualFindsEveryJet(t *testing.T) {
 func TestJammingShortensTheRangesOfTheExampleButNotTheHorizon(t *testing.T) {
 	jammed, free := example(t, "radar").Run(16), example(t, "radar", "params.jamming=false").Run()
 	if jammed.Number("fighter_first_detected") > 0.9*free.Number("fighter_first_detected") || free.Number("missile_first_detected") > 64e3 {
-		t.Error(jammed.Results, free.Results)
+		t.Errorf("got %v with jamming and %v without, "+
+			"want jamming to cut the fighter's range by a tenth, and the missile seen within 64 km",
+			jammed.Results, free.Results)
 	}
 }
 

@@ -97,7 +97,7 @@ func (s *sensor) scanned(p *platform.Platform, _ sim.None) {
 	s.endScan(p, state, reach)
 }
 
-// reachNow returns the range that the weather leaves.
+// reachNow returns the sensor's range in the current weather.
 func (s *sensor) reachNow(p *platform.Platform, state *sensorState) float64 {
 	if s.weather != nil {
 		return min(s.rangeOf(state), s.weather.At(p.Position(), p.Now()).Visibility)

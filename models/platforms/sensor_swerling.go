@@ -14,7 +14,7 @@ import (
 // exact, and ends where the sum can no longer stay below the threshold.
 type detector struct {
 	pulses float64
-	// shape is that of the target's gamma distribution, or 0 for a steady target.
+	// shape is the shape parameter of the target's gamma distribution, or 0 for a steady target.
 	shape float64
 	// below holds, for each k, the probability that the sum stays below the threshold.
 	below []float64
@@ -33,36 +33,45 @@ func newDetector(swerling, pulses int, falseAlarm float64) detector {
 		return above > falseAlarm
 	})
 	d := detector{pulses: n, shape: [...]float64{0, 1, n, 2, 2 * n}[swerling]}
-	d.below = make([]float64, int(max(threshold-n, 0)+fp.Unfused(10*math.Sqrt(threshold)))+30)
-	for k, sum := len(d.below)-1, 0.0; k >= 0; k-- {
+	terms := int(max(threshold-n, 0)+fp.Unfused(10*math.Sqrt(threshold))) + 30
+	d.below = make([]float64, terms)
+	sum := 0.0
+	for k := terms - 1; k >= 0; k-- {
 		sum += poisson(pulses+k, threshold)
 		d.below[k] = sum
 	}
 	return d
 }
 
-// probability returns that of a detection, for the mean signal-to-noise ratio of one pulse.
+// probability returns the probability of detection, given the mean signal-to-noise ratio of one
+// pulse.
 func (d detector) probability(snr float64) float64 {
 	mean := fp.Unfused(d.pulses * min(snr, 1e100))
-	weight, miss := fp.Exp(-mean), 0.0
+	miss := 0.0
+	weight := fp.Exp(-mean)
 	if d.shape > 0 {
 		weight = fp.Pow(1+mean/d.shape, -d.shape)
 	}
 	for k, below := range d.below {
 		miss += fp.Unfused(weight * below)
-		if weight *= mean / float64(k+1); d.shape > 0 {
+		weight *= mean / float64(k+1)
+		if d.shape > 0 {
 			weight *= (d.shape + float64(k)) / (d.shape + mean)
 		}
 	}
 	return max(1-miss, 0)
 }
 
-// needs returns the signal-to-noise ratio at which a detection has a probability.
+// needs returns the signal-to-noise ratio that gives a probability of detection.
 func (d detector) needs(probability float64) float64 {
-	return fromDecibels(boundary(-100, 200, 50, func(x float64) bool { return d.probability(fromDecibels(x)) < probability }))
+	tooWeak := func(decibels float64) bool {
+		return d.probability(fromDecibels(decibels)) < probability
+	}
+	return fromDecibels(boundary(-100, 200, 50, tooWeak))
 }
 
-// boundary bisects for the end of a condition that holds at low and not at high.
+// boundary finds by bisection where a condition stops holding, given that it holds at low and not
+// at high.
 func boundary(low, high float64, steps int, holds func(float64) bool) float64 {
 	for range steps {
 		if middle := fp.Unfused((low + high) / 2); holds(middle) {

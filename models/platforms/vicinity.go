@@ -9,18 +9,19 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// vicinity bounds the coordinates of the positions within some distance of a point. It rules others
-// out for much less than their distances cost. It takes positions as Space.Position gives them.
+// vicinity is a bounding box around the positions within some distance of a point. Testing the box
+// is much cheaper than computing a distance. Positions must be wrapped as by Space.Position.
 type vicinity struct{ x, y interval }
 
-// interval is a range of one coordinate. With NaN, it excludes nothing.
+// interval is a range of one coordinate. A bound that is NaN excludes nothing.
 type interval struct{ low, high float64 }
 
 func wholeAxis() interval { return interval{math.Inf(-1), math.Inf(1)} }
 
 func (i interval) excludes(x float64) bool { return x < i.low || x > i.high }
 
-// onCircle returns the interval, or the whole axis if it reaches the seam of a periodic one.
+// onCircle adapts the interval to an axis that wraps around from high to low. It returns the whole
+// axis if the interval reaches the seam.
 func (i interval) onCircle(low, high float64) interval {
 	if i.low > low && i.high < high {
 		return i
@@ -49,7 +50,8 @@ func (g *geometry) vicinity(centre sim.Vec, radius float64) vicinity {
 	return v
 }
 
-// among returns the range of the indices that it does not exclude, of n ascending coordinates.
+// among returns the range of indices whose coordinates lie in the interval. The n coordinates must
+// be in ascending order.
 func (i interval) among(n int, coordinate func(int) float64) (first, end int) {
 	first = sort.Search(n, func(j int) bool { return !(coordinate(j) < i.low) })
 	end = sort.Search(n, func(j int) bool { return coordinate(j) > i.high })

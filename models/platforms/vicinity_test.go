@@ -43,7 +43,8 @@ func TestAVicinityHoldsAllWithinItsRadiusAndFewOthers(t *testing.T) {
 			}
 		}
 		if kept > 5*len(points) {
-			t.Errorf("%v: small vicinities keep %d pairs", spec.Kind, kept)
+			t.Errorf("%v: small vicinities keep %d pairs, want at most %d",
+				spec.Kind, kept, 5*len(points))
 		}
 	}
 }

@@ -208,7 +208,7 @@ func (m *model) redrawEmit(c *sim.Context, s *source) {
 	m.scheduleEmit(c, s)
 }
 
-// redrawStation draws the waits without memory anew. Other services end as they were drawn.
+// redrawStation redraws the memoryless waits. Other services keep their end times.
 func (m *model) redrawStation(c *sim.Context, s *station) {
 	m.servers.RenewPatience(c, s, func(customer) sim.Duration { return m.drawPatience(c, s) })
 	if service := m.services[s.Line.Label]; service.formula == nil || service.formula.Memoryless != nil {

@@ -10,34 +10,44 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// metresPerDegree is that of latitude.
+// metresPerDegree is the length of a degree of latitude.
 const metresPerDegree = 111_195
 
-// review says which rows of a table of roads are not used, as is common in one exported from a map.
+// review identifies the unused rows in a table of roads. Tables exported from maps often have some.
 type review struct {
 	unused []bool
-	// wayBack holds, for a two-way road that is listed again in reverse, the row that does so.
+	// wayBack maps the row of a two-way road to a later row that repeats the road in reverse.
 	wayBack map[int]int
-	// repeated lists those second rows, and deadEnds the one-way roads that lead only to dead ends.
-	repeated, deadEnds []int
-	// into holds the rows of the roads by which a junction is reached.
+	// repeated lists the rows that repeat a two-way road.
+	repeated []int
+	// deadEnds lists the one-way roads that lead only to dead ends.
+	deadEnds []int
+	// into maps each junction to the rows of the roads that lead to it.
 	into map[string][]int
 }
 
 func reviewRoads(table []Road) *review {
 	r := &review{unused: make([]bool, len(table)), wayBack: map[int]int{}, into: map[string][]int{}}
-	exits, single := map[string]int{}, map[[2]string][]int{}
+	exits := map[string]int{}
+	single := map[[2]string][]int{}
 	for i, road := range table {
 		exits[road.From]++
-		if r.into[road.To] = append(r.into[road.To], i); road.OneWay || road.From == road.To {
+		r.into[road.To] = append(r.into[road.To], i)
+		if road.OneWay || road.From == road.To {
 			continue
 		}
 		exits[road.To]++
 		r.into[road.From] = append(r.into[road.From], i)
+		way := [2]string{road.From, road.To}
+		back := [2]string{road.To, road.From}
 		// The lengths of the two directions may be rounded differently.
-		way, back := [2]string{road.From, road.To}, [2]string{road.To, road.From}
-		if k := slices.IndexFunc(single[back], func(k int) bool { return math.Abs(table[k].Length-road.Length) <= road.Length/100 }); k >= 0 {
-			r.wayBack[single[back][k]], r.unused[i], r.repeated = i, true, append(r.repeated, i)
+		sameLength := func(row int) bool {
+			return math.Abs(table[row].Length-road.Length) <= road.Length/100
+		}
+		if k := slices.IndexFunc(single[back], sameLength); k >= 0 {
+			r.wayBack[single[back][k]] = i
+			r.unused[i] = true
+			r.repeated = append(r.repeated, i)
 			single[back] = slices.Delete(single[back], k, k+1)
 		} else {
 			single[way] = append(single[way], i)
@@ -51,15 +61,17 @@ func reviewRoads(table []Road) *review {
 	for k := 0; k < len(r.deadEnds); k++ {
 		from := table[r.deadEnds[k]].From
 		r.unused[r.deadEnds[k]] = true
-		if exits[from]--; exits[from] == 0 {
+		exits[from]--
+		if exits[from] == 0 {
 			r.deadEnds = append(r.deadEnds, r.into[from]...)
 		}
 	}
 	return r
 }
 
-// traps returns the one-way roads after which no way leads back to the busiest junction, and the
-// roads from which none leads there.
+// traps finds the roads that keep vehicles from reaching hub, the junction with the most roads.
+// rows lists the one-way roads beyond which hub is out of reach, and cutOff lists the roads at
+// whose start it is out of reach already.
 func (r *review) traps(table []Road) (rows, cutOff []int, hub string) {
 	for i, road := range table {
 		if !r.unused[i] && len(r.into[road.To]) > len(r.into[hub]) {
@@ -71,7 +83,8 @@ func (r *review) traps(table []Road) (rows, cutOff []int, hub string) {
 		for _, i := range r.into[queue[0]] {
 			for _, end := range []string{table[i].From, table[i].To} {
 				if !leadsBack[end] {
-					leadsBack[end], queue = true, append(queue, end)
+					leadsBack[end] = true
+					queue = append(queue, end)
 				}
 			}
 		}
@@ -92,20 +105,32 @@ func (p *Params) Warnings() (warnings []sim.ParamError) {
 	r := reviewRoads(p.Roads)
 	warn := func(rows []int, text, help string) {
 		if len(rows) > 0 {
-			reason := fmt.Sprintf("the road from %q to %q %s%s: %s", p.Roads[rows[0]].From, p.Roads[rows[0]].To, text, andMore(len(rows)), help)
-			warnings = append(warnings, sim.ParamError{Path: "params.roads", Row: rows[0] + 1, Reason: reason})
+			reason := fmt.Sprintf("the road from %q to %q %s%s: %s",
+				p.Roads[rows[0]].From, p.Roads[rows[0]].To, text, andMore(len(rows)), help)
+			warnings = append(warnings, sim.ParamError{
+				Path:   "params.roads",
+				Row:    rows[0] + 1,
+				Reason: reason,
+			})
 		}
 	}
 	traps, cutOff, hub := r.traps(p.Roads)
-	warn(r.repeated, "is taken for the way back of a two-way road above, and adds no lanes", "for further lanes, list one-way roads")
-	warn(r.deadEnds, "is one-way to a dead end, and is not used", "to use it, add a road that leaves there, or make it two-way")
-	warn(traps, fmt.Sprintf("is one-way, and no way leads back to %q, so vehicles gather beyond it", hub), "remove it, or add a way back")
-	warn(cutOff, fmt.Sprintf("is cut off from %q, so some destinations are unreachable", hub), "remove it, or connect it")
+	warn(r.repeated, "is taken for the way back of a two-way road above, and adds no lanes",
+		"for further lanes, list one-way roads")
+	warn(r.deadEnds, "is one-way to a dead end, and is not used",
+		"to use it, add a road that leaves there, or make it two-way")
+	warn(traps,
+		fmt.Sprintf("is one-way, and no way leads back to %q, so vehicles gather beyond it", hub),
+		"remove it, or add a way back")
+	warn(cutOff, fmt.Sprintf("is cut off from %q, so some destinations are unreachable", hub),
+		"remove it, or connect it")
 	return append(warnings, p.shortRoad(r)...)
 }
 
 func (p *Params) shortRoad(r *review) []sim.ParamError {
-	at, longest, first := map[string]sim.Node{}, 0.0, []sim.ParamError(nil)
+	at := map[string]sim.Node{}
+	longest := 0.0
+	var first []sim.ParamError
 	for _, j := range p.Junctions {
 		at[j.Name] = j
 	}
@@ -116,24 +141,30 @@ func (p *Params) shortRoad(r *review) []sim.ParamError {
 		from, to := at[road.From], at[road.To]
 		length := fp.Hypot(to.X-from.X, to.Y-from.Y)
 		if len(p.EarthJunctions) > 0 {
-			length = metresPerDegree * fp.Hypot(math.Remainder(to.X-from.X, 360)*sim.Cos(to.Y*math.Pi/180), to.Y-from.Y)
+			east := math.Remainder(to.X-from.X, 360) * sim.Cos(to.Y*math.Pi/180)
+			length = metresPerDegree * fp.Hypot(east, to.Y-from.Y)
 		}
 		length = cmp.Or(road.Length, length)
 		longest = max(longest, length)
-		if limit := p.limit(road); first == nil && !r.unused[i] && length > 0 && inCells(length, limit) < limit {
-			first = []sim.ParamError{{Path: "params.roads", Row: i + 1, Reason: fmt.Sprintf(
-				"a road of %.4g m is shorter than a step's drive of %g m, and slows the vehicles, which pass one junction in a step at most: "+
-					"join such roads to their neighbours, or give them a lower limit", length, float64(limit)*cellLength)}}
+		limit := p.limit(road)
+		if first == nil && !r.unused[i] && length > 0 && inCells(length, limit) < limit {
+			reason := fmt.Sprintf("a road of %.4g m is shorter than a step's drive of %g m, "+
+				"and slows the vehicles, which pass one junction in a step at most: "+
+				"join such roads to their neighbours, or give them a lower limit",
+				length, float64(limit)*cellLength)
+			first = []sim.ParamError{{Path: "params.roads", Row: i + 1, Reason: reason}}
 		}
 	}
 	if longest > 0 && longest < cellLength/2 {
-		return []sim.ParamError{{Path: "params.roads", Row: 1, Reason: fmt.Sprintf("the longest road has %.4g m, so lengths or positions seem to be "+
-			"degrees that are read as metres: give longitudes and latitudes as params.earth_junctions, and lengths in metres or not at all", longest)}}
+		reason := fmt.Sprintf("the longest road has %.4g m, so lengths or positions seem to be "+
+			"degrees that are read as metres: give longitudes and latitudes as "+
+			"params.earth_junctions, and lengths in metres or not at all", longest)
+		return []sim.ParamError{{Path: "params.roads", Row: 1, Reason: reason}}
 	}
 	return first
 }
 
-// andMore counts, for a message about the first of some roads, the others.
+// andMore returns the suffix for a message that names only the first of count roads.
 func andMore(count int) string {
 	if count < 2 {
 		return ""

@@ -47,7 +47,7 @@ func TestAMapGivesTheResultOfItsTable(t *testing.T) {
 	}
 	const helsinki = "params.map=../../scenarios/data/city/helsinki.osm.pbf"
 	if got, _ := run(t, 100, helsinki, "params.density=0.1"); got["trips"].(int64) == 0 || fmt.Sprint(got["unreachable"]) != "0" {
-		t.Errorf("got %v", got)
+		t.Errorf("got %v, want some trips and none unreachable", got)
 	}
 	for want, set := range map[string][]string{
 		"kept 6 links":        {fromMap, "params.patience=5s"},
@@ -65,7 +65,7 @@ func TestAMapGivesTheResultOfItsTable(t *testing.T) {
 func TestParallelRoadsAreKept(t *testing.T) {
 	for _, row := range []string{"a,b,False,150", "b,a,False,300", "b,a,True,150"} {
 		if got, _ := run(t, 1, modeltest.Table(t, "roads", triangle+row)); got["cells"].(int64) <= 120 {
-			t.Errorf("%s: %v", row, got)
+			t.Errorf("%s: got %v, want more than 120 cells", row, got)
 		}
 	}
 }
@@ -74,11 +74,11 @@ func TestDegreesAreConvertedOrNamed(t *testing.T) {
 	const nodes = "osmid,y,x\na,60,24.94\nb,60,24.95\n" // 556 m apart
 	roads := modeltest.Table(t, "roads", "u,v\na,b")
 	if got, _ := run(t, 1, roads, modeltest.Table(t, "earth_junctions", nodes)); got["cells"] != int64(2*74) {
-		t.Errorf("got %v", got)
+		t.Errorf("got %v, want 148 cells", got)
 	}
 	got := messages(roads, modeltest.Table(t, "junctions", nodes))
 	if !strings.Contains(got, "look like degrees") || !strings.Contains(got, "params.earth_junctions") {
-		t.Error(got)
+		t.Errorf("got %q, want a hint at degrees and params.earth_junctions", got)
 	}
 }
 
@@ -102,6 +102,6 @@ func TestLanesAreFoundBehindUnusedOnes(t *testing.T) {
 	x := &traffic{roads: &roads{lanes: []lane{{unused: true}, {}}}}
 	s := &junction{Exits: []exit{{Lane: 0}, {Lane: 1}}, Approaches: []approach{{Lane: 0}, {Lane: 1}}}
 	if got := fmt.Sprint(x.exitOf(s, 0).Lane, x.exitOf(s, 1).Lane, x.approachOf(s, 1).Lane); got != "0 1 1" {
-		t.Error(got)
+		t.Errorf("got lanes %s, want 0 1 1", got)
 	}
 }

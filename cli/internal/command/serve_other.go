@@ -11,6 +11,8 @@ func takeStreams() (in, out *os.File, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	in, out, os.Stdin, os.Stdout = os.Stdin, os.Stdout, empty, os.Stderr
+	in, out = os.Stdin, os.Stdout
+	os.Stdin = empty
+	os.Stdout = os.Stderr
 	return in, out, nil
 }

@@ -1,10 +1,11 @@
 // Package block packs the rows of many inputs into one text, at a few bytes for each value. A block
 // is an input without an entity whose only value is such a text; see internal/live/journal.
 //
-// The text is in base64, so that it survives JSON. It holds the number of fields, then the rows.
-// A row has the difference of its entity's ID from that of the row before, and its values. All of
-// these begin with a signed varint. That of a value is one of the marks below, or else a Number
-// without a fraction, to which firstNumber was added unless it is negative.
+// The text is in base64, so that it survives JSON. It holds the number of fields, then the rows. A
+// row is its entity's ID minus the previous row's ID, followed by the values. The number of fields
+// and the ID differences are signed varints. Each value starts with a signed varint too, which is
+// either one of the marks below or an integral Number itself. To avoid the marks, firstNumber is
+// added to such a Number unless it is negative.
 package block
 
 import (
@@ -35,21 +36,29 @@ type Writer struct {
 	last uint64
 }
 
-// NewWriter returns a Writer of rows with so many values.
+// NewWriter returns a Writer for rows with the given number of fields.
 func NewWriter(fields int) *Writer { return &Writer{data: binary.AppendVarint(nil, int64(fields))} }
 
 // Row begins the row of an entity, whose values must follow.
-func (w *Writer) Row(id uint64) { w.data, w.last = binary.AppendVarint(w.data, int64(id-w.last)), id }
+func (w *Writer) Row(id uint64) {
+	w.data = binary.AppendVarint(w.data, int64(id-w.last))
+	w.last = id
+}
 
 // Value adds a value to the row.
 func (w *Writer) Value(v Value) {
-	switch b, x := w.data, v.Number; {
+	b, x := w.data, v.Number
+	switch {
 	case v.Text != "":
-		w.data = append(binary.AppendUvarint(binary.AppendVarint(b, textMark), uint64(len(v.Text))), v.Text...)
+		b = binary.AppendVarint(b, textMark)
+		b = binary.AppendUvarint(b, uint64(len(v.Text)))
+		w.data = append(b, v.Text...)
 	case v.Whole != 0:
-		w.data = binary.AppendVarint(binary.AppendVarint(b, wholeMark), v.Whole)
+		b = binary.AppendVarint(b, wholeMark)
+		w.data = binary.AppendVarint(b, v.Whole)
 	case math.Abs(x) > 1<<53 || x != math.Trunc(x):
-		w.data = binary.LittleEndian.AppendUint64(binary.AppendVarint(b, numberMark), math.Float64bits(x))
+		b = binary.AppendVarint(b, numberMark)
+		w.data = binary.LittleEndian.AppendUint64(b, math.Float64bits(x))
 	case x < 0:
 		w.data = binary.AppendVarint(b, int64(x))
 	default:
@@ -60,7 +69,8 @@ func (w *Writer) Value(v Value) {
 // Text returns the rows so far.
 func (w *Writer) Text() string { return base64.StdEncoding.EncodeToString(w.data) }
 
-// Rows yields the rows of a text. The values last until the next row. A damaged text ends early.
+// Rows yields the rows of a text, and stops early if the text is damaged. The slice of values is
+// reused for each row.
 func Rows(text string, yield func(id uint64, values []Value) bool) {
 	data, _ := base64.StdEncoding.DecodeString(text) // it returns what precedes the damage
 	r := wire.NewReader(data)
@@ -68,7 +78,9 @@ func Rows(text string, yield func(id uint64, values []Value) bool) {
 	if fields < 0 || fields > int64(r.Len()) {
 		return
 	}
-	for id, values := uint64(0), make([]Value, fields); r.Len() > 0; {
+	var id uint64
+	values := make([]Value, fields)
+	for r.Len() > 0 {
 		id += uint64(r.Varint())
 		for i := range values {
 			values[i] = readValue(&r)

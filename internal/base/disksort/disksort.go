@@ -27,7 +27,7 @@ func (k *Key) compare(other *Key) int {
 // entry is a record of the batch.
 type entry struct {
 	key Key
-	// at is the offset in Sorter.data of the record's length, which the record follows.
+	// at is the offset of the length-prefixed record in Sorter.data.
 	at int
 }
 
@@ -50,9 +50,10 @@ type Sorter struct {
 	err   error
 }
 
-// Add takes a copy of a record. After an error, the Sorter is of no more use.
+// Add adds a copy of a record. After an error, the Sorter can only be closed.
 func (s *Sorter) Add(key Key, record []byte) error {
-	s.entries, s.data = append(s.entries, entry{key, len(s.data)}), appendSized(s.data, record)
+	s.entries = append(s.entries, entry{key, len(s.data)})
+	s.data = appendSized(s.data, record)
 	if s.err == nil && s.Create != nil && len(s.data)+entrySize*len(s.entries) >= s.Limit {
 		s.err = s.spill()
 	}
@@ -61,7 +62,9 @@ func (s *Sorter) Add(key Key, record []byte) error {
 
 // sorted yields the records of the batch in order.
 func (s *Sorter) sorted(yield func(Key, []byte) bool) {
-	slices.SortFunc(s.entries, func(a, b entry) int { return cmp.Or(a.key.compare(&b.key), a.at-b.at) })
+	slices.SortFunc(s.entries, func(a, b entry) int {
+		return cmp.Or(a.key.compare(&b.key), a.at-b.at)
+	})
 	for _, e := range s.entries {
 		if record, _ := cutSized(s.data[e.at:]); !yield(e.key, record) {
 			return
@@ -79,7 +82,8 @@ func (s *Sorter) spill() error {
 		if first && (len(s.lists) == 0 || key.compare(&s.last) < 0) {
 			s.lists = append(s.lists, &list{offset: s.scratch.size})
 		}
-		first, s.last = false, key
+		first = false
+		s.last = key
 		s.scratch.add(key, record, s.Limit/blocksPerBatch)
 	}
 	s.entries, s.data = s.entries[:0], s.data[:0]
@@ -114,13 +118,16 @@ func (s *Sorter) merge(yield func(Key, []byte) bool) error {
 			return err
 		}
 	}
-	slices.SortFunc(s.lists, (*list).compare) // which makes them a heap
-	for heap := s.lists; len(heap) > 0 && yield(heap[0].key, heap[0].record); siftDown(heap) {
+	heap := s.lists
+	slices.SortFunc(heap, (*list).compare) // a sorted slice is a valid heap
+	for len(heap) > 0 && yield(heap[0].key, heap[0].record) {
 		if heap[0].atEnd() {
-			heap[0], heap = heap[len(heap)-1], heap[:len(heap)-1]
+			heap[0] = heap[len(heap)-1]
+			heap = heap[:len(heap)-1]
 		} else if err := heap[0].next(s.scratch.file); err != nil {
 			return err
 		}
+		siftDown(heap)
 	}
 	return nil
 }

@@ -56,7 +56,7 @@ func readAll(s *Sorter) (items []item) {
 func checkEmpty(t *testing.T, dir string) {
 	t.Helper()
 	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
-		t.Errorf("%v is left, %v", left, err)
+		t.Errorf("got files %v and error %v, want an empty directory", left, err)
 	}
 }
 
@@ -74,7 +74,7 @@ func TestTheOrderIsThatOfAStableSortInMemory(t *testing.T) {
 				checkEmpty(t, dir) // as after a kill
 			}
 			if !slices.Equal(readAll(s), inMemory(items)) {
-				t.Errorf("seed %d, limit %d: the order differs", seed, limit)
+				t.Errorf("seed %d, limit %d: the order differs from a sort in memory", seed, limit)
 			}
 			if err := errors.Join(err, s.Err(), s.Close()); err != nil {
 				t.Fatal(err)
@@ -87,7 +87,7 @@ func TestTheOrderIsThatOfAStableSortInMemory(t *testing.T) {
 func TestWithoutAFileAllRecordsStayInMemory(t *testing.T) {
 	s, items := &Sorter{Limit: 1}, draw(1, 100)
 	if err := addAll(s, items); err != nil || !slices.Equal(readAll(s), inMemory(items)) || s.Close() != nil {
-		t.Errorf("the order differs, or %v", err)
+		t.Errorf("got error %v, want the order of a sort in memory and a clean Close", err)
 	}
 }
 
@@ -95,14 +95,16 @@ func TestRecordsThatArriveInOrderMakeOneList(t *testing.T) {
 	s, items := newSorter(t.TempDir(), 500), inMemory(draw(1, 500))
 	defer s.Close()
 	if err := addAll(s, items); err != nil || !slices.Equal(readAll(s), items) || len(s.lists) != 1 {
-		t.Errorf("%d lists, %v", len(s.lists), err)
+		t.Errorf("got %d lists and error %v, want 1 list in the original order", len(s.lists), err)
 	}
 }
 
 func TestAFailedWriteIsReported(t *testing.T) {
 	s := newSorter(filepath.Join(t.TempDir(), "missing"), 500)
 	if err := addAll(s, draw(1, 100)); !errors.Is(err, fs.ErrNotExist) || len(readAll(s)) > 0 || s.Err() != err || s.Close() != nil {
-		t.Errorf("without a directory: %v, then %v", err, s.Err())
+		t.Errorf("without a directory: got errors %v and %v, "+
+			"want fs.ErrNotExist twice and no records",
+			err, s.Err())
 	}
 	for _, more := range []int{1, 100} { // the write fails in All, or in Add
 		s := newSorter(t.TempDir(), 500)
@@ -111,7 +113,8 @@ func TestAFailedWriteIsReported(t *testing.T) {
 		}
 		err := addAll(s, make([]item, more))
 		if (err != nil) != (more > 1) || len(readAll(s)) > 0 || !errors.Is(s.Err(), os.ErrClosed) {
-			t.Errorf("with %d more records: %v, then %v", more, err, s.Err())
+			t.Errorf("with %d more records: got errors %v and %v, want os.ErrClosed and no records",
+				more, err, s.Err())
 		}
 	}
 }

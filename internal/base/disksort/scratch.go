@@ -10,8 +10,8 @@ import (
 	"slices"
 )
 
-// The scratch file is a series of blocks. A block has its size and its checksum, and then records,
-// each after its key and its length. A merge holds one block of each list.
+// The scratch file is a series of blocks. A block starts with its size and checksum. Each record in
+// the block is preceded by its key and length. A merge keeps one block of each list in memory.
 const (
 	blockHeadSize  = 8
 	blocksPerBatch = 2048
@@ -25,7 +25,7 @@ type scratch struct {
 	// named is set if the system could not remove the file while it is open.
 	named bool
 	out   *bufio.Writer
-	// size counts the bytes before block, which is being filled.
+	// size is the number of bytes written so far. It excludes block, which is still being filled.
 	size  int64
 	block []byte
 }
@@ -45,16 +45,19 @@ func (s *scratch) add(key Key, record []byte, blockSize int) {
 	for _, n := range key {
 		s.block = binary.AppendUvarint(s.block, n)
 	}
-	if s.block = appendSized(s.block, record); len(s.block) >= blockSize {
+	s.block = appendSized(s.block, record)
+	if len(s.block) >= blockSize {
 		s.endBlock()
 	}
 }
 
 func (s *scratch) endBlock() {
 	head := binary.LittleEndian.AppendUint32(s.out.AvailableBuffer(), uint32(len(s.block)))
-	_, _ = s.out.Write(binary.LittleEndian.AppendUint32(head, crc32.ChecksumIEEE(s.block))) // Flush returns the error
+	head = binary.LittleEndian.AppendUint32(head, crc32.ChecksumIEEE(s.block))
+	_, _ = s.out.Write(head) // Flush returns the error
 	_, _ = s.out.Write(s.block)
-	s.size, s.block = s.size+int64(blockHeadSize+len(s.block)), s.block[:0]
+	s.size += int64(blockHeadSize + len(s.block))
+	s.block = s.block[:0]
 }
 
 func (s *scratch) flush() error {
@@ -68,7 +71,8 @@ func (s *scratch) flush() error {
 type list struct {
 	// The blocks from offset to end are not read yet.
 	offset, end int64
-	// key and record are those of the current record. record and rest, which follows it, are in block.
+	// key and record describe the current record, and rest is the unread remainder of block. Both
+	// record and rest point into block.
 	key                 Key
 	record, rest, block []byte
 }
@@ -80,7 +84,7 @@ func (l *list) compare(other *list) int {
 
 func (l *list) atEnd() bool { return len(l.rest) == 0 && l.offset == l.end }
 
-// next moves to the next record, which at first is the first one.
+// next advances to the next record. It must also be called to reach the first record.
 func (l *list) next(file *os.File) error {
 	if len(l.rest) == 0 {
 		if err := l.readBlock(file); err != nil {
@@ -89,7 +93,8 @@ func (l *list) next(file *os.File) error {
 	}
 	for i := range l.key {
 		number, n := binary.Uvarint(l.rest)
-		l.key[i], l.rest = number, l.rest[n:]
+		l.key[i] = number
+		l.rest = l.rest[n:]
 	}
 	l.record, l.rest = cutSized(l.rest)
 	return nil
@@ -100,15 +105,18 @@ func (l *list) readBlock(file *os.File) error {
 	if _, err := file.ReadAt(head[:], l.offset); err != nil {
 		return err
 	}
-	start, size := l.offset+blockHeadSize, int(binary.LittleEndian.Uint32(head[:]))
-	if l.offset = start + int64(size); size <= 0 || l.offset > l.end {
+	start := l.offset + blockHeadSize
+	size := int(binary.LittleEndian.Uint32(head[:]))
+	l.offset = start + int64(size)
+	if size <= 0 || l.offset > l.end {
 		return errDamaged
 	}
 	l.block = slices.Grow(l.block[:0], size)[:size]
 	if _, err := file.ReadAt(l.block, start); err != nil {
 		return err
 	}
-	if l.rest = l.block; crc32.ChecksumIEEE(l.block) != binary.LittleEndian.Uint32(head[4:]) {
+	l.rest = l.block
+	if crc32.ChecksumIEEE(l.block) != binary.LittleEndian.Uint32(head[4:]) {
 		return errDamaged
 	}
 	return nil

@@ -12,8 +12,8 @@ import (
 // drive matches the start of an absolute path of Windows. The slash in front is often left out.
 var drive = regexp.MustCompile(`^/?[A-Za-z]:[/\\]`)
 
-// Path returns the path in a URL such as file:///data/x or, on Windows, file:///C:/x. The characters
-// ? and # belong to the path.
+// Path returns the path in a URL such as file:///data/x or, on Windows, file:///C:/x. The
+// characters ? and # belong to the path.
 func Path(address string) (string, error) { return pathOn(runtime.GOOS, address) }
 
 func pathOn(system, address string) (string, error) {

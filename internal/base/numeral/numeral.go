@@ -11,7 +11,8 @@ import (
 
 // Group inserts commas between the thousands of a decimal number.
 func Group(s string) string {
-	start, end := len(s)-len(strings.TrimPrefix(s, "-")), strings.Index(s+".", ".")
+	start := len(s) - len(strings.TrimPrefix(s, "-"))
+	end := strings.Index(s+".", ".")
 	for i := end - 3; i > start; i -= 3 {
 		s = s[:i] + "," + s[i:]
 	}

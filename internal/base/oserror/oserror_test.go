@@ -20,14 +20,14 @@ func TestWritingToAnUnreadPipe(t *testing.T) {
 	defer w.Close()
 	_ = r.Close()
 	if _, err := w.WriteString("x"); !IsBrokenPipe(err) || IsDiskFull(err) {
-		t.Error(err)
+		t.Errorf("got error %v, want a broken pipe", err)
 	}
 }
 
 func TestNumbersOfWindowsCountOnlyThere(t *testing.T) {
 	err := errors.Join(syscall.EIO, &fs.PathError{Op: "write", Err: syscall.Errno(diskFull)})
 	if got := IsDiskFull(err); got != (runtime.GOOS == "windows") {
-		t.Errorf("IsDiskFull is %v for %v", got, err)
+		t.Errorf("IsDiskFull is %v for %v, want true only on Windows", got, err)
 	}
 }
 

@@ -35,12 +35,13 @@ func (s Stage) String() string {
 // Unlimited is the number of cores on which a run takes as long as its critical path.
 const Unlimited = math.MaxInt32
 
-// Ledger takes the times of a run that does one thing at a time. All work counts as serial, except
-// the tasks of a Team and the time slices of a window. It is not safe for concurrent use.
+// Ledger times a run that does one thing at a time, and estimates its time on more cores. All work
+// counts as serial, except the tasks of a Team and the time slices of a window. A Ledger is not
+// safe for concurrent use.
 type Ledger struct {
-	// estimates begins with that for one core, and ends with that for Unlimited.
+	// estimates is ordered by the number of cores, from 1 to Unlimited.
 	estimates []Estimate
-	// timelines holds one for each estimate.
+	// timelines holds a timeline for each estimate.
 	timelines []timeline
 	// neighbours is the argument of SetNeighbours.
 	neighbours [][]int
@@ -49,7 +50,7 @@ type Ledger struct {
 	since time.Time
 	// yielded is when endTask last yielded.
 	yielded time.Time
-	// slices holds, by region, the time of its slices in the current window.
+	// slices holds the total time of each region's time slices in the current window.
 	slices []time.Duration
 	// locked is the time of the stage Scheduler in the current window.
 	locked time.Duration
@@ -120,8 +121,9 @@ func (l *Ledger) lap() time.Duration {
 	return took
 }
 
-// endTask is lap for a task. It also yields the processor before the runtime would take it away, so
-// that the runtime's work and the garbage collector's do not lengthen a later task.
+// endTask is like lap, for the end of a task. It also yields the processor before the runtime would
+// preempt the goroutine, so that the work of the runtime and of the garbage collector is not
+// counted towards a later task.
 func (l *Ledger) endTask() time.Duration {
 	const yieldEvery = 5 * time.Millisecond
 	took := l.lap()
@@ -157,8 +159,8 @@ func (l *Ledger) timeEach(n int, task func(i int)) {
 	l.lap() // the ledger's own work does not count
 }
 
-// EndSlice books the time since the stage Events was entered as a time slice of a region, and enters
-// the stage Scheduler. The ledger may be nil.
+// EndSlice books the time since the stage Events was entered as a time slice of a region, and
+// enters the stage Scheduler. The ledger may be nil.
 func (l *Ledger) EndSlice(region int) {
 	if l == nil {
 		return
@@ -170,11 +172,12 @@ func (l *Ledger) EndSlice(region int) {
 	l.stage = Scheduler
 }
 
-// SetNeighbours lists, by region, the regions that it must wait for after each window. At first, and
-// with nil, those are all. It must follow EndWindow, with no time slice in between.
+// SetNeighbours sets which regions each region must wait for after a window. The default, nil,
+// means all regions. SetNeighbours must follow EndWindow, with no time slice in between.
 func (l *Ledger) SetNeighbours(neighbours [][]int) { l.neighbours = neighbours }
 
-// EndWindow is NextWindow where all regions wait for each other, as at a cut. The ledger may be nil.
+// EndWindow is like NextWindow, but makes all regions wait for each other, as at a cut. The ledger
+// may be nil.
 func (l *Ledger) EndWindow() {
 	if l == nil {
 		return
@@ -206,7 +209,8 @@ func (l *Ledger) Close(garbage time.Duration) []Estimate {
 	l.EndWindow()
 	work := l.estimates[0].Times
 	for i := range l.estimates {
-		times, cores := &l.estimates[i].Times, time.Duration(l.estimates[i].Cores)
+		times := &l.estimates[i].Times
+		cores := time.Duration(l.estimates[i].Cores)
 		times[Garbage] = garbage / cores
 		// Observations are delivered while events run. Unless that takes longer than the events, it
 		// costs only its share of the cores.

@@ -45,7 +45,7 @@ func TestEachEndsAsItsTaskDoes(t *testing.T) {
 						abort()
 					}
 				})
-				t.Error("Each has returned")
+				t.Error("Each returned, want it to end as its task did")
 			})
 			caller.Wait()
 		}

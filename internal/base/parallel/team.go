@@ -12,7 +12,7 @@ import (
 type Team struct {
 	// Workers is the largest number of tasks that run at once.
 	Workers int
-	// Ledger, if not nil, has the tasks run in turn and takes their times.
+	// Ledger, if not nil, makes the tasks run one at a time, and times them.
 	Ledger *Ledger
 }
 
@@ -24,7 +24,7 @@ func (t Team) Size() int {
 	return max(t.Workers, 1)
 }
 
-// Each calls task for 0 to n-1, and returns when all calls have. If a task panics or exits its
+// Each calls task for 0 to n-1, and waits for all calls to return. If a task panics or exits its
 // goroutine, so does Each.
 func (t Team) Each(n int, task func(i int)) {
 	switch {
@@ -39,12 +39,12 @@ func (t Team) Each(n int, task func(i int)) {
 	}
 }
 
-// Do is Each for a list of tasks.
+// Do is like Each for a list of tasks.
 func (t Team) Do(tasks ...func()) {
 	t.Each(len(tasks), func(i int) { tasks[i]() })
 }
 
-// Ranges divides 0 to n-1 into ranges of at most size, and is Each for those.
+// Ranges divides 0 to n-1 into ranges of at most size, and calls task for each range, like Each.
 func (t Team) Ranges(n, size int, task func(from, to int)) {
 	t.Each((n+size-1)/size, func(i int) { task(i*size, min((i+1)*size, n)) })
 }

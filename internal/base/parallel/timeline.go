@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Lag is the number of windows by which a region may be ahead of those that are not its neighbours.
+// Lag is the number of windows by which a region may be ahead of regions other than its neighbours.
 const Lag = 4
 
 // timeline places time slices on a number of cores. A region starts its slices of a window once a
@@ -15,7 +15,7 @@ const Lag = 4
 type timeline struct {
 	cores int
 	free  freeCores
-	// ended holds, by region, the end of its last time slice.
+	// ended holds the end of each region's last time slice.
 	ended []time.Duration
 	// windows holds the times at which all regions had ended the last windows, the latest first.
 	windows [Lag]time.Duration
@@ -27,8 +27,8 @@ type readyRegion struct {
 	since  time.Duration
 }
 
-// place adds the time slices of a window, by region, and returns by how much they extend the
-// timeline. If neighbours is nil, all regions are neighbours.
+// place adds a window, in which work holds the time of each region, and returns how much longer the
+// timeline has become. If neighbours is nil, all regions are neighbours.
 func (t *timeline) place(work []time.Duration, neighbours [][]int) time.Duration {
 	for len(t.ended) < len(work) {
 		t.ended = append(t.ended, 0)
@@ -42,7 +42,9 @@ func (t *timeline) place(work []time.Duration, neighbours [][]int) time.Duration
 			t.ready = append(t.ready, readyRegion{region, t.readyAt(region, neighbours)})
 		}
 	}
-	slices.SortStableFunc(t.ready, func(a, b readyRegion) int { return cmp.Compare(a.since, b.since) })
+	slices.SortStableFunc(t.ready, func(a, b readyRegion) int {
+		return cmp.Compare(a.since, b.since)
+	})
 	before := t.windows[0]
 	copy(t.windows[1:], t.windows[:])
 	for _, r := range t.ready {

@@ -68,7 +68,10 @@ func Distance(a, b []rune) int {
 				row[j] = min(row[j], before[j-2]+1)
 			}
 		}
-		before, last, row = last, row, before
+		spare := before
+		before = last
+		last = row
+		row = spare
 	}
 	return last[len(b)]
 }

@@ -128,8 +128,8 @@ func named() []Quantity {
 	}
 }
 
-// ofScripts lists the quantities that only scripts compute with. To params, tables and models, each
-// of these units is one of its own, which is never converted.
+// ofScripts lists the quantities that only scripts compute with. Params, tables and models treat
+// their units as custom units, which are never converted.
 func ofScripts() []Quantity {
 	return []Quantity{
 		{"ratio in decibels", Dim{DB: 1}, "dB", "3 dB", []Unit{{"dB", "1"}, {"dBi", "1"}}},
@@ -186,7 +186,7 @@ func Meant(text string) string {
 	return spelling.Nearest(text, names)
 }
 
-// InDecibels reports whether d is that of a ratio in decibels or of a level.
+// InDecibels reports whether d is a ratio in decibels or a level.
 func (d Dim) InDecibels() bool { return d == Dim{DB: 1} || d.Level != 0 }
 
 func find(name string) (*big.Rat, Dim, bool) {

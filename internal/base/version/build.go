@@ -21,8 +21,8 @@ var running = findRunning()
 // Build returns a hash of the running executable, or "" if it cannot be read.
 func Build() string { return running.build() }
 
-// Command returns a command that starts the running executable again. Where the system can start
-// it only by its path, and that has another build by now, Command returns an error.
+// Command returns a command that starts the running executable again. It returns an error if the
+// system can start a program only by its path, and another build has replaced the file.
 func Command(args ...string) (*exec.Cmd, error) { return running.command(args) }
 
 // RestoreName gives a process that Command has started the name of its program. Linux would
@@ -61,7 +61,8 @@ func newExecutable(name, path string) *executable {
 		if !e.isReplaced() {
 			return hash
 		}
-		// The content is gone, but this program must not pass for its successor.
+		// The original file is gone. Hash its size and time instead, so that this program is not
+		// mistaken for the new build.
 		stamp := fmt.Sprint(e.atStart.Size(), e.atStart.ModTime().UnixNano())
 		return fmt.Sprintf("%016x", xxhash.Sum64String(stamp))
 	})

@@ -28,7 +28,9 @@ func TestReplacedExecutableIsNotStartedByItsPath(t *testing.T) {
 	install("second")
 	for _, e := range []*executable{hashed, unhashed} {
 		if _, err := e.command(nil); err == nil || e.build() == hashFile(path) {
-			t.Errorf("after another build: error %v, build %s, at first %s", err, e.build(), first)
+			t.Errorf("after another build: got error %v and build %s (at first %s), "+
+				"want an error and not the new file's hash",
+				err, e.build(), first)
 		}
 	}
 }
@@ -42,7 +44,7 @@ func TestOnlySimnodeFromAnUnmodifiedCommitHasACommit(t *testing.T) {
 	} {
 		settings := []debug.BuildSetting{{Key: "vcs.revision", Value: "abc"}, {Key: "vcs.modified", Value: c.modified}}
 		if got := commitOf(&debug.BuildInfo{Path: c.path, Settings: settings}); got != c.want {
-			t.Errorf("%+v: %q", c, got)
+			t.Errorf("%+v: got %q, want %q", c, got, c.want)
 		}
 	}
 }

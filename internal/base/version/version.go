@@ -23,8 +23,9 @@ func Program() string {
 	return cmp.Or(info.Path, "simnode") + " " + describe(info)
 }
 
-// Commit returns the commit that holds all of this program's models, or "" if none is known to. Only
-// simnode's own program has one: a user's may take its models from outside its repository.
+// Commit returns the commit that holds all of this program's models, or "" if it is unknown. It is
+// known only for simnode's own program, since a user's program may take models from outside its
+// repository.
 func Commit() string { return commit() }
 
 var commit = sync.OnceValue(func() string { return commitOf(buildInfo()) })

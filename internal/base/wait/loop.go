@@ -25,11 +25,16 @@ func Start(s Schedule, attempt func(previous error) error) *Loop {
 	l.done = Go(func() {
 		var err error
 		var retry <-chan time.Time
-		for tick, delay := time.Tick(s.Period), s.Backoff; l.awaitTurn(tick, retry); {
-			if err = attempt(err); err == nil || s.Backoff == 0 {
-				retry, delay = nil, s.Backoff
+		tick := time.Tick(s.Period)
+		delay := s.Backoff
+		for l.awaitTurn(tick, retry) {
+			err = attempt(err)
+			if err == nil || s.Backoff == 0 {
+				retry = nil
+				delay = s.Backoff
 			} else {
-				retry, delay = time.After(delay), min(2*delay, s.MaxBackoff)
+				retry = time.After(delay)
+				delay = min(2*delay, s.MaxBackoff)
 			}
 		}
 	})
@@ -57,11 +62,12 @@ func (l *Loop) awaitTurn(tick, retry <-chan time.Time) bool {
 // Wake asks for an attempt: at once, or after the running one. Several such requests count as one.
 func (l *Loop) Wake() { Signal(l.wake) }
 
-// Woken lets a running attempt take a request of Wake, which then causes no further attempt.
+// Woken returns the channel on which Wake signals. A running attempt can receive from it to handle
+// a request itself, in place of a further attempt.
 func (l *Loop) Woken() <-chan struct{} { return l.wake }
 
-// Stop ends the loop after the running attempt, and after one that Wake has asked for. It returns a
-// channel that is closed then. Stop must be called exactly once.
+// Stop ends the loop after the running attempt and any attempt that Wake has requested. The
+// returned channel is closed when the loop has ended. Stop must be called exactly once.
 func (l *Loop) Stop() (done <-chan struct{}) {
 	close(l.stop)
 	return l.done

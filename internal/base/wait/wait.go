@@ -33,8 +33,8 @@ func Sleep(ctx context.Context, d time.Duration) error {
 	return ctx.Err()
 }
 
-// Poll is for a range loop that sleeps for pause between its rounds. The first round always runs,
-// and at once. The loop ends by itself only when ctx is done.
+// Poll returns an iterator for a range loop that sleeps for pause between iterations. The first
+// iteration always runs, without a delay. The iterator ends when ctx is done.
 func Poll(ctx context.Context, pause time.Duration) func(round func() bool) {
 	return func(round func() bool) {
 		for round() && Sleep(ctx, pause) == nil {
@@ -57,14 +57,20 @@ func Go(f func()) (done <-chan struct{}) {
 func Beside(ctx context.Context, f func(context.Context)) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	done := Go(func() { f(ctx) })
-	return func() { cancel(); <-done }
+	return func() {
+		cancel()
+		<-done
+	}
 }
 
 // Either returns a child of ctx that is also cancelled when other is done.
 func Either(ctx, other context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	stop := context.AfterFunc(other, cancel)
-	return ctx, func() { stop(); cancel() }
+	return ctx, func() {
+		stop()
+		cancel()
+	}
 }
 
 // Send waits until c takes v. It reports false if ctx is done first.

@@ -39,7 +39,8 @@ func TestAWaitEndsWithWhateverComesFirst(t *testing.T) {
 				done = Within(ctx, c.limit, work)
 			}
 			if took := time.Since(began); done != c.done || IsClosed(work) != c.done || took != c.want {
-				t.Errorf("%+v: done %t after %v", c, done, took)
+				t.Errorf("%+v: got done = %t after %v, want %t after %v",
+					c, done, took, c.done, c.want)
 			}
 			<-work
 		})
@@ -59,7 +60,8 @@ func TestSleepAndPollEndWithTheirContext(t *testing.T) {
 			}
 		}
 		if err := Sleep(ctx, second); !errors.Is(err, context.DeadlineExceeded) || time.Since(began) != 6*second {
-			t.Errorf("%v after %v", err, time.Since(began))
+			t.Errorf("got error %v after %v, want an exceeded deadline after 6s",
+				err, time.Since(began))
 		}
 		if want := []time.Duration{1, 3, 5, 6}; !slices.Equal(rounds, want) {
 			t.Errorf("rounds at %d, want %d", rounds, want)

@@ -20,8 +20,8 @@ type Counts struct {
 	Stale     int64 `json:"stale"`
 	Unmatched int64 `json:"unmatched"`
 	OverLimit int64 `json:"over_limit"`
-	// Entities counts those that have come, TimedOut those of them that fell silent, and Destroyed
-	// those that were left out of the run as destroyed.
+	// Entities counts the entities received. Of these, TimedOut have fallen silent, and Destroyed
+	// were left out of the run because they are destroyed.
 	Entities  int64 `json:"entities"`
 	TimedOut  int64 `json:"timed_out"`
 	Destroyed int64 `json:"destroyed"`

@@ -104,7 +104,7 @@ func (f frame) fromWorld(p sim.Vec) sim.Vec {
 	return minus(geodetic(p), sim.Vec{Z: f.geoid})
 }
 
-// ahead returns the earth-centred position to which the run takes an entity in some time.
+// ahead returns the earth-centred position that an entity will have in the run after d.
 func (f frame) ahead(s exchange.State, d sim.Duration) sim.Vec {
 	return f.toWorld(s.After(d, f.origin == nil))
 }

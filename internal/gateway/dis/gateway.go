@@ -185,8 +185,8 @@ func (p *player) play(ctx context.Context, now scene) error {
 		p.scenes <- now
 		p.receiver.compare(now)
 		for _, in := range p.receiver.step(now.moment) {
-			// A sensor that scans in the instant of a correction sees the reckoner halt, a
-			// lookahead behind. Scans fall on round times, and so reports must not.
+			// A sensor that scans at the instant of a correction would see the reckoner halted, one
+			// lookahead behind. Scans fall on round times, so offset the report by one tick.
 			in.Time = new(min(now.time+1, c.Description.End-1))
 			c.Send(in)
 		}

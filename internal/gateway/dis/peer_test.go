@@ -65,7 +65,7 @@ func (d drawnExercise) play(t *testing.T) (p playedExercise) {
 	must(t, err)
 	sending.Wait()
 	if x.wait(t); x.counts.Used+x.counts.Unknown != x.counts.Received || x.counts.Refused != 0 {
-		t.Errorf("with %s: %v", d.Options, x.counts)
+		t.Errorf("with %s: got counts %v, want every PDU used or unknown", d.Options, x.counts)
 	}
 	for _, out := range w.written {
 		p.Sent = append(p.Sent, datagram{out.at.Sub(began).Seconds(), hex.EncodeToString(out.data)})
@@ -105,6 +105,6 @@ func TestPeerOpenDISAndTheRunAgreeOnWhereEntitiesAre(t *testing.T) {
 		t.Error("nothing was compared")
 	}
 	for _, fault := range verdict.Faults[:min(len(verdict.Faults), 30)] {
-		t.Error(fault)
+		t.Errorf("the peer disagrees: %v", fault)
 	}
 }

@@ -27,7 +27,7 @@ const (
 	// A report reaches its entity a lookahead later. usualDelay is the default of platforms, and
 	// after longestDelay the run is taken to have followed the report.
 	usualDelay, longestDelay = 100 * sim.Millisecond, sim.Second
-	// maxUnknown is how many unknown types and versions of PDUs are named.
+	// maxUnknown limits the messages about unknown types and versions of PDUs.
 	maxUnknown = 10
 )
 
@@ -39,8 +39,8 @@ type track struct {
 	last    entityState
 	heard   time.Time
 	stands  bool
-	// told is the last report, and before the one before. held is what the run believes: the last
-	// report, or what the run has been seen to make of it.
+	// told is the last report, and before is the report that preceded it. held is what the run
+	// believes: the last report, or the state that was since read back from the run.
 	told, before, held belief
 	refused            time.Time
 	// kept is when the run was last seen to keep up, and lag how many seconds it is behind.
@@ -179,8 +179,8 @@ func (r *receiver) timeoutOf(t *track) (time.Duration, string) {
 	return r.timeout, "timeout"
 }
 
-// compare notes where the run has the entities, since a model may reckon in its own way. It also
-// finds those that the run has moved more slowly than it was told to.
+// compare records the positions of the entities in the run, since a model may do its own dead
+// reckoning. It also finds the entities that move more slowly in the run than reported.
 func (r *receiver) compare(now scene) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -279,7 +279,8 @@ func (r *receiver) tell(inputs []participant.Input, t *track, now moment) []part
 		if t.before, t.told, t.held, t.lag = t.told, b, b, 0; t.before.inlet == nil {
 			t.kept = now.time
 		}
-		// A reckoner takes the course from where the report reaches it, which counts near a pole.
+		// A reckoner applies the course at the position where the report reaches it, which matters
+		// near a pole.
 		t.held.time, t.held.Position = b.time.Add(usualDelay), b.After(usualDelay, r.origin == nil)
 		inputs = append(inputs, b.inlet.Report(t.key, b.State))
 	}

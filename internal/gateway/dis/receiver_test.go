@@ -91,7 +91,7 @@ func TestEachPDUIsCountedForWhatItIs(t *testing.T) {
 		b := newBench(m)
 		b.hear(c.data, peer(1), b.now.wall)
 		if b.counts.Received, b.counts.Entities = 0, 0; b.counts != c.want {
-			t.Errorf("%s: %v", name, b.counts)
+			t.Errorf("%s: got counts %v, want %v", name, b.counts, c.want)
 		}
 	}
 }
@@ -119,7 +119,7 @@ func TestOnlyNewsOfAnEntityBecomesAnInput(t *testing.T) {
 	b.expect(t, 12*time.Second, "+ship")
 	b.expect(t, time.Second, "-ship")
 	if b.after(time.Second); len(b.tracks)+len(b.quotas) != 0 {
-		t.Errorf("%d tracks and %d quotas are left", len(b.tracks), len(b.quotas))
+		t.Errorf("%d tracks and %d quotas are left, want none", len(b.tracks), len(b.quotas))
 	}
 }
 
@@ -139,7 +139,7 @@ func TestAnUpdateMovesAnEntityAndKeepsIt(t *testing.T) {
 	v := b.expect(t, 0, "+aircraft")[0].Values
 	expectNear(t, "the entity", sim.Vec{X: v["at.lon"].(float64), Y: v["at.lat"].(float64), Z: v["at.alt"].(float64)}, sim.Vec{X: -122, Y: 36, Z: 500}, 1e-6)
 	if b.after(10 * time.Second); v["side"] != "red" || b.counts.TimedOut != 0 {
-		t.Errorf("its side is %v: %v", v["side"], b.counts)
+		t.Errorf("got side %v and counts %v, want red and no timeout", v["side"], b.counts)
 	}
 }
 
@@ -175,7 +175,7 @@ func TestADestroyedEntityLeavesTheRunUnlessItIsKept(t *testing.T) {
 			b.expect(t, 0, want[i])
 		}
 		if b.after(time.Hour); options == "" && (b.counts.Destroyed != 2 || b.counts.TimedOut != 0 || len(b.tracks) != 0) {
-			t.Errorf("the counts are %v", b.counts)
+			t.Errorf("the counts are %v, want 2 destroyed, no timeout and no track left", b.counts)
 		}
 	}
 }
@@ -200,7 +200,7 @@ func TestTheGeoidCountsInBothDirections(t *testing.T) {
 	ship.Location = centred(sea.Plus(sim.Vec{Z: -34}))
 	b.send(1, ship)
 	if height := b.expect(t, 0, "+aircraft")[0].Values["at.alt"].(float64); math.Abs(height) > 1e-6 {
-		t.Errorf("the ship is received at %g m", height)
+		t.Errorf("the ship is received at %g m, want 0 m", height)
 	}
 	sent := newSender(m, nil).update(scene{b.now, []exchange.Entity{{ID: 1, State: exchange.State{Position: sea}}}})
 	expectNear(t, "the ship that is sent", sent[0].Location, ship.Location, 1e-6)
@@ -216,7 +216,9 @@ func TestEachUnknownTypeIsNamedUpToALimit(t *testing.T) {
 		r.hear([]byte{7, 1, 2 + i/2, 2, 0, 0, 0, 0, 0, 12, 0, 0}, peer(1), time.Time{})
 	}
 	if len(said) != maxUnknown || !strings.Contains(said[1], "type 3") || r.counts.Unknown != 40 {
-		t.Errorf("%v: %q", r.counts, said)
+		t.Errorf("got counts %v and messages %q, "+
+			"want 40 unknown and %d messages, the second on type 3",
+			r.counts, said, maxUnknown)
 	}
 }
 
@@ -233,13 +235,15 @@ func TestAFlooderHoldsUpNoOtherSender(t *testing.T) {
 	}
 	// The flooder has its burst and a second of its rate, each time for another entity.
 	if reported[calm.ID.key()] != 11 || len(reported) != 1101 || b.counts.Inputs != 1111 || b.counts.OverLimit != 110 {
-		t.Errorf("%d reports of the calm entity, and %d entities: %v", reported[calm.ID.key()], len(reported), b.counts)
+		t.Errorf("got %d reports of the calm entity, %d entities and counts %v, "+
+			"want 11, 1101, and 1111 inputs with 110 over the limit",
+			reported[calm.ID.key()], len(reported), b.counts)
 	}
 	for n := range uint16(5 * maxOfSender) {
 		b.send(3+n, bandit(n))
 	}
 	if len(b.tracks) != 4*maxOfSender {
-		t.Errorf("a host with many ports has %d entities", len(b.tracks))
+		t.Errorf("a host with many ports has %d entities, want %d", len(b.tracks), 4*maxOfSender)
 	}
 }
 
@@ -247,7 +251,7 @@ func TestSidesGetForcesByOptionNameAndOrder(t *testing.T) {
 	m := &mapping{forceOf: map[string]uint8{"navy": 1, "army": 1}}
 	m.chooseForces([]string{"pirates", "red", "navy", "army", "blue"})
 	if want := (map[string]uint8{"navy": 1, "army": 1, "red": 2, "pirates": 3, "blue": 4}); !maps.Equal(m.forceOf, want) || m.sideOf[1] != "navy" {
-		t.Errorf("the forces are %v", m.forceOf)
+		t.Errorf("the forces are %v, want %v, with navy as the side of force 1", m.forceOf, want)
 	}
 }
 
@@ -261,7 +265,8 @@ func TestEntityNumbersAreUniqueAndLimited(t *testing.T) {
 		numbers[pdu.ID.Number] = true
 	}
 	if len(numbers) != maxSent || numbers[0] || numbers[maxSent+1] || said != 1 {
-		t.Errorf("%d numbers, %d messages", len(numbers), said)
+		t.Errorf("got %d numbers and %d messages, want the numbers 1 to %d and 1 message",
+			len(numbers), said, maxSent)
 	}
 }
 
@@ -278,7 +283,7 @@ func FuzzDatagram(f *testing.F) {
 		for _, in := range append(b.after(0), b.after(10*time.Second)...) {
 			for name, value := range in.Values {
 				if x, _ := value.(float64); math.IsNaN(x) || math.IsInf(x, 0) {
-					t.Errorf("%s is %g", name, x)
+					t.Errorf("%s is %g, want a finite number", name, x)
 				}
 			}
 		}

@@ -119,7 +119,8 @@ func (s *sender) describe(g *ghost, e *exchange.Entity, now moment) entityState 
 	return next
 }
 
-// isDue also looks at the next step, since no PDU can be sent before that.
+// isDue reports whether an entity needs a PDU. It looks ahead to the next step, which is the next
+// chance to send one.
 func (s *sender) isDue(g *ghost, e *exchange.Entity, next *entityState, now moment) bool {
 	last, age := &g.last, now.wall.Sub(g.sent)
 	if g.sent.IsZero() || age >= s.heartbeat || next.Force != last.Force || next.Appearance != last.Appearance {

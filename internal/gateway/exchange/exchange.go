@@ -87,8 +87,8 @@ type Reader struct {
 	earth bool
 	sides map[float64]string
 	names map[sim.EntityID]string
-	// side is the index of that attribute, which the strength follows. keys has the index of the
-	// key for kinds of inlets.
+	// side is the index of the attribute side, and the attribute strength comes next. keys holds
+	// the index of the attribute key for each inlet's kind.
 	side int
 	keys map[int]int
 }
@@ -116,8 +116,8 @@ func NewReader(d *participant.Description, attributes ...string) *Reader {
 	return r
 }
 
-// attribute returns the full name of a kind's attribute, or "". A part's attribute comes after a
-// variable of the same name, and counts.
+// attribute returns the full name of a kind's attribute, or "". If a variable and a part's
+// attribute have the same short name, the part's attribute wins.
 func attribute(k *participant.Kind, short string) string {
 	for _, name := range slices.Backward(k.Attributes) {
 		if strings.HasSuffix("."+strings.ToLower(name), "."+short) {

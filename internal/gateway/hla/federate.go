@@ -128,7 +128,7 @@ func (f *federate) stepLength() sim.Duration {
 // step runs the events before until. The grant shows that all messages for them have come.
 func (f *federate) step(until sim.Time) error {
 	from, stamp := f.run.Now(), f.clock.encode(until)
-	// The request lets others advance, who must have their answers by then.
+	// The request lets other federates advance, so answer their questions first.
 	if err := f.answer(); err != nil {
 		return err
 	}
@@ -163,8 +163,9 @@ func (f *federate) step(until sim.Time) error {
 	return f.link.err
 }
 
-// answer gives federates the objects that they have subscribed to or asked for, as those are
-// between two steps. A federate that waits for them may be holding the run.
+// answer sends federates the current state of the objects that they have subscribed to or asked
+// for. It runs between two steps, since a federate that waits for an answer may be holding up the
+// run.
 func (f *federate) answer() error {
 	if kinds, _ := f.link.box.wanted(f.model); !slices.Equal(kinds, f.objects.wanted) {
 		f.rows.wanted = nil
@@ -210,7 +211,8 @@ func (f *federate) awaitFederates() error {
 	})
 }
 
-// await answers whenever questioned is signalled, which may be nil.
+// await waits until enough returns true. Meanwhile it calls answer whenever questioned, which may
+// be nil, is signalled.
 func (f *federate) await(questioned <-chan struct{}, enough func(attendance) bool) error {
 	for f.ctx.Err() == nil && !enough(f.lobby.current()) {
 		select {

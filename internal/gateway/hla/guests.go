@@ -25,7 +25,7 @@ type guest struct {
 	state  exchange.State
 	since  sim.Time
 	isGone bool
-	// mark is a position that it had at the time marked, and covered its speed up to there.
+	// mark is the object's position at the time marked, and covered is its speed on the way there.
 	mark    sim.Vec
 	marked  sim.Time
 	covered float64
@@ -170,7 +170,7 @@ func (in inlet) noteSpeed(g *guest, onEarth bool) {
 	}
 }
 
-// nameTooFast tells, once for each class, of an object that the run cannot keep up with.
+// nameTooFast warns, once for each class, of an object that the run cannot keep up with.
 func (r *receiver) nameTooFast() error {
 	for _, class := range slices.Sorted(maps.Keys(r.inlets)) {
 		in := r.inlets[class]

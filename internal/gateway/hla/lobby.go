@@ -93,7 +93,7 @@ type visitor struct {
 	exception string
 	// modules holds those with which it would have created the federation.
 	modules []*fedpb.Module
-	// Another federate's call can end both, by resigning this one.
+	// These flags are atomic because another federate can clear them by resigning this federate.
 	isMember, isPreparing atomic.Bool
 }
 

@@ -47,8 +47,8 @@ type mailbox struct {
 	guests   map[uint32]*guest
 	// objects and interactions hold the classes that have subscribers.
 	objects, interactions map[uint32]bool
-	// asked holds the run's objects for whose whole state somebody waits at the next step, and
-	// unanswered those for which somebody may wait without advancing.
+	// asked holds the objects whose whole state must be sent at the next step. unanswered holds the
+	// objects that must be sent sooner, since a federate may wait for them without advancing.
 	asked, unanswered map[uint32]bool
 	// labels holds the synchronization points that the run has yet to achieve.
 	labels []string

@@ -13,7 +13,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// maxRead is how many attributes are read at once. A request takes 256, with those of exchange.
+// maxRead is how many attributes are read at once. A request can have 256, including the attributes
+// that package exchange adds.
 const maxRead = 190
 
 // maxReserved bounds the names that the run reserves, so that the RTI has room for those of others.
@@ -30,7 +31,8 @@ type objects struct {
 	axes       []axis
 	dimensions []uint32
 
-	// wanted holds the classes that are read, and attributes pendingAttribute and those of them all.
+	// wanted holds the classes that are read. attributes holds pendingAttribute and the attributes
+	// of all these classes.
 	wanted     []*class
 	attributes []string
 	reader     *exchange.Reader
@@ -54,7 +56,7 @@ type object struct {
 	cells          [2]uint32
 	// values holds the value of each attribute at the run's time.
 	values [][]byte
-	// sent holds those of the last step, and is nil if all are due.
+	// sent holds the values of the last step. It is nil if all values must be sent.
 	sent [][]byte
 	// round is the last in which its entity was there.
 	round int
@@ -84,8 +86,8 @@ func (s *objects) question(wanted []*class, at sim.Time) *node.ReadQuestion {
 	if !slices.Equal(wanted, s.wanted) {
 		s.want(wanted)
 	}
-	// Nothing is published before the events of time 0, and those cannot run while a federate may
-	// still send for that time. So the entities count as setup has left them.
+	// Nothing is published before the events of time 0, which cannot run while a federate may still
+	// send for that time. So at time 0, read the entities as setup has left them.
 	s.reader.Question.Shown = at > 0
 	return s.reader.Question
 }
@@ -156,7 +158,8 @@ func (s *objects) refresh(read *node.Readings) (list []*object, err error) {
 // update sends what has changed in a step or was asked for.
 func (s *objects) update(read *node.Readings, stamp *fedpb.Handle) error {
 	s.round++
-	// The regions move first: the RTI then asks for the objects that have come into somebody's.
+	// Move the regions first, so that the RTI asks for the objects that have entered a federate's
+	// region.
 	list, err := s.refresh(read)
 	asked := s.link.box.take(&s.link.box.asked)
 	for _, o := range list {
@@ -168,8 +171,9 @@ func (s *objects) update(read *node.Readings, stamp *fedpb.Handle) error {
 	return err
 }
 
-// answer sends the present values to those who have asked. The updates have no time, so that they
-// arrive without an advance. They are not counted, since their number depends on the wall clock.
+// answer sends the current values to the federates that have asked. The updates have no time stamp,
+// so they arrive without an advance. They are not counted, since their number depends on the wall
+// clock.
 func (s *objects) answer() {
 	unanswered := s.link.box.take(&s.link.box.unanswered)
 	if len(unanswered) == 0 {

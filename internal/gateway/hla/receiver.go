@@ -22,7 +22,7 @@ type receiver struct {
 	// inputs and inlets hold the classes that the run subscribes to, by their handles.
 	inputs map[uint32]*class
 	inlets map[uint32]inlet
-	// taken holds their full names, and that of the RTI's own interactions.
+	// taken holds the full names of the interaction classes that the run or the RTI handles.
 	taken []string
 	// held holds the messages that belong to a later step.
 	held []message

@@ -196,7 +196,10 @@ func (h helmert) between(from, to ellipsoid) step {
 			sin, cos := fp.Sincos(lat * degree)
 			n := from.a / math.Sqrt(from.w2(sin))
 			x, y, z := mul(n*cos, cosLon)+mul(before, h[0]), mul(n*cos, sinLon)+mul(before, h[1]), mul(n*from.w2(1), sin)+mul(before, h[2])
-			x, y, z = mul(k, x-mul(rz, y)+mul(ry, z))+mul(after, h[0]), mul(k, y+mul(rz, x)-mul(rx, z))+mul(after, h[1]), mul(k, z-mul(ry, x)+mul(rx, y))+mul(after, h[2])
+			shiftedX := mul(k, x-mul(rz, y)+mul(ry, z)) + mul(after, h[0])
+			shiftedY := mul(k, y+mul(rz, x)-mul(rx, z)) + mul(after, h[1])
+			z = mul(k, z-mul(ry, x)+mul(rx, y)) + mul(after, h[2])
+			x, y = shiftedX, shiftedY
 			// Bowring's formula
 			p, ratio, evolute := fp.Norm(x, y), math.Sqrt(to.w2(1)), to.a*to.e*to.e
 			sin, cos = fp.Sincos(fp.Atan2(z, p*ratio))

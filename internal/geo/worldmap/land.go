@@ -55,7 +55,8 @@ func drawAll(lines [][]int, draw func([]sim.Vec) string) string {
 	var b strings.Builder
 	for _, steps := range lines {
 		var places []sim.Vec
-		for i, x, y := 0, 0, 0; i+1 < len(steps); i += 2 {
+		x, y := 0, 0
+		for i := 0; i+1 < len(steps); i += 2 {
 			// The points at the pole are no coast: they close Antarctica on a flat map.
 			if x, y = x+steps[i], y+steps[i+1]; y > -8990 {
 				places = append(places, sim.Vec{X: float64(x) / 100, Y: float64(y) / 100})

@@ -1,4 +1,4 @@
-// Package feedstate reads and writes the file in which a feed or emitter notes how far it has come.
+// Package feedstate reads and writes the file in which a feed or emitter records its progress.
 package feedstate
 
 import (
@@ -26,7 +26,8 @@ func Read(path string, v any) error {
 		err = stored.Unseal(header, data, v)
 	}
 	if err != nil {
-		return fmt.Errorf("%s does not say how far the lines had come: %w: remove it, or name another with state=FILE", path, err)
+		return fmt.Errorf("the state file %s cannot be read: %w: remove it, or name another with state=FILE",
+			path, err)
 	}
 	return nil
 }

@@ -17,7 +17,7 @@ import (
 const (
 	MaxParticipants = 256
 	MaxName         = 64
-	// MaxChange bounds the inputs of one change, and MaxJournal those that a state takes.
+	// MaxChange limits the size of the inputs in one change, and MaxJournal their size in a state.
 	MaxChange  = 512 << 10
 	MaxJournal = 128 << 20
 )
@@ -304,8 +304,8 @@ func (s *State) Waiting(now sim.Time, ending bool) string {
 	return text
 }
 
-// Since returns the inputs that were accepted after the first n, which is 0 or includes
-// the forgotten ones.
+// Since returns the inputs that were accepted after the first n. Unless n is 0, it counts the
+// forgotten inputs too.
 func (s *State) Since(n int) (inputs []sim.Input) {
 	if s == nil {
 		return nil
@@ -340,8 +340,9 @@ func (s *State) Journal(table *sim.Journal) *sim.Journal {
 	return j
 }
 
-// Update brings a journal that an earlier state has made up to this one. Calls for one journal must
-// not be concurrent. A journal that has missed inputs which are forgotten stays as it is.
+// Update brings a journal that was made from an earlier state up to date. Calls for one journal
+// must not be concurrent. If the state has forgotten inputs that the journal lacks, the journal is
+// left unchanged.
 func (s *State) Update(j *sim.Journal) {
 	if s == nil || s.Forgotten.Before > max(j.Fence(), j.Forgotten().Before) {
 		return

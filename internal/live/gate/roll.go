@@ -9,9 +9,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A journal rolls over when a change makes the state forget the inputs before a checkpoint. Those
-// are a segment, which is a State without participants. Each state and segment names the segment
-// before it, so the earlier inputs can be followed back as far as they were stored.
+// A journal rolls over when a change makes the state forget the inputs before a checkpoint. The
+// forgotten inputs form a segment, which is a State without participants. Each state and segment
+// names the previous segment, so earlier inputs can be followed back as far as they were stored.
 
 // SizeBefore returns the size of the inputs for times before t.
 func (s *State) SizeBefore(t sim.Time) (size int) {
@@ -32,15 +32,21 @@ func (s *State) Segment(t sim.Time) *State {
 	return segment
 }
 
-// forget is Apply for a change with Forget.
+// forget applies a change whose Forget field is set.
 func (s *State) forget(c Change) (*State, error) {
 	switch {
 	case s == nil || c.Forget > s.Fence():
-		return s, fmt.Errorf("the journal cannot roll over at %v, which the participants have not let pass", c.Forget)
+		return s, fmt.Errorf("the journal cannot roll over at %v, which the participants have not let pass",
+			c.Forget)
 	case c.Forget <= s.Forgotten.Before:
 		return s, nil
 	}
-	gone := sim.ForgottenInputs{Before: c.Forget, Count: s.Forgotten.Count, Next: map[string]uint64{}, Segment: c.Segment}
+	gone := sim.ForgottenInputs{
+		Before:  c.Forget,
+		Count:   s.Forgotten.Count,
+		Next:    map[string]uint64{},
+		Segment: c.Segment,
+	}
 	maps.Copy(gone.Next, s.Forgotten.Next)
 	var rest []sim.Input
 	for _, in := range s.Since(0) {
@@ -56,7 +62,7 @@ func (s *State) forget(c Change) (*State, error) {
 	return next, nil
 }
 
-// Restored is New for a checkpoint of a run whose journal may have rolled over.
+// Restored is like New, for a checkpoint of a run whose journal may have rolled over.
 func Restored(terms []Terms, at sim.Time, sent []sim.Input, gone sim.ForgottenInputs) *State {
 	s := New(terms, at, sent)
 	if s == nil {
@@ -70,8 +76,8 @@ func Restored(terms []Terms, at sim.Time, sent []sim.Input, gone sim.ForgottenIn
 	return s
 }
 
-// Recall returns a state that also has the inputs from t on which s has forgotten. read returns the
-// segment of a name. No journal may follow s, since the inputs get other places.
+// Recall returns a state that also holds the forgotten inputs from t on. It calls read to get a
+// segment by name. The inputs get new indices, so no journal may be following s.
 func (s *State) Recall(t sim.Time, read func(name string) (*State, error)) (*State, error) {
 	gone := s.Forgotten
 	if gone.Before <= t {
@@ -89,10 +95,13 @@ func (s *State) Recall(t sim.Time, read func(name string) (*State, error)) (*Sta
 		if segment.Forgotten.Before >= gone.Before {
 			return s, fmt.Errorf("the inputs before %v are damaged", gone.Before)
 		}
-		inputs, gone = append(inputs, segment.Since(0)...), segment.Forgotten
+		inputs = append(inputs, segment.Since(0)...)
+		gone = segment.Forgotten
 	}
-	// Those of one participant must be in the order in which it has sent them.
-	slices.SortStableFunc(inputs, func(a, b sim.Input) int { return cmp.Compare(a.Sequence, b.Sequence) })
+	// Each participant's inputs must be in the order in which they were sent.
+	slices.SortStableFunc(inputs, func(a, b sim.Input) int {
+		return cmp.Compare(a.Sequence, b.Sequence)
+	})
 	whole := &State{Participants: s.Participants, Forgotten: gone}
 	whole.add(inputs)
 	return whole, nil

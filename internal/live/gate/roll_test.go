@@ -53,13 +53,13 @@ func TestRolledStateKeepsTheLaterInputsAndRecallsTheOthers(t *testing.T) {
 			}
 			for i, p := range Restored(terms, from, rolled.Since(0), rolled.Forgotten).Participants {
 				if p.Next != whole.Participants[i].Next {
-					t.Fatalf("%+v is restored as %+v", whole.Participants[i], p)
+					t.Fatalf("%+v is restored as %+v, want the same Next", whole.Participants[i], p)
 				}
 			}
 		}
 		recalled, err := rolled.Recall(0, func(name string) (*State, error) { return segments[name], nil })
 		if err != nil || recalled.Size != whole.Size || !reflect.DeepEqual(recalled.Participants, whole.Participants) {
-			t.Fatalf("%+v, %v", recalled, err)
+			t.Fatalf("got %+v and error %v, want %+v", recalled, err, whole)
 		}
 		same("the recalled state", recalled.Journal(nil), 0)
 		if _, err := rolled.Apply(Change{Forget: rolled.Fence() + 1}); err == nil {

@@ -224,8 +224,9 @@ func (k *Keeper) accept(ctx context.Context, c *caller, q *participant.Request, 
 	return k.run.Commit(ctx, change)
 }
 
-// kindsOf tells the kinds of those receivers that exist. Before it takes one for missing, it lets
-// the run catch up with what participants have seen, which a resume or recovery undoes.
+// kindsOf returns a function that looks up the kind of each input's receiver. Before it treats a
+// receiver as missing, it lets the run catch up with what participants have seen, since a resume or
+// recovery sets the run back.
 func (k *Keeper) kindsOf(ctx context.Context, inputs []sim.Input) (func(sim.EntityID) (uint16, bool), error) {
 	var ids []sim.EntityID
 	for _, in := range inputs {

@@ -47,7 +47,7 @@ func TestBadRequestsChangeNothing(t *testing.T) {
 	}
 	k, _ := newKeeper(t)
 	if _, err := k.Exchange(t.Context(), request{Participant: "pilot"}); err == nil || !strings.Contains(err.Error(), "--participant") {
-		t.Errorf("without participants: %v", err)
+		t.Errorf("without participants: got error %v, want a hint at --participant", err)
 	}
 }
 
@@ -59,7 +59,8 @@ func TestBadInputsAreRefusedOneByOneAndUseUpTheirNumbers(t *testing.T) {
 		push("cart", 3*second, 101), push("cart", 3*second, 6), push("cart", end, 7),
 	}})
 	if got := run.journal(); got != "2@2s=2 6@3s=6" || r.Next != 8 || !slices.Equal(refused(r), []uint64{1, 3, 4, 5, 7}) {
-		t.Fatalf("journal %s, next %d, refusals %v", got, r.Next, r.Refused)
+		t.Fatalf("got journal %s, next %d and refusals %v, want 2@2s=2 6@3s=6, 8 and [1 3 4 5 7]",
+			got, r.Next, r.Refused)
 	}
 	for i, want := range []string{"kind wall do not take it", "in the past", "unknown entity", "too large", "not before the end"} {
 		if !strings.Contains(r.Refused[i].Reason, want) {
@@ -108,12 +109,12 @@ func TestConcurrentRepeatsAreCommittedOnce(t *testing.T) {
 		calls.Go(func() {
 			r, err := k.Exchange(t.Context(), request{Participant: "pilot", Sequence: 1, Inputs: inputs{push("cart", 0, 5)}, Until: second})
 			if err != nil || len(r.Refused) > 0 {
-				t.Errorf("%+v, %v", r, err)
+				t.Errorf("got reply %+v and error %v, want no refusal", r, err)
 			}
 		})
 	}
 	if calls.Wait(); run.commits != 1 || run.journal() != "1@0s=5" {
-		t.Errorf("%d commits, journal %s", run.commits, run.journal())
+		t.Errorf("got %d commits and journal %s, want 1 and 1@0s=5", run.commits, run.journal())
 	}
 }
 
@@ -122,11 +123,11 @@ func TestFailedCommitIsReportedAndCanBeRepeated(t *testing.T) {
 	run.broken = errors.New("the disk is full")
 	q := request{Participant: "pilot", Sequence: 1, Inputs: inputs{push("cart", 0, 5)}}
 	if _, err := k.Exchange(t.Context(), q); !errors.Is(err, run.broken) {
-		t.Fatalf("got %v", err)
+		t.Fatalf("got %v, want %v", err, run.broken)
 	}
 	run.broken = nil
 	if r := exchange(t, k, q); len(r.Refused) > 0 || run.journal() != "1@0s=5" {
-		t.Errorf("refusals %v, journal %s", r.Refused, run.journal())
+		t.Errorf("got refusals %v and journal %s, want none and 1@0s=5", r.Refused, run.journal())
 	}
 }
 
@@ -136,7 +137,9 @@ func TestFullJournalRefusesInputsButLetsTimePass(t *testing.T) {
 	run.state.Size = gate.MaxJournal - run.state.Size // room for exactly one more
 	r := exchange(t, k, request{Participant: "pilot", Sequence: 2, Inputs: inputs{push("cart", 0, 2), push("cart", 0, 3)}, Until: second})
 	if run.journal() != "1@0s=1 2@0s=2" || r.Now != second || len(r.Refused) != 1 || !strings.Contains(r.Refused[0].Reason, "journal is full") {
-		t.Errorf("journal %s, reply %+v", run.journal(), r)
+		t.Errorf("got journal %s and reply %+v, "+
+			"want 1@0s=1 2@0s=2, and 1 refusal for a full journal at 1s",
+			run.journal(), r)
 	}
 }
 
@@ -150,19 +153,20 @@ func TestRunWaitsAtTheFenceOfTheSlowestParticipant(t *testing.T) {
 			q.Wait = wait
 			r := exchange(t, k, q)
 			if r.Now != 2*second || r.Arrived() || !slices.Equal(r.Waiting, []string{"tower"}) || r.Rows != nil || r.Read != nil || time.Since(began) != want {
-				t.Errorf("wait %t: %+v after %v", wait, r, time.Since(began))
+				t.Errorf("wait %t: got %+v after %v, want a wait for tower at 2s after %v",
+					wait, r, time.Since(began), want)
 			}
 		}
 		exchange(t, k, request{Participant: "tower", Leave: true})
 		r := exchange(t, k, q)
 		if got := fmt.Sprint(r.Now, r.Waiting, *r.Rows[0], r.Read.Labels); got != "5s [pilot] {7 [5s] [] [1]} [5s]" {
-			t.Errorf("after the tower has left: %s", got)
+			t.Errorf("after the tower has left: got %s, want 5s [pilot] {7 [5s] [] [1]} [5s]", got)
 		}
 		if r := exchange(t, k, request{Participant: "pilot", Until: second}); r.Bound != 5*second || r.Over {
-			t.Errorf("an earlier promise gives %+v", r)
+			t.Errorf("an earlier promise gives %+v, want a running run with the bound 5s", r)
 		}
 		if r := exchange(t, k, request{Participant: "pilot", Until: sim.Never, Wait: true}); r.Bound != end || r.Now != end || !r.Over {
-			t.Errorf("a promise beyond the end gives %+v", r)
+			t.Errorf("a promise beyond the end gives %+v, want a run that is over at %v", r, end)
 		}
 	})
 }
@@ -175,7 +179,9 @@ func TestParticipantThatHasLeftCanOnlyLeaveAgain(t *testing.T) {
 	exchange(t, k, request{Participant: "pilot", Lost: true})
 	_, err := k.Exchange(t.Context(), request{Participant: "pilot"})
 	if err == nil || !gate.IsAbsence(err.Error()) || run.journal() != "1@0s=5" || run.Gate().Fence() != sim.Never || len(run.stops) > 0 {
-		t.Errorf("got %v, journal %s, fence %v, stops %q", err, run.journal(), run.Gate().Fence(), run.stops)
+		t.Errorf("got %v, journal %s, fence %v, stops %q; "+
+			"want an absence, 1@0s=5, no fence and no stop",
+			err, run.journal(), run.Gate().Fence(), run.stops)
 	}
 }
 
@@ -188,11 +194,14 @@ func TestReceiverIsMissingOnlyOnceTheRunHasCaughtUp(t *testing.T) {
 		q := request{Participant: "pilot", Sequence: 1, Inputs: inputs{push("3", 5*second, 1), push("4", 5*second, 2)}}
 		_, err := k.Exchange(t.Context(), q)
 		if e, ok := errors.AsType[*participant.Error](err); !ok || !e.Temporary || run.Gate().Find("pilot").Next != 1 {
-			t.Fatalf("while the run is behind: %v", err)
+			t.Fatalf("while the run is behind: got error %v, "+
+				"want a temporary error and no input taken",
+				err)
 		}
 		run.reach = end
 		if r := exchange(t, k, q); run.journal() != "1@5s=1" || !slices.Equal(refused(r), []uint64{2}) {
-			t.Errorf("journal %s, refusals %v", run.journal(), r.Refused)
+			t.Errorf("got journal %s and refusals %v, want 1@5s=1 and [2]",
+				run.journal(), r.Refused)
 		}
 	})
 }
@@ -241,7 +250,7 @@ func TestExplainNamesTheFederatesOfThoseWhoHoldTheRun(t *testing.T) {
 		}
 	}
 	if exchange(t, k, request{Participant: "pilot2", Leave: true}); len(k.Federates()) != 2 {
-		t.Errorf("after one has left: %v", k.Federates())
+		t.Errorf("after one has left: got federates %v, want 2", k.Federates())
 	}
 }
 
@@ -261,13 +270,14 @@ func TestCallsReachTheRunThroughJSON(t *testing.T) {
 		call(Call{Commit: &gate.Change{Participant: "pilot", Bound: second}})
 		began := time.Now()
 		if a := call(Call{Time: end, Patience: time.Hour}); a.Arrival.Now != second || time.Since(began) != longestWait {
-			t.Errorf("%+v after %v", a.Arrival, time.Since(began))
+			t.Errorf("got %+v after %v, want the time 1s after %v",
+				a.Arrival, time.Since(began), longestWait)
 		}
 		if a := call(Call{Rows: &RowsCall{Series: 1, From: 7}, Time: second}); fmt.Sprint(*a.Rows) != "{7 [1s] [] [1]}" {
-			t.Errorf("rows %v", *a.Rows)
+			t.Errorf("got rows %v, want {7 [1s] [] [1]}", *a.Rows)
 		}
 		if a := call(Call{Look: &node.Question{Name: []sim.EntityID{2}}}); len(a.Look.Briefs) != 1 || a.Look.Briefs[0].Kind != 1 {
-			t.Errorf("look %+v", a.Look)
+			t.Errorf("got look %+v, want one entity of kind 1", a.Look)
 		}
 	})
 }

@@ -12,12 +12,13 @@ import (
 )
 
 // A journal first rolls over when it is full, so that a small run keeps all its inputs. From then
-// on it rolls over whenever the run has passed a quarter of the limit, which keeps each one short.
+// on it rolls over whenever past inputs take a quarter of the limit, which keeps each roll-over
+// short.
 
 const noCheckpoints = "it rolls over only at checkpoints: use run --data DIR, or submit without --checkpoint-every none"
 
-// checkRoom returns the reason for refusing those inputs that do not fit into the journal. If a
-// roll-over can make room for them, it asks for one, and returns a temporary error instead.
+// checkRoom returns a reason for refusal if the inputs do not all fit into the journal. If a
+// roll-over can make room, checkRoom requests one and returns a temporary error instead.
 func (k *Keeper) checkRoom(s *gate.State, inputs []sim.Input) (reason string, err error) {
 	size := s.Size
 	for i := range inputs {
@@ -34,7 +35,10 @@ func (k *Keeper) checkRoom(s *gate.State, inputs []sim.Input) (reason string, er
 		return full + " for times that the run has not reached: let time pass before sending more", nil
 	}
 	k.full.Store(true)
-	return "", &participant.Error{Text: full + ", and waits for a checkpoint to roll over", Temporary: true}
+	return "", &participant.Error{
+		Text:      full + ", and waits for a checkpoint to roll over",
+		Temporary: true,
+	}
 }
 
 // tend rolls the journal over whenever that is due, until ctx is done.
@@ -53,7 +57,8 @@ func (k *Keeper) tend(ctx context.Context, notify func(message string)) {
 		}
 		if _, saves := k.run.Kept(); !saves {
 			if s.Size > k.Limit/4*3 {
-				tell(fmt.Sprintf("the journal will refuse inputs once it holds %d MiB, and is nearly full; %s", k.Limit>>20, noCheckpoints))
+				tell(fmt.Sprintf("the journal will refuse inputs once it holds %d MiB, and is nearly full; %s",
+					k.Limit>>20, noCheckpoints))
 			}
 			continue
 		}
@@ -68,7 +73,8 @@ func (k *Keeper) tend(ctx context.Context, notify func(message string)) {
 	}
 }
 
-// rollIfDue returns the time at which it has rolled the journal over, or 0.
+// rollIfDue rolls the journal over if that is due. It returns the time before which inputs were
+// forgotten, or 0.
 func (k *Keeper) rollIfDue(ctx context.Context, s *gate.State) (sim.Time, error) {
 	full := k.full.Load()
 	if !full && s.Forgotten.Before == 0 || s.Fence() == sim.Never {
@@ -79,7 +85,8 @@ func (k *Keeper) rollIfDue(ctx context.Context, s *gate.State) (sim.Time, error)
 		return 0, nil // a run that is recovering or over takes no checkpoint
 	}
 	passed := s.SizeBefore(at.Now)
-	if stuck := full && passed > 0 && at.Now >= s.Fence(); passed < k.Limit/4 && !stuck {
+	stuck := full && passed > 0 && at.Now >= s.Fence()
+	if passed < k.Limit/4 && !stuck {
 		return 0, nil
 	}
 	t := k.oldestThatFrees(s, (passed+1)/2)
@@ -87,7 +94,8 @@ func (k *Keeper) rollIfDue(ctx context.Context, s *gate.State) (sim.Time, error)
 		if err := k.run.Save(ctx); err != nil {
 			return 0, err
 		}
-		if t = k.oldestThatFrees(s, (passed+1)/2); t == 0 {
+		t = k.oldestThatFrees(s, (passed+1)/2)
+		if t == 0 {
 			return 0, nil // the checkpoint had been begun earlier
 		}
 	}
@@ -95,8 +103,8 @@ func (k *Keeper) rollIfDue(ctx context.Context, s *gate.State) (sim.Time, error)
 	return t, k.run.Commit(ctx, gate.Change{Forget: t})
 }
 
-// oldestThatFrees returns the time of the oldest checkpoint before which the journal has inputs of
-// a size, or 0.
+// oldestThatFrees returns the time of the oldest checkpoint at which a roll-over would free at
+// least size bytes, or 0.
 func (k *Keeper) oldestThatFrees(s *gate.State, size int) sim.Time {
 	times, _ := k.run.Kept()
 	for _, t := range times {

@@ -12,9 +12,9 @@ import (
 // watchEvery is the wall time between two checks for silent participants.
 const watchEvery = 50 * time.Millisecond
 
-// Watch applies their terms to the participants that are silent for too long, until ctx is done.
-// Only the time counts in which the run waits for a participant and has no call from it. notify is
-// told of each that is released. Watch also rolls the journal over.
+// Watch enforces the terms of participants that stay silent for too long, until ctx is done.
+// Silence counts only while the run waits for a participant and has no call from it. Watch calls
+// notify for each participant that it releases. It also rolls the journal over.
 func (k *Keeper) Watch(ctx context.Context, notify func(message string)) {
 	defer wait.Beside(ctx, func(ctx context.Context) { k.tend(ctx, notify) })()
 	for tick := time.Tick(watchEvery); wait.For(ctx, tick); {

@@ -35,10 +35,13 @@ func TestSilenceStopsTheRunOrReleasesTheParticipant(t *testing.T) {
 			}
 			pass(watchEvery)
 			if isGone(run, "pilot") != release || slices.Equal(run.stopped(), []string{"participant pilot was silent for 1s at 0s"}) == release {
-				t.Fatalf("release %t: gate %+v, stops %q", release, run.Gate(), run.stopped())
+				t.Fatalf("release %t: got gate %+v and stops %q, "+
+					"want pilot gone if released, and otherwise a stop",
+					release, run.Gate(), run.stopped())
 			}
 			if pass(time.Minute); release && <-notices != "participant pilot was silent for 1s at 0s; the run goes on without it" || len(notices) > 0 {
-				t.Errorf("release %t: a wrong notice, or %d too many", release, len(notices))
+				t.Errorf("release %t: got a wrong notice or %d extra, want one only for a release",
+					release, len(notices))
 			}
 		})
 	}
@@ -51,7 +54,7 @@ func TestCallsRestartTheSilence(t *testing.T) {
 			exchange(t, k, request{Participant: "pilot"})
 		}
 		if len(run.stopped()) > 0 {
-			t.Errorf("stops %q", run.stopped())
+			t.Errorf("got stops %q, want none", run.stopped())
 		}
 	})
 }
@@ -63,10 +66,10 @@ func TestSilenceCountsOnlyWhileTheRunWaitsForTheParticipant(t *testing.T) {
 		pass(time.Minute)
 		exchange(t, k, request{Participant: "tower", Until: 2 * second})
 		if pass(time.Second); len(run.stopped()) > 0 {
-			t.Fatalf("stops %q", run.stopped())
+			t.Fatalf("got stops %q, want none", run.stopped())
 		}
 		if pass(2 * watchEvery); !slices.Equal(run.stopped(), []string{"participant pilot was silent for 1s at 1s"}) {
-			t.Errorf("stops %q", run.stopped())
+			t.Errorf("got stops %q, want one for the silent pilot at 1s", run.stopped())
 		}
 	})
 }
@@ -75,11 +78,11 @@ func TestParticipantInALongCallIsNotSilent(t *testing.T) {
 	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second}}, func(t *testing.T, k *Keeper, run *fakeRun, _ chan string) {
 		k.called("pilot", 1)
 		if pass(time.Minute); len(run.stopped()) > 0 {
-			t.Fatalf("stops %q", run.stopped())
+			t.Fatalf("got stops %q, want none", run.stopped())
 		}
 		k.called("pilot", -1)
 		if pass(2 * time.Second); len(run.stopped()) != 1 {
-			t.Errorf("after the call: stops %q", run.stopped())
+			t.Errorf("after the call: got stops %q, want 1", run.stopped())
 		}
 	})
 }
@@ -88,7 +91,8 @@ func TestCompleteRunIsNotStopped(t *testing.T) {
 	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second}}, func(t *testing.T, k *Keeper, run *fakeRun, notices chan string) {
 		exchange(t, k, request{Participant: "pilot", Until: end})
 		if pass(2 * time.Second); !isGone(run, "pilot") || len(run.stopped()) > 0 || len(notices) != 1 {
-			t.Errorf("gate %+v, stops %q, %d notices", run.Gate(), run.stopped(), len(notices))
+			t.Errorf("got gate %+v, stops %q and %d notices, want pilot gone, no stop and 1 notice",
+				run.Gate(), run.stopped(), len(notices))
 		}
 	})
 }
@@ -97,11 +101,12 @@ func TestReleaseIsRepeatedUntilItIsStored(t *testing.T) {
 	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second, Release: true}}, func(t *testing.T, _ *Keeper, run *fakeRun, notices chan string) {
 		run.locked(func() { run.broken = errors.New("no leader") })
 		if pass(time.Minute); len(notices) > 0 {
-			t.Fatalf("notice without a release: %s", <-notices)
+			t.Fatalf("got notice %q, want none without a release", <-notices)
 		}
 		run.locked(func() { run.broken = nil })
 		if pass(watchEvery); !isGone(run, "pilot") || len(notices) != 1 {
-			t.Errorf("gate %+v, %d notices", run.Gate(), len(notices))
+			t.Errorf("got gate %+v and %d notices, want pilot gone and 1 notice",
+				run.Gate(), len(notices))
 		}
 	})
 }
@@ -111,6 +116,7 @@ func TestLostParticipantGetsItsTerms(t *testing.T) {
 	exchange(t, k, request{Participant: "pilot", Lost: true})
 	exchange(t, k, request{Participant: "tower", Lost: true})
 	if !isGone(run, "pilot") || isGone(run, "tower") || !slices.Equal(run.stops, []string{"participant tower has ended without leaving"}) {
-		t.Errorf("gate %+v, stops %q", run.Gate(), run.stops)
+		t.Errorf("got gate %+v and stops %q, want only pilot gone, and a stop for tower",
+			run.Gate(), run.stops)
 	}
 }

@@ -76,7 +76,7 @@ func FuzzBlock(f *testing.F) {
 			size += 1 + len(row.Values)
 		}
 		if size > len(data) {
-			t.Errorf("%d values from %d bytes", size, len(data))
+			t.Errorf("got %d values from %d bytes, want at most one per byte", size, len(data))
 		}
 	})
 }

@@ -18,8 +18,8 @@ type call struct {
 	Call string `json:"call"`
 	// Release lists objects that the client has dropped. It goes with any call.
 	Release []uint32 `json:"release"`
-	// ID is the object that is called, New the number for one that is made, and From a snapshot
-	// or what is copied or saved.
+	// ID identifies the object that is called, and New is the ID for an object that the call
+	// creates. From identifies a snapshot, or the object to copy or save.
 	ID   uint32 `json:"id"`
 	New  uint32 `json:"new"`
 	From uint32 `json:"from"`

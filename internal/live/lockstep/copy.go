@@ -30,16 +30,19 @@ func (m *memory) save() (_ *savedRun, err error) {
 	s := &savedRun{Seed: m.seed, Sent: m.sent, Inputs: m.prog.Journal.Sent()}
 	s.Now, _ = m.status()
 	if e := m.episode; e != nil {
-		s.Observations, s.Steps, s.Reported = slices.Clone(e.observations), e.steps, e.reported
+		s.Observations = slices.Clone(e.observations)
+		s.Steps = e.steps
+		s.Reported = e.reported
 		for _, a := range e.agents {
-			s.Names, s.Agents = append(s.Names, a.name), append(s.Agents, a.standing)
+			s.Names = append(s.Names, a.name)
+			s.Agents = append(s.Agents, a.standing)
 		}
 	}
 	s.Digest, err = m.stepper.Digest()
 	return s, err
 }
 
-// load repeats a saved run, unless that is nil.
+// load repeats a saved run. It does nothing if s is nil.
 func (m *memory) load(s *savedRun) error {
 	if s == nil {
 		return nil
@@ -58,7 +61,8 @@ func (m *memory) load(s *savedRun) error {
 	if digest, err := m.stepper.Digest(); err != nil || digest != s.Digest {
 		return usage.Errorf("the episode cannot be repeated for its copy: the scenario or the program has changed, or it was restored from a fork with a seed")
 	}
-	if m.sent = s.Sent; s.Names == nil {
+	m.sent = s.Sent
+	if s.Names == nil {
 		return nil
 	}
 	e, err := newEpisode(p, s.Names)
@@ -69,11 +73,14 @@ func (m *memory) load(s *savedRun) error {
 		e.agents[i].standing = s.Agents[i]
 	}
 	copy(e.observations, s.Observations)
-	m.episode, e.steps, e.reported = e, s.Steps, s.Reported
+	m.episode = e
+	e.steps = s.Steps
+	e.reported = s.Reported
 	return nil
 }
 
-// become makes m an exact copy of another run. One that is over has no snapshot, and is repeated.
+// become makes m an exact copy of another run. A run that has ended has no snapshot, so m repeats
+// it instead.
 func (m *memory) become(other *memory) error {
 	if other.stepper == nil {
 		return nil
@@ -107,7 +114,11 @@ func (s *server) saveGroup(c *call, a *answer) error {
 		return err
 	}
 	saved := make([]*savedRun, len(g.runs))
-	if err := g.each(func(i int, m *memory) (err error) { saved[i], err = m.save(); return err }); err != nil {
+	err = g.each(func(i int, m *memory) (err error) {
+		saved[i], err = m.save()
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	text, err := json.Marshal(saved)
@@ -115,8 +126,8 @@ func (s *server) saveGroup(c *call, a *answer) error {
 	return err
 }
 
-// continueFrom gives a new group the environments that its call names, if any. With From, the first
-// is a copy already.
+// continueFrom fills a new group with the environments in c.Saved or c.From, if either is set. With
+// c.From, the group's first environment has been copied already.
 func (g *group) continueFrom(c *call) error {
 	if c.Saved != "" {
 		var saved []*savedRun

@@ -21,7 +21,7 @@ type episode struct {
 	heard bool
 	// reported is set once a step has told the client that no agent is left.
 	reported bool
-	// steps counts those since the reset.
+	// steps counts the steps since the last reset.
 	steps int
 }
 
@@ -36,7 +36,7 @@ type agent struct {
 	standing
 }
 
-// standing is what changes in an agent.
+// standing is the part of an agent that changes during an episode.
 type standing struct {
 	// Reward is what the agent has earned since the client was last told.
 	Reward                       float64
@@ -149,7 +149,8 @@ func (m *memory) awaitAgents(last bool) error {
 		a := &e.agents[i]
 		if !a.done() {
 			kind, exists := m.stepper.KindOf(a.entity)
-			// An agent that asks at the limit has told all, as under Gymnasium's TimeLimit.
+			// An agent that asks in the last step has already given its final observations, as
+			// under Gymnasium's TimeLimit.
 			if exists && (over || last && !a.Asked) {
 				if err := m.cutOff(a, kind); err != nil {
 					return m.fail(fmt.Errorf("OnCutOff of agent %q: %w", a.name, err))

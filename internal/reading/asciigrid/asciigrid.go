@@ -78,7 +78,8 @@ func (r *Reader) word() []byte {
 	return text[:end]
 }
 
-// number also reads the decimal comma that ArcGIS writes in some countries, and GDAL's -nan.
+// number parses a number. It accepts the decimal comma that ArcGIS writes in some countries, and
+// GDAL's -nan.
 func number(word []byte) (float64, bool) {
 	x, err := strconv.ParseFloat(strings.Replace(string(word), ",", ".", 1), 64)
 	if err != nil {
@@ -88,7 +89,7 @@ func number(word []byte) (float64, bool) {
 }
 
 // ReadHeader reads the header of a file, which may be packed with gzip.
-func (r *Reader) ReadHeader(data []byte) (f *flaw.Flaw) {
+func (r *Reader) ReadHeader(data []byte) *flaw.Flaw {
 	text, err := textfile.Gunzip(data, r.MaxBytes)
 	if err == nil {
 		text, err = textfile.Decode(text)
@@ -96,17 +97,24 @@ func (r *Reader) ReadHeader(data []byte) (f *flaw.Flaw) {
 	if err != nil {
 		return flaw.New("", "%v", err)
 	}
-	r.rest, r.Line, r.header = text, 1, map[string]float64{}
-	if f = r.readKeys(); f == nil {
-		if f = r.setAxes(len(text)); f != nil {
-			r.Line = 0
-		}
+	r.rest = text
+	r.Line = 1
+	r.header = map[string]float64{}
+	if f := r.readKeys(); f != nil {
+		return f
 	}
-	return f
+	if f := r.setAxes(len(text)); f != nil {
+		r.Line = 0
+		return f
+	}
+	return nil
 }
 
 func (r *Reader) readKeys() *flaw.Flaw {
-	keys := []string{"ncols", "nrows", "xllcorner", "yllcorner", "xllcenter", "yllcenter", "cellsize", "dx", "dy", noDataKey}
+	keys := []string{
+		"ncols", "nrows", "xllcorner", "yllcorner", "xllcenter", "yllcenter", "cellsize", "dx",
+		"dy", noDataKey,
+	}
 	for {
 		before := *r
 		word := r.word()
@@ -118,14 +126,17 @@ func (r *Reader) readKeys() *flaw.Flaw {
 		_, repeated := r.header[key]
 		switch known := slices.Contains(keys, key); {
 		case !known && len(r.header) == 0:
-			return flaw.New(convertHelp, "the file is not an ASCII grid, a GeoTIFF or a tile of SRTM: it begins with %s, not with ncols", flaw.Quote(string(word)))
+			return flaw.New(convertHelp,
+				"the file is not an ASCII grid, a GeoTIFF or a tile of SRTM: it begins with %s, not with ncols",
+				flaw.Quote(string(word)))
 		case len(word) == 0:
 			return flaw.New("add a number for each cell below the header", "there are no values")
 		case numeric:
 			*r = before
 			return nil
 		case !known:
-			return flaw.New("values are separated by spaces, and the keys are "+strings.Join(keys, ", "),
+			return flaw.New("values are separated by spaces, and the keys are "+
+				strings.Join(keys, ", "),
 				"%s is neither a number nor a key of the header", flaw.Quote(string(word)))
 		case repeated:
 			return flaw.New("keep one", "the header gives %s twice", key)
@@ -139,7 +150,8 @@ func (r *Reader) readKeys() *flaw.Flaw {
 	}
 }
 
-// either returns the value of the one key of two that the header has.
+// either returns the value of whichever key the header has. The header must have exactly one of the
+// two.
 func (r *Reader) either(first, second string) (value float64, isFirst bool, f *flaw.Flaw) {
 	a, hasFirst := r.header[first]
 	b, hasSecond := r.header[second]
@@ -160,13 +172,14 @@ func (r *Reader) setAxes(size int) *flaw.Flaw {
 	} else if square && dy != dx {
 		return flaw.New("keep one", "the header gives both cellsize and dy")
 	}
-	switch f = cmp.Or(f, r.setAxis(&r.X, "x", "ncols", dx), r.setAxis(&r.Y, "y", "nrows", dy)); {
+	f = cmp.Or(f, r.setAxis(&r.X, "x", "ncols", dx), r.setAxis(&r.Y, "y", "nrows", dy))
+	switch {
 	case f != nil:
 		return f
 	case r.X.Cells > r.MaxCells/r.Y.Cells:
 		return flaw.New("cut it to the area of the scenario, or use larger cells",
 			"the grid has %d by %d cells, more than %d", r.X.Cells, r.Y.Cells, r.MaxCells)
-	case r.X.Cells*r.Y.Cells > size/2: // The header alone must not claim memory.
+	case r.X.Cells*r.Y.Cells > size/2: // A false header must not cause a large allocation.
 		return flaw.New(countHelp, "the file is too short for %d by %d values", r.X.Cells, r.Y.Cells)
 	}
 	return nil
@@ -175,13 +188,15 @@ func (r *Reader) setAxes(size int) *flaw.Flaw {
 func (r *Reader) setAxis(a *Axis, name, countKey string, side float64) *flaw.Flaw {
 	n := r.header[countKey]
 	if n < 1 || n > float64(r.MaxCells) || n != math.Floor(n) {
-		return flaw.New("give it as a whole number above the values", "%s is missing or not from 1 to %d", countKey, r.MaxCells)
+		return flaw.New("give it as a whole number above the values",
+			"%s is missing or not from 1 to %d", countKey, r.MaxCells)
 	}
 	if side <= 0 {
 		return flaw.New("expected a size above 0", "the cells have the size %g", side)
 	}
 	at, corner, f := r.either(name+"llcorner", name+"llcenter")
-	if *a = (Axis{int(n), side, at, at}); corner {
+	*a = Axis{Cells: int(n), Side: side, Edge: at, Centre: at}
+	if corner {
 		a.Centre += fp.Unfused(side / 2)
 	} else {
 		a.Edge -= fp.Unfused(side / 2)
@@ -191,7 +206,7 @@ func (r *Reader) setAxis(a *Axis, name, countKey string, side float64) *flaw.Fla
 
 const countHelp = "correct ncols and nrows, or copy the file again"
 
-// ReadValues returns what take makes of each cell, by rows from the south.
+// ReadValues converts each cell with take, and returns the results by rows from the south.
 func (r *Reader) ReadValues(take func(Cell) (float64, *flaw.Flaw)) (values []float64, f *flaw.Flaw) {
 	noData, given := r.header[noDataKey]
 	if !given {
@@ -199,30 +214,38 @@ func (r *Reader) ReadValues(take func(Cell) (float64, *flaw.Flaw)) (values []flo
 	}
 	columns, rows := r.X.Cells, r.Y.Cells
 	values = make([]float64, columns*rows)
-	lines, n := shape{columns: columns, rows: rows}, 0
+	lines := shape{columns: columns, rows: rows}
+	n := 0
 	for word := r.word(); len(word) > 0; word, n = r.word(), n+1 {
 		lines.add(r.Line)
 		x, ok := number(word)
-		c := Cell{n % columns, n / columns, word, x,
-			x == noData || math.IsNaN(x) || math.Abs(noData) > r.MaxValue && math.Abs(x/noData-1) < 1e-5}
+		nearNoData := math.Abs(noData) > r.MaxValue && math.Abs(x/noData-1) < 1e-5
+		hole := x == noData || math.IsNaN(x) || nearNoData
+		c := Cell{Column: n % columns, Row: n / columns, Word: word, Value: x, Hole: hole}
 		switch {
 		case !ok || math.IsInf(x, 0) && !c.Hole:
 			return nil, flaw.New("values are separated by spaces",
-				"%s in row %d from the top, column %d is not a finite number", flaw.Quote(string(word)), c.Row+1, c.Column+1)
+				"%s in row %d from the top, column %d is not a finite number",
+				flaw.Quote(string(word)), c.Row+1, c.Column+1)
 		case n == len(values):
-			return nil, flaw.New(lines.ragged+"correct ncols and nrows", "the grid has more than %d by %d values", columns, rows)
+			return nil, flaw.New(lines.ragged+"correct ncols and nrows",
+				"the grid has more than %d by %d values", columns, rows)
 		}
-		if values[(rows-1-c.Row)*columns+c.Column], f = take(c); f != nil {
+		values[(rows-1-c.Row)*columns+c.Column], f = take(c)
+		if f != nil {
 			return nil, f
 		}
 	}
-	switch lines.add(0); {
+	lines.add(0)
+	switch {
 	case n < len(values):
-		return nil, flaw.New(lines.ragged+countHelp, "the file ends after %d of %d by %d values", n, columns, rows)
+		return nil, flaw.New(lines.ragged+countHelp,
+			"the file ends after %d of %d by %d values", n, columns, rows)
 	case !lines.uneven && columns != rows && min(columns, rows) > 1:
 		r.Line = 0
 		return nil, flaw.New("swap them, or write one row on each line",
-			"there are %d lines of %d values, but the header has ncols %[1]d and nrows %[2]d", columns, rows)
+			"there are %d lines of %d values, but the header has ncols %[1]d and nrows %[2]d",
+			columns, rows)
 	}
 	return values, nil
 }
@@ -238,13 +261,16 @@ type shape struct {
 	uneven bool
 }
 
-// add counts a value. Line 0 ends the last line.
+// add counts a value on the given line. Call it with 0 after the last value.
 func (s *shape) add(line int) {
 	if line != s.line && s.count > 0 {
-		if s.uneven = s.uneven || s.count != s.rows; s.count != s.columns && s.ragged == "" {
-			s.ragged = fmt.Sprintf("line %d has %d values, and ncols is %d; ", s.line, s.count, s.columns)
+		s.uneven = s.uneven || s.count != s.rows
+		if s.count != s.columns && s.ragged == "" {
+			s.ragged = fmt.Sprintf("line %d has %d values, and ncols is %d; ",
+				s.line, s.count, s.columns)
 		}
 		s.count = 0
 	}
-	s.line, s.count = line, s.count+1
+	s.line = line
+	s.count++
 }

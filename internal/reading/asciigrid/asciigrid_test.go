@@ -66,14 +66,16 @@ func TestAllFormsOfAGridReadTheSame(t *testing.T) {
 	for name, text := range goodGrids() {
 		r, values, f := read(text)
 		if r.X != (Axis{3, 10, 100, 105}) || r.Y != (Axis{2, 10, -20, -15}) || !slices.Equal(values, []float64{4, 5, -6, 1, 2.5, filling}) {
-			t.Errorf("%s: %+v, %+v, %v, %v", name, r.X, r.Y, values, f)
+			t.Errorf("%s: got axes %+v and %+v, values %v and flaw %v, "+
+				"want {3 10 100 105}, {2 10 -20 -15} and [4 5 -6 1 2.5 %v]",
+				name, r.X, r.Y, values, f, filling)
 		}
 	}
 }
 
 func TestAValueNearAnOrdinaryMarkIsData(t *testing.T) {
 	if _, values, f := read(holes("-9999", "-9999.01")); f != nil || values[5] != -9999.01 {
-		t.Errorf("got %v, %v", values, f)
+		t.Errorf("got %v, %v; want -9999.01 at index 5", values, f)
 	}
 }
 
@@ -131,7 +133,7 @@ func FuzzRead(f *testing.F) {
 		r, values, problem := read(text)
 		unusable := func(x float64) bool { return math.IsNaN(x) || math.IsInf(x, 0) }
 		if problem == nil && (len(values) == 0 || len(values) != r.X.Cells*r.Y.Cells || slices.ContainsFunc(values, unusable)) {
-			t.Errorf("%+v by %+v: %v", r.X, r.Y, values)
+			t.Errorf("axes %+v by %+v: got %v, want a usable value for each cell", r.X, r.Y, values)
 		}
 	})
 }

@@ -15,7 +15,7 @@ const (
 	MaxTable = 256 << 20
 	// MaxRow limits the bytes of a row, which an unclosed quote can make as long as the file.
 	MaxRow = 1 << 20
-	// Separators lists the separators among which a reader looks for that of a header.
+	// Separators lists the separators that a reader tries on a header.
 	Separators = ",;\t|"
 )
 
@@ -38,13 +38,13 @@ const (
 	// Lax takes a quote that neither opens nor closes a cell as text, and lets a quote stay open.
 	// Spaces before a cell are dropped, unless tabs separate the cells.
 	Lax
-	// Inches is Lax from the first quote within a bare cell, as in 12", to the end of that row.
-	// Before such a quote, a quoted cell must be closed properly.
+	// Inches switches to Lax at the first quote within an unquoted cell, as in 12", for the rest of
+	// the row. Before such a quote, a quoted cell must be closed properly.
 	Inches
 )
 
-// Scanner splits decoded text into rows. A copy of a Scanner looks ahead. The dialect is
-// Spreadsheet unless NewScanner has set another.
+// Scanner splits decoded text into rows. To look ahead, scan with a copy of the Scanner. The
+// dialect is Spreadsheet unless NewScanner has set another.
 type Scanner struct {
 	// Text is the whole text or, in a streamed table, a window that holds at least the next row.
 	Text string
@@ -116,10 +116,15 @@ func MisplacedQuote() *flaw.Flaw {
 
 // Next returns the next row that is not empty, reusing buffer. It returns nil, nil at the end.
 func (s *Scanner) Next(buffer []Cell) ([]Cell, *Error) {
-	for line, from := s.Line, s.Offset(); s.Fill(); {
+	line := s.Line
+	from := s.Offset()
+	for s.Fill() {
 		if s.Offset()-from > MaxTable { // A copy that looks ahead keeps the skipped text in memory.
 			s.stop()
-			return nil, &Error{line, 1, flaw.New("remove them", "more than %s of empty rows follow", bytesize.MiB(MaxTable))}
+			return nil, &Error{
+				line, 1,
+				flaw.New("remove them", "more than %s of empty rows follow", bytesize.MiB(MaxTable)),
+			}
 		}
 		counts := s.dialect != Spreadsheet && s.Text[s.at] != '\n'
 		row, err := s.Row(buffer[:0])
@@ -158,14 +163,20 @@ func (s *Scanner) Offset() int64 { return s.Passed + int64(s.at) }
 func (s *Scanner) Fill() bool {
 	for s.More != nil && len(s.Text)-s.at <= MaxRow+1 {
 		text, more := s.More.read()
-		s.Text, s.More = s.Text[s.at:]+text, more
-		s.Passed, s.start, s.at = s.Offset(), s.start-s.at, 0
+		s.Text = s.Text[s.at:] + text
+		s.More = more
+		s.Passed = s.Offset()
+		s.start -= s.at
+		s.at = 0
 	}
 	return s.at < len(s.Text)
 }
 
 // stop skips the rest of the text.
-func (s *Scanner) stop() { s.at, s.More = len(s.Text), nil }
+func (s *Scanner) stop() {
+	s.at = len(s.Text)
+	s.More = nil
+}
 
 // AtEnd reports whether only empty rows are left.
 func (s *Scanner) AtEnd() bool {
@@ -177,7 +188,7 @@ func (s *Scanner) AtEnd() bool {
 	return row == nil && err == nil
 }
 
-// startsCell reports whether c is an ASCII letter or digit, which no separator is.
+// startsCell reports whether c is an ASCII letter or digit, and so cannot be a separator.
 func startsCell(c byte) bool { return '0' <= c && c <= '9' || 'a' <= c|0x20 && c|0x20 <= 'z' }
 
 // Filled returns the number of non-empty cells in a row.
@@ -193,8 +204,10 @@ func Filled(row []Cell) int {
 
 // Row appends the cells of the next row to row, even if all of them are empty.
 func (s *Scanner) Row(row []Cell) ([]Cell, *Error) {
-	line, limit := s.Line, s.at+MaxRow
-	if s.lax = s.dialect == Lax; s.dialect != Spreadsheet {
+	line := s.Line
+	limit := s.at + MaxRow
+	s.lax = s.dialect == Lax
+	if s.dialect != Spreadsheet {
 		limit = len(s.Text)
 	}
 	for {
@@ -203,9 +216,14 @@ func (s *Scanner) Row(row []Cell) ([]Cell, *Error) {
 			c.Line, c.Column = line, len(row)+1
 		}
 		n, ok := s.cut(&c, s.Text[s.at:min(limit+1, len(s.Text))])
-		if s.advance(n); s.at > limit {
+		s.advance(n)
+		if s.at > limit {
 			s.stop()
-			return nil, &Error{line, 1, flaw.New("is a closing quote missing?", "a row is longer than %s", bytesize.MiB(MaxRow))}
+			return nil, &Error{
+				line, 1,
+				flaw.New("is a closing quote missing?",
+					"a row is longer than %s", bytesize.MiB(MaxRow)),
+			}
 		}
 		if !ok {
 			rest, _, _ := strings.Cut(s.Text[s.at:], "\n")
@@ -216,7 +234,8 @@ func (s *Scanner) Row(row []Cell) ([]Cell, *Error) {
 		if s.at == len(s.Text) {
 			return row, nil
 		}
-		if s.advance(1); s.at == s.start {
+		s.advance(1)
+		if s.at == s.start {
 			if s.ByRow {
 				s.Line = line + 1
 			}
@@ -232,13 +251,15 @@ func (s *Scanner) cut(c *Cell, text string) (n int, ok bool) {
 	}
 	n = s.untilSeparator(text)
 	c.Text = strings.TrimFunc(text[:n], textfile.IsSpace)
-	if c.Quoted = strings.HasPrefix(strings.TrimPrefix(c.Text, "="), `"`); !c.Quoted {
+	c.Quoted = strings.HasPrefix(strings.TrimPrefix(c.Text, "="), `"`)
+	if !c.Quoted {
 		return n, true
 	}
 	if c.Text, n, ok = s.unquote(text); !ok {
 		return n, false
 	}
-	if strings.HasPrefix(c.Text, `="`) && strings.HasSuffix(c.Text, `"`) && strings.Count(c.Text, `"`) == 2 {
+	if strings.HasPrefix(c.Text, `="`) && strings.HasSuffix(c.Text, `"`) &&
+		strings.Count(c.Text, `"`) == 2 {
 		c.Text = c.Text[2 : len(c.Text)-1]
 	}
 	end := n + s.untilSeparator(text[n:])
@@ -248,11 +269,13 @@ func (s *Scanner) cut(c *Cell, text string) (n int, ok bool) {
 // cutPlain is cut for the dialects other than Spreadsheet.
 func (s *Scanner) cutPlain(c *Cell, text string) (n int, ok bool) {
 	n = s.untilSeparator(text)
-	if c.Text = text[:n]; s.dialect != Strict && s.Separator != '\t' {
+	c.Text = text[:n]
+	if s.dialect != Strict && s.Separator != '\t' {
 		c.Text = strings.TrimLeftFunc(c.Text, unicode.IsSpace)
 	}
 	quote := strings.IndexByte(c.Text, '"')
-	if c.Quoted = quote == 0; !c.Quoted {
+	c.Quoted = quote == 0
+	if !c.Quoted {
 		s.lax = s.lax || quote > 0 && s.dialect == Inches
 		return n, quote < 0 || s.lax
 	}
@@ -268,7 +291,8 @@ func (s *Scanner) unquote(text string) (content string, n int, closed bool) {
 		if i < 0 {
 			return strings.ReplaceAll(text[open:], `""`, `"`), len(text), false
 		}
-		if n += i + 1; !strings.HasPrefix(text[n:], `"`) && (!s.lax || s.endsCell(text[n:])) {
+		n += i + 1
+		if !strings.HasPrefix(text[n:], `"`) && (!s.lax || s.endsCell(text[n:])) {
 			return strings.ReplaceAll(text[open:n-1], `""`, `"`), n, true
 		}
 	}
@@ -288,7 +312,8 @@ func (s *Scanner) untilSeparator(text string) int {
 func (s *Scanner) advance(n int) {
 	for end := s.at + n; s.at < end; s.at++ {
 		if s.Text[s.at] == '\n' {
-			s.Line, s.start = s.Line+1, s.at+1
+			s.Line++
+			s.start = s.at + 1
 		}
 	}
 }
@@ -305,7 +330,8 @@ type Piece struct {
 func (p *Piece) read() (text string, next *Piece) {
 	if p.Fetch != nil {
 		var more bool
-		if p.text, more = p.Fetch(); more {
+		p.text, more = p.Fetch()
+		if more {
 			p.next = &Piece{Fetch: p.Fetch}
 		}
 		p.Fetch = nil
@@ -315,5 +341,6 @@ func (p *Piece) read() (text string, next *Piece) {
 
 // TooLarge is the flaw of a table that has more than limit bytes.
 func TooLarge(limit int64) *flaw.Flaw {
-	return flaw.New("remove unused columns and rows", "the table is larger than %s", bytesize.MiB(limit))
+	return flaw.New("remove unused columns and rows",
+		"the table is larger than %s", bytesize.MiB(limit))
 }

@@ -76,7 +76,7 @@ func FuzzPlainDialects(f *testing.F) {
 
 func TestOnlySpreadsheetsHaveSpacesAroundQuotesAndALongestRow(t *testing.T) {
 	if got := fmt.Sprintf("%q", scannedRows(" a , \"b \" ,=\"007\"\n,,\n\"\"", ',', Spreadsheet)); got != `[["a" "b " "007"] [""]]` {
-		t.Errorf("got %s", got)
+		t.Errorf("got %s, want [[\"a\" \"b \" \"007\"] [\"\"]]", got)
 	}
 	long := strings.Repeat("x", MaxRow+1)
 	if Split(long, ',', Spreadsheet) != nil || Split(long, ',', Strict) == nil {

@@ -18,11 +18,27 @@ import (
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
 
-// The codes of compressions, of predictors and of the formats of samples.
+// The values of tagCompression.
 const (
-	uncompressed, byLZW, byDeflate, byOldDeflate, byPackBits, byZstandard = 1, 5, 8, 32946, 32773, 50000
-	differences, byteDifferences                                          = 2, 3
-	unsignedFormat, signedFormat, floatFormat                             = 1, 2, 3
+	uncompressed = 1
+	byLZW        = 5
+	byDeflate    = 8
+	byOldDeflate = 32946
+	byPackBits   = 32773
+	byZstandard  = 50000
+)
+
+// The values of tagPredictor.
+const (
+	differences     = 2
+	byteDifferences = 3
+)
+
+// The values of tagFormat.
+const (
+	unsignedFormat = 1
+	signedFormat   = 2
+	floatFormat    = 3
 )
 
 // layout says how the samples of an image lie in its blocks, which are strips or tiles.
@@ -39,14 +55,26 @@ type layout struct {
 
 func (f *file) layout(d directory, maxCells int) (*layout, *flaw.Flaw) {
 	l := &layout{
-		file: f, columns: d.get(tagWidth, 0), rows: d.get(tagLength, 0), bands: d.get(tagSamples, 1),
-		bits: d.get(tagBits, 1), format: d.get(tagFormat, unsignedFormat), compression: d.get(tagCompression, uncompressed),
-		width: d.get(tagTileWidth, 0), length: d.get(tagTileLength, 0), offsets: d[tagTileOffsets], sizes: d[tagTileSizes],
+		file:        f,
+		columns:     d.get(tagWidth, 0),
+		rows:        d.get(tagLength, 0),
+		bands:       d.get(tagSamples, 1),
+		bits:        d.get(tagBits, 1),
+		format:      d.get(tagFormat, unsignedFormat),
+		compression: d.get(tagCompression, uncompressed),
+		width:       d.get(tagTileWidth, 0),
+		length:      d.get(tagTileLength, 0),
+		offsets:     d[tagTileOffsets],
+		sizes:       d[tagTileSizes],
 	}
 	if l.width == 0 {
-		l.width, l.length, l.offsets, l.sizes = l.columns, min(d.get(tagStripRows, l.rows), l.rows), d[tagStripOffsets], d[tagStripSizes]
+		l.width = l.columns
+		l.length = min(d.get(tagStripRows, l.rows), l.rows)
+		l.offsets = d[tagStripOffsets]
+		l.sizes = d[tagStripSizes]
 	}
-	if l.stride = 1; d.get(tagPlanar, 1) == 1 {
+	l.stride = 1
+	if d.get(tagPlanar, 1) == 1 {
 		l.stride = l.bands
 	}
 	if l.compression != uncompressed && l.compression != byPackBits {
@@ -55,38 +83,54 @@ func (f *file) layout(d directory, maxCells int) (*layout, *flaw.Flaw) {
 	if min(l.columns, l.rows, l.bands, l.bits, l.length) == 0 || l.bands > math.MaxUint16 {
 		return nil, damaged("it gives no size for its image")
 	}
-	l.across, l.down, l.rowSize = (l.columns-1)/l.width+1, (l.rows-1)/l.length+1, (l.width*l.stride*min(l.bits, 64)+7)/8
+	l.across = (l.columns-1)/l.width + 1
+	l.down = (l.rows-1)/l.length + 1
+	l.rowSize = (l.width*l.stride*min(l.bits, 64) + 7) / 8
 	return l, cmp.Or(l.checkCoding(d), l.checkSize(maxCells))
 }
 
 func (l *layout) checkCoding(d directory) *flaw.Flaw {
 	const yCbCr = 6
-	switch usual := l.bits == 16 || l.bits == 32 || l.bits == 64; {
-	case !slices.Contains([]int{uncompressed, byLZW, byDeflate, byOldDeflate, byPackBits, byZstandard}, l.compression):
-		names := map[int]string{2: "CCITT", 3: "CCITT", 4: "CCITT", 7: "JPEG", 34887: "LERC", 34925: "LZMA", 50001: "WebP", 50002: "JPEG XL", 52546: "JPEG XL"}
-		return flaw.New(plainHelp, "the compression %s is not supported", cmp.Or(names[l.compression], fmt.Sprint(l.compression)))
-	case l.format < unsignedFormat || l.format > floatFormat || !usual && (l.bits > 32 || l.format == floatFormat):
-		return flaw.New("convert it, as with: gdal_translate -b 1 -ot Float64 FILE out.tif", "samples of %d bits in format %d are not supported", l.bits, l.format)
-	case l.predictor > byteDifferences, l.predictor > 1 && !usual && l.bits != 8, d.get(tagFillOrder, 1) != 1, d.get(tagColours, 1) == yCbCr:
-		return flaw.New(plainHelp, "the predictor, the order of bits or the colour space is not supported")
+	supported := []int{uncompressed, byLZW, byDeflate, byOldDeflate, byPackBits, byZstandard}
+	usual := l.bits == 16 || l.bits == 32 || l.bits == 64
+	knownFormat := l.format >= unsignedFormat && l.format <= floatFormat
+	switch {
+	case !slices.Contains(supported, l.compression):
+		names := map[int]string{
+			2: "CCITT", 3: "CCITT", 4: "CCITT", 7: "JPEG", 34887: "LERC", 34925: "LZMA",
+			50001: "WebP", 50002: "JPEG XL", 52546: "JPEG XL",
+		}
+		name := cmp.Or(names[l.compression], fmt.Sprint(l.compression))
+		return flaw.New(plainHelp, "the compression %s is not supported", name)
+	case !knownFormat || !usual && (l.bits > 32 || l.format == floatFormat):
+		return flaw.New("convert it, as with: gdal_translate -b 1 -ot Float64 FILE out.tif",
+			"samples of %d bits in format %d are not supported", l.bits, l.format)
+	case l.predictor > byteDifferences,
+		l.predictor > 1 && !usual && l.bits != 8,
+		d.get(tagFillOrder, 1) != 1,
+		d.get(tagColours, 1) == yCbCr:
+		return flaw.New(plainHelp,
+			"the predictor, the order of bits or the colour space is not supported")
 	}
 	return nil
 }
 
 // checkSize bounds the time and the memory that reading takes.
 func (l *layout) checkSize(maxCells int) *flaw.Flaw {
-	blocks, packed := l.across*l.down, 0.0
+	blocks := l.across * l.down
 	switch {
 	case l.columns*l.rows > maxCells:
 		return flaw.New("cut it to the area of the scenario, as with: gdal_translate -projwin WEST NORTH EAST SOUTH FILE out.tif, or use larger cells (-outsize 25% 25%)",
 			"the grid has %d by %d cells, more than %d", l.columns, l.rows, maxCells)
 	case blocks > maxBlocks || l.rowSize > maxRow || l.rowSize*l.across > maxUnpacked/l.rows:
-		return flaw.New(plainHelp, "the image has more than %d blocks, or they unpack to more than %s, or to more than %s in one row",
+		return flaw.New(plainHelp,
+			"the image has more than %d blocks, or they unpack to more than %s, or to more than %s in one row",
 			maxBlocks, bytesize.MiB(maxUnpacked), bytesize.MiB(maxRow))
 	case min(l.offsets.count, l.sizes.count) < blocks*(l.bands/l.stride):
 		return damaged("it does not list all of its blocks")
 	}
-	// Blocks that overlap could have a long stream unpacked again and again.
+	// Reject overlapping blocks, which could make the reader unpack one long stream many times.
+	packed := 0.0
 	for i := range l.sizes.count {
 		packed += float64(l.sizes.whole(i))
 	}
@@ -96,13 +140,16 @@ func (l *layout) checkSize(maxCells int) *flaw.Flaw {
 	return nil
 }
 
-// read calls take with each piece of a row of a band, and the index of its first cell. A block that
-// the file leaves out has the value absent.
+// read decodes one band. It calls take for each row of each block, with the index of the row's
+// first cell in the image. Cells of a block that the file omits have the value absent.
 func (l *layout) read(band int, absent float64, take func(first int, values []float64)) *flaw.Flaw {
 	var u unpacker
-	row, values := make([]byte, l.rowSize), make([]float64, min(l.width, l.columns))
+	row := make([]byte, l.rowSize)
+	values := make([]float64, min(l.width, l.columns))
 	for i := range l.across * l.down {
-		block, left, top := band/l.stride*l.across*l.down+i, i%l.across*l.width, i/l.across*l.length
+		block := band/l.stride*l.across*l.down + i
+		left := i % l.across * l.width
+		top := i / l.across * l.length
 		packed, whole := l.span(l.offsets.whole(block), l.sizes.whole(block), 1)
 		if !whole {
 			return damaged("block %d lies beyond its end", block+1)
@@ -139,7 +186,8 @@ func reachChecksum(stream io.Reader, buffer []byte) error {
 
 // decode undoes the predictor of a row, and converts the samples of one of its bands.
 func (l *layout) decode(row []byte, band int, values []float64) {
-	size, spare := l.bits/8, 64-l.bits
+	size := l.bits / 8
+	spare := 64 - l.bits
 	if l.predictor == byteDifferences {
 		for i := l.stride; i < len(row); i++ {
 			row[i] += row[i-l.stride]
@@ -153,8 +201,9 @@ func (l *layout) decode(row []byte, band int, values []float64) {
 			for ; i < len(row); i += l.width * l.stride {
 				n = n<<8 | uint64(row[i])
 			}
-		case l.bits == 24: // GDAL writes these against the order of the file.
-			if n = unsigned(row[i*size:][:size], binary.BigEndian); l.order == binary.BigEndian {
+		case l.bits == 24: // GDAL writes these samples in the opposite of the file's byte order.
+			n = unsigned(row[i*size:][:size], binary.BigEndian)
+			if l.order == binary.BigEndian {
 				n = unsigned(row[i*size:][:size], binary.LittleEndian)
 			}
 		case l.bits%8 == 0:
@@ -182,7 +231,8 @@ func (l *layout) decode(row []byte, band int, values []float64) {
 	}
 }
 
-// unpacker keeps the decoders that are costly to make. They start no goroutine, so need no closing.
+// unpacker reuses the decoders that are costly to create. They start no goroutines, and need not be
+// closed.
 type unpacker struct {
 	zlib io.Reader
 	zstd *zstd.Decoder
@@ -199,7 +249,8 @@ func (u *unpacker) open(compression int, packed []byte) (_ io.Reader, err error)
 	case compression == byPackBits:
 		return &packBits{rest: packed}, nil
 	case compression == byZstandard && u.zstd == nil:
-		u.zstd, err = zstd.NewReader(source, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow))
+		u.zstd, err = zstd.NewReader(source, zstd.WithDecoderConcurrency(1),
+			zstd.WithDecoderMaxWindow(maxWindow))
 		return u.zstd, err
 	case compression == byZstandard:
 		return u.zstd, u.zstd.Reset(source)
@@ -210,7 +261,8 @@ func (u *unpacker) open(compression int, packed []byte) (_ io.Reader, err error)
 	return u.zlib, u.zlib.(zlib.Resetter).Reset(source, nil)
 }
 
-// packBits reads runs: a count, and then so many bytes, or one byte to repeat.
+// packBits decodes PackBits, in which a count is followed by literal bytes or by one byte to
+// repeat.
 type packBits struct{ rest, run []byte }
 
 func (p *packBits) Read(to []byte) (int, error) {
@@ -225,7 +277,8 @@ func (p *packBits) Read(to []byte) (int, error) {
 		case n == math.MinInt8:
 			p.rest = p.rest[1:]
 		default:
-			p.run, p.rest = bytes.Repeat(p.rest[1:2], 1-n), p.rest[2:]
+			p.run = bytes.Repeat(p.rest[1:2], 1-n)
+			p.rest = p.rest[2:]
 		}
 	}
 	n := copy(to, p.run)

@@ -10,13 +10,33 @@ import (
 
 // The tags of TIFF 6, of GeoTIFF and of GDAL that are read.
 const (
-	tagSubfile, tagWidth, tagLength, tagBits, tagCompression    = 254, 256, 257, 258, 259
-	tagColours, tagFillOrder, tagSamples, tagPlanar             = 262, 266, 277, 284
-	tagPredictor, tagExtraSamples, tagFormat                    = 317, 338, 339
-	tagStripOffsets, tagStripRows, tagStripSizes                = 273, 278, 279
-	tagTileWidth, tagTileLength, tagTileOffsets, tagTileSizes   = 322, 323, 324, 325
-	tagPixelScale, tagTiePoints, tagMatrix, tagKeys, tagDoubles = 33550, 33922, 34264, 34735, 34736
-	tagTexts, tagMetadata, tagNoData                            = 34737, 42112, 42113
+	tagSubfile      = 254
+	tagWidth        = 256
+	tagLength       = 257
+	tagBits         = 258
+	tagCompression  = 259
+	tagColours      = 262
+	tagFillOrder    = 266
+	tagSamples      = 277
+	tagPlanar       = 284
+	tagPredictor    = 317
+	tagExtraSamples = 338
+	tagFormat       = 339
+	tagStripOffsets = 273
+	tagStripRows    = 278
+	tagStripSizes   = 279
+	tagTileWidth    = 322
+	tagTileLength   = 323
+	tagTileOffsets  = 324
+	tagTileSizes    = 325
+	tagPixelScale   = 33550
+	tagTiePoints    = 33922
+	tagMatrix       = 34264
+	tagKeys         = 34735
+	tagDoubles      = 34736
+	tagTexts        = 34737
+	tagMetadata     = 42112
+	tagNoData       = 42113
 )
 
 // file is the content of a TIFF file.
@@ -30,7 +50,7 @@ type file struct {
 // directory holds the fields of one image, by their tags.
 type directory map[int]field
 
-// field is a list of values, which stay in the file so that a count claims no memory.
+// field is a list of values. The values are read in place, so a false count allocates nothing.
 type field struct {
 	data        []byte
 	order       binary.ByteOrder
@@ -39,10 +59,11 @@ type field struct {
 }
 
 func damaged(format string, args ...any) *flaw.Flaw {
-	return flaw.New("copy or download it again", "the TIFF file is damaged or cut short: "+format, args...)
+	return flaw.New("copy or download it again",
+		"the TIFF file is damaged or cut short: "+format, args...)
 }
 
-// span returns count items of a size, and whether the file has them all.
+// span returns the bytes of count items of the given size, and whether they lie within the file.
 func (f *file) span(offset, count, size uint64) ([]byte, bool) {
 	if end := uint64(len(f.data)); offset > end || count > end || count*size > end-offset {
 		return nil, false
@@ -62,7 +83,8 @@ func unsigned(data []byte, order binary.ByteOrder) (n uint64) {
 
 // directories returns the chain of directories, which has at least one.
 func (f *file) directories() (list []directory, _ *flaw.Flaw) {
-	countSize, entrySize := max(2, 2*f.word-8), 4+2*f.word
+	countSize := max(2, 2*f.word-8)
+	entrySize := 4 + 2*f.word
 	link, _ := f.span(f.word, 1, f.word)
 	for at := unsigned(link, f.order); at != 0 || list == nil; at = unsigned(link, f.order) {
 		head, _ := f.span(at, 1, countSize)
@@ -72,12 +94,14 @@ func (f *file) directories() (list []directory, _ *flaw.Flaw) {
 		case !whole || count == 0 || count > maxFields:
 			return nil, damaged("directory %d cannot be read", len(list)+1)
 		case len(list) == maxDirectories:
-			return nil, flaw.New(plainHelp, "the file has more than %d directories, or they form a loop", maxDirectories)
+			return nil, flaw.New(plainHelp,
+				"the file has more than %d directories, or they form a loop", maxDirectories)
 		}
 		d := directory{}
 		for ; len(entries) > 0; entries = entries[entrySize:] {
 			tag := int(f.order.Uint16(entries))
-			if d[tag], whole = f.field(entries[2:entrySize]); !whole {
+			d[tag], whole = f.field(entries[2:entrySize])
+			if !whole {
 				return nil, damaged("tag %d lies beyond its end", tag)
 			}
 		}
@@ -91,12 +115,15 @@ func (f *file) directories() (list []directory, _ *flaw.Flaw) {
 func (f *file) field(entry []byte) (_ field, whole bool) {
 	const double = 12
 	sizes := [...]uint64{1: 1, 2: 1, 3: 2, 4: 4, double: 8, 16: 8}
-	kind, count, data := int(f.order.Uint16(entry)), unsigned(entry[2:][:f.word], f.order), entry[2+f.word:]
+	kind := int(f.order.Uint16(entry))
+	count := unsigned(entry[2:][:f.word], f.order)
+	data := entry[2+f.word:]
 	if kind >= len(sizes) || sizes[kind] == 0 {
 		return field{}, true
 	}
 	size := sizes[kind]
-	if whole = count <= f.word/size; !whole {
+	whole = count <= f.word/size
+	if !whole {
 		data, whole = f.span(unsigned(data, f.order), count, size)
 	}
 	return field{data, f.order, int(size), int(count), kind == double}, whole
@@ -119,7 +146,7 @@ func (f field) number(i int) float64 {
 
 func (f field) text() string { return strings.Trim(string(f.data[:min(f.count, maxText)]), "\x00 ") }
 
-// get returns the first value of a tag, cut so that the product of two fits an int.
+// get returns the first value of a tag, capped so that the product of two values fits into an int.
 func (d directory) get(tag, otherwise int) int {
 	if d[tag].count == 0 {
 		return otherwise

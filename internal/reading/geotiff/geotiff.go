@@ -15,12 +15,16 @@ import (
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
 
-// Limits on a file. Those on sizes are in bytes.
+// Limits on a file. Sizes are in bytes.
 const (
-	maxDirectories, maxFields, maxText = 1000, 1000, 1 << 20
-	maxBlocks                          = 1 << 20
-	// maxUnpacked limits what the blocks of a band unpack to, and maxRow one row of a block.
-	maxUnpacked, maxRow = 1 << 30, 16 << 20
+	maxDirectories = 1000
+	maxFields      = 1000
+	maxText        = 1 << 20
+	maxBlocks      = 1 << 20
+	// maxUnpacked limits the unpacked size of all blocks of a band.
+	maxUnpacked = 1 << 30
+	// maxRow limits the unpacked size of one row of a block.
+	maxRow = 16 << 20
 	// maxWindow is the history that Zstandard needs at its highest level.
 	maxWindow = 128 << 20
 )
@@ -43,7 +47,7 @@ type Image struct {
 	Warnings []*flaw.Flaw
 
 	samples, mask *layout
-	// alpha is the band that is 0 in cells without data, or 0 if there is none.
+	// alpha is the index of the alpha band, which marks cells without data, or 0 if there is none.
 	alpha int
 	// noData is NaN unless hasNoData is set.
 	noData, scale, offset float64
@@ -52,10 +56,11 @@ type Image struct {
 
 // Is reports whether data begins as a TIFF file does.
 func Is(data []byte) bool {
-	return len(data) >= 4 && slices.Contains([]string{"II*\x00", "MM\x00*", "II+\x00", "MM\x00+"}, string(data[:4]))
+	signatures := []string{"II*\x00", "MM\x00*", "II+\x00", "MM\x00+"}
+	return len(data) >= 4 && slices.Contains(signatures, string(data[:4]))
 }
 
-// Open reads all but the values of a file for which Is holds.
+// Open reads the metadata of a file. Is(data) must be true.
 func Open(data []byte, maxCells int) (*Image, *flaw.Flaw) {
 	t := &file{data, binary.LittleEndian, 4}
 	if data[0] == 'M' {
@@ -68,11 +73,15 @@ func Open(data []byte, maxCells int) (*Image, *flaw.Flaw) {
 	if f != nil {
 		return nil, f
 	}
-	d, m := list[0], &Image{scale: 1, noData: math.NaN()}
-	if m.samples, f = t.layout(d, maxCells); f != nil {
+	d := list[0]
+	m := &Image{scale: 1, noData: math.NaN()}
+	m.samples, f = t.layout(d, maxCells)
+	if f != nil {
 		return nil, f
 	}
-	m.Columns, m.Rows, m.Bits = m.samples.columns, m.samples.rows, m.samples.bits
+	m.Columns = m.samples.columns
+	m.Rows = m.samples.rows
+	m.Bits = m.samples.bits
 	m.readKeys(d)
 	for _, read := range []func([]directory) *flaw.Flaw{m.readPlace, m.readMeaning, m.readMasks} {
 		if f := read(list); f != nil {
@@ -83,39 +92,59 @@ func Open(data []byte, maxCells int) (*Image, *flaw.Flaw) {
 }
 
 func (m *Image) readKeys(d directory) {
-	m.Keys, m.Texts = map[int]float64{}, map[int]string{}
-	keys, texts := d[tagKeys], d[tagTexts].text()
+	m.Keys = map[int]float64{}
+	m.Texts = map[int]string{}
+	keys := d[tagKeys]
+	texts := d[tagTexts].text()
 	for i := 4; i+4 <= min(keys.count, 4*maxFields); i += 4 {
 		at := func(j int) int { return int(uint16(keys.whole(i + j))) }
-		switch key, count, value := at(0), at(2), at(3); at(1) {
+		key := at(0)
+		count := at(2)
+		value := at(3)
+		switch at(1) {
 		case 0:
 			m.Keys[key] = float64(value)
 		case tagDoubles:
-			// The one list, a shift to WGS 84, goes on under the keys that follow its own.
+			// Only the shift to WGS 84 has several values. They are stored under consecutive keys.
 			for j := range min(count, 7) {
 				m.Keys[key+j] = d[tagDoubles].number(value + j)
 			}
 		case tagTexts:
-			m.Texts[key] = strings.TrimSuffix(texts[min(value, len(texts)):min(value+count, len(texts))], "|")
+			start := min(value, len(texts))
+			end := min(value+count, len(texts))
+			m.Texts[key] = strings.TrimSuffix(texts[start:end], "|")
 		}
 	}
 }
 
 func (m *Image) readPlace(list []directory) *flaw.Flaw {
-	const keyRasterType, pixelIsPoint, keyVerticalSystem = 1025, 2, 4096
+	const (
+		keyRasterType     = 1025
+		pixelIsPoint      = 2
+		keyVerticalSystem = 4096
+	)
 	const warp = "convert it, as with: gdalwarp -r bilinear -dstnodata -9999 FILE out.tif"
-	switch scale, tie, matrix := list[0][tagPixelScale], list[0][tagTiePoints], list[0][tagMatrix]; {
+	scale := list[0][tagPixelScale]
+	tie := list[0][tagTiePoints]
+	matrix := list[0][tagMatrix]
+	switch {
 	case scale.count >= 2 && tie.count >= 6:
 		// GDAL takes rows to run south whatever the sign of their scale.
-		m.DX, m.DY = scale.number(0), -math.Abs(scale.number(1))
-		m.X, m.Y = tie.number(3)-fp.Unfused(tie.number(0)*m.DX), tie.number(4)-fp.Unfused(tie.number(1)*m.DY)
+		m.DX = scale.number(0)
+		m.DY = -math.Abs(scale.number(1))
+		m.X = tie.number(3) - fp.Unfused(tie.number(0)*m.DX)
+		m.Y = tie.number(4) - fp.Unfused(tie.number(1)*m.DY)
 		if z := scale.number(2); z != 0 && m.Keys[keyVerticalSystem] != 0 {
-			m.scale, m.offset = z, tie.number(5)-fp.Unfused(tie.number(2)*z)
+			m.scale = z
+			m.offset = tie.number(5) - fp.Unfused(tie.number(2)*z)
 		}
 	case matrix.count == 16 && (matrix.number(1) != 0 || matrix.number(4) != 0):
 		return flaw.New(warp, "the grid is rotated or sheared")
 	case matrix.count == 16:
-		m.X, m.Y, m.DX, m.DY = matrix.number(3), matrix.number(7), matrix.number(0), matrix.number(5)
+		m.X = matrix.number(3)
+		m.Y = matrix.number(7)
+		m.DX = matrix.number(0)
+		m.DY = matrix.number(5)
 	case tie.count >= 6:
 		return flaw.New(warp, "the image is placed by control points, not as a grid")
 	default:
@@ -123,7 +152,8 @@ func (m *Image) readPlace(list []directory) *flaw.Flaw {
 			"the TIFF image has no georeferencing")
 	}
 	if m.Keys[keyRasterType] == pixelIsPoint {
-		m.X, m.Y = m.X-fp.Unfused(m.DX/2), m.Y-fp.Unfused(m.DY/2)
+		m.X -= fp.Unfused(m.DX / 2)
+		m.Y -= fp.Unfused(m.DY / 2)
 	}
 	return nil
 }
@@ -134,7 +164,8 @@ var bandItem = regexp.MustCompile(`<Item [^<>]*sample="0"[^<>]*role="(\w+)"[^<>]
 // readMeaning reads the scale, offset and unit of the values, and the mark of missing data.
 func (m *Image) readMeaning(list []directory) (f *flaw.Flaw) {
 	number := func(name, text string) float64 {
-		x, err := strconv.ParseFloat(strings.NewReplacer(",", ".", "-nan", "nan").Replace(strings.TrimSpace(text)), 64)
+		plain := strings.NewReplacer(",", ".", "-nan", "nan").Replace(strings.TrimSpace(text))
+		x, err := strconv.ParseFloat(plain, 64)
 		if err != nil && !math.IsInf(x, 0) {
 			f = flaw.New(plainHelp, "the %s is %s, not a number", name, flaw.Quote(text))
 		}
@@ -151,11 +182,13 @@ func (m *Image) readMeaning(list []directory) (f *flaw.Flaw) {
 		}
 	}
 	if text := list[0][tagNoData].text(); text != "" {
-		m.noData, m.hasNoData = number("mark of missing data", text), true
+		m.noData = number("mark of missing data", text)
+		m.hasNoData = true
 	}
 	if m.samples.format == floatFormat && m.Bits == 16 {
 		m.noData = float64(float16.Fromfloat32(float32(m.noData)).Float32())
-	} else if m.samples.format == floatFormat && m.Bits == 32 && math.Abs(m.noData) <= math.MaxFloat32 {
+	} else if m.samples.format == floatFormat && m.Bits == 32 &&
+		math.Abs(m.noData) <= math.MaxFloat32 {
 		m.noData = float64(float32(m.noData))
 	}
 	return f
@@ -163,24 +196,32 @@ func (m *Image) readMeaning(list []directory) (f *flaw.Flaw) {
 
 // readMasks finds a mask and an alpha band, and warns of the bands and images that are not used.
 func (m *Image) readMasks(list []directory) (f *flaw.Flaw) {
-	const overview, mask, premultiplied, alpha = 1, 4, 1, 2
-	bands, images, extra := m.samples.bands, 1, list[0][tagExtraSamples]
-	if last := extra.whole(max(extra.count-1, 0)); bands > 1 && (last == alpha || last == premultiplied) {
-		bands, m.alpha = bands-1, bands-1
+	const overview, mask = 1, 4       // bits of tagSubfile
+	const premultiplied, alpha = 1, 2 // values of tagExtraSamples
+	bands := m.samples.bands
+	images := 1
+	extra := list[0][tagExtraSamples]
+	last := extra.whole(max(extra.count-1, 0))
+	if bands > 1 && (last == alpha || last == premultiplied) {
+		bands--
+		m.alpha = bands
 	}
 	for _, d := range list[1:] {
+		sameSize := d.get(tagWidth, 0) == m.Columns && d.get(tagLength, 0) == m.Rows
 		switch kind := d.get(tagSubfile, 0); {
-		case kind == mask && m.mask == nil && f == nil && d.get(tagWidth, 0) == m.Columns && d.get(tagLength, 0) == m.Rows:
+		case kind == mask && m.mask == nil && f == nil && sameSize:
 			m.mask, f = m.samples.file.layout(d, m.Columns*m.Rows)
 		case kind&(overview|mask) == 0:
 			images++
 		}
 	}
 	if bands > 1 {
-		m.Warnings = append(m.Warnings, flaw.New("choose one, as with: gdal_translate -b 1 FILE out.tif", "only the first of %d bands is used", bands))
+		m.Warnings = append(m.Warnings, flaw.New("choose one, as with: gdal_translate -b 1 FILE out.tif",
+			"only the first of %d bands is used", bands))
 	}
 	if images > 1 {
-		m.Warnings = append(m.Warnings, flaw.New("choose one, as with: gdal_translate GTIFF_DIR:1:FILE out.tif", "only the first of %d images is used", images))
+		m.Warnings = append(m.Warnings, flaw.New("choose one, as with: gdal_translate GTIFF_DIR:1:FILE out.tif",
+			"only the first of %d images is used", images))
 	}
 	return f
 }
@@ -188,11 +229,12 @@ func (m *Image) readMasks(list []directory) (f *flaw.Flaw) {
 // Values returns the cells in the order of the file, with their scale and offset applied. A cell
 // without data is NaN.
 func (m *Image) Values() ([]float64, *flaw.Flaw) {
-	cells, absent := make([]float64, m.Columns*m.Rows), 0.0
+	cells := make([]float64, m.Columns*m.Rows)
+	absent := 0.0
 	if m.hasNoData {
 		absent = math.NaN()
 	}
-	// Programs round a mark that is the extreme of a float.
+	// Programs often round a noData value near the limit of a float, so match it approximately.
 	extreme := math.Abs(m.noData) > 1e38
 	f := m.samples.read(0, absent, func(first int, values []float64) {
 		for i, x := range values {

@@ -10,8 +10,9 @@ import (
 // DateHelp says how a date is written.
 const DateHelp = `expected an ISO date such as "2024-01-31", "2024-01-31 06:00" or "2024-01-31 06:00-05:00"`
 
-// DatePattern matches the dates that ParseDate reads. Go and Java follow an offset with the name of
-// its zone, which adds nothing. Groups: date, hours and minutes, seconds, half of the day, zone.
+// DatePattern matches the dates that ParseDate reads. It ignores the name of a zone after an
+// offset, as Go and Java write it. Its groups are the date, the hours and minutes, the seconds, AM
+// or PM, and the zone.
 const DatePattern = `^(\d{4}-\d\d?-\d\d?|\d{4}/\d\d?/\d\d?)(?:[Tt ](\d\d?:\d\d)(:\d\d(?:[.,]\d+)?)?(?: ?((?i:[ap]\.?m\.?)))? ?` +
 	`(?:([Zz]|UTC|GMT|(?:UTC|GMT)?[-+]\d\d(?::?\d\d)?)(?: [A-Z][A-Za-z]{2,4}| [-+]\d{2,4}|\[[\w/+-]+\])?(?: m=[-+][\d.]+)?)?)?$`
 
@@ -33,17 +34,21 @@ func ParseDate(text, offset string) (date time.Time, zoned, ok bool) {
 	if g == nil {
 		return date, false, false
 	}
-	if zoned = g[5] != ""; zoned {
+	zoned = g[5] != ""
+	if zoned {
 		signed := cmp.Or(strings.TrimLeft(g[5], "ZzUTCGM"), "+00")
 		offset = (strings.ReplaceAll(signed, ":", "") + "00")[:len("+0000")]
 	}
 	if strings.HasSuffix(text, " UTC") && zoned && offset[1:] != "0000" {
 		return date, false, false // The offset and the name disagree.
 	}
-	layout, clock := "2006-1-2 15:04:05", cmp.Or(g[2], "00:00")+cmp.Or(g[3], ":00")
+	layout := "2006-1-2 15:04:05"
+	clock := cmp.Or(g[2], "00:00") + cmp.Or(g[3], ":00")
 	if g[4] != "" {
-		layout, clock = "2006-1-2 3:04:05pm", clock+clockSuffix(g[4])
+		layout = "2006-1-2 3:04:05pm"
+		clock += clockSuffix(g[4])
 	}
-	date, err := time.ParseInLocation(layout+"-0700", strings.ReplaceAll(g[1], "/", "-")+" "+clock+offset, time.UTC)
+	day := strings.ReplaceAll(g[1], "/", "-")
+	date, err := time.ParseInLocation(layout+"-0700", day+" "+clock+offset, time.UTC)
 	return date, zoned, err == nil
 }

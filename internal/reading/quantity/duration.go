@@ -33,7 +33,8 @@ func ParseDuration(text string) (sim.Duration, *flaw.Flaw) {
 	case number != "" && name == "":
 		return 0, flaw.New(m.Expected(), "%s has no unit", flaw.Quote(text))
 	case number != "" && isOther:
-		return 0, flaw.New(m.Expected(), "%s is %s, not a duration", flaw.Quote(text), u.Dimension.article())
+		return 0, flaw.New(m.Expected(), "%s is %s, not a duration",
+			flaw.Quote(text), u.Dimension.article())
 	case strings.HasPrefix(number, "-"):
 		return 0, flaw.New("durations must be 0 or more", "%s is negative", flaw.Quote(text))
 	}
@@ -42,7 +43,8 @@ func ParseDuration(text string) (sim.Duration, *flaw.Flaw) {
 		return 0, f
 	}
 	if d == 0 && strings.ContainsAny(text, "123456789") {
-		return 0, flaw.New("use 0 or at least 1 ns", "%s is shorter than half a tick (1 ns)", flaw.Quote(text))
+		return 0, flaw.New("use 0 or at least 1 ns",
+			"%s is shorter than half a tick (1 ns)", flaw.Quote(text))
 	}
 	return d, nil
 }
@@ -97,7 +99,8 @@ func roundTicks(r *big.Rat, text string) (sim.Duration, *flaw.Flaw) {
 	n := new(big.Int).Mul(r.Num(), big.NewInt(2))
 	n.Add(n, r.Denom()).Quo(n, new(big.Int).Mul(r.Denom(), big.NewInt(2)))
 	if !n.IsInt64() || n.Int64() == math.MaxInt64 {
-		return 0, flaw.New("", "%s is beyond the largest simulated time (292 years)", flaw.Quote(text))
+		return 0, flaw.New("", "%s is beyond the largest simulated time (292 years)",
+			flaw.Quote(text))
 	}
 	return sim.Duration(n.Int64()), nil
 }

@@ -25,7 +25,7 @@ type Numeral struct {
 	Sign, Body, Rest string
 }
 
-// NewNumeral splits text, once its spaces and signs are plain.
+// NewNumeral replaces typographic spaces and signs in text with ASCII, and splits the result.
 func NewNumeral(text string) Numeral {
 	text = strings.Map(plainSign, textfile.PlainSpaces(strings.TrimFunc(text, textfile.IsSpace)))
 	start := len(text) - len(strings.TrimLeft(text, "+-"))
@@ -81,7 +81,8 @@ func (n Numeral) With(mark Marks) (string, bool) {
 func areThousands(groups []string) bool {
 	last := len(groups) - 1
 	for i, g := range groups {
-		if g == "" || len(g) > 3 || Digits(g) != len(g) || i > 0 && i < last && len(g) != max(len(groups[1]), 2) {
+		uneven := i > 0 && i < last && len(g) != max(len(groups[1]), 2)
+		if g == "" || len(g) > 3 || Digits(g) != len(g) || uneven {
 			return false
 		}
 	}
@@ -107,7 +108,7 @@ func (n Numeral) ValidMarks() Marks {
 }
 
 // PlainDecimals reports whether text is digits with at most one point between them, and returns how
-// many follow the point. Only with three could the point separate thousands.
+// many digits follow the point. The point can be a thousands separator only if three follow.
 func PlainDecimals(text string) (decimals int, ok bool) {
 	whole := Digits(text)
 	if whole == 0 || whole == len(text) {
@@ -132,7 +133,8 @@ func (n Numeral) Plain(assumed Marks) (string, *flaw.Flaw) {
 	written := n.Sign + n.Body + n.Rest
 	mark := n.ValidMarks()
 	if mark == EitherMark {
-		if mark = assumed; mark == 0 || mark == EitherMark {
+		mark = assumed
+		if mark == 0 || mark == EitherMark {
 			return "", n.Ambiguity()
 		}
 	}
@@ -155,7 +157,8 @@ func (n Numeral) Ambiguity() *flaw.Flaw {
 		small = strings.TrimSuffix(strings.TrimRight(small, "0"), ".")
 	}
 	return flaw.New(fmt.Sprintf("write %s or %s", flaw.Quote(large), flaw.Quote(n.Sign+small+n.Rest)),
-		"%s is ambiguous: the %s may separate thousands or decimals", flaw.Quote(n.Sign+n.Body+n.Rest), name)
+		"%s is ambiguous: the %s may separate thousands or decimals",
+		flaw.Quote(n.Sign+n.Body+n.Rest), name)
 }
 
 // PlainNumber normalizes the spelling of a number outside a table. An ambiguous point is taken as a

@@ -176,7 +176,8 @@ func Digits(s string) int {
 // exact returns the value of a number that CutNumber found.
 func exact(number string) (*big.Rat, *flaw.Flaw) {
 	if len(number) > MaxNumberText {
-		return nil, flaw.New(fmt.Sprintf("use at most %d digits", MaxNumberText), "the number %s is too long", flaw.Quote(number))
+		return nil, flaw.New(fmt.Sprintf("use at most %d digits", MaxNumberText),
+			"the number %s is too long", flaw.Quote(number))
 	}
 	if i := strings.IndexAny(number, "eE"); i >= 0 {
 		e, err := strconv.Atoi(number[i+1:])
@@ -235,13 +236,15 @@ func (m Measure) unit(text, name string) (Unit, *flaw.Flaw) {
 	u, known := FindUnit(name)
 	switch {
 	case known && m.Name == "":
-		return u, flaw.New("expected a plain number; write it without a unit", "%s is %s", flaw.Quote(text), u.Dimension.article())
+		return u, flaw.New("expected a plain number; write it without a unit",
+			"%s is %s", flaw.Quote(text), u.Dimension.article())
 	case m.Name == "":
 		return u, flaw.New("expected a plain number", "%s is not a number", flaw.Quote(text))
 	case known && m.Own():
 		return u, flaw.New(m.Expected(), "%s is %s", flaw.Quote(text), u.Dimension.article())
 	case known && u.Dimension != m.Dimension:
-		return u, flaw.New(m.Expected(), "%s is %s, not %s", flaw.Quote(text), u.Dimension.article(), m.Dimension.article())
+		return u, flaw.New(m.Expected(), "%s is %s, not %s",
+			flaw.Quote(text), u.Dimension.article(), m.Dimension.article())
 	case known:
 		return u, nil
 	}

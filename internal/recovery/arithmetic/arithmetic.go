@@ -2,7 +2,7 @@
 //
 // The reference is amd64, where Go rounds after each operation. On arm64 the compiler fuses
 // products with sums, and package math uses other methods. simnode's own code avoids both. For any
-// other model, a program for arm64 looks for them in its own machine code.
+// other model, a program for arm64 scans its own machine code for such operations.
 package arithmetic
 
 import (
@@ -33,7 +33,8 @@ func Of(m sim.Model) string {
 }
 
 // Check returns an error unless this program may continue a run with the given label. A run can
-// always continue where its label says; a spot check decides whether the model is the same.
+// always continue on the architecture that its label names; a spot check decides whether the model
+// is the same.
 func Check(m sim.Model, label string) error {
 	if label == runtime.GOARCH {
 		return nil
@@ -49,9 +50,9 @@ func Check(m sim.Model, label string) error {
 	return nil
 }
 
-// IsOld reports whether a program that stored the label on this architecture rounded differently.
-// The releases that stored none let the compiler fuse simnode's own code everywhere but on amd64.
-// Their runs continue as after a correction of the model.
+// IsOld reports whether a run with the given label was computed with different rounding on this
+// architecture. The releases that stored no label let the compiler fuse simnode's own code, except
+// on amd64. Their runs continue as after a correction of the model.
 func IsOld(label string) bool { return label == "" && runtime.GOARCH != Reference }
 
 // obstacle returns the reason why a model may not give the results of amd64 here, or nil.
@@ -69,7 +70,8 @@ func isBuiltIn(m sim.Model) bool {
 			return false
 		}
 		name := runtime.FuncForPC(reflect.ValueOf(f).Pointer()).Name()
-		return !strings.HasPrefix(name, module+"models/") && !strings.HasPrefix(name, module+"platform.")
+		return !strings.HasPrefix(name, module+"models/") &&
+			!strings.HasPrefix(name, module+"platform.")
 	})
 }
 

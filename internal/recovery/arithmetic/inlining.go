@@ -13,7 +13,7 @@ type lineTable struct {
 	skew int
 }
 
-// Offsets in the table's header, in the record of a function and in that of an inlined call.
+// Offsets in the table's header, in a function's record and in an inlined call's record.
 const (
 	headerCount     = 8
 	headerNames     = 32
@@ -29,7 +29,7 @@ const (
 	callSize   = 16
 )
 
-// The positions, among a function's tables and among its data, of those about inlining.
+// The indices of the inlining information in a function's list of tables and in its list of data.
 const (
 	inliningTable = 2
 	inliningData  = 3
@@ -49,7 +49,8 @@ func (t lineTable) word(offset int) int {
 	return int(int32(binary.LittleEndian.Uint32(word[:])))
 }
 
-// record returns the offsets of a function's lists of tables and of data, and that of their end.
+// record returns the offsets of a function's list of tables, of its list of data, and of the end of
+// its record.
 func (t lineTable) record(function int) (tables, data, end int) {
 	functions := t.word(headerFunctions)
 	start := functions + t.word(functions+8*function+4)
@@ -58,27 +59,30 @@ func (t lineTable) record(function int) (tables, data, end int) {
 	return tables, data, data + 4*(t.word(start+functionDataCount)>>24)
 }
 
-// inlinedAt returns the function that was inlined at an offset in the code of the function with the
-// given index, and the offset of an instruction on the line of that call. The name is "" for none.
+// inlinedAt looks up an offset in the code of the function with the given index. It returns the
+// name of the function that was inlined there, or "", and the offset of an instruction on the line
+// of the inlined call.
 func (t lineTable) inlinedAt(function, offset int) (name string, call int) {
 	tables, data, end := t.record(function)
 	if data-tables <= 4*inliningTable || end-data <= 4*inliningData {
 		return "", 0
 	}
-	table, calls := t.word(tables+4*inliningTable), t.word(data+4*inliningData)
+	table := t.word(tables + 4*inliningTable)
+	calls := t.word(data + 4*inliningData)
 	index := t.valueAt(table, offset)
 	if table == 0 || calls < 0 || index < 0 {
 		return "", 0
 	}
 	// The data of all functions follows the last record, aligned to 16 bytes.
 	_, _, last := t.record(t.word(headerCount) - 1)
-	record := (t.skew+last+15)&^15 - t.skew + calls + index*callSize
+	allData := (t.skew+last+15)&^15 - t.skew
+	record := allData + calls + index*callSize
 	text, _, _ := bytes.Cut(t.from(t.word(headerNames)+t.word(record+callName)), []byte{0})
 	return string(text), t.word(record + callParent)
 }
 
-// valueAt looks an offset up in a table, which lists pairs of a change of the value and the number
-// of instructions that have the new value. It returns -1 if the table is damaged.
+// valueAt returns a table's value for an offset in the code, or -1 if the table is damaged. A table
+// is a list of pairs: a change of the value, and the number of instructions with the new value.
 func (t lineTable) valueAt(table, offset int) int {
 	pairs := bytes.NewReader(t.from(t.word(headerValues) + table))
 	value := -1

@@ -84,8 +84,8 @@ func (r roles) of(f frame) role {
 
 func isSimnode(function string) bool { return strings.HasPrefix(function, module) }
 
-// isVettedCall reports whether simnode calls a library whose rounding reaches none of its results.
-// It takes only sets of items from an R-tree, whatever the tree's shape.
+// isVettedCall reports whether simnode calls a library whose rounding cannot affect results.
+// simnode uses an R-tree only to find sets of items, which do not depend on the tree's shape.
 func isVettedCall(caller, callee string) bool {
 	return isSimnode(caller) && packageOf(callee) == "github.com/tidwall/rtree"
 }
@@ -95,7 +95,8 @@ func packageOf(function string) string {
 	return strings.ReplaceAll(symbol.PackageName(), "%2e", ".")
 }
 
-// pathSet says of paths with slashes whether they, and all below them, belong to a set.
+// pathSet is a set of slash-separated paths. An entry includes or excludes a path with everything
+// below it.
 type pathSet map[string]bool
 
 func newPathSet(list string) pathSet {
@@ -106,7 +107,7 @@ func newPathSet(list string) pathSet {
 	return set
 }
 
-// covers returns the entry of the longest path that is name or lies above it.
+// covers reports whether name is in the set. The most specific entry decides.
 func (s pathSet) covers(name string) bool {
 	for ; name != ""; name = name[:max(strings.LastIndex(name, "/"), 0)] {
 		if belongs, ok := s[name]; ok {

@@ -86,9 +86,10 @@ type scanner struct {
 	*executable
 	table *gosym.Table
 	roles roles
-	// calls has the direct calls of each function, by its address.
+	// calls maps the address of each function to the instructions that call it directly.
 	calls map[uint64][]site
-	// varies has the indexes of the libraries' functions that fuse, or that call one which does.
+	// varies holds the indexes of the library functions that use fused instructions, directly or
+	// through calls.
 	varies   map[int]bool
 	findings []Finding
 }
@@ -187,8 +188,9 @@ func (s *scanner) findHiddenCalls(stored map[uint64]bool) {
 	}
 }
 
-// isExportedMath reports whether a model could use a function of math or math/cmplx as a value. The
-// address of any other occurs in the data only by chance, for example as the length of a string.
+// isExportedMath reports whether a function is exported by math or math/cmplx, so that a model
+// could use it as a value. The address of an unexported function can occur in the data only by
+// chance, for example as the length of a string.
 func isExportedMath(function string) bool {
 	path, name, _ := strings.Cut(function, ".")
 	return (path == "math" || path == "math/cmplx") && token.IsExported(name)

@@ -59,7 +59,7 @@ func wantMarkedLines(t *testing.T, program string) {
 		delete(want, place)
 	}
 	if len(want) > 0 {
-		t.Errorf("not found: %v", want)
+		t.Errorf("the scan lacks the wanted findings %v", want)
 	}
 }
 

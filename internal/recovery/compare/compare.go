@@ -1,5 +1,6 @@
 // Package compare runs a scenario in several layouts side by side, and finds the first event at
-// which the runs differ. It is apart from package replicate so that a model's tests link no archive.
+// which the runs differ. It is separate from package replicate so that a model's tests need not
+// link package archive.
 package compare
 
 import (
@@ -35,7 +36,9 @@ type Side struct {
 func (d *Difference) Error() string {
 	var b strings.Builder
 	if d.Where == "event" {
-		fmt.Fprintf(&b, "the runs first differ at %v, when entity %d of kind %s handles event %s from entity %d", d.Time, d.Entity, d.Kind, d.Event, d.Source)
+		fmt.Fprintf(&b,
+			"the runs first differ at %v, when entity %d of kind %s handles event %s from entity %d",
+			d.Time, d.Entity, d.Kind, d.Event, d.Source)
 	} else {
 		fmt.Fprintf(&b, "the runs first differ in their %s", d.Where)
 	}
@@ -52,7 +55,7 @@ func (d *Difference) Error() string {
 	return b.String() + "\n" + d.Cause
 }
 
-// Result is what runs that agree have in common.
+// Result is the common outcome of runs that agree.
 type Result struct {
 	End            sim.Time
 	Events, Digest uint64
@@ -63,7 +66,9 @@ type Result struct {
 }
 
 // Runs implements replicate.Compare.
-func Runs(ctx context.Context, setup func() (*sim.Program, error), regions []int, progress func(node.Progress)) (Result, error) {
+func Runs(
+	ctx context.Context, setup func() (*sim.Program, error), regions []int, progress func(node.Progress),
+) (Result, error) {
 	switch len(regions) {
 	case 0:
 		regions = []int{1, 1}
@@ -74,7 +79,11 @@ func Runs(ctx context.Context, setup func() (*sim.Program, error), regions []int
 	for _, n := range regions {
 		layouts = append(layouts, Side{Regions: n})
 	}
-	c := &comparison{setup: setup, layouts: append(layouts, Side{Regions: 1, Resumed: true}), progress: progress}
+	c := &comparison{
+		setup:    setup,
+		layouts:  append(layouts, Side{Regions: 1, Resumed: true}),
+		progress: progress,
+	}
 	result, err := c.run(ctx)
 	if err == nil && c.canSpeculate {
 		result.Unrepeatable, err = c.compareRepeated(ctx)
@@ -85,7 +94,8 @@ func Runs(ctx context.Context, setup func() (*sim.Program, error), regions []int
 		return result, err
 	}
 	d = c.narrow(ctx, d)
-	if d.Cause = c.cause(ctx, d); ctx.Err() != nil {
+	d.Cause = c.cause(ctx, d)
+	if ctx.Err() != nil {
 		return Result{}, ctx.Err()
 	}
 	return Result{}, d
@@ -130,7 +140,12 @@ func (c *comparison) run(ctx context.Context) (Result, error) {
 		if err != nil {
 			return Result{}, err
 		}
-		runs = append(runs, &audit{Side: layout, of: c, prog: p, batches: make(chan []sim.Observation, 1)})
+		runs = append(runs, &audit{
+			Side:    layout,
+			of:      c,
+			prog:    p,
+			batches: make(chan []sim.Observation, 1),
+		})
 		if d := compareSetups(runs[0], runs[len(runs)-1]); d != nil {
 			return Result{}, d
 		}
@@ -191,10 +206,12 @@ func sameEvent(a, b *sim.Observation) bool {
 
 func (c *comparison) compareEvents(runs []*audit) error {
 	for {
-		first, checked := runs[0].next(), true
+		first := runs[0].next()
+		checked := true
 		for _, r := range runs[1:] {
 			other := r.next()
-			same, withState := first == nil && other == nil, false
+			same := first == nil && other == nil
+			withState := false
 			if sameEvent(first, other) {
 				same, withState = sim.SameAccounts(first.Row, other.Row)
 			}
@@ -206,9 +223,9 @@ func (c *comparison) compareEvents(runs []*audit) error {
 		if first == nil {
 			return nil
 		}
-		if _, since := c.unchecked[first.Entity]; checked {
+		if checked {
 			delete(c.unchecked, first.Entity)
-		} else if !since {
+		} else if _, listed := c.unchecked[first.Entity]; !listed {
 			c.unchecked[first.Entity] = first.Time
 		}
 	}
@@ -223,7 +240,15 @@ func eventDifference(runs [2]*audit, events [2]*sim.Observation) *Difference {
 		if f, ok := errors.AsType[*node.Failure](r.err); ok && events[1-i].Time >= f.Time {
 			lines := [2][]string{{"the handler does not fail"}, {"the handler does not fail"}}
 			lines[i] = []string{f.Reason + " at " + f.Where}
-			return (&Difference{Where: "event", Time: f.Time, Entity: f.Entity, Kind: f.Kind, Event: f.Event, Source: f.Source}).between(runs, lines)
+			d := &Difference{
+				Where:  "event",
+				Time:   f.Time,
+				Entity: f.Entity,
+				Kind:   f.Kind,
+				Event:  f.Event,
+				Source: f.Source,
+			}
+			return d.between(runs, lines)
 		}
 	}
 	o, p := events[0], runs[0].prog
@@ -231,7 +256,14 @@ func eventDifference(runs [2]*audit, events [2]*sim.Observation) *Difference {
 		o = events[1]
 	}
 	m := message(o)
-	d := &Difference{Where: "event", Time: o.Time, Entity: o.Entity, Kind: p.Kinds[o.Kind].Name, Event: p.EventName(m.Event()), Source: m.Source()}
+	d := &Difference{
+		Where:  "event",
+		Time:   o.Time,
+		Entity: o.Entity,
+		Kind:   p.Kinds[o.Kind].Name,
+		Event:  p.EventName(m.Event()),
+		Source: m.Source(),
+	}
 	var lines [2][]string
 	for i, r := range runs {
 		switch {
@@ -297,12 +329,14 @@ func excerpt(line string, others []string) string {
 }
 
 func compareSetups(a, b *audit) *Difference {
-	runs, d := [2]*audit{a, b}, &Difference{Where: "setup"}
+	runs := [2]*audit{a, b}
+	d := &Difference{Where: "setup"}
 	differs := func(describe func(p *sim.Program) string) *Difference {
 		return d.between(runs, [2][]string{{describe(a.prog)}, {describe(b.prog)}})
 	}
 	shape := func(p *sim.Program) string {
-		return fmt.Sprintf("%d entities and %d initial events, until %v, with limits %+v", len(p.EntityKind), len(p.Initial), p.End, p.Limits)
+		return fmt.Sprintf("%d entities and %d initial events, until %v, with limits %+v",
+			len(p.EntityKind), len(p.Initial), p.End, p.Limits)
 	}
 	if shape(a.prog) != shape(b.prog) || len(a.prog.EntityPos) != len(b.prog.EntityPos) {
 		return differs(shape)
@@ -311,11 +345,14 @@ func compareSetups(a, b *audit) *Difference {
 	for i, kind := range a.prog.EntityKind {
 		x = a.prog.Kinds[kind].InitialStore().Append(x[:0], a.prog.EntityState[i])
 		y = b.prog.Kinds[b.prog.EntityKind[i]].InitialStore().Append(y[:0], b.prog.EntityState[i])
-		if kind != b.prog.EntityKind[i] || !bytes.Equal(x, y) || len(a.prog.EntityPos) > 0 && a.prog.EntityPos[i] != b.prog.EntityPos[i] {
-			d.Entity, d.Kind = sim.EntityID(i+1), a.prog.Kinds[kind].Name
+		moved := len(a.prog.EntityPos) > 0 && a.prog.EntityPos[i] != b.prog.EntityPos[i]
+		if kind != b.prog.EntityKind[i] || !bytes.Equal(x, y) || moved {
+			d.Entity = sim.EntityID(i + 1)
+			d.Kind = a.prog.Kinds[kind].Name
 			return differs(func(p *sim.Program) string {
 				k := p.Kinds[p.EntityKind[i]]
-				text := fmt.Sprintf("entity %d is a %s with state %s", i+1, k.Name, k.InitialStore().Text(p.EntityState[i]))
+				text := fmt.Sprintf("entity %d is a %s with state %s",
+					i+1, k.Name, k.InitialStore().Text(p.EntityState[i]))
 				if len(p.EntityPos) > 0 {
 					text += fmt.Sprintf(" at %+v", p.EntityPos[i])
 				}
@@ -327,7 +364,8 @@ func compareSetups(a, b *audit) *Difference {
 		if a.prog.Initial[i] != b.prog.Initial[i] {
 			return differs(func(p *sim.Program) string {
 				e := p.Initial[i]
-				return fmt.Sprintf("initial event %d is %s for entity %d at %v, with payload %x", i+1, p.EventName(e.Event), e.Entity, e.At, e.Body)
+				return fmt.Sprintf("initial event %d is %s for entity %d at %v, with payload %x",
+					i+1, p.EventName(e.Event), e.Entity, e.At, e.Body)
 			})
 		}
 	}
@@ -345,7 +383,8 @@ func compareEnds(a, b *audit) error {
 	}
 	var ends, results [2][]string
 	for i, r := range [2]*audit{a, b} {
-		ends[i] = []string{fmt.Sprintf("it ends at %v with digest %016x", r.result.End, r.result.Digest)}
+		ends[i] = []string{fmt.Sprintf("it ends at %v with digest %016x",
+			r.result.End, r.result.Digest)}
 		if r.err != nil {
 			ends[i] = []string{"it fails: " + r.err.Error()}
 		}

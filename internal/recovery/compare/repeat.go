@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// notUndone is the cause of a difference that only undoing brings about.
+// notUndone explains a difference that appears only when events are undone.
 const notUndone = "runs that undo nothing agree, so a handler changes something that is not undone, " +
 	"such as a cache or a variable outside its state: keep all that changes in the state"
 
@@ -17,7 +17,11 @@ const notUndone = "runs that undo nothing agree, so a handler changes something 
 //
 // These runs come after all others, which could otherwise see what the repeated calls leave behind.
 func (c *comparison) compareRepeated(ctx context.Context) (warning string, err error) {
-	twice := &comparison{setup: c.setup, layouts: []Side{{Regions: 1}, {Regions: 1, Repeated: true}}, progress: c.progress}
+	twice := &comparison{
+		setup:    c.setup,
+		layouts:  []Side{{Regions: 1}, {Regions: 1, Repeated: true}},
+		progress: c.progress,
+	}
 	_, err = twice.run(ctx)
 	d, ok := errors.AsType[*Difference](err)
 	if !ok {

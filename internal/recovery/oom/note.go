@@ -7,11 +7,11 @@ import (
 	"runtime/debug"
 )
 
-// crashSuffix gives the file of KeepCrashOutput from that of the note.
+// crashSuffix is appended to the note's path to name the file of KeepCrashOutput.
 const crashSuffix = ".crash"
 
-// note is what a process leaves for its successor, since a killed process has no time to write.
-// Errors in keeping a note are ignored: without one, a death counts as an ordinary loss.
+// note is what a process leaves for its successor. It is written ahead of time, since a killed
+// process cannot write. I/O errors are ignored: without a note, a death counts as an ordinary loss.
 type note struct {
 	Job string
 	// Deaths counts the earlier processes that ran out of memory during Job.
@@ -43,7 +43,7 @@ func Open(path string, system *System) (g *Guard, died bool) {
 	if died {
 		left.Deaths++
 	}
-	if system.Read().Limit > left.Seen.Limit+left.Seen.Limit/100 { // the node was given more
+	if system.Read().Limit > left.Seen.Limit+left.Seen.Limit/100 { // the limit was raised
 		left.Deaths = 0
 	}
 	g.write(left)
@@ -75,7 +75,7 @@ func (g *Guard) Deaths(job string) int {
 	return g.note.Deaths
 }
 
-// record writes the note again if a sample differs much from it.
+// record rewrites the note if the sample differs significantly from the one in the note.
 func (g *Guard) record(job string, s Sample) {
 	was := g.note
 	continues := was.Running && was.Job == job
@@ -95,7 +95,7 @@ func (g *Guard) record(job string, s Sample) {
 	}
 }
 
-// Rest notes that the process works for no job.
+// Rest records that the process is not running a job.
 func (g *Guard) Rest() {
 	if rested := g.note; rested.Running {
 		rested.Running = false
@@ -103,7 +103,7 @@ func (g *Guard) Rest() {
 	}
 }
 
-// write needs no sync, since the note has to outlast only the process.
+// write replaces the note. It does not sync, since the note must outlast only the process.
 func (g *Guard) write(n note) {
 	g.note = n
 	data, _ := json.Marshal(n) // never fails
@@ -112,7 +112,7 @@ func (g *Guard) write(n note) {
 	}
 }
 
-// Close removes the files, for a process that ends in order.
+// Close removes the guard's files. It is called when the process shuts down normally.
 func (g *Guard) Close() {
 	if g.keepsCrash {
 		_ = debug.SetCrashOutput(nil, debug.CrashOptions{})

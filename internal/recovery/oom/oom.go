@@ -1,5 +1,5 @@
-// Package oom tells when a job does not fit into a node's memory: while the memory fills up, or
-// from the note that a process has left before it died of that.
+// Package oom detects that a job does not fit into a node's memory: either while the memory fills
+// up, or afterwards, from a note that the dead process has left.
 package oom
 
 import (
@@ -27,7 +27,7 @@ const (
 
 // Sample is a reading of the memory in bytes. Limit is 0 if nothing is known.
 type Sample struct {
-	// Used and Limit are those of the cgroup or the machine.
+	// Used and Limit describe the cgroup or the machine.
 	Used, Limit int64
 	// Own is the part of Used that this process holds.
 	Own int64
@@ -37,8 +37,8 @@ func (s Sample) String() string {
 	return fmt.Sprintf("%s of %s in use", bytesize.MiB(s.Used), bytesize.MiB(s.Limit))
 }
 
-// isFull reports whether the memory is nearly used up after some further growth, with a
-// considerable part in this process.
+// isFull reports whether the memory would be nearly used up after growing by growth bytes, and this
+// process holds a considerable share of it.
 func (s Sample) isFull(growth int64) bool {
 	return s.Limit > 0 && s.Used+growth >= s.Limit/100*fullPercent && s.isOwn()
 }
@@ -104,7 +104,7 @@ func (g *Guard) Check(job string) error {
 	return nil
 }
 
-// Pause returns the time until the next Check. The less memory is free, the shorter it is.
+// Pause returns the time until the next Check, which shrinks as the memory fills up.
 func (g *Guard) Pause() time.Duration {
 	if g.last.Limit == 0 {
 		return maxPause

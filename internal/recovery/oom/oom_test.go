@@ -43,7 +43,7 @@ func TestOnlyOwnGrowthAtTheLimitFails(t *testing.T) {
 			err = g.Check("job")
 		}
 		if (err != nil) != c.fails {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: got error %v, want failure: %t", name, err, c.fails)
 		}
 	}
 }
@@ -74,7 +74,8 @@ func TestOnlyDeathsForLackOfMemoryCount(t *testing.T) {
 		own := g.Deaths("job")
 		other := g.Deaths("another job")
 		if own != c.deaths || other != 0 {
-			t.Errorf("%s: %d deaths, and %d of another job", name, own, other)
+			t.Errorf("%s: got %d deaths, and %d of another job; want %d and 0",
+				name, own, other, c.deaths)
 		}
 	}
 }
@@ -103,7 +104,7 @@ func TestARefusedAllocationIsToldFromAPanic(t *testing.T) {
 		cmd.Env = append(os.Environ(), "OOM_TEST_NOTE="+path)
 		output, _ := cmd.CombinedOutput()
 		if _, died := Open(path, system); died != want {
-			t.Errorf("%s: died for lack of memory is %v:\n%s", name, died, output)
+			t.Errorf("%s: died for lack of memory is %v:\n%s\nwant %v", name, died, output, want)
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// architecture returns the architecture that ends the version of the sample's program, or "".
+// architecture returns the architecture at the end of s.Program, or "".
 func (s *Sample) architecture() string {
 	platform := s.Program[strings.LastIndex(s.Program, " ")+1:]
 	_, architecture, _ := strings.Cut(platform, "/")

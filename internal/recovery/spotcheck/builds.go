@@ -33,7 +33,7 @@ func (b Build) String() string {
 }
 
 // BuildsWarning returns the warning for results that several builds have computed, or that another
-// build has requested. It returns "" if all have one name. requester may be nil.
+// build has requested. It returns "" if all builds have the same name. requester may be nil.
 func BuildsWarning(computed []Build, requester *Build) string {
 	var names []string
 	for _, b := range computed {
@@ -63,8 +63,8 @@ func (s *Sample) HasBuild(hash string) bool {
 	return slices.ContainsFunc(s.Builds(), func(b Build) bool { return b.Hash == hash })
 }
 
-// InheritBuilds adds the builds of was, which may be nil, to the sample that takes its place. end
-// is the end of the run, or sim.Never if the run has inputs that no sample has.
+// InheritBuilds copies the builds of the earlier sample was, which may be nil, to s. end is the end
+// of the run, or sim.Never if the run has inputs that samples do not cover.
 func (s *Sample) InheritBuilds(was *Sample, end sim.Time) {
 	if was == nil {
 		return
@@ -85,17 +85,21 @@ func (s *Sample) WithThisBuild() *Sample {
 	return &next
 }
 
-// showsSameRun reports whether the sample has all of a run with the given end, and its repetition
-// agrees in everything.
+// showsSameRun reports whether the sample covers the whole of a run with the given end, and agrees
+// completely with its repetition.
 func (s *Sample) showsSameRun(again *Sample, end sim.Time) bool {
 	return end != sim.Never && s.End == end && s.At >= end && s.difference(again, true) == ""
 }
 
-// BuildsWarning returns the warning that names the builds of the run, or "" if they are known to
-// have one model. client is nil unless the run is a job whose client has identified itself.
+// BuildsWarning returns the warning that names the builds of the run, or "" if the builds are known
+// to have the same model. client is nil unless the run is a job whose client has identified itself.
 func (s *Sample) BuildsWarning(client *Client) string {
-	if client != nil && !s.HasBuild(client.Sample.Build) && !(client.Same && s.HasBuild(client.CheckedBy)) {
-		return noteSkipped(BuildsWarning(s.Builds(), client.Build()), s.Skipped || client.Sample.At == 0)
+	if client != nil {
+		verified := client.Same && s.HasBuild(client.CheckedBy)
+		if !verified && !s.HasBuild(client.Sample.Build) {
+			warning := BuildsWarning(s.Builds(), client.Build())
+			return noteSkipped(warning, s.Skipped || client.Sample.At == 0)
+		}
 	}
 	if s.MayDiffer {
 		return noteSkipped(BuildsWarning(s.Builds(), nil), s.Skipped)
@@ -120,7 +124,7 @@ func JoinNotes(notes ...string) string {
 	return strings.Join(slices.DeleteFunc(notes, func(note string) bool { return note == "" }), "; ")
 }
 
-// SetModel records which model the sample is of.
+// SetModel records the name and version of the sample's model.
 func (s *Sample) SetModel(m sim.Model) {
 	s.Model = m.Name
 	s.ModelVersion = m.Version

@@ -30,7 +30,7 @@ func TestBuildsAreNamedUnlessShownToBeEqual(t *testing.T) {
 		third.InheritBuilds(&c.again, c.end)
 		note := third.Note("")
 		if (note != "") != c.named || c.named && !strings.Contains(note, "build a and build b and build c") {
-			t.Errorf("%s: %q", name, note)
+			t.Errorf("%s: got note %q, want the builds named: %t", name, note, c.named)
 		}
 	}
 }
@@ -41,7 +41,8 @@ func TestClientMayBeOlderThanACorrectionOrHaveOtherArithmetic(t *testing.T) {
 	node := &Sample{Build: "node", End: 10, At: 10}
 	client.CheckedBy = node.Build
 	if err := client.Compare(node, m, 10); err != nil || node.BuildsWarning(client) != "" {
-		t.Errorf("an equal run: %v, %q", err, node.BuildsWarning(client))
+		t.Errorf("an equal run: got error %v and warning %q, want neither",
+			err, node.BuildsWarning(client))
 	}
 	node.Results++
 	if !client.NeedsRepeat(m) || client.Compare(node, m, 10) == nil {
@@ -49,7 +50,9 @@ func TestClientMayBeOlderThanACorrectionOrHaveOtherArithmetic(t *testing.T) {
 	}
 	m.Corrections = []string{"tugs"}
 	if err := client.Compare(node, m, 10); err != nil || !strings.Contains(node.BuildsWarning(client), "by build client") {
-		t.Errorf("after a correction: %v, %q", err, node.BuildsWarning(client))
+		t.Errorf("after a correction: got error %v and warning %q, "+
+			"want only a warning about the client",
+			err, node.BuildsWarning(client))
 	}
 	client.Sample.Arithmetic = "other"
 	if client.NeedsRepeat(m) {

@@ -12,8 +12,8 @@ import (
 
 const clientRemedy = "restart the nodes with the client's program, or submit with theirs"
 
-// Client describes the program that has submitted a job. It computes nothing of the result, but
-// its user expects the model that it has.
+// Client describes the program that has submitted a job. The client computes none of the result,
+// but its user expects the job to run the client's model.
 type Client struct {
 	// Sample only names the program and the model, unless a node has asked for more.
 	Sample Sample `json:"sample"`
@@ -21,7 +21,8 @@ type Client struct {
 	Sampled bool `json:"sampled,omitempty"`
 	// CheckedBy is the hash of the build that has accepted the job.
 	CheckedBy string `json:"checked_by,omitempty"`
-	// Same is set if that build has computed the whole run just as the client has.
+	// Same is set if the build CheckedBy has computed the whole run with the same results as the
+	// client.
 	Same bool `json:"same,omitempty"`
 }
 

@@ -5,8 +5,8 @@
 // Another executable repeats the sample before it resumes the run or hands out its results. The
 // length of a sample depends on wall time; no result does.
 //
-// An edit that acts only after the sample passes. So a sample also lists the builds that have
-// computed its run, for the summary to name.
+// The check misses an edit that takes effect only after the sample's end. So a sample also lists
+// the builds that have computed its run, and the summary names them.
 package spotcheck
 
 import (
@@ -33,12 +33,14 @@ import (
 )
 
 const (
-	// A sample covers 1/share of the simulated time, but takes at least leastWall, so that it has
-	// all of a small run, and at most mostWall, or twice its setup if that is longer.
+	// A sample aims to cover 1/share of the simulated time. It runs for at least leastWall, so that
+	// a small run is covered completely. It runs for at most mostWall, or for twice the time of its
+	// setup if that is longer.
 	share     = 50
 	leastWall = 20 * time.Millisecond
 	mostWall  = 250 * time.Millisecond
-	// overtime is how many times its limit a sample may take to complete its last instant.
+	// overtime is the factor by which a sample may exceed its time limit to complete its last
+	// instant.
 	overtime = 4
 )
 
@@ -54,12 +56,13 @@ type Sample struct {
 	ModelVersion int    `json:"model_version,omitempty"`
 	// Others lists the other builds that have computed parts of the run.
 	Others []Build `json:"others,omitempty"`
-	// MayDiffer is set if one of the builds was not shown to compute all of the run like the others.
+	// MayDiffer is set if one of the builds was not shown to compute all of the run like the
+	// others.
 	MayDiffer bool `json:"may_differ,omitempty"`
 	// Skipped is set if one of the builds was not compared at all.
 	Skipped bool `json:"skipped,omitempty"`
-	// End is the planned end of the run. The sample has all events before At; if that is 0, it
-	// only names the program.
+	// End is the planned end of the run. The sample covers all events before At. If At is 0, the
+	// sample only identifies the program.
 	End    sim.Time `json:"end,omitempty"`
 	At     sim.Time `json:"at,omitempty"`
 	Events uint64   `json:"events,omitempty"`
@@ -83,9 +86,9 @@ func Empty() *Sample {
 // IsOwn reports whether this executable has taken the sample.
 func (s *Sample) IsOwn() bool { return s.Build != "" && s.Build == version.Build() }
 
-// Take uses up a program to take a sample. If a handler takes too long, the sample ends before that
-// handler, for which setUpAgain must return another program, or nil. If the model fails or is slow from
-// its start, the sample is empty.
+// Take runs p to take a sample, after which p cannot be used again. If a handler takes too long,
+// Take calls setUpAgain for a fresh program, which may be nil, and takes a sample that ends before
+// the slow handler. If the model fails or is slow from the start, the sample is empty.
 func Take(ctx context.Context, p *sim.Program, setUpAgain func() *sim.Program) *Sample {
 	ctx, leave := stuck.Exclude(ctx) // a slow sample is left behind, and holds nothing up
 	defer leave()
@@ -98,8 +101,8 @@ func Take(ctx context.Context, p *sim.Program, setUpAgain func() *sim.Program) *
 	return s
 }
 
-// takeUntil takes a sample that ends no later than end. If that takes too long, the sample is empty,
-// and shorter is an end that was reached in time.
+// takeUntil takes a sample that ends no later than end. If that takes too long, the sample is
+// empty, and shorter is an end that was reached in time.
 func takeUntil(ctx context.Context, p *sim.Program, end sim.Time) (_ *Sample, shorter sim.Time) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -119,11 +122,13 @@ func takeUntil(ctx context.Context, p *sim.Program, end sim.Time) (_ *Sample, sh
 	s, err := await(ctx, func() (*Sample, error) {
 		now := sim.Time(0)
 		for now < min(end, r.End()) && !enough(now) {
-			// Steps that double lose at most half of the sample to a slow handler.
-			if err := r.advance(ctx, min(now.Add(sim.Duration(now)+1), end), enough); err != nil {
+			// Doubling the step means that a slow handler costs at most half of the sample.
+			until := min(now.Add(sim.Duration(now)+1), end)
+			if err := r.advance(ctx, until, enough); err != nil {
 				return nil, err
 			}
-			if now, _ = r.Now(); time.Since(began) <= limit {
+			now, _ = r.Now()
+			if time.Since(began) <= limit {
 				reached.Store(int64(now))
 			}
 		}
@@ -138,8 +143,8 @@ func takeUntil(ctx context.Context, p *sim.Program, end sim.Time) (_ *Sample, sh
 	return Empty(), 0
 }
 
-// Repeat uses up a program, which must end at s.End, to compute the sample again. If the model
-// fails, the sample is empty. The error is that of ctx.
+// Repeat computes the sample again by running p, which must end at s.End and cannot be used again.
+// If the model fails, the sample is empty. The only possible error is ctx.Err().
 func (s *Sample) Repeat(ctx context.Context, p *sim.Program) (*Sample, error) {
 	again, err := await(ctx, func() (*Sample, error) {
 		r, err := newRun(ctx, p)
@@ -182,8 +187,8 @@ func (s *Sample) difference(again *Sample, withResults bool) string {
 	return ""
 }
 
-// Follow is was.Compare for the sample that takes the place of was, which may be nil. It accepts a
-// difference if the model was corrected in between, and then adds a warning to s.Mixed.
+// Follow compares s with the earlier sample that it replaces, like was.Compare; was may be nil. It
+// accepts a difference if the model has been corrected since, and then adds a warning to s.Mixed.
 func (s *Sample) Follow(was *Sample, m sim.Model, finished bool) (note string, err error) {
 	s.Arithmetic = arithmetic.Of(m)
 	if was == nil {
@@ -213,7 +218,7 @@ func (s *Sample) Follow(was *Sample, m sim.Model, finished bool) (note string, e
 // Warning returns s.Mixed followed by a note. Either may be empty.
 func (s *Sample) Warning(note string) string { return JoinNotes(s.Mixed, note) }
 
-// CorrectedSince names a model's corrections after the first known ones, or returns "". With
+// CorrectedSince describes m.Corrections[known:], or returns "" if there are none. With
 // oldRounding, it adds the correction that arithmetic.IsOld describes.
 func CorrectedSince(m sim.Model, known int, oldRounding bool) string {
 	var corrections []string
@@ -231,14 +236,16 @@ func CorrectedSince(m sim.Model, known int, oldRounding bool) string {
 
 // Unchecked returns the note for a sample that cannot be repeated here.
 func (s *Sample) Unchecked(why error) string {
-	return fmt.Sprintf("the run is from %s, and the spot check of this one is skipped: %v", s.author(), why)
+	return fmt.Sprintf("the run is from %s, and the spot check of this one is skipped: %v",
+		s.author(), why)
 }
 
 func (s *Sample) author() string {
-	return fmt.Sprintf("another program (%s, build %s)", summary.OneLine(s.Program), summary.OneLine(s.Build))
+	return fmt.Sprintf("another program (%s, build %s)",
+		summary.OneLine(s.Program), summary.OneLine(s.Build))
 }
 
-// await leaves f behind when ctx is done, since a handler may never return.
+// await returns the result of f. It abandons f when ctx is done, since a handler may never return.
 func await(ctx context.Context, f func() (*Sample, error)) (*Sample, error) {
 	var s *Sample
 	err := errors.New("the model panicked or exited its goroutine")
@@ -283,7 +290,7 @@ func (r *run) Observe(obs []sim.Observation) error {
 	return r.recorder.Observe(obs)
 }
 
-// advance runs the events before until, in turns, unless enough returns true between two.
+// advance runs the events before until in batches, and stops early once enough returns true.
 func (r *run) advance(ctx context.Context, until sim.Time, enough func(now sim.Time) bool) error {
 	for ctx.Err() == nil {
 		if now, _ := r.Now(); now >= min(until, r.End()) || enough(now) {
@@ -304,7 +311,9 @@ func (r *run) sample(ctx context.Context, until sim.Time, most uint64) (*Sample,
 	}
 	s := Empty()
 	s.At, _ = r.Now()
-	s.End, s.Events, s.Observations = r.program.End, r.Events(), r.observed.Sum64()
+	s.End = r.program.End
+	s.Events = r.Events()
+	s.Observations = r.observed.Sum64()
 	s.Corrections = len(r.program.Model.Corrections)
 	if s.Digest, err = r.Digest(); err == nil {
 		err = r.recorder.Finish(s.At)
@@ -312,7 +321,8 @@ func (r *run) sample(ctx context.Context, until sim.Time, most uint64) (*Sample,
 	if err != nil {
 		return nil, err
 	}
-	results, _, _ := summary.Results(r.Outcome().Final(r.recorder)) // It may have none this early.
+	// Ignore errors, since a model may have no results this early.
+	results, _, _ := summary.Results(r.Outcome().Final(r.recorder))
 	s.Results = xxhash.Sum64(results)
 	return s, nil
 }

@@ -19,7 +19,7 @@ type Region interface {
 	Describe(Stack) Call
 }
 
-// Probe shows a Watch the time slices of one region. The zero value shows them to nobody.
+// Probe lets a Watch observe the time slices of one region. The zero value is attached to no Watch.
 type Probe struct {
 	region Region
 	label  string
@@ -33,7 +33,7 @@ type Probe struct {
 
 	// crossingsBefore is the value of crossings at the last poll. Watch.mu guards it and call.
 	crossingsBefore uint64
-	// call has the age of the current time slice, and what the last look has found in that.
+	// call holds the age of the current time slice, and the call that the last look found in it.
 	call Call
 }
 

@@ -13,7 +13,7 @@ const (
 	labelKey = "simnode"
 	// maxShownFrames limits the frames in a message, which omits those in the middle.
 	maxShownFrames = 12
-	// Module starts the names of simnode's own functions.
+	// Module is the prefix of the names of simnode's own functions.
 	Module = "github.com/simnode/simnode/"
 )
 
@@ -28,11 +28,12 @@ type Frame struct {
 // Stack lists the frames of a goroutine, innermost first.
 type Stack []Frame
 
-// Inside returns the frames that the innermost call of one of simnode's functions has led to, and
-// reports whether there is such a call. The functions are named without Module.
+// Inside finds the innermost frame of any of the functions, which are named without Module. It
+// returns the frames called from there, and whether such a frame exists.
 func (s Stack) Inside(functions ...string) (Stack, bool) {
 	for i, f := range s {
-		if name, own := strings.CutPrefix(f.Function, Module); own && slices.Contains(functions, name) {
+		name, own := strings.CutPrefix(f.Function, Module)
+		if own && slices.Contains(functions, name) {
 			return s[:i], true
 		}
 	}
@@ -70,7 +71,7 @@ func stacksByLabel() map[string][]Stack {
 	return stacks
 }
 
-// parseStack reads the lines "#  0x4a1  main.f+0x21  /src/main.go:12", whose gaps are tabs.
+// parseStack reads tab-separated lines such as "# 0x4a1 main.f+0x21 /src/main.go:12".
 func parseStack(record string) (s Stack) {
 	for line := range strings.SplitSeq(record, "\n") {
 		fields := strings.FieldsFunc(line, func(r rune) bool { return r == '\t' })

@@ -2,8 +2,8 @@
 // functions that make results. Go cannot interrupt such a call, so the owner of a run warns of the
 // call, and leaves it behind when a stop is overdue.
 //
-// The model's goroutines report nothing for an event. A Watch looks at their stacks instead, and
-// tells them from the goroutines of other runs by a profiler label.
+// Watching adds no work to an event. A Watch inspects the stacks of the model's goroutines instead,
+// and distinguishes them from the goroutines of other runs by a profiler label.
 package stuck
 
 import (
@@ -27,7 +27,7 @@ const (
 	// A run that stands still has its stacks taken after firstLook, and at multiples of lookEvery.
 	firstLook = 2 * time.Second
 	lookEvery = 10 * time.Second
-	// FoundWithin is the time in which polls find a call even if none is urgent.
+	// FoundWithin is the longest that it takes to find a call without urgent polls.
 	FoundWithin = lookEvery + 2*PollEvery
 )
 
@@ -56,7 +56,7 @@ type Watch struct {
 	mu sync.Mutex
 	// probes is weak, so that the watch does not keep the regions of an earlier rollback in memory.
 	probes []weak.Pointer[Probe]
-	// attached counts all probes so far, and attachedBefore those up to the last poll.
+	// attached counts the probes attached so far, and attachedBefore is its value at the last poll.
 	attached, attachedBefore int
 	// outside is the call outside of regions that the last look has found.
 	outside Call
@@ -64,7 +64,7 @@ type Watch struct {
 	standstill time.Duration
 }
 
-// NewWatch returns a watch of nothing; see Watch.Include.
+// NewWatch returns a Watch that includes no goroutines yet; see Watch.Include.
 func NewWatch() *Watch { return &Watch{label: rand.Text()} }
 
 type watchKey struct{}
@@ -83,9 +83,9 @@ func Exclude(ctx context.Context) (_ context.Context, leave func()) {
 	return NewWatch().Include(ctx)
 }
 
-// Poll returns the oldest call that has lasted since the previous poll. Taking stacks costs time for
-// every goroutine of the process, and most runs that stand still merely wait. So unless the poll is
-// urgent, it may find a call, or the end of one that is no handler, some seconds late.
+// Poll returns the oldest call that has lasted since the previous poll. Unless urgent is set, Poll
+// takes stacks only every few seconds, because that is costly and most idle runs are merely
+// waiting. It may then be late in noticing a call, or the return of a call other than a handler.
 func (w *Watch) Poll(urgent bool) (oldest Call) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -138,7 +138,9 @@ func (w *Watch) look(standing []*Probe) {
 func (w *Watch) survey() (standing []*Probe, advanced bool) {
 	advanced = w.attached != w.attachedBefore
 	w.attachedBefore = w.attached
-	w.probes = slices.DeleteFunc(w.probes, func(p weak.Pointer[Probe]) bool { return p.Value() == nil })
+	w.probes = slices.DeleteFunc(w.probes, func(p weak.Pointer[Probe]) bool {
+		return p.Value() == nil
+	})
 	for _, pointer := range w.probes {
 		p := pointer.Value()
 		if p == nil {

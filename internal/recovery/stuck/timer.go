@@ -27,7 +27,7 @@ type Timer struct {
 	Warning string
 	// warnedAt is the age of Call at that warning.
 	warnedAt time.Duration
-	// stopPolls counts the polls in a row at which the run was to stop.
+	// stopPolls counts the consecutive polls at which the run was stopping.
 	stopPolls int
 }
 
@@ -60,8 +60,8 @@ func (t *Timer) Overdue(grace time.Duration) bool {
 // IsNamedIn reports whether a text holds a Call or a Warning.
 func IsNamedIn(text string) bool { return strings.Contains(text, notReturned) }
 
-// Follow polls on a new goroutine until end is called. It passes warnings to warn, and then the
-// timer to see. The run counts as stopping once ctx is done.
+// Follow polls on a new goroutine until end is called. After each poll, it calls warn if there is a
+// new warning, and then calls see. The run counts as stopping once ctx is done.
 func (w *Watch) Follow(ctx context.Context, warn func(string), see func(*Timer)) (end func()) {
 	return wait.Beside(context.Background(), func(following context.Context) {
 		var timer Timer

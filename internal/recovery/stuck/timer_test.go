@@ -22,7 +22,7 @@ func TestSlowCallsGetWarningsButNoDeadline(t *testing.T) {
 			t.Errorf("warnings at %v s, want %v", warned, want)
 		}
 		if timer.Note(Call{}, false) || timer.Warning != "" {
-			t.Errorf("after the return: %q", timer.Warning)
+			t.Errorf("after the return: got warning %q, want none", timer.Warning)
 		}
 	}
 }
@@ -33,7 +33,7 @@ func TestGracePeriodStartsWithTheStopAndWithEachCall(t *testing.T) {
 	for poll := range time.Duration(20) {
 		old.Note(Call{What: "f", Age: time.Hour + poll*PollEvery}, true)
 		if got := old.Overdue(grace); got != (poll >= 4) {
-			t.Errorf("poll %d: overdue is %v", poll, got)
+			t.Errorf("poll %d: overdue is %v, want %v", poll, got, poll >= 4)
 		}
 		successive.Note(Call{What: "f", Age: (poll%3 + 1) * PollEvery}, true)
 		if successive.Overdue(grace) {

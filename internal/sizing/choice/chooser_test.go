@@ -32,7 +32,7 @@ func TestSpeculationFollowsTheWorkAndTheLatency(t *testing.T) {
 	} {
 		chooser := Chooser{Costs: Usual(c.latency), Nodes: c.nodes, MostRegions: 2, MaySpeculate: true}
 		if got := chooser.Review(c.period); got.Layout != (Layout{2, c.want}) {
-			t.Errorf("%s: got %+v", c.name, got)
+			t.Errorf("%s: got %+v, want %+v", c.name, got, Layout{2, c.want})
 		}
 	}
 }
@@ -50,7 +50,7 @@ func TestSpeculationThatFailsIsSeldomTriedAgain(t *testing.T) {
 			}
 		}
 		if tries < 2 || tries > 10 {
-			t.Errorf("%d nodes: %d of 1,000 periods were speculative", nodes, tries)
+			t.Errorf("%d nodes: %d of 1,000 periods were speculative, want 2 to 10", nodes, tries)
 		}
 	}
 }

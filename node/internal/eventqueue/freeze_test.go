@@ -33,7 +33,7 @@ func TestErasAreNumberedAnew(t *testing.T) {
 		}
 		q.Renumber(held)
 		if q.Era != FirstEra {
-			t.Fatalf("seed %d: the present era is %d", seed, q.Era/FirstEra)
+			t.Fatalf("seed %d: the present era is %d, want 1", seed, q.Era/FirstEra)
 		}
 		for m := q.Pop(sim.Never); m != nil; m = q.Pop(sim.Never) {
 			want := 7<<28 | m.Seq
@@ -41,7 +41,8 @@ func TestErasAreNumberedAnew(t *testing.T) {
 				want |= FirstEra
 			}
 			if m.Dst != want {
-				t.Fatalf("seed %d: an event of era %d is of %d, where %d is held", seed, since[m.Seq]/FirstEra, m.Dst/FirstEra, held/FirstEra)
+				t.Fatalf("seed %d: an event of era %d is of %d, where %d is held; want %d",
+					seed, since[m.Seq]/FirstEra, m.Dst/FirstEra, held/FirstEra, want/FirstEra)
 			}
 		}
 	}
@@ -65,7 +66,8 @@ func TestAllYieldsEveryQueuedEventOnce(t *testing.T) {
 	var got []uint64
 	for m := range q.All {
 		if got = append(got, m.Seq); q.IsCancelled(m) != (m.Seq == 7) {
-			t.Errorf("event %d: cancelled is %t", m.Seq, q.IsCancelled(m))
+			t.Errorf("event %d: cancelled is %t, want true only for event 7",
+				m.Seq, q.IsCancelled(m))
 		}
 	}
 	if slices.Sort(got); !slices.Equal(got, want) {
@@ -74,7 +76,7 @@ func TestAllYieldsEveryQueuedEventOnce(t *testing.T) {
 	for most := 1; most <= len(want); most++ {
 		n := 0
 		if q.All(func(*sim.Message) bool { n++; return n < most }); n != most {
-			t.Errorf("%d events after a stop at %d", n, most)
+			t.Errorf("got %d events, want a stop after %d", n, most)
 		}
 	}
 }
@@ -89,13 +91,14 @@ func TestSnapshotKeepsItsEventsWhileTheQueueRuns(t *testing.T) {
 	}
 	full := errors.New("the disk is full")
 	if done, err := s.Read(1, func(*sim.Message) error { return full }); done || err != full {
-		t.Fatalf("a read that fails gives %t, %v", done, err)
+		t.Fatalf("a read that fails gives %t, %v; want false and %v", done, err, full)
 	}
 	var got []uint64
 	for done := false; !done; {
 		done, _ = s.Read(2, func(m *sim.Message) error {
 			if got = append(got, m.Seq); s.IsCancelled(m) != (m.Seq == 7) {
-				t.Errorf("event %d: cancelled is %t", m.Seq, s.IsCancelled(m))
+				t.Errorf("event %d: cancelled is %t, want true only for event 7",
+					m.Seq, s.IsCancelled(m))
 			}
 			return nil
 		})

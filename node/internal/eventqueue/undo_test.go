@@ -62,6 +62,6 @@ func TestDaysFollowTheEvents(t *testing.T) {
 		q.Push(&m)
 	}
 	if per := q.Width().Seconds() * pending; per < 200 || per > 1200 {
-		t.Errorf("a day of %v holds %.0f events", q.Width(), per)
+		t.Errorf("a day of %v holds %.0f events, want 200 to 1200", q.Width(), per)
 	}
 }

@@ -17,7 +17,7 @@ func TestParquetTableWithEndlessMetadataIsRefused(t *testing.T) {
 		data := append(binary.LittleEndian.AppendUint32([]byte(magic+footer), uint32(len(footer))), magic...)
 		_, _, f := ReadAll(io.NewSectionReader(bytes.NewReader(data), 0, int64(len(data))))
 		if f == nil || !strings.HasPrefix(f.Text, "the Parquet file ") {
-			t.Errorf("%s: %v", name, f)
+			t.Errorf("%s: got flaw %v, want one about the Parquet file", name, f)
 		}
 	}
 }

@@ -43,7 +43,7 @@ func TestEachUseOfAnAnchorChangesAlone(t *testing.T) {
 		n.Child(key).Child("k").Put(flaw.Place{}, "l", &Node{Kind: Scalar, Text: key})
 	}
 	if got := n.Flow(); got != "{a: {k: {l: a}}, b: {k: {l: b}}, c: {k: {l: 1}}}" {
-		t.Error(got)
+		t.Errorf("got %s, want {a: {k: {l: a}}, b: {k: {l: b}}, c: {k: {l: 1}}}", got)
 	}
 }
 
@@ -89,7 +89,7 @@ func BenchmarkParse10000Platforms(b *testing.B) {
 	text := []byte(listed(10_000))
 	for b.Loop() {
 		if n := Parse("f", text, nil); len(n.Child("platforms").Items) != 10_000 {
-			b.Fatal("entries are missing")
+			b.Fatalf("got %d entries, want 10000", len(n.Child("platforms").Items))
 		}
 	}
 }

@@ -17,11 +17,15 @@ func FuzzYAMLTextIsReadBack(f *testing.F) {
 			return
 		}
 		q := Quote(s)
-		n := Parse("f", []byte("a: "+q+"  # c\nb: ["+q+", {k: "+q+"}]\n"), func(_ flaw.Place, _ string, f *flaw.Flaw) { t.Fatalf("%s: %v", q, f) })
+		n := Parse("f", []byte("a: "+q+"  # c\nb: ["+q+", {k: "+q+"}]\n"), func(_ flaw.Place, _ string, f *flaw.Flaw) {
+			t.Fatalf("%s: got flaw %v, "+
+				"want none",
+				q, f)
+		})
 		list := n.Child("b")
 		for _, v := range []*Node{n.Child("a"), list.Child("0"), list.Child("1").Child("k")} {
 			if v.Kind != Scalar || v.Text != s {
-				t.Errorf("%s is read as %q", q, v.Text)
+				t.Errorf("%s is read as %q, want the scalar %q", q, v.Text, s)
 			}
 		}
 	})

@@ -50,8 +50,11 @@ func Management() *Module {
 		group("HLAservice", leaf("HLAresignFederationExecution", "HLAresignAction")))
 	federate.Parameters = []Parameter{{Name: "HLAfederate"}}
 	federation := group("HLAfederation", group("HLAadjust", leaf("HLAsetSwitches", "HLAautoProvide")))
-	objects := []ObjectClass{object("HLAfederate", federateAttributes), object("HLAfederation", federationAttributes)}
-	objects[0].Dimensions, federate.Dimensions = []string{"HLAfederate"}, []string{"HLAfederate"}
+	objects := []ObjectClass{
+		object("HLAfederate", federateAttributes), object("HLAfederation", federationAttributes),
+	}
+	objects[0].Dimensions = []string{"HLAfederate"}
+	federate.Dimensions = []string{"HLAfederate"}
 	return &Module{Name: "HLAstandardMIM", Objects: []ObjectClass{{Name: Manager, Classes: objects}},
 		Interactions: []InteractionClass{group(Manager, federate, federation)}}
 }

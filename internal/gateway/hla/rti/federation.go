@@ -65,7 +65,8 @@ type federate struct {
 	// overflowed says that too much waits for it.
 	overflowed bool
 
-	// managed is its object in the MOM, whose subscribers were last told of reported.
+	// managed is the federate's object in the MOM, and reported is the profile that was last sent
+	// to its subscribers.
 	managed  *object
 	reported profile
 	// reportsTime is set once HLAsetTiming has asked for the federate's periodic attributes.

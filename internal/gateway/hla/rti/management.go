@@ -12,10 +12,11 @@ import (
 	"github.com/simnode/simnode/internal/gateway/hla/timing"
 )
 
-// This file serves the management object model (MOM). Its objects have execution.manager for an
-// owner, and their attributes are sent to each subscriber separately, in receive order.
+// This file serves the management object model (MOM). Its objects are owned by execution.manager,
+// and their attributes are sent to each subscriber separately, in receive order.
 
-// firstManaged is the handle of the federation's object. A federate's object adds its own handle.
+// firstManaged is the handle of the federation's object. The handle of a federate's object is
+// firstManaged plus the federate's handle.
 const firstManaged = 1 << 31
 
 // A profile is what the conditional attributes of a federate's object depend on.
@@ -44,7 +45,7 @@ func encodeFlag(on bool) []byte {
 	return encodeWord(0)
 }
 
-// encodeHandle returns an array of bytes, which is empty for a time that is undefined.
+// encodeHandle encodes a handle or a time as an array of bytes. nil becomes an empty array.
 func encodeHandle(h *fedpb.Handle) []byte {
 	return append(encodeWord(uint32(len(h.GetData()))), h.GetData()...)
 }
@@ -53,9 +54,12 @@ func encodeTime(t timing.Time, isDefined bool) []byte {
 	return encodeHandle(optional(t, isDefined).Value)
 }
 
-// managedValues returns the attributes that are served of an object, by name.
+// managedValues returns the encoded values of a MOM object's supported attributes, by name.
 func (x *execution) managedValues(o *object, withPeriodic bool) map[string][]byte {
-	on, off, none, version := encodeFlag(true), encodeFlag(false), encodeHandle(nil), fom.EncodeText("simnode")
+	on := encodeFlag(true)
+	off := encodeFlag(false)
+	none := encodeHandle(nil)
+	version := fom.EncodeText("simnode")
 	f := o.about
 	if f == nil {
 		members := encodeWord(uint32(len(x.federates)))
@@ -63,41 +67,71 @@ func (x *execution) managedValues(o *object, withPeriodic bool) map[string][]byt
 			members = append(members, encodeHandle(g.handle)...)
 		}
 		return map[string][]byte{
-			"HLAfederationName": fom.EncodeText(x.name), "HLAfederatesInFederation": members,
-			"HLARTIversion": version, "HLAMIMdesignator": fom.EncodeText("HLAstandardMIM"),
-			"HLAtimeImplementationName": fom.EncodeText(x.scale.String()), "HLAautoProvide": encodeFlag(x.autoProvides()),
-			"HLAlastSaveName": none, "HLAlastSaveTime": none, "HLAnextSaveName": none, "HLAnextSaveTime": none,
-			"HLAadvisoriesUseKnownClass": on, "HLAnonRegulatedGrant": on,
-			"HLAdelaySubscriptionEvaluation": off, "HLAallowRelaxedDDM": off,
+			"HLAfederationName":              fom.EncodeText(x.name),
+			"HLAfederatesInFederation":       members,
+			"HLARTIversion":                  version,
+			"HLAMIMdesignator":               fom.EncodeText("HLAstandardMIM"),
+			"HLAtimeImplementationName":      fom.EncodeText(x.scale.String()),
+			"HLAautoProvide":                 encodeFlag(x.autoProvides()),
+			"HLAlastSaveName":                none,
+			"HLAlastSaveTime":                none,
+			"HLAnextSaveName":                none,
+			"HLAnextSaveTime":                none,
+			"HLAadvisoriesUseKnownClass":     on,
+			"HLAnonRegulatedGrant":           on,
+			"HLAdelaySubscriptionEvaluation": off,
+			"HLAallowRelaxedDDM":             off,
 		}
 	}
 	p := f.profile()
 	values := map[string][]byte{
-		"HLAfederateHandle": encodeHandle(f.handle), "HLAfederateName": fom.EncodeText(f.name),
-		"HLAfederateType": fom.EncodeText(f.kind), "HLARTIversion": version, "HLAfederateState": encodeWord(1), // active
-		"HLAtimeRegulating": encodeFlag(p.regulating), "HLAtimeConstrained": encodeFlag(p.constrained),
-		"HLAasynchronousDelivery": encodeFlag(p.asynchronous), "HLAtimeManagerState": encodeFlag(p.advancing),
-		"HLAobjectClassRelevanceAdvisory": encodeFlag(p.classAdvice), "HLAattributeScopeAdvisory": encodeFlag(p.scopeAdvice),
-		"HLAinteractionRelevanceAdvisory": encodeFlag(p.interactionAdvice), "HLAattributeRelevanceAdvisory": encodeFlag(p.attributeAdvice),
-		"HLAconveyRegionDesignatorSets": encodeFlag(p.conveyRegions), "HLAautomaticResignAction": encodeWord(uint32(p.whenLost)),
-		"HLAserviceReporting": off, "HLAexceptionReporting": off, "HLAsendServiceReportsToFile": off,
+		"HLAfederateHandle":               encodeHandle(f.handle),
+		"HLAfederateName":                 fom.EncodeText(f.name),
+		"HLAfederateType":                 fom.EncodeText(f.kind),
+		"HLARTIversion":                   version,
+		"HLAfederateState":                encodeWord(1), // active
+		"HLAtimeRegulating":               encodeFlag(p.regulating),
+		"HLAtimeConstrained":              encodeFlag(p.constrained),
+		"HLAasynchronousDelivery":         encodeFlag(p.asynchronous),
+		"HLAtimeManagerState":             encodeFlag(p.advancing),
+		"HLAobjectClassRelevanceAdvisory": encodeFlag(p.classAdvice),
+		"HLAattributeScopeAdvisory":       encodeFlag(p.scopeAdvice),
+		"HLAinteractionRelevanceAdvisory": encodeFlag(p.interactionAdvice),
+		"HLAattributeRelevanceAdvisory":   encodeFlag(p.attributeAdvice),
+		"HLAconveyRegionDesignatorSets":   encodeFlag(p.conveyRegions),
+		"HLAautomaticResignAction":        encodeWord(uint32(p.whenLost)),
+		"HLAserviceReporting":             off,
+		"HLAexceptionReporting":           off,
+		"HLAsendServiceReportsToFile":     off,
 	}
 	if withPeriodic || f.reportsTime {
 		lookahead, err := f.clock.Lookahead()
-		values["HLAlogicalTime"], values["HLAlookahead"] = encodeTime(f.clock.Time(), true), encodeTime(lookahead, err == nil)
-		values["HLAGALT"], values["HLALITS"] = encodeTime(f.clock.PeekGALT()), encodeTime(f.clock.PeekLITS())
+		values["HLAlogicalTime"] = encodeTime(f.clock.Time(), true)
+		values["HLAlookahead"] = encodeTime(lookahead, err == nil)
+		values["HLAGALT"] = encodeTime(f.clock.PeekGALT())
+		values["HLALITS"] = encodeTime(f.clock.PeekLITS())
 	}
 	return values
 }
 
 // manage registers the object of a federate or, for nil, of the federation.
 func (x *execution) manage(f *federate) *object {
-	o := &object{id: firstManaged, name: "HLAfederation", about: f, owner: x.manager, owned: &modes{}, holds: 1}
+	o := &object{
+		id:    firstManaged,
+		name:  "HLAfederation",
+		about: f,
+		owner: x.manager,
+		owned: &modes{},
+		holds: 1,
+	}
 	c := x.Objects.Named(fom.Manager + ".HLAfederation")
 	if f != nil {
-		c, o.id, o.name = x.Objects.Named(fom.Manager+".HLAfederate"), firstManaged+f.id, fmt.Sprint("HLAfederate", f.id)
+		c = x.Objects.Named(fom.Manager + ".HLAfederate")
+		o.id = firstManaged + f.id
+		o.name = fmt.Sprint("HLAfederate", f.id)
 	}
-	o.class, o.handle = class{id: c.Handle}, fedpb.NewHandle(o.id)
+	o.class = class{id: c.Handle}
+	o.handle = fedpb.NewHandle(o.id)
 	for name := range x.managedValues(o, true) {
 		o.owned.set = append(o.owned.set, c.MemberNamed(name).Handle)
 		o.owned.list = append(o.owned.list, mode{transportation: fom.ReliableHandle})
@@ -110,7 +144,9 @@ func (x *execution) manage(f *federate) *object {
 
 // retire removes the object of a federate that has left.
 func (x *execution) retire(o *object) {
-	o.owner, o.owned, o.about = nil, nil, nil
+	o.owner = nil
+	o.owned = nil
+	o.about = nil
 	for _, g := range x.federates {
 		if v := g.known[o.id]; v != nil {
 			m := &message{kind: removal, producer: x.manager.handle}
@@ -130,9 +166,10 @@ func (x *execution) reportChanges(o *object) {
 	}
 }
 
-// reflect sends the federate those of some attributes that are in its scope.
+// reflect sends the federate the attributes in set that are in its scope.
 func (f *federate) reflect(v *view, set []uint32, onlyChanges bool) {
-	o, m := v.object, &message{producer: f.x.manager.handle}
+	o := v.object
+	m := &message{producer: f.x.manager.handle}
 	values := f.x.managedValues(o, !onlyChanges)
 	for _, a := range set {
 		name := f.x.memberName(o.class, a)
@@ -140,14 +177,15 @@ func (f *federate) reflect(v *view, set []uint32, onlyChanges bool) {
 		if value == nil || !has(v.scope, a) || onlyChanges && bytes.Equal(value, v.reflected[a]) {
 			continue
 		}
-		// Its own bounds are promises to a federate, as if it had queried them.
+		// Telling a federate its own bounds is a promise, just as if it had queried them.
 		if o.about == f && name == "HLAGALT" {
 			f.clock.GALT()
 		} else if o.about == f && name == "HLALITS" {
 			f.clock.LITS()
 		}
 		p := m.part(fom.ReliableHandle, nil)
-		p.values, v.reflected[a] = append(p.values, &fedpb.Value{Handle: fedpb.NewHandle(a), Value: value}), value
+		p.values = append(p.values, &fedpb.Value{Handle: fedpb.NewHandle(a), Value: value})
+		v.reflected[a] = value
 	}
 	if len(m.parts) > 0 {
 		m.add(&delivery{to: f, view: v, scope: v.scope})
@@ -155,19 +193,22 @@ func (f *federate) reflect(v *view, set []uint32, onlyChanges bool) {
 	}
 }
 
-// managedName returns the name of a class below HLAmanager, and whether the class is there.
+// managedName returns the name of a class relative to HLAmanager, and whether the class belongs to
+// the MOM.
 func (m model) managedName(k class) (string, bool) {
-	return strings.CutPrefix(m.className(k), k.pick(fom.ObjectRoot, fom.InteractionRoot)+"."+fom.Manager+".")
+	root := k.pick(fom.ObjectRoot, fom.InteractionRoot)
+	return strings.CutPrefix(m.className(k), root+"."+fom.Manager+".")
 }
 
-// noteOfMOM names the first few things that a federate expects of the MOM in vain.
+// noteOfMOM notes a use of the MOM that simnode cannot serve, up to maxNotesOfMOM per federate.
 func (f *federate) noteOfMOM(format string, args ...any) {
-	if f.notesOfMOM++; f.notesOfMOM <= maxNotesOfMOM {
+	f.notesOfMOM++
+	if f.notesOfMOM <= maxNotesOfMOM {
 		f.rti.note("federate %q %s", f.name, fmt.Sprintf(format, args...))
 	}
 }
 
-// noteUnserved names what a subscription to the MOM will never bring.
+// noteUnserved notes the parts of a subscription to the MOM that simnode never sends.
 func (f *federate) noteUnserved(k class, set []uint32) {
 	name, isManaged := f.x.managedName(k)
 	if isManaged && k.interaction && strings.Contains(name, "HLAreport") {
@@ -175,7 +216,8 @@ func (f *federate) noteUnserved(k class, set []uint32) {
 	}
 	for _, o := range []*object{f.managed, f.x.managed} {
 		if rest := minus(set, o.owned.set); o.class == k && len(rest) > 0 {
-			f.noteOfMOM("subscribes to attributes of %s that simnode does not serve: %d, such as %s", name, len(rest), f.x.memberName(k, rest[0]))
+			f.noteOfMOM("subscribes to attributes of %s that simnode does not serve: %d, such as %s",
+				name, len(rest), f.x.memberName(k, rest[0]))
 		}
 	}
 }
@@ -183,20 +225,24 @@ func (f *federate) noteUnserved(k class, set []uint32) {
 // obey executes an interaction of the MOM, and throws an exception if the interaction is invalid.
 func (f *federate) obey(k class, name string, values []*fedpb.Value) {
 	x := f.x
-	// word reads a parameter of 32 bits. A handle may have the count of its bytes before it.
+	// word reads a 32-bit parameter. A handle may be prefixed with its length.
 	word := func(parameter string) uint32 {
-		i := slices.IndexFunc(values, func(v *fedpb.Value) bool { return x.memberName(k, v.Handle.ID()) == parameter })
+		i := slices.IndexFunc(values, func(v *fedpb.Value) bool {
+			return x.memberName(k, v.Handle.ID()) == parameter
+		})
 		require(i >= 0, internalError, "it lacks the parameter %s", parameter)
 		b := values[i].Value
 		if len(b) == 8 && parameter == "HLAfederate" {
 			b = bytes.TrimPrefix(b, encodeWord(4))
 		}
-		require(len(b) == 4, internalError, "%s has %d bytes: encode it as the standard's MIM says", parameter, len(values[i].Value))
+		require(len(b) == 4, internalError, "%s has %d bytes: encode it as the standard's MIM says",
+			parameter, len(values[i].Value))
 		return binary.BigEndian.Uint32(b)
 	}
 	target := func() *federate {
 		g := x.federate(word("HLAfederate"))
-		require(g != nil, internalError, "no federate with the handle %d is joined", word("HLAfederate"))
+		require(g != nil, internalError, "no federate with the handle %d is joined",
+			word("HLAfederate"))
 		return g
 	}
 	switch name {
@@ -208,9 +254,11 @@ func (f *federate) obey(k class, name string, values []*fedpb.Value) {
 		g.reportsTime = word("HLAreportPeriod") != 0
 		x.reportChanges(g.managed)
 	case "HLAfederate.HLAservice.HLAresignFederationExecution":
-		g, action := target(), word("HLAresignAction")
+		g := target()
+		action := word("HLAresignAction")
 		require(!g.provides, internalError, "%q is the run: stop the run instead", g.name)
-		require(action <= uint32(fedpb.ResignAction_NO_ACTION), internalError, "there is no resign action %d: expected 0 to 5", action)
+		require(action <= uint32(fedpb.ResignAction_NO_ACTION), internalError,
+			"there is no resign action %d: expected 0 to 5", action)
 		why := fmt.Sprintf("federate %q has asked for it", f.name)
 		f.rti.note("federate %q of federation %q is resigned: %s", g.name, x.name, why)
 		g.leave(deletes(fedpb.ResignAction(action)))

@@ -94,7 +94,7 @@ a sendInteraction Switches autoProvideTo:W\1
   a reflectAttributeValues F autoProvide:W\1
 a getAutoProvideSwitch = flag true`)
 	if last := s.notes[len(s.notes)-1]; !strings.Contains(last, "does not serve: 1, such as HLAROlength") {
-		t.Error(last)
+		t.Errorf("got note %q, want one about the unserved HLAROlength", last)
 	}
 }
 
@@ -146,7 +146,7 @@ func TestModulesMayBringTheMIM(t *testing.T) {
 			last = next
 		}
 		if values := last.GetReflectAttributeValues().GetValues().GetValues(); len(values) != 1 || len(values[0].Value) != 4+2*len("test-1") {
-			t.Errorf("%s got %v", who, last)
+			t.Errorf("%s got %v, want only the name test-1", who, last)
 		}
 	}
 }

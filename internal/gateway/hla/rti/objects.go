@@ -243,7 +243,7 @@ func (f *federate) request(objects []*object, where placement, tag []byte) {
 	}
 }
 
-// askOwner has the values of some attributes sent to the federate.
+// askOwner asks an object's owner to send the federate the attributes in set.
 func (f *federate) askOwner(o *object, set []uint32, tag []byte) {
 	if o.owner != f.x.manager {
 		o.owner.tell(&fedpb.CallbackRequest_ProvideAttributeValueUpdate{ProvideAttributeValueUpdate: o.with(set, tag)})

@@ -29,7 +29,7 @@ func (m *Federate) Lookahead() (Time, error) {
 }
 
 // GALT returns the earliest time stamp that another federate may yet send, if any is regulating.
-// The result is a promise to the federate: no later one is less.
+// The result is a promise to the federate: later calls never return less.
 func (m *Federate) GALT() (Time, bool) { return m.tell(m.PeekGALT()) }
 
 // LITS returns the earliest time stamp that the federate may yet receive, if there is one.

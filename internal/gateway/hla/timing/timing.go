@@ -112,7 +112,8 @@ type Federate struct {
 	promised, earliest Time
 	// bound and galt are the results of the last call of solve.
 	bound, galt Time
-	// told is the greatest GALT or LITS that it has been told. Its galt never falls below.
+	// told is the greatest GALT or LITS that the federate has been told. galt never falls below
+	// told.
 	told Time
 
 	// constraining is set while it waits to become constrained.
@@ -141,8 +142,9 @@ func (m *Federate) Resign() {
 }
 
 // EnableRegulation makes the federate regulating. If it could otherwise send into the past of a
-// constrained federate, it is moved to the time of the one that is furthest ahead. If it would still
-// lower a GALT that was told, it advances until it does not, which a constrained one may wait for.
+// constrained federate, it is moved to the time of the constrained federate that is furthest ahead.
+// If it would still lower a promised GALT, it advances until the promise holds. A federate that is
+// itself constrained may have to wait for this advance.
 func (m *Federate) EnableRegulation(lookahead Time) error {
 	if m.Regulating() {
 		return refuse("TimeRegulationAlreadyEnabled", "the federate is regulating: use modifyLookahead to change its lookahead")
@@ -178,8 +180,8 @@ func (m *Federate) EnableRegulation(lookahead Time) error {
 	return nil
 }
 
-// brokenPromise returns the greatest GALT that was told and no longer holds, or 0. A federate can
-// lower its own, by waking another that waits for its next message.
+// brokenPromise returns the greatest promised GALT that no longer holds, or 0. A federate can lower
+// its own GALT by waking another federate that waits for its next message.
 func (f *Federation) brokenPromise() (told Time) {
 	f.solve()
 	for _, m := range f.federates {
