@@ -5,7 +5,17 @@ import { writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { test } from "node:test";
 import { edit, simnode } from "./harness.js";
-import { Draft, hostile, Refusal, rescue, shipped, variants, walk } from "./yaml.js";
+import {
+  Draft,
+  hostile,
+  Notices,
+  Refusal,
+  rescue,
+  Saver,
+  shipped,
+  variants,
+  walk,
+} from "./yaml.js";
 
 /** Disk is a server whose waiting calls learn of a change only from announce. */
 class Disk {
@@ -41,18 +51,21 @@ class Disk {
 
 async function open(t, client) {
   let check = () => {};
-  const draft = new Draft(client, () => check());
-  t.after(() => draft.close());
+  const notices = new Notices();
+  const draft = new Draft(notices);
+  const saver = new Saver(client, draft, notices, () => check());
+  t.after(() => saver.close());
   const until = (holds) =>
     new Promise((resolve) => {
       check = () => holds() && resolve();
       check();
     });
-  await draft.saved();
+  await saver.saved();
   return {
     draft,
-    until,
-    shows: (text) => until(() => draft.text === text && draft.status === "saved"),
+    saver,
+    notice: () => notices.all.join(" "),
+    shows: (text) => until(() => draft.text === text && saver.status === "saved"),
   };
 }
 
@@ -93,7 +106,7 @@ test("keys, sources and places are those of the file", async (t) => {
   );
   assert.equal(draft.source(["t", "rules"]), "# why\n- {do: 🚤, if: x} # so");
   assert.deepEqual(
-    [draft.pathAt(5, 15), draft.pathAt(3, 3)],
+    [draft.parsed.pathAt(5, 15), draft.parsed.pathAt(3, 3)],
     [
       ["t", "rules", 0, "if"],
       ["t", "rules"],
@@ -135,38 +148,38 @@ test("an edit that meets another program's change follows its entry, or is dropp
     [list.replace("platforms", "others")],
     [list.replace("end: 1 h", "end: [")],
   ]) {
-    const { disk, draft } = await mocked(t, list);
+    const { disk, draft, saver, notice } = await mocked(t, list);
     disk.text = theirs;
     draft.apply(moveB);
-    await draft.saved();
+    await saver.saved();
     assert.deepEqual(
-      [disk.text, draft.text, /dropped/.test(draft.notice), draft.canUndo],
+      [disk.text, draft.text, /dropped/.test(notice()), draft.history.canUndo],
       [want ?? theirs, want ?? theirs, !want, true],
     );
   }
 });
 
 test("a conflict drops only the edit that conflicts, and undo brings that back", async (t) => {
-  const { disk, draft } = await mocked(t, list);
+  const { disk, draft, saver, notice } = await mocked(t, list);
   draft.apply({ set: ["platforms", 0, "at"], to: "7" });
-  await draft.saved();
+  await saver.saved();
   disk.text = disk.text.replace("at: 2", "at: 3");
   const theirs = disk.text;
   draft.apply(moveB);
   draft.apply({ set: ["end"], to: "2 h" });
   const mine = draft.text;
-  await draft.saved();
+  await saver.saved();
   assert.equal(disk.text, theirs.replace("1 h", "2 h"));
-  assert.match(draft.notice, /dropped/);
+  assert.match(notice(), /dropped/);
   draft.undo();
-  await draft.saved();
+  await saver.saved();
   assert.equal(disk.text, mine);
 });
 
 test("undo and redo leave another program's changes alone", async (t) => {
-  const { disk, draft, shows } = await mocked(t, list);
+  const { disk, draft, saver, notice, shows } = await mocked(t, list);
   draft.apply(moveB, { set: ["end"], to: "2 h" });
-  await draft.saved();
+  await saver.saved();
   const theirs = (text) =>
     text
       .replace("platforms:\n", "platforms:\n  # new\n  - {name: c}\n")
@@ -174,7 +187,7 @@ test("undo and redo leave another program's changes alone", async (t) => {
   const both = theirs(disk.text);
   disk.announce(both);
   await shows(both);
-  assert.equal(draft.notice, "");
+  assert.equal(notice(), "");
   draft.undo();
   await shows(theirs(list));
   draft.redo();
@@ -182,39 +195,68 @@ test("undo and redo leave another program's changes alone", async (t) => {
   disk.announce(both.replace("2 h", "3 h"));
   await shows(disk.text);
   draft.undo();
-  assert.match(draft.notice, /changed outside this page/);
+  assert.match(notice(), /changed outside this page/);
   assert.equal(draft.text, disk.text);
 });
 
 test("edits that an old buffer has overwritten can be had back", async (t) => {
-  const { disk, draft, shows } = await mocked(t, list);
+  const { disk, draft, saver, notice, shows } = await mocked(t, list);
   for (const edit of [moveB, { append: ["platforms"], value: { name: "c" } }]) {
     draft.apply(edit);
-    await draft.saved();
+    await saver.saved();
   }
   const ours = disk.text;
   disk.announce(list.replace("1 h", "2 h"));
   await shows(disk.text);
-  assert.match(draft.notice, /older version/);
+  assert.match(notice(), /older version/);
   draft.undo();
   await shows(ours.replace("1 h", "2 h"));
+});
+
+test("an old buffer is recognised after reloads, but not by the versions of another text", async (t) => {
+  const items = new Map();
+  const storage = {
+    getItem: (key) => items.get(key),
+    setItem: (key, text) => items.set(key, text),
+  };
+  Object.defineProperty(globalThis, "localStorage", { value: storage, configurable: true });
+  t.after(() => delete globalThis.localStorage);
+  const disk = new Disk(list);
+  for (const edit of [moveB, { append: ["platforms"], value: { name: "c" } }]) {
+    const page = await open(t, disk);
+    page.draft.apply(edit);
+    await page.saver.saved();
+    page.saver.close();
+  }
+  const ours = disk.text;
+  const reloaded = await open(t, disk);
+  disk.announce(list.replace("1 h", "2 h"));
+  await reloaded.shows(disk.text);
+  assert.match(reloaded.notice(), /older version/);
+  reloaded.draft.undo();
+  await reloaded.shows(ours.replace("1 h", "2 h"));
+
+  const other = await mocked(t, ours.replace("1 h", "3 h"));
+  other.disk.announce(list);
+  await other.shows(list);
+  assert.equal(other.notice(), "");
 });
 
 test("a failed save is shown and tried again, and a lost answer makes no edit twice", async (t) => {
   await Promise.all(
     ["gone", "no answer"].map(async (fault) => {
-      const { disk, draft, shows } = await mocked(t, list);
+      const { disk, draft, saver, notice, shows } = await mocked(t, list);
       disk.fault = fault;
       draft.apply({ append: ["platforms"], value: { name: "c" } });
-      await draft.saved();
+      await saver.saved();
       assert.deepEqual(
-        [draft.status, draft.notice],
+        [saver.status, notice()],
         ["failed", "Your edits are not saved yet. The server does not answer."],
       );
       draft.apply({ append: ["platforms"], value: { name: "d" } });
       disk.fault = "";
       await shows(`${list}  - {name: c}\n  - {name: d}\n`);
-      assert.deepEqual([disk.text, draft.notice], [draft.text, ""]);
+      assert.deepEqual([disk.text, notice()], [draft.text, ""]);
     }),
   );
 });
@@ -223,16 +265,16 @@ test("closing the tab warns only while an edit is not saved", async (t) => {
   const tab = new EventTarget();
   globalThis.addEventListener = tab.addEventListener.bind(tab);
   t.after(() => delete globalThis.addEventListener);
-  const { draft } = await mocked(t, list);
+  const { draft, saver } = await mocked(t, list);
   const closes = () => tab.dispatchEvent(new Event("beforeunload", { cancelable: true }));
   draft.apply(moveB);
   assert.equal(closes(), false);
-  await draft.saved();
+  await saver.saved();
   assert.equal(closes(), true);
 });
 
 test("every scenario is opened, changed and changed back, and is equal on the disk", async (t) => {
-  const { server, draft, shows } = await served(t, "");
+  const { server, draft, saver, notice, shows } = await served(t, "");
   for (const [name, text] of Object.entries({ ...shipped, ...variants })) {
     writeFileSync(server.path, text);
     await shows(text);
@@ -249,14 +291,14 @@ test("every scenario is opened, changed and changed back, and is equal on the di
       [() => draft.undo(), true],
     ]) {
       step();
-      await draft.saved();
-      assert.deepEqual([draft.notice, server.read() === text], ["", equal], name);
+      await saver.saved();
+      assert.deepEqual([notice(), server.read() === text], ["", equal], name);
     }
   }
 });
 
 test("edits and a text editor's changes both reach the file", async (t) => {
-  const { server, draft } = await served(t, rescue);
+  const { server, draft, saver } = await served(t, rescue);
   for (let i = 0; i < 5; i++) {
     writeFileSync(
       server.path,
@@ -265,7 +307,7 @@ test("edits and a text editor's changes both reach the file", async (t) => {
         .replace("platforms:\n", `platforms:\n  - {template: raft, name: outside${i}}\n`),
     );
     draft.apply({ set: ["platforms", i, "name"], to: `inside${i}` });
-    await draft.saved();
+    await saver.saved();
   }
   assert.deepEqual(server.read().match(/\w+side\d/g), [
     "outside4",
@@ -278,7 +320,7 @@ test("edits and a text editor's changes both reach the file", async (t) => {
 });
 
 test("simnode reads hostile texts as they were typed", async (t) => {
-  const { server, draft } = await served(
+  const { server, draft, saver } = await served(
     t,
     "model: platforms\nend: 1 s\ntemplates:\n  plain:\n    doc: x\n",
   );
@@ -293,7 +335,7 @@ test("simnode reads hostile texts as they were typed", async (t) => {
       ),
     );
     assert.ok(draft.apply(...texts.map(([name, to]) => ({ set: ["templates", name, "doc"], to }))));
-    await draft.saved();
+    await saver.saved();
     const { templates } = await (await fetch(new URL("edit/survey", server.url))).json();
     assert.deepEqual(
       templates.slice(1).map(({ name, doc }) => [name, doc]),

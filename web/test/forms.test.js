@@ -270,11 +270,10 @@ test("typing survives changes from outside, and lands on the entry at which it b
     "{template: boat, name: other}",
   );
   writeFileSync(file.path, replaced);
-  await view.page.waitForFunction(
-    () => document.querySelector('[aria-label="name"]').value === "other",
-  );
+  await forms.scope.getByRole("button", { name: "other" }).waitFor(); // Nothing is selected.
   await view.page.keyboard.press("Enter");
-  await forms.scope.getByRole("alert").waitFor();
+  await view.page.getByText("Not saved: count").waitFor();
+  await view.click("Discard");
   assert.equal(await saved(), replaced);
 });
 

@@ -6,7 +6,17 @@ import { build } from "esbuild";
 import { parse, stringify } from "yaml";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
-const modules = ["client", "edit/draft", "edit/yaml/edit", "edit/yaml/source"];
+const modules = [
+  "client",
+  "edit/draft",
+  "edit/file/saver",
+  "edit/forms/commas",
+  "edit/notices",
+  "edit/yaml/edit",
+  "edit/yaml/follow",
+  "edit/yaml/fragment",
+  "edit/yaml/source",
+];
 const { outputFiles } = await build({
   stdin: {
     contents: modules.map((name) => `export * from "./${name}";`).join(""),
@@ -17,9 +27,17 @@ const { outputFiles } = await build({
   write: false,
 });
 const bundle = Buffer.from(outputFiles[0].text).toString("base64");
-export const { Draft, edited, Refusal, Source, written } = await import(
-  `data:text/javascript;base64,${bundle}`
-);
+export const {
+  allFollowed,
+  commaQuestion,
+  Draft,
+  edited,
+  Notices,
+  Refusal,
+  Saver,
+  Source,
+  written,
+} = await import(`data:text/javascript;base64,${bundle}`);
 
 /** read is the library's own reading of a text. */
 export function read(text) {

@@ -1,7 +1,19 @@
 // Edits of YAML text, which need no browser.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { edited, hostile, read, rescue, shipped, Source, variants, walk, written } from "./yaml.js";
+import {
+  allFollowed,
+  commaQuestion,
+  edited,
+  hostile,
+  read,
+  rescue,
+  shipped,
+  Source,
+  variants,
+  walk,
+  written,
+} from "./yaml.js";
 
 const after = (text, ...edits) => edited(new Source(text), edits).text;
 const at = (value, path) => path.reduce((parent, key) => parent[key], value);
@@ -362,4 +374,80 @@ test("an entry of platforms on one line reads as it does in any other list", () 
     valid++;
   }
   assert.ok(valid > 300);
+});
+
+test("a copy keeps comments and values, and defines no anchor again", () => {
+  for (const [original, copy] of [
+    ["\n    vars: {load: &x 5} # a &b", "\n    vars: {load: 5} # a &b"],
+    ["\n    vars: &x\n      if: a && b", "\n    vars:\n      if: a && b"],
+    ["\n    - &x\n      k: [&y 1, *y, '&z']", "\n    -\n      k: [1, *y, '&z']"],
+    [" &x {k: 1}", " {k: 1}"],
+    [" [&x 1, *x, &x 2]", " [1, 1, 2]"],
+  ]) {
+    const got = after(`t:\n  a:${original}\nuse: *x\n`, { copy: ["t", "a"], to: ["t", "b"] });
+    assert.equal(got, `t:\n  a:${original}\n  b:${copy}\nuse: *x\n`);
+  }
+});
+
+test("typed YAML of any style leaves the comment beside its key", () => {
+  for (const old of ["\n  - a", "\n    - a", "\n    [a]"]) {
+    for (const to of ["[b]", "[b] # mine", "[\nb\n]", "- b", "b", "|\n  b\n", "{b: c}"]) {
+      const got = after(`t:\n  rules:  # agreed${old}\nx: 1\n`, { source: ["t", "rules"], to });
+      assert.match(got, /^ {2}rules: {2}# agreed$/m);
+      assert.deepEqual(read(got), { t: { rules: read(to) }, x: "1" });
+    }
+  }
+});
+
+test("lines inside brackets and quotes need no indentation", () => {
+  for (const [text, path] of [
+    ["platforms: [\n{at: old}\n]\nend: 1 h\n", ["platforms", 0, "at"]],
+    ["platforms:\n  - {}\n  - {name: a, # c\nat: old}\n  - {}\n", ["platforms", 1, "at"]],
+    ["t:\n  a: {b: [\n1,\n]\n}\n  c: |\n    [\n  d: old\n", ["t", "d"]],
+    ['t:\n  doc: "a\nb"\n  d: old\n', ["t", "d"]],
+  ]) {
+    assert.equal(after(text, { set: path, to: "new" }), text.replace("old", "new"));
+  }
+  assert.match(new Source("a: [\nb: 1\nc: 2\n").broken, /Line 2: a \{ or \[ is not closed/);
+});
+
+test("a file with only comments is blank, and a broken file is not", () => {
+  for (const text of ["", " \n", "# Study", "# a\r\n\r\n  # b\r\n", "---\n# a\n"]) {
+    assert.equal(new Source(text).blank, true, text);
+  }
+  for (const text of ["# a\nend: 1 h", "["]) assert.equal(new Source(text).blank, false, text);
+});
+
+test("paths follow their entries, and never slip to others", () => {
+  const [a, b, c, z] = ["a", "b", "c", "z"].map((name) => ({ name, at: name }));
+  const [one, two, three] = ["1", "2", "3"].map((at) => ({ template: "boat", at }));
+  for (const [change, before, platforms, want] of [
+    ["inserted", [a, b, c], [z, a, b, c], [2, 3]],
+    ["removed", [a, b, c], [a, c], [1]],
+    ["replaced", [a, b, c], [a, z, c], [2]],
+    ["reordered and moved", [a, b, c], [c, a, { ...b, at: "9" }], [2, 0]],
+    ["renamed", [a, b, c], [z, a, { ...b, name: "d" }, c], [2, 3]],
+    ["all removed", [a, b, c], undefined, []],
+    ["twins moved", [one, one, one, one], [one, two, three, one], [1, 2]],
+    ["one removed, another added", [a, one, two], [a, two, three], [1]],
+  ]) {
+    const paths = [1, 2].map((index) => ["platforms", index]);
+    const got = allFollowed(paths, { platforms: before }, { platforms }).map(([, index]) => index);
+    assert.deepEqual({ change, indexes: got }, { change, indexes: want });
+  }
+});
+
+test("a comma inside a number is questioned, and the answers are not", () => {
+  for (const [text, want] of [
+    ["0,5 km, 2 km", ["0.5 km, 2 km", "0, 5 km, 2 km"]],
+    ["[1 km, -2,25km]", ["[1 km, -2.25km]", "[1 km, -2, 25km]"]],
+    ["1,500 m, 0 m", ["1.500 m, 0 m", "1500 m, 0 m", "1, 500 m, 0 m"]],
+    ["1 km,2 km", []],
+    ["0.5,2.5", []],
+    ["1,2,3", []],
+    ["boat1,2", []],
+  ]) {
+    assert.deepEqual(commaQuestion(text)?.choices ?? [], want);
+    for (const choice of want) assert.equal(commaQuestion(choice), undefined);
+  }
 });

@@ -4,11 +4,13 @@ import { useReducer, useRef, useState } from "preact/hooks";
 import { IconButton } from "../../parts/Icon";
 import type { Path } from "../answers";
 import { type Located, within } from "../editor";
+import { followed } from "../yaml/follow";
 import { flow } from "../yaml/print";
 import { Source } from "../yaml/source";
 import { isMapping, membersOf, same, type Value, valueAt } from "../yaml/value";
 import { allows, isByTemplate, type Schema, texts, unique, unitIn } from "./book";
-import { followed, type Objection, type Panel, type Typed } from "./panel";
+import { commaQuestion } from "./commas";
+import type { Objection, Panel, Typed } from "./panel";
 
 export interface At {
   panel: Panel;
@@ -79,15 +81,15 @@ export function Box({
     text,
     objection: undefined,
   });
-  const commit = (typed = held.current, insist = false) => {
+  const commit = (typed = held.current) => {
     hold();
     if (!typed || typed.text === typed.from) return;
     const at = followed(typed.path, typed.root, panel.draft.get([]));
-    const overtaken = !at || (yaml && !insist && typed.from !== saved);
+    const overtaken = !at || (typed.from !== saved && typed.text !== saved);
     const objection = overtaken
       ? { text: "The file has changed here since you began." }
       : save(yaml ? typed.text : typed.text.trim(), at);
-    if (objection?.text === panel.draft.notice) panel.draft.notice = ""; // The map need not repeat it.
+    if (objection) panel.editor.notices.withdraw(objection.text); // The map need not repeat it.
     if (objection) hold({ ...typed, objection });
   };
   const onKeyDown = (e: KeyboardEvent) => {
@@ -125,13 +127,14 @@ export function Box({
       {objection && (
         <p class="problem" role="alert">
           Not saved. {objection.text}
+          {!yaml && from !== saved && ` It now has ${saved ? `“${saved}”` : "no value"}.`}
           {objection.choices?.map((choice) => (
             <button key={choice} type="button" onClick={() => commit(begun(choice))}>
               {choice}
             </button>
           ))}
-          {yaml && from !== saved && (
-            <button type="button" onClick={() => commit(held.current, true)}>
+          {from !== saved && (
+            <button type="button" onClick={() => commit({ ...begun(text), from: saved })}>
               Save mine over it
             </button>
           )}
@@ -308,6 +311,8 @@ function saveLine(panel: Panel, text: string, path: Path): Objection | undefined
     return { text: "In which unit?", choices: units.map((unit) => `${text} ${unit}`) };
   if (units.length || !text) return panel.put(path, text ? `${text} ${unit}` : undefined);
   const yaml = /^[[{]/.test(text) && allows(schema, "array") && new Source(text);
+  const question = (yaml || Array.isArray(old) || schema.items) && commaQuestion(text);
+  if (question) return question;
   if (yaml) return yaml.broken ? { text: yaml.broken } : panel.put(path, yaml.root.value);
   const items = Array.isArray(old) || schema.items ? split(text) : [];
   const plural =

@@ -3,6 +3,7 @@ import type { JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { refusal } from "../../client";
 import type { Path } from "../answers";
+import type { Edit } from "../draft";
 import type { Editor } from "../editor";
 import { membersOf, valueAt } from "../yaml/value";
 import { type Reference, unique } from "./book";
@@ -283,7 +284,7 @@ function Chosen({ panel, path }: At): JSX.Element {
     </button>
   );
   const copy = [tab, freeName(name, book.names(tab))];
-  const derive = (yaml: string) => panel.apply({ source: copy, to: yaml }) ?? editor.select([copy]);
+  const derive = (edit: Edit) => panel.apply(edit) ?? editor.select([copy]);
   if (draft.get(path) === undefined) {
     const file =
       editor.survey?.templates.find((other) => tab === "templates" && other.name === name)?.file ??
@@ -299,7 +300,7 @@ function Chosen({ panel, path }: At): JSX.Element {
         <Problems panel={panel} path={path} />
         {lines.length > 0 && <pre>{lines}</pre>}
         {tab === "templates" && (
-          <button type="button" onClick={() => derive(`extends: ${name}`)}>
+          <button type="button" onClick={() => derive({ source: copy, to: `extends: ${name}` })}>
             Extend it with a new template
           </button>
         )}
@@ -316,7 +317,7 @@ function Chosen({ panel, path }: At): JSX.Element {
           </button>
         )}
         {tab === "templates" && (
-          <button type="button" onClick={() => derive(draft.source(path))}>
+          <button type="button" onClick={() => derive({ copy: path, to: copy })}>
             Copy
           </button>
         )}

@@ -1,8 +1,8 @@
 // The state of the side panel, and the edits that its forms share.
 import type { Path } from "../answers";
 import type { Edit, Value } from "../draft";
-import { type Editor, within } from "../editor";
-import { same, valueAt } from "../yaml/value";
+import { type Editor, type SidePanel, within } from "../editor";
+import { followed } from "../yaml/follow";
 import { Book, type Reference } from "./book";
 import { usesRenamed } from "./rename";
 
@@ -30,31 +30,7 @@ export interface Typed {
   objection?: Objection;
 }
 
-/** followed finds a path again after a change of the file, which may have removed its owner or shifted the items of lists. */
-export function followed(path: Path, before?: Value, after?: Value): Path | undefined {
-  const found = [...path];
-  for (const [depth, step] of path.entries()) {
-    const [was, is] = [
-      valueAt(before, path.slice(0, depth)),
-      valueAt(after, found.slice(0, depth)),
-    ];
-    if (depth >= 2 && was !== undefined && is === undefined) return undefined;
-    if (typeof step === "string" || !Array.isArray(was) || !Array.isArray(is)) continue;
-    const name = (item: Value) => valueAt(item, ["name"]);
-    if (
-      is.length === was.length &&
-      is.every((item, i) => (i === step ? name(item) === name(was[i]) : same(item, was[i])))
-    )
-      continue;
-    const twins = (list: Value[]) =>
-      list.flatMap((item, i) => (same(name(item) ?? item, name(was[step]) ?? was[step]) ? i : []));
-    found[depth] = twins(is)[twins(was).indexOf(step)];
-    if (found[depth] === undefined) return undefined;
-  }
-  return found;
-}
-
-export class Panel {
+export class Panel implements SidePanel {
   readonly book: Book;
   /** typed has the texts that are not saved, which outlive their forms. */
   readonly typed = new Set<Typed>();
@@ -66,8 +42,6 @@ export class Panel {
   seeking = false;
   /** visits counts the selections, of which each gets fresh forms. */
   visits = 0;
-  private selection = "[]";
-  private root?: Value;
 
   constructor(
     readonly editor: Editor,
@@ -88,19 +62,27 @@ export class Panel {
     return !!first;
   }
 
-  /** follow turns to what was selected, and keeps an entry selected while others come and go. */
+  get unsaved(): SidePanel["unsaved"] {
+    const [first] = this.typed;
+    if (!first) return undefined;
+    const fieldIsGone = !followed(first.path, first.root, this.draft.get([]));
+    const discard = (): void => {
+      this.typed.delete(first);
+      this.editor.changed();
+    };
+    return { label: first.label, refused: fieldIsGone || !!first.objection, discard };
+  }
+
+  raised(position: Value, template: string): Value {
+    return this.book.raised(position, template);
+  }
+
+  /** follow turns to the tab of a new selection. */
   follow(): void {
-    const { editor, draft } = this;
-    if (draft.broken) return;
-    if (JSON.stringify(editor.selected) !== this.selection) {
-      this.visits++;
-      if (editor.selected.length && this.tab !== "text") this.tab = tabOf(editor.selected[0]);
-    } else if (editor.selected.length === 1 && this.root !== draft.get([])) {
-      editor.selected = [
-        followed(editor.selected[0], this.root, draft.get([])) ?? editor.selected[0],
-      ];
-    }
-    [this.selection, this.root] = [JSON.stringify(editor.selected), draft.get([])];
+    const { selected, selections } = this.editor;
+    if (this.draft.broken || this.visits === selections) return;
+    this.visits = selections;
+    if (selected.length && this.tab !== "text") this.tab = tabOf(selected[0]);
   }
 
   seek(path: Path, tab = tabOf(path)): undefined {
@@ -111,7 +93,7 @@ export class Panel {
 
   apply(...edits: Edit[]): Objection | undefined {
     this.sought = [];
-    return this.draft.apply(...edits) ? undefined : { text: this.draft.notice };
+    return this.draft.apply(...edits) ? undefined : { text: this.editor.notices.edit };
   }
 
   /** put sets or removes a value. A part that the file gives by its kind alone gets its long form. */
@@ -135,8 +117,9 @@ export class Panel {
     });
     for (const typed of objection ? [] : this.typed)
       if (within(typed.path, path)) typed.path = typed.path.with(path.length - 1, to);
-    if (objection || JSON.stringify([path]) !== this.selection) return objection;
-    this.selection = JSON.stringify([[section, to]]); // The forms stay, and with them the focus.
-    this.editor.select([[section, to]]);
+    if (objection || JSON.stringify([path]) !== JSON.stringify(this.editor.selected))
+      return objection;
+    this.editor.selected = [[section, to]]; // Unlike select, this keeps the forms and the focus.
+    this.editor.changed();
   }
 }

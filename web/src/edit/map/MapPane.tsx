@@ -45,7 +45,7 @@ export function MapPane({ pointer }: { pointer: Pointer }): JSX.Element {
       new Writer(board).coordinate(p.unproject(...at)[axis], axis),
     );
   const notices = new Set(
-    [editor.draft.notice, editor.feed.error?.message, editor.note].filter(Boolean),
+    [...editor.notices.all, editor.feed.error?.message, editor.note].filter(Boolean),
   );
   return (
     <section class="stage" aria-label="Map">

@@ -129,7 +129,7 @@ export class Board {
     const ids = this.covered.map(({ platform }) => platform?.id);
     this.coverage.want(
       ids.length ? `coverage?select=${ids}` : undefined,
-      survey.revision + draft.file?.inputs,
+      survey.revision + editor.saver.file?.inputs,
     );
   }
 

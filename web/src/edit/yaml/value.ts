@@ -5,7 +5,7 @@ import type { Path } from "../answers";
 export type Value = string | Value[] | Mapping | null;
 export type Mapping = { [key: string]: Value };
 
-/** Change is an edit of the meaning. Set and append make missing parents, and insert goes before an index. */
+/** Change edits a value. Set and append make missing parents, and insert goes before an index. */
 export type Change =
   | { set: Path; to: Value }
   | { remove: Path }
@@ -13,90 +13,128 @@ export type Change =
   | { insert: Path; value: Value }
   | { rename: Path; to: string };
 
-export const isMapping = (value?: Value): value is Mapping =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-export const membersOf = (value?: Value): [string, Value][] =>
-  value && typeof value === "object" ? Object.entries(value) : [];
-export const pathOf = (c: Change): Path =>
-  "set" in c
-    ? c.set
-    : "remove" in c
-      ? c.remove
-      : "append" in c
-        ? c.append
-        : "insert" in c
-          ? c.insert
-          : c.rename;
+export function isMapping(value?: Value): value is Mapping {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
 
-export function valueAt(value: Value | undefined, path: Path): Value | undefined {
-  for (const key of path)
-    value =
-      value && typeof value === "object" && Object.hasOwn(value, key)
-        ? (value as Mapping)[key]
-        : undefined;
+/** membersOf returns the keys and values of a mapping, or the indexes and items of a list. */
+export function membersOf(value?: Value): [string, Value][] {
+  return value && typeof value === "object" ? Object.entries(value) : [];
+}
+
+export function pathOf(change: Change): Path {
+  if ("set" in change) return change.set;
+  if ("remove" in change) return change.remove;
+  if ("append" in change) return change.append;
+  if ("insert" in change) return change.insert;
+  return change.rename;
+}
+
+export function valueAt(root: Value | undefined, path: Path): Value | undefined {
+  let value = root;
+  for (const key of path) {
+    if (!value || typeof value !== "object" || !Object.hasOwn(value, key)) return undefined;
+    value = (value as Mapping)[key];
+  }
   return value;
 }
 
-/** same ignores the order of keys. */
+/** same says whether two values are equal, whatever the order of their keys. */
 export function same(a?: Value, b?: Value): boolean {
-  if (Array.isArray(a) && Array.isArray(b))
+  if (a === b) return true;
+  if (Array.isArray(a) && Array.isArray(b)) {
     return a.length === b.length && a.every((item, i) => same(item, b[i]));
-  if (a === b || !isMapping(a) || !isMapping(b)) return a === b;
-  return (
-    Object.keys(a).length === Object.keys(b).length &&
-    Object.keys(a).every((key) => same(a[key], valueAt(b, [key])))
-  );
+  }
+  if (!isMapping(a) || !isMapping(b)) return false;
+  const keys = Object.keys(a);
+  if (keys.length !== Object.keys(b).length) return false;
+  return keys.every((key) => same(a[key], valueAt(b, [key])));
 }
 
-/** changed returns the value after a change, whose path leads on from the given depth. */
+/** changed returns a value after a change. The value lies at the given depth of the change's path. */
 export function changed(value: Value | undefined, change: Change, depth = 0): Value {
   const path = pathOf(change);
-  const [key, last] = [path[depth], depth === path.length - 1];
-  if (key === undefined && "set" in change) return change.to;
-  const parent = value ?? (typeof key === "string" ? {} : []);
-  if (Array.isArray(parent) && typeof key !== "string") {
-    if (key === undefined && "append" in change) return [...parent, change.value];
-    if (last && "remove" in change) return parent.toSpliced(key, 1);
-    if (last && "insert" in change) return parent.toSpliced(key, 0, change.value);
-    if (key >= 0 && key <= parent.length)
-      return parent.toSpliced(key, 1, changed(parent[key], change, depth + 1));
-  } else if (isMapping(parent) && typeof key === "string") {
-    if (last && "remove" in change)
-      return Object.fromEntries(membersOf(parent).filter(([name]) => name !== key));
-    if (!last || !("rename" in change))
-      return { ...parent, [key]: changed(valueAt(parent, [key]), change, depth + 1) };
-    if (change.to !== key && Object.hasOwn(parent, change.to))
-      throw new Error(`The name "${change.to}" is in use.`);
-    return Object.fromEntries(
-      membersOf(parent).map(([name, below]) => [name === key ? change.to : name, below]),
-    );
+  if (depth === path.length) {
+    if ("set" in change) return change.to;
+    const list = value ?? [];
+    if ("append" in change && Array.isArray(list)) return [...list, change.value];
+    throw noPlaceFor(path);
   }
-  throw new Error(`The file has no place for ${path.join(".")}.`);
+  const key = path[depth];
+  if (typeof key === "number") return changedList(value ?? [], key, change, depth);
+  return changedMapping(value ?? {}, key, change, depth);
 }
 
-/** differences returns the smallest changes that turn one value into another. */
+function changedList(list: Value, index: number, change: Change, depth: number): Value[] {
+  const path = pathOf(change);
+  if (!Array.isArray(list)) throw noPlaceFor(path);
+  const isLastStep = depth === path.length - 1;
+  if (isLastStep && "remove" in change) return list.toSpliced(index, 1);
+  if (isLastStep && "insert" in change) return list.toSpliced(index, 0, change.value);
+  if (index < 0 || index > list.length) throw noPlaceFor(path);
+  return list.toSpliced(index, 1, changed(list[index], change, depth + 1));
+}
+
+function changedMapping(mapping: Value, key: string, change: Change, depth: number): Mapping {
+  const path = pathOf(change);
+  if (!isMapping(mapping)) throw noPlaceFor(path);
+  const isLastStep = depth === path.length - 1;
+  if (isLastStep && "remove" in change) {
+    return Object.fromEntries(membersOf(mapping).filter(([name]) => name !== key));
+  }
+  if (isLastStep && "rename" in change) return withKeyRenamed(mapping, key, change.to);
+  return { ...mapping, [key]: changed(valueAt(mapping, [key]), change, depth + 1) };
+}
+
+function withKeyRenamed(mapping: Mapping, from: string, to: string): Mapping {
+  if (to !== from && Object.hasOwn(mapping, to)) throw new Error(`The name "${to}" is in use.`);
+  const members = membersOf(mapping).map(([key, value]) => [key === from ? to : key, value]);
+  return Object.fromEntries(members);
+}
+
+function noPlaceFor(path: Path): Error {
+  return new Error(`The file has no place for ${path.join(".")}.`);
+}
+
+/** differences returns the smallest changes that turn the value at a path into another. */
 export function differences(from: Value | undefined, to: Value, path: Path): Change[] {
   if (same(from, to)) return [];
   if (isMapping(from) && isMapping(to) && membersOf(from).length) {
-    const removed = Object.keys(from).flatMap((key) =>
-      Object.hasOwn(to, key) ? [] : [{ remove: [...path, key] }],
-    );
-    return [
-      ...membersOf(to).flatMap(([key, below]) =>
-        differences(valueAt(from, [key]), below, [...path, key]),
-      ),
-      ...removed,
-    ];
+    return mappingDifferences(from, to, path);
   }
-  if (!Array.isArray(from) || !Array.isArray(to) || !from.length) return [{ set: path, to }];
-  let [had, has] = [from.length, to.length];
-  while (had && has && same(from[had - 1], to[has - 1])) [had, has] = [had - 1, has - 1];
-  const paired = Math.min(had, has);
-  const inserted = to.slice(paired, has).map((value) => ({ insert: [...path, paired], value }));
-  const removed = from.slice(paired, had).map((_, i) => ({ remove: [...path, had - 1 - i] }));
-  return [
-    ...to.slice(0, paired).flatMap((item, i) => differences(from[i], item, [...path, i])),
-    ...inserted.reverse(),
-    ...removed,
-  ];
+  if (Array.isArray(from) && Array.isArray(to) && from.length) {
+    return listDifferences(from, to, path);
+  }
+  return [{ set: path, to }];
+}
+
+function mappingDifferences(from: Mapping, to: Mapping, path: Path): Change[] {
+  const changes = membersOf(to).flatMap(([key, value]) =>
+    differences(valueAt(from, [key]), value, [...path, key]),
+  );
+  for (const key of Object.keys(from)) {
+    if (!Object.hasOwn(to, key)) changes.push({ remove: [...path, key] });
+  }
+  return changes;
+}
+
+/** listDifferences leaves the common end of two lists alone, and pairs the items before it. */
+function listDifferences(from: Value[], to: Value[], path: Path): Change[] {
+  let oldEnd = from.length;
+  let newEnd = to.length;
+  while (oldEnd > 0 && newEnd > 0 && same(from[oldEnd - 1], to[newEnd - 1])) {
+    oldEnd--;
+    newEnd--;
+  }
+  const paired = Math.min(oldEnd, newEnd);
+  const changes = to
+    .slice(0, paired)
+    .flatMap((item, i) => differences(from[i], item, [...path, i]));
+  for (let i = newEnd - 1; i >= paired; i--) {
+    changes.push({ insert: [...path, paired], value: to[i] });
+  }
+  for (let i = oldEnd - 1; i >= paired; i--) {
+    changes.push({ remove: [...path, i] });
+  }
+  return changes;
 }

@@ -1,0 +1,82 @@
+import type { JSX } from "preact";
+import { Icon, IconButton } from "../parts/Icon";
+import type { Editor } from "./editor";
+import type { Status } from "./file/saver";
+
+/** Header names the file, says whether it is saved, and has the buttons for the whole scenario. */
+export function Header({ editor }: { editor: Editor }): JSX.Element {
+  const { page, problems, draft, saver } = editor;
+  const { blank } = draft.parsed;
+  return (
+    <header>
+      <img src="assets/icon.svg" alt="" width={18} height={18} />
+      <h1>{saver.file?.name}</h1>
+      <SavingStatus editor={editor} />
+      <button
+        type="button"
+        class="count"
+        hidden={blank || !problems.length}
+        onClick={() => document.getElementById("tab-problems")?.click()}
+      >
+        {problems.length} problem{problems.length > 1 && "s"}
+      </button>
+      <IconButton
+        icon="undo"
+        label="Undo"
+        shortcut="Ctrl+Z"
+        disabled={!draft.history.canUndo}
+        onClick={() => draft.undo()}
+      />
+      <IconButton
+        icon="redo"
+        label="Redo"
+        shortcut="Ctrl+Y"
+        disabled={!draft.history.canRedo}
+        onClick={() => draft.redo()}
+      />
+      <IconButton
+        icon="theme"
+        label={page.dark ? "Light theme" : "Dark theme"}
+        shortcut="D"
+        onClick={() => page.toggleTheme()}
+      />
+      <IconButton icon="help" label="Help" shortcut="?" onClick={() => page.help(true)} />
+      <button
+        type="button"
+        class="primary"
+        disabled={editor.starting || blank}
+        onClick={() => editor.run()}
+      >
+        <Icon icon="play" />
+        Run
+      </button>
+    </header>
+  );
+}
+
+function SavingStatus({ editor }: { editor: Editor }): JSX.Element {
+  const field = editor.forms?.unsaved;
+  const status = field?.refused ? "failed" : editor.saver.status;
+  return (
+    <span class={`grow saving ${status}`} role="status" aria-label="Saving">
+      {statusText(editor)}
+      {field?.refused && (
+        <button type="button" class="link" onClick={field.discard}>
+          Discard
+        </button>
+      )}
+    </span>
+  );
+}
+
+function statusText({ forms, saver }: Editor): string {
+  const field = forms?.unsaved;
+  if (field) return field.refused ? `Not saved: ${field.label}` : `Not saved yet: ${field.label}`;
+  const texts: Record<Status, string> = {
+    loading: "Loading…",
+    saving: "Saving…",
+    saved: saver.file?.exists ? "Saved" : "New file",
+    failed: "Not saved",
+  };
+  return texts[saver.status];
+}

@@ -1,0 +1,49 @@
+import { type Client, query, refusal } from "../../client";
+import type { SavedFile } from "../answers";
+
+const statusConflict = 409;
+
+/** RemoteFile reads, polls and writes the file on the server. */
+export class RemoteFile {
+  private polling?: Promise<SavedFile>;
+
+  /** The signal closed aborts reads and polls, but never a write. */
+  constructor(
+    private readonly client: Client,
+    private readonly closed: AbortSignal,
+  ) {}
+
+  read(): Promise<SavedFile> {
+    return this.get("edit/file");
+  }
+
+  /**
+   * poll waits a while for the file to have another revision than the known one. It returns nothing
+   * if it is interrupted, and the next poll then goes on waiting for the same answer.
+   */
+  async poll(known: string, interruption: Promise<void>): Promise<SavedFile | undefined> {
+    const answer = this.polling ?? this.get(query("edit/file", { known }));
+    this.polling = undefined;
+    const file = await Promise.race([answer, interruption]);
+    if (file) return file;
+    this.polling = answer;
+    return undefined;
+  }
+
+  /** write saves a text. It returns nothing if the file's revision is no longer base. */
+  async write(text: string, base: string): Promise<SavedFile | undefined> {
+    this.polling = undefined; // The answer to an earlier poll would be out of date.
+    try {
+      const response = await this.client.send("edit/save", { text, base });
+      return await response.json();
+    } catch (error) {
+      if (refusal(error).status === statusConflict) return undefined;
+      throw error;
+    }
+  }
+
+  private async get(path: string): Promise<SavedFile> {
+    const response = await this.client.send(path, undefined, this.closed);
+    return response.json();
+  }
+}

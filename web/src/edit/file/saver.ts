@@ -1,0 +1,113 @@
+import { type Client, refusal } from "../../client";
+import type { SavedFile } from "../answers";
+import type { Draft } from "../draft";
+import type { Notices } from "../notices";
+import { Merger } from "./merger";
+import { RemoteFile } from "./remote";
+import { Versions } from "./versions";
+
+export type Status = "loading" | "saving" | "saved" | "failed";
+
+const retryMilliseconds = 1000;
+
+/** Saver keeps the draft and the file equal: it saves each edit, and otherwise watches the file. */
+export class Saver {
+  /** file is what the server is known to have. */
+  file?: SavedFile;
+  private readonly closing = new AbortController();
+  private readonly versions = new Versions();
+  private readonly remote: RemoteFile;
+  private readonly merger: Merger;
+  private readonly waiters: (() => void)[] = [];
+
+  /** changed is called after each answer or failure of the server. */
+  constructor(
+    client: Client,
+    private readonly draft: Draft,
+    private readonly notices: Notices,
+    private readonly changed: () => void,
+  ) {
+    const { signal } = this.closing;
+    this.remote = new RemoteFile(client, signal);
+    this.merger = new Merger(draft, this.versions, notices);
+    draft.onEdit(() => this.wake());
+    const warnIfUnsaved = (event: Event): void => {
+      if (this.unsaved) event.preventDefault();
+    };
+    globalThis.addEventListener?.("beforeunload", warnIfUnsaved, { signal });
+    void this.run();
+  }
+
+  get status(): Status {
+    if (this.notices.connection) return "failed";
+    if (!this.file) return "loading";
+    return this.unsaved ? "saving" : "saved";
+  }
+
+  /** saved waits until the file has all edits, or an attempt has failed. */
+  async saved(): Promise<void> {
+    while (this.status === "loading" || this.status === "saving") await this.nextEditOrAnswer();
+  }
+
+  /** close stops watching the file. Edits that are waiting are still saved. */
+  close(): void {
+    this.closing.abort();
+  }
+
+  private get unsaved(): boolean {
+    return this.draft.text !== (this.file?.text ?? "");
+  }
+
+  private async run(): Promise<void> {
+    const { signal } = this.closing;
+    while (!signal.aborted || this.status === "saving") {
+      try {
+        await this.exchange();
+        this.notices.connection = "";
+      } catch (error) {
+        const consequence = this.unsaved ? "Your edits are not saved yet. " : "";
+        this.notices.connection = consequence + refusal(error).message;
+      }
+      this.wake();
+      if (!signal.aborted) this.changed();
+      if (this.status === "failed") {
+        await new Promise((resolve) => setTimeout(resolve, retryMilliseconds));
+      }
+    }
+  }
+
+  private async exchange(): Promise<void> {
+    if (this.file && this.unsaved) {
+      await this.save(this.file);
+    } else if (this.file && this.status === "saved") {
+      const file = await this.remote.poll(this.file.revision, this.nextEditOrAnswer());
+      if (file) this.accept(file);
+    } else {
+      this.accept(await this.remote.read());
+    }
+  }
+
+  private async save(known: SavedFile): Promise<void> {
+    const file = await this.remote.write(this.draft.text, known.revision);
+    if (file) {
+      this.versions.add(known.text, file);
+      this.file = file;
+    } else {
+      this.accept(await this.remote.read());
+    }
+  }
+
+  private accept(file: SavedFile): void {
+    if (this.file) this.merger.merge(this.file, file);
+    else this.merger.open(file);
+    this.file = file;
+  }
+
+  private nextEditOrAnswer(): Promise<void> {
+    return new Promise((resolve) => this.waiters.push(resolve));
+  }
+
+  private wake(): void {
+    for (const waiter of this.waiters.splice(0)) waiter();
+  }
+}
