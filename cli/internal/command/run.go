@@ -42,7 +42,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store 
 		ValidArgsFunction: ScenarioFiles,
 	}
 	flags := cmd.Flags()
-	flags.Var(&f.regions, "regions", "number of regions (default: chosen from the events per lookahead, at most two per worker)")
+	flags.Var(&f.regions, "regions", "number of regions (default: chosen from the events per lookahead, at most four per worker)")
 	flags.Var(&f.workers, "workers", "number of regions to run in parallel (default: number of CPUs, at most one per region)")
 	flags.Var(&f.nodes, "nodes", "number of node processes, which share the workers")
 	f.balance.add(flags, "auto")

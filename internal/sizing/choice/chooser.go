@@ -176,12 +176,16 @@ func (c *Chooser) reviewRegions(p Period) Verdict {
 }
 
 // BestRegions returns the number of conservative regions for work that now has the given number.
-// Regions that wait for each other anyway need no whole share. So they are halved while a worker is
-// left without one, and the time that the halves save exceeds their turns at the lock.
+// Regions that wait for each other anyway need no whole share. So they are halved while workers would
+// idle, and the time that the halves save exceeds their turns at the lock.
 func (c *Chooser) BestRegions(w Work, now int) int {
 	regions, windows := w.regionsWithShares(c.MostRegions, now), max(w.Windows, 1)
 	busy, events := w.Busy/time.Duration(windows), w.Events/windows
-	for regions > 1 && regions < c.Workers {
+	enough := c.Workers
+	if c.Workers >= manyWorkers {
+		enough = c.MostRegions
+	}
+	for regions > 1 && regions < min(enough, c.MostRegions) {
 		more := c.MostRegions
 		for (more+1)/2 > regions {
 			more = (more + 1) / 2

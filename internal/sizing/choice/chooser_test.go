@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/sim"
 )
 
 // windowsOf returns a conservative period of 10,000 windows in two regions.
@@ -63,6 +64,8 @@ func TestIdleWorkersGetRegionsWhileThoseRepayTheLock(t *testing.T) {
 	}{
 		{2, 250, 2},
 		{4, 250, 4},
+		{16, 800, 16},
+		{16, 1600, 32},
 		{64, 250, 8},
 		{64, 1600, 32},
 		{48, 1600, 24},
@@ -75,6 +78,21 @@ func TestIdleWorkersGetRegionsWhileThoseRepayTheLock(t *testing.T) {
 			if p.Layout = chooser.Review(p).Layout; p.Regions != c.want {
 				t.Errorf("%d workers, %d events: got %d regions, want %d", c.workers, c.events, p.Regions, c.want)
 			}
+		}
+	}
+}
+
+func TestManyWorkersGetSmallerRegionsOfALargeModel(t *testing.T) {
+	for _, c := range []struct{ workers, entities, want int }{
+		{2, 100_000, 4},
+		{16, 10_000, 32},
+		{16, 100_000, 64},
+		{64, 100_000, 128},
+	} {
+		p := &sim.Program{EntityKind: make([]uint16, c.entities)}
+		p.Limits.Lookahead = sim.Second
+		if got := FirstRegions(p, 1, c.workers); got != c.want {
+			t.Errorf("%d workers, %d entities: got %d regions, want %d", c.workers, c.entities, got, c.want)
 		}
 	}
 }

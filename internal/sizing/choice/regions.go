@@ -15,6 +15,12 @@ import (
 const (
 	// RegionsPerWorker gives a worker another region to run when one must wait.
 	RegionsPerWorker = 2
+	// manyWorkers is the number of workers from which a window often waits for its slowest region,
+	// so that smaller regions pay.
+	manyWorkers = 8
+	// leastEntities is the least number of entities in such a smaller region. With fewer, its ghosts
+	// and time slices cost more than the wait.
+	leastEntities = 1024
 	// MostSpeculating is the most nodes that speculate by choice. Each talks to all in every round.
 	MostSpeculating = 16
 	// manyLookaheads is the length of a run, in lookaheads, from which most of them are likely to be
@@ -33,6 +39,8 @@ func FirstRegions(p *sim.Program, nodes, workers int) int {
 		each = 1 // a second region would give a single worker only more ghosts
 	case len(p.Steps.Phases) > 0:
 		each = 1 // all regions wait after each phase, so more would only repeat more writes
+	case nodes == 1 && workers >= manyWorkers && len(p.EntityKind) >= 2*each*workers*leastEntities:
+		each *= 2
 	}
 	return max(each*nodes*workers, len(p.Apart)+1)
 }
