@@ -51,16 +51,28 @@ func (r *region) checkDelay(d sim.Duration, event uint16, to *entity) {
 	}
 }
 
+// zeroDelayChain counts the zero-delay events that a region sends at one simulated time.
+type zeroDelayChain struct {
+	at     sim.Time
+	length uint64
+}
+
+// extend counts an event that is sent at time t, and returns the new length of the chain.
+func (c *zeroDelayChain) extend(t sim.Time) uint64 {
+	if c.at != t {
+		*c = zeroDelayChain{at: t}
+	}
+	c.length++
+	return c.length
+}
+
 // checkChain counts the region's zero-delay events at the current time, and fails the run if there
 // are too many. It is used with lookahead 0, where a chain can pass through so many entities that
 // none of them reaches its own limit. Such a run has only one region, so the count is
 // deterministic.
 func (r *region) checkChain(event uint16) {
-	if r.chainedAt != r.msg.Time {
-		r.chainedAt, r.chained = r.msg.Time, 0
-	}
-	r.chained++
-	if limit := 4*uint64(r.world.chainLimit) + 100*uint64(r.ents.len()); r.chained > limit {
+	length := r.chain.extend(r.msg.Time)
+	if limit := 4*uint64(r.world.chainLimit) + 100*uint64(r.ents.len()); length > limit {
 		r.breach("more than %d zero-delay events were sent at the same simulated time, most recently %s: an endless chain; add a delay to one of its events",
 			limit, r.world.prog.EventName(event))
 	}
@@ -90,10 +102,10 @@ func (r *region) Again(d sim.Duration) sim.Ref {
 // Send implements sim.Engine. It is a fast path for the common event, whose receiver's place is
 // known without a lookup and whose bucket has room in its last chunk. Other events go through send.
 func (r *region) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
-	at := place(to - r.firstID)
+	at := place(to - r.direct.first)
 	if to == r.self.id {
 		at = place(r.msg.Dst).inRegion()
-	} else if uint64(at) >= r.byID || d < r.world.lookahead {
+	} else if uint64(at) >= r.direct.count || d < r.world.lookahead {
 		r.send(to, d, event, p, b)
 		return
 	}
@@ -196,9 +208,9 @@ func (r *region) post(region int, away bool, m *sim.Message) {
 		blob = r.blobs.take(m.Body.A)
 	}
 	if away {
-		r.outTo(region).encode(m, blob)
+		r.out.to(region).encode(m, blob)
 	} else {
-		r.outTo(region).add(m, blob)
+		r.out.to(region).add(m, blob)
 	}
 }
 

@@ -98,9 +98,9 @@ const (
 // trackChanges turns on change tracking. It must be called before the first capture.
 func (w *world) trackChanges() {
 	for _, r := range w.local() {
-		r.track = new(tracker)
+		r.track = tracker{on: true}
 		r.queue.Era = eventqueue.FirstEra
-		r.grow(r.ents.used)
+		r.track.grow(r.ents.used)
 	}
 }
 
@@ -112,7 +112,7 @@ func (c *scheduler) capture(n uint64, t sim.Time) (*Capture, error) {
 	}
 	k := &Capture{scheduler: c, number: n, at: t}
 	for i, r := range c.own {
-		if r.track == nil {
+		if !r.track.on {
 			return nil, errors.New("internal error: a checkpoint of a run that takes none")
 		}
 		started := time.Now()
@@ -129,13 +129,13 @@ func (c *scheduler) capture(n uint64, t sim.Time) (*Capture, error) {
 
 // freeze starts the region's share of checkpoint n at time at.
 func (r *region) freeze(n uint64, at sim.Time) *regionCapture {
-	t := r.track
+	t := &r.track
 	r.applyWrites(at)
-	r.startIncrement(n, at)
+	t.startIncrement(n, at, r.queue, r.ents.used)
 	r.ctx.Protect()
 	s := &regionCapture{
 		r: r, queue: r.queue.Freeze(), blobs: slices.Clone(r.blobs.data), taken: t.taken, used: r.ents.used,
-		counts:   counts{r.events, r.dropped, r.removedDigest, r.stopAsked, r.warnings},
+		counts:   r.counts,
 		entities: r.ents.len(), events: eventChunk{kind: ChunkEvents}, added: eventChunk{kind: ChunkAdded}, held: t.held,
 		writes: r.ownWrites(),
 	}
@@ -418,17 +418,17 @@ func (c *scheduler) release(i int) {
 }
 
 // Keep ends a checkpoint that was committed.
-func (k *Capture) Keep() { k.end((*region).keep) }
+func (k *Capture) Keep() { k.end((*tracker).keep) }
 
 // Abandon ends a checkpoint that was not committed. The next checkpoint includes its changes.
-func (k *Capture) Abandon() { k.end((*region).abandon) }
+func (k *Capture) Abandon() { k.end((*tracker).abandon) }
 
-func (k *Capture) end(how func(*region)) {
+func (k *Capture) end(how func(*tracker)) {
 	c := k.scheduler
 	for _, s := range k.regions {
 		c.reserve(s.r.id)
 		if !k.ended {
-			how(s.r)
+			how(&s.r.track)
 			s.r.queue.Thaw()
 		}
 		c.release(s.r.id)

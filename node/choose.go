@@ -179,7 +179,7 @@ func (c *localRun) startPeriod(t sim.Time) {
 // countsSince returns how much the run's counters have grown since an earlier reading.
 func (c *localRun) countsSince(before choice.Period) (p choice.Period) {
 	for _, r := range c.w.rs {
-		p.Busy += time.Duration(r.busy)
+		p.Busy += r.load.busy
 	}
 	for _, s := range c.rounds.all {
 		p.SavedBytes += s.savedBytes

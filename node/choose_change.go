@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
-	"time"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -82,7 +81,7 @@ func (c *localRun) totalLoad() RegionLoad {
 	copy(sum.Bins, c.chooser.earlier.Bins)
 	for _, r := range c.w.rs {
 		sum.Events += r.events
-		sum.Busy += time.Duration(r.busy)
+		sum.Busy += r.load.busy
 		for bin, count := range r.load.close(r.events) {
 			sum.Bins[bin] += count
 		}
@@ -94,7 +93,7 @@ func (c *localRun) totalLoad() RegionLoad {
 // running. The next checkpoint of these regions is a full one.
 func (c *localRun) image(t sim.Time) (*Image, error) {
 	c.mu.Lock() // excludes looks
-	if c.w.rs[0].track == nil {
+	if !c.w.rs[0].track.on {
 		c.w.trackChanges()
 	}
 	for _, r := range c.w.rs {

@@ -95,9 +95,10 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 	}
 	departures := make([]transit, w.regions)
 	w.eachView(t, func(_ int, r *region) {
-		leaving, renewals := r.survey(t)
-		ghosts := r.renewGhostLists(renewals)
-		departures[r.id] = transit{ghosts, r.depart(leaving)}
+		m := migrator{r}
+		leaving, renewals := m.survey(t)
+		ghosts := m.renewGhostLists(renewals)
+		departures[r.id] = transit{ghosts, m.depart(leaving)}
 	})
 	if w.remapped {
 		w.remapped = false
@@ -156,9 +157,13 @@ type ghostListChange struct {
 	ghostList regionSet
 }
 
+// migrator does one region's share of a cut: it finds the entities and ghosts that must move, and
+// takes in those of other regions. The migrators of different regions run in parallel.
+type migrator struct{ *region }
+
 // survey returns the entities that have left the region, and those that need a different ghost list
 // until the next cut. It accesses no other region.
-func (r *region) survey(t sim.Time) (leaving []migrant, renewals []ghostListChange) {
+func (r migrator) survey(t sim.Time) (leaving []migrant, renewals []ghostListChange) {
 	w, v := r.world, r.view
 	if v.words == 0 {
 		return nil, nil
@@ -195,7 +200,7 @@ func (r *region) survey(t sim.Time) (leaving []migrant, renewals []ghostListChan
 
 // stranded returns the entities that have never published and lie in another region, because the
 // map has changed, they have moved on a grid, or their parent spawned them outside its region.
-func (r *region) stranded() (leaving []migrant) {
+func (r migrator) stranded() (leaving []migrant) {
 	v := r.view
 	check := func(slot uint32) {
 		if v.published(slot) || r.ents.at(slot).flags&flagLive == 0 {
@@ -221,7 +226,7 @@ func (r *region) stranded() (leaving []migrant) {
 
 // pendingOf returns the pending publications of the entities in renewals. The owner's view has all
 // of them, because a ghost list includes the owner.
-func (r *region) pendingOf(renewals []ghostListChange) map[sim.EntityID][]publication {
+func (r migrator) pendingOf(renewals []ghostListChange) map[sim.EntityID][]publication {
 	if len(renewals) == 0 {
 		return nil
 	}
@@ -239,7 +244,7 @@ func (r *region) pendingOf(renewals []ghostListChange) map[sim.EntityID][]public
 
 // renewGhostLists gives entities their new ghost lists, and returns the ghosts that other regions
 // must add and remove.
-func (r *region) renewGhostLists(renewals []ghostListChange) []ghostChange {
+func (r migrator) renewGhostLists(renewals []ghostListChange) []ghostChange {
 	waiting := r.pendingOf(renewals)
 	ghosts := make([]ghost, len(renewals))
 	changes := make([]ghostChange, 0, 2*len(renewals))

@@ -186,7 +186,7 @@ func (c *localRun) prepareAgain(ctx context.Context, o, quiet Options) (again *l
 // inherit copies a region's load statistics from before the rollback.
 func (r *region) inherit(old *region) {
 	bins := slices.Clone(old.load.close(old.events))
-	r.load, r.busy = old.load, old.busy
+	r.load = old.load
 	r.load.bins, r.load.from = bins, r.events
 }
 

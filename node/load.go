@@ -2,6 +2,7 @@ package node
 
 import (
 	"math/bits"
+	"time"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -24,6 +25,8 @@ type load struct {
 	window sim.Duration
 	// windows counts the windows that were opened.
 	windows uint64
+	// busy is the wall time spent running the region.
+	busy time.Duration
 }
 
 func newLoad(bins int, end sim.Time) load {

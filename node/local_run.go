@@ -84,7 +84,7 @@ func newLocalRun(ctx context.Context, w *world, o Options, t sim.Time) (*localRu
 	if pace := c.speed.factor(); pace > 0 {
 		c.pace, c.spin = lbts.NewPace(pace, t, 0), false
 	}
-	if c.saver != nil && w.rs[0].track == nil {
+	if c.saver != nil && !w.rs[0].track.on {
 		w.trackChanges()
 	}
 	if t > 0 {

@@ -205,7 +205,7 @@ func (w *world) restore(ctx context.Context, from *Restore) error {
 			return err
 		}
 	}
-	if w.past.stop {
+	if w.past.stopAsked {
 		w.rs[0].stopAsked = true
 	}
 	return nil

@@ -160,11 +160,11 @@ func (c *scheduler) answer(q Question) *Answer {
 		a.Frame = c.frame(q.Frame, a.At)
 	}
 	if r, slot := c.w.locate(q.Entity); r != nil {
-		a.Entity = r.inspect(slot, max(a.At, r.now), c.inbox[r.id])
+		a.Entity = inspector{r}.inspect(slot, max(a.At, r.now), c.inbox[r.id])
 	}
 	for _, id := range q.Name {
 		if r, slot := c.w.locate(id); r != nil {
-			a.Briefs = append(a.Briefs, r.brief(slot, a.At))
+			a.Briefs = append(a.Briefs, inspector{r}.brief(slot, a.At))
 		}
 	}
 	if q.Search != "" {
@@ -192,12 +192,16 @@ func (w *world) locate(id sim.EntityID) (*region, uint32) {
 	return r, at.slot()
 }
 
-func (r *region) brief(slot uint32, t sim.Time) Brief {
+// inspector describes a region's entities and events, for looks and for the stepper. The region
+// must not be running on another goroutine.
+type inspector struct{ *region }
+
+func (r inspector) brief(slot uint32, t sim.Time) Brief {
 	e := r.ents.at(slot)
 	return Brief{e.id, e.kind, r.label(e), r.drawnAt(slot, t)}
 }
 
-func (r *region) label(e *entity) string {
+func (r inspector) label(e *entity) string {
 	return r.world.prog.Kinds[e.kind].Label(e.id, r.kinds[e.kind].store.At(e.state))
 }
 
@@ -211,13 +215,13 @@ func (c *scheduler) search(text string, a *Answer) {
 	var found [searchRanks][]Brief
 	for _, r := range c.own {
 		r.ents.each(func(slot uint32, e *entity) {
-			label := r.label(e)
+			label := inspector{r}.label(e)
 			if kinds&(1<<e.kind) == 0 && !strings.Contains(strings.ToLower(label), text) {
 				return
 			}
 			a.Found++
 			if rank := SearchRank(c.w.prog.Kinds[e.kind], label, text); len(found[rank]) < maxFound {
-				found[rank] = append(found[rank], r.brief(slot, a.At))
+				found[rank] = append(found[rank], inspector{r}.brief(slot, a.At))
 			}
 		})
 	}
@@ -254,7 +258,7 @@ func (c *scheduler) regionViews() (list []RegionView) {
 // eachPending yields the region's pending events, including those in its inbox, in no particular
 // order until yield returns false. It skips cancelled events and those for removed entities. blobs
 // holds the event's payload if that is large.
-func (r *region) eachPending(inbox []*outbox, yield func(m *sim.Message, blobs [][]byte) bool) {
+func (r inspector) eachPending(inbox []*outbox, yield func(m *sim.Message, blobs [][]byte) bool) {
 	visit := func(m *sim.Message, blobs [][]byte) (more bool) {
 		return r.queue.IsCancelled(m) || !r.awaits(place(m.Dst)) || yield(m, blobs)
 	}
@@ -274,7 +278,7 @@ func (r *region) eachPending(inbox []*outbox, yield func(m *sim.Message, blobs [
 
 // awaits reports whether the receiver at a place exists. An entity that has failed counts as
 // existing: its events will be dropped, but the user wants to see them.
-func (r *region) awaits(at place) bool {
+func (r inspector) awaits(at place) bool {
 	if at.slot() >= r.ents.used {
 		return false
 	}

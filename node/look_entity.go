@@ -47,7 +47,7 @@ type Neighbour struct {
 	Distance float64
 }
 
-func (r *region) inspect(slot uint32, t sim.Time, inbox []*outbox) *Inspection {
+func (r inspector) inspect(slot uint32, t sim.Time, inbox []*outbox) *Inspection {
 	e, p := r.ents.at(slot), r.world.prog
 	x := &Inspection{Brief: r.brief(slot, t), Region: r.id}
 	kind, state := p.Kinds[e.kind], r.kinds[e.kind].store.At(e.state)
@@ -86,7 +86,7 @@ func (r *region) inspect(slot uint32, t sim.Time, inbox []*outbox) *Inspection {
 	return x
 }
 
-func (r *region) describe(e *entity, m *sim.Message, blobs [][]byte) Event {
+func (r inspector) describe(e *entity, m *sim.Message, blobs [][]byte) Event {
 	return Event{m.Time, m.Event(), e.kind, e.id, m.Source(), r.world.prog.PayloadFields(m.Event(), r.payloadAt(m, blobs)), StampOf(m)}
 }
 

@@ -46,7 +46,7 @@ func (w *world) figures(selected, inSight []sim.EntityID, t sim.Time, volumes bo
 		if r == nil || i >= len(selected) && f.TooMany() {
 			continue
 		}
-		x := r.figured(slot, t, volumes && (i < len(selected) || f.Count <= maxWithVolumes))
+		x := inspector{r}.figured(slot, t, volumes && (i < len(selected) || f.Count <= maxWithVolumes))
 		if x.Selected = i < len(selected); !x.Selected {
 			for _, figure := range x.Figures {
 				f.Weight += figure.Weight()
@@ -60,7 +60,7 @@ func (w *world) figures(selected, inSight []sim.EntityID, t sim.Time, volumes bo
 	return f
 }
 
-func (r *region) figured(slot uint32, t sim.Time, volumes bool) Figured {
+func (r inspector) figured(slot uint32, t sim.Time, volumes bool) Figured {
 	e := r.ents.at(slot)
 	// The state is that of the region's own time, and a model need not compute backwards from it.
 	figures := r.world.prog.Kinds[e.kind].Figures(e.id, r.kinds[e.kind].store.At(e.state), max(t, r.now))
@@ -82,7 +82,7 @@ func (r *region) figured(slot uint32, t sim.Time, volumes bool) Figured {
 }
 
 // course returns the direction of an entity's last motion in degrees clockwise from north, or 0.
-func (r *region) course(slot uint32, t sim.Time) float64 {
+func (r inspector) course(slot uint32, t sim.Time) float64 {
 	if r.view == nil || !r.view.published(slot) {
 		return 0
 	}

@@ -156,7 +156,7 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 				}
 				f.Passed++
 			}
-			at := r.drawnAt(slot, t)
+			at := inspector{r}.drawnAt(slot, t)
 			if _, inside := f.cell(at.X, at.Y); !inside && q.Box != nil {
 				return
 			}
@@ -176,7 +176,7 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 			f.add(d)
 		})
 		if q.Links {
-			f.Links = append(f.Links, r.links(c.inbox[r.id], len(c.own))...)
+			f.Links = append(f.Links, inspector{r}.links(c.inbox[r.id], len(c.own))...)
 		}
 	}
 	if q.Figures {
@@ -197,7 +197,7 @@ func (f *Frame) climb(id sim.EntityID, rate float64) {
 }
 
 // links returns the region's share of Frame.Links.
-func (r *region) links(inbox []*outbox, regions int) (list [][2]sim.EntityID) {
+func (r inspector) links(inbox []*outbox, regions int) (list [][2]sim.EntityID) {
 	left := linkSearch / regions
 	r.eachPending(inbox, func(m *sim.Message, _ [][]byte) bool {
 		if to := r.ents.at(place(m.Dst).slot()).id; to != m.Source() && m.Source() != 0 {
@@ -292,7 +292,7 @@ func layoutSide(entities int) float64 { return math.Ceil(math.Sqrt(float64(max(e
 
 // drawnAt returns where to draw an entity: at its position or, without a space, at a point given by
 // the model's layout or networks, or derived from its ID.
-func (r *region) drawnAt(slot uint32, t sim.Time) sim.Vec {
+func (r inspector) drawnAt(slot uint32, t sim.Time) sim.Vec {
 	if r.view != nil {
 		return r.view.position(slot, t)
 	}

@@ -31,12 +31,12 @@ type ghostChange struct {
 // migrate moves entities of a model without a space, and returns their number. leaving is by region.
 func (w *world) migrate(leaving [][]migrant, out []*parcel) int {
 	departures := make([]transit, w.regions)
-	w.eachRegion(func(_ int, r *region) { departures[r.id].entities = r.depart(leaving[r.id]) })
+	w.eachRegion(func(_ int, r *region) { departures[r.id].entities = migrator{r}.depart(leaving[r.id]) })
 	return w.exchange(departures, 0, out)
 }
 
 // depart removes entities from the region, and returns them with their pending events.
-func (r *region) depart(leaving []migrant) []*packedEntity {
+func (r migrator) depart(leaving []migrant) []*packedEntity {
 	if len(leaving) == 0 {
 		return nil
 	}
@@ -74,7 +74,7 @@ func (r *region) depart(leaving []migrant) []*packedEntity {
 
 // vacate frees the slot of an entity that has migrated. If the entity's ghost list includes r, it
 // stays in r's view as a ghost.
-func (r *region) vacate(slot uint32) {
+func (r migrator) vacate(slot uint32) {
 	if r.view != nil && r.view.published(slot) {
 		if !r.view.ghostList(slot).has(r.id) {
 			r.view.dropGhost(r.ents.at(slot).id)
@@ -103,7 +103,7 @@ func (w *world) exchange(departures []transit, t sim.Time, out []*parcel) (migra
 		}
 		migrated += len(d.entities)
 	}
-	w.eachRegion(func(_ int, r *region) { r.takeArrivals(t) })
+	w.eachRegion(func(_ int, r *region) { migrator{r}.takeArrivals(t) })
 	return migrated
 }
 
@@ -126,7 +126,7 @@ func (w *world) forward(from *region, a *packedEntity, out []*parcel) {
 }
 
 // takeArrivals applies and empties r.arrivals. Ghosts come first, since an entity takes over its own.
-func (r *region) takeArrivals(t sim.Time) {
+func (r migrator) takeArrivals(t sim.Time) {
 	in := &r.arrivals
 	for _, change := range in.ghosts {
 		if change.comes {
@@ -143,7 +143,7 @@ func (r *region) takeArrivals(t sim.Time) {
 }
 
 // arrive adds an entity from another local region. Its state is already in r's store.
-func (r *region) arrive(a *packedEntity) {
+func (r migrator) arrive(a *packedEntity) {
 	slot := r.addEntity(a.header.id, a.header.kind, a.anchor)
 	e := r.ents.at(slot)
 	a.header.gen = e.gen

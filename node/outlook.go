@@ -101,9 +101,7 @@ func (c *roundCounter) count(r *region, bound sim.Time, events uint64, busy time
 	if r.next() >= bound {
 		c.waits++
 	}
-	for _, j := range r.receivers {
-		effect = min(effect, r.out[j].earliest())
-	}
+	effect = min(effect, r.out.earliest())
 	if r.now < c.edge {
 		c.edge = min(c.edge, effect)
 	} else if effect != sim.Never {

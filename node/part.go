@@ -307,8 +307,8 @@ func (p *Part) report(r *region, next sim.Time) {
 	p.next[r.id] = next
 	p.markDirty(r.id)
 	p.stopAsked = p.stopAsked || r.stopAsked
-	for _, m := range r.sealed {
-		piece := r.pieces[m]
+	for _, m := range r.sealer.sealed {
+		piece := r.sealer.pieces[m]
 		for _, s := range piece.sent {
 			p.exchanges.leastSent = min(p.exchanges.leastSent, s.least)
 			sent := &p.sent[r.id][s.region]
@@ -318,9 +318,9 @@ func (p *Part) report(r *region, next sim.Time) {
 			*sent = lbts.Sent{To: s.region, Batch: p.frames[m] + 1, Least: s.least}
 		}
 		p.outgoing[m], p.unsent = append(p.outgoing[m], piece), true
-		r.pieces[m] = p.sparePiece()
+		r.sealer.pieces[m] = p.sparePiece()
 	}
-	r.sealed = r.sealed[:0]
+	r.sealer.sealed = r.sealer.sealed[:0]
 	if p.flushDue() {
 		p.options.Wake()
 		p.yield = true // The goroutine that calls Collect may need this worker's processor.

@@ -93,7 +93,7 @@ func (p *Part) EndRestore() error {
 	p.restoring = nil
 	p.w.finishRestore(at)
 	p.setCap(at)
-	p.stopAsked = p.w.past.stop
+	p.stopAsked = p.w.past.stopAsked
 	if lead := p.w.past.warnings.lead; lead > p.w.maxLead {
 		p.failure, p.changes = overshoot(lead, at), true // the jump may not be visible yet
 	}

@@ -84,7 +84,7 @@ func (r *region) prefetchReceivers(refs []eventqueue.Ref, placed bool) {
 	if placed {
 		sum += r.view.prefetch(slots)
 	}
-	r.prefetchSum = sum
+	r.pipeline.sum = sum
 }
 
 // A state of more than largeState bytes is prefetched whole, up to mostPrefetched.
@@ -109,6 +109,8 @@ type pipeline struct {
 	header *entity
 	// pushed is the address of the event that Send has queued last. Its bucket will fill the next one.
 	pushed uintptr
+	// sum keeps the compiler from dropping the reads of prefetchReceivers.
+	sum uint32
 }
 
 // startPipeline turns the pipeline on if the region has many entities, and all states are small.

@@ -67,7 +67,7 @@ func (r *region) announce(p *publication) {
 	v.due = min(v.due, p.visible)
 	for _, i := range v.ghostLists.at(r.slot).regions {
 		if i != r.id {
-			r.outTo(i).publish(p)
+			r.out.to(i).publish(p)
 		}
 	}
 	if r.world.visibility == 0 {

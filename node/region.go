@@ -1,8 +1,6 @@
 package node
 
 import (
-	"fmt"
-	"math/bits"
 	"sync/atomic"
 
 	"github.com/simnode/simnode/internal/geo/places"
@@ -21,96 +19,71 @@ type region struct {
 	ents  table
 	kinds []regionKind
 	ctx   *sim.Context
-	// byID is the number of IDs from firstID on for which Send may skip the directory and use slot
-	// ID - firstID. It is 0 if entities can migrate or sends must be checked for range.
-	byID    uint64
-	firstID sim.EntityID
+	// direct holds the IDs for which Send may skip the directory. The range is empty if entities
+	// can migrate, or if sends must be checked for range.
+	direct idRange
 
-	// msg, slot and self are the event being handled, and the slot and header of its receiver.
-	msg  *sim.Message
-	slot uint32
-	self *entity
-	// observed counts the observations of the event being handled.
-	observed uint32
+	currentEvent
 	// sliceEnd is the event count at which the time slice ends. Any goroutine may lower it.
 	sliceEnd atomic.Uint64
+	// needsSlowPath is set if every event needs slowPath, because it is traced or speculative, may
+	// have a large payload, or may follow a write to a tile.
+	needsSlowPath bool
+	pipeline      pipeline
+	chain         zeroDelayChain
 
-	// out holds, by receiving region, what was sent since the last report. See outTo.
-	out []*outbox
-	// receivers lists, in order, the regions that have an outbox. A report ends those of local regions.
-	receivers []int
-	// spareOut holds empty outboxes.
-	spareOut []*outbox
-	// arrivals is empty except during a cut.
-	arrivals transit
-	// pieces holds the encoded output for each other member. It is unused in a single process.
-	pieces []*piece
-	// sealed lists the members whose piece is not empty.
-	sealed []int
-	// births and deaths list the spawns, and the removals of spawned entities, that have not been
-	// sent to the other members yet.
-	births []birth
-	deaths []sim.EntityID
 	// view holds the publications that the region can see and those of its own entities. It is nil
 	// without a space.
 	view   *view
 	steps  stepping
 	tiles  tiles
 	inputs inputCursor
+	blobs  blobs
 
-	// needsSlowPath is set if every event needs slowPath, because it is traced or speculative, may
-	// have a large payload, or may follow a write to a tile.
-	needsSlowPath bool
+	out    outboxes
+	sealer sealer
+	obs    *obsBatch
+	// arrivals is empty except during a cut.
+	arrivals transit
+
 	// speculating is nil unless the region has run beyond its bound, and has not settled yet.
 	speculating *speculator
-	// digested holds the hash of the current event's large payload, and replaces the event's body
-	// in the digest.
-	digested sim.Body
-	blobs    blobs
-	obs      *obsBatch
-
-	// events counts the events handled, and dropped those discarded because their receiver was
-	// removed. Only the sum of dropped over all regions has a meaning; see queueInputs.
-	events, dropped uint64
-	// busy is the wall time spent running the region, in nanoseconds.
-	busy int64
-	load load
-	// removedDigest is the sum of the digests of removed entities.
-	removedDigest uint64
-	// now is the time of the last event handled.
-	now      sim.Time
-	pipeline pipeline
-	// prefetchSum keeps the compiler from dropping the reads of prefetch.
-	prefetchSum uint32
-	// chained counts the zero-delay events sent at time chainedAt. It is used only with lookahead
-	// 0.
-	chained   uint64
-	chainedAt sim.Time
-	// changed holds the slots whose entity has changed since the last checkpoint; it is empty if
-	// the run takes none. An unchanged entity can only have gained events, which their era
-	// identifies. due holds the slots that the current capture has yet to save; it is nil without a
-	// capture.
-	changed, due slotSet
-	// track holds the state for change tracking other than changed and due. It is nil if the run
-	// takes no checkpoints.
-	track *tracker
-	// checkpointedAt is the time of the last checkpoint, but at least 1. Only an entity's first
-	// event from that time on has to call touch. Before the first checkpoint it is 0, and no event
-	// has to, since that checkpoint saves all entities.
-	checkpointedAt sim.Time
-	// stopAsked is set once an entity has called Stop.
-	stopAsked bool
-	warnings  warnings
-	// failure is the region's earliest failure in event order, or nil.
-	failure *Failure
 	// roundCounter counts only if scheduler.countsRounds is set.
 	roundCounter roundCounter
+
+	track tracker
+	load  load
+	counts
+	// failure is the region's earliest failure in event order, or nil.
+	failure *Failure
+
 	// probe lets another goroutine name a handler that does not return; see heldEvent.
 	probe stuck.Probe
-
 	// progressEvents is a copy of events for progress reports. Any goroutine may read it.
 	progressEvents atomic.Uint64
 	_              padding
+}
+
+// currentEvent is the event that a region is handling.
+type currentEvent struct {
+	// msg is nil between time slices.
+	msg *sim.Message
+	// self is the header of the receiver.
+	self *entity
+	// slot is the slot of the receiver.
+	slot uint32
+	// observed counts the event's observations.
+	observed uint32
+	// now is the time of the event, or of the last one handled.
+	now sim.Time
+	// digested holds the hash of a large payload, and replaces the event's body in the digest.
+	digested sim.Body
+}
+
+// idRange is a range of IDs whose entities fill a region's first slots, in order.
+type idRange struct {
+	first sim.EntityID
+	count uint64
 }
 
 // padding keeps the data of different workers on separate cache lines.
@@ -134,38 +107,6 @@ func (k *regionKind) handler(event uint16) sim.Handler {
 		return k.start
 	}
 	return nil
-}
-
-// outbox collects the events, large payloads, publications and writes for one other region.
-type outbox struct {
-	_      padding
-	msgs   []sim.Message
-	blobs  [][]byte
-	pubs   []publication
-	writes writes
-	least  sim.Time
-	// away holds the encoded events instead of msgs if the region belongs to another member.
-	away []byte
-	// sent is the number of events in away.
-	sent int
-	_    padding
-}
-
-func newOutbox() *outbox { return &outbox{least: sim.Never} }
-
-// isEmpty reports whether the outbox holds nothing for a local region.
-func (o *outbox) isEmpty() bool { return len(o.msgs)+len(o.pubs)+o.writes.len() == 0 }
-
-// add adds an event; blob is its payload if that is large.
-func (o *outbox) add(m *sim.Message, blob []byte) {
-	if blob != nil {
-		m.Body.A = uint64(len(o.blobs))
-		o.blobs = append(o.blobs, blob)
-	}
-	o.msgs = append(o.msgs, *m)
-	if m.Time < o.least {
-		o.least = m.Time
-	}
 }
 
 // take queues an event that came from another region; blob is its payload if that is large.
@@ -196,7 +137,9 @@ func (r *region) applyBatches(in []*outbox) {
 }
 
 func newRegion(w *world, id int, spare *region) *region {
-	r := &region{id: id, world: w, out: make([]*outbox, w.regions)}
+	r := &region{id: id, world: w}
+	r.out = outboxes{byRegion: make([]*outbox, w.regions)}
+	r.sealer = sealer{world: w, region: id}
 	if spare == nil {
 		r.queue, r.obs = eventqueue.New(w.maxDayWidth()), new(obsBatch)
 	} else {
@@ -209,9 +152,9 @@ func newRegion(w *world, id int, spare *region) *region {
 	switch starts := w.dir.starts; {
 	case w.localSends:
 	case w.regions == 1:
-		r.firstID, r.byID = 1, uint64(w.scenarioEntities)
+		r.direct = idRange{first: 1, count: uint64(w.scenarioEntities)}
 	case starts != nil:
-		r.firstID, r.byID = sim.EntityID(starts[id]+1), starts[id+1]-starts[id]
+		r.direct = idRange{first: sim.EntityID(starts[id] + 1), count: starts[id+1] - starts[id]}
 	}
 	r.tiles = tiles{
 		states: r.ctx.Bind(w.prog, r), slots: make([]uint32, len(w.prog.Tiles)),
@@ -296,7 +239,7 @@ func (r *region) handle(end sim.Time) {
 		r.slot, r.observed, r.now = slot, 0, m.Time
 		r.msg, r.self = m, e
 		body := &m.Body
-		if e.last < r.checkpointedAt || m.Time >= r.load.next || r.needsSlowPath {
+		if e.last < r.track.checkpointedAt || m.Time >= r.load.next || r.needsSlowPath {
 			body = r.slowPath()
 			m, e = r.msg, r.self
 		}
@@ -329,7 +272,7 @@ func (r *region) handle(end sim.Time) {
 // writes to tiles, tracing and hashing a large payload. It returns the body to add to the digest.
 func (r *region) slowPath() *sim.Body {
 	m := r.msg
-	if r.self.last < r.checkpointedAt {
+	if r.self.last < r.track.checkpointedAt {
 		r.touch(r.slot)
 	}
 	if r.speculating != nil {
@@ -364,60 +307,6 @@ func (r *region) discardCancelled(m *sim.Message) {
 		r.speculating.logDiscard(*m, true)
 	}
 	r.freeBlob(m)
-}
-
-// mixHead, mixRest and chain add a handled event to an entity's running digest. The first two mix
-// the event's fields with independent 64×64 to 128-bit products, as in wyhash, and chain combines
-// the result with the digest so far. Each is small enough to be inlined.
-func mixHead(m *sim.Message, b *sim.Body) uint64 {
-	return mum(uint64(m.Time)^0xa0761d6478bd642f, m.Key^0xe7037ed1a0b428db) ^ mum(m.Seq^0x8ebc6af09c88c6e3, b.A^0x589965cc75374cc3)
-}
-
-func mixRest(b *sim.Body) uint64 {
-	if b.B|b.C|b.D == 0 {
-		return 0
-	}
-	return mum(b.B^0x1d8e4e27c47d124f, b.C^0xeb44accab455d165) ^ b.D*0x9fb21c651e98df25
-}
-
-func chain(h, x uint64) uint64 {
-	return mum(h^x^0x9e3779b97f4a7c15, x^0xd6e8feb86659fd93) + bits.RotateLeft64(h, 23)
-}
-
-func mum(a, b uint64) uint64 {
-	hi, lo := bits.Mul64(a, b)
-	return hi ^ lo
-}
-
-// entityDigest hashes the events that an entity handled, its final state, its random stream and its
-// sequence number. Entity digests are summed, so that the partition does not matter.
-func (r *region) entityDigest(e *entity) uint64 {
-	store := r.kinds[e.kind].store
-	h, ok := store.DigestShort(e.digest^uint64(e.kind), &e.rng, e.state)
-	if !ok {
-		buf := store.Append(e.rng.AppendState(r.world.scratch(r.id)), e.state)
-		h = sim.DigestBytes(e.digest^uint64(e.kind), buf)
-		r.world.keepScratch(r.id, buf)
-	}
-	return sim.Finish(sim.Digest(h, e.seq, 1), e.id)
-}
-
-// digest returns the sum of the digests of the region's entities, including removed ones. It
-// returns an error if a state's AppendState panics.
-func (r *region) digest() (sum uint64, err error) {
-	var last *entity
-	defer func() {
-		if v := recover(); v != nil {
-			err = fmt.Errorf("entity %d of kind %s: its state could not be encoded at the end of the run: %v",
-				last.id, r.world.prog.Kinds[last.kind].Name, v)
-		}
-	}()
-	sum = r.removedDigest
-	r.ents.each(func(_ uint32, e *entity) {
-		last = e
-		sum += r.entityDigest(e)
-	})
-	return sum, nil
 }
 
 // next returns the time of the next event, phase or input, or the fence.

@@ -2,7 +2,6 @@ package node
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/sim"
@@ -43,77 +42,6 @@ type sentTo struct {
 	least  sim.Time
 }
 
-// birth is an entity that was spawned.
-type birth struct {
-	id sim.EntityID
-	at sim.Time
-}
-
-// outTo returns the outbox for another region. Outboxes are created on first use, since most pairs
-// among many regions never communicate.
-func (r *region) outTo(region int) *outbox {
-	if r.out[region] == nil {
-		r.addReceiver(region)
-	}
-	return r.out[region]
-}
-
-func (r *region) addReceiver(region int) {
-	at, _ := slices.BinarySearch(r.receivers, region)
-	r.receivers = slices.Insert(r.receivers, at, region)
-	if last := len(r.spareOut) - 1; last >= 0 {
-		r.out[region] = r.spareOut[last]
-		r.spareOut = r.spareOut[:last]
-	} else {
-		r.out[region] = newOutbox()
-	}
-}
-
-func (o *outbox) publish(p *publication) { o.pubs = append(o.pubs, *p) }
-
-// encode adds an event for a region of another member; blob is its payload if that is large.
-func (o *outbox) encode(m *sim.Message, blob []byte) {
-	o.away = appendMessage(o.away, m, blob, false)
-	o.sent++
-	if m.Time < o.least {
-		o.least = m.Time
-	}
-}
-
-// seal encodes what the region has sent to other members since the last call.
-func (r *region) seal() {
-	w := r.world
-	if !w.hasOtherMembers() {
-		return
-	}
-	for _, j := range r.receivers {
-		o := r.out[j]
-		if o.sent+len(o.pubs)+o.writes.len() == 0 || w.isLocal(j) {
-			continue
-		}
-		p := r.pieceFor(w.members.owner[j])
-		p.sent = append(p.sent, sentTo{j, r.least(o, j)})
-		if p.data = appendSegment(p.data, r.id, j, o); len(w.prog.Tiles) > 0 {
-			p.data = o.writes.append(p.data)
-		}
-		o.reset()
-	}
-	if len(r.births)+len(r.deaths) > 0 {
-		r.sealBirthsAndDeaths()
-	}
-}
-
-// pieceFor returns the open piece for a member.
-func (r *region) pieceFor(member int) *piece {
-	if r.pieces == nil {
-		r.pieces = make([]*piece, r.world.members.n)
-	}
-	if p := r.pieces[member]; p == nil || len(p.data) == 0 {
-		r.pieces[member], r.sealed = p.open(), append(r.sealed, member)
-	}
-	return r.pieces[member]
-}
-
 // open returns p, or a new piece if p is nil, ready for segments to be appended.
 func (p *piece) open() *piece {
 	if p == nil {
@@ -124,27 +52,6 @@ func (p *piece) open() *piece {
 		p.data = append(p.data, room[:]...)
 	}
 	return p
-}
-
-// least returns the earliest time at which the batch o can affect region to. A publication counts
-// from when it was made plus the lookahead between the two regions, which may be after it becomes
-// visible. An entity that first publishes while outside its region may have distant regions in its
-// ghost list, but they cannot query it any sooner.
-func (r *region) least(o *outbox, to int) sim.Time {
-	w := r.world
-	least := min(o.least, o.writes.least())
-	for i := range o.pubs {
-		published := o.pubs[i].visible - sim.Time(w.visibility)
-		least = min(least, published.Add(max(w.members.lookahead.At(r.id, to), w.visibility)))
-	}
-	return least
-}
-
-func (o *outbox) reset() {
-	clear(o.blobs)
-	o.msgs, o.blobs, o.pubs, o.least = o.msgs[:0], o.blobs[:0], o.pubs[:0], sim.Never
-	o.away, o.sent = o.away[:0], 0
-	o.writes.reset()
 }
 
 func appendSegment(dst []byte, from, to int, o *outbox) []byte {
@@ -161,50 +68,6 @@ func appendSegment(dst []byte, from, to int, o *outbox) []byte {
 
 func appendPromise(dst []byte, region int, t sim.Time) []byte {
 	return le.AppendUint64(le.AppendUint16(append(dst, segmentPromise), uint16(region)), uint64(t))
-}
-
-// sealBirthsAndDeaths appends the region's births and deaths to the piece for every other member.
-func (r *region) sealBirthsAndDeaths() {
-	w := r.world
-	first := sim.Never
-	for _, b := range r.births {
-		first = min(first, b.at)
-	}
-	for m := range w.members.n {
-		if m == w.members.me {
-			continue
-		}
-		p := r.pieceFor(m)
-		if len(r.births) > 0 {
-			p.data = append(p.data, segmentBirths)
-			p.data = le.AppendUint16(p.data, uint16(r.id))
-			p.data = le.AppendUint32(p.data, uint32(len(r.births)))
-			for _, b := range r.births {
-				p.data = le.AppendUint64(p.data, uint64(b.id))
-			}
-			p.sent = r.toAll(p.sent, m, first)
-		}
-		if len(r.deaths) > 0 {
-			p.data = append(p.data, segmentDeaths)
-			p.data = le.AppendUint32(p.data, uint32(len(r.deaths)))
-			for _, id := range r.deaths {
-				p.data = le.AppendUint64(p.data, uint64(id))
-			}
-		}
-	}
-	r.births, r.deaths = r.births[:0], r.deaths[:0]
-}
-
-// toAll appends to sent an entry for each region of a member, for births of which the earliest was
-// at time first. The entry's time stamp is first plus the lookahead to that region.
-func (r *region) toAll(sent []sentTo, member int, first sim.Time) []sentTo {
-	w := r.world
-	for j, owner := range w.members.owner {
-		if owner == member {
-			sent = append(sent, sentTo{j, first.Add(w.members.lookahead.At(r.id, j))})
-		}
-	}
-	return sent
 }
 
 // arrival describes one batch of an event frame, from a remote region to a local one. least is its

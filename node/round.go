@@ -66,23 +66,12 @@ func (s *speculator) advance(safe sim.Time) {
 			r.sliceEnd.Store(r.events + 1)
 		}
 		r.run(safe, x.safeEvents)
-		for _, j := range r.receivers {
-			x.lowerEdge(r.out[j].earliest())
-		}
+		x.lowerEdge(r.out.earliest())
 	}
 	if next := r.next(); r.failure == nil && next >= safe && next < x.readEdge() {
 		r.applyWrites(safe)
 		s.speculate(min(leastSpeculated+s.usualKept*x.allowed.percent/100, x.allowed.events, x.safeEvents))
 	}
-}
-
-// earliest returns the first time at which the batch has an effect, or Never.
-func (o *outbox) earliest() sim.Time {
-	t := min(o.least, o.writes.least())
-	if len(o.pubs) > 0 {
-		t = min(t, o.pubs[0].visible)
-	}
-	return t
 }
 
 // speculate handles up to so many events with a log. It stops before an input, a phase or a write
@@ -121,7 +110,7 @@ func (s *speculator) endAdvance(started time.Duration) {
 	}
 	if x.timed {
 		took := time.Since(x.created) - started
-		r.busy += int64(took)
+		r.load.busy += took
 		if took > preemptAfter && r.speculating != nil { // preemption has made the slow event the last
 			s.slowAt = r.now
 		}
@@ -135,15 +124,15 @@ func (s *speculator) settle(edge sim.Time) {
 		s.endLog(edge)
 	}
 	earliest := r.next()
-	for _, j := range r.receivers {
-		o, to := r.out[j], s.rounds.byRegion[j]
+	for _, j := range r.out.receivers {
+		o, to := r.out.byRegion[j], s.rounds.byRegion[j]
 		if to == nil || o.isEmpty() {
 			continue
 		}
 		if s.spareOut[j] == nil {
 			s.spareOut[j] = newOutbox()
 		}
-		earliest, r.out[j], s.spareOut[j] = min(earliest, o.least), s.spareOut[j], o
+		earliest, r.out.byRegion[j], s.spareOut[j] = min(earliest, o.least), s.spareOut[j], o
 		to.arriving.Lock()
 		to.arrived = append(to.arrived, o)
 		to.arriving.Unlock()

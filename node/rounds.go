@@ -91,7 +91,7 @@ func (c *scheduler) endRounds() {
 		if r.view != nil {
 			r.view.advance(r.now)
 		}
-		r.seal()
+		r.sealer.seal(&r.out)
 		r.progressEvents.Store(r.events)
 		c.busy[r.id] = false
 		c.speculation = c.speculation.Plus(s.counts)

@@ -388,7 +388,7 @@ func (w *world) totals() totals {
 		t.Events += r.events
 		t.Dropped += r.dropped
 		t.Entities += r.ents.len()
-		t.Regions = append(t.Regions, RegionLoad{r.events, r.ents.len(), time.Duration(r.busy), r.load.close(r.events)})
+		t.Regions = append(t.Regions, RegionLoad{r.events, r.ents.len(), r.load.busy, r.load.close(r.events)})
 		t.warnings.add(&r.warnings)
 	}
 	return t

@@ -242,9 +242,16 @@ const (
 // counts holds the totals of a region that belong to no live entity, and also its stop request and
 // warnings.
 type counts struct {
-	events, dropped, removedDigest uint64
-	stop                           bool
-	warnings                       warnings
+	// events counts the events handled.
+	events uint64
+	// dropped counts the events whose receiver was removed. Only the sum over all regions has a
+	// meaning; see queueInputs.
+	dropped uint64
+	// removedDigest is the sum of the digests of removed entities.
+	removedDigest uint64
+	// stopAsked is set once an entity has called Stop.
+	stopAsked bool
+	warnings  warnings
 }
 
 func (c *counts) append(dst []byte) []byte {
@@ -252,7 +259,7 @@ func (c *counts) append(dst []byte) []byte {
 	for _, v := range [...]uint64{c.events, c.dropped, c.removedDigest} {
 		dst = le.AppendUint64(dst, v)
 	}
-	if dst = append(dst, 0); c.stop {
+	if dst = append(dst, 0); c.stopAsked {
 		dst[len(dst)-1] = 1
 	}
 	if c.warnings != (warnings{}) {
@@ -262,14 +269,14 @@ func (c *counts) append(dst []byte) []byte {
 }
 
 func (d *reader) counts() counts {
-	return counts{events: d.Uint64(), dropped: d.Uint64(), removedDigest: d.Uint64(), stop: d.Uint8() == 1}
+	return counts{events: d.Uint64(), dropped: d.Uint64(), removedDigest: d.Uint64(), stopAsked: d.Uint8() == 1}
 }
 
 func (c *counts) add(o counts) {
 	c.events += o.events
 	c.dropped += o.dropped
 	c.removedDigest += o.removedDigest
-	c.stop = c.stop || o.stop
+	c.stopAsked = c.stopAsked || o.stopAsked
 	c.warnings.add(&o.warnings)
 }
 

@@ -259,7 +259,7 @@ func (c *scheduler) runSlice(i int, bound sim.Time) {
 	c.mu.Unlock()
 	// This is deferred because a handler may exit the goroutine.
 	defer func() {
-		r.seal()
+		r.sealer.seal(&r.out)
 		report := r.endSlice()
 		c.mu.Lock()
 		ledger.EndSlice(i)
@@ -273,7 +273,7 @@ func (c *scheduler) runSlice(i int, bound sim.Time) {
 	}()
 
 	start := time.Since(c.origin)
-	eventsBefore, busyBefore := r.events, r.busy
+	eventsBefore, busyBefore := r.events, r.load.busy
 	r.queue.FollowEvents(c.w.regions == 1 || speculates)
 	r.applyBatches(in)
 	r.run(bound, budget)
@@ -281,10 +281,10 @@ func (c *scheduler) runSlice(i int, bound sim.Time) {
 		r.view.advance(r.now)
 	}
 	if c.sliceEvents == 0 {
-		r.busy += int64(time.Since(c.origin) - start)
+		r.load.busy += time.Since(c.origin) - start
 	}
 	if c.countsRounds {
-		r.roundCounter.count(r, bound, r.events-eventsBefore, time.Duration(r.busy-busyBefore))
+		r.roundCounter.count(r, bound, r.events-eventsBefore, r.load.busy-busyBefore)
 	}
 }
 
@@ -296,12 +296,12 @@ func (c *scheduler) budget(r *region) (least, limit uint64) {
 	switch {
 	case c.sliceEvents > 0:
 		return c.sliceEvents, overrun * c.sliceEvents
-	case r.due != nil:
+	case r.track.due != nil:
 		return captureBudget, overrun * captureBudget
 	case c.w.regions == 1:
 		return singleRegionBudget, overrun * singleRegionBudget
 	}
-	each := r.busy/int64(r.events+1) + 1
+	each := int64(r.load.busy)/int64(r.events+1) + 1
 	limit = uint64(int64(maxSliceTime)/each + 1)
 	// Nobody waits for the report while there is a ready region for each worker.
 	if workers := c.w.team.Size(); (workers == 1 || c.ready.count >= workers) && !c.w.hasOtherMembers() {
@@ -330,14 +330,14 @@ func (r *region) endSlice() sliceReport {
 
 // passBatches moves r's outboxes for local regions to their inboxes, and gives r as many spare ones.
 func (c *scheduler) passBatches(r *region) {
-	remote := r.receivers[:0]
-	for _, j := range r.receivers {
+	remote := r.out.receivers[:0]
+	for _, j := range r.out.receivers {
 		if !c.w.isLocal(j) {
 			remote = append(remote, j)
 			continue
 		}
-		o := r.out[j]
-		r.out[j] = nil
+		o := r.out.byRegion[j]
+		r.out.byRegion[j] = nil
 		if len(o.msgs) > 0 {
 			c.grants.delivered(r.id, j, o.least)
 		}
@@ -345,9 +345,9 @@ func (c *scheduler) passBatches(r *region) {
 			c.inbox[j] = append(c.inbox[j], o)
 			o = c.newOutbox()
 		}
-		r.spareOut = append(r.spareOut, o)
+		r.out.spare = append(r.out.spare, o)
 	}
-	r.receivers = remote
+	r.out.receivers = remote
 }
 
 // finishSlice passes r's batches on, reports to the grantSource, and queues r's observations.

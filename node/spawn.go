@@ -38,7 +38,7 @@ func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) 
 	e.last, e.zeroDelays = r.msg.Time, depth
 	r.record(id, makePlace(r.id, slot, e.gen))
 	if w.hasOtherMembers() {
-		r.births = append(r.births, birth{id, r.msg.Time})
+		r.sealer.births = append(r.sealer.births, birth{id, r.msg.Time})
 	}
 	if k.start != nil {
 		r.queue.Push(startMessage(r.msg.Time, makePlace(r.id, slot, e.gen), id))
@@ -93,8 +93,8 @@ func (r *region) addEntity(id sim.EntityID, kind uint16, pos sim.Vec) uint32 {
 	if slot >= maxSlots {
 		r.breach("region %d is full: it holds %d entities", r.id, maxSlots)
 	}
-	if r.track != nil {
-		r.grow(slot + 1)
+	if r.track.on {
+		r.track.grow(slot + 1)
 		r.touch(slot)
 	}
 	e := r.ents.at(slot)
@@ -130,7 +130,7 @@ func (r *region) remove(slot uint32, e *entity) {
 	r.kinds[e.kind].store.Free(e.state)
 	if e.id >= 1<<60 {
 		if r.record(e.id, nowhere); r.world.hasOtherMembers() {
-			r.deaths = append(r.deaths, e.id)
+			r.sealer.deaths = append(r.sealer.deaths, e.id)
 		}
 	}
 	r.probe.AwaitReader()

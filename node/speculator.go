@@ -52,7 +52,7 @@ type speculator struct {
 }
 
 func newSpeculator(r *region, x *rounds) *speculator {
-	s := &speculator{region: r, rounds: x, ownKinds: r.kinds, guardedKinds: slices.Clone(r.kinds), spareOut: make([]*outbox, len(r.out))}
+	s := &speculator{region: r, rounds: x, ownKinds: r.kinds, guardedKinds: slices.Clone(r.kinds), spareOut: make([]*outbox, r.world.regions)}
 	s.slowAt = -1
 	if w := r.world; !w.localSends && !w.large && !w.hasOtherMembers() {
 		s.unchecked = uint64(w.scenarioEntities)
@@ -90,10 +90,10 @@ func (s *speculator) reaches(t sim.Time) {
 // Send implements sim.Engine. Like region.Send, it is a fast path for an event that needs no checks.
 func (s *speculator) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
 	r := s.region
-	at, t, n := place(to-r.firstID), r.now+sim.Time(d), len(s.pushes)
+	at, t, n := place(to-r.direct.first), r.now+sim.Time(d), len(s.pushes)
 	if to == r.self.id {
 		at = place(r.msg.Dst).inRegion()
-	} else if uint64(at) >= r.byID || d < r.world.lookahead {
+	} else if uint64(at) >= r.direct.count || d < r.world.lookahead {
 		s.send(to, d, event, p, b)
 		return
 	}

@@ -69,7 +69,7 @@ func (c *localRun) deliverTimed() error {
 func (c *scheduler) spent() Spent {
 	var busy, ghosts time.Duration
 	for _, r := range c.own {
-		if busy += time.Duration(r.busy); r.view != nil {
+		if busy += r.load.busy; r.view != nil {
 			ghosts += r.view.receiving.total() + r.view.showing.total()
 		}
 	}

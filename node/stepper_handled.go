@@ -20,7 +20,7 @@ func (e *Handled) Serial() uint64 { return e.r.self.seq }
 func (e *Handled) Removed() bool { return e.r.self.flags&flagRemoving != 0 }
 
 // Label returns the label of the event's entity.
-func (e *Handled) Label() string { return e.r.label(e.r.self) }
+func (e *Handled) Label() string { return inspector{e.r}.label(e.r.self) }
 
 // State returns the state of the event's entity, like Inspection.State.
 func (e *Handled) State() []sim.Field {
@@ -36,5 +36,5 @@ func (e *Handled) Motion() sim.Motion {
 	if v := e.r.view; v != nil && v.published(e.r.slot) {
 		return v.latest(e.r.slot)
 	}
-	return sim.At(e.r.drawnAt(e.r.slot, e.Message.Time))
+	return sim.At(inspector{e.r}.drawnAt(e.r.slot, e.Message.Time))
 }

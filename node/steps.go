@@ -171,7 +171,7 @@ func (r *region) activate() {
 // deliver runs the handler of a turn or a follow-up. hash is its contribution to the digest.
 func (r *region) deliver(m *sim.Message, slot uint32, e *entity, hash uint64) {
 	r.slot, r.observed, r.msg, r.self = slot, 0, m, e
-	if e.last < r.checkpointedAt || m.Time >= r.load.next || r.world.trace {
+	if e.last < r.track.checkpointedAt || m.Time >= r.load.next || r.world.trace {
 		r.slowPath()
 		m, e = r.msg, r.self
 	}

@@ -152,7 +152,7 @@ func (r *region) Change(ch *sim.Change) {
 			if region := w<<6 + bits.TrailingZeros64(set); region == r.id {
 				r.tiles.add(ch)
 			} else {
-				list := &r.outTo(region).writes
+				list := &r.out.to(region).writes
 				list.changes = append(list.changes, sim.Change{})
 				copyChange(&list.changes[len(list.changes)-1], ch)
 			}
@@ -180,7 +180,7 @@ func (r *region) writesTo(region int, visible sim.Time) *writes {
 	if region == r.id {
 		return &r.tiles.at(visible).writes
 	}
-	return &r.outTo(region).writes
+	return &r.out.to(region).writes
 }
 
 // holdersOf returns the regions that hold a tile.

@@ -161,7 +161,7 @@ func (r *region) applyWrites(t sim.Time) {
 }
 
 func (r *region) apply(t sim.Time, patches []sim.Patch, changes []sim.Change) {
-	if r.track != nil {
+	if r.track.on {
 		for i := range patches {
 			r.TouchTile(patches[i].Tile)
 		}

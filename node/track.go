@@ -52,11 +52,22 @@ const (
 	rollingPart = 0.18
 )
 
-// tracker holds a region's state for change tracking, apart from region.changed and region.due.
+// tracker tracks which entities of a region the next checkpoint must save.
 type tracker struct {
-	// scan is the index of the word of region.due at which the capture continues.
+	// on is set if the run takes checkpoints.
+	on bool
+	// checkpointedAt is the time of the last checkpoint, but at least 1. Only an entity's first
+	// event from that time on has to call touch. Before the first checkpoint it is 0, and no event
+	// has to, since that checkpoint saves all entities.
+	checkpointedAt sim.Time
+	// changed holds the slots whose entity has changed since the last checkpoint. An unchanged
+	// entity can only have gained events, which their era identifies.
+	changed slotSet
+	// due holds the slots that the current capture has yet to save. It is nil without a capture.
+	due slotSet
+	// scan is the index of the word of due at which the capture continues.
 	scan int
-	// taken is a copy of region.due from the start of the capture. If the capture is abandoned,
+	// taken is a copy of due from the start of the capture. If the capture is abandoned,
 	// these slots are marked as changed again.
 	taken slotSet
 	// digests holds, by slot, the entity's digest when it was last saved, or 0.
@@ -121,10 +132,9 @@ func (r *rolling) wrote(number uint64, end uint32) {
 func (r *rolling) base() uint64 { return r.shares[0].number }
 
 // grow extends the tracking state to the given number of slots.
-func (r *region) grow(slots uint32) {
-	t := r.track
-	for len(r.changed)*64 < int(slots) {
-		r.changed = append(r.changed, 0)
+func (t *tracker) grow(slots uint32) {
+	for len(t.changed)*64 < int(slots) {
+		t.changed = append(t.changed, 0)
 	}
 	for len(t.digests) < int(slots) {
 		t.digests = append(t.digests, 0)
@@ -133,26 +143,27 @@ func (r *region) grow(slots uint32) {
 
 // startIncrement starts checkpoint n at time at. It starts a new era, and sets due to the changed
 // slots plus the next range of unchanged ones. It costs a few word operations per 64 slots.
-func (r *region) startIncrement(n uint64, at sim.Time) {
-	t, used := r.track, r.ents.used
-	t.at, r.checkpointedAt = at, max(at, 1)
-	if r.queue.Era == eventqueue.LastEra {
-		r.queue.Renumber(t.held)
+func (t *tracker) startIncrement(n uint64, at sim.Time, queue *eventqueue.Queue, used uint32) {
+	t.at = at
+	t.checkpointedAt = max(at, 1)
+	if queue.Era == eventqueue.LastEra {
+		queue.Renumber(t.held)
 		t.held = 0
 	}
-	t.taking = r.queue.Era
-	r.queue.Era += eventqueue.FirstEra
-	r.grow(used)
+	t.taking = queue.Era
+	queue.Era += eventqueue.FirstEra
+	t.grow(used)
 	t.before = t.rolling
-	due := r.changed
+	due := t.changed
 	if len(t.shares) == 0 {
 		due.addRange(0, used)
 		t.wrote(n, lastSlot)
 	} else {
 		t.roll(due, n, used)
 	}
-	r.changed = newSlotSet(uint32(len(due) * 64))
-	r.due, t.scan = due, 0
+	t.changed = newSlotSet(uint32(len(due) * 64))
+	t.due = due
+	t.scan = 0
 	t.taken = append(t.taken[:0], due...)
 }
 
@@ -179,29 +190,34 @@ func (t *tracker) roll(due slotSet, n uint64, used uint32) {
 }
 
 // keep ends a checkpoint that was committed.
-func (r *region) keep() {
-	r.track.held = r.track.taking
-	r.dropCapture()
+func (t *tracker) keep() {
+	t.held = t.taking
+	t.dropCapture()
 }
 
 // dropCapture discards what the current capture has not written.
-func (r *region) dropCapture() { r.due, r.track.buf, r.track.sealed = nil, nil, nil }
+func (t *tracker) dropCapture() {
+	t.due = nil
+	t.buf = nil
+	t.sealed = nil
+}
 
 // abandon ends a checkpoint that was not committed, and restores the tracking state from before it.
-func (r *region) abandon() {
-	r.dropCapture()
-	for i, w := range r.track.taken {
-		r.changed[i] |= w
+func (t *tracker) abandon() {
+	t.dropCapture()
+	for i, w := range t.taken {
+		t.changed[i] |= w
 	}
-	r.track.rolling = r.track.before
+	t.rolling = t.before
 }
 
 // touch marks the entity in a slot as about to change, and saves it first if the current capture
 // still needs it. It does nothing in a run without checkpoints, where changed is empty.
 func (r *region) touch(slot uint32) {
-	if w := slot >> 6; int(w) < len(r.changed) {
-		r.changed[w] |= 1 << (slot & 63)
-		if r.due != nil && r.due.has(slot) {
+	t := &r.track
+	if w := slot >> 6; int(w) < len(t.changed) {
+		t.changed[w] |= 1 << (slot & 63)
+		if t.due != nil && t.due.has(slot) {
 			r.save(slot)
 		}
 	}
@@ -209,8 +225,8 @@ func (r *region) touch(slot uint32) {
 
 // save saves the entity in a slot for the capture under way.
 func (r *region) save(slot uint32) {
-	t := r.track
-	r.due.clear(slot)
+	t := &r.track
+	t.due.clear(slot)
 	var digest uint64
 	if len(t.buf) == 0 {
 		t.buf = t.near.begin(t.buf, t.at)
@@ -226,13 +242,13 @@ func (r *region) save(slot uint32) {
 
 // saveDue saves up to n entities that are due, and reports whether more remain.
 func (r *region) saveDue(n int) bool {
-	t := r.track
-	for ; t.scan < len(r.due); t.scan++ {
-		for r.due[t.scan] != 0 {
+	t := &r.track
+	for ; t.scan < len(t.due); t.scan++ {
+		for t.due[t.scan] != 0 {
 			if n--; n < 0 {
 				return true
 			}
-			r.save(uint32(t.scan*64 + bits.TrailingZeros64(r.due[t.scan])))
+			r.save(uint32(t.scan*64 + bits.TrailingZeros64(t.due[t.scan])))
 		}
 	}
 	return false

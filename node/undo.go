@@ -150,7 +150,7 @@ func (s *speculator) logPush(before int, event sim.Ref) {
 
 // logPost is called before an effect at time t goes into the outbox for a region, and returns it.
 func (s *speculator) logPost(region int, t sim.Time) *outbox {
-	o := s.region.outTo(region)
+	o := s.region.out.to(region)
 	s.posts = slices.Grow(s.posts, 1)[:len(s.posts)+1]
 	last := &s.posts[len(s.posts)-1]
 	n := &last.change
@@ -192,7 +192,7 @@ func (s *speculator) endLog(edge sim.Time) {
 	// Only now is every event that has to go in the queue again.
 	s.pushes.settle(edge, func(event *sim.Ref) { r.queue.Unpush(*event) })
 	s.posts.settle(edge, func(n *outboxLength) {
-		o := r.out[n.region]
+		o := r.out.byRegion[n.region]
 		o.msgs, o.blobs, o.pubs, o.away = o.msgs[:n.msgs], o.blobs[:n.blobs], o.pubs[:n.pubs], o.away[:n.away]
 		o.sent, o.least = int(n.sent), n.least
 	})

@@ -1,0 +1,62 @@
+package node
+
+import (
+	"fmt"
+	"math/bits"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// mixHead, mixRest and chain add a handled event to an entity's running digest. The first two mix
+// the event's fields with independent 64×64 to 128-bit products, as in wyhash, and chain combines
+// the result with the digest so far. Each is small enough to be inlined.
+func mixHead(m *sim.Message, b *sim.Body) uint64 {
+	return mum(uint64(m.Time)^0xa0761d6478bd642f, m.Key^0xe7037ed1a0b428db) ^ mum(m.Seq^0x8ebc6af09c88c6e3, b.A^0x589965cc75374cc3)
+}
+
+func mixRest(b *sim.Body) uint64 {
+	if b.B|b.C|b.D == 0 {
+		return 0
+	}
+	return mum(b.B^0x1d8e4e27c47d124f, b.C^0xeb44accab455d165) ^ b.D*0x9fb21c651e98df25
+}
+
+func chain(h, x uint64) uint64 {
+	return mum(h^x^0x9e3779b97f4a7c15, x^0xd6e8feb86659fd93) + bits.RotateLeft64(h, 23)
+}
+
+func mum(a, b uint64) uint64 {
+	hi, lo := bits.Mul64(a, b)
+	return hi ^ lo
+}
+
+// entityDigest hashes the events that an entity handled, its final state, its random stream and its
+// sequence number. Entity digests are summed, so that the partition does not matter.
+func (r *region) entityDigest(e *entity) uint64 {
+	store := r.kinds[e.kind].store
+	h, ok := store.DigestShort(e.digest^uint64(e.kind), &e.rng, e.state)
+	if !ok {
+		buf := store.Append(e.rng.AppendState(r.world.scratch(r.id)), e.state)
+		h = sim.DigestBytes(e.digest^uint64(e.kind), buf)
+		r.world.keepScratch(r.id, buf)
+	}
+	return sim.Finish(sim.Digest(h, e.seq, 1), e.id)
+}
+
+// digest returns the sum of the digests of the region's entities, including removed ones. It
+// returns an error if a state's AppendState panics.
+func (r *region) digest() (sum uint64, err error) {
+	var last *entity
+	defer func() {
+		if v := recover(); v != nil {
+			err = fmt.Errorf("entity %d of kind %s: its state could not be encoded at the end of the run: %v",
+				last.id, r.world.prog.Kinds[last.kind].Name, v)
+		}
+	}()
+	sum = r.removedDigest
+	r.ents.each(func(_ uint32, e *entity) {
+		last = e
+		sum += r.entityDigest(e)
+	})
+	return sum, nil
+}

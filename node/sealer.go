@@ -1,0 +1,118 @@
+package node
+
+import "github.com/simnode/simnode/sim"
+
+// sealer encodes the output of one region for the other members, in the format that remote.go
+// describes. A single process has nothing to seal.
+type sealer struct {
+	world  *world
+	region int
+	// pieces holds the encoded output for each other member.
+	pieces []*piece
+	// sealed lists the members whose piece is not empty.
+	sealed []int
+	// births lists the spawns that have not been sealed yet.
+	births []birth
+	// deaths lists the removals of spawned entities that have not been sealed yet.
+	deaths []sim.EntityID
+}
+
+// birth is an entity that was spawned.
+type birth struct {
+	id sim.EntityID
+	at sim.Time
+}
+
+// seal encodes what the region has sent to other members since the last call.
+func (s *sealer) seal(out *outboxes) {
+	w := s.world
+	if !w.hasOtherMembers() {
+		return
+	}
+	for _, j := range out.receivers {
+		o := out.byRegion[j]
+		if o.sent+len(o.pubs)+o.writes.len() == 0 || w.isLocal(j) {
+			continue
+		}
+		p := s.pieceFor(w.members.owner[j])
+		p.sent = append(p.sent, sentTo{j, s.least(o, j)})
+		p.data = appendSegment(p.data, s.region, j, o)
+		if len(w.prog.Tiles) > 0 {
+			p.data = o.writes.append(p.data)
+		}
+		o.reset()
+	}
+	if len(s.births)+len(s.deaths) > 0 {
+		s.sealBirthsAndDeaths()
+	}
+}
+
+// pieceFor returns the open piece for a member.
+func (s *sealer) pieceFor(member int) *piece {
+	if s.pieces == nil {
+		s.pieces = make([]*piece, s.world.members.n)
+	}
+	if p := s.pieces[member]; p == nil || len(p.data) == 0 {
+		s.pieces[member] = p.open()
+		s.sealed = append(s.sealed, member)
+	}
+	return s.pieces[member]
+}
+
+// least returns the earliest time at which the batch o can affect region to. A publication counts
+// from when it was made plus the lookahead between the two regions, which may be after it becomes
+// visible. An entity that first publishes while outside its region may have distant regions in its
+// ghost list, but they cannot query it any sooner.
+func (s *sealer) least(o *outbox, to int) sim.Time {
+	w := s.world
+	least := min(o.least, o.writes.least())
+	for i := range o.pubs {
+		published := o.pubs[i].visible - sim.Time(w.visibility)
+		least = min(least, published.Add(max(w.members.lookahead.At(s.region, to), w.visibility)))
+	}
+	return least
+}
+
+// sealBirthsAndDeaths appends the region's births and deaths to the piece for every other member.
+func (s *sealer) sealBirthsAndDeaths() {
+	w := s.world
+	first := sim.Never
+	for _, b := range s.births {
+		first = min(first, b.at)
+	}
+	for m := range w.members.n {
+		if m == w.members.me {
+			continue
+		}
+		p := s.pieceFor(m)
+		if len(s.births) > 0 {
+			p.data = append(p.data, segmentBirths)
+			p.data = le.AppendUint16(p.data, uint16(s.region))
+			p.data = le.AppendUint32(p.data, uint32(len(s.births)))
+			for _, b := range s.births {
+				p.data = le.AppendUint64(p.data, uint64(b.id))
+			}
+			p.sent = s.toAll(p.sent, m, first)
+		}
+		if len(s.deaths) > 0 {
+			p.data = append(p.data, segmentDeaths)
+			p.data = le.AppendUint32(p.data, uint32(len(s.deaths)))
+			for _, id := range s.deaths {
+				p.data = le.AppendUint64(p.data, uint64(id))
+			}
+		}
+	}
+	s.births, s.deaths = s.births[:0], s.deaths[:0]
+}
+
+// toAll appends to sent an entry for each region of a member, for births of which the earliest was
+// at time first. The entry's time stamp is first plus the lookahead to that region.
+func (s *sealer) toAll(sent []sentTo, member int, first sim.Time) []sentTo {
+	w := s.world
+	for j, owner := range w.members.owner {
+		if owner == member {
+			sent = append(sent, sentTo{j, first.Add(w.members.lookahead.At(s.region, j))})
+		}
+	}
+	return sent
+}
