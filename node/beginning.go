@@ -41,7 +41,7 @@ func BeginningOf(ctx context.Context, p *sim.Program) (*Beginning, error) {
 		}
 		return true
 	})
-	// The image is to differ only by the states, and not by the events and draws that led to them.
+	// Two images must differ only in their states, not in the events and draws before them.
 	r.events = 0
 	r.ents.each(func(_ uint32, e *entity) {
 		e.rng = p.Stream(e.id)

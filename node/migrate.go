@@ -125,7 +125,7 @@ func (w *world) forward(from *region, a *packedEntity, out []*parcel) {
 	w.dir.set(e.id, makePlace(a.to, 0, 0))
 }
 
-// takeArrivals applies and empties r.arrivals. Ghosts come first, since an entity takes over its own.
+// takeArrivals applies and empties r.arrivals. Ghosts come first: an entity replaces its ghost.
 func (r migrator) takeArrivals(t sim.Time) {
 	in := &r.arrivals
 	for _, change := range in.ghosts {

@@ -85,7 +85,8 @@ const unmovedState = 512
 
 // makeStores gives the local regions their stores, and returns the kinds whose states must move
 // there. Moving keeps the states of a region together, but briefly takes their memory twice. Large
-// states gain nothing by it, so they stay where setup put them, unless it kept foreign ones too.
+// states gain nothing by it, so they stay where setup put them, unless setup also kept the
+// states of other members.
 func (w *world) makeStores(owner []uint16) (moved sim.KindSet) {
 	p := w.prog
 	for k, kind := range p.Kinds {

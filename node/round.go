@@ -74,7 +74,7 @@ func (s *speculator) advance(safe sim.Time) {
 	}
 }
 
-// speculate handles up to so many events with a log. It stops before an input, a phase or a write
+// speculate handles a limited number of events with a log. It stops before an input, a phase or a write
 // that becomes visible, since those cannot be undone.
 func (s *speculator) speculate(events uint64) {
 	r := s.region

@@ -62,7 +62,7 @@ const smallStateWords = 4
 
 // stateCopy says how the states of a kind are saved. The zero value saves nothing.
 type stateCopy struct {
-	// layout is nil if the state fits into a handledEvent, where it takes so many words.
+	// layout is nil if the state fits into a handledEvent. words is then the size of the state.
 	layout *undo.Layout
 	words  int
 	// onGrid is set if a handler can change the entity's place.
@@ -170,7 +170,7 @@ func (s *speculator) logDiscard(m sim.Message, cancelled bool) {
 	})
 }
 
-// beginLog makes the region log up to so many events.
+// beginLog makes the region log a limited number of events.
 func (s *speculator) beginLog(events uint64) {
 	r := s.region
 	s.safeNow, s.safeObservations = r.now, len(r.obs.obs)

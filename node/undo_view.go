@@ -32,7 +32,7 @@ type ownerBefore struct {
 	aside sim.Motion
 	// sent is the tail of view.sent.
 	sent uint64
-	// longestHop and largestLead are those of the region's warnings.
+	// longestHop and largestLead are copied from the region's warnings.
 	longestHop, largestLead float64
 }
 

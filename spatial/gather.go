@@ -35,7 +35,7 @@ func (sc *Scene) Gather(q *Query, tag uint16) []exactsum.Term {
 	if len(rest) == 0 {
 		return terms
 	}
-	// A list of its own keeps the order of the index out of what Near has returned.
+	// Use a separate list, so that the index's order cannot show in an earlier result of Near.
 	a.seen, a.unsorted = a.unsorted, a.seen
 	seen := sc.refine(q, q.Radius, rest)
 	a.seen, a.unsorted = a.unsorted, a.seen

@@ -7,7 +7,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A region that has undone events asks for times just before that of its scene. The index cannot
+// A region that has undone events asks for times just before its scene's time. The index cannot
 // go back, so such a query searches the present as much farther as any entity can have moved.
 
 // speedBound bounds the motions of a scene. It is kept only from the first query for the past until
@@ -26,7 +26,7 @@ func (b *speedBound) include(s *Space, m *sim.Motion) {
 	b.magnitude = max(b.magnitude, math.Abs(m.From.X), math.Abs(m.From.Y), math.Abs(m.From.Z), speed*math.Abs(m.Start.Seconds()))
 }
 
-// findPastCandidates is findCandidates for a time before that of the scene.
+// findPastCandidates is findCandidates for a time before the scene's time.
 func (sc *Scene) findPastCandidates(q *Query, radius float64) {
 	sc.advance(sc.now, radius)
 	b := &sc.speeds

@@ -58,7 +58,7 @@ type shortlist struct {
 	revision uint64
 	// uses is how many more queries it answers before the index is tried again.
 	uses int
-	// queries counts those that the index has answered since, and dropped their useless candidates.
+	// queries counts the searches of the index since then. dropped counts their useless candidates.
 	queries, dropped int
 }
 

@@ -17,7 +17,7 @@ type dispatcherSettings struct {
 	lineSettings
 }
 
-// candidate is what the setting cost knows. Its distance is that to the task.
+// candidate is the record that the setting cost reads. Distance is measured to the task.
 type candidate struct {
 	platform.Contact
 	Rating float64          `param:"rating" doc:"the responder's rating"`
@@ -37,10 +37,11 @@ type taskNews struct {
 // member is what a dispatcher knows of a responder.
 type member struct {
 	Last responderReport
-	// Since is when it became free.
+	// Since is when the responder became free.
 	Since sim.Time
-	// Job is its task if Busy is set, and Order the number of that assignment.
-	Job   job[platform.Message]
+	// Job is the responder's task, if Busy is set.
+	Job job[platform.Message]
+	// Order is the number of the order that assigned Job.
 	Order int64
 	Busy  bool
 }
@@ -70,7 +71,7 @@ type dispatcher struct {
 	nearest bool
 	// inTurn is set if the task goes to the able responder that has been free longest.
 	inTurn bool
-	// veto is that of the cost, or nil.
+	// veto is the condition under which the cost is inf, or nil.
 	veto *platform.Veto[candidate]
 	// mismatches caches the last mismatch of each platform, by ID.
 	mismatches sync.Map
@@ -91,12 +92,17 @@ func dispatcherPart() platform.Part {
 }
 
 func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
-	d := &dispatcher{dispatcherSettings: set, slot: slot, state: platform.DefineState[dispatcherState](slot),
-		dispatching: dispatchingOf(slot), roll: slot.Roll(),
-		assigned: platform.DefineSignal[taskNews](slot, "assigned", "it has given a task to a responder"),
-		finished: platform.DefineSignal[taskNews](slot, "finished", "a responder has finished a task"),
-		returned: platform.DefineSignal[taskNews](slot, "returned", "a task has come back unfinished, and waits again"),
-		refused:  platform.DefineSignal[taskNews](slot, "refused", "a task has left the queue without a responder")}
+	d := &dispatcher{
+		dispatcherSettings: set,
+		slot:               slot,
+		state:              platform.DefineState[dispatcherState](slot),
+		dispatching:        dispatchingOf(slot),
+		roll:               slot.Roll(),
+		assigned:           platform.DefineSignal[taskNews](slot, "assigned", "it has given a task to a responder"),
+		finished:           platform.DefineSignal[taskNews](slot, "finished", "a responder has finished a task"),
+		returned:           platform.DefineSignal[taskNews](slot, "returned", "a task has come back unfinished, and waits again"),
+		refused:            platform.DefineSignal[taskNews](slot, "refused", "a task has left the queue without a responder"),
+	}
 	d.line = newLine[platform.Message](slot, set.lineSettings, d)
 	d.veto = set.Cost.Veto()
 	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { d.mismatches.Delete(p.ID()) })
@@ -235,7 +241,8 @@ func (d *dispatcher) receive(p *platform.Platform, r responderReport) {
 	}
 	m := &state.Members[at]
 	// A report that has crossed an order says nothing of that task, unless it is the last report.
-	if m.Last = r; m.Busy && (r.Ended == m.Order || r.Gone) {
+	m.Last = r
+	if m.Busy && (r.Ended == m.Order || r.Gone) {
 		if r.Ended == m.Order && r.Finished {
 			d.finished.Raise(p, newsOf(p, &m.Job, r.Self.ID))
 		} else {

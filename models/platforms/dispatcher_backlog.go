@@ -25,9 +25,9 @@ type mismatch struct{ tasks, responders map[string]bool }
 type sieve struct {
 	*dispatcher
 	known, found mismatch
-	// free has a responder for each key in found, and fresh those of them that known lacks.
+	// free has a responder for each key in found. fresh has the responders whose key is not known.
 	free, fresh []*candidate
-	// surveyed is the number of orders at which those were listed. Later ones only shorten them.
+	// surveyed is the number of orders when both lists were made. Later orders only shorten them.
 	surveyed int64
 	// byDistance is set if the veto reads the distance, so that keys need both of its ends.
 	byDistance bool

@@ -13,12 +13,13 @@ type responderSettings struct {
 }
 
 type responderState struct {
-	// Desk is the platform of its dispatcher, or 0.
+	// Desk is the platform of the responder's dispatcher, or 0.
 	Desk sim.EntityID
-	// Former holds those that it has left, whose orders may still be on their way.
+	// Former lists the earlier dispatchers, whose orders may still be on their way.
 	Former []sim.EntityID
-	// Order is the last that it has taken, from the platform Client.
-	Order  order
+	// Order is the last order that the responder has taken.
+	Order order
+	// Client is the platform that sent Order.
 	Client sim.EntityID
 	Busy   bool
 }
@@ -30,12 +31,13 @@ type order struct {
 	Number int64
 }
 
-// responderReport tells a dispatcher of a responder.
+// responderReport is the state of a responder, as sent to its dispatcher.
 type responderReport struct {
 	Self   platform.Contact
 	Rating float64
-	// Task is the type of its tasks, and Ended the number of an order that it no longer has, or 0.
-	Task  uint64
+	// Task is the type of the responder's tasks.
+	Task uint64
+	// Ended is the number of an order that the responder has finished or given back, or 0.
 	Ended int64
 	// Finished is set if the task of that order is done.
 	Finished   bool
@@ -63,9 +65,11 @@ func dispatchingOf(slot *platform.Slot) *dispatching {
 	if all.dispatchers != nil {
 		return all
 	}
-	all.dispatchers, all.responders = map[duty]*dispatcher{}, map[duty]*responder{}
+	all.dispatchers = map[duty]*dispatcher{}
+	all.responders = map[duty]*responder{}
 	all.order = platform.DefineEvent(slot, "order", sim.Interaction, func(p *platform.Platform, o order) {
-		all.responders[duty{p.Template(), p.World().Messages()[o.Task.Type]}].receive(p, o)
+		task := p.World().Messages()[o.Task.Type]
+		all.responders[duty{p.Template(), task}].receive(p, o)
 	})
 	all.report = platform.DefineEvent(slot, "report", sim.Interaction, func(p *platform.Platform, r responderReport) {
 		task := p.World().Messages()[r.Task]
@@ -84,7 +88,8 @@ func (all *dispatching) addDispatcher(d *dispatcher) {
 	if other := all.dispatchers[key]; other != nil {
 		d.slot.Errorf("remove one, or give it another type of task", "%s already dispatches the task %s", other.slot, d.Task.Name)
 	}
-	all.dispatchers[key], all.desks = d, append(all.desks, d)
+	all.dispatchers[key] = d
+	all.desks = append(all.desks, d)
 	d.slot.Later(func() {
 		for key := range all.responders {
 			if key.task == d.Task {
@@ -101,9 +106,10 @@ type responder struct {
 	state       platform.State[responderState]
 	dispatching *dispatching
 	assigned    platform.Signal[platform.Message]
-	// desks are the dispatchers of the task, and only is set if just one platform can have one.
+	// desks are the dispatchers of the task.
 	desks []*dispatcher
-	only  *dispatcher
+	// only is the dispatcher if just one platform can dispatch the task, and otherwise nil.
+	only *dispatcher
 }
 
 func responderPart() platform.Part {
@@ -117,11 +123,19 @@ func responderPart() platform.Part {
 }
 
 func installResponder(slot *platform.Slot, set *responderSettings) {
-	r := &responder{responderSettings: set, slot: slot, state: platform.DefineState[responderState](slot), dispatching: dispatchingOf(slot),
-		assigned: platform.DefineSignal[platform.Message](slot, "assigned", "it has been given a task, which is the record")}
-	platform.Attribute(slot, "busy", "", "whether it has a task", func(p *platform.Platform) bool { return r.state.Of(p).Busy })
-	platform.Attribute(slot, "task", "", "its task, or the last one", func(p *platform.Platform) platform.Message { return r.state.Of(p).Order.Task })
-	platform.Command(slot, "finish", "ends its task, if it has one", func(p *platform.Platform, _ sim.None) { r.end(p, true) })
+	r := &responder{
+		responderSettings: set,
+		slot:              slot,
+		state:             platform.DefineState[responderState](slot),
+		dispatching:       dispatchingOf(slot),
+		assigned:          platform.DefineSignal[platform.Message](slot, "assigned", "it has been given a task, which is the record"),
+	}
+	platform.Attribute(slot, "busy", "", "whether it has a task",
+		func(p *platform.Platform) bool { return r.state.Of(p).Busy })
+	platform.Attribute(slot, "task", "", "its task, or the last one",
+		func(p *platform.Platform) platform.Message { return r.state.Of(p).Order.Task })
+	platform.Command(slot, "finish", "ends its task, if it has one",
+		func(p *platform.Platform, _ sim.None) { r.end(p, true) })
 	platform.Command(slot, "give_back", "returns its task to the queue; switch it off first if it is not to get the task again",
 		func(p *platform.Platform, _ sim.None) { r.end(p, false) })
 	join := platform.Command(slot, "join", "takes its tasks from the dispatcher of a platform, or of nobody", r.join)
@@ -159,7 +173,8 @@ func installResponder(slot *platform.Slot, set *responderSettings) {
 
 func (r *responder) findDispatcher(joins bool) {
 	desks := slices.DeleteFunc(slices.Clone(r.dispatching.desks), func(d *dispatcher) bool { return d.Task != r.Task })
-	switch r.desks = desks; {
+	r.desks = desks
+	switch {
 	case len(desks) == 0:
 		r.slot.Errorf("give a platform a part such as {is: dispatcher, task: "+r.Task.Name+"}", "nobody dispatches the task %s", r.Task.Name)
 	case len(desks) == 1 && desks[0].slot.Single():
@@ -172,7 +187,8 @@ func (r *responder) findDispatcher(joins bool) {
 
 func (r *responder) join(p *platform.Platform, a whom) {
 	// A rule may name a dispatcher that is new or gone, so only an input is tested here.
-	if p.FromOutside() && a.ID != 0 && !slices.ContainsFunc(r.desks, func(d *dispatcher) bool { return d.roll.Has(p, a.ID) }) {
+	isNamed := func(d *dispatcher) bool { return d.roll.Has(p, a.ID) }
+	if p.FromOutside() && a.ID != 0 && !slices.ContainsFunc(r.desks, isNamed) {
 		p.Decline("platform %d has no dispatcher of the task %s", a.ID, r.Task.Name)
 		return
 	}
@@ -181,7 +197,8 @@ func (r *responder) join(p *platform.Platform, a whom) {
 	if old != 0 && !slices.Contains(state.Former, old) {
 		state.Former = append(state.Former, old)
 	}
-	if state.Desk = a.ID; old != a.ID && !state.Busy {
+	state.Desk = a.ID
+	if old != a.ID && !state.Busy {
 		r.report(p, old, responderReport{})
 		r.report(p, a.ID, responderReport{})
 	}
@@ -200,7 +217,8 @@ func (r *responder) report(p *platform.Platform, to sim.EntityID, m responderRep
 		return
 	}
 	m.Self, m.Task, m.Gone = p.Self(), r.Task.New(p).Type, p.Removed()
-	if m.Free = r.isFree(p, to); m.Free {
+	m.Free = r.isFree(p, to)
+	if m.Free {
 		m.Rating = r.Rating.Of(p)
 	}
 	r.dispatching.report.Send(p.Context(), to, p.World().Lookahead(), m)
@@ -227,7 +245,8 @@ func (r *responder) end(p *platform.Platform, finished bool) {
 		return
 	}
 	state.Busy = false
-	if r.report(p, state.Client, responderReport{Ended: state.Order.Number, Finished: finished}); state.Client != state.Desk {
+	r.report(p, state.Client, responderReport{Ended: state.Order.Number, Finished: finished})
+	if state.Client != state.Desk {
 		r.update(p)
 	}
 }

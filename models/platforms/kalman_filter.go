@@ -59,22 +59,23 @@ type estimate struct {
 	PP, PV, VV matrix
 }
 
-// level returns the way from one position to another without its rise.
+// level returns the horizontal offset from one position to another.
 func (g *geometry) level(from, to sim.Vec) sim.Vec {
 	to.Z = from.Z
 	return g.offset(from, to)
 }
 
-// shift moves the position. On the earth, north is another direction at the end of the way.
+// shift moves the position. On the earth, it also turns the estimate to the north there.
 func (e *estimate) shift(g *geometry, way sim.Vec) {
 	motion, end := g.withVelocity(e.Position, way, 0), sim.Time(sim.Second)
-	if e.Position = g.space.Position(motion, end); g.earth && motion.Moving() {
+	e.Position = g.space.Position(motion, end)
+	if g.earth && motion.Moving() {
 		turn := rotation(g.world.Course(motion, end) - motion.Vel.X)
 		e.Velocity, e.PP, e.PV, e.VV = turn.of(e.Velocity), e.PP.through(turn), e.PV.through(turn), e.VV.through(turn)
 	}
 }
 
-// predict goes on to a time. The acceleration is white noise with a density in m²/s³.
+// predict advances the estimate to a time. The acceleration is white noise, whose density is in m²/s³.
 func (e *estimate) predict(g *geometry, to sim.Time, density float64) {
 	dt, noise := to.Sub(e.Time).Seconds(), diagonal(density, density)
 	e.PP = e.PP.plus(dt, e.PV).plus(dt, e.PV.transposed()).plus(dt*dt, e.VV).plus(dt*dt*dt/3, noise)
@@ -131,14 +132,15 @@ func (r plotErrors) levelled(g *geometry, sensor, target sim.Vec) plotErrors {
 	return r
 }
 
-// unbiased returns where to take a plot to be. Errors of bearing spread plots over an arc, whose
+// unbiased returns the corrected position of a plot. Errors of bearing spread plots over an arc, whose
 // mean is nearer to the sensor than the target is.
 func (r plotErrors) unbiased(g *geometry, sensor, plot sim.Vec) sim.Vec {
-	return g.space.Position(g.withVelocity(plot, g.level(plot, sensor).Times(-r.bearing/2), 0), sim.Time(sim.Second))
+	outward := g.level(plot, sensor).Times(-r.bearing / 2)
+	return g.space.Position(g.withVelocity(plot, outward, 0), sim.Time(sim.Second))
 }
 
-// covariance returns that of a plot from which the sensor lies at an offset. The direction of the
-// offset has the variance doubt, in rad².
+// covariance returns the covariance of a plot, given the offset from the plot to the sensor.
+// doubt is the variance of the direction of that offset, in rad².
 func (r plotErrors) covariance(sensor sim.Vec, doubt float64) matrix {
 	across := fp.Unfused((scalarProduct(sensor, sensor) + r.distance) * r.bearing)
 	along := r.distance + fp.Unfused(across*(fp.Unfused(r.bearing/2)+doubt))
@@ -146,8 +148,8 @@ func (r plotErrors) covariance(sensor sim.Vec, doubt float64) matrix {
 }
 
 // expected returns the covariance of a plot at a prediction, and whether the prediction has a
-// better bearing than a plot. If so, this covariance is the one to use: that at the plot depends on
-// the plot's own error, which would bias the filter.
+// better bearing than a plot. If so, the filter uses this covariance, since the covariance at the
+// plot depends on the plot's own error, which would bias the filter.
 func (r plotErrors) expected(sensor sim.Vec, prediction matrix) (noise matrix, better bool) {
 	side := sim.Vec{X: sensor.Y, Y: -sensor.X}.Unit()
 	doubt := scalarProduct(side, prediction.of(side)) / scalarProduct(sensor, sensor)

@@ -1,0 +1,135 @@
+package platforms
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file declares what rules can read of a Kalman tracker, and its commands.
+
+// trackFacts is what a track of plots has besides its estimate.
+type trackFacts struct {
+	Number    int               `param:"number" doc:"counts from 1, in the order in which the tracker confirms tracks"`
+	Hits      int               `param:"hits" doc:"how many plots it has had"`
+	Began     sim.Time          `param:"began" doc:"the time of the first"`
+	Time      sim.Time          `param:"time" doc:"the time of the last"`
+	Side      platform.Side     `param:"side" doc:"unknown until a rule calls identify"`
+	Template  platform.Template `param:"template" doc:"unknown until a rule calls identify"`
+	Truth     sim.EntityID      `param:"truth" doc:"for scoring: the platform behind its last plot, or nobody if that was a false alarm"`
+	TrueError float64           `param:"true_error" unit:"m" doc:"for scoring: how far it was from the truth after that plot, without altitude"`
+	TrueNEES  float64           `param:"true_nees" doc:"for scoring: its squared error of position and velocity then, in units of its covariance; the mean is 4 if the filter fits"`
+}
+
+// plotTrack is a track of plots as rules know it. What is unknown is NaN.
+type plotTrack struct {
+	trackFacts
+	Position      sim.Vec           `param:"position" doc:"predicted to now, at the altitude of the last plot"`
+	Distance      float64           `param:"distance" unit:"m" doc:"how far away that is"`
+	Bearing       float64           `param:"bearing" unit:"deg" doc:"the direction to it"`
+	Speed         float64           `param:"speed" unit:"m/s" doc:"over the ground; unknown until it has plots of two times"`
+	Course        float64           `param:"course" unit:"deg" doc:"unknown until then too"`
+	PositionError float64           `param:"position_error" unit:"m" doc:"the root mean square of the position's error, by its own covariance"`
+	VelocityError float64           `param:"velocity_error" unit:"m/s" doc:"the same for its velocity, if that is known"`
+	Relation      platform.Relation `param:"relation" doc:"how the own side regards its side"`
+}
+
+type trackNumber struct {
+	Number int `param:"number"`
+}
+
+// shown returns a track as it is now. For nil, it returns the record that stands for no track.
+func (k *kalman) shown(p *platform.Platform, t *filteredTrack) plotTrack {
+	unknown := math.NaN()
+	it := plotTrack{
+		trackFacts:    trackFacts{TrueError: unknown, TrueNEES: unknown},
+		Position:      sim.Vec{X: unknown, Y: unknown, Z: unknown},
+		Distance:      math.Inf(1),
+		Bearing:       unknown,
+		Speed:         unknown,
+		Course:        unknown,
+		PositionError: unknown,
+		VelocityError: unknown,
+	}
+	if t == nil {
+		return it
+	}
+	e, own := t.Estimate, p.Position()
+	e.predict(&k.geometry, p.Now(), k.ProcessNoise)
+	it.trackFacts, it.Position, it.PositionError = t.Facts, e.Position, math.Sqrt(e.PP.trace())
+	it.Distance, it.Bearing = k.world.Range(own, e.Position), k.world.Bearing(own, e.Position)
+	if it.Time > it.Began {
+		it.Speed, it.Course, it.VelocityError = e.Velocity.Length(), math.Mod(vectorCourse(e.Velocity)+360, 360), math.Sqrt(e.VV.trace())
+	}
+	if it.Side != 0 {
+		it.Relation = p.Relation(it.Side)
+	}
+	return it
+}
+
+// find returns the confirmed track with a number, or nil.
+func (state *kalmanState) find(number int) *filteredTrack {
+	for i := range state.Tracks {
+		if t := &state.Tracks[i]; number > 0 && t.Facts.Number == number {
+			return t
+		}
+	}
+	return nil
+}
+
+func (k *kalman) count(p *platform.Platform) (confirmed int) {
+	tracks := k.state.Of(p).Tracks
+	for i := range tracks {
+		if tracks[i].Facts.Number > 0 {
+			confirmed++
+		}
+	}
+	return confirmed
+}
+
+func (k *kalman) list(p *platform.Platform) (list []plotTrack) {
+	for _, t := range k.state.Of(p).Tracks {
+		if t.Facts.Number > 0 {
+			list = append(list, k.shown(p, &t))
+		}
+	}
+	return list
+}
+
+func (k *kalman) declareNames() {
+	type identity struct {
+		trackNumber
+		Side     platform.Side     `param:"side" optional:"yes"`
+		Template platform.Template `param:"template" optional:"yes"`
+	}
+	const ifNone = "; if there is none, its number is 0 and its distance inf"
+	platform.Attribute(k.slot, "count", "", "how many confirmed tracks it has", k.count)
+	platform.Attribute(k.slot, "tracks", "", "its confirmed tracks, the oldest first", k.list).Drifts()
+	platform.Attribute(k.slot, "nearest", "", "the nearest of those"+ifNone, func(p *platform.Platform) plotTrack {
+		best := k.shown(p, nil)
+		for _, t := range k.list(p) {
+			if t.Distance < best.Distance {
+				best = t
+			}
+		}
+		return best
+	}).Drifts()
+	platform.Function(k.slot, "track", "", "the track with a number"+ifNone, func(p *platform.Platform, a trackNumber) plotTrack {
+		return k.shown(p, k.state.Of(p).find(a.Number))
+	}).Drifts()
+	platform.Command(k.slot, "drop", "ends the track with a number, if it has one", func(p *platform.Platform, a trackNumber) {
+		k.drop(p, func(t *filteredTrack) bool { return a.Number > 0 && t.Facts.Number == a.Number })
+	})
+	platform.Command(k.slot, "identify", "says what a track is taken for; what is left out becomes unknown", func(p *platform.Platform, a identity) {
+		if t := k.state.Of(p).find(a.Number); t != nil {
+			t.Facts.Side, t.Facts.Template = a.Side, a.Template
+		}
+	})
+	k.slot.Draw(func(p *platform.Platform) (lines []platform.Figure) {
+		for _, t := range k.list(p) {
+			lines = append(lines, platform.Figure{Layer: "tracks", Points: []sim.Vec{t.Position}, Side: &t.Side})
+		}
+		return lines
+	})
+}
