@@ -358,3 +358,26 @@ test("a change from outside shows, with coverage and problems at their platform,
   await page.getByRole("button", { name: "1 problem" }).waitFor();
   await view.tells([-100, 0], "port");
 });
+
+test("the selection and a typed value withstand another program's changes", async (t) => {
+  const view = await open(t, plane);
+  await view.point([0, 0]);
+  await view.page.keyboard.down("Shift");
+  await view.point([100, -100]);
+  await view.page.keyboard.up("Shift");
+  const entry = "- {template: boat, name: Zoe, at: [20 km, 0 km]}";
+  writeFileSync(view.file.path, plane.replace("platforms:\n", `platforms:\n  ${entry}\n`));
+  await view.tells([200, 0], "Zoe");
+  await view.press("Delete");
+  assert.deepEqual(view.lines("name:"), [entry]);
+
+  await view.tab("Scenario");
+  await view.page.getByRole("textbox", { name: "end", exact: true }).fill("5 h");
+  writeFileSync(view.file.path, plane.replace("1 h", "9 h"));
+  await view.tells([0, 0], "Ada");
+  await view.press("Enter");
+  assert.deepEqual(view.lines("end:"), ["end: 9 h"]);
+  await view.click("Save mine over it");
+  await view.settled();
+  assert.deepEqual(view.lines("end:"), ["end: 5 h"]);
+});

@@ -1,129 +1,162 @@
 // The edits that the map makes. Each is one step of undo.
 import type { Point } from "../../map/outlines";
+import type { Projection } from "../../map/projection";
 import type { Path } from "../answers";
 import type { Edit, Value } from "../draft";
+import { mustBeMended } from "../yaml/edit";
 import { isMapping } from "../yaml/value";
 import type { Board } from "./board";
-import { type Item, onePerEntry, sketched } from "./layout";
+import { type Item, onePerEntry } from "./layout";
 import { Writer } from "./writer";
 
-/** Original is an item with its points and its value from before it was moved or copied. An included item has no value. */
+/** Original is an item as it was before it was moved or copied. An included item has no value. */
 export interface Original {
   item: Item;
   points: Point[];
   value?: Value;
 }
 
-const included = "This comes from an included file. Change it there.";
+/** Addition is a new platform or shape. Its name gets a number that makes it unique. */
+interface Addition {
+  section: string;
+  name: string;
+  value: Value;
+}
 
-export const shifted = (points: Point[], [east, north]: Point): Point[] =>
-  points.map(([x, y]) => [x + east, y + north]);
+type Movement = (points: Point[]) => Point[];
 
-export const originals = ({ selected, editor }: Board): Original[] =>
-  selected.map((item) => ({ item, points: item.points, value: editor.draft.get(item.path) }));
+/** copyPixels is how far a copy lies to the right of its original, and how far below it. */
+const copyPixels = 24;
 
-/** move shows items at other points until the next survey, and writes them unless it is a trial. Or it says why it cannot. */
-export function move(
-  board: Board,
-  moved: Original[],
-  to: (points: Point[]) => Point[],
-  trial = false,
-): void {
-  const [{ editor }, writer, edits] = [board, new Writer(board), new Map<string, Edit>()];
-  const put = (to: (points: Point[]) => Point[]) => {
-    for (const { item, points } of moved.filter(({ points }) => points.length)) {
-      item.points = to(points);
-      item.drawn = sketched(item.form, item.points, board.space, item.name);
-    }
-  };
-  board.touched = true;
-  board.show(board.projection.look);
+export function shifted(points: Point[], [east, north]: Point): Point[] {
+  return points.map(([x, y]) => [x + east, y + north]);
+}
+
+/** originals returns the selected items as they are now. */
+export function originals({ selected, editor }: Board): Original[] {
+  return selected.map((item) => ({
+    item,
+    points: item.points,
+    value: editor.draft.get(item.path),
+  }));
+}
+
+/** whyNotInDraft explains why the draft has no value for an item that the map shows. */
+function whyNotInDraft({ editor }: Board): string {
+  const { broken } = editor.draft;
+  if (broken) return mustBeMended(broken).message;
+  return "This comes from an included file. Change it there.";
+}
+
+/**
+ * move shows items at other points, and writes the points to the file unless this is a trial.
+ * If they cannot be written, the items stay where they were, and a note says why.
+ */
+export function move(board: Board, moved: Original[], movement: Movement, trial = false): void {
+  const { editor } = board;
+  const writer = new Writer(board);
+  const movable = moved.filter(({ points }) => points.length > 0);
+  board.keepLook();
+  for (const { item, points } of movable) board.preview(item, movement(points));
   try {
-    put(to);
-    for (const {
-      item: { key, path, form, points },
-      points: had,
-    } of moved) {
-      const value = editor.draft.get(path);
-      if (value === undefined) throw new Error(included);
-      if (!edits.has(key))
-        edits.set(key, { set: path, to: writer.value(form, points, value, had) });
+    const edits = new Map<string, Edit>();
+    for (const { item, points } of moved) {
+      if (edits.has(item.key)) continue;
+      const old = editor.draft.get(item.path);
+      if (old === undefined) throw new Error(whyNotInDraft(board));
+      const value = writer.value(item.form, item.points, old, points);
+      edits.set(item.key, { set: item.path, to: value });
     }
-    if (!trial && editor.draft.apply(...edits.values())) editor.changed(writer.note);
+    if (trial) return;
+    if (editor.draft.apply(...edits.values())) editor.changed(writer.note);
   } catch (error) {
-    put((points) => points);
+    for (const { item, points } of movable) board.preview(item, points);
     editor.changed((error as Error).message);
   }
 }
 
-/** add selects the values. It gives those that have a name a free one, with a number at its end. */
-export function add(
-  board: Board,
-  added: [section: string, name: string, value: Value][],
-  ...first: Edit[]
-): void {
-  const {
-    editor,
-    editor: { draft },
-    platforms,
-    shapes,
-  } = board;
-  const taken = new Set([
-    ...[...platforms, ...shapes].map(({ name }) => name),
-    ...["places", "areas", "routes", "templates"].flatMap((section) => draft.keys([section])),
-    ...Array.from({ length: board.listed }, (_, i) => draft.get(["platforms", i, "name"])),
-  ]);
-  let [paths, entry]: [Path[], number] = [[], board.listed];
-  const edits = added.map(([section, like, value]): Edit => {
-    let name = like.replace(/\D$/, "$&1");
-    while (taken.has(name) && name)
-      name = name.replace(/\d{1,9}$/, (number) => String(Number(number) + 1));
+/** add writes new platforms and shapes, after any edits that they need, and selects them. */
+export function add(board: Board, additions: Addition[], preparations: Edit[] = []): void {
+  if (!additions.length) return;
+  const taken = namesInUse(board);
+  const edits = [...preparations];
+  const paths: Path[] = [];
+  let nextEntry = board.entryCount;
+  for (const { section, name: wanted, value } of additions) {
+    const name = numbered(wanted, taken);
     taken.add(name);
-    paths.push([section, section === "platforms" ? entry++ : name]);
-    if (section !== "platforms") return { set: [section, name], to: value };
-    return {
-      append: [section],
-      value: isMapping(value) && "name" in value ? { ...value, name } : value,
-    };
-  });
-  board.show(board.projection.look);
-  if (edits.length && draft.apply(...first, ...edits)) editor.select(paths);
+    if (section === "platforms") {
+      const entry = isMapping(value) && "name" in value ? { ...value, name } : value;
+      edits.push({ append: [section], value: entry });
+      paths.push([section, nextEntry]);
+      nextEntry++;
+    } else {
+      edits.push({ set: [section, name], to: value });
+      paths.push([section, name]);
+    }
+  }
+  board.keepLook();
+  if (board.editor.draft.apply(...edits)) board.editor.select(paths);
 }
 
-/** paste puts the first copy at a pixel, or else all beside their originals. A copy that cannot be moved lies on its original. */
-export function paste(board: Board, copies = originals(board), at?: Point): void {
-  const [p, from] = [board.projection, copies[0]?.points[0]];
-  const by: Point =
-    at && from
-      ? [(at[0] - p.left(from[0])) / p.kx, (p.top(from[1]) - at[1]) / p.ky]
-      : [24 / p.kx, -24 / p.ky];
-  const first = new Set(onePerEntry(copies.map(({ item }) => item)));
-  let note = copies.some(({ value }) => !value) ? included : "";
-  add(
-    board,
-    copies
-      .filter(({ item, value }) => value && first.has(item))
-      .map(({ item: { path, form, name }, points, value = null }) => {
-        try {
-          return [
-            String(path[0]),
-            name,
-            new Writer(board).value(form, shifted(points, by), value, points),
-          ];
-        } catch (error) {
-          note = `The copy has the position of its original. ${(error as Error).message}`;
-          return [String(path[0]), name, value];
-        }
-      }),
-  );
+/** namesInUse asks the draft as well as the survey, which may lack the latest additions. */
+function namesInUse({ editor, platforms, shapes, entryCount }: Board): Set<string> {
+  const sections = ["places", "areas", "routes", "templates"];
+  const names = new Set(sections.flatMap((section) => editor.draft.keys([section])));
+  for (const { name } of [...platforms, ...shapes]) names.add(name);
+  for (let i = 0; i < entryCount; i++) {
+    const name = editor.draft.get(["platforms", i, "name"]);
+    if (typeof name === "string") names.add(name);
+  }
+  return names;
+}
+
+/** numbered gives a name a number at its end, and counts up until the name is free. */
+function numbered(wanted: string, taken: Set<string>): string {
+  if (!wanted) return "";
+  let name = /\d$/.test(wanted) ? wanted : `${wanted}1`;
+  while (taken.has(name)) name = name.replace(/\d{1,9}$/, (digits) => String(Number(digits) + 1));
+  return name;
+}
+
+/** paste adds copies, with the first at a pixel, or else each beside its original. */
+export function paste(board: Board, copies: Original[] = originals(board), at?: Point): void {
+  const offset = pasteOffset(board.projection, copies[0]?.points[0], at);
+  const entries = new Set(onePerEntry(copies.map(({ item }) => item)));
+  const writer = new Writer(board);
+  const additions: Addition[] = [];
+  let note = copies.some(({ value }) => !value) ? whyNotInDraft(board) : "";
+  for (const { item, points, value } of copies) {
+    if (!value || !entries.has(item)) continue;
+    const addition: Addition = { section: String(item.path[0]), name: item.name, value };
+    try {
+      addition.value = writer.value(item.form, shifted(points, offset), value, points);
+    } catch (error) {
+      note = `The copy has the position of its original. ${(error as Error).message}`;
+    }
+    additions.push(addition);
+  }
+  add(board, additions);
   board.editor.changed(note);
 }
 
-export function remove({ editor, selected }: Board): void {
-  // Later entries go first, so that the indexes of the others stay.
-  const paths = onePerEntry(selected)
-    .map(({ path }) => path)
-    .sort(([, a], [, b]) => (Number(b) || 0) - (Number(a) || 0));
-  if (paths.some((path) => editor.draft.get(path) === undefined)) editor.changed(included);
-  else if (paths.length && editor.draft.apply(...editor.removals(paths))) editor.select([]);
+function pasteOffset(p: Projection, from?: Point, pixel?: Point): Point {
+  if (!from || !pixel) return [copyPixels / p.kx, -copyPixels / p.ky];
+  const [x, y] = p.unproject(...pixel);
+  return [x - from[0], y - from[1]];
+}
+
+/** remove deletes the selection. */
+export function remove(board: Board): void {
+  const { editor } = board;
+  const paths = onePerEntry(board.selected).map(({ path }) => path);
+  if (!paths.length) return;
+  if (paths.some((path) => editor.draft.get(path) === undefined)) {
+    editor.changed(whyNotInDraft(board));
+    return;
+  }
+  // Later entries go first, so that the indexes of the other entries stay the same.
+  const indexOf = ([, key]: Path): number => (typeof key === "number" ? key : 0);
+  paths.sort((a, b) => indexOf(b) - indexOf(a));
+  if (editor.draft.apply(...editor.removals(paths))) editor.select([]);
 }

@@ -1,81 +1,65 @@
-import type { Box, Space, Terrain } from "../../answers";
-import { theme } from "../../colours";
+import type { Box, Space } from "../../answers";
 import { Feed } from "../../feed";
-import { Backdrop } from "../../map/backdrop";
-import { Base } from "../../map/base";
-import { Earth } from "../../map/earth";
+import { resize } from "../../map/backdrop";
 import { mostSelected } from "../../map/figures";
-import { drawGround } from "../../map/ground";
+import type { Point } from "../../map/outlines";
 import { fit, type Look, Projection } from "../../map/projection";
-import { Relief } from "../../solid/terrain";
 import type { Coverage, Survey } from "../answers";
-import type { Editor } from "../editor";
-import { extentOf, type Item, platformsOf, shapesOf } from "./layout";
+import type { Editor, Located } from "../editor";
+import { Ground } from "./ground";
+import { extentOf, type Item, platformsOf, shapesOf, sketched } from "./layout";
 
-const endless: Space = {
+const endlessPlane: Space = {
   kind: "plane",
   bounds: [-1e11, -1e11, 1e11, 1e11],
   periodic: [false, false],
   on_network: false,
 };
 
-/** Board holds the items of the last survey, the look at them, and the ground below them. */
+/** Board holds the items of the last survey, and knows which part of the space the map shows. */
 export class Board {
-  readonly ground = new Backdrop();
+  readonly ground: Ground;
   readonly canvas = document.createElement("canvas");
   readonly coverage = new Feed<Coverage>(
     (call, signal) => this.editor.get(call, signal),
     () => this.editor.page.changed(),
     () => 0,
   );
-  space = endless;
+  space = endlessPlane;
   platforms: Item[] = [];
   shapes: Item[] = [];
-  /** touched is set once items were moved ahead of the survey, and held while they are being dragged. */
-  touched = false;
+  /** held is set while items are being dragged. */
   held = false;
   allCoverage = true;
-  size: [number, number] = [1, 1];
+  size: [width: number, height: number] = [1, 1];
+  /** look is missing while the map fits itself to the items. */
+  private look?: Look;
   private survey?: Survey;
   private extent: Box = [0, 0, 1e4, 1e4];
-  private entries = 0;
-  private base?: Base;
-  private earth?: Earth;
-  private readonly relief = new Feed(
-    async (call) => new Relief(await this.editor.get<Terrain>(call), this.projection.earth),
-    () => this.editor.page.changed(),
-    () => 0,
-  );
+  private surveyedEntryCount = 0;
+  /** previewing is set once an item is shown elsewhere than the survey has it. */
+  private previewing = false;
 
-  /** Without a look, the map fits the items. Without its coasts it is still of use. */
-  constructor(
-    readonly editor: Editor,
-    public look = editor.page.address.look,
-  ) {
-    Earth.load()
-      .then(
-        (earth) => (this.earth = earth),
-        () => {},
-      )
-      .then(() => editor.page.changed());
+  constructor(readonly editor: Editor) {
+    this.ground = new Ground(editor);
+    this.look = editor.page.address.look;
   }
 
   get projection(): Projection {
-    return new Projection(
-      this.space,
-      this.look ?? fit(this.space, this.extent, ...this.size),
-      ...this.size,
-    );
+    const look = this.look ?? fit(this.space, this.extent, ...this.size);
+    return new Projection(this.space, look, ...this.size);
   }
-  get listed(): number {
-    return Number(this.editor.draft.get(["platforms"])?.length) || 0;
+
+  /** entryCount is the length of the draft's list of platforms. */
+  get entryCount(): number {
+    const entries = this.editor.draft.get(["platforms"]);
+    return Array.isArray(entries) ? entries.length : 0;
   }
-  /** items leaves out the platforms while their indexes are those of another list than the file's. */
+
+  /** items are what can be selected. Platforms are left out while their indexes are out of date. */
   get items(): Item[] {
-    return this.entries === this.listed ? this.platforms.concat(this.shapes) : this.shapes;
-  }
-  get few(): boolean {
-    return this.platforms.length > 0 && this.platforms.length <= mostSelected;
+    const upToDate = this.surveyedEntryCount === this.entryCount;
+    return upToDate ? this.platforms.concat(this.shapes) : this.shapes;
   }
 
   get selected(): Item[] {
@@ -83,11 +67,29 @@ export class Board {
     return keys.size ? this.items.filter(({ key }) => keys.has(key)) : [];
   }
 
-  /** covered are the platforms whose coverage is drawn. One whose template is unknown has the ID 0. */
+  /** canCoverAll says that there are few enough platforms to draw the coverage of each. */
+  get canCoverAll(): boolean {
+    return this.platforms.length > 0 && this.platforms.length <= mostSelected;
+  }
+
+  /** covered are the platforms whose coverage is drawn. */
   get covered(): Item[] {
-    return (this.few && this.allCoverage ? this.platforms : this.selected)
-      .filter((it) => Number(it.platform?.id))
-      .slice(0, mostSelected);
+    const wanted = this.canCoverAll && this.allCoverage ? this.platforms : this.selected;
+    const withKnownTemplate = wanted.filter(({ platform }) => platform && platform.id !== "0");
+    return withKnownTemplate.slice(0, mostSelected);
+  }
+
+  /** problemsOf returns the problems of an item, and for a platform also those of its template. */
+  problemsOf({ path, platform }: Item): Located[] {
+    const own = this.editor.problemsAt(path);
+    return platform ? own.concat(this.editor.problemsAt(["templates", platform.template])) : own;
+  }
+
+  resize(width: number, height: number): void {
+    this.size = [width || 1, height || 1];
+    resize(this.canvas, ...this.size);
+    this.ground.resize(...this.size);
+    this.show(this.look);
   }
 
   show(look: Look | undefined): void {
@@ -95,59 +97,49 @@ export class Board {
     this.editor.page.set({ look });
   }
 
+  /** keepLook stops the map from fitting itself, so that an edit does not make it jump. */
+  keepLook(): void {
+    this.show(this.projection.look);
+  }
+
   zoom(factor: number, left?: number, top?: number): void {
     this.show(this.projection.moved(0, 0, factor, left, top));
   }
+
   pan(right: number, down: number): void {
     this.show(this.projection.moved(right, down));
   }
+
   fit(): void {
     this.show(undefined);
   }
 
-  /** follow takes the survey once that has all edits, so that nothing jumps back in the meantime. */
-  follow(): void {
-    const {
-      editor,
-      editor: { survey, draft },
-      survey: before,
-    } = this;
-    if (!survey || editor.busy || this.held) return;
-    if (survey !== before || this.touched) {
-      if (before && before.space.kind !== survey.space.kind) this.look = undefined;
-      if (survey.base !== before?.base)
-        this.base = new Base({ page: editor.page, about: survey, get: (call) => editor.get(call) });
-      [this.survey, this.touched, this.entries] = [survey, false, this.listed];
-      this.space = survey.bounded || survey.space.kind !== "plane" ? survey.space : endless;
-      [this.platforms, this.shapes] = [platformsOf(survey), shapesOf(survey, draft)];
-      this.extent = extentOf(this.items, survey);
-      this.relief.want(
-        survey.terrain && "terrain",
-        JSON.stringify([survey.terrain, draft.get(["services"])]),
-      );
-    }
-    const ids = this.covered.map(({ platform }) => platform?.id);
-    this.coverage.want(
-      ids.length ? `coverage?select=${ids}` : undefined,
-      survey.revision + editor.saver.file?.inputs,
-    );
+  /** preview shows an item at other points until a survey is taken again. */
+  preview(item: Item, points: Point[]): void {
+    item.points = points;
+    item.drawn = sketched(item.form, points, this.space, item.name);
+    this.previewing = true;
   }
 
-  drawGround(p: Projection): void {
-    const {
-      survey,
-      base,
-      earth,
-      relief,
-      editor: {
-        page: { dark },
-      },
-    } = this;
-    const local = p.earth && !!survey?.base && p.look.span < 1;
-    this.ground.draw(p, [dark, !earth, local, base?.shown, survey?.revision, relief.busy], (g) => {
-      drawGround(g, p, theme(dark), earth, local);
-      if (survey?.terrain) relief.answer?.draw(g, p, dark);
-      base?.draw(g, p, dark);
-    });
+  /** follow takes the editor's survey only when it has all edits, so that no item jumps back. */
+  follow(): void {
+    const { survey, busy, saver } = this.editor;
+    if (!survey || busy || this.held) return;
+    if (survey !== this.survey || this.previewing) this.take(survey);
+    const ids = this.covered.map(({ platform }) => platform?.id);
+    const call = ids.length ? `coverage?select=${ids.join(",")}` : undefined;
+    this.coverage.want(call, survey.revision + saver.file?.inputs);
+  }
+
+  private take(survey: Survey): void {
+    if (this.survey && this.survey.space.kind !== survey.space.kind) this.look = undefined;
+    this.survey = survey;
+    this.previewing = false;
+    this.surveyedEntryCount = this.entryCount;
+    this.space = survey.space.kind === "plane" && !survey.bounded ? endlessPlane : survey.space;
+    this.platforms = platformsOf(survey);
+    this.shapes = shapesOf(survey, this.editor.draft);
+    this.extent = extentOf(this.items, survey);
+    this.ground.take(survey);
   }
 }

@@ -1,4 +1,4 @@
-// What stands on the editor's map.
+// Turns a survey into the items that stand on the editor's map.
 import type { Box, Figure, Space } from "../../answers";
 import { categories, colourNames, grey } from "../../colours";
 import { grown } from "../../map/extent";
@@ -10,136 +10,185 @@ import {
   outlineOf,
   type Point,
   pairs,
+  radians,
 } from "../../map/outlines";
 import { shapeOf } from "../../map/shapes";
-import type { Path, Survey } from "../answers";
+import type { Path, Shape, Survey } from "../answers";
 import type { Draft } from "../draft";
 
 export type Form = "platform" | "place" | "route" | "box" | "circle" | "polygon";
 
-/** Item is a platform or a shape. The platforms of one entry share their path, and their key, which is the path as a text. */
+export interface Drawing {
+  figure: Figure;
+  outline: Outline;
+}
+
+/** Item is a platform or a shape. */
 export interface Item {
+  /** path is the same for all platforms of one entry. */
   path: Path;
+  /** key is the path as a text. */
   key: string;
   form: Form;
   name: string;
-  /** points are opposite corners of a box, or the centre of a circle and a point of its rim. A shape from a data file has none. */
+  /**
+   * points are the positions by which the item is moved. A box has opposite corners, and a circle
+   * its centre and a point of its rim. A shape from a data file has no points.
+   */
   points: Point[];
-  drawn?: { figure: Figure; outline: Outline };
-  platform?: { id: string; template: string; colour: string; shape: number[]; stacked: number };
+  drawn?: Drawing;
+  platform?: {
+    id: string;
+    template: string;
+    colour: string;
+    shape: number[];
+    /** stacked counts the platforms that stand on the same point. */
+    stacked: number;
+  };
 }
 
-export const onePerEntry = (items: Item[]): Item[] => [
-  ...new Map(items.map((item) => [item.key, item])).values(),
-];
+export function onePerEntry(items: Item[]): Item[] {
+  const byKey = new Map(items.map((item) => [item.key, item]));
+  return [...byKey.values()];
+}
 
-/** corners lets the longitudes of a box go on across the antimeridian. */
-export const corners = ([west, south, east, north]: Box): Point[] => [
-  [west, south],
-  [east < west ? east + 360 : east, north],
-];
+/** corners returns opposite corners of a box. Across the antimeridian, longitudes exceed 180. */
+export function corners([west, south, east, north]: Box): Point[] {
+  return [
+    [west, south],
+    [east < west ? east + 360 : east, north],
+  ];
+}
 
-export function platformsOf({ platforms: p, templates, sides }: Survey): Item[] {
-  const [ranks, spots] = [[...new Set(p.template)], p.x.map((x, i) => `${x},${p.y[i]}`)];
-  const stacks = spots.reduce(
-    (counts, spot) => counts.set(spot, (counts.get(spot) ?? 0) + 1),
-    new Map(),
-  );
-  return p.id.map((id, i) => {
-    const [path, rank, stacked] = [
-      ["platforms", p.entry[i]],
-      ranks.indexOf(p.template[i]),
-      stacks.get(spots[i]),
-    ];
-    const colour =
-      categories[
-        sides.length ? colourNames.indexOf(sides[p.side[i]]?.colour) : rank % categories.length
-      ] ?? grey;
-    const platform = {
-      id,
-      template: templates[p.template[i]]?.name ?? "",
-      colour,
-      shape: shapeOf(rank, false),
-      stacked,
-    };
+/** platformsOf gives each template a shape, and also a colour unless the scenario has sides. */
+export function platformsOf({ platforms, templates, sides }: Survey): Item[] {
+  const usedTemplates = [...new Set(platforms.template)];
+  const spots = platforms.x.map((x, i) => `${x},${platforms.y[i]}`);
+  const stacks = new Map<string, number>();
+  for (const spot of spots) stacks.set(spot, (stacks.get(spot) ?? 0) + 1);
+
+  return platforms.id.map((id, i): Item => {
+    const path = ["platforms", platforms.entry[i]];
+    const rank = usedTemplates.indexOf(platforms.template[i]);
+    const side = sides[platforms.side[i]];
+    const category = sides.length ? colourNames.indexOf(side?.colour) : rank % categories.length;
     return {
       path,
       key: String(path),
       form: "platform",
-      name: p.name[i],
-      points: [[p.x[i], p.y[i]]],
-      platform,
+      name: platforms.name[i],
+      points: [[platforms.x[i], platforms.y[i]]],
+      platform: {
+        id,
+        template: templates[platforms.template[i]]?.name ?? "",
+        colour: categories[category] ?? grey,
+        shape: shapeOf(rank, false),
+        stacked: stacks.get(spots[i]) ?? 1,
+      },
     };
   });
 }
 
 export function shapesOf({ shapes, space }: Survey, draft: Draft): Item[] {
-  return shapes.map(({ section, name, figures: [figure], handles }) => {
-    const [path, [first, second]] = [[section, name], handles];
-    let [form, points]: [Form, Point[]] = [
-      section === "places" ? "place" : section === "routes" ? "route" : "polygon",
-      handles,
-    ];
-    if (draft.get([...path, "radius"]))
-      [form, points] = ["circle", figure ? [first, pairs(figure.points)[0]] : []];
-    if (draft.get([...path, "west"]) && second)
-      [form, points] = ["box", corners([...first, ...second])];
-    const drawn = figure
-      ? { figure, outline: outlineOf(figure, space) }
-      : sketched(form, points, space, name);
+  return shapes.map((shape): Item => {
+    const { section, name } = shape;
+    const [figure] = shape.figures;
+    const path = [section, name];
+    const form = formOf(shape, draft);
+    const points = pointsOf(shape, form);
+    const drawn = figure ? drawingOf(figure, space) : sketched(form, points, space, name);
     return { path, key: String(path), form, name, points, drawn };
   });
 }
 
-export function metresBetween([x0, y0]: Point, [x1, y1]: Point, space: Space): number {
-  if (space.kind !== "earth") return Math.hypot(x1 - x0, y1 - y0);
-  const hav = (degrees: number) => Math.sin((degrees * Math.PI) / 360) ** 2;
-  return (
-    2 *
-    earthRadius *
-    Math.asin(Math.sqrt(hav(y1 - y0) + (1 - hav(y1 - y0) - hav(y1 + y0)) * hav(x1 - x0)))
-  );
+function formOf({ section, name, handles }: Shape, draft: Draft): Form {
+  if (section === "places") return "place";
+  if (section === "routes") return "route";
+  if (draft.get([section, name, "west"]) && handles.length > 1) return "box";
+  return draft.get([section, name, "radius"]) ? "circle" : "polygon";
 }
 
-/** sketched is how a shape looks before the server has surveyed it, or if the server finds it faulty. */
-export function sketched(form: Form, points: Point[], space: Space, name = ""): Item["drawn"] {
-  if (form === "platform" || !points.length) return undefined;
-  let figure: Figure = {
-    shape: form === "place" ? "point" : form === "route" ? "line" : "area",
-    layer: "",
-    name,
-    points: points.flat(),
-  };
-  if (form === "circle")
-    figure = {
-      ...figure,
-      shape: "sector",
-      points: points[0],
-      radius_m: metresBetween(points[0], points[1], space),
-    };
-  if (form === "box") {
-    // The short legs keep to a parallel, which a great circle would leave.
-    const xs = Array.from(
-      { length: 33 },
-      (_, i) => points[0][0] + ((points[1][0] - points[0][0]) * i) / 32,
-    );
-    figure.points = [
-      ...xs.flatMap((x) => [x, points[0][1]]),
-      ...xs.toReversed().flatMap((x) => [x, points[1][1]]),
-    ];
-  }
+function pointsOf({ handles, figures }: Shape, form: Form): Point[] {
+  if (form === "box") return corners([...handles[0], ...handles[1]]);
+  if (form !== "circle") return handles;
+  const [rim] = figures;
+  return rim ? [handles[0], pairs(rim.points)[0]] : [];
+}
+
+export function metresBetween([x0, y0]: Point, [x1, y1]: Point, space: Space): number {
+  if (space.kind !== "earth") return Math.hypot(x1 - x0, y1 - y0);
+  const haversine = (degrees: number): number => Math.sin((degrees * radians) / 2) ** 2;
+  const narrowing = Math.cos(y0 * radians) * Math.cos(y1 * radians);
+  const halfChord = Math.sqrt(haversine(y1 - y0) + narrowing * haversine(x1 - x0));
+  return 2 * earthRadius * Math.asin(halfChord);
+}
+
+function drawingOf(figure: Figure, space: Space): Drawing {
   return { figure, outline: outlineOf(figure, space) };
 }
 
-/** extentOf is what the map shows until the user pans or zooms. */
+/** sketched draws a shape that the server has not surveyed yet, or has found faulty. */
+export function sketched(
+  form: Form,
+  points: Point[],
+  space: Space,
+  name = "",
+): Drawing | undefined {
+  if (form === "platform" || !points.length) return undefined;
+  const shapes = {
+    place: "point",
+    route: "line",
+    box: "area",
+    circle: "sector",
+    polygon: "area",
+  } as const;
+  const figure: Figure = { shape: shapes[form], layer: "", name, points: points.flat() };
+  if (form === "box") figure.points = boxOutline(points[0], points[1]);
+  if (form === "circle") {
+    figure.points = points[0];
+    figure.radius_m = metresBetween(points[0], points[1], space);
+  }
+  return drawingOf(figure, space);
+}
+
+/** boxOutline follows the parallels in short legs, since a long leg would take a great circle. */
+function boxOutline([x0, y0]: Point, [x1, y1]: Point): number[] {
+  const legs = 32;
+  const xs = Array.from({ length: legs + 1 }, (_, i) => x0 + ((x1 - x0) * i) / legs);
+  const out = xs.flatMap((x) => [x, y0]);
+  const back = xs.toReversed().flatMap((x) => [x, y1]);
+  return [...out, ...back];
+}
+
+/** extentOf returns what the map shows until the user pans or zooms. */
 export function extentOf(items: Item[], { space, bounded, terrain }: Survey): Box {
-  const [points, earth] = [
-    items.flatMap(({ points, drawn }) => (drawn ? pairs(drawn.outline.box) : points)),
-    space.kind === "earth",
-  ];
-  if (!points.length) return terrain ?? (bounded || earth ? space.bounds : [-1e4, -1e4, 1e4, 1e4]);
-  const middle = middleLongitude(points.map(([x]) => x));
-  const box = boxAround(points.map(([x, y]) => [earth ? x + turnTowards(x, middle) : x, y]));
-  const margin = 0.15 * Math.max(box[2] - box[0], box[3] - box[1]);
-  return grown(box, earth ? Math.min(margin, 5) || 0.2 : margin || 1e4);
+  const earth = space.kind === "earth";
+  /** room is how far the map reaches around a single point, in degrees or metres. */
+  const room = earth ? 0.2 : 1e4;
+  let points = items.flatMap((item) => (item.drawn ? pairs(item.drawn.outline.box) : item.points));
+  if (!points.length) {
+    if (terrain) return terrain;
+    return bounded || earth ? space.bounds : [-room, -room, room, room];
+  }
+  if (earth) {
+    // The map is cut open at the widest gap, which must not be the inside of a wide shape.
+    const boxes = items.flatMap(({ drawn }) => (drawn ? [drawn.outline.box] : []));
+    const inside = boxes.flatMap(([west, , east]) => longitudesBetween(west, east));
+    const middle = middleLongitude([...points.map(([x]) => x), ...inside]);
+    points = points.map(([x, y]) => [x + turnTowards(x, middle), y]);
+  }
+  const box = boxAround(points);
+  const margin = Math.min(0.15 * longerSide(box), earth ? 5 : Infinity);
+  return grown(box, margin || room);
+}
+
+function longitudesBetween(west: number, east: number): number[] {
+  const step = 30;
+  const longitudes: number[] = [];
+  for (let x = west + step; x < east; x += step) longitudes.push(x);
+  return longitudes;
+}
+
+export function longerSide([west, south, east, north]: Box): number {
+  return Math.max(east - west, north - south);
 }

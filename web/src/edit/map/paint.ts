@@ -4,131 +4,148 @@ import { clamp } from "../../format";
 import { type Drawn, paint } from "../../map/figures";
 import { drawSelected, write } from "../../map/marks";
 import { outlineOf, type Point } from "../../map/outlines";
+import type { Projection } from "../../map/projection";
 import { circle, outline } from "../../map/shapes";
-import type { Editor, Located } from "../editor";
 import type { Board } from "./board";
-import { corners, type Item, onePerEntry, sketched } from "./layout";
+import type { Handle } from "./handles";
+import { corners, type Drawing, type Item, onePerEntry, sketched } from "./layout";
 import type { Pointer } from "./pointer";
 
-/** Among more platforms in sight than mostShapes each is a square, and among more than mostNamed none has its name. */
-const [mostShapes, mostNamed] = [2000, 40];
-
-/** problemsOf includes those of a platform's template. */
-export const problemsOf = (editor: Editor, { path, platform }: Item): Located[] =>
-  editor
-    .problemsAt(path)
-    .concat(platform ? editor.problemsAt(["templates", platform.template]) : []);
+/** With more platforms in sight than maxShaped, each is a plain square. */
+const maxShaped = 2000;
+/** With more platforms in sight than maxNamed, no names are written. */
+const maxNamed = 40;
+/** A selection of manySelected platforms or more is shown by colour instead of rings. */
+const manySelected = 200;
+const lineHeight = 15;
+const letterWidth = 8;
 
 export function draw(pointer: Pointer): void {
-  const {
-    scene: board,
-    scene: { editor, projection: p, space },
-    tool,
-    sketch,
-    pointer: at,
-  } = pointer;
-  const [g, colours, chosen] = [
-    board.canvas.getContext("2d"),
-    theme(editor.page.dark),
-    new Set(board.selected),
-  ];
+  const board = pointer.scene;
+  const g = board.canvas.getContext("2d");
   if (!g) return;
-  board.drawGround(p);
+  const p = board.projection;
+  const colours = theme(board.editor.page.dark);
+  const selected = new Set(board.selected);
+  board.ground.draw(p);
   g.clearRect(0, 0, p.width + 1, p.height + 1);
-  const figures: Drawn[] = [];
-  const put = (
-    drawn: Item["drawn"],
-    strong: boolean,
-    colour = strong ? alarm : grey,
-    named = true,
-  ) => drawn && figures.push({ ...drawn, colour, strong, named });
-  const bounds =
-    p.earth &&
-    space.bounds[2] - space.bounds[0] < 360 &&
-    sketched("box", corners(space.bounds), space, "space");
-  if (bounds) put({ ...bounds, figure: { ...bounds.figure, tone: "off" } }, false);
-  for (const item of board.shapes) put(item.drawn, chosen.has(item));
-  for (const item of board.covered) {
-    for (const figure of board.coverage.answer?.find(({ id }) => id === item.platform?.id)
-      ?.figures ?? []) {
-      put(
-        { figure, outline: outlineOf(figure, space, item.points[0]) },
-        chosen.has(item),
-        item.platform?.colour,
-        chosen.has(item),
-      );
+
+  const figures = [
+    ...styled(boundsOf(board), false),
+    ...board.shapes.flatMap((item) => styled(item.drawn, selected.has(item))),
+    ...board.covered.flatMap((item) => coverageOf(board, item, selected.has(item))),
+    ...styled(pointer.unfinished, true),
+  ];
+  paint(g, figures, p, colours);
+
+  const marks = new Marks(g, p, colours);
+  const visible = board.platforms.filter(({ points }) => p.shows(...p.point(...points[0]), 10));
+  marks.platforms(visible, selected);
+  for (const handle of pointer.handles) marks.handle(handle);
+  if (!board.editor.problems.length) return;
+  for (const item of onePerEntry([...visible.slice(0, maxShaped), ...board.shapes])) {
+    const problems = board.problemsOf(item);
+    const onlyWarnings = problems.every(({ warning }) => warning);
+    if (problems.length) marks.problem(item, onlyWarnings ? categories[1] : alarm);
+  }
+}
+
+function styled(drawing: Drawing | undefined, strong: boolean): Drawn[] {
+  if (!drawing) return [];
+  return [{ ...drawing, colour: strong ? alarm : grey, strong, named: true }];
+}
+
+/** boundsOf outlines a space that is a part of the earth. */
+function boundsOf({ space }: Board): Drawing | undefined {
+  const [west, , east] = space.bounds;
+  if (space.kind !== "earth" || east - west >= 360) return undefined;
+  const drawing = sketched("box", corners(space.bounds), space, "space");
+  if (drawing) drawing.figure.tone = "off";
+  return drawing;
+}
+
+function coverageOf(board: Board, { platform, points }: Item, selected: boolean): Drawn[] {
+  const figures = board.coverage.answer?.find(({ id }) => id === platform?.id)?.figures ?? [];
+  return figures.map((figure) => ({
+    figure,
+    outline: outlineOf(figure, board.space, points[0]),
+    colour: platform?.colour ?? grey,
+    strong: selected,
+    named: selected,
+  }));
+}
+
+/** Marks draws the symbols of one picture, whose sizes are in pixels. */
+class Marks {
+  /** named has the pixels at which names were written. */
+  private readonly named: Point[] = [];
+
+  constructor(
+    private readonly g: CanvasRenderingContext2D,
+    private readonly p: Projection,
+    private readonly colours: Theme,
+  ) {}
+
+  platforms(visible: Item[], selected: Set<Item>): void {
+    const { g, p, colours } = this;
+    const spacing = Math.sqrt((p.width * p.height) / visible.length);
+    const radius = clamp(0.16 * spacing, 1, visible.length > 60 ? 4 : 6);
+    const side = Math.floor(2 * radius);
+    const shaped = visible.length <= maxShaped;
+    for (const item of visible) {
+      if (!item.platform) continue;
+      const { shape, colour, stacked } = item.platform;
+      const [left, top] = p.point(...item.points[0]);
+      const ringed = selected.has(item) && selected.size < manySelected;
+      g.fillStyle = selected.has(item) && !ringed ? alarm : colour;
+      if (shaped) this.symbol(shape, [left, top], radius, colours.edge, 0.6);
+      else g.fillRect(Math.round(left - radius), Math.round(top - radius), side, side);
+
+      if (ringed) drawSelected(g, [{ left, top, radius: 1.6 * radius + 3, label: "" }], colours);
+      if (shaped && stacked > 1) {
+        write(g, `× ${stacked}`, left, top - radius - lineHeight, colours.text, colours);
+      }
+      if (item.name && visible.length <= maxNamed) {
+        const below = top + radius + lineHeight;
+        this.name(item.name, [left, below], ringed ? colours.text : colours.muted);
+      }
     }
   }
-  if (tool !== "select" && sketch[0])
-    put(
-      sketched(tool, [...sketch, at ? pointer.pointed(at, tool, sketch[0]) : sketch[0]], space),
-      true,
-    );
-  paint(g, figures, p, colours);
-  const visible = drawPlatforms(g, board, chosen, colours);
-  for (const { at, between } of pointer.handles)
-    mark(g, circle, p.point(...at), between ? 3 : 5, between ? alarm : colours.inside, alarm);
-  for (const item of editor.problems.length
-    ? onePerEntry([...visible.slice(0, mostShapes), ...board.shapes])
-    : []) {
-    const [problems, [left, top]] = [
-      problemsOf(editor, item),
-      p.point(...(item.drawn?.outline.lines[0][0] ?? item.points[0] ?? [NaN, 0])),
-    ];
-    const inside = problems.every(({ warning }) => warning) ? categories[1] : alarm;
-    if (problems.length) mark(g, circle, [left + 6, top - 6], 7, inside, colours.inside);
-    if (problems.length)
-      write(g, "!", left + 6, top - 5, "#FFFFFF", { ...colours, inside: "transparent" });
-  }
-}
 
-/** drawPlatforms returns those in sight. */
-function drawPlatforms(
-  g: CanvasRenderingContext2D,
-  { platforms, projection: p }: Board,
-  chosen: Set<Item>,
-  colours: Theme,
-): Item[] {
-  const visible = platforms.filter(({ points }) => p.shows(...p.point(...points[0]), 10));
-  const [radius, named] = [
-    clamp(0.16 * Math.sqrt((p.width * p.height) / visible.length), 1, visible.length > 60 ? 4 : 6),
-    [] as Point[],
-  ];
-  for (const item of visible) {
-    const { name, points, platform: { shape = circle, colour = grey, stacked = 1 } = {} } = item;
-    const [[left, top], ringed] = [p.point(...points[0]), chosen.has(item) && chosen.size < 200];
-    g.fillStyle = chosen.has(item) && !ringed ? alarm : colour;
-    if (visible.length > mostShapes)
-      g.fillRect(
-        Math.round(left - radius),
-        Math.round(top - radius),
-        (2 * radius) | 0,
-        (2 * radius) | 0,
-      );
-    else mark(g, shape, [left, top], radius, g.fillStyle, colours.edge, 0.6);
-    if (ringed) drawSelected(g, [{ left, top, radius: 1.6 * radius + 3, label: "" }], colours);
-    if (stacked > 1 && visible.length <= mostShapes)
-      write(g, `× ${stacked}`, left, top - radius - 15, colours.text, colours);
-    const covers = ([x, y]: Point) =>
-      Math.abs(y - top) < 15 && Math.abs(x - left) < 8 * name.length;
-    if (!name || visible.length > mostNamed || named.some(covers)) continue;
-    named.push([left, top]);
-    write(g, name, left, top + radius + 15, ringed ? colours.text : colours.muted, colours);
+  handle({ at, between }: Handle): void {
+    this.g.fillStyle = between ? alarm : this.colours.inside;
+    this.symbol(circle, this.p.point(...at), between ? 3 : 5, alarm);
   }
-  return visible;
-}
 
-function mark(
-  g: CanvasRenderingContext2D,
-  shape: number[],
-  at: Point,
-  radius: number,
-  fill: string,
-  edge: string,
-  lineWidth = 1.5,
-): void {
-  Object.assign(g, { fillStyle: fill, strokeStyle: edge, lineWidth }).beginPath();
-  outline(g, shape, ...at, radius, 0);
-  g.fill();
-  g.stroke();
+  /** problem puts an exclamation mark beside an item's first point. */
+  problem(item: Item, colour: string): void {
+    const { g, p, colours } = this;
+    const point = item.drawn?.outline.lines[0][0] ?? item.points[0];
+    if (!point) return;
+    const [left, top] = p.point(...point);
+    g.fillStyle = colour;
+    this.symbol(circle, [left + 6, top - 6], 7, colours.inside);
+    write(g, "!", left + 6, top - 5, "#FFFFFF", { ...colours, inside: "transparent" });
+  }
+
+  /** name writes a name, unless it would cover another. */
+  private name(text: string, [left, top]: Point, colour: string): void {
+    const width = letterWidth * text.length;
+    const isClose = ([x, y]: Point): boolean =>
+      Math.abs(y - top) < lineHeight && Math.abs(x - left) < width;
+    if (this.named.some(isClose)) return;
+    this.named.push([left, top]);
+    write(this.g, text, left, top, colour, this.colours);
+  }
+
+  /** symbol fills a shape in the current colour, and draws its edge. */
+  private symbol(shape: number[], at: Point, radius: number, edge: string, lineWidth = 1.5): void {
+    const { g } = this;
+    g.strokeStyle = edge;
+    g.lineWidth = lineWidth;
+    g.beginPath();
+    outline(g, shape, ...at, radius, 0);
+    g.fill();
+    g.stroke();
+  }
 }

@@ -1,149 +1,160 @@
-// From points of the map to the values of the file, in the form and unit that they had.
 import { clamp } from "../../format";
-import { boxAround, type Point, radians } from "../../map/outlines";
-import { nearest } from "../../map/projection";
-import type { Value } from "../draft";
-import { isMapping } from "../yaml/value";
+import { boxAround, type Point } from "../../map/outlines";
+import { metresPerDegree, nearest, type Projection } from "../../map/projection";
+import { isMapping, type Mapping, type Value } from "../yaml/value";
 import type { Board } from "./board";
-import { type Form, metresBetween } from "./layout";
+import { type Form, longerSide, metresBetween } from "./layout";
+import { degreesPerUnit, metresPerUnit } from "./units";
 
-/** sizes are in metres and degrees, as in internal/base/units. */
-const sizes = new Map(
-  Object.entries({
-    m: 1,
-    km: 1e3,
-    NM: 1852,
-    nmi: 1852,
-    mi: 1609.344,
-    ft: 0.3048,
-    deg: 1,
-    "°": 1,
-    rad: 1 / radians,
-  }),
-);
+const xAxis = 0;
+const yAxis = 1;
+/** dataKeys are the keys by which an entry or a shape takes its positions from data. */
+const dataKeys = ["table", "tracks", "elements", "walker", "file"];
 
-/** Writer throws an Error that tells the user what cannot be written, and what to do instead. */
+const fieldsOf = (value?: Value): Mapping => (isMapping(value) ? value : {});
+const itemsOf = (value?: Value): Value[] => (Array.isArray(value) ? value : []);
+
+/**
+ * Writer turns points of the map into values of the file. In its methods, old is the value so far,
+ * whose form and units are kept, and was is where that value lay on the map. A new item has neither.
+ * If a value cannot be written, an error tells the user what to do instead.
+ */
 export class Writer {
-  /** note tells of a position that has named a place, and no longer does. */
+  /** note is set when a position that named a place gets coordinates of its own. */
   note = "";
+  private readonly p: Projection;
+  /** precision is the least difference that is worth writing, in the units of y. */
+  private precision: number;
 
-  /** step is the least difference that is worth writing, in units of y. */
-  constructor(
-    private readonly board: Board,
-    private readonly p = board.projection,
-    private step = 1 / p.ky,
-  ) {}
+  constructor(private readonly board: Board) {
+    this.p = board.projection;
+    this.precision = 1 / this.p.ky;
+  }
 
-  /** value returns an item's old value with other points than it had. A new shape has had neither. */
-  value(form: Form, points: Point[], old?: Value, had: Point[] = []): Value {
-    const [box, fields, list] = [
-      boxAround(points),
-      isMapping(old) ? old : {},
-      Array.isArray(old) ? old : [],
-    ];
-    // A shape that is small on the screen keeps its form.
-    this.step = Math.min(
-      1 / this.p.ky,
-      Math.max(box[2] - box[0], box[3] - box[1]) / 50 || Infinity,
-    );
-    const source = ["table", "tracks", "elements", "walker", "file"].find((key) => fields[key]);
-    if (source || !points.length)
+  /** value writes a whole item. */
+  value(form: Form, points: Point[], old?: Value, was: Point[] = []): Value {
+    const fields = fieldsOf(old);
+    if (!points.length || dataKeys.some((key) => fields[key])) {
       throw new Error(
         "The positions come from data, such as a table or GeoJSON. Change them there.",
       );
-    if (fields.in)
+    }
+    if (fields.in) {
       throw new Error(
-        "These platforms are scattered in an area. Move the area, or change “in” to “at” in the form.",
+        "These platforms are scattered in an area. " +
+          "Move the area, or change “in” to “at” in the form.",
       );
-    if (form === "place") return this.position(points[0], old, had[0], false);
-    if (form === "platform") return { ...fields, at: this.position(points[0], fields.at, had[0]) };
-    if (form === "circle") {
-      const [metres, step] = [
-        metresBetween(points[0], points[1], this.p.space),
-        (this.step * this.p.ky) / this.p.pixels(1, 0)[1],
-      ];
-      const radius =
-        had.length && points[0] !== had[0] ? fields.radius : quantity(metres, fields.radius, step);
-      return {
-        centre:
-          points[0] === had[0] ? fields.centre : this.position(points[0], fields.centre, had[0]),
-        radius,
-      };
     }
-    if (form === "box") {
-      const side = (key: string, i: number) =>
-        this.coordinate(box[i], i % 2, fields[key], boxAround(had)[i]);
-      return {
-        west: side("west", 0),
-        east: side("east", 2),
-        south: side("south", 1),
-        north: side("north", 3),
-      };
+    // A shape that is small on the screen needs more digits than a pixel warrants.
+    const pixel = 1 / this.p.ky;
+    const size = longerSide(boxAround(points));
+    this.precision = size > 0 ? Math.min(pixel, size / 50) : pixel;
+
+    switch (form) {
+      case "place":
+        return this.position(points[0], old, was[0], false);
+      case "platform":
+        return { ...fields, at: this.position(points[0], fields.at, was[0]) };
+      case "circle":
+        return this.circle(points, fields, was[0]);
+      case "box":
+        return this.box(points, fields, was);
+      default:
+        return this.line(points, itemsOf(old), was);
     }
-    return points.map((point, i) => {
-      if (had.includes(point)) return list[had.indexOf(point)];
-      if (points.length === had.length) return this.position(point, list[i], had[i]);
-      // A new point is written like the one before it, at the same altitude.
-      return this.position(point, typeof list[i - 1] === "string" ? undefined : list[i - 1]);
-    });
   }
 
-  /** position names the place that lies exactly at the point, unless that would lose an altitude. */
-  position(at: Point, old?: Value, had?: Point, naming = true): Value {
-    const [fields, list] = [isMapping(old) ? old : {}, Array.isArray(old) ? old : []];
+  /** position writes a point. It names a place that lies there, unless an altitude would be lost. */
+  position(at: Point, old?: Value, was?: Point, mayNamePlace = true): Value {
+    const fields = fieldsOf(old);
     const places = this.board.shapes.filter(({ form }) => form === "place");
-    const [named, here] = [
-      places.find(({ name }) => name === old),
-      places.filter(({ points }) => naming && String(points) === String(at)),
-    ];
-    if (!named && old && (typeof old === "string" || fields.file))
-      throw computed(fields.file ?? old);
-    if (here.length && !(fields.alt ?? fields.z ?? list[2]))
-      return (here.find((place) => place === named) ?? here[0]).name;
-    if (named) {
-      this.note = `The position no longer follows the place ${named.name}.`;
-      const like = this.board.editor.draft.get(named.path);
-      return this.position(
-        at,
-        typeof like === "string" || !named.points.length ? undefined : like,
-        undefined,
-        false,
-      );
+    const oldPlace = places.find(({ name }) => name === old);
+    if (fields.file) throw wouldReplace(fields.file);
+    if (old && typeof old === "string" && !oldPlace) throw wouldReplace(old);
+
+    const altitude = fields.alt ?? fields.z ?? itemsOf(old)[2];
+    if (mayNamePlace && !altitude) {
+      const here = places.filter(({ points }) => String(points) === String(at));
+      const place = here.find((other) => other === oldPlace) ?? here[0];
+      if (place) return place.name;
     }
-    const axis = (i: number, text?: Value) => this.coordinate(at[i], i, text, had?.[i]);
-    if (this.p.earth) return { ...fields, lat: axis(1, fields.lat), lon: axis(0, fields.lon) };
-    return isMapping(old)
-      ? { ...old, x: axis(0, old.x), y: axis(1, old.y) }
-      : [axis(0, list[0]), axis(1, list[1]), ...list.slice(2)];
+    if (!oldPlace) return this.coordinates(at, old, was);
+
+    this.note = `The position no longer follows the place ${oldPlace.name}.`;
+    const placeValue = this.board.editor.draft.get(oldPlace.path);
+    const hasCoordinates = typeof placeValue !== "string" && oldPlace.points.length > 0;
+    return this.position(at, hasCoordinates ? placeValue : undefined, undefined, false);
   }
 
-  coordinate(value: number, axis: number, old?: Value, had?: number): Value {
-    if (old && value === had) return old;
-    if (!this.p.earth) return quantity(value, old, this.step);
-    return quantity(
-      axis ? clamp(value, -90, 90) : Math.abs(value) > 180 ? nearest(value, 360) : value,
-      old,
-      this.step,
-      "deg",
-    );
+  coordinate(value: number, axis: number, old?: Value, was?: number): Value {
+    if (old && value === was) return old;
+    if (!this.p.earth) return length(value, old, this.precision);
+    if (axis === yAxis) return quantity(clamp(value, -90, 90), old, this.precision, "deg");
+    const longitude = Math.abs(value) > 180 ? nearest(value, 360) : value;
+    return quantity(longitude, old, this.precision, "deg");
+  }
+
+  private coordinates(at: Point, old?: Value, was?: Point): Value {
+    const x = (oldX?: Value): Value => this.coordinate(at[xAxis], xAxis, oldX, was?.[xAxis]);
+    const y = (oldY?: Value): Value => this.coordinate(at[yAxis], yAxis, oldY, was?.[yAxis]);
+    const fields = fieldsOf(old);
+    if (this.p.earth) return { ...fields, lat: y(fields.lat), lon: x(fields.lon) };
+    if (isMapping(old)) return { ...old, x: x(old.x), y: y(old.y) };
+    const [oldX, oldY, ...altitude] = itemsOf(old);
+    return [x(oldX), y(oldY), ...altitude];
+  }
+
+  private circle([centre, rim]: Point[], old: Mapping, was?: Point): Value {
+    const isMoved = was !== undefined && centre !== was;
+    if (isMoved) return { centre: this.position(centre, old.centre, was), radius: old.radius };
+    const precision = this.precision * (this.p.earth ? metresPerDegree : 1);
+    const radius = length(metresBetween(centre, rim, this.p.space), old.radius, precision);
+    return { centre: was ? old.centre : this.position(centre), radius };
+  }
+
+  private box(corners: Point[], old: Mapping, was: Point[]): Value {
+    const [west, south, east, north] = boxAround(corners);
+    const [wasWest, wasSouth, wasEast, wasNorth] = boxAround(was);
+    // The sides of a box that goes round the earth would meet or pass each other.
+    const goesRound = this.p.earth && east - west >= 360 - this.precision;
+    return {
+      west: this.coordinate(goesRound ? -180 : west, xAxis, old.west, wasWest),
+      east: this.coordinate(goesRound ? 180 : east, xAxis, old.east, wasEast),
+      south: this.coordinate(south, yAxis, old.south, wasSouth),
+      north: this.coordinate(north, yAxis, old.north, wasNorth),
+    };
+  }
+
+  /** line writes the points of a route or a polygon. */
+  private line(points: Point[], old: Value[], was: Point[]): Value {
+    return points.map((point, i) => {
+      if (was.includes(point)) return old[was.indexOf(point)];
+      if (points.length === was.length) return this.position(point, old[i], was[i]);
+      // A new point is written like the point before it, at the same altitude.
+      const previous = old[i - 1];
+      return this.position(point, typeof previous === "string" ? undefined : previous);
+    });
   }
 }
 
-const computed = (text: Value | undefined) =>
-  new Error(`Pointing would replace “${text}”. Change that in the form.`);
+function wouldReplace(expression: Value | undefined): Error {
+  return new Error(`Pointing would replace “${expression}”. Change that in the form.`);
+}
 
-function quantity(
-  value: number,
-  old: Value | undefined,
-  step: number,
-  usual = step < 10 ? "m" : "km",
-): string {
-  const [literal, gap, unit] =
-    String(old || 0).match(/^[-+]?[\d.]+(?:[eE][-+]?\d+)?( *)(\S*)$/) ?? [];
-  const size = sizes.get(unit || usual);
-  if (!literal || !size) throw computed(old);
-  return (
-    Number((value / size).toFixed(clamp(Math.ceil(-Math.log10(step / size)), 0, 9))) +
-    (unit ? gap + unit : ` ${usual}`)
-  );
+function length(metres: number, old: Value | undefined, precision: number): string {
+  return quantity(metres, old, precision, precision < 10 ? "m" : "km");
+}
+
+/** quantity writes metres or degrees in the old value's unit, or else in the usual unit. */
+function quantity(value: number, old: Value | undefined, precision: number, usual: string): string {
+  const literal = /^[-+]?[\d.]+(?:[eE][-+]?\d+)?( *)(\S*)$/.exec(String(old || 0));
+  if (!literal) throw wouldReplace(old);
+  const [, oldGap, oldUnit] = literal;
+  const unit = oldUnit || usual;
+  const size = metresPerUnit.get(unit) ?? degreesPerUnit.get(unit);
+  if (!size) throw wouldReplace(old);
+  const decimals = clamp(Math.ceil(-Math.log10(precision / size)), 0, 9);
+  const rounded = Number((value / size).toFixed(decimals));
+  const gap = oldUnit ? oldGap : " ";
+  return `${rounded}${gap}${unit}`;
 }
