@@ -16,8 +16,8 @@ const modules = [
   "solid/camera",
   "solid/figures",
   "solid/fitting",
-  "solid/ground",
   "solid/lines",
+  "solid/mesh",
   "solid/terrain",
   "solid/volumes",
 ];
