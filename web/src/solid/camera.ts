@@ -2,7 +2,7 @@
 // that nothing jitters at street scale. A position passes through four forms:
 //
 //   place   x and y in the units of the space, and an altitude in metres
-//   world   metres, with exaggerated heights; on the earth from its centre, with z to the north pole
+//   world   metres, with exaggerated heights; on the earth from its centre, with z northwards
 //   seen    metres to the right of the eye, above it and in front of it
 //   pixel   from the left and from the top of the map
 import { Vector3 } from "three";

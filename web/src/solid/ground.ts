@@ -128,7 +128,7 @@ export class Ground {
     this.shapedKey = key;
     this.version++;
 
-    // Corners are relative to the anchor, since single precision resolves only a metre of the earth.
+    // Corners count from the anchor, since single precision resolves only a metre on the earth.
     const origin = camera.world([anchor.x, anchor.y, 0]);
     const xs = meshLines(camera, anchor, xAxis);
     const corners: number[] = [];

@@ -25,7 +25,7 @@ export function linesOf(camera: Camera, places: Place[], straight = false): Poin
   return lines;
 }
 
-/** append continues the last line with a piece that starts at its end, or else begins a new line. */
+/** append continues the last line with a piece that starts at its end, or begins a new line. */
 function append(lines: Point[][], [from, to]: Point[]): void {
   const line = lines.at(-1) ?? [];
   const end = line.at(-1);

@@ -79,7 +79,7 @@ export class Solid {
     for (const z of frame.z) this.altitudes.add(z);
   }
 
-  /** camera returns the camera for a look. It chooses the exaggeration, unless the angle has one. */
+  /** camera returns the camera for a look. It chooses an exaggeration if the angle has none. */
   camera(p: Projection, angle: Angle): Camera {
     const { relief, covered } = this.scene;
     const exaggeration =
@@ -87,7 +87,7 @@ export class Solid {
     return new Camera(p, { ...angle, exaggeration }, relief, covered);
   }
 
-  /** fitted returns the look that shows a box and what is above it, or the globe with its orbits. */
+  /** fitted returns the look that shows a box and what is above it, or the globe with orbits. */
   fitted(box: Box, width: number, height: number): Look {
     const { frame, covered, run } = this.scene;
     const { space } = run.about;

@@ -145,7 +145,7 @@ export class Pointer extends Presses<Board> {
 
   /**
    * positionFor returns the position that a pixel means for a point of an item. Where the file can
-   * name a place, it snaps to a place nearby. A drawing or drag that is under way began at began.
+   * name a place, it snaps to a place nearby. "began" is the start of a drawing or drag.
    */
   private positionFor(form: Form, pixel: Point, began?: Point): Point {
     const p = this.scene.projection;

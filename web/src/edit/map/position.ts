@@ -20,7 +20,7 @@ const sizePatterns = [
   new RegExp(String.raw`^(\d+) ?[°: ] ?(\d+)[': ] ?${number}"?$`),
 ];
 
-/** readPosition returns a longitude and a latitude on the earth, and otherwise x and y in metres. */
+/** readPosition returns a longitude and a latitude on the earth, or else x and y in metres. */
 export function readPosition(typed: string, earth: boolean): Point | undefined {
   const text = simplified(typed);
   const read = earth ? readAngle : readLength;

@@ -15,8 +15,8 @@ const fieldsOf = (value?: Value): Mapping => (isMapping(value) ? value : {});
 const itemsOf = (value?: Value): Value[] => (Array.isArray(value) ? value : []);
 
 /**
- * Writer turns points of the map into values of the file. In its methods, old is the value so far,
- * whose form and units are kept, and was is where that value lay on the map. A new item has neither.
+ * Writer turns points of the map into values of the file. The parameter "old" is the value so far,
+ * whose form and units are kept, and "was" is its position on the map. A new item has neither.
  * If a value cannot be written, an error tells the user what to do instead.
  */
 export class Writer {
@@ -64,7 +64,7 @@ export class Writer {
     }
   }
 
-  /** position writes a point. It names a place that lies there, unless an altitude would be lost. */
+  /** position writes a point. It names a place at the point, unless an altitude would be lost. */
   position(at: Point, old?: Value, was?: Point, mayNamePlace = true): Value {
     const fields = fieldsOf(old);
     const places = this.board.shapes.filter(({ form }) => form === "place");

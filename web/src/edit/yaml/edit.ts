@@ -17,7 +17,7 @@ export function isTextEdit(edit: Edit): edit is TextEdit {
   return "source" in edit || "copy" in edit;
 }
 
-/** edited returns a text after some edits. It throws an error for the user rather than do damage. */
+/** edited applies edits to a text. It throws an error for the user rather than do damage. */
 export function edited(original: Source, edits: Edit[]): Source {
   let source = original;
   // Changes are collected, so that many of them need only one pass over the text.
@@ -47,7 +47,7 @@ export function mustBeMended(why: string): Error {
   return new Error(`The file must be mended first. ${why}`);
 }
 
-/** applied tries all changes in one pass. If they depend on each other, it applies them by halves. */
+/** applied tries all changes in one pass. If they depend on each other, it goes by halves. */
 function applied(source: Source, changes: Change[]): Source {
   if (!changes.length) return source;
   const expected = changes.reduce((value, change) => changed(value, change), source.root.value);

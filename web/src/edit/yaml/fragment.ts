@@ -6,7 +6,7 @@ import { dashWidth, flow, indentation } from "./print";
 import type { Source } from "./source";
 import { valueAt } from "./value";
 
-/** written returns the fragment at a path. For a value below its key, the key's line is left out. */
+/** written returns the fragment at a path. A value below its key comes without that line. */
 export function written(source: Source, path: Path): string {
   if (!path.length) return source.text;
   const [parent, node] = source.along(path).slice(path.length - 1);

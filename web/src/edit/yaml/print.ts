@@ -1,4 +1,4 @@
-// Writes new values in the manner of a file. Line breaks are "\n". The parameter like is a node of
+// Writes new values in the manner of a file. Line breaks are "\n". The parameter "like" is a node of
 // the file whose style the new value takes.
 import type { Path } from "../answers";
 import { isBlockScalar, type Node } from "./node";

@@ -56,7 +56,7 @@ export function firstLineEnd(text: string): string | undefined {
   return /\r*\n|\r/.exec(text)?.[0];
 }
 
-/** layoutSpaces matches indentation with a key after it, and spaces before a comment or line end. */
+/** layoutSpaces matches indentation with its key, and spaces before a comment or line end. */
 const layoutSpaces = /^[\p{Zs}-]*(\w+\p{Zs}*:\p{Zs}*)?|(?<!\p{Zs})\p{Zs}+(#\p{Zs}|$)/gmu;
 
 /**

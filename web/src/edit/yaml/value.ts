@@ -51,7 +51,7 @@ export function same(a?: Value, b?: Value): boolean {
   return keys.every((key) => same(a[key], valueAt(b, [key])));
 }
 
-/** changed returns a value after a change. The value lies at the given depth of the change's path. */
+/** changed returns a value after a change. The value lies at some depth of the change's path. */
 export function changed(value: Value | undefined, change: Change, depth = 0): Value {
   const path = pathOf(change);
   if (depth === path.length) {
