@@ -18,15 +18,15 @@ const module = "github.com/simnode/simnode/"
 // import packages on earlier lines and, on its own line, only packages under the same entry.
 const layers = `
 internal/base/tier internal/base/atomicfile internal/base/bytesize internal/base/numeral internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest internal/base/disksort internal/base/wait internal/base/resultpath internal/base/timeheap internal/base/parallel
-internal/base/units internal/reading/flaw internal/base/annex internal/base/oserror internal/base/fileurl internal/base/block
+internal/base/units internal/reading/flaw internal/base/oserror internal/base/fileurl internal/base/block
 usage limits watchdog internal/recovery/stuck hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/cputime
 internal/reading/asciigrid internal/reading/geotiff internal/reading/csvtext stats picture k8s/image internal/outdir/asrun
 internal/recovery/oom internal/outdir/inputs internal/geo/crs internal/geo/sidefiles internal/base/undo
 sim/internal/codec internal/geo/raster
 sim
-internal/recovery/arithmetic internal/geo/relief
-internal/edit/sketch internal/live/feedstate internal/live/journal internal/orbit internal/reading/quantity spatial design internal/geo/osm internal/geo/netdraw internal/geo/places internal/geo/worldmap internal/rules/script internal/rules/manual internal/sizing/footprint
-partition internal/geo/tracks internal/geo/geodata
+internal/rules/analysis internal/recovery/arithmetic internal/geo/relief
+internal/live/feedstate internal/live/journal internal/orbit internal/reading/quantity spatial design internal/geo/osm internal/geo/netdraw internal/geo/places internal/geo/worldmap internal/rules/script internal/rules/manual internal/sizing/footprint
+internal/edit/rename partition internal/geo/tracks internal/geo/geodata
 internal/geo/streets
 geo internal/roads
 lbts loadbalance internal/live/gate

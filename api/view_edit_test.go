@@ -21,7 +21,7 @@ func TestEveryCallOfTheEditorNeedsRoleOperate(t *testing.T) {
 		t.Fatal(err)
 	}
 	handler := New(Config{Backend: editingBackend{}, Access: Access{Tokens: tokens}}).Handler()
-	for _, call := range []string{"file", "save", "survey", "forms", "base", "terrain", "coverage", "run"} {
+	for _, call := range []string{"file", "save", "survey", "forms", "base", "terrain", "coverage", "rename", "run"} {
 		for token, want := range map[string]int{"": 401, "wrong": 401, reader: 403, operator: 200} {
 			r, w := httptest.NewRequest(viewMethod(call), "http://127.0.0.1/edit/"+call, nil), httptest.NewRecorder()
 			r.Header.Set("Authorization", "Bearer "+token)

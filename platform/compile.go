@@ -3,8 +3,7 @@ package platform
 import (
 	"reflect"
 
-	"github.com/simnode/simnode/internal/base/annex"
-	"github.com/simnode/simnode/internal/edit/sketch"
+	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -24,8 +23,10 @@ type compilation struct {
 	builder *sim.Builder
 	// extent holds every position that the scenario has.
 	extent extent
-	// sketch is nil unless the editor asks for the setup.
-	sketch *sketch.Sketch
+	// analysis is nil unless the editor asks for one.
+	analysis *analysis.Analysis
+	// refs is nil unless that analysis is to have references.
+	refs *references
 }
 
 // compiler turns a scenario into a World, and declares its kinds, events and platforms to the
@@ -83,7 +84,6 @@ func newCompiler(b *sim.Builder, doc *scenario.Document, catalogue []Part) *comp
 		names:   newSymbols(w),
 		world:   w,
 		builder: b,
-		sketch:  *annex.Of(doc),
 	}
 	c := &compiler{
 		compilation:  base,
@@ -114,16 +114,16 @@ func (c *compiler) compile() (*World, error) {
 	if err := c.places.readSpace(); err != nil {
 		return nil, err
 	}
+	c.beginAnalysis()
 	c.readDeclarations()
 	c.places.setSpace()
-	if c.sketch != nil {
-		c.sketchTemplates()
-		c.sketchPlatforms()
+	if c.analysis != nil {
+		c.layOutPlatforms()
 	}
 	c.assemble()
 	results := c.outputs.readResults()
 	c.defineKinds()
-	if c.doc.Failed() && (c.sketch == nil || c.sketch.Start == nil) {
+	if c.doc.Failed() && !c.startsFew() {
 		return nil, errReported
 	}
 
@@ -138,6 +138,7 @@ func (c *compiler) compile() (*World, error) {
 	c.builder.SetForkPlanner(c.forkPlanner())
 	c.builder.SetReusable()
 	c.warnOfUnused()
+	c.warnOfHiddenNames()
 	c.world.frameSlots = c.scripts.Slots
 	return c.world, nil
 }

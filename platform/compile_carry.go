@@ -101,7 +101,9 @@ func (s *scope) templateArgument(c *script.Call) *template {
 	name := c.Word("template")
 	e := s.compiler.names.global(name, script.HandleOf(templateName))
 	if e != nil && e.Type == script.HandleOf(templateName) {
-		return s.compiler.world.templates[e.Handle(nil)-1]
+		t := s.compiler.world.templates[e.Handle(nil)-1]
+		s.compiler.refs.templateCall(c, t)
+		return t
 	}
 	if name != "" {
 		c.Report(spelling.Help(name, "templates", s.compiler.definitions.names()),

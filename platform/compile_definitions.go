@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/scenario"
 )
 
@@ -37,6 +38,7 @@ func (defs *definitions) names() []string {
 func (defs *definitions) namedAt(node scenario.Node) *definition {
 	name := defs.source.resolved(node).Text()
 	d := defs.named(name)
+	defs.source.refs.value(node, analysis.TemplateKind.Named(name))
 	if d == nil && node.IsText() {
 		node.Errorf(spelling.Help(name, "templates", defs.names()), "unknown template %q", name)
 	}

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -50,7 +51,7 @@ func (c *compiler) drawPlaces() {
 	draw := func(name string, f sim.Figure) {
 		// One that is written where it is used has its path for a name, and is read again for each
 		// template that inherits it.
-		if isScriptName(name) {
+		if script.IsWord(name) {
 			f.Name = name
 		}
 		if key := [2]string{f.Layer, fmt.Sprint(name, f.Points[0])}; !drawn[key] {

@@ -8,6 +8,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -55,6 +56,7 @@ type Accepted struct {
 func (s *Slot) Accepted(setting string) (Accepted, bool) {
 	node, t := s.Setting(setting), s.template
 	name := s.compiler.source.resolved(node).Text()
+	s.compiler.refs.value(node, analysis.MessageKind.Named(name))
 	switch i := slices.IndexFunc(t.accepts, func(a *acceptance) bool { return a.name == name }); {
 	case !node.IsText():
 	case s.compiler.messages.named(name) == nil:

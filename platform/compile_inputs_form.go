@@ -164,6 +164,8 @@ func (f *form) addName(a argument, names []string) []string {
 	c := f.slot.compiler
 	i, limits := len(f.fields), f.entry.limits.Get(a.Name)
 	limits.Known("values", "default")
+	f.slot.Refers(limits.Get("values"), a.Type.Name)
+	f.slot.Refers(limits.Get("default"), a.Type.Name)
 	for k := 0; a.Type != textType() && k < len(c.names.declared); k++ {
 		if c.names.global(c.names.declared[k], a.Type).Type == a.Type {
 			names = append(names, c.names.declared[k])

@@ -3,6 +3,7 @@ package platform
 import (
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 )
@@ -10,6 +11,7 @@ import (
 // declaredType reads the name of a message, or a type as in the fields of one.
 func (vc *valueCompiler) declaredType(node scenario.Node) script.Type {
 	if m := vc.compiler.messages.named(node.Text()); m != nil {
+		vc.refs.value(node, analysis.MessageKind.Named(m.Name))
 		m.heard = true // it may be only a record, which nobody sends
 		return script.Type{Kind: script.Record, Layout: m.layout}
 	}

@@ -36,6 +36,7 @@ func (c *compiler) readLookups() {
 		l, before := &lookup{Table: script.Table{NameOf: c.world.handleText}, compiler: c, node: e.Value},
 			c.doc.Problems()
 		l.read()
+		c.refs.table(l)
 		compile := l.Compile
 		if c.doc.Problems() > before || l.Rows == nil {
 			compile = func(*script.Call) *script.Expr { return script.Failed() }
@@ -174,7 +175,7 @@ func (l *lookup) readManner() {
 
 // readRows reads {KEY: VALUE}. The keys are numbers, unless one is a name.
 func (l *lookup) readRows(entries []scenario.Entry) {
-	l.placeOf = func(line int) scenario.Node { return entries[line].Value.Key().With(entries[line].Key) }
+	l.placeOf = func(line int) scenario.Node { return entries[line].KeyNode() }
 	named := slices.ContainsFunc(entries, func(e scenario.Entry) bool {
 		return !startsNumber.MatchString(e.Key) && !strings.Contains(e.Key, "params.")
 	})

@@ -55,17 +55,32 @@ func (mt *messageTypes) read() {
 		l.Size = unsafe.Sizeof(Message{})
 		t := &MessageType{Name: e.Key, index: len(mt.world.messages), layout: l, at: e.Value.Key()}
 		mt.world.messages = append(mt.world.messages, t)
-		mt.names.declare(e.Key, t.at, script.NewFunction(t.compile))
+		mt.names.declare(e.Key, t.at, script.NewFunction(func(call *script.Call) *script.Expr {
+			mt.refs.messageCall(call, t)
+			return t.compile(call)
+		}))
 	}
+}
+
+func handleTypeNames() []string {
+	return []string{
+		platformName, script.Text, sideName, relationName, groupName, templateName, areaName, routeName,
+	}
+}
+
+// fieldTypeNames lists the types that a field of a message can have, besides units.
+func fieldTypeNames() []string {
+	names := append([]string{"number", "bool", "position", "time"}, handleTypeNames()...)
+	for _, q := range units.Quantities() {
+		names = append(names, q.Name)
+	}
+	return names
 }
 
 // fieldType reads the type of a field of a message. Further names are only for suggestions.
 func fieldType(node scenario.Node, further ...string) script.Type {
-	handles := []string{platformName, script.Text, sideName, relationName, groupName, templateName,
-		areaName, routeName}
-	names, word := append([]string{"number", "bool", "position", "time"}, handles...), node.Text()
+	word := node.Text()
 	for _, q := range units.Quantities() {
-		names = append(names, q.Name)
 		if word == q.Name {
 			return script.Type{Kind: script.Number, Dim: q.Dim}
 		}
@@ -80,10 +95,10 @@ func fieldType(node scenario.Node, further ...string) script.Type {
 		return positionType()
 	case word == "time":
 		return secondsType()
-	case slices.Contains(handles, word):
+	case slices.Contains(handleTypeNames(), word):
 		return script.HandleOf(word)
 	case word != "number" && (!isUnit || word == ""):
-		node.Errorf(spelling.Help(word, "", append(further, names...))+", or a unit",
+		node.Errorf(spelling.Help(word, "", append(further, fieldTypeNames()...))+", or a unit",
 			"unknown type %q", word)
 		return script.Type{}
 	}

@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/script"
@@ -59,14 +58,6 @@ func (sym *symbols) intern(s string) Text {
 	}
 }
 
-// isScriptName reports whether a script can use text as a name. A pattern that counted the letters
-// would take milliseconds to compile, at every start of the program.
-func isScriptName(text string) bool {
-	return utf8.RuneCountInString(text) <= 60 && wordPattern.MatchString(text)
-}
-
-var wordPattern = regexp.MustCompile(`^[\pL_][\pL\d_]*$`)
-
 // help lists the names of a type, unless there are many.
 func (sym *symbols) help(got string, t script.Type) string {
 	var names []string
@@ -89,9 +80,8 @@ func (sym *symbols) help(got string, t script.Type) string {
 
 // ValidName reports whether a name can be used in scripts, and reports a problem if not.
 func ValidName(name string, at scenario.Node) bool {
-	if !isScriptName(name) || script.IsKeyword(name) {
-		at.Errorf("use up to 60 letters, digits and _, starting with a letter, and no word of the script language",
-			"%q cannot be a name", name)
+	if !script.IsWord(name) || script.IsKeyword(name) {
+		at.Errorf(script.NameHelp, "%q cannot be a name", name)
 		return false
 	}
 	return true
@@ -103,10 +93,25 @@ func (sym *symbols) declare(name string, at scenario.Node, e *script.Expr) {
 		at.Errorf("choose another name", "there is already %v called %q", e.Type, name)
 		return
 	}
+	if hiddenByAttribute(name, e.Type) {
+		at.Warnf("choose another name", "in the scripts of templates, %s has a built-in meaning that hides this one", name)
+	}
 	if sym.globals[name] == nil {
 		sym.declared = append(sym.declared, name)
 	}
 	sym.globals[name] = append(sym.globals[name], e)
+}
+
+// hiddenByAttribute reports whether every platform has an attribute that scripts would silently take
+// for a declared name of a type.
+func hiddenByAttribute(name string, t script.Type) bool {
+	switch name {
+	case "position", "self", "parent", "nobody":
+		return interchangeable(t, positionType())
+	case "side":
+		return t == script.HandleOf(sideName)
+	}
+	return false
 }
 
 func (sym *symbols) declareHandle(typeName, name string, at scenario.Node, handle int) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -14,7 +15,7 @@ import (
 type placeReader struct {
 	*compilation
 	files *geoFiles
-	// handles holds the positions that were read since the last call of sketchShape.
+	// handles holds the positions that were read since the last call of layOutShape.
 	handles [][2]float64
 }
 
@@ -69,7 +70,7 @@ func (pr *placeReader) read() {
 		}
 		at, ok := read(e.Value)
 		if ok {
-			pr.sketchShape("places", e, sim.PointFigure, []sim.Vec{at})
+			pr.layOutShape(analysis.Places, e, sim.PointFigure, []sim.Vec{at})
 		}
 		ValidName(e.Key, e.Value.Key())
 		pr.names.declare(e.Key, e.Value.Key(), script.ConstantPosition(at))
@@ -82,12 +83,12 @@ func (pr *placeReader) read() {
 	for _, e := range pr.source.entries("areas") {
 		ValidName(e.Key, e.Value.Key())
 		pr.names.declareHandle(areaName, e.Key, e.Value.Key(), int(pr.addArea(e.Key, e.Value)))
-		pr.sketchShape("areas", e, sim.AreaFigure, w.areas[len(w.areas)-1].outline...)
+		pr.layOutShape(analysis.Areas, e, sim.AreaFigure, w.areas[len(w.areas)-1].outline...)
 	}
 	for _, e := range pr.source.entries("routes") {
 		ValidName(e.Key, e.Value.Key())
 		pr.names.declareHandle(routeName, e.Key, e.Value.Key(), int(pr.addRoute(e.Key, e.Value)))
-		pr.sketchShape("routes", e, sim.LineFigure, w.routes[len(w.routes)-1].points)
+		pr.layOutShape(analysis.Routes, e, sim.LineFigure, w.routes[len(w.routes)-1].points)
 	}
 }
 

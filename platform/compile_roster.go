@@ -306,8 +306,7 @@ func (ros *roster) addPlatforms() {
 					if b.tracks != nil {
 						b.tracks[i].prepare(state, f)
 					}
-					if ros.sketch != nil && ros.sketch.Start != nil &&
-						!slices.Contains(ros.sketch.Start, fmt.Sprint(int(b.first)+i)) {
+					if !ros.starts(int(b.first) + i) {
 						state.Absent = true
 					}
 				})

@@ -133,6 +133,7 @@ func (ros *roster) readTable(b *batch) {
 	}
 	for k, c := range columns {
 		if c.variable != nil && table.Has(c.name) {
+			ros.refs.column(b, table, c.variable)
 			b.values = append(b.values, ros.columnValues(table, k, c.variable))
 		}
 	}

@@ -272,6 +272,7 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 	}
 	for k, c := range columns {
 		if c.variable != nil && table.Has(c.name) {
+			ros.refs.column(b, table, c.variable)
 			shared.columns = append(shared.columns, ros.heldValues(table, k, c, f.tracks))
 		}
 	}

@@ -103,6 +103,14 @@ func (s *scope) Lookup(name string, want script.Type) *script.Expr {
 	return script.Failed()
 }
 
+// slot returns the part or else the service that has a name in the scope of a template, or nil.
+func (s *scope) slot(name string) *Slot {
+	if s.withoutParts {
+		return nil
+	}
+	return cmp.Or(s.template.slot(name), s.compiler.services.slot(name))
+}
+
 // own returns what a name means in the platform or the rule, or nil.
 func (s *scope) own(name string) *script.Expr {
 	switch {
@@ -122,10 +130,8 @@ func (s *scope) own(name string) *script.Expr {
 	if v := s.template.variable(name); v != nil {
 		return v.expr()
 	}
-	for _, t := range []*template{s.template, s.compiler.services} {
-		if slot := t.slot(name); slot != nil && !s.withoutParts {
-			return slot.object(s.at)
-		}
+	if slot := s.slot(name); slot != nil {
+		return slot.object(s.at)
 	}
 	for _, a := range s.template.ownAttributes() {
 		if a.name == name {
@@ -202,6 +208,7 @@ func (s *scope) Convert(e *script.Expr, to script.Type, at script.Place) *script
 	case e.Type == textType() && e.Const:
 		named := s.compiler.names.global(s.compiler.world.String(Text(e.Handle(nil))), to)
 		if named != nil && named.Type == to {
+			s.compiler.refs.converted(e, named)
 			return named
 		}
 	}

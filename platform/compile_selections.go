@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 )
@@ -25,11 +26,13 @@ func (c *compiler) selection(node scenario.Node) Selection {
 		is := func(typeName string) (uint64, bool) {
 			e := c.names.global(name, script.HandleOf(typeName))
 			if e != nil && e.Type == script.HandleOf(typeName) {
+				c.refs.value(item, analysis.Kind(typeName).Named(name))
 				return e.Handle(nil), true
 			}
 			return 0, false
 		}
 		if c.definitions.named(name) != nil {
+			c.refs.value(item, analysis.TemplateKind.Named(name))
 			s.templates = append(s.templates, name)
 		} else if side, ok := is(sideName); ok {
 			s.sides |= 1 << side

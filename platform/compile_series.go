@@ -64,6 +64,7 @@ func (s *scope) seriesOf(call *script.Call, value *script.Expr) (*series, func(*
 	c := s.compiler
 	w := c.world
 	name := call.Word("name")
+	s.compiler.refs.series(call, name)
 	label, key := script.Type{}, func(*script.Frame) uint64 { return 0 }
 	if call.Has("label") {
 		e := call.Arg("label", script.Type{})
@@ -91,7 +92,7 @@ func (s *scope) seriesOf(call *script.Call, value *script.Expr) (*series, func(*
 		}
 		return o, key
 	}
-	if !isScriptName(name) || c.outputs.isResult(name) || len(w.series) == maxSeries {
+	if !script.IsWord(name) || c.outputs.isResult(name) || len(w.series) == maxSeries {
 		call.Report(fmt.Sprintf("use letters, digits and _, and at most %d names; platforms, strength and those of other results are taken",
 			maxSeries),
 			"%q cannot name a series", name)

@@ -137,6 +137,7 @@ func (c *compiler) readGroups() {
 func (c *compiler) group(node scenario.Node) Group {
 	w := c.world
 	name := c.source.resolved(node).Text()
+	c.refs.group(node, name)
 	switch i := slices.Index(w.groups, name); {
 	case i >= 0:
 		return Group(i + 1)

@@ -14,6 +14,8 @@ type sources struct {
 	// libraries holds the included files, each after the files that it includes.
 	libraries  []scenario.Node
 	usedParams map[string]bool
+	// refs is compilation.refs.
+	refs *references
 }
 
 // Limits on included files.
@@ -90,6 +92,7 @@ func (src *sources) resolved(node scenario.Node) scenario.Node {
 	name, ok := strings.CutPrefix(node.Text(), "params.")
 	if value := src.doc.Section("params").Get(name); ok && value.IsText() {
 		src.usedParams[name] = true
+		src.refs.param(node, name)
 		return value
 	}
 	return node

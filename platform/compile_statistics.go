@@ -116,6 +116,7 @@ func (o *series) ofLabel(c *compiler, call *script.Call) *script.Expr {
 	var label *script.Expr
 	if o.label == textType() {
 		label = call.Text("label")
+		c.refs.label(label)
 	} else {
 		label = call.Arg("label", o.label)
 	}

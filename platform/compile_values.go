@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -24,10 +25,11 @@ type valueCompiler struct {
 
 func source(node scenario.Node) script.Source {
 	return script.Source{
-		Text:   node.Text(),
-		Report: func(offset int, help, problem string) { node.At(offset).Errorf(help, "%s", problem) },
-		Warn:   func(offset int, help, doubt string) { node.At(offset).Warnf(help, "%s", doubt) },
-		Where:  func(offset int) string { return node.At(offset).Where() },
+		Text:     node.Text(),
+		Report:   func(offset int, help, problem string) { node.At(offset).Errorf(help, "%s", problem) },
+		Warn:     func(offset int, help, doubt string) { node.At(offset).Warnf(help, "%s", doubt) },
+		Where:    func(offset int) string { return node.At(offset).Where() },
+		Position: node.Position,
 	}
 }
 
@@ -63,7 +65,9 @@ func (vc *valueCompiler) literal(node scenario.Node, want script.Type) *script.E
 			return script.Constant(want, x)
 		}
 	case want.Kind == script.Handle:
-		if e := vc.names.global(vc.source.resolved(node).Text(), want); e != nil && e.Type == want {
+		name := vc.source.resolved(node).Text()
+		if e := vc.names.global(name, want); e != nil && e.Type == want {
+			vc.refs.value(node, analysis.Kind(want.Name).Named(name))
 			return e
 		}
 	}
@@ -103,13 +107,20 @@ func (vc *valueCompiler) textOrExpression(node scenario.Node, in *scope, want sc
 	if node.IsText() && (want == textType() || want.Kind == script.Invalid) {
 		text := vc.source.resolved(node).Text()
 		isWords := !strings.ContainsAny(text, `()."'+*/<>=`) &&
-			(text == "" || isScriptName(strings.Fields(text + " x")[0]))
+			(text == "" || script.IsWord(strings.Fields(text + " x")[0]))
 		known := in.Lookup(text, want) != nil || script.IsBuiltin(text)
 		if isWords && (want == textType() || !known && !strings.Contains(text, " - ")) {
-			return script.ConstantHandle(textType(), uint64(vc.names.text(text)))
+			return vc.text(node, text)
 		}
 	}
 	return vc.expression(node, in, script.Want{Type: want})
+}
+
+// text compiles a text that is the value of a node.
+func (vc *valueCompiler) text(node scenario.Node, text string) *script.Expr {
+	value := script.ConstantHandle(textType(), uint64(vc.names.text(text)))
+	vc.refs.text(node, value)
+	return value
 }
 
 func (vc *valueCompiler) flag(node scenario.Node) bool {
@@ -130,8 +141,10 @@ func (vc *valueCompiler) handle(node scenario.Node, typeName string) uint64 {
 	t, name := script.HandleOf(typeName), vc.source.resolved(node).Text()
 	switch e := vc.names.global(name, t); {
 	case typeName == script.Text:
+		vc.refs.text(node, nil)
 		return uint64(vc.names.text(name))
 	case e != nil && e.Type == t:
+		vc.refs.value(node, analysis.Kind(typeName).Named(name))
 		return e.Handle(nil)
 	case node.IsText():
 		node.Errorf(vc.names.help(name, t), "unknown %s %q", typeName, name)
@@ -139,9 +152,11 @@ func (vc *valueCompiler) handle(node scenario.Node, typeName string) uint64 {
 	return 0
 }
 
+func paramsType() script.Type { return script.Type{Kind: script.Object, Name: "list of params"} }
+
 // params compiles the name "params".
 func (vc *valueCompiler) params() *script.Expr {
-	e := &script.Expr{Type: script.Type{Kind: script.Object, Name: "list of params"}}
+	e := &script.Expr{Type: paramsType()}
 	if section := vc.doc.Section("params"); section.IsMapping() {
 		for _, p := range section.Entries() {
 			e.Members = append(e.Members, script.Member{Name: p.Key, Get: func() *script.Expr {
@@ -158,7 +173,7 @@ func (vc *valueCompiler) param(name string, node scenario.Node) *script.Expr {
 	case !node.IsText():
 		return script.Failed() // the loader reports it
 	case vc.doc.IsTextParam(name):
-		return script.ConstantHandle(textType(), uint64(vc.names.text(node.Text())))
+		return vc.text(node, node.Text())
 	case vc.openParams[name]:
 		node.Errorf("", "the value depends on itself")
 		return script.Failed()
@@ -169,12 +184,11 @@ func (vc *valueCompiler) param(name string, node scenario.Node) *script.Expr {
 		}
 	}
 	text := node.Text()
-	if !strings.Contains(text, "(") && !strings.Contains(text,
-		"params.") && !startsNumber.MatchString(text) {
+	if !isComputedParam(text) {
 		if lower := strings.ToLower(text); lower == "true" || lower == "false" {
 			return script.ConstantBool(lower == "true")
 		}
-		return script.ConstantHandle(textType(), uint64(vc.names.text(text)))
+		return vc.text(node, text)
 	}
 	vc.openParams[name] = true
 	defer delete(vc.openParams, name)
@@ -185,6 +199,11 @@ func (vc *valueCompiler) param(name string, node scenario.Node) *script.Expr {
 		return script.Failed()
 	}
 	return vc.scripts.Expression(source(node), vc.globalScope(node), script.Want{})
+}
+
+// isComputedParam reports whether the value of a param is an expression rather than a text.
+func isComputedParam(text string) bool {
+	return strings.Contains(text, "(") || strings.Contains(text, "params.") || startsNumber.MatchString(text)
 }
 
 // maxParamUses stops params that each use the one before twice from taking exponential time.

@@ -141,3 +141,25 @@ func (v *variable) expr() *script.Expr {
 	}
 	return v.Variable()
 }
+
+// warnOfHiddenNames warns of names that a script could take in two ways without a type error.
+func (c *compiler) warnOfHiddenNames() {
+	for _, t := range c.world.templates {
+		for _, e := range t.merged("vars") {
+			v := t.variable(e.Key)
+			for _, other := range c.names.globals[e.Key] {
+				// A variable that starts as its namesake, as in {home: home}, hides it on purpose.
+				if v != nil && v.initial != other && interchangeable(v.Type, other.Type) {
+					e.Value.Key().Warnf("rename one of them", "in the template's scripts, %s could mean "+
+						"this variable or the %s %[1]s", e.Key, c.globalKind(e.Key, other))
+				}
+			}
+		}
+	}
+}
+
+// interchangeable reports whether values of two types fit the same argument.
+func interchangeable(a, b script.Type) bool {
+	hasPosition := func(t script.Type) bool { return t == positionType() || t == platformType() }
+	return a == b || hasPosition(a) && hasPosition(b)
+}

@@ -38,7 +38,11 @@ type Part struct {
 //
 // S is a struct whose exported fields are the settings. They have the tags param, default, unit,
 // min, max, above, enum and doc of sim.Define, and optional:"yes" on one that may be left out.
-// Their types are
+// A setting whose text the part looks up among the scenario's names has the tag names, by which the
+// editor suggests and renames them: "part", "service", "message", "template", "place" and the like,
+// or "event" for the name of a common signal. Find and Slot.Parts need no such tag.
+//
+// The types of settings are
 //
 //   - bool, int, float64, sim.Duration, string and []string, which are fixed before the run;
 //   - Number and Formula, which may draw random numbers and use the platform's variables;

@@ -179,6 +179,7 @@ func FindAll[T any](s *Slot, role, setting string) (all []T) {
 		others = slices.Concat(s.template.slots, others)
 	}
 	others = slices.DeleteFunc(others, func(o *Slot) bool { return o == s || o.part.Role != role })
+	s.suggestParts(setting, others)
 	if s.Setting(setting).Exists() {
 		others = s.named(s.Setting(setting), role+"s", others)
 	}
@@ -200,6 +201,7 @@ func FindAll[T any](s *Slot, role, setting string) (all []T) {
 // Parts returns the other parts of the template that a setting names or, without it, all of them.
 func (s *Slot) Parts(setting string) []*Slot {
 	others := slices.DeleteFunc(slices.Clone(s.template.slots), func(o *Slot) bool { return o == s })
+	s.suggestParts(setting, others)
 	if s.Setting(setting).Exists() {
 		return s.named(s.Setting(setting), "other parts", others)
 	}
@@ -212,6 +214,7 @@ func (s *Slot) named(list scenario.Node, what string, among []*Slot) (found []*S
 		name := s.compiler.source.resolved(item).Text()
 		if i := slices.Index(names, name); i >= 0 {
 			found = append(found, among[i])
+			s.compiler.refs.value(item, among[i].symbol())
 		} else if o := s.template.slot(name); o == nil || !o.broken {
 			item.Errorf(spelling.Help(name, what, names),
 				"%q is not among the %s of %s", name, what, s.template.name)

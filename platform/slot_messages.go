@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 )
@@ -38,6 +39,24 @@ func (s *Slot) Sends(t *MessageType) { s.compiler.messages.sentByParts[t] = true
 // MessageField returns the place of a field in the messages of a type, if they have one of that
 // name that holds a T. T is bool, float64 in a base unit, sim.Vec or a handle.
 func MessageField[T any](s *Slot, t *MessageType, name, unit string) (func(m *Message) *T, bool) {
+	place, ok := messageField[T](s, t, name, unit)
+	if ok {
+		s.compiler.refs.fieldOfPart(s, t, name)
+	}
+	return place, ok
+}
+
+// MessageFields is MessageField for all declared fields that hold a T, whatever their names.
+func MessageFields[T any](s *Slot, t *MessageType, unit string) (places []func(m *Message) *T) {
+	for _, name := range t.Fields() {
+		if place, ok := messageField[T](s, t, name, unit); ok {
+			places = append(places, place)
+		}
+	}
+	return places
+}
+
+func messageField[T any](s *Slot, t *MessageType, name, unit string) (func(m *Message) *T, bool) {
 	want := s.fieldOf(reflect.TypeFor[T](), unit)
 	f, ok := t.layout.Field(name)
 	if !ok || f.Type != want.Type || f.Held != want.Held {
@@ -61,6 +80,7 @@ func (s *Slot) chooseMessage(node scenario.Node) *MessageType {
 		return nil
 	}
 	s.message.heard = true
+	s.compiler.refs.value(node, analysis.MessageKind.Named(name))
 	return s.message
 }
 

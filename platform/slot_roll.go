@@ -3,6 +3,7 @@ package platform
 import (
 	"reflect"
 
+	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -49,6 +50,7 @@ func (s *Slot) TextVariable(name string, at scenario.Node) func(*Platform) Text 
 			"the variable %s holds %v, not a text", name, v.Type)
 		return nil
 	}
+	s.compiler.refs.value(at, analysis.VariableKind.In(s.template.name, name))
 	read := v.Variable().Handle
 	return func(p *Platform) Text { return Text(read(&p.frame)) }
 }

@@ -119,6 +119,9 @@ func (s *Slot) readSettings() any {
 		case f.Tag.Get("optional") != "yes":
 			node.Errorf(s.settingHelp(f), "missing: a %s needs it", s.part.Name)
 		}
+		if kind := f.Tag.Get("names"); kind != "" {
+			s.Refers(node, kind)
+		}
 		s.readSetting(f, node, to.Elem().FieldByIndex(f.Index).Addr().Interface())
 	}
 	if !s.part.service {

@@ -9,8 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/annex"
-	"github.com/simnode/simnode/internal/edit/sketch"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/scenarios"
 )
@@ -55,7 +53,13 @@ func find(path string, o Options) (*scenarioFile, error) {
 	if o.Packed != nil {
 		return openPacked(path, o.Packed, o.Tables)
 	}
-	files := builtinSource{diskSource{path}, map[string]bool{}, *annex.Of(&o)}
+	files := builtinSource{diskSource: diskSource{path}, allowed: map[string]bool{}}
+	if o.request != nil {
+		files.opening = o.request.Opening
+		if o.request.Text != nil {
+			return openAsRun(&scenarioFile{path, o.request.Text, files}, overriddenInputs(o.Set))
+		}
+	}
 	example, ok := scenarios.Find(path)
 	if !ok || isFile(path) {
 		data, err := readScenario(path)
@@ -80,14 +84,15 @@ func find(path string, o Options) (*scenarioFile, error) {
 type builtinSource struct {
 	diskSource
 	allowed map[string]bool
-	sketch  *sketch.Sketch
+	// opening is analysis.Request.Opening, or nil.
+	opening func(path string)
 }
 
 func (w builtinSource) allowBuiltin(name string) { w.allowed[name] = true }
 
 func (w builtinSource) open(name string) (io.ReadCloser, *fault) {
-	if w.sketch != nil {
-		w.sketch.Opening(w.shown(name))
+	if w.opening != nil {
+		w.opening(w.shown(name))
 	}
 	if w.allowed[name] && !isFile(w.shown(name)) {
 		if file, err := scenarios.Files().Open(name); err == nil {

@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"reflect"
@@ -9,9 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/internal/edit/sketch"
+	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
@@ -39,8 +37,9 @@ type Document struct {
 	file    string
 	files   *documentFiles
 	asTexts []string
-	//lint:ignore U1000 annex.Of reaches it through a promoted method.
-	sketchHolder
+	// analysis and completeAnalysis are nil except under Analyse.
+	analysis         *analysis.Analysis
+	completeAnalysis func()
 
 	// mu guards the rest.
 	mu       sync.Mutex
@@ -191,6 +190,7 @@ func (l *loader) setUpDocument() {
 	}
 	if l.setUp(); l.count == 0 {
 		warnings := slices.Concat(l.runWarnings(), l.setTracks(l.scenario.Program))
+		l.scenario.warnings = warnings
 		l.scenario.Notes, l.scenario.Warnings = l.document.notes, warningLines(warnings)
 	}
 	if l.sweeping {
@@ -218,24 +218,12 @@ func (l *loader) setUpVariedLibraries() {
 func (l *loader) newDocument() (*Document, Reader) {
 	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.asTexts,
 		reported: map[Problem]bool{}, inputs: map[string][32]byte{}, team: l.options.Team}
-	if s := *annex.Of(&l.options); s != nil {
-		*annex.Of(d) = &sketch.Sketch{Opening: s.Opening, Start: s.Start, Lists: map[string][]any{}}
+	if request := l.options.request; request != nil {
+		d.analysis = analysis.New(*request)
 	}
 	r := l.reader()
 	r.Read(d)
 	return d, r
-}
-
-// sketchHolder holds nil, except in the editor.
-type sketchHolder = annex.Holder[*sketch.Sketch]
-
-// fillSketch gives the editor the result of the setup that counts, since there may be several.
-func (l *loader) fillSketch(s *sketch.Sketch) {
-	if l.document != nil {
-		*s = **annex.Of(l.document)
-	}
-	s.Program, s.IsSweep = cmp.Or(l.scenario.Program, s.Program, &sim.Program{Space: l.space}), l.root.Get("sweep") != nil
-	s.Bounded = l.space.Kind != sim.NoSpace && len(l.root.Present("space").Entries) > 1
 }
 
 // closeDocument takes over what the setup has reported.

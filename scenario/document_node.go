@@ -208,6 +208,5 @@ func (v Node) At(offset int) Node {
 	if !v.IsText() || v.node.MadeUp || at.Line < 1 || at.Line > len(lines) {
 		return v
 	}
-	text := []rune(v.node.Text)
-	return Node{v.doc, nil, v.path, yamltree.Locate(lines, at, text[:min(offset+1, len(text))])}
+	return Node{v.doc, nil, v.path, yamltree.Locate(lines, at, v.node.Text, offset)}
 }

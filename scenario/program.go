@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -29,8 +28,8 @@ func (l *loader) setUp() {
 // checkedReading runs the setup once and reports what is wrong with it.
 func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 	program, err := l.newProgram(seed, antithetic)
-	if l.hasSections && *annex.Of(l.document) != nil {
-		(*annex.Of(l.document)).Program = program
+	if l.hasSections && l.document.analysis != nil {
+		l.document.analysis.Program = program
 	}
 	if l.hasSections && l.count > 0 {
 		return nil // Whatever else the setup has met follows from those problems.

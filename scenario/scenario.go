@@ -7,8 +7,8 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
@@ -40,8 +40,8 @@ type Options struct {
 	// scenario, its problems and its warnings do not depend on the team.
 	Team sim.Team
 
-	//lint:ignore U1000 annex.Of reaches it through a promoted method.
-	sketchHolder
+	// request is nil except under Analyse.
+	request *analysis.Request
 }
 
 // Scenario is a scenario that has been checked and set up.
@@ -73,6 +73,8 @@ type Scenario struct {
 	Hash [32]byte
 
 	parameters []Parameter
+	// warnings holds Warnings with their places.
+	warnings []Problem
 }
 
 // Setting is the value of one parameter.
@@ -109,9 +111,7 @@ func (l *loader) load(data []byte) error {
 	l.documentFiles = &documentFiles{source: l.files, parsed: map[parsedKey]*parsedFile{}, origins: map[string]origin{}}
 	l.data = data
 	if l.root = parseYAML(l.file, data, &l.problemList); l.root != nil {
-		if l.run(); *annex.Of(&l.options) != nil {
-			l.fillSketch(*annex.Of(&l.options))
-		}
+		l.run()
 	}
 	return l.err()
 }
@@ -220,6 +220,7 @@ func (l *loader) run() {
 			warnings = append(warnings, l.latePoints(l.scenario.Program.End)...)
 			warnings = append(warnings, l.setTracks(l.scenario.Program)...)
 		}
+		l.scenario.warnings = warnings
 		l.scenario.Warnings = warningLines(warnings)
 	}
 }

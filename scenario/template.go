@@ -25,6 +25,8 @@ type Template struct {
 	// path of the scenario.
 	Hash [32]byte
 
+	// warnings holds Warnings with their places.
+	warnings []Problem
 	// first is the loader that read point 0. It is never modified.
 	first *loader
 	mu    sync.Mutex
@@ -78,7 +80,8 @@ func openTemplate(files source, path string, data []byte, o Options) (*Template,
 	if err := t.checkInputs(); err != nil {
 		return nil, err
 	}
-	t.Warnings = l.sweepWarnings()
+	t.warnings = l.sweepWarnings()
+	t.Warnings = warningLines(t.warnings)
 	return t, nil
 }
 

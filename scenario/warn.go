@@ -93,7 +93,7 @@ func (l *loader) modelWarnings() (warnings []Problem) {
 // sweepWarnings returns the warnings of a sweep whose first point l has read. A fixed parameter is
 // reported as unused if no reviewed point uses it. A varied one is reported if any reviewed point
 // does not use it, since the results would then suggest that it does not matter.
-func (l *loader) sweepWarnings() []string {
+func (l *loader) sweepWarnings() []Problem {
 	warnings := slices.Clone(l.warnings)
 	unused := l.unused()
 	for point := range l.reviewedPoints {
@@ -106,7 +106,7 @@ func (l *loader) sweepWarnings() []string {
 		})
 		warnings = slices.Concat(warnings, varied, point.modelWarnings(), point.rasterWarnings(), point.latePoints(point.end))
 	}
-	return warningLines(append(warnings, unused...))
+	return append(warnings, unused...)
 }
 
 // reviewedPoints yields the first and last points of a sweep, and then the first point with one

@@ -8,13 +8,10 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/edit"
-	"github.com/simnode/simnode/internal/rules/manual"
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/scenarios"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
@@ -63,7 +60,7 @@ func (b editBackend) View(ctx context.Context, job string, c view.Call) ([]byte,
 
 func (b editBackend) edit(ctx context.Context, c view.Call) (any, error) {
 	q, _ := url.ParseQuery(c.Query) // what cannot be parsed counts as missing
-	switch models := b.file.Models; c.Name {
+	switch c.Name {
 	case "file":
 		return b.file.Follow(ctx, q.Get("known")), nil
 	case "save":
@@ -73,23 +70,20 @@ func (b editBackend) edit(ctx context.Context, c view.Call) (any, error) {
 		}
 		return b.file.Save(*to.Text, *to.Base)
 	case "forms":
-		schema, err := scenario.Schema(models)
-		topics := []manual.Topic{}
-		if i := slices.IndexFunc(models, manual.Has); i >= 0 {
-			topics = manual.Of(models[i])
-		}
-		return map[string]any{"schema": json.RawMessage(schema), "topics": topics}, err
+		return b.file.Reference()
 	case "survey":
-		return b.file.Survey().Answer, nil
+		return b.file.Survey(), nil
 	case "base", "terrain":
-		data, err := b.file.Survey().Viewer.Serve(ctx, c)
+		data, err := b.file.Viewer().Serve(ctx, c)
 		return json.RawMessage(data), err
 	case "coverage":
 		return b.file.Coverage(ctx, q.Get("select"))
+	case "rename":
+		return b.file.Rename(q.Get("path"), q.Get("from"), q.Get("to"))
 	case "run":
 		return b.run()
 	}
-	return nil, api.Errorf(api.NotFound, "the editor has no call %.60q; it has file, save, survey, forms, base, terrain, coverage and run", c.Name)
+	return nil, api.Errorf(api.NotFound, "the editor has no call %.60q; it has file, save, survey, forms, base, terrain, coverage, rename and run", c.Name)
 }
 
 // run starts the saved file, paused, in place of all earlier jobs.
@@ -109,5 +103,5 @@ func (b editBackend) run() (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return map[string]string{"job": j.id}, nil
+	return edit.Started{Job: j.id}, nil
 }

@@ -1,4 +1,5 @@
-// Package edit keeps and surveys the file of the editor. web/src/edit/answers.ts describes its JSON.
+// Package edit answers the calls of the editor: it keeps a scenario file, surveys it, and renames
+// what it declares. All that it knows of the scenario language comes from scenario.Analyse.
 package edit
 
 import (
@@ -30,12 +31,12 @@ import (
 
 const (
 	maxFileBytes = 4 << 20
-	// Follow reads the file every pollEvery for up to pollFor. Another editor may leave a file empty
-	// or missing for savingTakes.
-	pollEvery, pollFor, savingTakes = 30 * time.Millisecond, 15 * time.Second, 500 * time.Millisecond
+	// Follow reads the file every pollEvery, for up to pollFor.
+	pollEvery = 30 * time.Millisecond
+	pollFor   = 15 * time.Second
+	// savingTakes is how long another editor may leave a file empty or missing.
+	savingTakes = 500 * time.Millisecond
 )
-
-type object = map[string]any
 
 // File is a scenario file, which need not exist yet. It is safe for concurrent use.
 type File struct {
@@ -44,7 +45,7 @@ type File struct {
 	// writing guards the file and its format. settingUp admits one setup at a time.
 	writing, settingUp sync.Mutex
 	format             format
-	latest             atomic.Pointer[Survey]
+	latest             atomic.Pointer[surveyed]
 }
 
 // format is how a file holds its text. head has byte order marks, and tail a final Ctrl-Z.
@@ -67,8 +68,9 @@ func (f *File) read() (data []byte, revision string, _ error) {
 	return data, stored.Hash(data), nil
 }
 
-// decode finds the encoding in which data says what the loader reads, and comes back byte for byte.
-// The one that the file had comes first, since ASCII alone does not tell Windows-1252 from UTF-8.
+// decode returns the text of a file and its format. The encoding must give the text that the loader
+// reads, and must encode that text to the same bytes again. The file's earlier encoding is tried
+// first, since ASCII alone does not tell Windows-1252 from UTF-8.
 func (had format) decode(data []byte) (text string, _ format, _ error) {
 	want, err := textfile.Decode(data)
 	for _, e := range []encoding.Encoding{cmp.Or(had.Encoding, unicode.UTF8), unicode.UTF8, charmap.Windows1252,
@@ -86,22 +88,30 @@ func (had format) decode(data []byte) (text string, _ format, _ error) {
 	return "", had, cmp.Or(err, errors.New("the file is no text, or has an encoding that cannot be kept; save it as UTF-8"))
 }
 
-// current reads the file and its format, and returns a SavedFile. The caller holds f.writing.
-func (f *File) current() object {
-	data, revision, err := f.read()
-	text, format, undecoded := f.format.decode(data)
-	answer := object{"name": filepath.Base(f.Path), "exists": !os.IsNotExist(err), "text": text, "revision": revision, "inputs": f.inputs()}
-	if f.format, err = format, cmp.Or(err, undecoded); err != nil && !os.IsNotExist(err) {
-		answer["unreadable"] = err.Error()
+// current reads the file and notes its format. The caller holds f.writing.
+func (f *File) current() SavedFile {
+	data, revision, readErr := f.read()
+	text, format, decodeErr := f.format.decode(data)
+	f.format = format
+	saved := SavedFile{
+		Name:     filepath.Base(f.Path),
+		Exists:   !os.IsNotExist(readErr),
+		Text:     text,
+		Revision: revision,
+		Inputs:   f.inputs(),
 	}
-	return answer
+	if err := cmp.Or(readErr, decodeErr); err != nil && saved.Exists {
+		saved.Unreadable = err.Error()
+	}
+	return saved
 }
 
 // Follow waits until the file has another revision than known, or a file that it names changes.
-func (f *File) Follow(ctx context.Context, known string) object {
+func (f *File) Follow(ctx context.Context, known string) SavedFile {
 	ctx, cancel := context.WithTimeout(ctx, pollFor)
 	defer cancel()
-	inputs, last, since := f.inputs(), known, time.Now()
+	inputs := f.inputs()
+	last, since := known, time.Now()
 	for range wait.Poll(ctx, pollEvery) {
 		data, revision, _ := f.read()
 		settled := revision == last && (len(data) > 0 || time.Since(since) > savingTakes)
@@ -117,43 +127,78 @@ func (f *File) Follow(ctx context.Context, known string) object {
 }
 
 // Save replaces the file's text, if the file still has the revision base.
-func (f *File) Save(text, base string) (object, error) {
+func (f *File) Save(text, base string) (SavedFile, error) {
 	f.writing.Lock()
 	defer f.writing.Unlock()
-	was, conflict := f.current(), api.Errorf(api.Conflict, "another program has changed %s", f.Path)
-	if was["revision"] != base {
-		return nil, conflict
-	} else if was["unreadable"] != nil {
-		return nil, fmt.Errorf("%s", was["unreadable"])
+	saved := f.current()
+	if saved.Revision != base {
+		return SavedFile{}, f.conflict()
+	}
+	if saved.Unreadable != "" {
+		return SavedFile{}, errors.New(saved.Unreadable)
 	}
 	data, _ := f.format.NewEncoder().Bytes([]byte(f.format.head + text + f.format.tail))
-	if again, _, err := f.format.decode(data); err != nil || again != text || len(data) > maxFileBytes {
-		return nil, fmt.Errorf("%s cannot hold this text, which must be YAML of at most 4 MiB in the file's encoding, %v; "+
-			"for other characters, convert the file to UTF-8", f.Path, f.format.Encoding)
+	decoded, _, err := f.format.decode(data)
+	if err != nil || decoded != text || len(data) > maxFileBytes {
+		return SavedFile{}, fmt.Errorf("%s cannot hold this text, which must be YAML of at most "+
+			"4 MiB in the file's encoding, %v; for other characters, convert the file to UTF-8",
+			f.Path, f.format.Encoding)
 	}
-	path, mode := f.Path, os.FileMode(0)
-	if _, err := os.Lstat(path); err == nil {
-		path, _ = filepath.EvalSymlinks(path) // the next line then fails too
-		old, err := os.OpenFile(path, os.O_WRONLY, 0)
-		info, _ := old.Stat()
-		if cmp.Or(err, old.Close()) != nil || info.Mode()&0o222 == 0 { // a rename would not mind
-			return nil, fmt.Errorf("%s is read-only, or a link to nothing; allow writing, or edit a copy", f.Path)
-		}
-		mode = info.Mode().Perm()
+	if err := f.replace(data, base); err != nil {
+		return SavedFile{}, err
 	}
-	o := atomicfile.Options{Suffix: "." + rand.Text()[:8] + ".tmp", Mode: cmp.Or(mode, 0o666), Sync: func(temporary *os.File) error {
+	saved.Exists = true
+	saved.Text = text
+	saved.Revision = stored.Hash(data)
+	return saved, nil
+}
+
+func (f *File) conflict() error {
+	return api.Errorf(api.Conflict, "another program has changed %s", f.Path)
+}
+
+// replace writes the file atomically, if it still has the revision base.
+func (f *File) replace(data []byte, base string) error {
+	path, mode, err := f.target()
+	if err != nil {
+		return err
+	}
+	o := atomicfile.Options{Suffix: "." + rand.Text()[:8] + ".tmp", Mode: cmp.Or(mode, 0o666)}
+	o.Sync = func(temporary *os.File) error {
 		if mode != 0 {
 			_ = temporary.Chmod(mode) // undoes the umask, where the file system has permissions
 		}
 		err := temporary.Sync()
 		if _, revision, _ := f.read(); revision != base { // as late as possible
-			return conflict
+			return f.conflict()
 		}
 		return err
-	}}
-	if err := atomicfile.WriteBytes(path, o, data); err != nil {
-		return nil, fmt.Errorf("cannot save: %w", err)
 	}
-	was["exists"], was["text"], was["revision"] = true, text, stored.Hash(data)
-	return was, nil
+	if err := atomicfile.WriteBytes(path, o, data); err != nil {
+		return fmt.Errorf("cannot save: %w", err)
+	}
+	return nil
+}
+
+// target returns the path behind any links, and the file's permissions, which are 0 for a new file.
+// It refuses a read-only file, which an atomic write would replace all the same.
+func (f *File) target() (path string, mode os.FileMode, _ error) {
+	if _, err := os.Lstat(f.Path); err != nil {
+		return f.Path, 0, nil
+	}
+	refusal := fmt.Errorf("%s is read-only, or a link to nothing; allow writing, or edit a copy", f.Path)
+	path, err := filepath.EvalSymlinks(f.Path)
+	if err != nil {
+		return "", 0, refusal
+	}
+	file, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return "", 0, refusal
+	}
+	defer file.Close()
+	info, err := file.Stat()
+	if err != nil || info.Mode()&0o222 == 0 {
+		return "", 0, refusal
+	}
+	return path, info.Mode().Perm(), nil
 }

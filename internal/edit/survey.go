@@ -1,7 +1,6 @@
 package edit
 
 import (
-	"cmp"
 	"context"
 	"encoding/binary"
 	"encoding/json"
@@ -9,12 +8,11 @@ import (
 	"fmt"
 	"net/url"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/annex"
-	"github.com/simnode/simnode/internal/edit/sketch"
+	"github.com/simnode/simnode/internal/rules/analysis"
+	"github.com/simnode/simnode/internal/rules/manual"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
@@ -22,17 +20,18 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
-// Survey is what the file means. It does not change.
-type Survey struct {
-	Answer object
-	// Viewer describes the program, which never runs.
-	Viewer *view.Viewer
-	// files are those that the scenario names, with their stamps from before they were read.
-	files  []string
+// surveyed is a survey with what it was made from. It does not change.
+type surveyed struct {
+	survey Survey
+	// viewer describes the program, which never runs.
+	viewer *view.Viewer
+	// files are the files that the scenario names.
+	files []string
+	// stamps holds the stamp that each file had before it was read.
 	stamps string
 }
 
-// stamps changes whenever one of the files does.
+// stamps returns a text that changes whenever one of the files does.
 func stamps(paths ...string) (all string) {
 	for _, path := range paths {
 		if info, err := os.Stat(path); err == nil {
@@ -42,96 +41,106 @@ func stamps(paths ...string) (all string) {
 	return all
 }
 
+// inputs returns SavedFile.Inputs.
 func (f *File) inputs() string {
-	return stored.Hash([]byte(stamps(cmp.Or(f.latest.Load(), &Survey{}).files...)))
+	var files []string
+	if s := f.latest.Load(); s != nil {
+		files = s.files
+	}
+	return stored.Hash([]byte(stamps(files...)))
 }
 
-// Survey describes the file as it is now. Calls that have waited for their turn share one survey.
-func (f *File) Survey() *Survey {
+// Survey describes the file as it is now.
+func (f *File) Survey() Survey { return f.surveyed().survey }
+
+// Viewer serves the base map and the terrain of the file as it is now.
+func (f *File) Viewer() *view.Viewer { return f.surveyed().viewer }
+
+// surveyed makes a survey, unless the latest still holds.
+func (f *File) surveyed() *surveyed {
 	f.settingUp.Lock()
 	defer f.settingUp.Unlock()
 	_, revision, _ := f.read()
-	if old := f.latest.Load(); old != nil && old.Answer["revision"] == revision && old.stamps == stamps(old.files...) {
+	old := f.latest.Load()
+	if old != nil && old.survey.Revision == revision && old.stamps == stamps(old.files...) {
 		return old
 	}
-	s := new(Survey)
-	made := &sketch.Sketch{Opening: func(path string) { s.files, s.stamps = append(s.files, path), s.stamps+stamps(path) }}
-	problems := f.load(made)
+	s := new(surveyed)
+	a := f.analyse(analysis.Request{Opening: func(path string) {
+		s.files = append(s.files, path)
+		s.stamps += stamps(path)
+	}})
 	if _, after, _ := f.read(); after != revision { // the setup may have read either text
 		revision = ""
 	}
-	s.Viewer = view.New(view.Source{Setup: func() (*sim.Program, error) { return cmp.Or(made.Program, new(sim.Program)), nil }})
-	about, _ := s.Viewer.Serve(context.Background(), view.Call{Name: "about"}) // only Setup could fail
-	_ = json.Unmarshal(about, &s.Answer)                                       // for space, base, credit and terrain
-	platforms := object{"total": made.Total}
-	for _, name := range []string{"id", "entry", "template", "side", "name", "x", "y", "z"} {
-		platforms[name] = append([]any{}, made.Lists[name]...)
-	}
-	for _, name := range []string{"templates", "sides", "shapes"} {
-		s.Answer[name] = append([]any{}, made.Lists[name]...)
-	}
-	s.Answer["revision"], s.Answer["problems"], s.Answer["bounded"], s.Answer["platforms"] = revision, problems, made.Bounded, platforms
-	made.Lists = nil
+	s.survey = Survey{Outline: a.Outline, Revision: revision}
+	s.viewer = view.New(view.Source{Setup: func() (*sim.Program, error) { return a.Program, nil }})
+	// Only a Setup that fails could make these two calls fail.
+	about, _ := s.viewer.Serve(context.Background(), view.Call{Name: "about"})
+	_ = json.Unmarshal(about, &s.survey.About)
 	f.latest.Store(s)
 	return s
 }
 
-// warningPattern undoes scenario.Problem.String.
-var warningPattern = regexp.MustCompile(`(?s)^(?:(.*?):([1-9]\d*):(\d+): )?(?:(\S+): )?(.*?)(?:; (.*))?$`)
+// keepNothing is the sim.Keep of a program that never runs.
+func keepNothing(sim.EntityID, uintptr) bool { return false }
 
-// load sets the scenario up, and returns its problems or warnings. Like validate, it takes the first
-// point if the scenario leaves a value to its sweep.
-func (f *File) load(into *sketch.Sketch) []object {
-	o, warnings := scenario.Options{Models: f.Models}, []string{}
-	if *annex.Of(&o) = into; into.Start == nil {
-		o.Keep = func(sim.EntityID, uintptr) bool { return false }
+// analyse analyses the saved file. Like validate, it takes the first point if the scenario leaves a
+// value to its sweep.
+func (f *File) analyse(request analysis.Request) *analysis.Analysis {
+	o := scenario.Options{Models: f.Models}
+	if request.Start == nil {
+		o.Keep = keepNothing
 	}
-	s, err := scenario.Load(f.Path, o)
-	if into.IsSweep {
-		if w, noSweep := sweep.Load(context.Background(), sweep.Spec{Name: f.Path}, f.Models); noSweep == nil {
-			if warnings, o.Set = w.Template.Warnings, w.Describe(0); err != nil {
-				s, err = scenario.Load(f.Path, o)
-			}
-		}
+	a := scenario.Analyse(f.Path, o, request)
+	if !a.IsSweep {
+		return a
 	}
-	list := []object{}
-	add := func(file string, line, column any, field, text, help string) {
-		if file == f.Path {
-			file = ""
-		}
-		list = append(list, object{"file": file, "line": line, "column": column, "field": field, "text": text, "help": help, "warning": err == nil})
+	s, err := sweep.Load(context.Background(), sweep.Spec{Name: f.Path}, f.Models)
+	if err != nil {
+		return a
 	}
-	if problems, failed := errors.AsType[scenario.Problems](err); failed {
-		for _, p := range problems {
-			add(p.File, p.Line, p.Column, p.Field, p.Text, p.Help)
-		}
-		return list
+	if a.Errors() > 0 {
+		o.Set = s.Describe(0)
+		a = scenario.Analyse(f.Path, o, request)
 	}
-	for _, text := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(warnings, s.Warnings, s.Program.Warnings)))) {
-		m := warningPattern.FindStringSubmatch(text)
-		add(m[1], json.Number(m[2]), json.Number(m[3]), m[4], m[5], m[6]) // an empty number is 0
+	if a.Errors() == 0 {
+		s.Template.AddWarnings(a)
 	}
-	return list
+	return a
+}
+
+// Reference returns what the forms are made from.
+func (f *File) Reference() (Reference, error) {
+	schema, err := scenario.Schema(f.Models)
+	r := Reference{Schema: schema, Topics: []manual.Topic{}}
+	if i := slices.IndexFunc(f.Models, manual.Has); i >= 0 {
+		r.Topics = manual.Of(f.Models[i])
+	}
+	return r, err
 }
 
 // Coverage starts the selected platforms and returns their figures.
-func (f *File) Coverage(ctx context.Context, selected string) (json.RawMessage, error) {
+func (f *File) Coverage(ctx context.Context, selected string) (Coverage, error) {
 	v := view.New(view.Source{Reached: 1, Setup: func() (*sim.Program, error) {
 		f.settingUp.Lock()
 		defer f.settingUp.Unlock()
-		made := &sketch.Sketch{Start: strings.Split(selected, ","), Opening: func(string) {}}
-		if f.load(made); made.Total == 0 {
+		a := f.analyse(analysis.Request{Start: strings.Split(selected, ",")})
+		if a.Platforms.Total == 0 {
 			return nil, errors.New("it has no platforms")
 		}
-		return made.Program, nil
+		return a.Program, nil
 	}})
 	defer v.Close()
-	_, _ = v.Serve(ctx, view.Call{Name: "search", Query: "text=1"}) // unlike a frame, it waits for the replay
-	frame, err := v.Serve(ctx, view.Call{Name: view.FrameCall, Query: "kinds=&figures=1&select=" + url.QueryEscape(selected)})
+	// A search waits for the replay, which a frame does not. The frame reports any error.
+	_, _ = v.Serve(ctx, view.Call{Name: "search", Query: "text=1"})
+	query := "kinds=&figures=1&select=" + url.QueryEscape(selected)
+	frame, err := v.Serve(ctx, view.Call{Name: view.FrameCall, Query: query})
 	if err != nil {
 		return nil, err
 	}
-	var header struct{ Figures map[string]json.RawMessage }
-	err = json.Unmarshal(frame[4:][:binary.LittleEndian.Uint32(frame)], &header)
-	return header.Figures["entities"], err
+	var header struct{ Figures view.FrameFigures }
+	headerSize := binary.LittleEndian.Uint32(frame)
+	err = json.Unmarshal(frame[4:][:headerSize], &header)
+	return header.Figures.Entities, err
 }

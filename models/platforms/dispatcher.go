@@ -123,10 +123,8 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 	if set.Task == nil {
 		return
 	}
-	for _, name := range slices.Backward(set.Task.Fields()) {
-		if place, ok := platform.MessageField[sim.Vec](slot, set.Task, name, ""); ok {
-			d.place = place
-		}
+	if places := platform.MessageFields[sim.Vec](slot, set.Task, ""); len(places) > 0 {
+		d.place = places[0]
 	}
 	cost := slot.Setting("cost")
 	d.nearest = !cost.Exists() || cost.IsText() && cost.Text() == "it.distance"

@@ -9,7 +9,7 @@ import (
 )
 
 type driverSettings struct {
-	Roads   scenario.Node   `doc:"the name of a service roads; a file of OpenStreetMap, or of lines; or, with nodes, a table with from, to, length, one_way and speed_limit"`
+	Roads   scenario.Node   `names:"service" doc:"the name of a service roads; a file of OpenStreetMap, or of lines; or, with nodes, a table with from, to, length, one_way and speed_limit"`
 	Nodes   scenario.Node   `optional:"yes" doc:"a table of the roads' nodes, with name, and x and y or lat and lon"`
 	For     string          `default:"cars" enum:"cars,bicycles,walking" doc:"which of a map's ways it may use, and by which rules"`
 	Speed   platform.Number `unit:"m/s" above:"0 m/s" doc:"its speed where the road allows it; drawn once for each platform"`

@@ -14,13 +14,13 @@ type effectorSettings struct {
 	Reach   platform.Number                    `unit:"m" above:"0 m" doc:"how near the target must be when a use starts, altitude included"`
 	Takes   platform.Formula[platform.Contact] `unit:"s" min:"0 s" default:"0 s" doc:"how long a use on the target \"it\" lasts; at least two lookaheads, or four if it is exclusive"`
 	Stay    bool                               `default:"false" doc:"whether the target must be in reach at the end too"`
-	Effect  string                             `optional:"yes" doc:"the name of the event at the target; by default that of the part"`
+	Effect  string                             `optional:"yes" names:"event" doc:"the name of the event at the target; by default that of the part"`
 	Targets platform.Selection                 `optional:"yes" doc:"the templates, sides, groups and relations that it can act on; all by default"`
 
 	Removes bool                               `default:"false" doc:"whether it takes the target out of the run"`
 	Damage  platform.Formula[platform.Contact] `min:"0" optional:"yes" doc:"the strength that it takes from the target, which is \"it\""`
 	Gives   platform.Number                    `unit:"own" min:"0" optional:"yes" doc:"the most that it hands over from its store to that of the target"`
-	Into    string                             `optional:"yes" doc:"the target's store that receives it; by default the only one of that unit"`
+	Into    string                             `optional:"yes" names:"part" doc:"the target's store that receives it; by default the only one of that unit"`
 
 	Store string        `optional:"yes" doc:"the store for uses and gives, if there are several"`
 	Uses  scenario.Node `optional:"yes" doc:"what a use takes from that store, such as ammunition"`

@@ -105,6 +105,7 @@ func (o *outcomeTable) add(at, effect, by, target scenario.Node, probability, sh
 		at.Warnf("move it up, or remove it", "not used: an earlier row matches all that this one does")
 	}
 	o.rows = append(o.rows, row)
+	o.slot.Refers(effect, "event")
 	// A part of the user's own may ask for any effect, so an unknown one is no error.
 	o.slot.Later(func() {
 		asks := func(e *effector) bool { return e.Effect == row.effect && e.outcome == o }

@@ -10,7 +10,7 @@ import (
 )
 
 type ticketSettings struct {
-	For string `doc:"the name of the part that is the resource, in this or another template"`
+	For string `names:"part" doc:"the name of the part that is the resource, in this or another template"`
 }
 
 type ticketState struct {

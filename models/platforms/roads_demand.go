@@ -22,6 +22,7 @@ type demandSettings struct {
 	ZoneName string        `param:"zone_name" optional:"yes" doc:"the property that names those polygons, if that is not name, title or id"`
 	Profile  scenario.Node `optional:"yes" doc:"the weight of each hour from the start, for trips without a time; by default all start in the first"`
 	Scale    float64       `default:"1" min:"0" doc:"a factor for all numbers of trips"`
+	Stream   string        `optional:"yes" doc:"the name of the random stream from which the trips are drawn; by default that of the service"`
 }
 
 // demandReader reads the trips of a service.
@@ -57,7 +58,7 @@ func newDemandReader(slot *platform.Slot, m *roadMap, set *demandSettings) *dema
 	r.demand = roads.Demand{
 		Profile: []float64{1},
 		Scale:   set.Scale,
-		Rand:    slot.Builder().Stream("trips of " + slot.Name()),
+		Rand:    slot.Builder().Stream("trips of " + slot.NameOr("stream")),
 	}
 	return r
 }

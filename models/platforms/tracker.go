@@ -18,7 +18,7 @@ type Follower interface {
 
 type trackerSettings struct {
 	Sensors  []string     `optional:"yes" doc:"the sensors that it uses; all of its platform by default"`
-	Reports  []string     `optional:"yes" doc:"the types of messages that it takes as reports"`
+	Reports  []string     `optional:"yes" names:"message" doc:"the types of messages that it takes as reports"`
 	Radios   []string     `optional:"yes" doc:"the radios that bring them; all of its platform by default"`
 	Confirm  int          `default:"1" min:"1" doc:"the hits, which are detections and reports, that confirm a track"`
 	Timeout  sim.Duration `default:"1 min" above:"0 s" doc:"the time after its last hit at which a track is dropped"`

@@ -81,13 +81,10 @@ func reportOf(slot *platform.Slot, m *platform.MessageType, at scenario.Node) *r
 // reportField returns the only field of a type or else the first with one of the names, and how
 // many have the type.
 func reportField[T any](slot *platform.Slot, m *platform.MessageType, names ...string) (field func(*platform.Message) *T, count int) {
-	for _, name := range m.Fields() {
-		if f, ok := platform.MessageField[T](slot, m, name, ""); ok {
-			field, count = f, count+1
-		}
-	}
-	if count < 2 {
-		return field, count
+	fields := platform.MessageFields[T](slot, m, "")
+	count = len(fields)
+	if count == 1 {
+		return fields[0], count
 	}
 	for _, name := range names {
 		if f, ok := platform.MessageField[T](slot, m, name, ""); ok {

@@ -10,6 +10,7 @@ import (
 	"go.starlark.net/syntax"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -30,6 +31,8 @@ type Source struct {
 	Warn func(offset int, help, doubt string)
 	// Where names a place for the message of a run that fails.
 	Where func(offset int) string
+	// Position finds a place in its file. Only an Observer needs it.
+	Position func(offset int) (analysis.Position, bool)
 }
 
 // Want is what is expected of an expression. The zero Want accepts any value.
@@ -68,6 +71,8 @@ type Compiler struct {
 	Guard Guard
 	// ExponentialTimes lists the calls that draw a duration from an exponential distribution.
 	ExponentialTimes []Place
+	// Observer is nil unless the references of scripts are wanted.
+	Observer Observer
 	// excused counts the constants that have failed under guards.
 	excused int
 	// work counts towards maxWork.
@@ -136,6 +141,7 @@ func (p Place) Fail(f *Frame, format string, args ...any) {
 
 func (u *unit) report(offset int, help, format string, args ...any) *Expr {
 	u.faults++
+	u.observeFault()
 	u.source.Report(offset, help, fmt.Sprintf(format, args...))
 	return Failed()
 }
@@ -272,6 +278,9 @@ func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
 			e = f.at.Report("", "%s", f.reason)
 		}
 		u.note(e)
+		if !e.OK() {
+			u.observeFault()
+		}
 	}()
 	if u.depth++; u.depth > MaxDepth {
 		return u.start(n).Report("keep parts of it in variables", "the expression is nested more than %d deep", MaxDepth)
@@ -313,9 +322,9 @@ func (u *unit) literal(n *syntax.Literal, want Want) *Expr {
 	case want.Choices != nil && !slices.Contains(want.Choices, text):
 		return u.start(n).Report(spelling.Help(text, "values", want.Choices), "%q is not one of the allowed values", text)
 	case want.compared:
-		return ConstantHandle(HandleOf(Text), u.scope.Compared(text, u.start(n)))
+		return u.text(n, text, u.scope.Compared(text, u.start(n)), want)
 	}
-	return ConstantHandle(HandleOf(Text), u.scope.Text(text))
+	return u.text(n, text, u.scope.Text(text), want)
 }
 
 func (u *unit) name(n *syntax.Ident, want Want) *Expr {
@@ -331,18 +340,21 @@ func (u *unit) name(n *syntax.Ident, want Want) *Expr {
 func (u *unit) lookup(n *syntax.Ident, want Want) *Expr {
 	calling := want.Type.Kind == Function
 	if l := u.local(n.Name); l != nil && !calling {
+		u.observeName(n, nil)
 		return u.read(l, u.start(n))
 	}
 	if e := u.params[n.Name]; e != nil && !calling {
+		u.observeName(n, nil)
 		return e
 	}
 	if slices.Contains(want.Choices, n.Name) {
-		return ConstantHandle(HandleOf(Text), u.scope.Text(n.Name))
+		return u.text(n, n.Name, u.scope.Text(n.Name), want)
 	}
 	e, standard := u.scope.Lookup(n.Name, want.Type), builtin(n.Name)
 	if e == nil || calling && e.OK() && e.Call == nil && standard != nil {
 		return standard
 	}
+	u.observeName(n, e)
 	return e
 }
 
@@ -375,6 +387,7 @@ func (u *unit) dot(n *syntax.DotExpr) *Expr {
 	if !of.OK() {
 		return of
 	}
+	u.observeMember(n, of)
 	list := u.members(of, u.start(n.Name))
 	for _, m := range list {
 		if m.Name == n.Name.Name {

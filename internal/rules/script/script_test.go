@@ -56,12 +56,12 @@ func (variables) Convert(*Expr, Type, Place) *Expr    { return nil }
 func (variables) Text(s string) uint64                { return sim.DigestBytes(0, []byte(s)) }
 
 func sourceOf(text string, problems *[]string) Source {
-	return Source{text,
-		func(offset int, help, problem string) {
+	return Source{Text: text,
+		Report: func(offset int, help, problem string) {
 			*problems = append(*problems, fmt.Sprintf("%d: %s; %s", offset, problem, help))
 		},
-		func(int, string, string) {},
-		func(offset int) string { return fmt.Sprint(offset) }}
+		Warn:  func(int, string, string) {},
+		Where: func(offset int) string { return fmt.Sprint(offset) }}
 }
 
 func frameOf(c *Compiler, v *variables) *Frame {

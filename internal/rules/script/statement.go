@@ -169,6 +169,7 @@ func (u *unit) read(l *local, at Place) *Expr {
 
 // declare returns the local of a name, which gets a value of type t from here on.
 func (u *unit) declare(id *syntax.Ident, t Type) *local {
+	u.observeName(id, nil)
 	l := u.local(id.Name)
 	if l == nil {
 		l = &local{field: Field{Name: id.Name, Type: t}, memory: u.Reserve(t.Words()), at: u.start(id)}

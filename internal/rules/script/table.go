@@ -26,6 +26,8 @@ type Table struct {
 	Otherwise *float64
 	// NameOf returns the name of a handle.
 	NameOf func(typeName string, handle uint64) string
+	// LookedUp, unless nil, is given the key of each call that looks up a name.
+	LookedUp func(key *Expr)
 
 	names     []string
 	low, high float64
@@ -112,6 +114,9 @@ func (t *Table) Compile(c *Call) *Expr {
 	key := c.Arg("key", Type{}, t.names...)
 	if key.OK() && key.Type.Kind != Handle {
 		return c.Report(`look it up by a name; days of the week need "repeat: 1 week"`, "the keys of %s are names, such as %q, and this is %v", c.Name, t.names[0], key.Type)
+	}
+	if t.LookedUp != nil {
+		t.LookedUp(key)
 	}
 	e.Number = func(f *Frame) float64 {
 		name := t.NameOf(key.Type.Name, key.Handle(f))

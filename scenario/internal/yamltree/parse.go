@@ -263,9 +263,12 @@ func (c *converter) alias(name string, at flaw.Place, path string) *Node {
 	} else if c.size += len(n.Flow()); c.size > MaxBytes {
 		c.report(at, path, flaw.New("use templates or a CSV table", "with its aliases written out, the file is larger than 1 MiB"))
 	} else {
-		n = n.Clone()
-		n.At, n.MadeUp, n.AfterBareComma = at, true, false
-		return n
+		alias := n.Clone()
+		alias.At = at
+		alias.TextAt = &n.At
+		alias.MadeUp = true
+		alias.AfterBareComma = false
+		return alias
 	}
 	c.failed = true
 	return &Node{At: at}

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
@@ -38,6 +37,8 @@ type Node struct {
 	AfterBareComma bool
 	// MadeUp is set if the text is not what the file has at At, as for a default.
 	MadeUp bool
+	// TextAt, unless nil, is where the file has a made-up text, such as the anchor of an alias.
+	TextAt *flaw.Place
 }
 
 // Entry is a key of a section with its value.
@@ -158,39 +159,4 @@ func Join(path, key string) string {
 		return key
 	}
 	return path + "." + key
-}
-
-// Locate returns the place of the last character of text, which is the beginning of the value that
-// starts at the given place. In every style of YAML, the file has the value's visible characters
-// in the same order as the value.
-func Locate(lines []string, at flaw.Place, text []rune) flaw.Place {
-	source := []rune(lines[at.Line-1])
-	line, i, escapes := at.Line, min(at.Column-1, len(source)), false
-	switch {
-	case i == len(source):
-	case source[i] == '|' || source[i] == '>':
-		i = len(source)
-	case source[i] == '"' || source[i] == '\'':
-		escapes = source[i] == '"'
-		i++
-	}
-	for _, r := range text {
-		for found := unicode.IsSpace(r); !found; i++ {
-			for ; i >= len(source); line, i = line+1, 0 {
-				if line == len(lines) {
-					return at
-				}
-				source = []rune(lines[line])
-			}
-			if escapes && source[i] == '\\' && i+1 < len(source) {
-				if i++; source[i] == 'n' || source[i] == 't' {
-					continue
-				}
-			}
-			if found = source[i] == r; found {
-				at.Line, at.Column = line, i+1
-			}
-		}
-	}
-	return at
 }

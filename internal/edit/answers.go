@@ -1,0 +1,61 @@
+package edit
+
+import (
+	"encoding/json"
+
+	"github.com/simnode/simnode/internal/rules/analysis"
+	"github.com/simnode/simnode/internal/rules/manual"
+	"github.com/simnode/simnode/view"
+)
+
+// This file holds the answers to the editor's calls. web/src/edit/answers.ts is generated from it.
+
+// SavedFile answers "file?known=REVISION", which waits a while for another revision. It also
+// answers a post of { text, base } to "save", which is refused with status 409 unless the file
+// still has the revision base.
+type SavedFile struct {
+	Name   string `json:"name"`
+	Exists bool   `json:"exists"`
+	// Text has the line ends of the file. The server keeps its encoding.
+	Text     string `json:"text"`
+	Revision string `json:"revision"`
+	// Inputs changes, and ends the wait, when an included file or a table changes.
+	Inputs string `json:"inputs"`
+	// Unreadable says why there is no text.
+	Unreadable string `json:"unreadable,omitempty"`
+}
+
+// Survey answers "survey": what the saved file means, as far as its problems allow.
+type Survey struct {
+	view.About
+	analysis.Outline
+	// Revision is empty if the file changed during the survey.
+	Revision string `json:"revision"`
+}
+
+// Reference answers "forms": the JSON Schema of scenarios, and the manual of the parts.
+type Reference struct {
+	Schema json.RawMessage `json:"schema"`
+	Topics []manual.Topic  `json:"topics"`
+}
+
+// Coverage answers "coverage?select=ID,ID": the figures that up to 20 platforms have once they
+// have started.
+type Coverage []view.Figured
+
+// Renamed answers "rename?path=PATH&from=OLD&to=NEW", where PATH is the JSON of the path to a
+// declaration. The call does not change the file.
+type Renamed struct {
+	// Revision is that of the file for which the answer holds.
+	Revision string `json:"revision"`
+	// Text is the whole file with the new name. Without a text and a refusal, the old name declares
+	// nothing, and can be edited like any key or value.
+	Text string `json:"text,omitempty"`
+	// Refusal says why the new name cannot be given.
+	Refusal string `json:"refusal,omitempty"`
+}
+
+// Started answers a post to "run", which starts the saved file, paused, in the live view.
+type Started struct {
+	Job string `json:"job"`
+}

@@ -1,0 +1,172 @@
+// Package rename gives a new name to something that a scenario declares.
+//
+// It replaces the name wherever the compiler has found a reference, and has the new text compiled.
+// It refuses the name unless every reference then means what it meant before.
+package rename
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/rules/analysis"
+	"github.com/simnode/simnode/internal/rules/script"
+)
+
+// ErrUndeclared says that the old name is no declaration, such as the heading of a column.
+var ErrUndeclared = errors.New("nothing of that name is declared there")
+
+// Analyser returns the analysis of a text of the scenario, with references.
+type Analyser func(text string) *analysis.Analysis
+
+// Request asks for a new name.
+type Request struct {
+	// Field is the path of the declaration, such as "places.port" or "platforms[0].name".
+	Field string
+	// From and To are the old and the new name. The name of a function may have its parameters.
+	From, To string
+}
+
+// renaming is a request with all that must change.
+type renaming struct {
+	Request
+	// symbols are renamed together, because they share references.
+	symbols map[analysis.Symbol]bool
+}
+
+// Apply returns the text of a scenario with a new name. An error says why the name is refused.
+func Apply(text string, request Request, analyse Analyser) (string, error) {
+	before := analyse(text)
+	if len(before.References) == 0 && before.Errors() > 0 {
+		return "", fmt.Errorf("the uses of %s cannot be found until this is mended: %s",
+			request.From, describe(before.Problems[0]))
+	}
+	r, err := plan(request, before.References)
+	if err != nil {
+		return "", err
+	}
+	for _, d := range before.Defaults {
+		if r.symbols[d.Of] {
+			return r.applyKeeping(d, text, analyse)
+		}
+	}
+	text, err = r.rewrite(text, before.References)
+	if err != nil {
+		return "", err
+	}
+	if err := r.verify(before, analyse(text)); err != nil {
+		return "", err
+	}
+	return text, nil
+}
+
+// applyKeeping first writes out a setting whose default is the old name.
+func (r *renaming) applyKeeping(d analysis.Default, text string, analyse Analyser) (string, error) {
+	setting := d.Setting + ": " + r.From
+	errorsBefore := analyse(text).Errors()
+	for _, candidate := range withSetting(text, d.Beside, setting) {
+		a := analyse(candidate)
+		stillDefault := slices.ContainsFunc(a.Defaults, func(other analysis.Default) bool {
+			return other.Of == d.Of && other.Setting == d.Setting
+		})
+		if len(a.References) > 0 && a.Errors() == errorsBefore && !stillDefault {
+			return Apply(candidate, r.Request, analyse)
+		}
+	}
+	return "", fmt.Errorf("results depend on the name of %v; give it the setting %q first", d.Of, setting)
+}
+
+// plan finds the symbols to rename, and checks all that needs no second compilation.
+func plan(request Request, references []analysis.Reference) (*renaming, error) {
+	i := slices.IndexFunc(references, request.isDeclaredBy)
+	if i < 0 {
+		return nil, ErrUndeclared
+	}
+	symbol := references[i].Symbol
+	if symbol.Kind == analysis.FunctionKind {
+		if functionName(request.To) == symbol.Name {
+			return nil, ErrUndeclared // only the parameters change
+		}
+		parameters := strings.TrimPrefix(request.From, symbol.Name)
+		request.From = symbol.Name
+		request.To = strings.TrimSuffix(request.To, parameters)
+	}
+	r := &renaming{Request: request, symbols: map[analysis.Symbol]bool{symbol: true}}
+	// A platform may have any name, as long as no script needs that name.
+	if r.To == "" || symbol.Kind != analysis.PlatformKind && !isScriptName(r.To) {
+		return nil, fmt.Errorf("%q cannot be a name; %s", r.To, script.NameHelp)
+	}
+	if err := r.addLinkedSymbols(symbol, references); err != nil {
+		return nil, err
+	}
+	for _, ref := range references {
+		if err := r.check(ref); err != nil {
+			return nil, err
+		}
+	}
+	return r, nil
+}
+
+func isScriptName(name string) bool { return script.IsWord(name) && !script.IsKeyword(name) }
+
+func functionName(signature string) string {
+	name, _, _ := strings.Cut(signature, "(")
+	return strings.TrimSpace(name)
+}
+
+func (r Request) isDeclaredBy(ref analysis.Reference) bool {
+	name := r.From
+	if ref.Symbol.Kind == analysis.FunctionKind {
+		name = functionName(name)
+	}
+	return ref.Declares && ref.At.Field == r.Field && ref.Symbol.Name == name
+}
+
+// addLinkedSymbols adds the symbols that share a written name with the first one, directly or
+// through others. An example is one part in all the templates that inherit the part.
+func (r *renaming) addLinkedSymbols(first analysis.Symbol, references []analysis.Reference) error {
+	bySymbol := map[analysis.Symbol][]analysis.Reference{}
+	byCharacter := map[analysis.Position][]analysis.Reference{}
+	for _, ref := range references {
+		if ref.Symbol.Name == r.From && ref.Obstacle == "" {
+			bySymbol[ref.Symbol] = append(bySymbol[ref.Symbol], ref)
+			byCharacter[ref.At.Character()] = append(byCharacter[ref.At.Character()], ref)
+		}
+	}
+	pending := bySymbol[first]
+	for i := 0; i < len(pending); i++ {
+		ref := pending[i]
+		for _, other := range byCharacter[ref.At.Character()] {
+			if r.symbols[other.Symbol] {
+				continue
+			}
+			bothDeclare := ref.Declares && other.Declares
+			if other.Symbol.Kind != ref.Symbol.Kind && !bothDeclare {
+				return fmt.Errorf("in %s, one word stands for both %v and %v; write the two uses apart first",
+					ref.At.Where(), ref.Symbol, other.Symbol)
+			}
+			r.symbols[other.Symbol] = true
+			pending = append(pending, bySymbol[other.Symbol]...)
+		}
+	}
+	return nil
+}
+
+// check returns an error if a reference stands in the way.
+func (r *renaming) check(ref analysis.Reference) error {
+	withOldName := ref.Symbol
+	withOldName.Name = r.From
+	switch {
+	case ref.Declares && ref.Symbol.Name == r.To && r.symbols[withOldName]:
+		return fmt.Errorf("%s already has %v; choose another name", ref.At.Where(), ref.Symbol)
+	case !r.symbols[ref.Symbol]:
+		return nil
+	case ref.Obstacle != "":
+		return fmt.Errorf("%v cannot be renamed in %s: %s", ref.Symbol, ref.At.Where(), ref.Obstacle)
+	case ref.At.File != "":
+		return fmt.Errorf("%s names %v too, and the editor changes only this file; "+
+			"rename it in both with a text editor", ref.At.Where(), ref.Symbol)
+	}
+	return nil
+}

@@ -1,0 +1,100 @@
+package rename
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/internal/rules/analysis"
+)
+
+// lines holds a text line by line, each line with its end.
+type lines []string
+
+func splitLines(text string) lines {
+	if !strings.Contains(text, "\n") {
+		return strings.SplitAfter(text, "\r")
+	}
+	return strings.SplitAfter(text, "\n")
+}
+
+// cut splits the line of a position before its column. It reports false if there is no such place.
+func (l lines) cut(at analysis.Position) (head, tail string, ok bool) {
+	if at.File != "" || at.Line < 1 || at.Line > len(l) {
+		return "", "", false
+	}
+	characters := []rune(l[at.Line-1])
+	if at.Column < 1 || at.Column > len(characters) {
+		return "", "", false
+	}
+	return string(characters[:at.Column-1]), string(characters[at.Column-1:]), true
+}
+
+func (l lines) String() string { return strings.Join(l, "") }
+
+// rewrite replaces the name at each reference, and keeps every other character.
+func (r *renaming) rewrite(text string, references []analysis.Reference) (string, error) {
+	var places []analysis.Position
+	for _, ref := range references {
+		if r.symbols[ref.Symbol] {
+			places = append(places, ref.At.Character())
+		}
+	}
+	slices.SortFunc(places, analysis.Position.Compare)
+	file := splitLines(text)
+	for _, at := range slices.Backward(slices.Compact(places)) { // so that columns stay valid
+		head, tail, _ := file.cut(at)
+		rest, found := strings.CutPrefix(tail, escaped(r.From, head))
+		if !found {
+			return "", fmt.Errorf("%s has the name with an escape or a line break; write it plainly first",
+				at.Where())
+		}
+		file[at.Line-1] = head + spelled(r.To, head) + rest
+	}
+	return file.String(), nil
+}
+
+// plainPattern matches names that need no quotes in YAML.
+var plainPattern = regexp.MustCompile(`^[\pL\d_][\pL\d_ ./-]*$`)
+
+// spelled returns a name as it must be written after head. Only a platform's name can need quotes.
+func spelled(name, head string) string {
+	inQuotes := strings.HasSuffix(head, `"`) || strings.HasSuffix(head, "'")
+	if inQuotes || plainPattern.MatchString(name) {
+		return escaped(name, head)
+	}
+	return strconv.Quote(name)
+}
+
+// escaped escapes a name for the quote with which head ends, if any.
+func escaped(name, head string) string {
+	switch {
+	case strings.HasSuffix(head, `"`):
+		quoted := strconv.Quote(name)
+		return quoted[1 : len(quoted)-1]
+	case strings.HasSuffix(head, "'"):
+		return strings.ReplaceAll(name, "'", "''")
+	}
+	return name
+}
+
+// withSetting returns the text with a setting before the key at a position: once for a mapping in
+// braces, and once for an indented mapping.
+func withSetting(text string, key analysis.Position, setting string) (texts []string) {
+	file := splitLines(text)
+	head, tail, ok := file.cut(key)
+	if !ok {
+		return nil
+	}
+	lineEnd := "\n"
+	if strings.Contains(text, "\r\n") {
+		lineEnd = "\r\n"
+	}
+	for _, separator := range []string{", ", lineEnd + head} {
+		file[key.Line-1] = head + setting + separator + tail
+		texts = append(texts, file.String())
+	}
+	return texts
+}

@@ -1,0 +1,122 @@
+package platform
+
+import (
+	"github.com/simnode/simnode/internal/rules/analysis"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/scenario"
+)
+
+// A text refers to a symbol in three ways. The compiler may convert it, as in move.go("port"). It
+// may be the key of a table that is looked up by a side or the like. And it may equal the name of a
+// platform, which scripts can read as a text.
+
+// texts holds the texts that a scenario has written out.
+type texts struct {
+	all     []*writtenText
+	byValue map[*script.Expr]*writtenText
+	// namesAreRead is set if a script may read the name of a platform.
+	namesAreRead bool
+}
+
+type writtenText struct {
+	at   analysis.Written
+	text string
+	role script.TextRole
+}
+
+// add notes a text. Its compiled value may be nil.
+func (t *texts) add(written *writtenText, value *script.Expr) {
+	t.all = append(t.all, written)
+	if value != nil {
+		t.byValue[value] = written
+	}
+}
+
+func (t *texts) noteAttribute(attribute string) {
+	if attribute == "name" {
+		t.namesAreRead = true
+	}
+}
+
+func (o scriptObserver) Text(at script.Place, text string, value *script.Expr, role script.TextRole) {
+	o.MarkRead(at)
+	o.texts.add(&writtenText{at, text, role}, value)
+}
+
+// text notes a single value that is a text. Its compiled value may be nil.
+func (r *references) text(node scenario.Node, value *script.Expr) {
+	if r != nil && node.IsText() {
+		node = r.c.source.resolved(node)
+		r.MarkRead(startOf(node))
+		r.texts.add(&writtenText{startOf(node), node.Text(), script.GivenText}, value)
+	}
+}
+
+// converted notes that a constant text stands for what it names.
+func (r *references) converted(text, meaning *script.Expr) {
+	if r == nil {
+		return
+	}
+	if written := r.texts.byValue[text]; written != nil {
+		r.Use(written.at, r.c.globalKind(written.text, meaning).Named(written.text))
+	}
+}
+
+// label notes a constant that selects a label of a series.
+func (r *references) label(value *script.Expr) {
+	if r == nil {
+		return
+	}
+	if written := r.texts.byValue[value]; written != nil {
+		written.role = script.ComparedText
+	}
+}
+
+// table notes the names that are the keys of a table. The calls of the table show what they name.
+func (r *references) table(l *lookup) {
+	if r == nil || l.Key != textType() {
+		return
+	}
+	var keys []*writtenText
+	for _, row := range l.Rows {
+		keys = append(keys, &writtenText{startOf(l.placeOf(row.Line)), row.Name, script.ChosenText})
+	}
+	r.texts.all = append(r.texts.all, keys...)
+	l.LookedUp = func(key *script.Expr) {
+		if written := r.texts.byValue[key]; written != nil {
+			keys = append(keys, written)
+			return
+		}
+		r.later = append(r.later, func() { r.addKeys(keys, key.Type) })
+	}
+}
+
+// addKeys notes the keys of a table that is looked up by values of a type.
+func (r *references) addKeys(keys []*writtenText, by script.Type) {
+	for _, key := range keys {
+		if by == textType() {
+			key.role = script.ComparedText
+		} else {
+			r.Use(key.at, analysis.Kind(by.Name).Named(key.text))
+		}
+	}
+}
+
+// addPlatformTexts notes the texts that equal the name of a platform. A text that is only compared
+// can equal nothing but that name. Where a given text goes is not known.
+func (r *references) addPlatformTexts() {
+	if !r.texts.namesAreRead {
+		return
+	}
+	for _, written := range r.texts.all {
+		platform := analysis.PlatformKind.Named(written.text)
+		switch {
+		case len(r.SymbolsAt(written.at)) > 0:
+		case written.role == script.ComparedText:
+			r.Use(written.at, platform)
+		case written.role == script.GivenText:
+			r.Obstruct(written.at, platform,
+				"a script may compare the text there with the name; change both in the file's text")
+		}
+	}
+}

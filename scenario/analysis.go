@@ -1,0 +1,106 @@
+package scenario
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/simnode/simnode/internal/rules/analysis"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
+	"github.com/simnode/simnode/sim"
+)
+
+// Analyse is Load for the editor. It describes as much of a scenario as its problems allow.
+func Analyse(path string, o Options, request analysis.Request) *analysis.Analysis {
+	o.request = &request
+	l := &loader{file: path, options: o, scenario: &Scenario{Path: path, Set: o.Set}}
+	f, err := find(path, o)
+	if err == nil {
+		l.file = f.path
+		l.files = f.files
+		err = l.load(f.text)
+	}
+	a := analysis.New(request)
+	if d := l.document; d != nil { // of several setups, this is the one that counts
+		a = d.analysis
+		if d.completeAnalysis != nil {
+			d.completeAnalysis()
+		}
+	}
+	a.Program = cmp.Or(l.scenario.Program, a.Program, &sim.Program{Space: l.space})
+	a.IsSweep = l.root.Get("sweep") != nil
+	a.Bounded = l.space.Kind != sim.NoSpace && len(l.root.Present("space").Entries) > 1
+	if problems, failed := errors.AsType[Problems](err); failed {
+		for _, p := range problems {
+			a.Problems = append(a.Problems, p.analysed(l.file))
+		}
+		return a
+	}
+	addWarnings(a, l.file, l.scenario.warnings)
+	for _, text := range a.Program.Warnings {
+		a.Problems = append(a.Problems, analysis.Problem{Text: text, Warning: true})
+	}
+	return a
+}
+
+// AddWarnings adds the warnings of the sweep to the analysis of one of its points.
+func (t *Template) AddWarnings(a *analysis.Analysis) { addWarnings(a, t.first.file, t.warnings) }
+
+// addWarnings adds the first maxWarnings of the warnings that an analysis lacks.
+func addWarnings(a *analysis.Analysis, scenarioFile string, warnings []Problem) {
+	for _, w := range slices.SortedStableFunc(slices.Values(warnings), comparePlaces) {
+		p := w.analysed(scenarioFile)
+		p.Warning = true
+		if len(a.Problems) >= maxWarnings {
+			p = analysis.Problem{Text: "there are more warnings", Warning: true}
+		}
+		if !slices.Contains(a.Problems, p) {
+			a.Problems = append(a.Problems, p)
+		}
+	}
+}
+
+func (p Problem) analysed(scenarioFile string) analysis.Problem {
+	at := positionOf(p.place(), p.Field, scenarioFile)
+	return analysis.Problem{Position: at, Text: p.Text, Help: p.Help}
+}
+
+func positionOf(at place, field, scenarioFile string) analysis.Position {
+	if at.File == scenarioFile {
+		at.File = ""
+	}
+	return analysis.Position{File: at.File, Line: at.Line, Column: at.Column, Field: field}
+}
+
+// Analysis returns the analysis that the setup is to fill in. It is nil except under Analyse.
+func (d *Document) Analysis() *analysis.Analysis { return d.analysis }
+
+// CompleteAnalysisWith makes Analyse call a function after the setup. The document ignores reports
+// by then, so the function may read values that the scenario does not use.
+func (d *Document) CompleteAnalysisWith(complete func()) { d.completeAnalysis = complete }
+
+// KeyNode returns the key as a single value.
+func (e Entry) KeyNode() Node {
+	key := e.Value.Key().With(e.Key)
+	key.node.TextAt = &key.node.At
+	return key
+}
+
+// Position returns where a character of a single value is written. For a cell of a table, it
+// returns the row. It reports false for a value that no file has, such as a default.
+func (v Node) Position(offset int) (analysis.Position, bool) {
+	if !v.IsText() {
+		return analysis.Position{}, false
+	}
+	at := *cmp.Or(v.node.TextAt, &v.node.At)
+	if lines := v.origin().lines; at.Line >= 1 && at.Line <= len(lines) {
+		if v.node.MadeUp && v.node.TextAt == nil {
+			return analysis.Position{}, false
+		}
+		at = yamltree.Locate(lines, at, v.node.Text, offset)
+	}
+	return positionOf(at, v.path, v.doc.file), true
+}
+
+// JoinField returns the Problem.Field of a key in the mapping at another field.
+func JoinField(field, key string) string { return join(field, key) }

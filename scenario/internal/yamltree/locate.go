@@ -1,0 +1,96 @@
+package yamltree
+
+import (
+	"iter"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/simnode/simnode/internal/reading/flaw"
+)
+
+// Locate returns the place of the character at an offset in a single value that starts at the given
+// place. In every style of YAML, the file has the value's visible characters in the same order as
+// the value. For a space, Locate returns the visible character before it.
+func Locate(lines []string, start flaw.Place, value string, offset int) flaw.Place {
+	characters := []rune(value)
+	characters = characters[:min(offset+1, len(characters))]
+	wanted := []rune(strings.Join(strings.Fields(string(characters)), ""))
+	start.Column = trueColumn(lines[start.Line-1], start.Column, value)
+	found := start
+	for at, r := range charactersFrom(lines, start) {
+		if len(wanted) == 0 {
+			break
+		}
+		if r == wanted[0] {
+			found = at
+			wanted = wanted[1:]
+		}
+	}
+	return found
+}
+
+// trueColumn corrects the YAML library, which adds the spaces at the end of a line to the column of
+// an unquoted value before them.
+func trueColumn(line string, column int, value string) int {
+	trimmed := strings.TrimRightFunc(line, unicode.IsSpace)
+	spaces := len(line) - len(trimmed)
+	if spaces == 0 {
+		return column
+	}
+	visible := []rune(trimmed)
+	for c := max(column-spaces, 1); c <= min(column, len(visible)); c++ {
+		if strings.HasPrefix(value, string(visible[c-1:])) {
+			return c
+		}
+	}
+	return column
+}
+
+// charactersFrom yields the characters from the start of a value to the end of the file. It skips
+// the value's opening quote or the header of its block, and decodes escapes.
+func charactersFrom(lines []string, at flaw.Place) iter.Seq2[flaw.Place, rune] {
+	return func(yield func(flaw.Place, rune) bool) {
+		line := []rune(lines[at.Line-1])
+		var opening rune
+		if at.Column <= len(line) {
+			opening = line[at.Column-1]
+		}
+		switch opening {
+		case '|', '>':
+			line = nil
+		case '"', '\'':
+			at.Column++
+		}
+		for {
+			for at.Column <= len(line) {
+				r, width := line[at.Column-1], 1
+				if r == '\\' && opening == '"' {
+					r, width = unescape(line[at.Column-1:])
+				}
+				if !yield(at, r) {
+					return
+				}
+				at.Column += width
+			}
+			if at.Line == len(lines) {
+				return
+			}
+			line = []rune(lines[at.Line])
+			at.Line++
+			at.Column = 1
+		}
+	}
+}
+
+// unescape decodes the escape with which a text begins. Of an escape that Go lacks, such as \/, it
+// takes only the backslash.
+func unescape(text []rune) (r rune, width int) {
+	const longest = len(`\U0001F600`)
+	escape := string(text[:min(longest, len(text))])
+	r, _, rest, err := strconv.UnquoteChar(escape, '"')
+	if err != nil {
+		return ' ', 1
+	}
+	return r, len(escape) - len(rest)
+}
