@@ -77,7 +77,8 @@ func (l *Layout) sizeOf(first unsafe.Pointer, n uintptr) uintptr {
 type Log struct {
 	blocks []block
 	data   []byte
-	// pointers repeats the pointers among data, where the garbage collector does not see them.
+	// pointers holds a copy of each pointer in data, since the garbage collector does not scan
+	// data.
 	pointers []pointer
 }
 
@@ -154,7 +155,7 @@ func (l *Layout) Prefetch(p unsafe.Pointer) {
 	}
 }
 
-// Restore gives all that was saved since a mark its earlier content, and drops it from the log.
+// Restore restores all memory that was saved since a mark, and truncates the log to the mark.
 func (g *Log) Restore(mark int) {
 	for i := len(g.blocks) - 1; i >= mark; i-- {
 		b := g.blocks[i]

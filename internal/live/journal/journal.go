@@ -10,11 +10,11 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// IsBlock reports whether an input stands for those of many entities, which share its time,
-// participant, sequence and name, and take effect in their order.
+// IsBlock reports whether an input is a block, which stands for one input to each of many entities.
+// These inputs share the block's time, participant, sequence and name, and take effect in order.
 func IsBlock(in *sim.Input) bool { return in.Entity == 0 && len(in.Values) == 1 }
 
-// SetRows makes an input a block. Each row has an entity, and a value for each of so many fields.
+// SetRows turns an input into a block. Each row has an entity and a value for each field.
 func SetRows(in *sim.Input, fields int, rows iter.Seq2[sim.EntityID, []sim.InputValue]) {
 	w := block.NewWriter(fields)
 	for id, values := range rows {
@@ -27,7 +27,7 @@ func SetRows(in *sim.Input, fields int, rows iter.Seq2[sim.EntityID, []sim.Input
 }
 
 // Rows yields the inputs that a block stands for, or else the input itself. A row must not be
-// changed, and lasts until the next.
+// changed, and is valid only until the next row is yielded.
 func Rows(in *sim.Input) iter.Seq[*sim.Input] {
 	return func(yield func(*sim.Input) bool) {
 		if !IsBlock(in) {
