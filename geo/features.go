@@ -12,7 +12,7 @@ import (
 
 // Feature is a thing on a map. It has at least one point, line or polygon.
 type Feature struct {
-	// Name is the property name, or else title or id.
+	// Name is the value of the property "name", or else of "title" or "id".
 	Name string
 	// Properties holds attributes or tags, with keys in lower case. It has no empty values.
 	Properties map[string]string
@@ -46,7 +46,8 @@ func ReadFeatures(b *sim.Builder, file sim.File, conditions ...Where) ([]Feature
 func choose(b *sim.Builder, file sim.File, conditions []Where) (chosen []*geodata.Feature, err error) {
 	content, err := geodata.Read(file.Data, b.Space().Kind == sim.Earth)
 	if sidefiles.Kind(file.Name) == sidefiles.Shapefile && !sidefiles.IsArchive(file.Data) {
-		b.Warnf(`%s: it comes without side files; if they are there, the model's parameter lacks the tag geo:"yes"`, file.Name)
+		b.Warnf(`%s: it comes without side files; if they are there, the model's parameter lacks the tag geo:"yes"`,
+			file.Name)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file.Name, err)
@@ -94,7 +95,8 @@ func ReadArea(b *sim.Builder, file sim.File, conditions ...Where) (Area, error) 
 	union, err := unite(space, chosen)
 	if err != nil {
 		return Area{}, fmt.Errorf("%s: %w", file.Name, err)
-	} else if len(union.Area) == 0 {
+	}
+	if len(union.Area) == 0 {
 		return Area{}, fmt.Errorf("%s: none of the chosen features is a polygon", file.Name)
 	}
 	warnOf(b, file, union.Warnings)

@@ -34,10 +34,12 @@ func ExampleReadFeatures() {
 		}
 		for _, lake := range lakes {
 			corner := lake.Polygons[0][0][0]
-			fmt.Printf("%s is %s m deep, and begins at %.7f, %.7f\n", lake.Name, lake.Properties["depth"], corner.X, corner.Y)
+			fmt.Printf("%s is %s m deep, and begins at %.7f, %.7f\n",
+				lake.Name, lake.Properties["depth"], corner.X, corner.Y)
 		}
 		wet, err := geo.ReadArea(b, land, water)
-		fmt.Println("lake:", wet.Contains(sim.Vec{X: 4.815, Y: 52.365}), "island:", wet.Contains(sim.Vec{X: 4.807, Y: 52.363}))
+		fmt.Println("lake:", wet.Contains(sim.Vec{X: 4.815, Y: 52.365}), "island:",
+			wet.Contains(sim.Vec{X: 4.807, Y: 52.363}))
 		return err
 	}))
 	fmt.Println(err)
@@ -50,13 +52,15 @@ func ExampleReadFeatures() {
 func TestSideFilesTravelAndCountInTheHash(t *testing.T) {
 	dir, seen := t.TempDir(), ""
 	must := func(err error) {
-		if t.Helper(); err != nil {
+		t.Helper()
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
 	must(os.CopyFS(dir, os.DirFS("testdata")))
 	must(os.Rename(filepath.Join(dir, "land.dbf"), filepath.Join(dir, "land.DBF")))
-	path, o := filepath.Join(dir, "land.yaml"), survey(func(b *sim.Builder, land sim.File) error {
+	path := filepath.Join(dir, "land.yaml")
+	o := survey(func(b *sim.Builder, land sim.File) error {
 		features, err := geo.ReadFeatures(b, land)
 		seen = fmt.Sprint(features)
 		return err
@@ -72,16 +76,21 @@ func TestSideFilesTravelAndCountInTheHash(t *testing.T) {
 	must(os.Remove(filepath.Join(dir, "land.DBF")))
 	bare, err := scenario.Load(path, o)
 	must(err)
-	if warnings := fmt.Sprint(bare.Program.Warnings); bare.Hash == bundle.Scenario.Hash || !strings.Contains(warnings, "land.shp: there is no .dbf file") {
+	if warnings := fmt.Sprint(bare.Program.Warnings); bare.Hash == bundle.Scenario.Hash ||
+		!strings.Contains(warnings, "land.shp: there is no .dbf file") {
 		t.Errorf("without its table, the hash is the same, or the warning is missing: %s", warnings)
 	}
 	must(os.RemoveAll(dir))
 	for name, load := range map[string]func() (*scenario.Scenario, error){
 		"bundle": func() (*scenario.Scenario, error) { return scenario.LoadBundle(bundle.Data, o) },
-		"as run": func() (*scenario.Scenario, error) { return scenario.Load(filepath.Join(out, "as-run.yaml"), o) },
+		"as run": func() (*scenario.Scenario, error) {
+			return scenario.Load(filepath.Join(out, "as-run.yaml"),
+				o)
+		},
 	} {
-		if s, err := load(); err != nil || s.Hash != bundle.Scenario.Hash || seen != want || !strings.Contains(seen, "Große") {
-			t.Errorf("%s: %v, %s", name, err, seen)
+		if s, err := load(); err != nil || s.Hash != bundle.Scenario.Hash || seen != want ||
+			!strings.Contains(seen, "Große") {
+			t.Errorf("%s: %v, %s, want the bundle's hash and %s", name, err, seen, want)
 		}
 	}
 }

@@ -35,7 +35,7 @@ func TestHeightsComeInTheSpaceOfTheRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := heights.At(sim.Vec{X: 9}); math.Abs(got-80) > 1e-6 {
-		t.Errorf("the summit is %v m high", got)
+		t.Errorf("the summit is %v m high, want 80 m", got)
 	}
 	for z, want := range map[float64]bool{79: false, 81: true} {
 		if heights.Visible(sim.Vec{X: 8.99, Z: z}, sim.Vec{X: 9.01, Z: z}, 1) != want {

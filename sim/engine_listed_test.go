@@ -48,6 +48,6 @@ func TestListedPayloadIsThatOfTheCodec(t *testing.T) {
 	var minus, plus payloadKeeper
 	putListed(&minus, nil, []InputValue{{Number: math.Copysign(0, -1)}})
 	if putListed(&plus, nil, []InputValue{{}}); !bytes.Equal(minus.data, plus.data) {
-		t.Errorf("-0 is stored as %x", minus.data)
+		t.Errorf("-0 is stored as %x, want %x", minus.data, plus.data)
 	}
 }

@@ -24,7 +24,7 @@ func TestNearSumAddsAttributesOfItsTypeAndSplitsAtTheInnerRadius(t *testing.T) {
 	}})
 	all, inner := NearSum[Vec]{Public[Vec]{id: 1}}.Near(c, 5, 2, AnyKind)
 	if all != (Summed[Vec]{3, Vec{X: -2, Y: 6}, 8, Vec{X: 4, Y: -6}}) || inner != (Summed[Vec]{1, Vec{X: 1}, 1, Vec{X: 2, Y: -3}}) {
-		t.Errorf("got %+v and %+v", all, inner)
+		t.Errorf("got %+v and %+v, want the sums of all three neighbours, and of the nearest", all, inner)
 	}
 }
 
@@ -35,6 +35,6 @@ func TestNearSumTakesOnlyFloats(t *testing.T) {
 		DefineNearSum[Cell](b)
 	})
 	if err == nil || strings.Count(err.Error(), "cannot be summed") != 1 || !strings.Contains(err.Error(), "sim.Cell") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want one error, that sim.Cell cannot be summed", err)
 	}
 }

@@ -19,9 +19,11 @@ const maxObserved = 12
 
 // drawings are what a report shows besides its plots.
 type drawings struct {
-	// pictures are the model's own. peaks are those of networks, which the page has as maps.
-	pictures, peaks []sim.Picture
-	maps            []report.Map
+	// pictures are the model's own.
+	pictures []sim.Picture
+	// peaks show each network in its worst interval. They are saved, but are not on the page.
+	peaks []sim.Picture
+	maps  []report.Map
 }
 
 // files returns the drawings that are saved.
@@ -34,7 +36,7 @@ func (r Run) draw(f *sim.Final) (d *drawings, err error) {
 	if err != nil || r.Level < record.Summary || !r.Scenario.Record.Report {
 		return d, err
 	}
-	// The model's code is called in order. The maps need none of it, and are drawn in parallel.
+	// The model's code is called in order. Drawing calls no such code, and so runs in parallel.
 	var observed drawings
 	var observedErr error
 	var networks []*networkMap
@@ -80,16 +82,23 @@ func historyOf(f *sim.Final, n sim.DrawnNetwork) (h sim.EdgeHistory, err error) 
 	}
 	err = askModel(f, "history of network "+n.Title, func() error {
 		h = read(f)
-		ragged := slices.ContainsFunc(h.Values, func(values []float32) bool { return len(values) != len(n.Edges()) })
-		if ragged || len(h.Values) > 0 && (h.Every <= 0 || h.Start < 0 || !(h.Max >= 0) || math.IsInf(h.Max, 0)) {
-			return fmt.Errorf("it needs an Every above 0, a finite Start and Max of 0 or more, and %d values for each interval", len(n.Edges()))
+		ragged := slices.ContainsFunc(h.Values, func(values []float32) bool {
+			return len(values) != len(n.Edges())
+		})
+		validScales := h.Every > 0 && h.Start >= 0 && h.Max >= 0 && !math.IsInf(h.Max, 0)
+		if ragged || len(h.Values) > 0 && !validScales {
+			return fmt.Errorf("it needs an Every above 0, a finite Start and Max of 0 or more, "+
+				"and %d values for each interval",
+				len(n.Edges()))
 		}
 		return nil
 	})
 	// The model may use the same memory for the next network.
 	h.Values = slices.Clone(h.Values)
-	for i := 0; len(f.Program.Networks) > 1 && i < len(h.Values); i++ {
-		h.Values[i] = slices.Clone(h.Values[i])
+	if len(f.Program.Networks) > 1 {
+		for i := range h.Values {
+			h.Values[i] = slices.Clone(h.Values[i])
+		}
 	}
 	return h, err
 }
@@ -98,7 +107,9 @@ var notInName = regexp.MustCompile(`[^a-z0-9]+`)
 
 func (d *drawings) addNetwork(title string, m report.Map, peak sim.Picture) {
 	if peak.SVG != nil {
-		peak.Name = cmp.Or(strings.Trim(notInName.ReplaceAllString(strings.ToLower(fmt.Sprintf("%.100s", title)), "-"), "-"), "network")
+		name := strings.ToLower(fmt.Sprintf("%.100s", title))
+		name = strings.Trim(notInName.ReplaceAllString(name, "-"), "-")
+		peak.Name = cmp.Or(name, "network")
 		for slices.ContainsFunc(d.files(), func(p sim.Picture) bool { return p.Name == peak.Name }) {
 			peak.Name += "-map"
 		}
@@ -115,7 +126,10 @@ func (r Run) addObservations(d *drawings) error {
 	for i, info := range r.Scenario.Program.Series {
 		o := mapdraw.Observed{Name: info.Name, Count: r.Recorder.Stats(i).Count}
 		o.Places, since = r.Recorder.Places(i)
-		if o.Places = slices.DeleteFunc(o.Places, func(p sim.Vec) bool { return math.IsInf(p.X, 0) || math.IsInf(p.Y, 0) }); len(o.Places) > 0 {
+		o.Places = slices.DeleteFunc(o.Places, func(p sim.Vec) bool {
+			return math.IsInf(p.X, 0) || math.IsInf(p.Y, 0)
+		})
+		if len(o.Places) > 0 {
 			series = append(series, o)
 		}
 	}
@@ -125,10 +139,13 @@ func (r Run) addObservations(d *drawings) error {
 	slices.SortStableFunc(series, func(a, b mapdraw.Observed) int { return cmp.Compare(b.Count, a.Count) })
 	m, err := mapdraw.Observations(r.Scenario.Program, series[:min(len(series), maxObserved)])
 	if len(series) > maxObserved {
-		m.Caption += fmt.Sprintf(" These are the %d of %d series with the most observations.", maxObserved, len(series))
+		m.Caption += fmt.Sprintf(" These are the %d of %d series with the most observations.",
+			maxObserved, len(series))
 	}
 	if since > 0 {
-		m.Caption += fmt.Sprintf(" The places before %v are missing, since the checkpoint from which the run resumed has none.", since)
+		m.Caption += fmt.Sprintf(
+			" The places before %v are missing, since the checkpoint from which the run resumed has none.",
+			since)
 	}
 	d.maps = append(d.maps, m)
 	return err

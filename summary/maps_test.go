@@ -36,32 +36,48 @@ type town struct {
 func smallTown() town {
 	space := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: 1}}}
 	return town{side: 6, space: space, load: func(interval, edge int) float32 {
-		return map[[2]int]float32{{3, 0}: 0.5, {7, 1}: 0.9, {7, 2}: 0.3, {7, 3}: 0.1, {8, 0}: float32(math.NaN())}[[2]int{interval, edge}]
+		return map[[2]int]float32{
+			{3, 0}: 0.5,
+			{7, 1}: 0.9,
+			{7, 2}: 0.3,
+			{7, 3}: 0.1,
+			{8, 0}: float32(math.NaN()),
+		}[[2]int{interval, edge}]
 	}}
 }
 
 func (w town) setup(b *sim.Builder, _ *struct{}) error {
 	b.SetSpace(w.space)
 	b.SetLimits(sim.Limits{Lookahead: sim.Millisecond})
-	junctions, rumour := sim.DefineKind[int](b, "junction", ""), sim.DefineEvent[sim.None](b, "rumour", sim.Statistics)
-	heard, cornered := sim.DefineCounter(b, "heard <all>", "", ""), sim.DefineCounter(b, "cornered", "", "")
+	junctions := sim.DefineKind[int](b, "junction", "")
+	rumour := sim.DefineEvent[sim.None](b, "rumour", sim.Statistics)
+	heard := sim.DefineCounter(b, "heard <all>", "", "")
+	cornered := sim.DefineCounter(b, "cornered", "", "")
 	sim.Handle(junctions, rumour, func(c *sim.Context, _ *int, _ sim.None) {
-		if heard.Add(c, 1); c.Self() == 2 {
+		heard.Add(c, 1)
+		if c.Self() == 2 {
 			cornered.Add(c, 1)
 		}
 		c.Logf("passed on")
-		rumour.Send(c, sim.EntityID(1+c.Rand().IntN(36)), sim.Millisecond+sim.Duration(c.Rand().IntN(1e9)), sim.None{})
+		rumour.Send(c, sim.EntityID(1+c.Rand().IntN(36)),
+			sim.Millisecond+sim.Duration(c.Rand().IntN(1e9)), sim.None{})
 	})
-	spec, step := sim.NetworkSpec{Name: "Main Roads"}, 0.125/float64(w.side)
+	spec := sim.NetworkSpec{Name: "Main Roads"}
+	step := 0.125 / float64(w.side)
 	for i := range w.side * w.side {
 		at := sim.Vec{X: float64(i%w.side) * step, Y: float64(i/w.side) * step}
-		spec.Nodes, spec.Positions = append(spec.Nodes, fmt.Sprint(i)), append(spec.Positions, at)
+		spec.Nodes = append(spec.Nodes, fmt.Sprint(i))
+		spec.Positions = append(spec.Positions, at)
 		if id := sim.Add(junctions, at, 0); i < 36 {
 			rumour.Init(b, id, 0, sim.None{})
 		}
 		for _, j := range []int{i - w.side, i - min(i%w.side, 1)} {
 			if j >= 0 && j != i {
-				spec.Edges = append(spec.Edges, sim.Edge{From: fmt.Sprint(i), To: fmt.Sprint(j), OneWay: true}, sim.Edge{From: fmt.Sprint(j), To: fmt.Sprint(i), OneWay: true})
+				spec.Edges = append(spec.Edges, sim.Edge{
+					From:   fmt.Sprint(i),
+					To:     fmt.Sprint(j),
+					OneWay: true,
+				}, sim.Edge{From: fmt.Sprint(j), To: fmt.Sprint(i), OneWay: true})
 			}
 		}
 	}
@@ -69,10 +85,26 @@ func (w town) setup(b *sim.Builder, _ *struct{}) error {
 	if err != nil {
 		return err
 	}
-	b.DrawBase(townCredit, sim.Figure{Shape: sim.AreaFigure, Layer: "water", Points: []sim.Vec{{}, {X: 0.05}, {Y: 0.05}}, Holes: [][]sim.Vec{nil}})
-	b.Draw(sim.Figure{Shape: sim.SectorFigure, Layer: "areas", Points: []sim.Vec{{X: 0.05, Y: 0.05}}, Radius: 0.5})
+	b.DrawBase(townCredit, sim.Figure{
+		Shape:  sim.AreaFigure,
+		Layer:  "water",
+		Points: []sim.Vec{{}, {X: 0.05}, {Y: 0.05}},
+		Holes:  [][]sim.Vec{nil},
+	})
+	b.Draw(sim.Figure{
+		Shape:  sim.SectorFigure,
+		Layer:  "areas",
+		Points: []sim.Vec{{X: 0.05, Y: 0.05}},
+		Radius: 0.5,
+	})
 	n.MapHistory(func(*sim.Final) sim.EdgeHistory {
-		h := sim.EdgeHistory{Name: "load", Max: 1, Start: sim.Time(7 * sim.Hour), Every: 5 * sim.Minute, Values: make([][]float32, 48)}
+		h := sim.EdgeHistory{
+			Name:   "load",
+			Max:    1,
+			Start:  sim.Time(7 * sim.Hour),
+			Every:  5 * sim.Minute,
+			Values: make([][]float32, 48),
+		}
 		for i := range h.Values {
 			for edge := range n.Edges() {
 				h.Values[i] = append(h.Values[i], w.load(i, edge))
@@ -87,7 +119,8 @@ func (w town) setup(b *sim.Builder, _ *struct{}) error {
 }
 
 func (w town) program() (*sim.Program, error) {
-	return sim.NewProgram(sim.Define(sim.Model{Name: "town"}, w.setup), &struct{}{}, sim.Space{}, 1, sim.Time(100*sim.Second))
+	return sim.NewProgram(sim.Define(sim.Model{Name: "town"}, w.setup), &struct{}{}, sim.Space{}, 1,
+		sim.Time(100*sim.Second))
 }
 
 // run returns the files of a run by name, and its recorder.
@@ -98,11 +131,17 @@ func (w town) run(t *testing.T, o node.Options, level record.Level) (map[string]
 		return nil, nil, err
 	}
 	p.TraceDetails = true
-	r := Run{Scenario: &scenario.Scenario{Program: p, Record: scenario.Record{Report: true}}, Dir: t.TempDir(), Level: level}
+	r := Run{
+		Scenario: &scenario.Scenario{Program: p, Record: scenario.Record{Report: true}},
+		Dir:      t.TempDir(),
+		Level:    level,
+	}
 	if r.Recorder, err = record.New(p, record.Options{Level: level, Dir: r.Dir, Places: o.Places}); err != nil {
 		return nil, nil, err
 	}
-	o.Sink, o.Bins, o.Trace = r.Recorder, PageBins, level == record.Raw
+	o.Sink = r.Recorder
+	o.Bins = PageBins
+	o.Trace = level == record.Raw
 	if r.Outcome, err = node.Run(t.Context(), p, o); err != nil {
 		t.Fatal(err)
 	}
@@ -114,7 +153,8 @@ func (w town) run(t *testing.T, o node.Options, level record.Level) (map[string]
 	entries, _ := os.ReadDir(r.Dir)
 	for _, e := range entries {
 		data, _ := os.ReadFile(filepath.Join(r.Dir, e.Name()))
-		if files[e.Name()] = string(data); s != nil && !slices.Contains(s.Outputs, filepath.Join(r.Dir, e.Name())) {
+		files[e.Name()] = string(data)
+		if s != nil && !slices.Contains(s.Outputs, filepath.Join(r.Dir, e.Name())) {
 			t.Errorf("%s is not among the outputs %v", e.Name(), s.Outputs)
 		}
 	}
@@ -138,16 +178,19 @@ func TestMapsAreTheSameInAnyLayoutAndChangeNoOtherFile(t *testing.T) {
 	want, recorder := smallTown().mustRun(t, node.Options{Regions: 1, Places: true}, record.Raw)
 	all, _ := recorder.Places(0)
 	corner, _ := recorder.Places(1)
-	if n := recorder.Stats(0).Count; n < 5000 || len(all) < 800 || len(all) > 2048 || int64(len(corner)) != recorder.Stats(1).Count {
-		t.Errorf("%d places of %d observations, and %d of %d", len(all), n, len(corner), recorder.Stats(1).Count)
+	if n := recorder.Stats(0).Count; n < 5000 || len(all) < 800 || len(all) > 2048 ||
+		int64(len(corner)) != recorder.Stats(1).Count {
+		t.Errorf("%d places of %d observations, and %d of %d, want 800 to 2048 of at least 5000, and all",
+			len(all), n, len(corner), recorder.Stats(1).Count)
 	}
 	if at := slices.Compact(corner); len(at) != 1 || at[0] != (sim.Vec{X: float64(float32(0.125 / 6))}) {
-		t.Errorf("junction 2 has observed at %v", at)
+		t.Errorf("junction 2 has observed at %v, want only its own position", at)
 	}
 	for _, o := range []node.Options{{Regions: 4, Places: true}, {Regions: 3, Places: true, Sync: lbts.Speculative}, {Regions: 1}} {
 		got, _ := smallTown().mustRun(t, o, record.Raw)
 		if same := mapsIn(got) == mapsIn(want); same != o.Places {
-			t.Errorf("%d regions, places %v: the maps are the same: %v", o.Regions, o.Places, same)
+			t.Errorf("%d regions, places %v: the maps are the same: %v, want %v",
+				o.Regions, o.Places, same, o.Places)
 		}
 		for name := range want {
 			if name != Page && name != File && got[name] != want[name] {
@@ -159,7 +202,8 @@ func TestMapsAreTheSameInAnyLayoutAndChangeNoOtherFile(t *testing.T) {
 
 func TestTheWorstIntervalIsSavedWithItsScaleAndCredit(t *testing.T) {
 	files, _ := smallTown().mustRun(t, node.Options{Regions: 1, Places: true}, record.Summary)
-	svg, maps := files["main-roads.svg"], mapsIn(files)
+	svg := files["main-roads.svg"]
+	maps := mapsIn(files)
 	if err := xml.Unmarshal([]byte(svg), new(struct{})); err != nil {
 		t.Error(err)
 	}
@@ -176,24 +220,36 @@ func TestTheWorstIntervalIsSavedWithItsScaleAndCredit(t *testing.T) {
 }
 
 func TestTheReportOfAHugeNetworkHasItsMaps(t *testing.T) {
-	w := town{side: 60, space: sim.Space{Kind: sim.Earth}, load: func(i, edge int) float32 { return float32(sim.Finish(uint64(i), sim.EntityID(edge))%100) / 100 }}
+	w := town{
+		side:  60,
+		space: sim.Space{Kind: sim.Earth},
+		load: func(i, edge int) float32 {
+			return float32(sim.Finish(uint64(i), sim.EntityID(edge))%100) / 100
+		},
+	}
 	if tier.IsSlow() {
 		w.side = 330
 	}
 	files, _ := w.mustRun(t, node.Options{Regions: 1, Places: true}, record.Summary)
 	maps := mapsIn(files)
-	if frames := strings.Count(maps, "<input"); len(maps) > 2_400_000 || frames < 3 || strings.Count(maps, "<figure>") != 2 || strings.Contains(maps, "Natural Earth") {
-		t.Errorf("the maps have %d bytes, %d figures and %d frames", len(maps), strings.Count(maps, "<figure>"), frames)
+	if frames := strings.Count(maps, "<input"); len(maps) > 2_400_000 || frames < 3 ||
+		strings.Count(maps, "<figure>") != 2 || strings.Contains(maps, "Natural Earth") {
+		t.Errorf("the maps have %d bytes, %d figures and %d frames, want at most 2.4 MB, "+
+			"2 figures, 3 frames or more, and no coasts",
+			len(maps), strings.Count(maps, "<figure>"), frames)
 	}
 }
 
 func TestAHistoryWithoutAValueForEachEdgeIsAnError(t *testing.T) {
 	w := smallTown()
 	w.more = func(_ *sim.Builder, n *sim.Network) {
-		n.MapHistory(func(*sim.Final) sim.EdgeHistory { return sim.EdgeHistory{Every: 1, Values: [][]float32{{1}}} })
+		n.MapHistory(func(*sim.Final) sim.EdgeHistory {
+			return sim.EdgeHistory{Every: 1, Values: [][]float32{{1}}}
+		})
 	}
-	if _, _, err := w.run(t, node.Options{Regions: 1}, record.Summary); err == nil || !strings.Contains(err.Error(), "120 values") {
-		t.Errorf("got %v", err)
+	if _, _, err := w.run(t, node.Options{Regions: 1}, record.Summary); err == nil ||
+		!strings.Contains(err.Error(), "120 values") {
+		t.Errorf("got %v, want an error that asks for 120 values", err)
 	}
 }
 
@@ -212,21 +268,25 @@ func TestAModelsFileIsWrittenWholeOrNotAtAll(t *testing.T) {
 		}
 		return w
 	}
-	one, fine := node.Options{Regions: 1}, func() error { return nil }
+	one := node.Options{Regions: 1}
+	fine := func() error { return nil }
 	for level, want := range map[record.Level]string{record.Summary: "", record.Statistical: string(long)} {
 		if files, _ := with("links.geojson", fine).mustRun(t, one, level); files["links.geojson"] != want {
-			t.Errorf("level %v: %d bytes", level, len(files["links.geojson"]))
+			t.Errorf("level %v: %d bytes, want the %d bytes that the model wrote",
+				level, len(files["links.geojson"]), len(want))
 		}
 	}
 	for _, end := range []func() error{func() error { return errors.New("no luck") }, func() error { panic("no luck") }} {
 		files, _, err := with("links.geojson", end).run(t, one, record.Statistical)
-		if err == nil || !strings.Contains(err.Error(), "no luck") || files["links.geojson"]+files["links.geojson.partial"] != "" {
-			t.Errorf("%v, with %d files", err, len(files))
+		if err == nil || !strings.Contains(err.Error(), "no luck") ||
+			files["links.geojson"]+files["links.geojson.partial"] != "" {
+			t.Errorf("%v, with %d files, want the error 'no luck' and no links.geojson", err, len(files))
 		}
 	}
 	for _, name := range []string{"", "../a.csv", "a/b.csv", "a.html", "A.csv", "a.csv.partial", "summary.json", "tracks.geojson", "trips.csv", "trips.parquet"} {
-		if _, _, err := with(name, fine).run(t, one, record.Statistical); err == nil || !strings.Contains(err.Error(), fmt.Sprintf("file %q", name)) {
-			t.Errorf("%q: %v", name, err)
+		if _, _, err := with(name, fine).run(t, one, record.Statistical); err == nil ||
+			!strings.Contains(err.Error(), fmt.Sprintf("file %q", name)) {
+			t.Errorf("%q: %v, want an error that names the file", name, err)
 		}
 	}
 }

@@ -42,7 +42,8 @@ func newSync(out *node.Outcome) *Sync {
 }
 
 func (s *Sync) String() string {
-	text, ahead := s.Mode, s.Kept+s.Undone
+	text := s.Mode
+	ahead := s.Kept + s.Undone
 	if s.WouldPay {
 		return text + "; " + speculationAdvice
 	}
@@ -52,8 +53,9 @@ func (s *Sync) String() string {
 	if s.Mode != lbts.Speculative.String() {
 		text += ", after speculating"
 	}
+	undone := 100 * float64(s.Undone) / float64(max(ahead, 1))
 	return fmt.Sprintf("%s: %s ran ahead in %s, %.1f %% of them undone",
-		text, counted(ahead, "event"), counted(s.Rounds, "round"), 100*float64(s.Undone)/float64(max(ahead, 1)))
+		text, counted(ahead, "event"), counted(s.Rounds, "round"), undone)
 }
 
 func counted(n uint64, what string) string {

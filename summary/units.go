@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// decoded returns the results as maps, in which replace has replaced each value that is no map.
+// decoded returns the results as nested maps, with each leaf passed through replace.
 func (s *Summary) decoded(replace func(path string, value any) any) (map[string]any, error) {
 	var results any
 	dec := json.NewDecoder(strings.NewReader(string(s.Results)))
@@ -34,7 +34,8 @@ func (s *Summary) decoded(replace func(path string, value any) any) (map[string]
 
 // describe sets OwnResults and Units.
 func (s *Summary) describe(results *sim.ResultsInfo) {
-	s.OwnResults, s.Units = results.Own, map[string]string{}
+	s.OwnResults = results.Own
+	s.Units = map[string]string{}
 	_, _ = s.decoded(func(path string, value any) any { // Results has just been encoded
 		if key, found := resultpath.Find(results.Units, path); found {
 			s.Units[path] = results.Units[key]
@@ -62,9 +63,13 @@ func (s *Summary) shown() (own []report.Fact, others map[string]any, err error) 
 // quantity formats a number with its unit. Many seconds are also given in a longer unit.
 func quantity(x float64, unit string) string {
 	text := report.Number(x) + " " + unit
-	for i, seconds := range []float64{86400, 3600, 60} {
-		if unit == "s" && math.Abs(x) >= 2*seconds {
-			return fmt.Sprintf("%s (%.4g %s)", text, x/seconds, []string{"d", "h", "min"}[i])
+	longerUnits := []struct {
+		name    string
+		seconds float64
+	}{{"d", 86400}, {"h", 3600}, {"min", 60}}
+	for _, longer := range longerUnits {
+		if unit == "s" && math.Abs(x) >= 2*longer.seconds {
+			return fmt.Sprintf("%s (%.4g %s)", text, x/longer.seconds, longer.name)
 		}
 	}
 	return text

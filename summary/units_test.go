@@ -11,7 +11,10 @@ import (
 func TestASummaryBeginsWithTheOwnResultsAndHasUnits(t *testing.T) {
 	const results = `{"a":null,"wait":{"count":2,"mean":754,"of":{"x.y":{"count":1,"mean":9000}}},"z":12.5}`
 	s := &Summary{Results: json.RawMessage(results)}
-	s.describe(&sim.ResultsInfo{Own: []string{"z", "a"}, Units: map[string]string{"z": "%", "a": "m", "wait.mean": "s", "wait.of.(any).mean": "s"}})
+	s.describe(&sim.ResultsInfo{
+		Own:   []string{"z", "a"},
+		Units: map[string]string{"z": "%", "a": "m", "wait.mean": "s", "wait.of.(any).mean": "s"},
+	})
 	data, err := s.JSON()
 	if err == nil {
 		s, err = Parse(data) // as it comes from a cluster
@@ -20,12 +23,13 @@ func TestASummaryBeginsWithTheOwnResultsAndHasUnits(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(s.Units) != 4 || s.Units["wait.of.x.y.mean"] != "s" {
-		t.Errorf("the units are %v", s.Units)
+		t.Errorf("the units are %v, want four, with s for wait.of.x.y.mean", s.Units)
 	}
 	text, err := s.Text()
 	got := strings.Join(strings.Fields(string(text)), " ")
 	if err != nil || !strings.HasPrefix(got, "results z 12.5 % a - scenario") ||
 		!strings.HasSuffix(got, "more results wait count 2 mean 754 s (12.57 min) of x.y {count 1, mean 9,000 s (2.5 h)}") {
-		t.Errorf("%v: the text is\n%s", err, text)
+		t.Errorf("got the error %v and the text\n%s\nwant z and a first, and wait with its units last",
+			err, text)
 	}
 }

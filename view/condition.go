@@ -18,13 +18,13 @@ import (
 // maxConditions limits the conditions that each entity of a frame is tested against.
 const maxConditions = 8
 
-// Filtered says what the conditions of a frame have left of it.
+// Filtered says how many entities of a frame have passed its filter.
 type Filtered struct {
-	// Tested counts the entities that would be drawn without them, inside the box or not.
+	// Tested counts the entities that would be drawn without the filter, inside the box or not.
 	Tested int `json:"tested"`
-	// Passed counts those of them that meet all conditions.
+	// Passed counts the tested entities that meet all conditions.
 	Passed int `json:"passed"`
-	// Hidden holds the IDs of the selected entities that do not.
+	// Hidden holds the IDs of the selected entities that fail a condition.
 	Hidden []string `json:"hidden"`
 }
 
@@ -38,40 +38,55 @@ type condition struct {
 	attribute []node.Gauge
 }
 
-// holds is exact, whereas a filter counts only the digits that the page shows.
+// holds reports whether x meets the condition exactly. A filter compares only the digits shown.
 func (c *condition) holds(x float64) bool {
 	return c.Less && x < c.Number || c.Equal && x == c.Number || c.Greater && x > c.Number
 }
 
 var conditionSyntax = regexp.MustCompile(`^\s*([^<>=!]*[^<>=!\s])\s*(<=|>=|==|!=|<|>|=)\s*("((?s).*)"|'((?s).*)'|([^<>=!]*[^<>=!\s]))\s*$`)
 
-// condition parses a condition on an attribute of some kinds. That of a breakpoint may be on a
-// series instead, but not on the region, since a replay has only one.
+// condition parses a condition on an attribute of some kinds. A breakpoint's condition may be on a
+// series instead. It may not be on the region, since a replay has only one region.
 func (d *description) condition(text string, kinds sim.KindSet, ofBreakpoint bool) (c *condition, err error) {
 	parts := conditionSyntax.FindStringSubmatch(text)
 	if parts == nil || len(text) > maxText {
-		return nil, errorf(Invalid, "cannot read the condition %q: expected a name, one of < <= > >= == != and a value, such as \"speed > 5\"", clip(text))
+		return nil, errorf(Invalid,
+			"cannot read the condition %q: expected a name, one of < <= > >= == != and a value, "+
+				"such as \"speed > 5\"",
+			clip(text))
 	}
-	name, operator, value, unquoted := parts[1], strings.Replace(parts[2], "!=", "<>", 1), parts[3], parts[4]+parts[5]+parts[6]
+	name := parts[1]
+	operator := strings.Replace(parts[2], "!=", "<>", 1)
+	value := parts[3]
+	unquoted := parts[4] + parts[5] + parts[6]
 	c = &condition{Condition: node.Condition{
-		Attribute: name, Less: strings.Contains(operator, "<"), Equal: strings.Contains(operator, "="), Greater: strings.Contains(operator, ">"),
+		Attribute: name,
+		Less:      strings.Contains(operator, "<"),
+		Equal:     strings.Contains(operator, "="),
+		Greater:   strings.Contains(operator, ">"),
 	}}
-	what, known := "attribute", []string(nil)
+	what := "attribute"
+	var known []string
 	if ofBreakpoint {
 		what = "series or attribute"
 		for _, s := range d.prog.Series {
 			known = append(known, s.Name)
 		}
 	}
-	// Names ignore case, but an attribute in the exact spelling precedes a series in another.
-	spelled := slices.ContainsFunc(d.about.Kinds, func(k Kind) bool { return slices.Contains(k.Attributes, name) })
-	if c.series, err = find("series", name, known); err == nil && (!spelled || known[c.series] == name) {
+	// Names ignore case, and a series wins over an attribute, unless only the attribute has exactly
+	// the given spelling.
+	spelled := slices.ContainsFunc(d.about.Kinds, func(k Kind) bool {
+		return slices.Contains(k.Attributes, name)
+	})
+	c.series, err = find("series", name, known)
+	if err == nil && (!spelled || known[c.series] == name) {
 		c.Number, err = numberIn(name, d.prog.Series[c.series].Unit, value)
 		return c, err
 	}
 	var found []sim.Attribute
 	asText := &condition{Condition: c.Condition, attribute: make([]node.Gauge, len(d.prog.Kinds))}
-	asText.Attribute, c.attribute = sim.TextIndex(name), make([]node.Gauge, len(d.prog.Kinds))
+	asText.Attribute = sim.TextIndex(name)
+	c.attribute = make([]node.Gauge, len(d.prog.Kinds))
 	for i, k := range d.about.Kinds {
 		if kinds&(1<<i) == 0 {
 			continue
@@ -79,13 +94,16 @@ func (d *description) condition(text string, kinds sim.KindSet, ofBreakpoint boo
 		known = slices.Concat(known, k.Attributes, k.Texts)
 		asText.attribute[i], _ = asText.Gauge(d.prog, uint16(i))
 		if read, a := c.Gauge(d.prog, uint16(i)); read != nil {
-			c.attribute[i], found = read, append(found, a)
+			c.attribute[i] = read
+			found = append(found, a)
 		}
 	}
 	if found != nil {
 		c.Number, err = d.valueOf(found, value)
 	}
-	switch isText := slices.ContainsFunc(asText.attribute, func(g node.Gauge) bool { return g != nil }); {
+	isText := slices.ContainsFunc(asText.attribute, func(g node.Gauge) bool { return g != nil })
+	isRegion := func(a sim.Attribute) bool { return a.Name == "region" && a.Read == nil }
+	switch {
 	case isText && (found == nil || err != nil):
 		index, err := find("text", unquoted, d.prog.Texts())
 		asText.Number = float64(index)
@@ -96,9 +114,11 @@ func (d *description) condition(text string, kinds sim.KindSet, ofBreakpoint boo
 				return nil, errorf(Invalid, "a condition cannot use %s: %s", name, reason)
 			}
 		}
-		return nil, unknown(what, name, slices.DeleteFunc(known, func(n string) bool { return ofBreakpoint && n == "region" }))
-	case ofBreakpoint && slices.ContainsFunc(found, func(a sim.Attribute) bool { return a.Name == "region" && a.Read == nil }):
-		return nil, errorf(Invalid, "a condition cannot use the region, which differs between runs of a scenario: use a coordinate")
+		known = slices.DeleteFunc(known, func(n string) bool { return ofBreakpoint && n == "region" })
+		return nil, unknown(what, name, known)
+	case ofBreakpoint && slices.ContainsFunc(found, isRegion):
+		return nil, errorf(Invalid,
+			"a condition cannot use the region, which differs between runs of a scenario: use a coordinate")
 	}
 	return c, err
 }
@@ -117,7 +137,10 @@ func (d *description) valueOf(attributes []sim.Attribute, text string) (float64,
 	first, err := numberIn(name, attributes[0].Unit, text)
 	for _, a := range attributes[1:] {
 		if x, other := numberIn(name, a.Unit, text); x != first || (other == nil) != (err == nil) {
-			return 0, errorf(Invalid, "cannot compare %[1]s with %[2]q, since its unit differs between kinds: name one, as in KIND.%[1]s", name, clip(text))
+			return 0, errorf(Invalid,
+				"cannot compare %[1]s with %[2]q, since its unit differs between kinds: "+
+					"name one, as in KIND.%[1]s",
+				name, clip(text))
 		}
 	}
 	return first, err
@@ -133,11 +156,14 @@ func numberIn(name, unit, text string) (float64, error) {
 		return x, nil
 	}
 	if unit == "" || unit == "1" {
-		return 0, errorf(Invalid, "%s has no unit, and %q is not a number without one, true, false or the name of a category", name, clip(text))
+		return 0, errorf(Invalid,
+			"%s has no unit, and %q is not a number without one, true, false or the name of a category",
+			name, clip(text))
 	}
 	measure := quantity.NewMeasure(cmp.Or(units.Spelled(unit), unit))
 	if t, err := parseTime(text); err == nil && measure.Dimension == quantity.Duration {
-		text = fmt.Sprint(int64(t), " ns") // times are written as for goto, and only here is "m" a minute
+		// A duration is written as for goto, where "m" is a minute and not a metre.
+		text = fmt.Sprint(int64(t), " ns")
 	}
 	exact, problem := measure.Parse(text, true)
 	if problem != nil {
@@ -150,7 +176,8 @@ func numberIn(name, unit, text string) (float64, error) {
 // filter parses the conditions of a frame.
 func (d *description) filter(texts []string) (all []node.Condition, _ error) {
 	if len(texts) > maxConditions {
-		return nil, errorf(Invalid, "a filter takes at most %d conditions, not %d: remove some", maxConditions, len(texts))
+		return nil, errorf(Invalid, "a filter takes at most %d conditions, not %d: remove some",
+			maxConditions, len(texts))
 	}
 	for _, text := range texts {
 		c, err := d.condition(text, sim.AnyKind, false)

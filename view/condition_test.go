@@ -16,16 +16,23 @@ func TestAFilterComesBeforeTheBoxAndTheDensity(t *testing.T) {
 		"x>=10&where=x<20&limit=10": {10, 10}, "x<=20&limit=10": {21, 0}, "x>89&box=0,0,94.5,20": {10, 5},
 		"x!=3": {99, 99}, "patrol.x < 0.02 km": {20, 20}, "Side = OURS": {100, 100}, "side=theirs": {0, 0}, "broken=false&where=x==7": {1, 1},
 	} {
-		if f := frameOf(b, "where="+query); f.Filtered.Tested != 100 || [2]int{f.Filtered.Passed, f.Count} != want {
+		if f := frameOf(b, "where="+query); f.Filtered.Tested != 100 ||
+			[2]int{f.Filtered.Passed, f.Count} != want {
 			t.Errorf("%s: %d dots and %+v, want %v", query, f.Count, f.Filtered, want)
 		}
 	}
-	if f := frameOf(b, "where=x<1&figures=1&select=1,2"); fmt.Sprint(f.Filtered.Hidden) != "[2]" || len(f.Figures.Entities) != 1 {
-		t.Errorf("%+v with the figures %+v", f.Filtered, f.Figures)
+	if f := frameOf(b, "where=x<1&figures=1&select=1,2"); fmt.Sprint(f.Filtered.Hidden) != "[2]" ||
+		len(f.Figures.Entities) != 1 {
+		t.Errorf("%+v with the figures %+v, want entity 2 hidden, and figures of one entity",
+			f.Filtered, f.Figures)
 	}
 	var all node.Answer
 	for _, name := range []string{"a", "b"} {
-		q := &node.FrameQuestion{Kinds: sim.AnyKind, Limit: 5, Where: []node.Condition{{Attribute: "x", Number: 7, Less: true}}}
+		q := &node.FrameQuestion{
+			Kinds: sim.AnyKind,
+			Limit: 5,
+			Where: []node.Condition{{Attribute: "x", Number: 7, Less: true}},
+		}
 		all.Merge(name, must(b.look(t.Context(), node.Question{Frame: q}))(t))
 	}
 	dense := 0
@@ -33,7 +40,8 @@ func TestAFilterComesBeforeTheBoxAndTheDensity(t *testing.T) {
 		dense += int(n)
 	}
 	if f := all.Frame; dense != 14 || f.Passed != 14 || f.Tested != 200 {
-		t.Errorf("two nodes: %d of %d, and %d in the density", f.Passed, f.Tested, dense)
+		t.Errorf("two nodes: %d of %d, and %d in the density, want 14 of 200, and 14",
+			f.Passed, f.Tested, dense)
 	}
 	for query, want := range map[string]string{
 		"x": "cannot read", "style>1": "no attribute", "x>inf": "a number", "x>NaN": "not a number", "x>300min": "is a duration, not a length",
@@ -76,7 +84,11 @@ func TestBreakpointsAndFiltersReadValuesAlike(t *testing.T) {
 		sim.Add(sim.DefineKind[balloon](b, "balloon", ""), sim.Vec{}, balloon{})
 		sim.DefineKind[kite](b, "kite", "")
 		sim.DefineAttributes(sim.DefineKind[int](b, "winch", ""),
-			sim.Computed[int]{Name: "winch.rope", Unit: "m", Read: func(sim.EntityID, *int, sim.Time) float64 { return 0 }})
+			sim.Computed[int]{
+				Name: "winch.rope",
+				Unit: "m",
+				Read: func(sim.EntityID, *int, sim.Time) float64 { return 0 },
+			})
 		b.DrawCategories("side", sim.Category{Value: 2, Name: "blue", Colour: "blue"})
 		sim.DefineSample(b, "delay", "hours", "")
 		sim.DefineCounter(b, "flights", "1", "")
@@ -99,19 +111,22 @@ func TestBreakpointsAndFiltersReadValuesAlike(t *testing.T) {
 		"Height > 300 m": "differs between kinds", "x > 1e999 m": "too large", "kite.Load > 1": "the model has no",
 	} {
 		for _, ofBreakpoint := range []bool{false, true} {
-			if _, err := d.condition(text, sim.AnyKind, ofBreakpoint); err == nil || !strings.Contains(err.Error(), want) {
+			if _, err := d.condition(text, sim.AnyKind, ofBreakpoint); err == nil ||
+				!strings.Contains(err.Error(), want) {
 				t.Errorf("%s: %v; want %q", text, err, want)
 			}
 		}
 	}
 	if c, err := d.condition("delay > 90 m", sim.AnyKind, true); err != nil || c.Number != 1.5 {
-		t.Errorf("90 minutes of a series in hours: %+v, %v", c, err)
+		t.Errorf("90 minutes of a series in hours: %+v, %v, want the number 1.5", c, err)
 	}
-	if _, err := d.condition("flights > 5 m", sim.AnyKind, true); err == nil || !strings.Contains(err.Error(), "flights has no unit") {
-		t.Errorf("a unit for a count: %v", err)
+	if _, err := d.condition("flights > 5 m", sim.AnyKind, true); err == nil ||
+		!strings.Contains(err.Error(), "flights has no unit") {
+		t.Errorf("a unit for a count: %v, want 'flights has no unit'", err)
 	}
-	if _, err := d.filter([]string{"delay > 1"}); err == nil || !strings.Contains(err.Error(), "no attribute") {
-		t.Errorf("a filter on a series: %v", err)
+	if _, err := d.filter([]string{"delay > 1"}); err == nil ||
+		!strings.Contains(err.Error(), "no attribute") {
+		t.Errorf("a filter on a series: %v, want 'no attribute'", err)
 	}
 }
 
@@ -121,7 +136,7 @@ func TestEachOperatorHasItsOutcomes(t *testing.T) {
 		c := must(d.condition("x"+operator+"7", sim.AnyKind, true))(t)
 		for i, x := range []float64{6.9999999, 7, 7.0000001, math.NaN()} {
 			if c.holds(x) != (i < 3 && want[i] == '1') {
-				t.Errorf("%v %s 7 is %v", x, operator, c.holds(x))
+				t.Errorf("%v %s 7 is %v, want the opposite", x, operator, c.holds(x))
 			}
 		}
 	}

@@ -74,12 +74,12 @@ func TestConditionsTakeTexts(t *testing.T) {
 	b.refuses(FrameCall, "where=status=sunk", `no text "sunk"; it has 007, `)
 	b.refuses(FrameCall, "where=fuel>5ft", "is a length, not a mass")
 	if got := slices.Sorted(maps.Values(frameOf(b, "colour=status").Texts)); fmt.Sprint(got) != "[007 O'Hara a <= b]" {
-		t.Errorf("the colours are %q", got)
+		t.Errorf("the colours are %q, want 007, O'Hara and a <= b", got)
 	}
 	b.goTo(0)
 	b.give(Command{Action: "break", Breakpoint: &Breakpoint{When: "note = all well"}})
 	if s := b.do(Command{Action: "continue"}); s.Hit == 0 || s.Now.Seconds != 121 {
-		t.Errorf("%+v", s)
+		t.Errorf("got the state %+v, want a hit at 121 s", s)
 	}
 }
 
@@ -94,14 +94,16 @@ func TestEveryAttributeThatIsOfferedIsAccepted(t *testing.T) {
 				}
 				_, err := d.condition(condition, sim.AnyKind, attribute != "region")
 				if _, ofFilter := d.filter([]string{condition}); err != nil || ofFilter != nil {
-					t.Errorf("%s: %s of %s: %.200v, %.200v", name, attribute, k.Name, err, ofFilter)
+					t.Errorf("%s: %s of %s: %.200v, %.200v, want no errors",
+						name, attribute, k.Name, err, ofFilter)
 				}
 			}
 		}
 	}
 	d := must(describe(&Source{Setup: example("radar", scenario.Options{})}))(t)
-	if _, err := d.filter([]string{"radar.nearest.name = x"}); err == nil || !strings.Contains(err.Error(), "only if a script") {
-		t.Errorf("what no script uses: %v", err)
+	if _, err := d.filter([]string{"radar.nearest.name = x"}); err == nil ||
+		!strings.Contains(err.Error(), "only if a script") {
+		t.Errorf("what no script uses: %v, want 'only if a script'", err)
 	}
 }
 
@@ -114,10 +116,11 @@ func TestNamesAreNeverNumbers(t *testing.T) {
 	all := answer("entity", "id=2")
 	b.goTo(seconds(7300))
 	b.await(func(*State) bool { return ask[Marks](b, "marks", "").Tables[0].Count >= 6 }) // rows arrive late
-	all += answer("trace", "id=1&from=0s") + answer("trace", "id=2&from=0s") + answer("events", "from=0s") + answer("marks", "")
+	all += answer("trace", "id=1&from=0s") + answer("trace", "id=2&from=0s") +
+		answer("events", "from=0s") + answer("marks", "")
 	// The handle of a text is a hash of 32 bits. IDs have 19 digits.
 	if hash := regexp.MustCompile(`"value":"\d{7,10}"|:\d{7,10}[ }]|Words`).FindString(all); hash != "" {
-		t.Errorf("%s in %s", hash, all)
+		t.Errorf("got the raw value %s in %s, want only names", hash, all)
 	}
 	for _, want := range []string{
 		`{"name":"Name","value":"Tern"},{"name":"Status","value":"O'Hara"},{"name":"Groups","value":"fleet, reserve"},{"name":"Side","value":"red"}`,
@@ -146,7 +149,7 @@ func TestATrackersTracksHaveTheColourOfTheSideThatItKnows(t *testing.T) {
 		}
 	}
 	if got := strings.Join(colours, " "); got != "red grey blue" {
-		t.Errorf("Tern, the dinghy without a side and the spawned one are %s", got)
+		t.Errorf("Tern, the dinghy without a side and the spawned one are %s, want red grey blue", got)
 	}
 }
 
@@ -160,7 +163,7 @@ func TestTimesMayBeDatesAndAreOtherwiseSinceTheStart(t *testing.T) {
 		}
 	}
 	if start := ask[About](b, "about", "").Start; start != "2025-03-03T22:30:00+05:30" {
-		t.Errorf("it starts at %s", start)
+		t.Errorf("it starts at %s, want 2025-03-03T22:30:00+05:30", start)
 	}
 	for _, to := range []string{"2025-03-03 22:29", "2025-03-04 02:31", "9999-01-01", "0001-01-01"} {
 		b.refuses("marks", "to="+url.QueryEscape(to), "lasts 4h and whose start is 2025-03-03T22:30")

@@ -46,22 +46,26 @@ func recordsOf(f *playback.File, q record.Query) (*record.Glance, error) {
 }
 
 func needsModel() error {
-	return errorf(Refused, "this is a recording, which has no events or states: to compute the run again, open it with view --replay")
+	return errorf(Refused,
+		"this is a recording, which has no events or states: to compute the run again, "+
+			"open it with view --replay")
 }
 
 func (v *Viewer) playRecording(ctx context.Context) error {
 	v.locked(func() { v.phase = Running })
-	clock, end := &player{Viewer: v}, v.source.recording.End
+	clock := &player{Viewer: v}
+	end := v.source.recording.End
 	for range wait.Poll(ctx, tick) {
 		now := min(clock.goal(sim.Time(v.played.Load()), Status{Over: true}), end)
-		if v.played.Store(int64(now)); now == end {
+		v.played.Store(int64(now))
+		if now == end {
 			break
 		}
 	}
 	return ctx.Err()
 }
 
-// readTracks brings tracks nearer to a position.
+// readTracks extends tracks towards a position, and spends at most about trackWork on each.
 func (v *Viewer) readTracks(wanted []*tracked, to position) error {
 	for _, e := range wanted {
 		for started := time.Now(); e.lacks(to) && time.Since(started) < trackWork; {

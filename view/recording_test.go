@@ -29,19 +29,33 @@ func pirates(space sim.Space, count int, end sim.Duration) setup {
 	}
 	return custom(space, end, func(b *sim.Builder) {
 		b.SetLimits(sim.Limits{Lookahead: sim.Second})
-		ships, flags := sim.DefineKind[flag](b, "ship", "sails"), sim.DefinePublic[flag](b)
+		ships := sim.DefineKind[flag](b, "ship", "sails")
+		flags := sim.DefinePublic[flag](b)
 		sim.Add(sim.DefineKind[int](b, "lighthouse", ""), sim.Vec{X: 179, Y: 1}, 0)
-		sim.Draw(ships, sim.Style[flag]{Colour: "public.Side", Label: func(id sim.EntityID, _ *flag) string { return fmt.Sprint("<b>", id%1000) }})
-		b.DrawCategories("Side", sim.Category{Value: 1, Name: "navy", Colour: "blue"}, sim.Category{Value: 2, Name: "rogue", Colour: "red"})
-		b.Draw(sim.Figure{Shape: sim.LineFigure, Layer: "routes", Points: []sim.Vec{{X: 178, Z: 5}, {X: 179, Y: 2}}})
-		b.DrawBase("", sim.Figure{Shape: sim.AreaFigure, Layer: "water", Points: []sim.Vec{{X: 1}, {X: 2}, {Y: 3}}})
+		sim.Draw(ships, sim.Style[flag]{
+			Colour: "public.Side",
+			Label:  func(id sim.EntityID, _ *flag) string { return fmt.Sprint("<b>", id%1000) },
+		})
+		b.DrawCategories("Side", sim.Category{Value: 1, Name: "navy", Colour: "blue"},
+			sim.Category{Value: 2, Name: "rogue", Colour: "red"})
+		b.Draw(sim.Figure{
+			Shape:  sim.LineFigure,
+			Layer:  "routes",
+			Points: []sim.Vec{{X: 178, Z: 5}, {X: 179, Y: 2}},
+		})
+		b.DrawBase("", sim.Figure{
+			Shape:  sim.AreaFigure,
+			Layer:  "water",
+			Points: []sim.Vec{{X: 1}, {X: 2}, {Y: 3}},
+		})
 		b.DrawTerrain(sim.Terrain{
 			Bounds:  sim.Box{Min: sim.Vec{X: 170}, Max: sim.Vec{X: 180, Y: 5}},
 			Columns: 4,
 			Rows:    3,
 			Height:  func(at sim.Vec) float64 { return at.X * at.Y },
 		})
-		turns, tick := sim.DefineCounter(b, "turns", "", ""), sim.DefineEvent[sim.None](b, "tick", sim.Planned)
+		turns := sim.DefineCounter(b, "turns", "", "")
+		tick := sim.DefineEvent[sim.None](b, "tick", sim.Planned)
 		sail := func(c *sim.Context, s *flag) {
 			r := c.Rand()
 			vel := sim.Vec{X: 360 * r.Float64(), Y: 30e3 * r.Float64(), Z: r.Float64()}
@@ -49,7 +63,12 @@ func pirates(space sim.Space, count int, end sim.Duration) setup {
 				vel = sim.Vec{X: 9 * r.Float64(), Y: -9 * r.Float64()}
 			}
 			s.Gold += r.Float64()
-			flags.Publish(c, sim.Motion{Start: c.Now(), Stop: c.Now().Add(sim.FromSeconds(3 * r.Float64())), From: c.Position(), Vel: vel}, *s)
+			flags.Publish(c, sim.Motion{
+				Start: c.Now(),
+				Stop:  c.Now().Add(sim.FromSeconds(3 * r.Float64())),
+				From:  c.Position(),
+				Vel:   vel,
+			}, *s)
 			turns.Add(c, 1)
 		}
 		sim.OnStart(ships, func(c *sim.Context, s *flag) {
@@ -57,7 +76,8 @@ func pirates(space sim.Space, count int, end sim.Duration) setup {
 			tick.Schedule(c, sim.Second, sim.None{})
 		})
 		sim.Handle(ships, tick, func(c *sim.Context, s *flag, _ sim.None) {
-			switch c.Again(sim.Second); c.Rand().IntN(30) {
+			c.Again(sim.Second)
+			switch c.Rand().IntN(30) {
 			case 0:
 				c.Remove()
 			case 1:
@@ -79,7 +99,11 @@ func pirates(space sim.Space, count int, end sim.Duration) setup {
 }
 
 func pacificSpace() sim.Space {
-	return sim.Space{Kind: sim.Earth, Dims: 3, Bounds: sim.Box{Min: sim.Vec{X: -180, Y: -90}, Max: sim.Vec{X: 180, Y: 90}}}
+	return sim.Space{
+		Kind:   sim.Earth,
+		Dims:   3,
+		Bounds: sim.Box{Min: sim.Vec{X: -180, Y: -90}, Max: sim.Vec{X: 180, Y: 90}},
+	}
 }
 
 // recordingOf runs a scenario, and returns the path of its recording.
@@ -87,7 +111,11 @@ func recordingOf(t testing.TB, s setup, regions int) string {
 	p, dir := must(s())(t), t.TempDir()
 	p.SetTracks(sim.Tracks{Formats: []string{"play"}, Kinds: slices.Repeat([]bool{true}, len(p.Kinds))})
 	recorder := must(record.New(p, record.Options{Level: record.Summary, Dir: dir}))(t)
-	out := must(node.Run(t.Context(), p, node.Options{Regions: regions, Sink: recorder, Tracks: p.Tracks}))(t)
+	out := must(node.Run(t.Context(), p, node.Options{
+		Regions: regions,
+		Sink:    recorder,
+		Tracks:  p.Tracks,
+	}))(t)
 	must(0, recorder.Finish(out.End))(t)
 	return filepath.Join(dir, "tracks.play")
 }
@@ -118,7 +146,12 @@ func (b *bench) answerTo(call string) string {
 }
 
 func TestARecordingShowsWhatTheRunDoes(t *testing.T) {
-	torus := sim.Space{Kind: sim.Torus, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 180, Y: 80}}, Periodic: [3]bool{true, true}}
+	torus := sim.Space{
+		Kind:     sim.Torus,
+		Dims:     2,
+		Bounds:   sim.Box{Max: sim.Vec{X: 180, Y: 80}},
+		Periodic: [3]bool{true, true},
+	}
 	spaces := []sim.Space{pacificSpace(), torus}
 	if testing.Short() {
 		spaces = spaces[1:]
@@ -129,17 +162,19 @@ func TestARecordingShowsWhatTheRunDoes(t *testing.T) {
 		if !bytes.Equal(must(os.ReadFile(path))(t), must(os.ReadFile(recordingOf(t, s, 3)))(t)) {
 			t.Error("the file depends on the regions")
 		}
-		run, played := watch(t, s, 2), must(playing(t, path))(t)
+		run := watch(t, s, 2)
+		played := must(playing(t, path))(t)
 		chunks := played.source.recording.Chunks
 		if len(chunks) < 2 {
-			t.Fatalf("the chunks start at %v", chunks)
+			t.Fatalf("the chunks start at %v, want at least two chunks", chunks)
 		}
 		calls := []string{"frame?colour=style&size=gold&heights=1", "frame?limit=9", "frame?box=179,0,180,20&colour=speed&kinds=ship",
 			"frame?where=side%3Drogue&where=gold>2&select=2,3,4,5", "closest", "figures?heights=1", "base", "terrain"}
 		if space.Kind == sim.Earth {
 			calls = append(calls, "frame?box=179.5,0,-179.5,40&size=altitude")
 		}
-		times, want := []sim.Time{1, second(3), second(3) + 1, chunks[1], chunks[1] + 1, second(29) + 5e8, second(30)}, map[string]string{}
+		times := []sim.Time{1, second(3), second(3) + 1, chunks[1], chunks[1] + 1, second(29) + 5e8, second(30)}
+		want := map[string]string{}
 		slices.Sort(times)
 		for _, at := range times {
 			run.goTo(at)
@@ -150,7 +185,8 @@ func TestARecordingShowsWhatTheRunDoes(t *testing.T) {
 		for _, at := range slices.Concat(times, times[2:5], times[:1]) {
 			played.goTo(at)
 			for _, call := range calls {
-				if got := played.answerTo(call); got != want[at.String()+call] || strings.HasPrefix(got, "error") {
+				if got := played.answerTo(call); got != want[at.String()+call] ||
+					strings.HasPrefix(got, "error") {
 					t.Fatalf("%s at %v:\ngot  %.600s\nwant %.600s", call, at, got, want[at.String()+call])
 				}
 			}
@@ -164,10 +200,13 @@ func compareEntities(t *testing.T, run, played *bench) {
 	if got, want := ask[Series](played, "series", ""), ask[Series](run, "series", ""); !reflect.DeepEqual(got, want) {
 		t.Errorf("series %+v, want %+v", got, want)
 	}
-	shown := decodeFrame(t, must(run.Serve(t.Context(), Call{Name: FrameCall, Query: "kinds=ship"}))(t)).sample(6)
+	shown := decodeFrame(t,
+		must(run.Serve(t.Context(), Call{Name: FrameCall, Query: "kinds=ship"}))(t)).sample(6)
 	for _, id := range shown {
-		got, want := ask[Entity](played, "entity", fmt.Sprint("id=", id)), ask[Entity](run, "entity", fmt.Sprint("id=", id))
-		if got.Brief != want.Brief || !reflect.DeepEqual(got.Motion, want.Motion) || !reflect.DeepEqual(got.Public, want.Public) || got.Region != nil {
+		got := ask[Entity](played, "entity", fmt.Sprint("id=", id))
+		want := ask[Entity](run, "entity", fmt.Sprint("id=", id))
+		if got.Brief != want.Brief || !reflect.DeepEqual(got.Motion, want.Motion) ||
+			!reflect.DeepEqual(got.Public, want.Public) || got.Region != nil {
 			t.Errorf("entity %+v, want %+v", got, want)
 		}
 		if found := ask[Found](played, "search", "text="+strings.ToUpper(want.Label)); found.Entities[0].Label != want.Label {
@@ -194,33 +233,34 @@ func compareEntities(t *testing.T, run, played *bench) {
 
 func TestARecordingIsSteeredWithoutItsModel(t *testing.T) {
 	b := must(playing(t, recordingOf(t, pirates(pacificSpace(), 2, 10*sim.Minute), 1)))(t)
-	if s := b.do(Command{Action: "pause"}); s.Phase != Paused || s.Now.Seconds != 0 || s.Pace != 5 || s.Live || s.Reached.Seconds != 600 {
-		t.Errorf("at first: %+v", s)
+	if s := b.do(Command{Action: "pause"}); s.Phase != Paused || s.Now.Seconds != 0 || s.Pace != 5 ||
+		s.Live || s.Reached.Seconds != 600 {
+		t.Errorf("at first: %+v, want a recording of 600 s, paused at 0 s, at pace 5", s)
 	}
 	about := ask[About](b, "about", "")
 	if got := fmt.Sprint(about.Recording, about.Kinds[0].Attributes, about.Kinds[0].Colour, about.Named[0].Categories[1].Name); got != "true [gold side longitude latitude altitude speed region]siderogue" {
-		t.Errorf("about: %s", got)
+		t.Errorf("about: %s, want a recording with gold and side, coloured by side", got)
 	}
 	b.do(Command{Action: "step", By: "10s", Count: 3})
 	if s := b.do(Command{Action: "step", By: "4s", Count: -1}); s.Now.Text != "26s" {
-		t.Errorf("the steps lead to %s", s.Now.Text)
+		t.Errorf("the steps lead to %s, want 26s", s.Now.Text)
 	}
 	b.give(Command{Action: "pace", Pace: 1e-3})
 	b.give(Command{Action: "continue"})
 	b.await(func(s *State) bool { return s.Phase == Running && s.Now.Seconds > 26 })
 	if s := b.do(Command{Action: "pause"}); s.Phase != Paused {
-		t.Errorf("after a pause: %+v", s)
+		t.Errorf("after a pause: %+v, want the phase %v", s, Paused)
 	}
 	b.give(Command{Action: "pace", Pace: 1e9})
 	if s := b.do(Command{Action: "continue"}); s.Phase != Ended || s.Now.Seconds != 600 {
-		t.Errorf("at last: %+v", s)
+		t.Errorf("at last: %+v, want the end at 600 s", s)
 	}
 	b.give(Command{Action: "step"})
 	_, refused := b.Control(t.Context(), Command{Action: "break", Breakpoint: &Breakpoint{Time: "1s"}})
 	problem := b.await(func(s *State) bool { return s.Phase != Moving }).Problem
 	for i, got := range []string{fmt.Sprint(refused), problem, b.answerTo("trace?id=2"), b.answerTo("events"), b.answerTo("lanes?entity=2")} {
 		if !strings.Contains(got, "--replay") {
-			t.Errorf("refusal %d: %s", i, got)
+			t.Errorf("refusal %d: %s, want advice to use --replay", i, got)
 		}
 	}
 }
@@ -265,14 +305,18 @@ func everything(t testing.TB, path string) (all string) {
 
 func TestADamagedOrNewerRecordingIsRefused(t *testing.T) {
 	path := recordingOf(t, pirates(pacificSpace(), 2, 3*sim.Second), 1)
-	whole, want, parts := must(os.ReadFile(path))(t), everything(t, path), members(t, path)
+	whole := must(os.ReadFile(path))(t)
+	want := everything(t, path)
+	parts := members(t, path)
 	for at := 0; at < len(whole); at += 13 {
 		flipped := slices.Clone(whole)
 		flipped[at] ^= 0x10
 		for _, data := range [][]byte{flipped, whole[:at]} {
 			must(0, os.WriteFile(path, data, 0o666))(t)
-			if got := everything(t, path); got != want && !strings.Contains(got, "if it is damaged or incomplete") {
-				t.Fatalf("with damage at byte %d: %s", at, got)
+			if got := everything(t, path); got != want &&
+				!strings.Contains(got, "if it is damaged or incomplete") {
+				t.Fatalf("with damage at byte %d: %s, want the intact answers or an error about damage",
+					at, got)
 			}
 		}
 	}
@@ -280,12 +324,13 @@ func TestADamagedOrNewerRecordingIsRefused(t *testing.T) {
 	b := must(playing(t, repacked(t, "simnode playback 1", []byte("no moves"), parts[1])))(t)
 	defer b.Close()
 	for _, call := range []Call{{Name: FrameCall}, {Name: "entity", Query: "id=2"}} {
-		if _, err := b.Serve(t.Context(), call); !errors.As(err, new(*Error)) || !strings.Contains(err.Error(), "damaged") {
-			t.Errorf("%s of a damaged chunk: %#v", call.Name, err)
+		if _, err := b.Serve(t.Context(), call); !errors.As(err, new(*Error)) ||
+			!strings.Contains(err.Error(), "damaged") {
+			t.Errorf("%s of a damaged chunk: %#v, want an *Error about damage", call.Name, err)
 		}
 	}
 	if _, err := playing(t, repacked(t, "simnode playback 2", parts[0], []byte("other"))); !errors.As(err, new(*stored.FormatError)) {
-		t.Errorf("a newer version: %v", err)
+		t.Errorf("a newer version: %v, want a stored.FormatError", err)
 	}
 }
 
@@ -293,7 +338,8 @@ func FuzzRecording(f *testing.F) {
 	parts := members(f, recordingOf(f, pirates(pacificSpace(), 2, 3*sim.Second), 1))
 	f.Add(parts[0], parts[1])
 	f.Add(parts[0][:50], []byte(`{"Chunks":[0],"Kinds":[{}],"Series":[null]}`))
-	f.Add(parts[0], bytes.Replace(parts[1], []byte(`"End":`), []byte(`"Chunks":[0,0,5],"Records":{"Tables":[{},{}]},"Terrain":{"Rows":9},"End":`), 1))
+	f.Add(parts[0], bytes.Replace(parts[1], []byte(`"End":`),
+		[]byte(`"Chunks":[0,0,5],"Records":{"Tables":[{},{}]},"Terrain":{"Rows":9},"End":`), 1))
 	f.Fuzz(func(t *testing.T, chunk, header []byte) {
 		everything(t, repacked(t, "simnode playback 1", chunk, header))
 	})

@@ -38,7 +38,8 @@ func TestKeptMovesGiveTheTracksOfAReplayWithoutRunningOne(t *testing.T) {
 		"rescue": {example("rescue", scenario.Options{}), []int{0, 1000, 5000, 700}},
 		"crowd":  {example("crowd", shipped()["crowd"]), []int{3, 1}},
 	} {
-		kept, replayed := watchKeeping(t, c.setup, 3, new(tracks.Memory)), watch(t, c.setup, 1)
+		kept := watchKeeping(t, c.setup, 3, new(tracks.Memory))
+		replayed := watch(t, c.setup, 1)
 		var ids []sim.EntityID
 		for _, now := range c.times {
 			kept.arrive(seconds(now))
@@ -51,23 +52,28 @@ func TestKeptMovesGiveTheTracksOfAReplayWithoutRunningOne(t *testing.T) {
 			}
 		}
 		kept.do(Command{Action: "step", Count: 2})
-		if kept.track(ids[0]); kept.tracker.now() != (position{}) {
-			t.Errorf("%s: the replay has run to %v", name, kept.tracker.now())
+		kept.track(ids[0])
+		if kept.tracker.now() != (position{}) {
+			t.Errorf("%s: the replay has run to %v, want no replay", name, kept.tracker.now())
 		}
 	}
 }
 
 func TestAReplayGoesOnWhereTheMemoryIsFull(t *testing.T) {
-	kept, replayed := watchKeeping(t, flight(), 2, new(tracks.Memory)), watch(t, flight(), 1)
+	kept := watchKeeping(t, flight(), 2, new(tracks.Memory))
+	replayed := watch(t, flight(), 1)
 	kept.arrive(seconds(3000))
 	id := ask[Found](kept, "search", "text=craft").Entities[0].ID
 	kept.track(id)
 	for row := (&tracks.Move{Action: tracks.Leave}).AppendRow(nil); kept.run.moves.Wants(); {
-		must(0, kept.run.moves.Observe(slices.Repeat([]sim.Observation{{Op: tracks.OpKept, Row: row}}, 1000)))(t)
+		must(0,
+			kept.run.moves.Observe(slices.Repeat([]sim.Observation{{Op: tracks.OpKept, Row: row}},
+				1000)))(t)
 	}
 	kept.arrive(seconds(6000))
 	replayed.goTo(seconds(6000))
-	if got, want := kept.track(id), replayed.track(id); !reflect.DeepEqual(got, want) || kept.tracker.now() == (position{}) {
+	if got, want := kept.track(id), replayed.track(id); !reflect.DeepEqual(got, want) ||
+		kept.tracker.now() == (position{}) {
 		t.Errorf("with a replay at %v:\n%v\nwant\n%v", kept.tracker.now(), got, want)
 	}
 }
@@ -89,12 +95,19 @@ func TestKeepingMovesChangesNoObservation(t *testing.T) {
 	for _, sync := range []lbts.Sync{lbts.Conservative, lbts.Speculative} {
 		var passed observations
 		moves := &tracks.Memory{Next: &passed}
-		must(node.Run(t.Context(), must(rescue())(t), node.Options{Sink: moves, Trace: true, Places: true, Regions: 3, Sync: sync}))(t)
+		must(node.Run(t.Context(), must(rescue())(t), node.Options{
+			Sink:    moves,
+			Trace:   true,
+			Places:  true,
+			Regions: 3,
+			Sync:    sync,
+		}))(t)
 		if first == nil {
 			first = moves.Of(1)
 		}
 		if !slices.Equal(passed, plain) || len(first) < 2 || !reflect.DeepEqual(moves.Of(1), first) {
-			t.Errorf("%v: %d observations instead of %d, and %d moves of %d", sync, len(passed), len(plain), len(moves.Of(1)), len(first))
+			t.Errorf("%v: %d observations instead of %d, and %d moves of %d",
+				sync, len(passed), len(plain), len(moves.Of(1)), len(first))
 		}
 	}
 }
@@ -111,7 +124,8 @@ func BenchmarkTrack(b *testing.B) {
 				spent[unit] += time.Since(began)
 			}
 			for b.Loop() {
-				v := watchKeeping(b, example("airspace-us", scenario.Options{}), 4, map[string]*tracks.Memory{"kept": {}}[way])
+				v := watchKeeping(b, example("airspace-us", scenario.Options{}), 4,
+					map[string]*tracks.Memory{"kept": {}}[way])
 				timed("run-s", func() { v.goTo(seconds(14 * 3600)) })
 				ids := v.someEntities()
 				timed("first-s", func() { v.track(ids[len(ids)-1]) })

@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
 
-// MaxStretch is the share by which metres on the ground may differ from true ones.
+// MaxStretch is the largest share by which lengths on a plane may differ from true lengths.
 const MaxStretch = 0.01
 
 // Conversion leads from the coordinates of a file to the space of a run: degrees on WGS 84 on the
@@ -25,7 +25,7 @@ type Conversion struct {
 	steps chain
 	// toEarth leads from the resulting metres to WGS 84. It is nil if that way is not known.
 	toEarth chain
-	// x and y are the middle of the file, converted.
+	// x and y are the converted coordinates of the middle of the file.
 	x, y float64
 }
 
@@ -50,7 +50,7 @@ func (c *Conversion) OnEarth(x, y float64) (lon, lat float64, known bool) {
 func (c *Conversion) IsIdentity() bool { return len(c.steps) == 0 }
 
 // Agrees reports whether two conversions onto a plane put a place at the same coordinates, within
-// the accuracy of datum shifts. It also holds if one of the systems is not known.
+// the accuracy of datum shifts. It also reports true if one of the systems is not known.
 func (c *Conversion) Agrees(other *Conversion) bool {
 	const metres = 10
 	if c.toEarth == nil || other.toEarth == nil {
@@ -69,11 +69,18 @@ func (c *Conversion) Stretch(x, y float64) (share float64) {
 	lon, lat := c.toEarth.forward(x, y)
 	lat = min(max(lat, -89), 89)
 	const angle = 1e-4
-	e, sin := wgs84(), fp.Sin(lat*degree)
+	e := wgs84()
+	sin := fp.Sin(lat * degree)
 	x, y = c.toEarth.inverse(lon, lat)
-	for _, leg := range [][3]float64{{angle, 0, e.parallel(lat * degree)}, {0, angle, e.a * e.w2(1) / (e.w2(sin) * math.Sqrt(e.w2(sin)))}} {
-		u, v := c.toEarth.inverse(lon+leg[0], lat+leg[1])
-		share = max(share, math.Abs(fp.Norm(u-x, v-y)/(leg[2]*angle*degree)-1))
+	meridianRadius := e.a * e.w2(1) / (e.w2(sin) * math.Sqrt(e.w2(sin)))
+	legs := []struct{ east, north, radius float64 }{
+		{east: angle, radius: e.parallel(lat * degree)},
+		{north: angle, radius: meridianRadius},
+	}
+	for _, leg := range legs {
+		u, v := c.toEarth.inverse(lon+leg.east, lat+leg.north)
+		onGround := leg.radius * angle * degree
+		share = max(share, math.Abs(fp.Norm(u-x, v-y)/onGround-1))
 	}
 	return share
 }
@@ -89,12 +96,14 @@ func (s System) Into(earth bool, x, y float64) (*Conversion, *flaw.Flaw) {
 
 // IntoAs is Into with the advice that suits a format.
 func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *flaw.Flaw) {
-	name, help := flaw.Quote(s.Name), format.Convert("-t_srs EPSG:4326")
+	name := flaw.Quote(s.Name)
+	help := format.Convert("-t_srs EPSG:4326")
 	switch {
 	case s.Kind == Unnamed, earth && s.WGS84:
 		return &Conversion{}, nil
 	case s.geodesy == nil && earth && s.Kind == Unknown:
-		return nil, flaw.New(format.Convert("-s_srs EPSG:CODE -t_srs EPSG:4326")+", with the code of the file's system", "the system %s is not known", name)
+		help = format.Convert("-s_srs EPSG:CODE -t_srs EPSG:4326") + ", with the code of the file's system"
+		return nil, flaw.New(help, "the system %s is not known", name)
 	case s.geodesy == nil && earth:
 		return nil, flaw.New(help, "the projection or the datum of the system %s is not known", name)
 	case s.geodesy == nil && s.Kind == Feet && s.unit > 0:
@@ -107,7 +116,8 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 	if !earth && s.Kind != Degrees && !s.webMercator {
 		c := &Conversion{Plane: name, toEarth: toEarth, x: x, y: y}
 		if s.Kind == Feet {
-			c.steps, c.Warning = chain{linear(s.unit, s.unit, 0, 0)}, s.scaled()
+			c.steps = chain{linear(s.unit, s.unit, 0, 0)}
+			c.Warning = s.scaled()
 			c.toEarth = append(chain{c.steps.reversed()}, toEarth...)
 			c.x, c.y = c.Forward(x, y)
 		}
@@ -116,14 +126,19 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 		}
 	}
 	if !(math.Abs(lon) <= 540 && math.Abs(lat) <= 90) {
-		return nil, flaw.New("is that the system of the file?", "the position %.10g, %.10g is beyond the range of the system %s", x, y, name)
+		return nil, flaw.New("is that the system of the file?",
+			"the position %.10g, %.10g is beyond the range of the system %s", x, y, name)
 	}
 	if earth {
 		return s.onEarth(toEarth, accuracy, help), nil
 	}
 	code, zone := utmZone(lon, lat)
 	utm := Coded(code).geodesy.fromDegrees
-	c := &Conversion{Plane: fmt.Sprintf("UTM zone %s (EPSG:%d)", zone, code), steps: slices.Concat(toEarth, utm), toEarth: chain{utm.reversed()}}
+	c := &Conversion{
+		Plane:   fmt.Sprintf("UTM zone %s (EPSG:%d)", zone, code),
+		steps:   slices.Concat(toEarth, utm),
+		toEarth: chain{utm.reversed()},
+	}
 	c.x, c.y = c.Forward(x, y)
 	from := "degrees"
 	if s.webMercator {
@@ -132,19 +147,27 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 		from = "a map that stretches lengths here"
 	}
 	c.Warning = flaw.New("give other positions in those metres, or set space: {kind: earth}",
-		"the coordinates are converted from %s (%s) to metres of %s, in which the middle of the file is %.0f, %.0f", from, name, c.Plane, c.x, c.y)
+		"the coordinates are converted from %s (%s) to metres of %s, "+
+			"in which the middle of the file is %.0f, %.0f",
+		from, name, c.Plane, c.x, c.y)
 	return c, nil
 }
 
 func (s System) onEarth(steps chain, accuracy float64, help string) *Conversion {
 	const tolerated, unknown = 10, 999
-	c, name := &Conversion{steps: steps}, flaw.Quote(s.Name)
+	c := &Conversion{steps: steps}
+	name := flaw.Quote(s.Name)
 	c.Note = fmt.Sprintf("converted from %s to WGS 84", name)
-	switch help = "for better, " + help + ", with PROJ's grids or a shift of your own"; {
+	help = "for better, " + help + ", with PROJ's grids or a shift of your own"
+	switch {
 	case accuracy >= unknown:
-		c.Warning = flaw.New(help, "no accurate shift is known for the datum of the system %s, so positions may be off by hundreds of metres", name)
+		c.Warning = flaw.New(help,
+			"no accurate shift is known for the datum of the system %s, "+
+				"so positions may be off by hundreds of metres",
+			name)
 	case accuracy > tolerated:
-		c.Warning = flaw.New(help, "the datum of the system %s is shifted to WGS 84 with an accuracy of %g m", name, accuracy)
+		c.Warning = flaw.New(help,
+			"the datum of the system %s is shifted to WGS 84 with an accuracy of %g m", name, accuracy)
 	case accuracy > 0:
 		c.Note += fmt.Sprintf(", with an accuracy of %g m for the datum", accuracy)
 	}
@@ -152,10 +175,13 @@ func (s System) onEarth(steps chain, accuracy float64, help string) *Conversion 
 }
 
 func (s System) scaled() *flaw.Flaw {
-	return flaw.New("give other positions in metres", "the coordinates are in feet or a like unit (%s), and are multiplied by %.9g to give metres", flaw.Quote(s.Name), s.unit)
+	return flaw.New("give other positions in metres",
+		"the coordinates are in feet or a like unit (%s), and are multiplied by %.9g to give metres",
+		flaw.Quote(s.Name), s.unit)
 }
 
-// toEarth returns the way to WGS 84 by the best shift for a position, and its accuracy in metres.
+// toEarth returns the conversion to WGS 84 that uses the best datum shift for a position, and the
+// accuracy of that shift in metres.
 func (s System) toEarth(x, y float64) (c chain, accuracy float64) {
 	g := s.geodesy
 	c = chain{g.fromDegrees.reversed()}
@@ -166,10 +192,13 @@ func (s System) toEarth(x, y float64) (c chain, accuracy float64) {
 		return c, math.Inf(1)
 	}
 	lon, lat := c.forward(x, y)
-	best, least := g.shifts[0], math.Inf(1)
+	best := g.shifts[0]
+	least := math.Inf(1)
 	for _, h := range g.shifts {
 		half := mul(0.5, h.east-h.west)
-		if outside := max(math.Abs(math.Remainder(lon-h.west-half, 360))-half, h.south-lat, lat-h.north, 0); outside < least {
+		outsideInLongitude := math.Abs(math.Remainder(lon-h.west-half, 360)) - half
+		outside := max(outsideInLongitude, h.south-lat, lat-h.north, 0)
+		if outside < least {
 			best, least = h, outside
 		}
 	}

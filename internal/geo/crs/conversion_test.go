@@ -21,7 +21,8 @@ func apart(lon, lat, lon2, lat2 float64) float64 {
 // SIMNODE_SEEDS=0-10000 takes every system.
 func TestPeerPositionsAreWherePROJPutsThem(t *testing.T) {
 	first, end := tier.Seeds(400)
-	command := exec.Command(tier.Peer(t, "python"), "testdata/positions.py", fmt.Sprint(first), fmt.Sprint(end))
+	command := exec.Command(tier.Peer(t, "python"), "testdata/positions.py", fmt.Sprint(first),
+		fmt.Sprint(end))
 	command.Stderr = os.Stderr
 	out, err := command.Output()
 	var cases []struct {
@@ -31,15 +32,19 @@ func TestPeerPositionsAreWherePROJPutsThem(t *testing.T) {
 		Positions [][6]float64
 	}
 	if err != nil || json.Unmarshal(out, &cases) != nil || len(cases) == 0 {
-		t.Fatalf("%v: %.200s", err, out)
+		t.Fatalf("PROJ gave the error %v and %.200s, want a list of cases", err, out)
 	}
-	accepted, worst, positions, shiftedAlike := map[string]int{}, 0.0, 0, 0
+	accepted := map[string]int{}
+	worst := 0.0
+	positions := 0
+	shiftedAlike := 0
 	for _, c := range cases {
 		c.Described["code"] = fmt.Sprint(c.Code)
 		for form, text := range c.Described {
 			s := Parse([]byte(text))
 			// ESRI's form cannot describe three systems, and Cassini's series fail for the world.
-			if s.geodesy == nil || c.Code == 54028 || form == "WKT1_ESRI" && slices.Contains([]int{8044, 8045, 9311}, c.Code) {
+			if s.geodesy == nil || c.Code == 54028 ||
+				form == "WKT1_ESRI" && slices.Contains([]int{8044, 8045, 9311}, c.Code) {
 				continue
 			}
 			accepted[form]++
@@ -49,8 +54,10 @@ func TestPeerPositionsAreWherePROJPutsThem(t *testing.T) {
 				backLon, backLat := s.geodesy.fromDegrees.inverse(x, y)
 				off := max(apart(lon, lat, p[2], p[3]), apart(backLon, backLat, p[2], p[3]))
 				conversion, f := s.Into(true, p[0], p[1])
-				if worst = max(worst, off); !(off < 0.01) || f != nil {
-					t.Errorf("%d as %s: %v is %g m off: %v", c.Code, form, p[:4], off, f)
+				worst = max(worst, off)
+				if !(off < 0.01) || f != nil {
+					t.Errorf("%d as %s: %v is %g m off: %v, want under 0.01 m and no flaw",
+						c.Code, form, p[:4], off, f)
 					break
 				}
 				lon, lat = conversion.Forward(p[0], p[1])
@@ -58,7 +65,8 @@ func TestPeerPositionsAreWherePROJPutsThem(t *testing.T) {
 				if conversion.Warning != nil {
 					continue
 				}
-				if positions++; off < 0.01 {
+				positions++
+				if off < 0.01 {
 					shiftedAlike++
 				} else if off > 10 && apart(p[2], p[3], p[4], p[5]) > 0.01 {
 					t.Logf("%d as %s: PROJ shifts %.2f to a place %.0f m away", c.Code, form, p[2:4], off)
@@ -66,9 +74,11 @@ func TestPeerPositionsAreWherePROJPutsThem(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("of %d systems, accepted: %v; at worst %.2g m off; %d of %d positions without a warning shifted as by PROJ", len(cases), accepted, worst, shiftedAlike, positions)
+	t.Logf("of %d systems, accepted: %v; at worst %.2g m off; %d of %d positions without a warning shifted as by PROJ",
+		len(cases), accepted, worst, shiftedAlike, positions)
 	if accepted["code"] < len(cases)*9/10 || shiftedAlike < positions*9/10 {
-		t.Error("too few")
+		t.Errorf("%d of %d codes are accepted and %d of %d positions shifted alike, want 90 %% of each",
+			accepted["code"], len(cases), shiftedAlike, positions)
 	}
 }
 
@@ -105,11 +115,13 @@ func TestPositionsAreWherePROJPutThem(t *testing.T) {
 	} {
 		c, f := Coded(code).Into(true, p[0], p[1])
 		if f != nil {
-			t.Fatal(code, f)
+			t.Fatalf("system %d: %v", code, f)
 		}
 		lon, lat := c.Forward(p[0], p[1])
-		if x, y := c.Inverse(lon, lat); !(apart(lon, lat, p[2], p[3]) < 0.001 && math.Hypot(x-p[0], y-p[1]) < 0.02) {
-			t.Errorf("%d: %g m off, and back at %f, %f", code, apart(lon, lat, p[2], p[3]), x, y)
+		if x, y := c.Inverse(lon, lat); !(apart(lon, lat, p[2], p[3]) < 0.001 &&
+			math.Hypot(x-p[0], y-p[1]) < 0.02) {
+			t.Errorf("%d: %g m off, and back at %f, %f, want under 1 mm, and %v",
+				code, apart(lon, lat, p[2], p[3]), x, y, p[:2])
 		}
 	}
 }
@@ -138,8 +150,10 @@ func TestEveryFormOfWKTGivesTheConversionOfTheCode(t *testing.T) {
 		if f != nil {
 			t.Fatal(f)
 		}
-		if lon, lat := c.Forward(3e5, 5e5); !(apart(lon, lat, wantLon, wantLat) < 0.001) || c.Warning != nil {
-			t.Errorf("%.30s: %f, %f, %v", text, lon, lat, c.Warning)
+		if lon, lat := c.Forward(3e5, 5e5); !(apart(lon, lat, wantLon, wantLat) < 0.001) ||
+			c.Warning != nil {
+			t.Errorf("%.30s: %f, %f, %v, want %f, %f and no warning",
+				text, lon, lat, c.Warning, wantLon, wantLat)
 		}
 		if c, _ := Parse([]byte(text)).Into(false, 3e5, 5e5); !c.IsIdentity() || !c.Agrees(flat) {
 			t.Errorf("%.30s: changed on a plane", text)
@@ -151,8 +165,9 @@ func TestWhatIsNotUnderstoodIsNotGuessed(t *testing.T) {
 	grid := britishGrids()[0]
 	for _, text := range []string{"EPSG:999999", "ESRI:54009", grid[:300], strings.Replace(grid, "Scale_Factor", "Height", 1),
 		strings.Replace(grid, "Transverse_Mercator", "Polyconic", 1), strings.Replace(grid, "6377563.396", "3396190", 1)} {
-		if _, f := Parse([]byte(text)).Into(true, 3e5, 5e5); f == nil || !strings.Contains(f.Help, "ogr2ogr") {
-			t.Errorf("%.40s: %v", text, f)
+		if _, f := Parse([]byte(text)).Into(true, 3e5, 5e5); f == nil ||
+			!strings.Contains(f.Help, "ogr2ogr") {
+			t.Errorf("%.40s: %v, want a flaw that advises ogr2ogr", text, f)
 		}
 	}
 	if c, _ := Parse([]byte(strings.Replace(grid, "D_OSGB_1936", "mine", 1))).Into(true, 3e5, 5e5); c.Warning == nil {
@@ -168,7 +183,7 @@ func TestTheCodeInAWKTSuppliesItsAxes(t *testing.T) {
 	PARAMETER["longitude_of_center",24.8333333333333],PARAMETER["azimuth",30.2881397527778],PARAMETER["pseudo_standard_parallel_1",78.5],
 	PARAMETER["scale_factor",0.9999],UNIT["metre",1],AUTHORITY["EPSG","5513"]]`
 	if lon, lat := Parse([]byte(krovak)).geodesy.fromDegrees.inverse(946403.8087, 688986.9932); !(apart(lon, lat, 14.994614747, 51.013291482) < 0.001) {
-		t.Error(lon, lat)
+		t.Errorf("got %v, %v, want 14.994614747, 51.013291482", lon, lat)
 	}
 }
 
@@ -180,7 +195,7 @@ func FuzzParse(f *testing.F) {
 		if c, flawed := Parse(prj).Into(earth, x, y); flawed == nil {
 			c.Stretch(c.Forward(c.Inverse(x, y)))
 		} else if flawed.Help == "" {
-			t.Error(flawed)
+			t.Errorf("got the flaw %v, want one with advice", flawed)
 		}
 	})
 }

@@ -29,7 +29,7 @@ const (
 	Degrees Kind = "degrees"
 	// Metres are within 1 % of metres on the ground, wherever the system is meant to be used.
 	Metres Kind = "metres"
-	// Stretched are the other metres of a map, such as those of Web Mercator.
+	// Stretched are metres of a map that can differ by more, as in Web Mercator.
 	Stretched Kind = "stretched"
 	// Feet includes the rare yards, links, chains and kilometres.
 	Feet Kind = "feet"
@@ -119,10 +119,16 @@ func Parse(prj []byte) System {
 		return coded(strings.TrimSpace(string(prj)))
 	}
 	text := wktVertical.ReplaceAllString(string(prj), "")
-	s := System{Name: name[1] + name[2], Kind: Unknown, HeightsInFeet: wktFeet.Match(wktVertical.Find(prj)), webMercator: wktWeb.MatchString(text)}
+	s := System{
+		Name:          name[1] + name[2],
+		Kind:          Unknown,
+		HeightsInFeet: wktFeet.Match(wktVertical.Find(prj)),
+		webMercator:   wktWeb.MatchString(text),
+	}
 	switch projection := wktPlane.FindString(text); {
 	case wktDegrees.MatchString(projection), projection == "" && wktDegrees.MatchString(text):
-		s.Kind, s.WGS84 = Degrees, wktModern.MatchString(text)
+		s.Kind = Degrees
+		s.WGS84 = wktModern.MatchString(text)
 	case wktFeet.MatchString(cmp.Or(wktAxes.FindString(text), text)):
 		s.Kind = Feet
 	case wktRegional.MatchString(projection), wktFitted.MatchString(text):
@@ -130,7 +136,9 @@ func Parse(prj []byte) System {
 	case projection != "":
 		s.Kind = Stretched
 	}
-	if d, ok := readWKT(string(prj)); ok && s.Kind != Unknown && (s.Kind == Degrees) == (d.Method == "") {
+	d, ok := readWKT(string(prj))
+	kindsAgree := (s.Kind == Degrees) == (d.Method == "")
+	if ok && s.Kind != Unknown && kindsAgree {
 		if s.Kind != Degrees && math.Abs(d.Unit-1) > MaxStretch {
 			s.Kind = Feet
 		}
@@ -151,8 +159,10 @@ func Beside(grid string) []string {
 // FitsDegrees reports whether the centres of a grid's cells can be longitudes and latitudes.
 func FitsDegrees(x, y asciigrid.Axis) bool {
 	const rounding = 1e-3
-	width, north := fp.Unfused(float64(x.Cells-1)*x.Side), y.Centre+fp.Unfused(float64(y.Cells-1)*y.Side)
-	return math.Abs(x.Centre) <= 360 && width <= 360+rounding && y.Centre >= -90-rounding && north <= 90+rounding
+	width := fp.Unfused(float64(x.Cells-1) * x.Side)
+	north := y.Centre + fp.Unfused(float64(y.Cells-1)*y.Side)
+	return math.Abs(x.Centre) <= 360 && width <= 360+rounding && y.Centre >= -90-rounding &&
+		north <= 90+rounding
 }
 
 // GridAsMetres is AsMetres for a grid. Without a known system, small cells at small coordinates
@@ -187,27 +197,37 @@ func (f Format) Convert(options string) string {
 func (s System) AsMetres(x, y float64, format Format) *flaw.Flaw {
 	const radius = 6378137
 	name := flaw.Quote(s.Name)
-	help := format.Convert("-t_srs EPSG:326NN") + ", with the UTM zone for NN, and 327NN south of the equator"
+	help := format.Convert("-t_srs EPSG:326NN") +
+		", with the UTM zone for NN, and 327NN south of the equator"
 	switch {
 	case s.Kind == Degrees && s.Name == "":
-		return flaw.New(format.Convert("-s_srs EPSG:4326 "+format.target(x, y)), "the coordinates look like degrees, but are read as metres")
+		return flaw.New(format.Convert("-s_srs EPSG:4326 "+format.target(x, y)),
+			"the coordinates look like degrees, but are read as metres")
 	case s.Kind == Degrees:
-		return flaw.New(format.Convert(format.target(x, y)), "the coordinates are in degrees (%s), but are read as metres", name)
+		return flaw.New(format.Convert(format.target(x, y)),
+			"the coordinates are in degrees (%s), but are read as metres", name)
 	case s.webMercator:
 		lat := fp.Unfused(2*fp.Atan2(fp.Exp(y/radius), 1)) - math.Pi/2
 		return flaw.New(format.Convert(format.target(x/radius/degree, lat/degree)),
-			"the coordinates are in Web Mercator (%s), whose unit is %.3f m on the ground here, but are read as metres", name, fp.Cos(lat))
+			"the coordinates are in Web Mercator (%s), whose unit is %.3f m on the ground here, "+
+				"but are read as metres",
+			name, fp.Cos(lat))
 	case s.Kind == Feet:
-		return flaw.New(help, "the coordinates are in feet or a like unit (%s), but are read as metres", name)
+		return flaw.New(help,
+			"the coordinates are in feet or a like unit (%s), but are read as metres", name)
 	case s.Kind == Stretched:
-		return flaw.New(help, "the system %s stretches lengths by more than 1 %% in places, but its coordinates are read as metres on the ground", name)
+		return flaw.New(help,
+			"the system %s stretches lengths by more than 1 %% in places, "+
+				"but its coordinates are read as metres on the ground",
+			name)
 	case s.Kind == Unknown:
-		return flaw.New("if they are something else, "+help, "the system %s is not known, and its coordinates are read as metres on the ground", name)
+		return flaw.New("if they are something else, "+help,
+			"the system %s is not known, and its coordinates are read as metres on the ground", name)
 	}
 	return nil
 }
 
-// target returns the option for a system whose metres are those on the ground at a place.
+// target returns the option of GDAL that selects a system with true metres at a place.
 func (f Format) target(lon, lat float64) string {
 	lon = math.Remainder(lon, 360)
 	if f == Raster {
@@ -222,6 +242,7 @@ func (s System) AsHeights() *flaw.Flaw {
 	if !s.HeightsInFeet {
 		return nil
 	}
-	return flaw.New("convert them, as with: gdal_translate -ot Float32 -scale 0 1 0 0.3048 -of AAIGrid FILE out.asc, and remove the vertical system from out.prj",
+	return flaw.New("convert them, as with: gdal_translate -ot Float32 -scale 0 1 0 0.3048 -of "+
+		"AAIGrid FILE out.asc, and remove the vertical system from out.prj",
 		"the .prj file gives heights in feet, but they are read as metres")
 }

@@ -36,7 +36,7 @@ func TestEverySpellingOfASystemIsRecognised(t *testing.T) {
 				t.Errorf("%s: got %s, want %s", name, got, want)
 			}
 			if feet := strings.Contains(name, "VERTCS") || strings.Contains(name, "Zunits"); feet != (system.AsHeights() != nil) {
-				t.Errorf("%s: heights: %v", name, system.AsHeights())
+				t.Errorf("%s: heights: %v, want a flaw: %v", name, system.AsHeights(), feet)
 			}
 		}
 	}
@@ -55,13 +55,14 @@ func TestTheAdviceFitsThePlace(t *testing.T) {
 		}
 	}
 	if got := Beside("a.b/hills.asc.gz"); !slices.Contains(got, "a.b/hills.prj") {
-		t.Error(got)
+		t.Errorf("got %q, want a.b/hills.prj among them", got)
 	}
 }
 
 func TestPeerSystemsAreWhatPROJSays(t *testing.T) {
 	first, end := tier.Seeds(200)
-	command := exec.Command(tier.Peer(t, "python"), "testdata/systems.py", fmt.Sprint(first), fmt.Sprint(end))
+	command := exec.Command(tier.Peer(t, "python"), "testdata/systems.py", fmt.Sprint(first),
+		fmt.Sprint(end))
 	command.Stderr = os.Stderr
 	out, err := command.Output()
 	var systems []struct {
@@ -71,7 +72,7 @@ func TestPeerSystemsAreWhatPROJSays(t *testing.T) {
 		Described map[string]string
 	}
 	if err != nil || json.Unmarshal(out, &systems) != nil || len(systems) == 0 {
-		t.Fatalf("%v: %.200s", err, out)
+		t.Fatalf("PROJ gave the error %v and %.200s, want a list of systems", err, out)
 	}
 	newer, doubtful := 0, 0
 	for _, s := range systems {
@@ -94,7 +95,8 @@ func TestPeerSystemsAreWhatPROJSays(t *testing.T) {
 			}
 		}
 	}
-	if t.Logf("%d systems, %d newer than codes.txt, %d doubtful descriptions", len(systems), newer, doubtful); newer > len(systems)/20 {
+	t.Logf("%d systems, %d newer than codes.txt, %d doubtful descriptions", len(systems), newer, doubtful)
+	if newer > len(systems)/20 {
 		t.Error("codes.txt is out of date: python testdata/systems.py table >codes.txt")
 	}
 }

@@ -31,22 +31,23 @@ type Definition struct {
 	Parameters map[string]float64
 	// Unit is the unit of the coordinates in metres, or without a Method in degrees. 0 means 1.
 	Unit float64
-	// axes is "westsouth" or "southwest" for such axes. Files have the easting before the northing
-	// in whatever order a system lists those two.
+	// axes is "westsouth" or "southwest" if the axes point that way. East and north need no entry:
+	// files put the easting first, whatever order the system lists.
 	axes string
 }
 
-// shift is a way from a datum to WGS 84, and the box in degrees for which it is meant.
+// shift converts from a datum to WGS 84. It is meant for the box from west to north, in degrees.
 type shift struct {
 	helmert
 	// accuracy is in metres.
-	accuracy, west, south, east, north float64
+	accuracy                 float64
+	west, south, east, north float64
 }
 
 // geodesy is what a conversion needs to know of a system.
 type geodesy struct {
 	ellipsoid
-	// shifts has the best first.
+	// shifts is ordered from the most accurate to the least.
 	shifts []shift
 	// fromDegrees leads from degrees on the datum, east of Greenwich, to the coordinates.
 	fromDegrees chain
@@ -67,7 +68,7 @@ var table = sync.OnceValue(func() string {
 	return string(text)
 })
 
-// lookUp returns the rest of the line of the table in which a key stands.
+// lookUp finds a key in the table, and returns the rest of its line.
 func lookUp(key string) (string, bool) {
 	_, rest, found := strings.Cut(table(), key)
 	line, _, _ := strings.Cut(rest, "\n")
@@ -88,7 +89,13 @@ func definitionOf(code int) (Definition, bool) {
 		return Definition{}, false
 	}
 	words := strings.Split(line, " ")
-	d := Definition{Datum: words[0], Unit: numbers(words[1])[0], axes: words[2], Method: words[3], Parameters: map[string]float64{}}
+	d := Definition{
+		Datum:      words[0],
+		Unit:       numbers(words[1])[0],
+		axes:       words[2],
+		Method:     words[3],
+		Parameters: map[string]float64{},
+	}
 	for pair := range slices.Chunk(words[4:], 2) {
 		d.Parameters[pair[0]] = numbers(pair[1])[0]
 	}
@@ -112,7 +119,10 @@ func Define(name string, d Definition) System {
 // defined adds to a system what its definition says.
 func (s System) defined(d Definition) System {
 	if s.webMercator { // Older descriptions make do with a Mercator on a sphere.
-		d.Datum, d.Method, d.SemiMajor, d.ToWGS84 = "4326", "webmerc", 0, nil
+		d.Datum = "4326"
+		d.Method = "webmerc"
+		d.SemiMajor = 0
+		d.ToWGS84 = nil
 	}
 	s.unit = cmp.Or(d.Unit, 1)
 	g := d.datum()
@@ -143,7 +153,8 @@ func (d *Definition) datum() *geodesy {
 	if line, found := lookUp("@" + squeeze(strings.TrimPrefix(d.Datum, "D_")) + "@"); found {
 		fields := strings.Split(line, "|")
 		if n := numbers(fields[1]); d.SemiMajor == 0 {
-			g.ellipsoid, d.Meridian = flattened(n[0], n[1]), n[2]
+			g.ellipsoid = flattened(n[0], n[1])
+			d.Meridian = n[2]
 		}
 		for _, field := range fields[2:] {
 			n := numbers(field)
@@ -174,13 +185,23 @@ func (d *Definition) projection(e ellipsoid) chain {
 		}
 		return 0
 	}
-	p := parameters{angle("lat0"), angle("lon0"), angle("lat1", "lat0"), angle("lat2", "lat1", "lat0"),
-		cmp.Or(given["k"], 1), given["x0"], given["y0"], angle("azimuth"), angle("skew", "azimuth")}
+	p := parameters{
+		lat0:    angle("lat0"),
+		lon0:    angle("lon0"),
+		lat1:    angle("lat1", "lat0"),
+		lat2:    angle("lat2", "lat1", "lat0"),
+		k:       cmp.Or(given["k"], 1),
+		x0:      given["x0"],
+		y0:      given["y0"],
+		azimuth: angle("azimuth"),
+		skew:    angle("skew", "azimuth"),
+	}
 	projection := e.project(shortName(methodNames, d.Method), p)
 	if projection == nil {
 		return nil
 	}
-	centre, unit := given["lon0"]+d.Meridian, cmp.Or(d.Unit, 1)
+	centre := given["lon0"] + d.Meridian
+	unit := cmp.Or(d.Unit, 1)
 	c := append(chain{{
 		func(lon, lat float64) (float64, float64) {
 			return math.Remainder(lon-centre, 360) * degree, lat * degree
@@ -188,7 +209,7 @@ func (d *Definition) projection(e ellipsoid) chain {
 		func(lon, lat float64) (float64, float64) { return centre + lon/degree, lat / degree },
 	}}, projection...)
 	switch {
-	case d.axes == "southwest" || given["xscale"] == 1: // ESRI's way to say so of Krovak's
+	case d.axes == "southwest" || given["xscale"] == 1: // ESRI marks Krovak's axes with xscale
 		c = append(c, step{swap, swap}, linear(-1, -1, 0, 0))
 	case d.axes == "westsouth" || strings.HasSuffix(squeeze(d.Method), "southorientated"):
 		c = append(c, linear(-1, -1, 0, 0))

@@ -47,7 +47,7 @@ krovak krovaknorthorientated
 cass cassini cassinisoldner
 `
 
-// shortName returns the first name of the line that has a name, or "".
+// shortName finds the line that lists a name, and returns the line's first word, or "".
 func shortName(lines, name string) string {
 	name = squeeze(name)
 	for line := range strings.Lines(lines) {
@@ -58,7 +58,7 @@ func shortName(lines, name string) string {
 	return ""
 }
 
-// squeeze leaves the letters, in lower case, and the digits of a name.
+// squeeze returns a name in lower case, without anything but letters and digits.
 func squeeze(name string) string {
 	return strings.Map(func(r rune) rune {
 		if 'a' <= r && r <= 'z' || '0' <= r && r <= '9' {
@@ -114,7 +114,8 @@ func (e ellipsoid) projectBySphere(method string, p parameters) chain {
 		if method == "hotine" { // Its origin is where the central line crosses the equator.
 			start = radius * fp.Atan2(fp.Sin(lat), fp.Cos(lat)*fp.Cos(p.azimuth))
 		}
-		return append(c, turn(lat, math.Pi/2-p.azimuth), linear(radius, radius, start, 0), rotation(p.skew-math.Pi/2))
+		return append(c, turn(lat, math.Pi/2-p.azimuth), linear(radius, radius, start, 0),
+			rotation(p.skew-math.Pi/2))
 	}
 	return nil
 }
@@ -148,10 +149,21 @@ func (e ellipsoid) transverseMercator(k float64) chain {
 		}
 	}
 	radius := k * e.a / (1 + n) * (1 + mul(n*n, 1./4+mul(n*n, 1./64)))
-	return chain{e.isometric(), turn(0, math.Pi/2), {
-		series([4][4]float64{{1. / 2, -2. / 3, 5. / 16, 41. / 180}, {0, 13. / 48, -3. / 5, 557. / 1440}, {0, 0, 61. / 240, -103. / 140}, {0, 0, 0, 49561. / 161280}}),
-		series([4][4]float64{{-1. / 2, 2. / 3, -37. / 96, 1. / 360}, {0, -1. / 48, -1. / 15, 437. / 1440}, {0, 0, -17. / 480, 37. / 840}, {0, 0, 0, -4397. / 161280}}),
-	}, {swap, swap}, linear(-radius, radius, 0, 0)}
+	krueger := step{
+		forward: series([4][4]float64{
+			{1. / 2, -2. / 3, 5. / 16, 41. / 180},
+			{0, 13. / 48, -3. / 5, 557. / 1440},
+			{0, 0, 61. / 240, -103. / 140},
+			{0, 0, 0, 49561. / 161280},
+		}),
+		inverse: series([4][4]float64{
+			{-1. / 2, 2. / 3, -37. / 96, 1. / 360},
+			{0, -1. / 48, -1. / 15, 437. / 1440},
+			{0, 0, -17. / 480, 37. / 840},
+			{0, 0, 0, -4397. / 161280},
+		}),
+	}
+	return chain{e.isometric(), turn(0, math.Pi/2), krueger, {swap, swap}, linear(-radius, radius, 0, 0)}
 }
 
 func swap(x, y float64) (float64, float64) { return y, x }
@@ -161,7 +173,9 @@ func (e ellipsoid) conformalConic(n float64, p parameters) chain {
 }
 
 func (e ellipsoid) albers(p parameters) chain {
-	m1, m2, n := e.parallel(p.lat1)/e.a, e.parallel(p.lat2)/e.a, fp.Sin(p.lat1)
+	m1 := e.parallel(p.lat1) / e.a
+	m2 := e.parallel(p.lat2) / e.a
+	n := fp.Sin(p.lat1)
 	q1 := e.q(n)
 	if p.lat1 != p.lat2 {
 		n = (m1 - m2) * (m1 + m2) / (e.q(fp.Sin(p.lat2)) - q1)
@@ -174,13 +188,21 @@ func (e ellipsoid) albers(p parameters) chain {
 
 func (e ellipsoid) azimuthalEqualArea(lat0 float64) chain {
 	pole := e.q(1)
-	radius, lat, stretch := e.a*math.Sqrt(pole/2), lat0, 1.0
+	radius := e.a * math.Sqrt(pole/2)
+	lat := lat0
+	stretch := 1.0
 	if math.Abs(lat0) < 89.999999*degree {
 		lat = fp.Asin(e.q(fp.Sin(lat0)) / pole)
 		stretch = e.parallel(lat0) / (radius * fp.Cos(lat))
 	}
 	return chain{e.authalic(),
-		ofLatitude(func(q float64) float64 { return atanh(q / pole) }, func(psi float64) float64 { sinh, cosh := sinhCosh(psi); return pole * sinh / cosh }),
+		ofLatitude(
+			func(q float64) float64 { return atanh(q / pole) },
+			func(psi float64) float64 {
+				sinh, cosh := sinhCosh(psi)
+				return pole * sinh / cosh
+			},
+		),
 		turn(lat-math.Pi/2, 0),
 		ofLatitude(
 			func(psi float64) float64 { return 2 / math.Sqrt(1+fp.Exp(2*min(psi, 50))) },
@@ -195,8 +217,13 @@ func (e ellipsoid) cassini() chain {
 	forward := func(lon, lat float64) (float64, float64) {
 		sin, cos := fp.Sincos(lat)
 		_, arc := meridian.forward(0, lat)
-		n, a, t, c := e.a/math.Sqrt(e.w2(sin)), lon*cos, sin*sin/(cos*cos), e.e*e.e*cos*cos/e.w2(1)
-		return n * a * (1 - mul(a*a*t, 1./6+(8-t+mul(8, c))*a*a/120)), arc + mul(n*sin/cos*a*a, 0.5+(5-t+mul(6, c))*a*a/24)
+		n := e.a / math.Sqrt(e.w2(sin))
+		a := lon * cos
+		t := sin * sin / (cos * cos)
+		c := e.e * e.e * cos * cos / e.w2(1)
+		x := n * a * (1 - mul(a*a*t, 1./6+(8-t+mul(8, c))*a*a/120))
+		y := arc + mul(n*sin/cos*a*a, 0.5+(5-t+mul(6, c))*a*a/24)
+		return x, y
 	}
 	return chain{{forward, func(x, y float64) (float64, float64) {
 		if math.Abs(x) > e.a/4 { // The series diverges.

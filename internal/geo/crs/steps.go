@@ -81,8 +81,8 @@ func ofLatitude(forward, inverse func(float64) float64) step {
 	}
 }
 
-// turn moves the latitude tilt of the meridian 0 to the equator of a sphere, and then rolls the
-// sphere about that point, so that the course of 90° less roll leads along the equator.
+// turn rotates a sphere twice. The first rotation takes the point at longitude 0 and latitude tilt
+// to the equator. The second is about that point, and lays the course 90° - roll along the equator.
 func turn(tilt, roll float64) step {
 	by := func(before, roll, after float64) func(lon, psi float64) (float64, float64) {
 		return func(lon, psi float64) (float64, float64) {
@@ -106,7 +106,9 @@ func fan(n float64) step {
 			sin, cos := fp.Sincos(n * lon)
 			return r * sin, -r * cos
 		},
-		func(x, y float64) (float64, float64) { return fp.Atan2(sign*x, -sign*y) / n, sign * fp.Norm(x, y) },
+		func(x, y float64) (float64, float64) {
+			return fp.Atan2(sign*x, -sign*y) / n, sign * fp.Norm(x, y)
+		},
 	}
 }
 
@@ -127,8 +129,8 @@ func flattened(a, inverseFlattening float64) ellipsoid {
 	return ellipsoid{a, math.Sqrt((2 - 1/inverseFlattening) / inverseFlattening)}
 }
 
-// w2 returns the square of the semi-major axis over the prime vertical radius, from the sine of a
-// latitude.
+// w2 returns (a/N)² for the sine of a latitude, where a is the semi-major axis and N the prime
+// vertical radius.
 func (e ellipsoid) w2(sin float64) float64 { return 1 - mul(e.e*sin, e.e*sin) }
 
 // parallel returns the radius of a parallel.
@@ -178,7 +180,9 @@ func (e ellipsoid) authalic() step {
 func (e ellipsoid) gauss(lat float64) (c chain, onSphere, radius float64) {
 	sin, cos := fp.Sincos(lat)
 	b := math.Sqrt(1 + e.e*e.e*cos*cos*cos*cos/e.w2(1))
-	return chain{e.isometric(), linear(b, b, 0, atanh(sin/b)-mul(b, e.psi(lat)))}, fp.Asin(sin / b), e.a * math.Sqrt(e.w2(1)) / e.w2(sin)
+	c = chain{e.isometric(), linear(b, b, 0, atanh(sin/b)-mul(b, e.psi(lat)))}
+	radius = e.a * math.Sqrt(e.w2(1)) / e.w2(sin)
+	return c, fp.Asin(sin / b), radius
 }
 
 // helmert is a datum shift by the position vector convention: three translations in metres, three
@@ -189,19 +193,30 @@ type helmert [7]float64
 func (h helmert) between(from, to ellipsoid) step {
 	by := func(from, to ellipsoid, sign float64) func(lon, lat float64) (float64, float64) {
 		const second = degree / 3600
-		k, rx, ry, rz := 1+mul(sign*h[6], 1e-6), sign*h[3]*second, sign*h[4]*second, sign*h[5]*second
-		before, after := min(sign, 0), max(sign, 0)
+		k := 1 + mul(sign*h[6], 1e-6)
+		rx := sign * h[3] * second
+		ry := sign * h[4] * second
+		rz := sign * h[5] * second
+		// The inverse translates before it rotates, and the forward shift afterwards.
+		before := min(sign, 0)
+		after := max(sign, 0)
 		return func(lon, lat float64) (float64, float64) {
 			sinLon, cosLon := fp.Sincos(lon * degree)
 			sin, cos := fp.Sincos(lat * degree)
 			n := from.a / math.Sqrt(from.w2(sin))
-			x, y, z := mul(n*cos, cosLon)+mul(before, h[0]), mul(n*cos, sinLon)+mul(before, h[1]), mul(n*from.w2(1), sin)+mul(before, h[2])
-			shiftedX := mul(k, x-mul(rz, y)+mul(ry, z)) + mul(after, h[0])
-			shiftedY := mul(k, y+mul(rz, x)-mul(rx, z)) + mul(after, h[1])
-			z = mul(k, z-mul(ry, x)+mul(rx, y)) + mul(after, h[2])
-			x, y = shiftedX, shiftedY
+			x := mul(n*cos, cosLon) + mul(before, h[0])
+			y := mul(n*cos, sinLon) + mul(before, h[1])
+			z := mul(n*from.w2(1), sin) + mul(before, h[2])
+			turnedX := x - mul(rz, y) + mul(ry, z)
+			turnedY := y + mul(rz, x) - mul(rx, z)
+			turnedZ := z - mul(ry, x) + mul(rx, y)
+			x = mul(k, turnedX) + mul(after, h[0])
+			y = mul(k, turnedY) + mul(after, h[1])
+			z = mul(k, turnedZ) + mul(after, h[2])
 			// Bowring's formula
-			p, ratio, evolute := fp.Norm(x, y), math.Sqrt(to.w2(1)), to.a*to.e*to.e
+			p := fp.Norm(x, y)
+			ratio := math.Sqrt(to.w2(1))
+			evolute := to.a * to.e * to.e
 			sin, cos = fp.Sincos(fp.Atan2(z, p*ratio))
 			lat = fp.Atan2(z+mul(evolute/ratio, sin*sin*sin), p-mul(evolute, cos*cos*cos))
 			return lon + math.Remainder(fp.Atan2(y, x)/degree-lon, 360), lat / degree

@@ -12,7 +12,7 @@ import (
 // MaxDescription is the size in bytes of the largest .prj file.
 const MaxDescription = 1 << 16
 
-// element is a keyword of WKT with what stands in its brackets.
+// element is a keyword of WKT with the content of its brackets.
 type element struct {
 	keyword string
 	// words are the texts and numbers.
@@ -22,7 +22,7 @@ type element struct {
 
 var wktToken = regexp.MustCompile(`"(?:[^"]|"")*"|\w+\s*[\[(]|[\])]|[^\s,"\[\]()]+`)
 
-// parseWKT returns an element that holds those of a text, or nil if the brackets do not match.
+// parseWKT returns a root whose children are the text's elements, or nil if brackets do not match.
 func parseWKT(text string) *element {
 	const maxDepth = 16
 	open := []*element{{}}
@@ -30,7 +30,8 @@ func parseWKT(text string) *element {
 		switch top, last := open[len(open)-1], token[len(token)-1]; {
 		case last == '[' || last == '(':
 			child := &element{keyword: strings.ToUpper(strings.TrimSpace(token[:len(token)-1]))}
-			top.children, open = append(top.children, child), append(open, child)
+			top.children = append(top.children, child)
+			open = append(open, child)
 		case last == ']' || last == ')':
 			open = open[:len(open)-1]
 		default:
@@ -51,7 +52,9 @@ func (e *element) all(keywords ...string) []*element {
 	if e == nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(e.children), func(c *element) bool { return !slices.Contains(keywords, c.keyword) })
+	return slices.DeleteFunc(slices.Clone(e.children), func(c *element) bool {
+		return !slices.Contains(keywords, c.keyword)
+	})
 }
 
 // find returns the first element within e, at any depth, that has one of some keywords, or nil.
@@ -104,20 +107,28 @@ func inDegrees(radians float64) float64 {
 // readWKT reads WKT 1 as ESRI and GDAL write it, and WKT 2.
 func readWKT(text string) (d Definition, ok bool) {
 	root := parseWKT(text)
-	system := root.find("PROJCS", "PROJCRS", "PROJECTEDCRS", "GEOGCS", "GEOGCRS", "GEODCRS", "GEOGRAPHICCRS", "GEODETICCRS")
+	system := root.find("PROJCS", "PROJCRS", "PROJECTEDCRS", "GEOGCS", "GEOGCRS", "GEODCRS",
+		"GEOGRAPHICCRS", "GEODETICCRS")
 	if system == nil || root.find("DERIVINGCONVERSION") != nil {
 		return d, false
 	}
-	shape, meridian := system.find("SPHEROID", "ELLIPSOID"), system.find("PRIMEM")
+	shape := system.find("SPHEROID", "ELLIPSOID")
+	meridian := system.find("PRIMEM")
 	angular := cmp.Or(system.find("GEOGCS"), system.find("BASEGEOGCRS", "BASEGEODCRS"), system).unit(degree)
 	d = Definition{
-		Datum: system.find("DATUM", "ENSEMBLE").word(0), SemiMajor: shape.number(1) * shape.unit(1), InverseFlattening: shape.number(2),
-		Meridian: meridian.number(1) * inDegrees(meridian.unit(degree)), ToWGS84: readShift(root), Unit: inDegrees(angular),
+		Datum:             system.find("DATUM", "ENSEMBLE").word(0),
+		SemiMajor:         shape.number(1) * shape.unit(1),
+		InverseFlattening: shape.number(2),
+		Meridian:          meridian.number(1) * inDegrees(meridian.unit(degree)),
+		ToWGS84:           readShift(root),
+		Unit:              inDegrees(angular),
 	}
 	if !strings.HasPrefix(system.keyword, "PROJ") {
 		return d, true
 	}
-	d.Method, d.Unit, d.Parameters = cmp.Or(system.find("PROJECTION", "METHOD").word(0), "?"), system.unit(1), map[string]float64{}
+	d.Method = cmp.Or(system.find("PROJECTION", "METHOD").word(0), "?")
+	d.Unit = system.unit(1)
+	d.Parameters = map[string]float64{}
 	for _, p := range cmp.Or(system.find("CONVERSION"), system).all("PARAMETER") {
 		unit := inDegrees(p.unit(angular))
 		switch shortName(parameterNames, p.word(0)) {
@@ -131,7 +142,7 @@ func readWKT(text string) (d Definition, ok bool) {
 	for _, axis := range system.all("AXIS") {
 		d.axes += strings.ToLower(axis.word(1))
 	}
-	// WKT 1 may leave out odd axes, and takes the variant of a method for the method.
+	// WKT 1 may omit unusual axes, and names a method without its variant. The code tells both.
 	if authority := system.all("AUTHORITY"); len(authority) > 0 {
 		if own, ok := definitionOf(int(authority[0].number(1))); ok && own.Method == "?" {
 			d.Method = own.Method
@@ -150,7 +161,9 @@ func readShift(root *element) (shift []float64) {
 		}
 	}
 	bound := root.find("ABRIDGEDTRANSFORMATION")
-	if method := squeeze(bound.find("METHOD").word(0)); strings.HasPrefix(method, "positionvector") || strings.HasPrefix(method, "geocentrictranslations") {
+	method := squeeze(bound.find("METHOD").word(0))
+	if strings.HasPrefix(method, "positionvector") ||
+		strings.HasPrefix(method, "geocentrictranslations") {
 		for _, p := range bound.all("PARAMETER") {
 			shift = append(shift, p.number(1))
 		}

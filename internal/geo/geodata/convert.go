@@ -57,7 +57,8 @@ func (f *File) convert() *Problem {
 	if flawed != nil {
 		return &Problem{0, flawed.Text, flawed.Help}
 	}
-	f.Conversion, f.Warnings = c, appendFlaw(f.Warnings, c.Warning)
+	f.Conversion = c
+	f.Warnings = appendFlaw(f.Warnings, c.Warning)
 	if c.IsIdentity() && !f.system.HeightsInFeet {
 		return nil
 	}
@@ -65,13 +66,18 @@ func (f *File) convert() *Problem {
 	for i := range f.Features {
 		feature := &f.Features[i]
 		if feature.HasAltitude && f.system.Kind == crs.Feet && !f.system.HeightsInFeet {
-			unsure.notef(feature.Line, "if they are feet, name a vertical system in the .prj file", "%v: its altitudes are read as metres", feature)
+			unsure.notef(feature.Line, "if they are feet, name a vertical system in the .prj file",
+				"%v: its altitudes are read as metres", feature)
 		}
 		for _, list := range feature.lists() {
 			for k, p := range list {
-				if list[k].X, list[k].Y = c.Forward(p.X, p.Y); math.IsNaN(list[k].X+list[k].Y) || f.system.Kind == crs.Degrees && math.Abs(p.Y) > 100 {
-					return feature.Problemf("is the file's system right? For a large part of the world, set space: {kind: earth}",
-						"the position %s, %s is beyond the range of the conversion", number(p.X), number(p.Y))
+				list[k].X, list[k].Y = c.Forward(p.X, p.Y)
+				if math.IsNaN(list[k].X+list[k].Y) || f.system.Kind == crs.Degrees && math.Abs(p.Y) > 100 {
+					return feature.Problemf(
+						"is the file's system right? For a large part of the world, set space: "+
+							"{kind: earth}",
+						"the position %s, %s is beyond the range of the conversion",
+						number(p.X), number(p.Y))
 				}
 				if f.system.HeightsInFeet {
 					list[k].Z *= 0.3048
@@ -83,20 +89,26 @@ func (f *File) convert() *Problem {
 	return nil
 }
 
-// checkStretch warns if a file is too wide for the plane on which it has ended.
+// checkStretch warns if a file is too wide for the plane to which it was converted.
 func (f *File) checkStretch() {
 	if f.earth || f.system.Kind == crs.Metres {
 		return
 	}
-	b, c := boxOf(f.positions), f.Conversion
-	if share := max(c.Stretch(b.west, b.south), c.Stretch(b.west, b.north), c.Stretch(b.east, b.south), c.Stretch(b.east, b.north)); share > crs.MaxStretch {
-		f.Warnings = append(f.Warnings, problemf(0, "cut it to the area of the scenario, or set space: {kind: earth}",
+	b := boxOf(f.positions)
+	c := f.Conversion
+	share := max(
+		c.Stretch(b.west, b.south), c.Stretch(b.west, b.north),
+		c.Stretch(b.east, b.south), c.Stretch(b.east, b.north),
+	)
+	if share > crs.MaxStretch {
+		f.Warnings = append(f.Warnings, problemf(0,
+			"cut it to the area of the scenario, or set space: {kind: earth}",
 			"in %s, lengths at the edge of the file are off by %.1f %%", c.Plane, 100*share))
 	}
 }
 
 // Spots returns the points of a feature or, if it has none, the centre of gravity of its largest
-// outline, since a map may have a hospital as either.
+// outline. A map may show a place such as a hospital in either way.
 func (f *Feature) Spots() []sim.Vec {
 	var largest []sim.Vec
 	size := 0.0
@@ -108,10 +120,12 @@ func (f *Feature) Spots() []sim.Vec {
 	if len(f.Points) > 0 || largest == nil {
 		return f.Points
 	}
-	o, x, y := largest[0], 0.0, 0.0
+	o := largest[0]
+	var x, y float64
 	for a, b := range sides(largest) {
 		weight := twiceArea([]sim.Vec{o, a, b})
-		x, y = x+fp.Unfused(weight*(a.X-o.X+b.X-o.X)), y+fp.Unfused(weight*(a.Y-o.Y+b.Y-o.Y))
+		x += fp.Unfused(weight * (a.X - o.X + b.X - o.X))
+		y += fp.Unfused(weight * (a.Y - o.Y + b.Y - o.Y))
 	}
 	return []sim.Vec{{X: o.X + x/(3*size), Y: o.Y + y/(3*size), Z: o.Z}}
 }

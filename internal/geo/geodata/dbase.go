@@ -32,29 +32,40 @@ func (f *File) readDBase(data []byte, cpg string, shapes int) ([]map[string]stri
 	if len(data) < entry {
 		return nil, damaged
 	}
-	count, start, width := binary.LittleEndian.Uint32(data[4:]), int(binary.LittleEndian.Uint16(data[8:])), int(binary.LittleEndian.Uint16(data[10:]))
+	count := binary.LittleEndian.Uint32(data[4:])
+	start := int(binary.LittleEndian.Uint16(data[8:]))
+	width := int(binary.LittleEndian.Uint16(data[10:]))
 	if width == 0 || start > len(data) || uint64((len(data)-start)/width) < uint64(count) {
 		return nil, damaged
 	}
 	if int(count) != shapes {
-		return nil, problemf(0, "export both again; was the table edited alone?", "the .dbf file has %d rows, but the .shp file has %d features", count, shapes)
+		return nil, problemf(0, "export both again; was the table edited alone?",
+			"the .dbf file has %d rows, but the .shp file has %d features", count, shapes)
 	}
 	page := newCodePage(cpg, data[29])
 	var columns []dbaseColumn
 	var binaries tally
 	for at, end := entry, 1; at+entry <= start && data[at] != '\r'; at += entry {
 		name, _, _ := bytes.Cut(data[at:at+11], []byte{0})
-		c := dbaseColumn{strings.ToLower(strings.TrimSpace(page.decode(name))), data[at+11], end, end + int(data[at+16])}
-		if end = c.to; end > width || c.from == c.to {
+		c := dbaseColumn{
+			name: strings.ToLower(strings.TrimSpace(page.decode(name))),
+			kind: data[at+11],
+			from: end,
+			to:   end + int(data[at+16]),
+		}
+		end = c.to
+		if end > width || c.from == c.to {
 			return nil, damaged
 		}
 		if strings.IndexByte("CNFLD", c.kind) < 0 {
-			binaries.notef(0, convertHelp, "the column %s is of the type %q, and is not read", flaw.Quote(c.name), c.kind)
+			binaries.notef(0, convertHelp, "the column %s is of the type %q, and is not read",
+				flaw.Quote(c.name), c.kind)
 			continue
 		}
 		columns = append(columns, c)
 	}
-	rows, values := make([]map[string]string, shapes), 0
+	rows := make([]map[string]string, shapes)
+	values := 0
 	for i := range rows {
 		row := data[start+i*width:]
 		if row[0] == '*' {
@@ -64,13 +75,20 @@ func (f *File) readDBase(data []byte, cpg string, shapes int) ([]map[string]stri
 		for _, c := range columns {
 			addProperty(rows[i], c.name, c.value(page.decode(bytes.Trim(row[c.from:c.to], " \x00"))))
 		}
-		if values += len(rows[i]); values > maxValues {
-			return nil, problemf(0, "keep the columns that are needed, as with: ogr2ogr -select name out.shp FILE", "the .dbf file has more than %d values", maxValues)
+		values += len(rows[i])
+		if values > maxValues {
+			return nil, problemf(0,
+				"keep the columns that are needed, as with: ogr2ogr -select name out.shp FILE",
+				"the .dbf file has more than %d values", maxValues)
 		}
 	}
-	if f.Warnings = binaries.appendTo(f.Warnings); page.guessed {
-		f.Warnings = append(f.Warnings, problemf(0, "if names look wrong, convert it, as with: ogr2ogr -oo ENCODING=CP932 -lco ENCODING=UTF-8 out.shp FILE, with the file's code page",
-			"the code page of the .dbf file is not named or not known, and its text is read as Windows-1252"))
+	f.Warnings = binaries.appendTo(f.Warnings)
+	if page.guessed {
+		f.Warnings = append(f.Warnings, problemf(0,
+			"if names look wrong, convert it, as with: "+
+				"ogr2ogr -oo ENCODING=CP932 -lco ENCODING=UTF-8 out.shp FILE, with the file's code page",
+			"the code page of the .dbf file is not named or not known, "+
+				"and its text is read as Windows-1252"))
 	}
 	return rows, nil
 }
@@ -96,12 +114,13 @@ func (c dbaseColumn) value(cell string) string {
 type codePage struct {
 	// table is nil for UTF-8, and if the code page is not known.
 	table *encoding.Decoder
-	// named is set if the .cpg file decides. The byte in the table's header is often a leftover.
-	named   bool
+	// named is set if the .cpg file names the code page. The table's own header is often wrong.
+	named bool
+	// guessed is set once a text has been read as Windows-1252 for want of a code page.
 	guessed bool
 }
 
-// codePageName matches what tells apart the names of code pages, such as ANSI 1251 and ISO-8859-2.
+// codePageName matches the distinctive part of a name such as ANSI 1251 or ISO-8859-2.
 var codePageName = regexp.MustCompile(`(?i)koi8.?[ru]|utf.?8|8859\D?\d+|\d{3,}`)
 
 func newCodePage(cpg string, driver byte) *codePage {
@@ -111,8 +130,12 @@ func newCodePage(cpg string, driver byte) *codePage {
 	name := key(cpg)
 	page := &codePage{named: name == "utf8" || name == "65001"}
 	if name == "" {
-		name = map[byte]string{0x01: "437", 0x02: "850", 0x03: "1252", 0x26: "866", 0x57: "1252", 0x58: "1252", 0x59: "1252", 0x64: "852", 0x65: "866",
-			0x66: "865", 0x7c: "874", 0x7d: "1255", 0x7e: "1256", 0xc8: "1250", 0xc9: "1251", 0xca: "1254", 0xcb: "1253", 0xcc: "1257"}[driver]
+		byDriver := map[byte]string{
+			0x01: "437", 0x02: "850", 0x03: "1252", 0x26: "866", 0x57: "1252", 0x58: "1252",
+			0x59: "1252", 0x64: "852", 0x65: "866", 0x66: "865", 0x7c: "874", 0x7d: "1255",
+			0x7e: "1256", 0xc8: "1250", 0xc9: "1251", 0xca: "1254", 0xcb: "1253", 0xcc: "1257",
+		}
+		name = byDriver[driver]
 	}
 	for _, e := range charmap.All {
 		if name != "" && key(fmt.Sprint(e)) == name {
@@ -124,13 +147,15 @@ func newCodePage(cpg string, driver byte) *codePage {
 
 func (p *codePage) decode(text []byte) string {
 	table := p.table
+	isASCII := !bytes.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf })
 	switch {
-	case !bytes.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf }), !p.named && utf8.Valid(text):
+	case isASCII, !p.named && utf8.Valid(text):
 		return string(text)
 	case table == nil && p.named: // The width of a column may cut a character.
 		return strings.ToValidUTF8(string(text), "")
 	case table == nil:
-		table, p.guessed = charmap.Windows1252.NewDecoder(), true
+		table = charmap.Windows1252.NewDecoder()
+		p.guessed = true
 	}
 	text, _ = table.Bytes(text) // Each byte has a character.
 	return string(text)

@@ -12,7 +12,7 @@ import (
 
 // Limits on a grid.
 const (
-	// MaxGrid is the size of the largest packed file in bytes, when unpacked.
+	// MaxGrid is the most bytes to which a packed file may expand.
 	MaxGrid  = 256 << 20
 	MaxCells = 40_000_000
 	// maxHeight is the largest height or depth in metres. A value beyond it marks missing data.
@@ -27,7 +27,7 @@ const (
 // outer half of the cells at its edge, the ground continues level.
 type Grid struct {
 	Warnings []*Problem
-	// Conversion leads from the file's coordinates, in which the cells stay, to those of the run.
+	// Conversion leads from the file's coordinates to the run's. The cells keep the file's.
 	Conversion *crs.Conversion
 	// UsesPrj is set if the .prj file changes positions or heights.
 	UsesPrj bool
@@ -51,13 +51,26 @@ type Grid struct {
 // file, if it has one. Coordinates in no named system are degrees for a run on the earth, and
 // metres otherwise. The error is a *Problem.
 func ReadGrid(name string, data, prj []byte, earth bool) (*Grid, error) {
-	r := &raster.Reader{Reader: asciigrid.Reader{MaxBytes: MaxGrid, MaxCells: MaxCells, MaxValue: maxHeight}}
+	r := &raster.Reader{Reader: asciigrid.Reader{
+		MaxBytes: MaxGrid,
+		MaxCells: MaxCells,
+		MaxValue: maxHeight,
+	}}
 	f := r.ReadHeader(name, data, prj)
 	if f != nil {
 		return nil, &Problem{r.Line, f.Text, f.Help}
 	}
-	g := &Grid{earth: earth, columns: r.X.Cells, rows: r.Y.Cells, west: r.X.Centre, south: r.Y.Centre, dx: r.X.Side, dy: r.Y.Side}
-	if f = g.place(r); f != nil {
+	g := &Grid{
+		earth:   earth,
+		columns: r.X.Cells,
+		rows:    r.Y.Cells,
+		west:    r.X.Centre,
+		south:   r.Y.Centre,
+		dx:      r.X.Side,
+		dy:      r.Y.Side,
+	}
+	f = g.place(r)
+	if f != nil {
 		return nil, &Problem{0, f.Text, f.Help}
 	}
 	var missing tally
@@ -69,9 +82,11 @@ func ReadGrid(name string, data, prj []byte, earth bool) (*Grid, error) {
 		case math.Abs(c.Value) <= maxHeight:
 			return c.Value, nil
 		case r.IsText():
-			return 0, flaw.New("expected metres; if it marks missing data, give it as NODATA_value", "%s is not a height", flaw.Quote(string(c.Word)))
+			return 0, flaw.New("expected metres; if it marks missing data, give it as NODATA_value",
+				"%s is not a height", flaw.Quote(string(c.Word)))
 		}
-		return 0, flaw.New("expected metres; "+raster.NoDataHelp, "%v in row %d from the top, column %d is not a height", c.Value, c.Row+1, c.Column+1)
+		return 0, flaw.New("expected metres; "+raster.NoDataHelp,
+			"%v in row %d from the top, column %d is not a height", c.Value, c.Row+1, c.Column+1)
 	})
 	if f != nil {
 		return nil, &Problem{r.Line, f.Text, f.Help}
@@ -83,18 +98,25 @@ func ReadGrid(name string, data, prj []byte, earth bool) (*Grid, error) {
 
 // place checks the position of the grid and the size of its cells, and finds its conversion.
 func (g *Grid) place(r *raster.Reader) (f *flaw.Flaw) {
-	inDegrees, fits := r.System.Kind == crs.Degrees, crs.FitsDegrees(r.X, r.Y)
-	switch g.wraps = inDegrees || g.earth && r.System.Kind == crs.Unnamed; {
+	inDegrees := r.System.Kind == crs.Degrees
+	fits := crs.FitsDegrees(r.X, r.Y)
+	g.wraps = inDegrees || g.earth && r.System.Kind == crs.Unnamed
+	switch {
 	case min(g.dx, g.dy) < minCell || max(g.dx, g.dy, math.Abs(g.west), math.Abs(g.south)) > maxMetres:
-		return flaw.New("correct the header", "the grid begins at %g, %g and has cells of %g by %g, which is out of range", g.west, g.south, g.dx, g.dy)
+		return flaw.New("correct the header",
+			"the grid begins at %g, %g and has cells of %g by %g, which is out of range",
+			g.west, g.south, g.dx, g.dy)
 	case g.earth && g.wraps && !fits:
 		return flaw.New("name its system, as with: gdal_translate -a_srs EPSG:CODE FILE out.tif",
-			"the grid begins at %s, %s and has cells of %s, which are not degrees: it looks projected", number(g.west), number(g.south), number(g.dx))
+			"the grid begins at %s, %s and has cells of %s, which are not degrees: it looks projected",
+			number(g.west), number(g.south), number(g.dx))
 	}
-	if g.Conversion, f = r.Into(g.earth, crs.Terrain); f != nil {
+	g.Conversion, f = r.Into(g.earth, crs.Terrain)
+	if f != nil {
 		return f
 	}
-	g.wraps, g.UsesPrj = g.wraps && (g.earth || !g.Conversion.IsIdentity()), r.UsesPrj
+	g.wraps = g.wraps && (g.earth || !g.Conversion.IsIdentity())
+	g.UsesPrj = r.UsesPrj
 	for _, w := range r.Warnings {
 		if !g.earth && fits && strings.Contains(w.Text, "degrees") && g.Conversion.IsIdentity() {
 			w.Help = earthHelp + ", or " + w.Help

@@ -34,7 +34,9 @@ func (f *File) readOSM(data []byte) *Problem {
 			feature.Polygons = append(feature.Polygons, p)
 		}
 		if g.Cut {
-			feature.slivers = []*Problem{feature.Problemf("keep areas whole, as with: osmium extract --strategy smart", "the file lacks a part of it")}
+			feature.slivers = []*Problem{feature.Problemf(
+				"keep areas whole, as with: osmium extract --strategy smart",
+				"the file lacks a part of it")}
 		}
 		f.Features = append(f.Features, feature)
 	}
@@ -54,7 +56,8 @@ func (f *File) readOSM(data []byte) *Problem {
 		}
 	}
 	if len(f.Features) > maxTagged {
-		return problemf(0, "keep what is needed, with osmium tags-filter or osmium extract", "the file has more than %d objects with tags", maxTagged)
+		return problemf(0, "keep what is needed, with osmium tags-filter or osmium extract",
+			"the file has more than %d objects with tags", maxTagged)
 	}
 	return nil
 }

@@ -21,15 +21,19 @@ const (
 	maxShapes   = 2_000_000
 	// maxRingSteps bounds the work of finding the outlines of all holes, to a few seconds.
 	maxRingSteps = 1_000_000_000
-	// partSteps is what a line, ring or triangle counts, so that the same limit bounds memory.
+	// partSteps is the cost in steps of a line, ring or triangle. So maxRingSteps bounds memory too.
 	partSteps = 200
 
 	exportHelp = "copy or export it again"
 )
 
-// The types of shapes. With altitudes they are 10 more, and with measures alone 20 more.
+// The types of shapes. A file adds 10 for a shape with altitudes, and 20 for measures alone.
 const (
-	pointShape, lineShape, polygonShape, multiPointShape, multiPatchShape = 1, 3, 5, 8, 31
+	pointShape      = 1
+	lineShape       = 3
+	polygonShape    = 5
+	multiPointShape = 8
+	multiPatchShape = 31
 )
 
 // readShapefile reads a .shp file, alone or in a zip archive with its side files.
@@ -44,24 +48,29 @@ func (f *File) readShapefile(data []byte) *Problem {
 	}
 	var rows []map[string]string
 	if files[".dbf"] == nil {
-		f.Warnings = append(f.Warnings, problemf(0, "put it beside the .shp file", "there is no .dbf file, so the features have no names or properties"))
+		f.Warnings = append(f.Warnings, problemf(0, "put it beside the .shp file",
+			"there is no .dbf file, so the features have no names or properties"))
 	} else if rows, problem = f.readDBase(files[".dbf"], string(files[".cpg"]), len(records)); problem != nil {
 		return problem
 	}
-	if f.system = crs.Parse(files[".prj"]); f.system.Kind == crs.Unnamed && f.earth {
-		f.Warnings = append(f.Warnings, problemf(0, "put it beside the .shp file", "there is no .prj file, so the coordinates are read as WGS 84"))
+	f.system = crs.Parse(files[".prj"])
+	if f.system.Kind == crs.Unnamed && f.earth {
+		f.Warnings = append(f.Warnings, problemf(0, "put it beside the .shp file",
+			"there is no .prj file, so the coordinates are read as WGS 84"))
 	}
 	steps := 0
 	for i, record := range records {
 		feature := Feature{Number: i + 1}
-		if rows != nil && rows[i] == nil {
-			continue // The row is marked as deleted.
-		} else if rows != nil {
+		if rows != nil {
+			if rows[i] == nil {
+				continue // The row is marked as deleted.
+			}
 			feature.setProperties(rows[i])
 		}
 		sound := feature.addShape(record, &steps)
 		if steps > maxRingSteps {
-			return feature.Problemf("cut the file to the area of the scenario", "the file has too many lines, rings and holes")
+			return feature.Problemf("cut the file to the area of the scenario",
+				"the file has too many lines, rings and holes")
 		} else if !sound {
 			return feature.Problemf(exportHelp, "its shape is damaged, or of an unknown type")
 		}
@@ -77,8 +86,11 @@ func shapeRecords(shp, index []byte) (records [][]byte, problem *Problem) {
 	if len(shp) < shapeHeader || !bytes.HasPrefix(shp, []byte(shapeMagic)) {
 		return nil, problemf(0, exportHelp, "the .shp file does not begin as a Shapefile does")
 	}
-	indexed, end := len(index) >= shapeHeader && words(index[24:]) == len(index), words(shp[24:])
-	for at, total := shapeHeader, 0; ; at += 8 + len(records[len(records)-1]) {
+	indexed := len(index) >= shapeHeader && words(index[24:]) == len(index)
+	end := words(shp[24:])
+	at := shapeHeader
+	total := 0 // the bytes of all records so far
+	for {
 		entry := shapeHeader + 8*len(records)
 		if indexed && entry+8 > len(index) || !indexed && at >= end {
 			return records, nil
@@ -86,13 +98,17 @@ func shapeRecords(shp, index []byte) (records [][]byte, problem *Problem) {
 			at = words(index[entry:])
 		}
 		if at+8 > len(shp) || words(shp[at+4:]) > len(shp)-max(at+8, total) {
-			return nil, problemf(0, exportHelp+", with its .shx file", "the .shp file is cut short or damaged at feature %d", len(records)+1)
+			return nil, problemf(0, exportHelp+", with its .shx file",
+				"the .shp file is cut short or damaged at feature %d", len(records)+1)
 		}
 		if len(records) == maxShapes {
-			return nil, problemf(0, "cut it to the area of the scenario", "the file has more than %d features", maxShapes)
+			return nil, problemf(0, "cut it to the area of the scenario",
+				"the file has more than %d features", maxShapes)
 		}
 		size := words(shp[at+4:])
-		records, total = append(records, shp[at+8:][:size]), total+size
+		records = append(records, shp[at+8:][:size])
+		total += size
+		at += 8 + size
 	}
 }
 
@@ -119,13 +135,19 @@ func (r *shapeReader) integers(count int) (list []int) {
 	return list
 }
 
-func (r *shapeReader) integer() int { return append(r.integers(1), 0)[0] }
+func (r *shapeReader) integer() int {
+	if list := r.integers(1); len(list) == 1 {
+		return list[0]
+	}
+	return 0
+}
 
-// positions reads pairs of coordinates and, if wanted, skips a range of some numbers and reads the
-// altitudes.
+// positions reads count pairs of coordinates. With altitudes, it then passes over skipped numbers,
+// which hold the range of the altitudes, and reads the altitudes themselves.
 func (r *shapeReader) positions(count int, altitudes bool, skipped int) []sim.Vec {
 	float := func(b []byte) float64 { return math.Float64frombits(binary.LittleEndian.Uint64(b)) }
-	xy, z := r.take(count, 16), []byte(nil)
+	xy := r.take(count, 16)
+	var z []byte
 	if altitudes {
 		r.take(skipped, 8)
 		z = r.take(count, 8)
@@ -140,7 +162,8 @@ func (r *shapeReader) positions(count int, altitudes bool, skipped int) []sim.Ve
 	return list
 }
 
-// addShape reports whether the record is sound. It adds to steps as nestRings does.
+// addShape adds the shape in a record, and reports whether the record is valid. It adds its work to
+// steps; see maxRingSteps.
 func (f *Feature) addShape(record []byte, steps *int) bool {
 	r := &shapeReader{rest: record}
 	code := r.integer()
@@ -157,7 +180,8 @@ func (f *Feature) addShape(record []byte, steps *int) bool {
 		f.Points = r.positions(1, f.HasAltitude, 0)
 		return !r.short
 	}
-	if r.take(4, 8); kind == multiPointShape { // The bounding box is not needed.
+	r.take(4, 8) // The bounding box is not needed.
+	if kind == multiPointShape {
 		f.Points = r.positions(r.integer(), f.HasAltitude, 2)
 		return !r.short
 	}
@@ -165,13 +189,15 @@ func (f *Feature) addShape(record []byte, steps *int) bool {
 	if count < 0 || points < 0 || count > len(record) || points > len(record) {
 		return false
 	}
-	if *steps += partSteps * count; kind == multiPatchShape {
+	*steps += partSteps * count
+	if kind == multiPatchShape {
 		*steps += partSteps * points
 	}
 	if *steps > maxRingSteps {
 		return false
 	}
-	starts, patches := append(r.integers(count), points), []int(nil)
+	starts := append(r.integers(count), points)
+	var patches []int
 	if kind == multiPatchShape {
 		patches = r.integers(count)
 	}
@@ -215,36 +241,44 @@ func nestRings(rings [][]sim.Vec, steps *int) (polygons []Polygon) {
 	for i, r := range rings {
 		sorted[i] = ring{i, twiceArea(r), boxOf(slices.Values(r))}
 	}
-	slices.SortStableFunc(sorted, func(a, b ring) int { return cmp.Compare(math.Abs(b.area), math.Abs(a.area)) })
-	polygons, outlines := make([]Polygon, len(rings)), map[bool][]ring{}
+	slices.SortStableFunc(sorted, func(a, b ring) int {
+		return cmp.Compare(math.Abs(b.area), math.Abs(a.area))
+	})
+	polygons = make([]Polygon, len(rings))
+	outlines := map[bool][]ring{} // by whether they run counter-clockwise
 	for _, r := range sorted {
 		owner := r.index
 		for _, o := range slices.Backward(outlines[r.area < 0]) {
-			if *steps++; *steps > maxRingSteps {
+			*steps++
+			if *steps > maxRingSteps {
 				return nil
 			}
 			if o.west <= r.west && r.east <= o.east && o.south <= r.south && r.north <= o.north {
-				if *steps += len(rings[o.index]); surrounds(rings[o.index], rings[r.index]) {
+				*steps += len(rings[o.index])
+				if surrounds(rings[o.index], rings[r.index]) {
 					owner = o.index
 					break
 				}
 			}
 		}
-		if polygons[owner] = append(polygons[owner], rings[r.index]); owner == r.index {
+		polygons[owner] = append(polygons[owner], rings[r.index])
+		if owner == r.index {
 			outlines[r.area >= 0] = append(outlines[r.area >= 0], r)
 		}
 	}
 	return polygons
 }
 
-// surrounds tests a point within a side of the ring, since a vertex may touch the outline.
+// surrounds reports whether a ring lies inside an outline. It tests a point along a side of the
+// ring, since a vertex may touch the outline.
 func surrounds(outline, ring []sim.Vec) (inside bool) {
 	const share = 0.382
 	other := slices.IndexFunc(ring, func(p sim.Vec) bool { return p.X != ring[0].X || p.Y != ring[0].Y })
 	if other < 0 {
 		return false
 	}
-	x, y := ring[0].X+fp.Unfused(share*(ring[other].X-ring[0].X)), ring[0].Y+fp.Unfused(share*(ring[other].Y-ring[0].Y))
+	x := ring[0].X + fp.Unfused(share*(ring[other].X-ring[0].X))
+	y := ring[0].Y + fp.Unfused(share*(ring[other].Y-ring[0].Y))
 	for a, b := range sides(outline) {
 		if (a.Y > y) != (b.Y > y) && x < a.X+(b.X-a.X)*(y-a.Y)/(b.Y-a.Y) {
 			inside = !inside
@@ -255,7 +289,14 @@ func surrounds(outline, ring []sim.Vec) (inside bool) {
 
 // patchPolygons returns the faces of a body as they are seen from above, so without its walls.
 func patchPolygons(parts [][]sim.Vec, kinds []int) (polygons []Polygon) {
-	const strip, fan, outerRing, innerRing, firstRing, laterRing = 0, 1, 2, 3, 4, 5
+	const (
+		strip     = 0
+		fan       = 1
+		outerRing = 2
+		innerRing = 3
+		firstRing = 4
+		laterRing = 5
+	)
 	last := -1 // the kind of the last part that was no hole
 	for i, part := range parts {
 		switch kind := kinds[i]; {
@@ -264,7 +305,11 @@ func patchPolygons(parts [][]sim.Vec, kinds []int) (polygons []Polygon) {
 			continue
 		case kind == strip || kind == fan:
 			for k := 2; k < len(part); k++ {
-				polygons = append(polygons, Polygon{{part[(k-2)*(fan-kind)], part[k-1], part[k]}})
+				first := part[k-2]
+				if kind == fan {
+					first = part[0]
+				}
+				polygons = append(polygons, Polygon{{first, part[k-1], part[k]}})
 			}
 		default:
 			polygons = append(polygons, Polygon{part})

@@ -34,15 +34,19 @@ func record(values ...any) (b []byte) {
 func partsRecord(code int, parts ...[]float64) []byte {
 	values, points := []any{}, 0
 	for _, part := range parts {
-		values, points = append(values, points), points+len(part)/2
+		values = append(values, points)
+		points += len(part) / 2
 	}
-	return record(slices.Concat([]any{code, [4]float64{}, len(parts), points}, values, []any{slices.Concat(parts...)})...)
+	return record(slices.Concat([]any{code, [4]float64{}, len(parts), points}, values,
+		[]any{slices.Concat(parts...)})...)
 }
 
 func shp(records ...[]byte) string {
 	b := append([]byte(shapeMagic), make([]byte, shapeHeader-4)...)
 	for i, r := range records {
-		b = append(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(b, uint32(i+1)), uint32(len(r)/2)), r...)
+		b = append(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(b, uint32(i+1)),
+			uint32(len(r)/2)),
+			r...)
 	}
 	binary.BigEndian.PutUint32(b[24:], uint32(len(b)/2))
 	return string(b)
@@ -50,7 +54,8 @@ func shp(records ...[]byte) string {
 
 // dbf has columns of 8 bytes, each given as its type and name. A row begins with its mark.
 func dbf(driver byte, columns []string, rows ...string) string {
-	b := record(3, len(rows), uint16(33+32*len(columns)), uint16(1+8*len(columns)), [17]byte{}, driver, [2]byte{})
+	b := record(3, len(rows), uint16(33+32*len(columns)), uint16(1+8*len(columns)), [17]byte{},
+		driver, [2]byte{})
 	for _, c := range columns {
 		entry := make([]byte, 32)
 		copy(entry, c[1:])
@@ -86,12 +91,13 @@ func counterSquare(x, half float64) []float64 {
 func shapes() map[string][]byte {
 	line := []float64{1, 2, 3, 4}
 	return map[string][]byte{
-		"[{1 2 0}] [] 0":                    record(21, []float64{1, 2, 9}),
-		"[{1 2 3}] [] 0":                    record(11, []float64{1, 2, 3}),
-		"[{5 2 0}] [] 0":                    record(11, []float64{5, 2, math.NaN(), 0}),
-		"[{1 2 7} {3 4 8}] [] 0":            record(18, [4]float64{}, 2, line, []float64{7, 8, 7, 8}),
-		"[] [[{1 2 0} {3 4 0}]] 0":          partsRecord(3, line, nil, line[:2]),
-		"[] [[{1 2 5} {3 4 6}]] 0":          append(partsRecord(13, line), record([]float64{0, 0, 5, 6})...),
+		"[{1 2 0}] [] 0":           record(21, []float64{1, 2, 9}),
+		"[{1 2 3}] [] 0":           record(11, []float64{1, 2, 3}),
+		"[{5 2 0}] [] 0":           record(11, []float64{5, 2, math.NaN(), 0}),
+		"[{1 2 7} {3 4 8}] [] 0":   record(18, [4]float64{}, 2, line, []float64{7, 8, 7, 8}),
+		"[] [[{1 2 0} {3 4 0}]] 0": partsRecord(3, line, nil, line[:2]),
+		"[] [[{1 2 5} {3 4 6}]] 0": append(partsRecord(13, line),
+			record([]float64{0, 0, 5, 6})...),
 		"[] [] 1":                           partsRecord(25, clockwiseSquare(0, 1)),
 		"[] [] 3" /* a fan of triangles */ : record(31, [4]float64{}, 1, 5, 0, 1, []float64{0, 0, 2, 0, 2, 1, 1, 2, 0, 2}, [7]float64{}),
 	}
@@ -123,7 +129,8 @@ func TestHolesFindTheirOutlinesInAnyOrderAndEitherDirection(t *testing.T) {
 		if i%2 == 1 {
 			outline, hole = hole, outline
 		}
-		rings := [][]float64{outline(0, 16), hole(0, 8), outline(0, 4), hole(0, 2), outline(40, 3), hole(12, 1), hole(-40, 5)}
+		rings := [][]float64{outline(0, 16), hole(0, 8), outline(0, 4), hole(0, 2), outline(40, 3), hole(12,
+			1), hole(-40, 5)}
 		r.Shuffle(len(rings), func(i, j int) { rings[i], rings[j] = rings[j], rings[i] })
 		var got []string
 		for _, p := range mustRead(t, shp(partsRecord(5, rings...)), false).Features[0].Polygons {
@@ -133,8 +140,9 @@ func TestHolesFindTheirOutlinesInAnyOrderAndEitherDirection(t *testing.T) {
 			}
 			got = append(got, fmt.Sprint(halves))
 		}
-		if slices.Sort(got); fmt.Sprint(got) != "[[16 8 1] [3] [4 2] [5]]" {
-			t.Fatal(got)
+		slices.Sort(got)
+		if fmt.Sprint(got) != "[[16 8 1] [3] [4 2] [5]]" {
+			t.Fatalf("got the polygons %v, want [[16 8 1] [3] [4 2] [5]]", got)
 		}
 	}
 }
@@ -142,11 +150,12 @@ func TestHolesFindTheirOutlinesInAnyOrderAndEitherDirection(t *testing.T) {
 func TestCellsAreReadAsGeoJSONHasThem(t *testing.T) {
 	at := record(1, []float64{1, 2})
 	table := dbf(0, []string{"CNAME", "Nlanes", "Fspeed", "Loneway", "Dbuilt", "Mnotes"},
-		"*gone", " Main          20  50.000T       19990102", " \x00\x00\x00\x00\x00\x00\x00\x00******** 1.50e10?       00000000")
+		"*gone", " Main          20  50.000T       19990102",
+		" \x00\x00\x00\x00\x00\x00\x00\x00******** 1.50e10?       00000000")
 	f := mustRead(t, zipped("d/A.SHP", shp(at, at, at), "__MACOSX/d/._A.SHP", "", "d/a.Dbf", table), false)
 	if got := fmt.Sprintln(f.Features[0].String(), f.Features[0].Properties, f.Features[1].Properties, len(f.Features), f.Warnings); !strings.HasPrefix(got,
 		`feature 2 ("Main") map[built:1999-01-02 lanes:20 name:Main oneway:true speed:50] map[speed:1.50e10] 2 [the column "notes"`) {
-		t.Error(got)
+		t.Errorf("got %s, want Main with five properties, one more feature, and a warning about notes", got)
 	}
 }
 
@@ -162,9 +171,11 @@ func TestCodePagesAreHonoured(t *testing.T) {
 		{"ISO-8859-15", 0, "\xa4", "€", false}, {"KOI8-R", 0, "\xf1", "Я", false}, {"OEM 850", 0, "\x81", "ü", false},
 		{"", 0, "Z\xfc", "Zü", true}, {"SJIS", 0, "\x93\xfa", "“ú", true}, {"932", 0, "plain", "plain", false},
 	} {
-		f := mustRead(t, zipped("a.shp", shp(record(1, []float64{1, 2})), "a.cpg", c.cpg, "a.dbf", dbf(c.driver, []string{"Cname"}, " "+c.text)), false)
+		f := mustRead(t, zipped("a.shp", shp(record(1, []float64{1, 2})), "a.cpg", c.cpg, "a.dbf",
+			dbf(c.driver, []string{"Cname"}, " "+c.text)), false)
 		if f.Features[0].Name != c.want || (len(f.Warnings) > 0) != c.warned {
-			t.Errorf("%+v: got %q, %v", c, f.Features[0].Name, f.Warnings)
+			t.Errorf("%+v: got %q, %v, want %q, with a warning: %v",
+				c, f.Features[0].Name, f.Warnings, c.want, c.warned)
 		}
 	}
 }
@@ -204,7 +215,8 @@ func TestBadShapefilesAreRefusedWithTheCause(t *testing.T) {
 func TestMillionsOfEmptyRingsAreRefusedAtOnce(t *testing.T) {
 	const rings = maxRingSteps/partSteps + 1
 	data := shp(append(record(5, [4]float64{}, rings, 0), make([]byte, 4*rings)...))
-	if _, err := Read([]byte(data), false); err == nil || !strings.Contains(err.Error(), "too many lines, rings and holes") {
+	if _, err := Read([]byte(data), false); err == nil ||
+		!strings.Contains(err.Error(), "too many lines, rings and holes") {
 		t.Error(err)
 	}
 }
@@ -224,37 +236,45 @@ func TestFilesEndInMetresOnAPlane(t *testing.T) {
 		{feet, []float64{0, 0, 10000, 0}, 3048, "multiplied by 0.3048 "},
 		{"EPSG:3035", []float64{4321000, 3210000, 4322000, 3210000}, 1000, "[]"},
 	} {
-		f := mustRead(t, zipped("a.shp", shp(partsRecord(3, c.line)), "a.prj", c.prj, "a.dbf", dbf(0, nil, " ")), false)
+		f := mustRead(t, zipped("a.shp", shp(partsRecord(3, c.line)), "a.prj", c.prj, "a.dbf",
+			dbf(0, nil, " ")), false)
 		a, b := f.Features[0].Lines[0][0], f.Features[0].Lines[0][1]
-		if length := math.Hypot(a.X-b.X, a.Y-b.Y); math.Abs(length/c.length-1) > 1e-3 || !strings.Contains(fmt.Sprint(f.Warnings), c.warning) {
-			t.Errorf("%s: %g m, %v", c.prj, length, f.Warnings)
+		if length := math.Hypot(a.X-b.X, a.Y-b.Y); math.Abs(length/c.length-1) > 1e-3 ||
+			!strings.Contains(fmt.Sprint(f.Warnings), c.warning) {
+			t.Errorf("%s: %g m, %v, want %g m and the warning %q",
+				c.prj, length, f.Warnings, c.length, c.warning)
 		}
 	}
 }
 
 func FuzzShapefile(f *testing.F) {
 	for _, r := range shapes() {
-		f.Add([]byte(shp(r, partsRecord(5, clockwiseSquare(0, 2), counterSquare(0, 1)))), []byte(shp()), true)
+		f.Add([]byte(shp(r, partsRecord(5, clockwiseSquare(0, 2), counterSquare(0, 1)))),
+			[]byte(shp()), true)
 	}
 	f.Fuzz(func(t *testing.T, shapes, index []byte, earth bool) {
-		file, err := Read(sidefiles.Pack("a.shp", shapes, func(name string) []byte { return map[string][]byte{"a.shx": index}[name] }), earth)
+		file, err := Read(sidefiles.Pack("a.shp", shapes, func(name string) []byte {
+			return map[string][]byte{"a.shx": index}[name]
+		}), earth)
 		if err != nil {
 			return
 		}
 		for p := range file.positions {
 			if text, _ := Misplaced(p, earth); text != "" {
-				t.Fatal(text)
+				t.Fatalf("got the position %v, want one in the space: %s", p, text)
 			}
 		}
 	})
 }
 
 func FuzzDBase(f *testing.F) {
-	f.Add([]byte(dbf(0x57, []string{"Cname", "Nn", "Ll", "Dd"}, " Z\xfcrich      1.50T       20200101", "*")), "1251")
+	f.Add([]byte(dbf(0x57, []string{"Cname", "Nn", "Ll", "Dd"},
+		" Z\xfcrich      1.50T       20200101", "*")),
+		"1251")
 	f.Fuzz(func(t *testing.T, table []byte, cpg string) {
 		rows, _ := new(File).readDBase(table, cpg, 2)
 		if text := fmt.Sprint(rows); strings.ToValidUTF8(text, "") != text {
-			t.Fatalf("%q", text)
+			t.Fatalf("got the rows %q, want valid UTF-8", text)
 		}
 	})
 }
@@ -292,7 +312,8 @@ func TestPeerShapefilesAreReadAsByGDAL(t *testing.T) {
 	}
 	worst := 0.0
 	for seed := first; seed < end; seed++ {
-		want, name := mustRead(t, string(content(fmt.Sprint(seed, ".json"))), true), fmt.Sprint(seed, ".shp")
+		want := mustRead(t, string(content(fmt.Sprint(seed, ".json"))), true)
+		name := fmt.Sprint(seed, ".shp")
 		for _, data := range [][]byte{append(content(name+".zip"), sidefiles.Pack(name, content(name), content)...), content(fmt.Sprint(seed, ".own.json"))} {
 			got := mustRead(t, string(data), true)
 			if len(got.Features) != len(want.Features) {
@@ -300,7 +321,8 @@ func TestPeerShapefilesAreReadAsByGDAL(t *testing.T) {
 			}
 			for i := range want.Features {
 				g, w := &got.Features[i], &want.Features[i]
-				w.Properties["share"], g.Properties["share"] = strings.TrimSuffix(w.Properties["share"], ".0"), strings.TrimSuffix(g.Properties["share"], ".0")
+				w.Properties["share"], g.Properties["share"] = strings.TrimSuffix(w.Properties["share"],
+					".0"), strings.TrimSuffix(g.Properties["share"], ".0")
 				off := max(farthest(g, w), farthest(w, g))
 				limit := 0.01
 				if w.HasAltitude { // GDAL shifts a datum at the altitude, and not at sea level.
@@ -309,7 +331,8 @@ func TestPeerShapefilesAreReadAsByGDAL(t *testing.T) {
 					worst = max(worst, off)
 				}
 				if !(off < limit) || form(g) != form(w) || !maps.Equal(g.Properties, w.Properties) {
-					t.Errorf("seed %d in %s: %g m off; got %s %v, want %s %v", seed, got.system.Name, off, form(g), g.Properties, form(w), w.Properties)
+					t.Errorf("seed %d in %s: %g m off; got %s %v, want %s %v",
+						seed, got.system.Name, off, form(g), g.Properties, form(w), w.Properties)
 					break
 				}
 			}

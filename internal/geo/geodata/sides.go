@@ -31,7 +31,8 @@ func bow(a, b sim.Vec) float64 {
 	if a.X == b.X {
 		return 0
 	}
-	high, low := max(math.Abs(a.Y), math.Abs(b.Y)), max(min(a.Y, b.Y), -max(a.Y, b.Y), 0)
+	high := max(math.Abs(a.Y), math.Abs(b.Y))
+	low := max(min(a.Y, b.Y), -max(a.Y, b.Y), 0)
 	lon, north := math.Abs(b.X-a.X)*degree, (b.Y-a.Y)*degree
 	length := fp.Norm(lon*fp.Cos(low*degree), north)
 	return spatial.EarthRadius / 8 * fp.Sin(high*degree) * lon * (length + north*north/max(length, 1e-300))
@@ -40,12 +41,15 @@ func bow(a, b sim.Vec) float64 {
 // sides iterates over the ends of the sides of a ring.
 func sides(ring []sim.Vec) func(yield func(a, b sim.Vec) bool) {
 	return func(yield func(a, b sim.Vec) bool) {
-		for i := 0; i < len(ring) && yield(ring[i], ring[(i+1)%len(ring)]); i++ {
+		for i := range ring {
+			if !yield(ring[i], ring[(i+1)%len(ring)]) {
+				return
+			}
 		}
 	}
 }
 
-// beside returns b with the longitude that is the short way from a.
+// beside returns b with its longitude shifted by whole turns to within 180 degrees of a's.
 func beside(a, b sim.Vec) sim.Vec {
 	b.X -= fp.Unfused(360 * math.Round((b.X-a.X)/360))
 	return b
@@ -55,8 +59,11 @@ func (f *Feature) noteLongLegs(long *tally) {
 	for _, line := range f.Lines {
 		for i := 1; i < len(line); i++ {
 			if bow(line[i-1], beside(line[i-1], line[i])) > warnedBow {
-				long.notef(f.Line, "to follow the line of the map, add vertices, as with: ogr2ogr -segmentize 0.1 out.geojson FILE",
-					"%v: a platform takes the great circle from vertex %d to the next, which is not the straight line that a map shows", f, i)
+				long.notef(f.Line,
+					"to follow the line of the map, add vertices, as with: "+
+						"ogr2ogr -segmentize 0.1 out.geojson FILE",
+					"%v: a platform takes the great circle from vertex %d to the next, "+
+						"which is not the straight line that a map shows", f, i)
 			}
 		}
 	}
@@ -75,8 +82,8 @@ func Unite(space *spatial.Space, features []*Feature) (*Union, error) {
 	return unitePolygons(space, features, false)
 }
 
-// UniteValid is Unite for features that properties have chosen from a map, of which some are always
-// broken or cut off. It leaves those polygons out with a warning, unless no others remain.
+// UniteValid is like Unite, but leaves out broken polygons with a warning, unless all are broken.
+// It is for features that were chosen from a whole map, where some are always broken or cut off.
 func UniteValid(space *spatial.Space, features []*Feature) (*Union, error) {
 	return unitePolygons(space, features, true)
 }
@@ -88,41 +95,64 @@ func unitePolygons(space *spatial.Space, features []*Feature, tolerant bool) (*U
 	for _, f := range features {
 	polygons:
 		for i, polygon := range f.Polygons {
-			shapes, outline := make([]*spatial.Shape, len(polygon)), slices.Clone(polygon)
+			shapes := make([]*spatial.Shape, len(polygon))
+			outline := slices.Clone(polygon)
 			for j, ring := range polygon {
 				shape, err := space.MapPolygon(ring)
 				span := widestSide(ring)
-				if earth && span > 180 && (err != nil || !slices.ContainsFunc(ring, func(p sim.Vec) bool { return p.Y != ring[0].Y })) {
+				onOtherParallel := func(p sim.Vec) bool { return p.Y != ring[0].Y }
+				if earth && span > 180 && (err != nil || !slices.ContainsFunc(ring, onOtherParallel)) {
 					if short, shortErr := space.MapPolygon(shortWay(ring)); shortErr == nil {
-						shape, err, outline[j] = short, nil, shortWay(ring)
+						shape = short
+						err = nil
+						outline[j] = shortWay(ring)
 						stitched.notef(f.Line, "cut it at the 180th meridian, as GeoJSON asks",
-							"%v: ring %d of polygon %d is no polygon on a map, so its sides are taken the short way round the earth", f, j+1, i+1)
+							"%v: ring %d of polygon %d is no polygon on a map, "+
+								"so its sides are taken the short way round the earth",
+							f, j+1, i+1)
 					}
 				} else if earth && span > 180 && span < 360 {
-					wide.notef(f.Line, "to cross the 180th meridian, write 190 for -170; if the long way is meant, add a vertex on it",
-						"%v: a side spans %.6g degrees of longitude, and goes the long way round the earth, as on a map", f, span)
+					wide.notef(f.Line,
+						"to cross the 180th meridian, write 190 for -170; "+
+							"if the long way is meant, add a vertex on it",
+						"%v: a side spans %.6g degrees of longitude, "+
+							"and goes the long way round the earth, as on a map", f, span)
 				} else if err != nil {
 					if mended, mendedErr := space.MapPolygon(withoutSmallLoops(ring)); mendedErr == nil {
-						shape, err, outline[j] = mended, nil, withoutSmallLoops(ring)
-						looped.notef(f.Line, "", "%v: ring %d of polygon %d crosses itself slightly, and the small loops are left out", f, j+1, i+1)
+						shape = mended
+						err = nil
+						outline[j] = withoutSmallLoops(ring)
+						looped.notef(f.Line, "",
+							"%v: ring %d of polygon %d crosses itself slightly, "+
+								"and the small loops are left out",
+							f, j+1, i+1)
 					}
 				}
-				if shapes[j] = shape; err != nil && tolerant {
-					broken.notef(f.Line, "for an extract, keep areas whole with osmium extract --strategy smart; or repair it with ogr2ogr -makevalid",
-						"%v: ring %d of polygon %d crosses itself or has no area, so the polygon is not used", f, j+1, i+1)
+				shapes[j] = shape
+				if err != nil && tolerant {
+					broken.notef(f.Line,
+						"for an extract, keep areas whole with osmium extract --strategy smart; "+
+							"or repair it with ogr2ogr -makevalid",
+						"%v: ring %d of polygon %d crosses itself or has no area, "+
+							"so the polygon is not used", f, j+1, i+1)
 					continue polygons
 				} else if err != nil {
-					return nil, f.Problemf("redraw it or, if no ring in the file jumps the 180th meridian, repair it with: ogr2ogr -makevalid out.geojson FILE",
+					return nil, f.Problemf(
+						"redraw it or, if no ring in the file jumps the 180th meridian, "+
+							"repair it with: ogr2ogr -makevalid out.geojson FILE",
 						"ring %d of polygon %d: %v", j+1, i+1, err)
 				}
 			}
-			r.Area, r.Outlines = append(r.Area, Piece{shapes[0], shapes[1:]}), append(r.Outlines, outline)
+			r.Area = append(r.Area, Piece{shapes[0], shapes[1:]})
+			r.Outlines = append(r.Outlines, outline)
 		}
 	}
 	if len(r.Area) == 0 && broken.count > 0 {
 		return nil, broken.first
 	}
-	r.Warnings = broken.appendTo(looped.appendTo(stitched.appendTo(wide.appendTo(nil))))
+	for _, problems := range []tally{wide, stitched, looped, broken} {
+		r.Warnings = problems.appendTo(r.Warnings)
+	}
 	if earth && (broken.count > 0 || !r.useGreatCircles(space, features)) {
 		for _, polygon := range r.Outlines {
 			for j, ring := range polygon {
@@ -133,8 +163,8 @@ func unitePolygons(space *spatial.Space, features []*Feature, tolerant bool) (*U
 	return &r, nil
 }
 
-// withoutSmallLoops cuts off the loops that simplifying or rounding leaves in a ring: those of a
-// few vertices and under a thousandth of its area.
+// withoutSmallLoops cuts off the loops that simplifying or rounding leaves in a ring. Such a loop
+// has few vertices, and less than a thousandth of the ring's area.
 func withoutSmallLoops(ring []sim.Vec) []sim.Vec {
 	const mostVertices, largestShare = 8, 1e-3
 	turn := func(a, b, c sim.Vec) float64 {
@@ -146,12 +176,14 @@ func withoutSmallLoops(ring []sim.Vec) []sim.Vec {
 		}
 		return math.Abs(sum)
 	}
-	ring, limit := slices.Clone(ring), largestShare*size(ring)
+	limit := largestShare * size(ring)
+	ring = slices.Clone(ring)
 	for range len(ring) + mostVertices { // The ring is rotated, so that each side comes first.
 		for k := 2; k <= mostVertices && k+2 < len(ring); k++ {
-			a, b, c, d := ring[0], ring[1], ring[k], ring[k+1]
+			a, b := ring[0], ring[1]
+			c, d := ring[k], ring[k+1]
 			if from, to := turn(c, d, a), turn(c, d, b); from*to < 0 && turn(a, b, c)*turn(a, b, d) < 0 {
-				at := sim.Vec{X: a.X + fp.Unfused((b.X-a.X)*(from/(from-to))), Y: a.Y + fp.Unfused((b.Y-a.Y)*(from/(from-to)))}
+				at := partWay(a, b, from/(from-to))
 				if size(append([]sim.Vec{at}, ring[1:k+1]...)) < limit {
 					ring = append([]sim.Vec{a, at}, ring[k+1:]...)
 				}
@@ -160,6 +192,11 @@ func withoutSmallLoops(ring []sim.Vec) []sim.Vec {
 		ring = append(ring[1:], ring[0])
 	}
 	return ring
+}
+
+// partWay returns the point at a share of the straight line from a to b, without an altitude.
+func partWay(a, b sim.Vec, share float64) sim.Vec {
+	return sim.Vec{X: a.X + fp.Unfused((b.X-a.X)*share), Y: a.Y + fp.Unfused((b.Y-a.Y)*share)}
 }
 
 // widestSide returns the most degrees of longitude that a side spans, other than along a pole.
@@ -175,26 +212,31 @@ func widestSide(ring []sim.Vec) (span float64) {
 // shortWay reads a ring as programs for the globe write it, such as D3: it may jump at the 180th
 // meridian, and may go round the nearer pole.
 func shortWay(ring []sim.Vec) []sim.Vec {
-	way, north := []sim.Vec{ring[0]}, 0.0
+	way := []sim.Vec{ring[0]}
+	north := 0.0
 	for a, b := range sides(ring) {
 		last := way[len(way)-1]
 		way = append(way, beside(last, b))
 		north += fp.Unfused(math.Abs(way[len(way)-1].X-last.X) * (a.Y + b.Y))
 	}
-	if end, pole := way[len(ring)], math.Copysign(90, north); end.X != ring[0].X {
+	end := way[len(ring)]
+	pole := math.Copysign(90, north)
+	if end.X != ring[0].X {
 		// The meridian that closes the ring meets no side if it starts nearest to the pole.
-		start := slices.Index(way, slices.MaxFunc(way, func(a, b sim.Vec) int { return cmp.Compare(a.Y*pole, b.Y*pole) }))
+		byNearnessToPole := func(a, b sim.Vec) int { return cmp.Compare(a.Y*pole, b.Y*pole) }
+		start := slices.Index(way, slices.MaxFunc(way, byNearnessToPole))
 		for _, p := range way[1 : start+1] {
 			way = append(way, sim.Vec{X: p.X + (end.X - ring[0].X), Y: p.Y})
 		}
-		return append(way[start:], sim.Vec{X: way[len(way)-1].X, Y: pole}, sim.Vec{X: way[start].X, Y: pole})
+		return append(way[start:], sim.Vec{X: way[len(way)-1].X, Y: pole},
+			sim.Vec{X: way[start].X, Y: pole})
 	}
 	return way[:len(ring)]
 }
 
-// useGreatCircles makes an area of short sides the same as one whose corners a scenario lists, to
-// the bit, and reports whether it has. Polygons that may touch are left as they are, since great
-// circles would open gaps between them.
+// useGreatCircles turns the area's sides into great circles if all are short, and reports whether
+// it did. The area then equals, bit for bit, one whose corners a scenario lists. Polygons that may
+// touch are left as they are, since great circles would open gaps between them.
 func (r *Union) useGreatCircles(space *spatial.Space, features []*Feature) bool {
 	var boxes []sim.Box
 	for _, polygon := range r.Outlines {
@@ -204,7 +246,10 @@ func (r *Union) useGreatCircles(space *spatial.Space, features []*Feature) bool 
 				if bow(a, b) > smallBow || math.Abs(b.X-a.X) >= 180 {
 					return false
 				}
-				box = sim.Box{Min: sim.Vec{X: min(box.Min.X, a.X), Y: min(box.Min.Y, a.Y)}, Max: sim.Vec{X: max(box.Max.X, a.X), Y: max(box.Max.Y, a.Y)}}
+				box = sim.Box{
+					Min: sim.Vec{X: min(box.Min.X, a.X), Y: min(box.Min.Y, a.Y)},
+					Max: sim.Vec{X: max(box.Max.X, a.X), Y: max(box.Max.Y, a.Y)},
+				}
 			}
 		}
 		boxes = append(boxes, box)
@@ -237,9 +282,11 @@ func (r *Union) useGreatCircles(space *spatial.Space, features []*Feature) bool 
 // divided returns a ring with so many corners that great circles between them follow its sides.
 func divided(ring []sim.Vec) (corners []sim.Vec) {
 	for a, b := range sides(ring) {
-		legs := math.Ceil(max(1, min(math.Sqrt(bow(a, b)/outlineBow), maxLegsOfSide), max(math.Abs(b.X-a.X), math.Abs(b.Y-a.Y))/longestLeg))
+		forBow := min(math.Sqrt(bow(a, b)/outlineBow), maxLegsOfSide)
+		forLength := max(math.Abs(b.X-a.X), math.Abs(b.Y-a.Y)) / longestLeg
+		legs := math.Ceil(max(1, forBow, forLength))
 		for i := 0.0; i < legs; i++ {
-			corners = append(corners, sim.Vec{X: a.X + fp.Unfused((b.X-a.X)*(i/legs)), Y: a.Y + fp.Unfused((b.Y-a.Y)*(i/legs))})
+			corners = append(corners, partWay(a, b, i/legs))
 		}
 	}
 	return corners

@@ -38,7 +38,11 @@ func polygon(rings string) string { return `{"type":"Polygon","coordinates":[` +
 // borderWays returns the distances in metres at which a great circle enters or leaves an area.
 func borderWays(space *spatial.Space, a Area, from sim.Vec, course, length float64) (ways []float64) {
 	const speed = 100
-	m := sim.Motion{From: from, Vel: sim.Vec{X: course, Y: speed}, Stop: sim.Time(length / speed * float64(sim.Second))}
+	m := sim.Motion{
+		From: from,
+		Vel:  sim.Vec{X: course, Y: speed},
+		Stop: sim.Time(length / speed * float64(sim.Second)),
+	}
 	for now := sim.Time(0); ; {
 		if a.Contains(space.Position(m, now)) {
 			now = a.NextLeave(m, now)
@@ -71,11 +75,11 @@ func TestSidesAreStraightInLongitudeAndLatitude(t *testing.T) {
 		u := mustUnite(t, polygon(c.rings))
 		for i, p := range slices.Concat(c.in, c.out) {
 			if got := u.Contains(sim.Vec{X: p[0], Y: p[1]}); got != (i < len(c.in)) {
-				t.Errorf("%s: %v is inside: %v", name, p, got)
+				t.Errorf("%s: %v is inside: %v, want %v", name, p, got, !got)
 			}
 		}
 		if got := fmt.Sprint(u.Warnings); !strings.Contains(got, c.warning) {
-			t.Errorf("%s: warnings: %s", name, got)
+			t.Errorf("%s: warnings: %s, want %q", name, got, c.warning)
 		}
 	}
 }
@@ -84,7 +88,8 @@ func TestAMapIsCrossedAtItsSidesAndNotAtItsSeams(t *testing.T) {
 	const degree = spatial.EarthRadius * math.Pi / 180
 	south := polygon("[[-180,-90],[180,-90],[180,-70],[-180,-70]]")
 	// The northern side of the first box has the corner of the second on it.
-	boxes := collection(feature("", polygon("[[0,-50.01],[0.04,-50.01],[0.04,-50],[0,-50]]")), feature("", polygon("[[0,-50],[0.02,-50],[0.02,-49.99],[0,-49.99]]")))
+	boxes := collection(feature("", polygon("[[0,-50.01],[0.04,-50.01],[0.04,-50],[0,-50]]")),
+		feature("", polygon("[[0,-50],[0.02,-50],[0.02,-49.99],[0,-49.99]]")))
 	for _, c := range []struct {
 		text   string
 		from   sim.Vec
@@ -98,7 +103,7 @@ func TestAMapIsCrossedAtItsSidesAndNotAtItsSeams(t *testing.T) {
 	} {
 		got := borderWays(mustSpace(t, true), mustUnite(t, c.text).Area, c.from, c.course, 100*degree)
 		if !slices.EqualFunc(got, c.want, func(a, b float64) bool { return math.Abs(a-b*degree) < 1e-3 }) {
-			t.Errorf("%+v: got %v m", c, got)
+			t.Errorf("%+v: got %v m, want %v degrees", c, got, c.want)
 		}
 	}
 }
@@ -108,7 +113,7 @@ func TestAnAreaOfShortSidesEqualsItsListOfCorners(t *testing.T) {
 	want, _ := mustSpace(t, true).Polygon(corners)
 	u := mustUnite(t, polygon("[[8,47],[8.05,47],[8.05,47.05]]"))
 	if !reflect.DeepEqual(u.Area[0].Outline, want) || !slices.Equal(u.Outlines[0][0], corners) {
-		t.Errorf("got %+v", u)
+		t.Errorf("got %+v, want the outline %+v", u, want)
 	}
 }
 
@@ -121,14 +126,15 @@ func TestLegsAlongAnOutlineFollowItsSides(t *testing.T) {
 		east := math.Cos(p.Y * math.Pi / 180)
 		dx, dy := (b.X-a.X)*east, b.Y-a.Y
 		if off := math.Abs(dx*(p.Y-a.Y)-dy*(p.X-a.X)*east) / math.Hypot(dx, dy) * 111195; off > outlineBow {
-			t.Fatalf("the leg from %v to %v is %v m off", a, b, off)
+			t.Fatalf("the leg from %v to %v is %v m off, want at most %v m", a, b, off, outlineBow)
 		}
 	}
 }
 
 func TestWhatIsNotUsedOrMayBeMisreadGetsAWarning(t *testing.T) {
 	in := func(system string) string {
-		return `{"type":"FeatureCollection","crs":` + system + `,"features":[` + feature("", point("1200000,8399738")) + `]}`
+		return `{"type":"FeatureCollection","crs":` + system + `,"features":[` +
+			feature("", point("1200000,8399738")) + `]}`
 	}
 	for _, c := range []struct {
 		text  string
@@ -144,17 +150,21 @@ func TestWhatIsNotUsedOrMayBeMisreadGetsAWarning(t *testing.T) {
 		{in("null"), false, "[]"},
 	} {
 		if got := fmt.Sprint(mustRead(t, c.text, c.earth).Warnings); !strings.Contains(got, c.want) {
-			t.Errorf("%+v: got %s", c, got)
+			t.Errorf("%+v: got %s, want %q", c, got, c.want)
 		}
 	}
 }
 
 // fromBorder returns the distance in metres to the nearest side, for a place close to one.
 func fromBorder(f *File, lon, lat float64) float64 {
-	least, east := math.Inf(1), math.Cos(lat*math.Pi/180)
+	least := math.Inf(1)
+	east := math.Cos(lat * math.Pi / 180)
 	for _, ring := range slices.Concat(f.Features[0].Polygons...) {
 		for a, b := range sides(ring) {
-			x, y, dx, dy := math.Remainder(lon-a.X, 360)*east, lat-a.Y, (b.X-a.X)*east, b.Y-a.Y
+			x := math.Remainder(lon-a.X, 360) * east
+			y := lat - a.Y
+			dx := (b.X - a.X) * east
+			dy := b.Y - a.Y
 			share := min(max((x*dx+y*dy)/(dx*dx+dy*dy), 0), 1)
 			least = min(least, math.Hypot(x-share*dx, y-share*dy))
 		}
@@ -178,11 +188,15 @@ func TestPeerAreasHoldWhatGDALSays(t *testing.T) {
 		}
 	}
 	if err != nil || json.Unmarshal(out, &cases) != nil || len(cases) == 0 {
-		t.Fatalf("%v: %.200s", err, out)
+		t.Fatalf("the peer gave the error %v and %.200s, want a list of cases", err, out)
 	}
-	space, worstPoint, worstCrossing, crossed := mustSpace(t, true), 0.0, 0.0, 0
+	space := mustSpace(t, true)
+	worstPoint := 0.0
+	worstCrossing := 0.0
+	crossed := 0
 	for _, c := range cases {
-		f, u := mustRead(t, c.Text, true), mustUnite(t, c.Text)
+		f := mustRead(t, c.Text, true)
+		u := mustUnite(t, c.Text)
 		small := true
 		for _, ring := range slices.Concat(f.Features[0].Polygons...) {
 			for a, b := range sides(ring) {
@@ -194,29 +208,36 @@ func TestPeerAreasHoldWhatGDALSays(t *testing.T) {
 				continue
 			}
 			off := fromBorder(f, p[0], p[1])
-			if worstPoint = max(worstPoint, off); !small || off > smallBow {
+			worstPoint = max(worstPoint, off)
+			if !small || off > smallBow {
 				t.Errorf("seed %d: the point %v is on the wrong side of %s", c.Seed, p, c.Text)
 			}
 		}
 		for _, p := range c.Paths {
-			ours := append(borderWays(space, u.Area, sim.Vec{X: p.Lon, Y: p.Lat}, p.Course, p.Length), math.Inf(1))
+			ours := append(borderWays(space, u.Area, sim.Vec{X: p.Lon, Y: p.Lat}, p.Course, p.Length),
+				math.Inf(1))
 			for i := 0; i < len(p.Crossings) && !small; i++ {
 				next, _ := slices.BinarySearch(ours, p.Crossings[i]-1e-3)
 				off := math.Abs(ours[next] - p.Crossings[i])
-				if crossed, worstCrossing = crossed+1, max(worstCrossing, off); off > 1e-3 {
-					t.Errorf("seed %d: %+v crosses at %v", c.Seed, p, ours)
+				crossed++
+				worstCrossing = max(worstCrossing, off)
+				if off > 1e-3 {
+					t.Errorf("seed %d: %+v crosses at %v, want an error under 0.001, not %g",
+						c.Seed, p, ours, off)
 				}
 			}
 		}
 	}
-	t.Logf("%d areas: points wrong up to %.2g m from a border, %d crossings up to %.2g m off", len(cases), worstPoint, crossed, worstCrossing)
+	t.Logf("%d areas: points wrong up to %.2g m from a border, %d crossings up to %.2g m off",
+		len(cases), worstPoint, crossed, worstCrossing)
 }
 
 func TestOnlyASlightCrossingIsAccepted(t *testing.T) {
 	for _, ring := range []string{"[[0,0],[9.1,0],[9,-0.1],[9,9],[0,9]]", "[[9,-0.1],[9,9],[0,9],[0,0],[9.1,0]]"} {
 		u := mustUnite(t, polygon(ring))
-		if !u.Contains(sim.Vec{X: 8.99, Y: 0.01}) || u.Contains(sim.Vec{X: 9.01, Y: -0.01}) || !strings.Contains(fmt.Sprint(u.Warnings), "slightly") {
-			t.Errorf("%s: %v", ring, u)
+		if !u.Contains(sim.Vec{X: 8.99, Y: 0.01}) || u.Contains(sim.Vec{X: 9.01, Y: -0.01}) ||
+			!strings.Contains(fmt.Sprint(u.Warnings), "slightly") {
+			t.Errorf("%s: %v, want the area without its small loop, and a warning", ring, u)
 		}
 	}
 	if _, err := unite(mustSpace(t, true), mustRead(t, polygon("[[0,0],[12,0],[9,-3],[9,9],[0,9]]"), true)); err == nil {
@@ -226,10 +247,11 @@ func TestOnlyASlightCrossingIsAccepted(t *testing.T) {
 
 func TestOnlyChosenFeaturesGetWarnings(t *testing.T) {
 	const square = "[[0,0],[1,0],[1,1],[0,1]]"
-	f := mustRead(t, collection(feature("", polygon(square)), feature("", polygon(square+",[[0,0],[1,1]]"))), true)
+	f := mustRead(t, collection(feature("", polygon(square)),
+		feature("", polygon(square+",[[0,0],[1,1]]"))), true)
 	for i := range f.Features {
 		if got := f.WarningsOf([]*Feature{&f.Features[i]}); len(got) != i {
-			t.Errorf("feature %d: %v", i+1, got)
+			t.Errorf("feature %d: %v, want %d warnings", i+1, got, i)
 		}
 	}
 }

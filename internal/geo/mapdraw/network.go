@@ -13,11 +13,16 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// baseBudget and frameBudget are the most bytes of the base map's areas, and of all frames.
-const baseBudget, frameBudget, maxFrames = 500_000, 1_000_000, 36
+const (
+	// baseBudget is the most bytes that the areas of the base map may take.
+	baseBudget = 500_000
+	// frameBudget is the most bytes that all frames together may take.
+	frameBudget = 1_000_000
+	maxFrames   = 36
+)
 
-// loadInks are the colours of the fifths of a scale. The first is that of a plain road, and is not
-// drawn over it. The live view repeats them.
+// loadInks returns the colours of the fifths of a scale. An edge in the first fifth is left as a
+// plain road. The live view uses the same colours.
 func loadInks() []picture.Colour {
 	return []picture.Colour{picture.None, 0xf2c14e, 0xf08a24, 0xd7301f, 0x7f0000}
 }
@@ -31,15 +36,20 @@ func Network(p *sim.Program, n sim.DrawnNetwork, h sim.EdgeHistory, id string) (
 	}
 	s := newSheet(p, n.Space, places)
 	ground, err := s.ground(id, baseBudget)
-	if m.Title = "Network " + n.Title; err != nil || len(h.Values) == 0 {
-		m.Caption = fmt.Sprintf("%s nodes and %s edges.", report.Number(float64(n.Nodes())), report.Number(float64(len(n.Edges())))) + s.notes()
+	m.Title = "Network " + n.Title
+	if err != nil || len(h.Values) == 0 {
+		nodes := report.Number(float64(n.Nodes()))
+		edges := report.Number(float64(len(n.Edges())))
+		m.Caption = fmt.Sprintf("%s nodes and %s edges.", nodes, edges) + s.notes()
 		m.SVG = s.document(ground, s.Height, 1, "")
 		return m, peak, err
 	}
 	f := newFilm(s, n.Network, h)
 	m.Title = fmt.Sprintf("%s: %s over time", n.Title, h.Name)
-	m.Caption = "Choose a bar, or step with the arrow keys; its height is the mean over the length of all edges. Each direction lies on its right side." + s.notes()
-	m.SVG, m.Frames = s.document(ground, s.Height, 1, f.legend()), f.frames()
+	m.Caption = "Choose a bar, or step with the arrow keys; " +
+		"its height is the mean over the length of all edges. Each direction lies on its right side." + s.notes()
+	m.SVG = s.document(ground, s.Height, 1, f.legend())
+	m.Frames = f.frames()
 	for i, frame := range m.Frames {
 		if frame.Level > m.Frames[m.Shown].Level {
 			m.Shown = i
@@ -73,7 +83,8 @@ func newFilm(s *sheet, n *sim.Network, h sim.EdgeHistory) *film {
 	for i, values := range h.Values {
 		for edge, v := range values {
 			if v := float64(v); v > 0 && !math.IsInf(v, 0) {
-				most, f.levels[i] = max(most, v), f.levels[i]+fp.Unfused(v*n.Edges()[edge].Length)
+				most = max(most, v)
+				f.levels[i] += fp.Unfused(v * n.Edges()[edge].Length)
 			}
 		}
 	}
@@ -96,14 +107,19 @@ func (f *film) frames() []report.Frame {
 	n := len(f.Values)
 	for attempt := 0; ; attempt++ {
 		var frames []report.Frame
-		step, size := (n+maxFrames-1)/maxFrames<<(attempt/2), 0
+		// Each step is tried with paths and then with pixels, before it is doubled.
+		step := (n + maxFrames - 1) / maxFrames << (attempt / 2)
+		asPixels := attempt%2 == 1
+		size := 0
 		for from := 0; from < n && size <= frameBudget; from += step {
 			to, level := min(from+step, n), 0.0
 			for _, l := range f.levels[from:to] {
 				level += l / float64(to-from)
 			}
-			svg := fmt.Sprintf(`<svg class="picture" viewBox="0 0 %d %d">%s</svg>`, picture.Width, f.Height/10+footer, f.draw(from, to, attempt%2 == 1))
-			frames, size = append(frames, report.Frame{Label: f.label(from, to), Level: level, SVG: []byte(svg)}), size+len(svg)
+			svg := fmt.Sprintf(`<svg class="picture" viewBox="0 0 %d %d">%s</svg>`,
+				picture.Width, f.Height/10+footer, f.draw(from, to, asPixels))
+			frames = append(frames, report.Frame{Label: f.label(from, to), Level: level, SVG: []byte(svg)})
+			size += len(svg)
 		}
 		if size <= frameBudget {
 			return frames
@@ -119,7 +135,8 @@ func (f *film) draw(from, to int, asPixels bool) string {
 		sum, count := 0.0, 0.0
 		for _, values := range f.Values[from:to] {
 			if v := float64(values[k.edge]); !math.IsNaN(v) {
-				sum, count = sum+v, count+1
+				sum += v
+				count++
 			}
 		}
 		if fifths := float64(len(inks)) * sum / count / f.Max; fifths >= 1 {
@@ -131,8 +148,10 @@ func (f *film) draw(from, to int, asPixels bool) string {
 	if asPixels {
 		draw = f.pixels
 	}
-	return `<g transform="scale(0.1)">` + draw(lists, inks, f.width) + "</g>" +
-		text(12, 26, `font-size="17" font-weight="600" stroke="#fff" stroke-width="4" paint-order="stroke" `+picture.Ink.Fill(), f.label(from, to))
+	const labelStyle = `font-size="17" font-weight="600" stroke="#fff" stroke-width="4" ` +
+		`paint-order="stroke" `
+	label := text(12, 26, labelStyle+picture.Ink.Fill(), f.label(from, to))
+	return `<g transform="scale(0.1)">` + draw(lists, inks, f.width) + "</g>" + label
 }
 
 // label names the time of some intervals, by the clock if they are whole minutes.
@@ -155,7 +174,8 @@ func (f *film) legend() string {
 	if f.Unit != "" {
 		name += " (" + f.Unit + ")"
 	}
-	svg := text(left-24, 0, `text-anchor="end"`, name) + text(left-6, 0, `text-anchor="end"`, "0") + text(left+5*side+6, 0, "", report.Number(f.Max))
+	svg := text(left-24, 0, `text-anchor="end"`, name) + text(left-6, 0, `text-anchor="end"`, "0") +
+		text(left+5*side+6, 0, "", report.Number(f.Max))
 	for i, ink := range loadInks() {
 		svg += fmt.Sprintf(`<rect x="%d" y="-9" width="%d" height="8" %s/>`, left+i*side, side, ink.Fill())
 	}

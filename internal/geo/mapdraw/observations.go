@@ -18,7 +18,7 @@ type Observed struct {
 	Places []sim.Vec
 }
 
-// Observations draws a map for each series. There must be some, each with places.
+// Observations draws a map for each series. It needs at least one series, and places in each.
 func Observations(p *sim.Program, series []Observed) (report.Map, error) {
 	const heading, gap = 260, 80
 	var all []sim.Vec
@@ -26,7 +26,11 @@ func Observations(p *sim.Program, series []Observed) (report.Map, error) {
 		all = append(all, o.Places...)
 	}
 	for _, n := range p.DrawnNetworks() {
-		for node := 0; n.HasPositions() && n.Space.Kind == p.Space.Kind && node < n.Nodes(); node += 1 + n.Nodes()/5000 {
+		if !n.HasPositions() || n.Space.Kind != p.Space.Kind {
+			continue
+		}
+		stride := 1 + n.Nodes()/5000
+		for node := 0; node < n.Nodes(); node += stride {
 			all = append(all, n.Position(node))
 		}
 	}
@@ -35,26 +39,35 @@ func Observations(p *sim.Program, series []Observed) (report.Map, error) {
 	}
 	s := newSheet(p, p.Space, all)
 	ground, err := s.ground("observed", baseBudget/3)
-	// Upright maps are cut to their middle, and stand three abreast.
-	width, columns := worldmap.Width, min(len(series), 2)
+	// If all places are near the middle, the maps lose their sides, and three fit in a row.
+	width := worldmap.Width
+	columns := min(len(series), 2)
 	aside := func(p sim.Vec) bool {
 		x, _ := s.Project(p)
 		return math.Abs(x-worldmap.Width/2) > 0.28*worldmap.Width
 	}
 	if len(series) > 1 && !slices.ContainsFunc(all, aside) {
-		width, columns = worldmap.Width*6/10, min(len(series), 3)
+		width = worldmap.Width * 6 / 10
+		columns = min(len(series), 3)
 	}
 	across := (worldmap.Width - (columns-1)*gap) / columns
-	share, down := float64(across)/float64(width), heading+s.Height*across/width
+	share := float64(across) / float64(width)
+	down := heading + s.Height*across/width
 	// Not every browser applies the picture's style to a copy of the ground.
-	body := `<style>#observed *{vector-effect:non-scaling-stroke}</style><defs><g id="observed">` + ground + "</g></defs>"
+	body := `<style>#observed *{vector-effect:non-scaling-stroke}</style><defs><g id="observed">` +
+		ground + "</g></defs>"
 	for i, o := range series {
-		x, y, title := i%columns*(across+gap), i/columns*down+heading, fmt.Sprintf("%.30s: %s", o.Name, report.Number(float64(o.Count)))
-		body += text(x+60, y-70, `font-size="130"`, title) + fmt.Sprintf(
-			`<svg x="%d" y="%d" width="%d" height="%d" viewBox="%d 0 %d %d"><use href="#observed"/>%s</svg><rect x="%[1]d" y="%[2]d" width="%[3]d" height="%[4]d" fill="none" %[9]s/>`,
-			x, y, across, down-heading, (worldmap.Width-width)/2, width, s.Height, s.discs(o.Places, share), picture.Rule.Stroke())
+		x := i % columns * (across + gap)
+		y := i/columns*down + heading
+		title := fmt.Sprintf("%.30s: %s", o.Name, report.Number(float64(o.Count)))
+		frame := fmt.Sprintf(`x="%d" y="%d" width="%d" height="%d"`, x, y, across, down-heading)
+		body += text(x+60, y-70, `font-size="130"`, title)
+		body += fmt.Sprintf(`<svg %s viewBox="%d 0 %d %d"><use href="#observed"/>%s</svg>`,
+			frame, (worldmap.Width-width)/2, width, s.Height, s.discs(o.Places, share))
+		body += fmt.Sprintf(`<rect %s fill="none" %s/>`, frame, picture.Rule.Stroke())
 	}
-	caption := "Each map has a series and the number of its observations. The area of a disc grows with the share of them " +
+	caption := "Each map has a series and the number of its observations. " +
+		"The area of a disc grows with the share of them " +
 		"that entities made there, in a sample of up to 2,048."
 	svg := s.document(body, (len(series)+columns-1)/columns*down, share, "")
 	return report.Map{Title: "Where observations happened", Caption: caption + s.notes(), SVG: svg}, err
@@ -63,7 +76,11 @@ func Observations(p *sim.Program, series []Observed) (report.Map, error) {
 // discs counts places in square cells, and draws a disc at the first place of each cell.
 func (s *sheet) discs(places []sim.Vec, share float64) (svg string) {
 	// A cell's side, and the diameters of discs, are in pixels.
-	const side, smallest, largest = 8, 3, 16
+	const (
+		side     = 8
+		smallest = 3
+		largest  = 16
+	)
 	var dots []stroke
 	var counts []int
 	cells := map[[2]int]int{}
@@ -71,11 +88,14 @@ func (s *sheet) discs(places []sim.Vec, share float64) (svg string) {
 		x, y := s.Project(p)
 		cell := [2]int{int(x * share / (10 * side)), int(y * share / (10 * side))}
 		if _, known := cells[cell]; !known {
-			cells[cell], dots, counts = len(dots), append(dots, stroke{x, y, x, y, 0}), append(counts, 0)
+			cells[cell] = len(dots)
+			dots = append(dots, stroke{x, y, x, y, 0})
+			counts = append(counts, 0)
 		}
 		counts[cells[cell]]++
 	}
-	bySize, most := make([][]stroke, largest+1), float64(max(slices.Max(counts), 8))
+	bySize := make([][]stroke, largest+1)
+	most := float64(max(slices.Max(counts), 8))
 	for i, dot := range dots {
 		size := max(smallest, int(math.Round(largest*math.Sqrt(float64(counts[i])/most))))
 		bySize[size] = append(bySize[size], dot)

@@ -29,12 +29,14 @@ const (
 	lineBudget = 150_000
 )
 
-// baseInks are the colours of the base map. The live view repeats them.
+// baseInks returns the layers of the base map and their colours, which the live view uses too.
 func baseInks() (layers []string, inks []picture.Colour) {
-	return []string{"parks", "water", "buildings", "railways"}, []picture.Colour{0xe1efda, 0xcfe3f3, 0xeeedea, 0xd3cddb}
+	layers = []string{"parks", "water", "buildings", "railways"}
+	inks = []picture.Colour{0xe1efda, 0xcfe3f3, 0xeeedea, 0xd3cddb}
+	return layers, inks
 }
 
-// sheet is a part of a space, and what always lies on it.
+// sheet is the part of a space that a map shows. It draws the map's background.
 type sheet struct {
 	*worldmap.Map
 	prog  *sim.Program
@@ -45,7 +47,7 @@ type sheet struct {
 	omitted []string
 }
 
-// newSheet fits a sheet to places, of which there must be some.
+// newSheet returns a sheet that covers one or more places.
 func newSheet(p *sim.Program, space sim.Space, places []sim.Vec) *sheet {
 	s := &sheet{prog: p, space: space}
 	if space.Kind != sim.Earth {
@@ -53,7 +55,8 @@ func newSheet(p *sim.Program, space sim.Space, places []sim.Vec) *sheet {
 		return s
 	}
 	s.Map = worldmap.FitClosely(places, 50/earthRadius)
-	s.globe, _ = spatial.New(sim.Space{Kind: sim.Earth, Dims: 3, Bounds: sim.Box{Min: sim.Vec{X: -180, Y: -90}, Max: sim.Vec{X: 180, Y: 90, Z: 1}}}) // valid
+	whole := sim.Box{Min: sim.Vec{X: -180, Y: -90}, Max: sim.Vec{X: 180, Y: 90, Z: 1}}
+	s.globe, _ = spatial.New(sim.Space{Kind: sim.Earth, Dims: 3, Bounds: whole}) // cannot fail
 	return s
 }
 
@@ -71,7 +74,8 @@ func (s *sheet) hasCoasts() bool { return s.globe != nil && worldmap.Width/s.per
 // base map take at most budget bytes. name must be unique on the page.
 func (s *sheet) ground(name string, budget int) (string, error) {
 	svg := fmt.Sprintf(`<clipPath id="%s-frame"><rect width="%d" height="%d"/></clipPath>`+
-		`<g clip-path="url(#%[1]s-frame)" fill-rule="evenodd" stroke-linejoin="round" stroke-linecap="round">`, name, worldmap.Width, s.Height)
+		`<g clip-path="url(#%[1]s-frame)" fill-rule="evenodd" stroke-linejoin="round" stroke-linecap="round">`,
+		name, worldmap.Width, s.Height)
 	if s.hasCoasts() {
 		var err error
 		if svg, err = s.Begin(name); err != nil {
@@ -96,7 +100,8 @@ func (s *sheet) ground(name string, budget int) (string, error) {
 	budget = lineBudget
 	svg += s.lines(roads, picture.None, max(0.6*s.widthFor(roads), 8))
 	return svg + s.figures(s.prog.DrawnFigures(), picture.Category(0), 0.03, &budget) +
-		fmt.Sprintf(`<rect width="%d" height="%d" fill="none" %s/></g>`, worldmap.Width, s.Height, picture.Rule.Stroke()), nil
+		fmt.Sprintf(`<rect width="%d" height="%d" fill="none" %s/></g>`,
+			worldmap.Width, s.Height, picture.Rule.Stroke()), nil
 }
 
 // figures draws figures in one colour, and deducts the size of their areas from the budget. Areas
@@ -109,7 +114,8 @@ func (s *sheet) figures(list []sim.Figure, ink picture.Colour, opacity float64, 
 		case sim.AreaFigure, sim.SectorFigure:
 			path := ""
 			for _, ring := range s.rings(f) {
-				if path += s.Area(ring); opacity < 1 {
+				path += s.Area(ring)
+				if opacity < 1 {
 					strokes = s.trace(strokes, ring, 0)
 				}
 			}
@@ -130,7 +136,8 @@ func (s *sheet) figures(list []sim.Figure, ink picture.Colour, opacity float64, 
 		areas.Reset()
 	}
 	*budget -= areas.Len()
-	return fmt.Sprintf(`<g %s fill-opacity="%g">%s</g>`, ink.Fill(), opacity, &areas) + s.lines(strokes, ink, 10)
+	return fmt.Sprintf(`<g %s fill-opacity="%g">%s</g>`, ink.Fill(), opacity, &areas) +
+		s.lines(strokes, ink, 10)
 }
 
 // rings returns the closed outlines of an area or a sector.
@@ -138,15 +145,19 @@ func (s *sheet) rings(f sim.Figure) (rings [][]sim.Vec) {
 	if f.Shape == sim.SectorFigure {
 		const steps = 72
 		centre, angle := f.Points[0], 360.0
-		if f.Points, f.Holes = nil, nil; f.Angle > 0 && f.Angle < 360 {
-			f.Points, angle = []sim.Vec{centre}, f.Angle
+		f.Points, f.Holes = nil, nil
+		if f.Angle > 0 && f.Angle < 360 {
+			f.Points = []sim.Vec{centre}
+			angle = f.Angle
 		}
 		for i := range steps + 1 {
 			bearing := f.Bearing + angle*float64(i-steps/2)/steps
 			sin, cos := fp.Sincos(bearing * math.Pi / 180)
 			rim := sim.Vec{X: centre.X + fp.Unfused(f.Radius*sin), Y: centre.Y + fp.Unfused(f.Radius*cos)}
 			if s.globe != nil {
-				rim = s.globe.Position(sim.Motion{Stop: sim.Never, From: centre, Vel: sim.Vec{X: bearing, Y: f.Radius}}, sim.Time(sim.Second))
+				outwards := sim.Vec{X: bearing, Y: f.Radius} // one radius in a second
+				motion := sim.Motion{Stop: sim.Never, From: centre, Vel: outwards}
+				rim = s.globe.Position(motion, sim.Time(sim.Second))
 			}
 			f.Points = append(f.Points, rim)
 		}
@@ -181,7 +192,8 @@ func (s *sheet) way(points []sim.Vec) []sim.Vec {
 // document completes a picture whose body, in tenths of a pixel, has the given height. Its maps are
 // drawn at a share of their full size.
 func (s *sheet) document(body string, height int, share float64, legend string) []byte {
-	top, credits := height/10, slices.Clone(s.prog.BaseMap().Credits)
+	top := height / 10
+	credits := slices.Clone(s.prog.BaseMap().Credits)
 	if s.hasCoasts() {
 		credits = append(credits, worldmap.Credit)
 	}
@@ -197,11 +209,14 @@ func (s *sheet) document(body string, height int, share float64, legend string) 
 		if metres >= 1000 {
 			label = report.Number(metres/1000) + " km"
 		}
-		svg += fmt.Sprintf(`<path d="M10 %dv6h%.0fv-6" fill="none" %s/>`, top+14, metres*perMetre, picture.Ink.Stroke()) +
+		svg += fmt.Sprintf(`<path d="M10 %dv6h%.0fv-6" fill="none" %s/>`,
+			top+14, metres*perMetre, picture.Ink.Stroke()) +
 			text(18+int(metres*perMetre), top+21, "", label)
 	}
-	return []byte(svg + fmt.Sprintf(`<g transform="translate(0 %d)">%s</g>`, top+21, legend) +
-		text(picture.Width-10, top+43, `text-anchor="end" font-size="12"`, strings.Join(credits, " · ")) + "</svg>\n")
+	svg += fmt.Sprintf(`<g transform="translate(0 %d)">%s</g>`, top+21, legend)
+	credit := strings.Join(credits, " · ")
+	svg += text(picture.Width-10, top+43, `text-anchor="end" font-size="12"`, credit)
+	return []byte(svg + "</svg>\n")
 }
 
 // notes returns the sentences of a caption about what the ground has and lacks.

@@ -27,19 +27,36 @@ func (k stroke) length() float64 { return fp.Norm(k.x1-k.x0, k.y1-k.y0) }
 // map, or that pass far from the map.
 func (s *sheet) trace(strokes []stroke, points []sim.Vec, edge int) []stroke {
 	var k stroke
-	low, high := s.space.Bounds.Min, s.space.Bounds.Max
 	for i, p := range points {
 		x, y := s.Project(p)
-		if k = (stroke{k.x1, k.y1, x, y, edge}); i == 0 {
+		k = stroke{k.x1, k.y1, x, y, edge}
+		if i == 0 {
 			continue
 		}
-		seam := s.hasCoasts() && k.length() > worldmap.Width/2 || s.space.Kind == sim.Torus &&
-			(s.space.Periodic[0] && 2*math.Abs(p.X-points[i-1].X) > high.X-low.X || s.space.Periodic[1] && 2*math.Abs(p.Y-points[i-1].Y) > high.Y-low.Y)
-		if !seam && max(k.x0, x) >= 0 && min(k.x0, x) <= worldmap.Width && max(k.y0, y) >= 0 && min(k.y0, y) <= float64(s.Height) && k.length() < 1e7 {
+		crossesMapSeam := s.hasCoasts() && k.length() > worldmap.Width/2
+		if !crossesMapSeam && !s.wrapsBetween(points[i-1], p) && s.mayShow(k) {
 			strokes = append(strokes, k)
 		}
 	}
 	return strokes
+}
+
+// wrapsBetween reports whether the short way from a to b crosses a seam of a torus.
+func (s *sheet) wrapsBetween(a, b sim.Vec) bool {
+	if s.space.Kind != sim.Torus {
+		return false
+	}
+	low, high := s.space.Bounds.Min, s.space.Bounds.Max
+	return s.space.Periodic[0] && 2*math.Abs(b.X-a.X) > high.X-low.X ||
+		s.space.Periodic[1] && 2*math.Abs(b.Y-a.Y) > high.Y-low.Y
+}
+
+// mayShow reports whether the box around a stroke meets the map, and the stroke is short enough
+// to draw.
+func (s *sheet) mayShow(k stroke) bool {
+	meetsInX := max(k.x0, k.x1) >= 0 && min(k.x0, k.x1) <= worldmap.Width
+	meetsInY := max(k.y0, k.y1) >= 0 && min(k.y0, k.y1) <= float64(s.Height)
+	return meetsInX && meetsInY && k.length() < 1e7
 }
 
 func (s *sheet) edges(n *sim.Network) []stroke {
@@ -81,13 +98,17 @@ func appendPath(b []byte, strokes []stroke, ink picture.Colour, width float64, l
 	if len(strokes) == 0 {
 		return b
 	}
-	b = fmt.Appendf(b, `<path fill="none" stroke-linecap="round" stroke-linejoin="round" %s stroke-width="%.1f" d="`, ink.Stroke(), width/10)
+	b = fmt.Appendf(b,
+		`<path fill="none" stroke-linecap="round" stroke-linejoin="round" %s stroke-width="%.1f" d="`,
+		ink.Stroke(), width/10)
 	x, y := 0, 0
 	for j, k := range strokes {
 		if len(b) > limit {
 			break
 		}
-		near := func(toX, toY float64) bool { return max(math.Abs(toX-float64(x)), math.Abs(toY-float64(y))) < 6 }
+		near := func(toX, toY float64) bool {
+			return max(math.Abs(toX-float64(x)), math.Abs(toY-float64(y))) < 6
+		}
 		if j == 0 || !near(k.x0, k.y0) {
 			b = fmt.Appendf(b, "m%d% dl", int(k.x0)-x, int(k.y0)-y)
 			x, y = int(k.x0), int(k.y0)
@@ -106,12 +127,14 @@ func (s *sheet) pixels(lists [][]stroke, inks []picture.Colour, width float64) s
 	for _, ink := range inks {
 		palette = append(palette, ink.Opacity(255))
 	}
-	img, brush := image.NewPaletted(image.Rect(0, 0, picture.Width, s.Height/10+1), palette), int(width+5)/10
+	img := image.NewPaletted(image.Rect(0, 0, picture.Width, s.Height/10+1), palette)
+	brush := int(width+5) / 10
 	for i, list := range lists {
 		for _, k := range list {
 			steps := math.Floor(k.length()/10) + 1
 			for step := 0.0; step <= steps; step++ {
-				x, y := int(k.x0+(k.x1-k.x0)*step/steps)/10-brush/2, int(k.y0+(k.y1-k.y0)*step/steps)/10-brush/2
+				x := int(k.x0+(k.x1-k.x0)*step/steps)/10 - brush/2
+				y := int(k.y0+(k.y1-k.y0)*step/steps)/10 - brush/2
 				for dot := range brush * brush {
 					img.SetColorIndex(x+dot%brush, y+dot/brush, uint8(i+1))
 				}

@@ -31,7 +31,8 @@ func (r *Relation) IsArea() bool {
 // WayGeometry returns a closed way as an area, unless its tags make it a line, as on a roundabout.
 func (d *Data) WayGeometry(w *Way) Geometry {
 	g := Geometry{Cut: w.Cut()}
-	linear := w.Tag("highway") != "" || w.Tag("natural") == "coastline" || w.Tag("railway") != "" && w.Tag("gauge") != ""
+	linear := w.Tag("highway") != "" || w.Tag("natural") == "coastline" ||
+		w.Tag("railway") != "" && w.Tag("gauge") != ""
 	if area := w.Tag("area"); closed(w.Nodes) && area != "no" && (area == "yes" || !linear) {
 		g.Polygons = nest(d.rings([][]int64{w.Nodes}), nil)
 		return g
@@ -46,15 +47,20 @@ func (d *Data) WayGeometry(w *Way) Geometry {
 func (d *Data) RelationGeometry(r *Relation) (g Geometry) {
 	var outer, inner [][]int64
 	for _, m := range r.Members {
-		if w := Find(d.Ways, m.ID); m.Type == 'w' && w < 0 {
+		if m.Type != 'w' {
+			continue
+		}
+		index := Find(d.Ways, m.ID)
+		if index < 0 {
 			g.Cut = true
-		} else if m.Type == 'w' {
-			nodes := d.Ways[w].Nodes
-			if g.Cut = g.Cut || d.Ways[w].Cut(); m.Role == "inner" {
-				inner = append(inner, nodes)
-			} else {
-				outer = append(outer, nodes)
-			}
+			continue
+		}
+		way := &d.Ways[index]
+		g.Cut = g.Cut || way.Cut()
+		if m.Role == "inner" {
+			inner = append(inner, way.Nodes)
+		} else {
+			outer = append(outer, way.Nodes)
 		}
 	}
 	g.Polygons = nest(d.rings(join(outer, true)), d.rings(join(inner, true)))
@@ -102,29 +108,36 @@ func (d *Data) rings(chains [][]int64) (rings [][]sim.Vec) {
 	return rings
 }
 
-// join joins ways end to end, and turns them round where that is needed and allowed.
+// join joins ways end to end. If turn is set, it reverses a way where that is needed.
 func join(ways [][]int64, turn bool) (chains [][]int64) {
 	ways = slices.DeleteFunc(ways, func(w []int64) bool { return len(w) < 2 })
-	starts, ends := map[int64][]int{}, map[int64]bool{}
+	starts := map[int64][]int{}
+	ends := map[int64]bool{}
 	for i, w := range ways {
 		last := w[len(w)-1]
-		if starts[w[0]], ends[last] = append(starts[w[0]], i), true; turn {
+		starts[w[0]] = append(starts[w[0]], i)
+		ends[last] = true
+		if turn {
 			starts[last] = append(starts[last], i)
 		}
 	}
 	used := make([]bool, len(ways))
-	// A chain that does not close must be followed from its beginning, so those come first.
+	// An open chain must be followed from its beginning. So the first pass starts only with the
+	// ways that continue no other way.
 	for _, all := range []bool{false, true} {
 		for i, w := range ways {
 			if used[i] || !all && ends[w[0]] {
 				continue
 			}
 			chain := slices.Clone(w)
-			for used[i] = true; !closed(chain) && len(starts[chain[len(chain)-1]]) > 0; {
+			used[i] = true
+			for !closed(chain) && len(starts[chain[len(chain)-1]]) > 0 {
 				end := chain[len(chain)-1]
 				next := starts[end][0]
-				if starts[end] = starts[end][1:]; !used[next] {
-					used[next], chain = true, append(chain[:len(chain)-1], ways[next]...)
+				starts[end] = starts[end][1:]
+				if !used[next] {
+					used[next] = true
+					chain = append(chain[:len(chain)-1], ways[next]...)
 					if ways[next][0] != end {
 						slices.Reverse(chain[len(chain)-len(ways[next]):])
 					}
@@ -138,7 +151,10 @@ func join(ways [][]int64, turn bool) (chains [][]int64) {
 
 // BoxOf returns the smallest box around some positions.
 func BoxOf(points []sim.Vec) sim.Box {
-	b := sim.Box{Min: sim.Vec{X: math.Inf(1), Y: math.Inf(1)}, Max: sim.Vec{X: math.Inf(-1), Y: math.Inf(-1)}}
+	b := sim.Box{
+		Min: sim.Vec{X: math.Inf(1), Y: math.Inf(1)},
+		Max: sim.Vec{X: math.Inf(-1), Y: math.Inf(-1)},
+	}
 	for _, p := range points {
 		b = grown(b, p)
 	}
@@ -146,7 +162,10 @@ func BoxOf(points []sim.Vec) sim.Box {
 }
 
 func grown(b sim.Box, p sim.Vec) sim.Box {
-	return sim.Box{Min: sim.Vec{X: min(b.Min.X, p.X), Y: min(b.Min.Y, p.Y)}, Max: sim.Vec{X: max(b.Max.X, p.X), Y: max(b.Max.Y, p.Y)}}
+	return sim.Box{
+		Min: sim.Vec{X: min(b.Min.X, p.X), Y: min(b.Min.Y, p.Y)},
+		Max: sim.Vec{X: max(b.Max.X, p.X), Y: max(b.Max.Y, p.Y)},
+	}
 }
 
 // nest gives each hole to the narrowest outline around it.
@@ -154,7 +173,8 @@ func nest(outlines, holes [][]sim.Vec) (polygons []Polygon) {
 	var index rtree.RTreeG[int]
 	widths := make([]float64, len(outlines))
 	for i, ring := range outlines {
-		if polygons = append(polygons, Polygon{ring}); len(holes) > 0 {
+		polygons = append(polygons, Polygon{ring})
+		if len(holes) > 0 {
 			b := BoxOf(ring)
 			widths[i] = b.Max.X - b.Min.X
 			index.Insert([2]float64{b.Min.X, b.Min.Y}, [2]float64{b.Max.X, b.Max.Y}, i)
@@ -162,19 +182,26 @@ func nest(outlines, holes [][]sim.Vec) (polygons []Polygon) {
 	}
 	for _, hole := range holes {
 		// A hole may touch its outline at a vertex, but not along an edge.
-		at := sim.Vec{X: fp.Unfused((hole[0].X + hole[1].X) / 2), Y: fp.Unfused((hole[0].Y + hole[1].Y) / 2)}
+		at := midpoint(hole[0], hole[1])
 		var around []int
 		index.Search([2]float64{at.X, at.Y}, [2]float64{at.X, at.Y}, func(_, _ [2]float64, i int) bool {
 			around = append(around, i)
 			return len(around) < maxDepth
 		})
-		slices.SortFunc(around, func(a, b int) int { return cmp.Or(cmp.Compare(widths[a], widths[b]), a-b) })
+		slices.SortFunc(around, func(a, b int) int {
+			return cmp.Or(cmp.Compare(widths[a], widths[b]), a-b)
+		})
 		// The last candidate needs no test, which keeps a sea with many islands quick.
-		if k := slices.IndexFunc(around, func(i int) bool { return i == around[len(around)-1] || inside(outlines[i], at) }); k >= 0 {
+		surrounds := func(i int) bool { return i == around[len(around)-1] || inside(outlines[i], at) }
+		if k := slices.IndexFunc(around, surrounds); k >= 0 {
 			polygons[around[k]] = append(polygons[around[k]], hole)
 		}
 	}
 	return polygons
+}
+
+func midpoint(a, b sim.Vec) sim.Vec {
+	return sim.Vec{X: fp.Unfused((a.X + b.X) / 2), Y: fp.Unfused((a.Y + b.Y) / 2)}
 }
 
 func inside(ring []sim.Vec, p sim.Vec) (in bool) {

@@ -27,7 +27,8 @@ const (
 	// MaxItems bounds the sum of objects, tags, members, and the vertices of ways and areas.
 	MaxItems = 40_000_000
 
-	cutHelp   = "cut it to the area of the scenario, as with: osmium extract -b WEST,SOUTH,EAST,NORTH FILE -o cut.osm.pbf"
+	cutHelp = "cut it to the area of the scenario, as with: " +
+		"osmium extract -b WEST,SOUTH,EAST,NORTH FILE -o cut.osm.pbf"
 	againHelp = "download or export it again"
 )
 
@@ -42,7 +43,7 @@ type Data struct {
 	Nodes     []Node
 	Ways      []Way
 	Relations []Relation
-	// Bounds is the box that the file claims to cover or, if it names none, that around its nodes.
+	// Bounds is the box that the file claims to cover, or else the box around its nodes.
 	Bounds sim.Box
 }
 
@@ -104,7 +105,8 @@ func (d *Data) At(node int64) sim.Vec { return sim.Vec{X: d.Nodes[node].Lon, Y: 
 
 // Find returns the index of an object in a list of Data, or -1.
 func Find[T interface{ object() Object }](list []T, id int64) int64 {
-	if i, ok := slices.BinarySearchFunc(list, id, func(o T, id int64) int { return cmp.Compare(o.object().ID, id) }); ok {
+	compareID := func(o T, id int64) int { return cmp.Compare(o.object().ID, id) }
+	if i, ok := slices.BinarySearchFunc(list, id, compareID); ok {
 		return int64(i)
 	}
 	return -1
@@ -118,7 +120,7 @@ func Is(data []byte) bool {
 	return isPBF(head) || xmlStart.Match(bytes.ReplaceAll(head, []byte{0}, nil))
 }
 
-// unpack returns at most the first bytes of a file's content.
+// unpack returns the content of a file, which may be packed, cut off after most bytes.
 func unpack(data []byte, most int) (_ []byte, err error) {
 	var r io.Reader
 	if bytes.HasPrefix(data, []byte("BZh")) {
@@ -166,15 +168,17 @@ func (r *reader) failf(help, format string, args ...any) {
 
 // count counts items before they are stored, and reports whether reading goes on.
 func (r *reader) count(items int) bool {
-	if r.items += items; r.items > MaxItems {
+	r.items += items
+	if r.items > MaxItems {
 		r.failf(cutHelp, "the file has more than %d objects, tags and vertices", MaxItems)
 	}
 	return r.err == nil
 }
 
-// expand is count for unpacked bytes.
+// expand counts bytes before they are unpacked, and reports whether reading goes on.
 func (r *reader) expand(size int) bool {
-	if r.unpacked += size; r.unpacked > MaxUnpacked {
+	r.unpacked += size
+	if r.unpacked > MaxUnpacked {
 		r.failf(cutHelp, "the file is larger than %s when unpacked", bytesize.MiB(MaxUnpacked))
 	}
 	return r.err == nil
@@ -189,11 +193,14 @@ func (r *reader) addNode(n Node) {
 
 // link sorts the objects, and finds the nodes of the ways.
 func (r *reader) link() {
-	r.Nodes, r.Ways, r.Relations = current(r.Nodes), current(r.Ways), current(r.Relations)
+	r.Nodes = current(r.Nodes)
+	r.Ways = current(r.Ways)
+	r.Relations = current(r.Relations)
 	lacking := map[int64]int64{}
 	for _, w := range r.Ways {
 		for i, id := range w.Nodes {
-			if w.Nodes[i] = Find(r.Nodes, id); w.Nodes[i] < 0 {
+			w.Nodes[i] = Find(r.Nodes, id)
+			if w.Nodes[i] < 0 {
 				w.Nodes[i] = cmp.Or(lacking[id], -1-int64(len(lacking)))
 				lacking[id] = w.Nodes[i]
 			} else {
@@ -201,7 +208,10 @@ func (r *reader) link() {
 			}
 		}
 	}
-	if b := r.Bounds; !(-180 <= b.Min.X && b.Min.X < b.Max.X && b.Max.X <= 180 && -90 <= b.Min.Y && b.Min.Y < b.Max.Y && b.Max.Y <= 90) {
+	low, high := r.Bounds.Min, r.Bounds.Max
+	validLongitudes := -180 <= low.X && low.X < high.X && high.X <= 180
+	validLatitudes := -90 <= low.Y && low.Y < high.Y && high.Y <= 90
+	if !validLongitudes || !validLatitudes {
 		r.Bounds = BoxOf(nil)
 		for i := range int64(len(r.Nodes)) {
 			r.Bounds = grown(r.Bounds, r.At(i))
@@ -223,7 +233,9 @@ func current[T interface{ object() Object }](list []T) []T {
 	slices.SortStableFunc(list, func(a, b T) int { return cmp.Compare(a.object().ID, b.object().ID) })
 	kept := list[:0]
 	for _, item := range list {
-		if o, last := item.object(), len(kept)-1; last < 0 || kept[last].object().ID != o.ID {
+		o := item.object()
+		last := len(kept) - 1
+		if last < 0 || kept[last].object().ID != o.ID {
 			kept = append(kept, item)
 		} else if o.deleted || len(o.Tags) > 0 {
 			kept[last] = item

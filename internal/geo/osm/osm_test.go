@@ -34,7 +34,7 @@ func mustRead(t testing.TB, data []byte) *Data {
 	t.Helper()
 	d, err := Read(data)
 	if err != nil || !Is(data) {
-		t.Fatalf("%v; recognised: %v", err, Is(data))
+		t.Fatalf("%v; recognised: %v, want no error and true", err, Is(data))
 	}
 	return d
 }
@@ -82,13 +82,16 @@ func gzipped(data []byte) []byte {
 
 func TestAllFormsGiveTheSameObjects(t *testing.T) {
 	want, xml := string(testdata(t, "small.opl")), testdata(t, "small.osm")
-	files := map[string][]byte{"gzip": gzipped(xml), "a mark and CRLF": append([]byte("\ufeff"), bytes.ReplaceAll(xml, []byte("\n"), []byte("\r\n"))...)}
+	files := map[string][]byte{
+		"gzip":            gzipped(xml),
+		"a mark and CRLF": append([]byte("\ufeff"), bytes.ReplaceAll(xml, []byte("\n"), []byte("\r\n"))...),
+	}
 	for _, name := range forms {
 		files[name] = testdata(t, name)
 	}
 	for name, data := range files {
 		if got := opl(mustRead(t, data)); got != want {
-			t.Errorf("%s: got\n%s", name, got)
+			t.Errorf("%s: got\n%s\nwant\n%s", name, got, want)
 		}
 	}
 	for _, other := range []string{"", `<gpx creator="osm">`, `{"a": "<osm>"}`, "name\n<osm>"} {
@@ -104,16 +107,18 @@ func TestTheOutputOfEditorsAndOfOverpassIsRead(t *testing.T) {
 <way id="8" action="delete"><nd ref="2"/></way><node id="5" visible="false"/>
 <node id="-1" lat="1" lon="1"><tag k="a" v="b"/></node><node id="-1" lat="1" lon="1"/></osm>`))
 	if got, want := opl(d), "n-1 Ta=b x1.0000000 y1.0000000\nn2 T x2.0000000 y2.0000000\nw-7 T Nn2,n-1\n"; got != want || d.Bounds.Max != (sim.Vec{X: 3, Y: 2}) {
-		t.Errorf("got\n%s%v", got, d.Bounds)
+		t.Errorf("got\n%swithin %v, want\n%sup to 3, 2", got, d.Bounds, want)
 	}
 }
 
 func field(number int, value []byte) []byte {
-	return protowire.AppendBytes(protowire.AppendTag(nil, protowire.Number(number), protowire.BytesType), value)
+	return protowire.AppendBytes(protowire.AppendTag(nil, protowire.Number(number), protowire.BytesType),
+		value)
 }
 
 func numberField(number int, x uint64) []byte {
-	return protowire.AppendVarint(protowire.AppendTag(nil, protowire.Number(number), protowire.VarintType), x)
+	return protowire.AppendVarint(protowire.AppendTag(nil, protowire.Number(number), protowire.VarintType),
+		x)
 }
 
 func blob(kind string, fields ...[]byte) []byte {
@@ -123,15 +128,17 @@ func blob(kind string, fields ...[]byte) []byte {
 }
 
 func pbf(fields ...[]byte) []byte {
-	return append(blob("OSMHeader", field(1, field(4, []byte("DenseNodes")))), blob("OSMData", fields...)...)
+	return append(blob("OSMHeader", field(1, field(4, []byte("DenseNodes")))),
+		blob("OSMData", fields...)...)
 }
 
 func TestABlockHasItsOwnGridAndMayUseZstandard(t *testing.T) {
 	node := slices.Concat(numberField(1, 2), numberField(8, 4), numberField(9, 5))
-	block := slices.Concat(field(2, field(1, node)), numberField(17, 1e6), numberField(19, 1e9), numberField(20, 2e9))
+	block := slices.Concat(field(2, field(1, node)), numberField(17, 1e6), numberField(19, 1e9),
+		numberField(20, 2e9))
 	z, _ := zstd.NewWriter(nil)
 	if got := opl(mustRead(t, pbf(numberField(2, uint64(len(block))), field(7, z.EncodeAll(block, nil))))); got != "n1 T x1.9970000 y1.0020000\n" {
-		t.Error(got)
+		t.Errorf("got %q, want node 1 at 1.997, 1.002", got)
 	}
 }
 
@@ -164,7 +171,8 @@ func TestBadFilesAreRefusedByName(t *testing.T) {
 		}
 	}
 	for want, r := range map[string]*reader{"when unpacked": {unpacked: MaxUnpacked}, "more than 40000000": {items: MaxItems}} {
-		if r.readPBF(whole); r.err == nil || !strings.Contains(r.err.Text, want) {
+		r.readPBF(whole)
+		if r.err == nil || !strings.Contains(r.err.Text, want) {
 			t.Errorf("got %v, want %s", r.err, want)
 		}
 	}
@@ -177,7 +185,8 @@ func drawn(t *testing.T, more, tags string, ways ...[]int) *Data {
 	for i, w := range ways {
 		refs := ""
 		for _, n := range w {
-			if refs += fmt.Sprintf(`<nd ref="%d"/>`, n); n < 5000 {
+			refs += fmt.Sprintf(`<nd ref="%d"/>`, n)
+			if n < 5000 {
 				text += fmt.Sprintf(`<node id="%d" lon="%d" lat="%d"/>`, n, n/100, n%100)
 			}
 		}
@@ -209,14 +218,16 @@ func TestRingsAreJoinedAndHolesFindTheirOutlines(t *testing.T) {
 		relation += fmt.Sprintf(`<member type="way" ref="%d" role="%s"/>`, i+1, role)
 	}
 	// A lake has an island with a pond, which has an island too. The last outline does not close.
-	d := drawn(t, relation+"</relation>", "", []int{0, 1000, 1010}, []int{101, 901, 909, 109, 101}, []int{0, 10, 1010},
+	d := drawn(t, relation+"</relation>", "", []int{0, 1000, 1010}, []int{101, 901, 909, 109, 101},
+		[]int{0, 10, 1010},
 		[]int{303, 703, 707, 307, 303}, []int{404, 504, 505, 405, 404}, []int{2000, 2001, 2101})
 	if g := d.RelationGeometry(&d.Relations[0]); !slices.Equal(areas(g.Polygons), []float64{15, 36}) || !g.Cut {
-		t.Errorf("got %v, %v", areas(g.Polygons), g.Cut)
+		t.Errorf("got %v, %v, want the areas [15 36], and Cut set", areas(g.Polygons), g.Cut)
 	}
 	d = drawn(t, "", "", []int{6000, 0, 100, 101, 6001}, []int{6000, 0, 100, 101, 6000})
-	if a, b := d.WayGeometry(&d.Ways[0]), d.WayGeometry(&d.Ways[1]); len(a.Lines) != 1 || len(b.Polygons) != 1 {
-		t.Errorf("ways with missing ends give %v and %v", a, b)
+	if a, b := d.WayGeometry(&d.Ways[0]), d.WayGeometry(&d.Ways[1]); len(a.Lines) != 1 ||
+		len(b.Polygons) != 1 {
+		t.Errorf("ways with missing ends give %v and %v, want one line and one polygon", a, b)
 	}
 }
 
@@ -258,7 +269,8 @@ func FuzzRead(f *testing.F) {
 			polygons = append(polygons, d.RelationGeometry(&d.Relations[i]).Polygons...)
 		}
 		for _, ring := range slices.Concat(polygons...) {
-			if b := BoxOf(ring); len(ring) < 3 || !(b.Min.X >= -180 && b.Max.X <= 180 && b.Min.Y >= -90 && b.Max.Y <= 90) {
+			if b := BoxOf(ring); len(ring) < 3 ||
+				!(b.Min.X >= -180 && b.Max.X <= 180 && b.Min.Y >= -90 && b.Max.Y <= 90) {
 				t.Errorf("the ring %v cannot be drawn", ring)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"io"
 	"iter"
+	"slices"
 	"strings"
 
 	"github.com/klauspost/compress/zstd"
@@ -17,19 +18,69 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The numbers of the fields in this file are those of fileformat.proto and osmformat.proto, which
+// The numbers of fields, by message. They are from fileformat.proto and osmformat.proto, which
 // define the format: https://wiki.openstreetmap.org/wiki/PBF_Format.
+const (
+	// BlobHeader
+	blobType = 1
+	blobSize = 3
+
+	// Blob
+	blobRaw     = 1
+	blobRawSize = 2
+	blobZlib    = 3
+	blobLZ4     = 6
+	blobZstd    = 7
+
+	// HeaderBlock
+	headerBox             = 1
+	headerRequiredFeature = 4
+
+	// HeaderBBox
+	boxLeft   = 1
+	boxRight  = 2
+	boxTop    = 3
+	boxBottom = 4
+
+	// PrimitiveBlock
+	blockStrings     = 1
+	blockGroups      = 2
+	blockGranularity = 17
+	blockLatOffset   = 19
+	blockLonOffset   = 20
+
+	// PrimitiveGroup
+	groupNode       = 1
+	groupDenseNodes = 2
+	groupWay        = 3
+	groupRelation   = 4
+
+	// Node, DenseNodes, Way and Relation
+	objectID     = 1
+	objectKeys   = 2
+	objectValues = 3
+	nodeLat      = 8
+	nodeLon      = 9
+	denseTags    = 10
+	wayNodes     = 8
+	wayLats      = 9
+	wayLons      = 10
+	memberRoles  = 8
+	memberIDs    = 9
+	memberTypes  = 10
+)
 
 const rewriteHelp = "rewrite it, as with: osmium time-filter FILE -o plain.osm.pbf"
 
 func isPBF(data []byte) bool {
-	return len(data) > 4 && data[0] == 0 && bytes.Contains(data[:min(len(data), 64)], []byte("\x0a\x09OSMHeader"))
+	return len(data) > 4 && data[0] == 0 &&
+		bytes.Contains(data[:min(len(data), 64)], []byte("\x0a\x09OSMHeader"))
 }
 
 func (r *reader) damaged() { r.failf(againHelp, "the PBF file is damaged or cut short") }
 
-// fields iterates over the fields of a message. A number comes in its encoded form, which is also
-// that of a packed list of one number.
+// fields iterates over the fields of a message. A number stays encoded, and so can also be read as
+// a packed list of one number.
 func (r *reader) fields(b []byte) iter.Seq2[int, []byte] {
 	return func(yield func(int, []byte) bool) {
 		for len(b) > 0 && r.err == nil {
@@ -40,7 +91,8 @@ func (r *reader) fields(b []byte) iter.Seq2[int, []byte] {
 			}
 			_, _, start := protowire.ConsumeTag(b)
 			value := b[start:size]
-			if b = b[size:]; kind == protowire.BytesType {
+			b = b[size:]
+			if kind == protowire.BytesType {
 				value, _ = protowire.ConsumeBytes(value)
 			}
 			if !yield(int(number), value) {
@@ -64,8 +116,12 @@ func (r *reader) message(b []byte) (m message) {
 	return m
 }
 
-func integer(b []byte) int64 { x, _ := protowire.ConsumeVarint(b); return int64(x) }
-func signed(b []byte) int64  { return protowire.DecodeZigZag(uint64(integer(b))) }
+func integer(b []byte) int64 {
+	x, _ := protowire.ConsumeVarint(b)
+	return int64(x)
+}
+
+func signed(b []byte) int64 { return protowire.DecodeZigZag(uint64(integer(b))) }
 
 // list decodes packed numbers.
 func (r *reader) list(b []byte) []int64 {
@@ -76,7 +132,8 @@ func (r *reader) list(b []byte) []int64 {
 			r.damaged()
 			break
 		}
-		list, b = append(list, int64(x)), b[size:]
+		list = append(list, int64(x))
+		b = b[size:]
 	}
 	return list
 }
@@ -101,8 +158,10 @@ func (r *reader) readPBF(data []byte) {
 		return part
 	}
 	for len(data) > 0 && r.err == nil {
-		header := r.message(take(int64(binary.BigEndian.Uint32(take(4)))))
-		switch blob := r.message(take(integer(header[3]))); string(header[1]) {
+		headerSize := int64(binary.BigEndian.Uint32(take(4)))
+		header := r.message(take(headerSize))
+		blob := r.message(take(integer(header[blobSize])))
+		switch string(header[blobType]) {
 		case "OSMHeader":
 			r.readHeader(r.inflate(blob))
 		case "OSMData":
@@ -115,30 +174,32 @@ func (r *reader) readPBF(data []byte) {
 
 // inflate returns the content of a blob, which must have the size that the blob declares.
 func (r *reader) inflate(blob message) (content []byte) {
-	size := max(uint64(integer(blob[2])), uint64(len(blob[1])))
+	size := max(uint64(integer(blob[blobRawSize])), uint64(len(blob[blobRaw])))
 	if size > MaxBlock {
-		r.failf(againHelp, "a block is larger than %s when unpacked, which the format forbids", bytesize.MiB(MaxBlock))
+		r.failf(againHelp, "a block is larger than %s when unpacked, which the format forbids",
+			bytesize.MiB(MaxBlock))
 	}
-	if r.err != nil || !r.expand(int(size)) || blob[1] != nil {
-		return blob[1]
+	if r.err != nil || !r.expand(int(size)) || blob[blobRaw] != nil {
+		return blob[blobRaw]
 	}
 	var n int
 	var err error
-	switch content = make([]byte, size+1); {
-	case blob[3] != nil:
+	content = make([]byte, size+1)
+	switch {
+	case blob[blobZlib] != nil:
 		var z io.Reader
-		if z, err = zlib.NewReader(bytes.NewReader(blob[3])); err == nil {
+		if z, err = zlib.NewReader(bytes.NewReader(blob[blobZlib])); err == nil {
 			n, _ = io.ReadFull(z, content)
 			if _, err = z.Read(content[size:]); err == io.EOF { // The checksum was right.
 				err = nil
 			}
 		}
-	case blob[6] != nil:
-		n, err = lz4.UncompressBlock(blob[6], content)
-	case blob[7] != nil:
+	case blob[blobLZ4] != nil:
+		n, err = lz4.UncompressBlock(blob[blobLZ4], content)
+	case blob[blobZstd] != nil:
 		z, _ := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecodeAllCapLimit(true))
 		defer z.Close()
-		content, err = z.DecodeAll(blob[7], content[:0])
+		content, err = z.DecodeAll(blob[blobZstd], content[:0])
 		n = len(content)
 	default:
 		r.failf(rewriteHelp, "a block is not compressed with zlib, LZ4 or Zstandard")
@@ -151,13 +212,18 @@ func (r *reader) inflate(blob message) (content []byte) {
 }
 
 func (r *reader) readHeader(b []byte) {
+	known := []string{"OsmSchema-V0.6", "DenseNodes", "LocationsOnWays"}
 	for number, value := range r.fields(b) {
-		if feature := string(value); number == 4 && feature != "OsmSchema-V0.6" && feature != "DenseNodes" && feature != "LocationsOnWays" {
-			r.failf(rewriteHelp, "the file needs the feature %s", flaw.Quote(feature))
-		} else if number == 1 {
+		switch number {
+		case headerRequiredFeature:
+			if feature := string(value); !slices.Contains(known, feature) {
+				r.failf(rewriteHelp, "the file needs the feature %s", flaw.Quote(feature))
+			}
+		case headerBox:
 			box := r.message(value)
 			side := func(i int) float64 { return float64(signed(box[i])) / 1e9 }
-			r.Bounds = sim.Box{Min: sim.Vec{X: side(1), Y: side(4)}, Max: sim.Vec{X: side(2), Y: side(3)}}
+			r.Bounds.Min = sim.Vec{X: side(boxLeft), Y: side(boxBottom)}
+			r.Bounds.Max = sim.Vec{X: side(boxRight), Y: side(boxTop)}
 		}
 	}
 }
@@ -172,23 +238,28 @@ type block struct {
 
 func (r *reader) readBlock(content []byte) {
 	m := r.message(content)
-	b := block{reader: r, granularity: 100, latOffset: integer(m[19]), lonOffset: integer(m[20])}
-	if m[17] != nil {
-		b.granularity = integer(m[17])
+	b := block{
+		reader:      r,
+		granularity: 100,
+		latOffset:   integer(m[blockLatOffset]),
+		lonOffset:   integer(m[blockLonOffset]),
 	}
-	for _, text := range r.fields(m[1]) {
+	if m[blockGranularity] != nil {
+		b.granularity = integer(m[blockGranularity])
+	}
+	for _, text := range r.fields(m[blockStrings]) {
 		r.count(1)
 		b.strings = append(b.strings, strings.ToValidUTF8(string(text), "\uFFFD"))
 	}
-	for number, value := range r.fields(m[2]) {
+	for number, value := range r.fields(m[blockGroups]) {
 		switch m := r.message(value); number {
-		case 1:
-			b.place(b.object(signed(m[1]), &m), signed(m[9]), signed(m[8]))
-		case 2:
+		case groupNode:
+			b.place(b.object(signed(m[objectID]), &m), signed(m[nodeLon]), signed(m[nodeLat]))
+		case groupDenseNodes:
 			b.readDense(&m)
-		case 3:
+		case groupWay:
 			b.readWay(&m)
-		case 4:
+		case groupRelation:
 			b.readRelation(&m)
 		}
 	}
@@ -214,7 +285,8 @@ func (b *block) parallel(first []int64, others ...[]int64) bool {
 
 func (b *block) object(id int64, m *message) Object {
 	o := Object{ID: id}
-	if keys, values := b.list(m[2]), b.list(m[3]); b.count(1) && b.parallel(keys, values) {
+	keys, values := b.list(m[objectKeys]), b.list(m[objectValues])
+	if b.count(1) && b.parallel(keys, values) {
 		o.Tags = make([]string, 0, 2*len(keys))
 		for i := range keys {
 			o.Tags = append(o.Tags, b.text(keys[i]), b.text(values[i]))
@@ -224,11 +296,18 @@ func (b *block) object(id int64, m *message) Object {
 }
 
 func (b *block) place(o Object, lon, lat int64) {
-	b.addNode(Node{o, float64(b.lonOffset+b.granularity*lon) / 1e9, float64(b.latOffset+b.granularity*lat) / 1e9})
+	b.addNode(Node{
+		Object: o,
+		Lon:    float64(b.lonOffset+b.granularity*lon) / 1e9,
+		Lat:    float64(b.latOffset+b.granularity*lat) / 1e9,
+	})
 }
 
 func (b *block) readDense(m *message) {
-	ids, lats, lons, tags := b.deltas(m[1]), b.deltas(m[8]), b.deltas(m[9]), b.list(m[10])
+	ids := b.deltas(m[objectID])
+	lats := b.deltas(m[nodeLat])
+	lons := b.deltas(m[nodeLon])
+	tags := b.list(m[denseTags]) // keys and values in turn, with a 0 after each node
 	if !b.parallel(ids, lats, lons) {
 		return
 	}
@@ -244,7 +323,9 @@ func (b *block) readDense(m *message) {
 
 func (b *block) readWay(m *message) {
 	const unknown = 1<<31 - 1 // what osmium writes for the position of a node that it lacks
-	w, lats, lons := Way{b.object(integer(m[1]), m), b.deltas(m[8])}, b.deltas(m[9]), b.deltas(m[10])
+	w := Way{b.object(integer(m[objectID]), m), b.deltas(m[wayNodes])}
+	lats := b.deltas(m[wayLats])
+	lons := b.deltas(m[wayLons])
 	if b.count(len(w.Nodes)) && len(lats) > 0 && b.parallel(w.Nodes, lats, lons) {
 		for i, id := range w.Nodes {
 			if lats[i] != unknown {
@@ -256,10 +337,14 @@ func (b *block) readWay(m *message) {
 }
 
 func (b *block) readRelation(m *message) {
-	relation := Relation{Object: b.object(integer(m[1]), m)}
-	if roles, ids, types := b.list(m[8]), b.deltas(m[9]), b.list(m[10]); b.parallel(ids, roles, types) {
+	relation := Relation{Object: b.object(integer(m[objectID]), m)}
+	roles := b.list(m[memberRoles])
+	ids := b.deltas(m[memberIDs])
+	types := b.list(m[memberTypes])
+	if b.parallel(ids, roles, types) {
 		for i, id := range ids {
-			relation.Members = append(relation.Members, Member{"nwr"[min(uint64(types[i]), 2)], id, b.text(roles[i])})
+			member := Member{Type: "nwr"[min(uint64(types[i]), 2)], ID: id, Role: b.text(roles[i])}
+			relation.Members = append(relation.Members, member)
 		}
 	}
 	b.Relations = append(b.Relations, relation)

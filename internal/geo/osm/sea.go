@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -24,11 +23,13 @@ func (d *Data) Sea() []Polygon {
 	}
 	for _, chain := range join(ways, false) {
 		line := d.line(chain)
-		if out := slices.IndexFunc(line, f.excludes); closed(chain) && out < 0 {
-			islands = append(islands, d.rings([][]int64{chain})...)
-			continue
-		} else if closed(chain) {
-			line = slices.Concat(line[out:], line[1:out+1])
+		if closed(chain) {
+			out := slices.IndexFunc(line, f.excludes)
+			if out < 0 {
+				islands = append(islands, d.rings([][]int64{chain})...)
+				continue
+			}
+			line = slices.Concat(line[out:], line[1:out+1]) // starts outside the frame
 		}
 		shores = append(shores, f.clip(line)...)
 	}
@@ -50,7 +51,8 @@ func (f frame) corner(side int) sim.Vec {
 	return [...]sim.Vec{f.Min, {X: f.Min.X, Y: f.Max.Y}, f.Max, {X: f.Max.X, Y: f.Min.Y}}[side%4]
 }
 
-// nearest returns the nearest point of the frame, and its place: the side plus the share of it.
+// nearest returns the nearest point of the frame, and its place along the frame. The place is the
+// number of the side, plus the share of the side that lies before the point.
 func (f frame) nearest(p sim.Vec) (sim.Vec, float64) {
 	gaps := []float64{p.X - f.Min.X, f.Max.Y - p.Y, f.Max.X - p.X, p.Y - f.Min.Y}
 	side := slices.Index(gaps, slices.Min(gaps))
@@ -67,7 +69,7 @@ func (f frame) nearest(p sim.Vec) (sim.Vec, float64) {
 func (f frame) clip(line []sim.Vec) (parts [][]sim.Vec) {
 	crossing := func(in, out sim.Vec) sim.Vec {
 		for range 40 {
-			if middle := (sim.Vec{X: fp.Unfused((in.X + out.X) / 2), Y: fp.Unfused((in.Y + out.Y) / 2)}); f.excludes(middle) {
+			if middle := midpoint(in, out); f.excludes(middle) {
 				out = middle
 			} else {
 				in = middle
@@ -85,7 +87,8 @@ func (f frame) clip(line []sim.Vec) (parts [][]sim.Vec) {
 			parts = append(parts, []sim.Vec{crossing(p, line[i-1])})
 		}
 		part := &parts[len(parts)-1]
-		if *part = append(*part, p); i+1 < len(line) && f.excludes(line[i+1]) {
+		*part = append(*part, p)
+		if i+1 < len(line) && f.excludes(line[i+1]) {
 			*part = append(*part, crossing(p, line[i+1]))
 		}
 	}
@@ -94,7 +97,10 @@ func (f frame) clip(line []sim.Vec) (parts [][]sim.Vec) {
 
 // close joins the end of each shore to the next start of a shore, clockwise along the frame.
 func (f frame) close(shores [][]sim.Vec) (rings [][]sim.Vec) {
-	start := func(shore []sim.Vec) float64 { _, place := f.nearest(shore[0]); return place }
+	start := func(shore []sim.Vec) float64 {
+		_, place := f.nearest(shore[0])
+		return place
+	}
 	slices.SortStableFunc(shores, func(a, b []sim.Vec) int { return cmp.Compare(start(a), start(b)) })
 	used := make([]bool, len(shores))
 	for i := range shores {
@@ -102,14 +108,24 @@ func (f frame) close(shores [][]sim.Vec) (rings [][]sim.Vec) {
 		for !used[i] {
 			first, _ := f.nearest(shores[i][0])
 			last, from := f.nearest(shores[i][len(shores[i])-1])
-			used[i], ring = true, append(append(append(ring, first), shores[i]...), last)
-			next, _ := slices.BinarySearchFunc(shores, from, func(s []sim.Vec, from float64) int { return cmp.Compare(start(s), from) })
+			used[i] = true
+			ring = append(ring, first)
+			ring = append(ring, shores[i]...)
+			ring = append(ring, last)
+			next, _ := slices.BinarySearchFunc(shores, from, func(s []sim.Vec, from float64) int {
+				return cmp.Compare(start(s), from)
+			})
 			i = next % len(shores)
-			for side := int(from) + 1; float64(side) <= start(shores[i])+float64(next/len(shores)*4); side++ {
+			to := start(shores[i])
+			if next == len(shores) { // The way passes the frame's first corner.
+				to += 4
+			}
+			for side := int(from) + 1; float64(side) <= to; side++ {
 				ring = append(ring, f.corner(side))
 			}
 		}
-		if ring = slices.Compact(ring); len(ring) >= 3 {
+		ring = slices.Compact(ring)
+		if len(ring) >= 3 {
 			rings = append(rings, ring)
 		}
 	}

@@ -2,6 +2,7 @@ package osm
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/xml"
 	"io"
 	"math"
@@ -17,7 +18,7 @@ import (
 const maxDepth = 16
 
 func (r *reader) readXML(data []byte) {
-	// Decode refuses XML by its declaration, in which a tab means the same as a space.
+	// textfile.Decode refuses a file that starts with "<?xml ". To XML, a tab there means the same.
 	data, err := textfile.Decode(bytes.Replace(data, []byte("<?xml "), []byte("<?xml\t"), 1))
 	if err != nil {
 		r.failf("", "%v", err)
@@ -35,7 +36,8 @@ func (r *reader) readXML(data []byte) {
 		}
 		switch t := token.(type) {
 		case xml.StartElement:
-			if path = append(path, flaw.Clip(t.Name.Local, 20)); len(path) > maxDepth {
+			path = append(path, flaw.Clip(t.Name.Local, 20))
+			if len(path) > maxDepth {
 				r.failf(againHelp, "elements are nested more than %d deep", maxDepth)
 			}
 			r.readElement(strings.Join(path, "/"), t.Attr)
@@ -43,7 +45,8 @@ func (r *reader) readXML(data []byte) {
 			path = path[:len(path)-1]
 		case xml.CharData:
 			if len(path) == 2 && path[1] == "remark" && bytes.Contains(t, []byte("error")) {
-				r.failf("ask for a smaller area", "Overpass did not finish: %s", flaw.Quote(strings.TrimSpace(string(t))))
+				r.failf("ask for a smaller area",
+					"Overpass did not finish: %s", flaw.Quote(strings.TrimSpace(string(t))))
 			}
 		}
 	}
@@ -80,11 +83,15 @@ func (r *reader) readElement(path string, a attributes) {
 		return Object{ID: id("id"), deleted: a.text("action") == "delete" || a.text("visible") == "false"}
 	}
 	tag := func(o *Object) { o.Tags = append(o.Tags, a.text("k"), a.text("v")) }
-	switch r.count(1); path {
+	r.count(1)
+	switch path {
 	case "osmChange":
 		r.failf("apply it to an extract, with osmium apply-changes", "the file holds changes, not a map")
 	case "osm/bounds":
-		b := sim.Box{Min: sim.Vec{X: a.degrees("minlon"), Y: a.degrees("minlat")}, Max: sim.Vec{X: a.degrees("maxlon"), Y: a.degrees("maxlat")}}
+		b := sim.Box{
+			Min: sim.Vec{X: a.degrees("minlon"), Y: a.degrees("minlat")},
+			Max: sim.Vec{X: a.degrees("maxlon"), Y: a.degrees("maxlat")},
+		}
 		if r.Bounds != (sim.Box{}) { // JOSM lists each download.
 			b = BoxOf([]sim.Vec{b.Min, b.Max, r.Bounds.Min, r.Bounds.Max})
 		}
@@ -103,11 +110,13 @@ func (r *reader) readElement(path string, a attributes) {
 		tag(&r.Relations[len(r.Relations)-1].Object)
 	case "osm/way/nd":
 		w := &r.Ways[len(r.Ways)-1]
-		if w.Nodes = append(w.Nodes, id("ref")); a.text("lat") != "" {
+		w.Nodes = append(w.Nodes, id("ref"))
+		if a.text("lat") != "" {
 			r.addNode(Node{Object{ID: id("ref")}, a.degrees("lon"), a.degrees("lat")})
 		}
 	case "osm/relation/member":
 		relation := &r.Relations[len(r.Relations)-1]
-		relation.Members = append(relation.Members, Member{(a.text("type") + "?")[0], id("ref"), a.text("role")})
+		member := Member{Type: cmp.Or(a.text("type"), "?")[0], ID: id("ref"), Role: a.text("role")}
+		relation.Members = append(relation.Members, member)
 	}
 }

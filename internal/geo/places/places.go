@@ -1,9 +1,11 @@
 // Package places keeps an even sample of where the observations of a series happened.
 //
-// Each observation has a rank, the leading zeros of a hash of its key. The sample is all
-// observations from the least rank on that leaves at most Most of them, so it depends on the
-// observations alone. A region applies the same rule to its own observations. It has seen only some
-// of them, so its least rank is never too high, and it works out the positions of few.
+// Each observation has a rank: the number of leading zeros in a hash of its key. The sample holds
+// the observations whose rank reaches a threshold. The threshold is the lowest that leaves no more
+// than Most, so the sample depends on the observations alone.
+//
+// A region applies the same rule to its own observations, and so has to compute few positions. It
+// sees only a part of all observations, so its threshold is never too high.
 package places
 
 import (
@@ -17,7 +19,7 @@ import (
 const (
 	// Op marks a copy of an observation whose Value holds the position of its entity.
 	Op = sim.OpMove + 1
-	// Most is the size of the largest sample. One that has been thinned has about half or more.
+	// Most is the size of the largest sample. A thinned sample has at least about half that size.
 	Most = 2048
 	// TopRank is the highest rank.
 	TopRank = 64
@@ -32,8 +34,11 @@ func Rank(o *sim.Observation) uint8 {
 // Of returns the copy of an observation that tells its position.
 func Of(o *sim.Observation, at sim.Vec) sim.Observation {
 	place := *o
-	x, y := math.Float32bits(float32(at.X)), math.Float32bits(float32(at.Y))
-	place.Op, place.Row, place.Value = Op, nil, math.Float64frombits(uint64(x)<<32|uint64(y))
+	x := math.Float32bits(float32(at.X))
+	y := math.Float32bits(float32(at.Y))
+	place.Op = Op
+	place.Row = nil
+	place.Value = math.Float64frombits(uint64(x)<<32 | uint64(y))
 	return place
 }
 
@@ -41,9 +46,10 @@ func Of(o *sim.Observation, at sim.Vec) sim.Observation {
 type Sieve struct {
 	// Least is the least rank that is kept.
 	Least uint8
-	// counts is by rank, and kept is its sum from Least on.
+	// counts holds the number of observations of each rank.
 	counts [TopRank + 1]uint16
-	kept   uint16
+	// kept is the sum of counts from the rank Least on.
+	kept uint16
 }
 
 // Count notes an observation, and reports whether Least has risen.
@@ -52,8 +58,11 @@ func (s *Sieve) Count(rank uint8) (risen bool) {
 		return false
 	}
 	s.counts[rank]++
-	for s.kept++; s.kept > Most; s.Least++ {
-		s.kept, risen = s.kept-s.counts[s.Least], true
+	s.kept++
+	for s.kept > Most {
+		s.kept -= s.counts[s.Least]
+		s.Least++
+		risen = true
 	}
 	return risen
 }
@@ -67,7 +76,10 @@ type Place struct {
 
 // Position returns where the observation happened.
 func (p Place) Position() sim.Vec {
-	return sim.Vec{X: float64(math.Float32frombits(uint32(p.Bits >> 32))), Y: float64(math.Float32frombits(uint32(p.Bits)))}
+	return sim.Vec{
+		X: float64(math.Float32frombits(uint32(p.Bits >> 32))),
+		Y: float64(math.Float32frombits(uint32(p.Bits))),
+	}
 }
 
 // Sample holds the places of one series, in the order of events.

@@ -12,7 +12,11 @@ func TestTheSampleIsTheSameWhateverRegionsHaveSieved(t *testing.T) {
 	for _, n := range []int{1, Most, Most + 1, 100_000} {
 		var all []Place
 		for i := range n {
-			o := sim.Observation{Time: sim.Time(i / 100), Entity: sim.EntityID(i / 10 % 10), Index: uint32(i % 10)}
+			o := sim.Observation{
+				Time:   sim.Time(i / 100),
+				Entity: sim.EntityID(i / 10 % 10),
+				Index:  uint32(i % 10),
+			}
 			place := Of(&o, sim.Vec{X: float64(i), Y: -1})
 			all = append(all, Place{Rank(&place), math.Float64bits(place.Value)})
 		}
@@ -30,10 +34,13 @@ func TestTheSampleIsTheSameWhateverRegionsHaveSieved(t *testing.T) {
 				}
 			}
 			if !slices.Equal(got.Places, want) {
-				t.Errorf("%d observations in %d regions: %d places, want %d", n, regions, len(got.Places), len(want))
+				t.Errorf("%d observations in %d regions: %d places, want %d",
+					n, regions, len(got.Places), len(want))
 			}
 		}
-		early, _ := slices.BinarySearchFunc(want, float64(n/2), func(p Place, x float64) int { return int(p.Position().X - x) })
+		early, _ := slices.BinarySearchFunc(want, float64(n/2), func(p Place, x float64) int {
+			return int(p.Position().X - x)
+		})
 		if n > Most && (len(want) < Most*4/10 || math.Abs(float64(early)/float64(len(want))-0.5) > 0.06) {
 			t.Errorf("of %d observations, %d are kept, %d of them from the first half", n, len(want), early)
 		}

@@ -33,30 +33,44 @@ type File struct {
 	space   *spatial.Space
 
 	mu sync.Mutex
-	// shown holds the entities on the map at the time now, and rest the later moves of that chunk.
+	// shown holds the entities on the map at the time now.
 	shown map[sim.EntityID]*entity
 	now   sim.Time
-	rest  wire.Reader
+	// rest holds the later moves of the chunk that covers now.
+	rest wire.Reader
 }
 
 // Open reads the header of a recording, which must be closed.
 func Open(path string) (_ *File, err error) {
-	f, version := &File{path: path}, 0
+	f := &File{path: path}
 	if f.ReadCloser, err = zip.OpenReader(path); err != nil {
 		return nil, f.unreadable(err)
 	}
-	_, err = fmt.Sscanf(f.Comment, versionComment, &version)
-	if err = cmp.Or(f.unreadable(err), fileFormat().Check(path, version), f.unreadable(f.readHeader())); err != nil {
-		return nil, cmp.Or(err, f.Close())
+	if err := f.checkAndReadHeader(); err != nil {
+		_ = f.Close() // it was only read
+		return nil, err
 	}
 	return f, nil
+}
+
+// checkAndReadHeader reads the header if the file's version is known.
+func (f *File) checkAndReadHeader() error {
+	var version int
+	if _, err := fmt.Sscanf(f.Comment, versionComment, &version); err != nil {
+		return f.unreadable(err)
+	}
+	if err := fileFormat().Check(f.path, version); err != nil {
+		return err
+	}
+	return f.unreadable(f.readHeader())
 }
 
 func (f *File) unreadable(why error) error {
 	if why == nil {
 		return nil
 	}
-	return fmt.Errorf("%s %w (%v): if it is damaged or incomplete, copy it again, or use view --replay", f.path, ErrUnreadable, why)
+	return fmt.Errorf("%s %w (%v): if it is damaged or incomplete, copy it again, or use view --replay",
+		f.path, ErrUnreadable, why)
 }
 
 func (f *File) member(name string) ([]byte, error) {
@@ -73,14 +87,23 @@ func (f *File) member(name string) ([]byte, error) {
 
 func (f *File) readHeader() error {
 	text, err := f.member(headerName)
-	if err = cmp.Or(err, json.Unmarshal(text, &f.header)); err != nil {
+	if err != nil {
 		return err
 	}
-	if len(f.Kinds) == 0 || slices.Index(f.Chunks, 0) != 0 || !slices.IsSorted(f.Chunks) || slices.Contains(f.Series, nil) {
+	if err := json.Unmarshal(text, &f.header); err != nil {
+		return err
+	}
+	validChunks := len(f.Chunks) > 0 && f.Chunks[0] == 0 && slices.IsSorted(f.Chunks)
+	if len(f.Kinds) == 0 || !validChunks || slices.Contains(f.Series, nil) {
 		return errors.New("its header is invalid")
 	}
-	p, invalid := sim.NewProgram(sim.Define(sim.Model{Name: f.Model}, f.setUp), new(sim.None), f.Space, f.Seed, f.End)
-	f.Program, p.Title, p.Start, p.Series, p.Plots = p, f.Title, f.Start, f.Series, f.Plots
+	model := sim.Define(sim.Model{Name: f.Model}, f.setUp)
+	p, invalid := sim.NewProgram(model, new(sim.None), f.Space, f.Seed, f.End)
+	f.Program = p
+	p.Title = f.Title
+	p.Start = f.Start
+	p.Series = f.Series
+	p.Plots = f.Plots
 	f.space, err = spatial.New(f.Space)
 	return cmp.Or(invalid, err)
 }
@@ -92,11 +115,22 @@ func (f *File) setUp(b *sim.Builder, _ *sim.None) error {
 		var attributes []sim.Computed[sim.None]
 		for _, name := range slices.Sorted(maps.Keys(k.Units)) {
 			unread := func(sim.EntityID, *sim.None, sim.Time) float64 { return 0 }
-			attributes = append(attributes, sim.Computed[sim.None]{Name: name, Unit: k.Units[name], Read: unread})
+			attributes = append(attributes, sim.Computed[sim.None]{
+				Name: name,
+				Unit: k.Units[name],
+				Read: unread,
+			})
 		}
-		kind, s := sim.DefineKind[sim.None](b, k.Name, k.Doc), k.Style
+		kind := sim.DefineKind[sim.None](b, k.Name, k.Doc)
+		s := k.Style
 		sim.DefineAttributes(kind, attributes...)
-		sim.Draw(kind, sim.Style[sim.None]{Colour: among(k.Units, s.Colour), Size: among(k.Units, s.Size), Side: s.Side, Ring: s.Ring, Hidden: s.Hidden})
+		sim.Draw(kind, sim.Style[sim.None]{
+			Colour: among(k.Units, s.Colour),
+			Size:   among(k.Units, s.Size),
+			Side:   s.Side,
+			Ring:   s.Ring,
+			Hidden: s.Hidden,
+		})
 		sim.Add(kind, sim.Vec{}, sim.None{}) // a model needs entities
 		maps.Copy(all, k.Units)
 	}
@@ -133,7 +167,11 @@ func (f *File) chunkAt(t sim.Time) int {
 func (f *File) read(r *wire.Reader, before sim.Time, yield func(tracks.Move)) error {
 	for rest := *r; rest.Len() > 0; *r = rest {
 		m, err := tracks.Decode(&sim.Observation{
-			Entity: sim.EntityID(rest.Uvarint()), Kind: uint16(rest.Uvarint()), Time: sim.Time(rest.Uvarint()), Row: rest.Bytes(int(rest.Uvarint()))})
+			Entity: sim.EntityID(rest.Uvarint()),
+			Kind:   uint16(rest.Uvarint()),
+			Time:   sim.Time(rest.Uvarint()),
+			Row:    rest.Bytes(int(rest.Uvarint())),
+		})
 		if err != nil || int(m.Kind) >= len(f.Kinds) || m.Time < 0 {
 			return errors.New("a move is invalid")
 		}
@@ -145,7 +183,8 @@ func (f *File) read(r *wire.Reader, before sim.Time, yield func(tracks.Move)) er
 	return nil
 }
 
-// Moves returns the moves of an entity before the time to, as far as the chunk of from has them.
+// Moves returns an entity's moves in the chunk that covers the time from. They end before the time
+// reached, which is the end of the chunk or the time to, whichever is earlier.
 func (f *File) Moves(id sim.EntityID, from, to sim.Time) (moves []tracks.Move, reached sim.Time, _ error) {
 	n := f.chunkAt(from)
 	if n+1 < len(f.Chunks) {
@@ -160,19 +199,23 @@ func (f *File) Moves(id sim.EntityID, from, to sim.Time) (moves []tracks.Move, r
 	return moves, to, f.unreadable(err)
 }
 
-// seek shows the time t. As sides come with the first publications, time 0 includes its events.
+// seek brings shown to the time t. Time 0 includes its own events, since entities get their sides
+// with their first publications.
 func (f *File) seek(t sim.Time) (err error) {
 	if f.shown == nil || t < f.now || f.chunkAt(t) != f.chunkAt(f.now) {
 		var data []byte
 		data, err = f.member(fmt.Sprintf(chunkName, f.chunkAt(t)))
-		f.shown, f.rest = map[sim.EntityID]*entity{}, wire.NewReader(data)
+		f.shown = map[sim.EntityID]*entity{}
+		f.rest = wire.NewReader(data)
 	}
 	err = cmp.Or(err, f.read(&f.rest, max(t, 1), func(m tracks.Move) {
-		if f.shown[m.Entity] = (&entity{Move: m}); m.Action >= tracks.Leave {
+		f.shown[m.Entity] = &entity{Move: m}
+		if m.Action >= tracks.Leave {
 			delete(f.shown, m.Entity)
 		}
 	}))
-	if f.now = t; err != nil {
+	f.now = t
+	if err != nil {
 		f.shown = nil
 	}
 	return f.unreadable(err)
@@ -195,10 +238,16 @@ func (e *entity) published() []sim.Field {
 func (f *File) Look(q node.Question) (*node.Answer, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	a, err := &node.Answer{At: q.At}, f.seek(q.At)
+	a := &node.Answer{At: q.At}
+	err := f.seek(q.At)
 	if q.Frame != nil { // merging applies the limit
 		all := f.frame(q.Frame)
-		a.Frame = &node.Frame{Box: all.Box, Limit: q.Frame.Limit, Kinds: make([]int, len(f.Kinds)), Strides: make([]int, len(f.Kinds))}
+		a.Frame = &node.Frame{
+			Box:     all.Box,
+			Limit:   q.Frame.Limit,
+			Kinds:   make([]int, len(f.Kinds)),
+			Strides: make([]int, len(f.Kinds)),
+		}
 		a.Merge("", &node.Answer{Frame: all})
 	}
 	text := strings.ToLower(q.Search)
@@ -206,7 +255,9 @@ func (f *File) Look(q node.Question) (*node.Answer, error) {
 		if id == q.Entity {
 			a.Entity = &node.Inspection{Brief: f.brief(e), Motion: &e.Motion, Public: e.published()}
 		}
-		if slices.Contains(q.Name, id) || text != "" && strings.Contains(strings.ToLower(e.Label+"\n"+f.Kinds[e.Kind].Name), text) {
+		matches := text != "" &&
+			strings.Contains(strings.ToLower(e.Label+"\n"+f.Kinds[e.Kind].Name), text)
+		if matches || slices.Contains(q.Name, id) {
 			a.Briefs = append(a.Briefs, f.brief(e))
 		}
 	}
@@ -214,7 +265,12 @@ func (f *File) Look(q node.Question) (*node.Answer, error) {
 }
 
 func (f *File) brief(e *entity) node.Brief {
-	return node.Brief{ID: e.Entity, Kind: e.Kind, Label: e.Label, Position: f.space.Position(e.Motion, f.now)}
+	return node.Brief{
+		ID:       e.Entity,
+		Kind:     e.Kind,
+		Label:    e.Label,
+		Position: f.space.Position(e.Motion, f.now),
+	}
 }
 
 // value returns an attribute of an entity at a position, or NaN.
@@ -234,32 +290,43 @@ func (f *File) value(e *entity, at sim.Vec, attribute string) float64 {
 }
 
 func (f *File) frame(q *node.FrameQuestion) *node.Frame {
-	frame := &node.Frame{Box: node.Bounds(f.Space, 0), Kinds: make([]int, len(f.Kinds)), Climbs: map[sim.EntityID]float64{}}
+	frame := &node.Frame{
+		Box:    node.Bounds(f.Space, 0),
+		Kinds:  make([]int, len(f.Kinds)),
+		Climbs: map[sim.EntityID]float64{},
+	}
 	if q.Box != nil {
 		frame.Box = *q.Box
 	}
 	for id, e := range f.shown {
-		if frame.Kinds[e.Kind]++; q.Kinds&(1<<e.Kind) == 0 || q.Published && e.Action == tracks.Add {
+		frame.Kinds[e.Kind]++
+		if q.Kinds&(1<<e.Kind) == 0 || q.Published && e.Action == tracks.Add {
 			continue
 		}
 		at := f.space.Position(e.Motion, f.now)
-		frame.Tested += min(len(q.Where), 1)
-		if slices.ContainsFunc(q.Where, func(c node.Condition) bool {
+		if len(q.Where) > 0 {
+			frame.Tested++
+		}
+		fails := func(c node.Condition) bool {
 			return !tracks.Meets(f.value(e, at, c.Attribute), c.Number, c.Less, c.Equal, c.Greater)
-		}) {
+		}
+		if slices.ContainsFunc(q.Where, fails) {
 			if slices.Contains(q.Selected, id) {
 				frame.Failed = append(frame.Failed, id)
 			}
 			continue
 		}
-		if frame.Passed++; q.Box != nil && !inside(q.Box, at) {
+		frame.Passed++
+		if q.Box != nil && !inside(q.Box, at) {
 			continue
 		}
 		d := node.Dot{ID: id, Kind: uint32(e.Kind), X: at.X, Y: at.Y, Z: at.Z}
 		if q.Colour != nil {
-			d.Colour, d.Size = float32(f.value(e, at, q.Colour[e.Kind])), float32(f.value(e, at, q.Size[e.Kind]))
+			d.Colour = float32(f.value(e, at, q.Colour[e.Kind]))
+			d.Size = float32(f.value(e, at, q.Size[e.Kind]))
 		}
-		if d.DX, d.DY, d.Moves = tracks.Drift(f.space, e.Motion, at, f.now); q.Heights && d.Moves > 0 {
+		d.DX, d.DY, d.Moves = tracks.Drift(f.space, e.Motion, at, f.now)
+		if q.Heights && d.Moves > 0 {
 			frame.Climbs[id] = e.Motion.Vel.Z
 		}
 		frame.Dots = append(frame.Dots, d)
@@ -268,6 +335,8 @@ func (f *File) frame(q *node.FrameQuestion) *node.Frame {
 }
 
 func inside(b *sim.Box, at sim.Vec) bool {
-	east, west, acrossAntimeridian := at.X >= b.Min.X, at.X <= b.Max.X, b.Min.X > b.Max.X
+	east := at.X >= b.Min.X
+	west := at.X <= b.Max.X
+	acrossAntimeridian := b.Min.X > b.Max.X
 	return at.Y >= b.Min.Y && at.Y <= b.Max.Y && (east && west || acrossAntimeridian && (east || west))
 }

@@ -23,9 +23,13 @@ import (
 )
 
 const (
-	versionComment, headerName, chunkName = "simnode playback %d", "header.json", "chunk-%d"
-	// A chunk ends once it has chunkBytes, and chunkGrowth times the bytes that it repeats.
-	chunkBytes, chunkGrowth = 1 << 20, 3
+	versionComment = "simnode playback %d"
+	headerName     = "header.json"
+	chunkName      = "chunk-%d"
+	// A chunk ends once it has at least chunkBytes, and is chunkGrowth times as large as the moves
+	// that it repeats at its start.
+	chunkBytes  = 1 << 20
+	chunkGrowth = 3
 )
 
 func fileFormat() stored.Format[*header] { return stored.Format[*header]{Oldest: 1} }
@@ -57,7 +61,8 @@ type kind struct {
 	Units map[string]string
 }
 
-// Writer writes a recording. In a chunk, each move has the label, and Public is the JSON of fields.
+// Writer writes a recording. In a chunk, every move carries its entity's label, and Move.Public
+// holds a []sim.Field as JSON.
 type Writer struct {
 	header
 	prog    *sim.Program
@@ -66,24 +71,42 @@ type Writer struct {
 	instant []tracks.Move
 	// latest holds the last move of each entity that exists.
 	latest map[sim.EntityID]tracks.Move
-	// chunk is the one being filled, which may end once it has full bytes.
+	// chunk is the chunk being filled.
 	chunk []byte
-	full  int
-	err   error
+	// full is the size in bytes from which the chunk may end.
+	full int
+	err  error
 }
 
 // NewWriter begins the recording of a run that has reached the time end.
 func NewWriter(out io.Writer, p *sim.Program, end sim.Time) *Writer {
-	w := &Writer{prog: p, archive: zip.NewWriter(out), latest: map[sim.EntityID]tracks.Move{}, full: chunkBytes}
+	w := &Writer{
+		prog:    p,
+		archive: zip.NewWriter(out),
+		latest:  map[sim.EntityID]tracks.Move{},
+		full:    chunkBytes,
+	}
 	w.header = header{
-		Title: p.Title, Model: p.Model.Name, Start: p.Start, Seed: p.Seed, End: end, Space: p.Space, Chunks: []sim.Time{0},
-		Limits: sim.Limits{Lookahead: p.Limits.Lookahead, Range: p.Limits.Range}, Named: p.NamedAttributes(), Plots: p.Plots,
-		Figures: p.DrawnFigures(), Base: p.BaseMap().Figures, Credits: p.BaseMap().Credits, Terrain: relief.Sample(p.Terrain()),
+		Title:   p.Title,
+		Model:   p.Model.Name,
+		Start:   p.Start,
+		Seed:    p.Seed,
+		End:     end,
+		Space:   p.Space,
+		Chunks:  []sim.Time{0},
+		Limits:  sim.Limits{Lookahead: p.Limits.Lookahead, Range: p.Limits.Range},
+		Named:   p.NamedAttributes(),
+		Plots:   p.Plots,
+		Figures: p.DrawnFigures(),
+		Base:    p.BaseMap().Figures,
+		Credits: p.BaseMap().Credits,
+		Terrain: relief.Sample(p.Terrain()),
 	}
 	for i, k := range p.Kinds {
 		w.Kinds = append(w.Kinds, kind{k.Name, k.Doc, k.Style, map[string]string{}})
-		w.Kinds[i].Style.Ring, w.Kinds[i].Style.Hidden = cmp.Or(k.Style.Ring, p.Range(uint16(i))), !p.Tracks.Kinds[i]
-		if k.HasFigures() { // without them, a ring would be taken for the coverage
+		w.Kinds[i].Style.Ring = cmp.Or(k.Style.Ring, p.Range(uint16(i)))
+		w.Kinds[i].Style.Hidden = !p.Tracks.Kinds[i]
+		if k.HasFigures() { // A recording lacks the figures, and a ring would look like coverage.
 			w.Kinds[i].Style.Ring = 0
 		}
 	}
@@ -96,9 +119,11 @@ func NewWriter(out io.Writer, p *sim.Program, end sim.Time) *Writer {
 // Add takes the observations with sim.OpMove, in the order of time.
 func (w *Writer) Add(o *sim.Observation) error {
 	if len(w.instant) > 0 && o.Time > w.instant[0].Time {
-		if w.endInstant(); len(w.chunk) >= w.full {
+		w.endInstant()
+		if len(w.chunk) >= w.full {
 			w.endChunk()
-			w.Chunks, w.full = append(w.Chunks, o.Time), max(chunkBytes, chunkGrowth*len(w.chunk))
+			w.Chunks = append(w.Chunks, o.Time)
+			w.full = max(chunkBytes, chunkGrowth*len(w.chunk))
 		}
 	}
 	m, err := tracks.Decode(o)
@@ -116,10 +141,14 @@ func (w *Writer) Add(o *sim.Observation) error {
 }
 
 func (w *Writer) endInstant() {
-	slices.SortFunc(w.instant, func(a, b tracks.Move) int { return cmp.Or(cmp.Compare(a.Entity, b.Entity), cmp.Compare(a.Seq, b.Seq)) })
+	slices.SortFunc(w.instant, func(a, b tracks.Move) int {
+		return cmp.Or(cmp.Compare(a.Entity, b.Entity), cmp.Compare(a.Seq, b.Seq))
+	})
 	for _, m := range w.instant {
-		m.Label, m.Seq = cmp.Or(m.Label, w.latest[m.Entity].Label), 0
-		if w.latest[m.Entity] = m; m.Action == tracks.Remove {
+		m.Label = cmp.Or(m.Label, w.latest[m.Entity].Label)
+		m.Seq = 0
+		w.latest[m.Entity] = m
+		if m.Action == tracks.Remove {
 			delete(w.latest, m.Entity)
 		}
 		w.append(m)
@@ -159,5 +188,7 @@ func (w *Writer) Close(records any) (err error) {
 	w.Records, err = json.Marshal(records)
 	data, failed := json.Marshal(w.header)
 	w.put(headerName, data)
-	return cmp.Or(err, failed, w.err, w.archive.SetComment(fmt.Sprintf(versionComment, fileFormat().Version())), w.archive.Close())
+	commentErr := w.archive.SetComment(fmt.Sprintf(versionComment, fileFormat().Version()))
+	closeErr := w.archive.Close()
+	return cmp.Or(err, failed, w.err, commentErr, closeErr)
 }

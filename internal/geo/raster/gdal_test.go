@@ -38,7 +38,8 @@ func (w *written) compare(t *testing.T) (worst float64) {
 	}
 	for i, got := range []float64{r.X.Edge, r.Y.Edge, r.X.Side, r.Y.Side} {
 		if math.Abs(got-w.Place[i]) > 1e-9*r.X.Side || w.Size != [2]int{r.X.Cells, r.Y.Cells} {
-			t.Errorf("%s (%s): the axes are %v and %v, not %v at %v", w.File, w.Form, r.X, r.Y, w.Size, w.Place)
+			t.Errorf("%s (%s): the axes are %v and %v, not %v at %v",
+				w.File, w.Form, r.X, r.Y, w.Size, w.Place)
 			return 0
 		}
 	}
@@ -63,7 +64,7 @@ func (w *written) compare(t *testing.T) (worst float64) {
 		return 0
 	}
 	if !(worst <= 0.01) {
-		t.Errorf("%s (%s): a height is off by %v m", w.File, w.Form, worst)
+		t.Errorf("%s (%s): a height is off by %v m, want at most 0.01 m", w.File, w.Form, worst)
 	}
 	return worst
 }
@@ -71,7 +72,7 @@ func (w *written) compare(t *testing.T) (worst float64) {
 func compareAll(t *testing.T, list []byte) {
 	var files []written
 	if err := json.Unmarshal(list, &files); err != nil || len(files) == 0 {
-		t.Fatalf("%v: %.200s", err, list)
+		t.Fatalf("got the error %v and %.200s, want a list of files", err, list)
 	}
 	worst := 0.0
 	for _, w := range files {
@@ -84,7 +85,8 @@ func TestSamplesReadAsInGDAL(t *testing.T) { compareAll(t, content(t, "testdata/
 
 func TestPeerCellsAndHeightsAreThoseOfGDAL(t *testing.T) {
 	first, end := tier.Seeds(300)
-	command := exec.Command(tier.Peer(t, "python"), "testdata/rasters.py", fmt.Sprint(first), fmt.Sprint(end), t.TempDir())
+	command := exec.Command(tier.Peer(t, "python"), "testdata/rasters.py", fmt.Sprint(first),
+		fmt.Sprint(end), t.TempDir())
 	command.Stderr = os.Stderr
 	out, err := command.Output()
 	if err != nil {

@@ -22,20 +22,27 @@ func field(t *testing.T, fields tags, block []byte) *sim.Raster {
 
 func TestAFieldKeepsSquareCellsOfMetresOrFeet(t *testing.T) {
 	cells := encode([]float64{1, 2, 3, 4, 5, math.NaN()})
-	want := &sim.Raster{Lattice: sim.Lattice{Width: 3, Height: 2, Size: 0.1, Origin: sim.Vec{X: 5e5, Y: 5e6 - 0.2}}, Values: []float64{4, 5, -1, 1, 2, 3}}
+	want := &sim.Raster{
+		Lattice: sim.Lattice{Width: 3, Height: 2, Size: 0.1, Origin: sim.Vec{X: 5e5, Y: 5e6 - 0.2}},
+		Values:  []float64{4, 5, -1, 1, 2, 3},
+	}
 	for _, code := range []uint16{0, 32632} {
 		if got := field(t, image(3, 2, code, 5e5, 5e6, 0.1, 0.1), cells); !reflect.DeepEqual(got, want) {
-			t.Errorf("system %d: got %+v", code, got)
+			t.Errorf("system %d: got %+v, want %+v", code, got, want)
 		}
 	}
 	inFeet := image(3, 2, 2222, 7e5, 1e6+20, 10, 10).with(tags{42112: `<Item name="UNITTYPE" sample="0" role="unittype">ft</Item>`})
 	got := field(t, inFeet, cells)
-	if math.Abs(got.Size-3.048)+math.Abs(got.Origin.X-213360)+math.Abs(got.Origin.Y-304800) > 1e-9 || got.Values[3] != 0.3048 || got.Values[2] != -1 {
-		t.Errorf("feet: got %+v", got)
+	if math.Abs(got.Size-3.048)+math.Abs(got.Origin.X-213360)+math.Abs(got.Origin.Y-304800) > 1e-9 ||
+		got.Values[3] != 0.3048 || got.Values[2] != -1 {
+		t.Errorf("feet: got %+v, want cells of 3.048 m from 213360, 304800, and values in metres", got)
 	}
-	_, err := sim.ReadRaster(sim.File{Name: "a.tif", Data: tiff(image(3, 2, 32632, 5e5, 5e6, 10, 10), cells)})
+	_, err := sim.ReadRaster(sim.File{
+		Name: "a.tif",
+		Data: tiff(image(3, 2, 32632, 5e5, 5e6, 10, 10), cells),
+	})
 	if err == nil || !strings.Contains(err.Error(), "a.tif: there is no data at position 500025, 4999985") {
-		t.Errorf("a hole: %v", err)
+		t.Errorf("a hole: %v, want an error about position 500025, 4999985", err)
 	}
 }
 
@@ -57,8 +64,10 @@ func TestAResampledFieldHasTheHeightsOfTheTerrain(t *testing.T) {
 		{image(columns, rows, 32632, 5e5, 5e6, 20, 45), 30},
 	} {
 		got := field(t, c.fields, encode(cells))
-		if kept := float64(len(got.Values)) / (columns * rows); math.Abs(got.Size-c.side) > 0.02 || kept < 0.8 || kept > 1 {
-			t.Errorf("%v: the lattice is %+v", c.fields, got.Lattice)
+		if kept := float64(len(got.Values)) / (columns * rows); math.Abs(got.Size-c.side) > 0.02 ||
+			kept < 0.8 || kept > 1 {
+			t.Errorf("%v: the lattice is %+v, want cells of %v m, and 80 to 100 %% as many as in the file",
+				c.fields, got.Lattice, c.side)
 		}
 		g, err := geodata.ReadGrid("", tiff(c.fields, encode(cells)), nil, false)
 		if err != nil {
@@ -86,8 +95,9 @@ func TestResamplingMixesNeitherClassesNorHoles(t *testing.T) {
 
 func TestAFieldThatFitsNoPlaneIsRefused(t *testing.T) {
 	for _, fields := range []tags{image(100, 1, 4326, 11, 60, 0.001, 0.001), image(10, 10, 4326, -180, 90, 36, 18)} {
-		if _, err := sim.ReadRaster(sim.File{Data: tiff(fields, make([]byte, 800))}); err == nil || !strings.Contains(err.Error(), "gdalwarp") {
-			t.Errorf("%v: %v", fields, err)
+		if _, err := sim.ReadRaster(sim.File{Data: tiff(fields, make([]byte, 800))}); err == nil ||
+			!strings.Contains(err.Error(), "gdalwarp") {
+			t.Errorf("%v: %v, want an error that advises gdalwarp", fields, err)
 		}
 	}
 }

@@ -24,7 +24,7 @@ import (
 	"github.com/simnode/simnode/textfile"
 )
 
-// maxPackedCells limits a GeoTIFF file, of which a few bytes can claim any number of cells.
+// maxPackedCells limits a GeoTIFF file, since a tiny file can claim any number of cells.
 const maxPackedCells = 1 << 26
 
 // Reader reads one grid: first the header, then the values. Its limits, axes and line are those of
@@ -61,17 +61,20 @@ func (r *Reader) ReadHeader(name string, data, prj []byte) *flaw.Flaw {
 	if geotiff.Is(data) {
 		return r.openTIFF(data)
 	}
-	if f = r.Reader.ReadHeader(data); f != nil && (tileColumns(data) > 0 || strings.Contains(strings.ToLower(path.Base(name)), ".hgt")) {
+	f = r.Reader.ReadHeader(data)
+	if f != nil && (tileColumns(data) > 0 || strings.Contains(strings.ToLower(path.Base(name)), ".hgt")) {
 		r.Line = 0
 		return r.openTile(name, data)
 	}
-	if r.System = crs.Parse(prj); r.System.HeightsInFeet {
+	r.System = crs.Parse(prj)
+	if r.System.HeightsInFeet {
 		r.metres = describedHeights(prj)
 	}
 	return f
 }
 
-// unzip returns the one grid in a zip archive, or else its arguments. An ASCII grid sets prj.
+// unzip returns the name and content of the one grid in a zip archive. For an ASCII grid it also
+// sets prj. If data is no archive, unzip returns name and data as they are.
 func (r *Reader) unzip(name string, data []byte, prj *[]byte) (string, []byte, *flaw.Flaw) {
 	if !sidefiles.IsArchive(data) {
 		return name, data, nil
@@ -79,20 +82,25 @@ func (r *Reader) unzip(name string, data []byte, prj *[]byte) (string, []byte, *
 	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err == nil {
 		found := slices.DeleteFunc(archive.File, func(f *zip.File) bool {
-			return strings.HasPrefix(path.Base(f.Name), ".") || !slices.Contains([]string{".hgt", ".tif", ".tiff"}, strings.ToLower(path.Ext(f.Name)))
+			hidden := strings.HasPrefix(path.Base(f.Name), ".")
+			extension := strings.ToLower(path.Ext(f.Name))
+			return hidden || !slices.Contains([]string{".hgt", ".tif", ".tiff"}, extension)
 		})
 		if len(found) == 0 {
 			files, err := sidefiles.Unpack(data, sidefiles.Grid)
-			if *prj = files[".prj"]; err != nil {
+			*prj = files[".prj"]
+			if err != nil {
 				return "", nil, flaw.New("", "%v", err)
 			}
 			return name, files[sidefiles.Grid], nil
 		} else if len(found) > 1 {
-			return "", nil, flaw.New("unpack it first", "the file is a zip archive with %d .hgt or .tif files, not one", len(found))
+			return "", nil, flaw.New("unpack it first",
+				"the file is a zip archive with %d .hgt or .tif files, not one", len(found))
 		}
 		// Package zip reads no more than this size.
 		if found[0].UncompressedSize64 > uint64(r.MaxBytes) {
-			return "", nil, flaw.New("", "the file is larger than %s when unpacked", bytesize.MiB(r.MaxBytes))
+			return "", nil, flaw.New("", "the file is larger than %s when unpacked",
+				bytesize.MiB(r.MaxBytes))
 		}
 		var member io.Reader
 		if member, err = found[0].Open(); err == nil {
@@ -108,7 +116,8 @@ func (r *Reader) unzip(name string, data []byte, prj *[]byte) (string, []byte, *
 
 // axis returns the axis whose first cell begins at a coordinate. The step may be negative.
 func axis(cells int, start, step float64) asciigrid.Axis {
-	edge, side := min(start, start+fp.Unfused(float64(cells)*step)), math.Abs(step)
+	edge := min(start, start+fp.Unfused(float64(cells)*step))
+	side := math.Abs(step)
 	return asciigrid.Axis{Cells: cells, Side: side, Edge: edge, Centre: edge + fp.Unfused(side/2)}
 }
 
@@ -124,11 +133,17 @@ func (r *Reader) openTIFF(data []byte) *flaw.Flaw {
 	}
 	r.X, r.Y = axis(m.Columns, m.X, m.DX), axis(m.Rows, m.Y, m.DY)
 	if !(min(r.X.Side, r.Y.Side) > 0 && math.Abs(r.X.Centre)+math.Abs(r.Y.Centre) < math.MaxFloat32) {
-		return flaw.New("correct its georeferencing", "the grid begins at %g, %g and has cells of %g by %g, which is out of range", m.X, m.Y, m.DX, m.DY)
+		return flaw.New("correct its georeferencing",
+			"the grid begins at %g, %g and has cells of %g by %g, which is out of range",
+			m.X, m.Y, m.DX, m.DY)
 	}
-	r.System, r.metres, r.classes, r.Warnings = systemOf(m), heightsOf(m), m.Bits <= 8, m.Warnings
+	r.System = systemOf(m)
+	r.metres = heightsOf(m)
+	r.classes = m.Bits <= 8
+	r.Warnings = m.Warnings
 	if r.metres == 0 && r.System.Kind == crs.Feet && m.Unit == "" {
-		r.Warnings = append(r.Warnings, flaw.New("if they are heights, say in which unit, as with: gdal_edit -units ft FILE, or -units m",
+		r.Warnings = append(r.Warnings, flaw.New(
+			"if they are heights, say in which unit, as with: gdal_edit -units ft FILE, or -units m",
 			"the coordinates are in feet, but the values have no unit, and are used as they are"))
 	}
 	r.cells = func() ([]float64, *flaw.Flaw) {
@@ -136,7 +151,7 @@ func (r *Reader) openTIFF(data []byte) *flaw.Flaw {
 		if m.DY < 0 {
 			slices.Reverse(cells)
 		}
-		if m.DY < 0 != (m.DX < 0) {
+		if (m.DY < 0) != (m.DX < 0) {
 			for row := range slices.Chunk(cells, m.Columns) {
 				slices.Reverse(row)
 			}
@@ -148,19 +163,23 @@ func (r *Reader) openTIFF(data []byte) *flaw.Flaw {
 
 var tileName = regexp.MustCompile(`(?i)([NS])([0-8]\d|90)_?([EW])(0\d\d|1[0-7]\d|180)`)
 
-// tileColumns returns 0 unless data has the size of a tile: of 3", of 1", or of 2" by 1".
+// tileColumns returns the number of columns in a tile of SRTM, or 0 if data has the size of none.
+// The cells of a tile measure 3, 1, or 2 by 1 arc-seconds.
 func tileColumns(data []byte) int {
 	return map[int]int{2 * 1201 * 1201: 1201, 2 * 3601 * 3601: 3601, 2 * 1801 * 3601: 1801}[len(data)]
 }
 
 // openTile reads a tile of one degree, whose outer cells have their centres on its edges.
 func (r *Reader) openTile(name string, data []byte) *flaw.Flaw {
-	columns, corner := tileColumns(data), tileName.FindStringSubmatch(path.Base(name))
+	columns := tileColumns(data)
+	corner := tileName.FindStringSubmatch(path.Base(name))
 	if columns == 0 {
-		return flaw.New("copy or download it again", "the file has %d bytes, but a tile of SRTM has 2884802 or 25934402", len(data))
+		return flaw.New("copy or download it again",
+			"the file has %d bytes, but a tile of SRTM has 2884802 or 25934402", len(data))
 	}
 	if corner == nil {
-		return flaw.New("name it after its south-western corner, as in N47E008.hgt", "a tile of SRTM has its position only in its name")
+		return flaw.New("name it after its south-western corner, as in N47E008.hgt",
+			"a tile of SRTM has its position only in its name")
 	}
 	degree := func(cells int, side, digits string) asciigrid.Axis {
 		n, _ := strconv.Atoi(digits)
@@ -168,14 +187,24 @@ func (r *Reader) openTile(name string, data []byte) *flaw.Flaw {
 			n = -n
 		}
 		step := 1 / float64(cells-1)
-		return asciigrid.Axis{Cells: cells, Side: step, Edge: float64(n) - fp.Unfused(step/2), Centre: float64(n)}
+		return asciigrid.Axis{
+			Cells:  cells,
+			Side:   step,
+			Edge:   float64(n) - fp.Unfused(step/2),
+			Centre: float64(n),
+		}
 	}
 	rows := len(data) / 2 / columns
-	r.X, r.Y, r.System = degree(columns, corner[3], corner[4]), degree(rows, corner[1], corner[2]), crs.Coded(4326)
+	r.X = degree(columns, corner[3], corner[4])
+	r.Y = degree(rows, corner[1], corner[2])
+	r.System = crs.Coded(4326)
 	r.cells = func() ([]float64, *flaw.Flaw) {
 		cells := make([]float64, columns*rows)
 		for i := range cells {
-			if cells[i] = float64(int16(binary.BigEndian.Uint16(data[2*((rows-1-i/columns)*columns+i%columns):]))); cells[i] == math.MinInt16 {
+			rowInFile := rows - 1 - i/columns // The file starts in the north.
+			offset := 2 * (rowInFile*columns + i%columns)
+			cells[i] = float64(int16(binary.BigEndian.Uint16(data[offset:])))
+			if cells[i] == math.MinInt16 {
 				cells[i] = math.NaN()
 			}
 		}
@@ -201,9 +230,16 @@ func (r *Reader) ReadValues(take func(asciigrid.Cell) (float64, *flaw.Flaw)) ([]
 		values := cells[(r.Y.Cells-1-row)*r.X.Cells:][:r.X.Cells]
 		for column, x := range values {
 			if math.IsInf(x, 0) {
-				return nil, flaw.New(NoDataHelp, "%v in row %d from the top, column %d is not a finite number", x, row+1, column+1)
+				return nil, flaw.New(NoDataHelp,
+					"%v in row %d from the top, column %d is not a finite number", x, row+1, column+1)
 			}
-			if values[column], f = inMetres(asciigrid.Cell{Column: column, Row: row, Value: x, Hole: math.IsNaN(x)}); f != nil {
+			values[column], f = inMetres(asciigrid.Cell{
+				Column: column,
+				Row:    row,
+				Value:  x,
+				Hole:   math.IsNaN(x),
+			})
+			if f != nil {
 				break
 			}
 		}
@@ -211,5 +247,5 @@ func (r *Reader) ReadValues(take func(asciigrid.Cell) (float64, *flaw.Flaw)) ([]
 	return cells, f
 }
 
-// NoDataHelp is the advice for a value in a GeoTIFF file that cannot be meant.
+// NoDataHelp is the advice for an impossible value in a GeoTIFF file.
 const NoDataHelp = "if it marks missing data, say so, as with: gdal_translate -a_nodata VALUE FILE out.tif"

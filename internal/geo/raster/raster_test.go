@@ -57,8 +57,15 @@ func image(columns, rows uint32, code uint16, x, y, dx, dy float64) tags {
 	if code/1000 == 4 {
 		key = 2048
 	}
-	return tags{256: columns, 257: rows, 258: uint32(64), 339: uint32(3), 33550: []float64{dx, dy, 0}, 33922: []float64{0, 0, 0, x, y, 0},
-		34735: []uint16{1, 1, 0, 1, key, 0, 1, code}}
+	return tags{
+		256:   columns,
+		257:   rows,
+		258:   uint32(64),
+		339:   uint32(3),
+		33550: []float64{dx, dy, 0},
+		33922: []float64{0, 0, 0, x, y, 0},
+		34735: []uint16{1, 1, 0, 1, key, 0, 1, code},
+	}
 }
 
 func encode(value any) []byte {
@@ -69,22 +76,32 @@ func encode(value any) []byte {
 // tiff returns a file with one block. The last four bytes are the link to the next directory.
 func tiff(fields tags, block []byte) []byte {
 	fields = tags{273: uint32(8), 279: uint32(len(block))}.with(fields)
-	file, entries := append([]byte("II*\x00...."), block...), []byte(nil)
+	file := append([]byte("II*\x00...."), block...)
+	var entries []byte
 	for _, tag := range slices.Sorted(maps.Keys(fields)) {
-		kind, size, data := 4, 4, []byte(nil)
+		kind := 4
+		size := 4
+		var data []byte
 		switch value := fields[tag].(type) {
 		case nil:
 			continue
 		case string:
-			kind, size, data = 2, 1, []byte(value+"\x00")
+			kind = 2
+			size = 1
+			data = []byte(value + "\x00")
 		case []uint16:
-			kind, size, data = 3, 2, encode(value)
+			kind = 3
+			size = 2
+			data = encode(value)
 		case []float64:
-			kind, size, data = 12, 8, encode(value)
+			kind = 12
+			size = 8
+			data = encode(value)
 		default:
 			data = encode(value)
 		}
-		entries = slices.Concat(entries, encode([]uint16{tag, uint16(kind)}), encode(uint32(len(data)/size)))
+		entries = slices.Concat(entries, encode([]uint16{tag, uint16(kind)}),
+			encode(uint32(len(data)/size)))
 		if len(data) > 4 {
 			file, data = append(file, data...), encode(uint32(len(file)))
 		}
@@ -106,7 +123,8 @@ func zipped(data []byte, names ...string) []byte {
 }
 
 func badFiles() map[string][]byte {
-	good, cells := image(2, 2, 32632, 5e5, 5e6, 10, 10), encode([]float64{1, 2, 3, 4})
+	good := image(2, 2, 32632, 5e5, 5e6, 10, 10)
+	cells := encode([]float64{1, 2, 3, 4})
 	with := func(more tags) []byte { return tiff(good.with(more), cells) }
 	loop := with(nil)
 	copy(loop[len(loop)-4:], loop[4:8])
@@ -122,42 +140,51 @@ func badFiles() map[string][]byte {
 		"unpacked (unexpected EOF)":       with(tags{279: uint32(31)}),
 		"invalid checksum":                tiff(good.with(tags{259: uint32(8)}), deflated.Bytes()),
 		"does not list all of its blocks": with(tags{278: uint32(1)}),
-		"more bytes than the file":        with(tags{278: uint32(1), 273: []uint32{8, 8}, 279: []uint32{200, 200}}),
-		"gives no size":                   with(tags{278: uint32(0)}),
-		"9000 by 9000 cells, more than":   with(tags{256: uint32(9000), 257: uint32(9000), 279: uint32(0)}),
-		"more than 16 MiB in one row":     with(tags{322: uint32(1<<32 - 1), 323: uint32(1<<32 - 1)}),
-		"unpack to more than 1024 MiB":    with(tags{256: uint32(1000), 257: uint32(1000), 277: uint32(200)}),
-		"JPEG is not supported; convert":  with(tags{259: uint32(7)}),
-		"LERC is not supported; convert":  with(tags{259: uint32(34887)}),
-		"64 bits in format 6":             with(tags{339: uint32(6)}),
-		"the predictor":                   with(tags{259: uint32(5), 317: uint32(34892)}),
-		"gdal_translate -a_srs":           with(tags{33550: nil, 33922: nil}),
-		"control points":                  with(tags{33550: nil}),
-		"sheared; convert it":             with(tags{33550: nil, 34264: []float64{1: 0.1, 15: 1}}),
-		"cells of NaN":                    with(tags{33550: []float64{math.NaN(), 1}}),
-		`data is "none"`:                  with(tags{42113: "none"}),
-		"+Inf in row 2 from the top":      tiff(good, encode([]float64{1, 2, math.Inf(1), 4})),
-		"-32768 in row 1 from the top":    tiff(good, encode([]float64{1, -32768, 3, 4})),
-		`"EPSG:1234" is not known`:        tiff(image(2, 2, 1234, 5e5, 5e6, 10, 10), cells),
-		"with another unit":               with(tags{34735: []uint16{1, 1, 0, 2, 3072, 0, 1, 32632, 3076, 0, 1, 9002}}),
-		"with 2 .hgt or .tif files":       zipped(cells, "a.tif", "b.hgt"),
-		"the zip archive is damaged":      zipped(cells, "a.tif")[:50],
-		"the file has 32 bytes":           zipped(cells, "N47E008.hgt"),
-		"position only in its name":       make([]byte, 2*1201*1201),
+		"more bytes than the file": with(tags{
+			278: uint32(1),
+			273: []uint32{8, 8},
+			279: []uint32{200, 200},
+		}),
+		"gives no size":                 with(tags{278: uint32(0)}),
+		"9000 by 9000 cells, more than": with(tags{256: uint32(9000), 257: uint32(9000), 279: uint32(0)}),
+		"more than 16 MiB in one row":   with(tags{322: uint32(1<<32 - 1), 323: uint32(1<<32 - 1)}),
+		"unpack to more than 1024 MiB": with(tags{
+			256: uint32(1000),
+			257: uint32(1000),
+			277: uint32(200),
+		}),
+		"JPEG is not supported; convert": with(tags{259: uint32(7)}),
+		"LERC is not supported; convert": with(tags{259: uint32(34887)}),
+		"64 bits in format 6":            with(tags{339: uint32(6)}),
+		"the predictor":                  with(tags{259: uint32(5), 317: uint32(34892)}),
+		"gdal_translate -a_srs":          with(tags{33550: nil, 33922: nil}),
+		"control points":                 with(tags{33550: nil}),
+		"sheared; convert it":            with(tags{33550: nil, 34264: []float64{1: 0.1, 15: 1}}),
+		"cells of NaN":                   with(tags{33550: []float64{math.NaN(), 1}}),
+		`data is "none"`:                 with(tags{42113: "none"}),
+		"+Inf in row 2 from the top":     tiff(good, encode([]float64{1, 2, math.Inf(1), 4})),
+		"-32768 in row 1 from the top":   tiff(good, encode([]float64{1, -32768, 3, 4})),
+		`"EPSG:1234" is not known`:       tiff(image(2, 2, 1234, 5e5, 5e6, 10, 10), cells),
+		"with another unit":              with(tags{34735: []uint16{1, 1, 0, 2, 3072, 0, 1, 32632, 3076, 0, 1, 9002}}),
+		"with 2 .hgt or .tif files":      zipped(cells, "a.tif", "b.hgt"),
+		"the zip archive is damaged":     zipped(cells, "a.tif")[:50],
+		"the file has 32 bytes":          zipped(cells, "N47E008.hgt"),
+		"position only in its name":      make([]byte, 2*1201*1201),
 	}
 }
 
 func TestBadFilesAreRefusedWithTheirCause(t *testing.T) {
 	for want, data := range badFiles() {
 		for _, earth := range []bool{false, true} {
-			if _, err := geodata.ReadGrid("a", data, nil, earth); err == nil || !strings.Contains(err.Error(), want) {
+			if _, err := geodata.ReadGrid("a", data, nil, earth); err == nil ||
+				!strings.Contains(err.Error(), want) {
 				t.Errorf("got %v, want %q", err, want)
 			}
 		}
 	}
 	r := raster.Reader{Reader: asciigrid.Reader{MaxBytes: 1 << 20}}
 	if f := r.ReadHeader("", zipped(make([]byte, 1<<20+1), "a.tif"), nil); !strings.Contains(fmt.Sprint(f), "larger than 1 MiB") {
-		t.Errorf("a large member of an archive: %v", f)
+		t.Errorf("a large member of an archive: %v, want 'larger than 1 MiB'", f)
 	}
 }
 
@@ -196,7 +223,9 @@ func TestWhatIsNotUsedOrNotKnownGetsAWarning(t *testing.T) {
 func TestATileHasItsCornersOnWholeDegrees(t *testing.T) {
 	const side = 1201
 	cells := make([]int16, side*side)
-	cells[0], cells[1], cells[len(cells)-1] = 1234, math.MinInt16, -56
+	cells[0] = 1234
+	cells[1] = math.MinInt16
+	cells[len(cells)-1] = -56
 	tile, _ := binary.Append(nil, binary.BigEndian, cells)
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
@@ -232,15 +261,20 @@ func FuzzRead(f *testing.F) {
 		}
 		if g, err := geodata.ReadGrid("", data, nil, len(data)%2 == 0); err == nil {
 			x, y := g.Conversion.Forward(r.X.Centre, r.Y.Centre)
-			if a := (sim.Vec{X: x, Y: y, Z: 3}); !(math.Abs(g.Height(a)) <= 30001) || g.Visible(a, sim.Vec{Z: 9}, 1) != g.Visible(sim.Vec{Z: 9}, a, 1) {
-				t.Errorf("an unusable terrain at %v", a)
+			if a := (sim.Vec{X: x, Y: y, Z: 3}); !(math.Abs(g.Height(a)) <= 30001) ||
+				g.Visible(a, sim.Vec{Z: 9}, 1) != g.Visible(sim.Vec{Z: 9}, a, 1) {
+				t.Errorf("an unusable terrain at %v, want a height within 30 km, "+
+					"and the same sight in both directions",
+					a)
 			}
 		}
 		if r.MakeSquare() != nil {
 			return
 		}
-		if cells, f := r.ReadValues(asItIs); f == nil && (len(cells) != r.X.Cells*r.Y.Cells || !r.IsText() && r.X.Side != r.Y.Side) {
-			t.Errorf("%d cells for the axes %v and %v", len(cells), r.X, r.Y)
+		if cells, f := r.ReadValues(asItIs); f == nil &&
+			(len(cells) != r.X.Cells*r.Y.Cells || !r.IsText() && r.X.Side != r.Y.Side) {
+			t.Errorf("%d cells for the axes %v and %v, want a value for each cell, and square cells",
+				len(cells), r.X, r.Y)
 		}
 	})
 }

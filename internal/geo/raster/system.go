@@ -16,25 +16,57 @@ import (
 
 // The GeoKeys that describe a system, other than the parameters of its projection.
 const (
-	keyModel, keyCitation, keyProjectedCitation                     = 1024, 1026, 3073
-	keyGeographic, keyDatum, keyAngularUnit, keyMeridian, keyShift  = 2048, 2050, 2054, 2061, 2062
-	keySemiMajor, keySemiMinor, keyInverseFlattening                = 2057, 2058, 2059
-	keyProjected, keyProjection, keyMethod, keyUnit, keyUnitSize    = 3072, 3074, 3075, 3076, 3077
-	keyVertical, keyVerticalUnit                                    = 4096, 4099
-	geographicModel, userDefined, degreeUnit, equirectangularMethod = 2, 32767, 9102, 17
+	keyModel             = 1024
+	keyCitation          = 1026
+	keyProjectedCitation = 3073
+	keyGeographic        = 2048
+	keyDatum             = 2050
+	keyAngularUnit       = 2054
+	keyMeridian          = 2061
+	keyShift             = 2062
+	keySemiMajor         = 2057
+	keySemiMinor         = 2058
+	keyInverseFlattening = 2059
+	keyProjected         = 3072
+	keyProjection        = 3074
+	keyMethod            = 3075
+	keyUnit              = 3076
+	keyUnitSize          = 3077
+	keyVertical          = 4096
+	keyVerticalUnit      = 4099
+)
 
-	foot, surveyFoot = 0.3048, 1200.0 / 3937
+// Values of GeoKeys.
+const (
+	geographicModel       = 2
+	userDefined           = 32767
+	degreeUnit            = 9102
+	equirectangularMethod = 17
+)
+
+// Lengths in metres.
+const (
+	foot       = 0.3048
+	surveyFoot = 1200.0 / 3937
 )
 
 // lengthOf returns the metres in the unit of an EPSG code, or 0.
 func lengthOf(code float64) float64 {
-	return map[float64]float64{9001: 1, 9002: foot, 9003: surveyFoot, 9036: 1000, 1033: 0.01, 1025: 0.001}[code]
+	return map[float64]float64{
+		9001: 1,
+		9002: foot,
+		9003: surveyFoot,
+		9036: 1000,
+		1033: 0.01,
+		1025: 0.001,
+	}[code]
 }
 
 // systemOf returns the system that the keys of an image name or define.
 func systemOf(m *geotiff.Image) crs.System {
 	k := m.Keys
-	code, unit := k[keyProjected], cmp.Or(lengthOf(k[keyUnit]), k[keyUnitSize])
+	code := k[keyProjected]
+	unit := cmp.Or(lengthOf(k[keyUnit]), k[keyUnitSize])
 	geographic := k[keyModel] == geographicModel || k[keyModel] == 0 && code == 0 && k[keyGeographic] != 0
 	if geographic {
 		code, unit = k[keyGeographic], 0
@@ -44,7 +76,7 @@ func systemOf(m *geotiff.Image) crs.System {
 	switch {
 	case code != 0 && code != userDefined:
 		s := crs.Coded(int(code))
-		if unit != 0 && unit != 1 != (s.Kind == crs.Feet) {
+		if unit != 0 && (unit != 1) != (s.Kind == crs.Feet) {
 			return crs.System{Name: s.Name + " with another unit", Kind: crs.Unknown}
 		}
 		return s
@@ -70,7 +102,12 @@ func systemOf(m *geotiff.Image) crs.System {
 func datumOf(k map[int]float64) crs.Definition {
 	d := crs.Definition{Datum: fmt.Sprint(k[keyGeographic])}
 	if cmp.Or(k[keyGeographic], userDefined) == userDefined {
-		d = crs.Definition{Datum: fmt.Sprint("datum ", k[keyDatum]), SemiMajor: k[keySemiMajor], InverseFlattening: k[keyInverseFlattening], Meridian: k[keyMeridian]}
+		d = crs.Definition{
+			Datum:             fmt.Sprint("datum ", k[keyDatum]),
+			SemiMajor:         k[keySemiMajor],
+			InverseFlattening: k[keyInverseFlattening],
+			Meridian:          k[keyMeridian],
+		}
 	}
 	if minor := k[keySemiMinor]; minor != 0 && minor < d.SemiMajor {
 		d.InverseFlattening = d.SemiMajor / (d.SemiMajor - minor)
@@ -84,13 +121,23 @@ func datumOf(k map[int]float64) crs.Definition {
 }
 
 func projectionOf(k map[int]float64, unit float64) (method string, parameters map[string]float64) {
-	const northernUTM, southernUTM = 160, 161 // The hundreds of their codes.
-	if group, zone := int(k[keyProjection])/100, int(k[keyProjection])%100; (group == northernUTM || group == southernUTM) && zone >= 1 && zone <= 60 {
-		return "Transverse Mercator", map[string]float64{"lon0": float64(6*zone - 183), "k": 0.9996, "x0": 5e5, "y0": float64(group-northernUTM) * 1e7}
+	// The code of a UTM projection is 100 times its group, plus its zone.
+	const northernUTM, southernUTM = 160, 161
+	group, zone := int(k[keyProjection])/100, int(k[keyProjection])%100
+	if (group == northernUTM || group == southernUTM) && zone >= 1 && zone <= 60 {
+		return "Transverse Mercator", map[string]float64{
+			"lon0": float64(6*zone - 183),
+			"k":    0.9996,
+			"x0":   5e5,
+			"y0":   float64(group-northernUTM) * 1e7,
+		}
 	}
 	names := map[int]string{
-		3078: "lat1", 3079: "lat2", 3080: "lon0", 3081: "lat0", 3082: "x0", 3083: "y0", 3084: "lon0", 3085: "lat0", 3086: "x0", 3087: "y0",
-		3088: "lon0", 3089: "lat0", 3090: "x0", 3091: "y0", 3092: "k", 3093: "k", 3094: "azimuth", 3095: "lon0", 3096: "skew",
+		3078: "lat1", 3079: "lat2",
+		3080: "lon0", 3081: "lat0", 3082: "x0", 3083: "y0",
+		3084: "lon0", 3085: "lat0", 3086: "x0", 3087: "y0",
+		3088: "lon0", 3089: "lat0", 3090: "x0", 3091: "y0",
+		3092: "k", 3093: "k", 3094: "azimuth", 3095: "lon0", 3096: "skew",
 	}
 	parameters = map[string]float64{}
 	for _, key := range slices.Sorted(maps.Keys(names)) {
@@ -98,25 +145,44 @@ func projectionOf(k map[int]float64, unit float64) (method string, parameters ma
 			parameters[names[key]] = cmp.Or(parameters[names[key]], x)
 		}
 	}
-	parameters["x0"], parameters["y0"] = fp.Unfused(parameters["x0"]*unit), fp.Unfused(parameters["y0"]*unit)
-	return cmp.Or(map[float64]string{
-		1: "Transverse Mercator", 3: "Hotine Oblique Mercator", 7: "Mercator", 8: "Lambert Conformal Conic", 9: "Lambert Conformal Conic",
-		10: "Lambert Azimuthal Equal Area", 11: "Albers", 14: "Stereographic", 15: "Polar Stereographic", 16: "Oblique Stereographic",
-		18: "Cassini", 27: "Transverse Mercator South Orientated", 9815: "Oblique Mercator",
-	}[k[keyMethod]], "?"), parameters
+	parameters["x0"] = fp.Unfused(parameters["x0"] * unit)
+	parameters["y0"] = fp.Unfused(parameters["y0"] * unit)
+	methods := map[float64]string{
+		1:    "Transverse Mercator",
+		3:    "Hotine Oblique Mercator",
+		7:    "Mercator",
+		8:    "Lambert Conformal Conic",
+		9:    "Lambert Conformal Conic",
+		10:   "Lambert Azimuthal Equal Area",
+		11:   "Albers",
+		14:   "Stereographic",
+		15:   "Polar Stereographic",
+		16:   "Oblique Stereographic",
+		18:   "Cassini",
+		27:   "Transverse Mercator South Orientated",
+		9815: "Oblique Mercator",
+	}
+	return cmp.Or(methods[k[keyMethod]], "?"), parameters
 }
 
 // heightsOf returns the metres in the unit of an image's values, or 0 if that is no known length.
 func heightsOf(m *geotiff.Image) float64 {
-	switch unit := strings.ToLower(m.Unit); {
-	case strings.Contains(unit, "us") && (strings.Contains(unit, "foot") || strings.Contains(unit, "feet")), unit == "us-ft", unit == "ftus":
+	unit := strings.ToLower(m.Unit)
+	namesFeet := strings.Contains(unit, "foot") || strings.Contains(unit, "feet")
+	switch {
+	case namesFeet && strings.Contains(unit, "us"), unit == "us-ft", unit == "ftus":
 		return surveyFoot
 	case unit != "":
-		return map[string]float64{"m": 1, "metre": 1, "meter": 1, "metres": 1, "meters": 1, "ft": foot, "foot": foot, "feet": foot, "cm": 0.01}[unit]
+		metres := map[string]float64{
+			"m": 1, "metre": 1, "meter": 1, "metres": 1, "meters": 1,
+			"ft": foot, "foot": foot, "feet": foot, "cm": 0.01,
+		}
+		return metres[unit]
 	case m.Keys[keyVerticalUnit] != 0:
 		return lengthOf(m.Keys[keyVerticalUnit])
 	// These are all of EPSG's vertical systems that are not in metres.
-	case slices.Contains([]float64{5614, 5754, 6130, 6131, 6132, 8050, 8051, 8228, 8897}, m.Keys[keyVertical]):
+	case slices.Contains([]float64{5614, 5754, 6130, 6131, 6132, 8050, 8051, 8228, 8897},
+		m.Keys[keyVertical]):
 		return foot
 	case slices.Contains([]float64{5702, 6358, 6359, 6360, 8052, 8053, 10919}, m.Keys[keyVertical]):
 		return surveyFoot

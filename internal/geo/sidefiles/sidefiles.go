@@ -53,11 +53,13 @@ func besides(kind string) []string {
 // nil for a file that is missing. The archive counts in a scenario's hash, so its form must stay.
 func Pack(name string, data []byte, read func(name string) []byte) []byte {
 	stem, _ := split(name)
-	extensions, contents := []string{Kind(name)}, [][]byte{data}
+	extensions := []string{Kind(name)}
+	contents := [][]byte{data}
 	for _, extension := range besides(Kind(name)) {
 		for _, spelling := range []string{extension, strings.ToUpper(extension), extension + ".gz"} {
 			if side := read(stem + spelling); side != nil {
-				extensions, contents = append(extensions, extension), append(contents, side)
+				extensions = append(extensions, extension)
+				contents = append(contents, side)
 				break
 			}
 		}
@@ -79,18 +81,19 @@ func Pack(name string, data []byte, read func(name string) []byte) []byte {
 func IsArchive(data []byte) bool { return bytes.HasPrefix(data, []byte("PK\x03\x04")) }
 
 // Unpack returns the one file of a kind in an archive, and its side files, by their extensions. If
-// data is no archive, it is that file.
+// data is no archive, Unpack takes data for the file itself.
 func Unpack(data []byte, kind string) (map[string][]byte, error) {
 	if !IsArchive(data) {
 		return map[string][]byte{kind: data}, nil
 	}
 	z, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if z == nil {
-		return nil, fmt.Errorf("the file is a zip archive, but damaged (%w); copy or download it again", err)
+		return nil, fmt.Errorf(
+			"the file is a zip archive, but damaged (%w); copy or download it again", err)
 	}
 	var names []string
 	for _, f := range z.File {
-		// macOS adds a file that begins with ._ for each.
+		// For each file, macOS adds another whose name begins with "._".
 		if Kind(f.Name) == kind && !strings.HasPrefix(path.Base(f.Name), "._") {
 			names = append(names, f.Name)
 		}
@@ -98,14 +101,17 @@ func Unpack(data []byte, kind string) (map[string][]byte, error) {
 	if len(names) == 0 {
 		return nil, fmt.Errorf("the file is a zip archive without a %s file; unpack it", kind)
 	} else if len(names) > 1 {
-		return nil, fmt.Errorf("the zip archive holds %d %s files, such as %.60q and %.60q; unpack it, and name one", len(names), kind, names[0], names[1])
+		return nil, fmt.Errorf(
+			"the zip archive holds %d %s files, such as %.60q and %.60q; unpack it, and name one",
+			len(names), kind, names[0], names[1])
 	}
 	stem, _ := split(names[0])
 	files := map[string][]byte{}
 	for _, f := range z.File {
 		s, extension := split(f.Name)
 		extension = cmp.Or(Kind(f.Name), extension)
-		if files[extension] == nil && strings.EqualFold(s, stem) && (extension == kind || slices.Contains(besides(kind), extension)) {
+		belongs := extension == kind || slices.Contains(besides(kind), extension)
+		if belongs && files[extension] == nil && strings.EqualFold(s, stem) {
 			if files[extension], err = content(f); err != nil {
 				return nil, fmt.Errorf("the %s file cannot be unpacked: %w", extension, err)
 			}
@@ -116,7 +122,8 @@ func Unpack(data []byte, kind string) (map[string][]byte, error) {
 
 func content(f *zip.File) ([]byte, error) {
 	if f.UncompressedSize64 > MaxFile { // Package zip refuses more data than this size.
-		return nil, fmt.Errorf("it is larger than %s; cut it to the area of the scenario", bytesize.MiB(MaxFile))
+		return nil, fmt.Errorf("it is larger than %s; cut it to the area of the scenario",
+			bytesize.MiB(MaxFile))
 	}
 	r, err := f.Open()
 	if err != nil {

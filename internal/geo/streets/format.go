@@ -37,7 +37,8 @@ var (
 func FormatOf(data []byte) Format {
 	if osm.Is(data) {
 		return OSM
-	} else if start := string(data[:min(len(data), 4)]); start == "\x00\x00\x27\x0a" || start == "PK\x03\x04" {
+	} else if start := string(data[:min(len(data), 4)]); start == "\x00\x00\x27\x0a" ||
+		start == "PK\x03\x04" {
 		return Features // a Shapefile, or an archive with one
 	}
 	text, _ := decode(data)
@@ -46,12 +47,14 @@ func FormatOf(data []byte) Format {
 	has := func(heading string) bool {
 		return slices.Contains(strings.Split(strings.ReplaceAll(line, `"`, ""), ","), heading)
 	}
+	osmnxEdges := has("u") && has("v") && has("length")
+	osmnxNodes := has("x") && has("y") && (has("street_count") || has("geometry") || has("highway"))
 	switch {
 	case tntpStart.MatchString(head):
 		return TNTP
 	case featureStart.MatchString(head):
 		return Features
-	case has("osmid") && (has("u") && has("v") && has("length") || has("x") && has("y") && (has("street_count") || has("geometry") || has("highway"))):
+	case has("osmid") && (osmnxEdges || osmnxNodes):
 		return OSMnx
 	}
 	return Table
@@ -78,7 +81,8 @@ func (o Options) Read(data []byte, places *Places) (*Network, error) {
 			case format == OSMnx:
 				return b.readOSMnx(text, places)
 			}
-			return problemf(0, "expected OpenStreetMap, GeoJSON, GPX, TNTP or the edges of osmnx", "the file is in no known format of roads")
+			return problemf(0, "expected OpenStreetMap, GeoJSON, GPX, TNTP or the edges of osmnx",
+				"the file is in no known format of roads")
 		})
 	}
 }
@@ -89,12 +93,15 @@ func ReadPlaces(data []byte) (*Places, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, seen := &Places{lit: map[string]bool{}}, map[string]bool{}
+	p := &Places{lit: map[string]bool{}}
+	seen := map[string]bool{}
 	add := func(line int, name string, at []float64) error {
 		if len(at) < 2 || seen[name] {
-			return problemf(line, "each node needs a name of its own, and two coordinates", "the node %s is repeated or has no position", flaw.Quote(name))
+			return problemf(line, "each node needs a name of its own, and two coordinates",
+				"the node %s is repeated or has no position", flaw.Quote(name))
 		}
-		seen[name], p.Junctions = true, append(p.Junctions, Junction{name, sim.Vec{X: at[0], Y: at[1]}})
+		seen[name] = true
+		p.Junctions = append(p.Junctions, Junction{name, sim.Vec{X: at[0], Y: at[1]}})
 		return nil
 	}
 	switch FormatOf(data) {
@@ -106,7 +113,9 @@ func ReadPlaces(data []byte) (*Places, error) {
 		})
 	case TNTP:
 		for line, words := range tntpRows(text) {
-			if at, _ := numbers(words[1:min(len(words), 3)]...); err == nil && !strings.HasPrefix(strings.ToLower(words[0]), "node") {
+			isHeading := strings.HasPrefix(strings.ToLower(words[0]), "node")
+			if err == nil && !isHeading {
+				at, _ := numbers(words[1:min(len(words), 3)]...)
 				err = add(line, words[0], at)
 			}
 		}
@@ -117,7 +126,8 @@ func ReadPlaces(data []byte) (*Places, error) {
 		}
 		for i := 0; err == nil && i < len(f.Features); i++ {
 			if point := &f.Features[i]; len(point.Points) > 0 {
-				err = add(point.Line, cmp.Or(first(point.Tag, "id", "osmid", "node"), point.Name), []float64{point.Points[0].X, point.Points[0].Y})
+				name := cmp.Or(first(point.Tag, "id", "osmid", "node"), point.Name)
+				err = add(point.Line, name, []float64{point.Points[0].X, point.Points[0].Y})
 			}
 		}
 	}

@@ -28,14 +28,16 @@ type mesh struct {
 
 type vertex struct {
 	at sim.Vec
-	// id is that of OpenStreetMap, or 0.
+	// id is the ID of the node in OpenStreetMap, or 0.
 	id int64
 	// exits holds the steps that begin here, open or not.
 	exits []int32
-	// signal says whether traffic lights face those who follow a line, and those who go against it.
+	// signal says whether lights face the traffic along a line (0), and against the line (1).
 	signal [2]bool
-	// lit is set at a junction with traffic lights, and pinned at one with a restriction.
-	lit, pinned bool
+	// lit is set at a junction with traffic lights.
+	lit bool
+	// pinned is set at a junction with a turn restriction.
+	pinned bool
 	// junction is the index in Network.Junctions, plus 1.
 	junction int32
 }
@@ -51,10 +53,14 @@ func (m *mesh) lane(s int32) *lane { return &m.roads[m.steps[s].road].lanes[s&1]
 
 // addStep extends the last road.
 func (m *mesh) addStep(from, to int32) {
-	if s, road := int32(len(m.steps)), int32(len(m.roads)-1); from != to {
-		m.steps = append(m.steps, step{to, road}, step{from, road})
-		m.vertices[from].exits, m.vertices[to].exits = append(m.vertices[from].exits, s), append(m.vertices[to].exits, s+1)
+	if from == to {
+		return
 	}
+	s := int32(len(m.steps))
+	road := int32(len(m.roads) - 1)
+	m.steps = append(m.steps, step{to, road}, step{from, road})
+	m.vertices[from].exits = append(m.vertices[from].exits, s)
+	m.vertices[to].exits = append(m.vertices[to].exits, s+1)
 }
 
 // after returns the step that follows s at a vertex with two exits.
@@ -63,16 +69,28 @@ func (m *mesh) after(s int32) int32 {
 	return exits[0] + exits[1] - (s ^ 1)
 }
 
+// runsThrough reports whether a vertex is a mere bend: two steps meet there, with the same lanes,
+// and without lights or a restriction.
+func (m *mesh) runsThrough(v *vertex) bool {
+	if len(v.exits) != 2 || v.lit || v.pinned {
+		return false
+	}
+	a, b := v.exits[0], v.exits[1]
+	return *m.lane(a ^ 1) == *m.lane(b) && *m.lane(b ^ 1) == *m.lane(a)
+}
+
 func signalOf(tag tags) [2]bool {
-	is, facing := tag("highway") == "traffic_signals", first(tag, "traffic_signals:direction", "direction")
+	is := tag("highway") == "traffic_signals"
+	facing := first(tag, "traffic_signals:direction", "direction")
 	return [2]bool{is && facing != "backward", is && facing != "forward"}
 }
 
-// light marks the junction that the lights at a vertex belong to: the nearest that traffic comes to
-// after passing them. Lights far from any, as at a crossing for pedestrians, get their own.
+// light marks the junction to which the traffic lights at a vertex belong: the nearest junction
+// after the lights. Lights far from any junction, as at a pedestrian crossing, become a junction.
 func (b *builder) light(m *mesh, v *vertex) {
 	const mostSteps = 32
-	best, least := v, float64(signalReach)
+	best := v
+	least := float64(signalReach)
 	for _, s := range v.exits {
 		if len(v.exits) > 2 || !v.signal[s&1] {
 			continue
@@ -80,7 +98,9 @@ func (b *builder) light(m *mesh, v *vertex) {
 		from, metres := v, 0.0
 		for i := 0; i < mostSteps && m.lane(s).speed > 0; i, s = i+1, m.after(s) {
 			to := &m.vertices[m.steps[s].to]
-			if from, metres = to, metres+b.length(from.at, to.at); len(to.exits) > 2 && metres < least {
+			metres += b.length(from.at, to.at)
+			from = to
+			if len(to.exits) > 2 && metres < least {
 				best, least = to, metres
 			}
 			if len(to.exits) != 2 {
@@ -109,7 +129,7 @@ func (b *builder) addMesh(m *mesh) error {
 	}
 	for i := range m.vertices {
 		v := &m.vertices[i]
-		if e := v.exits; len(e) > 0 && (len(e) != 2 || v.lit || v.pinned || *m.lane(e[0] ^ 1) != *m.lane(e[1]) || *m.lane(e[1] ^ 1) != *m.lane(e[0])) {
+		if len(v.exits) > 0 && !m.runsThrough(v) {
 			pin(v)
 		}
 	}
@@ -134,35 +154,53 @@ func (b *builder) addMesh(m *mesh) error {
 
 // addChain adds the link that begins with a step, and marks its steps as done.
 func (b *builder) addChain(m *mesh, start int32, done []bool) {
-	from, l := &m.vertices[m.steps[start^1].to], m.lane(start)
+	from := &m.vertices[m.steps[start^1].to]
+	l := m.lane(start)
 	shape := []sim.Vec{from.at}
 	for s := start; ; s = m.after(s) {
 		to := &m.vertices[m.steps[s].to]
-		if done[s], shape = true, append(shape, to.at); to.junction > 0 {
+		done[s] = true
+		shape = append(shape, to.at)
+		if to.junction > 0 {
 			length := b.length(shape...)
-			b.Links = append(b.Links, Link{From: from.junction - 1, To: to.junction - 1, Name: l.name, Shape: shape, Length: length,
-				FreeTime: length / l.speed, Lanes: l.lanes, Capacity: l.capacity, Signal: to.lit, B: usualB, Power: usualPower})
+			b.Links = append(b.Links, Link{
+				From:     from.junction - 1,
+				To:       to.junction - 1,
+				Name:     l.name,
+				Shape:    shape,
+				Length:   length,
+				FreeTime: length / l.speed,
+				Lanes:    l.lanes,
+				Capacity: l.capacity,
+				Signal:   to.lit,
+				B:        usualB,
+				Power:    usualPower,
+			})
 			b.ways = append(b.ways, [2]int64{m.roads[m.steps[start].road].id, m.roads[m.steps[s].road].id})
 			return
 		}
 	}
 }
 
-// FromLines joins the lines of a file where they share a vertex. If any has a class of
-// OpenStreetMap, the file is taken for an extract.
+// FromLines joins the lines of a file where they share a vertex. If a line has a highway class, the
+// file is taken for an extract of OpenStreetMap.
 func (o Options) FromLines(f *geodata.File) (*Network, error) {
 	return o.build(func(b *builder) error {
 		var m mesh
 		b.conversion = f.Conversion
-		index, unused := map[[2]int64]int32{}, 0
-		extract := slices.ContainsFunc(f.Features, func(f geodata.Feature) bool { return featureTags(&f)("highway") != "" })
+		index := map[[2]int64]int32{}
+		unused := 0
+		extract := slices.ContainsFunc(f.Features, func(f geodata.Feature) bool {
+			return featureTags(&f)("highway") != ""
+		})
 		vertexAt := func(at sim.Vec) int32 {
 			key := geodata.VertexKey(at, o.Earth)
 			if _, known := index[key]; !known {
 				if o.Earth {
 					at.X = math.Remainder(at.X, 360)
 				}
-				index[key], m.vertices = int32(len(m.vertices)), append(m.vertices, vertex{at: at})
+				index[key] = int32(len(m.vertices))
+				m.vertices = append(m.vertices, vertex{at: at})
 			}
 			return index[key]
 		}
@@ -176,7 +214,8 @@ func (o Options) FromLines(f *geodata.File) (*Network, error) {
 			if signal := signalOf(tag); signal != [2]bool{} && len(feature.Points) > 0 {
 				v := vertexAt(feature.Points[0])
 				m.vertices[v].signal = signal
-			} else if len(feature.Lines) == 0 || lanes == [2]lane{} || extract && tag("highway") == "" && !isPlain(feature) {
+			} else if len(feature.Lines) == 0 || lanes == [2]lane{} ||
+				extract && tag("highway") == "" && !isPlain(feature) {
 				unused++
 			} else {
 				m.roads = append(m.roads, road{lanes: lanes})
@@ -187,8 +226,10 @@ func (o Options) FromLines(f *geodata.File) (*Network, error) {
 				}
 			}
 		}
-		if b.Warnings = slices.Concat(f.Warnings, b.Warnings); unused > 0 {
-			b.notef("left out %d of %d features, which are no roads for %s", unused, len(f.Features), o.Profile)
+		b.Warnings = slices.Concat(f.Warnings, b.Warnings)
+		if unused > 0 {
+			b.notef("left out %d of %d features, which are no roads for %s",
+				unused, len(f.Features), o.Profile)
 		}
 		if !extract {
 			b.warnOfLookalikes(f)
@@ -209,10 +250,15 @@ func (b *builder) warnOfLookalikes(f *geodata.File) {
 			keys[key] = true
 		}
 	}
-	for _, read := range [][2]string{{"speed", "maxspeed"}, {"lane", "lanes"}, {"cap", "capacity"}, {"way", "oneway"}} {
+	lookalikes := []struct{ fragment, meant string }{
+		{"speed", "maxspeed"}, {"lane", "lanes"}, {"cap", "capacity"}, {"way", "oneway"},
+	}
+	for _, l := range lookalikes {
 		for _, key := range slices.Sorted(maps.Keys(keys)) {
-			if strings.Contains(key, read[0]) && !keys[read[1]] && !strings.HasPrefix(key, read[1]+":") && key != "highway" {
-				b.Warnings = append(b.Warnings, problemf(0, "rename it to "+read[1]+" if it is that", "the property %s is not used", flaw.Quote(key)))
+			isRead := strings.HasPrefix(key, l.meant+":") || key == "highway"
+			if strings.Contains(key, l.fragment) && !keys[l.meant] && !isRead {
+				b.warnf("rename it to "+l.meant+" if it is that",
+					"the property %s is not used", flaw.Quote(key))
 			}
 		}
 	}

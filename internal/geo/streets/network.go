@@ -23,7 +23,7 @@ type Network struct {
 	conversion *crs.Conversion
 }
 
-// ConversionOf returns what has brought a network's positions into the space, or nil.
+// ConversionOf returns the conversion that was applied to a network's positions, or nil.
 func ConversionOf(n *Network) *crs.Conversion { return n.conversion }
 
 // Exits lists, by junction, the links that start there, in ascending order.
@@ -69,7 +69,7 @@ type Link struct {
 	From, To int32
 	// Next lists the links into which a vehicle may turn at junction To, in ascending order.
 	Next []int32
-	// Name is that of the street, and may be empty.
+	// Name is the name of the street, and may be empty.
 	Name string
 	// Shape is the course from junction From to junction To, with the positions of both.
 	Shape []sim.Vec

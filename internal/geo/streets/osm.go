@@ -32,7 +32,8 @@ func (o Options) readOSM(data []byte) (*Network, error) {
 		if err := b.addMesh(m); err != nil {
 			return err
 		}
-		b.Credit, b.bans = osm.Credit, map[int32][]ban{}
+		b.Credit = osm.Credit
+		b.bans = map[int32][]ban{}
 		for _, ban := range bans {
 			via := m.vertices[ban.via].junction - 1
 			b.bans[via] = append(b.bans[via], ban)
@@ -68,16 +69,19 @@ func (b *builder) project(d *osm.Data, sea []osm.Polygon) error {
 		}
 	}
 	move(&low.X, &low.Y)
-	if move(&high.X, &high.Y); !fits || max(c.Stretch(low.X, low.Y), c.Stretch(high.X, high.Y)) > crs.MaxStretch {
+	move(&high.X, &high.Y)
+	if !fits || max(c.Stretch(low.X, low.Y), c.Stretch(high.X, high.Y)) > crs.MaxStretch {
 		return problemf(0, "set space: {kind: earth}", "the file covers too much of the earth for a plane")
 	}
-	b.conversion, b.Warnings = c, append(b.Warnings, problemf(0, c.Warning.Help, "%s", c.Warning.Text))
+	b.conversion = c
+	b.warnf(c.Warning.Help, "%s", c.Warning.Text)
 	return nil
 }
 
-// meshOf returns the roads, and for each node its vertex plus 1.
+// meshOf returns the roads. vertexOf holds, by node, the index of its vertex plus 1, or 0.
 func (b *builder) meshOf(d *osm.Data) (m *mesh, vertexOf []int32) {
-	m, vertexOf = &mesh{}, make([]int32, len(d.Nodes))
+	m = &mesh{}
+	vertexOf = make([]int32, len(d.Nodes))
 	vertexAt := func(node int64) int32 {
 		if n := &d.Nodes[node]; vertexOf[node] == 0 {
 			m.vertices = append(m.vertices, vertex{at: d.At(node), id: n.ID, signal: signalOf(n.Tag)})
@@ -87,7 +91,8 @@ func (b *builder) meshOf(d *osm.Data) (m *mesh, vertexOf []int32) {
 	}
 	passable := func(node int64) bool {
 		barrier := d.Nodes[node].Tag("barrier")
-		return barrier == "" || allowed(d.Nodes[node].Tag, b.Profile, "", b.Profile != Cars || barrier != "bollard" && barrier != "block")
+		usually := b.Profile != Cars || barrier != "bollard" && barrier != "block"
+		return barrier == "" || allowed(d.Nodes[node].Tag, b.Profile, "", usually)
 	}
 	closed, cut := 0, 0
 	for _, w := range d.Ways {
@@ -108,12 +113,14 @@ func (b *builder) meshOf(d *osm.Data) (m *mesh, vertexOf []int32) {
 		}
 		m.roads = append(m.roads, road{w.ID, lanes})
 		for i := 1; i < len(w.Nodes) && len(m.steps) <= 2*MaxVertices; i++ {
-			if from, to := w.Nodes[i-1], w.Nodes[i]; from >= 0 && to >= 0 && passable(from) && passable(to) {
+			from, to := w.Nodes[i-1], w.Nodes[i]
+			if from >= 0 && to >= 0 && passable(from) && passable(to) {
 				m.addStep(vertexAt(from), vertexAt(to))
 			}
 		}
 	}
-	b.notef("%d of %d highways are open to %s; %d of those are cut off where the file lacks nodes", len(m.roads), len(m.roads)+closed, b.Profile, cut)
+	b.notef("%d of %d highways are open to %s; %d of those are cut off where the file lacks nodes",
+		len(m.roads), len(m.roads)+closed, b.Profile, cut)
 	return m, vertexOf
 }
 
@@ -124,11 +131,16 @@ func (b *builder) restrictions(d *osm.Data, m *mesh, vertexOf []int32) (bans []b
 	var viaWay, timed, elsewhere int
 	for _, r := range d.Relations {
 		kind := first(r.Tag, "restriction:"+modes[0], "restriction:"+modes[1], "restriction")
-		exempt := slices.ContainsFunc(strings.Split(r.Tag("except"), ";"), func(mode string) bool { return slices.Contains(modes, strings.TrimSpace(mode)) })
-		if b.Profile == Walking || !strings.HasPrefix(r.Tag("type"), "restriction") || exempt || kind == "" && r.Tag("restriction:conditional") == "" {
+		exempt := slices.ContainsFunc(strings.Split(r.Tag("except"), ";"), func(mode string) bool {
+			return slices.Contains(modes, strings.TrimSpace(mode))
+		})
+		isRestriction := strings.HasPrefix(r.Tag("type"), "restriction") &&
+			(kind != "" || r.Tag("restriction:conditional") != "")
+		if b.Profile == Walking || !isRestriction || exempt {
 			continue
 		}
-		ban, alongWay := ban{via: -1, only: strings.HasPrefix(kind, "only_")}, false
+		ban := ban{via: -1, only: strings.HasPrefix(kind, "only_")}
+		alongWay := false
 		for _, member := range r.Members[:min(len(r.Members), mostMembers)] {
 			switch member.Role + ":" + string(member.Type) {
 			case "from:w":
@@ -145,7 +157,9 @@ func (b *builder) restrictions(d *osm.Data, m *mesh, vertexOf []int32) (bans []b
 		}
 		meets := func(ways []int64) bool {
 			exits := m.vertices[ban.via].exits
-			return len(exits) <= mostMembers && slices.ContainsFunc(exits, func(s int32) bool { return slices.Contains(ways, m.roads[m.steps[s].road].id) })
+			return len(exits) <= mostMembers && slices.ContainsFunc(exits, func(s int32) bool {
+				return slices.Contains(ways, m.roads[m.steps[s].road].id)
+			})
 		}
 		switch {
 		case !ban.only && !strings.HasPrefix(kind, "no_") || strings.HasSuffix(kind, "_on_red"):
@@ -155,16 +169,19 @@ func (b *builder) restrictions(d *osm.Data, m *mesh, vertexOf []int32) (bans []b
 		case ban.via < 0 || !meets(ban.from) || !meets(ban.to):
 			elsewhere++
 		default:
-			m.vertices[ban.via].pinned, bans = true, append(bans, ban)
+			m.vertices[ban.via].pinned = true
+			bans = append(bans, ban)
 		}
 	}
 	if all := len(bans) + viaWay + timed + elsewhere; all > 0 {
-		b.notef("%d of %d turn restrictions are used; not used are %d via a way, %d with a condition, and %d whose roads are closed or missing", len(bans), all, viaWay, timed, elsewhere)
+		b.notef("%d of %d turn restrictions are used; not used are %d via a way, "+
+			"%d with a condition, and %d whose roads are closed or missing",
+			len(bans), all, viaWay, timed, elsewhere)
 	}
 	return bans
 }
 
-// layerOf returns the layer of the backdrop that shows an area or else a line, or "".
+// layerOf returns the layer of the backdrop for an area or a line with some tags, or "" for none.
 func layerOf(tag tags, area bool) string {
 	is := func(key string, values ...string) bool { return slices.Contains(values, tag(key)) }
 	switch {
@@ -174,9 +191,11 @@ func layerOf(tag tags, area bool) string {
 	case is("waterway", "river", "canal") && !area:
 		return "water"
 	case !area:
-	case is("natural", "water") || is("waterway", "riverbank", "dock") || is("landuse", "reservoir", "basin"):
+	case is("natural", "water") || is("waterway", "riverbank", "dock") ||
+		is("landuse", "reservoir", "basin"):
 		return "water"
-	case is("leisure", "park", "garden") || is("natural", "wood") || is("landuse", "forest", "grass", "meadow", "cemetery", "recreation_ground"):
+	case is("leisure", "park", "garden") || is("natural", "wood") ||
+		is("landuse", "forest", "grass", "meadow", "cemetery", "recreation_ground"):
 		return "parks"
 	case !is("building", "", "no"):
 		return "buildings"
@@ -193,13 +212,23 @@ func (b *builder) addBackdrop(d *osm.Data, sea []osm.Polygon) {
 		}
 		g := geometry()
 		for _, line := range g.Lines {
-			layers[lines] = append(layers[lines], sim.Figure{Shape: sim.LineFigure, Layer: lines, Points: line})
+			layers[lines] = append(layers[lines], sim.Figure{
+				Shape:  sim.LineFigure,
+				Layer:  lines,
+				Points: line,
+			})
 		}
 		for _, p := range g.Polygons {
-			layers[areas] = append(layers[areas], sim.Figure{Shape: sim.AreaFigure, Layer: areas, Points: p[0], Holes: p[1:]})
+			layers[areas] = append(layers[areas], sim.Figure{
+				Shape:  sim.AreaFigure,
+				Layer:  areas,
+				Points: p[0],
+				Holes:  p[1:],
+			})
 		}
 	}
-	add(osm.Object{Tags: []string{"natural", "water"}}.Tag, func() osm.Geometry { return osm.Geometry{Polygons: sea} })
+	water := osm.Object{Tags: []string{"natural", "water"}}
+	add(water.Tag, func() osm.Geometry { return osm.Geometry{Polygons: sea} })
 	for _, w := range d.Ways {
 		add(w.Tag, func() osm.Geometry { return d.WayGeometry(&w) })
 	}
@@ -210,18 +239,23 @@ func (b *builder) addBackdrop(d *osm.Data, sea []osm.Polygon) {
 	}
 	for _, name := range []string{"parks", "water", "buildings", "railways"} {
 		kept := largest(layers[name])
-		if b.Backdrop = append(b.Backdrop, kept...); len(kept) < len(layers[name]) {
-			b.notef("the map shows the largest %d of %d figures in the layer %s", len(kept), len(layers[name]), name)
+		b.Backdrop = append(b.Backdrop, kept...)
+		if len(kept) < len(layers[name]) {
+			b.notef("the map shows the largest %d of %d figures in the layer %s",
+				len(kept), len(layers[name]), name)
 		}
 	}
 }
 
 // largest returns as many of the largest figures as fit into a layer.
 func largest(figures []sim.Figure) (kept []sim.Figure) {
-	order, sizes, room := make([]int, len(figures)), make([]float64, len(figures)), MaxLayer
+	order := make([]int, len(figures))
+	sizes := make([]float64, len(figures))
+	room := MaxLayer
 	for i, f := range figures {
 		box := osm.BoxOf(f.Points)
-		order[i], sizes[i] = i, fp.Norm(box.Max.X-box.Min.X, box.Max.Y-box.Min.Y)
+		order[i] = i
+		sizes[i] = fp.Norm(box.Max.X-box.Min.X, box.Max.Y-box.Min.Y)
 	}
 	slices.SortFunc(order, func(a, b int) int { return cmp.Or(cmp.Compare(sizes[b], sizes[a]), a-b) })
 	for _, i := range order {
@@ -230,7 +264,8 @@ func largest(figures []sim.Figure) (kept []sim.Figure) {
 			f = f.Thinned(most)
 		}
 		if f.Weight() <= room {
-			kept, room = append(kept, f), room-f.Weight()
+			kept = append(kept, f)
+			room -= f.Weight()
 		}
 	}
 	return kept

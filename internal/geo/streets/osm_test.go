@@ -21,14 +21,17 @@ const helsinki = "../../../scenarios/data/city/helsinki.osm.pbf"
 func extract(objects ...string) []byte {
 	text, ways := "<osm>", 0
 	for i, object := range objects {
-		words, body, node := strings.Fields(object), "", ""
+		words := strings.Fields(object)
+		body := ""
+		node := ""
 		for _, word := range words[1:] {
 			if key, value, ok := strings.Cut(word, "="); ok {
 				body += fmt.Sprintf(`<tag k=%q v=%q/>`, key, strings.ReplaceAll(value, "~", " "))
 			} else if role, member, ok := strings.Cut(word, ":"); ok {
 				body += fmt.Sprintf(`<member type=%q ref=%q role=%q/>`, member[:1], member[1:], role)
 			} else if node = fmt.Sprintf(`<node id=%q lon="0.000%c" lat="0.000%c"`, word, word[0], word[1]); words[0] == "way" {
-				if body += fmt.Sprintf(`<nd ref=%q/>`, word); len(word) == 2 {
+				body += fmt.Sprintf(`<nd ref=%q/>`, word)
+				if len(word) == 2 {
 					text += node + "/>"
 				}
 			}
@@ -68,9 +71,13 @@ func check(t testing.TB, n *Network) {
 	}
 	for _, l := range n.Links {
 		astray := slices.ContainsFunc(l.Next, func(next int32) bool { return n.Links[next].From != l.To })
-		if astray || !slices.IsSorted(l.Next) || l.Shape[0] != n.Junctions[l.From].At || l.Shape[len(l.Shape)-1] != n.Junctions[l.To].At ||
-			!(l.Length >= 0 && l.FreeTime >= 0 && l.Lanes >= 1 && l.Capacity > 0) || math.IsInf(l.Length+l.FreeTime+l.Capacity, 0) {
-			t.Fatalf("bad link %+v", l)
+		if astray || !slices.IsSorted(l.Next) || l.Shape[0] != n.Junctions[l.From].At ||
+			l.Shape[len(l.Shape)-1] != n.Junctions[l.To].At ||
+			!(l.Length >= 0 && l.FreeTime >= 0 && l.Lanes >= 1 && l.Capacity > 0) ||
+			math.IsInf(l.Length+l.FreeTime+l.Capacity, 0) {
+			t.Fatalf("bad link %+v, want sorted turns from its end, "+
+				"a shape between its junctions, and usable numbers",
+				l)
 		}
 	}
 }
@@ -117,7 +124,8 @@ func TestTagsGiveSpeedsLanesAndDirections(t *testing.T) {
 		"walking highway=residential oneway=yes motor_vehicle=private": "5 1 1800, 5 1 1800",
 		"walking highway=motorway":                                     "0 0 0, 0 0 0",
 	} {
-		words, values := strings.Fields(tags), map[string]string{}
+		words := strings.Fields(tags)
+		values := map[string]string{}
 		for _, word := range words[1:] {
 			key, value, _ := strings.Cut(word, "=")
 			values[key] = strings.ReplaceAll(value, "~", " ")
@@ -128,14 +136,15 @@ func TestTagsGiveSpeedsLanesAndDirections(t *testing.T) {
 			t.Errorf("%s: got %s, want %s", tags, got, want)
 		}
 		if (len(b.Warnings) > 0) != strings.Contains(tags, "NaN") {
-			t.Errorf("%s: warnings %v", tags, b.Warnings)
+			t.Errorf("%s: warnings %v, want some exactly if a tag is NaN", tags, b.Warnings)
 		}
 	}
 }
 
 // cross has a junction at 55, with arms to the west, east, north and south.
 func cross(more ...string) []byte {
-	return extract(append([]string{"way 15 35 55 highway=primary", "way 55 95 highway=primary", "way 59 55 51 highway=primary"}, more...)...)
+	return extract(append([]string{"way 15 35 55 highway=primary", "way 55 95 highway=primary", "way 59 55 51 highway=primary"},
+		more...)...)
 }
 
 func TestRestrictionsAndDeadEndsDecideTheTurns(t *testing.T) {
@@ -155,7 +164,7 @@ func TestRestrictionsAndDeadEndsDecideTheTurns(t *testing.T) {
 	} {
 		n := read(t, c.profile, cross("relation "+c.relation))
 		if got := n.turns(c.link); got != c.want || !strings.Contains(fmt.Sprint(n.Notes), c.note) {
-			t.Errorf("%v: got %s, %q", c, got, n.Notes)
+			t.Errorf("%v: got %s, %q, want %s and the note %q", c, got, n.Notes, c.want, c.note)
 		}
 	}
 }
@@ -174,22 +183,27 @@ func TestLightsBelongToTheJunctionAhead(t *testing.T) {
 				lit = append(lit, n.label(int32(i)))
 			}
 		}
-		if slices.Sort(lit); strings.Join(lit, " ") != want {
-			t.Errorf("%s: got %v", tags, lit)
+		slices.Sort(lit)
+		if strings.Join(lit, " ") != want {
+			t.Errorf("%s: got %v, want lights at %s", tags, lit, want)
 		}
 	}
 }
 
 func TestAnExtractKeepsItsLargestPartAndSaysSo(t *testing.T) {
-	n := read(t, Cars, cross("way 95 99 100 highway=primary oneway=yes", "way 11 12 highway=primary", "way 51 41 31 21 highway=service", "node 31 barrier=bollard"))
-	if notes := fmt.Sprint(n.Notes); len(n.Links) != 10 || !strings.Contains(notes, "dropped 3 links (0.1 km)") || !strings.Contains(notes, "1 of those are cut off") {
-		t.Errorf("%d links; %s", len(n.Links), notes)
+	n := read(t, Cars, cross("way 95 99 100 highway=primary oneway=yes",
+		"way 11 12 highway=primary", "way 51 41 31 21 highway=service", "node 31 barrier=bollard"))
+	if notes := fmt.Sprint(n.Notes); len(n.Links) != 10 ||
+		!strings.Contains(notes, "dropped 3 links (0.1 km)") ||
+		!strings.Contains(notes, "1 of those are cut off") {
+		t.Errorf("%d links; %s, want 10 links, 3 dropped and 1 cut off", len(n.Links), notes)
 	}
 	if ring := read(t, Cars, extract("way 11 19 99 highway=primary oneway=yes", "way 11 99 highway=primary oneway=-1")); len(ring.Links) != 1 || len(ring.Links[0].Shape) != 4 {
-		t.Errorf("a ring gives %+v", ring.Links)
+		t.Errorf("a ring gives %+v, want one link of four points", ring.Links)
 	}
 	for want, data := range map[string][]byte{"none leads back": extract("way 11 12 highway=motorway"), "no roads for cars": extract("way 11 12 highway=steps")} {
-		if _, err := (Options{Profile: Cars, Earth: true}).Read(data, nil); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := (Options{Profile: Cars, Earth: true}).Read(data, nil); err == nil ||
+			!strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}
@@ -200,7 +214,8 @@ func reached(n *Network, from int32) map[int32]bool {
 	for queue := []int32{from}; len(queue) > 0; queue = queue[1:] {
 		for _, next := range n.Links[queue[0]].Next {
 			if !seen[next] {
-				seen[next], queue = true, append(queue, next)
+				seen[next] = true
+				queue = append(queue, next)
 			}
 		}
 	}
@@ -211,16 +226,21 @@ func TestEveryLinkOfARandomExtractReachesEveryOther(t *testing.T) {
 	for seed, end := tier.Seeds(300); seed < end; seed++ {
 		r := rand.New(rand.NewPCG(seed, 0))
 		node := func() int { return 11 + 10*r.IntN(4) + r.IntN(3) }
-		objects, twoWay := []string{"way 11 12 highway=primary"}, seed%3 == 0
+		objects := []string{"way 11 12 highway=primary"}
+		twoWay := seed%3 == 0
 		for range r.IntN(14) {
 			oneway := []string{"no", "yes", "-1"}[r.IntN(3)]
 			if twoWay {
 				oneway = "no"
 			}
-			objects = append(objects, fmt.Sprintf("way %d %d %d highway=primary maxspeed=%d oneway=%s", node(), node(), node(), 30+20*r.IntN(2), oneway))
+			objects = append(objects, fmt.Sprintf(
+				"way %d %d %d highway=primary maxspeed=%d oneway=%s",
+				node(), node(), node(), 30+20*r.IntN(2), oneway))
 		}
 		for i := 0; i < 20 && !twoWay; i++ {
-			objects = append(objects, fmt.Sprintf("relation from:w%d via:n%d to:w%d restriction=%s_turn", 2+r.IntN(9), node(), 2+r.IntN(9), []string{"no", "only"}[r.IntN(2)]))
+			objects = append(objects, fmt.Sprintf(
+				"relation from:w%d via:n%d to:w%d restriction=%s_turn",
+				2+r.IntN(9), node(), 2+r.IntN(9), []string{"no", "only"}[r.IntN(2)]))
 		}
 		n, err := Options{Profile: Cars, Earth: true}.Read(extract(objects...), nil)
 		if err != nil && strings.Contains(err.Error(), "none leads back") && !twoWay {
@@ -230,7 +250,9 @@ func TestEveryLinkOfARandomExtractReachesEveryOther(t *testing.T) {
 		}
 		check(t, n)
 		for i, l := range n.Links {
-			back := slices.ContainsFunc(n.Links, func(other Link) bool { return other.From == l.To && isBack(&l, &other) })
+			back := slices.ContainsFunc(n.Links, func(other Link) bool {
+				return other.From == l.To && isBack(&l, &other)
+			})
 			if len(reached(n, int32(i))) != len(n.Links) || twoWay && !back {
 				t.Fatalf("seed %d: link %s is cut off, or has lost its other side", seed, n.label(int32(i)))
 			}
@@ -243,23 +265,27 @@ func TestHelsinkiIsTheSameOnTheEarthAndOnAPlane(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n, layers := read(t, Cars, data), map[string]int{}
+	n := read(t, Cars, data)
+	layers := map[string]int{}
 	plane, err := Options{Profile: Cars, Earth: false}.Read(data, nil)
 	if err != nil || len(n.Links) != 606 || len(plane.Links) != 606 {
-		t.Fatal(err, n.Notes)
+		t.Fatalf("got the error %v and the notes %q, want 606 links on the earth and on the plane",
+			err, n.Notes)
 	}
 	for i, l := range n.Links {
 		if math.Abs(plane.Links[i].Length/l.Length-1) > 0.005 {
-			t.Errorf("%v m on the earth are %v m on the plane", l.Length, plane.Links[i].Length)
+			t.Errorf("%v m on the earth are %v m on the plane, want the same to 0.5 %%",
+				l.Length, plane.Links[i].Length)
 		}
 	}
 	for _, f := range plane.Backdrop {
-		if layers[f.Layer]++; f.Points[0].Y < 6e6 {
+		layers[f.Layer]++
+		if f.Points[0].Y < 6e6 {
 			t.Fatalf("%v is not in metres", f)
 		}
 	}
 	if len(layers) != 4 || n.Credit == "" {
-		t.Error(layers, n.Credit)
+		t.Errorf("got the layers %v and the credit %q, want four layers and a credit", layers, n.Credit)
 	}
 }
 
@@ -267,8 +293,10 @@ func TestALayerKeepsItsLargestFigures(t *testing.T) {
 	figure := func(points int, size float64) sim.Figure {
 		return sim.Figure{Points: append(make([]sim.Vec, points-1), sim.Vec{X: size})}
 	}
-	kept := largest([]sim.Figure{figure(MaxLayer/3, 1), figure(MaxLayer/3, 2), figure(2*MaxLayer, 3), figure(MaxLayer/3, 1.5)})
-	if len(kept) != 3 || slices.Contains(kept[2].Points, sim.Vec{X: 1}) || !slices.Contains(kept[0].Points, sim.Vec{X: 3}) {
-		t.Errorf("%d figures are kept", len(kept))
+	kept := largest([]sim.Figure{figure(MaxLayer/3, 1), figure(MaxLayer/3, 2), figure(2*MaxLayer, 3), figure(MaxLayer/3,
+		1.5)})
+	if len(kept) != 3 || slices.Contains(kept[2].Points, sim.Vec{X: 1}) ||
+		!slices.Contains(kept[0].Points, sim.Vec{X: 3}) {
+		t.Errorf("%d figures are kept, want the 3 largest", len(kept))
 	}
 }

@@ -17,7 +17,8 @@ import (
 
 // eachRow calls read for each row of a CSV table. Its cells are found by their headings.
 func eachRow(text string, read func(line int, cell tags) error) error {
-	s, columns := csvtext.NewScanner(text, ',', csvtext.Spreadsheet), map[string]int{}
+	s := csvtext.NewScanner(text, ',', csvtext.Spreadsheet)
+	columns := map[string]int{}
 	var row []csvtext.Cell
 	cell := func(heading string) string {
 		if i, ok := columns[heading]; ok {
@@ -25,19 +26,23 @@ func eachRow(text string, read func(line int, cell tags) error) error {
 		}
 		return ""
 	}
-	for width := 0; ; {
+	width := 0 // of the header, once that has been read
+	for {
 		var err *csvtext.Error
-		switch row, err = s.Next(row); {
+		row, err = s.Next(row)
+		switch {
 		case err != nil:
 			return problemf(err.Line, err.Flaw.Help, "%s", err.Flaw.Text)
 		case row == nil:
 			return nil
 		case width == 0:
+			width = len(row)
 			for i, c := range row {
-				columns[c.Text], width = i, i+1
+				columns[c.Text] = i
 			}
 		case len(row) != width:
-			return problemf(row[0].Line, "export the table again", "the row has %d cells, but the header has %d", len(row), width)
+			return problemf(row[0].Line, "export the table again",
+				"the row has %d cells, but the header has %d", len(row), width)
 		default:
 			if err := read(row[0].Line, cell); err != nil {
 				return err
@@ -60,7 +65,9 @@ func single(text string) string {
 	if len(items) == 0 {
 		return text
 	}
-	return slices.MinFunc(items, func(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) })
+	return slices.MinFunc(items, func(a, b string) int {
+		return cmp.Or(len(a)-len(b), strings.Compare(a, b))
+	})
 }
 
 // rowLanes is lanesOf, but also for the edges of osmnx, which lists a two-way road once for each
@@ -70,7 +77,9 @@ func (b *builder) rowLanes(tag tags) [2]lane {
 		return b.lanesOf(tag)
 	}
 	lanes := b.lanesOf(func(key string) string {
-		if forward, backward := strings.HasSuffix(key, ":forward"), strings.HasSuffix(key, ":backward"); (forward || backward) && strings.EqualFold(tag("reversed"), "true") {
+		forward := strings.HasSuffix(key, ":forward")
+		backward := strings.HasSuffix(key, ":backward")
+		if (forward || backward) && strings.EqualFold(tag("reversed"), "true") {
 			key = strings.NewReplacer(":forward", ":backward", ":backward", ":forward").Replace(key)
 		}
 		return tag(key)
@@ -108,31 +117,51 @@ func lineString(text string) (line []sim.Vec) {
 
 // readOSMnx reads the edges of osmnx. places may be nil if the edges have a geometry.
 func (b *builder) readOSMnx(text string, places *Places) error {
-	junction, shaped, closed := b.addJunctions(), true, 0
+	junction := b.addJunctions()
+	shaped := true
+	closed := 0
 	var lines []int
 	err := eachRow(text, func(line int, cell tags) error {
 		shape := lineString(cell("geometry"))
-		given, ok := numbers(cell("length"), cmp.Or(cell("speed_kph"), "0"), cmp.Or(cell("travel_time"), "0"))
+		given, ok := numbers(cell("length"), cmp.Or(cell("speed_kph"), "0"),
+			cmp.Or(cell("travel_time"), "0"))
 		if !ok || slices.Min(given) < 0 || shape == nil && cell("geometry") != "" {
-			return problemf(line, "export the table again", "the length %s, the speed, the time or the geometry cannot be read", flaw.Quote(cell("length")))
+			return problemf(line, "export the table again",
+				"the length %s, the speed, the time or the geometry cannot be read",
+				flaw.Quote(cell("length")))
 		} else if err := b.misplaced(shape...); err != nil {
 			return err
 		}
-		lanes, from, to := b.rowLanes(cell), cell("u"), cell("v")
+		lanes := b.rowLanes(cell)
+		from := cell("u")
+		to := cell("v")
 		if lanes == [2]lane{} {
 			closed++
 		}
 		for _, lane := range lanes {
 			if lane.speed > 0 {
-				l := Link{From: junction(from), To: junction(to), Name: lane.name, Shape: slices.Clone(shape), Length: given[0], FreeTime: given[0] / lane.speed,
-					Lanes: lane.lanes, Capacity: lane.capacity, Signal: places != nil && places.lit[to], B: usualB, Power: usualPower}
+				l := Link{
+					From:     junction(from),
+					To:       junction(to),
+					Name:     lane.name,
+					Shape:    slices.Clone(shape),
+					Length:   given[0],
+					FreeTime: given[0] / lane.speed,
+					Lanes:    lane.lanes,
+					Capacity: lane.capacity,
+					Signal:   places != nil && places.lit[to],
+					B:        usualB,
+					Power:    usualPower,
+				}
 				if b.Profile == Cars && given[1] >= 1 {
 					l.FreeTime = cmp.Or(given[2], l.Length/(given[1]*kmh))
 				}
-				if shaped = shaped && shape != nil; shape != nil {
+				shaped = shaped && shape != nil
+				if shape != nil {
 					b.Junctions[l.From].At, b.Junctions[l.To].At = shape[0], shape[len(shape)-1]
 				}
-				b.Links, lines = append(b.Links, l), append(lines, line)
+				b.Links = append(b.Links, l)
+				lines = append(lines, line)
 			}
 			from, to = to, from
 			slices.Reverse(shape)
@@ -140,7 +169,8 @@ func (b *builder) readOSMnx(text string, places *Places) error {
 		return nil
 	})
 	if err == nil && places != nil {
-		err = cmp.Or(b.place(places, func(link int) int { return lines[link] }), b.misplaced(b.positions()...))
+		err = cmp.Or(b.place(places, func(link int) int { return lines[link] }),
+			b.misplaced(b.positions()...))
 	} else if err == nil && !shaped {
 		err = problemf(0, "name the table of nodes too", "the edges have no geometry")
 	}
@@ -149,8 +179,13 @@ func (b *builder) readOSMnx(text string, places *Places) error {
 	} else if closed > 0 {
 		b.notef("left out %d rows, which are no roads for %s", closed, b.Profile)
 	}
-	if b.straighten(); slices.ContainsFunc(b.Links, func(l Link) bool { return l.Length > 10 && l.Length > 1000*b.length(l.Shape...) && l.From != l.To }) && !b.Earth {
-		return problemf(0, "set space: {kind: earth}", "the coordinates are in degrees, but the space is in metres")
+	b.straighten()
+	drawnTooShort := func(l Link) bool {
+		return l.Length > 10 && l.Length > 1000*b.length(l.Shape...) && l.From != l.To
+	}
+	if !b.Earth && slices.ContainsFunc(b.Links, drawnTooShort) {
+		return problemf(0, "set space: {kind: earth}",
+			"the coordinates are in degrees, but the space is in metres")
 	}
 	b.Credit = osm.Credit
 	return b.finish(true)

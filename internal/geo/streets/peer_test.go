@@ -21,7 +21,8 @@ func shortest(n *Network, from string) map[string]float64 {
 		for _, l := range n.Links {
 			start, reached := metres[n.Junctions[l.From].Name]
 			if end, known := metres[n.Junctions[l.To].Name]; reached && (!known || start+l.Length < end) {
-				metres[n.Junctions[l.To].Name], changed = start+l.Length, true
+				metres[n.Junctions[l.To].Name] = start + l.Length
+				changed = true
 			}
 		}
 	}
@@ -58,12 +59,14 @@ func TestPeerOSMnx(t *testing.T) {
 			if err != nil {
 				t.Fatalf("seed %d, %s: %v", seed, c[0], err)
 			}
-			total, got := 0.0, shortest(n, want.From)
+			total := 0.0
+			got := shortest(n, want.From)
 			for _, l := range n.Links {
 				total += l.Length
 			}
 			if math.Abs(total-want.Total) > 0.01 || n.Warnings != nil {
-				t.Errorf("seed %d, %s: %v m in all, want %v m; %v", seed, c[0], total, want.Total, n.Warnings)
+				t.Errorf("seed %d, %s: %v m in all, want %v m; %v",
+					seed, c[0], total, want.Total, n.Warnings)
 			}
 			for name, metres := range want.Metres {
 				if c[0] == ".shp.zip" { // Its junctions have no IDs.
@@ -83,10 +86,13 @@ func town(blocks int) []byte {
 	side := int(math.Sqrt(float64(blocks)))
 	for i := range side * side {
 		for k, at := range [][2]int{{0, 0}, {5, 0}, {0, 5}, {2, 2}, {8, 2}, {8, 8}} {
-			fmt.Fprintf(&nodes, `<node id="%d" lon="%.4f" lat="%.4f"/>`, 6*i+k+1, float64(i%side*10+at[0])/1e4, float64(i/side*10+at[1])/1e4)
+			fmt.Fprintf(&nodes, `<node id="%d" lon="%.4f" lat="%.4f"/>`,
+				6*i+k+1, float64(i%side*10+at[0])/1e4, float64(i/side*10+at[1])/1e4)
 		}
 		way := func(k int, tag string, a, b, c int, more string) {
-			fmt.Fprintf(&ways, `<way id="%d"><nd ref="%d"/><nd ref="%d"/><nd ref="%d"/>%s<tag k=%q v="residential"/></way>`, 3*i+k, 6*i+a, 6*i+b, 6*i+c, more, tag)
+			fmt.Fprintf(&ways,
+				`<way id="%d"><nd ref="%d"/><nd ref="%d"/><nd ref="%d"/>%s<tag k=%q v="residential"/></way>`,
+				3*i+k, 6*i+a, 6*i+b, 6*i+c, more, tag)
 		}
 		if i%side < side-1 {
 			way(1, "highway", 1, 2, 7, "")
@@ -106,7 +112,8 @@ func BenchmarkReadExtract(b *testing.B) {
 				if format == "pbf" {
 					c := exec.Command("osmium", "cat", "-F", "osm", "-f", "pbf")
 					c.Stdin = bytes.NewReader(data)
-					if data, _ = c.Output(); len(data) == 0 {
+					data, _ = c.Output()
+					if len(data) == 0 {
 						b.Skip("needs osmium")
 					}
 				}

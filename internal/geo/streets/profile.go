@@ -15,9 +15,14 @@ const (
 	hour = 3600.0
 	// kmh is a kilometre an hour in m/s.
 	kmh = 1000 / hour
-	// usualSpeed in m/s and laneCapacity in vehicles a second hold where a file says nothing.
-	usualSpeed, laneCapacity = 50 * kmh, 1800 / hour
-	usualB, usualPower       = 0.15, 4
+)
+
+// The values that apply where a file gives none.
+const (
+	usualSpeed   = 50 * kmh
+	laneCapacity = 1800 / hour // vehicles a second
+	usualB       = 0.15
+	usualPower   = 4
 )
 
 // The profiles, which choose roads and speeds.
@@ -84,12 +89,13 @@ func accessKeys(profile string) []string {
 	return []string{"foot", "access"}
 }
 
-// allowed reports whether the access tags admit a profile. Without tags, the answer is usually.
-// The suffix is "", ":forward" or ":backward".
+// allowed reports whether the access tags admit a profile. Without such tags, it returns the
+// argument usually. The suffix is "", ":forward" or ":backward".
 func allowed(tag tags, profile, suffix string, usually bool) bool {
 	for _, key := range accessKeys(profile) {
 		for value := range strings.SplitSeq(first(tag, key+suffix, key), ";") {
-			if slices.Contains([]string{"yes", "designated", "permissive", "destination", "official", "customers", "unknown"}, value) {
+			switch value {
+			case "yes", "designated", "permissive", "destination", "official", "customers", "unknown":
 				// Only a profile's own key opens a kind of road that is not meant for it.
 				return usually || key != "access" && key != "vehicle" && value != "destination"
 			}
@@ -108,14 +114,19 @@ type lane struct {
 	speed, lanes, capacity float64
 }
 
-// lanesOf returns a road in the direction of its line, and against it.
+// lanesOf returns the lanes of a road along its line (0), and against its line (1).
 func (b *builder) lanesOf(tag tags) (both [2]lane) {
 	speed, capacity, users := class(tag("highway"))
 	if speed == 0 || tag("area") == "yes" && b.Profile != Walking {
 		return both
 	}
-	usually := strings.Contains(users, b.Profile) && (b.Profile == Cars || tag("motorroad") != "yes") &&
-		(b.Profile != Cars || !slices.Contains([]string{"driveway", "parking_aisle", "drive-through", "emergency_access"}, tag("service")))
+	usually := strings.Contains(users, b.Profile)
+	if b.Profile == Cars {
+		minor := []string{"driveway", "parking_aisle", "drive-through", "emergency_access"}
+		usually = usually && !slices.Contains(minor, tag("service"))
+	} else {
+		usually = usually && tag("motorroad") != "yes"
+	}
 	way := b.direction(tag)
 	for i, side := range []string{":forward", ":backward"} {
 		if way == geodata.Backward-i || !allowed(tag, b.Profile, side, usually) {
@@ -124,7 +135,9 @@ func (b *builder) lanesOf(tag tags) (both [2]lane) {
 		l := lane{name: first(tag, "name", "ref"), lanes: 1, capacity: laneCapacity}
 		switch b.Profile {
 		case Cars:
-			l.speed = cmp.Or(b.speedLimit(first(tag, "maxspeed"+side, "maxspeed")), zoneSpeed(first(tag, "maxspeed:type", "source:maxspeed", "zone:maxspeed")), speed*kmh)
+			posted := b.speedLimit(first(tag, "maxspeed"+side, "maxspeed"))
+			ofZone := zoneSpeed(first(tag, "maxspeed:type", "source:maxspeed", "zone:maxspeed"))
+			l.speed = cmp.Or(posted, ofZone, speed*kmh)
 			l.lanes = max(b.laneCount(tag, i, way != geodata.BothWays), 1)
 			l.capacity = cmp.Or(b.number(tag, "capacity"), l.lanes*capacity) / hour
 		case Bicycles:
@@ -138,7 +151,8 @@ func (b *builder) lanesOf(tag tags) (both [2]lane) {
 }
 
 func (b *builder) direction(tag tags) int {
-	against := tag("oneway:bicycle") == "no" || strings.HasPrefix(first(tag, "cycleway", "cycleway:left", "cycleway:right"), "opposite")
+	against := tag("oneway:bicycle") == "no" ||
+		strings.HasPrefix(first(tag, "cycleway", "cycleway:left", "cycleway:right"), "opposite")
 	if b.Profile == Walking || b.Profile == Bicycles && against {
 		return geodata.BothWays
 	} else if b.Profile == Bicycles && tag("oneway:bicycle") == "yes" {
@@ -153,7 +167,8 @@ func (b *builder) direction(tag tags) int {
 
 // laneCount returns the lanes in the direction of a line (side 0) or against it, or 0 if unknown.
 func (b *builder) laneCount(tag tags, side int, oneWay bool) float64 {
-	sides, all := [2]float64{b.number(tag, "lanes:forward"), b.number(tag, "lanes:backward")}, b.number(tag, "lanes")
+	sides := [2]float64{b.number(tag, "lanes:forward"), b.number(tag, "lanes:backward")}
+	all := b.number(tag, "lanes")
 	switch {
 	case sides[side] > 0:
 		return sides[side]
@@ -176,11 +191,12 @@ func (b *builder) number(tag tags, key string) float64 {
 	return x
 }
 
-// speedLimit returns the first of some limits in m/s, or 0.
+// speedLimit returns the first limit of a list such as "30;50" in m/s, or 0.
 func (b *builder) speedLimit(text string) float64 {
 	text, _, _ = strings.Cut(text, ";")
 	limit, ok := geodata.SpeedLimit(text)
-	if limit = cmp.Or(limit, zoneSpeed(text)); !ok && limit == 0 && text != "signals" && !strings.HasSuffix(text, ":motorway") {
+	limit = cmp.Or(limit, zoneSpeed(text))
+	if !ok && limit == 0 && text != "signals" && !strings.HasSuffix(text, ":motorway") {
 		b.doubt("maxspeed", text, "such a road has the speed of its class")
 	}
 	return limit
@@ -192,14 +208,18 @@ var zonePattern = regexp.MustCompile(`^(?:zone:?)?([1-9]\d)$`)
 func zoneSpeed(text string) float64 {
 	const mph = 1609.344 / hour
 	country, zone, _ := strings.Cut(strings.ToLower(text), ":")
-	unit, urban, rural := kmh, 50.0, 90.0
+	unit := kmh
+	urban := 50.0
+	rural := 90.0
 	switch country {
 	case "":
 		return 0
 	case "walk":
 		return 7 * kmh
 	case "gb", "uk", "us":
-		unit, urban, rural = mph, 30, 60
+		unit = mph
+		urban = 30
+		rural = 60
 	case "de", "at":
 		rural = 100
 	case "ch", "dk", "fi", "fr", "nl", "no":
@@ -232,6 +252,7 @@ func zoneSpeed(text string) float64 {
 func (b *builder) doubt(key, value, outcome string) {
 	if !slices.Contains(b.doubted, key) {
 		b.doubted = append(b.doubted, key)
-		b.Warnings = append(b.Warnings, problemf(0, "", "%s has values that are not understood, such as %s: %s", key, flaw.Quote(value), outcome))
+		b.warnf("", "%s has values that are not understood, such as %s: %s",
+			key, flaw.Quote(value), outcome)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
@@ -34,7 +33,7 @@ type Options struct {
 	// Earth is set for a run on the earth, rather than on a plane.
 	Earth bool
 	// Team builds the network, which does not depend on the team.
-	Team parallel.Team
+	Team sim.Team
 }
 
 // builder holds a network while it is made.
@@ -42,17 +41,19 @@ type builder struct {
 	Options
 	Network
 	space *spatial.Space
-	// doubted lists the keys of which a value has got a warning.
+	// doubted lists the keys that have had a warning about a value.
 	doubted []string
-	// bans holds the restrictions by their junction, and ways the first and last way of each link.
+	// bans holds the turn restrictions by junction.
 	bans map[int32][]ban
+	// ways holds the IDs of the first and the last way of each link.
 	ways [][2]int64
 }
 
 // build returns the network that read makes.
 func (o Options) build(read func(b *builder) error) (*Network, error) {
 	if !slices.Contains([]string{Cars, Bicycles, Walking}, o.Profile) {
-		return nil, problemf(0, "expected cars, bicycles or walking", "there is no profile %s", flaw.Quote(o.Profile))
+		return nil, problemf(0, "expected cars, bicycles or walking",
+			"there is no profile %s", flaw.Quote(o.Profile))
 	}
 	spec := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: 1}}}
 	if o.Earth {
@@ -73,6 +74,10 @@ func problemf(line int, help, format string, args ...any) *geodata.Problem {
 	return &geodata.Problem{Line: line, Text: fmt.Sprintf(format, args...), Help: help}
 }
 
+func (b *builder) warnf(help, format string, args ...any) {
+	b.Warnings = append(b.Warnings, problemf(0, help, format, args...))
+}
+
 func (b *builder) notef(format string, args ...any) {
 	b.Notes = append(b.Notes, fmt.Sprintf(format, args...))
 }
@@ -80,7 +85,9 @@ func (b *builder) notef(format string, args ...any) {
 // length returns the metres along a line, without regard to altitude.
 func (b *builder) length(line ...sim.Vec) (metres float64) {
 	for i := 1; i < len(line); i++ {
-		metres += fp.Unfused(b.space.Distance(sim.Vec{X: line[i-1].X, Y: line[i-1].Y}, sim.Vec{X: line[i].X, Y: line[i].Y}))
+		from := sim.Vec{X: line[i-1].X, Y: line[i-1].Y}
+		to := sim.Vec{X: line[i].X, Y: line[i].Y}
+		metres += fp.Unfused(b.space.Distance(from, to))
 	}
 	return metres
 }

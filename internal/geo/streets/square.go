@@ -1,7 +1,6 @@
 package streets
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -33,10 +32,11 @@ func ReadSquareDemand(data []byte) ([]Flow, error) {
 				break
 			}
 			names := func(c csvtext.Cell) bool { return c.Text != "" && c.Text == first[0].Text }
-			if len(header) > 1 && isCorner(header[0].Text, first[0].Text) && slices.ContainsFunc(header[1:], names) {
+			if len(header) > 1 && isCorner(header[0].Text, first[0].Text) &&
+				slices.ContainsFunc(header[1:], names) {
 				return readSquare(s, header)
 			}
-			if csvtext.Filled(header) > 1 { // it is no title
+			if csvtext.Filled(header) > 1 { // A title has only one cell.
 				break
 			}
 		}
@@ -47,8 +47,8 @@ func ReadSquareDemand(data []byte) ([]Flow, error) {
 // titleRows is the most rows above a square table.
 const titleRows = 20
 
-// isCorner reports whether a text can stand above the first origin: a list without a header has a
-// number or another origin there.
+// isCorner reports whether a text can be the top left cell of a square table, above the first
+// origin. A number or the same origin in that cell points to a list without a header.
 func isCorner(text, origin string) bool {
 	return text == "" || text != origin && quantity.Digits(text) < len(text)
 }
@@ -80,7 +80,8 @@ func readSquare(s *csvtext.Scanner, header []csvtext.Cell) ([]Flow, error) {
 			return flows, nil
 		case len(row) != len(header):
 			return nil, &geodata.Problem{
-				Line: row[0].Line, Text: fmt.Sprintf("the row has %d cells, and the header %d", len(row), len(header)),
+				Line: row[0].Line,
+				Text: fmt.Sprintf("the row has %d cells, and the header %d", len(row), len(header)),
 				Help: "give each row the name of its origin, and a cell for each destination",
 			}
 		}
@@ -99,12 +100,12 @@ func readSquare(s *csvtext.Scanner, header []csvtext.Cell) ([]Flow, error) {
 	}
 }
 
-// tripsIn reads a cell. mark holds the decimal marks that the table's cells prove.
+// tripsIn reads a cell. mark holds the decimal marks that the table is known to use.
 func tripsIn(cell string, separator byte, mark quantity.Marks) (float64, *flaw.Flaw) {
-	if cmp.Or(cell, "-") == "-" {
+	if cell == "" || cell == "-" {
 		return 0, nil
 	}
-	// Only between commas is the point of 1.234 sure to be a decimal point.
+	// The point in 1.234 may group thousands, unless commas separate the table's cells.
 	n := quantity.NewNumeral(cell)
 	if mark == 0 && separator == ',' {
 		mark = n.AsDecimal() & quantity.DecimalPoint
@@ -115,7 +116,8 @@ func tripsIn(cell string, separator byte, mark quantity.Marks) (float64, *flaw.F
 	}
 	trips, err := strconv.ParseFloat(plain, 64)
 	if err != nil || !(trips >= 0) || math.IsInf(trips, 0) {
-		return 0, flaw.New("expected a number from 0 on, or an empty cell", "%s is not a number of trips", flaw.Quote(cell))
+		return 0, flaw.New("expected a number from 0 on, or an empty cell",
+			"%s is not a number of trips", flaw.Quote(cell))
 	}
 	return trips, nil
 }

@@ -12,7 +12,7 @@ func FuzzSquareDemand(f *testing.F) {
 		flows, err := ReadSquareDemand([]byte(text))
 		for _, flow := range flows {
 			if err != nil || !(flow.Trips > 0) || math.IsInf(flow.Trips, 0) {
-				t.Fatal(flow, err)
+				t.Fatalf("got %+v and the error %v, want a finite number of trips above 0", flow, err)
 			}
 		}
 	})

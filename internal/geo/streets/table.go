@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+// noTime is the Row.FreeTime of a row that gives none.
 const noTime = 1e9
 
 // Row is a row of a table of links. Its tags are those that sim.Define describes.
@@ -35,7 +36,7 @@ type Row struct {
 // Places is a table of junctions.
 type Places struct {
 	Junctions []Junction
-	// lit holds the names of those with traffic lights.
+	// lit holds the names of the junctions with traffic lights.
 	lit map[string]bool
 }
 
@@ -45,7 +46,8 @@ func (b *builder) addJunctions() func(name string) int32 {
 	return func(name string) int32 {
 		i, known := index[name]
 		if !known {
-			i, b.Junctions = int32(len(b.Junctions)), append(b.Junctions, Junction{Name: name})
+			i = int32(len(b.Junctions))
+			b.Junctions = append(b.Junctions, Junction{Name: name})
 			index[name] = i
 		}
 		return i
@@ -65,15 +67,17 @@ func (b *builder) place(places *Places, line func(link int) int) error {
 				continue
 			}
 			j := &b.Junctions[end]
-			if j.At, placed[end] = known[j.Name]; !placed[end] {
-				return problemf(line(i), "add it there, or correct the name", "the file of nodes has no junction %s", flaw.Quote(j.Name))
+			j.At, placed[end] = known[j.Name]
+			if !placed[end] {
+				return problemf(line(i), "add it there, or correct the name",
+					"the file of nodes has no junction %s", flaw.Quote(j.Name))
 			}
 		}
 	}
 	return nil
 }
 
-// misplaced returns the problem of a position that the space does not have.
+// misplaced returns a problem if one of the points lies outside the space.
 func (b *builder) misplaced(points ...sim.Vec) error {
 	for _, p := range points {
 		if text, help := geodata.Misplaced(p, b.Earth); text != "" {
@@ -104,30 +108,37 @@ func (b *builder) arrange() {
 	b.notef("without a file of nodes, the positions are made up, and serve only for drawing")
 }
 
-// rescale moves the junctions to the origin, and as far apart as the links are long on average.
+// rescale moves the junctions to the origin, and scales them so that the links are drawn with their
+// true total length.
 func (b *builder) rescale() {
 	const metresPerDegree, mostDegrees = 111_195, 60
 	var drawn, length float64
 	for _, l := range b.Links {
 		from, to := b.Junctions[l.From].At, b.Junctions[l.To].At
-		drawn, length = drawn+fp.Norm(to.X-from.X, to.Y-from.Y), length+l.Length
+		drawn += fp.Norm(to.X-from.X, to.Y-from.Y)
+		length += l.Length
 	}
-	box, scale := osm.BoxOf(b.positions()), length/max(drawn, 1e-9)
+	box := osm.BoxOf(b.positions())
+	scale := length / max(drawn, 1e-9)
 	if b.Earth {
 		scale = min(scale/metresPerDegree, mostDegrees/max(box.Max.X-box.Min.X, box.Max.Y-box.Min.Y))
 	}
 	for i, j := range b.Junctions {
-		b.Junctions[i].At = sim.Vec{X: fp.Unfused((j.At.X - box.Min.X) * scale), Y: fp.Unfused((j.At.Y - box.Min.Y) * scale)}
+		b.Junctions[i].At = sim.Vec{
+			X: fp.Unfused((j.At.X - box.Min.X) * scale),
+			Y: fp.Unfused((j.At.Y - box.Min.Y) * scale),
+		}
 	}
 }
 
-// straighten gives the links that have no shape a straight one, and ends all at their junctions.
+// straighten gives a straight shape to each link without one, and ends all shapes at the junctions.
 func (b *builder) straighten() {
 	b.eachLink(func(_ int, l *Link) {
 		if l.Shape == nil {
 			l.Shape = make([]sim.Vec, 2)
 		}
-		l.Shape[0], l.Shape[len(l.Shape)-1] = b.Junctions[l.From].At, b.Junctions[l.To].At
+		l.Shape[0] = b.Junctions[l.From].At
+		l.Shape[len(l.Shape)-1] = b.Junctions[l.To].At
 	})
 }
 
@@ -143,7 +154,8 @@ func (b *builder) eachLink(visit func(i int, l *Link)) {
 // lanesFor returns the lanes that a capacity in vehicles a second needs.
 func lanesFor(capacity float64) float64 { return min(max(math.Round(capacity/laneCapacity), 1), 1e6) }
 
-// twins reports for each row whether a two-way row lists it in reverse, with its length to 1%.
+// twins reports, for each row, whether a two-way row has the same ends in reverse, and the same
+// length to within 1%.
 func (b *builder) twins(rows []Row, ends [][2]int32) []bool {
 	const mostParallel = 16
 	leaving := group(len(b.Junctions), len(rows), func(row int) int32 { return ends[row][0] })
@@ -182,7 +194,14 @@ func (b *builder) addRows(rows []Row) (rowOf []int) {
 	b.Links = make([]Link, len(rowOf))
 	b.eachLink(func(i int, l *Link) {
 		r := &rows[rowOf[i]]
-		*l = Link{Name: r.Name, Length: r.Length, FreeTime: r.FreeTime, Signal: r.Signal, B: r.B, Power: r.Power}
+		*l = Link{
+			Name:     r.Name,
+			Length:   r.Length,
+			FreeTime: r.FreeTime,
+			Signal:   r.Signal,
+			B:        r.B,
+			Power:    r.Power,
+		}
 		l.From, l.To = ends[rowOf[i]][0], ends[rowOf[i]][1]
 		if i > 0 && rowOf[i-1] == rowOf[i] {
 			l.From, l.To = l.To, l.From
@@ -199,14 +218,19 @@ func (o Options) FromRows(rows []Row, places *Places) (*Network, error) {
 	return o.build(func(b *builder) error {
 		rowOf := b.addRows(rows)
 		if places != nil {
-			if err := cmp.Or(b.place(places, func(link int) int { return rowOf[link] + 1 }), b.misplaced(b.positions()...)); err != nil {
+			if err := b.place(places, func(link int) int { return rowOf[link] + 1 }); err != nil {
+				return err
+			}
+			if err := b.misplaced(b.positions()...); err != nil {
 				return err
 			}
 			b.straighten()
 		}
 		for i := 0; places == nil && i < len(rows); i++ {
 			if r := &rows[i]; r.FreeTime == noTime && r.Length == 0 {
-				return problemf(i+1, "give it a length or a free_time, or name a table of nodes", "the road from %s to %s has no length and no time", flaw.Quote(r.From), flaw.Quote(r.To))
+				return problemf(i+1, "give it a length or a free_time, or name a table of nodes",
+					"the road from %s to %s has no length and no time",
+					flaw.Quote(r.From), flaw.Quote(r.To))
 			}
 		}
 		tooShort := make([]bool, len(b.Links))
@@ -226,7 +250,8 @@ func (o Options) FromRows(rows []Row, places *Places) (*Network, error) {
 			b.straighten()
 		}
 		if slices.Contains(tooShort, true) {
-			b.Warnings = append(b.Warnings, problemf(0, "are the lengths in degrees or kilometres? convert them, or leave them out", "the ends of a road are over 100 times as far apart as its length in metres"))
+			b.warnf("are the lengths in degrees or kilometres? convert them, or leave them out",
+				"the ends of a road are over 100 times as far apart as its length in metres")
 		}
 		return b.finish(false)
 	})

@@ -39,7 +39,8 @@ const (
 func (n *Network) describe() string {
 	var list []string
 	for i, l := range n.Links {
-		list = append(list, fmt.Sprintf("%s %.0fm %.0fs %gx %.0f/h %v", n.label(int32(i)), l.Length, l.FreeTime, l.Lanes, l.Capacity*hour, l.Next))
+		list = append(list, fmt.Sprintf("%s %.0fm %.0fs %gx %.0f/h %v",
+			n.label(int32(i)), l.Length, l.FreeTime, l.Lanes, l.Capacity*hour, l.Next))
 	}
 	return strings.Join(list, "; ")
 }
@@ -75,15 +76,18 @@ func TestFilesAreReadAsTheyCome(t *testing.T) {
 		n, err := readWith(t, true, c.links, c.nodes)
 		if err != nil {
 			t.Errorf("%.30s: %v", c.links, err)
-		} else if got := n.describe(); !strings.Contains(got, c.want) || !strings.Contains(fmt.Sprint(n.Notes), c.note) || n.Warnings != nil {
-			t.Errorf("%.30s: got %s, %q, %v", c.links, got, n.Notes, n.Warnings)
+		} else if got := n.describe(); !strings.Contains(got, c.want) ||
+			!strings.Contains(fmt.Sprint(n.Notes), c.note) || n.Warnings != nil {
+			t.Errorf("%.30s: got %s, %q, %v, want %s, the note %q and no warnings",
+				c.links, got, n.Notes, n.Warnings, c.want, c.note)
 		}
 	}
-	if l := read(t, Cars, []byte(tntp)).Links; l[0].B != 0 || l[0].Toll != 7 || l[1].B != 0.2 || l[1].Power != 1.5 {
-		t.Errorf("got %+v", l)
+	if l := read(t, Cars, []byte(tntp)).Links; l[0].B != 0 || l[0].Toll != 7 || l[1].B != 0.2 ||
+		l[1].Power != 1.5 {
+		t.Errorf("got %+v, want B 0 and toll 7, then B 0.2 and power 1.5", l)
 	}
 	if n := read(t, Walking, []byte(edges)); len(n.Links) != 4 || n.Links[0].Name != "King's Road" {
-		t.Errorf("got %+v", n.Links)
+		t.Errorf("got %+v, want four links, starting with King's Road", n.Links)
 	}
 }
 
@@ -100,19 +104,22 @@ func TestBadTablesAreRefusedAtTheirLines(t *testing.T) {
 		{edges, nodes, "in degrees"},
 		{"from,to\na,b", "", "no known format"},
 	} {
-		if _, err := readWith(t, false, c.links, c.nodes); err == nil || !strings.Contains(err.Error(), c.want) {
+		if _, err := readWith(t, false, c.links, c.nodes); err == nil ||
+			!strings.Contains(err.Error(), c.want) {
 			t.Errorf("got %v, want %s", err, c.want)
 		}
 	}
 }
 
 func TestDemandHasThePairsWithTrips(t *testing.T) {
-	if got, err := ReadTNTPDemand([]byte(trips)); err != nil || !reflect.DeepEqual(got, []Flow{{"1", "2", 6.5}, {"2", "1", 3}}) {
-		t.Error(got, err)
+	if got, err := ReadTNTPDemand([]byte(trips)); err != nil ||
+		!reflect.DeepEqual(got, []Flow{{"1", "2", 6.5}, {"2", "1", 3}}) {
+		t.Errorf("got %v and the error %v, want 6.5 trips from 1 to 2, and 3 back", got, err)
 	}
-	for _, text := range []string{"", tntp, "2 : 5;", trips + " 3 :", trips + " 3 : -1;", trips + " 3 : NaN;"} {
+	for _, text := range []string{"", tntp, "2 : 5;", trips + " 3 :", trips + " 3 : -1;", trips +
+		" 3 : NaN;"} {
 		if got, err := ReadTNTPDemand([]byte(text)); err == nil {
-			t.Errorf("%q gives %v", text, got)
+			t.Errorf("%q gives %v, want an error", text, got)
 		}
 	}
 }

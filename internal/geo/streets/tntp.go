@@ -30,10 +30,18 @@ func tntpRows(text string) iter.Seq2[int, []string] {
 // tntpHead returns the start of a file, where the metadata and the headings are, in lower case.
 func tntpHead(text string) string { return strings.ToLower(text[:min(len(text), 4096)]) }
 
+// wordAfter returns the word that follows a tag in a text, or "".
+func wordAfter(text, tag string) string {
+	_, rest, _ := strings.Cut(text, tag)
+	if words := strings.Fields(rest); len(words) > 0 {
+		return words[0]
+	}
+	return ""
+}
+
 // metadata returns the number after a tag such as <first thru node>, or 0.
 func metadata(head, tag string) int {
-	_, rest, _ := strings.Cut(head, tag)
-	n, _ := strconv.Atoi(append(strings.Fields(rest), "")[0])
+	n, _ := strconv.Atoi(wordAfter(head, tag))
 	return n
 }
 
@@ -44,7 +52,8 @@ var (
 
 // readTNTP reads a network. places may be nil.
 func (b *builder) readTNTP(text string, places *Places) error {
-	head, junction := tntpHead(text), b.addJunctions()
+	head := tntpHead(text)
+	junction := b.addJunctions()
 	seconds, unit := 60.0, "minutes"
 	if m := timeUnit.FindStringSubmatch(head); m != nil && m[1][0] == 's' {
 		seconds, unit = 1, "seconds"
@@ -55,29 +64,48 @@ func (b *builder) readTNTP(text string, places *Places) error {
 	for line, words := range tntpRows(text) {
 		x, ok := numbers(words[:min(len(words), 9)]...)
 		if !ok || len(x) < 7 || slices.Min(x[:7]) < 0 || x[2] < 1e-9 {
-			return problemf(line, "expected two nodes, a capacity above 0, and a finite length, free-flow time, B and power of at least 0",
+			return problemf(line,
+				"expected two nodes, a capacity above 0, and a finite length, free-flow time, "+
+					"B and power of at least 0",
 				"%s is not a link", flaw.Quote(strings.Join(words, " ")))
 		}
-		b.Links, lines = append(b.Links, Link{From: junction(words[0]), To: junction(words[1]), Capacity: x[2] / hour, Lanes: lanesFor(x[2] / hour),
-			Length: x[3], FreeTime: x[4] * seconds, B: x[5], Power: x[6], Toll: append(x, 0, 0)[8]}), append(lines, line)
+		link := Link{
+			From:     junction(words[0]),
+			To:       junction(words[1]),
+			Capacity: x[2] / hour,
+			Lanes:    lanesFor(x[2] / hour),
+			Length:   x[3],
+			FreeTime: x[4] * seconds,
+			B:        x[5],
+			Power:    x[6],
+		}
+		if len(x) > 8 {
+			link.Toll = x[8]
+		}
+		b.Links = append(b.Links, link)
+		lines = append(lines, line)
 	}
 	if n := metadata(head, "<number of links>"); n > 0 && n != len(b.Links) {
-		b.Warnings = append(b.Warnings, problemf(0, "is the file cut short? otherwise correct the number", "NUMBER OF LINKS is %d, but the file has %d", n, len(b.Links)))
+		b.warnf("is the file cut short? otherwise correct the number",
+			"NUMBER OF LINKS is %d, but the file has %d", n, len(b.Links))
 	}
 	if len(b.Links) == 0 {
 		return b.finish(false)
 	}
-	b.notef("free-flow times are read as %s and capacities as vehicles an hour; %s", unit, b.convertLengths(head))
+	lengths := b.convertLengths(head)
+	b.notef("free-flow times are read as %s and capacities as vehicles an hour; %s", unit, lengths)
 	if places == nil {
 		b.arrange()
 	} else if err := b.place(places, func(link int) int { return lines[link] }); err != nil {
 		return err
 	} else if !b.fits() {
 		b.rescale()
-		b.notef("the coordinates of the nodes do not fit the space or the lengths, so they are scaled, and serve only for drawing")
+		b.notef("the coordinates of the nodes do not fit the space or the lengths, " +
+			"so they are scaled, and serve only for drawing")
 	}
 	b.straighten()
-	err, firstThru := b.finish(false), metadata(head, "<first thru node>")
+	err := b.finish(false)
+	firstThru := metadata(head, "<first thru node>")
 	for i, l := range b.Links {
 		// No route may lead through a zone.
 		if n, _ := strconv.Atoi(b.Junctions[l.To].Name); n > 0 && n < firstThru {
@@ -87,8 +115,8 @@ func (b *builder) readTNTP(text string, places *Places) error {
 	return err
 }
 
-// convertLengths converts lengths to metres and says how. A unit that the headings do not name is
-// one that gives the median link the speed of a car.
+// convertLengths converts lengths to metres and says how. If the headings name no unit, it takes
+// the unit that gives the median link the speed of a car.
 func (b *builder) convertLengths(head string) (how string) {
 	speeds := []float64{0}
 	for _, l := range b.Links {
@@ -97,10 +125,23 @@ func (b *builder) convertLengths(head string) (how string) {
 		}
 	}
 	slices.Sort(speeds)
-	fits := func(metres float64) bool { v := speeds[len(speeds)/2] * metres; return v >= 15*kmh && v <= 130*kmh }
+	fits := func(metres float64) bool {
+		median := speeds[len(speeds)/2] * metres
+		return median >= 15*kmh && median <= 130*kmh
+	}
 	metres := 0.0
 	if m := lengthUnit.FindStringSubmatch(head); m != nil {
-		metres, how = cmp.Or(map[string]float64{"ft": 0.3048, "fe": 0.3048, "mi": 1609.344, "km": 1000}[(m[1] + " ")[:2]], 1), "lengths are in "+m[1]
+		switch m[1] {
+		case "ft", "feet":
+			metres = 0.3048
+		case "mi", "mile", "miles":
+			metres = 1609.344
+		case "km":
+			metres = 1000
+		default:
+			metres = 1
+		}
+		how = "lengths are in " + m[1]
 	} else if fits(1000) {
 		metres, how = 1000, "lengths are taken for kilometres"
 	} else if fits(1) {
@@ -123,7 +164,8 @@ func (b *builder) fits() bool {
 	}
 	var straight, length float64
 	for _, l := range b.Links {
-		straight, length = straight+b.length(b.Junctions[l.From].At, b.Junctions[l.To].At), length+l.Length
+		straight += b.length(b.Junctions[l.From].At, b.Junctions[l.To].At)
+		length += l.Length
 	}
 	return straight < 2*length && straight > length/10
 }
@@ -148,18 +190,22 @@ func ReadTNTPDemand(data []byte) (flows []Flow, _ error) {
 		for pair := range slices.Chunk(words, 3) {
 			trips, ok := numbers(pair[len(pair)-1])
 			if !ok || origin == "" || len(pair) < 3 || pair[1] != ":" || trips[0] < 0 {
-				return nil, problemf(line, `expected a line such as "Origin 1", and below it pairs such as "2 : 100.0;"`, "%s is not a destination with its trips", flaw.Quote(strings.Join(pair, " ")))
+				return nil, problemf(line,
+					`expected a line such as "Origin 1", and below it pairs such as "2 : 100.0;"`,
+					"%s is not a destination with its trips", flaw.Quote(strings.Join(pair, " ")))
 			} else if trips[0] > 0 {
-				flows, sum = append(flows, Flow{origin, pair[0], trips[0]}), sum+trips[0]
+				flows = append(flows, Flow{origin, pair[0], trips[0]})
+				sum += trips[0]
 			}
 		}
 	}
 	if len(flows) == 0 {
 		return nil, problemf(0, "name a *_trips.tntp file", "the file has no trips")
 	}
-	_, rest, _ := strings.Cut(text[:min(len(text), 4096)], "<TOTAL OD FLOW>")
-	if total, _ := strconv.ParseFloat(append(strings.Fields(rest), "")[0], 64); sum < 0.99*total {
-		return nil, problemf(0, "copy the file again if it is cut short, or correct TOTAL OD FLOW", "the trips add up to %.6g, but the header says %.6g", sum, total)
+	declared := wordAfter(text[:min(len(text), 4096)], "<TOTAL OD FLOW>")
+	if total, _ := strconv.ParseFloat(declared, 64); sum < 0.99*total {
+		return nil, problemf(0, "copy the file again if it is cut short, or correct TOTAL OD FLOW",
+			"the trips add up to %.6g, but the header says %.6g", sum, total)
 	}
 	return flows, nil
 }

@@ -9,7 +9,7 @@ import (
 type ban struct {
 	from, to []int64
 	via      int32
-	// only forbids all other turns instead.
+	// only is set if the turn is the only one allowed, rather than forbidden.
 	only bool
 }
 
@@ -29,19 +29,21 @@ func (b *builder) banned(from, to int32) bool {
 // every other.
 func (b *builder) finish(extract bool) error {
 	if len(b.Links) == 0 {
-		return problemf(0, "was a filter on, or is another profile meant?", "the file has no roads for %s", b.Profile)
+		return problemf(0, "was a filter on, or is another profile meant?",
+			"the file has no roads for %s", b.Profile)
 	}
 	exits, turns := Exits(&b.Network), 0
 	for i := range b.Links {
 		l := &b.Links[i]
-		if turns += len(exits[l.To]) * (1 + len(b.bans[l.To])); turns > MaxTurns {
+		turns += len(exits[l.To]) * (1 + len(b.bans[l.To]))
+		if turns > MaxTurns {
 			return problemf(0, cutHelp, "the junctions have more than %d turns", MaxTurns)
 		}
 	}
 	b.eachLink(func(i int, l *Link) {
 		l.Next = slices.Grow(l.Next, len(exits[l.To]))
 		b.allow(i, exits[l.To], func(next int32) bool { return !isBack(l, &b.Links[next]) })
-		// Dead ends get their U-turns first, since those make most others needless.
+		// Dead ends get their U-turns first, which makes most other U-turns needless.
 		if len(l.Next) == 0 {
 			b.allow(i, exits[l.To], func(int32) bool { return true })
 		}
@@ -60,7 +62,8 @@ func (b *builder) finish(extract bool) error {
 func (b *builder) allow(link int, exits []int32, needed func(next int32) bool) {
 	l := &b.Links[link]
 	for _, next := range exits {
-		if k, has := slices.BinarySearch(l.Next, next); !has && needed(next) && !b.banned(int32(link), next) {
+		k, has := slices.BinarySearch(l.Next, next)
+		if !has && needed(next) && !b.banned(int32(link), next) {
 			l.Next = slices.Insert(l.Next, k, next)
 		}
 	}
@@ -75,7 +78,9 @@ func components(links []Link) []int32 {
 	var order int32
 	enter := func(link int32) {
 		order++
-		low[link], path, open = order, append(path, visit{link, 0, order}), append(open, link)
+		low[link] = order
+		path = append(path, visit{link, 0, order})
+		open = append(open, link)
 	}
 	for start := range int32(len(links)) {
 		if low[start] == 0 {
@@ -86,12 +91,16 @@ func components(links []Link) []int32 {
 			if next := links[v.link].Next[v.next:]; len(next) > 0 && low[next[0]] == 0 {
 				enter(next[0])
 			} else if len(next) > 0 {
-				if v.next++; parts[next[0]] == 0 {
+				v.next++
+				if parts[next[0]] == 0 {
 					low[v.link] = min(low[v.link], low[next[0]])
 				}
 			} else {
-				for path = path[:len(path)-1]; low[v.link] == v.order && parts[v.link] == 0; open = open[:len(open)-1] {
+				path = path[:len(path)-1]
+				isRoot := low[v.link] == v.order
+				for isRoot && parts[v.link] == 0 {
 					parts[open[len(open)-1]] = v.order
+					open = open[:len(open)-1]
 				}
 			}
 		}
@@ -106,7 +115,8 @@ func (b *builder) keepLargest(parts []int32, extract bool) error {
 	for i, l := range b.Links {
 		// A single link is a component even if it does not lead back to itself.
 		if slices.ContainsFunc(l.Next, func(next int32) bool { return parts[next] == parts[i] }) {
-			if metres[parts[i]] += l.Length; best == 0 || metres[parts[i]] > metres[best] {
+			metres[parts[i]] += l.Length
+			if best == 0 || metres[parts[i]] > metres[best] {
 				best = parts[i]
 			}
 		}
@@ -118,7 +128,8 @@ func (b *builder) keepLargest(parts []int32, extract bool) error {
 		}
 	}
 	if extract && best == 0 {
-		return problemf(0, "take a larger area; roads join only where they share a vertex", "all roads are one-way, and none leads back")
+		return problemf(0, "take a larger area; roads join only where they share a vertex",
+			"all roads are one-way, and none leads back")
 	} else if extract {
 		b.keep(func(link int32) bool { return parts[link] == best })
 	}
@@ -128,15 +139,18 @@ func (b *builder) keepLargest(parts []int32, extract bool) error {
 			lit[l.To] = true
 		}
 	}
-	b.notef("kept %s between %d junctions, %d of them with traffic lights", measure(b.Links), len(b.Junctions), len(lit))
+	b.notef("kept %s between %d junctions, %d of them with traffic lights",
+		measure(b.Links), len(b.Junctions), len(lit))
 	if len(outside) > 0 && !extract {
-		b.notef("not every junction reaches every other: no way leads to %s, or none back, as from %q to %q",
+		b.notef("not every junction reaches every other: no way leads to %s, or none back, "+
+			"as from %q to %q",
 			measure(outside), b.Junctions[outside[0].From].Name, b.Junctions[outside[0].To].Name)
 	} else if len(outside) > 0 {
 		b.notef("dropped %s on islands and in one-way dead ends", measure(outside))
 	}
 	if extract && len(outside) > len(b.Links) {
-		b.Warnings = append(b.Warnings, problemf(0, "roads join only where they share a vertex", "most roads are dropped, because they are not connected"))
+		b.warnf("roads join only where they share a vertex",
+			"most roads are dropped, because they are not connected")
 	}
 	return nil
 }
@@ -149,11 +163,13 @@ func measure(links []Link) string {
 	return fmt.Sprintf("%d links (%.1f km)", len(links), metres/1000)
 }
 
-// keep removes the other links, and the junctions that only they touch.
+// keep removes the links for which kept is false, and the junctions that are left without links.
 func (b *builder) keep(kept func(link int32) bool) {
 	links, junctions := b.Links, b.Junctions
-	linkAt, junctionAt := make([]int32, len(links)), make([]int32, len(junctions))
-	b.Links, b.Junctions = links[:0], nil
+	linkAt := make([]int32, len(links))
+	junctionAt := make([]int32, len(junctions))
+	b.Links = links[:0]
+	b.Junctions = nil
 	renumber := func(j int32) int32 {
 		if junctionAt[j] == 0 {
 			b.Junctions = append(b.Junctions, junctions[j])
@@ -165,7 +181,8 @@ func (b *builder) keep(kept func(link int32) bool) {
 		if kept(int32(i)) {
 			l.From, l.To = renumber(l.From), renumber(l.To)
 			l.Next = slices.DeleteFunc(l.Next, func(next int32) bool { return !kept(next) })
-			linkAt[i], b.Links = int32(len(b.Links)), append(b.Links, l)
+			linkAt[i] = int32(len(b.Links))
+			b.Links = append(b.Links, l)
 		}
 	}
 	for _, l := range b.Links {

@@ -9,18 +9,21 @@ import (
 )
 
 // Drift returns the velocity on the map of an entity that is at a position at time t, and for how
-// many seconds it lasts. The frames of a run and of its recording share it, as they do Meets.
+// many seconds it lasts. Like Meets, it serves the frames of both a run and its recording.
 func Drift(space *spatial.Space, m sim.Motion, at sim.Vec, t sim.Time) (dx, dy, lasts float32) {
 	// A motion that stops exactly at t still gives a heading, since a time-stepped model is about
 	// to publish the next one.
-	earth, left := space.Spec().Kind == sim.Earth, m.Stop.Sub(t)
+	earth := space.Spec().Kind == sim.Earth
+	left := m.Stop.Sub(t)
 	if !m.Moving() || m.Stop < t || m.Stop == t && earth {
 		return 0, 0, 0
 	}
-	if dx, dy = float32(m.Vel.X), float32(m.Vel.Y); earth {
+	dx, dy = float32(m.Vel.X), float32(m.Vel.Y)
+	if earth {
 		step := min(sim.Second, left)
 		next := space.Position(m, t.Add(step))
-		dx, dy = float32(math.Remainder(next.X-at.X, 360)/step.Seconds()), float32((next.Y-at.Y)/step.Seconds())
+		dx = float32(math.Remainder(next.X-at.X, 360) / step.Seconds())
+		dy = float32((next.Y - at.Y) / step.Seconds())
 	}
 	return dx, dy, float32(left.Seconds())
 }
@@ -33,7 +36,8 @@ func Meets(x, number float64, less, equal, greater bool) bool {
 	return less && x < number || greater && x > number
 }
 
-// isShownAs reports whether the fraction x reads as the number: as a float32, or to six digits.
+// isShownAs reports whether x, if it is not whole, looks like number on the page: x is number as a
+// float32, or rounds to number at six digits.
 func isShownAs(x, number float64) bool {
 	if x == math.Trunc(x) || !(math.Abs(x-number) < math.Abs(x)/1e5) {
 		return false

@@ -21,7 +21,7 @@ type Memory struct {
 	moves sync.Map
 }
 
-// Wants reports whether there is a memory, and it has room: for about 100 MB of moves.
+// Wants reports whether m is not nil and has room for more. The limit is about 100 MB of moves.
 func (m *Memory) Wants() bool { return m != nil && m.count.Load() < 500_000 }
 
 // Observe implements sim.Sink. It overwrites obs.
@@ -29,7 +29,7 @@ func (m *Memory) Observe(obs []sim.Observation) error {
 	return m.Next.Observe(slices.DeleteFunc(obs, func(o sim.Observation) bool {
 		if o.Op == OpKept {
 			move, _ := Decode(&o) // the row has never left the process
-			move.Public = nil     // even an empty one would keep the row's buffer
+			move.Public = nil     // even an empty slice would keep the row's buffer alive
 			m.moves.Store(o.Entity, append(m.Of(o.Entity), move))
 			m.count.Add(1)
 		}

@@ -59,7 +59,8 @@ func AppendPublic(b []byte, publicType uint16, public sim.Body) []byte {
 // PublicFields shows Public. A text that names a category, as a side does, gets its number too.
 func (m *Move) PublicFields(p *sim.Program) (fields []sim.Field) {
 	r := wire.NewReader(m.Public)
-	publicType, body := r.Uvarint(), sim.Body{A: r.Uvarint(), B: r.Uvarint(), C: r.Uvarint(), D: r.Uvarint()}
+	publicType := r.Uvarint()
+	body := sim.Body{A: r.Uvarint(), B: r.Uvarint(), C: r.Uvarint(), D: r.Uvarint()}
 	if r.Err() == nil && publicType <= uint64(p.PublicTypes()) {
 		fields = p.PublicFieldsOf(uint16(publicType), &body)
 	}
@@ -83,7 +84,7 @@ func categories(p *sim.Program, field string) []sim.Category {
 	return nil
 }
 
-// Number returns that of a field, whose name may be in any case, or NaN.
+// Number returns the number in the field with a name, ignoring case, or NaN.
 func Number(fields []sim.Field, name string) float64 {
 	for _, f := range fields {
 		if f.Number != nil && strings.EqualFold(f.Name, name) {
@@ -100,17 +101,19 @@ func (m *Move) numbers() [6]*float64 {
 
 // AppendRow appends the Row of the move's observation, which has its kind, entity and time.
 func (m *Move) AppendRow(b []byte) []byte {
-	b = binary.AppendUvarint(append(b, byte(m.Action)+withPublic), m.Seq)
+	b = append(b, byte(m.Action)+withPublic)
+	b = binary.AppendUvarint(b, m.Seq)
 	if m.Action >= Leave {
 		return b
 	}
-	// Differences are shorter than times. One that overflows is undone by the same overflow.
+	// Differences take fewer bytes than times. If a difference overflows, Decode's sum wraps back.
 	b = binary.AppendVarint(b, int64(m.Motion.Start-m.Time))
 	b = binary.AppendVarint(b, int64(m.Motion.Stop-m.Time))
 	for _, x := range m.numbers() {
 		b = binary.AppendUvarint(b, wire.PackFloat(*x))
 	}
-	b = append(binary.AppendUvarint(b, uint64(len(m.Public))), m.Public...)
+	b = binary.AppendUvarint(b, uint64(len(m.Public)))
+	b = append(b, m.Public...)
 	return append(b, m.Label...)
 }
 
@@ -125,7 +128,8 @@ func Decode(o *sim.Observation) (Move, error) {
 		m.Motion.Start = m.Time + sim.Time(r.Varint())
 		m.Motion.Stop = m.Time + sim.Time(r.Varint())
 		for _, x := range m.numbers() {
-			if *x = wire.UnpackFloat(r.Uvarint()); math.IsNaN(*x) || math.IsInf(*x, 0) {
+			*x = wire.UnpackFloat(r.Uvarint())
+			if math.IsNaN(*x) || math.IsInf(*x, 0) {
 				return m, errInvalid
 			}
 		}

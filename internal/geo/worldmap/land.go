@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"io/fs"
+	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
@@ -35,12 +35,23 @@ func (m *Map) Begin(name string) (string, error) {
 
 // earth has the lines of the live view's map, which web/tools/earth.js makes. Each is x, y, x, y...
 // in hundredths of a degree from the point before.
-type earth struct{ Land, Borders [][]int }
+type earth struct{ Land, Borders []line }
 
-// readEarth returns lines that must not be changed.
-var readEarth = sync.OnceValues(decodeEarth)
+type line []int
 
-func decodeEarth() (e earth, err error) {
+// UnmarshalJSON reads a list of whole numbers. It spares each map the reflection of package json.
+func (l *line) UnmarshalJSON(data []byte) error {
+	for word := range strings.SplitSeq(strings.Trim(string(data), "[]"), ",") {
+		n, err := strconv.Atoi(word)
+		if err != nil {
+			return err
+		}
+		*l = append(*l, n)
+	}
+	return nil
+}
+
+func readEarth() (e earth, err error) {
 	data, err := fs.ReadFile(web.Files(), "assets/earth.json")
 	if err == nil {
 		err = json.Unmarshal(data, &e)
@@ -51,7 +62,7 @@ func decodeEarth() (e earth, err error) {
 	return e, nil
 }
 
-func drawAll(lines [][]int, draw func([]sim.Vec) string) string {
+func drawAll(lines []line, draw func([]sim.Vec) string) string {
 	var b strings.Builder
 	for _, steps := range lines {
 		var places []sim.Vec

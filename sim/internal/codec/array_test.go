@@ -16,12 +16,12 @@ func TestLongArraysCompileToOneField(t *testing.T) {
 	} {
 		c, err := New(typ)
 		if err != nil || len(c.fields) != 1 || uintptr(c.FixedSize) != typ.Size() {
-			t.Errorf("%v: %d runs, %d bytes, %v", typ, len(c.fields), c.FixedSize, err)
+			t.Errorf("%v: %d runs, %d bytes, %v, want one run of %d bytes", typ, len(c.fields), c.FixedSize, err, typ.Size())
 		}
 	}
 	for _, typ := range []reflect.Type{reflect.TypeFor[[1 << 40]struct{}](), reflect.TypeFor[[1 << 40]struct{ _ uint8 }]()} {
 		if c, err := New(typ); err != nil || len(c.fields) != 0 || c.FixedSize != 0 {
-			t.Errorf("%v: %d runs, %d bytes, %v", typ, len(c.fields), c.FixedSize, err)
+			t.Errorf("%v: %d runs, %d bytes, %v, want no runs and no bytes", typ, len(c.fields), c.FixedSize, err)
 		}
 	}
 }
