@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -28,7 +29,7 @@ const (
 // clientOf returns the client of a submission, or nil if it has not identified itself. It refuses
 // another version of the model, and asks another build for a sample.
 func (b backend) clientOf(s api.Submission) (*spotcheck.Client, error) {
-	sent, err := spotcheck.Decode[spotcheck.Client](s.Client)
+	sent, err := session.DecodeSubmitter(s.Client)
 	if err != nil {
 		return nil, api.Errorf(api.Invalid, "client: %v; leave it empty, or use simnode submit", err)
 	}
@@ -108,7 +109,7 @@ func (e *executor) checkFirstBuild(s *task, from saved.Point) error {
 		return usage.Errorf("the run is from another program with model and version %q, and this one has %q",
 			m.Model, own)
 	}
-	client, err := spotcheck.Decode[spotcheck.Client](s.job.Client)
+	client, err := session.DecodeSubmitter(s.job.Client)
 	if client == nil {
 		return err
 	}
@@ -164,7 +165,7 @@ func (r *recording) buildsNote() (string, error) {
 	if sample == nil {
 		return "", err
 	}
-	client, err := spotcheck.Decode[spotcheck.Client](r.task.job.Client)
+	client, err := session.DecodeSubmitter(r.task.job.Client)
 	return sample.Warning(sample.BuildsWarning(client)), err
 }
 

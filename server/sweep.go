@@ -178,7 +178,7 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 	defer os.RemoveAll(dir)
 	files, closeFiles := sweep.NewScratchLedger(dir)
 	defer closeFiles()
-	client, err := spotcheck.Decode[spotcheck.Client](job.Client)
+	client, err := session.DecodeSubmitter(job.Client)
 	if err != nil {
 		return nil, err
 	}

@@ -74,9 +74,16 @@ func firstProgram(ctx context.Context, s *sweep.Sweep) *sim.Program {
 	return p
 }
 
+// Submitter describes the program that has submitted a job, and the model that the program has.
+// Its method Build returns the value for sweep.Drive.Requester.
+type Submitter = spotcheck.Client
+
+// DecodeSubmitter reads api.Submission.Client. It returns nil for an empty text.
+func DecodeSubmitter(text string) (*Submitter, error) { return spotcheck.Decode[Submitter](text) }
+
 // CheckClient returns a usage error if the plan's model computes differently from that of a job's
 // client, which may be nil. Like SpotCheck, it replaces the plan's Program.
-func (p *Plan) CheckClient(ctx context.Context, client *spotcheck.Client) error {
+func (p *Plan) CheckClient(ctx context.Context, client *Submitter) error {
 	if !client.NeedsRepeat(p.Model) || p.checkRoom() != nil {
 		return nil
 	}
@@ -94,7 +101,7 @@ func (p *Plan) CheckClient(ctx context.Context, client *spotcheck.Client) error 
 }
 
 // CheckSweepClient is Plan.CheckClient for a sweep.
-func CheckSweepClient(ctx context.Context, s *sweep.Sweep, client *spotcheck.Client) error {
+func CheckSweepClient(ctx context.Context, s *sweep.Sweep, client *Submitter) error {
 	if !client.NeedsRepeat(s.Template.Model) {
 		return nil
 	}

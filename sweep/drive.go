@@ -35,6 +35,9 @@ type Ledger interface {
 // at once.
 type Runner func(ctx context.Context, point int, replications []int, done func(Row) error) error
 
+// Build identifies an executable by the Hash of its build and, if known, its Commit.
+type Build = spotcheck.Build
+
 // Drive walks over the points of a sweep and computes the rows that its ledger lacks.
 type Drive struct {
 	Sweep  *Sweep
@@ -48,7 +51,7 @@ type Drive struct {
 	Brief bool
 	// Requester, unless nil, is the build whose model the user expects. The summary warns if other
 	// builds have computed the rows.
-	Requester *spotcheck.Build
+	Requester *Build
 
 	// earlier, unless nil, finds runs that other designs have stored.
 	earlier func(ctx context.Context, point int, replications []int) (map[int]Row, error)
