@@ -7,7 +7,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -240,16 +239,33 @@ func (m *randomModel) declare(b *sim.Builder) {
 func (m *randomModel) declarePlain(b *sim.Builder, i int) {
 	k := sim.DefineKind[core](b, fmt.Sprint("plain", i), "")
 	if m.Seed%4 == 1 {
-		k.Reserve(3000, parallel.Team{Workers: 2})
+		k.Reserve(3000, sim.Team{Workers: 2})
 	}
 	sight := setRange(m, k, i)
 	handleAll(m, k, func(c *sim.Context, s *core) agent {
+		if m.Seed%4 == 2 {
+			s.visitMemo(c)
+		}
 		return agent{m, s, c, c.Rand(), &m.Kinds[i], nil, nil, false, sight}
 	})
 	m.kinds = append(m.kinds, randomKind{
 		add:   func(at sim.Vec) sim.EntityID { return sim.Add(k, at, core{}) },
 		spawn: func(c *sim.Context, at sim.Vec, s core, _ *rich) sim.EntityID { return sim.Spawn(c, k, at, s) },
 	})
+}
+
+// visitMemo changes the state only if the memo is another entity's, or comes from an event that was
+// undone. The reference keeps no memos, so it never changes the state.
+func (s *core) visitMemo(c *sim.Context) {
+	type visit struct {
+		by sim.EntityID
+		at sim.Time
+	}
+	last := sim.Memo[visit](c, "visit")
+	if last.by != 0 && (last.by != c.Self() || last.at > c.Now()) {
+		s.fold(1)
+	}
+	*last = visit{c.Self(), c.Now()}
 }
 
 // declareRich declares a kind whose entities all start from one template, or from their parent.
