@@ -254,20 +254,6 @@ func (m *randomModel) declarePlain(b *sim.Builder, i int) {
 	})
 }
 
-// visitMemo changes the state only if the memo is another entity's, or comes from an event that was
-// undone. The reference keeps no memos, so it never changes the state.
-func (s *core) visitMemo(c *sim.Context) {
-	type visit struct {
-		by sim.EntityID
-		at sim.Time
-	}
-	last := sim.Memo[visit](c, "visit")
-	if last.by != 0 && (last.by != c.Self() || last.at > c.Now()) {
-		s.fold(1)
-	}
-	*last = visit{c.Self(), c.Now()}
-}
-
 // declareRich declares a kind whose entities all start from one template, or from their parent.
 // Every third has a StateCodec, which keeps its events from running speculatively.
 func (m *randomModel) declareRich(b *sim.Builder, i int) {

@@ -28,6 +28,9 @@ func (a agent) doInSpace(what action) {
 	case lookNear:
 		radius, kinds := a.sight*oneOf(r, 1, 1, 1, r.Float64(), 0), a.someKinds()
 		a.sum(radius, kinds)
+		if a.Seed%4 == 2 {
+			a.lookByShortcuts(radius, kinds)
+		}
 		a.see(c.Near(radius, kinds))
 	case lookNearest:
 		a.see(c.Nearest(int(r.IntN(6))-1, a.someKinds()))

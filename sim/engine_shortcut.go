@@ -1,5 +1,7 @@
 package sim
 
+import "slices"
+
 // ShortcutEngine is a TileEngine with services that save time and change no result. Its methods
 // are about the current event. A Context also works with an engine that lacks the services.
 type ShortcutEngine interface {
@@ -35,13 +37,14 @@ func (f Filter) Passes(membership uint64) bool {
 	return f.NotSides>>side&1 == 0 && (f.Groups == 0 || f.Groups&groups != 0)
 }
 
-// NearPassing is Near, but may leave out the entities that do not pass a filter. Parts reach it
-// through platform.Platform.Near.
+// NearPassing is Near for the entities that pass a filter. Parts reach it through
+// platform.Platform.Near.
 func (c *Context) NearPassing(radius float64, kinds KindSet, f Filter) []Seen {
 	if e, ok := c.shortcuts(); ok {
 		return e.NearPassing(radius, kinds, f)
 	}
-	return c.Near(radius, kinds)
+	fails := func(s Seen) bool { return !f.Passes(s.Public.Membership()) }
+	return slices.DeleteFunc(c.Near(radius, kinds), fails)
 }
 
 // Revision returns a number that grows whenever an entity of the given kinds appears or disappears,

@@ -35,7 +35,8 @@ func (c *comparison) cause(ctx context.Context, d *Difference) string {
 	}
 	if d.Runs[1].Resumed {
 		return "runs without a resume agree, so the model depends on something that a checkpoint does not hold: a variable outside " +
-			"the state that handlers write, a slice's capacity, or whether an empty slice is nil; keep all that changes in the state"
+			"the state that handlers write, a memo or a revision, " +
+			"a slice's capacity, or whether an empty slice is nil; keep all that changes in the state"
 	}
 	return "two runs in one region agree, so the result depends on the order in which different entities run: " +
 		"look there for a variable or slice outside the state that handlers write, and keep it in a state"

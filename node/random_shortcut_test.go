@@ -1,0 +1,52 @@
+package node_test
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// visitMemo changes the state only if the memo is another entity's, or comes from an event that was
+// undone. The reference keeps no memos, so it never changes the state.
+func (s *core) visitMemo(c *sim.Context) {
+	type visit struct {
+		by sim.EntityID
+		at sim.Time
+	}
+	last := sim.Memo[visit](c, "visit")
+	if last.by != 0 && (last.by != c.Self() || last.at > c.Now()) {
+		s.fold(1)
+	}
+	*last = visit{c.Self(), c.Now()}
+}
+
+// lookByShortcuts changes the state only if NearPassing or Revision contradicts Near. The reference
+// derives the first from Near and keeps no memo of the second, so it never changes the state.
+func (a agent) lookByShortcuts(radius float64, kinds sim.KindSet) {
+	filter := sim.Filter{NotSides: uint32(a.Hash >> 32), Groups: 1 << (a.Hash % 48)}
+	memberships := map[sim.EntityID]uint64{}
+	var passing []sim.EntityID
+	for _, s := range a.c.Near(radius, kinds) {
+		memberships[s.ID] = s.Public.Membership()
+		if filter.Passes(s.Public.Membership()) {
+			passing = append(passing, s.ID)
+		}
+	}
+	hasID := func(s sim.Seen, id sim.EntityID) bool { return s.ID == id }
+	if !slices.EqualFunc(a.c.NearPassing(radius, kinds, filter), passing, hasID) {
+		a.fold(2)
+	}
+
+	type look struct {
+		revision    uint64
+		memberships map[sim.EntityID]uint64
+	}
+	last := sim.Memo[look](a.c, kinds)
+	revision := a.c.Revision(kinds)
+	for id, was := range last.memberships {
+		if now, seen := memberships[id]; seen && now != was && revision == last.revision {
+			a.fold(3)
+		}
+	}
+	*last = look{revision, memberships}
+}
