@@ -23,7 +23,7 @@ internal/base/bytesize internal/base/numeral internal/base/units
 internal/geo/crs internal/geo/geodata internal/geo/netdraw internal/geo/osm internal/geo/raster
 internal/geo/sidefiles
 internal/reading/asciigrid internal/reading/csvtext internal/reading/flaw internal/reading/geotiff
-internal/reading/quantity
+internal/reading/quantity internal/rules/analysis
 `
 
 // publicHelpers lists packages of the engine that anyone can import, and that do not touch a run:
