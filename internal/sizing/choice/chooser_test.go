@@ -87,7 +87,7 @@ func TestManyWorkersGetSmallerRegionsOfALargeModel(t *testing.T) {
 		{2, 100_000, 4},
 		{16, 10_000, 32},
 		{16, 100_000, 64},
-		{64, 100_000, 128},
+		{64, 400_000, 128},
 	} {
 		p := &sim.Program{EntityKind: make([]uint16, c.entities)}
 		p.Limits.Lookahead = sim.Second

@@ -21,6 +21,8 @@ const (
 	// leastEntities is the least number of entities in such a smaller region. With fewer, its ghosts
 	// and time slices cost more than the wait.
 	leastEntities = 1024
+	// mostSmallRegions is the number of such regions beyond which they have shown no gain.
+	mostSmallRegions = 128
 	// MostSpeculating is the most nodes that speculate by choice. Each talks to all in every round.
 	MostSpeculating = 16
 	// manyLookaheads is the length of a run, in lookaheads, from which most of them are likely to be
@@ -39,8 +41,11 @@ func FirstRegions(p *sim.Program, nodes, workers int) int {
 		each = 1 // a second region would give a single worker only more ghosts
 	case len(p.Steps.Phases) > 0:
 		each = 1 // all regions wait after each phase, so more would only repeat more writes
-	case nodes == 1 && workers >= manyWorkers && len(p.EntityKind) >= 2*each*workers*leastEntities:
-		each *= 2
+	case nodes == 1 && workers >= manyWorkers:
+		most := min(len(p.EntityKind)/leastEntities, mostSmallRegions)
+		if 2*each*workers <= most {
+			each *= 2
+		}
 	}
 	return max(each*nodes*workers, len(p.Apart)+1)
 }
