@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
@@ -39,7 +40,7 @@ type earth struct{ Land, Borders []line }
 
 type line []int
 
-// UnmarshalJSON reads a list of whole numbers. It spares each map the reflection of package json.
+// UnmarshalJSON reads a list of whole numbers, without the reflection of package json.
 func (l *line) UnmarshalJSON(data []byte) error {
 	for word := range strings.SplitSeq(strings.Trim(string(data), "[]"), ",") {
 		n, err := strconv.Atoi(word)
@@ -51,7 +52,10 @@ func (l *line) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-func readEarth() (e earth, err error) {
+// readEarth decodes the lines once for all maps. The caller must not change them.
+var readEarth = sync.OnceValues(decodeEarth)
+
+func decodeEarth() (e earth, err error) {
 	data, err := fs.ReadFile(web.Files(), "assets/earth.json")
 	if err == nil {
 		err = json.Unmarshal(data, &e)
