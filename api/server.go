@@ -136,10 +136,15 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	return errors.Join(err, s.http.Close())
 }
 
+// minCompressed is the size in bytes from which an answer is compressed. A smaller answer fits in a
+// packet anyway, and is not worth resetting the compressor's tables.
+const minCompressed = 1024
+
 // routes returns the handlers of all paths. Their required roles are in rules.
 func (s *Server) routes() *http.ServeMux {
 	mux := probeRoutes(func() error { return s.config.Backend.Ready() }, s.config.Metrics, s.limits)
 	mux.Handle(simnodev1connect.NewClusterHandler(calls{s}, strict(), connect.WithInterceptors(connect.UnaryInterceptorFunc(s.logChanges)),
+		connect.WithCompressMinBytes(minCompressed),
 		connect.WithConditionalHandlerOptions(func(spec connect.Spec) []connect.HandlerOption {
 			return []connect.HandlerOption{connect.WithReadMaxBytes(int(bodyLimit(spec.Procedure)))}
 		}),
