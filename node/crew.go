@@ -46,7 +46,7 @@ func (c *crew) wait(worker int, spin bool, beforeSleep func()) {
 	c.idle = append(c.idle, worker)
 	if spin {
 		s.bell.L.Unlock()
-		for polls := 0; polls < idleSpins*pollsPerSpin && s.waiting.Load(); polls++ {
+		for polls := 0; polls < idlePolls && s.waiting.Load(); polls++ {
 			if polls%pollsPerSpin == 0 {
 				runtime.Gosched()
 			}

@@ -2,6 +2,7 @@ package eventqueue
 
 import (
 	"maps"
+	"math/bits"
 	"slices"
 
 	"github.com/simnode/simnode/sim"
@@ -37,8 +38,10 @@ type frozenBucket struct {
 // open bucket's refs, the late events and the cancelled set.
 func (q *Queue) Freeze() *Snapshot {
 	s := &Snapshot{cancelled: maps.Clone(q.cancelled)}
-	for i := range q.ring {
-		s.add(&q.ring[i])
+	for w, set := range q.filled {
+		for ; set != 0; set &= set - 1 {
+			s.add(&q.ring[w<<6+bits.TrailingZeros64(set)])
+		}
 	}
 	s.add(&q.far)
 	if q.next < len(q.refs) {
