@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // These patterns match the import paths of heavy libraries.
@@ -51,6 +53,7 @@ func TestModelsAndTheirTestsLinkNothingHeavy(t *testing.T) {
 }
 
 func TestBuildTagsLeaveOutTheirLibraries(t *testing.T) {
+	tier.Full(t)
 	for _, c := range []struct {
 		tags              string
 		kubernetes, cloud bool

@@ -9,11 +9,14 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // TestTutorial follows docs/go/tutorial.md in an empty directory. A block of Go or YAML is the file
 // that its first line names. A console block holds commands, each followed by its standard output.
 func TestTutorial(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() || runtime.GOOS == "windows" {
 		t.Skip("links three programs, and needs a shell and local nodes")
 	}

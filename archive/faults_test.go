@@ -88,6 +88,7 @@ func useObjects(t *testing.T, a *Archive) error {
 }
 
 func TestATransientFaultInAnyRequestChangesNothing(t *testing.T) {
+	tier.Full(t)
 	forEachStore(t, func(t *testing.T, a *Archive, s *fakeStore) {
 		must(t, useObjects(t, a))
 		var requests int

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // balanced sets a scene's number of regions, number of working nodes and load balancing policy.
@@ -30,7 +31,7 @@ func TestOneDigestWithEveryPolicy(t *testing.T) {
 	refs := newReferences()
 	for _, policy := range []string{"off", "auto", "every=cut"} {
 		maps, seed := uint64(0), uint64(0)
-		for _, regions := range []int{1, 2, 4, 8, 16} {
+		for _, regions := range tier.Pick([]int{8}, []int{1, 2, 4, 8, 16}) {
 			for _, nodes := range []int{1, 3, 4} {
 				seed++
 				w := scene{settings: balanced(regions, nodes, policy)}.world(seed, refs)

@@ -11,6 +11,8 @@ import (
 
 	"go.uber.org/goleak"
 	"pgregory.net/rapid"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 func TestMain(m *testing.M) {
@@ -26,14 +28,15 @@ func check(t *testing.T, r *Report) {
 	}
 }
 
-// TestChaos runs seeds, some of them twice.
+// TestChaos runs seeds, some of them twice. The stage chaos of .ci/run starts at the seeds where
+// this test and those with a queue and with participants end.
 //
 // On two EPYC cores, simnode chaos --seeds 1000 takes 21 s. That covers 5 simulated hours, 4,000
 // nodes, 14,000 faults, 1,260 failovers, 5,000 new maps and 190 handovers.
 func TestChaos(t *testing.T) {
 	t.Parallel()
 	o := Options{Seeds: 100, Again: 10}
-	if testing.Short() {
+	if tier.IsReduced() {
 		o.Seeds = 20
 	}
 	r := Campaign(context.Background(), o)
@@ -43,7 +46,7 @@ func TestChaos(t *testing.T) {
 		t.Errorf("%d of %d seeds were run, %d twice", r.Seeds, o.Seeds, r.Again)
 	}
 	for i, n := range r.Counts.all() {
-		if n != &r.Counts.Surrendered && n != &r.Counts.Older && n != &r.Counts.Fetched && *n == 0 && !testing.Short() {
+		if n != &r.Counts.Surrendered && n != &r.Counts.Older && n != &r.Counts.Fetched && *n == 0 && !tier.IsReduced() {
 			t.Errorf("count %d of %+v is 0: the seeds do not bring it about", i, r.Counts)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -157,6 +158,7 @@ func TestArchiveReplacesLostNodeAndPartner(t *testing.T) {
 }
 
 func TestSecondFailureDuringRestore(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("several scenes with many checkpoints")
 	}
@@ -217,6 +219,7 @@ func TestCorruptPartIsReadFromOtherCopy(t *testing.T) {
 }
 
 func TestStaleOrForeignDiskIsDetected(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("several scenes with many checkpoints")
 	}
@@ -256,6 +259,7 @@ func none(t *testing.T, list []*world, what string, count func(w *world) uint64)
 
 // A job recovers on fewer nodes, on one node, and on other nodes than before.
 func TestRecoveryOnOtherNumberOfNodes(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("several scenes with many checkpoints")
 	}
@@ -295,6 +299,7 @@ func TestRecoveryOnOtherNumberOfNodes(t *testing.T) {
 // Nodes leave and rejoin in each phase of a checkpoint and during migration. The log decides the
 // members of each epoch: no process takes part in an epoch that does not name its boot ID.
 func TestNodesLeaveAndRejoinInEveryPhase(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("several scenes with many checkpoints")
 	}
@@ -343,6 +348,7 @@ func TestSuspend(t *testing.T) {
 // Senders, receivers, both, and other nodes are killed while entities are in flight, at cuts and in
 // restores onto other members.
 func TestNodeKilledDuringMigration(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("several scenes with many checkpoints")
 	}

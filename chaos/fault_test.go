@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -12,7 +13,7 @@ import (
 // scene tests one kind of fault in isolation. It has three coordinating nodes, three working nodes,
 // one sufficiently long job, and the faults that the test plans.
 type scene struct {
-	// rare makes a short test run all seeds, because only some of them cause the tested situation.
+	// rare makes a reduced test run all seeds, because only some of them cause the tested situation.
 	rare bool
 	// settings and plan adjust the drawn settings and add faults. Either may be nil.
 	settings func(r *stream, s *settings)
@@ -29,7 +30,7 @@ const (
 func (x scene) run(t *testing.T) (list []*world) {
 	t.Helper()
 	seeds := uint64(10)
-	if testing.Short() && !x.rare {
+	if tier.IsReduced() && !x.rare {
 		seeds = 3
 	}
 	refs := newReferences()

@@ -4,17 +4,20 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/lbts"
 )
 
 // firstSeeds gives, for some mutants, a starting seed from which they are caught quickly. Two of
 // them need programs that fail or that an entity stops. The other mutants start from seed 0.
 var firstSeeds = map[string]uint64{
-	"what is for one process goes to the one before it": 196,
+	"what is for one process goes to the one before it": 208,
 	"members take messages of other epochs":             142,
 	"grants forget what they need":                      24,
 	"regions run while they are held":                   204,
-	"reports state what has not come":                   16,
+	"reports state what has not come":                   24,
+	"a takeover leaves the window open":                 24,
+	"a takeover forgets the bounds that are held":       13,
 	"a takeover takes a cut for complete":               651,
 	"what is read of a checkpoint is not checked":       49,
 	"a failure leaves the windows open":                 361,
@@ -81,8 +84,8 @@ func TestMutantsAreCaught(t *testing.T) {
 	refs := newReferences()
 	hard := hardScenes()
 	for i, m := range Mutants() {
-		if testing.Short() && i%4 > 0 {
-			continue // mutants are slow under the race detector, and do not need it
+		if tier.IsReduced() && i%4 > 0 {
+			continue // mutants are slow, and test only the checks
 		}
 		t.Run(m.Name, func(t *testing.T) {
 			t.Parallel()

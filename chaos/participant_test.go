@@ -5,17 +5,19 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 func TestParticipantsInChaos(t *testing.T) {
 	t.Parallel()
 	o := Options{Seeds: 20, Again: 10, Participants: true}
-	if testing.Short() {
+	if tier.IsReduced() {
 		o.Seeds = 2
 	}
 	r := Campaign(context.Background(), o)
 	check(t, r)
-	if c := r.Counts.Inputs; !testing.Short() && min(c.Accepted, c.Repeats, c.Released, c.Endings, c.RollOvers) == 0 {
+	if c := r.Counts.Inputs; !tier.IsReduced() && min(c.Accepted, c.Repeats, c.Released, c.Endings, c.RollOvers) == 0 {
 		t.Errorf("the seeds do not bring about all of %+v", c)
 	}
 }
@@ -100,14 +102,15 @@ func TestInputMutantsAreCaught(t *testing.T) {
 		"a coordinator does not wait for participants to leave": "have not left",
 		"the floor at the fence is left out":                    "nothing has gone on",
 	}
+	first := map[string]uint64{"a coordinator does not wait for participants to leave": 41}
 	refs := newReferences()
 	for _, m := range inputMutants() {
-		if testing.Short() && m.take == nil {
+		if tier.IsReduced() && m.take == nil {
 			continue
 		}
 		t.Run(m.Name, func(t *testing.T) {
 			t.Parallel()
-			for seed := range uint64(100) {
+			for seed := first[m.Name]; seed < first[m.Name]+100; seed++ {
 				r := runSeed(seed, &Options{Participants: true, Mutant: m}, refs)
 				if !strings.Contains(r.Wrong, checks[m.Name]) {
 					continue

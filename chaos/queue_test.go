@@ -3,6 +3,8 @@ package chaos
 import (
 	"os"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 func TestJobsThatTakeTurnsGiveTheirOwnResults(t *testing.T) {
@@ -11,14 +13,14 @@ func TestJobsThatTakeTurnsGiveTheirOwnResults(t *testing.T) {
 	switch {
 	case os.Getenv("SIMNODE_LONG_TESTS") != "":
 		o.Seeds = 1000
-	case testing.Short():
+	case tier.IsReduced():
 		o.Seeds = 4
 	}
 	r := Campaign(t.Context(), o)
 	check(t, r)
 	turns := r.Counts.Queue
 	t.Logf("%d seeds in %v: %+v", r.Seeds, r.Elapsed, turns)
-	if min(turns.Passed, turns.Outranked, turns.LeftPaused, turns.OutOfTime) == 0 && !testing.Short() {
+	if min(turns.Passed, turns.Outranked, turns.LeftPaused, turns.OutOfTime) == 0 && !tier.IsReduced() {
 		t.Errorf("the seeds do not bring about all of %+v", turns)
 	}
 }

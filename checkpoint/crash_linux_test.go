@@ -99,7 +99,7 @@ func TestCommitsSurviveKills(t *testing.T) {
 	case long():
 		kills = 500
 	case !tier.IsSlow():
-		kills = 16
+		kills = tier.Pick(4, 16)
 	}
 	seed := uint64(1)
 	if long() {

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/gofrs/flock"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // long reports whether the long tests were asked for.
@@ -129,7 +131,7 @@ func TestBitFlipsAreDetected(t *testing.T) {
 		t.Skip("slow, and starts no goroutines that other tests do not")
 	}
 	t.Parallel()
-	each := 6
+	each := tier.Pick(2, 6)
 	if long() {
 		each = 150
 	}
@@ -208,6 +210,7 @@ func flip(t testing.TB, path string, bit int64) {
 
 // TestDamagedFilesAreDetected truncates, removes, swaps and adds files.
 func TestDamagedFilesAreDetected(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("slow, and starts no goroutines that other tests do not")
 	}

@@ -37,7 +37,7 @@ func TestAgainstModel(t *testing.T) {
 	case long():
 		runs = 300
 	case !tier.IsSlow():
-		runs = 2
+		runs = tier.Pick(1, 2)
 	}
 	for seed := range runs {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -46,7 +46,7 @@ func TestAgainstModel(t *testing.T) {
 				bases: map[increment][]uint64{}, chains: map[increment][]uint64{}}
 			m.o.KeepLast, m.o.KeepEvery = 1+r.IntN(3), r.IntN(4)*3
 			m.s = mustOpen(t, m.o)
-			for i := range 30 {
+			for i := range tier.Pick(15, 30) {
 				what, err := m.act(t)
 				if err == nil {
 					err = m.compare()

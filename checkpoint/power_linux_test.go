@@ -101,7 +101,7 @@ func TestCommitsSurviveLossOfUnsyncedPages(t *testing.T) {
 	// Not parallel: it keeps the processors busy for as long as it lasts.
 	losses := 20
 	if !tier.IsSlow() {
-		losses = 8
+		losses = tier.Pick(2, 8)
 	}
 	o := small(filepath.Join(t.TempDir(), "s"))
 	d := &volatileDisk{dir: o.Dir, synced: make(map[string][]byte), r: rand.New(rand.NewPCG(25, 1))}

@@ -16,6 +16,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/stored"
 )
 
@@ -572,6 +573,7 @@ func TestReadOnlyChangesNothing(t *testing.T) {
 
 // TestMemoryIsBounded writes much more than the database may hold.
 func TestMemoryIsBounded(t *testing.T) {
+	tier.Full(t)
 	s := mustOpen(t, Options{Dir: t.TempDir(), Reserve: 1 << 20})
 	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	var most uint64

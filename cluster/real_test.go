@@ -438,6 +438,7 @@ func TestDataDirectoryBelongsToOneNode(t *testing.T) {
 }
 
 func TestRealFiveCoordinatorsLoseTwoLeaders(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	nodes := realCluster(t, 6, func(i int, c *Config, _ *realNode) {
 		if c.Expected, c.Role = 5, control.Coordinates; i == 5 {

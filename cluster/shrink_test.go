@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // eachSeed runs f in simulated time with a few seeds, or with many in a long test.
@@ -20,7 +22,7 @@ func eachSeed(t *testing.T, f func(*testing.T, *rand.Rand)) {
 	seeds := uint64(4)
 	if long() {
 		seeds = 60
-	} else if testing.Short() {
+	} else if tier.IsReduced() {
 		seeds = 2
 	}
 	for seed := range seeds {

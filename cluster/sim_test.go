@@ -17,6 +17,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // These tests run the real Raft and memberlist in simulated time, over an in-memory network.
@@ -701,6 +702,7 @@ func TestPlanForAnEarlierConfigurationIsRefused(t *testing.T) {
 
 // Nodes that join and leave leak nothing. With SIMNODE_LONG_TESTS=1 the test runs 10,000 rounds.
 func TestJoinsAndLeavesLeaveNothingBehind(t *testing.T) {
+	tier.Full(t)
 	rounds := 120
 	if long() {
 		rounds = 10000

@@ -778,6 +778,7 @@ func (c *toyCluster) disturb(m *toyModel, r *rand.Rand, pick func(int) int) stri
 // TestMutantsAreFound shows that the checks can fail. It simulates machines that omit part of the
 // protocol by modifying their messages, and expects each to be caught.
 func TestMutantsAreFound(t *testing.T) {
+	tier.Full(t)
 	cases := []struct {
 		name   string
 		mutate func(m Message) Message

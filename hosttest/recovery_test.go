@@ -153,6 +153,7 @@ func TestRecoveryAfterMemberAndPartnerAreKilled(t *testing.T) {
 // TestRecoveryAfterAllNodesAreKilled kills all nodes at once and restarts them. The job recovers
 // from its last checkpoint.
 func TestRecoveryAfterAllNodesAreKilled(t *testing.T) {
+	tier.Full(t)
 	lengthy(t)
 	c := newCluster(t, nodeSpecs(0, 0, 3))
 	file := c.scenario(pacedPhold(400, 6*time.Second))
@@ -341,6 +342,7 @@ func (c *cluster) refused(nodes ...string) (n float64) {
 // and for at least 30 s in the long test. When it continues, its stale messages are refused, and it
 // becomes a member again.
 func TestSuspendedMemberRejoins(t *testing.T) {
+	tier.Full(t)
 	lengthy(t)
 	pause := time.Duration(0)
 	if tier.IsLong() {

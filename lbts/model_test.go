@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 	"pgregory.net/rapid"
 )
@@ -104,6 +105,7 @@ func TestFaultsAreFound(t *testing.T) {
 
 // TestEverySchedule explores all interleavings of a run of two regions.
 func TestEverySchedule(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("an exhaustive search")
 	}
@@ -119,6 +121,7 @@ func TestEverySchedule(t *testing.T) {
 }
 
 func TestEveryScheduleFindsFaults(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("an exhaustive search")
 	}

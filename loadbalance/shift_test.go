@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -80,7 +81,7 @@ func equal(n int) []float64 { return slices.Repeat([]float64{1}, n) }
 // Shift converges from a map built for other points, with capacities that are unequal or 0.
 func TestShiftReachesAnyCapacities(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(100) {
+	for seed := range tier.Pick[uint64](10, 100) {
 		r, capacity := sim.NewRand(seed, 3), []float64{1}
 		for range 1 + r.IntN(11) {
 			capacity = slices.Insert(capacity, int(r.IntN(2)), []float64{0, 0.5, 1, 1, 3}[r.IntN(5)])

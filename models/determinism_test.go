@@ -128,7 +128,7 @@ func TestOneAnswer(t *testing.T) {
 		for i, regions := range []int{1, 2, 3, 4, 8, 16} {
 			for j, workers := range []int{1, 2} {
 				for k, procs := range []int{1, 2, 8} {
-					if (i+j+k)%every != 0 || testing.Short() && regions != 4 {
+					if (i+j+k)%every != 0 || tier.IsReduced() && regions != 4 {
 						continue
 					}
 					runtime.GOMAXPROCS(procs)
@@ -150,6 +150,7 @@ func TestOneAnswer(t *testing.T) {
 // TestSeeds checks that each seed gives a different answer for each model, and that the
 // answer is the same in 4 regions.
 func TestSeeds(t *testing.T) {
+	tier.Full(t)
 	seeds := uint64(2)
 	if tier.IsSlow() {
 		seeds = 10

@@ -3,6 +3,7 @@ package models_test
 import (
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/recovery/compare"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
@@ -16,7 +17,7 @@ func TestBuiltInModelsAllowSpeculationAndCanBeUndone(t *testing.T) {
 		if p, _ := setup(); !p.AllowsSpeculation() {
 			t.Errorf("%s does not allow speculation", name)
 		}
-		if testing.Short() {
+		if tier.IsReduced() {
 			continue
 		}
 		if _, err := compare.Runs(t.Context(), setup, nil, nil); err != nil {

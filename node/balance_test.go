@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/partition"
@@ -43,7 +44,7 @@ func TestBalancedRunsEqualReference(t *testing.T) {
 	seeds, maps, moved := 40, uint64(0), 0
 	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
 		seeds = n
-	} else if testing.Short() {
+	} else if tier.IsReduced() {
 		seeds = 6
 	}
 	for seed := range uint64(seeds) {

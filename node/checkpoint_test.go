@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -115,7 +116,7 @@ func TestCheckpointsResumeToTheSameEnd(t *testing.T) {
 	seeds := 60
 	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
 		seeds = n
-	} else if testing.Short() {
+	} else if tier.IsReduced() {
 		seeds = 5
 	}
 	taken, resumed, later := 0, 0, 0

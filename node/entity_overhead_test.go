@@ -5,12 +5,14 @@ import (
 	"runtime"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
 // TestEntityOverhead measures the engine's memory per entity, excluding states, as the difference
 // between a million entities and a thousand.
 func TestEntityOverhead(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("a million entities")
 	}

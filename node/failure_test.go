@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -267,7 +268,7 @@ func TestFirstFailureIsReported(t *testing.T) {
 			}})
 	}
 	repeat := 50
-	if testing.Short() {
+	if tier.IsReduced() {
 		repeat = 10
 	}
 	for range repeat {

@@ -4,6 +4,7 @@ import (
 	"math"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -63,6 +64,7 @@ func rushModel() sim.Model {
 // TestGhostsReachAsFarAsAnybodySees compares several regions with one, in which nothing can be
 // missing.
 func TestGhostsReachAsFarAsAnybodySees(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	for _, p := range []rush{
 		{Speed: 1, Range: 4, Lookahead: sim.Millisecond},

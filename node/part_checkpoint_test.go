@@ -12,6 +12,7 @@ import (
 
 	"github.com/klauspost/compress/s2"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -124,7 +125,7 @@ func TestPartsResume(t *testing.T) {
 	seeds := 40
 	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
 		seeds = n
-	} else if testing.Short() {
+	} else if tier.IsReduced() {
 		seeds = 5
 	}
 	taken, resumed, added := 0, 0, 0

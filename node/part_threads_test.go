@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -199,7 +200,7 @@ func (c *testCluster) given(i int) sim.Time {
 // goroutine.
 func TestPartsWithWorkers(t *testing.T) {
 	seeds := uint64(20)
-	if testing.Short() {
+	if tier.IsReduced() {
 		seeds = 6
 	}
 	for seed := range seeds {

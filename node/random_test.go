@@ -306,7 +306,7 @@ func (c *testCluster) remapAtRandom() {
 // prefetching and the concurrent survey of regions at cuts.
 func TestLargeRandomModelsHaveOneAnswer(t *testing.T) {
 	t.Parallel()
-	done := map[sim.SpaceKind]bool{sim.NoSpace: true, sim.Plane: testing.Short(), sim.Earth: testing.Short()}
+	done := map[sim.SpaceKind]bool{sim.NoSpace: true, sim.Plane: tier.IsReduced(), sim.Earth: tier.IsReduced()}
 	for seed := range uint64(200) {
 		p := tameRecipe(seed)
 		l := &p.Limits

@@ -81,6 +81,7 @@ func compareOutcomes(t *testing.T, name string, got, want *node.Outcome) {
 // TestTenSeeds checks that each seed has its own result, with or without a sink and trace. Random
 // models drop events for removed entities, and that count must agree too.
 func TestTenSeeds(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	for name, program := range scenarios() {
 		digests, dropped := map[uint64]uint64{}, uint64(0)
@@ -107,7 +108,7 @@ func TestTenSeeds(t *testing.T) {
 func TestOwnersAndGhostsAtEveryCut(t *testing.T) {
 	t.Parallel()
 	seeds := uint64(60)
-	if testing.Short() {
+	if tier.IsReduced() {
 		seeds = 15
 	}
 	cuts := 0
@@ -347,7 +348,7 @@ func TestThousandRuns(t *testing.T) {
 		}
 	}
 	n := 1000
-	if testing.Short() {
+	if tier.IsReduced() {
 		n = 200
 	}
 	run(20)

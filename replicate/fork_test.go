@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/replicate"
@@ -99,6 +100,7 @@ func faults(r replicate.Result) float64 { return r.Series["faults"].Sum }
 
 // Each pump has a fault at 0.1/h, so within 7 h with the probability 1 - exp(-0.7).
 func TestForksDrawWaitsWithoutMemoryAnew(t *testing.T) {
+	tier.Full(t)
 	for _, pump := range []string{
 		`rules: [{rate: 0.1/h, FAULT}]`,
 		`rules: [{rate: "min(now / (1 s), 1) * 0.1/h", FAULT}]`,
@@ -200,6 +202,7 @@ func TestForksKeepTheLawOfVeryLongWaits(t *testing.T) {
 }
 
 func TestSplittingFindsFourPoissonFailures(t *testing.T) {
+	tier.Full(t)
 	s := newStudy(t, `{model: platforms, end: 1 h, platforms: [{template: pump, count: 4}],
   templates: {pump: {rules: [{rate: 0.05/h, once: true, do: "gauge(down, by=1)"}]}}}`)
 	split := &scenario.Split{Series: "down", Levels: []float64{1, 2, 3, 4}, Effort: 500, Every: sim.Minute}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/manual"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/sim"
@@ -67,6 +68,7 @@ func (c partCase) study(t *testing.T, name, value string) study {
 }
 
 func TestEverySettingOfEveryPartTakesEffectInAForkOrIsRefused(t *testing.T) {
+	tier.Full(t)
 	data, err := os.ReadFile("testdata/settings.txt")
 	check(t, err)
 	covered := map[string]bool{}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
@@ -267,6 +268,7 @@ func TestBadInputLine100MB(t *testing.T) {
 // TestHostileText checks that text of the maximum scenario size yields few problems, in less than
 // quadratic time.
 func TestHostileText(t *testing.T) {
+	tier.Full(t)
 	for _, unit := range []string{"[", "\"", "a: ", "- a\n", "é", "a:\n  b: 1\n"} {
 		for _, size := range []int{yamltree.MaxBytes, yamltree.MaxTokens / 2} {
 			text := strings.Repeat(unit, size/len(unit))

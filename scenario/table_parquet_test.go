@@ -16,6 +16,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -272,7 +273,7 @@ func TestDamagedParquetTablesNeitherPanicNorExhaustMemory(t *testing.T) {
 		ID string `col:"id"`
 	}
 	rounds, refused := 200, 0
-	if testing.Short() {
+	if tier.IsReduced() {
 		rounds = 30
 	}
 	rng := rand.New(rand.NewPCG(3, 4))

@@ -16,6 +16,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/sim"
@@ -54,7 +55,7 @@ func sameAsSlice[T comparable](t testing.TB, name string, data []byte) (rows []T
 
 func TestStreamedTablesReadAsSlicesDo(t *testing.T) {
 	rng, rounds, refused := rand.New(rand.NewPCG(1, 2)), 20, 0
-	if testing.Short() {
+	if tier.IsReduced() {
 		rounds = 2
 	}
 	tables := savedTables()
@@ -94,7 +95,7 @@ func TestRowsAcrossThePiecesOfAStream(t *testing.T) {
 	if rows, _ := sameAsSlice[shop](t, "marks", []byte(longTable("z,\"0,5\",\r\n"))); rows[0].Reach != 1250 {
 		t.Errorf("the last row did not settle the decimal mark: %v", rows[0])
 	}
-	if testing.Short() {
+	if tier.IsReduced() {
 		return
 	}
 	for _, last := range []string{"s7,1,\n", "z,far,\n", "z,1,\"" + strings.Repeat("open\n", csvtext.MaxRow/4)} {
@@ -230,6 +231,7 @@ func TestBundlesAndOutputsNameLargeTables(t *testing.T) {
 }
 
 func TestStreamedTableIsNotHeld(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("writes 40 MB")
 	}

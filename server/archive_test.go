@@ -141,6 +141,7 @@ func TestResumeFromArchiveAfterAllDisksAreLost(t *testing.T) {
 
 // A member and its partner are lost with their disks. The third member resumes from the archive.
 func TestRecoveryFromArchiveAfterMemberAndPartnerAreLost(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	path, want := undisturbed(t)
 	where := t.TempDir()
@@ -400,6 +401,7 @@ func TestSetupThatFails(t *testing.T) {
 
 // An archive that accepts connections but never responds delays neither the run nor a shutdown.
 func TestArchiveThatHangs(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	path, want := undisturbed(t)
 	ended := make(chan struct{})

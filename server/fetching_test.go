@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models"
 )
 
@@ -62,6 +63,7 @@ func TestLastWriterRemovesFetchedData(t *testing.T) {
 // An epoch ends while parts are fetched from the archive. Nothing is removed while a fetch uses it,
 // and nothing stays on disk.
 func TestEpochEndsWhilePartsAreFetched(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	where := t.TempDir()
 	n := testNode(t, "a", func(c *Config) { c.Archive = where })

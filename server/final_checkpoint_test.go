@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -80,6 +81,7 @@ func endAll(t *testing.T, nodes []*Node) {
 
 // A member that shuts down leaves a checkpoint, from which the others resume.
 func TestShutdownOfAMemberTakesFinalCheckpoint(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	path, want := undisturbed(t)
 	where := t.TempDir()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/summary"
@@ -36,6 +37,7 @@ func awaitArchivedResults(t *testing.T, n *Node, job string) {
 }
 
 func TestResultsOutliveTheListOfJobs(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	for name, down := range map[string]bool{"archive up": false, "archive down meanwhile": true} {
 		t.Run(name, func(t *testing.T) {

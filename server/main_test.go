@@ -41,9 +41,11 @@ func parallelTests() string {
 	return "8"
 }
 
-// variant skips a test under -short, where another test takes the same concurrent paths.
+// variant skips a test in the usual tier and under -short: another test takes the same concurrent
+// paths.
 func variant(t *testing.T) {
 	t.Helper()
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("a variant of a test that runs under -short")
 	}

@@ -44,6 +44,7 @@ func (r *ranked) archivedRuns() []string {
 }
 
 func TestRunStartsWithTheRanksThatCame(t *testing.T) {
+	tier.Full(t)
 	r := newImpatient(t)
 	r.start("c", 4)
 	first := r.running("c")
@@ -124,6 +125,7 @@ func (r *ranked) detach() *ranked {
 
 // A group that has all its ranks starts at once, as does each of two that start at the same time.
 func TestYoungerOfTwoGroupsGivesWay(t *testing.T) {
+	tier.Full(t)
 	r := newImpatient(t)
 	r.start("a", 1)
 	r.running("a")

@@ -234,6 +234,7 @@ func TestRankComesBack(t *testing.T) {
 }
 
 func TestRanksOutliveTheirMajority(t *testing.T) {
+	tier.Full(t)
 	r := newRanked(t)
 	r.start("abc", 3)
 	r.running("abc")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/recovery/oom"
 	"github.com/simnode/simnode/internal/recovery/stuck"
 	"github.com/simnode/simnode/lbts"
@@ -149,7 +150,7 @@ func (p *trap) digest(user *api.Client, job string) string {
 
 func TestAJobWithASlowHandlerMakesWayAndFinishesLater(t *testing.T) {
 	t.Parallel()
-	for _, every := range []sim.Duration{0, 30 * sim.Second} {
+	for _, every := range tier.Pick([]sim.Duration{0}, []sim.Duration{0, 30 * sim.Second}) {
 		p := &trap{t: t, where: "handler"}
 		nodes := testCluster(t, 2, p.configure)
 		user := client(t, nodes[0])

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -48,6 +49,7 @@ func scenarioFile(t *testing.T, text string) string {
 }
 
 func TestTracksAreTheSameInEveryBackend(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("starts nodes")
 	}

@@ -90,6 +90,7 @@ func harm(t *testing.T, path, how string) {
 }
 
 func TestVerifyComplainsWheneverResumeDoes(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("it opens many stores")
 	}

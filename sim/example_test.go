@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"log"
 
-	"github.com/simnode/simnode/replicate"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -18,18 +19,36 @@ func simulate(end sim.Duration, setup func(b *sim.Builder)) {
 			setup(b)
 			return nil
 		})
-	program := func(seed uint64, _ bool) (*sim.Program, error) {
-		return sim.NewProgram(model, model.NewParams(), sim.Space{}, seed, sim.Time(end))
-	}
-	result, err := replicate.Run(context.Background(), program, replicate.Options{Seed: 1})
+	results, err := resultsOf(model, sim.Time(end))
 	if err != nil {
 		log.Fatal(err)
 	}
-	line, err := json.Marshal(result.Results)
+	line, err := json.Marshal(results)
 	if err != nil {
 		log.Fatal(err)
 	}
 	fmt.Println(string(line))
+}
+
+// resultsOf does without package replicate, because go test compiles every package that these
+// tests import a second time.
+func resultsOf(model sim.Model, end sim.Time) (map[string]any, error) {
+	program, err := sim.NewProgram(model, model.NewParams(), sim.Space{}, 1, end)
+	if err != nil {
+		return nil, err
+	}
+	recorder, err := record.New(program, record.Options{})
+	if err != nil {
+		return nil, err
+	}
+	outcome, err := node.Run(context.Background(), program, node.Options{Sink: recorder})
+	if err != nil {
+		return nil, err
+	}
+	if err := recorder.Finish(outcome.End); err != nil {
+		return nil, err
+	}
+	return program.Results(outcome.Final(recorder))
 }
 
 // An entity counts once a second. The end time is exclusive, so the tick at 10 s does not run.

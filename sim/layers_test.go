@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -190,7 +191,7 @@ func byID(a, b sim.Occupant[int8]) int { return cmp.Compare(a.ID, b.ID) }
 
 func TestGridEqualsBruteForce(t *testing.T) {
 	activations(t, func(t *testing.T, how sim.Activation) {
-		for seed := range uint64(60) {
+		for seed := range tier.Pick[uint64](10, 60) {
 			w := &town{now: map[sim.EntityID]sim.Occupant[int8]{}}
 			var grid *sim.Grid[int8]
 			f := runSteps(t, seed, 8, func(b *sim.Builder) { grid = w.setUp(t, b, how, sim.Capacity(seed%2)) })

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -85,6 +86,7 @@ func checkCoverageOf(t *testing.T, s *Sweep, keys string, sweeps int, counts []i
 }
 
 func TestDifferencesCoverTheTruthIn200Sweeps(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("12,000 runs")
 	}
@@ -96,6 +98,7 @@ func TestDifferencesCoverTheTruthIn200Sweeps(t *testing.T) {
 // With enough servers, the mean number in the system at time t is rate s (1 - exp(-t/s)), for a mean
 // service time s.
 func TestDifferencesOfAQueueCoverTheTruth(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("4,000 runs")
 	}

@@ -105,7 +105,7 @@ func TestAnOversizedRunFailsAlone(t *testing.T) {
 		{"successors find the run", "off", "file://", true, oversized + 1, 20},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if testing.Short() && c.guard != "on" {
+			if tier.IsReduced() && c.guard != "on" {
 				t.Skip("long")
 			}
 			s, out := hogSweep(t, section+", on_error: skip", "params.size=400", "params.every=4"), t.TempDir()

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -72,6 +73,7 @@ func mentions(t *testing.T, text any, wanted ...string) {
 const meanRange = "vary: {params.mean: {from: 1, to: 9}}"
 
 func TestExtendedDesignReusesEqualRuns(t *testing.T) {
+	tier.Full(t)
 	for _, c := range []struct {
 		before, after, set string
 		reused             int

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -29,6 +30,7 @@ func madeUpDrive(t *testing.T, section string) *Drive {
 }
 
 func TestBriefSummaryGivesTheSameFiles(t *testing.T) {
+	tier.Full(t)
 	d := madeUpDrive(t, "replications: 2, vary: {params.mean: {from: 1, to: 900, step: 1}, end: [1 s, 2 s, 3 s]}")
 	var texts [2]bytes.Buffer
 	dirs := []string{t.TempDir(), t.TempDir()}
@@ -48,6 +50,7 @@ func TestBriefSummaryGivesTheSameFiles(t *testing.T) {
 }
 
 func TestPointsAreSmallAndPlanned(t *testing.T) {
+	tier.Full(t)
 	const points = 10_000
 	live := func() int64 {
 		var m runtime.MemStats

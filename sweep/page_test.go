@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stats"
 )
@@ -85,6 +86,7 @@ func TestPageTakesAnyNumbers(t *testing.T) {
 }
 
 func TestPageStaysSmall(t *testing.T) {
+	tier.Full(t)
 	pageWith(t, madeUp(100_000, 1, "x", rising), "of the 100,000 points", `<tr data-point="0">`, `<tr data-point="99999">`, "8 of 10,000 settings")
 	pageWith(t, madeUp(200, 200, strings.Repeat("<", 100), rising), "Of 200 outputs", "<polyline")
 }

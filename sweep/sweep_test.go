@@ -22,6 +22,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stats"
@@ -140,12 +141,12 @@ func TestSameResultsOnAnyWorkersAndParts(t *testing.T) {
 	} {
 		s, want := diceSweep(t, section+", on_error: skip", "params.fault=panic"), t.TempDir()
 		ran(t, s, Options{Out: want, Workers: 1})
-		for _, workers := range []int{2, 4} {
+		for _, workers := range tier.Pick([]int{2}, []int{2, 4}) {
 			out := t.TempDir()
 			ran(t, s, Options{Out: out, Workers: workers})
 			sameResults(t, fmt.Sprint(workers, " workers"), out, want)
 		}
-		for _, n := range []int{1, 3, 7} {
+		for _, n := range tier.Pick([]int{3}, []int{1, 3, 7}) {
 			places, out := []string{t.TempDir(), "file://" + t.TempDir()}[:min(n, 2)], t.TempDir()
 			for i := range n {
 				ran(t, s, Options{Out: places[i%2], Part: Part{i, n}, Workers: 1})

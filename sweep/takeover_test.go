@@ -11,10 +11,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/saved"
 )
 
 func TestTheShareOfALostPartIsTakenOver(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	for i, c := range []struct {
 		scheme, section string

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"golang.org/x/text/encoding/unicode"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 func streamed(data []byte, limit int64) (text []byte, err error) {
@@ -53,7 +55,7 @@ func TestStreamGivesWhatDecodeGives(t *testing.T) {
 		"PDF":               "%PDF-" + long("a\n"),
 	}
 	for shift := range 10 {
-		if shift == 0 || !testing.Short() {
+		if shift == 0 || !tier.IsReduced() {
 			files[fmt.Sprint("joined files, ", shift)] = "\ufeff" + strings.Repeat("x", shift) + long("\ufeffé,b\r\r\n")
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -55,7 +56,7 @@ func TestAnyMixtureKeepsTheDigest(t *testing.T) {
 			s := example(name, o)
 			want := undisturbed(t, s, sim.Never).Digest
 			rounds := 2
-			if testing.Short() {
+			if tier.IsReduced() {
 				rounds = 1
 			}
 			for range rounds {

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -153,7 +154,7 @@ func TestARecordingShowsWhatTheRunDoes(t *testing.T) {
 		Periodic: [3]bool{true, true},
 	}
 	spaces := []sim.Space{pacificSpace(), torus}
-	if testing.Short() {
+	if tier.IsReduced() {
 		spaces = spaces[1:]
 	}
 	for _, space := range spaces {

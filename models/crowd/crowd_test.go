@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -44,6 +45,7 @@ func run(t *testing.T, seed int, end, params string, o node.Options) (*node.Outc
 }
 
 func TestVicsekOrderParameter(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	const runs = 4
 	var sum, squares float64
@@ -68,7 +70,7 @@ func TestOneDigestHoweverBalanced(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, regions := range []int{1, 2, 3, 4, 8, 16} {
+		for _, regions := range tier.Pick([]int{4}, []int{1, 2, 3, 4, 8, 16}) {
 			got, r := run(t, 1, "40s", small, node.Options{Regions: regions, Workers: min(regions, 2), Balance: policy})
 			if got.Digest != want.Digest || r["order"] != results["order"] {
 				t.Errorf("%s, %d regions: digest %x and %v, want %x and %v", balance, regions, got.Digest, r, want.Digest, results)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -29,6 +30,7 @@ func finalSizes(n int, beta, gamma float64) []float64 {
 }
 
 func TestFinalSizeDistribution(t *testing.T) {
+	tier.Full(t)
 	const runs = 1500
 	// In a town of 2, a rate divided by n instead of n-1 would show.
 	// A latent period changes when people are infected, but not how many.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -47,6 +48,7 @@ func TestDataGiveThePublishedIndices(t *testing.T) {
 }
 
 func TestAgreesWithOutageTable(t *testing.T) {
+	tier.Full(t)
 	for _, c := range []struct {
 		hours, runs int
 		set         []string

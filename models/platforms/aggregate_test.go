@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
@@ -142,7 +143,7 @@ platforms:
 
 func TestStrengthIsConservedWheneverARunEnds(t *testing.T) {
 	c, runs := platformtest.New(t, platforms.Model(), skirmish), 30
-	if testing.Short() {
+	if tier.IsReduced() {
 		runs = 2
 	}
 	for i := range runs {
@@ -165,7 +166,7 @@ func TestSplitsAndMergesAreTheSameInAnyNumberOfRegions(t *testing.T) {
 
 func TestDamageOnItsWayAtASplitOrMergeArrives(t *testing.T) {
 	stride := 50
-	if testing.Short() {
+	if tier.IsReduced() {
 		stride = 300
 	}
 	for _, command := range []int{10_000, 20_000} {
@@ -238,7 +239,7 @@ func TestAggregatesFollowLanchestersSquareLaw(t *testing.T) {
 
 func TestUnitsFollowLanchestersSquareLawOnAverage(t *testing.T) {
 	seeds, left, lasted := 16, 0.0, 0.0
-	if testing.Short() {
+	if tier.IsReduced() {
 		seeds = 1
 	}
 	for seed := range seeds {

@@ -211,7 +211,7 @@ func TestEveryAttributeOfTheReferenceIsOfferedOrExplained(t *testing.T) {
 	if checked < 40 {
 		t.Errorf("only %d attributes were found in the reference", checked)
 	}
-	if !testing.Short() {
+	if !tier.IsReduced() {
 		compareWithRules(t, r, c)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/grid"
 	"github.com/simnode/simnode/models/platforms"
@@ -18,7 +19,7 @@ func TestGridChainGivesTheResultsOfTheGoModel(t *testing.T) {
 	delays := []string{"params.breaker_delay=45 ms", "params.islanding_delay=333 ms", "params.shedding_delay=71 ms",
 		"params.latency=25 ms", "params.heartbeat=700 ms", "params.missed=2"}
 	lines := []string{"north-city", "dam-north", "city-harbour", "harbour-works", "works-city"}
-	if testing.Short() {
+	if tier.IsReduced() {
 		lines = lines[:1]
 	}
 	for _, line := range lines {

@@ -178,6 +178,7 @@ func TestRandomScenariosHaveOneAnswerInAllLayouts(t *testing.T) {
 // watchedUntil returns a checkpoint of a run that the live view has looked at, which must leave no
 // trace in it.
 func watchedUntil(t *testing.T, p *sim.Program, until sim.Time) *node.Image {
+	between := tier.Pick(30*sim.Second, 7*sim.Second)
 	s, err := node.NewStepper(t.Context(), p, nil, nil)
 	for now := sim.Time(0); err == nil && now < until; now, _ = s.Now() {
 		_, err = s.Look(node.Question{At: now, Frame: &node.FrameQuestion{Kinds: sim.AnyKind, Limit: 1000, Figures: true}})
@@ -185,7 +186,7 @@ func watchedUntil(t *testing.T, p *sim.Program, until sim.Time) *node.Image {
 			_, err = s.Look(node.Question{At: now, Entity: id})
 		}
 		if err == nil {
-			_, err = s.Run(min(now.Add(7*sim.Second), until), nil)
+			_, err = s.Run(min(now.Add(between), until), nil)
 		}
 	}
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -76,7 +77,7 @@ func TestASweepPassesWithinHalfASpacingOfEveryPoint(t *testing.T) {
 		{"{kind: earth}", degrees(1), 1},
 		{"{kind: earth}", degrees(50), 50},
 	} {
-		for round := range map[bool]int{true: 1, false: 8}[testing.Short()] {
+		for round := range map[bool]int{true: 1, false: 8}[tier.IsReduced()] {
 			corners := make([]string, 5+random.IntN(12))
 			for i := range corners {
 				sin, cos := math.Sincos((float64(i) + 0.9*random.Float64()) / float64(len(corners)) * 2 * math.Pi)

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
@@ -166,7 +167,7 @@ func TestDeliveriesEqualABruteForceSearch(t *testing.T) {
 		})
 	})
 	seeds := 8
-	if testing.Short() {
+	if tier.IsReduced() {
 		seeds = 1
 	}
 	for seed := range seeds {

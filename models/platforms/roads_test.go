@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
@@ -137,6 +138,7 @@ func TestJamSpillsBack(t *testing.T) {
 }
 
 func TestSignalHasTheDelayOfWebstersUniformTerm(t *testing.T) {
+	tier.Full(t)
 	const cycle, green, saturation, flow = 90.0, 40.0, 10.0, 1 / 0.33
 	plan := "junction,from,cycle,green,start\nt,s,90 s,40 s,7 s\n"
 	red := cycle - green
@@ -177,6 +179,7 @@ func TestGridlockIsReportedAndResolved(t *testing.T) {
 // Two narrow links of 60 s and two wide ones of 240 s carry 3,000 vehicles an hour in 300 s. With a
 // shortcut, both narrow ones have queues of 170 s, at which the wide ones are as fast.
 func TestIterationsFindBraesssParadox(t *testing.T) {
+	tier.Full(t)
 	const without = "s,a,3000,50,1800 a,t,4800,20,9000 s,b,4800,20,9000 b,t,3000,50,1800"
 	for links, want := range map[string]float64{without: 300, without + " a,b,200,20,9000": 470} {
 		c := town(t, links, "matrix: m.csv, iterations: 100, interval: 2 min, period: 90 min", "", "m.csv", "from,to,trips\ns,t,3000\n")

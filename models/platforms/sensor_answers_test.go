@@ -4,6 +4,7 @@ import (
 	"math"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 )
@@ -32,10 +33,12 @@ func TestARandomSearchFindsTheKnownShare(t *testing.T) {
 }
 
 func TestAParallelSweepFindsTheKnownShare(t *testing.T) {
+	tier.Full(t)
 	expectShare(t, searchAnswer(t, "parallel-sweep", "params.rafts=1000"), "share", 0.789909, 1000)
 }
 
 func TestContactsOnATorusHaveTheKnownRateAndScansSeeTheKnownShares(t *testing.T) {
+	tier.Full(t)
 	r := searchAnswer(t, "torus-contacts", "end=15 min")
 	n := r.Number("contacts") / 2
 	t.Logf("%.5f contacts an hour, from %g", r.Number("per_hour"), n)

@@ -47,6 +47,7 @@ func erlangA(arrive, serve, renege, servers float64) map[string]float64 {
 }
 
 func TestAgreesWithTheory(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("takes a hundred runs or more")
 	}
@@ -131,6 +132,7 @@ func TestOverloadGetsNoInterval(t *testing.T) {
 }
 
 func TestCommonRandomNumbersPay(t *testing.T) {
+	tier.Full(t)
 	for seed := range 10 {
 		slow, fast := run(t, "mm1", seed, "")["in_system"].(float64), run(t, "mm1", seed, "params.service=0.98s")["in_system"].(float64)
 		if fast >= slow {

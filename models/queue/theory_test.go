@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -37,6 +38,7 @@ func agrees(t *testing.T, want map[string]float64, set ...string) {
 }
 
 func TestServiceTimesAgreeWithPollaczekKhinchine(t *testing.T) {
+	tier.Full(t)
 	for formula, moments := range map[string][2]float64{
 		"service":                       {1, 1},
 		"uniform(0 s, 2 * service)":     {1, 4.0 / 3},

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -26,6 +27,7 @@ func crossings(t *testing.T, runs int, set ...string) float64 {
 // At the threshold, half of all squares are crossed. With eight neighbours, it is 1 minus that with
 // four, since the two lattices are a matching pair.
 func TestFireCrossesAboveTheThresholdOfPercolation(t *testing.T) {
+	tier.Full(t)
 	const runs, threshold = 150, 0.5927
 	for neighbours, at := range map[int]float64{4: threshold, 8: 1 - threshold} {
 		for offset, want := range map[float64]float64{-0.08: 0, 0: 0.5, 0.08: 1} {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/stats"
 )
@@ -129,6 +130,7 @@ func TestPopulationsAgreeWithPlainLoops(t *testing.T) {
 // Animals of one species affect one another only by competing for food, and a lot decides that as a
 // random order does. So sheep alone have the same populations with either activation.
 func TestSheepAloneAgreeAllAtOnce(t *testing.T) {
+	tier.Full(t)
 	const runs, steps = 30, 15
 	v := modeltest.Open(t, Model(), "wolf-sheep", "params.side=70", "params.sheep=2000", "params.wolves=0", modeltest.Steps(steps), modeltest.AllAtOnce)
 	var got, want stats.Moments

@@ -14,6 +14,7 @@ import (
 )
 
 func TestBalanceInSummaryAndReport(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	digests := map[string]bool{}
 	for _, how := range []string{"", "--balance off", "--balance every=cut", "--balance every=cut --nodes 2 --pace 300"} {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/base/version"
 )
 
@@ -67,6 +68,7 @@ func withTwoBuilds(t *testing.T) (b rebuilt, scenario string) {
 }
 
 func TestClientWithAnotherModelIsRefusedOrNamed(t *testing.T) {
+	tier.Full(t)
 	b, scenario := withTwoBuilds(t)
 	d := daemonAt(t, b.dir, "a", onLoopback()...)
 	for _, kind := range []string{"--once", "--replications=2"} {
@@ -103,6 +105,7 @@ func TestNodeWithAnotherModelComputesNothing(t *testing.T) {
 }
 
 func TestNodesThatJoinARunAreLeftOutOrNamed(t *testing.T) {
+	tier.Full(t)
 	b, scenario := withTwoBuilds(t)
 	a := daemonAt(t, b.dir, "a", onLoopback()...)
 	cluster, join := "--cluster="+a.at.API, "--join="+a.at.Address
@@ -123,6 +126,7 @@ func TestNodesThatJoinARunAreLeftOutOrNamed(t *testing.T) {
 }
 
 func TestSweepComparesTheBuildAfterARestart(t *testing.T) {
+	tier.Full(t)
 	b, scenario := withTwoBuilds(t)
 	d := daemonAt(t, b.dir, "a", onLoopback()...)
 	status := func() string {
@@ -155,6 +159,7 @@ func TestSweepComparesTheBuildAfterARestart(t *testing.T) {
 }
 
 func TestForksAndPartsOfAnotherBuildAreRefusedOrNamed(t *testing.T) {
+	tier.Full(t)
 	b, scenario := withTwoBuilds(t)
 	data, parts := filepath.Join(b.dir, "data"), filepath.Join(b.dir, "parts")
 	until(t, hasCheckpoint(data), "run", scenario, "--data", data, "--out", t.TempDir(),

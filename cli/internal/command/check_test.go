@@ -7,10 +7,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
 func TestCheckAgreesWithRun(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	for _, args := range [][]string{
 		{"airspace-us", "--end", "10m"}, {"crowd", "--end", "2s", "--set", "params.people=300"}, {"epidemic-town"}, {"grid-fault"},

@@ -111,6 +111,7 @@ func TestDigestOfACheckpointIsThatOfARunThatEndsThere(t *testing.T) {
 
 // Verify detects a change to any stored file, and resume refuses it without modifying anything.
 func TestBitFlipIsDetectedAndRefused(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	dir := suspended(t, endless, 1)

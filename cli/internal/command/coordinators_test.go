@@ -163,6 +163,7 @@ func (c *coordinated) finish(file string) {
 // A job survives repeated kills and restarts of coordinators that own no regions: three kills, or
 // twenty in the long test.
 func TestJobSurvivesKilledCoordinators(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	kills, coords := 3, 5
 	switch {
@@ -196,6 +197,7 @@ func TestJobSurvivesKilledCoordinators(t *testing.T) {
 // A coordinator is stopped and another takes over. When the first one continues, its messages are
 // refused.
 func TestJobSurvivesStoppedCoordinator(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	c := newCoordinated(t, 3, 2)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/scenarios"
 	"github.com/simnode/simnode/summary"
 )
@@ -30,6 +31,7 @@ func shortRun(t *testing.T, name string, more ...string) *summary.Summary {
 }
 
 func TestExamplesRunInAnEmptyDirectory(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Chdir(t.TempDir())
 	list := simnode(t.Context(), "examples").stdout

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/live/feed"
 	"github.com/simnode/simnode/summary"
 )
@@ -153,6 +154,7 @@ func readTable(t *testing.T, path string) (rows []map[string]string) {
 // The example of docs/live/live-data.md, shorter and without errors of speed and course, so that the
 // forecast is known: the vessel goes on as it has last reported.
 func TestHarbourIsForecastFromItsLiveFeed(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	reports, _ := filepath.Abs("../../../../shared/data/ny-harbor/ais-2020-06-30.csv")
@@ -198,6 +200,7 @@ func TestHarbourIsForecastFromItsLiveFeed(t *testing.T) {
 }
 
 func TestRunFromAnArchiveAsksForItsFeed(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir, flags := pushes(t)
 	at := func(name string) string { return filepath.Join(dir, name) }

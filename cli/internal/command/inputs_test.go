@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 func TestOutputNeverReplacesAnInput(t *testing.T) {
@@ -37,6 +39,7 @@ func TestOutputNeverReplacesAnInput(t *testing.T) {
 }
 
 func TestRepeatWithAnotherProgramWarns(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	const differs = "so the program differs"
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})

@@ -72,6 +72,7 @@ func wantFrom(t *testing.T, dir string, code int, text string, args ...string) {
 }
 
 func TestRunsKeepTheirLargeTables(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	dir, digest := censusIn(t)

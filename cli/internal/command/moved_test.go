@@ -28,6 +28,7 @@ func movedAway(t *testing.T, dir string) (data, out string) {
 
 // A run whose two directories were moved resumes if the new output directory is named.
 func TestMovedRunResumes(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	dir := suspended(t, endless, 1)
@@ -73,6 +74,7 @@ func TestMovedRunOfNodesResumes(t *testing.T) {
 // A signal before a resumed run has started leaves it resumable, and the exit code says so. A loop
 // that resumes a run until it finishes must not stop there.
 func TestSignalBeforeResumeExitsAsStopped(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	over, cancel := context.WithCancel(t.Context())

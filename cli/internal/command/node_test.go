@@ -8,12 +8,15 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // Three nodes receive SIGTERM simultaneously during a job whose checkpoint interval is an hour.
 // They take a final checkpoint, from which the job resumes when they restart. The job is then saved
 // and suspended by commands, all nodes are killed, and a new node resumes it from the archive.
 func TestTerminatedNodesTakeFinalCheckpoint(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	c := &coordinated{t: t, dir: t.TempDir()}
 	file := filepath.Join(c.dir, "s.yaml")

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -49,6 +50,7 @@ func TestPacedRuns(t *testing.T) {
 
 // A run that is too slow at its pace can be resumed at another pace.
 func TestResumeAtAnotherPace(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	text := "model: probe\nend: 1 h\npace: 0.001\nrecord: {formats: [csv, parquet]}\n"

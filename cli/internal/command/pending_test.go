@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/saved"
 )
 
@@ -50,6 +51,7 @@ func nodesDir(t *testing.T, dir string) string {
 // The first process to open the run directory imports the checkpoints that nodes left in it, and
 // may be killed at any point of that.
 func TestImportOfNodeCheckpointsSurvivesKills(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	dir, ref := leftByRelease(t)
@@ -87,6 +89,7 @@ func TestImportOfNodeCheckpointsSurvivesKills(t *testing.T) {
 // If nodes left a damaged checkpoint, resume refuses it, names the newest intact one, and changes
 // nothing.
 func TestImportOfDamagedNodeCheckpointIsRefused(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	dir, ref := leftByRelease(t)

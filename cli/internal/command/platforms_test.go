@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/scenario"
 )
 
@@ -125,6 +126,7 @@ func TestSweepVariesTheOwnParamsOfPlatforms(t *testing.T) {
 }
 
 func TestPlatformsResumeOnNodesAndFork(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	file := fleetDir(t)

@@ -5,11 +5,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // Two of three coordinators lose their disks while a job runs. The job still ends with the right
 // result.
 func TestRecoverKeepsTheSurvivorsJobs(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	c := newCoordinated(t, 3, 1)

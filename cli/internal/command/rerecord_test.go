@@ -4,12 +4,15 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // TestResumeWithAnotherRecording raises the level of a run in the middle, in one process and on
 // nodes: tables and statistics are those of a run that had that level from the beginning, and
 // events are there from the resume on.
 func TestResumeWithAnotherRecording(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 5 min\nrecord: {formats: [csv]}\n"})

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/saved"
 )
 
@@ -150,6 +151,7 @@ func reseal(t testing.TB, data string, change func(*settings)) {
 // Every refusal of a run directory is one line that says what is wrong and what to do. It changes
 // nothing on disk.
 func TestRunDirectoryRefusals(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	// Some cases need a scenario file without a pace.

@@ -100,6 +100,7 @@ func (l leg) end(t *testing.T, cmd *exec.Cmd) {
 // A run starts on one number of nodes and resumes on others, and in one process, after SIGTERM and
 // after SIGKILL. Its results equal those of an uninterrupted run.
 func TestResumeOnOtherNumbersOfNodes(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	run := func(more ...string) []string {
 		return append([]string{"run", "s.yaml", "--data", "d", "--out", "o"}, more...)

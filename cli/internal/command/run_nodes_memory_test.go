@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -77,6 +78,7 @@ func measured(t testing.TB, dir string, args ...string) (*summary.Summary, float
 // Nodes that set up only their own states give the results of one process, from the start and from
 // a checkpoint.
 func TestNodesWithTheirShareOfTheStates(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: bulky\nend: 20 s\nparams: {entities: 12000, placed: true}\nrecord: {level: raw, tracks: [kml]}\n"})
@@ -106,6 +108,7 @@ func TestEachProcessSetsALargeRunUpOnce(t *testing.T) {
 // With entities kept apart the parent cannot name a node's share, and the states are too large to
 // keep them all.
 func TestANodeThatLacksStatesSetsUpAgain(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{

@@ -86,6 +86,7 @@ func (r *onNodes) ends(code int) {
 // The node processes of a run are killed one after another, including the coordinator's. The run
 // recovers from a checkpoint, and its results equal those of an uninterrupted run.
 func TestRunSurvivesSuccessiveNodeKills(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": slowScenario, "ref.yaml": strings.Replace(slowScenario, "slow", "fine", 1)})
 	if r := simnode(t.Context(), "run", filepath.Join(dir, "ref.yaml"), "--out", filepath.Join(dir, "ref")); r.code != Done {

@@ -25,6 +25,7 @@ func rowsStored(out string) (n int) {
 }
 
 func TestSweepInterruptedTwentyTimes(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 2 s\nparams: {mode: slow}\nsweep: {outputs: [series.ticks.sum]}\n"})
 	times, interrupted := 20, 0

@@ -10,11 +10,35 @@ import (
 	"testing"
 )
 
+// IsFull reports whether the full tier runs, as it does in CI. The slow tier includes the full one.
+func IsFull() bool { return os.Getenv("SIMNODE_FULL_TESTS") != "" || IsSlow() }
+
 // IsSlow reports whether the slow tier runs. The long tier includes the slow one.
 func IsSlow() bool { return os.Getenv("SIMNODE_SLOW_TESTS") != "" || IsLong() }
 
 // IsLong reports whether the long tier runs, which takes hours.
 func IsLong() bool { return os.Getenv("SIMNODE_LONG_TESTS") != "" }
+
+// IsReduced reports whether a test should take its small form: in the usual tier, and with -short
+// in any tier.
+func IsReduced() bool { return !IsFull() || testing.Short() }
+
+// Pick returns a test's size, or its list of cases, for the tier that runs.
+func Pick[T any](usual, full T) T {
+	if IsFull() {
+		return full
+	}
+	return usual
+}
+
+// Full skips a test unless the full tier runs. The tier is for costly tests of a feature that also
+// has a test in the usual tier.
+func Full(t testing.TB) {
+	t.Helper()
+	if !IsFull() {
+		t.Skip("in the full tier: set SIMNODE_FULL_TESTS=1")
+	}
+}
 
 // Slow skips a test unless the slow tier runs. The tier is for variants of other tests, and for
 // tests that need root, several hosts or an outside program.
@@ -40,9 +64,9 @@ func Peer(t testing.TB, program string) string {
 	return path
 }
 
-// Seeds returns the seeds of a test: the usual number from 0, or the range that SIMNODE_SEEDS
-// gives, as "1000" or "500-1000". The short tier gets a fifteenth of the usual number.
-func Seeds(usual uint64) (first, end uint64) {
+// Seeds returns the seeds of a test: the full number from 0, or the range that SIMNODE_SEEDS
+// gives, as "1000" or "500-1000". A reduced test gets a fifteenth of the full number.
+func Seeds(full uint64) (first, end uint64) {
 	from, to, isRange := strings.Cut(os.Getenv("SIMNODE_SEEDS"), "-")
 	if !isRange {
 		from, to = "0", from
@@ -51,8 +75,8 @@ func Seeds(usual uint64) (first, end uint64) {
 	if end, err := strconv.ParseUint(to, 10, 64); err == nil {
 		return first, end
 	}
-	if testing.Short() {
-		return 0, usual/15 + 1
+	if IsReduced() {
+		return 0, full/15 + 1
 	}
-	return 0, usual
+	return 0, full
 }

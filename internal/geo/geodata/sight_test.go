@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -73,7 +74,7 @@ func TestSightEqualsBruteForce(t *testing.T) {
 			p.Z = 400 * r.Float64()
 			return p
 		}
-		for range map[bool]int{true: 20, false: 200}[testing.Short()] {
+		for range map[bool]int{true: 20, false: 200}[tier.IsReduced()] {
 			a, b := place(), place()
 			clearance := sampledClearance(g, space, a, b, 4.0/3)
 			for _, margin := range []float64{-0.1, 1.5} { // Samples can only miss ground.

@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -271,7 +272,7 @@ func compare(t *testing.T, p *sim.Program, space *spatial.Space, moves []Move, l
 
 func TestTracksStayWithinTheToleranceAtAllTimes(t *testing.T) {
 	seeds := uint64(18)
-	if testing.Short() {
+	if tier.IsReduced() {
 		seeds = 3
 	}
 	closest := 0.0

@@ -63,7 +63,10 @@ func wantMarkedLines(t *testing.T, program string) {
 	}
 }
 
-func TestScanFindsTheMarkedLines(t *testing.T) { wantMarkedLines(t, buildLines(t, "linux", "exe")) }
+func TestScanFindsTheMarkedLines(t *testing.T) {
+	tier.Full(t) // compiles the runtime for arm64
+	wantMarkedLines(t, buildLines(t, "linux", "exe"))
+}
 
 func TestScanReadsOtherFormats(t *testing.T) {
 	tier.Slow(t)
@@ -73,6 +76,7 @@ func TestScanReadsOtherFormats(t *testing.T) {
 }
 
 func TestScanSurvivesDamage(t *testing.T) {
+	tier.Full(t)
 	program := read(t, buildLines(t, "linux", "exe"))
 	for _, size := range []int{0, 3, 100, len(program) / 2} {
 		if _, err := scan(bytes.NewReader(program[:size])); err == nil {

@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -279,7 +280,7 @@ func (h *plainHeap) pop() sim.Message {
 func TestQueueReshapes(t *testing.T) {
 	t.Parallel()
 	widths, seeds := []sim.Duration{1, 1000, 100 * sim.Millisecond, sim.Hour, sim.Forever}, uint64(3)
-	if testing.Short() {
+	if tier.IsReduced() {
 		widths, seeds = []sim.Duration{1, 100 * sim.Millisecond}, 1
 	}
 	changed := 0

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
 )
 
@@ -82,7 +83,7 @@ func (b *brittle) Write(p []byte) (int, error) {
 
 func TestEverythingArrivesOnceAcrossCutsAndTheWrapOfNumbers(t *testing.T) {
 	seeds := uint64(60)
-	if testing.Short() {
+	if tier.IsReduced() {
 		seeds = 8
 	}
 	for seed := range seeds {
