@@ -144,7 +144,7 @@ title: port (bay)
 params: {@far: 3 km}
 places: {@port: [1 km, 1 km], buoy: "ahead(@port, 90 deg, params.@far)"}
 sides: {@red: {}}
-messages: {@found: {port: position}}
+messages: {@found: {port: position, side: side}}
 functions:
   near(port): distance(port)
 templates:
@@ -155,20 +155,20 @@ templates:
       chart: {is: tracker, sensors: [@eye], reports: @found}
       vhf: {is: radio}
     rules:
-      - {on: [@eye.found, vhf.@found], if: it.side == @red, do: "vhf.send(@found(port=@port)); count(port)"} # port
+      - {on: [@eye.found, vhf.@found], if: it.side == @red, do: "vhf.send(@found(port=@port, side=side)); count(port, label=it.side)"} # port
       - on: start
         do: |
-          print("port", it.port, export, far, @eye.working) # port
+          print("port", export, far, @eye.working) # port
           spawn(@boat, at=@port)
-      - {on: start, do: "port = 1; print(port)"}
+      - {on: start, do: "for port in range(2): print(port)"}
   heir:
     extends: @boat
-    vars: {port: 1}
     parts: {@eye: {range: 1 km}}
-    rules: [{on: @eye.lost, do: print(port)}]
+    rules: [{on: @eye.lost, do: print(@port)}]
   other:
+    vars: {port: 1}
     parts: {eye: {is: sensor}}
-    rules: [{on: eye.found, do: count(found)}]
+    rules: [{on: eye.found, do: "count(found, port)"}]
 results: {share: port.of(@red) / platforms.@boat + found}
 sweep: {vary: {params.@far: [1 km]}}
 `;

@@ -33,7 +33,7 @@ function Shell({ pointer }: { pointer: Pointer }): JSX.Element {
   // Each move of the pointer renders the shell, and need not render the forms.
   const forms = useMemo(() => <Forms editor={editor} />, [editor.version]);
   return (
-    <div class="app editor" aria-busy={editor.busy}>
+    <div class="app editor" aria-busy={editor.busy || Boolean(editor.forms?.renaming)}>
       <Header editor={editor} />
       {editor.draft.parsed.blank ? (
         <Start editor={editor} />

@@ -15,6 +15,8 @@ export interface SidePanel {
   readonly unsaved?: { label: string; refused: boolean; discard(): void };
   /** showTyped leads to that field, and says whether there is one. */
   showTyped(): boolean;
+  /** renaming is set while new names wait for the server, and ends with the last of them. */
+  readonly renaming?: Promise<unknown>;
   /** raised gives the position of a new platform the altitude at which its template moves. */
   raised(position: Value, template: string): Value;
 }
@@ -101,6 +103,7 @@ export class Editor {
 
   /** run shows the saved file in the live view. */
   async run(): Promise<void> {
+    await this.forms?.renaming;
     if (this.starting) return;
     if (this.forms?.showTyped()) {
       this.changed("Something that you typed is not saved. Mend or discard it, and then run.");

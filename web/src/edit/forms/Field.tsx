@@ -1,535 +1,260 @@
-// The form of any value, made from its schema, and the controls of all forms.
+// The form of any value, made from its schema.
 import type { ComponentChildren, JSX } from "preact";
-import { useReducer, useRef, useState } from "preact/hooks";
+import { useRef } from "preact/hooks";
 import { IconButton } from "../../parts/Icon";
 import type { Path } from "../answers";
-import { type Located, within } from "../editor";
-import { followed } from "../yaml/follow";
-import { flow } from "../yaml/print";
-import { Source } from "../yaml/source";
-import { isMapping, membersOf, same, type Value, valueAt } from "../yaml/value";
-import { allows, isByTemplate, type Schema, texts, unique, unitIn } from "./book";
-import { commaQuestion } from "./commas";
-import type { Objection, Panel, Typed } from "./panel";
+import { within } from "../editor";
+import { isMapping, membersOf, type Value, valueAt } from "../yaml/value";
+import { Box, Name, Yaml } from "./Box";
+import type { Book } from "./book";
+import { Paged, Picker, Problems } from "./controls";
+import { labelOf, lineOf, sentence, texts, unique } from "./line";
+import type { At, Panel } from "./panel";
+import { saveLine } from "./save";
+import { allows, isNested, memberSchema } from "./schema";
 
-export interface At {
-  panel: Panel;
-  path: Path;
+/** A mapping with at most this many keys shows all of them. */
+const fewKeys = 5;
+
+interface FieldProps extends At {
+  /** named is set for a key that the user has chosen, and can rename. */
+  named?: boolean;
+  /** bare is set for a field whose title stands elsewhere. */
+  bare?: boolean;
 }
 
-interface BoxProps extends At {
+interface BodyProps extends FieldProps {
   label: string;
-  saved?: string;
-  save: (text: string, path: Path) => Objection | undefined;
-  placeholder?: string;
-  help?: string;
-  suggestions?: string[];
-  /** adds is set if a suggestion joins a list rather than replaces the text, and yaml for a text of several lines. */
-  adds?: boolean;
-  yaml?: boolean;
+  title: ComponentChildren;
+  remove: ComponentChildren;
 }
 
-const [pageSize, maxSuggestions] = [100, 300];
-export const sentence = (text = ""): string =>
-  text.replace(/^\p{Ll}/u, (first) => first.toUpperCase());
-export const labelOf = (step?: string | number): string =>
-  typeof step === "number" ? `No. ${step + 1}` : (step ?? "");
-/** isNested says whether a value that is missing is begun as a mapping rather than as a text. */
-export const isNested = (of: Schema): boolean =>
-  allows(of, "object") && (!allows(of, "string") || !!of.additionalProperties);
-const split = (text: string): string[] =>
-  /[([{]/.test(text) ? [text] : text.split(/\s*,\s*/).filter(Boolean);
+const isItem = (path: Path) => typeof path.at(-1) === "number";
+const isAltitude = (book: Book, path: Path) => book.altitudeKey(path.slice(0, -1)) === path.at(-1);
 
-/** toggled adds a name to a list, or takes it out. */
-const toggled = (list: string, name: string): string =>
-  (split(list).includes(name)
-    ? split(list).filter((other) => other !== name)
-    : [...split(list), name]
-  ).join(", ");
+function hasNestedItems(value?: Value): value is Value[] {
+  return Array.isArray(value) && value.some((item) => typeof item !== "string");
+}
 
-/** Box saves on Enter or blur. What is being typed belongs to the box, so no change of the file disturbs it. */
-export function Box({
-  panel,
-  path,
-  label,
-  saved = "",
-  save,
-  placeholder,
-  help,
-  suggestions = [],
-  adds,
-  yaml,
-}: BoxProps): JSX.Element {
-  const [, render] = useReducer((n: number, _: undefined) => n + 1, 0);
-  const [held, root] = [useRef<Typed>(), panel.draft.get([])];
-  const belongs = (typed: Typed) =>
-    typed.label === label && String(followed(typed.path, typed.root, root)) === String(path);
-  held.current = [...panel.typed].find((typed) => typed === held.current || belongs(typed));
-  const hold = (typed?: Typed) => {
-    if (held.current) panel.typed.delete(held.current);
-    if (typed) panel.typed.add(typed);
-    held.current = typed;
-    render(undefined);
-    (typed ? panel.editor.page : panel.editor).changed(); // A keystroke renders the header, but not all forms.
-  };
-  const begun = (text: string): Typed => ({
-    label,
-    path,
-    root,
-    from: saved,
-    ...held.current,
-    text,
-    objection: undefined,
-  });
-  const commit = (typed = held.current) => {
-    hold();
-    if (!typed || typed.text === typed.from) return;
-    const at = followed(typed.path, typed.root, panel.draft.get([]));
-    const overtaken = !at || (typed.from !== saved && typed.text !== saved);
-    const objection = overtaken
-      ? { text: "The file has changed here since you began." }
-      : save(yaml ? typed.text : typed.text.trim(), at);
-    if (objection) panel.editor.notices.withdraw(objection.text); // The map need not repeat it.
-    if (objection) hold({ ...typed, objection });
-  };
-  const onKeyDown = (e: KeyboardEvent) => {
-    if (e.key === "Enter" && !e.isComposing && (!yaml || e.ctrlKey || e.metaKey)) commit();
-    if (e.key === "Escape" && !yaml) hold();
-  };
-  const { text = saved, objection, from = saved } = held.current ?? {};
-  const onInput = (e: Event) => hold(begun((e.currentTarget as HTMLInputElement).value));
-  const shared = {
-    value: text,
-    placeholder,
-    onInput,
-    onKeyDown,
-    onBlur: () => commit(),
-    "aria-label": label,
-    "aria-description": help,
-  };
-  return (
-    <div class="box">
-      {yaml ? (
-        <textarea {...shared} spellcheck={false} rows={text.split("\n").length + 1} />
-      ) : (
-        <input {...shared} spellcheck={false} />
-      )}
-      <Picker
-        label={`Choose ${label}`}
-        options={suggestions}
-        pick={(name) => commit(begun(adds ? toggled(saved, name) : name))}
-      />
-      {yaml && held.current && !objection && (
-        <button type="button" class="apply" onClick={() => commit()}>
-          Apply
-        </button>
-      )}
-      {objection && (
-        <p class="problem" role="alert">
-          Not saved. {objection.text}
-          {!yaml && from !== saved && ` It now has ${saved ? `“${saved}”` : "no value"}.`}
-          {objection.choices?.map((choice) => (
-            <button key={choice} type="button" onClick={() => commit(begun(choice))}>
-              {choice}
-            </button>
-          ))}
-          {from !== saved && (
-            <button type="button" onClick={() => commit({ ...begun(text), from: saved })}>
-              Save mine over it
-            </button>
-          )}
-          <button type="button" onClick={() => hold()}>
-            Discard mine
-          </button>
-        </p>
-      )}
-    </div>
+/** Field is the form of one key or item. */
+export function Field(props: FieldProps): JSX.Element {
+  const { panel, path, named, bare } = props;
+  const isWritten = panel.draft.get(path) !== undefined;
+  const label = isItem(path) && isAltitude(panel.book, path) ? "z" : labelOf(path.at(-1));
+  const plainTitle = <span class="label">{!bare && label}</span>;
+  const title = named && isWritten ? <Name panel={panel} path={path} /> : plainTitle;
+  const remove = isWritten && (
+    <IconButton icon="close" label={`Remove ${label}`} onClick={() => panel.put(path)} />
   );
+  const Body = isGroup(panel, path) ? Group : Line;
+  return <Body {...props} label={label} title={title} remove={remove} />;
 }
 
-interface PickerProps {
-  label: string;
-  options: string[];
-  about?: (option: string) => string;
-  pick: (option: string) => void;
+/** isGroup says whether a value gets a field for each of its members, rather than one line. */
+function isGroup({ book, draft }: Panel, path: Path): boolean {
+  const own = draft.get(path);
+  if (hasNestedItems(own)) return true;
+  const value = own ?? book.inherited(path);
+  const schema = book.schemaAt(path);
+  if (!value) return isNested(schema);
+  const isFreeItem = isItem(path) && !schema.type;
+  return isMapping(value) && !isFreeItem;
 }
 
-function Picker({ label, options, about, pick }: PickerProps): JSX.Element | null {
-  return !options.length ? null : (
-    <select
-      class={about ? "more" : "picker"}
-      aria-label={label}
-      title={label}
-      value=""
-      onChange={(e) => pick(e.currentTarget.value)}
-    >
-      <option value="" hidden>
-        {about && `${label}…`}
-      </option>
-      {options.slice(0, maxSuggestions).map((option) => (
-        <option key={option} value={option}>
-          {option}
-          {about?.(option)}
-        </option>
-      ))}
-    </select>
-  );
+function helpAt(book: Book, path: Path): string {
+  const schema = book.schemaAt(path);
+  const setting = book.setting(path);
+  const unit = setting?.type === "number" && setting.unit?.replace("UNIT", "any unit");
+  const facts = [
+    unit ? `in ${unit}` : setting?.type,
+    setting?.required && "required",
+    schema.default && `${schema.default} by default`,
+  ].filter(Boolean);
+  let doc = setting?.doc ?? schema.description;
+  if (isAltitude(book, path)) doc = "altitude, such as 300 m; 0 by default";
+  const help = sentence(doc).replace(/\.$/, "");
+  return facts.length ? `${help} (${facts.join(", ")})` : help;
 }
 
-/** Yaml edits a value as it is written. */
-export function Yaml({
-  panel,
-  path,
-  ...rest
-}: At & { label: string; placeholder?: string }): JSX.Element {
-  const save = (text: string, at: Path) =>
-    panel.apply(text.trim() || !at.length ? { source: at, to: text } : { remove: at });
+/** placeholderAt is the value that applies while a field is empty, or else an example. */
+function placeholderAt(book: Book, path: Path): string {
+  const inherited = lineOf(book.inherited(path));
+  if (inherited) return inherited;
+  const schema = book.schemaAt(path);
+  if (schema.default !== undefined) return String(schema.default);
+  const ofPart = lineOf(valueAt(book.example(path.slice(0, -1)), path.slice(-1)));
+  const ofSchema = String(path) === "end" ? "6 h" : schema.examples?.[0];
+  const example = ofPart || ofSchema;
+  return example ? `such as ${example}` : "";
+}
+
+function Group({ panel, path, bare, label, title, remove }: BodyProps): JSX.Element {
+  const own = panel.draft.get(path);
   return (
-    <Box panel={panel} path={path} {...rest} yaml saved={panel.draft.source(path)} save={save} />
-  );
-}
-
-export function Name({ panel, path }: At): JSX.Element {
-  const name = String(path.at(-1));
-  return (
-    <Box
-      panel={panel}
-      path={path}
-      label={`Name of ${name}`}
-      saved={name}
-      save={(to, at) => panel.rename(at, to)}
-    />
-  );
-}
-
-/** Problems shows those at and below a path, except for the keys that have a form of their own. */
-export function Problems({ panel, path, except = [] }: At & { except?: string[] }): JSX.Element {
-  const problems = panel.editor
-    .problemsAt(path)
-    .filter((problem) => !except.includes(String(problem.path[path.length])));
-  return (
-    <Paged
-      items={problems}
-      row={(problem) => (
-        <Problem problem={problem} where={problem.path.slice(path.length).map(labelOf)} />
-      )}
-    />
-  );
-}
-
-export function Problem({
-  problem: { warning, text, help },
-  where,
-}: {
-  problem: Located;
-  where: string[];
-}): JSX.Element {
-  const place = where.length > 0 && <b>{where.join(", ")}: </b>;
-  return (
-    <p class={warning ? "problem warning" : "problem"}>
-      {place}
-      {text}
-      {help && `; ${help}`}
-    </p>
-  );
-}
-
-export function Mark({ problems }: { problems: Located[] }): JSX.Element | null {
-  const look = problems.every(({ warning }) => warning) ? "mark warning" : "mark";
-  return problems.length ? (
-    <span class={look} role="img" aria-label={`${problems.length} to mend`}>
-      {problems.length}
-    </span>
-  ) : null;
-}
-
-/** Fold renders what it holds only while it is open. It opens for a field that is sought. */
-export function Fold({
-  panel,
-  path,
-  note,
-  children,
-}: At & { note?: string; children: ComponentChildren }): JSX.Element {
-  const open = useRef(false);
-  open.current ||= panel.seeking && within(panel.sought, path);
-  const onToggle = (e: Event) => {
-    open.current = (e.currentTarget as HTMLDetailsElement).open;
-    panel.editor.changed(panel.editor.note);
-  };
-  return (
-    <details
-      class="section"
-      aria-label={labelOf(path.at(-1))}
+    <fieldset
+      class={bare ? "" : "group"}
+      aria-label={bare ? undefined : label}
       data-path={JSON.stringify(path)}
-      open={open.current}
-      onToggle={onToggle}
     >
-      <summary>
-        {path.at(-1)} <Mark problems={panel.editor.problemsAt(path)} />{" "}
-        <span class="muted">{note}</span>
-      </summary>
-      {open.current && children}
-    </details>
+      {!bare && (
+        <div class="row">
+          {title}
+          {remove}
+        </div>
+      )}
+      <small>{helpAt(panel.book, path)}</small>
+      {hasNestedItems(own) ? (
+        <List panel={panel} path={path} items={own} />
+      ) : (
+        <Mapping panel={panel} path={path} />
+      )}
+    </fieldset>
   );
 }
 
-export function Paged<T>({
-  items,
-  row,
-}: {
-  items: T[];
-  row: (item: T, index: number) => JSX.Element;
-}): JSX.Element {
-  const [shown, setShown] = useState(pageSize);
-  const more = (
-    <button type="button" class="link" onClick={() => setShown(shown + pageSize)}>
-      Show more of the {items.length}
-    </button>
-  );
+function List({ panel, path, items }: At & { items: Value[] }): JSX.Element {
+  const row = (_: Value, i: number) => <Field key={i} panel={panel} path={[...path, i]} />;
+  const repeatLast = () => panel.apply({ append: path, value: items.at(-1) ?? null });
   return (
     <>
-      {items.slice(0, shown).map(row)}
-      {items.length > shown && more}
+      <Problems panel={panel} path={path} except={Object.keys(items)} />
+      <Paged items={items} row={row} />
+      <button type="button" onClick={repeatLast}>
+        Repeat the last
+      </button>
     </>
   );
 }
 
-/** lineOf writes a value on one line, and a plain list without its brackets. */
-export function lineOf(value?: Value): string {
-  if (!value || typeof value === "string") return value ?? "";
-  return same(split(texts(value).join(", ")), value)
-    ? texts(value).join(", ")
-    : flow(new Source(""), value);
-}
-
-/** saveLine reads YAML only where a list or a mapping may stand. Elsewhere each character is the user's text. */
-function saveLine(panel: Panel, text: string, path: Path): Objection | undefined {
-  const [schema, old] = [panel.book.schemaAt(path), panel.draft.get(path)];
-  const units = /^[-+]?[\d.]+(e[-+]?\d+)?$/.test(text) ? panel.book.units(path, schema) : [];
-  const unit = units.length === 1 ? units[0] : unitIn(old);
-  if (units.length && !unit)
-    return { text: "In which unit?", choices: units.map((unit) => `${text} ${unit}`) };
-  if (units.length || !text) return panel.put(path, text ? `${text} ${unit}` : undefined);
-  const yaml = /^[[{]/.test(text) && allows(schema, "array") && new Source(text);
-  const question = (yaml || Array.isArray(old) || schema.items) && commaQuestion(text);
-  if (question) return question;
-  if (yaml) return yaml.broken ? { text: yaml.broken } : panel.put(path, yaml.root.value);
-  const items = Array.isArray(old) || schema.items ? split(text) : [];
-  const plural =
-    !allows(schema, "string") ||
-    (Array.isArray(old) && old.length === 1) ||
-    panel.book.setting(path);
-  return panel.put(path, items.length > (plural ? 0 : 1) ? items : text);
-}
-
-const exampleAt = ({ book }: Panel, slot: Path): Value =>
-  new Source(book.topic(book.kind(slot))?.example ?? "").root.value;
-
-/** Field is the form of one key or item. A key that the user has named can be renamed, and a bare one has its title elsewhere. */
-export function Field({
-  panel,
-  path,
-  named,
-  bare,
-}: At & { named?: boolean; bare?: boolean }): JSX.Element {
+function Line({ panel, path, named, bare, label, title, remove }: BodyProps): JSX.Element {
   const { book, draft } = panel;
-  const [schema, own, inherited, setting] = [
-    book.schemaAt(path),
-    draft.get(path),
-    book.inherited(path),
-    book.setting(path),
-  ];
-  const [isItem, isAltitude] = [
-    typeof path.at(-1) === "number",
-    book.altitudeKey(path.slice(0, -1)) === path.at(-1),
-  ];
-  const label = isAltitude && isItem ? "z" : labelOf(path.at(-1));
-  const type =
-    setting?.type === "number" && setting.unit
-      ? `in ${setting.unit.replace("UNIT", "any unit")}`
-      : setting?.type;
-  const facts = [
-    type,
-    setting?.required && "required",
-    schema.default && `${schema.default} by default`,
-  ]
-    .filter(Boolean)
-    .join(", ");
-  const doc = isAltitude
-    ? "altitude, such as 300 m; 0 by default"
-    : (setting?.doc ?? schema.description);
-  const help = sentence(doc).replace(/\.$/, "") + (facts && ` (${facts})`);
-  const title =
-    named && own !== undefined ? (
-      <Name panel={panel} path={path} />
-    ) : (
-      <span class="label">{!bare && label}</span>
-    );
-  const remove = own !== undefined && (
-    <IconButton icon="close" label={`Remove ${label}`} onClick={() => panel.put(path)} />
+  const schema = book.schemaAt(path);
+  const line = lineOf(draft.get(path));
+  const help = helpAt(book, path);
+  const hasAltitudeItem = book.altitudeKey(path) === 2;
+  const box = (
+    <Box
+      panel={panel}
+      path={path}
+      label={label}
+      saved={line}
+      save={(text, at) => saveLine(panel, text, at)}
+      help={help}
+      placeholder={placeholderAt(book, path)}
+      suggestions={isAltitude(book, path) ? [] : book.suggestions(path)}
+      adds={Boolean(schema.items) && !allows(schema, "object")}
+    />
   );
-  const items = Array.isArray(own) && own.some((item) => typeof item !== "string") && own;
-  if (
-    items ||
-    ((own ?? inherited)
-      ? isMapping(own ?? inherited) && (!isItem || schema.type)
-      : isNested(schema))
-  ) {
-    return (
-      <fieldset
-        class={bare ? "" : "group"}
-        aria-label={bare ? undefined : label}
-        data-path={JSON.stringify(path)}
-      >
-        {!bare && (
-          <div class="row">
-            {title}
-            {remove}
-          </div>
-        )}
-        <small>{help}</small>
-        {items ? (
-          <Problems panel={panel} path={path} except={Object.keys(items)} />
-        ) : (
-          <Mapping panel={panel} path={path} />
-        )}
-        {items && (
-          <Paged
-            items={items}
-            row={(_, index) => <Field key={index} panel={panel} path={[...path, index]} />}
-          />
-        )}
-        {items && (
-          <button
-            type="button"
-            onClick={() => panel.apply({ append: path, value: items.at(-1) ?? null })}
-          >
-            Repeat the last
-          </button>
-        )}
-      </fieldset>
-    );
-  }
-  const example =
-    lineOf(valueAt(exampleAt(panel, path.slice(0, -1)), [label])) ||
-    (String(path) === "end" ? "6 h" : schema.examples?.[0]);
-  const side =
-    label === "side" &&
-    book.refersTo(path).includes("sides") &&
-    /^\w+$/.test(lineOf(own)) &&
-    lineOf(own);
-  const declaration =
-    typeof side === "string" &&
-    !book.names("sides").includes(side) &&
-    !texts(draft.get(["sides"])).length;
   return (
     <div class={bare ? "field bare" : "field"} data-path={JSON.stringify(path)}>
       {title}
-      {lineOf(own).includes("\n") ? (
-        <Yaml panel={panel} path={path} label={label} />
-      ) : (
-        <Box
-          panel={panel}
-          path={path}
-          label={label}
-          saved={lineOf(own)}
-          save={(text, at) => saveLine(panel, text, at)}
-          help={help}
-          placeholder={
-            lineOf(inherited) || `${schema.default ?? (example ? `such as ${example}` : "")}`
-          }
-          suggestions={isAltitude ? [] : book.suggestions(path, schema)}
-          adds={!!schema.items && !allows(schema, "object")}
-        />
-      )}
-      {(named || isItem) && remove}
-      <Problems panel={panel} path={path} except={book.altitudeKey(path) === 2 ? ["2"] : []} />
-      {declaration && (
-        <button type="button" class="link" onClick={() => panel.put(["sides", side], {})}>
-          Declare the side {side}
-        </button>
-      )}
+      {line.includes("\n") ? <Yaml panel={panel} path={path} label={label} /> : box}
+      {(named || isItem(path)) && remove}
+      <Problems panel={panel} path={path} except={hasAltitudeItem ? ["2"] : []} />
+      {label === "side" && !named && <SideDeclaration panel={panel} side={line} />}
       <small>{help}</small>
-      {book.altitudeKey(path) === 2 && <Field panel={panel} path={[...path, 2]} />}
+      {hasAltitudeItem && <Field panel={panel} path={[...path, 2]} />}
     </div>
   );
 }
 
-/** Mapping shows the keys that are set, required or usual, or all of a few, and offers the others. Those in except are shown elsewhere. */
-export function Mapping({
-  panel,
-  path,
-  usual = [],
-  except = [],
-}: At & { usual?: string[]; except?: string[] }): JSX.Element {
-  const { book, draft, editor, sought } = panel;
-  const { properties = {}, additionalProperties: named, required = [] } = book.schemaAt(path);
+/** SideDeclaration offers to declare a side that the scenario lacks. */
+function SideDeclaration({ panel, side }: { panel: Panel; side: string }): JSX.Element | null {
+  const isMissing = /^\w+$/.test(side) && !panel.book.names("sides").includes(side);
+  const sidesAreListed = texts(panel.draft.get(["sides"])).length > 0;
+  if (!isMissing || sidesAreListed) return null;
+  return (
+    <button type="button" class="link" onClick={() => panel.put(["sides", side], {})}>
+      Declare the side {side}
+    </button>
+  );
+}
+
+interface MappingProps extends At {
+  /** usual are keys that are shown even if they are not set. */
+  usual?: string[];
+  /** except are keys that are shown elsewhere. */
+  except?: string[];
+}
+
+/** Mapping shows the keys that matter, and offers the others. */
+export function Mapping({ panel, path, usual = [], except = [] }: MappingProps): JSX.Element {
+  const { book, editor } = panel;
+  const schema = book.schemaAt(path);
+  const { properties = {}, additionalProperties, required = [] } = schema;
   const known = Object.keys(properties).filter((key) => properties[key] && !except.includes(key));
-  const present = [...draft.keys(path), ...membersOf(book.inherited(path)).map(([key]) => key)];
-  const wanted = [
-    sought,
-    ...[...panel.typed].map((typed) => typed.path),
-    [...path, book.altitudeKey(path) ?? []].flat(),
-  ];
-  for (const at of wanted)
-    if (within(at, path) && at.length > path.length) present.push(String(at[path.length]));
-  // A field keeps its place once it is shown, so that no edit moves the one that is being typed in.
+  const present = presentKeys(panel, path);
+  const isRequired = (key: string) => book.setting([...path, key])?.required;
+  const hasProblems = (key: string) => editor.problemsAt([...path, key]).length > 0;
+  // A field keeps its place once it is shown, so that no edit moves the field that has the focus.
   const shown = useRef<string[]>([]);
   shown.current = unique([
     ...shown.current,
     ...usual,
     ...required,
-    ...known.filter((key) => book.setting([...path, key])?.required),
+    ...known.filter(isRequired),
     ...present,
-    ...Object.keys(exampleAt(panel, path) ?? {}),
-    ...known.filter((key) => known.length <= 5 || editor.problemsAt([...path, key]).length),
+    ...Object.keys(book.example(path) ?? {}),
+    ...(known.length <= fewKeys ? known : known.filter(hasProblems)),
   ]).filter((key) => known.includes(key));
   const keys = unique([...shown.current, ...present]).filter((key) => !except.includes(key));
+  const offered = known.filter((key) => !keys.includes(key));
+  const takesNewKeys = additionalProperties !== false && path[0] !== "areas";
+  const row = (key: string) => {
+    const named = Boolean(additionalProperties) && !known.includes(key);
+    return <Field key={key} panel={panel} path={[...path, key]} named={named} />;
+  };
+  const about = (key: string) => {
+    const { description } = memberSchema(schema, key);
+    return description ? ` – ${description}`.slice(0, 70) : "";
+  };
   return (
     <>
       <Problems panel={panel} path={path} except={[...keys, ...except]} />
-      <Paged
-        items={keys}
-        row={(key) => (
-          <Field
-            key={key}
-            panel={panel}
-            path={[...path, key]}
-            named={!!named && !known.includes(key)}
-          />
-        )}
-      />
+      <Paged items={keys} row={row} />
       <Picker
         label="Add a setting"
-        options={known.filter((key) => !keys.includes(key))}
+        options={offered}
         pick={(key) => panel.seek([...path, key])}
-        about={(key) =>
-          ` – ${(properties[key] as Schema).description ?? ""}`.slice(0, 70).replace(/ – $/, "")
-        }
+        about={about}
       />
-      {named !== false && path[0] !== "areas" && <Adder panel={panel} path={path} />}
+      {takesNewKeys && <Adder panel={panel} path={path} />}
     </>
   );
 }
 
-/** Adder takes a new name. That of a single value reaches the file only with the value. */
+/** presentKeys lists the keys of a mapping that are written, inherited, sought or being typed. */
+function presentKeys({ book, draft, sought, typed }: Panel, path: Path): string[] {
+  const inherited = membersOf(book.inherited(path)).map(([key]) => key);
+  const keys = [...draft.keys(path), ...inherited];
+  const typedPaths = [...typed].map((text) => text.path);
+  for (const at of [sought, ...typedPaths]) {
+    if (within(at, path) && at.length > path.length) keys.push(String(at[path.length]));
+  }
+  const altitude = book.altitudeKey(path);
+  if (altitude) keys.push(String(altitude));
+  return keys;
+}
+
+/** Adder takes a new key. The key of a single value reaches the file only with its value. */
 export function Adder({ panel, path }: At): JSX.Element {
   const add = (name: string, above: Path) => {
+    if (!name) return undefined;
     const at = [...above, name];
-    const begins = panel.draft.get(at) === undefined && isNested(panel.book.schemaAt(at));
-    return name ? ((begins ? panel.put(at, {}) : undefined) ?? panel.seek(at)) : undefined;
+    const beginsMapping = panel.draft.get(at) === undefined && isNested(panel.book.schemaAt(at));
+    const objection = beginsMapping ? panel.put(at, {}) : undefined;
+    if (!objection) panel.seek(at);
+    return objection;
   };
-  const names = isByTemplate(path) ? panel.book.names("templates") : [];
   const label = `Add to ${path.at(-1)}`;
-  const placeholder = `${label}: type a name, and press Enter`;
   return (
     <Box
       panel={panel}
       path={path}
       label={label}
-      placeholder={placeholder}
+      placeholder={`${label}: type a name, and press Enter`}
       save={add}
-      suggestions={names}
+      suggestions={panel.book.keySuggestions(path)}
     />
   );
 }
