@@ -156,7 +156,8 @@ func (r *references) commonSignal(s *Slot, name string) {
 // column notes that a table has a column for a variable, unless the key columns gives its heading.
 func (r *references) column(b *batch, table scenario.Table, v *variable) {
 	if r != nil && !b.node.Get("columns").Get(v.Name).Written() && table.Rows.Len() > 0 {
-		r.Obstruct(startOf(table.Cell(0, v.Name, v.Name)), analysis.VariableKind.In(b.template.name, v.Name),
+		r.Obstruct(startOf(table.Cell(0, v.Name, v.Name)),
+			analysis.VariableKind.In(b.template.name, v.Name),
 			"a column of that table sets the variable, and the editor changes only this file")
 	}
 }

@@ -1,6 +1,8 @@
 package platform
 
 import (
+	"slices"
+
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
@@ -82,22 +84,32 @@ func (r *references) table(l *lookup) {
 		keys = append(keys, &writtenText{startOf(l.placeOf(row.Line)), row.Name, script.ChosenText})
 	}
 	r.texts.all = append(r.texts.all, keys...)
+	var types []script.Type
 	l.LookedUp = func(key *script.Expr) {
 		if written := r.texts.byValue[key]; written != nil {
 			keys = append(keys, written)
-			return
+		} else if !slices.Contains(types, key.Type) {
+			types = append(types, key.Type)
 		}
-		r.later = append(r.later, func() { r.addKeys(keys, key.Type) })
 	}
+	r.later = append(r.later, func() {
+		for _, key := range keys {
+			r.addKey(key, types)
+		}
+	})
 }
 
-// addKeys notes the keys of a table that is looked up by values of a type.
-func (r *references) addKeys(keys []*writtenText, by script.Type) {
-	for _, key := range keys {
-		if by == textType() {
+// addKey notes a key of a table that is looked up by values of some types.
+func (r *references) addKey(key *writtenText, types []script.Type) {
+	for _, t := range types {
+		symbol := analysis.Kind(t.Name).Named(key.text)
+		switch {
+		case t == textType():
 			key.role = script.ComparedText
-		} else {
-			r.Use(key.at, analysis.Kind(by.Name).Named(key.text))
+		case slices.Contains(types, textType()):
+			r.Obstruct(key.at, symbol, "the table is also looked up by a text; split it first")
+		default:
+			r.Use(key.at, symbol)
 		}
 	}
 }

@@ -94,7 +94,8 @@ func (sym *symbols) declare(name string, at scenario.Node, e *script.Expr) {
 		return
 	}
 	if hiddenByAttribute(name, e.Type) {
-		at.Warnf("choose another name", "in the scripts of templates, %s has a built-in meaning that hides this one", name)
+		at.Warnf("choose another name",
+			"in the scripts of templates, %s has a built-in meaning that hides this one", name)
 	}
 	if sym.globals[name] == nil {
 		sym.declared = append(sym.declared, name)

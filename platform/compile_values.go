@@ -203,7 +203,8 @@ func (vc *valueCompiler) param(name string, node scenario.Node) *script.Expr {
 
 // isComputedParam reports whether the value of a param is an expression rather than a text.
 func isComputedParam(text string) bool {
-	return strings.Contains(text, "(") || strings.Contains(text, "params.") || startsNumber.MatchString(text)
+	return strings.Contains(text, "(") || strings.Contains(text, "params.") ||
+		startsNumber.MatchString(text)
 }
 
 // maxParamUses stops params that each use the one before twice from taking exponential time.

@@ -73,19 +73,23 @@ func (f *File) read() (data []byte, revision string, _ error) {
 // first, since ASCII alone does not tell Windows-1252 from UTF-8.
 func (had format) decode(data []byte) (text string, _ format, _ error) {
 	want, err := textfile.Decode(data)
-	for _, e := range []encoding.Encoding{cmp.Or(had.Encoding, unicode.UTF8), unicode.UTF8, charmap.Windows1252,
-		unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM),
+	for _, e := range []encoding.Encoding{cmp.Or(had.Encoding, unicode.UTF8), unicode.UTF8,
+		charmap.Windows1252,
+		unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM),
+		unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM),
 		utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM), utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM)} {
 		plain, _ := e.NewDecoder().Bytes(data) // the comparisons find every error
 		again, _ := e.NewEncoder().Bytes(plain)
 		got, _ := textfile.Decode(plain)
-		if err == nil && bytes.Equal(got, want) && bytes.Equal(again, data) && !bytes.Contains(plain, []byte{0}) {
+		if err == nil && bytes.Equal(got, want) && bytes.Equal(again, data) &&
+			!bytes.Contains(plain, []byte{0}) {
 			rest := strings.TrimLeft(string(plain), "\ufeff")
 			text = strings.TrimRight(rest, "\x1a")
 			return text, format{e, string(plain[:len(plain)-len(rest)]), rest[len(text):]}, nil
 		}
 	}
-	return "", had, cmp.Or(err, errors.New("the file is no text, or has an encoding that cannot be kept; save it as UTF-8"))
+	return "", had, cmp.Or(err,
+		errors.New("the file is no text, or has an encoding that cannot be kept; save it as UTF-8"))
 }
 
 // current reads the file and notes its format. The caller holds f.writing.
