@@ -82,8 +82,13 @@ type Section struct {
 // Sections returns those that are not empty.
 func (t Topic) Sections() (list []Section) {
 	for _, s := range []Section{
-		{"Keys", t.Keys, ""}, {"Settings", t.Settings, "it"}, {"Attributes", t.Attributes, ""}, {"Functions", t.Functions, ""},
-		{"Commands", t.Commands, ""}, {"Events", t.Events, "it"}, {"Events of any platform", t.CommonEvents, "it"},
+		{"Keys", t.Keys, ""},
+		{"Settings", t.Settings, "it"},
+		{"Attributes", t.Attributes, ""},
+		{"Functions", t.Functions, ""},
+		{"Commands", t.Commands, ""},
+		{"Events", t.Events, "it"},
+		{"Events of any platform", t.CommonEvents, "it"},
 	} {
 		if len(s.Entries) > 0 {
 			list = append(list, s)
@@ -101,7 +106,8 @@ func (t Topic) Origin() string {
 	if t.Role != "" {
 		text += " with the role " + t.Role
 	}
-	if text += fmt.Sprint(", version ", t.Version); t.Author != "" {
+	text += fmt.Sprint(", version ", t.Version)
+	if t.Author != "" {
 		text += ", by " + t.Author
 	}
 	return text + "."
@@ -138,7 +144,8 @@ func (e Entry) Facts() string {
 		add("", e.Type)
 	}
 	add("", e.Allowed)
-	if add("default ", e.Default); e.Required {
+	add("default ", e.Default)
+	if e.Required {
 		add("", "required")
 	}
 	add("", e.Note)

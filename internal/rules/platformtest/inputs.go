@@ -11,7 +11,8 @@ import (
 // Resolve returns an input for a named platform, or why it is refused.
 func (c *Case) Resolve(at sim.Duration, entity, name string, values map[string]any) (sim.Input, error) {
 	c.t.Helper()
-	return (&participant.Input{Entity: entity, Name: name, Values: values}).Resolve(c.Load().Program, sim.Time(at))
+	input := participant.Input{Entity: entity, Name: name, Values: values}
+	return input.Resolve(c.Load().Program, sim.Time(at))
 }
 
 // Send adds an input, which must be accepted, to those of the case.
@@ -40,7 +41,11 @@ func RandomInputs(p *sim.Program, r *rand.Rand, n int, before sim.Time) (inputs 
 		if takers[i] == nil {
 			continue
 		}
-		in := sim.Input{Time: sim.Time(r.Int64N(int64(before))), Entity: takers[i][r.IntN(len(takers[i]))], Name: p.Inputs[i].Name}
+		in := sim.Input{
+			Time:   sim.Time(r.Int64N(int64(before))),
+			Entity: takers[i][r.IntN(len(takers[i]))],
+			Name:   p.Inputs[i].Name,
+		}
 		if r.IntN(2) == 0 {
 			in.Time -= in.Time % sim.Time(5*sim.Second)
 		}
@@ -76,6 +81,7 @@ func randomValue(r *rand.Rand, f sim.InputField, entities int) sim.InputValue {
 	}
 	share := r.Float64()
 	between, usual := low*(1-share)+high*share, math.Pow(10, 8*share-4)
-	all := []float64{low, high, 0, math.SmallestNonzeroFloat64, between, between, between, usual, usual, usual, -usual}
+	all := []float64{low, high, 0, math.SmallestNonzeroFloat64, between, between, between, usual,
+		usual, usual, -usual}
 	return sim.InputValue{Number: all[r.IntN(len(all))]}
 }

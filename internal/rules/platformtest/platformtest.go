@@ -33,7 +33,9 @@ func New(t testing.TB, m sim.Model, text string, files ...string) *Case {
 	files = append(files, "s.yaml", "model: "+m.Name+"\n"+strings.TrimPrefix(text, "\n"))
 	for i := 0; i < len(files); i += 2 {
 		path := filepath.Join(dir, files[i])
-		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(files[i+1]), 0o644)); err != nil {
+		err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755),
+			os.WriteFile(path, []byte(files[i+1]), 0o644))
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -99,7 +101,8 @@ func (c *Case) Try(o node.Options) (*Result, error) {
 		return nil, err
 	}
 	r := &Result{t: c.t, Digest: uint64(out.Digest)}
-	if err = recorder.Finish(out.End); err == nil {
+	err = recorder.Finish(out.End)
+	if err == nil {
 		r.Final = out.Final(recorder)
 		r.Results, err = p.Results(r.Final)
 	}

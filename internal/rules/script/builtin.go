@@ -35,11 +35,21 @@ func Mathematics() []Builtin {
 		{"exp", "x", "e to the power x", ofOne(plain, plain, fp.Exp)},
 		{"log", "x", "the natural logarithm", ofOne(plain, plain, fp.Log)},
 		{"log10", "x", "the logarithm to base 10", ofOne(plain, plain, log10)},
-		{"sin", "x", "the sine of an angle", ofOne(angle, plain, func(x float64) float64 { return fp.Sin(x * degree) })},
-		{"cos", "x", "the cosine of an angle", ofOne(angle, plain, func(x float64) float64 { return fp.Cos(x * degree) })},
-		{"tan", "x", "the tangent of an angle", ofOne(angle, plain, func(x float64) float64 { return fp.Sin(x*degree) / fp.Cos(x*degree) })},
-		{"asin", "x", "the angle whose sine is x", ofOne(plain, angle, func(x float64) float64 { return fp.Asin(x) / degree })},
-		{"acos", "x", "the angle whose cosine is x", ofOne(plain, angle, func(x float64) float64 { return fp.Acos(x) / degree })},
+		{"sin", "x", "the sine of an angle", ofOne(angle, plain, func(x float64) float64 {
+			return fp.Sin(x * degree)
+		})},
+		{"cos", "x", "the cosine of an angle", ofOne(angle, plain, func(x float64) float64 {
+			return fp.Cos(x * degree)
+		})},
+		{"tan", "x", "the tangent of an angle", ofOne(angle, plain, func(x float64) float64 {
+			return fp.Sin(x*degree) / fp.Cos(x*degree)
+		})},
+		{"asin", "x", "the angle whose sine is x", ofOne(plain, angle, func(x float64) float64 {
+			return fp.Asin(x) / degree
+		})},
+		{"acos", "x", "the angle whose cosine is x", ofOne(plain, angle, func(x float64) float64 {
+			return fp.Acos(x) / degree
+		})},
 		{"atan2", "y, x", "the angle of the point (x, y) from the x axis", arcTangent},
 		{"len", "list", "the number of elements", length},
 	}
@@ -148,7 +158,8 @@ func root(c *Call) *Expr {
 		return c.Report("check the units", "%v has no square root", x.Type)
 	}
 	low, high := x.Range()
-	return defined(c, Type{Kind: Number, Dim: dim}, x, math.Sqrt).Within(math.Sqrt(max(low, 0)), math.Sqrt(high))
+	root := defined(c, Type{Kind: Number, Dim: dim}, x, math.Sqrt)
+	return root.Within(math.Sqrt(max(low, 0)), math.Sqrt(high))
 }
 
 func power(c *Call) *Expr {
@@ -161,7 +172,8 @@ func power(c *Call) *Expr {
 			t.Dim, ok = t.Dim.Times(x.Type.Dim, int(max(-maxWhole, min(n, maxWhole))))
 		}
 		if !ok || n != math.Trunc(n) {
-			return c.Report("divide it by its unit first", "%v can only be raised to a small, fixed whole number", x.Type)
+			return c.Report("divide it by its unit first",
+				"%v can only be raised to a small, fixed whole number", x.Type)
 		}
 	}
 	e := &Expr{Type: t, Number: func(f *Frame) float64 { return fp.Pow(x.Number(f), y.Number(f)) }}
@@ -174,7 +186,9 @@ func arcTangent(c *Call) *Expr {
 	if args == nil {
 		return Failed()
 	}
-	e := &Expr{Type: NumberOf("deg"), Number: func(f *Frame) float64 { return fp.Atan2(args[0].Number(f), args[1].Number(f)) / degree }}
+	e := &Expr{Type: NumberOf("deg"), Number: func(f *Frame) float64 {
+		return fp.Atan2(args[0].Number(f), args[1].Number(f)) / degree
+	}}
 	return e.From(args...)
 }
 

@@ -42,7 +42,8 @@ func (u *unit) call(n *syntax.CallExpr) *Expr {
 	case u.faults > before:
 		return Failed()
 	case e.Do != nil && !u.acts:
-		return u.start(n).Report("call it under do", "%s has an effect, and only a value is expected here", name)
+		return u.start(n).Report("call it under do",
+			"%s has an effect, and only a value is expected here", name)
 	}
 	return e
 }
@@ -75,8 +76,10 @@ func (c *Call) Takes(params ...string) {
 		name := keyword(b)
 		switch k := slices.Index(params, name); {
 		case k < 0:
-			c.unit.start(b).Report(spelling.Help(name, "arguments", params), "%s has no argument %q", c.Name, name)
-		case k < len(c.positional) || slices.ContainsFunc(c.named[:i], func(o *syntax.BinaryExpr) bool { return keyword(o) == name }):
+			c.unit.start(b).Report(spelling.Help(name, "arguments", params),
+				"%s has no argument %q", c.Name, name)
+		case k < len(c.positional) ||
+			slices.ContainsFunc(c.named[:i], func(o *syntax.BinaryExpr) bool { return keyword(o) == name }):
 			c.unit.start(b).Report("keep one", "%s is given twice", name)
 		}
 	}
@@ -179,7 +182,8 @@ func (c *Call) Word(param string) string {
 // Draws tells that the function draws random numbers.
 func (c *Call) Draws() {
 	if c.unit.steady {
-		c.Report("draw it into a variable first, or use every and if", "%s draws random numbers, which is not allowed here", c.Name)
+		c.Report("draw it into a variable first, or use every and if",
+			"%s draws random numbers, which is not allowed here", c.Name)
 	}
 }
 
@@ -190,7 +194,8 @@ func (c *Call) Reserve(words int) Memory { return c.unit.Reserve(words) }
 func (c *Call) alike(params ...string) []*Expr {
 	args, t := make([]*Expr, len(params)), Type{Kind: Number}
 	for i, p := range slices.Backward(params) {
-		if args[i] = c.Number(p); args[i].OK() && !FitsAnyUnit(args[i]) && args[i].adopt == nil {
+		args[i] = c.Number(p)
+		if args[i].OK() && !FitsAnyUnit(args[i]) && args[i].adopt == nil {
 			t = args[i].Type
 		}
 	}

@@ -59,7 +59,7 @@ type Scope interface {
 	Convert(e *Expr, to Type, at Place) *Expr
 	// Text returns the handle of a text.
 	Text(s string) uint64
-	// Compared is Text for one that a script only compares with another.
+	// Compared returns the handle of a text that a script only compares with another.
 	Compared(s string, at Place) uint64
 }
 
@@ -99,7 +99,8 @@ type unit struct {
 	// exits counts the statements that may run and leave their block, by how they leave it.
 	exits [returned + 1]int
 
-	// The rest is for a function. body is constant and drifts as its expressions together do.
+	// The rest is for a function. body notes whether all its expressions are constant, and whether
+	// any of them drifts.
 	params            map[string]*Expr
 	body              *Expr
 	results           []*exit
@@ -194,8 +195,10 @@ func (c *Compiler) Condition(s Source, scope Scope) *Expr {
 	u := &unit{Compiler: c, source: s, scope: scope, steady: true}
 	e := u.single(Want{Type: Type{Kind: Bool}})
 	if e.Drifts && e.Next == nil {
-		return u.report(0, "compare one distance, or a sum of times and levels, with <, <=, > or >= to a value that only "+
-			"events change; or test it now and then, with every and if", "the exact time at which this becomes true cannot be found")
+		return u.report(0,
+			"compare one distance, or a sum of times and levels, with <, <=, > or >= to a value that only "+
+				"events change; or test it now and then, with every and if",
+			"the exact time at which this becomes true cannot be found")
 	}
 	return e
 }
@@ -282,8 +285,10 @@ func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
 			u.observeFault()
 		}
 	}()
-	if u.depth++; u.depth > MaxDepth {
-		return u.start(n).Report("keep parts of it in variables", "the expression is nested more than %d deep", MaxDepth)
+	u.depth++
+	if u.depth > MaxDepth {
+		return u.start(n).Report("keep parts of it in variables",
+			"the expression is nested more than %d deep", MaxDepth)
 	}
 	switch n := n.(type) {
 	case *syntax.ParenExpr:
@@ -305,7 +310,8 @@ func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
 	case *syntax.IndexExpr:
 		return u.element(n)
 	case *syntax.TupleExpr:
-		return u.start(n).Report("write decimals with a point, and a position as point(x, y)", "a comma is not expected here")
+		return u.start(n).Report("write decimals with a point, and a position as point(x, y)",
+			"a comma is not expected here")
 	}
 	return u.start(n).Report("declare a list under vars, and empty it with clear(); there are also tables and functions",
 		"scripts have no lists in brackets, dictionaries, slices or lambdas")
@@ -320,7 +326,8 @@ func (u *unit) literal(n *syntax.Literal, want Want) *Expr {
 	case !ok:
 		return u.start(n).Report("write decimal digits", "this is not a number")
 	case want.Choices != nil && !slices.Contains(want.Choices, text):
-		return u.start(n).Report(spelling.Help(text, "values", want.Choices), "%q is not one of the allowed values", text)
+		return u.start(n).Report(spelling.Help(text, "values", want.Choices),
+			"%q is not one of the allowed values", text)
 	case want.compared:
 		return u.text(n, text, u.scope.Compared(text, u.start(n)), want)
 	}
@@ -401,11 +408,13 @@ func (u *unit) dot(n *syntax.DotExpr) *Expr {
 	}
 	owner := of.Type.String()
 	help := spelling.Help(n.Name.Name, "names after its dot", memberNames(list))
-	if padded := strings.Replace(n.Name.Name, "p", "p0", 1); of.Unlisted != nil && len(padded) == 3 && of.Unlisted(padded) != nil {
+	padded := strings.Replace(n.Name.Name, "p", "p0", 1)
+	if of.Unlisted != nil && len(padded) == 3 && of.Unlisted(padded) != nil {
 		help = fmt.Sprintf("a percentile has two digits: write %s, or %s0", padded, n.Name.Name)
 	}
 	if id, ok := n.X.(*syntax.Ident); ok {
-		if owner = id.Name; owner == "self" && u.scope.Lookup(n.Name.Name, Type{}) != nil {
+		owner = id.Name
+		if owner == "self" && u.scope.Lookup(n.Name.Name, Type{}) != nil {
 			help = "write " + n.Name.Name + " alone"
 		}
 	}
@@ -416,8 +425,11 @@ func (u *unit) conditional(n *syntax.CondExpr, want Want) *Expr {
 	test := u.value(n.Cond, Want{Type: Type{Kind: Bool}})
 	var a, b *Expr
 	voidA := u.Under(u.If(test, true), func() { a = u.expr(n.True, want) })
-	voidB := u.Under(u.If(test, false), func() { b = u.expr(n.False, Want{a.Type, a.Choices, want.compared}) })
-	switch a, b = u.match(a, b, n.True, n.False); {
+	voidB := u.Under(u.If(test, false), func() {
+		b = u.expr(n.False, Want{a.Type, a.Choices, want.compared})
+	})
+	a, b = u.match(a, b, n.True, n.False)
+	switch {
 	case !a.OK() || !b.OK():
 	case voidA:
 		a = b
@@ -474,10 +486,14 @@ func (u *unit) match(a, b *Expr, x, y syntax.Expr) (*Expr, *Expr) {
 	if !a.OK() || !b.OK() {
 		return Failed(), Failed()
 	}
-	if (FitsAnyUnit(a) || a.adopt != nil) && b.Type.Kind == Number && b.adopt == nil && !FitsAnyUnit(b) || a.Type.Kind == Record && b.Type.Kind != Record {
+	aLacksUnit := FitsAnyUnit(a) || a.adopt != nil
+	bHasUnit := b.Type.Kind == Number && b.adopt == nil && !FitsAnyUnit(b)
+	onlyAIsRecord := a.Type.Kind == Record && b.Type.Kind != Record
+	if aLacksUnit && bHasUnit || onlyAIsRecord {
 		return u.fit(a, Want{Type: b.Type}, u.start(x)), b
 	}
-	if a = u.fit(a, Want{}, u.start(x)); !a.OK() {
+	a = u.fit(a, Want{}, u.start(x))
+	if !a.OK() {
 		return a, a
 	}
 	if a.adopt != nil && FitsAnyUnit(b) {

@@ -75,7 +75,7 @@ func crossing(x, level *Expr, strict bool) func(*Frame) sim.Time {
 }
 
 // firstChange returns the first tick after now at which holds no longer equals is. Rounding puts
-// it near the guess, so the search widens from there.
+// that tick near the guess, so the search widens from there.
 func firstChange(f *Frame, holds func(*Frame) bool, is bool, guess sim.Time) sim.Time {
 	now := f.Now
 	defer func() { f.Now = now }()

@@ -15,11 +15,11 @@ type distribution struct {
 	name, doc string
 	// scaled are the parameters that have the unit of the result, and plain those that follow.
 	scaled, plain []string
-	// needs says what valid tests.
+	// needs describes, for messages, the condition that valid tests.
 	needs string
 	valid func(p [3]float64) bool
 	draw  func(r *sim.Rand, p [3]float64) float64
-	// support says which values it draws.
+	// support says which values can be drawn.
 	support support
 }
 
@@ -39,42 +39,99 @@ func Distributions() []Builtin {
 		{"choice", "a, b, ...", "one of the values, each as likely", choice},
 	}
 	for _, d := range distributions() {
-		list = append(list, Builtin{d.name, strings.Join(slices.Concat(d.scaled, d.plain), ", "), d.doc, d.compile})
+		list = append(list,
+			Builtin{d.name, strings.Join(slices.Concat(d.scaled, d.plain), ", "), d.doc, d.compile})
 	}
 	return list
 }
 
 func distributions() []distribution {
 	positive := func(p [3]float64) bool { return p[0] > 0 && p[1] > 0 }
-	return []distribution{
-		{"uniform", "any value from low to high", []string{"low", "high"}, nil,
-			"low <= high", func(p [3]float64) bool { return p[0] <= p[1] },
-			func(r *sim.Rand, p [3]float64) float64 { return min(r.Uniform(p[0], p[1]), p[1]) }, betweenEnds},
-		{"randint", "a whole number from low to high, both included", nil, []string{"low", "high"},
-			"whole numbers with low <= high", func(p [3]float64) bool {
-				return p[0] <= p[1] && p[0] == math.Trunc(p[0]) && p[1] == math.Trunc(p[1]) && p[1]-p[0] < maxWhole
-			},
-			func(r *sim.Rand, p [3]float64) float64 { return p[0] + float64(r.IntN(int64(p[1]-p[0])+1)) }, betweenEnds},
-		{"triangular", "a value from low to high, most likely near mode", []string{"low", "mode", "high"}, nil,
-			"low <= mode <= high, and low < high", func(p [3]float64) bool { return p[0] <= p[1] && p[1] <= p[2] && p[0] < p[2] },
-			func(r *sim.Rand, p [3]float64) float64 { return max(p[0], min(r.Triangular(p[0], p[1], p[2]), p[2])) }, betweenEnds},
-		{"normal", "a normal value; sd is its standard deviation", []string{"mean", "sd"}, nil,
-			"sd >= 0", func(p [3]float64) bool { return p[1] >= 0 },
-			func(r *sim.Rand, p [3]float64) float64 { return r.Normal(p[0], p[1]) }, anyValue},
-		{"exponential", "the time to the next of independent events", []string{"mean"}, nil,
-			"mean > 0", func(p [3]float64) bool { return p[0] > 0 },
-			func(r *sim.Rand, p [3]float64) float64 { return r.Exp(p[0]) }, notNegative},
-		{"lognormal", "a value whose logarithm is normal, with the standard deviation sigma", []string{"median"}, []string{"sigma"},
-			"median > 0 and sigma >= 0", func(p [3]float64) bool { return p[0] > 0 && p[1] >= 0 },
-			func(r *sim.Rand, p [3]float64) float64 { return fp.Unfused(p[0] * r.LogNormal(0, p[1])) }, notNegative},
-		{"weibull", "a Weibull value, such as a lifetime", []string{"scale"}, []string{"shape"}, "scale > 0 and shape > 0", positive,
-			func(r *sim.Rand, p [3]float64) float64 { return r.Weibull(p[0], p[1]) }, notNegative},
-		{"gamma", "a gamma value, whose mean is scale × shape", []string{"scale"}, []string{"shape"}, "scale > 0 and shape > 0", positive,
-			func(r *sim.Rand, p [3]float64) float64 { return r.Gamma(p[1], p[0]) }, notNegative},
-		{"poisson", "the number of independent events", nil, []string{"mean"},
-			"a mean from 0 to 1e12", func(p [3]float64) bool { return p[0] >= 0 && p[0] <= 1e12 },
-			func(r *sim.Rand, p [3]float64) float64 { return float64(r.Poisson(p[0])) }, notNegative},
-	}
+	return []distribution{{
+		name:    "uniform",
+		doc:     "any value from low to high",
+		scaled:  []string{"low", "high"},
+		needs:   "low <= high",
+		valid:   func(p [3]float64) bool { return p[0] <= p[1] },
+		draw:    func(r *sim.Rand, p [3]float64) float64 { return min(r.Uniform(p[0], p[1]), p[1]) },
+		support: betweenEnds,
+	}, {
+		name:  "randint",
+		doc:   "a whole number from low to high, both included",
+		plain: []string{"low", "high"},
+		needs: "whole numbers with low <= high",
+		valid: func(p [3]float64) bool {
+			return p[0] <= p[1] && p[0] == math.Trunc(p[0]) && p[1] == math.Trunc(p[1]) &&
+				p[1]-p[0] < maxWhole
+		},
+		draw: func(r *sim.Rand, p [3]float64) float64 {
+			return p[0] + float64(r.IntN(int64(p[1]-p[0])+1))
+		},
+		support: betweenEnds,
+	}, {
+		name:   "triangular",
+		doc:    "a value from low to high, most likely near mode",
+		scaled: []string{"low", "mode", "high"},
+		needs:  "low <= mode <= high, and low < high",
+		valid: func(p [3]float64) bool {
+			return p[0] <= p[1] && p[1] <= p[2] && p[0] < p[2]
+		},
+		draw: func(r *sim.Rand, p [3]float64) float64 {
+			return max(p[0], min(r.Triangular(p[0], p[1], p[2]), p[2]))
+		},
+		support: betweenEnds,
+	}, {
+		name:    "normal",
+		doc:     "a normal value; sd is its standard deviation",
+		scaled:  []string{"mean", "sd"},
+		needs:   "sd >= 0",
+		valid:   func(p [3]float64) bool { return p[1] >= 0 },
+		draw:    func(r *sim.Rand, p [3]float64) float64 { return r.Normal(p[0], p[1]) },
+		support: anyValue,
+	}, {
+		name:    "exponential",
+		doc:     "the time to the next of independent events",
+		scaled:  []string{"mean"},
+		needs:   "mean > 0",
+		valid:   func(p [3]float64) bool { return p[0] > 0 },
+		draw:    func(r *sim.Rand, p [3]float64) float64 { return r.Exp(p[0]) },
+		support: notNegative,
+	}, {
+		name:    "lognormal",
+		doc:     "a value whose logarithm is normal, with the standard deviation sigma",
+		scaled:  []string{"median"},
+		plain:   []string{"sigma"},
+		needs:   "median > 0 and sigma >= 0",
+		valid:   func(p [3]float64) bool { return p[0] > 0 && p[1] >= 0 },
+		draw:    func(r *sim.Rand, p [3]float64) float64 { return fp.Unfused(p[0] * r.LogNormal(0, p[1])) },
+		support: notNegative,
+	}, {
+		name:    "weibull",
+		doc:     "a Weibull value, such as a lifetime",
+		scaled:  []string{"scale"},
+		plain:   []string{"shape"},
+		needs:   "scale > 0 and shape > 0",
+		valid:   positive,
+		draw:    func(r *sim.Rand, p [3]float64) float64 { return r.Weibull(p[0], p[1]) },
+		support: notNegative,
+	}, {
+		name:    "gamma",
+		doc:     "a gamma value, whose mean is scale × shape",
+		scaled:  []string{"scale"},
+		plain:   []string{"shape"},
+		needs:   "scale > 0 and shape > 0",
+		valid:   positive,
+		draw:    func(r *sim.Rand, p [3]float64) float64 { return r.Gamma(p[1], p[0]) },
+		support: notNegative,
+	}, {
+		name:    "poisson",
+		doc:     "the number of independent events",
+		plain:   []string{"mean"},
+		needs:   "a mean from 0 to 1e12",
+		valid:   func(p [3]float64) bool { return p[0] >= 0 && p[0] <= 1e12 },
+		draw:    func(r *sim.Rand, p [3]float64) float64 { return float64(r.Poisson(p[0])) },
+		support: notNegative,
+	}}
 }
 
 func (d distribution) compile(c *Call) *Expr {
@@ -92,7 +149,8 @@ func (d distribution) compile(c *Call) *Expr {
 			p[i] = arg.Number(f)
 		}
 		if !d.valid(p) || math.IsInf(p[0], 0) || math.IsInf(p[1], 0) || math.IsInf(p[2], 0) {
-			c.Fail(f, "%s needs finite values with %s, not %s", d.name, d.needs, strings.Trim(fmt.Sprint(slices.Clone(p[:len(args)])), "[]"))
+			c.Fail(f, "%s needs finite values with %s, not %s", d.name, d.needs,
+				strings.Trim(fmt.Sprint(slices.Clone(p[:len(args)])), "[]"))
 		}
 		return p
 	}
@@ -146,8 +204,10 @@ func choice(c *Call) *Expr {
 	c.Draws()
 	e := c.Arg(names[0], Type{})
 	for i, name := range names[1:] {
-		// Taking the nth value with a probability of 1/n leaves all as likely.
-		takes := &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool { return f.Rand.IntN(int64(i)+2) == 0 }}
+		// Taking the nth value with a probability of 1/n makes all values equally likely.
+		takes := &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool {
+			return f.Rand.IntN(int64(i)+2) == 0
+		}}
 		e = choose(c.Place, takes, c.Arg(name, e.Type), e)
 	}
 	return e

@@ -56,7 +56,7 @@ type Type struct {
 	Dim units.Dim
 	// Name says what a handle or an object is, such as "platform".
 	Name string
-	// Layout is that of a record, or of the elements of a list.
+	// Layout describes a record, or the elements of a list.
 	Layout *Layout
 	// Of is the kind of the elements of a list, unless they are records. Dim and Name are theirs.
 	Of Kind
@@ -141,7 +141,7 @@ type Expr struct {
 
 	// adopt is set for a local that has only held a plain 0 or inf. It gives that local a unit.
 	adopt func(Type) *Expr
-	// variable is set for the name of a list that is one.
+	// variable is set if the expression is a list variable.
 	variable *ListVariable
 	// closed is set if the value depends only on constants and locals.
 	closed bool
@@ -149,7 +149,7 @@ type Expr struct {
 	reads []Span
 	// inIt is set if the value is what the one span of reads holds.
 	inIt bool
-	// work is that of compiling an argument, which each use of its parameter repeats in the run.
+	// work is the cost of compiling an argument. Each use of its parameter counts that cost again.
 	work int
 	// fails is set for what would be a constant if it could be computed.
 	fails bool

@@ -34,10 +34,19 @@ func (d *Definition) Compile(c *Call) *Expr {
 	source.Report = func(offset int, help, problem string) {
 		d.Body.Report(offset, help, problem+", in the call at "+c.String())
 	}
-	u := &unit{Compiler: caller.Compiler, source: source, scope: caller.scope, steady: caller.steady, acts: caller.acts,
-		depth: caller.depth, params: map[string]*Expr{}, body: ConstantBool(true)}
+	u := &unit{
+		Compiler: caller.Compiler,
+		source:   source,
+		scope:    caller.scope,
+		steady:   caller.steady,
+		acts:     caller.acts,
+		depth:    caller.depth,
+		params:   map[string]*Expr{},
+		body:     ConstantBool(true),
+	}
 	args, stores := u.bind(c, d.Params)
-	switch u.work += len(source.Text) + callWork; {
+	u.work += len(source.Text) + callWork
+	switch {
 	case d.faulty || slices.ContainsFunc(args, func(e *Expr) bool { return !e.OK() }):
 		return Failed()
 	case d.open:
@@ -46,9 +55,11 @@ func (d *Definition) Compile(c *Call) *Expr {
 	d.open = true
 	e := u.function(args, stores)
 	if u.work > maxWork && e.OK() {
-		e = c.Report("call fewer, and keep their results in variables", "the calls of functions are too much to compile")
+		e = c.Report("call fewer, and keep their results in variables",
+			"the calls of functions are too much to compile")
 	}
-	if d.open, d.faulty = false, !e.OK(); d.faulty {
+	d.open, d.faulty = false, !e.OK()
+	if d.faulty {
 		caller.faults++
 		return Failed()
 	}
@@ -86,7 +97,8 @@ func readOnly(e *Expr) *Expr {
 
 // note tells the function that is being compiled, if any, what its body depends on and does.
 func (u *unit) note(e *Expr) {
-	if u.work += 1 + e.work; u.body != nil && e.Type.Kind != Function && e.Type.Kind != Object {
+	u.work += 1 + e.work
+	if u.body != nil && e.Type.Kind != Function && e.Type.Kind != Object {
 		u.body.Const = u.body.Const && (!e.varies() || e.closed)
 		u.body.Drifts, u.acted = u.body.Drifts || e.Drifts, u.acted || e.Do != nil
 	}
@@ -113,7 +125,8 @@ func (u *unit) function(args []*Expr, stores []func(*Frame)) *Expr {
 	case u.results == nil:
 		return NewAction(run)
 	case u.bareReturn || !returns(stmts):
-		return u.report(0, "end every way with return and a value", "the function returns a value on some ways only")
+		return u.report(0, "end every way with return and a value",
+			"the function returns a value on some ways only")
 	case stores == nil && len(stmts) == 1 && leaves(stmts) && (!u.acted || u.results[0].value.Do != nil):
 		return readOnly(u.results[0].value)
 	}
@@ -138,7 +151,8 @@ func (u *unit) result(run func(*Frame)) *Expr {
 		if !value.OK() {
 			return value
 		}
-		if r.store = field.Store(memory, value); field.Type.Kind == Number {
+		r.store = field.Store(memory, value)
+		if field.Type.Kind == Number {
 			least, most := value.Range()
 			low, high = min(low, least), max(high, most)
 		}

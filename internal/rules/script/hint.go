@@ -65,7 +65,8 @@ func (u *unit) nameHelp(name string, want Type) string {
 	if help := u.scope.Help(name); help != "" {
 		return help
 	}
-	if near := spelling.Nearest(name, slices.Concat(u.localNames(), u.scope.Names(), builtinNames())); near != "" {
+	near := spelling.Nearest(name, slices.Concat(u.localNames(), u.scope.Names(), builtinNames()))
+	if near != "" {
 		return fmt.Sprintf("did you mean %q?", near)
 	}
 	if want.Kind == Function {

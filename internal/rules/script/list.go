@@ -21,21 +21,22 @@ func ListOf(element Type) Type {
 
 // Element returns the type of the elements of a list, and their size in bytes.
 func (t Type) Element() (Type, uintptr) {
-	if t.Kind, t.Of = cmp.Or(t.Of, Record), Invalid; t.Kind == Record {
+	t.Kind, t.Of = cmp.Or(t.Of, Record), Invalid
+	if t.Kind == Record {
 		return t, t.Layout.Size
 	}
 	return t, 8 * uintptr(t.Words())
 }
 
-// ListVariable is a list in Frame.Self. Its field is a []uint64 that holds only the elements there
-// are, so that the bound costs nothing.
+// ListVariable is a list in Frame.Self. Its field is a []uint64 that holds only the current
+// elements, so that a large Max costs no memory.
 type ListVariable struct {
 	Field
 	Max int
 	// Order holds numbers that are computed from the element in Frame.It. The list is sorted by
 	// them, and then by arrival.
 	Order []*Expr
-	// At is where it is declared.
+	// At is where the list is declared.
 	At Place
 }
 
@@ -63,12 +64,13 @@ func (l *ListVariable) Expr() *Expr {
 	return e
 }
 
-// add adds an element of so many words.
+// add adds an element whose size is given in words.
 func (l *ListVariable) add(f *Frame, at Place, element unsafe.Pointer, width int) {
 	words, it := l.words(f), f.It
 	n := len(*words) / width
 	if n == l.Max {
-		at.Fail(f, "the list %s is full, with %d elements: raise its max, or test len(%[1]s) first", l.Name, n)
+		at.Fail(f, "the list %s is full, with %d elements: raise its max, or test len(%[1]s) first",
+			l.Name, n)
 	}
 	key := func(e *Expr, of unsafe.Pointer) float64 { f.It = of; return e.Number(f) }
 	i := sort.Search(n, func(i int) bool {
@@ -97,7 +99,8 @@ func (l *ListVariable) method(c *Call, list *Expr) *Expr {
 		return NewAction(func(f *Frame) { keep(f); l.add(f, c.Place, memory(f), width) })
 	case "pop":
 		i := Constant(Type{Kind: Number}, -1)
-		if c.Takes("index"); c.Has("index") {
+		c.Takes("index")
+		if c.Has("index") {
 			i = c.Arg("index", i.Type)
 		}
 		index = indexIn(list, i, c.Place)
@@ -113,12 +116,14 @@ func (l *ListVariable) method(c *Call, list *Expr) *Expr {
 			return i
 		}
 		if c.Name == "index" {
-			return (&Expr{Type: Type{Kind: Number}, Number: func(f *Frame) float64 { return float64(index(f)) }}).From(list, value)
+			return (&Expr{Type: Type{Kind: Number},
+				Number: func(f *Frame) float64 { return float64(index(f)) }}).From(list, value)
 		}
 	}
 	take := func(f *Frame) unsafe.Pointer {
 		i, words := index(f)*width, l.words(f)
-		if Copy(memory(f), unsafe.Pointer(&(*words)[i]), size); i == 0 {
+		Copy(memory(f), unsafe.Pointer(&(*words)[i]), size)
+		if i == 0 {
 			*words = (*words)[width:] // a queue moves nothing
 		} else {
 			*words = slices.Delete(*words, i, i+width)
@@ -140,7 +145,8 @@ func indexIn(list, index *Expr, at Place) func(*Frame) int {
 		i := index.Number(f)
 		_, n := list.List(f)
 		if i != math.Trunc(i) || i < float64(-n) || i >= float64(n) {
-			at.Fail(f, "the list %s has %d elements, and none at the index %g: test its len first", name, n, i)
+			at.Fail(f, "the list %s has %d elements, and none at the index %g: test its len first",
+				name, n, i)
 		}
 		return (int(i) + n) % n
 	}
@@ -162,7 +168,8 @@ func finder(list, value *Expr, at Place) func(*Frame) int {
 		keep(f)
 		first, n := list.List(f)
 		for i := range n {
-			if Copy(other(f), unsafe.Add(first, uintptr(i)*size), size); same.Bool(f) {
+			Copy(other(f), unsafe.Add(first, uintptr(i)*size), size)
+			if same.Bool(f) {
 				return i
 			}
 		}
@@ -188,7 +195,8 @@ func (u *unit) inList(n *syntax.BinaryExpr) *Expr {
 	element, _ := list.Type.Element()
 	x := u.value(n.X, Want{Type: element, compared: true})
 	find, wanted := finder(list, x, u.at(n.OpPos)), n.Op == syntax.IN
-	return (&Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool { return find(f) >= 0 == wanted }}).From(x, list)
+	return (&Expr{Type: Type{Kind: Bool},
+		Bool: func(f *Frame) bool { return find(f) >= 0 == wanted }}).From(x, list)
 }
 
 // element compiles "list[index]".

@@ -42,12 +42,13 @@ func isFreed(word string) bool {
 // fullWidth turns an ASCII letter into its wide form, which hides a reserved word from the parser.
 const fullWidth = 'ａ' - 'a'
 
-// restoreNames undoes that.
+// restoreNames turns the wide letters in names back into ASCII.
 func restoreNames(file *syntax.File) {
 	syntax.Walk(file, func(n syntax.Node) bool {
 		if id, ok := n.(*syntax.Ident); ok {
 			letters := []rune(id.Name)
-			if letters[0] -= fullWidth; isFreed(string(letters)) {
+			letters[0] -= fullWidth
+			if isFreed(string(letters)) {
 				id.Name = string(letters)
 			}
 		}
@@ -74,15 +75,19 @@ func (u *unit) readLiterals() string {
 			i++
 		case unicode.IsLetter(r) || r == '_':
 			start := i
-			for ; i < len(text) && (unicode.IsLetter(text[i]) || unicode.IsDigit(text[i]) || text[i] == '_'); i++ {
+			for ; i < len(text) &&
+				(unicode.IsLetter(text[i]) || unicode.IsDigit(text[i]) || text[i] == '_'); i++ {
 			}
 			if isFreed(string(text[start:i])) {
 				text[start] += fullWidth
 			}
 		case isDigit(r) || r == '.' && i+1 < len(text) && isDigit(text[i+1]):
 			end := i + u.readLiteral(i, string(text[i:min(len(text), i+maxLiteral)]))
-			if e := u.literals[i]; i > 1 && text[i-1] == '/' && isDigit(written[i-2]) && e.Type.Dim != (units.Dim{}) && isPlain {
-				u.report(i, "write a decimal, as in 0.5 h, or put the divisor in brackets", "a fraction with a unit is ambiguous")
+			e := u.literals[i]
+			if i > 1 && text[i-1] == '/' && isDigit(written[i-2]) && e.Type.Dim != (units.Dim{}) &&
+				isPlain {
+				u.report(i, "write a decimal, as in 0.5 h, or put the divisor in brackets",
+					"a fraction with a unit is ambiguous")
 			}
 			isPlain = u.literals[i].Type == Type{Kind: Number} && end < len(text) && text[end] == '/'
 			for text[i], i = '0', i+1; i < end; i++ {

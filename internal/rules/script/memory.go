@@ -121,7 +121,9 @@ func (field Field) Store(in Memory, value *Expr) func(*Frame) {
 		v, size := value.Record, field.Type.Layout.Size
 		return func(f *Frame) { Copy(unsafe.Add(in(f), at), v(f), size) }
 	case field.Held == AsInteger:
-		return func(f *Frame) { *(*int64)(unsafe.Add(in(f), at)) = fp.Int64(max(-maxWhole, min(number(f), maxWhole))) }
+		return func(f *Frame) {
+			*(*int64)(unsafe.Add(in(f), at)) = fp.Int64(max(-maxWhole, min(number(f), maxWhole)))
+		}
 	case field.Held == AsTicks:
 		return func(f *Frame) { *(*sim.Duration)(unsafe.Add(in(f), at)) = sim.FromSeconds(number(f)) }
 	default:

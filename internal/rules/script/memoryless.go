@@ -31,7 +31,7 @@ func (m *Memoryless) times(factor *Expr) *Memoryless {
 	return product
 }
 
-// over is times for a divisor.
+// over describes the quotient by a divisor, as times does a product.
 func (m *Memoryless) over(divisor *Expr) *Memoryless {
 	if m != nil && divisor.Const && divisor.Number(nil) != 0 {
 		divisor = Constant(divisor.Type, 1/divisor.Number(nil))

@@ -67,12 +67,15 @@ func (u *unit) binary(n *syntax.BinaryExpr) *Expr {
 	case syntax.SLASH:
 		return product(at, n.Op, u.number(n.X), u.divisor(n.Y))
 	}
-	return at.Report("there are and, or and not; for a power, "+powerHelp, "scripts have no operator %v", n.Op)
+	return at.Report("there are and, or and not; for a power, "+powerHelp,
+		"scripts have no operator %v", n.Op)
 }
 
 // divisor compiles what follows a /, which may be the name of a unit, as in 0.01/s.
 func (u *unit) divisor(n syntax.Expr) *Expr {
-	if id, ok := n.(*syntax.Ident); ok && u.local(id.Name) == nil && u.params[id.Name] == nil && u.scope.Lookup(id.Name, Type{Kind: Number}) == nil {
+	id, ok := n.(*syntax.Ident)
+	if ok && u.local(id.Name) == nil && u.params[id.Name] == nil &&
+		u.scope.Lookup(id.Name, Type{Kind: Number}) == nil {
 		if _, _, isUnit := units.Parse(id.Name); isUnit {
 			e, _, _ := quantity("1", id.Name)
 			return e
@@ -88,7 +91,8 @@ func (u *unit) among(n *syntax.BinaryExpr) *Expr {
 		return u.inList(n)
 	}
 	if len(list.List) == 0 || len(list.List) > MaxDepth {
-		return u.start(n.Y).Report("for an area, write inside(area)", "expected 1 to %d values in brackets, such as [a, b]", MaxDepth)
+		return u.start(n.Y).Report("for an area, write inside(area)",
+			"expected 1 to %d values in brackets, such as [a, b]", MaxDepth)
 	}
 	x := u.value(n.X, Want{})
 	if !x.OK() || x.Type.Words() == 0 {
@@ -99,7 +103,8 @@ func (u *unit) among(n *syntax.BinaryExpr) *Expr {
 	for _, item := range list.List {
 		e := u.value(item, Want{x.Type, x.Choices, true})
 		found = logic(syntax.OR, found, compare(u.start(item), syntax.EQL, kept.Load(memory), e))
-		if operands = append(operands, e); x.Const {
+		operands = append(operands, e)
+		if x.Const {
 			known = logic(syntax.OR, known, compare(u.start(item), syntax.EQL, x, e))
 		}
 	}
@@ -189,7 +194,7 @@ func order(op syntax.Token, a, b *Expr) func(*Frame) bool {
 	return func(f *Frame) bool { return x(f) >= y(f) }
 }
 
-// arithmetic compiles an operation on numbers. Those of a sum or a remainder have one type.
+// arithmetic compiles an operation on numbers. The operands of a sum or remainder have one type.
 func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 	switch {
 	case !a.OK() || !b.OK():
@@ -225,7 +230,8 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 		e.Type.Dim, possible = a.Type.Dim.Times(b.Type.Dim, -1)
 		e.Memoryless = a.Memoryless.over(b)
 		y = nonZero(at, b)
-		if e.Number = func(f *Frame) float64 { return x(f) / y(f) }; bLow > 0 || bHigh < 0 {
+		e.Number = func(f *Frame) float64 { return x(f) / y(f) }
+		if bLow > 0 || bHigh < 0 {
 			e.spanning(aLow/bLow, aLow/bHigh, aHigh/bLow, aHigh/bHigh)
 		}
 	case syntax.SLASHSLASH:

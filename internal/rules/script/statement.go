@@ -62,8 +62,10 @@ func (u *unit) statements(stmts []syntax.Stmt) (run statement) {
 
 func (u *unit) block(stmts []syntax.Stmt) statement {
 	defer func() { u.depth-- }()
-	if u.depth++; u.depth > MaxDepth && len(stmts) > 0 {
-		u.start(stmts[0]).Report("split it into several rules", "the script is nested more than %d deep", MaxDepth)
+	u.depth++
+	if u.depth > MaxDepth && len(stmts) > 0 {
+		u.start(stmts[0]).Report("split it into several rules",
+			"the script is nested more than %d deep", MaxDepth)
 		return nil
 	}
 	list := make([]statement, len(stmts))
@@ -111,7 +113,8 @@ func (u *unit) statement(s syntax.Stmt) statement {
 	case *syntax.ReturnStmt:
 		return u.leave(s)
 	}
-	u.start(s).Report("loop with for, and put what is shared under functions", "scripts have no while, def or load")
+	u.start(s).Report("loop with for, and put what is shared under functions",
+		"scripts have no while, def or load")
 	return nil
 }
 
@@ -154,7 +157,8 @@ func (u *unit) read(l *local, at Place) *Expr {
 		return at.Report("set it before the if or for", "%s may have no value here", l.field.Name)
 	}
 	e := l.field.Load(l.memory)
-	if e.closed = true; l.open {
+	e.closed = true
+	if l.open {
 		e.adopt = func(t Type) *Expr {
 			if l.open {
 				l.field.Type, l.open = t, false
@@ -199,10 +203,13 @@ func (u *unit) assign(s *syntax.AssignStmt) func(*Frame) {
 		u.start(s.LHS).Report(u.assignHelp(s.LHS), "this is %v that cannot be assigned", target.Type)
 		return nil
 	}
-	if u.acted = true; target.OK() && !u.acts {
-		u.start(s.LHS).Report("call the function under do", "this has an effect, and only a value is expected here")
+	u.acted = true
+	if target.OK() && !u.acts {
+		u.start(s.LHS).Report("call the function under do",
+			"this has an effect, and only a value is expected here")
 	}
-	if value := u.assignedValue(s, Want{Type: target.Type, Choices: target.Choices}); target.OK() && value.OK() {
+	if value := u.assignedValue(s, Want{Type: target.Type, Choices: target.Choices}); target.OK() &&
+		value.OK() {
 		return target.Assign(value)
 	}
 	return nil
@@ -216,7 +223,8 @@ func (u *unit) assignHelp(target syntax.Expr) string {
 	if !ok {
 		return "choose another name"
 	}
-	if of := u.expr(dot.X, Want{Type: Type{Kind: Object}}); slices.Contains(memberNames(of.Members), "set_"+dot.Name.Name) {
+	of := u.expr(dot.X, Want{Type: Type{Kind: Object}})
+	if slices.Contains(memberNames(of.Members), "set_"+dot.Name.Name) {
 		return "call set_" + dot.Name.Name + "(...) instead"
 	}
 	return "use a command of the part, or send the other platform a message; to change a message, make another"
@@ -238,9 +246,11 @@ func (u *unit) assignLocal(id *syntax.Ident, s *syntax.AssignStmt) func(*Frame) 
 	}
 	isNew := l == nil
 	if value.OK() && value.Type.Words() == 0 {
-		value = u.start(s.RHS).Report("use it where it is needed", "%v cannot be kept in a variable", value.Type)
+		value = u.start(s.RHS).Report("use it where it is needed",
+			"%v cannot be kept in a variable", value.Type)
 	}
-	if l = u.declare(id, value.Type); !value.OK() || l.field.Type != value.Type {
+	l = u.declare(id, value.Type)
+	if !value.OK() || l.field.Type != value.Type {
 		return nil
 	}
 	l.open = l.open || isNew && FitsAnyUnit(value)
@@ -252,7 +262,12 @@ func (u *unit) assignLocal(id *syntax.Ident, s *syntax.AssignStmt) func(*Frame) 
 func (u *unit) assignedValue(s *syntax.AssignStmt, want Want) *Expr {
 	value := s.RHS
 	if s.Op != syntax.EQ {
-		value = &syntax.BinaryExpr{X: s.LHS, OpPos: s.OpPos, Op: s.Op - syntax.PLUS_EQ + syntax.PLUS, Y: s.RHS}
+		value = &syntax.BinaryExpr{
+			X:     s.LHS,
+			OpPos: s.OpPos,
+			Op:    s.Op - syntax.PLUS_EQ + syntax.PLUS,
+			Y:     s.RHS,
+		}
 	}
 	return Checked(u.fit(u.expr(value, want), want, u.start(s.RHS)), u.start(s.RHS))
 }
@@ -291,7 +306,9 @@ func (u *unit) branch(s *syntax.IfStmt) statement {
 	case leaves(s.False):
 		u.assigned = ifYes
 	case !leaves(s.True):
-		u.assigned = slices.DeleteFunc(slices.Clone(ifYes), func(l *local) bool { return !slices.Contains(ifNo, l) })
+		u.assigned = slices.DeleteFunc(slices.Clone(ifYes), func(l *local) bool {
+			return !slices.Contains(ifNo, l)
+		})
 	}
 	return func(f *Frame) flow {
 		if is(f) {
@@ -353,7 +370,8 @@ func (u *unit) loop(s *syntax.ForStmt) statement {
 			n = int(max(0, min(math.Ceil(count(f)), MaxSteps+1)))
 		}
 		for i := range n {
-			if f.Steps++; f.Steps > MaxSteps {
+			f.Steps++
+			if f.Steps > MaxSteps {
 				at.Fail(f, "the loops of one event take more than %d turns: make them shorter", MaxSteps)
 			}
 			if list != nil {
@@ -381,14 +399,17 @@ func (u *unit) loopBody(stmts []syntax.Stmt, turns *Expr) statement {
 	u.loops++
 	body, _ := u.guardedBlock(u.If(runs, true), stmts)
 	u.loops--
-	if u.exits[continued], u.exits[broken] = exits[continued], exits[broken]; u.exits != exits {
+	u.exits[continued], u.exits[broken] = exits[continued], exits[broken]
+	if u.exits != exits {
 		u.Guard = max(u.Guard, Undecided)
 	}
 	return body
 }
 
 // loopOver compiles range(count) or a list, and returns the type and size of its elements.
-func (u *unit) loopOver(n syntax.Expr) (count *Expr, list func(*Frame) (unsafe.Pointer, int), element Type, size uintptr) {
+func (u *unit) loopOver(
+	n syntax.Expr,
+) (count *Expr, list func(*Frame) (unsafe.Pointer, int), element Type, size uintptr) {
 	if call, ok := n.(*syntax.CallExpr); ok {
 		if id, ok := call.Fn.(*syntax.Ident); ok && id.Name == "range" {
 			c := u.arguments("range", call)

@@ -14,7 +14,7 @@ import (
 
 // Table is a number that depends on a key, which is a number or a name. Scripts call it.
 type Table struct {
-	// Key and Value are the types. That of a name is a handle.
+	// Key and Value are the types. A key that is a name has the type of a handle.
 	Key, Value Type
 	Rows       []Row
 	// Linear is set if values are interpolated. Otherwise each holds until the next key.
@@ -42,7 +42,9 @@ type Row struct {
 
 // Complete sorts the rows, of which there must be some. It returns what is wrong with one, or "".
 func (t *Table) Complete() (line int, help, problem string) {
-	slices.SortStableFunc(t.Rows, func(a, b Row) int { return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.Name, b.Name)) })
+	slices.SortStableFunc(t.Rows, func(a, b Row) int {
+		return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.Name, b.Name))
+	})
 	first, last := t.Rows[0], t.Rows[len(t.Rows)-1]
 	t.low, t.high = first.Value, first.Value
 	for i, r := range t.Rows {
@@ -58,7 +60,8 @@ func (t *Table) Complete() (line int, help, problem string) {
 	case t.Period == 0 && t.Otherwise != nil:
 		t.Rows = append(t.Rows, Row{Key: math.Nextafter(last.Key, math.Inf(1)), Value: *t.Otherwise})
 	case t.Period > 0 && last.Key > end:
-		return last.Line, "remove it, or make repeat longer", "this key is more than one period after the first"
+		return last.Line, "remove it, or make repeat longer",
+			"this key is more than one period after the first"
 	case t.Period > 0 && last.Key < end:
 		t.Rows = append(t.Rows, Row{Key: end, Value: first.Value})
 	}
@@ -113,7 +116,8 @@ func (t *Table) Compile(c *Call) *Expr {
 	}
 	key := c.Arg("key", Type{}, t.names...)
 	if key.OK() && key.Type.Kind != Handle {
-		return c.Report(`look it up by a name; days of the week need "repeat: 1 week"`, "the keys of %s are names, such as %q, and this is %v", c.Name, t.names[0], key.Type)
+		return c.Report(`look it up by a name; days of the week need "repeat: 1 week"`,
+			"the keys of %s are names, such as %q, and this is %v", c.Name, t.names[0], key.Type)
 	}
 	if t.LookedUp != nil {
 		t.LookedUp(key)
@@ -151,7 +155,8 @@ func (t *Table) crossing(key, value *Expr) func(*Frame, float64) sim.Time {
 		was := below(f)
 		f.Now = end - 1
 		passes := below(f) != was
-		if f.Now = now; passes {
+		f.Now = now
+		if passes {
 			return firstChange(f, below, was, end-1)
 		}
 		return end

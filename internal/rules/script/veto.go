@@ -10,7 +10,7 @@ import (
 type Span struct{ From, To uintptr }
 
 // Veto is a condition under which a number is inf, as in "it.distance if it.able else inf". Where
-// it holds, computing the number draws nothing.
+// the condition holds, computing the number draws nothing.
 type Veto struct {
 	Holds func(*Frame) bool
 	// Reads is all that Holds depends on.
