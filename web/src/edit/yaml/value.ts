@@ -1,8 +1,7 @@
 // What a YAML file means, and what edits do to that meaning.
-import type { Path } from "../answers";
+import type { Path, Value } from "../answers";
 
-/** Value has the text of each scalar. Values are shared, so they are never changed in place. */
-export type Value = string | Value[] | Mapping | null;
+export type { Value };
 export type Mapping = { [key: string]: Value };
 
 /** Change edits a value. Set and append make missing parents, and insert goes before an index. */
