@@ -119,7 +119,7 @@ func (e *executor) prepare(s *task, b *control.Bundle) (err error) {
 	o := node.PartOptions{
 		Checkpoints: true, Map: s.job.Map(), Sheets: s.job.Sheets, Hop: s.job.Hop, Memory: &e.p.frames, Window: e.w.settings.window,
 		Owner: s.job.Owner, Me: s.me, Workers: e.p.workers, Observe: true, Trace: s.spec.trace, TurnEvents: e.w.settings.sliceEvents,
-		Wake: func() { s.woken = true },
+		Wake: func() { s.woken = true }, Adder: e.w.settings.adder,
 	}
 	if r := s.job.Restore; r != nil {
 		o.Restore = &node.RestoredFrom{At: r.At}
@@ -239,6 +239,11 @@ func (e *executor) Open(end sim.Time, needs []lbts.Need) error {
 	s.startSlices()
 	s.wakeIfAsked()
 	return err
+}
+
+// Release implements control.Deferrer.
+func (e *executor) Release(floor sim.Time, summed bool) {
+	e.current("release observations").part.Release(floor, summed)
 }
 
 // Speculate implements control.Speculator.

@@ -7,6 +7,7 @@ import (
 	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/sim"
 )
@@ -84,6 +85,8 @@ type settings struct {
 	batched bool
 	// window is node.PartOptions.Window. The narrower it is, the fewer members are neighbours.
 	window int
+	// adder is node.PartOptions.Adder.
+	adder node.Adder
 	// synchronization applies to all jobs.
 	synchronization lbts.Sync
 	// relays is zero unless the members are grouped.

@@ -85,6 +85,7 @@ func (r *run) setStatus(m *member, status Asides) {
 		r.backlogs++
 	}
 	m.status, r.hop = status, max(r.hop, status.Hop)
+	r.inexact = r.inexact || status.Deferred.Inexact
 }
 
 // stopAsked reports whether an entity has requested the end of the run.
@@ -248,6 +249,7 @@ func (r *run) cutSoon() {
 // startCut starts a cut at time t. All regions have reached t, and nothing is in flight.
 func (c *Coordinator) startCut(t sim.Time) {
 	r := c.run
+	c.release(t)
 	r.cut++
 	r.cutAt, r.step = t, stepCutting
 	c.counts.Cuts++
@@ -299,11 +301,16 @@ func (c *Coordinator) maybeSendFloor(floor sim.Time) {
 	if floor <= r.floorSent || c.clock.now-r.floorSentAt < c.cfg.FloorEvery && floor < r.fence() {
 		return
 	}
+	if c.clock.now-r.releasedAt >= ReportEvery(len(r.members)) { // each member answers with a report
+		c.release(floor)
+	}
 	c.sendFloor(floor)
 }
 
+// sendFloor lets the recorder advance to a time, or as far as the members have sent observations.
 func (c *Coordinator) sendFloor(at sim.Time) {
 	r := c.run
+	at = min(at, r.firstDeferred())
 	r.floorSent, r.floorSentAt = at, c.clock.now
 	frames := make([]uint64, len(r.members))
 	for i := range r.members {
@@ -314,6 +321,7 @@ func (c *Coordinator) sendFloor(at sim.Time) {
 
 // finishAt ends the run at a time that all regions have reached.
 func (c *Coordinator) finishAt(at sim.Time, how Ending, reason string) {
+	c.release(at)
 	c.run.finish = &Finish{At: at, How: how, Reason: reason}
 	c.finishRun()
 }

@@ -326,6 +326,8 @@ func (a *Agent) handleCoordinator(h Heard) {
 		a.settle(m)
 	case *Grants:
 		a.grants(m)
+	case *Release:
+		a.release(m)
 	case *Window:
 		a.window(m)
 	case *Cut:

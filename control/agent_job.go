@@ -190,6 +190,8 @@ func (a *Agent) collect() {
 	}
 	if s.finishing == nil {
 		a.sendFrames(&c)
+	} else if s.status.Deferred.Any {
+		a.sendObservations(&c) // some may be before the end
 	}
 	if s.stage == Wrecked {
 		return
@@ -216,17 +218,8 @@ func (a *Agent) sendFrames(c *Collected) {
 		a.counts.BytesOut += uint64(len(b.Data))
 		a.sendMember(b.To, &Batch{s.memberHeader(), b.Number, b.Data, b.Room})
 	}
-	if len(c.Observations) > 0 {
-		s.status.Observed++
-		a.counts.ObservedOut++
-		a.counts.ObservedBytes += uint64(len(c.Observations))
-		if s.me == s.job.Recorder {
-			if !a.try(a.exec.Record(s.me, s.status.Observed, c.Observations)) {
-				return
-			}
-		} else {
-			a.sendMember(s.job.Recorder, &Observed{s.memberHeader(), s.status.Observed, c.Observations})
-		}
+	if !a.sendObservations(c) {
+		return
 	}
 	s.status.StopAsked = s.status.StopAsked || c.StopAsked
 	s.status.Backlog = c.Backlog
@@ -235,6 +228,23 @@ func (a *Agent) sendFrames(c *Collected) {
 	if f := c.Failure; f != nil && (s.status.Failure == nil || f.before(s.status.Failure)) {
 		s.status.Failure = f
 	}
+}
+
+// sendObservations passes the collected observations to the recorder, and reports whether it could.
+func (a *Agent) sendObservations(c *Collected) bool {
+	s := a.assignment
+	s.status.Deferred = c.Deferred
+	if len(c.Observations) == 0 {
+		return true
+	}
+	s.status.Observed++
+	a.counts.ObservedOut++
+	a.counts.ObservedBytes += uint64(len(c.Observations))
+	if s.me == s.job.Recorder {
+		return a.try(a.exec.Record(s.me, s.status.Observed, c.Observations))
+	}
+	a.sendMember(s.job.Recorder, &Observed{s.memberHeader(), s.status.Observed, c.Observations})
+	return true
 }
 
 // before reports whether the event that caused f precedes the event that caused o.

@@ -94,6 +94,8 @@ type Collected struct {
 	Batches []Outgoing
 	// Observations is a frame for the recorder, or nil.
 	Observations []byte
+	// Deferred describes the observations that a Deferrer has kept back.
+	Deferred Deferred
 	// Reports holds the reports of the regions that changed, all taken at the same moment. The
 	// batch numbers in Sent and Received are the numbers of frames between members.
 	Reports []lbts.Report

@@ -57,6 +57,13 @@ type (
 		// Speculative is set if the members advance in rounds instead.
 		Speculative bool
 	}
+	// Release asks for the observations before Floor that the member has deferred.
+	Release struct {
+		Header
+		Floor sim.Time
+		// Summed is set if sums may replace the increments of counters.
+		Summed bool
+	}
 	// Cut starts the cut with the given Number at time At, which every region has reached.
 	Cut struct {
 		Header
@@ -244,6 +251,8 @@ type Asides struct {
 	Window sim.Duration
 	// Speculated is zero unless the member is a Speculator.
 	Speculated Speculated
+	// Deferred is zero unless the member is a Deferrer.
+	Deferred Deferred
 }
 
 // RegionState is the state of one region in a Full message.
@@ -352,6 +361,7 @@ const (
 	kindSurveyed
 	kindWindow
 	kindEnvelope
+	kindRelease
 )
 
 func (*Assume) kind() byte    { return kindAssume }
@@ -382,3 +392,4 @@ func (*Survey) kind() byte    { return kindSurvey }
 func (*Surveyed) kind() byte  { return kindSurveyed }
 func (*Window) kind() byte    { return kindWindow }
 func (*Envelope) kind() byte  { return kindEnvelope }
+func (*Release) kind() byte   { return kindRelease }

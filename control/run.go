@@ -86,6 +86,10 @@ type run struct {
 	floorSent sim.Time
 	// floorSentAt is the wall time at which a floor was last sent to the recorder.
 	floorSentAt time.Duration
+	// releasedAt is the wall time at which deferred observations were last released.
+	releasedAt time.Duration
+	// inexact is set once a member has reported Deferred.Inexact.
+	inexact bool
 	// floor is the highest floor seen. It serves to detect a stalled run.
 	floor sim.Time
 	// floorSince is when the floor last advanced.
@@ -144,6 +148,8 @@ type member struct {
 	// awaitsGrants is set while the member needs a Grants message, even an empty one, to run again.
 	awaitsGrants bool
 	status       Asides
+	// released is the floor of the last Release.
+	released sim.Time
 	// restored is set once the member has restored the checkpoint that the epoch resumes from.
 	restored bool
 	// stored is the member's last Stored message.

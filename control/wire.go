@@ -25,6 +25,8 @@ func Append(dst []byte, m Message) []byte {
 		return appendGrants(number(number(dst, m.Serial), m.Cut), m.Grants)
 	case *Window:
 		return flag(appendNeeds(appendTime(number(dst, m.Cut), m.End), m.Needs), m.Speculative)
+	case *Release:
+		return flag(appendTime(dst, m.Floor), m.Summed)
 	case *Envelope:
 		return appendEnvelope(dst, m)
 	case *Cut:
@@ -165,6 +167,7 @@ const (
 	asideHop
 	asideWindow
 	asideSpeculated
+	asideDeferred
 )
 
 func appendAsides(dst []byte, a *Asides) []byte {
@@ -187,6 +190,9 @@ func appendAsides(dst []byte, a *Asides) []byte {
 	if a.Speculated != (Speculated{}) {
 		bits |= asideSpeculated
 	}
+	if a.Deferred != (Deferred{}) {
+		bits |= asideDeferred
+	}
 	dst = appendCounters(number(number(append(dst, bits), a.Observed), a.Events), a.Counters)
 	if f := a.Failure; f != nil {
 		dst = text(number(number(appendTime(dst, f.Time), f.Key), f.Seq), f.Text)
@@ -200,6 +206,9 @@ func appendAsides(dst []byte, a *Asides) []byte {
 	if s := &a.Speculated; bits&asideSpeculated != 0 {
 		dst = number(number(number(dst, s.Counts.Rounds), s.Counts.Kept), s.Counts.Undone)
 		dst = flag(appendTime(dst, s.Reached), s.Promising)
+	}
+	if d := &a.Deferred; bits&asideDeferred != 0 {
+		dst = flag(appendTime(flag(dst, d.Any), d.From), d.Inexact)
 	}
 	return dst
 }
@@ -277,6 +286,8 @@ func (r *reader) message(kind byte) Message {
 		return &Grants{h, r.number("serial"), r.number("cut"), r.grants()}
 	case kindWindow:
 		return &Window{h, r.number("cut"), r.time("end of the window"), r.needs(), r.flag("speculative")}
+	case kindRelease:
+		return &Release{h, r.time("floor"), r.flag("summed")}
 	case kindEnvelope:
 		return r.envelope(h)
 	case kindCut:
@@ -396,7 +407,7 @@ func (r *reader) reports() []lbts.Report {
 
 func (r *reader) asides() Asides {
 	bits := r.byte("asides")
-	if bits&^(asideStop|asideBacklog|asideFailure|asideHop|asideWindow|asideSpeculated) != 0 {
+	if bits&^(asideStop|asideBacklog|asideFailure|asideHop|asideWindow|asideSpeculated|asideDeferred) != 0 {
 		r.fail("asides %#x are unknown", bits)
 	}
 	a := Asides{StopAsked: bits&asideStop != 0, Backlog: bits&asideBacklog != 0}
@@ -418,6 +429,12 @@ func (r *reader) asides() Asides {
 		counts := lbts.Speculation{Rounds: r.number("rounds"), Kept: r.number("kept"), Undone: r.number("undone")}
 		if a.Speculated = (Speculated{counts, r.time("reached"), r.flag("promising")}); a.Speculated == (Speculated{}) {
 			r.fail("speculation without content")
+		}
+	}
+	if bits&asideDeferred != 0 {
+		a.Deferred = Deferred{r.flag("deferred"), r.time("first deferred"), r.flag("inexact")}
+		if a.Deferred == (Deferred{}) {
+			r.fail("deferred observations without content")
 		}
 	}
 	return a

@@ -52,13 +52,16 @@ func drawMessage(t *rapid.T) Message {
 		if flag() {
 			a.Window = sim.Duration(moment())
 		}
+		a.Deferred = Deferred{flag(), moment(), flag()}
 		return a
 	}
 	h := Header{number(), number()}
 	finish := func() *Finish {
 		return &Finish{h, moment(), Ending(rapid.IntRange(1, 4).Draw(t, "how")), text()}
 	}
-	switch rapid.ByteRange(kindAssume, kindEnvelope).Draw(t, "kind") {
+	switch rapid.ByteRange(kindAssume, kindRelease).Draw(t, "kind") {
+	case kindRelease:
+		return &Release{h, moment(), flag()}
 	case kindEnvelope:
 		m := &Envelope{Header: h, Coordinator: text()}
 		for range count() {

@@ -39,6 +39,8 @@ type PartOptions struct {
 	Observe, Trace bool
 	// Places has the same meaning as Options.Places.
 	Places bool
+	// Adder, if not nil, sums the increments of counters. Either all members have one or none does.
+	Adder Adder
 	// Bins and ChainLimit have the same meaning as Options.Bins and Options.ChainLimit.
 	Bins       int
 	ChainLimit uint32
@@ -72,8 +74,9 @@ const boundWait = 300 * time.Microsecond
 const fewRegions = 8
 
 // Part runs the regions that one member of a cluster owns, under grants from the coordinator and
-// promises from its neighbours. It has the methods of control.Executor, control.Promiser and
-// control.Speculator. They may be called while workers run, from one goroutine at a time.
+// promises from its neighbours. It has the methods of control.Executor, control.Promiser,
+// control.Speculator and control.Deferrer. They may be called while workers run, from one goroutine
+// at a time.
 type Part struct {
 	*scheduler
 	shape   control.Shape
@@ -108,6 +111,8 @@ type Part struct {
 	unsent bool
 	// spares holds pieces that were sent, for reuse.
 	spares []*piece
+	// observed holds the observations between Collect and Release.
+	observed frameQueue
 
 	stopAsked bool
 	changes   bool
@@ -198,6 +203,7 @@ func newMembers(o PartOptions) (*members, error) {
 func newPart(w *world, shape control.Shape, o PartOptions) *Part {
 	p := &Part{shape: shape, options: o, cutting: -1}
 	p.exchanges = exchanges{floors: newGathering(), edges: newGathering(), leastSent: sim.Never}
+	p.observed.adder = o.Adder
 	if p.options.Wake == nil {
 		p.options.Wake = func() {}
 	}

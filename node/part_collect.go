@@ -61,6 +61,7 @@ func (p *Part) Collect() control.Collected {
 		p.changed() // workers may be blocked on too many pending observations
 	}
 	c.Events = p.w.past.events
+	held := p.hold
 	p.mu.Unlock()
 	for _, r := range p.own {
 		c.Events += r.progressEvents.Load()
@@ -70,10 +71,7 @@ func (p *Part) Collect() control.Collected {
 		c.Batches[i].Room, c.Batches[i].Data = frame[:control.FrameRoom], frame[control.FrameRoom:]
 	}
 	p.recycle(outgoing)
-	c.Observations = appendObservations(nil, pending)
-	for _, b := range pending {
-		p.w.rs[b.region].obs.recycle(b.obs)
-	}
+	p.collectObservations(&c, pending, held)
 	return c
 }
 

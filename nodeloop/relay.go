@@ -107,7 +107,7 @@ func (l *Loop) sendByRelay(s control.Send) bool {
 	}
 	p.group, p.down = group, append(p.down, control.Letter{Member: member, Message: s.Message})
 	switch s.Message.(type) {
-	case *control.Grants, *control.Window:
+	case *control.Grants, *control.Window, *control.Release:
 	default:
 		l.sendDown() // the others are rare, and can be large
 	}

@@ -356,6 +356,9 @@ func (r *Recorder) observe(o *sim.Observation) error {
 	}
 	s := r.series[o.Series]
 	r.measure(s, o)
+	if s.isSubtotal(o) {
+		s.countSubtotal(o)
+	}
 	if r.spool != nil && r.spools(s) {
 		if err := r.spool.add(o); err != nil {
 			return err
@@ -388,6 +391,8 @@ func (s *series) takesRows() bool { return s.info.Kind == sim.TableSeries || s.h
 func (s *series) check(o *sim.Observation) string {
 	isRow := s.takesRows()
 	switch {
+	case s.isSubtotal(o):
+		return s.checkSubtotal(o)
 	case isRow != (o.Op == sim.OpRow), o.Op > sim.OpRow:
 		return fmt.Sprintf("operation %d is not valid for a %s", o.Op, s.info.Kind)
 	case !isRow && (math.IsNaN(o.Value) || math.IsInf(o.Value, 0)):

@@ -49,11 +49,7 @@ type regionTallies struct {
 func (r *Recorder) Reduce(regions [][]sim.Observation) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	// The spool takes its observations in order.
-	summed := make([]bool, len(r.series))
-	for i, s := range r.series {
-		summed[i] = s.info.Kind == sim.CounterSeries && (r.spool == nil || !r.spools(s))
-	}
+	summed := r.summedSeries()
 	if r.finished || !slices.Contains(summed, true) {
 		return
 	}
@@ -80,6 +76,15 @@ func (r *Recorder) Reduce(regions [][]sim.Observation) {
 	r.team.Each(len(regions), func(i int) { regions[i] = withoutIncrements(regions[i], summed) })
 }
 
+// summedSeries marks the counters whose increments do not go to the spool, which takes them in order.
+func (r *Recorder) summedSeries() []bool {
+	summed := make([]bool, len(r.series))
+	for i, s := range r.series {
+		summed[i] = s.info.Kind == sim.CounterSeries && (r.spool == nil || !r.spools(s))
+	}
+	return summed
+}
+
 // isIncrement reports whether o belongs to one of the series that are summed.
 func isIncrement(o *sim.Observation, summed []bool) bool {
 	return int(o.Series) < len(summed) && summed[o.Series] && o.Op != places.Op
@@ -101,16 +106,16 @@ func (r *Recorder) tallyRegion(to *regionTallies, obs []sim.Observation, summed 
 			break
 		}
 		isLast := i == len(obs)-1
-		value := o.Value
+		value, count := o.Value, s.increments(o)
 		if l, ok := s.meter.(*labeled); ok {
 			var label int
 			label, _, value = o.Labeled()
 			if l.byKey != nil {
 				label = l.byKey[keyOf(o)]
 			}
-			tallies.find(l.each[label], o.Series, label, 0).add(value, isLast)
+			tallies.find(l.each[label], o.Series, label, 0).add(value, count, isLast)
 		}
-		tallies.find(total(s.meter), o.Series, -1, cursor.at(o.Time)).add(value, isLast)
+		tallies.find(total(s.meter), o.Series, -1, cursor.at(o.Time)).add(value, count, isLast)
 		tallies.increments++
 	}
 	*to = tallies
@@ -127,10 +132,10 @@ func (t *regionTallies) find(m meter, series uint16, label, bin int) *tally {
 	return &t.list[*latest]
 }
 
-func (t *tally) add(value float64, sizeOnly bool) {
+func (t *tally) add(value float64, count int64, sizeOnly bool) {
 	t.size += wholeSize(value)
 	if !sizeOnly {
-		t.count++
+		t.count += count
 		t.sum += value
 	}
 }

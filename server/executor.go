@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/nodeloop"
+	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/saved/replica"
 	"github.com/simnode/simnode/session"
@@ -104,6 +105,7 @@ type executor struct {
 
 var (
 	_ control.Executor = (*executor)(nil)
+	_ control.Deferrer = (*executor)(nil)
 	_ control.Promiser = (*executor)(nil)
 )
 
@@ -122,7 +124,8 @@ type task struct {
 	// start is the state of the recording at the checkpoint that the epoch resumes from.
 	start        saved.Recording
 	part         *node.Part
-	recording    *recording // nil except on the recorder
+	adder        *record.Adder // nil if the members sum nothing
+	recording    *recording    // nil except on the recorder
 	replicaStore *replica.Store
 	saves        saves
 	// undelivered counts the members, this one included, that have yet to deliver all their pieces of
@@ -219,6 +222,9 @@ func (e *executor) prepare(s *task, data []byte) error {
 	o.Observe, o.Places = len(program.Series) > 0 || program.Tracks != nil, s.plan.Places()
 	if program.Tracks != nil && !s.records() {
 		program.Tracks.Added = nil
+	}
+	if err := e.setUpAdder(s, &o); err != nil {
+		return err
 	}
 	if e.frames != nil {
 		o.Memory = e.frames

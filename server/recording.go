@@ -99,15 +99,44 @@ type recording struct {
 	save, later *work
 }
 
+// recordOptions returns the options with which the recorder of a task's job writes into dir.
+func (h *executorHost) recordOptions(s *task, dir string) record.Options {
+	temporary := s.job.Unsaved() || h.parent != nil && h.parent.Temporary
+	options := s.plan.RecordOptions(dir, !temporary)
+	options.Resumable = true // any job may be handed over
+	return options
+}
+
+// setUpAdder lets the member sum the increments of counters, if the recording allows that.
+// Participants would have to wait for the deferred observations at each step.
+func (h *executorHost) setUpAdder(s *task, o *node.PartOptions) (err error) {
+	if s.job.Gate != nil {
+		return nil
+	}
+	s.adder, err = record.NewAdder(s.plan.Program, h.recordOptions(s, ""), len(s.job.Members))
+	if s.adder != nil {
+		o.Adder = s.adder
+	}
+	return err
+}
+
+// Release implements control.Deferrer.
+func (e *executor) Release(floor sim.Time, summed bool) {
+	if s, err := e.current(); err == nil {
+		s.part.Release(floor, summed)
+	}
+}
+
 // newRecording opens the files of a job in dir.
 func newRecording(o executorHost, s *task, dir string) (r *recording, err error) {
 	members, program := len(s.job.Members), s.plan.Program
 	r = &recording{executorHost: o, task: s, dir: dir, frames: make([]uint64, members), ended: make([]bool, members), given: make([]bool, members)}
 	r.more, r.admitted = sync.NewCond(&r.mu), make(chan struct{}, maxAdmitted)
-	options := s.plan.RecordOptions(dir, !s.job.Unsaved())
-	options.Resumable = true // any job may be handed over
-	if r.recorder, err = s.plan.OpenRecorder(options, s.start); err != nil {
+	if r.recorder, err = s.plan.OpenRecorder(o.recordOptions(s, dir), s.start); err != nil {
 		return nil, err
+	}
+	if s.adder != nil {
+		s.adder.CountRecorded(r.recorder)
 	}
 	r.recorder.SetWorkers(s.ctx, o.workers)
 	r.merger = node.NewMerger(program, members, r.recorder)

@@ -107,6 +107,7 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 		}
 	}
 	p.Program = nil // free the program, since the nodes set the scenario up themselves
+	brief.Temporary = n.w.dir == nil && n.w.View == nil
 	brief.Note, brief.Repeats = p.note, p.repeats
 	if brief.Gate, err = n.w.gate.packed(); err != nil {
 		return nil, err

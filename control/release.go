@@ -1,0 +1,56 @@
+package control
+
+import "github.com/simnode/simnode/sim"
+
+// This file lets members sum the increments of counters. A member defers such observations until
+// the floor has passed them, since the run could still end between two of them. The recorder's
+// floor stays before all observations that are deferred.
+
+// Deferrer is an Executor that may defer observations. It defers none while it is held.
+type Deferrer interface {
+	// Release lets Collect return the deferred observations before the floor. Their increments may
+	// be summed only if summed is set.
+	Release(floor sim.Time, summed bool)
+}
+
+// Deferred describes the observations that a member has reported on, but has not sent yet.
+type Deferred struct {
+	// Any is set if there are such observations, and From is then the time of the earliest.
+	Any  bool
+	From sim.Time
+	// Inexact is set once the member knows of an increment whose addition could round. The order of
+	// all members' increments matters from then on.
+	Inexact bool
+}
+
+// release sends the floor to the members that have deferred observations before it.
+func (c *Coordinator) release(floor sim.Time) {
+	r := c.run
+	r.releasedAt = c.clock.now
+	for i := range r.members {
+		m := &r.members[i]
+		if d := m.status.Deferred; d.Any && d.From < floor && m.released < floor {
+			m.released = floor
+			c.send(i, &Release{Header: c.header(), Floor: floor, Summed: !r.inexact})
+		}
+	}
+}
+
+// firstDeferred returns the time of the earliest deferred observation, or Never.
+func (r *run) firstDeferred() sim.Time {
+	first := sim.Never
+	for i := range r.members {
+		if d := r.members[i].status.Deferred; d.Any {
+			first = min(first, d.From)
+		}
+	}
+	return first
+}
+
+// release handles Release. In any other stage than Going, the member is held.
+func (a *Agent) release(m *Release) {
+	if d, ok := a.exec.(Deferrer); ok && a.assignment.stage == Going {
+		d.Release(m.Floor, m.Summed)
+		a.collect()
+	}
+}

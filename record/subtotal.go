@@ -1,0 +1,200 @@
+package record
+
+import (
+	"encoding/binary"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// A subtotal is one observation that stands for several increments of a counter, with the same
+// label and in the same bin. It is the first of those increments, with their sum as its value and
+// their number appended to its row.
+
+// countSize is the size of the number of increments in the row of a subtotal.
+const countSize = 8
+
+// isSubtotal reports whether an observation of the series is a subtotal.
+func (s *series) isSubtotal(o *sim.Observation) bool {
+	return len(o.Row) == s.size+countSize && o.Op == sim.OpRow && s.info.Kind == sim.CounterSeries
+}
+
+// increments returns the number of increments that an observation of a counter stands for.
+func (s *series) increments(o *sim.Observation) int64 {
+	if !s.isSubtotal(o) {
+		return 1
+	}
+	return int64(binary.LittleEndian.Uint64(o.Row[s.size:]))
+}
+
+// checkSubtotal describes what is wrong with a subtotal, or returns "".
+func (s *series) checkSubtotal(o *sim.Observation) string {
+	if _, sum := s.labelAndValue(o); s.increments(o) < 2 || wholeSize(sum) > exactLimit {
+		return "a row is not valid for a counter, unless it sums several whole increments"
+	}
+	if s.hasLabels() {
+		return s.checkLabeled(o)
+	}
+	return ""
+}
+
+// countSubtotal completes the counts for a subtotal that has been measured as one increment.
+func (s *series) countSubtotal(o *sim.Observation) {
+	further := s.increments(o) - 1
+	total(s.meter).(*counter).count += further
+	if l, ok := s.meter.(*labeled); ok {
+		label, _, _ := o.Labeled()
+		if l.byKey != nil {
+			label = l.byKey[keyOf(o)]
+		}
+		l.each[label].(*counter).count += further
+	}
+}
+
+// labelAndValue decodes an increment. The label is an index or a key, or 0 if the series has none.
+func (s *series) labelAndValue(o *sim.Observation) (label uint64, value float64) {
+	if s.size == 0 {
+		return 0, o.Value
+	}
+	index, _, value := o.Labeled()
+	if s.size > sim.LabeledSize {
+		return keyOf(o), value
+	}
+	return uint64(index), value
+}
+
+// Adder replaces increments by subtotals on one member of a cluster, so that few observations
+// travel to the Recorder. It implements node.Adder, and is not safe for concurrent use.
+type Adder struct {
+	series []*series
+	// summed marks the counters among the series.
+	summed []bool
+	grid   grid
+	// room is what is left of the member's share of exactLimit.
+	room float64
+	// subtotals is the memory of Sum.
+	subtotals []subtotal
+	// latest holds, by a hash of series and label, the index of the last such subtotal.
+	latest [256]int32
+}
+
+// subtotal is a subtotal that Sum is adding up.
+type subtotal struct {
+	of subtotalKey
+	// place is the index of the first increment in the result of Sum.
+	place int
+	count uint64
+	sum   float64
+}
+
+// subtotalKey is what the increments of a subtotal have in common.
+type subtotalKey struct {
+	series int
+	label  uint64
+	bin    int
+}
+
+// NewAdder returns an Adder for one of so many members, whose Recorder has the options o. It
+// returns nil if the program has no counters, or if the spool keeps every increment.
+func NewAdder(p *sim.Program, o Options, members int) (*Adder, error) {
+	r, err := prepare(p, o)
+	if err != nil || o.Rebin && o.Level > Off {
+		return nil, err
+	}
+	summed := r.summedSeries()
+	if !slices.Contains(summed, true) {
+		return nil, nil
+	}
+	room := math.Floor(exactLimit / float64(members))
+	return &Adder{series: r.series, summed: summed, grid: r.cursor.grid, room: room}, nil
+}
+
+// CountRecorded makes IsExact allow for what a resumed recording has counted before. One member
+// must call it before the run continues.
+func (a *Adder) CountRecorded(r *Recorder) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for i, s := range r.series {
+		if a.summed[i] && mayRound(s.meter) {
+			a.room = -1
+		}
+	}
+}
+
+// mayRound reports whether the meter of a counter holds a fraction or a number above exactLimit.
+func mayRound(m meter) bool {
+	if l, ok := m.(*labeled); ok {
+		return mayRound(l.total) || slices.ContainsFunc(l.each, mayRound)
+	}
+	c := m.(*counter)
+	isInexact := func(v float64) bool { return wholeSize(v) > exactLimit }
+	return isInexact(c.total.total) || slices.ContainsFunc(c.bins, isInexact)
+}
+
+// Count returns the number of increments in obs. It must be given all of the member's observations.
+func (a *Adder) Count(obs []sim.Observation) (increments int) {
+	for i := range obs {
+		if o := &obs[i]; isIncrement(o, a.summed) {
+			_, value := a.series[o.Series].labelAndValue(o)
+			a.room -= wholeSize(value)
+			increments++
+		}
+	}
+	return increments
+}
+
+// IsExact reports whether the increments so far are whole and small. While that holds on all
+// members, no addition rounds in any order.
+func (a *Adder) IsExact() bool { return a.room >= 0 }
+
+// Sum shortens observations that are in event order, in place. The last one stays, since the
+// Recorder learns from it the time that the recording has reached.
+func (a *Adder) Sum(obs []sim.Observation) []sim.Observation {
+	a.subtotals = a.subtotals[:0]
+	kept, cursor := obs[:0], a.grid.cursor()
+	for i := range obs {
+		o := &obs[i]
+		if i == len(obs)-1 || !isIncrement(o, a.summed) {
+			kept = append(kept, *o)
+			continue
+		}
+		label, value := a.series[o.Series].labelAndValue(o)
+		t := a.find(subtotalKey{int(o.Series), label, cursor.at(o.Time)})
+		if t.count == 0 {
+			t.place = len(kept)
+			kept = append(kept, *o)
+		}
+		t.count++
+		t.sum += value
+	}
+	for _, t := range a.subtotals {
+		if t.count > 1 {
+			t.replace(&kept[t.place])
+		}
+	}
+	return kept
+}
+
+// find returns a subtotal with the given key, which may be a new one.
+func (a *Adder) find(key subtotalKey) *subtotal {
+	const spread = 0x9e3779b97f4a7c15 // keys may differ only in their high bits
+	latest := &a.latest[uint8(key.series*37)+uint8(key.label*spread>>56)]
+	if int(*latest) >= len(a.subtotals) || a.subtotals[*latest].of != key {
+		*latest = int32(len(a.subtotals))
+		a.subtotals = append(a.subtotals, subtotal{of: key})
+	}
+	return &a.subtotals[*latest]
+}
+
+// replace turns the first increment into the subtotal.
+func (t subtotal) replace(first *sim.Observation) {
+	row := binary.LittleEndian.AppendUint64(slices.Clip(first.Row), t.count)
+	if first.Op == sim.OpRow {
+		const valueAt = sim.LabeledSize - 8
+		binary.LittleEndian.PutUint64(row[valueAt:], math.Float64bits(t.sum))
+	} else {
+		first.Value = t.sum
+	}
+	first.Op, first.Row = sim.OpRow, row
+}
