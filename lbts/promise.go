@@ -26,44 +26,64 @@ func (s *Solver) Needs(i int, t sim.Time, needs []Need) []Need {
 	return needs
 }
 
-// Neighbourhood computes the bounds of one process's regions within a window, without the Solver.
-// It holds the regions that can affect them there.
-type Neighbourhood struct {
-	closed *Matrix
-	near   []int
-	// safe holds the last bound of each region, and by the region that determined it, or -1.
-	safe []sim.Time
-	by   []int32
+// Promises computes the bounds of one process's regions within a window, and tracks the bounds that
+// they wait for. It is a Solver of only the near regions, whose cap is the end of the window. So a
+// change of one region's time costs about the same for any number of regions.
+type Promises struct {
+	solver Solver
+	// near holds the regions in the solver's order, and index the place of each in near, or -1.
+	near, index []int
 }
 
-// NewNeighbourhood returns the neighbourhood of some regions. near must list these, and every region
-// with a lookahead to one of them that is below the width of a window.
-func NewNeighbourhood(closed *Matrix, near []int) *Neighbourhood {
-	h := &Neighbourhood{closed: closed, near: near, safe: make([]sim.Time, closed.n), by: make([]int32, closed.n)}
-	h.Reset()
-	return h
-}
-
-// Reset forgets all bounds. A cut requires it, since entities take their events to other regions.
-func (h *Neighbourhood) Reset() {
-	for _, i := range h.near {
-		h.by[i] = -1
+// NewPromises returns Promises without a window, in which all times are 0. near must list the
+// process's regions, and every region with a lookahead to one of them that is below the width of a
+// window.
+func NewPromises(closed *Matrix, near []int) *Promises {
+	p := &Promises{near: near, index: make([]int, closed.n)}
+	for i := range p.index {
+		p.index[i] = -1
 	}
-}
-
-// Bound returns the time before which no near region can still affect region i. For a region j of
-// this process, times[j] is its next event time. For another, it is its last promise, and all batches
-// sent before that must have arrived.
-func (h *Neighbourhood) Bound(i int, times []sim.Time) sim.Time {
-	// A bound stays valid, so it is computed again only when it may have risen.
-	if j := int(h.by[i]); j >= 0 && times[j].Add(h.closed.At(j, i)) == h.safe[i] {
-		return h.safe[i]
-	}
-	h.safe[i], h.by[i] = sim.Never, -1
-	for _, j := range h.near {
-		if t := times[j].Add(h.closed.At(j, i)); t < h.safe[i] {
-			h.safe[i], h.by[i] = t, int32(j)
+	among := NewMatrix(len(near))
+	for to, i := range near {
+		p.index[i] = to
+		for from, j := range near {
+			among.d[to*among.n+from] = closed.At(j, i)
 		}
 	}
-	return h.safe[i]
+	p.solver.adopt(among)
+	return p
+}
+
+// SetTime sets the next event time of a region of this process, or the last promise of another
+// region. All batches sent before that promise must have arrived. Far regions are ignored.
+func (p *Promises) SetTime(region int, t sim.Time) {
+	if k := p.index[region]; k >= 0 {
+		p.solver.setEffective(k, t)
+	}
+}
+
+// SetWindow sets the end of the window, or closes the window if end is 0.
+func (p *Promises) SetWindow(end sim.Time) {
+	p.solver.Cap(end)
+	// A bound held only within the last window: far regions and cuts bring events after its end.
+	for k := range p.solver.by {
+		p.solver.by[k] = -1
+	}
+}
+
+// Bound returns the time before which nothing can still affect a region of this process. It does
+// not exceed the end of the window.
+func (p *Promises) Bound(region int) sim.Time { return p.solver.Offer(p.index[region]) }
+
+// Await asks Due to list a region once its Bound exceeds t. It replaces the region's previous wait.
+func (p *Promises) Await(region int, t sim.Time) { p.solver.Await(p.index[region], t) }
+
+// Due is like Solver.Due. It may also list regions of other processes.
+func (p *Promises) Due(list []int) []int {
+	start := len(list)
+	list = p.solver.Due(list)
+	for k := start; k < len(list); k++ {
+		list[k] = p.near[list[k]]
+	}
+	return list
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -66,13 +67,6 @@ type PartOptions struct {
 	firstMap *partition.Map
 }
 
-// boundWait is how long workers wait for a higher bound when no grant covers a whole bucket.
-const boundWait = 300 * time.Microsecond
-
-// fewRegions is the number of regions up to which a Part looks at all before each time slice. The
-// one that is farthest behind then runs first, and its promise lets other members continue.
-const fewRegions = 8
-
 // Part runs the regions that one member of a cluster owns, under grants from the coordinator and
 // promises from its neighbours. It has the methods of control.Executor, control.Promiser,
 // control.Speculator and control.Deferrer. They may be called while workers run, from one goroutine
@@ -90,18 +84,15 @@ type Part struct {
 
 	// next holds each local region's next event time, and each other region's last promise.
 	next []sim.Time
-	// bounds, waits and dirty are indexed by region, and the entries of remote regions are unused.
-	bounds []sim.Time
-	// waits holds, by region, the grants that need batches which have not arrived yet.
-	waits [][]lbts.Grant
-	// dirty marks the regions that have something to report.
-	dirty []bool
-	// sent[i][j] is what local region i has sent to region j since its last report. Its Batch is 0
-	// if that is nothing.
-	sent [][]lbts.Sent
-	// receivedFrom[i][j] is the number of the last frame in which local region i has received from
-	// region j since its last report, or 0.
-	receivedFrom [][]uint64
+	// earliest holds the local regions' entries of next. Only setNext changes the two.
+	earliest timeTree
+	// touched holds the local regions whose next event or grant has changed since dueRegions.
+	touched regionList
+	// bounds and unreported are indexed by region, and the entries of remote regions are unused.
+	bounds     []sim.Time
+	unreported []unreported
+	// waits holds the grants that need batches which have not arrived yet.
+	waits []lbts.Grant
 
 	// frames and received count, by member, the event frames sent and received.
 	frames, received []uint64
@@ -225,12 +216,11 @@ func newPart(w *world, shape control.Shape, o PartOptions) *Part {
 		w.trackChanges()
 	}
 	p.next, p.bounds = make([]sim.Time, w.regions), make([]sim.Time, w.regions)
-	p.waits, p.dirty = make([][]lbts.Grant, w.regions), make([]bool, w.regions)
-	p.sent, p.receivedFrom = make([][]lbts.Sent, w.regions), make([][]uint64, w.regions)
+	p.earliest = newTimeTree(w.regions)
+	p.touched.has = make([]bool, w.regions)
+	p.unreported = make([]unreported, w.regions)
 	for _, r := range p.own {
-		p.next[r.id] = r.next()
-		p.receivedFrom[r.id] = make([]uint64, w.regions)
-		p.sent[r.id] = make([]lbts.Sent, w.regions)
+		p.setNext(r.id, r.next())
 	}
 	p.findNeighbours()
 	p.recount()
@@ -294,14 +284,14 @@ func (p *Part) effective(i int) sim.Time { return p.next[i] }
 // delivered implements grantSource.
 func (p *Part) delivered(_, to int, least sim.Time) {
 	if least < p.next[to] {
-		p.next[to] = least
+		p.setNext(to, least)
 		p.markDirty(to)
 	}
 }
 
 // markDirty notes that a region has something to report.
 func (p *Part) markDirty(i int) {
-	p.dirty[i] = true
+	p.unreported[i].dirty = true
 	p.changes = true
 }
 
@@ -310,18 +300,14 @@ func (p *Part) report(r *region, next sim.Time) {
 	if r.failure != nil && r.stopped() {
 		next = max(next, r.failure.Time.Add(1)) // the region will run nothing more up to that time
 	}
-	p.next[r.id] = next
+	p.setNext(r.id, next)
 	p.markDirty(r.id)
 	p.stopAsked = p.stopAsked || r.stopAsked
 	for _, m := range r.sealer.sealed {
 		piece := r.sealer.pieces[m]
 		for _, s := range piece.sent {
 			p.exchanges.leastSent = min(p.exchanges.leastSent, s.least)
-			sent := &p.sent[r.id][s.region]
-			if sent.Batch > 0 {
-				s.least = min(s.least, sent.Least)
-			}
-			*sent = lbts.Sent{To: s.region, Batch: p.frames[m] + 1, Least: s.least}
+			p.unreported[r.id].addSent(lbts.Sent{To: s.region, Batch: p.frames[m] + 1, Least: s.least})
 		}
 		p.outgoing[m], p.unsent = append(p.outgoing[m], piece), true
 		r.sealer.pieces[m] = p.sparePiece()
@@ -344,39 +330,6 @@ func (p *Part) idle() bool {
 // held implements grantSource.
 func (p *Part) held() { p.options.Wake() }
 
-// await implements grantSource. Any grant, frame or report may raise any bound of a Part.
-func (p *Part) await(int, sim.Time) {}
-
-// dueRegions implements grantSource. Of many regions, it lists all only when a worker lacks work.
-func (p *Part) dueRegions(list []int) []int {
-	if p.ready.count > len(p.crew.idle) && len(p.own) > fewRegions {
-		return list
-	}
-	return p.appendOwn(list)
-}
-
-// isPatient implements grantSource.
-func (p *Part) isPatient() bool { return false }
-
-// eager implements grantSource. Adding an event to an open bucket is more expensive than adding it
-// beforehand, and a higher bound is usually on its way, so a Part waits briefly for one. If buckets
-// are small compared with the lookahead, some region of the run always has a whole bucket before
-// its bound, unless the pace or the horizon caps it.
-func (p *Part) eager(r *region) bool {
-	if !p.workersStarted || p.running == 0 && r.queue.Width() > p.w.apart/2 || time.Since(p.granted) >= boundWait {
-		return true
-	}
-	if p.boundTimer == nil {
-		p.boundTimer = time.AfterFunc(boundWait, func() {
-			p.mu.Lock()
-			p.boundTimer = nil
-			p.changed()
-			p.mu.Unlock()
-		})
-	}
-	return false
-}
-
 // Grant raises the bounds of regions. Each grant takes effect once the batches that it needs have
 // arrived.
 func (p *Part) Grant(grants []lbts.Grant) error {
@@ -391,7 +344,7 @@ func (p *Part) Grant(grants []lbts.Grant) error {
 		}
 		p.accept(g)
 	}
-	p.changed()
+	p.wakeWorker()
 	return nil
 }
 
@@ -411,9 +364,10 @@ func (p *Part) accept(g lbts.Grant) {
 	case p.needsMet(g):
 		p.bounds[g.Region] = g.Bound
 		p.granted = time.Now()
+		p.touched.add(g.Region)
 	default:
 		g.Needs = append([]lbts.Need(nil), g.Needs...)
-		p.waits[g.Region] = append(p.waits[g.Region], g)
+		p.waits = append(p.waits, g)
 	}
 }
 
@@ -429,15 +383,10 @@ func (p *Part) needsMet(g lbts.Grant) bool {
 
 // retryGrants retries the grants that are waiting for batches.
 func (p *Part) retryGrants() {
-	for _, r := range p.own {
-		waits := p.waits[r.id]
-		if len(waits) == 0 {
-			continue
-		}
-		p.waits[r.id] = nil
-		for _, g := range waits {
-			p.accept(g)
-		}
+	waits := p.waits
+	p.waits = nil
+	for _, g := range waits {
+		p.accept(g)
 	}
 }
 
@@ -469,14 +418,12 @@ func (p *Part) Receive(from int, n uint64, data []byte) error {
 	more := len(births) > 0
 	for _, a := range list {
 		more = more || a.published
-		p.next[a.to] = min(p.next[a.to], a.least)
-		p.receivedFrom[a.to][a.from] = n
-		p.dirty[a.to] = true
+		p.setNext(a.to, min(p.next[a.to], a.least))
+		p.unreported[a.to].addReceived(lbts.Received{From: a.from, Batch: n})
 	}
 	for _, region := range births {
 		for _, r := range p.own {
-			p.receivedFrom[r.id][region] = n
-			p.dirty[r.id] = true
+			p.unreported[r.id].addReceived(lbts.Received{From: region, Batch: n})
 		}
 	}
 	p.retryGrants()
@@ -485,7 +432,7 @@ func (p *Part) Receive(from int, n uint64, data []byte) error {
 	if len(list)+len(births) > 0 {
 		p.scheduleReceipt(more)
 	}
-	p.changed()
+	p.wakeWorker()
 	return nil
 }
 
@@ -509,12 +456,12 @@ func (p *Part) inboxOf(i int) *outbox {
 func (p *Part) State() (list []control.RegionState) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	held := slices.Clone(p.bounds)
+	for _, g := range p.waits {
+		held[g.Region] = max(held[g.Region], g.Bound)
+	}
 	for _, r := range p.own {
-		held := p.bounds[r.id]
-		for _, g := range p.waits[r.id] {
-			held = max(held, g.Bound)
-		}
-		list = append(list, control.RegionState{Region: r.id, Next: p.next[r.id], Held: held})
+		list = append(list, control.RegionState{Region: r.id, Next: p.next[r.id], Held: held[r.id]})
 	}
 	return list
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/sim"
 )
 
 // This file produces a Part's output: event frames for other members, and reports for the
@@ -58,7 +57,7 @@ func (p *Part) Collect() control.Collected {
 	}
 	if len(pending) > 0 {
 		p.pending, p.npending = nil, 0
-		p.changed() // workers may be blocked on too many pending observations
+		p.wakeWorker() // workers may be blocked on too many pending observations
 	}
 	c.Events = p.w.past.events
 	held := p.hold
@@ -109,42 +108,49 @@ func join(pieces []*piece) []byte {
 // reports returns a report for each region that has changed since its last one.
 func (p *Part) reports() (list []lbts.Report) {
 	for _, r := range p.own {
-		i := r.id
-		if !p.dirty[i] {
-			continue
+		if u := &p.unreported[r.id]; u.dirty {
+			report := lbts.Report{Region: r.id, Next: p.next[r.id], Sent: u.sent, Received: u.received}
+			list = append(list, report)
+			*u = unreported{}
 		}
-		p.dirty[i] = false
-		report := lbts.Report{Region: i, Next: p.next[i]}
-		for j, sent := range p.sent[i] {
-			if sent.Batch > 0 {
-				report.Sent = append(report.Sent, sent)
-				p.sent[i][j] = lbts.Sent{}
-			}
-		}
-		for j, n := range p.receivedFrom[i] {
-			if n > 0 {
-				report.Received = append(report.Received, lbts.Received{From: j, Batch: n})
-				p.receivedFrom[i][j] = 0
-			}
-		}
-		list = append(list, report)
 	}
 	return list
+}
+
+// unreported is what a region has done since its last report.
+type unreported struct {
+	// dirty is set if the region has anything to report.
+	dirty bool
+	// sent and received are sorted by the other region.
+	sent     []lbts.Sent
+	received []lbts.Received
+}
+
+func (u *unreported) addSent(s lbts.Sent) {
+	at, found := slices.BinarySearchFunc(u.sent, s, func(a, b lbts.Sent) int { return a.To - b.To })
+	if found {
+		s.Least = min(s.Least, u.sent[at].Least)
+		u.sent[at] = s
+	} else {
+		u.sent = slices.Insert(u.sent, at, s)
+	}
+	u.dirty = true
+}
+
+func (u *unreported) addReceived(r lbts.Received) {
+	bySender := func(a, b lbts.Received) int { return a.From - b.From }
+	if at, found := slices.BinarySearchFunc(u.received, r, bySender); found {
+		u.received[at] = r
+	} else {
+		u.received = slices.Insert(u.received, at, r)
+	}
+	u.dirty = true
 }
 
 // flushDue reports whether a busy Part should flush now. See flushAfter.
 func (p *Part) flushDue() bool {
 	since := time.Since(p.flushed)
 	return since > p.flushAfter() || since > flushNext && p.slowest() >= p.flushedAt.Add(p.w.apart/2)
-}
-
-// slowest returns the earliest next event time of the member's regions.
-func (p *Part) slowest() sim.Time {
-	least := sim.Never
-	for _, r := range p.own {
-		least = min(least, p.next[r.id])
-	}
-	return least
 }
 
 // sparePiece returns a recycled empty piece, or nil if there is none.
@@ -189,11 +195,9 @@ func (p *Part) scheduleReceipt(more bool) {
 		p.changes = true
 		return
 	}
-	for _, r := range p.own {
-		if !more && p.workersStarted && p.next[r.id] < p.cap {
-			p.receiptLater()
-			return
-		}
+	if !more && p.workersStarted && p.slowest() < p.cap {
+		p.receiptLater()
+		return
 	}
 	p.changes = true
 	if p.running == 0 {
@@ -212,7 +216,7 @@ func (p *Part) receiptLater() {
 		defer p.mu.Unlock()
 		p.receiptTimer = nil
 		for _, r := range p.own {
-			p.changes = p.changes || p.dirty[r.id]
+			p.changes = p.changes || p.unreported[r.id].dirty
 		}
 		if p.changes {
 			p.options.Wake()

@@ -83,7 +83,7 @@ func (p *Part) EndCut() ([]sim.Time, error) {
 func (p *Part) refreshRegions() (list []sim.Time) {
 	p.recount()
 	for _, r := range p.own {
-		p.next[r.id] = r.next()
+		p.setNext(r.id, r.next())
 		list = append(list, r.next())
 	}
 	return list

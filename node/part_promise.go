@@ -32,7 +32,7 @@ type promises struct {
 	neighbours []int
 	// width is that of a window. It is 0, and near is nil, if the member makes no promises.
 	width sim.Duration
-	near  *lbts.Neighbourhood
+	near  *lbts.Promises
 	// made holds the last promise of each local region, in the order of scheduler.own.
 	made []sim.Time
 	// window is the end of the window, or 0 if there is none.
@@ -66,22 +66,30 @@ func (p *Part) findNeighbours() {
 		}
 	}
 	if p.w.regions > 1 && width > 0 && len(p.neighbours) <= mostNeighbours && len(near) <= mostNearRegions {
-		p.width, p.near = width, lbts.NewNeighbourhood(m.lookahead, near)
+		p.width, p.near = width, lbts.NewPromises(m.lookahead, near)
+		for _, j := range near {
+			p.near.SetTime(j, p.next[j])
+		}
 	}
 }
 
 // forgetPromises closes the window at the end of a cut. Promises do not hold for the entities that
 // have migrated. All those from before the cut have arrived, since parcels follow them.
 func (p *Part) forgetPromises() {
-	p.window, p.coming = 0, lbts.Grant{}
+	p.setWindow(0)
+	p.coming = lbts.Grant{}
 	clear(p.made)
 	for j := range p.next {
 		if !p.w.isLocal(j) {
-			p.next[j] = 0
+			p.setNext(j, 0)
 		}
 	}
+}
+
+func (p *Part) setWindow(end sim.Time) {
+	p.window = end
 	if p.near != nil {
-		p.near.Reset()
+		p.near.SetWindow(end)
 	}
 }
 
@@ -104,12 +112,13 @@ func (p *Part) Open(end sim.Time, needs []lbts.Need) error {
 		return fmt.Errorf("window: %w", err)
 	}
 	if p.coming = (lbts.Grant{Bound: end, Needs: slices.Clone(needs)}); end == 0 {
-		if p.window = 0; p.changes {
+		p.setWindow(0)
+		if p.changes {
 			p.options.Wake()
 		}
 	}
 	p.retryWindow()
-	p.changed()
+	p.wakeWorker()
 	return nil
 }
 
@@ -118,7 +127,7 @@ func (p *Part) retryWindow() {
 	if p.coming.Bound <= p.window || !p.needsMet(p.coming) {
 		return
 	}
-	p.window = p.coming.Bound
+	p.setWindow(p.coming.Bound)
 	p.stride = p.window.Sub(min(p.slowest(), p.window)) / reportsPerWindow
 	// The floor is a promise of all regions. Without it, idle ones would creep up from their last.
 	floor := p.window - sim.Time(p.width)
@@ -132,7 +141,7 @@ func (p *Part) retryWindow() {
 // bound implements grantSource. It is the region's grant, or what the promises allow if that is more.
 func (p *Part) bound(i int) sim.Time {
 	if p.bounds[i] < p.window {
-		if t := min(p.near.Bound(i, p.next), p.window); t > p.bounds[i] {
+		if t := p.near.Bound(i); t > p.bounds[i] {
 			p.bounds[i], p.granted = t, time.Now()
 		}
 	}
@@ -177,7 +186,7 @@ func (p *Part) lastPiece(member int) *piece {
 }
 
 // promised implements recipient.
-func (p *Part) promised(region int, t sim.Time) { p.next[region] = max(p.next[region], t) }
+func (p *Part) promised(region int, t sim.Time) { p.setNext(region, max(p.next[region], t)) }
 
 // inWindow reports whether the member is sure to reach the end of its window without another grant,
 // so that the coordinator can wait for its reports.

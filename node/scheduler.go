@@ -400,10 +400,15 @@ func (c *scheduler) stop() {
 	c.mu.Unlock()
 }
 
-// changed is called after anything but a time slice has changed what may run. It wakes one worker,
-// which wakes others if it finds work for them.
+// changed is called after anything but a time slice has changed what may run.
 func (c *scheduler) changed() {
 	c.rescan = true
+	c.wakeWorker()
+}
+
+// wakeWorker is enough after a change that the grantSource tracks. The worker wakes others if it
+// finds work for them.
+func (c *scheduler) wakeWorker() {
 	if c.over || c.rounds.wantsHelp.Load() {
 		c.crew.wakeAll()
 	} else {

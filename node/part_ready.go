@@ -1,0 +1,113 @@
+package node
+
+import (
+	"slices"
+	"time"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// This file tells the scheduler which of a Part's regions may have become ready, so that a time
+// slice need not look at the others.
+
+// boundWait is how long workers wait for a higher bound when no grant covers a whole bucket.
+const boundWait = 300 * time.Microsecond
+
+// fewRegions is the number of local regions up to which looking at all of them costs less than
+// keeping track of what each waits for.
+const fewRegions = 8
+
+func (p *Part) hasFewRegions() bool { return len(p.own) <= fewRegions }
+
+// setNext sets the next event time of a local region, or the promise of another region.
+func (p *Part) setNext(i int, t sim.Time) {
+	p.next[i] = t
+	if p.near != nil {
+		p.near.SetTime(i, t)
+	}
+	if p.w.isLocal(i) {
+		p.earliest.set(i, t)
+		p.touched.add(i)
+	}
+}
+
+// slowest returns the earliest next event time of the member's regions.
+func (p *Part) slowest() sim.Time { return p.earliest.least() }
+
+// await implements grantSource. Only promises need the wait, since a grant names its region.
+func (p *Part) await(i int, bound sim.Time) {
+	if p.near != nil && !p.hasFewRegions() {
+		p.near.Await(i, bound-1)
+	}
+}
+
+// dueRegions implements grantSource.
+func (p *Part) dueRegions(list []int) []int {
+	if p.hasFewRegions() {
+		return p.appendOwn(list)
+	}
+	if p.near != nil {
+		list = slices.DeleteFunc(p.near.Due(list), func(i int) bool { return !p.w.isLocal(i) })
+	}
+	return p.touched.moveTo(list)
+}
+
+// isPatient implements grantSource.
+func (p *Part) isPatient() bool { return p.running > 0 && !p.hasFewRegions() }
+
+// eager implements grantSource. Adding an event to an open bucket is more expensive than adding it
+// beforehand, and a higher bound is usually on its way, so a Part waits briefly for one. If buckets
+// are small compared with the lookahead, some region of the run always has a whole bucket before
+// its bound, unless the pace or the horizon caps it.
+func (p *Part) eager(r *region) bool {
+	if !p.workersStarted || p.running == 0 && r.queue.Width() > p.w.apart/2 || time.Since(p.granted) >= boundWait {
+		return true
+	}
+	if p.boundTimer == nil {
+		p.boundTimer = time.AfterFunc(boundWait, func() {
+			p.mu.Lock()
+			p.boundTimer = nil
+			p.changed()
+			p.mu.Unlock()
+		})
+	}
+	return false
+}
+
+// regionList lists regions, each at most once.
+type regionList struct {
+	list []int
+	has  []bool
+}
+
+func (s *regionList) add(region int) {
+	if !s.has[region] {
+		s.has[region] = true
+		s.list = append(s.list, region)
+	}
+}
+
+// moveTo appends the regions to a list, and forgets them.
+func (s *regionList) moveTo(list []int) []int {
+	for _, region := range s.list {
+		s.has[region] = false
+	}
+	list = append(list, s.list...)
+	s.list = s.list[:0]
+	return list
+}
+
+// timeTree finds the least of the regions' times. Its second half holds the times, and each
+// element k before those holds the lesser of the elements 2k and 2k+1.
+type timeTree []sim.Time
+
+func newTimeTree(regions int) timeTree { return slices.Repeat(timeTree{sim.Never}, 2*regions) }
+
+func (tree timeTree) set(region int, t sim.Time) {
+	for k := len(tree)/2 + region; k > 0 && tree[k] != t; k /= 2 {
+		tree[k] = t
+		t = min(t, tree[k^1])
+	}
+}
+
+func (tree timeTree) least() sim.Time { return tree[1] }
