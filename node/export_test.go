@@ -212,3 +212,18 @@ func (in Inside) Kept() (n int) {
 func (in Inside) Lookahead(from, to int) sim.Duration {
 	return in.w.matrix(context.Background()).At(from, to)
 }
+
+// OverlookedRegions counts the ready regions that only a look at all regions finds.
+func (p *Part) OverlookedRegions() int {
+	if p.rescan {
+		return 0
+	}
+	for _, i := range p.dueRegions(nil) {
+		p.enqueueIfReady(i)
+	}
+	found := p.ready.count
+	for _, r := range p.own {
+		p.enqueueIfReady(r.id)
+	}
+	return p.ready.count - found
+}

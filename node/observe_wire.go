@@ -17,7 +17,7 @@ import (
 const (
 	// obsEvent is set if the event differs. The time and the entity follow, as differences.
 	obsEvent byte = 1 << iota
-	// obsKey is set if the key differs otherwise than the entity does. It is not set while entities
+	// obsKey is set if the key differs from predictedKey. The flag is not set while entities
 	// send events of one priority to themselves.
 	obsKey
 	obsSeq

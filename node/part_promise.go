@@ -30,7 +30,7 @@ const (
 type promises struct {
 	// neighbours lists the members that can affect this one within a window, or be affected by it.
 	neighbours []int
-	// width is that of a window. It is 0, and near is nil, if the member makes no promises.
+	// width is the width of a window. It is 0, and near is nil, if the member makes no promises.
 	width sim.Duration
 	near  *lbts.Promises
 	// made holds the last promise of each local region, in the order of scheduler.own.
@@ -111,7 +111,8 @@ func (p *Part) Open(end sim.Time, needs []lbts.Need) error {
 	if err := p.checkNeeds(needs); err != nil {
 		return fmt.Errorf("window: %w", err)
 	}
-	if p.coming = (lbts.Grant{Bound: end, Needs: slices.Clone(needs)}); end == 0 {
+	p.coming = lbts.Grant{Bound: end, Needs: slices.Clone(needs)}
+	if end == 0 {
 		p.setWindow(0)
 		if p.changes {
 			p.options.Wake()

@@ -28,7 +28,7 @@ const (
 
 // exchanges is a Part's state of the rounds among members.
 type exchanges struct {
-	// end is that of the speculative window, or 0 if there is none.
+	// end is the end of the speculative window, or 0 if there is none.
 	end   sim.Time
 	stage roundStage
 	// holdsRegions is set while the regions have advanced, and wait for the other members' edges.
@@ -56,8 +56,10 @@ func (p *Part) Speculate(end sim.Time) {
 	if end == 0 && !p.speculative {
 		return
 	}
-	if p.exchanges.end, p.speculative = end, end > 0; end == 0 {
-		if p.giveUpRound(); p.changes {
+	p.exchanges.end, p.speculative = end, end > 0
+	if end == 0 {
+		p.giveUpRound()
+		if p.changes {
 			p.options.Wake()
 		}
 	} else {
@@ -105,7 +107,8 @@ func (p *Part) runRounds(worker int) bool {
 		x.dismiss()
 		p.mu.Lock()
 		e.holdsRegions = true
-		if p.stateEdge(x.readEdge()); p.hold || p.over || p.wants+p.looking > 0 || e.end == 0 {
+		p.stateEdge(x.readEdge())
+		if p.hold || p.over || p.wants+p.looking > 0 || e.end == 0 {
 			p.giveUpRound()
 		}
 	}()
@@ -152,9 +155,13 @@ func (p *Part) tellMembers(segment byte, t sim.Time) {
 
 // stated implements recipient.
 func (p *Part) stated(segment byte, t sim.Time) {
-	if e := &p.exchanges; segment == segmentFloor {
+	e := &p.exchanges
+	if segment == segmentFloor {
 		e.floors.add(t)
-	} else if e.edges.add(t); e.stage == advancing {
+		return
+	}
+	e.edges.add(t)
+	if e.stage == advancing {
 		p.rounds.lowerEdge(t)
 	}
 }

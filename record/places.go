@@ -48,7 +48,8 @@ func (r *Recorder) appendPlaces(b []byte) []byte {
 }
 
 func (s *saved) readPlaces(r *reader) {
-	s.placedSince, s.places = sim.Time(r.integer(int64(s.now))), make([]places.Sample, len(s.series))
+	s.placedSince = sim.Time(r.integer(int64(s.now)))
+	s.places = make([]places.Sample, len(s.series))
 	for i := range s.places {
 		s.places[i].Least = uint8(r.integer(places.TopRank + 1))
 		for range r.integer(places.Most) {

@@ -161,6 +161,7 @@ func compareReduced(t *testing.T, o Options, extra func(*sim.Context, *countingS
 		t.Errorf("%d increments are reduced, want none with Rebin, and otherwise at least 4000",
 			periods.reduced)
 	}
+	checkSubtotals(t, start, want, wantErr)
 	for _, sync := range []lbts.Sync{lbts.Conservative, lbts.Speculative} {
 		r := start()
 		// New keys would keep a short run from reducing anything.
