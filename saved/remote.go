@@ -89,6 +89,8 @@ type Brief struct {
 	// RegionsIn is the absolute path of a directory that says in which region each entity starts, or
 	// empty. It spares the nodes a second setup.
 	RegionsIn string
+	// ParsedIn is the absolute path of a directory for scenario.ParsedTablesIn, or empty.
+	ParsedIn string
 	// Temporary is set if the checkpoints serve only to recover from the loss of a node. No run with
 	// another end resumes from them, so the recording need not keep every value.
 	Temporary bool

@@ -45,6 +45,7 @@ type Document struct {
 	mu       sync.Mutex
 	closed   bool
 	team     parallel.Team
+	parsed   *ParsedTables
 	problems problemList
 	// reported holds what was reported, since a value may be read for several uses.
 	reported map[Problem]bool
@@ -217,7 +218,8 @@ func (l *loader) setUpVariedLibraries() {
 // newDocument returns the document of the loader's tree, and parameters that have read it.
 func (l *loader) newDocument() (*Document, Reader) {
 	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.asTexts,
-		reported: map[Problem]bool{}, inputs: map[string][32]byte{}, team: l.options.Team}
+		reported: map[Problem]bool{}, inputs: map[string][32]byte{}, team: l.options.Team,
+		parsed: l.options.Parsed}
 	if request := l.options.request; request != nil {
 		d.analysis = analysis.New(*request)
 	}

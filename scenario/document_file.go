@@ -162,8 +162,7 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 		r := newTableReader(declared, v.path, d.files.shown(name), memoryFile{bytes.NewReader(data)}, &problems)
 		r.calendar, r.recorded = &f.calendar, recorded
 		r.team = d.Team()
-		rows := r.read()
-		f.value = Table{Rows: rows, file: r.tableFile()}
+		f.value = d.parsed.read(r, f.sum)
 		return problems.count == 0
 	})
 	if f == nil {

@@ -36,6 +36,8 @@ type Options struct {
 	Entities int
 	// Tables supplies the large tables that a bundle names. If it is nil, such a bundle is refused.
 	Tables TableStore
+	// Parsed, unless nil, collects the tables that setup parses, or supplies them.
+	Parsed *ParsedTables
 	// Team reads tables and builds networks on up to Team.Workers goroutines; by default on one. The
 	// scenario, its problems and its warnings do not depend on the team.
 	Team sim.Team

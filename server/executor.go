@@ -193,7 +193,7 @@ func (e *executor) prepare(s *task, data []byte) error {
 	spec := s.job.Spec
 	member := session.Member{Job: s.job, Index: s.me, Workers: e.workers}
 	if e.parent != nil {
-		member.RegionsIn = e.parent.RegionsIn
+		member.RegionsIn, member.ParsedIn = e.parent.RegionsIn, e.parent.ParsedIn
 	}
 	var err error
 	if s.plan, err = e.unpacker.UnpackFor(member, data, e.models); err != nil {

@@ -100,12 +100,7 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	}
 	labels := label.Deal(control.Labels(control.ApartOf(p.Program)), p.Spec.Nodes)
 	spec := n.spec()
-	if p.Program.IsPartial() && spec.Regions > 0 && n.w.start.Manifest == nil {
-		// Without the file the nodes only take longer, and they report any fault of the program.
-		if writeRegions(ctx, p.Program, n.cluster.Dir(), spec.Regions) == nil {
-			brief.RegionsIn, _ = filepath.Abs(n.cluster.Dir())
-		}
-	}
+	n.shareSetup(ctx, &brief, spec.Regions)
 	p.Program = nil // free the program, since the nodes set the scenario up themselves
 	brief.Temporary = n.w.dir == nil && n.w.View == nil
 	brief.Note, brief.Repeats = p.note, p.repeats
@@ -138,6 +133,23 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 		err = ErrNotStarted
 	}
 	return s, err
+}
+
+// shareSetup writes files that spare the nodes work which this process has done. Without the files
+// the nodes only take longer, and they report any fault of the program.
+func (n *nodes) shareSetup(ctx context.Context, brief *saved.Brief, regions int) {
+	dir, err := filepath.Abs(n.cluster.Dir())
+	if err != nil {
+		return
+	}
+	p := n.w.plan
+	needsRegions := p.Program.IsPartial() && regions > 0 && n.w.start.Manifest == nil
+	if needsRegions && writeRegions(ctx, p.Program, dir, regions) == nil {
+		brief.RegionsIn = dir
+	}
+	if p.parsed != nil && p.parsed.Write(dir) == nil {
+		brief.ParsedIn = dir
+	}
 }
 
 // spec returns the settings of the job. It fixes the number of regions, since a lost node is

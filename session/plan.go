@@ -40,6 +40,8 @@ type Plan struct {
 	Bundle []byte
 	// tables has the large tables that Bundle names.
 	tables scenario.TableStore
+	// parsed has the tables that local nodes need not parse again. It may be nil.
+	parsed *scenario.ParsedTables
 	// asRun is the scenario as it runs, for the output directory. Only Load sets it, since it can
 	// otherwise be derived from Bundle.
 	asRun *scenario.AsRun
@@ -93,12 +95,16 @@ func pack(ctx context.Context, o Options, keep sim.Keep) (*Plan, error) {
 			return nil, err
 		}
 		options.Keep = keep
+		if o.Nodes > 0 {
+			options.Parsed = new(scenario.ParsedTables)
+		}
 		b, err := scenario.Pack(o.File, options)
 		if err != nil {
 			return nil, err
 		}
 		p, err := newPlan(o.File, b.Scenario, b.Data, o.spec())
 		p.keep, p.tables = keep, scenario.InPlace
+		p.parsed = options.Parsed
 		return p, err
 	})
 }

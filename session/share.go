@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -42,8 +43,8 @@ type Member struct {
 	Job *control.Job
 	// Index is the member's place in Job.Members.
 	Index int
-	// RegionsIn is saved.Brief.RegionsIn, or empty without a parent.
-	RegionsIn string
+	// RegionsIn and ParsedIn are those of saved.Brief, or empty without a parent.
+	RegionsIn, ParsedIn string
 	// Workers is the number of workers of the member's node, unless the job overrides it.
 	Workers int
 }
@@ -53,6 +54,9 @@ func (u Unpacker) UnpackFor(m Member, bundle []byte, models []sim.Model) (*Plan,
 	options := overrides(models, m.Job.Spec)
 	options.Keep, options.Entities = m.likelyShare()
 	options.Team.Workers = min(cmp.Or(m.Job.Spec.Workers, m.Workers), limits.Processors())
+	if m.ParsedIn != "" {
+		options.Parsed = scenario.ParsedTablesIn(m.ParsedIn)
+	}
 	return u.unpackWith(m.Job.Name, bundle, m.Job.Spec, options)
 }
 

@@ -1,0 +1,215 @@
+package scenario
+
+import (
+	"bytes"
+	"encoding/binary"
+	"encoding/gob"
+	"fmt"
+	"math"
+	"math/bits"
+	"os"
+	"path/filepath"
+	"reflect"
+	"sync"
+
+	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/base/wire"
+	"github.com/simnode/simnode/stored"
+)
+
+// leastSharedRows is the number of rows from which a parsed table is worth passing on.
+const leastSharedRows = 4096
+
+// ParsedTables passes the tables that one process has read with Node.Table or Node.Recording to
+// other processes of the same program, which then need not parse them. The zero value collects
+// tables for Write.
+type ParsedTables struct {
+	// dir is set if the tables are read from there instead of being collected.
+	dir string
+
+	mu sync.Mutex
+	// collected holds the tables by the names of their files.
+	collected map[string]parsedTable
+}
+
+// parsedTable is the outcome of reading a table that has no problems.
+type parsedTable struct {
+	Table
+	warnings []Problem
+}
+
+// parsedHead starts the file of a parsed table. The rows follow.
+type parsedHead struct {
+	Rows     int
+	Path     string
+	Jumps    [][2]int
+	Headings map[string]place
+	Missing  map[string][]int
+	Warnings []Problem
+}
+
+// ParsedTablesIn returns the tables that Write has put into dir. Any other table is parsed as usual.
+func ParsedTablesIn(dir string) *ParsedTables { return &ParsedTables{dir: dir} }
+
+// Write moves the collected tables to files in dir. The files have no lasting format.
+func (p *ParsedTables) Write(dir string) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	defer clear(p.collected)
+	for name, table := range p.collected {
+		data, err := table.encode()
+		if err != nil {
+			return err
+		}
+		options := atomicfile.Options{Suffix: ".partial", Mode: 0o600}
+		if err := atomicfile.WriteBytes(filepath.Join(dir, name), options, data); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// read returns the table of a reader whose input has the given hash. p may be nil.
+func (p *ParsedTables) read(r *tableReader, sum [32]byte) Table {
+	if p == nil || !isPlainRow(r.field.typ.Elem()) {
+		return r.readTable()
+	}
+	name := r.parsedName(sum)
+	if p.dir != "" {
+		parsed, err := loadParsed(filepath.Join(p.dir, name), r.field.typ)
+		if err != nil {
+			return r.readTable()
+		}
+		r.problems.warnings = parsed.warnings
+		return parsed.Table
+	}
+	hadStart := r.calendar.known
+	table := r.readTable()
+	setsStart := r.calendar.known != hadStart
+	if r.problems.count == 0 && !setsStart && table.Rows.Len() >= leastSharedRows {
+		p.collect(name, parsedTable{table, r.problems.warnings})
+	}
+	return table
+}
+
+func (p *ParsedTables) collect(name string, table parsedTable) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.collected == nil {
+		p.collected = map[string]parsedTable{}
+	}
+	p.collected[name] = table
+}
+
+func (t *tableReader) readTable() Table {
+	rows := t.read()
+	return Table{Rows: rows, file: t.tableFile()}
+}
+
+// parsedName returns a file name that depends on all that the outcome of reading depends on.
+func (t *tableReader) parsedName(sum [32]byte) string {
+	c := t.calendar
+	key := fmt.Appendln(sum[:], t.file, t.path, t.recorded, c.start, c.known, c.given, c.zoned)
+	for f := range t.field.typ.Elem().Fields() {
+		key = fmt.Appendln(key, f.Name, f.Type, f.Tag)
+	}
+	return "table-" + stored.Hash(key)
+}
+
+// isPlainRow reports whether appendParsedCell can encode all fields of a row.
+func isPlainRow(row reflect.Type) bool {
+	for f := range row.Fields() {
+		v := reflect.Zero(f.Type)
+		isNumber := v.CanInt() || v.CanUint() || v.CanFloat()
+		if !f.IsExported() || !isNumber && v.Kind() != reflect.Bool && v.Kind() != reflect.String {
+			return false
+		}
+	}
+	return true
+}
+
+// encode returns the table's file. The rows do without package gob, which turns -0 into 0.
+func (t parsedTable) encode() ([]byte, error) {
+	head := parsedHead{
+		Rows: t.Rows.Len(), Path: t.file.path,
+		Headings: t.file.headings, Missing: t.file.missing, Warnings: t.warnings,
+	}
+	for _, jump := range t.file.lines.jumps {
+		head.Jumps = append(head.Jumps, [2]int{jump.row, jump.line})
+	}
+	var buffer bytes.Buffer
+	if err := gob.NewEncoder(&buffer).Encode(head); err != nil {
+		return nil, err
+	}
+	buffer.Grow(head.Rows * int(t.Rows.Type().Elem().Size()) / 2)
+	data := buffer.Bytes()
+	for i := range head.Rows {
+		row := t.Rows.Index(i)
+		for k := range row.NumField() {
+			data = appendParsedCell(data, row.Field(k))
+		}
+	}
+	return data, nil
+}
+
+// loadParsed reads a file that encode has made of a slice of the given type.
+func loadParsed(path string, slice reflect.Type) (parsedTable, error) {
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return parsedTable{}, err
+	}
+	var head parsedHead
+	buffer := bytes.NewBuffer(data)
+	if err := gob.NewDecoder(buffer).Decode(&head); err != nil {
+		return parsedTable{}, err
+	}
+	if head.Rows < 0 || head.Rows > buffer.Len() {
+		return parsedTable{}, fmt.Errorf("%s has %d rows in %d bytes", path, head.Rows, buffer.Len())
+	}
+	file := &tableFile{head.Path, rowLines{count: head.Rows}, head.Headings, head.Missing}
+	for _, jump := range head.Jumps {
+		file.lines.jumps = append(file.lines.jumps, rowLine{row: jump[0], line: jump[1]})
+	}
+	rows := reflect.MakeSlice(slice, head.Rows, head.Rows)
+	cells := wire.NewReader(buffer.Bytes())
+	for i := range head.Rows {
+		row := rows.Index(i)
+		for k := range row.NumField() {
+			loadParsedCell(&cells, row.Field(k))
+		}
+	}
+	return parsedTable{Table{Rows: rows, file: file}, head.Warnings}, cells.Err()
+}
+
+// appendParsedCell encodes a value as a number, or a text as its length and its bytes.
+func appendParsedCell(data []byte, v reflect.Value) []byte {
+	switch {
+	case v.CanInt():
+		return binary.AppendUvarint(data, uint64(v.Int()))
+	case v.CanUint():
+		return binary.AppendUvarint(data, v.Uint())
+	case v.CanFloat(): // the low bytes of a round number are 0
+		return binary.AppendUvarint(data, bits.ReverseBytes64(math.Float64bits(v.Float())))
+	case v.Kind() == reflect.String:
+		return append(binary.AppendUvarint(data, uint64(v.Len())), v.String()...)
+	case v.Bool():
+		return append(data, 1)
+	}
+	return append(data, 0)
+}
+
+func loadParsedCell(cells *wire.Reader, to reflect.Value) {
+	switch n := cells.Uvarint(); {
+	case n == 0:
+	case to.CanInt():
+		to.SetInt(int64(n))
+	case to.CanUint():
+		to.SetUint(n)
+	case to.CanFloat():
+		to.SetFloat(math.Float64frombits(bits.ReverseBytes64(n)))
+	case to.Kind() == reflect.String:
+		to.SetString(string(cells.Bytes(int(n))))
+	default:
+		to.SetBool(true)
+	}
+}
