@@ -105,6 +105,8 @@ type sampledRun struct {
 	layouts []forecast.Layout
 	memory  forecast.Memory
 	setup   time.Duration
+	// busyNote is empty unless other programs have slowed the sample.
+	busyNote string
 	// trial is nil if the engine's own costs could not be measured.
 	trial *forecast.Trial
 	// sweep describes the sweep of which this is one run, if any.
@@ -129,7 +131,9 @@ func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 	if !f.quiet {
 		defer time.AfterFunc(firstLine, func() { progress.Say(fmt.Sprintf("sampling for about %v", f.sample)) }).Stop()
 	}
+	mark := cputime.Now()
 	r.sample, err = sampler.Run(ctx, f.sample)
+	r.busyNote = forecast.BusyNote(cputime.Since(mark))
 	if errors.Is(err, node.ErrSampleTooShort) {
 		return nil, usage.Errorf("%s: %w after %v, so nothing can be said of the rest: use a longer --sample", f.File, err, 2*f.sample)
 	} else if err != nil {

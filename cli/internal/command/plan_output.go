@@ -151,6 +151,9 @@ func (r *sampledRun) assumptions() (list []string) {
 	}
 	if len(r.layouts) > 1 {
 		add("Each worker has a processor to itself, as fast as the one here. Checkpoints and results take no time.")
+		if r.busyNote != "" {
+			add("%s", r.busyNote)
+		}
 	}
 	return list
 }

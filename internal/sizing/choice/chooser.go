@@ -12,7 +12,7 @@ import (
 const (
 	// LeastEvidence is the number of events from which a review in one process concludes anything.
 	LeastEvidence = 4096
-	// leastNodeEvents is that number on nodes, where each event may cost an exchange.
+	// leastNodeEvents replaces LeastEvidence on nodes, where each event may cost an exchange.
 	leastNodeEvents = 256
 	// leastNodeWaits is the number of windows or rounds that a review on nodes needs. Members report
 	// at different moments, which distorts the counts of fewer.
@@ -22,12 +22,12 @@ const (
 	retryEvents = 128
 	// mostTries limits the growth of the pause between tries.
 	mostTries = 10
-	// waitsPerWork is how many times as long as they work nodes must wait to try speculation.
+	// Nodes try speculation if their waiting time exceeds waitsPerWork times their working time.
 	waitsPerWork = 4
 	// Saving states may always take 1/savingShare of the time for which regions are busy. That is
 	// little, since Costs.Copy is several times too low for states outside the cache.
 	savingShare = 32
-	// contention is how many times as long the lock is taken to be held if many workers use it.
+	// contention is the factor by which Costs.Lock grows if many workers use the lock.
 	contention = 2
 	// leastSliceEvents is the least number of events in a window for a region without a share.
 	leastSliceEvents = 8
@@ -44,7 +44,7 @@ const (
 	shareGain = 16 * time.Microsecond
 	// windowTime is what conservative regions lose in a window that is almost empty.
 	windowTime = time.Microsecond
-	// waitingEventTime is what they lose for each event in such a window.
+	// waitingEventTime is what conservative regions lose for each event in such a window.
 	waitingEventTime = 200 * time.Nanosecond
 	// roundTime is what a round adds to the time for which a region is busy.
 	roundTime = 4 * time.Microsecond
@@ -62,7 +62,7 @@ type Chooser struct {
 	Workers int
 	// MostRegions is the largest number of regions.
 	MostRegions int
-	// SpeculativeRegions is the result of the function of that name.
+	// SpeculativeRegions is the best number of regions for rounds.
 	SpeculativeRegions int
 	// MaySpeculate is set if the run may choose to speculate.
 	MaySpeculate bool
@@ -93,7 +93,7 @@ type Period struct {
 
 	// Movable is set if the number of regions can change. The other fields are needed only then.
 	Movable bool
-	// Changes counts the changes of that number so far.
+	// Changes counts how often the number of regions has changed.
 	Changes int
 	// Rest is the simulated time that is left, as a multiple of the period.
 	Rest float64

@@ -15,7 +15,7 @@ type Costs struct {
 	Report time.Duration
 	// Meeting is what the workers of one process lose by waiting for each other in a window.
 	Meeting time.Duration
-	// Round is what they lose in a round of speculation.
+	// Round is what the workers lose in a round of speculation.
 	Round time.Duration
 	// Log is the time to log an event so that it can be undone, besides Copy.
 	Log time.Duration
@@ -32,7 +32,7 @@ type Costs struct {
 	// Survey is the time that a cut takes for each entity that has published, besides the time to
 	// locate the entity.
 	Survey time.Duration
-	// Merge is what an observation takes more if there are several regions.
+	// Merge is the extra time for each observation if there are several regions.
 	Merge time.Duration
 	// Row is the time to write one row of a file.
 	Row time.Duration
@@ -44,7 +44,7 @@ type Costs struct {
 	Straggling float64
 	// ParallelCuts is the share of a cut that divides among the workers of a process.
 	ParallelCuts float64
-	// ParallelRecording is that share of merging and recording.
+	// ParallelRecording is the share of merging and recording that divides among the workers.
 	ParallelRecording float64
 }
 

@@ -1,6 +1,7 @@
 package forecast
 
 import (
+	"fmt"
 	"slices"
 	"time"
 )
@@ -57,4 +58,16 @@ const (
 func Recommend(times []float64) int {
 	best := slices.Min(times)
 	return slices.IndexFunc(times, func(t float64) bool { return t <= worthFactor*best || t <= best+worthSeconds })
+}
+
+// BusyNote says that the computed times do not hold on this machine, if a sample has had a processor
+// for only part of its wall time. Otherwise, or if the sample is too short to tell, it returns "".
+func BusyNote(wall, withProcessor time.Duration) string {
+	const leastWall, leastShare = 500 * time.Millisecond, 0.8
+	share := withProcessor.Seconds() / wall.Seconds()
+	if wall < leastWall || share >= leastShare {
+		return ""
+	}
+	return fmt.Sprintf("But the sample had a processor for only %.0f %% of its time. On so busy a machine, "+
+		"workers and nodes that often wait for each other can take several times as long.", 100*share)
 }

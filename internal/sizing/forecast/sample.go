@@ -62,8 +62,8 @@ func (p *Period) seconds() float64 { return p.To.Sub(p.From).Seconds() }
 type Division struct {
 	// Busiest is the largest share of the probes that falls to one worker.
 	Busiest float64
-	// Ghosts is the mean number of ghosts of an entity that publishes, and RemoteGhosts that of
-	// those on other nodes.
+	// Ghosts is the mean number of ghosts of an entity that publishes, and RemoteGhosts counts
+	// only the ghosts on other nodes.
 	Ghosts, RemoteGhosts float64
 	// RemoteEvents is the share of the events that come from another node.
 	RemoteEvents float64

@@ -59,11 +59,11 @@ type Setting struct {
 
 // Result is the outcome of a run. Times are simulated wall times.
 type Result struct {
-	// Efficiency is the speed of the whole flock against that of one node's birds in one region.
+	// Efficiency is the speed of the whole flock against the speed of one node's birds in one region.
 	Efficiency float64
 	// Unhindered is the efficiency if the members never had to wait for the recorder.
 	Unhindered float64
-	// Second is the time of one simulated second between cuts, and Pause that of a cut.
+	// Second is the time of one simulated second between cuts, and Pause is the time of a cut.
 	Second, Pause time.Duration
 	// Start is the time from the election of the coordinator until all members run.
 	Start time.Duration

@@ -42,7 +42,7 @@ type engine struct {
 	at, flushedAt sim.Time
 	flushed       time.Duration
 	hold, changed bool
-	// cost is the node's wall time for a unit of simulated time. stepCost is that up to stepEnd.
+	// cost is the node's wall time for a unit of simulated time. stepCost applies up to stepEnd.
 	cost, stepCost float64
 	stepEnd        sim.Time
 
