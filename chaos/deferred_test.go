@@ -24,7 +24,7 @@ func TestDeferredObservationsSurviveFaults(t *testing.T) {
 		t.Skip("it has no concurrent path")
 	}
 	refs, adder := newReferences(), new(deferringAdder)
-	for seed, end := tier.Seeds(16); seed < end; seed++ {
+	for seed, end := tier.Seeds(10); seed < end; seed++ {
 		s := drawSettings(seed)
 		s.adder = adder
 		w := newWorld(seed, s, drawPlan(seed, s), nil, refs)

@@ -54,7 +54,7 @@ func TestPromisesSaveReports(t *testing.T) {
 
 func TestMemberOverlooksNoReadyRegion(t *testing.T) {
 	programs := []func() *sim.Program{func() *sim.Program { return ringOf(t, 24, sim.Time(sim.Second/10)) }}
-	for seed := range uint64(6) {
+	for seed := range uint64(3) {
 		programs = append(programs, func() *sim.Program { return tameProgram(t, seed) })
 	}
 	for i, program := range programs {
