@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -89,7 +90,7 @@ func rowType(columns []column) reflect.Type {
 func (ros *roster) readTable(b *batch) {
 	b.exclude("table", "name", "count")
 	node := b.node.Get("table")
-	if ros.source.namesFeatures(node) && !ros.source.hasExtension(node, ".zip") {
+	if ros.source.namesFeatures(node) && !ros.source.namesFile(node, filetype.Table) {
 		node.Errorf("for a platform at each point, write at in place of table; or export the layer as CSV with its coordinates, as with ogr2ogr -f CSV -lco GEOMETRY=AS_XY, and name the columns "+
 			ros.world.axisNames()[0]+" and "+ros.world.axisNames()[1],
 			"a table of platforms is a CSV or Parquet file")

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -46,7 +47,7 @@ func (ros *roster) readTracks(b *batch) {
 		MaxSpeed: ros.trackLimit(b.node.Get("max_speed"), defaultMaxSpeed, "m/s"),
 		MaxGap:   sim.FromSeconds(ros.trackLimit(b.node.Get("max_gap"), defaultMaxGap, "s"))}}
 	var file trackFile
-	if ros.source.namesFeatures(node) && !ros.source.hasExtension(node, ".zip") {
+	if ros.source.namesFeatures(node) && !ros.source.namesFile(node, filetype.Table) {
 		file = ros.tracksOfGPX(b)
 	} else {
 		file = ros.tracksOfTable(b, shared)

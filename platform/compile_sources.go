@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/scenario"
 )
 
@@ -67,21 +68,15 @@ func (src *sources) entries(section string) (list []scenario.Entry) {
 	return list
 }
 
-// hasExtension reports whether a node names a file with one of the extensions, packed or not.
-func (src *sources) hasExtension(node scenario.Node, extensions ...string) bool {
-	if !node.IsText() {
-		return false
-	}
-	name := strings.TrimSuffix(strings.ToLower(src.resolved(node).Text()), ".gz")
-	return slices.ContainsFunc(extensions, func(e string) bool { return strings.HasSuffix(name, e) })
+// namesFile reports whether a node names a file whose extension has a use.
+func (src *sources) namesFile(node scenario.Node, use filetype.Use) bool {
+	return node.IsText() && use.Matches(src.resolved(node).Text())
 }
 
-// namesFeatures reports whether a node is a file of features, or {file: ..., feature: ...}. Formats
-// that cannot be read count too, so that the problem says how to convert them.
+// namesFeatures reports whether a node is a file of features, or {file: ..., feature: ...}.
 func (src *sources) namesFeatures(node scenario.Node) bool {
 	return node.Get("file").Written() || node.Get("feature").Written() || node.Get("where").Written() ||
-		src.hasExtension(node, ".geojson", ".geojsonl", ".geojsons", ".json", ".gpx", ".kml",
-			".kmz", ".shp", ".zip", ".osm", ".pbf", ".gpkg")
+		src.namesFile(node, filetype.Features)
 }
 
 // resolved returns the value of the parameter that a node names as params.NAME, or else the node.

@@ -7,12 +7,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/gofrs/flock"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -93,9 +93,7 @@ func needsOutput(data, dir string) bool {
 func HasResults(dir string) bool { return isFile(filepath.Join(dir, summary.File)) }
 
 // IsResult reports whether a file name has an extension that results can have.
-func IsResult(name string) bool {
-	return slices.Contains([]string{".csv", ".parquet", ".svg", ".html", ".json", ".geojson", ".czml", ".kml", ".play"}, filepath.Ext(name))
-}
+func IsResult(name string) bool { return filetype.Result.Has(name) }
 
 // RemoveResults removes the result files that the summary in dir lists, so that the outputs of two
 // runs never mix. It keeps the scenario, which may be the one that is about to run.

@@ -2,12 +2,12 @@ package scenario
 
 import (
 	"fmt"
-	"path"
 	"reflect"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
@@ -129,11 +129,8 @@ func declaredParam(index int, name, text string) reflect.StructField {
 		tag := fmt.Sprintf("param:%q unit:%q", name, unit)
 		return reflect.StructField{Name: fmt.Sprint("P", index), Type: t, Tag: reflect.StructTag(tag)}
 	}
-	lower := strings.TrimSuffix(strings.ToLower(text), ".gz")
-	for _, ending := range []string{".csv", ".tsv", ".parquet", ".geojson", ".json", ".gpx", ".asc", ".tif", ".tiff", ".hgt", ".shp", ".zip", ".osm", ".pbf", ".tntp", ".tle"} {
-		if strings.HasSuffix(lower, ending) || isYAML(text) {
-			return as(reflect.TypeFor[sim.File](), "")
-		}
+	if filetype.Param.Matches(text) || isYAML(text) {
+		return as(reflect.TypeFor[sim.File](), "")
 	}
 	number, rest := quantity.CutNumber(text)
 	// Watts come before angles, among which "5 W" is a longitude.
@@ -153,15 +150,13 @@ func declaredParam(index int, name, text string) reflect.StructField {
 			}
 		}
 	}
-	if lower == "true" || lower == "false" {
+	if lower := strings.ToLower(text); lower == "true" || lower == "false" {
 		return as(reflect.TypeFor[bool](), "")
 	}
 	return as(reflect.TypeFor[string](), "")
 }
 
-func isYAML(name string) bool {
-	return slices.Contains([]string{".yaml", ".yml"}, strings.ToLower(path.Ext(name)))
-}
+func isYAML(name string) bool { return filetype.YAML.Has(strings.ToLower(name)) }
 
 // newParams returns zero parameters of the type that l.fields describe.
 func (l *loader) newParams() any {

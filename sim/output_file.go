@@ -4,6 +4,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"github.com/simnode/simnode/internal/reading/filetype"
 )
 
 // File adds a file, such as "links.geojson", to the output directory. write is called at the end of
@@ -12,20 +14,21 @@ import (
 // .json, .geojson, .kml, .czml or .parquet.
 func (b *Builder) File(name string, write func(f *Final, w io.Writer) error) {
 	const (
-		letters    = "abcdefghijklmnopqrstuvwxyz0123456789-_"
-		longest    = 100
-		extensions = "csv json geojson kml czml parquet"
-		reserved   = "summary inputs series timeline events tracks"
+		letters  = "abcdefghijklmnopqrstuvwxyz0123456789-_"
+		longest  = 100
+		reserved = "summary inputs series timeline events tracks"
 	)
 	b.mustBeInSetup("File")
+	extensions := filetype.ModelResult.Extensions()
 	stem, extension, _ := strings.Cut(name, ".")
 	validStem := stem != "" && len(stem) <= longest && strings.Trim(stem, letters) == ""
 	switch {
 	case write == nil:
 		b.faultf("file %q has no function to write it", name)
-	case !validStem || !slices.Contains(strings.Fields(extensions), extension):
-		b.faultf("file %q: use up to %d of a-z, 0-9, dashes and underscores, a dot, and one of: %s",
-			name, longest, extensions)
+	case !validStem ||
+		!slices.Contains(extensions, "."+extension):
+		b.faultf("file %q: use up to %d of a-z, 0-9, dashes and underscores, and then one of: %s",
+			name, longest, strings.Join(extensions, " "))
 	case slices.Contains(strings.Fields(reserved), stem):
 		b.faultf("file %q: a run writes files named %s itself: choose another name", name, stem)
 	case slices.ContainsFunc(b.prog.outputFiles, func(f OutputFile) bool { return f.Name == name }):

@@ -2,13 +2,12 @@ package platforms
 
 import (
 	"math"
-	"path"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
@@ -28,7 +27,7 @@ type streetMap struct {
 // holdsStreets reports whether a file's format is always read as a network of links.
 func holdsStreets(file scenario.Node) bool {
 	name := strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(file.Text()), ".gz"), ".bz2")
-	return slices.Contains([]string{".osm", ".pbf", ".tntp"}, path.Ext(name))
+	return filetype.Streets.Has(name)
 }
 
 // newStreetMap returns the map of a network of links, or nil if it has reported an error. seconds

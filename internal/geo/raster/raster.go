@@ -19,6 +19,7 @@ import (
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/sidefiles"
 	"github.com/simnode/simnode/internal/reading/asciigrid"
+	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/internal/reading/geotiff"
 	"github.com/simnode/simnode/textfile"
@@ -83,8 +84,7 @@ func (r *Reader) unzip(name string, data []byte, prj *[]byte) (string, []byte, *
 	if err == nil {
 		found := slices.DeleteFunc(archive.File, func(f *zip.File) bool {
 			hidden := strings.HasPrefix(path.Base(f.Name), ".")
-			extension := strings.ToLower(path.Ext(f.Name))
-			return hidden || !slices.Contains([]string{".hgt", ".tif", ".tiff"}, extension)
+			return hidden || !filetype.ZippedRaster.Has(strings.ToLower(f.Name))
 		})
 		if len(found) == 0 {
 			files, err := sidefiles.Unpack(data, sidefiles.Grid)
