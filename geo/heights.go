@@ -19,8 +19,13 @@ func ReadHeights(b *sim.Builder, file sim.File) (Heights, error) {
 		return Heights{}, fmt.Errorf("%s: %w", file.Name, err)
 	}
 	warnOf(b, file, grid.Warnings)
+	return HeightsOf(b, grid), nil
+}
+
+// HeightsOf is ReadHeights for a grid that package platform has read from a scenario's file.
+func HeightsOf(b *sim.Builder, grid *geodata.Grid) Heights {
 	grid.Draw(b)
-	return Heights{grid}, nil
+	return Heights{grid}
 }
 
 // At returns the altitude of the ground at a position, in metres.

@@ -318,6 +318,5 @@ func (gf *geoFiles) readHeights(node scenario.Node) (Heights, bool) {
 		gf.source.resolved(node).Warnf("are both in the same coordinates?",
 			"no platform, area or route of the scenario is on this grid")
 	}
-	grid.Draw(gf.builder)
-	return Heights{grid}, true
+	return Heights{geo.HeightsOf(gf.builder, grid)}, true
 }
