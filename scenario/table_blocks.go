@@ -174,6 +174,7 @@ func (t *tableReader) adopt(draft *tableReader) {
 func (c *cellFindings) adopt(draft *cellFindings, firstRow int) {
 	c.bare.extend(draft.bare)
 	c.assumed.extend(draft.assumed)
+	c.thousands.extend(draft.thousands)
 	c.percents.extend(draft.percents)
 	c.nonPercents.extend(draft.nonPercents)
 	c.odd.extend(draft.odd)

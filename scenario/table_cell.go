@@ -49,6 +49,8 @@ type cellFindings struct {
 	bare warnedCells
 	// assumed counts the cells that needed another assumption.
 	assumed warnedCells
+	// thousands counts the cells such as 12.345 whose only mark was taken to separate thousands.
+	thousands warnedCells
 	// percents counts the cells with a percent sign.
 	percents warnedCells
 	// nonPercents counts the non-zero cells without a percent sign.

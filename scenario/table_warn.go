@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"reflect"
@@ -70,6 +71,7 @@ func (t *tableReader) warnOfTable() {
 		if c.assumed.count > 0 {
 			t.warnOf(c.assumed, c.name, t.assumption(c, c.assumed.first.Text))
 		}
+		t.warnOfThousands(c)
 		if c.percents.count > 0 && c.nonPercents.count > 0 {
 			t.warnOf(c.nonPercents, c.name, faultf("write all of them with a percent sign, or none",
 				"%s has no percent sign, unlike %s, and is read as a fraction, so that 1 is 100%%",
@@ -84,6 +86,47 @@ func (t *tableReader) warnOfTable() {
 		t.warnOf(t.gaps, "", faultf("fill in the missing value, or remove the line",
 			"this empty row is skipped, which moves the later rows up"))
 	}
+}
+
+// thousandsMark returns the mark that separates thousands in a column, given the decimal mark that
+// the column or else the table proves.
+func (t *tableReader) thousandsMark(c *column) string {
+	if cmp.Or(c.proven, t.proven) == quantity.DecimalComma {
+		return "."
+	}
+	return ","
+}
+
+// guessesThousands reports whether a cell was read with a thousands mark although the column would
+// also accept the cell as a fraction.
+func (t *tableReader) guessesThousands(c *column, text string) bool {
+	if !c.numeric() || c.dated || !strings.Contains(text, t.thousandsMark(c)) {
+		return false
+	}
+	n := cellNumeral(text)
+	if n.ValidMarks() != quantity.EitherMark || c.mustBeWhole(n) && !c.converts() {
+		return false
+	}
+	return t.decimalMark(c, n) != n.AsDecimal()
+}
+
+// warnOfThousands names the guess that 12.345 is 12345, unless a cell such as 1.234,5 shows that the
+// column separates thousands.
+func (t *tableReader) warnOfThousands(c *column) {
+	if c.thousands.count == 0 {
+		return
+	}
+	for row := range t.rows {
+		n := cellNumeral(c.in(row).Text)
+		if c.proven != 0 && n.ValidMarks() == c.proven && strings.Contains(n.Body, t.thousandsMark(c)) {
+			return
+		}
+	}
+	text := c.thousands.first.Text
+	n := cellNumeral(text)
+	read, _ := n.With(t.decimalMark(c, n))
+	t.warnOf(c.thousands, c.name, faultf("use one decimal mark in all cells, and none for thousands",
+		"%s is read as %s, because other cells have another decimal mark", quote(text), read))
 }
 
 const degreesHelp = "project them to metres, or give them as lat and lon where the model takes positions on the earth"
@@ -122,6 +165,9 @@ func (t *tableReader) noteAssumptions(c *column, at cell, v reflect.Value) {
 	}
 	if t.assumption(c, at.Text) != nil {
 		c.assumed.note(at)
+	}
+	if t.proven != 0 && t.guessesThousands(c, at.Text) {
+		c.thousands.note(at)
 	}
 	switch {
 	case c.unit == "%" || c.measure.Percent == quantity.NoPercent || c.measure.Percent == quantity.AsPercent:

@@ -74,6 +74,22 @@ func loadDepot(t *testing.T, text, table string, set ...string) (lines []string,
 	return s.Warnings, params
 }
 
+func TestAGuessedThousandsMarkIsNamed(t *testing.T) {
+	for table, want := range map[string][]string{
+		"name;gain\na;1,5\nb;12.345":          {`^t.csv:3:3: params.vans.gain: "12.345" is read as 12345,`},
+		"name;gain\na;-2.345\nb;1,5\nc;1.000": {`^t.csv:2:3: .* as -2345, .*1 more like it`},
+		"name;gain\na;1.5\nb;12,345":          {`"12,345" is read as 12345,`},
+		"name;gain;load\na;12.345;0,5":        {`"12.345" is read as 12345,`},
+		"name;gain\na;1.234,5\nb;12.345":      nil,
+		"name;gain\na;1,5\nb;12,345":          nil,
+		"name;gain\na;1.5\nb;12.345":          nil,
+		"name;drivers;load\na;12.345;0,5":     nil,
+	} {
+		got, _ := loadDepot(t, "params: {vans: t.csv}", table)
+		wantLines(t, table, got, want...)
+	}
+}
+
 func TestTableWarnings(t *testing.T) {
 	for table, want := range map[string][]string{
 		"name,service,range_km,lat\na,5 min,3,50\nb,0,4,51": nil,
