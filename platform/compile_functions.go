@@ -2,64 +2,120 @@ package platform
 
 import (
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
 
-// function is a function that the scripts of every platform can call.
+// function is a built-in function of scripts that needs the platform or the scenario.
 type function struct {
-	name, args, doc string
-	// anywhere is set if it needs no platform.
-	anywhere bool
-	compile  func(s *scope, c *script.Call) *script.Expr
+	name string
+	// args lists the arguments for the manual, the optional ones in brackets.
+	args    string
+	offered availability
+	// compile compiles one call. If it ends with Expr.From, a call with constant arguments is
+	// computed at once with a nil Frame, so the value must depend on nothing but the arguments.
+	compile func(s *scope, c *script.Call) *script.Expr
+	doc     string
 }
 
+// availability says which scripts can call a function.
+type availability uint8
+
+const (
+	// onPlatforms is the scripts of all templates.
+	onPlatforms availability = iota
+	// onPassengers is the scripts of the templates that can be aboard another.
+	onPassengers
+	// everywhere includes the values that belong to no platform.
+	everywhere
+	// unlessDeclared is everywhere, but a scenario may use the name for something of its own. So
+	// adding such a function breaks no scenario.
+	unlessDeclared
+)
+
+// functions is the list from which scripts, the manual and the editor know the functions.
 func functions() []function {
 	return []function{
-		{"distance", "to[, other]",
-			"the distance to a position or platform, or between two; inf to a platform that is gone",
-			false, (*scope).distance},
-		{"bearing", "to[, other]",
-			"the direction to a position or platform, or from the first to the second", false,
-			(*scope).bearing},
-		{"exists", "platform", "whether it is in the run and not hidden", false, (*scope).exists},
-		{"inside", "area[, position]",
-			"whether the platform, or a position, is in an area", false, (*scope).inside},
-		{"anywhere", "area", "a random position in an area", true, (*scope).anywhere},
-		{"point", "x, y[, z]", "a position; on the earth, point(lat, lon[, alt])", true, (*scope).point},
-		{"ahead", "start, course, distance",
-			"the position at a distance along a course", true, (*scope).ahead},
-		{"relation", "side", "how the platform's side regards another", false, (*scope).relation},
-		{"set_relation", "side, relation",
-			"changes that for the whole side, but not how the other regards it", false,
-			(*scope).setRelation},
-		{"join", "group", "joins a group", false, func(s *scope, c *script.Call) *script.Expr {
-			return membership(c, true)
-		}},
-		{"leave", "group", "leaves a group", false, func(s *scope, c *script.Call) *script.Expr {
-			return membership(c, false)
-		}},
-		{"in_group", "group", "whether the platform is in a group", false, (*scope).inGroup},
-		{"spawn", "template[, at=position][, variable=value, ...]",
-			"adds a platform where this one is, or at a position", false, (*scope).spawn},
-		{"launch", "template[, which=platform][, variable=value, ...]",
-			"launches the one that has been aboard longest, or a certain one, if it is aboard",
-			false, (*scope).launch},
-		{"aboard", "template", "how many it has aboard", false, (*scope).aboard},
-		{"board", "carrier",
-			"asks a carrier to take it aboard, however far away that is", false, (*scope).board},
-		{"disembark", "", "asks its carrier to launch it", false, (*scope).disembark},
-		{"remove", "", "takes the platform out of the run when the event ends", false, (*scope).remove},
-		{"count", "name[, n][, label=value]",
-			"adds 1, or a whole number, to a counter", false, (*scope).count},
-		{"observe", "name, value[, label=value]", "adds a value to a sample", false, (*scope).observe},
-		{"gauge", "name, value[, label=value]",
-			"sets a gauge; with by=change instead of the value, changes it", false, (*scope).gauge},
-		{"print", "a, b, ...", "writes a line to the trace of the event", false, (*scope).print},
-		{"stop", "", "ends the run, at the next thousandth of its length", false, (*scope).stop},
+		{"distance", "to[, other]", onPlatforms, (*scope).distance,
+			"the distance to a position or platform, or between two; inf to a platform that is gone"},
+		{"bearing", "to[, other]", onPlatforms, (*scope).bearing,
+			"the direction to a position or platform, or from the first to the second"},
+		{"exists", "platform", onPlatforms, (*scope).exists,
+			"whether it is in the run and not hidden"},
+		{"known", "value", unlessDeclared, (*scope).known,
+			"whether a number, a position or a name has a value"},
+		{"inside", "area[, position]", onPlatforms, (*scope).inside,
+			"whether the platform, or a position, is in an area"},
+		{"anywhere", "area", everywhere, (*scope).anywhere,
+			"a random position in an area"},
+		{"point", "x, y[, z]", everywhere, (*scope).point,
+			"a position; on the earth, point(lat, lon[, alt])"},
+		{"ahead", "start, course, distance", everywhere, (*scope).ahead,
+			"the position at a distance along a course"},
+		{"relation", "side", onPlatforms, (*scope).relation,
+			"how the platform's side regards another"},
+		{"set_relation", "side, relation", onPlatforms, (*scope).setRelation,
+			"changes that for the whole side, but not how the other regards it"},
+		{"join", "group", onPlatforms, (*scope).join,
+			"joins a group"},
+		{"leave", "group", onPlatforms, (*scope).leave,
+			"leaves a group"},
+		{"in_group", "group", onPlatforms, (*scope).inGroup,
+			"whether the platform is in a group"},
+		{"spawn", "template[, at=position][, variable=value, ...]", onPlatforms, (*scope).spawn,
+			"adds a platform where this one is, or at a position"},
+		{"launch", "template[, which=platform][, variable=value, ...]", onPlatforms, (*scope).launch,
+			"launches the one that has been aboard longest, or a certain one, if it is aboard"},
+		{"aboard", "template", onPlatforms, (*scope).aboard,
+			"how many it has aboard"},
+		{"board", "carrier", onPassengers, (*scope).board,
+			"asks a carrier to take it aboard, however far away that is"},
+		{"disembark", "", onPassengers, (*scope).disembark,
+			"asks its carrier to launch it"},
+		{"remove", "", onPlatforms, (*scope).remove,
+			"takes the platform out of the run when the event ends"},
+		{"count", "name[, n][, label=value]", onPlatforms, (*scope).count,
+			"adds 1, or a whole number, to a counter"},
+		{"observe", "name, value[, label=value]", onPlatforms, (*scope).observe,
+			"adds a value to a sample"},
+		{"gauge", "name, value[, label=value]", onPlatforms, (*scope).gauge,
+			"sets a gauge; with by=change instead of the value, changes it"},
+		{"print", "a, b, ...", onPlatforms, (*scope).print,
+			"writes a line to the trace of the event"},
+		{"stop", "", onPlatforms, (*scope).stop,
+			"ends the run, at the next thousandth of its length"},
 	}
+}
+
+// isReservedFunction reports whether a scenario must not give a name to a function or a table.
+func isReservedFunction(name string) bool {
+	return slices.ContainsFunc(functions(), func(f function) bool {
+		return f.name == name && f.offered != unlessDeclared
+	})
+}
+
+// offers reports whether the scripts of the scope can call a function.
+func (s *scope) offers(f function) bool {
+	switch f.offered {
+	case onPlatforms:
+		return s.template != nil
+	case onPassengers:
+		return s.template != nil && !s.template.lacks(f.name)
+	}
+	return true
+}
+
+// builtIn compiles the name of a function that the scope offers, or returns nil.
+func (s *scope) builtIn(name string) *script.Expr {
+	for _, f := range functions() {
+		if f.name == name && s.offers(f) {
+			return script.NewFunction(func(c *script.Call) *script.Expr { return f.compile(s, c) })
+		}
+	}
+	return nil
 }
 
 func (s *scope) point(c *script.Call) *script.Expr {
@@ -145,6 +201,10 @@ func (s *scope) relation(c *script.Call) *script.Expr {
 		}}
 }
 
+func (s *scope) join(c *script.Call) *script.Expr { return membership(c, true) }
+
+func (s *scope) leave(c *script.Call) *script.Expr { return membership(c, false) }
+
 func membership(c *script.Call, member bool) *script.Expr {
 	c.Takes("group")
 	group := c.Arg("group", script.HandleOf(groupName)).Handle
@@ -194,7 +254,7 @@ func (s *scope) print(c *script.Call) *script.Expr {
 }
 
 // known compiles the function of that name. An unknown number or position is NaN, and a handle 0.
-func known(c *script.Call) *script.Expr {
+func (s *scope) known(c *script.Call) *script.Expr {
 	c.Takes("value")
 	value, e := c.Any("value", script.Type{}), &script.Expr{Type: boolType()}
 	switch value.Type.Kind {

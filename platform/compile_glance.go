@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
 )
 
 // This file compiles what scripts ask about another platform without a sensor. Such a glance needs
@@ -122,6 +123,9 @@ func (s *scope) distance(call *script.Call) *script.Expr {
 	if c.ownPositions[b.expr] {
 		a, b = b, a
 	}
+	if !s.compiler.ownPositions[a.expr] && a.glance == nil && b.glance == nil {
+		return distanceBetween(w.space, a.expr, b.expr)
+	}
 	e := &script.Expr{Type: metresType(), Number: func(f *script.Frame) float64 {
 		from, ok := a.motion(f)
 		to, also := b.motion(f)
@@ -141,6 +145,16 @@ func (s *scope) distance(call *script.Call) *script.Expr {
 		return e
 	}
 	return e.From(a.expr, b.expr)
+}
+
+// distanceBetween compiles the distance between two positions. It needs no platform and no time, so
+// that it can be computed before the run if both are constant.
+func distanceBetween(space *spatial.Space, from, to *script.Expr) *script.Expr {
+	e := &script.Expr{Type: metresType(), Number: func(f *script.Frame) float64 {
+		a, b := sim.At(from.Vec(f)), sim.At(to.Vec(f))
+		return space.Distance(space.Position(a, 0), space.Position(b, 0))
+	}}
+	return e.Within(0, math.Inf(1)).From(from, to)
 }
 
 // crossing compiles the search for the time at which the distance to an end passes a level.

@@ -161,8 +161,7 @@ func (sym *symbols) scriptsOf(d *definition) string {
 func (sym *symbols) declareCallable(
 	name string, at scenario.Node, compile func(*script.Call) *script.Expr,
 ) {
-	if ValidName(name, at) && slices.ContainsFunc(functions(),
-		func(f function) bool { return f.name == name }) {
+	if ValidName(name, at) && isReservedFunction(name) {
 		at.Errorf("choose another name", "every platform has the function %s already", name)
 	}
 	if !at.Included() {

@@ -84,8 +84,8 @@ func (s *scope) Lookup(name string, want script.Type) *script.Expr {
 		if e := s.function(name); e != nil {
 			return e
 		}
-		if name == "known" { // only as a call, and last, so that scenarios may use the word
-			return script.NewFunction(known)
+		if e := s.builtIn(name); e != nil { // its name is not reserved
+			return e
 		}
 	}
 	global := s.compiler.names.global(name, want)
@@ -156,12 +156,11 @@ func (s *Slot) object(user scenario.Node) *script.Expr {
 	return e
 }
 
+// function compiles the name of a reserved function or of one that the scenario declares. It returns
+// nil for any other name.
 func (s *scope) function(name string) *script.Expr {
-	for _, f := range functions() {
-		if f.name == name &&
-			(f.anywhere || s.template != nil && (name == "aboard" || !s.template.lacks(name))) {
-			return script.NewFunction(func(c *script.Call) *script.Expr { return f.compile(s, c) })
-		}
+	if e := s.builtIn(name); e != nil && isReservedFunction(name) {
+		return e
 	}
 	if e := s.compiler.names.global(name, script.Type{Kind: script.Function}); e != nil && e.Call != nil {
 		return e
@@ -181,7 +180,7 @@ func (s *scope) Names() []string {
 		}
 	}
 	for _, f := range functions() {
-		if s.template != nil || f.anywhere {
+		if s.offers(f) {
 			names = append(names, f.name)
 		}
 	}
