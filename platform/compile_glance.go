@@ -151,8 +151,7 @@ func (s *scope) distance(call *script.Call) *script.Expr {
 // that it can be computed before the run if both are constant.
 func distanceBetween(space *spatial.Space, from, to *script.Expr) *script.Expr {
 	e := &script.Expr{Type: metresType(), Number: func(f *script.Frame) float64 {
-		a, b := sim.At(from.Vec(f)), sim.At(to.Vec(f))
-		return space.Distance(space.Position(a, 0), space.Position(b, 0))
+		return space.Distance(space.Wrap(from.Vec(f)), space.Wrap(to.Vec(f)))
 	}}
 	return e.Within(0, math.Inf(1)).From(from, to)
 }
