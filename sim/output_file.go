@@ -25,8 +25,7 @@ func (b *Builder) File(name string, write func(f *Final, w io.Writer) error) {
 	switch {
 	case write == nil:
 		b.faultf("file %q has no function to write it", name)
-	case !validStem ||
-		!slices.Contains(extensions, "."+extension):
+	case !validStem || !slices.Contains(extensions, "."+extension):
 		b.faultf("file %q: use up to %d of a-z, 0-9, dashes and underscores, and then one of: %s",
 			name, longest, strings.Join(extensions, " "))
 	case slices.Contains(strings.Fields(reserved), stem):
