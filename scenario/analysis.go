@@ -13,7 +13,7 @@ import (
 // Analyse is Load for the editor. It describes as much of a scenario as its problems allow.
 func Analyse(path string, o Options, request analysis.Request) *analysis.Analysis {
 	o.request = &request
-	l := &loader{file: path, options: o, scenario: &Scenario{Path: path, Set: o.Set}}
+	l := newLoader(nil, path, o)
 	f, err := find(path, o)
 	if err == nil {
 		l.file = f.path

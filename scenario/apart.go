@@ -71,7 +71,7 @@ func (l *loader) readApartEntry(n *node, path string) apartEntry {
 
 // apartResolver turns the names in the sets into the kinds and entities of a program.
 type apartResolver struct {
-	*loader
+	*tree
 	p *sim.Program
 	// kindIn and entityIn hold the path of the set that has taken each. They are never iterated.
 	kindIn   map[int]string
@@ -80,7 +80,7 @@ type apartResolver struct {
 
 // setApart checks the sets against the program, and adds them to it.
 func (l *loader) setApart(p *sim.Program) {
-	x, before := apartResolver{l, p, map[int]string{}, map[sim.EntityID]string{}}, l.count
+	x, before := apartResolver{&l.tree, p, map[int]string{}, map[sim.EntityID]string{}}, l.count
 	p.Apart = nil
 	for _, entry := range l.apart {
 		p.Apart = append(p.Apart, x.resolve(entry))

@@ -148,7 +148,7 @@ func (a *AsRun) Write(dir string) (names []string, err error) {
 // overridden returns a loader whose tree has all overrides applied. It has read no parameter.
 func (a *AsRun) overridden() (*loader, error) {
 	o := a.options
-	l := &loader{file: a.path, options: o, scenario: &Scenario{}}
+	l := newLoader(nil, a.path, o)
 	if l.root = parseYAML(l.file, a.text, &l.problemList); l.root == nil {
 		return nil, l.err()
 	}
@@ -180,7 +180,7 @@ func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 		return nil, err
 	}
 	if l.hasSections {
-		l.wrapTexts()
+		l.own.wrapTexts(l.root.Present("params"))
 	}
 	w := new(bytes.Buffer)
 	fmt.Fprintf(w, "# The scenario as it ran. To repeat it, give this file to the command run or sweep.\n")

@@ -164,7 +164,7 @@ func readCopy(path string, in asRunInput) ([]byte, error) {
 	return data, err
 }
 
-// isVerbatim reports whether the files of a source are read as loader.verbatim describes.
+// isVerbatim reports whether the files of a source are read as binder.verbatim describes.
 func isVerbatim(s source) bool {
 	switch s := withoutKeeping(s).(type) {
 	case *bundleSource:

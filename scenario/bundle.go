@@ -63,7 +63,7 @@ type contents struct {
 	// Files lists the input files, sorted by name. File i is stored as files/i.
 	Files []packedFile `json:"files"`
 	// Tolerant is set if tables were read in the formats that spreadsheets save, rather than as
-	// plain CSV. See loader.verbatim.
+	// plain CSV. See binder.verbatim.
 	Tolerant bool `json:"tolerant,omitempty"`
 	// Large lists the large tables, sorted by name.
 	Large []LargeTable `json:"large,omitempty"`

@@ -59,28 +59,28 @@ func (c *calendar) since(date time.Time, text string) (sim.Duration, *fault) {
 	return d, nil
 }
 
-func (l *loader) readStart() {
-	e := l.root.Get("start")
+func (b *binder) readStart() {
+	e := b.root.Get("start")
 	if e == nil {
 		return
 	}
-	text, ok := l.text(e, "start")
+	text, ok := b.text(e, "start")
 	start, zoned, valid := quantity.ParseDate(text, "+0000")
 	if ok && !valid {
-		l.add(e.Value.At, "start", faultf(quantity.DateHelp, "%s is not a date", quote(text)))
+		b.add(e.Value.At, "start", faultf(quantity.DateHelp, "%s is not a date", quote(text)))
 	}
-	l.calendar = calendar{start: start, known: valid, given: valid, zoned: valid && zoned}
+	b.calendar = calendar{start: start, known: valid, given: valid, zoned: valid && zoned}
 }
 
 // parseEnd reads the end as a duration, a time of day or a date.
-func (l *loader) parseEnd(text string) (sim.Duration, *fault) {
-	date, ok := l.calendar.parseDate(text)
+func (c *calendar) parseEnd(text string) (sim.Duration, *fault) {
+	date, ok := c.parseDate(text)
 	switch {
 	case !ok:
-		return quantity.ParseDuration(l.calendar.elapsed(endField(), text))
-	case !l.calendar.given:
+		return quantity.ParseDuration(c.elapsed(endField(), text))
+	case !c.given:
 		return 0, faultf("add start with the date at time 0, or give a duration such as \"1 d\"",
 			"%s is a date, but the scenario has no start", quote(text))
 	}
-	return l.calendar.since(date, text)
+	return c.since(date, text)
 }

@@ -170,9 +170,9 @@ func describeAll(list []condition) string {
 }
 
 // whyUnused says why the model ignores a parameter or column, or returns "" if it does not.
-func (l *loader) whyUnused(f *field) string {
+func (ps *paramSet) whyUnused(f *field) string {
 	var fails func(c condition) bool
-	fails = func(c condition) bool { return !c.holds(l.valueOf(c.param)) && (c.or == nil || fails(*c.or)) }
+	fails = func(c condition) bool { return !c.holds(ps.valueOf(c.param)) && (c.or == nil || fails(*c.or)) }
 	if i := slices.IndexFunc(f.needs, fails); i >= 0 {
 		return f.needs[i].describe(false)
 	}

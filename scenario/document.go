@@ -190,7 +190,7 @@ func (l *loader) setUpDocument() {
 		yamltree.RejoinCalls(l.root.Present(key), key, l.add)
 	}
 	if l.setUp(); l.count == 0 {
-		warnings := slices.Concat(l.runWarnings(), l.setTracks(l.scenario.Program))
+		warnings := slices.Concat(l.runWarnings(), l.recordReader().setTracks(l.scenario.Program))
 		l.scenario.warnings = warnings
 		l.scenario.Notes, l.scenario.Warnings = l.document.notes, warningLines(warnings)
 	}
@@ -217,7 +217,7 @@ func (l *loader) setUpVariedLibraries() {
 
 // newDocument returns the document of the loader's tree, and parameters that have read it.
 func (l *loader) newDocument() (*Document, Reader) {
-	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.asTexts,
+	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.own.asTexts,
 		reported: map[Problem]bool{}, inputs: map[string][32]byte{}, team: l.options.Team,
 		parsed: l.options.Parsed}
 	if request := l.options.request; request != nil {

@@ -95,7 +95,7 @@ func (v Node) fileName() string {
 
 func (v Node) content(name string, limit int64) (data []byte, ok bool) {
 	files := v.doc.files
-	l := loader{files: files.source}
+	l := binder{files: files.source}
 	defer v.doc.adopt(&l.problemList)
 	files.mu.Lock()
 	defer files.mu.Unlock()

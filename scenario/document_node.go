@@ -151,9 +151,9 @@ func (v Node) Time() (sim.Time, bool) {
 		return 0, false
 	}
 	v.doc.mu.Lock()
-	l := loader{calendar: v.doc.calendar}
-	d, fault := l.parseEnd(v.node.Text)
-	doubt := l.calendar.assumption(endField(), v.node.Text)
+	calendar := v.doc.calendar
+	d, fault := calendar.parseEnd(v.node.Text)
+	doubt := calendar.assumption(endField(), v.node.Text)
 	v.doc.mu.Unlock()
 	if fault == nil && doubt != nil {
 		v.doc.report(v.place(), v.path, doubt, true)

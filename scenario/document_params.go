@@ -16,6 +16,17 @@ import (
 // maxOwnParams limits the params that a scenario declares.
 const maxOwnParams = 200
 
+// ownParams describes the params that a scenario declares itself.
+type ownParams struct {
+	// structType has a field for each param.
+	structType reflect.Type
+	// textParams has the params that the file declares as texts.
+	textParams map[string]bool
+	// asTexts has the params that the setup is to read as texts although they look like something
+	// else.
+	asTexts []string
+}
+
 // declareParams gives each parameter of the file the type of the value that it has there.
 func (l *loader) declareParams() {
 	var members []reflect.StructField
@@ -29,34 +40,34 @@ func (l *loader) declareParams() {
 			break
 		}
 		if e.Value.Kind == yamltree.Scalar && readsAsText(e.Value) {
-			l.textParams[e.Key] = true
+			l.own.textParams[e.Key] = true
 		}
 		member := declaredParam(i, e.Key, e.Value.Text)
-		if l.textParams[e.Key] {
+		if l.own.textParams[e.Key] {
 			member.Type, member.Tag = reflect.TypeFor[string](), declaredParam(i, e.Key, "").Tag
 		}
 		f, _ := newField(member, "param") // it accepts every type that declaredParam chooses
 		f.index = i
 		members, l.fields = append(members, member), append(l.fields, f)
 	}
-	l.ownParams = reflect.StructOf(members)
+	l.own.structType = reflect.StructOf(members)
 }
 
 // unwrapTexts replaces each param that is written as {text: VALUE} by its value, and notes its name.
-func (l *loader) unwrapTexts() {
-	l.textParams = map[string]bool{}
-	for i, params := 0, l.root.Present("params"); params != nil && i < len(params.Entries); i++ {
+func (own *ownParams) unwrapTexts(params *node) {
+	own.textParams = map[string]bool{}
+	for i := 0; params != nil && i < len(params.Entries); i++ {
 		e := params.Entries[i]
 		if text := e.Value.Present("text"); text != nil && text.Kind == yamltree.Scalar && len(e.Value.Entries) == 1 {
-			e.Value, l.textParams[e.Key] = text, true
+			e.Value, own.textParams[e.Key] = text, true
 		}
 	}
 }
 
 // wrapTexts undoes unwrapTexts where a value would be read as another type.
-func (l *loader) wrapTexts() {
-	for name := range l.textParams {
-		if e := l.root.Present("params").Get(name); e != nil && e.Value.Kind == yamltree.Scalar && !readsAsText(e.Value) {
+func (own *ownParams) wrapTexts(params *node) {
+	for name := range own.textParams {
+		if e := params.Get(name); e != nil && e.Value.Kind == yamltree.Scalar && !readsAsText(e.Value) {
 			e.Value = &node{Kind: yamltree.Mapping, At: e.At, Entries: []*entry{{Key: "text", At: e.At, Value: e.Value}}}
 		}
 	}
@@ -87,12 +98,12 @@ func (l *loader) checkedProgram(seed uint64, antithetic bool) *sim.Program {
 	before, params := *l, l.root.Present("params")
 	read := func(asTexts []string) (loader, *sim.Program) {
 		c := before
-		c.asTexts = asTexts
+		c.own.asTexts = asTexts
 		p := c.checkedReading(seed, antithetic)
 		return c, p
 	}
 	codes := slices.DeleteFunc(fieldNames(l.fields), func(name string) bool {
-		return !l.textParams[name] || params.Present(name) == nil || !codePattern.MatchString(params.Present(name).Text)
+		return !l.own.textParams[name] || params.Present(name) == nil || !codePattern.MatchString(params.Present(name).Text)
 	})
 	var program *sim.Program
 	if *l, program = read(codes); l.count == before.count {
@@ -105,7 +116,7 @@ func (l *loader) checkedProgram(seed uint64, antithetic bool) *sim.Program {
 		if !isCode && !l.mayNeedText(name, params.Present(name)) {
 			continue
 		}
-		if c, p := read(append(slices.Clip(l.asTexts), name)); c.count < l.count || isCode && c.count == before.count {
+		if c, p := read(append(slices.Clip(l.own.asTexts), name)); c.count < l.count || isCode && c.count == before.count {
 			*l, program = c, p
 		}
 	}
@@ -115,7 +126,7 @@ func (l *loader) checkedProgram(seed uint64, antithetic bool) *sim.Program {
 // mayNeedText reports whether a problem may come from not reading a param as a text. A mistake in a
 // formula is reported instead.
 func (l *loader) mayNeedText(name string, value *node) bool {
-	if value == nil || strings.Contains(value.Text, "params.") || !l.textParams[name] && callPattern.MatchString(value.Text) {
+	if value == nil || strings.Contains(value.Text, "params.") || !l.own.textParams[name] && callPattern.MatchString(value.Text) {
 		return false
 	}
 	return slices.ContainsFunc(l.list, func(p Problem) bool { return p.Field == join("params", name) || strings.Contains(p.Text, "a text") })
@@ -161,7 +172,7 @@ func isYAML(name string) bool { return filetype.YAML.Has(strings.ToLower(name)) 
 // newParams returns zero parameters of the type that l.fields describe.
 func (l *loader) newParams() any {
 	if l.hasSections {
-		return reflect.New(l.ownParams).Interface()
+		return reflect.New(l.own.structType).Interface()
 	}
 	return l.scenario.Model.NewParams()
 }

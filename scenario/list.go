@@ -73,23 +73,23 @@ func termsLikelihood(text string, terms [][]string) listLikelihood {
 // checkElementSpaces reports a list element that looks like several values. The element is rejected
 // if the list has no commas at all, except in a bundle: a stored run must resume with the values
 // that it started with.
-func (l *loader) checkElementSpaces(f *field, path string, items []*node, i int) {
+func (b *binder) checkElementSpaces(f *field, path string, items []*node, i int) {
 	n, alone := items[i], len(items) == 1
 	switch likelihood := f.listLikelihood(n.Text); {
-	case likelihood == probablySeveral && alone && !l.fromBundle():
-		l.add(n.At, path, faultf("separate values with commas, or write one value without spaces",
+	case likelihood == probablySeveral && alone && !b.fromBundle():
+		b.add(n.At, path, faultf("separate values with commas, or write one value without spaces",
 			"%s is ambiguous: it may be one value or several", quote(n.Text)))
 	case likelihood == probablySeveral, likelihood == perhapsSeveral && alone:
-		l.warn(n.At, path, f.readAsOne(n.Text, "separate values with commas"))
+		b.warn(n.At, path, f.readAsOne(n.Text, "separate values with commas"))
 	}
 }
 
 // checkValueSpaces warns of a single value that looks like several. "3 600 s" is plausible in a
 // scenario file, but on a command line it may be an attempt to vary a parameter.
-func (l *loader) checkValueSpaces(f *field, path string, n *node) {
+func (b *binder) checkValueSpaces(f *field, path string, n *node) {
 	sum := len(durationTerm.FindAllString(n.Text, 2)) > 1
 	if (sum || n.At.File == setFlag) && f.listLikelihood(n.Text) == probablySeveral {
-		l.warn(n.At, path, f.readAsOne(n.Text, "to try several values, use sweep --vary with commas"))
+		b.warn(n.At, path, f.readAsOne(n.Text, "to try several values, use sweep --vary with commas"))
 	}
 }
 
@@ -103,8 +103,8 @@ func (f *field) readAsOne(text, help string) *fault {
 
 // fromBundle reports whether the scenario comes from a bundle, and so was already accepted when it
 // was packed.
-func (l *loader) fromBundle() bool {
-	switch withoutKeeping(l.files).(type) {
+func (b *binder) fromBundle() bool {
+	switch withoutKeeping(b.files).(type) {
 	case *bundleSource, packedScenario:
 		return true
 	}

@@ -168,7 +168,7 @@ func loadParams(t testing.TB, text string, files map[string]string, set ...strin
 		all[name] = content
 	}
 	path := filepath.Join(writeFiles(t, all), "s.yaml")
-	l := &loader{file: path, files: diskSource{path}, options: Options{Models: testModels(), Set: set}, scenario: &Scenario{}}
+	l := newLoader(diskSource{path}, path, Options{Models: testModels(), Set: set})
 	l.root = parseYAML(path, []byte(text), &l.problemList)
 	l.run()
 	if err := l.problemList.err(); err != nil {

@@ -38,7 +38,7 @@ func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 		l.setupProblems(err)
 		return nil
 	}
-	program.Title, program.Start, program.TraceDetails = l.scenario.Title, l.calendar.startText(), l.traceDetails
+	program.Title, program.Start, program.TraceDetails = l.scenario.Title, l.calendar.startText(), l.record.traceDetails
 	l.checkProgram(program)
 	l.readInputs(program)
 	l.setApart(program)
@@ -118,7 +118,7 @@ func (l *loader) setupProblems(err error) {
 
 // reason returns the message for a ParamError. It adds the line numbers of a duplicate, or the
 // closest match for an unknown name.
-func (l *loader) reason(err error, p *sim.ParamError) string {
+func (ps *paramSet) reason(err error, p *sim.ParamError) string {
 	if unknown, ok := errors.AsType[*sim.NameError](err); ok {
 		if near := nearestName(unknown.Name, unknown.Known); near != "" {
 			return fmt.Sprintf("%s; did you mean %s?", p.Reason, quote(near))
@@ -128,7 +128,7 @@ func (l *loader) reason(err error, p *sim.ParamError) string {
 	if !errors.As(err, &d) {
 		return p.Reason
 	}
-	first, second := l.line(d.Path, d.First), l.line(d.Path, d.Row)
+	first, second := ps.line(d.Path, d.First), ps.line(d.Path, d.Row)
 	if first == 0 || second == 0 {
 		return p.Reason
 	}
@@ -136,12 +136,12 @@ func (l *loader) reason(err error, p *sim.ParamError) string {
 }
 
 // line returns the line of a row of a table, or 0 if it is unknown.
-func (l *loader) line(path string, row int) int {
+func (ps *paramSet) line(path string, row int) int {
 	steps := splitPath(path)
 	if len(steps) < 2 {
 		return 0
 	}
-	t := l.tables[steps[1]]
+	t := ps.tables[steps[1]]
 	if t == nil || row < 1 || row > t.lines.count {
 		return 0
 	}
@@ -149,12 +149,12 @@ func (l *loader) line(path string, row int) int {
 }
 
 // rowPlace finds the line of a row in the table that a ParamError names.
-func (l *loader) rowPlace(p *sim.ParamError, otherwise place) place {
-	line := l.line(p.Path, p.Row)
+func (ps *paramSet) rowPlace(p *sim.ParamError, otherwise place) place {
+	line := ps.line(p.Path, p.Row)
 	if line == 0 {
 		return otherwise
 	}
-	return place{File: l.tables[splitPath(p.Path)[1]].path, Line: line, Column: 1}
+	return place{File: ps.tables[splitPath(p.Path)[1]].path, Line: line, Column: 1}
 }
 
 // checkProgram checks what setup declared.
@@ -179,10 +179,10 @@ func (l *loader) checkProgram(p *sim.Program) {
 
 // checkEvents reports events that no kind handles, and initial events that their entity's kind does
 // not handle.
-func (l *loader) checkEvents(p *sim.Program, model place) {
+func (t *tree) checkEvents(p *sim.Program, model place) {
 	for e, info := range p.Events {
 		if !slices.ContainsFunc(p.Kinds, func(k *sim.KindInfo) bool { return handles(k, e) }) {
-			l.add(model, "model", faultf(modelBugHelp, "event %s is declared, but no kind handles it", info.Name))
+			t.add(model, "model", faultf(modelBugHelp, "event %s is declared, but no kind handles it", info.Name))
 		}
 	}
 	reported := map[[2]int]bool{}
@@ -193,7 +193,7 @@ func (l *loader) checkEvents(p *sim.Program, model place) {
 			continue
 		}
 		reported[which] = true
-		l.add(model, "model", faultf(modelBugHelp, "entity %d of kind %s begins with event %s, which its kind does not handle",
+		t.add(model, "model", faultf(modelBugHelp, "entity %d of kind %s begins with event %s, which its kind does not handle",
 			i.Entity, p.Kinds[kind].Name, p.EventName(i.Event)))
 	}
 }

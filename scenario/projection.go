@@ -54,20 +54,20 @@ func tooLargeGeographic(name string) *fault {
 
 // bindGeographic reads a file parameter that has the tag geo. A field comes with its .prj file only
 // if that changes the field, so that other scenarios keep their hashes.
-func (l *loader) bindGeographic(path string, n *node, to reflect.Value, isField bool) {
-	data, ok := l.readNamed(path, n, sidefiles.MaxFile, tooLargeGeographic(n.Text))
+func (b *binder) bindGeographic(path string, n *node, to reflect.Value, isField bool) {
+	data, ok := b.readNamed(path, n, sidefiles.MaxFile, tooLargeGeographic(n.Text))
 	if !ok {
 		return
 	}
 	if isField {
-		if r := openField(n.Text, data, readProjection(l.files, n.Text)); r != nil && !r.UsesPrj {
+		if r := openField(n.Text, data, readProjection(b.files, n.Text)); r != nil && !r.UsesPrj {
 			to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data}))
 			return
 		}
 	}
-	data, failed := packSideFiles(l.files, n.Text, data)
+	data, failed := packSideFiles(b.files, n.Text, data)
 	if failed != nil {
-		l.add(n.At, path, failed)
+		b.add(n.At, path, failed)
 	}
 	to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data}))
 }

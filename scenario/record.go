@@ -19,19 +19,36 @@ func recordKeys() []string {
 func recordLevels() []string  { return []string{"off", "summary", "statistical", "raw"} }
 func recordFormats() []string { return []string{"csv", "parquet"} }
 
-func (l *loader) readRecord() {
+// recordExtras holds the keys of the section record that go into the program, not into Record.
+type recordExtras struct {
+	traceDetails bool
+	tracks       trackSettings
+}
+
+// recordReader reads the section record, and applies its tracks to a program.
+type recordReader struct {
+	*binder
+	*recordExtras
+	sweeping bool
+}
+
+func (l *loader) recordReader() recordReader {
+	return recordReader{&l.binder, &l.record, l.sweeping}
+}
+
+func (rr recordReader) readRecord() Record {
 	r := Record{Level: "statistical", Formats: []string{"csv"}, Report: true}
-	n := l.section("record")
-	l.knownKeys(n, "record", recordKeys())
+	n := rr.section("record")
+	rr.knownKeys(n, "record", recordKeys())
 	flag := &field{kind: boolField, typ: reflect.TypeFor[bool]()}
-	l.bindKey(n, "record", "level", textList(recordLevels()).elem, &r.Level)
-	l.bindKey(n, "record", "formats", textList(recordFormats()), &r.Formats)
-	l.bindKey(n, "record", "report", flag, &r.Report)
-	l.bindKey(n, "record", "details", flag, &l.traceDetails)
+	rr.bindKey(n, "record", "level", textList(recordLevels()).elem, &r.Level)
+	rr.bindKey(n, "record", "formats", textList(recordFormats()), &r.Formats)
+	rr.bindKey(n, "record", "report", flag, &r.Report)
+	rr.bindKey(n, "record", "details", flag, &rr.traceDetails)
 	if len(r.Formats) == 0 {
-		l.reject("record.formats", "to record nothing write \"level: off\"; "+choiceHelp("", "formats", recordFormats()), "the list is empty")
+		rr.reject("record.formats", "to record nothing write \"level: off\"; "+choiceHelp("", "formats", recordFormats()), "the list is empty")
 	}
-	l.checkRepeats("record.formats", r.Formats, shorten)
-	l.readTracks(n)
-	l.scenario.Record = r
+	rr.checkRepeats("record.formats", r.Formats, shorten)
+	rr.readTracks(n)
+	return r
 }

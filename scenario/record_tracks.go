@@ -33,79 +33,79 @@ func textList(allowed []string) *field {
 		elem: &field{kind: textField, typ: reflect.TypeFor[string](), enum: allowed}}
 }
 
-func (l *loader) readTracks(n *node) {
-	t, before := &l.tracks, l.count
+func (rr recordReader) readTracks(n *node) {
+	t, before := &rr.tracks, rr.count
 	*t = trackSettings{}
-	l.bindKey(n, "record", "tracks", textList(tracks.Formats()), &t.formats)
-	l.bindKey(n, "record", "track_kinds", textList(nil), &t.kinds)
-	l.bindKey(n, "record", "track_tolerance", toleranceField(), &t.tolerance)
+	rr.bindKey(n, "record", "tracks", textList(tracks.Formats()), &t.formats)
+	rr.bindKey(n, "record", "track_kinds", textList(nil), &t.kinds)
+	rr.bindKey(n, "record", "track_tolerance", toleranceField(), &t.tolerance)
 	if e := n.Get("track_origin"); e != nil {
-		l.readTrackOrigin(e)
+		rr.readTrackOrigin(e)
 	}
-	if l.count == before {
-		l.checkRepeats("record.tracks", t.formats, shorten)
-		l.checkRepeats("record.track_kinds", t.kinds, shorten)
+	if rr.count == before {
+		rr.checkRepeats("record.tracks", t.formats, shorten)
+		rr.checkRepeats("record.track_kinds", t.kinds, shorten)
 	}
 	switch {
-	case l.count > before:
+	case rr.count > before:
 		t.formats = nil
 	case len(t.formats) == 0:
 		for _, key := range trackOptions() {
 			if e := n.Get(key); e != nil {
-				l.warn(e.At, "record."+key, faultf("remove it, or add formats to record.tracks", "not used, because no tracks are recorded"))
+				rr.warn(e.At, "record."+key, faultf("remove it, or add formats to record.tracks", "not used, because no tracks are recorded"))
 			}
 		}
 	case n.Get("track_kinds") != nil && len(t.kinds) == 0:
-		l.reject("record.track_kinds", "name the kinds to track, or remove it", "the list is empty")
-	case l.sweeping:
-		l.warn(l.place("record.tracks"), "record.tracks", faultf("for the tracks of one run, use the command run", "not used, because a sweep writes no tracks"))
+		rr.reject("record.track_kinds", "name the kinds to track, or remove it", "the list is empty")
+	case rr.sweeping:
+		rr.warn(rr.place("record.tracks"), "record.tracks", faultf("for the tracks of one run, use the command run", "not used, because a sweep writes no tracks"))
 	}
 }
 
-func (l *loader) readTrackOrigin(e *entry) {
+func (rr recordReader) readTrackOrigin(e *entry) {
 	const path, help = "record.track_origin", "expected a place such as {lat: 40.5 deg, lon: -74 deg}"
 	if e.Value.Kind != yamltree.Mapping {
-		l.add(e.Value.At, path, faultf(help, "expected a mapping, not %v", e.Value.Kind))
+		rr.add(e.Value.At, path, faultf(help, "expected a mapping, not %v", e.Value.Kind))
 		return
 	}
-	l.knownKeys(e.Value, path, []string{"lat", "lon"})
+	rr.knownKeys(e.Value, path, []string{"lat", "lon"})
 	angle := func(key string, most float64, to *float64) {
-		if l.bindKey(e.Value, path, key, angleField(most), to); e.Value.Get(key) == nil {
-			l.add(e.Value.At, join(path, key), faultf(help, "missing"))
+		if rr.bindKey(e.Value, path, key, angleField(most), to); e.Value.Get(key) == nil {
+			rr.add(e.Value.At, join(path, key), faultf(help, "missing"))
 		}
 	}
-	angle("lat", 90, &l.tracks.origin.Y)
-	angle("lon", 180, &l.tracks.origin.X)
+	angle("lat", 90, &rr.tracks.origin.Y)
+	angle("lon", 180, &rr.tracks.origin.X)
 }
 
 // setTracks checks the settings of tracks against the program, and adds them to it.
-func (l *loader) setTracks(p *sim.Program) (warnings []Problem) {
-	s := &l.tracks
+func (rr recordReader) setTracks(p *sim.Program) (warnings []Problem) {
+	s := &rr.tracks
 	if len(s.formats) == 0 {
 		return nil
 	}
 	if p.Space.Kind == sim.NoSpace {
-		l.reject("record.tracks", "remove it",
+		rr.reject("record.tracks", "remove it",
 			"model %s has no space, so its entities have no positions to track", p.Model.Name)
 		return nil
 	}
 	t := sim.Tracks{Formats: s.formats, Named: len(s.kinds) > 0, Tolerance: s.tolerance, Origin: s.origin,
 		Start: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
-	if t.Kinds, warnings = l.trackedKinds(p); l.count > 0 {
+	if t.Kinds, warnings = rr.trackedKinds(p); rr.count > 0 {
 		return nil
 	}
 	if t.Tolerance == 0 {
 		t.Tolerance = defaultTolerance(p.Space)
 	}
-	if l.calendar.known {
-		t.Start = l.calendar.start.UTC()
+	if rr.calendar.known {
+		t.Start = rr.calendar.start.UTC()
 	}
 	// kepler.gl knows a time in seconds by its 9 or 10 digits.
 	if at := t.Start.Unix(); (at < 1e8 || at >= 1e10) && slices.Contains(t.Formats, "geojson") {
-		warnings = append(warnings, newWarning(l.place("start"), "start",
+		warnings = append(warnings, newWarning(rr.place("start"), "start",
 			faultf("to animate tracks.geojson there, choose another start", "kepler.gl reads only times from March 1973 to 2286")))
 	}
-	if e := l.root.Present("record").Get("track_origin"); e != nil && p.Space.Kind == sim.Earth {
+	if e := rr.root.Present("record").Get("track_origin"); e != nil && p.Space.Kind == sim.Earth {
 		warnings = append(warnings, newWarning(e.At, "record.track_origin", faultf("remove it", "not used, because the space is the earth")))
 	}
 	p.SetTracks(t)
@@ -123,10 +123,10 @@ func defaultTolerance(s sim.Space) float64 {
 
 // trackedKinds returns, by kind, whether it is tracked: if it is named or, by default, if the live
 // view shows it as dots.
-func (l *loader) trackedKinds(p *sim.Program) (tracked []bool, warnings []Problem) {
+func (rr recordReader) trackedKinds(p *sim.Program) (tracked []bool, warnings []Problem) {
 	const noPublications = "entities on a grid publish no positions"
 	var possible, onGrid []string
-	named := l.tracks.kinds
+	named := rr.tracks.kinds
 	tracked = make([]bool, len(p.Kinds))
 	for i, k := range p.Kinds {
 		switch {
@@ -140,18 +140,18 @@ func (l *loader) trackedKinds(p *sim.Program) (tracked []bool, warnings []Proble
 	for i, name := range named {
 		path := fmt.Sprintf("record.track_kinds[%d]", i)
 		if slices.Contains(onGrid, name) {
-			l.reject(path, choiceHelp("", "other kinds", possible), "kind %s cannot be tracked: %s", name, noPublications)
+			rr.reject(path, choiceHelp("", "other kinds", possible), "kind %s cannot be tracked: %s", name, noPublications)
 		} else if !slices.Contains(possible, name) {
-			l.reject(path, choiceHelp(name, "kinds to track", possible), "unknown kind %s", quote(name))
+			rr.reject(path, choiceHelp(name, "kinds to track", possible), "unknown kind %s", quote(name))
 		}
 	}
-	at, grid := l.place("record.tracks"), strings.Join(onGrid, ", ")
+	at, grid := rr.place("record.tracks"), strings.Join(onGrid, ", ")
 	switch some := slices.Contains(tracked, true); {
 	case len(named) > 0:
 	case !some && len(onGrid) > 0:
-		l.add(at, "record.tracks", faultf("remove it", "model %s has nothing to track: %s (kind %s)", p.Model.Name, noPublications, grid))
+		rr.add(at, "record.tracks", faultf("remove it", "model %s has nothing to track: %s (kind %s)", p.Model.Name, noPublications, grid))
 	case !some:
-		l.add(at, "record.tracks", faultf("remove it, or name a kind in record.track_kinds; "+choiceHelp("", "kinds to track", possible),
+		rr.add(at, "record.tracks", faultf("remove it, or name a kind in record.track_kinds; "+choiceHelp("", "kinds to track", possible),
 			"model %s has nothing to track: its kinds are cells, or hidden", p.Model.Name))
 	case len(onGrid) > 0:
 		warnings = append(warnings, newWarning(at, "record.tracks",

@@ -24,8 +24,8 @@ func splitPath(path string) []string {
 
 // applySets applies the overrides of the model if only is "model", and all other overrides if only
 // is empty. Unknown keys are reported later, when all keys are checked.
-func (l *loader) applySets(only string) {
-	for _, s := range l.options.Set {
+func (b *binder) applySets(only string) {
+	for _, s := range b.options.Set {
 		path, value, ok := strings.Cut(s, "=")
 		path = strings.TrimSpace(path)
 		at := place{File: setFlag}
@@ -33,19 +33,19 @@ func (l *loader) applySets(only string) {
 			continue
 		}
 		if !ok || path == "" {
-			l.add(at, join("", s), faultf("write --set path=value, such as --set params.radars=10", "there is no %s", missingPart(ok)))
+			b.add(at, join("", s), faultf("write --set path=value, such as --set params.radars=10", "there is no %s", missingPart(ok)))
 			continue
 		}
 		if !isPath(path) {
-			l.add(at, join("", path), faultf("write --set path=value, such as --set params.radars=10", "%s is not a path", quote(path)))
+			b.add(at, join("", path), faultf("write --set path=value, such as --set params.radars=10", "%s is not a path", quote(path)))
 			continue
 		}
-		v := l.parseSet(at, path, value)
+		v := b.parseSet(at, path, value)
 		if v == nil {
 			continue
 		}
-		if f := l.set(at, path, v); f != nil {
-			l.add(at, path, f)
+		if f := b.set(at, path, v); f != nil {
+			b.add(at, path, f)
 		}
 	}
 }
@@ -65,15 +65,15 @@ func missingPart(hasSign bool) string {
 }
 
 // parseSet parses the value of an override, and sets the place of all its nodes to at.
-func (l *loader) parseSet(at place, path, value string) *node {
+func (t *tree) parseSet(at place, path, value string) *node {
 	if len(value) > yamltree.MaxBytes {
-		l.add(at, path, faultf("", "the value is larger than %s", bytesize.MiB(yamltree.MaxBytes)))
+		t.add(at, path, faultf("", "the value is larger than %s", bytesize.MiB(yamltree.MaxBytes)))
 		return nil
 	}
 	var r problemList
 	v := parseYAML(at.File, []byte(value), &r)
 	for _, p := range r.list {
-		l.add(at, path, faultf(p.Help, "%s", p.Text))
+		t.add(at, path, faultf(p.Help, "%s", p.Text))
 	}
 	if v == nil || r.count > 0 {
 		return nil
@@ -83,15 +83,15 @@ func (l *loader) parseSet(at place, path, value string) *node {
 }
 
 // set stores v at path, creating any missing sections.
-func (l *loader) set(at place, path string, v *node) *fault {
-	steps := l.steps(path)
-	n := l.root
+func (b *binder) set(at place, path string, v *node) *fault {
+	steps := b.steps(path)
+	n := b.root
 	for i, step := range steps[:len(steps)-1] {
 		if next := n.Child(step); next != nil && next.Kind != yamltree.Null {
 			n = next
 			continue
 		}
-		next := l.defaultList(steps[:i+1])
+		next := b.defaultList(steps[:i+1])
 		if next == nil {
 			next = &node{Kind: yamltree.Mapping, At: at}
 		}
@@ -105,11 +105,11 @@ func (l *loader) set(at place, path string, v *node) *fault {
 
 // defaultList returns the default of the list parameter at steps, so that an override can set its
 // elements. It returns nil if there is none.
-func (l *loader) defaultList(steps []string) *node {
+func (ps *paramSet) defaultList(steps []string) *node {
 	if len(steps) != 2 || steps[0] != "params" {
 		return nil
 	}
-	for _, f := range l.fields {
+	for _, f := range ps.fields {
 		if f.name != steps[1] || f.kind != listField || !f.hasDefault {
 			continue
 		}

@@ -24,38 +24,44 @@ func spaceKeys(kind string) []string {
 	return []string{"kind", "west", "east", "south", "north"}
 }
 
+// spaceReader fills in a space.
+type spaceReader struct {
+	*binder
+	space *sim.Space
+}
+
 // readSpace reads the space of the file, if it gives one.
-func (l *loader) readSpace() {
-	before := l.count
-	n := l.section("space")
+func (sr spaceReader) readSpace() {
+	before := sr.count
+	n := sr.section("space")
 	if len(n.Entries) == 0 {
 		return
 	}
 	e := n.Get("kind")
 	if e == nil {
-		l.add(n.At, "space.kind", faultf(choiceHelp("", "kinds", spaceKinds()), "missing"))
+		sr.add(n.At, "space.kind", faultf(choiceHelp("", "kinds", spaceKinds()), "missing"))
 		return
 	}
-	kind, ok := l.text(e, "space.kind")
+	kind, ok := sr.text(e, "space.kind")
 	if !ok {
 		return
 	}
 	if !slices.Contains(spaceKinds(), kind) {
-		l.add(e.Value.At, "space.kind", faultf(choiceHelp(kind, "kinds", spaceKinds()), "unknown kind of space %s", quote(kind)))
+		sr.add(e.Value.At, "space.kind", faultf(choiceHelp(kind, "kinds", spaceKinds()), "unknown kind of space %s", quote(kind)))
 		return
 	}
-	l.knownKeys(n, "space", spaceKeys(kind))
+	sr.knownKeys(n, "space", spaceKeys(kind))
 	switch kind {
 	case "plane":
-		l.readPlane(n)
+		sr.readPlane(n)
 	case "torus":
-		l.readTorus(n)
+		sr.readTorus(n)
 	default:
-		l.readEarth(n)
+		sr.readEarth(n)
 	}
-	if _, err := spatial.New(l.space); err != nil && l.count == before {
-		path, reason := spaceFault(l.space, err)
-		l.reject(path, "", "%s", reason)
+	if _, err := spatial.New(*sr.space); err != nil && sr.count == before {
+		path, reason := spaceFault(*sr.space, err)
+		sr.reject(path, "", "%s", reason)
 	}
 }
 
@@ -98,17 +104,17 @@ func spaceFault(s sim.Space, err error) (path, reason string) {
 
 // lengths reads a list of two or three lengths from the space section. It returns nil if the list
 // is missing or invalid.
-func (l *loader) lengths(n *node, key string, required bool) []float64 {
+func (sr spaceReader) lengths(n *node, key string, required bool) []float64 {
 	path := "space." + key
 	if required && n.Get(key) == nil {
-		l.add(n.At, path, faultf("expected two or three lengths, such as [100 km, 100 km]", "missing"))
+		sr.add(n.At, path, faultf("expected two or three lengths, such as [100 km, 100 km]", "missing"))
 	}
 	var list []float64
-	if !l.bindKey(n, "space", key, lengthsField(), &list) {
+	if !sr.bindKey(n, "space", key, lengthsField(), &list) {
 		return nil
 	}
 	if len(list) != 2 && len(list) != 3 {
-		l.add(n.Child(key).At, path, faultf("expected two or three, such as [100 km, 100 km]", "%d lengths", len(list)))
+		sr.add(n.Child(key).At, path, faultf("expected two or three, such as [100 km, 100 km]", "%d lengths", len(list)))
 		return nil
 	}
 	return list
@@ -133,16 +139,16 @@ func angleField(most float64) *field {
 }
 
 // corner reads space.min, which must have dims axes.
-func (l *loader) corner(n *node, dims int) (sim.Vec, bool) {
+func (sr spaceReader) corner(n *node, dims int) (sim.Vec, bool) {
 	if n.Get("min") == nil {
 		return sim.Vec{}, true
 	}
-	low := l.lengths(n, "min", false)
+	low := sr.lengths(n, "min", false)
 	if low == nil {
 		return sim.Vec{}, false
 	}
 	if len(low) != dims {
-		l.reject("space.min", fmt.Sprintf("give %d", dims), "%d lengths, and the space has %d axes", len(low), dims)
+		sr.reject("space.min", fmt.Sprintf("give %d", dims), "%d lengths, and the space has %d axes", len(low), dims)
 		return sim.Vec{}, false
 	}
 	return vec(low), true
@@ -156,40 +162,40 @@ func vec(x []float64) sim.Vec {
 	return v
 }
 
-func (l *loader) readPlane(n *node) {
-	high := l.lengths(n, "max", true)
+func (sr spaceReader) readPlane(n *node) {
+	high := sr.lengths(n, "max", true)
 	if high == nil {
-		l.lengths(n, "min", false)
+		sr.lengths(n, "min", false)
 		return
 	}
-	low, ok := l.corner(n, len(high))
+	low, ok := sr.corner(n, len(high))
 	if ok {
-		l.space = sim.Space{Kind: sim.Plane, Dims: len(high), Bounds: sim.Box{Min: low, Max: vec(high)}}
+		*sr.space = sim.Space{Kind: sim.Plane, Dims: len(high), Bounds: sim.Box{Min: low, Max: vec(high)}}
 	}
 }
 
-func (l *loader) readTorus(n *node) {
-	length := l.lengths(n, "size", true)
+func (sr spaceReader) readTorus(n *node) {
+	length := sr.lengths(n, "size", true)
 	if length == nil {
-		l.lengths(n, "min", false)
+		sr.lengths(n, "min", false)
 		return
 	}
 	dims := len(length)
-	low, ok := l.corner(n, dims)
-	periodic, ok2 := l.periodic(n, dims)
+	low, ok := sr.corner(n, dims)
+	periodic, ok2 := sr.periodic(n, dims)
 	if !ok || !ok2 {
 		return
 	}
 	s := vec(length)
-	l.space = sim.Space{Kind: sim.Torus, Dims: dims, Periodic: periodic,
+	*sr.space = sim.Space{Kind: sim.Torus, Dims: dims, Periodic: periodic,
 		Bounds: sim.Box{Min: low, Max: sim.Vec{X: low.X + s.X, Y: low.Y + s.Y, Z: low.Z + s.Z}}}
 }
 
 // periodic reads which axes wrap around; by default all.
-func (l *loader) periodic(n *node, dims int) (p [3]bool, ok bool) {
+func (sr spaceReader) periodic(n *node, dims int) (p [3]bool, ok bool) {
 	axes := []string{"x", "y", "z"}[:dims]
 	list := axes
-	if n.Get("periodic") != nil && !l.bindKey(n, "space", "periodic", textList(axes), &list) {
+	if n.Get("periodic") != nil && !sr.bindKey(n, "space", "periodic", textList(axes), &list) {
 		return p, false
 	}
 	for i, axis := range axes {
@@ -198,8 +204,8 @@ func (l *loader) periodic(n *node, dims int) (p [3]bool, ok bool) {
 	return p, true
 }
 
-func (l *loader) readEarth(n *node) {
-	before := l.count
+func (sr spaceReader) readEarth(n *node) {
+	before := sr.count
 	box := sim.Box{}
 	longitude, latitude := angleField(180), angleField(90)
 	for _, side := range []struct {
@@ -212,9 +218,9 @@ func (l *loader) readEarth(n *node) {
 		{"south", &box.Min.Y, -90, latitude}, {"north", &box.Max.Y, 90, latitude},
 	} {
 		*side.to = side.whole
-		l.bindKey(n, "space", side.key, side.field, side.to)
+		sr.bindKey(n, "space", side.key, side.field, side.to)
 	}
-	if l.count == before {
-		l.space = sim.Space{Kind: sim.Earth, Dims: 3, Bounds: box}
+	if sr.count == before {
+		*sr.space = sim.Space{Kind: sim.Earth, Dims: 3, Bounds: box}
 	}
 }

@@ -13,46 +13,46 @@ const baselineKey = "sweep.baseline"
 
 // readBaseline finds the point that sweep.baseline names. A single run does not look for it, since
 // the points may come from flags or a table.
-func (l *loader) readBaseline(n *node) {
+func (sr sweepReader) readBaseline(n *node) {
 	if n == nil {
 		return
 	}
 	point, notNumber := strconv.Atoi(n.Text)
-	switch name := l.sweep.Design; {
+	switch name := sr.sweep.Design; {
 	case n.Kind != yamltree.Mapping && notNumber != nil:
-		l.reject(baselineKey, "write, for example, 0 or {params.servers: 2}", "expected the number of a point or its values")
+		sr.reject(baselineKey, "write, for example, 0 or {params.servers: 2}", "expected the number of a point or its values")
 	case name == fitDesign || name == saltelliDesign || name == morrisDesign:
-		l.reject(baselineKey, "remove it", "design %s has no baseline", name)
-	case !l.sweeping:
-	case l.points < 2:
-		l.reject(baselineKey, "add vary, or use --vary", "there is no other point to compare with")
-	case n.Kind == yamltree.Mapping && !l.sweep.combines():
-		l.reject(baselineKey, "give the number of a point", "design %s draws its values", name)
+		sr.reject(baselineKey, "remove it", "design %s has no baseline", name)
+	case !sr.sweeping:
+	case sr.points < 2:
+		sr.reject(baselineKey, "add vary, or use --vary", "there is no other point to compare with")
+	case n.Kind == yamltree.Mapping && !sr.sweep.combines():
+		sr.reject(baselineKey, "give the number of a point", "design %s draws its values", name)
 	case n.Kind == yamltree.Mapping:
-		if point, problem := l.findPoint(n); problem != nil {
-			l.add(l.place(baselineKey), baselineKey, problem)
+		if point, problem := sr.findPoint(n); problem != nil {
+			sr.add(sr.place(baselineKey), baselineKey, problem)
 		} else {
-			l.sweep.Baseline = &point
+			sr.sweep.Baseline = &point
 		}
-	case point < 0 || point >= l.points:
-		l.reject(baselineKey, fmt.Sprintf("expected 0 to %d", l.points-1), "there is no point %d", point)
+	case point < 0 || point >= sr.points:
+		sr.reject(baselineKey, fmt.Sprintf("expected 0 to %d", sr.points-1), "there is no point %d", point)
 	default:
-		l.sweep.Baseline = &point
+		sr.sweep.Baseline = &point
 	}
 }
 
 // findPoint returns the only point of a grid that has the values in n.
-func (l *loader) findPoint(n *node) (point int, _ *fault) {
-	differs := make([][]func(k int) bool, len(l.sizes))
+func (sr sweepReader) findPoint(n *node) (point int, _ *fault) {
+	differs := make([][]func(k int) bool, len(sr.sizes))
 	for _, e := range n.Entries {
-		f, problem := l.varied(e.Key, e.Key)
+		f, problem := sr.varied(e.Key, e.Key)
 		if problem != nil {
 			return 0, problem
 		}
-		want := l.meaning(f, e.Value)
-		differs[f.axis] = append(differs[f.axis], func(k int) bool { return !reflect.DeepEqual(want, l.meaning(f, f.level(k).node)) })
+		want := sr.meaning(f, e.Value)
+		differs[f.axis] = append(differs[f.axis], func(k int) bool { return !reflect.DeepEqual(want, sr.meaning(f, f.level(k).node)) })
 	}
-	for axis, size := range l.sizes {
+	for axis, size := range sr.sizes {
 		var found []int
 		for k := 0; k < size && len(found) < 2; k++ {
 			if !slices.ContainsFunc(differs[axis], func(at func(int) bool) bool { return at(k) }) {
@@ -71,9 +71,9 @@ func (l *loader) findPoint(n *node) (point int, _ *fault) {
 }
 
 // meaning returns something that is equal for all spellings of a factor's value.
-func (l *loader) meaning(f *factor, n *node) any {
+func (sr sweepReader) meaning(f *factor, n *node) any {
 	if !f.readsFile() && f.field.kind != listField {
-		if v, problem := l.parse(f.field, l.calendar.elapsed(f.field, n.Text)); problem == nil {
+		if v, problem := sr.parse(f.field, sr.calendar.elapsed(f.field, n.Text)); problem == nil {
 			return v.Interface()
 		}
 	}

@@ -14,38 +14,43 @@ import (
 // maxAnalysed limits the points of a design for sensitivity, whose means are all kept in memory.
 const maxAnalysed = 1_000_000
 
-// sweepLayout is the design of a sweep.
-type sweepLayout struct {
-	factors []*factor
+// sweepPlan is a sweep with its factors, from which the values at each point follow.
+type sweepPlan struct {
+	// sweeping makes the loader read the first point of the sweep and stop before the setup.
+	sweeping bool
+	sweep    Sweep
+	// designSeed is the scenario's seed, from which a random design draws its points.
+	designSeed uint64
+	factors    []*factor
 	// sizes holds the number of values on each axis.
 	sizes  []int
 	points int
 }
 
 // applyVary writes the --vary flags into the sweep section.
-func (l *loader) applyVary() {
+func (b *binder) applyVary() {
 	at := place{File: "--vary"}
-	for _, flag := range l.options.Vary {
+	for _, flag := range b.options.Vary {
 		path, text, ok := strings.Cut(flag, "=")
 		if path = strings.TrimSpace(path); !ok || !isPath(path) {
-			l.add(at, "", faultf("write params.radars=10,20,40 or params.radars=FROM:TO:STEP", "%s is not path=values", quote(flag)))
+			b.add(at, "", faultf("write params.radars=10,20,40 or params.radars=FROM:TO:STEP", "%s is not path=values", quote(flag)))
 			continue
 		}
-		if v := l.parseVary(at, path, strings.TrimSpace(text)); v != nil {
-			if f := l.set(at, "sweep.vary."+path, v); f != nil {
-				l.add(at, path, f)
+		if v := b.parseVary(at, path, strings.TrimSpace(text)); v != nil {
+			if f := b.set(at, "sweep.vary."+path, v); f != nil {
+				b.add(at, path, f)
 			}
 		}
 	}
 }
 
-func (l *loader) parseVary(at place, path, text string) *node {
+func (t *tree) parseVary(at place, path, text string) *node {
 	if strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[") {
-		return l.parseSet(at, path, text)
+		return t.parseSet(at, path, text)
 	}
 	parts := strings.SplitN(text, ":", 3)
 	if number, _ := quantity.CutNumber(text); number == "" || len(parts) == 1 || strings.Contains(text, ",") {
-		return l.parseSet(at, path, "["+text+"]")
+		return t.parseSet(at, path, "["+text+"]")
 	}
 	n := &node{Kind: yamltree.Mapping, At: at}
 	for i, key := range []string{"from", "to", "step"}[:len(parts)] {
@@ -56,7 +61,7 @@ func (l *loader) parseVary(at place, path, text string) *node {
 
 // steps splits the path of an override. The keys of sweep.vary are paths themselves and stay in one
 // piece.
-func (l *loader) steps(path string) []string {
+func (t *tree) steps(path string) []string {
 	if key, ok := strings.CutPrefix(path, baselineKey+"."); ok {
 		return []string{"sweep", "baseline", key}
 	}
@@ -69,7 +74,7 @@ func (l *loader) steps(path string) []string {
 	if i := strings.LastIndex(key, "."); i > 0 && key[:i] != "params" && slices.Contains(inner, key[i+1:]) {
 		key, rest = key[:i], []string{key[i+1:]}
 	}
-	if vary := l.root.Present("sweep").Present("vary"); vary != nil {
+	if vary := t.root.Present("sweep").Present("vary"); vary != nil {
 		for _, e := range vary.Entries {
 			if samePath(e.Key, key) {
 				key = e.Key
@@ -80,69 +85,69 @@ func (l *loader) steps(path string) []string {
 }
 
 // readDesign reads the factors and arranges them on axes.
-func (l *loader) readDesign(section *node, points int) {
-	before := l.count
-	if table := section.Present("table"); table != nil && l.sweeping {
-		l.readPointTable(table)
+func (sr sweepReader) readDesign(section *node, points int) {
+	before := sr.count
+	if table := section.Present("table"); table != nil && sr.sweeping {
+		sr.readPointTable(table)
 	}
 	if vary := section.Present("vary"); vary != nil {
 		if vary.Kind != yamltree.Mapping {
-			l.reject("sweep.vary", "write, for example, params.radars: [10, 20, 40]", "expected a mapping, not %v", vary.Kind)
+			sr.reject("sweep.vary", "write, for example, params.radars: [10, 20, 40]", "expected a mapping, not %v", vary.Kind)
 		}
 		for _, e := range vary.Entries {
-			l.readFactor(e)
+			sr.readFactor(e)
 		}
 	}
-	if l.count != before {
+	if sr.count != before {
 		return
 	}
-	groups := l.readLinked(section.Present("linked"))
-	if l.count != before {
+	groups := sr.readLinked(section.Present("linked"))
+	if sr.count != before {
 		return
 	}
-	for i, f := range l.factors {
+	for i, f := range sr.factors {
 		together := func(g *factor) bool { return f.tabled || groups[f] != nil && groups[g] == groups[f] }
-		if k := slices.IndexFunc(l.factors[:i], together); k >= 0 {
-			f.axis = l.factors[k].axis
+		if k := slices.IndexFunc(sr.factors[:i], together); k >= 0 {
+			f.axis = sr.factors[k].axis
 		} else {
-			f.axis, l.sizes = len(l.sizes), append(l.sizes, f.size)
+			f.axis, sr.sizes = len(sr.sizes), append(sr.sizes, f.size)
 		}
 	}
-	l.countPoints(points)
+	sr.countPoints(points)
 }
 
-func (l *loader) countPoints(given int) {
-	l.points = max(given, 1)
-	switch name := l.sweep.Design; {
+func (sr sweepReader) countPoints(given int) {
+	sr.points = max(given, 1)
+	switch name := sr.sweep.Design; {
 	case name == gridDesign && given > 0:
-		l.reject("sweep.points", "remove it, or use design latin or sobol", "a grid has one point for each combination of values")
-	case l.sweep.combines():
-		for _, size := range l.sizes {
-			if size > design.MaxPoints/l.points {
-				l.reject("sweep.vary", "use fewer values, or design latin or sobol", "the grid has more than 100 million points")
+		sr.reject("sweep.points", "remove it, or use design latin or sobol", "a grid has one point for each combination of values")
+	case sr.sweep.combines():
+		for _, size := range sr.sizes {
+			if size > design.MaxPoints/sr.points {
+				sr.reject("sweep.vary", "use fewer values, or design latin or sobol", "the grid has more than 100 million points")
 				return
 			}
-			l.points *= size
+			sr.points *= size
 		}
 	case given == 0 && name != fitDesign:
-		l.reject("sweep.design", "add, for example, points: 64", "design %s needs a number of points", name)
-	case len(l.sizes) == 0 && l.sweeping:
-		l.reject("sweep.design", "add vary, or use --vary", "design %s has nothing to vary", name)
-	case name == sobolDesign && len(l.sizes) > design.MaxSobolAxes:
-		l.reject("sweep.design", "use design latin", "design sobol varies at most %d parameters, not %d", design.MaxSobolAxes, len(l.sizes))
-	case (name == saltelliDesign || name == fitDesign) && len(l.sizes) > design.MaxSaltelliAxes:
-		l.reject("sweep.vary", "find those that matter with design morris", "design %s varies at most %d parameters, not %d", name, design.MaxSaltelliAxes, len(l.sizes))
+		sr.reject("sweep.design", "add, for example, points: 64", "design %s needs a number of points", name)
+	case len(sr.sizes) == 0 && sr.sweeping:
+		sr.reject("sweep.design", "add vary, or use --vary", "design %s has nothing to vary", name)
+	case name == sobolDesign && len(sr.sizes) > design.MaxSobolAxes:
+		sr.reject("sweep.design", "use design latin", "design sobol varies at most %d parameters, not %d", design.MaxSobolAxes, len(sr.sizes))
+	case (name == saltelliDesign || name == fitDesign) && len(sr.sizes) > design.MaxSaltelliAxes:
+		sr.reject("sweep.vary", "find those that matter with design morris", "design %s varies at most %d parameters, not %d", name, design.MaxSaltelliAxes, len(sr.sizes))
 	case name == fitDesign:
-		l.countFitPoints()
+		sr.countFitPoints()
 	case name == saltelliDesign:
-		l.countBlocks(given, len(l.sizes)+2)
-		if fewest := fewestBlocks(len(l.sizes)); given < fewest && l.sweeping {
-			l.warn(l.place("sweep.points"), "sweep.points", faultf(fmt.Sprintf("use at least %d", fewest),
+		sr.countBlocks(given, len(sr.sizes)+2)
+		if fewest := fewestBlocks(len(sr.sizes)); given < fewest && sr.sweeping {
+			sr.warn(sr.place("sweep.points"), "sweep.points", faultf(fmt.Sprintf("use at least %d", fewest),
 				"with %d blocks, parameters move in step, so indices and their intervals can be far off", given))
 		}
 	case name == morrisDesign:
-		l.countBlocks(given, len(l.sizes)+1)
-		l.warnOfUnorderedLists()
+		sr.countBlocks(given, len(sr.sizes)+1)
+		sr.warnOfUnorderedLists()
 	}
 }
 
@@ -155,57 +160,57 @@ func fewestBlocks(axes int) int {
 
 // warnOfUnorderedLists names the lists that the two steps of design morris do not represent. The
 // steps give the slope of up to three numbers, and further sorted numbers lie between the levels.
-func (l *loader) warnOfUnorderedLists() {
+func (sr sweepReader) warnOfUnorderedLists() {
 	rising := func(a, b level) int { return cmp.Compare(a.Number, b.Number) }
 	falling := func(a, b level) int { return rising(b, a) }
-	for _, f := range l.factors {
+	for _, f := range sr.factors {
 		sorted := f.Numeric && (slices.IsSortedFunc(f.list, rising) || slices.IsSortedFunc(f.list, falling))
-		if (len(f.list) > 3 && !sorted || len(f.list) == 3 && !f.Numeric) && l.sweeping {
+		if (len(f.list) > 3 && !sorted || len(f.list) == 3 && !f.Numeric) && sr.sweeping {
 			at := func(i float64) string { return quote(f.sample(i / 3).Plain()) }
-			l.warn(f.at, f.key(), faultf("use design saltelli, or list numbers in order",
+			sr.warn(f.at, f.key(), faultf("use design saltelli, or list numbers in order",
 				"of these %d values, design morris compares only %s with %s, and %s with %s", f.size, at(0), at(2), at(1), at(3)))
 		}
 	}
 }
 
-func (l *loader) countBlocks(blocks, size int) {
+func (sr sweepReader) countBlocks(blocks, size int) {
 	if blocks < 2 || blocks > maxAnalysed/size {
-		l.reject("sweep.points", fmt.Sprintf("expected 2 to %d, since each stands for %d points", maxAnalysed/size, size), "%d is out of range", blocks)
+		sr.reject("sweep.points", fmt.Sprintf("expected 2 to %d, since each stands for %d points", maxAnalysed/size, size), "%d is out of range", blocks)
 		return
 	}
-	l.points = blocks * size
+	sr.points = blocks * size
 }
 
 // isLinked reports whether path is in a group of sweep.linked. A linked list may repeat a value.
-func (l *loader) isLinked(path string) bool {
-	linked := l.root.Present("sweep").Present("linked")
+func (sr sweepReader) isLinked(path string) bool {
+	linked := sr.root.Present("sweep").Present("linked")
 	return linked != nil && slices.ContainsFunc(linked.Items, func(group *node) bool {
 		return slices.ContainsFunc(group.Items, func(n *node) bool { return samePath(n.Text, path) })
 	})
 }
 
 // readLinked reads sweep.linked, and maps each linked factor to the first factor of its group.
-func (l *loader) readLinked(n *node) map[*factor]*factor {
+func (sr sweepReader) readLinked(n *node) map[*factor]*factor {
 	if n == nil {
 		return nil
 	}
 	if n.Kind != yamltree.List || slices.ContainsFunc(n.Items, func(group *node) bool { return len(group.Items) < 2 }) {
-		l.reject("sweep.linked", "write, for example, [[params.a, params.b]]", "expected a list of groups of two or more paths")
+		sr.reject("sweep.linked", "write, for example, [[params.a, params.b]]", "expected a list of groups of two or more paths")
 		return nil
 	}
 	groups := map[*factor]*factor{}
 	for _, group := range n.Items {
-		if problem := l.link(group, groups); problem != nil {
-			l.add(group.At, "sweep.linked", problem)
+		if problem := sr.link(group, groups); problem != nil {
+			sr.add(group.At, "sweep.linked", problem)
 		}
 	}
 	return groups
 }
 
 // varied returns the factor that has a path. written is the path for a message.
-func (l *loader) varied(path, written string) (*factor, *fault) {
+func (plan *sweepPlan) varied(path, written string) (*factor, *fault) {
 	var paths []string
-	for _, f := range l.factors {
+	for _, f := range plan.factors {
 		if paths = append(paths, f.Path); samePath(f.Path, path) {
 			return f, nil
 		}
@@ -213,10 +218,10 @@ func (l *loader) varied(path, written string) (*factor, *fault) {
 	return nil, faultf(choiceHelp(path, "varied paths", paths), "%s is not varied", quote(written))
 }
 
-func (l *loader) link(group *node, groups map[*factor]*factor) *fault {
+func (sr sweepReader) link(group *node, groups map[*factor]*factor) *fault {
 	var members []*factor
 	for _, item := range group.Items {
-		f, problem := l.varied(item.Text, item.Summary())
+		f, problem := sr.varied(item.Text, item.Summary())
 		if problem != nil {
 			return problem
 		}
@@ -257,20 +262,20 @@ func repeatedCombination(members []*factor) *fault {
 }
 
 // levels returns the value of every factor at point i.
-func (l *loader) levels(i int) []level {
-	levels := make([]level, len(l.factors))
-	for k, f := range l.factors {
-		switch l.sweep.Design {
+func (plan *sweepPlan) levels(i int) []level {
+	levels := make([]level, len(plan.factors))
+	for k, f := range plan.factors {
+		switch plan.sweep.Design {
 		case latinDesign:
-			levels[k] = f.sample(design.Latin(l.scenario.Seed, l.points, i, f.axis))
+			levels[k] = f.sample(design.Latin(plan.designSeed, plan.points, i, f.axis))
 		case saltelliDesign:
-			levels[k] = f.sample(design.Saltelli(l.scenario.Seed, len(l.sizes), i, f.axis))
+			levels[k] = f.sample(design.Saltelli(plan.designSeed, len(plan.sizes), i, f.axis))
 		case morrisDesign:
-			levels[k] = f.sampleTypical(design.Morris(l.scenario.Seed, len(l.sizes), i, f.axis))
+			levels[k] = f.sampleTypical(design.Morris(plan.designSeed, len(plan.sizes), i, f.axis))
 		case sobolDesign, fitDesign:
-			levels[k] = f.sample(design.Sobol(l.scenario.Seed, i, f.axis))
+			levels[k] = f.sample(design.Sobol(plan.designSeed, i, f.axis))
 		default:
-			levels[k] = f.level(design.Grid(l.sizes, i)[f.axis])
+			levels[k] = f.level(design.Grid(plan.sizes, i)[f.axis])
 		}
 	}
 	return levels

@@ -33,15 +33,15 @@ func distributionNeeds(name string) []string {
 }
 
 // readDistribution reads a distribution, and reports problems as readRange does.
-func (l *loader) readDistribution(f *factor, n *node) *fault {
+func (sr sweepReader) readDistribution(f *factor, n *node) *fault {
 	var keys distributionKeys
 	switch {
 	case !f.Numeric:
 		return faultf("list the values, as in [a, b]", "a distribution needs a number, but this is %s", f.field.valueText())
-	case !l.readKeys(n, f.key(), &keys):
+	case !sr.readKeys(n, f.key(), &keys):
 		return nil
-	case l.sweep.combines():
-		return faultf("add, for example, design: sobol and points: 256", "a %s cannot draw from a distribution", l.sweep.Design)
+	case sr.sweep.combines():
+		return faultf("add, for example, design: sobol and points: 256", "a %s cannot draw from a distribution", sr.sweep.Design)
 	}
 	name, needs := keys.Distribution, distributionNeeds(keys.Distribution)
 	help := "give " + strings.Join(needs, ", ")
@@ -67,14 +67,14 @@ func (l *loader) readDistribution(f *factor, n *node) *fault {
 		case e.Key == "sigma" || e.Key == "shape":
 			continue
 		}
-		x := l.readNumber(f, as, e)
+		x := sr.readNumber(f, as, e)
 		if x == nil {
 			return nil
 		}
 		args[e.Key], _ = x.Float64()
 	}
 	if name == "uniform" {
-		return l.readRange(f, &node{Kind: yamltree.Mapping, At: n.At, Entries: []*entry{n.Get("from"), n.Get("to")}})
+		return sr.readRange(f, &node{Kind: yamltree.Mapping, At: n.At, Entries: []*entry{n.Get("from"), n.Get("to")}})
 	}
 	quantile, problem := quantileOf(name, args)
 	if problem != nil {
@@ -82,7 +82,7 @@ func (l *loader) readDistribution(f *factor, n *node) *fault {
 	}
 	f.distribution = &distribution{quantile, tail, 1 - tail}
 	f.sum = sha256.Sum256(fmt.Appendln(nil, name, args)) // fmt sorts the keys
-	return l.cutOff(f, args["from"], args["to"])
+	return sr.cutOff(f, args["from"], args["to"])
 }
 
 func quantileOf(name string, args map[string]float64) (func(float64) float64, *fault) {
@@ -115,7 +115,7 @@ func quantileOf(name string, args map[string]float64) (func(float64) float64, *f
 }
 
 // cutOff restricts the distribution of f to a range and to what the parameter allows.
-func (l *loader) cutOff(f *factor, from, to float64) *fault {
+func (sr sweepReader) cutOff(f *factor, from, to float64) *fault {
 	d := f.distribution
 	if !(d.quantile(d.high)-d.quantile(d.low) < 1e300) {
 		return faultf("narrow it", "the distribution has values that are too large")
@@ -129,8 +129,8 @@ func (l *loader) cutOff(f *factor, from, to float64) *fault {
 	if !d.keep(allowed) {
 		return faultf(f.field.help(), "almost all of the distribution is out of range")
 	}
-	if lost := 1 - (d.high-d.low)/asked; lost > 0.001 && l.sweeping {
-		l.warn(f.at, f.key(), faultf("cut it off with from and to, or narrow it",
+	if lost := 1 - (d.high-d.low)/asked; lost > 0.001 && sr.sweeping {
+		sr.warn(f.at, f.key(), faultf("cut it off with from and to, or narrow it",
 			"%.3g %% of the distribution is out of range and is not drawn", 100*lost))
 	}
 	return nil

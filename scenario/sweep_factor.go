@@ -129,13 +129,13 @@ func within(path, outer string) bool {
 func samePath(a, b string) bool { return slices.Equal(splitPath(a), splitPath(b)) }
 
 // variablePaths returns the paths that can be varied, parameters first, and their types.
-func (l *loader) variablePaths() (paths []string, fields []*field) {
+func (ps *paramSet) variablePaths() (paths []string, fields []*field) {
 	add := func(f *field, names ...string) {
 		for _, name := range names {
 			paths, fields = append(paths, name), append(fields, f)
 		}
 	}
-	for _, f := range l.fields {
+	for _, f := range ps.fields {
 		add(f, "params."+f.name)
 	}
 	add(&field{kind: durationField, typ: reflect.TypeFor[sim.Duration](), measure: quantity.NewMeasure("s"), above: &limit{"0", 0}}, "end")
@@ -148,8 +148,8 @@ func (l *loader) variablePaths() (paths []string, fields []*field) {
 }
 
 // resolve finds the field that f.Path refers to, and checks that it can be varied.
-func (l *loader) resolve(f *factor) *fault {
-	paths, fields := l.variablePaths()
+func (sr sweepReader) resolve(f *factor) *fault {
+	paths, fields := sr.variablePaths()
 	i := slices.IndexFunc(paths, func(p string) bool { return within(f.Path, p) })
 	switch {
 	case f.Path == "seed":
@@ -164,7 +164,7 @@ func (l *loader) resolve(f *factor) *fault {
 			help = choiceHelp(paths[k], "paths", paths)
 		}
 		return faultf(help, "unknown parameter")
-	case i < len(l.fields):
+	case i < len(sr.fields):
 		f.param = fields[i]
 	}
 	f.field = fields[i]
@@ -175,70 +175,70 @@ func (l *loader) resolve(f *factor) *fault {
 		f.field = f.field.elem
 	}
 	f.Numeric = f.field.numeric()
-	return l.conflict(f.Path)
+	return sr.conflict(f.Path)
 }
 
 // conflict returns a fault if another factor or a flag also sets the varied path. A single run may
 // set it with a flag, which is how a replication is repeated.
-func (l *loader) conflict(path string) *fault {
-	for _, other := range l.factors {
+func (sr sweepReader) conflict(path string) *fault {
+	for _, other := range sr.factors {
 		if within(path, other.Path) || within(other.Path, path) {
 			return faultf("keep one", "%s is varied already", other.Path)
 		}
 	}
-	if !l.sweeping {
+	if !sr.sweeping {
 		return nil
 	}
 	help := "to hold it at one value, use --vary " + path + "=VALUE"
-	for _, s := range l.options.Set {
+	for _, s := range sr.options.Set {
 		if set, _, _ := strings.Cut(s, "="); within(strings.TrimSpace(set), path) {
 			return faultf(help, "is varied, so --set cannot also set it")
 		}
 	}
-	if path == "end" && l.options.End != "" {
+	if path == "end" && sr.options.End != "" {
 		return faultf(help, "is varied, so --end cannot also set it")
 	}
 	return nil
 }
 
-func (l *loader) readFactor(e *entry) {
+func (sr sweepReader) readFactor(e *entry) {
 	f := &factor{Factor: Factor{Path: e.Key}, at: e.At}
-	problem := l.resolve(f)
+	problem := sr.resolve(f)
 	switch {
 	case problem != nil:
 	case e.Value.Present("distribution") != nil:
-		problem = l.readDistribution(f, e.Value)
+		problem = sr.readDistribution(f, e.Value)
 	case e.Value.Kind == yamltree.Mapping:
-		problem = l.readRange(f, e.Value)
+		problem = sr.readRange(f, e.Value)
 	case e.Value.Kind != yamltree.List:
 		problem = faultf("write [10, 20, 40] or {from: 10, to: 40, step: 10}", "expected a list or a range, not %v", e.Value.Kind)
 	case len(e.Value.Items) == 0:
 		problem = faultf("give at least one value", "the list is empty")
 	default:
-		l.readList(f, e.Value.Items)
+		sr.readList(f, e.Value.Items)
 	}
 	if problem != nil {
-		l.add(f.at, f.key(), problem)
+		sr.add(f.at, f.key(), problem)
 		return
 	}
-	l.factors = append(l.factors, f)
+	sr.factors = append(sr.factors, f)
 }
 
 // readList reads the listed values of a factor, stopping at the first invalid one. Files among the
 // values are opened only when loading a sweep.
-func (l *loader) readList(f *factor, items []*node) {
-	before, all, seen := l.count, newHasher(), map[[32]byte]bool{}
+func (sr sweepReader) readList(f *factor, items []*node) {
+	before, all, seen := sr.count, newHasher(), map[[32]byte]bool{}
 	f.size, f.Unit = len(items), f.field.unitOf(items[0].Text)
 	for i, n := range items {
 		v := reflect.New(f.field.typ).Elem()
-		if l.sweeping || !f.readsFile() {
-			l.tables, l.spellings = map[string]*tableFile{}, spellings{}
-			l.bind(f.field, f.key(), n, v)
+		if sr.sweeping || !f.readsFile() {
+			sr.tables, sr.spellings = map[string]*tableFile{}, spellings{}
+			sr.bind(f.field, f.key(), n, v)
 		}
-		if l.count == before && !f.tabled {
-			l.checkComma(f.field, f.key(), items, i)
+		if sr.count == before && !f.tabled {
+			sr.checkComma(f.field, f.key(), items, i)
 		}
-		if l.count != before {
+		if sr.count != before {
 			return
 		}
 		h, value := newHasher(), Value{Text: n.YAML()}
@@ -247,8 +247,8 @@ func (l *loader) readList(f *factor, items []*node) {
 			h.text(n.Text)
 		}
 		sum := h.sum()
-		if seen[sum] && !f.tabled && !l.isLinked(f.Path) {
-			l.add(n.At, f.key(), faultf("keep one; for more runs raise replications", "%s is given twice", quote(n.Summary())))
+		if seen[sum] && !f.tabled && !sr.isLinked(f.Path) {
+			sr.add(n.At, f.key(), faultf("keep one; for more runs raise replications", "%s is given twice", quote(n.Summary())))
 			return
 		}
 		seen[sum] = true

@@ -35,35 +35,35 @@ type Observed struct {
 	Values []float64
 }
 
-func (l *loader) readFit(section *node) {
+func (sr sweepReader) readFit(section *node) {
 	n, keys := section.Present("fit"), fitKeys{Starts: 2, Rounds: 200, Tolerance: 0.001}
-	if n == nil || !l.readKeys(n, "sweep.fit", &keys) {
+	if n == nil || !sr.readKeys(n, "sweep.fit", &keys) {
 		return
 	}
 	const help = "write, for example, {minimize: cost} or {observed: cases.csv, series: [infectious]}"
-	before := l.count
-	l.checkFraction("sweep.fit.tolerance", keys.Tolerance, "0.001")
-	l.checkSeries("sweep.fit.series", keys.Series)
+	before := sr.count
+	sr.checkFraction("sweep.fit.tolerance", keys.Tolerance, "0.001")
+	sr.checkSeries("sweep.fit.series", keys.Series)
 	goals := slices.DeleteFunc([]string{keys.Minimize, keys.Maximize, keys.Observed}, func(s string) bool { return s == "" })
 	switch {
 	case len(goals) != 1:
-		l.reject("sweep.fit", help, "expected exactly one of minimize, maximize and observed")
+		sr.reject("sweep.fit", help, "expected exactly one of minimize, maximize and observed")
 	case (keys.Observed == "") != (len(keys.Series) == 0):
-		l.reject("sweep.fit", help, "observed and series need each other")
-	case section.Present("common") != nil && !l.sweep.Common:
-		l.reject("sweep.common", "remove it", "a fit uses the same seeds at every point")
+		sr.reject("sweep.fit", help, "observed and series need each other")
+	case section.Present("common") != nil && !sr.sweep.Common:
+		sr.reject("sweep.common", "remove it", "a fit uses the same seeds at every point")
 	case keys.Survey > 0 && keys.Survey < keys.Starts:
-		l.reject("sweep.fit.survey", "raise survey or lower starts", "%d is less than starts (%d)", keys.Survey, keys.Starts)
+		sr.reject("sweep.fit.survey", "raise survey or lower starts", "%d is less than starts (%d)", keys.Survey, keys.Starts)
 	}
-	l.sweep.Common = true
-	l.sweep.Fit = &Fit{Output: cmp.Or(keys.Minimize, keys.Maximize), Maximize: keys.Maximize != "",
+	sr.sweep.Common = true
+	sr.sweep.Fit = &Fit{Output: cmp.Or(keys.Minimize, keys.Maximize), Maximize: keys.Maximize != "",
 		Survey: keys.Survey, Starts: keys.Starts, Rounds: keys.Rounds, Tolerance: keys.Tolerance}
-	if keys.Observed != "" && l.sweeping && l.count == before {
-		l.sweep.Fit.Observed = l.readObserved(n.Present("observed"), keys.Series)
+	if keys.Observed != "" && sr.sweeping && sr.count == before {
+		sr.sweep.Fit.Observed = sr.readObserved(n.Present("observed"), keys.Series)
 	}
 }
 
-func (l *loader) readObserved(n *node, series []string) (list []Observed) {
+func (sr sweepReader) readObserved(n *node, series []string) (list []Observed) {
 	columns := []*field{{name: "time", kind: durationField, typ: reflect.TypeFor[sim.Duration](), measure: quantity.NewMeasure("s"),
 		time: pointInTime, also: []string{"date", "day", "hour", "minute", "second", "t"}}}
 	for _, name := range series {
@@ -71,7 +71,7 @@ func (l *loader) readObserved(n *node, series []string) (list []Observed) {
 		c.optional, c.required = true, true
 		columns, list = append(columns, c), append(list, Observed{Series: name})
 	}
-	t := l.openSweepTable("sweep.fit.observed", n, columns)
+	t := sr.openSweepTable("sweep.fit.observed", n, columns)
 	if t == nil {
 		return nil
 	}
@@ -100,15 +100,15 @@ func (l *loader) readObserved(n *node, series []string) (list []Observed) {
 }
 
 // countFitPoints checks the factors of a fit, and makes room for its longest course.
-func (l *loader) countFitPoints() {
-	for _, f := range l.factors {
+func (sr sweepReader) countFitPoints() {
+	for _, f := range sr.factors {
 		if f.valueRange == nil {
-			l.add(f.at, f.key(), faultf("write, for example, {from: 1, to: 5}", "a fit needs a range"))
+			sr.add(f.at, f.key(), faultf("write, for example, {from: 1, to: 5}", "a fit needs a range"))
 		}
 	}
-	fit := l.sweep.Fit
-	fit.Survey = cmp.Or(fit.Survey, max(16*len(l.sizes), fit.Starts))
-	l.points = fit.Survey + fit.Starts*fit.Rounds
+	fit := sr.sweep.Fit
+	fit.Survey = cmp.Or(fit.Survey, max(16*len(sr.sizes), fit.Starts))
+	sr.points = fit.Survey + fit.Starts*fit.Rounds
 }
 
 // Position returns where point i of a fit is, with a coordinate from 0 to 1 for each of Axes. It is

@@ -25,31 +25,31 @@ type valueRange struct {
 
 // readRange reads a range. It reports problems with individual keys itself, and returns a fault
 // that concerns the whole range.
-func (l *loader) readRange(f *factor, n *node) *fault {
+func (sr sweepReader) readRange(f *factor, n *node) *fault {
 	var keys rangeKeys
 	switch {
 	case !f.Numeric:
 		return faultf("list the values, as in [a, b]", "a range needs a number, but this is %s", f.field.valueText())
-	case !l.readKeys(n, f.key(), &keys):
+	case !sr.readKeys(n, f.key(), &keys):
 		return nil
 	case keys.From == "" || keys.To == "":
 		return faultf("write, for example, {from: 10, to: 40, step: 10}", "a range needs from and to")
 	}
 	f.Log, f.Unit, f.size = keys.Scale == "log", f.field.unitOf(keys.From, keys.To, keys.Step), keys.Count
 	s := &valueRange{fromText: keys.From, toText: keys.To, log: f.Log, whole: f.field.whole()}
-	if s.from = l.readNumber(f, f.field, n.Get("from")); s.from == nil {
+	if s.from = sr.readNumber(f, f.field, n.Get("from")); s.from == nil {
 		return nil
 	}
-	if s.to = l.readNumber(f, f.field, n.Get("to")); s.to == nil {
+	if s.to = sr.readNumber(f, f.field, n.Get("to")); s.to == nil {
 		return nil
 	}
 	if keys.Step != "" {
 		unbounded := &field{kind: f.field.kind, typ: f.field.typ, measure: f.field.measure}
-		if s.step = l.readNumber(f, unbounded, n.Get("step")); s.step == nil {
+		if s.step = sr.readNumber(f, unbounded, n.Get("step")); s.step == nil {
 			return nil
 		}
 	}
-	if problem := s.check(keys, l.sweep.combines()); problem != nil {
+	if problem := s.check(keys, sr.sweep.combines()); problem != nil {
 		return problem
 	}
 	if s.step != nil {
@@ -64,10 +64,10 @@ func (l *loader) readRange(f *factor, n *node) *fault {
 }
 
 // readNumber returns a key of a range in the factor's unit, or nil after reporting a problem.
-func (l *loader) readNumber(f *factor, as *field, e *entry) *big.Rat {
-	v, problem := l.parse(as, e.Value.Text)
+func (sr sweepReader) readNumber(f *factor, as *field, e *entry) *big.Rat {
+	v, problem := sr.parse(as, e.Value.Text)
 	if problem != nil {
-		l.add(e.Value.At, join(f.key(), e.Key), problem)
+		sr.add(e.Value.At, join(f.key(), e.Key), problem)
 		return nil
 	}
 	return f.inUnit(as.exactValue(e.Value.Text, v))

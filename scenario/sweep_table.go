@@ -22,15 +22,15 @@ func numberField(name string) *field {
 }
 
 // openSweepTable reads the header of the table that n names. It returns nil after a problem.
-func (l *loader) openSweepTable(path string, n *node, columns []*field) *tableReader {
-	t, file := l.openTable(&field{kind: tableField, columns: columns}, path, n)
+func (sr sweepReader) openSweepTable(path string, n *node, columns []*field) *tableReader {
+	t, file := sr.openTable(&field{kind: tableField, columns: columns}, path, n)
 	if t == nil {
 		return nil
 	}
 	defer file.Close()
-	if !l.calendar.given {
+	if !sr.calendar.given {
 		// A start that is assumed here must not reach other tables: a single run would lack it.
-		t.calendar = new(l.calendar)
+		t.calendar = new(sr.calendar)
 	}
 	if t.ofPoints = path == pointTableKey; !t.begin() {
 		return nil
@@ -58,8 +58,8 @@ func (t *tableReader) eachSweepRow(take func([]cell)) bool {
 }
 
 // pointColumns returns a column for everything that can be varied. Its further heading is its path.
-func (l *loader) pointColumns() (columns []*field) {
-	paths, fields := l.variablePaths()
+func (ps *paramSet) pointColumns() (columns []*field) {
+	paths, fields := ps.variablePaths()
 	for i, f := range fields {
 		c := *f
 		if c.kind == fileField || c.kind == tableField || c.kind == listField {
@@ -105,8 +105,8 @@ func (t *tableReader) checkPointHeadings() bool {
 }
 
 // readPointTable makes a factor of each column of sweep.table.
-func (l *loader) readPointTable(n *node) {
-	t := l.openSweepTable(pointTableKey, n, l.pointColumns())
+func (sr sweepReader) readPointTable(n *node) {
+	t := sr.openSweepTable(pointTableKey, n, sr.pointColumns())
 	if t == nil || !t.checkPointHeadings() {
 		return
 	}
@@ -120,36 +120,36 @@ func (l *loader) readPointTable(n *node) {
 	for _, c := range given {
 		h := t.header[c.at]
 		f := &factor{Factor: Factor{Path: c.also[0]}, at: t.place(h.Line, h.Column), tabled: true}
-		if problem := l.resolve(f); problem != nil {
-			l.add(f.at, f.key(), problem)
+		if problem := sr.resolve(f); problem != nil {
+			sr.add(f.at, f.key(), problem)
 			return
 		}
-		c.optional, l.factors = false, append(l.factors, f)
+		c.optional, sr.factors = false, append(sr.factors, f)
 	}
-	before, items := l.count, make([][]*node, len(given))
+	before, items := sr.count, make([][]*node, len(given))
 	t.eachSweepRow(func(row []cell) {
 		for i, c := range given {
 			if v, in := t.readCell(c, row), c.in(row); t.problemCount == 0 {
-				f := l.factors[i]
+				f := sr.factors[i]
 				f.Unit = f.field.unitOf("1 "+c.unit, "1 "+cellNumeral(in.Text).Rest)
-				items[i] = append(items[i], l.cellNode(f, t.place(row[0].Line, in.Column), v))
+				items[i] = append(items[i], sr.cellNode(f, t.place(row[0].Line, in.Column), v))
 			}
 		}
 	})
-	for i := 0; i < len(given) && l.count == before; i++ {
-		l.readList(l.factors[i], items[i])
+	for i := 0; i < len(given) && sr.count == before; i++ {
+		sr.readList(sr.factors[i], items[i])
 	}
 }
 
 // cellNode returns the value of a cell as a scenario would write it.
-func (l *loader) cellNode(f *factor, at place, v reflect.Value) *node {
+func (t *tree) cellNode(f *factor, at place, v reflect.Value) *node {
 	n := &node{Kind: yamltree.Scalar, At: at}
 	x := new(big.Rat)
 	switch {
 	case !v.IsValid():
 		return n
 	case f.field.kind == listField:
-		return l.parseSet(at, f.Path, v.String())
+		return t.parseSet(at, f.Path, v.String())
 	case f.field.kind == durationField:
 		x.Quo(big.NewRat(v.Int(), int64(sim.Second)), f.field.measure.Ratio)
 	case f.field.kind == floatField:

@@ -37,44 +37,44 @@ type tableFile struct {
 }
 
 // bindTable reads the table that n names.
-func (l *loader) bindTable(f *field, path string, n *node, to reflect.Value) {
+func (b *binder) bindTable(f *field, path string, n *node, to reflect.Value) {
 	if n.Text == "" && f.hasDefault && f.defaultText == "" {
 		return // The empty default means that there is no table.
 	}
 	if f.streamed {
-		l.bindStream(f, path, n, to)
+		b.bindStream(f, path, n, to)
 		return
 	}
-	r, file := l.openTable(f, path, n)
+	r, file := b.openTable(f, path, n)
 	if r == nil {
 		return
 	}
 	defer file.Close()
-	r.spellings = l.spellings
-	if slices.ContainsFunc(l.fields, func(f *field) bool { return f.streamed }) {
+	r.spellings = b.spellings
+	if slices.ContainsFunc(b.fields, func(f *field) bool { return f.streamed }) {
 		r.spellings = nil // Its names have to match those of the streamed table.
 	}
-	if l.verbatim() {
+	if b.verbatim() {
 		to.Set(r.readVerbatim())
 	} else {
 		to.Set(r.read())
 	}
-	l.tables[f.name] = r.tableFile()
+	b.tables[f.name] = r.tableFile()
 }
 
 // openTable returns a reader of the table that n names and the file to close, or nil after a problem.
-func (l *loader) openTable(f *field, path string, n *node) (*tableReader, io.Closer) {
-	if !l.openable(path, n, maxTable, tooLargeTable()) {
+func (b *binder) openTable(f *field, path string, n *node) (*tableReader, io.Closer) {
+	if !b.openable(path, n, maxTable, tooLargeTable()) {
 		return nil, nil
 	}
-	file, fault := l.files.open(n.Text)
+	file, fault := b.files.open(n.Text)
 	if fault != nil {
-		l.add(n.At, path, fault)
+		b.add(n.At, path, fault)
 		return nil, nil
 	}
-	r := newTableReader(f, path, l.files.shown(n.Text), file, &l.problemList)
-	r.calendar = &l.calendar
-	r.team = l.options.Team
+	r := newTableReader(f, path, b.files.shown(n.Text), file, &b.problemList)
+	r.calendar = &b.calendar
+	r.team = b.options.Team
 	return r, file
 }
 

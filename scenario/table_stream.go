@@ -61,39 +61,39 @@ func rowsIn(v reflect.Value) iter.Seq2[int, reflect.Value] {
 }
 
 // bindStream is bindTable for a sim.Rows.
-func (l *loader) bindStream(f *field, path string, n *node, to reflect.Value) {
-	file := l.openStreamed(path, n)
+func (b *binder) bindStream(f *field, path string, n *node, to reflect.Value) {
+	file := b.openStreamed(path, n)
 	if file == nil {
 		return
 	}
 	rows := to.Addr().Interface().(streamedParam)
 	var found problemList
-	r := newTableReader(f, path, l.files.shown(n.Text), nil, &found)
-	r.spellings, r.calendar = nil, &l.calendar
+	r := newTableReader(f, path, b.files.shown(n.Text), nil, &found)
+	r.spellings, r.calendar = nil, &b.calendar
 	table, failure := r.check(file, rows.RowType())
 	if failure != nil { // Whatever else was found may come from text that is cut short.
-		l.add(r.place(r.scanner.FirstLine(), 1), path, failure)
+		b.add(r.place(r.scanner.FirstLine(), 1), path, failure)
 		return
 	}
 	for _, p := range found.list {
-		l.add(p.place(), p.Field, p.fault())
+		b.add(p.place(), p.Field, p.fault())
 	}
-	l.warnings = append(l.warnings, found.warnings...)
-	l.tables[f.name] = r.tableFile()
+	b.warnings = append(b.warnings, found.warnings...)
+	b.tables[f.name] = r.tableFile()
 	if found.count == 0 {
 		rows.SetSource(table)
 	}
 }
 
 // openStreamed returns the file that n names, or nil if it has reported why not.
-func (l *loader) openStreamed(path string, n *node) *io.SectionReader {
-	file, f := l.files.openLarge(n.Text)
+func (b *binder) openStreamed(path string, n *node) *io.SectionReader {
+	file, f := b.files.openLarge(n.Text)
 	if file != nil {
 		return io.NewSectionReader(file, 0, file.size)
 	}
 	if f != nil {
-		l.add(n.At, path, f)
-	} else if data, ok := l.readNamed(path, n, maxTable, tooLargeTable()); ok {
+		b.add(n.At, path, f)
+	} else if data, ok := b.readNamed(path, n, maxTable, tooLargeTable()); ok {
 		return inMemory(data)
 	}
 	return nil

@@ -26,17 +26,18 @@ import (
 func sameAsSlice[T comparable](t testing.TB, name string, data []byte) (rows []T, problems int) {
 	t.Helper()
 	var values [2]reflect.Value
-	var loaders [2]*loader
+	var binders [2]*binder
 	for i, typ := range []reflect.Type{reflect.TypeFor[[]T](), reflect.TypeFor[sim.Rows[T]]()} {
 		f, err := newField(reflect.StructField{Name: "Rows", Type: typ, Tag: `table:"yes" step:"1 h"`}, "param")
 		if err != nil {
 			t.Fatal(err)
 		}
 		values[i] = reflect.New(typ).Elem()
-		loaders[i] = &loader{files: &bundleSource{tolerant: true, files: map[string][]byte{"t": data}}, tables: map[string]*tableFile{}}
-		loaders[i].bindTable(f, "rows", &node{Text: "t"}, values[i])
+		binders[i] = &binder{files: &bundleSource{tolerant: true, files: map[string][]byte{"t": data}},
+			paramSet: paramSet{tables: map[string]*tableFile{}}}
+		binders[i].bindTable(f, "rows", &node{Text: "t"}, values[i])
 	}
-	slice, stream := loaders[0], loaders[1]
+	slice, stream := binders[0], binders[1]
 	if !reflect.DeepEqual(stream.problemList, slice.problemList) || stream.calendar != slice.calendar {
 		t.Fatalf("%s: streamed: %v\nas a slice: %v", name, stream.problemList, slice.problemList)
 	}

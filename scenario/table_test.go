@@ -146,7 +146,7 @@ func TestRandomTablesAreReadBack(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, "a.csv"), []byte(b.String()), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		l := &loader{file: path, files: diskSource{path}, options: Options{Models: testModels()}, scenario: &Scenario{}}
+		l := newLoader(diskSource{path}, path, Options{Models: testModels()})
 		l.root = parseYAML(path, []byte(withTable), &l.problemList)
 		l.run()
 		if err := l.problemList.err(); err != nil {

@@ -12,7 +12,7 @@ import (
 // verbatim reports whether the scenario's bundle lacks contents.Tolerant, or its as_run section
 // sets verbatim. The release that packed it read tables as plain CSV and rejected no number as
 // ambiguous, and a stored run must resume with the values that it started with.
-func (l *loader) verbatim() bool { return isVerbatim(l.files) }
+func (b *binder) verbatim() bool { return isVerbatim(b.files) }
 
 // readVerbatim reads a table strictly by RFC 4180: headings match exactly, text keeps its spaces,
 // and every row is data.

@@ -62,7 +62,8 @@ func OpenTemplate(bundle []byte, o Options) (*Template, error) {
 }
 
 func openTemplate(files source, path string, data []byte, o Options) (*Template, error) {
-	l := &loader{file: path, files: files, options: o, scenario: &Scenario{Path: path}, sweeping: true}
+	l := newLoader(files, path, o)
+	l.sweeping = true
 	if err := l.load(data); err != nil {
 		return nil, err
 	}
@@ -127,7 +128,15 @@ func (t *Template) Point(i int) []Value {
 }
 
 // Variant is the scenario at one point of a sweep. It is safe for concurrent use.
-type Variant struct{ loader *loader }
+type Variant struct {
+	loader *loader
+	// pattern holds a program from which the others are copied, if there is one.
+	pattern *atomic.Pointer[sim.Program]
+}
+
+func newVariant(l *loader) *Variant {
+	return &Variant{loader: l, pattern: new(atomic.Pointer[sim.Program])}
+}
 
 // At returns the scenario at point i.
 func (t *Template) At(i int) (*Variant, error) {
@@ -153,7 +162,7 @@ func (t *Template) variant(levels []level) (*Variant, error) {
 	if err := l.err(); err != nil {
 		return nil, err
 	}
-	return &Variant{l}, nil
+	return newVariant(l), nil
 }
 
 // inputs returns a loader that has parsed the files of a point.
@@ -176,8 +185,8 @@ func (t *Template) inputs(levels []level) (*loader, error) {
 	return l, nil
 }
 
-func (l *loader) variedFiles(levels []level) (names string) {
-	for i, f := range l.factors {
+func (plan *sweepPlan) variedFiles(levels []level) (names string) {
+	for i, f := range plan.factors {
 		if f.readsFile() && f.param != nil {
 			names += levels[i].Text + "\x00"
 		}
@@ -192,15 +201,14 @@ func (l *loader) atPoint(levels []level) *loader {
 	c.root, c.scenario = l.root.Clone(), &Scenario{Model: l.scenario.Model, Seed: l.scenario.Seed}
 	c.setLevels(levels)
 	c.readEnd()
-	c.readSpace()
-	c.pattern = new(atomic.Pointer[sim.Program])
+	spaceReader{&c.binder, &c.space}.readSpace()
 	return &c
 }
 
 // levelsWith returns the first point at which f, and the factors linked to it, have value k.
-func (l *loader) levelsWith(f *factor, k int) []level {
-	levels := l.levels(0)
-	for i, g := range l.factors {
+func (plan *sweepPlan) levelsWith(f *factor, k int) []level {
+	levels := plan.levels(0)
+	for i, g := range plan.factors {
 		if g.axis == f.axis {
 			levels[i] = g.level(k)
 		}
@@ -219,7 +227,7 @@ func (l *loader) setLevels(levels []level) {
 // Program runs the model's setup on its own copy of the parameters and checks the result. The error
 // is of type Problems.
 func (v *Variant) Program(seed uint64, antithetic bool) (*sim.Program, error) {
-	if first := v.loader.pattern.Load(); first != nil {
+	if first := v.pattern.Load(); first != nil {
 		return first.Reseeded(seed, antithetic), nil
 	}
 	l := *v.loader
@@ -231,7 +239,7 @@ func (v *Variant) Program(seed uint64, antithetic bool) (*sim.Program, error) {
 	// The episodes of agents are short and many, so that a setup would cost more than its run.
 	if len(p.Agents) > 0 {
 		if q := p.Reseeded(seed, antithetic); q != nil {
-			v.loader.pattern.Store(p)
+			v.pattern.Store(p)
 			return q, nil
 		}
 	}

@@ -78,10 +78,10 @@ func (c *calendar) assumption(f *field, text string) *fault {
 }
 
 // ignoredStart warns of a start beside a time of day that the model takes from a default instead.
-func (l *loader) ignoredStart() (warnings []Problem) {
-	for _, f := range l.fields {
-		if l.calendar.given && f.time == timeOfDay && l.whyUnused(f) == "" && l.root.Present("params").Get(f.name) == nil {
-			warnings = append(warnings, newWarning(l.place("start"), "start",
+func (b *binder) ignoredStart() (warnings []Problem) {
+	for _, f := range b.fields {
+		if b.calendar.given && f.time == timeOfDay && b.whyUnused(f) == "" && b.root.Present("params").Get(f.name) == nil {
+			warnings = append(warnings, newWarning(b.place("start"), "start",
 				faultf("set "+join("params", f.name)+" too", "not used for the model's time of day")))
 		}
 	}
@@ -89,7 +89,7 @@ func (l *loader) ignoredStart() (warnings []Problem) {
 }
 
 // latePoints returns warnings for the points in time that are at or after end.
-func (l *loader) latePoints(end sim.Time) (warnings []Problem) {
+func (b *binder) latePoints(end sim.Time) (warnings []Problem) {
 	late := func(f *field, v reflect.Value) bool {
 		return f.time == pointInTime && f.kind == durationField && sim.Time(v.Int()) >= end
 	}
@@ -100,17 +100,17 @@ func (l *loader) latePoints(end sim.Time) (warnings []Problem) {
 		}
 		warnings = append(warnings, newWarning(at, path, f))
 	}
-	for _, f := range l.fields {
-		path, v := join("params", f.name), l.valueOf(f)
-		if l.whyUnused(f) != "" {
+	for _, f := range b.fields {
+		path, v := join("params", f.name), b.valueOf(f)
+		if b.whyUnused(f) != "" {
 			continue
 		}
 		if late(f, v) {
-			warn(l.place(path), path, v, 1)
+			warn(b.place(path), path, v, 1)
 		}
 		for i := 0; f.elem != nil && i < v.Len(); i++ {
 			if late(f.elem, v.Index(i)) {
-				warn(l.place(path), fmt.Sprintf("%s[%d]", path, i), v.Index(i), 1)
+				warn(b.place(path), fmt.Sprintf("%s[%d]", path, i), v.Index(i), 1)
 			}
 		}
 		for _, c := range f.columns {
@@ -127,7 +127,7 @@ func (l *loader) latePoints(end sim.Time) (warnings []Problem) {
 				}
 			}
 			if count > 0 {
-				at := l.rowPlace(&sim.ParamError{Path: path, Row: first + 1}, l.place(path))
+				at := b.rowPlace(&sim.ParamError{Path: path, Row: first + 1}, b.place(path))
 				warn(at, join(path, c.name), reflect.ValueOf(value), count)
 			}
 		}

@@ -7,7 +7,7 @@ func LoadVariant(path string, o Options) (*Scenario, *Variant, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	l := &loader{file: f.path, files: f.files, options: o, scenario: &Scenario{Path: f.path, Set: o.Set}}
+	l := newLoader(f.files, f.path, o)
 	if err := l.load(f.text); err != nil {
 		return nil, nil, err
 	}
@@ -17,5 +17,5 @@ func LoadVariant(path string, o Options) (*Scenario, *Variant, error) {
 	if err := again.err(); err != nil {
 		return nil, nil, err
 	}
-	return l.scenario, &Variant{again}, nil
+	return l.scenario, newVariant(again), nil
 }

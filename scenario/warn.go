@@ -3,7 +3,6 @@ package scenario
 import (
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -49,20 +48,20 @@ func (l *loader) runWarnings() []Problem {
 
 // unused returns warnings for an ignored start, and for the parameters and columns that were given
 // but whose conditions do not hold.
-func (l *loader) unused() []Problem {
-	warnings := l.ignoredStart()
-	for _, f := range l.fields {
+func (b *binder) unused() []Problem {
+	warnings := b.ignoredStart()
+	for _, f := range b.fields {
 		path := join("params", f.name)
-		if e := l.root.Present("params").Get(f.name); e != nil {
-			if why := l.whyUnused(f); why != "" {
+		if e := b.root.Present("params").Get(f.name); e != nil {
+			if why := b.whyUnused(f); why != "" {
 				warnings = append(warnings, newWarning(e.At, path, faultf("remove it", "not used, because %s", why)))
 				continue
 			}
 		}
-		if t := l.tables[f.name]; t != nil {
+		if t := b.tables[f.name]; t != nil {
 			for _, c := range f.columns {
 				at, given := t.headings[c.name]
-				if why := l.whyUnused(c); given && why != "" {
+				if why := b.whyUnused(c); given && why != "" {
 					warnings = append(warnings, newWarning(at, join(path, c.name),
 						faultf("remove it", "the column is not used, because %s", why)))
 				}
@@ -73,19 +72,19 @@ func (l *loader) unused() []Problem {
 }
 
 // modelWarnings asks the parameters for their own warnings; see sim.Warner.
-func (l *loader) modelWarnings() (warnings []Problem) {
-	w, ok := l.params.(sim.Warner)
+func (b *binder) modelWarnings() (warnings []Problem) {
+	w, ok := b.params.(sim.Warner)
 	if !ok {
 		return nil
 	}
 	defer func() {
 		if r := recover(); r != nil {
-			warnings = append(warnings, newWarning(l.place("model"), "model",
+			warnings = append(warnings, newWarning(b.place("model"), "model",
 				faultf(modelBugHelp, "its Warnings method panicked: %s (at %s)", shorten(fmt.Sprint(r)), panicLine())))
 		}
 	}()
 	for _, p := range w.Warnings() {
-		warnings = append(warnings, newWarning(l.rowPlace(&p, l.place(p.Path)), p.Path, faultf("", "%s", shorten(p.Reason))))
+		warnings = append(warnings, newWarning(b.rowPlace(&p, b.place(p.Path)), p.Path, faultf("", "%s", shorten(p.Reason))))
 	}
 	return warnings
 }
@@ -137,20 +136,9 @@ func (l *loader) reviewedPoints(yield func(*loader) bool) {
 	}
 }
 
-// shallowParams returns a copy of the parameters that shares their lists and tables.
-func (l *loader) shallowParams() any {
-	params := reflect.New(reflect.TypeOf(l.params).Elem())
-	params.Elem().Set(reflect.ValueOf(l.params).Elem())
-	return params.Interface()
-}
-
 // rereadParam reads a parameter again after its value in the tree has changed.
 func (l *loader) rereadParam(f *field) {
 	to := l.valueOf(f)
 	to.SetZero()
 	l.readParam(f, l.section("params").Get(f.name), to)
-}
-
-func (l *loader) valueOf(f *field) reflect.Value {
-	return reflect.ValueOf(l.params).Elem().Field(f.index)
 }
