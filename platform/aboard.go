@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The carrier alone decides who is aboard. All events between it and a passenger take one
+// The carrier alone decides who is aboard. All events between carrier and passenger take one
 // lookahead, and so keep their order.
 
 type rideStage uint8
@@ -26,7 +26,7 @@ const (
 
 // ride is the state of a platform that can be aboard another.
 type ride struct {
-	// Carrier is the platform that it is aboard or has asked, or 0.
+	// Carrier is the platform that carries this one or has been asked to, or 0.
 	Carrier sim.EntityID
 	// Carried is the carrier's last known motion, and Own the last that the platform's parts set.
 	Carried, Own sim.Motion
@@ -59,7 +59,7 @@ func (p *Platform) Aboard() bool { return p.ride() != nil && p.ride().Stage >= r
 // Rides reports whether the platform is aboard a given carrier.
 func (p *Platform) Rides(carrier sim.EntityID) bool { return p.Aboard() && p.ride().Carrier == carrier }
 
-// OwnMotion is the last motion that Move was given, which a carrier's does not replace.
+// OwnMotion returns the last motion that Move was given, even while a carrier moves the platform.
 func (p *Platform) OwnMotion() sim.Motion {
 	if r := p.ride(); r != nil {
 		return r.Own
@@ -68,18 +68,19 @@ func (p *Platform) OwnMotion() sim.Motion {
 }
 
 func (p *Platform) setStage(r *ride, stage rideStage) {
-	was, signal := p.Aboard(), p.world.boarding.boarded
+	wasAboard := p.Aboard()
 	r.Stage = stage
-	if p.Aboard() == was {
+	if p.Aboard() == wasAboard {
 		return
 	}
 	for _, s := range p.template.slots {
 		if s.moves && (p.core.Off|p.core.Failed)&s.bit == 0 && !p.core.Hidden {
-			s.tellSwitch(p, was)
+			s.tellSwitch(p, wasAboard)
 		}
 	}
 	p.changed = true
-	if was {
+	signal := p.world.boarding.boarded
+	if wasAboard {
 		signal = p.world.boarding.launched
 	}
 	signal.Raise(p, carrierNews{r.Carrier})
@@ -121,7 +122,8 @@ func (w *World) closingSpeed() float64 { return max(w.topSpeed, 10) }
 // follow puts the platform onto its carrier's motion. The engine allows a short jump, and only to
 // where the speed limit could have led since the last publication. Any other gap is travelled.
 func (p *Platform) follow(r *ride, stage rideStage, m sim.Motion) {
-	const touching, spare = 1e-6, 1.01 // metres, and a factor for rounding
+	const touching = 1e-6 // metres
+	const spare = 1.01    // a factor that allows for rounding
 	p.setStage(r, stage)
 	w, space, now := p.world, p.world.space, p.Now()
 	from, to, limit := p.Position(), space.Position(m, now), w.topSpeed+w.closingSpeed()
@@ -143,7 +145,7 @@ func (p *Platform) follow(r *ride, stage rideStage, m sim.Motion) {
 		return
 	case m.Moving() && m.Stop > now:
 		next = m.Stop
-		if m.Start == 0 { // the engine would take that start for a forgotten one
+		if m.Start == 0 { // the engine takes a start of 0 for one that was not set
 			m.Vel = space.Velocity(m, now)
 			m.From = to
 			m.Start = now

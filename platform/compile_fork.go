@@ -15,7 +15,7 @@ func (c *compiler) forkPlanner() *forkPlanner {
 	}
 }
 
-// noteRedrawn notes that forks draw the waits of a length without memory anew.
+// noteRedrawn notes that a fork makes a new draw for each wait with this exponential length.
 func (c *compiler) noteRedrawn(length *script.Expr) {
 	if c.redrawn == nil {
 		c.redrawn = map[script.Place]bool{}
@@ -33,8 +33,8 @@ func (t *template) addWait(length *script.Expr, move func(*Platform, Retime)) *w
 	return w
 }
 
-// addSingleWait is addWait for a wait that leaves no trace if its end is beyond all time. Those that
-// a fork finds are known to end, so a new draw that does not end must be rejected.
+// addSingleWait is addWait for a wait that gets no event if it never ends. A fork finds only the
+// waits that do end, so it must reject a new draw that never ends.
 func (t *template) addSingleWait(length *script.Expr, move func(*Platform, Retime)) *wait {
 	w := &wait{length: length, move: move, single: true}
 	if length.Memoryless == nil {

@@ -22,7 +22,8 @@ type arrivals struct {
 func (r *rule) compileRate(t *template) {
 	c := t.compiler
 	in, node := t.scope(), r.node.Get("rate")
-	want, test := script.Want{Type: script.NumberOf("1/s")}, r.compileIf(t.scope())
+	want := script.Want{Type: script.NumberOf("1/s")}
+	test := r.compileIf(t.scope())
 	rate := c.values.literal(node, want.Type)
 	in.at = node
 	if rate == nil && c.compileTrigger(test, func() { rate = c.scripts.Steady(source(node), in, want) }) {
@@ -34,7 +35,7 @@ func (r *rule) compileRate(t *template) {
 	}
 	_, highest := rate.Range()
 	if !rate.Drifts {
-		highest = 0 // it is its own ceiling
+		highest = 0 // a rate that only events change is its own ceiling
 	} else if math.IsInf(highest, 1) {
 		node.Errorf("bound it, as in min(..., 20/h), or take it from a table",
 			"the rate changes between events, so its greatest value must be known")
@@ -48,7 +49,8 @@ func (r *rule) compileRate(t *template) {
 			r.fire(p)
 		}
 	})
-	r.when, r.await = script.ConstantBool(false), func(p *Platform) {
+	r.when = script.ConstantBool(false)
+	r.await = func(p *Platform) {
 		s, next := state.Of(p), sim.Never
 		most := max(rate.Number(&p.frame), highest)
 		if r.spent(p) {

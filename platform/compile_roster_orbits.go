@@ -18,7 +18,8 @@ func (t *template) orbits() bool {
 	return slices.ContainsFunc(t.slots, func(s *Slot) bool { return s.part.Name == "orbiter" })
 }
 
-// startDate returns the date at time 0. If that is unknown, it becomes the midnight before date.
+// startDate returns the date at time 0. If the scenario has no start yet, the midnight before the
+// given date becomes the start.
 func (ros *roster) startDate(date time.Time) (start time.Time, assumed bool) {
 	since, assumed := ros.doc.Since(date)
 	return date.Add(-since), assumed

@@ -65,7 +65,6 @@ func (gf *geoFiles) readStreets(file, nodes scenario.Node, profile string) (*geo
 		gf.networks = append(gf.networks, network)
 		gf.noteSystem(file, streets.ConversionOf(network))
 		gf.warn(file, network.Warnings...)
-		gf.noteSystem(file, streets.ConversionOf(network))
 		for _, note := range network.Notes {
 			gf.doc.Note("%s: %s", gf.source.resolved(file).Text(), note)
 		}
@@ -106,7 +105,8 @@ func roadsOf(data []byte, earth bool) (*Roads, error) {
 	return roads, nil
 }
 
-// streetReader reads what only a scenario can read, and returns the function that does the rest.
+// streetReader reads the rows or features of a file through the document, which reports their
+// problems. It returns the function that builds the network.
 func (gf *geoFiles) streetReader(
 	file scenario.Node, f *streetFile, o streets.Options, places *streets.Places,
 ) (func() (*geo.Streets, error), bool) {
@@ -123,7 +123,7 @@ func (gf *geoFiles) streetReader(
 	return func() (*geo.Streets, error) { return o.Read(f.data, places) }, true
 }
 
-// streetsAccepted is fileAccepted, but finds the line of a table's row.
+// streetsAccepted is like accepted, but finds the line of a table's row.
 func (gf *geoFiles) streetsAccepted(file scenario.Node, f *streetFile, err error) bool {
 	if p, ok := errors.AsType[*geodata.Problem](err); ok && f.format == streets.Table && p.Line > 0 {
 		table, _ := gf.source.resolved(file).Table(reflect.TypeFor[streets.Row]())

@@ -21,20 +21,23 @@ type survey struct {
 // prospect is what the scenario says before the run about the platforms of a template. It is only
 // for warnings, and leaves out what scripts compute and what comes from outside.
 type prospect struct {
-	// altitudes holds the least and the greatest, or nothing.
+	// altitudes holds the least and the greatest altitude, or is nil if none is known.
 	altitudes []float64
-	// sides and groups have a bit for each that a platform starts with.
+	// sides and groups have a bit for each side and group that a platform starts with.
 	sides, groups uint32
 }
 
 func (p *prospect) addAltitudes(altitudes ...float64) {
 	const unbounded = 1e9 // the limit of a mover's altitude, in metres
 	for _, z := range altitudes {
-		if p.altitudes == nil && math.Abs(z) < unbounded {
-			p.altitudes = []float64{z, z}
-		} else if math.Abs(z) < unbounded {
-			p.altitudes[0], p.altitudes[1] = min(p.altitudes[0], z), max(p.altitudes[1], z)
+		if math.IsNaN(z) || math.Abs(z) >= unbounded {
+			continue
 		}
+		if p.altitudes == nil {
+			p.altitudes = []float64{z, z}
+		}
+		p.altitudes[0] = min(p.altitudes[0], z)
+		p.altitudes[1] = max(p.altitudes[1], z)
 	}
 }
 
@@ -107,7 +110,8 @@ func (sv *survey) complete() {
 		p := &b.template.prospect
 		for i, at := range b.positions {
 			p.addAltitudes(altitude(at))
-			p.sides, p.groups = p.sides|1<<b.publicOf(i).Side, p.groups|b.publicOf(i).Groups
+			p.sides |= 1 << b.publicOf(i).Side
+			p.groups |= b.publicOf(i).Groups
 		}
 		for _, track := range b.tracks {
 			for _, report := range track.Reports {
@@ -135,7 +139,8 @@ func (t *template) spawnedBy(parent *template, at *script.Expr) {
 		if t.public.Side != 0 && sides != 0 {
 			sides = 1 << t.public.Side
 		}
-		p.sides, p.groups = p.sides|sides, p.groups|t.public.Groups|parent.prospect.groups
+		p.sides |= sides
+		p.groups |= t.public.Groups | parent.prospect.groups
 		if c.ownPositions[at] {
 			p.addAltitudes(parent.prospect.altitudes...)
 		}

@@ -2,7 +2,8 @@ package platform
 
 // This file holds what others learn of a platform from the waves that it reflects and sends.
 
-// A public record has no room left, so the published copy has the announced parts above its side.
+// The record public has no room left. So its published copy keeps the side in the low bits of Side,
+// and a bit for each announced part above them.
 const (
 	sideBits     = 8
 	maxAnnounced = 32 - sideBits

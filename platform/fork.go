@@ -23,8 +23,8 @@ func (w *wait) redraw(p *Platform) {
 	w.move(p, func(sim.Time) sim.Time { return w.draw(p) })
 }
 
-// adapterFrom returns what turns a wait that began as was into w, or nil if nothing can. Either wait
-// may be nil.
+// adapterFrom returns the function that gives a pending wait the length of w instead of the length
+// of was. It returns nil if that is impossible, or if either wait is nil.
 func (w *wait) adapterFrom(was *wait) func(*Platform) {
 	switch {
 	case w == nil || was == nil:

@@ -13,7 +13,7 @@ import (
 )
 
 // A fork's scenario is compared with the original, value by value. A change is refused unless the
-// value is known to take effect, so that a new section, key or setting is safe without a word here.
+// value is known to take effect, so that a new section, key or setting is safe by default.
 
 // effect is what a change of a value does in a fork. Of two, the lesser counts.
 type effect uint8
@@ -33,7 +33,7 @@ const (
 type forkValue struct {
 	node   scenario.Node
 	effect effect
-	// waits holds those that have the value as their length, in the platforms of template.
+	// waits holds the waits whose length is this value, in the platforms of template.
 	waits    []*wait
 	template *template
 	// caveats name what a change does not reach, although it takes effect.
@@ -101,7 +101,8 @@ func firstFew(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// addMissing adds empty values for those that only the other scenario has, which then decides.
+// addMissing adds an empty value for each path that only the other scenario has. The effect of the
+// other scenario's value then decides.
 func addMissing(values, other map[string]forkValue) {
 	for path := range other {
 		if _, ok := values[path]; !ok {

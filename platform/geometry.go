@@ -179,7 +179,7 @@ func (g *geometry) levelAndUp(from, to sim.Vec) (level, up float64) {
 
 // approach returns the part of a velocity at one position that points to another.
 func (g *geometry) approach(from, to, v sim.Vec) float64 {
-	course, speed := v.X, v.Y*(1+from.Z/spatial.EarthRadius) // that of a motion is over the ground
+	course, speed := v.X, v.Y*(1+from.Z/spatial.EarthRadius) // a motion's speed is over the ground
 	if !g.earth {
 		course, speed = compass(v.X, v.Y), fp.Norm(v.X, v.Y)
 	}

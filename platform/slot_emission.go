@@ -9,8 +9,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Announce lets others see whether the part is working, a lookahead late like all else. The result
-// tells that of a platform of any template that Near or See has found, and is false for one aboard.
+// Announce lets other platforms see, a lookahead late, whether the part is working. The returned
+// function takes any platform that Near or See has found. It reports false for a platform of another
+// template, and for a passenger.
 func (s *Slot) Announce() (working func(other *sim.Seen) bool) {
 	t := s.template
 	if !slices.Contains(t.announced, s) {
@@ -25,7 +26,8 @@ func (s *Slot) Announce() (working func(other *sim.Seen) bool) {
 }
 
 // CrossSections returns the greatest radar cross-section of each template that a selection may
-// choose, by the template's handle. It is infinite if it has no bound, and 0 for other templates.
+// choose, by the template's handle. A cross-section without a bound is infinite. The templates that
+// the selection cannot choose have 0.
 func (s *Slot) CrossSections(whom Selection) []float64 {
 	w := s.compiler.world
 	greatest := make([]float64, len(w.templates)+1)
@@ -40,13 +42,14 @@ func (s *Slot) CrossSections(whom Selection) []float64 {
 // readCrossSection compiles the key cross_section, once, and returns its upper bound.
 func (t *template) readCrossSection() float64 {
 	c := t.compiler
-	n, signature := &t.crossSection.number, t.greatestSignature()
+	n := &t.crossSection.number
+	signature := t.greatestSignature()
 	for _, d := range slices.Backward(t.line) {
 		if node := d.node.Get("cross_section"); node.Exists() && n.node == nil {
 			it := *c.common.layoutOf(contactType())
 			it.Fields = slices.Clone(it.Fields)
-			it.Fields[slices.IndexFunc(it.Fields, func(f script.Field) bool { return f.Name == "signature" })].Bounds = &[2]float64{0,
-				signature}
+			i := slices.IndexFunc(it.Fields, func(f script.Field) bool { return f.Name == "signature" })
+			it.Fields[i].Bounds = &[2]float64{0, signature}
 			n.node = &node
 			e := c.values.expression(node, &scope{compiler: c, it: &it},
 				script.Want{Type: script.NumberOf("m2")})
@@ -65,8 +68,8 @@ func (t *template) readCrossSection() float64 {
 // greatestSignature is infinite if a rule may set a signature.
 func (t *template) greatestSignature() float64 {
 	for _, d := range t.line {
-		for _, g := range assignmentPattern.FindAllStringSubmatch(strings.Join(d.node.Get("rules").Words(),
-			"\n"), -1) {
+		rules := strings.Join(d.node.Get("rules").Words(), "\n")
+		for _, g := range assignmentPattern.FindAllStringSubmatch(rules, -1) {
 			if g[1] == "signature" {
 				return math.Inf(1)
 			}
@@ -81,7 +84,7 @@ func (t *template) greatestSignature() float64 {
 	return greatest
 }
 
-// checkCrossSections warns of those that no radar uses.
+// checkCrossSections warns of the cross-sections that no radar uses.
 func (c *compiler) checkCrossSections() {
 	for _, t := range c.world.templates {
 		node := t.line[len(t.line)-1].node.Get("cross_section")

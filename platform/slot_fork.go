@@ -25,7 +25,7 @@ func (s *Slot) Adjustable(settings ...string) {
 	s.adjustable = append(s.adjustable, settings...)
 }
 
-// Retime returns the time at which a wait ends in a fork, given that at which it was to end.
+// Retime returns the time at which a wait ends in a fork, given its end in the original run.
 type Retime func(due sim.Time) sim.Time
 
 // Retimes declares that a setting is the length of a wait. A fork calls move, which is like a handler

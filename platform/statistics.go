@@ -11,7 +11,7 @@ import (
 
 // This file computes the results of a series, for all its labels together or for one.
 
-// statistic is a number that a series has. That of a counter has no name.
+// statistic is a number that a series has. A counter's only statistic has no name.
 type statistic struct {
 	name string
 	typ  script.Type

@@ -105,9 +105,12 @@ func (b *binder) bindList(f *field, path string, n *node, to reflect.Value) {
 // thousands group of the previous element.
 func (b *binder) checkComma(f *field, path string, items []*node, i int) {
 	b.checkElementSpaces(f, path, items, i)
-	if item := items[i]; i > 0 && f.numeric() && item.AfterBareComma && quantity.Digits(item.Text) == 3 && item.Text[0] == '0' && !b.verbatim() {
+	item := items[i]
+	if i > 0 && f.numeric() && item.AfterBareComma && quantity.Digits(item.Text) == 3 &&
+		item.Text[0] == '0' && !b.verbatim() {
 		b.add(item.At, path, faultf("write numbers without thousands commas, and a space between elements",
-			"%s is ambiguous: a comma separates the elements of a list", quote(items[i-1].Text+","+item.Text)))
+			"%s is ambiguous: a comma separates the elements of a list",
+			quote(items[i-1].Text+","+item.Text)))
 	}
 }
 
@@ -161,7 +164,8 @@ func (b *binder) openable(path string, n *node, limit int64, tooLarge *fault) bo
 func (b *binder) knownKeys(n *node, path string, allowed []string) {
 	for _, e := range n.Entries {
 		if !slices.Contains(allowed, e.Key) {
-			help := keyHelp(e) + b.misplacedHelp(path, e.Key, allowed) + choiceHelp(e.Key, "keys here", allowed)
+			help := keyHelp(e) + b.misplacedHelp(path, e.Key, allowed) + choiceHelp(e.Key,
+				"keys here", allowed)
 			b.add(e.At, join(path, e.Key), faultf(help, "unknown key"))
 		}
 	}
@@ -191,7 +195,8 @@ func (b *binder) readKeys(n *node, path string, to any, others ...string) bool {
 		}
 	}
 	if n.Kind != yamltree.Mapping {
-		b.add(n.At, path, faultf("its keys are "+strings.Join(others, ", "), "expected a mapping, not %v", n.Kind))
+		b.add(n.At, path, faultf("its keys are "+strings.Join(others, ", "),
+			"expected a mapping, not %v", n.Kind))
 	}
 	b.knownKeys(n, path, others)
 	return b.count == before

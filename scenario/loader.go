@@ -47,9 +47,14 @@ func newLoader(files source, path string, o Options) *loader {
 }
 
 func (l *loader) load(data []byte) error {
-	l.documentFiles = &documentFiles{source: l.files, parsed: map[parsedKey]*parsedFile{}, origins: map[string]origin{}}
+	l.documentFiles = &documentFiles{
+		source:  l.files,
+		parsed:  map[parsedKey]*parsedFile{},
+		origins: map[string]origin{},
+	}
 	l.data = data
-	if l.root = parseYAML(l.file, data, &l.problemList); l.root != nil {
+	l.root = parseYAML(l.file, data, &l.problemList)
+	if l.root != nil {
 		l.run()
 	}
 	return l.err()
@@ -57,7 +62,8 @@ func (l *loader) load(data []byte) error {
 
 // sections returns the top-level keys of a scenario file.
 func sections() []string {
-	return []string{"model", "title", "seed", "start", "end", "space", "params", inputsKey, apartKey, "pace", "record", "sweep"}
+	return []string{"model", "title", "seed", "start", "end", "space", "params", inputsKey, apartKey,
+		"pace", "record", "sweep"}
 }
 
 func (l *loader) run() {
@@ -65,11 +71,14 @@ func (l *loader) run() {
 	case l.root.Kind == yamltree.Null:
 		l.root.Kind = yamltree.Mapping
 		if len(l.options.Set) == 0 {
-			l.add(l.root.At, "", faultf("begin with \"model: NAME\"; "+choiceHelp("", "models", l.modelNames()), "the scenario is empty"))
+			l.add(l.root.At, "",
+				faultf("begin with \"model: NAME\"; "+choiceHelp("", "models", l.modelNames()),
+					"the scenario is empty"))
 			return
 		}
 	case l.root.Kind != yamltree.Mapping:
-		l.add(l.root.At, "", faultf("begin with \"model: NAME\"", "a scenario must be a mapping, not %v", l.root.Kind))
+		l.add(l.root.At, "",
+			faultf("begin with \"model: NAME\"", "a scenario must be a mapping, not %v", l.root.Kind))
 		return
 	}
 	l.applySets("model")
@@ -111,7 +120,8 @@ func (l *loader) run() {
 		l.setUpDocument()
 	case runnable && !l.sweeping:
 		warnings := l.runWarnings() // Setup may change the parameters.
-		if l.setUp(); l.count == 0 {
+		l.setUp()
+		if l.count == 0 {
 			warnings = slices.Concat(warnings, l.warnings) // the table of inputs has its own
 			warnings = append(warnings, l.latePoints(l.scenario.Program.End)...)
 			warnings = append(warnings, l.recordReader().setTracks(l.scenario.Program)...)
@@ -151,12 +161,14 @@ func (l *loader) readModel() bool {
 		}
 		l.scenario.Model, l.fields = m, fields
 		l.own.unwrapTexts(l.root.Present("params"))
-		if _, l.hasSections = m.NewParams().(Reader); l.hasSections {
+		_, l.hasSections = m.NewParams().(Reader)
+		if l.hasSections {
 			l.declareParams()
 		}
 		return true
 	}
-	l.add(e.Value.At, "model", faultf(choiceHelp(name, "models", l.modelNames()), "unknown model %s", quote(name)))
+	l.add(e.Value.At, "model",
+		faultf(choiceHelp(name, "models", l.modelNames()), "unknown model %s", quote(name)))
 	return false
 }
 
@@ -188,7 +200,8 @@ func endField() *field {
 
 func (l *loader) takeEnd(n *node) {
 	if number, _ := quantity.CutNumber(strings.TrimSpace(n.Text)); strings.HasPrefix(number, "-") {
-		l.add(n.At, "end", faultf("a run starts at time 0; expected a duration such as \"1 d\"", "%s is before the start", quote(n.Text)))
+		l.add(n.At, "end", faultf("a run starts at time 0; expected a duration such as \"1 d\"",
+			"%s is before the start", quote(n.Text)))
 		return
 	}
 	d, fault := l.calendar.parseEnd(n.Text)
@@ -196,7 +209,8 @@ func (l *loader) takeEnd(n *node) {
 	case fault != nil:
 		l.add(n.At, "end", fault)
 	case d == 0:
-		l.add(n.At, "end", faultf("a run starts at time 0; expected a duration such as \"1 d\"", "the run ends when it starts"))
+		l.add(n.At, "end", faultf("a run starts at time 0; expected a duration such as \"1 d\"",
+			"the run ends when it starts"))
 	default:
 		l.end = sim.Time(d)
 		l.warnOfReading(endField(), "end", n)

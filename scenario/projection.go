@@ -14,7 +14,7 @@ import (
 )
 
 // Projection returns the content of the .prj file beside the file that v names, or nil. The content
-// is no part of Scenario.Hash, so a caller whose results it decides must pass it to DependsOn.
+// is no part of Scenario.Hash, so pass the content to DependsOn if results depend on it.
 func (v Node) Projection() []byte {
 	if !v.IsText() {
 		return nil
@@ -49,7 +49,8 @@ func packSideFiles(files source, name string, data []byte) (packed []byte, faile
 }
 
 func tooLargeGeographic(name string) *fault {
-	return faultf("cut it to the area of the scenario", "%s is larger than %s", quote(name), bytesize.MiB(sidefiles.MaxFile))
+	return faultf("cut it to the area of the scenario",
+		"%s is larger than %s", quote(name), bytesize.MiB(sidefiles.MaxFile))
 }
 
 // bindGeographic reads a file parameter that has the tag geo. A field comes with its .prj file only
@@ -90,8 +91,8 @@ func openField(name string, data, prj []byte) *raster.Reader {
 	return r
 }
 
-// rasterWarnings says what sim.ReadRaster makes of the file parameters that are grids, unless it
-// takes them as they are. A model with sections knows its space, and checks its own grids.
+// rasterWarnings names what sim.ReadRaster converts or assumes in the file parameters that are
+// grids. A model with sections knows its space, and checks its own grids.
 func (l *loader) rasterWarnings() (warnings []Problem) {
 	for _, f := range l.fields {
 		if f.kind != fileField || l.hasSections || f.tag.Get("geo") == "yes" {
@@ -108,7 +109,8 @@ func (l *loader) rasterWarnings() (warnings []Problem) {
 		}
 		for _, w := range r.Warnings {
 			if w != nil {
-				warnings = append(warnings, newWarning(l.place(path), path, faultf(w.Help, "%s: %s", file.Name, w.Text)))
+				warnings = append(warnings,
+					newWarning(l.place(path), path, faultf(w.Help, "%s: %s", file.Name, w.Text)))
 			}
 		}
 	}

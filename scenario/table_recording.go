@@ -13,12 +13,13 @@ import (
 // oddCells counts the cells or rows that cannot be read, and are passed over.
 type oddCells struct {
 	warnedCells
-	// fault is that of the first.
+	// fault is what is wrong with the first cell.
 	fault *fault
 }
 
 func (o *oddCells) note(at cell, f *fault) {
-	if o.warnedCells.note(at); o.count == 1 {
+	o.warnedCells.note(at)
+	if o.count == 1 {
 		o.fault = f
 	}
 }
@@ -69,7 +70,8 @@ func (t *tableReader) readRecorded(row []cell, to reflect.Value) bool {
 
 // isNotAvailable reports whether text is how a program, ADS-B or AIS says that there is no value.
 func (t *tableReader) isNotAvailable(c *column, text string) bool {
-	switch text = strings.ToLower(text); text {
+	text = strings.ToLower(text)
+	switch text {
 	case "nan", "-nan", "none", "-", "ground":
 		return true
 	}
@@ -86,11 +88,13 @@ func (t *tableReader) isNotAvailable(c *column, text string) bool {
 	default:
 		return false
 	}
-	return hasWord(t.header[c.at].Text, headings...) && slices.ContainsFunc(t.header, func(h cell) bool { return hasWord(h.Text, "mmsi") })
+	return hasWord(t.header[c.at].Text, headings...) && slices.ContainsFunc(t.header, func(h cell) bool {
+		return hasWord(h.Text, "mmsi")
+	})
 }
 
-// reportOdd warns of what was passed over. A recording is refused if that is most of its rows, or
-// most of a column.
+// reportOdd warns of what was passed over. A recording is refused if most of its rows, or
+// most cells of a column, cannot be read.
 func (t *tableReader) reportOdd() {
 	report := func(o oddCells, name, outcome string) {
 		if t.recorded && 2*o.count > t.count {
@@ -104,7 +108,9 @@ func (t *tableReader) reportOdd() {
 	for _, c := range t.columns {
 		report(c.odd, c.name, "the cell counts as empty")
 		if c.notAvailable.count > 0 {
-			t.warnOf(c.notAvailable, c.name, faultf("", "%s stands for no value, so the cell counts as empty", quote(c.notAvailable.first.Text)))
+			t.warnOf(c.notAvailable, c.name,
+				faultf("", "%s stands for no value, so the cell counts as empty",
+					quote(c.notAvailable.first.Text)))
 		}
 	}
 }

@@ -28,7 +28,9 @@ func (t *tree) section(name string) *node {
 // text returns the text of a single value.
 func (t *tree) text(e *entry, path string) (string, bool) {
 	if e.Value.Kind != yamltree.Scalar {
-		t.add(e.Value.At, path, faultf("set a single value, or remove the line", "expected a single value, not %v", e.Value.Kind))
+		t.add(e.Value.At, path,
+			faultf("set a single value, or remove the line",
+				"expected a single value, not %v", e.Value.Kind))
 		return "", false
 	}
 	return e.Value.Text, true

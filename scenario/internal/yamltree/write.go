@@ -22,7 +22,8 @@ func (e *Entry) Block(indent, file string) string {
 	}
 	overridden := false
 	e.Value.Walk(func(part *Node) { overridden = overridden || part.At.File != file })
-	if text += " " + e.Value.Flow(); overridden {
+	text += " " + e.Value.Flow()
+	if overridden {
 		text += "  # overridden"
 	}
 	return text + "\n"
@@ -82,7 +83,9 @@ func (n *Node) YAML() string {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(" ./_+-°", r)
 	}
 	number, _ := quantity.CutNumber(n.Text)
-	if s := n.Text; s == "" || s != strings.TrimSpace(s) || strings.ContainsFunc(s, special) || strings.EqualFold(s, "null") ||
+	s := n.Text
+	if s == "" || s != strings.TrimSpace(s) || strings.ContainsFunc(s, special) ||
+		strings.EqualFold(s, "null") ||
 		s[0] == '-' && number == "" || strings.HasPrefix(s, "...") {
 		return strconv.Quote(s)
 	}
