@@ -30,7 +30,7 @@ internal/edit/rename partition internal/geo/tracks internal/geo/geodata
 internal/geo/streets
 geo internal/roads
 lbts loadbalance internal/live/gate
-internal/sizing/choice
+internal/sizing/choice internal/setting
 checkpoint internal/sizing/forecast
 archive
 control cluster/link cluster/logstore cluster/certs internal/recovery/attempts

@@ -22,8 +22,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/loadbalance"
+	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 )
@@ -396,8 +395,9 @@ func checkFrom(s Submission) *Error {
 	switch {
 	case len(s.Bundle) > 0:
 		return Errorf(Invalid, "specify either a scenario or an archived run, not both")
-	case s.Spec.Seed != "" || s.Spec.End != "" || s.Spec.Record != "" || len(s.Spec.Set) > 0:
-		return Errorf(Invalid, "an archived run keeps its original settings: seed, end, record and set cannot be used with from")
+	case s.Spec.Values().Any(setting.ChangesOutput) || len(s.Spec.Set) > 0:
+		return Errorf(Invalid, "an archived run keeps its original settings: %s and set cannot be used with from",
+			strings.Join(setting.NamesWith(setting.ChangesOutput), ", "))
 	}
 	_, _, err := ParseFrom(s.From)
 	return err
@@ -424,16 +424,14 @@ func ParseFrom(text string) (name string, number uint64, _ *Error) {
 const runNameChars = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-_"
 
 func checkSpec(s control.Spec) *Error {
-	for _, word := range []struct{ name, text string }{{"seed", s.Seed}, {"end", s.End}, {"pace", s.Pace}, {"balance", s.Balance}, {"sync", s.Sync}} {
-		if len(word.text) > maxWord || !printable(word.text) {
-			return Errorf(Invalid, "spec.%s: expected at most %d bytes of printable text", word.name, maxWord)
+	values := s.Values()
+	for _, name := range setting.Names() {
+		if text := values[name]; len(text) > maxWord || !printable(text) {
+			return Errorf(Invalid, "spec.%s: expected at most %d bytes of printable text", name, maxWord)
 		}
 	}
-	if _, err := loadbalance.ParsePolicy(s.Balance); err != nil {
-		return Errorf(Invalid, "spec.balance: %v", err)
-	}
-	if _, err := lbts.ParseSync(s.Sync); err != nil {
-		return Errorf(Invalid, "spec.sync: %v", err)
+	if err := values.Check(); err != nil {
+		return Errorf(Invalid, "spec.%v", err)
 	}
 	if s.Record != "" {
 		if _, err := record.ParseLevel(s.Record); err != nil {

@@ -16,6 +16,7 @@ import (
 	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/label"
+	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
 )
@@ -98,17 +99,50 @@ func fromPhase(p pb.Phase) control.Phase {
 }
 
 func toSpec(s control.Spec) *pb.Spec {
-	return &pb.Spec{Seed: s.Seed, End: s.End, Set: s.Set, Record: s.Record,
-		Regions: clampCount(s.Regions), Nodes: clampCount(s.Nodes), Workers: clampCount(s.Workers),
-		Checkpoints: fromCheckpoints(s.Checkpoints), Pace: s.Pace, Balance: s.Balance, Sync: s.Sync, Sweep: s.Sweep,
-		Priority: int32(max(math.MinInt32, min(s.Priority, math.MaxInt32))), TimeLimitMs: s.TimeLimit, Participants: toTerms(s.Participants)}
+	out := &pb.Spec{
+		Set:          s.Set,
+		Regions:      clampCount(s.Regions),
+		Nodes:        clampCount(s.Nodes),
+		Workers:      clampCount(s.Workers),
+		Checkpoints:  fromCheckpoints(s.Checkpoints),
+		Sweep:        s.Sweep,
+		Priority:     int32(max(math.MinInt32, min(s.Priority, math.MaxInt32))),
+		TimeLimitMs:  s.TimeLimit,
+		Participants: toTerms(s.Participants),
+	}
+	settingFields(out).Store(s.Values())
+	return out
 }
 
 func fromSpec(s *pb.Spec) control.Spec {
-	return control.Spec{Seed: s.GetSeed(), End: s.GetEnd(), Set: s.GetSet(), Record: s.GetRecord(),
-		Regions: int(s.GetRegions()), Nodes: int(s.GetNodes()), Workers: int(s.GetWorkers()),
-		Checkpoints: toCheckpoints(s.GetCheckpoints()), Pace: s.GetPace(), Balance: s.GetBalance(), Sync: s.GetSync(), Sweep: s.GetSweep(),
-		Priority: int(s.GetPriority()), TimeLimit: s.GetTimeLimitMs(), Participants: fromTerms(s.GetParticipants())}
+	if s == nil {
+		return control.Spec{}
+	}
+	out := control.Spec{
+		Set:          s.Set,
+		Regions:      int(s.Regions),
+		Nodes:        int(s.Nodes),
+		Workers:      int(s.Workers),
+		Checkpoints:  toCheckpoints(s.Checkpoints),
+		Sweep:        s.Sweep,
+		Priority:     int(s.Priority),
+		TimeLimit:    s.TimeLimitMs,
+		Participants: fromTerms(s.Participants),
+	}
+	out.SetValues(settingFields(s).Load())
+	return out
+}
+
+func settingFields(s *pb.Spec) setting.Fields {
+	return setting.Fields{
+		Seed:    &s.Seed,
+		End:     &s.End,
+		Pace:    &s.Pace,
+		Record:  &s.Record,
+		Sync:    &s.Sync,
+		Balance: &s.Balance,
+		Extra:   &s.Settings,
+	}
 }
 
 func toTerms(list []participant.Terms) (out []*pb.Participant) {

@@ -12,7 +12,6 @@ import (
 
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/stored"
 )
 
@@ -415,18 +414,19 @@ func (s *Spec) Check() error {
 	case s.TimeLimit < 0 || s.TimeLimit > MaxTimeLimit.Milliseconds():
 		return fmt.Errorf("time limit of %d ms: up to 100 years are possible, 0 is none", s.TimeLimit)
 	}
-	total := len(s.Seed) + len(s.End) + len(s.Record) + len(s.Pace) + len(s.Balance) + len(s.Sync)
+	values := s.Values()
+	total := 0
+	for _, text := range values {
+		total += len(text)
+	}
 	for _, set := range s.Set {
 		total += len(set)
 	}
 	if total > maxText || len(s.Set) > 4096 {
 		return fmt.Errorf("%d settings of %d bytes in total: the limit is 4096 settings and %d bytes", len(s.Set), total, maxText)
 	}
-	if _, err := loadbalance.ParsePolicy(s.Balance); err != nil {
-		return fmt.Errorf("balance: %w", err)
-	}
-	if _, err := lbts.ParseSync(s.Sync); err != nil {
-		return fmt.Errorf("sync: %w", err)
+	if err := values.Check(); err != nil {
+		return err
 	}
 	if s.Sweep && len(s.Participants) > 0 {
 		return errors.New("a sweep has no participants: give its scenario a table of inputs")

@@ -2,12 +2,14 @@ package control
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -164,6 +166,8 @@ type Spec struct {
 	Balance string `json:"balance,omitempty"`
 	// Sync is the synchronization as the user wrote it; see lbts.ParseSync.
 	Sync string `json:"sync,omitempty"`
+	// Extra holds the settings that have no field of their own, by the names of their flags.
+	Extra map[string]string `json:"settings,omitempty"`
 	// Checkpoints is the checkpoint schedule and retention policy.
 	Checkpoints Checkpoints `json:"checkpoints,omitzero"`
 	// Sweep is set if the bundle is a sweep. Regions then applies to each run, and Workers is the
@@ -179,11 +183,31 @@ type Spec struct {
 	Participants []gate.Terms `json:"participants,omitempty"`
 }
 
+// Values returns the run's settings by name, from their own fields and from Extra.
+func (s *Spec) Values() setting.Values { return s.fields().Load() }
+
+// SetValues replaces all the settings that Values returns.
+func (s *Spec) SetValues(values setting.Values) { s.fields().Store(values) }
+
+func (s *Spec) fields() setting.Fields {
+	return setting.Fields{
+		Seed:    &s.Seed,
+		End:     &s.End,
+		Pace:    &s.Pace,
+		Record:  &s.Record,
+		Sync:    &s.Sync,
+		Balance: &s.Balance,
+		Extra:   &s.Extra,
+	}
+}
+
 func (s *Spec) equal(t *Spec) bool {
 	a, b := *s, *t
 	a.Set, b.Set = nil, nil // a snapshot restores an empty list as nil
 	a.Participants, b.Participants = nil, nil
-	return reflect.DeepEqual(a, b) && slices.Equal(s.Set, t.Set) && slices.Equal(s.Participants, t.Participants)
+	a.Extra, b.Extra = nil, nil
+	return reflect.DeepEqual(a, b) && maps.Equal(s.Extra, t.Extra) &&
+		slices.Equal(s.Set, t.Set) && slices.Equal(s.Participants, t.Participants)
 }
 
 // Shape holds the properties of a program that the coordinator needs. Every member derives it from

@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
@@ -38,6 +39,8 @@ type Settings struct {
 	Pace    string   `json:"pace,omitempty"`
 	Balance string   `json:"balance,omitempty"`
 	Sync    string   `json:"sync,omitempty"`
+	// Extra holds the settings that have no field of their own, by the names of their flags.
+	Extra map[string]string `json:"settings,omitempty"`
 	// Participants lists the outside programs that take part in the run.
 	Participants []gate.Terms `json:"participants,omitempty"`
 	// Out is the output directory: absolute, or relative to the run directory.
@@ -65,12 +68,39 @@ type Range struct {
 // NewSettings returns the settings of a new run of s, which was loaded from bundle with spec.
 func NewSettings(name string, s *scenario.Scenario, bundle []byte, spec control.Spec, policy Policy) Settings {
 	hash, packed := hex.EncodeToString(s.Hash[:]), stored.Hash(bundle)
-	return Settings{
-		Format: runFormat().Version(), ID: stored.Hash([]byte(hash + " " + packed)), Name: name,
-		Model: s.Program.Model.Name, ModelVersion: s.Program.Model.Version, Hash: hash, Bundle: packed,
-		Arch: arithmetic.Of(s.Program.Model),
-		Seed: spec.Seed, End: spec.End, Set: spec.Set, Record: spec.Record, Pace: spec.Pace, Balance: spec.Balance, Sync: spec.Sync,
-		Participants: spec.Participants, Out: resultsName, Policy: policy,
+	settings := Settings{
+		Format:       runFormat().Version(),
+		ID:           stored.Hash([]byte(hash + " " + packed)),
+		Name:         name,
+		Model:        s.Program.Model.Name,
+		ModelVersion: s.Program.Model.Version,
+		Hash:         hash,
+		Bundle:       packed,
+		Arch:         arithmetic.Of(s.Program.Model),
+		Set:          spec.Set,
+		Participants: spec.Participants,
+		Out:          resultsName,
+		Policy:       policy,
+	}
+	settings.SetValues(spec.Values())
+	return settings
+}
+
+// Values returns the run's settings by name, from their own fields and from Extra.
+func (s *Settings) Values() setting.Values { return s.fields().Load() }
+
+// SetValues replaces all the settings that Values returns.
+func (s *Settings) SetValues(values setting.Values) { s.fields().Store(values) }
+
+func (s *Settings) fields() setting.Fields {
+	return setting.Fields{
+		Seed:    &s.Seed,
+		End:     &s.End,
+		Pace:    &s.Pace,
+		Record:  &s.Record,
+		Sync:    &s.Sync,
+		Balance: &s.Balance,
+		Extra:   &s.Extra,
 	}
 }
 
@@ -87,10 +117,16 @@ func (s *Settings) CheckArch(models []sim.Model) error {
 
 // Spec returns the settings as a job's spec.
 func (s *Settings) Spec() control.Spec {
-	return control.Spec{
-		Seed: s.Seed, End: s.End, Set: s.Set, Record: s.Record, Pace: s.Pace, Balance: s.Balance, Sync: s.Sync,
-		Regions: s.Regions, Workers: s.Workers, Nodes: s.Nodes, Checkpoints: s.Policy.Job(), Participants: s.Participants,
+	spec := control.Spec{
+		Set:          s.Set,
+		Regions:      s.Regions,
+		Workers:      s.Workers,
+		Nodes:        s.Nodes,
+		Checkpoints:  s.Policy.Job(),
+		Participants: s.Participants,
 	}
+	spec.SetValues(s.Values())
+	return spec
 }
 
 func (s *Settings) isAbandoned(n uint64) bool {

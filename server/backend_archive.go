@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stored"
@@ -142,10 +143,9 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 		return nil, nil, "", api.Errorf(api.Conflict, "archived run %s: %v", name, err)
 	}
 	s.Name, s.Bundle = cmp.Or(s.Name, settings.Name), bundle
-	s.Spec.Seed, s.Spec.End, s.Spec.Set, s.Spec.Record = settings.Seed, settings.End, settings.Set, settings.Record
-	s.Spec.Pace = cmp.Or(s.Spec.Pace, settings.Pace)
-	s.Spec.Balance = cmp.Or(s.Spec.Balance, settings.Balance)
-	s.Spec.Sync = cmp.Or(s.Spec.Sync, settings.Sync)
+	changes := s.Spec.Values().Without(setting.ChangesOutput)
+	s.Spec.SetValues(changes.Over(settings.Values()))
+	s.Spec.Set = settings.Set
 	if s.Spec.Participants, err = gate.ChangeTerms(settings.Participants, s.Spec.Participants); err != nil {
 		return nil, nil, "", api.Errorf(api.Invalid, "run %s: %v", name, err)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -79,10 +80,14 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 	if s.Participants, err = gate.ChangeTerms(d.Settings.Participants, o.Participants); err != nil {
 		return nil, d.Errorf("%v", err)
 	}
-	s.Balance, s.Sync = cmp.Or(o.Balance, s.Balance), cmp.Or(o.Sync, s.Sync)
+	given := o.Values()
+	// The overrides wait until the scenario has been set up as it was, for comparison.
+	tuning := given.Over(s.Values()).Without(setting.OverridesScenario)
+	s.SetValues(tuning.Over(s.Values()))
 	before := *s
 	if o.File != "" { // the options describe the whole run, not changes to it
-		s.Seed, s.End, s.Set, s.Pace, s.Record = o.Seed, o.End, o.Set, o.Pace, o.Record
+		s.SetValues(given.Over(tuning))
+		s.Set = o.Set
 		s.Regions, s.Workers, s.Nodes = o.Regions, o.Workers, o.Nodes
 	}
 	nodes := o.Nodes
@@ -102,7 +107,7 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 	if err != nil {
 		return nil, err
 	}
-	if o.File == "" && (o.changesResults() || o.Pace != "") {
+	if o.File == "" && (given.Any(setting.OverridesScenario) || len(o.Set) > 0) {
 		was := p
 		override(s, o)
 		if p, err = unpackSaved(ctx, d, o.Models, keep, team); err != nil {
@@ -122,6 +127,7 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 func override(s *saved.Settings, o *Options) {
 	if s.Set = slices.Clone(s.Set); s.Record != "" {
 		s.Set = append(s.Set, "record.level="+s.Record)
+		s.Record = ""
 	}
 	for _, set := range o.Set {
 		switch path, _, _ := strings.Cut(set, "="); strings.TrimSpace(path) {
@@ -133,8 +139,8 @@ func override(s *saved.Settings, o *Options) {
 			s.Seed = "" // so that a change of the seed is detected
 		}
 	}
-	s.Set, s.Record = append(s.Set, o.Set...), o.Record
-	s.Seed, s.End, s.Pace = cmp.Or(o.Seed, s.Seed), cmp.Or(o.End, s.End), cmp.Or(o.Pace, s.Pace)
+	s.Set = append(s.Set, o.Set...)
+	s.SetValues(o.Values().Over(s.Values()))
 }
 
 // sameRun returns an error that lists the differences between two scenarios that a resume does not

@@ -70,6 +70,7 @@ type local struct {
 func Start(ctx context.Context, o Options) Run { return startIn(ctx, &workspace{Options: o}) }
 
 func startIn(ctx context.Context, w *workspace) *local {
+	w.SetValues(w.Values()) // moves a setting from Extra to its own field, if it has one
 	w.Program = cmp.Or(w.Program, "simnode")
 	if w.Notify == nil {
 		w.Notify = func(string) {}

@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session/supervisor"
@@ -37,6 +38,8 @@ type Options struct {
 	Balance string
 	// Sync is "auto", "conservative" or "speculative".
 	Sync string
+	// Extra holds the settings that have no field of their own, by the names of their flags.
+	Extra map[string]string
 
 	// Out is the output directory; the default for NAME.yaml is out/NAME.
 	Out string
@@ -118,11 +121,34 @@ func (o *Options) check() error {
 	return usage.Wrap(gate.CheckTerms(o.Participants))
 }
 
-func (o *Options) spec() control.Spec {
-	return control.Spec{
-		Seed: o.Seed, End: o.End, Set: o.Set, Record: o.Record, Pace: o.Pace, Balance: o.Balance, Sync: o.Sync,
-		Regions: o.Regions, Workers: o.Workers, Nodes: o.Nodes, Participants: o.Participants,
+// Values returns the run's settings by name, from their own fields and from Extra.
+func (o *Options) Values() setting.Values { return o.fields().Load() }
+
+// SetValues replaces all the settings that Values returns.
+func (o *Options) SetValues(values setting.Values) { o.fields().Store(values) }
+
+func (o *Options) fields() setting.Fields {
+	return setting.Fields{
+		Seed:    &o.Seed,
+		End:     &o.End,
+		Pace:    &o.Pace,
+		Record:  &o.Record,
+		Sync:    &o.Sync,
+		Balance: &o.Balance,
+		Extra:   &o.Extra,
 	}
+}
+
+func (o *Options) spec() control.Spec {
+	spec := control.Spec{
+		Set:          o.Set,
+		Regions:      o.Regions,
+		Workers:      o.Workers,
+		Nodes:        o.Nodes,
+		Participants: o.Participants,
+	}
+	spec.SetValues(o.Values())
+	return spec
 }
 
 // policy returns base with the changes in o.Checkpoints applied.
@@ -136,7 +162,7 @@ func (o *Options) policy(base saved.Policy) (saved.Policy, error) {
 
 // changesResults reports whether the options may change the output of a resumed run.
 func (o *Options) changesResults() bool {
-	return o.Seed != "" || o.End != "" || o.Record != "" || len(o.Set) > 0
+	return o.Values().Any(setting.ChangesOutput) || len(o.Set) > 0
 }
 
 func (o *Options) accept(p *Plan) error {

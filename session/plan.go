@@ -18,7 +18,6 @@ import (
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
-	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -204,11 +203,8 @@ func interruptibly(ctx context.Context, name string, setUp func() (*Plan, error)
 
 // Check returns an error if the scenario cannot run with the settings in Spec.
 func (p *Plan) Check() error {
-	if _, err := loadbalance.ParsePolicy(p.Spec.Balance); err != nil {
-		return usage.Errorf("the run's balance setting: %w; override it with --balance", err)
-	}
-	if _, err := lbts.ParseSync(p.Spec.Sync); err != nil {
-		return usage.Errorf("the run's sync setting: %w; override it with --sync", err)
+	if err := p.Spec.Values().Check(); err != nil {
+		return usage.Errorf("the run's setting %w", err)
 	}
 	return usage.Wrap(cmp.Or(p.CheckRun(max(p.Spec.Regions, 1), max(p.Spec.Workers, 1)), journal.CheckFrom(p.Program.Journal, 0),
 		node.Check(p.Program, node.Options{Regions: p.Spec.Regions, Workers: p.Spec.Workers, Pace: p.Pace})))

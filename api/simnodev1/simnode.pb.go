@@ -139,7 +139,10 @@ type Spec struct {
 	// The outside programs for whose inputs the job waits. They call POST /jobs/JOB/exchange.
 	Participants []*Participant `protobuf:"bytes,14,rep,name=participants,proto3" json:"participants,omitempty"`
 	// How regions keep in step: "auto" (the default), "conservative" or "speculative".
-	Sync          string `protobuf:"bytes,15,opt,name=sync,proto3" json:"sync,omitempty"`
+	Sync string `protobuf:"bytes,15,opt,name=sync,proto3" json:"sync,omitempty"`
+	// Settings of the run by the names of their flags, such as "sync". An unknown name is refused.
+	// If a setting has a field above, that field takes precedence, and answers use only the field.
+	Settings      map[string]string `protobuf:"bytes,16,rep,name=settings,proto3" json:"settings,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -277,6 +280,13 @@ func (x *Spec) GetSync() string {
 		return x.Sync
 	}
 	return ""
+}
+
+func (x *Spec) GetSettings() map[string]string {
+	if x != nil {
+		return x.Settings
+	}
+	return nil
 }
 
 // Participant names a participant of a job, and says what happens if it is lost.
@@ -3278,7 +3288,7 @@ var File_simnode_proto protoreflect.FileDescriptor
 const file_simnode_proto_rawDesc = "" +
 	"\n" +
 	"\rsimnode.proto\x12\n" +
-	"simnode.v1\"\xb0\x03\n" +
+	"simnode.v1\"\xa9\x04\n" +
 	"\x04Spec\x12\x12\n" +
 	"\x04seed\x18\x01 \x01(\tR\x04seed\x12\x10\n" +
 	"\x03end\x18\x02 \x01(\tR\x03end\x12\x10\n" +
@@ -3295,7 +3305,11 @@ const file_simnode_proto_rawDesc = "" +
 	"\bpriority\x18\f \x01(\x05R\bpriority\x12\"\n" +
 	"\rtime_limit_ms\x18\r \x01(\x03R\vtimeLimitMs\x12;\n" +
 	"\fparticipants\x18\x0e \x03(\v2\x17.simnode.v1.ParticipantR\fparticipants\x12\x12\n" +
-	"\x04sync\x18\x0f \x01(\tR\x04sync\"Z\n" +
+	"\x04sync\x18\x0f \x01(\tR\x04sync\x12:\n" +
+	"\bsettings\x18\x10 \x03(\v2\x1e.simnode.v1.Spec.SettingsEntryR\bsettings\x1a;\n" +
+	"\rSettingsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"Z\n" +
 	"\vParticipant\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1d\n" +
 	"\n" +
@@ -3553,7 +3567,7 @@ func file_simnode_proto_rawDescGZIP() []byte {
 }
 
 var file_simnode_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 47)
+var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 48)
 var file_simnode_proto_goTypes = []any{
 	(Phase)(0),                 // 0: simnode.v1.Phase
 	(*Spec)(nil),               // 1: simnode.v1.Spec
@@ -3603,64 +3617,66 @@ var file_simnode_proto_goTypes = []any{
 	(*ArchivesResponse)(nil),   // 45: simnode.v1.ArchivesResponse
 	(*ArchivedRun)(nil),        // 46: simnode.v1.ArchivedRun
 	(*ArchivedCheckpoint)(nil), // 47: simnode.v1.ArchivedCheckpoint
+	nil,                        // 48: simnode.v1.Spec.SettingsEntry
 }
 var file_simnode_proto_depIdxs = []int32{
 	3,  // 0: simnode.v1.Spec.checkpoints:type_name -> simnode.v1.Checkpoints
 	2,  // 1: simnode.v1.Spec.participants:type_name -> simnode.v1.Participant
-	0,  // 2: simnode.v1.Job.phase:type_name -> simnode.v1.Phase
-	1,  // 3: simnode.v1.Job.spec:type_name -> simnode.v1.Spec
-	6,  // 4: simnode.v1.Job.progress:type_name -> simnode.v1.Progress
-	5,  // 5: simnode.v1.Job.checkpoint:type_name -> simnode.v1.Checkpoint
-	0,  // 6: simnode.v1.Progress.phase:type_name -> simnode.v1.Phase
-	9,  // 7: simnode.v1.Progress.load:type_name -> simnode.v1.Load
-	8,  // 8: simnode.v1.Progress.sweep:type_name -> simnode.v1.SweepProgress
-	7,  // 9: simnode.v1.Progress.federates:type_name -> simnode.v1.Federate
-	10, // 10: simnode.v1.Load.regions:type_name -> simnode.v1.RegionLoad
-	11, // 11: simnode.v1.Load.last_change:type_name -> simnode.v1.MapChange
-	4,  // 12: simnode.v1.StatusResponse.jobs:type_name -> simnode.v1.Job
-	12, // 13: simnode.v1.NodesResponse.nodes:type_name -> simnode.v1.Node
-	6,  // 14: simnode.v1.WatchResponse.progress:type_name -> simnode.v1.Progress
-	21, // 15: simnode.v1.LogsResponse.lines:type_name -> simnode.v1.LogLine
-	22, // 16: simnode.v1.LogLine.fields:type_name -> simnode.v1.LogField
-	25, // 17: simnode.v1.ResultsResponse.files:type_name -> simnode.v1.FileInfo
-	1,  // 18: simnode.v1.SubmitRequest.spec:type_name -> simnode.v1.Spec
-	46, // 19: simnode.v1.ArchivesResponse.runs:type_name -> simnode.v1.ArchivedRun
-	47, // 20: simnode.v1.ArchivedRun.checkpoints:type_name -> simnode.v1.ArchivedCheckpoint
-	13, // 21: simnode.v1.Cluster.Status:input_type -> simnode.v1.StatusRequest
-	15, // 22: simnode.v1.Cluster.Nodes:input_type -> simnode.v1.NodesRequest
-	17, // 23: simnode.v1.Cluster.Watch:input_type -> simnode.v1.WatchRequest
-	19, // 24: simnode.v1.Cluster.Logs:input_type -> simnode.v1.LogsRequest
-	23, // 25: simnode.v1.Cluster.Results:input_type -> simnode.v1.ResultsRequest
-	26, // 26: simnode.v1.Cluster.File:input_type -> simnode.v1.FileRequest
-	28, // 27: simnode.v1.Cluster.Submit:input_type -> simnode.v1.SubmitRequest
-	30, // 28: simnode.v1.Cluster.Pause:input_type -> simnode.v1.PauseRequest
-	32, // 29: simnode.v1.Cluster.Resume:input_type -> simnode.v1.ResumeRequest
-	34, // 30: simnode.v1.Cluster.Stop:input_type -> simnode.v1.StopRequest
-	38, // 31: simnode.v1.Cluster.SetPace:input_type -> simnode.v1.SetPaceRequest
-	40, // 32: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
-	42, // 33: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
-	36, // 34: simnode.v1.Cluster.Drain:input_type -> simnode.v1.DrainRequest
-	44, // 35: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
-	14, // 36: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
-	16, // 37: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
-	18, // 38: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
-	20, // 39: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
-	24, // 40: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
-	27, // 41: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
-	29, // 42: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
-	31, // 43: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
-	33, // 44: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
-	35, // 45: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
-	39, // 46: simnode.v1.Cluster.SetPace:output_type -> simnode.v1.SetPaceResponse
-	41, // 47: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
-	43, // 48: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
-	37, // 49: simnode.v1.Cluster.Drain:output_type -> simnode.v1.DrainResponse
-	45, // 50: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
-	36, // [36:51] is the sub-list for method output_type
-	21, // [21:36] is the sub-list for method input_type
-	21, // [21:21] is the sub-list for extension type_name
-	21, // [21:21] is the sub-list for extension extendee
-	0,  // [0:21] is the sub-list for field type_name
+	48, // 2: simnode.v1.Spec.settings:type_name -> simnode.v1.Spec.SettingsEntry
+	0,  // 3: simnode.v1.Job.phase:type_name -> simnode.v1.Phase
+	1,  // 4: simnode.v1.Job.spec:type_name -> simnode.v1.Spec
+	6,  // 5: simnode.v1.Job.progress:type_name -> simnode.v1.Progress
+	5,  // 6: simnode.v1.Job.checkpoint:type_name -> simnode.v1.Checkpoint
+	0,  // 7: simnode.v1.Progress.phase:type_name -> simnode.v1.Phase
+	9,  // 8: simnode.v1.Progress.load:type_name -> simnode.v1.Load
+	8,  // 9: simnode.v1.Progress.sweep:type_name -> simnode.v1.SweepProgress
+	7,  // 10: simnode.v1.Progress.federates:type_name -> simnode.v1.Federate
+	10, // 11: simnode.v1.Load.regions:type_name -> simnode.v1.RegionLoad
+	11, // 12: simnode.v1.Load.last_change:type_name -> simnode.v1.MapChange
+	4,  // 13: simnode.v1.StatusResponse.jobs:type_name -> simnode.v1.Job
+	12, // 14: simnode.v1.NodesResponse.nodes:type_name -> simnode.v1.Node
+	6,  // 15: simnode.v1.WatchResponse.progress:type_name -> simnode.v1.Progress
+	21, // 16: simnode.v1.LogsResponse.lines:type_name -> simnode.v1.LogLine
+	22, // 17: simnode.v1.LogLine.fields:type_name -> simnode.v1.LogField
+	25, // 18: simnode.v1.ResultsResponse.files:type_name -> simnode.v1.FileInfo
+	1,  // 19: simnode.v1.SubmitRequest.spec:type_name -> simnode.v1.Spec
+	46, // 20: simnode.v1.ArchivesResponse.runs:type_name -> simnode.v1.ArchivedRun
+	47, // 21: simnode.v1.ArchivedRun.checkpoints:type_name -> simnode.v1.ArchivedCheckpoint
+	13, // 22: simnode.v1.Cluster.Status:input_type -> simnode.v1.StatusRequest
+	15, // 23: simnode.v1.Cluster.Nodes:input_type -> simnode.v1.NodesRequest
+	17, // 24: simnode.v1.Cluster.Watch:input_type -> simnode.v1.WatchRequest
+	19, // 25: simnode.v1.Cluster.Logs:input_type -> simnode.v1.LogsRequest
+	23, // 26: simnode.v1.Cluster.Results:input_type -> simnode.v1.ResultsRequest
+	26, // 27: simnode.v1.Cluster.File:input_type -> simnode.v1.FileRequest
+	28, // 28: simnode.v1.Cluster.Submit:input_type -> simnode.v1.SubmitRequest
+	30, // 29: simnode.v1.Cluster.Pause:input_type -> simnode.v1.PauseRequest
+	32, // 30: simnode.v1.Cluster.Resume:input_type -> simnode.v1.ResumeRequest
+	34, // 31: simnode.v1.Cluster.Stop:input_type -> simnode.v1.StopRequest
+	38, // 32: simnode.v1.Cluster.SetPace:input_type -> simnode.v1.SetPaceRequest
+	40, // 33: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
+	42, // 34: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
+	36, // 35: simnode.v1.Cluster.Drain:input_type -> simnode.v1.DrainRequest
+	44, // 36: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
+	14, // 37: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
+	16, // 38: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
+	18, // 39: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
+	20, // 40: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
+	24, // 41: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
+	27, // 42: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
+	29, // 43: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
+	31, // 44: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
+	33, // 45: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
+	35, // 46: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
+	39, // 47: simnode.v1.Cluster.SetPace:output_type -> simnode.v1.SetPaceResponse
+	41, // 48: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
+	43, // 49: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
+	37, // 50: simnode.v1.Cluster.Drain:output_type -> simnode.v1.DrainResponse
+	45, // 51: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
+	37, // [37:52] is the sub-list for method output_type
+	22, // [22:37] is the sub-list for method input_type
+	22, // [22:22] is the sub-list for extension type_name
+	22, // [22:22] is the sub-list for extension extendee
+	0,  // [0:22] is the sub-list for field type_name
 }
 
 func init() { file_simnode_proto_init() }
@@ -3674,7 +3690,7 @@ func file_simnode_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_simnode_proto_rawDesc), len(file_simnode_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   47,
+			NumMessages:   48,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -47,6 +47,9 @@ run:
   record: ""
   balance: ""
   sync: ""
+  # Settings of the run as texts, by the names of their flags, such as {sync: conservative}. If a setting also has a key
+  # of its own, that key takes precedence.
+  settings: {}
   checkpointEvery: ""
   checkpointEverySim: ""
   mtbf: ""

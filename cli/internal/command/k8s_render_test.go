@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -54,6 +55,29 @@ func TestK8sRenderTurnsFlagsIntoManifests(t *testing.T) {
 				t.Errorf("%v: %q is missing", c.args, want)
 			}
 		}
+	}
+}
+
+func TestEverySettingReachesThePods(t *testing.T) {
+	t.Parallel()
+	file, _ := probeFile(t, "")
+	render := []string{"k8s", "render", file}
+	values, flags := everySetting()
+	var byName []string
+	for name, text := range values {
+		byName = append(byName, fmt.Sprintf("--value=run.settings.%s=%q", name, text))
+	}
+	for _, given := range [][]string{flags, byName} {
+		manifests := succeeds(t, slices.Concat(render, given)...)
+		for _, flag := range flags {
+			if got := strings.Count(manifests, flag); got != 1 {
+				t.Errorf("with %q, a pod gets %s %d times, want once", given, flag, got)
+			}
+		}
+	}
+	r := simnode(t.Context(), append(render, "--value=run.settings.snyc=auto")...)
+	if want := `"snyc": unknown`; r.code != BadUsage || !strings.Contains(r.stderr, want) {
+		t.Errorf("got exit %d and %q, want %d and %q", r.code, r.stderr, BadUsage, want)
 	}
 }
 

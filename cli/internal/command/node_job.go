@@ -29,9 +29,8 @@ func (e *Env) addJobFlags(cmd *cobra.Command) *jobFlags {
 	flags.Var(&f.regions, "regions", "number of regions (default: two per worker)")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
 	f.AddOverrides(flags)
-	f.addRecord(own, "override the scenario's recording level")
-	f.balance.add(flags, "auto")
-	f.sync.add(flags, "auto")
+	f.addRecord(own)
+	f.addTuning(flags, defaultOfNewRun)
 	f.addSchedule(flags)
 	flags.VisitAll(func(flag *pflag.Flag) {
 		flag.Usage = "with --job: " + flag.Usage

@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/cputime"
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/sizing/forecast"
@@ -63,8 +64,10 @@ Exit codes: 0 done, 1 the model failed, 2 bad usage or scenario, 130 interrupted
 	flags.Var(&f.workers, "workers", "number of workers on each node (default: number of CPUs here)")
 	flags.Var(&f.regions, "regions", "number of regions (default: as in run)")
 	f.AddOverrides(flags)
-	f.addRecord(cmd, "override the scenario's recording level")
-	f.sync.add(flags, "the faster in each layout")
+	f.addRecord(cmd)
+	sync := setting.Named(setting.Sync)
+	sync.Default = "the faster in each layout"
+	f.addSetting(flags, sync)
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		f.File = e.Locate(args[0])

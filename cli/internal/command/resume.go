@@ -43,14 +43,13 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or unusable directory, 3 clust
 	flags.Var(&f.workers, "workers", "number of regions to run in parallel (default: as in the original run)")
 	flags.StringVar(&f.End, "end", "", "new end time `T`, such as \"6 h\"")
 	flags.StringVar(&f.Pace, "pace", "", "new pace: at most `X` simulated seconds per second, or none")
-	f.addRecord(cmd, "recording level from this point on")
+	f.addRecordWithHelp(cmd, "recording level from this point on")
 	flags.StringArrayVar(&f.Set, "set", nil, "override end, pace, apart or a record setting, as `path=value` (repeatable)")
 	flags.StringVar(&f.Data, "data", "", "run directory `DIR` to resume, or a new or empty one to restore an archived run into")
 	flags.StringVar(&f.From, "from", "", "archive `WHERE` to restore the run from")
 	flags.StringVar(&job, "job", "", "cluster `JOB` to resume")
 	flags.StringVar(&f.Out, "out", "", "new output directory `DIR`; the output recorded so far is copied there")
-	f.balance.add(flags, "as last given for this run, or auto")
-	f.sync.add(flags, "as last given for this run, or auto")
+	f.addTuning(flags, defaultOfResume)
 	f.addLocal(flags)
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		isJob, err := meansJob(cmd, client, args)
@@ -99,7 +98,7 @@ func meansJob(cmd *cobra.Command, client *clientFlags, args []string) (bool, err
 	})
 	name := cmp.Or(args...)
 	isRun := name != "" && (saved.HoldsRun(name) || saved.IsArchive(name)) || flags.Changed("data") || flags.Changed("from")
-	switch kept := FirstGiven(flags, "balance", "sync"); {
+	switch kept := FirstGiven(flags, tuningNames()...); {
 	case len(args) > 0 && (flags.Changed("job") || flags.Changed("from")):
 		return false, usage.Errorf("--job and --from take the place of the argument %q: use only one", name)
 	case len(args) > 0 && name == "":

@@ -87,7 +87,12 @@ func newLoadJSON(l *api.Load) *loadJSON {
 }
 
 func balanceFacts(j api.JobStatus) [][2]string {
-	l, facts := jobLoad(j), [][2]string{{"sync", j.Spec.Sync}, {"balance", j.Spec.Balance}}
+	var facts [][2]string
+	values := j.Spec.Values()
+	for _, name := range tuningNames() {
+		facts = append(facts, [2]string{name, values[name]})
+	}
+	l := jobLoad(j)
 	if l.Imbalance > 0 {
 		facts = append(facts, [2]string{"imbalance", fmt.Sprintf("%.2f (largest to mean load of a worker)", l.Imbalance)})
 	}

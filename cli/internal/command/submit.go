@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
@@ -51,12 +52,11 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	flags := cmd.Flags()
 	flags.StringVar(&name, "name", "", "display `NAME` of the job (default: derived from FILE)")
 	f.AddOverrides(flags)
-	f.addRecord(cmd, "override the scenario's recording level")
+	f.addRecord(cmd)
 	flags.Var(&f.regions, "regions", "number of regions (default: two per worker; 1 with zero lookahead or in a sweep)")
 	flags.Var(&f.nodes, "nodes", "number of worker nodes to wait for (default: the expected cluster size)")
 	flags.Var(&f.workers, "workers", "number of regions, or runs of a sweep, each node runs in parallel (default: its number of CPUs)")
-	f.balance.add(flags, "auto, or with --from that of the archived run")
-	f.sync.add(flags, "auto, or with --from that of the archived run")
+	f.addTuning(flags, defaultOfSubmit)
 	f.addSchedule(flags)
 	f.addParticipants(flags)
 	flags.StringVar(&f.From, "from", "", "resume archived run `NAME`; NAME@N selects checkpoint N")
@@ -170,7 +170,8 @@ func submitted(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
 		return fmt.Errorf("specify either a scenario (%q) or --from, not both", args[0])
 	}
-	if name := FirstGiven(flags, "seed", "end", "inputs", "set", "record"); name != "" {
+	fixed := append(setting.NamesWith(setting.ChangesOutput), "inputs", "set")
+	if name := FirstGiven(flags, fixed...); name != "" {
 		return fmt.Errorf("--%s cannot be used with --from: the run keeps its original settings", name)
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -39,7 +40,9 @@ func (e *Env) submitJob(cmd *cobra.Command, c *api.Client, name string, f *RunFl
 	case single, asked == "" && !session.IsSweep(cmd.Context(), f.Options):
 		return session.Submit(cmd.Context(), c, name, f.Options)
 	}
-	if flag := FirstGiven(flags, "pace", "record", "balance", "sync", "checkpoint-every", "checkpoint-every-sim", "mtbf", "keep", "keep-every", "participant"); flag != "" {
+	onlyForRuns := append(setting.NamesWithout(setting.AppliesToSweeps),
+		"checkpoint-every", "checkpoint-every-sim", "mtbf", "keep", "keep-every", "participant")
+	if flag := FirstGiven(flags, onlyForRuns...); flag != "" {
 		return nil, usage.Errorf("--%s does not apply to a sweep: omit it, or submit a single run with --once", flag)
 	}
 	if err := NotEmpty(flags, "fork"); err != nil {

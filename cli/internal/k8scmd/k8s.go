@@ -18,6 +18,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/textfile"
@@ -63,7 +64,7 @@ type valueFlag struct {
 }
 
 func k8sValueFlags() []valueFlag {
-	return []valueFlag{
+	flags := []valueFlag{
 		{"shape", "shape", ""}, {"image", "image", ""}, {"workers", "workers", ""}, {"queue", "queueName", ""},
 		{"cpu", "resources.requests.cpu", ""}, {"cpu", "resources.limits.cpu", ""},
 		{"memory", "resources.requests.memory", ""}, {"memory", "resources.limits.memory", ""},
@@ -71,13 +72,50 @@ func k8sValueFlags() []valueFlag {
 		{"path", "storage.path", ""}, {"grace", "graceSeconds", ""},
 		{"ranks", "ranks", "run cluster"}, {"secret", "security.existingSecret", "run cluster"},
 		{"packed-at", "scenario.location", "run sweep"}, {"regions", "regions", "run sweep"},
-		{"seed", "scenario.seed", "run sweep"}, {"end", "scenario.end", "run sweep"}, {"set", "scenario.set", "run sweep"},
-		{"pace", "run.pace", "run"}, {"record", "run.record", "run"}, {"balance", "run.balance", "run"}, {"sync", "run.sync", "run"},
+		{"set", "scenario.set", "run sweep"},
 		{"checkpoint-every", "run.checkpointEvery", "run"}, {"checkpoint-every-sim", "run.checkpointEverySim", "run"},
 		{"mtbf", "run.mtbf", "run"}, {"keep", "run.keep", "run"}, {"keep-every", "run.keepEvery", "run"},
 		{"parts", "sweep.parts", "sweep"}, {"parallelism", "sweep.parallelism", "sweep"},
 		{"replications", "sweep.replications", "sweep"}, {"vary", "sweep.vary", "sweep"}, {"yes", "sweep.allowManyPoints", "sweep"},
 	}
+	for _, s := range setting.All() {
+		shapes := "run"
+		if s.Has(setting.AppliesToSweeps) {
+			shapes = "run sweep"
+		}
+		flags = append(flags, valueFlag{s.Name, chartKey(s.Name), shapes})
+	}
+	return flags
+}
+
+// settingsKey is the value of the chart that holds a run's settings by name.
+const settingsKey = "run.settings"
+
+// chartKey returns the key of a run's setting in the chart. Only the settings of setting.Fields
+// have keys of their own.
+func chartKey(name string) string {
+	switch name {
+	case setting.Seed, setting.End:
+		return "scenario." + name
+	case setting.Pace, setting.Record, setting.Sync, setting.Balance:
+		return "run." + name
+	}
+	return settingsKey + "." + name
+}
+
+// settingsIn returns the settings of a run that the chart's values give to the pods.
+func settingsIn(values map[string]any) setting.Values {
+	settings := setting.Values{}
+	byName, _ := k8s.Get(values, settingsKey).(map[string]any)
+	for name, value := range byName {
+		settings[name] = fmt.Sprint(value)
+	}
+	for _, name := range setting.Names() {
+		if value := k8s.Get(values, chartKey(name)); value != nil && value != "" {
+			settings[name] = fmt.Sprint(value)
+		}
+	}
+	return settings
 }
 
 // newK8sFlags adds the flags that determine which files a scenario reads.
@@ -267,9 +305,9 @@ func (f *k8sFlags) takeOverrides(values map[string]any) {
 		return texts
 	}
 	r, d := f.run, f.design
-	r.Seed, r.End, r.Set = text("scenario.seed"), text("scenario.end"), list("scenario.set")
-	r.Pace, r.Record, r.Balance, r.Regions = text("run.pace"), text("run.record"), text("run.balance"), number("regions")
-	r.Sync, _ = k8s.Get(values, "run.sync").(string)
+	r.SetValues(settingsIn(values))
+	r.Set = list("scenario.set")
+	r.Regions = number("regions")
 	d.Spec.Vary, d.Replications.N, d.Yes = list("sweep.vary"), number("sweep.replications"), text("sweep.allowManyPoints") == "true"
 }
 

@@ -45,6 +45,7 @@
 {{- if eq .Values.shape "run" -}}
 - node
   {{- include "simnode.flags" (dict "job" (include "simnode.scenario" .)) }}
+  {{- include "simnode.flags" .Values.run.settings }}
   {{- include "simnode.jobFlags" . }}
   {{- with .Values.run }}
     {{- include "simnode.flags" (dict "pace" .pace "record" .record "balance" .balance "sync" .sync "keep" .keep "keep-every" .keepEvery) }}

@@ -1,0 +1,118 @@
+package command
+
+import (
+	"maps"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/setting"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/session"
+)
+
+// everySetting returns the example of each declared setting, as values and as flags.
+func everySetting() (values setting.Values, flags []string) {
+	values = setting.Values{}
+	for _, s := range setting.All() {
+		values[s.Name] = s.Example
+		flags = append(flags, "--"+s.Name+"="+s.Example)
+	}
+	return values, flags
+}
+
+func wantValues(t *testing.T, where string, got, want setting.Values) {
+	t.Helper()
+	if !maps.Equal(got, want) {
+		t.Errorf("%s: got settings %v, want %v", where, got, want)
+	}
+}
+
+func storedValues(t *testing.T, data string) setting.Values {
+	t.Helper()
+	d, err := saved.Open(data, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer d.Close()
+	spec := d.Settings.Spec()
+	return spec.Values()
+}
+
+func TestEverySettingIsInItsReleasedFieldOrInExtra(t *testing.T) {
+	type holder interface {
+		Values() setting.Values
+		SetValues(setting.Values)
+	}
+	want, _ := everySetting()
+	want["future"] = "x"
+	for _, h := range []holder{new(session.Options), new(saved.Settings), new(control.Spec)} {
+		h.SetValues(want)
+		fields := reflect.ValueOf(h).Elem()
+		wantValues(t, fields.Type().String(), h.Values(), want)
+		for name, text := range want {
+			got := fields.FieldByNameFunc(func(f string) bool { return strings.ToLower(f) == name })
+			if !got.IsValid() {
+				got = fields.FieldByName("Extra").MapIndex(reflect.ValueOf(name))
+			}
+			if got.String() != text {
+				t.Errorf("%T: %s is %q, want %q", h, name, got.String(), text)
+			}
+		}
+	}
+}
+
+func TestEverySettingIsStoredAndResumed(t *testing.T) {
+	t.Parallel()
+	for _, layout := range []string{"--regions=2", "--nodes=2"} {
+		want, flags := everySetting()
+		// At this pace, the run does not end before it is stopped.
+		dir := suspended(t, "model: probe\n", 1, append(flags, "--pace=0.001")...)
+		data := filepath.Join(dir, "d")
+		r := program(t, "resume", data, layout, "--pace", want[setting.Pace])
+		if r.code != Done {
+			t.Fatalf("resume %s: exit %d, want %d: %s", layout, r.code, Done, r.stderr)
+		}
+		wantValues(t, "resume "+layout, storedValues(t, data), want)
+	}
+}
+
+// A rank archives the run, a cluster continues the archived run, and then runs the scenario anew.
+func TestEverySettingReachesRanksArchivesAndJobs(t *testing.T) {
+	t.Parallel()
+	want, flags := everySetting()
+	file, _ := probeFile(t, "")
+	dir := t.TempDir()
+	store := filepath.Join(dir, "store")
+	node := []string{"--bind", "127.0.0.1:0", "--api", "127.0.0.1:0", "--archive", store}
+	rank := []string{"node", "--job", file, "--data", filepath.Join(dir, "rank"),
+		"--checkpoint-every-sim", "5s"}
+	succeeds(t, slices.Concat(rank, node, flags)...)
+	archived, _ := filepath.Glob(filepath.Join(store, "*job-1"))
+	if len(archived) != 1 {
+		t.Fatalf("the archive holds %v, want one run", names(t, store))
+	}
+
+	cluster := daemonAt(t, dir, "n", node...).at.API
+	succeeds(t, "submit", "--from", filepath.Base(archived[0]), "--cluster", cluster)
+	succeeds(t, append([]string{"submit", file, "--cluster", cluster}, flags...)...)
+	jobs := statusOf(t, cluster).Jobs
+	if len(jobs) != 2 {
+		t.Fatalf("got %d jobs, want 2", len(jobs))
+	}
+	for _, job := range jobs {
+		wantValues(t, job.ID, job.Spec.Values(), want)
+	}
+
+	for _, name := range setting.NamesWithout(setting.AppliesToSweeps) {
+		flag := "--" + name
+		r := simnode(t.Context(), "submit", file, "--replications=2", flag, want[name],
+			"--cluster", cluster)
+		if refusal := flag + " does not apply to a sweep"; !strings.Contains(r.stderr, refusal) {
+			t.Errorf("got exit %d and %q, want %q", r.code, r.stderr, refusal)
+		}
+	}
+}
