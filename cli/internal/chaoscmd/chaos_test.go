@@ -20,7 +20,7 @@ func TestChaosPrintsFindings(t *testing.T) {
 	report := &chaos.Report{Seeds: 13, Findings: []*chaos.Finding{f}}
 	report.Counts.Commits, report.Counts.Kills[1][6] = 4711, 815
 	var b bytes.Buffer
-	e := &command.Env{Stdout: &b}
+	e := &command.Env{Console: command.Console{Stdout: &b}}
 	if err := printChaos(e, report, 0, false); err != nil {
 		t.Fatal(err)
 	}

@@ -25,32 +25,32 @@ const (
 )
 
 // beginRank records the start of a rank, and returns the context for server.RunRank.
-func (e *Env) beginRank(ctx context.Context, c server.Config) (context.Context, error) {
+func (l *lifecycle) beginRank(ctx context.Context, c server.Config, notify func(string)) (context.Context, error) {
 	if c.Archive == "" {
 		return ctx, nil
 	}
-	err := e.beginAttempt(ctx, attempts.Options{Where: c.Archive, Name: c.Name, Progress: attempts.RunProgress},
-		"no newer checkpoint was stored", "use more ranks or checkpoint more often")
-	return attempts.NewContext(ctx, e.attempt), err
+	err := l.beginAttempt(ctx, attempts.Options{Where: c.Archive, Name: c.Name, Progress: attempts.RunProgress},
+		"no newer checkpoint was stored", "use more ranks or checkpoint more often", notify)
+	return attempts.NewContext(ctx, l.attempt), err
 }
 
 // beginPart is like beginRank, for a part of a sweep. It does nothing for any other sweep.
-func (e *Env) beginPart(ctx context.Context, f *SweepFlags) (context.Context, error) {
+func (l *lifecycle) beginPart(ctx context.Context, f *SweepFlags, notify func(string)) (context.Context, error) {
 	if f.options.Part.Of == 0 || f.options.Out == "" || f.only != "" {
 		return ctx, nil
 	}
 	name := fmt.Sprint("part-", f.options.Part.Index)
-	err := e.beginAttempt(ctx, attempts.Options{Where: f.options.Out, Name: name, Progress: attempts.SweepProgress},
-		"no further run was stored", "use fewer --workers or shorter runs")
-	return attempts.NewContext(ctx, e.attempt), err
+	err := l.beginAttempt(ctx, attempts.Options{Where: f.options.Out, Name: name, Progress: attempts.SweepProgress},
+		"no further run was stored", "use fewer --workers or shorter runs", notify)
+	return attempts.NewContext(ctx, l.attempt), err
 }
 
 // beginAttempt records a start, and fails if too many before it were fruitless. lacking and remedy
 // complete that error.
-func (e *Env) beginAttempt(ctx context.Context, o attempts.Options, lacking, remedy string) (err error) {
+func (l *lifecycle) beginAttempt(ctx context.Context, o attempts.Options, lacking, remedy string, notify func(string)) (err error) {
 	o.Job = os.Getenv(batchJobVariable)
-	if e.attempt, err = attempts.Begin(ctx, o); err != nil && ctx.Err() == nil {
-		e.Notify(fmt.Sprintf("this start cannot be recorded: %v", err))
+	if l.attempt, err = attempts.Begin(ctx, o); err != nil && ctx.Err() == nil {
+		notify(fmt.Sprintf("this start cannot be recorded: %v", err))
 	}
 	most := defaultMaxStarts
 	if text := os.Getenv(maxStartsVariable); text != "" {
@@ -58,20 +58,20 @@ func (e *Env) beginAttempt(ctx context.Context, o attempts.Options, lacking, rem
 			return usage.Errorf("%s=%q: expected a number of starts such as %d, or 0 for no limit", maxStartsVariable, text, defaultMaxStarts)
 		}
 	}
-	if n := e.attempt.Fruitless(); most > 0 && n >= most {
+	if n := l.attempt.Fruitless(); most > 0 && n >= most {
 		return fmt.Errorf("giving up: %s was started %s in a row and %s; the last ends were %s; "+
 			"give it more memory, disk space or time, %s, and start the job again; %s sets this limit",
-			o.Name, Counted(n, "time"), lacking, e.attempt.EarlierEnds(), remedy, maxStartsVariable)
+			o.Name, Counted(n, "time"), lacking, l.attempt.EarlierEnds(), remedy, maxStartsVariable)
 	}
 	return nil
 }
 
 // endAttempt records the end of a rank or part.
-func (e *Env) endAttempt(ctx context.Context, cmd *cobra.Command, code int, message string) {
-	if e.attempt == nil && code != Done {
-		e.attempt = beginRefusedRank(ctx, cmd)
+func (l *lifecycle) endAttempt(ctx context.Context, cmd *cobra.Command, code int, message string) {
+	if l.attempt == nil && code != Done {
+		l.attempt = beginRefusedRank(ctx, cmd)
 	}
-	e.attempt.End(code, message)
+	l.attempt.End(code, message)
 }
 
 // beginRefusedRank records the start of a rank that has failed before its settings were known. It

@@ -34,7 +34,7 @@ func TestMain(m *testing.M) {
 	if tests, err := strconv.Atoi(os.Getenv(asProgram)); err == nil {
 		go endWith(tests)
 		os.Args[0] = "simnode"
-		os.Exit(runWithoutProgress(new(Env).untilSignal(), os.Args, os.Stdout, os.Stderr))
+		os.Exit(runWithoutProgress(new(lifecycle).untilSignal(), os.Args, os.Stdout, os.Stderr))
 	}
 	// Most tests wait for processes, so more of them can run at once than there are processors.
 	// The command line is parsed later, and overrides this.
@@ -47,7 +47,13 @@ func TestMain(m *testing.M) {
 // runWithoutProgress is like Run, but prints no periodic progress lines, which would depend on
 // machine load.
 func runWithoutProgress(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-	return (&Env{extras: Everything, Models: testModels(), Stdout: stdout, Stderr: stderr, FirstLine: time.Hour, viewIdle: time.Hour}).execute(ctx, args)
+	e := &Env{
+		Console: Console{Stdout: stdout, Stderr: stderr, FirstLine: time.Hour},
+		hooks:   testHooks{viewIdle: time.Hour},
+		extras:  Everything,
+		Models:  testModels(),
+	}
+	return e.execute(ctx, args)
 }
 
 type result struct {

@@ -9,14 +9,12 @@ import (
 	"fmt"
 	"net/url"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/session"
-	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/textfile"
 	"github.com/simnode/simnode/usage"
 )
@@ -177,34 +175,4 @@ func Counted(n int, what string) string {
 		what += "s"
 	}
 	return fmt.Sprintf("%d %s", n, what)
-}
-
-// Printf prints text as the output of a command.
-func (e *Env) Printf(format string, args ...any) error {
-	_, err := fmt.Fprintf(e.Stdout, format, args...)
-	return err
-}
-
-// PrintJSON prints v as the output of a command.
-func (e *Env) PrintJSON(v any) error {
-	data, err := summary.Encode(v)
-	if err != nil {
-		return err
-	}
-	_, err = e.Stdout.Write(data)
-	return err
-}
-
-// Table prints rows in aligned columns. The first row is the header.
-func (e *Env) Table(rows [][]string) error {
-	w := tabwriter.NewWriter(e.Stdout, 0, 0, 2, ' ', 0)
-	for _, row := range rows {
-		for i, cell := range row {
-			row[i] = summary.OneLine(cmp.Or(cell, "-"))
-		}
-		if _, err := fmt.Fprintln(w, strings.Join(row, "\t")); err != nil {
-			return err
-		}
-	}
-	return w.Flush()
 }

@@ -435,7 +435,7 @@ func TestClientCommandsReportUnreachableCluster(t *testing.T) {
 	address := l.Addr().String()
 	l.Close()
 	file, _ := probeFile(t, "")
-	e := &Env{Program: "simnode", Models: testModels()}
+	e := &Env{Console: Console{Program: "simnode"}, Models: testModels()}
 	for _, c := range e.clusterCommands() {
 		args := []string{c.Name(), "--cluster", address}
 		if c.Name() == "submit" {

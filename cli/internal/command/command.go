@@ -13,14 +13,12 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/internal/recovery/attempts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
@@ -58,17 +56,25 @@ func (x Extras) Main(models ...sim.Model) {
 	limits.KeepWithinMemory()
 	session.Init()
 	sweep.Init(models)
-	e := &Env{extras: x, Models: models, Stdout: os.Stdout, Stderr: os.Stderr, FirstLine: firstLine, ownsProcess: true}
-	var err error
-	if e.termination, err = limits.OpenTerminationLog(); err != nil {
+	e := &Env{
+		Console: Console{Stdout: os.Stdout, Stderr: os.Stderr, FirstLine: firstLine},
+		Models:  models,
+		extras:  x,
+	}
+	if err := e.life.takeProcess(); err != nil {
 		fmt.Fprintln(e.Stderr, summary.Printable(err.Error()))
 	}
-	os.Exit(e.execute(e.untilSignal(), os.Args))
+	os.Exit(e.execute(e.life.untilSignal(), os.Args))
 }
 
 // Run implements cli.Run.
 func (x Extras) Run(ctx context.Context, args []string, stdout, stderr io.Writer, models ...sim.Model) int {
-	return (&Env{extras: x, Models: withOwnParts(models), Stdout: stdout, Stderr: stderr}).execute(ctx, args)
+	e := &Env{
+		Console: Console{Stdout: stdout, Stderr: stderr},
+		Models:  withOwnParts(models),
+		extras:  x,
+	}
+	return e.execute(ctx, args)
 }
 
 // execute executes a command line and returns its exit code.
@@ -78,26 +84,12 @@ func (e *Env) execute(ctx context.Context, args []string) int {
 		e.Program = strings.TrimSuffix(filepath.Base(args[0]), ".exe")
 		args = args[1:]
 	}
-	e.stdoutFile, _ = e.Stdout.(*os.File)
-	out := newDiscardingWriter(e.Stdout)
-	e.Stdout, e.Unread = out, out.unread
+	e.watchStdout()
 	root := e.root()
 	root.SetArgs(args)
 	cmd, err := root.ExecuteContextC(ctx)
 	err = replaceCanceled(ctx, err)
-	message := terminationMessage(cmd, err)
-	e.termination.End(message)
-	code := e.exit(err)
-	e.endAttempt(ctx, cmd, code, e.termination.Explain(message))
-	return code
-}
-
-// terminationMessage returns the termination message for a finished command.
-func terminationMessage(cmd *cobra.Command, err error) string {
-	if err == nil {
-		return cmd.CommandPath() + ": done"
-	}
-	return summary.Printable(strings.TrimSpace(err.Error()))
+	return e.life.end(ctx, cmd, err, e.exit)
 }
 
 // replaceCanceled replaces a context.Canceled error after an interrupt with errCancelled, because
@@ -111,36 +103,24 @@ func replaceCanceled(ctx context.Context, err error) error {
 
 // Env is the state that the commands of one command line share.
 type Env struct {
-	extras         Extras
-	Program        string
-	Models         []sim.Model
-	Stdout, Stderr io.Writer
-	// stdoutFile is the file behind stdout, or nil.
-	stdoutFile *os.File
-	// FirstLine is the delay before the first progress line. 0 means the usual interval.
-	FirstLine time.Duration
-	// progressJSON is set by --progress-json.
-	progressJSON bool
-	// Unread is done once the reader of stdout has gone.
-	Unread context.Context
-	// disk and hungAfter are set only in tests; see session.Options.
-	disk      checkpoint.Disk
-	hungAfter time.Duration
-	// viewIdle replaces defaultViewIdle in tests.
-	viewIdle time.Duration
-	// ownsProcess is set if the command line is all that the process does.
-	ownsProcess bool
-	// termination is nil unless the process has a termination log.
-	termination *limits.TerminationLog
-	// batch is set if the process is a rank or a part of a sweep. Its scheduler must replace such a
-	// process however it was stopped.
-	batch atomic.Bool
-	// attempt is the record of a rank or part in its store, or nil.
-	attempt *attempts.Attempt
-	// warned holds the warnings that were printed before the run.
-	warned []string
+	Console
+	Models []sim.Model
+
+	extras Extras
+	life   lifecycle
+	hooks  testHooks
 	// started is set once a command runs. Earlier errors concern its flags or arguments.
 	started bool
+}
+
+// testHooks replace parts of a command's surroundings in tests. The zero value replaces nothing.
+type testHooks struct {
+	// disk is session.Options.Disk.
+	disk checkpoint.Disk
+	// hungAfter is session.Options.HungAfter.
+	hungAfter time.Duration
+	// viewIdle replaces defaultViewIdle.
+	viewIdle time.Duration
 }
 
 // ErrInterrupted is returned for an interrupted run whose summary has been printed.
@@ -169,39 +149,51 @@ type ExitError struct {
 func (e *ExitError) Error() string { return e.Err.Error() }
 func (e *ExitError) Unwrap() error { return e.Err }
 
-// Notify prints a message on stderr, prefixed with the program's name.
-func (e *Env) Notify(message string) {
-	fmt.Fprintf(e.Stderr, "%s: %s\n", e.Program, summary.Printable(message))
-}
-
 // exit prints an error, if necessary, and returns its exit code.
 func (e *Env) exit(err error) int {
+	e.printError(err)
+	if err != nil && !e.started {
+		return BadUsage
+	}
+	return codeOf(err)
+}
+
+// printError prints a command's error, unless it is nil or has been printed.
+func (c *Console) printError(err error) {
 	var problems scenario.Problems
-	var told printedError
+	switch {
+	case err == nil, errors.As(err, new(printedError)):
+	case errors.As(err, new(*session.StoppedError)):
+		fmt.Fprintln(c.Stderr, summary.Printable(err.Error()))
+	case errors.As(err, &problems):
+		fmt.Fprintln(c.Stderr, summary.Printable(problems.Error()))
+	default:
+		c.Notify(strings.TrimSpace(err.Error()))
+	}
+}
+
+// codeOf returns the exit code of a command that has run and returned err.
+func codeOf(err error) int {
+	var printed printedError
+	var withCode *ExitError
 	switch {
 	case err == nil:
 		return Done
-	case errors.As(err, &told):
-		return told.code
+	case errors.As(err, &printed):
+		return printed.code
 	case errors.As(err, new(*session.StoppedError)):
-		fmt.Fprintln(e.Stderr, summary.Printable(err.Error()))
 		return Stopped
-	case errors.As(err, &problems):
-		fmt.Fprintln(e.Stderr, summary.Printable(problems.Error()))
+	case errors.As(err, new(scenario.Problems)):
 		return BadUsage
-	}
-	e.Notify(strings.TrimSpace(err.Error()))
-	if errors.Is(err, session.ErrNotStarted) || errors.Is(err, errCancelled) {
+	case errors.Is(err, session.ErrNotStarted), errors.Is(err, errCancelled):
 		return Interrupted
-	}
-	if errors.As(err, new(*session.HungError)) || errors.As(err, new(*server.RankError)) || errors.Is(err, archive.ErrStalled) {
+	case errors.As(err, new(*session.HungError)), errors.As(err, new(*server.RankError)),
+		errors.Is(err, archive.ErrStalled):
 		return DiskHangs
-	}
-	if !e.started || usage.Is(err) || errors.As(err, new(*record.DirError)) {
+	case usage.Is(err), errors.As(err, new(*record.DirError)):
 		return BadUsage
-	}
-	if own, ok := errors.AsType[*ExitError](err); ok {
-		return own.Code
+	case errors.As(err, &withCode):
+		return withCode.Code
 	}
 	return clusterCode(err)
 }
@@ -237,7 +229,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 cluster unreach
 	}
 	for _, c := range root.Commands() {
 		c.DisableFlagsInUseLine = true
-		for _, name := range e.lackingFlags(c) {
+		for _, name := range e.extras.lackingFlags(c) {
 			c.Flags().Lookup(name).Usage += " (left out " + ByLight + ")"
 		}
 		for _, sub := range c.Commands() {
@@ -253,10 +245,10 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 cluster unreach
 func (e *Env) WrapRun(run func(cmd *cobra.Command, args []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		e.started = true
-		if err := cmp.Or(checkPlatform(runtime.GOOS, cmd), e.checkGateways(cmd), checkObjectStores(cmd, args)); err != nil {
+		if err := cmp.Or(checkPlatform(runtime.GOOS, cmd), e.extras.checkGateways(cmd), checkObjectStores(cmd, args)); err != nil {
 			return err
 		}
-		defer e.watchModel(cmd)()
+		defer e.life.watchModel(cmd, e.Notify)()
 		return run(cmd, args)
 	}
 }

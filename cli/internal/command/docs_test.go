@@ -17,7 +17,7 @@ import (
 
 func TestCommandsAndFlagsAreDocumented(t *testing.T) {
 	index := read(t, "../../../docs/commands/command-line.md")
-	for _, c := range (&Env{extras: Everything, Program: "simnode"}).root().Commands() {
+	for _, c := range (&Env{Console: Console{Program: "simnode"}, extras: Everything}).root().Commands() {
 		page, text := "", index
 		if c.GroupID != "other" {
 			page = c.GroupID + ".md"
@@ -40,7 +40,7 @@ func TestCommandsAndFlagsAreDocumented(t *testing.T) {
 }
 
 func TestHelpGroupsCommandsAsTheManualDoes(t *testing.T) {
-	root := (&Env{extras: Everything, Program: "simnode"}).root()
+	root := (&Env{Console: Console{Program: "simnode"}, extras: Everything}).root()
 	root.InitDefaultHelpCmd()
 	for _, c := range root.Commands() {
 		if !root.ContainsGroup(c.GroupID) {

@@ -140,8 +140,8 @@ type rowOutput struct {
 	terminal bool
 }
 
-func (e *Env) rowOutput() io.Writer {
-	return rowOutput{e.Stdout, e.Unread, e.stdoutFile != nil && term.IsTerminal(int(e.stdoutFile.Fd()))}
+func (c *Console) rowOutput() io.Writer {
+	return rowOutput{c.Stdout, c.Unread, c.stdoutFile != nil && term.IsTerminal(int(c.stdoutFile.Fd()))}
 }
 
 func (o rowOutput) Write(p []byte) (int, error) {

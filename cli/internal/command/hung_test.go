@@ -55,7 +55,11 @@ func TestHangingDiskEndsTheRun(t *testing.T) {
 		released <- disk.hang()
 	}()
 	var said bytes.Buffer
-	e := &Env{Models: testModels(), Stdout: io.Discard, Stderr: &said, disk: checkpoint.Disk{Sync: disk.sync}, hungAfter: time.Second}
+	e := &Env{
+		Console: Console{Stdout: io.Discard, Stderr: &said},
+		hooks:   testHooks{disk: checkpoint.Disk{Sync: disk.sync}, hungAfter: time.Second},
+		Models:  testModels(),
+	}
 	code := e.execute(t.Context(), []string{"simnode", "run", filepath.Join(dir, "s.yaml"), "--data", data, "--out", out, "--checkpoint-every", "50ms", "--no-progress"})
 	r := result{code: code, stderr: said.String()}
 	release := <-released

@@ -6,9 +6,10 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// ByLight says why a program with the light entry point lacks something, and UseFull how to get it.
 const (
+	// ByLight says why a program with the light entry point lacks a command or a flag.
 	ByLight = "by light.Main"
+	// UseFull tells the user how to get what such a program lacks.
 	UseFull = `in its main.go, import "github.com/simnode/simnode/cli" and call cli.Main instead`
 )
 
@@ -27,16 +28,16 @@ func leftOut(what, reason, remedy string) error {
 }
 
 // lackingFlags returns the names of the flags of cmd that the program lacks.
-func (e *Env) lackingFlags(cmd *cobra.Command) []string {
-	if e.extras.OpenGateways != nil || cmd.Flags().Lookup("hla") == nil {
+func (x Extras) lackingFlags(cmd *cobra.Command) []string {
+	if x.OpenGateways != nil || cmd.Flags().Lookup("hla") == nil {
 		return nil
 	}
 	return []string{"hla", "dis", "insecure"}
 }
 
 // checkGateways refuses the flags of gateways that the program lacks.
-func (e *Env) checkGateways(cmd *cobra.Command) error {
-	if name := FirstGiven(cmd.Flags(), e.lackingFlags(cmd)...); name != "" {
+func (x Extras) checkGateways(cmd *cobra.Command) error {
+	if name := FirstGiven(cmd.Flags(), x.lackingFlags(cmd)...); name != "" {
 		return leftOut("--"+name, ByLight, UseFull)
 	}
 	return nil

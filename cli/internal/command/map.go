@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 
 	"github.com/spf13/cobra"
 
@@ -59,7 +58,7 @@ func (e *Env) printMap(j api.JobStatus, format string) error {
 		_, err := e.Stdout.Write(p.SVG())
 		return err
 	}
-	colour := e.stdoutFile != nil && os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb" && enableEscapes(e.stdoutFile)
+	colour := e.showsColour()
 	if err := e.Printf("%s\n%s\n\n%s\n", p.Title, p.Caption, p.Text(colour)); err != nil {
 		return err
 	}

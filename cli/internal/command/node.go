@@ -24,7 +24,6 @@ import (
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/server"
 	"github.com/simnode/simnode/session/supervisor"
-	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/textfile"
 	"github.com/simnode/simnode/usage"
 )
@@ -124,12 +123,11 @@ func (e *Env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 			}
 		}
 	}
-	if e.termination != nil {
+	if e.life.hasTerminationLog() {
 		config.Failed = func(err error) { // like the default, plus the termination message
 			message := fmt.Sprintf("node %s is exiting: %v", config.Name, err)
 			e.Notify(message)
-			e.termination.End(summary.Printable(message))
-			os.Exit(Failed)
+			e.life.abort(Failed, message)
 		}
 	}
 	if !server.AwaitRejoin(ctx, config) {
@@ -268,7 +266,7 @@ func (e *Env) nodeConfig(flags *pflag.FlagSet, f *nodeFlags) (server.Config, err
 		return server.Config{}, err
 	}
 	config.Models, config.Version = e.Models, e.version()
-	config.KeepCrashOutput = e.ownsProcess && e.termination == nil // the termination log takes crashes
+	config.KeepCrashOutput = e.life.mayKeepCrashOutput()
 	options := &slog.HandlerOptions{Level: config.Level}
 	config.Log = slog.NewTextHandler(e.Stderr, options)
 	if format == "json" {

@@ -63,8 +63,8 @@ func (f *jobFlags) check(flags *pflag.FlagSet) error {
 
 // rank implements the node command with --job.
 func (e *Env) rank(ctx context.Context, config server.Config, f *jobFlags, format string) error {
-	e.batch.Store(true)
-	ctx, err := e.beginRank(ctx, config)
+	e.life.markBatch()
+	ctx, err := e.life.beginRank(ctx, config, e.Notify)
 	if err != nil {
 		return err
 	}

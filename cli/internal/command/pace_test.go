@@ -71,7 +71,7 @@ func TestResumeAtAnotherPace(t *testing.T) {
 func TestProgressShowsThePace(t *testing.T) {
 	var said strings.Builder
 	now := time.Unix(0, 0)
-	p := (&Env{Stderr: &said}).NewProgress(false)
+	p := (&Console{Stderr: &said}).NewProgress(false)
 	p.clock, p.next = func() time.Time { return now }, now
 	at := sim.Time(0)
 	show := func(seconds int, speed sim.Duration) string {

@@ -10,7 +10,7 @@ func TestWindowsRefusesCheckpointsAndNodes(t *testing.T) {
 		"run s.yaml --regions 4": false, "validate s.yaml": false, "submit s.yaml --nodes 3": false, "resume job-1": false, "nodes": false,
 		"run s.yaml --nodes 2": true, "run s.yaml --data d": true, "node": true, "checkpoint ls d": true,
 	} {
-		cmd, args, err := (&Env{extras: Everything, Program: "simnode"}).root().Find(strings.Fields(line))
+		cmd, args, err := (&Env{Console: Console{Program: "simnode"}, extras: Everything}).root().Find(strings.Fields(line))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -52,15 +52,15 @@ Exit codes: 0 there is no such line, 1 there are some, 2 bad usage, or PATH cann
 	return cmd
 }
 
-func (e *Env) printFindings(findings []arithmetic.Finding, format string) error {
+func (c *Console) printFindings(findings []arithmetic.Finding, format string) error {
 	if format == "json" {
-		return e.PrintJSON(portableJSON{OK: len(findings) == 0, Findings: findings})
+		return c.PrintJSON(portableJSON{OK: len(findings) == 0, Findings: findings})
 	}
 	if len(findings) == 0 {
-		return e.Printf("ok: no line rounds differently on amd64 and arm64\n")
+		return c.Printf("ok: no line rounds differently on amd64 and arm64\n")
 	}
 	for _, finding := range findings {
-		if err := e.Printf("%v\n", finding); err != nil {
+		if err := c.Printf("%v\n", finding); err != nil {
 			return err
 		}
 	}

@@ -79,9 +79,9 @@ type progressSample struct {
 const speedEvery = 2 * time.Second
 
 // NewProgress returns a progress display. A quiet one is used only for messages.
-func (e *Env) NewProgress(quiet bool) *progress {
-	p := &progress{w: e.Stderr, clock: time.Now, quiet: quiet, json: e.progressJSON}
-	if f, ok := e.Stderr.(*os.File); ok && !quiet && !p.json && enableEscapes(f) {
+func (c *Console) NewProgress(quiet bool) *progress {
+	p := &progress{w: c.Stderr, clock: time.Now, quiet: quiet, json: c.progressJSON}
+	if f, ok := c.Stderr.(*os.File); ok && !quiet && !p.json && enableEscapes(f) {
 		p.bar = true
 		p.width = func() int {
 			width, _, err := term.GetSize(int(f.Fd()))
@@ -92,7 +92,7 @@ func (e *Env) NewProgress(quiet bool) *progress {
 		}
 	}
 	p.made = p.clock()
-	p.next = p.made.Add(cmp.Or(e.FirstLine, LineEvery))
+	p.next = p.made.Add(cmp.Or(c.FirstLine, LineEvery))
 	if p.bar || p.json {
 		p.next = p.made.Add(barEvery)
 	}

@@ -21,8 +21,8 @@ type progressRecord struct {
 }
 
 // addProgressJSON adds the flag that makes progress readable for programs.
-func (e *Env) addProgressJSON(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&e.progressJSON, "progress-json", false,
+func (c *Console) addProgressJSON(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&c.progressJSON, "progress-json", false,
 		"print progress and notices on standard error as lines of JSON, for programs")
 	cmd.MarkFlagsMutuallyExclusive("progress-json", "no-progress")
 }

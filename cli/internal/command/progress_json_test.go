@@ -11,7 +11,7 @@ import (
 
 func TestProgressForProgramsIsALineOfJSONEach(t *testing.T) {
 	var out bytes.Buffer
-	p := (&Env{Stderr: &out, progressJSON: true}).NewProgress(false)
+	p := (&Console{Stderr: &out, progressJSON: true}).NewProgress(false)
 	p.clock = func() time.Time { return p.made.Add(barEvery) }
 	for range 2 { // the second is not due
 		p.show(node.Progress{Now: sim.Time(sim.Second), End: sim.Time(4 * sim.Second), Events: 7}, time.Second, 0)

@@ -27,7 +27,10 @@ func TestProgressWhileSettingUp(t *testing.T) {
 	for quiet, want := range map[bool]string{false: "setting up (1s elapsed)\nsetting up (6s elapsed)\nsetting up (11s elapsed)\n", true: ""} {
 		synctest.Test(t, func(t *testing.T) {
 			var said strings.Builder
-			e := &Env{Models: []sim.Model{slow}, Stdout: io.Discard, Stderr: &said, FirstLine: firstLine}
+			e := &Env{
+				Console: Console{Stdout: io.Discard, Stderr: &said, FirstLine: firstLine},
+				Models:  []sim.Model{slow},
+			}
 			code := e.execute(t.Context(), []string{"simnode", "run", file, "--record=off", "--workers=1", fmt.Sprint("--no-progress=", quiet)})
 			if code != Done || said.String() != want {
 				t.Errorf("quiet %v: said %q, want %q", quiet, &said, want)

@@ -34,7 +34,7 @@ type RunFlags struct {
 
 func (e *Env) NewRunFlags() *RunFlags {
 	return &RunFlags{
-		Options: session.Options{Models: e.Models, Program: e.Program, Disk: e.disk, HungAfter: e.hungAfter},
+		Options: session.Options{Models: e.Models, Program: e.Program, Disk: e.hooks.disk, HungAfter: e.hooks.hungAfter},
 		regions: Count{Most: node.MaxRegions}, workers: Count{Most: node.MaxRegions}, nodes: Count{Most: supervisor.MaxNodes},
 		keep: Count{Most: MaxKept}, keepEvery: Count{Most: MaxKept},
 	}

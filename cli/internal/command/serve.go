@@ -3,7 +3,6 @@ package command
 import (
 	"context"
 	"fmt"
-	"io"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -26,16 +25,15 @@ Exit codes: 0 standard input has ended, 2 bad usage or a broken stream, 130 inte
 		Args: NoArguments,
 	}
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, _ []string) error {
-		if e.stdoutFile != os.Stdout || term.IsTerminal(int(os.Stdin.Fd())) {
+		if !e.usesProcessStdout() || term.IsTerminal(int(os.Stdin.Fd())) {
 			return usage.Errorf("serve needs the standard input and output of its process for a binary stream: let the Python package start it")
 		}
 		in, out, err := takeStreams()
 		if err != nil {
 			return fmt.Errorf("taking over standard input and output: %w", err)
 		}
-		quiet := &Env{Stderr: io.Discard, started: true}
 		return interrupted(cmd.Context(), lockstep.Serve(cmd.Context(), in, out, lockstep.Config{
-			Models: e.Models, Program: e.Program, Notify: e.Notify, Locate: e.Locate, Attach: e.attach, ExitCode: quiet.exit,
+			Models: e.Models, Program: e.Program, Notify: e.Notify, Locate: e.Locate, Attach: e.attach, ExitCode: codeOf,
 		}))
 	})
 	return cmd

@@ -2,22 +2,16 @@ package command
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/signal"
 	"syscall"
 	"time"
-
-	"golang.org/x/term"
-
-	"github.com/simnode/simnode/internal/base/oserror"
 )
 
 // untilSignal returns a context that is done at the first SIGINT, SIGTERM or SIGHUP. A second
 // signal exits the process. A parent with a pipe to this process can do both; see followParent.
-func (e *Env) untilSignal() context.Context {
+func (l *lifecycle) untilSignal() context.Context {
 	// Make a write to a closed pipe fail instead of killing the process.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 	signals := make(chan os.Signal, 2)
@@ -27,11 +21,11 @@ func (e *Env) untilSignal() context.Context {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	quit := func(cause string) {
-		e.termination.End("interrupted by " + cause + ", without waiting for a clean stop")
-		if e.batch.Load() {
-			os.Exit(Stopped)
+		code := Interrupted
+		if l.batch.Load() {
+			code = Stopped
 		}
-		os.Exit(Interrupted)
+		l.abort(code, "interrupted by "+cause+", without waiting for a clean stop")
 	}
 	go func() {
 		awaitSecondSignal(signals, cancel)
@@ -66,32 +60,4 @@ func awaitSecondSignal(signals <-chan os.Signal, stop func()) {
 			return
 		}
 	}
-}
-
-// discardingWriter wraps standard output and discards writes once the reader has gone, so that a
-// closed pipe or terminal changes neither what a command does nor its exit code. Other errors, such
-// as a full disk, are returned.
-type discardingWriter struct {
-	w        io.Writer
-	terminal bool
-	// unread is done when the reader has gone.
-	unread context.Context
-	gone   func()
-}
-
-func newDiscardingWriter(w io.Writer) *discardingWriter {
-	file, isFile := w.(*os.File)
-	f := &discardingWriter{w: w, terminal: isFile && term.IsTerminal(int(file.Fd()))}
-	f.unread, f.gone = context.WithCancel(context.Background())
-	return f
-}
-
-// Write implements io.Writer.
-func (f *discardingWriter) Write(p []byte) (int, error) {
-	n, err := f.w.Write(p)
-	if oserror.IsBrokenPipe(err) || f.terminal && errors.Is(err, syscall.EIO) {
-		f.gone()
-		return len(p), nil
-	}
-	return n, err
 }

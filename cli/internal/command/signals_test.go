@@ -116,7 +116,7 @@ func TestClosedOutputKeepsTheExitCode(t *testing.T) {
 
 func TestCancelledCommandsExitAsInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
-	e, err := &Env{Stderr: io.Discard, started: true}, fmt.Errorf("checkpoint 1, region 0: %w", context.Canceled)
+	e, err := &Env{Console: Console{Stderr: io.Discard}, started: true}, fmt.Errorf("checkpoint 1, region 0: %w", context.Canceled)
 	if code := e.exit(replaceCanceled(ctx, err)); code != Failed {
 		t.Errorf("exit %d without a signal", code)
 	}

@@ -284,16 +284,3 @@ func (e *Env) describeJob(j api.JobStatus) error {
 	}
 	return cmp.Or(e.describeLoad(j), e.describeFederates(j))
 }
-
-// printFacts prints names and values, except where the value is empty.
-func (e *Env) printFacts(facts [][2]string) error {
-	for _, fact := range facts {
-		if fact[1] == "" {
-			continue
-		}
-		if err := e.Printf("%-10s %s\n", fact[0], summary.OneLine(fact[1])); err != nil {
-			return err
-		}
-	}
-	return nil
-}

@@ -150,7 +150,7 @@ func (e *Env) sweepFile(cmd *cobra.Command, f *SweepFlags, file string) (err err
 		return usage.Errorf("--view shows one run of a sweep: add --only POINT:REPLICATION, such as --only 0:17")
 	}
 	if flags.Changed("part") {
-		e.batch.Store(true)
+		e.life.markBatch()
 		f.options.Part, err = sweep.ParsePart(f.part)
 	} else if f.options.Merge {
 		err = usage.Errorf("--merge needs --part I/N: a sweep without parts writes its results anyway")
@@ -158,7 +158,7 @@ func (e *Env) sweepFile(cmd *cobra.Command, f *SweepFlags, file string) (err err
 	if err = cmp.Or(err, NotEmpty(flags, "health", "lost-after", "runs-csv", "view"), f.parseLostAfter(), f.checkRunsCSV()); err != nil {
 		return err
 	}
-	if ctx, err = e.beginPart(ctx, f); err != nil {
+	if ctx, err = e.life.beginPart(ctx, f, e.Notify); err != nil {
 		return err
 	}
 	var loaded atomic.Bool

@@ -21,7 +21,11 @@ func TestTheTerminationMessageSaysWhyACommandEnded(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		e := &Env{Models: testModels(), Stdout: io.Discard, Stderr: io.Discard, termination: log}
+		e := &Env{
+			Console: Console{Stdout: io.Discard, Stderr: io.Discard},
+			life:    lifecycle{termination: log},
+			Models:  testModels(),
+		}
 		e.execute(t.Context(), strings.Fields(line))
 		if got, err := os.ReadFile(name); err != nil || !strings.Contains(string(got), want) {
 			t.Errorf("%s: %q, %v", line, got, err)

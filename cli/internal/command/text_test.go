@@ -227,7 +227,7 @@ func TestModelsAsJSON(t *testing.T) {
 
 func TestErrorsHoldNoControlCharacters(t *testing.T) {
 	var b bytes.Buffer
-	e := &Env{Stderr: &b}
+	e := &Env{Console: Console{Stderr: &b}}
 	e.exit(usage.Errorf("the model panicked: \x1b[2J\x00"))
 	e.NewProgress(true).Say("node \x1b]0;title\a")
 	if strings.ContainsAny(b.String(), "\x1b\x00\a") || strings.Count(b.String(), "\n") != 2 {

@@ -111,12 +111,6 @@ func (f *RunFlags) addView(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.Paused, "paused", false, "begin paused, before the first event; needs --view")
 }
 
-// onTerminal reports whether standard error is a terminal.
-func (e *Env) onTerminal() bool {
-	f, ok := e.Stderr.(*os.File)
-	return ok && enableEscapes(f)
-}
-
 // openView opens a view, which prints its address as soon as it has something to show.
 func (e *Env) openView(address string, say func(string)) (*session.View, error) {
 	v, err := session.OpenView(address, func(v *session.View) {
@@ -173,7 +167,7 @@ func browserCommand(goos, browser, url string) []string {
 // linger keeps the view of a finished run open: until Ctrl-C on a terminal, and otherwise until it
 // is idle.
 func (e *Env) linger(ctx context.Context, v *session.View, say func(string)) {
-	switch viewIdle := cmp.Or(e.viewIdle, defaultViewIdle); {
+	switch viewIdle := cmp.Or(e.hooks.viewIdle, defaultViewIdle); {
 	case ctx.Err() != nil:
 	case e.onTerminal():
 		say("the run has ended; its view stays open until Ctrl-C")

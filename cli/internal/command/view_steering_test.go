@@ -26,7 +26,7 @@ func TestViewThatWasTakenBackStaysOpen(t *testing.T) {
 	v.says(Done, "paused at 5s", "goto", "5s")
 	closed := make(chan bool, 1)
 	go func() {
-		e := &Env{viewIdle: time.Millisecond}
+		e := &Env{hooks: testHooks{viewIdle: time.Millisecond}}
 		e.linger(t.Context(), served, func(text string) { v.stderr.Write([]byte(text)) })
 		closed <- true
 	}()

@@ -33,7 +33,12 @@ func startView(t *testing.T, idle time.Duration, args ...string) *viewed {
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan int, 1)
 	v := &viewed{t: t, interrupt: cancel, code: sync.OnceValue(func() int { return <-done })}
-	e := &Env{extras: Everything, Models: testModels(), Stdout: &v.stdout, Stderr: &v.stderr, FirstLine: time.Hour, viewIdle: idle}
+	e := &Env{
+		Console: Console{Stdout: &v.stdout, Stderr: &v.stderr, FirstLine: time.Hour},
+		hooks:   testHooks{viewIdle: idle},
+		extras:  Everything,
+		Models:  testModels(),
+	}
 	go func() { done <- e.execute(ctx, append([]string{"simnode"}, args...)) }()
 	t.Cleanup(func() { v.end() })
 	v.awaitAddress(func() bool { return len(done) > 0 })
@@ -336,7 +341,7 @@ func TestBrowserCommand(t *testing.T) {
 func TestTextOfAModelIsSafeForTerminals(t *testing.T) {
 	const evil = "a\x1b[2J\nb"
 	var out lockedBuffer
-	v := &jobView{Env: &Env{Stdout: &out}, flags: &clientFlags{format: NewWord("FORMAT", "text")}}
+	v := &jobView{Env: &Env{Console: Console{Stdout: &out}}, flags: &clientFlags{format: NewWord("FORMAT", "text")}}
 	lines := append(entityLines(&view.Entity{Brief: view.Brief{Label: evil}}), traceLines(&view.Trace{Events: []view.Traced{{Log: []string{evil}}}})...)
 	if err := v.print(nil, lines); err != nil || strings.Count(out.String(), `a\x1b[2J\nb`) != 2 {
 		t.Errorf("%v: %q", err, out.String())

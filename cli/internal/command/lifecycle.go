@@ -1,0 +1,69 @@
+package command
+
+import (
+	"context"
+	"os"
+	"strings"
+	"sync/atomic"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/internal/recovery/attempts"
+	"github.com/simnode/simnode/limits"
+	"github.com/simnode/simnode/summary"
+)
+
+// lifecycle decides how the process of a command line ends, and records the end for whoever has
+// started the process. The zero value suits a command line that runs within another program.
+type lifecycle struct {
+	// ownsProcess is set if the command line is all that the process does.
+	ownsProcess bool
+	// termination is nil unless the process has a termination log.
+	termination *limits.TerminationLog
+	// batch is set if the process is a rank or a part of a sweep. Its scheduler must replace such a
+	// process however it was stopped.
+	batch atomic.Bool
+	// attempt is the record of a rank or part in its store, or nil.
+	attempt *attempts.Attempt
+}
+
+// takeProcess gives the whole process to the command line, and opens the termination log. After an
+// error, the command line can run without that log.
+func (l *lifecycle) takeProcess() (err error) {
+	l.ownsProcess = true
+	l.termination, err = limits.OpenTerminationLog()
+	return err
+}
+
+// markBatch notes that the process is a rank or a part of a sweep.
+func (l *lifecycle) markBatch() { l.batch.Store(true) }
+
+func (l *lifecycle) hasTerminationLog() bool { return l.termination != nil }
+
+// mayKeepCrashOutput reports whether a node may redirect the report of a crash. A termination log
+// takes that report itself.
+func (l *lifecycle) mayKeepCrashOutput() bool { return l.ownsProcess && !l.hasTerminationLog() }
+
+// end records how a command has ended, and returns its exit code. report prints err and gives that
+// code. The termination log is written first, because printing may block.
+func (l *lifecycle) end(ctx context.Context, cmd *cobra.Command, err error, report func(error) int) int {
+	message := terminationMessage(cmd, err)
+	l.termination.End(message)
+	code := report(err)
+	l.endAttempt(ctx, cmd, code, l.termination.Explain(message))
+	return code
+}
+
+// abort writes the termination message and exits, without waiting for the command.
+func (l *lifecycle) abort(code int, message string) {
+	l.termination.End(summary.Printable(message))
+	os.Exit(code)
+}
+
+// terminationMessage returns the termination message for a finished command.
+func terminationMessage(cmd *cobra.Command, err error) string {
+	if err == nil {
+		return cmd.CommandPath() + ": done"
+	}
+	return summary.Printable(strings.TrimSpace(err.Error()))
+}
