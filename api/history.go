@@ -13,15 +13,16 @@ type History interface {
 	ArchivedJob(ctx context.Context, id string) (*control.Job, Progress, error)
 }
 
-// archivedJob looks up a job that the backend does not list. If there is none, the error is missing.
-func (s *Server) archivedJob(ctx context.Context, id string, missing *Error) (*control.Job, Progress, error) {
+// archivedJob looks up a job that the backend does not list. If the archive lacks the job too,
+// it returns notFound.
+func (s *Server) archivedJob(ctx context.Context, id string, notFound *Error) (*control.Job, Progress, error) {
 	history, ok := s.config.Backend.(History)
 	if !ok {
-		return nil, Progress{}, missing
+		return nil, Progress{}, notFound
 	}
 	job, progress, err := history.ArchivedJob(ctx, id)
 	if job == nil && err == nil {
-		err = missing
+		err = notFound
 	}
 	return job, progress, err
 }

@@ -26,7 +26,7 @@ func TestEveryCallOfTheEditorNeedsRoleOperate(t *testing.T) {
 			r, w := httptest.NewRequest(viewMethod(call), "http://127.0.0.1/edit/"+call, nil), httptest.NewRecorder()
 			r.Header.Set("Authorization", "Bearer "+token)
 			if handler.ServeHTTP(w, r); w.Code != want {
-				t.Errorf("%s with token %q: status %d", call, token, w.Code)
+				t.Errorf("%s with token %q: status %d, want %d", call, token, w.Code, want)
 			}
 		}
 	}

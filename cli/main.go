@@ -39,8 +39,8 @@ const (
 // immediately. In a container, Main keeps the process within its memory limit and writes the
 // termination message.
 //
-// A model that is made of parts gives way to a later one of its name. So a program adds its own
-// parts with append(models.All(), platforms.Model(own...)).
+// A model that is made of parts is replaced by a later model of the same name. So a program adds
+// its own parts with append(models.All(), platforms.Model(own...)).
 func Main(models ...sim.Model) { extras().Main(models...) }
 
 // Run runs one command line and returns its exit code. Like os.Args, args starts with the name of

@@ -10,8 +10,8 @@ func ends(was, now *Job) bool {
 	return was != nil && !was.Phase.Ended() && now.Phase.Ended()
 }
 
-// retire drops what a job that has just ended needs no more: its rows, and its bundle unless another
-// job has the same. Beyond KeptJobs, it also drops the jobs that ended first.
+// retire drops the rows of a job that has just ended, and its bundle unless another job needs that
+// bundle. If more than KeptJobs have ended, it also drops the jobs that ended first.
 func (s *State) retire(id string, unordered bool) {
 	j := *s.Job(id)
 	j.Rows = nil

@@ -67,7 +67,7 @@ func TestOldLogGivesItsJobsTheSameIDs(t *testing.T) {
 		s = replayed(t, s, 8, Command{Submit: &Submit{Key: "key of job-3", Bundle: bundle}})
 		s = replayed(t, s, 8, Command{Submit: &Submit{Key: "key of job-1", Bundle: bundle}})
 		if j := s.Job(fmt.Sprint("job-", KeptJobs+3)); j == nil || j.Key != "key of job-1" {
-			t.Errorf("the next job is %+v", j)
+			t.Errorf("the next job is %+v, want one with the key of job-1", j)
 		}
 	}
 }

@@ -16,6 +16,7 @@ func TestJobFailsAfterTooManyRecoveriesWithoutACheckpoint(t *testing.T) {
 		s.play([]byte("> step 8"))
 	}
 	if job := s.c.job(); job.Phase != Failed || !strings.Contains(job.Reason, "rolled back 10 times without a new checkpoint") {
-		t.Errorf("the job is %s after %d recoveries: %s", job.Phase, job.Recoveries, job.Reason)
+		t.Errorf("the job is %s after %d recoveries (%s), want it failed after 10 rollbacks",
+			job.Phase, job.Recoveries, job.Reason)
 	}
 }

@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// SetSample is the command that replaces Job.Sample, provided that it still equals Was. So of two
-// builds that join a job at once, the second must compare itself with the first.
+// SetSample is the command that replaces Job.Sample, provided that it still equals Was. If two
+// builds join a job at once, one command fails, and its build is compared with the other build.
 type SetSample struct {
 	Job    string `json:"job"`
 	Was    string `json:"was,omitempty"`

@@ -8,7 +8,8 @@ func TestSampleIsReplacedOnlyByABuildThatHasSeenIt(t *testing.T) {
 		var answer Answered
 		s, answer = s.Apply(Command{Key: c.sample, SetSample: &SetSample{Job: "job-1", Was: c.was, Sample: c.sample}})
 		if got := s.Job("job-1").Sample; got != c.want || (answer.Error == "") != (got == c.sample) {
-			t.Errorf("%+v: sample %q, answer %+v", c, got, answer)
+			t.Errorf("%+v: got sample %q and answer %+v, want %q and an error unless the sample was set",
+				c, got, answer, c.want)
 		}
 	}
 }

@@ -32,13 +32,14 @@ type Speculated struct {
 // speculativeWindows is the least number of speculative windows in a run.
 const speculativeWindows = 64
 
-// synchronization is the coordinator's choice. A new coordinator chooses anew.
+// synchronization is the coordinator's choice between conservative and speculative windows. The
+// choice is not logged, so a new coordinator chooses again.
 type synchronization struct {
 	speculative bool
 	chooser     choice.Chooser
 	// floor is the time of the last review.
 	floor sim.Time
-	// before holds the counts at that time.
+	// before holds the counts at the last review.
 	before choice.Period
 }
 
@@ -108,8 +109,8 @@ func (r *run) roundTrip() (longest time.Duration) {
 	return longest
 }
 
-// reviewSync judges the time since the last review if that has had enough events, and reports
-// whether the choice has changed.
+// reviewSync reviews the choice if enough events have run since the last review. It reports whether
+// the choice has changed.
 func (r *run) reviewSync() bool {
 	s, floor := &r.sync, r.solver.Floor()
 	if !s.chooser.MaySpeculate || floor <= s.floor {
@@ -125,12 +126,15 @@ func (r *run) reviewSync() bool {
 	}
 	s.chooser.Costs.SetRoundTrip(r.roundTrip())
 	s.speculative = s.chooser.Review(p).Speculative
-	s.floor, s.before = floor, r.countsSince(choice.Period{})
+	s.floor = floor
+	s.before = r.countsSince(choice.Period{})
 	return s.speculative != p.Speculative
 }
 
 // speculativeWidth returns the width of the next speculative window. A stop or a checkpoint waits
 // for the end of the window, so the window is a fraction of the horizon.
 func (r *run) speculativeWidth() sim.Duration {
-	return max(min(r.horizon.Line().Sub(r.solver.Floor())/4, sim.Duration(r.shape.End)/speculativeWindows), 1)
+	toHorizon := r.horizon.Line().Sub(r.solver.Floor())
+	widest := sim.Duration(r.shape.End) / speculativeWindows
+	return max(min(toHorizon/4, widest), 1)
 }

@@ -23,7 +23,7 @@ func TestTheSlowestLinkDecidesWhetherAJobSpeculates(t *testing.T) {
 			g.hear(m, report)
 		}
 		if r.sync.speculative != want || r.sync.before.Events == 0 {
-			t.Errorf("with a round trip of %v: %+v", trip, r.sync)
+			t.Errorf("round trip of %v: got %+v, want a review that leaves speculative %t", trip, r.sync, want)
 		}
 	}
 }

@@ -20,10 +20,13 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// A run directory has a segment (see package gate) while a checkpoint there needs it or the archive
-// lacks it. The order of a roll-over makes a crash harmless: the segment is written, then the
-// journal is replaced, and only then can a checkpoint lack the inputs. Such a checkpoint enters the
-// archive after the segment. A segment's name has its end and its hash, so none replaces another.
+// A run directory keeps a segment (see package gate) as long as one of its checkpoints needs the
+// segment, or the archive has no copy.
+//
+// The order of a roll-over makes a crash harmless: the segment is written, then the journal is
+// replaced, and only then can a checkpoint lack the inputs. Such a checkpoint enters the archive
+// after the segment. A segment is named by its end time and its hash, so no segment overwrites
+// another.
 
 // unarchived ends the name of a segment's file until the archive has the segment.
 const unarchived = ".new"
@@ -36,13 +39,15 @@ func packSegment(s *gate.State, before sim.Time) (name string, data []byte, err 
 // KeepSegment stores the inputs of s before a time, if the archive or an earlier checkpoint needs
 // them, and returns the name for gate.Change. It first removes the segments that nothing needs.
 func (w *Writer) KeepSegment(s *gate.State, before sim.Time) (name string, err error) {
-	dir, archives := w.dir.file(segmentsName), w.run.Settings.Policy.Archive != ""
+	dir := w.dir.file(segmentsName)
+	archives := w.run.Settings.Policy.Archive != ""
 	oldest := slices.Min(append(w.Times(), before))
-	entries, _ := os.ReadDir(dir) // there is none at first
+	entries, _ := os.ReadDir(dir) // the first segment creates the directory
 	for _, e := range entries {
 		digits, _, _ := strings.Cut(e.Name(), "-")
 		end, _ := strconv.ParseInt(digits, 10, 64)
-		if sim.Time(end) <= oldest && !(archives && strings.HasSuffix(e.Name(), unarchived)) {
+		awaitsCopy := archives && strings.HasSuffix(e.Name(), unarchived)
+		if sim.Time(end) <= oldest && !awaitsCopy {
 			_ = os.Remove(filepath.Join(dir, e.Name())) // the next roll-over tries again
 		}
 	}
@@ -50,7 +55,13 @@ func (w *Writer) KeepSegment(s *gate.State, before sim.Time) (name string, err e
 		return "", nil
 	}
 	name, data, err := packSegment(s, before)
-	if err = errors.Join(err, os.MkdirAll(dir, 0o700), stored.SyncDir(w.dir.Path)); err != nil {
+	if err != nil {
+		return "", err
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return "", err
+	}
+	if err := stored.SyncDir(w.dir.Path); err != nil {
 		return "", err
 	}
 	return name, stored.WriteFile(filepath.Join(dir, name+unarchived), data)
@@ -105,7 +116,7 @@ func (d *Dir) archiveSegments(ctx context.Context, to *archive.Archive) error {
 	return err
 }
 
-// segmentSource returns the content of the segment with a name.
+// segmentSource returns the content of the named segment.
 type segmentSource func(name string) ([]byte, error)
 
 // readSegment is the segmentSource of a run directory.
@@ -145,7 +156,8 @@ func recall(s *gate.State, t sim.Time, get segmentSource) (*gate.State, error) {
 		if err != nil {
 			return nil, err
 		}
-		if size += segment.Size; footprint.Check(copies*uint64(size)) != nil {
+		size += segment.Size
+		if footprint.Check(copies*uint64(size)) != nil {
 			return nil, errors.New("they do not fit into this machine's memory")
 		}
 		return segment, nil
@@ -162,8 +174,9 @@ func cannotRecall(m *checkpoint.Manifest, why error) error {
 		"choose a later checkpoint, or fork from this one with sweep --from", m.Number, m.At, why)
 }
 
-// fetchJournal gives a directory that is restored from checkpoint m the later inputs, if the
-// archived run's journal has rolled over. The newest intact checkpoint holds the last of them.
+// fetchJournal writes the inputs after checkpoint m into a directory that is being restored from m.
+// That is needed only if the archived run's journal has rolled over. The inputs come from the
+// segments and from the newest intact checkpoint.
 func (d *Dir) fetchJournal(ctx context.Context, a *archive.Archive, m *checkpoint.Manifest) error {
 	s, err := newestGate(ctx, a, m.Number, d.Settings.Participants, d.file(fetchedName))
 	if err != nil || s == nil || s.Forgotten.Before == 0 || s.Fence() < m.At {

@@ -77,8 +77,8 @@ func (d *Dir) verifyFiles(m *checkpoint.Manifest) error {
 	return d.verifyRecording(r)
 }
 
-// VerifyOutput checks the scenario's copy in the output directory, which a run that records must be
-// able to replace when it resumes. IsDamage holds for the error.
+// VerifyOutput checks the scenario's copy in the output directory. A resumed run that records must
+// be able to replace that copy. The error satisfies IsDamage.
 func (d *Dir) VerifyOutput() error {
 	if err := asrun.Check(d.Out()); err != nil {
 		return d.damaged("a resume would be refused: %v", err)
@@ -102,7 +102,7 @@ func (d *Dir) verifyUnarchived() error {
 		return nil
 	}
 	var errs []error
-	entries, _ := os.ReadDir(d.file(segmentsName)) // there is none at first
+	entries, _ := os.ReadDir(d.file(segmentsName)) // the first segment creates the directory
 	for _, e := range entries {
 		if name, lacks := strings.CutSuffix(e.Name(), unarchived); lacks {
 			if _, err := unpackSegment(name, d.readSegment); err != nil {
@@ -149,7 +149,7 @@ type segmentChain struct {
 	broken error
 }
 
-// check returns the error that a resume from m would get for want of a segment.
+// check returns the error that a resume from m would get if a segment is missing or damaged.
 func (c *segmentChain) check(m *checkpoint.Manifest) error {
 	for c.state != nil && c.state.Forgotten.Before > m.At {
 		if c.broken != nil {
@@ -215,7 +215,7 @@ func archivedChain(ctx context.Context, a *archive.Archive, run *archive.Run) (*
 	return chain, err
 }
 
-// checkHasTables reports a missing large table as damage. Archive.Verify reads those that exist.
+// checkHasTables reports a missing large table as damage. Archive.Verify checks the others.
 func checkHasTables(ctx context.Context, a *archive.Archive) error {
 	bundle, err := a.Bundle(ctx)
 	if err != nil {

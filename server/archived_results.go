@@ -67,7 +67,8 @@ func (n *Node) putResultFile(ctx context.Context, id string, f api.File) (hash s
 }
 
 func (n *Node) putResultObject(ctx context.Context, id, name string, content io.ReaderAt, size int64) error {
-	timeout := n.exec.archive.times.Copy * time.Duration(1+size>>30) // for each GiB
+	startedGiB := 1 + size>>30
+	timeout := n.exec.archive.times.Copy * time.Duration(startedGiB)
 	left, err := callWithTimeout(ctx, timeout, func(ctx context.Context) error {
 		a, err := n.exec.archive.run(ctx, n.exec.runName(id))
 		if err != nil {
@@ -94,7 +95,8 @@ func (n *Node) archivedRecord(ctx context.Context, id string) (*jobRecord, error
 			return err
 		}
 		objects, err := a.List(ctx, archivedResultsDir)
-		if _, found = objects[recordName]; err != nil || !found {
+		_, found = objects[recordName]
+		if err != nil || !found {
 			return err
 		}
 		return a.Get(ctx, resultKey(recordName), &data)

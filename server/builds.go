@@ -15,8 +15,9 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// A run's sample is in the Raft log, with the builds that have passed it. The first recorder takes
-// the sample. A member of any other build repeats it, and logs its build before it runs an event.
+// The Raft log holds a run's sample, and the builds that have reproduced the sample. The job's first
+// recorder takes the sample. A member of any other build must reproduce the sample and log its own
+// build before it runs an event.
 // That one rule covers the nodes that start a job, join it, or restart with another program.
 
 const (
@@ -85,8 +86,8 @@ func (e *executor) admitBuild(s *task, from saved.Point) error {
 	return errDropped
 }
 
-// compareBuild gives the task's plan the sample that follows was, or the job's first if was is nil.
-// It returns a usage error if this program has another model.
+// compareBuild repeats the logged sample, was, or takes the job's first sample if was is nil. The
+// task's plan then has the sample to log. The error is a usage error if the models differ.
 func (e *executor) compareBuild(s *task, was *spotcheck.Sample, from saved.Point) error {
 	if was == nil {
 		if err := e.checkFirstBuild(s, from); err != nil {
@@ -117,7 +118,7 @@ func (e *executor) checkFirstBuild(s *task, from saved.Point) error {
 		err = s.plan.CheckClient(s.ctx, client)
 	}
 	if err != nil {
-		return fmt.Errorf("%v", err) // It has its remedy, so refusal must add none.
+		return fmt.Errorf("%v", err) // not wrapped, or refusal would add a second remedy
 	}
 	return nil
 }
@@ -148,7 +149,7 @@ func (e *executorHost) loggedSample(job *control.Job) string {
 // checkpoint. The Raft log has the builds of all members before it has their checkpoint.
 func (e *executorHost) withSample(run *saved.Run, job *control.Job) *saved.Run {
 	sampled := *run
-	sampled.Sample, _ = spotcheck.Decode[spotcheck.Sample](e.loggedSample(job)) // admitBuild has read it
+	sampled.Sample, _ = spotcheck.Decode[spotcheck.Sample](e.loggedSample(job)) // checked by admitBuild
 	return &sampled
 }
 

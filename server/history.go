@@ -10,8 +10,8 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 )
 
-// history looks after the results on a node's disk. It copies them to the archive, if there is one,
-// and only then removes those of jobs that the cluster has forgotten.
+// history looks after the results on a node's disk. It copies them to the archive, if there is one.
+// It removes a job's results once they are copied and the cluster has forgotten the job.
 type history struct {
 	node *Node
 	loop *wait.Loop
@@ -31,7 +31,8 @@ func startHistory(n *Node) *history {
 	return h
 }
 
-// catchUp deals with the results of every job that has ended. It returns the first error.
+// catchUp archives or removes the results of every ended job. It returns the first error, and logs
+// that error unless it repeats the previous one.
 func (h *history) catchUp(previous error) error {
 	n := h.node
 	state := n.machine.state.Load()
@@ -72,7 +73,7 @@ func (h *history) archive(id string, job *control.Job) error {
 	}
 	if job != nil {
 		if logged, _ := decodeResult(job); !own.is(logged) {
-			h.settled[id] = own // it is left from an attempt that did not count
+			h.settled[id] = own // the job has ended with the result of another attempt
 			return nil
 		}
 	}
@@ -106,7 +107,8 @@ func forgottenJob(id string, r *result) (job *control.Job, err error) {
 	case r.Sweep.Left > 0:
 		job.Reason = "it ended with partial results"
 	case r.Summary == "" && !job.Spec.Sweep:
-		job.Phase, job.Reason = control.Failed, "the reason was not kept"
+		job.Phase = control.Failed
+		job.Reason = "the reason was not kept"
 	}
 	job.Result, err = json.Marshal(r)
 	return job, err

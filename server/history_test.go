@@ -74,16 +74,16 @@ func TestResultsOutliveTheListOfJobs(t *testing.T) {
 			s, err := g.job.SweepResults(t.Context(), t.TempDir())
 			must(t, err)
 			if !status.Spec.Sweep || status.State != "done" || int64(s.Runs) != runs {
-				t.Errorf("%d of %d runs, status %+v", s.Runs, runs, status)
+				t.Errorf("got %d runs and status %+v, want a sweep that is done with %d", s.Runs, status, runs)
 			}
 			if _, err := c.Results(t.Context(), "job-999"); err == nil || !strings.Contains(err.Error(), "no job") {
-				t.Errorf("a job that was never submitted: %v", err)
+				t.Errorf("a job that was never submitted: got %v, want an error with \"no job\"", err)
 			}
 			for _, name := range []string{summary.Page, recordName} {
 				flip(t, filepath.Join(where, n.exec.runName(run), resultKey(name)))
 				_, err := session.Attach(c, run).Results(t.Context(), t.TempDir())
 				if err == nil || !strings.Contains(err.Error(), name+" in the archive is damaged") {
-					t.Errorf("with a damaged %s: %v", name, err)
+					t.Errorf("got %v, want an error that calls %s damaged", err, name)
 				}
 			}
 		})
@@ -104,6 +104,6 @@ func TestArchivedResultsOutliveTheRecordersDisk(t *testing.T) {
 	}
 	same(t, fetch(t, c, job), want)
 	if err := c.File(t.Context(), job, recordName, io.Discard); err == nil {
-		t.Error("an object that is no result was served")
+		t.Error("the job's record was served as a result, want an error")
 	}
 }

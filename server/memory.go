@@ -15,8 +15,8 @@ import (
 const (
 	// memoryFile is the file in the data directory for the note of an oom.Guard.
 	memoryFile = "memory"
-	// fatalDeaths is how often a node runs out of memory before the job fails. The first time may
-	// be due to another process, or to the regions of a lost node.
+	// fatalDeaths is the number of times that a node must run out of memory for the job to fail.
+	// The first time may be due to another process, or to the regions of a lost node.
 	fatalDeaths = 2
 
 	ranOutOfMemory = "ran out of memory"
@@ -61,7 +61,8 @@ func (n *Node) watchMemory() {
 
 // awaitNextSample waits for the guard's pause, or until the job's epoch is over.
 func (n *Node) awaitNextSample(job *control.Job, guard *oom.Guard) {
-	epoch, cancel := n.while(n.ctx, job.ID, func(j *control.Job) bool { return j.Active() && j.Epoch == job.Epoch })
+	sameEpoch := func(j *control.Job) bool { return j.Active() && j.Epoch == job.Epoch }
+	epoch, cancel := n.while(n.ctx, job.ID, sameEpoch)
 	defer cancel()
 	_ = wait.Sleep(epoch, guard.Pause())
 }
@@ -97,8 +98,8 @@ func (n *Node) isToBlame(job *control.Job) bool {
 	return !lacksNodes && !n.exec.watches.leftBehind.Load()
 }
 
-// withMemoryNote returns an End whose reason also tells of a node that ran out of memory, if the
-// job fails after losses. The coordinator does not know why a node was lost.
+// withMemoryNote extends the reason of a job that fails after losing nodes, if one of those nodes
+// ran out of memory. The coordinator does not know why a node was lost.
 func (n *Node) withMemoryNote(end *control.End) *control.End {
 	job := n.machine.state.Load().Job(end.Job)
 	if job == nil || end.Phase != control.Failed || len(end.Result) > 0 {

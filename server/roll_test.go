@@ -41,7 +41,7 @@ func TestJobRollsItsJournalOverAndOutlastsItsLeader(t *testing.T) {
 				p.Send(participant.Input{Entity: "1", Name: "note", Values: map[string]any{"text": strings.Repeat("x", 4096-(i+int(step))%90)}})
 			}
 			if s, err := p.AdvanceTo(t.Context(), step+1, nil); err != nil || len(s.Refused) > 0 {
-				t.Fatalf("step %d: %.300v, %v", step, fmt.Sprint(s), err)
+				t.Fatalf("step %d: got %.300v (%v), want all inputs accepted", step, fmt.Sprint(s), err)
 			}
 		}
 		return p
@@ -68,14 +68,15 @@ func TestJobRollsItsJournalOverAndOutlastsItsLeader(t *testing.T) {
 	write(job, 62)
 	j := nodes[0].machine.state.Load().Job(job.ID)
 	if gone := j.Gate.Forgotten; gone.Segment == "" || j.Checkpoints[0].At < gone.Before {
-		t.Fatalf("%+v is forgotten, and the checkpoints are %+v", gone, j.Checkpoints)
+		t.Fatalf("forgot %+v and kept checkpoints %+v, want a segment and no checkpoint before its end",
+			gone, j.Checkpoints)
 	}
 	number := j.Newest().Number + 1
 	write(job, 71)
 	archived(t, c, job.ID, number)
 	must(t, nodes[0].Close())
 	if got := finish(job); got != want {
-		t.Errorf("digest %s, but %s in one process", got, want)
+		t.Errorf("got digest %s, want %s as in one process", got, want)
 	}
 
 	_, runs, err := c.Archives(t.Context())
@@ -87,7 +88,10 @@ func TestJobRollsItsJournalOverAndOutlastsItsLeader(t *testing.T) {
 	}
 	restore := session.Options{Models: o.Models, From: filepath.Join(where, runs[0].Name), At: runs[0].Checkpoints[0].Number, Data: filepath.Join(t.TempDir(), "run")}
 	run := session.Start(t.Context(), restore)
-	if now := write(run, 0).Now(); now < 70 || finish(run) != want {
-		t.Errorf("the oldest checkpoint is replayed up to %v, or to another digest", now)
+	if now := write(run, 0).Now(); now < 70 {
+		t.Fatalf("the oldest checkpoint is replayed up to %v, want at least 70ns", now)
+	}
+	if got := finish(run); got != want {
+		t.Errorf("from the oldest checkpoint: got digest %s, want %s", got, want)
 	}
 }

@@ -10,7 +10,7 @@ import (
 func TestWhileIdleCallsUntilItIsToldToEnd(t *testing.T) {
 	calls := 0
 	if err := whileIdle(func() bool { calls++; return calls < 100 }); err != nil || calls != 100 {
-		t.Errorf("%d calls: %v", calls, err)
+		t.Errorf("got %d calls (%v), want 100", calls, err)
 	}
 }
 

@@ -23,13 +23,14 @@ const (
 	// makeWayFactor multiplies the grace period for a call that holds up a suspension. Nobody has
 	// asked for the job to end, and giving up loses the work since its newest checkpoint.
 	makeWayFactor = 10
-	// stuckReportLife is how long the leader shows a member's warning unless that is repeated.
+	// stuckReportLife is how long the leader shows a member's warning after its last report.
 	stuckReportLife = 6 * stuck.PollEvery
-	// stuckAtExit is the age of a call from which a node ends without it.
+	// stuckAtExit is how long a call must have run for a stopping node to abandon it.
 	stuckAtExit = 5 * time.Second
 	// stuckStopWait is how long a node with a stuck call waits for its other goroutines to end.
 	stuckStopWait = 2 * time.Second
-	// quietPolls is the number of polls without a call after which an ended job has left none.
+	// quietPolls is the number of polls in a row that must find no call before an ended job's watch
+	// is dropped.
 	quietPolls = int(stuck.FoundWithin / stuck.PollEvery)
 )
 
@@ -47,7 +48,7 @@ type modelWatches struct {
 type jobWatch struct {
 	*stuck.Watch
 	timer stuck.Timer
-	// epoch is the one that timer belongs to. Each epoch gets the whole grace period.
+	// epoch is the epoch that timer measures. Each epoch gets the whole grace period.
 	epoch uint64
 	// quiet counts the polls in a row at which the job had neither the nodes nor a call.
 	quiet int
@@ -123,8 +124,8 @@ func (n *Node) pollInactive(id string, w *jobWatch) bool {
 	return w.quiet == 0
 }
 
-// pollActive returns the warning about the active job, or nil. It takes the nodes from the job if a
-// call has kept the job from giving them up for too long.
+// pollActive returns the warning about the active job, or nil. If the job must give up the nodes
+// and a call has outlasted the grace period, pollActive aborts or suspends the job.
 func (n *Node) pollActive(state *control.State, job *control.Job, w *jobWatch) *string {
 	w.quiet = 0
 	if w.epoch != job.Epoch {
@@ -158,7 +159,8 @@ func (n *Node) pollActive(state *control.State, job *control.Job, w *jobWatch) *
 	warning := fmt.Sprintf("on node %s, %s", n.Name(), w.timer.Warning)
 	ctx, cancel := context.WithTimeout(n.ctx, stuck.PollEvery)
 	defer cancel()
-	_, _ = n.askLeader(ctx, request{Ask: askStuck, Job: job.ID, From: n.Name(), Warning: warning}) // repeated
+	report := request{Ask: askStuck, Job: job.ID, From: n.Name(), Warning: warning}
+	_, _ = n.askLeader(ctx, report) // the next poll sends the warning again
 	return &warning
 }
 
@@ -217,7 +219,8 @@ func wasAborted(job *control.Job) bool {
 	return r != nil && r.Aborted
 }
 
-// awaitUnlessStuck waits for done at the end of a node, when Node.watchModels has returned.
+// awaitUnlessStuck waits for done, but not for a stuck call. It polls the watches itself, because
+// the node is stopping and Node.watchModels has returned.
 func (e *executor) awaitUnlessStuck(ctx context.Context, done <-chan struct{}) error {
 	for waited := time.Duration(0); !wait.Within(ctx, stuck.PollEvery, done); waited += stuck.PollEvery {
 		if ctx.Err() != nil {
@@ -240,7 +243,8 @@ type stuckReport struct {
 	received time.Time
 }
 
-// put takes a request of the kind askStuck. The report stays with one member while that repeats it.
+// put takes a request of the kind askStuck. As long as one member repeats its warning, the warnings
+// of other members are ignored.
 func (r *stuckReport) put(q *request) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

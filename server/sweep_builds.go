@@ -18,16 +18,16 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// refusedWait is the default of how long a sweep waits while all its nodes have another model. It
-// equals that of control.Config.UnableWait, which applies to a run.
+// refusedWait is how long a sweep waits by default while all its nodes have another model. A run
+// waits equally long; see control.Config.UnableWait.
 const refusedWait = 2 * time.Minute
 
 // errAllRefused ends a sweep for which no node has the right model.
 var errAllRefused = errors.New("no node is left with the model of the sweep")
 
 // sweepBuilds decides which builds may add rows to a sweep. One build works alone until a run has
-// succeeded. Any other must then repeat that run. Rows name their builds, so a new leader needs
-// nothing but the rows.
+// succeeded. Any other build must then repeat that run. Rows name their builds, so a new leader
+// needs nothing but the rows.
 type sweepBuilds struct {
 	// preferred is the build that goes first if a node has it.
 	preferred string
@@ -96,14 +96,15 @@ func (b *sweepBuilds) next(build string, takers []control.Node) (work bool, repe
 			_, asked := b.nodes[n]
 			return !asked
 		}
-		if build == b.preferred || !b.isPresent(b.preferred) && !slices.ContainsFunc(takers, unasked) {
+		preferredIsAbsent := !b.isPresent(b.preferred) && !slices.ContainsFunc(takers, unasked)
+		if build == b.preferred || preferredIsAbsent {
 			b.first = build
 		}
 	}
 	return build == b.first, nil, nil
 }
 
-// isPresent reports whether a node that responds has a build. b.mu must be held.
+// isPresent reports whether any responding node has the given build. b.mu must be held.
 func (b *sweepBuilds) isPresent(build string) bool {
 	for _, has := range b.nodes {
 		if has == build && build != "" {
@@ -113,7 +114,7 @@ func (b *sweepBuilds) isPresent(build string) bool {
 	return false
 }
 
-// refusesAll reports whether there are takers, and all have been refused.
+// refusesAll reports whether takers is not empty and the builds of all its nodes were refused.
 func (b *sweepBuilds) refusesAll(takers []control.Node) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -122,7 +123,7 @@ func (b *sweepBuilds) refusesAll(takers []control.Node) bool {
 }
 
 // admit starts the workers of a node, and returns once its build may work on the sweep. For a build
-// that is refused, it returns only when ctx is done: a restarted node is fed anew.
+// that is refused, it returns only when ctx is done: a node that restarts is admitted again.
 func (d *dispatcher) admit(ctx context.Context, node control.Node, crew string) error {
 	// The empty blocks also keep the workers' lease while the node waits.
 	for b := (block{Crew: crew, First: true}); ctx.Err() == nil; b.First = false {
@@ -131,7 +132,8 @@ func (d *dispatcher) admit(ctx context.Context, node control.Node, crew string) 
 			return err
 		}
 		d.builds.setNode(node, a.Build)
-		switch work, reference, refused := d.builds.next(a.Build, d.takers()); {
+		work, reference, refused := d.builds.next(a.Build, d.takers())
+		switch {
 		case work:
 			return nil
 		case refused != nil:
@@ -175,11 +177,12 @@ func (d *dispatcher) repeat(ctx context.Context, node control.Node, crew string,
 // awaitAllRefused returns errAllRefused once all nodes have been refused for long, so that the
 // sweep does not block the queue. It returns nil when ctx is done.
 func (d *dispatcher) awaitAllRefused(ctx context.Context) error {
-	limit, hopeful := cmp.Or(d.config.Control.UnableWait, refusedWait), time.Now()
+	limit := cmp.Or(d.config.Control.UnableWait, refusedWait)
+	lastUsable := time.Now()
 	for range wait.Poll(ctx, blockTime) {
 		if !d.builds.refusesAll(d.takers()) {
-			hopeful = time.Now()
-		} else if time.Since(hopeful) >= limit {
+			lastUsable = time.Now()
+		} else if time.Since(lastUsable) >= limit {
 			return fmt.Errorf("%w: %s", errAllRefused, d.trouble())
 		}
 	}

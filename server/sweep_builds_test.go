@@ -18,7 +18,8 @@ func TestOneBuildWorksUntilThereIsARunToRepeat(t *testing.T) {
 	expect := func(when, build string, work, repeat bool) {
 		t.Helper()
 		if works, run, err := b.next(build, takers); works != work || (run != nil) != repeat || err != nil {
-			t.Errorf("%s: %s works: %t, repeats %v, error %v", when, build, works, run, err)
+			t.Errorf("%s: %s: got work %t, repeat %v and error %v, want work %t, repeat %t and no error",
+				when, build, works, run, err, work, repeat)
 		}
 	}
 	b.setNode(takers[0], "odd")
@@ -60,9 +61,9 @@ func TestSweepWithoutItsModelEndsWithPartialResults(t *testing.T) {
 	g.check(g.job.Continue(g.ctx))
 
 	if last := waitForEnd(t, c, g.job.ID); last.Phase != control.Failed || !strings.Contains(last.Reason, "build other") {
-		t.Fatalf("the sweep ends with %+v", last)
+		t.Fatalf("the sweep ends with %+v, want a failure that names the other build", last)
 	}
 	if s, err := g.job.SweepResults(g.ctx, ""); err != nil || !s.Partial || s.Runs != 1 {
-		t.Errorf("results %+v, error %v", s, err)
+		t.Errorf("got %+v (%v), want partial results with one run", s, err)
 	}
 }

@@ -31,13 +31,17 @@ func (m *ownModel) submit(ctx context.Context, c *api.Client, s api.Submission) 
 	return id, err
 }
 
-// modelOfRun returns the model of a plan, which may be nil. Its sample uses up the plan's program.
+// modelOfRun returns the model of a plan, which may be nil. Taking the sample runs the plan's
+// program, which cannot be used afterwards.
 func modelOfRun(p *Plan) *ownModel {
 	if p == nil {
-		return &ownModel{sample: spotcheck.Empty()} // the client of an archived run is only named
+		return &ownModel{sample: spotcheck.Empty()} // an archived run has no scenario here to sample
 	}
 	return &ownModel{model: p.Model, take: func(ctx context.Context) *spotcheck.Sample {
-		if isTooLargeToSample(p.Program) || p.checkRoom() != nil || p.setUpWhole(ctx, p.Program.End) != nil {
+		if isTooLargeToSample(p.Program) || p.checkRoom() != nil {
+			return spotcheck.Empty()
+		}
+		if err := p.setUpWhole(ctx, p.Program.End); err != nil {
 			return spotcheck.Empty()
 		}
 		return p.takeSample(ctx)

@@ -26,7 +26,7 @@ func (r *local) performMeasured(ctx context.Context, w *workspace) (_ *summary.S
 		}
 		defer func() {
 			pprof.StopCPUProfile()
-			if r.backend != nil { // the file of a refused run may belong to another
+			if r.backend != nil { // a refused run must not overwrite another run's profile
 				err = cmp.Or(err, os.WriteFile(w.Profile, profile.Bytes(), 0o666))
 			}
 		}()
@@ -38,7 +38,8 @@ func (r *local) performMeasured(ctx context.Context, w *workspace) (_ *summary.S
 		return nil, err
 	}
 	w.Pace = "none"
-	ledger, collected := parallel.NewLedger(w.Scaling), collectorTime()
+	ledger := parallel.NewLedger(w.Scaling)
+	collected := collectorTime()
 	s, err := r.perform(parallel.WithLedger(ctx, ledger), w)
 	if err == nil {
 		s.Scaling = scalingOf(ledger.Close(collectorTime() - collected))
@@ -47,8 +48,9 @@ func (r *local) performMeasured(ctx context.Context, w *workspace) (_ *summary.S
 }
 
 func (o *Options) checkScaling() error {
-	sync, _ := lbts.ParseSync(o.Sync) // Plan.Check reports a wrong one
-	waits := o.View != nil || len(o.Participants) > 0 || o.Pace != "" && o.Pace != "none"
+	sync, _ := lbts.ParseSync(o.Sync) // Plan.Check reports an invalid value
+	paced := o.Pace != "" && o.Pace != "none"
+	waits := o.View != nil || len(o.Participants) > 0 || paced
 	switch {
 	case o.Scaling < 0 || o.Scaling > node.MaxRegions:
 		return usage.Errorf("--scaling %d: use a number of cores from 1 to %d", o.Scaling, node.MaxRegions)
@@ -71,7 +73,8 @@ func collectorTime() time.Duration {
 }
 
 func scalingOf(estimates []parallel.Estimate) *summary.Scaling {
-	limited, unlimited := estimates[:len(estimates)-1], estimates[len(estimates)-1]
+	limited := estimates[:len(estimates)-1]
+	unlimited := estimates[len(estimates)-1]
 	s := &summary.Scaling{Total: summary.StageTimes{Name: "total", CriticalPath: unlimited.Total().Seconds()}}
 	for stage := range parallel.Stages {
 		s.Stages = append(s.Stages, summary.StageTimes{Name: stage.String(), CriticalPath: unlimited.Times[stage].Seconds()})

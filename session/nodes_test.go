@@ -18,6 +18,6 @@ func TestSetsReachTheJobOnNodes(t *testing.T) {
 	s, err := session.Start(t.Context(), o).Wait(t.Context())
 	check(t, err)
 	if s.Regions != 2 {
-		t.Errorf("%d regions", s.Regions)
+		t.Errorf("got %d regions, want 2", s.Regions)
 	}
 }

@@ -77,7 +77,7 @@ func TestAMovedFolderPlaysWithoutItsModel(t *testing.T) {
 	check(t, err)
 	defer v.Close()
 	if err := v.Show(ctx, session.Stored{Dirs: []string{moved}, Replay: true}); err == nil {
-		t.Error("a replay without the scenario")
+		t.Error("a replay without the scenario has started, want an error")
 	}
 	check(t, v.Show(ctx, session.Stored{Dirs: []string{moved}}))
 	c, err := api.NewClient(api.ClientOptions{Address: v.Address})
@@ -92,10 +92,10 @@ func TestAMovedFolderPlaysWithoutItsModel(t *testing.T) {
 		got += fmt.Sprintf(", %s %s", f.Name, f.Value)
 	}
 	if !strings.HasPrefix(got, "Kim at 50.000") || !strings.Contains(got, "Status turned") || !strings.Contains(got, "Side red") {
-		t.Error(got)
+		t.Errorf("got %q, want Kim at 50.000 with Status turned and Side red", got)
 	}
 	s, err := session.Attach(c, "job-1").Results(ctx, t.TempDir())
 	if err != nil || s.Model != "platforms" {
-		t.Errorf("results: %+v, %v", s, err)
+		t.Errorf("got results %+v (%v), want those of model platforms", s, err)
 	}
 }

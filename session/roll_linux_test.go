@@ -57,7 +57,7 @@ func TestFeedOfFiveMillionReportsEndsAsSmallAsAfterOne(t *testing.T) {
 	var most [reports / million]use
 	for i := range reports {
 		if _, err := fmt.Fprintf(lines, "%d,%d,%d,%d,%d,%d\n", i, i%200, i%9973, i%7919, i%17, i%360); err != nil {
-			t.Fatal(cmd.Wait(), said.String())
+			t.Fatalf("the run has ended before report %d (%v): %s", i, cmd.Wait(), said.String())
 		}
 		if u := &most[i/million]; i%million >= 600_000 && i%5000 == 4999 {
 			now := useOf(cmd.Process.Pid, dir)
@@ -69,9 +69,9 @@ func TestFeedOfFiveMillionReportsEndsAsSmallAsAfterOne(t *testing.T) {
 	check(t, lines.Flush())
 	check(t, stdin.Close())
 	if err := cmd.Wait(); err != nil || !strings.Contains(said.String(), "5000000 applied, 0 late, 0 bad") {
-		t.Fatal(err, said.String())
+		t.Fatalf("got %q (%v), want 5000000 reports applied, none late or bad", said.String(), err)
 	}
 	if first, last := most[0], most[len(most)-1]; last.memory > first.memory*5/4 || last.disk > first.disk*5/4 {
-		t.Errorf("%+v MB after one million reports, and %+v after five", first, last)
+		t.Errorf("%+v MB after one million reports and %+v after five, want at most 25%% more", first, last)
 	}
 }

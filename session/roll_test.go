@@ -71,7 +71,7 @@ func report(t testing.TB, run session.Run, until int) *participant.Client {
 				Values: map[string]any{"mmsi": step*perStep + i, "at.x": 0, "at.y": 0, "speed": i, "course": 0}})
 		}
 		if s, err := p.AdvanceTo(t.Context(), atSecond(step+1), nil); err != nil || len(s.Refused) > 0 {
-			t.Fatalf("step %d: %+v, %v", step, s, err)
+			t.Fatalf("step %d: got %+v (%v), want all inputs accepted", step, s, err)
 		}
 	}
 	return p
@@ -155,7 +155,9 @@ func TestRolledRunStaysSmallAndKeepsItsDigest(t *testing.T) {
 			segments, _ := os.ReadDir(filepath.Join(o.Data, "segments"))
 			// A roll-over that comes before the older checkpoint is removed keeps a segment until the next.
 			if state.Size > smallJournal || state.Forgotten.Before < atSecond(20) || len(segments) > 1 || after.Size() != before.Size() {
-				t.Errorf("%d bytes from %v on, segments %v, a spool of %d and then %d bytes", state.Size, state.Forgotten.Before, segments, before.Size(), after.Size())
+				t.Errorf("got %d bytes from %v on, segments %v and a spool of %d bytes; "+
+					"want at most %d bytes from 20s or later, at most one segment and a spool of %d bytes",
+					state.Size, state.Forgotten.Before, segments, after.Size(), smallJournal, before.Size())
 			}
 			if got := finish(t, session.StartWithJournal(t.Context(), resume, smallJournal)); got != want {
 				t.Errorf("got %s, want %s", got, want)
@@ -184,7 +186,9 @@ func TestEveryKeptCheckpointOfARolledRunIsReplayed(t *testing.T) {
 	want, dir := unrolled(t), rolledAndArchived(t)
 	state, kept := gateIn(t, filepath.Join(dir, "run"))
 	if len(kept) < 4 || kept[0].At > atSecond(3) || state.Forgotten.Before <= kept[1].At {
-		t.Fatalf("checkpoints %v, inputs from %v on", kept, state.Forgotten.Before)
+		t.Fatalf("got checkpoints %v and inputs from %v on; "+
+			"want at least 4 checkpoints, the first by 3s and two before the inputs",
+			kept, state.Forgotten.Before)
 	}
 	if !tier.IsSlow() {
 		kept = kept[:1]
@@ -216,7 +220,7 @@ func TestEveryKeptCheckpointOfARolledRunIsReplayed(t *testing.T) {
 	_, err := session.Start(t.Context(), session.Options{Models: models.All(), Data: data, At: 1}).Wait(t.Context())
 	refusedFor(t, err, "is damaged: choose a later checkpoint")
 	if _, still := gateIn(t, data); len(still) < 4 {
-		t.Errorf("the refusal has left %v", still)
+		t.Errorf("the refusal has left %v, want at least 4", still)
 	}
 	v, err := session.OpenView("127.0.0.1:0", nil)
 	check(t, err)
@@ -231,7 +235,7 @@ func TestEveryKeptCheckpointOfARolledRunIsReplayed(t *testing.T) {
 			s, err = api.ViewAnswer[view.State](c.View(t.Context(), "job-1", view.Call{Name: "state"}))
 		}
 		if said := fmt.Sprintf("%+v, %v", s, err); strings.Contains(said, "rolled over") != refused {
-			t.Errorf("going to %v: %s", to, said)
+			t.Errorf("going to %v: got %s, want refused %t", to, said, refused)
 		}
 	}
 }
@@ -310,7 +314,7 @@ func TestFullJournalWithoutCheckpointsSaysWhatToAdd(t *testing.T) {
 	}
 	refused := advance(t, p, atSecond(8)).Refused
 	if warning := <-warned; len(refused) == 0 || !strings.Contains(refused[0].Reason, "--data") || !strings.Contains(warning, "--data") {
-		t.Errorf("refusals %v, warning %q", refused, warning)
+		t.Errorf("got refusals %v and warning %q, want both to suggest --data", refused, warning)
 	}
 }
 
@@ -339,7 +343,7 @@ func TestRolledRunOutlastsKills(t *testing.T) {
 		lines := bufio.NewScanner(out)
 		for range 2 {
 			if !lines.Scan() || lines.Text() != "step" {
-				t.Fatalf("kill %d: %s", kill, lines.Text())
+				t.Fatalf("kill %d: the process printed %q, want \"step\"", kill, lines.Text())
 			}
 		}
 		time.Sleep(rand.N(200 * time.Millisecond)) // any moment will do
@@ -350,7 +354,8 @@ func TestRolledRunOutlastsKills(t *testing.T) {
 		}
 	}
 	o := twinIn(t, dir)
-	if o.Resume = true; finish(t, session.StartWithJournal(t.Context(), o, smallJournal)) != want {
-		t.Error("the run has another outcome")
+	o.Resume = true
+	if got := finish(t, session.StartWithJournal(t.Context(), o, smallJournal)); got != want {
+		t.Errorf("got outcome %v, want %v", got, want)
 	}
 }

@@ -17,21 +17,21 @@ func TestRunFromBeforeACorrectionGoesOnAndKeepsItsWarning(t *testing.T) {
 	}
 	other := spotcheck.Sample{Build: "other", End: p.Program.End, At: 1, Digest: 1, Corrections: 1}
 	if note, err := check(other, true); err != nil || !strings.Contains(note, "are not corrected") {
-		t.Errorf("a finished run: %q, %v", note, err)
+		t.Errorf("a finished run: got %q (%v), want a note that its results are not corrected", note, err)
 	}
 	warning, err := check(other, false)
 	if err != nil || !strings.Contains(warning, "corrected since (second)") || !strings.Contains(warning, "mix") {
-		t.Fatalf("a stopped run: %q, %v", warning, err)
+		t.Fatalf("a stopped run: got %q (%v), want a warning that names the second correction", warning, err)
 	}
 	next := *p.Sample()
 	for _, next.Build = range []string{next.Build, "rebuilt"} {
 		if note, err := check(next, false); err != nil || !strings.HasPrefix(note, warning) || p.note != note || p.Sample().Mixed != warning {
-			t.Errorf("a later resume of build %s: %q, %v", next.Build, note, err)
+			t.Errorf("a later resume of build %s: got %q (%v), want %q to be kept", next.Build, note, err, warning)
 		}
 	}
 	next.Digest++
 	if note, err := check(next, false); !usage.Is(err) {
-		t.Errorf("an edit after the last correction: %q, %v", note, err)
+		t.Errorf("an edit after the last correction: got %q (%v), want a usage error", note, err)
 	}
 }
 
@@ -40,13 +40,13 @@ func TestLaterResumesStillNameAnEarlierBuild(t *testing.T) {
 	was := &spotcheck.Sample{Build: "earlier"}
 	for resume := range 3 {
 		if note, err := p.SpotCheck(t.Context(), was, false); err != nil || !strings.Contains(note, "build earlier") {
-			t.Errorf("resume %d: %q, %v", resume, note, err)
+			t.Errorf("resume %d: got %q (%v), want a note that names the earlier build", resume, note, err)
 		}
 		was = p.Sample()
 	}
 	was.Build = "next"
 	was.ModelVersion++
 	if note, err := p.SpotCheck(t.Context(), was, false); !usage.Is(err) {
-		t.Errorf("another version with an equal sample: %q, %v", note, err)
+		t.Errorf("another version with an equal sample: got %q (%v), want a usage error", note, err)
 	}
 }

@@ -18,9 +18,9 @@ const leastBlamed = time.Second
 type modelWatch struct {
 	// grace is the run's grace period as a time.Duration, or 0 until the run is open.
 	grace atomic.Int64
-	// here is such a call in this process, or nil.
+	// here is the stuck call in this process, or nil.
 	here atomic.Pointer[stuck.Call]
-	// onNodes is a node's warning about such a call, or nil.
+	// onNodes is a node's warning about a stuck call, or nil.
 	onNodes atomic.Pointer[string]
 }
 
@@ -62,8 +62,7 @@ func (o *Options) overdueError(call stuck.Call, grace time.Duration) error {
 	return &StoppedError{text + "; the run's checkpoints are kept", o.resumeCommand()}
 }
 
-// explain adds the call that has not returned, if any, to the error of a run that was stopped
-// without it.
+// explain names the stuck call, if there is one, in the error of a run that did not stop in time.
 func (m *modelWatch) explain(err error) error {
 	if m.gracePeriod() < leastBlamed {
 		return err

@@ -50,14 +50,14 @@ func TestASlowCallIsNamedAndFailsOnlyAStoppedRun(t *testing.T) {
 				run, warnings := startSleeper(t, where)
 				defer time.Sleep(5 * time.Minute) // for what was left behind
 				if got := <-warnings; !strings.Contains(got, want) || !strings.Contains(got, "stuck_test.go:") {
-					t.Errorf("%s: %s", where, got)
+					t.Errorf("%s: got warning %q, want %q and a line of this file", where, got, want)
 				}
 				if stop {
 					_ = run.Stop(t.Context()) // never fails
 				}
 				_, err := run.Wait(t.Context())
 				if (err != nil) != stop || stop && where != "setup" && !strings.Contains(err.Error(), want) {
-					t.Errorf("%s, stop %v: %v", where, stop, err)
+					t.Errorf("%s, stop %v: got %v, want an error only after a stop, with %q", where, stop, err, want)
 				}
 			})
 		}

@@ -9,8 +9,8 @@ import (
 	"github.com/simnode/simnode/limits"
 )
 
-// teamFor returns the workers that set a run up in this process, and write its results. Like the
-// workers of its events, they are by default as many as the processors, but at most one per region.
+// teamFor returns the workers that set a run up in this process, and write its results. By
+// default there is one worker per processor, but at most one per region, as for the events.
 func teamFor(ctx context.Context, spec control.Spec) parallel.Team {
 	processors := limits.Processors()
 	workers := min(cmp.Or(spec.Workers, spec.Regions, processors), processors)

@@ -98,7 +98,7 @@ func TestVerifyComplainsWheneverResumeDoes(t *testing.T) {
 	whole := storedThreeWays(t)
 	for _, place := range []string{"run", "archive", "export"} {
 		if text, _ := complaint(t, filepath.Join(whole, place)); text != "" {
-			t.Fatalf("the undamaged %s: %s", place, text)
+			t.Fatalf("the undamaged %s: got %q, want no complaint", place, text)
 		}
 		check(t, resumeToEnd(t, whole, place, 1))
 	}
@@ -153,6 +153,6 @@ func TestVerifyNamesADamagedPlaceOfAFeed(t *testing.T) {
 	check(t, os.MkdirAll(filepath.Dir(path), 0o700))
 	check(t, os.WriteFile(path, []byte("rubbish"), 0o600))
 	if text, damage := complaint(t, o.Data); !damage || !strings.Contains(text, path) {
-		t.Errorf("got %q", text)
+		t.Errorf("got %q (damage: %t), want damage to %s", text, damage, path)
 	}
 }

@@ -38,6 +38,7 @@ func TestAViewedRunGivesTracksWithoutHandlingAnEventAgain(t *testing.T) {
 	var got view.Tracks
 	check(t, json.NewDecoder(response.Body).Decode(&got))
 	if points := got.Tracks[0].Points; len(points) != 2 || points[1] != [4]float64{5, 5} || handled.Load() != before {
-		t.Errorf("%+v after %d more events", got, handled.Load()-before)
+		t.Errorf("got %+v after %d more events, want two points, the second {5, 5}, and no more events",
+			got, handled.Load()-before)
 	}
 }

@@ -29,7 +29,10 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer, models ..
 func extras() command.Extras {
 	x := command.Extras{Commands: []func(*command.Env) *cobra.Command{checkpointcmd.Command}}
 	for _, name := range []string{"k8s", "chaos", "rti", "fom"} {
-		x.Commands = append(x.Commands, func(*command.Env) *cobra.Command { return command.LeftOut(name, command.ByLight, command.UseFull) })
+		standIn := func(*command.Env) *cobra.Command {
+			return command.LeftOut(name, command.ByLight, command.UseFull)
+		}
+		x.Commands = append(x.Commands, standIn)
 	}
 	return x
 }

@@ -40,9 +40,9 @@ func TestChaosPrintsFindings(t *testing.T) {
 		t.Fatal(err)
 	}
 	if c := out.Counts; c.Commits != 4711 || len(c.Kills) != 28 || c.Kills[13] != (chaosKillsJSON{"the coordinator", "migrating", 815}) {
-		t.Errorf("%+v", c)
+		t.Errorf("got %+v, want 4711 commits and 28 kinds of kills, with 815 of a migrating coordinator", c)
 	}
 	if len(out.Findings) != 1 || out.Findings[0].Needed[0] != "fault b" || out.Findings[0].At != 2 || len(out.Findings[0].Last) != 2 {
-		t.Errorf("%+v", out)
+		t.Errorf("got %+v, want one finding at 2 s that needs fault b and has two last lines", out)
 	}
 }

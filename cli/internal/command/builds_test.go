@@ -78,7 +78,7 @@ func TestClientWithAnotherModelIsRefusedOrNamed(t *testing.T) {
 		cmd, stderr := b.command(false, submit...)
 		cmd.Env = append(cmd.Env, raisedProbe+"=1")
 		if exitCode(cmd.Run()) != BadUsage || !strings.Contains(stderr.String(), "client has version 2 of model probe") {
-			t.Errorf("%s with a raised version: %s", kind, stderr)
+			t.Errorf("%s with a raised version: got %q, want a refusal that names version 2", kind, stderr)
 		}
 
 		wantBuildsNamed(t, b.prints(append(submit, "--set", longerThanSample)...), true)
@@ -92,7 +92,7 @@ func TestNodeWithAnotherModelComputesNothing(t *testing.T) {
 	b.node(true, "b", "--role", "worker", "--join", a.at.Address)
 	submit := []string{"submit", scenario, "--cluster", a.at.API, "--wait=2m", "--nodes", "2", "--watch"}
 	if r := simnode(t.Context(), submit...); r.code == Done || !strings.Contains(r.stderr, otherEvents) {
-		t.Errorf("a run: exit %d: %s", r.code, r.stderr)
+		t.Errorf("a run: got exit %d and %q, want a failure with %q", r.code, r.stderr, otherEvents)
 	}
 
 	got, want := t.TempDir(), t.TempDir()
@@ -100,7 +100,7 @@ func TestNodeWithAnotherModelComputesNothing(t *testing.T) {
 	succeeds(t, slices.Concat(submit, design, []string{"--out", got})...)
 	succeeds(t, append([]string{"sweep", scenario, "--out", want}, design...)...)
 	if read2(t, filepath.Join(got, "runs.parquet")) != read2(t, filepath.Join(want, "runs.parquet")) {
-		t.Error("the sweep has runs of the edited model")
+		t.Errorf("runs.parquet in %s differs from that in %s, want no runs of the edited model", got, want)
 	}
 }
 

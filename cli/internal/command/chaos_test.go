@@ -11,7 +11,7 @@ func TestChaosCommand(t *testing.T) {
 	t.Parallel()
 	r := simnode(t.Context(), "chaos", "--seeds", "3", "--seed", "7")
 	if r.code != Done || r.stderr != "" || !strings.HasPrefix(r.stdout, "3 seeds starting at 7 (1 run twice), 0 failed\n") {
-		t.Errorf("%+v", r)
+		t.Errorf("got %+v, want a quiet success of 3 seeds starting at 7", r)
 	}
 	r = simnode(t.Context(), "chaos", "--seeds", "2", "-o", "json")
 	var out struct {
@@ -22,10 +22,10 @@ func TestChaosCommand(t *testing.T) {
 		Findings []any
 	}
 	if err := json.Unmarshal([]byte(r.stdout), &out); err != nil || r.code != Done {
-		t.Fatalf("%v: %+v", err, r)
+		t.Fatalf("got %+v (%v), want success and JSON", r, err)
 	}
 	if out.Seeds != 2 || out.Steps == 0 || out.Counts.Bounds == 0 || out.Findings == nil || len(out.Findings) != 0 {
-		t.Errorf("%+v", out)
+		t.Errorf("got %+v, want 2 seeds with steps and bounds, and an empty list of findings", out)
 	}
 }
 
@@ -52,6 +52,6 @@ func TestChaosIsInterrupted(t *testing.T) {
 	cancel()
 	r := simnode(ctx, "chaos", "--seeds", "100000")
 	if r.code != Interrupted || !strings.Contains(r.stdout, "0 seeds starting at 0") {
-		t.Errorf("%+v", r)
+		t.Errorf("got %+v, want exit %d after 0 seeds", r, Interrupted)
 	}
 }

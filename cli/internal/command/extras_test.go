@@ -55,11 +55,11 @@ func TestLightProgramSaysHowToGetWhatItLacks(t *testing.T) {
 		"feed --dis 127.0.0.1:0":            "--dis",
 	} {
 		if code, stdout, stderr := runLight(t, line); code != cli.BadUsage || stdout != "" || stderr != "flock: "+what+how+"\n" {
-			t.Errorf("%s: exit %d: %s%s", line, code, stdout, stderr)
+			t.Errorf("%s: got exit %d and %q, want bad usage and %q", line, code, stdout+stderr, what+how)
 		}
 	}
 	if code, stdout, _ := runLight(t, "help k8s"); code != cli.Done || !strings.Contains(stdout, how) {
-		t.Errorf("help k8s: exit %d: %s", code, stdout)
+		t.Errorf("help k8s: got exit %d and %q, want success and %q", code, stdout, how)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 
 // GatewayFlags holds the flags that connect a run to other simulators.
 type GatewayFlags struct {
-	// HLA and DIS are lists so that a second value is refused rather than preferred.
+	// HLA and DIS are lists so that a repeated flag can be refused.
 	HLA, DIS []string
 	Insecure bool
 }
@@ -20,7 +20,7 @@ func (g *GatewayFlags) add(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&g.DIS, "dis", nil, "receive DIS entities at `ADDRESS`[,to=HOST:PORT][,options], and send the run's to HOST:PORT; needs a pace")
 }
 
-// arguments returns the flags as a command line has them.
+// arguments returns the flags as text to append to a command line.
 func (g *GatewayFlags) arguments() (text string) {
 	for _, spec := range g.HLA {
 		text += " --hla " + usage.Quote(spec)

@@ -67,7 +67,7 @@ func (c *Console) printFindings(findings []arithmetic.Finding, format string) er
 	return nil
 }
 
-// scanForArm64 scans a program, or the one that it builds from a directory.
+// scanForArm64 scans the program at path. If path is a directory, it first builds the program.
 func scanForArm64(ctx context.Context, path string) ([]arithmetic.Finding, error) {
 	if info, err := os.Stat(path); err != nil || !info.IsDir() {
 		return arithmetic.Scan(path)

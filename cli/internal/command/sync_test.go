@@ -39,10 +39,10 @@ func TestSyncReachesNodesAndIsRemembered(t *testing.T) {
 	data := filepath.Join(t.TempDir(), "d")
 	r := program(t, "run", file, "--out", out, "--data", data, "--nodes", "2", "--pace", "1000", "--sync", "speculative")
 	if !strings.Contains(r.stdout, "nodes do not speculate at a pace") {
-		t.Errorf("exit %d: %s%s", r.code, r.stdout, r.stderr)
+		t.Errorf("got %+v, want a warning that nodes do not speculate at a pace", r)
 	}
 	if d, err := saved.Open(data, false); err != nil || d.Settings.Spec().Sync != "speculative" {
-		t.Errorf("stored %+v (%v)", d, err)
+		t.Errorf("stored %+v (%v), want sync speculative", d, err)
 	}
 }
 

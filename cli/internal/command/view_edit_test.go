@@ -12,9 +12,10 @@ func TestEditPrintsItsAddressAndWritesNothingUnasked(t *testing.T) {
 	dir := t.TempDir()
 	v := startView(t, time.Hour, "edit", filepath.Join(dir, "new.yaml"), "--listen=127.0.0.1:0")
 	if code := v.end(); code != Done || !strings.HasSuffix(v.url, "/#edit") || len(names(t, dir)) > 0 {
-		t.Errorf("exit %d: %s", code, v.stderr.String())
+		t.Errorf("got exit %d, address %s and files %v, want success, /#edit and no files: %s",
+			code, v.url, names(t, dir), v.stderr.String())
 	}
 	if r := simnode(t.Context(), "edit", dir, "--listen=127.0.0.1:0"); r.code != BadUsage || !strings.Contains(r.stderr, "is a directory") {
-		t.Errorf("exit %d: %s", r.code, r.stderr)
+		t.Errorf("got exit %d and %q, want the directory to be refused", r.code, r.stderr)
 	}
 }

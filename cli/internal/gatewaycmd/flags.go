@@ -21,9 +21,10 @@ func Open(g *command.GatewayFlags, l *command.LiveLines) error {
 	case g.Insecure && len(g.HLA) == 0:
 		return usage.Errorf("--insecure applies only to --hla: omit it")
 	}
-	err := command.OpenLines(l, "hla", g.HLA, func(i int) (*hla.Gateway, error) { return hla.Open(g.HLA[i], g.Insecure) })
-	if err == nil {
-		err = command.OpenLines(l, "dis", g.DIS, func(i int) (*dis.Gateway, error) { return dis.Open(g.DIS[i]) })
+	openHLA := func(i int) (*hla.Gateway, error) { return hla.Open(g.HLA[i], g.Insecure) }
+	if err := command.OpenLines(l, "hla", g.HLA, openHLA); err != nil {
+		return usage.Wrap(err)
 	}
-	return usage.Wrap(err)
+	openDIS := func(i int) (*dis.Gateway, error) { return dis.Open(g.DIS[i]) }
+	return usage.Wrap(command.OpenLines(l, "dis", g.DIS, openDIS))
 }

@@ -20,7 +20,9 @@ const (
 // Name reads a name that must be valid in a certificate.
 func (r *Reader) Name(name, def string) string {
 	return r.checked(name, def, func(text string) error {
-		if len(text) > maxName || strings.Trim(strings.ToLower(text), nameChars) != "" || text != strings.Trim(text, "-.") {
+		badCharacter := strings.Trim(strings.ToLower(text), nameChars) != ""
+		badEnd := text != strings.Trim(text, "-.")
+		if len(text) > maxName || badCharacter || badEnd {
 			return fmt.Errorf("%q is not a valid name: use at most %d letters, digits, dashes and dots, starting and ending with a letter or digit", text, maxName)
 		}
 		return nil
@@ -39,7 +41,8 @@ func (r *Reader) NodeName(name string) string {
 		}
 		return '-'
 	}, strings.ToLower(host))
-	if host = strings.Trim(host[:min(len(host), maxName)], "-."); err != nil || host == "" {
+	host = strings.Trim(host[:min(len(host), maxName)], "-.")
+	if err != nil || host == "" {
 		r.Fail(errors.Join(errors.New("the host name is not usable as a node name: set one with --name"), err))
 	}
 	return host
@@ -66,7 +69,8 @@ func (r *Reader) Nodes(name string) []string {
 			return nil, nil
 		}
 		for item := range strings.SplitSeq(text, ",") {
-			if item = strings.TrimSpace(item); item == "" || strings.ContainsAny(item, " \t\n") {
+			item = strings.TrimSpace(item)
+			if item == "" || strings.ContainsAny(item, " \t\n") {
 				return nil, fmt.Errorf("%q is not a valid node list: expected comma-separated HOST:PORT or HOST", text)
 			}
 			hasPort := strings.Contains(item, ":") && net.ParseIP(item) == nil

@@ -21,7 +21,7 @@ func TestFilesThatAreRefused(t *testing.T) {
 		strings.Repeat("[", maxTokens+10): "tokens",
 	} {
 		if _, err := ParseFile("node.yaml", []byte(text), []string{"role", "join"}); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%.40q: %v", text, err)
+			t.Errorf("%.40q: got %v, want an error with %q", text, err, want)
 		}
 	}
 }

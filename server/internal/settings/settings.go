@@ -109,7 +109,7 @@ func (r *Reader) Duration(name string, def time.Duration) time.Duration {
 	})
 }
 
-// Limit reads a positive duration, or else word, which stands for no limit and gives unlimited.
+// Limit reads a positive duration. If the text equals word, such as "none", it returns unlimited.
 func (r *Reader) Limit(name string, def time.Duration, word string, unlimited time.Duration) time.Duration {
 	return read(r, name, def, func(text string) (time.Duration, error) {
 		if text == word {
@@ -134,7 +134,7 @@ func (r *Reader) Capacity(name string) float64 {
 	})
 }
 
-// Labels reads a list of labels, and returns them separated by commas alone.
+// Labels reads a list of labels, and returns them separated by commas, without spaces.
 func (r *Reader) Labels(name string) string {
 	return read(r, name, "", func(text string) (string, error) {
 		labels := label.Split(text)
