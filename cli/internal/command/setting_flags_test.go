@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/simnode/simnode/control"
@@ -13,6 +14,9 @@ import (
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
 )
+
+// crawlingPace keeps a run from ending before a test stops it.
+const crawlingPace = "0.001"
 
 // everySetting returns the example of each declared setting, as values and as flags.
 func everySetting() (values setting.Values, flags []string) {
@@ -69,10 +73,15 @@ func TestEverySettingIsStoredAndResumed(t *testing.T) {
 	t.Parallel()
 	for _, layout := range []string{"--regions=2", "--nodes=2"} {
 		want, flags := everySetting()
-		// At this pace, the run does not end before it is stopped.
-		dir := suspended(t, "model: probe\n", 1, append(flags, "--pace=0.001")...)
+		dir := suspended(t, "model: probe\n", 1, append(flags, "--pace", crawlingPace)...)
 		data := filepath.Join(dir, "d")
-		r := program(t, "resume", data, layout, "--pace", want[setting.Pace])
+		want[setting.Pace] = crawlingPace
+		wantValues(t, "run", storedValues(t, data), want)
+
+		// A resume with overrides keeps an earlier recording level as a --set, so give the level again.
+		want[setting.Pace] = "none"
+		want[setting.Record] = "summary"
+		r := program(t, "resume", data, layout, "--pace=none", "--record=summary")
 		if r.code != Done {
 			t.Fatalf("resume %s: exit %d, want %d: %s", layout, r.code, Done, r.stderr)
 		}
@@ -84,20 +93,32 @@ func TestEverySettingIsStoredAndResumed(t *testing.T) {
 func TestEverySettingReachesRanksArchivesAndJobs(t *testing.T) {
 	t.Parallel()
 	want, flags := everySetting()
+	want[setting.Pace] = crawlingPace
+	flags = append(flags, "--pace", crawlingPace)
 	file, _ := probeFile(t, "")
 	dir := t.TempDir()
 	store := filepath.Join(dir, "store")
 	node := []string{"--bind", "127.0.0.1:0", "--api", "127.0.0.1:0", "--archive", store}
 	rank := []string{"node", "--job", file, "--data", filepath.Join(dir, "rank"),
-		"--checkpoint-every-sim", "5s"}
-	succeeds(t, slices.Concat(rank, node, flags)...)
-	archived, _ := filepath.Glob(filepath.Join(store, "*job-1"))
-	if len(archived) != 1 {
-		t.Fatalf("the archive holds %v, want one run", names(t, store))
-	}
+		"--checkpoint-every", "100ms"}
+	var ranks sync.WaitGroup
+	ranks.Go(func() {
+		r := simnode(t.Context(), slices.Concat(rank, node, flags)...)
+		if t.Context().Err() == nil {
+			t.Errorf("the rank has ended with %+v, want it to run until the test ends", r)
+		}
+	})
+	t.Cleanup(ranks.Wait)
 
 	cluster := daemonAt(t, dir, "n", node...).at.API
-	succeeds(t, "submit", "--from", filepath.Base(archived[0]), "--cluster", cluster)
+	eventually(t, func() bool {
+		archived, _ := filepath.Glob(filepath.Join(store, "*job-1"))
+		if len(archived) == 0 {
+			return false
+		}
+		r := simnode(t.Context(), "submit", "--from", filepath.Base(archived[0]), "--cluster", cluster)
+		return r.code == Done
+	})
 	succeeds(t, append([]string{"submit", file, "--cluster", cluster}, flags...)...)
 	jobs := statusOf(t, cluster).Jobs
 	if len(jobs) != 2 {
