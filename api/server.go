@@ -60,9 +60,15 @@ type Limits struct {
 }
 
 func (l Limits) withDefaults() Limits {
-	l.Connections, l.Submits, l.Streams = cmp.Or(l.Connections, 512), cmp.Or(l.Submits, 2), cmp.Or(l.Streams, 256)
-	l.Header, l.Body, l.SubmitBody = cmp.Or(l.Header, 5*time.Second), cmp.Or(l.Body, 20*time.Second), cmp.Or(l.SubmitBody, 10*time.Minute)
-	l.Write, l.Idle, l.Wait = cmp.Or(l.Write, 20*time.Second), cmp.Or(l.Idle, 60*time.Second), cmp.Or(l.Wait, 20*time.Second)
+	l.Connections = cmp.Or(l.Connections, 512)
+	l.Submits = cmp.Or(l.Submits, 2)
+	l.Streams = cmp.Or(l.Streams, 256)
+	l.Header = cmp.Or(l.Header, 5*time.Second)
+	l.Body = cmp.Or(l.Body, 20*time.Second)
+	l.SubmitBody = cmp.Or(l.SubmitBody, 10*time.Minute)
+	l.Write = cmp.Or(l.Write, 20*time.Second)
+	l.Idle = cmp.Or(l.Idle, 60*time.Second)
+	l.Wait = cmp.Or(l.Wait, 20*time.Second)
 	return l
 }
 

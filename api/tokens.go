@@ -224,7 +224,9 @@ const tokenChars = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz01234567
 // find returns a token, or false if t does not hold it. Its running time does not depend on how
 // much of the token matches.
 func (t *Tokens) find(text string) (token, bool) {
-	list, sum, found := t.all(), sha256.Sum256([]byte(text)), -1
+	list := t.all()
+	sum := sha256.Sum256([]byte(text))
+	found := -1
 	for i := range list {
 		found = subtle.ConstantTimeSelect(subtle.ConstantTimeCompare(list[i].sum[:], sum[:]), i, found)
 	}

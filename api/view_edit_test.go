@@ -23,9 +23,11 @@ func TestEveryCallOfTheEditorNeedsRoleOperate(t *testing.T) {
 	handler := New(Config{Backend: editingBackend{}, Access: Access{Tokens: tokens}}).Handler()
 	for _, call := range []string{"file", "save", "survey", "forms", "base", "terrain", "coverage", "rename", "run"} {
 		for token, want := range map[string]int{"": 401, "wrong": 401, reader: 403, operator: 200} {
-			r, w := httptest.NewRequest(viewMethod(call), "http://127.0.0.1/edit/"+call, nil), httptest.NewRecorder()
+			r := httptest.NewRequest(viewMethod(call), "http://127.0.0.1/edit/"+call, nil)
+			w := httptest.NewRecorder()
 			r.Header.Set("Authorization", "Bearer "+token)
-			if handler.ServeHTTP(w, r); w.Code != want {
+			handler.ServeHTTP(w, r)
+			if w.Code != want {
 				t.Errorf("%s with token %q: status %d, want %d", call, token, w.Code, want)
 			}
 		}

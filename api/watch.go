@@ -30,7 +30,9 @@ func (c *Client) Watch(ctx context.Context, job string, see func(Progress) error
 		heard := false
 		err := c.each(ctx, reads, func(node *endpoint) error {
 			return c.watchAt(ctx, node, job, func(p Progress) error {
-				heard, told, last = true, false, p
+				heard = true
+				told = false
+				last = p
 				return see(p)
 			})
 		})

@@ -53,7 +53,8 @@ func openFake(t *testing.T, scheme, query string) (*Archive, *fakeStore) {
 		r.Body = io.NopCloser(bytes.NewReader(body))
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if s.requests++; s.fault != nil {
+		s.requests++
+		if s.fault != nil {
 			s.fault(w, r, s.requests, s.handle)
 		} else {
 			s.handle(w, r)
@@ -131,7 +132,8 @@ func confirm(scheme string, w http.ResponseWriter) {
 
 func (s *fakeStore) writeS3(w http.ResponseWriter, r *http.Request, key string) {
 	body, _ := io.ReadAll(r.Body)
-	query, onlyNew := r.URL.Query(), r.Header.Get("If-None-Match") == "*"
+	query := r.URL.Query()
+	onlyNew := r.Header.Get("If-None-Match") == "*"
 	id := query.Get("uploadId")
 	switch parts := s.uploads[id]; {
 	case query.Has("uploads"):
@@ -202,11 +204,13 @@ func (s *fakeStore) writeGoogle(w http.ResponseWriter, r *http.Request, _ string
 			refuse(s.scheme, http.StatusBadRequest, "invalid")(w, r)
 			return
 		}
-		if body = body[len(session[""])-from:]; s.keepsAtMost > 0 {
+		body = body[len(session[""])-from:]
+		if s.keepsAtMost > 0 {
 			body = body[:min(len(body), s.keepsAtMost)]
 		}
 		content = append(session[""], body...)
-		if session[""] = content; len(content) != total {
+		session[""] = content
+		if len(content) != total {
 			w.Header().Set("Range", fmt.Sprintf("bytes=0-%d", len(content)-1))
 			w.WriteHeader(http.StatusPermanentRedirect)
 			return
@@ -234,7 +238,8 @@ func (s *fakeStore) list(w http.ResponseWriter, r *http.Request) {
 	}
 	var number int
 	_, _ = fmt.Sscanf(r.FormValue("continuation-token")+r.FormValue("pageToken")+r.FormValue("marker"), "page+%d", &number)
-	from, to := min(number/2*2, len(names)), min((number+1)/2*2, len(names))
+	from := min(number/2*2, len(names))
+	to := min((number+1)/2*2, len(names))
 	next := onlyIf(to < len(names), fmt.Sprint("page+", number+1))
 	var objects, dirs []string
 	for _, name := range names[from:to] {

@@ -101,7 +101,8 @@ func TestATransientFaultInAnyRequestChangesNothing(t *testing.T) {
 			for at := 1; at <= last; at++ {
 				s.with(func() {
 					clear(s.objects)
-					s.requests, s.fault = 0, func(w http.ResponseWriter, r *http.Request, number int, proceed http.HandlerFunc) {
+					s.requests = 0
+					s.fault = func(w http.ResponseWriter, r *http.Request, number int, proceed http.HandlerFunc) {
 						if number == at {
 							fault(w, r, proceed)
 						} else {
@@ -121,7 +122,8 @@ func TestAFailingRequestIsTriedAFewTimes(t *testing.T) {
 	forEachStore(t, func(t *testing.T, a *Archive, s *fakeStore) {
 		for name, call := range calls(t.Context(), a) {
 			s.with(func() {
-				s.requests, s.fault = 0, func(w http.ResponseWriter, r *http.Request, _ int, _ http.HandlerFunc) {
+				s.requests = 0
+				s.fault = func(w http.ResponseWriter, r *http.Request, _ int, _ http.HandlerFunc) {
 					refuse(s.scheme, http.StatusInternalServerError, "InternalError")(w, r)
 				}
 			})
@@ -150,7 +152,8 @@ func TestAFailedUploadLeavesNoObjectAndNoBilledParts(t *testing.T) {
 		s.with(func() {
 			s.fault = func(w http.ResponseWriter, r *http.Request, _ int, proceed http.HandlerFunc) {
 				body, _ := io.ReadAll(r.Body)
-				if r.Body = io.NopCloser(bytes.NewReader(body)); string(body) == "4567" {
+				r.Body = io.NopCloser(bytes.NewReader(body))
+				if string(body) == "4567" {
 					proceed = refuse(s.scheme, http.StatusForbidden, "Refused")
 				}
 				proceed(w, r)
@@ -172,7 +175,8 @@ func TestAnUploadHoldsAtMostThreeParts(t *testing.T) {
 	forEachStore(t, func(t *testing.T, a *Archive, s *fakeStore) {
 		received := 0
 		s.fault = func(w http.ResponseWriter, r *http.Request, _ int, proceed http.HandlerFunc) {
-			if proceed(w, r); r.ContentLength == 4 {
+			proceed(w, r)
+			if r.ContentLength == 4 {
 				received++
 			}
 		}
@@ -316,7 +320,8 @@ func TestS3DownloadIsCheckedByEachKindOfChecksum(t *testing.T) {
 			w.Header().Set("X-Amz-Checksum-"+kind, base64.StdEncoding.EncodeToString(raw))
 			fmt.Fprint(w, path.Base(r.URL.Path))
 		})
-		right, wrong := a.Get(t.Context(), "123456789", io.Discard), a.Get(t.Context(), "123456780", io.Discard)
+		right := a.Get(t.Context(), "123456789", io.Discard)
+		wrong := a.Get(t.Context(), "123456780", io.Discard)
 		if right != nil || !strings.Contains(fmt.Sprint(wrong), "checksum is") {
 			t.Errorf("%s: got error %v, and %v with other content; want nil and a checksum mismatch",
 				kind, right, wrong)

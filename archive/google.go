@@ -49,7 +49,9 @@ func openGoogle(client *rest, bucket string, query url.Values) (store, error) {
 		service, anonymous = u.Scheme+"://"+u.Host, true
 	}
 	objects := "/storage/v1/b/" + url.PathEscape(bucket) + "/o"
-	client.base, client.special, client.explain = service+objects, func(c byte) bool { return c == '\n' || c == '\r' }, explainGoogle
+	client.base = service + objects
+	client.special = func(c byte) bool { return c == '\n' || c == '\r' }
+	client.explain = explainGoogle
 	client.send = (&http.Client{Transport: client.transport, CheckRedirect: keepMethod}).Do
 	if !anonymous {
 		client.authorize = new(googleLogin).authorize

@@ -159,7 +159,10 @@ func (a *Archive) Sub(name string) (*Archive, error) {
 		return nil, fmt.Errorf("archive %s: invalid run name %q: use letters, digits, dots, dashes and underscores; run, scenario, checkpoints, parts and files are reserved", a.where, name)
 	}
 	s := newArchive(a.bucket, strings.TrimSuffix(a.where, "/")+"/"+name)
-	s.dir, s.prefix, s.sharedBucket, s.trusted = a.dir, a.prefix+name+"/", true, a.trusted
+	s.dir = a.dir
+	s.prefix = a.prefix + name + "/"
+	s.sharedBucket = true
+	s.trusted = a.trusted
 	return s, nil
 }
 

@@ -15,7 +15,8 @@ import (
 var _ func(*blob.Bucket, string) *Archive = Over
 
 func TestOverUsesAndClosesTheCallersBucket(t *testing.T) {
-	ctx, bucket := t.Context(), memblob.OpenBucket(nil)
+	ctx := t.Context()
+	bucket := memblob.OpenBucket(nil)
 	a := Over(bucket, "my bucket")
 	inParts := bytes.Repeat([]byte("abc"), minUploadPart)
 	must(t, a.Put(ctx, "d/large", bytes.NewReader(inParts), int64(len(inParts))))

@@ -202,7 +202,9 @@ func (c *campaign) shrink(r *Result) *Finding {
 	for i := len(p.faults) - 1; i >= 0; i-- {
 		q := p.without(i, s)
 		if x := play(r.Seed, s, q, c.o.Mutant, c.refs); x.Wrong != "" {
-			p, f.Needed, f.Last = q, x.Faults, x.Last
+			p = q
+			f.Needed = x.Faults
+			f.Last = x.Last
 		}
 	}
 	return f

@@ -207,7 +207,10 @@ func (s *task) copyOut(v *saving, m copyMessage) {
 	if v.partner < 0 {
 		return
 	}
-	m.Epoch, m.Job, m.Number, m.Part = s.job.Epoch, s.job.ID, v.key.number, s.me
+	m.Epoch = s.job.Epoch
+	m.Job = s.job.ID
+	m.Number = v.key.number
+	m.Part = s.me
 	s.p.sendCopy(s.job.Members[v.partner], s.job.Boots[v.partner], m)
 }
 
@@ -256,7 +259,9 @@ func (p *process) receiveCopy(from int, boot string, data []byte) {
 		part.chunks = append(part.chunks, storedChunk{m.Region, m.Kind, m.Data})
 		return
 	}
-	part.base, part.tape, part.root = m.Base, m.Tape, m.Root
+	part.base = m.Base
+	part.tape = m.Tape
+	part.root = m.Root
 	p.afterDisk(p.w.settings.sync, func() {
 		answer := copyMessage{Op: copyAnswer, Epoch: m.Epoch, Job: m.Job, Number: m.Number, Part: m.Part}
 		switch {

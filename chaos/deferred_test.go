@@ -23,12 +23,14 @@ func TestDeferredObservationsSurviveFaults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it has no concurrent path")
 	}
-	refs, adder := newReferences(), new(deferringAdder)
+	refs := newReferences()
+	adder := new(deferringAdder)
 	for seed, end := tier.Seeds(10); seed < end; seed++ {
 		s := drawSettings(seed)
 		s.adder = adder
 		w := newWorld(seed, s, drawPlan(seed, s), nil, refs)
-		if w.run(); w.wrong != "" {
+		w.run()
+		if w.wrong != "" {
 			t.Errorf("seed %d, step %d: %s", seed, w.wrongStep, w.wrong)
 		}
 	}

@@ -38,7 +38,9 @@ func (g *gossip) round() {
 		for j := range g.w.hosts {
 			if g.reaches(i, j) {
 				p := g.w.hosts[j].p
-				g.heard[i][j], g.boot[i][j], g.leaving[i][j] = g.w.now, p.boot, p.leaving
+				g.heard[i][j] = g.w.now
+				g.boot[i][j] = p.boot
+				g.leaving[i][j] = p.leaving
 				g.draining[i][j] = p.draining
 			}
 		}

@@ -136,7 +136,9 @@ func (l *replog) elect() {
 		l.stepDown(l.leader)
 	}
 	l.inherit()
-	term, i, p := l.term, l.leader, l.w.hosts[l.leader].p
+	term := l.term
+	i := l.leader
+	p := l.w.hosts[l.leader].p
 	l.believes[i] = term
 	// The new leader applies the whole log before it starts to lead.
 	l.w.after(l.r.exp(l.w.settings.commit), func() {

@@ -178,7 +178,11 @@ func takeoverMutants() []*Mutant {
 				m.Regions[i].Held = 0
 			}
 		})},
-		{Name: "a takeover forgets cuts", send: changes(func(_ *process, m *control.Frozen) { m.CutNumber, m.CutAt, m.CutDone = 0, 0, true })},
+		{Name: "a takeover forgets cuts", send: changes(func(_ *process, m *control.Frozen) {
+			m.CutNumber = 0
+			m.CutAt = 0
+			m.CutDone = true
+		})},
 		{Name: "a takeover takes a cut for complete", send: changes(func(_ *process, m *control.Frozen) { m.CutDone = true })},
 		{Name: "a takeover forgets the end", send: changes(func(_ *process, m *control.Frozen) { m.Finishing = nil })},
 		{Name: "members obey coordinators of earlier terms", hear: func(p *process, h control.Heard) control.Heard {

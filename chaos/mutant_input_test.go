@@ -40,7 +40,8 @@ func inputMutants() []*Mutant {
 			}
 			c.Inputs = slices.DeleteFunc(c.Inputs, func(in sim.Input) bool { return in.Time < p.Bound })
 			for i := range c.Inputs {
-				c.Inputs[i].Sequence, c.Next = c.Next, c.Next+1
+				c.Inputs[i].Sequence = c.Next
+				c.Next++
 			}
 		}},
 		{Name: "a roll-over loses its segment", take: func(c *gate.Change, _ *gate.Participant) { c.Segment = "" }},

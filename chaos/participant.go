@@ -47,7 +47,9 @@ func (w *world) drawParticipants(r *stream, x *wanted) {
 	x.segments = map[string]*gate.State{}
 	for _, s := range scripts {
 		p := &participant{script: s, w: w, r: r, job: x, calls: map[string]int{}}
-		p.every, p.lockstep, p.stubborn = pick(r, 5*time.Millisecond, 30*time.Millisecond, 150*time.Millisecond), r.Bernoulli(0.7), r.Bernoulli(0.7)
+		p.every = pick(r, 5*time.Millisecond, 30*time.Millisecond, 150*time.Millisecond)
+		p.lockstep = r.Bernoulli(0.7)
+		p.stubborn = r.Bernoulli(0.7)
 		p.quits = pick(r, r.n(len(s.steps)+1), len(s.steps)+1, len(s.steps)+1)
 		x.participants = append(x.participants, p)
 		w.after(x.at+pick(r, 0, r.in(0, 6*time.Second)), p.call)

@@ -70,7 +70,9 @@ func (w *world) phase() (phase, bool) {
 	case j.cutting:
 		return inCut, true
 	}
-	writing, copying, all := false, false, true
+	writing := false
+	copying := false
+	all := true
 	for _, s := range j.tasks {
 		if s == nil || s.open == nil {
 			all = false

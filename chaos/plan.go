@@ -202,7 +202,9 @@ func drawFault(r *stream, k kind, s *settings, window time.Duration, victim int)
 			f.lasts = 0
 		}
 	case snipe:
-		f.role, f.phase, f.lasts = role(r.n(int(roles))), phase(r.n(int(phases))), r.in(10*time.Millisecond, 3*time.Second)
+		f.role = role(r.n(int(roles)))
+		f.phase = phase(r.n(int(phases)))
+		f.lasts = r.in(10*time.Millisecond, 3*time.Second)
 		f.saved, f.by = r.Bernoulli(0.7), r.in(0, 10*time.Second)
 	case wipe, stale, foreign:
 		f.a, f.lasts = victim, r.in(100*time.Millisecond, 3*time.Second)

@@ -50,7 +50,9 @@ func (r *recorder) take(from int, n uint64, data []byte) error {
 }
 
 func (r *recorder) end(at sim.Time, how control.Ending, uneven bool) {
-	r.at, r.how, r.uneven = at, how, uneven
+	r.at = at
+	r.how = how
+	r.uneven = uneven
 }
 
 func (r *recorder) final(from int, data []byte, last bool) error {
@@ -157,7 +159,10 @@ func (r *recorder) result() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	o.Digest, o.Events, o.Dropped, o.Entities = out.Digest, out.Events, out.Dropped, out.Entities
+	o.Digest = out.Digest
+	o.Events = out.Events
+	o.Dropped = out.Dropped
+	o.Entities = out.Entities
 	if o.Results, err = resultsOf(r.task.prog, out); err != nil {
 		return nil, err
 	}

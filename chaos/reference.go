@@ -69,7 +69,11 @@ func runProgram(seed uint64, end sim.Time, trace bool, journal *sim.Journal, bir
 		r.end = r.failure.Time
 		return r, nil
 	}
-	r.digest, r.events, r.entities, r.end, r.stopped = out.Digest, out.Events, out.Entities, out.End, out.Stopped
+	r.digest = out.Digest
+	r.events = out.Events
+	r.entities = out.Entities
+	r.end = out.End
+	r.stopped = out.Stopped
 	r.dropped = out.Dropped
 	if r.results, err = resultsOf(p, out); err != nil {
 		return nil, fmt.Errorf("program %d: %w", seed, err)

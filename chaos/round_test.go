@@ -24,7 +24,8 @@ func TestRoundsOutlastTheirCoordinators(t *testing.T) {
 func TestTheFloorOfARoundCoversMigrations(t *testing.T) {
 	t.Parallel()
 	w := scene{settings: slowRounds}.world(86, newReferences())
-	if w.run(); w.wrong != "" {
+	w.run()
+	if w.wrong != "" {
 		t.Errorf("the simulation broke an invariant: %s", w.wrong)
 	}
 }

@@ -116,8 +116,13 @@ func (w *world) count(c *Counts) {
 		Commits: t.commits, Abandoned: t.abandoned, Unfit: t.unfit, Surrendered: w.surrendered, Restores: t.restores, Kills: t.kills,
 	}
 	c.Older = w.lost
-	c.Widenings, c.Queue, c.Inputs = w.widenings, w.turns, w.inputs
-	c.HandOvers, c.Joined, c.Drained, c.Upsets = w.moves.handovers, w.moves.joined, w.moves.drained, w.moves.upsets
+	c.Widenings = w.widenings
+	c.Queue = w.turns
+	c.Inputs = w.inputs
+	c.HandOvers = w.moves.handovers
+	c.Joined = w.moves.joined
+	c.Drained = w.moves.drained
+	c.Upsets = w.moves.upsets
 	if a := w.archive; a != nil {
 		c.Archived, c.Fetched = a.copied, a.read
 	}

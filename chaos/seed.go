@@ -266,7 +266,9 @@ func (s *settings) draw(r *stream) {
 			s.net.harm = r.Uniform(0, 0.01)
 		}
 	}
-	s.heartbeat, s.lease, s.election = r.in(30*ms, 100*ms), r.in(100*ms, 800*ms), r.in(200*ms, 1500*ms)
+	s.heartbeat = r.in(30*ms, 100*ms)
+	s.lease = r.in(100*ms, 800*ms)
+	s.election = r.in(200*ms, 1500*ms)
 	s.commit, s.replicate = r.in(ms, 30*ms), r.in(ms, pick(r, 5*ms, 200*ms))
 	s.gossipEvery, s.suspect = r.in(50*ms, 300*ms), r.in(500*ms, 3*time.Second)
 	s.step, s.timeSlice = r.in(ms/100, ms/5), r.in(ms/10, pick(r, 4*ms, 20*ms))

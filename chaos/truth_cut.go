@@ -24,7 +24,10 @@ func (j *jobTruth) beginCut(s *task, at sim.Time) {
 		w.fail("%s cuts at %v after a cut at %v", s.p.boot, at, j.cutAt)
 	}
 	w.triggerAmbush()
-	j.cutting, j.cutAt, j.completed, j.entities = true, at, 0, j.count()
+	j.cutting = true
+	j.cutAt = at
+	j.completed = 0
+	j.entities = j.count()
 	j.reached(at, "the cut")
 }
 

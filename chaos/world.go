@@ -106,7 +106,9 @@ func (w *world) byName(name string) int {
 // fail records a failed check. Only the first failure is kept.
 func (w *world) fail(format string, args ...any) {
 	if w.wrong == "" {
-		w.wrong, w.wrongStep, w.wrongAt = fmt.Sprintf(format, args...), w.steps, w.now
+		w.wrong = fmt.Sprintf(format, args...)
+		w.wrongStep = w.steps
+		w.wrongAt = w.now
 		w.note("WRONG: %s", w.wrong)
 	}
 }

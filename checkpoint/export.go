@@ -77,7 +77,9 @@ func (s *Store) exportPart(out *streamWriter, p *Part) error {
 func Import(r io.Reader, o Options) (m *Manifest, err error) {
 	im := importer{o: o}
 	err = atomicfile.CreateDir(o.Dir, ".import", func(temp string) error {
-		im.o.Dir, im.o.ReadOnly, im.o.AtLeast = temp, false, 0
+		im.o.Dir = temp
+		im.o.ReadOnly = false
+		im.o.AtLeast = 0
 		err := readExport(r, streamName(r), exportFormat(), &im)
 		if im.store != nil {
 			err = cmp.Or(err, im.store.Close())

@@ -60,7 +60,16 @@ func (s *Store) closeFailedDB() (err error) {
 // preserves s.held and never lowers the next checkpoint number. s.dbMu and s.mu must be held.
 func (s *Store) adopt(o *Store) {
 	o.head.Next = max(o.head.Next, s.head.Next)
-	s.db, s.failed, s.lastSyncedLog = o.db, nil, o.lastSyncedLog
-	s.head, s.sums, s.manifests, s.dropped = o.head, o.sums, o.manifests, o.dropped
-	s.parts, s.used, s.open, s.garbage, s.dead = o.parts, o.used, o.open, o.garbage, o.dead
+	s.db = o.db
+	s.failed = nil
+	s.lastSyncedLog = o.lastSyncedLog
+	s.head = o.head
+	s.sums = o.sums
+	s.manifests = o.manifests
+	s.dropped = o.dropped
+	s.parts = o.parts
+	s.used = o.used
+	s.open = o.open
+	s.garbage = o.garbage
+	s.dead = o.dead
 }

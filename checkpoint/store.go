@@ -391,7 +391,9 @@ func (s *Store) closeDatabase(failed error) error {
 	if _, gone := os.Stat(path); !s.readOnly && errors.Is(gone, os.ErrNotExist) {
 		// Without a directory, Badger would try to flush its memtables for ever.
 		if os.MkdirAll(path, 0o700) == nil {
-			_, _, _ = s.db.Close(), os.RemoveAll(path), os.Remove(s.dir)
+			_ = s.db.Close()
+			_ = os.RemoveAll(path)
+			_ = os.Remove(s.dir)
 		}
 		return fmt.Errorf("checkpoint directory %s was removed while it was in use: %w", s.dir, gone)
 	}

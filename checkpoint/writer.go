@@ -241,7 +241,10 @@ func (w *Writer) Describe(d RegionPart) error {
 	}
 	g := w.region(d.Region)
 	g.described = true
-	g.Base, g.Entities, g.Events, g.Digest = d.Base, d.Entities, d.Events, d.Digest
+	g.Base = d.Base
+	g.Entities = d.Entities
+	g.Events = d.Events
+	g.Digest = d.Digest
 	return nil
 }
 

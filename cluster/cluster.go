@@ -93,7 +93,10 @@ func start(config Config, n network, s stores) (_ *Cluster, err error) {
 		c.stores = &disk{}
 	}
 	if d, ok := c.stores.(*disk); ok {
-		d.c, d.hung, d.trouble, d.syncs = &c.c, c.hung, c.trouble, &c.syncs
+		d.c = &c.c
+		d.hung = c.hung
+		d.trouble = c.trouble
+		d.syncs = &c.syncs
 	}
 	defer func() {
 		if err != nil {

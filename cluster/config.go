@@ -177,7 +177,9 @@ func LAN() Timing {
 func Loopback() Timing {
 	t := LAN()
 	t.Heartbeat, t.Lease = 300*time.Millisecond, 300*time.Millisecond
-	t.Rejoin, t.Settle, t.Reconcile = time.Second, 50*time.Millisecond, 100*time.Millisecond
+	t.Rejoin = time.Second
+	t.Settle = 50 * time.Millisecond
+	t.Reconcile = 100 * time.Millisecond
 	return t
 }
 

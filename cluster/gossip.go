@@ -82,7 +82,9 @@ func startGossip(c *Config, n network, m meta, changed func()) (*gossip, error) 
 	}
 	mc := memberlist.DefaultLANConfig()
 	t := c.Timing
-	mc.Name, mc.Label, mc.SecretKey = c.Name, c.Cluster, c.GossipKey
+	mc.Name = c.Name
+	mc.Label = c.Cluster
+	mc.SecretKey = c.GossipKey
 	mc.Transport = trans
 	mc.AdvertiseAddr, mc.AdvertisePort = n.Addr().Addr().String(), int(n.Addr().Port())
 	mc.ProbeInterval, mc.ProbeTimeout = t.Probe, t.ProbeTimeout
@@ -93,7 +95,12 @@ func startGossip(c *Config, n network, m meta, changed func()) (*gossip, error) 
 	mc.GossipToTheDeadTime = 10 * time.Second
 	mc.DeadNodeReclaimTime = time.Second // a replaced pod has the old name and a new address
 	mc.EnableCompression = false
-	mc.Delegate, mc.Events, mc.Alive, mc.Merge, mc.Conflict, mc.Ping = delegate{g}, delegate{g}, delegate{g}, delegate{g}, delegate{g}, delegate{g}
+	mc.Delegate = delegate{g}
+	mc.Events = delegate{g}
+	mc.Alive = delegate{g}
+	mc.Merge = delegate{g}
+	mc.Conflict = delegate{g}
+	mc.Ping = delegate{g}
 	mc.Logger = lineLogger(c.Log, "memberlist")
 	mc.LogOutput = nil
 	if g.ml, err = memberlist.Create(mc); err != nil {

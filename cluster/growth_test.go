@@ -13,7 +13,8 @@ func TestLogOfFewLargeEntriesIsCut(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 1, nil)
 		defer tc.stop()
-		n, large := leader(t, tc.nodes), strings.Repeat("x", 1<<20)
+		n := leader(t, tc.nodes)
+		large := strings.Repeat("x", 1<<20)
 		for range 200 {
 			apply(t, n, large)
 		}

@@ -73,7 +73,10 @@ func (l *lease) begin(name string, term uint64, send func(*raft.AppendEntriesRes
 		l.contacts[name] = k
 	}
 	if k.term != term {
-		k.term, k.renewed, k.accepted, k.pending = term, time.Now(), 0, nil
+		k.term = term
+		k.renewed = time.Now()
+		k.accepted = 0
+		k.pending = nil
 	}
 	if k.pending == nil {
 		k.sent++

@@ -109,7 +109,11 @@ func (m *machine) Apply(l *raft.Log) any {
 // reset returns the machine and the FSM to their initial state.
 func (m *machine) reset() error {
 	m.mu.Lock()
-	m.formation, m.bootstrapped, m.shrunk, m.applied, m.index = 0, false, false, 0, 0
+	m.formation = 0
+	m.bootstrapped = false
+	m.shrunk = false
+	m.applied = 0
+	m.index = 0
 	m.mu.Unlock()
 	return m.fsm.Restore(nil)
 }

@@ -92,7 +92,10 @@ func parseMeta(b []byte, version int) (m meta, err error) {
 	if r.Err() != nil || flags > 31 || int(role) >= len(roles) {
 		return m, fmt.Errorf("%w: flags or role", errMeta)
 	}
-	m.leaving, m.running, m.bootstrapped, m.stopping = flags&1 != 0, flags&2 != 0, flags&4 != 0, flags&8 != 0
+	m.leaving = flags&1 != 0
+	m.running = flags&2 != 0
+	m.bootstrapped = flags&4 != 0
+	m.stopping = flags&8 != 0
 	m.draining = flags&16 != 0
 	m.role = roles[role]
 	var workers, capacity uint64

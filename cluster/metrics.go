@@ -25,7 +25,10 @@ func (c *Cluster) Metrics() Metrics {
 	m.Elections = c.elections
 	c.mu.RUnlock()
 	if rep := c.replica(); rep != nil {
-		m.Term, m.Last, m.Committed, m.Applied = rep.CurrentTerm(), rep.LastIndex(), rep.CommitIndex(), rep.AppliedIndex()
+		m.Term = rep.CurrentTerm()
+		m.Last = rep.LastIndex()
+		m.Committed = rep.CommitIndex()
+		m.Applied = rep.AppliedIndex()
 		servers, _ := configuration(rep)
 		m.Voters = len(voterNames(servers))
 		m.Others = len(servers) - m.Voters

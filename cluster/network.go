@@ -111,7 +111,9 @@ func listenOnce(o transport.Options, c *Config) (*realNetwork, error) {
 	if err != nil {
 		return nil, errors.Join(err, t.Close(), udp.Close())
 	}
-	w.Transport, w.udp, w.addr = t, udp, addr
+	w.Transport = t
+	w.udp = udp
+	w.addr = addr
 	return w, nil
 }
 
@@ -261,7 +263,10 @@ func (w *realNetwork) WritePacket(b []byte, addr string) error {
 }
 
 func (w *realNetwork) Links(e linkEvents) error {
-	w.o.Resolve, w.o.Received, w.o.Replaced, w.refused = e.resolve, e.received, e.replaced, e.refused
+	w.o.Resolve = e.resolve
+	w.o.Received = e.received
+	w.o.Replaced = e.replaced
+	w.refused = e.refused
 	mesh, err := w.Transport.Mesh(w.o)
 	w.mesh = mesh
 	return err

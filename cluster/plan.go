@@ -69,7 +69,9 @@ func plan(v view) []change {
 		p := peers[name]
 		return name == v.self || p != nil && p.alive && p.meta.running
 	}
-	voters, member, spare := 0, map[string]bool{}, 0
+	voters := 0
+	member := map[string]bool{}
+	spare := 0
 	for _, s := range servers {
 		member[s.name] = true
 		if s.voter {

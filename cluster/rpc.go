@@ -94,5 +94,7 @@ func fitting(entries []*raft.Log) int {
 // skipEntries removes the first n entries from a request. n must be at least 1.
 func skipEntries(req *raft.AppendEntriesRequest, n int) {
 	last := req.Entries[n-1]
-	req.PrevLogEntry, req.PrevLogTerm, req.Entries = last.Index, last.Term, req.Entries[n:]
+	req.PrevLogEntry = last.Index
+	req.PrevLogTerm = last.Term
+	req.Entries = req.Entries[n:]
 }

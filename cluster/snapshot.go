@@ -97,7 +97,10 @@ func (m *machine) Restore(r io.ReadCloser) error {
 		return err
 	}
 	m.mu.Lock()
-	m.formation, m.bootstrapped, m.shrunk, m.applied = s.formation, s.bootstrapped, s.shrunk, s.applied
+	m.formation = s.formation
+	m.bootstrapped = s.bootstrapped
+	m.shrunk = s.shrunk
+	m.applied = s.applied
 	m.mu.Unlock()
 	m.changed()
 	return nil
@@ -116,7 +119,9 @@ func readSnapshot(r io.Reader, format stored.Format[*snapshotContent]) (*snapsho
 	if !ok || b[8] > flagBootstrapped|flagShrunk {
 		return nil, fmt.Errorf("snapshot begins with %q: not one of this version", head[:len(snapshotMagic)+1])
 	}
-	formation, flags, applied := binary.LittleEndian.Uint64(b), b[8], binary.LittleEndian.Uint64(b[9:])
+	formation := binary.LittleEndian.Uint64(b)
+	flags := b[8]
+	applied := binary.LittleEndian.Uint64(b[9:])
 	size, sum := binary.LittleEndian.Uint64(b[17:]), binary.LittleEndian.Uint32(b[25:])
 	if size > maxSnapshot {
 		return nil, fmt.Errorf("snapshot claims %d bytes, at most %d are possible", size, int64(maxSnapshot))

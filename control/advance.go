@@ -104,7 +104,9 @@ func (r *run) stopAsked() bool {
 func (r *run) updateLimit(now time.Duration) {
 	if r.job.Phase == Stopping && !r.stopping {
 		// Some region may already have run to the largest bound granted, so all regions stop there.
-		r.stopping, r.stoppingSince, r.cap = true, now, min(r.cap, r.maxGranted())
+		r.stopping = true
+		r.stoppingSince = now
+		r.cap = min(r.cap, r.maxGranted())
 		r.pace.Lift(r.cap)
 	}
 	r.advanceCutForCheckpoint()
@@ -225,7 +227,9 @@ func (r *run) await(region int) {
 // whether the grant is urgent (now). It is urgent if the region is known to have run all that it
 // may, or if the new bound would more than double the time that it has left to run.
 func (r *run) needsGrant(region int) (wanted, now bool) {
-	bound, given, next := r.solver.Offer(region), r.solver.Given(region), r.solver.Effective(region)
+	bound := r.solver.Offer(region)
+	given := r.solver.Given(region)
+	next := r.solver.Effective(region)
 	if bound <= given || bound <= next {
 		// A paced run gets grants even during a long gap between events, because the next
 		// coordinator derives the run's time from the bounds.
@@ -283,7 +287,9 @@ func (c *Coordinator) reopen() {
 	r.pace.Lift(r.cutAt)
 	r.setCap(r.cutAt)
 	r.resetWindows(r.cutAt)
-	r.withholding, r.dirty, r.step = false, true, stepRunning
+	r.withholding = false
+	r.dirty = true
+	r.step = stepRunning
 }
 
 // maybeSendFloor sends the floor to the recorder if it has advanced, at most once per
@@ -291,7 +297,9 @@ func (c *Coordinator) reopen() {
 func (c *Coordinator) maybeSendFloor(floor sim.Time) {
 	r := c.run
 	if floor > r.floor {
-		r.floor, r.floorSince, r.floorWarned = floor, c.clock.now, false
+		r.floor = floor
+		r.floorSince = c.clock.now
+		r.floorWarned = false
 	}
 	// No event at the cap has run, and events that ran after a failure must not be recorded.
 	floor = min(floor, r.cap)

@@ -139,7 +139,9 @@ func (a *Agent) assume(from string, m *Assume) {
 		a.answerFrozen()
 	case again && s.froze:
 	default:
-		s.serial, s.froze, s.waiting = 0, false, nil
+		s.serial = 0
+		s.froze = false
+		s.waiting = nil
 		a.freeze()
 	}
 }

@@ -269,7 +269,11 @@ func (s *State) start(c *Start) error {
 	}
 	s.LastEpoch++
 	j.Epoch, j.Deferred = s.LastEpoch, false
-	j.Members, j.Boots, j.Owner, j.Recorder, j.Restore = c.Members, c.Boots, c.Owner, c.Recorder, c.Restore
+	j.Members = c.Members
+	j.Boots = c.Boots
+	j.Owner = c.Owner
+	j.Recorder = c.Recorder
+	j.Restore = c.Restore
 	j.Sheets, j.Lacking = c.Sheets, c.Lacking
 	s.put(j)
 	return nil
@@ -291,7 +295,10 @@ func (s *State) end(c *End) error {
 			return fmt.Errorf("%s can resume from checkpoint %d, which is in the archive", j.ID, n.Number)
 		}
 	}
-	j.Phase, j.Reason, j.Result, j.Unreadable = c.Phase, c.Reason, c.Result, c.Unreadable
+	j.Phase = c.Phase
+	j.Reason = c.Reason
+	j.Result = c.Result
+	j.Unreadable = c.Unreadable
 	s.Outcomes.add(c.Outcome)
 	s.put(j)
 	return nil

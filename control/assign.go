@@ -105,7 +105,9 @@ func (j *Job) assignRegions(nodes []Node, readers []string, regions int) (p plac
 	}
 	// Each reader must be a member and so needs a region, but an old checkpoint may have more parts
 	// than the job now has regions.
-	needed, apart, room := readers, j.Apart, max(regions, len(readers))
+	needed := readers
+	apart := j.Apart
+	room := max(regions, len(readers))
 	if room == 1 {
 		apart = nil
 	} else if len(apart) > 0 {

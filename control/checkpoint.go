@@ -114,7 +114,9 @@ const (
 	MaxChain = 4096
 	// maxDamaged, maxExcluded and maxLosses limit the lengths of Job.Damaged, Job.Excluded and
 	// Job.Losses.
-	maxDamaged, maxExcluded, maxLosses = 4096, 256, 16
+	maxDamaged  = 4096
+	maxExcluded = 256
+	maxLosses   = 16
 	// maxLoss is the maximum length in bytes of the reason for a loss.
 	maxLoss = 2048
 )
@@ -381,7 +383,11 @@ func (s *State) recover(c *Recover) error {
 	j.Checkpoints = slices.DeleteFunc(slices.Clone(j.Checkpoints), func(x Checkpoint) bool { return from == nil || x.Number > from.Number })
 	s.LastEpoch++
 	j.Epoch = s.LastEpoch
-	j.Members, j.Boots, j.Owner, j.Recorder, j.Restore = c.Members, c.Boots, c.Owner, c.Recorder, c.Restore
+	j.Members = c.Members
+	j.Boots = c.Boots
+	j.Owner = c.Owner
+	j.Recorder = c.Recorder
+	j.Restore = c.Restore
 	j.Sheets, j.Lacking = c.Sheets, c.Lacking
 	// After a handover, request a checkpoint: the new members need copies of their own.
 	j.Asked = j.Asked || c.Reason == "" && c.Hop == 0 && !j.Away

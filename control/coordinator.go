@@ -94,12 +94,20 @@ func (c *Coordinator) handleInput(in Input) {
 	case Applied:
 		c.state, c.turns.known = in.State, false
 	case Members:
-		c.nodes, c.haveGossip, c.turns.known = in.Nodes, true, false
+		c.nodes = in.Nodes
+		c.haveGossip = true
+		c.turns.known = false
 	case Shrunk:
 		c.size, c.turns.known = in.Workers, false
 	case Lead:
-		c.leading, c.term, c.run, c.abandoned = true, in.Term, nil, abandonedCheckpoint{}
-		c.proposed, c.proposals, c.waiting, c.resuming = proposal{}, 0, "", ""
+		c.leading = true
+		c.term = in.Term
+		c.run = nil
+		c.abandoned = abandonedCheckpoint{}
+		c.proposed = proposal{}
+		c.proposals = 0
+		c.waiting = ""
+		c.resuming = ""
 		c.hold, c.turns = activeHold{}, turns{}
 		if c.state != nil {
 			c.inherited = c.state.LastEpoch

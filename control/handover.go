@@ -86,7 +86,10 @@ func (c *Coordinator) watchMovers() {
 		h.since = now
 	}
 	if movers := slices.Concat(joining, leaving); !slices.Equal(movers, h.movers) {
-		h.movers, h.changed, h.failures, h.notBefore = movers, now, 0, 0
+		h.movers = movers
+		h.changed = now
+		h.failures = 0
+		h.notBefore = 0
 	}
 	if len(h.movers) == 0 || now < h.notBefore {
 		h.due = false

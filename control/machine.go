@@ -107,7 +107,11 @@ type Node struct {
 
 // NoCapacity is the capacity of a node that takes no regions. MinCapacity and MaxCapacity bound the
 // capacity of any other node.
-const NoCapacity, MinCapacity, MaxCapacity = -1, 0.001, 1000
+const (
+	NoCapacity  = -1
+	MinCapacity = 0.001
+	MaxCapacity = 1000
+)
 
 // ValidCapacity reports whether x can be a Node's Capacity.
 func ValidCapacity(x float64) bool {

@@ -72,13 +72,18 @@ func (s *State) move(c *Move) error {
 	case c.To == Suspended && j.Phase == Initialising:
 		j.Away = true
 	case c.To == Suspended && j.Cause == Outranked:
-		j.Phase, j.Away, j.Cause, j.By = Running, true, "", ""
+		j.Phase = Running
+		j.Away = true
+		j.Cause = ""
+		j.By = ""
 	case c.To == Suspended:
 		j.Phase, j.Away = Suspended, true
 	case c.To == Suspending && j.Away: // it has not run since its suspension
 		j.Phase = Suspended
 	default:
-		j.Phase, j.Cause, j.By = c.To, c.Cause, c.By
+		j.Phase = c.To
+		j.Cause = c.Cause
+		j.By = c.By
 	}
 	s.put(j)
 	return nil
@@ -87,7 +92,9 @@ func (s *State) move(c *Move) error {
 // stop makes j stop. It is done at once if it has nothing to write results from.
 func (s *State) stop(j *Job, c *Move) {
 	active := j.Active()
-	j.Phase, j.Cause, j.By = Stopping, c.Cause, c.By
+	j.Phase = Stopping
+	j.Cause = c.Cause
+	j.By = c.By
 	by := "stopped"
 	if c.By != "" {
 		by += " by " + c.By

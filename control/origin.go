@@ -26,7 +26,10 @@ func NewOrigin(run string, c Checkpoint) *Origin {
 	c.Parts = slices.Clone(c.Parts)
 	for i := range c.Parts {
 		p := &c.Parts[i]
-		p.Member, p.Boot, p.Partner, p.Archived = Archive, "", "", true
+		p.Member = Archive
+		p.Boot = ""
+		p.Partner = ""
+		p.Archived = true
 	}
 	c.Epoch = max(c.Epoch, 1) // a run in one process has no epoch
 	return &Origin{Run: run, Checkpoint: c}
@@ -67,7 +70,9 @@ func (s *State) setOrigin(j *Job, o *Origin) {
 	if o == nil {
 		return
 	}
-	j.From, j.Checkpoints, j.Begun = o, []Checkpoint{o.Checkpoint}, max(o.Checkpoint.Number, o.After)
+	j.From = o
+	j.Checkpoints = []Checkpoint{o.Checkpoint}
+	j.Begun = max(o.Checkpoint.Number, o.After)
 	s.LastEpoch = max(s.LastEpoch, o.Checkpoint.Epoch)
 }
 

@@ -115,7 +115,10 @@ func (c *Coordinator) recover(job *Job, l *rollback, absent func(Node) bool) {
 		}
 		return
 	}
-	rec.Reason, rec.Excluded, rec.Damaged, rec.Hop = l.reason, l.excluded, l.damaged, l.hop
+	rec.Reason = l.reason
+	rec.Excluded = l.excluded
+	rec.Damaged = l.damaged
+	rec.Hop = l.hop
 	c.propose(fmt.Sprintf("recover/%s/%d", job.ID, job.Epoch), Command{Recover: rec})
 }
 

@@ -194,7 +194,9 @@ func (c *Coordinator) handleMessage(h Heard) {
 		return
 	}
 	m.lost = false // it may be a member of the next epoch
-	m.lastHeard, m.everHeard, m.lastKind = c.clock.now, true, h.Message.kind()
+	m.lastHeard = c.clock.now
+	m.everHeard = true
+	m.lastKind = h.Message.kind()
 	if m.silenceWarned {
 		m.silenceWarned = false
 		c.note(Info, fmt.Sprintf("node %s is reachable again", m.name), "job", r.job.ID)

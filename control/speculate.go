@@ -112,7 +112,8 @@ func (r *run) roundTrip() (longest time.Duration) {
 // reviewSync reviews the choice if enough events have run since the last review. It reports whether
 // the choice has changed.
 func (r *run) reviewSync() bool {
-	s, floor := &r.sync, r.solver.Floor()
+	s := &r.sync
+	floor := r.solver.Floor()
 	if !s.chooser.MaySpeculate || floor <= s.floor {
 		return false
 	}

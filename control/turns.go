@@ -73,7 +73,9 @@ func millis(n int64) time.Duration { return time.Duration(n) * time.Millisecond 
 // survey finds out which of the waiting jobs can start on nodes.
 func (t *turns) survey(s *State, nodes []Node, expected int) {
 	queue := Queue(s.Jobs)
-	t.known, t.deferred, t.next = true, nil, nil
+	t.known = true
+	t.deferred = nil
+	t.next = nil
 	for i, j := range queue {
 		if j.Obstacle(nodes, expected) != "" {
 			t.deferred = append(t.deferred, j.ID)

@@ -117,7 +117,9 @@ func (c *Coordinator) watchStep() {
 		}
 	}
 	if at != r.waiting {
-		r.waiting, r.waitingSince, r.waitingWarned = at, c.clock.now, false
+		r.waiting = at
+		r.waitingSince = c.clock.now
+		r.waitingWarned = false
 	}
 	long := c.clock.now - r.waitingSince
 	if at == "" || r.waitingWarned || long < 5*c.cfg.SilentAfter {
@@ -274,8 +276,15 @@ func (c *Coordinator) Status() CoordinatorStatus {
 	if r == nil {
 		return s
 	}
-	s.Job, s.Epoch, s.Awaited = r.job.ID, r.job.Epoch, c.awaited()
-	s.Cut, s.CutAt, s.Braked, s.Halted, s.Failure, s.Finish = r.cut, r.cutAt, r.withholding, r.stopping, r.failure, r.finish
+	s.Job = r.job.ID
+	s.Epoch = r.job.Epoch
+	s.Awaited = c.awaited()
+	s.Cut = r.cut
+	s.CutAt = r.cutAt
+	s.Braked = r.withholding
+	s.Halted = r.stopping
+	s.Failure = r.failure
+	s.Finish = r.finish
 	s.HandingOver = r.heldForHandover()
 	if o := r.checkpoints.open; o != nil {
 		s.Saving, s.SavingAt = o.number, o.at
@@ -291,7 +300,10 @@ func (c *Coordinator) Status() CoordinatorStatus {
 		return s
 	}
 	s.Running, s.Load = true, r.balance.status()
-	s.Floor, s.Cap, s.Limit, s.End = min(r.reached(), r.shape.End), r.cap, r.limit, r.shape.End
+	s.Floor = min(r.reached(), r.shape.End)
+	s.Cap = r.cap
+	s.Limit = r.limit
+	s.End = r.shape.End
 	for region, m := range r.job.Owner {
 		s.Regions = append(s.Regions, RegionStatus{m, r.solver.Effective(region), r.solver.Given(region)})
 	}

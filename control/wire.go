@@ -368,8 +368,13 @@ func (r *reader) frozen(h Header) *Frozen {
 func (r *reader) part() CheckpointPart {
 	p := CheckpointPart{Member: r.text("node"), Boot: r.text("process"), Partner: r.text("partner"), Archived: r.flag("archived")}
 	p.Regions = readList(r, "regions", MaxRegions, 1, func() int { return r.index("region", MaxRegions) })
-	p.Root, p.Base, p.Chunks = r.text("root"), r.number("base"), r.index("chunks", math.MaxInt32)
-	p.Bytes, p.Entities, p.Events, p.Digest = r.number("bytes"), r.number("entities"), r.number("events"), r.number("digest")
+	p.Root = r.text("root")
+	p.Base = r.number("base")
+	p.Chunks = r.index("chunks", math.MaxInt32)
+	p.Bytes = r.number("bytes")
+	p.Entities = r.number("entities")
+	p.Events = r.number("events")
+	p.Digest = r.number("digest")
 	return p
 }
 
@@ -411,7 +416,9 @@ func (r *reader) asides() Asides {
 		r.fail("asides %#x are unknown", bits)
 	}
 	a := Asides{StopAsked: bits&asideStop != 0, Backlog: bits&asideBacklog != 0}
-	a.Observed, a.Events, a.Counters = r.number("observed"), r.number("events"), r.counters()
+	a.Observed = r.number("observed")
+	a.Events = r.number("events")
+	a.Counters = r.counters()
 	if bits&asideFailure != 0 {
 		a.Failure = &Failure{r.time("failure"), r.number("key"), r.number("sequence"), r.text("failure")}
 	}

@@ -28,7 +28,9 @@ func directions(axis int) (v [32]uint32) {
 		return v
 	}
 	row := joeKuo()[axis-1]
-	degree, coefficients, initial := int(row[0]), uint32(row[1]), row[2:]
+	degree := int(row[0])
+	coefficients := uint32(row[1])
+	initial := row[2:]
 	for k := range degree {
 		v[k] = uint32(initial[k]) << (31 - k)
 	}

@@ -94,7 +94,11 @@ const largeAngle = 1 << 29
 // reduce splits an angle x >= 0 into quarter turns and a remainder in [-Pi/4, Pi/4].
 func reduce(x float64) (quarters int64, rest float64) {
 	// The sum of a, b and c is Pi/4.
-	const a, b, c = 7.85398125648498535156e-1, 3.77489470793079817668e-8, 2.69515142907905952645e-15
+	const (
+		a = 7.85398125648498535156e-1
+		b = 3.77489470793079817668e-8
+		c = 2.69515142907905952645e-15
+	)
 	quarters = (int64(x*(4/math.Pi)) + 1) >> 1
 	y := float64(2 * quarters)
 	return quarters, x - float64(y*a) - float64(y*b) - float64(y*c)

@@ -66,7 +66,9 @@ func (s *Solver) waiting() *waits {
 // restart makes all regions due.
 func (w *waits) restart() {
 	for i := range w.until {
-		w.until[i], w.held[i], w.holder[i] = sim.Never, w.held[i][:0], -1
+		w.until[i] = sim.Never
+		w.held[i] = w.held[i][:0]
+		w.holder[i] = -1
 		w.due.add(i)
 	}
 	build(w.low, w.until)

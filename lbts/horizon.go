@@ -61,5 +61,7 @@ func (h *Horizon) Move(now time.Duration, floor sim.Time) {
 	default:
 		return
 	}
-	h.from, h.since, h.moves = floor, now, 0
+	h.from = floor
+	h.since = now
+	h.moves = 0
 }

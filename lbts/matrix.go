@@ -187,7 +187,9 @@ func (m *Matrix) shortenTo(to int, least sim.Duration, done, open []bool) (rows 
 		open[k] = k != to
 	}
 	for ; ; rows++ {
-		k, last, longest := 0, sim.Forever, sim.Duration(0)
+		k := 0
+		last := sim.Forever
+		longest := sim.Duration(0)
 		for j, d := range row {
 			if d < last && open[j] {
 				k, last = j, d

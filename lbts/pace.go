@@ -73,7 +73,11 @@ func (p *Pace) Lift(t sim.Time) {
 	}
 }
 
-func (p *Pace) restart(t sim.Time) { p.line, p.from, p.spent = t, t, 0 }
+func (p *Pace) restart(t sim.Time) {
+	p.line = t
+	p.from = t
+	p.spent = 0
+}
 
 // Factor returns the maximum number of simulated seconds per second of wall time.
 func (p *Pace) Factor() float64 { return p.factor }
@@ -104,7 +108,9 @@ func (l *Lag) Move(now time.Duration, reached sim.Time, pace float64) time.Durat
 		due := min(reached.Sub(l.reached).Seconds()/pace, math.MaxInt32)
 		l.late = max(0, l.late+now-l.seen-time.Duration(due*float64(time.Second)))
 	}
-	l.pace, l.seen, l.reached = pace, now, reached
+	l.pace = pace
+	l.seen = now
+	l.reached = reached
 	if l.late < time.Second/4 {
 		return 0
 	}

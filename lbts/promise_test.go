@@ -3,7 +3,12 @@ package lbts
 import "testing"
 
 func TestNewWindowAllowsForEventsFromFarRegions(t *testing.T) {
-	const own, ownToo, neighbour, far = 0, 1, 2, 3
+	const (
+		own       = 0
+		ownToo    = 1
+		neighbour = 2
+		far       = 3
+	)
 	m := NewMatrix(4)
 	m.Set(ownToo, own, 1)
 	m.Set(neighbour, own, 9)

@@ -122,14 +122,22 @@ func (s *Solver) adopt(m *Matrix) {
 	s.n = n
 	s.closed = new(Matrix)
 	s.closed.copyOf(m)
-	s.channel, s.slot, s.waits = nil, nil, nil
+	s.channel = nil
+	s.slot = nil
+	s.waits = nil
 	if n > denseRegions {
 		s.slot = map[int]int32{}
 	}
-	s.next, s.inFlight, s.pending = make([]sim.Time, n), make([]sim.Time, n), make([][]int32, n)
-	s.eff, s.safe, s.granted = make([]sim.Time, n), make([]sim.Time, n), make([]sim.Time, n)
+	s.next = make([]sim.Time, n)
+	s.inFlight = make([]sim.Time, n)
+	s.pending = make([][]int32, n)
+	s.eff = make([]sim.Time, n)
+	s.safe = make([]sim.Time, n)
+	s.granted = make([]sim.Time, n)
 	s.by = make([]int32, n)
-	s.lastReport, s.stamp, s.named = make([]reportStamp, n), make([]uint64, n), make([]uint64, n)
+	s.lastReport = make([]reportStamp, n)
+	s.stamp = make([]uint64, n)
+	s.named = make([]uint64, n)
 	for i := range s.inFlight {
 		s.inFlight[i], s.by[i] = sim.Never, -1
 	}
@@ -311,10 +319,17 @@ func (s *Solver) restart(next []sim.Time, given func(i int) sim.Time) {
 		clear(s.slot)
 	}
 	s.reports++
-	s.stale, s.busy, s.highest = true, 0, given(0)
+	s.stale = true
+	s.busy = 0
+	s.highest = given(0)
 	for i, t := range next {
-		s.next[i], s.eff[i], s.inFlight[i], s.pending[i] = t, t, sim.Never, s.pending[i][:0]
-		s.safe[i], s.granted[i], s.by[i] = given(i), given(i), -1
+		s.next[i] = t
+		s.eff[i] = t
+		s.inFlight[i] = sim.Never
+		s.pending[i] = s.pending[i][:0]
+		s.safe[i] = given(i)
+		s.granted[i] = given(i)
+		s.by[i] = -1
 		s.lastReport[i] = reportStamp{report: s.reports, tag: s.tag}
 		s.highest = max(s.highest, given(i))
 	}

@@ -88,7 +88,9 @@ func (t tree) rank(times []sim.Time) (lead int, second sim.Time) {
 	first := times[0]
 	for j, x := range times[1:] {
 		if x < first {
-			second, first, lead = min(second, first), x, j+1
+			second = min(second, first)
+			first = x
+			lead = j + 1
 		} else if x < second {
 			second = x
 		}

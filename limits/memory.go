@@ -39,9 +39,13 @@ type memory struct {
 
 // memory reads the current state of the memory controller.
 func (c cgroup) memory() memory {
-	limitFile, anonymous, shared := "memory.max", "anon", "shmem"
+	limitFile := "memory.max"
+	anonymous := "anon"
+	shared := "shmem"
 	if c.v1 {
-		limitFile, anonymous, shared = "memory.limit_in_bytes", "total_rss", "total_shmem"
+		limitFile = "memory.limit_in_bytes"
+		anonymous = "total_rss"
+		shared = "total_shmem"
 	}
 	if len(c.dirs) == 0 {
 		return memory{}
@@ -146,7 +150,11 @@ func readHeap() heap {
 	}
 	metrics.Read(s)
 	value := func(i int) int64 { return int64(s[i].Value.Uint64()) }
-	total, released, free, objects, live := value(0), value(1), value(2), value(3), value(4)
+	total := value(0)
+	released := value(1)
+	free := value(2)
+	objects := value(3)
+	live := value(4)
 	garbage := free + max(objects-live, 0)
 	return heap{needed: total - released - garbage, garbage: garbage}
 }

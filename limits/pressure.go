@@ -53,7 +53,9 @@ func WatchPressure(stop <-chan struct{}, processes int, see func(Pressure)) {
 func (c cgroup) watchPressure(stop <-chan struct{}, processes int64, see func(Pressure)) {
 	swap := c.swapAllowed()
 	// The lowest use in the current window and in the one before.
-	low, lowBefore, age := int64(noLimit), int64(noLimit), time.Duration(0)
+	low := int64(noLimit)
+	lowBefore := int64(noLimit)
+	age := time.Duration(0)
 	for {
 		m := c.memory()
 		if m.limit == 0 {

@@ -29,7 +29,9 @@ const (
 	// One change migrates at most the fraction movedPart of the entities, and at most the larger of
 	// movedMany entities and the fraction movedPartOfMany. That keeps its pause near that of any
 	// other cut.
-	movedPart, movedMany, movedPartOfMany = 0.08, 12_000, 0.012
+	movedPart       = 0.08
+	movedMany       = 12_000
+	movedPartOfMany = 0.012
 	// plansBeforeLeap is the number of consecutive plans that must find no smaller step before a
 	// change may exceed the limit on migrations.
 	plansBeforeLeap = 4
@@ -121,7 +123,9 @@ func (b *Balancer) Due(now time.Duration, t sim.Time) bool {
 // time t, before entities migrate. Observe must have been called before.
 func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counters []Counters, samples [][]Sample) *Change {
 	urgent := b.Urgent()
-	b.planned, b.plannedWall, b.follow = t, now, b.follow-1
+	b.planned = t
+	b.plannedWall = now
+	b.follow--
 	b.meter.add(now, counters)
 	c := b.shift(m, b.points(samples))
 	if b.leaps++; c == nil || !c.Leap {
@@ -162,7 +166,9 @@ func (b *Balancer) shift(m *partition.Map, points []Point) *Change {
 // Adopted records that the run has adopted a new map, and how long it paused for that.
 func (b *Balancer) Adopted(now, pause time.Duration, counters []Counters) {
 	b.meter.restart(now, counters)
-	b.leaps, b.wasted, b.threshold = 0, 0, payback*max(pause, b.cost(0))
+	b.leaps = 0
+	b.wasted = 0
+	b.threshold = payback * max(pause, b.cost(0))
 }
 
 // cost estimates the pause for a change that migrates the given number of entities.

@@ -29,7 +29,9 @@ func newLine(axis partition.Split, points []Point, box sim.Box, margin float64) 
 	n := len(points)
 	l := &line{axis.Coordinate(box.Min), axis.Coordinate(box.Max), margin, make([]float64, n), make([]float64, n+1), make([]float64, n+1)}
 	for i, p := range sorted {
-		l.at[i], l.weight[i+1], l.ties[i+1] = p.at, l.weight[i]+p.weight, l.ties[i]+p.ties
+		l.at[i] = p.at
+		l.weight[i+1] = l.weight[i] + p.weight
+		l.ties[i+1] = l.ties[i] + p.ties
 	}
 	return l
 }

@@ -46,7 +46,9 @@ type meter struct {
 
 // restart discards the history. The old loads remain for display until the next reading.
 func (m *meter) restart(now time.Duration, counters []Counters) {
-	m.last, m.read, m.span = append(m.last[:0], counters...), now, 0
+	m.last = append(m.last[:0], counters...)
+	m.read = now
+	m.span = 0
 	if m.loads == nil {
 		m.loads = make([]Load, len(counters))
 	}

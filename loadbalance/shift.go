@@ -196,7 +196,9 @@ func (s *shifter) place(split partition.Split, points []Point, box sim.Box, lowe
 		margin, step = 0, 1 // a region without capacity must be emptied, however thin it gets
 	}
 	l := newLine(split, points, box, margin)
-	total, has, inside := weightOf(points), l.below(split.At), l.from < split.At && split.At < l.to
+	total := weightOf(points)
+	has := l.below(split.At)
+	inside := l.from < split.At && split.At < l.to
 	least, most := total-(1+tolerance)*s.mean*upper, (1+tolerance)*s.mean*lower
 	if inside && (lower+upper == 0 || least <= has && has <= most) {
 		split.At = l.fewestTies(split.At, least, most)

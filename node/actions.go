@@ -23,7 +23,11 @@ func (r *region) enqueue(t sim.Time, key, seq uint64, at place, b sim.Body) {
 	}
 	dst := uint64(at.inRegion()) | r.queue.Era
 	if s := r.queue.Slot(t); s != nil {
-		s.Time, s.Key, s.Seq, s.Dst, s.Body = t, key, seq, dst, b
+		s.Time = t
+		s.Key = key
+		s.Seq = seq
+		s.Dst = dst
+		s.Body = b
 		return
 	}
 	r.queue.PushLate(&sim.Message{Time: t, Key: key, Seq: seq, Dst: dst, Body: b})
@@ -116,7 +120,9 @@ func (r *region) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Prior
 		return
 	}
 	m := q.Add(bucket, t)
-	m.Time, m.Dst, m.Body = t, uint64(at)|q.Era, b
+	m.Time = t
+	m.Dst = uint64(at) | q.Era
+	m.Body = b
 	r.pipeline.pushed = uintptr(unsafe.Pointer(m))
 	e := r.self
 	e.seq++

@@ -184,7 +184,10 @@ func (a *Assembly) Close() {
 	a.fail(errors.New("the final states are no longer available: the results are complete"))
 	a.arrived.close()
 	a.sorted.spool.close()
-	a.pieces, a.sorted.blocks, a.borrowed, a.kept = nil, nil, nil, nil
+	a.pieces = nil
+	a.sorted.blocks = nil
+	a.borrowed = nil
+	a.kept = nil
 }
 
 // Take adds a piece of a member's result, and reports whether all members' results are complete.

@@ -26,7 +26,9 @@ type Balanced struct {
 }
 
 func (b *Balanced) add(moved int, pause time.Duration) {
-	b.Moved, b.MostMoved, b.LongestPause = b.Moved+moved, max(b.MostMoved, moved), max(b.LongestPause, pause)
+	b.Moved += moved
+	b.MostMoved = max(b.MostMoved, moved)
+	b.LongestPause = max(b.LongestPause, pause)
 }
 
 // counters returns the load counters of the local regions, as of their last time slice or the last
@@ -178,7 +180,9 @@ func (w *world) remnants() (list []*ghost) {
 			if p.final && !listed[p.id] {
 				g := &ghost{id: p.id}
 				g.seen, g.visible = r.view.seen(p.id)
-				list, here[p.id], listed[p.id] = append(list, g), g, true
+				list = append(list, g)
+				here[p.id] = g
+				listed[p.id] = true
 			}
 		})
 		if len(here) == 0 {

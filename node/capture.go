@@ -277,7 +277,9 @@ func (s *regionCapture) writeEvents(put Put) error {
 		}
 		c.buf = nil
 	}
-	s.queue, s.blobs, s.phase = nil, nil, entitiesPhase
+	s.queue = nil
+	s.blobs = nil
+	s.phase = entitiesPhase
 	return err
 }
 

@@ -23,7 +23,9 @@ func (c *localRun) changeRegions(ctx context.Context, o *Options) (*localRun, er
 	ctx = context.WithoutCancel(ctx) // the next localRun handles an interrupt
 	o.Pace, o.Paused = c.speed.Pace, c.speed.Paused
 	changed := *o
-	changed.Regions, changed.Workers, changed.ChooseRegions = ch.wanted, min(ch.workers, ch.wanted), false
+	changed.Regions = ch.wanted
+	changed.Workers = min(ch.workers, ch.wanted)
+	changed.ChooseRegions = false
 
 	// Only a model's own encoding of its states can fail, or lose a part of them.
 	ownCodec := slices.ContainsFunc(c.w.prog.Kinds, hasOwnCodec)
@@ -121,7 +123,11 @@ func (c *localRun) image(t sim.Time) (*Image, error) {
 // free drops the regions, so that a large model does not take its memory twice.
 func (c *localRun) free() {
 	cost := c.w.changeCost()
-	c.w.rs, c.w.dir, c.own, c.spare, c.spareInbox = nil, nil, nil, nil, nil
+	c.w.rs = nil
+	c.w.dir = nil
+	c.own = nil
+	c.spare = nil
+	c.spareInbox = nil
 	c.rounds.all, c.rounds.byRegion = nil, nil
 	if cost >= collectFrom {
 		runtime.GC()

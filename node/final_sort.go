@@ -177,7 +177,9 @@ func (a *Assembly) addPieces(to *disksort.Sorter) (err error) {
 // checkState decodes a final state on trial, so that a damaged one is found before the model's
 // results begin, and returns its ID.
 func (a *Assembly) checkState(d *reader, stores []*sim.Store) sim.EntityID {
-	id, kind, state := sim.EntityID(d.Uint64()), d.kind(len(stores)), d.blob()
+	id := sim.EntityID(d.Uint64())
+	kind := d.kind(len(stores))
+	state := d.blob()
 	if a.prog.Space.Kind != sim.NoSpace {
 		d.Bytes(positionSize)
 	}

@@ -40,7 +40,10 @@ func newLoad(bins int, end sim.Time) load {
 
 // countWindows counts windows of the given length from 0, beginning with the next event.
 func (l *load) countWindows(window sim.Duration) {
-	l.window, l.windows, l.windowEnd, l.next = window, 0, 0, 0
+	l.window = window
+	l.windows = 0
+	l.windowEnd = 0
+	l.next = 0
 }
 
 // start returns the first time of a bin: bin × end / bins, rounded up.

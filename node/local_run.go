@@ -100,7 +100,10 @@ func newLocalRun(ctx context.Context, w *world, o Options, t sim.Time) (*localRu
 
 // takeOver carries the state of a run over from old, which c continues at time t.
 func (c *localRun) takeOver(old *localRun, t sim.Time) {
-	c.cuts, c.migrated, c.balanced, c.finishCapture = old.cuts, old.migrated, old.balanced, old.finishCapture
+	c.cuts = old.cuts
+	c.migrated = old.migrated
+	c.balanced = old.balanced
+	c.finishCapture = old.finishCapture
 	c.earlierSpeculation = old.earlierSpeculation.Plus(old.speculation)
 	c.chooseWith(old.chooser, t)
 	if c.speed = old.speed; c.speed.Paused {

@@ -123,7 +123,9 @@ func (c *localRun) startWriter() {
 	defer c.mu.Unlock()
 	s := c.saver
 	k := s.taken
-	s.taken, s.saving, s.saved = nil, true, make(chan struct{})
+	s.taken = nil
+	s.saving = true
+	s.saved = make(chan struct{})
 	done := s.saved
 	var state []byte
 	var err error

@@ -15,7 +15,10 @@ func (c *localRun) runRounds(worker int) bool {
 	if !c.inRounds() || !c.isQuiet() || c.solver.Floor() >= c.cap {
 		return false
 	}
-	x, floor, end, started := &c.rounds, c.solver.Floor(), c.cap, time.Now()
+	x := &c.rounds
+	floor := c.solver.Floor()
+	end := c.cap
+	started := time.Now()
 	c.beginRounds()
 	c.mu.Unlock()
 	// This is deferred because a handler may exit the goroutine.

@@ -106,7 +106,9 @@ func (v *view) latestPublic(slot uint32) (uint16, sim.Body) {
 		seq := uint64(0)
 		v.remote.each(func(p *publication) {
 			if p.seq > seq && !p.hide && v.scene.Find(p.id) == h {
-				kind, public, seq = uint16(p.kind), p.public, p.seq
+				kind = uint16(p.kind)
+				public = p.public
+				seq = p.seq
 			}
 		})
 	}

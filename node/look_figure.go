@@ -114,7 +114,9 @@ func (f *Figures) merge(g *Figures) *Figures {
 		return g
 	}
 	if g != nil {
-		f.Entities, f.Count, f.Weight = append(f.Entities, g.Entities...), f.Count+g.Count, f.Weight+g.Weight
+		f.Entities = append(f.Entities, g.Entities...)
+		f.Count += g.Count
+		f.Weight += g.Weight
 		f.trim()
 	}
 	return f

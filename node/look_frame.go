@@ -252,7 +252,9 @@ func (f *Frame) merge(g *Frame) *Frame {
 	for i := range min(len(f.Kinds), len(g.Kinds)) {
 		f.Kinds[i] += g.Kinds[i]
 	}
-	f.Tested, f.Passed, f.Failed = f.Tested+g.Tested, f.Passed+g.Passed, append(f.Failed, g.Failed...)
+	f.Tested += g.Tested
+	f.Passed += g.Passed
+	f.Failed = append(f.Failed, g.Failed...)
 	f.Arcs, f.Figures = append(f.Arcs, g.Arcs...), f.Figures.merge(g.Figures)
 	if f.Links = append(f.Links, g.Links...); g.Density != nil && f.Density == nil {
 		f.condense()

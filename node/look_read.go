@@ -72,7 +72,9 @@ func (c *scheduler) read(q *ReadQuestion, t sim.Time) *Readings {
 	if g.found.Values = g.found.Values[:len(q.Attributes)]; q.Published {
 		g.found.Values = g.found.Values[:len(q.Attributes)+publishedLists]
 	}
-	g.found.IDs, g.found.Kinds, g.found.Labels = g.found.IDs[:0], g.found.Kinds[:0], g.found.Labels[:0]
+	g.found.IDs = g.found.IDs[:0]
+	g.found.Kinds = g.found.Kinds[:0]
+	g.found.Labels = g.found.Labels[:0]
 	for i, values := range g.found.Values {
 		g.found.Values[i] = values[:0]
 	}

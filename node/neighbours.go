@@ -153,7 +153,11 @@ func (r *region) query(radius float64, kinds sim.KindSet) *spatial.Query {
 	v.advance(r.msg.Time)
 	r.releaseResults()
 	q := &v.queries.query
-	q.Now, q.Radius, q.Kinds, q.Self, q.FromSelf = r.msg.Time, radius, kinds, 0, false
+	q.Now = r.msg.Time
+	q.Radius = radius
+	q.Kinds = kinds
+	q.Self = 0
+	q.FromSelf = false
 	if v.published(r.slot) {
 		q.Self, q.FromSelf = v.own(r.slot).handle, v.queries.earth && v.inScene(r.slot)
 	}

@@ -92,8 +92,16 @@ func (b *obsBatch) next() *sim.Observation {
 func (r *region) observe(series uint16, op sim.Op, v float64, row []byte) {
 	m := r.msg
 	o := r.obs.next()
-	o.Time, o.Key, o.Seq, o.Entity, o.Value, o.Row = m.Time, m.Key, m.Seq, r.self.id, v, row
-	o.Index, o.Series, o.Kind, o.Op = r.observed, series, r.self.kind, op
+	o.Time = m.Time
+	o.Key = m.Key
+	o.Seq = m.Seq
+	o.Entity = r.self.id
+	o.Value = v
+	o.Row = row
+	o.Index = r.observed
+	o.Series = series
+	o.Kind = r.self.kind
+	o.Op = op
 	r.observed++
 	if int(series) < len(r.obs.sieves) && places.Rank(o) >= r.leastRank(series) {
 		r.observePlace(o)

@@ -90,7 +90,10 @@ func (o *outbox) encode(m *sim.Message, blob []byte) {
 
 func (o *outbox) reset() {
 	clear(o.blobs)
-	o.msgs, o.blobs, o.pubs, o.least = o.msgs[:0], o.blobs[:0], o.pubs[:0], sim.Never
+	o.msgs = o.msgs[:0]
+	o.blobs = o.blobs[:0]
+	o.pubs = o.pubs[:0]
+	o.least = sim.Never
 	o.away, o.sent = o.away[:0], 0
 	o.writes.reset()
 }

@@ -89,7 +89,9 @@ func (r *region) pack(slot uint32, to int) *packedEntity {
 		a.anchor = r.view.places[slot]
 		return a
 	}
-	a.marks, a.motion, a.anchorAt = r.view.marks[slot], r.view.latest(slot), r.view.own(slot).at
+	a.marks = r.view.marks[slot]
+	a.motion = r.view.latest(slot)
+	a.anchorAt = r.view.own(slot).at
 	a.anchor, a.ghostList = r.view.position(slot, a.anchorAt), r.view.ghostList(slot)
 	return a
 }
@@ -277,8 +279,13 @@ func (w *world) readPacked(d *reader) {
 	}
 	e := entity{id: sim.EntityID(d.Uint64()), kind: d.kind(len(w.prog.Kinds)), flags: flagLive}
 	rng := d.blob()
-	e.seq, e.digest, e.last, e.zeroDelays = d.Uint64(), d.Uint64(), d.time(), d.Uint32()
-	pos, lead, state := d.vec(), d.float(), d.blob()
+	e.seq = d.Uint64()
+	e.digest = d.Uint64()
+	e.last = d.time()
+	e.zeroDelays = d.Uint32()
+	pos := d.vec()
+	lead := d.float()
+	state := d.blob()
 	if d.Err() != nil {
 		return
 	}

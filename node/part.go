@@ -149,7 +149,9 @@ func NewPart(ctx context.Context, p *sim.Program, o PartOptions) (*Part, error) 
 		}
 	}
 	if o.Observe || o.Trace {
-		options.Sink, options.Tracks, options.Places = placeholderSink{}, p.Tracks, o.Places
+		options.Sink = placeholderSink{}
+		options.Tracks = p.Tracks
+		options.Places = o.Places
 	}
 	if err := Check(p, options); err != nil {
 		return nil, err
@@ -225,7 +227,9 @@ func newPart(w *world, shape control.Shape, o PartOptions) *Part {
 	p.findNeighbours()
 	p.recount()
 	n := w.members.n
-	p.frames, p.received, p.outgoing = make([]uint64, n), make([]uint64, n), make([][]*piece, n)
+	p.frames = make([]uint64, n)
+	p.received = make([]uint64, n)
+	p.outgoing = make([][]*piece, n)
 	return p
 }
 

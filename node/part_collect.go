@@ -48,7 +48,9 @@ func (p *Part) Collect() control.Collected {
 	if c.Changed {
 		// Observations wait for a report, since the recorder cannot use them before the floor passes.
 		c.Reports, pending = p.reports(), p.pending
-		p.changes, p.reported, p.reportedAt = false, p.flushed, p.flushedAt
+		p.changes = false
+		p.reported = p.flushed
+		p.reportedAt = p.flushedAt
 	}
 	if f := p.failure; f != nil && f.hop > 0 {
 		c.Hop = f.hop

@@ -27,7 +27,9 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 	}
 	p.takeInboxes()
 	// Migrating entities take their events to members that may have stated a floor already.
-	p.cutting, p.exchanges.end, p.exchanges.leastSent = t, 0, min(p.exchanges.leastSent, t)
+	p.cutting = t
+	p.exchanges.end = 0
+	p.exchanges.leastSent = min(p.exchanges.leastSent, t)
 	p.delays.beginCut()
 	migrated, out := p.w.reshape(t)
 	p.migrated, p.leaving = p.migrated+migrated, migrated

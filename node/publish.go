@@ -22,7 +22,9 @@ func (r *region) needSpace(what string) {
 // Publish implements sim.Engine.
 func (r *region) Publish(m sim.Motion, public sim.Body) {
 	r.needSpace("Publish")
-	v, now, slot := r.view, r.msg.Time, r.slot
+	v := r.view
+	now := r.msg.Time
+	slot := r.slot
 	r.checkMotion(&m, now)
 	at := r.world.space.Position(m, now)
 	if r.world.limits.Speed > 0 {
@@ -47,7 +49,11 @@ func (r *region) Publish(m sim.Motion, public sim.Body) {
 	}
 	v.mark(slot, published)
 	p := v.sent.push()
-	p.motion, p.public, p.kind, p.hide, p.final = m, public, kind, false, false
+	p.motion = m
+	p.public = public
+	p.kind = kind
+	p.hide = false
+	p.final = false
 	own := v.own(slot)
 	own.at, own.sent = now, v.sent.tail
 	r.announce(p)
@@ -63,7 +69,10 @@ func (r *region) Publish(m sim.Motion, public sim.Body) {
 // it to the other regions in the entity's ghost list.
 func (r *region) announce(p *publication) {
 	v := r.view
-	p.visible, p.id, p.seq, p.handle = r.msg.Time.Add(r.world.visibility), r.self.id, r.nextSeq(), v.own(r.slot).handle
+	p.visible = r.msg.Time.Add(r.world.visibility)
+	p.id = r.self.id
+	p.seq = r.nextSeq()
+	p.handle = v.own(r.slot).handle
 	v.due = min(v.due, p.visible)
 	for _, i := range v.ghostLists.at(r.slot).regions {
 		if i != r.id {

@@ -175,7 +175,9 @@ func (u *buffers) next(id sim.EntityID) (s stock) {
 		for _, note := range view.then {
 			g.items = append(g.items, u.give(note.items, id))
 		}
-		s.Shelves, g.shelves, u.rackViews = u.racks[view.array][view.from:], len(u.rackViews), append(u.rackViews, view)
+		s.Shelves = u.racks[view.array][view.from:]
+		g.shelves = len(u.rackViews)
+		u.rackViews = append(u.rackViews, view)
 	}
 	u.given[id] = g
 	return s
@@ -201,7 +203,9 @@ func byTheManual[T comparable](w window[T], all []window[T], final [][]T, overwr
 		grown = false
 		for _, o := range all {
 			if isPart(o, from, to) && (o.from < from || o.to > to) {
-				from, to, grown = min(from, o.from), max(to, o.to), true
+				from = min(from, o.from)
+				to = max(to, o.to)
+				grown = true
 			}
 		}
 	}

@@ -236,7 +236,9 @@ func (r *region) handle(end sim.Time) {
 			r.drop(m)
 			continue
 		}
-		r.slot, r.observed, r.now = slot, 0, m.Time
+		r.slot = slot
+		r.observed = 0
+		r.now = m.Time
 		r.msg, r.self = m, e
 		body := &m.Body
 		if e.last < r.track.checkpointedAt || m.Time >= r.load.next || r.needsSlowPath {

@@ -132,7 +132,9 @@ func (s *speculator) settle(edge sim.Time) {
 		if s.spareOut[j] == nil {
 			s.spareOut[j] = newOutbox()
 		}
-		earliest, r.out.byRegion[j], s.spareOut[j] = min(earliest, o.least), s.spareOut[j], o
+		earliest = min(earliest, o.least)
+		r.out.byRegion[j] = s.spareOut[j]
+		s.spareOut[j] = o
 		to.arriving.Lock()
 		to.arrived = append(to.arrived, o)
 		to.arriving.Unlock()

@@ -60,7 +60,9 @@ func (c *scheduler) isQuiet() bool { return !c.hold && c.running+c.reserved+c.wa
 func (c *scheduler) beginRounds() {
 	x := &c.rounds
 	if x.all == nil {
-		x.byRegion, x.workers, x.created = make([]*speculator, c.w.regions), c.workers, time.Now()
+		x.byRegion = make([]*speculator, c.w.regions)
+		x.workers = c.workers
+		x.created = time.Now()
 		x.safeEvents, x.timed = cmp.Or(c.sliceEvents, singleRegionBudget), c.sliceEvents == 0
 		x.allowed = c.w.allowance()
 		for _, r := range c.own {

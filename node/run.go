@@ -364,7 +364,9 @@ func (c *localRun) outcome() (*Outcome, error) {
 		r.applyWrites(end)
 	}
 	out := w.outcome(end, c.stopped)
-	out.Balanced, out.Cuts, out.Migrated = c.balanced, c.cuts, c.migrated
+	out.Balanced = c.balanced
+	out.Cuts = c.cuts
+	out.Migrated = c.migrated
 	out.Speculation, out.Speculative = c.earlierSpeculation.Plus(c.speculation), c.speculative
 	if out.Balanced.Map = w.pmap; c.chooser != nil && !c.chooser.fixedRegions {
 		c.chooser.complete(out, w)
@@ -398,7 +400,10 @@ func (w *world) totals() totals {
 // built here.
 func (t totals) outcome(p *sim.Program, end sim.Time, stopped bool) *Outcome {
 	o := &t.Outcome
-	o.prog, o.End, o.Stopped, o.Interrupted = p, end, stopped, !stopped && end < p.End
+	o.prog = p
+	o.End = end
+	o.Stopped = stopped
+	o.Interrupted = !stopped && end < p.End
 	o.Entities -= len(p.Tiles)
 	o.Warnings = t.warnings.lines(p)
 	o.SpeculationWouldPay = t.outlook.isPromising(len(o.Regions))

@@ -157,7 +157,9 @@ func (s *Sampler) runFor(ctx context.Context, from, until sim.Time, wall time.Du
 // as a period that lasts until the next event, but not beyond until.
 func (s *Sampler) runPeriod(ctx context.Context, until sim.Time, bound func() sim.Time) error {
 	r, mark := s.r, cputime.Now()
-	events, windows, sent := r.events, r.load.windows, s.publications()
+	events := r.events
+	windows := r.load.windows
+	sent := s.publications()
 	s.sink, s.open = timedSink{Sink: s.sink.Sink}, nil
 	for probing := false; r.next() < min(bound(), s.stepper.End()); probing = !probing {
 		if ctx.Err() != nil {

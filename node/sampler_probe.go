@@ -78,7 +78,9 @@ func (s *Sampler) probed(t eventType, h sim.Handler) sim.Handler {
 				p.from = s.describe(slot, m.Time)
 			}
 		}
-		own, seq, sent := m.Source() == e.id, e.seq, s.publications()
+		own := m.Source() == e.id
+		seq := e.seq
+		sent := s.publications()
 		var gap sim.Duration
 		if own && s.expected.entity == e.id {
 			gap = m.Time.Sub(s.expected.last)

@@ -65,7 +65,9 @@ func (s *Sampler) onlookers() map[eventType]sim.Duration {
 	if p := s.r.world.prog; len(p.Tiles) > 0 || p.Steps.Every > 0 {
 		return nil // probes do not see writes
 	}
-	intervals, all, skipped := map[eventType]sim.Duration{}, 0, 0
+	intervals := map[eventType]sim.Duration{}
+	all := 0
+	skipped := 0
 	for t, h := range s.habits {
 		if t.event == sim.StartEvent {
 			continue

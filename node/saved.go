@@ -190,7 +190,9 @@ func (d *reader) saved(near *deltaBase, kinds kindLimits) (s saved) {
 	near.offset += uint64(d.Varint())
 	tagged := d.taggedKind(d.Uvarint(), kinds)
 	s.id, s.kind = sim.EntityID(near.offset+uint64(s.slot)), tagged.kind()
-	s.seq, s.digest, s.last = d.Uvarint(), d.Uint64(), d.timeNear(near)
+	s.seq = d.Uvarint()
+	s.digest = d.Uint64()
+	s.last = d.timeNear(near)
 	if s.flags&savedZero != 0 {
 		s.zeroDelays = uint32(d.below(1<<32, "count"))
 	}
@@ -206,7 +208,9 @@ func (d *reader) saved(near *deltaBase, kinds kindLimits) (s saved) {
 	}
 	s.state = d.Bytes(int(d.below(uint64(d.Len())+1, "length")))
 	if s.flags&savedPublished != 0 {
-		s.motion, s.anchor, s.anchorAt = d.motion(), d.vec(), d.time()
+		s.motion = d.motion()
+		s.anchor = d.vec()
+		s.anchorAt = d.time()
 	}
 	if s.flags&savedVisible != 0 {
 		s.seen = seenEntity{d.motion(), d.body(), tagged}

@@ -15,7 +15,9 @@ const (
 // appendPending appends a pending event, whose Dst is a place; blob is its payload if that is
 // large.
 func appendPending(dst []byte, near *deltaBase, m *sim.Message, blob []byte, cancelled bool) []byte {
-	at, to, mask := len(dst), place(m.Dst), byte(0)
+	at := len(dst)
+	to := place(m.Dst)
+	mask := byte(0)
 	dst = near.appendTime(append(dst, 0), m.Time)
 	dst = binary.AppendUvarint(dst, uint64(to.slot()))
 	if to.gen() != 0 {

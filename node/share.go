@@ -74,7 +74,10 @@ func (w *world) takeRoster(owner []uint16) (roster, error) {
 		return roster{p.EntityKind, p.EntityState, p.EntityPos}, nil
 	}
 	own := roster{localOf(w, owner, p.EntityKind, n), localOf(w, owner, p.EntityState, n), localOf(w, owner, p.EntityPos, n)}
-	p.EntityKind, p.EntityState, p.EntityPos, p.EntityWeight = nil, nil, nil, nil
+	p.EntityKind = nil
+	p.EntityState = nil
+	p.EntityPos = nil
+	p.EntityWeight = nil
 	if len(owner) > manyEntities {
 		debug.FreeOSMemory()
 	}

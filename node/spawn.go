@@ -98,7 +98,10 @@ func (r *region) addEntity(id sim.EntityID, kind uint16, pos sim.Vec) uint32 {
 		r.touch(slot)
 	}
 	e := r.ents.at(slot)
-	e.id, e.kind, e.flags = id, kind, flagLive // the rest is zero in a free slot
+	// the rest is zero in a free slot
+	e.id = id
+	e.kind = kind
+	e.flags = flagLive
 	r.world.prog.StartStream(&e.rng, id)
 	if r.ents.byKind != nil {
 		r.ents.index(slot, kind)

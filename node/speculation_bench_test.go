@@ -36,7 +36,9 @@ func BenchmarkTinyLookahead(b *testing.B) {
 				_, usual := run(100*sim.Millisecond, node.Options{})
 				_, one := run(sim.Microsecond, node.Options{})
 				out, two := run(sim.Microsecond, node.Options{Regions: 4, Workers: 2, ChooseRegions: true, Sync: lbts.Auto})
-				rates, alone, parallel = append(rates, one), append(alone, one/usual), append(parallel, two/one)
+				rates = append(rates, one)
+				alone = append(alone, one/usual)
+				parallel = append(parallel, two/one)
 				undone = append(undone, float64(out.Speculation.Undone)/float64(out.Events))
 			}
 			b.ReportMetric(median(rates)/1e6, "one-region-Mev/s")

@@ -232,7 +232,9 @@ func TestTheRunChoosesItsSynchronization(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			end, o := 60*sim.Second, choosing()
-			o.Sync, o.ChooseRegions, o.Bins = lbts.Auto, !c.fixed, 7
+			o.Sync = lbts.Auto
+			o.ChooseRegions = !c.fixed
+			o.Bins = 7
 			got := mustRun(t, loadProgram(t, end, allowing(c.setup)), o)
 			want := mustRun(t, loadProgram(t, end, c.setup), node.Options{Bins: o.Bins})
 			compareOutcomes(t, c.name, got, want)

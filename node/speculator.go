@@ -90,7 +90,9 @@ func (s *speculator) reaches(t sim.Time) {
 // Send implements sim.Engine. Like region.Send, it is a fast path for an event that needs no checks.
 func (s *speculator) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
 	r := s.region
-	at, t, n := place(to-r.direct.first), r.now+sim.Time(d), len(s.pushes)
+	at := place(to - r.direct.first)
+	t := r.now + sim.Time(d)
+	n := len(s.pushes)
 	if to == r.self.id {
 		at = place(r.msg.Dst).inRegion()
 	} else if uint64(at) >= r.direct.count || d < r.world.lookahead {
@@ -103,7 +105,9 @@ func (s *speculator) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.P
 		return
 	}
 	m, e := r.queue.Add(bucket, t), r.self
-	m.Time, m.Dst, m.Body = t, uint64(at)|r.queue.Era, b
+	m.Time = t
+	m.Dst = uint64(at) | r.queue.Era
+	m.Body = b
 	r.pipeline.pushed = uintptr(unsafe.Pointer(m))
 	e.seq++
 	m.Key, m.Seq = sim.MakeKey(p, e.id), e.seq<<16|uint64(event)
@@ -120,7 +124,11 @@ func (s *speculator) send(to sim.EntityID, d sim.Duration, event uint16, p sim.P
 			o := s.logPost(at.region(), ref.At)
 			o.msgs, o.least = slices.Grow(o.msgs, 1)[:len(o.msgs)+1], min(o.least, ref.At)
 			m := &o.msgs[len(o.msgs)-1]
-			m.Time, m.Key, m.Seq, m.Dst, m.Body = ref.At, ref.Key, ref.Seq, uint64(at), b
+			m.Time = ref.At
+			m.Key = ref.Key
+			m.Seq = ref.Seq
+			m.Dst = uint64(at)
+			m.Body = b
 			return
 		}
 	}

@@ -107,7 +107,9 @@ func (s *Stepper) counted(_ eventType, h sim.Handler) sim.Handler {
 			h(c, state, m)
 			return
 		}
-		r, e, before := s.r, &s.handled, len(s.r.obs.obs)
+		r := s.r
+		e := &s.handled
+		before := len(s.r.obs.obs)
 		*e = Handled{Message: m, Entity: r.self.id, Kind: r.self.kind, r: r}
 		s.watcher.Before(e)
 		h(c, state, m)
@@ -310,14 +312,18 @@ func (s *Stepper) Look(q Question) (*Answer, error) {
 func (s *Stepper) Visit(id sim.EntityID, f func(c *sim.Context, state unsafe.Pointer)) (err error) {
 	r, slot := s.c.w.locate(id)
 	e := *r.ents.at(slot)
-	seq, msg, self := e.seq, r.msg, r.self
+	seq := e.seq
+	msg := r.msg
+	self := r.self
 	defer func() {
 		r.msg, r.self = msg, self
 		if v := recover(); v != nil {
 			err = fmt.Errorf("%v", v)
 		}
 	}()
-	r.slot, r.self, r.msg = slot, &e, &sim.Message{Time: s.now, Key: sim.MakeKey(sim.Statistics, id)}
+	r.slot = slot
+	r.self = &e
+	r.msg = &sim.Message{Time: s.now, Key: sim.MakeKey(sim.Statistics, id)}
 	r.ctx.Begin(s.now, id, &e.rng, r.msg)
 	if f(r.ctx, r.kinds[e.kind].store.At(e.state)); e.seq != seq {
 		r.breach("it has scheduled, sent or spawned, but must only read")

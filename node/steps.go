@@ -82,7 +82,9 @@ func (r *region) inLockstep() bool {
 func (r *region) openPhase() {
 	s, p := &r.steps, r.world.prog
 	phase := &p.Steps.Phases[s.phase]
-	s.isOpen, s.done, r.now = true, 0, s.at
+	s.isOpen = true
+	s.done = 0
+	r.now = s.at
 	s.msg = sim.Message{Time: s.at, Seq: uint64(phase.Event)}
 	r.applyWrites(s.at + 1)
 	r.ctx.ExpectAnew()
@@ -170,7 +172,10 @@ func (r *region) activate() {
 
 // deliver runs the handler of a turn or a follow-up. hash is its contribution to the digest.
 func (r *region) deliver(m *sim.Message, slot uint32, e *entity, hash uint64) {
-	r.slot, r.observed, r.msg, r.self = slot, 0, m, e
+	r.slot = slot
+	r.observed = 0
+	r.msg = m
+	r.self = e
 	if e.last < r.track.checkpointedAt || m.Time >= r.load.next || r.world.trace {
 		r.slowPath()
 		m, e = r.msg, r.self

@@ -105,7 +105,9 @@ func (r *region) Post(to sim.EntityID, d sim.Duration, key uint64, event uint16,
 	if d == 0 {
 		if r.checkDelay(0, event, e); r.steps.inTurn && len(r.steps.followUps) < maxFollowUps {
 			m := r.steps.addFollowUp(key, seq)
-			m.Time, m.Dst, m.Body = r.now, uint64(at), b
+			m.Time = r.now
+			m.Dst = uint64(at)
+			m.Body = b
 			return seq
 		}
 	}
@@ -298,7 +300,9 @@ func (w *world) shareTiles(out []*parcel) {
 		clear(r.tiles.states)
 		clear(r.tiles.copies)
 		clear(r.tiles.byTime)
-		r.tiles.pending, r.tiles.last, r.tiles.due = nil, nil, sim.Never
+		r.tiles.pending = nil
+		r.tiles.last = nil
+		r.tiles.due = sim.Never
 	}
 	for i := range shares {
 		if !w.isLocal(i) {

@@ -73,7 +73,9 @@ func (t *tiles) at(visible sim.Time) *dueWrites {
 		} else {
 			t.last = new(dueWrites)
 		}
-		t.last.at, t.due, t.byTime[visible] = visible, min(t.due, visible), t.last
+		t.last.at = visible
+		t.due = min(t.due, visible)
+		t.byTime[visible] = t.last
 		heap.Push(&t.pending, t.last)
 	}
 	return t.last
@@ -117,8 +119,15 @@ func (t *tiles) add(ch *sim.Change) {
 // copyChange copies field by field. Wider loads of fields that have just been written would wait
 // until all earlier stores have reached the cache.
 func copyChange(to, ch *sim.Change) {
-	to.Visible, to.Source, to.Ticket, to.Value[0], to.Value[1] = ch.Visible, ch.Source, ch.Ticket, ch.Value[0], ch.Value[1]
-	to.Tile, to.Cell, to.Op, to.Kind = ch.Tile, ch.Cell, ch.Op, ch.Kind
+	to.Visible = ch.Visible
+	to.Source = ch.Source
+	to.Ticket = ch.Ticket
+	to.Value[0] = ch.Value[0]
+	to.Value[1] = ch.Value[1]
+	to.Tile = ch.Tile
+	to.Cell = ch.Cell
+	to.Op = ch.Op
+	to.Kind = ch.Kind
 }
 
 // pileUp moves the changes of d into piles.
@@ -150,10 +159,15 @@ func (r *region) applyWrites(t sim.Time) {
 			pile := &d.piles[i]
 			p.gathered = pile.appendTo(p.gathered[:0])
 			r.apply(d.at, nil, p.gathered)
-			p.blocks, pile.blocks, pile.n = append(p.blocks, pile.blocks...), pile.blocks[:0], 0
+			p.blocks = append(p.blocks, pile.blocks...)
+			pile.blocks = pile.blocks[:0]
+			pile.n = 0
 		}
 		d.reset()
-		d.piles, p.spare, p.last, p.due = d.piles[:0], append(p.spare, d), nil, sim.Never
+		d.piles = d.piles[:0]
+		p.spare = append(p.spare, d)
+		p.last = nil
+		p.due = sim.Never
 		if len(p.pending) > 0 {
 			p.due = p.pending[0].at
 		}

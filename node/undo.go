@@ -154,8 +154,14 @@ func (s *speculator) logPost(region int, t sim.Time) *outbox {
 	s.posts = slices.Grow(s.posts, 1)[:len(s.posts)+1]
 	last := &s.posts[len(s.posts)-1]
 	n := &last.change
-	last.at, n.region, n.away, n.least = s.logTime, int32(region), len(o.away), o.least
-	n.msgs, n.blobs, n.pubs, n.sent = int32(len(o.msgs)), int32(len(o.blobs)), int32(len(o.pubs)), int32(o.sent)
+	last.at = s.logTime
+	n.region = int32(region)
+	n.away = len(o.away)
+	n.least = o.least
+	n.msgs = int32(len(o.msgs))
+	n.blobs = int32(len(o.blobs))
+	n.pubs = int32(len(o.pubs))
+	n.sent = int32(o.sent)
 	s.reaches(t)
 	return o
 }
@@ -175,7 +181,9 @@ func (s *speculator) beginLog(events uint64) {
 	r := s.region
 	s.safeNow, s.safeObservations = r.now, len(r.obs.obs)
 	s.handled = slices.Grow(s.handled, int(events))
-	r.speculating, r.blobs.log, r.kinds = s, &s.undoLog, s.guardedKinds
+	r.speculating = s
+	r.blobs.log = &s.undoLog
+	r.kinds = s.guardedKinds
 	r.needsSlowPath, r.load.next = true, sim.Never
 	r.ctx.Redirect(s)
 }
@@ -183,7 +191,9 @@ func (s *speculator) beginLog(events uint64) {
 // endLog undoes the events from time edge on, and commits the earlier ones.
 func (s *speculator) endLog(edge sim.Time) {
 	r := s.region
-	r.speculating, r.blobs.log, r.kinds = nil, nil, s.ownKinds
+	r.speculating = nil
+	r.blobs.log = nil
+	r.kinds = s.ownKinds
 	r.needsSlowPath, r.load.next = r.world.needsSlowPath(), min(r.load.binEnd, r.load.windowEnd)
 	r.ctx.Redirect(r)
 	s.savedBytes += uint64(s.largeStates.Bytes())
@@ -193,7 +203,10 @@ func (s *speculator) endLog(edge sim.Time) {
 	s.pushes.settle(edge, func(event *sim.Ref) { r.queue.Unpush(*event) })
 	s.posts.settle(edge, func(n *outboxLength) {
 		o := r.out.byRegion[n.region]
-		o.msgs, o.blobs, o.pubs, o.away = o.msgs[:n.msgs], o.blobs[:n.blobs], o.pubs[:n.pubs], o.away[:n.away]
+		o.msgs = o.msgs[:n.msgs]
+		o.blobs = o.blobs[:n.blobs]
+		o.pubs = o.pubs[:n.pubs]
+		o.away = o.away[:n.away]
 		o.sent, o.least = int(n.sent), n.least
 	})
 	s.payloads.settle(edge, func(c *blobChange) {
@@ -227,7 +240,9 @@ func (s *speculator) undoEvents(edge sim.Time) {
 		r.queue.Unpop(&h.msg, false)
 	}
 	if undone := uint64(len(s.handled) - n); undone > 0 {
-		r.events, s.counts.Undone, s.handled = r.events-undone, s.counts.Undone+undone, s.handled[:n]
+		r.events -= undone
+		s.counts.Undone += undone
+		s.handled = s.handled[:n]
 		r.ctx.ForgetUndone()
 	}
 }

@@ -140,7 +140,9 @@ func (d *reader) message(m *sim.Message) (blob []byte, cancelled bool) {
 	}
 	mask := b[0]
 	m.Time = sim.Time(le.Uint64(b[1:]))
-	m.Key, m.Seq, m.Dst = le.Uint64(b[9:]), le.Uint64(b[17:]), le.Uint64(b[25:])
+	m.Key = le.Uint64(b[9:])
+	m.Seq = le.Uint64(b[17:])
+	m.Dst = le.Uint64(b[25:])
 	if m.Time < 0 || mask&^(maskWords|maskLarge|maskCancelled) != 0 || mask&maskLarge != 0 && mask&maskWords != 0 {
 		d.fail("event at %v with mark %#x", m.Time, mask)
 		return nil, false

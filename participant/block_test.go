@@ -42,7 +42,8 @@ func TestBlockMeansItsSingleInputsAlsoAfterJSON(t *testing.T) {
 }
 
 func TestBadBlockIsRefusedWithItsRow(t *testing.T) {
-	p, two := carts(t), []sim.EntityID{1, 5}
+	p := carts(t)
+	two := []sim.EntityID{1, 5}
 	kindOf := func(id sim.EntityID) (uint16, bool) { return uint16(id%2 ^ 1), id < 9 }
 	for want, in := range map[string]Input{
 		"row 1, entity 5: speed: NaN is not":        {IDs: two, Columns: columns{"speed": {1, math.NaN()}}},
@@ -78,7 +79,8 @@ func TestBlockTravelsAloneAndAsItWasSent(t *testing.T) {
 	var counts []int
 	c := joined(t, func(q Request) (*Reply, error) {
 		text, _ := json.Marshal(q)
-		if counts = append(counts, len(q.Inputs)); len(text) > gate.MaxBlock || len(counts) == 2 && q.Inputs[0].Columns["speed"][0] != 0 {
+		counts = append(counts, len(q.Inputs))
+		if len(text) > gate.MaxBlock || len(counts) == 2 && q.Inputs[0].Columns["speed"][0] != 0 {
 			t.Errorf("request %d has %d bytes, or a later value; "+
 				"want at most %d bytes and the original value",
 				len(counts), len(text), gate.MaxBlock)
@@ -88,7 +90,8 @@ func TestBlockTravelsAloneAndAsItWasSent(t *testing.T) {
 	block := func(n int) Input {
 		return Input{Name: "steer", IDs: make([]sim.EntityID, n), Columns: columns{"speed": make([]float64, n)}}
 	}
-	single, large := Input{Name: "steer", Entity: "cart"}, block(280_000)
+	single := Input{Name: "steer", Entity: "cart"}
+	large := block(280_000)
 	for _, in := range []Input{single, large, block(290_000), single, single} {
 		c.Send(in)
 	}

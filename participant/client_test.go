@@ -53,7 +53,8 @@ func advance(t *testing.T, c *Client, to sim.Time) *Step {
 func TestNoInputIsLostOrRenumbered(t *testing.T) {
 	p := carts(t)
 	rapid.Check(t, func(draw *rapid.T) {
-		total, failures := rapid.IntRange(0, 40).Draw(draw, "inputs"), rapid.IntRange(0, 5).Draw(draw, "failures")
+		total := rapid.IntRange(0, 40).Draw(draw, "inputs")
+		failures := rapid.IntRange(0, 5).Draw(draw, "failures")
 		seen := map[uint64]bool{}
 		c := joined(t, func(q Request) (*Reply, error) {
 			r, size := arrived(q), 0
@@ -64,7 +65,9 @@ func TestNoInputIsLostOrRenumbered(t *testing.T) {
 					draw.Fatalf("input %d is %v, for %v: %v; want its own number at 1s",
 						number, in.Values["count"], in.Time, err)
 				}
-				if seen[number], size = true, size+gate.SizeOf(&resolved); number%3 == 0 {
+				seen[number] = true
+				size += gate.SizeOf(&resolved)
+				if number%3 == 0 {
 					r.Refused = append(r.Refused, Refusal{number, "no"})
 				}
 			}
@@ -81,7 +84,8 @@ func TestNoInputIsLostOrRenumbered(t *testing.T) {
 		})
 		var got, want []any
 		for i := 5; i < 5+total; i++ {
-			if c.Send(steer(values{"count": i, "note": strings.Repeat("x", sim.MaxInputText)})); i%3 == 0 {
+			c.Send(steer(values{"count": i, "note": strings.Repeat("x", sim.MaxInputText)}))
+			if i%3 == 0 {
 				want = append(want, i)
 			}
 		}
@@ -100,12 +104,15 @@ func TestNoInputIsLostOrRenumbered(t *testing.T) {
 }
 
 func TestManyInputsGoInRequestsThatFitTheGate(t *testing.T) {
-	p, requests, sent := carts(t), 0, 0
+	p := carts(t)
+	requests := 0
+	sent := 0
 	c := joined(t, func(q Request) (*Reply, error) {
 		change := gate.Change{Participant: q.Participant, Next: q.Sequence + uint64(len(q.Inputs))}
 		for i := range q.Inputs {
 			in, _ := q.Inputs[i].Resolve(p, 0)
-			in.Participant, in.Sequence = q.Participant, q.Sequence+uint64(i)
+			in.Participant = q.Participant
+			in.Sequence = q.Sequence + uint64(i)
 			change.Inputs = append(change.Inputs, in)
 		}
 		requests, sent = requests+1, sent+len(q.Inputs)
@@ -114,7 +121,8 @@ func TestManyInputsGoInRequestsThatFitTheGate(t *testing.T) {
 	for range 4000 {
 		c.Send(steer(nil)) // the defaults make up most of its size
 	}
-	if advance(t, c, 2*second); sent != 4000 || requests < 2 || requests > 4 {
+	advance(t, c, 2*second)
+	if sent != 4000 || requests < 2 || requests > 4 {
 		t.Errorf("got %d inputs in %d requests, want 4000 in 2 to 4", sent, requests)
 	}
 }
@@ -154,7 +162,8 @@ func TestOnlyTemporaryErrorsAreRepeatedAndOnlyWithinThePatience(t *testing.T) {
 			{temporary, nil, time.Hour, time.Minute},
 			{temporary, context.DeadlineExceeded, 1010 * time.Millisecond, 1010 * time.Millisecond},
 		} {
-			if failure = x.failure; x.want == nil {
+			failure = x.failure
+			if x.want == nil {
 				x.want = failure
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), x.deadline)
@@ -173,10 +182,12 @@ func TestAdvanceToAsksUntilTheRunArrivesOrEnds(t *testing.T) {
 		now += second
 		return &Reply{Now: now, Bound: q.Until, Over: now == 6*second}, nil
 	})
-	if advance(t, c, 4*second); now != 4*second || c.Now() != now || c.Over() {
+	advance(t, c, 4*second)
+	if now != 4*second || c.Now() != now || c.Over() {
 		t.Errorf("the run is at %v, and the client at %v; want both running at 4s", now, c.Now())
 	}
-	if advance(t, c, end); c.Now() != 6*second || !c.Over() {
+	advance(t, c, end)
+	if c.Now() != 6*second || !c.Over() {
 		t.Errorf("after an early end the client is at %v, want it over at 6s", c.Now())
 	}
 }
@@ -214,7 +225,9 @@ func TestRedoPassesOverRepeatsAndReportsDivergence(t *testing.T) {
 		c := joined(t, func(q Request) (*Reply, error) {
 			r := arrived(q)
 			if q.Again != 0 {
-				r.Compared, r.Again, comparisons = x.repeats, x.left, comparisons+1
+				r.Compared = x.repeats
+				r.Again = x.left
+				comparisons++
 			} else {
 				sent = fmt.Sprintf("%d+%d", q.Sequence, len(q.Inputs))
 			}
@@ -228,7 +241,8 @@ func TestRedoPassesOverRepeatsAndReportsDivergence(t *testing.T) {
 		if got := fmt.Sprint(sent, " ", step.Diverged); got != x.want {
 			t.Errorf("%+v: got %s, want %s", x, got, x.want)
 		}
-		if c.Send(steer(nil)); advance(t, c, 3*second).Diverged || comparisons != 1 {
+		c.Send(steer(nil))
+		if advance(t, c, 3*second).Diverged || comparisons != 1 {
 			t.Errorf("%+v: the next step is compared too", x)
 		}
 	}

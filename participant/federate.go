@@ -45,8 +45,12 @@ func Abridge(federates []Federate) []Federate {
 		if len(f.WaitsFor) > maxShownWait {
 			names = append(names, more)
 		}
-		f.Name, f.Type, f.WaitsFor = clip(f.Name), clip(f.Type), names
-		f.Time, f.Lookahead, f.Request = clip(f.Time), clip(f.Lookahead), clip(f.Request)
+		f.Name = clip(f.Name)
+		f.Type = clip(f.Type)
+		f.WaitsFor = names
+		f.Time = clip(f.Time)
+		f.Lookahead = clip(f.Lookahead)
+		f.Request = clip(f.Request)
 		if i == maxShown || size > maxShownSize {
 			return append(list, Federate{Name: more})
 		}

@@ -46,7 +46,8 @@ func carts(t *testing.T) *sim.Program {
 		Call [5]byte      `col:"call"`
 	}
 	model := sim.Define(sim.Model{Name: "carts"}, func(b *sim.Builder, _ *struct{}) error {
-		cart, wall := sim.DefineKind[struct{ Load int }](b, "cart", ""), sim.DefineKind[struct{ Height int }](b, "wall", "")
+		cart := sim.DefineKind[struct{ Load int }](b, "cart", "")
+		wall := sim.DefineKind[struct{ Height int }](b, "wall", "")
 		sim.Handle(cart, sim.DefineInput[steer](b, "steer", ""), func(*sim.Context, *struct{ Load int }, steer) {})
 		sim.CheckInput(b, sim.DefineInput[gear](b, "gear", ""), func(g gear) error {
 			if g.To == "reverse" {
@@ -87,7 +88,8 @@ func TestResolveFillsInTimeAndDefaults(t *testing.T) {
 }
 
 func TestResolveConvertsValues(t *testing.T) {
-	p, index := carts(t), map[string]int{"speed": 0, "count": 1, "brake": 2, "note": 3, "for": 4, "after": 5}
+	p := carts(t)
+	index := map[string]int{"speed": 0, "count": 1, "brake": 2, "note": 3, "for": 4, "after": 5}
 	for _, c := range []struct {
 		field string
 		given any

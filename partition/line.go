@@ -174,12 +174,16 @@ func (o *ordering) bisect(nodes []int32, least int) {
 func (o *ordering) search(start int32) int32 {
 	old := o.part[start]
 	o.marks++
-	o.queue, o.part[start], o.hops[start] = append(o.queue[:0], start), o.marks, 0
+	o.queue = append(o.queue[:0], start)
+	o.part[start] = o.marks
+	o.hops[start] = 0
 	for i := 0; i < len(o.queue); i++ {
 		from := o.queue[i]
 		for _, to := range o.adjacent[from] {
 			if o.part[to] == old {
-				o.queue, o.part[to], o.hops[to] = append(o.queue, to), o.marks, o.hops[from]+1
+				o.queue = append(o.queue, to)
+				o.part[to] = o.marks
+				o.hops[to] = o.hops[from] + 1
 			}
 		}
 	}

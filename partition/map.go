@@ -168,7 +168,9 @@ func splitBox(b sim.Box, n *node) (lower, upper sim.Box) {
 // inside its box, and no region may be deeper than maxDepth.
 func (m *Map) finish() error {
 	spec := m.space.Spec()
-	m.boxes, m.all, m.earth = nil, m.space.Everywhere(), spec.Kind == sim.Earth
+	m.boxes = nil
+	m.all = m.space.Everywhere()
+	m.earth = spec.Kind == sim.Earth
 	for a := range spec.Dims {
 		m.seamError = max(m.seamError, rounding*math.Abs(coordinate(spec.Bounds.Min, a)), rounding*math.Abs(coordinate(spec.Bounds.Max, a)))
 	}

@@ -59,7 +59,9 @@ func pivot(points []Point, axis int, round uint64) float64 {
 	at := func(k uint64) float64 {
 		return coordinate(points[(3*round+k)*0x9e3779b97f4a7c15>>8%uint64(len(points))].Pos, axis)
 	}
-	a, b, c := at(0), at(1), at(2)
+	a := at(0)
+	b := at(1)
+	c := at(2)
 	return max(min(a, b), min(max(a, b), c))
 }
 

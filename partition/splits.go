@@ -60,7 +60,9 @@ func (m *Map) WithSplits(splits []Split) (*Map, error) {
 	next := &Map{space: m.space, version: m.version + 1, nodes: slices.Clone(m.nodes), sheetOf: m.sheetOf}
 	for i := range next.nodes {
 		if n := &next.nodes[i]; n.axis != leaf {
-			n.axis, n.at, splits = int8(splits[0].Axis), splits[0].At, splits[1:]
+			n.axis = int8(splits[0].Axis)
+			n.at = splits[0].At
+			splits = splits[1:]
 		}
 	}
 	return next, next.finish()

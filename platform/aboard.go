@@ -92,7 +92,9 @@ func (p *Platform) ask(carrier sim.EntityID) {
 	if r.Stage != rideFree || p.core.Hidden || p.removed {
 		return
 	}
-	r.Stage, r.Carrier, r.Shown = rideAsking, carrier, p.core.Public
+	r.Stage = rideAsking
+	r.Carrier = carrier
+	r.Shown = p.core.Public
 	if carrier != 0 && carrier != p.ID() {
 		w.boarding.request.Send(p.context, carrier, w.lookahead, berth{p.ID(), p.Template(), r.Shown})
 	}
@@ -125,9 +127,14 @@ func (p *Platform) follow(r *ride, stage rideStage, m sim.Motion) {
 	const touching = 1e-6 // metres
 	const spare = 1.01    // a factor that allows for rounding
 	p.setStage(r, stage)
-	w, space, now := p.world, p.world.space, p.Now()
-	from, to, limit := p.Position(), space.Position(m, now), w.topSpeed+w.closingSpeed()
-	gap, next := space.Distance(from, to), sim.Never
+	w := p.world
+	space := p.world.space
+	now := p.Now()
+	from := p.Position()
+	to := space.Position(m, now)
+	limit := w.topSpeed + w.closingSpeed()
+	gap := space.Distance(from, to)
+	next := sim.Never
 	if w.earth { // where distances and speeds are over the ground, unless the way is vertical
 		gap = fp.Norm(gap, to.Z-from.Z)
 	}
@@ -189,7 +196,9 @@ func (p *Platform) publishRide() public {
 		if r.Shown != p.core.Public {
 			tellCarrier(p, p.world.boarding.report, p.core.Public)
 		}
-		r.Anchor, r.Published, r.Shown = p.Position(), p.Now(), p.core.Public
+		r.Anchor = p.Position()
+		r.Published = p.Now()
+		r.Shown = p.core.Public
 		if p.Aboard() {
 			shown.Side |= aboardBit
 		}
@@ -265,7 +274,8 @@ func (p *Platform) passengers() (list []Contact) {
 
 // stock spawns the passengers that a carrier starts with.
 func (p *Platform) stock(c cargo) {
-	t, d := p.world.templates[c.of-1], p.template.deck.Of(p)
+	t := p.world.templates[c.of-1]
+	d := p.template.deck.Of(p)
 	for range c.initial {
 		b := berth{Template: c.of}
 		b.ID = p.spawn(t, p.Position(), func(child *core) {

@@ -202,7 +202,8 @@ func (c *compiler) defineKinds() {
 	w := c.world
 	for _, t := range w.templates {
 		t.kind = sim.DefineKindOf[core](c.builder, t.name, t.doc, t.stateType())
-		w.byKind[t.kind.Number()], w.allKinds = t, w.allKinds|t.kind.Set()
+		w.byKind[t.kind.Number()] = t
+		w.allKinds |= t.kind.Set()
 	}
 	for _, s := range c.selections {
 		s.resolve(w)

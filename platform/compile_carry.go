@@ -244,7 +244,8 @@ func (s *scope) spawning(
 			c.Report("send its elements in messages", "%s is a list, which cannot be passed on", name)
 			continue
 		}
-		memory, size := c.Reserve(v.Type.Words()), goType(v.Type).Size()
+		memory := c.Reserve(v.Type.Words())
+		size := goType(v.Type).Size()
 		compute := script.Field{Type: v.Type}.Store(memory, c.Arg(name, v.Type))
 		stores = append(stores, func(f *script.Frame, child *core) {
 			compute(f)
@@ -267,7 +268,8 @@ func (s *scope) spawning(
 func (s *Slot) Carries(of Template) {
 	s.compiler.needBoarding()
 	if t := s.compiler.world.templates[of-1]; t.ride.template == nil {
-		t.ride, t.moves = State[ride]{t, t.addField("ride", reflect.TypeFor[ride]())}, true
+		t.ride = State[ride]{t, t.addField("ride", reflect.TypeFor[ride]())}
+		t.moves = true
 	}
 }
 

@@ -71,5 +71,6 @@ func (defs *definitions) trace(d *definition) {
 			line = nil
 		}
 	}
-	d.line, d.visiting = append(line, d), false
+	d.line = append(line, d)
+	d.visiting = false
 }

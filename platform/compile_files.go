@@ -171,7 +171,8 @@ func (gf *geoFiles) withProperties(
 		return nil
 	}
 	for _, e := range where.Entries() {
-		items, values := []scenario.Node{e.Value}, []string{}
+		items := []scenario.Node{e.Value}
+		values := []string{}
 		if e.Value.IsList() && len(e.Value.Items()) > 0 {
 			items = e.Value.Items()
 		}
@@ -196,7 +197,8 @@ func (gf *geoFiles) withProperties(
 					"%s with %s: %s", none, e.Key, value)
 			}
 		}
-		features, none = kept, fmt.Sprintf("%s with %s: %s and", none, e.Key, asked)
+		features = kept
+		none = fmt.Sprintf("%s with %s: %s and", none, e.Key, asked)
 	}
 	return features
 }

@@ -120,7 +120,8 @@ func (s *scope) builtIn(name string) *script.Expr {
 
 func (s *scope) point(c *script.Call) *script.Expr {
 	w := s.compiler.world
-	names, order := w.axisNames(), []int{0, 1, 2}
+	names := w.axisNames()
+	order := []int{0, 1, 2}
 	if w.earth {
 		order = []int{1, 0, 2}
 	}
@@ -139,7 +140,9 @@ func (s *scope) point(c *script.Call) *script.Expr {
 func (s *scope) ahead(c *script.Call) *script.Expr {
 	c.Takes("start", "course", "distance")
 	w := s.compiler.world
-	from, course, distance := c.Arg("start", positionType()), c.Arg("course", script.NumberOf("deg")), c.Arg("distance", metresType())
+	from := c.Arg("start", positionType())
+	course := c.Arg("course", script.NumberOf("deg"))
+	distance := c.Arg("distance", metresType())
 	e := &script.Expr{Type: positionType(), Vec: func(f *script.Frame) sim.Vec {
 		return w.checked(c, f, w.Ahead(from.Vec(f), course.Number(f), distance.Number(f)))
 	}}
@@ -149,7 +152,8 @@ func (s *scope) ahead(c *script.Call) *script.Expr {
 func (s *scope) bearing(c *script.Call) *script.Expr {
 	c.Takes("to", "other")
 	w := s.compiler.world
-	from, to := s.compiler.ownPosition(), c.Arg("to", positionType())
+	from := s.compiler.ownPosition()
+	to := c.Arg("to", positionType())
 	if c.Has("other") {
 		from, to = to, c.Arg("other", positionType())
 	}
@@ -163,7 +167,8 @@ func (s *scope) inside(call *script.Call) *script.Expr {
 	call.Takes("area", "position")
 	c := s.compiler
 	w := c.world
-	area, at := call.Arg("area", script.HandleOf(areaName)), c.ownPosition()
+	area := call.Arg("area", script.HandleOf(areaName))
+	at := c.ownPosition()
 	if call.Has("position") {
 		at = call.Arg("position", positionType())
 	}
@@ -209,7 +214,8 @@ func membership(c *script.Call, member bool) *script.Expr {
 	c.Takes("group")
 	group := c.Arg("group", script.HandleOf(groupName)).Handle
 	return script.NewAction(func(f *script.Frame) {
-		p, bit := platformOf(f), Group(group(f)).bit()
+		p := platformOf(f)
+		bit := Group(group(f)).bit()
 		groups := p.core.Public.Groups &^ bit
 		if member {
 			groups |= bit
@@ -256,7 +262,8 @@ func (s *scope) print(c *script.Call) *script.Expr {
 // known compiles the function of that name. An unknown number or position is NaN, and a handle 0.
 func (s *scope) known(c *script.Call) *script.Expr {
 	c.Takes("value")
-	value, e := c.Any("value", script.Type{}), &script.Expr{Type: boolType()}
+	value := c.Any("value", script.Type{})
+	e := &script.Expr{Type: boolType()}
 	switch value.Type.Kind {
 	case script.Invalid:
 		return value

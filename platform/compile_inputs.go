@@ -54,7 +54,8 @@ type Accepted struct {
 // Accepted returns the message that a setting names, and reports one that the template does not
 // accept.
 func (s *Slot) Accepted(setting string) (Accepted, bool) {
-	node, t := s.Setting(setting), s.template
+	node := s.Setting(setting)
+	t := s.template
 	name := s.compiler.source.resolved(node).Text()
 	s.compiler.refs.value(node, analysis.MessageKind.Named(name))
 	switch i := slices.IndexFunc(t.accepts, func(a *acceptance) bool { return a.name == name }); {
@@ -125,7 +126,8 @@ func (t *template) acceptMessage(a *acceptance, m *MessageType) {
 	for i := standardFields; i < len(layout.Fields); i++ {
 		f.add(argument{Field: layout.Fields[i]}, nil).describe(&layout.Fields[i])
 	}
-	m.bounded, c.messages.sentByParts[m] = append(m.bounded, &layout), true
+	m.bounded = append(m.bounded, &layout)
+	c.messages.sentByParts[m] = true
 	arrived := Signal[Message]{t.outside.addSignal(m.Name, "this message has come from outside", &layout)}
 	c.deferred.last = append(c.deferred.last, func() {
 		if !arrived.Heard(t.handle) && !c.doc.Failed() {
@@ -135,7 +137,8 @@ func (t *template) acceptMessage(a *acceptance, m *MessageType) {
 	})
 	in := t.defineInput(a, "the message "+m.Name, f, func(p *Platform, values []sim.InputValue) {
 		message := (*Message)(f.record(p, unsafe.Sizeof(Message{}), values))
-		message.Type, message.Sent = uint64(m.index), p.Now()
+		message.Type = uint64(m.index)
+		message.Sent = p.Now()
 		arrived.Raise(p, *message)
 	})
 	if in != nil {
@@ -252,7 +255,8 @@ func (t *template) defineInput(
 		if f.checks != nil { // a check copies the values of each input
 			sim.CheckInput(c.builder, in.event, f.check)
 		}
-		i, c.inputs = len(c.inputs), append(c.inputs, in)
+		i = len(c.inputs)
+		c.inputs = append(c.inputs, in)
 	}
 	in := c.inputs[i]
 	if slices.Contains(t.inputs, in) || !reflect.DeepEqual(in.form.fields, f.fields) ||

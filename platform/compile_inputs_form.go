@@ -295,7 +295,8 @@ func boundsText(l limit, t script.Type) string {
 func (f *form) addNumber(a argument) allowed {
 	l, _ := f.slot.limitOf(a.tag, a.Type)
 	if a.tag != "" { // it is for a part, and not for the scenario's own rules
-		l.low, l.high = max(l.low, -greatestArgument), min(l.high, greatestArgument)
+		l.low = max(l.low, -greatestArgument)
+		l.high = min(l.high, greatestArgument)
 	}
 	n, within := f.addBounded(a, l)
 	f.store(a, func(to unsafe.Pointer, values []sim.InputValue) bool {
@@ -327,7 +328,8 @@ func (f *form) addPosition(a argument) {
 		if axis == 2 {
 			coordinate.tag = `default:"0 m"`
 		} else if isOptional(a) {
-			coordinate.tag, coordinate.given = `optional:"yes"`, cmp.Or(a.given, &script.Field{})
+			coordinate.tag = `optional:"yes"`
+			coordinate.given = cmp.Or(a.given, &script.Field{})
 		}
 		n, _ := f.addBounded(coordinate, w.axisRange(axis))
 		axes = append(axes, n)

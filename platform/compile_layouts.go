@@ -134,7 +134,10 @@ func (s *Slot) layoutOf(t reflect.Type) *script.Layout {
 		}
 		if name := sf.Tag.Get("param"); name != "" {
 			f := s.fieldOf(sf.Type, sf.Tag.Get("unit"))
-			f.Name, f.Doc, f.Offset, f.Choices = name, sf.Tag.Get("doc"), sf.Offset, strings.Join(words(sf.Tag.Get("enum")), ",")
+			f.Name = name
+			f.Doc = sf.Tag.Get("doc")
+			f.Offset = sf.Offset
+			f.Choices = strings.Join(words(sf.Tag.Get("enum")), ",")
 			l.Fields = append(l.Fields, f)
 		}
 	})
@@ -188,7 +191,8 @@ func paddingOf(t reflect.Type, base uintptr) (offsets []uintptr) {
 			for ; next < f.Offset; next++ {
 				offsets = append(offsets, base+next)
 			}
-			offsets, next = append(offsets, paddingOf(f.Type, base+f.Offset)...), f.Offset+f.Type.Size()
+			offsets = append(offsets, paddingOf(f.Type, base+f.Offset)...)
+			next = f.Offset + f.Type.Size()
 		}
 		for ; next < t.Size(); next++ {
 			offsets = append(offsets, base+next)

@@ -127,7 +127,8 @@ func (l *lookup) readWeekdays() bool {
 			return false
 		}
 		at += sim.Duration(midnight) + sim.FromSeconds(l.Shift) + sim.Duration(7+day-int(date.Weekday()))*sim.Day
-		l.Rows[i].Name, l.Rows[i].Key = "", (at % week).Seconds()
+		l.Rows[i].Name = ""
+		l.Rows[i].Key = (at % week).Seconds()
 	}
 	l.Key = secondsType()
 	return true
@@ -136,13 +137,15 @@ func (l *lookup) readWeekdays() bool {
 // checkTimes reports keys that were meant as hours, or for every day.
 func (l *lookup) checkTimes() {
 	columns := l.node.Get("columns").Entries()
-	last, clocks := 0.0, l.Key == secondsType() && l.Period == 0 && l.Otherwise == nil
+	last := 0.0
+	clocks := l.Key == secondsType() && l.Period == 0 && l.Otherwise == nil
 	for i, row := range l.Rows {
 		_, _, isClock := quantity.ReadClock(l.placeOf(i).Text())
 		if len(columns) > 0 { // the text of a cell is not kept
 			isClock = columns[0].Value.Text() == "time" && row.Key >= 0 && row.Key <= sim.Day.Seconds()
 		}
-		last, clocks = max(last, row.Key), clocks && isClock
+		last = max(last, row.Key)
+		clocks = clocks && isClock
 	}
 	if len(columns) > 0 && l.daily && last > 0 && last*3600 <= l.Period {
 		columns[0].Value.Errorf(`if they are hours, write "`+columns[0].Key+`: h"`,

@@ -120,7 +120,9 @@ func (t *MessageType) compile(c *script.Call) *script.Expr {
 	return &script.Expr{Type: script.Type{Kind: script.Record, Layout: t.layout},
 		Record: func(f *script.Frame) unsafe.Pointer {
 			m := (*Message)(memory(f))
-			m.Type, m.Sender, m.Sent = uint64(t.index), platformOf(f).ID(), f.Now
+			m.Type = uint64(t.index)
+			m.Sender = platformOf(f).ID()
+			m.Sent = f.Now
 			for _, store := range stores {
 				store(f)
 			}

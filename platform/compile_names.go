@@ -146,11 +146,13 @@ var callPattern = regexp.MustCompile(`([\pL_][\pL\d_]*)\s*\(`)
 
 // scriptsOf returns the text of the rules of a definition, and of the functions that they may call.
 func (sym *symbols) scriptsOf(d *definition) string {
-	texts, added := d.node.Get("rules").Words(), map[string]bool{}
+	texts := d.node.Get("rules").Words()
+	added := map[string]bool{}
 	for i := 0; i < len(texts) && len(sym.bodies) > 0; i++ {
 		for _, g := range callPattern.FindAllStringSubmatch(texts[i], -1) {
 			if !added[g[1]] {
-				texts, added[g[1]] = append(texts, sym.bodies[g[1]]), true
+				texts = append(texts, sym.bodies[g[1]])
+				added[g[1]] = true
 			}
 		}
 	}

@@ -27,7 +27,8 @@ func (pr *placeReader) readSpace() (err error) {
 	if w.unbounded {
 		space = sim.Space{Kind: sim.Plane, Dims: 3, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: 1, Z: 1}}}
 	}
-	w.earth, w.everywhere = space.Kind == sim.Earth, farthest(space)
+	w.earth = space.Kind == sim.Earth
+	w.everywhere = farthest(space)
 	w.space, err = spatial.New(space)
 	if err != nil {
 		return sim.BadParam("space", "%v", err)
@@ -136,7 +137,8 @@ func (pr *placeReader) addRoute(name string, node scenario.Node) Route {
 
 func (pr *placeReader) addArea(name string, node scenario.Node) Area {
 	w := pr.world
-	a, before := &area{}, pr.doc.Problems()
+	a := &area{}
+	before := pr.doc.Problems()
 	var err error
 	switch {
 	case pr.source.namesFeatures(node):
@@ -154,7 +156,8 @@ func (pr *placeReader) addArea(name string, node scenario.Node) Area {
 		}
 	case node.IsMapping():
 		if box := pr.readBox(node); pr.doc.Problems() == before {
-			a, pr.handles = boxArea(w, box), [][2]float64{{box.Min.X, box.Min.Y}, {box.Max.X, box.Max.Y}}
+			a = boxArea(w, box)
+			pr.handles = [][2]float64{{box.Min.X, box.Min.Y}, {box.Max.X, box.Max.Y}}
 		}
 	default:
 		node.Errorf("write {centre: ..., radius: ...}, {west: ..., east: ..., south: ..., north: ...}, a list of corners or a GeoJSON file",
@@ -168,7 +171,8 @@ func (pr *placeReader) addArea(name string, node scenario.Node) Area {
 			pr.extent.extend(corner)
 		}
 	}
-	a.name, w.areas = name, append(w.areas, a)
+	a.name = name
+	w.areas = append(w.areas, a)
 	return Area(len(w.areas))
 }
 

@@ -21,7 +21,8 @@ type arrivals struct {
 
 func (r *rule) compileRate(t *template) {
 	c := t.compiler
-	in, node := t.scope(), r.node.Get("rate")
+	in := t.scope()
+	node := r.node.Get("rate")
 	want := script.Want{Type: script.NumberOf("1/s")}
 	test := r.compileIf(t.scope())
 	rate := c.values.literal(node, want.Type)

@@ -47,7 +47,8 @@ func (t *template) compileRecord(rule scenario.Node, in *scope) func(*script.Fra
 		for _, store := range stores {
 			store(f)
 		}
-		p, words := platformOf(f), unsafe.Slice((*uint64)(memory(f)), row.Size/8)
+		p := platformOf(f)
+		words := unsafe.Slice((*uint64)(memory(f)), row.Size/8)
 		if changed == nil || changed(p, words) {
 			to.write(p, words)
 		}
@@ -162,7 +163,8 @@ func (t *template) thinning(
 	}
 	c := t.compiler
 	w := c.world
-	tolerances, names := map[string]float64{}, []string{}
+	tolerances := map[string]float64{}
+	names := []string{}
 	for _, f := range row.Fields {
 		if f.Type.Kind == script.Number || f.Type.Kind == script.Position {
 			names = append(names, f.Name)

@@ -129,10 +129,14 @@ func (out *outputs) readResult(node scenario.Node) (value *script.Expr, unit str
 	if value != nil {
 		return value, ""
 	}
-	text, want, size := source(node), script.Want{}, big.NewRat(1, 1)
+	text := source(node)
+	want := script.Want{}
+	size := big.NewRat(1, 1)
 	if match := inUnitPattern.FindStringSubmatch(text.Text); match != nil {
 		var known bool
-		text.Text, unit, want.Type = match[1], match[2], plainType()
+		text.Text = match[1]
+		unit = match[2]
+		want.Type = plainType()
 		size, want.Type.Dim, known = units.Parse(unit)
 		if unit == "%" {
 			size = big.NewRat(1, 100)
@@ -158,7 +162,9 @@ func (out *outputs) readResult(node scenario.Node) (value *script.Expr, unit str
 // readResults compiles the section results, and returns the function that makes all results.
 func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 	w := out.world
-	own, names, unitOf := map[string]*script.Expr{}, []string{}, map[string]string{}
+	own := map[string]*script.Expr{}
+	names := []string{}
+	unitOf := map[string]string{}
 	for _, e := range out.doc.Section("results").Entries() {
 		if ValidName(e.Key, e.Value.Key()) && out.isResult(e.Key) {
 			e.Value.Key().Errorf("choose another name", "there is already a result called %s", e.Key)
@@ -167,7 +173,9 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 		if value.OK() && value.Type.Kind != script.Number && value.Type.Kind != script.Bool {
 			e.Value.Errorf("", "expected a number or true or false, not %v", value.Type)
 		}
-		own[e.Key], unitOf[e.Key], names = value, unit, append(names, e.Key)
+		own[e.Key] = value
+		unitOf[e.Key] = unit
+		names = append(names, e.Key)
 	}
 	out.builder.DescribeResults(out.describeResults(names, unitOf))
 	return func(f *sim.Final) (map[string]any, error) { return w.allResults(f, own), nil }

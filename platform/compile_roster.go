@@ -235,10 +235,12 @@ func (ros *roster) addBatch(b *batch) {
 	}
 	ros.warnIfSwapped(b)
 	t := b.template
-	b.first, ros.batches = sim.EntityID(w.count+1), append(ros.batches, b)
+	b.first = sim.EntityID(w.count + 1)
+	ros.batches = append(ros.batches, b)
 	w.count, t.count = w.count+len(b.positions), t.count+len(b.positions)
 	for i, at := range b.positions {
-		id, public := b.first+sim.EntityID(i), b.publicOf(i)
+		id := b.first + sim.EntityID(i)
+		public := b.publicOf(i)
 		ros.extent.extend(at)
 		if len(t.ids) < maxFew {
 			t.ids = append(t.ids, id)
@@ -299,7 +301,9 @@ func (ros *roster) addPlatforms() {
 			for i, at := range b.positions {
 				id := sim.AddWith(b.template.kind, at, func(state *core) {
 					*state = b.template.newCore(at)
-					state.Public, f.Self, f.Steps = b.publicOf(i), unsafe.Pointer(state), 0
+					state.Public = b.publicOf(i)
+					f.Self = unsafe.Pointer(state)
+					f.Steps = 0
 					for _, set := range b.values {
 						set(i, f)
 					}

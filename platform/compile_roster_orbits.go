@@ -47,7 +47,8 @@ func (ros *roster) readElements(b *batch) {
 	places := map[string]int{}
 	for _, el := range file.Sets {
 		if i, known := places[el.Number]; !known {
-			places[el.Number], sets = len(sets), append(sets, el)
+			places[el.Number] = len(sets)
+			sets = append(sets, el)
 		} else if days(el) < days(sets[i]) {
 			sets[i] = el
 		}
@@ -89,7 +90,8 @@ func readElementsAt(node scenario.Node) *orbit.File {
 // readWalker makes the platforms of a designed constellation.
 func (ros *roster) readWalker(b *batch) {
 	b.exclude("walker", "tracks", "table", "count", "at", "in")
-	node, before := b.node.Get("walker"), ros.doc.Problems()
+	node := b.node.Get("walker")
+	before := ros.doc.Problems()
 	keys := &Slot{
 		compiler: ros.compiler,
 		template: ros.compiler.services,
@@ -112,10 +114,13 @@ func (ros *roster) readWalker(b *batch) {
 }
 
 func (ros *roster) addSatellites(b *batch, sets []orbit.Elements, start time.Time) {
-	fleet, taken := *Shared[orbit.Fleet](ros.compiler.common), map[string]bool{}
+	fleet := *Shared[orbit.Fleet](ros.compiler.common)
+	taken := map[string]bool{}
 	for i, el := range sets {
-		public, satellite := b.public, orbit.New(el, start)
-		name, id := cmp.Or(el.Name, el.Number), ros.world.count+i+1
+		public := b.public
+		satellite := orbit.New(el, start)
+		name := cmp.Or(el.Name, el.Number)
+		id := ros.world.count + i + 1
 		if taken[name] || ros.names.isPlatform(name) {
 			name = fmt.Sprintf("%s (%s)", name, cmp.Or(el.Number, fmt.Sprint(id)))
 		}
@@ -124,8 +129,10 @@ func (ros *roster) addSatellites(b *batch, sets []orbit.Elements, start time.Tim
 			b.node.Warnf("it is removed at once",
 				"satellite %s has no position at the start: %v", name, err)
 		}
-		public.Name, taken[name] = uint32(ros.names.text(name)), true
-		b.publics, b.positions = append(b.publics, public), append(b.positions, at)
+		public.Name = uint32(ros.names.text(name))
+		taken[name] = true
+		b.publics = append(b.publics, public)
+		b.positions = append(b.positions, at)
 		fleet[sim.EntityID(id)] = orbit.Member{
 			Satellite: satellite,
 			Template:  uint64(b.template.handle),

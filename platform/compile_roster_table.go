@@ -101,7 +101,8 @@ func (ros *roster) readTable(b *batch) {
 	if !ok {
 		return
 	}
-	b.positions, b.publics = make([]sim.Vec, table.Rows.Len()), make([]public, table.Rows.Len())
+	b.positions = make([]sim.Vec, table.Rows.Len())
+	b.publics = make([]public, table.Rows.Len())
 	ros.locate(b)
 	names := map[string]bool{}
 	for i := range b.positions {

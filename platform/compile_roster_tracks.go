@@ -36,7 +36,9 @@ type trackFile struct {
 // readTracks makes a platform of each track in a file.
 func (ros *roster) readTracks(b *batch) {
 	b.exclude("tracks", "table", "count", "at", "in")
-	node, t, before := b.node.Get("tracks"), b.template, ros.doc.Problems()
+	node := b.node.Get("tracks")
+	t := b.template
+	before := ros.doc.Problems()
 	if i := slices.IndexFunc(t.slots, func(s *Slot) bool { return s.part.Role == MoverRole }); i >= 0 {
 		node.Errorf(fmt.Sprintf("use a template that extends it and has \"parts: {%s: none}\"",
 			t.slots[i].name),
@@ -71,7 +73,8 @@ func (ros *roster) trackLimit(node scenario.Node, otherwise, unit string) float6
 
 // addTracks gives the batch a platform for each track that has a part in the run.
 func (ros *roster) addTracks(b *batch, file trackFile, shared *recording) {
-	node, taken := b.node.Get("tracks"), map[string]bool{}
+	node := b.node.Get("tracks")
+	taken := map[string]bool{}
 	if name := b.node.Get("name"); name.Written() && len(file.tracks) == 1 {
 		file.names[0] = ros.source.resolved(name).Text()
 	} else if name.Written() {
@@ -89,9 +92,13 @@ func (ros *roster) addTracks(b *batch, file trackFile, shared *recording) {
 				name = fmt.Sprintf("%s (%s)", base, track.ID)
 			}
 		}
-		public, r := b.public, &recorded{track, shared}
-		public.Name, taken[name] = uint32(ros.names.text(name)), true
-		b.tracks, b.publics, b.positions = append(b.tracks, r), append(b.publics, public), append(b.positions, track.Reports[0].Position)
+		public := b.public
+		r := &recorded{track, shared}
+		public.Name = uint32(ros.names.text(name))
+		taken[name] = true
+		b.tracks = append(b.tracks, r)
+		b.publics = append(b.publics, public)
+		b.positions = append(b.positions, track.Reports[0].Position)
 		for k, report := range track.Reports {
 			ros.extent.extend(report.Position)
 			ros.compiler.limits.speed.raise(ros.world.space.Speed(r.motion(k)), node.Path())
@@ -216,12 +223,16 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 		}
 		return reflect.Value{}
 	}
-	numbers, axes, skipped, hasIDs := map[string]int{}, w.axisNames(), []int{}, false
+	numbers := map[string]int{}
+	axes := w.axisNames()
+	skipped := []int{}
+	hasIDs := false
 	for row := 0; row < table.Rows.Len() && !hasIDs; row++ {
 		hasIDs = !isNoLabel(field(row, "id").String())
 	}
 	for row := range table.Rows.Len() {
-		id, at := field(row, "id").String(), sim.Vec{
+		id := field(row, "id").String()
+		at := sim.Vec{
 			X: field(row, axes[0]).Float(),
 			Y: field(row, axes[1]).Float(),
 		}
@@ -291,7 +302,8 @@ func isNoLabel(text string) bool {
 func (ros *roster) heldValues(
 	table scenario.Table, k int, c column, tracks []geodata.Track,
 ) func(int, *script.Frame) {
-	set, source := ros.columnValues(table, k, c.variable), make([]int32, table.Rows.Len())
+	set := ros.columnValues(table, k, c.variable)
+	source := make([]int32, table.Rows.Len())
 	for _, track := range tracks {
 		last := int32(-1)
 		for _, r := range slices.SortedStableFunc(slices.Values(track.Reports), geodata.ByTime) {
@@ -330,7 +342,9 @@ func (c *compiler) defineReplay() *replay {
 // prepare completes the initial state of a track's platform, in which its rules start.
 func (r *recorded) prepare(state *core, f *script.Frame) {
 	late := r.Reports[0].At > 0
-	state.Motion, state.Absent, state.Hidden = r.motion(0), late, late
+	state.Motion = r.motion(0)
+	state.Absent = late
+	state.Hidden = late
 	for _, set := range r.columns {
 		set(r.Reports[0].Row, f)
 	}

@@ -281,7 +281,8 @@ func (r *rule) delayed(
 	type payload struct{ It []byte }
 	c := t.compiler
 	w := c.world
-	size, padding := uintptr(0), c.records.padding[it]
+	size := uintptr(0)
+	padding := c.records.padding[it]
 	if it != nil {
 		size = it.Size
 	}

@@ -15,7 +15,8 @@ const maxSeries = 500
 // defineSeries declares a series to the engine.
 func (out *outputs) defineSeries(o *series, doc string) *series {
 	w := out.world
-	kind, unit := sim.SeriesKind(slices.Index(seriesFunctions(), o.function)), o.typ.Dim.Unit()
+	kind := sim.SeriesKind(slices.Index(seriesFunctions(), o.function))
+	unit := o.typ.Dim.Unit()
 	switch {
 	case o.labeled():
 		o.keyed = sim.DefineKeyedSeries(out.builder, kind, o.name, unit, doc, func(key uint64) string {
@@ -65,7 +66,8 @@ func (s *scope) seriesOf(call *script.Call, value *script.Expr) (*series, func(*
 	w := c.world
 	name := call.Word("name")
 	s.compiler.refs.series(call, name)
-	label, key := script.Type{}, func(*script.Frame) uint64 { return 0 }
+	label := script.Type{}
+	key := func(*script.Frame) uint64 { return 0 }
 	if call.Has("label") {
 		e := call.Arg("label", script.Type{})
 		label, key = e.Type, labelKey(call, e)

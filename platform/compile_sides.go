@@ -30,7 +30,8 @@ func (c *compiler) readSides() {
 	}
 	for i, e := range entries {
 		ValidName(e.Key, e.Value.Key())
-		c.world.sides.names, c.world.sides.initial[i+1][i+1] = append(c.world.sides.names, e.Key), Friendly
+		c.world.sides.names = append(c.world.sides.names, e.Key)
+		c.world.sides.initial[i+1][i+1] = Friendly
 		c.names.declareHandle(sideName, e.Key, e.Value.Key(), i+1)
 	}
 	c.readRelations(entries)
@@ -43,14 +44,16 @@ func (c *compiler) readRelations(entries []scenario.Entry) {
 		e.Value.Known(relationNames()...)
 		for relation, name := range relationNames() {
 			for _, item := range e.Value.Get(name).Items() {
-				own, other := i+1, c.values.handle(item, sideName)
+				own := i + 1
+				other := c.values.handle(item, sideName)
 				if other == 0 {
 					continue
 				}
 				if stated[own][other] {
 					item.Errorf("keep one", "%s has two relations to %s", e.Key, item.Text())
 				}
-				stated[own][other], c.world.sides.initial[own][other] = true, Relation(relation)
+				stated[own][other] = true
+				c.world.sides.initial[own][other] = Relation(relation)
 				if !stated[other][own] {
 					c.world.sides.initial[other][own] = Relation(relation)
 				}

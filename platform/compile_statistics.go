@@ -77,9 +77,11 @@ func (s selected) expr(c *compiler) *script.Expr {
 	compile := func(of statistic) func() *script.Expr {
 		return figure{typ: of.typ, of: func(f *sim.Final) float64 { return of.of(s.find(f)) }}.expr
 	}
-	list, e := s.statistics(), objectOf(nil)
+	list := s.statistics()
+	e := objectOf(nil)
 	if s.function == "count" {
-		e, list[0].name = compile(list[0])(), "total"
+		e = compile(list[0])()
+		list[0].name = "total"
 	} else {
 		sd := s.needing(2, "sd", func(s sim.Stats) float64 { return math.Sqrt(s.Variance) })
 		if s.typ.Dim.Level != 0 {

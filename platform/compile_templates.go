@@ -65,7 +65,9 @@ func (c *compiler) use(d *definition) *template {
 		number:   len(w.templates),
 		doc:      d.node.Get("doc").Text(),
 	}
-	t.handle, t.size, t.public = Template(t.number+1), reflect.TypeFor[core]().Size(), public{Strength: 1, Signature: 1}
+	t.handle = Template(t.number + 1)
+	t.size = reflect.TypeFor[core]().Size()
+	t.public = public{Strength: 1, Signature: 1}
 	w.templates = append(w.templates, t)
 	c.names.declareHandle(templateName, t.name, t.at, t.number+1)
 	for _, ancestor := range t.line {
@@ -156,7 +158,8 @@ func (c *compiler) readPublic(node scenario.Node, to *public) {
 // settings, replaces it if it is of another kind, and removes it if it is "none".
 func (t *template) addParts(entries []scenario.Entry) {
 	for _, e := range entries {
-		s, is := t.slot(e.Key), e.Value.Get("is")
+		s := t.slot(e.Key)
+		is := e.Value.Get("is")
 		switch {
 		case s != nil && e.Value.IsText() && e.Value.Text() == "none":
 			t.slots = slices.DeleteFunc(t.slots, func(o *Slot) bool { return o == s })
@@ -193,7 +196,8 @@ func (t *template) findParts() {
 	for i, s := range t.slots {
 		is := s.Setting("is")
 		name := c.source.resolved(is).Text()
-		s.bit, s.broken = 1<<i, !slices.Contains(names, name)
+		s.bit = 1 << i
+		s.broken = !slices.Contains(names, name)
 		t.checkName(s.name, s.at.Key())
 		switch {
 		case !is.Exists():
@@ -246,7 +250,8 @@ func (t *template) addField(name string, of reflect.Type) uintptr {
 	}
 	align := uintptr(of.Align())
 	offset := (t.size + align - 1) / align * align
-	t.fields, t.size = append(t.fields, field), offset+of.Size()
+	t.fields = append(t.fields, field)
+	t.size = offset + of.Size()
 	return offset
 }
 

@@ -138,7 +138,8 @@ func (vc *valueCompiler) flag(node scenario.Node) bool {
 
 // handle returns what a node names, which must be of a type. It returns 0 after a problem.
 func (vc *valueCompiler) handle(node scenario.Node, typeName string) uint64 {
-	t, name := script.HandleOf(typeName), vc.source.resolved(node).Text()
+	t := script.HandleOf(typeName)
+	name := vc.source.resolved(node).Text()
 	switch e := vc.names.global(name, t); {
 	case typeName == script.Text:
 		vc.refs.text(node, nil)
@@ -223,7 +224,8 @@ func (vc *valueCompiler) cellValue(cell scenario.Node, t script.Type) *script.Ex
 // coordinates reads {x: 1 km, y: 2 km}, [1 km, 2 km] or {lat: 40 deg, lon: -74 deg}.
 func (vc *valueCompiler) coordinates(node scenario.Node) (sim.Vec, bool) {
 	w := vc.world
-	names, before := w.axisNames(), vc.doc.Problems()
+	names := w.axisNames()
+	before := vc.doc.Problems()
 	var axes []scenario.Node
 	switch items := node.IsList(); {
 	case node.Get("lat").Written() && !w.earth:

@@ -104,7 +104,10 @@ func (v *variable) mayStartWith(value *script.Expr) {
 	}
 }
 
-func (v *variable) mayHold(low, high float64) { v.low, v.high = min(v.low, low), max(v.high, high) }
+func (v *variable) mayHold(low, high float64) {
+	v.low = min(v.low, low)
+	v.high = max(v.high, high)
+}
 
 // assignmentPattern matches an assignment, and an argument of spawn or launch.
 var assignmentPattern = regexp.MustCompile(`([\pL_][\pL\d_]*)[\s)\\]*[-+*/%]*=(?:[^=]|$)`)

@@ -20,7 +20,8 @@ func addWatcher(v *watcher) *watcher {
 
 // derive sets reach and period. Others are seen a lookahead late, and are told a lookahead late.
 func (v *watcher) derive(w *World, speed float64) {
-	v.reach, v.period = min(v.radius, w.everywhere), sim.Forever
+	v.reach = min(v.radius, w.everywhere)
+	v.period = sim.Forever
 	if speed == 0 || v.radius > w.everywhere {
 		return
 	}
@@ -35,8 +36,8 @@ func (v *watcher) derive(w *World, speed float64) {
 			"a distance of %g m cannot be watched on so small a torus at %g m/s", v.radius, speed)
 	}
 	period = max(period, w.lookahead.Seconds())
-	v.period, v.reach = sim.FromSeconds(period),
-		min(v.radius+fp.Unfused(2*speed*(period+late)), w.everywhere)
+	v.period = sim.FromSeconds(period)
+	v.reach = min(v.radius+fp.Unfused(2*speed*(period+late)), w.everywhere)
 }
 
 // joinWatchers gives each template its audience, and both sides the range that they need.

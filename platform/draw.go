@@ -65,7 +65,10 @@ func sideColours(names []string) (sides []sim.Category) {
 // never draw from the one of the run.
 func (t *template) look(id sim.EntityID, state *core, now sim.Time, read func(p *Platform)) {
 	p := t.world.spare.Get().(*Platform)
-	p.context, p.template, p.core, p.watched = nil, t, state, id
+	p.context = nil
+	p.template = t
+	p.core = state
+	p.watched = id
 	p.frame = script.Frame{Now: now, Self: unsafe.Pointer(state), Slots: p.frame.Slots}
 	read(p)
 	t.world.spare.Put(p)
@@ -93,13 +96,23 @@ func (s *Slot) figure(p *Platform, f Figure) sim.Figure {
 	shown := sim.Figure{Layer: cmp.Or(f.Layer, s.name), Volume: f.Volume}
 	switch {
 	case len(f.Points) > 0:
-		shown.Shape, shown.Points, shown.FromEntity = sim.LineFigure, f.Points, true
+		shown.Shape = sim.LineFigure
+		shown.Points = f.Points
+		shown.FromEntity = true
 	case len(f.Outline) > 0:
-		shown.Shape, shown.Name, shown.Points = sim.AreaFigure, s.name, f.Outline
+		shown.Shape = sim.AreaFigure
+		shown.Name = s.name
+		shown.Points = f.Outline
 	case f.To != 0:
-		shown.Shape, shown.To, shown.Dotted = sim.LinkFigure, f.To, f.Layer != "links"
+		shown.Shape = sim.LinkFigure
+		shown.To = f.To
+		shown.Dotted = f.Layer != "links"
 	case f.Radius > 0:
-		shown.Shape, shown.Name, shown.Radius, shown.Angle, shown.Bearing = sim.SectorFigure, s.name, f.Radius, f.Width, f.Bearing
+		shown.Shape = sim.SectorFigure
+		shown.Name = s.name
+		shown.Radius = f.Radius
+		shown.Angle = f.Width
+		shown.Bearing = f.Bearing
 		if f.Relative {
 			shown.Bearing += p.world.Course(p.Motion(), p.Now())
 		}

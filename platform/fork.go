@@ -36,7 +36,8 @@ func (w *wait) adapterFrom(was *wait) func(*Platform) {
 	case !w.length.Const || !was.length.Const:
 		return nil
 	}
-	old, length := sim.FromSeconds(was.length.Number(nil)), sim.FromSeconds(w.length.Number(nil))
+	old := sim.FromSeconds(was.length.Number(nil))
+	length := sim.FromSeconds(w.length.Number(nil))
 	if old == sim.Forever {
 		return nil // nothing tells when the wait began
 	}

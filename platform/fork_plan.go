@@ -56,8 +56,10 @@ type forkPlanner struct {
 }
 
 func (f *forkPlanner) Plan(original sim.ForkPlanner, at sim.Time) (plan sim.ForkPlan, _ error) {
-	was, now := original.(*forkPlanner), f
-	before, after := was.forkValues(at), now.forkValues(at)
+	was := original.(*forkPlanner)
+	now := f
+	before := was.forkValues(at)
+	after := now.forkValues(at)
 	addMissing(before, after)
 	addMissing(after, before)
 	if shared := was.sharedDraws; len(shared) > 0 && at > 0 {
@@ -249,7 +251,8 @@ func (t *template) addSettings(values map[string]forkValue, path string) {
 		for name, node := range nodes {
 			v := forkValue{node: node, template: t}
 			if w := s.waits[name]; w != nil {
-				v.effect, v.waits = ifRetimed, []*wait{w}
+				v.effect = ifRetimed
+				v.waits = []*wait{w}
 			}
 			if slices.Contains(s.adjustable, name) {
 				v.effect = onNextUse
@@ -274,11 +277,13 @@ func (r *rule) forkValue(t *template, key scenario.Entry, at sim.Time) forkValue
 	switch key.Key {
 	case "at":
 		if r.at != nil && r.at.Const && !r.repeatsAt(at) {
-			v.effect, v.waits = ifRetimed, []*wait{{length: r.at, move: moveAll(r.timer)}}
+			v.effect = ifRetimed
+			v.waits = []*wait{{length: r.at, move: moveAll(r.timer)}}
 		}
 	case "every":
 		if r.repeatsAt(at) || r.at.Const {
-			v.effect, v.waits = ifRetimed, []*wait{r.period}
+			v.effect = ifRetimed
+			v.waits = []*wait{r.period}
 		}
 	case "after":
 		v.effect = r.effectOfBody(t, at)

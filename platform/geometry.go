@@ -181,7 +181,8 @@ func (g *geometry) levelAndUp(from, to sim.Vec) (level, up float64) {
 func (g *geometry) approach(from, to, v sim.Vec) float64 {
 	course, speed := v.X, v.Y*(1+from.Z/spatial.EarthRadius) // a motion's speed is over the ground
 	if !g.earth {
-		course, speed = compass(v.X, v.Y), fp.Norm(v.X, v.Y)
+		course = compass(v.X, v.Y)
+		speed = fp.Norm(v.X, v.Y)
 	}
 	level, up := g.levelAndUp(from, to)
 	if level == 0 && up == 0 {

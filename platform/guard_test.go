@@ -94,7 +94,8 @@ func TestAnUnguardedConstantThatFailsIsRefused(t *testing.T) {
 
 func TestAFailureThatOnlyTheRunCanAvoidGetsAWarning(t *testing.T) {
 	avoided := guarded(t, 0, `{on: start, if: n > 0, do: x = 1 + 12 / params.boats}`)
-	if avoided.Run().Expect("out.sum", 0, 0); failureWarnings(avoided) != 1 {
+	avoided.Run().Expect("out.sum", 0, 0)
+	if failureWarnings(avoided) != 1 {
 		t.Errorf("the warnings are %q, want one about a failure", avoided.Load().Warnings)
 	}
 	_, err := guarded(t, 0, `{on: start, if: n == 0, do: x = 1 + 12 / params.boats}`).Try(node.Options{Regions: 1, Workers: 1})

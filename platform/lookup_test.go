@@ -84,7 +84,8 @@ func TestTimesOfDayInATableFollowTheStart(t *testing.T) {
 	for _, source := range []string{`rows: {"5:00": 1, "7:00 am": 2, 20 h: 3}`, "file: d.csv, columns: {time: time, n: number}"} {
 		c := scenarioOf(t, computing("start: 2024-03-01 06:00\ntables: {d: {repeat: 1 d, "+source+"}}",
 			"observe(x, d(now) + 10 * d(1 h) + 100 * d(14 h) + 1000 * d(23 h))"), "d.csv", "time,n\n5:00,1\n7:00 am,2\n20 h,3\n")
-		if c.Run().Expect("x.sum", 1321, 0); c.Load().Warnings != nil {
+		c.Run().Expect("x.sum", 1321, 0)
+		if c.Load().Warnings != nil {
 			t.Errorf("the warnings are %q, want none", c.Load().Warnings)
 		}
 	}
@@ -119,7 +120,9 @@ templates:
 			pick("now", "now / 3", "90 ns - now", "now * 2.5 - 40 ns"), pick("<", "<=", ">", ">="), pick("2", "1.3", "0", "4"))
 		result := scenarioOf(t, text).Run()
 		for _, figure := range []string{".count", ".sum"} {
-			if exact, polled := result.Number("exact"+figure), result.Number("polled"+figure); exact != polled {
+			exact := result.Number("exact" + figure)
+			polled := result.Number("polled" + figure)
+			if exact != polled {
 				t.Fatalf("%s is %v, not %v, in %s", figure, exact, polled, text)
 			}
 		}
@@ -186,7 +189,8 @@ func TestDaysOfTheWeekFollowTheCalendarOfTheStart(t *testing.T) {
 			c := scenarioOf(t, computing("start: "+start+"\ntables: {d: {repeat: 1 week, "+source+"}}",
 				fmt.Sprintf("f = %g h\nobserve(x, d(f - 1 s) + 10 * d(f) + 100 * d(f + 1 week + 30 h) + 1000 * d(f + 54 h))", hours)),
 				"d.csv", "day,n\nMonday,1\nFri 6:00 pm,2\nSun,3\n")
-			if c.Run().Expect("x.sum", 1321, 0); c.Load().Warnings != nil {
+			c.Run().Expect("x.sum", 1321, 0)
+			if c.Load().Warnings != nil {
 				t.Errorf("the warnings are %q, want none", c.Load().Warnings)
 			}
 		}

@@ -84,8 +84,15 @@ const (
 // begin returns the platform of an event. Regions run side by side, so each takes its own.
 func (t *template) begin(c *sim.Context, state *core) *Platform {
 	p := t.world.spare.Get().(*Platform)
-	p.context, p.template, p.core, p.spawns, p.moved = c, t, state, 0, false
-	p.frame.Now, p.frame.Rand, p.frame.Self, p.frame.Steps = c.Now(), c.Rand(), unsafe.Pointer(state), 0
+	p.context = c
+	p.template = t
+	p.core = state
+	p.spawns = 0
+	p.moved = false
+	p.frame.Now = c.Now()
+	p.frame.Rand = c.Rand()
+	p.frame.Self = unsafe.Pointer(state)
+	p.frame.Steps = 0
 	return p
 }
 
@@ -134,7 +141,11 @@ func (p *Platform) settle() {
 	for _, f := range p.last {
 		f()
 	}
-	p.queue, p.words, p.last, p.depth, p.changed = p.queue[:0], p.words[:0], nil, 0, false
+	p.queue = p.queue[:0]
+	p.words = p.words[:0]
+	p.last = nil
+	p.depth = 0
+	p.changed = false
 	if p.removed {
 		return
 	}

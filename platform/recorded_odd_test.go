@@ -96,7 +96,8 @@ func TestAnOddGPXPointIsNamed(t *testing.T) {
 
 func TestARowWithoutAPositionDoesNotDecideTheOrderOfTracks(t *testing.T) {
 	const header, rows = "id,time (s),lat,lon\n", "a,0,1,11\nb,0,2,11\na,60,1,11\nb,90,2,11\n"
-	clean, odd := recordingCase(t, "t.csv", header+rows), recordingCase(t, "t.csv", header+"b,0,91,181\n"+rows)
+	clean := recordingCase(t, "t.csv", header+rows)
+	odd := recordingCase(t, "t.csv", header+"b,0,91,181\n"+rows)
 	if got, want := odd.Run().Digest, clean.Run().Digest; got != want {
 		t.Errorf("got digest %x, want %x, as without that row", got, want)
 	}

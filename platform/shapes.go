@@ -44,7 +44,8 @@ func circleArea(w *World, centre sim.Vec, radius float64) (*area, error) {
 
 func inCircle(w *World, centre sim.Vec, radius float64) func(*sim.Rand) sim.Vec {
 	return func(r *sim.Rand) sim.Vec {
-		course, share := r.Uniform(0, 360), math.Sqrt(r.Float64())
+		course := r.Uniform(0, 360)
+		share := math.Sqrt(r.Float64())
 		if !w.earth {
 			return w.Ahead(centre, course, share*radius)
 		}
@@ -92,7 +93,9 @@ func surroundOf(w *World, corners []sim.Vec) surround {
 // aroundPolygons returns the draw of an area of polygons, however far apart they are. It chooses a
 // surround by its size, and draws again if an earlier one has the position too.
 func aroundPolygons(w *World, outlines [][]sim.Vec) func(*sim.Rand) sim.Vec {
-	all, sums, sum := make([]surround, len(outlines)), make([]float64, len(outlines)), 0.0
+	all := make([]surround, len(outlines))
+	sums := make([]float64, len(outlines))
+	sum := 0.0
 	for i, corners := range outlines {
 		all[i] = surroundOf(w, corners)
 		sum += all[i].size
@@ -146,7 +149,8 @@ func boxArea(w *World, b sim.Box) *area {
 		south, north = append(south, sim.Vec{X: x, Y: b.Min.Y}), append(north, sim.Vec{X: x, Y: b.Max.Y})
 	}
 	slices.Reverse(north)
-	a.outline, a.draw = [][]sim.Vec{append(south, north...)}, inBox(w, b)
+	a.outline = [][]sim.Vec{append(south, north...)}
+	a.draw = inBox(w, b)
 	return a
 }
 

@@ -54,8 +54,15 @@ func (p *Platform) RaiseContact(signal Signal[Contact], s *sim.Seen) {
 // describe leaves slant ranges to its callers, so that it is short enough to be inlined.
 func (p *Platform) describe(s *sim.Seen, c *Contact) {
 	a := (*public)(unsafe.Pointer(&s.Public)) // the model has no other attributes
-	c.ID, c.Name, c.Template, c.Side, c.Status = s.ID, Text(a.Name), p.world.TemplateOf(s), Side(a.side()), Text(a.Status)
-	c.Strength, c.Signature, c.Distance, c.Time = a.Strength, a.Signature, s.Distance, p.frame.Now
+	c.ID = s.ID
+	c.Name = Text(a.Name)
+	c.Template = p.world.TemplateOf(s)
+	c.Side = Side(a.side())
+	c.Status = Text(a.Status)
+	c.Strength = a.Strength
+	c.Signature = a.Signature
+	c.Distance = s.Distance
+	c.Time = p.frame.Now
 	c.Position = s.Position
 	c.Motion = *s.Motion
 }

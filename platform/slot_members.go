@@ -133,21 +133,24 @@ func Command[A any](s *Slot, name, doc string, run func(p *Platform, args A)) *M
 		args, _ := passed[A](s, m, c)
 		return script.NewAction(func(f *script.Frame) { run(platformOf(f), *args(f)) })
 	}
-	m.run, m.size = func(p *Platform, args unsafe.Pointer) { run(p, *(*A)(args)) }, unsafe.Sizeof(*new(A))
+	m.run = func(p *Platform, args unsafe.Pointer) { run(p, *(*A)(args)) }
+	m.size = unsafe.Sizeof(*new(A))
 	return s.addMember(m)
 }
 
 // Linear says that the attribute changes by rate in a second, until the platform's next event.
 // Conditions can then wait for it to pass a level.
 func (m *Member) Linear(rate func(p *Platform) float64) *Member {
-	m.drifts, m.rate = true, func(f *script.Frame) float64 { return rate(platformOf(f)) }
+	m.drifts = true
+	m.rate = func(f *script.Frame) float64 { return rate(platformOf(f)) }
 	return m
 }
 
 // Steps says that the number keeps its value until the time that next returns, which may be
 // sim.Never. Conditions can then wait for it to pass a level.
 func (m *Member) Steps(next func(p *Platform) sim.Time) *Member {
-	m.drifts, m.cross = true, func(float64) func(*script.Frame, float64) sim.Time {
+	m.drifts = true
+	m.cross = func(float64) func(*script.Frame, float64) sim.Time {
 		return func(f *script.Frame, _ float64) sim.Time { return next(platformOf(f)) }
 	}
 	return m
@@ -203,7 +206,9 @@ func (m *Member) expr() *script.Expr {
 		e := m.compile(c)
 		e.Drifts = e.Drifts || m.drifts
 		if c == nil {
-			e.Rate, e.Cross, e.Choices = m.rate, m.cross, m.choices
+			e.Rate = m.rate
+			e.Cross = m.cross
+			e.Choices = m.choices
 		}
 		return e
 	}
@@ -249,7 +254,8 @@ func passed[A any](s *Slot, m *Member, c *script.Call) (compute func(*script.Fra
 			continue
 		}
 		use.values[a.Name] = value
-		stores, drifts = append(stores, a.Store(memory, value)), drifts || value.Drifts
+		stores = append(stores, a.Store(memory, value))
+		drifts = drifts || value.Drifts
 		if a.Type == positionType() {
 			stores = append(stores, func(f *script.Frame) {
 				if math.IsNaN((*sim.Vec)(unsafe.Add(memory(f), a.Offset)).X) {

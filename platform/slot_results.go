@@ -28,7 +28,8 @@ func (s *Slot) Outcome(name, unit string, of func(p *Platform, end sim.Time) flo
 	s.mustBePart("Outcome")
 	c := s.compiler
 	w := c.world
-	path, typ := s.String()+"."+name, s.numberType(unit)
+	path := s.String() + "." + name
+	typ := s.numberType(unit)
 	over := func(only sim.EntityID, pick func(stats.Moments) float64) func(*sim.Final) float64 {
 		return func(f *sim.Final) float64 {
 			var all stats.Moments
@@ -70,7 +71,9 @@ func (s *Slot) Gauges(doc string, names ...string) (gauges []sim.Gauge) {
 	for _, name := range names {
 		o := s.compiler.outputs.defineSeries(&series{name: s.String() + "." + name,
 			function: "gauge", typ: plainType()}, doc)
-		s.gauges, gauges, plotted = append(s.gauges, o), append(gauges, o.gauge), append(plotted, o.name)
+		s.gauges = append(s.gauges, o)
+		gauges = append(gauges, o.gauge)
+		plotted = append(plotted, o.name)
 	}
 	s.compiler.builder.Plot(s.String(), plotted...)
 	return gauges

@@ -219,7 +219,9 @@ func (s *Slot) readNumber(tag reflect.StructTag, node scenario.Node, to formula)
 		return
 	}
 	if choosesUnit {
-		s.own, s.hasOwn, s.broken = e.Type.Dim, true, !e.OK()
+		s.own = e.Type.Dim
+		s.hasOwn = true
+		s.broken = !e.OK()
 	}
 	if e.OK() {
 		n.expr = s.limited(tag, node, e)

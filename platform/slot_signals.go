@@ -24,7 +24,8 @@ func (s *Slot) addSignal(name, doc string, layout *script.Layout) *signal {
 // DefineCommonSignal declares a signal that a platform of any template can raise, for rules such as
 // "on: rescued". Parts that declare the same name get the same signal.
 func DefineCommonSignal[T any](s *Slot, name, doc string) Signal[T] {
-	layout, common := s.layoutOf(reflect.TypeFor[T]()), s.compiler.common
+	layout := s.layoutOf(reflect.TypeFor[T]())
+	common := s.compiler.common
 	s.compiler.refs.commonSignal(s, name)
 	for _, o := range common.signals {
 		if o.name == name && o.layout == layout {

@@ -68,7 +68,8 @@ func (w *World) results(o *series, f *sim.Final) any {
 	if !o.labeled() {
 		return o.values(st)
 	}
-	all, labels := map[string]any{"total": orNull(st.Sum)}, map[string]any{}
+	all := map[string]any{"total": orNull(st.Sum)}
+	labels := map[string]any{}
 	if o.function != "count" {
 		all = o.values(st).(map[string]any)
 	}

@@ -75,7 +75,8 @@ func TestMistakesInTablesOfLinksAreFoundAtTheirRows(t *testing.T) {
 
 func TestOpenStreetMapGivesRoadsAreasAndPlaces(t *testing.T) {
 	c, read := streetsCase(t, "file: params.map, nodes: roads", "roads", village)
-	if expectWarnings(t, c, "metres of UTM zone 32N", "not used, because roads has the positions", "not used"); (*read)[0].Junctions[0].At.Y < 5e6 {
+	expectWarnings(t, c, "metres of UTM zone 32N", "not used, because roads has the positions", "not used")
+	if (*read)[0].Junctions[0].At.Y < 5e6 {
 		t.Errorf("%v is not in metres", (*read)[0].Junctions)
 	}
 	var roads *platform.Roads
@@ -90,14 +91,16 @@ areas: {park: {file: v.osm, where: {leisure: park}}}
 templates: {t: {parts: {a: {is: reader, file: v.osm}}, rules: [{on: start, do: "observe(away, distance(position, clinic) / 1 m)"}]}}
 platforms: [{template: t, count: 100, in: park}]
 `, "v.osm", village).Run()
-	if r.Expect("away.max", 115, 20); len(roads.Spec.Edges) != 3 {
+	r.Expect("away.max", 115, 20)
+	if len(roads.Spec.Edges) != 3 {
 		t.Errorf("the roads are %v, want 3 edges", roads.Spec.Edges)
 	}
 }
 
 func BenchmarkATableOf100000Links(b *testing.B) {
 	const side = 159
-	roads, nodes := []byte("from,to,length (m),one_way,speed_limit (km/h),lanes,capacity (1/h)\n"), []byte("name,x (m),y (m)\n")
+	roads := []byte("from,to,length (m),one_way,speed_limit (km/h),lanes,capacity (1/h)\n")
+	nodes := []byte("name,x (m),y (m)\n")
 	for i := range side * side {
 		nodes = fmt.Appendf(nodes, "%d,%d,%d\n", i, i%side*200, i/side*200)
 		for _, to := range []int{i - side, i + side, i - min(i%side, 1), i + min(side-1-i%side, 1)} {

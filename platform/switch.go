@@ -83,7 +83,9 @@ func (p *Platform) setHidden(hidden bool) {
 	if p.core.Shown != p.Now() {
 		p.core.Generation = 0
 	}
-	p.core.Hidden, p.core.Shown, p.changed = hidden, p.Now(), true
+	p.core.Hidden = hidden
+	p.core.Shown = p.Now()
+	p.changed = true
 	for _, s := range p.template.slots {
 		if (p.core.Off|p.core.Failed)&s.bit == 0 && !(s.moves && p.Aboard()) {
 			s.tellSwitch(p, !hidden)

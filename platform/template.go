@@ -100,7 +100,9 @@ func (t *template) start(c *sim.Context, state *core) {
 		return
 	}
 	p := t.begin(c, state)
-	state.Shown, state.Started, p.changed = c.Now(), true, true
+	state.Shown = c.Now()
+	state.Started = true
+	p.changed = true
 	for _, v := range t.vars {
 		if state.Given&v.bit == 0 {
 			v.set(&p.frame)

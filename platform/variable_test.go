@@ -23,12 +23,15 @@ type pythonList struct {
 }
 
 func (l *pythonList) read(expression string, value int) {
-	l.script, l.trace = append(l.script, "trace = (trace * 31 + "+expression+") % 1000003"), (l.trace*31+value)%1000003
+	l.script = append(l.script, "trace = (trace * 31 + "+expression+") % 1000003")
+	l.trace = (l.trace*31 + value) % 1000003
 }
 
 func (l *pythonList) step(t *rapid.T, value func([2]int) string, number func(string) string) {
 	item := [2]int{rapid.IntRange(0, 3).Draw(t, "rank"), rapid.IntRange(0, 2).Draw(t, "tag")}
-	n, found, code := len(l.items), slices.Index(l.items, item), func(x [2]int) int { return 10*x[0] + x[1] }
+	n := len(l.items)
+	found := slices.Index(l.items, item)
+	code := func(x [2]int) int { return 10*x[0] + x[1] }
 	i := rapid.IntRange(-n, max(n-1, 0)).Draw(t, "index")
 	do := func(format string, args ...any) { l.script = append(l.script, fmt.Sprintf(format, args...)) }
 	switch op := rapid.IntRange(0, 12).Draw(t, "operation"); {
@@ -36,7 +39,8 @@ func (l *pythonList) step(t *rapid.T, value func([2]int) string, number func(str
 		l.read("(1 if "+value(item)+" in q else 0) + (2 if "+value(item)+" not in q else 0)", 2-min(found+1, 1))
 	case op < 5 || n == 0:
 		do("q.append(%s)", value(item))
-		if l.items = append(l.items, item); l.sorted {
+		l.items = append(l.items, item)
+		if l.sorted {
 			slices.SortStableFunc(l.items, func(a, b [2]int) int { return cmp.Compare(a[0], b[0]) })
 		}
 	case op == 6:
@@ -71,7 +75,8 @@ func TestListsDoWhatPythonsDo(t *testing.T) {
 			{"position", "it.x", "point(%d m, %d m)", "code(%s)"},
 			{"job", "it.rank", "job(%d, %d)", "rank_and_tag(%s)"},
 		}).Draw(r, "kind")
-		value, number := func(x [2]int) string { return fmt.Sprintf(kind[2], x[0], x[1]) }, func(x string) string { return fmt.Sprintf(kind[3], x) }
+		value := func(x [2]int) string { return fmt.Sprintf(kind[2], x[0], x[1]) }
+		number := func(x string) string { return fmt.Sprintf(kind[3], x) }
 		for range rapid.IntRange(1, 30).Draw(r, "steps") {
 			l.step(r, value, number)
 		}

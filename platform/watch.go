@@ -146,7 +146,9 @@ func (p *Platform) within(its sim.Motion, radius float64) (inside bool, until si
 	for _, v := range p.template.watchers {
 		period = max(period, v.period)
 	}
-	space, own, end := p.world.space, p.core.Motion, p.Now().Add(cmp.Or(period, sim.Forever)).Add(1)
+	space := p.world.space
+	own := p.core.Motion
+	end := p.Now().Add(cmp.Or(period, sim.Forever)).Add(1)
 	own.Stop, its.Stop = min(own.Stop, end), min(its.Stop, end)
 	until = space.NextWithin(own, its, radius, p.Now())
 	if until > p.Now() {

@@ -21,8 +21,11 @@ func TestLabeledGaugeAgainstEverySecond(t *testing.T) {
 		seconds := 1 + sim.Duration(rand.IntN(8))
 		for second := range seconds {
 			for rand.Bernoulli(0.7) {
-				label, op, v := rand.IntN(2), sim.Op(rand.IntN(2)), float64(rand.IntN(20)-5)
-				if obs = append(obs, byLabel(second, 1, byte(label), op, v)); op == sim.OpAdd {
+				label := rand.IntN(2)
+				op := sim.Op(rand.IntN(2))
+				v := float64(rand.IntN(20) - 5)
+				obs = append(obs, byLabel(second, 1, byte(label), op, v))
+				if op == sim.OpAdd {
 					v += level[label]
 				}
 				level[label] = v
@@ -31,7 +34,8 @@ func TestLabeledGaugeAgainstEverySecond(t *testing.T) {
 				held[i] = append(held[i], v)
 			}
 		}
-		p, cut := labeledProgram(seconds*sim.Second, "a", "b"), rand.IntN(int64(len(obs)+1))
+		p := labeledProgram(seconds*sim.Second, "a", "b")
+		cut := rand.IntN(int64(len(obs) + 1))
 		before, err := New(p, Options{})
 		if err != nil {
 			t.Fatal(err)

@@ -68,7 +68,9 @@ func (l *labeled) observe(o *sim.Observation, bin int) {
 		label = l.labelFor(keyOf(o))
 	}
 	d := &l.decoded
-	d.Time, d.Op, d.Value = o.Time, op, v
+	d.Time = o.Time
+	d.Op = op
+	d.Value = v
 	if g, ok := l.each[label].(*gauge); ok {
 		l.levels.add(-g.level)
 		g.observe(d, 0)
@@ -130,7 +132,9 @@ func (s *smallSample) observe(o *sim.Observation, _ int) {
 	if s.moments.weight == 0 {
 		s.min, s.max = o.Value, o.Value
 	}
-	s.min, s.max, s.last = min(s.min, o.Value), max(s.max, o.Value), o.Value
+	s.min = min(s.min, o.Value)
+	s.max = max(s.max, o.Value)
+	s.last = o.Value
 	s.moments.add(o.Value, 1)
 	s.total.add(o.Value)
 }
@@ -150,7 +154,9 @@ func (s *smallSample) save(b []byte) []byte {
 func (s *smallSample) load(r *reader, _ sim.Time) {
 	s.moments.load(r)
 	s.total.load(r)
-	s.min, s.max, s.last = r.float(), r.float(), r.float()
+	s.min = r.float()
+	s.max = r.float()
+	s.last = r.float()
 }
 
 func (s *series) hasLabels() bool { return len(s.info.Labels) > 0 || isKeyed(s.info) }

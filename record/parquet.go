@@ -231,7 +231,10 @@ func (p *parquetWriter) salvage() error {
 	for _, group := range meta.RowGroups {
 		for i := range group.Columns {
 			c := &group.Columns[i] // the page indexes follow the last group and are lost
-			c.ColumnIndexOffset, c.ColumnIndexLength, c.OffsetIndexOffset, c.OffsetIndexLength = 0, 0, 0, 0
+			c.ColumnIndexOffset = 0
+			c.ColumnIndexLength = 0
+			c.OffsetIndexOffset = 0
+			c.OffsetIndexLength = 0
 		}
 	}
 	for i, last := range slices.Backward(meta.RowGroups) {

@@ -70,7 +70,9 @@ func (p *Peak) Observe(obs []sim.Observation) error {
 }
 
 func (p *Peak) observe(o *sim.Observation) {
-	label, op, v := 0, o.Op, o.Value
+	label := 0
+	op := o.Op
+	v := o.Value
 	if p.series.hasLabels() {
 		label, op, v = o.Labeled()
 	}

@@ -14,7 +14,8 @@ func TestPlacesOutlastAResumeOrSaySinceWhenTheyCount(t *testing.T) {
 		obs = append(obs, places.Of(&sim.Observation{Time: sim.Time(i / 200), Seq: uint64(i), Series: departures}, sim.Vec{X: float64(i)}))
 	}
 	sample := func(before bool, cut int) ([]sim.Vec, sim.Time) {
-		p, o := program(t, 100, 2, 50), Options{Resumable: true, Places: before}
+		p := program(t, 100, 2, 50)
+		o := Options{Resumable: true, Places: before}
 		r, err := New(p, o)
 		if err == nil {
 			err = r.Observe(obs[:cut])
@@ -23,7 +24,8 @@ func TestPlacesOutlastAResumeOrSaySinceWhenTheyCount(t *testing.T) {
 			t.Fatal(err)
 		}
 		state, err := r.Save()
-		if o.Places = true; err == nil {
+		o.Places = true
+		if err == nil {
 			r, err = Resume(p, o, state)
 		}
 		if err == nil {

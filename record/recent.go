@@ -30,14 +30,18 @@ func (t *Rows) add(o *sim.Observation) {
 	if len(t.Times) == RecentRows+RecentRows/4 {
 		t.drop(RecentRows / 4)
 	}
-	t.Times, t.Entities, t.Data = append(t.Times, o.Time), append(t.Entities, o.Entity), append(t.Data, o.Row...)
+	t.Times = append(t.Times, o.Time)
+	t.Entities = append(t.Entities, o.Entity)
+	t.Data = append(t.Data, o.Row...)
 }
 
 // drop removes the first n rows.
 func (t *Rows) drop(n int) {
 	if n > 0 {
 		t.Data = t.Data[n*(len(t.Data)/len(t.Times)):]
-		t.First, t.Times, t.Entities = t.First+int64(n), t.Times[n:], t.Entities[n:]
+		t.First += int64(n)
+		t.Times = t.Times[n:]
+		t.Entities = t.Entities[n:]
 	}
 }
 
@@ -64,7 +68,9 @@ func (t *Rows) load(r *reader, size int) {
 	var k rows
 	t.First = r.integer(math.MaxInt64 / 2)
 	k.load(r, r.count(), size)
-	t.Times, t.Entities, t.Data = k.times, k.entities, k.data
+	t.Times = k.times
+	t.Entities = k.entities
+	t.Data = k.data
 }
 
 // Inputs returns the inputs that participants had sent when a state was saved, without those that

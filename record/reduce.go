@@ -106,7 +106,8 @@ func (r *Recorder) tallyRegion(to *regionTallies, obs []sim.Observation, summed 
 			break
 		}
 		isLast := i == len(obs)-1
-		value, count := o.Value, s.increments(o)
+		value := o.Value
+		count := s.increments(o)
 		if l, ok := s.meter.(*labeled); ok {
 			var label int
 			label, _, value = o.Labeled()

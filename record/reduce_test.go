@@ -73,7 +73,8 @@ func (s *periodSink) Observe(obs []sim.Observation) error {
 	for _, o := range obs {
 		o.Row = bytes.Clone(o.Row)
 		o.Index = uint32(len(s.obs))
-		if s.obs = append(s.obs, o); len(s.obs) < 1000 {
+		s.obs = append(s.obs, o)
+		if len(s.obs) < 1000 {
 			continue
 		}
 		if err := s.endPeriod(); err != nil {
@@ -102,7 +103,8 @@ func TestReducingChangesNoBit(t *testing.T) {
 	for name, extra := range map[string]func(*sim.Context, *countingSeries){
 		"whole numbers": func(*sim.Context, *countingSeries) {},
 		"huge numbers": func(c *sim.Context, s *countingSeries) {
-			if s.labeled.Add(c, 0, 1<<44); rarely(c) {
+			s.labeled.Add(c, 0, 1<<44)
+			if rarely(c) {
 				s.plain.Add(c, 1<<54)
 			}
 		},

@@ -103,7 +103,9 @@ func planResume(p *sim.Program, o Options, state []byte) (*Recorder, *saved, err
 	if err != nil {
 		return nil, nil, err
 	}
-	r.traced, r.late, r.delta = s.traced(), s.late(), s.delta
+	r.traced = s.traced()
+	r.late = s.late()
+	r.delta = s.delta
 	if o.Level != Off {
 		r.plan()
 	}

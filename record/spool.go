@@ -161,7 +161,9 @@ func readObservation(r *reader, now sim.Time, series []*series) (o sim.Observati
 	o.Series = uint16(r.integer(int64(len(series)))) - 1
 	o.Time = now + sim.Time(r.integer(math.MaxInt64-int64(now)))
 	if o.Series == sim.TraceSeries {
-		o.Key, o.Seq, o.Entity = r.Uvarint(), r.Uvarint(), sim.EntityID(r.Uvarint())
+		o.Key = r.Uvarint()
+		o.Seq = r.Uvarint()
+		o.Entity = sim.EntityID(r.Uvarint())
 		kind := r.integer(asMove + math.MaxUint16)
 		if o.Kind = uint16(kind); kind >= withDetails {
 			o.Row = r.Bytes(r.count())

@@ -406,7 +406,11 @@ func (m *moments) save(b []byte) []byte {
 	return appendFloats(b, []float64{m.weight, m.mean, m.squares})
 }
 
-func (m *moments) load(r *reader) { m.weight, m.mean, m.squares = r.float(), r.float(), r.float() }
+func (m *moments) load(r *reader) {
+	m.weight = r.float()
+	m.mean = r.float()
+	m.squares = r.float()
+}
 
 func (c *counter) save(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(c.count))
@@ -451,7 +455,9 @@ func (g *gauge) save(b []byte) []byte {
 // load leaves the cursor at the first bin; it catches up on its next use.
 func (g *gauge) load(r *reader, now sim.Time) {
 	g.count = r.integer(math.MaxInt64)
-	g.level, g.min, g.max = r.float(), r.float(), r.float()
+	g.level = r.float()
+	g.min = r.float()
+	g.max = r.float()
 	g.since = sim.Time(r.integer(int64(now)))
 	g.integral.load(r)
 	g.moments.load(r)

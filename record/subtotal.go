@@ -152,7 +152,8 @@ func (a *Adder) IsExact() bool { return a.room >= 0 }
 // Recorder learns from it the time that the recording has reached.
 func (a *Adder) Sum(obs []sim.Observation) []sim.Observation {
 	a.subtotals = a.subtotals[:0]
-	kept, cursor := obs[:0], a.grid.cursor()
+	kept := obs[:0]
+	cursor := a.grid.cursor()
 	for i := range obs {
 		o := &obs[i]
 		if i == len(obs)-1 || !isIncrement(o, a.summed) {

@@ -24,7 +24,8 @@ func (s *memberSink) Observe(obs []sim.Observation) error {
 	for _, o := range obs {
 		o.Row = bytes.Clone(o.Row)
 		o.Index = uint32(len(s.obs))
-		if s.obs = append(s.obs, o); len(s.obs) < 500 {
+		s.obs = append(s.obs, o)
+		if len(s.obs) < 500 {
 			continue
 		}
 		if err := s.endPeriod(); err != nil {
@@ -51,7 +52,8 @@ func (s *memberSink) endPeriod() error {
 	}
 	s.summed += len(s.obs) - len(slices.Concat(members...))
 	s.obs = nil
-	if s.periods++; s.periods%2 == 0 {
+	s.periods++
+	if s.periods%2 == 0 {
 		s.recorder.Reduce(members)
 	}
 	rest := slices.Concat(members...)

@@ -67,7 +67,9 @@ func (r *Recorder) spoolAdded() error {
 	o := sim.Observation{Series: sim.TraceSeries, Op: sim.OpMove}
 	for _, e := range r.tracks.Added {
 		m := tracks.Move{Action: tracks.Add, Motion: sim.At(e.Pos), Label: e.Label}
-		o.Entity, o.Kind, o.Row = e.ID, e.Kind, m.AppendRow(o.Row[:0])
+		o.Entity = e.ID
+		o.Kind = e.Kind
+		o.Row = m.AppendRow(o.Row[:0])
 		if err := r.spool.add(&o); err != nil {
 			return err
 		}

@@ -80,7 +80,9 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 		r.Early = &both.result
 	}
 	m := &measured{Recorder: recorder, past: func() (*record.Recorder, error) { return o.From.replay(ctx, p.Model) }}
-	r.Warnings, r.Entities, r.Timeline = out.Warnings, out.Entities, timelineOf(p)
+	r.Warnings = out.Warnings
+	r.Entities = out.Entities
+	r.Timeline = timelineOf(p)
 	r.Results, r.Infinite, r.NullBooleans, err = summary.ResultsAndNulls(out.Final(m))
 	return r, cmp.Or(m.err, err)
 }

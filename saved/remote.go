@@ -118,7 +118,10 @@ func (w *Writer) Serve(b Brief, kill func(node string)) (*Service, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot listen for the nodes' checkpoints: %w", err)
 	}
-	b.Start, b.At, b.Wall, b.After = w.Newest(), w.start.At, w.start.Wall, w.after
+	b.Start = w.Newest()
+	b.At = w.start.At
+	b.Wall = w.start.Wall
+	b.After = w.after
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &Service{w: w, brief: b, kill: kill, secret: rand.Text(), listener: l, cancel: cancel}
 	s.calls.Go(func() {

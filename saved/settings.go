@@ -135,7 +135,10 @@ func (s *Settings) isAbandoned(n uint64) bool {
 
 // portable returns the settings without those that apply only to their run directory.
 func (s Settings) portable() Settings {
-	s.Out, s.Policy.Archive, s.Abandoned, s.Pending = resultsName, "", nil, ""
+	s.Out = resultsName
+	s.Policy.Archive = ""
+	s.Abandoned = nil
+	s.Pending = ""
 	return s
 }
 
@@ -181,12 +184,16 @@ func (p Policy) Over(base Policy) (Policy, error) {
 		p.Every = cmp.Or(p.Every, DefaultPolicy().Every)
 	}
 	if p.Every > 0 || p.EverySim > 0 || p.Never {
-		base.Every, base.Auto, base.EverySim = p.Every, p.Auto, p.EverySim
+		base.Every = p.Every
+		base.Auto = p.Auto
+		base.EverySim = p.EverySim
 	}
 	if p.MTBF > 0 && !base.Auto {
 		return base, usage.Errorf("--mtbf requires --checkpoint-every auto")
 	}
-	base.MTBF, base.Grace, base.Archive = cmp.Or(p.MTBF, base.MTBF), cmp.Or(p.Grace, base.Grace), cmp.Or(p.Archive, base.Archive)
+	base.MTBF = cmp.Or(p.MTBF, base.MTBF)
+	base.Grace = cmp.Or(p.Grace, base.Grace)
+	base.Archive = cmp.Or(p.Archive, base.Archive)
 	base.Keep, base.KeepEvery = cmp.Or(p.Keep, base.Keep), cmp.Or(p.KeepEvery, base.KeepEvery)
 	return base, nil
 }
@@ -208,7 +215,11 @@ func (p Policy) Job() control.Checkpoints {
 // log lacks, such as Grace, are those of DefaultPolicy.
 func PolicyOf(c control.Checkpoints) Policy {
 	p := DefaultPolicy()
-	p.Every, p.Auto, p.EverySim = time.Duration(c.Every)*time.Millisecond, c.MTBF > 0, c.EverySim
-	p.MTBF, p.Keep, p.KeepEvery = cmp.Or(time.Duration(c.MTBF)*time.Millisecond, p.MTBF), cmp.Or(c.KeepLast, p.Keep), int(c.KeepEvery)
+	p.Every = time.Duration(c.Every) * time.Millisecond
+	p.Auto = c.MTBF > 0
+	p.EverySim = c.EverySim
+	p.MTBF = cmp.Or(time.Duration(c.MTBF)*time.Millisecond, p.MTBF)
+	p.Keep = cmp.Or(c.KeepLast, p.Keep)
+	p.KeepEvery = int(c.KeepEvery)
 	return p
 }

@@ -128,7 +128,9 @@ func (w *Writer) CommitAfter(c control.Checkpoint, wall time.Duration) error {
 	if w.failure != nil {
 		w.notify(fmt.Sprintf("checkpointing recovered: checkpoint %d at %v", c.Number, c.At))
 	}
-	w.newest, w.wall, w.failure = &c, wall, nil
+	w.newest = &c
+	w.wall = wall
+	w.failure = nil
 	w.signalChange()
 	return nil
 }

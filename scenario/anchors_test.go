@@ -10,7 +10,8 @@ func TestAnchorsHaveTheHashOfTheWrittenOutScenario(t *testing.T) {
 		"anchors.yaml": "model: tower\nparams:\n  <<: {plain: &n 2, radars: 9}\n  radars: *n\n  report: [*n, *n]\n",
 		"written.yaml": "model: tower\nparams: {plain: 2, radars: 2, report: [2, 2]}\n",
 	})
-	plain, path := Options{Models: testModels()}, filepath.Join(dir, "anchors.yaml")
+	plain := Options{Models: testModels()}
+	path := filepath.Join(dir, "anchors.yaml")
 	for _, set := range [][]string{nil, {"params.plain=4"}, {"params.report.1=4"}} {
 		o := Options{Models: testModels(), Set: set}
 		want, _ := mustLoadAsRun(t, filepath.Join(dir, "written.yaml"), o)

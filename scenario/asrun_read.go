@@ -42,7 +42,9 @@ func openAsRun(f *scenarioFile, fresh string) (*scenarioFile, error) {
 	}
 	// Blank lines replace the omitted text, so that problems have the right line numbers.
 	blank := func(b []byte) []byte { return bytes.Repeat([]byte("\n"), bytes.Count(b, []byte("\n"))) }
-	before, section, after := text[:at[0]], text[at[0]:at[1]], text[at[1]:]
+	before := text[:at[0]]
+	section := text[at[0]:at[1]]
+	after := text[at[1]:]
 	var r problemList
 	var parsed map[string]struct {
 		Inputs   []asRunInput `yaml:"inputs"`

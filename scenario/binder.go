@@ -55,7 +55,8 @@ func (b *binder) bind(f *field, path string, n *node, to reflect.Value) {
 // bindKey reads a key of the section at path into the variable that to points to. It reports
 // whether the key is there and its value is valid.
 func (b *binder) bindKey(section *node, path, key string, f *field, to any) bool {
-	e, before := section.Get(key), b.count
+	e := section.Get(key)
+	before := b.count
 	if e != nil {
 		b.bind(f, join(path, key), e.Value, reflect.ValueOf(to).Elem())
 	}

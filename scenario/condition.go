@@ -63,7 +63,9 @@ func parseCondition(text string, params []*field) (c condition, err error) {
 	}
 	path := text
 	if i := strings.IndexAny(text, "=>"); i >= 0 {
-		path, c.operator, c.word = text[:i], text[i:i+1], strings.TrimSpace(text[i+1:])
+		path = text[:i]
+		c.operator = text[i : i+1]
+		c.word = strings.TrimSpace(text[i+1:])
 	}
 	name, column, inTable := strings.Cut(strings.TrimSpace(path), ".")
 	if c.param, err = findField(params, "parameter", name); err != nil {

@@ -99,7 +99,11 @@ func (t *inputTable) declareColumns() map[*sim.InputInfo][]int {
 // bindColumns names the columns that were found, and hides from each the rows of other inputs.
 func (t *inputTable) bindColumns(indexes map[*sim.InputInfo][]int) {
 	c := t.columns
-	t.time, t.entity, t.input, t.participant, t.sequence = c[0], c[1], c[2], c[3], c[4]
+	t.time = c[0]
+	t.entity = c[1]
+	t.input = c[2]
+	t.participant = c[3]
+	t.sequence = c[4]
 	t.fields = map[*sim.InputInfo][]*column{}
 	users := map[*column][]string{}
 	for _, info := range t.program.Inputs {

@@ -54,11 +54,17 @@ func inputField(of *sim.InputField) *field {
 	case sim.WholeInput:
 		f.kind, f.typ = intField, reflect.TypeFor[int64]()
 	case sim.BoolInput:
-		f.kind, f.typ, f.measure = boolField, reflect.TypeFor[bool](), quantity.NewMeasure("")
+		f.kind = boolField
+		f.typ = reflect.TypeFor[bool]()
+		f.measure = quantity.NewMeasure("")
 	case sim.DurationInput:
-		f.kind, f.typ, f.measure = durationField, reflect.TypeFor[sim.Duration](), quantity.NewMeasure("s")
+		f.kind = durationField
+		f.typ = reflect.TypeFor[sim.Duration]()
+		f.measure = quantity.NewMeasure("s")
 	case sim.TextInput, sim.EntityInput:
-		f.kind, f.typ, f.measure = textField, reflect.TypeFor[string](), quantity.NewMeasure("")
+		f.kind = textField
+		f.typ = reflect.TypeFor[string]()
+		f.measure = quantity.NewMeasure("")
 	}
 	f.setNotation()
 	if f.measure.Percent == quantity.PerhapsFraction && of.Max != nil && *of.Max <= 1 {

@@ -38,7 +38,9 @@ func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 		l.setupProblems(err)
 		return nil
 	}
-	program.Title, program.Start, program.TraceDetails = l.scenario.Title, l.calendar.startText(), l.record.traceDetails
+	program.Title = l.scenario.Title
+	program.Start = l.calendar.startText()
+	program.TraceDetails = l.record.traceDetails
 	l.checkProgram(program)
 	l.readInputs(program)
 	l.setApart(program)

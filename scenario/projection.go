@@ -20,7 +20,8 @@ func (v Node) Projection() []byte {
 		return nil
 	}
 	type projection struct{}
-	key, files := parsedKey{v.fileName(), reflect.TypeFor[projection]()}, v.doc.files
+	key := parsedKey{v.fileName(), reflect.TypeFor[projection]()}
+	files := v.doc.files
 	files.mu.Lock()
 	defer files.mu.Unlock()
 	if files.parsed[key] == nil { // A later setup must see the same content.
@@ -98,7 +99,8 @@ func (l *loader) rasterWarnings() (warnings []Problem) {
 		if f.kind != fileField || l.hasSections || f.tag.Get("geo") == "yes" {
 			continue
 		}
-		file, path := l.valueOf(f).Interface().(sim.File), join("params", f.name)
+		file := l.valueOf(f).Interface().(sim.File)
+		path := join("params", f.name)
 		r := openField(file.Name, file.Data, nil)
 		if r == nil {
 			continue

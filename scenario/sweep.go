@@ -202,7 +202,9 @@ func (sr sweepReader) readReplications(keys sweepKeys) {
 	case n%2 == 1 && s.Antithetic:
 		sr.add(place{File: "--replications"}, "", faultf(pairs, "%d is odd", n))
 	case n > 0:
-		s.Until, s.Fewest, s.Most = nil, n, n
+		s.Until = nil
+		s.Fewest = n
+		s.Most = n
 		keys = sweepKeys{Round: keys.Round}
 	case s.Until == nil && keys.Fewest+keys.Most > 0:
 		sr.reject("sweep", "add until, or use replications for a fixed number", "fewest and most have no effect without until")

@@ -86,7 +86,9 @@ func (sr sweepReader) readDistribution(f *factor, n *node) *fault {
 }
 
 func quantileOf(name string, args map[string]float64) (func(float64) float64, *fault) {
-	from, mode, to := args["from"], args["mode"], args["to"]
+	from := args["from"]
+	mode := args["mode"]
+	to := args["to"]
 	positive := map[string]string{"normal": "sd", "lognormal": "median", "exponential": "mean", "weibull": "scale"}[name]
 	size := args[positive]
 	normal := func(p float64) float64 { return math.Sqrt2 * fp.Erfinv(fp.Unfused(2*p)-1) }

@@ -227,7 +227,9 @@ func (sr sweepReader) readFactor(e *entry) {
 // readList reads the listed values of a factor, stopping at the first invalid one. Files among the
 // values are opened only when loading a sweep.
 func (sr sweepReader) readList(f *factor, items []*node) {
-	before, all, seen := sr.count, newHasher(), map[[32]byte]bool{}
+	before := sr.count
+	all := newHasher()
+	seen := map[[32]byte]bool{}
 	f.size, f.Unit = len(items), f.field.unitOf(items[0].Text)
 	for i, n := range items {
 		v := reflect.New(f.field.typ).Elem()

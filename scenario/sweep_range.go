@@ -35,7 +35,9 @@ func (sr sweepReader) readRange(f *factor, n *node) *fault {
 	case keys.From == "" || keys.To == "":
 		return faultf("write, for example, {from: 10, to: 40, step: 10}", "a range needs from and to")
 	}
-	f.Log, f.Unit, f.size = keys.Scale == "log", f.field.unitOf(keys.From, keys.To, keys.Step), keys.Count
+	f.Log = keys.Scale == "log"
+	f.Unit = f.field.unitOf(keys.From, keys.To, keys.Step)
+	f.size = keys.Count
 	s := &valueRange{fromText: keys.From, toText: keys.To, log: f.Log, whole: f.field.whole()}
 	if s.from = sr.readNumber(f, f.field, n.Get("from")); s.from == nil {
 		return nil

@@ -68,7 +68,9 @@ func (ps *paramSet) pointColumns() (columns []*field) {
 		if c.name = strings.TrimPrefix(paths[i], "params."); slices.Contains(paths, c.name) {
 			c.name = paths[i]
 		}
-		c.also, c.optional, c.hasDefault = paths[i:i+1], true, false
+		c.also = paths[i : i+1]
+		c.optional = true
+		c.hasDefault = false
 		columns = append(columns, &c)
 	}
 	return columns

@@ -71,7 +71,8 @@ func TestTablesDoNotDependOnWorkersOrBlocks(t *testing.T) {
 	accepted := map[bool]int{}
 	for seed, end := tier.Seeds(80); seed < end; seed++ {
 		r := rand.New(rand.NewPCG(seed, 1))
-		text, recorded := untidyTable(r), r.IntN(3) == 0
+		text := untidyTable(r)
+		recorded := r.IntN(3) == 0
 		read := func(workers, blockBytes int) string {
 			reader := depotReader(t, text)
 			reader.recorded = recorded

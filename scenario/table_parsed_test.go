@@ -20,7 +20,8 @@ func TestParsedTablesEqualThoseReadAnew(t *testing.T) {
 		table := p.read(r, [32]byte{hash})
 		return fmt.Sprintf("%+v\n%+v\n%v", *r.problems, *table.file, table.Rows)
 	}
-	dir, parent := t.TempDir(), new(ParsedTables)
+	dir := t.TempDir()
+	parent := new(ParsedTables)
 	want := read(parent, text.String(), 1)
 	if err := parent.Write(dir); err != nil {
 		t.Fatal(err)

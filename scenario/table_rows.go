@@ -128,7 +128,10 @@ func (t *tableReader) holdsSum(c *column, row []cell) bool {
 	t.surveyMarks()
 	// A sum may be out of the range of a single value.
 	unbounded, f := *c, *c.field
-	f.min, f.max, f.above, unbounded.field = nil, nil, nil, &f
+	f.min = nil
+	f.max = nil
+	f.above = nil
+	unbounded.field = &f
 	v, fault := t.number(&unbounded, text)
 	x, tolerance := magnitude(v), 0.0
 	if c.kind == floatField {

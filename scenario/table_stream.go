@@ -176,7 +176,9 @@ func (s *streamedTable) Len() int { return s.reader.lines.count }
 
 // Each implements sim.RowSource.
 func (s *streamedTable) Each(to any, yield func() bool) error {
-	t, calendar, value := *s.reader, s.calendar, reflect.ValueOf(to).Elem()
+	t := *s.reader
+	calendar := s.calendar
+	value := reflect.ValueOf(to).Elem()
 	t.stream, t.calendar = &textStream{file: t.stream.file, begin: t.stream.begin}, &calendar
 	n := 0
 	for row := range t.rows {

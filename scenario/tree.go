@@ -53,7 +53,8 @@ func (t *tree) readOverridable(key, flag string, take func(*node)) {
 // place returns where the field at path was written, or the nearest section above it, or the line
 // of the model.
 func (t *tree) place(path string) place {
-	at, n := place{File: t.file, Line: 1, Column: 1}, t.root
+	at := place{File: t.file, Line: 1, Column: 1}
+	n := t.root
 	if e := t.root.Get("model"); e != nil {
 		at = e.At
 	}

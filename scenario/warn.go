@@ -115,7 +115,9 @@ func (l *loader) reviewedPoints(yield func(*loader) bool) {
 	first := l.levels(0)
 	try := func(levels []level) bool {
 		point := l.atPoint(levels)
-		point.params, point.tables, point.spellings = l.shallowParams(), maps.Clone(l.tables), spellings{}
+		point.params = l.shallowParams()
+		point.tables = maps.Clone(l.tables)
+		point.spellings = spellings{}
 		for i, f := range l.factors {
 			if f.param != nil && levels[i].Text != first[i].Text {
 				delete(point.tables, f.param.name)

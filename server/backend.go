@@ -61,7 +61,10 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	job.Key, job.Name, job.Spec, job.From = s.Key, cmp.Or(s.Name, session.ScenarioName(path)), s.Spec, from
+	job.Key = s.Key
+	job.Name = cmp.Or(s.Name, session.ScenarioName(path))
+	job.Spec = s.Spec
+	job.From = from
 	job.Client = accepted(client)
 	pace := job.Pace
 	if p := b.config.Parent; p != nil {
@@ -130,7 +133,9 @@ func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*sess
 		if err := plan.Check(); err != nil {
 			return err
 		}
-		job.MostRegions, job.Pace, job.Apart = plan.MostRegions(), plan.Pace, control.ApartOf(plan.Program)
+		job.MostRegions = plan.MostRegions()
+		job.Pace = plan.Pace
+		job.Apart = control.ApartOf(plan.Program)
 		return more(plan)
 	})
 	if ctx.Err() != nil {
@@ -245,7 +250,11 @@ func (b backend) progressOf(ctx context.Context, job *control.Job) api.Progress 
 	p := api.Progress{Phase: job.Phase, Reason: job.Reason}
 	if job.Phase.Ended() {
 		if r, err := decodeResult(job); err == nil && r != nil {
-			p.Now, p.End, p.Events, p.Wall, p.Sweep = r.Reached, r.End, r.Events, r.Wall, r.Sweep
+			p.Now = r.Reached
+			p.End = r.End
+			p.Events = r.Events
+			p.Wall = r.Wall
+			p.Sweep = r.Sweep
 			if r.Wall > 0 {
 				p.Rate = float64(r.Events) / r.Wall.Seconds()
 			}
@@ -270,7 +279,12 @@ func (b backend) progressOf(ctx context.Context, job *control.Job) api.Progress 
 		now = &progress{Waits: why}
 	}
 	b.progressSource.last.fill(job.ID, job.Epoch, now)
-	p.Now, p.End, p.Events, p.Rate, p.Reason, p.CheckpointTrouble = now.Now, now.End, now.Events, now.Rate, now.Waits, now.Unsaved
+	p.Now = now.Now
+	p.End = now.End
+	p.Events = now.Events
+	p.Rate = now.Rate
+	p.Reason = now.Waits
+	p.CheckpointTrouble = now.Unsaved
 	p.Sweep, p.Reason = now.Sweep, cmp.Or(p.Reason, job.Explanation())
 	return p
 }

@@ -93,7 +93,9 @@ func (b backend) askToDrain(ctx context.Context, name string, q request) (api.Dr
 // drainSelf starts to drain this node, unless q only polls or a drain is in progress. It returns
 // the drain's status.
 func (n *Node) drainSelf(ctx context.Context, q request) (api.DrainStatus, error) {
-	d, poll, remove := n.drain, q.Poll, q.Ask == askRemove
+	d := n.drain
+	poll := q.Poll
+	remove := q.Ask == askRemove
 	if remove && n.config.disposable != nil {
 		return api.DrainStatus{}, api.Errorf(api.Conflict, "cannot remove node %s: it is a rank, which is replaced when it ends; drain it without --remove", n.config.Name)
 	}
@@ -107,7 +109,9 @@ func (n *Node) drainSelf(ctx context.Context, q request) (api.DrainStatus, error
 	if !poll && !d.stopping && d.status.State == "" {
 		if d.failure = n.checkRemovable(n.machine.state.Load(), true); d.failure == nil {
 			ctx, cancel := context.WithCancel(n.ctx)
-			d.status, d.cancel, d.remove = api.DrainStatus{State: api.Draining}, cancel, remove
+			d.status = api.DrainStatus{State: api.Draining}
+			d.cancel = cancel
+			d.remove = remove
 			d.running.Go(func() { n.runDrain(ctx, remove) })
 		}
 	}

@@ -199,7 +199,10 @@ func (e *executor) Committed(n uint64, kept []control.Checkpoint) {
 	}
 	// A commit reads all that was written. It must not keep the task's regions alive meanwhile, or
 	// a recovery would need their memory twice.
-	wall, job, run, store := s.clock.Elapsed(), s.job.ID, e.withSample(s.run, s.job), s.replicaStore
+	wall := s.clock.Elapsed()
+	job := s.job.ID
+	run := e.withSample(s.run, s.job)
+	store := s.replicaStore
 	commit := func() error { return store.Commit(run.Manifest(&kept[i], wall)) }
 	if e.parent != nil {
 		commit = func() error { return e.parent.CommitAfter(kept[i], wall) }

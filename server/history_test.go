@@ -17,7 +17,8 @@ import (
 
 // forgetEndedJobs ends so many further jobs, without results, that the cluster lists no earlier one.
 func forgetEndedJobs(t *testing.T, n *Node) {
-	b, bundle := backend{n}, []byte("never set up")
+	b := backend{n}
+	bundle := []byte("never set up")
 	for range control.KeptJobs {
 		must(t, b.upload(t.Context(), stored.Hash(bundle), bundle))
 		submit := &control.Submit{Bundle: stored.Hash(bundle), Spec: control.Spec{Nodes: 99}}

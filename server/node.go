@@ -139,7 +139,9 @@ func (n *Node) startComponents(ctx context.Context) error {
 	// Start the request IDs at a new number, so that a late response to this node's previous
 	// process matches no request.
 	n.peers.last = uint64(time.Now().UnixNano())
-	n.progressSource, n.sweeper, n.views.node = &progressSource{Node: n}, newSweeper(n), n
+	n.progressSource = &progressSource{Node: n}
+	n.sweeper = newSweeper(n)
+	n.views.node = n
 	n.gates.node = n
 	n.exec = &executor{executorHost: executorHost{
 		models: c.Models, frames: &n.frames, self: c.Name, workers: c.Workers, capacity: max(c.Capacity, 0), workersAt: n.nodes.workers, store: n.store, log: n.log,
@@ -194,7 +196,9 @@ func (n *Node) startComponents(ctx context.Context) error {
 		}
 		return errors.Join(err, listener.Close())
 	}
-	late.links, n.loop.links, n.exec.unacknowledged = n.cluster, n.cluster, n.cluster.Backlog
+	late.links = n.cluster
+	n.loop.links = n.cluster
+	n.exec.unacknowledged = n.cluster.Backlog
 	close(late.ready)
 
 	n.group.Go(func() { n.loop.run(n.ctx) })

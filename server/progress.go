@@ -111,7 +111,9 @@ func (l *lastKnown) fill(job string, epoch uint64, p *progress) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if job != l.job || epoch != l.epoch {
-		l.job, l.epoch, l.p = job, epoch, progress{}
+		l.job = job
+		l.epoch = epoch
+		l.p = progress{}
 	}
 	if p.End == 0 {
 		p.Now, p.End = l.p.Now, l.p.End
@@ -135,7 +137,9 @@ func (n *Node) keepReached(end *control.End) *control.End {
 		p = &progress{}
 	}
 	n.progressSource.last.fill(end.Job, end.Epoch, p)
-	r.Reached, r.End, r.Events = cmp.Or(r.Reached, p.Now), cmp.Or(r.End, p.End), cmp.Or(r.Events, p.Events)
+	r.Reached = cmp.Or(r.Reached, p.Now)
+	r.End = cmp.Or(r.End, p.End)
+	r.Events = cmp.Or(r.Events, p.Events)
 	if began := n.machine.beganAt(end.Job); r.Wall == 0 && began > 0 {
 		r.Wall = max(time.Since(time.UnixMilli(began)), 0)
 	}

@@ -54,7 +54,9 @@ func (n *Node) withOutcome(end *control.End) *control.End {
 	if job := n.machine.state.Load().Job(end.Job); job != nil {
 		ended = *job
 	}
-	ended.Phase, ended.Reason, ended.Result = end.Phase, end.Reason, end.Result
+	ended.Phase = end.Phase
+	ended.Reason = end.Reason
+	ended.Result = end.Result
 	counted := *end
 	counted.Outcome = displayedJob(&ended).Outcome()
 	return &counted

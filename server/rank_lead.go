@@ -48,7 +48,9 @@ func (r *rank) lead(ctx context.Context, n *Node, v *rivals) {
 		}
 		switch {
 		case err == nil || ctx.Err() != nil:
-			pause, worked, trouble = rankTick, time.Now(), ""
+			pause = rankTick
+			worked = time.Now()
+			trouble = ""
 		case time.Since(worked) > storeWait:
 			r.config.Failed(err)
 			return

@@ -259,7 +259,9 @@ type standing struct {
 // judge returns the verdict on v.seen, and the IDs of the clusters to mark as over. Only a leader
 // marks any, because other ranks may not have all of the log yet.
 func (v *rivals) judge(own standing) (seen verdict, over []string) {
-	rivalled, yields, hasJob := false, false, own.job != nil
+	rivalled := false
+	yields := false
+	hasJob := own.job != nil
 	for _, id := range slices.Sorted(maps.Keys(v.seen)) {
 		r := v.seen[id]
 		switch age := time.Since(r.since); {
@@ -275,7 +277,9 @@ func (v *rivals) judge(own standing) (seen verdict, over []string) {
 			}
 		case r.changed && age < runningBeats*v.every:
 			younger := cmp.Or(cmp.Compare(own.Began, r.Began), cmp.Compare(own.id, id)) > 0
-			rivalled, yields, seen.running = true, yields || !hasJob || younger, r.Address
+			rivalled = true
+			yields = yields || !hasJob || younger
+			seen.running = r.Address
 		default:
 			rivalled = true
 		}

@@ -240,7 +240,9 @@ func asNodeError(err error) error {
 func (r *recording) close(err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.over, r.failure, r.queue = true, err, nil
+	r.over = true
+	r.failure = err
+	r.queue = nil
 	r.more.Signal()
 }
 
@@ -478,7 +480,9 @@ func (r *recording) summarise(out *node.Outcome, note string) (*summary.Summary,
 	run.Note = note
 	run.Team.Workers = min(cmp.Or(job.Spec.Workers, r.workers), limits.Processors())
 	if p := r.parent; p != nil {
-		plan.Name, run.Dir, run.From = p.Name, p.Out, p.At
+		plan.Name = p.Name
+		run.Dir = p.Out
+		run.From = p.At
 		run.Repeats = p.Repeats
 	}
 	return plan.Summarize(run)

@@ -53,16 +53,23 @@ func TestJobRollsItsJournalOverAndOutlastsItsLeader(t *testing.T) {
 		must(t, err)
 		return s.Digest
 	}
-	where, path := t.TempDir(), file(t, "model: diary\n")
+	where := t.TempDir()
+	path := file(t, "model: diary\n")
 	o := session.Options{Models: []sim.Model{diary()}, File: path, Record: "off", Out: t.TempDir(), Data: filepath.Join(t.TempDir(), "run"),
 		Participants: withPilot().Participants}
 	want := finish(session.Start(t.Context(), o))
 
-	nodes := testCluster(t, 3, func(c *Config) { c.Models, c.Archive, c.JobNodes = o.Models, where, 2 })
+	nodes := testCluster(t, 3, func(c *Config) {
+		c.Models = o.Models
+		c.Archive = where
+		c.JobNodes = 2
+	})
 	allVote(t, nodes...)
 	nodes = leaderFirst(t, nodes)
 	c := client(t, nodes[2])
-	o.Data, o.Checkpoints.EverySim, o.Checkpoints.KeepEvery = "", 10, 1
+	o.Data = ""
+	o.Checkpoints.EverySim = 10
+	o.Checkpoints.KeepEvery = 1
 	job, err := session.Submit(t.Context(), c, "", o)
 	must(t, err)
 	write(job, 62)

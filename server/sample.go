@@ -22,7 +22,9 @@ const sampleInterval = 500 * time.Millisecond
 // rate takes a reading n of the counter, and returns the counter's rate per second.
 func (s *sampler) rate(job string, n uint64, at time.Time) float64 {
 	if job != s.job || n < s.new.n {
-		s.job, s.old, s.new = job, sample{at, n}, sample{at, n}
+		s.job = job
+		s.old = sample{at, n}
+		s.new = sample{at, n}
 	}
 	span := at.Sub(s.old.at)
 	rate := 0.0
@@ -53,6 +55,8 @@ func (c *cache) get(job string, ask func() *progress) *progress {
 		return c.p
 	}
 	p := ask()
-	c.job, c.at, c.p = job, time.Now(), p
+	c.job = job
+	c.at = time.Now()
+	c.p = p
 	return p
 }

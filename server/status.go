@@ -102,7 +102,9 @@ func describeLoad(job *control.Job, reading *loadReading) *api.Load {
 	if reading == nil || len(reading.Regions) != len(job.Owner) {
 		return l
 	}
-	l.Measured, l.Map, l.Imbalance = true, reading.Map, reading.Imbalance
+	l.Measured = true
+	l.Map = reading.Map
+	l.Imbalance = reading.Imbalance
 	for i, r := range reading.Regions {
 		l.Regions[i].Load = loadbalance.Load(r)
 	}

@@ -280,7 +280,9 @@ func (r *sweepRun) writeResults(ctx context.Context) ([]byte, error) {
 }
 
 func (r *sweepRun) progress() *progress {
-	p, left, rate := r.drive.Progress(), "?", 0.0
+	p := r.drive.Progress()
+	left := "?"
+	rate := 0.0
 	p.Timing = r.timing()
 	if ran := p.Done - p.Reused; ran > 0 {
 		each := time.Since(r.began).Seconds() / float64(ran)

@@ -43,7 +43,9 @@ func (l *loggedLedger) Append(r sweep.Row) error {
 func (l *loggedLedger) take(stop bool) (rows []sweep.Row) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	rows, l.pending, l.stopped = l.pending, nil, stop
+	rows = l.pending
+	l.pending = nil
+	l.stopped = stop
 	return rows
 }
 

@@ -55,7 +55,9 @@ func unpackSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim
 	if err != nil {
 		return nil, err
 	}
-	name, spec, from := d.Settings.Name, d.Settings.Spec(), Unpacker{d.Tables()}
+	name := d.Settings.Name
+	spec := d.Settings.Spec()
+	from := Unpacker{d.Tables()}
 	options := overrides(models, spec)
 	options.Keep, options.Team = keep, team
 	return interruptibly(ctx, name, func() (*Plan, error) {
@@ -88,7 +90,9 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 	if o.File != "" { // the options describe the whole run, not changes to it
 		s.SetValues(given.Over(tuning))
 		s.Set = o.Set
-		s.Regions, s.Workers, s.Nodes = o.Regions, o.Workers, o.Nodes
+		s.Regions = o.Regions
+		s.Workers = o.Workers
+		s.Nodes = o.Nodes
 	}
 	nodes := o.Nodes
 	if o.Regions == 0 { // regions without nodes ask for one process
@@ -101,7 +105,9 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 	team := teamFor(ctx, control.Spec{Workers: cmp.Or(o.Workers, s.Workers), Regions: cmp.Or(o.Regions, s.Regions)})
 	// An override may have moved into the file.
 	if p, err = loadSaved(ctx, d, o.Models, keep, team); err != nil && o.File != "" {
-		s.Seed, s.End, s.Set = before.Seed, before.End, before.Set
+		s.Seed = before.Seed
+		s.End = before.End
+		s.Set = before.Set
 		p, err = loadSaved(ctx, d, o.Models, keep, team)
 	}
 	if err != nil {
@@ -118,7 +124,9 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 		}
 		s.Hash = p.hash()
 	}
-	p.Spec.Nodes, p.Spec.Regions, p.Spec.Workers = nodes, cmp.Or(o.Regions, p.Spec.Regions), cmp.Or(o.Workers, p.Spec.Workers)
+	p.Spec.Nodes = nodes
+	p.Spec.Regions = cmp.Or(o.Regions, p.Spec.Regions)
+	p.Spec.Workers = cmp.Or(o.Workers, p.Spec.Workers)
 	return p, p.Check()
 }
 

@@ -214,7 +214,9 @@ func (r *local) Follow(ctx context.Context, see func(Progress)) error {
 func (r *local) final(p Progress) Progress {
 	switch {
 	case r.err == nil:
-		p.Phase, p.Now, p.Events = control.Done, r.summary.End, r.summary.Events
+		p.Phase = control.Done
+		p.Now = r.summary.End
+		p.Events = r.summary.Events
 	case errors.As(r.err, new(*StoppedError)):
 		p.Phase = control.Suspended
 	default:

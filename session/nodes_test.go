@@ -13,7 +13,10 @@ func TestSetsReachTheJobOnNodes(t *testing.T) {
 	}
 	t.Parallel()
 	o := pushedCarts(t, "100 ms")
-	o.Nodes, o.Workers, o.Regions, o.Participants = 1, 1, 0, nil
+	o.Nodes = 1
+	o.Workers = 1
+	o.Regions = 0
+	o.Participants = nil
 	o.Set = append(o.Set, "apart=[{entities: [1], label: big}]")
 	s, err := session.Start(t.Context(), o).Wait(t.Context())
 	check(t, err)

@@ -341,7 +341,10 @@ func (p *Plan) removeAsRun(dir string) {
 
 // Summarize completes r from the plan, lets the model compute its results, and writes them.
 func (p *Plan) Summarize(r summary.Run) (*summary.Summary, error) {
-	r.Scenario, r.Name, r.Level, r.ShowBalance = p.Scenario, p.Name, p.Level, p.Spec.Balance != ""
+	r.Scenario = p.Scenario
+	r.Name = p.Name
+	r.Level = p.Level
+	r.ShowBalance = p.Spec.Balance != ""
 	if r.ShowSync = p.Spec.Sync != ""; r.ShowSync && r.Outcome.Speculation.Rounds == 0 {
 		onNodes := slices.ContainsFunc(r.Outcome.Spent, func(s node.Spent) bool { return s.Node != "" })
 		r.Scenario = new(*p.Scenario)

@@ -66,7 +66,8 @@ func TestTracksCarryTheirSide(t *testing.T) {
 }
 
 func TestAMovedFolderPlaysWithoutItsModel(t *testing.T) {
-	ctx, o := t.Context(), session.Options{Models: models.All(), File: scenarioFile(t, turncoat), Out: t.TempDir()}
+	ctx := t.Context()
+	o := session.Options{Models: models.All(), File: scenarioFile(t, turncoat), Out: t.TempDir()}
 	tracked(t, session.Start(ctx, o))
 	moved := t.TempDir()
 	for _, name := range []string{"summary.json", "tracks.play"} {

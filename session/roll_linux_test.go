@@ -61,7 +61,8 @@ func TestFeedOfFiveMillionReportsEndsAsSmallAsAfterOne(t *testing.T) {
 		}
 		if u := &most[i/million]; i%million >= 600_000 && i%5000 == 4999 {
 			now := useOf(cmd.Process.Pid, dir)
-			if *u = (use{max(u.memory, now.memory), max(u.disk, now.disk)}); i%million == million-1 {
+			*u = use{max(u.memory, now.memory), max(u.disk, now.disk)}
+			if i%million == million-1 {
 				t.Logf("after %d reports: %+v MB, and at most %+v", i+1, now, *u)
 			}
 		}

@@ -142,7 +142,10 @@ func TestRolledRunStaysSmallAndKeepsItsDigest(t *testing.T) {
 			}
 			t.Parallel()
 			o := twinIn(t, t.TempDir())
-			o.Nodes, o.Regions, o.Checkpoints.Keep, o.Sync = nodes, 4, 1, "speculative"
+			o.Nodes = nodes
+			o.Regions = 4
+			o.Checkpoints.Keep = 1
+			o.Sync = "speculative"
 			stopAt(t, session.StartWithJournal(t.Context(), o, smallJournal), 20)
 			spool := filepath.Join(o.Out, "observations.rows.partial")
 			before, err := os.Stat(spool)
@@ -174,7 +177,8 @@ func TestRolledRunStaysSmallAndKeepsItsDigest(t *testing.T) {
 func rolledAndArchived(t *testing.T) (dir string) {
 	dir = t.TempDir()
 	o := twinIn(t, dir)
-	o.Record, o.Checkpoints = "off", saved.Policy{Keep: 1, KeepEvery: 1, Archive: filepath.Join(dir, "archive")}
+	o.Record = "off"
+	o.Checkpoints = saved.Policy{Keep: 1, KeepEvery: 1, Archive: filepath.Join(dir, "archive")}
 	stopAt(t, session.StartWithJournal(t.Context(), o, smallJournal), 3)
 	stopAt(t, session.StartWithJournal(t.Context(), session.Options{Models: o.Models, Data: o.Data}, smallJournal), 27)
 	stopAt(t, session.Start(t.Context(), session.Options{Models: o.Models, Data: o.Data}), 30)
@@ -183,7 +187,8 @@ func rolledAndArchived(t *testing.T) (dir string) {
 
 func TestEveryKeptCheckpointOfARolledRunIsReplayed(t *testing.T) {
 	t.Parallel()
-	want, dir := unrolled(t), rolledAndArchived(t)
+	want := unrolled(t)
+	dir := rolledAndArchived(t)
 	state, kept := gateIn(t, filepath.Join(dir, "run"))
 	if len(kept) < 4 || kept[0].At > atSecond(3) || state.Forgotten.Before <= kept[1].At {
 		t.Fatalf("got checkpoints %v and inputs from %v on; "+
@@ -197,11 +202,13 @@ func TestEveryKeptCheckpointOfARolledRunIsReplayed(t *testing.T) {
 		for _, from := range []string{"run", "archive"} {
 			copied := copyOf(t, dir)
 			o := session.Options{Models: models.All(), At: c.Number, Data: filepath.Join(copied, "run"), Out: t.TempDir()}
-			if o.Checkpoints.Archive = filepath.Join(copied, "archive"); from == "archive" {
+			o.Checkpoints.Archive = filepath.Join(copied, "archive")
+			if from == "archive" {
 				if _, err := replicate.Pack(t.Context(), o.Checkpoints.Archive, c.Number); err != nil && c.Number > 1 {
 					continue // the archive skips a checkpoint if a newer one is ready
 				}
-				o.From, o.Data = o.Checkpoints.Archive, filepath.Join(copied, "restored")
+				o.From = o.Checkpoints.Archive
+				o.Data = filepath.Join(copied, "restored")
 			}
 			run := session.StartWithJournal(t.Context(), o, smallJournal)
 			if now := report(t, run, 0).Now(); now <= atSecond(29) {
@@ -243,7 +250,8 @@ func TestEveryKeptCheckpointOfARolledRunIsReplayed(t *testing.T) {
 // Each case leaves the files as a crash at one point of a roll-over does.
 func TestCrashAtAnyPointOfARollOverLosesNothing(t *testing.T) {
 	t.Parallel()
-	want, dir := unrolled(t), rolledAndArchived(t)
+	want := unrolled(t)
+	dir := rolledAndArchived(t)
 	points := []string{"half a segment", "the segment", "half a journal", "the journal", "the segment is archived", "and renamed"}
 	for point, name := range points {
 		t.Run(name, func(t *testing.T) {
@@ -252,13 +260,15 @@ func TestCrashAtAnyPointOfARollOverLosesNothing(t *testing.T) {
 			}
 			t.Parallel()
 			dir := copyOf(t, dir)
-			data, archive := filepath.Join(dir, "run"), filepath.Join(dir, "archive")
+			data := filepath.Join(dir, "run")
+			archive := filepath.Join(dir, "archive")
 			rollUpTo(t, data, archive, point)
 			o := session.Options{Models: models.All(), Data: data, Out: t.TempDir(), Checkpoints: saved.Policy{Archive: archive}}
 			stopAt(t, session.StartWithJournal(t.Context(), o, smallJournal), 33)
 			o.At = 1
 			if point%2 == 1 {
-				o.From, o.Data = archive, filepath.Join(dir, "restored")
+				o.From = archive
+				o.Data = filepath.Join(dir, "restored")
 			}
 			if got := finish(t, session.StartWithJournal(t.Context(), o, smallJournal)); got != want {
 				t.Errorf("got %s, want %s", got, want)
@@ -304,8 +314,11 @@ func rollUpTo(t *testing.T, data, archive string, point int) {
 
 func TestFullJournalWithoutCheckpointsSaysWhatToAdd(t *testing.T) {
 	t.Parallel()
-	o, warned := twinIn(t, t.TempDir()), make(chan string, 1)
-	o.Data, o.Record, o.Notify = "", "off", func(message string) { warned <- message }
+	o := twinIn(t, t.TempDir())
+	warned := make(chan string, 1)
+	o.Data = ""
+	o.Record = "off"
+	o.Notify = func(message string) { warned <- message }
 	run := session.StartWithJournal(t.Context(), o, smallJournal)
 	report(t, run, 7)
 	p := join(t, run, "ais")
@@ -324,7 +337,9 @@ func TestRolledRunOutlastsKills(t *testing.T) {
 	if dir := os.Getenv("SIMNODE_TEST_TWIN"); dir != "" {
 		o := twinIn(t, dir)
 		o.Nodes, _ = strconv.Atoi(os.Getenv("SIMNODE_TEST_NODES"))
-		o.Resume, o.Regions, o.Checkpoints.Archive = true, 4, filepath.Join(dir, "archive")
+		o.Resume = true
+		o.Regions = 4
+		o.Checkpoints.Archive = filepath.Join(dir, "archive")
 		run := session.StartWithJournal(t.Context(), o, smallJournal)
 		for step := int(report(t, run, 0).Now()/atSecond(1)) + 1; step < twinSteps; step++ {
 			report(t, run, step)
@@ -333,7 +348,8 @@ func TestRolledRunOutlastsKills(t *testing.T) {
 		select {} // until it is killed
 	}
 	t.Parallel()
-	want, dir := unrolled(t), t.TempDir()
+	want := unrolled(t)
+	dir := t.TempDir()
 	for kill := range 12 {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^"+t.Name()+"$")

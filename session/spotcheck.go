@@ -144,7 +144,10 @@ type otherProgramError struct{ error }
 // so that a large one does not take its memory twice.
 func (p *Plan) setUpAgain(ctx context.Context, spec control.Spec, keep sim.Keep) error {
 	const large, huge = 100_000, 1 << 20
-	name, bundle, models, from := p.Name, p.Bundle, []sim.Model{p.Model}, Unpacker{p.tables}
+	name := p.Name
+	bundle := p.Bundle
+	models := []sim.Model{p.Model}
+	from := Unpacker{p.tables}
 	entities := len(p.Program.EntityKind)
 	if p.Program = nil; entities > huge && keep != nil {
 		debug.FreeOSMemory() // the new lists of all entities may not fit where the old ones were

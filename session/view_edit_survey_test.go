@@ -187,7 +187,8 @@ platforms: [{template: post, at: [0 m, 0 m]}, {template: cart, at: [1 m, 0 m]}]
 	var east, west float64
 	for point := range slices.Chunk(ask[[]view.Figured](e, "GET", "coverage?select=1")[0].Figures[0].Points, 2) {
 		if math.Abs(point[1]) < 200 {
-			east, west = max(east, point[0]), min(west, point[0])
+			east = max(east, point[0])
+			west = min(west, point[0])
 		}
 	}
 	if east < 1000 || east > 2100 || west > -3900 {

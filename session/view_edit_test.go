@@ -85,7 +85,8 @@ func (e *editor) send(method, path, body string, header ...string) (int, string)
 	for pair := range slices.Chunk(header, 2) {
 		r.Header.Set(pair[0], pair[1])
 	}
-	r.Host, r.Close = r.Header.Get("Host"), true
+	r.Host = r.Header.Get("Host")
+	r.Close = true
 	response, err := http.DefaultClient.Do(r)
 	if err != nil {
 		return 0, err.Error()
@@ -207,7 +208,8 @@ func TestOnlyOneSaveOfARevisionSucceeds(t *testing.T) {
 	}
 	saves.Wait()
 	e.holds(fmt.Sprint("seed: ", slices.Index(statuses, 200)))
-	if slices.Sort(statuses); missing.Exists || missing.Unreadable != "" || fmt.Sprint(statuses) != "[200 409 409 409 409 409]" {
+	slices.Sort(statuses)
+	if missing.Exists || missing.Unreadable != "" || fmt.Sprint(statuses) != "[200 409 409 409 409 409]" {
 		t.Errorf("%+v, then %v", missing, statuses)
 	}
 	known := e.file().Revision
@@ -238,7 +240,8 @@ func TestEditorFollowsOtherPrograms(t *testing.T) {
 func TestEditorFollowsAnIncludedFile(t *testing.T) {
 	e := editText(t, "include: lib.yaml\n"+flock)
 	e.survey()
-	before, library := e.file(), filepath.Join(filepath.Dir(e.path), "lib.yaml")
+	before := e.file()
+	library := filepath.Join(filepath.Dir(e.path), "lib.yaml")
 	// The file keeps changing, since a call notices only a change after its beginning.
 	defer wait.Beside(t.Context(), func(ctx context.Context) {
 		text := "#"
@@ -316,7 +319,8 @@ func TestARunFromTheEditorHasTheDigestOfTheFile(t *testing.T) {
 		check(t, err)
 		e.holds(text)
 		want, err := session.Start(t.Context(), session.Options{Models: models.All(), File: e.path, Out: t.TempDir()}).Wait(t.Context())
-		if check(t, err); got.Digest != want.Digest {
+		check(t, err)
+		if got.Digest != want.Digest {
 			t.Errorf("digest %s, not %s", got.Digest, want.Digest)
 		}
 		e.mustSave(text + "first: 1\nsecond: 2\n")

@@ -45,7 +45,10 @@ type viewJob struct {
 // sourceOf returns the part of a view.Source that every view of a plan needs. If the plan is not
 // packed, replays reload the scenario's file.
 func sourceOf(p *Plan, models []sim.Model) view.Source {
-	path, hash, bundle, options := p.Path, p.Hash, p.Bundle, p.options(models)
+	path := p.Path
+	hash := p.Hash
+	bundle := p.Bundle
+	options := p.options(models)
 	load := func(o scenario.Options) (*scenario.Scenario, error) { return scenario.LoadBundle(bundle, o) }
 	if bundle == nil {
 		load = func(o scenario.Options) (*scenario.Scenario, error) { return scenario.Load(path, o) }
@@ -130,7 +133,10 @@ func (e *engine) viewProgress(ctx context.Context, j *viewJob, p Progress) Progr
 		s, err := j.viewer().State(ctx)
 		st.Paused = err == nil && isPausedOrEnded(s)
 	}
-	if p.Phase, p.Now, p.Pace = control.Running, st.Now, st.Pace; st.Paused {
+	p.Phase = control.Running
+	p.Now = st.Now
+	p.Pace = st.Pace
+	if st.Paused {
 		p.Phase = control.Paused
 	}
 	return p
@@ -251,7 +257,10 @@ func (r engineRun) Status(context.Context) (view.Status, error) {
 	} else {
 		r.engine.stopClockIfHeld(p) // do not wait for the next progress report
 	}
-	s.Now, s.Pace, s.Paused, s.Held = p.Now, speed.Pace, speed.Paused, p.Held && p.Speed == speed
+	s.Now = p.Now
+	s.Pace = speed.Pace
+	s.Paused = speed.Paused
+	s.Held = p.Held && p.Speed == speed
 	if here && r.engine.w != nil {
 		s.Waiting = r.engine.w.gate.waiting(r.engine.lens.Arrival())
 	}

@@ -270,7 +270,9 @@ func possibleEnds(planned sim.Time, stored *summary.Summary) []string {
 // rerun runs a plan in memory up to the time that a stored run reached, and returns it as a job if
 // the digests match.
 func (s *Stored) rerun(ctx context.Context, p *Plan, stored *summary.Summary) (_ *viewJob, err error) {
-	e, began, planned := idleEngine(), time.Now(), p.Program.End
+	e := idleEngine()
+	began := time.Now()
+	planned := p.Program.End
 	if e.recorder, err = record.New(p.Program, record.Options{}); err != nil {
 		return nil, err
 	}

@@ -26,7 +26,9 @@ func TestAViewedRunGivesTracksWithoutHandlingAnEventAgain(t *testing.T) {
 		return nil
 	})
 	o := viewedOptions(t)
-	o.Models, o.File, o.Set = []sim.Model{model}, filepath.Join(t.TempDir(), "walk.yaml"), nil
+	o.Models = []sim.Model{model}
+	o.File = filepath.Join(t.TempDir(), "walk.yaml")
+	o.Set = nil
 	check(t, os.WriteFile(o.File, []byte("model: walk\nend: 5 s\nspace: {kind: plane, min: [0 m, 0 m], max: [9 m, 9 m]}\n"), 0o600))
 	_, err := session.Start(t.Context(), o).Wait(t.Context())
 	check(t, err)

@@ -94,7 +94,9 @@ func (w *workspace) open(ctx context.Context) (err error) {
 // createRun creates the run directory of a new run.
 func (w *workspace) createRun(ctx context.Context) (err error) {
 	s := w.plan.Saved(w.policy).Settings
-	s.Regions, s.Workers, s.Nodes = w.Regions, w.Workers, w.Nodes
+	s.Regions = w.Regions
+	s.Workers = w.Workers
+	s.Nodes = w.Nodes
 	if s.Out, err = saved.ResolveOut(w.out, w.Data); err != nil {
 		return err
 	}
@@ -187,7 +189,9 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	if given != nil && (given.Pace != w.plan.Pace || !sameRecording(given, w.plan)) {
 		w.Notify(fmt.Sprintf("%s has another pace or recording than when the run started, which has no effect: use --pace, --record or --set", w.File))
 	}
-	w.policy, w.out, how.End = d.Settings.Policy, cmp.Or(how.Out, d.Out()), w.plan.Program.End
+	w.policy = d.Settings.Policy
+	w.out = cmp.Or(how.Out, d.Out())
+	how.End = w.plan.Program.End
 	if w.start, err = d.FindPoint(ctx, how); err != nil {
 		return err
 	}

@@ -119,7 +119,9 @@ func (l *sliceLog) changedGroups() iter.Seq2[[]*addedSlice, codec.Extent] {
 	slices.SortFunc(rest, func(a, b *addedSlice) int { return cmp.Compare(uintptr(a.Source), uintptr(b.Source)) })
 	return func(yield func([]*addedSlice, codec.Extent) bool) {
 		for len(rest) > 0 {
-			n, extent, changed := 0, rest[0].Extent(), false
+			n := 0
+			extent := rest[0].Extent()
+			changed := false
 			for ; n < len(rest) && uintptr(rest[n].Source) < extent.End; n++ {
 				extent.End, changed = max(extent.End, rest[n].Extent().End), changed || rest[n].change != codec.Unchanged
 			}

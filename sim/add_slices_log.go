@@ -132,7 +132,9 @@ func (l *sliceLog) joinIfGrown(s, next *recentSlice, anyOrder bool) {
 	if e, moved := s.Extent(), next.Extent(); e.First < moved.End && moved.First < e.End {
 		return
 	}
-	then, now, moved := s.Then(), s.Now(), next.Then()
+	then := s.Then()
+	now := s.Now()
+	moved := next.Then()
 	change := s.Compare(then, now)
 	size := len(now) / s.Len
 	if change == codec.Unchanged || slices.Max(moved) == 0 { // a new array may follow a cleared one

@@ -42,7 +42,9 @@ const (
 // that is due after d. It is 0 for a claim that no turn has led to. It fails the run if the answer
 // would come after the next phase.
 func (c *Context) waited(d Duration) verdict {
-	class, n, lookahead := c.cur.Priority(), c.cur.Body.D>>verdictBits, c.shared.lookahead
+	class := c.cur.Priority()
+	n := c.cur.Body.D >> verdictBits
+	lookahead := c.shared.lookahead
 	if lookahead == 0 || class != phaseClass && (class != answerClass || n == 0) {
 		return 0
 	}

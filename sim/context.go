@@ -112,7 +112,9 @@ func (c *Context) Position() Vec { return c.eng.Position() }
 // crosses the antimeridian likewise.
 func (c *Context) Offset(from, to Vec) Vec {
 	p := &c.shared.period
-	x, y, z := to.X-from.X, to.Y-from.Y, to.Z-from.Z
+	x := to.X - from.X
+	y := to.Y - from.Y
+	z := to.Z - from.Z
 	if (x+x)*(x+x) < p.X*p.X && (y+y)*(y+y) < p.Y*p.Y && z == 0 { // the usual case
 		return Vec{x, y, z}
 	}

@@ -50,7 +50,10 @@ func (k *KindInfo) Details(id EntityID, state unsafe.Pointer, now Time) []Detail
 		fields := append([]Field{}, g.Fields[:min(len(g.Fields), room)]...)
 		for i := range fields {
 			f := &fields[i]
-			if f.Name, f.Value, f.Unit = clipped(f.Name), clipped(f.Value), clipped(f.Unit); f.Number != nil {
+			f.Name = clipped(f.Name)
+			f.Value = clipped(f.Value)
+			f.Unit = clipped(f.Unit)
+			if f.Number != nil {
 				f.Number = finiteOrNil(*f.Number)
 			}
 		}

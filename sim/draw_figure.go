@@ -216,7 +216,10 @@ func (f Figure) Thinned(most int) Figure {
 		}
 		return kept
 	}
-	f.Layer, f.Name, f.Points, f.Holes = clipped(f.Layer), clipped(f.Name), thin(f.Points), slices.Clone(f.Holes)
+	f.Layer = clipped(f.Layer)
+	f.Name = clipped(f.Name)
+	f.Points = thin(f.Points)
+	f.Holes = slices.Clone(f.Holes)
 	for i, hole := range f.Holes {
 		f.Holes[i] = thin(hole)
 	}

@@ -133,7 +133,10 @@ func NewContext(e Engine) *Context {
 
 // Begin points the context at an event that is about to be handled.
 func (c *Context) Begin(now Time, self EntityID, rng *Rand, m *Message) {
-	c.now, c.self, c.rng, c.cur = now, self, rng, m
+	c.now = now
+	c.self = self
+	c.rng = rng
+	c.cur = m
 }
 
 // Message returns the event being handled.
@@ -328,7 +331,11 @@ func (p *Program) Take() error {
 
 // Release frees the initial entities, states and events once an engine has taken them over.
 func (p *Program) Release() {
-	p.EntityKind, p.EntityState, p.EntityPos, p.EntityWeight, p.Initial = nil, nil, nil, nil, nil
+	p.EntityKind = nil
+	p.EntityState = nil
+	p.EntityPos = nil
+	p.EntityWeight = nil
+	p.Initial = nil
 	for _, k := range p.Kinds {
 		k.initial = nil
 	}

@@ -120,14 +120,19 @@ type (
 )
 
 func (a *auditor) handle(h Handler, kind uint16, c *Context, state unsafe.Pointer, m *Message) {
-	a.Engine, c.eng, a.context = c.eng, a, c
+	a.Engine = c.eng
+	c.eng = a
+	a.context = c
 	returned := false
 	defer func() {
 		if c.eng = a.Engine; returned || a.keepFailed {
 			copy(a.Engine.ObserveRow(TraceSeries, len(a.account)), a.account)
 		}
 	}()
-	a.account, a.rows, a.children, a.removed = a.account[:0], a.rows[:0], a.children[:0], false
+	a.account = a.account[:0]
+	a.rows = a.rows[:0]
+	a.children = a.children[:0]
+	a.removed = false
 	a.put(entryPayload, m.Event(), a.payload(a.words(), m.Event(), m.Body))
 	a.totals = a.totals[:0]
 	h(c, state, m)

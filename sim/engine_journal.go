@@ -57,7 +57,9 @@ func (j *Journal) Open(t Time) *Journal {
 		open.waiting = j.waiting
 	}
 	n := countBefore(all, t)
-	open.final, open.waiting, open.sent = all[:n:n], slices.Concat(all[n:], open.waiting), j.sent
+	open.final = all[:n:n]
+	open.waiting = slices.Concat(all[n:], open.waiting)
+	open.sent = j.sent
 	return open
 }
 

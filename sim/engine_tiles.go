@@ -206,7 +206,10 @@ func (c *Context) Seal() {
 // that handles the event must be on the grid.
 func (c *Context) Occupies(kind uint16, state unsafe.Pointer, place *Vec) {
 	own := &c.shared.own
-	own.id, own.kind, own.state, own.place = c.self, kind, state, place
+	own.id = c.self
+	own.kind = kind
+	own.state = state
+	own.place = place
 }
 
 // Expect prefetches the cells that entities on the grid are likely to use soon, given their places.

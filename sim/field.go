@@ -155,8 +155,15 @@ func (f *CellField) write(c *Context, op uint8, cell Cell, v float64, ticket uin
 		return f.change((*fieldTile)(t), i, op, v, c.growthTime())
 	}
 	ch := &s.change
-	ch.Visible, ch.Source, ch.Ticket, ch.Value[0], ch.Value[1] = f.visible(c), c.self, ticket, math.Float64bits(v), 0
-	ch.Tile, ch.Cell, ch.Op, ch.Kind = tile, i, op, 0
+	ch.Visible = f.visible(c)
+	ch.Source = c.self
+	ch.Ticket = ticket
+	ch.Value[0] = math.Float64bits(v)
+	ch.Value[1] = 0
+	ch.Tile = tile
+	ch.Cell = i
+	ch.Op = op
+	ch.Kind = 0
 	return c.write(f.stencils == nil)
 }
 

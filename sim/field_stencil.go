@@ -82,7 +82,9 @@ func (f *CellField) Diffuse(p Phase, share float64) {
 	f.addStencil(p, 1, true, func(_ *Context, w *Window, first int, row []float64) {
 		n := len(row)
 		below, above := w.values[first-windowStride:][:n], w.values[first+windowStride:][:n]
-		left, here, right := w.values[first-1:][:n], w.values[first:][:n], w.values[first+1:][:n]
+		left := w.values[first-1:][:n]
+		here := w.values[first:][:n]
+		right := w.values[first+1:][:n]
 		for x := range row {
 			row[x] = fp.Unfused(kept*here[x]) + fp.Unfused(part*((left[x]+right[x])+(below[x]+above[x])))
 		}
@@ -193,7 +195,9 @@ func (s *shared) spareValues(cleared bool) []float64 {
 // lie inside the lattice, and the field must not regrow.
 func (f *CellField) gatherRows(c *Context, w *Window, tile uint32, height int) {
 	values := func(tile uint32) []float64 { return (*fieldTile)(c.shared.tile(tile)).Values }
-	left, middle, right := values(tile-1), values(tile), values(tile+1)
+	left := values(tile - 1)
+	middle := values(tile)
+	right := values(tile + 1)
 	for y := range height {
 		at, first := windowOrigin+y*windowStride, y*tileSide
 		copy(w.values[at:][:tileSide], middle[first:])

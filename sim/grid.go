@@ -422,7 +422,12 @@ func (g *Grid[A]) arrive(c *Context, id EntityID, kind uint16, pos Vec, state un
 
 func (g *Grid[A]) write(c *Context, op uint8, cell Cell, id EntityID, kind uint16, v A, ticket uint64) bool {
 	ch := &c.shared.change
-	ch.Visible, ch.Source, ch.Ticket, ch.Value, ch.Op, ch.Kind = c.now.Add(c.shared.lookahead), id, ticket, [2]uint64{}, op, uint8(kind)
+	ch.Visible = c.now.Add(c.shared.lookahead)
+	ch.Source = id
+	ch.Ticket = ticket
+	ch.Value = [2]uint64{}
+	ch.Op = op
+	ch.Kind = uint8(kind)
 	ch.Tile, ch.Cell = g.locate(cell)
 	codec.PutPlain(unsafe.Pointer(&ch.Value), &v, g.padded)
 	return c.write(true)

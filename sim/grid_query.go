@@ -135,7 +135,9 @@ func (g *Grid[A]) Count(c *Context, n Neighbourhood, kinds KindSet, v A) int {
 		tile, i := g.locate(Cell{at.X - r, at.Y - r})
 		if uint((at.X-r)^(at.X+r)|((at.Y-r)^(at.Y+r))) < tileSide && (!g.Periodic || g.inside(Cell{at.X + r, at.Y + r})) {
 			if t := (*gridTile[A])(s.tiles[tile]); t != nil {
-				corner, want, itself := unsafe.Pointer(&t.values[i]), *(*byte)(unsafe.Pointer(&v)), 0
+				corner := unsafe.Pointer(&t.values[i])
+				want := *(*byte)(unsafe.Pointer(&v))
+				itself := 0
 				if *(*byte)(unsafe.Add(corner, r*(tileSide+1))) == want {
 					itself = 1
 				}

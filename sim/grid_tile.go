@@ -82,7 +82,9 @@ func (t *gridTile[A]) reserve(i uint16, now, until Time) bool {
 func (t *gridTile[A]) add(i uint16, id EntityID, kind uint16, v A) {
 	head, first := &t.tags[i], &t.links[i]
 	if *head&occupied == 0 {
-		*head, *first, t.values[i] = occupied|tag(kind), link{id: id}, v
+		*head = occupied | tag(kind)
+		*first = link{id: id}
+		t.values[i] = v
 		t.taken++
 		return
 	}
@@ -94,7 +96,11 @@ func (t *gridTile[A]) add(i uint16, id EntityID, kind uint16, v A) {
 	}
 	e := &t.more[at-1]
 	t.unused = e.next
-	e.value, e.tag, e.id, e.next, first.next = v, occupied|tag(kind), id, first.next, at
+	e.value = v
+	e.tag = occupied | tag(kind)
+	e.id = id
+	e.next = first.next
+	first.next = at
 }
 
 // remove removes an entity from a cell, if it is there.
@@ -116,7 +122,9 @@ func (t *gridTile[A]) removePresent(i uint16, id EntityID) {
 	at := first.next
 	e := &t.more[at-1]
 	if first.id == id {
-		*head, t.values[i], *first = e.tag, e.value, e.link
+		*head = e.tag
+		t.values[i] = e.value
+		*first = e.link
 	} else {
 		before := first
 		for ; e.id != id; e = &t.more[at-1] {
@@ -160,7 +168,9 @@ func (t *gridTile[A]) collect(list []Occupant[A], i uint16, cell Cell, kinds Kin
 			return list
 		}
 		e := &t.more[l.next-1]
-		tag, v, l = e.tag, e.value, &e.link
+		tag = e.tag
+		v = e.value
+		l = &e.link
 	}
 }
 
@@ -210,8 +220,14 @@ func (t *gridTile[A]) countBytes(i, width, height int, v byte) (n int) {
 // countStrip counts the bytes that equal want in the bits of mask, in a rectangle of a tile that is
 // at most 8 wide. It reads 8 bytes of each row.
 func countStrip(corner unsafe.Pointer, width, height int, want, mask byte) int {
-	const ones, lows, pairs = 0x0101_0101_0101_0101, 0x7f7f_7f7f_7f7f_7f7f, 0x00ff_00ff_00ff_00ff
-	wants, masks, equal := uint64(want)*ones, uint64(mask)*ones, uint64(height)*ones
+	const (
+		ones  = 0x0101_0101_0101_0101
+		lows  = 0x7f7f_7f7f_7f7f_7f7f
+		pairs = 0x00ff_00ff_00ff_00ff
+	)
+	wants := uint64(want) * ones
+	masks := uint64(mask) * ones
+	equal := uint64(height) * ones
 	for at := (height - 1) * tileSide; at >= 0; at -= tileSide {
 		d := (*(*uint64)(unsafe.Add(corner, at)) ^ wants) & masks
 		equal -= (d&lows + lows | d) >> 7 & ones // 1 in each byte of d that is not 0
@@ -272,7 +288,11 @@ func (t *gridTile[A]) LoadState(data []byte) error {
 			t.more = append(t.more, e)
 			last = &t.more[len(t.more)-1].link
 		default:
-			if t.tags[i], t.values[i], t.links[i], last = e.tag, e.value, e.link, &t.links[i]; e.tag&occupied != 0 {
+			t.tags[i] = e.tag
+			t.values[i] = e.value
+			t.links[i] = e.link
+			last = &t.links[i]
+			if e.tag&occupied != 0 {
 				t.taken++
 			}
 		}

@@ -188,15 +188,21 @@ func inputFieldOf(name string, t reflect.Type, tag reflect.StructTag) (f InputFi
 	case k == reflect.Float64:
 		f.Type = NumberInput
 	case k == reflect.Float32:
-		f.Type, f.Min, f.Max = NumberInput, new(-math.MaxFloat32), new(float64(math.MaxFloat32))
+		f.Type = NumberInput
+		f.Min = new(-math.MaxFloat32)
+		f.Max = new(float64(math.MaxFloat32))
 	case k == reflect.Int || k == reflect.Int64:
 		f.Type = WholeInput
 	case k == reflect.Uint || k == reflect.Uint64:
 		f.Type, f.Min = WholeInput, new(0.0)
 	case k >= reflect.Int8 && k <= reflect.Int32:
-		f.Type, f.Min, f.Max = WholeInput, new(-float64(int64(1)<<(t.Bits()-1))), new(float64(int64(1)<<(t.Bits()-1)-1))
+		f.Type = WholeInput
+		f.Min = new(-float64(int64(1) << (t.Bits() - 1)))
+		f.Max = new(float64(int64(1)<<(t.Bits()-1) - 1))
 	case k >= reflect.Uint8 && k <= reflect.Uint32:
-		f.Type, f.Min, f.Max = WholeInput, new(0.0), new(float64(int64(1)<<t.Bits()-1))
+		f.Type = WholeInput
+		f.Min = new(0.0)
+		f.Max = new(float64(int64(1)<<t.Bits() - 1))
 	default:
 		return f, fmt.Errorf("type %v: use booleans, numbers, strings, times, IDs and structs of these", t)
 	}

@@ -99,7 +99,9 @@ func (f *Final) history(series int) (h history) {
 		} else if kind := f.Program.Series[series].Kind; kind == CounterSeries || kind == TableSeries {
 			mean /= weight
 		}
-		h.starts, h.means, h.weights = append(h.starts, Duration(start(bin))), append(h.means, mean), append(h.weights, weight)
+		h.starts = append(h.starts, Duration(start(bin)))
+		h.means = append(h.means, mean)
+		h.weights = append(h.weights, weight)
 	}
 	return h
 }

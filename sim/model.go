@@ -378,8 +378,14 @@ func (p *Program) Rebuild() (*Program, error) {
 	if _, err := build(q, cloneParams(in.params), omitter{}); err != nil {
 		return nil, fmt.Errorf("setting model %s up again: %w", p.Model.Name, err)
 	}
-	q.Title, q.TraceDetails, q.End, q.Limits = p.Title, p.TraceDetails, p.End, p.Limits
-	q.Seed, q.Antithetic, q.Journal, q.Apart = p.Seed, p.Antithetic, p.Journal, p.Apart
+	q.Title = p.Title
+	q.TraceDetails = p.TraceDetails
+	q.End = p.End
+	q.Limits = p.Limits
+	q.Seed = p.Seed
+	q.Antithetic = p.Antithetic
+	q.Journal = p.Journal
+	q.Apart = p.Apart
 	q.Fork.Adapters = p.Fork.Adapters
 	if p.audit != nil {
 		p.audit(q)

@@ -61,7 +61,10 @@ func (s *Summed[A]) set(terms []exactsum.Term) {
 	var sums exactsum.Row
 	exactsum.Columns(&sums, sliceAs[exactsum.Row](terms))
 	t := (*exactsum.Term)(unsafe.Pointer(&sums))
-	s.Count, s.Offset, s.Distance, s.Public = len(terms), t.Offset, t.Distance, *(*A)(unsafe.Pointer(&t.Public))
+	s.Count = len(terms)
+	s.Offset = t.Offset
+	s.Distance = t.Distance
+	s.Public = *(*A)(unsafe.Pointer(&t.Public))
 }
 
 func keepCloser(terms []exactsum.Term, radius float64) []exactsum.Term {

@@ -221,7 +221,9 @@ func (n *Network) checkSpaceIsFlat() {
 // distance is spatial.Space.Distance but for rounding; that package imports this one.
 func (s *Space) distance(a, b Vec) float64 {
 	p := s.period()
-	x, y, z := shortWay(b.X-a.X, p.X), shortWay(b.Y-a.Y, p.Y), shortWay(b.Z-a.Z, p.Z)
+	x := shortWay(b.X-a.X, p.X)
+	y := shortWay(b.Y-a.Y, p.Y)
+	z := shortWay(b.Z-a.Z, p.Z)
 	if s.Kind == Earth {
 		const radius, degree = 6371008.8, math.Pi / 180
 		north, east := Sin(y*(degree/2)), Sin(x*(degree/2))

@@ -25,7 +25,9 @@ func (p *Program) Reseeded(seed uint64, antithetic bool) *Program {
 		return nil
 	}
 	q := *p
-	q.Seed, q.Antithetic, q.Warnings = seed, antithetic, slices.Clone(p.Warnings)
+	q.Seed = seed
+	q.Antithetic = antithetic
+	q.Warnings = slices.Clone(p.Warnings)
 	q.EntityKind, q.EntityState = slices.Clone(p.EntityKind), slices.Clone(p.EntityState)
 	q.EntityPos, q.EntityWeight = slices.Clone(p.EntityPos), slices.Clone(p.EntityWeight)
 	q.Kinds = make([]*KindInfo, len(p.Kinds))

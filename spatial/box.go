@@ -158,7 +158,9 @@ func (s *Space) Farthest(p sim.Vec, b sim.Box) float64 {
 	}
 	var d [3]float64
 	for i := range s.spec.Dims {
-		a, xs, x := &s.axes[i], s.span(&b, i), at(p, i)
+		a := &s.axes[i]
+		xs := s.span(&b, i)
+		x := at(p, i)
 		switch {
 		case xs.kind == empty:
 			return 0

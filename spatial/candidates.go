@@ -93,7 +93,10 @@ func (sc *Scene) roughCentre(q *Query, radius float64) (centre vec3, off float64
 	if off = float32Error*sc.chart.size + float64Error*g.magnitude + sc.chart.sag*drift*drift; off > radius/4 {
 		return sc.centre(q), 0
 	}
-	b, d, i, t := &g.blocks[slot/lanes], &g.depths[slot/lanes], slot%lanes, float32(g.age(q.Now))
+	b := &g.blocks[slot/lanes]
+	d := &g.depths[slot/lanes]
+	i := slot % lanes
+	t := float32(g.age(q.Now))
 	if b.until[i] < t {
 		t = b.until[i]
 	}
@@ -104,7 +107,9 @@ func (sc *Scene) roughCentre(q *Query, radius float64) (centre vec3, off float64
 func (sc *Scene) probeBall(p *probe, centre vec3, radius float64) {
 	p.centre, p.hasZ = centre, sc.chart.hasZ
 	p.radius = radius + float64Error*(radius+sc.chart.size+centre.l1Norm()) + minLength
-	p.area, p.halfX, p.halfY = around(centre, p.radius), p.radius, p.radius
+	p.area = around(centre, p.radius)
+	p.halfX = p.radius
+	p.halfY = p.radius
 }
 
 // probeBox advances the scene and sets p to cover the intersection of box and the query's radius.
@@ -132,7 +137,9 @@ func (sc *Scene) probeBox(p *probe, q *Query, box *sim.Box) bool {
 	a = area{shorter(p.area.x, a.x.wider(rounding)), shorter(p.area.y, a.y.wider(rounding))}
 	if radius := fp.Norm(a.x.length(), a.y.length()) / 2; a != p.area && radius < maxLength {
 		sc.probeBall(p, sc.chart.point(sc.space.Wrap(a.middle())), radius)
-		p.hasZ, p.halfX, p.halfY = false, a.x.length()/2, a.y.length()/2
+		p.hasZ = false
+		p.halfX = a.x.length() / 2
+		p.halfY = a.y.length() / 2
 	}
 	p.area = a
 	return true
@@ -157,7 +164,9 @@ func (sc *Scene) addAllCandidates(q *Query) {
 
 // searchCells adds the entities in the cells that may lie within p to the candidates.
 func (sc *Scene) searchCells(q *Query, p *probe) {
-	g, c, ch := &sc.cells, &sc.candidates, &sc.chart
+	g := &sc.cells
+	c := &sc.candidates
+	ch := &sc.chart
 	drift := g.drift(q.Now)
 	rounding := float64Error * (g.magnitude + drift)
 	ranges := g.cover(p.area, drift+rounding)
@@ -178,8 +187,13 @@ func (sc *Scene) searchCells(q *Query, p *probe) {
 		at, c.maxError = vec3{}, math.Inf(1)
 	}
 	s := &sc.sieve
-	s.x, s.y, s.z, s.t = float32(at.x), float32(at.y), float32(at.z), float32(g.age(q.Now))
-	s.squared, s.hasZ, s.self = c.bound(p.radius), p.hasZ, q.Self
+	s.x = float32(at.x)
+	s.y = float32(at.y)
+	s.z = float32(at.z)
+	s.t = float32(g.age(q.Now))
+	s.squared = c.bound(p.radius)
+	s.hasZ = p.hasZ
+	s.self = q.Self
 	s.squaredX, s.squaredY = c.bound(p.halfX), c.bound(p.halfY)
 	room := slots + lanes
 	if room > min(cap(c.handles), cap(c.squares)) {
@@ -278,7 +292,9 @@ func (c *candidates) sortByBuckets() {
 	}
 	sum, fullest := uint32(0), uint32(0)
 	for i, k := range counts {
-		counts[i], sum, fullest = sum, sum+k, max(fullest, k)
+		counts[i] = sum
+		sum += k
+		fullest = max(fullest, k)
 	}
 	for i, s := range c.squares {
 		next := &counts[bucket(s)]

@@ -124,7 +124,10 @@ func (sc *Scene) write(slot uint32, h Handle, r *record, c *chartMotion) {
 	}
 	p := c.point.minus(sc.chart.middle).minus(c.velocity.times(g.age(sc.now)))
 	b, i := &g.blocks[slot/lanes], slot%lanes
-	b.x[i], b.y[i], b.vx[i], b.vy[i] = float32(p.x), float32(p.y), float32(c.velocity.x), float32(c.velocity.y)
+	b.x[i] = float32(p.x)
+	b.y[i] = float32(p.y)
+	b.vx[i] = float32(c.velocity.x)
+	b.vy[i] = float32(c.velocity.y)
 	b.until[i], b.handle[i] = float32(g.age(max(r.stopTime(), g.built))), h
 	if g.depths != nil {
 		d := &g.depths[slot/lanes]
@@ -186,8 +189,16 @@ func (sc *Scene) moveVacancyBack(vacant, to uint32) uint32 {
 // shift moves an entity to another slot.
 func (sc *Scene) shift(from, to uint32) {
 	g := &sc.cells
-	a, i, b, j := &g.blocks[from/lanes], from%lanes, &g.blocks[to/lanes], to%lanes
-	b.x[j], b.y[j], b.vx[j], b.vy[j], b.until[j], b.handle[j] = a.x[i], a.y[i], a.vx[i], a.vy[i], a.until[i], a.handle[i]
+	a := &g.blocks[from/lanes]
+	i := from % lanes
+	b := &g.blocks[to/lanes]
+	j := to % lanes
+	b.x[j] = a.x[i]
+	b.y[j] = a.y[i]
+	b.vx[j] = a.vx[i]
+	b.vy[j] = a.vy[i]
+	b.until[j] = a.until[i]
+	b.handle[j] = a.handle[i]
 	if g.depths != nil {
 		a, b := &g.depths[from/lanes], &g.depths[to/lanes]
 		b.z[j], b.vz[j] = a.z[i], a.vz[i]

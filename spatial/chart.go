@@ -51,13 +51,17 @@ func newChart(s *Space) chart {
 	inf := math.Inf(1)
 	c := chart{earth: s.spec.Kind == sim.Earth, hasZ: s.spec.Dims == 3, period: [3]float64{inf, inf, inf}, size: minLength, maxDrift: inf}
 	if c.earth {
-		c.size, c.maxDrift, c.sag = 4*EarthRadius, EarthRadius/64, 0.5/EarthRadius
+		c.size = 4 * EarthRadius
+		c.maxDrift = EarthRadius / 64
+		c.sag = 0.5 / EarthRadius
 		c.orient(vec3{x: 1})
 	} else {
 		for i, a := range s.axes[:s.spec.Dims] {
 			c.size += math.Abs(a.lo) + math.Abs(a.hi)
 			if a.periodic {
-				c.period[i], c.periodSum, c.maxDrift = a.period, c.periodSum+a.period, min(c.maxDrift, a.period/4)
+				c.period[i] = a.period
+				c.periodSum += a.period
+				c.maxDrift = min(c.maxDrift, a.period/4)
 			}
 		}
 	}
@@ -69,7 +73,9 @@ func newChart(s *Space) chart {
 // orient rotates the chart of the earth so that direction points up.
 func (c *chart) orient(direction vec3) {
 	up, east, north := frame(lonLat(direction))
-	c.east, c.north, c.up = east.times(EarthRadius), north.times(EarthRadius), up.times(EarthRadius)
+	c.east = east.times(EarthRadius)
+	c.north = north.times(EarthRadius)
+	c.up = up.times(EarthRadius)
 }
 
 // project returns the point of a unit vector, on the earth.

@@ -152,7 +152,9 @@ func (c *crosser) lineNext(i int, t sim.Time, x float64, inside bool) sim.Time {
 // circleNext is axisNext on a periodic axis. It searches lap by lap, since a stay shorter than a
 // tick may be stepped over.
 func (c *crosser) circleNext(i int, t sim.Time, inside bool) sim.Time {
-	a, sp, v := &c.s.axes[i], c.spans[i], at(c.k.m.Vel, i)
+	a := &c.s.axes[i]
+	sp := c.spans[i]
+	v := at(c.k.m.Vel, i)
 	width := math.Mod(sp.hi-sp.lo+a.period, a.period)
 	if !inside {
 		width = a.period - width
@@ -232,7 +234,9 @@ func (c *crosser) groundNext(t sim.Time, over bool) sim.Time {
 // sideCrossings appends the times in seconds, within one turn after now, at which the great circle
 // meets the parallels and meridians of the box's sides, and its northern- and southernmost points.
 func (c *crosser) sideCrossings(now float64, out []float64) []float64 {
-	p, d, omega := c.k.p0, c.k.d0, c.k.omega
+	p := c.k.p0
+	d := c.k.d0
+	omega := c.k.omega
 	if omega < 0 {
 		d, omega = vec3{-d.x, -d.y, -d.z}, -omega
 	}

@@ -26,7 +26,9 @@ func (sc *Scene) Gather(q *Query, tag uint16) []exactsum.Term {
 	if len(rest) > cap(a.terms) {
 		a.terms = make([]exactsum.Term, 0, len(rest)+len(rest)/4)
 	}
-	terms, centre, axes := a.terms, sc.exactCentre(q), &sc.space.axes
+	terms := a.terms
+	centre := sc.exactCentre(q)
+	axes := &sc.space.axes
 	if !sc.chart.hasZ {
 		terms, rest = sc.placePlanar(q, tag, rest, terms)
 		terms = sc.space.measureTerms(centre, q.Radius, terms)
@@ -65,7 +67,9 @@ func (sc *Scene) placePlanar(q *Query, tag uint16, handles []Handle, terms []exa
 			sc.tuning.found(1)
 			continue
 		}
-		x, y, has := r.x, r.y, r.has
+		x := r.x
+		y := r.y
+		has := r.has
 		if math.Float64bits(r.vx)|math.Float64bits(r.vy) != 0 {
 			dt := elapsed(r.start, r.stop, q.Now)
 			if x, y = x+fp.Unfused(r.vx*dt), y+fp.Unfused(r.vy*dt); !sc.space.canonical(sim.Vec{X: x, Y: y}) {
@@ -91,7 +95,9 @@ func (sc *Scene) placePlanar(q *Query, tag uint16, handles []Handle, terms []exa
 
 // measureTerms completes the terms of placePlanar, and returns those within radius.
 func (s *Space) measureTerms(centre sim.Vec, radius float64, terms []exactsum.Term) []exactsum.Term {
-	lapX, lapY, z := s.axes[0].lap(), s.axes[1].lap(), -centre.Z
+	lapX := s.axes[0].lap()
+	lapY := s.axes[1].lap()
+	z := -centre.Z
 	plain := min(radius, lapX/4, lapY/4) // so near that the way round cannot be shorter
 	for i := len(terms) - 1; i >= 0; i-- {
 		t := &terms[i]

@@ -68,7 +68,9 @@ func (c *pass) searchPair() bool {
 	// depth is how far beyond the border the steps aim, in metres. It exceeds the rounding of a
 	// distance, so that they cross the border rather than converge on it.
 	const depth = 1e-7
-	s, a, b := c.shape.space, &c.mover, &c.centre
+	s := c.shape.space
+	a := &c.mover
+	b := &c.centre
 	sign := 1.0
 	if !c.inside {
 		sign = -1

@@ -81,7 +81,9 @@ func (sc *Scene) ExpectNear(h Handle, radius float64) {
 	}
 	a := around(sc.point(h, r, sc.now), radius+g.drift(sc.now))
 	sc.prefetched.area = a
-	row, left, right := g.rows.cell(a.y.lo), g.columns.cell(a.x.lo), g.columns.cell(a.x.hi)+1
+	row := g.rows.cell(a.y.lo)
+	left := g.columns.cell(a.x.lo)
+	right := g.columns.cell(a.x.hi) + 1
 	addresses := sc.prefetched.addresses[:6]
 	for i := range uint32(3) {
 		first := ((row + i) & g.rows.mask) * (g.columns.mask + 1)

@@ -115,7 +115,9 @@ func (t *tuning) found(n int) { t.treeSavings -= searchCost * n }
 // rebuild rebuilds the cells and the tree.
 func (sc *Scene) rebuild() {
 	g, t := &sc.cells, &sc.tuning
-	g.built, g.speed, g.magnitude = sc.now, 0, 0
+	g.built = sc.now
+	g.speed = 0
+	g.magnitude = 0
 	sc.speeds.known = false
 	reach := t.meanRadius
 	if t.queries > 0 {
@@ -153,7 +155,10 @@ func (sc *Scene) rebuild() {
 		sc.enterBox(h)
 	}
 	t.boxed, sc.waiting = len(sc.waiting), nil
-	t.rebuildSavings, t.entered, t.queries, t.radiusSum = 0, 0, 0, 0
+	t.rebuildSavings = 0
+	t.entered = 0
+	t.queries = 0
+	t.radiusSum = 0
 	t.rebuildCost = buildCost*float64(sc.last+2*min(sc.last, samples)+16) + boxCost*float64(t.boxed)
 }
 
@@ -161,7 +166,9 @@ func (sc *Scene) rebuild() {
 // the cells and returns the area that the sample covers.
 func (sc *Scene) sampleEntities() (extent area) {
 	t := &sc.tuning
-	t.sample, t.speeds, t.points = t.sample[:0], t.speeds[:0], t.points[:0]
+	t.sample = t.sample[:0]
+	t.speeds = t.speeds[:0]
+	t.points = t.points[:0]
 	for h := Handle(1); h <= sc.last; h++ {
 		if sc.Visible(h) {
 			t.sample = append(t.sample, h)

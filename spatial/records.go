@@ -169,8 +169,14 @@ func (rs *records) remove(h Handle) {
 
 // set stores an entity's motion, kind and attributes.
 func (sc *Scene) set(h Handle, r *record, m *sim.Motion, kind uint16, public *sim.Body) {
-	r.x, r.y, r.vx, r.vy = m.From.X, m.From.Y, m.Vel.X, m.Vel.Y
-	r.start, r.stop, r.kind, r.has = m.Start, m.Stop, kind, 0
+	r.x = m.From.X
+	r.y = m.From.Y
+	r.vx = m.Vel.X
+	r.vy = m.Vel.Y
+	r.start = m.Start
+	r.stop = m.Stop
+	r.kind = kind
+	r.has = 0
 	if math.Float64bits(m.From.Z)|math.Float64bits(m.Vel.Z) != 0 { // -0 is not 0
 		r.has |= hasHeight
 		*sc.heights.make(h) = height{m.From.Z, m.Vel.Z}
@@ -190,8 +196,13 @@ func (sc *Scene) set(h Handle, r *record, m *sim.Motion, kind uint16, public *si
 
 // read copies the values that set stored into s and m.
 func (rs *records) read(h Handle, r *record, s *sim.Seen, m *sim.Motion) {
-	s.ID, s.Kind, s.Public = r.id, r.kind, sim.Body{}
-	m.Start, m.Stop, m.From, m.Vel = r.start, r.stop, sim.Vec{X: r.x, Y: r.y}, sim.Vec{X: r.vx, Y: r.vy}
+	s.ID = r.id
+	s.Kind = r.kind
+	s.Public = sim.Body{}
+	m.Start = r.start
+	m.Stop = r.stop
+	m.From = sim.Vec{X: r.x, Y: r.y}
+	m.Vel = sim.Vec{X: r.vx, Y: r.vy}
 	if r.has&hasHeight != 0 {
 		height := rs.heights.at(h)
 		m.From.Z, m.Vel.Z = height.z, height.vz

@@ -47,7 +47,9 @@ func (sc *Scene) refine(q *Query, radius float64, handles []Handle) []sim.Seen {
 		if done == 0 {
 			done, found = 1, sc.refineOne(q, centre, radius, handles[0], &a.seen[n], &motions[0])
 		}
-		handles, motions, n = handles[done:], motions[done:], n+found
+		handles = handles[done:]
+		motions = motions[done:]
+		n += found
 	}
 	return a.seen[:n]
 }
@@ -80,7 +82,9 @@ func (sc *Scene) refineOne(q *Query, centre sim.Vec, radius float64, h Handle, s
 // loops are short, so that the processor works on several entities at once.
 func (sc *Scene) refinePlanar(q *Query, centre sim.Vec, radius float64, handles []Handle, seen []sim.Seen, motions []sim.Motion) (done, found int) {
 	seen, motions = seen[:len(handles)], motions[:len(handles)]
-	now, kinds, n := q.Now, q.Kinds, 0
+	now := q.Now
+	kinds := q.Kinds
+	n := 0
 	for ; done < len(handles); done++ {
 		r := sc.at(handles[done])
 		if !r.is(kinds) {
@@ -95,7 +99,9 @@ func (sc *Scene) refinePlanar(q *Query, centre sim.Vec, radius float64, handles 
 			s.Public = *sc.publics.at(handles[done])
 		}
 		n++
-		s.ID, s.Kind, s.Motion = r.id, r.kind, m
+		s.ID = r.id
+		s.Kind = r.kind
+		s.Motion = m
 		m.Start, m.Stop = r.start, r.stop
 		m.From, m.Vel = sim.Vec{X: r.x, Y: r.y}, sim.Vec{X: r.vx, Y: r.vy}
 	}

@@ -59,7 +59,9 @@ func (sc *Scene) refineEarth(q *Query, centre sim.Vec, radius float64, handles [
 		if dt != 0 {
 			s.Position.Z += fp.Unfused(m.Vel.Z * dt)
 		}
-		circles[n], b.a[n], b.moved[n] = sc.circles.at(h), omega*dt, dt != 0 && omega != 0
+		circles[n] = sc.circles.at(h)
+		b.a[n] = omega * dt
+		b.moved[n] = dt != 0 && omega != 0
 		n++
 	}
 	b.positions(circles[:n], seen[:n])
@@ -83,7 +85,9 @@ func (sc *Scene) Positions(handles []Handle, t sim.Time, out []sim.Vec) {
 		sc.Expect(handles[first+n : min(first+2*batchSize, len(handles))]...)
 		for i, h := range handles[first : first+n] {
 			r := sc.at(h)
-			p, dt, omega := sim.Vec{X: r.x, Y: r.y}, elapsed(r.start, r.stop, t), r.vy/EarthRadius
+			p := sim.Vec{X: r.x, Y: r.y}
+			dt := elapsed(r.start, r.stop, t)
+			omega := r.vy / EarthRadius
 			climb := 0.0
 			if r.has&hasHeight != 0 {
 				height := sc.heights.at(h)
@@ -95,7 +99,10 @@ func (sc *Scene) Positions(handles []Handle, t sim.Time, out []sim.Vec) {
 			if dt != 0 {
 				p.Z += fp.Unfused(climb * dt)
 			}
-			seen[i].Position, circles[i], b.a[i], b.moved[i] = p, sc.circles.at(h), omega*dt, dt != 0 && omega != 0
+			seen[i].Position = p
+			circles[i] = sc.circles.at(h)
+			b.a[i] = omega * dt
+			b.moved[i] = dt != 0 && omega != 0
 		}
 		b.positions(circles[:n], seen[:n])
 		for i := range n {
@@ -129,7 +136,9 @@ func (b *batch) distances(centre sim.Vec, seen []sim.Seen) {
 	n := len(seen)
 	for i := range seen {
 		p := &seen[i].Position
-		b.a[i], b.a[n+i], b.a[2*n+i] = (centre.Y-p.Y)*(degree/2), longitudesApart(centre.X, p.X)*(degree/2), fromPole(p.Y)
+		b.a[i] = (centre.Y - p.Y) * (degree / 2)
+		b.a[n+i] = longitudesApart(centre.X, p.X) * (degree / 2)
+		b.a[2*n+i] = fromPole(p.Y)
 	}
 	b.a[3*n] = fromPole(centre.Y)
 	b.sincos(3*n + 1)

@@ -43,13 +43,17 @@ func MSER(values []float64) (int, error) {
 		return 0, ErrTooShort
 	}
 	var rest Moments
-	cut, least, mean := len(values), math.Inf(1), 0.0
+	cut := len(values)
+	least := math.Inf(1)
+	mean := 0.0
 	for i := len(values) - 1; i >= 0; i-- {
 		rest.Add(values[i])
 		n := float64(rest.N)
 		// A short tail can have low variance by chance, so it is not a candidate.
 		if e := rest.squares / (n * n); rest.N >= len(values)/4 && e <= least {
-			cut, least, mean = i, e, rest.Mean
+			cut = i
+			least = e
+			mean = rest.Mean
 		}
 	}
 	if cut > len(values)/2 {
@@ -148,7 +152,9 @@ func deviations(values []float64, mean float64, n int) []float64 {
 // Skewness returns the sample skewness, or 0 if the values are constant or fewer than three.
 func Skewness(values []float64) float64 {
 	m := momentsOf(values)
-	sum, n, deviation := 0.0, float64(m.N), math.Sqrt(m.Variance())
+	sum := 0.0
+	n := float64(m.N)
+	deviation := math.Sqrt(m.Variance())
 	if deviation == 0 || n < 3 {
 		return 0
 	}

@@ -100,7 +100,9 @@ func sharesOf(s node.Spent, wall time.Duration) (shares Shares) {
 		left -= d
 		return d.Seconds() / wall.Seconds()
 	}
-	shares.Handlers, shares.Ghosts, shares.Cuts = take(s.Handlers), take(s.Ghosts), take(s.Cuts)
+	shares.Handlers = take(s.Handlers)
+	shares.Ghosts = take(s.Ghosts)
+	shares.Cuts = take(s.Cuts)
 	shares.Recording, shares.Waiting = take(s.Recording), take(wall)
 	return shares
 }

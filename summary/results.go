@@ -69,7 +69,9 @@ func (n *nuller) encode(results map[string]any) (data json.RawMessage, warnings 
 	if len(marked) != len(other) {
 		return nil, nil, errors.New("they differ each time they are encoded")
 	}
-	n.dec, n.marked, n.other = json.NewDecoder(bytes.NewReader(marked)), marked, other
+	n.dec = json.NewDecoder(bytes.NewReader(marked))
+	n.marked = marked
+	n.other = other
 	n.signs = map[string]int{}
 	n.dec.UseNumber()
 	if err := n.value("", ""); err != nil {

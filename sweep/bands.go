@@ -74,7 +74,9 @@ func (m *outputStats) distribution(sample []float64, confidence float64) Output 
 		Quantiles: Quantiles{q(0.05), q(0.25), q(0.5), q(0.75), q(0.95)},
 	}
 	if m.runs.N > 0 {
-		o.Min, o.Max, o.Proportion = Number(m.runs.Min), Number(m.runs.Max), m.proportion()
+		o.Min = Number(m.runs.Min)
+		o.Max = Number(m.runs.Max)
+		o.Proportion = m.proportion()
 	}
 	return o
 }

@@ -168,9 +168,13 @@ func (c *comparer) addRow(r Row) { c.Sweep.observe(c.current, r) }
 func (c *comparer) risk() float64 { return (1 - c.Sweep.Confidence) / float64(c.Comparisons) }
 
 func (c *comparer) addPoint(_ context.Context, p *Point) error {
-	s, key, unmatched := c.Sweep, c.key(*p), false
+	s := c.Sweep
+	key := c.key(*p)
+	unmatched := false
 	for _, name := range c.summary.Outputs {
-		o, here, base := p.Outputs[name], c.current[name], c.known[c.Baseline][name]
+		o := p.Outputs[name]
+		here := c.current[name]
+		base := c.known[c.Baseline][name]
 		c.screen(name, p.Point, o)
 		cells := []any{name, o.N, nil, nil, nil, nil, nil, nil, "baseline"}
 		if p.Point != c.Baseline {

@@ -78,7 +78,9 @@ func (c *crew) complete(ctx context.Context, share Part) (result *Summary, allSt
 	}()
 	o, before := c.Options, c.progress
 	o.Part, o.Progress = share, func(p Progress) {
-		p.Done, p.Reused, p.Failed = p.Done+before.Done, p.Reused+before.Reused, p.Failed+before.Failed
+		p.Done += before.Done
+		p.Reused += before.Reused
+		p.Failed += before.Failed
 		c.progress, p.Events = p, p.Events+before.Events
 		c.Progress(p)
 	}

@@ -63,7 +63,9 @@ func (c Curve) At(seconds float64) float64 {
 		return math.NaN()
 	}
 	i := int(min(seconds/c.Step, float64(n-1)))
-	t, y, other := c.time(i), c.value(i), i+1
+	t := c.time(i)
+	y := c.value(i)
+	other := i + 1
 	if seconds < t {
 		other = i - 1
 	}

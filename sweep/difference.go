@@ -79,7 +79,9 @@ func (s *Sweep) contrast(a, b *observed) contrast {
 				differences = append(differences, d)
 			}
 		}
-		c.Difference, c.n, padded = stats.Paired(pairs), pairs.N, stats.Paired(with(pairs, -1, 1))
+		c.Difference = stats.Paired(pairs)
+		c.n = pairs.N
+		padded = stats.Paired(with(pairs, -1, 1))
 		c.skewness = stats.Skewness(differences) / math.Sqrt(float64(pairs.N))
 	} else {
 		c.Difference, c.n = stats.Welch(a.units, b.units), a.units.N

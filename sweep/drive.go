@@ -106,7 +106,9 @@ type Progress struct {
 // be a *Failure.
 func (d *Drive) Run(ctx context.Context) error {
 	d.mu.Lock()
-	d.counts, d.columns, d.active = make([]int32, d.Sweep.knownPoints()), map[string]outputType{}, map[int]*tally{}
+	d.counts = make([]int32, d.Sweep.knownPoints())
+	d.columns = map[string]outputType{}
+	d.active = map[int]*tally{}
 	d.unfinished, d.planned = map[int]bool{}, len(d.counts)
 	for _, name := range d.Sweep.wanted { // They have their columns even if all runs fail.
 		d.columns[name] = unknownOutput
@@ -162,7 +164,9 @@ func (d *Drive) runPoint(ctx context.Context, point int) error {
 // recordPoint records that the first n replications of a point enter the results. d.mu must be
 // held.
 func (d *Drive) recordPoint(point, n int, t *tally) error {
-	d.counts[point], d.runs, d.failed = int32(n), d.runs+t.n+t.failed, d.failed+t.failed
+	d.counts[point] = int32(n)
+	d.runs = d.runs + t.n + t.failed
+	d.failed += t.failed
 	for name, m := range t.outputs {
 		d.columns[name] = max(d.columns[name], m.outputType())
 	}

@@ -95,7 +95,9 @@ func (e *execution) findEarlier(ctx context.Context, in []*earlierRuns, point in
 				if !have || r.Error != "" || !e.reusable(r) {
 					continue
 				}
-				r.Point, r.At, r.Corrections = point, e.Template.Position(point), len(e.Template.Model.Corrections)
+				r.Point = point
+				r.At = e.Template.Position(point)
+				r.Corrections = len(e.Template.Model.Corrections)
 				r.Arithmetic = cmp.Or(r.Arithmetic, arithmetic.Of(e.Template.Model))
 				if agrees, err := e.agreesWith(ctx, runs, r); err != nil {
 					return nil, err

@@ -119,7 +119,8 @@ func TestMorrisScalesByTheStepItTook(t *testing.T) {
 		if off := math.Abs(float64(e.Mu.Mean)+c.want) + math.Abs(float64(e.MuStar.Mean)-c.want) + float64(*e.Sigma); !(off < 1e-6) {
 			t.Errorf("%s: mu %v, mu* %v, sigma %v, want %v", c.vary, e.Mu, e.MuStar, *e.Sigma, c.want)
 		}
-		if mentions(t, got.Warnings, c.warning); len(got.Warnings) != min(len(c.warning), 1) {
+		mentions(t, got.Warnings, c.warning)
+		if len(got.Warnings) != min(len(c.warning), 1) {
 			t.Errorf("%s: got warnings %q, want only %q", c.vary, got.Warnings, c.warning)
 		}
 	}
@@ -167,7 +168,8 @@ func TestLeadIsClearOnlyOverAllOthers(t *testing.T) {
 func TestFitWarningsFollowTheValuesOfWholeNumbers(t *testing.T) {
 	s := typedSweep(t, 1, "fit: {minimize: y, starts: 4}, vary: {params.whole.0: {from: 1, to: 3}, params.real.0: {from: 0, to: 1}}")
 	got := driven(t, s, func(x []float64) float64 { return x[0] + math.Pow(x[1]-0.4, 2) })
-	if mentions(t, got.Warnings, "the best params.whole.0 is at an end"); len(got.Warnings) != 1 {
+	mentions(t, got.Warnings, "the best params.whole.0 is at an end")
+	if len(got.Warnings) != 1 {
 		t.Errorf("got warnings %q, want only 1, since the searches agree", got.Warnings)
 	}
 }

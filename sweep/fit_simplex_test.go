@@ -22,7 +22,8 @@ func TestSimplexTriesThePointsOfGonum(t *testing.T) {
 		for i := range start {
 			start[i] = 3 * random.Float64()
 		}
-		roughness, step := []float64{0, 0.1, 10}[random.IntN(3)], []float64{1e-12, 0.05, 1}[random.IntN(3)]
+		roughness := []float64{0, 0.1, 10}[random.IntN(3)]
+		step := []float64{1e-12, 0.05, 1}[random.IntN(3)]
 		loss := func(at []float64) (sum float64) {
 			for i, a := range at {
 				sum += float64(i+1)*(a-1)*(a-1) + roughness*math.Sin(1000*a)

@@ -37,7 +37,9 @@ sweep: {replications: 12, vary: {params.heads: [0, 0.5]}`+more+"}\n"), 0o600))
 		t.Errorf("the outputs are %q, want none with \"any\"", all.Outputs)
 	}
 	for i, p := range all.Points {
-		heads, tails, height := p.Outputs["throws.of.a.head"], p.Outputs["height.of.tail.count"], p.Outputs["height.of.a.head.mean"]
+		heads := p.Outputs["throws.of.a.head"]
+		tails := p.Outputs["height.of.tail.count"]
+		height := p.Outputs["height.of.a.head.mean"]
 		if heads.N != 12 || tails.N != 12 || math.Abs(float64(heads.Mean+tails.Mean)-1) > 1e-12 || (heads.Mean > 0) != (i == 1) ||
 			height.N != int(math.Round(12*float64(heads.Mean))) {
 			t.Errorf("point %d has heads %v, tails %v and heights %v; "+

@@ -133,7 +133,9 @@ func newPage(s *Summary) *page {
 	if len(s.Points) == 0 {
 		return p
 	}
-	p.Facts, p.Varied, p.sample = p.facts(), s.varied(), s.sample()
+	p.Facts = p.facts()
+	p.Varied = s.varied()
+	p.sample = s.sample()
 	for _, name := range s.firstShown(pageListed) {
 		lowest, highest := p.extremes(name)
 		p.Overview = append(p.Overview, overview{name, s.withUnit(name), p.row(name, lowest), p.row(name, highest)})
@@ -194,7 +196,10 @@ func (p *page) extremes(name string) (lowest, highest int) {
 		switch mean := p.mean(name, i); {
 		case !finite(mean):
 		case !finite(low):
-			lowest, highest, low, high = i, i, mean, mean
+			lowest = i
+			highest = i
+			low = mean
+			high = mean
 		case mean < low:
 			lowest, low = i, mean
 		case mean > high:

@@ -53,7 +53,9 @@ func (p *page) bandFigures(bands []band) []report.Figure {
 	figures := []report.Figure{means.Figure()}
 	for _, b := range spread(bands, pageDetails) {
 		c := p.detail("Spread of single runs", b.index, nil)
-		c.X, c.Y, c.Curves = x, y, []report.Curve{
+		c.X = x
+		c.Y = y
+		c.Curves = []report.Curve{
 			curve("mean, and 5th to 95th percentile", b, func(o Output) Estimate {
 				return Estimate{Mean: o.Mean, Interval: [2]Number{o.Quantiles.P05, o.Quantiles.P95}}
 			}),
@@ -69,7 +71,9 @@ func (p *page) bandFigures(bands []band) []report.Figure {
 
 // timeAxis returns an axis for a run of the given seconds, and its unit in seconds.
 func timeAxis(end float64) (report.Axis, float64) {
-	names, units, i := []string{"d", "h", "min", "s", "ms"}, []float64{86400, 3600, 60, 1, 1e-3}, 0
+	names := []string{"d", "h", "min", "s", "ms"}
+	units := []float64{86400, 3600, 60, 1, 1e-3}
+	i := 0
 	for i < len(units)-1 && end < 3*units[i] {
 		i++
 	}

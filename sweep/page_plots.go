@@ -115,14 +115,18 @@ func (s *section) histogram(point int) report.Chart {
 	if o.Proportion {
 		x.Names, width = []string{"false", "true"}, 1
 	} else if width == 0 {
-		x.Names, first, width = []string{"", report.Number(first), ""}, 1, 1
+		x.Names = []string{"", report.Number(first), ""}
+		first = 1
+		width = 1
 	}
 	var marks []report.Mark
 	for i, n := range o.Histogram.Counts {
 		marks = append(marks, report.Mark{X: first + fp.Unfused(float64(i)*width), Y: float64(n), Width: width})
 	}
 	c := s.detail("Distribution", point, marks)
-	c.X, c.Y.Label, c.Shape = x, "runs", report.Bars
+	c.X = x
+	c.Y.Label = "runs"
+	c.Shape = report.Bars
 	return c
 }
 

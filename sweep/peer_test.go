@@ -50,7 +50,8 @@ func (c *peerCase) analyse(t *testing.T, seed uint64) {
 		analyse = driven
 	}
 	got := analyse(t, s, y)
-	if c.Findings, c.Warnings = got.Findings, got.Warnings; got.Sensitivity != nil {
+	c.Findings, c.Warnings = got.Findings, got.Warnings
+	if got.Sensitivity != nil {
 		c.Lead = got.Sensitivity[0].leaders()[5]
 	}
 }
@@ -63,7 +64,8 @@ func TestPeerSALibAgreesOnEveryKindOfFactor(t *testing.T) {
 	script := func(step string, input []byte) []byte {
 		var problems bytes.Buffer
 		cmd := exec.CommandContext(t.Context(), python, "testdata/peer.py", step, fmt.Sprint(first), fmt.Sprint(end))
-		cmd.Stdin, cmd.Stderr = bytes.NewReader(input), &problems
+		cmd.Stdin = bytes.NewReader(input)
+		cmd.Stderr = &problems
 		out, err := cmd.Output()
 		if err != nil {
 			t.Fatalf("%v\n%s%s", err, out, &problems)

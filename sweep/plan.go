@@ -78,8 +78,10 @@ func (s *Sweep) ownMemory(outputs int) int64 {
 		perPoint, perValue = 550, 100
 		perPageCell        = 350
 		// A row group of runs.parquet is in memory until it is full.
-		groupRows, fixedColumns, perRunCell = 1 << 16, 6, 40
-		perSampleValue                      = 16
+		groupRows      = 1 << 16
+		fixedColumns   = 6
+		perRunCell     = 40
+		perSampleValue = 16
 	)
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m) // covers the input files

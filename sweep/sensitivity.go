@@ -145,7 +145,9 @@ func (w *sensitivityWriter) effects(means []float64) (list []Effect, complete in
 			e.First, e.Total = estimate(first), estimate(total)
 		} else {
 			signed, size := w.morrisEffects(blocks, numbers, axis)
-			e.MuStar, e.Mu, e.Sigma = estimate(size), estimate(signed), new(Number(math.Sqrt(signed.Variance())))
+			e.MuStar = estimate(size)
+			e.Mu = estimate(signed)
+			e.Sigma = new(Number(math.Sqrt(signed.Variance())))
 		}
 		size := cmp.Or(e.Total, e.MuStar)
 		size.Interval[0] = max(size.Interval[0], 0)
@@ -217,7 +219,9 @@ func (s Sensitivity) leaders() []string {
 		return append(row, "-", "-", "-")
 	}
 	// Equal effects without any spread differ by rounding errors.
-	next, lead, least := s.Effects[1], "clear", top.weight().Interval[0]*(1-1e-6)
+	next := s.Effects[1]
+	lead := "clear"
+	least := top.weight().Interval[0] * (1 - 1e-6)
 	if slices.ContainsFunc(s.Effects[1:], func(e Effect) bool { return !(e.weight().Interval[1] < least) }) {
 		lead = "not certain"
 	}

@@ -130,7 +130,9 @@ func (m *outputStats) estimate(confidence float64) Estimate {
 		}
 		low, high = stats.Wilson(mean, n, confidence)
 	}
-	e.Mean, e.StdErr, e.Interval = Number(mean), Number(stderr), [2]Number{Number(low), Number(high)}
+	e.Mean = Number(mean)
+	e.StdErr = Number(stderr)
+	e.Interval = [2]Number{Number(low), Number(high)}
 	return e
 }
 

@@ -235,7 +235,10 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 	if err != nil {
 		return err
 	}
-	p.N, p.Failed, p.Params, p.Outputs = d.n, d.failed, map[string]any{}, map[string]*Output{}
+	p.N = d.n
+	p.Failed = d.failed
+	p.Params = map[string]any{}
+	p.Outputs = map[string]*Output{}
 	for i, f := range w.summary.Factors {
 		if p.Params[f.Path] = key[i+1]; f.Unit != "" {
 			p.Params[f.Path] = p.Values[i].Plain()

@@ -11,7 +11,11 @@ import (
 
 // maxEdges is the maximum number of edges in a frame. More would take a browser too long to draw.
 // Those that show a load are plainer, and up to maxJoined of them may be drawn as one.
-const maxEdges, maxLoadedEdges, maxJoined = 50_000, 150_000, 256
+const (
+	maxEdges       = 50_000
+	maxLoadedEdges = 150_000
+	maxJoined      = 256
+)
 
 // The bits of an edge's flags; see FrameHeader.
 const (
@@ -43,7 +47,9 @@ func (d *description) edgesIn(box *sim.Box) *edges {
 			chosen, ends, fit = joinEdges(n, box, joined, room)
 		}
 		used += len(chosen)
-		e.counts, e.chosen, e.ends = append(e.counts, EdgeCount{len(chosen), !fit}), append(e.chosen, chosen), append(e.ends, ends)
+		e.counts = append(e.counts, EdgeCount{len(chosen), !fit})
+		e.chosen = append(e.chosen, chosen)
+		e.ends = append(e.ends, ends)
 	}
 	return e
 }
@@ -135,7 +141,9 @@ func (e *edges) append(data []byte, answered node.ArcStates) []byte {
 	numbers, flags := make([]byte, 4*columns*total), make([]byte, 0, total)
 	for i, n := range e.networks {
 		for j, edge := range e.chosen[i] {
-			forwards, backwards, flag := none, none, uint32(0)
+			forwards := none
+			backwards := none
+			flag := uint32(0)
 			if n.Style != nil {
 				forwards, states = states[0], states[1:]
 			}

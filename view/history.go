@@ -33,7 +33,11 @@ func (v *Viewer) glance(ctx context.Context, q record.Query) (*record.Glance, er
 	}
 	var r *replay
 	var recorder *record.Recorder
-	v.locked(func() { r, recorder, q.Now = v.replay, v.furthest, v.furthestAt })
+	v.locked(func() {
+		r = v.replay
+		recorder = v.furthest
+		q.Now = v.furthestAt
+	})
 	if r != nil {
 		if now, _ := r.now(); recorder == nil || now > q.Now {
 			recorder, q.Now = r.recorder, now
@@ -175,7 +179,9 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 		if fatal {
 			tracer.add(*r.Fatal())
 		}
-		t.From, t.To, t.Count = moment(max(from, r.from)), moment(now), tracer.kept.count
+		t.From = moment(max(from, r.from))
+		t.To = moment(now)
+		t.Count = tracer.kept.count
 		for _, o := range tracer.kept.list() {
 			m, h := sim.Message{Key: o.Key, Seq: o.Seq}, r.prog.Handling(o.Row)
 			if details := r.prog.DetailsAfter(o.Row, id, o.Time); details != nil {

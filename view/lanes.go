@@ -36,7 +36,9 @@ func (l *laner) begin(e *visit) bool {
 		return false
 	}
 	if x.ID == 0 {
-		x.ID, x.Kind, x.state = e.Entity, e.replay.prog.Kinds[e.Kind].Name, stateBefore(e)
+		x.ID = e.Entity
+		x.Kind = e.replay.prog.Kinds[e.Kind].Name
+		x.state = stateBefore(e)
 		if x.since = max(l.from, e.replay.from); e.Entity>>60 == 1 { // it may not have been spawned
 			x.since = e.at.time
 		}

@@ -87,7 +87,11 @@ func (v *Viewer) moveTo(ctx context.Context, to sim.Time, seek seeker) error {
 		v.played.Store(int64(to))
 		return nil
 	}
-	v.locked(func() { v.target, v.last, v.hit = &to, nil, 0 })
+	v.locked(func() {
+		v.target = &to
+		v.last = nil
+		v.hit = 0
+	})
 	st, err := v.source.Run.Status(ctx)
 	if err == nil && !st.Over {
 		if to >= st.Now {
@@ -248,7 +252,11 @@ func (v *Viewer) play(ctx context.Context) error {
 		return v.playRecording(ctx)
 	}
 	var breakpoints []*breakpoint
-	v.locked(func() { breakpoints, v.last, v.hit = slices.Clone(v.breakpoints), nil, 0 })
+	v.locked(func() {
+		breakpoints = slices.Clone(v.breakpoints)
+		v.last = nil
+		v.hit = 0
+	})
 	if left, err := v.letRunContinue(ctx, breakpoints); left || err != nil {
 		return err
 	}
@@ -376,6 +384,10 @@ func (p *player) fail(ctx context.Context, st Status) error {
 }
 
 func (p *player) stopAt(ctx context.Context, breakpoint int, after *node.Event) error {
-	p.locked(func() { p.phase, p.hit, p.last = Moving, breakpoint, after })
+	p.locked(func() {
+		p.phase = Moving
+		p.hit = breakpoint
+		p.last = after
+	})
 	return p.pause(ctx)
 }

@@ -51,7 +51,9 @@ type scanner struct {
 func (s *scanner) Before(h *node.Handled) {
 	defer recoverStyle(&s.err)
 	e := &s.visit
-	e.Handled, e.serial, e.replay.listener.On = h, h.Serial(), false
+	e.Handled = h
+	e.serial = h.Serial()
+	e.replay.listener.On = false
 	e.at.time, e.at.done = e.replay.Now()
 	s.begun = s.err == nil && s.begin(e)
 }

@@ -266,7 +266,10 @@ func (t *tracker) advance(l *library, to position) error {
 	_, err := l.advance(t.replay, to.time.Add(sim.Duration(min(to.done, 1))), t)
 	reached := t.now()
 	if _, failed := errors.AsType[*node.Failure](err); failed || reached.time >= t.replay.End() {
-		reached, t.replay, err = position{time: sim.Never}, nil, nil // no event is left
+		// no event is left
+		reached = position{time: sim.Never}
+		t.replay = nil
+		err = nil
 	}
 	for _, e := range t.active {
 		if e.lacks(reached) {

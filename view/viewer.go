@@ -138,7 +138,9 @@ func (v *Viewer) enqueue(o order, urgent bool) error {
 // next makes the next order current and returns its context, or nil if there is none. The caller
 // holds v.mu.
 func (v *Viewer) next() (ctx context.Context) {
-	v.current, v.phase, v.target = nil, Moving, nil
+	v.current = nil
+	v.phase = Moving
+	v.target = nil
 	if len(v.orders) > 0 && v.closed.Err() == nil {
 		v.current, v.orders = new(v.orders[0]), v.orders[1:]
 		ctx, v.cancel = context.WithCancel(v.closed)
@@ -217,7 +219,11 @@ func (v *Viewer) State(ctx context.Context) (*State, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.Now, s.Done, s.Reached, s.Live, s.Failure = moment(at.time), at.done, moment(st.Now), !st.Over, st.Failure
+	s.Now = moment(at.time)
+	s.Done = at.done
+	s.Reached = moment(st.Now)
+	s.Live = !st.Over
+	s.Failure = st.Failure
 	if s.Live {
 		s.Pace, s.Waiting = st.Pace, st.Waiting
 	}

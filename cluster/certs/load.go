@@ -46,7 +46,9 @@ func Load(caFile, certFile, keyFile string, changed func(error)) (*Files, error)
 	if err != nil {
 		return nil, err
 	}
-	f.current, f.raw, f.checked = current, raw, time.Now()
+	f.current = current
+	f.raw = raw
+	f.checked = time.Now()
 	return f, nil
 }
 
@@ -91,7 +93,9 @@ func (f *Files) reload() {
 	if err != nil {
 		f.failed = &raw
 	} else {
-		f.current, f.raw, f.failed = current, raw, nil
+		f.current = current
+		f.raw = raw
+		f.failed = nil
 	}
 	if f.changed != nil {
 		f.changed(err)

@@ -17,7 +17,8 @@ import (
 func TestPeerOpenSSLAcceptsEachCertificateOnlyInItsRole(t *testing.T) {
 	openssl := tier.Peer(t, "openssl")
 	for seed, end := tier.Seeds(30); seed < end; seed++ {
-		r, dir := rand.New(rand.NewPCG(seed, 0)), t.TempDir()
+		r := rand.New(rand.NewPCG(seed, 0))
+		dir := t.TempDir()
 		names := []string{"a", "b", "n-1", "a.example.org", "front", "me", "you"}
 		r.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
 		split := 1 + r.IntN(3)
@@ -48,7 +49,8 @@ func TestPeerOpenSSLAcceptsEachCertificateOnlyInItsRole(t *testing.T) {
 		}
 		same("clients", accepted("-purpose", "sslclient"), holders)
 		same("servers", accepted("-purpose", "sslserver"), nodes)
-		host, want := names[r.IntN(len(names))], []string(nil)
+		host := names[r.IntN(len(names))]
+		var want []string
 		if slices.Contains(nodes, host) {
 			want = []string{host}
 		} else if slices.Contains(hosts, host) && !slices.Contains(users, host) {

@@ -262,7 +262,9 @@ func (t *sender) push(body []byte, k kind) {
 	if t.released > 0 && len(t.queue) == cap(t.queue) {
 		n := copy(t.queue, t.queue[t.released:])
 		clear(t.queue[n:])
-		t.queue, t.next, t.released = t.queue[:n], t.next-t.released, 0
+		t.queue = t.queue[:n]
+		t.next -= t.released
+		t.released = 0
 	}
 	t.queue = append(t.queue, outgoing{body: body, sum: checksum(body), kind: k, due: true})
 	t.backlog += len(body) + frameCost
@@ -272,7 +274,9 @@ func (t *sender) push(body []byte, k kind) {
 // Both ends exchange hellos and continue after the last frame received.
 func (s *Session) Reconnected(now time.Duration) {
 	s.number++
-	s.confirmed, s.helloNow, s.helloAt = false, true, now
+	s.confirmed = false
+	s.helloNow = true
+	s.helloAt = now
 }
 
 // Tick advances the Session's timers. It has no effect before the time that Deadline returns.
@@ -359,7 +363,9 @@ func (s *Session) Next(now time.Duration) (f Frame, ok bool) {
 			s.stats.Resent++
 			o.again = true
 		}
-		o.due, o.sent, o.at = false, true, now
+		o.due = false
+		o.sent = true
+		o.at = now
 		t.next++
 		s.rx.acknowledged()
 	case s.rx.ackNow:
@@ -384,7 +390,9 @@ func (r *receiver) acknowledged() { r.ackNow, r.bytes = false, 0 }
 func (s *Session) hello(now time.Duration) Frame {
 	h := hello{from: s.self, toName: s.name, to: s.peer, number: s.number, echo: s.echo, asks: !s.confirmed}
 	if s.answer != (end{}) && s.answer != s.peer {
-		h.to, h.echo, h.asks = s.answer, s.answerEcho, true
+		h.to = s.answer
+		h.echo = s.answerEcho
+		h.asks = true
 	} else if s.known {
 		h.received = s.rx.next - 1
 		s.rx.acknowledged()
@@ -474,7 +482,9 @@ func (s *Session) handleHello(body []byte) (Arrival, error) {
 		s.helloNow = s.helloNow && !s.confirmed || h.asks
 		return Arrival{}, nil
 	case !alive:
-		s.answer, s.answerEcho, s.helloNow = from, h.number, true
+		s.answer = from
+		s.answerEcho = h.number
+		s.helloNow = true
 		return Arrival{}, nil
 	case h.received != 0:
 		return Arrival{}, fmt.Errorf("%w: a hello of a new process acknowledges %d frames", ErrFrame, h.received)
@@ -521,7 +531,9 @@ func (s *Session) adopt(peer end, number uint64, fresh bool) (replaced bool) {
 		s.reset()
 		replaced = true
 	}
-	s.peer, s.known, s.echo = peer, true, number
+	s.peer = peer
+	s.known = true
+	s.echo = number
 	s.answer, s.answerEcho = end{}, 0
 	s.txToken, s.rxToken = token(s.me, peer), token(peer, s.me)
 	// Invalidate other processes' echoes of the current challenge.

@@ -16,7 +16,10 @@ func (l *Log) deleteRange(from, to uint64) error {
 	}
 	switch {
 	case from == st.first && to == st.last:
-		st.first, st.last, st.segment, st.end = 0, 0, 0, 0
+		st.first = 0
+		st.last = 0
+		st.segment = 0
+		st.end = 0
 	case from == st.first:
 		st.first = to + 1
 	case to == st.last:

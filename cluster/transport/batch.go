@@ -44,6 +44,9 @@ func (b *batch) flush() error {
 	b.writing = b.pieces
 	_, err := b.writing.WriteTo(b.c.Conn) // a single writev, unless the connection uses TLS
 	clear(b.pieces)
-	b.small, b.pieces, b.from, b.size = b.small[:0], b.pieces[:0], 0, 0
+	b.small = b.small[:0]
+	b.pieces = b.pieces[:0]
+	b.from = 0
+	b.size = 0
 	return err
 }

@@ -209,7 +209,9 @@ func (m *Mesh) Stats() []PeerStats {
 	for _, p := range peers {
 		p.mu.Lock()
 		s := p.stats
-		s.Name, s.Boot, s.Up = p.name, p.session.Peer(), p.up
+		s.Name = p.name
+		s.Boot = p.session.Peer()
+		s.Up = p.up
 		s.Backlog, s.Link = p.session.Backlog(), p.session.Stats()
 		p.mu.Unlock()
 		stats = append(stats, s)

@@ -149,7 +149,9 @@ func (t *Transport) Close() error {
 		return nil
 	}
 	t.closed = true
-	pending, layers, mesh := slices.Clone(t.pending), t.layers, t.mesh
+	pending := slices.Clone(t.pending)
+	layers := t.layers
+	mesh := t.mesh
 	t.layers = map[byte]*layer{}
 	t.mu.Unlock()
 

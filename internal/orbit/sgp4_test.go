@@ -42,7 +42,9 @@ func parsed(t testing.TB, text string) Elements {
 func apart(a, b sim.Vec) float64 { return a.Plus(b.Times(-1)).Length() }
 
 func TestValladosVectorsComeOutWithinACentimetre(t *testing.T) {
-	worst, positions, failures := 0.0, 0, 0
+	worst := 0.0
+	positions := 0
+	failures := 0
 	for _, v := range vallado(t) {
 		s := New(v.Elements, v.Epoch)
 		for _, line := range v.expected {
@@ -56,11 +58,13 @@ func TestValladosVectorsComeOutWithinACentimetre(t *testing.T) {
 			case n == 1 || !(miss < 0.01):
 				t.Errorf("%s: want %s within 0.01 m, got %v and error %v", v.Number, line, got, err)
 			default:
-				worst, positions = max(worst, miss), positions+1
+				worst = max(worst, miss)
+				positions++
 			}
 		}
 	}
-	if t.Logf("%d positions within %.2g m, and %d failures", positions, worst, failures); positions != 666 || failures != 7 {
+	t.Logf("%d positions within %.2g m, and %d failures", positions, worst, failures)
+	if positions != 666 || failures != 7 {
 		t.Error("expected 666 and 7")
 	}
 }

@@ -47,10 +47,13 @@ func angles(o site, s *Satellite, t sim.Time) (elevation, offNadir float64) {
 
 func TestStretchesAgreeWithLookingEveryFewSeconds(t *testing.T) {
 	// 33333 is a test of errors, and is far faster than any satellite.
-	sets, passes := slices.DeleteFunc(vallado(t), func(v vectors) bool { return v.Number == "33333" }), 0
+	sets := slices.DeleteFunc(vallado(t), func(v vectors) bool { return v.Number == "33333" })
+	passes := 0
 	for seed, end := tier.Seeds(66); seed < end; seed++ {
-		r, v := rand.New(rand.NewPCG(seed, 0)), sets[seed%uint64(len(sets))]
-		s, at := New(v.Elements, v.Epoch), sim.Vec{X: r.Float64() * 360, Y: r.Float64()*180 - 90, Z: r.Float64() * 9000}
+		r := rand.New(rand.NewPCG(seed, 0))
+		v := sets[seed%uint64(len(sets))]
+		s := New(v.Elements, v.Epoch)
+		at := sim.Vec{X: r.Float64() * 360, Y: r.Float64()*180 - 90, Z: r.Float64() * 9000}
 		site := siteAt(at, r.Float64()*30-10, []float64{180, r.Float64() * 80}[r.IntN(2)])
 		inView := func(t sim.Time) bool {
 			elevation, offNadir := angles(site, s, t)
@@ -64,13 +67,15 @@ func TestStretchesAgreeWithLookingEveryFewSeconds(t *testing.T) {
 			highest := -90.0
 			for at := x.From; at < x.Until; at = min(at+sim.Time(11*sim.Second), max(x.Until-Tick, at+Tick)) {
 				elevation, _ := angles(site, s, at)
-				if highest = max(highest, elevation); inView(at) != x.InView {
+				highest = max(highest, elevation)
+				if inView(at) != x.InView {
 					t.Fatalf("seed %d: got stretch %+v, want the opposite InView at %v",
 						seed, x, at)
 				}
 			}
 			if x.InView {
-				if passes++; x.Highest < highest-1e-4 || x.Highest > highest+5 {
+				passes++
+				if x.Highest < highest-1e-4 || x.Highest > highest+5 {
 					t.Errorf("seed %d: %+v, but the highest is %g", seed, x, highest)
 				}
 			}
@@ -83,7 +88,9 @@ func TestStretchesAgreeWithLookingEveryFewSeconds(t *testing.T) {
 
 func TestAPassOfAFewMillisecondsIsFound(t *testing.T) {
 	el := parsed(t, station)
-	s, end, found := New(el, el.Epoch), sim.Time(24*sim.Hour), 0
+	s := New(el, el.Epoch)
+	end := sim.Time(24 * sim.Hour)
+	found := 0
 	for lat := -60.0; lat < 60; lat += 7 {
 		for _, x := range stretches(siteAt(sim.Vec{Y: lat}, 0, 180), s, end) {
 			if !x.InView || x.From == 0 || x.Until == end {
@@ -91,7 +98,8 @@ func TestAPassOfAFewMillisecondsIsFound(t *testing.T) {
 			}
 			grazing := siteAt(sim.Vec{Y: lat}, x.Highest-1e-7, 180).Follow(s, max(x.From-sim.Time(40*sim.Minute), 0), x.Until)
 			short := siteAt(sim.Vec{Y: lat}, x.Highest-1e-7, 180).Follow(s, grazing.Until, x.Until)
-			if found++; !short.InView || short.Until-short.From > 200*Tick {
+			found++
+			if !short.InView || short.Until-short.From > 200*Tick {
 				t.Errorf("at %g°, the top of %+v is %+v; want a pass of at most 200 ticks",
 					lat, x, short)
 			}
@@ -137,7 +145,8 @@ func TestPeerPositionsAndPassesEqualThoseOfSkyfield(t *testing.T) {
 			} else if err == nil {
 				at, _ := s.Fixed(sim.Time(sim.FromSeconds(want.Time)))
 				fixed, _ := Cartesian(want.Geodetic)
-				teme, ground = max(teme, apart(got, want.TEME)), max(ground, apart(at, fixed))
+				teme = max(teme, apart(got, want.TEME))
+				ground = max(ground, apart(at, fixed))
 			}
 		}
 		day, n := sim.Time(24*sim.Hour), 0
@@ -145,13 +154,15 @@ func TestPeerPositionsAndPassesEqualThoseOfSkyfield(t *testing.T) {
 			if !x.InView || x.From == 0 || x.Until == day {
 				continue
 			}
-			if n++; n <= len(c.Passes) {
+			n++
+			if n <= len(c.Passes) {
 				want := c.Passes[n-1]
 				seconds = max(seconds, math.Abs(x.From.Seconds()-want.Rise), math.Abs(x.Until.Seconds()-want.Set))
 				degrees = max(degrees, math.Abs(x.Highest-want.Highest))
 			}
 		}
-		if passes += n; n != len(c.Passes) {
+		passes += n
+		if n != len(c.Passes) {
 			t.Errorf("%s\nhas %d passes, not %d", c.Lines, n, len(c.Passes))
 		}
 	}

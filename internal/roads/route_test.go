@@ -31,7 +31,8 @@ func randomNetwork(r *rand.Rand) *streets.Network {
 
 // cheapest returns the least cost between two junctions by Bellman and Ford's algorithm.
 func cheapest(net *streets.Network, from, to int32, cost func(link int) float64) float64 {
-	reached, least := slices.Repeat([]float64{math.Inf(1)}, len(net.Links)), math.Inf(1)
+	reached := slices.Repeat([]float64{math.Inf(1)}, len(net.Links))
+	least := math.Inf(1)
 	for changed := true; changed; {
 		changed = false
 		offer := func(link int, before float64) {
@@ -70,13 +71,17 @@ func TestRoutesAreCheapest(t *testing.T) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		net := randomNetwork(r)
 		cost := func(link int) float64 { return net.Links[link].FreeTime }
-		router, n := NewRouter(sim.Team{Workers: 2}, net, cost), int32(len(net.Junctions))
+		router := NewRouter(sim.Team{Workers: 2}, net, cost)
+		n := int32(len(net.Junctions))
 		for range 20 {
-			from, to, got := r.Int32N(n), r.Int32N(n), math.Inf(1)
+			from := r.Int32N(n)
+			to := r.Int32N(n)
+			got := math.Inf(1)
 			q := query{first: router.exits[from], to: to, onto: noLink, salt: r.Uint32()}
 			router.find(q, func(route []int32, cost int64) {
 				checkRoute(t, net, route, from, to)
-				if got = float64(cost) / 1000; router.costOf(q, route) != cost {
+				got = float64(cost) / 1000
+				if router.costOf(q, route) != cost {
 					t.Fatalf("seed %d: route %v: want cost %d, got %d",
 						seed, route, cost, router.costOf(q, route))
 				}
@@ -115,7 +120,8 @@ func TestAssignmentIsAnEquilibrium(t *testing.T) {
 	for seed := range uint64(100) {
 		r := rand.New(rand.NewPCG(seed, 3))
 		net := randomNetwork(r)
-		d, n := &Demand{Scale: 1}, int32(len(net.Junctions))
+		d := &Demand{Scale: 1}
+		n := int32(len(net.Junctions))
 		for range 8 {
 			d.Add([]int32{r.Int32N(n)}, []int32{r.Int32N(n)}, 300*r.Float64(), 0)
 		}

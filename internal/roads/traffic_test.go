@@ -29,7 +29,8 @@ func crowdedRun(t *testing.T, seed uint64, regions int) (*Traffic, *sim.Final, u
 	for j := range net.Junctions {
 		net.Junctions[j].At = sim.Vec{X: r.Float64(), Y: r.Float64()}
 	}
-	d, n := &Demand{Scale: 1}, int32(len(net.Junctions))
+	d := &Demand{Scale: 1}
+	n := int32(len(net.Junctions))
 	for range 600 {
 		d.Add([]int32{r.Int32N(n)}, []int32{r.Int32N(n)}, 1, sim.Time(r.IntN(100))*sim.Time(sim.Second))
 	}
@@ -80,7 +81,8 @@ func TestEveryTripEndsAndLeavesItsRoomFree(t *testing.T) {
 				t.Errorf("seed %d: %d vehicles have waited on link %d, which has room for %d", seed, longest, link, room)
 			}
 		}
-		if gridlocks += traffic.gridlocks.Of(f).Sum; seed%8 == 0 {
+		gridlocks += traffic.gridlocks.Of(f).Sum
+		if seed%8 == 0 {
 			if _, _, other := crowdedRun(t, seed, 3); other != digest {
 				t.Errorf("seed %d: the digest is %x in three regions, and %x in one; "+
 					"want equal digests",

@@ -80,7 +80,9 @@ func (e *UnreachableError) Error() string {
 // connect.
 func Open(o Options) (*Client, error) {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
-	rules.ExplicitPath, rules.MigrationRules, rules.WarnIfAllMissing = o.Kubeconfig, nil, false
+	rules.ExplicitPath = o.Kubeconfig
+	rules.MigrationRules = nil
+	rules.WarnIfAllMissing = false
 	merged, err := rules.Load()
 	if err != nil {
 		return nil, usage.Errorf("reading the kubeconfig: %w", err)
@@ -101,7 +103,9 @@ func Open(o Options) (*Client, error) {
 	}
 	if err == nil {
 		c.config = dynamic.ConfigFor(config)
-		c.config.UserAgent, c.config.QPS, c.config.WarningHandler = "simnode", -1, warnings{newOnce(c.notify)}
+		c.config.UserAgent = "simnode"
+		c.config.QPS = -1
+		c.config.WarningHandler = warnings{newOnce(c.notify)}
 		c.rest, err = c.restClient()
 	}
 	if err != nil {

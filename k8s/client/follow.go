@@ -142,7 +142,9 @@ func (f *follower) look(ctx context.Context) (done bool, err error) {
 	f.reportLost(j, f.notified)
 	lost := len(j.lostNodes()) > 0
 	if now := fmt.Sprint(j.State, j.Succeeded, lost); now != f.situation {
-		f.situation, f.since, f.consulted = now, time.Now(), time.Time{}
+		f.situation = now
+		f.since = time.Now()
+		f.consulted = time.Time{}
 	}
 	switch {
 	case j.State == Done:
@@ -174,19 +176,26 @@ func (f *follower) look(ctx context.Context) (done bool, err error) {
 // ttlSecondsAfterFinished.
 func (f *follower) concludeGone(ctx context.Context) error {
 	j := f.job
-	j.Gone, j.Active, j.Pods, j.Messages = true, 0, nil, nil
+	j.Gone = true
+	j.Active = 0
+	j.Pods = nil
+	j.Messages = nil
 	f.mu.Lock()
 	if _, ok := f.ended[0]; ok {
 		j.Succeeded = max(j.Succeeded, 1)
 	}
 	for _, code := range []int{codeInterrupted, codeBadUsage, codeFailed} {
 		if p, ok := f.ended[code]; ok && j.State != Done {
-			j.State, j.ExitCode, j.Reason = Failed, code, p.Message
+			j.State = Failed
+			j.ExitCode = code
+			j.Reason = p.Message
 		}
 	}
 	f.mu.Unlock()
 	if j.Shape == "run" && j.Succeeded > 0 {
-		j.State, j.ExitCode, j.Reason = Done, 0, ""
+		j.State = Done
+		j.ExitCode = 0
+		j.Reason = ""
 	} else if j.State != Failed || j.unexplained() {
 		f.consult(ctx, j)
 	}

@@ -49,7 +49,9 @@ func (c *Client) Inspect(ctx context.Context, j *Job) error {
 	if s == nil {
 		return nothingAt(j.place)
 	}
-	j.Stored, j.Shape, j.State = s, s.Shape, s.State
+	j.Stored = s
+	j.Shape = s.Shape
+	j.State = s.State
 	switch names := releasesOf(users[j.place.String()]); {
 	case s.State == Done:
 		if s.Last.Reason != "" && !s.Last.Succeeded {
@@ -58,7 +60,9 @@ func (c *Client) Inspect(ctx context.Context, j *Job) error {
 	case len(names) > 0:
 		j.State, j.Messages = Running, []string{"job " + strings.Join(names, ", ") + " uses the place"}
 	case s.State == Partial:
-		j.State, j.ExitCode, j.Reason = Failed, codeInterrupted, "it was ended early, and has the results so far"
+		j.State = Failed
+		j.ExitCode = codeInterrupted
+		j.Reason = "it was ended early, and has the results so far"
 	case s.State == Failed:
 		j.ExitCode, j.Reason = cmp.Or(s.Last.ExitCode, codeFailed), s.Last.Reason
 	}
@@ -117,14 +121,18 @@ func (c *Client) consult(ctx context.Context, j *Job) {
 	own := s.Last.UID == string(j.object.UID) || s.Last.UID == "" && !s.Last.Started.Before(j.Created)
 	switch {
 	case s.State == Done && (j.Succeeded > 0 || own && s.Last.Succeeded):
-		j.State, j.ExitCode, j.Reason = Done, 0, ""
+		j.State = Done
+		j.ExitCode = 0
+		j.Reason = ""
 	case !own || s.Last.Reason == "" || j.Reason != "":
 	case j.State == Failed:
 		j.Reason = s.Last.Reason
 	case j.Gone:
 		// An attempt without an end was not killed if its pod still runs.
 		if users, err := c.users(ctx); s.Last.ExitCode != 0 || err == nil && len(users[j.place.String()]) == 0 {
-			j.State, j.ExitCode, j.Reason = Failed, cmp.Or(s.Last.ExitCode, codeFailed), s.Last.Reason
+			j.State = Failed
+			j.ExitCode = cmp.Or(s.Last.ExitCode, codeFailed)
+			j.Reason = s.Last.Reason
 		}
 	}
 }

@@ -259,7 +259,9 @@ func newJob(object *batchv1.Job) *Job {
 			j.State, j.complete = Done, true
 		// FailureTarget becomes Failed when all pods have ended, which a lost one never does.
 		case condition.Type == batchv1.JobFailed || condition.Type == batchv1.JobFailureTarget:
-			j.State, j.ExitCode, j.Messages = Failed, codeFailed, []string{condition.Reason + ": " + condition.Message}
+			j.State = Failed
+			j.ExitCode = codeFailed
+			j.Messages = []string{condition.Reason + ": " + condition.Message}
 			if condition.Reason == batchv1.JobReasonDeadlineExceeded {
 				j.Reason = j.Messages[0]
 			}
@@ -271,7 +273,10 @@ func newJob(object *batchv1.Job) *Job {
 	}
 	// A rank succeeds only after the results and the ending of the whole run are stored.
 	if j.Shape == "run" && j.Succeeded > 0 {
-		j.State, j.ExitCode, j.Reason, j.Messages = Done, 0, "", nil
+		j.State = Done
+		j.ExitCode = 0
+		j.Reason = ""
+		j.Messages = nil
 	}
 	return j
 }
@@ -296,7 +301,9 @@ func newPod(object *corev1.Pod) Pod {
 	}
 	switch end := process.Terminated; {
 	case end != nil:
-		p.State, p.ExitCode, p.Message = Done, new(int(end.ExitCode)), cmp.Or(strings.TrimSpace(end.Message), p.Message)
+		p.State = Done
+		p.ExitCode = new(int(end.ExitCode))
+		p.Message = cmp.Or(strings.TrimSpace(end.Message), p.Message)
 		if end.ExitCode != 0 {
 			p.State = Failed
 		}

@@ -136,7 +136,9 @@ func (c *Client) createTransferPod(ctx context.Context, pod *corev1.Pod, p place
 
 // awaitTransferPod waits until a pod runs, and says why it waits.
 func (c *Client) awaitTransferPod(ctx context.Context, name string, patience time.Duration) error {
-	notified, unbound, fine := newOnce(c.notify), time.Now(), time.Now()
+	notified := newOnce(c.notify)
+	unbound := time.Now()
+	fine := time.Now()
 	hopeless := regexp.MustCompile(`Image|CreateContainerConfigError`)
 	return c.await(ctx, func() (bool, error) {
 		var now corev1.Pod
@@ -179,13 +181,21 @@ func transferPod(p place) (*corev1.Pod, error) {
 		return nil, usage.Errorf("job %s was not made from simnode's chart: it needs a container %q and the annotation %s", p.job.Name, containerName, resultsAnnotation)
 	}
 	c := spec.Containers[i]
-	c.Image, c.Args, c.Ports = cmp.Or(p.image, c.Image), []string{"k8s", "store", "wait"}, nil
-	c.StartupProbe, c.ReadinessProbe, c.LivenessProbe = nil, nil, nil
+	c.Image = cmp.Or(p.image, c.Image)
+	c.Args = []string{"k8s", "store", "wait"}
+	c.Ports = nil
+	c.StartupProbe = nil
+	c.ReadinessProbe = nil
+	c.LivenessProbe = nil
 	ofTheJob := []string{"secret", "scenario"}
 	c.VolumeMounts = slices.DeleteFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return slices.Contains(ofTheJob, m.Name) })
 	spec.Volumes = slices.DeleteFunc(spec.Volumes, func(v corev1.Volume) bool { return slices.Contains(ofTheJob, v.Name) })
-	spec.Containers, spec.Subdomain, spec.TopologySpreadConstraints = []corev1.Container{c}, "", nil
-	spec.SchedulingGates, spec.SchedulerName, spec.Affinity = nil, "", avoiding(spec.Affinity, p.avoid)
+	spec.Containers = []corev1.Container{c}
+	spec.Subdomain = ""
+	spec.TopologySpreadConstraints = nil
+	spec.SchedulingGates = nil
+	spec.SchedulerName = ""
+	spec.Affinity = avoiding(spec.Affinity, p.avoid)
 	spec.ActiveDeadlineSeconds, spec.TerminationGracePeriodSeconds = new(int64(transferDeadline.Seconds())), new(int64(1))
 
 	// The user's own labels and annotations stay: they may grant access to the store.

@@ -28,7 +28,9 @@ func setup(b *sim.Builder, p *Params) error {
 	neighbours := sim.DefineStepTotal(b, "neighbours", "1", "birds in sight, summed over all birds")
 	sim.OnStart(birds, func(c *sim.Context, s *bird) { public.Publish(c, sim.At(c.Position()), *s) })
 	sim.OnPhase(birds, sim.DefinePhase(b, "fly"), func(c *sim.Context, s *bird) {
-		at, seen, turn := c.Position(), 0, sim.Vec{}
+		at := c.Position()
+		seen := 0
+		turn := sim.Vec{}
 		if p.Summed {
 			all, crowding := sum.Near(c, p.Sight, p.Separation, birds.Set())
 			seen = all.Count

@@ -33,8 +33,12 @@ func Model() sim.Model {
 const (
 	step = 20 * sim.Millisecond
 	// The constants of the source, in SI units. The length is that to the middle of the pole.
-	gravity, cartMass, poleMass, length, force = 9.8, 1.0, 0.1, 0.5, 10.0
-	farthest, steepest                         = 2.4, 12 * math.Pi / 180
+	gravity            = 9.8
+	cartMass           = 1.0
+	poleMass           = 0.1
+	length             = 0.5
+	force              = 10.0
+	farthest, steepest = 2.4, 12 * math.Pi / 180
 )
 
 // motion is what a controller observes.

@@ -56,7 +56,9 @@ func (p path) at(distance float64) sim.Vec {
 	}
 	for i, end := range p.along[1:] {
 		if distance < end {
-			a, b, part := p.points[i], p.points[i+1], (distance-p.along[i])/(end-p.along[i])
+			a := p.points[i]
+			b := p.points[i+1]
+			part := (distance - p.along[i]) / (end - p.along[i])
 			return sim.Vec{X: a.X + fp.Unfused(part*(b.X-a.X)), Y: a.Y + fp.Unfused(part*(b.Y-a.Y))}
 		}
 	}

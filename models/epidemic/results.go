@@ -35,7 +35,11 @@ func (m *model) results(f *sim.Final) (map[string]any, error) {
 
 // pictures draws a map of the towns, coloured by the day of their first case.
 func (m *model) pictures(f *sim.Final) ([]sim.Picture, error) {
-	const width, margin, unreached = picture.Width, 20, picture.None
+	const (
+		width     = picture.Width
+		margin    = 20
+		unreached = picture.None
+	)
 	colours := make([]picture.Colour, 6)
 	for i := range colours {
 		colours[i] = picture.Quantity(float64(i) / float64(len(colours)-1))

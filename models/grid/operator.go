@@ -116,7 +116,9 @@ func (m *model) onLineStatus(c *sim.Context, s *operator, l lineStatus) {
 func (m *model) balance(c *sim.Context, s *operator, unserved watts, changed ...*island) {
 	islandOf := m.islandsByBus(s)
 	if load := m.loadAt(c.Now()); load != s.Open.load {
-		s.Open.load, unserved, changed = load, 0, nil
+		s.Open.load = load
+		unserved = 0
+		changed = nil
 		for _, buses := range s.Islands {
 			unserved += m.balanceIsland(c, s, islandOf[buses[0]])
 		}

@@ -69,7 +69,12 @@ func (m *model) results(f *sim.Final) (map[string]any, error) {
 
 // pictures draws the first incidents, each with its place in the run.
 func (m *model) pictures(f *sim.Final) ([]sim.Picture, error) {
-	const most, rowHeight, left, length = 30, 22, 520, 420
+	const (
+		most      = 30
+		rowHeight = 22
+		left      = 520
+		length    = 420
+	)
 	rows := m.log.Rows(f)
 	if len(rows) == 0 {
 		return nil, nil

@@ -305,7 +305,9 @@ func (r *reader) headerField(i, at int, field string) error {
 }
 
 func (r *reader) body() error {
-	count, counted, countAt := 0, false, place{}
+	count := 0
+	counted := false
+	countAt := place{}
 	for r.at < len(r.text) {
 		at := r.at
 		c, size := utf8.DecodeRune(r.text[at:])

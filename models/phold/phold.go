@@ -62,7 +62,9 @@ func setup(b *sim.Builder, p *Params) error {
 		style.Side = 1
 		g := newGrid(p)
 		b.SetSpace(g.space())
-		space, pick, place = g.space(), g.pick, g.place
+		space = g.space()
+		pick = g.pick
+		place = g.place
 	}
 	if b.Space() != space {
 		return sim.BadParam("space", "phold defines its own space: omit space and use params.destinations and radius")
@@ -148,7 +150,10 @@ func (g grid) pick(c *sim.Context) sim.EntityID {
 func wrap(x, n int64) int64 { return ((x % n) + n) % n }
 
 func results(f *sim.Final, k sim.Kind[State]) map[string]any {
-	least, most, sum, n := int64(math.MaxInt64), int64(0), int64(0), int64(0)
+	least := int64(math.MaxInt64)
+	most := int64(0)
+	sum := int64(0)
+	n := int64(0)
 	sim.Each(f, k, func(_ sim.EntityID, s *State) {
 		least, most = min(least, s.Count), max(most, s.Count)
 		sum += s.Count

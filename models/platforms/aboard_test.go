@@ -237,11 +237,13 @@ platforms: [{template: ferry, name: a}, {template: ferry, name: b}, {template: f
 		r := c.Run()
 		r.Expect("riding", r.Number("listed"), 0)
 		r.Expect("load.max", 3, 0)
-		if riding += r.Number("riding"); r.Number("riding") > 0 {
+		riding += r.Number("riding")
+		if r.Number("riding") > 0 {
 			r.Expect("gap.max", 0, 1e-6)
 		}
 	}
-	if c.Run(7); riding == 0 {
+	c.Run(7)
+	if riding == 0 {
 		t.Error("nobody is aboard at the end of any run")
 	}
 }

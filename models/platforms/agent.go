@@ -163,7 +163,9 @@ func (a *agent) declare(observations []sim.InputField) {
 	if !ok || !a.set.Controlled {
 		return
 	}
-	b, template, unnamed := a.slot.Builder(), a.slot.World().TemplateName(a.slot.Template()), 0
+	b := a.slot.Builder()
+	template := a.slot.World().TemplateName(a.slot.Template())
+	unnamed := 0
 	has := &platform.Shared[agentTemplates](a.slot)[a.slot.Template()]
 	if *has {
 		a.slot.Errorf("merge them", "%s has an agent already, and controllers know agents by their platforms", template)
@@ -218,7 +220,9 @@ func (a *agent) completeStep(p *platform.Platform) (values []float64, reward flo
 
 // tell moves what has been earned to the total, and returns the amount.
 func (s *agentState) tell() (reward float64) {
-	reward, s.Total, s.Earned = s.Earned, s.Total+s.Earned, 0
+	reward = s.Earned
+	s.Total += s.Earned
+	s.Earned = 0
 	return reward
 }
 

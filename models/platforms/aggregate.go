@@ -216,7 +216,9 @@ func (a *aggregate) place(w *platform.World, centre sim.Vec, i int, n float64) s
 }
 
 func (a *aggregate) spawnMembers(p *platform.Platform) {
-	s, w, strength := a.state.Of(p), p.World(), p.Strength()
+	s := a.state.Of(p)
+	w := p.World()
+	strength := p.Strength()
 	if strength == 0 {
 		p.Remove()
 		return
@@ -233,7 +235,9 @@ func (a *aggregate) spawnMembers(p *platform.Platform) {
 		p.Fail("%s would split into %g members, and at most %d are allowed: give their template more strength, "+
 			"and make it an aggregate too", a.slot, n, maxMembers)
 	}
-	s.Stage, s.Members, s.Left = aggregateSplit, append(s.Members, make([]memberEntry, int(n)-first)...), int32(n)
+	s.Stage = aggregateSplit
+	s.Members = append(s.Members, make([]memberEntry, int(n)-first)...)
+	s.Left = int32(n)
 	for i := first; i < len(s.Members); i++ {
 		at, share := a.place(w, p.Position(), i, n), a.each
 		if i == len(s.Members)-1 {
@@ -328,7 +332,10 @@ func (a *aggregate) followSoon(p *platform.Platform) {
 
 // follow heads for where the centre of the members will be when the first of them stops.
 func (a *aggregate) follow(p *platform.Platform) {
-	s, space, now, from := a.state.Of(p), p.World().Space(), p.Now(), p.Position()
+	s := a.state.Of(p)
+	space := p.World().Space()
+	now := p.Now()
+	from := p.Position()
 	s.Steer, s.Steered = sim.Ref{}, now
 	then, moving := now.Add(latestSteer), false
 	for _, m := range s.Members {

@@ -57,7 +57,9 @@ type memberStrength struct {
 // legOf returns the rest of a platform's motion. An endless one is cut to where the shortest way
 // still leads along it.
 func legOf(p *platform.Platform) memberLeg {
-	w, m, now := p.World(), p.Motion(), p.Now()
+	w := p.World()
+	m := p.Motion()
+	now := p.Now()
 	if !m.Moving() || m.Stop <= now {
 		return memberLeg{}
 	}

@@ -93,7 +93,8 @@ func argumentLists(f manual.Entry) [][]string {
 	var required, all []string
 	signature := strings.TrimPrefix(f.Call, f.Name)
 	for i, m := range argumentPattern.FindAllStringSubmatch(signature, -1) {
-		optional, keyword := m[1] != "", m[2]
+		optional := m[1] != ""
+		keyword := m[2]
 		argument := manual.Entry{Name: m[3]}
 		if i < len(f.Arguments) {
 			argument = f.Arguments[i]

@@ -197,7 +197,8 @@ func (d *dispatcher) best(p *platform.Platform, task *platform.Message) *member 
 
 // bestOfAll is best for any cost.
 func (d *dispatcher) bestOfAll(p *platform.Platform, task *platform.Message) (best *member) {
-	members, least := d.state.Of(p).Members, math.Inf(1)
+	members := d.state.Of(p).Members
+	least := math.Inf(1)
 	for i := range members {
 		m := &members[i]
 		if m.Busy {

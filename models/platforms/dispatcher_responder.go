@@ -216,7 +216,9 @@ func (r *responder) report(p *platform.Platform, to sim.EntityID, m responderRep
 	if to == 0 {
 		return
 	}
-	m.Self, m.Task, m.Gone = p.Self(), r.Task.New(p).Type, p.Removed()
+	m.Self = p.Self()
+	m.Task = r.Task.New(p).Type
+	m.Gone = p.Removed()
 	m.Free = r.isFree(p, to)
 	if m.Free {
 		m.Rating = r.Rating.Of(p)
@@ -230,12 +232,15 @@ func (r *responder) isFree(p *platform.Platform, desk sim.EntityID) bool {
 }
 
 func (r *responder) receive(p *platform.Platform, o order) {
-	state, from := r.state.Of(p), p.Context().Source()
+	state := r.state.Of(p)
+	from := p.Context().Source()
 	if !r.isFree(p, from) {
 		r.report(p, from, responderReport{Ended: o.Number})
 		return
 	}
-	state.Order, state.Client, state.Busy = o, from, true
+	state.Order = o
+	state.Client = from
+	state.Busy = true
 	r.assigned.Raise(p, o.Task)
 }
 

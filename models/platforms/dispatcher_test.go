@@ -134,7 +134,8 @@ func TestTheScenariosWithQueuesOfTheManualRun(t *testing.T) {
 }
 
 func TestMoreAmbulancesAnswerSooner(t *testing.T) {
-	few, many := example(t, "dispatch", "end=7 d").Run(4), example(t, "dispatch", "end=7 d", "params.basic=8").Run()
+	few := example(t, "dispatch", "end=7 d").Run(4)
+	many := example(t, "dispatch", "end=7 d", "params.basic=8").Run()
 	if many.Number("response_p90") >= few.Number("response_p90") || many.Number("queued") >= few.Number("queued") {
 		t.Errorf("got %v with a small fleet and %v with a large one, "+
 			"want response_p90 and queued to fall",

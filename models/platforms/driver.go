@@ -206,7 +206,9 @@ func (d *driver) drive(p *platform.Platform) {
 	state, space := d.state.Of(p), p.World().Space()
 	for len(state.Legs) > 0 && d.slot.Working(p) && d.supply.allows(p) {
 		leg := state.Legs[len(state.Legs)-1]
-		from, to, speed := p.Position(), d.end(state, leg), d.ownSpeed(p)
+		from := p.Position()
+		to := d.end(state, leg)
+		speed := d.ownSpeed(p)
 		distance := space.Distance(from, to)
 		if distance == 0 && !d.queueing.allows(p, state, 0) {
 			d.stand(p, state)

@@ -167,7 +167,9 @@ func (m *monitor) hear(p *platform.Platform, message *platform.Message) {
 	o := &state.Platforms[i]
 	// Of two heartbeats of one platform, the slower sets the patience.
 	o.Patience = max(o.Patience, sim.Duration(sim.Time(b.period.Mul(int64(m.set.Missed))).Add(m.set.Grace)))
-	o.Position, o.Heard, o.Due = b.position, p.Now(), p.Now().Add(o.Patience)
+	o.Position = b.position
+	o.Heard = p.Now()
+	o.Due = p.Now().Add(o.Patience)
 	switch {
 	case !known:
 		m.found.Raise(p, *o)

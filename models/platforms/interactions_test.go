@@ -28,7 +28,9 @@ templates:
 platforms: [{template: post, name: Gate}, {template: car, name: Red, at: [-200 m, 0 m]}, {template: deaf, at: [0 m, 500 m]}]
 `, services).Load().Program, node.Options{Regions: 3})
 	}
-	without, all, some := answer(""), answer("services: {log: interactions}"), answer("services: {log: {is: interactions, kinds: [told]}}")
+	without := answer("")
+	all := answer("services: {log: interactions}")
+	some := answer("services: {log: {is: interactions, kinds: [told]}}")
 	if all.failure != "" || all.summary != without.summary || all.results != without.results {
 		t.Errorf("with the table:\n%+v\nwithout:\n%+v\nwant equal, successful runs", all, without)
 	}

@@ -284,7 +284,9 @@ func (k *kalman) hit(p *platform.Platform, t *filteredTrack, truth sim.EntityID)
 // score compares a track with the platform behind its last plot. Nothing else reads the truth.
 func (k *kalman) score(p *platform.Platform, t *filteredTrack, truth sim.EntityID) {
 	e, facts := &t.Estimate, &t.Facts
-	facts.Truth, facts.TrueError, facts.TrueNEES = truth, math.NaN(), math.NaN()
+	facts.Truth = truth
+	facts.TrueError = math.NaN()
+	facts.TrueNEES = math.NaN()
 	if seen, ok := p.See(truth); ok {
 		off := k.level(e.Position, seen.Position)
 		actual := estimate{Position: seen.Position, Velocity: groundVelocity(k.world, *seen.Motion, p.Now())}
@@ -296,7 +298,9 @@ func (k *kalman) score(p *platform.Platform, t *filteredTrack, truth sim.EntityI
 
 // drop removes the tracks that ends selects, and schedules the expiry of the others.
 func (k *kalman) drop(p *platform.Platform, ends func(*filteredTrack) bool) {
-	state, kept, next := k.state.Of(p), 0, sim.Never
+	state := k.state.Of(p)
+	kept := 0
+	next := sim.Never
 	for i := range state.Tracks {
 		if t := &state.Tracks[i]; !ends(t) {
 			state.Tracks[kept] = *t

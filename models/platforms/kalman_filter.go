@@ -67,28 +67,36 @@ func (g *geometry) level(from, to sim.Vec) sim.Vec {
 
 // shift moves the position. On the earth, it also turns the estimate to the north there.
 func (e *estimate) shift(g *geometry, way sim.Vec) {
-	motion, end := g.withVelocity(e.Position, way, 0), sim.Time(sim.Second)
+	motion := g.withVelocity(e.Position, way, 0)
+	end := sim.Time(sim.Second)
 	e.Position = g.space.Position(motion, end)
 	if g.earth && motion.Moving() {
 		turn := rotation(g.world.Course(motion, end) - motion.Vel.X)
-		e.Velocity, e.PP, e.PV, e.VV = turn.of(e.Velocity), e.PP.through(turn), e.PV.through(turn), e.VV.through(turn)
+		e.Velocity = turn.of(e.Velocity)
+		e.PP = e.PP.through(turn)
+		e.PV = e.PV.through(turn)
+		e.VV = e.VV.through(turn)
 	}
 }
 
 // predict advances the estimate to a time. The acceleration is white noise, whose density is in m²/s³.
 func (e *estimate) predict(g *geometry, to sim.Time, density float64) {
-	dt, noise := to.Sub(e.Time).Seconds(), diagonal(density, density)
+	dt := to.Sub(e.Time).Seconds()
+	noise := diagonal(density, density)
 	e.PP = e.PP.plus(dt, e.PV).plus(dt, e.PV.transposed()).plus(dt*dt, e.VV).plus(dt*dt*dt/3, noise)
 	e.PV = e.PV.plus(dt, e.VV).plus(dt*dt/2, noise)
-	e.VV, e.Time = e.VV.plus(dt, noise), to
+	e.VV = e.VV.plus(dt, noise)
+	e.Time = to
 	e.shift(g, e.Velocity.Times(dt))
 }
 
 // update takes in a position that is measured with the covariance noise.
 func (e *estimate) update(g *geometry, measured sim.Vec, noise matrix) {
 	e.Position.Z = measured.Z
-	offset, weight := g.offset(e.Position, measured), e.PP.plus(1, noise).inverse()
-	gain, velocityGain := e.PP.times(weight), e.PV.transposed().times(weight)
+	offset := g.offset(e.Position, measured)
+	weight := e.PP.plus(1, noise).inverse()
+	gain := e.PP.times(weight)
+	velocityGain := e.PV.transposed().times(weight)
 	// This is 1 - gain, without the loss of digits that a precise plot would cause.
 	rest := noise.times(weight)
 	e.VV = e.VV.plus(-1, velocityGain.times(e.PV))

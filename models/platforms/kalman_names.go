@@ -57,10 +57,15 @@ func (k *kalman) shown(p *platform.Platform, t *filteredTrack) plotTrack {
 	}
 	e, own := t.Estimate, p.Position()
 	e.predict(&k.geometry, p.Now(), k.ProcessNoise)
-	it.trackFacts, it.Position, it.PositionError = t.Facts, e.Position, math.Sqrt(e.PP.trace())
-	it.Distance, it.Bearing = k.world.Range(own, e.Position), k.world.Bearing(own, e.Position)
+	it.trackFacts = t.Facts
+	it.Position = e.Position
+	it.PositionError = math.Sqrt(e.PP.trace())
+	it.Distance = k.world.Range(own, e.Position)
+	it.Bearing = k.world.Bearing(own, e.Position)
 	if it.Time > it.Began {
-		it.Speed, it.Course, it.VelocityError = e.Velocity.Length(), math.Mod(vectorCourse(e.Velocity)+360, 360), math.Sqrt(e.VV.trace())
+		it.Speed = e.Velocity.Length()
+		it.Course = math.Mod(vectorCourse(e.Velocity)+360, 360)
+		it.VelocityError = math.Sqrt(e.VV.trace())
 	}
 	if it.Side != 0 {
 		it.Relation = p.Relation(it.Side)

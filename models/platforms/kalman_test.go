@@ -217,21 +217,27 @@ templates:
     rules: [{at: 1 s, do: move.go(log.nearest.position)}]
 platforms: [{template: car}]
 `).Try(node.Options{})
-	if t.Log(err); err == nil {
+	t.Log(err)
+	if err == nil {
 		t.Error("the car goes to an unknown position")
 	}
 }
 
 func TestTheScenarioOfTheManualTracksPlanesAmongFalseAlarms(t *testing.T) {
 	r := runWithoutWarnings(t, yamlBlocks(t, "tracking.md")[0])
-	if t.Log(r.Results); r.Number("real.sum") < 8 || r.Number("off_by.mean") > 2*r.Number("claimed.mean") {
+	t.Log(r.Results)
+	if r.Number("real.sum") < 8 || r.Number("off_by.mean") > 2*r.Number("claimed.mean") {
 		t.Errorf("got %g tracks that are off by %g, want at least 8 within twice the claimed %g",
 			r.Number("real.sum"), r.Number("off_by.mean"), r.Number("claimed.mean"))
 	}
 }
 
 func TestAKalmanTrackerNamesWhatItLacks(t *testing.T) {
-	const log, eye, radar = "log: {is: kalman, max_speed: 9 m/s", "eye: {is: sensor, range: 1 km", "radar: {is: sensor, range: 1 km, every: 1 s}, "
+	const (
+		log   = "log: {is: kalman, max_speed: 9 m/s"
+		eye   = "eye: {is: sensor, range: 1 km"
+		radar = "radar: {is: sensor, range: 1 km, every: 1 s}, "
+	)
 	for parts, problem := range map[string]string{
 		log:                   "post.log needs a sensor",
 		eye + "}, " + log:     "needs sensors that scan",

@@ -159,7 +159,10 @@ func installMover(slot *platform.Slot, set *moverSettings) {
 	slot.Later(m.declareSpeed)
 	slot.OnStart(func(p *platform.Platform) {
 		s := m.state.Of(p)
-		if s.Speed, s.Altitude, s.Task.To = set.Speed.Of(p), math.NaN(), p.Position(); set.Altitude.Given() {
+		s.Speed = set.Speed.Of(p)
+		s.Altitude = math.NaN()
+		s.Task.To = p.Position()
+		if set.Altitude.Given() {
 			s.Altitude = set.Altitude.Of(p)
 		}
 	})

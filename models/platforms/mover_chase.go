@@ -27,7 +27,9 @@ func (m *mover) chase(p *platform.Platform, s *moverState, from sim.Vec) (sim.Mo
 	if !ok || m.set.Sight > 0 && seen.Distance > m.set.Sight {
 		return m.seek(p, s, from)
 	}
-	t.To, t.Seen, t.Known = seen.Position, true, m.set.Sight > 0
+	t.To = seen.Position
+	t.Seen = true
+	t.Known = m.set.Sight > 0
 	target := *seen.Motion
 	if s.holds() {
 		target.From.Z, target.Vel.Z = from.Z, 0
@@ -99,7 +101,9 @@ func chaseAim(gap, velocity sim.Vec, speed float64, pure bool, longest float64) 
 // meetingTime returns the seconds until the soonest meeting with a target that keeps its velocity,
 // which may be infinite. It is the least positive root of |gap + velocity t| = speed t.
 func meetingTime(gap, velocity sim.Vec, speed float64) float64 {
-	a, b, c := scalarProduct(velocity, velocity)-fp.Unfused(speed*speed), scalarProduct(gap, velocity), scalarProduct(gap, gap)
+	a := scalarProduct(velocity, velocity) - fp.Unfused(speed*speed)
+	b := scalarProduct(gap, velocity)
+	c := scalarProduct(gap, gap)
 	if closing := math.Sqrt(fp.Unfused(b*b)-fp.Unfused(a*c)) - b; closing > 0 {
 		return c / closing
 	}

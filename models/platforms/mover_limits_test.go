@@ -115,7 +115,9 @@ func TestAMoverKeepsItsLimitsAndReachesEveryGoal(t *testing.T) {
 	for seed, end := tier.Seeds(8); seed < end; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
-			limits, up, down := turns[seed%4], 0.3+3*r.Float64(), 0.3+3*r.Float64()
+			limits := turns[seed%4]
+			up := 0.3 + 3*r.Float64()
+			down := 0.3 + 3*r.Float64()
 			if seed%8 > 2 {
 				limits += fmt.Sprintf(", acceleration: %g m/s2, deceleration: %g m/s2", up, down)
 			}
@@ -129,7 +131,8 @@ func TestAMoverKeepsItsLimitsAndReachesEveryGoal(t *testing.T) {
 				got.Expect("rolled.max", 0, 0.002)
 			}
 			// Each of two samples is within half a step of the smooth motion.
-			if got.Expect("turning.max", 0, []float64{6, 20.0 / 150 * 180 / math.Pi, 10, 180}[seed%4]*1.01+5); seed%8 > 2 {
+			got.Expect("turning.max", 0, []float64{6, 20.0 / 150 * 180 / math.Pi, 10, 180}[seed%4]*1.01+5)
+			if seed%8 > 2 {
 				got.Expect("speeding.max", 0, max(up, down)+1.001)
 			}
 		})

@@ -273,7 +273,9 @@ func (m *mover) laySweep(p *platform.Platform, t moverTask, directed bool) (move
 	}
 	best, least := t, math.Inf(1)
 	for i := range 4 {
-		t.Course, t.Reverse, t.Step = course+float64(i/2*180), i%2 == 1, 0
+		t.Course = course + float64(i/2*180)
+		t.Reverse = i%2 == 1
+		t.Step = 0
 		start, _ := m.sweepWaypoint(&t)
 		if d := m.space.Distance(p.Position(), start); d < least {
 			best, least = t, d

@@ -144,7 +144,8 @@ platforms:
   - {template: site, at: {lat: 0 deg, lon: 0 deg}}`
 	// The satellite is 7375.2 km from the centre, and gains 360° on the site in 6797.4 s.
 	for settings, angle := range map[string]float64{"elevation: 10 deg": 21.607, "off_nadir: 30 deg": 5.321} {
-		r, lasts := inOrbit(t, fmt.Sprintf(text, settings)).Run(3), 6797.4*2*angle/360
+		r := inOrbit(t, fmt.Sprintf(text, settings)).Run(3)
+		lasts := 6797.4 * 2 * angle / 360
 		for _, name := range []string{"lasted.min", "lasted.max", "forecast.mean"} {
 			r.Expect(name, lasts, 0.5)
 		}

@@ -208,8 +208,13 @@ func (r *reckoner) Stop(p *platform.Platform) { r.slot.SetOn(p, false) }
 
 // follow sets out for where it can meet the reported motion.
 func (r *reckoner) follow(p *platform.Platform, f fix) {
-	s, from, now := r.state.Of(p), p.Position(), p.Now()
-	s.Last, s.Speed, s.Course, s.Draw = f, min(f.Speed, r.set.MaxSpeed), f.Course, f.Time.Add(r.set.Every)
+	s := r.state.Of(p)
+	from := p.Position()
+	now := p.Now()
+	s.Last = f
+	s.Speed = min(f.Speed, r.set.MaxSpeed)
+	s.Course = f.Course
+	s.Draw = f.Time.Add(r.set.Every)
 	reported, fast := r.world.Heading(f.At, s.Course, s.Speed, f.Time), catchUp*r.set.MaxSpeed
 	u := r.lastUpdate(p)
 	reported.Vel.Z = u.Climb

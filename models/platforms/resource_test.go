@@ -49,19 +49,22 @@ func serveBySeconds(visits []visit, capacity, room int) {
 		holders = slices.DeleteFunc(holders, func(v *visit) bool { return v.at+v.waited+v.hold == now })
 		for i := range visits {
 			if visits[i].at == now {
-				visits[i].waited, line = -1, append(line, &visits[i])
+				visits[i].waited = -1
+				line = append(line, &visits[i])
 			}
 		}
 		serve := func() {
 			for len(line) > 0 {
-				next, busy := slices.MinFunc(line, func(a, b *visit) int { return a.priority - b.priority }), 0
+				next := slices.MinFunc(line, func(a, b *visit) int { return a.priority - b.priority })
+				busy := 0
 				for _, v := range holders {
 					busy += v.amount
 				}
 				if busy+next.amount > capacity {
 					break
 				}
-				next.waited, holders = now-next.at, append(holders, next)
+				next.waited = now - next.at
+				holders = append(holders, next)
 				line = slices.DeleteFunc(line, func(v *visit) bool { return v == next })
 			}
 			line = line[:min(len(line), room)]
@@ -81,7 +84,9 @@ func serveBySeconds(visits []visit, capacity, room int) {
 func TestAResourceServesAsBruteForceDoes(t *testing.T) {
 	for seed := range uint64(12) {
 		r := rand.New(rand.NewPCG(seed, 1))
-		visits, capacity, room := make([]visit, 40), 2+r.IntN(4), 1+r.IntN(12)
+		visits := make([]visit, 40)
+		capacity := 2 + r.IntN(4)
+		room := 1 + r.IntN(12)
 		for i := range visits {
 			visits[i] = visit{at: r.IntN(60), priority: r.IntN(3), amount: 1 + r.IntN(3), hold: 1 + r.IntN(6), patience: r.IntN(25)}
 		}

@@ -139,7 +139,9 @@ func readRoadTables(w *platform.World, set *driverSettings, to *platform.Roads, 
 }
 
 func newRoadMap(slot *platform.Slot, node scenario.Node, roads *platform.Roads, terrain platform.Terrain) *roadMap {
-	m, spec, space := &roadMap{world: slot.World(), shortcut: 1}, roads.Spec, slot.World().Space()
+	m := &roadMap{world: slot.World(), shortcut: 1}
+	spec := roads.Spec
+	space := slot.World().Space()
 	spec.Name, spec.Positions = slot.String()+".roads", slices.Clone(spec.Positions)
 	for i, at := range spec.Positions {
 		spec.Positions[i] = onGround(m.world, terrain, at)
@@ -250,7 +252,9 @@ func (m *roadMap) project(edge int, at sim.Vec) (roadSpot, float64) {
 // followed by the spots of other edges that pass through the same point, as when a street is listed
 // once for each direction.
 func (m *roadMap) nearest(position sim.Vec) []roadSpot {
-	at, best, least := m.flatten(position), roadSpot{}, math.Inf(1)
+	at := m.flatten(position)
+	best := roadSpot{}
+	least := math.Inf(1)
 	var near []roadSpot
 	m.index.Nearby(func(low, high [2]float64, _ int, _ bool) float64 {
 		return fp.Norm(max(low[0]-at.X, 0, at.X-high[0]), max(low[1]-at.Y, 0, at.Y-high[1]))
@@ -338,12 +342,20 @@ func (w roadWays) between(starts, ends []roadSpot) (to roadSpot, legs []roadLeg,
 	if w.streets != nil {
 		return w.alongLinks(starts, ends)
 	}
-	least, first, last, from := math.Inf(1), -1, -1, starts[0]
+	least := math.Inf(1)
+	first := -1
+	last := -1
+	from := starts[0]
 	for _, start := range starts {
 		for _, end := range ends {
 			// Rounding must not decide between ways of the same cost.
 			if cost, exit, entry := w.cheapest(start, end); cost < least*(1-1e-9) {
-				least, first, last, from, to, ok = cost, exit, entry, start, end, true
+				least = cost
+				first = exit
+				last = entry
+				from = start
+				to = end
+				ok = true
 			}
 		}
 	}
@@ -361,14 +373,18 @@ func (w roadWays) between(starts, ends []roadSpot) (to roadSpot, legs []roadLeg,
 // cheapest returns the least cost from one spot to another, which may be infinite, and the first
 // and last node of that way. These are -1 if the way stays on one edge.
 func (w roadWays) cheapest(from, to roadSpot) (least float64, first, last int) {
-	least, first, last = math.Inf(1), -1, -1
+	least = math.Inf(1)
+	first = -1
+	last = -1
 	if behind := (from.share - to.share) * w.course(from.edge).Length(); from.edge == to.edge && (behind <= atNode || !w.oneWay[from.edge]) {
 		least = math.Abs(to.share-from.share) * w.cost(from.edge)
 	}
 	for _, exit := range w.links(from, true) {
 		for _, entry := range w.links(to, false) {
 			if cost, found := w.routes.Cost(exit.node, entry.node); found && exit.cost+cost+entry.cost < least {
-				least, first, last = exit.cost+cost+entry.cost, exit.node, entry.node
+				least = exit.cost + cost + entry.cost
+				first = exit.node
+				last = entry.node
 			}
 		}
 	}

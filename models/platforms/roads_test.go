@@ -47,7 +47,8 @@ const tripsHeader = "depart,from,to\n"
 // tablesOf runs a case, and returns a function that reads one of its tables by column.
 func tablesOf(t *testing.T, c *platformtest.Case) func(table string) []map[string]string {
 	t.Helper()
-	p, dir := c.Load().Program, t.TempDir()
+	p := c.Load().Program
+	dir := t.TempDir()
 	recorder, err := record.New(p, record.Options{Level: record.Statistical, CSV: true, Dir: dir})
 	if err != nil {
 		t.Fatal(err)
@@ -139,7 +140,12 @@ func TestJamSpillsBack(t *testing.T) {
 
 func TestSignalHasTheDelayOfWebstersUniformTerm(t *testing.T) {
 	tier.Full(t)
-	const cycle, green, saturation, flow = 90.0, 40.0, 10.0, 1 / 0.33
+	const (
+		cycle      = 90.0
+		green      = 40.0
+		saturation = 10.0
+		flow       = 1 / 0.33
+	)
 	plan := "junction,from,cycle,green,start\nt,s,90 s,40 s,7 s\n"
 	red := cycle - green
 	r := town(t, "s,t,30000,100,36000", "trips: trips.csv, signals: lights.csv", "",
@@ -166,7 +172,8 @@ func TestGridlockIsReportedAndResolved(t *testing.T) {
 	r.Expect("city.arrived", 3600, 0)
 	r.Expect("city.under_way", 0, 0)
 	rows := tablesOf(t, c)("city_gridlocks")
-	if r.Expect("city.gridlocks", float64(len(rows)), 0); len(rows) == 0 {
+	r.Expect("city.gridlocks", float64(len(rows)), 0)
+	if len(rows) == 0 {
 		t.Fatal("got no gridlock, want at least one")
 	}
 	for _, waited := range columnWhere(rows, "waited_s") {
@@ -214,7 +221,8 @@ func TestSiouxFallsHasThePublishedFlows(t *testing.T) {
 	text := func(name string) string { return string(readFile(t, files+name+".tntp")) }
 	c := platformtest.New(t, platforms.Model(), "services: {city: {is: roads, file: s_net.tntp, matrix: s_trips.tntp, delays: functions, interval: 1 d}}",
 		"s_net.tntp", text("net"), "s_trips.tntp", text("trips"))
-	links, compared := tablesOf(t, c)("city_links"), 0
+	links := tablesOf(t, c)("city_links")
+	compared := 0
 	for line := range strings.Lines(text("flow")) {
 		if cells := strings.Fields(line); len(cells) > 2 && cells[0] != "From" {
 			want, _ := strconv.ParseFloat(cells[2], 64)

@@ -342,7 +342,9 @@ func (s *sensor) blur(p *platform.Platform, c *platform.Contact) {
 	c.Distance = w.Range(own, c.Position)
 	if m := &c.Motion; m.Start < c.Time {
 		// One that has stopped keeps no velocity, or it would seem to have moved on.
-		m.Vel, m.Start, m.Stop = w.Space().Velocity(*m, c.Time), c.Time, max(m.Stop, c.Time)
+		m.Vel = w.Space().Velocity(*m, c.Time)
+		m.Start = c.Time
+		m.Stop = max(m.Stop, c.Time)
 	}
 	c.Motion.From = c.Position
 }
@@ -355,7 +357,9 @@ func (s *sensor) lose(p *platform.Platform, state *sensorState, missed int) {
 			snr = append(snr, (*s.equation.snr.Of(p))[i])
 		}
 	}
-	held, last, next := 0, 0, 0
+	held := 0
+	last := 0
+	next := 0
 	for i, h := range state.Held {
 		kept := next < len(state.Last) && state.Last[next].ID == h.ID
 		switch {

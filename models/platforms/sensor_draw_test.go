@@ -75,7 +75,8 @@ platforms: [{template: site}, {template: drone, at: [0 m, 0 m, 4 km]}]`).Volumes
 	}
 	for i, ground := range v.Distances {
 		d := float64(ground)
-		floor, ceiling := d*math.Tan(math.Pi/18), min(4000, d*math.Tan(math.Pi/3), math.Sqrt(5000*5000-d*d))
+		floor := d * math.Tan(math.Pi/18)
+		ceiling := min(4000, d*math.Tan(math.Pi/3), math.Sqrt(5000*5000-d*d))
 		if math.Abs(float64(v.Floors[0][i])-floor) > 1 || math.Abs(float64(v.Ceilings[i])-ceiling) > 1 {
 			t.Errorf("at %v m: from %v to %v m, want %v to %v", d, v.Floors[0][i], v.Ceilings[i], floor, ceiling)
 		}
@@ -104,7 +105,8 @@ templates: {site: {parts: {eye: {is: sensor, range: 4 km, every: 9 s}}}, drone: 
 platforms: [{template: site}, {template: drone, at: [0 m, 0 m, 900 m]}]`,
 		"ridge.asc", "ncols 9\nnrows 3\nxllcenter -4000\nyllcenter -1000\ncellsize 1000\n"+row+row+row).Volumes[0]
 	const ring = 11
-	west, east := v.Floors[len(v.Floors)/4][ring], v.Floors[3*len(v.Floors)/4][ring]
+	west := v.Floors[len(v.Floors)/4][ring]
+	east := v.Floors[3*len(v.Floors)/4][ring]
 	if want := v.Distances[ring] / 10; west > 1 || east < want-1 || east > want+10 {
 		t.Errorf("the floor is at %v m in the west and %v m in the east, want 0 and %v", west, east, want)
 	}

@@ -43,7 +43,9 @@ func (s *sensor) inCover(p *platform.Platform, other *sim.Seen) (inside bool, un
 	if p.Rides(other.ID) {
 		return false, sim.Never
 	}
-	state, own, now := s.state.Of(p), p.Motion(), p.Now()
+	state := s.state.Of(p)
+	own := p.Motion()
+	now := p.Now()
 	if inside, until = p.Within(other, s.sight.groundReach(s.rangeOf(state))); !inside || s.Sector == 360 && !s.hasLimits() {
 		return inside, until
 	}
@@ -75,7 +77,10 @@ func (s *sensor) inCover(p *platform.Platform, other *sim.Seen) (inside bool, un
 // inSlant is inCover for the slant range and the limits of elevation, up to a time. The curve of
 // the earth can bend their margins both ways, so each search covers only a few seconds.
 func (s *sensor) inSlant(p *platform.Platform, other *sim.Seen, until sim.Time) (bool, sim.Time) {
-	w, own, now, reach := p.World(), p.Motion(), p.Now(), s.rangeOf(s.state.Of(p))
+	w := p.World()
+	own := p.Motion()
+	now := p.Now()
+	reach := s.rangeOf(s.state.Of(p))
 	margins := func(t sim.Time) [3]float64 {
 		return s.margins(w, w.Space().Position(own, t), w.Space().Position(*other.Motion, t), reach)
 	}

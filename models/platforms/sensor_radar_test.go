@@ -200,7 +200,9 @@ platforms:
   - {template: watcher, at: {lat: %f deg, lon: %f deg, alt: %f m}}
   - {template: craft, at: {lat: %f deg, lon: %f deg, alt: %f m}}`, between(-80, 80), between(-80, 80), between(0, 1e6),
 			between(-80, 80), between(-180, 180), between(0, 1e6), between(-80, 80), between(-180, 180), between(0, 36e6)).Run()
-		a, b, angle := spatial.EarthRadius+r.Number("a.mean"), spatial.EarthRadius+r.Number("b.mean"), r.Number("ground.mean")/spatial.EarthRadius
+		a := spatial.EarthRadius + r.Number("a.mean")
+		b := spatial.EarthRadius + r.Number("b.mean")
+		angle := r.Number("ground.mean") / spatial.EarthRadius
 		slant := math.Hypot(b*math.Sin(angle), b*math.Cos(angle)-a)
 		r.Expect("slant.mean", slant, 1e-6)
 		r.Expect("elevation.mean", math.Asin((b*math.Cos(angle)-a)/slant)*180/math.Pi, 1e-9)
@@ -300,7 +302,8 @@ func TestTheRadarOfTheManualFindsEveryJet(t *testing.T) {
 }
 
 func TestJammingShortensTheRangesOfTheExampleButNotTheHorizon(t *testing.T) {
-	jammed, free := example(t, "radar").Run(16), example(t, "radar", "params.jamming=false").Run()
+	jammed := example(t, "radar").Run(16)
+	free := example(t, "radar", "params.jamming=false").Run()
 	if jammed.Number("fighter_first_detected") > 0.9*free.Number("fighter_first_detected") || free.Number("missile_first_detected") > 64e3 {
 		t.Errorf("got %v with jamming and %v without, "+
 			"want jamming to cut the fighter's range by a tenth, and the missile seen within 64 km",

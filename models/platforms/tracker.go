@@ -152,7 +152,12 @@ func (k *keptTrack) isBlank() bool { return k.Track.Hits == 0 }
 
 // describe takes over all that a sensor tells of a platform, besides where and when.
 func (k *track) describe(c *platform.Contact) {
-	k.Name, k.Template, k.Side, k.Status, k.Strength, k.Signature = c.Name, c.Template, c.Side, c.Status, c.Strength, c.Signature
+	k.Name = c.Name
+	k.Template = c.Template
+	k.Side = c.Side
+	k.Status = c.Status
+	k.Strength = c.Strength
+	k.Signature = c.Signature
 }
 
 func (t *tracker) declareNames() {
@@ -226,7 +231,9 @@ func (state *trackerState) find(id sim.EntityID) (at int, known bool) {
 // untold returns a track of which nothing has been told yet.
 func (t *tracker) untold(k track) track {
 	if unknown := math.NaN(); t.Unknowns {
-		k.Strength, k.Signature, k.Motion = unknown, unknown, sim.Motion{Stop: sim.Never, Vel: sim.Vec{X: unknown, Y: unknown}}
+		k.Strength = unknown
+		k.Signature = unknown
+		k.Motion = sim.Motion{Stop: sim.Never, Vel: sim.Vec{X: unknown, Y: unknown}}
 	}
 	return k
 }
@@ -269,7 +276,9 @@ func (t *tracker) hit(p *platform.Platform, c *platform.Contact, follower uint32
 		k.Fit.add(p.World(), c.Position, c.Time, t.Memory)
 		k.Track.Motion = k.Fit.motion(p.World(), k.Track.Motion)
 	}
-	k.Track.Hits, k.Track.Time, k.Track.Began = k.Track.Hits+1, max(k.Track.Time, c.Time), min(k.Track.Began, c.Time)
+	k.Track.Hits++
+	k.Track.Time = max(k.Track.Time, c.Time)
+	k.Track.Began = min(k.Track.Began, c.Time)
 	switch t.await(p, k); {
 	case k.Confirmed:
 		t.raise(p, t.updated, k)
@@ -296,7 +305,10 @@ func (t *tracker) await(p *platform.Platform, k *keptTrack) {
 // sweep drops the tracks whose time is over, or all if the tracker is not working, and confirms
 // those that sensors have followed meanwhile.
 func (t *tracker) sweep(p *platform.Platform) {
-	state, working, kept, next := t.state.Of(p), t.slot.Working(p), 0, sim.Never
+	state := t.state.Of(p)
+	working := t.slot.Working(p)
+	kept := 0
+	next := sim.Never
 	for i := range state.Tracks {
 		k := &state.Tracks[i]
 		due := k.Track.Time.Add(t.Timeout)

@@ -33,8 +33,12 @@ func (f *lineFit) add(w *platform.World, at sim.Vec, when sim.Time, memory sim.D
 	after := when.Sub(f.Latest).Seconds()
 	weight, since := max(fp.Exp(-math.Abs(after)/memory.Seconds()), leastWeight), after+f.Lag
 	if after > 0 {
-		f.Weight, f.Squares, f.Products = fp.Unfused(f.Weight*weight), fp.Unfused(f.Squares*weight), f.Products.Times(weight)
-		f.Latest, f.Lag, weight = when, since, 1
+		f.Weight = fp.Unfused(f.Weight * weight)
+		f.Squares = fp.Unfused(f.Squares * weight)
+		f.Products = f.Products.Times(weight)
+		f.Latest = when
+		f.Lag = since
+		weight = 1
 	}
 	way, share := offsetBetween(w, f.Mean, at), weight/(f.Weight+weight)
 	f.Squares += fp.Unfused(f.Weight * share * since * since)

@@ -87,7 +87,9 @@ func sumRoutes(routes []Route) map[string]routeSum {
 	for i, r := range routes {
 		t := totals[r.From]
 		_, fraction, _ := strings.Cut(strconv.FormatFloat(r.Probability, 'f', -1, 64), ".")
-		t.sum, t.decimals, t.lastRow = t.sum+r.Probability, max(t.decimals, len(fraction)), i+1
+		t.sum += r.Probability
+		t.decimals = max(t.decimals, len(fraction))
+		t.lastRow = i + 1
 		if r.Probability > 0 {
 			t.routes++
 		}

@@ -129,7 +129,9 @@ func (p *Params) vehiclesIn(cells int64) int64 { return int64(math.Round(p.Densi
 // populate adds the junctions, with vehicles at rest in cells that are drawn at random.
 func (t *traffic) populate(b *sim.Builder) {
 	junctions := make([]junction, t.net.Nodes())
-	r, cells, vehicles := b.Stream("vehicles"), t.cells, t.vehiclesIn(t.cells)
+	r := b.Stream("vehicles")
+	cells := t.cells
+	vehicles := t.vehiclesIn(t.cells)
 	for i, l := range t.lanes {
 		if l.cells == 0 || l.unused {
 			continue
@@ -249,7 +251,9 @@ func (t *traffic) drive(c *sim.Context, s *junction) {
 // advance applies the automaton to a lane with vehicles, and returns the cells that they move. Each
 // brakes for where the one ahead was before the step, so only the first can leave the lane.
 func (t *traffic) advance(c *sim.Context, s *junction, a *approach) (moved int64) {
-	l, first, r := &t.lanes[a.Lane], &a.Vehicles[0], c.Rand()
+	l := &t.lanes[a.Lane]
+	first := &a.Vehicles[0]
+	r := c.Rand()
 	if a.Waited >= t.Patience {
 		first.Next = anyExit(c, s)
 	}

@@ -31,7 +31,11 @@ const (
 
 // The coefficients of Alexandridis et al.: of the wind's speed, of its speed against the fire, both
 // in s/m, and of the slope, in 1/deg.
-const windBoost, windSteering, slopeBoost = 0.045, 0.131, 0.078
+const (
+	windBoost    = 0.045
+	windSteering = 0.131
+	slopeBoost   = 0.078
+)
 
 // Model returns the model.
 func Model() sim.Model {
@@ -164,7 +168,9 @@ func (f *fire) slopeFactor(to sim.Cell, s source) float64 {
 
 func (f *fire) results(end *sim.Final) (map[string]any, error) {
 	forest := f.forest.Of(end)
-	trees, lost, crossed := 0, 0, 0
+	trees := 0
+	lost := 0
+	crossed := 0
 	for i, v := range forest.Values {
 		if v != bare {
 			trees++

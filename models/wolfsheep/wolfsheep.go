@@ -20,7 +20,9 @@ type animal struct{ Energy float64 }
 func setup(b *sim.Builder, p *Params) error {
 	b.AllowSpeculation()
 	b.SetSteps(sim.Second, p.Activation)
-	cells, r, grown := sim.Lattice{Width: p.Side, Height: p.Side}, b.Stream("world"), float64(p.Regrowth)
+	cells := sim.Lattice{Width: p.Side, Height: p.Side}
+	r := b.Stream("world")
+	grown := float64(p.Regrowth)
 	pasture := sim.DefineGrid[sim.None](b, "pasture", cells, sim.ManyPerCell)
 	grass := sim.DefineField(b, "grass", "steps for which the grass has grown", cells)
 	grass.Regrow(1, grown)

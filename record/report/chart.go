@@ -87,7 +87,9 @@ func (c Chart) plot() (*plot, error) {
 			if c.X.Names != nil { // place the curves side by side within a category
 				m.X += (float64(i) - fp.Unfused(float64(len(c.Curves)-1)/2)) / 12
 			}
-			l.marks, xs, ys = append(l.marks, m), append(xs, m.X-fp.Unfused(m.Width/2), m.X+fp.Unfused(m.Width/2)), append(ys, m.Y, m.Low, m.High)
+			l.marks = append(l.marks, m)
+			xs = append(xs, m.X-fp.Unfused(m.Width/2), m.X+fp.Unfused(m.Width/2))
+			ys = append(ys, m.Y, m.Low, m.High)
 		}
 		p.layers = append(p.layers, l)
 	}
@@ -127,7 +129,9 @@ func (l markLayer) svg(p *plot) string {
 	var shaded, lines, solid strings.Builder
 	var middle, outline []string
 	for _, m := range l.marks {
-		centre, low, high := p.point(m.X, m.Y), p.point(m.X, m.Low), p.point(m.X, m.High)
+		centre := p.point(m.X, m.Y)
+		low := p.point(m.X, m.Low)
+		high := p.point(m.X, m.High)
 		switch {
 		case l.shape == Bars:
 			solid.WriteString(box(m.X, m.Width*0.47, 0, m.Y))

@@ -53,7 +53,8 @@ func (v *view) addMaps(remaining budget) {
 			left.spend(150+len(svg), frame.Label, frame.Label)
 		}
 		if left.spend(len(f.SVG), f.Title, f.Caption) {
-			v.MapFigures, remaining = append(v.MapFigures, f), left
+			v.MapFigures = append(v.MapFigures, f)
+			remaining = left
 		}
 	}
 	if n := len(v.Maps) - len(v.MapFigures); n > 0 {

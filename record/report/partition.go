@@ -143,7 +143,9 @@ func (p Partition) tiles(width, height int) (list []tile) {
 		}
 		return 0
 	}
-	all, relative, classes := p.bounds(), p.Relative(), levels()
+	all := p.bounds()
+	relative := p.Relative()
+	classes := levels()
 	for region := range p.Load {
 		t := tile{level: level{fill: picture.Paper, ink: picture.Ink, xterm: xterm{250, 16}, shade: '.'}, labels: []string{fmt.Sprint(region)}}
 		if len(p.Owners) > 0 {
@@ -177,7 +179,13 @@ func (t tile) fitting(columns, lines int) []string {
 // SVG returns the drawing with its legend. Each region's tooltip has all of its labels, including
 // those that do not fit.
 func (p Partition) SVG() []byte {
-	const width, edge, letter, line, entry = plotWidth - 16, 8, 9, 16, 106
+	const (
+		width  = plotWidth - 16
+		edge   = 8
+		letter = 9
+		line   = 16
+		entry  = 106
+	)
 	var buf bytes.Buffer
 	s, height := svg.New(&buf), p.height(width)
 	buf.WriteString(picture.Start(width+2*edge, height+3*edge+2*line+edge/2))

@@ -90,9 +90,13 @@ func PlotLoad(load [][]float64, end sim.Time) ([]byte, error) {
 
 // envelope returns lines for the maximum, mean and minimum in each bin.
 func envelope(load [][]float64, bins int) []Line {
-	top, mean, bottom := make([]float64, bins), make([]float64, bins), make([]float64, bins)
+	top := make([]float64, bins)
+	mean := make([]float64, bins)
+	bottom := make([]float64, bins)
 	for i := range bins {
-		top[i], mean[i], bottom[i] = math.Inf(-1), math.NaN(), math.Inf(1)
+		top[i] = math.Inf(-1)
+		mean[i] = math.NaN()
+		bottom[i] = math.Inf(1)
 		total, n := 0.0, 0
 		for _, values := range load {
 			if i < len(values) && !math.IsNaN(values[i]) {

@@ -57,7 +57,10 @@ func text(x, y float64, content, attributes string) string {
 // and the grid are in CSS.
 func (p *plot) draw(width, height float64, axisColour, gridColour string) string {
 	p.layOut(width, height)
-	left, right, bottom, top := p.x.start, p.x.end, p.y.start, p.y.end
+	left := p.x.start
+	right := p.x.end
+	bottom := p.y.start
+	top := p.y.end
 	var grid, labels string
 	axes := fmt.Sprintf("M%.5g,%.5gV%.5gH%.5g", left, top, bottom, right)
 	for _, t := range p.x.ticks {

@@ -253,7 +253,9 @@ func (v *view) addPlots() {
 		svg, err := PlotLine(Line{Values: v.Rate}, v.End, "events per simulated second", true)
 		v.Plots = append(v.Plots, newFigure("Event rate", "", svg, err))
 	}
-	remaining, shown, all := plotBudget, 0, 0
+	remaining := plotBudget
+	shown := 0
+	all := 0
 	v.addModelPlots(&remaining)
 	for _, s := range v.Series {
 		if !drawable(s.Stats.Bins) || v.hasOwnPlot(s) {
@@ -326,9 +328,13 @@ func describe(s Series) seriesRow {
 	case s.Kind == sim.TableSeries, s.Kind == sim.SampleSeries && st.Count == 0:
 		return row
 	case s.Kind == sim.SampleSeries:
-		row.Total, row.Median, row.P95 = Number(st.Sum), Number(st.Quantiles[2]), Number(st.Quantiles[4])
+		row.Total = Number(st.Sum)
+		row.Median = Number(st.Quantiles[2])
+		row.P95 = Number(st.Quantiles[4])
 	}
 	row.Mean, row.Deviation = Number(st.Mean), Number(math.Sqrt(st.Variance))
-	row.Min, row.Max, row.Last = Number(st.Min), Number(st.Max), Number(st.Last)
+	row.Min = Number(st.Min)
+	row.Max = Number(st.Max)
+	row.Last = Number(st.Last)
 	return row
 }

@@ -194,7 +194,9 @@ func printChaos(e *command.Env, r *chaos.Report, first uint64, asJSON bool) erro
 // printKills prints a table of killed processes, by their role and by the job's phase.
 func printKills(b *strings.Builder, kills *chaos.Kills) {
 	w := tabwriter.NewWriter(b, 0, 0, 2, ' ', tabwriter.AlignRight)
-	head, rows, last := "killed in\t", "", ""
+	head := "killed in\t"
+	rows := ""
+	last := ""
 	kills.Each(func(role, phase string, n uint64) {
 		if role != last {
 			rows, last = rows+"\n"+role+"\t", role

@@ -253,7 +253,8 @@ func (e *env) printEntity(s *entityJSON, last sim.Time) error {
 }
 
 func (e *env) checkpointPrune() *cobra.Command {
-	keep, every := command.Count{N: 0, Most: command.MaxKept}, command.Count{Most: command.MaxKept}
+	keep := command.Count{N: 0, Most: command.MaxKept}
+	every := command.Count{Most: command.MaxKept}
 	cmd := &cobra.Command{
 		Use:   "prune DIR --keep K [flags]",
 		Short: "Remove old checkpoints",

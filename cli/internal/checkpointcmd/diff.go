@@ -86,7 +86,9 @@ func diffCheckpoints(ctx context.Context, dir *saved.Dir, p *sim.Program, from, 
 			removed = append(removed, id)
 		}
 	}
-	d.Added, d.Removed, d.Changed = some(added, limit), some(removed, limit), some(changed, limit)
+	d.Added = some(added, limit)
+	d.Removed = some(removed, limit)
+	d.Changed = some(changed, limit)
 	return d, nil
 }
 

@@ -79,7 +79,9 @@ func (e *Env) listArchives(where string, runs []api.ArchivedRun) error {
 		row := []string{r.Name, r.Title, r.Model, "", "", "", r.Problem}
 		if n := len(r.Checkpoints); n > 0 {
 			c := r.Checkpoints[n-1]
-			row[3], row[4], row[5] = strconv.FormatUint(c.Number, 10), c.At.String(), Stamp(c.Committed)
+			row[3] = strconv.FormatUint(c.Number, 10)
+			row[4] = c.At.String()
+			row[5] = Stamp(c.Committed)
 		}
 		rows = append(rows, row)
 	}

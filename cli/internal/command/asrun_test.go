@@ -16,8 +16,10 @@ const lifeWithAFile = "model: life\nend: 20 s\nrecord: {report: false}\nparams: 
 func TestOutputDirectoryRepeatsItsRunAnywhere(t *testing.T) {
 	t.Parallel()
 	for _, more := range [][]string{nil, {"--nodes", "2"}} {
-		dir, moved := scenarioDir(t, lifeWithAFile), filepath.Join(t.TempDir(), "moved")
-		out, pattern := filepath.Join(dir, "o"), read2(t, filepath.Join(dir, "p.rle"))
+		dir := scenarioDir(t, lifeWithAFile)
+		moved := filepath.Join(t.TempDir(), "moved")
+		out := filepath.Join(dir, "o")
+		pattern := read2(t, filepath.Join(dir, "p.rle"))
 		args := []string{"run", filepath.Join(dir, "s.yaml"), "--out", out, "--end", "7s", "--set", "seed=5"}
 		if r := program(t, append(args, more...)...); r.code != Done {
 			t.Fatalf("exit %d: %s", r.code, r.stderr)

@@ -161,7 +161,8 @@ func TestSweepComparesTheBuildAfterARestart(t *testing.T) {
 func TestForksAndPartsOfAnotherBuildAreRefusedOrNamed(t *testing.T) {
 	tier.Full(t)
 	b, scenario := withTwoBuilds(t)
-	data, parts := filepath.Join(b.dir, "data"), filepath.Join(b.dir, "parts")
+	data := filepath.Join(b.dir, "data")
+	parts := filepath.Join(b.dir, "parts")
 	until(t, hasCheckpoint(data), "run", scenario, "--data", data, "--out", t.TempDir(),
 		"--pace", "0.01", "--checkpoint-every", "20ms")
 	fork := []string{"sweep", scenario, "--from", data, "--replications", "2", "--out", "forks", "-o", "json"}

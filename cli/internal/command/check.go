@@ -67,7 +67,9 @@ func (e *Env) check(ctx context.Context, f *RunFlags, list, format string) error
 	if out.Regions, err = regionsToCompare(list, plan.Program); err != nil {
 		return err
 	}
-	name, bundle, spec := plan.Name, plan.Bundle, plan.Spec
+	name := plan.Name
+	bundle := plan.Bundle
+	spec := plan.Spec
 	setup := func() (*sim.Program, error) {
 		p, err := session.Unpack(name, bundle, e.Models, spec)
 		if err != nil {
@@ -83,7 +85,8 @@ func (e *Env) check(ctx context.Context, f *RunFlags, list, format string) error
 	})
 	p.close()
 	if out.OK = err == nil; out.OK {
-		out.Events, out.Digest = result.Events, fmt.Sprintf("%016x", result.Digest)
+		out.Events = result.Events
+		out.Digest = fmt.Sprintf("%016x", result.Digest)
 		out.Warnings = slices.Concat(plan.Warnings, result.Warnings)
 	}
 	switch {

@@ -49,7 +49,8 @@ func TestCheckpointCommands(t *testing.T) {
 		var x entityJSON
 		decode(t, simnode(t.Context(), "checkpoint", "show", data, fmt.Sprint(id+1), "-o", "json", "--at", fmt.Sprint(last.Number)), &x)
 		for _, p := range x.Pending {
-			if pending++; p.Time < last.At || p.Event != "tick" || p.From == 0 {
+			pending++
+			if p.Time < last.At || p.Event != "tick" || p.From == 0 {
 				t.Errorf("%+v waits for entity %d at %g", p, id+1, last.At)
 			}
 		}

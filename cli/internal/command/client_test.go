@@ -105,7 +105,8 @@ func (k *smallCluster) Submit(ctx context.Context, s api.Submission) (string, er
 		<-k.leaderless
 		return "", api.Errorf(api.Unavailable, "no coordinator accepted the request")
 	}
-	if k.from = s.From; s.From != "" {
+	k.from = s.From
+	if s.From != "" {
 		return "job-9", nil
 	}
 	o := scenario.Options{Models: testModels(), Set: s.Spec.Set, Seed: s.Spec.Seed, End: s.Spec.End}
@@ -355,7 +356,8 @@ func files(t *testing.T, dir string) map[string]string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if all[name] = string(data); name == summary.File {
+		all[name] = string(data)
+		if name == summary.File {
 			all[name] = same(string(data), dir)
 		}
 	}

@@ -36,7 +36,8 @@ func daemonAt(t *testing.T, dir, name string, args ...string) *daemon {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if d.kill(); t.Failed() {
+		d.kill()
+		if t.Failed() {
 			t.Logf("%s said:\n%s", name, errs)
 		}
 	})

@@ -33,7 +33,9 @@ A drained node joins again when it is started, as Kubernetes does at once. To ma
 	}
 	cmd.Flags().BoolVar(&remove, "remove", false, "make the cluster smaller: the node stays out if it is restarted, and jobs no longer wait for it")
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
-		node, drain, outcome := args[0], c.Drain, "has left the cluster"
+		node := args[0]
+		drain := c.Drain
+		outcome := "has left the cluster"
 		if remove {
 			drain, outcome = c.Remove, "removed from the cluster"
 		}

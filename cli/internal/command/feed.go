@@ -45,7 +45,8 @@ same command goes on.
 		if name == "" {
 			return usage.Errorf("feed needs --participant NAME, with a name that the job was given by submit --participant")
 		}
-		if flags.feeds = args; cmd.Flags().Changed("emit") {
+		flags.feeds = args
+		if cmd.Flags().Changed("emit") {
 			flags.emits = []string{emit}
 		}
 		live, err := e.openLive(&flags)

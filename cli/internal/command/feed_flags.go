@@ -238,7 +238,8 @@ func (l *LiveLines) start(ctx context.Context, run session.Run, f *RunFlags) (wa
 	for i, line := range l.list {
 		h := feed.Host{Run: run.(participant.Run), Name: line.name, Pace: pace, Notify: func(text string) { f.Notify(line.label + ": " + text) }}
 		if f.Data != "" {
-			h.State, h.OtherStates = saved.FeedFile(f.Data, line.name), map[string]string{}
+			h.State = saved.FeedFile(f.Data, line.name)
+			h.OtherStates = map[string]string{}
 			for _, other := range l.list {
 				if other.name != line.name && strings.HasPrefix(other.name, "feed.") {
 					h.OtherStates[other.name] = saved.FeedFile(f.Data, other.name)

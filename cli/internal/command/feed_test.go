@@ -78,7 +78,8 @@ func TestKilledRunResumesItsFeedAndItsRows(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
 	dir, flags := pushes(t)
-	text, rows := read(t, filepath.Join(dir, "pushes.csv")), filepath.Join(dir, "rows.csv")
+	text := read(t, filepath.Join(dir, "pushes.csv"))
+	rows := filepath.Join(dir, "rows.csv")
 	live := []string{"--feed", "pushes.csv", "--emit", "balance=rows.csv,every=50ms", "-o", "json"}
 	// The first run waits in the middle of the file, so it cannot end before it is killed.
 	half := strings.Index(text, "\n200 ms") + 1
@@ -162,7 +163,9 @@ func TestHarbourIsForecastFromItsLiveFeed(t *testing.T) {
 		t.Skip(err)
 	}
 	dir := t.TempDir()
-	data, out, runs := filepath.Join(dir, "live"), filepath.Join(dir, "out"), filepath.Join(dir, "runs.csv")
+	data := filepath.Join(dir, "live")
+	out := filepath.Join(dir, "out")
+	runs := filepath.Join(dir, "runs.csv")
 	const vessel = "367000150" // it is under way at 4 min
 	harbour := []string{"harbour-live", "--set", "params.vessel=" + vessel, "--set", "params.speed_error=0", "--set", "params.course_error=0 deg"}
 	v := startView(t, time.Hour, append([]string{"run", "--end", "6 min", "--pace", "3000", "--data", data, "--out", out, "--view=0", "--paused", "-o", "json",
@@ -187,7 +190,11 @@ func TestHarbourIsForecastFromItsLiveFeed(t *testing.T) {
 		}
 	}
 	number := func(text string) float64 { x, _ := strconv.ParseFloat(text, 64); return x }
-	const degree, knot, radian = 111_200.0, 1852.0 / 3600, math.Pi / 180
+	const (
+		degree = 111_200.0
+		knot   = 1852.0 / 3600
+		radian = math.Pi / 180
+	)
 	at, _ := time.Parse("2006-01-02T15:04:05", last["BaseDateTime"])
 	way := number(last["SOG"]) * knot * float64(14*60-60*at.Minute()-at.Second())
 	east, north := math.Sincos(math.Mod(number(last["COG"])+409.6, 409.6) * radian)

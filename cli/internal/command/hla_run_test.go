@@ -76,7 +76,8 @@ func (y *shipyard) launch(second uint64) {
 	for _, x := range []float64{-122 - float64(second)/50, 36.6, 0} {
 		place = binary.BigEndian.AppendUint64(place, math.Float64bits(x))
 	}
-	at, ship := fedpb.NewUint64(second), y.call(&fedpb.CallRequest_RegisterObjectInstance{RegisterObjectInstance: &fedpb.Named{Subject: y.ship}})
+	at := fedpb.NewUint64(second)
+	ship := y.call(&fedpb.CallRequest_RegisterObjectInstance{RegisterObjectInstance: &fedpb.Named{Subject: y.ship}})
 	y.call(&fedpb.CallRequest_UpdateAttributeValuesWithTime{UpdateAttributeValuesWithTime: &fedpb.Send{
 		Subject: ship, Values: &fedpb.ValueMap{Values: []*fedpb.Value{{Handle: y.position, Value: place}}}, Time: at}})
 	y.request(&fedpb.CallRequest_TimeAdvanceRequest{TimeAdvanceRequest: &fedpb.Timed{Time: at}}, "timeAdvanceGrant")
@@ -99,7 +100,8 @@ func TestFederationOutlivesANodeAndHasTheDigestOfItsReplay(t *testing.T) {
 	y := &shipyard{t: t, ctx: ctx, client: client}
 	y.join()
 	for i := range uint64(20) {
-		if y.launch(i + 1); i == 10 {
+		y.launch(i + 1)
+		if i == 10 {
 			r.kill("node-2")
 		}
 	}

@@ -147,7 +147,9 @@ func TestRenderedScenarioGivesTheResultsOfItsSource(t *testing.T) {
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: life\nend: 5 s\nparams: {pattern: a.rle}\n",
 		"a.rle": "x = 3, y = 1\n3o!\n", "b.rle": "x = 3, y = 3\nb2o$2o$bo!\n"})
-	file, set, vary := filepath.Join(dir, "s.yaml"), "--set=params.pattern=b.rle", "--vary=params.pattern=a.rle,b.rle"
+	file := filepath.Join(dir, "s.yaml")
+	set := "--set=params.pattern=b.rle"
+	vary := "--vary=params.pattern=a.rle,b.rle"
 	table := func(file string) string {
 		out := t.TempDir()
 		succeeds(t, "sweep", file, vary, "--replications=2", "--workers=1", "--out", out)

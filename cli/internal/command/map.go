@@ -43,7 +43,8 @@ A terminal gets colours unless NO_COLOR is set; anything else gets shades. For a
 	})
 	output := cmd.Flags().Lookup("output")
 	format := output.Value.(*Word)
-	output.Usage, format.allowed = "format: text, json or svg", append(format.allowed, "svg")
+	output.Usage = "format: text, json or svg"
+	format.allowed = append(format.allowed, "svg")
 	return cmd
 }
 
@@ -67,7 +68,8 @@ func (e *Env) printMap(j api.JobStatus, format string) error {
 
 // partitionOf returns the drawing of a job's regions.
 func partitionOf(j api.JobStatus) (report.Partition, error) {
-	p, l := report.Partition{Title: summary.OneLine(fmt.Sprintf("%s (%s), %s", j.ID, j.Name, j.Phase))}, jobLoad(j)
+	p := report.Partition{Title: summary.OneLine(fmt.Sprintf("%s (%s), %s", j.ID, j.Name, j.Phase))}
+	l := jobLoad(j)
 	if l == nil {
 		return p, noMap(j)
 	}
@@ -77,7 +79,8 @@ func partitionOf(j api.JobStatus) (report.Partition, error) {
 	noBorders := " The model has no space, so its regions are drawn as a grid."
 	switch {
 	case !l.Measured:
-		p.Caption, noBorders = "The load is not known.", " Nor are the borders, so the regions are drawn as a grid."
+		p.Caption = "The load is not known."
+		noBorders = " Nor are the borders, so the regions are drawn as a grid."
 	case j.Phase.Ended():
 		p.Caption = "Load is the average busy time since the job last started or resumed."
 	default:
@@ -132,7 +135,8 @@ func newMapJSON(j api.JobStatus, m *partition.Map) mapJSON {
 	for i := range out.Regions {
 		r, b := &out.Regions[i], m.DrawBox(i)
 		r.Apart = m.SheetOf(i)
-		r.Min, r.Max = []float64{b.Min.X, b.Min.Y, b.Min.Z}[:m.Axes()], []float64{b.Max.X, b.Max.Y, b.Max.Z}[:m.Axes()]
+		r.Min = []float64{b.Min.X, b.Min.Y, b.Min.Z}[:m.Axes()]
+		r.Max = []float64{b.Max.X, b.Max.Y, b.Max.Z}[:m.Axes()]
 	}
 	return out
 }

@@ -59,7 +59,8 @@ func probe() sim.Model {
 			rows := sim.DefineTable[probeRow](b, "rows", "what was counted")
 			first := int64(len(os.Getenv(editedProbe)))
 			sim.OnStart(k, func(c *sim.Context, s *probeState) {
-				if s.N = first; p.Mode == "drop" {
+				s.N = first
+				if p.Mode == "drop" {
 					sendToRemoved(c, tick)
 					return
 				}

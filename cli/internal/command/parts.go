@@ -120,7 +120,8 @@ func findTopics(all []manual.Topic, name string) ([]manual.Topic, error) {
 func (e *Env) listTopics(topics []manual.Topic) error {
 	w := tabwriter.NewWriter(e.Stdout, 0, 0, 2, ' ', 0)
 	for i, t := range topics {
-		heading, row := "\tROLE\tVERSION\tAUTHOR", fmt.Sprintf("\t%s\t%d\t%s", cmp.Or(t.Role, "-"), t.Version, cmp.Or(t.Author, "-"))
+		heading := "\tROLE\tVERSION\tAUTHOR"
+		row := fmt.Sprintf("\t%s\t%d\t%s", cmp.Or(t.Role, "-"), t.Version, cmp.Or(t.Author, "-"))
 		if t.Kind == manual.Other {
 			heading, row = "", ""
 		}

@@ -123,7 +123,8 @@ func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 	endSetUp := progress.whileSettingUp()
 	r := &sampledRun{memory: forecast.Memory{Empty: uint64(summary.PeakRSS())}}
 	sampler, err := r.setUp(ctx, f.Options)
-	if endSetUp(); err != nil {
+	endSetUp()
+	if err != nil {
 		return nil, err
 	}
 	most, workers := cmp.Or(f.Nodes, plannedNodes), cmp.Or(f.Workers, limits.Processors())
@@ -225,7 +226,8 @@ func (r *sampledRun) setUp(ctx context.Context, o session.Options) (_ *node.Samp
 		if err != nil {
 			return nil, err
 		}
-		if r.sweep = "This is one run of a sweep"; len(s.Template.Factors) > 0 {
+		r.sweep = "This is one run of a sweep"
+		if len(s.Template.Factors) > 0 {
 			o.Set = slices.Concat(o.Set, s.Describe(0))
 			r.sweep += ", at " + strings.Join(s.Describe(0), ", ")
 		}

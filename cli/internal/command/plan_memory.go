@@ -31,7 +31,8 @@ func (r *sampledRun) describeMemory(latency time.Duration, room uint64) *planJSO
 	fewest := slices.IndexFunc(p.Layouts, func(l layoutJSON) bool { return l.Nodes > 1 && l.Memory <= room })
 	switch p.Recommended = len(p.Layouts) - 1; {
 	case fewest >= 0:
-		p.Recommended, p.Advice = fewest, fmt.Sprintf("Use at least %d nodes like this machine.", p.Layouts[fewest].Nodes)
+		p.Recommended = fewest
+		p.Advice = fmt.Sprintf("Use at least %d nodes like this machine.", p.Layouts[fewest].Nodes)
 	case p.Lookahead == 0:
 		p.Advice = "Use a larger machine. A model with lookahead 0 runs in one region only."
 	default:

@@ -75,7 +75,10 @@ func (r *sampledRun) describe(costs choice.Costs) *planJSON {
 	for i, l := range r.layouts {
 		row := layoutJSON{Nodes: l.Nodes, Workers: l.Workers, Regions: l.Regions, Time: s.Time(l, costs)}
 		if i > 0 && l.Nodes == 1 && r.plan.Spec.Regions == 0 && row.Time.Total() > p.Layouts[0].Time.Total() {
-			l, row.Regions, row.Time = r.layouts[0], 1, p.Layouts[0].Time // the run would choose one region
+			// the run would choose one region
+			l = r.layouts[0]
+			row.Regions = 1
+			row.Time = p.Layouts[0].Time
 		}
 		if l.Regions > 1 {
 			row.Sync = lbts.Conservative.String()
@@ -84,14 +87,17 @@ func (r *sampledRun) describe(costs choice.Costs) *planJSON {
 			t, name := s.SpeculativeTime(other, costs), lbts.Speculative.String()
 			// Fewer regions alone are no reason to speculate.
 			if t.Total() < min(row.Time.Total(), s.Time(other, costs).Total()) || r.plan.Spec.Sync == name {
-				l, row.Regions, row.Time = other, other.Regions, t
+				l = other
+				row.Regions = other.Regions
+				row.Time = t
 				row.Sync, row.EventsPerRound = name, math.Round(s.EventsPerRound(l))
 			}
 		}
 		if pace := r.plan.Pace; pace > 0 {
 			row.Time.Waiting += max(s.End.Seconds()/pace-row.Time.Total(), 0)
 		}
-		if row.Wall = row.Time.Total(); r.memory.Peak > 0 {
+		row.Wall = row.Time.Total()
+		if r.memory.Peak > 0 {
 			row.Memory = s.PerNode(l, r.memory)
 		}
 		row.Setup = p.Setup

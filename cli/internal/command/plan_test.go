@@ -80,7 +80,8 @@ func TestPlanSaysWhatItAssumesOrRefuses(t *testing.T) {
 
 func TestPlanGivesTheMemoryOfAModelThatDoesNotFit(t *testing.T) {
 	file := filepath.Join(tempDirWith(t, map[string]string{"s.yaml": "model: bulky\nend: 1 s\nparams: {entities: 10000}\n"}), "s.yaml")
-	o, fitting := session.Options{File: file, Models: []sim.Model{bulky()}}, new(sampledRun)
+	o := session.Options{File: file, Models: []sim.Model{bulky()}}
+	fitting := new(sampledRun)
 	if sampler, err := fitting.setUp(t.Context(), o); sampler == nil {
 		t.Errorf("no sampler where it fits: %v, %v", err, fitting.tooLarge)
 	}

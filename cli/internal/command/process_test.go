@@ -98,7 +98,9 @@ func TestFreshProcessesAgree(t *testing.T) {
 			for i := range processes {
 				dir := tempDirWith(t, map[string]string{"s.yaml": text, "airports.csv": airportsCSV, "flights.csv": flightsCSV,
 					"p.rle": "x = 3, y = 3\nb2o$2ob$bo!\n"})
-				regions, workers, procs := []int{1, 2, 3, 4, 8, 16}[i%6], i%2+1, []int{1, 2, 8}[i%3]
+				regions := []int{1, 2, 3, 4, 8, 16}[i%6]
+				workers := i%2 + 1
+				procs := []int{1, 2, 8}[i%3]
 				cmd, out, errs := process(t, dir, []string{fmt.Sprintf("GOMAXPROCS=%d", procs)}, "run", "s.yaml", "--out", "o",
 					"-o", "json", "--regions", fmt.Sprint(regions), "--workers", fmt.Sprint(workers))
 				if err := cmd.Run(); err != nil {

@@ -139,7 +139,10 @@ func (p *progress) showPaused(now session.Progress, moved bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	// Reset the samples, so that the pause does not distort the speed.
-	p.running, p.origin, p.originEvents, p.later = true, progressSample{now.Wall, now.Now}, now.Events, progressSample{}
+	p.running = true
+	p.origin = progressSample{now.Wall, now.Now}
+	p.originEvents = now.Events
+	p.later = progressSample{}
 	if p.pauseShown = p.pauseShown && !moved; (p.bar || !p.pauseShown) && p.due() {
 		p.pauseShown = true
 		p.draw(fmt.Sprintf("paused at %v of %v", now.Now, now.End))

@@ -18,7 +18,9 @@ import (
 
 // resumeCommand returns the resume command, which resumes either a saved run or a cluster job.
 func (e *Env) resumeCommand() *cobra.Command {
-	f, at, job := e.NewRunFlags(), "", ""
+	f := e.NewRunFlags()
+	at := ""
+	job := ""
 	cmd := &cobra.Command{Short: "Resume a run from a checkpoint, or a paused or suspended job", Args: oneJob}
 	cmd.Use = "resume DIR|WHERE|JOB [flags]"
 	cmd.Long = `Resumes the run in DIR (created by run --data) from its newest checkpoint and continues checkpointing.

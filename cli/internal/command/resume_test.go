@@ -24,9 +24,13 @@ func longTests() bool { return os.Getenv("SIMNODE_LONG_TESTS") == "1" }
 // savedScenarios returns scenarios of three built-in models and of the probe. Each runs for at most
 // half a second.
 func savedScenarios() map[string]string {
-	probe, phold, flights := "1 h", "4000", "1000"
+	probe := "1 h"
+	phold := "4000"
+	flights := "1000"
 	if !tier.IsSlow() {
-		probe, phold, flights = "15 min", "1200", "300"
+		probe = "15 min"
+		phold = "1200"
+		flights = "300"
 	}
 	return map[string]string{
 		"probe":    "model: probe\nend: " + probe + "\nrecord: {formats: [csv, parquet]}\n",
@@ -58,7 +62,9 @@ func ranIn(t testing.TB, out string) ran {
 	if err := json.Unmarshal([]byte(read2(t, filepath.Join(out, summary.File))), &s); err != nil {
 		t.Fatal(err)
 	}
-	r.digest, r.events, r.results = s.Digest, s.Events, string(s.Results)
+	r.digest = s.Digest
+	r.events = s.Events
+	r.results = string(s.Results)
 	for _, name := range names(t, out) {
 		if strings.HasSuffix(name, ".svg") || name == summary.File || name == summary.Page || name == asrun.Scenario {
 			continue // these files draw regions, or contain wall times or overrides
@@ -185,7 +191,8 @@ func TestResumedRunsEqualUndisturbedOnes(t *testing.T) {
 			ref, took := reference(t, dir, level)
 			resumed := 0
 			for try := 0; resumed < want && try < 20; try++ {
-				data, out := filepath.Join(dir, fmt.Sprint("d", try)), filepath.Join(dir, fmt.Sprint("o", try))
+				data := filepath.Join(dir, fmt.Sprint("d", try))
+				out := filepath.Join(dir, fmt.Sprint("o", try))
 				random := func() time.Duration { return took/10 + rand.N(took+time.Millisecond) }
 				r := within(t, random(), "run", filepath.Join(dir, "s.yaml"), "--data", data, "--out", out, "--record", level, "--checkpoint-every", checkpointInterval(took), "--no-progress")
 				for i := 0; r.code == Stopped; i++ {

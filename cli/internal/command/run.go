@@ -71,9 +71,11 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store 
 
 // checkData returns an error for a flag that has no effect without --data.
 func (f *RunFlags) checkData(flags *pflag.FlagSet) error {
-	names, why := []string{"keep", "keep-every", "archive", "grace", "fresh", "resume"}, ": with --nodes alone, checkpoints are temporary"
+	names := []string{"keep", "keep-every", "archive", "grace", "fresh", "resume"}
+	why := ": with --nodes alone, checkpoints are temporary"
 	if f.Nodes == 0 {
-		names, why = append([]string{"checkpoint-every", "checkpoint-every-sim", "mtbf"}, names...), ""
+		names = append([]string{"checkpoint-every", "checkpoint-every-sim", "mtbf"}, names...)
+		why = ""
 	}
 	if i := slices.IndexFunc(names, flags.Changed); i >= 0 && f.Data == "" {
 		return usage.Errorf("--%s needs --data, the directory for checkpoints%s", names[i], why)
@@ -96,7 +98,8 @@ func (e *Env) run(ctx context.Context, f *RunFlags, format string) (err error) {
 		return err
 	}
 	defer f.View.Close()
-	if err = e.follow(ctx, f, p, format); !f.View.Shows() {
+	err = e.follow(ctx, f, p, format)
+	if !f.View.Shows() {
 		return err
 	}
 	code := e.exit(err) // print the run's error before waiting

@@ -45,7 +45,8 @@ func TestCheckpointsOfJobs(t *testing.T) {
 
 func jobSavesOf(t *testing.T, args string) (control.Checkpoints, error) {
 	t.Helper()
-	f, flags := new(Env).NewRunFlags(), pflag.NewFlagSet("submit", pflag.ContinueOnError)
+	f := new(Env).NewRunFlags()
+	flags := pflag.NewFlagSet("submit", pflag.ContinueOnError)
 	f.addSchedule(flags)
 	if err := cmp.Or(flags.Parse(strings.Fields(args)), f.Parse(flags)); err != nil {
 		return control.Checkpoints{}, err

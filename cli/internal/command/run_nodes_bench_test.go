@@ -31,7 +31,9 @@ func BenchmarkFourProcesses(b *testing.B) {
 			for range b.N {
 				one := rateOf(b, dir, "--regions", fmt.Sprint(regions))
 				four := rateOf(b, dir, "--regions", fmt.Sprint(regions), "--nodes", "4", "--checkpoint-every", "none")
-				ones, fours, ratios = append(ones, one), append(fours, four), append(ratios, four/one)
+				ones = append(ones, one)
+				fours = append(fours, four)
+				ratios = append(ratios, four/one)
 			}
 			b.ReportMetric(middle(ones)/1e6, "one-Mev/s")
 			b.ReportMetric(middle(fours)/1e6, "four-Mev/s")

@@ -149,7 +149,8 @@ func runInLegs(t *testing.T, text, level string, legs []leg) {
 		if code == Done {
 			break
 		}
-		if interrupted++; code != Stopped && !l.kill || code != -1 && l.kill {
+		interrupted++
+		if code != Stopped && !l.kill || code != -1 && l.kill {
 			t.Fatalf("%q: exit %d: %s", l.args, code, said)
 		}
 		if !l.kill && !strings.Contains(said, "resume with: simnode resume d\n") {

@@ -16,7 +16,8 @@ func TestFullDiskKeepsTheRowsOfNodes(t *testing.T) {
 	t.Parallel()
 	file, out := probeFile(t, "end: 10000 d\nrecord: {level: raw, formats: [csv, parquet]}\n")
 	cmd, _, stderr := process(t, filepath.Dir(file), nil, "run", file, "--nodes", "2", "--out", out, "--no-progress")
-	cmd.Path, cmd.Args = "/bin/sh", append([]string{"sh", "-c", `ulimit -f 2000 && exec "$@"`, "sh"}, cmd.Args...)
+	cmd.Path = "/bin/sh"
+	cmd.Args = append([]string{"sh", "-c", `ulimit -f 2000 && exec "$@"`, "sh"}, cmd.Args...)
 	if code := exitCode(cmd.Run()); code != Failed || !strings.Contains(stderr.String(), "so far are in "+out) {
 		t.Fatalf("exit %d: %s", code, stderr)
 	}

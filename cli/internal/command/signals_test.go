@@ -84,7 +84,8 @@ func TestNohupKeepsTheRunGoing(t *testing.T) {
 	_ = cmd.Process.Signal(syscall.SIGHUP)
 	waitForRows(t, dir, size+1)
 	_ = cmd.Process.Kill()
-	if _ = cmd.Wait(); errs.Len() > 0 {
+	_ = cmd.Wait()
+	if errs.Len() > 0 {
 		t.Errorf("the run noticed: %s", errs)
 	}
 }
@@ -99,7 +100,8 @@ func TestHangUpIsNeverTheSecondSignal(t *testing.T) {
 			}
 		}()
 		start := time.Now()
-		if awaitSecondSignal(signals, func() { stops++ }); stops != 1 || time.Since(start) != 3*time.Second {
+		awaitSecondSignal(signals, func() { stops++ })
+		if stops != 1 || time.Since(start) != 3*time.Second {
 			t.Errorf("%d stops, quit after %v", stops, time.Since(start))
 		}
 	})
@@ -120,7 +122,8 @@ func TestCancelledCommandsExitAsInterrupted(t *testing.T) {
 	if code := e.exit(replaceCanceled(ctx, err)); code != Failed {
 		t.Errorf("exit %d without a signal", code)
 	}
-	if cancel(); e.exit(replaceCanceled(ctx, err)) != Interrupted {
+	cancel()
+	if e.exit(replaceCanceled(ctx, err)) != Interrupted {
 		t.Errorf("not exit %d after a signal", Interrupted)
 	}
 }
@@ -156,7 +159,8 @@ func TestRandomInterrupts(t *testing.T) {
 		slowest = max(slowest, time.Since(sent))
 		checkComplete(t, dir, out.Bytes())
 	}
-	if t.Logf("the slowest of %d runs ended after %v", runs, slowest); longTests() && slowest > time.Second {
+	t.Logf("the slowest of %d runs ended after %v", runs, slowest)
+	if longTests() && slowest > time.Second {
 		t.Fail()
 	}
 }

@@ -36,7 +36,8 @@ func rebuild(t *testing.T, dir string) rebuilt {
 // command runs the copy, with an edited probe model if edited is set.
 func (b rebuilt) command(edited bool, args ...string) (*exec.Cmd, *lockedBuffer) {
 	cmd, _, _ := process(b.t, b.dir, nil, args...)
-	if cmd.Path = b.path; edited {
+	cmd.Path = b.path
+	if edited {
 		cmd.Env = append(cmd.Env, editedProbe+"=1")
 	}
 	stderr := new(lockedBuffer)
@@ -98,7 +99,8 @@ func TestChangedProgramIsRefusedAndRebuiltOneAccepted(t *testing.T) {
 
 	cmd, stderr := b.command(true, append([]string{"node", "--name", "n", "--data", "n", "-o", "json"}, node...)...)
 	stdout := new(lockedBuffer)
-	if cmd.Stdout = stdout; cmd.Start() != nil {
+	cmd.Stdout = stdout
+	if cmd.Start() != nil {
 		t.Fatal("the node does not start")
 	}
 	eventually(t, func() bool { return json.Unmarshal([]byte(stdout.String()), &d.at) == nil })

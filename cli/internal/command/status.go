@@ -129,7 +129,8 @@ func newStatusJSON(k api.ClusterStatus, jobs []api.JobStatus) statusJSON {
 			LackingLabels: j.LackingLabels, Federates: federatesOf(j),
 			Key: j.Key, Stops: j.Stops, Load: newLoadJSON(jobLoad(j)), State: j.State, Owner: j.Owner, Place: j.Place}
 		if j.Progress != nil {
-			job.Progress, job.CheckpointTrouble = new(newProgressJSON(*j.Progress)), j.Progress.CheckpointTrouble
+			job.Progress = new(newProgressJSON(*j.Progress))
+			job.CheckpointTrouble = j.Progress.CheckpointTrouble
 		}
 		out.Jobs = append(out.Jobs, job)
 	}
@@ -164,9 +165,12 @@ func (e *Env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 	}
 	rows := [][]string{{"JOB", "NAME", "PHASE", "DONE", "EVENTS", "SAVED", "NODES", "OWNER", "PRIORITY", "PLACE", "REASON"}}
 	for _, j := range jobs {
-		done, events, reason := "", "", j.Reason
+		done := ""
+		events := ""
+		reason := j.Reason
 		if p := j.Progress; p != nil {
-			if done = percent(*p); p.Events > 0 {
+			done = percent(*p)
+			if p.Events > 0 {
 				events = summary.Group(p.Events)
 			}
 			reason = cmp.Or(reason, p.Reason, p.CheckpointTrouble)

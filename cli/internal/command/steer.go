@@ -153,7 +153,8 @@ func (v *jobView) move(ctx context.Context, c view.Command) error {
 			s, err = askView[view.State](ctx, v, "state", nil)
 		}
 	}
-	if p.close(); err != nil {
+	p.close()
+	if err != nil {
 		if ctx.Err() != nil {
 			p.Say(v.job + " goes on; only the waiting has ended")
 		}

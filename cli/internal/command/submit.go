@@ -27,7 +27,9 @@ import (
 )
 
 func (e *Env) submitCommand() *cobra.Command {
-	f, name, watch := e.NewRunFlags(), "", false
+	f := e.NewRunFlags()
+	name := ""
+	watch := false
 	design, once := NewSweepFlags(), false
 	f.nodes.Most, f.keep.Most = node.MaxRegions, control.MostKept
 	cmd := &cobra.Command{
@@ -78,7 +80,9 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 		if err := f.Parse(flags); err != nil {
 			return err
 		}
-		f.Notify, f.Warn, f.Patience = e.Notify, e.Warn, cf.wait.Duration
+		f.Notify = e.Notify
+		f.Warn = e.Warn
+		f.Patience = cf.wait.Duration
 		job, err := e.submitJob(cmd, c, name, f, design, once)
 		switch {
 		case err != nil:
@@ -99,7 +103,9 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 			return err
 		}
 		if isJobKey(flags, client.key) {
-			f.Key, client.key, flags.Lookup("key").Changed = client.key, "", false
+			f.Key = client.key
+			client.key = ""
+			flags.Lookup("key").Changed = false
 		}
 		return client.call(cmd, args, submit)
 	})

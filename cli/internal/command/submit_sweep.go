@@ -48,7 +48,9 @@ func (e *Env) submitJob(cmd *cobra.Command, c *api.Client, name string, f *RunFl
 	if err := NotEmpty(flags, "fork"); err != nil {
 		return nil, err
 	}
-	design.Spec.Seed, design.Spec.End, design.Spec.Set = f.Seed, f.End, f.Set
+	design.Spec.Seed = f.Seed
+	design.Spec.End = f.End
+	design.Spec.Set = f.Set
 	s, err := e.LoadSweep(cmd, design, f.File)
 	if err != nil {
 		return nil, err
@@ -88,7 +90,8 @@ func (e *Env) printSweep(ctx context.Context, job *session.Job, last session.Pro
 func (p *progress) showLine(line string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.running = true; p.due() {
+	p.running = true
+	if p.due() {
 		p.draw(summary.OneLine(line))
 	}
 }

@@ -14,7 +14,9 @@ func TestSubmitGivesWhatSweepGives(t *testing.T) {
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 2 s\nsweep: {replications: 4, outputs: [series.ticks.sum]}\n"})
 	a := daemonAt(t, dir, "a", "--api", "127.0.0.1:0", "--bind", "127.0.0.1:0")
 	ask := func(args ...string) result { return simnode(t.Context(), append(args, "--cluster", a.at.API)...) }
-	file, here, there := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "here"), filepath.Join(dir, "there")
+	file := filepath.Join(dir, "s.yaml")
+	here := filepath.Join(dir, "here")
+	there := filepath.Join(dir, "there")
 	want := simnode(t.Context(), "sweep", file, "--seed", "7", "-o", "json", "--out", here)
 	for _, args := range [][]string{{"submit", file, "--seed", "7", "--watch"}, {"results", "--out", there}} {
 		if r := ask(append(args, "-o", "json")...); r.code != Done || r.stdout != want.stdout {

@@ -82,7 +82,8 @@ func (e *Env) LoadSweep(cmd *cobra.Command, f *SweepFlags, file string) (*sweep.
 	if err != nil {
 		return nil, err
 	}
-	if s.Program = e.Program; s.Template.Points > manyPoints && !f.Yes {
+	s.Program = e.Program
+	if s.Template.Points > manyPoints && !f.Yes {
 		return nil, usage.Errorf("the design has %s points and at least %s runs: check it with sweep plan, and add --yes to run it",
 			summary.Group(uint64(s.Template.Points)), summary.Group(uint64(s.Template.Points*s.Fewest)))
 	}
@@ -257,13 +258,17 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	p, o := e.NewProgress(f.quiet), f.options
 	o.Out = f.out(s)
 	var last sweep.Progress
-	if o.Brief = true; f.format.Text == "json" {
+	o.Brief = true
+	if f.format.Text == "json" {
 		o.JSON = afterProgress{p, e.Stdout}
 	}
 	hint := sync.OnceFunc(func() { p.Say(slowHint(s, last.Timing)) })
-	o.Workers, o.Regions, o.Notify = f.workers.N, f.regions.N, p.Say
+	o.Workers = f.workers.N
+	o.Regions = f.regions.N
+	o.Notify = p.Say
 	o.Progress = func(now sweep.Progress) {
-		if last = now; now.Timing.Slow() && now.Timing.Finished > 0 && s.Timeout == 0 && !f.quiet {
+		last = now
+		if now.Timing.Slow() && now.Timing.Finished > 0 && s.Timeout == 0 && !f.quiet {
 			hint()
 		}
 		p.showSweep(s, now)
@@ -363,7 +368,8 @@ those of a single machine. If the precision asked for needs more runs than the p
 		if left := parts.Unfinished; len(left) > 0 && !complete {
 			return usage.Errorf("%d of %d parts are missing or unfinished, such as %v: run them and list their directories, or add --complete to run the rest here", len(left), left[0].Of, left[0])
 		}
-		if parts.Sweep.Program = e.Program; len(args) == 1 {
+		parts.Sweep.Program = e.Program
+		if len(args) == 1 {
 			f.options.Out = cmp.Or(f.options.Out, args[0])
 		}
 		return e.runSweep(cmd.Context(), parts.Sweep, f, parts.Merge)
@@ -407,7 +413,10 @@ from trials of up to three points, of at most 5 s each.`,
 }
 
 func planRows(s *sweep.Sweep, p *sweep.Plan) [][]string {
-	runs, took, about, memory := summary.Group(uint64(p.Runs)), roughly(p.Time), "about ", "unknown"
+	runs := summary.Group(uint64(p.Runs))
+	took := roughly(p.Time)
+	about := "about "
+	memory := "unknown"
 	if p.Round > 0 {
 		runs += fmt.Sprintf(" to %s; precision is checked after %d at a point, then in rounds of %d", summary.Group(uint64(p.MostRuns)), s.Fewest, p.Round)
 		took += " to " + roughly(p.MostTime)

@@ -19,7 +19,8 @@ import (
 // storeThat returns the URL of a store that keeps nothing, and lets answer handle a request first.
 func storeThat(t *testing.T, answer func(http.ResponseWriter, *http.Request) (handled bool)) string {
 	store := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch _, _ = io.Copy(io.Discard, r.Body); {
+		_, _ = io.Copy(io.Discard, r.Body)
+		switch {
 		case answer(w, r):
 		case r.URL.Query().Has("list-type"):
 			fmt.Fprint(w, "<ListBucketResult/>")

@@ -149,7 +149,10 @@ func (e *Env) validateJSON(file string, s *session.Plan, warnings []string, err 
 	switch {
 	case err == nil:
 		p := s.Program
-		v.Model, v.Entities, v.EndTime, v.Lookahead = s.Model.Name, len(p.EntityKind), p.End.Seconds(), new(p.Limits.Lookahead.Seconds())
+		v.Model = s.Model.Name
+		v.Entities = len(p.EntityKind)
+		v.EndTime = p.End.Seconds()
+		v.Lookahead = new(p.Limits.Lookahead.Seconds())
 		v.Visibility = p.Limits.Visibility.Seconds()
 		v.Notes, v.outsideJSON = s.Notes, outsideJSON{p.Inputs, p.Agents}
 	case errors.As(err, &problems):

@@ -23,7 +23,9 @@ import (
 const defaultViewIdle = 10 * time.Second
 
 func (e *Env) viewCommand() *cobra.Command {
-	s, address, quiet := session.Stored{Models: e.Models}, "", false
+	s := session.Stored{Models: e.Models}
+	address := ""
+	quiet := false
 	cmd := &cobra.Command{
 		Use:   "view DIR... [flags]",
 		Short: "Look at finished or stopped runs in the browser",
@@ -59,7 +61,9 @@ Exit codes: 0 done, 2 bad usage or unusable directory, 130 interrupted before th
 			return err
 		}
 		defer v.Close()
-		s.Dirs, s.Notify, s.Progress = args, p.Say, func(now session.Progress) { p.update("", now) }
+		s.Dirs = args
+		s.Notify = p.Say
+		s.Progress = func(now session.Progress) { p.update("", now) }
 		if err := v.Show(cmd.Context(), s); err != nil {
 			return err
 		}
@@ -95,7 +99,8 @@ program shows in the page. FILE need not exist yet. No other file is written, al
 			url += "&token=" + v.Token
 			fmt.Fprintln(e.Stderr, "the connection is not encrypted, and whoever has this address can change the file, and make it read your other files")
 		}
-		if fmt.Fprintf(e.Stderr, "editor: %s\nit stays open until Ctrl-C\n", url); e.onTerminal() {
+		fmt.Fprintf(e.Stderr, "editor: %s\nit stays open until Ctrl-C\n", url)
+		if e.onTerminal() {
 			openBrowser(url)
 		}
 		<-cmd.Context().Done()

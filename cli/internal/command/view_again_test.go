@@ -98,7 +98,8 @@ func (p resultsTab) equals(job string, args ...string) {
 
 func TestRunAgainEqualsTheCommandLine(t *testing.T) {
 	t.Parallel()
-	file, out := filepath.Join(scenarioDir(t, smallQueue), "s.yaml"), t.TempDir()
+	file := filepath.Join(scenarioDir(t, smallQueue), "s.yaml")
+	out := t.TempDir()
 	p := pausedTab(t, file, "--out", out, "--seed", "3", "--end", "40s", "--set", "params.servers=3", "--set", "title=it's {a,b} $x")
 	p.answers("has not ended", "job-1", "again")
 	p.says(Done, "ended", "continue")
@@ -215,7 +216,8 @@ func TestHiddenPagesKeepTheViewOpen(t *testing.T) {
 	eventually(t, func() bool { return strings.Contains(p.stderr.String(), "stays open") })
 	p.answers(`"job-2"`, "job-1", "again")
 	p.outcome("job-2")
-	if leave(); p.code() != Done {
+	leave()
+	if p.code() != Done {
 		t.Errorf("exit %d", p.code())
 	}
 }

@@ -31,7 +31,8 @@ func TestViewThatWasTakenBackStaysOpen(t *testing.T) {
 		closed <- true
 	}()
 	eventually(t, func() bool { return len(closed) > 0 || strings.Contains(v.stderr.String(), "taken back") })
-	if v.says(Done, "paused at 6s", "step", "1s"); len(closed) > 0 {
+	v.says(Done, "paused at 6s", "step", "1s")
+	if len(closed) > 0 {
 		t.Fatalf("closed during a pause: %s", v.stderr.String())
 	}
 	v.says(Done, "ended at 10s", "goto", "end")

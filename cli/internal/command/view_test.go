@@ -191,7 +191,9 @@ func TestViewOfARunWithCheckpoints(t *testing.T) {
 func TestViewOfOutputDirectories(t *testing.T) {
 	t.Parallel()
 	dir := scenarioDir(t, "model: probe\n")
-	file, a, b := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "a"), filepath.Join(dir, "b")
+	file := filepath.Join(dir, "s.yaml")
+	a := filepath.Join(dir, "a")
+	b := filepath.Join(dir, "b")
 	succeeds(t, "run", file, "--out", a)
 	succeeds(t, "run", file, "--out", b, "--set", "params.entities=30", "--seed", "5", "--end", "4s")
 	asEarlierRelease(t, a)

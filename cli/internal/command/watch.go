@@ -123,7 +123,8 @@ func (p *progress) update(job string, now session.Progress) {
 	case now.End > 0 && now.Wall > 0:
 		// Wall time also goes back when ranks have formed a new cluster.
 		if job != "" && now.Events > 0 && (p.origin.elapsed == 0 || now.Wall < p.origin.elapsed) {
-			p.origin, p.originEvents = progressSample{now.Wall, now.Now}, now.Events
+			p.origin = progressSample{now.Wall, now.Now}
+			p.originEvents = now.Events
 		}
 		p.show(node.Progress{Now: now.Now, End: now.End, Events: now.Events}, now.Wall, now.Pace)
 	}
@@ -152,7 +153,8 @@ func (p *progress) watchStandstill(now session.Progress) {
 		return
 	}
 	s.end()
-	if s.at, s.cause = now.Now, cause; cause == "" {
+	s.at, s.cause = now.Now, cause
+	if cause == "" {
 		return
 	}
 	s.timer = time.AfterFunc(LineEvery, func() {

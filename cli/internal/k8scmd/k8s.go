@@ -308,7 +308,9 @@ func (f *k8sFlags) takeOverrides(values map[string]any) {
 	r.SetValues(settingsIn(values))
 	r.Set = list("scenario.set")
 	r.Regions = number("regions")
-	d.Spec.Vary, d.Replications.N, d.Yes = list("sweep.vary"), number("sweep.replications"), text("sweep.allowManyPoints") == "true"
+	d.Spec.Vary = list("sweep.vary")
+	d.Replications.N = number("sweep.replications")
+	d.Yes = text("sweep.allowManyPoints") == "true"
 }
 
 // pickShape returns the given shape or, if that is empty, chooses between a run and a sweep as
@@ -347,7 +349,9 @@ func (f *k8sFlags) pickShape(ctx context.Context, flags *pflag.FlagSet, shape st
 func (e *env) packScenario(cmd *cobra.Command, f *k8sFlags, shape string) ([]byte, error) {
 	if shape == "sweep" {
 		spec := &f.design.Spec
-		spec.Seed, spec.End, spec.Set = f.run.Seed, f.run.End, f.run.Set
+		spec.Seed = f.run.Seed
+		spec.End = f.run.End
+		spec.Set = f.run.Set
 		s, err := e.LoadSweep(cmd, f.design, f.run.File)
 		if err != nil {
 			return nil, err

@@ -44,7 +44,8 @@ func (f *kubeFlags) open(cmd *cobra.Command, say func(string)) (*client.Client, 
 	if err := command.NotEmpty(cmd.Flags(), "kubeconfig", "context", "namespace"); err != nil {
 		return nil, err
 	}
-	f.Namespace, f.Notify = cmd.Flags().Lookup("namespace").Value.String(), say
+	f.Namespace = cmd.Flags().Lookup("namespace").Value.String()
+	f.Notify = say
 	c, err := client.Open(f.Options)
 	if err == nil {
 		c.Kubectl = strings.Join(append([]string{"kubectl"}, f.clusterFlags()...), " ")

@@ -32,7 +32,8 @@ type storeFlags struct {
 
 // newStoreFlags adds the flags that lead to a store and, if place is set, to a place in it.
 func newStoreFlags(cmd *cobra.Command, place bool) *storeFlags {
-	f, own := &storeFlags{flags: cmd.Flags()}, pflag.NewFlagSet("", pflag.ContinueOnError)
+	f := &storeFlags{flags: cmd.Flags()}
+	own := pflag.NewFlagSet("", pflag.ContinueOnError)
 	own.SortFlags = false
 	own.String("claim", "", "`NAME` of the claim that is the store")
 	own.String("store", "", "`URL` of the object store")

@@ -62,7 +62,8 @@ func TestANewFileHasTheMode(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "f")
 	check(t, WriteBytes(path, Options{Suffix: ".new", Mode: 0o600}, nil))
 	info, err := os.Stat(path)
-	if check(t, err); info.Mode() != 0o600 {
+	check(t, err)
+	if info.Mode() != 0o600 {
 		t.Errorf("the mode is %v", info.Mode())
 	}
 }

@@ -85,14 +85,16 @@ func TestTheOrderIsThatOfAStableSortInMemory(t *testing.T) {
 }
 
 func TestWithoutAFileAllRecordsStayInMemory(t *testing.T) {
-	s, items := &Sorter{Limit: 1}, draw(1, 100)
+	s := &Sorter{Limit: 1}
+	items := draw(1, 100)
 	if err := addAll(s, items); err != nil || !slices.Equal(readAll(s), inMemory(items)) || s.Close() != nil {
 		t.Errorf("got error %v, want the order of a sort in memory and a clean Close", err)
 	}
 }
 
 func TestRecordsThatArriveInOrderMakeOneList(t *testing.T) {
-	s, items := newSorter(t.TempDir(), 500), inMemory(draw(1, 500))
+	s := newSorter(t.TempDir(), 500)
+	items := inMemory(draw(1, 500))
 	defer s.Close()
 	if err := addAll(s, items); err != nil || !slices.Equal(readAll(s), items) || len(s.lists) != 1 {
 		t.Errorf("got %d lists and error %v, want 1 list in the original order", len(s.lists), err)
@@ -120,7 +122,8 @@ func TestAFailedWriteIsReported(t *testing.T) {
 }
 
 func TestDamageAnywhereIsReportedAndGivesNoWrongRecord(t *testing.T) {
-	dir, items := t.TempDir(), draw(1, 25)
+	dir := t.TempDir()
+	items := draw(1, 25)
 	want := inMemory(items)
 	for wantErr, harm := range map[error]func(f *os.File, at int64) error{
 		io.EOF: (*os.File).Truncate,

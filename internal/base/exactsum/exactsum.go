@@ -28,7 +28,9 @@ type Sum struct {
 // Add adds x, which must be finite.
 func (s *Sum) Add(x float64) {
 	b := math.Float64bits(x)
-	mantissa, shift, sign := b&(1<<52-1), b>>52&0x7ff, int64(b)>>63
+	mantissa := b & (1<<52 - 1)
+	shift := b >> 52 & 0x7ff
+	sign := int64(b) >> 63
 	if shift > 0 {
 		mantissa, shift = mantissa|1<<52, shift-1
 	}
@@ -65,7 +67,8 @@ func (s *Sum) Normalize() {
 // is too large.
 func (s Sum) Value() float64 {
 	sign := 1.0
-	if s.Normalize(); s.digit[digits-1] < 0 {
+	s.Normalize()
+	if s.digit[digits-1] < 0 {
 		for i := range s.digit {
 			s.digit[i] = -s.digit[i]
 		}
@@ -78,7 +81,8 @@ func (s Sum) Value() float64 {
 	}
 	// Take the leading 64 bits. The lowest also stands for all later ones, so that the conversion
 	// rounds as the whole number would.
-	high, low := uint64(s.digit[top]), uint64(s.digit[top-1])<<32|uint64(s.digit[top-2])
+	high := uint64(s.digit[top])
+	low := uint64(s.digit[top-1])<<32 | uint64(s.digit[top-2])
 	extra := bits.Len64(high)
 	leading, rest := high<<(64-extra)|low>>extra, low<<(64-extra)
 	for _, d := range s.digit[:top-2] {

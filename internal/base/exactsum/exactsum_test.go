@@ -30,7 +30,8 @@ func TestSumIsRoundedOnceInAnyOrder(t *testing.T) {
 			t.Fatalf("the sum of %x is %x, not %x", list, got, want)
 		}
 		parts[0].Merge(&parts[1])
-		if whole.Normalize(); whole != parts[0] {
+		whole.Normalize()
+		if whole != parts[0] {
 			t.Fatalf("the sum of %x depends on the order", list)
 		}
 	}

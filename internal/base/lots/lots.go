@@ -93,7 +93,9 @@ func (s *Sorter) distribute(to, from []Entry, shift uint, mask uint64) {
 //
 //go:noinline
 func count(counts *[1 << maxDigit]uint32, from []Entry, shift uint, mask uint64) {
-	_, shift, mask = counts[0], shift&63, mask&(1<<maxDigit-1)
+	_ = counts[0]
+	shift &= 63
+	mask &= 1<<maxDigit - 1
 	for i := range from {
 		counts[from[i].Lot>>shift&mask]++
 	}
@@ -101,7 +103,9 @@ func count(counts *[1 << maxDigit]uint32, from []Entry, shift uint, mask uint64)
 
 //go:noinline
 func scatter(starts *[1 << maxDigit]uint32, to, from []Entry, shift uint, mask uint64) {
-	_, shift, mask = starts[0], shift&63, mask&(1<<maxDigit-1)
+	_ = starts[0]
+	shift &= 63
+	mask &= 1<<maxDigit - 1
 	for _, e := range from {
 		digit := e.Lot >> shift & mask
 		at := starts[digit]

@@ -16,11 +16,13 @@ const (
 func Find[T any](in map[string]T, path string) (key string, found bool) {
 	const separator = "." + ByLabel + "."
 	series, _, hasLabel := strings.Cut(path, separator)
-	if _, found = in[path]; found || !hasLabel {
+	_, found = in[path]
+	if found || !hasLabel {
 		return path, found
 	}
 	key = series + separator + AnyLabel
-	if _, found = in[key]; found {
+	_, found = in[key]
+	if found {
 		return key, true
 	}
 	// A label may contain dots, so only the last word can be the name of a statistic.

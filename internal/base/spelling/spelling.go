@@ -25,7 +25,8 @@ func Help(got, what string, allowed []string) string {
 func List(values []string) string {
 	shown := make([]string, len(values))
 	for i, v := range values {
-		if shown[i] = v; v == "" || v != strings.TrimSpace(v) || strings.Contains(v, ",") {
+		shown[i] = v
+		if v == "" || v != strings.TrimSpace(v) || strings.Contains(v, ",") {
 			shown[i] = strconv.Quote(v)
 		}
 	}
@@ -52,7 +53,9 @@ func Nearest(word string, candidates []string) string {
 // alignment; F. Damerau, "A technique for computer detection and correction of spelling errors",
 // 1964).
 func Distance(a, b []rune) int {
-	before, last, row := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
+	before := make([]int, len(b)+1)
+	last := make([]int, len(b)+1)
+	row := make([]int, len(b)+1)
 	for j := range last {
 		last[j] = j
 	}

@@ -173,4 +173,8 @@ func (g *Log) Restore(mark int) {
 }
 
 // Clear empties the log.
-func (g *Log) Clear() { g.blocks, g.data, g.pointers = g.blocks[:0], g.data[:0], g.pointers[:0] }
+func (g *Log) Clear() {
+	g.blocks = g.blocks[:0]
+	g.data = g.data[:0]
+	g.pointers = g.pointers[:0]
+}

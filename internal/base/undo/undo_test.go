@@ -29,11 +29,13 @@ func (s *state) change(r *rand.Rand) {
 		s.Ring = s.Ring[:r.IntN(cap(s.Ring))]
 		s.Ring[:cap(s.Ring)][r.IntN(cap(s.Ring))]++
 	case 2:
-		s.Flag, s.None = !s.Flag, append(s.None, struct{}{})
+		s.Flag = !s.Flag
+		s.None = append(s.None, struct{}{})
 	default:
 		s.Items = append(s.Items, item{})
 		it := &s.Items[r.IntN(n+1)]
-		it.Name, it.Parts[1] = fmt.Sprint(r.Int()), append(it.Parts[1][:len(it.Parts[1])/2], int16(r.Int()), 1)
+		it.Name = fmt.Sprint(r.Int())
+		it.Parts[1] = append(it.Parts[1][:len(it.Parts[1])/2], int16(r.Int()), 1)
 	}
 }
 
@@ -42,8 +44,10 @@ func (s *state) text() string {
 }
 
 func TestRestoreGoesBackToAnyMark(t *testing.T) {
-	r, layout := rand.New(rand.NewPCG(1, 2)), LayoutOf(reflect.TypeFor[state]())
-	s, log := &state{Ring: make([]byte, 0, 3000)}, new(Log)
+	r := rand.New(rand.NewPCG(1, 2))
+	layout := LayoutOf(reflect.TypeFor[state]())
+	s := &state{Ring: make([]byte, 0, 3000)}
+	log := new(Log)
 	for round := range 200 {
 		var marks []int
 		var texts []string
@@ -60,7 +64,8 @@ func TestRestoreGoesBackToAnyMark(t *testing.T) {
 			runtime.GC() // the log alone holds what was replaced
 		}
 		back := r.IntN(len(marks))
-		if log.Restore(marks[back]); s.text() != texts[back] {
+		log.Restore(marks[back])
+		if s.text() != texts[back] {
 			t.Fatalf("round %d: %s\nwant %s", round, s.text(), texts[back])
 		}
 		log.Clear()

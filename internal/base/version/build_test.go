@@ -18,7 +18,8 @@ func TestReplacedExecutableIsNotStartedByItsPath(t *testing.T) {
 		}
 	}
 	install("first")
-	hashed, unhashed := newExecutable(path, path), newExecutable(path, path)
+	hashed := newExecutable(path, path)
+	unhashed := newExecutable(path, path)
 	first := hashed.build()
 
 	install("first")

@@ -51,7 +51,9 @@ func buildInfo() *debug.BuildInfo {
 }
 
 func describe(info *debug.BuildInfo) string {
-	version, commit, changed := cmp.Or(release, info.Main.Version), "", ""
+	version := cmp.Or(release, info.Main.Version)
+	commit := ""
+	changed := ""
 	if version == "" || version == "(devel)" {
 		version = "(development)"
 	}

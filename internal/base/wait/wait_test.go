@@ -31,7 +31,9 @@ func TestAWaitEndsWithWhateverComesFirst(t *testing.T) {
 		{second, never, 2 * second, second, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			began, ctx, work := time.Now(), lasting(t, c.ctx), Go(func() { time.Sleep(c.work) })
+			began := time.Now()
+			ctx := lasting(t, c.ctx)
+			work := Go(func() { time.Sleep(c.work) })
 			var done bool
 			if c.limit == never {
 				done = For(ctx, work)
@@ -49,7 +51,8 @@ func TestAWaitEndsWithWhateverComesFirst(t *testing.T) {
 
 func TestSleepAndPollEndWithTheirContext(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		began, ctx := time.Now(), lasting(t, 6*second)
+		began := time.Now()
+		ctx := lasting(t, 6*second)
 		if err := Sleep(ctx, second); err != nil {
 			t.Error(err)
 		}
@@ -89,7 +92,8 @@ func TestALoopKeepsItsSchedule(t *testing.T) {
 				if previous != last {
 					t.Errorf("%s: the previous error is %v, want %v", name, previous, last)
 				}
-				if last = nil; len(got) < len(c.fails) && c.fails[len(got)] == 'x' {
+				last = nil
+				if len(got) < len(c.fails) && c.fails[len(got)] == 'x' {
 					last = errors.New("unreachable")
 				}
 				got = append(got, int(time.Since(began)/second))
@@ -99,7 +103,8 @@ func TestALoopKeepsItsSchedule(t *testing.T) {
 				time.AfterFunc(time.Duration(at)*second, l.Wake)
 			}
 			time.Sleep(30 * second)
-			if <-l.Stop(); !slices.Equal(got, c.want) {
+			<-l.Stop()
+			if !slices.Equal(got, c.want) {
 				t.Errorf("%s: attempts at %v, want %v", name, got, c.want)
 			}
 		})
@@ -121,7 +126,8 @@ func TestAStoppedLoopMakesOnlyTheAttemptThatWasAskedFor(t *testing.T) {
 				for range wakes {
 					l.Wake()
 				}
-				if <-l.Stop(); attempts != want {
+				<-l.Stop()
+				if attempts != want {
 					t.Errorf("%d attempts after %d wakes, want %d", attempts, wakes, want)
 				}
 			})

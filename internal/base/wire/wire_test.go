@@ -115,11 +115,16 @@ func FuzzReader(f *testing.F) {
 	f.Add([]byte{6, 200, 0}, []byte{1})
 	f.Fuzz(func(t *testing.T, operations, data []byte) {
 		r := NewReader(data)
-		rest, at, failed := data, 0, false
+		rest := data
+		at := 0
+		failed := false
 		for i, op := range operations {
 			got, want, size := readBoth(t, &r, op, rest)
 			if size < 0 || size > len(rest) {
-				rest, size, want, failed = nil, 0, 0, true
+				rest = nil
+				size = 0
+				want = 0
+				failed = true
 			}
 			rest, at = rest[size:], at+size
 			if got != want || r.Offset() != at || !bytes.Equal(r.Rest(), rest) || r.Len() != len(rest) || (r.Err() != nil) != failed {
@@ -152,7 +157,9 @@ func readBoth(t *testing.T, r *Reader, op byte, rest []byte) (got, want uint64, 
 		want, size = binary.Uvarint(rest)
 	case 5:
 		v, n := binary.Varint(rest)
-		got, want, size = uint64(r.Varint()), uint64(v), n
+		got = uint64(r.Varint())
+		want = uint64(v)
+		size = n
 	default:
 		size = int(int8(op - 6))
 		b := r.Bytes(size)

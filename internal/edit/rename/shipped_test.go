@@ -56,7 +56,8 @@ func renameAll(t *testing.T, path string, set []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	original, analyse := string(data), analyser(path)
+	original := string(data)
+	analyse := analyser(path)
 	want := resultsOf(t, path, original, set)
 	text, count := original, 0
 	for ; ; count++ {

@@ -60,7 +60,9 @@ func centred(at sim.Vec) sim.Vec {
 
 // geodetic is the inverse of centred.
 func geodetic(p sim.Vec) sim.Vec {
-	r, z, n := math.Hypot(p.X, p.Y), p.Z, 0.0
+	r := math.Hypot(p.X, p.Y)
+	z := p.Z
+	n := 0.0
 	for range 7 { // each turn gains two digits
 		sin := z / math.Hypot(r, z)
 		n, _ = radii(sin)
@@ -125,7 +127,8 @@ func body(angles sim.Vec) axes {
 	sinPsi, cosPsi := math.Sincos(angles.X)
 	sinTheta, cosTheta := math.Sincos(angles.Y)
 	sinPhi, cosPhi := math.Sincos(angles.Z)
-	nose, right := sim.Vec{X: cosTheta * cosPsi, Y: cosTheta * sinPsi, Z: -sinTheta}, sim.Vec{X: -sinPsi, Y: cosPsi}
+	nose := sim.Vec{X: cosTheta * cosPsi, Y: cosTheta * sinPsi, Z: -sinTheta}
+	right := sim.Vec{X: -sinPsi, Y: cosPsi}
 	right = right.Times(cosPhi).Plus(cross(nose, right).Times(sinPhi))
 	return axes{nose, right, cross(nose, right)}
 }

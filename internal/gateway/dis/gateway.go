@@ -129,7 +129,8 @@ func (g *Gateway) Play(ctx context.Context, h feed.Host) (Counts, error) {
 		group.Go(p.receive)
 	}
 	err = p.play(ctx, first)
-	if close(p.scenes); g.in != nil {
+	close(p.scenes)
+	if g.in != nil {
 		g.in.Close()
 	}
 	group.Wait()
@@ -154,7 +155,8 @@ func (p *player) join(ctx context.Context) (first scene, err error) {
 	if first.pace = p.host.Pace(); first.pace == 0 && !p.client.Over() {
 		return first, usage.Errorf("DIS goes by the clock, and the run has no pace: add --pace 1")
 	}
-	p.reader, p.receiver = exchange.NewReader(p.client.Description), newReceiver(m, p.host.Notify)
+	p.reader = exchange.NewReader(p.client.Description)
+	p.receiver = newReceiver(m, p.host.Notify)
 	step, err := p.client.AdvanceTo(ctx, p.client.Now(), p.reader.Question)
 	if err != nil {
 		return first, err
@@ -175,7 +177,8 @@ func (p *player) play(ctx context.Context, now scene) error {
 	c, v := p.client, voice{notify: p.host.Notify}
 	for !c.Over() {
 		pace := p.host.Pace()
-		if now.pace = cmp.Or(pace, now.pace); pace == 0 {
+		now.pace = cmp.Or(pace, now.pace)
+		if pace == 0 {
 			v.sayOnce("the run has no pace any more, so other simulators cannot follow it: set one again")
 		}
 		select {

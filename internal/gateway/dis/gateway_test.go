@@ -30,7 +30,8 @@ func expectOutsiders(t *testing.T, s *summary.Summary, found, aircraftLeft int) 
 		Found     int `json:"outsiders_found"`
 		Platforms map[string]int
 	}
-	if must(t, json.Unmarshal(s.Results, &r)); r.Found != found || r.Platforms["aircraft"] != aircraftLeft {
+	must(t, json.Unmarshal(s.Results, &r))
+	if r.Found != found || r.Platforms["aircraft"] != aircraftLeft {
 		t.Errorf("expected %d found and %d left: %s", found, aircraftLeft, s.Results)
 	}
 }
@@ -54,13 +55,16 @@ func TestASensorSeesWhatIsReceivedAndTheJournalRepeatsIt(t *testing.T) {
 			t.Error("an entity was sent back")
 		}
 		table, err := os.ReadFile(filepath.Join(o.Out, "detections.csv"))
-		if must(t, err); strings.Count(string(table), "aircraft,hostile,") != 2 {
+		must(t, err)
+		if strings.Count(string(table), "aircraft,hostile,") != 2 {
 			t.Errorf("the radar has found:\n%s", table)
 		}
 		again := exercise(t, "12 s")
-		again.Participants, again.Set = nil, []string{"inputs=" + filepath.Join(o.Out, "inputs.csv")}
+		again.Participants = nil
+		again.Set = []string{"inputs=" + filepath.Join(o.Out, "inputs.csv")}
 		replay, err := session.Start(t.Context(), again).Wait(t.Context())
-		if must(t, err); replay.Digest != live.Digest {
+		must(t, err)
+		if replay.Digest != live.Digest {
 			t.Errorf("the replay has the digest %v, and the run %v", replay.Digest, live.Digest)
 		}
 	})
@@ -86,7 +90,8 @@ func TestBothSidesReckonRightlyAtAnyPace(t *testing.T) {
 			must(t, err)
 			x.wait(t)
 			entities, err := r.Entities(step.Read)
-			if must(t, err); len(entities) != 5 || len(w.written) > 40 {
+			must(t, err)
+			if len(entities) != 5 || len(w.written) > 40 {
 				t.Fatalf("pace %g: %d entities, %d PDUs", pace, len(entities), len(w.written))
 			}
 			for _, e := range entities {
@@ -125,7 +130,8 @@ func plot(t *testing.T, s entityState, options string, pace float64, end sim.Dur
 	table, err := os.ReadFile(filepath.Join(o.Out, "plots.csv"))
 	must(t, err)
 	rows, err := csv.NewReader(bytes.NewReader(table)).ReadAll()
-	if must(t, err); len(rows) < 50 {
+	must(t, err)
+	if len(rows) < 50 {
 		t.Fatalf("the radar has %d plots", len(rows))
 	}
 	for _, row := range rows[1:] {
@@ -157,7 +163,10 @@ func TestARadarHasAnEntityWithinTheThreshold(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			s, h := bandit(1), horizon(at)
-			s.Algorithm, s.Location, s.Velocity, s.Acceleration = fvw, centred(at), narrow(h.toWorld(c.velocity)), narrow(h.toWorld(c.turn))
+			s.Algorithm = fvw
+			s.Location = centred(at)
+			s.Velocity = narrow(h.toWorld(c.velocity))
+			s.Acceleration = narrow(h.toWorld(c.turn))
 			// A sensor sees each correction a lookahead late.
 			worst, x := plot(t, s, fmt.Sprint(",timeout=1m,threshold=", c.threshold), c.pace, c.seconds*sim.Second)
 			if worst > 1.3*c.threshold || x.counts.Inputs > 10 {
@@ -170,7 +179,8 @@ func TestARadarHasAnEntityWithinTheThreshold(t *testing.T) {
 func TestAnEntityThatClimbsAboveItsMaxSpeedIsNamed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, at := bandit(1), sim.Vec{X: 7, Y: 80}
-		s.Location, s.Velocity = centred(at), narrow(horizon(at)[2].Times(5000))
+		s.Location = centred(at)
+		s.Velocity = narrow(horizon(at)[2].Times(5000))
 		if _, x := plot(t, s, "", 1, 4*sim.Second); !strings.Contains(x.said, "goes at 5000 m/s, and falls behind") {
 			t.Errorf("the gateway says %q", x.said)
 		}
@@ -184,7 +194,8 @@ func TestAnEntityAboveItsMaxSpeedIsNotLeftBehind(t *testing.T) {
 			g, w := wired(t, "")
 			o, ship := exercise(t, "12 s"), bandit(1)
 			o.Participants = append(o.Participants, participant.Terms{Name: "judge"})
-			ship.Type.Domain, ship.Velocity = 3, narrow(horizon(monterey())[0].Times(speed))
+			ship.Type.Domain = 3
+			ship.Velocity = narrow(horizon(monterey())[0].Times(speed))
 			judge, err := session.Join(t.Context(), start(t, o, g, "1").Run, "judge")
 			must(t, err)
 			w.incoming <- ship.encode()
@@ -256,7 +267,8 @@ func TestPDUsGoThroughSockets(t *testing.T) {
 		_, err = other.WriteTo(openDIS(t)[1], g.in.LocalAddr())
 		must(t, err)
 		step, err := judge.AdvanceTo(t.Context(), judge.Now().Add(sim.Second), r.Question)
-		if must(t, err); judge.Over() {
+		must(t, err)
+		if judge.Over() {
 			t.Fatal("the entity has not come")
 		}
 		n = len(step.Read.IDs)
@@ -273,7 +285,8 @@ func TestWhatDoesNotFitTheRunIsRefused(t *testing.T) {
 	for options, want := range map[string]string{"": "--pace", ",origin=1:2": "flat", ",force.blu=1": `"blue"`, ",type.shp=1": `"ship"`} {
 		g, _ := wired(t, options)
 		x := start(t, exercise(t, "1 s"), g, "none")
-		if x.playing.Wait(); x.err == nil || !strings.Contains(x.err.Error(), want) {
+		x.playing.Wait()
+		if x.err == nil || !strings.Contains(x.err.Error(), want) {
 			t.Errorf("%s: %v", options, x.err)
 		}
 	}
@@ -309,7 +322,8 @@ func TestTsharkDecodesThePositions(t *testing.T) {
 	}
 	out, err := exec.Command("tshark", args...).Output()
 	lines := strings.Split(strings.TrimSpace(string(out)), "\n")
-	if must(t, err); len(lines) < 8 {
+	must(t, err)
+	if len(lines) < 8 {
 		t.Fatalf("tshark prints:\n%s", out)
 	}
 	for i, want := range []struct {
@@ -319,7 +333,8 @@ func TestTsharkDecodesThePositions(t *testing.T) {
 		{"Petrel 9 5 3 1", sim.Vec{X: -122.2, Y: 36.79, Z: 1500}}, {"Marlin 9 5 4 2", sim.Vec{X: -122.7, Y: 36.5}}} {
 		var at, v sim.Vec
 		_, err := fmt.Sscan(lines[i], &at.X, &at.Y, &at.Z, &v.X, &v.Y, &v.Z)
-		if must(t, err); strings.Join(strings.Fields(lines[i])[6:], " ") != want.rest {
+		must(t, err)
+		if strings.Join(strings.Fields(lines[i])[6:], " ") != want.rest {
 			t.Errorf("tshark prints %q, not %q", lines[i], want.rest)
 		}
 		// The first PDUs are of 0.1 s, by when the plane has turned.

@@ -108,7 +108,8 @@ func exercise(t *testing.T, end string) session.Options {
 // judged returns the options for a scenario that a second participant reads.
 func judged(t *testing.T, scenario string, end sim.Duration) session.Options {
 	o := exercise(t, end.String())
-	o.File, o.Participants = filepath.Join(t.TempDir(), "s.yaml"), append(o.Participants, participant.Terms{Name: "judge"})
+	o.File = filepath.Join(t.TempDir(), "s.yaml")
+	o.Participants = append(o.Participants, participant.Terms{Name: "judge"})
 	must(t, os.WriteFile(o.File, []byte(scenario), 0o600))
 	return o
 }

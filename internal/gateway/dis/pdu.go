@@ -12,7 +12,12 @@ import (
 )
 
 // Sizes in bytes.
-const headerSize, stateSize, updateSize, parameterSize = 12, 144, 72, 16
+const (
+	headerSize    = 12
+	stateSize     = 144
+	updateSize    = 72
+	parameterSize = 16
+)
 
 // The protocol versions from DIS 2.0.4 to IEEE 1278.1-2012 lay out an Entity State PDU alike.
 const oldestVersion, newestVersion = 4, 7
@@ -20,10 +25,19 @@ const oldestVersion, newestVersion = 4, 7
 func isKnown(version uint8) bool { return version >= oldestVersion && version <= newestVersion }
 
 // The PDU types, their protocol family, and the character set of markings.
-const entityStateType, entityUpdateType, entityFamily, ascii = 1, 67, 1, 1
+const (
+	entityStateType  = 1
+	entityUpdateType = 67
+	entityFamily     = 1
+	ascii            = 1
+)
 
 // Bits of an entity's appearance. destroyed is the highest of four degrees of damage.
-const destroyed, frozen, deactivated = 3 << 3, 1 << 21, 1 << 23
+const (
+	destroyed   = 3 << 3
+	frozen      = 1 << 21
+	deactivated = 1 << 23
+)
 
 // entityID names an entity in an exercise.
 type entityID struct{ Site, Application, Number uint16 }
@@ -92,12 +106,20 @@ type entityState struct {
 
 // updatedBy returns the state after an Entity State Update PDU, which has only some of the fields.
 func (s entityState) updatedBy(u *entityState) entityState {
-	s.Timestamp, s.Velocity, s.Location, s.Orientation, s.Appearance = u.Timestamp, u.Velocity, u.Location, u.Orientation, u.Appearance
+	s.Timestamp = u.Timestamp
+	s.Velocity = u.Velocity
+	s.Location = u.Location
+	s.Orientation = u.Orientation
+	s.Appearance = u.Appearance
 	return s
 }
 
 func (s entityState) encode() []byte {
-	s.PDUType, s.Family, s.Length, s.Parameters, s.CharacterSet = entityStateType, entityFamily, stateSize, 0, ascii
+	s.PDUType = entityStateType
+	s.Family = entityFamily
+	s.Length = stateSize
+	s.Parameters = 0
+	s.CharacterSet = ascii
 	data, _ := binary.Append(nil, binary.BigEndian, &s) // its size is fixed
 	return data
 }
@@ -110,7 +132,9 @@ func decode(data []byte) (s entityState, rest []byte, err error) {
 	if len(data) < headerSize {
 		return s, nil, fmt.Errorf("it has %d bytes, and a header alone has %d", len(data), headerSize)
 	}
-	version, kind, length := data[0], data[2], int(binary.BigEndian.Uint16(data[8:]))
+	version := data[0]
+	kind := data[2]
+	length := int(binary.BigEndian.Uint16(data[8:]))
 	switch {
 	case !isKnown(version):
 		return s, nil, fmt.Errorf("it has version %d: %w", version, errUnknown)
@@ -130,7 +154,8 @@ func decode(data []byte) (s entityState, rest []byte, err error) {
 	if kind == entityUpdateType {
 		// An update lacks the types after its first 20 bytes, and all that follows the appearance.
 		head := min(20, len(data))
-		fields, size = slices.Concat(data[:head], make([]byte, 16), data[head:min(updateSize, len(data))], make([]byte, 56)), updateSize
+		fields = slices.Concat(data[:head], make([]byte, 16), data[head:min(updateSize, len(data))], make([]byte, 56))
+		size = updateSize
 	}
 	_, short := binary.Decode(fields, binary.BigEndian, &s)
 	size += parameterSize * int(s.Parameters)
@@ -145,7 +170,11 @@ func decode(data []byte) (s entityState, rest []byte, err error) {
 
 // Bounds of what is believed: in metres from the earth's centre, and in metres or radians and
 // seconds.
-const nearest, farthest, greatestRate = 6e6, 5e8, 1e6
+const (
+	nearest      = 6e6
+	farthest     = 5e8
+	greatestRate = 1e6
+)
 
 // check returns an error for values that no entity can have. NaN fails each comparison.
 func (s *entityState) check() error {

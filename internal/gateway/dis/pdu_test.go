@@ -15,7 +15,8 @@ func TestThePDUsOfOpenDISAreRead(t *testing.T) {
 	data := slices.Concat(list[1], list[0])
 	for _, number := range []uint16{44, 42} {
 		s, rest, err := decode(data)
-		if must(t, err); s.Length != 0 || s.ID != (entityID{17, 23, number}) || s.Force != 2 || s.Type.String() != "1.2.222.1.0.0.0" || s.Marking != marking("Bandit") {
+		must(t, err)
+		if s.Length != 0 || s.ID != (entityID{17, 23, number}) || s.Force != 2 || s.Type.String() != "1.2.222.1.0.0.0" || s.Marking != marking("Bandit") {
 			t.Errorf("read %+v", s)
 		}
 		expectNear(t, "its position", s.Location, centred(monterey()), 0.001)
@@ -58,7 +59,8 @@ func TestEachAlgorithmReckonsItsOwnWay(t *testing.T) {
 
 func TestABarePortIsOnLoopback(t *testing.T) {
 	s, err := parseSpec("3000")
-	if must(t, err); s.listen.String() != "127.0.0.1:3000" {
+	must(t, err)
+	if s.listen.String() != "127.0.0.1:3000" {
 		t.Errorf("it would listen on %v", s.listen)
 	}
 }

@@ -42,7 +42,8 @@ type (
 func (d drawnExercise) play(t *testing.T) (p playedExercise) {
 	const seconds = 16
 	g, w := wired(t, d.Options)
-	x, began := start(t, judged(t, d.Scenario, sim.FromSeconds(seconds*d.Pace)), g, fmt.Sprint(d.Pace)), time.Now()
+	x := start(t, judged(t, d.Scenario, sim.FromSeconds(seconds*d.Pace)), g, fmt.Sprint(d.Pace))
+	began := time.Now()
 	var sending sync.WaitGroup
 	sending.Go(func() {
 		for _, in := range d.Datagrams {
@@ -64,7 +65,8 @@ func (d drawnExercise) play(t *testing.T) (p playedExercise) {
 	_, err = judge.Leave(t.Context())
 	must(t, err)
 	sending.Wait()
-	if x.wait(t); x.counts.Used+x.counts.Unknown != x.counts.Received || x.counts.Refused != 0 {
+	x.wait(t)
+	if x.counts.Used+x.counts.Unknown != x.counts.Received || x.counts.Refused != 0 {
 		t.Errorf("with %s: got counts %v, want every PDU used or unknown", d.Options, x.counts)
 	}
 	for _, out := range w.written {
@@ -75,11 +77,14 @@ func (d drawnExercise) play(t *testing.T) (p playedExercise) {
 
 // The PDUs are those of open-dis, which needs Node.js, and the coordinates those of PROJ.
 func TestPeerOpenDISAndTheRunAgreeOnWhereEntitiesAre(t *testing.T) {
-	python, dir := tier.Peer(t, "python"), t.TempDir()
+	python := tier.Peer(t, "python")
+	dir := t.TempDir()
 	must(t, os.CopyFS(dir, os.DirFS("testdata/peer")))
 	run := func(input []byte, program string, args ...string) []byte {
 		c := exec.CommandContext(t.Context(), program, args...)
-		c.Dir, c.Stdin, c.Stderr = dir, bytes.NewReader(input), os.Stderr
+		c.Dir = dir
+		c.Stdin = bytes.NewReader(input)
+		c.Stderr = os.Stderr
 		out, err := c.Output()
 		must(t, err)
 		return out

@@ -163,7 +163,9 @@ func (r *receiver) take(s *entityState, err error, from netip.AddrPort, now time
 	if isUpdate {
 		*s = t.last.updatedBy(s)
 	}
-	t.last, t.heard, t.stands = *s, now, s.stands()
+	t.last = *s
+	t.heard = now
+	t.stands = s.stands()
 	return &r.counts.Used
 }
 
@@ -191,12 +193,14 @@ func (r *receiver) compare(now scene) {
 		}
 		age := now.time.Sub(t.told.time)
 		if !t.told.inlet.Climbs() {
-			e.Position.Z, e.Velocity.Z = t.told.Position.Z+t.told.Velocity.Z*age.Seconds(), t.told.Velocity.Z
+			e.Position.Z = t.told.Position.Z + t.told.Velocity.Z*age.Seconds()
+			e.Velocity.Z = t.told.Velocity.Z
 		}
 		if age >= longestDelay {
 			t.held.State, t.held.time = e.State, now.time
 		}
-		speed, off := t.told.Velocity.Length(), minus(r.ahead(t.told.State, age), r.toWorld(e.Position)).Length()
+		speed := t.told.Velocity.Length()
+		off := minus(r.ahead(t.told.State, age), r.toWorld(e.Position)).Length()
 		if off <= r.threshold || e.Velocity.Length() >= 0.99*speed {
 			t.kept = now.time
 		} else if now.time.Sub(t.kept) >= longestDelay {
@@ -267,7 +271,8 @@ func (r *receiver) tell(inputs []participant.Input, t *track, now moment) []part
 	switch age, left := now.wall.Sub(t.heard), t.last.Appearance&deactivated != 0; {
 	case left && age > disorder || !left && age > timeout:
 		t.account.close()
-		if delete(r.tracks, t.key); !left && !r.isWreck(&t.last) {
+		delete(r.tracks, t.key)
+		if !left && !r.isWreck(&t.last) {
 			r.counts.TimedOut++
 			r.sayOnce("entity %v is removed after %v without a PDU: if its simulator sends so rarely, raise %s", idOf(t.key), timeout, option)
 		}
@@ -276,12 +281,17 @@ func (r *receiver) tell(inputs []participant.Input, t *track, now moment) []part
 		r.sayOnce("the sender of entity %v needs more than %g inputs a second, so its entities lag: raise rate or threshold", t.last.ID, r.rate)
 	default:
 		t.account.spend()
-		if t.before, t.told, t.held, t.lag = t.told, b, b, 0; t.before.inlet == nil {
+		t.before = t.told
+		t.told = b
+		t.held = b
+		t.lag = 0
+		if t.before.inlet == nil {
 			t.kept = now.time
 		}
 		// A reckoner applies the course at the position where the report reaches it, which matters
 		// near a pole.
-		t.held.time, t.held.Position = b.time.Add(usualDelay), b.After(usualDelay, r.origin == nil)
+		t.held.time = b.time.Add(usualDelay)
+		t.held.Position = b.After(usualDelay, r.origin == nil)
 		inputs = append(inputs, b.inlet.Report(t.key, b.State))
 	}
 	return inputs

@@ -40,7 +40,8 @@ func newBench(m *mapping) *bench {
 func (b *bench) send(port uint16, s entityState) { b.hear(s.encode(), peer(port), b.now.wall) }
 
 func (b *bench) after(d time.Duration) []participant.Input {
-	b.now.time, b.now.wall = b.now.time.Add(sim.Duration(d)), b.now.wall.Add(d)
+	b.now.time = b.now.time.Add(sim.Duration(d))
+	b.now.wall = b.now.wall.Add(d)
 	return b.step(b.now)
 }
 
@@ -58,7 +59,8 @@ func (b *bench) expect(t *testing.T, d time.Duration, want string) []participant
 }
 
 func TestEachPDUIsCountedForWhatItIs(t *testing.T) {
-	m, good := exerciseMapping(t, ",type.other=none"), bandit(1).encode()
+	m := exerciseMapping(t, ",type.other=none")
+	good := bandit(1).encode()
 	with := func(at int, bytes ...byte) []byte { return slices.Concat(good[:at], bytes, good[at+len(bytes):]) }
 	for name, c := range map[string]struct {
 		data []byte
@@ -90,14 +92,16 @@ func TestEachPDUIsCountedForWhatItIs(t *testing.T) {
 	} {
 		b := newBench(m)
 		b.hear(c.data, peer(1), b.now.wall)
-		if b.counts.Received, b.counts.Entities = 0, 0; b.counts != c.want {
+		b.counts.Received, b.counts.Entities = 0, 0
+		if b.counts != c.want {
 			t.Errorf("%s: got counts %v, want %v", name, b.counts, c.want)
 		}
 	}
 }
 
 func TestOnlyNewsOfAnEntityBecomesAnInput(t *testing.T) {
-	b, s := newBench(exerciseMapping(t, "")), bandit(1)
+	b := newBench(exerciseMapping(t, ""))
+	s := bandit(1)
 	b.send(1, s)
 	b.expect(t, time.Second, "+aircraft")
 	s.Location, _ = s.reckon(1)
@@ -118,7 +122,8 @@ func TestOnlyNewsOfAnEntityBecomesAnInput(t *testing.T) {
 	b.send(1, s) // its simulator has started again
 	b.expect(t, 12*time.Second, "+ship")
 	b.expect(t, time.Second, "-ship")
-	if b.after(time.Second); len(b.tracks)+len(b.quotas) != 0 {
+	b.after(time.Second)
+	if len(b.tracks)+len(b.quotas) != 0 {
 		t.Errorf("%d tracks and %d quotas are left, want none", len(b.tracks), len(b.quotas))
 	}
 }
@@ -126,27 +131,38 @@ func TestOnlyNewsOfAnEntityBecomesAnInput(t *testing.T) {
 // updateOf returns the Entity State Update PDU of a state.
 func updateOf(s entityState) []byte {
 	data := s.encode()
-	data[2], data[9], data[18] = entityUpdateType, updateSize, 0
+	data[2] = entityUpdateType
+	data[9] = updateSize
+	data[18] = 0
 	return slices.Concat(data[:20], data[36:88])
 }
 
 func TestAnUpdateMovesAnEntityAndKeepsIt(t *testing.T) {
-	b, s := newBench(exerciseMapping(t, "")), bandit(1)
+	b := newBench(exerciseMapping(t, ""))
+	s := bandit(1)
 	b.send(1, s)
 	b.expect(t, 10*time.Second, "+aircraft")
 	s.Location = centred(sim.Vec{X: -122, Y: 36, Z: 500})
 	b.hear(updateOf(s), peer(1), b.now.wall)
 	v := b.expect(t, 0, "+aircraft")[0].Values
 	expectNear(t, "the entity", sim.Vec{X: v["at.lon"].(float64), Y: v["at.lat"].(float64), Z: v["at.alt"].(float64)}, sim.Vec{X: -122, Y: 36, Z: 500}, 1e-6)
-	if b.after(10 * time.Second); v["side"] != "red" || b.counts.TimedOut != 0 {
+	b.after(10 * time.Second)
+	if v["side"] != "red" || b.counts.TimedOut != 0 {
 		t.Errorf("got side %v and counts %v, want red and no timeout", v["side"], b.counts)
 	}
 }
 
 func TestAStandingEntityMayBeSilentForLonger(t *testing.T) {
-	moored, fixed, held, starting := bandit(1), bandit(1), bandit(1), bandit(1)
-	moored.Velocity, fixed.Algorithm, held.Appearance = vec32{X: 0.001}, static, frozen
-	starting.Velocity, starting.Acceleration, starting.Algorithm = vec32{}, vec32{X: 1}, fvw
+	moored := bandit(1)
+	fixed := bandit(1)
+	held := bandit(1)
+	starting := bandit(1)
+	moored.Velocity = vec32{X: 0.001}
+	fixed.Algorithm = static
+	held.Appearance = frozen
+	starting.Velocity = vec32{}
+	starting.Acceleration = vec32{X: 1}
+	starting.Algorithm = fvw
 	for i, c := range []struct {
 		options string
 		entityState
@@ -155,7 +171,9 @@ func TestAStandingEntityMayBeSilentForLonger(t *testing.T) {
 		{"", moored, 144}, {"", fixed, 144}, {"", held, 144}, {"", starting, 12}, {"", bandit(1), 12},
 		{",timeout=3s", moored, 3}, {",timeout=3s,standing_timeout=20s", moored, 20}, {",standing_timeout=20s", bandit(1), 12},
 	} {
-		b, said, seconds := newBench(exerciseMapping(t, c.options)), "", -1
+		b := newBench(exerciseMapping(t, c.options))
+		said := ""
+		seconds := -1
 		b.notify = func(text string) { said += text }
 		for b.send(1, c.entityState); len(b.tracks) > 0 && seconds < 200; seconds++ {
 			b.after(time.Second)
@@ -168,20 +186,23 @@ func TestAStandingEntityMayBeSilentForLonger(t *testing.T) {
 
 func TestADestroyedEntityLeavesTheRunUnlessItIsKept(t *testing.T) {
 	for options, want := range map[string][]string{"": {"+aircraft", "", "-aircraft", "", "+aircraft", "-aircraft"}, ",destroyed=keep": {"+aircraft", "", "", "", "", ""}} {
-		b, s := newBench(exerciseMapping(t, options)), bandit(1)
+		b := newBench(exerciseMapping(t, options))
+		s := bandit(1)
 		for i, appearance := range []uint32{0, 2 << 3, destroyed, destroyed, 1 << 3, destroyed} {
 			s.Appearance = appearance
 			b.send(1, s)
 			b.expect(t, 0, want[i])
 		}
-		if b.after(time.Hour); options == "" && (b.counts.Destroyed != 2 || b.counts.TimedOut != 0 || len(b.tracks) != 0) {
+		b.after(time.Hour)
+		if options == "" && (b.counts.Destroyed != 2 || b.counts.TimedOut != 0 || len(b.tracks) != 0) {
 			t.Errorf("the counts are %v, want 2 destroyed, no timeout and no track left", b.counts)
 		}
 	}
 }
 
 func TestAnEntityThatHasLostItsStrengthIsSentAsDestroyed(t *testing.T) {
-	s, now := newSender(exerciseMapping(t, ""), nil), scene{moment: moment{wall: time.Unix(1e9, 0), pace: 1}}
+	s := newSender(exerciseMapping(t, ""), nil)
+	now := scene{moment: moment{wall: time.Unix(1e9, 0), pace: 1}}
 	var got []uint32
 	for _, entities := range [][]exchange.Entity{{{ID: 1}}, {{ID: 1, Strength: 2}}, {{ID: 1, Strength: 1}}, {{ID: 1}}, nil} {
 		now.entities = entities
@@ -195,8 +216,10 @@ func TestAnEntityThatHasLostItsStrengthIsSentAsDestroyed(t *testing.T) {
 }
 
 func TestTheGeoidCountsInBothDirections(t *testing.T) {
-	m, ship := exerciseMapping(t, ",geoid=-34m"), bandit(1)
-	b, sea := newBench(m), sim.Vec{X: -122, Y: 36.7}
+	m := exerciseMapping(t, ",geoid=-34m")
+	ship := bandit(1)
+	b := newBench(m)
+	sea := sim.Vec{X: -122, Y: 36.7}
 	ship.Location = centred(sea.Plus(sim.Vec{Z: -34}))
 	b.send(1, ship)
 	if height := b.expect(t, 0, "+aircraft")[0].Values["at.alt"].(float64); math.Abs(height) > 1e-6 {
@@ -223,7 +246,9 @@ func TestEachUnknownTypeIsNamedUpToALimit(t *testing.T) {
 }
 
 func TestAFlooderHoldsUpNoOtherSender(t *testing.T) {
-	b, calm, reported := newBench(exerciseMapping(t, "")), bandit(60000), map[any]int{}
+	b := newBench(exerciseMapping(t, ""))
+	calm := bandit(60000)
+	reported := map[any]int{}
 	for range 11 {
 		for n := range uint16(maxOfSender + 10) {
 			b.send(1, bandit(n))
@@ -256,8 +281,10 @@ func TestSidesGetForcesByOptionNameAndOrder(t *testing.T) {
 }
 
 func TestEntityNumbersAreUniqueAndLimited(t *testing.T) {
-	said, now := 0, scene{moment: moment{wall: time.Unix(1e9, 0), pace: 1}}
-	s, numbers := newSender(exerciseMapping(t, ""), func(string) { said++ }), map[uint16]bool{}
+	said := 0
+	now := scene{moment: moment{wall: time.Unix(1e9, 0), pace: 1}}
+	s := newSender(exerciseMapping(t, ""), func(string) { said++ })
+	numbers := map[uint16]bool{}
 	for id := range sim.EntityID(maxSent + 5) {
 		now.entities = append(now.entities, exchange.Entity{ID: 1<<60 + 13*id}) // 13 divides maxSent
 	}
@@ -273,7 +300,8 @@ func TestEntityNumbersAreUniqueAndLimited(t *testing.T) {
 func FuzzDatagram(f *testing.F) {
 	m := exerciseMapping(f, "")
 	turning := bandit(2)
-	turning.Algorithm, turning.Spin = rvb, vec32{Z: 0.1}
+	turning.Algorithm = rvb
+	turning.Spin = vec32{Z: 0.1}
 	for _, data := range append(openDIS(f), append(bandit(1).encode(), turning.encode()...)) {
 		f.Add(data)
 	}
@@ -287,7 +315,8 @@ func FuzzDatagram(f *testing.F) {
 				}
 			}
 		}
-		if b.after(3 * time.Minute); len(b.tracks) != 0 {
+		b.after(3 * time.Minute)
+		if len(b.tracks) != 0 {
 			t.Error("an entity has not timed out")
 		}
 	})

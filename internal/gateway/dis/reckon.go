@@ -26,7 +26,9 @@ func (s *entityState) reckon(t float64) (at, velocity sim.Vec) {
 	if s.Algorithm == static || s.Appearance&frozen != 0 {
 		return s.Location, sim.Vec{}
 	}
-	v, a, spin := s.Velocity.wide(), s.Acceleration.wide(), s.Spin.wide()
+	v := s.Velocity.wide()
+	a := s.Acceleration.wide()
+	spin := s.Spin.wide()
 	var way sim.Vec
 	switch s.Algorithm {
 	case rvw, fvw:

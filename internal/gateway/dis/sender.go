@@ -62,7 +62,9 @@ func (s *sender) update(now scene) (out []entityState) {
 		}
 		g.present = true
 		if next := s.describe(g, e, now.moment); s.isDue(g, e, &next, now.moment) {
-			g.last, g.sent, out = next, now.wall, append(out, next)
+			g.last = next
+			g.sent = now.wall
+			out = append(out, next)
 		}
 	}
 	left := s.ghosts[:0]
@@ -72,7 +74,9 @@ func (s *sender) update(now scene) (out []entityState) {
 			continue
 		}
 		g.last.Location, _ = g.last.reckon(now.wall.Sub(g.sent).Seconds())
-		g.last.Appearance, g.last.Timestamp, g.last.Velocity = g.last.Appearance&destroyed|deactivated, timestamp(now.wall), vec32{}
+		g.last.Appearance = g.last.Appearance&destroyed | deactivated
+		g.last.Timestamp = timestamp(now.wall)
+		g.last.Velocity = vec32{}
 		out, s.taken[g.last.ID.Number] = append(out, g.last), false
 		delete(s.byID, g.id)
 	}
@@ -91,7 +95,9 @@ func (s *sender) ghostOf(id sim.EntityID) *ghost {
 		n = n%maxSent + 1
 	}
 	g := &ghost{id: id, nose: sim.Vec{Y: 1}, last: entityState{ID: entityID{s.site, s.application, n}}}
-	s.ghosts, s.byID[id], s.taken[n] = append(s.ghosts, g), g, true
+	s.ghosts = append(s.ghosts, g)
+	s.byID[id] = g
+	s.taken[n] = true
 	return g
 }
 

@@ -32,7 +32,9 @@ type State struct {
 // After returns the position some time later: along a straight line or, on the earth, along a great
 // circle with a steady climb.
 func (s State) After(d sim.Duration, onEarth bool) sim.Vec {
-	p, v, seconds := s.Position, s.Velocity, d.Seconds()
+	p := s.Position
+	v := s.Velocity
+	seconds := d.Seconds()
 	if !onEarth || d == 0 {
 		return sim.Vec{X: p.X + fp.Unfused(v.X*seconds), Y: p.Y + fp.Unfused(v.Y*seconds), Z: p.Z + fp.Unfused(v.Z*seconds)}
 	}

@@ -30,8 +30,10 @@ func pondModel() sim.Model {
 	return sim.Define(sim.Model{Name: "pond", Summary: "takes a duck", Version: 1}, func(b *sim.Builder, _ *struct{}) error {
 		b.SetSpace(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 100, Y: 100}}})
 		b.SetLimits(sim.Limits{Lookahead: sim.Second, Speed: 10, Range: 10, SpawnRadius: 200})
-		ponds, ducks := sim.DefineKind[pond](b, "pond", ""), sim.DefineKind[duck](b, "duck", "")
-		public, leave := sim.DefinePublic[sim.None](b), sim.DefineEvent[sim.None](b, "leave", sim.Planned)
+		ponds := sim.DefineKind[pond](b, "pond", "")
+		ducks := sim.DefineKind[duck](b, "duck", "")
+		public := sim.DefinePublic[sim.None](b)
+		leave := sim.DefineEvent[sim.None](b, "leave", sim.Planned)
 		sim.Handle(ponds, sim.DefineInput[update](b, "visit", ""), func(c *sim.Context, s *pond, u update) {
 			if u.Gone {
 				leave.Send(c, s.Duck, sim.Second, sim.None{})
@@ -64,14 +66,16 @@ func TestAModelInGoTakesAnEntityAndPublishesIt(t *testing.T) {
 	c, err := session.Join(ctx, run, "p")
 	must(err)
 	inlets, err := exchange.Connect(ctx, c)
-	if must(err); len(inlets) != 1 || inlets[0].KindName != "duck" {
+	must(err)
+	if len(inlets) != 1 || inlets[0].KindName != "duck" {
 		t.Fatalf("the inlets are %v", inlets)
 	}
 	r := exchange.NewReader(c.Description, "x")
 	after := func(in participant.Input) []exchange.Entity {
 		c.Send(in)
 		step, err := c.AdvanceTo(ctx, c.Now().Add(10*sim.Second), r.Question)
-		if must(err); step.Refused != nil {
+		must(err)
+		if step.Refused != nil {
 			t.Fatal(step.Refused)
 		}
 		list, err := r.Entities(step.Read)
@@ -80,7 +84,8 @@ func TestAModelInGoTakesAnEntityAndPublishesIt(t *testing.T) {
 	}
 	s := exchange.State{Side: "wild", Position: sim.Vec{X: 5, Y: 7}, Velocity: sim.Vec{X: 2}}
 	got := after(inlets[0].Report(-exchange.MaxKey, s))
-	if s.Position.X += 20; len(got) != 1 || got[0] != (exchange.Entity{State: s, ID: got[0].ID, Kind: 1, Name: "Jemima", Key: -exchange.MaxKey}) {
+	s.Position.X += 20
+	if len(got) != 1 || got[0] != (exchange.Entity{State: s, ID: got[0].ID, Kind: 1, Name: "Jemima", Key: -exchange.MaxKey}) {
 		t.Errorf("after the report, the run has %+v", got)
 	}
 	if got = after(inlets[0].Drop(-exchange.MaxKey)); len(got) != 0 {

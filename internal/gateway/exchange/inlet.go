@@ -47,7 +47,9 @@ func Inlets(d *participant.Description) (list []*Inlet) {
 			continue
 		}
 		for _, kind := range Kinds(d) {
-			in.Kind, in.KindName, in.keyAttribute = kind, d.Kinds[kind].Name, attribute(&d.Kinds[kind], "key")
+			in.Kind = kind
+			in.KindName = d.Kinds[kind].Name
+			in.keyAttribute = attribute(&d.Kinds[kind], "key")
 			taken := slices.ContainsFunc(list, func(o *Inlet) bool { return o.Kind == kind })
 			if !taken && slices.Contains(in.field("kind").Enum, in.KindName) {
 				list = append(list, new(in))
@@ -60,7 +62,9 @@ func Inlets(d *participant.Description) (list []*Inlet) {
 // Connect returns those Inlets whose input an entity takes; the one with the least ID gets it. It
 // waits until the run is at c.Now and drops that Step, so call it before Send and Subscribe.
 func Connect(ctx context.Context, c *participant.Client) ([]*Inlet, error) {
-	d, inlets, q := c.Description, Inlets(c.Description), &node.ReadQuestion{}
+	d := c.Description
+	inlets := Inlets(c.Description)
+	q := &node.ReadQuestion{}
 	for _, in := range inlets {
 		if in.keyAttribute == "" {
 			return nil, fmt.Errorf("input %s makes entities of kind %s, which would be sent back to their simulators: "+
@@ -113,7 +117,8 @@ func (in *Inlet) MaxSpeed(ctx context.Context, c *participant.Client) (float64, 
 // Report returns the input that adds or moves the entity with a key. What the input has no field
 // for is left out. The run refuses an unknown side, and a position outside its space.
 func (in *Inlet) Report(key int64, s State) participant.Input {
-	values, v := map[string]any{"kind": in.KindName, "key": key, "gone": false}, s.Velocity
+	values := map[string]any{"kind": in.KindName, "key": key, "gone": false}
+	v := s.Velocity
 	for name, x := range map[string]float64{
 		in.axes[0]: s.Position.X, in.axes[1]: s.Position.Y, in.axes[2]: s.Position.Z,
 		"speed": fp.Norm(v.X, v.Y), "course": math.Mod(fp.Atan2(v.X, v.Y)/degree+360, 360), "climb": v.Z,

@@ -38,11 +38,13 @@ func TestAwkwardNamesGiveAModuleThatIsRead(t *testing.T) {
 	var fields []sim.InputField
 	var columns []participant.Column
 	for _, name := range awkward {
-		fields, columns = append(fields, sim.InputField{Name: name, Unit: name}), append(columns, participant.Column{Name: name, Unit: name})
+		fields = append(fields, sim.InputField{Name: name, Unit: name})
+		columns = append(columns, participant.Column{Name: name, Unit: name})
 	}
 	for _, name := range awkward {
 		d.Kinds = append(d.Kinds, participant.Kind{Name: name, Attributes: awkward})
-		d.Inputs, d.Tables = append(d.Inputs, &sim.InputInfo{Name: name, Fields: fields}), append(d.Tables, participant.Table{Name: name, Columns: columns})
+		d.Inputs = append(d.Inputs, &sim.InputInfo{Name: name, Fields: fields})
+		d.Tables = append(d.Tables, participant.Table{Name: name, Columns: columns})
 	}
 	module, err := fom.Parse("m", FOM(d).XML())
 	must(t, err)
@@ -67,7 +69,8 @@ func TestReckoningOnTheEarthCrossesTheDateLine(t *testing.T) {
 }
 
 func TestFloodLeavesRoomForOthersAndForTheNextStep(t *testing.T) {
-	b, values := newMailbox(), &fedpb.ValueMap{Values: []*fedpb.Value{{Value: make([]byte, 1<<20)}}}
+	b := newMailbox()
+	values := &fedpb.ValueMap{Values: []*fedpb.Value{{Value: make([]byte, 1<<20)}}}
 	for _, c := range []struct{ senders, kept int }{{2, 2 * 63}, {8, 255}, {1, 63}} {
 		for i := range 100 * c.senders {
 			b.put(&fedpb.CallbackRequest{Callback: &fedpb.CallbackRequest_ReceiveInteraction{
@@ -106,7 +109,8 @@ func FuzzDecode(f *testing.F) {
 		c, now := clock{sim.Duration(max(tick, 0))}, sim.Time(max(ns, 0))
 		if v, err := decodeVector(data); err == nil {
 			g := guest{state: exchange.State{Position: v, Velocity: v}}
-			if g.reckon(now, true); !bytes.Equal(encodeVector(v), data) {
+			g.reckon(now, true)
+			if !bytes.Equal(encodeVector(v), data) {
 				t.Errorf("%x is %v", data, v)
 			}
 		}

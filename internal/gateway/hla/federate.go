@@ -62,7 +62,8 @@ func (f *federate) enter() (err error) {
 		return err
 	}
 	f.model = newModel(f.run.Description)
-	l, own := f.link, &fedpb.Module{File: &fedpb.File{Name: f.model.module.Name, Content: f.model.module.XML()}}
+	l := f.link
+	own := &fedpb.Module{File: &fedpb.File{Name: f.model.module.Name, Content: f.model.module.XML()}}
 	l.call(&fedpb.CallRequest_Connect{Connect: &fedpb.Connect{}})
 	l.call(&fedpb.CallRequest_CreateFederationExecutionWithModulesAndTime{CreateFederationExecutionWithModulesAndTime: &fedpb.CreateWithModules{
 		Federation: f.federation, Modules: &fedpb.ModuleSet{Modules: append([]*fedpb.Module{own}, f.modules...)}, TimeType: f.clock.scale().String()}})
@@ -98,13 +99,15 @@ func (f *federate) play(fail context.CancelCauseFunc) error {
 	next := func(t sim.Time) sim.Time { return feed.NextOnGrid(t, f.stepLength(), f.run.Description.End) }
 	// The first step of a resumed run has no length, and only sends the checkpoint's state.
 	for until := cmp.Or(f.run.Now(), next(0)); err == nil; until = next(until) {
-		if err = f.step(until); f.run.Over() {
+		err = f.step(until)
+		if f.run.Over() {
 			break
 		}
 	}
 	dismiss()
 	attendant.Wait()
-	if f.receiver.finish(); err != nil {
+	f.receiver.finish()
+	if err != nil {
 		return err
 	}
 	return f.leave()
@@ -132,7 +135,8 @@ func (f *federate) step(until sim.Time) error {
 	if err := f.answer(); err != nil {
 		return err
 	}
-	if f.link.advance(stamp); f.link.err != nil {
+	f.link.advance(stamp)
+	if f.link.err != nil {
 		return f.link.err
 	}
 	if err := f.answer(); err != nil {
@@ -170,7 +174,8 @@ func (f *federate) answer() error {
 	if kinds, _ := f.link.box.wanted(f.model); !slices.Equal(kinds, f.objects.wanted) {
 		f.rows.wanted = nil
 		step, err := f.run.AdvanceTo(f.ctx, f.run.Now(), f.objects.question(kinds, f.run.Now()))
-		if f.rows.read = nil; err != nil {
+		f.rows.read = nil
+		if err != nil {
 			return err
 		}
 		f.receiver.noteRefused(step.Refused)
@@ -247,7 +252,9 @@ func (f *federate) attend(ctx context.Context) error {
 			}
 		case now := <-ticker.C:
 			if members := f.members(); now.Sub(at) >= time.Second || !reflect.DeepEqual(members, shown) {
-				shown, at, err = members, now, run.Show(ctx, members)
+				shown = members
+				at = now
+				err = run.Show(ctx, members)
 			}
 		}
 	}

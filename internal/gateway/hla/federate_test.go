@@ -69,12 +69,14 @@ func TestInputsTakeEffectAtTheirStampsAndRowsComeBack(t *testing.T) {
 	for _, scale := range []string{"", ",time=integer", ",time=integer,tick=100ms"} {
 		x := start(t, scale)
 		p := x.join("a")
-		heard, end := p.receives("SimnodeRow.heard", "Row", "Time", "n"), p.receives("SimnodeEnd", "Time")
+		heard := p.receives("SimnodeRow.heard", "Row", "Time", "n")
+		end := p.receives("SimnodeEnd", "Time")
 		for i, at := range []float64{2, 0.3, 0, 9.9, 10, 50} {
 			p.say(at, float64(i))
 		}
 		p.expect(p.goTo(11), "1: Row=0 Time=0 n=2; 1: Row=1 Time=0.3 n=1; 3: Row=2 Time=2 n=0; 10: Row=3 Time=9.9 n=3; 10: Time=10", heard, end)
-		if x.end(p); x.counts != (Counts{Received: 6, Applied: 4, Unreached: 2, Rows: 4}) {
+		x.end(p)
+		if x.counts != (Counts{Received: 6, Applied: 4, Unreached: 2, Rows: 4}) {
 			t.Errorf("%s: %v", scale, x.counts)
 		}
 	}
@@ -108,7 +110,8 @@ func TestDigestDependsOnNoArrivalAndIsThatOfTheReplay(t *testing.T) {
 		digests = append(digests, x.end(peers...).Digest)
 
 		o := optionsFor(t, harbour)
-		o.Participants, o.Set = nil, []string{"inputs=" + filepath.Join(x.options.Out, "inputs.csv")}
+		o.Participants = nil
+		o.Set = []string{"inputs=" + filepath.Join(x.options.Out, "inputs.csv")}
 		s, err := session.Start(t.Context(), o).Wait(t.Context())
 		must(t, err)
 		digests = append(digests, s.Digest)
@@ -123,7 +126,8 @@ func TestSensorSeesAnObjectThatIsReckonedUntilItIsDeleted(t *testing.T) {
 	x := start(t, "")
 	p := x.join("a")
 	p.watches("SimnodeEntity.ship", "Position") // an echo would be discovered
-	seen, dropped := p.receives("SimnodeRow.seen", "relation"), p.receives("SimnodeRow.dropped", "Time")
+	seen := p.receives("SimnodeRow.seen", "relation")
+	dropped := p.receives("SimnodeRow.dropped", "Time")
 	ship, update := p.owns("ship")
 	update(0, nil, encodeNumbers(-50, 0, 0), encodeText("red"))
 	update(1, encodeNumbers(1350, 0, 0))
@@ -237,7 +241,8 @@ func TestBadMessagesAreNamedAndNothingIsReadForNobody(t *testing.T) {
 	update(6, encodeNumbers(0, 0, 0)) // the bad side is forgotten
 	p.owns("boat")
 	p.goTo(11)
-	if x.end(p); x.counts != (Counts{Received: 8, Applied: 1, Bad: 7, Unused: 1}) || x.reads != 0 || strings.Contains(x.said, "\x1b") {
+	x.end(p)
+	if x.counts != (Counts{Received: 8, Applied: 1, Bad: 7, Unused: 1}) || x.reads != 0 || strings.Contains(x.said, "\x1b") {
 		t.Errorf("%v, and %d reads", x.counts, x.reads)
 	}
 	x.hasSaid("parameter n of SimnodeInput.say: it has 1 bytes", "lacks the parameter Entity", `federate "a" for 2s is refused`, "attribute Position", `"green"`,
@@ -251,13 +256,15 @@ func TestFederateThatFloodsTheFutureIsRefusedAndTheRunGoesOn(t *testing.T) {
 	f := newFederate(t.Context(), g, feed.Host{Run: run.(participant.Run), Name: "hla", Pace: func() float64 { return 0 }, Notify: func(string) {}})
 	must(t, f.enter())
 	// Without a socket, all messages share one value.
-	p, value := &peer{&link{ctx: t.Context(), client: fedpro.Local(f.lobby)}, t, g.clock}, make([]byte, 1<<20)
+	p := &peer{&link{ctx: t.Context(), client: fedpro.Local(f.lobby)}, t, g.clock}
+	value := make([]byte, 1<<20)
 	p.do(&fedpb.CallRequest_Connect{Connect: &fedpb.Connect{}})
 	p.join("a").do(&fedpb.CallRequest_EnableTimeRegulation{EnableTimeRegulation: &fedpb.Timed{Time: p.at(0)}})
 	say, accepted := p.sends("SimnodeInput.say", "n"), int64(0)
 	for i := range 300 {
 		at := 1 + float64(i)/1e4
-		if p.goTo(at); p.interact(say, p.at(at), value) == nil {
+		p.goTo(at)
+		if p.interact(say, p.at(at), value) == nil {
 			accepted++
 		}
 	}
@@ -323,7 +330,8 @@ func TestStoppedRunResumesAtItsTimeWithoutOldRowsAndObjects(t *testing.T) {
 	p.say(2, 1)
 	p.goTo(3.5)
 	must(t, x.run.Stop(x.ctx))
-	if <-x.played; !errors.As(x.err, new(*feed.RunError)) {
+	<-x.played
+	if !errors.As(x.err, new(*feed.RunError)) {
 		t.Fatalf("the stop is not noticed: %v", x.err)
 	}
 	_, _ = x.run.Wait(x.ctx)
@@ -336,7 +344,8 @@ func TestStoppedRunResumesAtItsTimeWithoutOldRowsAndObjects(t *testing.T) {
 	}
 	p.answered(p.asynchronous().watches("SimnodeEntity.boat", "Position"), "Position=30")
 	p.do(&fedpb.CallRequest_UnsubscribeObjectClass{UnsubscribeObjectClass: subject(p.watches("SimnodeEntity.boat").handle)})
-	heard, dropped := p.receives("SimnodeRow.heard", "Row", "n"), p.receives("SimnodeRow.dropped", "Time")
+	heard := p.receives("SimnodeRow.heard", "Row", "n")
+	dropped := p.receives("SimnodeRow.dropped", "Time")
 	p.say(4, 2)
 	p.expect(p.goTo(11), "3: removed; 4: Time=3; 5: Row=1 n=2", heard, dropped)
 	x.end(p)

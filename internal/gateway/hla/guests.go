@@ -44,13 +44,16 @@ func (r *receiver) openInlets(m *model) error {
 	if err != nil || len(inlets) == 0 {
 		return err
 	}
-	reader, byKind := exchange.NewReader(r.run.Description), map[int]*exchange.Inlet{}
+	reader := exchange.NewReader(r.run.Description)
+	byKind := map[int]*exchange.Inlet{}
 	reader.Question.Kinds, reader.Question.Shown = 0, false
 	for _, in := range inlets {
 		c := m.kinds[slices.IndexFunc(m.kinds, func(c *class) bool { return c.index == in.Kind })]
 		r.link.call(&fedpb.CallRequest_SubscribeObjectClassAttributes{SubscribeObjectClassAttributes: &fedpb.Subscribe{
 			Subject: fedpb.NewHandle(c.handle), Members: fedpb.NewHandleSet(c.handles[sideAt : velocityAt+1]...)}})
-		r.inlets[c.handle], r.taken, byKind[in.Kind] = inlet{in, c, &topSpeed{}}, append(r.taken, fom.ObjectRoot+"."+c.name), in
+		r.inlets[c.handle] = inlet{in, c, &topSpeed{}}
+		r.taken = append(r.taken, fom.ObjectRoot+"."+c.name)
+		byKind[in.Kind] = in
 		reader.Question.Kinds |= 1 << in.Kind
 	}
 	step, err := r.run.AdvanceTo(r.link.ctx, r.run.Now(), reader.Question)
@@ -73,7 +76,8 @@ func (r *receiver) inletHelp() string {
 	for _, in := range r.inlets {
 		list = append(list, in.class.name)
 	}
-	if slices.Sort(list); len(list) == 0 {
+	slices.Sort(list)
+	if len(list) == 0 {
 		return "to take objects, " + exchange.NoInletHelp
 	}
 	return "it takes objects of " + strings.Join(list, ", ")
@@ -114,9 +118,12 @@ func (r *receiver) follow(m *message, at sim.Time) (*participant.Input, error) {
 	}
 	if isPlaced && g.key == 0 {
 		r.lastKey--
-		g.key, g.mark, g.marked = r.lastKey, state.Position, at
+		g.key = r.lastKey
+		g.mark = state.Position
+		g.marked = at
 	}
-	if g.state, g.since = state, at; g.key == 0 {
+	g.state, g.since = state, at
+	if g.key == 0 {
 		return nil, nil
 	}
 	in.noteSpeed(g, r.run.Description.Space == "earth")
@@ -163,7 +170,9 @@ func (in inlet) noteSpeed(g *guest, onEarth bool) {
 	if interval := g.since.Sub(g.marked); interval >= sim.Second {
 		covered := exchange.Distance(g.mark, g.state.Position, onEarth) / interval.Seconds()
 		speed = cmp.Or(speed, min(covered, g.covered))
-		g.mark, g.marked, g.covered = g.state.Position, g.since, covered
+		g.mark = g.state.Position
+		g.marked = g.since
+		g.covered = covered
 	}
 	if speed > in.fastest.speed {
 		in.fastest.name, in.fastest.speed = g.name, speed

@@ -37,7 +37,8 @@ func TestAnObjectWithoutAVelocityIsNamedForItsPositionsUnlessItJumps(t *testing.
 			update(float64(i+1), encodeNumbers(east, 0, 0))
 		}
 		p.goTo(11)
-		if x.end(p); strings.Count(x.said, "goes at 500 m/s") != want || strings.Count(x.said, "max_speed") != want {
+		x.end(p)
+		if strings.Count(x.said, "goes at 500 m/s") != want || strings.Count(x.said, "max_speed") != want {
 			t.Errorf("for %v the gateway says:\n%s\nwant %d warnings about max_speed",
 				positions, x.said, want)
 		}

@@ -74,7 +74,8 @@ func completeAddress(text string, secure, insecure bool) (string, error) {
 	if secure {
 		number = cmp.Or(number, tlsPort)
 	}
-	if number = cmp.Or(number, plainPort); host == "" || host == "localhost" {
+	number = cmp.Or(number, plainPort)
+	if host == "" || host == "localhost" {
 		host = "127.0.0.1"
 	}
 	if _, err := strconv.ParseUint(number, 10, 16); err != nil || strings.Contains(host, "/") {
@@ -107,7 +108,8 @@ func loadTLS(cert, key, ca string) (*tls.Config, error) {
 	if err != nil {
 		return nil, fmt.Errorf("ca: %w", err)
 	}
-	config.ClientAuth, config.ClientCAs = tls.RequireAndVerifyClientCert, x509.NewCertPool()
+	config.ClientAuth = tls.RequireAndVerifyClientCert
+	config.ClientCAs = x509.NewCertPool()
 	if !config.ClientCAs.AppendCertsFromPEM(text) {
 		return nil, fmt.Errorf("ca=%s: expected a file of certificates in PEM", ca)
 	}

@@ -60,7 +60,9 @@ func TestTLSAdmitsOnlyTheAuthoritysClients(t *testing.T) {
 	create := func() (spec string, config *tls.Config) {
 		dir := t.TempDir()
 		must(t, certs.Create(dir, []string{"a"}, nil))
-		cert, key, ca := filepath.Join(dir, certs.CertFile("a")), filepath.Join(dir, certs.KeyFile("a")), filepath.Join(dir, certs.CAFile)
+		cert := filepath.Join(dir, certs.CertFile("a"))
+		key := filepath.Join(dir, certs.KeyFile("a"))
+		ca := filepath.Join(dir, certs.CAFile)
 		config, err := loadTLS(cert, key, ca)
 		must(t, err)
 		return fmt.Sprintf("127.0.0.1:0,cert=%s,key=%s,ca=%s", cert, key, ca), config

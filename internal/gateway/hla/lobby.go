@@ -115,7 +115,8 @@ func (v *visitor) Call(q *fedpb.CallRequest) {
 		v.approach(q)
 		return
 	}
-	if v.rti.Call(q); v.exception != "" {
+	v.rti.Call(q)
+	if v.exception != "" {
 		return
 	}
 	switch x := q.Call.(type) {
@@ -159,7 +160,8 @@ func (v *visitor) approach(q *fedpb.CallRequest) {
 	v.rti.Call(q)
 	switch c := asCreation(q); {
 	case c.GetFederation() == l.federation && v.exception == "FederationExecutionAlreadyExists":
-		if v.modules = c.Modules.GetModules(); c.TimeType != "" && c.TimeType != l.clock.scale().String() {
+		v.modules = c.Modules.GetModules()
+		if c.TimeType != "" && c.TimeType != l.clock.scale().String() {
 			l.tally.name("other types of time", "a federate expects %.70q, but the federation has %v: set time=float or time=integer", c.TimeType, l.clock)
 		}
 	case complete != nil && federation != l.federation:
@@ -168,7 +170,11 @@ func (v *visitor) approach(q *fedpb.CallRequest) {
 		v.modules = nil
 		v.isMember.Store(true)
 		v.isPreparing.Store(true)
-		l.change(func(a *attendance) { a.arrived, a.preparing, a.prepared = a.arrived+1, a.preparing+1, time.Now() })
+		l.change(func(a *attendance) {
+			a.arrived++
+			a.preparing++
+			a.prepared = time.Now()
+		})
 	}
 }
 

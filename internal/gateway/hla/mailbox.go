@@ -12,7 +12,12 @@ import (
 
 // The bytes that one federate, and all together, can send to the run for one step. A message counts
 // as its values and messageSize, and each value as valueSize more.
-const maxFromOne, maxFromAll, messageSize, valueSize = 64 << 20, 256 << 20, 256, 128
+const (
+	maxFromOne  = 64 << 20
+	maxFromAll  = 256 << 20
+	messageSize = 256
+	valueSize   = 128
+)
 
 // message is an interaction, or an update or the removal of a guest.
 type message struct {
@@ -125,7 +130,8 @@ func (b *mailbox) put(c *fedpb.CallbackRequest) {
 
 // receive reports whether there was room.
 func (b *mailbox) receive(r *fedpb.Receive, g *guest) bool {
-	m, size := message{subject: r.Subject.ID(), sender: r.Producer.ID(), guest: g, values: r.Values.GetValues()}, messageSize
+	m := message{subject: r.Subject.ID(), sender: r.Producer.ID(), guest: g, values: r.Values.GetValues()}
+	size := messageSize
 	for _, v := range m.values {
 		size += valueSize + len(v.Value)
 	}
@@ -151,7 +157,9 @@ func (b *mailbox) takeMessages() (messages []message, dropped int64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	messages, dropped = b.messages, b.dropped
-	b.messages, b.dropped, b.size = nil, 0, 0
+	b.messages = nil
+	b.dropped = 0
+	b.size = 0
 	clear(b.sizes)
 	return messages, dropped
 }

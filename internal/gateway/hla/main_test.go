@@ -220,7 +220,8 @@ func (p *peer) until(name string) (list []*fedpb.CallbackRequest) {
 	p.t.Helper()
 	for {
 		c, err := p.client.Next(p.ctx)
-		if must(p.t, err); c.Name() == name {
+		must(p.t, err)
+		if c.Name() == name {
 			return append(list, c)
 		}
 		list = append(list, c)

@@ -103,10 +103,14 @@ func interaction(name, semantics string, parameters ...fom.Parameter) fom.Intera
 
 // entity returns the superclass of all kinds, and adds the dimensions.
 func (m *model) entity(d *participant.Description) fom.ObjectClass {
-	position, velocity, unit := [3]string{"X", "Y", "Z"}, [3]string{"X", "Y", "Z"}, "m"
+	position := [3]string{"X", "Y", "Z"}
+	velocity := [3]string{"X", "Y", "Z"}
+	unit := "m"
 	m.axes = []axis{{prefix + "X", "x", -1e9, 1, 2e9}, {prefix + "Y", "y", -1e9, 1, 2e9}}
 	if d.Space == "earth" {
-		position, velocity, unit = [3]string{"Longitude", "Latitude", "Altitude"}, [3]string{"East", "North", "Up"}, "deg"
+		position = [3]string{"Longitude", "Latitude", "Altitude"}
+		velocity = [3]string{"East", "North", "Up"}
+		unit = "deg"
 		m.axes = []axis{{prefix + "Longitude", "longitude", -180, 1000, 360_000}, {prefix + "Latitude", "latitude", -90, 1000, 180_000}}
 	}
 	sides := "empty"
@@ -132,7 +136,9 @@ func (m *model) entity(d *participant.Description) fom.ObjectClass {
 }
 
 func (m *model) entities(d *participant.Description) fom.ObjectClass {
-	base, classes, inlets := m.entity(d), names{}, exchange.Inlets(d)
+	base := m.entity(d)
+	classes := names{}
+	inlets := exchange.Inlets(d)
 	// Position and Side tell these already.
 	told := []string{"position.x", "position.y", "position.z", "position.lon", "position.lat", "position.alt", "x", "y", "z"}
 	if d.Space == "earth" {
@@ -154,7 +160,9 @@ func (m *model) entities(d *participant.Description) fom.ObjectClass {
 		for _, name := range kind.Attributes {
 			if !slices.Contains(told, name) {
 				a := attribute(members.add(name), m.number(""), "the attribute "+name+", or NaN while it has none")
-				sub.Attributes, c.members, c.attributes = append(sub.Attributes, a), append(c.members, a.Name), append(c.attributes, name)
+				sub.Attributes = append(sub.Attributes, a)
+				c.members = append(c.members, a.Name)
+				c.attributes = append(c.attributes, name)
 			}
 		}
 		base.Classes, m.kinds = append(base.Classes, sub), append(m.kinds, c)
@@ -217,7 +225,8 @@ func (m *model) rowClasses(d *participant.Description) fom.InteractionClass {
 
 // addSubclass also makes the names of its parameters legal.
 func addSubclass(base *fom.InteractionClass, sub fom.InteractionClass) *class {
-	c, members := &class{name: base.Name + "." + sub.Name, index: len(base.Classes)}, names{}
+	c := &class{name: base.Name + "." + sub.Name, index: len(base.Classes)}
+	members := names{}
 	for _, p := range base.Parameters {
 		c.members = append(c.members, members.add(p.Name))
 	}

@@ -93,7 +93,9 @@ func (s *objects) question(wanted []*class, at sim.Time) *node.ReadQuestion {
 }
 
 func (s *objects) want(wanted []*class) {
-	s.wanted, s.attributes, s.byKind = wanted, []string{pendingAttribute}, map[int]*reading{}
+	s.wanted = wanted
+	s.attributes = []string{pendingAttribute}
+	s.byKind = map[int]*reading{}
 	var kinds sim.KindSet
 	for _, c := range wanted {
 		r := &reading{class: c}
@@ -200,7 +202,8 @@ func (s *objects) place(entities []exchange.Entity, pending []float64) {
 		if e.Key < s.run.Description.LeastKey || pending[i] == 1 {
 			continue // it stands for a federate's object, or is not there yet
 		}
-		o, cells := s.known[e.ID], [2]uint32{s.axes[0].cell(e.Position.X), s.axes[1].cell(e.Position.Y)}
+		o := s.known[e.ID]
+		cells := [2]uint32{s.axes[0].cell(e.Position.X), s.axes[1].cell(e.Position.Y)}
 		if o == nil {
 			o = &object{class: s.byKind[e.Kind].class}
 			if err := s.register(o, e, cells); err != nil {
@@ -243,7 +246,8 @@ func (s *objects) register(o *object, e *exchange.Entity, cells [2]uint32) error
 	o.region = r.Handle.ID()
 	s.setRegion(o, cells)
 	s.commit(o.region)
-	class, list := fedpb.NewHandle(o.class.handle), &fedpb.AssociationList{Associations: []*fedpb.Association{
+	class := fedpb.NewHandle(o.class.handle)
+	list := &fedpb.AssociationList{Associations: []*fedpb.Association{
 		{Attributes: fedpb.NewHandleSet(o.class.handles...), Regions: fedpb.NewHandleSet(o.region)}}}
 	isNamed := e.Name != "" && s.reserved < maxReserved
 	if isNamed {
@@ -257,7 +261,8 @@ func (s *objects) register(o *object, e *exchange.Entity, cells [2]uint32) error
 		r, err = l.try(&fedpb.CallRequest_RegisterObjectInstanceWithRegions{
 			RegisterObjectInstanceWithRegions: &fedpb.RegisterWithRegions{Subject: class, List: list}})
 	}
-	if o.handle = r.GetHandle().ID(); err != nil {
+	o.handle = r.GetHandle().ID()
+	if err != nil {
 		l.call(&fedpb.CallRequest_DeleteRegion{DeleteRegion: subject(o.region)})
 	}
 	return err
@@ -273,7 +278,8 @@ func (s *objects) send(o *object, stamp *fedpb.Handle) {
 	if m := o.class.valueMap(changed); len(m.Values) > 0 {
 		_, err := s.link.try(&fedpb.CallRequest_UpdateAttributeValuesWithTime{UpdateAttributeValuesWithTime: &fedpb.Send{
 			Subject: fedpb.NewHandle(o.handle), Values: m, Time: stamp}})
-		if s.tally.sent(&s.tally.Updates, o.class, err); err == nil {
+		s.tally.sent(&s.tally.Updates, o.class, err)
+		if err == nil {
 			o.sent = o.values
 		}
 	}
@@ -292,7 +298,8 @@ func (s *objects) removeAbsent(stamp *fedpb.Handle) {
 		o := s.known[id]
 		_, err := s.link.try(&fedpb.CallRequest_DeleteObjectInstanceWithTime{DeleteObjectInstanceWithTime: &fedpb.Delete{
 			Subject: fedpb.NewHandle(o.handle), Time: stamp}})
-		if s.tally.sent(&s.tally.Updates, o.class, err); err == nil {
+		s.tally.sent(&s.tally.Updates, o.class, err)
+		if err == nil {
 			s.link.call(&fedpb.CallRequest_DeleteRegion{DeleteRegion: subject(o.region)})
 			delete(s.known, id)
 		}

@@ -38,7 +38,8 @@ func newReceiver(l *link, m *model, run *participant.Client, t *tally, c clock) 
 	for _, c := range m.inputs {
 		l.findInteractionClass(c)
 		l.call(&fedpb.CallRequest_SubscribeInteractionClass{SubscribeInteractionClass: subject(c.handle)})
-		r.inputs[c.handle], r.taken = c, append(r.taken, fom.InteractionRoot+"."+c.name)
+		r.inputs[c.handle] = c
+		r.taken = append(r.taken, fom.InteractionRoot+"."+c.name)
 	}
 	return r
 }
@@ -46,7 +47,8 @@ func newReceiver(l *link, m *model, run *participant.Client, t *tally, c clock) 
 // collect moves the messages of the mailbox to held.
 func (r *receiver) collect(now sim.Time) {
 	messages, dropped := r.link.box.takeMessages()
-	if r.tally.Received += int64(len(messages)) + dropped; dropped > 0 {
+	r.tally.Received += int64(len(messages)) + dropped
+	if dropped > 0 {
 		r.tally.Dropped += dropped
 		r.tally.name("floods", "%d messages are dropped at %v: a step takes %d MiB from one federate and %d from all; send fewer, or shorten it with every=T",
 			dropped, now, maxFromOne>>20, maxFromAll>>20)
@@ -96,7 +98,8 @@ func (r *receiver) deliver(now, until sim.Time) {
 			r.tally.bad("a message of federate %.70q for %v is bad: %v", m.from, at, err)
 			continue
 		}
-		if r.tally.Applied++; in != nil {
+		r.tally.Applied++
+		if in != nil {
 			in.Time, r.sent[&at] = &at, *m
 			r.run.Send(*in)
 		}
@@ -145,7 +148,8 @@ func (r *receiver) noteRefused(list []participant.Refused) {
 			r.tally.name("entities that stay", "an entity of an earlier federation stays: %.400s", x.Reason)
 			continue
 		}
-		if r.tally.Applied--; m.guest != nil {
+		r.tally.Applied--
+		if m.guest != nil {
 			x.Reason = fmt.Sprintf("object %.70q: %s", m.guest.name, x.Reason)
 		}
 		r.tally.bad("a message of federate %.70q for %v is refused: %.400s", m.from, *x.Input.Time, x.Reason)
@@ -158,7 +162,8 @@ func (r *receiver) nameUnused(list []publication) {
 		var call fedpb.Call = &fedpb.CallRequest_GetInteractionClassName{GetInteractionClassName: subject(p.class)}
 		help := "it takes the subclasses of " + inputClass
 		if p.isObject {
-			call, help = &fedpb.CallRequest_GetObjectClassName{GetObjectClassName: subject(p.class)}, r.inletHelp()
+			call = &fedpb.CallRequest_GetObjectClassName{GetObjectClassName: subject(p.class)}
+			help = r.inletHelp()
 		}
 		name := r.link.call(call).GetName()
 		if r.link.err == nil && !slices.ContainsFunc(r.taken, func(taken string) bool { return strings.HasPrefix(name+".", taken+".") }) {

@@ -72,7 +72,8 @@ func (r *rows) send(from sim.Time, stamp *fedpb.Handle) {
 			values := [][]byte{encodeWhole(read.First + int64(i)), encodeWhole(int64(t)), encodeWhole(int64(read.Entities[i]))}
 			data := read.Data[i*(len(read.Data)/len(read.Times)):]
 			for _, column := range table.Columns {
-				values, data = append(values, encodeCell(column.Type, data[:column.Size])), data[column.Size:]
+				values = append(values, encodeCell(column.Type, data[:column.Size]))
+				data = data[column.Size:]
 			}
 			r.tally.sent(&r.tally.Rows, c, r.link.interact(c, stamp, values...))
 		}

@@ -87,7 +87,8 @@ func TestRunStartsWithoutAFederateThatTheMOMHasResigned(t *testing.T) {
 	p.goTo(11)
 	dead.until("federateResigned")
 	dead.client.Close()
-	if x.end(p); strings.Contains(x.said, "does not use") {
+	x.end(p)
+	if strings.Contains(x.said, "does not use") {
 		t.Error("the run has complained of the interaction")
 	}
 }

@@ -142,7 +142,8 @@ func (f *Feature) setProperties(p map[string]string) {
 	for _, pair := range osmTag.FindAllStringSubmatch(p["other_tags"], -1) {
 		addProperty(p, pair[1], pair[2])
 	}
-	f.Properties, f.Name = p, strings.TrimSpace(cmp.Or(p["name"], p["title"], p["id"]))
+	f.Properties = p
+	f.Name = strings.TrimSpace(cmp.Or(p["name"], p["title"], p["id"]))
 }
 
 // addProperty keeps the first value of a key.

@@ -205,6 +205,8 @@ func (r gpxReader) point(e xml.StartElement, to *segment) error {
 	if !ok && strings.TrimSpace(p.Time) != "" {
 		return problemf(line, "expected a time such as 2024-01-31T06:00:00Z", "%s is not a time", flaw.Quote(p.Time))
 	}
-	to.points, to.times, to.name = append(to.points, at), append(to.times, when.UTC()), strings.TrimSpace(p.Name)
+	to.points = append(to.points, at)
+	to.times = append(to.times, when.UTC())
+	to.name = strings.TrimSpace(p.Name)
 	return nil
 }

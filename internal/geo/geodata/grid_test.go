@@ -57,7 +57,8 @@ func TestAllFormsOfAGridReadTheSame(t *testing.T) {
 		"ncols 3\nnrows 2\nxllcorner 1e2\nyllcorner 200\ncellsize 10\nnodata_value -3.4028234663852886e+38\n1 2 -3.402823e+38 4 8 6.5",
 	} {
 		got := mustGrid(t, text, false)
-		if got.Warnings = nil; !reflect.DeepEqual(got, want) {
+		got.Warnings = nil
+		if !reflect.DeepEqual(got, want) {
 			t.Errorf("%q: got %+v", text, got)
 		}
 	}

@@ -98,11 +98,13 @@ func (b *roadBuilder) node(p sim.Vec) string {
 	key := VertexKey(p, b.earth)
 	n, ok := b.nodes[key]
 	if !ok {
-		if n = len(b.nodes); b.earth {
+		n = len(b.nodes)
+		if b.earth {
 			p.X = math.Remainder(p.X, 360)
 		}
 		b.nodes[key] = n
-		b.Spec.Nodes, b.Spec.Positions = append(b.Spec.Nodes, strconv.Itoa(n+1)), append(b.Spec.Positions, p)
+		b.Spec.Nodes = append(b.Spec.Nodes, strconv.Itoa(n+1))
+		b.Spec.Positions = append(b.Spec.Positions, p)
 	}
 	return b.Spec.Nodes[n]
 }

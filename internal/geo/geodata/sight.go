@@ -109,7 +109,8 @@ func (g *Grid) patchAt(s spot) patch {
 	corner := spot{math.Floor(s.u), math.Floor(s.v)}
 	i, j := int(corner.u), int(corner.v)
 	west, east := clamp(i, g.columns), clamp(i+1, g.columns)
-	south, north := g.heights[clamp(j, g.rows)*g.columns:], g.heights[clamp(j+1, g.rows)*g.columns:]
+	south := g.heights[clamp(j, g.rows)*g.columns:]
+	north := g.heights[clamp(j+1, g.rows)*g.columns:]
 	rise := south[east] - south[west]
 	return patch{corner, south[west], rise, north[west] - south[west], north[east] - north[west] - rise}
 }
@@ -141,7 +142,8 @@ func (g *Grid) buildPeaks() {
 		}
 		g.peaks, below = append(g.peaks, level), level
 	}
-	g.bottom, g.top = min(slices.Min(g.heights), seaLevel), max(below.heights[0], seaLevel)
+	g.bottom = min(slices.Min(g.heights), seaLevel)
+	g.top = max(below.heights[0], seaLevel)
 }
 
 // peak returns a height that the ground does not exceed in the rectangle of two spots on the grid.
@@ -153,7 +155,8 @@ func (g *Grid) peak(a, b spot) float64 {
 		shift++
 	}
 	level := &g.peaks[shift-blockShift]
-	lower, upper := level.heights[south>>shift*level.columns:], level.heights[north>>shift*level.columns:]
+	lower := level.heights[south>>shift*level.columns:]
+	upper := level.heights[north>>shift*level.columns:]
 	return max(lower[west>>shift], lower[east>>shift], upper[west>>shift], upper[east>>shift])
 }
 
@@ -240,7 +243,9 @@ func staysUp(first, last, bend float64) bool {
 func (r *ray) clearsArc(a, b mark, from, to sim.Vec) bool {
 	// On a converted grid, these shares of the way bound the work for a very long line.
 	const longest, shortest = 1.0 / (1 << 6), 1.0 / (1 << 16)
-	g, length, converted := r.grid, r.length*(b.t-a.t), !r.grid.Conversion.IsIdentity()
+	g := r.grid
+	length := r.length * (b.t - a.t)
+	converted := !r.grid.Conversion.IsIdentity()
 	switch {
 	case r.above(a, b, g.top):
 		return true
@@ -252,7 +257,8 @@ func (r *ray) clearsArc(a, b mark, from, to sim.Vec) bool {
 		return r.clearsLine(a, a) && r.clearsLine(b, b)
 	}
 	half, at := g.halfway(from, to)
-	middle, straight := mark{at, fp.Unfused((a.t + b.t) / 2)}, between(a, b, 0.5)
+	middle := mark{at, fp.Unfused((a.t + b.t) / 2)}
+	straight := between(a, b, 0.5)
 	switch {
 	case converted && (length <= maxPiece || b.t-a.t <= longest) && fp.Norm(at.u-straight.u, at.v-straight.v) <= maxStray:
 		return r.clearsLine(a, middle) && r.clearsLine(middle, b)
@@ -327,7 +333,8 @@ func (r *ray) clearsPatches(a, b mark) bool {
 		if !staysUp(r.altitude(from.t)-p.height(from.spot), r.altitude(to.t)-p.height(to.spot), bend) {
 			return false
 		}
-		if from = to; share == 1 {
+		from = to
+		if share == 1 {
 			return true
 		}
 		if nextU == share {

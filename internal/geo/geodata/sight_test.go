@@ -28,7 +28,9 @@ func hills(t testing.TB, r *rand.Rand, columns, rows int, west, south, side floa
 func sampledClearance(g *Grid, space *spatial.Space, a, b sim.Vec, refraction float64) float64 {
 	const samples = 4000
 	from, to := sim.Vec{X: a.X, Y: a.Y}, sim.Vec{X: b.X, Y: b.Y}
-	m, d, least := space.Toward(from, to, 1, 0), space.Distance(from, to), math.Inf(1)
+	m := space.Toward(from, to, 1, 0)
+	d := space.Distance(from, to)
+	least := math.Inf(1)
 	for i := range samples + 1 {
 		t := float64(i) / samples
 		z := a.Z + (b.Z-a.Z)*t
@@ -64,7 +66,8 @@ func TestSightEqualsBruteForce(t *testing.T) {
 		{70, 45, -300, 50, 30, false}, {1, 9, 0, 0, 30, false},
 		{70, 45, 8, 47, 0.005, true}, {64, 33, 179.8, -70, 0.01, true}, {40, 40, 350, 0, 0.01, true},
 	} {
-		g, space := hills(t, r, c.columns, c.rows, c.west, c.south, c.side, c.earth), mustSpace(t, c.earth)
+		g := hills(t, r, c.columns, c.rows, c.west, c.south, c.side, c.earth)
+		space := mustSpace(t, c.earth)
 		place := func() sim.Vec {
 			u, v := (r.Float64()*1.2-0.1)*float64(c.columns), (r.Float64()*1.2-0.1)*float64(c.rows)
 			if r.IntN(3) == 0 { // Lines between centres run along the borders of patches.

@@ -104,7 +104,8 @@ func (c *cleaner) withAltitudes(reports []Report) []Report {
 // fillAltitudes replaces each NaN by the last known altitude, or else the first, or else 0. It
 // reports whether any is known.
 func fillAltitudes(heights []*float64) bool {
-	known, first := 0.0, slices.IndexFunc(heights, func(z *float64) bool { return !math.IsNaN(*z) })
+	known := 0.0
+	first := slices.IndexFunc(heights, func(z *float64) bool { return !math.IsNaN(*z) })
 	if first >= 0 {
 		known = *heights[first]
 	}

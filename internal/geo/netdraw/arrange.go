@@ -44,7 +44,8 @@ func (g graph) neighbours(node int) []int32 { return g.others[g.first[node]:g.fi
 
 // hops returns the number of edges from a node to each node of a connected graph.
 func (g graph) hops(from int) []int32 {
-	hops, queue := make([]int32, g.nodes()), append(make([]int32, 0, g.nodes()), int32(from))
+	hops := make([]int32, g.nodes())
+	queue := append(make([]int32, 0, g.nodes()), int32(from))
 	for i := 0; i < len(queue); i++ {
 		for _, other := range g.neighbours(int(queue[i])) {
 			if hops[other] == 0 && int(other) != from {
@@ -99,7 +100,8 @@ func arrange(g graph) []Point {
 		c.points = embed(c.graph, effort)
 		c.bounds = emptyBox().with(c.points...)
 		size := c.bounds.size()
-		area, width = area+fp.Unfused((size.X+space)*(size.Y+space)), max(width, size.X)
+		area += fp.Unfused((size.X + space) * (size.Y + space))
+		width = max(width, size.X)
 	}
 	slices.SortStableFunc(components, func(a, b component) int { return cmp.Compare(b.nodes(), a.nodes()) })
 	width = max(width, math.Sqrt(area))

@@ -135,7 +135,8 @@ func mainAxis(matrix [][]float64, known []float64) (axis []float64, eigenvalue f
 	axis, next := make([]float64, len(matrix)), make([]float64, len(matrix))
 	for i := range axis {
 		// Two axes of equal weight are both found only from different starts.
-		if axis[i] = seed(i).X; slices.Max(known) > 0 {
+		axis[i] = seed(i).X
+		if slices.Max(known) > 0 {
 			axis[i] = seed(i).Y
 		}
 	}

@@ -134,7 +134,8 @@ func (n *Network) spots() map[sim.EntityID]edgeSpot {
 	spots := map[sim.EntityID]edgeSpot{}
 	for i, e := range n.Edges() {
 		ids := [2]sim.EntityID{n.Holder(e), 0}
-		if ids[1] = ids[0]; n.TwoWay[i] {
+		ids[1] = ids[0]
+		if n.TwoWay[i] {
 			e.From, e.To = e.To, e.From
 			ids[1] = n.Holder(e)
 		}
@@ -175,7 +176,8 @@ func (n *Network) widestGaps(crowds []int) []gap {
 			way := n.Points[other].minus(n.Points[node])
 			angles = append(angles, fp.Atan2(way.Y, way.X))
 		}
-		if slices.Sort(angles); len(angles) == 0 {
+		slices.Sort(angles)
+		if len(angles) == 0 {
 			angles = append(angles, math.Pi)
 		}
 		angles = append(angles, angles[0]+2*math.Pi)
@@ -191,7 +193,11 @@ func (n *Network) widestGaps(crowds []int) []gap {
 // offset returns the place of entity i of a crowd, in units from its node. The first is on the
 // node. The others fan out in the gap if they fit, and surround the node otherwise.
 func (g gap) offset(i, crowd int) Point {
-	const narrowest, widest, radius = 0.6, 1.1, 1.6
+	const (
+		narrowest = 0.6
+		widest    = 1.1
+		radius    = 1.6
+	)
 	step := min(g.width/float64(crowd), widest)
 	switch {
 	case i == 0:

@@ -63,7 +63,8 @@ func newNetwork(drawn sim.DrawnNetwork) Network {
 	edges := drawn.Edges()
 	n := Network{drawn, make([]Point, drawn.Nodes()), bends(edges), make([]bool, len(edges))}
 	for node := range n.Points {
-		if n.Points[node] = (Point{math.NaN(), math.NaN()}); n.HasPositions() {
+		n.Points[node] = Point{math.NaN(), math.NaN()}
+		if n.HasPositions() {
 			n.Points[node] = pointOf(n.Position(node))
 		}
 		for _, a := range n.Arcs(node) {
@@ -150,7 +151,8 @@ func (d *Drawing) typicalLength() float64 {
 			}
 		}
 	}
-	if slices.Sort(lengths); len(lengths) > 0 {
+	slices.Sort(lengths)
+	if len(lengths) > 0 {
 		return lengths[len(lengths)/2]
 	}
 	if nodes > 0 && all.size().norm() > 0 {

@@ -160,7 +160,12 @@ func TestWhatDecidesThePlaceOfANode(t *testing.T) {
 }
 
 func TestEntitiesAreAtTheirNodesOrEdges(t *testing.T) {
-	const lines, crowd, loose, entities = 5, 9, 40, 100
+	const (
+		lines    = 5
+		crowd    = 9
+		loose    = 40
+		entities = 100
+	)
 	d := draw(t, sim.NetworkSpec{}, sim.Space{}, func(b *sim.Builder, n *sim.Network, k sim.Kind[int]) {
 		for id := lines; id <= entities; id++ {
 			if e := sim.Add(k, sim.Vec{}, 0); id < loose {
@@ -169,7 +174,8 @@ func TestEntitiesAreAtTheirNodesOrEdges(t *testing.T) {
 		}
 		sim.DrawEdges(n, k, sim.EdgeStyle[int]{Entity: func(a sim.Arc) sim.EntityID { return sim.EntityID(lines + a.Edge) }})
 	})
-	n, bounds := d.Networks[0], box{pointOf(d.Space.Bounds.Min), pointOf(d.Space.Bounds.Max)}
+	n := d.Networks[0]
+	bounds := box{pointOf(d.Space.Bounds.Min), pointOf(d.Space.Bounds.Max)}
 	for id := sim.EntityID(1); id <= entities; id++ {
 		at := pointOf(d.Place(id))
 		for other := sim.EntityID(1); other < id; other++ {

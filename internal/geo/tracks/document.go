@@ -41,7 +41,8 @@ func (d *document) add(p *part) error {
 		highest = max(highest, p.points[i].pos.Z)
 	}
 	step := d.prog.Tracks.Tolerance * roundingShare
-	d.perDegree, d.perMetre = powerOfTen(1e5, degreeLength(highest)/step), powerOfTen(100, 1/step)
+	d.perDegree = powerOfTen(1e5, degreeLength(highest)/step)
+	d.perMetre = powerOfTen(100, 1/step)
 	d.format.part(p)
 	d.parts, d.kind = d.parts+1, p.kind
 	_, err := d.Write(nil)

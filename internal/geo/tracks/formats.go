@@ -121,9 +121,11 @@ func (d kml) part(p *part) {
 		d.printf("<Folder><name>%s</name>\n", xmlText(kind))
 	}
 	description := fmt.Sprintf("%s<br/>entity %d of kind %s", htmlText(d.name(p)), p.entity, htmlText(kind))
-	style, properties := fmt.Sprint("kind", p.kind), [][2]string{{"entity", fmt.Sprint(p.entity)}, {"kind", kind}, {"label", p.label}, {"part", fmt.Sprint(p.number)}}
+	style := fmt.Sprint("kind", p.kind)
+	properties := [][2]string{{"entity", fmt.Sprint(p.entity)}, {"kind", kind}, {"label", p.label}, {"part", fmt.Sprint(p.number)}}
 	if d.sided {
-		style, properties = p.side.Colour, append(properties, [2]string{"side", p.side.Name})
+		style = p.side.Colour
+		properties = append(properties, [2]string{"side", p.side.Name})
 	}
 	d.printf("<Placemark><name>%s</name><description>%s</description><styleUrl>#%s</styleUrl><ExtendedData>",
 		xmlText(d.name(p)), xmlText(description), style)

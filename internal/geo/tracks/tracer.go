@@ -80,7 +80,10 @@ func (t *tracer) move(m *Move, side sim.Category) {
 		t.followToEnd(min(t.leftAt, m.Time))
 	}
 	t.part.side = side
-	t.motion, t.since, t.visible, t.leftAt = m.Motion, m.Time, true, sim.Never
+	t.motion = m.Motion
+	t.since = m.Time
+	t.visible = true
+	t.leftAt = sim.Never
 }
 
 // finish completes the track of the current entity.
@@ -91,7 +94,8 @@ func (t *tracer) finish() {
 	if t.visible || t.leftAt != sim.Never {
 		t.followToEnd(min(t.leftAt, t.end))
 	}
-	if t.visible = false; t.room <= 0 {
+	t.visible = false
+	if t.room <= 0 {
 		t.cutShort++
 	}
 }

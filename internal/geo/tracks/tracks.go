@@ -53,7 +53,8 @@ func (s *Set) Add(o *sim.Observation) error {
 		return errInvalid
 	}
 	s.published[m.Kind] = s.published[m.Kind] || m.Action == Publish
-	if s.last = max(s.last, m.Time); m.Motion.Stop != sim.Never {
+	s.last = max(s.last, m.Time)
+	if m.Motion.Stop != sim.Never {
 		s.last = max(s.last, m.Motion.Stop)
 	}
 	s.record = append(binary.AppendUvarint(s.record[:0], uint64(m.Time)), o.Row...)
@@ -150,7 +151,8 @@ func (s *Set) warnings(found []bool, cutShort int) (list []string) {
 	var missing []string
 	some := false
 	for kind, tracked := range s.prog.Tracks.Kinds {
-		if some = some || found[kind]; tracked && !found[kind] {
+		some = some || found[kind]
+		if tracked && !found[kind] {
 			missing = append(missing, s.prog.Kinds[kind].Name)
 		}
 	}

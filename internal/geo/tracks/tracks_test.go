@@ -122,7 +122,8 @@ func readCZML(t testing.TB, data []byte) (lines []line) {
 		from, to, _ := strings.Cut(p.Availability, "/")
 		if len(numbers) == 3 {
 			at := sim.Vec{X: numbers[0], Y: numbers[1], Z: numbers[2]}
-			l.points, numbers = slices.Compact([]point{{readDate(t, from), at}, {readDate(t, to), at}}), nil
+			l.points = slices.Compact([]point{{readDate(t, from), at}, {readDate(t, to), at}})
+			numbers = nil
 		}
 		for c := range slices.Chunk(numbers, 4) {
 			l.points = append(l.points, point{readDate(t, p.Position.Epoch) + int64(math.Round(c[0]*1000)), sim.Vec{X: c[1], Y: c[2], Z: c[3]}})
@@ -178,13 +179,15 @@ func story(r *rand.Rand, space *spatial.Space, id sim.EntityID, end sim.Time, mo
 			moves = append(moves, Move{Entity: id, Time: now, Action: Leave})
 		} else {
 			next := motion()
-			next.Start, next.Stop = now, []sim.Time{sim.Never, now + sim.Time(r.Int64N(int64(end/4))), now}[r.IntN(5)%3]
+			next.Start = now
+			next.Stop = []sim.Time{sim.Never, now + sim.Time(r.Int64N(int64(end/4))), now}[r.IntN(5)%3]
 			if r.IntN(4) == 0 {
 				next.Start -= end / 7
 			} else if len(moves) > 0 && r.IntN(4) > 0 {
 				next.From = space.Position(m, now)
 			}
-			m, moves = next, append(moves, Move{Entity: id, Time: now, Action: Publish, Motion: next})
+			m = next
+			moves = append(moves, Move{Entity: id, Time: now, Action: Publish, Motion: next})
 		}
 		now += sim.Time(r.Int64N([]int64{1, 2e6, int64(end / 3), int64(end / 3)}[r.IntN(4)]))
 	}
@@ -192,13 +195,17 @@ func story(r *rand.Rand, space *spatial.Space, id sim.EntityID, end sim.Time, mo
 }
 
 func solid(p sim.Vec) sim.Vec {
-	lon, lat, r := p.X*degree, p.Y*degree, spatial.EarthRadius+p.Z
+	lon := p.X * degree
+	lat := p.Y * degree
+	r := spatial.EarthRadius + p.Z
 	return sim.Vec{X: r * math.Cos(lat) * math.Cos(lon), Y: r * math.Cos(lat) * math.Sin(lon), Z: r * math.Sin(lat)}
 }
 
 // onEarth places a point of a plane by turning the origin, without package spatial.
 func onEarth(origin, p sim.Vec) sim.Vec {
-	lon, lat, far := origin.X*degree, origin.Y*degree, math.Hypot(p.X, p.Y)
+	lon := origin.X * degree
+	lat := origin.Y * degree
+	far := math.Hypot(p.X, p.Y)
 	east := sim.Vec{X: -math.Sin(lon), Y: math.Cos(lon)}
 	north := sim.Vec{X: -math.Sin(lat) * math.Cos(lon), Y: -math.Sin(lat) * math.Sin(lon), Z: math.Cos(lat)}
 	sin, cos := math.Sincos(far / spatial.EarthRadius)
@@ -282,7 +289,9 @@ func TestTracksStayWithinTheToleranceAtAllTimes(t *testing.T) {
 		place := func() sim.Vec {
 			return sim.Vec{X: []float64{within(180), 179.999}[r.IntN(2)], Y: []float64{within(90), within(1), 89.9, -90}[r.IntN(7)%4]}
 		}
-		spec, size, end := earth(), 0.0, 3000*second+12345
+		spec := earth()
+		size := 0.0
+		end := 3000*second + 12345
 		tolerance := []float64{200, 3000, 1e5}[r.IntN(3)]
 		motion := func() sim.Motion {
 			return sim.Motion{From: place().Plus(sim.Vec{Z: r.Float64() * []float64{1e4, 2e7}[r.IntN(2)]}),
@@ -297,7 +306,8 @@ func TestTracksStayWithinTheToleranceAtAllTimes(t *testing.T) {
 			}
 		}
 		if seed%3 == 2 {
-			spec.Kind, spec.Periodic = sim.Torus, [3]bool{true, r.IntN(3) > 0, size < 1e5 && r.IntN(2) > 0}
+			spec.Kind = sim.Torus
+			spec.Periodic = [3]bool{true, r.IntN(3) > 0, size < 1e5 && r.IntN(2) > 0}
 		}
 		p := program(spec, tolerance)
 		p.Tracks.Origin = place()
@@ -313,7 +323,8 @@ func TestTracksStayWithinTheToleranceAtAllTimes(t *testing.T) {
 			for _, moves := range stories {
 				own := slices.DeleteFunc(slices.Clone(lines), func(l line) bool { return l.Entity != fmt.Sprint(uint64(moves[0].Entity)) })
 				worst := compare(t, p, space, moves, own, end)
-				if closest = max(closest, worst/tolerance); !(worst <= tolerance) {
+				closest = max(closest, worst/tolerance)
+				if !(worst <= tolerance) {
 					t.Errorf("seed %d, %s: off by %g m, with a tolerance of %g m", seed, Formats()[format], worst, tolerance)
 				}
 			}
@@ -356,7 +367,9 @@ func TestWhatSplitsAndThinsATrack(t *testing.T) {
 	if got := spans(lines); !slices.Equal(got, want) || w.warnings != nil {
 		t.Errorf("got %q and warnings %q, want %q", got, w.warnings, want)
 	}
-	if c, k := readCZML(t, w.files[1].Bytes()), readKML(t, w.files[2].Bytes()); !reflect.DeepEqual(c, lines) || !reflect.DeepEqual(k, lines) {
+	c := readCZML(t, w.files[1].Bytes())
+	k := readKML(t, w.files[2].Bytes())
+	if !reflect.DeepEqual(c, lines) || !reflect.DeepEqual(k, lines) {
 		t.Errorf("the formats differ:\n%v\n%v\n%v", lines, c, k)
 	}
 	if n := strings.Count(w.files[0].String(), `"latitude"`); n != 2 {
@@ -380,7 +393,8 @@ func TestSortingOnDiskChangesNoByte(t *testing.T) {
 		spilled := false
 		got := write(t, program(earth(), 1), 100*second, moves, func(s *Set) {
 			create := s.sorter.Create
-			s.sorter.Limit, s.sorter.Create = limit, func() (*os.File, error) { spilled = true; return create() }
+			s.sorter.Limit = limit
+			s.sorter.Create = func() (*os.File, error) { spilled = true; return create() }
 		})
 		if !spilled || got.files[0].String() != want.files[0].String() {
 			t.Errorf("batches of %d bytes give other tracks, or none was written (%t)", limit, !spilled)
@@ -453,10 +467,13 @@ func BenchmarkManyMoves(b *testing.B) {
 	p := program(earth(), 1)
 	p.Tracks.Formats = []string{"geojson"}
 	for b.Loop() {
-		s, o := NewSet(p, filepath.Join(b.TempDir(), "scratch")), sim.Observation{}
+		s := NewSet(p, filepath.Join(b.TempDir(), "scratch"))
+		o := sim.Observation{}
 		for i := range entities * steps {
 			m := Move{Action: Leave, Seq: uint64(i)} // which leaves the tracer nothing to do
-			o.Entity, o.Time, o.Row = sim.EntityID(1+i*7919%entities), sim.Time(i), m.AppendRow(o.Row[:0])
+			o.Entity = sim.EntityID(1 + i*7919%entities)
+			o.Time = sim.Time(i)
+			o.Row = m.AppendRow(o.Row[:0])
 			if err := s.Add(&o); err != nil {
 				b.Fatal(err)
 			}

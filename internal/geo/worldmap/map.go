@@ -98,7 +98,8 @@ func Longitudes(places []sim.Vec) (middle, span float64) {
 func Bounds(places []sim.Vec, margin float64) sim.Box {
 	b := sim.Box{Min: sim.Vec{X: -180, Y: 90}, Max: sim.Vec{X: 180, Y: -90}}
 	for _, p := range places {
-		b.Min.Y, b.Max.Y = min(b.Min.Y, max(p.Y-margin, -90)), max(b.Max.Y, min(p.Y+margin, 90))
+		b.Min.Y = min(b.Min.Y, max(p.Y-margin, -90))
+		b.Max.Y = max(b.Max.Y, min(p.Y+margin, 90))
 	}
 	if middle, span := Longitudes(places); span <= roundTheWorld {
 		reach := fp.Unfused(span/2) + margin
@@ -122,7 +123,10 @@ func (m *Map) frame(places []sim.Vec, leastMargin float64) *Map {
 	right, bottom := left, top
 	for _, p := range places {
 		x, y := m.Project(p)
-		left, right, top, bottom = min(left, x), max(right, x), min(top, y), max(bottom, y)
+		left = min(left, x)
+		right = max(right, x)
+		top = min(top, y)
+		bottom = max(bottom, y)
 	}
 	edge := max(margin*max(right-left, bottom-top), leastMargin)
 	across, down := fp.Unfused((right-left)/2)+edge, fp.Unfused((bottom-top)/2)+edge
@@ -134,7 +138,9 @@ func (m *Map) frame(places []sim.Vec, leastMargin float64) *Map {
 // show selects a rectangle by its middle and half its sides, in earth radii.
 func (m *Map) show(x, y, across, down float64) {
 	m.Radius = Width / 2 / across
-	m.left, m.top, m.Height = (x-across)*m.Radius, (y-down)*m.Radius, int(2*down*m.Radius)
+	m.left = (x - across) * m.Radius
+	m.top = (y - down) * m.Radius
+	m.Height = int(2 * down * m.Radius)
 	m.reach = fp.Norm(math.Abs(x)+across, math.Abs(y)+down)
 }
 
@@ -184,7 +190,9 @@ func (m *Map) azimuthal(lon, lat float64) (x, y float64) {
 // equalEarth is from B. Šavrič, T. Patterson, B. Jenny, "The Equal Earth map projection", 2019.
 func equalEarth(lon, lat float64) (x, y float64) {
 	k := math.Sqrt(3) / 2
-	theta, power, slope := fp.Asin(k*fp.Sin(lat)), 1.0, 0.0
+	theta := fp.Asin(k * fp.Sin(lat))
+	power := 1.0
+	slope := 0.0
 	for i, a := range [...]float64{1.340264, -0.081106, 0, 0.000893, 0.003796} {
 		y += fp.Unfused(a * power * theta)
 		slope += fp.Unfused(float64(2*i+1) * a * power)

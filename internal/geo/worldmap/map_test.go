@@ -60,7 +60,9 @@ func TestAnyPlacesAreShownWithTrueAreas(t *testing.T) {
 		}
 		const d = 0.001
 		p := sim.Vec{X: m.centre.X + 20, Y: m.centre.Y/2 + 30}
-		o, a, b := m.project(p), m.project(sim.Vec{X: p.X + d, Y: p.Y}), m.project(sim.Vec{X: p.X, Y: p.Y + d})
+		o := m.project(p)
+		a := m.project(sim.Vec{X: p.X + d, Y: p.Y})
+		b := m.project(sim.Vec{X: p.X, Y: p.Y + d})
 		got, side := (b.X-o.X)*(a.Y-o.Y)-(a.X-o.X)*(b.Y-o.Y), d*degree*m.Radius
 		if want := side * side * math.Cos(p.Y*degree); math.Abs(got/want-1) > 1e-3 {
 			t.Fatalf("area at %v: %v, want %v", p, got, want)
@@ -89,7 +91,8 @@ func TestLandIsLandAndSeaIsSea(t *testing.T) {
 		parts := corners(path)
 		for i, p := range append(land, sea...) {
 			if x, y := m.Project(p); m.Shows(p) {
-				if checked++; filled(parts, x, y) != (i < len(land)) {
+				checked++
+				if filled(parts, x, y) != (i < len(land)) {
 					t.Errorf("%s: %v has the wrong colour", name, p)
 				}
 			}

@@ -68,7 +68,9 @@ func (m *Map) unwrap(places []sim.Vec) []sim.Vec {
 
 // closeAtPole makes an unwrapped ring a polygon in the plane of longitude and latitude.
 func closeAtPole(ring []sim.Vec) []sim.Vec {
-	first, last, north := ring[0], ring[len(ring)-1], 0.0
+	first := ring[0]
+	last := ring[len(ring)-1]
+	north := 0.0
 	if math.Abs(last.X-first.X) < 180 {
 		return ring
 	}
@@ -118,7 +120,8 @@ func (m *Map) path(line []sim.Vec, end string) string {
 	pen.mark(1)
 	low, high := pen.marks[0], pen.marks[0]
 	for _, p := range pen.marks {
-		low, high = point{min(low.x, p.x), min(low.y, p.y)}, point{max(high.x, p.x), max(high.y, p.y)}
+		low = point{min(low.x, p.x), min(low.y, p.y)}
+		high = point{max(high.x, p.x), max(high.y, p.y)}
 	}
 	if low == high || high.x < 0 || high.y < 0 || low.x > Width || low.y > m.Height {
 		return ""
@@ -158,7 +161,8 @@ func (p *pen) follow(a, b sim.Vec, halvings int) {
 // onto its edge, where it takes few corners and encloses the same part of the picture.
 func (p *pen) mark(least int) {
 	clamp := func(v float64, size int) int { return int(math.Round(max(-surround, min(v, float64(size+surround))))) }
-	c, n := point{clamp(p.at.X, Width), clamp(p.at.Y, p.m.Height)}, len(p.marks)
+	c := point{clamp(p.at.X, Width), clamp(p.at.Y, p.m.Height)}
+	n := len(p.marks)
 	if n > 0 {
 		a, b := p.marks[max(n-2, 0)], p.marks[n-1]
 		if max(c.x-b.x, b.x-c.x, c.y-b.y, b.y-c.y) < least {

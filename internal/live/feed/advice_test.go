@@ -17,7 +17,8 @@ import (
 func TestTimesAreReadAsInATableOfInputs(t *testing.T) {
 	for _, text := range []string{"time,n\n8:02:30 am,1\n1:30,2\n90,3\n", "time (min),n\n1:30,1\n2.5,2\n", "time (mm:ss),n\n1:30,1\n"} {
 		const scenario = "start: 2020-06-30 08:00\nend: 91 min\n"
-		x, table := newTrial(t, scenario).start(0), newTrial(t, scenario+"inputs: in.csv")
+		x := newTrial(t, scenario).start(0)
+		table := newTrial(t, scenario+"inputs: in.csv")
 		table.write("in.csv", strings.Replace(strings.ReplaceAll(text, "\n", ",log\n"), "log", "entity", 1))
 		table.o.Participants = nil
 		_, got := x.play(x.open(x.write("lines", text), nil))()
@@ -41,7 +42,8 @@ func TestMissingColumnsAreNamedOnce(t *testing.T) {
 	} {
 		x := newTrial(t, "end: 10 s").start(0)
 		counts, _ := x.play(x.open(x.write("lines", c.text)+c.options, nil))()
-		if x.hasSaid(c.said); counts != (Counts{Lines: 2, Applied: c.applied, Bad: 2 - c.applied}) || strings.Contains(fmt.Sprint(x.said), " is bad") {
+		x.hasSaid(c.said)
+		if counts != (Counts{Lines: 2, Applied: c.applied, Bad: 2 - c.applied}) || strings.Contains(fmt.Sprint(x.said), " is bad") {
 			t.Errorf("%+v: got %v and %q", c, counts, x.said)
 		}
 	}
@@ -90,7 +92,8 @@ func TestResumedRunRepeatsWithoutItsPaceAndThenKeepsIt(t *testing.T) {
 	c, err = participant.Join(ctx, x.start(1).host().Run, "p")
 	must(t, err)
 	_, err = c.AdvanceTo(ctx, 3600*second+second/10, nil)
-	if must(t, err); time.Since(began) < 50*time.Millisecond {
+	must(t, err)
+	if time.Since(began) < 50*time.Millisecond {
 		t.Error("the run has lost its pace")
 	}
 	_, err = x.open("-,origin=now", io.MultiReader()).Play(ctx, x.host())
@@ -111,7 +114,8 @@ func TestMarksThatMaySeparateThousandsAreNamed(t *testing.T) {
 		for _, h := range got {
 			speeds = append(speeds, h.Speed)
 		}
-		if x.hasSaid(c.said); fmt.Sprint(speeds) != c.speeds {
+		x.hasSaid(c.said)
+		if fmt.Sprint(speeds) != c.speeds {
 			t.Errorf("%q: got %v and %q", c.lines, speeds, x.said)
 		}
 	}

@@ -82,7 +82,9 @@ func (b *bookmark) open(path string, next uint64) error {
 func (b *bookmark) begin(p *player, text, header string, timed bool) *mark {
 	m := &mark{Head: stored.Hash([]byte(text)), Header: header}
 	isFile, first := p.source.file != nil, !b.begun
-	b.begun, b.skip, b.guess = true, 0, nil
+	b.begun = true
+	b.skip = 0
+	b.guess = nil
 	switch {
 	case !first || b.next == 1:
 	case m.Head == b.earlier.Head && (isFile || timed): // lines without a time may well repeat
@@ -93,7 +95,9 @@ func (b *bookmark) begin(p *player, text, header string, timed bool) *mark {
 		return nil
 	case isFile && b.refuseSwapped(p.host, m):
 	case isFile && b.earlier.Head == "":
-		b.skip, m.Sequence, b.current = b.next-1, 1, m
+		b.skip = b.next - 1
+		m.Sequence = 1
+		b.current = m
 		b.guess = &guess{earliest: sim.Never}
 		return nil
 	case isFile:
@@ -119,7 +123,8 @@ func (b *bookmark) refuseSwapped(h *Host, m *mark) bool {
 func (b *bookmark) skipOne(p *player, e *entry) {
 	b.skip, p.Skipped = b.skip-1, p.Skipped+1
 	if had := b.current.Had; e.upTo.Lines == had.Lines && e.upTo != had {
-		p.Skipped, b.refusal = 0, usage.Errorf("its first %d lines of data have changed since the run had them, so nothing was sent: "+
+		p.Skipped = 0
+		b.refusal = usage.Errorf("its first %d lines of data have changed since the run had them, so nothing was sent: "+
 			"undo the change, or feed a file that has only the lines that are still to come", had.Lines)
 	}
 	g := b.guess
@@ -140,7 +145,8 @@ func (b *bookmark) skipOne(p *player, e *entry) {
 	if p.step == 0 {
 		at = g.earliest
 	}
-	if b.guess = nil; now > 0 && at != sim.Never && at > now.Add(p.step).Add(p.spec.delay) {
+	b.guess = nil
+	if now > 0 && at != sim.Never && at > now.Add(p.step).Add(p.spec.delay) {
 		b.refuse(p, fmt.Sprintf("it is at %v, and one of this file's first %d is for %v", now, b.next-1, at))
 		return
 	}
@@ -155,14 +161,17 @@ func (b *bookmark) atEnd(p *player) {
 }
 
 func (b *bookmark) refuse(p *player, why string) {
-	p.Skipped, b.guess, b.refusal = 0, nil, usage.Errorf("the run has had %d lines, but %s, so this is not the file that it has read, and nothing was sent: "+
+	p.Skipped = 0
+	b.guess = nil
+	b.refusal = usage.Errorf("the run has had %d lines, but %s, so this is not the file that it has read, and nothing was sent: "+
 		"append the lines to that file and feed it again, or send them on standard input with the source -; "+
 		"a feed that always has state=FILE tells files apart", b.next-1, why)
 }
 
 // pass is called before an entry is sent, and stores the mark if that has changed.
 func (b *bookmark) pass(ctx context.Context, p *player, e *entry) error {
-	if b.passed = e.upTo; e.head != nil {
+	b.passed = e.upTo
+	if e.head != nil {
 		// The run must have all earlier lines, or the mark would be ahead of the journal.
 		if err := p.advance(ctx, p.seat.Now()); err != nil {
 			return err

@@ -32,7 +32,8 @@ func (c Counts) String() string {
 	if c.Dropped > 0 {
 		text += " and dropped"
 	}
-	if text += fmt.Sprintf(", %d bad", c.Bad); c.Skipped > 0 {
+	text += fmt.Sprintf(", %d bad", c.Bad)
+	if c.Skipped > 0 {
 		text += fmt.Sprintf("; the run already had the %d before them", c.Skipped)
 	}
 	if c.Unreached > 0 {
@@ -50,7 +51,8 @@ func (c *Counts) addWaiting(s *stream) {
 	if c.Unreached == 0 {
 		c.FirstUnreached = s.window[max(slices.IndexFunc(s.window, func(e entry) bool { return e.timed }), 0)].at
 	}
-	c.Unreached, c.Unread = c.Unreached+int64(len(s.window)), c.Unread || s.isFull() && !s.ended
+	c.Unreached += int64(len(s.window))
+	c.Unread = c.Unread || s.isFull() && !s.ended
 }
 
 // The numbers of bad lines and of unused columns that are named.
@@ -80,7 +82,8 @@ func (t *tally) sayOnce(topic, format string, args ...any) {
 var errHeader = errors.New("its header lacks a column")
 
 func (t *tally) bad(where string, reason any) {
-	if t.Bad++; reason == any(errHeader) {
+	t.Bad++
+	if reason == any(errHeader) {
 		return
 	}
 	switch t.named++; {

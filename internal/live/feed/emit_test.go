@@ -116,9 +116,12 @@ func (r *timedReader) Write(p []byte) (int, error) {
 
 func TestRowsComeAtThePaceAndTheRunOutlastsTheirReader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		x, began, r := newTrial(t, "end: 6 s\nparams: {rows: 1}").start(1), time.Now(), &timedReader{}
+		x := newTrial(t, "end: 6 s\nparams: {rows: 1}").start(1)
+		began := time.Now()
+		r := &timedReader{}
 		got, err := x.emitter("heard", r).Play(t.Context(), x.host())
-		if x.heard(); err != nil || got.Rows != 3 {
+		x.heard()
+		if err != nil || got.Rows != 3 {
 			t.Errorf("got %v and %v", got, err)
 		}
 		for i, at := range r.times {
@@ -132,7 +135,9 @@ func TestRowsComeAtThePaceAndTheRunOutlastsTheirReader(t *testing.T) {
 
 func TestSocketGetsEveryRowOfARunWithoutPace(t *testing.T) {
 	x := newTrial(t, "end: 201 s\nparams: {rows: 5}").start(0)
-	e, h, done := x.emitter("heard=listen://:0,format=csv,every=1s", nil), x.host(), make(chan error)
+	e := x.emitter("heard=listen://:0,format=csv,every=1s", nil)
+	h := x.host()
+	done := make(chan error)
 	h.State = ""
 	go func() {
 		_, err := e.Play(t.Context(), h)
@@ -142,7 +147,8 @@ func TestSocketGetsEveryRowOfARunWithoutPace(t *testing.T) {
 	must(t, err)
 	defer c.Close()
 	rows, err := csv.NewReader(c).ReadAll()
-	if must(t, errors.Join(err, <-done)); len(rows) != 1001 || strings.Join(rows[1000][:5], " ") != "999 200 200000000000 1 1000" {
+	must(t, errors.Join(err, <-done))
+	if len(rows) != 1001 || strings.Join(rows[1000][:5], " ") != "999 200 200000000000 1 1000" {
 		t.Errorf("got %d lines", len(rows))
 	}
 }

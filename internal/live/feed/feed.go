@@ -149,7 +149,8 @@ func (p *player) holdBack(ctx context.Context) error {
 // gather queues the inputs of the next step, and returns the time at which that ends.
 func (p *player) gather(ctx context.Context) (until sim.Time, err error) {
 	pace := p.host.Pace()
-	if p.began, p.step = time.Now(), 0; pace > 0 {
+	p.began, p.step = time.Now(), 0
+	if pace > 0 {
 		p.step = cmp.Or(p.spec.every, PacedStep(pace))
 	}
 	if p.clock.origin == "now" && p.clock.zero == nil {
@@ -207,7 +208,8 @@ func (p *player) gatherPaced(ctx context.Context, until sim.Time) error {
 	limit, expected := p.began.Add(patience), p.began
 	single := !p.spec.listens
 	if !p.stepped && single {
-		if limit, expected = p.began.Add(lbts.CatchUp), limit; p.clock.followsScenario() {
+		limit, expected = p.began.Add(lbts.CatchUp), limit
+		if p.clock.followsScenario() {
 			expected = limit
 		}
 	}

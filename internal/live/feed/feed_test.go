@@ -66,7 +66,8 @@ func TestBadLinesAreCountedAndTheFirstNamed(t *testing.T) {
 func TestRefusalsNameTheirLines(t *testing.T) {
 	x := newTrial(t, "end: 10 s").start(0)
 	counts, _ := x.play(x.open("-", strings.NewReader("n,entity\n1,log\n2,lag\nx,log\n")))()
-	if x.hasSaid(`line 3 is bad: input say for "lag": unknown entity`, `line 4 is bad: input say for "log": n:`); counts != (Counts{Lines: 3, Applied: 1, Bad: 2}) {
+	x.hasSaid(`line 3 is bad: input say for "lag": unknown entity`, `line 4 is bad: input say for "log": n:`)
+	if counts != (Counts{Lines: 3, Applied: 1, Bad: 2}) {
 		t.Errorf("got %+v", counts)
 	}
 }
@@ -76,7 +77,8 @@ func recording(n int) (lines []string, want []heard) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for i := range n {
 		at := sim.Time(i*50_000/n+random.IntN(500)) * sim.Time(sim.Millisecond)
-		lines, want = append(lines, fmt.Sprintf("%d ms,%d\n", at/sim.Time(sim.Millisecond), i)), append(want, heard{At: at, N: int64(i)})
+		lines = append(lines, fmt.Sprintf("%d ms,%d\n", at/sim.Time(sim.Millisecond), i))
+		want = append(want, heard{At: at, N: int64(i)})
 	}
 	slices.SortStableFunc(want, func(a, b heard) int { return int(a.At - b.At) })
 	return lines, want
@@ -86,11 +88,14 @@ func TestRecordingIsPlayedAtThePaceAndNeverLate(t *testing.T) {
 	tier.Slow(t)
 	lines, want := recording(3 * windowLines)
 	lines[100] += "59 s,-1\n" // it holds up none of those behind it
-	text, want := "time,n\n"+strings.Join(lines, ""), append(want, heard{At: 59 * second, N: -1})
+	text := "time,n\n" + strings.Join(lines, "")
+	want = append(want, heard{At: 59 * second, N: -1})
 	for _, pace := range []float64{0, 20} {
 		for _, source := range []string{"-", "file"} {
 			synctest.Test(t, func(t *testing.T) {
-				x, began, spec := newTrial(t, "end: 60 s").start(pace), time.Now(), source
+				x := newTrial(t, "end: 60 s").start(pace)
+				began := time.Now()
+				spec := source
 				if source == "file" {
 					spec = x.write("lines", text)
 				} else if pace == 0 {
@@ -126,7 +131,8 @@ func TestLinesFromTheFutureWaitInTheirSource(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		must(t, x.run.Stop(t.Context()))
 		counts := <-done
-		if synctest.Wait(); source.read > 1<<20 || counts != (Counts{Unreached: max(counts.Unreached, windowLines), FirstUnreached: 3600 * second, Unread: true}) {
+		synctest.Wait()
+		if source.read > 1<<20 || counts != (Counts{Unreached: max(counts.Unreached, windowLines), FirstUnreached: 3600 * second, Unread: true}) {
 			t.Errorf("%d bytes were read: %v", source.read, counts)
 		}
 	})

@@ -30,7 +30,8 @@ func FuzzLines(f *testing.F) {
 		return lines
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		lines, bytewise := all(bytes.NewReader(data)), all(iotest.OneByteReader(bytes.NewReader(data)))
+		lines := all(bytes.NewReader(data))
+		bytewise := all(iotest.OneByteReader(bytes.NewReader(data)))
 		if !slices.EqualFunc(lines, bytewise, func(a, b line) bool { return a.number == b.number && a.text == b.text }) {
 			t.Fatalf("at once %v, but byte by byte %v", lines, bytewise)
 		}

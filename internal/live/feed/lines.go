@@ -48,7 +48,8 @@ func (s *splitter) split(data []byte) (lines []line) {
 			n = len(data)
 		}
 		s.begun = append(s.begun, data[:min(n, maxLine+1-len(s.begun))]...)
-		if s.afterCR = false; n == len(data) {
+		s.afterCR = false
+		if n == len(data) {
 			break
 		}
 		lines = s.end(lines, nil)
@@ -62,7 +63,8 @@ func (s *splitter) end(lines []line, problem error) []line {
 	text := s.begun
 	s.number, s.begun = s.number+1, s.begun[:0]
 	if len(text) > maxLine {
-		text, problem = text[:80], fmt.Errorf("it is longer than %d KiB", maxLine>>10)
+		text = text[:80]
+		problem = fmt.Errorf("it is longer than %d KiB", maxLine>>10)
 	} else if !utf8.Valid(text) {
 		if decoded, err := textfile.Decode(text); err == nil {
 			text = decoded

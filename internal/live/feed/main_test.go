@@ -48,8 +48,10 @@ func logModel() sim.Model {
 	type state struct{ Written int64 }
 	return sim.Define(sim.Model{Name: "log", Summary: "keeps its inputs", Version: 1}, func(b *sim.Builder, p *params) error {
 		b.SetLimits(sim.Limits{Lookahead: sim.Second})
-		kind, input := sim.DefineKind[state](b, "log", ""), sim.DefineInput[say](b, "say", "")
-		table, tick := sim.DefineTable[row](b, "heard", ""), sim.DefineEvent[sim.None](b, "tick", sim.Planned)
+		kind := sim.DefineKind[state](b, "log", "")
+		input := sim.DefineInput[say](b, "say", "")
+		table := sim.DefineTable[row](b, "heard", "")
+		tick := sim.DefineEvent[sim.None](b, "tick", sim.Planned)
 		sim.OnStart(kind, func(c *sim.Context, _ *state) { tick.Schedule(c, sim.Second, sim.None{}) })
 		sim.Handle(kind, tick, func(c *sim.Context, s *state, _ sim.None) {
 			for range p.Rows {
@@ -123,7 +125,8 @@ func must(t testing.TB, err error) {
 
 // start starts the run at a pace, or without one for 0.
 func (x *trial) start(pace float64) *trial {
-	if x.pace, x.o.Pace = pace, "none"; pace > 0 {
+	x.pace, x.o.Pace = pace, "none"
+	if pace > 0 {
 		x.o.Pace = fmt.Sprint(pace)
 	}
 	run := session.Start(context.Background(), x.o)

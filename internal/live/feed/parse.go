@@ -71,7 +71,9 @@ func (p *parser) takeHeader(text string) bool {
 			}
 		}
 		if used > most {
-			columns, separator, most = cells, candidate, used
+			columns = cells
+			separator = candidate
+			most = used
 		}
 	}
 	if most == 0 {
@@ -80,7 +82,9 @@ func (p *parser) takeHeader(text string) bool {
 	for i := range columns {
 		columns[i] = strings.TrimSpace(columns[i])
 	}
-	p.header, p.columns, p.separator = text, columns, separator
+	p.header = text
+	p.columns = columns
+	p.separator = separator
 	return true
 }
 

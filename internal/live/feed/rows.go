@@ -66,7 +66,8 @@ func (f *format) lines(rows *record.Rows) (b []byte) {
 		b = strconv.AppendInt(append(b, f.before[2]...), int64(t), 10)
 		b = strconv.AppendUint(append(b, f.before[3]...), uint64(rows.Entities[i]), 10)
 		for k, c := range f.table.Columns {
-			b, data = f.appendValue(append(b, f.before[4+k]...), c.Type, data[:c.Size]), data[c.Size:]
+			b = f.appendValue(append(b, f.before[4+k]...), c.Type, data[:c.Size])
+			data = data[c.Size:]
 		}
 		if !f.csv {
 			b = append(b, '}')

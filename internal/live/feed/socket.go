@@ -28,7 +28,8 @@ type socket struct {
 }
 
 func openSocket(p *place) (s *socket, err error) {
-	if s = (&socket{place: p}); !p.listens {
+	s = (&socket{place: p})
+	if !p.listens {
 		return s, nil
 	}
 	// A process that was killed leaves its socket behind.
@@ -93,7 +94,8 @@ func (s *socket) connect(ctx context.Context, h *Host, use func(net.Conn)) {
 		c, err := dialer.DialContext(ctx, s.network, s.address)
 		if began := time.Now(); err == nil {
 			use(c)
-			if err = errors.New("the connection has ended"); time.Since(began) > time.Second {
+			err = errors.New("the connection has ended")
+			if time.Since(began) > time.Second {
 				pause = firstRetry
 			}
 		}

@@ -83,7 +83,8 @@ func openSource(p *place, stdin io.Reader) (s *source, err error) {
 }
 
 func (s *source) close() {
-	if s.socket.close(); s.file != nil {
+	s.socket.close()
+	if s.file != nil {
 		_ = s.file.Close() // it was only read
 	}
 }
@@ -163,7 +164,8 @@ func (s *source) follow(ctx context.Context, h *Host, deliver func([]line) bool)
 	defer func() { _ = file.Close() }()
 	for {
 		err := readLines(&follower{ctx: ctx, file: file, atEnd: func(is, midLine bool) {
-			if s.midLine.Store(midLine); s.atEnd.Swap(is) != is {
+			s.midLine.Store(midLine)
+			if s.atEnd.Swap(is) != is {
 				wait.Signal(s.wake)
 			}
 		}}, func(lines []line) bool { return ctx.Err() == nil && deliver(lines) })

@@ -204,7 +204,8 @@ func ParseSpec(text string) (*Spec, error) {
 
 // parseColumn reads FIELD=COLUMN[:UNIT].
 func parseColumn(key, value string) (c column, err error) {
-	if c.field = strings.TrimPrefix(key, "field."); key == "entity-column" || key == "input-column" {
+	c.field = strings.TrimPrefix(key, "field.")
+	if key == "entity-column" || key == "input-column" {
 		c.field = strings.TrimSuffix(key, "-column")
 	}
 	c.name = value

@@ -56,7 +56,8 @@ func (p *player) fill() (read int) {
 	for more := true; more && !p.closed && len(p.streams) < 2*maxPeers; {
 		select {
 		case s, ok := <-p.source.streams:
-			if p.closed = !ok; ok {
+			p.closed = !ok
+			if ok {
 				s.parser.isUsed = p.mapping.isUsed
 				p.streams = append(p.streams, s)
 			}
@@ -104,7 +105,8 @@ func (p *player) read(s *stream, l line) {
 	if err == nil {
 		decimalComma := l.text[0] != '{' && s.parser.separator != ','
 		r, err = p.mapping.read(cells, decimalComma)
-		if p.nameUnused(r.unused); err == nil && decimalComma {
+		p.nameUnused(r.unused)
+		if err == nil && decimalComma {
 			err = p.checkMarks(s, l.number, cells)
 		}
 		if l.text[0] != '{' && p.mapping.needs(s.lacking, &r) {
@@ -116,11 +118,13 @@ func (p *player) read(s *stream, l line) {
 	}
 	e := entry{number: l.number, size: len(l.text), input: r.input, timed: err == nil && r.time != ""}
 	if s.atHead && p.isReplayable() {
-		e.head, s.read = p.bookmark.begin(p, l.text, s.parser.header, e.timed), prefix{}
+		e.head = p.bookmark.begin(p, l.text, s.parser.header, e.timed)
+		s.read = prefix{}
 	}
 	s.read = s.read.with(l.text)
 	e.upTo = s.read
-	if s.atHead = false; e.timed {
+	s.atHead = false
+	if e.timed {
 		e.at, err = p.clock.timeOf(r.time, r.timeUnit, p.timeOfFirst())
 		if p.clock.assumed != "" && p.clock.followsScenario() {
 			p.sayOnce("assumed", "%s: %.400s", whereIs(s.peer, l.number), p.clock.assumed)
@@ -188,7 +192,9 @@ func (p *player) queue(peer string, e *entry) {
 		p.Lines++
 		p.bad(whereIs(peer, e.number), e.problem)
 	case late && p.spec.dropsLate:
-		p.Lines, p.Late, p.Dropped = p.Lines+1, p.Late+1, p.Dropped+1
+		p.Lines++
+		p.Late++
+		p.Dropped++
 	default:
 		e.input.Time = new(max(e.at, now))
 		p.sent[e.input.Time] = sentLine{peer, e.number, late}
@@ -212,7 +218,8 @@ func (p *player) answered(refused []participant.Refused) {
 		}
 	}
 	for _, l := range p.sent {
-		if p.Applied++; l.late {
+		p.Applied++
+		if l.late {
 			p.Late++
 		}
 	}

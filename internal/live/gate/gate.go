@@ -202,11 +202,14 @@ func (s *State) Apply(c Change) (*State, error) {
 	next := *s
 	next.Participants = slices.Clone(s.Participants)
 	p := next.Find(c.Participant)
-	p.Next, p.Bound, p.Gone = max(p.Next, c.Next), max(p.Bound, c.Bound), c.Gone
+	p.Next = max(p.Next, c.Next)
+	p.Bound = max(p.Bound, c.Bound)
+	p.Gone = c.Gone
 	if p.Bound > was.Bound {
 		p.Open = p.Next
 	}
-	if next.add(inputs); len(inputs) > 0 && next.Size > MaxJournal {
+	next.add(inputs)
+	if len(inputs) > 0 && next.Size > MaxJournal {
 		return s, fmt.Errorf("the journal is full: it holds at most %d MiB of inputs", MaxJournal>>20)
 	}
 	return &next, nil
@@ -234,7 +237,8 @@ func (s *State) Check() error {
 	}
 	var terms []Terms
 	for _, p := range s.Participants {
-		if terms = append(terms, p.Terms); p.Bound < 0 || p.Bound == sim.Never {
+		terms = append(terms, p.Terms)
+		if p.Bound < 0 || p.Bound == sim.Never {
 			return fmt.Errorf("participant %.70q is at %v", p.Name, p.Bound)
 		}
 	}
@@ -298,7 +302,8 @@ func (s *State) Waiting(now sim.Time, ending bool) string {
 	case len(names) > 1:
 		text = waitingFor + "s "
 	}
-	if text += strings.Join(names, ", "); ending {
+	text += strings.Join(names, ", ")
+	if ending {
 		return text + " to leave"
 	}
 	return text

@@ -21,7 +21,8 @@ func TestRepeatedChangesApplyOnceAndLeaveOldStatesAlone(t *testing.T) {
 			p := s.Participants[r.IntN(2)]
 			c := Change{Participant: p.Name, Next: p.Next, Bound: p.Bound + sim.Time(r.IntN(3))}
 			for range r.IntN(30) {
-				if c.Next++; r.Bernoulli(0.9) {
+				c.Next++
+				if r.Bernoulli(0.9) {
 					c.Inputs = append(c.Inputs, sim.Input{Time: p.Bound + sim.Time(r.IntN(3)), Participant: p.Name, Sequence: c.Next - 1})
 				}
 			}

@@ -16,7 +16,9 @@ import (
 func TestRolledStateKeepsTheLaterInputsAndRecallsTheOthers(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		terms := []Terms{{Name: "a"}, {Name: "b"}}
-		whole, rolled, segments := New(terms, 0, nil), New(terms, 0, nil), map[string]*State{}
+		whole := New(terms, 0, nil)
+		rolled := New(terms, 0, nil)
+		segments := map[string]*State{}
 		follower, laggard := rolled.Journal(nil), rolled.Journal(nil)
 		same := func(what string, j *sim.Journal, from sim.Time) {
 			earlier := func(in sim.Input) bool { return in.Time < from }
@@ -28,7 +30,8 @@ func TestRolledStateKeepsTheLaterInputsAndRecallsTheOthers(t *testing.T) {
 			p := whole.Participants[rapid.IntRange(0, 1).Draw(t, "participant")]
 			c := Change{Participant: p.Name, Next: p.Next, Bound: p.Bound + sim.Time(rapid.IntRange(0, 4).Draw(t, "by"))}
 			for _, ahead := range rapid.SliceOfN(rapid.IntRange(0, 6), 0, 40).Draw(t, "inputs") {
-				c.Inputs, c.Next = append(c.Inputs, sim.Input{Time: p.Bound + sim.Time(ahead), Participant: p.Name, Sequence: c.Next}), c.Next+1
+				c.Inputs = append(c.Inputs, sim.Input{Time: p.Bound + sim.Time(ahead), Participant: p.Name, Sequence: c.Next})
+				c.Next++
 			}
 			if at := sim.Time(rapid.Int64Range(-int64(whole.Fence()), int64(whole.Fence())).Draw(t, "roll")); at > 0 {
 				c = Change{Forget: at, Segment: fmt.Sprint(step)}
@@ -47,7 +50,8 @@ func TestRolledStateKeepsTheLaterInputsAndRecallsTheOthers(t *testing.T) {
 			same("the follower", follower, from)
 			same("a new journal", rolled.Journal(nil), from)
 			if rapid.Bool().Draw(t, "catches up") {
-				if rolled.Update(laggard); laggard.Fence() >= from {
+				rolled.Update(laggard)
+				if laggard.Fence() >= from {
 					same("the laggard", laggard, from)
 				}
 			}

@@ -182,7 +182,10 @@ func (k *Keeper) accept(ctx context.Context, c *caller, q *participant.Request, 
 			earliest = 0 // the request may have raised the bound when it first came
 		}
 		in, err := q.Inputs[i].Resolve(k.prog, earliest)
-		switch in.Participant, in.Sequence, change.Next = p.Name, sequence, max(change.Next, sequence+1); {
+		in.Participant = p.Name
+		in.Sequence = sequence
+		change.Next = max(change.Next, sequence+1)
+		switch {
 		case sequence < p.Next && state.Has(p.Name, sequence):
 		case sequence < state.Forgotten.Next[p.Name] && err == nil: // the journal cannot tell any more
 		case sequence < p.Next:
@@ -275,7 +278,10 @@ func (k *Keeper) await(ctx context.Context, p *gate.Participant, q *participant.
 	if err != nil {
 		return err
 	}
-	r.Now, r.Over, r.Bound, r.Next = at.Now, at.Ending || at.Now >= k.prog.End, p.Bound, p.Next
+	r.Now = at.Now
+	r.Over = at.Ending || at.Now >= k.prog.End
+	r.Bound = p.Bound
+	r.Next = p.Next
 	for _, holder := range k.run.Gate().Holding(r.Now, r.Over) {
 		r.Waiting = append(r.Waiting, holder.Name)
 	}

@@ -27,7 +27,8 @@ type (
 var pilot, tower = gate.Terms{Name: "pilot"}, gate.Terms{Name: "tower"}
 
 func TestBadRequestsChangeNothing(t *testing.T) {
-	one, long := inputs{push("cart", 0, 1)}, push("cart", 0, 1)
+	one := inputs{push("cart", 0, 1)}
+	long := push("cart", 0, 1)
 	long.Values["note"] = strings.Repeat("x", sim.MaxInputText)
 	for want, q := range map[string]request{
 		`no participant "pilto": did you mean`: {Participant: "pilto"},
@@ -75,19 +76,24 @@ func TestRepeatedRequestsHaveNoFurtherEffect(t *testing.T) {
 		k, run := newKeeper(t, pilot)
 		var sent []request
 		var refusals [][]uint64
-		next, bound := uint64(1), sim.Time(0)
+		next := uint64(1)
+		bound := sim.Time(0)
 		times := rapid.Map(rapid.Int64Range(0, 6), func(s int64) sim.Time { return sim.Time(s) * second })
 		for range rapid.IntRange(1, 6).Draw(draw, "requests") {
 			q := request{Participant: "pilot", Sequence: next, Until: times.Draw(draw, "until")}
 			var want []uint64
 			for range rapid.IntRange(0, 4).Draw(draw, "inputs") {
-				to, at := rapid.SampledFrom([]string{"cart", "cart", "wall", "9"}).Draw(draw, "to"), times.Draw(draw, "at")
-				if q.Inputs = append(q.Inputs, push(to, at, 1)); to != "cart" || at < bound {
+				to := rapid.SampledFrom([]string{"cart", "cart", "wall", "9"}).Draw(draw, "to")
+				at := times.Draw(draw, "at")
+				q.Inputs = append(q.Inputs, push(to, at, 1))
+				if to != "cart" || at < bound {
 					want = append(want, next)
 				}
 				next++
 			}
-			bound, sent, refusals = max(bound, q.Until), append(sent, q), append(refusals, want)
+			bound = max(bound, q.Until)
+			sent = append(sent, q)
+			refusals = append(refusals, want)
 			for _, i := range []int{len(sent) - 1, rapid.IntRange(0, len(sent)-1).Draw(draw, "repeated")} {
 				before, repeat := run.commits, run.Gate().Find("pilot").Next == next && run.Gate().Fence() == bound
 				r, err := k.Exchange(t.Context(), sent[i])
@@ -113,7 +119,8 @@ func TestConcurrentRepeatsAreCommittedOnce(t *testing.T) {
 			}
 		})
 	}
-	if calls.Wait(); run.commits != 1 || run.journal() != "1@0s=5" {
+	calls.Wait()
+	if run.commits != 1 || run.journal() != "1@0s=5" {
 		t.Errorf("got %d commits and journal %s, want 1 and 1@0s=5", run.commits, run.journal())
 	}
 }
@@ -189,7 +196,8 @@ func TestParticipantThatHasLeftCanOnlyLeaveAgain(t *testing.T) {
 func TestReceiverIsMissingOnlyOnceTheRunHasCaughtUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k, run := newKeeper(t, pilot)
-		run.reach, run.spawnAt = second, 4*second
+		run.reach = second
+		run.spawnAt = 4 * second
 		exchange(t, k, request{Participant: "pilot", Until: 5 * second})
 		q := request{Participant: "pilot", Sequence: 1, Inputs: inputs{push("3", 5*second, 1), push("4", 5*second, 2)}}
 		_, err := k.Exchange(t.Context(), q)
@@ -208,7 +216,9 @@ func TestReceiverIsMissingOnlyOnceTheRunHasCaughtUp(t *testing.T) {
 
 func TestAgainComparesWithTheInputsSinceTimeLastPassed(t *testing.T) {
 	k, run := newKeeper(t, pilot, tower)
-	a, b, wall := push("cart", second, 2), push("cart", second, 3), push("wall", second, 2)
+	a := push("cart", second, 2)
+	b := push("cart", second, 3)
+	wall := push("wall", second, 2)
 	exchange(t, k, request{Participant: "pilot", Sequence: 1, Inputs: inputs{push("cart", second, 1)}, Until: second})
 	exchange(t, k, request{Participant: "pilot", Sequence: 2, Inputs: inputs{a}})
 	exchange(t, k, request{Participant: "tower", Sequence: 1, Inputs: inputs{push("cart", second, 9)}})
@@ -249,7 +259,8 @@ func TestExplainNamesTheFederatesOfThoseWhoHoldTheRun(t *testing.T) {
 			t.Errorf("got %q, want %q", got, text+want)
 		}
 	}
-	if exchange(t, k, request{Participant: "pilot2", Leave: true}); len(k.Federates()) != 2 {
+	exchange(t, k, request{Participant: "pilot2", Leave: true})
+	if len(k.Federates()) != 2 {
 		t.Errorf("after one has left: got federates %v, want 2", k.Federates())
 	}
 }

@@ -33,7 +33,8 @@ func carts(t *testing.T) *sim.Program {
 		X float64 `col:"x"`
 	}
 	model := sim.Define(sim.Model{Name: "carts"}, func(b *sim.Builder, _ *struct{}) error {
-		cart, wall := sim.DefineKind[int](b, "cart", ""), sim.DefineKind[int](b, "wall", "")
+		cart := sim.DefineKind[int](b, "cart", "")
+		wall := sim.DefineKind[int](b, "wall", "")
 		sim.Handle(cart, sim.DefineInput[push](b, "push", ""), func(*sim.Context, *int, push) {})
 		sim.DefineCounter(b, "pushes", "", "")
 		sim.DefineTable[row](b, "track", "")
@@ -92,7 +93,8 @@ func (r *fakeRun) Commit(_ context.Context, c gate.Change) (err error) {
 func (r *fakeRun) Await(_ context.Context, t sim.Time, patience time.Duration) (at node.Arrival, err error) {
 	r.locked(func() {
 		at.Now = min(r.state.Fence(), r.reach)
-		if at.Ending = at.Now == end; r.spawnAt > 0 && at.Now >= r.spawnAt {
+		at.Ending = at.Now == end
+		if r.spawnAt > 0 && at.Now >= r.spawnAt {
 			r.kinds[3] = 0
 		}
 		if len(r.stops) > 0 {

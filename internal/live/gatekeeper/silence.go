@@ -43,7 +43,8 @@ func (k *Keeper) overdue(holding []gate.Participant, now time.Time) (list []gate
 		if c.calls > 0 || p.Silence == 0 {
 			continue
 		}
-		if since[p.Name] = c.silentSince; c.silentSince.IsZero() {
+		since[p.Name] = c.silentSince
+		if c.silentSince.IsZero() {
 			since[p.Name] = now
 		}
 		if now.Sub(since[p.Name]) >= p.Silence {

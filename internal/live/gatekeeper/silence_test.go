@@ -30,7 +30,8 @@ func isGone(run *fakeRun, name string) bool { return run.Gate().Find(name).Gone 
 func TestSilenceStopsTheRunOrReleasesTheParticipant(t *testing.T) {
 	for _, release := range []bool{false, true} {
 		watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second, Release: release}}, func(t *testing.T, _ *Keeper, run *fakeRun, notices chan string) {
-			if pass(time.Second); isGone(run, "pilot") || len(run.stopped()) > 0 {
+			pass(time.Second)
+			if isGone(run, "pilot") || len(run.stopped()) > 0 {
 				t.Fatal("the participant is lost too early")
 			}
 			pass(watchEvery)
@@ -39,7 +40,8 @@ func TestSilenceStopsTheRunOrReleasesTheParticipant(t *testing.T) {
 					"want pilot gone if released, and otherwise a stop",
 					release, run.Gate(), run.stopped())
 			}
-			if pass(time.Minute); release && <-notices != "participant pilot was silent for 1s at 0s; the run goes on without it" || len(notices) > 0 {
+			pass(time.Minute)
+			if release && <-notices != "participant pilot was silent for 1s at 0s; the run goes on without it" || len(notices) > 0 {
 				t.Errorf("release %t: got a wrong notice or %d extra, want one only for a release",
 					release, len(notices))
 			}
@@ -65,10 +67,12 @@ func TestSilenceCountsOnlyWhileTheRunWaitsForTheParticipant(t *testing.T) {
 		exchange(t, k, request{Participant: "pilot", Until: second})
 		pass(time.Minute)
 		exchange(t, k, request{Participant: "tower", Until: 2 * second})
-		if pass(time.Second); len(run.stopped()) > 0 {
+		pass(time.Second)
+		if len(run.stopped()) > 0 {
 			t.Fatalf("got stops %q, want none", run.stopped())
 		}
-		if pass(2 * watchEvery); !slices.Equal(run.stopped(), []string{"participant pilot was silent for 1s at 1s"}) {
+		pass(2 * watchEvery)
+		if !slices.Equal(run.stopped(), []string{"participant pilot was silent for 1s at 1s"}) {
 			t.Errorf("got stops %q, want one for the silent pilot at 1s", run.stopped())
 		}
 	})
@@ -77,11 +81,13 @@ func TestSilenceCountsOnlyWhileTheRunWaitsForTheParticipant(t *testing.T) {
 func TestParticipantInALongCallIsNotSilent(t *testing.T) {
 	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second}}, func(t *testing.T, k *Keeper, run *fakeRun, _ chan string) {
 		k.called("pilot", 1)
-		if pass(time.Minute); len(run.stopped()) > 0 {
+		pass(time.Minute)
+		if len(run.stopped()) > 0 {
 			t.Fatalf("got stops %q, want none", run.stopped())
 		}
 		k.called("pilot", -1)
-		if pass(2 * time.Second); len(run.stopped()) != 1 {
+		pass(2 * time.Second)
+		if len(run.stopped()) != 1 {
 			t.Errorf("after the call: got stops %q, want 1", run.stopped())
 		}
 	})
@@ -90,7 +96,8 @@ func TestParticipantInALongCallIsNotSilent(t *testing.T) {
 func TestCompleteRunIsNotStopped(t *testing.T) {
 	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second}}, func(t *testing.T, k *Keeper, run *fakeRun, notices chan string) {
 		exchange(t, k, request{Participant: "pilot", Until: end})
-		if pass(2 * time.Second); !isGone(run, "pilot") || len(run.stopped()) > 0 || len(notices) != 1 {
+		pass(2 * time.Second)
+		if !isGone(run, "pilot") || len(run.stopped()) > 0 || len(notices) != 1 {
 			t.Errorf("got gate %+v, stops %q and %d notices, want pilot gone, no stop and 1 notice",
 				run.Gate(), run.stopped(), len(notices))
 		}
@@ -100,11 +107,13 @@ func TestCompleteRunIsNotStopped(t *testing.T) {
 func TestReleaseIsRepeatedUntilItIsStored(t *testing.T) {
 	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second, Release: true}}, func(t *testing.T, _ *Keeper, run *fakeRun, notices chan string) {
 		run.locked(func() { run.broken = errors.New("no leader") })
-		if pass(time.Minute); len(notices) > 0 {
+		pass(time.Minute)
+		if len(notices) > 0 {
 			t.Fatalf("got notice %q, want none without a release", <-notices)
 		}
 		run.locked(func() { run.broken = nil })
-		if pass(watchEvery); !isGone(run, "pilot") || len(notices) != 1 {
+		pass(watchEvery)
+		if !isGone(run, "pilot") || len(notices) != 1 {
 			t.Errorf("got gate %+v and %d notices, want pilot gone and 1 notice",
 				run.Gate(), len(notices))
 		}

@@ -23,7 +23,8 @@ func SetRows(in *sim.Input, fields int, rows iter.Seq2[sim.EntityID, []sim.Input
 			w.Value(block.Value(values[i]))
 		}
 	}
-	in.Entity, in.Values = 0, []sim.InputValue{{Text: w.Text()}}
+	in.Entity = 0
+	in.Values = []sim.InputValue{{Text: w.Text()}}
 }
 
 // Rows yields the inputs that a block stands for, or else the input itself. A row must not be
@@ -37,7 +38,8 @@ func Rows(in *sim.Input) iter.Seq[*sim.Input] {
 		row := *in
 		row.Values = nil
 		block.Rows(in.Values[0].Text, func(id uint64, values []block.Value) bool {
-			row.Entity, row.Values = sim.EntityID(id), row.Values[:0]
+			row.Entity = sim.EntityID(id)
+			row.Values = row.Values[:0]
 			for _, v := range values {
 				row.Values = append(row.Values, sim.InputValue(v))
 			}

@@ -29,7 +29,8 @@ func blockOf(rows []sim.Input) sim.Input {
 }
 
 func edgeRows() (rows []sim.Input) {
-	values, ids := edgeValues(), []sim.EntityID{7, 8, 1, 1 << 60, 2, 1<<61 - 1}
+	values := edgeValues()
+	ids := []sim.EntityID{7, 8, 1, 1 << 60, 2, 1<<61 - 1}
 	for i := range len(values) - 1 {
 		rows = append(rows, sim.Input{Time: 5, Participant: "p", Sequence: 3, Entity: ids[i%len(ids)], Name: "set", Values: values[i : i+2]})
 	}

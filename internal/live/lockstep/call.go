@@ -124,7 +124,8 @@ func (s *server) call(body, reply []byte) ([]byte, error) {
 	}
 	text, err := json.Marshal(&a)
 	text = append(text, "       "[:-len(text)&7]...)
-	if reply = append(binary.LittleEndian.AppendUint64(reply, uint64(len(text))), text...); a.arrays != nil {
+	reply = append(binary.LittleEndian.AppendUint64(reply, uint64(len(text))), text...)
+	if a.arrays != nil {
 		reply = a.arrays(reply)
 	}
 	return reply, err
@@ -353,7 +354,8 @@ func read(r run, c *call, a *answer) error {
 	if err != nil {
 		return err
 	}
-	a.Count, a.arrays = len(x.IDs), func(b []byte) []byte {
+	a.Count = len(x.IDs)
+	a.arrays = func(b []byte) []byte {
 		b = appendWords(b, x.IDs)
 		for _, values := range x.Values {
 			b = appendWords(b, values)

@@ -107,7 +107,9 @@ func (e *episode) done() bool {
 // observe takes the rows by which agents ask and end.
 func (e *episode) observe(obs []sim.Observation) {
 	for k := range obs {
-		o, i, ok := &obs[k], 0, true
+		o := &obs[k]
+		i := 0
+		ok := true
 		if o.Op != sim.OpRow {
 			continue
 		} else if len(e.agents) > 1 {

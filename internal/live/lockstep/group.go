@@ -219,10 +219,14 @@ func (g *group) addInputs(m *memory, actions, given []byte) error {
 // is terminated, whether it is truncated, and whether it asks. Rewards and the end of an episode
 // are left for a step to report.
 func (g *group) appendState(b []byte) []byte {
-	n, agents, start := len(g.runs), len(g.names), len(b)
+	n := len(g.runs)
+	agents := len(g.names)
+	start := len(b)
 	b = append(b, make([]byte, n*(8+8*g.observed+11*agents))...)
 	times := b[start:]
-	observations, rewards, flags := times[8*n:], times[8*n*(1+g.observed):], times[8*n*(1+g.observed+agents):]
+	observations := times[8*n:]
+	rewards := times[8*n*(1+g.observed):]
+	flags := times[8*n*(1+g.observed+agents):]
 	for i, m := range g.runs {
 		e := m.episode
 		now, _ := m.stepper.Now()
@@ -235,7 +239,9 @@ func (g *group) appendState(b []byte) []byte {
 				binary.LittleEndian.PutUint64(rewards[8*k:], math.Float64bits(a.Reward))
 				a.Reward = 0
 			}
-			flags[k], flags[n*agents+k], flags[2*n*agents+k] = byteOf(a.Terminated && !untold), byteOf(a.Truncated && !untold), byteOf(a.Asked)
+			flags[k] = byteOf(a.Terminated && !untold)
+			flags[n*agents+k] = byteOf(a.Truncated && !untold)
+			flags[2*n*agents+k] = byteOf(a.Asked)
 		}
 	}
 	return b

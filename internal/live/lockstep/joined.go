@@ -59,7 +59,8 @@ func (s *server) startSession(c *call) (run, []string, error) {
 	run := session.Start(ctx, options)
 	j := &joined{server: s, run: run, name: ownName, own: true, release: func() {
 		stop()
-		if _, _ = run.Wait(context.Background()); options.View != nil {
+		_, _ = run.Wait(context.Background())
+		if options.View != nil {
 			options.View.Close()
 		}
 	}}
@@ -120,7 +121,8 @@ func (j *joined) join() (err error) {
 	part := func() {
 		defer close(done)
 		defer release()
-		if <-ctx.Done(); !j.own && !j.gone.Load() {
+		<-ctx.Done()
+		if !j.own && !j.gone.Load() {
 			ctx, cancel := context.WithTimeout(context.Background(), leaveWithin)
 			defer cancel()
 			// If the run cannot be told, it notices the silence.
@@ -150,7 +152,8 @@ func (w watched) Exchange(ctx context.Context, q participant.Request) (*particip
 	if err != nil {
 		return nil, err
 	}
-	if w.server.waitsFor.Store(&r.Waiting); r.Now != w.reached {
+	w.server.waitsFor.Store(&r.Waiting)
+	if r.Now != w.reached {
 		w.reached = r.Now
 		w.server.progress.Add(1)
 	}
@@ -182,7 +185,9 @@ func (j *joined) arrive(q *node.ReadQuestion) (*participant.Step, error) {
 	j.subscriptions = withoutClosed(j.subscriptions)
 	for _, s := range j.subscriptions {
 		if r, more := &s.rows, step.Rows[s.table]; more != nil {
-			r.Times, r.Entities, r.Data = append(r.Times, more.Times...), append(r.Entities, more.Entities...), append(r.Data, more.Data...)
+			r.Times = append(r.Times, more.Times...)
+			r.Entities = append(r.Entities, more.Entities...)
+			r.Data = append(r.Data, more.Data...)
 		}
 	}
 	var refused refusal

@@ -75,10 +75,14 @@ func (m *memory) restore(from *snapshot, seed *uint64) error {
 		return err
 	}
 	image := from.image.Restore()
-	if p.Seed, p.Journal = from.streams, from.journal.Open(image.At); seed != nil {
+	p.Seed, p.Journal = from.streams, from.journal.Open(image.At)
+	if seed != nil {
 		p.Seed, image = sim.Finish(*seed, 1), from.image.Fork() // as the forks of a sweep
 	}
-	m.source, m.seed, m.sent, m.episode = from.source, from.seed, from.sent, from.episode.clone()
+	m.source = from.source
+	m.seed = from.seed
+	m.sent = from.sent
+	m.episode = from.episode.clone()
 	return m.begin(p, recorder, image)
 }
 
@@ -87,7 +91,11 @@ func (m *memory) begin(p *sim.Program, recorder *record.Recorder, from *node.Res
 	if err != nil {
 		return m.fail(err)
 	}
-	m.prog, m.stepper, m.recorder, m.failed, m.description = p, stepper, recorder, nil, nil
+	m.prog = p
+	m.stepper = stepper
+	m.recorder = recorder
+	m.failed = nil
+	m.description = nil
 	return nil
 }
 
@@ -129,7 +137,9 @@ func (m *memory) Observe(obs []sim.Observation) error {
 		series := slices.IndexFunc(m.prog.Series, func(info *sim.SeriesInfo) bool { return info.Name == s.table })
 		for i := range obs {
 			if o, r := &obs[i], &s.rows; int(o.Series) == series {
-				r.Times, r.Entities, r.Data = append(r.Times, o.Time), append(r.Entities, o.Entity), append(r.Data, o.Row...)
+				r.Times = append(r.Times, o.Time)
+				r.Entities = append(r.Entities, o.Entity)
+				r.Data = append(r.Data, o.Row...)
 			}
 		}
 	}
@@ -170,7 +180,8 @@ func (m *memory) send(inputs []participant.Input) error {
 			good = append(good, in)
 		}
 	}
-	if m.journal(good); refused != nil {
+	m.journal(good)
+	if refused != nil {
 		return refused
 	}
 	return nil

@@ -115,7 +115,8 @@ func (s *server) next() (f frame) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.requests++; f.kind != echoFrame {
+	s.requests++
+	if f.kind != echoFrame {
 		s.current, s.ahead = s.requests, nil
 	} else if s.ctx.Err() != nil {
 		s.ctx, s.interrupt = context.WithCancel(s.life)
@@ -130,7 +131,8 @@ func (s *server) answer(f frame) {
 			return
 		}
 		v := recover()
-		if s.write(errorFrame, s.failure(crashed(s.running, v))); v == nil {
+		s.write(errorFrame, s.failure(crashed(s.running, v)))
+		if v == nil {
 			go s.answerAll() // this goroutine is exiting
 		}
 	}()
@@ -139,7 +141,8 @@ func (s *server) answer(f frame) {
 	if err == nil && len(reply) > headerSize+maxReply {
 		err = usage.Errorf("the answer has %d MiB, and at most %d fit: ask for less at once", len(reply)>>20, maxReply>>20)
 	}
-	if returned = true; err != nil {
+	returned = true
+	if err != nil {
 		f.kind, reply = errorFrame, s.failure(err)
 	}
 	s.write(f.kind, reply)

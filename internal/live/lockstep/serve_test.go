@@ -33,7 +33,8 @@ func orders(hang <-chan struct{}) sim.Model {
 		b.SetEnd(sim.Time(sim.Minute))
 		b.SetLimits(sim.Limits{Lookahead: sim.Second})
 		b.SetStopEvery(sim.Second)
-		kind, tick := sim.DefineKind[state](b, "servant", ""), sim.DefineEvent[sim.None](b, "tick", sim.Planned)
+		kind := sim.DefineKind[state](b, "servant", "")
+		tick := sim.DefineEvent[sim.None](b, "tick", sim.Planned)
 		told := sim.DefineInput[order](b, "order", "")
 		agent := sim.DefineAgent[state](b, "serve", "", told)
 		ask := func(c *sim.Context, s *state) {
@@ -44,7 +45,8 @@ func orders(hang <-chan struct{}) sim.Model {
 		sim.OnCutOff(kind, agent, func(_ *sim.Context, s *state, _ bool) (state, float64) { return *s, 0.5 })
 		sim.Handle(kind, tick, func(c *sim.Context, s *state, _ sim.None) { ask(c, s) })
 		sim.Handle(kind, told, func(c *sim.Context, s *state, o order) {
-			switch s.Told++; o.What {
+			s.Told++
+			switch o.What {
 			case "leave":
 				c.Remove()
 			case "stop":
@@ -79,7 +81,8 @@ func serve(t testing.TB, stuckAfter time.Duration) *client {
 	}
 	requests, out := io.Pipe()
 	in, replies := io.Pipe()
-	c, hang := &client{t, in, out, make(chan string, 100), make(chan error, 1)}, make(chan struct{})
+	c := &client{t, in, out, make(chan string, 100), make(chan error, 1)}
+	hang := make(chan struct{})
 	config := Config{
 		Models: []sim.Model{orders(hang), cartpole.Model(), airspace.Model()}, StuckAfter: stuckAfter,
 		Notify: func(text string) { c.notices <- text },
@@ -216,7 +219,11 @@ func TestAnInterruptedRunTakesInputsFromWhereItStopped(t *testing.T) {
 }
 
 func TestAStepEndsAtTheNextAskAndAnswersOnlyThoseWhoAsked(t *testing.T) {
-	const count, leave, stop = 0, 1, 2
+	const (
+		count = 0
+		leave = 1
+		stop  = 2
+	)
 	c := serve(t, 0)
 	c.call(`{"call":"open","new":1,"scenario":"orders"}`)
 	c.call(`{"call":"group","id":1,"new":9,"agents":["a","b"],"copies":1}`)
@@ -261,7 +268,8 @@ func TestAFailureInOneOfManyEnvironmentsNamesItUntilAReset(t *testing.T) {
 			t.Errorf("got %q", reply)
 		}
 	}
-	if c.must(resetFrame, reset); !bytes.Equal(c.must(stepFrame, toGroup(numbers)), first) {
+	c.must(resetFrame, reset)
+	if !bytes.Equal(c.must(stepFrame, toGroup(numbers)), first) {
 		t.Error("the first step differs after a reset")
 	}
 }

@@ -28,8 +28,10 @@ func (s *server) watch() {
 	since, told := time.Now(), false
 	for tick := time.Tick(watchEvery); wait.For(s.life, tick); {
 		s.mu.Lock()
-		long, patience := s.current != 0 && s.current == request, cmp.Or(s.StuckAfter, 10*time.Second)
-		if request = s.current; long && s.ahead == nil {
+		long := s.current != 0 && s.current == request
+		patience := cmp.Or(s.StuckAfter, 10*time.Second)
+		request = s.current
+		if long && s.ahead == nil {
 			s.ahead = make(chan frame, 16)
 			go s.readAhead(s.ahead)
 		}
@@ -38,7 +40,9 @@ func (s *server) watch() {
 		}
 		s.mu.Unlock()
 		if now := s.progress.Load(); !long || now != progress {
-			progress, since, told = now, time.Now(), false
+			progress = now
+			since = time.Now()
+			told = false
 		} else if waited := time.Since(since); !told && waited >= patience {
 			s.Notify(fmt.Sprintf("no progress for %v: %s", waited.Round(time.Second), s.hindrance()))
 			told = true
@@ -57,7 +61,8 @@ func (s *server) readAhead(ahead chan<- frame) {
 			s.interrupt()
 			s.mu.Unlock()
 		}
-		if ahead <- f; f.kind != echoFrame || f.err != nil {
+		ahead <- f
+		if f.kind != echoFrame || f.err != nil {
 			return
 		}
 	}
@@ -88,8 +93,10 @@ func innermost(stack string) string {
 	var places []string
 	lines := strings.Split(stack, "\n")
 	for i := 1; i+1 < len(lines) && len(places) < 3; i += 2 {
-		function, place := lines[i][:max(strings.LastIndex(lines[i], "("), 0)], strings.TrimSpace(lines[i+1])
-		if place, _, _ = strings.Cut(place, " +0x"); !strings.HasPrefix(function, "runtime.") {
+		function := lines[i][:max(strings.LastIndex(lines[i], "("), 0)]
+		place := strings.TrimSpace(lines[i+1])
+		place, _, _ = strings.Cut(place, " +0x")
+		if !strings.HasPrefix(function, "runtime.") {
 			places = append(places, fmt.Sprintf("%s (%s)", path.Base(function), path.Base(place)))
 		}
 	}

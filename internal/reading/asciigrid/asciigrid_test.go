@@ -19,7 +19,8 @@ const (
 
 func read(text string) (r *Reader, values []float64, f *flaw.Flaw) {
 	r = &Reader{MaxBytes: 1 << 20, MaxCells: 1000, MaxValue: 30_000}
-	if f = r.ReadHeader([]byte(text)); f != nil {
+	f = r.ReadHeader([]byte(text))
+	if f != nil {
 		return r, nil, f
 	}
 	values, f = r.ReadValues(func(c Cell) (float64, *flaw.Flaw) {

@@ -12,8 +12,10 @@ import (
 // standardRows reads a text with encoding/csv, set up for a dialect. It returns nil for an error.
 func standardRows(text string, separator byte, d Dialect) [][]string {
 	r := csv.NewReader(strings.NewReader(text))
-	r.Comma, r.FieldsPerRecord = rune(separator), -1
-	r.TrimLeadingSpace, r.LazyQuotes = d != Strict && separator != '\t', d == Lax
+	r.Comma = rune(separator)
+	r.FieldsPerRecord = -1
+	r.TrimLeadingSpace = d != Strict && separator != '\t'
+	r.LazyQuotes = d == Lax
 	rows, err := r.ReadAll()
 	if d == Inches && errors.Is(err, csv.ErrBareQuote) {
 		return standardRows(text, separator, Lax)

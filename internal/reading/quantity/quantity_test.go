@@ -89,7 +89,8 @@ func TestEveryUnitIsKnownToItsDimension(t *testing.T) {
 // TestConversionIsExact checks that a conversion rounds the exact product once, for any unit.
 func TestConversionIsExact(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		whole, fraction := rapid.Int64Range(-1e15, 1e15).Draw(t, "whole"), rapid.StringMatching(`[0-9]{1,10}`).Draw(t, "fraction")
+		whole := rapid.Int64Range(-1e15, 1e15).Draw(t, "whole")
+		fraction := rapid.StringMatching(`[0-9]{1,10}`).Draw(t, "fraction")
 		u := rapid.SampledFrom(slices.Collect(AllUnits)).Draw(t, "unit")
 		if u.Dimension == Duration {
 			return

@@ -143,7 +143,9 @@ func (a *Attempt) update(change func(*Record) bool) <-chan struct{} {
 	if a.record.End != nil || !change(&a.record) {
 		return nil
 	}
-	r, before, saved := a.record, a.saved, make(chan struct{})
+	r := a.record
+	before := a.saved
+	saved := make(chan struct{})
 	a.saved = saved
 	go func() {
 		defer close(saved)

@@ -110,7 +110,8 @@ func TestStoreStaysBoundedWhateverTheNamesAndTexts(t *testing.T) {
 		p.write(r.key(), "{}")
 	}
 	p.write(Dir+"/notes.json", "a user's file")
-	a, huge := p.begin("../\x00"+strings.Repeat("é", 300)), strings.Repeat("\x01", 1<<20)
+	a := p.begin("../\x00" + strings.Repeat("é", 300))
+	huge := strings.Repeat("\x01", 1<<20)
 	for range 2 * maxNotes {
 		a.Note(huge)
 	}

@@ -164,7 +164,9 @@ func root(c *Call) *Expr {
 
 func power(c *Call) *Expr {
 	c.Takes("x", "y")
-	x, y, t := c.Number("x"), c.Arg("y", Type{Kind: Number}), Type{Kind: Number}
+	x := c.Number("x")
+	y := c.Arg("y", Type{Kind: Number})
+	t := Type{Kind: Number}
 	if x.OK() && y.OK() && x.Type != t {
 		n, ok := 0.0, y.Const
 		if ok {

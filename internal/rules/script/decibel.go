@@ -66,7 +66,9 @@ func (u *unit) sum(n *syntax.BinaryExpr) *Expr {
 func product(at Place, op syntax.Token, a, b *Expr) *Expr {
 	// A level of 1 gives a plain number its unit, or takes the unit away.
 	isUnit := func(e *Expr) bool { return isLevel(e) && e.Const && e.Number(nil) == 1 }
-	plain, ratio, valid := Type{Kind: Number}, ratioType(), true
+	plain := Type{Kind: Number}
+	ratio := ratioType()
+	valid := true
 	switch {
 	case !a.OK() || !b.OK():
 	case (isLevel(a) || isLevel(b)) && op == syntax.STAR:

@@ -142,7 +142,9 @@ func (u *unit) result(run func(*Frame)) *Expr {
 			field.Type = r.value.Type
 		}
 	}
-	memory, low, high := u.Reserve(field.Type.Words()), math.Inf(1), math.Inf(-1)
+	memory := u.Reserve(field.Type.Words())
+	low := math.Inf(1)
+	high := math.Inf(-1)
 	for _, r := range u.results {
 		value := Checked(u.fit(r.value, Want{Type: field.Type}, r.at), r.at)
 		if value.OK() && field.Type.Words() == 0 {

@@ -87,7 +87,9 @@ func (l *ListVariable) add(f *Frame, at Place, element unsafe.Pointer, width int
 // method compiles the call of a method of the list.
 func (l *ListVariable) method(c *Call, list *Expr) *Expr {
 	element, size := l.Type.Element()
-	width, field, memory := int(size/8), Field{Type: element}, c.Reserve(element.Words())
+	width := int(size / 8)
+	field := Field{Type: element}
+	memory := c.Reserve(element.Words())
 	var index func(*Frame) int
 	switch c.Name {
 	case "clear":

@@ -60,7 +60,9 @@ func restoreNames(file *syntax.File) {
 // readLiterals records the value of every number, and returns the text for the parser.
 func (u *unit) readLiterals() string {
 	// isPlain is set if the last number has no unit, and a / follows it.
-	written, text, isPlain := []rune(u.source.Text), []rune(u.source.Text), false
+	written := []rune(u.source.Text)
+	text := []rune(u.source.Text)
+	isPlain := false
 	for i := 0; i < len(text); {
 		switch r := text[i]; {
 		case r == '#':
@@ -108,7 +110,9 @@ func isDigit(r rune) bool { return r >= '0' && r <= '9' }
 // readLiteral records the number with which text begins, and returns its length in characters.
 func (u *unit) readLiteral(at int, text string) int {
 	g := numberPattern.FindStringSubmatch(text)
-	whole, number, name := g[0], g[1], strings.TrimSpace(g[2])
+	whole := g[0]
+	number := g[1]
+	name := strings.TrimSpace(g[2])
 	operand := strings.TrimSpace(operandPattern.FindString(text[len(whole):]))
 	if followsValue(name) || name == "%" && operand != "" && !followsValue(operand) {
 		whole, name = number, ""

@@ -99,7 +99,9 @@ func (u *unit) among(n *syntax.BinaryExpr) *Expr {
 		return u.fit(x, Want{Type: Type{Kind: Number}}, u.start(n.X))
 	}
 	kept, memory := Field{Type: x.Type}, u.Reserve(x.Type.Words())
-	found, known, operands := ConstantBool(false), ConstantBool(false), []*Expr{x}
+	found := ConstantBool(false)
+	known := ConstantBool(false)
+	operands := []*Expr{x}
 	for _, item := range list.List {
 		e := u.value(item, Want{x.Type, x.Choices, true})
 		found = logic(syntax.OR, found, compare(u.start(item), syntax.EQL, kept.Load(memory), e))
@@ -108,7 +110,9 @@ func (u *unit) among(n *syntax.BinaryExpr) *Expr {
 			known = logic(syntax.OR, known, compare(u.start(item), syntax.EQL, x, e))
 		}
 	}
-	keep, is, wanted := kept.Store(memory, x), found.Bool, n.Op == syntax.IN
+	keep := kept.Store(memory, x)
+	is := found.Bool
+	wanted := n.Op == syntax.IN
 	e := &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool { keep(f); return is(f) == wanted }}
 	if value, ok := known.decided(); ok && x.Const {
 		e.outcome = new(value == wanted)
@@ -123,7 +127,9 @@ func logic(op syntax.Token, a, b *Expr) *Expr {
 		e.Bool = func(f *Frame) bool { return x(f) || y(f) }
 	}
 	// While the first operand decides, the second is not computed, and it might fail if it were.
-	decides, first, second := op == syntax.OR, a.Next, b.Next
+	decides := op == syntax.OR
+	first := a.Next
+	second := b.Next
 	if (first != nil || !a.Drifts) && (second != nil || !b.Drifts) {
 		e.Next = func(f *Frame) sim.Time {
 			next := sim.Never

@@ -294,7 +294,9 @@ func Checked(e *Expr, at Place) *Expr {
 
 func (u *unit) branch(s *syntax.IfStmt) statement {
 	test := u.value(s.Cond, Want{Type: Type{Kind: Bool}})
-	is, before, exits := test.Bool, slices.Clip(u.assigned), u.exits
+	is := test.Bool
+	before := slices.Clip(u.assigned)
+	exits := u.exits
 	yes, afterYes := u.guardedBlock(u.If(test, true), s.True)
 	ifYes := u.assigned
 	u.assigned = before

@@ -51,7 +51,9 @@ func (t *Table) Complete() (line int, help, problem string) {
 		if i > 0 && r.Key == t.Rows[i-1].Key && r.Name == t.Rows[i-1].Name {
 			return r.Line, "keep one", "an earlier row has the same key"
 		}
-		t.low, t.high, t.names = min(t.low, r.Value), max(t.high, r.Value), append(t.names, r.Name)
+		t.low = min(t.low, r.Value)
+		t.high = max(t.high, r.Value)
+		t.names = append(t.names, r.Name)
 	}
 	if t.Otherwise != nil && !math.IsNaN(*t.Otherwise) {
 		t.low, t.high = min(t.low, *t.Otherwise), max(t.high, *t.Otherwise)

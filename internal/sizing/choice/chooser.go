@@ -179,7 +179,8 @@ func (c *Chooser) reviewRegions(p Period) Verdict {
 // Regions that wait for each other anyway need no whole share. So they are halved while workers would
 // idle, and the time that the halves save exceeds their turns at the lock.
 func (c *Chooser) BestRegions(w Work, now int) int {
-	regions, windows := w.regionsWithShares(c.MostRegions, now), max(w.Windows, 1)
+	regions := w.regionsWithShares(c.MostRegions, now)
+	windows := max(w.Windows, 1)
 	busy, events := w.Busy/time.Duration(windows), w.Events/windows
 	enough := c.Workers
 	if c.Workers >= manyWorkers {
@@ -212,7 +213,8 @@ func (c *Chooser) roundsBeatWaiting(p Period) bool {
 
 // reviewRounds compares the rounds of a period with what one region would have taken.
 func (c *Chooser) reviewRounds(p Period) Verdict {
-	v, alone := Verdict{Layout: p.Layout}, c.timeAlone(p)
+	v := Verdict{Layout: p.Layout}
+	alone := c.timeAlone(p)
 	switch lost := p.InRounds - alone; {
 	case v.Regions > c.SpeculativeRegions && 2*alone > p.InRounds && p.repays(p.InRounds/5):
 		v.Regions = c.SpeculativeRegions

@@ -73,9 +73,12 @@ func TestIdleWorkersGetRegionsWhileThoseRepayTheLock(t *testing.T) {
 	} {
 		chooser := Chooser{Costs: Usual(0), Workers: c.workers, MostRegions: 2 * c.workers}
 		p := windowsOf(c.events, time.Microsecond)
-		p.Regions, p.Movable, p.Rest = chooser.MostRegions, true, 1
+		p.Regions = chooser.MostRegions
+		p.Movable = true
+		p.Rest = 1
 		for range 3 { // the choice is stable
-			if p.Layout = chooser.Review(p).Layout; p.Regions != c.want {
+			p.Layout = chooser.Review(p).Layout
+			if p.Regions != c.want {
 				t.Errorf("%d workers, %d events: got %d regions, want %d", c.workers, c.events, p.Regions, c.want)
 			}
 		}

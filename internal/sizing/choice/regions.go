@@ -117,7 +117,8 @@ func (w Work) shares() uint64 {
 // quarter and so on of it. More regions than now must have work to spare, so that a load near the
 // threshold does not change them back and forth.
 func (w Work) regionsWithShares(most, now int) int {
-	n, shares := most, w.shares()/max(w.Windows, 1)
+	n := most
+	shares := w.shares() / max(w.Windows, 1)
 	for n > 1 && (uint64(n) > shares || n > now && uint64(n+n/2) > shares) {
 		n = (n + 1) / 2
 	}

@@ -21,7 +21,9 @@ const (
 	garbage = 1.5
 	// One process collects observations for deliverEvery seconds, up to mostObservations, and needs
 	// observationBytes for each with its copies and their garbage. A sample does not collect any.
-	deliverEvery, mostObservations, observationBytes = 0.1, 1 << 18, 400
+	deliverEvery     = 0.1
+	mostObservations = 1 << 18
+	observationBytes = 400
 )
 
 // PerNode returns the expected peak memory of a process in a layout. A ghost counts as much as an

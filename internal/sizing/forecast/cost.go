@@ -83,10 +83,12 @@ func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
 	if l.Regions == 1 {
 		return Time{Handlers: handlers, Recording: recording}
 	}
-	d, workers := p.Divisions[l], float64(l.parallel())
+	d := p.Divisions[l]
+	workers := float64(l.parallel())
 	events, publications := float64(p.Events), float64(p.Publications)
 	handlers += fp.Unfused(c.Crowding * handlers)
-	windows, meeting := p.windows(d), c.Meeting
+	windows := p.windows(d)
+	meeting := c.Meeting
 	slices := p.slices(l, windows)
 	if speculative {
 		handlers += each(events, c.Log) + each(events*p.StateBytes/1000, c.Copy)

@@ -49,7 +49,8 @@ func TestGrowthComparesTheLastTwoThirds(t *testing.T) {
 	if got := s.Growth(); !near(got, 3, 1e-9) {
 		t.Errorf("growth %v, want 3", got)
 	}
-	if s.Periods = s.Periods[:2]; s.Growth() != 1 {
+	s.Periods = s.Periods[:2]
+	if s.Growth() != 1 {
 		t.Errorf("growth %v of a single period", s.Growth())
 	}
 }
@@ -57,7 +58,11 @@ func TestGrowthComparesTheLastTwoThirds(t *testing.T) {
 func TestEachCostGoesIntoItsTerm(t *testing.T) {
 	l := Layout{Nodes: 4, Workers: 2, Regions: 16}
 	p := period(0, 100, 1e6)
-	p.Publications, p.Observations, p.Rows, p.Published, p.Probes = 8e6, 8e6, 16e6, 4e6-16*regionWeight, 1000
+	p.Publications = 8e6
+	p.Observations = 8e6
+	p.Rows = 16e6
+	p.Published = 4e6 - 16*regionWeight
+	p.Probes = 1000
 	p.Divisions = map[Layout]Division{l: {Busiest: 0.125, Ghosts: 2, RemoteGhosts: 1, RemoteEvents: 0.08, CutEvery: 10 * sim.Second}}
 	const us = time.Microsecond
 	for _, c := range []struct {
@@ -79,7 +84,8 @@ func TestEachCostGoesIntoItsTerm(t *testing.T) {
 		{choice.Costs{Crowding: 0.2}, Time{Handlers: 2.5}},
 	} {
 		got := p.time(l, c.costs, false)
-		c.want.Handlers, c.want.Imbalance = c.want.Handlers+12.5, got.Imbalance
+		c.want.Handlers += 12.5
+		c.want.Imbalance = got.Imbalance
 		for i, term := range got.Terms() {
 			if !near(*term.Seconds, *c.want.Terms()[i].Seconds, 1e-9) || got.Imbalance > 0.1 {
 				t.Errorf("%+v: %+v, want %+v", c.costs, got, c.want)
@@ -95,7 +101,8 @@ func TestEachCostGoesIntoItsTerm(t *testing.T) {
 func TestWorkThatCannotBeDividedGainsNothing(t *testing.T) {
 	l := Layout{Nodes: 1, Workers: 8, Regions: 16}
 	sparse, lopsided := period(0, 1e6, 1), period(0, 1, 1e6)
-	lopsided.Probes, lopsided.Divisions = 1e6, map[Layout]Division{l: {Busiest: 1}}
+	lopsided.Probes = 1e6
+	lopsided.Divisions = map[Layout]Division{l: {Busiest: 1}}
 	for _, p := range []Period{sparse, lopsided} {
 		if got := p.time(l, choice.Costs{}, false).Total(); !near(got, 1, 0.01) {
 			t.Errorf("%v s for 1 s of %+v", got, p)
@@ -165,7 +172,8 @@ func TestARoundLastsUntilTheFirstCrossingArrives(t *testing.T) {
 			d.RoundEnds = append(d.RoundEnds, delay)
 		}
 		s := Sample{End: second(1), Periods: []Period{{To: second(1), Events: 1e5, Windows: 1e5, Probes: 1000, Divisions: map[Layout]Division{l: d}}}}
-		per, waiting := s.EventsPerRound(l), s.SpeculativeTime(l, choice.Usual(0)).Waiting
+		per := s.EventsPerRound(l)
+		waiting := s.SpeculativeTime(l, choice.Usual(0)).Waiting
 		if !near(per, want, 0.01) || !near(waiting, 1e5/want*10e-6, 0.01) {
 			t.Errorf("every tenth event crosses after %v: %v events per round, %v s of waiting", delay, per, waiting)
 		}

@@ -22,7 +22,8 @@ func (p *Period) rounds(d Division) float64 {
 		return p.windows(d)
 	}
 	gap := p.seconds() * float64(p.Probes) / float64(p.Events)
-	sum, n := gap+fp.Unfused(unseenEnds*d.Lookahead.Seconds()), unseenEnds
+	sum := gap + fp.Unfused(unseenEnds*d.Lookahead.Seconds())
+	n := unseenEnds
 	for _, end := range d.RoundEnds {
 		if end.Seconds() >= sum/n {
 			break

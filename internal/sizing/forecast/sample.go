@@ -111,7 +111,8 @@ func (s *Sample) weights() []float64 {
 	}
 	weights := make([]float64, len(s.Periods))
 	for i, p := range s.Periods {
-		if weights[i] = 1; p.To == p.From {
+		weights[i] = 1
+		if p.To == p.From {
 			continue
 		}
 		var gaps sim.Duration
@@ -121,7 +122,8 @@ func (s *Sample) weights() []float64 {
 		if i+1 < len(s.Periods) {
 			gaps += s.Periods[i+1].From.Sub(p.To)
 		}
-		if weights[i] += gaps.Seconds() / 2 / p.seconds(); i >= recent {
+		weights[i] += gaps.Seconds() / 2 / p.seconds()
+		if i >= recent {
 			weights[i] += s.End.Sub(s.Reached()).Seconds() / length
 		}
 	}

@@ -76,7 +76,8 @@ func (s *Sample) periodLike(t *Trial) Period {
 	}
 	scale := float64(t.Events) / float64(p.Events)
 	p.Windows *= t.Length.Seconds() / p.seconds()
-	p.From, p.To = from, from.Add(t.Length)
+	p.From = from
+	p.To = from.Add(t.Length)
 	p.Events = t.Events
 	p.Handlers = time.Duration(scale * float64(p.Handlers))
 	p.Recording = time.Duration(scale * float64(p.Recording))

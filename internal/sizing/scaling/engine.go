@@ -105,12 +105,14 @@ func (e *engine) run() {
 	if e.running || e.hold || e.at >= bound {
 		return
 	}
-	if e.reach(started); e.at >= e.c.cutAt() {
+	e.reach(started)
+	if e.at >= e.c.cutAt() {
 		e.reach(resumed)
 		return
 	}
 	if e.at >= e.stepEnd {
-		e.stepEnd, e.stepCost = e.stepEnd.Add(e.c.Lookahead), e.cost*e.vary(e.c.StepDeviation)
+		e.stepEnd = e.stepEnd.Add(e.c.Lookahead)
+		e.stepCost = e.cost * e.vary(e.c.StepDeviation)
 	}
 	from := max(e.c.now, e.h.free)
 	after := func(since time.Duration) sim.Time { return e.at + sim.Time(float64(e.flushed+since-from)/e.stepCost) }
@@ -127,7 +129,9 @@ func (e *engine) ran() {
 		e.c.schedule(&e.done, e.c.now+lost)
 		return
 	}
-	e.running, e.at, e.changed = false, e.until, true
+	e.running = false
+	e.at = e.until
+	e.changed = true
 	if e.at >= e.c.warmAt() {
 		e.reach(warm)
 	}
@@ -163,7 +167,9 @@ func (e *engine) Collect() control.Collected {
 	for k := range e.peers {
 		e.peers[k].reported = e.peers[k].received
 	}
-	e.changed, e.flushed, e.flushedAt = false, e.c.now, e.at
+	e.changed = false
+	e.flushed = e.c.now
+	e.flushedAt = e.at
 	e.run()
 	c.Busy = e.running
 	return c

@@ -57,7 +57,9 @@ func (a *agent) Step(now time.Duration, in control.Input) []control.Output {
 
 func newHost(c *cluster, id int, name string) *host {
 	h := &host{c: c, id: int32(id), name: name}
-	h.turn.fire, h.arrive.fire, c.index[name] = h.takeTurn, h.deliver, id
+	h.turn.fire = h.takeTurn
+	h.arrive.fire = h.deliver
+	c.index[name] = id
 	h.release.fire = h.needTurn
 	if id < c.Nodes {
 		h.engine = newEngine(h)
@@ -125,7 +127,9 @@ func (h *host) takeTurn() {
 	if h.woken {
 		inbox.Wake()
 	}
-	h.inputs, h.arrived, h.woken = nil, nil, false
+	h.inputs = nil
+	h.arrived = nil
+	h.woken = false
 	h.loop.Turn(h.c.now, inbox)
 	h.chargeCode()
 	clear(h.agent.out)

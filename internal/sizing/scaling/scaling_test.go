@@ -31,10 +31,16 @@ func measured(nodes int) Setting {
 	}
 	switch {
 	case nodes == 2:
-		f.CutEvery, f.Slowdown, f.FrameBytes = 26*sim.Second, 1.118, 7.049e6
-		f.Alone, f.Cut, f.StepDeviation = 3722*time.Millisecond, 2*426*time.Millisecond, 0.08701
+		f.CutEvery = 26 * sim.Second
+		f.Slowdown = 1.118
+		f.FrameBytes = 7.049e6
+		f.Alone = 3722 * time.Millisecond
+		f.Cut = 2 * 426 * time.Millisecond
+		f.StepDeviation = 0.08701
 	case nodes > control.MaxRegions/2:
-		f.CutEvery, f.Slowdown, f.FrameBytes = 49*sim.Second, 1.194, 17.62e6
+		f.CutEvery = 49 * sim.Second
+		f.Slowdown = 1.194
+		f.FrameBytes = 17.62e6
 		f.Alone, f.StepDeviation = 3786*time.Millisecond, 0.07555
 		f.Cut, f.Moves = 2*652*time.Millisecond, 20_000
 	}
@@ -70,11 +76,15 @@ func TestEachCostLowersTheEfficiencyAsExpected(t *testing.T) {
 		change func(*Setting)
 		want   float64
 	}{
-		"none":                      {func(*Setting) {}, 1},
-		"a slower engine":           {func(s *Setting) { s.Slowdown = 1.25 }, 0.8},
-		"a cut":                     {func(s *Setting) { s.Cut = s.Alone }, 0.5},
-		"moves to and from 8 peers": {func(s *Setting) { s.Moves, s.MoveOut, s.MoveIn = 1000, s.Alone/32_000, 3*s.Alone/32_000 }, 0.5},
-		"frames":                    {func(s *Setting) { s.FrameBytes, s.Byte = 1e8, 0.5 }, 0.5},
+		"none":            {func(*Setting) {}, 1},
+		"a slower engine": {func(s *Setting) { s.Slowdown = 1.25 }, 0.8},
+		"a cut":           {func(s *Setting) { s.Cut = s.Alone }, 0.5},
+		"moves to and from 8 peers": {func(s *Setting) {
+			s.Moves = 1000
+			s.MoveOut = s.Alone / 32_000
+			s.MoveIn = 3 * s.Alone / 32_000
+		}, 0.5},
+		"frames": {func(s *Setting) { s.FrameBytes, s.Byte = 1e8, 0.5 }, 0.5},
 	} {
 		s := ideal(9)
 		c.change(&s)
@@ -126,7 +136,9 @@ func TestTheCoordinatorIsChargedSerially(t *testing.T) {
 
 func TestRarerReportsRelieveABusyCoordinator(t *testing.T) {
 	s := ideal(25)
-	s.Steps, s.Alone, s.Message = 3, time.Second, 300*time.Microsecond
+	s.Steps = 3
+	s.Alone = time.Second
+	s.Message = 300 * time.Microsecond
 	often := run(t, s)
 	s.ReportEvery = control.ReportEvery(1024)
 	if rare := run(t, s); often.Efficiency > 0.8*rare.Efficiency {

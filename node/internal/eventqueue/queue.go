@@ -160,13 +160,17 @@ func (q *Queue) Renew(widest sim.Duration) *Queue {
 }
 
 func (q *Queue) begin(widest sim.Duration) *Queue {
-	q.widest, q.cancelled, q.far = min(max(widest, 1), widestDay), cancelledSet{}, Bucket{min: sim.Never}
+	q.widest = min(max(widest, 1), widestDay)
+	q.cancelled = cancelledSet{}
+	q.far = Bucket{min: sim.Never}
 	width := q.widest
 	for width > firstDay {
 		width /= 2
 	}
 	q.days = daysOf(width)
-	q.day, q.limit, q.lateAt = -1, ringDays-1, sim.Never
+	q.day = -1
+	q.limit = ringDays - 1
+	q.lateAt = sim.Never
 	return q
 }
 
@@ -499,7 +503,11 @@ func (q *Queue) close() {
 	if cap(q.refs) > 16*bucketTarget && len(q.refs) < cap(q.refs)/16 {
 		q.refs = nil // oversized by a burst, such as the start events of all entities
 	}
-	q.refs, q.next, q.fastEnd, q.recycled, q.disordered = q.refs[:0], 0, 0, 0, false
+	q.refs = q.refs[:0]
+	q.next = 0
+	q.fastEnd = 0
+	q.recycled = 0
+	q.disordered = false
 }
 
 // spread advances the ring to start after the open day, and moves the far events that now fit into

@@ -299,7 +299,9 @@ func TestQueueReshapes(t *testing.T) {
 }
 
 func reshapeOnce(t *testing.T, widest sim.Duration, seed uint64, shapes map[sim.Duration]bool) {
-	q, h, r := New(widest), &plainHeap{}, sim.NewRand(seed, 5)
+	q := New(widest)
+	h := &plainHeap{}
+	r := sim.NewRand(seed, 5)
 	seq, now := uint64(0), sim.Time(0)
 	push := func(at sim.Time) {
 		seq++

@@ -15,7 +15,9 @@ func TestQueueRecyclesABurst(t *testing.T) {
 		ordered int
 		frozen  bool
 	}{{"in order", n, false}, {"half in order", n/2 + 5, false}, {"frozen", n, true}} {
-		q, h, r := New(sim.Second), &plainHeap{}, sim.NewRand(1, 2)
+		q := New(sim.Second)
+		h := &plainHeap{}
+		r := sim.NewRand(1, 2)
 		q.Prefetch = func(refs []Ref) int { return len(refs) }
 		push := func(at sim.Time, source int) {
 			m := sim.Message{Time: at, Key: sim.MakeKey(sim.System, sim.EntityID(source+1)), Body: sim.Body{A: r.Uint64()}}

@@ -73,7 +73,10 @@ func (q *Queue) Extract(wanted func(m *sim.Message) bool, take func(m *sim.Messa
 		rest = append(rest, q.lateMsgs[r.i])
 	}
 	q.close()
-	q.late, q.lateMsgs, q.lateFree, q.lateAt = q.late[:0], q.lateMsgs[:0], q.lateFree[:0], sim.Never
+	q.late = q.late[:0]
+	q.lateMsgs = q.lateMsgs[:0]
+	q.lateFree = q.lateFree[:0]
+	q.lateAt = sim.Never
 	q.n -= len(rest)
 	keep := func(m *sim.Message) {
 		switch gone := q.IsCancelled(m); {

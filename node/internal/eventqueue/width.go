@@ -81,7 +81,11 @@ func (q *Queue) adjust() bool {
 		width /= 2
 	}
 	width = max(width, 1)
-	q.opened, q.ran, q.ranLate, q.moved, q.spreads = 0, 0, 0, 0, 0
+	q.opened = 0
+	q.ran = 0
+	q.ranLate = 0
+	q.moved = 0
+	q.spreads = 0
 	if width == q.Width() {
 		return false
 	}
@@ -126,7 +130,11 @@ func (q *Queue) widen() bool {
 	if moves == 0 || q.ran > bucketTarget*q.opened {
 		return false
 	}
-	q.opened, q.ran, q.ranLate, q.moved, q.spreads = 0, 0, 0, 0, 0
+	q.opened = 0
+	q.ran = 0
+	q.ranLate = 0
+	q.moved = 0
+	q.spreads = 0
 	q.setWidth(min(q.Width()*sim.Duration(min(1<<bits.Len(uint(moves)), mostWidening)), widestDay))
 	return true
 }

@@ -77,13 +77,15 @@ func (s *storedBytes) runs(width uint64) func() uint64 {
 			if !s.holds(!*s.broken && header < 1<<33 && width <= 32) {
 				return 0
 			}
-			if left, packed = header>>1, nil; header&1 == 0 {
+			left, packed = header>>1, nil
+			if header&1 == 0 {
 				repeated = s.littleEndian((width + 7) / 8)
 			} else {
 				left, packed = 8*left, s.part(left*width).bits(width)
 			}
 		}
-		if left--; packed != nil {
+		left--
+		if packed != nil {
 			return packed()
 		}
 		return repeated
@@ -166,7 +168,9 @@ func (s *storedBytes) prefixedArrays() func() []byte {
 
 // streams decodes BYTE_STREAM_SPLIT: the first bytes of all values, then the second, and so on.
 func (s *storedBytes) streams(width int) func() []byte {
-	value, count, at := make([]byte, width), len(s.data)/width, 0
+	value := make([]byte, width)
+	count := len(s.data) / width
+	at := 0
 	return func() []byte {
 		if s.holds(at < count && len(s.data)%width == 0) {
 			for i := range value {

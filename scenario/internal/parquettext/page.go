@@ -114,14 +114,16 @@ func (r *chunkReader) readPage() error {
 	if r.pass.held += max(size, packed) - r.pageSize; r.pass.held > csvtext.MaxTable {
 		return errPages
 	}
-	if r.pageSize = max(size, packed); h.Type == format.DictionaryPage {
+	r.pageSize = max(size, packed)
+	if h.Type == format.DictionaryPage {
 		r.pageSize = 0 // A dictionary is held to the end of the chunk.
 	}
 	if !r.fetch(packed) || r.broken {
 		return errPage
 	}
 	page := r.ahead[:packed:packed]
-	if r.ahead = r.ahead[packed:]; h.CRC != 0 && uint32(h.CRC) != crc32.ChecksumIEEE(page) {
+	r.ahead = r.ahead[packed:]
+	if h.CRC != 0 && uint32(h.CRC) != crc32.ChecksumIEEE(page) {
 		return errors.New("a page does not match its checksum")
 	}
 	if h.Type == format.DataPageV2 {
@@ -168,7 +170,8 @@ func (r *chunkReader) beginPageV2(h *format.DataPageHeaderV2, page *storedBytes,
 }
 
 func (r *chunkReader) beginValues(encoding format.Encoding, cells int, page *storedBytes) error {
-	if r.left = cells; cells < 0 {
+	r.left = cells
+	if cells < 0 {
 		return errPage
 	}
 	// A page of nulls may have no values at all, so the decoder is made when the first is needed.

@@ -145,7 +145,8 @@ func readFooter(file *io.SectionReader) (*fileFooter, *flaw.Flaw) {
 	if size > end {
 		return nil, damaged(errMetadata)
 	}
-	footer, err := new(fileFooter), errTooLarge
+	footer := new(fileFooter)
+	err := errTooLarge
 	if size <= maxFooter {
 		data := make([]byte, size)
 		if _, err = file.ReadAt(data, end-size); err == nil {
@@ -254,7 +255,9 @@ func (p *tablePass) nextGroup() bool {
 		return false
 	}
 	g := p.groups[0]
-	p.groups, p.left, p.held = p.groups[1:], g.Rows, 0
+	p.groups = p.groups[1:]
+	p.left = g.Rows
+	p.held = 0
 	p.readers = make([]*chunkReader, len(p.Columns))
 	for i := range p.Columns {
 		if c := &p.Columns[i]; c.Unreadable == "" {
@@ -273,15 +276,18 @@ func (p *tablePass) appendRow(text []byte) (_ []byte, f *flaw.Flaw) {
 		} else if text, f = p.appendCell(text, p.readers[i]); f != nil {
 			return text[:start], f
 		}
-		if text = append(text, ','); len(text)-start > csvtext.MaxRow {
+		text = append(text, ',')
+		if len(text)-start > csvtext.MaxRow {
 			return text[:start], flaw.New("remove the columns that are not used", "row %d is longer than %s", p.rows, bytesize.MiB(csvtext.MaxRow))
 		}
 	}
 	text[len(text)-1] = '\n'
-	if p.size += int64(len(text) - start); p.size > p.limit {
+	p.size += int64(len(text) - start)
+	if p.size > p.limit {
 		return text[:start], csvtext.TooLarge(p.limit)
 	}
-	p.rows, p.left = p.rows+1, max(p.left-1, 0)
+	p.rows++
+	p.left = max(p.left-1, 0)
 	return text, nil
 }
 
@@ -357,7 +363,8 @@ func (r *boundedThrift) announce(t thrift.Type, n int) error {
 	case thrift.MAP, thrift.SET: // Parquet has neither.
 		return errMetadata
 	case thrift.STRUCT:
-		if r.open += n; r.open > maxParts {
+		r.open += n
+		if r.open > maxParts {
 			return errTooLarge
 		}
 	}

@@ -29,7 +29,8 @@ func newColumn(e *format.SchemaElement, chunk int) Column {
 		c.Unreadable = "is nested: it holds lists, maps or structs"
 		return c
 	}
-	if c.chooseWriter(); c.write == nil {
+	c.chooseWriter()
+	if c.write == nil {
 		c.Unreadable = otherType
 	}
 	return c
@@ -58,7 +59,8 @@ func (c *Column) logicalType() any {
 	if c.LogicalType.Value != nil || !c.ConvertedType.Valid {
 		return c.LogicalType.Value
 	}
-	milli, micro := format.TimeUnit{Value: &format.MilliSeconds{}}, format.TimeUnit{Value: &format.MicroSeconds{}}
+	milli := format.TimeUnit{Value: &format.MilliSeconds{}}
+	micro := format.TimeUnit{Value: &format.MicroSeconds{}}
 	switch c.ConvertedType.V {
 	case deprecated.UTF8, deprecated.Enum, deprecated.Json:
 		return &format.StringType{}
@@ -88,7 +90,8 @@ func (c *Column) chooseWriter() {
 	array := c.Type.V == format.ByteArray || c.Type.V == format.FixedLenByteArray && c.width() > 0
 	switch t := c.logicalType().(type) {
 	case nil, *format.NullType, *format.StringType, *format.EnumType, *format.JsonType:
-		if c.write, c.IsText = plainWriter(c.Type.V), array; array {
+		c.write, c.IsText = plainWriter(c.Type.V), array
+		if array {
 			c.write = appendQuoted
 		}
 	case *format.UUIDType:

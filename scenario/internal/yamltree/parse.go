@@ -52,7 +52,8 @@ func Parse(file string, data []byte, report Reporter) (root *Node) {
 	if !checkTokens(file, tokens, report) {
 		return nil
 	}
-	c, counted := converter{file: file, report: report, anchors: map[string]*Node{}, size: len(data)}, len(tokens)
+	c := converter{file: file, report: report, anchors: map[string]*Node{}, size: len(data)}
+	counted := len(tokens)
 	if counted > MaxTokens {
 		tokens, c.further, counted = detach(tokens)
 	}
@@ -73,7 +74,8 @@ func Parse(file string, data []byte, report Reporter) (root *Node) {
 		report(secondDocument(file, parsed.Docs[1]), "", flaw.New("keep one", "a scenario must be a single YAML document, but a second one starts here"))
 		return nil
 	}
-	if root = c.node(parsed.Docs[0].Body, ""); c.failed {
+	root = c.node(parsed.Docs[0].Body, "")
+	if c.failed {
 		return nil
 	}
 	return root
@@ -119,7 +121,9 @@ func checkText(file string, data []byte, report Reporter) bool {
 // checkTokens rejects YAML features that scenarios do not support, and input that would make the
 // parser slow.
 func checkTokens(file string, tokens token.Tokens, report Reporter) bool {
-	depth, line, dashes := 0, 0, 0
+	depth := 0
+	line := 0
+	dashes := 0
 	for _, t := range tokens {
 		if f := refuse(t.Type); f != nil {
 			report(tokenPlace(file, t), "", f)
@@ -132,7 +136,8 @@ func checkTokens(file string, tokens token.Tokens, report Reporter) bool {
 				return false
 			}
 		}
-		switch depth += nesting(t); t.Type {
+		depth += nesting(t)
+		switch t.Type {
 		case token.SequenceEntryType, token.MappingValueType:
 			dashes++
 		case token.CollectEntryType:
@@ -152,15 +157,18 @@ func detach(tokens token.Tokens) (rest token.Tokens, further map[*token.Token][]
 	tokens = slices.DeleteFunc(tokens, func(t *token.Token) bool { return t.Type == token.CommentType })
 	further = map[*token.Token][]token.Tokens{}
 	for i, end := 0, 0; i < len(tokens); i = end {
-		first, flow := tokens[i], tokens[i].Type == token.SequenceStartType
-		if end = i + 1; i >= 2 && tokens[i-2].Value == "platforms" && (flow || first.Type == token.SequenceEntryType) {
+		first := tokens[i]
+		flow := tokens[i].Type == token.SequenceStartType
+		end = i + 1
+		if i >= 2 && tokens[i-2].Value == "platforms" && (flow || first.Type == token.SequenceEntryType) {
 			end = entryEnd(tokens, i, first)
 		}
 		rest = append(rest, tokens[i:end]...)
 		for end > i+1 && end < len(tokens) && (flow && tokens[end].Type == token.CollectEntryType ||
 			!flow && tokens[end].Type == first.Type && tokens[end].Position.Column == first.Position.Column) {
 			entry := tokens[end:entryEnd(tokens, end, first)]
-			if end, counted = end+len(entry), counted+1; len(entry) > maxEntry {
+			end, counted = end+len(entry), counted+1
+			if len(entry) > maxEntry {
 				counted += len(entry) - 1
 			}
 			if flow {
@@ -224,10 +232,12 @@ func syntaxFault(file string, err error) (flaw.Place, string, *flaw.Flaw) {
 	if !errors.As(err, &y) {
 		return startOf(file), "", flaw.New("", "not valid YAML: %s", FirstLine(err.Error()))
 	}
-	message, help := FirstLine(y.GetMessage()), ""
+	message := FirstLine(y.GetMessage())
+	help := ""
 	switch {
 	case strings.Contains(message, `\t`) || strings.Contains(message, "\t"):
-		message, help = "a tab where spaces are needed", "YAML is indented with spaces"
+		message = "a tab where spaces are needed"
+		help = "YAML is indented with spaces"
 	case strings.Contains(message, "mapping value is not allowed"):
 		help = "check the indentation, and quote text that contains \": \""
 	case strings.Contains(message, "value is not allowed in this context"):
@@ -293,14 +303,16 @@ func (c *converter) node(a ast.Node, path string) *Node {
 		return c.alias(a.Value.GetToken().Value, n.At, path)
 	case *ast.MappingNode:
 		// The parser gives the place of the first colon; people look for the first key.
-		if c.mapping(n, a.Values, path); len(a.Values) > 0 {
+		c.mapping(n, a.Values, path)
+		if len(a.Values) > 0 {
 			n.At = tokenPlace(c.file, a.Values[0].Key.GetToken())
 		}
 	case *ast.SequenceNode:
 		n.Kind = List
 		for _, entry := range c.further[a.Start] {
 			parsed, err := parser.Parse(entry, 0, parser.AllowDuplicateMapKey())
-			if c.failed = err != nil; c.failed {
+			c.failed = err != nil
+			if c.failed {
 				c.report(syntaxFault(c.file, err))
 				return n
 			}
@@ -329,7 +341,8 @@ func (c *converter) mapping(n *Node, values []*ast.MappingValueNode, path string
 	n.Kind = Mapping
 	lines := map[string]int{} // 0 for a merged key
 	for _, v := range values {
-		at, key := tokenPlace(c.file, v.Key.GetToken()), v.Key.GetToken().Value
+		at := tokenPlace(c.file, v.Key.GetToken())
+		key := v.Key.GetToken().Value
 		if lines[key] > 0 {
 			c.report(at, Join(path, key), flaw.New("keep one", "duplicate key; first defined on line %d", lines[key]))
 			continue
@@ -346,7 +359,8 @@ func (c *converter) mapping(n *Node, values []*ast.MappingValueNode, path string
 				}
 				for _, e := range m.Entries {
 					if _, seen := lines[e.Key]; !seen {
-						lines[e.Key], n.Entries = 0, append(n.Entries, e)
+						lines[e.Key] = 0
+						n.Entries = append(n.Entries, e)
 					}
 				}
 			}

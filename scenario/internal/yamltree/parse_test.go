@@ -59,7 +59,8 @@ func FuzzLongListsMeanTheSame(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, list string) {
 		padding := strings.Repeat("#\n", MaxTokens)
-		want, got := read("#\nplatforms:"+list), read(padding+"platforms:"+list)
+		want := read("#\nplatforms:" + list)
+		got := read(padding + "platforms:" + list)
 		if strings.HasPrefix(want, "{") && got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}

@@ -14,7 +14,9 @@ import (
 
 // Certs loads the files that the settings ca, cert and key name. It returns nil without them.
 func (r *Reader) Certs() *certs.Files {
-	ca, cert, key := r.Text("ca", ""), r.Text("cert", ""), r.Text("key", "")
+	ca := r.Text("ca", "")
+	cert := r.Text("cert", "")
+	key := r.Text("key", "")
 	if ca == "" || cert == "" || key == "" {
 		if ca+cert+key != "" {
 			r.Fail(errors.New("--ca, --cert and --key must be used together; simnode certs generates them"))

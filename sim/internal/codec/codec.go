@@ -55,7 +55,9 @@ func New(t reflect.Type) (*Codec, error) { return compile(t, "", nil) }
 func compile(t reflect.Type, path string, within []reflect.Type) (*Codec, error) {
 	c := &Codec{Type: t}
 	if hasHooks(t) {
-		c.hook, c.FixedSize, c.MinSize = true, -1, 8
+		c.hook = true
+		c.FixedSize = -1
+		c.MinSize = 8
 		return c, checkPromoted(t, path)
 	}
 	if slices.Contains(within, t) {

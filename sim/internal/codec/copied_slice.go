@@ -101,7 +101,9 @@ func (s *CopiedSlice) Update() {
 	}
 	fresh := reflect.New(e.Type).UnsafePointer()
 	for i := range s.Len {
-		own, then, now := s.element(s.own, i), s.element(s.then, i), s.element(s.Source, i)
+		own := s.element(s.own, i)
+		then := s.element(s.then, i)
+		now := s.element(s.Source, i)
 		e.Move(fresh, now)
 		e.Detach(fresh)
 		for _, f := range e.Slices {

@@ -25,7 +25,9 @@ func (s *session) dismiss(lost, reason string) {
 // end wakes the session's goroutine, wherever it waits. The caller holds mu.
 func (s *session) end(lost string) {
 	if !s.ended {
-		s.ended, s.lost, s.last = true, lost, s.sent
+		s.ended = true
+		s.lost = lost
+		s.last = s.sent
 		s.flush()
 		s.conn.SetReadDeadline(time.Now())
 		close(s.done)

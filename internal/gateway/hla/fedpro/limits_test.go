@@ -65,7 +65,8 @@ func TestIdleConnectionsLockNobodyOutAndFillNoLog(t *testing.T) {
 		}
 		r.session()
 		for i, want := range []time.Duration{0, handshakeTime} {
-			if io.ReadAll(idle[i]); time.Since(start) != want {
+			io.ReadAll(idle[i])
+			if time.Since(start) != want {
 				r.Fatalf("connection %d was closed after %v", i, time.Since(start))
 			}
 		}
@@ -115,7 +116,9 @@ func TestAFloodSlowsDownToItsSubscriberAndHoldsUpNobodyElse(t *testing.T) {
 	}
 	withRig(t, func(r *rig) {
 		const size, count = 256 << 10, 160
-		subscriber, bystander, flooder := r.session(), r.client(), r.client()
+		subscriber := r.session()
+		bystander := r.client()
+		flooder := r.client()
 		go r.repeat(flooder, count, message(0, size))
 		for range count {
 			time.Sleep(200 * time.Millisecond)
@@ -125,7 +128,8 @@ func TestAFloodSlowsDownToItsSubscriberAndHoldsUpNobodyElse(t *testing.T) {
 				r.Fatalf("the backlog has grown to %d bytes", waiting)
 			}
 			start := time.Now()
-			if r.repeat(bystander, 2, message(1, 0)); time.Since(start) > 0 {
+			r.repeat(bystander, 2, message(1, 0))
+			if time.Since(start) > 0 {
 				r.Fatalf("the bystander waited %v", time.Since(start))
 			}
 		}

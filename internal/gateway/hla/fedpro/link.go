@@ -35,7 +35,10 @@ type link struct {
 
 func (l *link) init(id uint64, allWaiting *atomic.Int64) {
 	l.allWaiting = allWaiting
-	l.id, l.changed.L, l.forgotten, l.received = id, &l.mu, none, none
+	l.id = id
+	l.changed.L = &l.mu
+	l.forgotten = none
+	l.received = none
 }
 
 // add numbers a frame, which goes out with the next flush.
@@ -94,7 +97,9 @@ func (l *link) forget(seq uint32) {
 		if h.durable() {
 			l.forgotten = h.seq
 		}
-		l.log, l.written, l.ready = l.log[size:], l.written-size, l.ready-size
+		l.log = l.log[size:]
+		l.written -= size
+		l.ready -= size
 	}
 }
 
@@ -112,7 +117,9 @@ func (l *link) rewind(seq uint32) bool {
 		}
 		rest = rest[h.size:]
 	}
-	l.log, l.written, l.ready = kept, 0, len(kept)
+	l.log = kept
+	l.written = 0
+	l.ready = len(kept)
 	return true
 }
 
@@ -124,7 +131,8 @@ func (l *link) admit(h header) (bool, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	before := len(l.log)
-	if l.forget(h.received); len(l.log) < before {
+	l.forget(h.received)
+	if len(l.log) < before {
 		l.progress = time.Now()
 	}
 	if h.durable() {

@@ -56,7 +56,10 @@ func (s *session) run(c *conn) {
 	s.release()
 	s.mu.Lock()
 	s.count(-s.waitingBytes)
-	s.log, s.waiting, s.written = nil, nil, 0 // the Service may keep the Outlet
+	// the Service may keep the Outlet
+	s.log = nil
+	s.waiting = nil
+	s.written = 0
 	s.mu.Unlock()
 	s.server.mu.Lock()
 	defer s.server.mu.Unlock()

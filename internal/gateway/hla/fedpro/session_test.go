@@ -200,7 +200,10 @@ func TestAFailedCallbackIsReportedOnceAsText(t *testing.T) {
 
 func TestStoppingSendsWhatIsQueuedAndOutwaitsNobody(t *testing.T) {
 	withRig(t, func(r *rig) {
-		late, _, _, c := r.session(), r.session(), r.peer(0), r.client()
+		late := r.session()
+		_ = r.session()
+		_ = r.peer(0)
+		c := r.client()
 		r.repeat(c, 10, message(0, 100_000))
 		r.repeat(c, 10, message(1, 100_000))
 		start := time.Now()
@@ -215,7 +218,8 @@ func TestStoppingSendsWhatIsQueuedAndOutwaitsNobody(t *testing.T) {
 		if _, err := c.Call(r.Context(), message(0, 0)); err == nil || errors.Is(err, ErrClosed) {
 			r.Fatal(err)
 		}
-		if r.stop(); time.Since(start) > farewellTime {
+		r.stop()
+		if time.Since(start) > farewellTime {
 			r.Fatalf("stopping took %v", time.Since(start))
 		}
 		r.has(&r.ends, Stopped, Stopped, Stopped)

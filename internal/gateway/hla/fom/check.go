@@ -53,7 +53,8 @@ func (m *Module) check() error {
 		c.checkName(t.Line, "transportation", t.Name, t.Reliable)
 	}
 	for _, r := range m.UpdateRates {
-		if c.checkName(r.Line, "updateRate", r.Name, ""); !(r.Rate >= 0) || math.IsInf(r.Rate, 0) {
+		c.checkName(r.Line, "updateRate", r.Name, "")
+		if !(r.Rate >= 0) || math.IsInf(r.Rate, 0) {
 			c.failf(r.Line, "update rate %s is %v: expected a number of updates a second", r.Name, r.Rate)
 		}
 	}
@@ -77,7 +78,8 @@ func (c *complaint) checkName(line Line, element, name, property string) {
 
 // checkClass checks the name of a class, before which its full name has so many bytes.
 func (c *complaint) checkClass(line Line, element, name string, before int) {
-	switch c.checkName(line, element, name, ""); {
+	c.checkName(line, element, name, "")
+	switch {
 	case strings.Contains(name, "."):
 		c.failf(line, "the name of class %s has a dot: nest a class in its superclass instead", name)
 	case before+len(name) > MaxName:

@@ -24,7 +24,8 @@ func (m *Model) With(modules ...*Module) (*Model, error) {
 	} {
 		for _, module := range modules {
 			g.module = strings.Clone(shortName(module.Name))
-			if pass(module); g.err != nil {
+			pass(module)
+			if g.err != nil {
 				return nil, g.err
 			}
 		}
@@ -178,7 +179,8 @@ func (g *merger) agree(at place, property string, known *string, stated string) 
 func (g *merger) setDelivery(at place, d *Delivery, order, transportation string) {
 	g.agree(at, "order", &d.order, standardOrder(order))
 	g.agree(at, "transportation", &d.transportation, transportation)
-	d.TimeStamped, d.Transportation = d.order == TimeStamp, g.Transportations.Handle(cmp.Or(d.transportation, Reliable))
+	d.TimeStamped = d.order == TimeStamp
+	d.Transportation = g.Transportations.Handle(cmp.Or(d.transportation, Reliable))
 	if d.Transportation == 0 {
 		g.undefined(at, "transportation", transportation)
 	}

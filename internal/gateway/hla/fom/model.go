@@ -211,7 +211,9 @@ func (t *Classes) clone() Classes {
 	next := Classes{byName: maps.Clone(t.byName), members: t.members}
 	for _, old := range t.list {
 		c := *old
-		c.own, c.dimensions, c.directed = c.own.clone(), slices.Clone(c.dimensions), slices.Clone(c.directed)
+		c.own = c.own.clone()
+		c.dimensions = slices.Clone(c.dimensions)
+		c.directed = slices.Clone(c.directed)
 		if c.Parent != nil {
 			c.Parent = next.At(c.Parent.Handle) // it has a lower handle
 		}

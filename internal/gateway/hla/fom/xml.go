@@ -111,7 +111,8 @@ func (r *reader) Token() (xml.Token, error) {
 // XML returns the module in the format of 2025.
 func (m *Module) XML() []byte {
 	rooted := *m
-	rooted.Objects, rooted.Interactions = []ObjectClass{withClassDimensions(m.objectRoot())}, []InteractionClass{m.interactionRoot()}
+	rooted.Objects = []ObjectClass{withClassDimensions(m.objectRoot())}
+	rooted.Interactions = []InteractionClass{m.interactionRoot()}
 	rooted.Dimensions = slices.Clone(m.Dimensions)
 	for i := range rooted.Dimensions {
 		rooted.Dimensions[i].complete()
@@ -143,9 +144,12 @@ func (d *Dimension) complete() {
 
 // withClassDimensions returns a copy in which classes have the dimensions of their attributes.
 func withClassDimensions(c ObjectClass) ObjectClass {
-	c.Dimensions, c.Attributes, c.Classes = slices.Clone(c.Dimensions), slices.Clone(c.Attributes), slices.Clone(c.Classes)
+	c.Dimensions = slices.Clone(c.Dimensions)
+	c.Attributes = slices.Clone(c.Attributes)
+	c.Classes = slices.Clone(c.Classes)
 	for i := range c.Attributes {
-		c.Dimensions, c.Attributes[i].Dimensions = append(c.Dimensions, c.Attributes[i].Dimensions...), nil
+		c.Dimensions = append(c.Dimensions, c.Attributes[i].Dimensions...)
+		c.Attributes[i].Dimensions = nil
 	}
 	slices.Sort(c.Dimensions)
 	c.Dimensions = slices.Compact(c.Dimensions)

@@ -152,7 +152,8 @@ func put[A, B comparable, V any](m map[A]map[B]V, a A, b B, v V) {
 }
 
 func remove[A, B comparable, V any](m map[A]map[B]V, a A, b B) {
-	if delete(m[a], b); len(m[a]) == 0 {
+	delete(m[a], b)
+	if len(m[a]) == 0 {
 		delete(m, a)
 	}
 }
@@ -166,7 +167,8 @@ func (f *federate) subscriptionServices(c call) bool {
 		f.acceptRate(c.args.(*fedpb.Subscribe).Rate)
 		f.subscribe(k, everywhere(set...), !c.says("Passively"))
 	case "subscribeObjectClassAttributesWithRegions", "subscribeObjectClassAttributesWithRegionsAndRate":
-		r, k := c.args.(*fedpb.SubscribeWithRegions), x.objectClass(c.subject())
+		r := c.args.(*fedpb.SubscribeWithRegions)
+		k := x.objectClass(c.subject())
 		where := x.fitting(k, f.placement(k, r.List))
 		f.acceptRate(r.Rate)
 		f.subscribe(k, where, r.Active)
@@ -182,7 +184,8 @@ func (f *federate) subscriptionServices(c call) bool {
 	case "subscribeInteractionClass", "subscribeInteractionClassPassively":
 		f.subscribe(x.interactionClass(c.subject()), everywhere(whole), !c.says("Passively"))
 	case "subscribeInteractionClassWithRegions":
-		r, k := c.args.(*fedpb.SubscribeInteractionWithRegions), x.interactionClass(c.subject())
+		r := c.args.(*fedpb.SubscribeInteractionWithRegions)
+		k := x.interactionClass(c.subject())
 		f.subscribe(k, x.fitting(k, placement{whole: f.ownRegions(r.Regions)}), r.Active)
 	case "unsubscribeInteractionClass":
 		f.unsubscribe(x.interactionClass(c.subject()), everywhere(whole))

@@ -199,7 +199,9 @@ func (s *session) join(federation, name, kind string, brought modules) *fedpb.Jo
 		f.provides = ask(x.name, name)
 		f.clock.Essential = f.provides
 	}
-	x.model, x.federates, s.joined = merged, append(x.federates, f), f
+	x.model = merged
+	x.federates = append(x.federates, f)
+	s.joined = f
 	f.managed = x.manage(f)
 	x.reportChanges(x.managed)
 	for _, p := range x.points {
@@ -309,7 +311,9 @@ func (f *federate) leave(deletes bool) {
 	maps.DeleteFunc(x.reserved, func(_ string, g *federate) bool { return g == f })
 	maps.DeleteFunc(x.regions, func(_ uint32, r *region) bool { return r.creator == f })
 	// Messages in the queues of others may keep the federate from being collected.
-	f.declarations, f.known, f.knownAs = declarations{}, nil, nil
+	f.declarations = declarations{}
+	f.known = nil
+	f.knownAs = nil
 	for _, g := range x.federates {
 		g.adviseAllClasses()
 	}

@@ -134,7 +134,9 @@ func (x *execution) modeChange(c call) func(*mode) {
 
 func (f *federate) changeModes(c call) {
 	v := f.view(c.subject())
-	o, set, change := v.object, f.x.attributes(v.class, c.members()), f.x.modeChange(c)
+	o := v.object
+	set := f.x.attributes(v.class, c.members())
+	change := f.x.modeChange(c)
 	for _, a := range set {
 		f.checkOwns(o, a)
 	}
@@ -152,7 +154,9 @@ func (f *federate) changeModes(c call) {
 }
 
 func (f *federate) changeDefaults(k class, set []uint32, c call) {
-	change, published, before := f.x.modeChange(c), f.published[k].members(), len(f.defaults)
+	change := f.x.modeChange(c)
+	published := f.published[k].members()
+	before := len(f.defaults)
 	f.room(len(set) + len(published))
 	for _, a := range set {
 		m := f.defaultMode(k, a)

@@ -174,7 +174,9 @@ func (f *federate) divest(o *object, rest *modes) {
 
 func (f *federate) disown(o *object) {
 	f.place(o, nil)
-	o.owner, o.owned, o.turnedOn = nil, f.swap(o.owned, nil), nil
+	o.owner = nil
+	o.owned = f.swap(o.owned, nil)
+	o.turnedOn = nil
 }
 
 func (f *federate) owns(o *object, attribute uint32) bool {
@@ -263,7 +265,8 @@ func (f *federate) delete(o *object, m *message) timing.Retraction {
 	x := f.x
 	require(f.owns(o, fom.PrivilegeHandle), "DeletePrivilegeNotHeld",
 		"the federate does not own HLAprivilegeToDeleteObject of %q", o.name)
-	m.kind, m.ordered = removal, f.orders(m, o.owned.of(fom.PrivilegeHandle))
+	m.kind = removal
+	m.ordered = f.orders(m, o.owned.of(fom.PrivilegeHandle))
 	for _, g := range x.federates {
 		if v := g.known[o.id]; v != nil && g != f {
 			m.add(&delivery{to: g, view: v})
@@ -305,7 +308,8 @@ func (f *federate) undelete(d *deletion) {
 	if gone := minus(owned.set, f.published[o.class].members()); len(gone) > 0 {
 		owned = owned.only(minus(owned.set, gone))
 	}
-	if f.own(o, owned, where); len(owned.set) == 0 {
+	f.own(o, owned, where)
+	if len(owned.set) == 0 {
 		f.disown(o)
 	}
 	f.settleDeletion(d)

@@ -177,7 +177,8 @@ func (m *monkey) finish() {
 			}
 		}
 		m.listen()
-		if m.do("%s crashes", f.name); f.entries != declared {
+		m.do("%s crashes", f.name)
+		if f.entries != declared {
 			m.Fatalf("%s is charged %d entries for %d", f.name, f.entries, declared)
 		}
 	}

@@ -37,7 +37,9 @@ func (a box) overlaps(b box) bool {
 		case p.lower >= q.upper || q.lower >= p.upper:
 			return false
 		default:
-			a, b, common = a[1:], b[1:], true
+			a = a[1:]
+			b = b[1:]
+			common = true
 		}
 	}
 	return common
@@ -248,11 +250,13 @@ func (f *federate) place(o *object, where placement) {
 	x := f.x
 	for _, regions := range o.regions {
 		for _, r := range regions {
-			if delete(r.objects, o); r.objects != nil && len(r.objects) == 0 {
+			delete(r.objects, o)
+			if r.objects != nil && len(r.objects) == 0 {
 				last := len(x.updateRegions) - 1
 				moved := x.updateRegions[last]
 				x.updateRegions[r.index], moved.region.index = moved, r.index
-				x.updateRegions, r.objects = slices.Delete(x.updateRegions, last, last+1), nil
+				x.updateRegions = slices.Delete(x.updateRegions, last, last+1)
+				r.objects = nil
 			}
 		}
 	}

@@ -54,14 +54,18 @@ func TestRegionsAgreeWithBruteForce(t *testing.T) {
 		// used has the regions of two attributes: for the subscription, and then for each object.
 		var used [4][2][9]bool
 		var known [4]bool
-		names, prefix := []string{"place", "colour"}, map[bool]string{true: "un"}
+		names := []string{"place", "colour"}
+		prefix := map[bool]string{true: "un"}
 		b.do("a publishObjectClassAttributes Bus place,colour")
 		for o := 1; o <= 3; o++ {
 			b.do("a registerObjectInstanceWithRegions Bus place,colour/r%d", o)
 			used[o][0][o], used[o][1][o] = true, true
 		}
 		for range 80 {
-			switch r, o, a := 1+b.rng.IntN(8), 1+b.rng.IntN(3), b.rng.IntN(2); {
+			r := 1 + b.rng.IntN(8)
+			o := 1 + b.rng.IntN(3)
+			a := b.rng.IntN(2)
+			switch {
 			case b.rng.IntN(3) > 0:
 				b.move(r)
 			case r <= 4:

@@ -98,7 +98,8 @@ func (s *stage) fill(m protoreflect.Message, word string) {
 		if err != nil && s.symbols[word] == 0 {
 			s.Fatalf("%q is no handle", word)
 		}
-		if v.Data = fedpb.NewHandle(uint32(n) + s.symbols[word]).Data; word[0] == '@' {
+		v.Data = fedpb.NewHandle(uint32(n) + s.symbols[word]).Data
+		if word[0] == '@' {
 			v.Data = fedpb.NewUint64(uint64(n)).Data
 		}
 	default:
@@ -142,9 +143,11 @@ func (s *stage) do(format string, args ...any) {
 		return
 	}
 	s.build(request, words[1:])
-	got, want := s.call(words[0], request, exception), (&response{}).ProtoReflect()
+	got := s.call(words[0], request, exception)
+	want := (&response{}).ProtoReflect()
 	if field, value, ok := strings.Cut(result, " "); ok {
-		if s.set(want, want.Descriptor().Fields().ByTextName(field), value); !proto.Equal(got, want.Interface()) {
+		s.set(want, want.Descriptor().Fields().ByTextName(field), value)
+		if !proto.Equal(got, want.Interface()) {
 			s.Fatalf("%s: got %v, want %s", line, got, result)
 		}
 	}

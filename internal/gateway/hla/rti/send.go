@@ -181,7 +181,9 @@ func (f *federate) fill(m *message, k class, values *fedpb.ValueMap, regions []*
 }
 
 func (f *federate) interact(c call, values *fedpb.ValueMap, regions []*region) timing.Retraction {
-	x, sent, m := f.x, f.x.interactionClass(c.subject()), f.message(c)
+	x := f.x
+	sent := f.x.interactionClass(c.subject())
+	m := f.message(c)
 	f.checkPublished(sent)
 	m.kind = interaction
 	f.fill(m, sent, values, regions)
@@ -209,7 +211,9 @@ func (f *federate) interact(c call, values *fedpb.ValueMap, regions []*region) t
 }
 
 func (f *federate) direct(r *fedpb.SendDirected, m *message) timing.Retraction {
-	x, sent, target := f.x, f.x.interactionClass(r.Subject), f.view(r.Object)
+	x := f.x
+	sent := f.x.interactionClass(r.Subject)
+	target := f.view(r.Object)
 	if published, _ := x.declared(f.directs, target.class, sent); !published {
 		throw("InteractionClassNotPublished", "publish %s as a directed interaction of %s first",
 			x.className(sent), x.className(target.class))

@@ -35,7 +35,8 @@ func (m *Federate) Request(r Request, t Time) error {
 	if scale := m.in.scale; t < m.time {
 		return refuse("LogicalTimeAlreadyPassed", "%v(%s), but the federate is at %s", r, scale.Format(t), scale.Format(m.time))
 	}
-	if m.request, m.target = r, t; !m.stopsAtMessage() {
+	m.request, m.target = r, t
+	if !m.stopsAtMessage() {
 		m.promise(t)
 	}
 	m.deliverHeld()
@@ -70,7 +71,8 @@ func (m *Federate) earliestAt(t Time) Time {
 // promise notes that the federate is certain to come to t.
 func (m *Federate) promise(t Time) {
 	if m.regulating {
-		m.promised, m.earliest = max(m.promised, m.in.scale.add(t, m.lookahead)), m.earliestAt(t)
+		m.promised = max(m.promised, m.in.scale.add(t, m.lookahead))
+		m.earliest = m.earliestAt(t)
 		m.closeBefore(m.earliest)
 	}
 }
@@ -83,7 +85,8 @@ func (f *Federation) solve() {
 	least, second := never, never
 	var holder *Federate
 	for _, m := range f.federates {
-		if m.bound = never; m.regulating {
+		m.bound = never
+		if m.regulating {
 			m.bound = m.earliestAt(m.goal())
 		}
 		if m.bound < least {
@@ -111,7 +114,9 @@ func (f *Federation) settle() {
 	for _, m := range f.federates {
 		switch goal := m.goal(); {
 		case m.constraining && m.galt >= m.time:
-			m.constraining, m.constrained, m.passed = false, true, m.time
+			m.constraining = false
+			m.constrained = true
+			m.passed = m.time
 			m.notify(Notice{Kind: Constrained, Time: m.time})
 		case m.request == 0:
 		case !m.constrained:
@@ -137,6 +142,8 @@ func (m *Federate) grant(t, optimistic Time) {
 	if m.enabling {
 		n.Kind, m.enabling = Regulating, false
 	}
-	m.time, m.passed, m.request = t, max(m.passed, m.request.passes(t)), 0
+	m.time = t
+	m.passed = max(m.passed, m.request.passes(t))
+	m.request = 0
 	m.notify(n)
 }

@@ -98,7 +98,8 @@ func (a *actor) firstOwed() float64 {
 // foresee lets everybody send to everybody as early as it may, until nobody is woken any earlier.
 func (o *oracle) foresee() {
 	for _, a := range o.joined {
-		if a.goal, a.galt = a.target, math.Inf(1); a.wakes() {
+		a.goal, a.galt = a.target, math.Inf(1)
+		if a.wakes() {
 			a.goal = min(a.target, a.firstOwed())
 		}
 	}
@@ -145,12 +146,17 @@ func (o *oracle) check(notices []Notice) {
 				break
 			}
 			must(t >= a.time && a.firstOwed() >= t, a, "it is moved back, or past a message")
-			a.regulating, a.time, a.target, a.past = true, t, t, max(a.past, t)
+			a.regulating = true
+			a.time = t
+			a.target = t
+			a.past = max(a.past, t)
 			a.floors = []float64{t + a.lookahead, a.past}
 			o.foresee()
 		case Constrained:
 			must(a.constraining && t == a.time && a.galt >= t, a, "constrained too early")
-			a.constraining, a.constrained, a.past = false, true, t
+			a.constraining = false
+			a.constrained = true
+			a.past = t
 		case Retracted:
 			must(len(a.undo) == 1 && a.undo[0].handle == n.Retraction, a, "a retraction of what it never had")
 			a.undo = nil
@@ -181,7 +187,8 @@ func (o *oracle) delivered(a *actor, n Notice) {
 		a.lastPlain = m.number
 	}
 	must(a.constrained || i == 0, a, "an effect before its cause")
-	if a.owed = slices.Delete(a.owed, i, i+1); !n.Ordered || a.request == Flush {
+	a.owed = slices.Delete(a.owed, i, i+1)
+	if !n.Ordered || a.request == Flush {
 		a.risked = append(a.risked, m)
 		return
 	}
@@ -201,7 +208,10 @@ func (o *oracle) granted(a *actor, n Notice) {
 	if a.regulating {
 		a.floors = append(a.floors, o.earliest(a, t))
 	}
-	a.time, a.target, a.past, a.request = t, t, max(a.past, o.closes(a, t)), 0
+	a.time = t
+	a.target = t
+	a.past = max(a.past, o.closes(a, t))
+	a.request = 0
 }
 
 func (o *oracle) checkAtRest(a *actor) {

@@ -25,7 +25,9 @@ func TestRandomFederationsAgreeWithTheOracle(t *testing.T) {
 		usual = 10_000
 	}
 	first, end := tier.Seeds(usual)
-	seeds, sure, retracted := int(end-first), 0, 0
+	seeds := int(end - first)
+	sure := 0
+	retracted := 0
 	for seed := first; seed < end; seed++ {
 		x := &trial{r: rand.New(rand.NewPCG(seed, 0)), tick: []float64{0.1, 1}[seed%2]}
 		x.scale = Scale(seed % 2)
@@ -140,8 +142,11 @@ func (x *trial) switchRegulation(a *actor) {
 	if a.regulating {
 		a.regulating = !allowed(a, !a.enabling, a.real.DisableRegulation())
 	} else if d := x.interval(); allowed(a, a.request == 0, a.real.EnableRegulation(x.time(d))) {
-		if a.lookahead = d; a.real.enabling {
-			a.regulating, a.enabling, a.request = true, true, AdvanceAvailable
+		a.lookahead = d
+		if a.real.enabling {
+			a.regulating = true
+			a.enabling = true
+			a.request = AdvanceAvailable
 			a.time, a.target = x.number(a.real.time), x.number(a.real.target)
 			a.floors = []float64{a.target + d}
 		}
@@ -207,7 +212,8 @@ func (x *trial) retract() {
 	m.retracted = true
 	for _, b := range x.all {
 		must(!slices.Contains(b.sure, m), b, "it has seen a message that is retracted")
-		if b.owed = slices.DeleteFunc(b.owed, func(o *mail) bool { return o == m }); slices.Contains(b.risked, m) {
+		b.owed = slices.DeleteFunc(b.owed, func(o *mail) bool { return o == m })
+		if slices.Contains(b.risked, m) {
 			b.undo = append(b.undo, m)
 		}
 	}

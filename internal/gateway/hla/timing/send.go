@@ -110,7 +110,8 @@ func (m *Federate) Send(msg Message) (Retraction, error) {
 	heap.Push(&m.open, sent)
 	m.bySerial[sent.serial], m.ahead = sent, m.ahead+size
 	for i, c := range msg.Copies {
-		if sent.copies[i] = (letter{Copy: c, of: sent}); c.To.constrained {
+		sent.copies[i] = letter{Copy: c, of: sent}
+		if c.To.constrained {
 			c.To.enqueue(&sent.copies[i])
 		}
 	}
@@ -164,7 +165,8 @@ func (m *Federate) mayHaveSent(r Retraction) bool {
 func (m *Federate) closeBefore(t Time) {
 	for len(m.open) > 0 && m.open[0].stamp < t {
 		sent := m.open[0]
-		if m.close(sent); sent.memo != nil {
+		m.close(sent)
+		if sent.memo != nil {
 			m.notify(Notice{Kind: Final, Time: sent.stamp, Body: sent.memo, Retraction: sent.serial})
 		}
 	}

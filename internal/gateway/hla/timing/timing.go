@@ -167,10 +167,15 @@ func (m *Federate) EnableRegulation(lookahead Time) error {
 		m.deliverBefore(ahead)
 		m.time, m.passed = ahead, ahead
 	}
-	m.regulating, m.lookahead, m.promised, m.earliest = true, lookahead, 0, max(passed, m.passed)
+	m.regulating = true
+	m.lookahead = lookahead
+	m.promised = 0
+	m.earliest = max(passed, m.passed)
 	m.promise(m.time)
 	if told := m.in.brokenPromise(); told > 0 {
-		m.enabling, m.request, m.target = true, AdvanceAvailable, scale.between(lookahead, told)
+		m.enabling = true
+		m.request = AdvanceAvailable
+		m.target = scale.between(lookahead, told)
 		m.promise(m.target)
 		m.deliverHeld()
 	} else {
