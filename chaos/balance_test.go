@@ -24,6 +24,7 @@ func (w *world) balances() uint64 { return w.truth.balances }
 
 // world.checkTransition compares each run with the fault-free run in a single region.
 func TestOneDigestWithEveryPolicy(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("slow with the race detector")
@@ -31,7 +32,7 @@ func TestOneDigestWithEveryPolicy(t *testing.T) {
 	refs := newReferences()
 	for _, policy := range []string{"off", "auto", "every=cut"} {
 		maps, seed := uint64(0), uint64(0)
-		for _, regions := range tier.Pick([]int{8}, []int{1, 2, 4, 8, 16}) {
+		for _, regions := range []int{1, 2, 4, 8, 16} {
 			for _, nodes := range []int{1, 3, 4} {
 				seed++
 				w := scene{settings: balanced(regions, nodes, policy)}.world(seed, refs)
