@@ -2,6 +2,7 @@ package command
 
 import (
 	"errors"
+	"fmt"
 	"math"
 	"os"
 	"path/filepath"
@@ -31,6 +32,9 @@ type probeRow struct {
 // of its version.
 const editedProbe = "TEST_EDITED_PROBE"
 
+// printingProbe is an environment variable whose text each entity prints when it starts.
+const printingProbe = "TEST_PRINTING_PROBE"
+
 // raisedProbe is an environment variable that raises the version of the probe model.
 const raisedProbe = "TEST_RAISED_PROBE"
 
@@ -57,9 +61,13 @@ func probe() sim.Model {
 			level := sim.DefineGauge(b, "level", "1", "how many", 0)
 			wait := sim.DefineSample(b, "wait", "s", "how long")
 			rows := sim.DefineTable[probeRow](b, "rows", "what was counted")
+			printed := os.Getenv(printingProbe)
 			first := int64(len(os.Getenv(editedProbe)))
 			sim.OnStart(k, func(c *sim.Context, s *probeState) {
 				s.N = first
+				if printed != "" {
+					fmt.Println(printed)
+				}
 				if p.Mode == "drop" {
 					sendToRemoved(c, tick)
 					return

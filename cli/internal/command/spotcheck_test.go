@@ -112,3 +112,18 @@ func TestChangedProgramIsRefusedAndRebuiltOneAccepted(t *testing.T) {
 		t.Errorf("submit --from: exit %d: %s", r.code, r.stderr)
 	}
 }
+
+func TestSubmitKeepsWhatHandlersPrintOutOfItsOutput(t *testing.T) {
+	skipIfShort(t)
+	t.Parallel()
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})
+	cluster := daemonAt(t, dir, "n", "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0").at.API
+	env := []string{printingProbe + "=hello"}
+	cmd, stdout, stderr := process(t, dir, env, "submit", "s.yaml", "--cluster", cluster)
+	if err := cmd.Run(); err != nil {
+		t.Fatalf("submit: %v: %s", err, stderr)
+	}
+	if stdout.String() != "job-1\n" || !strings.Contains(stderr.String(), "hello") {
+		t.Errorf("got stdout %q and stderr %q, want only the job's ID, and hello on stderr", stdout, stderr)
+	}
+}

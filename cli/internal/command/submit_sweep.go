@@ -29,7 +29,8 @@ func FirstGiven(flags *pflag.FlagSet, names ...string) string {
 // Otherwise it submits a single run.
 func (e *Env) submitJob(cmd *cobra.Command, c *api.Client, name string, f *RunFlags, design *SweepFlags, once bool) (*session.Job, error) {
 	// A spot check runs handlers here, and what they print must not be taken for the job's ID.
-	if stdout := os.Stdout; e.Stdout == stdout {
+	if e.usesProcessStdout() {
+		stdout := os.Stdout
 		os.Stdout = os.Stderr
 		defer func() { os.Stdout = stdout }()
 	}
