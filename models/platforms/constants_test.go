@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/manual"
 	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
@@ -55,8 +56,9 @@ func newStage(t *testing.T, topic manual.Topic) stage {
 }
 
 // try compiles and runs a script. It returns the problems of the scenario or the error of the run.
-func (s stage) try(t *testing.T, script string) error {
-	set := append(slices.Clone(s.Set), fmt.Sprintf("templates.caller.rules[0].do=%q", script))
+func (s stage) try(t *testing.T, text string, overrides ...string) error {
+	set := slices.Concat(s.Set, overrides)
+	set = append(set, fmt.Sprintf("templates.caller.rules[0].do=%q", text))
 	loaded, err := scenario.Load(s.Path, scenario.Options{Models: []sim.Model{s.Model}, Set: set})
 	if err != nil {
 		return err
@@ -110,9 +112,72 @@ func argumentLists(f manual.Entry) [][]string {
 // argumentPattern matches "to", "[, other" and "[, at=position" in the manual's form of a call.
 var argumentPattern = regexp.MustCompile(`(\[)?(?:, )?(\w+=)?(\w+)`)
 
-// eachCall calls test for each function and command of the manual, with valid constant arguments
-// and a function that runs a call.
-func eachCall(t *testing.T, test func(t *testing.T, valid []string, call func([]string) error)) {
+// callTest is given valid constant arguments of a function, and a way to run a call.
+type callTest func(t *testing.T, valid []string, call func([]string) error)
+
+// eachCall calls test for each built-in function.
+func eachCall(t *testing.T, test callTest) {
+	eachCallOfManual(t, test)
+	eachCallOfList(t, test)
+	eachCallOfResults(t, test)
+}
+
+// eachCallOfList calls test for each method of a list, with each kind of element.
+func eachCallOfList(t *testing.T, test callTest) {
+	s := newStage(t, manual.Topic{Kind: manual.Other})
+	var list script.ListVariable
+	list.Type = script.ListOf(script.NumberOf("m"))
+	for kind, element := range map[string]string{
+		"number": "1", "text": "'shop'", "platform": "home", "position": "depot",
+		"sighting": "sighting(home, depot)",
+	} {
+		for _, method := range list.Expr().Members {
+			statement := "stops.append(%s); stops.%s(%s)"
+			lists := [][]string{{element}}
+			switch method.Name {
+			case "clear":
+				lists = [][]string{nil}
+			case "pop":
+				lists = [][]string{nil, {"0"}}
+			case "index":
+				statement = "stops.append(%s); print(stops.%s(%s))"
+			}
+			call := func(args []string) error {
+				text := fmt.Sprintf(statement, element, method.Name, strings.Join(args, ", "))
+				return s.try(t, text, "templates.caller.vars.stops.list="+kind)
+			}
+			t.Run("lists."+kind+"."+method.Name, func(t *testing.T) {
+				for _, valid := range lists {
+					test(t, valid, call)
+				}
+			})
+		}
+	}
+}
+
+// eachCallOfResults calls test for each function that only the section results has.
+func eachCallOfResults(t *testing.T, test callTest) {
+	s := newStage(t, manual.Topic{Kind: manual.Other})
+	for _, c := range []struct{ rule, result, valid string }{
+		{"observe(wait, 1 s)", "wait.quantile(%s)", "0.9"},
+		{"observe(wait, 1 s, label=red)", "wait.of(red).quantile(%s)", "0.9"},
+		{"observe(wait, 1 s, label=red)", "wait.of(%s).mean", "red"},
+		{"gauge(level, 1, label=home)", "level.of(%s).max", "home"},
+		{"count(tally, label=1)", "tally.of(%s)", "1"},
+		{"count(tally, label='shop')", "tally.of(%s)", "'shop'"},
+		{"pass", "base.sky.coverage.of(%s)", "home"},
+	} {
+		t.Run("results."+fmt.Sprintf(c.result, c.valid), func(t *testing.T) {
+			test(t, []string{c.valid}, func(args []string) error {
+				result := fmt.Sprintf("results.r=%q", fmt.Sprintf(c.result, args[0]))
+				return s.try(t, c.rule, result, "templates.base.parts.sky={is: passes, elevation: 10 deg}")
+			})
+		})
+	}
+}
+
+// eachCallOfManual calls test for each function and command of the manual.
+func eachCallOfManual(t *testing.T, test callTest) {
 	for _, topic := range manual.Of(platforms.Model()) {
 		s := newStage(t, topic)
 		for _, f := range slices.Concat(topic.Functions, topic.Commands) {
