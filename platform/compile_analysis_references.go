@@ -16,6 +16,7 @@ type references struct {
 	c *compiler
 	analysis.Index
 	texts texts
+	parts partNames
 	// failed holds the scripts with faults, by their first character.
 	failed map[analysis.Position]script.Source
 	// later runs when all declarations are in the index.
@@ -26,6 +27,7 @@ func newReferences(c *compiler) *references {
 	return &references{
 		c:      c,
 		texts:  texts{byValue: map[*script.Expr]*writtenText{}},
+		parts:  newPartNames(),
 		failed: map[analysis.Position]script.Source{},
 	}
 }
@@ -37,7 +39,7 @@ func (r *references) complete() []analysis.Reference {
 		add()
 	}
 	r.addRunSettings()
-	r.addPlatformTexts()
+	r.addTexts()
 	r.addUncompiled()
 	return r.References()
 }
@@ -92,6 +94,18 @@ func (r *references) series(call *script.Call, name string) {
 	}
 }
 
+// recorded notes the table and the columns that a rule records, which declares them.
+func (r *references) recorded(rule scenario.Node, table string) {
+	if r == nil {
+		return
+	}
+	r.Declare(startOf(rule.Get("record")), analysis.RecordedKind.Named(table))
+	r.declareKeys(analysis.ColumnKind, table, rule.Get("columns").Entries())
+	for _, e := range rule.Get("tolerance").Entries() {
+		r.key(e, analysis.ColumnKind.In(table, e.Key))
+	}
+}
+
 // templateCall notes the template of a call such as spawn, and the variables that the call sets.
 func (r *references) templateCall(call *script.Call, t *template) {
 	if r == nil {
@@ -123,6 +137,7 @@ func (r *references) trigger(t *template, node scenario.Node, s *signal) {
 	part, event, hasPart := strings.Cut(node.Text(), ".")
 	if slot := t.slot(part); slot != nil && hasPart {
 		r.Use(startOf(node), slot.symbol())
+		r.partSignal(slot, behind(part+".", node), event, s)
 	}
 	switch {
 	case s == nil:
@@ -213,6 +228,8 @@ func (o scriptObserver) Member(at script.Place, path []string, of *script.Expr) 
 	switch message := o.c.messages.ofType(of.Type); {
 	case message != nil:
 		o.Use(at, analysis.FieldKind.In(message.Name, name))
+	case o.parts.objects[of] != nil:
+		o.partMember(o.parts.objects[of], at, name)
 	case of.Type == paramsType():
 		o.Use(at, analysis.ParamKind.Named(name))
 	case inResults && of.Type.Kind == script.Object:
@@ -243,8 +260,10 @@ func (r *references) resultWord(at analysis.Written, path []string) {
 func resultSymbols(path []string) []analysis.Symbol {
 	name := path[len(path)-1]
 	switch {
-	case len(path) > 2 || name == "params":
+	case len(path) > 3 || name == "params":
 		return nil
+	case len(path) == 3:
+		return []analysis.Symbol{analysis.PartKind.In(path[0], path[1]).Choice(name)}
 	case len(path) == 1:
 		return []analysis.Symbol{
 			analysis.SeriesKind.Named(name),
@@ -256,5 +275,8 @@ func resultSymbols(path []string) []analysis.Symbol {
 	case path[0] == "strength":
 		return []analysis.Symbol{analysis.SideKind.Named(name)}
 	}
-	return []analysis.Symbol{analysis.PartKind.In(path[0], name)}
+	return []analysis.Symbol{
+		analysis.PartKind.In(path[0], name),
+		analysis.ServiceKind.Named(path[0]).Choice(name),
+	}
 }

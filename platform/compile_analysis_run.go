@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/rules/analysis"
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 )
 
@@ -74,23 +75,25 @@ func (r *references) addOutput(output scenario.Node) {
 		if len(path) == 1 {
 			symbols = slices.Insert(symbols, 0, analysis.ResultKind.Named(name))
 		}
-		if kind, ok := r.labelKind(path[:i]); ok {
-			symbols = []analysis.Symbol{kind.Named(name)}
+		at := behind(done, output)
+		switch label, isLabel := r.labelType(path[:i]); {
+		case !isLabel:
+			r.UseFirstDeclared(at, symbols...)
+		case label == textType():
+			r.texts.add(&writtenText{at, name, script.ComparedText}, nil)
+		default:
+			r.UseFirstDeclared(at, analysis.Kind(label.Name).Named(name))
 		}
-		r.UseFirstDeclared(behind(done, output), symbols...)
 		done += name + "."
 	}
 }
 
-// labelKind returns the kind of the labels that follow a path such as wait.of.
-func (r *references) labelKind(path []string) (analysis.Kind, bool) {
+// labelType returns the type of the labels that follow a path such as wait.of.
+func (r *references) labelType(path []string) (script.Type, bool) {
 	name, isLabelled := strings.CutSuffix(strings.Join(path, "."), ".of")
 	o := firstWith(r.c.world.series, func(o *series) bool { return o.name == name })
-	switch {
-	case !isLabelled || o == nil:
-		return "", false
-	case o.label == textType():
-		return analysis.PlatformKind, r.texts.namesAreRead
+	if !isLabelled || o == nil {
+		return script.Type{}, false
 	}
-	return analysis.Kind(o.label.Name), true
+	return o.label, true
 }

@@ -10,7 +10,7 @@ import (
 
 // A text refers to a symbol in three ways. The compiler may convert it, as in move.go("port"). It
 // may be the key of a table that is looked up by a side or the like. And it may equal the name of a
-// platform, which scripts can read as a text.
+// platform, a state or the like, which scripts can read as a text.
 
 // texts holds the texts that a scenario has written out.
 type texts struct {
@@ -114,21 +114,36 @@ func (r *references) addKey(key *writtenText, types []script.Type) {
 	}
 }
 
-// addPlatformTexts notes the texts that equal the name of a platform. A text that is only compared
-// can equal nothing but that name. Where a given text goes is not known.
-func (r *references) addPlatformTexts() {
-	if !r.texts.namesAreRead {
-		return
-	}
+// addTexts notes the texts that equal a name which scripts handle as a text. A text that is only
+// compared can equal nothing but that name. Where a given text goes is not known.
+func (r *references) addTexts() {
 	for _, written := range r.texts.all {
-		platform := analysis.PlatformKind.Named(written.text)
-		switch {
-		case len(r.SymbolsAt(written.at)) > 0:
-		case written.role == script.ComparedText:
-			r.Use(written.at, platform)
-		case written.role == script.GivenText:
-			r.Obstruct(written.at, platform,
-				"a script may compare the text there with the name; change both in the file's text")
+		if written.role == script.ChosenText || len(r.SymbolsAt(written.at)) > 0 {
+			continue
+		}
+		for _, symbol := range r.handledAsText(written.text) {
+			if written.role == script.ComparedText {
+				r.Use(written.at, symbol)
+			} else {
+				r.Obstruct(written.at, symbol, comparedObstacle)
+			}
 		}
 	}
+	r.addRivalChoices()
+}
+
+const comparedObstacle = "a script may compare the text there with the name; " +
+	"change both in the file's text"
+
+// handledAsText returns the symbols with a name that scripts may read or give as a text.
+func (r *references) handledAsText(name string) (symbols []analysis.Symbol) {
+	for _, symbol := range r.Called(name) {
+		switch {
+		case symbol.Kind == analysis.PlatformKind && r.texts.namesAreRead,
+			symbol.Kind == analysis.ChoiceKind && r.parts.exchangesTexts[symbol.Holder()],
+			r.parts.sharedKinds[symbol.Kind] && r.parts.readVariables:
+			symbols = append(symbols, symbol)
+		}
+	}
+	return symbols
 }

@@ -186,6 +186,10 @@ func (u uncompiled) mayMean(word script.Word, symbol analysis.Symbol) bool {
 	switch {
 	case followsParams(word):
 		return is(analysis.ParamKind)
+	case is(analysis.RecordedKind, analysis.ColumnKind) || u.parts.sharedKinds[symbol.Kind]:
+		return false // no script names these
+	case word.After != nil && is(analysis.ChoiceKind):
+		return word.After[len(word.After)-1] == symbol.Part
 	case word.After != nil:
 		path := append(slices.Clip(word.After), word.Name)
 		return is(analysis.FieldKind, analysis.MessageKind) || slices.Contains(resultSymbols(path), symbol)
@@ -195,7 +199,7 @@ func (u uncompiled) mayMean(word script.Word, symbol analysis.Symbol) bool {
 		return callable
 	case slices.Contains(u.parameters, word.Name) || isOwnName(word.Name):
 		return false
-	case is(analysis.PartKind, analysis.VariableKind):
+	case is(analysis.PartKind, analysis.VariableKind, analysis.ChoiceKind):
 		return u.template == "" || u.template == symbol.Owner
 	}
 	return !is(analysis.ParamKind, analysis.FieldKind, analysis.ResultKind)

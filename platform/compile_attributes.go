@@ -56,8 +56,8 @@ func (t *template) attributes() []sim.Computed[core] {
 					l.list[i].Read, l.list[i].Text = nil, nil
 					l.list[i].Withheld = "the part keeps it only if a script of the template uses " + name
 				}
-			case s.hasAttributes(m.choices):
-				l.withhold(name, "it is a text: read the attribute of each value, such as "+s.name+"."+m.choices[0]+", which is 1 or 0")
+			case s.hasAttributes(m.choices.Texts):
+				l.withhold(name, "it is a text: read the attribute of each value, such as "+s.name+"."+m.choices.Texts[0]+", which is 1 or 0")
 				l.addText(name, m.expr(), started)
 			default:
 				l.add(name, m.expr(), started)

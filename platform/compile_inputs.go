@@ -207,8 +207,11 @@ func (t *template) acceptCommand(a *acceptance, s *Slot, m *Member) {
 			return
 		}
 		choices := words(arg.tag.Get("enum"))
-		if i == 0 && m.choices != nil {
-			choices = m.choices
+		if i == 0 && m.choices.Texts != nil {
+			choices = m.choices.Texts
+			limits := a.limits.Get(arg.Name)
+			s.Refers(limits.Get("values"), string(analysis.ChoiceKind))
+			s.Refers(limits.Get("default"), string(analysis.ChoiceKind))
 		}
 		if allowed := f.add(arg, choices); arg.Type.Kind == script.Number {
 			use.values[arg.Name] = (&script.Expr{Type: arg.Type}).Within(min(allowed.low, allowed.high),

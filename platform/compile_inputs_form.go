@@ -181,6 +181,9 @@ func (f *form) addName(a argument, names []string) []string {
 		names = nil
 		for _, item := range items {
 			names = append(names, c.source.choice(item, all))
+			if all == nil {
+				c.refs.text(item, nil)
+			}
 		}
 	} else if names == nil {
 		f.entry.at.Errorf(fmt.Sprintf("list them, as in \"accepts: {%s: {%s: {values: [a, b]}}}\"",

@@ -37,6 +37,7 @@ func (t *template) compileRecord(rule scenario.Node, in *scope) func(*script.Fra
 	}
 	row, values := c.outputs.readColumns(rule.Get("columns"), in)
 	to := c.outputs.tableFor(node, row)
+	c.refs.recorded(rule, to.name)
 	memory := c.scripts.Reserve(int(row.Size / 8))
 	var stores []func(*script.Frame)
 	for i, f := range row.Fields {

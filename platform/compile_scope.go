@@ -147,6 +147,7 @@ func (s *Slot) object(user scenario.Node) *script.Expr {
 		return script.Failed()
 	}
 	e := &script.Expr{Type: script.Type{Kind: script.Object, Name: "part"}}
+	s.compiler.refs.object(s, e)
 	for _, m := range s.members {
 		e.Members = append(e.Members, script.Member{Name: m.name, Get: func() *script.Expr {
 			m.used = true

@@ -146,15 +146,15 @@ func (m *Member) describe() manual.Entry {
 		e.Note = "changes between events, and no condition can wait for it"
 	}
 	if m.args == nil {
-		e.Allowed = alternatives(m.choices)
+		e.Allowed = alternatives(m.choices.Texts)
 		return e
 	}
 	var list string
 	for i, a := range m.args {
 		arg, written := describeValue(a.Name, a.Doc, a.Type), a.Name
 		describeTag(&arg, a.tag)
-		if i == 0 && m.choices != nil {
-			arg.Allowed = alternatives(m.choices)
+		if i == 0 && m.choices.Texts != nil {
+			arg.Allowed = alternatives(m.choices.Texts)
 		}
 		if i > 0 {
 			written = ", " + written

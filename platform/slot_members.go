@@ -28,7 +28,7 @@ type Member struct {
 	drifts  bool
 	rate    func(*script.Frame) float64
 	cross   func(highest float64) func(*script.Frame, float64) sim.Time
-	choices []string
+	choices script.Choices
 	onUse   []func(Use)
 	uses    []Use
 	// makes is what Makes has set, or 0.
@@ -86,6 +86,7 @@ func (s *Slot) addMember(m *Member) *Member {
 	if slices.ContainsFunc(s.members, func(o *Member) bool { return o.name == m.name }) {
 		s.Errorf("choose another name", "%s has two attributes or commands called %q", s, m.name)
 	}
+	m.choices.Chosen = s.compiler.refs.chooser(s)
 	s.members = append(s.members, m)
 	return m
 }
@@ -165,7 +166,7 @@ func (m *Member) Drifts() *Member {
 // Choices lists the values of a Text: that of an attribute, or the first argument of a command.
 // Scripts may write them without quotes, and any other is a problem.
 func (m *Member) Choices(texts ...string) *Member {
-	m.choices = texts
+	m.choices.Texts = texts
 	return m
 }
 
@@ -277,10 +278,12 @@ func passed[A any](s *Slot, m *Member, c *script.Call) (compute func(*script.Fra
 }
 
 // argument compiles one argument. It returns nil for an optional one that is left out.
-func (s *Slot) argument(c *script.Call, a argument, use *Use, first bool, choices []string) *script.Expr {
+func (s *Slot) argument(
+	c *script.Call, a argument, use *Use, first bool, choices script.Choices,
+) *script.Expr {
 	text, hasDefault := a.tag.Lookup("default")
-	if !first || choices == nil {
-		choices = words(a.tag.Get("enum"))
+	if !first || choices.Texts == nil {
+		choices = script.Choices{Texts: words(a.tag.Get("enum"))}
 	}
 	switch {
 	case !c.Has(a.Name) && hasDefault:
@@ -296,7 +299,8 @@ func (s *Slot) argument(c *script.Call, a argument, use *Use, first bool, choice
 		}
 		return value
 	}
-	value := c.Arg(a.Name, a.Type, choices...)
+	value := c.ArgAmong(a.Name, a.Type, choices)
+	s.compiler.refs.argument(s, value)
 	if limit, bounded := s.limitOf(a.tag, a.Type); bounded && value.OK() {
 		return limit.enforce(limit.postponed(value, c.Place), func(f *script.Frame, problem string) {
 			c.Fail(f, "%s of %s: %s", a.Name, c.Name, problem)

@@ -50,7 +50,7 @@ func (s *Slot) TextVariable(name string, at scenario.Node) func(*Platform) Text 
 			"the variable %s holds %v, not a text", name, v.Type)
 		return nil
 	}
-	s.compiler.refs.value(at, analysis.VariableKind.In(s.template.name, name))
+	s.compiler.refs.textVariable(at, analysis.VariableKind.In(s.template.name, name))
 	read := v.Variable().Handle
 	return func(p *Platform) Text { return Text(read(&p.frame)) }
 }

@@ -63,6 +63,7 @@ func machinePart() platform.Part {
 func installMachine(slot *platform.Slot, set *machineSettings) {
 	m := &machine{slot: slot, state: platform.DefineState[machineState](slot),
 		left: platform.DefineSignal[transition](slot, "left", "it has left a state")}
+	slot.DeclareChoices(set.States, "left_")
 	m.readStates(set.States)
 	m.readTransitions(set.Transitions)
 	m.declareNames()
@@ -111,6 +112,8 @@ func (m *machine) readTransitions(node scenario.Node) {
 		return i
 	}
 	for _, e := range node.Entries() {
+		m.slot.Refers(e.KeyNode(), "choice")
+		m.slot.Refers(e.Value, "choice")
 		from := index(e.Key, e.Value.Key())
 		for _, item := range e.Value.Items() {
 			if to := index(item.Text(), item); from >= 0 && to >= 0 {

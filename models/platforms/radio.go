@@ -97,6 +97,9 @@ func radioPart() platform.Part {
 func installRadio(slot *platform.Slot, set *radioSettings) {
 	r := &radio{slot: slot, set: set, state: platform.DefineState[radioState](slot), inbox: slot.Inbox(),
 		network: slot.World().Text(set.Network), variable: slot.TextVariable(set.Network, slot.Setting("network"))}
+	if r.variable == nil && set.Network != "common" { // the default cannot be renamed
+		slot.DeclareShared(slot.Setting("network"), "network")
+	}
 	r.arrive = platform.DefineEvent(slot, "arrive", sim.Interaction, r.receive)
 	slot.Provide(r)
 	if !r.wired() {

@@ -9,33 +9,11 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/edit/rename"
-	"github.com/simnode/simnode/internal/rules/analysis"
+	"github.com/simnode/simnode/internal/edit/renametest"
 	"github.com/simnode/simnode/models/platforms"
-	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/sim"
 )
 
-// analyser remembers its analyses, since one rename ends with the text that the next begins with.
-func analyser(path string) rename.Analyser {
-	o := scenario.Options{Models: []sim.Model{platforms.Model()}}
-	known := map[string]*analysis.Analysis{}
-	return func(text string) *analysis.Analysis {
-		if known[text] == nil {
-			known[text] = scenario.Analyse(path, o, analysis.Request{Text: []byte(text), WithReferences: true})
-			known[text].Program = nil // it takes much memory
-		}
-		return known[text]
-	}
-}
-
-func mustRename(t *testing.T, text string, r rename.Request, analyse rename.Analyser) string {
-	t.Helper()
-	renamed, err := rename.Apply(text, r, analyse)
-	if err != nil {
-		t.Fatalf("%+v is refused: %v", r, err)
-	}
-	return renamed
-}
+func analyser(path string) rename.Analyser { return renametest.Analyser(platforms.Model(), path) }
 
 // testCase is a paragraph of testdata/cases.txt, which describes the format.
 type testCase struct {
@@ -96,7 +74,7 @@ func (c testCase) check(t *testing.T, lineEnd string, analyse rename.Analyser) {
 		}
 		return c.request.To
 	})
-	if got := mustRename(t, text, c.request, analyse); got != want {
+	if got := renametest.Must(t, text, c.request, analyse); got != want {
 		t.Fatalf("got\n%s\nwant\n%s", got, want)
 	}
 }

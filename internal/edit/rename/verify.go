@@ -41,6 +41,9 @@ func (r *renaming) renamedAll(references []analysis.Reference) []analysis.Refere
 		if r.symbols[ref.Symbol.Parent()] {
 			renamed[i].Symbol.Owner = r.To
 		}
+		if r.symbols[ref.Symbol.Holder()] {
+			renamed[i].Symbol.Part = r.To
+		}
 	}
 	return renamed
 }
@@ -69,6 +72,7 @@ func inOrder(references []analysis.Reference) []analysis.Reference {
 			a.At.Compare(b.At),
 			cmp.Compare(a.Symbol.Kind, b.Symbol.Kind),
 			cmp.Compare(a.Symbol.Owner, b.Symbol.Owner),
+			cmp.Compare(a.Symbol.Part, b.Symbol.Part),
 			cmp.Compare(a.Symbol.Name, b.Symbol.Name),
 		)
 	})

@@ -46,6 +46,8 @@ type Outline struct {
 	Platforms Platforms  `json:"platforms"`
 	// Suggestions are in order: the first whose path matches a value applies to that value.
 	Suggestions []Suggestion `json:"suggestions"`
+	// Choices holds the fields in which parts declare names, such as each state of a machine.
+	Choices []string `json:"choices,omitempty"`
 }
 
 // New returns an empty analysis, whose lists are not null in JSON.

@@ -31,33 +31,59 @@ const (
 	ResultKind   Kind = "result"
 	// EventKind is that of an event that any platform can have, such as the effect of an effector.
 	EventKind Kind = "event"
+	// ChoiceKind is that of a name that belongs to one part or service, such as a machine's state.
+	ChoiceKind Kind = "choice"
+	// RecordedKind is that of a table that rules record, and ColumnKind that of its columns.
+	RecordedKind Kind = "recorded table"
+	ColumnKind   Kind = "column"
 )
 
 // Symbol is something that a scenario has named.
 type Symbol struct {
 	Kind Kind
-	// Owner is the message of a field, or the template of a part or variable. Each template that
-	// inherits a part or variable has a symbol of its own, with the same declaration.
+	// Owner is the message of a field, the table of a column, or the template of a part, choice or
+	// variable. Each template that inherits a declaration has a symbol of its own.
 	Owner string
-	Name  string
+	// Part is the part or service of a choice.
+	Part string
+	Name string
 }
 
 // Named returns the symbol of a kind that has no owner.
 func (k Kind) Named(name string) Symbol { return Symbol{Kind: k, Name: name} }
 
-// In returns the symbol of a field, part or variable.
+// In returns the symbol of a field, column, part or variable.
 func (k Kind) In(owner, name string) Symbol { return Symbol{Kind: k, Owner: owner, Name: name} }
 
 // Parent returns the symbol of the owner. It has no name if there is no owner.
 func (s Symbol) Parent() Symbol {
-	if s.Kind == FieldKind {
+	switch s.Kind {
+	case FieldKind:
 		return MessageKind.Named(s.Owner)
+	case ColumnKind:
+		return RecordedKind.Named(s.Owner)
 	}
 	return TemplateKind.Named(s.Owner)
 }
 
+// Choice returns the symbol of a choice of the part or service s.
+func (s Symbol) Choice(name string) Symbol {
+	return Symbol{Kind: ChoiceKind, Owner: s.Owner, Part: s.Name, Name: name}
+}
+
+// Holder returns the symbol of the part or service of a choice. It has no name for other kinds.
+func (s Symbol) Holder() Symbol {
+	if s.Owner == "" {
+		return ServiceKind.Named(s.Part)
+	}
+	return PartKind.In(s.Owner, s.Part)
+}
+
 // String describes the symbol, as in "the variable home of boat".
 func (s Symbol) String() string {
+	if s.Kind == ChoiceKind {
+		return fmt.Sprintf("the name %s in %v", s.Name, s.Holder())
+	}
 	if s.Owner == "" {
 		return fmt.Sprintf("the %s %s", s.Kind, s.Name)
 	}

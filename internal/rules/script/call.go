@@ -122,6 +122,11 @@ func (c *Call) Has(param string) bool { return c.find(param) != nil }
 
 // Arg compiles an argument that must be given. The zero Type accepts any value.
 func (c *Call) Arg(param string, t Type, choices ...string) *Expr {
+	return c.ArgAmong(param, t, Choices{Texts: choices})
+}
+
+// ArgAmong is like Arg for choices that want to be told of their uses.
+func (c *Call) ArgAmong(param string, t Type, choices Choices) *Expr {
 	n := c.find(param)
 	if n == nil {
 		return c.Report("write "+c.usage(), "%s lacks its argument %s", c.Name, param)

@@ -39,7 +39,7 @@ type Source struct {
 type Want struct {
 	Type Type
 	// Choices, if any, are the allowed texts. They may be written without quotes.
-	Choices []string
+	Choices Choices
 	// compared is set for an operand of a comparison.
 	compared bool
 }
@@ -325,8 +325,8 @@ func (u *unit) literal(n *syntax.Literal, want Want) *Expr {
 	switch {
 	case !ok:
 		return u.start(n).Report("write decimal digits", "this is not a number")
-	case want.Choices != nil && !slices.Contains(want.Choices, text):
-		return u.start(n).Report(spelling.Help(text, "values", want.Choices),
+	case want.Choices.Texts != nil && !slices.Contains(want.Choices.Texts, text):
+		return u.start(n).Report(spelling.Help(text, "values", want.Choices.Texts),
 			"%q is not one of the allowed values", text)
 	case want.compared:
 		return u.text(n, text, u.scope.Compared(text, u.start(n)), want)
@@ -338,8 +338,8 @@ func (u *unit) name(n *syntax.Ident, want Want) *Expr {
 	if e := u.lookup(n, want); e != nil {
 		return e
 	}
-	if want.Choices != nil {
-		return u.start(n).Report(spelling.Help(n.Name, "values", want.Choices), "unknown name %q", n.Name)
+	if want.Choices.Texts != nil {
+		return u.start(n).Report(spelling.Help(n.Name, "values", want.Choices.Texts), "unknown name %q", n.Name)
 	}
 	return u.start(n).Report(u.nameHelp(n.Name, want.Type), "unknown name %q", n.Name)
 }
@@ -354,7 +354,7 @@ func (u *unit) lookup(n *syntax.Ident, want Want) *Expr {
 		u.observeName(n, nil)
 		return e
 	}
-	if slices.Contains(want.Choices, n.Name) {
+	if slices.Contains(want.Choices.Texts, n.Name) {
 		return u.text(n, n.Name, u.scope.Text(n.Name), want)
 	}
 	e, standard := u.scope.Lookup(n.Name, want.Type), builtin(n.Name)

@@ -124,7 +124,7 @@ type Expr struct {
 	// Bounds, unless nil, holds the least and greatest value of a number, or of a position's Z.
 	Bounds *[2]float64
 	// Choices lists the values that a text can have, if they are known.
-	Choices []string
+	Choices Choices
 	// Assign, if the expression is a variable, compiles the storing of a value of its type.
 	Assign func(value *Expr) func(*Frame)
 
@@ -248,4 +248,11 @@ func (e *Expr) computed() *Expr {
 		return ConstantPosition(e.Vec(nil))
 	}
 	return e
+}
+
+// Choices lists the values that a text can have. The zero Choices allows any text.
+type Choices struct {
+	Texts []string
+	// Chosen, unless nil, is told where a script writes one of the texts.
+	Chosen func(at Place, text string)
 }

@@ -88,7 +88,7 @@ func (field Field) Load(in Memory) *Expr {
 	case kind == Handle:
 		e.Handle = func(f *Frame) uint64 { return *(*uint64)(unsafe.Add(in(f), at)) }
 		if field.Choices != "" {
-			e.Choices = strings.Split(field.Choices, ",")
+			e.Choices.Texts = strings.Split(field.Choices, ",")
 		}
 	case kind == Position:
 		e.Vec = func(f *Frame) sim.Vec { return *(*sim.Vec)(unsafe.Add(in(f), at)) }

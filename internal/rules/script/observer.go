@@ -83,11 +83,14 @@ func (u *unit) observeFault() {
 // text compiles a text that is written at n.
 func (u *unit) text(n syntax.Expr, text string, handle uint64, want Want) *Expr {
 	value := ConstantHandle(HandleOf(Text), handle)
+	if want.Choices.Chosen != nil {
+		want.Choices.Chosen(u.wordStart(n), text)
+	}
 	if u.Observer == nil {
 		return value
 	}
 	role := GivenText
-	if want.Choices != nil {
+	if want.Choices.Texts != nil {
 		role = ChosenText
 	} else if want.compared {
 		role = ComparedText

@@ -76,6 +76,8 @@ export interface Outline {
   platforms: Platforms;
   /** suggestions are in order: the first whose path matches a value applies to that value. */
   suggestions: Suggestion[];
+  /** choices holds the fields in which parts declare names, such as each state of a machine. */
+  choices?: string[];
 }
 
 /** Topic describes a part, a service, or names and keys that belong to neither. */

@@ -49,11 +49,17 @@ function saveValue(panel: Panel, path: Path, value: Value): Outcome {
   const changed = [...oldNames.keys()].filter((i) => oldNames[i] !== newNames[i]);
   const oneChanges = oldNames.length === newNames.length && changed.length === 1;
   const [index] = changed;
-  if (!declaresNames(path) || !oneChanges || newNames[index].startsWith("params.")) {
-    return panel.put(path, value);
-  }
+  if (!oneChanges || newNames[index].startsWith("params.")) return panel.put(path, value);
   const at = Array.isArray(old) ? [...path, index] : path;
+  if (!declaresNames(path) && !declaresChoice(panel, at)) return panel.put(path, value);
   return panel.rename({ path: at, isKey: false, from: oldNames[index], to: newNames[index] });
+}
+
+/** declaresChoice reports whether a part declares a name at a path, such as a machine's state. */
+function declaresChoice(panel: Panel, path: Path): boolean {
+  const steps = path.map((step) => (typeof step === "number" ? `[${step}]` : `.${step}`));
+  const field = steps.join("").slice(1);
+  return panel.editor.survey?.choices?.includes(field) ?? false;
 }
 
 function declaresNames(path: Path): boolean {
