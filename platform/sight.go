@@ -28,6 +28,7 @@ type Contact struct {
 
 // Contact returns the record of a platform that Near or See has found.
 func (p *Platform) Contact(s *sim.Seen) (c Contact) {
+	c.setPublic(s)
 	p.describe(s, &c)
 	if p.world.slant {
 		c.Distance = p.world.Range(p.Position(), s.Position)
@@ -47,20 +48,26 @@ func (p *Platform) RaiseContact(signal Signal[Contact], s *sim.Seen) {
 	if list := signal.s.listeners[p.template.number]; len(list) > 0 && p.world.slant {
 		signal.Raise(p, p.Contact(s))
 	} else if len(list) > 0 {
-		p.describe(s, (*Contact)(p.enqueue(list, unsafe.Sizeof(Contact{}))))
+		c := (*Contact)(p.enqueue(list, unsafe.Sizeof(Contact{})))
+		c.setPublic(s)
+		p.describe(s, c)
 	}
 }
 
-// describe leaves slant ranges to its callers, so that it is short enough to be inlined.
-func (p *Platform) describe(s *sim.Seen, c *Contact) {
+// setPublic copies the attributes that a platform has published.
+func (c *Contact) setPublic(s *sim.Seen) {
 	a := (*public)(unsafe.Pointer(&s.Public)) // the model has no other attributes
-	c.ID = s.ID
 	c.Name = Text(a.Name)
-	c.Template = p.world.TemplateOf(s)
 	c.Side = Side(a.side())
 	c.Status = Text(a.Status)
 	c.Strength = a.Strength
 	c.Signature = a.Signature
+}
+
+// describe leaves setPublic and slant ranges to its callers, so that it can be inlined.
+func (p *Platform) describe(s *sim.Seen, c *Contact) {
+	c.ID = s.ID
+	c.Template = p.world.TemplateOf(s)
 	c.Distance = s.Distance
 	c.Time = p.frame.Now
 	c.Position = s.Position

@@ -69,14 +69,13 @@ func (d *delays) at(queue int32, reached int64) int64 {
 	if d.Rows[queue] == 0 {
 		return 0
 	}
-	row := d.Values[d.Rows[queue]:]
-	since := max(reached-d.Interval/2, 0)
+	// With any further statement, the route search could not inline this function.
+	row, since := d.Values[d.Rows[queue]:], max(reached-d.Interval/2, 0)
 	i := since / d.Interval
 	if i >= d.Intervals-1 {
 		return int64(row[d.Intervals-1])
 	}
-	rise := int64(row[i+1] - row[i])
-	return int64(row[i]) + rise*(since-i*d.Interval)/d.Interval
+	return int64(row[i]) + int64(row[i+1]-row[i])*(since-i*d.Interval)/d.Interval
 }
 
 func (t *Traffic) intervalsOfPeriod() int { return int((t.Period-1)/t.Interval) + 1 }

@@ -110,8 +110,8 @@ func (t *Traffic) defineRecording() {
 // intervalAt returns the index of the interval that contains a time, within the junction's current
 // iteration.
 func (t *Traffic) intervalAt(s *junction, at sim.Time) int {
-	elapsed := max(at.Sub(t.startOf(s.Iteration)), 0)
-	return int(min(elapsed/t.Interval, MaxIntervals-1))
+	// One expression keeps the function small enough to be inlined.
+	return int(min(max(at.Sub(t.startOf(s.Iteration)), 0)/t.Interval, MaxIntervals-1))
 }
 
 func (q *queue) tally(interval int) *tally {

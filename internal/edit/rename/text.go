@@ -57,12 +57,12 @@ func (r *renaming) rewrite(text string, references []analysis.Reference) (string
 }
 
 // plainPattern matches names that need no quotes in YAML.
-var plainPattern = regexp.MustCompile(`^[\pL\d_][\pL\d_ ./-]*$`)
+const plainPattern = `^[\pL\d_][\pL\d_ ./-]*$`
 
 // spelled returns a name as it must be written after head. Only a platform's name can need quotes.
 func spelled(name, head string) string {
 	inQuotes := strings.HasSuffix(head, `"`) || strings.HasSuffix(head, "'")
-	if inQuotes || plainPattern.MatchString(name) {
+	if inQuotes || regexp.MustCompile(plainPattern).MatchString(name) {
 		return escaped(name, head)
 	}
 	return strconv.Quote(name)
