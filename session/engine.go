@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/internal/base/stopwatch"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/geo/tracks"
+	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
@@ -121,10 +122,11 @@ func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 		o.Workers = 1
 	}
 	o.ChooseRegions = p.Spec.Regions == 0
-	if o.Balance, err = loadbalance.ParsePolicy(p.Spec.Balance); err != nil {
+	settings := p.Spec.Values()
+	if o.Balance, err = loadbalance.ParsePolicy(settings[setting.Balance]); err != nil {
 		return o, err
 	}
-	if o.Sync, err = lbts.ParseSync(p.Spec.Sync); err != nil {
+	if o.Sync, err = lbts.ParseSync(settings[setting.Sync]); err != nil {
 		return o, err
 	}
 	if e.recorder, err = p.OpenRecorder(p.RecordOptions(w.out, w.dir != nil), w.start.Recording); err != nil {
