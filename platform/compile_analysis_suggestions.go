@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -91,6 +92,7 @@ func (s suggester) suggestAll() {
 	s.suggestKinds("apart.kinds", analysis.TemplateKind)
 	s.suggestKinds("apart.entities", analysis.PlatformKind)
 	s.suggest("messages.*.*", fieldTypeNames())
+	s.suggestVariables()
 	for _, owner := range []string{"templates.*", "platforms"} {
 		s.suggestKinds(owner+".side", analysis.SideKind)
 		s.suggestKinds(owner+".group", analysis.GroupKind)
@@ -109,6 +111,28 @@ func (s suggester) suggestAll() {
 	}
 	s.suggestKinds("services.*.*", analysis.ParamKind)
 	s.suggestKinds("templates.*.parts.*.*", analysis.ParamKind)
+}
+
+// suggestVariables suggests, by its type, the values that an entry can give to a variable.
+func (s suggester) suggestVariables() {
+	kinds := map[string][]analysis.Kind{}
+	for _, t := range s.world.templates {
+		for _, v := range t.vars {
+			kind := analysis.ParamKind
+			switch {
+			case v.Type.Kind == script.Position:
+				kind = analysis.PlaceKind
+			case v.Type.Kind == script.Handle && v.Type.Name != script.Text:
+				kind = analysis.Kind(v.Type.Name)
+			}
+			if !slices.Contains(kinds[v.Name], kind) {
+				kinds[v.Name] = append(kinds[v.Name], kind)
+			}
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(kinds)) {
+		s.suggestKinds("platforms.vars."+name, kinds[name]...)
+	}
 }
 
 // cargoKeys are the keys of a template whose own keys name templates.

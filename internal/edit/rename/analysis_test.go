@@ -62,6 +62,25 @@ func TestSuggestionsAreTheNamesThatAValueCanBe(t *testing.T) {
 	}
 }
 
+func TestSuggestionsFollowTheTypeOfAVariable(t *testing.T) {
+	const text = `model: platforms
+end: 1 h
+params: {heavy: 9 kg}
+places: {port: [0 m, 0 m]}
+templates: {boat: {vars: {load: params.heavy, home: port, mate: nobody}}}
+platforms: [{template: boat, name: ada}]
+`
+	got := map[string]string{}
+	for _, s := range analyser("s.yaml")(text).Suggestions {
+		got[strings.Join(s.Path, ".")] = strings.Join(s.Names, " ")
+	}
+	for name, want := range map[string]string{"load": "params.heavy", "home": "port", "mate": "ada"} {
+		if names := got["platforms.vars."+name]; names != want {
+			t.Errorf("%s: got %q, want %q", name, names, want)
+		}
+	}
+}
+
 func TestAVariableThatHidesANameGetsAWarning(t *testing.T) {
 	const text = `model: platforms
 end: 1 h

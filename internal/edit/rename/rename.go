@@ -81,6 +81,9 @@ func (r *renaming) applyKeeping(d analysis.Default, text string, analyse Analyse
 func plan(request Request, references []analysis.Reference) (*renaming, error) {
 	i := slices.IndexFunc(references, request.isDeclaredBy)
 	if i < 0 {
+		i = request.findGivenVariable(references)
+	}
+	if i < 0 {
 		return nil, ErrUndeclared
 	}
 	symbol := references[i].Symbol
@@ -121,6 +124,29 @@ func (r Request) isDeclaredBy(ref analysis.Reference) bool {
 		name = functionName(name)
 	}
 	return ref.Declares && ref.At.Field == r.Field && ref.Symbol.Name == name
+}
+
+// findGivenVariable returns the index of the reference by which an entry gives a value to the
+// variable From, or -1. If To is a variable too, the entry merely chooses that variable instead.
+func (r Request) findGivenVariable(references []analysis.Reference) int {
+	i := slices.IndexFunc(references, func(ref analysis.Reference) bool {
+		isVariable := ref.Symbol.Kind == analysis.VariableKind
+		return isVariable && ref.At.Field == r.Field && ref.Symbol.Name == r.From
+	})
+	if i < 0 {
+		return -1
+	}
+	isDeclared := func(name string) bool {
+		symbol := references[i].Symbol
+		symbol.Name = name
+		return slices.ContainsFunc(references, func(ref analysis.Reference) bool {
+			return ref.Declares && ref.Symbol == symbol
+		})
+	}
+	if !isDeclared(r.From) || isDeclared(r.To) {
+		return -1
+	}
+	return i
 }
 
 // addLinkedSymbols adds the symbols that share a written name with the first one, directly or
