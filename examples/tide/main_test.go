@@ -2,10 +2,12 @@ package main
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/cli/light"
+	"github.com/simnode/simnode/internal/edit/renametest"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/models/platforms"
 )
@@ -25,6 +27,17 @@ func TestOwnPartsWorkLikeBuiltInOnes(t *testing.T) {
 		if code != 0 || !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
 			t.Errorf("%s: exit %d, without %q:\n%s%s", command, code, want, &out, &errs)
 		}
+	}
+}
+
+func TestEveryNameCanBeRenamed(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(".")); err != nil {
+		t.Fatal(err)
+	}
+	model := platforms.Model(tideService(), meterPart())
+	if count := renametest.All(t, model, filepath.Join(dir, "tide.yaml")); count != 5 {
+		t.Errorf("the scenario has %d names, want 5", count)
 	}
 }
 

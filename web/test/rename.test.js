@@ -62,6 +62,17 @@ test("a name that is hidden, or cannot be one, stays unsaved in its field", asyn
   assert.equal(await saved(), boats.replaceAll("buoy", "north_buoy"));
 });
 
+test("a new name of a machine's state reaches the rules", async () => {
+  const machine = `      task: {is: machine, states: [moored, sailing]}
+    rules:
+      - {on: task.moored, do: task.go(sailing)}
+`;
+  const text = boats.replace("    rules:\n", machine);
+  await open(text, "Templates", "boat");
+  await (await forms.unfold("task")).enter("states", "moored, under_way");
+  assert.equal(await saved(), text.replaceAll("sailing", "under_way"));
+});
+
 test("new names of parts and of a platform reach results, tickets and rules", async () => {
   const dispatch = readFileSync(new URL("../../scenarios/dispatch.yaml", import.meta.url), "utf8");
   await open(dispatch, "Templates", "control");
