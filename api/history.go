@@ -6,7 +6,7 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// History is a Backend whose results outlive its list of jobs.
+// History is a Backend that keeps a job's results after the job has left the list of jobs.
 type History interface {
 	// ArchivedJob returns a job that has ended and that Jobs does not list, with its last progress.
 	// The job is nil if its results were not kept. Otherwise Results and OpenFile accept its ID.

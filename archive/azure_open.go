@@ -98,7 +98,7 @@ func parseAzureConnection(connection string) (a *azureAccount, err error) {
 	return a, err
 }
 
-// namedAzureAccount returns the account that a query and the environment name.
+// namedAzureAccount returns the account specified by the query and the environment.
 func namedAzureAccount(query url.Values) (a *azureAccount, err error) {
 	a = &azureAccount{
 		name: cmp.Or(query.Get("storage_account"), os.Getenv("AZURE_STORAGE_ACCOUNT")),

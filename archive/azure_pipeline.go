@@ -11,8 +11,9 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 )
 
-// azurePipeline sends requests through the pipeline of azcore, which keeps the token of an
-// identity, renews it in time or after the status 401, and answers challenges for further claims.
+// azurePipeline sends requests through azcore's pipeline. The pipeline caches the identity's token,
+// renews the token before it expires or after a 401 response, and answers challenges for further
+// claims.
 type azurePipeline struct{ runtime.Pipeline }
 
 // newAzurePipeline returns a pipeline that ends in client.send. identity may be nil.
@@ -49,7 +50,8 @@ func (p azurePipeline) RoundTrip(r *http.Request) (*http.Response, error) {
 	return p.Do(request)
 }
 
-// azureTransport is the end of the pipeline. It gives each attempt a reader of the body.
+// azureTransport is the last stage of the pipeline. It gives each attempt its own reader of the
+// request body.
 type azureTransport struct{ client *rest }
 
 func (t azureTransport) Do(r *http.Request) (_ *http.Response, err error) {

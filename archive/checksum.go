@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-// checksum compares a download with what the store knows of the whole object.
+// checksum verifies a download against the store's checksum of the whole object.
 type checksum struct {
 	hash.Hash
 	want string
@@ -52,7 +52,7 @@ func (c *checksum) verify() error {
 
 func newCRC32C() hash.Hash { return crc32.New(crc32.MakeTable(crc32.Castagnoli)) }
 
-// addToSum adds data to a checksum, and returns the checksum as the stores write it.
+// addToSum adds data to a checksum, and returns the checksum in base64, as the stores encode it.
 func addToSum(sum hash.Hash, data []byte) string {
 	sum.Write(data)
 	return base64.StdEncoding.EncodeToString(sum.Sum(nil))

@@ -20,8 +20,8 @@ type download struct {
 	version string
 	// sum is nil unless the store has sent a checksum of the whole object.
 	sum *checksum
-	// unframed is set if the response has neither a length nor chunks, so that a broken connection
-	// looks like its end.
+	// unframed is set if the response has neither a content length nor chunked encoding. A broken
+	// connection then looks like the end of the response.
 	unframed bool
 }
 
@@ -115,7 +115,7 @@ type cloudReader struct {
 	offset int64
 	// sum covers the bytes of all requests. It may be nil.
 	sum *checksum
-	// body belongs to the current request. It is nil if there is none.
+	// body is the response body of the current request, or nil if no request is open.
 	body *download
 	// lastEnd is the offset at which an unframed response has last ended, or -1.
 	lastEnd int64

@@ -16,17 +16,17 @@ import (
 	"gocloud.dev/gcerrors"
 )
 
-// Over returns an archive in an open bucket, which Close closes. where names the archive in errors.
-// Operations on such a bucket have no deadline on progress. Over does not exist in a program built
-// with the tag nocloud.
+// Over returns an archive stored in an open bucket. Closing the archive closes the bucket. where is
+// the archive's name in error messages. Operations on such a bucket do not time out when they stop
+// making progress. Over does not exist in a program built with the tag nocloud.
 func Over(bucket *blob.Bucket, where string) *Archive {
 	return newArchive(&cloudBucket{blobStore{bucket}, requestPause, minUploadPart}, where)
 }
 
 func openMemory(where string) (*Archive, error) { return Over(memblob.OpenBucket(nil), where), nil }
 
-// blobStore is a bucket of gocloud.dev as a store. Its errors are never transient, because the
-// bucket's driver has its own retries.
+// blobStore adapts a gocloud.dev bucket to the store interface. Its errors are never transient,
+// because the bucket's driver has its own retries.
 type blobStore struct{ bucket *blob.Bucket }
 
 // blobError converts an error of gocloud to a *storeError, and keeps any status and code from

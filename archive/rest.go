@@ -26,8 +26,8 @@ type rest struct {
 	special func(byte) bool
 	// authorize adds credentials to a request with the given body. It may be nil.
 	authorize func(r *http.Request, body []byte) error
-	// explain adds advice to an error, and corrects its status to what the interface store
-	// promises.
+	// explain adds advice to an error, and changes the error's status to the status that the store
+	// interface promises.
 	explain func(*storeError) *storeError
 
 	// pipeline, if set, gets each request first, and passes it on to send.
@@ -52,7 +52,7 @@ type request struct {
 	body          []byte
 }
 
-// onlyIf returns the value of a field, or "" to leave the field out.
+// onlyIf returns value if wanted is true. Otherwise it returns "", which leaves the field out.
 func onlyIf(wanted bool, value string) string {
 	if wanted {
 		return value
@@ -192,9 +192,9 @@ func (c *rest) close() error {
 // escapeSequence matches a character in the form __0xHEX__, whose number has up to 31 bits.
 var escapeSequence = regexp.MustCompile(`__0x[+-]?0*[0-7]?[[:xdigit:]]{1,7}__`)
 
-// escape returns the name of a key's object. The names must match those of gocloud.dev, which
-// existing archives use. It escapes the special bytes, the slash of "../", and anything that looks
-// like an escape sequence.
+// escape returns the object name for a key. It escapes the special bytes, the slash of "../", and
+// anything that looks like an escape sequence. The result must match the name that gocloud.dev
+// would choose, because existing archives use gocloud.dev's names.
 func (c *rest) escape(key string) (name string) {
 	for i := len(key) - 1; i >= 0; i-- {
 		name = key[i:i+1] + name

@@ -97,7 +97,7 @@ type s3Place struct {
 	pathStyle, accelerate, plainHTTP bool
 }
 
-// takeS3Place removes the parameters that only S3 has from a query.
+// takeS3Place removes the S3-specific parameters from query, and returns them as an s3Place.
 func takeS3Place(bucket string, query url.Values) (p s3Place, err error) {
 	var bad [5]error
 	var immutable bool
@@ -118,9 +118,9 @@ func takeS3Place(bucket string, query url.Values) (p s3Place, err error) {
 type s3Address struct{ base, service, region string }
 
 var (
-	// hostLabel matches the name of a bucket that can be part of the name of a host.
+	// hostLabel matches a bucket name that can be used in a host name.
 	hostLabel = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$`)
-	// directoryBucket matches the name of a bucket of S3 Express, and gives its zone.
+	// directoryBucket matches an S3 Express bucket name, and captures the zone.
 	directoryBucket = regexp.MustCompile(`^.*--(.+)--xa?-s3$`)
 	// outpostAlias matches the alias of an access point on Outposts, and gives the hardware and the
 	// outpost.
@@ -208,8 +208,8 @@ func configuredEndpoint(ctx context.Context, cfg aws.Config) string {
 // s3Session signs and sends the requests to a bucket.
 type s3Session struct {
 	s3Address
-	// unknown says why the bucket has no address. Like an unreachable address, it fails each
-	// request.
+	// unknown is the reason why the bucket has no address. If unknown is set, every request fails,
+	// as it would with an unreachable address.
 	unknown     error
 	credentials aws.CredentialsProvider
 	signer      *v4.Signer

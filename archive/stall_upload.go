@@ -16,8 +16,8 @@ import (
 )
 
 // An upload that has left this machine may still be in the buffers of a tunnel, a proxy or the
-// store, where its progress cannot be seen. So its response gets one more stall timeout for each
-// bytesPerGrace of the upload, up to maxGraces.
+// store, where its progress cannot be seen. The wait for the response is therefore extended by one
+// stall timeout for every bytesPerGrace bytes uploaded, at most maxGraces times.
 const (
 	bytesPerGrace = 256 << 10
 	maxGraces     = 3

@@ -33,7 +33,7 @@ type target struct {
 type upload struct {
 	// parallel is how many parts may be under way. With 1, the parts are sent in order.
 	parallel int
-	// send writes a part, and returns what finish needs to know of the part.
+	// send writes a part, and returns a receipt with what finish needs to know about the part.
 	send func(context.Context, part) (receipt string, err error)
 	// finish creates the object. It gets the receipts of all parts, joined in order. It may be nil.
 	finish func(ctx context.Context, receipts string) error
@@ -60,14 +60,14 @@ func (b *cloudBucket) put(
 	partSize := max(b.minPart, size/5000/mebibyte*mebibyte)
 	to := target{key: key, replace: replace, partSize: int(partSize)}
 	err = b.retryConflicts(ctx, func() error { return b.write(ctx, to, size, f) })
-	// The object may also be this call's own, if the response to an earlier attempt was lost.
+	// This call may itself have created the object, in an earlier attempt whose response was lost.
 	if !replace && httpStatus(err) == http.StatusPreconditionFailed {
 		return true, nil
 	}
 	return false, err
 }
 
-// write makes one attempt at a whole object of about size bytes.
+// write makes one attempt to write a whole object of about size bytes.
 func (b *cloudBucket) write(
 	ctx context.Context, to target, size int64, f func(io.Writer) error,
 ) (err error) {

@@ -20,8 +20,8 @@ func roundMutants() []*Mutant {
 	}
 }
 
-// stated returns an event frame as the node.Part receives it. Two mutants raise the floor or the
-// edge in a frame that holds nothing else: a kind and a time.
+// stated returns an event frame as the node.Part receives it. The "late floor" and "late edge"
+// mutants raise the time in a floor frame or an edge frame, which holds only a kind and a time.
 func (m *Mutant) stated(frame []byte) []byte {
 	const (
 		floor = 5

@@ -18,8 +18,8 @@ type roller struct {
 	every time.Duration
 }
 
-// startRollOvers gives a roller to every third seed with participants. The others keep all their
-// checkpoints to fall back to.
+// startRollOvers starts a roller for every third seed, if the run has participants. Runs without a
+// roller keep all their checkpoints to fall back to.
 func (w *world) startRollOvers() {
 	if !w.settings.participants || w.seed%3 != 2 {
 		return

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// ends reports whether a job ends as it changes from was to now.
+// ends reports whether a job has ended between its old state, was, and its new state, now.
 func ends(was, now *Job) bool {
 	return was != nil && !was.Phase.Ended() && now.Phase.Ended()
 }

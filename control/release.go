@@ -2,11 +2,12 @@ package control
 
 import "github.com/simnode/simnode/sim"
 
-// This file lets members sum the increments of counters. A member defers such observations until
-// the floor has passed them, since the run could still end between two of them. The recorder's
-// floor stays before all observations that are deferred.
+// This file lets members sum the increments of counters. A member defers the observations of
+// increments until the floor has passed them, since the run could still end between two increments.
+// The recorder's floor stays earlier than every deferred observation.
 
-// Deferrer is an Executor that may defer observations. It defers none while it is held.
+// Deferrer is an Executor that may defer observations. While the executor is held, it does not
+// defer any observations.
 type Deferrer interface {
 	// Release lets Collect return the deferred observations before the floor. Their increments may
 	// be summed only if summed is set.
@@ -18,12 +19,12 @@ type Deferred struct {
 	// Any is set if there are such observations, and From is then the time of the earliest.
 	Any  bool
 	From sim.Time
-	// Inexact is set once the member knows of an increment whose addition could round. The order of
-	// all members' increments matters from then on.
+	// Inexact is set once the member knows of an increment whose addition could cause a rounding
+	// error. From then on, the order of all members' increments matters.
 	Inexact bool
 }
 
-// release sends the floor to the members that have deferred observations before it.
+// release sends the floor to each member that has a deferred observation earlier than the floor.
 func (c *Coordinator) release(floor sim.Time) {
 	r := c.run
 	r.releasedAt = c.clock.now
@@ -47,7 +48,8 @@ func (r *run) firstDeferred() sim.Time {
 	return first
 }
 
-// release handles Release. In any other stage than Going, the member is held.
+// release handles a Release message. It acts only in the stage Going, because the member is held in
+// all other stages.
 func (a *Agent) release(m *Release) {
 	if d, ok := a.exec.(Deferrer); ok && a.assignment.stage == Going {
 		d.Release(m.Floor, m.Summed)

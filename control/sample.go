@@ -5,8 +5,9 @@ import (
 	"fmt"
 )
 
-// SetSample is the command that replaces Job.Sample, provided that it still equals Was. If two
-// builds join a job at once, one command fails, and its build is compared with the other build.
+// SetSample is the command that replaces Job.Sample, provided that Job.Sample still equals Was. If
+// two builds join a job at once, one of their commands fails, and the build whose command failed is
+// compared with the other build.
 type SetSample struct {
 	Job    string `json:"job"`
 	Was    string `json:"was,omitempty"`

@@ -8,13 +8,14 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file measures a job for a choice.Chooser, which decides whether its windows are speculative.
-// The members run the rounds among themselves, and report only what they have committed.
+// This file measures a job for a choice.Chooser, which decides whether the job's windows are
+// speculative. The members run the rounds among themselves, and report only what they have
+// committed.
 
 // Speculator is an Executor that can speculate in rounds with the other members.
 type Speculator interface {
-	// Speculate lets the member take part in rounds up to a time. An end of 0 closes the window, and
-	// so does a cut.
+	// Speculate lets the member take part in rounds up to the time end. Passing 0 closes the
+	// window. A cut also closes the window.
 	Speculate(end sim.Time)
 	// Speculated describes the rounds so far.
 	Speculated() Speculated
@@ -77,8 +78,8 @@ func (r *run) countsSince(before choice.Period) (p choice.Period) {
 	return p
 }
 
-// linkProbes is the number of pings that measure a link. The fastest answer counts, since the
-// others have also waited for a busy member.
+// linkProbes is the number of pings that measure a link. Only the fastest answer is used, since
+// slower answers include time spent waiting for a busy member.
 const linkProbes = 32
 
 // probeLink pings member i if the choice still needs a measurement of its link.

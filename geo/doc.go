@@ -1,4 +1,5 @@
-// Package geo reads geographic files for models in Go, as scenarios of platforms read them.
+// Package geo reads geographic files for models written in Go, in the same way as platform
+// scenarios read such files.
 //
 // A parameter of the type sim.File names the file. With the tag geo:"yes", it comes with its side
 // files, such as a Shapefile's .dbf and .prj:

@@ -22,7 +22,8 @@ type Feature struct {
 	Polygons [][][]sim.Vec
 }
 
-// Where chooses the features whose property Key has one of Values or, without Values, any value.
+// Where selects the features whose property Key has one of Values. If Values is empty, it selects
+// the features that have any value for Key.
 type Where struct {
 	Key    string
 	Values []string

@@ -7,12 +7,13 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Heights is terrain, which is bilinear between the centres of its cells, and at sea level outside
-// them and where they have no data. Handlers may share it.
+// Heights is a terrain grid. The height is interpolated bilinearly between the centres of cells.
+// The ground is at sea level outside the grid and in cells without data. Handlers may share a
+// Heights.
 type Heights struct{ grid *geodata.Grid }
 
-// ReadHeights reads a GeoTIFF file, a tile of SRTM or an ESRI ASCII grid. The live view shows the
-// first that a model reads as its terrain.
+// ReadHeights reads a GeoTIFF file, an SRTM tile or an ESRI ASCII grid. The live view takes its
+// terrain from the first grid that a model reads.
 func ReadHeights(b *sim.Builder, file sim.File) (Heights, error) {
 	grid, err := geodata.ReadGrid(file.Name, file.Data, nil, b.Space().Kind == sim.Earth)
 	if err != nil {

@@ -17,9 +17,9 @@ type (
 	Link = streets.Link
 )
 
-// ReadStreets reads the roads for the profile "cars", "bicycles" or "walking" from OpenStreetMap,
-// lines as in GeoJSON, the edges of osmnx, or TNTP. Positions are in the given kind of space.
-// A parameter that may name a Shapefile needs the tag geo:"yes".
+// ReadStreets reads the roads for a profile: "cars", "bicycles" or "walking". The file may hold
+// OpenStreetMap data, lines in a format such as GeoJSON, osmnx edges, or TNTP. Positions are in the
+// given kind of space. A parameter that may name a Shapefile needs the tag geo:"yes".
 func ReadStreets(file sim.File, space sim.SpaceKind, profile string) (*Streets, error) {
 	return streets.Options{Profile: profile, Earth: space == sim.Earth}.Read(file.Data, nil)
 }

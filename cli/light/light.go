@@ -3,8 +3,8 @@
 //	func main() { light.Main(mymodel.Model()) }
 //
 // The program lacks the commands k8s, chaos, rti and fom and the flags --hla and --dis, which exit
-// with code 2. For those, and for an image for Kubernetes, call Main of package
-// [github.com/simnode/simnode/cli] instead. All else is as that package describes.
+// with code 2. To get these commands and flags, or to build an image for Kubernetes, call Main of
+// package [github.com/simnode/simnode/cli] instead. Everything else works as package cli describes.
 package light
 
 import (

@@ -1,5 +1,6 @@
-// Package edit answers the calls of the editor: it keeps a scenario file, surveys it, and renames
-// what it declares. All that it knows of the scenario language comes from scenario.Analyse.
+// Package edit answers the editor's calls: it manages a scenario file, surveys the file, and
+// renames things that the file declares. All of the package's knowledge of the scenario language
+// comes from scenario.Analyse.
 package edit
 
 import (
@@ -48,13 +49,15 @@ type File struct {
 	latest             atomic.Pointer[surveyed]
 }
 
-// format is how a file holds its text. head has byte order marks, and tail a final Ctrl-Z.
+// format describes how a file encodes its text. head holds any leading byte order marks, and tail
+// holds any final Ctrl-Z.
 type format struct {
 	encoding.Encoding
 	head, tail string
 }
 
-// read returns the file's bytes and their revision, which also tells errors apart.
+// read returns the file's bytes and their revision. Different read errors also give different
+// revisions.
 func (f *File) read() (data []byte, revision string, _ error) {
 	info, err := os.Stat(f.Path)
 	if err == nil && (!info.Mode().IsRegular() || info.Size() > maxFileBytes) {
@@ -110,7 +113,8 @@ func (f *File) current() SavedFile {
 	return saved
 }
 
-// Follow waits until the file has another revision than known, or a file that it names changes.
+// Follow waits until the file's revision differs from known, or until a file that the scenario
+// names changes.
 func (f *File) Follow(ctx context.Context, known string) SavedFile {
 	ctx, cancel := context.WithTimeout(ctx, pollFor)
 	defer cancel()
@@ -184,8 +188,9 @@ func (f *File) replace(data []byte, base string) error {
 	return nil
 }
 
-// target returns the path behind any links, and the file's permissions, which are 0 for a new file.
-// It refuses a read-only file, which an atomic write would replace all the same.
+// target returns the file's path with links resolved, and its permissions, which are 0 for a new
+// file. It returns an error for a read-only file, because an atomic write would replace the file
+// despite its permissions.
 func (f *File) target() (path string, mode os.FileMode, _ error) {
 	if _, err := os.Lstat(f.Path); err != nil {
 		return f.Path, 0, nil

@@ -20,7 +20,7 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
-// surveyed is a survey with what it was made from. It does not change.
+// surveyed holds a survey and the inputs from which the survey was made. It is immutable.
 type surveyed struct {
 	survey Survey
 	// viewer describes the program, which never runs.
@@ -31,7 +31,7 @@ type surveyed struct {
 	stamps string
 }
 
-// stamps returns a text that changes whenever one of the files does.
+// stamps returns a string that changes whenever any of the files changes.
 func stamps(paths ...string) (all string) {
 	for _, path := range paths {
 		if info, err := os.Stat(path); err == nil {
@@ -56,7 +56,7 @@ func (f *File) Survey() Survey { return f.surveyed().survey }
 // Viewer serves the base map and the terrain of the file as it is now.
 func (f *File) Viewer() *view.Viewer { return f.surveyed().viewer }
 
-// surveyed makes a survey, unless the latest still holds.
+// surveyed returns the latest survey if it is still up to date, and otherwise makes a new survey.
 func (f *File) surveyed() *surveyed {
 	f.settingUp.Lock()
 	defer f.settingUp.Unlock()
@@ -85,8 +85,8 @@ func (f *File) surveyed() *surveyed {
 // keepNothing is the sim.Keep of a program that never runs.
 func keepNothing(sim.EntityID, uintptr) bool { return false }
 
-// analyse analyses the saved file. Like validate, it takes the first point if the scenario leaves a
-// value to its sweep.
+// analyse analyses the saved file. If the scenario relies on its sweep to set a value, analyse uses
+// the first point of the sweep, as validate does.
 func (f *File) analyse(request analysis.Request) *analysis.Analysis {
 	o := scenario.Options{Models: f.Models}
 	if request.Start == nil {
@@ -110,7 +110,7 @@ func (f *File) analyse(request analysis.Request) *analysis.Analysis {
 	return a
 }
 
-// Reference returns what the forms are made from.
+// Reference returns the schema and the manual from which the editor builds its forms.
 func (f *File) Reference() (Reference, error) {
 	schema, err := scenario.Schema(f.Models)
 	r := Reference{Schema: schema, Topics: []manual.Topic{}}
@@ -132,7 +132,8 @@ func (f *File) Coverage(ctx context.Context, selected string) (Coverage, error) 
 		return a.Program, nil
 	}})
 	defer v.Close()
-	// A search waits for the replay, which a frame does not. The frame reports any error.
+	// Search first, because a search call waits for the replay and a frame call does not. The frame
+	// call reports any error.
 	_, _ = v.Serve(ctx, view.Call{Name: "search", Query: "text=1"})
 	query := "kinds=&figures=1&select=" + url.QueryEscape(selected)
 	frame, err := v.Serve(ctx, view.Call{Name: view.FrameCall, Query: query})

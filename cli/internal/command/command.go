@@ -1,6 +1,6 @@
-// Package command is the core of the command line: its frame, and the commands that every program
-// has. The packages beside it add commands through Extras. Its tests cover those commands too, since
-// each further test program would link the whole command line again.
+// Package command is the core of the command line: the framework, and the commands that every
+// program has. Sibling packages add commands through Extras. This package's tests also cover the
+// added commands, since each further test program would link the whole command line again.
 package command
 
 import (
@@ -140,7 +140,8 @@ type printedError struct {
 // Printed marks an error as already printed, and gives it an exit code.
 func Printed(err error, code int) error { return printedError{err, code} }
 
-// ExitError gives Err an exit code other than Failed, unless Err's own kind has one.
+// ExitError gives Err an exit code other than Failed. If Err is a kind of error that has its own
+// exit code, Code is ignored.
 type ExitError struct {
 	Err  error
 	Code int
@@ -265,7 +266,8 @@ func KnownCommand(cmd *cobra.Command, args []string) error {
 	return fmt.Errorf("unknown command %q: %savailable commands are %s; see %s --help", args[0], didYouMean(args[0], names), strings.Join(names, ", "), cmd.CommandPath())
 }
 
-// didYouMean suggests the name nearest to a misspelled one, if one is near.
+// didYouMean suggests the entry of names that is closest to a misspelled name. It returns "" if no
+// entry is close.
 func didYouMean(name string, names []string) string {
 	if near := scenario.Nearest(name, names); near != "" {
 		return fmt.Sprintf("did you mean %q? ", near)

@@ -21,7 +21,7 @@ import (
 // Console is where a command line prints: results on standard output, and messages, warnings and
 // progress on standard error.
 type Console struct {
-	// Program is the name by which messages call the program.
+	// Program is the program's name as it appears in messages.
 	Program        string
 	Stdout, Stderr io.Writer
 	// Unread is done once the reader of standard output has gone.
@@ -37,7 +37,8 @@ type Console struct {
 	warned []string
 }
 
-// watchStdout makes Stdout outlast its reader, and sets Unread. It precedes all output.
+// watchStdout wraps Stdout so that writes are discarded once its reader has gone, and sets Unread.
+// It must be called before any output.
 func (c *Console) watchStdout() {
 	c.stdoutFile, _ = c.Stdout.(*os.File)
 	out := newDiscardingWriter(c.Stdout)

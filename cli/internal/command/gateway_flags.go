@@ -34,7 +34,8 @@ func (g *GatewayFlags) arguments() (text string) {
 	return text
 }
 
-// accept refuses a run that a gateway cannot serve, before its directories are touched.
+// accept returns an error if a gateway cannot serve the run. It is called before the run's
+// directories are touched.
 func (g *GatewayFlags) accept(p *session.Plan) error {
 	if len(g.DIS) > 0 && p.Pace == 0 {
 		return usage.Errorf("--dis needs a pace, since DIS simulators follow the wall clock: add --pace 1")

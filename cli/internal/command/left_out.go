@@ -13,8 +13,8 @@ const (
 	UseFull = `in its main.go, import "github.com/simnode/simnode/cli" and call cli.Main instead`
 )
 
-// LeftOut returns a stand-in for a command that the program lacks. The stand-in refuses any
-// arguments and flags with the reason and the remedy.
+// LeftOut returns a stand-in for a command that the program lacks. Whatever its arguments and
+// flags, the stand-in fails with an error that states the reason and the remedy.
 func LeftOut(name, reason, remedy string) *cobra.Command {
 	err := leftOut("the command "+name, reason, remedy)
 	return &cobra.Command{

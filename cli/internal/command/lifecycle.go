@@ -20,15 +20,15 @@ type lifecycle struct {
 	ownsProcess bool
 	// termination is nil unless the process has a termination log.
 	termination *limits.TerminationLog
-	// batch is set if the process is a rank or a part of a sweep. Its scheduler must replace such a
-	// process however it was stopped.
+	// batch is set if the process is a rank or a part of a sweep. The batch scheduler must replace
+	// such a process, no matter how the process was stopped.
 	batch atomic.Bool
 	// attempt is the record of a rank or part in its store, or nil.
 	attempt *attempts.Attempt
 }
 
-// takeProcess gives the whole process to the command line, and opens the termination log. After an
-// error, the command line can run without that log.
+// takeProcess records that the command line owns the whole process, and opens the termination log.
+// If takeProcess fails, the command line can still run without the log.
 func (l *lifecycle) takeProcess() (err error) {
 	l.ownsProcess = true
 	l.termination, err = limits.OpenTerminationLog()
@@ -40,12 +40,12 @@ func (l *lifecycle) markBatch() { l.batch.Store(true) }
 
 func (l *lifecycle) hasTerminationLog() bool { return l.termination != nil }
 
-// mayKeepCrashOutput reports whether a node may redirect the report of a crash. A termination log
-// takes that report itself.
+// mayKeepCrashOutput reports whether a node may redirect the crash output. If there is a
+// termination log, the crash output goes to the log instead.
 func (l *lifecycle) mayKeepCrashOutput() bool { return l.ownsProcess && !l.hasTerminationLog() }
 
-// end records how a command has ended, and returns its exit code. report prints err and gives that
-// code. The termination log is written first, because printing may block.
+// end records how a command has ended, and returns the exit code. It calls report to print err and
+// to get the exit code. The termination log is written first, because printing may block.
 func (l *lifecycle) end(ctx context.Context, cmd *cobra.Command, err error, report func(error) int) int {
 	message := terminationMessage(cmd, err)
 	l.termination.End(message)

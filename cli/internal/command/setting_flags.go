@@ -48,7 +48,7 @@ func (f *RunFlags) addSetting(flags *pflag.FlagSet, s setting.Setting) {
 // tuningNames returns the names of the settings that tune the engine, such as sync.
 func tuningNames() []string { return setting.NamesWithout(setting.OverridesScenario) }
 
-// The ways in which help words a default, as formats for the default of a new run.
+// Format strings that describe a flag's default in the help. %s is the default for a new run.
 const (
 	defaultOfNewRun = "%s"
 	defaultOfResume = "as last given for this run, or %s"

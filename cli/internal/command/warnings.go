@@ -23,7 +23,7 @@ func (c *Console) Warn(warnings []string) {
 }
 
 // WithoutRepeats returns the summary to print. If the scenario's warnings were printed to the same
-// output before the run, it replaces them with one line that refers to them.
+// output before the run, the summary refers to the warnings in one line instead of repeating them.
 func (c *Console) WithoutRepeats(s *summary.Summary, format string) *summary.Summary {
 	if format == "json" || len(c.warned) == 0 || !c.sharesOutput() {
 		return s

@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// Open adds the gateways of the flags to l. The caller closes l, also after an error.
+// Open adds the gateways that the flags ask for to l. The caller must close l, even if Open fails.
 func Open(g *command.GatewayFlags, l *command.LiveLines) error {
 	switch {
 	case len(g.HLA) > 1 || len(g.DIS) > 1:

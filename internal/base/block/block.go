@@ -1,5 +1,5 @@
-// Package block packs the rows of many inputs into one text, at a few bytes for each value. A block
-// is an input without an entity whose only value is such a text; see internal/live/journal.
+// Package block packs the rows of many inputs into one text, using a few bytes per value. A block
+// is an input that has no entity and has such a text as its only value; see internal/live/journal.
 //
 // The text is in base64, so that it survives JSON. It holds the number of fields, then the rows. A
 // row is its entity's ID minus the previous row's ID, followed by the values. The number of fields

@@ -35,7 +35,7 @@ const entrySize = 32
 
 // Sorter takes records with Add, and then gives them in order with All. Close must be called.
 type Sorter struct {
-	// Limit is the size in bytes from which a batch is written to the scratch file.
+	// Limit is the batch size, in bytes, at which a batch is written to the scratch file.
 	Limit int
 	// Create creates the scratch file, which the Sorter removes. If Create is nil, all records stay
 	// in memory.

@@ -9,7 +9,7 @@ type Term struct {
 	Public struct{ A, B, C, D uint64 }
 }
 
-// Gatherer is an engine that has a faster way to terms than sim.Engine.Near.
+// Gatherer is an engine that can collect terms faster than by calling sim.Engine.Near.
 type Gatherer[KindSet any] interface {
 	// Gather returns a term for each entity that Near would return, in any order. Attributes of
 	// another type than publicType are zero. The caller may change the slice.

@@ -52,7 +52,7 @@ type Ledger struct {
 	yielded time.Time
 	// slices holds the total time of each region's time slices in the current window.
 	slices []time.Duration
-	// locked is the time of the stage Scheduler in the current window.
+	// locked is the time spent under the scheduler's lock in the current window.
 	locked time.Duration
 }
 
@@ -66,8 +66,8 @@ type Estimate struct {
 // Total returns the time of the run.
 func (e *Estimate) Total() time.Duration { return sum(e.Times[:]) }
 
-// NewLedger starts a ledger in the stage Setup. It computes times for a number of cores, and for
-// the powers of two below that.
+// NewLedger starts a ledger in the stage Setup. The ledger estimates times for the given number of
+// cores, and for each smaller power of two.
 func NewLedger(cores int) *Ledger {
 	l := &Ledger{since: time.Now()}
 	for n := 1; n < cores; n *= 2 {
@@ -83,7 +83,7 @@ func NewLedger(cores int) *Ledger {
 // Cores returns the number that NewLedger was given.
 func (l *Ledger) Cores() int { return l.estimates[len(l.estimates)-2].Cores }
 
-// Elapsed returns the computed time of the work booked so far in some stages, on Cores cores.
+// Elapsed estimates how long the work booked so far in the given stages takes on l.Cores() cores.
 func (l *Ledger) Elapsed(stages ...Stage) (total time.Duration) {
 	for _, stage := range stages {
 		total += l.estimates[len(l.estimates)-2].Times[stage]
@@ -104,7 +104,7 @@ func LedgerOf(ctx context.Context) *Ledger {
 	return l
 }
 
-// Enter starts a stage, and returns the one that has ended. The ledger may be nil.
+// Enter starts a stage, and returns the previous stage. The ledger may be nil.
 func (l *Ledger) Enter(stage Stage) (previous Stage) {
 	if l == nil {
 		return stage
@@ -159,8 +159,8 @@ func (l *Ledger) timeEach(n int, task func(i int)) {
 	l.lap() // the ledger's own work does not count
 }
 
-// EndSlice books the time since the stage Events was entered as a time slice of a region, and
-// enters the stage Scheduler. The ledger may be nil.
+// EndSlice ends a region's time slice: it books the time spent on events, and starts timing the
+// scheduler. The ledger may be nil.
 func (l *Ledger) EndSlice(region int) {
 	if l == nil {
 		return
@@ -212,8 +212,8 @@ func (l *Ledger) Close(garbage time.Duration) []Estimate {
 		times := &l.estimates[i].Times
 		cores := time.Duration(l.estimates[i].Cores)
 		times[Garbage] = garbage / cores
-		// Observations are delivered while events run. Unless that takes longer than the events, it
-		// costs only its share of the cores.
+		// Observations are delivered while events run. Unless delivery takes longer than the
+		// events, it adds only its work divided by the number of cores.
 		meanwhile := times[Events] + times[Scheduler]
 		for _, stage := range []Stage{Recording, Merging} {
 			hidden := min(times[stage]-work[stage]/cores, meanwhile)

@@ -56,7 +56,8 @@ func concurrently(workers, n int, task func(i int)) {
 			task(int(i - 1))
 		}
 	}
-	// aborted points to the value of a helper's panic, or to nil if a helper has exited.
+	// aborted points to the panic value if a helper has panicked. It points to a nil value if a
+	// helper has exited its goroutine.
 	var aborted atomic.Pointer[any]
 	var helpers sync.WaitGroup
 	for range workers - 1 {

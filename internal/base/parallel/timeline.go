@@ -17,7 +17,8 @@ type timeline struct {
 	free  freeCores
 	// ended holds the end of each region's last time slice.
 	ended []time.Duration
-	// windows holds the times at which all regions had ended the last windows, the latest first.
+	// windows holds, for each recent window, the time by which all regions had finished the window.
+	// The latest window comes first.
 	windows [Lag]time.Duration
 	ready   []readyRegion
 }
@@ -27,8 +28,8 @@ type readyRegion struct {
 	since  time.Duration
 }
 
-// place adds a window, in which work holds the time of each region, and returns how much longer the
-// timeline has become. If neighbours is nil, all regions are neighbours.
+// place adds a window, and returns how much longer the timeline has become. work holds each
+// region's working time in the window. If neighbours is nil, all regions are neighbours.
 func (t *timeline) place(work []time.Duration, neighbours [][]int) time.Duration {
 	for len(t.ended) < len(work) {
 		t.ended = append(t.ended, 0)

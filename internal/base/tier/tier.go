@@ -64,8 +64,9 @@ func Peer(t testing.TB, program string) string {
 	return path
 }
 
-// Seeds returns the seeds of a test: the full number from 0, or the range that SIMNODE_SEEDS
-// gives, as "1000" or "500-1000". A reduced test gets a fifteenth of the full number.
+// Seeds returns the range of seeds for a test. By default the range is [0, full), and a reduced
+// test gets a fifteenth as many seeds. SIMNODE_SEEDS overrides the range, in the form "1000" or
+// "500-1000".
 func Seeds(full uint64) (first, end uint64) {
 	from, to, isRange := strings.Cut(os.Getenv("SIMNODE_SEEDS"), "-")
 	if !isRange {

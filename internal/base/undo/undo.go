@@ -59,7 +59,7 @@ func (l *Layout) include(part *Layout, offset uintptr) {
 // IsFlat reports whether a copy of a value's bytes is a complete copy.
 func (l *Layout) IsFlat() bool { return len(l.links) == 0 }
 
-// Size returns the number of bytes that Log.Save copies of the value at p.
+// Size returns the number of bytes that Log.Save copies when it saves the value at p.
 func (l *Layout) Size(p unsafe.Pointer) uintptr { return l.sizeOf(p, 1) }
 
 func (l *Layout) sizeOf(first unsafe.Pointer, n uintptr) uintptr {
@@ -82,7 +82,8 @@ type Log struct {
 	pointers []pointer
 }
 
-// block is a range of memory that was saved, with the start of its entries in the Log's lists.
+// block is a saved range of memory. data and pointers are the indices at which the block's entries
+// begin in Log.data and Log.pointers.
 type block struct {
 	address        unsafe.Pointer
 	data, pointers int
@@ -163,7 +164,7 @@ func (g *Log) Restore(mark int) {
 		// Unchanged memory is not written: it may be a table that other regions are reading.
 		if now := unsafe.Slice((*byte)(b.address), len(was)); !bytes.Equal(now, was) {
 			for _, p := range g.pointers[b.pointers:] {
-				*p.address = p.was // with the write barrier that copy lacks
+				*p.address = p.was // unlike copy, this assignment has a write barrier
 			}
 			copy(now, was)
 		}

@@ -15,7 +15,8 @@ import (
 // procExecutable is the running executable on Linux, even after a rebuild has replaced its file.
 const procExecutable = "/proc/self/exe"
 
-// running is found when the process starts, before a rebuild is likely to have replaced its file.
+// running is this process's executable. It is looked up at startup, before a rebuild is likely to
+// have replaced the file.
 var running = findRunning()
 
 // Build returns a hash of the running executable, or "" if it cannot be read.
@@ -25,8 +26,8 @@ func Build() string { return running.build() }
 // system can start a program only by its path, and another build has replaced the file.
 func Command(args ...string) (*exec.Cmd, error) { return running.command(args) }
 
-// RestoreName gives a process that Command has started the name of its program. Linux would
-// otherwise list the process as "exe".
+// RestoreName sets the process name to the program's name, in a process started by Command. Linux
+// would otherwise list the process as "exe".
 func RestoreName() {
 	const nameFile = "/proc/self/comm"
 	if name, _ := os.ReadFile(nameFile); string(name) == "exe\n" {

@@ -2,7 +2,7 @@ package wait
 
 import "time"
 
-// Schedule says when a Loop makes attempts, besides those that Wake asks for.
+// Schedule says when a Loop makes attempts, in addition to the attempts requested by Wake.
 type Schedule struct {
 	// Period, unless 0, is the interval between regular attempts.
 	Period time.Duration
@@ -59,7 +59,8 @@ func (l *Loop) awaitTurn(tick, retry <-chan time.Time) bool {
 	}
 }
 
-// Wake asks for an attempt: at once, or after the running one. Several such requests count as one.
+// Wake requests an attempt, which starts immediately or when the running attempt ends. Several
+// pending requests cause only one attempt.
 func (l *Loop) Wake() { Signal(l.wake) }
 
 // Woken returns the channel on which Wake signals. A running attempt can receive from it to handle

@@ -83,7 +83,7 @@ func Send[T any](ctx context.Context, c chan<- T, v T) bool {
 	}
 }
 
-// Signal wakes the reader of a channel with room for one value. It never blocks.
+// Signal wakes the reader of wake, which must have a buffer of one value. Signal never blocks.
 func Signal(wake chan<- struct{}) {
 	select {
 	case wake <- struct{}{}:
@@ -91,7 +91,7 @@ func Signal(wake chan<- struct{}) {
 	}
 }
 
-// IsClosed reports whether a channel on which nothing is sent has been closed.
+// IsClosed reports whether c has been closed. No values may be sent on c.
 func IsClosed(c <-chan struct{}) bool {
 	select {
 	case <-c:

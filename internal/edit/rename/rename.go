@@ -1,7 +1,7 @@
 // Package rename gives a new name to something that a scenario declares.
 //
-// It replaces the name wherever the compiler has found a reference, and has the new text compiled.
-// It refuses the name unless every reference then means what it meant before.
+// The package replaces the name wherever the compiler has found a reference, and compiles the new
+// text. The new name is refused unless every reference keeps its meaning.
 package rename
 
 import (
@@ -14,7 +14,8 @@ import (
 	"github.com/simnode/simnode/internal/rules/script"
 )
 
-// ErrUndeclared says that the old name is no declaration, such as the heading of a column.
+// ErrUndeclared means that the old name is not a declaration. For example, it may be the heading of
+// a column.
 var ErrUndeclared = errors.New("nothing of that name is declared there")
 
 // Analyser returns the analysis of a text of the scenario, with references.
@@ -28,7 +29,7 @@ type Request struct {
 	From, To string
 }
 
-// renaming is a request with all that must change.
+// renaming is a request together with the symbols that must be renamed.
 type renaming struct {
 	Request
 	// symbols are renamed together, because they share references.
@@ -61,7 +62,8 @@ func Apply(text string, request Request, analyse Analyser) (string, error) {
 	return text, nil
 }
 
-// applyKeeping first writes out a setting whose default is the old name.
+// applyKeeping handles a setting that defaults to the old name. It writes the setting into the text
+// explicitly before it renames.
 func (r *renaming) applyKeeping(d analysis.Default, text string, analyse Analyser) (string, error) {
 	setting := d.Setting + ": " + r.From
 	errorsBefore := analyse(text).Errors()
@@ -77,7 +79,7 @@ func (r *renaming) applyKeeping(d analysis.Default, text string, analyse Analyse
 	return "", fmt.Errorf("results depend on the name of %v; give it the setting %q first", d.Of, setting)
 }
 
-// plan finds the symbols to rename, and checks all that needs no second compilation.
+// plan finds the symbols to rename, and makes all checks that do not need a second compilation.
 func plan(request Request, references []analysis.Reference) (*renaming, error) {
 	i := slices.IndexFunc(references, request.isDeclaredBy)
 	if i < 0 {
@@ -149,8 +151,9 @@ func (r Request) findGivenVariable(references []analysis.Reference) int {
 	return i
 }
 
-// addLinkedSymbols adds the symbols that share a written name with the first one, directly or
-// through others. An example is one part in all the templates that inherit the part.
+// addLinkedSymbols adds the symbols that share an occurrence of the name in the text with first,
+// directly or through other symbols. For example, a part's symbols are linked across all templates
+// that inherit the part.
 func (r *renaming) addLinkedSymbols(first analysis.Symbol, references []analysis.Reference) error {
 	bySymbol := map[analysis.Symbol][]analysis.Reference{}
 	byCharacter := map[analysis.Position][]analysis.Reference{}
@@ -179,7 +182,7 @@ func (r *renaming) addLinkedSymbols(first analysis.Symbol, references []analysis
 	return nil
 }
 
-// check returns an error if a reference stands in the way.
+// check returns an error if ref prevents the renaming.
 func (r *renaming) check(ref analysis.Reference) error {
 	withOldName := ref.Symbol
 	withOldName.Name = r.From

@@ -10,7 +10,7 @@ import (
 	"github.com/simnode/simnode/internal/rules/analysis"
 )
 
-// lines holds a text line by line, each line with its end.
+// lines holds the lines of a text, including their line endings.
 type lines []string
 
 func splitLines(text string) lines {
@@ -68,7 +68,7 @@ func spelled(name, head string) string {
 	return strconv.Quote(name)
 }
 
-// escaped escapes a name for the quote with which head ends, if any.
+// escaped escapes name for use in a quoted string, if head ends with a quotation mark.
 func escaped(name, head string) string {
 	switch {
 	case strings.HasSuffix(head, `"`):
@@ -80,8 +80,8 @@ func escaped(name, head string) string {
 	return name
 }
 
-// withSetting returns the text with a setting before the key at a position: once for a mapping in
-// braces, and once for an indented mapping.
+// withSetting inserts a setting before the key at the given position. It returns two candidate
+// texts: the first suits a mapping in braces, and the second suits an indented mapping.
 func withSetting(text string, key analysis.Position, setting string) (texts []string) {
 	file := splitLines(text)
 	head, tail, ok := file.cut(key)

@@ -31,7 +31,7 @@ func (r *renaming) verify(before, after *analysis.Analysis) error {
 	return nil
 }
 
-// renamedAll returns the references as the new text should have them, but for their columns.
+// renamedAll returns the references that the new text should have. Their columns are not updated.
 func (r *renaming) renamedAll(references []analysis.Reference) []analysis.Reference {
 	renamed := slices.Clone(references)
 	for i, ref := range references {
@@ -86,8 +86,8 @@ type line struct {
 
 func lineOf(at analysis.Position) line { return line{at.File, at.Line} }
 
-// newProblem returns an error or a warning of a line that had fewer of them before. It does not
-// compare the texts of problems, which may hold the name.
+// newProblem finds a line that has more errors or more warnings than before, and returns such a
+// problem from that line. It does not compare messages, since they may contain the changed name.
 func newProblem(before, after []analysis.Problem) (analysis.Problem, bool) {
 	type key struct {
 		line    line

@@ -17,7 +17,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Analyser remembers its analyses, since one rename ends with the text that the next begins with.
+// Analyser returns a rename.Analyser that caches its results, since each rename starts from the
+// text that the previous rename produced.
 func Analyser(model sim.Model, path string) rename.Analyser {
 	o := scenario.Options{Models: []sim.Model{model}}
 	known := map[string]*analysis.Analysis{}
@@ -108,7 +109,8 @@ func resultsOf(t *testing.T, model sim.Model, path, text string, set []string) (
 	return results
 }
 
-// withRenamedParam gives the param in an override the prefix that the param has in a text.
+// withRenamedParam renames the param in override to match text, by adding the prefix that the param
+// has in text.
 func withRenamedParam(override, text string) string {
 	for _, prefix := range prefixes() {
 		renamed := strings.Replace(override, "params.", "params."+prefix, 1)

@@ -9,31 +9,33 @@ import (
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
 
-// MaxStretch is the largest share by which lengths on a plane may differ from true lengths.
+// MaxStretch is the largest fraction by which lengths on a plane may differ from true lengths.
 const MaxStretch = 0.01
 
-// Conversion leads from the coordinates of a file to the space of a run: degrees on WGS 84 on the
-// earth, and metres on the ground otherwise. It gives the same bits on every processor of an
-// architecture, and may be shared.
+// Conversion maps a file's coordinates to the space of a run: WGS 84 degrees for a run on the
+// earth, and metres on the ground otherwise. Its results are bit-identical on all processors of one
+// architecture. A Conversion may be shared.
 type Conversion struct {
 	// Warning is what the user must be told of the conversion, or nil.
 	Warning *flaw.Flaw
 	// Note describes a conversion that needs no warning, or is "".
 	Note string
-	// Plane names the system of the resulting metres. It is "" on the earth, and if not known.
+	// Plane names the coordinate system of the resulting metres. It is "" if the run is on the
+	// earth or the system is unknown.
 	Plane string
 	steps chain
-	// toEarth leads from the resulting metres to WGS 84. It is nil if that way is not known.
+	// toEarth converts the resulting metres to WGS 84. It is nil if no such conversion is known.
 	toEarth chain
 	// x and y are the converted coordinates of the middle of the file.
 	x, y float64
 }
 
-// Forward converts a position of the file. A position beyond the system's range may give NaN. A
-// longitude may run on beyond 180, so that neighbours stay neighbours.
+// Forward converts a position in the file. A position beyond the system's range may give NaN. A
+// longitude may exceed 180, so that neighbouring positions keep neighbouring coordinates.
 func (c *Conversion) Forward(x, y float64) (float64, float64) { return c.steps.forward(x, y) }
 
-// Inverse undoes Forward: to a few millimetres with a datum shift, and better without.
+// Inverse undoes Forward. It is accurate to a few millimetres if the conversion has a datum shift,
+// and more accurate otherwise.
 func (c *Conversion) Inverse(x, y float64) (float64, float64) { return c.steps.inverse(x, y) }
 
 // OnEarth returns the longitude and latitude of a converted position on a plane, if the plane's
@@ -60,8 +62,8 @@ func (c *Conversion) Agrees(other *Conversion) bool {
 	return fp.Norm(x-c.x, y-c.y) < metres
 }
 
-// Stretch returns the share by which lengths near a converted position differ from those on the
-// ground, or 0 if that is not known.
+// Stretch returns the fraction by which lengths near a converted position differ from lengths on
+// the ground, or 0 if the fraction is unknown.
 func (c *Conversion) Stretch(x, y float64) (share float64) {
 	if c.toEarth == nil {
 		return 0
@@ -85,16 +87,17 @@ func (c *Conversion) Stretch(x, y float64) (share float64) {
 	return share
 }
 
-// Into returns the conversion of a file of features whose middle is x, y, in its own coordinates.
+// Into returns the conversion for a file of features. x, y is the middle of the file, in the file's
+// own coordinates.
 //
-// On a plane, metres on the ground stay, and feet become metres. Degrees, Web Mercator and metres
-// that are stretched at the middle become metres of the middle's UTM zone. Coordinates in a system
-// that is not known stay with a warning on a plane, and are refused on the earth.
+// On a plane, metres on the ground are unchanged, and feet become metres. Degrees, Web Mercator and
+// metres that are stretched at x, y become metres in the UTM zone of x, y. Coordinates in an
+// unknown system are left unchanged with a warning on a plane, and are refused on the earth.
 func (s System) Into(earth bool, x, y float64) (*Conversion, *flaw.Flaw) {
 	return s.IntoAs(Features, earth, x, y)
 }
 
-// IntoAs is Into with the advice that suits a format.
+// IntoAs is like Into, but adapts the advice in its messages to the file's format.
 func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *flaw.Flaw) {
 	name := flaw.Quote(s.Name)
 	help := format.Convert("-t_srs EPSG:4326")

@@ -29,7 +29,8 @@ const (
 	Degrees Kind = "degrees"
 	// Metres are within 1 % of metres on the ground, wherever the system is meant to be used.
 	Metres Kind = "metres"
-	// Stretched are metres of a map that can differ by more, as in Web Mercator.
+	// Stretched are map metres that can differ from metres on the ground by more than 1 %, as in
+	// Web Mercator.
 	Stretched Kind = "stretched"
 	// Feet includes the rare yards, links, chains and kilometres.
 	Feet Kind = "feet"
@@ -80,7 +81,8 @@ var (
 // Coded returns the system of a code of EPSG or ESRI.
 func Coded(code int) System { return coded(fmt.Sprint("EPSG:", code)) }
 
-// coded returns the system of a name with a code. Of a compound system, the first code counts.
+// coded returns the system for a name that contains a code. For a compound system, it uses the
+// first code.
 func coded(name string) System {
 	s := System{Name: name, Kind: Unknown}
 	code, _ := strconv.Atoi(codePattern.FindString(name))
@@ -185,7 +187,7 @@ const (
 	Raster
 )
 
-// Convert returns the advice to convert a file with some options of GDAL.
+// Convert returns advice that tells the user to convert the file with the given GDAL options.
 func (f Format) Convert(options string) string {
 	if f == Features {
 		return "convert it, as with: ogr2ogr " + options + " out.geojson FILE"

@@ -11,7 +11,7 @@ import (
 // This file has the projections of IOGP's Guidance Note 7-2. Each maps radians from the central
 // meridian and the equator to metres from its origin.
 
-// parameters are those of a projection, in radians and metres.
+// parameters holds a projection's parameters, in radians and metres.
 type parameters struct{ lat0, lon0, lat1, lat2, k, x0, y0, azimuth, skew float64 }
 
 // parameterNames has a line for each parameter: its name in the table, and its names in WKT.

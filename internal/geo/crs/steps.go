@@ -35,7 +35,7 @@ func (c chain) inverse(x, y float64) (float64, float64) {
 
 func (c chain) reversed() step { return step{c.inverse, c.forward} }
 
-// mul is a product that may feed an addition.
+// mul returns a*b, and keeps the compiler from fusing the product with a later addition.
 func mul(a, b float64) float64 { return fp.Unfused(a * b) }
 
 func atanh(x float64) float64 { return mul(0.5, fp.Log((1+x)/(1-x))) }
@@ -175,8 +175,8 @@ func (e ellipsoid) authalic() step {
 	})
 }
 
-// gauss returns the conformal map onto the sphere that fits best at a latitude, that latitude on
-// the sphere, and the sphere's radius.
+// gauss returns the conformal map onto the sphere that fits best at the latitude lat. It also
+// returns the latitude on the sphere that corresponds to lat, and the sphere's radius.
 func (e ellipsoid) gauss(lat float64) (c chain, onSphere, radius float64) {
 	sin, cos := fp.Sincos(lat)
 	b := math.Sqrt(1 + e.e*e.e*cos*cos*cos*cos/e.w2(1))
@@ -189,7 +189,8 @@ func (e ellipsoid) gauss(lat float64) (c chain, onSphere, radius float64) {
 // rotations in arc-seconds, and a difference of scale in millionths.
 type helmert [7]float64
 
-// between returns the shift of degrees on one ellipsoid to degrees on another, at the height 0.
+// between returns a step that shifts positions in degrees from the first ellipsoid to the second,
+// at height 0.
 func (h helmert) between(from, to ellipsoid) step {
 	by := func(from, to ellipsoid, sign float64) func(lon, lat float64) (float64, float64) {
 		const second = degree / 3600
@@ -197,7 +198,8 @@ func (h helmert) between(from, to ellipsoid) step {
 		rx := sign * h[3] * second
 		ry := sign * h[4] * second
 		rz := sign * h[5] * second
-		// The inverse translates before it rotates, and the forward shift afterwards.
+		// The inverse shift translates before it rotates. The forward shift translates after it
+		// rotates.
 		before := min(sign, 0)
 		after := max(sign, 0)
 		return func(lon, lat float64) (float64, float64) {

@@ -47,7 +47,8 @@ func parseWKT(text string) *element {
 	return open[0]
 }
 
-// all returns the children that have one of some keywords. Like the other methods, it accepts nil.
+// all returns the children that have any of the given keywords. As in the other methods, e may be
+// nil.
 func (e *element) all(keywords ...string) []*element {
 	if e == nil {
 		return nil
@@ -57,7 +58,8 @@ func (e *element) all(keywords ...string) []*element {
 	})
 }
 
-// find returns the first element within e, at any depth, that has one of some keywords, or nil.
+// find returns the first element within e, at any depth, that has any of the given keywords. It
+// returns nil if there is no such element.
 func (e *element) find(keywords ...string) *element {
 	if e == nil || slices.Contains(keywords, e.keyword) {
 		return e
@@ -96,7 +98,8 @@ func (e *element) unit(otherwise float64) float64 {
 	return otherwise
 }
 
-// inDegrees converts an angular unit. Files round the size of a degree.
+// inDegrees converts the size of an angular unit from radians to degrees. A size close to one
+// degree becomes exactly 1, because files round the size of a degree.
 func inDegrees(radians float64) float64 {
 	if math.Abs(radians/degree-1) < 1e-3 {
 		return 1
@@ -142,7 +145,8 @@ func readWKT(text string) (d Definition, ok bool) {
 	for _, axis := range system.all("AXIS") {
 		d.axes += strings.ToLower(axis.word(1))
 	}
-	// WKT 1 may omit unusual axes, and names a method without its variant. The code tells both.
+	// WKT 1 may omit unusual axes, and names a method without its variant. The authority code
+	// identifies both the axes and the variant.
 	if authority := system.all("AUTHORITY"); len(authority) > 0 {
 		if own, ok := definitionOf(int(authority[0].number(1))); ok && own.Method == "?" {
 			d.Method = own.Method

@@ -14,7 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
 
-// maxValues bounds the cells of a .dbf file that are not empty.
+// maxValues is the maximum number of non-empty cells in a .dbf file.
 const maxValues = 20_000_000
 
 type dbaseColumn struct {
@@ -112,7 +112,7 @@ func (c dbaseColumn) value(cell string) string {
 
 // codePage decodes the text of a table.
 type codePage struct {
-	// table is nil for UTF-8, and if the code page is not known.
+	// table is nil if the code page is UTF-8 or is unknown.
 	table *encoding.Decoder
 	// named is set if the .cpg file names the code page. The table's own header is often wrong.
 	named bool

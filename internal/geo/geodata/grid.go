@@ -23,11 +23,13 @@ const (
 	minCell = 1e-9
 )
 
-// Grid is terrain: a height at the centre of each cell, and bilinear between the centres. In the
-// outer half of the cells at its edge, the ground continues level.
+// Grid is terrain with a height at the centre of each cell. Heights between the centres are
+// interpolated bilinearly. In the outer half of each cell at the grid's edge, the ground continues
+// level.
 type Grid struct {
 	Warnings []*Problem
-	// Conversion leads from the file's coordinates to the run's. The cells keep the file's.
+	// Conversion maps the file's coordinates to the run's coordinates. The cells stay in the file's
+	// coordinates.
 	Conversion *crs.Conversion
 	// UsesPrj is set if the .prj file changes positions or heights.
 	UsesPrj bool
@@ -39,7 +41,7 @@ type Grid struct {
 	// west and south are the coordinates of the centre of the first cell.
 	west, south float64
 	dx, dy      float64
-	// heights holds the rows from the south.
+	// heights holds the rows, from south to north.
 	heights []float64
 	// peaks is a pyramid of greatest heights; see buildPeaks.
 	peaks []peakLevel
@@ -47,9 +49,9 @@ type Grid struct {
 	bottom, top float64
 }
 
-// ReadGrid reads a grid of heights in a format of package raster. prj is the content of its .prj
-// file, if it has one. Coordinates in no named system are degrees for a run on the earth, and
-// metres otherwise. The error is a *Problem.
+// ReadGrid reads a grid of heights in any format that package raster supports. prj is the content
+// of the grid's .prj file, if any. If no coordinate system is named, coordinates are degrees for a
+// run on the earth, and metres otherwise. The error is a *Problem.
 func ReadGrid(name string, data, prj []byte, earth bool) (*Grid, error) {
 	r := &raster.Reader{Reader: asciigrid.Reader{
 		MaxBytes: MaxGrid,

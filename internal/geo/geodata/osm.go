@@ -12,7 +12,8 @@ import (
 // maxTagged bounds the features from OpenStreetMap, each of which takes about a kilobyte.
 const maxTagged = 2_000_000
 
-// readOSM adds the objects that have tags. The property @id names each, as in way/123.
+// readOSM adds the objects that have tags. Each object is identified by its property @id, such as
+// way/123.
 func (f *File) readOSM(data []byte) *Problem {
 	f.system = crs.Coded(4326)
 	d, problem := osm.Read(data)

@@ -112,7 +112,8 @@ func shapeRecords(shp, index []byte) (records [][]byte, problem *Problem) {
 	}
 }
 
-// shapeReader reads the numbers of a record. Beyond the end it reads none, and sets short.
+// shapeReader reads the numbers of a record. A read past the end of the record returns no numbers,
+// and sets short.
 type shapeReader struct {
 	rest  []byte
 	short bool
@@ -142,8 +143,8 @@ func (r *shapeReader) integer() int {
 	return 0
 }
 
-// positions reads count pairs of coordinates. With altitudes, it then passes over skipped numbers,
-// which hold the range of the altitudes, and reads the altitudes themselves.
+// positions reads count pairs of coordinates. If altitudes is set, it then skips the range of the
+// altitudes, and reads the altitudes themselves. skipped is how many numbers the range takes up.
 func (r *shapeReader) positions(count int, altitudes bool, skipped int) []sim.Vec {
 	float := func(b []byte) float64 { return math.Float64frombits(binary.LittleEndian.Uint64(b)) }
 	xy := r.take(count, 16)
@@ -155,7 +156,7 @@ func (r *shapeReader) positions(count int, altitudes bool, skipped int) []sim.Ve
 	list := make([]sim.Vec, len(xy)/16)
 	for i := range list {
 		list[i] = sim.Vec{X: float(xy[16*i:]), Y: float(xy[16*i+8:])}
-		if z != nil && float(z[8*i:]) > -1e38 { // Less, or NaN, stands for no value.
+		if z != nil && float(z[8*i:]) > -1e38 { // A lower value, or NaN, means no altitude.
 			list[i].Z = float(z[8*i:])
 		}
 	}
@@ -228,9 +229,10 @@ func twiceArea(ring []sim.Vec) (sum float64) {
 	return sum
 }
 
-// nestRings makes a ring a hole of the smallest outline around it that runs the other way, and
-// otherwise an outline. So it also reads the files whose outlines do not run clockwise. It counts
-// its work in steps, and gives up beyond maxRingSteps.
+// nestRings groups rings into polygons. A ring becomes a hole of the smallest surrounding outline
+// that runs in the opposite direction. If there is no such outline, the ring becomes an outline
+// itself. This rule also handles files whose outlines do not run clockwise. nestRings adds its work
+// to steps, and gives up beyond maxRingSteps.
 func nestRings(rings [][]sim.Vec, steps *int) (polygons []Polygon) {
 	type ring struct {
 		index int
@@ -287,7 +289,7 @@ func surrounds(outline, ring []sim.Vec) (inside bool) {
 	return inside
 }
 
-// patchPolygons returns the faces of a body as they are seen from above, so without its walls.
+// patchPolygons returns the faces of a 3D body as seen from above, which leaves out the walls.
 func patchPolygons(parts [][]sim.Vec, kinds []int) (polygons []Polygon) {
 	const (
 		strip     = 0

@@ -6,7 +6,8 @@ import (
 	"unicode/utf16"
 )
 
-// Manager is the class, of objects and of interactions, that holds the management object model.
+// Manager is the name of both the object class and the interaction class that hold the management
+// object model.
 const Manager = "HLAmanager"
 
 // The attributes of the standard's classes HLAfederate and HLAfederation.

@@ -19,7 +19,7 @@ import (
 // firstManaged plus the federate's handle.
 const firstManaged = 1 << 31
 
-// A profile is what the conditional attributes of a federate's object depend on.
+// A profile holds the state that determines the conditional attributes of a federate's object.
 type profile struct {
 	switches
 	regulating, constrained, asynchronous, advancing bool
@@ -114,7 +114,7 @@ func (x *execution) managedValues(o *object, withPeriodic bool) map[string][]byt
 	return values
 }
 
-// manage registers the object of a federate or, for nil, of the federation.
+// manage registers the MOM object of federate f, or of the federation if f is nil.
 func (x *execution) manage(f *federate) *object {
 	o := &object{
 		id:    firstManaged,
@@ -166,7 +166,7 @@ func (x *execution) reportChanges(o *object) {
 	}
 }
 
-// reflect sends the federate the attributes in set that are in its scope.
+// reflect sends the federate each attribute in set that is in scope for the federate.
 func (f *federate) reflect(v *view, set []uint32, onlyChanges bool) {
 	o := v.object
 	m := &message{producer: f.x.manager.handle}
