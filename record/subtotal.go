@@ -73,9 +73,9 @@ type Adder struct {
 	grid   grid
 	// room is what is left of the member's share of exactLimit.
 	room float64
-	// subtotals is the memory of Sum.
+	// subtotals is a buffer that Sum reuses.
 	subtotals []subtotal
-	// latest holds, by a hash of series and label, the index of the last such subtotal.
+	// latest maps a hash of series and label to the index of the newest subtotal with that hash.
 	latest [256]int32
 }
 
@@ -95,8 +95,9 @@ type subtotalKey struct {
 	bin    int
 }
 
-// NewAdder returns an Adder for one of so many members, whose Recorder has the options o. It
-// returns nil if the program has no counters, or if the spool keeps every increment.
+// NewAdder returns an Adder for one member of a cluster with the given number of members. o holds
+// the Recorder's options. NewAdder returns nil if the program has no counters, or if the spool
+// keeps every increment.
 func NewAdder(p *sim.Program, o Options, members int) (*Adder, error) {
 	r, err := prepare(p, o)
 	if err != nil || o.Rebin && o.Level > Off {
@@ -144,12 +145,12 @@ func (a *Adder) Count(obs []sim.Observation) (increments int) {
 	return increments
 }
 
-// IsExact reports whether the increments so far are whole and small. While that holds on all
-// members, no addition rounds in any order.
+// IsExact reports whether the increments so far are small whole numbers. As long as IsExact is true
+// on all members, the increments can be added in any order without rounding.
 func (a *Adder) IsExact() bool { return a.room >= 0 }
 
-// Sum shortens observations that are in event order, in place. The last one stays, since the
-// Recorder learns from it the time that the recording has reached.
+// Sum replaces the increments in obs by subtotals, in place. obs must be in event order. The last
+// observation is kept as it is, since it tells the Recorder what time the recording has reached.
 func (a *Adder) Sum(obs []sim.Observation) []sim.Observation {
 	a.subtotals = a.subtotals[:0]
 	kept := obs[:0]

@@ -114,7 +114,7 @@ func (o *original) planChanges(changes []change) (sim.ForkPlan, error) {
 
 const declareHelp = `a model that applies the change says so with the tag fork:"yes"`
 
-// What a change does to the beginning of a run.
+// These errors describe how a change affects the beginning of a run.
 var (
 	errStates    = errors.New("the value shapes the initial states, but a fork takes them from its checkpoint")
 	errEvents    = errors.New("the value shapes the first events, but a fork takes them from its checkpoint")
@@ -202,7 +202,7 @@ type change struct {
 	was, now reflect.Value
 }
 
-// changesOf compares two pointers to parameters.
+// changesOf returns the parameters that differ. was and now point to parameter structs.
 func changesOf(was, now any) (changes []change) {
 	if now == nil || reflect.TypeOf(was) != reflect.TypeOf(now) {
 		return nil

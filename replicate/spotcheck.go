@@ -14,9 +14,9 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// PackChecked is Pack for forks with this program's models. If another executable has written the
-// checkpoint, it makes the spot check of a resume, and returns a usage error or a note for the
-// user.
+// PackChecked is like Pack, for forks that use this program's models. If another executable wrote
+// the checkpoint, PackChecked runs the same spot check as a resume, and returns a usage error or a
+// note for the user.
 func PackChecked(
 	ctx context.Context, dirOrArchive string, number uint64, models []sim.Model,
 ) (data []byte, note string, err error) {
@@ -51,7 +51,8 @@ func spotCheck(ctx context.Context, image *saved.Image, models []sim.Model) (not
 		note, err = was.Compare(nil, false)
 		return was.Note(note), err
 	}
-	// This program may only submit the forks, so its arithmetic is no reason to refuse them.
+	// This program might only submit the forks and not run them, so a difference in its arithmetic
+	// is no reason to refuse the forks.
 	if why := arithmetic.Check(models[i], was.Arithmetic); why != nil && was.Arithmetic != "" {
 		return was.Note(was.Unchecked(why)), nil
 	}

@@ -28,7 +28,7 @@ import (
 // after the segment. A segment is named by its end time and its hash, so no segment overwrites
 // another.
 
-// unarchived ends the name of a segment's file until the archive has the segment.
+// unarchived is the suffix of a segment's file name until the archive has the segment.
 const unarchived = ".new"
 
 func packSegment(s *gate.State, before sim.Time) (name string, data []byte, err error) {
@@ -147,9 +147,9 @@ func unpackSegment(name string, get segmentSource) (*gate.State, error) {
 	return gate.Unpack(data)
 }
 
-// recall adds the inputs from t on to a state, if they fit into memory. With an error it returns s.
+// recall adds the inputs from time t onwards to s, if they fit into memory. On error it returns s.
 func recall(s *gate.State, t sim.Time, get segmentSource) (*gate.State, error) {
-	const copies = 4 // of each input, while the journal is put together and written
+	const copies = 4 // copies of each input in memory while the journal is assembled and written
 	size := s.Size
 	return s.Recall(t, func(name string) (*gate.State, error) {
 		segment, err := unpackSegment(name, get)
@@ -192,8 +192,8 @@ func (d *Dir) fetchJournal(ctx context.Context, a *archive.Archive, m *checkpoin
 	return j.Close()
 }
 
-// newestGate returns the state of the participants in the newest intact checkpoint after a number,
-// or nil if there is none. It creates and removes the directory scratch.
+// newestGate returns the state of the participants in the newest intact checkpoint whose number is
+// greater than after, or nil if there is none. It creates and removes the directory scratch.
 func newestGate(ctx context.Context, a *archive.Archive, after uint64, terms []gate.Terms, scratch string) (*gate.State, error) {
 	numbers, err := a.Numbers(ctx)
 	if err != nil || len(terms) == 0 {

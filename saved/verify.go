@@ -44,9 +44,10 @@ func newVerdict(number uint64, at sim.Time, problems ...error) Verdict {
 	return v
 }
 
-// Verify reads each checkpoint, recomputes its digest and, unless it was abandoned or the run has
-// finished, checks the recorded files and the inputs that it needs. Problems with a checkpoint go
-// into its Verdict. err reports a cancelled ctx or damage to a file of the whole run.
+// Verify reads each checkpoint and recomputes its digest. Unless the checkpoint was abandoned or
+// the run has finished, Verify also checks the recorded files and the inputs that the checkpoint
+// needs. Problems with a checkpoint go into its Verdict. err reports a cancelled ctx or damage to a
+// file that belongs to the whole run.
 func (d *Dir) Verify(ctx context.Context, p *sim.Program) (list []Verdict, err error) {
 	var participants *gate.State
 	if d.Finished() {
@@ -215,7 +216,8 @@ func archivedChain(ctx context.Context, a *archive.Archive, run *archive.Run) (*
 	return chain, err
 }
 
-// checkHasTables reports a missing large table as damage. Archive.Verify checks the others.
+// checkHasTables reports a missing large table as damage. Archive.Verify checks the tables that are
+// present.
 func checkHasTables(ctx context.Context, a *archive.Archive) error {
 	bundle, err := a.Bundle(ctx)
 	if err != nil {

@@ -21,7 +21,7 @@ func Analyse(path string, o Options, request analysis.Request) *analysis.Analysi
 		err = l.load(f.text)
 	}
 	a := analysis.New(request)
-	if d := l.document; d != nil { // of several setups, this is the one that counts
+	if d := l.document; d != nil { // if there were several setups, the last setup counts
 		a = d.analysis
 		if d.completeAnalysis != nil {
 			d.completeAnalysis()
@@ -46,7 +46,7 @@ func Analyse(path string, o Options, request analysis.Request) *analysis.Analysi
 // AddWarnings adds the warnings of the sweep to the analysis of one of its points.
 func (t *Template) AddWarnings(a *analysis.Analysis) { addWarnings(a, t.first.file, t.warnings) }
 
-// addWarnings adds the first maxWarnings of the warnings that an analysis lacks.
+// addWarnings adds the warnings that the analysis does not have yet, up to a limit of maxWarnings.
 func addWarnings(a *analysis.Analysis, scenarioFile string, warnings []Problem) {
 	for _, w := range slices.SortedStableFunc(slices.Values(warnings), comparePlaces) {
 		p := w.analysed(scenarioFile)
@@ -75,8 +75,8 @@ func positionOf(at place, field, scenarioFile string) analysis.Position {
 // Analysis returns the analysis that the setup is to fill in. It is nil except under Analyse.
 func (d *Document) Analysis() *analysis.Analysis { return d.analysis }
 
-// CompleteAnalysisWith makes Analyse call a function after the setup. The document ignores reports
-// by then, so the function may read values that the scenario does not use.
+// CompleteAnalysisWith makes Analyse call complete after the setup. By then the document ignores
+// any problems that are reported, so complete may read values that the scenario does not use.
 func (d *Document) CompleteAnalysisWith(complete func()) { d.completeAnalysis = complete }
 
 // KeyNode returns the key as a single value.
@@ -102,5 +102,5 @@ func (v Node) Position(offset int) (analysis.Position, bool) {
 	return positionOf(at, v.path, v.doc.file), true
 }
 
-// JoinField returns the Problem.Field of a key in the mapping at another field.
+// JoinField returns the Problem.Field for key, where field is the path of the enclosing mapping.
 func JoinField(field, key string) string { return join(field, key) }

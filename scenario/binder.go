@@ -52,8 +52,8 @@ func (b *binder) bind(f *field, path string, n *node, to reflect.Value) {
 	}
 }
 
-// bindKey reads a key of the section at path into the variable that to points to. It reports
-// whether the key is there and its value is valid.
+// bindKey reads a key of the section at path, and stores its value through the pointer to. It
+// reports whether the key is present and its value is valid.
 func (b *binder) bindKey(section *node, path, key string, f *field, to any) bool {
 	e := section.Get(key)
 	before := b.count
@@ -184,8 +184,9 @@ func keyHelp(e *entry) string {
 	return ""
 }
 
-// readKeys fills the tagged struct that to points to from the mapping n, and reports whether it
-// found no problems. The keys in others are allowed, but left for the caller to read.
+// readKeys fills a tagged struct from the mapping n, and reports whether it found no problems. The
+// argument to points to the struct. The keys in others are allowed, but left for the caller to
+// read.
 func (b *binder) readKeys(n *node, path string, to any, others ...string) bool {
 	before := b.count
 	v := reflect.ValueOf(to).Elem()

@@ -7,8 +7,8 @@ import (
 	"github.com/simnode/simnode/internal/reading/quantity"
 )
 
-// This file holds what a field adds to package quantity: the notations that its name and its
-// documentation imply, and hints for text that is no number.
+// This file holds what a field adds to package quantity: the notations implied by the field's name
+// and documentation, and hints for text that is not a number.
 
 // numeric reports whether the field holds a number.
 func (f *field) numeric() bool { return f.kind >= intField && f.kind <= durationField }
@@ -64,7 +64,7 @@ func numberHelp(text string) string {
 	return ""
 }
 
-// withNumberHelp adds numberHelp to a fault in the value text of f.
+// withNumberHelp adds the hint from numberHelp to a problem with text, which is a value of f.
 func (f *field) withNumberHelp(text string, problem *fault) *fault {
 	if help := numberHelp(text); f.numeric() && help != "" {
 		return &fault{Text: problem.Text, Help: strings.TrimSuffix(help+"; "+problem.Help, "; ")}

@@ -12,7 +12,7 @@ import (
 )
 
 // loader reads one scenario, section by section, and sets it up. A sweep copies its loader for each
-// point, so the groups of fields are values.
+// point, so the groups of fields are held by value and not by pointer.
 type loader struct {
 	binder
 	sweepPlan
@@ -29,7 +29,7 @@ type loader struct {
 
 // readerState is what a loader keeps for a model whose parameters are a Reader.
 type readerState struct {
-	// hasSections is set for such a model.
+	// hasSections is set if the model's parameters are a Reader.
 	hasSections bool
 	own         ownParams
 	// data is the text of the scenario.
@@ -122,7 +122,7 @@ func (l *loader) run() {
 		warnings := l.runWarnings() // Setup may change the parameters.
 		l.setUp()
 		if l.count == 0 {
-			warnings = slices.Concat(warnings, l.warnings) // the table of inputs has its own
+			warnings = slices.Concat(warnings, l.warnings) // the table of inputs adds warnings
 			warnings = append(warnings, l.latePoints(l.scenario.Program.End)...)
 			warnings = append(warnings, l.recordReader().setTracks(l.scenario.Program)...)
 		}

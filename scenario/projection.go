@@ -54,8 +54,8 @@ func tooLargeGeographic(name string) *fault {
 		"%s is larger than %s", quote(name), bytesize.MiB(sidefiles.MaxFile))
 }
 
-// bindGeographic reads a file parameter that has the tag geo. A field comes with its .prj file only
-// if that changes the field, so that other scenarios keep their hashes.
+// bindGeographic reads a file parameter that has the tag geo. If isField is set, the .prj file is
+// included only if it changes how the grid is read, so that other scenarios keep their hashes.
 func (b *binder) bindGeographic(path string, n *node, to reflect.Value, isField bool) {
 	data, ok := b.readNamed(path, n, sidefiles.MaxFile, tooLargeGeographic(n.Text))
 	if !ok {
@@ -92,8 +92,9 @@ func openField(name string, data, prj []byte) *raster.Reader {
 	return r
 }
 
-// rasterWarnings names what sim.ReadRaster converts or assumes in the file parameters that are
-// grids. A model with sections knows its space, and checks its own grids.
+// rasterWarnings returns warnings about the conversions and assumptions that sim.ReadRaster makes
+// for file parameters that are grids. A model with sections knows its space, and checks its own
+// grids.
 func (l *loader) rasterWarnings() (warnings []Problem) {
 	for _, f := range l.fields {
 		if f.kind != fileField || l.hasSections || f.tag.Get("geo") == "yes" {

@@ -29,7 +29,7 @@ type block struct {
 	end int64
 }
 
-// blocksFrom divides the rest of a scanner's text.
+// blocksFrom divides the rest of a scanner's text into blocks.
 func (t *tableReader) blocksFrom(s csvtext.Scanner) (blocks []block) {
 	for s.Fill() {
 		start := s

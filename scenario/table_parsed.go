@@ -17,14 +17,16 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// leastSharedRows is the number of rows from which a parsed table is worth passing on.
+// leastSharedRows is the minimum number of rows for a parsed table to be worth sharing with other
+// processes.
 const leastSharedRows = 4096
 
 // ParsedTables passes the tables that one process has read with Node.Table or Node.Recording to
 // other processes of the same program, which then need not parse them. The zero value collects
 // tables for Write.
 type ParsedTables struct {
-	// dir is set if the tables are read from there instead of being collected.
+	// dir is the directory from which tables are read. If dir is empty, tables are collected
+	// instead.
 	dir string
 
 	mu sync.Mutex
@@ -51,7 +53,7 @@ type parsedHead struct {
 // ParsedTablesIn returns the tables that Write has put into dir. Any other table is parsed as usual.
 func ParsedTablesIn(dir string) *ParsedTables { return &ParsedTables{dir: dir} }
 
-// Write moves the collected tables to files in dir. The files have no lasting format.
+// Write moves the collected tables to files in dir. The format of the files is not stable.
 func (p *ParsedTables) Write(dir string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -106,7 +108,8 @@ func (t *tableReader) readTable() Table {
 	return Table{Rows: rows, file: t.tableFile()}
 }
 
-// parsedName returns a file name that depends on all that the outcome of reading depends on.
+// parsedName returns a file name derived from everything that affects the result of reading the
+// table.
 func (t *tableReader) parsedName(sum [32]byte) string {
 	c := t.calendar
 	key := fmt.Appendln(sum[:], t.file, t.path, t.recorded, c.start, c.known, c.given, c.zoned)
@@ -128,7 +131,8 @@ func isPlainRow(row reflect.Type) bool {
 	return true
 }
 
-// encode returns the table's file. The rows do without package gob, which turns -0 into 0.
+// encode returns the content of the table's file. The rows are not encoded with package gob,
+// because gob turns -0 into 0.
 func (t parsedTable) encode() ([]byte, error) {
 	head := parsedHead{
 		Rows: t.Rows.Len(), Path: t.file.path,
@@ -152,7 +156,7 @@ func (t parsedTable) encode() ([]byte, error) {
 	return data, nil
 }
 
-// loadParsed reads a file that encode has made of a slice of the given type.
+// loadParsed reads a file produced by encode. slice is the type of the table's slice of rows.
 func loadParsed(path string, slice reflect.Type) (parsedTable, error) {
 	data, err := os.ReadFile(path)
 	if err != nil {

@@ -79,7 +79,7 @@ func (t *tableReader) isNotAvailable(c *column, text string) bool {
 	switch x, _ := strconv.ParseFloat(strings.Replace(text, ",", ".", 1), 64); x {
 	case 102.3:
 		headings = []string{"sog", "speed"}
-	case 360, -49.6: // MarineCadastre reads the 12 bits of 360 with a sign.
+	case 360, -49.6: // MarineCadastre reads the 12 bits of 360 as a signed number.
 		headings = []string{"cog", "course"}
 	case 511:
 		headings = []string{"heading", "trueheading", "hdg"}
@@ -93,8 +93,8 @@ func (t *tableReader) isNotAvailable(c *column, text string) bool {
 	})
 }
 
-// reportOdd warns of what was passed over. A recording is refused if most of its rows, or
-// most cells of a column, cannot be read.
+// reportOdd warns about the rows and cells that were skipped. A recording is refused if most of its
+// rows, or most cells of a column, cannot be read.
 func (t *tableReader) reportOdd() {
 	report := func(o oddCells, name, outcome string) {
 		if t.recorded && 2*o.count > t.count {

@@ -36,9 +36,9 @@ func (t *tree) text(e *entry, path string) (string, bool) {
 	return e.Value.Text, true
 }
 
-// readOverridable passes to take each single value that is given for a top-level key. The flag comes
-// last, and so overrides the file. A value from --set is passed even if the flag overrides it, so
-// that a mistake in the value is still reported.
+// readOverridable calls take with each single value that is given for a top-level key. The flag
+// comes last, and so overrides the file. A value from --set is passed even if the flag overrides
+// it, so that a mistake in the value is still reported.
 func (t *tree) readOverridable(key, flag string, take func(*node)) {
 	if e := t.root.Get(key); e != nil && (flag == "" || e.Value.At.File == setFlag) {
 		if _, ok := t.text(e, key); ok {
@@ -50,8 +50,8 @@ func (t *tree) readOverridable(key, flag string, take func(*node)) {
 	}
 }
 
-// place returns where the field at path was written, or the nearest section above it, or the line
-// of the model.
+// place returns where the field at path was written. If the field is missing, place falls back to
+// the nearest enclosing section, and then to the line that names the model.
 func (t *tree) place(path string) place {
 	at := place{File: t.file, Line: 1, Column: 1}
 	n := t.root
@@ -84,7 +84,7 @@ func (t *tree) checkFraction(path string, x float64, example string) {
 	}
 }
 
-// checkRepeats reports each name that a list has already. show formats a name for the message.
+// checkRepeats reports each duplicate in names. show formats a name for the message.
 func (t *tree) checkRepeats(path string, names []string, show func(string) string) {
 	for i, name := range names {
 		if slices.Contains(names[:i], name) {

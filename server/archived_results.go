@@ -27,7 +27,7 @@ const (
 // jobRecord describes a job whose results are in the archive.
 type jobRecord struct {
 	Job *control.Job `json:"job"`
-	// Result has the summary even if that is too large for the Raft log.
+	// Result includes the summary, even if the summary is too large for the Raft log.
 	Result *result `json:"result"`
 	// Hashes holds the SHA-256 of each file, by name.
 	Hashes map[string]string `json:"hashes"`

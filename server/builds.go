@@ -27,8 +27,9 @@ const (
 	sampleRetry = 200 * time.Millisecond
 )
 
-// clientOf returns the client of a submission, or nil if it has not identified itself. It refuses
-// another version of the model, and asks another build for a sample.
+// clientOf returns the client of a submission, or nil if the client has not identified itself. A
+// client with another version of the model is refused, and a client of another build is asked for a
+// sample.
 func (b backend) clientOf(s api.Submission) (*spotcheck.Client, error) {
 	sent, err := session.DecodeSubmitter(s.Client)
 	if err != nil {
@@ -54,10 +55,11 @@ func accepted(client *spotcheck.Client) string {
 	return spotcheck.Encode(client)
 }
 
-// admitBuild returns once the job's sample in the Raft log has this node's build. from is what the
-// task resumes from.
+// admitBuild returns once the job's sample in the Raft log lists this node's build. from is the
+// point at which the task resumes.
 func (e *executor) admitBuild(s *task, from saved.Point) error {
-	// command is kept between attempts, so that the check is repeated only for another sample.
+	// command is kept between attempts, so that the check is repeated only if the logged sample
+	// changes.
 	var command *control.SetSample
 	for range wait.Poll(s.ctx, samplePoll) {
 		logged := e.loggedSample(s.job)
@@ -102,8 +104,8 @@ func (e *executor) compareBuild(s *task, was *spotcheck.Sample, from saved.Point
 	return err
 }
 
-// checkFirstBuild compares a job's first build with its checkpoint and its client. The node that
-// has accepted the job may have had another build.
+// checkFirstBuild compares the first build that runs a job with the job's checkpoint and client.
+// The node that accepted the job may have had a different build.
 func (e *executor) checkFirstBuild(s *task, from saved.Point) error {
 	own := fmt.Sprintf("%s %d", s.plan.Model.Name, s.plan.Model.Version)
 	if m := from.Manifest; m != nil && m.Model != own {
@@ -146,7 +148,7 @@ func (e *executorHost) loggedSample(job *control.Job) string {
 }
 
 // withSample returns a copy of run with the job's sample, for the manifest of a committed
-// checkpoint. The Raft log has the builds of all members before it has their checkpoint.
+// checkpoint. The builds of all members enter the Raft log before the members' checkpoint does.
 func (e *executorHost) withSample(run *saved.Run, job *control.Job) *saved.Run {
 	sampled := *run
 	sampled.Sample, _ = spotcheck.Decode[spotcheck.Sample](e.loggedSample(job)) // checked by admitBuild
@@ -158,7 +160,7 @@ func (r *recording) buildsNote() (string, error) {
 	if r.parent != nil {
 		return r.parent.Note, nil
 	}
-	// A short run can end before this node has read which builds have joined it.
+	// A short run can end before this node has read which builds have joined the run.
 	if err := r.readLog(r.task.ctx); err != nil {
 		return "", errDropped
 	}

@@ -23,7 +23,8 @@ const (
 	memoryRemedy   = "give the nodes more memory, use more nodes, or make the model smaller"
 )
 
-// watchMemory fails a job that does not fit into this node's memory, until the node stops.
+// watchMemory runs until the node stops, and fails any job that does not fit into this node's
+// memory.
 func (n *Node) watchMemory() {
 	guard, died := n.openMemoryGuard()
 	defer guard.Close()
@@ -91,8 +92,9 @@ func memoryKey(job *control.Job) string {
 	return fmt.Sprintf("%s/%d", job.ID, job.Submitted)
 }
 
-// isToBlame reports whether a job is the reason why the memory is full. Otherwise the job may fit
-// once a lost node is back, or once a restart has rid this node of an earlier job's stuck call.
+// isToBlame reports whether the job is the reason why the memory is full. A job that is not to
+// blame may fit once a lost node is back, or once a restart of this node has ended an earlier job's
+// stuck call.
 func (n *Node) isToBlame(job *control.Job) bool {
 	lacksNodes := job.Recoveries > 0 && len(job.Members) < max(job.Spec.Nodes, n.jobNodes())
 	return !lacksNodes && !n.exec.watches.leftBehind.Load()

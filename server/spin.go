@@ -6,8 +6,9 @@ import "time"
 const spinFor = time.Millisecond
 
 // spin keeps a process with one processor from sleeping between turns that follow each other
-// closely, because waking it costs both sides more than a message does. With more processors,
-// another thread would sleep on the sockets all the same. It returns when the loop has ended.
+// closely, because waking the process costs both sender and receiver more than a message does. With
+// more processors, another thread would sleep on the sockets anyway. spin returns when the loop has
+// ended.
 func (l *loop) spin() {
 	var since time.Duration
 	// After an error the node sleeps instead.

@@ -8,10 +8,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// whileIdle calls the function again whenever no other goroutine can run, until that function
-// returns false. Between two calls, whileIdle waits for a descriptor that is already ready, so the
-// runtime polls all sockets and does not sleep. In a loop with runtime.Gosched, the runtime would
-// not poll the sockets.
+// whileIdle calls again() whenever no other goroutine can run, until again() returns false. Between
+// two calls, whileIdle waits for a descriptor that is already ready, so the runtime polls all
+// sockets and does not sleep. In a loop with runtime.Gosched, the runtime would not poll the
+// sockets.
 func whileIdle(again func() bool) error {
 	fd, err := unix.Eventfd(0, unix.EFD_NONBLOCK|unix.EFD_CLOEXEC)
 	if err != nil {

@@ -16,8 +16,8 @@ import (
 	"github.com/simnode/simnode/internal/recovery/stuck"
 )
 
-// A member whose model does not return cannot take its part in ending or suspending the job. So the
-// member logs that step itself, and leaves the goroutine behind.
+// A member that is stuck in a call of the model cannot play its part in ending or suspending the
+// job. So the member logs the end or the suspension itself, and abandons the stuck goroutine.
 
 const (
 	// makeWayFactor multiplies the grace period for a call that holds up a suspension. Nobody has
@@ -179,8 +179,9 @@ func (n *Node) demandOn(state *control.State, job *control.Job) string {
 	return ""
 }
 
-// suspendOverdue suspends a job without a final checkpoint, so that it resumes as after a loss. If
-// the log does not take the command, the job stays active and the caller tries again.
+// suspendOverdue suspends a job without a final checkpoint, so that the job resumes as it would
+// after losing a node. If the command is not committed, the job stays active and the caller tries
+// again.
 func (n *Node) suspendOverdue(job *control.Job, reason string) {
 	ctx, cancel := context.WithTimeout(n.ctx, proposeTimeout)
 	defer cancel()
@@ -219,8 +220,8 @@ func wasAborted(job *control.Job) bool {
 	return r != nil && r.Aborted
 }
 
-// awaitUnlessStuck waits for done, but not for a stuck call. It polls the watches itself, because
-// the node is stopping and Node.watchModels has returned.
+// awaitUnlessStuck waits for done, but gives up if a call is stuck. It polls the watches itself,
+// because the node is stopping and Node.watchModels has returned.
 func (e *executor) awaitUnlessStuck(ctx context.Context, done <-chan struct{}) error {
 	for waited := time.Duration(0); !wait.Within(ctx, stuck.PollEvery, done); waited += stuck.PollEvery {
 		if ctx.Err() != nil {

@@ -18,8 +18,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// refusedWait is how long a sweep waits by default while all its nodes have another model. A run
-// waits equally long; see control.Config.UnableWait.
+// refusedWait is how long a sweep waits by default while every node's model differs from the
+// sweep's. A run waits equally long; see control.Config.UnableWait.
 const refusedWait = 2 * time.Minute
 
 // errAllRefused ends a sweep for which no node has the right model.
@@ -39,7 +39,7 @@ type sweepBuilds struct {
 	first string
 	// reference is the run to repeat, or nil.
 	reference *sweep.Row
-	// verdicts has nil for each build that may work, and the reason for each that may not.
+	// verdicts maps a build to nil if the build may work, or to the reason why it was refused.
 	verdicts map[string]error
 }
 
@@ -53,7 +53,7 @@ func newSweepBuilds(client *spotcheck.Client) *sweepBuilds {
 	return b
 }
 
-// addRow notes a row of the sweep, or one that agrees with the reference.
+// addRow records a row of the sweep, or the row of a repeated run that agrees with the reference.
 func (b *sweepBuilds) addRow(r sweep.Row) {
 	if r.Error != "" {
 		return
@@ -61,8 +61,8 @@ func (b *sweepBuilds) addRow(r sweep.Row) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.verdicts[r.Build] = nil
-	// Rows from before a correction of the model would let any model pass. So might those of an
-	// earlier release, which name no build.
+	// A reference from before a correction of the model would let any model pass. The same might
+	// happen with a row from an earlier release, which names no build.
 	if was := b.reference; was == nil || r.Corrections > was.Corrections || was.Build == "" {
 		b.reference = new(r)
 	}
@@ -122,8 +122,9 @@ func (b *sweepBuilds) refusesAll(takers []control.Node) bool {
 	return len(takers) > 0 && !slices.ContainsFunc(takers, possible)
 }
 
-// admit starts the workers of a node, and returns once its build may work on the sweep. For a build
-// that is refused, it returns only when ctx is done: a node that restarts is admitted again.
+// admit starts the workers of a node, and returns once the node's build may work on the sweep. If
+// the build is refused, admit returns only when ctx is done. A node that restarts goes through
+// admission again.
 func (d *dispatcher) admit(ctx context.Context, node control.Node, crew string) error {
 	// The empty blocks also keep the workers' lease while the node waits.
 	for b := (block{Crew: crew, First: true}); ctx.Err() == nil; b.First = false {
@@ -174,7 +175,7 @@ func (d *dispatcher) repeat(ctx context.Context, node control.Node, crew string,
 	})
 }
 
-// awaitAllRefused returns errAllRefused once all nodes have been refused for long, so that the
+// awaitAllRefused returns errAllRefused once all nodes have been refused for too long, so that the
 // sweep does not block the queue. It returns nil when ctx is done.
 func (d *dispatcher) awaitAllRefused(ctx context.Context) error {
 	limit := cmp.Or(d.config.Control.UnableWait, refusedWait)

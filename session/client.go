@@ -14,7 +14,7 @@ import (
 // ownModel is the model that the client of a job has.
 type ownModel struct {
 	model sim.Model
-	// take takes a sample, which is empty if that fails.
+	// take returns a sample of the model. The sample is empty if sampling fails.
 	take   func(context.Context) *spotcheck.Sample
 	sample *spotcheck.Sample
 }
@@ -85,8 +85,8 @@ type Submitter = spotcheck.Client
 // DecodeSubmitter reads api.Submission.Client. It returns nil for an empty text.
 func DecodeSubmitter(text string) (*Submitter, error) { return spotcheck.Decode[Submitter](text) }
 
-// CheckClient returns a usage error if the plan's model computes differently from that of a job's
-// client, which may be nil. Like SpotCheck, it replaces the plan's Program.
+// CheckClient returns a usage error if the plan's model computes differently from the model of a
+// job's client. client may be nil. Like SpotCheck, CheckClient replaces the plan's Program.
 func (p *Plan) CheckClient(ctx context.Context, client *Submitter) error {
 	if !client.NeedsRepeat(p.Model) || p.checkRoom() != nil {
 		return nil

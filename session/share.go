@@ -16,11 +16,13 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A member learns which entities are its own only from a setup of all. If that setup has left out
-// any of their states, the member needs a second. So the parent of local nodes tells them the
-// regions that its own setup gives, and other members keep all states if they can afford to.
+// A member learns which entities it owns only by setting up all entities. If that setup leaves out
+// a state that the member owns, the member needs a second setup. To avoid this, the parent of local
+// nodes tells them each entity's region, which it knows from its own setup. Members without a
+// parent keep all states if they have enough memory.
 
-// regionsFile returns the file that has the region of each entity, in two bytes.
+// regionsFile returns the path of the file that lists each entity's region, in two bytes per
+// entity.
 func regionsFile(dir string, regions int) string {
 	return filepath.Join(dir, fmt.Sprintf("regions-%d", regions))
 }
@@ -43,7 +45,8 @@ type Member struct {
 	Job *control.Job
 	// Index is the member's place in Job.Members.
 	Index int
-	// RegionsIn and ParsedIn are those of saved.Brief, or empty without a parent.
+	// RegionsIn is saved.Brief.RegionsIn, and ParsedIn is saved.Brief.ParsedIn. Both are empty if
+	// the member has no parent.
 	RegionsIn, ParsedIn string
 	// Workers is the number of workers of the member's node, unless the job overrides it.
 	Workers int
@@ -60,7 +63,8 @@ func (u Unpacker) UnpackFor(m Member, bundle []byte, models []sim.Model) (*Plan,
 	return u.unpackWith(m.Job.Name, bundle, m.Job.Spec, options)
 }
 
-// likelyShare returns the states to keep in the first setup, and the number of all entities or 0.
+// likelyShare returns the states to keep in the first setup, and the total number of entities,
+// which is 0 if unknown.
 func (m Member) likelyShare() (keep sim.Keep, entities int) {
 	if m.Job.Restore != nil {
 		return outline, 0

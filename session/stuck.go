@@ -38,7 +38,8 @@ func (w *workspace) watchModel(ctx context.Context) (_ context.Context, overdue 
 			return
 		}
 		w.model.here.Store(new(t.Call))
-		// The backend's own deadline for the final checkpoint comes first, and says more.
+		// The backend's own deadline for the final checkpoint expires first, and gives a more
+		// informative error.
 		grace := w.model.gracePeriod()
 		if t.Overdue(grace+leastBlamed) && len(expired) == 0 {
 			expired <- o.overdueError(t.Call, grace)

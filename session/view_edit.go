@@ -33,7 +33,7 @@ func OpenEditor(address, file string, models []sim.Model) (*View, error) {
 	}
 	return openView(address, nil, func(v *View) api.Backend {
 		b := editBackend{viewBackend{v: v}, &edit.File{Path: file, Models: models}}
-		go b.file.Survey() // while the browser starts; Close need not wait, as a survey only reads
+		go b.file.Survey() // overlaps the browser's start; it only reads, so Close need not wait
 		return b
 	})
 }

@@ -25,23 +25,26 @@ type sliceLog struct {
 	pages [][]addedSlice
 	// adding holds the slices of the entity that is being added.
 	adding []addedSlice
-	// buffers holds the signs that setup reuses a buffer, by the address of each of its arrays.
+	// buffers maps the address of each array of a buffer to the signs that setup reuses the buffer.
 	buffers map[unsafe.Pointer]*signs
 	places  map[slicePlace]*placeHistory
 	// rings is indexed by the type of the elements.
 	rings map[reflect.Type]*sliceRing
-	// leftOut has a bit for each 8 bytes of memory in which a state that was left out had a slice.
-	// Those arrays are not kept alive, so a bit may be set for memory that has another use now.
+	// leftOut has a bit for every 8 bytes of memory that held a slice of an omitted state. The
+	// arrays of such slices are not kept alive, so a bit may be set for memory that has since been
+	// reused.
 	leftOut map[memoryBlock]uint64
 }
 
-// slicePlace is a field, and the index of the element that holds it in an outer slice, or 0.
+// slicePlace identifies where a slice is in a state. If the field is in an element of an outer
+// slice, index is the index of that element. Otherwise index is 0.
 type slicePlace struct {
 	field *codec.Field
 	index int
 }
 
-// placeHistory holds the last slice at a place, and the last arrays of its type at any place.
+// placeHistory holds the latest slice at one place, and the latest arrays of the same element type
+// at any place.
 type placeHistory struct {
 	last recentSlice
 	ring *sliceRing
@@ -71,7 +74,7 @@ func (l *sliceLog) all(yield func(*addedSlice) bool) {
 }
 
 // noteSlice logs a slice of the entity that is being added, and compares it with earlier slices.
-// A partial program thus learns of most buffers without the states that it leaves out.
+// This lets a partial program detect most buffers even though it omits some states.
 func (b *Builder) noteSlice(copied codec.CopiedSlice, index, capacity int) {
 	p, l := b.prog, &b.slices
 	id := len(p.EntityKind)
@@ -158,7 +161,8 @@ func (l *sliceLog) joinIfGrown(s, next *recentSlice, anyOrder bool) {
 	}
 }
 
-// join records that two entities' slices are one buffer, and the change between them.
+// join records that the slices of two entities are the same buffer, and how the buffer changed
+// between the two.
 func (l *sliceLog) join(earlier, later *recentSlice, change codec.Change) {
 	if earlier.id == later.id {
 		return
@@ -177,7 +181,8 @@ func (l *sliceLog) join(earlier, later *recentSlice, change codec.Change) {
 	}
 }
 
-// finishEntity stores the slices of the entity that was added last, or only their addresses.
+// finishEntity stores the slices of the entity that was added last. If the entity's state is not
+// kept, only the addresses of the slices are stored.
 func (l *sliceLog) finishEntity(kept bool) {
 	for _, s := range l.adding {
 		if !kept {

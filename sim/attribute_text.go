@@ -20,7 +20,7 @@ func (b *Builder) DefineTexts(all func() []string) {
 	})
 }
 
-// Texts returns the texts of Builder.DefineTexts, sorted and each once.
+// Texts returns the texts declared with Builder.DefineTexts, sorted and without duplicates.
 func (p *Program) Texts() []string {
 	if p.Layout.texts == nil {
 		return nil

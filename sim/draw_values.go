@@ -69,7 +69,8 @@ func DrawChild[S any](k Kind[S], fields func(state *S) []Field) {
 	style.children[k.id] = func(state unsafe.Pointer) []Field { return fields((*S)(state)) }
 }
 
-// shownFields returns the fields that show a value of type t. If own is not nil, it makes them.
+// shownFields returns the fields that show a value of type t. If own is not nil, own produces the
+// fields.
 func (p *Program) shownFields(own showFunc, t reflect.Type, value unsafe.Pointer) []Field {
 	if own != nil {
 		return own(value)

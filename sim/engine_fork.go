@@ -25,8 +25,8 @@ type ForkHandler struct {
 
 // ForkPlanner knows which changes to its scenario a fork can apply. It is safe for concurrent use.
 type ForkPlanner interface {
-	// Plan says how the scenario continues, from a time on, a run of the original scenario. Both
-	// have the same model. The error names a change that cannot take effect.
+	// Plan returns how this scenario takes over a run of the original scenario at the given time.
+	// Both scenarios have the same model. The error names a change that cannot take effect.
 	Plan(original ForkPlanner, at Time) (ForkPlan, error)
 }
 
@@ -41,13 +41,14 @@ type ForkPlan struct {
 }
 
 // SetForkPlanner lets the model judge the changes of a fork itself. Without a planner, the engine
-// compares how the model starts with the old and the new parameters. It is for package platform.
+// compares how the model starts with the old and the new parameters. SetForkPlanner is meant for
+// package platform.
 func (b *Builder) SetForkPlanner(planner ForkPlanner) {
 	b.mustBeInSetup("SetForkPlanner")
 	b.prog.Fork.Planner = planner
 }
 
-// keepForForks lets a fork find out what its parameters change in the setup of p.
+// keepForForks stores in p what a fork needs to find out how other parameters change the setup.
 func (in *setupInput) keepForForks(p *Program) {
 	model := p.Model
 	p.Fork.Params = in.params

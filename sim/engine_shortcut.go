@@ -2,8 +2,8 @@ package sim
 
 import "slices"
 
-// ShortcutEngine is a TileEngine with services that save time and change no result. Its methods
-// are about the current event. A Context also works with an engine that lacks the services.
+// ShortcutEngine is a TileEngine with extra methods that save time without changing any result. The
+// methods apply to the current event. A Context also works with an engine that lacks these methods.
 type ShortcutEngine interface {
 	// NearPassing is Engine.Near for the entities that pass a filter.
 	NearPassing(radius float64, kinds KindSet, f Filter) []Seen
@@ -13,7 +13,8 @@ type ShortcutEngine interface {
 	Memos() map[any]any
 }
 
-// shortcuts asks the engine of Bind rather than c.eng, which an audit or a trace may have wrapped.
+// shortcuts returns the engine as a ShortcutEngine, if it is one. It uses the engine passed to Bind
+// rather than c.eng, which an audit or a trace may have wrapped.
 func (c *Context) shortcuts() (ShortcutEngine, bool) {
 	e, ok := c.shared.engine.(ShortcutEngine)
 	return e, ok
@@ -54,5 +55,5 @@ func (c *Context) Revision(kinds KindSet) uint64 {
 	if e, ok := c.shortcuts(); ok {
 		return e.Revision(kinds)
 	}
-	return 0 // such an engine keeps no memos either
+	return 0 // an engine without shortcuts keeps no memos either
 }

@@ -31,9 +31,9 @@ func ForgetMemo(c *Context, owner any) {
 	}
 }
 
-// Agenda is a memo that finds the items of a long list that are due, by their keys. The list, which
-// is part of the state, has the true times. When the time of an item changes, add the item again:
-// its old entry is then stale. The zero Agenda is empty.
+// Agenda is a memo that finds the keys of the items that are due in a long list. The list is part
+// of the state, and holds the true times. When the time of an item changes, add the item again: its
+// old entry is then stale. The zero Agenda is empty.
 type Agenda[K any] struct{ entries timeheap.Heap[Time, K] }
 
 // Len returns the number of entries, stale ones included.

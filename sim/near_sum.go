@@ -11,14 +11,14 @@ import (
 // faster than a loop over Context.Near, since it needs no sorted list.
 type NearSum[A any] struct{ public Public[A] }
 
-// Summed is the sum of some neighbours. It does not depend on their order: each of the n numbers of
-// a sum is first rounded, by less than n * 2^-50 times the largest, so that they add up exactly. A
-// sum is NaN if one of its numbers is not finite, or nearly too large for that.
+// Summed is the sum of some neighbours. It does not depend on their order: each of the n terms of a
+// sum is first rounded, by less than n * 2^-50 times the largest term, so that the terms add up
+// exactly. A sum is NaN if one of its terms is not finite, or is close to overflowing.
 type Summed[A any] struct {
 	Count int
 	// Offset is the sum of Context.Offset from the entity to each neighbour.
 	Offset Vec
-	// Distance is the sum of their distances, in metres.
+	// Distance is the sum of the distances to the neighbours, in metres.
 	Distance float64
 	// Public holds the sum of each attribute, as Public.Of reads it.
 	Public A

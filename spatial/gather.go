@@ -56,8 +56,8 @@ func (sc *Scene) Gather(q *Query, tag uint16) []exactsum.Term {
 	return terms
 }
 
-// placePlanar makes terms that hold positions instead of offsets, in two dimensions. It leaves the
-// entities that have a third coordinate or must be wrapped in rest, so that its loop calls nothing.
+// placePlanar makes terms that hold positions instead of offsets, in two dimensions. Entities that
+// have a third coordinate or need wrapping are returned in rest, so that the loop makes no calls.
 func (sc *Scene) placePlanar(q *Query, tag uint16, handles []Handle, terms []exactsum.Term) (placed []exactsum.Term, rest []Handle) {
 	terms = terms[:len(handles)]
 	n, left := 0, 0
@@ -98,7 +98,7 @@ func (s *Space) measureTerms(centre sim.Vec, radius float64, terms []exactsum.Te
 	lapX := s.axes[0].lap()
 	lapY := s.axes[1].lap()
 	z := -centre.Z
-	plain := min(radius, lapX/4, lapY/4) // so near that the way round cannot be shorter
+	plain := min(radius, lapX/4, lapY/4) // within this distance, wrapping around cannot be shorter
 	for i := len(terms) - 1; i >= 0; i-- {
 		t := &terms[i]
 		x, y := t.Offset.X-centre.X, t.Offset.Y-centre.Y

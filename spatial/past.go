@@ -7,8 +7,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A region that has undone events asks for times just before its scene's time. The index cannot
-// go back, so such a query searches the present as much farther as any entity can have moved.
+// A region that has undone events queries times just before its scene's time. The index cannot go
+// back in time, so such a query searches the present index, with the radius enlarged by the
+// farthest that any entity can have moved since.
 
 // speedBound bounds the motions of a scene. It is kept only from the first query for the past until
 // the next rebuild.

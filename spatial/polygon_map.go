@@ -14,11 +14,13 @@ const (
 	// chordError is how far a piece of a great circle may be from the straight line on the map that
 	// stands for it, in radians: 0.6 mm.
 	chordError = 1e-10
-	// shortestChord ends the division at a pole, where the longitude jumps. It is in radians.
+	// shortestChord is the length, in radians, at which subdivision stops. It is needed at a pole,
+	// where the longitude jumps.
 	shortestChord = 1e-12
 )
 
-// MapPolygon is Polygon as geographic files mean it. Its sides may touch, but must not cross.
+// MapPolygon is like Polygon, but follows the conventions of geographic files. The sides may touch,
+// but must not cross.
 //
 // On the earth, a side is straight in longitude and latitude (RFC 7946, 3.1.1), so the side from
 // -100 to 100 degrees passes 0. Longitudes may run on beyond 180, and the polygon may have any
@@ -27,8 +29,9 @@ func (s *Space) MapPolygon(vertices []sim.Vec) (*Shape, error) {
 	return s.polygon(vertices, &outline{onMap: true})
 }
 
-// mapPoint returns a position on the earth in the plane of a map polygon, within 180 degrees of its
-// middle. The position is also a turn to the west and to the east of that point.
+// mapPoint converts a position on the earth to a point in the plane of a map polygon, within 180
+// degrees of the polygon's centre. The points 360 degrees to the west and to the east stand for the
+// same position.
 func (h *Shape) mapPoint(lon, lat float64) point {
 	return point{math.Remainder(lon-h.centre.X, 360), lat - h.centre.Y}
 }
@@ -42,21 +45,23 @@ type mapPass struct {
 	ahead vec3
 	// omega is the angular speed, and positive.
 	omega float64
-	// lean is the cosine of the highest latitude of the great circle. It includes the rounding, so
-	// that a meridian is halved at a pole, where the longitude means nothing.
+	// lean is the cosine of the highest latitude of the great circle. It includes a margin for
+	// rounding, so that search still subdivides a meridian at a pole, where the longitude is
+	// undefined.
 	lean float64
 	// equator is where the current quarter of the great circle meets the equator.
 	equator point
 }
 
-// waypoint is a point of a great circle, an angle from the start of the motion.
+// waypoint is a point on a great circle, with its angle from the start of the motion.
 type waypoint struct {
 	angle float64
 	point
 }
 
-// searchMap searches a leg by quarters of the great circle, between the equator and the highest
-// latitudes. In each, longitude and latitude are monotone. After one turn everything repeats.
+// searchMap searches a leg one quarter of the great circle at a time. A quarter runs between the
+// equator and a highest latitude, so its longitude and latitude are monotone. After one full turn
+// everything repeats.
 func (c *pass) searchMap() bool {
 	const quarter = math.Pi / 2
 	k := &c.mover
@@ -90,7 +95,8 @@ func (m *mapPass) waypointAt(angle float64) waypoint {
 	return waypoint{angle, point{m.equator.x + math.Remainder(p.x-m.equator.x, 360), p.y}}
 }
 
-// search halves the way from a to b where it is near a side, until it is straight on the map.
+// search bisects the arc from a to b wherever the arc is near a side of the polygon, until the
+// pieces are straight on the map.
 func (m *mapPass) search(a, b waypoint) bool {
 	o := m.shape.outline
 	near := func(turn float64) bool { return o.nearBox(a.east(turn), b.east(turn)) }

@@ -39,7 +39,7 @@ func (sc *Scene) NearPassing(q *Query, f sim.Filter) []sim.Seen {
 	return seen
 }
 
-// search stands for queries that are alike.
+// search identifies a class of similar queries.
 type search struct {
 	kinds  sim.KindSet
 	filter sim.Filter
@@ -51,27 +51,31 @@ func searchOf(q *Query, f sim.Filter) search {
 	return search{q.Kinds, f, math.Float64bits(q.Radius) >> 52}
 }
 
-// shortlist spares a search for a few in a crowd the index, which would yield the whole crowd.
+// shortlist lets a search for a few entities in a crowd bypass the index, which would yield the
+// whole crowd.
 type shortlist struct {
 	// handles holds all entities that the search may find, at a revision of the scene.
 	handles  []Handle
 	revision uint64
-	// uses is how many more queries it answers before the index is tried again.
+	// uses is how many more queries the shortlist answers before the index is tried again.
 	uses int
-	// queries counts the searches of the index since then. dropped counts their useless candidates.
+	// queries counts the searches of the index since the shortlist was last rebuilt, and dropped
+	// counts the useless candidates that those searches returned.
 	queries, dropped int
 }
 
 const (
-	// manyDropped is the number of useless candidates from which a search gets a shortlist.
+	// manyDropped is the minimum number of useless candidates for a search to get a shortlist.
 	manyDropped = 128
 	// dropsPerLocation is how many candidates can be dropped in the time that locating one takes.
 	dropsPerLocation = 32
-	// usesPerQuery is how many queries a shortlist answers for each that the index has answered.
+	// usesPerQuery is how many queries a shortlist answers for each query that the index has
+	// answered.
 	usesPerQuery = 256
 )
 
-// noteDropped makes the shortlist of a search anew, once the index has wasted more than that costs.
+// noteDropped counts the useless candidates of a search. It rebuilds the search's shortlist once
+// the index has wasted more time than a rebuild costs.
 func (sc *Scene) noteDropped(s search, dropped int) {
 	if sc.shortlists == nil {
 		sc.shortlists = map[search]*shortlist{}
@@ -136,7 +140,8 @@ func (sc *Scene) Revision(kinds sim.KindSet) (sum uint64) {
 	return sum
 }
 
-// revise counts a call of Show, unless only the motion or other attributes are about to change.
+// revise advances the revisions for a call of Show, unless the call changes only the motion or
+// attributes that no filter reads.
 func (sc *Scene) revise(h Handle, m *sim.Motion, kind uint16, public *sim.Body) {
 	r := sc.at(h)
 	staysVisible := sc.Visible(h) && sc.space.finiteMotion(m)

@@ -36,7 +36,8 @@ func (r Run) draw(f *sim.Final) (d *drawings, err error) {
 	if err != nil || r.Level < record.Summary || !r.Scenario.Record.Report {
 		return d, err
 	}
-	// The model's code is called in order. Drawing calls no such code, and so runs in parallel.
+	// The model's code is called sequentially. Drawing does not call the model, so it runs in
+	// parallel.
 	var observed drawings
 	var observedErr error
 	var networks []*networkMap

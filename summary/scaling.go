@@ -5,8 +5,9 @@ import (
 	"fmt"
 )
 
-// Scaling holds the times that a run would take on several numbers of cores. They are computed from
-// its work and critical path on one worker, and leave out what cores lose by sharing memory.
+// Scaling holds the times that a run would take on various numbers of cores. The times are computed
+// from the run's work and critical path on one worker, and ignore the cost of sharing memory
+// between cores.
 type Scaling struct {
 	// Cores starts with 1, for which the time is the measured work.
 	Cores  []int        `json:"cores"`
@@ -19,7 +20,7 @@ type StageTimes struct {
 	Name string `json:"name"`
 	// Computed has a time for each entry of Scaling.Cores.
 	Computed []float64 `json:"computed_s"`
-	// CriticalPath is the time on any number of cores.
+	// CriticalPath is the time on an unlimited number of cores.
 	CriticalPath float64 `json:"critical_path_s"`
 }
 

@@ -60,7 +60,8 @@ func (s *Summary) shown() (own []report.Fact, others map[string]any, err error) 
 	return own, others, err
 }
 
-// quantity formats a number with its unit. Many seconds are also given in a longer unit.
+// quantity formats a number with its unit. A large number of seconds is also shown in minutes,
+// hours or days.
 func quantity(x float64, unit string) string {
 	text := report.Number(x) + " " + unit
 	longerUnits := []struct {

@@ -29,7 +29,8 @@ func (r Row) addBuilds(list []spotcheck.Build) []spotcheck.Build {
 	return list
 }
 
-// sameResults reports whether now, a repetition of the successful run was, has the same results.
+// sameResults reports whether two rows have the same results. was is a successful run, and now is
+// its repetition.
 func (s *Sweep) sameResults(was, now Row) bool {
 	same := now.Digest == was.Digest
 	for name, v := range now.Outputs {

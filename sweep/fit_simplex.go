@@ -11,10 +11,11 @@ import (
 // (2012). A stored fit can continue only if exactly the same points are computed again, so the
 // order of the arithmetic must not change.
 type simplex struct {
-	// vertices is sorted by loss, and centre is the mean of all but the last.
+	// vertices is sorted by loss.
 	vertices []vertex
-	centre   []float64
-	try      func(at []float64) vertex
+	// centre is the mean of all vertices but the last.
+	centre []float64
+	try    func(at []float64) vertex
 }
 
 type vertex struct {
@@ -47,7 +48,7 @@ func (x *simplex) sort() {
 	}
 }
 
-// along tries the point at a share of the way from one point to another.
+// along tries a point on the line through from and to. share is 0 at from, and 1 at to.
 func (x *simplex) along(from, to []float64, share float64) vertex {
 	at := make([]float64, len(from))
 	for axis := range at {

@@ -45,8 +45,8 @@ func (c *condition) holds(x float64) bool {
 
 var conditionSyntax = regexp.MustCompile(`^\s*([^<>=!]*[^<>=!\s])\s*(<=|>=|==|!=|<|>|=)\s*("((?s).*)"|'((?s).*)'|([^<>=!]*[^<>=!\s]))\s*$`)
 
-// condition parses a condition on an attribute of some kinds. A breakpoint's condition may be on a
-// series instead. It may not be on the region, since a replay has only one region.
+// condition parses a condition on an attribute of the given kinds. A breakpoint's condition may
+// test a series instead, but must not test the region, since a replay has only one region.
 func (d *description) condition(text string, kinds sim.KindSet, ofBreakpoint bool) (c *condition, err error) {
 	parts := conditionSyntax.FindStringSubmatch(text)
 	if parts == nil || len(text) > maxText {
@@ -184,7 +184,7 @@ func (d *description) filter(texts []string) (all []node.Condition, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		if math.IsInf(c.Number, 0) { // JSON cannot take it to the nodes
+		if math.IsInf(c.Number, 0) { // the nodes receive JSON, which cannot encode infinity
 			return nil, errorf(Invalid, "filter %q: expected a number that is finite", clip(text))
 		}
 		all = append(all, c.Condition)

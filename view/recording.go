@@ -15,8 +15,8 @@ import (
 
 // This file plays a recording, which takes the place of both the run and its replays.
 
-// OpenRecording returns a viewer, which must be closed, that plays a file such as tracks.play. At
-// the initial pace the run takes two minutes, unless real time is faster.
+// OpenRecording returns a viewer that plays a file such as tracks.play. The caller must close the
+// viewer. The initial pace plays the run in two minutes, or in real time if that is faster.
 func OpenRecording(path string) (*Viewer, error) {
 	f, err := playback.Open(path)
 	if err != nil {

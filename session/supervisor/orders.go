@@ -2,12 +2,13 @@ package supervisor
 
 import "encoding/json"
 
-// Orders is what a node with TicketVariable reads from its standard input, as JSON, before it
-// listens. Unlike arguments, orders can follow the start, so all processes load at the same time.
+// Orders is what a node started with TicketVariable reads from its standard input, as JSON, before
+// it listens. Unlike arguments, orders can be sent after a process has started, so all processes
+// can load at the same time.
 type Orders struct {
 	// Join holds the addresses of the other nodes. It is empty for the founder of the cluster.
 	Join []string `json:"join"`
-	// Spin is set if the node shares its processors with no other, and the run has no pace.
+	// Spin is set if the node shares its processors with no other node, and the run has no pace.
 	Spin bool `json:"spin"`
 	// Profile is the file for the node's CPU profile, or empty.
 	Profile string `json:"profile,omitempty"`

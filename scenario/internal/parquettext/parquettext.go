@@ -1,8 +1,9 @@
 // Package parquettext turns a Parquet table into the CSV text of the same table, so that one reader
 // interprets both formats.
 //
-// The Parquet library decodes only the metadata. The library's reader of pages allocates whatever a
-// damaged length or count says, and without end for a damaged LZ4 page.
+// The Parquet library is used only to decode the metadata. The library's page reader allocates as
+// much memory as a damaged length or count asks for, and never stops allocating on a damaged LZ4
+// page.
 package parquettext
 
 import (
@@ -35,7 +36,8 @@ var (
 	errMetadata = errors.New("its metadata cannot be read")
 )
 
-// fileFooter is the part of format.FileMetaData that is needed. It takes far less memory.
+// fileFooter is the part of format.FileMetaData that this package needs. It takes far less memory
+// than the full struct.
 type fileFooter struct {
 	Schema []format.SchemaElement `thrift:"2,required"`
 	Rows   int64                  `thrift:"3,required"`
@@ -63,7 +65,7 @@ type Column struct {
 	*format.SchemaElement
 	// chunk is the index of the column's chunk in a row group.
 	chunk int
-	// write appends a value, as it is stored, to CSV text.
+	// write takes a value in its stored form, and appends it to CSV text.
 	write func(text, value []byte) []byte
 	// IsText is set if the values are strings, which may hold numbers in any notation.
 	IsText bool
@@ -71,8 +73,8 @@ type Column struct {
 	Unreadable string
 }
 
-// IsParquet reports whether a file is a Parquet file, whole or not. A table of text may start with
-// the magic letters too, but no control character is next to the letters there.
+// IsParquet reports whether file is a Parquet file, possibly an incomplete one. A text table may
+// also start with the magic letters, but it has no control character next to them.
 func IsParquet(file *io.SectionReader) bool {
 	var head, tail [len(magic) + 1]byte
 	if _, err := file.ReadAt(head[:], 0); err != nil {
@@ -215,22 +217,23 @@ func (c *columnChunk) whyUnreadable() string {
 // tablePass is one reading of a table. It holds one page of each column at a time.
 type tablePass struct {
 	Table
-	// readers read the current row group, of which left rows remain. The reader of an unreadable
-	// column is nil.
+	// readers read the current row group. The reader of an unreadable column is nil.
 	readers []*chunkReader
-	left    int64
-	// rows counts the rows so far, with the header, and size counts their bytes.
+	// left is the number of rows that remain in the current row group.
+	left int64
+	// rows counts the rows so far, including the header.
 	rows int
+	// size counts the bytes of the rows so far.
 	size int64
-	// room is the number of bytes that the pages to come may unpack to.
+	// room is the limit, in bytes, on the unpacked size of the remaining pages.
 	room int64
 	// held is the number of bytes in the pages that readers hold.
 	held int
 	unpacker
 }
 
-// Pieces begins a reading of the table as CSV text. Each call of the result returns the next piece,
-// which is valid until the next call. more is false after the last piece and after a flaw.
+// Pieces starts reading the table as CSV text. Each call of the returned function yields the next
+// piece, which is valid until the next call. more is false after the last piece and after a flaw.
 func (t *Table) Pieces() func() (piece []byte, more bool, _ *flaw.Flaw) {
 	const pieceSize = 1 << 20
 	p := &tablePass{Table: *t, room: t.limit}

@@ -9,9 +9,9 @@ import (
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
 
-// Locate returns the place of the character at an offset in a single value that starts at the given
-// place. In every style of YAML, the file has the value's visible characters in the same order as
-// the value. For a space, Locate returns the visible character before it.
+// Locate returns the place in the file of the character at offset in value, where value is a scalar
+// that begins at start. It matches visible characters, which keep their order in every style of
+// YAML. A space gets the place of the visible character before it.
 func Locate(lines []string, start flaw.Place, value string, offset int) flaw.Place {
 	characters := []rune(value)
 	characters = characters[:min(offset+1, len(characters))]
@@ -30,8 +30,8 @@ func Locate(lines []string, start flaw.Place, value string, offset int) flaw.Pla
 	return found
 }
 
-// trueColumn corrects the YAML library, which adds the spaces at the end of a line to the column of
-// an unquoted value before them.
+// trueColumn corrects a column reported by the YAML library. If an unquoted value is followed by
+// spaces at the end of its line, the library adds the number of spaces to the value's column.
 func trueColumn(line string, column int, value string) int {
 	trimmed := strings.TrimRightFunc(line, unicode.IsSpace)
 	spaces := len(line) - len(trimmed)
@@ -83,8 +83,8 @@ func charactersFrom(lines []string, at flaw.Place) iter.Seq2[flaw.Place, rune] {
 	}
 }
 
-// unescape decodes the escape with which a text begins. Of an escape that Go lacks, such as \/, it
-// takes only the backslash.
+// unescape decodes the escape sequence at the start of text. If Go has no such escape, as with \/,
+// unescape consumes only the backslash.
 func unescape(text []rune) (r rune, width int) {
 	const longest = len(`\U0001F600`)
 	escape := string(text[:min(longest, len(text))])

@@ -22,17 +22,18 @@ import (
 const (
 	MaxBytes   = 1 << 20
 	MaxTokens  = 20_000
-	maxEntry   = 500 // tokens of an entry of platforms that counts as one token
+	maxEntry   = 500 // an entry of platforms with at most this many tokens counts as one token
 	maxNesting = 32
-	maxPieces  = 16 // of a call that commas have split
+	maxPieces  = 16 // limits the pieces of a call that YAML has split at commas
 	maxIndent  = 200
 )
 
-// A Reporter takes a problem. path holds the keys that lead to the value, and may be empty.
+// A Reporter is called for each problem. path holds the keys that lead to the value, and may be
+// empty.
 type Reporter func(at flaw.Place, path string, f *flaw.Flaw)
 
-// Parse reads one document. It returns nil after a problem that leaves no tree. A document of
-// comments alone is a null node.
+// Parse reads one document. It returns nil if a problem prevents it from building a tree. A
+// document that has only comments yields a null node.
 func Parse(file string, data []byte, report Reporter) (root *Node) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -94,7 +95,7 @@ func secondDocument(file string, d *ast.DocumentNode) flaw.Place {
 }
 
 // checkText reports whether data is valid UTF-8 without control characters other than tab and
-// newline. The first other character is reported.
+// newline. It calls report for the first character that is not allowed.
 func checkText(file string, data []byte, report Reporter) bool {
 	line, start := 1, 0
 	for i := 0; i < len(data); {
@@ -151,8 +152,9 @@ func checkTokens(file string, tokens token.Tokens, report Reporter) bool {
 	return true
 }
 
-// detach takes the entries after the first out of the list "platforms", to be parsed one by one.
-// further has them by the list's first token. counted has one token for a short entry.
+// detach removes all entries but the first from the list "platforms", so that they can be parsed
+// one by one. further holds the removed entries, keyed by the list's first token. counted is the
+// total number of tokens, where a short removed entry counts as one token.
 func detach(tokens token.Tokens) (rest token.Tokens, further map[*token.Token][]token.Tokens, counted int) {
 	tokens = slices.DeleteFunc(tokens, func(t *token.Token) bool { return t.Type == token.CommentType })
 	further = map[*token.Token][]token.Tokens{}
@@ -260,11 +262,12 @@ type converter struct {
 	report  Reporter
 	further map[*token.Token][]token.Tokens // see detach
 	anchors map[string]*Node                // nil while the anchor's value is being read
-	size    int                             // bytes of the file with the aliases so far written out
+	size    int                             // file size in bytes, with the aliases so far expanded
 	failed  bool
 }
 
-// alias returns a copy, so that an override changes only one use of the anchored value.
+// alias returns a copy of the anchored value, so that an override changes only one use of the
+// value.
 func (c *converter) alias(name string, at flaw.Place, path string) *Node {
 	n := c.anchors[name]
 	if n == nil {
@@ -336,7 +339,8 @@ func (c *converter) node(a ast.Node, path string) *Node {
 	return n
 }
 
-// mapping lets its own keys override merged ones, and an earlier merged mapping a later one.
+// mapping converts a YAML mapping into n. The mapping's own keys override merged keys, and an
+// earlier merged mapping overrides a later one.
 func (c *converter) mapping(n *Node, values []*ast.MappingValueNode, path string) {
 	n.Kind = Mapping
 	lines := map[string]int{} // 0 for a merged key

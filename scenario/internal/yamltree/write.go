@@ -73,8 +73,8 @@ func Quote(s string) string {
 	return strconv.Quote(s)
 }
 
-// YAML is Flow for a single value or a list that a sweep varies. It quotes by rules of its own,
-// which are part of the hashes of stored sweeps.
+// YAML is like Flow, for a single value or a list that a sweep varies. It has its own quoting
+// rules, on which the hashes of stored sweeps depend.
 func (n *Node) YAML() string {
 	if n.Kind == List {
 		return n.list((*Node).YAML)

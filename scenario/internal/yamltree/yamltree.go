@@ -35,9 +35,10 @@ type Node struct {
 	Entries []*Entry
 	// AfterBareComma is set if the value follows a comma without a space, like the 000 of [1,000].
 	AfterBareComma bool
-	// MadeUp is set if the text is not what the file has at At, as for a default.
+	// MadeUp is set if Text is not what is written in the file at At. A default is an example.
 	MadeUp bool
-	// TextAt, unless nil, is where the file has a made-up text, such as the anchor of an alias.
+	// TextAt, if not nil, is where the text of a MadeUp node is written in the file. For an alias,
+	// it is the place of the anchor.
 	TextAt *flaw.Place
 }
 
@@ -104,7 +105,7 @@ func (n *Node) Put(at flaw.Place, step string, v *Node) *flaw.Flaw {
 	return nil
 }
 
-// MoveTo gives one place to n and to all keys and values below n.
+// MoveTo sets the place of n, and of all keys and values below n.
 func (n *Node) MoveTo(at flaw.Place) {
 	n.Walk(func(part *Node) {
 		part.At = at

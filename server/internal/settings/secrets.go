@@ -12,7 +12,8 @@ import (
 	"github.com/simnode/simnode/textfile"
 )
 
-// Certs loads the files that the settings ca, cert and key name. It returns nil without them.
+// Certs loads the files named by the settings ca, cert and key. It returns nil if those settings
+// are not given.
 func (r *Reader) Certs() *certs.Files {
 	ca := r.Text("ca", "")
 	cert := r.Text("cert", "")

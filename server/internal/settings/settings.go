@@ -1,6 +1,6 @@
-// Package settings reads what a user has given a node: the configuration file, and each kind of
-// value. An error names the flag, variable or line that the value came from. Package server lists
-// the settings and makes a Config of them.
+// Package settings reads a node's configuration file, and parses each kind of value that a user can
+// set. An error names the flag, variable or line that the value came from. Package server lists the
+// settings and builds a Config from them.
 package settings
 
 import (
@@ -51,7 +51,7 @@ func read[T any](r *Reader, name string, def T, parse func(text string) (T, erro
 	return x
 }
 
-// Text reads a setting that may be any text but the empty one.
+// Text reads a setting that may be any non-empty string.
 func (r *Reader) Text(name, def string) string {
 	return r.checked(name, def, func(string) error { return nil })
 }

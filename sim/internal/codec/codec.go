@@ -51,7 +51,8 @@ type Field struct {
 // New compiles the codec of t, or says why t is not plain data.
 func New(t reflect.Type) (*Codec, error) { return compile(t, "", nil) }
 
-// compile compiles the codec of t, found at path within the types that are being compiled.
+// compile compiles the codec of t. within lists the enclosing types that are being compiled, and
+// path leads through them to t.
 func compile(t reflect.Type, path string, within []reflect.Type) (*Codec, error) {
 	c := &Codec{Type: t}
 	if hasHooks(t) {
@@ -305,8 +306,8 @@ func cutLength(data []byte) (body, rest []byte, err error) {
 	return data[:n:n], data[n:], nil
 }
 
-// ReadCount reads a count of elements of at least size encoded bytes each. It makes sure that the
-// data can hold so many elements, so that a damaged count costs no memory.
+// ReadCount reads a count of elements, each of which takes at least size bytes when encoded. It
+// checks that data can hold that many elements, so that a damaged count causes no allocation.
 func ReadCount(data []byte, size int) (n int, rest []byte, err error) {
 	if len(data) < 8 {
 		return 0, nil, ErrShort

@@ -7,8 +7,9 @@ import (
 	"unsafe"
 )
 
-// CopiedSlice is a slice that was copied, and that may be written to afterwards. A slice in one of
-// its elements is a CopiedSlice of its own, and counts here only by its address and length.
+// CopiedSlice is a slice that was copied, and whose original may be written to afterwards. A slice
+// nested in an element has its own CopiedSlice; the outer CopiedSlice considers only the nested
+// slice's address and length.
 type CopiedSlice struct {
 	Field *Field
 	// Source is the first element of the original.

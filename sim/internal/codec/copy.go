@@ -12,11 +12,13 @@ import (
 // immutable and stay shared. Detach reports false if a part with hooks could not be copied.
 func (c *Codec) Detach(p unsafe.Pointer) bool { return c.detach(p, 0, nil) }
 
-// Note is called for each slice that was copied and is not empty. If an element of an outer slice
-// holds the slice, index is the index of that element, and otherwise 0. capacity is the original's.
+// Note is called for each non-empty slice that was copied. If the slice is in an element of an
+// outer slice, index is the index of that element. Otherwise index is 0. capacity is the capacity
+// of the original slice.
 type Note func(s CopiedSlice, index, capacity int)
 
-// DetachNoting is Detach, and calls note for each slice that has no hooks around it.
+// DetachNoting is like Detach, but also calls note for each slice that is not inside a value with
+// hooks.
 func (c *Codec) DetachNoting(p unsafe.Pointer, note Note) bool { return c.detach(p, 0, note) }
 
 func (c *Codec) detach(p unsafe.Pointer, index int, note Note) bool {
