@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/scenarios"
 )
 
@@ -26,7 +27,11 @@ func Locate(name string) string {
 		}
 		return name
 	}
-	for _, path := range []string{name, name + ".yaml", name + ".yml", filepath.Join(name, name+".yaml")} {
+	paths := []string{name}
+	for _, extension := range filetype.YAML.Extensions() {
+		paths = append(paths, name+extension)
+	}
+	for _, path := range append(paths, filepath.Join(name, name+".yaml")) {
 		if isFile(path) {
 			return path
 		}
