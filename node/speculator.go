@@ -5,6 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/exactsum"
+	"github.com/simnode/simnode/internal/base/undo"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -227,3 +228,8 @@ func (s *speculator) Memos() map[any]any {
 	s.onUndo(func() { delete(r.ents.memos, slot) })
 	return r.Memos()
 }
+
+// UseContext does nothing. The exported type Gauge makes it part of the released API.
+//
+// Deprecated: A region calls its sim.Context directly.
+func (r *region) UseContext(undo.Context) {}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/annex"
 )
 
 // FigureShape is the shape of a Figure.
@@ -77,25 +79,14 @@ type Figure struct {
 	Volume func() *Volume `json:"-"`
 }
 
-// Volume is a space around an entity, such as the coverage of a sensor. At each of some distances,
-// it reaches from a floor up to a ceiling. It is empty where the two are equal.
-type Volume struct {
-	// Bearing is the middle of the volume's sector, in degrees clockwise from north.
-	Bearing float64 `json:"bearing_deg"`
-	// Angle is the width of the sector in degrees, which is 360 for a whole circle.
-	Angle float64 `json:"angle_deg"`
-	// Distances are measured from the entity over the ground, in metres and in ascending order.
-	Distances []float32 `json:"distances_m"`
-	// Ceilings holds an altitude in metres for each distance.
-	Ceilings []float32 `json:"ceilings_m"`
-	// Floors holds rows like Ceilings: either one row for all bearings, or rows at equal steps
-	// from one edge of the sector to the other, clockwise.
-	Floors [][]float32 `json:"floors_m"`
-}
+// Volume is a space around an entity, such as the coverage of a sensor. It is a sector with a
+// Bearing and an Angle in degrees. At each of its Distances, it reaches from its Floors up to its
+// Ceilings, in metres.
+type Volume = annex.Volume
 
-// checked returns v, or nil if v has a number that is not finite. It panics if the lengths of the
+// checkedVolume returns v, or nil if v has a number that is not finite. It panics if the lengths of the
 // lists differ, which only the code of the kind can have caused.
-func (v *Volume) checked(kind string) *Volume {
+func checkedVolume(v *Volume, kind string) *Volume {
 	if v == nil {
 		return nil
 	}
@@ -186,7 +177,7 @@ func (k *KindInfo) Figures(id EntityID, state unsafe.Pointer, now Time) (list []
 			return
 		}
 		if volume := f.Volume; volume != nil {
-			f.Volume = func() *Volume { return volume().checked(k.Name) }
+			f.Volume = func() *Volume { return checkedVolume(volume(), k.Name) }
 		}
 		if f = f.Thinned(maxLinePoints); f.drawable() {
 			list, room = append(list, f), room-f.Weight()

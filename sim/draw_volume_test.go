@@ -9,11 +9,11 @@ import (
 
 func TestAVolumeIsLeftOutIfNotFiniteAndRefusedIfRagged(t *testing.T) {
 	v := &Volume{Distances: []float32{0, 1}, Ceilings: []float32{2, 2}, Floors: [][]float32{{0, 0}}}
-	if got := v.checked("radar"); got != v {
+	if got := checkedVolume(v, "radar"); got != v {
 		t.Errorf("got %+v, want the volume unchanged", got)
 	}
 	v.Floors[0][1] = float32(math.NaN())
-	if got := v.checked("radar"); got != nil {
+	if got := checkedVolume(v, "radar"); got != nil {
 		t.Errorf("got %+v, want no volume", got)
 	}
 	defer func() {
@@ -23,7 +23,7 @@ func TestAVolumeIsLeftOutIfNotFiniteAndRefusedIfRagged(t *testing.T) {
 		}
 	}()
 	v.Ceilings = v.Ceilings[:1]
-	v.checked("radar")
+	checkedVolume(v, "radar")
 }
 
 func TestIncompleteDrawingsAreFaultsOfSetup(t *testing.T) {

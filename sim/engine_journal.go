@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/block"
 )
 
@@ -151,16 +152,7 @@ func (j *Journal) insert(inputs []Input) {
 }
 
 // ForgottenInputs describes the inputs of participants that left a journal when it rolled over.
-type ForgottenInputs struct {
-	// Before is the time before which the inputs are gone, or 0.
-	Before Time `json:"before"`
-	// Count is how many of the inputs that Journal.Extend was given are gone.
-	Count int `json:"count"`
-	// Next holds, for each participant, a sequence number above those of its forgotten inputs.
-	Next map[string]uint64 `json:"next,omitempty"`
-	// Segment names the stored copy of the inputs that left last, or is empty if there is none.
-	Segment string `json:"segment,omitempty"`
-}
+type ForgottenInputs = annex.Forgotten[Time]
 
 // Forgotten describes the inputs that Forget has dropped. The caller must not change the map.
 func (j *Journal) Forgotten() ForgottenInputs {
