@@ -8,7 +8,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Beginning is what the setup and the start handlers of a program make. A fork does not make it again.
+// Beginning summarises the results of a program's setup and start handlers. A fork does not produce
+// these results again.
 type Beginning struct {
 	// States is a hash of the states, positions, publications and observations.
 	States uint64
@@ -16,7 +17,7 @@ type Beginning struct {
 	Events map[sim.InitialEvent]int
 }
 
-// BeginningOf runs the start handlers of a program, and no others. It uses the program up.
+// BeginningOf runs only the start handlers of a program. The program cannot be used afterwards.
 func BeginningOf(ctx context.Context, p *sim.Program) (*Beginning, error) {
 	var observed observationHash
 	s, err := NewStepper(ctx, p, nil, &observed)
@@ -41,7 +42,8 @@ func BeginningOf(ctx context.Context, p *sim.Program) (*Beginning, error) {
 		}
 		return true
 	})
-	// Two images must differ only in their states, not in the events and draws before them.
+	// Erase the traces of earlier events and random draws, so that two images differ only in their
+	// states.
 	r.events = 0
 	r.ents.each(func(_ uint32, e *entity) {
 		e.rng = p.Stream(e.id)

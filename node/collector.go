@@ -12,12 +12,13 @@ import (
 const (
 	// mergeBatch is the usual number of observations that one task merges. They fit into the cache.
 	mergeBatch = 2048
-	// samplesPerBatch is the number of observations by which the end of a batch is estimated.
+	// samplesPerBatch is the number of observations sampled per batch to estimate where the batch
+	// ends.
 	samplesPerBatch = 8
 )
 
-// Reducer takes the observations that need no order, so that they need not be merged. A
-// *record.Recorder is one.
+// Reducer consumes the observations whose order does not matter, so that they need not be merged.
+// *record.Recorder implements Reducer.
 type Reducer interface {
 	// Reduce is given the observations of a period, by region and in time order. It may remove some
 	// by shortening the lists in place. The sink receives the rest next, on the same goroutine.
@@ -36,13 +37,14 @@ type collector struct {
 	reducer Reducer
 	// waiting holds, by region and in time order, the observations not yet passed to the sink.
 	waiting [][]sim.Observation
-	// due holds, by region, the start of waiting that take passes on.
+	// due holds, by region, the prefix of waiting that take passes on.
 	due [][]sim.Observation
-	// dueCounts holds the lengths of due before the reducer has shortened them.
+	// dueCounts holds the lengths that the lists in due had before the reducer shortened them.
 	dueCounts []int
-	// batches holds the memory for merging several batches at the same time, and merged the result.
+	// batches holds the memory for merging several batches at the same time.
 	batches []batchMerger
-	merged  []sim.Observation
+	// merged holds the result of merging the batches.
+	merged []sim.Observation
 }
 
 func compareObs(a, b sim.Observation) int {
@@ -64,7 +66,7 @@ func obsLess(a, b *sim.Observation) bool {
 	return a.Index < b.Index
 }
 
-// teamFor returns the team for work on so many observations.
+// teamFor returns the team to use for the given number of observations.
 func (c *collector) teamFor(observations int) parallel.Team {
 	if observations < mergeBatch {
 		return parallel.Team{}
@@ -76,7 +78,8 @@ func (c *collector) teamFor(observations int) parallel.Team {
 // out of event order within one time.
 func (c *collector) add(region int, obs []sim.Observation) { copy(c.extend(region, len(obs)), obs) }
 
-// addPending is add for the time slices of the local regions, which get their memory back.
+// addPending adds the observations from time slices of the local regions, and returns each buffer
+// to its region for reuse.
 func (c *collector) addPending(pending []pendingObs, regions []*region) {
 	if len(pending) == 0 {
 		return
@@ -103,7 +106,8 @@ func (c *collector) makeRoom(regions int) {
 	}
 }
 
-// extend is add for n observations that the caller writes into the result.
+// extend appends room for n observations to a region's list, and returns the new elements for the
+// caller to fill in.
 func (c *collector) extend(region, n int) []sim.Observation {
 	c.makeRoom(region + 1)
 	had := len(c.waiting[region])
@@ -146,8 +150,9 @@ func (c *collector) take(floor sim.Time, sink sim.Sink) (n int, err error) {
 	return n, err
 }
 
-// passAlone passes time slices of the only region to the sink without copying them, until one
-// shares a time with another or reaches the floor. It returns the time slices that are left.
+// passAlone passes the time slices of the only region to the sink without copying them. It stops at
+// the first time slice that reaches the floor or shares a time with another time slice, and returns
+// the time slices that are left.
 func (c *collector) passAlone(
 	pending []pendingObs, r *region, floor sim.Time, sink sim.Sink,
 ) ([]pendingObs, error) {
@@ -221,7 +226,8 @@ func (c *collector) mergeDue(team parallel.Team, sink sim.Sink) error {
 	return nil
 }
 
-// batchLimits returns the observations with which the batches start, and one beyond the last batch.
+// batchLimits returns the observation at which each batch starts, followed by a sentinel that lies
+// beyond the last batch.
 func (c *collector) batchLimits() []*sim.Observation {
 	var samples []*sim.Observation
 	next := 0
@@ -242,7 +248,7 @@ func (c *collector) batchLimits() []*sim.Observation {
 // batchMerger merges a range of the event order.
 type batchMerger struct {
 	_ padding
-	// rest holds what has yet to be merged of each region that has observations in the range.
+	// rest holds the unmerged observations of each region that has observations in the range.
 	rest [][]sim.Observation
 	// heads is a binary heap of the first observations in rest.
 	heads []mergeHead
@@ -255,8 +261,8 @@ type mergeHead struct {
 	list int
 }
 
-// begin selects the observations of sorted lists from one up to another, and returns the number of
-// those before.
+// begin selects the observations in the range [from, to) of the sorted lists. It returns the number
+// of observations that precede the range.
 func (b *batchMerger) begin(lists [][]sim.Observation, from, to *sim.Observation) (earlier int) {
 	b.rest = b.rest[:0]
 	for _, list := range lists {

@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 )
 
-// pollsPerSpin is how often an idle worker polls before it offers its processor to other goroutines.
-// An offer takes a lock of the runtime, which many workers would fight for.
+// pollsPerSpin is the number of times an idle worker polls before it yields its processor to other
+// goroutines. Yielding takes a runtime lock, for which many workers would contend.
 const pollsPerSpin = 100
 
 // crew lets idle workers wait, and wakes only as many as have work. Its methods are called with the
@@ -75,7 +75,7 @@ func (c *crew) wake(worker int) {
 	s.bell.Signal()
 }
 
-// wakeFor sees to it that a worker is on its way for each of n tasks, as far as workers are idle.
+// wakeFor wakes workers until each of n tasks has a worker on its way, or no idle worker is left.
 func (c *crew) wakeFor(n int) {
 	for c.woken < n && len(c.idle) > 0 {
 		c.wake(c.idle[len(c.idle)-1])

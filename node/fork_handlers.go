@@ -12,7 +12,7 @@ import (
 // Fork handlers run within the restore, and change only their own entity and its events. So they are
 // never pending, and checkpoints, migration and speculation know nothing of them.
 
-// forkRule follows the reason of every failure of a fork handler.
+// forkRule is appended to the reason whenever a fork handler fails.
 const forkRule = "; a handler of OnFork may only change its state, draw, and schedule, cancel and " +
 	"withdraw its own events: for anything else, schedule an event with no delay"
 

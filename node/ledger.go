@@ -12,9 +12,9 @@ import (
 // is conservative, and does one thing at a time.
 
 // timedWindow returns the end of the current window, or Never if the run has no ledger. A window
-// lasts for the least lookahead, so its time slices depend only on those of earlier windows. On their
-// own, the regions of one worker would overtake each other in turn, and each slice would depend on
-// the one before.
+// lasts for the least lookahead, so its time slices depend only on time slices of earlier windows.
+// Without windows, the regions of one worker would take turns overtaking each other, and each time
+// slice would depend on the previous time slice.
 func (c *localRun) timedWindow() sim.Time {
 	ledger := c.w.team.Ledger
 	if ledger == nil || c.w.regions == 1 || c.solver.Floor() == sim.Never {
@@ -51,8 +51,9 @@ func (w *world) setNeighbours(lookahead *lbts.Matrix) {
 	w.team.Ledger.SetNeighbours(neighbours)
 }
 
-// balancerTime returns the wall time by which the balancer weighs the cost of a new map. With a ledger
-// that is the computed time, so that the map changes as often as it would on many cores.
+// balancerTime returns the wall time by which the balancer weighs the cost of a new map. If the run
+// has a ledger, it returns the ledger's computed time instead, so that the map changes as often as
+// it would on many cores.
 func (c *localRun) balancerTime() time.Duration {
 	if ledger := c.w.team.Ledger; ledger != nil {
 		return ledger.Elapsed(parallel.Events, parallel.Scheduler, parallel.Cuts)

@@ -7,7 +7,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// inRounds implements grantSource. After a failure, ordinary time slices run what precedes it.
+// inRounds implements grantSource. After a failure, the events that precede the failure run in
+// ordinary time slices.
 func (c *localRun) inRounds() bool { return c.speculative && c.failure == nil }
 
 // runRounds implements grantSource. It runs rounds until the cap is reached or it is preempted.
@@ -43,8 +44,8 @@ func (c *localRun) runRounds(worker int) bool {
 	return true
 }
 
-// reportAll finishes the time slices of all regions at one moment, as the solver requires of
-// regions that have passed events to each other without telling it.
+// reportAll finishes the time slices of all regions at once. The solver requires this when regions
+// have passed events to each other without reporting the events.
 func (c *localRun) reportAll() {
 	reports := make([]lbts.Report, len(c.own))
 	for i, r := range c.own {

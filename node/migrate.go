@@ -6,8 +6,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Entities and ghosts move in three steps. Each region takes out what leaves it, one goroutine sorts
-// that by destination, and each region takes in what arrives. Regions do their steps in parallel.
+// Entities and ghosts move in three steps. Each region collects its departures, one goroutine sorts
+// the departures by destination, and each region adds its arrivals. Regions do their steps in
+// parallel.
 
 // migrant is an entity that must migrate, because it or the region's border has moved.
 type migrant struct {
@@ -15,7 +16,7 @@ type migrant struct {
 	to   int
 }
 
-// transit holds what leaves a region at a cut, or what arrives in one.
+// transit holds the ghost changes and entities that leave a region, or arrive in it, at a cut.
 type transit struct {
 	ghosts   []ghostChange
 	entities []*packedEntity
@@ -28,7 +29,8 @@ type ghostChange struct {
 	ghost  *ghost
 }
 
-// migrate moves entities of a model without a space, and returns their number. leaving is by region.
+// migrate moves entities of a model without a space, and returns how many it moved. leaving is
+// indexed by the region that the entities leave.
 func (w *world) migrate(leaving [][]migrant, out []*parcel) int {
 	departures := make([]transit, w.regions)
 	w.eachRegion(func(_ int, r *region) { departures[r.id].entities = migrator{r}.depart(leaving[r.id]) })
@@ -72,8 +74,8 @@ func (r migrator) depart(leaving []migrant) []*packedEntity {
 	return packed
 }
 
-// vacate frees the slot of an entity that has migrated. If the entity's ghost list includes r, it
-// stays in r's view as a ghost.
+// vacate frees the slot of an entity that has migrated. If the entity's ghost list includes r, the
+// entity stays in r's view as a ghost.
 func (r migrator) vacate(slot uint32) {
 	if r.view != nil && r.view.published(slot) {
 		if !r.view.ghostList(slot).has(r.id) {

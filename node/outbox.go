@@ -8,7 +8,8 @@ import (
 
 // outboxes holds what a region has sent to other regions since its last report.
 type outboxes struct {
-	// byRegion is indexed by the receiving region, and is nil for all but the receivers.
+	// byRegion is indexed by the receiving region. An entry is nil unless its region is listed in
+	// receivers.
 	byRegion []*outbox
 	// receivers lists, in order, the regions that have an outbox. A report removes the local ones.
 	receivers []int

@@ -8,8 +8,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The handlers of a model that does not allow speculation must never run too early, so its run
-// cannot try whether rounds would pay. Instead, its regions count the rounds that they would end.
+// If a model does not allow speculation, its handlers must never run too early, so the run cannot
+// try rounds to see whether they pay off. Instead, each region counts the rounds that its events
+// would have ended.
 
 const (
 	// sparseEvents is the number of events between two waits below which a region mostly waits.
@@ -38,8 +39,8 @@ func (o *outlook) add(other outlook) {
 	o.busy += other.busy
 }
 
-// isPromising reports whether rounds would probably be faster than a run that has ended up in so
-// many regions.
+// isPromising reports whether rounds would probably be faster than the conservative run. regions is
+// the number of regions that the run ended up with.
 func (o outlook) isPromising(regions int) bool {
 	if o.events < choice.LeastEvidence/2 || o.events >= sparseEvents*o.waits || o.waits < waitsPerRound*o.rounds {
 		return false
@@ -58,8 +59,8 @@ func (d *reader) outlook() outlook {
 	return outlook{events: d.Uint64(), waits: d.Uint64(), rounds: d.Uint64(), busy: time.Duration(d.Uint64())}
 }
 
-// needsOutlook reports whether the lack of a declaration is all that keeps a run from trying to
-// speculate.
+// needsOutlook reports whether the run would try to speculate if only the model declared that it
+// allows speculation.
 func (w *world) needsOutlook() bool {
 	p := w.prog
 	return w.regions > 1 && !p.AllowsSpeculation() && choice.SuitsSpeculation(p) && !slices.ContainsFunc(p.Kinds, hasOwnCodec)

@@ -7,26 +7,29 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file turns a Part's observations into frames for the recorder. Sums can replace the
-// increments of counters only if the run does not end between two of them, and no addition rounds.
-// Both depend on other members. So a frame with many increments is encoded in both ways, and is
-// deferred until the coordinator says which one to send.
+// This file turns a Part's observations into frames for the recorder. A sum can replace a counter's
+// increments only if the run does not end between two of the increments, and no addition has a
+// rounding error. Both conditions depend on other members. So a frame with many increments is
+// encoded both with and without sums, and is deferred until the coordinator says which encoding to
+// send.
 
-// Adder sums the increments of counters on a member. A *record.Adder is one.
+// Adder sums the increments of counters on a member. *record.Adder implements Adder.
 type Adder interface {
-	// Count returns the number of increments in obs. It is given all observations while IsExact.
+	// Count returns the number of increments in obs. As long as IsExact returns true, every
+	// observation is passed to Count.
 	Count(obs []sim.Observation) int
-	// IsExact reports whether the increments so far may be summed, if those of all other members may.
-	// Once false, it stays false.
+	// IsExact reports whether this member's increments so far may be summed, provided that the same
+	// holds on all other members. Once false, the result stays false.
 	IsExact() bool
-	// Sum shortens observations that are in event order, in place.
+	// Sum shortens obs in place by summing increments. obs must be in event order.
 	Sum(obs []sim.Observation) []sim.Observation
 }
 
-// leastIncrements is the mean number of increments in a time slice from which sums pay.
+// leastIncrements is the minimum mean number of increments per time slice for summing to pay off.
 const leastIncrements = 16
 
-// mostDeferredBytes limits the size of the deferred frames. Beyond it, they are sent without sums.
+// mostDeferredBytes limits the total size of the deferred frames. If the limit is exceeded, the
+// frames are sent without sums.
 const mostDeferredBytes = 16 << 20
 
 // frameQueue holds a member's deferred observation frames. Workers do not use it.
@@ -38,9 +41,10 @@ type frameQueue struct {
 	size int
 	// first is the earliest time in the frames, if there are any.
 	first sim.Time
-	// released is the next frame to send. Two frames in a row make a frame.
+	// released is the next frame to send. The concatenation of two frames is also a valid frame.
 	released []byte
-	// scratch is the memory for encoding, which reserves several times what increments take.
+	// scratch is the buffer for encoding. The encoder reserves several times as much space as
+	// increments need.
 	scratch []byte
 }
 
@@ -48,7 +52,8 @@ type frameQueue struct {
 type deferredFrame struct {
 	// first and last are the earliest and the latest time of the observations.
 	first, last sim.Time
-	// plain has every increment. summed is nil if the increments are too few to sum.
+	// plain is the encoding that has every increment.
+	// summed is the encoding with sums, or nil if there are too few increments to sum.
 	plain, summed []byte
 }
 
@@ -118,7 +123,8 @@ func (q *frameQueue) countIncrements(pending []pendingObs) bool {
 	return q.adder.IsExact() && 2*increments > all && increments >= leastIncrements*len(pending)
 }
 
-// release releases the frames in their order, up to the first whose sums reach the floor.
+// release releases the frames in order. It stops at the first frame that would be sent with sums
+// and has an observation at or after floor.
 func (q *frameQueue) release(floor sim.Time, summed bool) {
 	frames := q.frames
 	q.frames, q.size = nil, 0

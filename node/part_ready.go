@@ -13,8 +13,8 @@ import (
 // boundWait is how long workers wait for a higher bound when no grant covers a whole bucket.
 const boundWait = 300 * time.Microsecond
 
-// fewRegions is the number of local regions up to which looking at all of them costs less than
-// keeping track of what each waits for.
+// fewRegions is the largest number of local regions for which checking every region is cheaper than
+// tracking what each region waits for.
 const fewRegions = 8
 
 func (p *Part) hasFewRegions() bool { return len(p.own) <= fewRegions }
@@ -34,7 +34,8 @@ func (p *Part) setNext(i int, t sim.Time) {
 // slowest returns the earliest next event time of the member's regions.
 func (p *Part) slowest() sim.Time { return p.earliest.least() }
 
-// await implements grantSource. Only promises need the wait, since a grant names its region.
+// await implements grantSource. The wait is recorded only for bounds that come from promises, since
+// a grant already names its region.
 func (p *Part) await(i int, bound sim.Time) {
 	if p.near != nil && !p.hasFewRegions() {
 		p.near.Await(i, bound-1)
@@ -55,10 +56,10 @@ func (p *Part) dueRegions(list []int) []int {
 // isPatient implements grantSource.
 func (p *Part) isPatient() bool { return p.running > 0 && !p.hasFewRegions() }
 
-// eager implements grantSource. Adding an event to an open bucket is more expensive than adding it
-// beforehand, and a higher bound is usually on its way, so a Part waits briefly for one. If buckets
+// eager implements grantSource. Adding an event to a bucket costs more once the bucket is open, and
+// a higher bound is usually on its way, so a Part waits briefly for the higher bound. If buckets
 // are small compared with the lookahead, some region of the run always has a whole bucket before
-// its bound, unless the pace or the horizon caps it.
+// its bound, unless the pace or the horizon caps the bound.
 func (p *Part) eager(r *region) bool {
 	if !p.workersStarted || p.running == 0 && r.queue.Width() > p.w.apart/2 || time.Since(p.granted) >= boundWait {
 		return true
@@ -97,8 +98,8 @@ func (s *regionList) moveTo(list []int) []int {
 	return list
 }
 
-// timeTree finds the least of the regions' times. Its second half holds the times, and each
-// element k before those holds the lesser of the elements 2k and 2k+1.
+// timeTree finds the least of the regions' times. The second half of the slice holds the times.
+// Element k of the first half holds the minimum of elements 2k and 2k+1.
 type timeTree []sim.Time
 
 func newTimeTree(regions int) timeTree { return slices.Repeat(timeTree{sim.Never}, 2*regions) }

@@ -9,9 +9,10 @@ import (
 )
 
 // The members of a job speculate in common rounds, within a window from the coordinator. A round
-// takes two exchanges among all of them, behind the events in their frames. Each member first states
-// its floor; with all floors it has all earlier events, and advances. It then states its edge, and
-// settles at the least of all edges.
+// takes two exchanges among all members, whose messages follow the events in the members' frames.
+// First, each member states its floor. Once a member has received all floors, it has also received
+// all earlier events, and it advances. Second, each member states its edge, and settles at the
+// least of all edges.
 //
 // A member may give up its speculation at any time, since it would repeat the same events. So the
 // exchanges need no restart: a cut or a takeover only delays them.
@@ -39,7 +40,7 @@ type exchanges struct {
 }
 
 // gathering finds the least of the times that all members state. No member can state its next time
-// before this one has taken the result.
+// before the local member has taken the result.
 type gathering struct {
 	stated int
 	least  sim.Time
@@ -113,13 +114,14 @@ func (p *Part) runRounds(worker int) bool {
 		}
 	}()
 	if p.workersStarted {
-		runtime.Gosched() // with one processor, lets the floor leave, for which the others wait
+		runtime.Gosched() // with one processor, yield to send the floor that other members await
 	}
 	x.advance(worker, min(floor.Add(p.w.lookahead), end))
 	return true
 }
 
-// stateFloor starts the next round if the member may, and reports whether it has.
+// stateFloor starts the next round if the member is allowed to, and reports whether a round
+// started.
 func (p *Part) stateFloor() bool {
 	e := &p.exchanges
 	if e.stage != beforeRound || e.end == 0 || p.hold || p.failure != nil {

@@ -34,8 +34,8 @@ func (w *world) populate(ctx context.Context, owner []uint16) error {
 	return nil
 }
 
-// populateGroup adds the entities of one group of regions. Each group passes over all owners, since a
-// list for each would take more memory.
+// populateGroup adds the entities of one group of regions. Each group scans the whole owner slice,
+// since a separate list for each group would take more memory.
 func (w *world) populateGroup(ctx context.Context, group int, groupOf []int, owner []uint16, own roster, moved sim.KindSet) {
 	p := w.prog
 	initial := make([]*sim.Store, len(p.Kinds))
@@ -80,13 +80,14 @@ func (w *world) populateGroup(ctx context.Context, group int, groupOf []int, own
 	}
 }
 
-// unmovedState is the size in bytes from which a state spans enough cache lines to stay where it is.
+// unmovedState is a state size in bytes. A state at least this large spans so many cache lines that
+// it need not move to its region's store.
 const unmovedState = 512
 
 // makeStores gives the local regions their stores, and returns the kinds whose states must move
-// there. Moving keeps the states of a region together, but briefly takes their memory twice. Large
-// states gain nothing by it, so they stay where setup put them, unless setup also kept the
-// states of other members.
+// into the new stores. Moving keeps the states of a region together, but briefly doubles their
+// memory use. Large states gain nothing from moving, so they stay where setup put them, unless
+// setup also kept the states of other members.
 func (w *world) makeStores(owner []uint16) (moved sim.KindSet) {
 	p := w.prog
 	for k, kind := range p.Kinds {

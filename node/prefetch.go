@@ -10,15 +10,16 @@ import (
 
 // This file loads what the next events will need into the cache.
 
-// prefetchFrom is the number of entities from which batches pay: their headers and states then
-// exceed a 1 MiB L2 cache by enough to outweigh the extra instructions.
+// prefetchFrom is the minimum number of entities for prefetching in batches to pay off. The
+// entities' headers and states then exceed a 1 MiB L2 cache by enough to outweigh the extra
+// instructions.
 const prefetchFrom = 20_000
 
 // prefetchBatch is the most upcoming events whose receivers are prefetched at once.
 const prefetchBatch = 128
 
-// shareCaches tells the regions how many of them take turns on one processor. Many small regions miss
-// its cache as often as one large region does.
+// shareCaches tells the regions how many regions take turns on one processor. Many small regions
+// cause as many cache misses as one large region does.
 func (w *world) shareCaches() {
 	local := w.local()
 	w.regionsPerWorker = max(len(local)/max(w.team.Workers, 1), 1)
@@ -93,7 +94,7 @@ const (
 	mostPrefetched = 512
 )
 
-// pipelineFrom is the number of entities from which a pipeline pays.
+// pipelineFrom is the minimum number of entities for a pipeline to pay off.
 const pipelineFrom = 6000
 
 // shortPipeline is the number of events up to which one batch does better than a pipeline.
@@ -107,7 +108,8 @@ type pipeline struct {
 	// which only wastes a prefetch.
 	event  *sim.Message
 	header *entity
-	// pushed is the address of the event that Send has queued last. Its bucket will fill the next one.
+	// pushed is the address of the event that Send queued last. The next event in the same bucket
+	// will be stored right after it.
 	pushed uintptr
 	// sum keeps the compiler from dropping the reads of prefetchReceivers.
 	sum uint32

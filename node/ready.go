@@ -45,8 +45,8 @@ func (c *scheduler) appendOwn(list []int) []int {
 	return list
 }
 
-// reach returns the time of region i's next event, and the bound of a time slice. The first is Never
-// if no bound would let the region run now.
+// reach returns the time of region i's next event, and the bound of a time slice. next is Never if
+// no bound would let the region run now.
 func (c *scheduler) reach(i int) (next, bound sim.Time) {
 	if c.busy[i] || c.wanted[i] {
 		return sim.Never, 0
@@ -81,8 +81,8 @@ func (c *scheduler) enqueueIfReady(i int) {
 	c.crew.wake(c.ready.home[i])
 }
 
-// chooseEagerly is choose for regions whose bounds end inside a bucket. It takes the one that is
-// farthest behind.
+// chooseEagerly is like choose, but considers regions whose bounds end inside a bucket. It picks
+// the region that is farthest behind.
 func (c *scheduler) chooseEagerly() (best int, bestBound sim.Time) {
 	best = -1
 	if c.grants.isPatient() {
@@ -138,8 +138,8 @@ func (q *readyQueues) add(region int, next sim.Time) {
 	q.count++
 }
 
-// take removes the region that is farthest behind from the worker's queue. If that is empty, it
-// steals from another queue, of which one must hold a region.
+// take removes the region that is farthest behind from the worker's queue. If the worker's queue is
+// empty, take steals from another queue. At least one queue must hold a region.
 func (q *readyQueues) take(worker int) int {
 	for word := 0; len(q.queues[worker]) == 0; word++ {
 		if q.filled[word] != 0 {

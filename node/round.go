@@ -16,7 +16,8 @@ import (
 
 // allowance limits how far a region speculates in one round.
 type allowance struct {
-	// percent is relative to the events that the region usually keeps, besides leastSpeculated.
+	// percent limits the speculated events to a percentage of the events that the region usually
+	// keeps. Another leastSpeculated events are allowed on top.
 	percent uint64
 	events  uint64
 	// bytes limits the saved states.
@@ -25,8 +26,9 @@ type allowance struct {
 
 const leastSpeculated = 32
 
-// allowance returns limits that keep the log within the cache. The rounds of members cost more than
-// cache misses do, but a member learns late of another's edge, and would run far ahead in vain.
+// allowance returns limits that keep the log within the cache. With several members, a round costs
+// more than cache misses do, so the log may be larger. But the percentage is lower, since a member
+// learns of another member's edge late, and would run far ahead in vain.
 func (w *world) allowance() allowance {
 	if w.hasOtherMembers() {
 		return allowance{percent: 135, events: 1 << 14, bytes: 2 << 20}
@@ -41,15 +43,17 @@ type share struct {
 	savedBytes uint64
 
 	_ padding
-	// claimed and finished are the numbers of the last tasks that a worker has taken and completed.
+	// claimed is the number of the last task that a worker has taken.
+	// finished is the number of the last task that a worker has completed.
 	claimed, finished atomic.Uint64
-	// earliest is the time of the first event that the region has or has sent, after it has settled.
+	// earliest is the time of the first event that is pending in the region or was sent by the
+	// region. It is set when the region settles.
 	earliest sim.Time
 	// mustReport is set if the region has failed, or has many observations.
 	mustReport bool
 
 	_ padding
-	// arrived holds the batches from the last round. Their senders hold arriving.
+	// arrived holds the batches from the last round. A sender locks arriving to append a batch.
 	arriving sync.Mutex
 	arrived  []*outbox
 	_        padding
@@ -99,8 +103,8 @@ func (s *speculator) speculate(events uint64) {
 	r.msg = nil
 }
 
-// endAdvance ends the round no later than where the region has stopped. A failure during
-// speculation only postpones its event, which may have lacked a message.
+// endAdvance ends the round no later than where the region has stopped. An event that fails during
+// speculation is only postponed, since the cause may be a message that has not arrived yet.
 func (s *speculator) endAdvance(started time.Duration) {
 	r, x := s.region, s.rounds
 	if x.lowerEdge(r.next()); r.failure != nil {

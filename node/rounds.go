@@ -10,9 +10,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// rounds lets the workers of one process run all its regions in rounds. One worker leads: it takes
-// the regions from the scheduler as for one long time slice, and announces tasks. A round has two,
-// to advance and to settle. The others assist, and the leader does what they do not take.
+// rounds lets the workers of one process run all its regions in rounds. One worker is the leader:
+// it takes the regions from the scheduler as if for one long time slice, and announces tasks. A
+// round has two tasks, advancing and settling. The other workers assist, and the leader does any
+// work that they do not take.
 type rounds struct {
 	// all holds the speculators in the order of scheduler.own. It is nil before the first round.
 	all []*speculator
@@ -114,10 +115,11 @@ func (x *rounds) settle(worker int, edge sim.Time) {
 	x.lead(worker, edge)
 }
 
-// claimPolls is how often the leader looks whether another worker has taken that worker's region.
+// claimPolls is the number of times the leader polls for other workers to claim their regions,
+// before the leader takes the regions itself.
 const claimPolls = 2000
 
-// lead has the next task done for all regions.
+// lead announces the next task, and returns when the task is done for all regions.
 func (x *rounds) lead(worker int, t sim.Time) {
 	x.taskTime = t
 	task := x.task.Add(1)
@@ -141,8 +143,8 @@ func (x *rounds) await(task uint64) {
 	}
 }
 
-// dismiss lets the other workers go. If a handler has exited the leader's goroutine, it completes the
-// task on other goroutines, which further handlers may exit too.
+// dismiss releases the assisting workers. If a handler has exited the leader's goroutine, dismiss
+// completes the task on new goroutines, since further handlers may exit their goroutines too.
 func (x *rounds) dismiss() {
 	x.wantsHelp.Store(false)
 	task := x.task.Load()
@@ -191,10 +193,11 @@ func (c *scheduler) assist(worker int) {
 	}
 }
 
-// tightPolls is the number of polls, some microseconds, for which a worker keeps its processor.
+// tightPolls is the number of times a worker polls before it yields its processor. These polls take
+// a few microseconds.
 const tightPolls = 4000
 
-// backOff delays a worker that has polled so often in vain.
+// backOff delays a worker according to the number of times it has polled without success.
 func backOff(polls int) {
 	switch {
 	case polls < tightPolls:

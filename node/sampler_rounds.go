@@ -29,7 +29,7 @@ type probedSend struct {
 type probingEngine struct {
 	*region
 	sampler *Sampler
-	// isProbe is set during a probe, and effects is valid only then.
+	// isProbe is set during a probe. effects is valid only while isProbe is set.
 	isProbe bool
 	effects probedEffects
 }

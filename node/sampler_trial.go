@@ -14,8 +14,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// One region shows nothing of the scheduler, of cuts or of merging. So a trial continues from a
-// moment of the sample in several regions, on one worker and with a ledger.
+// A sample runs in one region, so it does not show the cost of the scheduler, cuts or merging. A
+// trial therefore continues from a moment of the sample in several regions, on one worker and with
+// a ledger.
 
 // trialEvents is the number of events that a sample must have for a trial to be worth its time.
 const trialEvents = 100_000
@@ -27,7 +28,7 @@ type trialStart struct {
 	prog sim.Program
 	// taken is set once there has been an attempt to take the image.
 	taken bool
-	// image is nil unless that attempt has succeeded.
+	// image is nil until an image has been taken successfully.
 	image *Image
 	// period is the index of the period that ends with the image.
 	period int
@@ -35,18 +36,19 @@ type trialStart struct {
 	events uint64
 }
 
-// mayStartTrial reports whether the trial's start is yet to be taken, and is worth taking.
+// mayStartTrial reports whether the trial's starting image is yet to be taken, and is worth taking.
 func (s *Sampler) mayStartTrial() bool {
 	return !s.start.taken && s.r.events >= s.starts+trialEvents && s.prog.Limits.Lookahead > 0
 }
 
-// isTrialStartDue reports whether to take that start within the sample. The image of very many
-// entities would use up the sample's time.
+// isTrialStartDue reports whether to take the trial's starting image now, during the sample. With
+// very many entities, taking the image would use up the sample's time.
 func (s *Sampler) isTrialStartDue() bool {
 	return s.mayStartTrial() && s.r.now >= s.prog.End/2 && s.r.ents.len() <= manyEntities
 }
 
-// takeTrialStart takes an image at the end of the last period, unless the run has gone beyond.
+// takeTrialStart takes an image at the end of the last period, unless the run is already past that
+// time.
 func (s *Sampler) takeTrialStart() {
 	s.start.taken = true
 	at := s.sample.Reached()
@@ -67,10 +69,10 @@ func (s *Sampler) takeTrialStart() {
 	}
 }
 
-// Try measures the engine's own work in one process of the given layout, for about the wall time
-// limit. It may be called once, after Run. ctx must have a new ledger for the layout's workers. Of
-// the options it uses Reducer and those that NewSampler does. It returns nil if the sample is too
-// small or cannot be continued, or as soon as ctx is done.
+// Try measures the engine's own work in one process of the given layout. limit is the approximate
+// wall time to spend. Try may be called once, after Run. ctx must have a new ledger for the
+// layout's workers. Try uses o.Reducer and the options that NewSampler uses. It returns nil if the
+// sample is too small or cannot be continued, or as soon as ctx is done.
 func (s *Sampler) Try(ctx context.Context, l forecast.Layout, o Options, limit time.Duration) *forecast.Trial {
 	var trial *forecast.Trial
 	if !wait.For(ctx, wait.Go(func() { trial = s.try(ctx, l, o, limit) })) {

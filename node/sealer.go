@@ -59,10 +59,10 @@ func (s *sealer) pieceFor(member int) *piece {
 	return s.pieces[member]
 }
 
-// least returns the earliest time at which the batch o can affect region to. A publication counts
-// from when it was made plus the lookahead between the two regions, which may be after it becomes
-// visible. An entity that first publishes while outside its region may have distant regions in its
-// ghost list, but they cannot query it any sooner.
+// least returns the earliest time at which the batch o can affect region to. For a publication,
+// this is the time of publishing plus the lookahead between the two regions, which may be after the
+// publication becomes visible. An entity that first publishes while outside its region may have
+// distant regions in its ghost list, but those regions cannot query the entity any sooner.
 func (s *sealer) least(o *outbox, to int) sim.Time {
 	w := s.world
 	least := min(o.least, o.writes.least())
@@ -105,8 +105,8 @@ func (s *sealer) sealBirthsAndDeaths() {
 	s.births, s.deaths = s.births[:0], s.deaths[:0]
 }
 
-// toAll appends to sent an entry for each region of a member, for births of which the earliest was
-// at time first. The entry's time stamp is first plus the lookahead to that region.
+// toAll appends to sent an entry for each region of a member, to account for births. first is the
+// time of the earliest birth. Each entry's time stamp is first plus the lookahead to its region.
 func (s *sealer) toAll(sent []sentTo, member int, first sim.Time) []sentTo {
 	w := s.world
 	for j, owner := range w.members.owner {

@@ -53,7 +53,7 @@ func setup(b *sim.Builder, p *Params) error {
 		"the spins at one attempt in 16 after the warm-up")
 	sim.Draw(spins, sim.Style[spin]{Colour: "Value", Side: 1})
 
-	var chance [5]float64 // of a flip, by the number of neighbours that agree
+	var chance [5]float64 // the probability of a flip, by the number of neighbours that agree
 	for agree := range chance {
 		chance[agree] = 1 / (1 + sim.Exp(float64(4*agree-8)/p.Temperature))
 	}

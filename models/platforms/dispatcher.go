@@ -179,7 +179,7 @@ func (m *member) candidate(p *platform.Platform) candidate {
 	return c
 }
 
-// offer completes a candidate with a task.
+// offer sets the candidate's task and its distance to the task.
 func (d *dispatcher) offer(p *platform.Platform, c *candidate, task *platform.Message) {
 	c.Task = *task
 	if d.place != nil {
@@ -195,7 +195,7 @@ func (d *dispatcher) best(p *platform.Platform, task *platform.Message) *member 
 	return d.bestOfAll(p, task)
 }
 
-// bestOfAll is best for any cost.
+// bestOfAll implements best for any cost formula, by trying every free responder.
 func (d *dispatcher) bestOfAll(p *platform.Platform, task *platform.Message) (best *member) {
 	members := d.state.Of(p).Members
 	least := math.Inf(1)
@@ -239,7 +239,8 @@ func (d *dispatcher) receive(p *platform.Platform, r responderReport) {
 		state.Members = slices.Insert(state.Members, at, member{Since: p.Now()})
 	}
 	m := &state.Members[at]
-	// A report that has crossed an order says nothing of that task, unless it is the last report.
+	// A report that crossed an order in transit says nothing about the order's task, unless it is
+	// the responder's final report.
 	m.Last = r
 	if m.Busy && (r.Ended == m.Order || r.Gone) {
 		if r.Ended == m.Order && r.Finished {

@@ -9,29 +9,34 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Tasks that nobody can take pile up, and each review meets them again. If the cost has a veto, a
-// review tests only the pairs of a task and a responder of which one is new. Both are known by keys
-// that hold all that the veto reads of them, so those that are alike count as one.
+// Tasks that no responder can take pile up, and each review examines them again. If the cost has a
+// veto, a review tests a task against a responder only if at least one of the two is new. Tasks and
+// responders are identified by keys that hold everything the veto reads, so tasks or responders
+// with equal keys count as one.
 
-// shortBacklog is how many tasks cost about as much without a sieve as making one does.
+// shortBacklog is the number of tasks that cost about as much to check without a sieve as it costs
+// to build a sieve.
 const shortBacklog = 4
 
-// mismatch says that the veto holds for each of some tasks with each of some responders. That is a
-// fact about the formula and not about a state, so it stays true when events are undone, and in
-// other runs. It does not change after the review that has made it.
+// mismatch records that the veto holds for every pair of a listed task and a listed responder. This
+// is a fact about the formula and not about a state, so it stays true when events are undone, and
+// in other runs. A mismatch does not change after the review that created it.
 type mismatch struct{ tasks, responders map[string]bool }
 
 // sieve finds the tasks that no free responder can take, during one review.
 type sieve struct {
 	*dispatcher
 	known, found mismatch
-	// free has a responder for each key in found. fresh has the responders whose key is not known.
+	// free holds one responder for each key in found.responders.
+	// fresh holds the responders in free whose keys are not in known.responders.
 	free, fresh []*candidate
-	// surveyed is the number of orders when both lists were made. Later orders only shorten them.
+	// surveyed is the number of orders at the time when free and fresh were built. Later orders
+	// only shorten these lists.
 	surveyed int64
-	// byDistance is set if the veto reads the distance, so that keys need both of its ends.
+	// byDistance is set if the veto reads the distance. Keys must then include the position of the
+	// task or responder.
 	byDistance bool
-	// blank is zero but for its task.
+	// blank is a candidate in which only Task is set.
 	blank candidate
 	key   []byte
 }

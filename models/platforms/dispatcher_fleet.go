@@ -11,8 +11,8 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// largeFleet is the number of members from which a dispatcher has an index. The state is then too
-// large for speculation, so that no undo drops the index.
+// largeFleet is the minimum number of members for which a dispatcher keeps an index. A state with
+// this many members is too large for speculation, so an undo never drops the index.
 const largeFleet = 160
 
 // fleetIndex is the memo by which a dispatcher finds the free responders near a task.
@@ -20,19 +20,19 @@ type fleetIndex struct {
 	space *spatial.Space
 	// placeless is set if positions do not matter, so that all responders share one stand.
 	placeless bool
-	// places holds the stands under their numbers.
+	// places is a spatial index of the stands, keyed by stand number.
 	places   *spatial.Index
 	byNumber map[sim.EntityID]*stand
 	byMotion map[sim.Motion]*stand
-	// numbered counts the stands that there have been.
+	// numbered counts the stands created so far.
 	numbered sim.EntityID
 	hits     []spatial.Hit
 }
 
-// stand is the free responders that are at one position, as in a depot, or that move as one.
+// stand is a group of free responders that share a position, as in a depot, or move together.
 type stand struct {
 	number sim.EntityID
-	// queue is in the order of compare.
+	// queue is sorted by seniority.compare.
 	queue []seniority
 }
 
@@ -126,7 +126,7 @@ func (d *dispatcher) bestNear(p *platform.Platform, f *fleetIndex, task *platfor
 	}
 	var best *member
 	least, tried := math.Inf(1), 0
-	// Where so many stands cannot take the task, a walk is faster than a wider search.
+	// If this many stands cannot take the task, trying all members is faster than a wider search.
 	most := max(32, f.places.Len()/8)
 	for count := 2; count <= most; count *= 4 {
 		f.hits = f.places.Nearest(p.Now(), centre, count, f.hits[:0])

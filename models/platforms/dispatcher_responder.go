@@ -39,7 +39,7 @@ type responderReport struct {
 	Task uint64
 	// Ended is the number of an order that the responder has finished or given back, or 0.
 	Ended int64
-	// Finished is set if the task of that order is done.
+	// Finished is set if the task of the order in Ended is done.
 	Finished   bool
 	Free, Gone bool
 }
@@ -186,7 +186,8 @@ func (r *responder) findDispatcher(joins bool) {
 }
 
 func (r *responder) join(p *platform.Platform, a whom) {
-	// A rule may name a dispatcher that is new or gone, so only an input is tested here.
+	// A rule may name a dispatcher that is new or gone, so only a join that comes from an outside
+	// input is checked here.
 	isNamed := func(d *dispatcher) bool { return d.roll.Has(p, a.ID) }
 	if p.FromOutside() && a.ID != 0 && !slices.ContainsFunc(r.desks, isNamed) {
 		p.Decline("platform %d has no dispatcher of the task %s", a.ID, r.Task.Name)

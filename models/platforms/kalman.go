@@ -33,10 +33,11 @@ type filteredTrack struct {
 	// Estimate is the state of the filter after the last plot.
 	Estimate estimate
 	Facts    trackFacts
-	// Misses has a bit for each of the last scans that covered the track, the latest lowest.
+	// Misses has one bit for each recent scan that covered the track, set if the scan missed it.
+	// The lowest bit is the latest scan.
 	Misses uint64
 	// Sensor is the index of the sensor that gave the last plot. That sensor's scans count even
-	// where it is blind. Otherwise a false track beyond the horizon would never miss.
+	// where the sensor is blind. Otherwise a false track beyond the horizon would never get a miss.
 	Sensor int
 }
 
@@ -145,7 +146,8 @@ func (k *kalman) listenTo(s *sensor, index int) {
 
 // scan takes in the plots of one scan.
 func (k *kalman) scan(p *platform.Platform, s *sensor, index int, plots []plot) {
-	// The sensor's order would tell the true distances, and which plots are false.
+	// Sort the plots, since the sensor's order would reveal the true distances, and which plots are
+	// false.
 	slices.SortStableFunc(plots, func(a, b plot) int {
 		return cmp.Or(cmp.Compare(a.Position.X, b.Position.X), cmp.Compare(a.Position.Y, b.Position.Y))
 	})
@@ -226,8 +228,8 @@ type pairing struct {
 	noise       matrix
 }
 
-// gate returns the tracks as predicted to now, and their pairings in the order of cost. No plot's
-// noise has a greater trace than widest, and the plots are ordered by X.
+// gate returns the tracks as predicted to now, and their pairings sorted by cost. The plots must be
+// sorted by X, and widest must be at least the trace of every plot's noise.
 func (k *kalman) gate(p *platform.Platform, r plotErrors, plots []plot, widest float64) (predictions []estimate, pairs []pairing) {
 	for i, t := range k.state.Of(p).Tracks {
 		e := t.Estimate
@@ -251,7 +253,8 @@ func (k *kalman) gate(p *platform.Platform, r plotErrors, plots []plot, widest f
 			if better {
 				plot.Noise = expected
 			}
-			// The trace bounds the gate, and spares most pairs the trigonometry of the earth.
+			// The trace bounds the size of the gate, so this test rejects most pairs without the
+			// trigonometry that an offset on the earth needs.
 			joint := e.PP.plus(1, plot.Noise)
 			if d := k.space.Distance(e.Position, plot.Position); d*d > k.gateSize*joint.trace() {
 				continue

@@ -6,7 +6,7 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// matrix acts on level vectors: its rows and columns are east and north.
+// matrix acts on horizontal vectors: its rows and columns are east and north.
 type matrix [2][2]float64
 
 func diagonal(east, north float64) matrix { return matrix{{east, 0}, {0, north}} }
@@ -44,14 +44,14 @@ func (a matrix) inverse() matrix {
 	return matrix{}.plus(1/determinant, matrix{{a[1][1], -a[0][1]}, {-a[1][0], a[0][0]}})
 }
 
-// through returns the covariance of a vector with the covariance a, after m has acted on it.
+// through returns the covariance of m*v, where v is a vector with covariance a.
 func (a matrix) through(m matrix) matrix { return m.times(a).times(m.transposed()) }
 
 // normalised returns the square of an error in units of the covariance a.
 func (a matrix) normalised(e sim.Vec) float64 { return scalarProduct(e, a.inverse().of(e)) }
 
-// estimate is a Kalman filter of a level motion with a constant velocity. Its vectors and matrices
-// are in the directions east and north at its own position, so that it works anywhere on the earth.
+// estimate is a Kalman filter for horizontal motion at constant velocity. Its vectors and matrices
+// use the east and north axes at the estimated position, so the filter works anywhere on the earth.
 type estimate struct {
 	Time               sim.Time
 	Position, Velocity sim.Vec
@@ -65,7 +65,8 @@ func (g *geometry) level(from, to sim.Vec) sim.Vec {
 	return g.offset(from, to)
 }
 
-// shift moves the position. On the earth, it also turns the estimate to the north there.
+// shift moves the position by way. On the earth, it also rotates the velocity and covariance to
+// match the direction of north at the new position.
 func (e *estimate) shift(g *geometry, way sim.Vec) {
 	motion := g.withVelocity(e.Position, way, 0)
 	end := sim.Time(sim.Second)
@@ -90,7 +91,7 @@ func (e *estimate) predict(g *geometry, to sim.Time, density float64) {
 	e.shift(g, e.Velocity.Times(dt))
 }
 
-// update takes in a position that is measured with the covariance noise.
+// update corrects the estimate with a measured position. noise is the measurement's covariance.
 func (e *estimate) update(g *geometry, measured sim.Vec, noise matrix) {
 	e.Position.Z = measured.Z
 	offset := g.offset(e.Position, measured)
@@ -106,7 +107,8 @@ func (e *estimate) update(g *geometry, measured sim.Vec, noise matrix) {
 	e.shift(g, gain.of(offset))
 }
 
-// nees returns the normalised estimation error squared of errors in position and velocity.
+// nees returns the normalised estimation error squared (NEES) for the given errors in position and
+// velocity.
 func (e *estimate) nees(position, velocity sim.Vec) float64 {
 	follows := e.PV.transposed().times(e.PP.inverse())
 	left := e.VV.plus(-1, follows.times(e.PV))

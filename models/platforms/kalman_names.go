@@ -9,7 +9,7 @@ import (
 
 // This file declares what rules can read of a Kalman tracker, and its commands.
 
-// trackFacts is what a track of plots has besides its estimate.
+// trackFacts holds the properties of a Kalman track other than its estimate.
 type trackFacts struct {
 	Number    int               `param:"number" doc:"counts from 1, in the order in which the tracker confirms tracks"`
 	Hits      int               `param:"hits" doc:"how many plots it has had"`
@@ -22,7 +22,7 @@ type trackFacts struct {
 	TrueNEES  float64           `param:"true_nees" doc:"for scoring: its squared error of position and velocity then, in units of its covariance; the mean is 4 if the filter fits"`
 }
 
-// plotTrack is a track of plots as rules know it. What is unknown is NaN.
+// plotTrack is a Kalman track as rules see it. Unknown values are NaN.
 type plotTrack struct {
 	trackFacts
 	Position      sim.Vec           `param:"position" doc:"predicted to now, at the altitude of the last plot"`

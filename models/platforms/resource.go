@@ -17,8 +17,8 @@ type resourceSettings struct {
 // loan is what a ticket has asked for.
 type loan struct {
 	User sim.EntityID
-	// Ticket is the index of the user's part in lending.tickets, and Request numbers that part's
-	// requests.
+	// Ticket is the index of the user's ticket in lending.tickets.
+	// Request is the sequence number of the request among that ticket's requests.
 	Ticket, Request int64
 	Amount          int
 	Hold            sim.Duration

@@ -14,8 +14,9 @@ type ticketSettings struct {
 }
 
 type ticketState struct {
-	// Loan is the latest request. Owner has the resource, and is 0 once the request has ended.
-	Loan  loan
+	// Loan is the latest request.
+	Loan loan
+	// Owner is the platform that has the resource, or 0 once the request has ended.
 	Owner sim.EntityID
 	// Number is 0 until the request is granted.
 	Number int

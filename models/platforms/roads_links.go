@@ -145,7 +145,7 @@ func (m *roadMap) nearestJunction(at sim.Vec) (junction int32, distance float64)
 	return junction, from(m.flatAt(spot))
 }
 
-// alongLinks is roadWays.between on a map of links, where only the allowed turns are taken.
+// alongLinks implements roadWays.between for a map of links, and takes only the allowed turns.
 func (w roadWays) alongLinks(starts, ends []roadSpot) (to roadSpot, legs []roadLeg, ok bool) {
 	least := math.Inf(1)
 	for _, start := range starts {

@@ -131,7 +131,8 @@ func (s *sensor) outline(p *platform.Platform, middle, altitude, reach float64) 
 	return points
 }
 
-// volumeRings and volumeRays are the steps of a volume outwards and, on terrain, across its sector.
+// volumeRings is the number of steps in a volume from its centre to its rim.
+// volumeRays is the number of steps across the volume's sector, if there is terrain.
 const volumeRings, volumeRays = 16, 48
 
 // volume returns the function that computes the space within a reach that the sensor covers. The

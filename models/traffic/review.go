@@ -70,8 +70,8 @@ func reviewRoads(table []Road) *review {
 }
 
 // traps finds the roads that keep vehicles from reaching hub, the junction with the most roads.
-// rows lists the one-way roads beyond which hub is out of reach, and cutOff lists the roads at
-// whose start it is out of reach already.
+// rows lists the one-way roads beyond which hub is out of reach. cutOff lists the roads that start
+// where hub is already out of reach.
 func (r *review) traps(table []Road) (rows, cutOff []int, hub string) {
 	for i, road := range table {
 		if !r.unused[i] && len(r.into[road.To]) > len(r.into[hub]) {

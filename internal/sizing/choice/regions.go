@@ -7,31 +7,32 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Regions wait for each other once in each window: a lookahead that starts with an event. They pay
-// only if a window holds enough work for each of them. Only running tells how much it holds, and
-// that may change. So a run starts with the most regions that it may have, which costs a dense
-// model nothing, and a Chooser reviews their load.
+// Regions wait for each other once in each window, which is one lookahead long and starts with an
+// event. Several regions pay off only if a window holds enough work for each region. The amount of
+// work is known only at run time, and may change. So a run starts with the most regions that it may
+// have, which costs a dense model nothing, and a Chooser reviews their load.
 
 const (
 	// RegionsPerWorker gives a worker another region to run when one must wait.
 	RegionsPerWorker = 2
-	// manyWorkers is the number of workers from which a window often waits for its slowest region,
-	// so that smaller regions pay.
+	// manyWorkers is the threshold for using smaller regions. With at least this many workers, a
+	// window often waits for its slowest region, so smaller regions pay off.
 	manyWorkers = 8
-	// leastEntities is the least number of entities in such a smaller region. With fewer, its ghosts
-	// and time slices cost more than the wait.
+	// leastEntities is the minimum number of entities in one of the smaller regions. With fewer
+	// entities, the region's ghosts and time slices cost more than the wait.
 	leastEntities = 1024
-	// mostSmallRegions is the number of such regions beyond which they have shown no gain.
+	// mostSmallRegions limits the number of smaller regions. More regions have shown no gain.
 	mostSmallRegions = 128
-	// MostSpeculating is the most nodes that speculate by choice. Each talks to all in every round.
+	// MostSpeculating is the largest number of nodes on which a run chooses to speculate. Every
+	// node talks to every other node in each round.
 	MostSpeculating = 16
-	// manyLookaheads is the length of a run, in lookaheads, from which most of them are likely to be
-	// almost empty.
+	// manyLookaheads is a run length, in lookaheads. In a run at least this long, most lookaheads
+	// are likely to be almost empty.
 	manyLookaheads = 200_000
 )
 
-// FirstRegions returns the number of regions with which a program starts on nodes that have so many
-// workers each. One process is one node. The caller applies the engine's limit.
+// FirstRegions returns the number of regions with which a program starts, given the number of nodes
+// and of workers per node. One process is one node. The caller applies the engine's limit.
 func FirstRegions(p *sim.Program, nodes, workers int) int {
 	each := RegionsPerWorker
 	switch {
@@ -73,8 +74,9 @@ func Searches(p *sim.Program) bool {
 	return p.Limits.Range > 0 && !slices.ContainsFunc(p.Kinds, onGrid)
 }
 
-// A share is the work in a window that is worth a region in one process. Wall time counts only
-// where it makes fewer events than usual a share, so that noise rarely decides.
+// A share is the amount of work in a window that justifies one region in a single process. Wall
+// time is considered only when it lets fewer events than usual make up a share, so that timing
+// noise rarely affects the choice.
 const (
 	// ShareTime is the wall time of a share.
 	ShareTime = 100 * time.Microsecond
@@ -84,15 +86,15 @@ const (
 	searchWeight = 8
 	// slowEvent is the mean wall time above which events are weighed by that time alone.
 	slowEvent = 8 * time.Microsecond
-	// leastShareEvents is the least number of other events in a share. The wall time of fewer is
-	// mostly the cost of their time slice.
+	// leastShareEvents is the minimum number of events in a share, unless the events are slow. With
+	// fewer events, the wall time is mostly the overhead of the time slice.
 	leastShareEvents = 32
 )
 
 // Work is what all regions have done in some simulated time.
 type Work struct {
 	Events uint64
-	// Windows is the number of windows of the region that had most.
+	// Windows is the largest number of windows that any region had.
 	Windows uint64
 	// Busy is the sum of the wall times for which the regions ran.
 	Busy time.Duration
@@ -113,9 +115,9 @@ func (w Work) shares() uint64 {
 	return max(plain/shareEvents, min(timed, w.Events/leastShareEvents))
 }
 
-// regionsWithShares returns the number of regions that have a share each: the most, or a half, a
-// quarter and so on of it. More regions than now must have work to spare, so that a load near the
-// threshold does not change them back and forth.
+// regionsWithShares returns a number of regions that gives each region a share. It starts at most
+// and halves the number as needed. A result greater than now requires work to spare, so that a load
+// near the threshold does not change the number back and forth.
 func (w Work) regionsWithShares(most, now int) int {
 	n := most
 	shares := w.shares() / max(w.Windows, 1)

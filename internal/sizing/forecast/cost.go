@@ -10,18 +10,18 @@ import (
 )
 
 const (
-	// cutMessages is the number of messages in turn at a cut: a report, the order to cut, the parcels
-	// and the report that they have been applied.
+	// cutMessages is the number of consecutive messages at a cut: a report, the order to cut, the
+	// parcels, and the report that the parcels have been applied.
 	cutMessages = 4
-	// regionWeight is the number of entities that cost a cut as much as an empty region.
+	// regionWeight is the cost of an empty region at a cut, expressed as a number of entities.
 	regionWeight = 16
 )
 
-// Time divides the computed wall time of a run, in seconds.
+// Time is a breakdown of the computed wall time of a run, in seconds.
 type Time struct {
 	// Handlers is the time of the handlers if it were divided evenly.
 	Handlers float64 `json:"handlers_s"`
-	// Imbalance is the further time of the busiest worker in each lookahead.
+	// Imbalance is the extra time that the busiest worker takes in each lookahead.
 	Imbalance float64 `json:"imbalance_s"`
 	// Waiting is the time of the meetings or exchanges, one in each lookahead.
 	Waiting float64 `json:"waiting_s"`
@@ -34,7 +34,7 @@ type Time struct {
 	Recording float64 `json:"recording_s"`
 }
 
-// Term is a part of a Time.
+// Term names one summand of a Time, such as Waiting, and points to its field.
 type Term struct {
 	Name    string
 	Seconds *float64
@@ -132,7 +132,8 @@ func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
 // each returns the seconds for n things of the given cost.
 func each(n float64, cost time.Duration) float64 { return fp.Unfused(n * cost.Seconds()) }
 
-// onWorkers returns the time of some work of which a share divides among workers: Amdahl's law.
+// onWorkers returns the time that work takes if the fraction share of it is divided among the
+// workers (Amdahl's law).
 func onWorkers(work, share float64, workers int) float64 {
 	return fp.Unfused(work * (1 - share + share/float64(workers)))
 }
@@ -145,9 +146,10 @@ func (p *Period) slices(l Layout, windows float64) float64 {
 // surveyed returns the size of a cut, in entities.
 func (p *Period) surveyed(l Layout) float64 { return float64(p.Published + regionWeight*l.Regions) }
 
-// busiest returns the expected share of the busiest of some workers, if each of n events falls to
-// one of them at random. It takes their loads to be normal, and the largest of k such values to lie
-// at Blom's plotting position (G. Blom, "Statistical Estimates and Transformed Beta-Variables", 1958).
+// busiest returns the expected fraction of n events that the busiest worker gets, if each event
+// goes to a random worker. It assumes that the loads are normally distributed, and that the largest
+// load lies at Blom's plotting position (G. Blom, "Statistical Estimates and Transformed
+// Beta-Variables", 1958).
 func busiest(n, workers float64) float64 {
 	if !(n > 1) {
 		return 1

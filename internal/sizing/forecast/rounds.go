@@ -2,8 +2,8 @@ package forecast
 
 import "github.com/simnode/simnode/fp"
 
-// unseenEnds is the number of probes that are taken to end a round after one lookahead, for what
-// is too rare to show in them.
+// unseenEnds is the number of extra probes that are assumed to end a round after one lookahead. It
+// accounts for events that are too rare to appear among the real probes.
 const unseenEnds = 0.5
 
 // windows returns how often conservative regions wait for each other.
@@ -14,9 +14,10 @@ func (p *Period) windows(d Division) float64 {
 	return p.Windows
 }
 
-// rounds returns how often speculating regions do. Each probe stands for one event in every gap.
-// If it ends a round after e, then (t-e)/gap such events are expected to end one before it has
-// lasted for t. A round is taken to last until these add up to 1.
+// rounds returns how often speculating regions wait for each other. Each probe stands for one event
+// in every interval of length gap. If a probe ends a round after time e, then (t-e)/gap such events
+// are expected to end a round within time t. A round is assumed to last until the expected counts
+// of all probes add up to 1.
 func (p *Period) rounds(d Division) float64 {
 	if p.To == p.From || p.Probes == 0 {
 		return p.windows(d)

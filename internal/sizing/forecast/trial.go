@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Trial is what was measured of a short stretch of the run in several regions.
+// Trial holds the measurements from running a short stretch of the run in several regions.
 type Trial struct {
 	Layout Layout
 	// After is the index of the period at whose end the trial has started.
@@ -25,7 +25,8 @@ type Trial struct {
 	Processor float64
 }
 
-// longestSlice is the most that a time slice is taken to cost. Further time grows with the events.
+// longestSlice is the highest cost attributed to a time slice. Any time beyond this limit is
+// assumed to grow with the number of events.
 const longestSlice = 5 * time.Microsecond
 
 // Measured returns c with the costs that a trial has shown.
@@ -97,7 +98,8 @@ func (t *Trial) seconds(e parallel.Estimate, stages []parallel.Stage) float64 {
 	return each(t.Processor, sum)
 }
 
-// per returns the cost of one of n things that took so many seconds together, and at least 0.
+// per returns the cost of each of n things, given their total time in seconds. The result is never
+// negative.
 func per(seconds, n float64) time.Duration {
 	return time.Duration(max(seconds, 0) / max(n, 1) * float64(time.Second))
 }

@@ -9,15 +9,17 @@ import (
 
 // Recording describes the observations of a flock, and their costs. The zero value records nothing.
 type Recording struct {
-	// Observations is the number that a member makes in one simulated second.
+	// Observations is the number of observations that a member makes in one simulated second.
 	Observations float64
 	// Bytes is the size of one observation in a frame.
 	Bytes float64
 	// Encode is the time that a member takes for one observation.
 	Encode time.Duration
-	// Merge is the time that the recorder takes to decode and merge one, on any of its cores.
+	// Merge is the time that the recorder takes to decode and merge one observation, on any of its
+	// cores.
 	Merge time.Duration
-	// Measure is the time that the recorder takes to add one to the statistics, which is serial.
+	// Measure is the time that the recorder takes to add one observation to the statistics. This
+	// step is serial.
 	Measure time.Duration
 	// Cores is the number of cores that record; 0 means one.
 	Cores int

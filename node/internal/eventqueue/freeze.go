@@ -17,8 +17,9 @@ const (
 	LastEra  = (1<<16 - 1) << EraShift
 )
 
-// Snapshot holds a queue's events, and can be read while the queue is in use. The two share their
-// chunks. Until Thaw, the queue reuses no shared chunk, and only appends beyond the snapshot's events.
+// Snapshot holds a queue's events, and can be read while the queue is in use. The snapshot shares
+// its chunks with the queue. Until Thaw, the queue reuses no shared chunk, and only appends beyond
+// the snapshot's events.
 type Snapshot struct {
 	// buckets holds the buckets that have not been read yet.
 	buckets   []frozenBucket

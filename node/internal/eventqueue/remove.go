@@ -60,9 +60,9 @@ func (q *Queue) pendingNow(id eventID, at sim.Time) bool {
 	return false
 }
 
-// Extract removes every event for which take returns true; take must copy the event, and is told
-// whether the event was cancelled. If wanted is not nil, a bucket without a wanted event may be
-// skipped.
+// Extract offers each event to take, and removes the events that take accepts. take is told whether
+// the event was cancelled, and must copy any event that it keeps. wanted is an optional filter:
+// Extract may skip a bucket in which wanted accepts no event.
 func (q *Queue) Extract(wanted func(m *sim.Message) bool, take func(m *sim.Message, cancelled bool) bool) {
 	all := q.takeBuckets(wanted)
 	rest := make([]sim.Message, 0, len(q.refs)-q.next+len(q.late))

@@ -9,7 +9,8 @@ import (
 
 // This file takes back pops, pushes and cancellations, for a region that undoes events.
 
-// Unpop queues an event again that Pop has returned or, if cancelled is set, discarded.
+// Unpop puts back an event that Pop returned. If cancelled is set, it puts back a cancelled event
+// that Pop discarded.
 func (q *Queue) Unpop(m *sim.Message, cancelled bool) {
 	if q.next > q.recycled*chunkEvents && *q.open.at(q.refs[q.next-1].i) == *m && !q.disordered {
 		q.next--
@@ -25,7 +26,8 @@ func (q *Queue) Unpop(m *sim.Message, cancelled bool) {
 // Uncancel takes back a call of Cancel that has returned true.
 func (q *Queue) Uncancel(event sim.Ref) { delete(q.cancelled, eventID{event.Key, event.Seq}) }
 
-// Unpush removes a queued event that was pushed after the last Freeze. It is fastest for the latest.
+// Unpush removes a queued event that was pushed after the last Freeze. It is fastest for the most
+// recently pushed event.
 func (q *Queue) Unpush(event sim.Ref) {
 	q.n--
 	switch day := q.days.of(event.At); {
@@ -77,7 +79,8 @@ func (q *Queue) unpushLate(event sim.Ref) bool {
 	return i >= 0
 }
 
-// unpushOpen moves an event of the open bucket among those that have been popped.
+// unpushOpen removes an event from the open bucket by moving its ref into the part of q.refs that
+// has already been popped.
 func (q *Queue) unpushOpen(event sim.Ref) {
 	rest := q.refs[q.next:]
 	i := sort.Search(len(rest), func(i int) bool { return rest[i].t >= event.At })
