@@ -26,9 +26,9 @@ type Demand struct {
 	// Scale multiplies all numbers of trips.
 	Scale float64
 	Rand  *sim.Rand
-	// fractions holds what rounding has taken from the trips between two junctions.
+	// fractions holds the fractional trips lost to rounding, for pairs of junctions.
 	fractions []fraction
-	// owed is the total that rounding has taken so far. The next trips make up for it.
+	// owed is the total number of trips lost to rounding so far. Later calls of Add make up for it.
 	owed float64
 }
 

@@ -14,8 +14,8 @@ type Ticket uint32
 // has in the same queue.
 type request struct {
 	Link int32
-	// Next is the link that the guest wants to enter, noLink if the guest has left the queue, or
-	// parks.
+	// Next is the link that the guest wants to enter. It is noLink if the guest has left the queue,
+	// and the constant parks if the guest's destination lies on Link.
 	Next int32
 	// Beyond is the number of vehicles that fit between a parking guest's destination and the end
 	// of the link.
@@ -28,8 +28,8 @@ type request struct {
 // parks is the value of request.Next for a guest whose destination lies on the link.
 const parks = -2
 
-// Gate lets entities that drive by themselves, the guests, queue with the other vehicles. A guest
-// uses the capacity of each link, and takes room while it waits.
+// Gate lets guests queue with the other vehicles. A guest is an entity that drives by itself. It
+// uses the capacity of each link, and takes up room while it waits.
 type Gate struct {
 	traffic *Traffic
 	permit  uint32

@@ -28,7 +28,7 @@ type junction struct {
 	// Departed counts the trips of the first iteration that have started here.
 	Departed  int32
 	Iteration int32
-	// Reporting is set while an event is due that ends the current interval.
+	// Reporting is set while the event that ends the current interval is scheduled.
 	Reporting bool
 	_         [8]byte // pads the struct to three cache lines
 }

@@ -30,8 +30,9 @@ type learning struct {
 	planned [][]int32
 }
 
-// news holds a row for each of some queues. A row is the queue's number, as in delays.Rows,
-// followed by the mean delay in milliseconds of the vehicles that arrived in each interval.
+// news carries the delays of some queues, one row per queue. A row is the queue's number, as in
+// delays.Rows, followed by the mean delay in milliseconds of the vehicles that arrived in each
+// interval.
 type news struct{ Rows []int32 }
 
 type planner struct {
@@ -69,7 +70,7 @@ func (d *delays) at(queue int32, reached int64) int64 {
 	if d.Rows[queue] == 0 {
 		return 0
 	}
-	// With any further statement, the route search could not inline this function.
+	// One more statement would make this function too large to inline into the route search.
 	row, since := d.Values[d.Rows[queue]:], max(reached-d.Interval/2, 0)
 	i := since / d.Interval
 	if i >= d.Intervals-1 {

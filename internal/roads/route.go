@@ -155,7 +155,8 @@ type query struct {
 	onto int32
 	// salt chooses among routes of equal cost.
 	salt uint32
-	// delays, unless nil, are added to the costs, for a departure at depart milliseconds.
+	// delays, if not nil, are added to the costs. They are looked up for a trip that starts at the
+	// time depart, in milliseconds.
 	delays *delays
 	depart int64
 }

@@ -1,9 +1,10 @@
 // Package roads simulates road traffic as queues, like MATSim and the mesoscopic mode of SUMO.
 // docs/yaml/roads.md has the rules.
 //
-// Only junctions are entities. A vehicle is an event that is on its way to the end of a link, or an
-// entry in the queue there. The junction at the start of a link counts its room, and learns of each
-// vehicle that has left. So a vehicle costs two events a link, and no junction waits for an answer.
+// Only junctions are entities. A vehicle is either an event on its way to the end of a link, or an
+// entry in the queue there. The junction at the start of a link tracks the room on the link, and is
+// told whenever a vehicle leaves the link. So a vehicle costs two events per link, and no junction
+// waits for an answer.
 package roads
 
 import (
@@ -19,8 +20,8 @@ import (
 )
 
 const (
-	// Reaction is the time after which the room that a vehicle has left can be taken. It is also
-	// the least time on a link, and so the least delay between junctions.
+	// Reaction is the delay before the room that a vehicle has freed can be taken again. It is also
+	// the minimum time on a link, and therefore the minimum delay between junctions.
 	Reaction = sim.Second
 	// MaxTrips and MaxIterations limit a run, and MaxIntervals limits each iteration.
 	MaxTrips      = 1 << tripBits

@@ -2,9 +2,9 @@ package setting
 
 import "maps"
 
-// Fields points to where a released struct keeps its Values. Such a struct has a field for each of
-// six settings, on which programs and stored data rely. That list is closed: every other setting is
-// kept in the map Extra.
+// Fields points to the fields in which a struct of the released API keeps its Values. Such a struct
+// has a field for each of six settings, and programs and stored data rely on these fields. No more
+// fields will be added: every other setting is kept in the map Extra.
 type Fields struct {
 	Seed, End, Pace, Record, Sync, Balance *string
 

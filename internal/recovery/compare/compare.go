@@ -61,7 +61,8 @@ type Result struct {
 	Events, Digest uint64
 	Results        json.RawMessage
 	Warnings       []string
-	// Unrepeatable says where a model that does not allow speculation would go wrong with it.
+	// Unrepeatable says where speculation would go wrong. It is set only for a model that does not
+	// allow speculation.
 	Unrepeatable string
 }
 
@@ -178,8 +179,8 @@ func (c *comparison) run(ctx context.Context) (Result, error) {
 	return runs[0].result, runs[0].err
 }
 
-// narrow repeats the runs with a larger budget for large states, which may have differed unnoticed
-// before d.
+// narrow looks for a difference before d by repeating the runs with a larger state budget. Large
+// states are not compared after every event, so they may have differed unnoticed.
 func (c *comparison) narrow(ctx context.Context, d *Difference) *Difference {
 	c.suspects = map[sim.EntityID]sim.Time{}
 	for c.zoom = 64; len(c.unchecked) > 0 && d.Where != "results" && c.zoom <= 1<<18; c.zoom *= 64 {

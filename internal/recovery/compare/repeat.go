@@ -15,7 +15,7 @@ const notUndone = "runs that undo nothing agree, so a handler changes something 
 // compareRepeated compares a plain run with one that undoes and repeats its events. A difference is
 // an error if the model allows speculation, and otherwise a warning, since no rule is broken then.
 //
-// These runs come after all others, which could otherwise see what the repeated calls leave behind.
+// These two runs come last, so that no other run sees the side effects of repeated handler calls.
 func (c *comparison) compareRepeated(ctx context.Context) (warning string, err error) {
 	twice := &comparison{
 		setup:    c.setup,

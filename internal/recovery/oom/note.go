@@ -7,7 +7,7 @@ import (
 	"runtime/debug"
 )
 
-// crashSuffix is appended to the note's path to name the file of KeepCrashOutput.
+// crashSuffix is appended to the note's path to name the file that KeepCrashOutput creates.
 const crashSuffix = ".crash"
 
 // note is what a process leaves for its successor. It is written ahead of time, since a killed
@@ -58,8 +58,8 @@ func isFailedAllocation(crash []byte) bool {
 	return regexp.MustCompile(`runtime\.throw\(.*\n.*\nruntime\.(` + allocators + `)\(`).Match(crash)
 }
 
-// KeepCrashOutput makes the Go runtime write a crash beside the note, until Close. A process has
-// only one such file.
+// KeepCrashOutput makes the Go runtime write its crash output to a file next to the note, until
+// Close is called. A process can have only one such file.
 func (g *Guard) KeepCrashOutput() {
 	if file, err := os.Create(g.path + crashSuffix); err == nil {
 		g.keepsCrash = debug.SetCrashOutput(file, debug.CrashOptions{}) == nil

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// fullPercent lies above the 90 % of the limit at which garbage collection keeps a healthy
-	// process.
+	// fullPercent is the share of the limit at which memory counts as full. It is above 90 %, the
+	// level at which garbage collection keeps a healthy process.
 	fullPercent = 95
 	// leastOwnPercent is the share of the used memory below which a process is not to blame.
 	leastOwnPercent = 10
@@ -77,8 +77,8 @@ type Guard struct {
 	keepsCrash bool
 }
 
-// Check takes a sample while a job is running. It returns an error if the memory is full without
-// any garbage, and the process still grows. A job that merely fits tightly may continue.
+// Check takes a sample while a job is running. It returns an error if the memory is full even after
+// garbage collection and the process is still growing. A job that only just fits may continue.
 func (g *Guard) Check(job string) error {
 	s := g.system.Read()
 	g.record(job, s)

@@ -22,8 +22,8 @@ func (s *Sample) hasOldRounding() bool {
 	return arithmetic.IsOld(s.Arithmetic) && s.architecture() == runtime.GOARCH
 }
 
-// inheritArithmetic gives s the label of the run so far, and returns an error if this program may
-// not continue such a run.
+// inheritArithmetic copies the run's arithmetic label from the earlier sample was to s. It returns
+// an error if this program may not continue a run with that label.
 func (s *Sample) inheritArithmetic(was *Sample, m sim.Model) error {
 	s.Arithmetic = cmp.Or(was.Arithmetic, was.architecture(), s.Arithmetic)
 	return arithmetic.Check(m, s.Arithmetic)

@@ -51,7 +51,7 @@ func BuildsWarning(computed []Build, requester *Build) string {
 		"model was edited, start over with one build"
 }
 
-// Builds returns the builds that have computed the run, with the sample's own last.
+// Builds returns the builds that have computed the run. The build that took the sample is last.
 func (s *Sample) Builds() []Build {
 	return append(slices.Clip(s.Others), s.ownBuild())
 }

@@ -56,8 +56,8 @@ type Sample struct {
 	ModelVersion int    `json:"model_version,omitempty"`
 	// Others lists the other builds that have computed parts of the run.
 	Others []Build `json:"others,omitempty"`
-	// MayDiffer is set if one of the builds was not shown to compute all of the run like the
-	// others.
+	// MayDiffer is set if some build has not been shown to agree with the other builds over the
+	// whole run.
 	MayDiffer bool `json:"may_differ,omitempty"`
 	// Skipped is set if one of the builds was not compared at all.
 	Skipped bool `json:"skipped,omitempty"`
@@ -87,8 +87,8 @@ func Empty() *Sample {
 func (s *Sample) IsOwn() bool { return s.Build != "" && s.Build == version.Build() }
 
 // Take runs p to take a sample, after which p cannot be used again. If a handler takes too long,
-// Take calls setUpAgain for a fresh program, which may be nil, and takes a sample that ends before
-// the slow handler. If the model fails or is slow from the start, the sample is empty.
+// Take calls setUpAgain for a fresh program and takes a sample that ends before the slow handler.
+// setUpAgain may return nil. If the model fails or is slow from the start, the sample is empty.
 func Take(ctx context.Context, p *sim.Program, setUpAgain func() *sim.Program) *Sample {
 	ctx, leave := stuck.Exclude(ctx) // a slow sample is left behind, and holds nothing up
 	defer leave()
@@ -200,9 +200,9 @@ func (s *Sample) Follow(was *Sample, m sim.Model, finished bool) (note string, e
 	s.Mixed = was.Mixed
 	oldRounding := was.hasOldRounding()
 	corrected := CorrectedSince(m, was.Corrections, oldRounding)
-	// A correction of results may not reach what the run has recorded so far.
+	// Compare results too after a correction, which may not apply to what is already recorded.
 	note, err = was.Compare(s, finished || corrected != "")
-	// Another rounding may show only after the sample.
+	// A difference in rounding may appear only after the end of the sample.
 	if err == nil && !oldRounding || corrected == "" {
 		return s.Warning(note), err
 	}

@@ -14,8 +14,8 @@ type Region interface {
 	// Preempt makes the worker call Probe.AwaitReader after its current handler, before it changes
 	// anything that Describe reads.
 	Preempt()
-	// Describe returns the call that a stack is in, without its age. The stack was taken after
-	// Preempt, of the worker or of a goroutine that a handler has started.
+	// Describe returns the call that a stack is in, with Age unset. The stack was taken after
+	// Preempt, and belongs to the worker or to a goroutine that a handler has started.
 	Describe(Stack) Call
 }
 
@@ -31,9 +31,10 @@ type Probe struct {
 	reading atomic.Bool
 	reader  sync.Mutex
 
-	// crossingsBefore is the value of crossings at the last poll. Watch.mu guards it and call.
+	// crossingsBefore is the value of crossings at the last poll. It is guarded by Watch.mu.
 	crossingsBefore uint64
-	// call holds the age of the current time slice, and the call that the last look found in it.
+	// call holds the age of the current time slice, and the call that Watch.look last found in that
+	// slice. It is guarded by Watch.mu.
 	call Call
 }
 

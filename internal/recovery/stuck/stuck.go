@@ -24,7 +24,8 @@ const (
 	// DefaultGrace is how long a call may hold up a stop if no grace period is set.
 	DefaultGrace = 30 * time.Second
 
-	// A run that stands still has its stacks taken after firstLook, and at multiples of lookEvery.
+	// When a run makes no progress, the watch takes its stacks after firstLook, and then at every
+	// multiple of lookEvery.
 	firstLook = 2 * time.Second
 	lookEvery = 10 * time.Second
 	// FoundWithin is the longest that it takes to find a call without urgent polls.
@@ -37,7 +38,7 @@ type Call struct {
 	What string
 	// Stack lists the frames on one line, innermost first.
 	Stack string
-	// Age is the least time for which the call has run.
+	// Age is a lower bound on how long the call has been running.
 	Age       time.Duration
 	IsHandler bool
 }
@@ -58,9 +59,9 @@ type Watch struct {
 	probes []weak.Pointer[Probe]
 	// attached counts the probes attached so far, and attachedBefore is its value at the last poll.
 	attached, attachedBefore int
-	// outside is the call outside of regions that the last look has found.
+	// outside is the call that look last found outside of any region.
 	outside Call
-	// standstill is the time since a region was set up or has run.
+	// standstill is the time since any region was last set up or made progress.
 	standstill time.Duration
 }
 

@@ -20,7 +20,7 @@ type Request struct {
 	Start []string
 }
 
-// Analysis is what a scenario means.
+// Analysis is what the compiler has found out about a scenario.
 type Analysis struct {
 	Request Request
 	Outline
@@ -28,7 +28,8 @@ type Analysis struct {
 	References []Reference
 	// Defaults holds the settings that take their value from a name.
 	Defaults []Default
-	// Program is as much as the setup could make. It is never nil in a finished analysis.
+	// Program holds as much of the program as the setup could build. It is never nil in a finished
+	// analysis.
 	Program *sim.Program
 	// IsSweep is set if the scenario has the section sweep.
 	IsSweep bool

@@ -2,9 +2,9 @@ package analysis
 
 import "slices"
 
-// Written is the first character of a name.
+// Written locates the first character of a name in a file.
 type Written interface {
-	// Position reports false if no file has the name, as for a default.
+	// Position reports false if the name is not written in any file, as is the case for a default.
 	Position() (Position, bool)
 }
 
@@ -36,7 +36,7 @@ func (x *Index) Obstruct(at Written, s Symbol, obstacle string) {
 	x.add(at, Reference{Symbol: s, Obstacle: obstacle})
 }
 
-// MarkRead notes that the meaning of a word is known, even if that meaning is no symbol.
+// MarkRead records that the meaning of a word is known, even if the word refers to no symbol.
 func (x *Index) MarkRead(at Written) {
 	if position, ok := at.Position(); ok {
 		x.markRead(position)
@@ -73,7 +73,7 @@ func (x *Index) add(at Written, r Reference) {
 // IsDeclared reports whether a symbol has a declaration.
 func (x *Index) IsDeclared(s Symbol) bool { return slices.Contains(x.declared[s.Name], s) }
 
-// Called returns the declared symbols that have a name.
+// Called returns the declared symbols with the given name.
 func (x *Index) Called(name string) []Symbol { return x.declared[name] }
 
 // IsRead reports whether the meaning of a word is known.
@@ -89,8 +89,8 @@ func (x *Index) SymbolsAt(at Written) []Symbol {
 	return x.read[position.Character()]
 }
 
-// References returns the references to declared symbols. That leaves out built-in names, and names
-// that only a table of data has.
+// References returns the references to declared symbols. It omits built-in names, and names that
+// appear only in a data table.
 func (x *Index) References() []Reference {
 	isUndeclared := func(r Reference) bool { return !x.IsDeclared(r.Symbol) }
 	return slices.DeleteFunc(slices.Clone(x.all), isUndeclared)

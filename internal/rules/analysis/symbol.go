@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 )
 
-// Kind says what a name stands for, in the words of messages.
+// Kind says what a name stands for. Its value is the word used in messages to the user.
 type Kind string
 
 // The kinds of symbols. A kind that is a type in scripts has the name of that type.
@@ -29,11 +29,11 @@ const (
 	PlatformKind Kind = "platform"
 	SeriesKind   Kind = "series"
 	ResultKind   Kind = "result"
-	// EventKind is that of an event that any platform can have, such as the effect of an effector.
+	// EventKind is for an event that any platform can have, such as the effect of an effector.
 	EventKind Kind = "event"
-	// ChoiceKind is that of a name that belongs to one part or service, such as a machine's state.
+	// ChoiceKind is for a name that belongs to one part or service, such as a machine's state.
 	ChoiceKind Kind = "choice"
-	// RecordedKind is that of a table that rules record, and ColumnKind that of its columns.
+	// RecordedKind is for a table that rules record. ColumnKind is for a column of such a table.
 	RecordedKind Kind = "recorded table"
 	ColumnKind   Kind = "column"
 )
@@ -91,10 +91,11 @@ func (s Symbol) String() string {
 }
 
 // Reference is a place where the name of a symbol is written. One place may refer to several
-// symbols, as a rule does that several templates inherit.
+// symbols, for example in a rule that several templates inherit.
 type Reference struct {
 	Symbol Symbol
-	// At is the first character of the name. Behind an alias, that is in the anchored value.
+	// At is the position of the name's first character. If the name is reached through a YAML
+	// alias, the position is in the anchored value.
 	At Position
 	// Declares is set for a declaration, and unset for a use.
 	Declares bool
@@ -110,7 +111,8 @@ type Default struct {
 	Beside Position
 }
 
-// Character returns the position without its field. Aliases give one character several fields.
+// Character returns the position with Field cleared. Because of YAML aliases, the same character
+// can belong to several fields.
 func (p Position) Character() Position {
 	p.Field = ""
 	return p

@@ -14,14 +14,15 @@ func isLevel(e *Expr) bool { return e.Type.Kind == Number && e.Type.Dim.Level !=
 
 func ratioType() Type { return Type{Kind: Number, Dim: units.Dim{DB: 1}} }
 
-// measureAlike reports whether two types are numbers of one quantity, as W, dBW and dBm are.
+// measureAlike reports whether two types are numbers that measure the same quantity, such as W, dBW
+// and dBm.
 func measureAlike(a, b Type) bool {
 	x, _ := a.Dim.Reference()
 	y, _ := b.Dim.Reference()
 	return a.Kind == Number && b.Kind == Number && x == y
 }
 
-// inUnit converts a number to a different type that measures alike.
+// inUnit converts a number to another unit of the same quantity; see measureAlike.
 func inUnit(e *Expr, to Type, at Place) *Expr {
 	_, from := e.Type.Dim.Reference()
 	_, base := to.Dim.Reference()
@@ -62,9 +63,11 @@ func (u *unit) sum(n *syntax.BinaryExpr) *Expr {
 	return e
 }
 
-// product compiles a product or a quotient, unless it takes decibels for a factor.
+// product compiles a product or a quotient. It reports an error if decibels are used as if they
+// were a linear factor.
 func product(at Place, op syntax.Token, a, b *Expr) *Expr {
-	// A level of 1 gives a plain number its unit, or takes the unit away.
+	// Multiplying by a level of 1, such as 1 dBW, gives a plain number that unit. Dividing by such
+	// a level removes the unit.
 	isUnit := func(e *Expr) bool { return isLevel(e) && e.Const && e.Number(nil) == 1 }
 	plain := Type{Kind: Number}
 	ratio := ratioType()

@@ -13,7 +13,8 @@ import (
 // distribution is a function that draws a number.
 type distribution struct {
 	name, doc string
-	// scaled are the parameters that have the unit of the result, and plain those that follow.
+	// scaled names the parameters that have the unit of the result. plain names the unitless
+	// parameters, which come after the scaled parameters.
 	scaled, plain []string
 	// needs describes, for messages, the condition that valid tests.
 	needs string
@@ -28,7 +29,7 @@ type support uint8
 const (
 	anyValue support = iota
 	notNegative
-	// betweenEnds is from the first parameter to the last.
+	// betweenEnds means that values lie between the first parameter and the last.
 	betweenEnds
 )
 

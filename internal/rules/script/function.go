@@ -8,20 +8,22 @@ import (
 	"go.starlark.net/syntax"
 )
 
-// maxWork limits the work of all calls before the run: the bytes of the bodies that are compiled,
-// callWork for each, and the turns of their loops.
+// maxWork limits the total work spent on function calls before the run. The work is the sum of the
+// bytes of each compiled body, callWork per body, and the loop iterations in the bodies.
 const maxWork, callWork = 8 << 20, 250
 
-// Definition is a function of the user's own. Each call compiles the body anew, in the scope of the
-// caller and with the types of its arguments, and has memory of its own.
+// Definition is a user-defined function. The body is compiled again for each call, in the caller's
+// scope and with the types of the call's arguments. Each call has its own memory.
 type Definition struct {
 	Params []string
 	Body   Source
-	// open is set while the body is being compiled, and faulty once it has had a fault.
+	// open is set while the body is being compiled. faulty is set once the body has failed to
+	// compile.
 	open, faulty bool
 }
 
-// exit is a return with a value. store is compiled once the type of all those values is known.
+// exit is a return statement with a value. store is compiled once the common type of the function's
+// return values is known.
 type exit struct {
 	value *Expr
 	at    Place
@@ -66,8 +68,9 @@ func (d *Definition) Compile(c *Call) *Expr {
 	return e
 }
 
-// bind gives the parameters their meaning. An argument is computed once, by a store. Where nothing
-// can draw or change, the parameter is the argument itself, so that a condition can wait for it.
+// bind binds the parameters to the arguments of a call. Each argument is computed once, by one of
+// the returned stores. In code that cannot draw random numbers or change anything, the parameter is
+// the argument expression itself, so that a condition can wait for the argument.
 func (u *unit) bind(c *Call, params []string) (args []*Expr, stores []func(*Frame)) {
 	c.Takes(params...)
 	for _, name := range params {
@@ -95,7 +98,7 @@ func readOnly(e *Expr) *Expr {
 	return &value
 }
 
-// note tells the function that is being compiled, if any, what its body depends on and does.
+// note records the dependencies and effects of e in the function being compiled, if any.
 func (u *unit) note(e *Expr) {
 	u.work += 1 + e.work
 	if u.body != nil && e.Type.Kind != Function && e.Type.Kind != Object {
@@ -193,7 +196,7 @@ func (u *unit) leave(s *syntax.ReturnStmt) statement {
 	return func(f *Frame) flow { r.store(f); return returned }
 }
 
-// returns reports whether every way through a block ends with a return.
+// returns reports whether every path through a block ends with a return.
 func returns(block []syntax.Stmt) bool {
 	return slices.ContainsFunc(block, func(s syntax.Stmt) bool {
 		branch, isIf := s.(*syntax.IfStmt)

@@ -1,14 +1,14 @@
 package script
 
-// Constants are computed during compilation, and one that fails is a fault of the text. But params
-// are constants too, and "if params.n > 0" must protect a division by params.n. So the compiler
-// follows which conditions guard the code, and leaves a guarded failure to the run.
+// Constants are computed during compilation, and a constant that fails is an error in the script.
+// But params are constants too, and "if params.n > 0" must protect a division by params.n. So the
+// compiler tracks which conditions guard the code, and defers a guarded failure to run time.
 
 // Guard says whether code runs, as far as that is known before the run.
 type Guard uint8
 
 const (
-	// Unguarded code runs whenever its text does. A constant that fails there is a fault.
+	// Unguarded code runs whenever its script runs. A constant that fails there is an error.
 	Unguarded Guard = iota
 	// Undecided code may run. A constant that fails there gets a warning.
 	Undecided
@@ -24,7 +24,7 @@ func (e *Expr) decided() (value, known bool) {
 	return e.outcome != nil && *e.outcome, e.outcome != nil
 }
 
-// If returns the guard of code that runs only if a condition has a value.
+// If returns the guard for code that runs only when condition evaluates to the given value.
 func (c *Compiler) If(condition *Expr, is bool) Guard {
 	switch value, known := condition.decided(); {
 	case !known:
@@ -35,8 +35,8 @@ func (c *Compiler) If(condition *Expr, is bool) Guard {
 	return c.Guard
 }
 
-// Under compiles code under a guard. It reports whether the code is unreachable and could not run
-// anyway, so that nothing should be derived from it.
+// Under calls compile under the guard g. It reports whether the code is unreachable and also
+// contains a constant that fails, in which case nothing should be derived from the code.
 func (c *Compiler) Under(g Guard, compile func()) (void bool) {
 	outer, excused := c.Guard, c.excused
 	defer func() { c.Guard = outer }()
@@ -48,7 +48,7 @@ func (c *Compiler) Under(g Guard, compile func()) (void bool) {
 // Start returns the start of a text.
 func (c *Compiler) Start(s Source) Place { return Place{unit: &unit{Compiler: c, source: s}} }
 
-// Excuses reports whether the failure of a constant at the place is left to the run.
+// Excuses reports whether the failure of a constant at p is deferred to run time.
 func (p Place) Excuses(reason string) bool {
 	switch p.unit.Guard {
 	case Unguarded:
@@ -60,8 +60,8 @@ func (p Place) Excuses(reason string) bool {
 	return true
 }
 
-// attempt computes something from constants, which completes e. If that fails under a guard, e is
-// left to fail in the run.
+// attempt calls compute, which completes e by evaluating constants. If compute fails in guarded
+// code, attempt returns e, which is left to fail at run time.
 func (e *Expr) attempt(compute func() *Expr) (result *Expr) {
 	defer func() {
 		if r := recover(); r != nil {

@@ -10,7 +10,7 @@ import (
 	"go.starlark.net/syntax"
 )
 
-// ListOf returns the type of the lists of a type.
+// ListOf returns the type of a list with the given element type.
 func ListOf(element Type) Type {
 	if element.Kind != Record {
 		element.Of = element.Kind
@@ -33,8 +33,8 @@ func (t Type) Element() (Type, uintptr) {
 type ListVariable struct {
 	Field
 	Max int
-	// Order holds numbers that are computed from the element in Frame.It. The list is sorted by
-	// them, and then by arrival.
+	// Order holds the sort keys, which are numbers computed from the element in Frame.It. Elements
+	// with equal keys stay in the order in which they were added.
 	Order []*Expr
 	// At is where the list is declared.
 	At Place
@@ -126,7 +126,7 @@ func (l *ListVariable) method(c *Call, list *Expr) *Expr {
 		i, words := index(f)*width, l.words(f)
 		Copy(memory(f), unsafe.Pointer(&(*words)[i]), size)
 		if i == 0 {
-			*words = (*words)[width:] // a queue moves nothing
+			*words = (*words)[width:] // removing the first element needs no copying
 		} else {
 			*words = slices.Delete(*words, i, i+width)
 		}
@@ -225,7 +225,7 @@ func (u *unit) element(n *syntax.IndexExpr) *Expr {
 	return e.From(list, i)
 }
 
-// NewList compiles a list of values that have the type of its elements.
+// NewList compiles a list of type t. The values must have the element type of t.
 func (c *Compiler) NewList(t Type, values []*Expr) *Expr {
 	element, size := t.Element()
 	memory := c.Reserve(len(values) * element.Words())

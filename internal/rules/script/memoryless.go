@@ -1,7 +1,8 @@
 package script
 
-// Memoryless describes a value that is an exponential draw, or a multiple of one, whose mean never
-// changes in one platform. A fork can draw a wait of such a length anew.
+// Memoryless describes an exponentially distributed value, or a multiple of such a value, whose
+// mean never changes within a platform. If the value is the length of a wait, a fork can draw the
+// wait again.
 type Memoryless struct {
 	// Draw is the call of the distribution.
 	Draw Place
@@ -19,7 +20,7 @@ func exponentialDraw(c *Call, mean *Expr) *Memoryless {
 	return standard.times(mean)
 }
 
-// times describes the product with a factor. It returns nil if m is nil or the factor may change.
+// times describes m multiplied by factor. It returns nil if m is nil or the factor may change.
 func (m *Memoryless) times(factor *Expr) *Memoryless {
 	if m == nil || !factor.lasts() {
 		return nil
@@ -31,7 +32,7 @@ func (m *Memoryless) times(factor *Expr) *Memoryless {
 	return product
 }
 
-// over describes the quotient by a divisor, as times does a product.
+// over is like times, but describes m divided by divisor.
 func (m *Memoryless) over(divisor *Expr) *Memoryless {
 	if m != nil && divisor.Const && divisor.Number(nil) != 0 {
 		divisor = Constant(divisor.Type, 1/divisor.Number(nil))

@@ -14,7 +14,8 @@ type Observer interface {
 	// Name is given a name with the meaning that the scope has supplied. The meaning is nil for a
 	// name of the script itself, such as a local.
 	Name(at Place, name string, meaning *Expr)
-	// Member is given the name after a dot as the last of a path, such as [a b c] for a.b.c.
+	// Member is called for a name after a dot. The name is the last element of path, which is [a b
+	// c] for a.b.c.
 	Member(at Place, path []string, of *Expr)
 	// Text is given a text in quotes, or a bare word that stands for a text.
 	Text(at Place, text string, value *Expr, role TextRole)
@@ -26,7 +27,7 @@ type Observer interface {
 type TextRole uint8
 
 const (
-	// GivenText becomes a value, as of a variable.
+	// GivenText is used as a value, such as the value of a variable.
 	GivenText TextRole = iota
 	// ComparedText is only compared with other texts.
 	ComparedText
@@ -136,7 +137,7 @@ func Words(text string) (words []Word, parsed bool) {
 	syntax.Walk(&syntax.File{Stmts: stmts}, func(n syntax.Node) bool {
 		switch n := n.(type) {
 		case *syntax.WhileStmt:
-			return false // scripts have none, and syntax.Walk does not know it
+			return false // scripts have no while loops, and syntax.Walk cannot handle them
 		case *syntax.CallExpr:
 			roles[n.Fn] = Word{IsCalled: true}
 		case *syntax.DotExpr:
@@ -162,11 +163,11 @@ func allWords(text string) (words []Word) {
 	return words
 }
 
-// namePattern does not count the letters: that would take milliseconds to compile, at every start
-// of the program.
+// namePattern does not limit the length of a name, because a pattern with such a limit would take
+// milliseconds to compile at every start of the program.
 var namePattern = regexp.MustCompile(`[\pL_][\pL\d_]*`)
 
-// NameHelp says what IsWord and IsKeyword ask of a name.
+// NameHelp describes the rules for names that IsWord and IsKeyword check.
 const NameHelp = "use up to 60 letters, digits and _, starting with a letter, " +
 	"and no word of the script language"
 

@@ -17,12 +17,13 @@ type Table struct {
 	// Key and Value are the types. A key that is a name has the type of a handle.
 	Key, Value Type
 	Rows       []Row
-	// Linear is set if values are interpolated. Otherwise each holds until the next key.
+	// Linear is set if values are interpolated. Otherwise each value applies until the next key.
 	Linear bool
 	// Period, unless 0, repeats the rows. Shift is then added to the argument.
 	Period, Shift float64
-	// Otherwise is the value beyond the ends, and for an unknown name. NaN stands for a failure.
-	// With nil, the ends hold and an unknown name fails.
+	// Otherwise is the value for a key outside the range of the rows, and for an unknown name. NaN
+	// makes such a lookup fail. If Otherwise is nil, a key out of range gets the value of the
+	// nearest row, and an unknown name fails.
 	Otherwise *float64
 	// NameOf returns the name of a handle.
 	NameOf func(typeName string, handle uint64) string
@@ -40,7 +41,8 @@ type Row struct {
 	Line       int
 }
 
-// Complete sorts the rows, of which there must be some. It returns what is wrong with one, or "".
+// Complete sorts the rows. The table must have at least one row. If a row is invalid, Complete
+// returns its line and the problem; otherwise problem is "".
 func (t *Table) Complete() (line int, help, problem string) {
 	slices.SortStableFunc(t.Rows, func(a, b Row) int {
 		return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.Name, b.Name))
@@ -70,8 +72,8 @@ func (t *Table) Complete() (line int, help, problem string) {
 	return 0, "", ""
 }
 
-// place returns an argument within the first period, the number of its own period, and the index of
-// the last row at or below it.
+// place maps x into the first period. It returns the mapped value, the number of the period that
+// contains x, and the index of the last row whose key is at most the mapped value.
 func (t *Table) place(x float64) (within, turn float64, i int) {
 	if first := t.Rows[0].Key; t.Period > 0 {
 		turn = math.Floor((x + t.Shift - first) / t.Period)
@@ -136,8 +138,8 @@ func (t *Table) Compile(c *Call) *Expr {
 	return e.From(key)
 }
 
-// crossing is Expr.Cross for a value whose key is linear in time. The value is monotonic between
-// two rows, so the search ends at the next.
+// crossing implements Expr.Cross for a value whose key is linear in time. The value is monotonic
+// between two rows, so the search ends at the next row.
 func (t *Table) crossing(key, value *Expr) func(*Frame, float64) sim.Time {
 	return func(f *Frame, level float64) sim.Time {
 		now, speed := f.Now, key.Rate(f)

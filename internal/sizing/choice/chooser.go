@@ -6,16 +6,17 @@ import (
 	"github.com/simnode/simnode/lbts"
 )
 
-// A run whose windows hold too little work tries speculation, if the model allows that, before it
-// falls back to one region. Whether rounds pay depends on the machine, so wall time decides.
+// If a run's windows hold too little work and its model allows speculation, the run tries
+// speculation before it falls back to one region. Whether speculative rounds pay off depends on the
+// machine, so the decision is based on wall time.
 
 const (
-	// LeastEvidence is the number of events from which a review in one process concludes anything.
+	// LeastEvidence is the minimum number of events that a review in one process needs.
 	LeastEvidence = 4096
 	// leastNodeEvents replaces LeastEvidence on nodes, where each event may cost an exchange.
 	leastNodeEvents = 256
-	// leastNodeWaits is the number of windows or rounds that a review on nodes needs. Members report
-	// at different moments, which distorts the counts of fewer.
+	// leastNodeWaits is the number of windows or rounds that a review on nodes needs. Members
+	// report at different moments, which would distort the counts of a shorter period.
 	leastNodeWaits = 64
 	// retryEvents is the number of events, for each unit of Period.Size, after which one process
 	// tries speculation again. It doubles with each try.
@@ -24,8 +25,8 @@ const (
 	mostTries = 10
 	// Nodes try speculation if their waiting time exceeds waitsPerWork times their working time.
 	waitsPerWork = 4
-	// Saving states may always take 1/savingShare of the time for which regions are busy. That is
-	// little, since Costs.Copy is several times too low for states outside the cache.
+	// Saving states may always take 1/savingShare of the time for which regions are busy. The
+	// fraction is small because Costs.Copy is several times too low for states outside the cache.
 	savingShare = 32
 	// contention is the factor by which Costs.Lock grows if many workers use the lock.
 	contention = 2
@@ -37,10 +38,10 @@ const (
 const (
 	// moveTime is the time to move one entity or pending event to new regions.
 	moveTime = time.Microsecond
-	// crossingTime is what too many regions lose for each event, by sending events, ghosts and
-	// writes across their borders.
+	// crossingTime is the time lost per event when there are too many regions, which send events,
+	// ghosts and writes across their borders.
 	crossingTime = time.Microsecond / 16
-	// shareGain is what more regions gain for each share.
+	// shareGain is the time saved per share of work by using more regions.
 	shareGain = 16 * time.Microsecond
 	// windowTime is what conservative regions lose in a window that is almost empty.
 	windowTime = time.Microsecond
@@ -48,8 +49,8 @@ const (
 	waitingEventTime = 200 * time.Nanosecond
 	// roundTime is what a round adds to the time for which a region is busy.
 	roundTime = 4 * time.Microsecond
-	// leastLoss is the wall time that speculation may lose besides the cost of a change, so that one
-	// pause of a worker does not end it.
+	// leastLoss is the wall time that speculation may lose on top of the cost of changing regions.
+	// It keeps a single pause of a worker from ending speculation.
 	leastLoss = 10 * time.Millisecond
 )
 
@@ -91,7 +92,8 @@ type Period struct {
 	// Size is the number of entities and pending events, which a change of regions must move.
 	Size uint64
 
-	// Movable is set if the number of regions can change. The other fields are needed only then.
+	// Movable is set if the number of regions can change. The fields below are needed only if
+	// Movable is set.
 	Movable bool
 	// Changes counts how often the number of regions has changed.
 	Changes int
@@ -167,17 +169,18 @@ func (c *Chooser) reviewRegions(p Period) Verdict {
 		lost = min(waits, 2*(events+windows)*windowTime) + events*crossingTime
 		lost /= time.Duration(max(min(c.Workers, best)/2, 1)) // those times are for two workers
 	}
-	// The period continues until it has lost as much as a change costs, which bounds the loss whatever
-	// comes next. Each change doubles that wait, so that there are few.
+	// The period continues until it has lost as much time as a change of regions costs. This bounds
+	// the loss whatever happens next. Each change doubles the threshold, to keep changes rare.
 	if cost := p.changeTime(); lost>>p.Changes < cost || float64(lost)*p.Rest < float64(2*cost) {
 		return Verdict{Layout: p.Layout}
 	}
 	return Verdict{Layout: Layout{Regions: best}}
 }
 
-// BestRegions returns the number of conservative regions for work that now has the given number.
-// Regions that wait for each other anyway need no whole share. So they are halved while workers would
-// idle, and the time that the halves save exceeds their turns at the lock.
+// BestRegions returns the best number of conservative regions for w; now is the current number.
+// Regions that wait for each other anyway do not each need a whole share of work. So regions are
+// split in half as long as workers would otherwise be idle, and splitting saves more time than the
+// extra regions spend on the scheduler's lock.
 func (c *Chooser) BestRegions(w Work, now int) int {
 	regions := w.regionsWithShares(c.MostRegions, now)
 	windows := max(w.Windows, 1)
@@ -251,8 +254,8 @@ func (c *Chooser) giveUp(p Period) {
 
 func (p Period) changeTime() time.Duration { return time.Duration(p.Size) * moveTime }
 
-// repays reports whether the rest of the run would repay a change of regions twice, if the change
-// would have saved the given time in the period.
+// repays reports whether a change of regions would save at least twice its cost over the rest of
+// the run. saved is the time that the change would have saved in this period.
 func (p Period) repays(saved time.Duration) bool {
 	return float64(saved)*p.Rest >= float64(2*(p.changeTime()+LeastEvidence*moveTime))
 }

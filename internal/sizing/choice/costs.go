@@ -1,10 +1,11 @@
-// Package choice decides how many regions a run has, and whether they speculate. One process, the
-// coordinator of a cluster and plan all use it. It is pure: its callers measure the run.
+// Package choice decides how many regions a run has, and whether they speculate. It is used by
+// single-process runs, by the coordinator of a cluster and by the plan command. The package only
+// computes: its callers measure the run.
 package choice
 
 import "time"
 
-// Costs holds what the engine's own work takes.
+// Costs holds the time costs of the engine's own operations.
 type Costs struct {
 	// Latency is the round trip between two hosts.
 	Latency time.Duration
@@ -25,7 +26,7 @@ type Costs struct {
 	Item time.Duration
 	// Ghost is the time to apply one publication to a ghost.
 	Ghost time.Duration
-	// Slice is what a time slice takes besides its events and Lock.
+	// Slice is the overhead of a time slice, not counting its events and Lock.
 	Slice time.Duration
 	// Lock is the time for which a time slice holds the scheduler's lock.
 	Lock time.Duration
@@ -48,7 +49,7 @@ type Costs struct {
 	ParallelRecording float64
 }
 
-// Usual returns the costs on an ordinary server. They stand for whatever has not been measured.
+// Usual returns the costs on an ordinary server. They are the defaults for unmeasured costs.
 func Usual(latency time.Duration) Costs {
 	return Costs{
 		Latency:      latency,
@@ -74,11 +75,13 @@ func (c *Costs) SetRoundTrip(took time.Duration) { c.Latency = max(took-2*c.Mess
 // OneWay returns the time that a small message takes between two nodes.
 func (c Costs) OneWay() time.Duration { return c.Message + c.Latency/2 }
 
-// promisingNodes is the number of nodes up to which all are neighbours that advance on promises.
+// promisingNodes is the largest cluster size at which all nodes are neighbours and advance on each
+// other's promises.
 const promisingNodes = 7
 
-// Exchange returns the time for which nodes wait in each window: for their neighbours' promises,
-// or else for a report to the coordinator and its grant, as in each round.
+// Exchange returns how long nodes wait in each window. They wait either for their neighbours'
+// promises, or for a report to reach the coordinator and a grant to come back. Speculative rounds
+// always wait for the coordinator.
 func (c Costs) Exchange(nodes int, speculative bool) time.Duration {
 	messages := time.Duration(2)
 	if nodes <= promisingNodes && !speculative {
@@ -87,7 +90,7 @@ func (c Costs) Exchange(nodes int, speculative bool) time.Duration {
 	return messages*c.OneWay() + time.Duration(nodes)*c.Report
 }
 
-// saving returns the time to save so many bytes of states.
+// saving returns the time needed to save the given number of bytes of state.
 func (c Costs) saving(bytes uint64) time.Duration { return time.Duration(bytes/1000) * c.Copy }
 
 // SavesCheaply reports whether speculation could beat one region that has done the given work,
