@@ -77,7 +77,7 @@ func newSpeculator(r *region, x *rounds) *speculator {
 	return s
 }
 
-// postpone ends the round before the event being handled. The handler runs on, and is undone.
+// postpone ends the round before the current event. The handler runs to its end and is then undone.
 func (s *speculator) postpone() { s.reaches(s.region.now) }
 
 // reaches ends the round no later than time t.

@@ -2,7 +2,7 @@ package node
 
 import "github.com/simnode/simnode/internal/base/undo"
 
-// sizeSamples is about the largest number of states from which their size is estimated.
+// sizeSamples is roughly the maximum number of states that are sampled to estimate the mean size.
 const sizeSamples = 1024
 
 // stateKilobytes estimates the mean size of the local states, in whole kilobytes. Tiles, and states

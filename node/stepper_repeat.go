@@ -2,8 +2,8 @@ package node
 
 import "github.com/simnode/simnode/sim"
 
-// repeatedEvents is the most events that a repeating Stepper undoes at once. With several, a handler
-// also meets what later events have left behind.
+// repeatedEvents is the maximum number of events that a repeating Stepper undoes at once. Undoing
+// several events also exposes a handler to anything that later events have left behind.
 const repeatedEvents = 16
 
 // Repeat makes the Stepper run each event that can be undone, undo the event, and run it again. That

@@ -16,7 +16,7 @@ type undoLog struct {
 	logTime sim.Time
 	// safeNow is region.now after the last safe event.
 	safeNow sim.Time
-	// safeObservations is the number of observations after that event.
+	// safeObservations is the number of observations after the last safe event.
 	safeObservations int
 	handled          []handledEvent
 	// copies says, by kind, how a state is saved.
@@ -50,11 +50,11 @@ func (h *history[T]) settle(edge sim.Time, undo func(*T)) {
 	*h = list[:0]
 }
 
-// handledEvent is an event with what its receiver was before.
+// handledEvent is an event, together with its receiver's header and state from before the event.
 type handledEvent struct {
 	msg    sim.Message
 	header entity
-	// state holds a small state itself, and otherwise its mark in undoLog.largeStates.
+	// state holds a copy of a small state, or the mark of a large state in undoLog.largeStates.
 	state [smallStateWords]uint64
 }
 
@@ -85,7 +85,7 @@ type outboxLength struct {
 	least                   sim.Time
 }
 
-// blobChange is a payload that was taken or, without data, the index of one that was put.
+// blobChange records that a payload was taken or put. For a put, only the index is kept.
 type blobChange struct {
 	taken bool
 	index uint64
@@ -138,7 +138,7 @@ func (s *speculator) logLargeState(how *stateCopy, state unsafe.Pointer) {
 	}
 }
 
-// onUndo has f called if the current event is undone.
+// onUndo registers f to be called if the current event is undone.
 func (s *speculator) onUndo(f func()) { s.others.add(s.logTime, f) }
 
 // logPush logs an event if it has made the queue longer than it was before.
@@ -148,7 +148,8 @@ func (s *speculator) logPush(before int, event sim.Ref) {
 	}
 }
 
-// logPost is called before an effect at time t goes into the outbox for a region, and returns it.
+// logPost logs the length of the outbox for a region, and returns the outbox. It is called before
+// an effect at time t is added to the outbox.
 func (s *speculator) logPost(region int, t sim.Time) *outbox {
 	o := s.region.out.to(region)
 	s.posts = slices.Grow(s.posts, 1)[:len(s.posts)+1]
@@ -199,7 +200,7 @@ func (s *speculator) endLog(edge sim.Time) {
 	s.savedBytes += uint64(s.largeStates.Bytes())
 	s.undoEvents(edge)
 	s.others.settle(edge, func(undo *func()) { (*undo)() })
-	// Only now is every event that has to go in the queue again.
+	// Pushes are undone only now, when all the events to be removed are back in the queue.
 	s.pushes.settle(edge, func(event *sim.Ref) { r.queue.Unpush(*event) })
 	s.posts.settle(edge, func(n *outboxLength) {
 		o := r.out.byRegion[n.region]

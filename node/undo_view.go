@@ -12,7 +12,7 @@ type viewLog struct {
 	owners history[ownerBefore]
 }
 
-// shownPublication is a publication with what the scene held of its entity before.
+// shownPublication is a publication, together with its entity's previous entry in the scene.
 type shownPublication struct {
 	publication
 	// inScene is the entity's handle, or 0 if the publication was skipped.

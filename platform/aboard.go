@@ -252,7 +252,7 @@ func (p *Platform) berthOf(id sim.EntityID) int {
 	return slices.IndexFunc(p.berths(), func(b berth) bool { return b.ID == id })
 }
 
-// seeHere is See for the platform itself, or for a passenger, which is always where it is.
+// seeHere is See for the platform itself or for a passenger. Both are at the platform's position.
 func (p *Platform) seeHere(b berth) sim.Seen {
 	s := sim.Seen{
 		ID:       b.ID,

@@ -220,7 +220,7 @@ func (c *compiler) defineHandlers() {
 	}
 	w.public = sim.DefinePublic[public](c.builder)
 	w.wake = defineEvent(c, "condition", sim.State, func(p *Platform, _ sim.None) {
-		// A fork adds such an event before the one that is awaited.
+		// A fork adds an extra wake event before the wake event that the platform is waiting for.
 		if state := p.template.ruling.Of(p); state.Wake.At <= p.Now() {
 			state.Wake = sim.Ref{}
 		}

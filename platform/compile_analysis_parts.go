@@ -13,7 +13,7 @@ import (
 // partNames holds what is known of the names that parts declare, with Slot.DeclareChoices and
 // Slot.DeclareShared.
 type partNames struct {
-	// objects holds the part of each compiled name of a part.
+	// objects maps each expression that names a part to the part's slot.
 	objects map[*script.Expr]*Slot
 	// choices holds the declarations of each part, and prefixes what may stand before those names.
 	choices  map[*Slot][]scenario.Node

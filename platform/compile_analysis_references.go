@@ -59,7 +59,7 @@ func behind(prefix string, node scenario.Node) character {
 	return character{node, utf8.RuneCountInString(prefix)}
 }
 
-// value notes a value that is the name of a symbol, or is a param whose value is that name.
+// value notes a value that names a symbol, either directly or through a param.
 func (r *references) value(node scenario.Node, symbol analysis.Symbol) {
 	if r != nil {
 		r.Use(startOf(r.c.source.resolved(node)), symbol)
@@ -129,7 +129,7 @@ func (r *references) messageCall(call *script.Call, m *MessageType) {
 	}
 }
 
-// trigger notes an item of a rule's key on. The signal is nil after a problem.
+// trigger notes an item of a rule's key "on". The signal is nil after a problem.
 func (r *references) trigger(t *template, node scenario.Node, s *signal) {
 	if r == nil || !node.IsText() {
 		return
@@ -168,7 +168,8 @@ func (r *references) commonSignal(s *Slot, name string) {
 	}
 }
 
-// column notes that a table has a column for a variable, unless the key columns gives its heading.
+// column notes that a table has a column named after a variable, which is an obstacle to renaming
+// the variable. It does nothing if the key "columns" gives the column's heading.
 func (r *references) column(b *batch, table scenario.Table, v *variable) {
 	if r != nil && !b.node.Get("columns").Get(v.Name).Written() && table.Rows.Len() > 0 {
 		r.Obstruct(startOf(table.Cell(0, v.Name, v.Name)),

@@ -47,7 +47,8 @@ func (r *references) addVaried(path scenario.Node) scenario.Node {
 	return r.c.doc.Section("params").Get(name)
 }
 
-// addLevels notes the values that a sweep gives a param. They name what the param's own value does.
+// addLevels notes the values that a sweep gives a param. Each value names the same kind of symbol
+// as the param's own value.
 func (r *references) addLevels(param, levels scenario.Node) {
 	if !param.Exists() || levels.IsMapping() { // a mapping is a range or a distribution
 		return

@@ -115,7 +115,8 @@ func (r *references) addKey(key *writtenText, types []script.Type) {
 }
 
 // addTexts notes the texts that equal a name which scripts handle as a text. A text that is only
-// compared can equal nothing but that name. Where a given text goes is not known.
+// compared must mean that name, so it counts as a use. A text that is passed on may end up
+// anywhere, so it is an obstacle to renaming.
 func (r *references) addTexts() {
 	for _, written := range r.texts.all {
 		if written.role == script.ChosenText || len(r.SymbolsAt(written.at)) > 0 {

@@ -18,7 +18,7 @@ type uncompiled struct {
 	faulty bool
 	// template names the template of the values, if that is known.
 	template string
-	// parameters are those of a function.
+	// parameters holds the names of the function's parameters, if the value is a function body.
 	parameters []string
 }
 

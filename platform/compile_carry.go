@@ -25,7 +25,8 @@ func (t *template) readCargo() {
 	}
 }
 
-// readLivingCargo reads an entry of room or, if that has none for the template, of aboard.
+// readLivingCargo reads an entry of the key "room", or an entry of the key "aboard" if "room" does
+// not list the carried template.
 func (t *template) readLivingCargo(e scenario.Entry) {
 	c := t.compiler
 	w := c.world
@@ -74,7 +75,7 @@ func (t *template) readLivingCargo(e scenario.Entry) {
 	})
 }
 
-// startsWith reports whether t is another template, or starts with that aboard at any depth.
+// startsWith reports whether t is other, or starts with other aboard at any depth.
 func (t *template) startsWith(other *template) bool {
 	found := []*template{t}
 	for i := 0; i < len(found); i++ {
@@ -186,8 +187,9 @@ func attributeOf[T any](get func(*Platform) T) func(*compiler) *script.Expr {
 	}
 }
 
-// lacks reports whether a name is one for boarding, and either does not apply to the template or
-// has another meaning in the scenario. A template may be called carrier.
+// lacks reports whether name is a built-in name for boarding that the template cannot use, because
+// the name does not apply to the template or has another meaning in the scenario. The name of a
+// template, such as "carrier", does not count as another meaning.
 func (t *template) lacks(name string) bool {
 	applies := t.ride.template != nil || name == "aboard" && t.world.boarding != nil
 	if name == "passengers" {
@@ -211,7 +213,8 @@ func (s *scope) spawn(c *script.Call) *script.Expr {
 	return script.NewAction(spawn)
 }
 
-// spawning compiles a call that names a template, and values for its variables, which set stores.
+// spawning compiles a call that names a template and gives values for the template's variables. The
+// returned function set stores these values in a platform's state.
 func (s *scope) spawning(
 	c *script.Call,
 ) (t *template, spawn func(*script.Frame), set func(*script.Frame, *core)) {
@@ -302,7 +305,7 @@ func (c *compiler) needBoarding() {
 	b.refuse = fromCarrier(c, "no-berth", (*Platform).turnedAway)
 	b.release = fromCarrier(c, "launch", (*Platform).released)
 	b.lose = fromCarrier(c, "carrier-lost", func(p *Platform, _ *ride, _ sim.None) { p.Remove() })
-	// Its class lets it follow an answer at the same time.
+	// The event has the class sim.State, so it runs after an answer that arrives at the same time.
 	b.wake = defineEvent(c, "ride", sim.State, func(p *Platform, _ sim.None) {
 		r := p.ride()
 		r.Wake = sim.Ref{}

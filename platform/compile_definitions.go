@@ -18,7 +18,8 @@ type definitions struct {
 type definition struct {
 	name string
 	node scenario.Node
-	// line holds its ancestors, each after its own, and then itself. It is nil until it is known.
+	// line holds the definition's ancestors, parents before children, and then the definition
+	// itself. It is nil until trace has computed it.
 	line     []*definition
 	visiting bool
 	extended bool

@@ -49,8 +49,8 @@ func (c *compiler) draw() {
 func (c *compiler) drawPlaces() {
 	drawn := map[[2]string]bool{}
 	draw := func(name string, f sim.Figure) {
-		// One that is written where it is used has its path for a name, and is read again for each
-		// template that inherits it.
+		// A shape that is written inline is named after its path, and is read again for each
+		// template that inherits the shape.
 		if script.IsWord(name) {
 			f.Name = name
 		}

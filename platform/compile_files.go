@@ -27,8 +27,8 @@ type geoFiles struct {
 	networks []*geo.Streets
 }
 
-// parsed is what was made of a file. Files are kept by their name and the type of their content,
-// and a sweep may vary the space, so S tells the earth from the plane.
+// parsed is the result of parsing a file. Files are cached by name and content type. A sweep may
+// vary the space, so S gives the results for the earth and for the plane different types.
 type parsed[T, S any] struct {
 	content T
 	err     error
@@ -55,7 +55,7 @@ func readFor[T, S any](
 	return file.content, ok && gf.accepted(node, file.err)
 }
 
-// accepted reports the error of a file, if there is one.
+// accepted returns true if err is nil. It reports a geodata.Problem as an error in the file.
 func (gf *geoFiles) accepted(file scenario.Node, err error) bool {
 	if p, ok := errors.AsType[*geodata.Problem](err); ok {
 		gf.source.resolved(file).Errorf(p.Help, "%s", gf.inFile(file, p))
@@ -106,8 +106,9 @@ type sortOfFeature struct {
 	in   func(f *geodata.Feature) bool
 }
 
-// features returns the file of a node that namesFeatures, and those of its features that are of a
-// sort and have the name and properties that the node asks for. There are none after a problem.
+// features reads the file that node names; node must satisfy namesFeatures. It returns the features
+// of the given sort that have the name and properties that node asks for. After a problem, it
+// returns no features.
 func (gf *geoFiles) features(
 	node scenario.Node, sort sortOfFeature,
 ) (file scenario.Node, found []*geodata.Feature) {
@@ -160,8 +161,8 @@ func (gf *geoFiles) features(
 	return file, found
 }
 
-// withProperties keeps the features that meet all conditions of a key where. Its problems begin
-// with none, such as "a.shp has no point".
+// withProperties keeps the features that meet all conditions of the key "where". The argument none
+// is the start of its error messages, such as "a.shp has no point".
 func (gf *geoFiles) withProperties(
 	where scenario.Node, features []*geodata.Feature, none string,
 ) []*geodata.Feature {
@@ -244,7 +245,7 @@ func suggest(got, noun string, known []string) string {
 	return fmt.Sprintf("the %s are %q", noun, known)
 }
 
-// oneFeature is features where only one will do. It returns nil after a problem.
+// oneFeature is like features, but requires exactly one match. It returns nil after a problem.
 func (gf *geoFiles) oneFeature(node scenario.Node, sort sortOfFeature) (scenario.Node, *geodata.Feature) {
 	file, found := gf.features(node, sort)
 	if len(found) > 1 {

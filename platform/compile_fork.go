@@ -15,7 +15,8 @@ func (c *compiler) forkPlanner() *forkPlanner {
 	}
 }
 
-// noteRedrawn notes that a fork makes a new draw for each wait with this exponential length.
+// noteRedrawn marks an exponentially distributed length as redrawn: a fork draws each wait of this
+// length again.
 func (c *compiler) noteRedrawn(length *script.Expr) {
 	if c.redrawn == nil {
 		c.redrawn = map[script.Place]bool{}
@@ -23,7 +24,7 @@ func (c *compiler) noteRedrawn(length *script.Expr) {
 	c.redrawn[length.Memoryless.Draw] = true
 }
 
-// addWait returns a wait, which every fork draws anew if it has no memory.
+// addWait returns a new wait. If the length is memoryless, every fork draws the wait again.
 func (t *template) addWait(length *script.Expr, move func(*Platform, Retime)) *wait {
 	w := &wait{length: length, move: move}
 	if length.Memoryless != nil {

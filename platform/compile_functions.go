@@ -29,7 +29,7 @@ const (
 	onPlatforms availability = iota
 	// onPassengers is the scripts of the templates that can be aboard another.
 	onPassengers
-	// everywhere includes the values that belong to no platform.
+	// everywhere is all scripts, including expressions outside any platform.
 	everywhere
 	// unlessDeclared is everywhere, but a scenario may use the name for something of its own. So
 	// adding such a function breaks no scenario.
@@ -259,7 +259,7 @@ func (s *scope) print(c *script.Call) *script.Expr {
 	})
 }
 
-// known compiles the function of that name. An unknown number or position is NaN, and a handle 0.
+// known compiles a call of known. An unknown number or position is NaN, and an unknown handle is 0.
 func (s *scope) known(c *script.Call) *script.Expr {
 	c.Takes("value")
 	value := c.Any("value", script.Type{})

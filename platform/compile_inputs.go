@@ -17,28 +17,28 @@ import (
 // This file turns the messages and commands that templates accept into inputs.
 
 const (
-	// outsideName stands before the name of a message from outside, as that of a part would.
+	// outsideName takes the place of a part's name before the name of a message from outside.
 	outsideName = "outside"
-	// declinedName is that of the counter of Platform.Decline.
+	// declinedName is the name of the counter that Platform.Decline increments.
 	declinedName = "declined_inputs"
-	// renameKey gives an input another name. It is a word of the script language, so no field has
-	// it.
+	// renameKey is the key that gives an input another name. It is a keyword of the script
+	// language, so it cannot clash with the name of a field.
 	renameKey = "as"
 )
 
 // acceptance is an entry of a template's accepts.
 type acceptance struct {
 	name string
-	// at is the name as it was written, and limits what follows it, if anything.
+	// at is the node of the name. limits is the node that follows the name, if there is one.
 	at, limits scenario.Node
 	// message is set for a message, unless there is a problem.
 	message *Accepted
 }
 
-// input is a type of input, which all templates share that accept its name.
+// input is a type of input. All templates that accept the same name share one input.
 type input struct {
 	name string
-	// by is the first of them.
+	// by is the first template that accepts the input.
 	by    *template
 	form  *form
 	event sim.Event[[]sim.InputValue]
@@ -46,13 +46,13 @@ type input struct {
 
 // Accepted is a type of message that a template takes from outside.
 type Accepted struct {
-	// Input is what carries it, and Arrived is raised for each.
+	// Input is the event that carries the message. Arrived is raised for each message that arrives.
 	Input   sim.Event[[]sim.InputValue]
 	Arrived Signal[Message]
 }
 
-// Accepted returns the message that a setting names, and reports one that the template does not
-// accept.
+// Accepted returns the message that a setting names. It reports an error if the template does not
+// accept the message.
 func (s *Slot) Accepted(setting string) (Accepted, bool) {
 	node := s.Setting(setting)
 	t := s.template
@@ -146,7 +146,7 @@ func (t *template) acceptMessage(a *acceptance, m *MessageType) {
 	}
 }
 
-// acceptCommands declares the entries of accepts that are no messages.
+// acceptCommands declares the entries of the key "accepts" that are not messages.
 func (t *template) acceptCommands() {
 	for _, a := range t.accepts {
 		if t.compiler.messages.named(a.name) != nil {

@@ -74,7 +74,8 @@ func addContactMembers(w *World, l *script.Layout, offset uintptr) {
 		})
 }
 
-// numberType returns the type of numbers in a unit, in which "own" is the part's.
+// numberType returns the type of numbers in a unit. The prefix "own" stands for the part's own
+// unit.
 func (s *Slot) numberType(unit string) script.Type {
 	rest, isOwn := strings.CutPrefix(unit, "own")
 	unit = rest

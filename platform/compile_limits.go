@@ -25,7 +25,7 @@ type engineLimits struct {
 // defaultLookahead is how late platforms see each other, unless a part needs less.
 const defaultLookahead = 100 * sim.Millisecond
 
-// anyDistance is more than that between any two positions, in metres.
+// anyDistance exceeds the distance between any two positions, in metres.
 const anyDistance = 1e12
 
 // derived is a limit of the engine, with what has set it.

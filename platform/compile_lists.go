@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/scenario"
 )
 
-// declaredType reads the name of a message, or a type as in the fields of one.
+// declaredType reads the name of a message, or any type that a field of a message can have.
 func (vc *valueCompiler) declaredType(node scenario.Node) script.Type {
 	if m := vc.compiler.messages.named(node.Text()); m != nil {
 		vc.refs.value(node, analysis.MessageKind.Named(m.Name))

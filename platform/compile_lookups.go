@@ -105,14 +105,16 @@ func (l *lookup) read() {
 	}
 }
 
-// readWeekdays turns keys such as "Fri 18:00" into times, and reports whether all are such.
+// readWeekdays turns keys such as "Fri 18:00" into times, and reports whether all keys have this
+// form.
 func (l *lookup) readWeekdays() bool {
 	if !l.compiler.doc.Section("start").Exists() {
 		l.placeOf(0).Errorf(`give the scenario a date, as in "start: 2025-01-06"`,
 			"days of the week need a start")
 		return false
 	}
-	// Only a date that is read as text has the start's zone. This one is after the start in any.
+	// Only a date that is parsed from text gets the time zone of the start. The date chosen here is
+	// after the start in every time zone.
 	since, _ := l.compiler.doc.Since(time.Unix(0, 0))
 	date := time.Unix(0, 0).UTC().Add(-since).AddDate(0, 0, 2)
 	midnight, _ := l.node.With(date.Format(time.DateOnly)).Time()
@@ -220,7 +222,8 @@ func (l *lookup) readKey(key scenario.Node, want script.Want) *script.Expr {
 	return script.Constant(secondsType(), at.Seconds())
 }
 
-// alike returns a number of a column, whose type it sets. The first unit is wanted from then on.
+// alike returns the value of e, a number in a column, and stores its type in t. The first unit in
+// the column is stored in want, and later numbers must match that unit.
 func alike(node scenario.Node, e *script.Expr, want *script.Want, t *script.Type) float64 {
 	*t = e.Type
 	if !e.OK() {

@@ -77,7 +77,8 @@ func fieldTypeNames() []string {
 	return names
 }
 
-// fieldType reads the type of a field of a message. Further names are only for suggestions.
+// fieldType reads the type of a field of a message. The names in further are used only for spelling
+// suggestions.
 func fieldType(node scenario.Node, further ...string) script.Type {
 	word := node.Text()
 	for _, q := range units.Quantities() {

@@ -87,7 +87,7 @@ func ValidName(name string, at scenario.Node) bool {
 	return true
 }
 
-// declare gives a name a constant meaning in all scripts. It may have one of each type.
+// declare gives a name a constant meaning in all scripts. A name may have one meaning of each type.
 func (sym *symbols) declare(name string, at scenario.Node, e *script.Expr) {
 	if slices.ContainsFunc(sym.globals[name], func(o *script.Expr) bool { return o.Type == e.Type }) {
 		at.Errorf("choose another name", "there is already %v called %q", e.Type, name)
@@ -103,8 +103,8 @@ func (sym *symbols) declare(name string, at scenario.Node, e *script.Expr) {
 	sym.globals[name] = append(sym.globals[name], e)
 }
 
-// hiddenByAttribute reports whether every platform has an attribute that scripts would silently take
-// for a declared name of a type.
+// hiddenByAttribute reports whether a declared name of type t would be silently hidden in scripts
+// by an attribute that every platform has.
 func hiddenByAttribute(name string, t script.Type) bool {
 	switch name {
 	case "position", "self", "parent", "nobody":

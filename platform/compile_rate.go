@@ -12,7 +12,7 @@ import (
 // rate, and each is taken with the probability rate / ceiling. The wait for a candidate has no
 // memory, so it is drawn anew when an event changes the ceiling, and in a fork.
 
-// arrivals is the state of such a rule.
+// arrivals is the state of a rule with a rate.
 type arrivals struct {
 	// Ceiling is the rate at which Next was drawn, per second.
 	Ceiling float64

@@ -153,9 +153,10 @@ func (out *outputs) defineTables() {
 	}
 }
 
-// thinning compiles the test whether a row differs enough from the last one written, or returns nil
-// if there is no tolerance. Rows are compared with the last about the same platform, which is that
-// in the first such column. A number or position without a tolerance is ignored.
+// thinning compiles the test of whether a row differs enough from the last row written. It returns
+// nil if there is no tolerance. A row is compared with the last row about the same platform, as
+// given by the first column that holds a platform. A number or position without a tolerance is
+// ignored.
 func (t *template) thinning(
 	node scenario.Node, name string, row script.Layout,
 ) func(p *Platform, words []uint64) bool {

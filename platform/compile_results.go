@@ -146,7 +146,7 @@ func (out *outputs) readResult(node scenario.Node) (value *script.Expr, unit str
 			return script.Failed(), ""
 		}
 	}
-	// A result that fails is null, and refuses no run.
+	// A result that cannot be computed is null, and does not prevent the run.
 	out.scripts.Under(script.Undecided, func() {
 		value = out.scripts.Steady(text, resultScope{out.values.globalScope(node)}, want)
 	})
@@ -181,7 +181,8 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 	return func(f *sim.Final) (map[string]any, error) { return w.allResults(f, own), nil }
 }
 
-// describeResults tells summaries and sweeps about the results. unitOf has the units of the user's.
+// describeResults describes the results for summaries and sweeps. On entry, unitOf holds the units
+// of the results that the user has defined.
 func (out *outputs) describeResults(own []string, unitOf map[string]string) sim.ResultsInfo {
 	for _, g := range out.world.figures {
 		unitOf[g.name] = g.typ.Dim.Unit()

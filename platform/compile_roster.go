@@ -34,14 +34,14 @@ const maxPlatforms = 10_000_000
 type batch struct {
 	node     scenario.Node
 	template *template
-	// index is that of the entry.
+	// index is the index of the entry in the section.
 	index int
 	// unplaced is set if a problem has left the positions at the origin.
 	unplaced bool
-	// first is the ID of the first.
+	// first is the ID of the first platform.
 	first     sim.EntityID
 	positions []sim.Vec
-	// public is that of all, unless each has its own in publics.
+	// public is the public state of all the platforms, unless each has its own in publics.
 	public  public
 	publics []public
 	// values set the variables that the entry gives, in the state that is Frame.Self.
@@ -168,7 +168,8 @@ func (ros *roster) place(b *batch) {
 	ros.locate(b)
 }
 
-// locate sets the positions of a batch by its keys at and in. Without them, they are the origin.
+// locate sets the positions of a batch from its key "at" or "in". If it has neither key, all
+// positions are at the origin.
 func (ros *roster) locate(b *batch) {
 	b.exclude("at", "in")
 	draw := func(*script.Frame) sim.Vec { return sim.Vec{} }
@@ -267,7 +268,8 @@ func (ros *roster) warnIfSwapped(b *batch) {
 	}
 }
 
-// readValues compiles the values that an entry gives to variables. Those of a table's columns win.
+// readValues compiles the values that an entry gives to variables. Values from a table's columns
+// take precedence.
 func (ros *roster) readValues(b *batch) {
 	var values []func(int, *script.Frame)
 	for _, e := range b.node.Get("vars").Entries() {
@@ -324,7 +326,8 @@ func (ros *roster) addPlatforms() {
 	ros.batches = nil
 }
 
-// placeFromPoints puts some platforms of a batch at each point that its key at chooses.
+// placeFromPoints puts the given number of platforms at every point that the batch's key "at"
+// selects.
 func (ros *roster) placeFromPoints(b *batch, each int) {
 	b.exclude("at", "in")
 	node := b.node.Get("at")
@@ -343,8 +346,9 @@ func (ros *roster) placeFromPoints(b *batch, each int) {
 	}
 }
 
-// nameFor tells the builder and the parts of a platform of the scenario. Names serve only to
-// address inputs and to keep platforms apart, so any other scenario saves their memory.
+// nameFor announces a platform of the scenario to the builder and to the template's parts. The
+// builder needs names only to address inputs and to keep platforms apart. To save memory, it gets
+// no names in a scenario that does neither.
 func (ros *roster) nameFor(id sim.EntityID, t *template, name Text) {
 	if name != 0 && (ros.compiler.inputs != nil || ros.keepsApart) {
 		ros.builder.SetName(id, ros.world.String(name))

@@ -20,7 +20,7 @@ const (
 	// defaultMaxSpeed is above the ground speed of any airliner.
 	defaultMaxSpeed = "400 m/s"
 	defaultMaxGap   = "30 min"
-	// noColumn is the heading in columns of one that is not to be read.
+	// noColumn is the heading that, under the key "columns", marks a column as not to be read.
 	noColumn = "none"
 )
 
@@ -29,7 +29,7 @@ type trackFile struct {
 	tracks []geodata.Track
 	// names holds the name of each track, or "".
 	names []string
-	// warn places a warning whose Line is the Row of a report.
+	// warn reports a warning at its place in the file. The warning's Line is the Row of a report.
 	warn func(*geodata.Problem)
 }
 
@@ -187,7 +187,7 @@ func (ros *roster) trackColumns(b *batch) []column {
 	return ros.withHeadings(b.node.Get("columns"), b.template.withVariableColumns(columns))
 }
 
-// withHeadings applies the key columns.
+// withHeadings applies the headings that the key "columns" gives.
 func (ros *roster) withHeadings(node scenario.Node, columns []column) (kept []column) {
 	var names []string
 	for _, c := range columns {

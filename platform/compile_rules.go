@@ -43,7 +43,8 @@ func (t *template) compileRules() {
 	}
 }
 
-// compile compiles the rule. If it has unknown keys, those that are missing go unreported.
+// compile compiles the rule. If misspelt is set, the rule has unknown keys, and missing keys are
+// not reported.
 func (r *rule) compile(t *template, misspelt bool) {
 	has := func(key string) bool { return r.node.Get(key).Written() }
 	triggers := slices.DeleteFunc([]string{"on", "when", "rate", "at", "every"}, func(key string) bool {
@@ -85,8 +86,8 @@ func (r *rule) compileIf(in *scope) *script.Expr {
 	return script.ConstantBool(true)
 }
 
-// compileTrigger compiles the trigger of a rule whose if is test. It reports whether to leave the
-// trigger out, because it cannot be computed and the test is never true.
+// compileTrigger compiles the trigger of a rule; test is the rule's "if" condition. It reports
+// whether to leave the trigger out, because the trigger cannot be computed and test is never true.
 func (c *compiler) compileTrigger(test *script.Expr, compile func()) (void bool) {
 	if c.scripts.If(test, true) == script.Unreachable {
 		return c.scripts.Under(script.Unreachable, compile)
@@ -214,7 +215,7 @@ func (t *template) duration(node scenario.Node, in *scope, limits reflect.Struct
 	return t.compiler.common.limited(limits, node, l.postponed(e, t.compiler.scripts.Start(source(node))))
 }
 
-// compileBody compiles what happens once the rule is triggered. Its if is test.
+// compileBody compiles what happens once the rule is triggered. test is the rule's "if" condition.
 func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name string) (act func(*Platform)) {
 	c := t.compiler
 	c.scripts.Under(c.scripts.If(test, true), func() {

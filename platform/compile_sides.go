@@ -37,7 +37,8 @@ func (c *compiler) readSides() {
 	c.readRelations(entries)
 }
 
-// readRelations reads how the sides regard each other. A relation is mutual unless both state one.
+// readRelations reads how the sides regard each other. A relation is mutual unless each side states
+// its own relation to the other.
 func (c *compiler) readRelations(entries []scenario.Entry) {
 	var stated [maxSides + 1][maxSides + 1]bool
 	for i, e := range entries {
@@ -97,7 +98,8 @@ func (s *scope) setRelation(c *script.Call) *script.Expr {
 	})
 }
 
-// defineRelations declares what changes of relations need, if a rule makes any.
+// defineRelations declares the totals and the event for changing relations, if any rule changes a
+// relation.
 func (c *compiler) defineRelations() {
 	w := c.world
 	s := &w.sides
@@ -127,7 +129,8 @@ func (c *compiler) defineRelations() {
 	})
 }
 
-// readGroups reads the list of groups, which only those without members at the start need.
+// readGroups reads the list of groups. A group needs to be listed only if it has no members at the
+// start.
 func (c *compiler) readGroups() {
 	for _, section := range c.source.sections("groups") {
 		for _, item := range section.Items() {
@@ -136,7 +139,7 @@ func (c *compiler) readGroups() {
 	}
 }
 
-// group returns the group of a name, which exists by being mentioned.
+// group returns the group that a node names. The first mention of a group declares it.
 func (c *compiler) group(node scenario.Node) Group {
 	w := c.world
 	name := c.source.resolved(node).Text()

@@ -25,8 +25,9 @@ const (
 	maxLibraries    = 100
 )
 
-// readLibraries reads the files that a list names, and those that they include. A file that is
-// named again, also by one that it includes, is skipped. open holds the files that led here.
+// readLibraries reads the files that a list names, and recursively the files that they include. A
+// file that is named a second time is skipped, even in a cycle of includes. open holds the chain of
+// files that are being read.
 func (src *sources) readLibraries(list scenario.Node, open []scenario.Node) {
 	for _, item := range list.Items() {
 		file := src.resolved(item).Include()
@@ -68,7 +69,7 @@ func (src *sources) entries(section string) (list []scenario.Entry) {
 	return list
 }
 
-// namesFile reports whether a node names a file whose extension has a use.
+// namesFile reports whether a node names a file whose extension fits the given use.
 func (src *sources) namesFile(node scenario.Node, use filetype.Use) bool {
 	return node.IsText() && use.Matches(src.resolved(node).Text())
 }

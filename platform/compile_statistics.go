@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// selected is a series with all its labels or, if it has a key, with one.
+// selected is a series with all its labels or, if key is not nil, with a single label.
 type selected struct {
 	*series
 	key *uint64

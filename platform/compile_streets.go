@@ -18,7 +18,7 @@ import (
 type streetFile struct {
 	data   []byte
 	format streets.Format
-	// made holds a function that returns the network, by its streetKey.
+	// made maps a streetKey to a function that returns the network.
 	made sync.Map
 }
 

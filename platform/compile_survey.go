@@ -62,8 +62,9 @@ func (s *Slot) Climbs(altitudes ...float64) { s.template.prospect.addAltitudes(a
 // Climbs is Slot.Climbs for an argument that is an altitude, a position or a route.
 func (u Use) Climbs(s *Slot, argument string) { s.template.sendTo(u.values[argument]) }
 
-// Meets calls f at the end of setup for each template whose platforms a selection may choose as
-// they start. The known altitudes of the two templates differ by least to most metres.
+// Meets calls f at the end of setup for each template whose platforms, in their initial state, the
+// selection may choose. least and most bound the difference, in metres, between the known altitudes
+// of that template and of the part's own template.
 func (s *Slot) Meets(whom Selection, f func(other Template, least, most float64)) {
 	c := s.compiler
 	w := c.world

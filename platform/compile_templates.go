@@ -12,8 +12,8 @@ import (
 	"github.com/simnode/simnode/scenario"
 )
 
-// readTemplates finds the templates of which there can be platforms. The others may be incomplete,
-// such as one whose rules use the parts of those that extend it.
+// readTemplates finds the templates that can have platforms. Other templates may be incomplete: for
+// example, the rules of a base template may use parts that only its descendants have.
 func (c *compiler) readTemplates() {
 	for _, e := range c.source.entries("templates") {
 		ValidName(e.Key, e.Value.Key())
@@ -80,8 +80,8 @@ func (c *compiler) use(d *definition) *template {
 
 var spawnPattern = regexp.MustCompile(`\bspawn\s*\(\s*(?:template\s*=\s*)?([\pL_][\pL\d_]*)`)
 
-// useOffspring finds the templates that t carries or spawns. They are needed before any part is
-// installed, so its scripts are only searched.
+// useOffspring finds the templates that t carries or spawns. These templates are needed before any
+// part is installed, so t's scripts are searched as text rather than compiled.
 func (t *template) useOffspring() {
 	c := t.compiler
 	for _, e := range slices.Concat(t.merged("carries"), t.merged("aboard"), t.merged("room")) {
@@ -116,7 +116,8 @@ func (t *template) incomplete() bool {
 	return slices.ContainsFunc(t.line, func(d *definition) bool { return d.orphan })
 }
 
-// merged returns the entries of a key in all ancestors. A later one replaces one of the same name.
+// merged returns the entries of a key in the template and all its ancestors. A later entry replaces
+// an earlier entry of the same name.
 func (t *template) merged(key string) (list []scenario.Entry) {
 	for _, d := range t.line {
 		list = override(list, d.node.Get(key).Entries())
@@ -154,8 +155,9 @@ func (c *compiler) readPublic(node scenario.Node, to *public) {
 	}
 }
 
-// addParts adds the parts of one definition. One with the name of an inherited part changes its
-// settings, replaces it if it is of another kind, and removes it if it is "none".
+// addParts adds the parts of one definition. An entry with the name of an inherited part changes
+// that part's settings. If the entry is of another kind it replaces the part, and if the entry is
+// "none" it removes the part.
 func (t *template) addParts(entries []scenario.Entry) {
 	for _, e := range entries {
 		s := t.slot(e.Key)

@@ -208,7 +208,8 @@ func isComputedParam(text string) bool {
 		startsNumber.MatchString(text)
 }
 
-// maxParamUses stops params that each use the one before twice from taking exponential time.
+// maxParamUses prevents exponential compile time in a chain of params where each param uses the
+// previous param twice.
 const maxParamUses = 100_000
 
 var startsNumber = regexp.MustCompile(`^[-+]?\.?\d`)

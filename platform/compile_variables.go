@@ -12,16 +12,16 @@ import (
 // variable is one of a template's vars.
 type variable struct {
 	script.Field
-	// list is nil unless it is one.
+	// list is nil unless the variable is a list.
 	list    *script.ListVariable
 	bit     uint64
 	initial *script.Expr
 	set     func(*script.Frame)
-	// low and high bound the values that a number starts with. They are bounds of the variable if
-	// steady is set: all those values are known, and nothing changes it.
+	// low and high bound the initial values of a numeric variable. If steady is set, the bounds
+	// hold for the whole run: all initial values are known, and no script assigns the variable.
 	low, high float64
 	steady    bool
-	// tracked is set if a recorded track may change the variable, within those bounds.
+	// tracked is set if a recorded track may change the variable, between low and high.
 	tracked bool
 }
 
@@ -113,7 +113,7 @@ func (v *variable) mayHold(low, high float64) {
 var assignmentPattern = regexp.MustCompile(`([\pL_][\pL\d_]*)[\s)\\]*[-+*/%]*=(?:[^=]|$)`)
 
 // findSteadyVariables lets a setting such as a speed take its bounds from a variable. Parts are
-// installed before rules are compiled, so the rules are only searched.
+// installed before rules are compiled, so the text of the rules is searched for assignments.
 func (c *compiler) findSteadyVariables() {
 	assigned := map[string]bool{}
 	for _, d := range c.definitions.list {

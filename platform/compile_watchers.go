@@ -40,7 +40,8 @@ func (v *watcher) derive(w *World, speed float64) {
 	v.reach = min(v.radius+fp.Unfused(2*speed*(period+late)), w.everywhere)
 }
 
-// joinWatchers gives each template its audience, and both sides the range that they need.
+// joinWatchers gives each template its audience, and gives both the watching and the watched
+// templates the range that they need.
 func (c *compiler) joinWatchers(speed float64) {
 	w := c.world
 	for _, t := range w.templates {

@@ -23,8 +23,8 @@ func (w *wait) redraw(p *Platform) {
 	w.move(p, func(sim.Time) sim.Time { return w.draw(p) })
 }
 
-// adapterFrom returns the function that gives a pending wait the length of w instead of the length
-// of was. It returns nil if that is impossible, or if either wait is nil.
+// adapterFrom returns a function that changes the length of a pending wait from was.length to
+// w.length. It returns nil if the change is impossible, or if either wait is nil.
 func (w *wait) adapterFrom(was *wait) func(*Platform) {
 	switch {
 	case w == nil || was == nil:
@@ -65,7 +65,8 @@ func (r *rule) atIsLikeEvery() bool {
 	return r.at != nil && r.at.Memoryless != nil && r.node.Get("at").Text() == r.node.Get("every").Text()
 }
 
-// repeatsAt reports whether the timer that is pending at a time follows every, rather than at.
+// repeatsAt reports whether the timer that is pending at time now follows the key "every" rather
+// than the key "at".
 func (r *rule) repeatsAt(now sim.Time) bool {
 	if r.at == nil || r.atIsLikeEvery() {
 		return true
@@ -101,7 +102,8 @@ func (t *template) runAtFork(c *sim.Context, state *core, steps ...func(*Platfor
 	t.world.spare.Put(p)
 }
 
-// reviewNow has the zone tested anew, since a fork may have changed it, or the speed limit.
+// reviewNow schedules an immediate test of the zone, since a fork may have changed the zone or the
+// speed limit.
 func (w *Watch) reviewNow(p *Platform) {
 	s := w.state.Of(p)
 	s.Since, s.Review = p.Now(), p.Now()

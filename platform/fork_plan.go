@@ -15,7 +15,8 @@ import (
 // A fork's scenario is compared with the original, value by value. A change is refused unless the
 // value is known to take effect, so that a new section, key or setting is safe by default.
 
-// effect is what a change of a value does in a fork. Of two, the lesser counts.
+// effect is what a change of a value does in a fork. If the two scenarios give a value different
+// effects, the lesser effect applies.
 type effect uint8
 
 const (
@@ -113,7 +114,8 @@ func addMissing(values, other map[string]forkValue) {
 	}
 }
 
-// changeName names the causes of a change, and the value at path if they are elsewhere.
+// changeName names the causes of a change. It adds path if the causes lie outside the value at that
+// path.
 func changeName(causes []string, path string) string {
 	name := firstFew(causes)
 	if strings.HasPrefix(name, path) {

@@ -31,7 +31,7 @@ func (g *geometry) Speed(m sim.Motion, t sim.Time) float64 {
 }
 
 // Course returns the direction of a motion at a time, in degrees clockwise from north, which is the
-// y axis of a plane. After the motion has stopped, it is the last one.
+// y axis of a plane. After the motion has stopped, Course returns its last direction.
 func (g *geometry) Course(m sim.Motion, t sim.Time) float64 {
 	v := g.space.Velocity(m, max(m.Start, min(t, m.Stop-1)))
 	if g.earth {
@@ -69,7 +69,8 @@ func (g *geometry) Ahead(from sim.Vec, course, distance float64) sim.Vec {
 	return g.space.Position(g.Heading(from, course, distance, 0), sim.Time(sim.Second))
 }
 
-// fitted returns a position from a file as the space has it.
+// fitted fits a position from a file into the space: it wraps the position, and drops the altitude
+// in two dimensions.
 func (g *geometry) fitted(at sim.Vec) sim.Vec {
 	if g.space.Spec().Dims == 2 {
 		at.Z = 0
@@ -89,7 +90,7 @@ func (g *geometry) levelled(ring []sim.Vec) []sim.Vec {
 	return corners
 }
 
-// checked returns a position, and fails if it cannot be one.
+// checked returns at, and makes the call fail if at is not a valid position.
 func (g *geometry) checked(c *script.Call, f *script.Frame, at sim.Vec) sim.Vec {
 	if err := g.space.CheckPosition(at); err != nil {
 		c.Fail(f, "%s gives no position: %v", c.Name, err)
@@ -177,7 +178,8 @@ func (g *geometry) levelAndUp(from, to sim.Vec) (level, up float64) {
 	return chord * cos, to.Z - from.Z - fp.Unfused(chord*sin)
 }
 
-// approach returns the part of a velocity at one position that points to another.
+// approach returns the component of the velocity v, at position from, that points toward position
+// to.
 func (g *geometry) approach(from, to, v sim.Vec) float64 {
 	course, speed := v.X, v.Y*(1+from.Z/spatial.EarthRadius) // a motion's speed is over the ground
 	if !g.earth {

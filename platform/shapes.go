@@ -90,8 +90,9 @@ func surroundOf(w *World, corners []sim.Vec) surround {
 	}}
 }
 
-// aroundPolygons returns the draw of an area of polygons, however far apart they are. It chooses a
-// surround by its size, and draws again if an earlier one has the position too.
+// aroundPolygons returns the draw function for an area of polygons, however far apart they are. The
+// function chooses a surround, weighted by size, and draws a position in it. It tries again if an
+// earlier surround also contains the position.
 func aroundPolygons(w *World, outlines [][]sim.Vec) func(*sim.Rand) sim.Vec {
 	all := make([]surround, len(outlines))
 	sums := make([]float64, len(outlines))
@@ -135,7 +136,7 @@ func boxArea(w *World, b sim.Box) *area {
 	if b.Max.X < b.Min.X {
 		b.Max.X += 360
 	}
-	// On the earth, legs are great circles, so a parallel takes one for each degree.
+	// On the earth, legs are great circles, so a parallel is approximated by one leg per degree.
 	var south, north []sim.Vec
 	legs := 1.0
 	if w.earth {

@@ -28,9 +28,10 @@ func (s *Slot) Adjustable(settings ...string) {
 // Retime returns the time at which a wait ends in a fork, given its end in the original run.
 type Retime func(due sim.Time) sim.Time
 
-// Retimes declares that a setting is the length of a wait. A fork calls move, which is like a handler
-// of OnFork, to move the end of a wait that is under way: if the length is exponential, and so drawn
-// anew, or if the fork has changed it from one fixed length to another.
+// Retimes declares that a setting is the length of a wait. A fork calls move to reschedule the end
+// of a wait in progress in two cases: the length is exponential and is therefore drawn again, or
+// the fork has changed one fixed length to another. The rules for a handler of OnFork also apply to
+// move.
 func (s *Slot) Retimes(setting string, length Number, move func(p *Platform, to Retime)) {
 	s.mustBePart("Retimes")
 	s.mustHaveSetting(setting)

@@ -29,8 +29,8 @@ func (s *Slot) Spawns(radius float64) {
 	s.compiler.limits.spawnRadius.raise(min(radius, anyDistance), s.at.Path())
 }
 
-// Delays declares that the part needs a lookahead of at most d, which must be above 0: it sends
-// events with that delay, or needs the answer to a claim within twice that.
+// Delays declares that the part needs a lookahead of at most d, because the part sends events with
+// delay d or needs the answer to a claim within 2*d. d must be above 0.
 func (s *Slot) Delays(d sim.Duration) {
 	s.compiler.limits.allowed.lower(d, s.at.Path())
 	s.Transmits(d)

@@ -12,7 +12,8 @@ import (
 )
 
 // DefineMessage declares a type of message that parts exchange through any Radio, and that scripts
-// do not know. Its Words are theirs to fill. Parts that declare the same name get the same type.
+// do not know. The parts may fill a message's Words as they like. Parts that declare the same name
+// get the same type.
 func DefineMessage(s *Slot, name string) *MessageType {
 	w := s.compiler.world
 	i := slices.IndexFunc(w.messages, func(t *MessageType) bool { return t.ofParts && t.Name == name })
@@ -36,8 +37,8 @@ func DefineMessage(s *Slot, name string) *MessageType {
 // Sends declares that the part makes messages of a type.
 func (s *Slot) Sends(t *MessageType) { s.compiler.messages.sentByParts[t] = true }
 
-// MessageField returns the place of a field in the messages of a type, if they have one of that
-// name that holds a T. T is bool, float64 in a base unit, sim.Vec or a handle.
+// MessageField returns an accessor for the named field in messages of type t, if the field exists
+// and holds a T. T is bool, float64 in a base unit, sim.Vec or a handle.
 func MessageField[T any](s *Slot, t *MessageType, name, unit string) (func(m *Message) *T, bool) {
 	place, ok := messageField[T](s, t, name, unit)
 	if ok {
@@ -84,7 +85,7 @@ func (s *Slot) chooseMessage(node scenario.Node) *MessageType {
 	return s.message
 }
 
-// Inbox declares those signals.
+// Inbox declares the part's signals for arriving messages, one for each type of message.
 func (s *Slot) Inbox() *Inbox {
 	in := &Inbox{slot: s}
 	for _, t := range s.compiler.world.messages {

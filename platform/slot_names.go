@@ -48,9 +48,9 @@ func (s *Slot) DeclareShared(node scenario.Node, kind string) {
 	s.compiler.refs.declareShared(node, analysis.Kind(kind))
 }
 
-// NameOr returns the text of a setting or, if that is left out, the name of the part. Use it where
-// the name affects results, as that of a random stream does. Before the editor renames the part, it
-// writes the old name into the setting.
+// NameOr returns the text of a setting or, if the setting is omitted, the name of the part. Use
+// NameOr where the name affects results, as the name of a random stream does. Before the editor
+// renames the part, it writes the old name into the setting.
 func (s *Slot) NameOr(setting string) string {
 	c := s.compiler
 	if node := s.Setting(setting); node.Exists() {
@@ -75,7 +75,7 @@ func (s *Slot) symbol() analysis.Symbol {
 // keyNode returns the name of the part where the scenario has it.
 func (s *Slot) keyNode() scenario.Node { return scenario.Entry{Key: s.name, Value: s.at}.KeyNode() }
 
-// namesKind returns the tag names of a setting.
+// namesKind returns the value of a setting's struct tag "names".
 func (s *Slot) namesKind(setting string) analysis.Kind {
 	for _, f := range settingFields(s.part.settings) {
 		if settingName(f) == setting {

@@ -11,8 +11,8 @@ import (
 	"github.com/simnode/simnode/stats"
 )
 
-// Result adds a number in a base unit to the results, as SERVICE.NAME. It is null where of returns
-// NaN. The section results can use it.
+// Result adds a number in a base unit to the results, as SERVICE.NAME. The result is null if the
+// callback returns NaN. The section "results" can use the number.
 func (s *Slot) Result(name, unit string, of func(f *sim.Final) float64) {
 	if !s.part.service {
 		panic("only a service can call Result")
@@ -21,9 +21,9 @@ func (s *Slot) Result(name, unit string, of func(f *sim.Final) float64) {
 		figure{s.name + "." + name, s.numberType(unit), of})
 }
 
-// Outcome adds the mean, min and max of a number over the template's platforms that exist at the
-// end to the results, as TEMPLATE.PART.NAME. The section results has that of one platform too. No
-// event is being handled, so the function of can only read states.
+// Outcome adds the mean, min and max of a number to the results, as TEMPLATE.PART.NAME. They are
+// taken over the template's platforms that exist at the end. The section "results" can also use the
+// number of a single platform. The callback runs outside any event, so it can only read states.
 func (s *Slot) Outcome(name, unit string, of func(p *Platform, end sim.Time) float64) {
 	s.mustBePart("Outcome")
 	c := s.compiler

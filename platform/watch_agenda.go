@@ -10,8 +10,9 @@ import (
 // list has no agenda.
 const longWatch = 128
 
-// retestDue has the effect of retest. Since the last call of either, only the entry of one platform
-// may have changed; changed is 0 if none has.
+// retestDue has the same effect as retest. It requires that at most one platform's entry has
+// changed since the last call of either method. changed is that platform's ID, or 0 if no entry has
+// changed.
 func (w *Watch) retestDue(p *Platform, s *watching, changed sim.EntityID) {
 	if len(s.Others) < longWatch {
 		w.retest(p, s)

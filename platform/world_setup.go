@@ -11,9 +11,10 @@ import (
 // Team returns the workers among which setup may divide its work; see scenario.Document.Team.
 func (w *World) Team() sim.Team { return w.compiler.doc.Team() }
 
-// ReadDistricts returns each polygon of the file that a setting names, and reports its problems.
-// property holds their names; it may be empty for the usual ones. isFeatures is false if the setting
-// names no file of features, as for a table.
+// ReadDistricts returns each polygon of the file that a setting names, and reports the file's
+// problems. property is the property that holds the names of the districts; if it is empty, the
+// features' usual names are used. isFeatures is false if the setting does not name a file of
+// features, for example if it names a table.
 func (w *World) ReadDistricts(node scenario.Node, property string) (districts []District, isFeatures bool) {
 	return w.compiler.files.readDistricts(node, property)
 }
@@ -25,8 +26,8 @@ func (w *World) ReadRoads(node scenario.Node) (*Roads, bool) {
 	return w.compiler.files.readRoads(node)
 }
 
-// Family returns the template that a node names and those that extend it, as far as there can be
-// platforms of them. It reports an unknown name.
+// Family returns the template that a node names and the templates that extend it, omitting any that
+// cannot have platforms. It reports an unknown name.
 func (w *World) Family(name scenario.Node) (family []Template) {
 	return w.compiler.family(name)
 }
@@ -53,8 +54,9 @@ func (w *World) Position(node scenario.Node) (sim.Vec, bool) {
 	return w.compiler.places.position(node)
 }
 
-// Select returns the Selection of some templates, and of those that extend them. It is for setup.
-// Unlike one from a setting, it also chooses platforms that are aboard others.
+// Select returns the Selection of the given templates and of the templates that extend them. It is
+// for setup. Unlike a Selection from a setting, the result also chooses platforms that are aboard
+// others.
 func (w *World) Select(templates ...Template) Selection {
 	return w.compiler.selectTemplates(templates...)
 }

@@ -58,7 +58,7 @@ func (r *Recorder) Reduce(regions [][]sim.Observation) {
 	if !r.isWorthReducing(regions) {
 		return
 	}
-	// A rejected observation ends the recording, and no later increment may have been counted.
+	// A rejected observation ends the recording, so the increments after it must not be counted.
 	r.team.Each(len(regions), func(i int) { r.checkOthers(&r.tallies[i], regions[i], summed) })
 	for i := range r.tallies {
 		if r.tallies[i].doubtful {

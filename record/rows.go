@@ -44,7 +44,7 @@ func (s *observedRows) row(i int, b *rowBuffer) []cell {
 	return b.cells
 }
 
-// formatter converts a range of rows into the memory of the task from/taskRows.
+// formatter formats a range of rows into the memory of the task with index from/taskRows.
 type formatter interface {
 	format(rows rowSource, from, to int)
 }

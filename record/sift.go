@@ -89,8 +89,8 @@ func (r *Recorder) isBareValue(o *sim.Observation) bool {
 		o.Op < sim.OpRow && math.Abs(o.Value) <= math.MaxFloat64
 }
 
-// surelyAccepts reports whether o is valid whatever comes before it. A new key could be one too
-// many.
+// surelyAccepts reports whether o is valid whatever comes before it. It returns false for a new
+// key, which could exceed the limit on the number of keys.
 func (r *Recorder) surelyAccepts(o *sim.Observation) bool {
 	if o.Series == sim.TraceSeries || o.Op == places.Op {
 		return true

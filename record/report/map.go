@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Map is a picture over which the reader can lay one of its frames, if it has any.
+// Map is a picture with optional frames. The reader can choose one frame to lay over the picture.
 type Map struct {
 	Title, Caption string
 	SVG            []byte
