@@ -21,7 +21,7 @@ const (
 	warnedBow = 1000
 
 	maxLegsOfSide = 1024
-	// longestLeg is in degrees. A leg of 180 would not say which way it goes.
+	// longestLeg is in degrees. The direction of a leg of 180 degrees would be ambiguous.
 	longestLeg = 45
 )
 
@@ -279,7 +279,7 @@ func (r *Union) useGreatCircles(space *spatial.Space, features []*Feature) bool 
 	return true
 }
 
-// divided returns a ring with so many corners that great circles between them follow its sides.
+// divided adds enough corners to a ring that great circles between them follow the ring's sides.
 func divided(ring []sim.Vec) (corners []sim.Vec) {
 	for a, b := range sides(ring) {
 		forBow := min(math.Sqrt(bow(a, b)/outlineBow), maxLegsOfSide)

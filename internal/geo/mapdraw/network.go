@@ -102,7 +102,8 @@ func (s *sheet) styleMax(n *sim.Network) float64 {
 	return 0
 }
 
-// frames joins neighbouring intervals until all fit the budget, as paths or else as pixels.
+// frames merges neighbouring intervals until the frames fit frameBudget. The frames are drawn as
+// paths, or as pixels if the paths are too large.
 func (f *film) frames() []report.Frame {
 	n := len(f.Values)
 	for attempt := 0; ; attempt++ {
@@ -127,7 +128,7 @@ func (f *film) frames() []report.Frame {
 	}
 }
 
-// draw colours the edges by their means over some intervals, and names their time.
+// draw colours each edge by its mean over the intervals [from, to), and adds a time label.
 func (f *film) draw(from, to int, asPixels bool) string {
 	inks := loadInks()
 	lists := make([][]stroke, len(inks))

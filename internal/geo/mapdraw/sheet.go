@@ -43,7 +43,7 @@ type sheet struct {
 	space sim.Space
 	// globe is nil unless the space is the earth.
 	globe *spatial.Space
-	// omitted names the layers whose areas were too many.
+	// omitted names the layers whose areas were left out because they exceeded the budget.
 	omitted []string
 }
 

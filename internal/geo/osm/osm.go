@@ -76,8 +76,8 @@ type Node struct {
 // Way is a line.
 type Way struct {
 	Object
-	// Nodes holds indexes in Data.Nodes, or a negative number of its own for each node that the file
-	// lacks. It holds IDs until the whole file has been read.
+	// Nodes holds indexes into Data.Nodes. Each node that the file lacks gets a distinct negative
+	// number instead. Until the whole file has been read, Nodes holds node IDs.
 	Nodes []int64
 }
 
@@ -227,8 +227,9 @@ func (r *reader) link() {
 	}
 }
 
-// current keeps the last version of each object, unless that is deleted. A repetition without tags
-// is no version: Overpass lists a tagged node again as a vertex.
+// current keeps the last version of each object, and drops the object if that version is deleted. A
+// repeated object without tags does not count as a new version, because Overpass lists a tagged
+// node again as a vertex.
 func current[T interface{ object() Object }](list []T) []T {
 	slices.SortStableFunc(list, func(a, b T) int { return cmp.Compare(a.object().ID, b.object().ID) })
 	kept := list[:0]

@@ -108,7 +108,8 @@ func (f *File) readHeader() error {
 	return cmp.Or(invalid, err)
 }
 
-// setUp declares what the header describes, and so has it checked like any model.
+// setUp declares the model that the header describes, so that the header is validated like any
+// other model.
 func (f *File) setUp(b *sim.Builder, _ *sim.None) error {
 	all := map[string]string{}
 	for _, k := range f.Kinds {
@@ -183,8 +184,8 @@ func (f *File) read(r *wire.Reader, before sim.Time, yield func(tracks.Move)) er
 	return nil
 }
 
-// Moves returns an entity's moves in the chunk that covers the time from. They end before the time
-// reached, which is the end of the chunk or the time to, whichever is earlier.
+// Moves returns an entity's moves in the chunk that covers from. All the moves are earlier than
+// reached, which is the minimum of to and the chunk's end time.
 func (f *File) Moves(id sim.EntityID, from, to sim.Time) (moves []tracks.Move, reached sim.Time, _ error) {
 	n := f.chunkAt(from)
 	if n+1 < len(f.Chunks) {

@@ -67,7 +67,7 @@ type Writer struct {
 	header
 	prog    *sim.Program
 	archive *zip.Writer
-	// instant holds the moves of the latest time, whose order is still open.
+	// instant holds the moves at the latest time, which have not been sorted yet.
 	instant []tracks.Move
 	// latest holds the last move of each entity that exists.
 	latest map[sim.EntityID]tracks.Move

@@ -48,8 +48,8 @@ type Reader struct {
 // IsText reports whether the cells are those of an ASCII grid.
 func (r *Reader) IsText() bool { return r.cells == nil }
 
-// ReadHeader tells the format from the content, which may be packed with gzip or zip. Only a tile
-// of SRTM needs its name, and only an ASCII grid its .prj file, which an archive may hold too.
+// ReadHeader detects the format from data, which may be packed with gzip or zip. name is used only
+// for SRTM tiles. prj is used only for ASCII grids, whose .prj file may also be in the archive.
 func (r *Reader) ReadHeader(name string, data, prj []byte) *flaw.Flaw {
 	data, err := textfile.Gunzip(data, r.MaxBytes)
 	if err != nil {
@@ -213,8 +213,8 @@ func (r *Reader) openTile(name string, data []byte) *flaw.Flaw {
 	return nil
 }
 
-// ReadValues returns what take makes of each cell, by rows from the south. Values in a unit of
-// length arrive in metres. Only the cells of an ASCII grid have a Word.
+// ReadValues calls take for each cell, and returns the results by rows from the south. Values in a
+// unit of length are first converted to metres. Only the cells of an ASCII grid have a Word.
 func (r *Reader) ReadValues(take func(asciigrid.Cell) (float64, *flaw.Flaw)) ([]float64, *flaw.Flaw) {
 	inMetres := func(c asciigrid.Cell) (float64, *flaw.Flaw) {
 		if r.metres != 0 {

@@ -165,7 +165,8 @@ func projectionOf(k map[int]float64, unit float64) (method string, parameters ma
 	return cmp.Or(methods[k[keyMethod]], "?"), parameters
 }
 
-// heightsOf returns the metres in the unit of an image's values, or 0 if that is no known length.
+// heightsOf returns the length in metres of the unit of an image's values, or 0 if the unit is not
+// a known unit of length.
 func heightsOf(m *geotiff.Image) float64 {
 	unit := strings.ToLower(m.Unit)
 	namesFeet := strings.Contains(unit, "foot") || strings.Contains(unit, "feet")

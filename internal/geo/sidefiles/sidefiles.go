@@ -1,5 +1,5 @@
-// Package sidefiles keeps a geographic file together with the files beside it that belong to it,
-// such as a Shapefile's .dbf and .prj. They travel as one zip archive, which users may also supply.
+// Package sidefiles bundles a geographic file with its side files, such as a Shapefile's .dbf and
+// .prj. The bundle is a zip archive, which users may also supply themselves.
 package sidefiles
 
 import (
