@@ -7,7 +7,8 @@ import (
 	"github.com/simnode/simnode/fp"
 )
 
-// deepSpace holds what the sun, the moon and a resonance with the earth do to a high orbit.
+// deepSpace holds the perturbations of a high orbit by the sun, the moon and a resonance with the
+// earth.
 type deepSpace struct {
 	bodies [2]body
 	// rate is the drift of the elements caused by both bodies.

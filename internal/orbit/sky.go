@@ -111,8 +111,8 @@ type glimpse struct {
 	inView  bool
 }
 
-// Follow returns the stretch that begins at a time. It ends at the first Tick at which the
-// satellite has risen or set, or else at a limit.
+// Follow returns the stretch that begins at from. The stretch ends at the first Tick at which the
+// satellite has risen or set, or at limit, whichever comes first.
 func (s *Sight) Follow(from, limit sim.Time) Stretch {
 	t := from
 	before := from

@@ -121,7 +121,7 @@ func appendPath(b []byte, strokes []stroke, ink picture.Colour, width float64, l
 	return append(b, `"/>`...)
 }
 
-// pixels is like paths, but makes an image, whose size does not grow with the strokes.
+// pixels is like paths, but draws a PNG image, whose size does not grow with the number of strokes.
 func (s *sheet) pixels(lists [][]stroke, inks []picture.Colour, width float64) string {
 	palette := color.Palette{color.Transparent}
 	for _, ink := range inks {

@@ -273,7 +273,8 @@ func (b *block) text(i int64) string {
 	return b.strings[i]
 }
 
-// parallel counts the items of lists that belong together, and reports whether they can be used.
+// parallel checks that the lists have equal lengths, counts that length towards MaxItems, and
+// reports whether reading can continue.
 func (b *block) parallel(first []int64, others ...[]int64) bool {
 	for _, other := range others {
 		if len(other) != len(first) {

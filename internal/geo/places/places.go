@@ -31,7 +31,7 @@ func Rank(o *sim.Observation) uint8 {
 	return uint8(bits.LeadingZeros64(sim.Finish(sim.Digest(h, o.Seq, uint64(o.Index)), o.Entity)))
 }
 
-// Of returns the copy of an observation that tells its position.
+// Of returns a copy of an observation whose Value holds the given position.
 func Of(o *sim.Observation, at sim.Vec) sim.Observation {
 	place := *o
 	x := math.Float32bits(float32(at.X))

@@ -28,8 +28,8 @@ import (
 // maxPackedCells limits a GeoTIFF file, since a tiny file can claim any number of cells.
 const maxPackedCells = 1 << 26
 
-// Reader reads one grid: first the header, then the values. Its limits, axes and line are those of
-// the embedded reader, whatever the format.
+// Reader reads one grid: first the header, then the values. For every format, the embedded
+// asciigrid.Reader holds the limits, the axes and the line number.
 type Reader struct {
 	asciigrid.Reader
 	System   crs.System
@@ -163,8 +163,8 @@ func (r *Reader) openTIFF(data []byte) *flaw.Flaw {
 
 var tileName = regexp.MustCompile(`(?i)([NS])([0-8]\d|90)_?([EW])(0\d\d|1[0-7]\d|180)`)
 
-// tileColumns returns the number of columns in a tile of SRTM, or 0 if data has the size of none.
-// The cells of a tile measure 3, 1, or 2 by 1 arc-seconds.
+// tileColumns returns the number of columns in an SRTM tile, or 0 if the size of data matches no
+// kind of tile. The cells of a tile measure 3, 1, or 2 by 1 arc-seconds.
 func tileColumns(data []byte) int {
 	return map[int]int{2 * 1201 * 1201: 1201, 2 * 3601 * 3601: 3601, 2 * 1801 * 3601: 1801}[len(data)]
 }

@@ -24,8 +24,8 @@ func BoxOf(t *sim.Terrain) [4]float64 {
 	return [4]float64{t.Bounds.Min.X, t.Bounds.Min.Y, t.Bounds.Max.X, t.Bounds.Max.Y}
 }
 
-// Sample returns the heights of a terrain, or nil if t is nil. The points are the centres of the
-// terrain's cells, unless those are too many. A height that is not finite becomes 0.
+// Sample returns the heights of a terrain, or nil if t is nil. It samples the centres of the
+// terrain's cells, unless there are too many cells. A height that is not finite becomes 0.
 func Sample(t *sim.Terrain) *Grid {
 	if t == nil {
 		return nil

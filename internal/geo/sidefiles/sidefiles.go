@@ -49,8 +49,9 @@ func besides(kind string) []string {
 	return map[string][]string{Shapefile: {".shx", ".dbf", ".prj", ".cpg"}, Grid: {".prj"}}[kind]
 }
 
-// Pack returns an archive of a file and its side files, or data if there are none. read returns
-// nil for a file that is missing. The archive counts in a scenario's hash, so its form must stay.
+// Pack returns an archive of a file and its side files, or data if there are no side files. read
+// returns nil for a missing file. The archive is part of a scenario's hash, so the archive's layout
+// must not change.
 func Pack(name string, data []byte, read func(name string) []byte) []byte {
 	stem, _ := split(name)
 	extensions := []string{Kind(name)}

@@ -16,7 +16,8 @@ import (
 type Format int
 
 const (
-	// Table is any file of no other format. Package scenario reads it, as Row or as nodes.
+	// Table is a file that matches no other format. Package scenario reads such a file, either as
+	// Row values or as nodes.
 	Table Format = iota
 	// Features is a file for geodata.Read.
 	Features

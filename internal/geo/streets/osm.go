@@ -78,7 +78,8 @@ func (b *builder) project(d *osm.Data, sea []osm.Polygon) error {
 	return nil
 }
 
-// meshOf returns the roads. vertexOf holds, by node, the index of its vertex plus 1, or 0.
+// meshOf builds the mesh of the roads. For each node, vertexOf holds the index of the node's vertex
+// plus 1, or 0 if the node has no vertex.
 func (b *builder) meshOf(d *osm.Data) (m *mesh, vertexOf []int32) {
 	m = &mesh{}
 	vertexOf = make([]int32, len(d.Nodes))

@@ -45,8 +45,9 @@ func first(tag tags, keys ...string) string {
 	return ""
 }
 
-// class returns the speed of a kind of highway in km/h, the vehicles an hour that leave each lane,
-// and the profiles that may use it unless its tags say otherwise. The speed is 0 for no road.
+// class returns the defaults for a kind of highway: the speed in km/h, the capacity of each lane in
+// vehicles an hour, and the profiles that may use the road unless its tags say otherwise. The speed
+// is 0 if this kind of highway is not a road.
 func class(highway string) (speed, capacity float64, users string) {
 	const all = Cars + Bicycles + Walking
 	switch kind, _, _ := strings.Cut(highway, "_grade"); kind {
@@ -96,7 +97,8 @@ func allowed(tag tags, profile, suffix string, usually bool) bool {
 		for value := range strings.SplitSeq(first(tag, key+suffix, key), ";") {
 			switch value {
 			case "yes", "designated", "permissive", "destination", "official", "customers", "unknown":
-				// Only a profile's own key opens a kind of road that is not meant for it.
+				// If this kind of road is not meant for the profile, only a key specific to the
+				// profile can open the road.
 				return usually || key != "access" && key != "vehicle" && value != "destination"
 			}
 		}

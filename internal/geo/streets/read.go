@@ -32,7 +32,7 @@ type Options struct {
 	Profile string
 	// Earth is set for a run on the earth, rather than on a plane.
 	Earth bool
-	// Team builds the network, which does not depend on the team.
+	// Team builds the network. The result is the same for any team.
 	Team sim.Team
 }
 

@@ -15,10 +15,10 @@ import (
 )
 
 // ReadSquareDemand reads a table with a row for each origin and a column for each destination. It
-// returns nil if data is no such table: if the name of the first origin is not among the headings.
-// The error is a *geodata.Problem.
+// returns nil if the name of the first origin is not among the headings, since data is then not a
+// square table. The error is a *geodata.Problem.
 func ReadSquareDemand(data []byte) ([]Flow, error) {
-	// The reader of ordinary tables reports what is not text.
+	// Errors are ignored here: the reader of ordinary tables reports data that is not text.
 	data, _ = textfile.Gunzip(data, csvtext.MaxTable)
 	data, _ = textfile.Decode(data)
 	text := string(data)

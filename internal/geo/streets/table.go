@@ -13,7 +13,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// noTime is the Row.FreeTime of a row that gives none.
+// noTime is the value of Row.FreeTime when a row does not specify a time.
 const noTime = 1e9
 
 // Row is a row of a table of links. Its tags are those that sim.Define describes.
@@ -212,8 +212,8 @@ func (b *builder) addRows(rows []Row) (rowOf []int) {
 	return rowOf
 }
 
-// FromRows makes a network of a table. places may be nil. The Line of an error is a row, from 1.
-// A street that is listed once for each direction gets one link for each.
+// FromRows builds a network from a table. places may be nil. The Line of an error is a row number,
+// counted from 1. A street that is listed once per direction gets one link per direction.
 func (o Options) FromRows(rows []Row, places *Places) (*Network, error) {
 	return o.build(func(b *builder) error {
 		rowOf := b.addRows(rows)

@@ -25,8 +25,8 @@ func (b *builder) banned(from, to int32) bool {
 	})
 }
 
-// finish sets the turns. Of an extract, it keeps the largest part in which every link leads to
-// every other.
+// finish sets the allowed turns. If the network is an extract, finish keeps only the largest part
+// in which every link can be reached from every other link.
 func (b *builder) finish(extract bool) error {
 	if len(b.Links) == 0 {
 		return problemf(0, "was a filter on, or is another profile meant?",
@@ -108,7 +108,8 @@ func components(links []Link) []int32 {
 	return parts
 }
 
-// keepLargest notes what lies outside the longest component, and drops it from an extract.
+// keepLargest adds a note about the links outside the longest component. If the network is an
+// extract, keepLargest also drops these links.
 func (b *builder) keepLargest(parts []int32, extract bool) error {
 	metres := make([]float64, len(b.Links)+1)
 	best := int32(0)

@@ -8,8 +8,9 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// Drift returns the velocity on the map of an entity that is at a position at time t, and for how
-// many seconds it lasts. Like Meets, it serves the frames of both a run and its recording.
+// Drift returns the velocity on the map of an entity at the given position at time t, and the
+// number of seconds for which the velocity holds. Like Meets, Drift is used for the frames of both
+// a run and its recording.
 func Drift(space *spatial.Space, m sim.Motion, at sim.Vec, t sim.Time) (dx, dy, lasts float32) {
 	// A motion that stops exactly at t still gives a heading, since a time-stepped model is about
 	// to publish the next one.

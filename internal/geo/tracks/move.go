@@ -24,7 +24,8 @@ const (
 	Add Action = iota
 	// Publish starts a motion.
 	Publish
-	// Leave is a hiding or, in the recordings of earlier releases, a removal.
+	// Leave means that the entity was hidden. In recordings from earlier releases, it can also mean
+	// that the entity was removed.
 	Leave
 	Remove
 )
@@ -38,8 +39,8 @@ type Move struct {
 	Action Action
 	Entity sim.EntityID
 	Time   sim.Time
-	// Seq orders the moves of one entity. The order of observations does not: an event without
-	// delay may come before the one that caused it.
+	// Seq orders the moves of one entity. The order of observations cannot be used instead, because
+	// an event without delay may come before the event that caused it.
 	Seq    uint64
 	Motion sim.Motion
 	// Label is set for Add, and for an entity's first Publish.
@@ -56,7 +57,8 @@ func AppendPublic(b []byte, publicType uint16, public sim.Body) []byte {
 	return b
 }
 
-// PublicFields shows Public. A text that names a category, as a side does, gets its number too.
+// PublicFields decodes Public into fields. If a field's text names a category, such as a side, the
+// field also gets the category's number.
 func (m *Move) PublicFields(p *sim.Program) (fields []sim.Field) {
 	r := wire.NewReader(m.Public)
 	publicType := r.Uvarint()
@@ -99,7 +101,8 @@ func (m *Move) numbers() [6]*float64 {
 	return [...]*float64{&from.X, &from.Y, &from.Z, &vel.X, &vel.Y, &vel.Z}
 }
 
-// AppendRow appends the Row of the move's observation, which has its kind, entity and time.
+// AppendRow appends the Row of the move's observation. The row omits the kind, entity and time,
+// which the observation itself holds.
 func (m *Move) AppendRow(b []byte) []byte {
 	b = append(b, byte(m.Action)+withPublic)
 	b = binary.AppendUvarint(b, m.Seq)

@@ -1,5 +1,6 @@
-// Package journal holds what the engine does with a sim.Journal besides its exported methods: it
-// reads and makes blocks of inputs, and checks that a journal reaches back far enough.
+// Package journal holds the engine's operations on a sim.Journal that are not exported methods of
+// that type. It reads and builds blocks of inputs, and checks that a journal reaches back far
+// enough.
 package journal
 
 import (

@@ -29,8 +29,9 @@ type Reader struct {
 	// MaxBytes limits the size of a gzip file when unpacked.
 	MaxBytes int64
 	MaxCells int
-	// MaxValue is the largest magnitude that data can have. Programs round a larger mark of missing
-	// data, such as the extreme of a float32, so values near such a mark are holes too.
+	// MaxValue is the largest magnitude that data can have. Programs round a no-data marker that
+	// exceeds MaxValue, such as the extreme of a float32, so values near such a marker also count
+	// as holes.
 	MaxValue float64
 
 	// X counts the columns and Y the rows, once the header has been read.
@@ -255,7 +256,8 @@ type shape struct {
 	columns, rows int
 	// line is the current line, and count the number of its values so far.
 	line, count int
-	// ragged describes the first line that is not as long as a row, or is empty.
+	// ragged describes the first line whose length differs from a row's. It is "" if there is no
+	// such line.
 	ragged string
 	// uneven is set once a line is not as long as a column.
 	uneven bool

@@ -33,7 +33,7 @@ const (
 	// Spreadsheet also allows spaces around cells and quotes, and Excel's ="007". A row without any
 	// value counts as empty, and a row has at most MaxRow bytes.
 	Spreadsheet Dialect = iota
-	// Strict allows nothing else, and keeps all spaces.
+	// Strict allows only RFC 4180, and keeps all spaces.
 	Strict
 	// Lax takes a quote that neither opens nor closes a cell as text, and lets a quote stay open.
 	// Spaces before a cell are dropped, unless tabs separate the cells.

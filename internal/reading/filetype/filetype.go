@@ -25,8 +25,9 @@ const (
 	ZippedRaster
 	// YAML is a scenario, or a file that a scenario includes.
 	YAML
-	// Param makes a param that a scenario declares a file rather than a text. Giving this use to a
-	// further extension changes the hash of the scenarios that have such a param.
+	// Param means that a param declared by a scenario is treated as a file rather than as text.
+	// Adding this use to another extension changes the hash of every scenario that has a param with
+	// that extension.
 	Param
 	// Result is a file of an output directory.
 	Result

@@ -52,7 +52,7 @@ func Check(m sim.Model, label string) error {
 
 // IsOld reports whether a run with the given label was computed with different rounding on this
 // architecture. The releases that stored no label let the compiler fuse simnode's own code, except
-// on amd64. Their runs continue as after a correction of the model.
+// on amd64. A run from such a release continues as if its model had been corrected.
 func IsOld(label string) bool { return label == "" && runtime.GOARCH != Reference }
 
 // obstacle returns the reason why a model may not give the results of amd64 here, or nil.

@@ -5,8 +5,9 @@ import (
 	"encoding/binary"
 )
 
-// lineTable reads what package gosym leaves out: which calls were inlined. The layout is that of
-// Go 1.26 (runtime/symtab.go). It only serves to name the best line, so no verdict depends on it.
+// lineTable reads which calls were inlined, which package gosym does not expose. It assumes the
+// layout of Go 1.26 (runtime/symtab.go). The inlining information is used only to choose the best
+// line to report, so no verdict depends on it.
 type lineTable struct {
 	data []byte
 	// skew is how far into its section the table begins. Only sections are aligned.

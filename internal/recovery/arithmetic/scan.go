@@ -139,8 +139,9 @@ func (s *scanner) frames(at site) (frames []frame) {
 	}
 }
 
-// blame reports an instruction whose result varies or, in a library, the calls that lead to it. The
-// instruction calls callee, or is fused if callee is "".
+// blame reports an instruction whose result varies. If the instruction is in a library, blame
+// reports the calls that lead to the instruction instead. The instruction is a call to callee, or a
+// fused instruction if callee is "".
 func (s *scanner) blame(at site, callee string) {
 	frames := s.frames(at)
 	outer := frames[len(frames)-1]
@@ -166,8 +167,8 @@ func (s *scanner) blame(at site, callee string) {
 	}
 }
 
-// findHiddenCalls reports the code that varies without a direct call or a fused instruction to show
-// it. stored has the addresses of the functions that are used as values.
+// findHiddenCalls reports code whose results vary even though no direct call or fused instruction
+// reveals this. stored holds the addresses of the functions that are used as values.
 func (s *scanner) findHiddenCalls(stored map[uint64]bool) {
 	for i, f := range s.table.Funcs {
 		start := func() frame {
