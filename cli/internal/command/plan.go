@@ -133,7 +133,8 @@ func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 		return r.describeMemory(f.latency, footprint.Free()), nil
 	}
 	if !f.quiet {
-		defer time.AfterFunc(firstLine, func() { progress.Say(fmt.Sprintf("sampling for about %v", f.sample)) }).Stop()
+		cancel := progress.sayAfter(firstLine, fmt.Sprintf("sampling for about %v", f.sample))
+		defer cancel()
 	}
 	mark := cputime.Now()
 	r.sample, err = sampler.Run(ctx, f.sample)

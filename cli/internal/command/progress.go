@@ -226,6 +226,20 @@ func (p *progress) Say(line string) {
 	fmt.Fprintln(p.w, summary.Printable(line))
 }
 
+// sayAfter prints a line after a delay. Call cancel once; nothing is printed after it has returned.
+func (p *progress) sayAfter(delay time.Duration, line string) (cancel func()) {
+	said := make(chan struct{})
+	timer := time.AfterFunc(delay, func() {
+		defer close(said)
+		p.Say(line)
+	})
+	return func() {
+		if !timer.Stop() {
+			<-said
+		}
+	}
+}
+
 func (p *progress) clear() {
 	if p.drawn {
 		fmt.Fprint(p.w, "\r\x1b[K")
