@@ -13,8 +13,8 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// lifecycle decides how the process of a command line ends, and records the end for whoever has
-// started the process. The zero value suits a command line that runs within another program.
+// lifecycle decides how the process exits, and records the reason in the termination log and the
+// attempt. The zero value suits a command that runs within another program.
 type lifecycle struct {
 	// ownsProcess is set if the command line is all that the process does.
 	ownsProcess bool

@@ -133,7 +133,8 @@ func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 		return r.describeMemory(f.latency, footprint.Free()), nil
 	}
 	if !f.quiet {
-		cancel := progress.sayAfter(firstLine, fmt.Sprintf("sampling for about %v", f.sample))
+		line := fmt.Sprintf("sampling for about %v", f.sample)
+		cancel := afterDelay(firstLine, func() { progress.Say(line) })
 		defer cancel()
 	}
 	mark := cputime.Now()

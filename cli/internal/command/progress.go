@@ -226,18 +226,19 @@ func (p *progress) Say(line string) {
 	fmt.Fprintln(p.w, summary.Printable(line))
 }
 
-// sayAfter prints a line after a delay. Call cancel once; nothing is printed after it has returned.
-func (p *progress) sayAfter(delay time.Duration, line string) (cancel func()) {
-	said := make(chan struct{})
+// afterDelay is like time.AfterFunc, but cancel also waits for a call of f that has begun, so that
+// nothing is printed after a command has ended. cancel may be called more than once.
+func afterDelay(delay time.Duration, f func()) (cancel func()) {
+	done := make(chan struct{})
 	timer := time.AfterFunc(delay, func() {
-		defer close(said)
-		p.Say(line)
+		defer close(done)
+		f()
 	})
-	return func() {
+	return sync.OnceFunc(func() {
 		if !timer.Stop() {
-			<-said
+			<-done
 		}
-	}
+	})
 }
 
 func (p *progress) clear() {

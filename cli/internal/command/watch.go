@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -134,7 +133,8 @@ func (p *progress) update(job string, now session.Progress) {
 type standstill struct {
 	at    sim.Time
 	cause string
-	timer *time.Timer
+	// cancel cancels the pending message. It is nil before the first one.
+	cancel func()
 	// named holds the causes that were printed, as keys.
 	named sync.Map
 }
@@ -157,7 +157,7 @@ func (p *progress) watchStandstill(now session.Progress) {
 	if cause == "" {
 		return
 	}
-	s.timer = time.AfterFunc(LineEvery, func() {
+	s.cancel = afterDelay(LineEvery, func() {
 		if _, again := s.named.LoadOrStore(cause, nil); !again {
 			p.Say(fmt.Sprintf("time stands at %v: %s", now.Now, cause))
 		}
@@ -165,8 +165,8 @@ func (p *progress) watchStandstill(now session.Progress) {
 }
 
 func (s *standstill) end() {
-	if s.timer != nil {
-		s.timer.Stop()
+	if s.cancel != nil {
+		s.cancel()
 	}
 }
 
