@@ -53,7 +53,13 @@ type speculator struct {
 }
 
 func newSpeculator(r *region, x *rounds) *speculator {
-	s := &speculator{region: r, rounds: x, ownKinds: r.kinds, guardedKinds: slices.Clone(r.kinds), spareOut: make([]*outbox, r.world.regions)}
+	s := &speculator{
+		region:       r,
+		rounds:       x,
+		ownKinds:     r.kinds,
+		guardedKinds: slices.Clone(r.kinds),
+		spareOut:     make([]*outbox, r.world.regions),
+	}
 	s.slowAt = -1
 	if w := r.world; !w.localSends && !w.large && !w.hasOtherMembers() {
 		s.unchecked = uint64(w.scenarioEntities)

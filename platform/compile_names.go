@@ -133,6 +133,7 @@ func (sym *symbols) global(name string, want script.Type) *script.Expr {
 	return meanings[0]
 }
 
+// allTexts returns the texts in no particular order. Builder.DefineTexts sorts them.
 func (sym *symbols) allTexts() []string {
 	return slices.AppendSeq(slices.Clone(sym.declared), maps.Values(sym.world.texts))
 }

@@ -175,7 +175,7 @@ func (r *reader) count(items int) bool {
 	return r.err == nil
 }
 
-// expand counts bytes before they are unpacked, and reports whether reading goes on.
+// expand counts size bytes against MaxUnpacked, and reports whether reading may continue.
 func (r *reader) expand(size int) bool {
 	r.unpacked += size
 	if r.unpacked > MaxUnpacked {

@@ -253,6 +253,6 @@ func (e *Expr) computed() *Expr {
 // Choices lists the values that a text can have. The zero Choices allows any text.
 type Choices struct {
 	Texts []string
-	// Chosen, unless nil, is told where a script writes one of the texts.
+	// Chosen, unless nil, is called for each place where a script uses one of the texts.
 	Chosen func(at Place, text string)
 }

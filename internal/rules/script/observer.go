@@ -9,7 +9,8 @@ import (
 	"github.com/simnode/simnode/internal/rules/analysis"
 )
 
-// Observer is told how the compiler reads the words of scripts. It may be told of a word many times.
+// Observer receives the names and texts of a script as the compiler resolves them. Its methods may
+// be called more than once for the same place.
 type Observer interface {
 	// Name is given a name with the meaning that the scope has supplied. The meaning is nil for a
 	// name of the script itself, such as a local.

@@ -62,8 +62,8 @@ func Recommend(times []float64) int {
 	return slices.IndexFunc(times, func(t float64) bool { return t <= worthFactor*best || t <= best+worthSeconds })
 }
 
-// BusyNote says that the computed times do not hold on this machine, if a sample has had a processor
-// for only part of its wall time. Otherwise, or if the sample is too short to tell, it returns "".
+// BusyNote returns a warning that the machine is busy, if the sample spent much of its wall time
+// without a processor. It returns "" otherwise, and for a sample that is too short to judge.
 func BusyNote(wall, withProcessor time.Duration) string {
 	const leastWall, leastShare = 500 * time.Millisecond, 0.8
 	share := withProcessor.Seconds() / wall.Seconds()
