@@ -282,11 +282,15 @@ def test_no_child_is_left_when_python_is_killed(layout):
         wait_gone(children)
 
 
-@pytest.mark.skipif(sys.platform == "win32", reason="sends signals")
-@pytest.mark.parametrize(("how", "clue"), [("SIGKILL", "signal 9"), ("SIGSTOP", "timeout of 1 s")])
+@pytest.mark.skipif(not hasattr(os, "waitid"), reason="sends signals, and waits for their effect")
+@pytest.mark.parametrize(("how", "clue"), [("SIGKILL", "signal 9"), ("SIGSTOP", "timeout of 5 s")])
 def test_a_dead_or_hung_program_gives_a_clue(how, clue):
-    sim = Simulation("cartpole", shared=False, timeout=1 if how == "SIGSTOP" else None)
-    os.kill(sim._live().connection.pid, getattr(signal, how))
+    # The timeout also covers the program's start, which can take seconds on a busy machine.
+    sim = Simulation("cartpole", shared=False, timeout=5 if how == "SIGSTOP" else None)
+    pid = sim._live().connection.pid
+    os.kill(pid, getattr(signal, how))
+    # The program can still answer until the signal has reached all of its threads.
+    os.waitid(os.P_PID, pid, os.WEXITED | os.WSTOPPED | os.WNOWAIT)
     for _ in range(2):
         with pytest.raises(RunError, match=clue):
             sim.advance(1)
