@@ -133,6 +133,7 @@ func (c *compiler) compile() (*World, error) {
 	for _, add := range c.deferred.populations {
 		add()
 	}
+	c.defineStep()
 	c.draw()
 	c.builder.Results(results)
 	c.builder.SetForkPlanner(c.forkPlanner())

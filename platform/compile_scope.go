@@ -313,7 +313,7 @@ func ownAttributes() []attribute {
 	}
 	return []attribute{
 		{"now", "the time since the start", func(*compiler) *script.Expr {
-			return &script.Expr{Type: secondsType(), Drifts: true,
+			return &script.Expr{Type: secondsType(), Drifts: true, Clocked: true,
 				Rate:   func(*script.Frame) float64 { return 1 },
 				Number: func(f *script.Frame) float64 { return f.Now.Seconds() }}
 		}},

@@ -259,6 +259,9 @@ func (t *template) addSettings(values map[string]forkValue, path string) {
 			if slices.Contains(s.adjustable, name) {
 				v.effect = onNextUse
 			}
+			if s.follows(name) {
+				v.effect = noEffect // the next step has been scheduled
+			}
 			values[path+"."+s.name+"."+name] = v
 		}
 	}

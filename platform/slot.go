@@ -49,6 +49,8 @@ type Slot struct {
 	failed, repaired Signal[sim.None]
 	// adjustable names the settings that a fork may change.
 	adjustable []string
+	// followed names the settings that the part follows in time.
+	followed []string
 	// waits holds what Retimes has declared, by setting.
 	waits map[string]*wait
 }

@@ -367,6 +367,7 @@ func (l limit) enforce(e *script.Expr, fail func(f *script.Frame, problem string
 	// The upper limit is no bound for Highest: it is usually far too high to derive limits from.
 	low, high := e.Range()
 	tested := &script.Expr{Type: e.Type, Number: test, Drifts: e.Drifts, Memoryless: e.Memoryless}
+	tested.Clocked, tested.Next = e.Clocked, e.Next
 	if math.IsInf(l.high, 1) {
 		tested.Veto = e.Veto
 	}

@@ -36,6 +36,9 @@ type World struct {
 	public           sim.Public[public]
 	started, removed Signal[sim.None]
 	told, wake       sim.Event[sim.None]
+	// followers holds the settings that parts follow in time, and step wakes one by its index.
+	followers []follower
+	step      sim.Event[int]
 	carrying
 	// boarding is nil unless platforms can live aboard others.
 	boarding *boarding

@@ -186,6 +186,7 @@ func (c *Call) Word(param string) string {
 
 // Draws tells that the function draws random numbers.
 func (c *Call) Draws() {
+	c.unit.fleetingUses++
 	if c.unit.steady {
 		c.Report("draw it into a variable first, or use every and if",
 			"%s draws random numbers, which is not allowed here", c.Name)

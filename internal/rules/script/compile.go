@@ -75,6 +75,8 @@ type Compiler struct {
 	Observer Observer
 	// excused counts the constants that have failed under guards.
 	excused int
+	// fleetingUses counts the draws of random numbers and the uses of Frame.It.
+	fleetingUses int
 	// work counts towards maxWork.
 	work int
 }
@@ -271,6 +273,7 @@ func FitsAnyUnit(e *Expr) bool {
 
 // expr compiles an expression of any type; want only chooses among the meanings of a name.
 func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
+	fleetingBefore := u.fleetingUses
 	defer func() {
 		u.depth--
 		if r := recover(); r != nil {
@@ -281,6 +284,12 @@ func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
 			e = f.at.Report("", "%s", f.reason)
 		}
 		u.note(e)
+		if e.inIt || e.fleeting {
+			u.fleetingUses++
+		}
+		if u.fleetingUses > fleetingBefore && !e.Const {
+			e.fleeting = true
+		}
 		if !e.OK() {
 			u.observeFault()
 		}

@@ -42,7 +42,7 @@ func rate(op syntax.Token, a, b *Expr) func(*Frame) float64 {
 func nextChange(op syntax.Token, a, b *Expr, holds func(*Frame) bool) func(*Frame) sim.Time {
 	below := op == syntax.LT || op == syntax.LE
 	switch closing := rate(syntax.MINUS, a, b); {
-	case !a.Drifts && !b.Drifts:
+	case !a.Drifts && !b.Drifts, a.fleeting, b.fleeting:
 		return nil
 	case closing != nil:
 		return func(f *Frame) sim.Time {
@@ -59,6 +59,31 @@ func nextChange(op syntax.Token, a, b *Expr, holds func(*Frame) bool) func(*Fram
 		return crossing(b, a, op == syntax.GT || op == syntax.LE)
 	}
 	return nil
+}
+
+// nextOfAny returns Expr.Next of a value that depends only on some operands. It is nil unless an
+// operand drifts, and all that drift do so in steps.
+func nextOfAny(operands []*Expr) func(*Frame) sim.Time {
+	var steps []func(*Frame) sim.Time
+	for _, o := range operands {
+		if !o.Drifts {
+			continue
+		}
+		if o.Next == nil {
+			return nil
+		}
+		steps = append(steps, o.Next)
+	}
+	if steps == nil {
+		return nil
+	}
+	return func(f *Frame) sim.Time {
+		next := sim.Never
+		for _, step := range steps {
+			next = min(next, step(f))
+		}
+		return next
+	}
 }
 
 // crossing waits for x to pass a level. If strict, the level itself counts as above.

@@ -3,6 +3,7 @@ package script
 import (
 	"fmt"
 	"math"
+	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/units"
@@ -131,18 +132,25 @@ type Expr struct {
 	// Drifts is set if the value changes between events. A condition can wait for it only if it
 	// has one of the next three.
 	Drifts bool
+	// Clocked is set if the value drifts only because it is computed from the time, and not because
+	// it depends on something such as a motion, whose course events change.
+	Clocked bool
 	// Rate is the change per second of a number that is linear in time.
 	Rate func(*Frame) float64
 	// Cross compiles the search for the next time at which a number passes a level: it is at most
 	// the level on one side, and above it on the other. No level will exceed highest.
 	Cross func(highest float64) func(f *Frame, level float64) sim.Time
-	// Next is the next time at which a condition may change, or sim.Never.
+	// Next is the next time at which a condition, or a value that changes in steps, may change. It
+	// may be sim.Never. It draws no random numbers, and does not read Frame.It.
 	Next func(*Frame) sim.Time
 
 	// adopt is set for a local that has only held a plain 0 or inf. It gives that local a unit.
 	adopt func(Type) *Expr
 	// variable is set if the expression is a list variable.
 	variable *ListVariable
+	// fleeting is set if the text of the expression draws random numbers or reads Frame.It, so that
+	// Next must not compute it.
+	fleeting bool
 	// closed is set if the value depends only on constants and locals.
 	closed bool
 	// reads is nil unless the value depends only on constants and these parts of Frame.It.
@@ -217,6 +225,12 @@ func NewFunction(call func(*Call) *Expr) *Expr { return &Expr{Type: Type{Kind: F
 // From completes an expression that depends on nothing but its operands. It fails if one of them
 // has failed, drifts if one drifts, and is computed at once if all are constant.
 func (e *Expr) From(operands ...*Expr) *Expr {
+	if !e.Drifts {
+		e.Clocked = !slices.ContainsFunc(operands, func(o *Expr) bool { return o.Drifts && !o.Clocked })
+	}
+	if e.Next == nil && !e.Drifts {
+		e.Next = nextOfAny(operands)
+	}
 	constant := true
 	e.closed, e.Lasting = true, true
 	for _, o := range operands {

@@ -70,14 +70,16 @@ func (d *Definition) Compile(c *Call) *Expr {
 
 // bind binds the parameters to the arguments of a call. Each argument is computed once, by one of
 // the returned stores. In code that cannot draw random numbers or change anything, the parameter is
-// the argument expression itself, so that a condition can wait for the argument.
+// the argument expression itself, so that a condition can wait for the argument. The same holds for
+// an argument that is computed from the time, so that a part can follow a setting through a function.
 func (u *unit) bind(c *Call, params []string) (args []*Expr, stores []func(*Frame)) {
 	c.Takes(params...)
 	for _, name := range params {
 		before := u.work
 		arg := c.Arg(name, Type{})
 		param := readOnly(arg)
-		if u.steady && !arg.Const {
+		isTime := arg.Drifts && arg.Clocked && !arg.fleeting && !u.acts
+		if (u.steady || isTime) && !arg.Const {
 			param.work = u.work - before
 		} else if !arg.Const && arg.adopt == nil && arg.Type.Words() > 0 {
 			field, memory := Field{Type: arg.Type, Bounds: arg.Bounds}, u.Reserve(arg.Type.Words())

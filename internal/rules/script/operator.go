@@ -130,7 +130,7 @@ func logic(op syntax.Token, a, b *Expr) *Expr {
 	decides := op == syntax.OR
 	first := a.Next
 	second := b.Next
-	if (first != nil || !a.Drifts) && (second != nil || !b.Drifts) {
+	if (first != nil || !a.Drifts) && (second != nil || !b.Drifts) && !a.fleeting {
 		e.Next = func(f *Frame) sim.Time {
 			next := sim.Never
 			if first != nil {

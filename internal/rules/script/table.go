@@ -116,6 +116,9 @@ func (t *Table) Compile(c *Call) *Expr {
 		if key.Rate != nil {
 			e.Cross = func(float64) func(*Frame, float64) sim.Time { return t.crossing(key, e) }
 		}
+		if key.Rate != nil && key.Drifts && !key.fleeting && !t.Linear {
+			e.Next = func(f *Frame) sim.Time { return t.endOfRow(f, key) }
+		}
 		return e.From(key)
 	}
 	key := c.Arg("key", Type{}, t.names...)
@@ -138,23 +141,32 @@ func (t *Table) Compile(c *Call) *Expr {
 	return e.From(key)
 }
 
+// endOfRow returns the time at which a key that is linear in time reaches another row.
+func (t *Table) endOfRow(f *Frame, key *Expr) sim.Time {
+	speed := key.Rate(f)
+	at, turn, i := t.place(key.Number(f))
+	ahead := i
+	if speed > 0 {
+		ahead++
+	}
+	if ahead < 0 || ahead == len(t.Rows) || speed == 0 {
+		return sim.Never
+	}
+	return firstChange(f, func(f *Frame) bool {
+		_, laterTurn, k := t.place(key.Number(f))
+		return laterTurn == turn && k == i
+	}, true, f.Now.Add(max(sim.FromSeconds((t.Rows[ahead].Key-at)/speed), 1)))
+}
+
 // crossing implements Expr.Cross for a value whose key is linear in time. The value is monotonic
 // between two rows, so the search ends at the next row.
 func (t *Table) crossing(key, value *Expr) func(*Frame, float64) sim.Time {
 	return func(f *Frame, level float64) sim.Time {
-		now, speed := f.Now, key.Rate(f)
-		at, turn, i := t.place(key.Number(f))
-		ahead := i
-		if speed > 0 {
-			ahead++
-		}
-		if ahead < 0 || ahead == len(t.Rows) || speed == 0 {
+		now := f.Now
+		end := t.endOfRow(f, key)
+		if end == sim.Never {
 			return sim.Never
 		}
-		end := firstChange(f, func(f *Frame) bool {
-			_, laterTurn, k := t.place(key.Number(f))
-			return laterTurn == turn && k == i
-		}, true, now.Add(max(sim.FromSeconds((t.Rows[ahead].Key-at)/speed), 1)))
 		below := func(f *Frame) bool { return value.Number(f) <= level }
 		was := below(f)
 		f.Now = end - 1
