@@ -28,7 +28,19 @@ type outputs struct {
 }
 
 // resultScope is the scope of the section results. Its Frame.Self is a *sim.Final.
-type resultScope struct{ *scope }
+type resultScope struct {
+	*scope
+	uses *resultUses
+}
+
+// resultUses says what the formula of a result has named.
+type resultUses struct{ series, end, warmUp bool }
+
+// ignoresWarmUp reports whether the formula probably divides a statistic by the length of the run.
+func (u resultUses) ignoresWarmUp() bool { return u.series && u.end && !u.warmUp }
+
+// warmUpName is the name of the scenario's warm-up, unless the scenario declares that name itself.
+const warmUpName = "warm_up"
 
 func (g figure) expr() *script.Expr {
 	return &script.Expr{Type: g.typ, Number: func(f *script.Frame) float64 {
@@ -70,6 +82,7 @@ func (s resultScope) names() []script.Member {
 	addSeries := func(list []*series) {
 		for _, o := range list {
 			names = append(names, script.Member{Name: o.name, Get: func() *script.Expr {
+				s.uses.series = true
 				return selected{series: o}.expr(c)
 			}})
 		}
@@ -98,19 +111,24 @@ func (s resultScope) names() []script.Member {
 }
 
 func (s resultScope) Names() []string {
-	return append([]string{"params"}, namesOf(s.names(), func(m script.Member) string { return m.Name })...)
+	return append([]string{"params", warmUpName}, namesOf(s.names(), func(m script.Member) string { return m.Name })...)
 }
 
 func (s resultScope) Lookup(name string, want script.Type) *script.Expr {
 	for _, m := range s.names() {
 		if m.Name == name {
+			s.uses.end = s.uses.end || name == "end"
 			return m.Get()
 		}
 	}
 	if slices.Contains(s.compiler.outputs.brokenSeries, name) {
 		return script.Failed()
 	}
-	return s.scope.Lookup(name, want)
+	if e := s.scope.Lookup(name, want); e != nil || name != warmUpName {
+		return e
+	}
+	s.uses.warmUp = true
+	return figure{typ: secondsType(), of: func(f *sim.Final) float64 { return f.WarmUp().Seconds() }}.expr()
 }
 
 func (s resultScope) Help(name string) string {
@@ -124,7 +142,7 @@ func (s resultScope) Help(name string) string {
 var inUnitPattern = regexp.MustCompile(`(?s)^(.*\S)\s+in\s+([^\s().]+)\s*$`)
 
 // readResult compiles an entry of the section results, and returns it with its unit.
-func (out *outputs) readResult(node scenario.Node) (value *script.Expr, unit string) {
+func (out *outputs) readResult(node scenario.Node, uses *resultUses) (value *script.Expr, unit string) {
 	value = out.values.literal(node, boolType())
 	if value != nil {
 		return value, ""
@@ -148,7 +166,7 @@ func (out *outputs) readResult(node scenario.Node) (value *script.Expr, unit str
 	}
 	// A result that cannot be computed is null, and does not prevent the run.
 	out.scripts.Under(script.Undecided, func() {
-		value = out.scripts.Steady(text, resultScope{out.values.globalScope(node)}, want)
+		value = out.scripts.Steady(text, resultScope{out.values.globalScope(node), uses}, want)
 	})
 	if unit == "" || !value.OK() {
 		return value, value.Type.Dim.Unit()
@@ -164,12 +182,17 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 	w := out.world
 	own := map[string]*script.Expr{}
 	names := []string{}
+	var ignoringWarmUp []string
 	unitOf := map[string]string{}
 	for _, e := range out.doc.Section("results").Entries() {
 		if ValidName(e.Key, e.Value.Key()) && out.isResult(e.Key) {
 			e.Value.Key().Errorf("choose another name", "there is already a result called %s", e.Key)
 		}
-		value, unit := out.readResult(e.Value)
+		var uses resultUses
+		value, unit := out.readResult(e.Value, &uses)
+		if uses.ignoresWarmUp() {
+			ignoringWarmUp = append(ignoringWarmUp, e.Key)
+		}
 		if value.OK() && value.Type.Kind != script.Number && value.Type.Kind != script.Bool {
 			e.Value.Errorf("", "expected a number or true or false, not %v", value.Type)
 		}
@@ -178,7 +201,13 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 		names = append(names, e.Key)
 	}
 	out.builder.DescribeResults(out.describeResults(names, unitOf))
-	return func(f *sim.Final) (map[string]any, error) { return w.allResults(f, own), nil }
+	return func(f *sim.Final) (map[string]any, error) {
+		if f.WarmUp() > 0 && len(ignoringWarmUp) > 0 {
+			f.Warnf("these results use end, although the statistics count only from warm_up: %s; "+
+				"for a rate, divide by (end - warm_up)", strings.Join(ignoringWarmUp, ", "))
+		}
+		return w.allResults(f, own), nil
+	}
 }
 
 // describeResults describes the results for summaries and sweeps. On entry, unitOf holds the units

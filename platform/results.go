@@ -18,6 +18,7 @@ type figure struct {
 
 // allResults computes the results of a run. own holds the entries of the section results.
 func (w *World) allResults(f *sim.Final, own map[string]*script.Expr) map[string]any {
+	f.WholeRun() // the census is of the end, and each figure answers for itself
 	results := w.standardResults(f)
 	for _, o := range w.series {
 		putResult(results, o.name, w.results(o, f))

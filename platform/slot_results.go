@@ -12,7 +12,8 @@ import (
 )
 
 // Result adds a number in a base unit to the results, as SERVICE.NAME. The result is null if the
-// callback returns NaN. The section "results" can use the number.
+// callback returns NaN. The section "results" can use the number. A callback that reads it from
+// states names it with f.WholeRun, if it then includes the warm-up.
 func (s *Slot) Result(name, unit string, of func(f *sim.Final) float64) {
 	if !s.part.service {
 		panic("only a service can call Result")
@@ -24,6 +25,7 @@ func (s *Slot) Result(name, unit string, of func(f *sim.Final) float64) {
 // Outcome adds the mean, min and max of a number to the results, as TEMPLATE.PART.NAME. They are
 // taken over the template's platforms that exist at the end. The section "results" can also use the
 // number of a single platform. The callback runs outside any event, so it can only read states.
+// A run with a warm-up therefore names the outcome as one that covers the whole run.
 func (s *Slot) Outcome(name, unit string, of func(p *Platform, end sim.Time) float64) {
 	s.mustBePart("Outcome")
 	c := s.compiler
@@ -32,6 +34,7 @@ func (s *Slot) Outcome(name, unit string, of func(p *Platform, end sim.Time) flo
 	typ := s.numberType(unit)
 	over := func(only sim.EntityID, pick func(stats.Moments) float64) func(*sim.Final) float64 {
 		return func(f *sim.Final) float64 {
+			f.WholeRun(path)
 			var all stats.Moments
 			sim.Each(f, s.template.kind, func(id sim.EntityID, state *core) {
 				if state.Started && (only == 0 || id == only) {

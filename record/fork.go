@@ -11,7 +11,7 @@ import (
 // Fork returns a recorder without files whose statistics continue from a state that Save returned.
 // It needs none of that recording's files. As a result, Rows yields only later rows, and if the
 // program has another end time, the saved bins are redistributed approximately over the new ones.
-// All other statistics are exact.
+// All other statistics are exact. The warm-up may change to a time after all saved observations.
 func Fork(p *sim.Program, state []byte) (*Recorder, error) {
 	r, err := prepare(p, Options{})
 	if err != nil {
@@ -24,9 +24,16 @@ func Fork(p *sim.Program, state []byte) (*Recorder, error) {
 	if err != nil {
 		return nil, err
 	}
+	if s.warmUp != r.warmUp && r.warmUp <= s.now {
+		return nil, &ChangeError{What: "warm-up", Saved: s.warmUp.String(), Asked: r.warmUp.String(),
+			Remedy: "that time has passed: keep warm_up as it was, or set it to the time of the checkpoint or later"}
+	}
 	r.now = s.now
 	for i, to := range r.series {
 		to.meter, to.kept.lacking = s.series[i].meter, s.series[i].kept > 0
+		if s.warmUp != r.warmUp {
+			postponeWarmUp(to.meter, r.warmUp)
+		}
 		if g, ok := to.meter.(*gauge); ok {
 			g.setSampleTimes(s.series[i].at, to.info.At)
 		}
@@ -57,7 +64,8 @@ func (r *Recorder) PrependRows(series int, past *Recorder) {
 // new time that has already passed gets NaN.
 func (g *gauge) setSampleTimes(before, times []sim.Time) {
 	known := g.at
-	for g.at, g.asked = nil, times; len(g.asked) > 0 && g.count > 0 && g.asked[0] <= g.since; g.asked = g.asked[1:] {
+	hasAdvanced := g.count > 0 || g.since > 0 || len(known) > 0
+	for g.at, g.asked = nil, times; len(g.asked) > 0 && hasAdvanced && g.asked[0] <= g.since; g.asked = g.asked[1:] {
 		level := math.NaN()
 		if i, ok := slices.BinarySearch(before[:len(known)], g.asked[0]); ok {
 			level = known[i]

@@ -89,7 +89,7 @@ func (s *series) choose(from, to sim.Time) (t GlanceTable) {
 }
 
 // Level returns a gauge's level, a counter's total, a sample's last value or a table's number of
-// rows. It is NaN for a sample without values.
+// rows. All but the first count from the warm-up. It is NaN for a sample without values.
 func (r *Recorder) Level(series int) float64 {
 	switch m := total(r.series[series].meter).(type) {
 	case *gauge:
@@ -109,7 +109,7 @@ func (r *Recorder) Level(series int) float64 {
 
 // Statistics returns a state for Fork, without the rows of tables.
 func (r *Recorder) Statistics() []byte {
-	bare := &Recorder{options: r.options, cursor: r.cursor, now: r.now}
+	bare := &Recorder{options: r.options, cursor: r.cursor, now: r.now, warmUp: r.warmUp}
 	for _, s := range r.series {
 		bare.series = append(bare.series, &series{info: s.info, meter: s.meter})
 	}

@@ -25,15 +25,18 @@ type labeled struct {
 	keys  []uint64
 	byKey map[uint64]int
 	kind  sim.SeriesKind
+	// warmUp is for the meters of new keys.
+	warmUp sim.Time
 	// levels is the sum of a gauge's levels over all labels, compensated against rounding drift.
 	levels sum
 	// decoded is the current observation; a local variable would escape to the heap.
 	decoded sim.Observation
 }
 
-func newLabeled(info *sim.SeriesInfo, g grid) *labeled {
+func newLabeled(info *sim.SeriesInfo, g grid, warmUp sim.Time) *labeled {
 	plain := &sim.SeriesInfo{Kind: info.Kind}
-	l := &labeled{total: newMeter(plain, g), each: make([]meter, len(info.Labels)), kind: info.Kind}
+	l := &labeled{total: newMeter(plain, g, warmUp), each: make([]meter, len(info.Labels)),
+		kind: info.Kind, warmUp: warmUp}
 	if isKeyed(info) {
 		l.byKey = map[uint64]int{}
 	}
@@ -41,7 +44,7 @@ func newLabeled(info *sim.SeriesInfo, g grid) *labeled {
 		if info.Kind == sim.SampleSeries {
 			l.each[i] = &smallSample{}
 		} else {
-			l.each[i] = newMeter(plain, newGrid(1, g.end))
+			l.each[i] = newMeter(plain, newGrid(1, g.end), warmUp)
 		}
 	}
 	return l
@@ -57,12 +60,12 @@ func (l *labeled) labelFor(key uint64) int {
 	if !known {
 		label = len(l.keys)
 		l.byKey[key], l.keys = label, append(l.keys, key)
-		l.each = append(l.each, newMeter(&sim.SeriesInfo{Kind: l.kind}, newGrid(1, sim.Never)))
+		l.each = append(l.each, newMeter(&sim.SeriesInfo{Kind: l.kind}, newGrid(1, sim.Never), l.warmUp))
 	}
 	return label
 }
 
-func (l *labeled) observe(o *sim.Observation, bin int) {
+func (l *labeled) observe(o *sim.Observation, bin int, counts bool) {
 	label, op, v := o.Labeled()
 	if l.byKey != nil {
 		label = l.labelFor(keyOf(o))
@@ -73,13 +76,13 @@ func (l *labeled) observe(o *sim.Observation, bin int) {
 	d.Value = v
 	if g, ok := l.each[label].(*gauge); ok {
 		l.levels.add(-g.level)
-		g.observe(d, 0)
+		g.observe(d, 0, counts)
 		l.levels.add(g.level)
 		d.Op, d.Value = sim.OpSet, l.levels.value()
 	} else {
-		l.each[label].observe(d, 0)
+		l.each[label].observe(d, 0, counts)
 	}
-	l.total.observe(d, bin)
+	l.total.observe(d, bin, counts)
 }
 
 func (l *labeled) stats(end sim.Time) sim.Stats {
@@ -128,7 +131,10 @@ type smallSample struct {
 	min, max, last float64
 }
 
-func (s *smallSample) observe(o *sim.Observation, _ int) {
+func (s *smallSample) observe(o *sim.Observation, _ int, counts bool) {
+	if !counts {
+		return
+	}
 	if s.moments.weight == 0 {
 		s.min, s.max = o.Value, o.Value
 	}

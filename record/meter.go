@@ -8,9 +8,9 @@ import (
 )
 
 // meter computes the statistics of one series. In observe, bin is the bin of the observation's
-// time.
+// time, and counts is false within the warm-up, which reaches only the bins and a gauge's level.
 type meter interface {
-	observe(o *sim.Observation, bin int)
+	observe(o *sim.Observation, bin int, counts bool)
 	stats(end sim.Time) sim.Stats
 	// save appends the meter's state to b.
 	save(b []byte) []byte
@@ -18,15 +18,16 @@ type meter interface {
 	load(r *reader, now sim.Time)
 }
 
-func newMeter(info *sim.SeriesInfo, g grid) meter {
+func newMeter(info *sim.SeriesInfo, g grid, warmUp sim.Time) meter {
 	if len(info.Labels) > 0 || isKeyed(info) {
-		return newLabeled(info, g)
+		return newLabeled(info, g, warmUp)
 	}
 	switch info.Kind {
 	case sim.CounterSeries:
 		return &counter{bins: make([]float64, g.n)}
 	case sim.GaugeSeries:
-		return &gauge{level: info.Start, min: info.Start, max: info.Start, asked: info.At, cursor: g.cursor(), bins: make([]float64, g.n)}
+		return &gauge{level: info.Start, min: info.Start, max: info.Start, warmUp: warmUp,
+			asked: info.At, cursor: g.cursor(), bins: make([]float64, g.n)}
 	case sim.SampleSeries:
 		return &sample{sums: make([]float64, g.n), counts: make([]int64, g.n)}
 	}
@@ -41,18 +42,22 @@ type counter struct {
 	bins  []float64
 }
 
-func (c *counter) observe(o *sim.Observation, bin int) {
+func (c *counter) observe(o *sim.Observation, bin int, counts bool) {
 	if !c.rows {
-		c.add(o.Value, bin)
+		c.add(o.Value, bin, counts)
 		return
 	}
-	c.count++
+	if counts {
+		c.count++
+	}
 	c.bins[bin]++
 }
 
-func (c *counter) add(v float64, bin int) {
-	c.count++
-	c.total.add(v)
+func (c *counter) add(v float64, bin int, counts bool) {
+	if counts {
+		c.count++
+		c.total.add(v)
+	}
 	c.bins[bin] += v
 }
 
@@ -71,13 +76,15 @@ type sample struct {
 	counts    []int64
 }
 
-func (s *sample) observe(o *sim.Observation, bin int) { s.add(o.Value, bin) }
+func (s *sample) observe(o *sim.Observation, bin int, counts bool) { s.add(o.Value, bin, counts) }
 
-func (s *sample) add(v float64, bin int) {
-	s.moments.add(v, 1)
-	s.total.add(v)
-	s.quantiles.add(v)
-	s.last = v
+func (s *sample) add(v float64, bin int, counts bool) {
+	if counts {
+		s.moments.add(v, 1)
+		s.total.add(v)
+		s.quantiles.add(v)
+		s.last = v
+	}
 	s.sums[bin] += v
 	s.counts[bin]++
 }
@@ -109,6 +116,8 @@ type gauge struct {
 	everyLevel bool
 	// since is the time up to which the level has been integrated.
 	since sim.Time
+	// warmUp is the time from which min, max, integral and moments count.
+	warmUp sim.Time
 	// integral is the integral of the level over ticks. It is exact for whole-number levels while
 	// it stays below 2^53.
 	integral sum
@@ -120,9 +129,11 @@ type gauge struct {
 	bins   []float64
 }
 
-func (g *gauge) observe(o *sim.Observation, _ int) {
+func (g *gauge) observe(o *sim.Observation, _ int, counts bool) {
 	g.advance(o.Time)
-	g.count++
+	if counts {
+		g.count++
+	}
 	if o.Op == sim.OpAdd {
 		g.level += o.Value
 	} else {
@@ -135,7 +146,7 @@ func (g *gauge) observe(o *sim.Observation, _ int) {
 
 // extremes returns min and max with the present level.
 func (g *gauge) extremes() (least, most float64) {
-	if g.since == 0 && !g.everyLevel {
+	if g.since <= g.warmUp && !g.everyLevel {
 		return g.level, g.level
 	}
 	return min(g.min, g.level), max(g.max, g.level)
@@ -152,9 +163,11 @@ func (g *gauge) advance(t sim.Time) {
 		return
 	}
 	g.min, g.max = g.extremes()
-	span := float64(t.Sub(g.since))
-	g.integral.add(float64(g.level * span))
-	g.moments.add(g.level, span)
+	if t > g.warmUp {
+		span := float64(t.Sub(max(g.since, g.warmUp)))
+		g.integral.add(float64(g.level * span))
+		g.moments.add(g.level, span)
+	}
 	for g.since < t {
 		bin := g.cursor.at(g.since)
 		stop := min(t, g.cursor.stop)

@@ -8,7 +8,8 @@ import (
 )
 
 // Peak is a sink that keeps only the maximum of one series: of a gauge's level, a counter's total,
-// a sample's values or a table's number of rows. The labels of a series count together.
+// a sample's values or a table's number of rows, from the warm-up on. The labels of a series count
+// together.
 type Peak struct {
 	Max float64
 
@@ -20,6 +21,9 @@ type Peak struct {
 	value  sum
 	// levels holds a gauge's level for each label or key, and is nil for other series.
 	levels map[uint64]float64
+	warmUp sim.Time
+	// warming is set until the run has passed warmUp. Max lacks the level of a gauge until then.
+	warming bool
 }
 
 // Peak returns a Peak for a series, starting from its current value. It does not change the
@@ -44,7 +48,20 @@ func (r *Recorder) Peak(index int) *Peak {
 		p.Max = math.Inf(-1)
 	}
 	p.value.total = p.Max
+	p.warmUp = r.warmUp
+	if p.warming = r.now < r.warmUp; p.warming {
+		p.Max = math.Inf(-1)
+	}
 	return p
+}
+
+// Reach tells p that the run has reached a time. Once that is after the warm-up, the level which a
+// gauge has kept from the warm-up counts.
+func (p *Peak) Reach(t sim.Time) {
+	if p.warming && t > p.warmUp {
+		p.warming = false
+		p.Max = max(p.Max, p.value.value())
+	}
 }
 
 // Clone returns an independent copy.
@@ -62,8 +79,13 @@ func (p *Peak) Observe(obs []sim.Observation) error {
 			if reason := s.check(o); reason != "" {
 				return &ObservationError{Series: s.info.Name, Kind: p.kinds[o.Kind], Entity: o.Entity, Time: o.Time, Reason: reason}
 			}
-			p.observe(o)
-			p.Max = max(p.Max, p.value.value())
+			p.Reach(o.Time)
+			if o.Time >= p.warmUp {
+				p.observe(o)
+				p.Max = max(p.Max, p.value.value())
+			} else if s.info.Kind == sim.GaugeSeries {
+				p.observe(o)
+			}
 		}
 	}
 	return nil

@@ -25,8 +25,10 @@ type Recorder struct {
 	options Options
 	cursor  cursor
 	now     sim.Time
-	series  []*series
-	events  table
+	// warmUp is the time from which the statistics count.
+	warmUp sim.Time
+	series []*series
+	events table
 	// outputs are the files to be completed, in the order of Outputs.
 	outputs []*output
 	// lateEvents are the event files that Finish makes from the spool.
@@ -139,12 +141,13 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 	if o.Bins == 0 && p.Steps.Every > 0 {
 		g = newGrid(p.Steps.Rows(p.End))
 	}
-	r := &Recorder{prog: p, options: o, cursor: g.cursor(), tracks: tracksOf(p, o), live: p.Journal.Live()}
+	r := &Recorder{prog: p, options: o, cursor: g.cursor(), warmUp: p.WarmUp,
+		tracks: tracksOf(p, o), live: p.Journal.Live()}
 	for _, info := range p.Series {
 		if info.Kind == sim.GaugeSeries && !slices.IsSorted(info.At) {
 			return nil, fmt.Errorf("gauge %s: sample times must be in ascending order", info.Name)
 		}
-		s := &series{info: info, meter: newMeter(info, g)}
+		s := &series{info: info, meter: newMeter(info, g, p.WarmUp)}
 		s.bare = !s.takesRows() && info.Kind != sim.GaugeSeries && !o.Rebin
 		s.fields = tableFields(info)
 		for _, f := range s.fields {
@@ -321,7 +324,7 @@ func (r *Recorder) take(obs []sim.Observation) error {
 		}
 		r.now = o.Time
 		if r.isBareValue(o) {
-			r.series[o.Series].addValue(o.Value, r.cursor.at(o.Time))
+			r.series[o.Series].addValue(o.Value, r.cursor.at(o.Time), r.counts(o))
 			continue
 		}
 		if reason := r.check(o); reason != "" {
@@ -348,7 +351,9 @@ func (r *Recorder) check(o *sim.Observation) string {
 // observe records an observation that has been checked.
 func (r *Recorder) observe(o *sim.Observation) error {
 	if o.Op == places.Op {
-		r.place(o)
+		if r.counts(o) {
+			r.place(o)
+		}
 		return nil
 	}
 	if o.Series == sim.TraceSeries {
@@ -356,7 +361,7 @@ func (r *Recorder) observe(o *sim.Observation) error {
 	}
 	s := r.series[o.Series]
 	r.measure(s, o)
-	if s.isSubtotal(o) {
+	if s.isSubtotal(o) && r.counts(o) {
 		s.countSubtotal(o)
 	}
 	if r.spool != nil && r.spools(s) {
@@ -545,11 +550,11 @@ func (r *Recorder) measure(s *series, o *sim.Observation) {
 		if late := o.Time % step; late < min(step/1000, sim.Time(sim.Microsecond)) {
 			early := *o
 			early.Time -= late
-			s.meter.observe(&early, bin)
+			s.meter.observe(&early, bin, r.counts(o))
 			return
 		}
 	}
-	s.meter.observe(o, bin)
+	s.meter.observe(o, bin, r.counts(o))
 }
 
 // blank sets the bins that an interrupted run did not reach to NaN.

@@ -16,9 +16,11 @@ const exactLimit = 1 << 52
 type tally struct {
 	counter *counter
 	series  uint16
-	bin     int
-	count   int64
-	sum     float64
+	// counts is false if the increments are within the warm-up.
+	counts bool
+	bin    int
+	count  int64
+	sum    float64
 	// size is the sum of the increments' wholeSize.
 	size float64
 }
@@ -67,11 +69,14 @@ func (r *Recorder) Reduce(regions [][]sim.Observation) {
 	}
 	r.excludeInexact(summed)
 	for t := range r.eachTally {
-		if summed[t.series] {
+		if !summed[t.series] {
+			continue
+		}
+		if t.counts {
 			t.counter.count += t.count
 			t.counter.total.add(t.sum)
-			t.counter.bins[t.bin] += t.sum
 		}
+		t.counter.bins[t.bin] += t.sum
 	}
 	r.team.Each(len(regions), func(i int) { regions[i] = withoutIncrements(regions[i], summed) })
 }
@@ -108,28 +113,32 @@ func (r *Recorder) tallyRegion(to *regionTallies, obs []sim.Observation, summed 
 		isLast := i == len(obs)-1
 		value := o.Value
 		count := s.increments(o)
+		counts := r.counts(o)
 		if l, ok := s.meter.(*labeled); ok {
 			var label int
 			label, _, value = o.Labeled()
 			if l.byKey != nil {
 				label = l.byKey[keyOf(o)]
 			}
-			tallies.find(l.each[label], o.Series, label, 0).add(value, count, isLast)
+			tallies.find(l.each[label], o.Series, label, 0, counts).add(value, count, isLast)
 		}
-		tallies.find(total(s.meter), o.Series, -1, cursor.at(o.Time)).add(value, count, isLast)
+		tallies.find(total(s.meter), o.Series, -1, cursor.at(o.Time), counts).add(value, count, isLast)
 		tallies.increments++
 	}
 	*to = tallies
 }
 
 // find returns a tally for a bin of a counter. The label is -1 for the total of the series.
-func (t *regionTallies) find(m meter, series uint16, label, bin int) *tally {
+func (t *regionTallies) find(m meter, series uint16, label, bin int, counts bool) *tally {
 	c := m.(*counter)
 	latest := &t.latest[uint8(int(series)*37+label)]
-	if int(*latest) >= len(t.list) || t.list[*latest].counter != c || t.list[*latest].bin != bin {
-		*latest = int32(len(t.list))
-		t.list = append(t.list, tally{counter: c, series: series, bin: bin})
+	if int(*latest) < len(t.list) {
+		if last := &t.list[*latest]; last.counter == c && last.bin == bin && last.counts == counts {
+			return last
+		}
 	}
+	*latest = int32(len(t.list))
+	t.list = append(t.list, tally{counter: c, series: series, counts: counts, bin: bin})
 	return &t.list[*latest]
 }
 

@@ -129,18 +129,23 @@ func TestReducingChangesNoBit(t *testing.T) {
 			}
 		},
 	} {
-		t.Run(name, func(t *testing.T) { compareReduced(t, Options{Bins: 7}, extra) })
+		t.Run(name, func(t *testing.T) { compareReduced(t, Options{Bins: 7}, 0, extra) })
 	}
+	t.Run("a warm-up that ends within a bin", func(t *testing.T) {
+		compareReduced(t, Options{Bins: 7}, sim.Time(13*sim.Second), func(*sim.Context, *countingSeries) {})
+	})
 	t.Run("rebin", func(t *testing.T) {
 		o := Options{Level: Summary, Resumable: true, Rebin: true}
-		compareReduced(t, o, func(*sim.Context, *countingSeries) {})
+		compareReduced(t, o, 0, func(*sim.Context, *countingSeries) {})
 	})
 }
 
-func compareReduced(t *testing.T, o Options, extra func(*sim.Context, *countingSeries)) {
+func compareReduced(t *testing.T, o Options, warmUp sim.Time, extra func(*sim.Context, *countingSeries)) {
 	start := func() *Recorder {
 		o.Dir = t.TempDir()
-		r, err := New(countingProgram(t, extra), o)
+		p := countingProgram(t, extra)
+		p.WarmUp = warmUp
+		r, err := New(p, o)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -49,8 +49,8 @@ func (r *Recorder) Save() ([]byte, error) {
 // state; longer ones are truncated to their saved lengths. The new recorder is resumable, and its
 // final output is byte-identical to that of an uninterrupted recording.
 //
-// The program must declare the same series. Other changes are limited, and a refused one gives a
-// *ChangeError:
+// The program must have the same series and warm-up. Other changes are limited, and a refused one
+// gives a *ChangeError:
 //
 //   - The level and formats may change if no started file would be left incomplete, and either
 //     Rebin was and is set or the saved level is off. Tables that were not written before are
@@ -115,6 +115,9 @@ func planResume(p *sim.Program, o Options, state []byte) (*Recorder, *saved, err
 // compare refuses the changes of settings that a resume does not allow.
 func (r *Recorder) compare(s *saved) error {
 	o := r.options
+	if s.warmUp != r.warmUp {
+		return &ChangeError{What: "warm-up", Saved: s.warmUp.String(), Asked: r.warmUp.String()}
+	}
 	if err := r.compareFiles(s); err != nil {
 		return err
 	}

@@ -25,6 +25,7 @@ type binnedValue struct {
 	value  float64
 	bin    int32
 	series uint16
+	counts bool
 }
 
 // takeSifted is take, with the checks done in parallel.
@@ -53,7 +54,7 @@ func (r *Recorder) sift(to *sifted, obs []sim.Observation) {
 		case i > 0 && o.Time < obs[i-1].Time:
 			return
 		case r.isBareValue(o):
-			values = append(values, binnedValue{o.Value, int32(cursor.at(o.Time)), o.Series})
+			values = append(values, binnedValue{o.Value, int32(cursor.at(o.Time)), o.Series, r.counts(o)})
 		case r.surelyAccepts(o):
 			others = append(others, o)
 		default:
@@ -69,7 +70,7 @@ func (r *Recorder) takeBatch(b *sifted, obs []sim.Observation) error {
 	}
 	r.now = obs[len(obs)-1].Time
 	for _, v := range b.values {
-		r.series[v.series].addValue(v.value, int(v.bin))
+		r.series[v.series].addValue(v.value, int(v.bin), v.counts)
 	}
 	const ahead = 8 // the observations are in the caches of other cores
 	for i, o := range b.others {
@@ -106,11 +107,11 @@ func (r *Recorder) surelyAccepts(o *sim.Observation) bool {
 }
 
 // addValue measures a value of a series for which bare is set.
-func (s *series) addValue(v float64, bin int) {
+func (s *series) addValue(v float64, bin int, counts bool) {
 	switch m := s.meter.(type) {
 	case *counter:
-		m.add(v, bin)
+		m.add(v, bin, counts)
 	case *sample:
-		m.add(v, bin)
+		m.add(v, bin, counts)
 	}
 }

@@ -23,6 +23,7 @@ import (
 //	        a journal with a block has this section too
 //	inputs  those of participants; only in version 3
 //	run     level and formats (1 byte each), number of bins, end, time reached
+//	warm-up its end; only in versions 13 to 24, which are otherwise 1 to 12
 //	series  their number, then each series' declaration, sample times and meter; for a
 //	        table also the number of kept rows, and the rows if the spool lacks them;
 //	        in version 3, its recent rows come first
@@ -41,8 +42,10 @@ const (
 	// placesStep is what the section of places adds to the version.
 	placesStep = 3
 	// rolledStep is what the section of a journal that has rolled over adds.
-	rolledStep  = 2 * placesStep
-	lastVersion = liveVersion + placesStep + rolledStep
+	rolledStep = 2 * placesStep
+	// warmUpStep is what the section of a warm-up adds.
+	warmUpStep  = 2 * rolledStep
+	lastVersion = liveVersion + placesStep + rolledStep + warmUpStep
 	stateHead   = len(stateMagic) + 1
 	stateSum    = 8
 )
@@ -84,11 +87,20 @@ func openState(state []byte) (*reader, error) {
 
 // versionOf returns the version of an opened state without the steps, and whether it has places.
 func versionOf(state []byte) (version byte, placed bool) {
-	if version = state[len(stateMagic)]; version > rolledStep {
+	if version, _ = versionWithoutWarmUp(state); version > rolledStep {
 		version -= rolledStep
 	}
 	if version > liveVersion {
 		return version - placesStep, true
+	}
+	return version, false
+}
+
+// versionWithoutWarmUp returns the version of an opened state without warmUpStep, and whether the
+// state has a warm-up.
+func versionWithoutWarmUp(state []byte) (version byte, hasWarmUp bool) {
+	if version = state[len(stateMagic)]; version > warmUpStep {
+		return version - warmUpStep, true
 	}
 	return version, false
 }
@@ -184,6 +196,7 @@ type saved struct {
 	live    bool
 	grid    grid
 	now     sim.Time
+	warmUp  sim.Time
 	series  []savedSeries
 	// tracked is Recorder.trackedKinds.
 	tracked string
@@ -216,6 +229,10 @@ func (r *Recorder) encode(files []FileState) []byte {
 	b = binary.AppendUvarint(b, uint64(r.cursor.grid.n))
 	b = binary.AppendUvarint(b, uint64(r.cursor.grid.end))
 	b = binary.AppendUvarint(b, uint64(r.now))
+	if r.warmUp > 0 {
+		b[len(stateMagic)] += warmUpStep
+		b = binary.AppendUvarint(b, uint64(r.warmUp))
+	}
 	b = binary.AppendUvarint(b, uint64(len(r.series)))
 	for _, s := range r.series {
 		b = appendString(b, s.declaration())
@@ -285,6 +302,9 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 	s.grid.n = int(r.integer(maxBins))
 	s.grid.end = sim.Time(r.integer(math.MaxInt64))
 	s.now = sim.Time(r.integer(math.MaxInt64))
+	if _, has := versionWithoutWarmUp(state); has {
+		s.warmUp = sim.Time(r.integer(math.MaxInt64))
+	}
 	n := r.integer(math.MaxInt64)
 	if r.Err() != nil || s.level > Raw || s.grid.n < 1 || sim.Time(s.grid.n) > s.grid.end {
 		return nil, &DamageError{"", reason(nil, "it is truncated or contains invalid data")}
@@ -322,7 +342,7 @@ func (s *saved) readSeries(r *reader, declared *series) (out savedSeries, err er
 	info := *declared.info
 	info.At = readTimes(r, r.count())
 	if r.Err() == nil && r.Len() >= s.grid.n {
-		out.at, out.meter = info.At, newMeter(&info, s.grid)
+		out.at, out.meter = info.At, newMeter(&info, s.grid, s.warmUp)
 		if out.meter.load(r, s.now); s.formats&formatLasting == 0 {
 			countEveryLevel(out.meter)
 		}
@@ -439,7 +459,7 @@ func (s *sample) load(r *reader, _ sim.Time) {
 	s.last = r.float()
 	r.floats(s.sums)
 	for i := range s.counts {
-		s.counts[i] = r.integer(s.quantiles.n)
+		s.counts[i] = r.integer(math.MaxInt64)
 	}
 }
 

@@ -9,8 +9,8 @@ import (
 )
 
 // A subtotal is one observation that stands for several increments of a counter, with the same
-// label and in the same bin. It is the first of those increments, with their sum as its value and
-// their number appended to its row.
+// label, in the same bin and on the same side of the warm-up. It is the first of those increments,
+// with their sum as its value and their number appended to its row.
 
 // countSize is the size of the number of increments in the row of a subtotal.
 const countSize = 8
@@ -71,6 +71,7 @@ type Adder struct {
 	// summed marks the counters among the series.
 	summed []bool
 	grid   grid
+	warmUp sim.Time
 	// room is what is left of the member's share of exactLimit.
 	room float64
 	// subtotals is a buffer that Sum reuses.
@@ -93,6 +94,8 @@ type subtotalKey struct {
 	series int
 	label  uint64
 	bin    int
+	// counts is false within the warm-up.
+	counts bool
 }
 
 // NewAdder returns an Adder for one member of a cluster with the given number of members. o holds
@@ -108,7 +111,7 @@ func NewAdder(p *sim.Program, o Options, members int) (*Adder, error) {
 		return nil, nil
 	}
 	room := math.Floor(exactLimit / float64(members))
-	return &Adder{series: r.series, summed: summed, grid: r.cursor.grid, room: room}, nil
+	return &Adder{series: r.series, summed: summed, grid: r.cursor.grid, warmUp: r.warmUp, room: room}, nil
 }
 
 // CountRecorded makes IsExact allow for what a resumed recording has counted before. One member
@@ -162,7 +165,7 @@ func (a *Adder) Sum(obs []sim.Observation) []sim.Observation {
 			continue
 		}
 		label, value := a.series[o.Series].labelAndValue(o)
-		t := a.find(subtotalKey{int(o.Series), label, cursor.at(o.Time)})
+		t := a.find(subtotalKey{int(o.Series), label, cursor.at(o.Time), o.Time >= a.warmUp})
 		if t.count == 0 {
 			t.place = len(kept)
 			kept = append(kept, *o)

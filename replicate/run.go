@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"slices"
 
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -45,7 +46,9 @@ type Result struct {
 	Infinite map[string]int
 	// NullBooleans names the results that are booleans without a value.
 	NullBooleans []string
-	// Warnings are those of node.Outcome.
+	// WarmUp is the time from which the statistics count.
+	WarmUp sim.Time
+	// Warnings are those of node.Outcome, and then those about the results.
 	Warnings []string
 	// Series has the statistics by name; it is empty with Options.Split.
 	Series   map[string]sim.Stats
@@ -80,10 +83,12 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 		r.Early = &both.result
 	}
 	m := &measured{Recorder: recorder, past: func() (*record.Recorder, error) { return o.From.replay(ctx, p.Model) }}
-	r.Warnings = out.Warnings
+	r.WarmUp = p.WarmUp
 	r.Entities = out.Entities
 	r.Timeline = timelineOf(p)
-	r.Results, r.Infinite, r.NullBooleans, err = summary.ResultsAndNulls(out.Final(m))
+	final := out.Final(m)
+	r.Results, r.Infinite, r.NullBooleans, err = summary.ResultsAndNulls(final)
+	r.Warnings = slices.Concat(out.Warnings, final.Warnings())
 	return r, cmp.Or(m.err, err)
 }
 

@@ -106,6 +106,7 @@ func (s *splitter) extend(ctx context.Context, p *sim.Program, from path, seed u
 	if err != nil {
 		return path{}, err
 	}
+	peak.Reach(out.End)
 	if len(s.result.Warnings) == 0 { // one trial's warnings represent all
 		s.result.Warnings = out.Warnings
 	}

@@ -23,6 +23,7 @@
 //	title: A day over the United States
 //	seed: 1                 # whole number, 0 to 2^64-1, default 1
 //	end: 1 d                # may be left out if the model sets an end
+//	warm_up: 2 h            # statistics count from here on; default 0
 //	space:                  # may be left out if the model sets a space
 //	  kind: earth           # plane, torus or earth
 //	  west: -125 deg        # east, south, north alike; default: the whole earth

@@ -176,7 +176,9 @@ func (l *loader) reader() Reader {
 func (l *loader) sections() []string {
 	keys := sections()
 	if r := l.reader(); r != nil {
-		keys = slices.DeleteFunc(keys, func(key string) bool { return key == inputsKey && slices.Contains(r.Sections(), key) })
+		keys = slices.DeleteFunc(keys, func(key string) bool {
+			return (key == inputsKey || key == warmUpKey) && slices.Contains(r.Sections(), key)
+		})
 		return slices.Insert(keys, slices.Index(keys, "params")+1, r.Sections()...)
 	}
 	return keys

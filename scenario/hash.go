@@ -22,6 +22,10 @@ func (l *loader) hashInputs(end sim.Time, space sim.Space) *hasher {
 	h.number(uint64(s.Model.Version))
 	h.number(s.Seed)
 	h.number(uint64(end))
+	if l.warmUp > 0 { // a scenario without a warm-up keeps the hash that its stored runs have
+		h.text(warmUpKey)
+		h.number(uint64(l.warmUp))
+	}
 	h.value(reflect.ValueOf(space))
 	params := reflect.ValueOf(l.params).Elem()
 	for _, f := range l.fields {

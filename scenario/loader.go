@@ -20,6 +20,7 @@ type loader struct {
 
 	scenario *Scenario
 	end      sim.Time
+	warmUp   sim.Time
 	space    sim.Space
 	record   recordExtras
 	apart    []apartEntry
@@ -62,8 +63,8 @@ func (l *loader) load(data []byte) error {
 
 // sections returns the top-level keys of a scenario file.
 func sections() []string {
-	return []string{"model", "title", "seed", "start", "end", "space", "params", inputsKey, apartKey,
-		"pace", "record", "sweep"}
+	return []string{"model", "title", "seed", "start", "end", warmUpKey, "space", "params", inputsKey,
+		apartKey, "pace", "record", "sweep"}
 }
 
 func (l *loader) run() {
@@ -104,6 +105,7 @@ func (l *loader) run() {
 		}
 	}
 	l.readEnd()
+	l.readWarmUp()
 	beforeSpace := l.count
 	spaceReader{&l.binder, &l.space}.readSpace()
 	hasSpace := l.count == beforeSpace

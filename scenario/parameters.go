@@ -6,7 +6,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Parameter is a parameter of a run, or its seed or end, with its documentation; see ParamDoc.
+// Parameter is a parameter of a run, or its seed, end or warm-up, with its documentation; see ParamDoc.
 type Parameter struct {
 	Path string `json:"path"`
 	// Value is in YAML, as --set Path=Value takes it.
@@ -20,21 +20,26 @@ type Parameter struct {
 	File bool `json:"file,omitempty"`
 }
 
-// Parameters lists the seed, the end and the parameters. It needs s.Program.
-func (s *Scenario) Parameters() []Parameter { return append(seedAndEnd(s.Program), s.parameters...) }
+// Parameters lists the seed, the end, any warm-up, and the parameters. It needs s.Program.
+func (s *Scenario) Parameters() []Parameter { return append(seedAndTimes(s.Program), s.parameters...) }
 
 // Parameters is Scenario.Parameters for a program of the variant.
 func (v *Variant) Parameters(p *sim.Program) []Parameter {
-	return append(seedAndEnd(p), v.loader.parameters()...)
+	return append(seedAndTimes(p), v.loader.parameters()...)
 }
 
-func seedAndEnd(p *sim.Program) []Parameter {
-	return []Parameter{
+func seedAndTimes(p *sim.Program) []Parameter {
+	list := []Parameter{
 		{Path: "seed", Value: strconv.FormatUint(p.Seed, 10), Default: "1", Type: "whole number",
 			Doc: "seed of all random numbers"},
 		{Path: "end", Value: p.End.String(), Type: "duration", Unit: "s",
 			Doc: "simulated time at which the run ends"},
 	}
+	if p.WarmUp > 0 {
+		list = append(list, Parameter{Path: warmUpKey, Value: p.WarmUp.String(), Default: "0 s",
+			Type: "duration", Unit: "s", Doc: "simulated time from which the statistics count"})
+	}
+	return list
 }
 
 func (l *loader) parameters() (list []Parameter) {

@@ -39,6 +39,7 @@ func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 		return nil
 	}
 	program.Title = l.scenario.Title
+	program.WarmUp = l.warmUp
 	program.Start = l.calendar.startText()
 	program.TraceDetails = l.record.traceDetails
 	l.checkProgram(program)
@@ -165,6 +166,7 @@ func (l *loader) checkProgram(p *sim.Program) {
 	if p.End <= 0 {
 		l.reject("end", "set an end, such as \"1 d\"", "the run ends at %v, not after its start", p.End)
 	}
+	l.checkWarmUp(p.End)
 	l.checkEvents(p, model)
 	if p.Space.Kind == sim.NoSpace {
 		if p.LongestRange() > 0 {

@@ -63,8 +63,8 @@ type Scenario struct {
 	// Program is what an engine runs. It may be used for one run.
 	Program *sim.Program
 	// Hash is the SHA-256 of everything that can change a result: model and version, seed, end,
-	// space, parameters, and the content of tables, files and inputs. Scenarios that differ only in
-	// spelling, units, comments, title, pace or recording have the same hash.
+	// warm-up, space, parameters, and the content of tables, files and inputs. Scenarios that differ
+	// only in spelling, units, comments, title, pace or recording have the same hash.
 	Hash [32]byte
 
 	parameters []Parameter

@@ -139,6 +139,8 @@ func (ps *paramSet) variablePaths() (paths []string, fields []*field) {
 		add(f, "params."+f.name)
 	}
 	add(&field{kind: durationField, typ: reflect.TypeFor[sim.Duration](), measure: quantity.NewMeasure("s"), above: &limit{"0", 0}}, "end")
+	add(&field{kind: durationField, typ: reflect.TypeFor[sim.Duration](), measure: quantity.NewMeasure("s")},
+		warmUpKey)
 	add(lengthsField(), "space.min", "space.max", "space.size")
 	add(textList(nil), "space.periodic")
 	add(angleField(180), "space.west", "space.east")

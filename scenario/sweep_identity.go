@@ -5,6 +5,7 @@ package scenario
 func (t *Template) Family() [32]byte {
 	l := *t.first
 	l.params = l.shallowParams()
+	l.warmUp = l.fixedWarmUp()
 	for _, f := range l.factors {
 		// A value that is varied only in part, or names a file, stays as it is at point 0.
 		if f.Path == "end" {

@@ -18,6 +18,8 @@ type Template struct {
 	Factors []Factor
 	// Points is the number of points. A fit may need fewer.
 	Points int
+	// WarmUp is the time from which the statistics of all runs count. It is 0 if the sweep varies it.
+	WarmUp sim.Time
 	// Warnings are those of Scenario.Warnings, for all points together and each once.
 	Warnings []string
 	// Hash covers the model and its version, the seed, end, space, parameters, the content of
@@ -72,9 +74,10 @@ func openTemplate(files source, path string, data []byte, o Options) (*Template,
 	s := l.scenario
 	t := &Template{Title: s.Title, Model: s.Model, Seed: s.Seed, Sweep: l.sweep, Points: l.points, Hash: l.sweepHash(),
 		first: l, parsed: map[string]*loader{l.variedFiles(l.levels(0)): l}}
+	t.WarmUp = l.fixedWarmUp()
 	for _, f := range l.factors {
 		t.Factors = append(t.Factors, f.Factor)
-		if err := l.checkSpaces(f); err != nil {
+		if err := l.checkLevels(f); err != nil {
 			return nil, err
 		}
 	}
@@ -86,10 +89,11 @@ func openTemplate(files source, path string, data []byte, o Options) (*Template,
 	return t, nil
 }
 
-// checkSpaces validates the space for each listed value of f, or for the last value of its range,
-// if f varies the space. The keys of a space constrain each other.
-func (l *loader) checkSpaces(f *factor) error {
-	if !within(f.Path, "space") || f.size == 0 {
+// checkLevels validates each listed value of f, or the last value of its range, if other keys
+// constrain f: those of a space constrain each other, and so do the end and a warm-up.
+func (l *loader) checkLevels(f *factor) error {
+	constrained := within(f.Path, "space") || f.Path == warmUpKey || f.Path == "end" && l.warmUp > 0
+	if !constrained || f.size == 0 {
 		return nil
 	}
 	for k := f.size - max(len(f.list), 1); k < f.size; k++ {
@@ -194,13 +198,14 @@ func (plan *sweepPlan) variedFiles(levels []level) (names string) {
 	return names
 }
 
-// atPoint returns a copy of l with the tree, end and space of another point.
+// atPoint returns a copy of l with the tree, end, warm-up and space of another point.
 func (l *loader) atPoint(levels []level) *loader {
 	c := *l
 	c.warnings = nil
 	c.root, c.scenario = l.root.Clone(), &Scenario{Model: l.scenario.Model, Seed: l.scenario.Seed}
 	c.setLevels(levels)
 	c.readEnd()
+	c.readWarmUp()
 	spaceReader{&c.binder, &c.space}.readSpace()
 	return &c
 }

@@ -163,6 +163,7 @@ func sameRun(was, now *scenario.Scenario) error {
 	differs("model", was.Model.Name, now.Model.Name)
 	differs("title", strconv.Quote(was.Title), strconv.Quote(now.Title))
 	differs("seed", was.Seed, now.Seed)
+	differs("warm_up", was.Program.WarmUp, now.Program.WarmUp)
 	differs("space", was.Space, now.Space)
 	for i, s := range was.Settings {
 		if i < len(now.Settings) {

@@ -106,6 +106,6 @@ func replicationSummary(s *sweep.Sweep, o replicate.Options, r replicate.Result,
 		Regions: o.Regions, Workers: o.Regions, End: r.End, EndTime: r.End.Seconds(),
 		Events: r.Events, Entities: r.Entities, Digest: fmt.Sprintf("%016x", r.Digest),
 		Wall: wall.Seconds(), EventsPerSec: float64(r.Events) / max(wall, 1).Seconds(),
-		Outputs: []string{}, Results: r.Results, Warnings: r.Warnings,
+		Outputs: []string{}, Results: r.Results, Warnings: r.Warnings, WarmUp: r.WarmUp.Seconds(),
 	}
 }

@@ -46,6 +46,8 @@
 //     [DefineTable], [Table], [Context.Logf].
 //   - Report: [Builder.Results], [Final], [Each], [Stats], [Row], [Series], [Interval], [AutoWarmup],
 //     [Builder.Plot], [Builder.Pictures], [Picture], [EdgeHistory], [Builder.File].
+//   - Leave out the warm-up, and warn of a result: [Final.WarmUp], [Final.Period], [Final.WholeRun],
+//     [Final.LaterWarmUp], [Final.Warnf].
 //   - Style the live view: [Draw], [Style], [Builder.DrawIn], [Builder.DrawCategories],
 //     [Category], [Colours], [DrawField], [DrawEdges], [EdgeStyle], [DefineAttributes], [Computed].
 //   - Add figures and details: [Builder.Draw], [Builder.DrawBase], [DrawFigures], [Figure], [FigureShape],

@@ -211,6 +211,8 @@ type Program struct {
 	End    Time
 	Space  Space
 	Limits Limits
+	// WarmUp is the time from which statistics count. It is set after setup, and no handler sees it.
+	WarmUp Time
 	// Start is the scenario's date at time 0 as in RFC 3339, or empty if it has none.
 	Start string
 	// Antithetic says that every uniform u of the random streams is replaced by 1-u.
@@ -367,6 +369,12 @@ func (p *Program) HasPictures() bool { return p.pictures != nil }
 
 // Results returns the model's own results, or nil if it has none.
 func (p *Program) Results(f *Final) (map[string]any, error) {
+	if f != nil {
+		f.remarks = remarks{}
+	}
+	if p.WarmUp > 0 {
+		return p.resultsAfterWarmUp(f)
+	}
 	if p.results == nil {
 		return nil, nil
 	}

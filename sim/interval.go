@@ -42,8 +42,8 @@ type Interval struct {
 }
 
 // Interval estimates by batch means what a series averages in the long run: the level of a gauge
-// over time, the values of a sample, or the count per second of a counter. The warm-up is rounded
-// up to a whole number of Stats.Bins.
+// over time, the values of a sample, or the count per second of a counter. The warm-up is at least
+// f.WarmUp, and is rounded up to a whole number of Stats.Bins.
 func (f *Final) Interval(s Series, warmup Duration, confidence float64) Interval {
 	i := Interval{Mean: math.NaN(), Low: math.NaN(), High: math.NaN(), Confidence: confidence}
 	switch {
@@ -77,7 +77,7 @@ func (i *Interval) estimate(h history, warmup Duration) error {
 	return err
 }
 
-// history holds the bins of a series that the run has completed.
+// history holds the bins of a series that the run has completed, from the scenario's warm-up on.
 type history struct {
 	starts         []Duration
 	means, weights []float64
@@ -93,6 +93,9 @@ func (f *Final) history(series int) (h history) {
 	n := Time(len(st.Bins))
 	start := func(bin int) Time { return end/n*Time(bin) + (end%n*Time(bin)+n-1)/n }
 	for bin := 0; bin < len(st.Bins) && start(bin+1) <= f.End; bin++ {
+		if start(bin) < f.WarmUp() {
+			continue
+		}
 		mean, weight := st.Bins[bin], start(bin+1).Sub(start(bin)).Seconds()
 		if st.BinCounts != nil {
 			weight = float64(st.BinCounts[bin])

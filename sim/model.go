@@ -381,6 +381,7 @@ func (p *Program) Rebuild() (*Program, error) {
 	q.Title = p.Title
 	q.TraceDetails = p.TraceDetails
 	q.End = p.End
+	q.WarmUp = p.WarmUp
 	q.Limits = p.Limits
 	q.Seed = p.Seed
 	q.Antithetic = p.Antithetic

@@ -146,7 +146,8 @@ func (t Table[R]) Write(c *Context, row R) {
 	t.codec.Put(buf, unsafe.Pointer(&row))
 }
 
-// Stats are the statistics of one series over the run.
+// Stats are the statistics of one series from the warm-up to the end of the run. Only At, Bins and
+// BinCounts include the warm-up.
 type Stats struct {
 	// Count is the number of observations, or of a table's rows.
 	Count int64
@@ -210,6 +211,8 @@ type Final struct {
 	Measured Measured
 	// Team has the run's workers, among which results and files may divide their work.
 	Team Team
+
+	remarks remarks
 }
 
 // Measured is what was observed in a run.
@@ -255,12 +258,15 @@ func (s Gauge) Of(f *Final) Stats { return f.Measured.Stats(int(s.id)) }
 // Of returns the statistics of the sample.
 func (s Sample) Of(f *Final) Stats { return f.Measured.Stats(int(s.id)) }
 
-// Count returns how many rows were written.
+// Count returns how many rows were written since the warm-up.
 func (t Table[R]) Count(f *Final) int64 { return f.Measured.Stats(int(t.id)).Count }
 
-// Rows returns the kept rows in order.
+// Rows returns the kept rows since the warm-up, in order.
 func (t Table[R]) Rows(f *Final) (rows []Row[R]) {
 	f.Measured.Rows(int(t.id), func(at Time, e EntityID, data []byte) bool {
+		if at < f.WarmUp() {
+			return true
+		}
 		r := Row[R]{Time: at, Entity: e}
 		t.codec.Get(unsafe.Pointer(&r.Row), data)
 		rows = append(rows, r)

@@ -27,8 +27,10 @@ type Summary struct {
 	// EndTime is the simulated time that was reached, in seconds.
 	EndTime     float64 `json:"end_time_s"`
 	Interrupted bool    `json:"interrupted,omitempty"`
-	Events      uint64  `json:"events"`
-	Entities    int     `json:"entities"`
+	// WarmUp is the simulated time from which the statistics count, in seconds.
+	WarmUp   float64 `json:"warm_up_s,omitempty"`
+	Events   uint64  `json:"events"`
+	Entities int     `json:"entities"`
 	// Digest is the hash of all handled events and final states, as 16 hexadecimal digits.
 	Digest string `json:"digest"`
 	// Wall is the wall time of the events in seconds. It excludes reading the scenario, pauses and
@@ -110,13 +112,19 @@ func (s *Summary) facts() []report.Fact {
 		{Name: "regions", Value: strconv.Itoa(s.Regions)},
 		{Name: "workers", Value: strconv.Itoa(s.Workers)},
 		{Name: "end", Value: end},
+	}
+	if s.WarmUp > 0 {
+		value := sim.FromSeconds(s.WarmUp).String() + ", which the statistics leave out"
+		facts = append(facts, report.Fact{Name: "warm-up", Value: value})
+	}
+	facts = append(facts, []report.Fact{
 		{Name: "events", Value: Group(s.Events)},
 		{Name: "entities", Value: Group(uint64(s.Entities))},
 		{Name: "digest", Value: s.Digest},
 		{Name: "wall", Value: time.Duration(s.Wall * float64(time.Second)).Round(time.Millisecond).String()},
 		{Name: "rate", Value: Group(uint64(s.EventsPerSec)) + " events/s"},
 		{Name: "peak RSS", Value: formatRSS(s.PeakRSS)},
-	}
+	}...)
 	if s.Limit != nil {
 		facts = append(facts, report.Fact{Name: "limited by", Value: s.Limit.String()})
 	}

@@ -88,6 +88,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		EndTime: out.End.Seconds(), Interrupted: out.Interrupted, Events: out.Events, Entities: out.Entities,
 		Digest: fmt.Sprintf("%016x", out.Digest), Wall: r.Wall.Seconds(), PeakRSS: PeakRSS(),
 		Outputs: []string{}, Results: results, End: out.End, Planned: program.End, Limit: r.limit(),
+		WarmUp:  program.WarmUp.Seconds(),
 		Dropped: out.Dropped, Warnings: slices.Concat(r.Scenario.Warnings, out.Warnings, r.Recorder.Warnings(), warnings),
 	}
 	s.Warnings = append(s.Warnings, r.programWarnings(s.Digest)...)
@@ -214,7 +215,8 @@ func streamFile(dir, name string, fill func(*os.File) error) error {
 
 // Results asks the model for its results and encodes them as Summary.Results and Summary.Warnings.
 func Results(f *sim.Final) (encoded json.RawMessage, warnings []string, err error) {
-	return askResults(f, encodeResults)
+	encoded, warnings, err = askResults(f, encodeResults)
+	return encoded, append(f.Warnings(), warnings...), err
 }
 
 type resultEncoder func(map[string]any) (json.RawMessage, []string, error)

@@ -25,7 +25,7 @@ type Result struct {
 func (t *Traffic) Results() []Result {
 	mean := func(s sim.Stats) float64 { return s.Sum / float64(s.Count) }
 	list := []Result{
-		{"trips", "", func(*sim.Final) float64 { return float64(len(t.trips)) }},
+		{"trips", "", t.countTrips},
 		{"arrived", "", func(f *sim.Final) float64 { return float64(t.tripTime.Of(f).Count) }},
 		{"under_way", "", func(f *sim.Final) float64 { return t.driving.Of(f).Last }},
 		{"without_route", "", func(f *sim.Final) float64 { return t.unrouted.Of(f).Sum }},
@@ -49,6 +49,16 @@ func (t *Traffic) Results() []Result {
 			previous := t.Iterations - 2
 			return mean(t.saving.Of(f).ByLabel[previous]) / mean(t.iterationTime.Of(f).ByLabel[previous])
 		}})
+}
+
+// countTrips returns the number of trips of the demand.
+func (t *Traffic) countTrips(f *sim.Final) float64 {
+	f.WholeRun(t.Name + ".trips")
+	if f.WarmUp() > 0 && t.Iterations > 1 {
+		f.Warnf("%s: warm_up leaves out the start of the first iteration, and not that of each: "+
+			"remove it, or use one iteration", t.Name)
+	}
+	return float64(len(t.trips))
 }
 
 // tallies returns the tallies of each link at the end of the run, and the length of the longest
@@ -83,6 +93,7 @@ func sum(tallies []tally) (all tally) {
 
 // distance returns the metres that all vehicles have driven.
 func (t *Traffic) distance(f *sim.Final) (metres float64) {
+	f.WholeRun(t.Name + ".distance")
 	byLink, _ := t.tallies(f)
 	driven := make([]float64, len(byLink))
 	f.Team.Ranges(len(byLink), linksPerTask, func(from, to int) {

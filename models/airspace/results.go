@@ -40,7 +40,8 @@ func (m *airspace) results(f *sim.Final) (map[string]any, error) {
 	sim.Each(f, m.radarKind, func(_ sim.EntityID, s *radarState) {
 		byRadar[m.net.codes[s.Airport].String()] = s.Detections
 	})
-	want := m.expect(f.End.Seconds())
+	f.WholeRun("detections")
+	want := m.expectBetween(min(f.WarmUp(), f.End).Seconds(), f.End.Seconds())
 	airborne, flights := m.airborne.Of(f), m.departures.Of(f)
 	results := map[string]any{
 		"flights":                     int64(flights.Last),
@@ -73,6 +74,20 @@ type expected struct {
 	airborne float64
 	// flightTime is the duration of a flight in seconds.
 	flightTime float64
+}
+
+// expectBetween computes the means over the part of a run between two times in seconds.
+func (m *airspace) expectBetween(from, end float64) expected {
+	e := m.expect(end)
+	if from == 0 {
+		return e
+	}
+	before := m.expect(from)
+	e.flights -= before.flights
+	if end > from {
+		e.airborne = (fp.Unfused(e.airborne*end) - fp.Unfused(before.airborne*from)) / (end - from)
+	}
+	return e
 }
 
 // expect computes the means over a run of the given length in seconds: the rate integrated over

@@ -97,6 +97,7 @@ func setup(b *sim.Builder, p *Params) error {
 		agent.Add(b, id, p.name(id))
 	}
 	b.Results(func(f *sim.Final) (map[string]any, error) {
+		f.WholeRun("steps", "fallen")
 		var steps, fallen int64
 		sim.Each(f, kind, func(_ sim.EntityID, s *cart) {
 			if steps += s.Steps; s.Fallen {

@@ -55,6 +55,8 @@ func (s *survey) send(c *sim.Context, h heading, neighbours int) {
 }
 
 func (w *crowd) results(f *sim.Final) (map[string]any, error) {
+	f.LaterWarmUp("params.warmup", sim.Time(w.Warmup))
+	f.WholeRun() // the states give only the order at the end
 	var all tally
 	sim.Each(f, w.kind, func(_ sim.EntityID, s *person) { all.add(tally{People: 1, Heading: s.Heading}) })
 	results := map[string]any{"people": all.People, "in_groups": w.members(), "final_order": all.order(), "order": nil, "neighbours": nil}

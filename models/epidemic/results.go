@@ -10,6 +10,7 @@ import (
 )
 
 func (m *model) results(f *sim.Final) (map[string]any, error) {
+	f.WholeRun("final_size", "attack_rate")
 	var people, susceptible, exposed int64
 	m.eachTown(f, func(_ sim.EntityID, s residents) {
 		people += s.population()
@@ -24,6 +25,7 @@ func (m *model) results(f *sim.Final) (map[string]any, error) {
 	}
 	if m.hasTravel() {
 		people += int64(m.travelling.Of(f).Last)
+		f.WholeRun("towns_reached")
 		results["people"] = people
 		results["towns_reached"] = int64(m.reached.Of(f).Last)
 		results["journeys"] = int64(m.journeys.Of(f).Sum)

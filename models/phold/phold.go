@@ -150,6 +150,7 @@ func (g grid) pick(c *sim.Context) sim.EntityID {
 func wrap(x, n int64) int64 { return ((x % n) + n) % n }
 
 func results(f *sim.Final, k sim.Kind[State]) map[string]any {
+	f.WholeRun("events_held", "events_per_entity", "least_by_one_entity", "most_by_one_entity")
 	least := int64(math.MaxInt64)
 	most := int64(0)
 	sum := int64(0)

@@ -9,6 +9,7 @@ import (
 const confidence = 0.95
 
 func (m *model) results(f *sim.Final) (map[string]any, error) {
+	from := f.LaterWarmUp("params.warmup", sim.Time(m.Warmup))
 	wait, reneged := m.wait.Of(f), m.reneged.Of(f).Count
 	visits := wait.Count + reneged
 	results := map[string]any{
@@ -26,7 +27,7 @@ func (m *model) results(f *sim.Final) (map[string]any, error) {
 		results["blocked"] = average(float64(blocked), blocked+visits)
 	}
 	if m.Customers > 0 {
-		results["throughput_per_s"] = m.throughput(f)
+		results["throughput_per_s"] = m.throughput(f, from)
 	}
 	inSystem := f.Interval(m.inSystem, m.Warmup, confidence)
 	if results["in_system"] = inSystem.Mean; math.IsNaN(inSystem.Mean) {
@@ -41,9 +42,9 @@ func (m *model) results(f *sim.Final) (map[string]any, error) {
 	return results, nil
 }
 
-// throughput returns each station's services per second after the warm-up, or nil before its end.
-func (m *model) throughput(f *sim.Final) map[string]any {
-	rates, period := map[string]any{}, f.End.Sub(sim.Time(m.Warmup))
+// throughput returns each station's services per second from a time on, or nil before that time.
+func (m *model) throughput(f *sim.Final, from sim.Time) map[string]any {
+	rates, period := map[string]any{}, f.End.Sub(from)
 	for i, served := range m.served.Of(f).ByLabel {
 		rates[m.stations[i].Name] = average(served.Sum*float64(sim.Second), int64(max(period, 0)))
 	}

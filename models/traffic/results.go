@@ -36,6 +36,10 @@ func (t *traffic) results(f *sim.Final) (map[string]any, error) {
 			cells += int64(t.lanes[a.Lane].cells)
 		}
 	})
+	f.WholeRun() // sinceWarmUp corrects the states
+	if own := sim.Time(t.Warmup); f.LaterWarmUp("params.warmup", own) > own {
+		all = t.sinceWarmUp(f, all.Steps)
+	}
 	vehicles := t.vehiclesIn(cells)
 	results := map[string]any{"cells": cells, "vehicles": vehicles, "density": float64(vehicles) / float64(cells)}
 	mean := func(name string, sum, count float64) {
@@ -52,6 +56,20 @@ func (t *traffic) results(f *sim.Final) (map[string]any, error) {
 		mean("trip_s", float64(all.TripSteps), float64(all.Trips))
 	}
 	return results, nil
+}
+
+// sinceWarmUp returns the tally of all junctions since the scenario's warm-up, which is later than
+// the model's own. The junctions have measured the given number of steps since the model's own.
+func (t *traffic) sinceWarmUp(f *sim.Final, measured int64) tally {
+	stepsBefore := func(d sim.Duration) int64 { return int64((d + sim.Second - 1) / sim.Second) }
+	between := stepsBefore(sim.Duration(f.WarmUp())) - stepsBefore(t.Warmup)
+	trips := t.trip.Of(f)
+	return tally{
+		Steps:     max(measured-between, 0),
+		Moved:     int64(t.moved.Of(f).Sum),
+		Trips:     trips.Count,
+		TripSteps: int64(trips.Sum),
+	}
 }
 
 func (t *traffic) draw(b *sim.Builder) {

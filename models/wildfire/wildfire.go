@@ -167,6 +167,7 @@ func (f *fire) slopeFactor(to sim.Cell, s source) float64 {
 }
 
 func (f *fire) results(end *sim.Final) (map[string]any, error) {
+	end.WholeRun("burnt", "burnt_share", "crossed")
 	forest := f.forest.Of(end)
 	trees := 0
 	lost := 0

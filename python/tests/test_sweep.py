@@ -45,6 +45,17 @@ def test_ends_to_vary_are_in_seconds():
     assert result.runs.end_s.tolist() == [700, 800]
 
 
+def test_a_warm_up_is_set_or_varied():
+    single = simnode.run("queue-mm1", end=3600, warm_up=1800)
+    assert single.summary["warm_up_s"] == 1800
+    result = simnode.sweep(
+        "queue-mm1", end=3600, warm_up=[900, "30 min"], replications=1, set={"sweep.common": True}
+    )
+    assert result.runs.warm_up_s.tolist() == [900, 1800]
+    assert result.runs.digest.nunique() == 1
+    assert result.runs.visits[0] > result.runs.visits[1]
+
+
 def test_a_sweep_forks_from_a_checkpoint():
     def interrupt(progress):
         if progress.now_s > 0:

@@ -16,7 +16,7 @@ from ._program import StrPath
 from ._progress import Progress, ProgressOption, display_for
 from ._scenario import Scenario
 from ._tables import Table, Tables
-from ._values import Duration, duration_text, set_texts
+from ._values import Duration, duration_text, set_texts, warm_up_texts
 
 
 @dataclass(frozen=True, eq=False)
@@ -67,6 +67,7 @@ def run(
     *,
     seed: int | None = None,
     end: Duration | datetime.date | None = None,
+    warm_up: Duration | datetime.date | None = None,
     params: Mapping[str, object] | None = None,
     set: Mapping[str, object] | None = None,
     inputs: StrPath | Table | None = None,
@@ -87,6 +88,7 @@ def run(
         scenario: a path, the name of a built-in scenario, or a dict with the keys of a file.
         seed: the random seed.
         end: the end time: seconds, a timedelta, a date, or a text such as "6 h".
+        warm_up: the time from which the statistics count, given like `end`.
         params: parameters by name, such as {"radars": 10, "range": "250 km"}.
         set: any values of the scenario by path, such as {"record.details": True}.
         inputs: a CSV file or a DataFrame with the columns time, entity, input and the fields.
@@ -109,10 +111,11 @@ def run(
     try:
         # A resumed run continues the files of the earlier one, so those must not be temporary.
         out = (data or scratch.path) / "results" if out is None else local_path("out", out)
+        overrides = set_texts(frames.replace(params, "params"), frames.replace(set))
         own = flags_of(
             seed=seed,
             end=None if end is None else duration_text(end),
-            set=set_texts(frames.replace(params, "params"), frames.replace(set)),
+            set=overrides + warm_up_texts(warm_up),
             inputs=inputs_file(inputs, frames),
             regions=regions,
             workers=workers,

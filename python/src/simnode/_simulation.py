@@ -23,7 +23,16 @@ from ._inputs import Frames, is_frame
 from ._program import StrPath
 from ._scenario import Scenario, ScenarioFile, with_file
 from ._tables import Table
-from ._values import COARSE, Duration, duration_text, nanoseconds, scalar_text, seconds, set_texts
+from ._values import (
+    COARSE,
+    Duration,
+    duration_text,
+    nanoseconds,
+    scalar_text,
+    seconds,
+    set_texts,
+    warm_up_texts,
+)
 
 _T = TypeVar("_T")
 
@@ -78,6 +87,7 @@ class Simulation:
         *,
         seed: int | None = None,
         end: Duration | datetime.date | None = None,
+        warm_up: Duration | datetime.date | None = None,
         params: Mapping[str, object] | None = None,
         set: Mapping[str, object] | None = None,
         inputs: StrPath | Table | None = None,
@@ -108,6 +118,7 @@ class Simulation:
         session = {name: value for name, value in options.items() if value is not None}
         frames = Frames(None if data is None else local_path("data", data) / "results")
         overrides = set_texts(frames.replace(params, "params"), frames.replace(set))
+        overrides += warm_up_texts(warm_up)
         if table := inputs_file(inputs, frames):
             overrides += set_texts(set={"inputs": table})
         # A participant waits for its run, which would hold up all others in its process.

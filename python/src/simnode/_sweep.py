@@ -17,7 +17,7 @@ from ._program import StrPath
 from ._progress import Progress, ProgressOption, display_for
 from ._scenario import Scenario
 from ._tables import Table, Tables
-from ._values import Duration, duration_text, set_texts, yaml_text
+from ._values import Duration, duration_text, set_texts, warm_up_texts, yaml_text
 
 
 @dataclass(frozen=True, eq=False)
@@ -104,6 +104,7 @@ def sweep(
     from_: StrPath | None = None,
     seed: int | None = None,
     end: Duration | datetime.date | None = None,
+    warm_up: Duration | datetime.date | list[Duration | datetime.date] | None = None,
     params: Mapping[str, object] | None = None,
     set: Mapping[str, object] | None = None,
     inputs: StrPath | Table | None = None,
@@ -122,6 +123,7 @@ def sweep(
             {"distribution": "normal", "mean": 1, "sd": 0.2}.
         replications: the number of runs at each point; by default the scenario's, or 30.
         from_: a run directory, or "DIR@N", from whose checkpoint every run starts.
+        warm_up: the time from which the statistics count, or a list of such times to vary it.
         set: also reaches the sweep section, such as {"sweep.common": True}.
         regions: the number of regions of each run.
         workers: the number of runs at once.
@@ -136,12 +138,19 @@ def sweep(
     try:
         out = out or scratch.path / "results"
         runs = scratch.path / "runs.csv"
+        factors = _vary_texts({} if vary is None else vary, frames)
+        overrides = set_texts(frames.replace(params, "params"), frames.replace(set))
+        # As a key of vary, warm_up is the name of a parameter.
+        if isinstance(warm_up, list):
+            factors.append(f"warm_up={yaml_text([duration_text(each) for each in warm_up])}")
+        else:
+            overrides += warm_up_texts(warm_up)
         own = flags_of(
-            vary=_vary_texts({} if vary is None else vary, frames),
+            vary=factors,
             replications=replications,
             seed=seed,
             end=None if end is None else duration_text(end),
-            set=set_texts(frames.replace(params, "params"), frames.replace(set)),
+            set=overrides,
             inputs=inputs_file(inputs, frames),
             regions=regions,
             workers=workers,

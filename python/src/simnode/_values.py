@@ -118,6 +118,11 @@ def _quoted(text: str) -> str:
     return '"' + re.sub(r"[^ -~]", escape, text) + '"'
 
 
+def warm_up_texts(warm_up: Duration | datetime.date | None) -> list[str]:
+    """Return the override for --set that gives a warm-up, if there is one."""
+    return [] if warm_up is None else set_texts(set={"warm_up": duration_text(warm_up)})
+
+
 def set_texts(
     params: Mapping[str, object] | None = None, set: Mapping[str, object] | None = None
 ) -> list[str]:

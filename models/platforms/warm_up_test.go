@@ -1,0 +1,63 @@
+package platforms_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/models/platforms"
+)
+
+// warmWard has 20 beds occupied in its first two hours, and then 8. It admits a patient at half
+// past each hour, whose stay in minutes is the number of the hour.
+const warmWard = `
+end: 10 h
+warm_up: 5 h
+templates:
+  ward:
+    rules:
+      - {on: start, do: "gauge(beds, 20)"}
+      - {at: 2 h, do: "gauge(beds, 8)"}
+      - at: 30 min
+        every: 1 h
+        do: [count(admitted), "observe(stay, (now - 30 min) / 60, label=now > 7 h)"]
+platforms: [{template: ward}]
+`
+
+func wantWarmUpWarning(t *testing.T, r *platformtest.Result, want string) {
+	t.Helper()
+	got := r.Final.Warnings()
+	if (want == "") != (len(got) == 0) || !strings.Contains(fmt.Sprint(got), want) {
+		t.Errorf("got the warnings %q, want %q", got, want)
+	}
+}
+
+func TestStatisticsCountFromTheWarmUp(t *testing.T) {
+	r := platformtest.New(t, platforms.Model(), warmWard+`
+results:
+  spread: beds.sd
+  rate: admitted / (end - warm_up) in 1/h
+  middle: stay.median in min
+  early: stay.of(false).mean in min
+`).Run(2)
+	for path, want := range map[string]float64{
+		"beds.mean": 8, "beds.min": 8, "beds.max": 8, "spread": 0,
+		"admitted": 5, "rate": 1, "stay.count": 5, "stay.min": 300, "middle": 7, "early": 5.5,
+	} {
+		r.Expect(path, want, 1e-9)
+	}
+	wantWarmUpWarning(t, r, "")
+}
+
+func TestARateOverTheWholeRunIsNamed(t *testing.T) {
+	c := platformtest.New(t, platforms.Model(), warmWard+"results: {rate: admitted / end, length: end}")
+	wantWarmUpWarning(t, c.Run(), "only from warm_up: rate;")
+	c.Set = []string{"warm_up=0 s"}
+	wantWarmUpWarning(t, c.Run(), "")
+}
+
+func TestASeriesKeepsTheNameWarmUp(t *testing.T) {
+	text := strings.ReplaceAll(warmWard, "admitted", "warm_up") + "results: {twice: 2 * warm_up}"
+	platformtest.New(t, platforms.Model(), text).Run().Expect("twice", 10, 0)
+}

@@ -1,0 +1,29 @@
+package record
+
+import "github.com/simnode/simnode/sim"
+
+// counts reports whether an observation enters the statistics. One within the warm-up reaches only
+// the bins, the level of a gauge, and the files of tables and events.
+func (r *Recorder) counts(o *sim.Observation) bool { return o.Time >= r.warmUp }
+
+// postponeWarmUp makes a meter forget what it has counted, and count from a time that is later than
+// all its observations. Bins, levels and keys stay.
+func postponeWarmUp(m meter, warmUp sim.Time) {
+	switch m := m.(type) {
+	case *counter:
+		*m = counter{rows: m.rows, bins: m.bins}
+	case *sample:
+		*m = sample{sums: m.sums, counts: m.counts}
+	case *smallSample:
+		*m = smallSample{}
+	case *gauge:
+		*m = gauge{level: m.level, since: m.since, warmUp: warmUp,
+			asked: m.asked, at: m.at, cursor: m.cursor, bins: m.bins}
+	case *labeled:
+		m.warmUp = warmUp
+		postponeWarmUp(m.total, warmUp)
+		for _, label := range m.each {
+			postponeWarmUp(label, warmUp)
+		}
+	}
+}

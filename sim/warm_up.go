@@ -1,0 +1,97 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"unsafe"
+)
+
+// The warm-up is hidden from setup and handlers, so that it cannot change a digest. Only the
+// recorder and the results know it.
+
+// remarks holds what a model has said about its results while computing them.
+type remarks struct {
+	warnings []string
+	// wholeRun names the results that include the warm-up.
+	wholeRun []string
+	// reviewed is set by Final.WholeRun, even if that names no result.
+	reviewed bool
+}
+
+// WarmUp returns the time from which the statistics count: the scenario's warm_up, or 0.
+func (f *Final) WarmUp() Time {
+	if f.Program == nil {
+		return 0
+	}
+	return f.Program.WarmUp
+}
+
+// Period returns the time that the statistics cover, from the warm-up to the end. Divide a count by
+// it to get a rate. It is 0 if the run has stopped within the warm-up.
+func (f *Final) Period() Duration { return max(f.End.Sub(f.WarmUp()), 0) }
+
+// WholeRun names the results that include the warm-up, since entities have added them up in their
+// states. A run with a warm-up lists the names in a warning. If the results read states without a
+// call of WholeRun, such a run warns that any result may include the warm-up. A call without names
+// says that none does.
+func (f *Final) WholeRun(results ...string) {
+	f.remarks.reviewed = true
+	for _, name := range results {
+		if !slices.Contains(f.remarks.wholeRun, name) {
+			f.remarks.wholeRun = append(f.remarks.wholeRun, name)
+		}
+	}
+}
+
+// LaterWarmUp is for a model whose handlers observe nothing before a time that a parameter gives,
+// such as params.warmup. It returns the later of that time and WarmUp, from which the results then
+// count. The run warns if the parameter overrules the scenario's warm_up.
+func (f *Final) LaterWarmUp(param string, own Time) Time {
+	if 0 < f.WarmUp() && f.WarmUp() < own {
+		f.Warnf("the model's results count from %v, since %s is later than warm_up (%v): set %s to 0 s",
+			own, param, f.WarmUp(), param)
+	}
+	return max(own, f.WarmUp())
+}
+
+// Warnf tells the user why a result may mislead, such as that it leaves out customers who were
+// still waiting. The warning appears in the run's summary, and beside the verdicts of a sweep. Like
+// WholeRun, it is for the goroutine that runs the function given to Builder.Results.
+func (f *Final) Warnf(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(f.remarks.warnings, text) {
+		f.remarks.warnings = append(f.remarks.warnings, text)
+	}
+}
+
+// Warnings returns the warnings of the last call of Program.Results.
+func (f *Final) Warnings() []string { return slices.Clone(f.remarks.warnings) }
+
+// resultsAfterWarmUp is Results for a program with a warm-up.
+func (p *Program) resultsAfterWarmUp(f *Final) (map[string]any, error) {
+	if f.Period() == 0 {
+		f.Warnf("the run has stopped at %v, before the end of its warm-up at %v, so its statistics "+
+			"have counted nothing", f.End, p.WarmUp)
+	}
+	if p.results == nil {
+		return nil, nil
+	}
+	var readStates atomic.Bool // the results may divide their work among f.Team
+	states := f.States
+	defer func() { f.States = states }()
+	f.States = func(yield func(EntityID, uint16, unsafe.Pointer) bool) {
+		readStates.Store(true)
+		states(yield)
+	}
+	results, err := p.results(f)
+	switch {
+	case len(f.remarks.wholeRun) > 0:
+		f.Warnf("these results cover the whole run, including the warm-up: %s",
+			strings.Join(f.remarks.wholeRun, ", "))
+	case readStates.Load() && !f.remarks.reviewed:
+		f.Warnf("model %s computes results from the states of its entities, which may include the "+
+			"warm-up: compute those from series, or name them with Final.WholeRun", p.Model.Name)
+	}
+	return results, err
+}
