@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"reflect"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -135,11 +136,17 @@ func (t *Template) Point(i int) []Value {
 type Variant struct {
 	loader *loader
 	// pattern holds a program from which the others are copied, if there is one.
-	pattern *atomic.Pointer[sim.Program]
+	pattern *atomic.Pointer[setUpResult]
+}
+
+// setUpResult is a program with the warnings that its setup has given about the scenario.
+type setUpResult struct {
+	program  *sim.Program
+	warnings []string
 }
 
 func newVariant(l *loader) *Variant {
-	return &Variant{loader: l, pattern: new(atomic.Pointer[sim.Program])}
+	return &Variant{loader: l, pattern: new(atomic.Pointer[setUpResult])}
 }
 
 // At returns the scenario at point i.
@@ -232,23 +239,32 @@ func (l *loader) setLevels(levels []level) {
 // Program runs the model's setup on its own copy of the parameters and checks the result. The error
 // is of type Problems.
 func (v *Variant) Program(seed uint64, antithetic bool) (*sim.Program, error) {
+	p, _, err := v.ProgramAndWarnings(seed, antithetic)
+	return p, err
+}
+
+// ProgramAndWarnings is like Program. It also returns the warnings about the scenario that arise
+// with the values of this point, as lines of Scenario.Warnings.
+func (v *Variant) ProgramAndWarnings(seed uint64, antithetic bool) (*sim.Program, []string, error) {
 	if first := v.pattern.Load(); first != nil {
-		return first.Reseeded(seed, antithetic), nil
+		return first.program.Reseeded(seed, antithetic), slices.Clone(first.warnings), nil
 	}
 	l := *v.loader
 	l.params = l.copyParams()
+	l.warnings = nil // those of reading the values are among the sweep's own
 	p := l.checkedProgram(seed, antithetic)
 	if err := l.err(); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
+	warnings := warningLines(l.warnings)
 	// The episodes of agents are short and many, so that a setup would cost more than its run.
 	if len(p.Agents) > 0 {
 		if q := p.Reseeded(seed, antithetic); q != nil {
-			v.pattern.Store(p)
-			return q, nil
+			v.pattern.Store(&setUpResult{p, slices.Clone(warnings)})
+			return q, warnings, nil
 		}
 	}
-	return p, nil
+	return p, warnings, nil
 }
 
 // copyParams returns parameters that share nothing mutable with those of l. Elements and cells are

@@ -61,6 +61,10 @@ type Difference struct {
 	Estimate
 	// Joint is the interval by Bonferroni's correction: those of all points hold together.
 	Joint [2]Number `json:"joint_interval"`
+	// Warned counts the runs of the point that gave a warning, and BaselineWarned those of the
+	// baseline. Unless both are 0, the difference may mislead.
+	Warned         int `json:"warned,omitempty"`
+	BaselineWarned int `json:"baseline_warned,omitempty"`
 }
 
 // verdict says on which side of the baseline the joint interval lies.
@@ -88,6 +92,8 @@ type comparer struct {
 	known map[int]observations
 	// unmatched counts the points with a difference that leaves out runs of either side.
 	unmatched int
+	// baselineWarned counts the runs of the baseline that gave a warning.
+	baselineWarned int
 }
 
 func (w *writer) newComparer(ctx context.Context, dir string) (_ *comparer, err error) {
@@ -107,10 +113,24 @@ func (w *writer) newComparer(ctx context.Context, dir string) (_ *comparer, err 
 	if err := c.findRivals(ctx); err != nil {
 		return nil, err
 	}
+	if err := c.countBaselineWarnings(ctx); err != nil {
+		return nil, err
+	}
 	c.table, err = w.newTable(dir, compareFile, columnsLike("", "output"), columnsLike(0, "n"),
 		columnsLike(0.0, "difference", "stderr", "low", "high", "joint_low", "joint_high"),
-		columnsLike("", "verdict"), columnsLike(false, "may_be_lowest", "may_be_highest"))
+		columnsLike("", "verdict"), columnsLike(false, "may_be_lowest", "may_be_highest"),
+		columnsLike(0, "warned", "baseline_warned"))
 	return c, err
+}
+
+// countBaselineWarnings reads ahead, since points may be written before the baseline.
+func (c *comparer) countBaselineWarnings(ctx context.Context) error {
+	return c.eachRow(ctx, c.Baseline, int(c.counts[c.Baseline]), func(r Row) error {
+		if len(r.Warnings) > 0 {
+			c.baselineWarned++
+		}
+		return nil
+	})
 }
 
 // read returns the observations of some outputs at a point.
@@ -182,13 +202,15 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 			d := &Difference{Joint: x.interval(1 - c.risk()), Estimate: Estimate{
 				x.n * s.runsPerObservation(), Number(x.Mean), Number(x.StdErr), x.interval(s.Confidence),
 			}}
+			d.Warned = p.Warned
+			d.BaselineWarned = c.baselineWarned
 			o.Difference = d
 			unmatched = unmatched || c.Paired && x.n > 0 && x.n < max(here.units.N, base.units.N)
 			cells = slices.Concat([]any{name, d.N},
 				numberCells(d.Mean, d.StdErr, d.Interval[0], d.Interval[1], d.Joint[0], d.Joint[1]),
 				[]any{d.verdict()})
 		}
-		cells = append(cells, o.MayBeLowest, o.MayBeHighest)
+		cells = append(cells, o.MayBeLowest, o.MayBeHighest, p.Warned, c.baselineWarned)
 		if err := c.table.Write(append(key, cells...)); err != nil {
 			return err
 		}

@@ -35,13 +35,14 @@ func (s *Summary) differenceColumns() []string {
 	return []string{"n", "Difference [" + s.level() + " interval]", "Joint interval", "Verdict"}
 }
 
-func (d *Difference) texts() []string {
+// differenceCells returns the cells under differenceColumns for the difference at a point.
+func (s *Summary) differenceCells(point int, d *Difference) []string {
 	joint := "-"
 	if d.Joint[1] > d.Joint[0] {
 		_, low, high := stats.Format(float64(d.Mean), float64(d.Joint[0]), float64(d.Joint[1]))
 		joint = "[" + low + ", " + high + "]"
 	}
-	return []string{strconv.Itoa(d.N), d.String(), joint, d.verdict()}
+	return []string{strconv.Itoa(d.N), d.String(), joint, d.verdict() + s.caveat(point, s.Comparison.Baseline)}
 }
 
 // differences lists those of some outputs at some points.
@@ -53,7 +54,8 @@ func (s *Summary) differences(outputs []string, points []Point) finding {
 	for _, name := range outputs {
 		for _, p := range points {
 			if o := p.Outputs[name]; o != nil && o.Difference != nil {
-				f.Rows = append(f.Rows, append([]string{name, p.Label()}, o.Difference.texts()...))
+				cells := s.differenceCells(p.Point, o.Difference)
+				f.Rows = append(f.Rows, append([]string{name, p.Label()}, cells...))
 			}
 		}
 	}
@@ -69,7 +71,9 @@ func (s *Summary) candidates(outputs []string) finding {
 	}
 	for _, name := range outputs {
 		if b := s.Comparison.Best[name]; b != nil {
-			f.Rows = append(f.Rows, []string{report.Label(name), s.setText(b.Lowest), s.setText(b.Highest)})
+			lowest := s.setText(b.Lowest) + s.caveat(b.Lowest.Points...)
+			highest := s.setText(b.Highest) + s.caveat(b.Highest.Points...)
+			f.Rows = append(f.Rows, []string{report.Label(name), lowest, highest})
 		}
 	}
 	return f
@@ -123,7 +127,7 @@ func (s *section) comparison() finding {
 			continue
 		}
 		at := []string{strconv.Itoa(r.Point), report.Label(settings(r.Index, s.Varied))}
-		f.Rows = append(f.Rows, append(at, d.texts()...))
+		f.Rows = append(f.Rows, append(at, s.differenceCells(r.Point, d)...))
 		joint := Estimate{Mean: d.Mean, Interval: d.Joint}
 		marks[d.verdict()] = append(marks[d.verdict()], joint.mark(float64(i)))
 	}

@@ -8,6 +8,8 @@ type excerpt struct {
 	// shown has the indexes of the points that are read whatever their outputs are.
 	shown  map[int]bool
 	points int
+	// warned counts the points so far whose runs have warned.
+	warned int
 	// extremes has, by output, the first points with the lowest mean, the highest mean and the
 	// highest value.
 	extremes map[string]*[3]extreme
@@ -46,8 +48,14 @@ func (e *excerpt) trim(index int, p Point) Point {
 			}
 		}
 	}
+	if p.Warned > 0 {
+		if e.warned++; e.warned <= maxWarnedPoints {
+			return p
+		}
+	}
 	if index >= maxLines && !e.shown[index] && !isDetailed(index, e.points) {
 		p.Params, p.Outputs = nil, nil
+		p.Warnings = nil
 	}
 	return p
 }

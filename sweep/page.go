@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stats"
 )
 
@@ -75,6 +76,8 @@ type pointRow struct {
 	Where, Mean, Interval string
 	Cells                 []pageCell
 	Imprecise             bool
+	// Warned counts the runs that gave a warning.
+	Warned int
 }
 
 // pageCell is a cell of a table. It is sorted by Key, if that is set, and otherwise by Text.
@@ -105,6 +108,7 @@ func (s *Summary) Page() ([]byte, error) {
 	if s.Comparison != nil {
 		answers = append(answers, s.candidates(s.firstShown(pageOutputs)))
 	}
+	answers = append(answers, s.warnedPoints()...)
 	p.Answers, p.OverTime = fitting(answers), fitting(p.overTime())
 	for i := range min(len(p.Overview), pageOutputs) {
 		text := render("output", p.section(i))
@@ -165,10 +169,14 @@ func (p *page) facts() []report.Fact {
 	if most > fewest {
 		each += " to " + p.Count(most)
 	}
-	return []report.Fact{
+	facts := []report.Fact{
 		{Name: "points", Value: points}, {Name: "successful runs per point", Value: each}, {Name: "runs", Value: p.Count(p.Runs)},
 		{Name: "failed", Value: p.Count(p.Failed)}, {Name: "seed", Value: fmt.Sprint(p.Seed)},
 	}
+	if p.WarmUp > 0 {
+		facts = append(facts, report.Fact{Name: "warm-up", Value: sim.FromSeconds(p.WarmUp).String()})
+	}
+	return facts
 }
 
 // Columns are the headings of a pointRow's Cells.
@@ -247,7 +255,7 @@ func (p *page) row(name string, index int) pointRow {
 	point := p.Points[index]
 	o := point.Outputs[name]
 	r := pointRow{Index: index, Point: point.Point, Where: report.Label(settings(index, p.Varied)), Mean: report.Number(float64(o.Mean)), Interval: "–",
-		Imprecise: point.Precise != nil && !*point.Precise}
+		Imprecise: point.Precise != nil && !*point.Precise, Warned: point.Warned}
 	if len(p.Varied) > 2 {
 		r.Where = fmt.Sprint("point ", point.Point)
 	}

@@ -60,7 +60,7 @@ type Row struct {
 	Curves map[string]Curve `json:"curves,omitempty"`
 	// Declared names series of the model, if one that the sweep follows is not among them.
 	Declared []string `json:"declared,omitempty"`
-	// Warnings describe actions of the model that are probably unintended.
+	// Warnings are those that a single run would give: about the model, its results and its input.
 	Warnings []string `json:"warnings,omitempty"`
 	Error    string   `json:"error,omitempty"`
 	// Timeout is the limit that the run has exceeded, if that is the error.
@@ -184,8 +184,10 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	o := r.runOptions(row.Point, row.Replication)
 	o.Regions = r.regions
 	var described *sim.ResultsInfo
+	var aboutInput []string
 	result, err := replicate.Run(ctx, func(seed uint64, antithetic bool) (*sim.Program, error) {
-		p, err := r.variant.Program(seed, antithetic)
+		p, warnings, err := r.variant.ProgramAndWarnings(seed, antithetic)
+		aboutInput = warnings
 		if err == nil && o.Split == nil {
 			described = p.ResultsInfo()
 		}
@@ -204,7 +206,8 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 		}
 	}
 	r.setCurves(&row, result)
-	for _, warning := range result.Warnings[:min(len(result.Warnings), maxRowWarnings)] {
+	warnings := slices.Concat(result.Warnings, aboutInput)
+	for _, warning := range warnings[:min(len(warnings), maxRowWarnings)] {
 		row.Warnings = append(row.Warnings, clip(warning))
 	}
 	return row

@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stats"
 	"github.com/simnode/simnode/summary"
 )
@@ -27,6 +28,9 @@ type Summary struct {
 	Seed       uint64  `json:"seed"`
 	Design     string  `json:"design"`
 	Confidence float64 `json:"confidence"`
+	// WarmUp is the simulated time from which the statistics of each run count, in seconds. It is 0
+	// if the sweep varies it.
+	WarmUp float64 `json:"warm_up_s,omitempty"`
 	// Runs counts the replications in the table.
 	Runs int `json:"runs"`
 	// Failed counts those of Runs that have failed.
@@ -78,6 +82,10 @@ type Point struct {
 	// Precise reports whether the targets of the "until" setting were met. It is nil if there are
 	// no targets.
 	Precise *bool `json:"precise,omitempty"`
+	// Warned counts those of N that gave a warning.
+	Warned int `json:"warned,omitempty"`
+	// Warnings holds the first 20 different warnings of those runs.
+	Warnings []RunWarning `json:"warnings,omitempty"`
 
 	// Values are in the order of Summary.Factors.
 	Values []scenario.Value `json:"-"`
@@ -171,8 +179,12 @@ func (s *Summary) Print(w io.Writer, format string) error {
 		return err
 	}
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(t, "%s: model %s, seed %d, %s runs%s\n\n", summary.OneLine(s.Scenario),
-		summary.OneLine(s.Model), s.Seed, summary.Group(uint64(s.Runs)), s.headingSuffix())
+	warmUp := ""
+	if s.WarmUp > 0 {
+		warmUp = fmt.Sprintf(", each counted after a warm-up of %v", sim.FromSeconds(s.WarmUp))
+	}
+	fmt.Fprintf(t, "%s: model %s, seed %d, %s runs%s%s\n\n", summary.OneLine(s.Scenario),
+		summary.OneLine(s.Model), s.Seed, summary.Group(uint64(s.Runs)), warmUp, s.headingSuffix())
 	points := s.Points[:min(len(s.Points), maxLines)]
 	outputs := s.firstShown(maxLines / max(len(points), 1))
 	if s.Fit != nil || len(s.Sensitivity) > 0 {
@@ -194,7 +206,7 @@ func (s *Summary) Print(w io.Writer, format string) error {
 		s.differences(outputs, points).print(t)
 		s.candidates(outputs).print(t)
 	}
-	for _, f := range s.designFindings() {
+	for _, f := range slices.Concat(s.designFindings(), s.warnedPoints()) {
 		f.print(t)
 	}
 	for _, f := range s.Failures[:min(len(s.Failures), maxShown)] {

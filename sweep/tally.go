@@ -13,7 +13,9 @@ import (
 type tally struct {
 	sweep *Sweep
 	// n counts the replications that have succeeded.
-	n       int
+	n int
+	// warned counts those of n that have warnings.
+	warned  int
 	failed  int
 	outputs map[string]*outputStats
 	// own is Row.Own.
@@ -29,6 +31,9 @@ func (t *tally) add(r Row) {
 	}
 	if t.n++; r.Own != nil {
 		t.own = r.Own
+	}
+	if len(r.Warnings) > 0 {
+		t.warned++
 	}
 	for name := range r.Outputs {
 		if !t.sweep.shows(name) {

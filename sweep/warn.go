@@ -26,10 +26,9 @@ type summaryWarnings struct {
 	// equal.
 	constant map[string]int
 	leftOut  map[string]leftOut
-	// modelWarnings holds the model's warnings. Those that differ only in numbers count as one.
-	modelWarnings     []*modelWarning
-	moreModelWarnings bool
-	numbers           *regexp.Regexp
+	// ofSweep holds the warnings of all runs, and ofPoint those of the point that is being written.
+	ofSweep, ofPoint modelWarnings
+	numbers          *regexp.Regexp
 	// corrections is the least Row.Corrections.
 	corrections int
 	// oldRounding is set if arithmetic.IsOld holds for a row.
@@ -45,6 +44,26 @@ type modelWarning struct {
 	// first and last each hold a point and a replication.
 	first, last [2]int
 	runs        int
+}
+
+// modelWarnings counts the warnings of runs. Those that differ only in numbers count as one.
+type modelWarnings struct {
+	list []*modelWarning
+	// more is set if the list had no room for a warning.
+	more bool
+}
+
+// add counts a warning of a run. pattern is its text without numbers.
+func (m *modelWarnings) add(pattern, text string, run [2]int) {
+	switch i := slices.IndexFunc(m.list, func(n *modelWarning) bool { return n.pattern == pattern }); {
+	case i >= 0 && m.list[i].last != run:
+		m.list[i].last = run
+		m.list[i].runs++
+	case i < 0 && len(m.list) < maxWarningsPerKind:
+		m.list = append(m.list, &modelWarning{pattern, text, run, run, 1})
+	case i < 0:
+		m.more = true
+	}
 }
 
 func newSummaryWarnings() summaryWarnings {
@@ -63,16 +82,18 @@ func (d *summaryWarnings) addRow(r Row) {
 	run := [2]int{r.Point, r.Replication}
 	for _, text := range r.Warnings {
 		pattern := d.numbers.ReplaceAllLiteralString(text, "0")
-		switch i := slices.IndexFunc(d.modelWarnings, func(n *modelWarning) bool { return n.pattern == pattern }); {
-		case i >= 0 && d.modelWarnings[i].last != run:
-			d.modelWarnings[i].last = run
-			d.modelWarnings[i].runs++
-		case i < 0 && len(d.modelWarnings) < maxWarningsPerKind:
-			d.modelWarnings = append(d.modelWarnings, &modelWarning{pattern, text, run, run, 1})
-		case i < 0:
-			d.moreModelWarnings = true
-		}
+		d.ofSweep.add(pattern, text, run)
+		d.ofPoint.add(pattern, text, run)
 	}
+}
+
+// endPoint returns the warnings of the rows that were added since its last call.
+func (d *summaryWarnings) endPoint() (list []RunWarning) {
+	for _, n := range d.ofPoint.list {
+		list = append(list, RunWarning{n.text, n.runs})
+	}
+	d.ofPoint = modelWarnings{}
+	return list
 }
 
 // addPrecision records any warnings about the precision of a finished point.
@@ -144,11 +165,14 @@ func (w *writer) warnings() (list []string) {
 		list = append(list, text)
 	}
 	list = append(list, w.Sweep.Template.Warnings...)
-	for _, n := range d.modelWarnings {
+	for _, n := range d.ofSweep.list {
+		if slices.Contains(w.Sweep.Template.Warnings, n.text) {
+			continue
+		}
 		add("%s (in %d of %d runs, first in replication %d of point %d)",
 			n.text, n.runs, s.Runs, n.first[1], n.first[0])
 	}
-	if d.moreModelWarnings {
+	if d.ofSweep.more {
 		add("the model gave further warnings, which single runs show")
 	}
 	if len(d.unreached) > 0 {

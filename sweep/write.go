@@ -103,6 +103,7 @@ func (d *Drive) newWriter() *writer {
 		Confidence: s.Confidence, Runs: d.runs, Failed: d.failed, Partial: d.finished < d.planned,
 		Outputs: s.order(maps.Keys(d.columns), nil), Failures: []*Failure{}, Factors: t.Factors,
 		Points: make([]Point, 0, d.finished+len(d.unfinished)), ExtraFiles: s.extraFiles(),
+		WarmUp: t.WarmUp.Seconds(),
 	}}
 	if len(d.own) > 0 {
 		w.summary.Shown = s.order(maps.Keys(d.columns), d.own)
@@ -181,7 +182,7 @@ func (w *writer) writeTables(ctx context.Context, dir string) (err error) {
 		return err
 	}
 	if w.points, err = w.newTable(dir, pointsFile, columnsLike("", "output"), columnsLike(0, "n", "failed"),
-		distributionColumns(), columnsLike(0, "missing", "infinite")); err != nil {
+		distributionColumns(), columnsLike(0, "missing", "infinite", "warned")); err != nil {
 		return err
 	}
 	if w.failed, err = w.newTable(dir, failedFile, run, columnsLike("", "error", "command")); err != nil {
@@ -237,6 +238,8 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 	}
 	p.N = d.n
 	p.Failed = d.failed
+	p.Warned = d.warned
+	p.Warnings = w.warned.endPoint()
 	p.Params = map[string]any{}
 	p.Outputs = map[string]*Output{}
 	for i, f := range w.summary.Factors {
@@ -254,7 +257,7 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 		p.Outputs[name] = o
 		w.warned.addOutput(name, o, slices.Contains(s.wanted, name) || slices.Contains(w.own, name))
 		cells := slices.Concat(key, []any{name, o.N, p.Failed}, o.cells())
-		if err := w.points.Write(append(cells, o.Missing, o.Infinite)); err != nil {
+		if err := w.points.Write(append(cells, o.Missing, o.Infinite, p.Warned)); err != nil {
 			return err
 		}
 	}

@@ -1,0 +1,86 @@
+package sweep
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/record/report"
+)
+
+// This file shows the warnings of runs beside the points and verdicts that they put in doubt.
+
+// maxWarnedPoints is the number of points whose warnings the text and the report list.
+const maxWarnedPoints = 20
+
+// RunWarning is a warning that runs of a point have given. Warnings that differ only in numbers
+// count as one.
+type RunWarning struct {
+	// Text is in the wording of the first of those runs.
+	Text string `json:"text"`
+	Runs int    `json:"runs"`
+}
+
+// point returns the point with a number, or nil if it has no runs.
+func (s *Summary) point(number int) *Point {
+	i, found := slices.BinarySearchFunc(s.Points, number, func(p Point, number int) int {
+		return cmp.Compare(p.Point, number)
+	})
+	if !found {
+		return nil
+	}
+	return &s.Points[i]
+}
+
+// caveat returns what to append to a statement about some points. It is empty unless their runs
+// have warned.
+func (s *Summary) caveat(points ...int) string {
+	const maxNamed = 3
+	var parts []string
+	for _, number := range points {
+		if p := s.point(number); p != nil && p.Warned > 0 {
+			parts = append(parts, fmt.Sprintf("%d of %d runs of point %d", p.Warned, p.N, number))
+		}
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	text := ", but warnings in " + strings.Join(parts[:min(len(parts), maxNamed)], " and ")
+	if len(parts) > maxNamed {
+		text += " and at further points"
+	}
+	return text
+}
+
+// warnedPoints says which points have runs that warned, and of what. With a single point, the
+// summary's own warnings say as much.
+func (s *Summary) warnedPoints() []finding {
+	f := finding{
+		Title:   "Points whose runs warned",
+		Text:    "Their results, and any comparison with them, may mislead.",
+		Columns: []string{"Point", "At", "Runs", "Warning"},
+	}
+	count := 0
+	for _, p := range s.Points {
+		if p.Warned == 0 {
+			continue
+		}
+		if count++; count > maxWarnedPoints {
+			continue
+		}
+		for _, w := range p.Warnings {
+			runs := fmt.Sprintf("%d of %d", w.Runs, p.N)
+			f.Rows = append(f.Rows, []string{strconv.Itoa(p.Point), report.Label(p.Label()), runs, w.Text})
+		}
+	}
+	if count == 0 || len(s.Points) == 1 {
+		return nil
+	}
+	if count > maxWarnedPoints {
+		f.Text += fmt.Sprintf(" These are the first %d of %d; see the column warned of %s.",
+			maxWarnedPoints, count, pointsFile)
+	}
+	return []finding{f}
+}

@@ -1,0 +1,126 @@
+package sweep
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/summary"
+)
+
+func wantTexts(t *testing.T, what, got string, texts ...string) {
+	t.Helper()
+	got = strings.Join(strings.Fields(got), " ")
+	for _, want := range texts {
+		if !strings.Contains(got, want) {
+			t.Errorf("%s: want %q in %.3000s", what, want, got)
+		}
+	}
+}
+
+func printed(t *testing.T, s *Summary) string {
+	var text bytes.Buffer
+	check(t, s.Print(&text, "text"))
+	return text.String()
+}
+
+// warnedDrive completes a sweep whose output x is the number of the point, without running it.
+func warnedDrive(t *testing.T, section string, warns func(point, replication int) bool) *Drive {
+	ledger, closeFiles := NewScratchLedger(t.TempDir())
+	t.Cleanup(closeFiles)
+	d := &Drive{Sweep: diceSweep(t, section), Ledger: ledger}
+	d.Runner = func(_ context.Context, point int, replications []int, done func(Row) error) error {
+		for _, i := range replications {
+			row := Row{Point: point, Replication: i, Outputs: map[string]any{"x": float64(point)}}
+			if warns(point, i) {
+				row.Warnings = []string{fmt.Sprintf("%d <b>still</b> wait", 5+i)}
+			}
+			check(t, done(row))
+		}
+		return nil
+	}
+	check(t, d.Run(t.Context()))
+	return d
+}
+
+func TestVerdictsNameThePointsWhoseRunsWarned(t *testing.T) {
+	const section = "replications: 4, common: true, baseline: 2, vary: {params.mean: [1, 2, 3]}"
+	dir := t.TempDir()
+	s, err := warnedDrive(t, section, func(point, replication int) bool {
+		return point == 0 && replication > 0 || point == 2 && replication == 0
+	}).Write(t.Context(), dir)
+	check(t, err)
+	verdicts := []string{
+		"lower, but warnings in 3 of 4 runs of point 0 and 1 of 4 runs of point 2",
+		"lower, but warnings in 1 of 4 runs of point 2",
+		"mean=1, but warnings in 3 of 4 runs of point 0",
+	}
+	wantTexts(t, "text", printed(t, s), append(verdicts, "0 mean=1 3 of 4 6 <b>still</b> wait")...)
+	wantTexts(t, "page", string(content(t, dir, summary.Page)),
+		append(verdicts, "<td>3 of 4<td>6 &lt;b&gt;still")...)
+	wantTexts(t, "JSON", string(content(t, dir, summary.File)),
+		`"warned": 3, "baseline_warned": 1`, `"warned": 3, "warnings": [ { "text": "6 <b>still</b> wait", "runs": 3 } ]`)
+	wantTexts(t, compareFile, string(content(t, dir, compareFile)),
+		",warned,baseline_warned", ",lower,true,false,3,1", ",lower,false,false,0,1", ",baseline,false,true,1,1")
+
+	s, err = warnedDrive(t, section, func(int, int) bool { return false }).Write(t.Context(), dir)
+	if check(t, err); strings.Contains(printed(t, s), "warn") {
+		t.Errorf("got a mention of warnings in %s, want none", printed(t, s))
+	}
+}
+
+func TestABriefSummaryKeepsTheFirstWarnedPoints(t *testing.T) {
+	d := warnedDrive(t, "replications: 1, vary: {params.mean: {from: 1, to: 1500, step: 1}}",
+		func(point, _ int) bool { return point >= 1400 })
+	d.Brief = true
+	s, err := d.Write(t.Context(), t.TempDir())
+	check(t, err)
+	wantTexts(t, "text", printed(t, s), "the first 20 of 100", "1400 mean=1401 1 of 1", "1419 mean=1420 1 of 1")
+}
+
+func TestWarningsOfResultsAndInputSurviveResumingAndMerging(t *testing.T) {
+	const text = `
+model: platforms
+end: 10 h
+params: {when: 1 h}
+templates:
+  door: {rules: [{rate: 20 1/h, do: count(came)}, {at: params.when, do: count(opened)}]}
+platforms: [{template: door}]
+results: {rate: came / end}
+sweep:
+  replications: 3
+  common: true
+  baseline: 0
+  vary: {warm_up: [0 s, 5 h, 0 s], params.when: [1 h, 6 h, 11 h]}
+  linked: [[warm_up, params.when]]
+`
+	file := filepath.Join(t.TempDir(), "s.yaml")
+	check(t, os.WriteFile(file, []byte(text), 0o600))
+	s, err := Load(t.Context(), Spec{Name: file}, testModels())
+	check(t, err)
+	want := t.TempDir()
+	result, _ := ran(t, s, Options{Out: want, Workers: 1})
+	var warned []int
+	for _, p := range result.Points {
+		warned = append(warned, p.Warned)
+	}
+	if !reflect.DeepEqual(warned, []int{0, 3, 3}) {
+		t.Errorf("got %v runs with warnings, want 0, 3 and 3", warned)
+	}
+	wantTexts(t, "text", printed(t, result), "lower, but warnings in 3 of 3 runs of point 1", "(end - warm_up)")
+
+	parts := t.TempDir()
+	for i := range 2 {
+		ran(t, s, Options{Out: parts, Part: Part{i, 2}, Merge: true, Workers: 1})
+	}
+	sameResults(t, "merged", parts, want)
+	if _, last := ran(t, s, Options{Out: parts, Workers: 1}); last.Reused != last.Done {
+		t.Errorf("got %d stored runs, want all %d", last.Reused, last.Done)
+	}
+	sameResults(t, "resumed", parts, want)
+}
