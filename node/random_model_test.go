@@ -436,6 +436,9 @@ func (a agent) do(what action) {
 	case cancelTimer:
 		a.Flag = c.Cancel(a.Timers[r.IntN(3)])
 		a.fold(map[bool]uint64{true: 77}[a.Flag])
+		if a.Flag {
+			c.RestartStream(r.Uint64())
+		}
 	case burst:
 		for i := range a.Timers {
 			a.Timers[i] = oneOf(r, a.notes...).Schedule(c, 0, letter{Small: uint8(i)})

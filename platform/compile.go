@@ -121,6 +121,7 @@ func (c *compiler) compile() (*World, error) {
 		c.layOutPlatforms()
 	}
 	c.assemble()
+	c.readStreams()
 	results := c.outputs.readResults()
 	c.defineKinds()
 	if c.doc.Failed() && !c.startsFew() {

@@ -37,11 +37,11 @@ func (c *compiler) readLookups() {
 			c.doc.Problems()
 		l.read()
 		c.refs.table(l)
-		compile := l.Compile
+		table := &l.Table
 		if c.doc.Problems() > before || l.Rows == nil {
-			compile = func(*script.Call) *script.Expr { return script.Failed() }
+			table = nil
 		}
-		c.names.declareCallable(e.Key, e.Value.Key(), compile)
+		c.names.declareTable(e.Key, e.Value.Key(), table)
 	}
 }
 
@@ -71,6 +71,10 @@ func (l *lookup) read() {
 	c := l.compiler
 	get, before := l.node.Get, l.compiler.doc.Problems()
 	l.node.Known(keyNames(lookupKeys())...)
+	if l.hasObserved() {
+		l.readObserved()
+		return
+	}
 	if get("repeat").Written() {
 		period := c.values.fixed(get("repeat"), script.Want{})
 		l.daily = period.Type == secondsType() && math.Mod(period.Number(nil), sim.Day.Seconds()) == 0
@@ -84,7 +88,7 @@ func (l *lookup) read() {
 		l.readRows(get("rows").Entries())
 	default:
 		l.node.Errorf("write \"rows: {0 km: 1, 5 km: 0.5}\", or \"file: NAME.csv\" with \"columns: {range: km, share: number}\"",
-			"a table has either rows, or a file and two columns")
+			"a table has either rows, or a file and two columns, or observed values")
 	}
 	if c.doc.Problems() > before || l.Key.Kind == script.Invalid || l.Value.Kind == script.Invalid {
 		l.Rows = nil
@@ -167,8 +171,7 @@ func (l *lookup) readManner() {
 	} else if node.Written() {
 		l.Otherwise = new(c.values.number("", node, l.Value))
 	}
-	l.Linear = get("between").Written() &&
-		c.source.choice(get("between"), []string{"step", "linear"}) == "linear"
+	l.readBetween()
 	if l.Key.Kind != script.Number && (l.Linear || get("repeat").Written()) {
 		l.node.Errorf(`remove between and repeat, or correct the keys; days of the week need "repeat: 1 week"`,
 			"the keys are names, and have nothing between them")
@@ -176,6 +179,11 @@ func (l *lookup) readManner() {
 		l.Period = c.values.number(`above:"0" max:"1e15 `+reflect.StructTag(l.Key.Dim.Unit())+`"`,
 			get("repeat"), l.Key)
 	}
+}
+
+func (l *lookup) readBetween() {
+	node := l.node.Get("between")
+	l.Linear = node.Written() && l.compiler.source.choice(node, []string{"step", "linear"}) == "linear"
 }
 
 // readRows reads {KEY: VALUE}. The keys are numbers, unless one is a name.

@@ -160,18 +160,34 @@ func (sym *symbols) scriptsOf(d *definition) string {
 	return strings.Join(texts, "\n")
 }
 
+// declareTable declares a table, which is nil if it has a problem.
+func (sym *symbols) declareTable(name string, at scenario.Node, table *script.Table) {
+	e := sym.declareCallable(name, at, func(c *script.Call) *script.Expr {
+		if table == nil {
+			return script.Failed()
+		}
+		return table.Compile(c)
+	})
+	e.Table = func() *script.Table {
+		delete(sym.uncalled, name)
+		return table
+	}
+}
+
 // declareCallable declares a table or a function, and warns later if no script calls it.
 func (sym *symbols) declareCallable(
 	name string, at scenario.Node, compile func(*script.Call) *script.Expr,
-) {
+) *script.Expr {
 	if ValidName(name, at) && isReservedFunction(name) {
 		at.Errorf("choose another name", "every platform has the function %s already", name)
 	}
 	if !at.Included() {
 		sym.uncalled[name] = at
 	}
-	sym.declare(name, at, script.NewFunction(func(c *script.Call) *script.Expr {
+	e := script.NewFunction(func(c *script.Call) *script.Expr {
 		delete(sym.uncalled, name)
 		return compile(c)
-	}))
+	})
+	sym.declare(name, at, e)
+	return e
 }

@@ -304,6 +304,9 @@ func (ros *roster) addPlatforms() {
 				id := sim.AddWith(b.template.kind, at, func(state *core) {
 					*state = b.template.newCore(at)
 					state.Public = b.publicOf(i)
+					if own := b.template.lineageIn(state); own != nil {
+						own.Key = listedKey(b.index, i)
+					}
 					f.Self = unsafe.Pointer(state)
 					f.Steps = 0
 					for _, set := range b.values {

@@ -71,6 +71,10 @@ func (c *comparison) causes(was, now scenario.Node) (paths []string) {
 
 var paramPattern = regexp.MustCompile(`params[\s)\\]*\.[\s\\]*([\pL_][\pL\d_]*)`)
 
+// drawnTablePattern matches the name of a table from which a script draws.
+var drawnTablePattern = regexp.MustCompile(
+	`\b(?:choice|empirical)\s*\(\s*(?:table\s*=\s*)?([\pL_][\pL\d_]*)`)
+
 func (c *comparison) causesOfText(was, now scenario.Node) (paths []string) {
 	if !sameValue(was, now) {
 		return []string{now.Path()}
@@ -78,8 +82,10 @@ func (c *comparison) causesOfText(was, now scenario.Node) (paths []string) {
 	for _, g := range paramPattern.FindAllStringSubmatch(now.Text(), -1) {
 		paths = append(paths, c.causesOfReferent("params."+g[1])...)
 	}
-	for _, g := range callPattern.FindAllStringSubmatch(now.Text(), -1) {
-		paths = append(paths, c.causesOfReferent(g[1])...)
+	for _, pattern := range []*regexp.Regexp{callPattern, drawnTablePattern} {
+		for _, g := range pattern.FindAllStringSubmatch(now.Text(), -1) {
+			paths = append(paths, c.causesOfReferent(g[1])...)
+		}
 	}
 	return paths
 }

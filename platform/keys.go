@@ -39,6 +39,8 @@ func sectionKeys() []key {
 		key{"platforms", "the platforms at the start: a list of entries", nil},
 		key{"results", "further results by name: expressions of params, end, and the series that rules write", mappingOf(single())},
 		key{"ranges", "on the earth, how sensors and radios measure: over the ground, which is the default, or slant, along straight lines", single()},
+		key{"streams", "what a platform's random numbers depend on besides the seed: by_id, the default, or stable, " +
+			"by its parent and its number among the children, which pairs the runs of a sweep far better", choiceOf(streamChoices())},
 		key{"lookahead", "how late platforms see and affect each other; by default 100 ms, or less if a part needs that. If it is given, radios may be faster", single()})
 }
 
@@ -93,8 +95,9 @@ func ruleKeys() []key {
 func lookupKeys() []key {
 	return []key{
 		{"rows", "the values by key: a number, a time of day, a date or a name", mappingOf(single())},
+		{"observed", "instead of rows, a list of observed values, from which empirical draws", oneOrMore()},
 		{"file", "instead of rows, a CSV or Parquet file", single()},
-		{"columns", "with file: the headings of the key and of the value, each with its unit, its dimension, number or text", mappingOf(single())},
+		{"columns", "with file: the headings of the key and of the value, or one of observed values, each with its unit, its dimension, number or text", mappingOf(single())},
 		{"between", "step, the default, keeps each value until the next key; linear interpolates", choiceOf([]string{"step", "linear"})},
 		{"repeat", "the period of the keys, such as 360 deg; with whole days, they count from midnight", single()},
 		{"otherwise", "the value beyond the ends and for other names, or fail; by default the ends hold, and other names fail", single()},

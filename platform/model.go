@@ -28,7 +28,9 @@ type params struct {
 
 func (*params) Sections() []string { return keyNames(sectionKeys()) }
 
-func (*params) AddedSections() []string { return []string{"tables", "functions", "ranges"} }
+func (*params) AddedSections() []string {
+	return []string{"tables", "functions", "ranges", "streams"}
+}
 
 func (p *params) Read(doc *scenario.Document) { p.doc = doc }
 

@@ -323,6 +323,7 @@ func (p *Platform) spawn(t *template, at sim.Vec, complete func(child *core)) si
 		child.Generation = generation + 1
 		child.Parent, child.Public.Groups = p.ID(), child.Public.Groups|p.core.Public.Groups
 		child.Public.Side = cmp.Or(child.Public.Side, p.core.Public.Side)
+		p.passOnLineage(t, child)
 		complete(child)
 	})
 }

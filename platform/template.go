@@ -43,6 +43,7 @@ type template struct {
 	carries []cargo
 	deck    State[deck]
 	ride    State[ride]
+	lineage State[lineage]
 	// fields and size are those of the state after the core.
 	fields []reflect.StructField
 	size   uintptr
@@ -100,6 +101,7 @@ func (t *template) start(c *sim.Context, state *core) {
 		return
 	}
 	p := t.begin(c, state)
+	p.startStream()
 	state.Shown = c.Now()
 	state.Started = true
 	p.changed = true

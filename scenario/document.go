@@ -40,6 +40,7 @@ type Document struct {
 	// analysis and completeAnalysis are nil except under Analyse.
 	analysis         *analysis.Analysis
 	completeAnalysis func()
+	paired           bool
 
 	// mu guards the rest.
 	mu       sync.Mutex
@@ -221,7 +222,7 @@ func (l *loader) setUpVariedLibraries() {
 func (l *loader) newDocument() (*Document, Reader) {
 	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.own.asTexts,
 		reported: map[Problem]bool{}, inputs: map[string][32]byte{}, team: l.options.Team,
-		parsed: l.options.Parsed}
+		parsed: l.options.Parsed, paired: l.isPaired()}
 	if request := l.options.request; request != nil {
 		d.analysis = analysis.New(*request)
 	}

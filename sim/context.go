@@ -56,6 +56,14 @@ func (c *Context) Source() EntityID {
 // Rand returns the entity's own random stream.
 func (c *Context) Rand() *Rand { return c.rng }
 
+// RestartStream replaces the entity's stream with one that depends only on the seed and on 63 bits
+// of key, and not on the entity's ID. Entities with one key draw the same numbers. A fork returns to
+// a stream of the ID, unless a handler of OnFork calls RestartStream again.
+func (c *Context) RestartStream(key uint64) {
+	const noID = 1 << 63 // keeps these streams apart from those with which entities begin
+	c.shared.prog.StartStream(c.rng, EntityID(key|noID))
+}
+
 // Schedule schedules event e for the entity itself after d >= 0.
 func (e Event[P]) Schedule(c *Context, d Duration, payload P) Ref {
 	var b Body

@@ -20,7 +20,8 @@
 //     [Context.Self], [Context.Source], [Context.Again], [Context.Cancel], [Ref], [DefineGroup], [Group].
 //   - Keep time: [Time], [Duration], [FromSeconds], [ParseDuration], [Context.Now], [Context.Stop],
 //     [Builder.SetStopEvery], [Builder.OnWallClock], [Clock].
-//   - Draw random numbers: [Context.Rand], [Rand], [Shuffle], [Builder.Stream], [Builder.Seed], [NewRand].
+//   - Draw random numbers: [Context.Rand], [Rand], [Shuffle], [Builder.Stream], [Builder.Seed], [NewRand],
+//     [Context.RestartStream].
 //   - Draw waits anew in a fork: [OnFork], [Event.Withdraw], [Withdrawn].
 //   - Compute alike everywhere: [Exp], [Log], [Log10], [Pow], [Hypot], [Sin], [Cos], [Sincos],
 //     [Asin], [Acos], [Atan2].

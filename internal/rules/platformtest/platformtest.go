@@ -89,7 +89,12 @@ type Result struct {
 // Try runs the scenario, which must be valid, and returns the error of a run that fails.
 func (c *Case) Try(o node.Options) (*Result, error) {
 	c.t.Helper()
-	p := c.Load().Program
+	return c.TryProgram(c.Load().Program, o)
+}
+
+// TryProgram is like Try for a program that the test has prepared.
+func (c *Case) TryProgram(p *sim.Program, o node.Options) (*Result, error) {
+	c.t.Helper()
 	recorder, err := record.New(p, record.Options{})
 	if err != nil {
 		c.t.Fatal(err)

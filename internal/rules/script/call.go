@@ -19,9 +19,11 @@ type Call struct {
 	positional []syntax.Expr
 	named      []*syntax.BinaryExpr
 	params     []string
+	// want is the type that the result should have, if that is known.
+	want Type
 }
 
-func (u *unit) call(n *syntax.CallExpr) *Expr {
+func (u *unit) call(n *syntax.CallExpr, want Want) *Expr {
 	callee := u.expr(n.Fn, Want{Type: Type{Kind: Function}})
 	name := "this"
 	switch fn := n.Fn.(type) {
@@ -37,7 +39,9 @@ func (u *unit) call(n *syntax.CallExpr) *Expr {
 		return u.at(n.Lparen).Report("remove the brackets", "%s is %v, not a function", name, callee.Type)
 	}
 	before := u.faults
-	e := callee.Call(u.arguments(name, n))
+	c := u.arguments(name, n)
+	c.want = want.Type
+	e := callee.Call(c)
 	switch {
 	case u.faults > before:
 		return Failed()
@@ -86,12 +90,13 @@ func (c *Call) Takes(params ...string) {
 }
 
 // TakesMany is Takes for any number of arguments without names. It returns names for them.
-func (c *Call) TakesMany(atLeast int) []string {
+// The further parameters can only be given by name.
+func (c *Call) TakesMany(atLeast int, further ...string) []string {
 	names := make([]string, max(atLeast, len(c.positional)))
 	for i := range names {
 		names[i] = string(rune('a'+i%26)) + strings.Repeat("'", i/26)
 	}
-	c.Takes(names...)
+	c.Takes(slices.Concat(names, further)...)
 	return names
 }
 

@@ -309,7 +309,7 @@ func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
 	case *syntax.DotExpr:
 		return u.dot(n)
 	case *syntax.CallExpr:
-		return u.call(n)
+		return u.call(n, want)
 	case *syntax.UnaryExpr:
 		return u.unary(n)
 	case *syntax.BinaryExpr:

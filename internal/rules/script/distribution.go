@@ -37,7 +37,9 @@ const (
 func Distributions() []Builtin {
 	list := []Builtin{
 		{"chance", "probability", "true with this probability", chance},
-		{"choice", "a, b, ...", "one of the values, each as likely", choice},
+		{"choice", "a, b, ...", "one of the values, each as likely unless weights=[1, 3] follows them; " +
+			"choice(TABLE) is a key of a table of weights", choice},
+		{"empirical", "table", "a value from a cumulative table, or from observed values", empirical},
 	}
 	for _, d := range distributions() {
 		list = append(list,
@@ -198,18 +200,4 @@ func chance(c *Call) *Expr {
 		}}).From()
 	}
 	return &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool { return f.Rand.Bernoulli(p.Number(f)) }}
-}
-
-func choice(c *Call) *Expr {
-	names := c.TakesMany(2)
-	c.Draws()
-	e := c.Arg(names[0], Type{})
-	for i, name := range names[1:] {
-		// Taking the nth value with a probability of 1/n makes all values equally likely.
-		takes := &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool {
-			return f.Rand.IntN(int64(i)+2) == 0
-		}}
-		e = choose(c.Place, takes, c.Arg(name, e.Type), e)
-	}
-	return e
 }

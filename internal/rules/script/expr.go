@@ -109,6 +109,9 @@ type Expr struct {
 	Record func(*Frame) unsafe.Pointer
 	List   func(*Frame) (first unsafe.Pointer, n int)
 	Call   func(*Call) *Expr
+	// Table is nil unless the function is a table. It is called for each draw from the table, and
+	// returns nil if the table has a problem.
+	Table func() *Table
 	// Members are what may follow a dot.
 	Members []Member
 	// Unlisted, unless nil, returns a member that is not among Members, or nil.

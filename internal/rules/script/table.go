@@ -32,6 +32,10 @@ type Table struct {
 
 	names     []string
 	low, high float64
+	// written is the number of rows without those that Complete has added.
+	written int
+	// observed is set by Observe.
+	observed bool
 }
 
 // Row is a value with its key, which is Key or Name. Line is its index as written.
@@ -49,6 +53,7 @@ func (t *Table) Complete() (line int, help, problem string) {
 	})
 	first, last := t.Rows[0], t.Rows[len(t.Rows)-1]
 	t.low, t.high = first.Value, first.Value
+	t.written = len(t.Rows)
 	for i, r := range t.Rows {
 		if i > 0 && r.Key == t.Rows[i-1].Key && r.Name == t.Rows[i-1].Name {
 			return r.Line, "keep one", "an earlier row has the same key"
@@ -101,6 +106,10 @@ func (t *Table) at(x float64) float64 {
 // Compile compiles a call of the table.
 func (t *Table) Compile(c *Call) *Expr {
 	const lacks = "the table %s has no value for %v%s: add a row, or give otherwise a value"
+	if t.observed {
+		return c.Report("draw from it with empirical("+c.Name+"), or give it two columns",
+			"%s has observed values, and no keys", c.Name)
+	}
 	c.Takes("key")
 	e := (&Expr{Type: t.Value}).Within(t.low, t.high)
 	if t.Key.Kind == Number {

@@ -1,0 +1,21 @@
+package scenario
+
+import "time"
+
+// Start returns the date at time 0, in its time zone. It returns false if the scenario does not
+// have the key start.
+func (d *Document) Start() (time.Time, bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.calendar.start, d.calendar.given
+}
+
+// Paired reports whether the scenario is read for a sweep in which runs share their seeds: with
+// common random numbers at several points, or in antithetic pairs. It serves warnings, and must not
+// affect the run.
+func (d *Document) Paired() bool { return d.paired }
+
+// isPaired returns the value of Document.Paired.
+func (l *loader) isPaired() bool {
+	return l.sweeping && (l.sweep.Antithetic || l.sweep.Common && l.points > 1)
+}
