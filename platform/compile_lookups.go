@@ -8,7 +8,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/reading/quantity"
@@ -95,9 +94,7 @@ func (l *lookup) read() {
 		return
 	}
 	if l.daily {
-		// The last second of the day is never before the start, which would bring a warning.
-		untilLast, _ := l.node.With("11:59:59 pm").Time()
-		l.Shift = (sim.Day - sim.Second - sim.Duration(untilLast)).Seconds()
+		l.Shift = c.clock().StartOfDay.Seconds()
 	}
 	if l.weekly && l.Key == textType() && !l.readWeekdays() {
 		return
@@ -117,14 +114,10 @@ func (l *lookup) readWeekdays() bool {
 			"days of the week need a start")
 		return false
 	}
-	// Only a date that is parsed from text gets the time zone of the start. The date chosen here is
-	// after the start in every time zone.
-	since, _ := l.compiler.doc.Since(time.Unix(0, 0))
-	date := time.Unix(0, 0).UTC().Add(-since).AddDate(0, 0, 2)
-	midnight, _ := l.node.With(date.Format(time.DateOnly)).Time()
+	firstDay := l.compiler.clock().FirstDay
 	for i, row := range l.Rows {
 		name, clock, _ := strings.Cut(strings.ToLower(row.Name), " ")
-		day := slices.IndexFunc(strings.Fields("sunday monday tuesday wednesday thursday friday saturday"),
+		day := slices.IndexFunc(strings.Fields("monday tuesday wednesday thursday friday saturday sunday"),
 			func(full string) bool { return len(name) >= 3 && strings.HasPrefix(full, name) })
 		at, _, isClock := quantity.ReadClock(cmp.Or(strings.TrimSpace(clock), "0:00"))
 		if day < 0 || !isClock {
@@ -132,7 +125,7 @@ func (l *lookup) readWeekdays() bool {
 				"%q is no time of the week", row.Name)
 			return false
 		}
-		at += sim.Duration(midnight) + sim.FromSeconds(l.Shift) + sim.Duration(7+day-int(date.Weekday()))*sim.Day
+		at += sim.Duration(7+day-firstDay) * sim.Day
 		l.Rows[i].Name = ""
 		l.Rows[i].Key = (at % week).Seconds()
 	}

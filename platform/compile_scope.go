@@ -73,6 +73,8 @@ func (s *scope) Help(name string) string {
 		return "only a rule with on has it, and the settings whose description says so"
 	case s.template == nil && isOwnName(name):
 		return "this value belongs to no platform"
+	case s.template != nil && s.compiler.lacksWeekday(name):
+		return `give the scenario a date, as in "start: 2025-01-06"`
 	case s.template != nil && s.template.lacks(name):
 		return "it needs the key aboard or room in the carrier's template"
 	}
@@ -96,8 +98,8 @@ func (s *scope) Lookup(name string, want script.Type) *script.Expr {
 	if global != nil {
 		return global
 	}
-	if e := s.function(name); e != nil || s.template == nil || !s.template.incomplete() ||
-		script.IsBuiltin(name) {
+	if e := cmp.Or(s.function(name), s.clockAttribute(name)); e != nil || s.template == nil ||
+		!s.template.incomplete() || script.IsBuiltin(name) {
 		return e
 	}
 	return script.Failed()
@@ -176,7 +178,7 @@ func (s *scope) Names() []string {
 		for _, slot := range slices.Concat(t.slots, s.compiler.services.slots) {
 			names = append(names, slot.name)
 		}
-		for _, a := range t.ownAttributes() {
+		for _, a := range append(t.ownAttributes(), clockAttributes()...) {
 			names = append(names, a.name)
 		}
 	}
@@ -312,11 +314,7 @@ func ownAttributes() []attribute {
 		}
 	}
 	return []attribute{
-		{"now", "the time since the start", func(*compiler) *script.Expr {
-			return &script.Expr{Type: secondsType(), Drifts: true, Clocked: true,
-				Rate:   func(*script.Frame) float64 { return 1 },
-				Number: func(f *script.Frame) float64 { return f.Now.Seconds() }}
-		}},
+		{"now", "the time since the start", func(*compiler) *script.Expr { return script.Now() }},
 		{"self", "the platform", handle(platformName, func(p *Platform) uint64 { return uint64(p.ID()) })},
 		{"parent", "the platform that has launched or spawned it, or nobody",
 			handle(platformName, func(p *Platform) uint64 {

@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"fmt"
 	"reflect"
 	"regexp"
 	"strings"
@@ -108,7 +109,12 @@ func (vc *valueCompiler) textOrExpression(node scenario.Node, in *scope, want sc
 		text := vc.source.resolved(node).Text()
 		isWords := !strings.ContainsAny(text, `()."'+*/<>=`) &&
 			(text == "" || script.IsWord(strings.Fields(text + " x")[0]))
-		known := in.Lookup(text, want) != nil || script.IsBuiltin(text)
+		meaning := in.Lookup(text, want)
+		known := meaning != nil && !meaning.Yields || script.IsBuiltin(text)
+		if meaning != nil && meaning.Yields && want != textType() {
+			node.Warnf(fmt.Sprintf(`for its value write (%s), and for the text '"%[1]s"'`, text),
+				"on its own, this word is taken for a text")
+		}
 		if isWords && (want == textType() || !known && !strings.Contains(text, " - ")) {
 			return vc.text(node, text)
 		}

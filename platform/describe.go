@@ -184,7 +184,7 @@ func otherTopics(standard *Slot) []manual.Topic {
 }
 
 func (c *compiler) describePlatform(t *manual.Topic) {
-	for _, a := range append(ownAttributes(), boardingAttributes()...) {
+	for _, a := range slices.Concat(ownAttributes(), clockAttributes(), boardingAttributes()) {
 		t.Attributes = append(t.Attributes, describeValue(a.name, a.doc, a.compile(c).Type))
 	}
 	t.Attributes = append(t.Attributes, manual.Entry{Name: "PLATFORM", Type: platformName,

@@ -19,7 +19,7 @@ import (
 const offspring = `
 end: 1 min
 streams: stable
-space: {kind: plane, size: [10 km, 10 km]}
+space: {kind: plane, max: [10 km, 10 km]}
 params: {chatter: 1 s, idlers: 1}
 templates:
   base:

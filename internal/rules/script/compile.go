@@ -198,8 +198,8 @@ func (c *Compiler) Condition(s Source, scope Scope) *Expr {
 	e := u.single(Want{Type: Type{Kind: Bool}})
 	if e.Drifts && e.Next == nil {
 		return u.report(0,
-			"compare one distance, or a sum of times and levels, with <, <=, > or >= to a value that only "+
-				"events change; or test it now and then, with every and if",
+			"compare one distance, time_of_day itself, or a sum of times and levels, with <, <=, > or >= "+
+				"to a value that only events change; or test it now and then, with every and if",
 			"the exact time at which this becomes true cannot be found")
 	}
 	return e

@@ -129,6 +129,8 @@ type Expr struct {
 	Bounds *[2]float64
 	// Choices lists the values that a text can have, if they are known.
 	Choices Choices
+	// Yields is set for a name of the scope that a script may also use for a local.
+	Yields bool
 	// Assign, if the expression is a variable, compiles the storing of a value of its type.
 	Assign func(value *Expr) func(*Frame)
 
@@ -154,6 +156,9 @@ type Expr struct {
 	// fleeting is set if the text of the expression draws random numbers or reads Frame.It, so that
 	// Next must not compute it.
 	fleeting bool
+	// isTimeOfDay is set for the time of day itself, and usesTimeOfDay also for a number that is
+	// computed from it.
+	isTimeOfDay, usesTimeOfDay bool
 	// closed is set if the value depends only on constants and locals.
 	closed bool
 	// reads is nil unless the value depends only on constants and these parts of Frame.It.
@@ -243,6 +248,7 @@ func (e *Expr) From(operands ...*Expr) *Expr {
 		constant, e.Drifts = constant && !o.varies(), e.Drifts || o.Drifts
 		e.closed = e.closed && (o.closed || !o.varies())
 		e.Lasting = e.Lasting && o.lasts()
+		e.usesTimeOfDay = e.usesTimeOfDay || o.usesTimeOfDay && e.Type.Kind == Number
 	}
 	if !constant {
 		e.reads = readsOf(operands)

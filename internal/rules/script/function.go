@@ -85,6 +85,7 @@ func (u *unit) bind(c *Call, params []string) (args []*Expr, stores []func(*Fram
 			field, memory := Field{Type: arg.Type, Bounds: arg.Bounds}, u.Reserve(arg.Type.Words())
 			param, stores = field.Load(memory), append(stores, field.Store(memory, arg))
 			param.closed = arg.closed
+			param.usesTimeOfDay = arg.usesTimeOfDay
 		}
 		u.params[name], args = param, append(args, arg)
 	}

@@ -32,6 +32,8 @@ type local struct {
 	read   bool
 	// open is set while it has only held a plain 0 or inf, so that its unit is not known.
 	open bool
+	// usesTimeOfDay is set once it has been given a value with Expr.usesTimeOfDay.
+	usesTimeOfDay bool
 }
 
 // Script compiles statements. It returns nil if it has reported a fault.
@@ -158,6 +160,7 @@ func (u *unit) read(l *local, at Place) *Expr {
 	}
 	e := l.field.Load(l.memory)
 	e.closed = true
+	e.usesTimeOfDay = l.usesTimeOfDay
 	if l.open {
 		e.adopt = func(t Type) *Expr {
 			if l.open {
@@ -185,7 +188,8 @@ func (u *unit) declare(id *syntax.Ident, t Type) *local {
 
 func (u *unit) assign(s *syntax.AssignStmt) func(*Frame) {
 	if id, ok := s.LHS.(*syntax.Ident); ok && u.params[id.Name] == nil {
-		if e := u.scope.Lookup(id.Name, Type{}); u.local(id.Name) != nil || e == nil || e.Call != nil {
+		e := u.scope.Lookup(id.Name, Type{})
+		if u.local(id.Name) != nil || e == nil || e.Call != nil || e.Yields {
 			return u.assignLocal(id, s)
 		}
 	}
@@ -254,6 +258,7 @@ func (u *unit) assignLocal(id *syntax.Ident, s *syntax.AssignStmt) func(*Frame) 
 		return nil
 	}
 	l.open = l.open || isNew && FitsAnyUnit(value)
+	l.usesTimeOfDay = l.usesTimeOfDay || value.usesTimeOfDay
 	l.read = wasRead // x += 1 alone is no use of x
 	return l.field.Store(l.memory, value)
 }

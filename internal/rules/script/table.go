@@ -113,7 +113,7 @@ func (t *Table) Compile(c *Call) *Expr {
 	c.Takes("key")
 	e := (&Expr{Type: t.Value}).Within(t.low, t.high)
 	if t.Key.Kind == Number {
-		key := c.Arg("key", t.Key)
+		key := t.keySinceStart(c, c.Arg("key", t.Key))
 		e.Number = func(f *Frame) float64 {
 			x := key.Number(f)
 			y := t.at(x)
@@ -135,6 +135,7 @@ func (t *Table) Compile(c *Call) *Expr {
 		return c.Report(`look it up by a name; days of the week need "repeat: 1 week"`,
 			"the keys of %s are names, such as %q, and this is %v", c.Name, t.names[0], key.Type)
 	}
+	t.checkWeekdays(c, key)
 	if t.LookedUp != nil {
 		t.LookedUp(key)
 	}

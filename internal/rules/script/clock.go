@@ -1,0 +1,104 @@
+package script
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Clock turns the time since the start of a run into the time of day and the weekday.
+type Clock struct {
+	// StartOfDay is the time of day at the start.
+	StartOfDay sim.Duration
+	// FirstDay is the weekday of the start, from 0 for Monday.
+	FirstDay int
+}
+
+// Now compiles the time since the start.
+func Now() *Expr {
+	return &Expr{Type: NumberOf("s"), Drifts: true, Clocked: true,
+		Rate:   func(*Frame) float64 { return 1 },
+		Number: func(f *Frame) float64 { return f.Now.Seconds() }}
+}
+
+// read returns how many midnights have passed since the start, and the time since the last one.
+func (c Clock) read(now sim.Time) (days int64, sinceMidnight sim.Duration) {
+	rest := sim.Duration(now)%sim.Day + c.StartOfDay
+	return int64(sim.Duration(now)/sim.Day + rest/sim.Day), rest % sim.Day
+}
+
+func (c Clock) nextMidnight(f *Frame) sim.Time {
+	_, sinceMidnight := c.read(f.Now)
+	return f.Now.Add(sim.Day - sinceMidnight)
+}
+
+// TimeOfDay compiles the time since midnight. It has no Rate, since it falls at midnight.
+func (c Clock) TimeOfDay() *Expr {
+	e := &Expr{Type: NumberOf("s"), Drifts: true, Clocked: true, isTimeOfDay: true, usesTimeOfDay: true}
+	e.Number = func(f *Frame) float64 {
+		_, sinceMidnight := c.read(f.Now)
+		return sinceMidnight.Seconds()
+	}
+	e.Cross = func(float64) func(*Frame, float64) sim.Time { return c.crossing }
+	return e.Within(0, sim.Day.Seconds())
+}
+
+// crossing implements Expr.Cross for the time of day.
+func (c Clock) crossing(f *Frame, level float64) sim.Time {
+	_, sinceMidnight := c.read(f.Now)
+	if !(sinceMidnight.Seconds() <= level && level < sim.Day.Seconds()) {
+		return c.nextMidnight(f)
+	}
+	firstAbove := sim.FromSeconds(level)
+	if firstAbove.Seconds() <= level {
+		firstAbove++
+	}
+	return f.Now.Add(firstAbove - sinceMidnight)
+}
+
+// Weekday compiles the name of the day. text returns the handle of a text.
+func (c Clock) Weekday(text func(string) uint64) *Expr {
+	names := []string{"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"}
+	var handles []uint64
+	for _, name := range names {
+		handles = append(handles, text(name))
+	}
+	e := &Expr{Type: HandleOf(Text), Drifts: true, Clocked: true, Next: c.nextMidnight}
+	e.Choices = Choices{Texts: names}
+	e.Handle = func(f *Frame) uint64 {
+		days, _ := c.read(f.Now)
+		return handles[(int64(c.FirstDay)+days)%int64(len(handles))]
+	}
+	return e
+}
+
+// keySinceStart returns the key with which a table is looked up for an argument. The times of a table
+// count from the start, so a time of day would be off by the time of day of the start.
+func (t *Table) keySinceStart(c *Call, key *Expr) *Expr {
+	switch {
+	case key.isTimeOfDay && t.Period == sim.Day.Seconds():
+		return Now()
+	case key.isTimeOfDay:
+		return c.Report(`give it "repeat: 1 d", or look it up by now`,
+			"%s is looked up by the time of day, but does not repeat every day", c.Name)
+	case key.usesTimeOfDay && t.Shift != 0:
+		return c.Report("write now in place of time_of_day",
+			"%s would take this value for a time since the start, which is not at midnight", c.Name)
+	}
+	return key
+}
+
+// checkWeekdays reports a table that is looked up by the weekday, but has another name as a key. The
+// value otherwise would hide that mistake.
+func (t *Table) checkWeekdays(c *Call, key *Expr) {
+	if !key.Clocked || key.Choices.Texts == nil {
+		return
+	}
+	for _, name := range t.names {
+		if !slices.Contains(key.Choices.Texts, name) {
+			c.Report("write Mon, Tue, Wed, Thu, Fri, Sat or Sun",
+				"%s is looked up by the weekday, but has the key %q", c.Name, name)
+			return
+		}
+	}
+}
