@@ -231,6 +231,12 @@ func (o scriptObserver) Member(at script.Place, path []string, of *script.Expr) 
 		o.Use(at, analysis.FieldKind.In(message.Name, name))
 	case o.parts.objects[of] != nil:
 		o.partMember(o.parts.objects[of], at, name)
+	case of.Type == platformType():
+		for _, slot := range o.c.allSlots() {
+			if slot.name == name && slot.postings != nil {
+				o.Use(at, slot.symbol())
+			}
+		}
 	case of.Type == paramsType():
 		o.Use(at, analysis.ParamKind.Named(name))
 	case inResults && of.Type.Kind == script.Object:

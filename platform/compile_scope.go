@@ -262,7 +262,7 @@ func (s *scope) Members(of *script.Expr, at script.Place) (list []script.Member)
 	for _, d := range layout.Derived {
 		list = append(list, script.Member{Name: d.Name, Get: field(d.Get)})
 	}
-	return list
+	return append(list, s.postedParts(of, at)...)
 }
 
 // coordinates lists the members of a position.

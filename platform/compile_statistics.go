@@ -74,6 +74,7 @@ func (s selected) anyQuantile(c *script.Call) *script.Expr {
 
 // expr compiles the name of a series in the section results.
 func (s selected) expr(c *compiler) *script.Expr {
+	s.inResults = true
 	compile := func(of statistic) func() *script.Expr {
 		return figure{typ: of.typ, of: func(f *sim.Final) float64 { return of.of(s.find(f)) }}.expr
 	}

@@ -29,6 +29,9 @@ func (w *World) allResults(f *sim.Final, own map[string]*script.Expr) map[string
 	for name, e := range own {
 		results[name] = w.result(e, f)
 	}
+	for _, review := range w.reviews {
+		review(f)
+	}
 	return results
 }
 

@@ -22,6 +22,8 @@ type series struct {
 	sample  sim.Sample
 	gauge   sim.Gauge
 	keyed   sim.KeyedSeries
+	// inResults is set if the section results uses the series.
+	inResults bool
 }
 
 // seriesFunctions names the function that writes each sim.SeriesKind.

@@ -40,6 +40,7 @@ type Slot struct {
 	signals  []*signal
 	provided any
 	gauges   []*series
+	postings []*Posting
 	// found is set once another part has looked up what it provides.
 	found    bool
 	start    []func(*Platform)

@@ -67,6 +67,15 @@ func (u Use) Errorf(help, format string, args ...any) { u.report(help, format, a
 // Has reports whether the call has an argument.
 func (u Use) Has(argument string) bool { return u.has(argument) }
 
+// Lowest returns the lower bound of an argument that is a number, which may be infinite. It is 0
+// for one that was left out.
+func (u Use) Lowest(argument string) (low float64) {
+	if value := u.values[argument]; value != nil {
+		low, _ = value.Range()
+	}
+	return low
+}
+
 // Highest is Number.Highest for an argument that is a number. It is 0 for one that was left out.
 func (u Use) Highest(argument string) float64 {
 	value := u.values[argument]

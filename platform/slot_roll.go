@@ -38,6 +38,10 @@ func (r *Roll) Has(p *Platform, id sim.EntityID) bool { return r.group.Has(p.con
 // Slot.Later.
 func (s *Slot) Single() bool { return s.template.count == 1 && !s.template.spawned }
 
+// Spawned reports whether a part or rule can make platforms of the slot's template. It is for
+// Slot.Later.
+func (s *Slot) Spawned() bool { return s.template.spawned }
+
 // TextVariable returns the function that reads a variable of the slot's template. It is nil if
 // there is no variable of that name, and a variable that holds no text is a problem at a place.
 func (s *Slot) TextVariable(name string, at scenario.Node) func(*Platform) Text {

@@ -48,6 +48,8 @@ type World struct {
 	series []*series
 	// figures are the results of services, and the outcomes of parts.
 	figures []figure
+	// reviews holds the functions of Slot.OnResults.
+	reviews []func(*sim.Final)
 	// declined is nil unless a template accepts a command.
 	declined *series
 

@@ -19,6 +19,7 @@ type meter interface {
 }
 
 func newMeter(info *sim.SeriesInfo, g grid, warmUp sim.Time) meter {
+	warmUp = max(warmUp, info.From)
 	if len(info.Labels) > 0 || isKeyed(info) {
 		return newLabeled(info, g, warmUp)
 	}

@@ -44,7 +44,7 @@
 //   - Observe: [DefineCounter], [Counter], [DefineGauge], [Gauge], [DefineSample], [Sample],
 //     [DefineLabeledCounter], [LabeledCounter], [DefineLabeledGauge], [LabeledGauge],
 //     [DefineLabeledSample], [LabeledSample], [DefineKeyedSeries], [KeyedSeries], [SeriesKind],
-//     [DefineTable], [Table], [Context.Logf].
+//     [Builder.PostponeGauge], [DefineTable], [Table], [Context.Logf].
 //   - Report: [Builder.Results], [Final], [Each], [Stats], [Row], [Series], [Interval], [AutoWarmup],
 //     [Builder.Plot], [Builder.Pictures], [Picture], [EdgeHistory], [Builder.File].
 //   - Leave out the warm-up, and warn of a result: [Final.WarmUp], [Final.Period], [Final.WholeRun],

@@ -40,6 +40,8 @@ type SeriesInfo struct {
 	Kind            SeriesKind
 	// Start is a gauge's value at time 0.
 	Start float64
+	// From is the time that Builder.PostponeGauge has set, or 0.
+	From Time `json:"-"`
 	// At lists the times at which a gauge's value is recorded, in ascending order.
 	At []Time
 	// Columns describes the columns of a table.
@@ -92,6 +94,19 @@ func DefineCounter(b *Builder, name, unit, doc string) Counter {
 // for (the value just before the first event at that time).
 func DefineGauge(b *Builder, name, unit, doc string, start float64, at ...Time) Gauge {
 	return Gauge{b.series(SeriesInfo{Name: name, Unit: unit, Doc: doc, Kind: GaugeSeries, Start: start, At: at})}
+}
+
+// PostponeGauge leaves the time before from out of the statistics of a gauge, as a warm-up does.
+// It is for a level that is not known at once, since events have to bring it.
+func (b *Builder) PostponeGauge(name string, from Time) {
+	b.mustBeInSetup("PostponeGauge")
+	for _, s := range b.prog.Series {
+		if s.Name == name && s.Kind == GaugeSeries {
+			s.From = from
+			return
+		}
+	}
+	b.faultf("PostponeGauge: there is no gauge %q: declare it first", name)
 }
 
 // DefineSample declares a sample.

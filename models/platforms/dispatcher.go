@@ -85,7 +85,7 @@ func dispatcherPart() platform.Part {
 		Summary: "queues tasks, and gives each to one responder: the nearest that is free, or the best by a formula",
 		Doc: "Tasks are taken by priority and then in order of arrival; one that no free responder can take is passed over. Of equal " +
 			"responders, the one that has been free longest is chosen. A task goes back to its place in the queue if its responder gives it back " +
-			"or is removed. The capacity is the number of responders that are free or busy. A dispatcher that is not working assigns nothing. " +
+			"or is removed. The capacity is the number of responders that are free or busy. A dispatcher that is not working has none, and assigns nothing. " +
 			"It needs no radio and no range.",
 		Example: "{is: dispatcher, task: call}",
 	}, installDispatcher)
@@ -105,6 +105,11 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 	}
 	d.line = newLine[platform.Message](slot, set.lineSettings, d)
 	d.veto = set.Cost.Veto()
+	slot.Follow("cost", set.Cost, d.line.changed)
+	slot.Populate(func() { // the first reports of the responders take a lookahead
+		slot.Builder().PostponeGauge(slot.String()+".capacity", sim.Time(slot.World().Lookahead()))
+	})
+	slot.OnResults(func(f *sim.Final) { d.line.series.warnOfLookahead(f, slot, 1, "") })
 	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { d.mismatches.Delete(p.ID()) })
 	type addition struct {
 		Task platform.Message `param:"task" unit:"own" doc:"the task, made by calling the name of its type"`
@@ -138,10 +143,18 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 
 func (d *dispatcher) load(p *platform.Platform) (busy, capacity int) {
 	state := d.state.Of(p)
+	if !d.slot.Working(p) {
+		return state.Busy, 0
+	}
 	return state.Busy, len(state.Members)
 }
 
+func (d *dispatcher) paused(*platform.Platform) int { return 0 }
+
 func (d *dispatcher) serve(p *platform.Platform) {
+	if !d.slot.Working(p) {
+		return
+	}
 	state := d.state.Of(p)
 	var backlog *sieve // nil until a task is passed over
 	for at := 0; at < len(d.line.jobs(p)) && state.Busy < len(state.Members); {

@@ -9,7 +9,7 @@ import (
 
 type responderSettings struct {
 	Task   *platform.MessageType `doc:"the type of the tasks that it takes, which also says who its dispatcher is"`
-	Rating platform.Number       `default:"0" doc:"a number for the dispatcher's cost, computed when it becomes free and whenever it turns"`
+	Rating platform.Number       `default:"0" doc:"a number for the dispatcher's cost, computed when it becomes free, whenever it turns, and at the steps of its tables"`
 }
 
 type responderState struct {
@@ -157,11 +157,13 @@ func installResponder(slot *platform.Slot, set *responderSettings) {
 		}
 	})
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { r.update(p) })
-	slot.OnChange(func(p *platform.Platform) {
+	updateIfWorking := func(p *platform.Platform) {
 		if slot.Working(p) {
 			r.update(p)
 		}
-	})
+	}
+	slot.OnChange(updateIfWorking)
+	slot.Follow("rating", set.Rating, updateIfWorking)
 	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		r.end(p, false)
 		r.update(p)

@@ -1,6 +1,8 @@
 package platforms
 
 import (
+	"slices"
+
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -111,11 +113,11 @@ const noHolding = 0
 
 // declareForks lets a fork change the queue limit, and also the capacity if it is a fixed number
 // and no rule calls resize.
-func (r *resource) declareForks(setting platform.Number, resize *platform.Member) {
+func (r *resource) declareForks() {
 	r.slot.Adjustable("queue")
 	r.slot.Later(func() {
-		capacity, fixed := setting.Fixed()
-		if !fixed || resize.Used() {
+		capacity, fixed := r.Capacity.Fixed()
+		if !fixed || r.resizing.Used() {
 			return
 		}
 		r.slot.Adjustable("capacity")
@@ -130,14 +132,23 @@ func (r *resource) declareForks(setting platform.Number, resize *platform.Member
 // declareForks makes the ticket's resources redraw the hold and patience of its requests at a fork.
 func (t *ticket) declareForks(request *platform.Member) {
 	isOwn := func(l *loan) bool { return l.Ticket == t.number }
-	hold := t.slot.Redraws(request, "hold")
+	// A request that was interrupted has no patience any more.
+	awaitsGrant := func(j *job[loan]) bool { return isOwn(&j.What) && !j.Served }
+	// A hold that may restart has to be remembered, and so is not memoryless.
+	restarts := func(r *resource) bool {
+		return r.Preemption == restartHold || r.ShiftEnd == restartHold
+	}
+	var hold sim.Duration
+	if !slices.ContainsFunc(t.resources, restarts) {
+		hold = t.slot.Redraws(request, "hold")
+	}
 	patience := t.slot.Redraws(request, "patience")
 	for _, r := range t.resources {
 		if hold > 0 {
 			r.slot.OnFork(func(p *platform.Platform) { r.redrawHolds(p, hold, isOwn) })
 		}
 		if patience > 0 {
-			r.slot.OnFork(func(p *platform.Platform) { r.line.redrawPatience(p, patience, isOwn) })
+			r.slot.OnFork(func(p *platform.Platform) { r.line.redrawPatience(p, patience, awaitsGrant) })
 		}
 	}
 }
@@ -163,17 +174,19 @@ func (d *dispatcher) declareForks(add *platform.Member) {
 	d.slot.Adjustable("cost", "queue")
 	d.slot.Later(func() {
 		if patience := d.slot.Redraws(add, "patience"); patience > 0 {
-			all := func(*platform.Message) bool { return true }
+			all := func(*job[platform.Message]) bool { return true }
 			d.slot.OnFork(func(p *platform.Platform) { d.line.redrawPatience(p, patience, all) })
 		}
 	})
 }
 
 // redrawPatience gives the chosen jobs new deadlines.
-func (l *line[T]) redrawPatience(p *platform.Platform, mean sim.Duration, chosen func(*T) bool) {
+func (l *line[T]) redrawPatience(
+	p *platform.Platform, mean sim.Duration, chosen func(*job[T]) bool,
+) {
 	jobs := l.jobs(p)
 	for i := range jobs {
-		if j := &jobs[i]; chosen(&j.What) {
+		if j := &jobs[i]; chosen(j) {
 			j.cancelExpiry(p)
 			j.Deadline = p.Now().Add(p.Context().Rand().ExpDuration(mean))
 			l.scheduleExpiry(p, j)

@@ -87,11 +87,15 @@ type lineLevels struct{ Waiting, Busy, Capacity int }
 
 // server is the part that has a line.
 type server[T any] interface {
-	// serve takes the jobs that can start now.
+	// serve takes the jobs that can start now. It is also called while the part is not working.
 	serve(p *platform.Platform)
 	// refuse is called for a job that has left the line without being served.
 	refuse(p *platform.Platform, j *job[T], reason platform.Text)
+	// load returns a capacity of 0 while the part is not working.
 	load(p *platform.Platform) (busy, capacity int)
+	// paused counts the jobs in the line that were interrupted. If there are any, they are those
+	// with Served. They do not count as waiting.
+	paused(p *platform.Platform) int
 }
 
 // line holds the jobs that wait for a resource or a dispatcher, and keeps the statistics.
@@ -106,10 +110,10 @@ type line[T any] struct {
 	// expire refuses a job at its deadline. It runs after review, so that the job can still be
 	// served at that instant.
 	expire sim.Event[int64]
-	// full is the reason given to a job that is refused because the line is full.
-	full platform.Text
-	// Each of these functions writes the series of the same name.
-	wait, delayed, refused, waiting, busy, capacity func(p *platform.Platform, x float64)
+	// full and tooLate are reasons for which a job is refused.
+	full, tooLate platform.Text
+	series        lineStatistics
+	posted        struct{ waiting, busy, capacity *platform.Posting }
 }
 
 func newLine[T any](slot *platform.Slot, set lineSettings, s server[T]) *line[T] {
@@ -119,34 +123,21 @@ func newLine[T any](slot *platform.Slot, set lineSettings, s server[T]) *line[T]
 		server:       s,
 		state:        platform.DefineState[lineState[T]](slot),
 	}
-	slot.Later(l.defineSeries)
+	slot.Later(func() { l.series = defineLineStatistics(slot) })
+	slot.OnResults(func(f *sim.Final) { l.series.warnOfLeftOut(f, slot) })
 	w := slot.World()
-	tooLate, ownerGone := w.Text("patience"), w.Text("gone")
+	ownerGone := w.Text("gone")
+	l.tooLate = w.Text("patience")
 	l.full = w.Text("full")
 	l.review = platform.DefineEvent(slot, "review", sim.Planned,
 		func(p *platform.Platform, _ sim.None) { l.serve(p) })
 	l.expire = platform.DefineEvent(slot, "expire", sim.Statistics,
 		func(p *platform.Platform, arrival int64) {
-			l.refuse(p, indexOfArrival(l.jobs(p), arrival), tooLate)
+			l.refuse(p, indexOfArrival(l.jobs(p), arrival), l.tooLate)
 			l.changed(p)
 		})
-	platform.Attribute(slot, "waiting", "", "how many wait", func(p *platform.Platform) int {
-		return len(l.jobs(p))
-	})
-	platform.Attribute(slot, "busy", "", "how much of the capacity is in use",
-		func(p *platform.Platform) int {
-			busy, _ := s.load(p)
-			return busy
-		})
-	platform.Attribute(slot, "capacity", "", "how much there is, in use or free",
-		func(p *platform.Platform) int {
-			_, capacity := s.load(p)
-			return capacity
-		})
-	platform.Attribute(slot, "free", "", "how much is not in use", func(p *platform.Platform) int {
-		busy, capacity := s.load(p)
-		return max(capacity-busy, 0)
-	})
+	l.declareAttributes()
+	slot.Follow("queue", set.Queue, l.changed)
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { l.changed(p) })
 	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		for len(l.jobs(p)) > 0 {
@@ -157,36 +148,20 @@ func newLine[T any](slot *platform.Slot, set lineSettings, s server[T]) *line[T]
 	return l
 }
 
-func (l *line[T]) defineSeries() {
-	define := func(kind sim.SeriesKind, name, unit, doc string) func(*platform.Platform, float64) {
-		if l.slot.Single() {
-			return seriesWriter(l.slot, kind, name, unit, doc, func(*platform.Platform) sim.None {
-				return sim.None{}
-			})
-		}
-		return seriesWriter(l.slot, kind, name, unit, doc, (*platform.Platform).ID)
-	}
-	l.wait = define(sim.SampleSeries, "wait", "s", "the time in the queue of those that were served")
-	l.delayed = define(sim.SampleSeries, "delayed", "",
-		"1 for each that was served after a wait, and 0 if at once")
-	l.refused = define(sim.CounterSeries, "refused", "", "those that were not served")
-	l.waiting = define(sim.GaugeSeries, "waiting", "", "the length of the queue")
-	l.busy = define(sim.GaugeSeries, "busy", "", "the capacity in use")
-	l.capacity = define(sim.GaugeSeries, "capacity", "", "the capacity, in use or free")
+func (l *line[T]) declareAttributes() {
+	l.posted.waiting = l.slot.Post("waiting", "how many wait", l.waiting)
+	l.posted.busy = l.slot.Post("busy", "how much of the capacity is in use",
+		func(p *platform.Platform) int { return l.levels(p).Busy })
+	l.posted.capacity = l.slot.Post("capacity",
+		"how much there is, in use or free; 0 while the part is not working",
+		func(p *platform.Platform) int { return l.levels(p).Capacity })
+	l.slot.Post("free", "how much is not in use", func(p *platform.Platform) int {
+		busy, capacity := l.server.load(p)
+		return max(capacity-busy, 0)
+	})
 }
 
-// seriesWriter declares a series, and returns the function that observes a value or adds a change.
-func seriesWriter[L sim.None | sim.EntityID](slot *platform.Slot, kind sim.SeriesKind, name, unit, doc string,
-	label func(*platform.Platform) L) func(*platform.Platform, float64) {
-	s := platform.DefineSeries[L](slot, kind, name, unit, doc)
-	return func(p *platform.Platform, x float64) {
-		if kind == sim.SampleSeries {
-			s.Set(p.Context(), label(p), x)
-		} else if x != 0 {
-			s.Add(p.Context(), label(p), x)
-		}
-	}
-}
+func (l *line[T]) waiting(p *platform.Platform) int { return len(l.jobs(p)) - l.server.paused(p) }
 
 func (l *line[T]) jobs(p *platform.Platform) []job[T] { return l.state.Of(p).Jobs }
 
@@ -240,52 +215,80 @@ func (l *line[T]) take(p *platform.Platform, at int) (job[T], sim.Duration) {
 	waited := p.Now().Sub(j.Since)
 	if !j.Served {
 		j.Served = true
-		l.wait(p, waited.Seconds())
-		l.delayed(p, float64(min(waited, 1)))
+		l.series.wait.write(p, waited.Seconds())
+		l.series.delayed.write(p, float64(min(waited, 1)))
 	}
 	return j, waited
 }
 
-func (l *line[T]) refuse(p *platform.Platform, at int, reason platform.Text) {
+// drop removes a job that leaves unserved. The job counts as delayed if it has waited, or if its
+// patience has run out, which may be at once.
+func (l *line[T]) drop(p *platform.Platform, at int, outOfPatience bool) job[T] {
 	j := l.remove(p, at)
-	l.refused(p, 1)
+	l.series.refused.write(p, 1)
+	if !j.Served && (j.Since < p.Now() || outOfPatience) {
+		l.series.delayed.write(p, 1)
+	}
+	return j
+}
+
+func (l *line[T]) refuse(p *platform.Platform, at int, reason platform.Text) {
+	j := l.drop(p, at, reason == l.tooLate)
 	l.server.refuse(p, &j, reason)
 }
 
 // changed is called after each change of the jobs or of the load.
 func (l *line[T]) changed(p *platform.Platform) {
-	state := l.state.Of(p)
 	switch {
-	case state.Due || p.Removed():
-	case len(state.Jobs) > 0:
-		state.Due = true
-		l.review.Schedule(p.Context(), 0, sim.None{})
+	case l.state.Of(p).Due || p.Removed():
+	case len(l.jobs(p)) > 0:
+		l.scheduleReview(p)
 	default:
 		l.gauge(p, l.levels(p))
 	}
 }
 
-func (l *line[T]) serve(p *platform.Platform) {
-	if l.slot.Working(p) {
-		l.server.serve(p)
+func (l *line[T]) scheduleReview(p *platform.Platform) {
+	if state := l.state.Of(p); !state.Due && !p.Removed() {
+		state.Due = true
+		l.review.Schedule(p.Context(), 0, sim.None{})
 	}
-	for l.Queue.Word() == "" && float64(len(l.jobs(p))) > l.Queue.Of(p) {
-		l.refuse(p, latestOf(l.jobs(p)), l.full)
+}
+
+func (l *line[T]) serve(p *platform.Platform) {
+	l.server.serve(p)
+	for l.Queue.Word() == "" && float64(l.waiting(p)) > l.Queue.Of(p) {
+		l.refuse(p, l.latestWaiting(p), l.full)
 	}
 	l.state.Of(p).Due = false
 	l.gauge(p, l.levels(p))
 }
 
+// latestWaiting returns the index of the job that arrived last, of those that are not paused.
+func (l *line[T]) latestWaiting(p *platform.Platform) int {
+	jobs := l.jobs(p)
+	if l.server.paused(p) == 0 {
+		return latestOf(jobs)
+	}
+	latest := -1
+	for i := range jobs {
+		if !jobs[i].Served && (latest < 0 || jobs[i].Arrival > jobs[latest].Arrival) {
+			latest = i
+		}
+	}
+	return latest
+}
+
 func (l *line[T]) levels(p *platform.Platform) lineLevels {
 	busy, capacity := l.server.load(p)
-	return lineLevels{len(l.jobs(p)), busy, capacity}
+	return lineLevels{l.waiting(p), busy, capacity}
 }
 
 // gauge brings the gauges up to date.
 func (l *line[T]) gauge(p *platform.Platform, now lineLevels) {
 	old := &l.state.Of(p).Gauged
-	l.waiting(p, float64(now.Waiting-old.Waiting))
-	l.busy(p, float64(now.Busy-old.Busy))
-	l.capacity(p, float64(now.Capacity-old.Capacity))
+	l.series.waiting.write(p, float64(now.Waiting-old.Waiting))
+	l.series.busy.write(p, float64(now.Busy-old.Busy))
+	l.series.capacity.write(p, float64(now.Capacity-old.Capacity))
 	*old = now
 }

@@ -48,6 +48,8 @@ func Model(own ...platform.Part) sim.Model {
 			"agents' last rewards", "log10", "the minimum and maximum of gauges", "terrain whose .prj file names another system",
 			"features in feet, degrees or Web Mercator on a plane", "pending waits in forks and splitting",
 			"needless events of sensors that reach around the earth",
+			"resources and dispatchers whose settings step with the time, or that are switched off",
+			"requests that give up, or exceed the capacity",
 		},
 	}, slices.Concat(Parts(), own)...)
 }

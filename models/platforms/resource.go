@@ -1,6 +1,7 @@
 package platforms
 
 import (
+	"math"
 	"slices"
 	"sort"
 
@@ -10,8 +11,10 @@ import (
 )
 
 type resourceSettings struct {
-	Capacity platform.Number `min:"0" max:"1e9" default:"1" doc:"how many berths, beds or the like it has at the start"`
+	Capacity platform.Number `min:"0" max:"1e9" default:"1" doc:"how many berths, beds or the like it has; computed at the start, and at each step of its tables of the time"`
 	lineSettings
+	Preemption string `enum:"none,resume,restart" default:"none" doc:"whether a request interrupts holders with a higher priority number, who later resume or restart their hold"`
+	ShiftEnd   string `param:"shift_end" enum:"finish,resume,restart" default:"finish" doc:"whether holders finish when the capacity falls, or are interrupted and later resume or restart their hold"`
 }
 
 // loan is what a ticket has asked for.
@@ -49,18 +52,20 @@ type resourceNews struct {
 	Owner  sim.EntityID  `param:"owner" doc:"the platform that has the resource"`
 	Amount int           `param:"amount" doc:"how much was asked for"`
 	Number int           `param:"number" doc:"of what is held, such as a berth: the lowest from 1 that was free"`
-	Waited sim.Duration  `param:"waited" doc:"how long it waited, if granted or refused"`
-	Held   sim.Duration  `param:"held" doc:"how long it was held, if released"`
-	Reason platform.Text `param:"reason" enum:"full,patience,gone" doc:"why it was refused: the queue was full, its patience ran out, or the owner is gone"`
+	Waited sim.Duration  `param:"waited" doc:"how long it waited, if granted, resumed or refused"`
+	Held   sim.Duration  `param:"held" doc:"how long it was held without a break, if released or interrupted"`
+	Reason platform.Text `param:"reason" enum:"full,patience,gone,amount,priority,capacity" doc:"why it was refused: the queue was full, its patience ran out, the owner is gone, or the amount can never fit; or why it was interrupted: by priority, or as the capacity fell"`
 }
 
 // resourceSignals holds the signals of a resource or a ticket, indexed by the outcome of a request.
-type resourceSignals [3]platform.Signal[resourceNews]
+type resourceSignals [5]platform.Signal[resourceNews]
 
 const (
 	granted = iota
 	refused
 	released
+	interrupted
+	resumed
 )
 
 func defineResourceSignals(slot *platform.Slot) resourceSignals {
@@ -70,10 +75,15 @@ func defineResourceSignals(slot *platform.Slot) resourceSignals {
 			"a request has ended without being granted"),
 		released: platform.DefineSignal[resourceNews](slot, "released",
 			"what was granted has been released"),
+		interrupted: platform.DefineSignal[resourceNews](slot, "interrupted",
+			"what was granted has been taken back, and the request waits to resume"),
+		resumed: platform.DefineSignal[resourceNews](slot, "resumed",
+			"an interrupted request holds the resource again"),
 	}
 }
 
 type resource struct {
+	*resourceSettings
 	slot    *platform.Slot
 	state   platform.State[resourceState]
 	line    *line[loan]
@@ -81,56 +91,61 @@ type resource struct {
 	lending *lending
 	roll    *platform.Roll
 	end     sim.Event[int]
+	// interrupter is nil unless the resource can interrupt.
+	interrupter  *interrupter
+	postedPaused *platform.Posting
+	resizing     *platform.Member
+	// follows is set if the capacity follows the time.
+	follows bool
+	// tooMuch is the reason given to a request whose amount can never fit.
+	tooMuch platform.Text
 }
 
 func resourcePart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "resource", Author: author, Version: 1,
 		Summary: "has berths, beds or crews that tickets request, wait for and release",
-		Doc: "Requests are granted by priority and then in order of arrival; a small one does not pass a large one, and none is " +
-			"taken back. A resource that is not working grants nothing. If its capacity falls, those who hold it keep it.",
+		Doc: "Requests are granted by priority and then in order of arrival; a small one does not pass a large one. " +
+			"A resource that is not working has no capacity. Nothing is taken back, unless preemption or shift_end says so.",
 		Example: "{is: resource, capacity: 3}",
 	}, installResource)
 }
 
 func installResource(slot *platform.Slot, set *resourceSettings) {
 	r := &resource{
-		slot:    slot,
-		state:   platform.DefineState[resourceState](slot),
-		signals: defineResourceSignals(slot),
-		lending: lendingOf(slot),
-		roll:    slot.Roll(),
+		resourceSettings: set,
+		slot:             slot,
+		state:            platform.DefineState[resourceState](slot),
+		signals:          defineResourceSignals(slot),
+		lending:          lendingOf(slot),
+		roll:             slot.Roll(),
+		tooMuch:          slot.World().Text("amount"),
+	}
+	if interrupts(set.Preemption) || interrupts(set.ShiftEnd) {
+		r.interrupter = newInterrupter(r)
 	}
 	r.line = newLine[loan](slot, set.lineSettings, r)
+	r.postedPaused = slot.Post("paused", "how many were interrupted and wait to resume", r.paused)
 	r.lending.resources = append(r.lending.resources, r)
-	resize := func(p *platform.Platform, capacity float64) {
-		if float64(fp.Int64(capacity)) != capacity {
-			p.Decline("%s is given a capacity of %g, which is not a whole number: use round(...)",
-				slot, capacity)
-			return
-		}
-		r.state.Of(p).Capacity = int(capacity)
-		r.line.changed(p)
-	}
 	r.end = platform.DefineEvent(slot, "end", sim.State, func(p *platform.Platform, number int) {
 		if number == noHolding {
-			resize(p, set.Capacity.Of(p))
-			return
+			r.applyCapacity(p)
+		} else {
+			r.release(p, r.holdingOf(p, number))
 		}
-		held := r.state.Of(p).Holdings
-		at := sort.Search(len(held), func(i int) bool { return held[i].Number >= number })
-		r.release(p, at)
 	})
 	if n, fixed := set.Capacity.Fixed(); fixed && float64(fp.Int64(n)) != n {
 		slot.Setting("capacity").Errorf("use round(...)", "%g is not a whole number", n)
 	}
-	slot.OnStart(func(p *platform.Platform) { resize(p, set.Capacity.Of(p)) })
+	slot.OnStart(r.applyCapacity)
+	r.follows = slot.Follow("capacity", set.Capacity, r.applyCapacity)
+	slot.OnSwitch(func(p *platform.Platform, _ bool) { r.capacityChanged(p) })
 	type size struct {
 		Capacity float64 `param:"capacity" min:"0" max:"1e9"`
 	}
-	command := platform.Command(slot, "resize", "changes the capacity, as for a shift",
-		func(p *platform.Platform, a size) { resize(p, a.Capacity) })
-	r.declareForks(set.Capacity, command)
+	r.resizing = platform.Command(slot, "resize", "changes the capacity, until the setting next steps",
+		func(p *platform.Platform, a size) { r.resize(p, a.Capacity) })
+	r.declareForks()
 	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		for len(r.state.Of(p).Holdings) > 0 {
 			r.release(p, 0)
@@ -143,44 +158,129 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 			slot.Setting("is").Warnf(help, "no ticket is for %s", slot)
 		}
 	})
+	slot.OnResults(r.warnOfLookahead)
+	slot.OnResults(r.warnOfBlockage)
+}
+
+func (r *resource) applyCapacity(p *platform.Platform) { r.resize(p, r.Capacity.Of(p)) }
+
+func (r *resource) resize(p *platform.Platform, capacity float64) {
+	if float64(fp.Int64(capacity)) != capacity {
+		p.Decline("%s is given a capacity of %g, which is not a whole number: use round(...)",
+			r.slot, capacity)
+		return
+	}
+	r.state.Of(p).Capacity = int(capacity)
+	r.capacityChanged(p)
+}
+
+// capacityChanged leaves interruptions to the review, so that a hold that ends at this instant is
+// finished.
+func (r *resource) capacityChanged(p *platform.Platform) {
+	if busy, capacity := r.load(p); busy > capacity && interrupts(r.ShiftEnd) {
+		r.line.scheduleReview(p)
+	}
+	r.line.changed(p)
+}
+
+// canFit reports whether there may ever be room for an amount. A resource that never has any
+// capacity is simply closed: no request there blocks one that could be granted.
+func (r *resource) canFit(p *platform.Platform, amount int) bool {
+	most := float64(r.state.Of(p).Capacity)
+	if r.follows {
+		_, most = r.Capacity.Range()
+	}
+	return r.resizing.Used() || most < 1 || float64(amount) <= most
 }
 
 // receive handles a request, or the end of one.
 func (r *resource) receive(p *platform.Platform, m ticketMessage) {
-	if !m.Ends {
+	switch {
+	case m.Ends:
+		r.withdraw(p, m.Loan)
+	case r.canFit(p, m.Loan.Amount):
 		r.line.add(p, m.Loan, m.Terms)
-		return
+	default:
+		r.line.series.refused.write(p, 1)
+		r.tell(p, refused, m.Loan, resourceNews{Reason: r.tooMuch})
 	}
-	isHeld := func(h holding) bool { return h.Loan.is(m.Loan) }
+}
+
+// withdraw ends a request for its ticket, unless the request has ended already.
+func (r *resource) withdraw(p *platform.Platform, l loan) {
+	isHeld := func(h holding) bool { return h.Loan.is(l) }
 	if at := slices.IndexFunc(r.state.Of(p).Holdings, isHeld); at >= 0 {
 		r.release(p, at)
 		return
 	}
-	isWaiting := func(j job[loan]) bool { return j.What.is(m.Loan) }
-	if at := slices.IndexFunc(r.line.jobs(p), isWaiting); at >= 0 {
-		r.line.remove(p, at)
-		r.line.changed(p)
+	at := slices.IndexFunc(r.line.jobs(p), func(j job[loan]) bool { return j.What.is(l) })
+	if at < 0 {
+		return
 	}
+	if r.line.jobs(p)[at].Served {
+		r.interrupter.releasePaused(p, at)
+	} else {
+		r.line.drop(p, at, false)
+	}
+	r.line.changed(p)
 }
 
 func (r *resource) load(p *platform.Platform) (busy, capacity int) {
 	state := r.state.Of(p)
+	if !r.slot.Working(p) {
+		return state.Busy, 0
+	}
 	return state.Busy, state.Capacity
 }
 
-func (r *resource) serve(p *platform.Platform) {
-	state := r.state.Of(p)
-	for len(r.line.jobs(p)) > 0 && state.Busy+r.line.jobs(p)[0].What.Amount <= state.Capacity {
-		j, waited := r.line.take(p, 0)
-		gap := sort.Search(len(state.Holdings), func(i int) bool {
-			return state.Holdings[i].Number > i+1
-		})
-		h := holding{Loan: j.What, Number: gap + 1, Since: p.Now()}
-		r.endAfter(p, &h, h.Loan.Hold)
-		state.Holdings = slices.Insert(state.Holdings, h.Number-1, h)
-		state.Busy += h.Loan.Amount
-		r.tell(p, granted, h.Loan, resourceNews{Number: h.Number, Waited: waited})
+func (r *resource) paused(p *platform.Platform) int {
+	if r.interrupter == nil {
+		return 0
 	}
+	return r.interrupter.own.Of(p).Paused
+}
+
+func (r *resource) serve(p *platform.Platform) {
+	if r.interrupter != nil {
+		r.interrupter.endShift(p)
+	}
+	for len(r.line.jobs(p)) > 0 && r.makeRoom(p, r.line.jobs(p)[0]) {
+		r.grantFirst(p)
+	}
+}
+
+// makeRoom reports whether a request fits, if need be by pre-emption.
+func (r *resource) makeRoom(p *platform.Platform, j job[loan]) bool {
+	busy, capacity := r.load(p)
+	lacking := busy + j.What.Amount - capacity
+	return lacking <= 0 || r.interrupter != nil && r.interrupter.preempt(p, j.Priority, lacking)
+}
+
+// grantFirst gives the resource to the first request in the line.
+func (r *resource) grantFirst(p *platform.Platform) {
+	state := r.state.Of(p)
+	outcome := granted
+	if r.line.jobs(p)[0].Served {
+		outcome = resumed
+	}
+	j, waited := r.line.take(p, 0)
+	gap := sort.Search(len(state.Holdings), func(i int) bool {
+		return state.Holdings[i].Number > i+1
+	})
+	h := holding{Loan: j.What, Number: gap + 1, Since: p.Now()}
+	r.endAfter(p, &h, h.Loan.Hold)
+	state.Holdings = slices.Insert(state.Holdings, h.Number-1, h)
+	state.Busy += h.Loan.Amount
+	if r.interrupter != nil {
+		r.interrupter.started(p, j, h.Number)
+	}
+	r.tell(p, outcome, h.Loan, resourceNews{Number: h.Number, Waited: waited})
+}
+
+// holdingOf returns the index of the holding with a number.
+func (r *resource) holdingOf(p *platform.Platform, number int) int {
+	held := r.state.Of(p).Holdings
+	return sort.Search(len(held), func(i int) bool { return held[i].Number >= number })
 }
 
 // endAfter schedules the end of a holding, and cancels any end that was scheduled before.
@@ -198,12 +298,21 @@ func (r *resource) refuse(p *platform.Platform, j *job[loan], reason platform.Te
 	r.tell(p, refused, j.What, resourceNews{Waited: p.Now().Sub(j.Since), Reason: reason})
 }
 
-func (r *resource) release(p *platform.Platform, at int) {
+// vacate removes a holding, and returns it as it was.
+func (r *resource) vacate(p *platform.Platform, at int) holding {
 	state := r.state.Of(p)
 	h := state.Holdings[at]
-	r.endAfter(p, &h, sim.Forever)
+	r.endAfter(p, &state.Holdings[at], sim.Forever)
 	state.Holdings = slices.Delete(state.Holdings, at, at+1)
 	state.Busy -= h.Loan.Amount
+	return h
+}
+
+func (r *resource) release(p *platform.Platform, at int) {
+	h := r.vacate(p, at)
+	if r.interrupter != nil {
+		r.interrupter.ended(p, h.Loan)
+	}
 	r.tell(p, released, h.Loan, resourceNews{Number: h.Number, Held: p.Now().Sub(h.Since)})
 	r.line.changed(p)
 }
@@ -215,4 +324,39 @@ func (r *resource) tell(p *platform.Platform, what int, l loan, news resourceNew
 	news.Amount = l.Amount
 	r.signals[what].Raise(p, news)
 	r.lending.answer.Send(p.Context(), l.User, p.World().Lookahead(), resourceAnswer{what, l, news})
+}
+
+// warnOfLookahead warns of short services whose end no hold has timed.
+func (r *resource) warnOfLookahead(f *sim.Final) {
+	amount := math.Inf(1)
+	for _, t := range r.lending.tickets {
+		if t.For == r.slot.Name() && t.untimed {
+			amount = min(amount, t.leastAmount)
+		}
+	}
+	if !math.IsInf(amount, 1) {
+		r.line.series.warnOfLookahead(f, r.slot, amount, ", or time the release with request(hold=...)")
+	}
+}
+
+// warnOfBlockage warns of a request that waits for more capacity than there has ever been. Such a
+// request is accepted if the greatest capacity is not known before the run.
+func (r *resource) warnOfBlockage(f *sim.Final) {
+	if r.line.series.waiting.stats(f).Last == 0 {
+		return
+	}
+	warned := false
+	r.slot.Each(f, func(p *platform.Platform) {
+		jobs := r.line.jobs(p)
+		if warned || len(jobs) == 0 || jobs[0].What.Amount == 1 {
+			return
+		}
+		amount := jobs[0].What.Amount
+		if most := r.line.series.capacity.statsOf(f, p.ID()).Max; float64(amount) > most {
+			warned = true
+			f.Warnf("%s: a request for %d has waited since %v and blocks the queue, although the "+
+				"capacity has been at most %.0f: ask for less, or give it a patience",
+				r.slot, amount, jobs[0].Since, most)
+		}
+	})
 }

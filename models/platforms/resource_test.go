@@ -50,6 +50,8 @@ func serveBySeconds(visits []visit, capacity, room int) {
 		for i := range visits {
 			if visits[i].at == now {
 				visits[i].waited = -1
+			}
+			if visits[i].at == now && visits[i].amount <= capacity {
 				line = append(line, &visits[i])
 			}
 		}

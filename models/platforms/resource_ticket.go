@@ -1,6 +1,7 @@
 package platforms
 
 import (
+	"math"
 	"slices"
 
 	"github.com/simnode/simnode/fp"
@@ -18,12 +19,14 @@ type ticketState struct {
 	Loan loan
 	// Owner is the platform that has the resource, or 0 once the request has ended.
 	Owner sim.EntityID
-	// Number is 0 until the request is granted.
+	// Number is 0 until the request is granted, and pausedNumber while it is interrupted.
 	Number int
 	// Since is the time of the grant or, until then, of the request.
 	Since sim.Time
 	Check sim.Ref
 }
+
+const pausedNumber = -1
 
 // ticketMessage makes a request, or ends it.
 type ticketMessage struct {
@@ -80,6 +83,9 @@ type ticket struct {
 	// check finds out whether a request has reached its resource.
 	check sim.Event[sim.None]
 	gone  platform.Text
+	// untimed is set if a request has no hold, and leastAmount bounds the amounts of such requests.
+	untimed     bool
+	leastAmount float64
 }
 
 func ticketPart() platform.Part {
@@ -108,6 +114,7 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 		signals:        defineResourceSignals(slot),
 		lending:        lendingOf(slot),
 		gone:           slot.World().Text("gone"),
+		leastAmount:    math.Inf(1),
 	}
 	t.number = int64(len(t.lending.tickets))
 	t.lending.tickets = append(t.lending.tickets, t)
@@ -125,17 +132,24 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 		if !u.Has("at") {
 			slot.Later(func() { t.checkDefaultOwner(u) })
 		}
+		if !u.Has("hold") {
+			t.untimed = true
+			t.leastAmount = min(t.leastAmount, max(u.Lowest("amount"), 1))
+		}
 	})
+	slot.Later(t.warnOfUntimedWork)
+	t.declareShortest()
 	slot.Later(func() { t.declareForks(request) })
 	platform.Command(slot, "release", "releases what it holds, or stops waiting",
 		func(p *platform.Platform, _ sim.None) { t.release(p) })
-	platform.Attribute(slot, "waits", "", "whether it waits", func(p *platform.Platform) bool {
-		return t.state.Of(p).Owner != 0 && t.state.Of(p).Number == 0
-	})
+	platform.Attribute(slot, "waits", "", "whether it waits, for a grant or to resume",
+		func(p *platform.Platform) bool {
+			return t.state.Of(p).Owner != 0 && t.state.Of(p).Number <= 0
+		})
 	platform.Attribute(slot, "holds", "", "whether it holds the resource",
 		func(p *platform.Platform) bool { return t.state.Of(p).Number > 0 })
 	platform.Attribute(slot, "number", "", "the number of what it holds, or 0",
-		func(p *platform.Platform) int { return t.state.Of(p).Number })
+		func(p *platform.Platform) int { return max(t.state.Of(p).Number, 0) })
 	platform.Attribute(slot, "owner", "", "the platform where it waits or holds, or nobody",
 		func(p *platform.Platform) sim.EntityID { return t.state.Of(p).Owner })
 	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { t.release(p) })
@@ -149,6 +163,17 @@ func (t *ticket) checkDefaultOwner(u platform.Use) {
 	if len(t.resources) > 1 || !t.resources[0].slot.Single() {
 		u.Errorf("list one under platforms, or name one of several, as in request(at=north)",
 			"the request names no owner, and the resource %s has none or several", t.For)
+	}
+}
+
+// warnOfUntimedWork warns if work that can be interrupted would go on as if nothing had happened.
+func (t *ticket) warnOfUntimedWork() {
+	canInterrupt := func(r *resource) bool { return r.interrupter != nil }
+	isHandled := t.signals[interrupted].Heard(t.slot.Template())
+	if t.untimed && !isHandled && slices.ContainsFunc(t.resources, canInterrupt) {
+		help := "time the work with request(hold=...), or add a rule on " + t.slot.Name() + ".interrupted"
+		t.slot.Setting("for").Warnf(help,
+			"%s can interrupt a request that has no hold, and the rules would not notice", t.For)
 	}
 }
 
@@ -230,10 +255,13 @@ func (t *ticket) receive(p *platform.Platform, a resourceAnswer) {
 		return // the request was released while the answer was on its way
 	}
 	t.cancelCheck(p)
-	if a.What == granted {
+	switch a.What {
+	case granted, resumed:
 		state.Number = a.News.Number
 		state.Since = p.Now()
-	} else {
+	case interrupted:
+		state.Number = pausedNumber
+	default:
 		state.Owner, state.Number = 0, 0
 	}
 	t.signals[a.What].Raise(p, a.News)
@@ -247,14 +275,13 @@ func (t *ticket) release(p *platform.Platform) {
 	t.cancelCheck(p)
 	message := ticketMessage{Loan: state.Loan, Ends: true}
 	t.lending.ask.Send(p.Context(), state.Owner, p.World().Lookahead(), message)
+	news := resourceNews{User: p.ID(), Owner: state.Owner, Amount: state.Loan.Amount}
 	if state.Number > 0 {
-		t.signals[released].Raise(p, resourceNews{
-			User:   p.ID(),
-			Owner:  state.Owner,
-			Amount: state.Loan.Amount,
-			Number: state.Number,
-			Held:   p.Now().Sub(state.Since),
-		})
+		news.Number = state.Number
+		news.Held = p.Now().Sub(state.Since)
+	}
+	if state.Number != 0 {
+		t.signals[released].Raise(p, news)
 	}
 	state.Owner, state.Number = 0, 0
 }

@@ -1,0 +1,146 @@
+package platforms_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/models/platforms"
+)
+
+// erlangA returns the chances of waiting and of giving up, from the balance of births and deaths.
+// The patience is in mean services.
+func erlangA(servers int, load, patience float64) (waits, givesUp float64) {
+	total, queue, weight := 0.0, 0.0, 1.0
+	for n := range 500 {
+		total += weight
+		if n >= servers {
+			waits += weight
+			queue += weight * float64(n-servers)
+		}
+		weight *= load / (float64(min(n+1, servers)) + float64(max(n+1-servers, 0))/patience)
+	}
+	return waits / total, queue / total / patience / load
+}
+
+func TestImpatientCallersGiveErlangA(t *testing.T) {
+	if waits, _ := erlangA(5, 4, 2); fmt.Sprintf("%.3f", waits) != "0.415" {
+		t.Fatalf("the formula gives %g, want 0.415", waits)
+	}
+	const byPatience = `{on: start, do: "line.request(hold=exponential(1 h), patience=bears)"}`
+	const byRule = `{on: start, do: line.request(hold=exponential(1 h))},
+      {on: start, after: bears, do: "if line.waits: remove()"}`
+	for _, c := range []struct {
+		servers        int
+		load, patience float64
+		rules          string
+	}{{5, 4, 2, byPatience}, {2, 3, 0.5, byPatience}, {3, 2, 1, byRule}} {
+		r := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
+end: %g h
+templates:
+  centre:
+    parts: {agents: {is: resource, capacity: %d}}
+    rules: [{rate: %g/h, do: count(calls); spawn(caller)}]
+  caller:
+    vars: {bears: exponential(%g h)}
+    parts: {line: {is: ticket, for: agents}}
+    rules: [%s, {on: [line.released, line.refused], do: remove()}]
+platforms: [{template: centre}]
+results:
+  gave_up: centre.agents.refused / calls
+  missing: calls - centre.agents.wait.count - centre.agents.refused - centre.agents.waiting.last
+`, 40000/c.load, c.servers, c.load, c.patience, c.rules)).Run()
+		waits, givesUp := erlangA(c.servers, c.load, c.patience)
+		r.Expect("centre.agents.delayed.mean", waits, 0.02)
+		r.Expect("gave_up", givesUp, 0.01)
+		r.Expect("missing", 0, 0)
+	}
+}
+
+// Twenty guests come, one every 10 s, to a resource of 2.
+func TestARunWarnsWhereTheStatisticsOfAResourceMislead(t *testing.T) {
+	for _, c := range []struct {
+		name, top, owner, request string
+		served                    float64
+		want                      []string
+	}{
+		{"timed", "", "pass", "hold=5 s", 20, nil},
+		{"untimed", "", "pass", "", 20, []string{`two lookaheads (200ms)`}},
+		{"untimed with amounts", "", "pass", "amount=2", 20, []string{`up to 3.85 %`}},
+		{"short lookahead", "lookahead: 1 ms", "pass", "", 20, nil},
+		{"closed", "", "gates.switch_off()", "hold=5 s", 0, []string{"20 of 20 still wait"}},
+		{"given up", "", "gates.switch_off()", "hold=5 s, patience=1 s", 0, []string{"20 of 20 gave up"}},
+		{"given up and shown", "results: {gone: hall.gates.refused}", "gates.switch_off()",
+			"hold=5 s, patience=1 s", 0, nil},
+		{"too large", "", "pass", "hold=5 s, amount=3 if now == 10 s else 1", 19,
+			[]string{"1 of 20 gave up or were refused"}},
+		{"too large so far", "", "gates.resize(2)", "hold=5 s, amount=3 if now == 10 s else 1", 0,
+			[]string{"still wait", "a request for 3 has waited since 10.1s and blocks the queue"}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
+end: 209 s
+%s
+templates:
+  hall:
+    parts: {gates: {is: resource, capacity: 2}}
+    rules: [{on: start, do: %s}, {every: 10 s, do: spawn(guest)}]
+  guest:
+    parts: {gate: {is: ticket, for: gates}}
+    rules:
+      - {on: start, do: "gate.request(%s)"}
+      - {on: gate.granted, after: 5 s, do: remove()}
+platforms: [{template: hall}]
+`, c.top, c.owner, c.request)).Run()
+			r.Expect("hall.gates.wait.count", c.served, 0)
+			if got := r.Final.Warnings(); !slices.EqualFunc(got, c.want, strings.Contains) {
+				t.Errorf("got the warnings %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+func TestADispatcherCountsItsRespondersFromTheStartAndWarnsOfShortTasks(t *testing.T) {
+	for task, want := range map[string][]string{"10 min": nil, "2 s": {"two lookaheads"}} {
+		r := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
+end: 10 h
+messages: {job: {}}
+templates:
+  control:
+    parts: {desk: {is: dispatcher, task: job}}
+    rules: [{every: 1 h, do: desk.add(job())}]
+  van:
+    parts: {crew: {is: responder, task: job}}
+    rules: [{on: start, do: crew.join(east)}, {on: crew.assigned, after: %s, do: crew.finish()}]
+platforms: [{template: control, name: east}, {template: control}, {template: van, count: 3}]
+results: {fewest: control.desk.capacity.of(east).min}
+`, task)).Run(2)
+		r.Expect("fewest", 3, 0)
+		r.Expect("control.desk.capacity.min", 3, 0)
+		want = append([]string{"9 of 18 still wait"}, want...)
+		if got := r.Final.Warnings(); !slices.EqualFunc(got, want, strings.Contains) {
+			t.Errorf("tasks of %s: got the warnings %q, want %q", task, got, want)
+		}
+	}
+}
+
+func TestValidationWarnsOfInterruptionsThatNoRuleNotices(t *testing.T) {
+	for rules, want := range map[string][]string{
+		"{on: start, do: bed.request()}":                                           {"a request that has no hold"},
+		"{on: start, do: bed.request(hold=1 s)}":                                   nil,
+		"{on: start, do: bed.request()}, {on: bed.interrupted, do: bed.release()}": nil,
+	} {
+		got := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
+end: 1 s
+templates:
+  ward: {parts: {beds: {is: resource, preemption: restart}}}
+  guest: {parts: {bed: {is: ticket, for: beds}}, rules: [%s]}
+platforms: [{template: ward}, {template: guest}]
+`, rules)).Load().Warnings
+		if !slices.EqualFunc(got, want, strings.Contains) {
+			t.Errorf("%s: got the warnings %q, want %q", rules, got, want)
+		}
+	}
+}
