@@ -389,3 +389,10 @@ def test_times_of_day_and_dates(vans):
                 sim.advance_to(text)
     with Simulation("cartpole") as sim, pytest.raises(UsageError, match="has no start"):
         sim.advance_to("2025-03-03T07:15:00Z")
+
+
+def test_results_that_include_the_warm_up_are_named():
+    with simnode.Simulation("cartpole", end=1, warm_up=0.5) as sim:
+        sim.advance(1)
+        with pytest.warns(simnode.SimnodeWarning, match="including the warm-up: steps"):
+            sim.finish()

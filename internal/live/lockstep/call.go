@@ -246,7 +246,7 @@ func (s *server) callRun(r run, c *call, a *answer) (err error) {
 		a.Value, err = r.outcome()
 	case "results":
 		var results json.RawMessage
-		if results, err = r.results(); len(results) > 0 {
+		if results, a.Warnings, err = r.results(); len(results) > 0 {
 			a.Value = results
 		}
 	default:

@@ -30,7 +30,7 @@ func (finished) subscribe(*subscription) error { return nil }
 
 func (f finished) outcome() (*outcome, error) { return outcomeOf(f.summary), nil }
 
-func (f finished) results() ([]byte, error) { return f.summary.Results, nil }
+func (f finished) results() ([]byte, []string, error) { return f.summary.Results, nil, nil }
 
 func (finished) close(bool) error { return nil }
 

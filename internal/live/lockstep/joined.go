@@ -280,11 +280,11 @@ func (j *joined) outcome() (*outcome, error) {
 	return outcomeOf(j.summary), nil
 }
 
-func (j *joined) results() ([]byte, error) {
+func (j *joined) results() ([]byte, []string, error) {
 	if err := j.finish(); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return j.summary.Results, nil
+	return j.summary.Results, nil, nil
 }
 
 func (j *joined) close(lost bool) error {

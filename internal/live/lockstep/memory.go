@@ -261,21 +261,22 @@ func (m *memory) outcome() (*outcome, error) {
 }
 
 // results returns the model's results for a run that ends now. The run can go on.
-func (m *memory) results() ([]byte, error) {
+func (m *memory) results() ([]byte, []string, error) {
 	recording, err := m.recorder.Save()
 	if err := cmp.Or(m.failed, err); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	finished, err := record.Resume(m.prog, record.Options{}, recording)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	out := m.stepper.Outcome()
 	if err := finished.Finish(out.End); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	results, _, err := summary.Results(out.Final(finished))
-	return results, err
+	final := out.Final(finished)
+	results, _, err := summary.Results(final)
+	return results, final.Warnings(), err
 }
 
 // inputs returns the journal as a table.

@@ -392,8 +392,12 @@ class Simulation:
 
     @property
     def results(self) -> dict[str, Any]:
-        """The model's results for a run that ends now."""
-        return dict(self._call("results")[0].get("value") or {})
+        """The model's results for a run that ends now. At the end, with warnings about them."""
+        answer, _ = self._call("results")
+        if answer["over"]:
+            for text in answer.get("warnings", ()):
+                warnings.warn(text, SimnodeWarning, stacklevel=2)
+        return dict(answer.get("value") or {})
 
     def save_inputs(self, path: StrPath) -> None:
         """Write all inputs as a CSV file, with which `run --inputs` repeats the run."""
