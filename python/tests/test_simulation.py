@@ -392,7 +392,6 @@ def test_times_of_day_and_dates(vans):
 
 
 def test_results_that_include_the_warm_up_are_named():
-    with simnode.Simulation("cartpole", end=1, warm_up=0.5) as sim:
-        sim.advance(1)
-        with pytest.warns(simnode.SimnodeWarning, match="including the warm-up: steps"):
-            sim.finish()
+    warns = pytest.warns(simnode.SimnodeWarning, match="including the warm-up: steps")
+    with Simulation("cartpole", end=1, warm_up=0.5) as sim, warns:
+        sim.finish()
