@@ -111,7 +111,8 @@ func (s resultScope) names() []script.Member {
 }
 
 func (s resultScope) Names() []string {
-	return append([]string{"params", warmUpName}, namesOf(s.names(), func(m script.Member) string { return m.Name })...)
+	names := namesOf(s.names(), func(m script.Member) string { return m.Name })
+	return append([]string{"params", warmUpName}, names...)
 }
 
 func (s resultScope) Lookup(name string, want script.Type) *script.Expr {

@@ -26,7 +26,8 @@ func Fork(p *sim.Program, state []byte) (*Recorder, error) {
 	}
 	if s.warmUp != r.warmUp && r.warmUp <= s.now {
 		return nil, &ChangeError{What: "warm-up", Saved: s.warmUp.String(), Asked: r.warmUp.String(),
-			Remedy: "that time has passed: keep warm_up as it was, or set it to the time of the checkpoint or later"}
+			Remedy: "that time has passed: keep warm_up as it was, " +
+				"or set it to the time of the checkpoint or later"}
 	}
 	r.now = s.now
 	for i, to := range r.series {
