@@ -99,7 +99,9 @@ func TestSpeedOfRoadTraffic(t *testing.T) {
 func roadGrid(t testing.TB, trips int) string {
 	const side, reach = 159, 30
 	inside := func(x, y int) bool { return min(x, y) >= 0 && max(x, y) < side }
-	nodes, links, table := []byte("name,x (m),y (m)\n"), []byte("from,to,speed_limit (km/h),capacity\n"), []byte("depart (s),from,to\n")
+	nodes := []byte("name,x (m),y (m)\n")
+	links := []byte("from,to,speed_limit (km/h),capacity\n")
+	table := []byte("depart (s),from,to\n")
 	for j := range side * side {
 		x, y := j%side, j/side
 		nodes = fmt.Appendf(nodes, "%d,%d,%d\n", j, 200*x, 200*y)
@@ -111,7 +113,9 @@ func roadGrid(t testing.TB, trips int) string {
 	}
 	r := rand.New(rand.NewPCG(1, 2))
 	for i := 0; i < trips; {
-		from, east, north := r.IntN(side*side), r.IntN(2*reach+1)-reach, r.IntN(2*reach+1)-reach
+		from := r.IntN(side * side)
+		east := r.IntN(2*reach+1) - reach
+		north := r.IntN(2*reach+1) - reach
 		if to := from + east + side*north; inside(from%side+east, from/side+north) && to != from {
 			table, i = fmt.Appendf(table, "%.4f,%d,%d\n", float64(i)*3600/float64(trips), from, to), i+1
 		}

@@ -197,7 +197,10 @@ func TestChangesOfRegionsLeaveResultsAlone(t *testing.T) {
 		want, got, s, r := &tape{}, &tape{}, &memoryStore{}, sim.NewRand(seed, 9)
 		one, failure := node.Run(t.Context(), recipe.program(t), node.Options{Sink: want, Trace: true, ChainLimit: chainLimit})
 		o := choosing()
-		o.Sink, o.Trace, o.ChainLimit, o.Sync = got, true, chainLimit, lbts.Auto
+		o.Sink = got
+		o.Trace = true
+		o.ChainLimit = chainLimit
+		o.Sync = lbts.Auto
 		o.Checkpoints = &node.Checkpoints{
 			Every: 3 * sim.Second, Number: s.next,
 			Snapshot: func() ([]byte, error) { return []byte(strconv.Itoa(len(got.lines))), nil },

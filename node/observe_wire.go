@@ -11,9 +11,9 @@ import (
 )
 
 // An observation frame is a sequence of blocks, each with a region number, a count, a length and
-// that many observations. All of a run's observations pass through one member, so each holds only
-// what the one before it in the block does not predict. It starts with these flags, which name the
-// parts that follow.
+// that many observations. Frames must be short, because one member receives them all. So an
+// observation omits the fields that follow from the previous observation in its block. Its first
+// byte holds these flags, which say which fields are present.
 const (
 	// obsEvent is set if the event differs. The time and the entity follow, as differences.
 	obsEvent byte = 1 << iota

@@ -43,6 +43,7 @@ func TestRandomModelsEqualReferenceOnManyWorkers(t *testing.T) {
 		one := x.inOneProcess(1, &memoryStore{})
 		x.rewind(nil)
 		x.moreWorkers = 63
+		x.sync = []lbts.Sync{lbts.Conservative, lbts.Speculative}[seed%2]
 		got := x.inOneProcess(70, &memoryStore{})
 		if err := x.compare(got, one, &want); err != nil {
 			t.Errorf("seed %d, %s: %v", seed, got.layout, err)

@@ -448,7 +448,9 @@ func (w *world) states(yield func(id sim.EntityID, kind uint16, state unsafe.Poi
 	}
 	last := sim.EntityID(w.scenarioEntities)
 	for id := sim.EntityID(1); id <= last; id++ {
-		w.prefetchAfter(id, last)
+		if len(w.rs) > 1 {
+			w.prefetchAfter(id, last)
+		}
 		if !visit(id, w.dir.find(id)) {
 			return
 		}

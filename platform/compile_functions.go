@@ -31,8 +31,8 @@ const (
 	onPassengers
 	// everywhere is all scripts, including expressions outside any platform.
 	everywhere
-	// unlessDeclared is everywhere, but a scenario may use the name for something of its own. So
-	// adding such a function breaks no scenario.
+	// unlessDeclared is all scripts of the scenarios that do not declare the same name themselves.
+	// So adding such a function breaks no scenario.
 	unlessDeclared
 )
 

@@ -145,7 +145,8 @@ func (v *variable) expr() *script.Expr {
 	return v.Variable()
 }
 
-// warnOfHiddenNames warns of names that a script could take in two ways without a type error.
+// warnOfHiddenNames warns where a variable hides a place, a platform or the like, and has a type
+// so similar that no error would reveal the mix-up.
 func (c *compiler) warnOfHiddenNames() {
 	for _, t := range c.world.templates {
 		for _, e := range t.merged("vars") {

@@ -160,7 +160,7 @@ func TestAWarningOfASurveyHasItsPlace(t *testing.T) {
 	s := editText(t, flock+"params: {idle: 1}\n").survey()
 	want := scenario.Problem{Line: 21, Column: 10, Field: "params.idle", Text: "not used", Help: "use it as params.idle, or remove it"}
 	if len(s.Problems) != 1 || s.Problems[0].Problem != want || !s.Problems[0].Warning {
-		t.Errorf("%+v", s.Problems)
+		t.Errorf("got the problems %+v, want only the warning %+v", s.Problems, want)
 	}
 }
 

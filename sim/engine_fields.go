@@ -22,7 +22,7 @@ type Field struct {
 	Number *float64 `json:"number,omitempty"`
 	// Entity is set if Value is the ID of an entity.
 	Entity bool `json:"entity,omitempty"`
-	// Label is the name of that entity, if the model tells it.
+	// Label is the name of the entity in Value, if the model names its entities.
 	Label string `json:"label,omitempty"`
 	// Items is set for a list or a map. An item that has items itself has no Value.
 	Items *Items `json:"items,omitempty"`

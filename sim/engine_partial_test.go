@@ -135,7 +135,9 @@ func TestPartialProgramLeavesOutSlicesUnlessTheyAreFilledIn(t *testing.T) {
 func TestPartialProgramSeesABufferInAnotherKind(t *testing.T) {
 	for sharer, want := range map[int]int{-1: 297, 130: 0} {
 		_, _, missing := partialAndWhole(t, everyHundredth, func(b *Builder) {
-			hubs, leaves, own := DefineKind[[]int](b, "hub", ""), DefineKind[[]int](b, "leaf", ""), []int{1}
+			hubs := DefineKind[[]int](b, "hub", "")
+			leaves := DefineKind[[]int](b, "leaf", "")
+			own := []int{1}
 			Add(hubs, Vec{}, own)
 			own[0] = 2
 			for i := range 300 {
@@ -170,7 +172,9 @@ func TestPartialProgramLeavesOutTheUsersOfManyBuffers(t *testing.T) {
 // The labels of one kind need a second look at its states, and at those that share its buffers.
 func TestPartialProgramHasLabelsFromBuffersOfSeveralKinds(t *testing.T) {
 	p, _, _ := partialAndWhole(t, everyHundredth, func(b *Builder) {
-		lorries, barges, route := DefineKind[[]int](b, "lorry", ""), DefineKind[[1][]int](b, "barge", ""), []int{11}
+		lorries := DefineKind[[]int](b, "lorry", "")
+		barges := DefineKind[[1][]int](b, "barge", "")
+		route := []int{11}
 		Add(lorries, Vec{}, route)
 		route[0] = 22
 		Add(barges, Vec{}, [1][]int{route})

@@ -127,7 +127,7 @@ func TestSameNamesTheFirstDifference(t *testing.T) {
 		l := &listener{TB: t}
 		Same(l, faulty(fault), file, 1, 4, 8)
 		if want == nil && l.said+l.logged != "" {
-			t.Errorf("a sound model: %s%s", l.said, l.logged)
+			t.Errorf("a sound model: got the messages %q, want none", l.said+l.logged)
 		}
 		for _, text := range want {
 			if !strings.Contains(l.said, text) {

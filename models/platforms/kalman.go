@@ -299,7 +299,7 @@ func (k *kalman) score(p *platform.Platform, t *filteredTrack, truth sim.EntityI
 	}
 }
 
-// drop removes the tracks that ends selects, and schedules the expiry of the others.
+// drop removes each track for which ends returns true, and schedules the next expiry.
 func (k *kalman) drop(p *platform.Platform, ends func(*filteredTrack) bool) {
 	state := k.state.Of(p)
 	kept := 0

@@ -105,7 +105,8 @@ func (s *sensor) edge(
 	return outermost(min(sight.groundReach(reach), math.Pi*spatial.EarthRadius), bisections, sees)
 }
 
-// outermost returns the greatest distance, up to most, for which sees is true, or 0.
+// outermost returns the greatest ground distance at which the sensor sees, searching from 0 to
+// most. It returns 0 if the sensor sees nothing.
 func outermost(most float64, bisections int, sees func(ground float64) bool) float64 {
 	// The cover may have a hole in the middle, so the search starts from outside.
 	const steps = 16

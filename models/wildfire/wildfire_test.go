@@ -128,7 +128,9 @@ func TestTheProjectionFileCountsOnlyWhereItChangesTheTerrain(t *testing.T) {
 		}
 		return bundle.Scenario
 	}
-	plain, metres, feet := load(""), load("EPSG:32632"), load("EPSG:2222")
+	plain := load("")
+	metres := load("EPSG:32632")
+	feet := load("EPSG:2222")
 	if plain.Hash != metres.Hash || plain.Hash == feet.Hash {
 		t.Errorf("the hashes are %x, %x and %x", plain.Hash, metres.Hash, feet.Hash)
 	}

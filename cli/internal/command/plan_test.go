@@ -130,7 +130,7 @@ func TestPlanSpeculatesWhereALookaheadHoldsFewEvents(t *testing.T) {
 	} {
 		p := planOf(t, strings.Fields("phold --end 3s --sample 1h --workers 2 --nodes 2 --latency 1s --set params.lookahead=1us "+flags)...)
 		if l := p.Layouts[2]; p.Layouts[0].Sync != "" || l.Sync != want || (l.EventsPerRound > 10) != (want == "speculative") {
-			t.Errorf("%q: %+v", flags, p.Layouts)
+			t.Errorf("%q: got the layouts %+v, want the third to be %s", flags, p.Layouts, want)
 		}
 	}
 }

@@ -33,7 +33,7 @@ func TestEveryNameInEveryShippedScenarioCanBeRenamed(t *testing.T) {
 			path := filepath.Join(dir, example.Name+".yaml")
 			t.Run(example.Name, func(t *testing.T) {
 				if slices.Contains(withLargeData, example.Name) {
-					tier.Slow(t)
+					tier.Full(t)
 				}
 				count := renametest.All(t, platforms.Model(), path, shorter[example.Name]...)
 				if count < 10 {

@@ -139,7 +139,7 @@ func (u *unit) function(args []*Expr, stores []func(*Frame)) *Expr {
 	return u.result(run).From(append(args, u.body)...)
 }
 
-// result compiles the value that run returns.
+// result compiles the value of a call. The argument run executes the function's body.
 func (u *unit) result(run func(*Frame)) *Expr {
 	// 0 and inf take the unit of another value, and a record may stand for a platform or position.
 	field := Field{Type: u.results[0].value.Type}
