@@ -128,15 +128,23 @@ func (w *world) raiseLeastRanks(reducer Reducer) {
 }
 
 // observePlace tells where the current entity has made an observation. A tile has no one place.
+// The sample lacks the warm-up, so places from that time must not raise the region's least rank.
 func (r *region) observePlace(o *sim.Observation) {
-	if r.world.tileKinds&(1<<o.Kind) != 0 {
+	if r.world.tileKinds&(1<<o.Kind) != 0 || o.Time < r.world.prog.WarmUp {
 		return
 	}
 	b, at := r.obs, r.world.space.Wrap(r.view.position(r.slot, o.Time))
 	for n := len(b.placed); n > 0 && b.placed[n-1] >= len(b.obs); n-- {
 		b.placed = b.placed[:n-1]
 	}
-	b.placed, b.obs = append(b.placed, len(b.obs)), append(withRoom(b.obs, 1), places.Of(o, at))
+	place := places.Of(o, at)
+	switch {
+	case o.Op != sim.OpRow:
+		place.Row = places.PutValue(b.newRow(places.ValueSize), o.Value)
+	case r.world.prog.Series[o.Series].Kind != sim.TableSeries:
+		place.Row = o.Row // the handler has yet to fill in the label and the value
+	}
+	b.placed, b.obs = append(b.placed, len(b.obs)), append(withRoom(b.obs, 1), place)
 }
 
 // withRoom makes room for n more observations by doubling. Append alone grows a long list by a

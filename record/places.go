@@ -20,6 +20,17 @@ func (r *Recorder) Places(series int) (sample []sim.Vec, since sim.Time) {
 	return sample, r.placedSince
 }
 
+// PlaceValues returns the value that was observed at each of the Places of a series. It is NaN for
+// the row of a table, and for a place from a saved state without values.
+func (r *Recorder) PlaceValues(series int) (values []float64) {
+	if series >= 0 && series < len(r.places) {
+		for _, p := range r.places[series].Places {
+			values = append(values, p.Value)
+		}
+	}
+	return values
+}
+
 // LeastRank returns the rank below which no further place of a series joins its sample. It
 // implements node.Reducer.
 func (r *Recorder) LeastRank(series int) uint8 {
@@ -31,7 +42,7 @@ func (r *Recorder) LeastRank(series int) uint8 {
 
 func (r *Recorder) place(o *sim.Observation) {
 	if int(o.Series) < len(r.places) {
-		r.places[o.Series].Add(places.Place{Rank: places.Rank(o), Bits: math.Float64bits(o.Value)})
+		r.places[o.Series].Add(places.From(o))
 	}
 }
 
@@ -42,18 +53,23 @@ func (r *Recorder) appendPlaces(b []byte) []byte {
 		b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(s.Least)), uint64(len(s.Places)))
 		for _, p := range s.Places {
 			b = binary.LittleEndian.AppendUint64(append(b, p.Rank), p.Bits)
+			b = binary.LittleEndian.AppendUint64(b, math.Float64bits(p.Value))
 		}
 	}
 	return b
 }
 
-func (s *saved) readPlaces(r *reader) {
+func (s *saved) readPlaces(r *reader, hasValues bool) {
 	s.placedSince = sim.Time(r.integer(int64(s.now)))
 	s.places = make([]places.Sample, len(s.series))
 	for i := range s.places {
 		s.places[i].Least = uint8(r.integer(places.TopRank + 1))
 		for range r.integer(places.Most) {
-			s.places[i].Add(places.Place{Rank: uint8(r.integer(places.TopRank)), Bits: r.Uint64()})
+			p := places.Place{Rank: uint8(r.integer(places.TopRank)), Bits: r.Uint64(), Value: math.NaN()}
+			if hasValues {
+				p.Value = math.Float64frombits(r.Uint64())
+			}
+			s.places[i].Add(p)
 		}
 	}
 }

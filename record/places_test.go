@@ -1,6 +1,10 @@
 package record
 
 import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"math"
 	"slices"
 	"testing"
 
@@ -45,5 +49,43 @@ func TestPlacesOutlastAResumeOrSaySinceWhenTheyCount(t *testing.T) {
 	if got, since := sample(false, 9000); len(got) != 1000 || since != 44 {
 		t.Errorf("from a state without places: got %d since %v, want 1000 since 44",
 			len(got), since)
+	}
+}
+
+func TestPlacesKeepTheirValuesAndOpenWithoutThem(t *testing.T) {
+	place := func(seq uint64, value float64) []sim.Observation {
+		o := places.Of(&sim.Observation{Seq: seq, Series: departures}, sim.Vec{X: value})
+		o.Row = places.PutValue(make([]byte, places.ValueSize), value)
+		return []sim.Observation{o}
+	}
+	p := program(t, 100, 2, 50)
+	o := Options{Resumable: true, Places: true}
+	r, err := New(p, o)
+	if err == nil {
+		err = r.Observe(place(1, 0.1))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	state, err := r.Save()
+	if err != nil {
+		t.Fatal(err)
+	}
+	// A state without values lacks just these bytes, and has a lower version.
+	value := binary.LittleEndian.AppendUint64(nil, math.Float64bits(0.1))
+	released := bytes.Replace(state[:len(state)-stateSum], value, nil, 1)
+	released[len(stateMagic)] -= valuesStep
+	for want, state := range map[string][]byte{"[0.1 7]": state, "[NaN 7]": sealState(released)} {
+		r, err := Resume(p, o, state)
+		if err == nil {
+			err = r.Observe(place(2, 7))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		sample, since := r.Places(departures)
+		if got := fmt.Sprint(r.PlaceValues(departures)); got != want || len(sample) != 2 || since != 0 {
+			t.Errorf("got the values %s at %v since %v, want %s at two places since 0", got, sample, since, want)
+		}
 	}
 }

@@ -115,7 +115,7 @@ func appendJournal(b []byte, j *sim.Journal) []byte {
 }
 
 func readJournal(r *reader, state []byte) (_ []sim.Input, gone sim.ForgottenInputs) {
-	if version, _ := versionWithoutWarmUp(state); version > rolledStep {
+	if _, has := versionOf(state); has.rolled {
 		gone = sim.ForgottenInputs{Before: sim.Time(r.integer(math.MaxInt64 - 1)), Segment: r.string(), Next: map[string]uint64{}}
 		for n := r.count(); n > 0 && r.Err() == nil; n-- {
 			name := r.string()

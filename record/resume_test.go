@@ -757,7 +757,7 @@ func TestResumeOtherVersion(t *testing.T) {
 	state = bytes.Clone(state[:len(state)-stateSum])
 	state[len(stateMagic)] = lastVersion + 1
 	_, err := Resume(r.prog, r.options, sealState(state))
-	if err == nil || !strings.Contains(err.Error(), "format version 25: this version of simnode reads up to version 24") {
+	if err == nil || !strings.Contains(err.Error(), "format version 49: this version of simnode reads up to version 48") {
 		t.Errorf("error %v", err)
 	}
 }

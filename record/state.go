@@ -29,7 +29,9 @@ import (
 //	        in version 3, its recent rows come first
 //	tracks  the names of the tracked kinds; only with formatTracks
 //	places  since when, then each series' least rank, and its number of places, ranks and
-//	        positions (8 bytes); only in versions 4 to 6, which are otherwise 1 to 3
+//	        positions (8 bytes); only in versions 4 to 6, which are otherwise 1 to 3;
+//	        in versions above 24, which are otherwise 24 lower, a value (8 bytes) follows
+//	        each position
 //
 // The XXH64 of all this follows (8 bytes, little endian). Version 2 has the same layout. It is used
 // for recordings with Parquet files, and means that these have no delta encoding. So does
@@ -44,8 +46,10 @@ const (
 	// rolledStep is what the section of a journal that has rolled over adds.
 	rolledStep = 2 * placesStep
 	// warmUpStep is what the section of a warm-up adds.
-	warmUpStep  = 2 * rolledStep
-	lastVersion = liveVersion + placesStep + rolledStep + warmUpStep
+	warmUpStep = 2 * rolledStep
+	// valuesStep is what the values of places add.
+	valuesStep  = 2 * warmUpStep
+	lastVersion = liveVersion + placesStep + rolledStep + warmUpStep + valuesStep
 	stateHead   = len(stateMagic) + 1
 	stateSum    = 8
 )
@@ -85,24 +89,25 @@ func openState(state []byte) (*reader, error) {
 	return newReader(body[stateHead:]), nil
 }
 
-// versionOf returns the version of an opened state without the steps, and whether it has places.
-func versionOf(state []byte) (version byte, placed bool) {
-	if version, _ = versionWithoutWarmUp(state); version > rolledStep {
+// stateSteps says which steps the version of a state includes.
+type stateSteps struct{ places, rolled, warmUp, values bool }
+
+// versionOf returns the version of an opened state without the steps, and the steps.
+func versionOf(state []byte) (version byte, has stateSteps) {
+	version = state[len(stateMagic)]
+	if has.values = version > valuesStep; has.values {
+		version -= valuesStep
+	}
+	if has.warmUp = version > warmUpStep; has.warmUp {
+		version -= warmUpStep
+	}
+	if has.rolled = version > rolledStep; has.rolled {
 		version -= rolledStep
 	}
-	if version > liveVersion {
-		return version - placesStep, true
+	if has.places = version > placesStep; has.places {
+		version -= placesStep
 	}
-	return version, false
-}
-
-// versionWithoutWarmUp returns the version of an opened state without warmUpStep, and whether the
-// state has a warm-up.
-func versionWithoutWarmUp(state []byte) (version byte, hasWarmUp bool) {
-	if version = state[len(stateMagic)]; version > warmUpStep {
-		return version - warmUpStep, true
-	}
-	return version, false
+	return version, has
 }
 
 func sealState(b []byte) []byte { return binary.LittleEndian.AppendUint64(b, xxhash.Sum64(b)) }
@@ -253,7 +258,7 @@ func (r *Recorder) encode(files []FileState) []byte {
 		b = appendString(b, r.trackedKinds())
 	}
 	if r.places != nil {
-		b[len(stateMagic)] += placesStep
+		b[len(stateMagic)] += placesStep + valuesStep
 		b = r.appendPlaces(b)
 	}
 	return sealState(b)
@@ -293,7 +298,7 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 	if s.files, err = readFiles(r); err != nil {
 		return nil, err
 	}
-	version, placed := versionOf(state)
+	version, has := versionOf(state)
 	if s.live = version == liveVersion; s.live {
 		readJournal(r, state)
 	}
@@ -302,7 +307,7 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 	s.grid.n = int(r.integer(maxBins))
 	s.grid.end = sim.Time(r.integer(math.MaxInt64))
 	s.now = sim.Time(r.integer(math.MaxInt64))
-	if _, has := versionWithoutWarmUp(state); has {
+	if has.warmUp {
 		s.warmUp = sim.Time(r.integer(math.MaxInt64))
 	}
 	n := r.integer(math.MaxInt64)
@@ -322,8 +327,8 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 	if s.formats&formatTracks != 0 {
 		s.tracked = r.string()
 	}
-	if placed {
-		s.readPlaces(r)
+	if has.places {
+		s.readPlaces(r, has.values)
 	}
 	if r.Err() != nil || r.Len() > 0 {
 		return nil, &DamageError{"", reason(nil, "%d bytes follow its end", r.Len())}

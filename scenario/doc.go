@@ -34,6 +34,7 @@
 //	  level: statistical    # off, summary, statistical (default) or raw
 //	  formats: [csv]        # csv, parquet
 //	  report: true          # write report.html
+//	  steady_state: false   # the model settles: estimate long-run means in the report
 //	  details: false        # at level raw, also payloads and log lines
 //
 // A plane takes min (default 0) and max, lists of two or three lengths; a torus takes size, min

@@ -117,6 +117,7 @@ func (l *loader) run() {
 	l.readApart()
 	l.readOverridable("pace", l.options.Pace, l.takePace)
 	l.scenario.Record = l.recordReader().readRecord()
+	l.scenario.SteadyState = l.record.steadyState
 	switch {
 	case l.hasSections && hasSpace:
 		l.setUpDocument()

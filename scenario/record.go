@@ -13,15 +13,17 @@ type Record struct {
 }
 
 func recordKeys() []string {
-	return append([]string{"level", "formats", "report", "details", "tracks"}, trackOptions()...)
+	keys := []string{"level", "formats", "report", "steady_state", "details", "tracks"}
+	return append(keys, trackOptions()...)
 }
 
 func recordLevels() []string  { return []string{"off", "summary", "statistical", "raw"} }
 func recordFormats() []string { return []string{"csv", "parquet"} }
 
-// recordExtras holds the keys of the section record that go into the program, not into Record.
+// recordExtras holds the keys of the section record that do not go into Record.
 type recordExtras struct {
 	traceDetails bool
+	steadyState  bool
 	tracks       trackSettings
 }
 
@@ -44,6 +46,7 @@ func (rr recordReader) readRecord() Record {
 	rr.bindKey(n, "record", "level", textList(recordLevels()).elem, &r.Level)
 	rr.bindKey(n, "record", "formats", textList(recordFormats()), &r.Formats)
 	rr.bindKey(n, "record", "report", flag, &r.Report)
+	rr.bindKey(n, "record", "steady_state", flag, &rr.steadyState)
 	rr.bindKey(n, "record", "details", flag, &rr.traceDetails)
 	if len(r.Formats) == 0 {
 		rr.reject("record.formats", "to record nothing write \"level: off\"; "+choiceHelp("", "formats", recordFormats()), "the list is empty")

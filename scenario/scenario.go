@@ -50,6 +50,8 @@ type Scenario struct {
 	// Space is the space of the run: that of the file, or else the model's.
 	Space  sim.Space
 	Record Record
+	// SteadyState is record.steady_state: the model settles, so the report may give long-run means.
+	SteadyState bool
 	// Pace is the limit in simulated seconds per second of wall time; 0 means no limit.
 	Pace float64
 	// Settings are the model's parameters in the order of their declaration.

@@ -98,6 +98,14 @@ record:
 	}
 }
 
+func TestASteadyStateMustBeDeclared(t *testing.T) {
+	for text, want := range map[string]bool{"": false, "\nrecord: {steady_state: true}\n": true} {
+		if got := mustLoad(t, plainParam+text, nil).SteadyState; got != want {
+			t.Errorf("with %q: got %v, want %v", text, got, want)
+		}
+	}
+}
+
 func TestSpaces(t *testing.T) {
 	for text, want := range map[string]sim.Space{
 		"{kind: plane, max: [1 km, 2 km]}": {Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1000, Y: 2000}}},

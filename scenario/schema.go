@@ -306,6 +306,8 @@ func recordSchema() object {
 				"description": "off: nothing; summary: the summary; statistical: also statistics and tables; raw: also every event."},
 			"formats": object{"type": "array", "items": object{"enum": recordFormats()}, "minItems": 1, "uniqueItems": true, "default": []string{"csv"}, "description": "Formats of the files."},
 			"report":  object{"type": "boolean", "default": true, "description": "Write report.html."},
+			"steady_state": object{"type": "boolean", "default": false,
+				"description": "The model settles, so that the report may estimate long-run means."},
 			"details": object{"type": "boolean", "default": false, "description": "At level raw, also write the payload and the log lines of each event."},
 		}),
 	}

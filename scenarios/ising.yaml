@@ -8,3 +8,5 @@ params:
   side: 256
   temperature: 2 # the critical one is 2.269
   delay: 1 ns # the lookahead
+
+record: {steady_state: true}

@@ -9,3 +9,5 @@ params:
   service: 1 s        # mean service time
   servers: 1
   warmup: 10 min      # left out of the results; higher loads need longer
+
+record: {steady_state: true}

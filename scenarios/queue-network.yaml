@@ -11,3 +11,5 @@ params:
   traffic: 1          # scale factor of the arrival rates
   transit: 5 min      # travel time to a station
   warmup: 20 h
+
+record: {steady_state: true}

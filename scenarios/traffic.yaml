@@ -11,3 +11,5 @@ params:
   slowdown: 0.25
   density: 0.5
   warmup: 20 min
+
+record: {steady_state: true}

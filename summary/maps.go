@@ -14,9 +14,6 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// maxObserved is the number of series whose places the report shows.
-const maxObserved = 12
-
 // drawings are what a report shows besides its plots.
 type drawings struct {
 	// pictures are the model's own.
@@ -57,13 +54,18 @@ func (r Run) draw(f *sim.Final) (d *drawings, err error) {
 		})
 	}
 	r.Team.Do(tasks...)
+	var bare []report.Map
 	for _, m := range networks {
-		if m.err != nil {
+		switch {
+		case m.err != nil:
 			return nil, m.err
+		case m.onPage.Bare:
+			bare = append(bare, m.onPage)
+		default:
+			d.addNetwork(m.title, m.onPage, m.peak)
 		}
-		d.addNetwork(m.title, m.onPage, m.peak)
 	}
-	d.maps = append(d.maps, observed.maps...)
+	d.maps = slices.Concat(d.maps, observed.maps, bare)
 	return d, observedErr
 }
 
@@ -120,28 +122,28 @@ func (d *drawings) addNetwork(title string, m report.Map, peak sim.Picture) {
 	d.maps = append(d.maps, m)
 }
 
-// addObservations maps the series with the most observations.
+// addObservations maps the counters, samples and tables. A gauge is a level of the whole run, and
+// has no value in one place.
 func (r Run) addObservations(d *drawings) error {
 	var series []mapdraw.Observed
 	var since sim.Time
 	for i, info := range r.Scenario.Program.Series {
-		o := mapdraw.Observed{Name: info.Name, Count: r.Recorder.Stats(i).Count}
-		o.Places, since = r.Recorder.Places(i)
-		o.Places = slices.DeleteFunc(o.Places, func(p sim.Vec) bool {
-			return math.IsInf(p.X, 0) || math.IsInf(p.Y, 0)
-		})
-		if len(o.Places) > 0 {
-			series = append(series, o)
+		if info.Kind == sim.GaugeSeries {
+			continue
 		}
+		o := mapdraw.Observed{SeriesInfo: info, Stats: r.Recorder.Stats(i)}
+		var places []sim.Vec
+		places, since = r.Recorder.Places(i)
+		for k, value := range r.Recorder.PlaceValues(i) {
+			if at := places[k]; !math.IsInf(at.X, 0) && !math.IsInf(at.Y, 0) {
+				o.Spots = append(o.Spots, mapdraw.Spot{At: at, Value: value})
+			}
+		}
+		series = append(series, o)
 	}
-	if len(series) == 0 {
-		return nil
-	}
-	slices.SortStableFunc(series, func(a, b mapdraw.Observed) int { return cmp.Compare(b.Count, a.Count) })
-	m, err := mapdraw.Observations(r.Scenario.Program, series[:min(len(series), maxObserved)])
-	if len(series) > maxObserved {
-		m.Caption += fmt.Sprintf(" These are the %d of %d series with the most observations.",
-			maxObserved, len(series))
+	m, err := mapdraw.Observations(r.Scenario.Program, series)
+	if m.SVG == nil {
+		return err
 	}
 	if since > 0 {
 		m.Caption += fmt.Sprintf(

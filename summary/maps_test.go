@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -31,6 +32,9 @@ type town struct {
 	// load is the value of an edge in one of 48 intervals, and more declares something else.
 	load func(interval, edge int) float32
 	more func(b *sim.Builder, n *sim.Network)
+	// steady and warmUp are the scenario's record.steady_state and warm_up.
+	steady bool
+	warmUp sim.Time
 }
 
 func smallTown() town {
@@ -53,8 +57,14 @@ func (w town) setup(b *sim.Builder, _ *struct{}) error {
 	rumour := sim.DefineEvent[sim.None](b, "rumour", sim.Statistics)
 	heard := sim.DefineCounter(b, "heard <all>", "", "")
 	cornered := sim.DefineCounter(b, "cornered", "", "")
+	// Both samples observe 100 s times the column of the junction, counted from 1.
+	delay := sim.DefineSample(b, "delay", "s", "")
+	byGrade := sim.DefineKeyedSeries(b, sim.SampleSeries, "graded", "m", "", func(uint64) string { return "a" })
 	sim.Handle(junctions, rumour, func(c *sim.Context, _ *int, _ sim.None) {
 		heard.Add(c, 1)
+		value := float64(100 * (1 + (int(c.Self())-1)%w.side))
+		delay.Observe(c, value)
+		byGrade.Set(c, 0, value)
 		if c.Self() == 2 {
 			cornered.Add(c, 1)
 		}
@@ -131,8 +141,9 @@ func (w town) run(t *testing.T, o node.Options, level record.Level) (map[string]
 		return nil, nil, err
 	}
 	p.TraceDetails = true
+	p.WarmUp = w.warmUp
 	r := Run{
-		Scenario: &scenario.Scenario{Program: p, Record: scenario.Record{Report: true}},
+		Scenario: &scenario.Scenario{Program: p, Record: scenario.Record{Report: true}, SteadyState: w.steady},
 		Dir:      t.TempDir(),
 		Level:    level,
 	}
@@ -196,6 +207,65 @@ func TestMapsAreTheSameInAnyLayoutAndChangeNoOtherFile(t *testing.T) {
 			if name != Page && name != File && got[name] != want[name] {
 				t.Errorf("%d regions: %s differs", o.Regions, name)
 			}
+		}
+	}
+}
+
+func TestMapsShowValuesAndLeaveOutWhatHappensInOnePlace(t *testing.T) {
+	w := smallTown()
+	w.space = sim.Space{Kind: sim.Earth} // in degrees, the town fills its map
+	files, recorder := w.mustRun(t, node.Options{Regions: 3, Places: true}, record.Summary)
+	for _, series := range []int{2, 3} {
+		places, _ := recorder.Places(series)
+		for i, got := range recorder.PlaceValues(series) {
+			if want := 100 * (1 + math.Round(places[i].X*6/0.125)); got != want {
+				t.Fatalf("series %d has the value %g at %v, want %g", series, got, places[i], want)
+			}
+		}
+	}
+	total := report.Number(recorder.Stats(0).Sum)
+	for text, want := range map[string]bool{
+		">mean 1.67<": true, ">10 min<": true, ">mean 100<": true, ">600 m<": true,
+		"; " + total + " in all<": true, "cornered": false,
+	} {
+		if got := strings.Contains(mapsIn(files), text); got != want {
+			t.Errorf("the maps have %q: %v, want %v", text, got, want)
+		}
+	}
+}
+
+func TestLongRunMeansNeedTheUsersWord(t *testing.T) {
+	for _, want := range []bool{false, true} {
+		w := smallTown()
+		w.steady = want
+		files, _ := w.mustRun(t, node.Options{Regions: 1}, record.Summary)
+		_, means, got := strings.Cut(files[Page], "Long-run means")
+		means, _, _ = strings.Cut(means, "</section>")
+		if got != want || strings.Contains(means, "<td>delay</td>") != want {
+			t.Errorf("steady state %v: got the long-run means %q", want, means)
+		}
+	}
+}
+
+func TestLongRunMeansStartAfterTheWarmUp(t *testing.T) {
+	w := smallTown()
+	w.steady = true
+	w.warmUp = sim.Time(50 * sim.Second)
+	files, _ := w.mustRun(t, node.Options{Regions: 1}, record.Summary)
+	for _, want := range []string{"Statistics count from 50s on", "(95 %)</td><td>50s<"} {
+		if !strings.Contains(files[Page], want) {
+			t.Errorf("the report lacks %q", want)
+		}
+	}
+}
+
+func TestTheWarmUpDoesNotThinTheSampleOfPlaces(t *testing.T) {
+	w := smallTown()
+	w.warmUp = sim.Time(75 * sim.Second) // the sample has room for all later observations
+	for _, regions := range []int{1, 4} {
+		_, recorder := w.mustRun(t, node.Options{Regions: regions, Places: true}, record.Summary)
+		if places, _ := recorder.Places(0); int64(len(places)) != recorder.Stats(0).Count {
+			t.Errorf("%d regions: %d places, want %d", regions, len(places), recorder.Stats(0).Count)
 		}
 	}
 }

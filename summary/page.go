@@ -19,7 +19,7 @@ import (
 // page renders the HTML report.
 func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 	program := r.Scenario.Program
-	own, others, err := s.shown()
+	own, others, err := s.headline()
 	if err != nil {
 		return nil, err
 	}
@@ -30,20 +30,24 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 	doc := report.Report{
 		Title: cmp.Or(r.Scenario.Title, title), Model: s.Model, Scenario: s.Scenario, Facts: s.facts(), Overrides: setupOverrides(r.Scenario.Set),
 		Own: own, Results: others, End: program.End, Pictures: drawn.pictures, Maps: drawn.maps, ModelPlots: program.Plots,
-		Warnings: s.Warnings, Files: r.Recorder.Outputs(),
+		Warnings: s.Warnings, Files: r.Recorder.Outputs(), WarmUp: program.WarmUp,
 	}
 	if s.Interrupted {
 		note := fmt.Sprintf("The run was interrupted at %v, before its end at %v.", s.End, program.End)
 		doc.Warnings = append([]string{note}, s.Warnings...)
 	}
 	final := r.Outcome.Final(r.Recorder)
+	warmUp := cmp.Or(sim.Duration(program.WarmUp), sim.AutoWarmup)
 	for i, info := range program.Series {
 		stats := r.Recorder.Stats(i)
 		if info.Kind == sim.CounterSeries || info.Kind == sim.TableSeries {
 			stats.Bins = completed(stats.Bins, r.Outcome.End, program.End)
 		}
-		doc.Series = append(doc.Series, report.Series{Name: info.Name, Unit: info.Unit, Doc: info.Doc, Kind: info.Kind, Stats: stats,
-			LongRun: final.Interval(sim.SeriesIndex(i), sim.AutoWarmup, 0.95)})
+		series := report.Series{Name: info.Name, Unit: info.Unit, Doc: info.Doc, Kind: info.Kind, Stats: stats}
+		if r.Scenario.SteadyState {
+			series.LongRun = final.Interval(sim.SeriesIndex(i), warmUp, 0.95)
+		}
+		doc.Series = append(doc.Series, series)
 	}
 	doc.Load, doc.Rate = loads(r.Outcome, r.From, program.End)
 	for _, load := range r.Outcome.Regions {

@@ -3,9 +3,9 @@ package summary
 import (
 	"encoding/json"
 	"fmt"
-	"math"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/numeral"
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
@@ -46,13 +46,7 @@ func (s *Summary) describe(results *sim.ResultsInfo) {
 
 // shown returns the user's own results and the others, with their units.
 func (s *Summary) shown() (own []report.Fact, others map[string]any, err error) {
-	others, err = s.decoded(func(path string, value any) any {
-		if n, ok := value.(json.Number); ok && s.Units[path] != "" {
-			x, _ := n.Float64()
-			return quantity(x, s.Units[path])
-		}
-		return value
-	})
+	others, err = s.withUnits(report.Number, func(x float64) string { return fmt.Sprintf("%.4g", x) })
 	for _, name := range s.OwnResults {
 		own = append(own, report.Fact{Name: name, Value: inline(others[name])})
 		delete(others, name)
@@ -60,18 +54,20 @@ func (s *Summary) shown() (own []report.Fact, others map[string]any, err error) 
 	return own, others, err
 }
 
-// quantity formats a number with its unit. A large number of seconds is also shown in minutes,
-// hours or days.
-func quantity(x float64, unit string) string {
-	text := report.Number(x) + " " + unit
-	longerUnits := []struct {
-		name    string
-		seconds float64
-	}{{"d", 86400}, {"h", 3600}, {"min", 60}}
-	for _, longer := range longerUnits {
-		if unit == "s" && math.Abs(x) >= 2*longer.seconds {
-			return fmt.Sprintf("%s (%.4g %s)", text, x/longer.seconds, longer.name)
+// withUnits returns the results with text in place of each number that has a unit. A large number of
+// seconds is also shown in minutes, hours or days, for which formatLonger is used.
+func (s *Summary) withUnits(format, formatLonger func(float64) string) (map[string]any, error) {
+	return s.decoded(func(path string, value any) any {
+		n, isNumber := value.(json.Number)
+		unit := s.Units[path]
+		if !isNumber || unit == "" {
+			return value
 		}
-	}
-	return text
+		x, _ := n.Float64()
+		text := format(x) + " " + unit
+		if longer, size := numeral.LongerUnit(x, unit); longer != unit {
+			text += fmt.Sprintf(" (%s %s)", formatLonger(x/size), longer)
+		}
+		return text
+	})
 }

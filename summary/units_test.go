@@ -2,6 +2,7 @@ package summary
 
 import (
 	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -31,5 +32,20 @@ func TestASummaryBeginsWithTheOwnResultsAndHasUnits(t *testing.T) {
 		!strings.HasSuffix(got, "more results wait count 2 mean 754 s (12.57 min) of x.y {count 1, mean 9,000 s (2.5 h)}") {
 		t.Errorf("got the error %v and the text\n%s\nwant z and a first, and wait with its units last",
 			err, text)
+	}
+}
+
+func TestTheHeadlineIsRoundedAndChosenIfTheScenarioHasNone(t *testing.T) {
+	const results = `{"a":null,"list":[1],"n":12345,"share":0.723343,"wait":{"mean":754.321},"z":72.3343}`
+	for want, own := range map[string][]string{
+		"[{z 72.3 %} {share 0.723}] and 4 others":                                               {"z", "share"},
+		"[{a –} {n 12,345} {share 0.723} {wait.mean 754 s (12.6 min)} {z 72.3 %}] and 2 others": nil,
+	} {
+		s := &Summary{Results: json.RawMessage(results)}
+		s.describe(&sim.ResultsInfo{Own: own, Units: map[string]string{"z": "%", "wait.mean": "s"}})
+		first, others, err := s.headline()
+		if got := fmt.Sprint(first, " and ", len(others), " others"); got != want || err != nil {
+			t.Errorf("got %s and the error %v, want %s", got, err, want)
+		}
 	}
 }

@@ -15,6 +15,8 @@ type Map struct {
 	Frames         []Frame
 	// Shown is the index of the frame that is shown at first.
 	Shown int
+	// Bare says that the map shows no values. The page does not open with such a map.
+	Bare bool
 }
 
 // Frame is a transparent picture of the same proportions as its Map.

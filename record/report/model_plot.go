@@ -19,7 +19,7 @@ func (v *view) addModelPlots(remaining *budget) {
 		if all++; len(v.OwnPlots) == maxPlots || *remaining < 0 {
 			continue
 		}
-		f := plotTogether(p.Title, series, v.End)
+		f := plotTogether(p.Title, series, v.period())
 		texts := []string{f.Title, f.Caption}
 		for _, e := range f.Legend {
 			texts = append(texts, e.Name)
@@ -42,16 +42,16 @@ func (v *view) drawableOf(p sim.Plot) (list []Series) {
 
 // plotTogether plots several series on one axis. If their quantities differ, the legend gives the
 // units.
-func plotTogether(title string, series []Series, end sim.Time) Figure {
+func plotTogether(title string, series []Series, d period) Figure {
 	shown := series[:min(len(series), picture.Categories)]
-	label := quantity(shown[0], end)
-	mixed := slices.ContainsFunc(shown, func(s Series) bool { return quantity(s, end) != label })
+	label := quantity(shown[0], d.end)
+	mixed := slices.ContainsFunc(shown, func(s Series) bool { return quantity(s, d.end) != label })
 	var lines []Line
 	var legend []entry
 	for i, s := range shown {
 		name := Label(s.Name)
 		if mixed {
-			name = fmt.Sprintf("%s: %s", name, Label(quantity(s, end)))
+			name = fmt.Sprintf("%s: %s", name, Label(quantity(s, d.end)))
 		}
 		lines, legend = append(lines, Line{s.Stats.Bins, i}), append(legend, newEntry(i, name))
 	}
@@ -60,7 +60,7 @@ func plotTogether(title string, series []Series, end sim.Time) Figure {
 			label = ""
 		}
 	}
-	svg, err := plotLines(lines, end, label, slices.ContainsFunc(shown, Series.counts))
+	svg, err := plotLines(lines, d, label, slices.ContainsFunc(shown, Series.counts))
 	f := newFigure(clip(title), omitted(len(shown), len(series), "series", ""), svg, err)
 	f.Legend = legend
 	if len(series) == 1 {

@@ -33,9 +33,25 @@ type Line struct {
 // drawable reports whether there is a value to draw.
 func drawable(values []float64) bool { return slices.ContainsFunc(values, fits) }
 
+// period is the simulated time that a plot shows.
+type period struct{ warmUp, end sim.Time }
+
+// svg shades the warm-up.
+func (d period) svg(p *plot) string {
+	if d.warmUp <= 0 || d.end <= 0 {
+		return ""
+	}
+	edge := p.x.pixel(p.x.high * float64(d.warmUp) / float64(d.end))
+	left := p.x.start
+	outline := fmt.Sprintf("M%.5g,%.5gH%.5gV%.5gH%.5g", left, p.y.start, edge, p.y.end, left)
+	return path(outline, picture.Border.Fill()+` fill-opacity="0.25"`)
+}
+
 // PlotSeries draws a series over simulated time up to end.
-func PlotSeries(s Series, end sim.Time) ([]byte, error) {
-	return PlotLine(Line{Values: s.Stats.Bins}, end, quantity(s, end), s.counts())
+func PlotSeries(s Series, end sim.Time) ([]byte, error) { return plotSeries(s, period{end: end}) }
+
+func plotSeries(s Series, d period) ([]byte, error) {
+	return plotLines([]Line{{Values: s.Stats.Bins}}, d, quantity(s, d.end), s.counts())
 }
 
 // counts reports whether each bin of the series is a total rather than an average.
@@ -45,32 +61,43 @@ func (s Series) counts() bool { return s.Kind == sim.CounterSeries || s.Kind == 
 func quantity(s Series, end sim.Time) string {
 	switch s.Kind {
 	case sim.CounterSeries:
-		return join(s.Unit, "per "+binWidth(len(s.Stats.Bins), end))
+		return join(namedUnit(s.Unit), "per "+binWidth(len(s.Stats.Bins), end))
 	case sim.TableSeries:
 		return "rows per " + binWidth(len(s.Stats.Bins), end)
 	case sim.GaugeSeries:
-		return join(s.Unit, "(average)")
+		return join(namedUnit(s.Unit), "(average)")
 	}
-	return join(s.Unit, "(mean)")
+	return join(namedUnit(s.Unit), "(mean)")
 }
 
 func join(unit, what string) string { return strings.TrimSpace(unit + " " + what) }
 
-// binWidth formats the length of one of n bins of [0, end). It rounds to three digits if the exact
-// text is long.
+// namedUnit returns a unit, or "" for that of a plain number.
+func namedUnit(unit string) string {
+	if unit == "1" {
+		return ""
+	}
+	return unit
+}
+
+// binWidth formats the length of one of n bins of [0, end).
 func binWidth(n int, end sim.Time) string {
-	width := sim.Duration(math.Round(float64(end) / float64(max(n, 1))))
-	if exact := width.String(); len(exact) <= len("1m30s") {
+	return roundedDuration(sim.Duration(math.Round(float64(end) / float64(max(n, 1)))))
+}
+
+// roundedDuration formats a duration, with three digits if the exact text is long.
+func roundedDuration(d sim.Duration) string {
+	if exact := d.String(); len(exact) <= len("1m30s") {
 		return exact
 	}
-	unit := timeUnitOf(sim.Time(width))
-	return fmt.Sprintf("%.3g %s", width.Seconds()/unit.seconds, unit.name)
+	unit := timeUnitOf(sim.Time(d))
+	return fmt.Sprintf("%.3g %s", d.Seconds()/unit.seconds, unit.name)
 }
 
 // PlotLine draws one line over simulated time. label names the quantity and its unit. If zero is
 // set, the vertical axis includes 0.
 func PlotLine(l Line, end sim.Time, label string, zero bool) ([]byte, error) {
-	return plotLines([]Line{l}, end, label, zero)
+	return plotLines([]Line{l}, period{end: end}, label, zero)
 }
 
 // PlotLoad draws the events of each region over simulated time. If there are more regions than
@@ -85,7 +112,7 @@ func PlotLoad(load [][]float64, end sim.Time) ([]byte, error) {
 	if len(load) > picture.Categories {
 		lines = envelope(load, bins)
 	}
-	return plotLines(lines, end, "events per "+binWidth(bins, end), true)
+	return plotLines(lines, period{end: end}, "events per "+binWidth(bins, end), true)
 }
 
 // envelope returns lines for the maximum, mean and minimum in each bin.
@@ -111,8 +138,8 @@ func envelope(load [][]float64, bins int) []Line {
 	return []Line{{top, 1}, {mean, 0}, {bottom, 2}}
 }
 
-func plotLines(lines []Line, end sim.Time, label string, zero bool) ([]byte, error) {
-	p := &plot{}
+func plotLines(lines []Line, d period, label string, zero bool) ([]byte, error) {
+	p := &plot{layers: []layer{d}}
 	low, high := math.Inf(1), math.Inf(-1)
 	for _, l := range lines {
 		l.Values = downsample(l.Values)
@@ -126,9 +153,12 @@ func plotLines(lines []Line, end sim.Time, label string, zero bool) ([]byte, err
 	if low > high {
 		return nil, errors.New("no values to plot")
 	}
-	unit := timeUnitOf(end)
-	length := max(end.Seconds()/unit.seconds, math.SmallestNonzeroFloat32)
+	unit := timeUnitOf(d.end)
+	length := max(d.end.Seconds()/unit.seconds, math.SmallestNonzeroFloat32)
 	p.x = scale{title: "simulated time (" + unit.name + ")", high: length, ticks: unit.ticks(length)}
+	if d.warmUp > 0 {
+		p.x.title += "; the warm-up is shaded"
+	}
 	p.y = valueScale(label, low, high, zero)
 	return p.render()
 }

@@ -26,7 +26,7 @@ type Report struct {
 	Overrides []string
 	// Facts are the lines of the summary, in display order.
 	Facts []Fact
-	// Own are the results that the user has defined, which come before the others.
+	// Own are the results of the first screen, such as those that the user has defined.
 	Own []Fact
 	// Results are the model's results, of any type that encoding/json can encode.
 	Results any
@@ -40,6 +40,8 @@ type Report struct {
 	ModelPlots []sim.Plot
 	// End is the end of the simulated time that the bins of Series, Rate and Load divide equally.
 	End sim.Time
+	// WarmUp is the time from which statistics count. Plots shade the time before it.
+	WarmUp sim.Time
 	// Rate is the number of events per simulated second in each bin, over all regions.
 	Rate []float64
 	// Load is, for each region, the number of events in each bin.
@@ -67,6 +69,7 @@ type Series struct {
 	Kind            sim.SeriesKind
 	Stats           sim.Stats
 	// LongRun is the confidence interval of the long-run mean. It is shown only if High > Low.
+	// Otherwise the page names the series with the interval's error, if there is one.
 	LongRun sim.Interval
 }
 
@@ -131,10 +134,15 @@ type view struct {
 	MapFigures []mapFigure
 	OwnPlots   []Figure
 	Plots      []Figure
+	Rates      []Figure
 	Loads      []Figure
 	Regions    []regionRow
 	Stats      []seriesRow
 	LongRun    []longRunRow
+	// NoLongRun holds the series that support no long-run mean, each with the reason.
+	NoLongRun []Fact
+	// MoreWarnings would push the results off the first screen.
+	MoreWarnings []string
 	// Omitted holds each section's note about what it leaves out.
 	Omitted struct{ Pictures, Maps, Warnings, OwnPlots, Plots, Series, Regions string }
 }
@@ -179,13 +187,40 @@ func newView(r Report) *view {
 	return v
 }
 
+// Lead names the one section of figures that is open at first, if any. Many plots would bury the
+// results, so they are open only on a page without results.
+func (v *view) Lead() string {
+	const fewPlots = 4
+	canLead := func(plots []Figure) bool {
+		return len(plots) > 0 && (len(plots) <= fewPlots || len(v.Own) == 0 && v.Tree == nil)
+	}
+	switch {
+	case len(v.Drawings) > 0:
+		return "pictures"
+	case len(v.Maps) > 0 && !v.Maps[0].Bare:
+		return "maps"
+	case canLead(v.OwnPlots):
+		return "own plots"
+	case canLead(v.Plots):
+		return "plots"
+	}
+	return ""
+}
+
 func (v *view) limitWarnings() {
 	remaining := warningBudget
 	for i, w := range v.Warnings {
 		if !remaining.spend(25, w) {
 			v.Omitted.Warnings = omitted(i, len(v.Warnings), "warnings", "The rest are in summary.json.")
 			v.Warnings = v.Warnings[:i]
-			return
+			break
+		}
+	}
+	remaining = openWarningBudget
+	for i, w := range v.Warnings {
+		if !remaining.spend(lineLength, w) && i > 0 {
+			v.Warnings, v.MoreWarnings = v.Warnings[:i], v.Warnings[i:]
+			break
 		}
 	}
 }
@@ -199,12 +234,16 @@ func (v *view) addStats() {
 			break
 		}
 		v.Stats = append(v.Stats, r)
-		if i := s.LongRun; i.High > i.Low && remaining.spend(markup, r.Name, r.Unit) {
+		switch i := s.LongRun; {
+		case s.Stats.Count == 0: // nothing has happened, however long the run
+		case i.Err != nil && remaining.spend(markup, r.Name, i.Err.Error()):
+			v.NoLongRun = append(v.NoLongRun, Fact{r.Name, i.Err.Error()})
+		case i.High > i.Low && remaining.spend(markup, r.Name, r.Unit):
 			if s.counts() {
-				r.Unit = join(r.Unit, "per second")
+				r.Unit = join(namedUnit(r.Unit), "per second")
 			}
 			mean, _, _ := stats.Format(i.Mean, i.Low, i.High)
-			v.LongRun = append(v.LongRun, longRunRow{r.Name, r.Unit, mean, i.String(), i.Warmup.String()})
+			v.LongRun = append(v.LongRun, longRunRow{r.Name, r.Unit, mean, i.String(), roundedDuration(i.Warmup)})
 		}
 	}
 	v.Omitted.Series = omitted(len(v.Stats), len(v.Series), "series", v.whereIs("series"))
@@ -248,10 +287,12 @@ func newFigure(title, caption string, svg []byte, err error) Figure {
 	return f
 }
 
+func (v *view) period() period { return period{warmUp: v.WarmUp, end: v.End} }
+
 func (v *view) addPlots() {
 	if drawable(v.Rate) {
 		svg, err := PlotLine(Line{Values: v.Rate}, v.End, "events per simulated second", true)
-		v.Plots = append(v.Plots, newFigure("Event rate", "", svg, err))
+		v.Rates = append(v.Rates, newFigure("Event rate", "", svg, err))
 	}
 	remaining := plotBudget
 	shown := 0
@@ -264,7 +305,7 @@ func (v *view) addPlots() {
 		if all++; shown == maxPlots || remaining < 0 {
 			continue
 		}
-		svg, err := PlotSeries(s, v.End)
+		svg, err := plotSeries(s, v.period())
 		if name, doc := clip(s.Name), clip(s.Doc); remaining.spend(len(svg), name, doc) {
 			v.Plots = append(v.Plots, newFigure(name, doc, svg, err))
 			shown++
@@ -286,7 +327,7 @@ func (v *view) addLoads() {
 			row.Share = fmt.Sprintf("%.1f %%", 100*float64(n)/float64(total))
 		}
 		if i < len(v.RegionBusy) {
-			row.Busy = Number(v.RegionBusy[i]) + " s"
+			row.Busy = Rounded(v.RegionBusy[i]) + " s"
 		}
 		v.Regions = append(v.Regions, row)
 	}
@@ -323,18 +364,18 @@ func describe(s Series) seriesRow {
 		Total: "–", Mean: "–", Deviation: "–", Min: "–", Median: "–", P95: "–", Max: "–", Last: "–"}
 	switch {
 	case s.Kind == sim.CounterSeries:
-		row.Total = Number(st.Sum)
+		row.Total = Rounded(st.Sum)
 		return row
 	case s.Kind == sim.TableSeries, s.Kind == sim.SampleSeries && st.Count == 0:
 		return row
 	case s.Kind == sim.SampleSeries:
-		row.Total = Number(st.Sum)
-		row.Median = Number(st.Quantiles[2])
-		row.P95 = Number(st.Quantiles[4])
+		row.Total = Rounded(st.Sum)
+		row.Median = Rounded(st.Quantiles[2])
+		row.P95 = Rounded(st.Quantiles[4])
 	}
-	row.Mean, row.Deviation = Number(st.Mean), Number(math.Sqrt(st.Variance))
-	row.Min = Number(st.Min)
-	row.Max = Number(st.Max)
-	row.Last = Number(st.Last)
+	row.Mean, row.Deviation = Rounded(st.Mean), Rounded(math.Sqrt(st.Variance))
+	row.Min = Rounded(st.Min)
+	row.Max = Rounded(st.Max)
+	row.Last = Rounded(st.Last)
 	return row
 }

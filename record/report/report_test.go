@@ -99,7 +99,7 @@ func TestWholePage(t *testing.T) {
 	for _, want := range []string{
 		"<title>A day</title>", "Model airspace · Scenario us.yaml", "<dt>events</dt><dd>34,000</dd>", ">Traffic<", "All of it.",
 		">19,203<", ">12,345<", "simulated time (h)", "aircraft (average)", "s (mean)", "flights per 5m", "rows per 5m",
-		"events per simulated second", ">60.0 %<", ">1.25 s<", "| 0 | 1 |", `title="In the air."`, ">1,126.4<", "region 1", "prefers-color-scheme: dark",
+		"events per simulated second", ">60.0 %<", ">1.25 s<", "| 0 | 1 |", `title="In the air."`, ">1,126<", "region 1", "prefers-color-scheme: dark",
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)
@@ -371,8 +371,9 @@ func TestPathsBreakBetweenTheirParts(t *testing.T) {
 func TestLongRunMeansAppearOnlyWithAnInterval(t *testing.T) {
 	r := full()
 	r.Series[0].LongRun = sim.Interval{Mean: 4, Low: math.NaN(), High: math.NaN(), Err: errors.New("unsettled")}
-	if strings.Contains(write(t, r), "Long-run") {
-		t.Error("an unsettled series has a long-run mean")
+	if page := write(t, r); strings.Contains(page, "<th>Interval") ||
+		!strings.Contains(page, "No estimate for airborne: unsettled.") {
+		t.Error("an unsettled series has a long-run mean, or is not named")
 	}
 	r.Series[0].LongRun = sim.Interval{Mean: 4.0123, Low: 3.7123, High: 4.4234, Confidence: 0.95, Warmup: sim.Minute}
 	if want := "<td>4.01</td><td>3.71 to 4.42 (95 %)</td><td>1m</td>"; !strings.Contains(write(t, r), want) {

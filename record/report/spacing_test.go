@@ -161,7 +161,7 @@ func TestLabelsThatLookLikeMarkupStayText(t *testing.T) {
 
 func TestZeroHasNoSign(t *testing.T) {
 	zero := math.Copysign(0, -1)
-	for i, text := range []string{Number(zero), tickLabel(zero, 0.001), jsonNumber("-0")} {
+	for i, text := range []string{Number(zero), tickLabel(zero, 0.001), RoundedJSON("-0")} {
 		if text != "0" {
 			t.Errorf("case %d: got %s", i, text)
 		}

@@ -124,7 +124,8 @@ func more(n int) string {
 	return fmt.Sprintf("and %s more in summary.json", numeral.Group(fmt.Sprint(n)))
 }
 
-func jsonNumber(n json.Number) string {
+// RoundedJSON is like Rounded, but keeps all digits of an integer, however large.
+func RoundedJSON(n json.Number) string {
 	if n != "-0" && !strings.ContainsAny(n.String(), ".eE") {
 		return numeral.Group(n.String())
 	}
@@ -132,7 +133,7 @@ func jsonNumber(n json.Number) string {
 	if err != nil {
 		return n.String()
 	}
-	return Number(f)
+	return Rounded(f)
 }
 
 // buildList converts a list of objects to a table, and any other list to one line of text.
@@ -183,7 +184,7 @@ func flat(v any) string {
 	case nil:
 		return "–"
 	case json.Number:
-		return jsonNumber(v)
+		return RoundedJSON(v)
 	case map[string]any, []any:
 		data, err := json.Marshal(v)
 		if err != nil {

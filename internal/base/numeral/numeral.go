@@ -1,4 +1,4 @@
-// Package numeral groups and orders numbers that are written as text.
+// Package numeral groups and orders numbers that are written as text, and chooses their units.
 package numeral
 
 import (

@@ -42,6 +42,7 @@ func Network(p *sim.Program, n sim.DrawnNetwork, h sim.EdgeHistory, id string) (
 		edges := report.Number(float64(len(n.Edges())))
 		m.Caption = fmt.Sprintf("%s nodes and %s edges.", nodes, edges) + s.notes()
 		m.SVG = s.document(ground, s.Height, 1, "")
+		m.Bare = true
 		return m, peak, err
 	}
 	f := newFilm(s, n.Network, h)

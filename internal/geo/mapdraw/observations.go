@@ -1,29 +1,121 @@
 package mapdraw
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/geo/worldmap"
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
 )
 
-// Observed is a series with the number of its observations, and a sample of their places.
+// maxObserved is the number of series whose places are shown.
+const maxObserved = 12
+
+// Observed is a counter, sample or table, with a sample of its observations.
 type Observed struct {
-	Name   string
-	Count  int64
-	Places []sim.Vec
+	*sim.SeriesInfo
+	Stats sim.Stats
+	Spots []Spot
 }
 
-// Observations draws a map for each series. It needs at least one series, and places in each.
+// Spot is an observation. Its Value is NaN if it has none.
+type Spot struct {
+	At    sim.Vec
+	Value float64
+}
+
+// hasMeans reports whether the map of the series shows mean values, rather than totals.
+func (o Observed) hasMeans() bool {
+	return o.Kind == sim.SampleSeries &&
+		slices.ContainsFunc(o.Spots, func(s Spot) bool { return !math.IsNaN(s.Value) })
+}
+
+// showsNothing reports whether the series has something to show in fewer than two places.
+func (o Observed) showsNothing() bool {
+	var places []sim.Vec
+	for _, s := range o.Spots {
+		if o.Kind != sim.CounterSeries || s.Value != 0 {
+			places = append(places, s.At)
+		}
+	}
+	return len(slices.Compact(places)) < 2
+}
+
+// showsAsOneDisc reports whether the places of a series are too close to tell apart on the sheet.
+func (s *sheet) showsAsOneDisc(o Observed) bool {
+	firstX, firstY := s.Project(o.Spots[0].At)
+	return !slices.ContainsFunc(o.Spots, func(spot Spot) bool {
+		x, y := s.Project(spot.At)
+		return fp.Norm(x-firstX, y-firstY) > 10*largestDisc/2
+	})
+}
+
+// precedence is lowest for the maps that come first. A series whose name has a dot is a part's own.
+func (o Observed) precedence() int {
+	switch {
+	case !o.hasMeans():
+		return 2
+	case strings.Contains(o.Name, "."):
+		return 1
+	}
+	return 0
+}
+
+// worthMapping returns the series whose maps show something: samples first, and then those with the
+// most observations.
+func worthMapping(series []Observed) []Observed {
+	series = slices.DeleteFunc(slices.Clone(series), Observed.showsNothing)
+	slices.SortStableFunc(series, func(a, b Observed) int {
+		return cmp.Or(a.precedence()-b.precedence(), cmp.Compare(b.Stats.Count, a.Stats.Count))
+	})
+	return series
+}
+
+// Observations draws a map for each series that was observed in more than one place. If there is no
+// such series, the result has no SVG.
 func Observations(p *sim.Program, series []Observed) (report.Map, error) {
-	const heading, gap = 260, 80
-	var all []sim.Vec
+	series = worthMapping(series)
+	if len(series) == 0 {
+		return report.Map{}, nil
+	}
+	all := placesToShow(p, series)
+	s := newSheet(p, p.Space, all)
+	if series = slices.DeleteFunc(series, s.showsAsOneDisc); len(series) == 0 {
+		return report.Map{}, nil
+	}
+	shown := series[:min(len(series), maxObserved)]
+	ground, err := s.ground("observed", baseBudget/3)
+	t := newTiling(s, all, len(shown))
+	// Not every browser applies the picture's style to a copy of the ground.
+	body := `<style>#observed *{vector-effect:non-scaling-stroke}</style><defs><g id="observed">` +
+		ground + "</g></defs>"
+	for i, o := range shown {
+		body += t.tile(i, o)
+	}
+	rows := (len(shown) + t.columns - 1) / t.columns
+	caption := observedCaption(shown)
+	if len(series) > len(shown) {
+		caption += fmt.Sprintf(" These are %d of %d series.", len(shown), len(series))
+	}
+	return report.Map{
+		Title:   "Series by place",
+		Caption: caption + s.notes(),
+		SVG:     s.document(body, rows*t.down(), t.share(), ""),
+	}, err
+}
+
+// placesToShow returns the places that the maps must cover.
+func placesToShow(p *sim.Program, series []Observed) (all []sim.Vec) {
 	for _, o := range series {
-		all = append(all, o.Places...)
+		for _, spot := range o.Spots {
+			all = append(all, spot.At)
+		}
 	}
 	for _, n := range p.DrawnNetworks() {
 		if !n.HasPositions() || n.Space.Kind != p.Space.Kind {
@@ -37,71 +129,78 @@ func Observations(p *sim.Program, series []Observed) (report.Map, error) {
 	for _, f := range p.DrawnFigures() {
 		all = append(all, f.Points...)
 	}
-	s := newSheet(p, p.Space, all)
-	ground, err := s.ground("observed", baseBudget/3)
-	// If all places are near the middle, the maps lose their sides, and three fit in a row.
-	width := worldmap.Width
-	columns := min(len(series), 2)
-	aside := func(p sim.Vec) bool {
+	return all
+}
+
+func observedCaption(series []Observed) string {
+	caption := "A disc gathers the observations that entities made there, " +
+		"in a random sample of up to 2,048 for each series."
+	if slices.ContainsFunc(series, Observed.hasMeans) {
+		caption += " On a map of means, the colour is their mean, and the size grows with their number."
+	}
+	if slices.ContainsFunc(series, func(o Observed) bool { return !o.hasMeans() }) {
+		caption += " On a map of totals, the area grows with their total."
+	}
+	lacksValues := func(o Observed) bool {
+		return o.Kind != sim.TableSeries &&
+			slices.ContainsFunc(o.Spots, func(s Spot) bool { return math.IsNaN(s.Value) })
+	}
+	if slices.ContainsFunc(series, lacksValues) {
+		caption += " The values before the checkpoint from which the run resumed are missing."
+	}
+	return caption
+}
+
+// The parts of a tile, in tenths of a pixel.
+const (
+	tileHeading = 260
+	tileLegend  = 320
+	tileGap     = 80
+)
+
+// tiling lays maps of one sheet out in rows.
+type tiling struct {
+	*sheet
+	columns int
+	// width is the part of the sheet's width that a map shows.
+	width int
+}
+
+func newTiling(s *sheet, places []sim.Vec, maps int) tiling {
+	isAside := func(p sim.Vec) bool {
 		x, _ := s.Project(p)
 		return math.Abs(x-worldmap.Width/2) > 0.28*worldmap.Width
 	}
-	if len(series) > 1 && !slices.ContainsFunc(all, aside) {
-		width = worldmap.Width * 6 / 10
-		columns = min(len(series), 3)
+	// If all places are near the middle, the maps lose their sides, and three fit in a row.
+	if maps > 2 && !slices.ContainsFunc(places, isAside) {
+		return tiling{s, 3, worldmap.Width * 6 / 10}
 	}
-	across := (worldmap.Width - (columns-1)*gap) / columns
-	share := float64(across) / float64(width)
-	down := heading + s.Height*across/width
-	// Not every browser applies the picture's style to a copy of the ground.
-	body := `<style>#observed *{vector-effect:non-scaling-stroke}</style><defs><g id="observed">` +
-		ground + "</g></defs>"
-	for i, o := range series {
-		x := i % columns * (across + gap)
-		y := i/columns*down + heading
-		title := fmt.Sprintf("%.30s: %s", o.Name, report.Number(float64(o.Count)))
-		frame := fmt.Sprintf(`x="%d" y="%d" width="%d" height="%d"`, x, y, across, down-heading)
-		body += text(x+60, y-70, `font-size="130"`, title)
-		body += fmt.Sprintf(`<svg %s viewBox="%d 0 %d %d"><use href="#observed"/>%s</svg>`,
-			frame, (worldmap.Width-width)/2, width, s.Height, s.discs(o.Places, share))
-		body += fmt.Sprintf(`<rect %s fill="none" %s/>`, frame, picture.Rule.Stroke())
-	}
-	caption := "Each map has a series and the number of its observations. " +
-		"The area of a disc grows with the share of them " +
-		"that entities made there, in a sample of up to 2,048."
-	svg := s.document(body, (len(series)+columns-1)/columns*down, share, "")
-	return report.Map{Title: "Where observations happened", Caption: caption + s.notes(), SVG: svg}, err
+	return tiling{s, min(maps, 2), worldmap.Width}
 }
 
-// discs counts places in square cells, and draws a disc at the first place of each cell.
-func (s *sheet) discs(places []sim.Vec, share float64) (svg string) {
-	// A cell's side, and the diameters of discs, are in pixels.
-	const (
-		side     = 8
-		smallest = 3
-		largest  = 16
-	)
-	var dots []stroke
-	var counts []int
-	cells := map[[2]int]int{}
-	for _, p := range places {
-		x, y := s.Project(p)
-		cell := [2]int{int(x * share / (10 * side)), int(y * share / (10 * side))}
-		if _, known := cells[cell]; !known {
-			cells[cell] = len(dots)
-			dots = append(dots, stroke{x, y, x, y, 0})
-			counts = append(counts, 0)
-		}
-		counts[cells[cell]]++
+// across and down return the width and the height of a tile.
+func (t tiling) across() int { return (worldmap.Width - (t.columns-1)*tileGap) / t.columns }
+func (t tiling) down() int   { return tileHeading + t.mapHeight() + tileLegend }
+
+func (t tiling) mapHeight() int { return t.Height * t.across() / t.width }
+
+// share returns the size of a map as a share of the sheet's size.
+func (t tiling) share() float64 { return float64(t.across()) / float64(t.width) }
+
+// tile draws the map with index i, with its heading and its legend.
+func (t tiling) tile(i int, o Observed) string {
+	draw := t.totals
+	if o.hasMeans() {
+		draw = t.means
 	}
-	bySize := make([][]stroke, largest+1)
-	most := float64(max(slices.Max(counts), 8))
-	for i, dot := range dots {
-		size := max(smallest, int(math.Round(largest*math.Sqrt(float64(counts[i])/most))))
-		bySize[size] = append(bySize[size], dot)
-	}
-	for size, list := range bySize {
-		svg += paths([][]stroke{list}, []picture.Colour{picture.Category(7)}, float64(10*size))
-	}
-	return `<g stroke-opacity="0.65">` + svg + "</g>"
+	discs, legend := draw(o)
+	x := i % t.columns * (t.across() + tileGap)
+	y := i/t.columns*t.down() + tileHeading
+	frame := fmt.Sprintf(`x="%d" y="%d" width="%d" height="%d"`, x, y, t.across(), t.mapHeight())
+	svg := text(x+60, y-70, `font-size="130" font-weight="600"`, report.Shorten(o.Name, t.across()/80))
+	svg += fmt.Sprintf(`<svg %s viewBox="%d 0 %d %d"><use href="#observed"/>%s</svg>`,
+		frame, (worldmap.Width-t.width)/2, t.width, t.Height, discs)
+	svg += fmt.Sprintf(`<rect %s fill="none" %s/>`, frame, picture.Rule.Stroke())
+	return svg + fmt.Sprintf(`<g transform="translate(%d %d) scale(10)" font-size="12">%s</g>`,
+		x+60, y+t.mapHeight()+180, legend)
 }

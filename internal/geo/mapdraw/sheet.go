@@ -1,6 +1,6 @@
-// Package mapdraw draws the maps of the report in SVG: networks with their history, and where
-// observations happened. Their size is bounded, however large the scenario is. Lengths on a map are
-// in tenths of a pixel, as in package worldmap.
+// Package mapdraw draws the maps of the report in SVG: networks with their history, and series by
+// place. Their size is bounded, however large the scenario is. Lengths on a map are in tenths of a
+// pixel, as in package worldmap.
 package mapdraw
 
 import (

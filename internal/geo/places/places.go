@@ -9,6 +9,7 @@
 package places
 
 import (
+	"encoding/binary"
 	"math"
 	"math/bits"
 	"slices"
@@ -17,12 +18,15 @@ import (
 )
 
 const (
-	// Op marks a copy of an observation whose Value holds the position of its entity.
+	// Op marks a copy of an observation whose Value holds the position of its entity. Its Row, if it
+	// has one, holds the observed value.
 	Op = sim.OpMove + 1
 	// Most is the size of the largest sample. A thinned sample has at least about half that size.
 	Most = 2048
 	// TopRank is the highest rank.
 	TopRank = 64
+	// ValueSize is the length of a row that holds only a value.
+	ValueSize = 8
 )
 
 // Rank returns the rank of an observation, or of its copy.
@@ -40,6 +44,25 @@ func Of(o *sim.Observation, at sim.Vec) sim.Observation {
 	place.Row = nil
 	place.Value = math.Float64frombits(uint64(x)<<32 | uint64(y))
 	return place
+}
+
+// PutValue fills a row of ValueSize bytes for the copy of an observation without a label. The copy
+// of an observation with a label shares the row of its original instead.
+func PutValue(row []byte, value float64) []byte {
+	binary.LittleEndian.PutUint64(row, math.Float64bits(value))
+	return row
+}
+
+// From returns the place that the copy of an observation describes.
+func From(o *sim.Observation) Place {
+	value := math.NaN()
+	switch {
+	case len(o.Row) == ValueSize:
+		value = math.Float64frombits(binary.LittleEndian.Uint64(o.Row))
+	case len(o.Row) >= sim.LabeledSize:
+		_, _, value = o.Labeled()
+	}
+	return Place{Rank: Rank(o), Bits: math.Float64bits(o.Value), Value: value}
 }
 
 // Sieve finds the least rank of a sample.
@@ -72,6 +95,8 @@ type Place struct {
 	Rank uint8
 	// Bits holds x and y as float32, x in the upper half.
 	Bits uint64
+	// Value is what was observed, or NaN if that is not known.
+	Value float64
 }
 
 // Position returns where the observation happened.

@@ -18,7 +18,8 @@ func TestTheSampleIsTheSameWhateverRegionsHaveSieved(t *testing.T) {
 				Index:  uint32(i % 10),
 			}
 			place := Of(&o, sim.Vec{X: float64(i), Y: -1})
-			all = append(all, Place{Rank(&place), math.Float64bits(place.Value)})
+			place.Row = PutValue(make([]byte, ValueSize), float64(i))
+			all = append(all, From(&place))
 		}
 		want := slices.Clone(all)
 		for least := uint8(0); len(want) > Most; least++ {
