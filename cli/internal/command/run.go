@@ -136,6 +136,9 @@ func (e *Env) follow(ctx context.Context, f *RunFlags, p *progress, format strin
 	}
 	endSetUp()
 	s, err := wait()
+	if err == nil && format == "json" {
+		e.warnOfRun(s, p.Say)
+	}
 	return e.printSummary(s, err, format)
 }
 

@@ -22,6 +22,19 @@ func (c *Console) Warn(warnings []string) {
 	c.warnWith(func(line string) { fmt.Fprintln(c.Stderr, line) })(warnings)
 }
 
+// warnOfRun prints the warnings that have arisen since the start through say. It is for a summary
+// that goes to a program, where no person would see them.
+func (c *Console) warnOfRun(s *summary.Summary, say func(line string)) {
+	if c.sharesOutput() {
+		return
+	}
+	for _, w := range s.Warnings {
+		if !slices.Contains(c.warned, w) {
+			say("warning: " + summary.OneLine(w))
+		}
+	}
+}
+
 // WithoutRepeats returns the summary to print. If the scenario's warnings were printed to the same
 // output before the run, the summary refers to the warnings in one line instead of repeating them.
 func (c *Console) WithoutRepeats(s *summary.Summary, format string) *summary.Summary {

@@ -41,6 +41,23 @@ func TestWarningsComeBeforeTheRunAndAtTheTopOfTheReport(t *testing.T) {
 	}
 }
 
+func TestWarningsAboutResultsReachStandardErrorBesideJSON(t *testing.T) {
+	t.Parallel()
+	dir := tempDirWith(t, map[string]string{"s.yaml": `model: platforms
+end: 1 min
+templates:
+  hall:
+    parts: {gates: {is: resource, capacity: 0}, gate: {is: ticket, for: gates}}
+    rules: [{on: start, do: gate.request()}]
+platforms: [{template: hall}]
+`})
+	r := simnode(t.Context(), "run", filepath.Join(dir, "s.yaml"), "--record", "off", "-o", "json")
+	const want = "warning: hall.gates: 1 of 1 still wait at the end"
+	if r.code != Done || strings.Count(r.stderr, want) != 1 {
+		t.Errorf("got exit code %d and %q, want %q once", r.code, r.stderr, want)
+	}
+}
+
 func TestDroppedEventsAreInSummaryAndReport(t *testing.T) {
 	t.Parallel()
 	for _, more := range [][]string{{"--regions", "1"}, {"--nodes", "2"}} {
