@@ -29,6 +29,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"wolf-sheep":       {"--end", "5 s", "--set", "params.activation=all-at-once"},
 		"crowd":            {"--end", "20 s", "--set", "params.people=1000", "--balance", "every=3s"},
 		"dispatch":         {"--end", "1 d"},
+		"emergency":        {"--end", "1 d", "--set", "warm_up=6h"},
 		"epidemic-town":    {"--end", "3 d"},
 		"epidemic-world":   {"--end", "5 d", "--set", "params.infected=200", "--set", "params.travel=0.2"},
 		"exercise":         {"--end", "2 min"},
@@ -54,7 +55,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 	counts := []int{1, 2, 3, 4, 8}
 	// To save time.
 	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "exercise", "grid-chain", "grid-fault", "grid-rts79", "harbour", "harbour-live", "pursuit", "rescue", "survey",
-		"cartpole", "city", "dispatch", "ising", "lanchester", "radar", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
+		"cartpole", "city", "dispatch", "emergency", "ising", "lanchester", "radar", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
 	if tier.IsLong() {
 		threeOnly = nil
 		for name := range short {

@@ -31,6 +31,7 @@ func All() []Example {
 			[]string{"data/city/helsinki.osm.pbf", "data/city/zones.csv", "data/city/trips.csv", "data/city/README.md"}},
 		{"crowd", "crowd", "groups of people who drift across a square: uneven load that moves", nil},
 		{"dispatch", "platforms", "ambulances that are dispatched to calls and wait at a hospital, without Go", nil},
+		{"emergency", "platforms", "an emergency department with shifts, priorities and patients who leave, without Go", nil},
 		{"epidemic-town", "epidemic", "one case in a town of 50, who infects nobody in a third of the runs", nil},
 		{"epidemic-world", "epidemic", "an epidemic that travels between the world's 500 largest cities",
 			[]string{"data/world-cities/cities.csv", "data/world-cities/README.md"}},

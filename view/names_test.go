@@ -84,7 +84,7 @@ func TestConditionsTakeTexts(t *testing.T) {
 }
 
 func TestEveryAttributeThatIsOfferedIsAccepted(t *testing.T) {
-	for _, name := range []string{"city", "dispatch", "exercise", "grid-chain", "harbour", "lanchester", "pursuit", "radar", "rescue", "survey"} {
+	for _, name := range []string{"city", "dispatch", "emergency", "exercise", "grid-chain", "harbour", "lanchester", "pursuit", "radar", "rescue", "survey"} {
 		d := must(describe(&Source{Setup: example(name, scenario.Options{})}))(t)
 		for _, k := range d.about.Kinds {
 			for i, attribute := range slices.Concat(k.Attributes, k.Texts) {

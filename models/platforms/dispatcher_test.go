@@ -129,7 +129,21 @@ platforms: [{template: centre, count: %d}, {template: car}]
 
 func TestTheScenariosWithQueuesOfTheManualRun(t *testing.T) {
 	for _, block := range yamlBlocks(t, "resources.md") {
-		runWithoutWarnings(t, block)
+		if warnings := runWithoutWarnings(t, block).Final.Warnings(); len(warnings) > 0 {
+			t.Errorf("got the warnings %q, want none", warnings)
+		}
+	}
+}
+
+func TestMoreDoctorsAtNightShortenTheStays(t *testing.T) {
+	usual := example(t, "emergency", "end=21 d").Run(2)
+	more := example(t, "emergency", "end=21 d", "params.night_doctors=5").Run()
+	usual.Expect("department.doctors.capacity.mean", 4.75, 1e-9)
+	if warnings := usual.Final.Warnings(); len(warnings) > 0 {
+		t.Errorf("got the warnings %q, want none", warnings)
+	}
+	if was, is := usual.Number("within_four_hours"), more.Number("within_four_hours"); is <= was {
+		t.Errorf("got %g %% within four hours with more doctors, want more than %g %%", is, was)
 	}
 }
 

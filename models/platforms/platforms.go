@@ -50,6 +50,7 @@ func Model(own ...platform.Part) sim.Model {
 			"needless events of sensors that reach around the earth",
 			"resources and dispatchers whose settings step with the time, or that are switched off",
 			"requests that give up, or exceed the capacity",
+			"the first lookahead of a dispatcher's capacity",
 		},
 	}, slices.Concat(Parts(), own)...)
 }

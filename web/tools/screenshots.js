@@ -55,6 +55,7 @@ const pictures = [
   ["survey", "survey", "840 s", "select=2"],
   ["lanchester", "lanchester --set params.split=true", "230 s", "tab=plots"],
   ["dispatch", "dispatch", "2025-03-05 11:00:00", "tab=plots"],
+  ["emergency", "emergency --end 14d", "2025-03-16 20:00:00", "tab=plots"],
   ["radar", "radar", "780 s", "select=1"],
   ["grid-chain", "grid-chain", "5.3 s", "select=3"],
   ["survey-3d", "survey", "720 s", "3d=55,20,0&select=2"],

@@ -18,6 +18,9 @@ func shortRun(t *testing.T, name string, more ...string) *summary.Summary {
 	if strings.HasPrefix(name, "life") {
 		more = append(more, "--set", "params.report=[]")
 	}
+	if name == "emergency" {
+		more = append(more, "--set", "warm_up=0s")
+	}
 	end := "20 s"
 	if name == "crowd" || name == "ising" || name == "phold" || strings.HasPrefix(name, "life") { // these have many entities
 		end = "3 s"

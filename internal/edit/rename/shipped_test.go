@@ -14,10 +14,11 @@ import (
 
 // shorter has the overrides that make long scenarios quick.
 var shorter = map[string][]string{
-	"city":     {"params.mornings=1", "params.demand=0.1"},
-	"dispatch": {"end=2 d"},
-	"harbour":  {"end=10 min"},
-	"radar":    {"end=5 min"},
+	"city":      {"params.mornings=1", "params.demand=0.1"},
+	"dispatch":  {"end=2 d"},
+	"emergency": {"end=2 d", "warm_up=1 d"},
+	"harbour":   {"end=10 min"},
+	"radar":     {"end=5 min"},
 }
 
 // withLargeData names the scenarios whose files make each compilation slow.
