@@ -18,6 +18,7 @@ tables:
   staff: {repeat: 1 d, rows: {"0:00": 1, "7:00": 4, "19:00": 2}}
   slope: {repeat: 1 d, between: linear, rows: {0 h: 0, 12 h: 12}}
   visits: {rows: {Sat: 9, Sun: 9}, otherwise: 1}
+  rota: {repeat: 1 week, rows: {0 d: 1, 5 d: 2}}
   once: {rows: {0 h: 1, 7 h: 4}}
   long: {rows: {Saturday: 9}, otherwise: 1}
 functions: {staffed(t): staff(t)}
@@ -106,6 +107,7 @@ func TestMistakesWithTheClockAreNamed(t *testing.T) {
 		`at: 0 s, do: print(staff(time_of_day + 1 h))`:    "which is not at midnight",
 		`at: 0 s, do: "t = time_of_day; print(staff(t))"`: "which is not at midnight",
 		`at: 0 s, do: print(staffed(time_of_day))`:        "which is not at midnight",
+		`at: 0 s, do: print(rota(weekday))`:               "look it up by now",
 		`at: 0 s, do: print(long(weekday))`:               `has the key "Saturday"`,
 		`at: 0 s, do: "count(x, label=time_of_day)"`:      "label",
 	} {

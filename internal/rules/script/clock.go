@@ -72,9 +72,20 @@ func (c Clock) Weekday(text func(string) uint64) *Expr {
 	return e
 }
 
-// keySinceStart returns the key with which a table is looked up for an argument. The times of a table
-// count from the start, so a time of day would be off by the time of day of the start.
-func (t *Table) keySinceStart(c *Call, key *Expr) *Expr {
+func (e *Expr) isWeekday() bool { return e.Clocked && e.Choices.Texts != nil }
+
+// numberKey compiles the argument of a table whose keys are numbers. The times of a table count from
+// the start, so a time of day would be off by the time of day of the start.
+func (t *Table) numberKey(c *Call) *Expr {
+	written := c.Any("key", t.Key)
+	if written.isWeekday() {
+		return c.Report("look it up by now; or write only days as its keys, and remove repeat",
+			"the keys of %s are no names, so it has no value for a weekday", c.Name)
+	}
+	key := c.As("key", written, t.Key)
+	if key.OK() {
+		key = Checked(key, c.unit.start(c.find("key")))
+	}
 	switch {
 	case key.isTimeOfDay && t.Period == sim.Day.Seconds():
 		return Now()
@@ -91,7 +102,7 @@ func (t *Table) keySinceStart(c *Call, key *Expr) *Expr {
 // checkWeekdays reports a table that is looked up by the weekday, but has another name as a key. The
 // value otherwise would hide that mistake.
 func (t *Table) checkWeekdays(c *Call, key *Expr) {
-	if !key.Clocked || key.Choices.Texts == nil {
+	if !key.isWeekday() {
 		return
 	}
 	for _, name := range t.names {

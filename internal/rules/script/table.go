@@ -113,7 +113,7 @@ func (t *Table) Compile(c *Call) *Expr {
 	c.Takes("key")
 	e := (&Expr{Type: t.Value}).Within(t.low, t.high)
 	if t.Key.Kind == Number {
-		key := t.keySinceStart(c, c.Arg("key", t.Key))
+		key := t.numberKey(c)
 		e.Number = func(f *Frame) float64 {
 			x := key.Number(f)
 			y := t.at(x)
