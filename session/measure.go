@@ -10,6 +10,7 @@ import (
 	"runtime/pprof"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/cputime"
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
@@ -40,9 +41,11 @@ func (r *local) performMeasured(ctx context.Context, w *workspace) (_ *summary.S
 	w.Pace = "none"
 	ledger := parallel.NewLedger(w.Scaling)
 	collected := collectorTime()
+	began := cputime.Now()
 	s, err := r.perform(parallel.WithLedger(ctx, ledger), w)
 	if err == nil {
 		s.Scaling = scalingOf(ledger.Close(collectorTime() - collected))
+		s.Scaling.ProcessorShare, s.Scaling.Slowed = cputime.Slowed(cputime.Since(began))
 	}
 	return s, err
 }

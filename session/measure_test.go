@@ -56,6 +56,10 @@ func TestScalingFollowsAmdahlsLawAndSoDoWorkers(t *testing.T) {
 		return s, seconds
 	}
 	timed, _ := run(session.Options{Scaling: 16})
+	// Sleeping looks the same as waiting for a processor.
+	if !timed.Scaling.Slowed {
+		t.Errorf("got a processor share of %g and no warning, want one", timed.Scaling.ProcessorShare)
+	}
 	garbage := timed.Scaling.Stages[len(timed.Scaling.Stages)-1] // has the real clock
 	for i, cores := range []int{1, 2, 4, 8, 16} {
 		want := 3 + 16/float64(cores)

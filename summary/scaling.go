@@ -13,6 +13,10 @@ type Scaling struct {
 	Cores  []int        `json:"cores"`
 	Stages []StageTimes `json:"stages"`
 	Total  StageTimes   `json:"total"`
+	// ProcessorShare is the share of the wall time for which the run had a processor.
+	ProcessorShare float64 `json:"processor_share"`
+	// Slowed is set if ProcessorShare is so low that the computed times are probably too long.
+	Slowed bool `json:"slowed,omitempty"`
 }
 
 // StageTimes holds the seconds that a stage adds to a run.
@@ -36,6 +40,11 @@ func (s *Scaling) print(b *bytes.Buffer) {
 	s.Total.print(b)
 	fmt.Fprintln(b, "  The times are for the whole command, without speculation. Regions add work, so take")
 	fmt.Fprintln(b, "  a speedup against a run with --regions 1, and not against the column for one core.")
+	if s.Slowed {
+		fmt.Fprintf(b, "  The run had a processor for only %.0f %% of its time, so the times for many cores\n",
+			100*s.ProcessorShare)
+		fmt.Fprintln(b, "  can be several times too long. Measure again on a quiet machine.")
+	}
 }
 
 func (t *StageTimes) print(b *bytes.Buffer) {

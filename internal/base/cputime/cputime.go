@@ -21,3 +21,12 @@ func Since(m Mark) (wall, alone time.Duration) {
 	}
 	return wall, wall
 }
+
+// Slowed takes the results of Since. It returns the share of the wall time for which the work had a
+// processor, and reports whether that share is so low that timings mislead. Work that is too short
+// to judge never counts as slowed.
+func Slowed(wall, alone time.Duration) (share float64, slowed bool) {
+	const leastWall, leastShare = 500 * time.Millisecond, 0.8
+	share = alone.Seconds() / wall.Seconds()
+	return share, wall >= leastWall && share < leastShare
+}

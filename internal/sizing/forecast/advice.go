@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/cputime"
 )
 
 // Memory is what was measured of the memory of one process, in bytes.
@@ -65,9 +67,8 @@ func Recommend(times []float64) int {
 // BusyNote returns a warning that the machine is busy, if the sample spent much of its wall time
 // without a processor. It returns "" otherwise, and for a sample that is too short to judge.
 func BusyNote(wall, withProcessor time.Duration) string {
-	const leastWall, leastShare = 500 * time.Millisecond, 0.8
-	share := withProcessor.Seconds() / wall.Seconds()
-	if wall < leastWall || share >= leastShare {
+	share, slowed := cputime.Slowed(wall, withProcessor)
+	if !slowed {
 		return ""
 	}
 	return fmt.Sprintf("But the sample had a processor for only %.0f %% of its time. On so busy a machine, "+
