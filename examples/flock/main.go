@@ -50,7 +50,6 @@ func setup(b *sim.Builder, p *params) error {
 		sim.Add(birds, sim.Vec{X: place.Uniform(0, p.Side), Y: place.Uniform(0, p.Side)}, bird{Heading: place.Uniform(0, 2*math.Pi)})
 	}
 	b.Results(func(f *sim.Final) (map[string]any, error) {
-		f.WholeRun() // the order is that at the end, which no warm-up affects
 		east, north := 0.0, 0.0
 		sim.Each(f, birds, func(_ sim.EntityID, s *bird) { east, north = east+sim.Sin(s.Heading), north+sim.Cos(s.Heading) })
 		return map[string]any{"order": sim.Hypot(east, north) / float64(p.Birds)}, nil // 1 if all fly one way
