@@ -16,6 +16,8 @@ type Figure struct {
 	// Layer is what the user switches it by, such as "routes", "coverage" or "links". The default
 	// is the name of the part.
 	Layer string
+	// Label is written after the part's name on a circle, sector or area, to tell several apart.
+	Label string
 	// Points are joined by a line that starts at the platform.
 	Points []sim.Vec
 	// Outline holds the corners of an area.
@@ -94,6 +96,10 @@ func (t *template) drawFigures(id sim.EntityID, state *core, now sim.Time, draw 
 // figure returns what the view draws for a figure of the part. It has no shape if that is nothing.
 func (s *Slot) figure(p *Platform, f Figure) sim.Figure {
 	shown := sim.Figure{Layer: cmp.Or(f.Layer, s.name), Volume: f.Volume}
+	name := s.name
+	if f.Label != "" {
+		name += ": " + f.Label
+	}
 	switch {
 	case len(f.Points) > 0:
 		shown.Shape = sim.LineFigure
@@ -101,7 +107,7 @@ func (s *Slot) figure(p *Platform, f Figure) sim.Figure {
 		shown.FromEntity = true
 	case len(f.Outline) > 0:
 		shown.Shape = sim.AreaFigure
-		shown.Name = s.name
+		shown.Name = name
 		shown.Points = f.Outline
 	case f.To != 0:
 		shown.Shape = sim.LinkFigure
@@ -109,7 +115,7 @@ func (s *Slot) figure(p *Platform, f Figure) sim.Figure {
 		shown.Dotted = f.Layer != "links"
 	case f.Radius > 0:
 		shown.Shape = sim.SectorFigure
-		shown.Name = s.name
+		shown.Name = name
 		shown.Radius = f.Radius
 		shown.Angle = f.Width
 		shown.Bearing = f.Bearing

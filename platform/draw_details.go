@@ -3,6 +3,7 @@ package platform
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"strings"
@@ -91,7 +92,11 @@ func (in inspector) appendFields(fields []sim.Field, d detail, f *script.Frame) 
 	case e.Type.Kind == script.Bool:
 		return append(fields, boolField(d.name, e.Bool(f)))
 	case e.Type.Kind == script.Number:
-		return append(fields, sim.NumberField(d.name, e.Number(f), e.Type.Dim.Unit()))
+		field := sim.NumberField(d.name, e.Number(f), e.Type.Dim.Unit())
+		if word := wordFor(e, f); word != "" {
+			field = sim.Field{Name: d.name, Value: word}
+		}
+		return append(fields, field)
 	case e.Type == platformType() && e.Handle(f) != 0:
 		return append(fields, sim.Field{
 			Name:   d.name,
@@ -107,9 +112,46 @@ func (in inspector) appendFields(fields []sim.Field, d detail, f *script.Frame) 
 		if ok && id.Type == platformType() && id.Load(e.Record).Handle(f) == 0 {
 			return in.appendFields(fields, detail{d.name + ".id", id.Load(e.Record)}, f)
 		}
+		if isMissingTrack(e, f) {
+			return append(fields, sim.Field{Name: d.name, Value: "none"})
+		}
 		return append(fields, in.recordFields(d.name+".", e.Type.Layout.Fields, e.Record(f))...)
 	}
-	return append(fields, sim.Field{Name: d.name, Value: cmp.Or(in.world.valueText(d.expr, f), "none")})
+	text := cmp.Or(wordFor(d.expr, f), in.world.valueText(d.expr, f), "none")
+	return append(fields, sim.Field{Name: d.name, Value: text})
+}
+
+// wordFor returns the word that stands for a number or position that is not finite, or else "".
+func wordFor(e *script.Expr, f *script.Frame) string {
+	var x float64
+	switch e.Type.Kind {
+	case script.Number:
+		x = e.Number(f)
+	case script.Position:
+		x = e.Vec(f).X
+	}
+	switch {
+	case math.IsNaN(x):
+		return "unknown"
+	case math.IsInf(x, 1):
+		return "infinite"
+	case math.IsInf(x, -1):
+		return "-infinite"
+	}
+	return ""
+}
+
+// isMissingTrack reports whether a record has an unknown position at an infinite distance, which is
+// how a tracker without platforms' IDs says that it has no such track.
+func isMissingTrack(record *script.Expr, f *script.Frame) bool {
+	wordOf := func(name string) string {
+		field, ok := record.Type.Layout.Field(name)
+		if !ok {
+			return ""
+		}
+		return wordFor(field.Load(record.Record), f)
+	}
+	return wordOf("position") == "unknown" && wordOf("distance") == "infinite"
 }
 
 func (in inspector) recordFields(
@@ -174,6 +216,8 @@ func (in inspector) appendList(fields []sim.Field, d detail, f *script.Frame) []
 			switch e := field.Load(record); {
 			case e.Type == platformType():
 				fields = in.appendFields(fields, detail{name + "." + field.Name, e}, f)
+			case wordFor(e, f) != "":
+				rest = append(rest, field.Name+": "+wordFor(e, f))
 			case e.Type.Kind == script.Number:
 				rest = append(rest,
 					strings.TrimSpace(fmt.Sprintf("%s: %.6g %s", field.Name, e.Number(f),

@@ -134,3 +134,44 @@ func TestTheViewShowsEachPartAsItIsAtTheTime(t *testing.T) {
 		}
 	}
 }
+
+func TestTheViewHasWordsForWhatIsUnknownOrInfinite(t *testing.T) {
+	p := platformtest.New(t, platforms.Model(), `
+end: 1 min
+templates:
+  site:
+    vars: {limit: inf}
+    parts:
+      eye: {is: sensor, range: 1 km, every: 9 s}
+      log: {is: kalman, max_speed: 9 m/s, confirm: 1}
+  buoy: {}
+platforms: [{template: site}, {template: buoy, at: [0 m, 90 m]}]`).Load().Program
+	recorder, err := record.New(p, record.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := node.NewStepper(t.Context(), p, nil, recorder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []string{"|log.nearest=none|", "|log.nearest.speed=unknown|"} {
+		until := sim.Time(sim.Duration(5+5*i) * sim.Second)
+		for now, _ := s.Now(); now < until; now, _ = s.Now() {
+			if _, err := s.Run(until, nil); err != nil {
+				t.Fatal(err)
+			}
+		}
+		a, err := s.Look(node.Question{Entity: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := "|"
+		for _, f := range a.Entity.State {
+			got += f.Name + "=" + f.Value + "|"
+		}
+		if !strings.Contains(got, want) || !strings.Contains(got, "|limit=infinite|") ||
+			strings.Contains(got, "NaN") || strings.Contains(got, "Inf") {
+			t.Errorf("at %v: got %s, want %s, an infinite limit, and no NaN or Inf", until, got, want)
+		}
+	}
+}

@@ -26,7 +26,8 @@ type About struct {
 	Start string `json:"start,omitempty"`
 	// Lookahead is a duration.
 	Lookahead Moment `json:"lookahead"`
-	// Range is how far entities can see, in metres.
+	// Range is how far the kind with the longest range can see, in metres. A recording does not
+	// know the ranges of kinds, and gives that of the model.
 	Range  float64      `json:"range_m"`
 	Space  Space        `json:"space"`
 	Kinds  []Kind       `json:"kinds"`

@@ -49,7 +49,7 @@ func describe(source *Source) (*description, error) {
 	p.Release()
 	d.about = About{
 		Title: cmp.Or(p.Title, p.Model.Name), Model: p.Model.Name, Seed: p.Seed, End: moment(p.End), Start: p.Start,
-		Lookahead: moment(sim.Time(p.Limits.Lookahead)), Range: p.Limits.Range, Pictures: p.HasPictures(),
+		Lookahead: moment(sim.Time(p.Limits.Lookahead)), Range: p.LongestRange(), Pictures: p.HasPictures(),
 		Events: []string{}, Series: []SeriesInfo{}, Plots: list(p.Plots), Networks: []Network{},
 		Figures: len(p.DrawnFigures()), Named: list(p.NamedAttributes()), Recording: source.recording != nil,
 		Base: len(p.BaseMap().Figures), Credit: strings.Join(p.BaseMap().Credits, " · "),

@@ -470,3 +470,16 @@ func TestSearchAndBreakpointsKnowTheKinds(t *testing.T) {
 		t.Error("the same breakpoint is there twice")
 	}
 }
+
+func TestAboutGivesTheLongestRangeOfAnyKind(t *testing.T) {
+	plane := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 100, Y: 100}}}
+	b := watch(t, custom(plane, sim.Second, func(b *sim.Builder) {
+		b.SetLimits(sim.Limits{Lookahead: sim.Second, Range: 15, Speed: 1})
+		tower := sim.DefineKind[walker](b, "tower", "")
+		tower.SetRange(300)
+		sim.Add(tower, sim.Vec{}, walker{})
+	}), 1)
+	if got := ask[About](b, "about", "").Range; got != 300 {
+		t.Errorf("got a range of %g m, want 300 m", got)
+	}
+}

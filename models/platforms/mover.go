@@ -67,7 +67,8 @@ type moverTask struct {
 	Reverse bool
 	// Partial is set if To lies on the way to a waypoint.
 	Partial bool
-	// Known is set if To is a place to look for the target, and Seen once the target was seen.
+	// Known is set if To is a place to look for the target or, in a route or pattern, the place
+	// where that was interrupted. Seen is set once the target was seen.
 	Known, Seen bool
 }
 
@@ -109,6 +110,8 @@ type mover struct {
 	supply *moverSupply
 	// helm is nil unless the mover's turns or acceleration are limited.
 	helm *platform.State[helm]
+	// interrupted is nil unless the command resume is used. It holds the task that resume takes up.
+	interrupted *platform.State[moverTask]
 	// fastest and climbs are what the settings and the scripts may ask of it.
 	fastest float64
 	climbs  bool
@@ -118,7 +121,8 @@ func moverPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "mover", Role: platform.MoverRole, Author: author, Version: 1,
 		Summary: "goes to places, follows routes, searches, orbits and chases",
-		Doc: "Each command replaces the one before. Without limits, it turns and changes speed at once. Legs are straight: the short way " +
+		Doc: "Each command replaces the one before, and resume takes up an interrupted route or search. " +
+			"Without limits, it turns and changes speed at once. Legs are straight: the short way " +
 			"on a torus, and great circles on the earth.\n\n" +
 			"With an altitude, speeds and distances are over the ground; 0 m keeps a boat on the water. Without one, it " +
 			"takes the altitude of its destination or target, and keeps its own in a pattern.\n\n" +
@@ -217,6 +221,7 @@ func (m *mover) Stop(p *platform.Platform)           { m.begin(p, moverTask{To: 
 
 // begin replaces the task.
 func (m *mover) begin(p *platform.Platform, task moverTask) {
+	m.interrupt(p)
 	t := &m.state.Of(p).Task
 	if *t = task; t.Mode >= modeFollow && t.Mode <= modeOrbit {
 		if t.To = p.Position(); !m.advance(p, t) {
@@ -278,14 +283,16 @@ func (m *mover) passWaypoints(p *platform.Platform, s *moverState, from sim.Vec)
 		if n == maxInstantLegs {
 			p.Fail("%s passes more than %d waypoints at one instant: give it a larger area or pattern", m.slot, n)
 		}
-		if t.Mode != modeGo && t.Mode != modeOrbit && !t.Partial {
+		rejoins := t.Known
+		t.Known = false
+		if t.Mode != modeGo && t.Mode != modeOrbit && !t.Partial && !rejoins {
 			m.waypoint.Raise(p, moverWaypoint{m.waypointNumber(t), from})
 		}
 		switch {
-		case t.Mode == modeGo || m.goesNowhere(s) || !m.advance(p, t):
+		case t.Mode == modeGo || !rejoins && m.goesNowhere(s) || !m.advance(p, t):
 			t.Mode = modeIdle
 			m.arrived.Raise(p, moverArrival{Position: from})
-		case t.Mode != modeFollow && t.Mode != modeWander:
+		case rejoins || t.Mode != modeFollow && t.Mode != modeWander:
 		case t.Size >= 0:
 			t.Wait = p.Now().Add(sim.FromSeconds(t.Size))
 		default:

@@ -46,6 +46,7 @@ func (m *mover) declareCommands() {
 	m.declarePatterns()
 	m.declareChases()
 	platform.Command(m.slot, "stop", "stops where it is, and becomes idle", func(p *platform.Platform, _ sim.None) { m.Stop(p) })
+	m.declareResume()
 	m.declareSetters()
 }
 

@@ -51,6 +51,7 @@ func Model(own ...platform.Part) sim.Model {
 			"resources and dispatchers whose settings step with the time, or that are switched off",
 			"requests that give up, or exceed the capacity",
 			"the first lookahead of a dispatcher's capacity",
+			"bearings under large range errors",
 		},
 	}, slices.Concat(Parts(), own)...)
 }

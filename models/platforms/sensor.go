@@ -78,6 +78,8 @@ type sensor struct {
 	drawn    []drawnTarget
 	// highest is the greatest known altitude of the sensor's targets, or 0.
 	highest float64
+	// halfWay is the distance beyond which a ray would lead round the earth or the torus.
+	halfWay float64
 }
 
 func sensorPart() platform.Part {
@@ -94,7 +96,8 @@ func sensorPart() platform.Part {
 			"Its range is 25 W by default, which cuts off 1 % of W.\n\n" +
 			"With a power it is a radar, and with passive it hears emitters. Both need scans, derive their range, and give each contact " +
 			"its signal-to-noise ratio as snr. A radar also has range_for(cross_section, probability).\n\n" +
-			"Errors are normal and independent, and change a contact's position and distance, not its speed and course.",
+			"Errors are normal and independent, and change a contact's position and distance, not its speed and course. " +
+			"A distance that comes out negative counts as positive, so that the bearing stays right.",
 		Example: "{is: sensor, range: 12 NM, sector: 120 deg, every: 5 s, sees: [hostile]}",
 	}, installSensor)
 }
@@ -335,9 +338,9 @@ func (s *sensor) blur(p *platform.Platform, c *platform.Contact) {
 	level := sim.Vec{X: own.X, Y: own.Y, Z: c.Position.Z}
 	if bearing := p.Rand().Normal(w.Bearing(level, c.Position), s.BearingError); s.errsAlongSight() {
 		slant, elevation := w.Sight(own, c.Position)
-		c.Position = alongSight(w, own, bearing, elevation, max(p.Rand().Normal(slant, s.RangeError), 0))
+		c.Position = alongSight(w, own, bearing, elevation, s.measured(p, slant))
 	} else {
-		c.Position = w.Ahead(level, bearing, max(p.Rand().Normal(w.Space().Distance(level, c.Position), s.RangeError), 0))
+		c.Position = w.Ahead(level, bearing, s.measured(p, w.Space().Distance(level, c.Position)))
 	}
 	c.Distance = w.Range(own, c.Position)
 	if m := &c.Motion; m.Start < c.Time {

@@ -3,6 +3,7 @@ package platforms
 import (
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/platform"
@@ -27,8 +28,8 @@ func (s *sensor) declareFigures() {
 	s.slot.Draw(s.figures)
 }
 
-// figures returns the sensor's coverage for each target template, and lines to its contacts. It
-// leaves out a coverage that is nearly the same as an earlier one.
+// figures returns the sensor's coverage for each target template, and lines to its contacts.
+// Templates whose coverages are nearly the same share one figure.
 func (s *sensor) figures(p *platform.Platform) (figures []platform.Figure) {
 	state := s.state.Of(p)
 	cover := platform.Figure{Layer: "coverage"}
@@ -58,16 +59,25 @@ func (s *sensor) figures(p *platform.Platform) (figures []platform.Figure) {
 		if s.sight.terrain != nil && !hasCourse(p) && far > 0 {
 			cover.Outline = s.outline(p, cover.Bearing, t.altitude, far)
 		}
-		if !slices.ContainsFunc(figures, func(f platform.Figure) bool {
+		cover.Label = p.World().TemplateName(t.template)
+		same := slices.IndexFunc(figures, func(f platform.Figure) bool {
 			return math.Abs(f.Radius-cover.Radius) <= 0.02*f.Radius &&
 				slices.Equal(f.Outline, cover.Outline)
-		}) {
-			cover.Volume = nil
-			if cover.Radius > 0 && !slices.Contains(reaches, far) {
-				cover.Volume = s.volume(p, cover, far)
-				reaches = append(reaches, far)
-			}
-			figures = append(figures, cover)
+		})
+		if same >= 0 {
+			figures[same].Label += ", " + cover.Label
+			continue
+		}
+		cover.Volume = nil
+		if cover.Radius > 0 && !slices.Contains(reaches, far) {
+			cover.Volume = s.volume(p, cover, far)
+			reaches = append(reaches, far)
+		}
+		figures = append(figures, cover)
+	}
+	if s.equation != nil && s.equation.jammers != nil {
+		for i := range figures {
+			figures[i].Label = strings.TrimSpace(figures[i].Label + " (without jamming)")
 		}
 	}
 	for _, h := range state.Held {

@@ -2,6 +2,7 @@ package platforms_test
 
 import (
 	"math"
+	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/internal/rules/platformtest"
@@ -109,5 +110,31 @@ platforms: [{template: site}, {template: drone, at: [0 m, 0 m, 900 m]}]`,
 	east := v.Floors[3*len(v.Floors)/4][ring]
 	if want := v.Distances[ring] / 10; west > 1 || east < want-1 || east > want+10 {
 		t.Errorf("the floor is at %v m in the west and %v m in the east, want 0 and %v", west, east, want)
+	}
+}
+
+func TestRingsNameTheirTemplatesAndSayThatTheyLeaveOutJamming(t *testing.T) {
+	for frequency, want := range map[string]string{
+		"9 GHz": "dish: tanker, liner|dish: jet",
+		"3 GHz": "dish: tanker, liner (without jamming)|dish: jet (without jamming)",
+	} {
+		var names []string
+		for _, f := range coverOf(t, `
+end: 2 s
+templates:
+  post:
+    parts:
+      dish: {is: sensor, power: 50 kW, gain: 30 dBi, frequency: 3 GHz, bandwidth: 1 MHz, every: 9 s,
+             sees: [tanker, liner, jet]}
+  tanker: {cross_section: 20 m2}
+  liner: {cross_section: 20 m2}
+  jet: {cross_section: 1 m2}
+  escort: {parts: {noise: {is: jammer, power: 1 W, frequency: `+frequency+`, bandwidth: 1 MHz}}}
+platforms: [{template: post}, {template: tanker}, {template: liner}, {template: jet}, {template: escort}]`) {
+			names = append(names, f.Name)
+		}
+		if got := strings.Join(names, "|"); got != want {
+			t.Errorf("with a jammer at %s, got the rings %q, want %q", frequency, got, want)
+		}
 	}
 }

@@ -25,6 +25,11 @@ type plotSignals struct {
 }
 
 func (s *sensor) declarePlots() {
+	g := geometryOf(s.slot.World())
+	s.halfWay = g.period / 2
+	if g.earth && !g.world.Slant() {
+		s.halfWay = math.Pi * spatial.EarthRadius
+	}
 	s.falseAlarm = platform.DefineSignal[falseAlarm](s.slot, "false_alarm",
 		"a scan has shown something where nothing is")
 	s.scanEnded = platform.DefineSignal[sim.None](s.slot, "scanned",
@@ -60,6 +65,12 @@ func (s *sensor) endScan(p *platform.Platform, state *sensorState, reach float64
 // errsAlongSight reports whether range errors lie along the line of sight. Otherwise they are
 // horizontal.
 func (s *sensor) errsAlongSight() bool { return s.sight.slant || s.equation != nil }
+
+// measured adds the range error to a distance. The result is reflected at 0 and at halfWay, since
+// a plot at or beyond either would lose its bearing.
+func (s *sensor) measured(p *platform.Platform, distance float64) float64 {
+	return math.Abs(math.Remainder(p.Rand().Normal(distance, s.RangeError), 2*s.halfWay))
+}
 
 // alongSight returns the position at a bearing, elevation and slant range. It is the inverse of
 // World.Sight.

@@ -37,6 +37,13 @@ function Listed({ scene: { run, frame }, id, labelled }: { scene: Scene; id: str
   return <Section title={nameOf(answer ?? run.known.get(id) ?? { id, kind })}><EntityCard run={run} id={id} /></Section>;
 }
 
+/** sightOf says how far the entities with the longest range can see. */
+function sightOf({ about: { range_m, space } }: Run): string {
+  // Half way round the earth, or the range by which platforms see the whole of a plane.
+  const everywhere = space.kind === "earth" ? 2e7 : 1e12;
+  return range_m >= everywhere ? "at any distance" : `up to ${formatDistance(range_m)}`;
+}
+
 function Overview({ run }: { run: Run }) {
   const { about, page } = run;
   const facts = [
@@ -45,7 +52,7 @@ function Overview({ run }: { run: Run }) {
     ["Length", about.end.text === "never" ? "no end" : formatDuration(about.end.s)],
     ["Lookahead", about.lookahead.text === "never" ? "unlimited" : formatDuration(about.lookahead.s)],
     ["Space", about.space.kind],
-    ...(about.range_m ? [["Entities see", formatDistance(about.range_m)]] : []),
+    ...(about.range_m && !about.recording ? [["Entities see", sightOf(run)]] : []),
   ];
   const seen = about.recording ? "its track and what it published" : "its state, what it did and what it is about to do";
   return (
