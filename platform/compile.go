@@ -59,6 +59,8 @@ type compiler struct {
 	ownPositions map[*script.Expr]bool
 	// currentRule is the rule that is being compiled, or nil.
 	currentRule *rule
+	// dependencies collects those of the setting that is being compiled. Otherwise it is nil.
+	dependencies *[]dependency
 	// redrawn holds the exponential draws whose waits a fork draws anew.
 	redrawn map[script.Place]bool
 }

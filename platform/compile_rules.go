@@ -197,6 +197,10 @@ func (r *rule) compileTimer(t *template) {
 	}
 	if node := r.node.Get("every"); node.Written() {
 		r.every = t.duration(node, t.scope(), `above:"0 s"`)
+		if r.every != nil && r.every.Exponential && r.every.Drifts {
+			node.Warnf("give the rule a rate instead, as in \"rate: demand(now)\"",
+				"every is read when a wait begins, so a long wait misses how its mean changes")
+		}
 	}
 	r.timer = defineEvent(c, r.name, sim.Planned, func(p *Platform, _ sim.None) {
 		r.fire(p)

@@ -71,6 +71,8 @@ func (s *scope) Help(name string) string {
 		return "write params." + name
 	case name == "it" && s.template != nil:
 		return "only a rule with on has it, and the settings whose description says so"
+	case s.template == nil && name == "now":
+		return "this value is fixed before the run, so it cannot depend on the time"
 	case s.template == nil && isOwnName(name):
 		return "this value belongs to no platform"
 	case s.template != nil && s.compiler.lacksWeekday(name):
@@ -130,6 +132,7 @@ func (s *scope) own(name string) *script.Expr {
 		return nil
 	}
 	if v := s.template.variable(name); v != nil {
+		s.compiler.dependsOn(dependency{"the variable " + name, v})
 		return v.expr()
 	}
 	if slot := s.slot(name); slot != nil {
@@ -153,6 +156,9 @@ func (s *Slot) object(user scenario.Node) *script.Expr {
 	for _, m := range s.members {
 		e.Members = append(e.Members, script.Member{Name: m.name, Get: func() *script.Expr {
 			m.used = true
+			if !s.part.service {
+				s.compiler.dependsOn(dependency{name: s.name + "." + m.name})
+			}
 			return m.expr()
 		}})
 	}
@@ -355,6 +361,7 @@ func (c *compiler) ownPosition() *script.Expr {
 		return platformOf(f).Position()
 	}}
 	c.ownPositions[e] = true
+	c.dependsOn(dependency{name: "the position"})
 	return e
 }
 

@@ -23,6 +23,8 @@ type variable struct {
 	steady    bool
 	// tracked is set if a recorded track may change the variable, between low and high.
 	tracked bool
+	// assigned is set once a script that assigns the variable has been compiled.
+	assigned bool
 }
 
 func (t *template) variable(name string) *variable {
@@ -142,7 +144,14 @@ func (v *variable) expr() *script.Expr {
 		e.Lasting = !v.tracked
 		return e.Within(v.low, v.high)
 	}
-	return v.Variable()
+	e := v.Variable()
+	if assign := e.Assign; assign != nil {
+		e.Assign = func(value *script.Expr) func(*script.Frame) {
+			v.assigned = true
+			return assign(value)
+		}
+	}
+	return e
 }
 
 // warnOfHiddenNames warns where a variable hides a place, a platform or the like, and has a type

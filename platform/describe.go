@@ -160,7 +160,8 @@ func otherTopics(standard *Slot) []manual.Topic {
 	}
 	part := topic("every-part", "the settings, attributes, commands and events that every part has",
 		"Rules write a name after that of the part, as in tank.level, tank.fill() and \"on: tank.empty\". "+
-			"Any setting may be params.NAME. One that may vary can also be a distribution, or use the platform's variables.")
+			"Any setting may be params.NAME. One that may vary can also be a distribution, or use the time and the "+
+			"platform's variables, and its description says when it is read. Any other is fixed before the run.")
 	part.Settings = []manual.Entry{{Name: "is", Type: "name", Required: true, Doc: isDoc},
 		{Name: "enabled", Type: "true or false", Default: "true", Doc: enabledDoc}}
 	standard.describeNames(&part, true)

@@ -40,6 +40,9 @@ func describeSetting(f reflect.StructField) manual.Entry {
 	case *Selection:
 		e.Type = "templates, sides, groups or relations"
 	}
+	if reading := readingText(f); reading != "" {
+		e.Note = "may vary, " + reading
+	}
 	return e
 }
 

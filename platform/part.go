@@ -51,6 +51,17 @@ type Part struct {
 //     record, tag such a message unit:"own";
 //   - scenario.Node, for anything else, such as a file.
 //
+// The tag read says when the part reads a Number, or one that it compiles from a scenario.Node:
+//
+//   - "start": once, when the platform starts;
+//   - "steps": at the start, and when Slot.Follow tells of a step. The tag command may name a
+//     command of the part that sets the value;
+//   - "use": at each use, which is the default for a Formula;
+//   - "wait": when a wait of that length begins. If the Number is Exponential, the part also follows it.
+//
+// The manual shows the tag, and a scenario gets a warning if the part would miss a change of the
+// value. Without the tag, any value that changes gets that warning, unless the part follows it.
+//
 // The first Number with the unit "own" gives the part a unit that the user chooses.
 func DefinePart[S any](about About, install func(s *Slot, settings *S)) Part {
 	return Part{

@@ -15,8 +15,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Number is a setting that is computed at each use, so it may be a distribution or use the
-// platform's variables. One that was left out is 0.
+// Number is a setting that is computed whenever the part reads it, so it may be a distribution, or
+// use the time and the platform's variables. One that was left out is 0.
 type Number struct {
 	expr *script.Expr
 	word string
@@ -213,7 +213,7 @@ func (s *Slot) readNumber(tag reflect.StructTag, node scenario.Node, to formula)
 	if choosesUnit {
 		want = script.Want{}
 	}
-	e := s.compiler.values.expression(node, scope, want)
+	e := s.compileSetting(node, scope, want)
 	if choosesUnit && e.OK() && e.Type.Kind != script.Number {
 		node.Errorf("", "expected a number, not %v", e.Type)
 		return
@@ -368,6 +368,7 @@ func (l limit) enforce(e *script.Expr, fail func(f *script.Frame, problem string
 	low, high := e.Range()
 	tested := &script.Expr{Type: e.Type, Number: test, Drifts: e.Drifts, Memoryless: e.Memoryless}
 	tested.Clocked, tested.Next = e.Clocked, e.Next
+	tested.Exponential = e.Exponential
 	if math.IsInf(l.high, 1) {
 		tested.Veto = e.Veto
 	}

@@ -44,6 +44,12 @@ platforms: [<platforms>]
 
 // study returns the scenario in which one setting has another value.
 func (c partCase) study(t *testing.T, name, value string) study {
+	text, files := c.scenario(name, value)
+	return newStudy(t, text, files...)
+}
+
+// scenario returns the text of study, and the names and contents of its files.
+func (c partCase) scenario(name, value string) (text string, files []string) {
 	settings := c.settings("x")
 	if name != "" {
 		settings[name] = value
@@ -52,7 +58,7 @@ func (c partCase) study(t *testing.T, name, value string) study {
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		part += name + ": " + settings[name] + ", "
 	}
-	text := partScenario
+	text = partScenario
 	for word, otherwise := range map[string]string{
 		"space": "{kind: plane, max: [90 km, 90 km, 9 km]}", "parts": "$", "services": "", "rules": "", "post": "", "buoy": "",
 		"platforms": "{template: post, name: base}, {template: buoy, name: near, at: [0 m, 500 m]}, " +
@@ -60,24 +66,30 @@ func (c partCase) study(t *testing.T, name, value string) study {
 	} {
 		text = strings.Replace(text, "<"+word+">", cmp.Or(strings.Join(c[word], ", "), otherwise), 1)
 	}
-	var files []string
 	for name, content := range c.settings("files") {
 		files = append(files, name, strings.ReplaceAll(content, "|", "\n")+"\n")
 	}
-	return newStudy(t, strings.ReplaceAll(text, "$", part+"}"), files...)
+	return strings.ReplaceAll(text, "$", part+"}"), files
 }
 
-func TestEverySettingOfEveryPartTakesEffectInAForkOrIsRefused(t *testing.T) {
-	tier.Full(t)
+func partCases(t *testing.T) (cases []partCase) {
 	data, err := os.ReadFile("testdata/settings.txt")
 	check(t, err)
-	covered := map[string]bool{}
 	for _, paragraph := range strings.Split(string(data), "\n\n")[1:] {
 		c := partCase{}
 		for line := range strings.Lines(paragraph) {
 			word, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
 			c[word] = append(c[word], rest)
 		}
+		cases = append(cases, c)
+	}
+	return cases
+}
+
+func TestEverySettingOfEveryPartTakesEffectInAForkOrIsRefused(t *testing.T) {
+	tier.Full(t)
+	covered := map[string]bool{}
+	for _, c := range partCases(t) {
 		kind := c.settings("x")["is"]
 		for _, word := range []string{"applied", "refused"} {
 			for name := range c.settings(word) {

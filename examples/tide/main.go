@@ -34,7 +34,7 @@ func tideService() platform.Part {
 
 type meterSettings struct {
 	Takes sim.Duration    `default:"1 min" min:"0 s" doc:"how long a measurement takes"`
-	Error platform.Number `unit:"m" default:"0 m" doc:"what is added to each reading"`
+	Error platform.Number `unit:"m" default:"0 m" read:"use" doc:"what is added to each reading"`
 	Sea   string          `optional:"yes" doc:"the service to read, if there are several"`
 }
 

@@ -13,10 +13,10 @@ import (
 
 type agentSettings struct {
 	Action     string          `names:"message" doc:"the message that answers it, which the template must accept"`
-	Observes   scenario.Node   `doc:"its observations by name: each an expression that is a number or true or false, or {value: ..., min: ..., max: ...}, which keeps it within bounds"`
-	Every      platform.Number `unit:"s" above:"0 s" optional:"yes" doc:"the time after which it asks again; without one, only the command ask does"`
-	Reward     platform.Number `min:"-1e15" max:"1e15" optional:"yes" doc:"what it earns each time it asks, ends or is cut off, except at the start"`
-	Done       scenario.Node   `optional:"yes" doc:"a condition on which it ends instead of asking"`
+	Observes   scenario.Node   `read:"use" doc:"its observations by name: each an expression that is a number or true or false, or {value: ..., min: ..., max: ...}, which keeps it within bounds"`
+	Every      platform.Number `unit:"s" above:"0 s" optional:"yes" read:"use" doc:"the time after which it asks again; without one, only the command ask does"`
+	Reward     platform.Number `min:"-1e15" max:"1e15" optional:"yes" read:"use" doc:"what it earns each time it asks, ends or is cut off, except at the start"`
+	Done       scenario.Node   `optional:"yes" read:"use" doc:"a condition on which it ends instead of asking"`
 	Controlled bool            `default:"true" doc:"false hides it from controllers, and leaves it to its rules"`
 }
 

@@ -9,7 +9,7 @@ import (
 
 type responderSettings struct {
 	Task   *platform.MessageType `doc:"the type of the tasks that it takes, which also says who its dispatcher is"`
-	Rating platform.Number       `default:"0" doc:"a number for the dispatcher's cost, computed when it becomes free, whenever it turns, and at the steps of its tables"`
+	Rating platform.Number       `default:"0" read:"use" doc:"a number for the dispatcher's cost, computed when it becomes free, whenever it turns, and at the steps of its tables"`
 }
 
 type responderState struct {

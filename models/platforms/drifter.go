@@ -9,9 +9,9 @@ import (
 )
 
 type drifterSettings struct {
-	Current platform.Number `unit:"m/s" min:"0 m/s" optional:"yes" doc:"the speed of a steady drift, besides that of the weather; drawn once for each platform"`
-	Toward  platform.Number `unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" doc:"the direction of that drift; drawn once"`
-	Leeway  platform.Number `min:"0" max:"1" optional:"yes" doc:"the share of the wind that it drifts with, such as 0.03; drawn once"`
+	Current platform.Number `unit:"m/s" min:"0 m/s" optional:"yes" read:"steps" doc:"the speed of a steady drift, besides that of the weather"`
+	Toward  platform.Number `unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" read:"steps" doc:"the direction of that drift"`
+	Leeway  platform.Number `min:"0" max:"1" optional:"yes" read:"steps" doc:"the share of the wind that it drifts with, such as 0.03"`
 	Spread  float64         `unit:"m/s" min:"0 m/s" max:"3e8 m/s" optional:"yes" doc:"the greatest speed of a random drift"`
 	Every   sim.Duration    `default:"10 min" min:"1 ms" doc:"how often it draws the random drift, and asks for the weather at its new place"`
 	Weather string          `optional:"yes" doc:"the weather service, if there are several"`
@@ -79,6 +79,35 @@ func installDrifter(slot *platform.Slot, set *drifterSettings) {
 		d.drift(p)
 	})
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { d.drift(p) })
+	d.followSettings()
+}
+
+// followSettings changes the speed and the direction of the current apart, so that a step of one
+// does not draw the other again.
+func (d *drifter) followSettings() {
+	own := func(p *platform.Platform) sim.Vec {
+		s := d.state.Of(p)
+		return sim.Vec{X: s.Own[0], Y: s.Own[1]}
+	}
+	setOwn := func(p *platform.Platform, course, speed float64) {
+		velocity := courseVector(course, speed)
+		d.state.Of(p).Own = [2]float64{velocity.X, velocity.Y}
+		d.drift(p)
+	}
+	d.slot.Follow("current", d.set.Current, func(p *platform.Platform) {
+		course := vectorCourse(own(p))
+		if own(p).Length() == 0 { // slack water has lost its direction
+			course = d.set.Toward.Of(p)
+		}
+		setOwn(p, course, d.set.Current.Of(p))
+	})
+	d.slot.Follow("toward", d.set.Toward, func(p *platform.Platform) {
+		setOwn(p, d.set.Toward.Of(p), own(p).Length())
+	})
+	d.slot.Follow("leeway", d.set.Leeway, func(p *platform.Platform) {
+		d.state.Of(p).Leeway = d.set.Leeway.Of(p)
+		d.drift(p)
+	})
 }
 
 // Go does nothing, since a drifter cannot be steered.

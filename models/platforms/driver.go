@@ -12,7 +12,7 @@ type driverSettings struct {
 	Roads   scenario.Node   `names:"service" doc:"the name of a service roads; a file of OpenStreetMap, or of lines; or, with nodes, a table with from, to, length, one_way and speed_limit"`
 	Nodes   scenario.Node   `optional:"yes" doc:"a table of the roads' nodes, with name, and x and y or lat and lon"`
 	For     string          `default:"cars" enum:"cars,bicycles,walking" doc:"which of a map's ways it may use, and by which rules"`
-	Speed   platform.Number `unit:"m/s" above:"0 m/s" doc:"its speed where the road allows it; drawn once for each platform"`
+	Speed   platform.Number `unit:"m/s" above:"0 m/s" read:"steps" doc:"its speed where the road allows it"`
 	Path    string          `default:"fastest" enum:"fastest,shortest" doc:"which way it takes; the fastest is that at its highest speed"`
 	Terrain string          `optional:"yes" doc:"the terrain on which the roads lie, if there are several"`
 	supplySettings
@@ -95,6 +95,10 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 		d.drive(p)
 	})
 	slot.OnStart(func(p *platform.Platform) { d.ownSpeed(p) })
+	slot.Follow("speed", set.Speed, func(p *platform.Platform) {
+		d.state.Of(p).Speed = set.Speed.Of(p)
+		d.drive(p)
+	})
 	d.supply = findSupply(slot, set.supplySettings, d.drive)
 	d.declareNames()
 	roads, highest := readRoads(slot, set, d.terrain), set.Speed.Highest()

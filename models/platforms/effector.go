@@ -11,7 +11,7 @@ import (
 )
 
 type effectorSettings struct {
-	Reach   platform.Number                    `unit:"m" above:"0 m" doc:"how near the target must be when a use starts, altitude included"`
+	Reach   platform.Number                    `unit:"m" above:"0 m" read:"use" doc:"how near the target must be when a use starts, altitude included"`
 	Takes   platform.Formula[platform.Contact] `unit:"s" min:"0 s" default:"0 s" doc:"how long a use on the target \"it\" lasts; at least two lookaheads, or four if it is exclusive"`
 	Stay    bool                               `default:"false" doc:"whether the target must be in reach at the end too"`
 	Effect  string                             `optional:"yes" names:"event" doc:"the name of the event at the target; by default that of the part"`
@@ -19,17 +19,17 @@ type effectorSettings struct {
 
 	Removes bool                               `default:"false" doc:"whether it takes the target out of the run"`
 	Damage  platform.Formula[platform.Contact] `min:"0" optional:"yes" doc:"the strength that it takes from the target, which is \"it\""`
-	Gives   platform.Number                    `unit:"own" min:"0" optional:"yes" doc:"the most that it hands over from its store to that of the target"`
+	Gives   platform.Number                    `unit:"own" min:"0" optional:"yes" read:"use" doc:"the most that it hands over from its store to that of the target"`
 	Into    string                             `optional:"yes" names:"part" doc:"the target's store that receives it; by default the only one of that unit"`
 
 	Store string        `optional:"yes" doc:"the store for uses and gives, if there are several"`
-	Uses  scenario.Node `optional:"yes" doc:"what a use takes from that store, such as ammunition"`
+	Uses  scenario.Node `optional:"yes" read:"use" doc:"what a use takes from that store, such as ammunition"`
 
 	Exclusive   bool                               `optional:"yes" doc:"whether only one at a time can work on a target with this effect; by default if it removes"`
 	Probability platform.Formula[platform.Contact] `min:"0" max:"1" optional:"yes" doc:"the chance of success; \"it\" is the target. Without it, an outcome service decides, if there is one"`
 	Outcome     string                             `optional:"yes" doc:"that service, if there are several"`
 
-	Every platform.Number `unit:"s" min:"0 s" optional:"yes" doc:"the period at which it uses itself on one of its targets in reach, unless it is busy"`
+	Every platform.Number `unit:"s" min:"0 s" optional:"yes" read:"wait" doc:"the period at which it uses itself on one of its targets in reach, unless it is busy"`
 	Pick  string          `enum:"nearest,random" default:"nearest" doc:"which of them it takes; if it is exclusive, nearest passes over those that are taken"`
 }
 
@@ -257,6 +257,9 @@ func (e *effector) installRepeat() {
 		}
 	})
 	e.slot.OnStart(wait)
+	if e.Every.Exponential() {
+		e.slot.Follow("every", e.Every, wait)
+	}
 	e.slot.OnSwitch(func(p *platform.Platform, _ bool) { wait(p) })
 }
 

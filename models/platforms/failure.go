@@ -8,8 +8,8 @@ import (
 )
 
 type failureSettings struct {
-	After  platform.Number `unit:"s" min:"0 s" doc:"the time from the start or a repair to the next failure"`
-	Repair platform.Number `unit:"s" above:"0 s" optional:"yes" doc:"the time from a failure to its repair; by default there is none"`
+	After  platform.Number `unit:"s" min:"0 s" read:"wait" doc:"the time from the start or a repair to the next failure"`
+	Repair platform.Number `unit:"s" above:"0 s" optional:"yes" read:"wait" doc:"the time from a failure to its repair; by default there is none"`
 	Parts  []string        `optional:"yes" doc:"the parts that fail together; by default all but those of this kind"`
 }
 
@@ -40,7 +40,8 @@ func failurePart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "failure", Author: author, Version: 1,
 		Summary: "makes other parts fail after a time, and repairs them after another",
-		Doc: "Both times are drawn anew each time. The parts raise their events failed and repaired. A part that several " +
+		Doc: "Both times are drawn anew each time. An exponential one is also drawn anew when its mean steps, so that " +
+			"the rate follows a table. The parts raise their events failed and repaired. A part that several " +
 			"failures name is repaired when none of them is down. The clock stands still while the failure itself is not working: " +
 			"switch it off for the time in which nothing wears.",
 		Example: "{is: failure, after: exponential(100 h), repair: 2 h}",
@@ -74,8 +75,23 @@ func installFailure(slot *platform.Slot, set *failureSettings) {
 		}
 		f.await(p, state.Left)
 	})
+	f.followMean("after", set.After, false)
+	f.followMean("repair", set.Repair, true)
 	f.declareNames()
 	f.declareForks()
+}
+
+// followMean draws an exponential wait again at each step of its mean, which makes the rate follow
+// that mean exactly. Down tells in which state the wait is under way.
+func (f *failure) followMean(setting string, length platform.Number, down bool) {
+	if !length.Exponential() {
+		return
+	}
+	f.slot.Follow(setting, length, func(p *platform.Platform) {
+		if f.state.Of(p).Down == down {
+			f.await(p, max(length.Duration(p), 1))
+		}
+	})
 }
 
 func (f *failure) declareNames() {

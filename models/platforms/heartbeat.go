@@ -30,8 +30,8 @@ func beatOf(m *platform.Message) beat {
 type heartbeats struct{ sent, watched bool }
 
 type heartbeatSettings struct {
-	Every platform.Number `unit:"s" above:"0 s" doc:"the time between beats, drawn once for each platform"`
-	First platform.Number `unit:"s" min:"0 s" default:"0 s" doc:"the time from the platform's start to the first beat"`
+	Every platform.Number `unit:"s" above:"0 s" read:"start" doc:"the time between beats"`
+	First platform.Number `unit:"s" min:"0 s" default:"0 s" read:"start" doc:"the time from the platform's start to the first beat"`
 	Radio string          `optional:"yes" doc:"the radio that sends them, if there are several"`
 }
 

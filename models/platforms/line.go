@@ -11,7 +11,7 @@ import (
 
 // lineSettings holds the settings that a resource and a dispatcher share.
 type lineSettings struct {
-	Queue platform.Number `min:"0" enum:"unlimited" default:"unlimited" doc:"how many may wait; the latest to come is refused"`
+	Queue platform.Number `min:"0" enum:"unlimited" default:"unlimited" read:"use" doc:"how many may wait; the latest to come is refused"`
 }
 
 // terms are the arguments with which a job joins a line.

@@ -10,12 +10,12 @@ import (
 )
 
 type moverSettings struct {
-	Speed    platform.Number `unit:"m/s" min:"0 m/s" doc:"how fast it goes; drawn once for each platform"`
-	Altitude platform.Number `unit:"m" min:"-1e9 m" max:"1e9 m" optional:"yes" doc:"the altitude that it climbs to and holds, whatever that of its destination; drawn once"`
+	Speed    platform.Number `unit:"m/s" min:"0 m/s" read:"steps" command:"set_speed" doc:"how fast it goes"`
+	Altitude platform.Number `unit:"m" min:"-1e9 m" max:"1e9 m" optional:"yes" read:"steps" command:"set_altitude" doc:"the altitude that it climbs to and holds, whatever that of its destination"`
 	Climb    float64         `unit:"m/s" above:"0 m/s" max:"3e8 m/s" optional:"yes" doc:"the fastest that it climbs or sinks; its speed by default"`
 	Route    platform.Route  `optional:"yes" doc:"a route to follow from the start"`
 	Repeat   string          `default:"once" enum:"once,loop,back_and_forth" doc:"how often to follow that route"`
-	Pause    platform.Number `unit:"s" min:"0 s" optional:"yes" doc:"how long it waits at a waypoint of follow or wander; drawn for each"`
+	Pause    platform.Number `unit:"s" min:"0 s" optional:"yes" read:"use" doc:"how long it waits at a waypoint of follow or wander"`
 	Sight    float64         `unit:"m" above:"0 m" optional:"yes" doc:"how far it sees a target; by default everywhere, or half way round a torus, for which each region holds a copy of every platform"`
 	Review   sim.Duration    `default:"10 s" min:"20 ms" doc:"the longest time between two looks at a target"`
 
@@ -179,7 +179,19 @@ func installMover(slot *platform.Slot, set *moverSettings) {
 		m.begin(p, moverTask{Mode: modeFollow, Subject: uint64(set.Route), Repeat: repetitionOf(set.Repeat), Size: -1})
 	})
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { m.steer(p) })
+	m.followSettings()
 	slot.Draw(m.figures)
+}
+
+func (m *mover) followSettings() {
+	m.slot.Follow("speed", m.set.Speed, func(p *platform.Platform) {
+		m.state.Of(p).Speed = m.set.Speed.Of(p)
+		m.steer(p)
+	})
+	m.slot.Follow("altitude", m.set.Altitude, func(p *platform.Platform) {
+		m.state.Of(p).Altitude = m.set.Altitude.Of(p)
+		m.steer(p)
+	})
 }
 
 func (m *mover) checkSettings() {

@@ -15,8 +15,8 @@ type limitSettings struct {
 	TurnRadius   float64         `param:"turn_radius" unit:"m" min:"1 mm" max:"1e6 m" optional:"yes" doc:"the radius of its tightest turn"`
 	Acceleration float64         `unit:"m/s2" min:"1e-6 m/s2" max:"1e6 m/s2" optional:"yes" doc:"the fastest that its speed rises; its deceleration by default"`
 	Deceleration float64         `unit:"m/s2" min:"1e-6 m/s2" max:"1e6 m/s2" optional:"yes" doc:"the fastest that its speed falls; its acceleration by default"`
-	StartSpeed   platform.Number `param:"start_speed" unit:"m/s" min:"0 m/s" optional:"yes" doc:"with a limit of acceleration, its speed at the start; 0 by default"`
-	StartCourse  platform.Number `param:"start_course" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" doc:"with a limit, its course at the start; by default the one that it first needs"`
+	StartSpeed   platform.Number `param:"start_speed" unit:"m/s" min:"0 m/s" optional:"yes" read:"start" doc:"with a limit of acceleration, its speed at the start; 0 by default"`
+	StartCourse  platform.Number `param:"start_course" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" read:"start" doc:"with a limit, its course at the start; by default the one that it first needs"`
 }
 
 // helm describes how the course and speed of a mover with limits change during one leg. The

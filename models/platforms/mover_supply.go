@@ -11,8 +11,8 @@ import (
 
 type supplySettings struct {
 	Store       string        `optional:"yes" doc:"the store that it draws on, if there are several"`
-	Consumption scenario.Node `optional:"yes" doc:"what it draws over a distance, such as 0.1 L/km; drawn once"`
-	Drain       scenario.Node `optional:"yes" doc:"what it draws in a time while it moves, such as 2 kW; drawn once"`
+	Consumption scenario.Node `optional:"yes" read:"steps" doc:"what it draws over a distance, such as 0.1 L/km"`
+	Drain       scenario.Node `optional:"yes" read:"steps" doc:"what it draws in a time while it moves, such as 2 kW"`
 }
 
 // moverSupply is how a mover draws on a store.
@@ -27,7 +27,7 @@ type moverSupplyState struct {
 }
 
 // findSupply returns nil if the part draws on no store. steer is called when the store becomes
-// empty, and when it is refilled.
+// empty, when it is refilled, and when a setting steps.
 func findSupply(slot *platform.Slot, set supplySettings, steer func(*platform.Platform)) *moverSupply {
 	if !set.Consumption.Exists() && !set.Drain.Exists() {
 		if slot.Setting("store").Exists() {
@@ -50,6 +50,14 @@ func findSupply(slot *platform.Slot, set supplySettings, steer func(*platform.Pl
 	consumption, drain := rate(set.Consumption, "/m"), rate(set.Drain, "/s")
 	slot.OnStart(func(p *platform.Platform) {
 		*u.state.Of(p) = moverSupplyState{Consumption: max(consumption.Of(p), 0), Drain: max(drain.Of(p), 0)}
+	})
+	slot.Follow("consumption", consumption, func(p *platform.Platform) {
+		u.state.Of(p).Consumption = max(consumption.Of(p), 0)
+		steer(p)
+	})
+	slot.Follow("drain", drain, func(p *platform.Platform) {
+		u.state.Of(p).Drain = max(drain.Of(p), 0)
+		steer(p)
 	})
 	store.Emptied().Listen(slot, func(p *platform.Platform, _ *sim.None) { steer(p) })
 	store.Refilled().Listen(slot, func(p *platform.Platform, _ *sim.None) {

@@ -52,6 +52,7 @@ func Model(own ...platform.Part) sim.Model {
 			"requests that give up, or exceed the capacity",
 			"the first lookahead of a dispatcher's capacity",
 			"bearings under large range errors",
+			"movers, sensors, stores and failures under step tables",
 		},
 	}, slices.Concat(Parts(), own)...)
 }

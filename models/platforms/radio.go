@@ -8,11 +8,11 @@ import (
 )
 
 type radioSettings struct {
-	Range   platform.Number               `unit:"m" min:"0 m" enum:"horizon,unlimited" default:"unlimited" doc:"how far it sends: a length, horizon, or unlimited, which without a power is like a wire"`
+	Range   platform.Number               `unit:"m" min:"0 m" enum:"horizon,unlimited" default:"unlimited" read:"use" doc:"how far it sends: a length, horizon, or unlimited, which without a power is like a wire"`
 	Horizon bool                          `default:"false" doc:"whether the horizon also limits a range that is a length; faster than range: horizon in a large space"`
 	Antenna float64                       `unit:"m" min:"0 m" default:"2 m" doc:"the height of its antenna above the platform, or above the terrain if that is higher"`
 	Terrain string                        `optional:"yes" doc:"the terrain that blocks what it sends, or none; by default the scenario's"`
-	Delay   platform.Number               `unit:"s" default:"100 ms" doc:"from sending to arrival; a distribution needs a least value above 0, as in 10 ms + exponential(1 s)"`
+	Delay   platform.Number               `unit:"s" default:"100 ms" read:"use" doc:"from sending to arrival; a distribution needs a least value above 0, as in 10 ms + exponential(1 s)"`
 	Loss    platform.Formula[radioSignal] `min:"0" max:"1" default:"0" doc:"the chance that a receiver misses what it sends; with a range it may use it.distance"`
 	Network string                        `default:"common" doc:"the network on which it sends and receives, or a variable that holds its name"`
 	Relay   bool                          `default:"false" doc:"whether it passes on what it receives"`

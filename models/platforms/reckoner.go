@@ -12,8 +12,8 @@ import (
 type reckonerSettings struct {
 	MaxSpeed    float64         `param:"max_speed" unit:"m/s" above:"0 m/s" max:"1e8 m/s" doc:"the highest speed that it believes; a higher one counts as this"`
 	Every       sim.Duration    `default:"1 min" min:"1 ms" doc:"the time after a report, and from then on, at which it draws errors"`
-	SpeedError  platform.Number `param:"speed_error" min:"-1e9" max:"1e9" optional:"yes" doc:"the share by which its speed changes each time, such as normal(0, 0.1)"`
-	CourseError platform.Number `param:"course_error" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" doc:"the angle by which its course changes each time"`
+	SpeedError  platform.Number `param:"speed_error" min:"-1e9" max:"1e9" optional:"yes" read:"use" doc:"the share by which its speed changes each time, such as normal(0, 0.1)"`
+	CourseError platform.Number `param:"course_error" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" read:"use" doc:"the angle by which its course changes each time"`
 	ReportError float64         `param:"report_error" unit:"m" min:"1 mm" max:"1e9 m" default:"10 m" doc:"for deviated: the standard deviation of a reported position on each axis, unless the report states one"`
 	Drift       float64         `unit:"m/s" min:"0 m/s" max:"1e8 m/s" default:"0 m/s" doc:"for deviated: the same for the mean velocity until the next report"`
 	Sigmas      float64         `above:"0" default:"3" doc:"the deviation above which a report raises deviated"`

@@ -11,7 +11,7 @@ import (
 )
 
 type resourceSettings struct {
-	Capacity platform.Number `min:"0" max:"1e9" default:"1" doc:"how many berths, beds or the like it has; computed at the start, and at each step of its tables of the time"`
+	Capacity platform.Number `min:"0" max:"1e9" default:"1" read:"steps" command:"resize" doc:"how many berths, beds or the like it has"`
 	lineSettings
 	Preemption string `enum:"none,resume,restart" default:"none" doc:"whether a request interrupts holders with a higher priority number, who later resume or restart their hold"`
 	ShiftEnd   string `param:"shift_end" enum:"finish,resume,restart" default:"finish" doc:"whether holders finish when the capacity falls, or are interrupted and later resume or restart their hold"`

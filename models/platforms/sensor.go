@@ -11,19 +11,19 @@ import (
 )
 
 type sensorSettings struct {
-	Range platform.Number    `unit:"m" min:"0 m" optional:"yes" doc:"how far it sees, computed at the start; needed unless a law, a power or passive gives it"`
+	Range platform.Number    `unit:"m" min:"0 m" optional:"yes" read:"steps" doc:"how far it sees; needed unless a law, a power or passive gives it"`
 	Sees  platform.Selection `optional:"yes" doc:"the templates, sides, groups and relations that it sees; all by default"`
 
 	Sector    float64         `unit:"deg" default:"360 deg" above:"0 deg" max:"360 deg" doc:"the width of the sector that it sees"`
-	Direction platform.Number `unit:"deg" default:"0 deg" doc:"the middle of the sector at the start, clockwise"`
+	Direction platform.Number `unit:"deg" default:"0 deg" read:"steps" command:"point" doc:"the middle of the sector, clockwise"`
 	Relative  bool            `default:"true" doc:"whether the direction counts from the platform's course, which at rest is its last one, or else from north"`
 
 	MinElevation float64 `param:"min_elevation" unit:"deg" min:"-90 deg" max:"90 deg" default:"-90 deg" doc:"the least angle above the level at which it sees"`
 	MaxElevation float64 `param:"max_elevation" unit:"deg" min:"-90 deg" max:"90 deg" default:"90 deg" doc:"the greatest such angle"`
 
-	Every     platform.Number `unit:"s" above:"0 s" optional:"yes" doc:"the time between scans; without it, entries and exits have their exact times"`
-	First     platform.Number `unit:"s" min:"0 s" optional:"yes" doc:"the time from starting to work to the first scan; one period by default"`
-	LoseAfter platform.Number `param:"lose_after" min:"1" enum:"never" optional:"yes" doc:"the scans in a row that must miss a contact to lose it; 1 by default, 3 with a probability or law"`
+	Every     platform.Number `unit:"s" above:"0 s" optional:"yes" read:"use" doc:"the time between scans; without it, entries and exits have their exact times"`
+	First     platform.Number `unit:"s" min:"0 s" optional:"yes" read:"use" doc:"the time from starting to work to the first scan; one period by default"`
+	LoseAfter platform.Number `param:"lose_after" min:"1" enum:"never" optional:"yes" read:"use" doc:"the scans in a row that must miss a contact to lose it; 1 by default, 3 with a probability or law"`
 
 	Probability platform.Formula[detection] `min:"0" max:"1" optional:"yes" doc:"the chance that a scan detects the contact it, as in exp(-it.distance / 2 km); multiplies that of a law or a radar"`
 	Law         string                      `enum:"definite-range,inverse-cube" optional:"yes" doc:"a law of search that gives the range and the probability from sweep_width"`
@@ -138,7 +138,26 @@ func installSensor(slot *platform.Slot, set *sensorSettings) {
 	} else {
 		s.installScans()
 	}
+	s.followSettings()
 	s.declareForks()
+}
+
+func (s *sensor) followSettings() {
+	s.slot.Follow("range", s.Range, func(p *platform.Platform) {
+		s.state.Of(p).Range = s.Range.Of(p)
+		s.refresh(p)
+	})
+	s.slot.Follow("direction", s.Direction, func(p *platform.Platform) {
+		s.state.Of(p).Direction = s.Direction.Of(p)
+		s.refresh(p)
+	})
+}
+
+// refresh makes a sensor without scans notice that its cover has changed.
+func (s *sensor) refresh(p *platform.Platform) {
+	if s.watch != nil {
+		s.watch.Refresh(p)
+	}
 }
 
 // rangeOf returns the range of one platform's sensor. That in the state may be from before a fork
@@ -244,9 +263,8 @@ func (s *sensor) declareNames() {
 		return held
 	})
 	platform.Command(s.slot, "point", "turns the middle of the sector to a direction", func(p *platform.Platform, a direction) {
-		if s.state.Of(p).Direction = a.Direction; s.watch != nil {
-			s.watch.Refresh(p)
-		}
+		s.state.Of(p).Direction = a.Direction
+		s.refresh(p)
 	}).OnUse(func(u platform.Use) {
 		if s.Sector == 360 {
 			u.Errorf("give it one, as in sector: 90 deg", "%s has no sector to point", s.slot)

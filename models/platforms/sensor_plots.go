@@ -10,7 +10,7 @@ import (
 )
 
 type plotSettings struct {
-	FalseAlarms platform.Number `param:"false_alarms" min:"0" max:"1000" optional:"yes" doc:"the mean of the Poisson number of false alarms in a scan, which are uniform over the area of its range and sector"`
+	FalseAlarms platform.Number `param:"false_alarms" min:"0" max:"1000" optional:"yes" read:"use" doc:"the mean of the Poisson number of false alarms in a scan, which are uniform over the area of its range and sector"`
 }
 
 type falseAlarm struct {

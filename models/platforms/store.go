@@ -9,9 +9,9 @@ import (
 )
 
 type storeSettings struct {
-	Capacity platform.Number `unit:"own" above:"0" doc:"the most that it holds, in any unit"`
-	Level    platform.Number `unit:"own" min:"0" optional:"yes" doc:"what it holds at the start; full by default"`
-	Drain    platform.Number `unit:"own/s" default:"0" doc:"what it loses in a time; negative to fill"`
+	Capacity platform.Number `unit:"own" above:"0" read:"steps" doc:"the most that it holds, in any unit"`
+	Level    platform.Number `unit:"own" min:"0" optional:"yes" read:"start" doc:"what it holds at the start; full by default"`
+	Drain    platform.Number `unit:"own/s" default:"0" read:"steps" command:"set_drain" doc:"what it loses in a time; negative to fill"`
 }
 
 type storeState struct {
@@ -36,7 +36,8 @@ func storePart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "store", Role: platform.StoreRole, Author: author, Version: 1,
 		Summary: "holds fuel, charge or goods, and drains or fills steadily",
-		Doc:     "The level stays between 0 and the capacity. It does not drain while the store is not working.",
+		Doc: "The level stays between 0 and the capacity: if the capacity falls, what is above it is lost. " +
+			"It does not drain while the store is not working.",
 		Example: "{is: store, capacity: 1 kWh, drain: 1.2 kW}",
 	}, installStore)
 }
@@ -68,6 +69,15 @@ func installStore(slot *platform.Slot, set *storeSettings) {
 	})
 	slot.OnSwitch(func(p *platform.Platform, working bool) {
 		s.change(p, func(state *storeState) { state.Working = working })
+	})
+	slot.Follow("capacity", set.Capacity, func(p *platform.Platform) {
+		s.change(p, func(state *storeState) {
+			state.Capacity = set.Capacity.Of(p)
+			state.Level = min(state.Level, state.Capacity)
+		})
+	})
+	slot.Follow("drain", set.Drain, func(p *platform.Platform) {
+		s.change(p, func(state *storeState) { state.Drain = set.Drain.Of(p) })
 	})
 	s.declareNames()
 }

@@ -160,7 +160,9 @@ func (d distribution) compile(c *Call) *Expr {
 	e := &Expr{Type: args[0].Type, Number: func(f *Frame) float64 { return d.draw(f.Rand, parameters(f)) }}
 	if d.isExponential(args) {
 		e.Memoryless = exponentialDraw(c, args[0])
+		e.Exponential = !args[0].fleeting
 	}
+	e.driftsWith(args...)
 	switch d.support {
 	case notNegative:
 		e.Within(0, math.Inf(1))
@@ -199,5 +201,14 @@ func chance(c *Call) *Expr {
 			return false
 		}}).From()
 	}
-	return &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool { return f.Rand.Bernoulli(p.Number(f)) }}
+	e := &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool { return f.Rand.Bernoulli(p.Number(f)) }}
+	e.driftsWith(p)
+	return e
+}
+
+// driftsWith makes a draw depend on time as its parameters do.
+func (e *Expr) driftsWith(parameters ...*Expr) {
+	e.Drifts = slices.ContainsFunc(parameters, func(p *Expr) bool { return p.Drifts })
+	e.Clocked = areClocked(parameters)
+	e.Next = nextOfAny(parameters)
 }

@@ -123,6 +123,8 @@ type Expr struct {
 	Lasting bool
 	// Memoryless is nil unless the value is an exponential draw whose mean lasts.
 	Memoryless *Memoryless
+	// Exponential is set for any exponential draw, also if its mean changes.
+	Exponential bool
 	// Veto, unless nil, tells of some records for which a number is inf.
 	Veto *Veto
 	// Bounds, unless nil, holds the least and greatest value of a number, or of a position's Z.
@@ -234,7 +236,7 @@ func NewFunction(call func(*Call) *Expr) *Expr { return &Expr{Type: Type{Kind: F
 // has failed, drifts if one drifts, and is computed at once if all are constant.
 func (e *Expr) From(operands ...*Expr) *Expr {
 	if !e.Drifts {
-		e.Clocked = !slices.ContainsFunc(operands, func(o *Expr) bool { return o.Drifts && !o.Clocked })
+		e.Clocked = areClocked(operands)
 	}
 	if e.Next == nil && !e.Drifts {
 		e.Next = nextOfAny(operands)
@@ -255,6 +257,11 @@ func (e *Expr) From(operands ...*Expr) *Expr {
 		return e
 	}
 	return e.attempt(e.computed)
+}
+
+// areClocked reports whether all operands that drift are Clocked.
+func areClocked(operands []*Expr) bool {
+	return !slices.ContainsFunc(operands, func(o *Expr) bool { return o.Drifts && !o.Clocked })
 }
 
 func (e *Expr) lasts() bool { return e.Const || e.Lasting && !e.Drifts }

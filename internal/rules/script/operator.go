@@ -230,11 +230,13 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 	case syntax.STAR:
 		e.Type.Dim, possible = a.Type.Dim.Times(b.Type.Dim, 1)
 		e.Memoryless = cmp.Or(a.Memoryless.times(b), b.Memoryless.times(a))
+		e.Exponential = a.Exponential && !b.fleeting || b.Exponential && !a.fleeting
 		e.Number = func(f *Frame) float64 { return fp.Unfused(x(f) * y(f)) }
 		e.spanning(aLow*bLow, aLow*bHigh, aHigh*bLow, aHigh*bHigh)
 	case syntax.SLASH:
 		e.Type.Dim, possible = a.Type.Dim.Times(b.Type.Dim, -1)
 		e.Memoryless = a.Memoryless.over(b)
+		e.Exponential = a.Exponential && !b.fleeting
 		y = nonZero(at, b)
 		e.Number = func(f *Frame) float64 { return x(f) / y(f) }
 		if bLow > 0 || bHigh < 0 {
