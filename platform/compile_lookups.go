@@ -137,7 +137,7 @@ func (l *lookup) readWeekdays() bool {
 func (l *lookup) checkTimes() {
 	columns := l.node.Get("columns").Entries()
 	last := 0.0
-	clocks := l.Key == secondsType() && l.Period == 0 && l.Otherwise == nil
+	clocks := l.Key == secondsType()
 	for i, row := range l.Rows {
 		_, _, isClock := quantity.ReadClock(l.placeOf(i).Text())
 		if len(columns) > 0 { // the text of a cell is not kept
@@ -146,12 +146,17 @@ func (l *lookup) checkTimes() {
 		last = max(last, row.Key)
 		clocks = clocks && isClock
 	}
-	if len(columns) > 0 && l.daily && last > 0 && last*3600 <= l.Period {
+	spansDays := clocks && last >= sim.Hour.Seconds() && l.compiler.builder.End() > sim.Time(sim.Day)
+	switch {
+	case len(columns) > 0 && l.daily && last > 0 && last*3600 <= l.Period:
 		columns[0].Value.Errorf(`if they are hours, write "`+columns[0].Key+`: h"`,
 			"the keys are read as seconds, and end at %g s after midnight", last)
-	} else if clocks && last >= sim.Hour.Seconds() && l.compiler.builder.End() > sim.Time(sim.Day) {
+	case spansDays && l.Period == 0 && l.Otherwise == nil:
 		l.node.Key().Warnf(`add "repeat: 1 d", or give the keys a unit such as h`,
 			"the keys look like times of day, but the last value holds from the first day on")
+	case spansDays && l.weekly && last < sim.Day.Seconds():
+		l.node.Key().Warnf(`write "repeat: 1 d", or give the keys their days, as in "Mon 8:00"`,
+			"the keys look like times of day, but the last value holds for the rest of the week")
 	}
 }
 

@@ -255,7 +255,8 @@ func (s *Sweep) checkOutputs(r Row) error {
 		if _, has := r.Outputs[name]; has {
 			continue
 		}
-		names, hint := slices.Sorted(maps.Keys(r.Outputs)), ""
+		names := slices.DeleteFunc(slices.Sorted(maps.Keys(r.Outputs)), standsForAnyLabel)
+		hint := ""
 		if near := scenario.Nearest(name, names); near != "" {
 			hint = fmt.Sprintf("did you mean %q? ", near)
 		}
@@ -267,7 +268,8 @@ func (s *Sweep) checkOutputs(r Row) error {
 
 func checkCount(outputs int) error {
 	if outputs > maxOutputs {
-		return usage.Errorf("the model has more than %d numeric results: choose among them with sweep.outputs", maxOutputs)
+		return usage.Errorf("the model has more than %d numeric results: choose among them with sweep.outputs, "+
+			"naming each label that you need, as in wait.of.8.mean", maxOutputs)
 	}
 	return nil
 }

@@ -272,8 +272,13 @@ func flatten(to map[string]any, name string, value any) {
 
 // shows reports whether an output belongs in the tables.
 func (s *Sweep) shows(name string) bool {
-	hidden := strings.HasPrefix(name, seriesPrefix) || strings.Contains(name, resultpath.ByLabel+"."+resultpath.AnyLabel)
+	hidden := strings.HasPrefix(name, seriesPrefix) || standsForAnyLabel(name)
 	return len(s.Outputs) == 0 && !hidden || slices.Contains(s.wanted, name)
+}
+
+// standsForAnyLabel reports whether an output only holds the value for labels that never occurred.
+func standsForAnyLabel(name string) bool {
+	return strings.Contains(name, resultpath.ByLabel+"."+resultpath.AnyLabel)
 }
 
 // reusable reports whether a stored row is still valid. It may not be if on_error, outputs or

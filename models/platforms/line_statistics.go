@@ -1,6 +1,8 @@
 package platforms
 
 import (
+	"math"
+
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -89,7 +91,10 @@ func (s *lineStatistics) warnOfLeftOut(f *sim.Final, slot *platform.Slot) {
 		f.Warnf("%s: %.0f of %.0f gave up or were refused, and wait counts only those who were "+
 			"served: show %s.refused beside it under results", slot, gone, came, slot)
 	}
-	if waiting/came >= notableLeftOut {
+	// A slight overload leaves a small share waiting however long the run is. But chance alone
+	// moves a queue by only about the square root of the number of arrivals.
+	keepsGrowing := waiting > 2*math.Sqrt(came)
+	if waiting/came >= notableLeftOut || keepsGrowing {
 		f.Warnf("%s: %.0f of %.0f still wait at the end, and wait and delayed leave them out: "+
 			"if the queue keeps growing, add capacity, and otherwise run for longer",
 			slot, waiting, came)

@@ -144,3 +144,22 @@ platforms: [{template: ward}, {template: guest}]
 		}
 	}
 }
+
+func TestALongRunWarnsOfASlightOverload(t *testing.T) {
+	for hold, want := range map[string][]string{"1.04 s": {"still wait at the end"}, "0.99 s": nil} {
+		r := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
+end: 4000 s
+templates:
+  hall:
+    parts: {gates: resource}
+    rules: [{every: 1 s, do: spawn(guest)}]
+  guest:
+    parts: {gate: {is: ticket, for: gates}}
+    rules: [{on: start, do: gate.request(hold=%s)}, {on: gate.released, do: remove()}]
+platforms: [{template: hall}]
+`, hold)).Run()
+		if got := r.Final.Warnings(); !slices.EqualFunc(got, want, strings.Contains) {
+			t.Errorf("holds of %s: got the warnings %q, want %q", hold, got, want)
+		}
+	}
+}

@@ -35,6 +35,7 @@ type interrupter struct {
 	own                    platform.State[interrupterState]
 	byPriority, byCapacity platform.Text
 	interruptions, pauses  lineSeries
+	pauseLengths           lineSeries
 }
 
 // newInterrupter is called before newLine, so that a resource that is removed releases its paused
@@ -52,6 +53,8 @@ func newInterrupter(r *resource) *interrupter {
 			"the interruptions, by priority or at the end of a shift")
 		in.pauses = defineLineSeries(slot, sim.GaugeSeries, "paused", "",
 			"the interrupted requests that wait to resume")
+		in.pauseLengths = defineLineSeries(slot, sim.SampleSeries, "pause", "s",
+			"the time from an interruption to the resumption, which is not part of wait")
 	})
 	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		for at := len(r.line.jobs(p)) - 1; at >= 0; at-- {
@@ -70,6 +73,7 @@ func (in *interrupter) started(p *platform.Platform, j job[loan], number int) {
 	at, wasPaused := slices.BinarySearchFunc(own.Begun, j, compare)
 	if wasPaused {
 		own.Begun[at].Number = number
+		in.pauseLengths.write(p, p.Now().Sub(j.Since).Seconds())
 		in.countPaused(p, -1)
 	} else {
 		own.Begun = slices.Insert(own.Begun, at, begun{j, number})

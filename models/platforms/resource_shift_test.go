@@ -287,3 +287,42 @@ platforms: [{template: centre}, {template: van}, {template: van, vars: {rank: 2}
 		})
 	}
 }
+
+func TestAPauseLastsUntilTheNextShift(t *testing.T) {
+	r := platformtest.New(t, platforms.Model(), `
+end: 20 h
+tables:
+  rota: {rows: {0 h: 1, 3 h: 0, 10 h: 1}}
+templates:
+  ward: {parts: {beds: {is: resource, capacity: rota(now), preemption: resume}}}
+  guest:
+    vars: {comes: 1 h, rank: 2}
+    parts: {bed: {is: ticket, for: beds}}
+    rules: [{on: start, after: comes, do: "bed.request(priority=rank, hold=2 h)"}]
+platforms: [{template: ward}, {template: guest}, {template: guest, vars: {comes: 2 h, rank: 1}}]
+`).Run()
+	r.Expect("ward.beds.wait.max", 0, 0)
+	r.Expect("ward.beds.pause.count", 1, 0)
+	r.Expect("ward.beds.pause.max", 8*3600-0.1, 1e-6) // the request takes a lookahead
+}
+
+func TestAWeeklyRotaWithoutDaysGetsAWarning(t *testing.T) {
+	for rota, want := range map[string]int{
+		`{repeat: 1 week, rows: {"8:00": 3, "20:00": 1}}`:         1,
+		`{repeat: 1 d, rows: {"8:00": 3, "20:00": 1}}`:            0,
+		`{repeat: 1 week, rows: {"Mon 8:00": 3, "Mon 20:00": 1}}`: 0,
+	} {
+		got := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
+start: 2025-03-03 00:00Z
+end: 14 d
+tables:
+  rota: %s
+templates:
+  ward: {parts: {beds: {is: resource, capacity: rota(now)}, bed: {is: ticket, for: beds}}}
+platforms: [{template: ward}]
+`, rota)).Load().Warnings
+		if len(got) != want {
+			t.Errorf("%s: got the warnings %q, want %d", rota, got, want)
+		}
+	}
+}
