@@ -27,14 +27,6 @@ type recording struct {
 // name is the name of a junction, truncated to fit a column.
 type name [24]byte
 
-type tripRow struct {
-	Trip   int32   `col:"trip"`
-	From   name    `col:"from"`
-	To     name    `col:"to"`
-	Depart float64 `col:"depart" unit:"s"`
-	Time   float64 `col:"travel_time" unit:"s"`
-}
-
 type linkRow struct {
 	Link     int32   `col:"link"`
 	From     name    `col:"from"`
@@ -236,30 +228,4 @@ func (t *Traffic) noteGridlock(c *sim.Context, s *junction, w *waiter, links int
 		Iteration: s.Iteration + 1, Junction: t.names[t.junctionOf(c.Self())],
 		Link: w.Journey.Vehicle.Link + 1, Links: links, Waited: c.Now().Sub(w.Arrived).Seconds(),
 	})
-}
-
-// finish ends a trip at its destination.
-func (t *Traffic) finish(c *sim.Context, v *vehicle) {
-	trip := &t.trips[v.trip()]
-	seconds := t.abandon(c, v)
-	if t.isLast(v.iteration()) {
-		t.tripTime.Observe(c, seconds)
-		t.tripRows.Write(c, tripRow{
-			Trip:   trip.Number,
-			From:   t.names[trip.From],
-			To:     t.names[trip.To],
-			Depart: trip.Depart.Seconds(),
-			Time:   seconds,
-		})
-	}
-}
-
-// abandon ends a trip wherever its vehicle is, and returns the seconds since the planned departure.
-func (t *Traffic) abandon(c *sim.Context, v *vehicle) float64 {
-	seconds := (c.Now() - t.startOf(v.iteration()) - t.trips[v.trip()].Depart).Seconds()
-	t.driving.Add(c, -1)
-	if t.Iterations > 1 {
-		t.iterationTime.Observe(c, int(v.iteration()), seconds)
-	}
-	return seconds
 }

@@ -159,6 +159,8 @@ type query struct {
 	// time depart, in milliseconds.
 	delays *delays
 	depart int64
+	// schedule, if not nil, adds the costs of the changes that last for a time.
+	schedule *schedule
 }
 
 const noLink = -1
@@ -261,6 +263,9 @@ func (r *Router) explore(s *search, q *query) int32 {
 // milliseconds into its trip.
 func (r *Router) cost(q *query, link int32, isFirst bool, elapsed int64) int64 {
 	cost := int64(r.steps[link].cost)
+	if q.schedule != nil {
+		cost += q.schedule.extraCost(link, q.depart+elapsed)
+	}
 	if q.delays != nil {
 		cost += q.delays.onLink(link, isFirst, q.depart+elapsed, cost)
 	}

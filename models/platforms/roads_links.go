@@ -130,21 +130,6 @@ func (m *roadMap) shareOfLink(edge int32, at sim.Vec) float64 {
 	return before / max(m.streets.Links[link].Length, atNode)
 }
 
-// nearestJunction returns the nearer end of the link that is nearest to a position, and the
-// distance to that link.
-func (m *roadMap) nearestJunction(at sim.Vec) (junction int32, distance float64) {
-	m.buildIndex()
-	spot := m.nearest(at)[0]
-	flat := m.flatten(at)
-	from := func(p sim.Vec) float64 { return flat.Plus(p.Times(-1)).Length() }
-	l := &m.streets.Links[m.streets.linkOf[spot.edge]]
-	junction = l.From
-	if from(m.flat[l.To]) < from(m.flat[l.From]) {
-		junction = l.To
-	}
-	return junction, from(m.flatAt(spot))
-}
-
 // alongLinks implements roadWays.between for a map of links, and takes only the allowed turns.
 func (w roadWays) alongLinks(starts, ends []roadSpot) (to roadSpot, legs []roadLeg, ok bool) {
 	least := math.Inf(1)

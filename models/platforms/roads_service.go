@@ -1,8 +1,6 @@
 package platforms
 
 import (
-	"slices"
-
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/geo"
 	"github.com/simnode/simnode/internal/geo/streets"
@@ -103,6 +101,7 @@ func newTraffic(slot *platform.Slot, set *roadsSettings, reader *demandReader) *
 		Interval:   set.Interval,
 		Iterations: set.Iterations,
 		Planners:   set.Planners,
+		Earlier:    hasEarlierRoads(slot),
 		Team:       slot.World().Team(),
 	}
 	demand := reader.read()
@@ -160,97 +159,4 @@ func assign(
 			"the equilibrium still has a gap of %.2g after %d rounds", assigned.Gap, assigned.Rounds)
 	}
 	return assigned
-}
-
-// fitToRun reports whether the iterations, intervals and trips fit into the run. If the scenario
-// has no end, it makes the run end with the last iteration.
-func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool {
-	b := slot.Builder()
-	all := sim.Time(o.Period.Mul(int64(o.Iterations)))
-	if b.End() == sim.Never {
-		b.SetEnd(all)
-	}
-	if started := int(max(b.End()-1, 0)/sim.Time(o.Period)) + 1; started < o.Iterations {
-		slot.Setting("iterations").Warnf("remove the scenario's end, or make it "+all.String(),
-			"the run ends in iteration %d of %d, since each takes %v",
-			started, o.Iterations, o.Period)
-		o.Iterations = started
-	}
-	missesIteration := func(t roads.Trip) bool {
-		return t.Depart >= sim.Time(o.Period-roads.ClosingTime)
-	}
-	if i := slices.IndexFunc(demand.Trips, missesIteration); i >= 0 && o.Iterations > 1 {
-		slot.Setting("period").Errorf("make it longer, with time for the last trips to arrive",
-			"trip %d starts at %v, when its iteration is over", i+1, demand.Trips[i].Depart)
-		return false
-	}
-	lastStart := sim.Time(o.Period.Mul(int64(o.Iterations - 1)))
-	longest := max(b.End().Sub(lastStart), min(o.Period, sim.Duration(b.End())))
-	if longest > o.Interval.Mul(roads.MaxIntervals) {
-		slot.Setting("interval").Errorf("make it longer, or the run shorter",
-			"an iteration of %v has more than %d intervals of %v",
-			longest, roads.MaxIntervals, o.Interval)
-		return false
-	}
-	missesRun := func(t roads.Trip) bool { return t.Depart >= b.End() }
-	if i := slices.IndexFunc(demand.Trips, missesRun); i >= 0 {
-		slot.Setting("file").Key().Warnf("remove the scenario's end, or correct the trip's departure",
-			"trip %d, and perhaps others, would start at %v, after the end",
-			i+1, demand.Trips[i].Depart)
-	}
-	if o.Iterations > 1 {
-		slot.Note("%d iterations of %v each", o.Iterations, o.Period)
-	}
-	return true
-}
-
-type signalRow struct {
-	Junction string       `col:"junction" also:"node,to"`
-	From     string       `col:"from" default:""`
-	Cycle    sim.Duration `col:"cycle" min:"1 s" max:"1 d"`
-	Green    sim.Duration `col:"green" min:"1 s"`
-	Start    sim.Duration `col:"start" also:"offset" default:"0 s" min:"0 s"`
-}
-
-// readSignals returns the plan of each link.
-func readSignals(slot *platform.Slot, set *roadsSettings, reader *demandReader) []roads.Signal {
-	net := reader.roads.streets.Streets
-	if set.Signals.Exists() && set.Signals.Text() == "none" {
-		warnOfUnused(slot, "there are no signals", "cycle")
-		return nil
-	}
-	plans := roads.UsualSignals(net, slot.World().Space().Spec().Kind == sim.Earth, set.Cycle)
-	if !set.Signals.Exists() {
-		return plans
-	}
-	table, rows := readTable[signalRow](set.Signals)
-	entries := map[string][]int{}
-	planned := map[int]bool{}
-	for i, l := range net.Links {
-		entries[net.Junctions[l.To].Name] = append(entries[net.Junctions[l.To].Name], i)
-	}
-	for i, row := range rows {
-		links := slices.DeleteFunc(slices.Clone(entries[row.Junction]), func(link int) bool {
-			return row.From != "" && net.Junctions[net.Links[link].From].Name != row.From
-		})
-		switch {
-		case entries[row.Junction] == nil:
-			table.Cell(i, "junction", row.Junction).Errorf(reader.junctionHelp(),
-				"no link ends at a junction called %q", row.Junction)
-		case len(links) == 0:
-			table.Cell(i, "from", row.From).Errorf("name the junction at which the link starts",
-				"no link leads from %q to %q", row.From, row.Junction)
-		case row.Green > row.Cycle:
-			table.Cell(i, "green", "").Errorf("give the length of the green time",
-				"%v of green are more than the cycle of %v", row.Green, row.Cycle)
-		case slices.ContainsFunc(links, func(link int) bool { return planned[link] }):
-			table.Cell(i, "junction", row.Junction).Errorf("give each link one row",
-				"a link to %q has a plan already", row.Junction)
-		}
-		for _, link := range links {
-			plans[link] = roads.Signal{Cycle: row.Cycle, Start: row.Start, Green: row.Green}
-			planned[link] = true
-		}
-	}
-	return plans
 }

@@ -3,6 +3,8 @@
 package streets
 
 import (
+	"cmp"
+
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/sim"
@@ -21,7 +23,21 @@ type Network struct {
 	Warnings []*geodata.Problem
 
 	conversion *crs.Conversion
+	// whole is nil unless links were dropped on islands and in one-way dead ends.
+	whole *Network
+	// forbidden holds the turn restrictions that Link.Next cannot express.
+	forbidden [][]int32
 }
+
+// Whole returns a network with the links that n lacks because they lie on islands or in one-way
+// dead ends. These links and their junctions follow those of n, which keep their indexes.
+func Whole(n *Network) *Network { return cmp.Or(n.whole, n) }
+
+// Forbidden lists the sequences of three or more links that no route may contain.
+func Forbidden(n *Network) [][]int32 { return n.forbidden }
+
+// Forbid adds a sequence to those that Forbidden lists.
+func Forbid(n *Network, links ...int32) { n.forbidden = append(n.forbidden, links) }
 
 // ConversionOf returns the conversion that was applied to a network's positions, or nil.
 func ConversionOf(n *Network) *crs.Conversion { return n.conversion }
@@ -88,4 +104,13 @@ type Link struct {
 	B, Power float64
 	// Toll is in the unit of the file.
 	Toll float64
+	// Ways lists the IDs of the ways of OpenStreetMap along the link, if the file has them.
+	Ways []int64
+	// Island is set if the link lies outside the largest connected part of an extract.
+	Island bool
+	// NoFrontage is set if no trip starts or ends beside the link, as on a motorway or in a tunnel.
+	NoFrontage bool
+	// Local is set if the link is closed to through traffic. A route takes it only where the route
+	// cannot avoid it.
+	Local bool
 }

@@ -32,6 +32,9 @@ type Options struct {
 	Profile string
 	// Earth is set for a run on the earth, rather than on a plane.
 	Earth bool
+	// Earlier selects the rules by which earlier programs read the file. The states of their stored
+	// runs refer to junctions, links and turns by the numbers that these rules give.
+	Earlier bool
 	// Team builds the network. The result is the same for any team.
 	Team sim.Team
 }

@@ -1,0 +1,69 @@
+package roads
+
+import (
+	"strings"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// load returns the share of a link's room that the waiting vehicles take. Without queues, it
+// returns the share of the link's capacity that is used.
+func (t *Traffic) load(link int32, waiting float64) float64 {
+	if a := t.assigned; a != nil {
+		return a.Flows[link] / (t.Network.Links[link].Capacity * a.Seconds)
+	}
+	return min(waiting/float64(t.links[link].room), 1)
+}
+
+// Draw shows the load of the links on a network, whose edge e is a piece of link linkOf[e]. It also
+// adds a GeoJSON file of the links to the run's output.
+func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
+	sim.Draw(t.junctions, sim.Style[junction]{
+		Hidden: true,
+		Label: func(id sim.EntityID, _ *junction) string {
+			return t.Network.Junctions[t.junctionOf(id)].Name
+		},
+	})
+	sim.DrawEdges(net, t.junctions, sim.EdgeStyle[junction]{
+		Name:   "load",
+		Max:    1,
+		Entity: func(a sim.Arc) sim.EntityID { return t.entityOf(t.links[linkOf[a.Edge]].to) },
+		Value: func(a sim.Arc, s *junction) float64 {
+			link := linkOf[a.Edge]
+			return t.load(link, float64(len(s.Queues[t.links[link].queue].Waiting)))
+		},
+	})
+	net.MapHistory(func(f *sim.Final) sim.EdgeHistory {
+		byLink, intervals := t.tallies(f)
+		history := sim.EdgeHistory{Name: "load", Every: t.Interval}
+		for range intervals {
+			history.Values = append(history.Values, make([]float32, len(linkOf)))
+		}
+		f.Team.Ranges(len(linkOf), linksPerTask, func(from, to int) {
+			for e := from; e < to; e++ {
+				for i, one := range byLink[linkOf[e]] {
+					history.Values[i][e] = float32(t.load(linkOf[e], t.meanQueue(one)))
+				}
+			}
+		})
+		return history
+	})
+	prefix := strings.Map(inFileName, strings.ToLower(t.Name))
+	t.builder.File(prefix+"_links.geojson", t.writeGeoJSON)
+}
+
+// inFileName replaces the letters that sim.Builder.File refuses.
+func inFileName(r rune) rune {
+	if r > 'z' {
+		return '_'
+	}
+	return r
+}
+
+// meanQueue estimates the mean length of a queue in an interval by Little's law.
+func (t *Traffic) meanQueue(one tally) float64 {
+	if one.Left == 0 {
+		return float64(one.Longest)
+	}
+	return min(float64(one.LeftWait)/float64(t.Interval), float64(one.Longest))
+}

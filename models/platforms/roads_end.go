@@ -1,0 +1,51 @@
+package platforms
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/internal/roads"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+// fitToRun reports whether the iterations, intervals and trips fit into the run. If the scenario
+// has no end, it makes the run end with the last iteration.
+func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool {
+	b := slot.Builder()
+	all := sim.Time(o.Period.Mul(int64(o.Iterations)))
+	if b.End() == sim.Never {
+		b.SetEnd(all)
+	}
+	if started := int(max(b.End()-1, 0)/sim.Time(o.Period)) + 1; started < o.Iterations {
+		slot.Setting("iterations").Warnf("remove the scenario's end, or make it "+all.String(),
+			"the run ends in iteration %d of %d, since each takes %v",
+			started, o.Iterations, o.Period)
+		o.Iterations = started
+	}
+	missesIteration := func(t roads.Trip) bool {
+		return t.Depart >= sim.Time(o.Period-roads.ClosingTime)
+	}
+	if i := slices.IndexFunc(demand.Trips, missesIteration); i >= 0 && o.Iterations > 1 {
+		slot.Setting("period").Errorf("make it longer, with time for the last trips to arrive",
+			"trip %d starts at %v, when its iteration is over", i+1, demand.Trips[i].Depart)
+		return false
+	}
+	lastStart := sim.Time(o.Period.Mul(int64(o.Iterations - 1)))
+	longest := max(b.End().Sub(lastStart), min(o.Period, sim.Duration(b.End())))
+	if longest > o.Interval.Mul(roads.MaxIntervals) {
+		slot.Setting("interval").Errorf("make it longer, or the run shorter",
+			"an iteration of %v has more than %d intervals of %v",
+			longest, roads.MaxIntervals, o.Interval)
+		return false
+	}
+	missesRun := func(t roads.Trip) bool { return t.Depart >= b.End() }
+	if i := slices.IndexFunc(demand.Trips, missesRun); i >= 0 {
+		slot.Setting("file").Key().Warnf("remove the scenario's end, or correct the trip's departure",
+			"trip %d, and perhaps others, would start at %v, after the end",
+			i+1, demand.Trips[i].Depart)
+	}
+	if o.Iterations > 1 {
+		slot.Note("%d iterations of %v each", o.Iterations, o.Period)
+	}
+	return true
+}

@@ -1,0 +1,60 @@
+package platforms
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/internal/roads"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+type signalRow struct {
+	Junction string       `col:"junction" also:"node,to"`
+	From     string       `col:"from" default:""`
+	Cycle    sim.Duration `col:"cycle" min:"1 s" max:"1 d"`
+	Green    sim.Duration `col:"green" min:"1 s"`
+	Start    sim.Duration `col:"start" also:"offset" default:"0 s" min:"0 s"`
+}
+
+// readSignals returns the plan of each link.
+func readSignals(slot *platform.Slot, set *roadsSettings, reader *demandReader) []roads.Signal {
+	net := reader.roads.streets.Streets
+	if set.Signals.Exists() && set.Signals.Text() == "none" {
+		warnOfUnused(slot, "there are no signals", "cycle")
+		return nil
+	}
+	plans := roads.UsualSignals(net, slot.World().Space().Spec().Kind == sim.Earth, set.Cycle)
+	if !set.Signals.Exists() {
+		return plans
+	}
+	table, rows := readTable[signalRow](set.Signals)
+	entries := map[string][]int{}
+	planned := map[int]bool{}
+	for i, l := range net.Links {
+		entries[net.Junctions[l.To].Name] = append(entries[net.Junctions[l.To].Name], i)
+	}
+	for i, row := range rows {
+		links := slices.DeleteFunc(slices.Clone(entries[row.Junction]), func(link int) bool {
+			return row.From != "" && net.Junctions[net.Links[link].From].Name != row.From
+		})
+		switch {
+		case entries[row.Junction] == nil:
+			table.Cell(i, "junction", row.Junction).Errorf(reader.junctionHelp(),
+				"no link ends at a junction called %q", row.Junction)
+		case len(links) == 0:
+			table.Cell(i, "from", row.From).Errorf("name the junction at which the link starts",
+				"no link leads from %q to %q", row.From, row.Junction)
+		case row.Green > row.Cycle:
+			table.Cell(i, "green", "").Errorf("give the length of the green time",
+				"%v of green are more than the cycle of %v", row.Green, row.Cycle)
+		case slices.ContainsFunc(links, func(link int) bool { return planned[link] }):
+			table.Cell(i, "junction", row.Junction).Errorf("give each link one row",
+				"a link to %q has a plan already", row.Junction)
+		}
+		for _, link := range links {
+			plans[link] = roads.Signal{Cycle: row.Cycle, Start: row.Start, Green: row.Green}
+			planned[link] = true
+		}
+	}
+	return plans
+}
