@@ -41,6 +41,7 @@ func (gf *geoFiles) readStreets(file, nodes scenario.Node, profile string) (*geo
 		return nil, false
 	}
 	key := streetKey{Options: streets.Options{Profile: profile, Earth: gf.world.earth}}
+	key.Earlier = !gf.doc.Corrected(streets.Correction)
 	var places *streets.Places
 	if nodes.Exists() && (f.format == streets.OSM || f.format == streets.Features) {
 		nodes.Warnf("remove it", "not used, because %s has the positions", gf.source.resolved(file).Text())

@@ -11,6 +11,10 @@ import (
 // Team returns the workers among which setup may divide its work; see scenario.Document.Team.
 func (w *World) Team() sim.Team { return w.compiler.doc.Team() }
 
+// Corrected reports whether an entry of the model's Corrections applies to the run; see
+// scenario.Document.Corrected.
+func (w *World) Corrected(entry string) bool { return w.compiler.doc.Corrected(entry) }
+
 // ReadDistricts returns each polygon of the file that a setting names, and reports the file's
 // problems. property is the property that holds the names of the districts; if it is empty, the
 // features' usual names are used. isFeatures is false if the setting does not name a file of

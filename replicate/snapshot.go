@@ -66,6 +66,9 @@ func Unpack(data []byte) (*Snapshot, error) {
 	return s, nil
 }
 
+// Bundle returns the packed scenario of the checkpoint's run, for scenario.Options.Continues.
+func (s *Snapshot) Bundle() []byte { return s.image.Bundle }
+
 // Check returns an error if a scenario cannot continue from the snapshot.
 func (s *Snapshot) Check(setup Setup) error {
 	_, _, err := s.open(s.withInputs(setup))

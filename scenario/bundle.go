@@ -32,10 +32,12 @@ const (
 )
 
 // bundleFormat is the version of the layout; see Bundle. A bundle that names large tables has
-// largeFormat, so that a program that would overlook them refuses it.
+// largeFormat, so that a program that would overlook them refuses it. Likewise, a bundle that lists
+// corrections has correctedFormat.
 const (
-	bundleFormat = 1
-	largeFormat  = 2
+	bundleFormat    = 1
+	largeFormat     = 2
+	correctedFormat = 3
 )
 
 // Bundle is a scenario packed with all its input files, so that another machine can load it without
@@ -67,6 +69,19 @@ type contents struct {
 	Tolerant bool `json:"tolerant,omitempty"`
 	// Large lists the large tables, sorted by name.
 	Large []LargeTable `json:"large,omitempty"`
+	// Corrections lists, sorted, the entries for which Document.Corrected has returned true.
+	Corrections []string `json:"corrections,omitempty"`
+}
+
+// format returns the oldest format that can hold the contents.
+func (c *contents) format() int {
+	switch {
+	case len(c.Corrections) > 0:
+		return correctedFormat
+	case len(c.Large) > 0:
+		return largeFormat
+	}
+	return bundleFormat
 }
 
 type packedFile struct {
@@ -98,6 +113,11 @@ func packRead(path string, o Options, read func(*scenarioFile) error) ([]byte, e
 		return nil, err
 	}
 	files := &keepingSource{source: f.files, left: maxUnpacked - int64(len(f.text)), kept: map[string][]byte{}}
+	if o.Continues != nil {
+		if files.origin, err = contentsOf(o.Continues); err != nil {
+			return nil, bundleProblem(err)
+		}
+	}
 	if err := read(&scenarioFile{f.path, f.text, files}); err != nil {
 		return nil, err
 	}
@@ -114,13 +134,13 @@ func pack(path string, scenario []byte, files *keepingSource) ([]byte, error) {
 	if n := len(names) + len(files.large); n > maxNames {
 		return nil, fmt.Errorf("the scenario references %d files, but a bundle holds at most %d", n, maxNames)
 	}
-	c := contents{Format: bundleFormat, Scenario: strings.ToValidUTF8(path, "?"), Files: []packedFile{}, Tolerant: !isVerbatim(files)}
+	c := contents{Scenario: strings.ToValidUTF8(path, "?"), Files: []packedFile{}, Tolerant: !isVerbatim(files)}
 	for _, name := range names {
 		c.Files = append(c.Files, packedFile{name, strings.ToValidUTF8(files.shown(name), "?")})
 	}
-	if c.Large = files.largeTables(); len(c.Large) > 0 {
-		c.Format = largeFormat
-	}
+	c.Large = files.largeTables()
+	c.Corrections = files.corrections
+	c.Format = c.format()
 	list, err := json.Marshal(c)
 	if err != nil {
 		return nil, err
@@ -201,6 +221,8 @@ type bundleSource struct {
 	tolerant bool
 	large    []LargeTable
 	store    TableStore
+	// index is nil for a scenario that was never packed.
+	index *contents
 }
 
 func (u *bundleSource) openLarge(name string) (*pinnedFile, *fault) {
@@ -258,16 +280,21 @@ func decompress(data []byte) (*zstd.Decoder, error) {
 // LargeTables lists the tables that a bundle names but does not hold. It lists none for data that
 // CheckBundle refuses for its index.
 func LargeTables(bundle []byte) []LargeTable {
-	z, err := decompress(bundle)
-	if err != nil {
-		return nil
-	}
-	defer z.Close()
-	c, err := (&bundleReader{tar: tar.NewReader(z), left: maxUnpacked}).contents()
+	c, err := contentsOf(bundle)
 	if err != nil {
 		return nil
 	}
 	return c.Large
+}
+
+// contentsOf reads only the index of a bundle.
+func contentsOf(bundle []byte) (*contents, error) {
+	z, err := decompress(bundle)
+	if err != nil {
+		return nil, err
+	}
+	defer z.Close()
+	return (&bundleReader{tar: tar.NewReader(z), left: maxUnpacked}).contents()
 }
 
 // bundleReader reads the entries of a bundle in their order.
@@ -283,6 +310,7 @@ func (a *bundleReader) read(keep bool) (*bundleSource, error) {
 		return nil, err
 	}
 	u := &bundleSource{path: c.Scenario, tolerant: c.Tolerant, files: map[string][]byte{}, show: map[string]string{}, large: c.Large}
+	u.index = c
 	for _, t := range c.Large {
 		u.show[t.Name] = t.Shown
 	}
@@ -313,7 +341,7 @@ func (a *bundleReader) contents() (*contents, error) {
 	if err := json.Unmarshal(data, c); err != nil {
 		return nil, fmt.Errorf("its %s cannot be read: %s", contentsEntry, shorten(err.Error()))
 	}
-	if c.Format != bundleFormat && (c.Format != largeFormat || len(c.Large) == 0) {
+	if c.Format != bundleFormat && c.Format != c.format() {
 		return nil, fmt.Errorf("it has format %d, but this program reads format %d", c.Format, bundleFormat)
 	}
 	if c.Scenario == "" || len(c.Scenario) > maxShownName {

@@ -55,6 +55,8 @@ type Document struct {
 	notes    []string
 	// inputs holds the hash of every file that was read, and of every text given to DependsOn.
 	inputs map[string][32]byte
+	// corrections holds the results of Corrected.
+	corrections map[string]bool
 }
 
 // documentFiles holds the files of a scenario, for all points and replications of its sweep.
@@ -192,7 +194,9 @@ func (l *loader) setUpDocument() {
 	for _, key := range l.reader().Sections() {
 		yamltree.RejoinCalls(l.root.Present(key), key, l.add)
 	}
-	if l.setUp(); l.count == 0 {
+	l.setUp()
+	l.reviewCorrections()
+	if l.count == 0 {
 		warnings := slices.Concat(l.runWarnings(), l.recordReader().setTracks(l.scenario.Program))
 		l.scenario.warnings = warnings
 		l.scenario.Notes, l.scenario.Warnings = l.document.notes, warningLines(warnings)
@@ -222,7 +226,7 @@ func (l *loader) setUpVariedLibraries() {
 func (l *loader) newDocument() (*Document, Reader) {
 	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.own.asTexts,
 		reported: map[Problem]bool{}, inputs: map[string][32]byte{}, team: l.options.Team,
-		parsed: l.options.Parsed, paired: l.isPaired()}
+		parsed: l.options.Parsed, paired: l.isPaired(), corrections: map[string]bool{}}
 	if request := l.options.request; request != nil {
 		d.analysis = analysis.New(*request)
 	}

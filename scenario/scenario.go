@@ -23,6 +23,9 @@ type Options struct {
 	Replications int
 	// Packed, unless nil, is the packed scenario that the caller has fetched from path.
 	Packed []byte
+	// Continues, unless nil, is the bundle of the run that forks start from. Pack and PackSweep then
+	// apply only the corrections of that run; see Document.Corrected.
+	Continues []byte
 	// Keep, unless nil, lets setup leave out states; see sim.NewPartialProgram.
 	Keep sim.Keep
 	// Entities is the number of entities if it is known, or 0. With Keep, it saves memory.
@@ -60,6 +63,8 @@ type Scenario struct {
 	Set []string
 	// Warnings describes unused input and assumptions made about the input, one line each.
 	Warnings []string
+	// Uncorrected is the warning that a stored run keeps earlier rules, or ""; see Document.Corrected.
+	Uncorrected string
 	// Notes says what the model has derived from the scenario, one line each.
 	Notes []string
 	// Program is what an engine runs. It may be used for one run.

@@ -72,6 +72,10 @@ type keepingSource struct {
 	kept map[string][]byte
 	// large may be nil.
 	large map[string]*pinnedFile
+	// corrections becomes contents.Corrections.
+	corrections []string
+	// origin is the index of Options.Continues, or nil.
+	origin *contents
 }
 
 func (k *keepingSource) openLarge(name string) (*pinnedFile, *fault) {

@@ -1,14 +1,17 @@
 package server
 
 import (
+	"bytes"
 	"context"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -75,12 +78,16 @@ func checkOrigin(ctx context.Context, plan *session.Plan, from *control.Origin, 
 // archive's ending or newest checkpoint. end is nil unless the run has finished. If end is nil,
 // spotCheck keeps a sample for the ending to come.
 func (r *rank) spotCheck(ctx context.Context, plan *session.Plan, end *ending) (err error) {
+	from, newest, err := r.store.newest(ctx, nil)
+	if err == nil && from != "" {
+		plan, err = r.archivedPlan(ctx, plan, from)
+	}
+	if err != nil && end == nil { // a finished run does not need its checkpoints
+		return &RankError{err}
+	}
 	note := ""
+	err = nil
 	if end == nil {
-		var newest *checkpoint.Manifest
-		if _, newest, err = r.store.newest(ctx, nil); err != nil {
-			return &RankError{err}
-		}
 		note, err = plan.SpotCheckOn(ctx, r.config.JobNodes, saved.PointOf(newest).Sample, false)
 		r.store.sample = plan.Sample()
 	} else if end.Sample != nil {
@@ -90,8 +97,28 @@ func (r *rank) spotCheck(ctx context.Context, plan *session.Plan, end *ending) (
 		return usage.Errorf("%s: %v: use that program, or another --archive (on Kubernetes, "+
 			"another --name or --path)", r.store, err)
 	}
-	if note != "" {
+	if note = spotcheck.JoinNotes(note, plan.Uncorrected); note != "" {
 		r.log.Warn(note)
 	}
 	return err
+}
+
+// archivedPlan returns the plan of a job that continues from a checkpoint, or own after an error.
+// Such a job has the archived bundle, which may lack a correction that the rank's own has.
+func (r *rank) archivedPlan(ctx context.Context, own *session.Plan, from string) (*session.Plan, error) {
+	name, _, _ := api.ParseFrom(from) // rankStore.newest has written it
+	run, err := r.store.Sub(name)
+	if err != nil {
+		return own, err
+	}
+	bundle, err := run.Bundle(ctx)
+	if err != nil || bytes.Equal(bundle, own.Bundle) {
+		return own, err
+	}
+	unpacker := session.Unpacker{Tables: r.config.ownTables}
+	plan, err := unpacker.UnpackOutline(own.Name, bundle, []sim.Model{own.Model}, own.Spec)
+	if err != nil {
+		return own, err
+	}
+	return plan, nil
 }

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -189,5 +190,6 @@ func (w *workspace) checkFinished(ctx context.Context) error {
 		return err
 	}
 	w.uncorrected = strings.TrimPrefix(p.sample.Mixed[len(was.Mixed):], "; ")
+	w.uncorrected = cmp.Or(w.uncorrected, p.Uncorrected)
 	return nil
 }

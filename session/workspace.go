@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/simnode/simnode/archive"
@@ -299,7 +300,7 @@ func (w *workspace) finishedBefore() (*summary.Summary, error) {
 	if err != nil {
 		return nil, err
 	}
-	if w.uncorrected != "" {
+	if w.uncorrected != "" && !slices.Contains(s.Warnings, w.uncorrected) {
 		s.Warnings = append(s.Warnings, w.uncorrected)
 	}
 	where := "its results are not in " + d.Out() + " any more"

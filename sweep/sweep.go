@@ -89,15 +89,22 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 		}
 		where = where[:i]
 	}
+	var origin []byte
 	if s.From != "" {
 		if s.Fork, s.ForkNote, err = replicate.PackChecked(ctx, where, number, models); err != nil {
 			return nil, err
 		}
-		if s.End, err = endAfter(s.Fork, s.End); err != nil {
+		from, err := replicate.Unpack(s.Fork)
+		if err != nil {
 			return nil, err
 		}
+		if s.End, err = endAfter(from, s.End); err != nil {
+			return nil, err
+		}
+		origin = from.Bundle()
 	}
 	options := s.options(models)
+	options.Continues = origin
 	if archive.IsObjectStore(s.Name) {
 		if options.Packed, err = archive.Download(ctx, s.Name, scenario.MaxPacked); err != nil {
 			return nil, storeError(err)
@@ -130,7 +137,7 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 }
 
 // endAfter turns an end such as "from+10 min" into the time that long after a fork's checkpoint.
-func endAfter(fork []byte, end string) (string, error) {
+func endAfter(from *replicate.Snapshot, end string) (string, error) {
 	text, relative := strings.CutPrefix(strings.TrimSpace(end), "from+")
 	if !relative {
 		return end, nil
@@ -138,10 +145,6 @@ func endAfter(fork []byte, end string) (string, error) {
 	length, err := scenario.ParseInputValue(nil, &sim.InputField{Type: sim.DurationInput}, text)
 	if err != nil {
 		return "", usage.Errorf("--end: %w", err)
-	}
-	from, err := replicate.Unpack(fork)
-	if err != nil {
-		return "", err
 	}
 	return from.At.Add(sim.Duration(length.Whole)).String(), nil
 }

@@ -5,6 +5,7 @@ package platforms
 import (
 	"slices"
 
+	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -53,6 +54,7 @@ func Model(own ...platform.Part) sim.Model {
 			"the first lookahead of a dispatcher's capacity",
 			"bearings under large range errors",
 			"movers, sensors, stores and failures under step tables",
+			streets.Correction,
 		},
 	}, slices.Concat(Parts(), own)...)
 }
