@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/sim"
 )
 
 // Assignment is Wardrop's equilibrium under the travel-time functions of the links: no route that
@@ -49,6 +50,8 @@ type pair struct {
 type routeFlow struct {
 	links       []int32
 	trips, sent float64
+	// penalty is the price of entering local streets, in seconds.
+	penalty float64
 }
 
 // assigner finds an Assignment by gradient projection (Jayakrishnan and others, 1994).
@@ -59,19 +62,18 @@ type assigner struct {
 	fixed []float64
 	// slopes holds the derivative of each link's travel time with respect to its flow.
 	slopes []float64
-	// costs holds the cost of the cheapest route from the current origin to the end of each link.
+	// costs holds the whole cost of each link in the router's unit, which is the millisecond.
 	costs []float64
-	// previous holds the link that precedes each link on its cheapest route.
-	previous []int32
-	// arrivals holds the last link of the cheapest route to each junction.
+	// search holds the cheapest routes from the current origin.
+	search search
+	// arrivals holds the last label of the cheapest route to each junction.
 	arrivals []int32
-	exits    [][]int32
 	// marks is scratch space for eachDifference. It is all zeros between calls.
 	marks []int8
 }
 
 // Assign computes the equilibrium of a demand, and stops once Assignment.Gap is at most gap. fixed
-// returns the cost of a link besides its travel time, in seconds.
+// returns the cost of a link besides its travel time, in seconds, or +Inf if the link is closed.
 func Assign(
 	net *streets.Network, d *Demand, fixed func(l *streets.Link) float64, gap float64,
 ) (*Assignment, error) {
@@ -81,20 +83,25 @@ func Assign(
 		fixed:    make([]float64, n),
 		slopes:   make([]float64, n),
 		costs:    make([]float64, n),
-		previous: make([]int32, n),
 		marks:    make([]int8, n),
 		arrivals: make([]int32, len(net.Junctions)),
-		exits:    make([][]int32, len(net.Junctions)),
 	}
 	a.Flows = make([]float64, n)
 	a.Times = make([]float64, n)
 	a.Seconds = float64(d.Hours()) * 3600
+	// The router knows only which links are closed. The costs come with each query.
+	closures := make([]float64, n)
 	for i := range net.Links {
-		l := &net.Links[i]
-		a.fixed[i] = max(fixed(l), 0)
-		a.exits[l.From] = append(a.exits[l.From], int32(i))
+		if cost := fixed(&net.Links[i]); math.IsInf(cost, 1) {
+			closures[i] = cost
+		} else {
+			a.fixed[i] = max(cost, 0)
+		}
 		a.load(int32(i), 0)
 	}
+	a.search.router = newRouterWithoutLandmarks(sim.Team{}, net, func(link int) float64 {
+		return closures[link]
+	})
 	pairs := d.pairs()
 	sameOrigin := func(p, q pair) bool { return p.from == q.from }
 	origins := len(slices.CompactFunc(slices.Clone(pairs), sameOrigin))
@@ -152,6 +159,7 @@ func (a *assigner) load(link int32, change float64) {
 	extra := fp.Unfused(l.FreeTime * l.B * min(power(load, l.Power), 1e100))
 	a.Times[link] = l.FreeTime + extra
 	a.slopes[link] = extra * l.Power / (load * capacity)
+	a.costs[link] = a.cost(link) * 1000
 }
 
 func power(x, exponent float64) float64 {
@@ -163,68 +171,38 @@ func power(x, exponent float64) float64 {
 
 func (a *assigner) cost(link int32) float64 { return a.Times[link] + a.fixed[link] }
 
-// search finds the cheapest routes from an origin, by Dijkstra's algorithm.
-func (a *assigner) search(origin int32) {
-	for i := range a.costs {
-		a.costs[i] = math.Inf(1)
-	}
-	for j := range a.arrivals {
-		a.arrivals[j] = noLink
-	}
-	var frontier heap
-	offer := func(links []int32, from int32, reached float64) {
-		for _, link := range links {
-			if cost := reached + a.cost(link); cost < a.costs[link] {
-				a.costs[link], a.previous[link] = cost, from
-				frontier.push(entry{math.Float64bits(cost), link})
-			}
-		}
-	}
-	offer(a.exits[origin], noLink, 0)
-	for len(frontier) > 0 {
-		if e := frontier.pop(); e.key == math.Float64bits(a.costs[e.item]) {
-			l := &a.net.Links[e.item]
-			if a.arrivals[l.To] == noLink {
-				a.arrivals[l.To] = e.item
-			}
-			offer(l.Next, e.item, a.costs[e.item])
-		}
-	}
-}
-
-// eachReached calls f for each pair whose destination can be reached, with the last link of the
-// pair's cheapest route.
-func (a *assigner) eachReached(pairs []pair, f func(p *pair, last int32)) {
+// eachReached calls f for each pair whose destination can be reached, with the pair's cheapest
+// route. The route's links are valid only until f returns.
+func (a *assigner) eachReached(pairs []pair, f func(p *pair, cheapest routeFlow)) {
+	router := a.search.router
 	for i := range pairs {
 		p := &pairs[i]
 		if i == 0 || p.from != pairs[i-1].from {
-			a.search(p.from)
+			a.search.reachAll(&query{first: router.exits[p.from], surcharges: a.costs}, a.arrivals)
 		}
-		if last := a.arrivals[p.to]; last != noLink {
-			f(p, last)
+		if last := a.arrivals[p.to]; last != noLabel {
+			links := a.search.trace(last)
+			f(p, routeFlow{links: links, penalty: router.penaltyOf(links) / 1000})
 		}
 	}
 }
 
 // addRoutes adds the cheapest route of each pair to the pair's routes, unless it is known already.
 func (a *assigner) addRoutes(pairs []pair) {
-	var links []int32
-	isKnown := func(r routeFlow) bool { return slices.Equal(r.links, links) }
-	a.eachReached(pairs, func(p *pair, last int32) {
-		links = links[:0]
-		for ; last != noLink; last = a.previous[last] {
-			links = append(links, last)
+	a.eachReached(pairs, func(p *pair, cheapest routeFlow) {
+		isSame := func(r routeFlow) bool { return slices.Equal(r.links, cheapest.links) }
+		if slices.ContainsFunc(p.routes, isSame) {
+			return
 		}
-		slices.Reverse(links)
+		cheapest.links = slices.Clone(cheapest.links)
 		if len(p.routes) == 0 {
-			p.routes = []routeFlow{{links: slices.Clone(links), trips: p.trips}}
-			for _, link := range links {
+			cheapest.trips = p.trips
+			for _, link := range cheapest.links {
 				a.load(link, p.trips)
 			}
-		} else if !slices.ContainsFunc(p.routes, isKnown) {
-			p.routes = append(p.routes, routeFlow{links: slices.Clone(links)})
-			a.shift(p)
 		}
+		p.routes = append(p.routes, cheapest)
+		a.shift(p)
 	})
 }
 
@@ -235,6 +213,11 @@ func (a *assigner) costOf(r *routeFlow) (sum float64) {
 	return sum
 }
 
+// excess returns how much more a route costs than another, with penalties.
+func (a *assigner) excess(r, other *routeFlow) float64 {
+	return a.costOf(r) - a.costOf(other) + (r.penalty - other.penalty)
+}
+
 // shift moves trips from the other routes of a pair to its cheapest route, by one step of Newton's
 // method. It drops the other routes that have no trips left.
 func (a *assigner) shift(p *pair) {
@@ -242,14 +225,14 @@ func (a *assigner) shift(p *pair) {
 		return
 	}
 	for i := range p.routes[1:] {
-		if a.costOf(&p.routes[i+1]) < a.costOf(&p.routes[0]) {
+		if a.excess(&p.routes[i+1], &p.routes[0]) < 0 {
 			p.routes[0], p.routes[i+1] = p.routes[i+1], p.routes[0]
 		}
 	}
 	best := &p.routes[0]
 	for i := range p.routes[1:] {
 		r := &p.routes[i+1]
-		excess := a.costOf(r) - a.costOf(best)
+		excess := a.excess(r, best)
 		if excess <= 0 {
 			continue
 		}
@@ -287,7 +270,13 @@ func (a *assigner) eachDifference(first, second *routeFlow, f func(link int32, s
 
 func (a *assigner) measureGap(pairs []pair) {
 	total, least := 0.0, 0.0
-	a.eachReached(pairs, func(p *pair, last int32) { least += fp.Unfused(p.trips * a.costs[last]) })
+	a.eachReached(pairs, func(p *pair, cheapest routeFlow) {
+		least += fp.Unfused(p.trips * a.costOf(&cheapest))
+		// Only the penalties that could be avoided count, or they would dwarf the gap.
+		for _, r := range p.routes {
+			total += fp.Unfused(r.trips * (r.penalty - cheapest.penalty))
+		}
+	})
 	for link, flow := range a.Flows {
 		total += fp.Unfused(flow * a.cost(int32(link)))
 	}
