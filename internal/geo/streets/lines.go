@@ -1,7 +1,6 @@
 package streets
 
 import (
-	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -14,236 +13,242 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// signalReach is how many metres before a junction its traffic lights may be mapped.
-const signalReach = 40
-
-// mesh is a set of lines that share vertices.
-type mesh struct {
-	vertices []vertex
-	// steps holds each straight piece of a line, followed by the same piece backwards. So step i^1
-	// is the reverse of step i.
-	steps []step
-	roads []road
-}
-
-type vertex struct {
-	at sim.Vec
-	// id is the ID of the node in OpenStreetMap, or 0.
-	id int64
-	// exits holds the steps that begin here, open or not.
-	exits []int32
-	// signal says whether lights face the traffic along a line (0), and against the line (1).
-	signal [2]bool
-	// lit is set at a junction with traffic lights.
-	lit bool
-	// pinned is set at a junction with a turn restriction.
-	pinned bool
-	// junction is the index in Network.Junctions, plus 1.
-	junction int32
-}
-
-type step struct{ to, road int32 }
-
-type road struct {
-	id    int64
-	lanes [2]lane
-}
-
-func (m *mesh) lane(s int32) *lane { return &m.roads[m.steps[s].road].lanes[s&1] }
-
-// addStep extends the last road.
-func (m *mesh) addStep(from, to int32) {
-	if from == to {
-		return
-	}
-	s := int32(len(m.steps))
-	road := int32(len(m.roads) - 1)
-	m.steps = append(m.steps, step{to, road}, step{from, road})
-	m.vertices[from].exits = append(m.vertices[from].exits, s)
-	m.vertices[to].exits = append(m.vertices[to].exits, s+1)
-}
-
-// after returns the step that follows s at a vertex with two exits.
-func (m *mesh) after(s int32) int32 {
-	exits := m.vertices[m.steps[s].to].exits
-	return exits[0] + exits[1] - (s ^ 1)
-}
-
-// runsThrough reports whether a vertex is a mere bend: two steps meet there, with the same lanes,
-// and without lights or a restriction.
-func (m *mesh) runsThrough(v *vertex) bool {
-	if len(v.exits) != 2 || v.lit || v.pinned {
-		return false
-	}
-	a, b := v.exits[0], v.exits[1]
-	return *m.lane(a ^ 1) == *m.lane(b) && *m.lane(b ^ 1) == *m.lane(a)
-}
-
-func signalOf(tag tags) [2]bool {
-	is := tag("highway") == "traffic_signals"
-	facing := first(tag, "traffic_signals:direction", "direction")
-	return [2]bool{is && facing != "backward", is && facing != "forward"}
-}
-
-// light marks the junction to which the traffic lights at a vertex belong: the nearest junction
-// after the lights. Lights far from any junction, as at a pedestrian crossing, become a junction.
-func (b *builder) light(m *mesh, v *vertex) {
-	const mostSteps = 32
-	best := v
-	least := float64(signalReach)
-	for _, s := range v.exits {
-		if len(v.exits) > 2 || !v.signal[s&1] {
-			continue
-		}
-		from, metres := v, 0.0
-		for i := 0; i < mostSteps && m.lane(s).speed > 0; i, s = i+1, m.after(s) {
-			to := &m.vertices[m.steps[s].to]
-			metres += b.length(from.at, to.at)
-			from = to
-			if len(to.exits) > 2 && metres < least {
-				best, least = to, metres
-			}
-			if len(to.exits) != 2 {
-				break
-			}
-		}
-	}
-	best.lit = true
-}
-
-// addMesh cuts the lines into links. A link runs on as long as nothing joins it and its lane stays
-// the same.
-func (b *builder) addMesh(m *mesh) error {
-	if len(m.steps) > 2*MaxVertices {
-		return problemf(0, cutHelp, "the roads have more than %d vertices", MaxVertices)
-	}
-	for i := range m.vertices {
-		if v := &m.vertices[i]; v.signal != [2]bool{} {
-			b.light(m, v)
-		}
-	}
-	pin := func(v *vertex) {
-		name := strconv.FormatInt(cmp.Or(v.id, int64(len(b.Junctions)+1)), 10)
-		b.Junctions = append(b.Junctions, Junction{name, v.at})
-		v.junction = int32(len(b.Junctions))
-	}
-	for i := range m.vertices {
-		v := &m.vertices[i]
-		if len(v.exits) > 0 && !m.runsThrough(v) {
-			pin(v)
-		}
-	}
-	done := make([]bool, len(m.steps))
-	for _, rings := range []bool{false, true} {
-		for s := range int32(len(m.steps)) {
-			from := &m.vertices[m.steps[s^1].to]
-			if done[s] || m.lane(s).speed == 0 || from.junction == 0 && !rings {
-				continue
-			} else if from.junction == 0 { // The lines form a ring that nothing joins.
-				pin(from)
-			}
-			for _, exit := range from.exits {
-				if !done[exit] && m.lane(exit).speed > 0 {
-					b.addChain(m, exit, done)
-				}
-			}
-		}
-	}
-	return nil
-}
-
-// addChain adds the link that begins with a step, and marks its steps as done.
-func (b *builder) addChain(m *mesh, start int32, done []bool) {
-	from := &m.vertices[m.steps[start^1].to]
-	l := m.lane(start)
-	shape := []sim.Vec{from.at}
-	for s := start; ; s = m.after(s) {
-		to := &m.vertices[m.steps[s].to]
-		done[s] = true
-		shape = append(shape, to.at)
-		if to.junction > 0 {
-			length := b.length(shape...)
-			b.Links = append(b.Links, Link{
-				From:     from.junction - 1,
-				To:       to.junction - 1,
-				Name:     l.name,
-				Shape:    shape,
-				Length:   length,
-				FreeTime: length / l.speed,
-				Lanes:    l.lanes,
-				Capacity: l.capacity,
-				Signal:   to.lit,
-				B:        usualB,
-				Power:    usualPower,
-			})
-			b.ways = append(b.ways, [2]int64{m.roads[m.steps[start].road].id, m.roads[m.steps[s].road].id})
-			return
-		}
-	}
+// lineReader makes a mesh from the features of a file.
+type lineReader struct {
+	*builder
+	mesh
+	// index finds a vertex by its rounded position.
+	index map[[2]int64]int32
+	// twoWay holds, for each road of the mesh, its feature if a twin may still join the road.
+	twoWay []*geodata.Feature
+	// pairs holds the road of each pair of twins.
+	pairs map[[2]*geodata.Feature]int32
 }
 
 // FromLines joins the lines of a file where they share a vertex. If a line has a highway class, the
-// file is taken for an extract of OpenStreetMap.
+// file is taken for an extract of OpenStreetMap. The links that simnode writes are read as they are.
 func (o Options) FromLines(f *geodata.File) (*Network, error) {
 	return o.build(func(b *builder) error {
-		var m mesh
 		b.conversion = f.Conversion
-		index := map[[2]int64]int32{}
-		unused := 0
+		b.Warnings = slices.Clone(f.Warnings)
+		if !b.Earlier && slices.ContainsFunc(f.Features, isLink) {
+			return b.readLinks(f.Features)
+		}
 		extract := slices.ContainsFunc(f.Features, func(f geodata.Feature) bool {
 			return featureTags(&f)("highway") != ""
 		})
-		vertexAt := func(at sim.Vec) int32 {
-			key := geodata.VertexKey(at, o.Earth)
-			if _, known := index[key]; !known {
-				if o.Earth {
-					at.X = math.Remainder(at.X, 360)
-				}
-				index[key] = int32(len(m.vertices))
-				m.vertices = append(m.vertices, vertex{at: at})
-			}
-			return index[key]
+		r := lineReader{
+			builder: b,
+			index:   map[[2]int64]int32{},
+			pairs:   map[[2]*geodata.Feature]int32{},
 		}
-		for i := range f.Features {
-			feature := &f.Features[i]
-			tag := featureTags(feature)
-			if first(tag, "osm_id", "osmid", "@id", "fclass") != "" {
-				b.Credit = osm.Credit
-			}
-			lanes := b.rowLanes(tag)
-			if signal := signalOf(tag); signal != [2]bool{} && len(feature.Points) > 0 {
-				v := vertexAt(feature.Points[0])
-				m.vertices[v].signal = signal
-			} else if len(feature.Lines) == 0 || lanes == [2]lane{} ||
-				extract && tag("highway") == "" && !isPlain(feature) {
-				unused++
-			} else {
-				m.roads = append(m.roads, road{lanes: lanes})
-				for _, line := range feature.Lines {
-					for k := 1; k < len(line); k++ {
-						m.addStep(vertexAt(line[k-1]), vertexAt(line[k]))
-					}
-				}
-			}
-		}
-		b.Warnings = slices.Concat(f.Warnings, b.Warnings)
-		if unused > 0 {
-			b.notef("left out %d of %d features, which are no roads for %s",
-				unused, len(f.Features), o.Profile)
-		}
+		b.findBlankKeys(f.Features)
+		r.addFeatures(f.Features, extract)
+		r.noteTwins()
 		if !extract {
-			b.warnOfLookalikes(f)
+			b.noteLookalikes(f)
 		}
-		if err := b.addMesh(&m); err != nil {
+		if err := b.addMesh(&r.mesh); err != nil {
 			return err
+		}
+		if !extract && !b.Earlier {
+			b.orderJunctions()
 		}
 		return b.finish(extract)
 	})
 }
 
-// warnOfLookalikes names the properties that seem to describe a road, but have a name that is not
+func (r *lineReader) vertexAt(at sim.Vec) int32 {
+	key := geodata.VertexKey(at, r.Earth)
+	v, known := r.index[key]
+	if !known {
+		if r.Earth {
+			at.X = math.Remainder(at.X, 360)
+		}
+		v = int32(len(r.vertices))
+		r.index[key] = v
+		r.vertices = append(r.vertices, vertex{at: at})
+	}
+	return v
+}
+
+func (r *lineReader) addFeatures(features []geodata.Feature, extract bool) {
+	var others, barred int
+	for i := range features {
+		f := &features[i]
+		tag := featureTags(f)
+		r.nextObject()
+		if first(tag, "osm_id", "osmid", "@id", "fclass") != "" {
+			r.Credit = osm.Credit
+		}
+		if tag("highway") == "traffic_signals" && len(f.Points) > 0 {
+			v := r.vertexAt(f.Points[0])
+			r.vertices[v].signal = r.signalOf(tag)
+		} else if len(f.Lines) == 0 || extract && tag("highway") == "" && !isPlain(f) {
+			others++
+		} else if lanes := r.rowLanes(tag); lanes == [2]lane{} {
+			barred++
+		} else {
+			r.addLines(f, lanes)
+		}
+	}
+	if others+barred > 0 {
+		r.notef("left out %d of %d features, which are no roads for %s",
+			others+barred, len(features), r.Profile)
+	}
+	if others > 0 {
+		r.losef("left out %d of %d features that are not roads", others, len(features))
+	}
+}
+
+// addLines adds the lines of a road. A road that a zero closes stays in the mesh, so that its
+// junctions keep their numbers.
+func (r *lineReader) addLines(f *geodata.Feature, lanes [2]lane) {
+	tag := featureTags(f)
+	open := r.withoutZeros(tag, lanes)
+	if open != lanes {
+		r.losses.closed++
+	}
+	road := r.addRoad(r.roadOf(open, tag, waysOf(f.Tag)))
+	way, _ := geodata.Direction(tag)
+	isTwoWay := lanes[0].speed > 0 && (lanes[1].speed > 0 || isEdge(tag) && way == geodata.BothWays)
+	r.twoWay = append(r.twoWay, nil)
+	if isTwoWay && !r.Earlier {
+		r.twoWay[road] = f
+	}
+	for _, line := range f.Lines {
+		for k := 1; k < len(line); k++ {
+			from, to := r.vertexAt(line[k-1]), r.vertexAt(line[k])
+			if r.twoWay[road] == nil || !r.joinTwin(from, to, f) {
+				r.addStep(from, to, road)
+			}
+		}
+	}
+}
+
+// joinTwin looks for a step of a two-way line that was drawn between the same vertices in reverse.
+// If there is one, joinTwin makes the feature the other direction of that step, and returns true.
+func (r *lineReader) joinTwin(from, to int32, f *geodata.Feature) bool {
+	const mostExits = 64
+	exits := r.vertices[to].exits
+	for _, s := range exits[:min(len(exits), mostExits)] {
+		twin := r.twoWay[r.steps[s].road]
+		if s&1 == 1 || r.steps[s].to != from || twin == nil {
+			continue
+		}
+		pair := [2]*geodata.Feature{twin, f}
+		road, known := r.pairs[pair]
+		if !known {
+			road = r.addRoad(r.pairedRoad(pair))
+			r.twoWay = append(r.twoWay, nil)
+			r.pairs[pair] = road
+		}
+		r.steps[s].road = road
+		r.steps[s^1].road = road
+		return true
+	}
+	return false
+}
+
+// pairedRoad returns the road whose directions are two features, each with its own values.
+func (r *lineReader) pairedRoad(pair [2]*geodata.Feature) road {
+	counted := r.losses // Both features have been counted already.
+	paired := road{noFrontage: true}
+	for side, f := range pair {
+		tag := featureTags(f)
+		ways := waysOf(f.Tag)
+		if len(ways) == 0 { // Only in OpenStreetMap are the lanes those of both directions.
+			tag = withTag(tag, "oneway", "yes")
+		}
+		own := r.roadOf(r.withoutZeros(tag, r.rowLanes(tag)), tag, ways)
+		paired.lanes[side] = own.lanes[0]
+		paired.ways[side] = ways
+		paired.noFrontage = paired.noFrontage && own.noFrontage
+		paired.motorway = paired.motorway || own.motorway
+	}
+	r.losses = counted
+	return paired
+}
+
+// noteTwins counts the twins. Where most lines have one, the others may be meant as one-way.
+func (r *lineReader) noteTwins() {
+	paired := map[*geodata.Feature]bool{}
+	for pair := range r.pairs {
+		paired[pair[0]] = true
+		paired[pair[1]] = true
+	}
+	if len(paired) == 0 {
+		return
+	}
+	r.notef("%d lines have a twin in reverse, and are one direction each", len(paired))
+	lone := 0
+	for _, f := range r.twoWay {
+		if f != nil && !paired[f] && f.Tag("oneway") == "" {
+			lone++
+		}
+	}
+	if lone > 0 && lone < len(paired) {
+		r.losef("took %s without a twin in reverse for two-way (set oneway to be sure)",
+			counted(lone, "line"))
+	}
+}
+
+// findBlankKeys finds the properties that are 0 in all lines. Such a column was never filled in.
+func (b *builder) findBlankKeys(features []geodata.Feature) {
+	for _, key := range []string{"capacity", "lanes", "maxspeed", "lanes:forward", "lanes:backward"} {
+		hasOther := func(f geodata.Feature) bool { return len(f.Lines) > 0 && !isZero(f.Tag(key)) }
+		if !slices.ContainsFunc(features, hasOther) {
+			b.blank = append(b.blank, key)
+		}
+	}
+	isGeofabrik := slices.ContainsFunc(features, func(f geodata.Feature) bool { return f.Has("fclass") })
+	if isGeofabrik { // Its 0 means that the limit is unknown.
+		b.blank = append(b.blank, "maxspeed")
+	} else if len(b.blank) > 0 {
+		b.losef("ignored %s, which is 0 in every line", strings.Join(b.blank, " and "))
+	}
+}
+
+// withoutZeros closes the directions of a line or row that have no capacity, lanes or speed.
+func (b *builder) withoutZeros(tag tags, lanes [2]lane) [2]lane {
+	if b.Earlier {
+		return lanes
+	}
+	zero := func(key string) bool { return isZero(tag(key)) && !slices.Contains(b.blank, key) }
+	for side := range lanes {
+		stopsCars := zero("lanes") || zero("maxspeed") || !isEdge(tag) && zero("lanes"+sideSuffix(side))
+		if zero("capacity") || b.Profile == Cars && stopsCars {
+			lanes[side] = lane{}
+		}
+	}
+	return lanes
+}
+
+// isZero reports whether a text is the number 0, with or without a unit.
+func isZero(text string) bool {
+	number, _, _ := strings.Cut(strings.TrimSpace(text), " ")
+	if number == "" {
+		return false
+	}
+	x, err := strconv.ParseFloat(number, 64)
+	return err == nil && x == 0
+}
+
+// waysOf returns the ways of OpenStreetMap that a line or row names, as in 7, way/7 or [7, 8].
+func waysOf(tag tags) (ways []int64) {
+	isSeparator := func(c rune) bool { return strings.ContainsRune(`[](),; "'`, c) }
+	for word := range strings.FieldsFuncSeq(first(tag, "ways", "osm_id", "osmid", "@id"), isSeparator) {
+		word = strings.TrimPrefix(strings.TrimPrefix(word, "way/"), "w")
+		if id, err := strconv.ParseInt(strings.TrimSuffix(word, ".0"), 10, 64); err == nil {
+			ways = append(ways, id)
+		}
+	}
+	return ways
+}
+
+// noteLookalikes names the properties that seem to describe a road, but have a name that is not
 // read.
-func (b *builder) warnOfLookalikes(f *geodata.File) {
+func (b *builder) noteLookalikes(f *geodata.File) {
 	keys := map[string]bool{}
 	for i := range f.Features {
 		for key := range f.Features[i].Properties {
@@ -255,10 +260,12 @@ func (b *builder) warnOfLookalikes(f *geodata.File) {
 	}
 	for _, l := range lookalikes {
 		for _, key := range slices.Sorted(maps.Keys(keys)) {
-			isRead := strings.HasPrefix(key, l.meant+":") || key == "highway"
+			isRead := strings.HasPrefix(key, l.meant+":") || key == "highway" || key == "ways" ||
+				strings.Contains(key, ":"+l.meant) || strings.HasPrefix(key, "busway") ||
+				strings.HasPrefix(key, "cycleway")
 			if strings.Contains(key, l.fragment) && !keys[l.meant] && !isRead {
-				b.warnf("rename it to "+l.meant+" if it is that",
-					"the property %s is not used", flaw.Quote(key))
+				b.losef("the property %s is not used (rename it to %s if it is that)",
+					flaw.Quote(key), l.meant)
 			}
 		}
 	}
@@ -266,8 +273,9 @@ func (b *builder) warnOfLookalikes(f *geodata.File) {
 
 // isPlain reports whether a feature has only the properties of a road that is drawn by hand.
 func isPlain(f *geodata.Feature) bool {
+	plain := []string{"id", "fid", "name", "oneway", "junction", "maxspeed", "lanes", "capacity"}
 	for key := range f.Properties {
-		if !slices.Contains([]string{"id", "fid", "name", "oneway", "junction", "maxspeed", "lanes", "capacity"}, key) {
+		if !slices.Contains(plain, key) {
 			return false
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/geo/crs"
@@ -28,7 +27,7 @@ func (o Options) readOSM(data []byte) (*Network, error) {
 			return err
 		}
 		m, vertexOf := b.meshOf(d)
-		bans := b.restrictions(d, m, vertexOf)
+		bans, passages := b.restrictions(d, m, vertexOf)
 		if err := b.addMesh(m); err != nil {
 			return err
 		}
@@ -38,7 +37,13 @@ func (o Options) readOSM(data []byte) (*Network, error) {
 			via := m.vertices[ban.via].junction - 1
 			b.bans[via] = append(b.bans[via], ban)
 		}
-		if err := b.finish(true); err != nil {
+		if err := b.connect(); err != nil {
+			return err
+		}
+		for _, p := range passages {
+			b.forbidPassage(m, p)
+		}
+		if err := b.keepLargest(true); err != nil {
 			return err
 		}
 		b.addBackdrop(d, sea)
@@ -85,101 +90,62 @@ func (b *builder) meshOf(d *osm.Data) (m *mesh, vertexOf []int32) {
 	vertexOf = make([]int32, len(d.Nodes))
 	vertexAt := func(node int64) int32 {
 		if n := &d.Nodes[node]; vertexOf[node] == 0 {
-			m.vertices = append(m.vertices, vertex{at: d.At(node), id: n.ID, signal: signalOf(n.Tag)})
+			m.vertices = append(m.vertices, vertex{at: d.At(node), id: n.ID, signal: b.signalOf(n.Tag)})
 			vertexOf[node] = int32(len(m.vertices))
 		}
 		return vertexOf[node] - 1
 	}
-	passable := func(node int64) bool {
-		barrier := d.Nodes[node].Tag("barrier")
-		usually := b.Profile != Cars || barrier != "bollard" && barrier != "block"
-		return barrier == "" || allowed(d.Nodes[node].Tag, b.Profile, "", usually)
-	}
-	closed, cut := 0, 0
+	var highways, open, cut int
 	for _, w := range d.Ways {
 		if w.Tag("highway") == "" {
 			continue
 		}
-		lanes := b.lanesOf(func(key string) string {
-			if key == "capacity" { // Mappers count parking spaces with it.
-				return ""
-			}
-			return w.Tag(key)
-		})
+		highways++
+		b.nextObject()
+		lanes := b.lanesOf(withTag(w.Tag, "capacity", "")) // Mappers count parking spaces with it.
 		if lanes == [2]lane{} {
-			closed++
 			continue
-		} else if w.Cut() {
+		}
+		open++
+		if w.Cut() {
 			cut++
 		}
-		m.roads = append(m.roads, road{w.ID, lanes})
-		for i := 1; i < len(w.Nodes) && len(m.steps) <= 2*MaxVertices; i++ {
-			from, to := w.Nodes[i-1], w.Nodes[i]
-			if from >= 0 && to >= 0 && passable(from) && passable(to) {
-				m.addStep(vertexAt(from), vertexAt(to))
-			}
-		}
+		b.addWay(d, m, &w, lanes, vertexAt)
 	}
 	b.notef("%d of %d highways are open to %s; %d of those are cut off where the file lacks nodes",
-		len(m.roads), len(m.roads)+closed, b.Profile, cut)
+		open, highways, b.Profile, cut)
+	if cut > 0 {
+		b.losef("cut off %s where the file lacks nodes", counted(cut, "way"))
+	}
 	return m, vertexOf
 }
 
-// restrictions returns the turn restrictions that bind the profile, and pins their vertices.
-func (b *builder) restrictions(d *osm.Data, m *mesh, vertexOf []int32) (bans []ban) {
-	const mostMembers = 16
-	modes := accessKeys(b.Profile)
-	var viaWay, timed, elsewhere int
-	for _, r := range d.Relations {
-		kind := first(r.Tag, "restriction:"+modes[0], "restriction:"+modes[1], "restriction")
-		exempt := slices.ContainsFunc(strings.Split(r.Tag("except"), ";"), func(mode string) bool {
-			return slices.Contains(modes, strings.TrimSpace(mode))
-		})
-		isRestriction := strings.HasPrefix(r.Tag("type"), "restriction") &&
-			(kind != "" || r.Tag("restriction:conditional") != "")
-		if b.Profile == Walking || !isRestriction || exempt {
-			continue
+// addWay adds the steps of a way. A step is no more open than the nodes at its ends.
+func (b *builder) addWay(d *osm.Data, m *mesh, w *osm.Way, lanes [2]lane, vertexAt func(int64) int32) {
+	road := m.addRoad(b.roadOf(lanes, w.Tag, []int64{w.ID}))
+	before := noEntry
+	for i, node := range w.Nodes {
+		if len(m.steps) > 2*MaxVertices {
+			return
 		}
-		ban := ban{via: -1, only: strings.HasPrefix(kind, "only_")}
-		alongWay := false
-		for _, member := range r.Members[:min(len(r.Members), mostMembers)] {
-			switch member.Role + ":" + string(member.Type) {
-			case "from:w":
-				ban.from = append(ban.from, member.ID)
-			case "to:w":
-				ban.to = append(ban.to, member.ID)
-			case "via:w":
-				alongWay = true
-			case "via:n":
-				if node := osm.Find(d.Nodes, member.ID); node >= 0 {
-					ban.via = vertexOf[node] - 1
-				}
+		here := freeEntry
+		if node < 0 {
+			here = noEntry
+		} else if len(d.Nodes[node].Tags) > 0 {
+			here = b.nodeEntry(d.Nodes[node].Tag)
+		}
+		switch min(before, here) {
+		case freeEntry:
+			m.addStep(vertexAt(w.Nodes[i-1]), vertexAt(node), road)
+		case localEntry:
+			local := m.roads[road]
+			for side := range local.lanes {
+				local.lanes[side].local = local.lanes[side].speed > 0
 			}
+			m.addStep(vertexAt(w.Nodes[i-1]), vertexAt(node), m.addRoad(local))
 		}
-		meets := func(ways []int64) bool {
-			exits := m.vertices[ban.via].exits
-			return len(exits) <= mostMembers && slices.ContainsFunc(exits, func(s int32) bool {
-				return slices.Contains(ways, m.roads[m.steps[s].road].id)
-			})
-		}
-		switch {
-		case !ban.only && !strings.HasPrefix(kind, "no_") || strings.HasSuffix(kind, "_on_red"):
-			timed++
-		case alongWay:
-			viaWay++
-		case ban.via < 0 || !meets(ban.from) || !meets(ban.to):
-			elsewhere++
-		default:
-			m.vertices[ban.via].pinned = true
-			bans = append(bans, ban)
-		}
+		before = here
 	}
-	if all := len(bans) + viaWay + timed + elsewhere; all > 0 {
-		b.notef("%d of %d turn restrictions are used; not used are %d via a way, "+
-			"%d with a condition, and %d whose roads are closed or missing",
-			len(bans), all, viaWay, timed, elsewhere)
-	}
-	return bans
 }
 
 // layerOf returns the layer of the backdrop for an area or a line with some tags, or "" for none.

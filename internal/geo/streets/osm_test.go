@@ -135,6 +135,7 @@ func TestTagsGiveSpeedsLanesAndDirections(t *testing.T) {
 		if got := fmt.Sprintf("%.0f %g %.0f, %.0f %g %.0f", l[0].speed/kmh, l[0].lanes, l[0].capacity*hour, l[1].speed/kmh, l[1].lanes, l[1].capacity*hour); got != want {
 			t.Errorf("%s: got %s, want %s", tags, got, want)
 		}
+		b.warnOfLosses()
 		if (len(b.Warnings) > 0) != strings.Contains(tags, "NaN") {
 			t.Errorf("%s: warnings %v, want some exactly if a tag is NaN", tags, b.Warnings)
 		}
@@ -159,7 +160,7 @@ func TestRestrictionsAndDeadEndsDecideTheTurns(t *testing.T) {
 		{Bicycles, "from:w1 via:n55 to:w2 restriction=no_straight_on except=psv;bicycle", "15>55", "51 59 95", ""},
 		{Walking, "from:w1 via:n55 to:w2 restriction=no_straight_on", "15>55", "51 59 95", ""},
 		{Cars, "from:w1 via:n55 to:w77 restriction=only_left_turn", "15>55", "51 59 95", "1 whose roads are closed or missing"},
-		{Cars, "from:w1 via:w3 to:w2 restriction=no_u_turn", "15>55", "51 59 95", "1 via a way"},
+		{Cars, "from:w1 via:w3 to:w2 restriction=no_u_turn", "15>55", "51 59 95", "0 of 1 turn"},
 		{Cars, "from:w1 via:n55 to:w2 restriction:conditional=no_straight_on~@~(Mo)", "15>55", "51 59 95", "1 with a condition"},
 	} {
 		n := read(t, c.profile, cross("relation "+c.relation))
@@ -268,8 +269,8 @@ func TestHelsinkiIsTheSameOnTheEarthAndOnAPlane(t *testing.T) {
 	n := read(t, Cars, data)
 	layers := map[string]int{}
 	plane, err := Options{Profile: Cars, Earth: false}.Read(data, nil)
-	if err != nil || len(n.Links) != 606 || len(plane.Links) != 606 {
-		t.Fatalf("got the error %v and the notes %q, want 606 links on the earth and on the plane",
+	if err != nil || len(n.Links) != 614 || len(plane.Links) != 614 {
+		t.Fatalf("got the error %v and the notes %q, want 614 links on the earth and on the plane",
 			err, n.Notes)
 	}
 	for i, l := range n.Links {

@@ -70,10 +70,13 @@ func single(text string) string {
 	})
 }
 
+// isEdge reports whether a row or a line is an edge of osmnx.
+func isEdge(tag tags) bool { return tag("u") != "" && tag("v") != "" && tag("osmid") != "" }
+
 // rowLanes is lanesOf, but also for the edges of osmnx, which lists a two-way road once for each
 // direction.
 func (b *builder) rowLanes(tag tags) [2]lane {
-	if tag("u") == "" || tag("v") == "" || tag("osmid") == "" {
+	if !isEdge(tag) {
 		return b.lanesOf(tag)
 	}
 	lanes := b.lanesOf(func(key string) string {
@@ -132,26 +135,33 @@ func (b *builder) readOSMnx(text string, places *Places) error {
 		} else if err := b.misplaced(shape...); err != nil {
 			return err
 		}
+		b.nextObject()
 		lanes := b.rowLanes(cell)
+		road := b.roadOf(b.withoutZeros(cell, lanes), cell, waysOf(cell))
 		from := cell("u")
 		to := cell("v")
 		if lanes == [2]lane{} {
 			closed++
+		} else if road.lanes != lanes {
+			b.losses.closed++
 		}
-		for _, lane := range lanes {
+		for side, lane := range road.lanes {
 			if lane.speed > 0 {
 				l := Link{
-					From:     junction(from),
-					To:       junction(to),
-					Name:     lane.name,
-					Shape:    slices.Clone(shape),
-					Length:   given[0],
-					FreeTime: given[0] / lane.speed,
-					Lanes:    lane.lanes,
-					Capacity: lane.capacity,
-					Signal:   places != nil && places.lit[to],
-					B:        usualB,
-					Power:    usualPower,
+					From:       junction(from),
+					To:         junction(to),
+					Name:       lane.name,
+					Shape:      slices.Clone(shape),
+					Length:     given[0],
+					FreeTime:   given[0] / lane.speed,
+					Lanes:      lane.lanes,
+					Capacity:   lane.capacity,
+					Signal:     places != nil && places.lit[to],
+					B:          usualB,
+					Power:      usualPower,
+					Ways:       road.ways[side],
+					NoFrontage: road.noFrontage,
+					Local:      lane.local,
 				}
 				if b.Profile == Cars && given[1] >= 1 {
 					l.FreeTime = cmp.Or(given[2], l.Length/(given[1]*kmh))
@@ -180,13 +190,15 @@ func (b *builder) readOSMnx(text string, places *Places) error {
 		b.notef("left out %d rows, which are no roads for %s", closed, b.Profile)
 	}
 	b.straighten()
-	drawnTooShort := func(l Link) bool {
-		return l.Length > 10 && l.Length > 1000*b.length(l.Shape...) && l.From != l.To
-	}
-	if !b.Earth && slices.ContainsFunc(b.Links, drawnTooShort) {
+	if !b.Earth && slices.ContainsFunc(b.Links, b.isDrawnTooShort) {
 		return problemf(0, "set space: {kind: earth}",
 			"the coordinates are in degrees, but the space is in metres")
 	}
 	b.Credit = osm.Credit
 	return b.finish(true)
+}
+
+// isDrawnTooShort reports whether a link's shape seems to be in degrees on a plane.
+func (b *builder) isDrawnTooShort(l Link) bool {
+	return l.Length > 10 && l.Length > 1000*b.length(l.Shape...) && l.From != l.To
 }

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/geo/geodata"
-	"github.com/simnode/simnode/internal/reading/flaw"
 )
 
 const (
@@ -79,34 +78,13 @@ func class(highway string) (speed, capacity float64, users string) {
 	return 0, 0, ""
 }
 
-// accessKeys returns the keys that open or close a road to a profile, the most specific first.
-func accessKeys(profile string) []string {
-	switch profile {
-	case Cars:
-		return []string{"motorcar", "motor_vehicle", "vehicle", "access"}
-	case Bicycles:
-		return []string{"bicycle", "vehicle", "access"}
-	}
-	return []string{"foot", "access"}
-}
-
-// allowed reports whether the access tags admit a profile. Without such tags, it returns the
-// argument usually. The suffix is "", ":forward" or ":backward".
-func allowed(tag tags, profile, suffix string, usually bool) bool {
-	for _, key := range accessKeys(profile) {
-		for value := range strings.SplitSeq(first(tag, key+suffix, key), ";") {
-			switch value {
-			case "yes", "designated", "permissive", "destination", "official", "customers", "unknown":
-				// If this kind of road is not meant for the profile, only a key specific to the
-				// profile can open the road.
-				return usually || key != "access" && key != "vehicle" && value != "destination"
-			}
-		}
-		if first(tag, key+suffix, key) != "" {
-			return false
-		}
-	}
-	return usually
+// isKnownNonRoad reports whether a kind of highway that class lacks is left out on purpose.
+func isKnownNonRoad(highway string) bool {
+	return slices.Contains([]string{
+		"construction", "proposed", "planned", "abandoned", "disused", "razed", "no", "busway",
+		"bus_guideway", "bus_stop", "raceway", "escape", "emergency_bay", "rest_area", "services",
+		"elevator", "ladder", "via_ferrata", "crossing", "traffic_island", "trail",
+	}, highway)
 }
 
 // lane is a road in one direction, with speed in m/s and capacity in vehicles a second. It is zero
@@ -114,83 +92,166 @@ func allowed(tag tags, profile, suffix string, usually bool) bool {
 type lane struct {
 	name                   string
 	speed, lanes, capacity float64
+	// local is set if through traffic is banned.
+	local bool
 }
 
 // lanesOf returns the lanes of a road along its line (0), and against its line (1).
 func (b *builder) lanesOf(tag tags) (both [2]lane) {
-	speed, capacity, users := class(tag("highway"))
+	if b.Earlier {
+		return b.earlierLanes(tag)
+	}
+	speed, _, _ := class(tag("highway"))
+	if speed == 0 && !isKnownNonRoad(tag("highway")) {
+		b.doubt("highway", tag("highway"))
+	}
 	if speed == 0 || tag("area") == "yes" && b.Profile != Walking {
 		return both
 	}
-	usually := strings.Contains(users, b.Profile)
-	if b.Profile == Cars {
-		minor := []string{"driveway", "parking_aisle", "drive-through", "emergency_access"}
-		usually = usually && !slices.Contains(minor, tag("service"))
-	} else {
-		usually = usually && tag("motorroad") != "yes"
+	usually := b.isMeantFor(tag)
+	entries := [2]entry{b.roadEntry(tag, ":forward", usually), b.roadEntry(tag, ":backward", usually)}
+	if entries == [2]entry{} || isImpassable(tag) || b.Profile == Cars && isTooSmall(tag) {
+		return both
 	}
-	way := b.direction(tag)
-	for i, side := range []string{":forward", ":backward"} {
-		if way == geodata.Backward-i || !allowed(tag, b.Profile, side, usually) {
+	allowed := b.directions(tag)
+	for side := range both {
+		if !allowed[side] || entries[side] == noEntry {
 			continue
 		}
-		l := lane{name: first(tag, "name", "ref"), lanes: 1, capacity: laneCapacity}
-		switch b.Profile {
-		case Cars:
-			posted := b.speedLimit(first(tag, "maxspeed"+side, "maxspeed"))
-			ofZone := zoneSpeed(first(tag, "maxspeed:type", "source:maxspeed", "zone:maxspeed"))
-			l.speed = cmp.Or(posted, ofZone, speed*kmh)
-			l.lanes = max(b.laneCount(tag, i, way != geodata.BothWays), 1)
-			l.capacity = cmp.Or(b.number(tag, "capacity"), l.lanes*capacity) / hour
-		case Bicycles:
-			l.speed = min(speed, 15) * kmh
-		case Walking:
-			l.speed = 5 * kmh
+		lanes := 1.0
+		if b.Profile == Cars {
+			lanes = b.carLanes(tag, side, !allowed[1-side])
 		}
-		both[i] = l
+		if lanes > 0 {
+			both[side] = b.laneOf(tag, side, lanes)
+			both[side].name = nameOf(tag)
+			both[side].local = entries[side] == localEntry
+		}
+	}
+	if both != [2]lane{} && b.hasCondition(tag) {
+		b.losses.conditional++
 	}
 	return both
 }
 
-func (b *builder) direction(tag tags) int {
-	against := tag("oneway:bicycle") == "no" ||
-		strings.HasPrefix(first(tag, "cycleway", "cycleway:left", "cycleway:right"), "opposite")
-	if b.Profile == Walking || b.Profile == Bicycles && against {
-		return geodata.BothWays
-	} else if b.Profile == Bicycles && tag("oneway:bicycle") == "yes" {
-		return geodata.Forward
+// isMeantFor reports whether the profile may use this kind of road without access tags.
+func (b *builder) isMeantFor(tag tags) bool {
+	_, _, users := class(tag("highway"))
+	usually := strings.Contains(users, b.Profile)
+	if b.Profile == Cars {
+		minor := []string{"driveway", "parking_aisle", "drive-through", "emergency_access"}
+		return usually && !slices.Contains(minor, tag("service"))
 	}
-	way, ok := geodata.Direction(tag)
+	ridden := []string{"track", "lane", "shared", "share_busway", "sharrow", "opposite"}
+	if b.Profile == Bicycles && hasCycleway(tag, ridden...) {
+		return true
+	}
+	return usually && tag("motorroad") != "yes"
+}
+
+// hasCycleway reports whether a cycleway along a road is of a kind with one of some prefixes.
+func hasCycleway(tag tags, kinds ...string) bool {
+	for _, key := range []string{"cycleway", "cycleway:left", "cycleway:right", "cycleway:both"} {
+		value := tag(key)
+		if slices.ContainsFunc(kinds, func(kind string) bool { return strings.HasPrefix(value, kind) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// laneOf returns the speed and capacity of an open side of a road that has so many lanes.
+func (b *builder) laneOf(tag tags, side int, lanes float64) lane {
+	speed, capacity, _ := class(tag("highway"))
+	switch b.Profile {
+	case Bicycles:
+		return lane{speed: min(speed, 15) * kmh, lanes: 1, capacity: laneCapacity}
+	case Walking:
+		return lane{speed: 5 * kmh, lanes: 1, capacity: laneCapacity}
+	}
+	posted := b.speedLimit(first(tag, "maxspeed"+sideSuffix(side), "maxspeed"))
+	ofZone := zoneSpeed(first(tag, "maxspeed:type", "source:maxspeed", "zone:maxspeed"))
+	return lane{
+		speed:    cmp.Or(posted, ofZone, speed*kmh),
+		lanes:    lanes,
+		capacity: cmp.Or(b.number(tag, "capacity"), lanes*capacity) / hour,
+	}
+}
+
+// nameOf prefers the name of a bridge or tunnel to that of its street. The bridge then becomes a
+// link of its own, which a scenario can close by name.
+func nameOf(tag tags) string {
+	return first(tag, "bridge:name", "bridge_name", "tunnel:name", "tunnel_name", "name", "ref")
+}
+
+// directions reports whether the profile may go along a line (0), and against the line (1).
+func (b *builder) directions(tag tags) [2]bool {
+	var value string
+	switch b.Profile {
+	case Cars:
+		value = first(tag, "oneway:motorcar", "oneway:motor_vehicle", "oneway:vehicle", "oneway")
+	case Bicycles:
+		value = first(tag, "oneway:bicycle", "oneway:vehicle", "oneway")
+		if tag("oneway:bicycle") == "" && hasContraflow(tag) {
+			value = "no"
+		}
+	case Walking:
+		value = cmp.Or(tag("oneway:foot"), "no")
+	}
+	switch value {
+	case "alternating": // The two directions take turns.
+		value = ""
+	case "reversible":
+		b.losses.reversible++
+		return [2]bool{}
+	}
+	way, ok := geodata.Direction(withTag(tag, "oneway", value))
 	if !ok {
-		b.doubt("oneway", tag("oneway"), "such a road is open in both directions")
+		b.doubt("oneway", value)
 	}
-	return way
+	return [2]bool{way != geodata.Backward, way != geodata.Forward}
 }
 
-// laneCount returns the lanes in the direction of a line (side 0) or against it, or 0 if unknown.
-func (b *builder) laneCount(tag tags, side int, oneWay bool) float64 {
-	sides := [2]float64{b.number(tag, "lanes:forward"), b.number(tag, "lanes:backward")}
-	all := b.number(tag, "lanes")
-	switch {
-	case sides[side] > 0:
-		return sides[side]
-	case oneWay && all == 0 && tag("highway") == "motorway":
-		return 2
-	case oneWay || sides[1-side] > 0:
-		return all - sides[1-side]
-	}
-	return (all - b.number(tag, "lanes:both_ways")) / 2
+// hasContraflow reports whether a cycleway leads against a one-way street.
+func hasContraflow(tag tags) bool {
+	against := func(key string) bool { return tag(key) == "-1" || tag(key) == "no" }
+	return hasCycleway(tag, "opposite") ||
+		against("cycleway:left:oneway") || against("cycleway:right:oneway")
 }
 
-// number returns the first of a tag's values, or 0.
-func (b *builder) number(tag tags, key string) float64 {
-	text, _, _ := strings.Cut(tag(key), ";")
-	x, err := strconv.ParseFloat(cmp.Or(strings.TrimSpace(text), "0"), 64)
-	if err != nil || x != 0 && !(x >= 1e-3 && x <= 1e6) {
-		b.doubt(key, tag(key), "such a road has the default of its class")
-		return 0
+// withTag returns tags in which one key has another value.
+func withTag(tag tags, key, value string) tags {
+	return func(wanted string) string {
+		if wanted == key {
+			return value
+		}
+		return tag(wanted)
 	}
-	return x
+}
+
+// hasCondition reports whether a rule that matters to the profile holds only at times.
+func (b *builder) hasCondition(tag tags) bool {
+	switch b.Profile {
+	case Cars:
+		return first(tag, "motorcar:conditional", "motor_vehicle:conditional", "vehicle:conditional",
+			"access:conditional", "oneway:conditional", "maxspeed:conditional", "lanes:conditional",
+			"lanes:psv:conditional", "lanes:bus:conditional", "psv:lanes:conditional",
+			"bus:lanes:conditional") != ""
+	case Bicycles:
+		return first(tag, "bicycle:conditional", "vehicle:conditional", "access:conditional") != ""
+	}
+	return first(tag, "foot:conditional", "access:conditional") != ""
+}
+
+// lacksFrontage reports whether nobody can enter or leave a road along its length.
+func lacksFrontage(tag tags) bool {
+	is := func(key string) bool {
+		// Geofabrik writes F for no. A passage through a building lies among the houses.
+		plain := []string{"", "no", "f", "false", "0", "building_passage"}
+		return !slices.Contains(plain, strings.ToLower(tag(key)))
+	}
+	return strings.HasPrefix(tag("highway"), "motorway") || tag("motorroad") == "yes" ||
+		is("tunnel") || is("bridge")
 }
 
 // speedLimit returns the first limit of a list such as "30;50" in m/s, or 0.
@@ -199,7 +260,7 @@ func (b *builder) speedLimit(text string) float64 {
 	limit, ok := geodata.SpeedLimit(text)
 	limit = cmp.Or(limit, zoneSpeed(text))
 	if !ok && limit == 0 && text != "signals" && !strings.HasSuffix(text, ":motorway") {
-		b.doubt("maxspeed", text, "such a road has the speed of its class")
+		b.doubt("maxspeed", text)
 	}
 	return limit
 }
@@ -248,13 +309,4 @@ func zoneSpeed(text string) float64 {
 		return float64(limit) * unit
 	}
 	return 0
-}
-
-// doubt warns of the first value of a key that is not understood.
-func (b *builder) doubt(key, value, outcome string) {
-	if !slices.Contains(b.doubted, key) {
-		b.doubted = append(b.doubted, key)
-		b.warnf("", "%s has values that are not understood, such as %s: %s",
-			key, flaw.Quote(value), outcome)
-	}
 }

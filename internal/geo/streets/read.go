@@ -44,12 +44,13 @@ type builder struct {
 	Options
 	Network
 	space *spatial.Space
-	// doubted lists the keys that have had a warning about a value.
-	doubted []string
 	// bans holds the turn restrictions by junction.
 	bans map[int32][]ban
-	// ways holds the IDs of the first and the last way of each link.
-	ways [][2]int64
+	// parts holds the strongly connected part of each link, once connect has set the turns.
+	parts []int32
+	// blank lists the properties in which 0 means that the value is unknown.
+	blank  []string
+	losses losses
 }
 
 // build returns the network that read makes.
@@ -69,6 +70,13 @@ func (o Options) build(read func(b *builder) error) (*Network, error) {
 	b := &builder{Options: o, space: space}
 	if err := read(b); err != nil {
 		return nil, err
+	}
+	b.warnOfLosses()
+	if b.whole != nil {
+		whole := b.Network
+		whole.graphFrom(b.whole)
+		whole.whole = nil
+		b.whole = &whole
 	}
 	return new(b.Network), nil
 }

@@ -76,9 +76,12 @@ func TestFilesAreReadAsTheyCome(t *testing.T) {
 		n, err := readWith(t, true, c.links, c.nodes)
 		if err != nil {
 			t.Errorf("%.30s: %v", c.links, err)
-		} else if got := n.describe(); !strings.Contains(got, c.want) ||
-			!strings.Contains(fmt.Sprint(n.Notes), c.note) || n.Warnings != nil {
-			t.Errorf("%.30s: got %s, %q, %v, want %s, the note %q and no warnings",
+			continue
+		}
+		drops := strings.Contains(fmt.Sprint(n.Notes), "dropped") || c.links == lines
+		if got := n.describe(); !strings.Contains(got, c.want) ||
+			!strings.Contains(fmt.Sprint(n.Notes), c.note) || (n.Warnings != nil) != drops {
+			t.Errorf("%.30s: got %s, %q, %v, want %s, the note %q and a warning only of losses",
 				c.links, got, n.Notes, n.Warnings, c.want, c.note)
 		}
 	}

@@ -1,7 +1,6 @@
 package streets
 
 import (
-	"fmt"
 	"slices"
 )
 
@@ -18,7 +17,8 @@ func isBack(a, b *Link) bool { return a.From == b.To && a.Shape[len(a.Shape)-2] 
 
 func (b *builder) banned(from, to int32) bool {
 	return slices.ContainsFunc(b.bans[b.Links[from].To], func(r ban) bool {
-		in, out := b.ways[from][1], b.ways[to][0]
+		ways := b.Links[from].Ways
+		in, out := ways[len(ways)-1], b.Links[to].Ways[0]
 		// A restriction from a way to itself means the U-turn, even if the way runs on.
 		named := slices.Contains(r.to, out) && (in != out || r.only || isBack(&b.Links[from], &b.Links[to]))
 		return slices.Contains(r.from, in) && named != r.only
@@ -28,8 +28,19 @@ func (b *builder) banned(from, to int32) bool {
 // finish sets the allowed turns. If the network is an extract, finish keeps only the largest part
 // in which every link can be reached from every other link.
 func (b *builder) finish(extract bool) error {
-	if len(b.Links) == 0 {
-		return problemf(0, "was a filter on, or is another profile meant?",
+	if err := b.connect(); err != nil {
+		return err
+	}
+	return b.keepLargest(extract)
+}
+
+// checkedExits returns the exits of the junctions, unless there are no links or too many turns.
+func (b *builder) checkedExits() ([][]int32, error) {
+	if len(b.Links) == 0 && b.losses.closed > 0 {
+		return nil, problemf(0, "give at least one road a capacity, lanes and a speed above 0",
+			"all roads for %s are closed", b.Profile)
+	} else if len(b.Links) == 0 {
+		return nil, problemf(0, "was a filter on, or is another profile meant?",
 			"the file has no roads for %s", b.Profile)
 	}
 	exits, turns := Exits(&b.Network), 0
@@ -37,8 +48,17 @@ func (b *builder) finish(extract bool) error {
 		l := &b.Links[i]
 		turns += len(exits[l.To]) * (1 + len(b.bans[l.To]))
 		if turns > MaxTurns {
-			return problemf(0, cutHelp, "the junctions have more than %d turns", MaxTurns)
+			return nil, problemf(0, cutHelp, "the junctions have more than %d turns", MaxTurns)
 		}
+	}
+	return exits, nil
+}
+
+// connect sets the allowed turns. U-turns are allowed only where the network needs them.
+func (b *builder) connect() error {
+	exits, err := b.checkedExits()
+	if err != nil {
+		return err
 	}
 	b.eachLink(func(i int, l *Link) {
 		l.Next = slices.Grow(l.Next, len(exits[l.To]))
@@ -55,7 +75,8 @@ func (b *builder) finish(extract bool) error {
 		})
 		parts = components(b.Links)
 	}
-	return b.keepLargest(parts, extract)
+	b.parts = parts
+	return nil
 }
 
 // allow gives a link the turns into those exits that are needed and not banned.
@@ -106,89 +127,4 @@ func components(links []Link) []int32 {
 		}
 	}
 	return parts
-}
-
-// keepLargest adds a note about the links outside the longest component. If the network is an
-// extract, keepLargest also drops these links.
-func (b *builder) keepLargest(parts []int32, extract bool) error {
-	metres := make([]float64, len(b.Links)+1)
-	best := int32(0)
-	for i, l := range b.Links {
-		// A single link is a component even if it does not lead back to itself.
-		if slices.ContainsFunc(l.Next, func(next int32) bool { return parts[next] == parts[i] }) {
-			metres[parts[i]] += l.Length
-			if best == 0 || metres[parts[i]] > metres[best] {
-				best = parts[i]
-			}
-		}
-	}
-	var outside []Link
-	for i, part := range parts {
-		if part != best {
-			outside = append(outside, b.Links[i])
-		}
-	}
-	if extract && best == 0 {
-		return problemf(0, "take a larger area; roads join only where they share a vertex",
-			"all roads are one-way, and none leads back")
-	} else if extract {
-		b.keep(func(link int32) bool { return parts[link] == best })
-	}
-	lit := map[int32]bool{}
-	for _, l := range b.Links {
-		if l.Signal {
-			lit[l.To] = true
-		}
-	}
-	b.notef("kept %s between %d junctions, %d of them with traffic lights",
-		measure(b.Links), len(b.Junctions), len(lit))
-	if len(outside) > 0 && !extract {
-		b.notef("not every junction reaches every other: no way leads to %s, or none back, "+
-			"as from %q to %q",
-			measure(outside), b.Junctions[outside[0].From].Name, b.Junctions[outside[0].To].Name)
-	} else if len(outside) > 0 {
-		b.notef("dropped %s on islands and in one-way dead ends", measure(outside))
-	}
-	if extract && len(outside) > len(b.Links) {
-		b.warnf("roads join only where they share a vertex",
-			"most roads are dropped, because they are not connected")
-	}
-	return nil
-}
-
-func measure(links []Link) string {
-	metres := 0.0
-	for _, l := range links {
-		metres += l.Length
-	}
-	return fmt.Sprintf("%d links (%.1f km)", len(links), metres/1000)
-}
-
-// keep removes the links for which kept is false, and the junctions that are left without links.
-func (b *builder) keep(kept func(link int32) bool) {
-	links, junctions := b.Links, b.Junctions
-	linkAt := make([]int32, len(links))
-	junctionAt := make([]int32, len(junctions))
-	b.Links = links[:0]
-	b.Junctions = nil
-	renumber := func(j int32) int32 {
-		if junctionAt[j] == 0 {
-			b.Junctions = append(b.Junctions, junctions[j])
-			junctionAt[j] = int32(len(b.Junctions))
-		}
-		return junctionAt[j] - 1
-	}
-	for i, l := range links {
-		if kept(int32(i)) {
-			l.From, l.To = renumber(l.From), renumber(l.To)
-			l.Next = slices.DeleteFunc(l.Next, func(next int32) bool { return !kept(next) })
-			linkAt[i] = int32(len(b.Links))
-			b.Links = append(b.Links, l)
-		}
-	}
-	for _, l := range b.Links {
-		for i, next := range l.Next {
-			l.Next[i] = linkAt[next]
-		}
-	}
 }
