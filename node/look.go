@@ -33,6 +33,8 @@ type Question struct {
 	Regions bool
 	// Read asks for Readings.
 	Read *ReadQuestion `json:",omitempty"`
+	// Arcs asks for the details of these arcs.
+	Arcs []ArcNumber `json:",omitempty"`
 }
 
 // Answer is the result of a look.
@@ -46,6 +48,8 @@ type Answer struct {
 	Found   int
 	Regions []RegionView
 	Read    *Readings `json:",omitempty"`
+	// Arcs is in no particular order, and omits the arcs that have no details.
+	Arcs []ArcDetails `json:",omitempty"`
 }
 
 // Brief identifies an entity to the user.
@@ -77,6 +81,7 @@ func (a *Answer) Merge(node string, b *Answer) {
 	if b.Read != nil {
 		a.Read = a.Read.merge(b.Read)
 	}
+	a.Arcs = append(a.Arcs, b.Arcs...)
 	if b.Entity != nil {
 		a.Entity, b.Entity.Node = b.Entity, node
 	}
@@ -173,6 +178,7 @@ func (c *scheduler) answer(q Question) *Answer {
 	if q.Read != nil {
 		a.Read = c.read(q.Read, a.At)
 	}
+	a.Arcs = c.w.arcDetails(q.Arcs, a.At)
 	if q.Regions {
 		a.Regions = c.regionViews()
 	}

@@ -123,7 +123,7 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 	if q.Box != nil {
 		f.Box = *q.Box
 	}
-	f.Arcs, f.Strides = w.arcStates(q.Arcs), strides(w.prog, q)
+	f.Arcs, f.Strides = w.arcStates(q.Arcs, t), strides(w.prog, q)
 	entities := 0
 	for _, r := range c.own {
 		entities += r.ents.len()

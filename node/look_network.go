@@ -3,6 +3,7 @@ package node
 import (
 	"encoding/json"
 	"sync"
+	"unsafe"
 
 	"github.com/simnode/simnode/internal/geo/netdraw"
 	"github.com/simnode/simnode/sim"
@@ -30,32 +31,69 @@ func (s *ArcStates) UnmarshalJSON(text []byte) (err error) {
 	return err
 }
 
+// ArcNumber identifies an arc.
+type ArcNumber struct {
+	// Network is an index in sim.Program.Networks.
+	Network int
+	// Arc is numbered as in FrameQuestion.Arcs.
+	Arc uint32
+}
+
+// ArcDetails is what sim.EdgeStyle.Details says of an arc.
+type ArcDetails struct {
+	ArcNumber
+	sim.DetailGroup
+}
+
 // arcStates returns the states of those of the given arcs whose entities are in this process.
-func (w *world) arcStates(arcs [][]uint32) (states ArcStates) {
+func (w *world) arcStates(arcs [][]uint32, t sim.Time) (states ArcStates) {
 	networks, index := w.prog.DrawnNetworks(), uint32(0)
 	for i, n := range networks[:min(len(networks), len(arcs))] {
-		edges := n.Edges()
 		for _, number := range arcs[i] {
-			if index++; n.Style == nil || int(number/2) >= len(edges) {
+			index++
+			a, holder := w.holderOf(n, number)
+			if holder == nil {
 				continue
 			}
-			a := edges[number/2]
-			if number%2 == 1 {
-				a.From, a.To = a.To, a.From
-			}
-			r, slot := w.locate(n.Holder(a))
-			if r == nil || r.ents.at(slot).kind != n.Style.Kind {
-				continue
-			}
-			value, broken := n.Style.Read(a, r.kinds[n.Style.Kind].store.At(r.ents.at(slot).state))
+			value, broken := n.Style.Read(a, holder)
 			state := ArcState{Index: index - 1, Value: float32(value)}
-			if broken {
+			if broken || n.Style.Closed != nil && n.Style.Closed(a, t) {
 				state.Broken = 1
 			}
 			states = append(states, state)
 		}
 	}
 	return states
+}
+
+// arcDetails is like arcStates for the details of arcs.
+func (w *world) arcDetails(arcs []ArcNumber, t sim.Time) (list []ArcDetails) {
+	for _, number := range arcs {
+		if number.Network < 0 || number.Network >= len(w.prog.Networks) {
+			continue
+		}
+		n := w.prog.DrawnNetworks()[number.Network]
+		if a, holder := w.holderOf(n, number.Arc); holder != nil && n.Style.Details != nil {
+			list = append(list, ArcDetails{number, n.Style.Details(a, holder, t)})
+		}
+	}
+	return list
+}
+
+// holderOf returns an arc and the state of its entity. The state is nil unless this process has it.
+func (w *world) holderOf(n sim.DrawnNetwork, number uint32) (a sim.Arc, state unsafe.Pointer) {
+	if n.Style == nil || int(number/2) >= len(n.Edges()) {
+		return a, nil
+	}
+	a = n.Edges()[number/2]
+	if number%2 == 1 {
+		a.From, a.To = a.To, a.From
+	}
+	r, slot := w.locate(n.Holder(a))
+	if r == nil || r.ents.at(slot).kind != n.Style.Kind {
+		return a, nil
+	}
+	return a, r.kinds[n.Style.Kind].store.At(r.ents.at(slot).state)
 }
 
 // lazyLayout is where entities are drawn. It is computed by the first look that needs it.

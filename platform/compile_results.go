@@ -34,7 +34,11 @@ type resultScope struct {
 }
 
 // resultUses says what the formula of a result has named.
-type resultUses struct{ series, end, warmUp bool }
+type resultUses struct {
+	series, end, warmUp bool
+	// paths lists the series and other results among the names.
+	paths []string
+}
 
 // ignoresWarmUp reports whether the formula probably divides a statistic by the length of the run.
 func (u resultUses) ignoresWarmUp() bool { return u.series && u.end && !u.warmUp }
@@ -77,12 +81,16 @@ func (s resultScope) names() []script.Member {
 	w := c.world
 	var names []script.Member
 	add := func(path string, t script.Type, of func(*sim.Final) float64) {
-		names = append(names, script.Member{Name: path, Get: figure{typ: t, of: of}.expr})
+		names = append(names, script.Member{Name: path, Get: func() *script.Expr {
+			s.uses.paths = append(s.uses.paths, path)
+			return figure{typ: t, of: of}.expr()
+		}})
 	}
 	addSeries := func(list []*series) {
 		for _, o := range list {
 			names = append(names, script.Member{Name: o.name, Get: func() *script.Expr {
 				s.uses.series = true
+				s.uses.paths = append(s.uses.paths, o.name)
 				return selected{series: o}.expr(c)
 			}})
 		}
@@ -107,7 +115,13 @@ func (s resultScope) names() []script.Member {
 			return w.takeCensus(f).strengths[i+1]
 		})
 	}
-	return nested(append(names, c.outputs.outcomes...))
+	for _, m := range c.outputs.outcomes {
+		names = append(names, script.Member{Name: m.Name, Get: func() *script.Expr {
+			s.uses.paths = append(s.uses.paths, m.Name)
+			return m.Get()
+		}})
+	}
+	return nested(names)
 }
 
 func (s resultScope) Names() []string {
@@ -185,6 +199,7 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 	names := []string{}
 	var ignoringWarmUp []string
 	unitOf := map[string]string{}
+	sources := map[string][]string{"end": nil, "platforms": nil, "strength": nil}
 	for _, e := range out.doc.Section("results").Entries() {
 		if ValidName(e.Key, e.Value.Key()) && out.isResult(e.Key) {
 			e.Value.Key().Errorf("choose another name", "there is already a result called %s", e.Key)
@@ -199,9 +214,12 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 		}
 		own[e.Key] = value
 		unitOf[e.Key] = unit
+		sources[e.Key] = uses.paths
 		names = append(names, e.Key)
 	}
-	out.builder.DescribeResults(out.describeResults(names, unitOf))
+	info := out.describeResults(names, unitOf)
+	info.Sources = sources
+	out.builder.DescribeResults(info)
 	return func(f *sim.Final) (map[string]any, error) {
 		if f.WarmUp() > 0 && len(ignoringWarmUp) > 0 {
 			f.Warnf("these results use end, although the statistics count only from warm_up: %s; "+

@@ -146,7 +146,9 @@ func (rr recordReader) trackedKinds(p *sim.Program) (tracked []bool, warnings []
 		}
 	}
 	at, grid := rr.place("record.tracks"), strings.Join(onGrid, ", ")
-	switch some := slices.Contains(tracked, true); {
+	// Roads are worth a recording even without any entity to track.
+	playsRoads := slices.Equal(rr.tracks.formats, []string{tracks.Play}) && p.HasEdgeHistories()
+	switch some := playsRoads || slices.Contains(tracked, true); {
 	case len(named) > 0:
 	case !some && len(onGrid) > 0:
 		rr.add(at, "record.tracks", faultf("remove it", "model %s has nothing to track: %s (kind %s)", p.Model.Name, noPublications, grid))

@@ -58,6 +58,7 @@ type Layout struct {
 	named      []NamedAttribute
 	baseMap    BaseMap
 	terrain    *Terrain
+	iterations []Iterations
 	values     valueStyle
 	// texts returns the sorted list of Builder.DefineTexts. It is nil without that call.
 	texts func() []string

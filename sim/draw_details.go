@@ -47,19 +47,26 @@ func (k *KindInfo) Details(id EntityID, state unsafe.Pointer, now Time) []Detail
 		if room--; room <= 0 {
 			break
 		}
-		fields := append([]Field{}, g.Fields[:min(len(g.Fields), room)]...)
-		for i := range fields {
-			f := &fields[i]
-			f.Name = clipped(f.Name)
-			f.Value = clipped(f.Value)
-			f.Unit = clipped(f.Unit)
-			if f.Number != nil {
-				f.Number = finiteOrNil(*f.Number)
-			}
-		}
-		groups, room = append(groups, DetailGroup{clipped(g.Name), fields}), room-len(fields)
+		g = g.limited(room)
+		groups = append(groups, g)
+		room -= len(g.Fields)
 	}
 	return groups
+}
+
+// limited returns a copy of the group that can be shown, with at most so many fields.
+func (g DetailGroup) limited(most int) DetailGroup {
+	fields := append([]Field{}, g.Fields[:min(len(g.Fields), most)]...)
+	for i := range fields {
+		f := &fields[i]
+		f.Name = clipped(f.Name)
+		f.Value = clipped(f.Value)
+		f.Unit = clipped(f.Unit)
+		if f.Number != nil {
+			f.Number = finiteOrNil(*f.Number)
+		}
+	}
+	return DetailGroup{clipped(g.Name), fields}
 }
 
 // DetailsAfter is KindInfo.Details for the state in an account of this program's Audit.

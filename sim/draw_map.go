@@ -68,7 +68,7 @@ type EdgeHistory struct {
 	Name, Unit string
 	// Max is the top of the scale of colours, which starts at 0. The default is the greatest value.
 	Max float64
-	// Start is the time with which the first interval is labelled.
+	// Start is the time of the run at which the first interval starts.
 	Start Time
 	// Every is the length of an interval.
 	Every Duration

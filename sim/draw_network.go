@@ -22,6 +22,11 @@ type EdgeStyle[S any] struct {
 	Max float64
 	// Broken reports whether nothing can pass an arc, which is then dashed and in the alarm colour.
 	Broken func(a Arc, s *S) bool
+	// Closed is like Broken, for an arc that is closed at times that setup knows.
+	Closed func(a Arc, at Time) bool
+	// Details returns the name and the fields that a click on an arc shows. It must not change the
+	// state. If s is nil, as for a recording, it returns only what never changes.
+	Details func(a Arc, s *S, now Time) DetailGroup
 }
 
 // DrawEdges gives the edges of a network a state, from entities of kind k. Without it, the live
@@ -36,6 +41,12 @@ func DrawEdges[S any](n *Network, k Kind[S], s EdgeStyle[S]) {
 	}
 	if s.Broken != nil {
 		style.broken = func(a Arc, state unsafe.Pointer) bool { return s.Broken(a, (*S)(state)) }
+	}
+	style.Closed = s.Closed
+	if s.Details != nil {
+		style.Details = func(a Arc, state unsafe.Pointer, now Time) DetailGroup {
+			return s.Details(a, (*S)(state), now).limited(maxDetails)
+		}
 	}
 	if !(s.Max >= 0 && finite(s.Max)) {
 		k.b.errorf("DrawEdges: Max is %g, and must be 0 or more, and finite", s.Max)
@@ -52,6 +63,9 @@ type NetworkStyle struct {
 	Name, Unit string
 	Max        float64
 	Kind       uint16
+	// Closed and Details may be nil.
+	Closed  func(Arc, Time) bool
+	Details func(Arc, unsafe.Pointer, Time) DetailGroup
 
 	entity func(Arc) EntityID
 	value  func(Arc, unsafe.Pointer) float64

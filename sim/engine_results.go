@@ -10,6 +10,9 @@ type ResultsInfo struct {
 	Units map[string]string
 	// Absent holds, by path, the results for a label that has not occurred in a run.
 	Absent map[string]any
+	// Sources lists, by path, the model's results from which a result is computed. The list is
+	// empty for a result or group that describes no period, such as a count at the end.
+	Sources map[string][]string
 }
 
 // DescribeResults declares that the scenario defines the model's results and tables, and describes

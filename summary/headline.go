@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/simnode/simnode/internal/base/numeral"
+	"github.com/simnode/simnode/internal/spans"
 	"github.com/simnode/simnode/record/report"
 )
 
@@ -15,7 +16,7 @@ const maxHeadline = 20
 func (s *Summary) headline() (first []report.Fact, others map[string]any, err error) {
 	others, err = s.withUnits(report.Rounded, report.Rounded)
 	for _, name := range s.OwnResults {
-		first = append(first, headlineFact(name, others[name]))
+		first = append(first, s.headlineFact(name, others[name]))
 		delete(others, name)
 	}
 	if len(first) > 0 {
@@ -29,18 +30,18 @@ func (s *Summary) headline() (first []report.Fact, others map[string]any, err er
 		case []any:
 		case map[string]any:
 			if mean, has := value["mean"]; has {
-				first = append(first, headlineFact(name+".mean", mean))
+				first = append(first, s.headlineFact(name+".mean", mean))
 			}
 		default:
-			first = append(first, headlineFact(name, value))
+			first = append(first, s.headlineFact(name, value))
 			delete(others, name)
 		}
 	}
 	return first, others, err
 }
 
-func headlineFact(name string, value any) report.Fact {
-	fact := report.Fact{Name: report.Label(name), Value: inline(value)}
+func (s *Summary) headlineFact(name string, value any) report.Fact {
+	fact := report.Fact{Name: spans.Label(report.Label(name), s.Spans[name]), Value: inline(value)}
 	switch value := value.(type) {
 	case nil:
 		fact.Value = "–"

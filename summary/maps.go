@@ -4,11 +4,15 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/geo/mapdraw"
+	"github.com/simnode/simnode/internal/geo/playback"
+	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
@@ -106,6 +110,27 @@ func historyOf(f *sim.Final, n sim.DrawnNetwork) (h sim.EdgeHistory, err error) 
 	return h, err
 }
 
+// addLoads adds the histories of the networks to the run's recording, if the run has both.
+func (r Run) addLoads(dir string, f *sim.Final) error {
+	name := tracks.FileName(tracks.Play)
+	if !f.Program.HasEdgeHistories() || !slices.Contains(r.Recorder.Outputs(), name) {
+		return nil
+	}
+	loads := playback.Loads{}
+	for i, n := range f.Program.DrawnNetworks() {
+		history, err := historyOf(f, n)
+		if err != nil {
+			return err
+		}
+		if n.Style != nil && n.Style.Max > 0 && n.Style.Name == history.Name {
+			loads[i] = history
+		}
+	}
+	return streamFile(dir, name, func(file *os.File) error {
+		return playback.CopyWithLoads(file, filepath.Join(dir, name), f.Program, loads)
+	})
+}
+
 var notInName = regexp.MustCompile(`[^a-z0-9]+`)
 
 func (d *drawings) addNetwork(title string, m report.Map, peak sim.Picture) {
@@ -128,7 +153,7 @@ func (r Run) addObservations(d *drawings) error {
 	var series []mapdraw.Observed
 	var since sim.Time
 	for i, info := range r.Scenario.Program.Series {
-		if info.Kind == sim.GaugeSeries {
+		if info.Kind == sim.GaugeSeries || r.repeatsCounter(i) {
 			continue
 		}
 		o := mapdraw.Observed{SeriesInfo: info, Stats: r.Recorder.Stats(i)}

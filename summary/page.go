@@ -29,8 +29,9 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 	}
 	doc := report.Report{
 		Title: cmp.Or(r.Scenario.Title, title), Model: s.Model, Scenario: s.Scenario, Facts: s.facts(), Overrides: setupOverrides(r.Scenario.Set),
-		Own: own, Results: others, End: program.End, Pictures: drawn.pictures, Maps: drawn.maps, ModelPlots: program.Plots,
+		Own: own, Results: s.withSpans(others, "", ""), End: program.End, Pictures: drawn.pictures, Maps: drawn.maps, ModelPlots: program.Plots,
 		Warnings: s.Warnings, Files: r.Recorder.Outputs(), WarmUp: program.WarmUp,
+		Iterations: program.Iterations(),
 	}
 	if s.Interrupted {
 		note := fmt.Sprintf("The run was interrupted at %v, before its end at %v.", s.End, program.End)
@@ -42,6 +43,9 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 		stats := r.Recorder.Stats(i)
 		if info.Kind == sim.CounterSeries || info.Kind == sim.TableSeries {
 			stats.Bins = completed(stats.Bins, r.Outcome.End, program.End)
+		}
+		if r.repeatsCounter(i) {
+			stats.Bins = nil
 		}
 		series := report.Series{Name: info.Name, Unit: info.Unit, Doc: info.Doc, Kind: info.Kind, Stats: stats}
 		if r.Scenario.SteadyState {

@@ -54,6 +54,9 @@ type Summary struct {
 	OwnResults []string `json:"own_results,omitempty"`
 	// Units holds the units of a scenario's results, by paths such as wait.mean.
 	Units map[string]string `json:"units,omitempty"`
+	// Spans names, by the same paths, the iterations that results cover, such as "iteration 10 of
+	// 10". It is empty for a run without iterations.
+	Spans map[string]string `json:"spans,omitempty"`
 	// Scaling is set only with --scaling. It covers the writing of summary.json, which therefore lacks it.
 	Scaling *Scaling `json:"scaling,omitempty"`
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/numeral"
 	"github.com/simnode/simnode/internal/base/resultpath"
+	"github.com/simnode/simnode/internal/spans"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
 )
@@ -48,10 +49,10 @@ func (s *Summary) describe(results *sim.ResultsInfo) {
 func (s *Summary) shown() (own []report.Fact, others map[string]any, err error) {
 	others, err = s.withUnits(report.Number, func(x float64) string { return fmt.Sprintf("%.4g", x) })
 	for _, name := range s.OwnResults {
-		own = append(own, report.Fact{Name: name, Value: inline(others[name])})
+		own = append(own, report.Fact{Name: spans.Label(name, s.Spans[name]), Value: inline(others[name])})
 		delete(others, name)
 	}
-	return own, others, err
+	return own, s.withSpans(others, "", ""), err
 }
 
 // withUnits returns the results with text in place of each number that has a unit. A large number of

@@ -95,6 +95,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 	if described := program.ResultsInfo(); described != nil {
 		s.describe(described)
 	}
+	s.describeSpans(program)
 	if out.Choice != nil {
 		s.Layout = describeChoice(out.Choice, r.Regions)
 	}
@@ -178,6 +179,7 @@ func (r Run) writeFiles(s *Summary, final *sim.Final, drawn *drawings) error {
 			return cmp.Or(askModel(final, "file", func() error { return f.Write(final, w) }), w.Flush())
 		}))
 	}
+	first = cmp.Or(first, r.addLoads(dir, final))
 	if r.Scenario.Record.Report {
 		for _, p := range drawn.files() {
 			write(p.Name+".svg", p.SVG)

@@ -24,6 +24,10 @@ type About struct {
 	End   Moment `json:"end"`
 	// Start is the date at time 0 as in RFC 3339, with the scenario's offset from UTC, if it has one.
 	Start string `json:"start,omitempty"`
+	// Iterations is the number of iterations, or 0 if the run has none. Period is the length in
+	// seconds of each iteration but the last.
+	Iterations int     `json:"iterations,omitempty"`
+	Period     float64 `json:"period_s,omitempty"`
 	// Lookahead is a duration.
 	Lookahead Moment `json:"lookahead"`
 	// Range is how far the kind with the longest range can see, in metres. A recording does not
@@ -75,6 +79,8 @@ type Network struct {
 	Unit  string `json:"unit"`
 	// Max is the top of the scale of a load, and otherwise 0.
 	Max float64 `json:"max"`
+	// Details is set if "road" describes its edges.
+	Details bool `json:"details,omitempty"`
 }
 
 // Space describes the space in which entities are drawn.

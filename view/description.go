@@ -54,6 +54,10 @@ func describe(source *Source) (*description, error) {
 		Figures: len(p.DrawnFigures()), Named: list(p.NamedAttributes()), Recording: source.recording != nil,
 		Base: len(p.BaseMap().Figures), Credit: strings.Join(p.BaseMap().Credits, " · "),
 	}
+	if all := p.Iterations(); len(all) > 0 {
+		d.about.Iterations = all[0].Count
+		d.about.Period = all[0].Period.Seconds()
+	}
 	if ground := p.Terrain(); ground != nil {
 		d.about.Terrain = new(Box(relief.BoxOf(ground)))
 	} else if f := source.recording; f != nil && f.Terrain != nil {
@@ -64,6 +68,7 @@ func describe(source *Source) (*description, error) {
 		if n.Style != nil {
 			network.Value, network.Unit = n.Style.Name, n.Style.Unit
 			network.Max = n.Style.Max
+			network.Details = n.Style.Details != nil
 		}
 		d.about.Networks = append(d.about.Networks, network)
 	}

@@ -80,6 +80,8 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 		return terrainOf(relief.Sample(d.prog.Terrain())), nil
 	case "entity":
 		return v.entity(ctx, d, q)
+	case "road":
+		return v.road(ctx, d, q)
 	case "trace":
 		return v.trace(ctx, d, q)
 	case "events":
@@ -103,7 +105,7 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 	case "pictures":
 		return v.pictures(ctx, d)
 	}
-	return nil, errorf(NotFound, "the view has no call %q; it has about, state, control, frame, figures, base, terrain, entity, trace, events, causes, lanes, tracks, search, closest, series, marks, load and pictures", clip(c.Name))
+	return nil, errorf(NotFound, "the view has no call %q; it has about, state, control, frame, figures, base, terrain, entity, road, trace, events, causes, lanes, tracks, search, closest, series, marks, load and pictures", clip(c.Name))
 }
 
 // limitOf parses the query parameter limit.

@@ -18,6 +18,7 @@ func (t *Traffic) load(link int32, waiting float64) float64 {
 // Draw shows the load of the links on a network, whose edge e is a piece of link linkOf[e]. It also
 // adds a GeoJSON file of the links to the run's output.
 func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
+	t.describeIterations()
 	sim.Draw(t.junctions, sim.Style[junction]{
 		Hidden: true,
 		Label: func(id sim.EntityID, _ *junction) string {
@@ -32,10 +33,14 @@ func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 			link := linkOf[a.Edge]
 			return t.load(link, float64(len(s.Queues[t.links[link].queue].Waiting)))
 		},
+		Details: func(a sim.Arc, s *junction, now sim.Time) sim.DetailGroup {
+			return t.details(linkOf[a.Edge], s, now)
+		},
 	})
 	net.MapHistory(func(f *sim.Final) sim.EdgeHistory {
 		byLink, intervals := t.tallies(f)
-		history := sim.EdgeHistory{Name: "load", Every: t.Interval}
+		start := t.startOf(int32(t.Iterations - 1))
+		history := sim.EdgeHistory{Name: "load", Start: start, Every: t.Interval}
 		for range intervals {
 			history.Values = append(history.Values, make([]float32, len(linkOf)))
 		}

@@ -147,6 +147,9 @@ func (t *Traffic) notePassage(c *sim.Context, s *junction, k int32, w *waiter) {
 	q := &s.Queues[k]
 	if !t.isLast(s.Iteration) {
 		t.noteWait(s, q, w, c.Now())
+		if !t.Earlier { // Only the view reads this count.
+			q.tally(t.intervalAt(s, c.Now())).Left++
+		}
 	} else if k < s.Entries {
 		now := t.current(c, s, q)
 		now.Left++

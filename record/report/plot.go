@@ -34,10 +34,32 @@ type Line struct {
 func drawable(values []float64) bool { return slices.ContainsFunc(values, fits) }
 
 // period is the simulated time that a plot shows.
-type period struct{ warmUp, end sim.Time }
+type period struct {
+	warmUp, end sim.Time
+	iterations  sim.Iterations
+}
 
-// svg shades the warm-up.
-func (d period) svg(p *plot) string {
+func (d period) svg(p *plot) string { return d.shadeWarmUp(p) + d.markIterations(p) }
+
+// markIterations numbers the iterations and draws a line at the start of each, as far as there is
+// room.
+func (d period) markIterations(p *plot) string {
+	const leastGap = 24 // pixels
+	var lines, numbers string
+	previous := math.Inf(-1)
+	for i := range d.iterations.Count {
+		start := d.iterations.Period.Mul(int64(i))
+		x := p.x.pixel(p.x.high * float64(start) / float64(d.end))
+		if sim.Time(start) < d.end && x-previous >= leastGap {
+			lines += fmt.Sprintf("M%.5g,%.5gV%.5g", x, p.y.start, p.y.end)
+			numbers += text(x+3, p.y.end+picture.TextSize, fmt.Sprint(i+1), ` text-anchor="start"`)
+			previous = x
+		}
+	}
+	return path(lines, stroke(picture.Border, 1)+` stroke-dasharray="3 3"`) + numbers
+}
+
+func (d period) shadeWarmUp(p *plot) string {
 	if d.warmUp <= 0 || d.end <= 0 {
 		return ""
 	}
@@ -158,6 +180,9 @@ func plotLines(lines []Line, d period, label string, zero bool) ([]byte, error) 
 	p.x = scale{title: "simulated time (" + unit.name + ")", high: length, ticks: unit.ticks(length)}
 	if d.warmUp > 0 {
 		p.x.title += "; the warm-up is shaded"
+	}
+	if d.iterations.Count > 0 {
+		p.x.title += "; iterations are numbered"
 	}
 	p.y = valueScale(label, low, high, zero)
 	return p.render()

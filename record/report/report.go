@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/numeral"
+	"github.com/simnode/simnode/internal/spans"
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stats"
@@ -42,6 +43,9 @@ type Report struct {
 	End sim.Time
 	// WarmUp is the time from which statistics count. Plots shade the time before it.
 	WarmUp sim.Time
+	// Iterations is what sim.Program.Iterations returns. Plots mark the iterations, and each series
+	// names those that it covers.
+	Iterations []sim.Iterations
 	// Rate is the number of events per simulated second in each bin, over all regions.
 	Rate []float64
 	// Load is, for each region, the number of events in each bin.
@@ -168,7 +172,7 @@ func newEntry(colour int, name string) entry {
 type regionRow struct{ Region, Events, Share, Busy string }
 
 // seriesRow is a line of the table of series.
-type seriesRow struct{ Name, Unit, Doc, Kind, Count, Total, Mean, Deviation, Min, Median, P95, Max, Last string }
+type seriesRow struct{ Name, Span, Unit, Doc, Kind, Count, Total, Mean, Deviation, Min, Median, P95, Max, Last string }
 
 // longRunRow is a line of the table of long-run means.
 type longRunRow struct{ Name, Unit, Mean, Interval, Warmup string }
@@ -230,7 +234,8 @@ func (v *view) addStats() {
 	remaining := seriesBudget
 	for _, s := range v.Series {
 		r := describe(s)
-		if !remaining.spend(markup, r.Name, r.Unit, r.Doc, r.Count, r.Total, r.Mean, r.Deviation, r.Min, r.Median, r.P95, r.Max, r.Last) {
+		r.Span = v.spanOf(s)
+		if !remaining.spend(markup, r.Name, r.Span, r.Unit, r.Doc, r.Count, r.Total, r.Mean, r.Deviation, r.Min, r.Median, r.P95, r.Max, r.Last) {
 			break
 		}
 		v.Stats = append(v.Stats, r)
@@ -287,7 +292,15 @@ func newFigure(title, caption string, svg []byte, err error) Figure {
 	return f
 }
 
-func (v *view) period() period { return period{warmUp: v.WarmUp, end: v.End} }
+func (v *view) period() period {
+	d := period{warmUp: v.WarmUp, end: v.End}
+	if len(v.Iterations) > 0 {
+		d.iterations = v.Iterations[0]
+	}
+	return d
+}
+
+func (v *view) spanOf(s Series) string { return spans.Run(v.Iterations).Series(s.Name) }
 
 func (v *view) addPlots() {
 	if drawable(v.Rate) {
@@ -306,7 +319,8 @@ func (v *view) addPlots() {
 			continue
 		}
 		svg, err := plotSeries(s, v.period())
-		if name, doc := clip(s.Name), clip(s.Doc); remaining.spend(len(svg), name, doc) {
+		name := spans.Label(clip(s.Name), v.spanOf(s))
+		if doc := clip(s.Doc); remaining.spend(len(svg), name, doc) {
 			v.Plots = append(v.Plots, newFigure(name, doc, svg, err))
 			shown++
 		}

@@ -29,6 +29,8 @@ export interface Address {
   /** Without an angle, the map is flat. */
   angle?: Angle;
   selected: string[];
+  /** road is "x,y" of a place on the chosen road. */
+  road: string;
   follow: string;
   /** colour and size are an attribute, "style" or "kind". */
   colour: string;
@@ -66,6 +68,7 @@ export function parseAddress(hash: string): Address {
     look: [x, y, span].every((v) => Math.abs(v) < 1e15) && span > 1e-9 ? { x, y, span, ...(Math.abs(z) < 1e15 && { z }) } : undefined,
     angle: p.has("3d") ? { tilt: clamp(tilt, 0, mostTilt), heading, exaggeration: exaggeration && clamp(exaggeration, 1, 100) } : undefined,
     selected: [...new Set(text("select").split(",").filter(isID))].slice(0, mostSelected),
+    road: text("road"),
     follow: isID(text("follow")) ? text("follow") : "",
     colour: text("colour") || "style",
     size: text("size") || "style",
@@ -93,6 +96,7 @@ export function formatAddress(a: Address): string {
   put("look", a.look ? formatLook(a.look) : "");
   put("3d", a.angle ? [a.angle.tilt, a.angle.heading, a.angle.exaggeration].map((v) => Number(v.toFixed(1))).join(",") : "");
   put("select", a.selected.join(","));
+  put("road", a.road);
   put("follow", a.follow);
   put("colour", a.colour, "style");
   put("size", a.size, "style");

@@ -11,6 +11,8 @@ export interface About {
   seed: string;
   end: Moment;
   start?: string;
+  iterations?: number;
+  period_s?: number;
   lookahead: Moment;
   range_m: number;
   space: Space;
@@ -31,7 +33,7 @@ export interface About {
 }
 
 export interface Space { kind: "plane" | "torus" | "earth" | "none"; bounds: Box; periodic: [boolean, boolean]; on_network: boolean }
-export interface Network { name: string; nodes: number; edges: number; value: string; unit: string; max: number }
+export interface Network { name: string; nodes: number; edges: number; value: string; unit: string; max: number; details?: boolean }
 export interface SeriesInfo { name: string; kind: "counter" | "gauge" | "sample" | "table"; unit: string; doc: string }
 export interface Plot { title: string; series: string[] }
 

@@ -67,7 +67,7 @@ export class Page implements Host {
 
   select(ids: string[], tab = this.address.tab): void {
     const selected = [...new Set(ids)].slice(0, mostSelected);
-    this.set({ selected, tab, follow: selected.includes(this.address.follow) ? this.address.follow : "" });
+    this.set({ selected, road: "", tab, follow: selected.includes(this.address.follow) ? this.address.follow : "" });
   }
 
   toggleTheme(): void {

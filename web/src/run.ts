@@ -4,6 +4,7 @@ import { day, formatDate, formatDuration, formatTick, formatTime, secondOfDay } 
 import type { Host } from "./host";
 import { Meter } from "./meter";
 import { Poll } from "./poll";
+import { Iterations } from "./time/iterations";
 import { roundDuration, watchablePace } from "./time/presets";
 
 /** Place is a moment between two events. */
@@ -26,6 +27,8 @@ export class Run {
   /** known has what was last heard of some entities, for their labels and for those that no frame has. */
   readonly known = new Map<string, Brief>();
   readonly meter = new Meter();
+  /** iterations is absent unless the run has several. */
+  readonly iterations?: Iterations;
   /** reveal is set by the map, which brings entities into sight. */
   reveal: (entities: Brief[], zoom: boolean) => void = () => {};
 
@@ -47,6 +50,7 @@ export class Run {
   }
 
   private constructor(readonly page: Host, readonly id: string, readonly about: About, public state: State) {
+    if (about.iterations) this.iterations = new Iterations(about);
     if (about.recording) this.stepBy = formatDuration(roundDuration(this.length / 500));
   }
 
@@ -83,25 +87,30 @@ export class Run {
 
   /** origin is the time of day at time 0, in seconds. */
   get origin(): number {
-    return this.about.start ? secondOfDay(this.about.start) : 0;
+    return this.about.start && !this.iterations ? secondOfDay(this.about.start) : 0;
   }
 
   /** time writes seconds as suits the run: by the calendar if it has a start, and then with the date if it passes a midnight. */
   time(seconds: number, decimals?: number, dated = this.origin + this.length >= day): string {
     const { start } = this.about;
+    if (this.iterations) return this.iterations.format(seconds, decimals);
     if (!start) return formatTime(seconds, this.length, decimals);
     return formatDate(start, seconds, this.length, decimals).slice(dated ? 0 : "2025-03-03 ".length);
   }
 
   /** tick is time without what an axis can do without: zeros, and in a run of up to a day all dates but that of midnight. */
   readonly tick = (seconds: number): string => {
-    if (!this.about.start) return formatTick(seconds, this.length);
+    if (!this.about.start || this.iterations) return formatTick(seconds, this.length);
     const text = this.time(seconds).replace(/(:\d\d):00$/, "$1").replace(/ 00:00$/, "");
     return this.length > day ? text : text.replace(/.* /, "");
   };
 
   /** withDate makes a typed 14:00 mean what the clock shows: on the day shown, or on the one beside it if only that is in the run. */
   withDate(text: string): string {
+    if (this.iterations) {
+      const seconds = this.iterations.parse(text, this.state.now.s);
+      return seconds === undefined ? text : `${seconds.toFixed(6)}s`;
+    }
     if (!this.about.start || !/^([01]?\d|2[0-3]):\d\d(:[\d.]+)?$/.test(text)) return text;
     const { origin, state, length } = this;
     const today = Math.floor((origin + state.now.s) / day) * day + secondOfDay(text) - origin;
@@ -129,8 +138,8 @@ export class Run {
   turnToResults(): void {
     if (this.endSeen || this.visiting || this.state.phase !== "ended") return;
     this.endSeen = true;
-    const { tab, selected } = this.page.address;
-    if (tab === "inspect" && !selected.length && !this.state.failure) this.page.set({ tab: "results" });
+    const { tab, selected, road } = this.page.address;
+    if (tab === "inspect" && !selected.length && !road && !this.state.failure) this.page.set({ tab: "results" });
   }
 
   /** control sends commands in the order given, and says whether this one was taken. */

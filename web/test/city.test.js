@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { launch, serve, simnode, View } from "./harness.js";
+import { launch, photograph, serve, simnode, View } from "./harness.js";
 
 const [water, free, full] = [
   [0xcf, 0xe3, 0xf3],
@@ -14,6 +14,7 @@ const [water, free, full] = [
   [0x7f, 0, 0],
 ];
 const oneMorning = ["run", "city", "--set", "params.mornings=1"];
+const twoMornings = ["run", "city", "--set", "params.mornings=2", "--set", "params.demand=0.3"];
 let browser;
 
 before(async () => {
@@ -66,4 +67,63 @@ test("the report shows one interval at a time, without scripts", async (t) => {
   await page.locator(".film input").first().check();
   await page.keyboard.press("ArrowRight");
   assert.deepEqual(await shown(), [await page.locator(".film input").nth(1).getAttribute("title")]);
+});
+
+/** clickRoad clicks a road in the middle of the map, and returns the road's card. */
+async function clickRoad(view) {
+  await paints(view, 2, free);
+  const { page } = view;
+  const position = await page.evaluate((colour) => {
+    const map = document.querySelector(".map canvas:nth-child(2)");
+    const { data } = map.getContext("2d").getImageData(0, map.height >> 1, map.width, 1);
+    let x = map.width >> 1;
+    while (x < map.width && !colour.every((value, i) => data[4 * x + i] === value)) x++;
+    return { x, y: map.height >> 1 };
+  }, free);
+  await page.locator(".surface").click({ position });
+  const card = page.locator('article[aria-label="Road"][aria-busy="false"]');
+  await card.locator("dt").first().waitFor();
+  return card;
+}
+
+test("the clock names its iteration, and a road shows its traffic", async (t) => {
+  const server = await serve(...twoMornings, "--paused");
+  t.after(server.stop);
+  const view = await View.open(browser, server.url);
+  const { page } = view;
+  await page.getByRole("checkbox", { name: "ambulance" }).uncheck();
+  await view.enter("Go to", "iteration 2");
+  await view.shows("paused", "iteration 2 of 2, 00:00:00");
+  await view.enter("Go to", "1:30");
+  await view.shows("paused", "iteration 2 of 2, 01:30:00");
+  assert.deepEqual(await page.locator(".iteration").allTextContents(), ["1", "2"]);
+  const card = await clickRoad(view);
+  assert.match(await card.textContent(), /iteration 2 of 2.*flow[\d,]+ veh\/h.*queue\d+ veh/);
+  await view.address("road=");
+  await photograph(page, "road", "body");
+  await page.keyboard.press("Escape");
+  await card.waitFor({ state: "detached" });
+  await view.enter("Go to", "end");
+  await view.tab("Results");
+  await page.getByRole("row", { name: /first_trip_time.*iteration 1 of 2/ }).waitFor();
+  await page.getByRole("row", { name: /response.*max.*all 2 iterations/ }).waitFor();
+  await photograph(page, "spans", "body");
+  assert.deepEqual(view.errors, []);
+});
+
+test("a recording has the roads, their loads and the base map", async (t) => {
+  const out = mkdtempSync(join(tmpdir(), "simnode-web-"));
+  t.after(() => rmSync(out, { recursive: true }));
+  execFileSync(simnode(), [...oneMorning, "--tracks", "play", "--out", out], { stdio: "ignore" });
+  const server = await serve("view", out);
+  t.after(server.stop);
+  const view = await View.open(browser, server.url);
+  await paints(view, 1, water);
+  assert.match(await view.page.locator(".credit").textContent(), /OpenStreetMap/);
+  await view.page.getByRole("checkbox", { name: "ambulance" }).uncheck();
+  await view.goTo("01:40:00");
+  await paints(view, 2, full);
+  assert.match(await (await clickRoad(view)).textContent(), /capacity.*mean load/);
+  await photograph(view.page, "recorded-road", "body");
+  assert.deepEqual(view.errors, []);
 });

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/spans"
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
@@ -158,16 +159,17 @@ func (f *film) draw(from, to int, asPixels bool) string {
 
 // label names the time of some intervals, by the clock if they are whole minutes.
 func (f *film) label(from, to int) string {
+	iteration, start := spans.Run(f.prog.Iterations()).At(f.Start)
 	name := func(i int) string {
 		const minute = sim.Time(sim.Minute)
-		t := f.Start.Add(f.Every.Mul(int64(i)))
-		if f.Start%minute != 0 || f.Every%sim.Minute != 0 {
+		t := start.Add(f.Every.Mul(int64(i)))
+		if start%minute != 0 || f.Every%sim.Minute != 0 {
 			return t.String()
 		}
 		t /= minute
 		return strings.TrimPrefix(fmt.Sprintf("%dd %02d:%02d", t/60/24, t/60%24, t%60), "0d ")
 	}
-	return name(from) + " to " + name(to)
+	return strings.TrimPrefix(iteration+", ", ", ") + name(from) + " to " + name(to)
 }
 
 func (f *film) legend() string {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/geo/worldmap"
+	"github.com/simnode/simnode/internal/spans"
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
@@ -200,6 +201,10 @@ func (t tiling) tile(i int, o Observed) string {
 	svg := text(x+60, y-70, `font-size="130" font-weight="600"`, report.Shorten(o.Name, t.across()/80))
 	svg += fmt.Sprintf(`<svg %s viewBox="%d 0 %d %d"><use href="#observed"/>%s</svg>`,
 		frame, (worldmap.Width-t.width)/2, t.width, t.Height, discs)
+	if span := spans.Run(t.prog.Iterations()).Series(o.Name); span != "" {
+		const haloed = `font-size="120" stroke="#fff" stroke-width="40" paint-order="stroke"`
+		svg += text(x+60, y+160, haloed, span)
+	}
 	svg += fmt.Sprintf(`<rect %s fill="none" %s/>`, frame, picture.Rule.Stroke())
 	return svg + fmt.Sprintf(`<g transform="translate(%d %d) scale(10)" font-size="12">%s</g>`,
 		x+60, y+t.mapHeight()+180, legend)

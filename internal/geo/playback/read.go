@@ -37,7 +37,8 @@ type File struct {
 	shown map[sim.EntityID]*entity
 	now   sim.Time
 	// rest holds the later moves of the chunk that covers now.
-	rest wire.Reader
+	rest  wire.Reader
+	loads loads
 }
 
 // Open reads the header of a recording, which must be closed.
@@ -62,7 +63,10 @@ func (f *File) checkAndReadHeader() error {
 	if err := fileFormat().Check(f.path, version); err != nil {
 		return err
 	}
-	return f.unreadable(f.readHeader())
+	if err := f.readHeader(); err != nil {
+		return f.unreadable(err)
+	}
+	return f.unreadable(f.readIntervals())
 }
 
 func (f *File) unreadable(why error) error {
@@ -99,6 +103,9 @@ func (f *File) readHeader() error {
 	}
 	model := sim.Define(sim.Model{Name: f.Model}, f.setUp)
 	p, invalid := sim.NewProgram(model, new(sim.None), f.Space, f.Seed, f.End)
+	if p == nil {
+		return invalid
+	}
 	f.Program = p
 	p.Title = f.Title
 	p.Start = f.Start
@@ -112,6 +119,7 @@ func (f *File) readHeader() error {
 // other model.
 func (f *File) setUp(b *sim.Builder, _ *sim.None) error {
 	all := map[string]string{}
+	var kind sim.Kind[sim.None]
 	for _, k := range f.Kinds {
 		var attributes []sim.Computed[sim.None]
 		for _, name := range slices.Sorted(maps.Keys(k.Units)) {
@@ -122,7 +130,7 @@ func (f *File) setUp(b *sim.Builder, _ *sim.None) error {
 				Read: unread,
 			})
 		}
-		kind := sim.DefineKind[sim.None](b, k.Name, k.Doc)
+		kind = sim.DefineKind[sim.None](b, k.Name, k.Doc)
 		s := k.Style
 		sim.DefineAttributes(kind, attributes...)
 		sim.Draw(kind, sim.Style[sim.None]{
@@ -145,6 +153,14 @@ func (f *File) setUp(b *sim.Builder, _ *sim.None) error {
 	b.DrawBase("", f.Base...)
 	for _, credit := range f.Credits {
 		b.DrawBase(credit)
+	}
+	for _, it := range f.Iterations {
+		b.DescribeIterations(it)
+	}
+	for i := range f.Networks {
+		if err := f.Networks[i].define(b, kind); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -250,6 +266,12 @@ func (f *File) Look(q node.Question) (*node.Answer, error) {
 			Strides: make([]int, len(f.Kinds)),
 		}
 		a.Merge("", &node.Answer{Frame: all})
+	}
+	if err == nil && q.Frame != nil {
+		a.Frame.Arcs, err = f.arcStates(q.Frame.Arcs, q.At)
+	}
+	if err == nil {
+		a.Arcs, err = f.arcDetails(q.Arcs, q.At)
 	}
 	text := strings.ToLower(q.Search)
 	for id, e := range f.shown {

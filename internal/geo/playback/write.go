@@ -48,6 +48,8 @@ type header struct {
 	Figures, Base       []sim.Figure
 	Credits             []string
 	Terrain             *relief.Grid
+	Networks            []network        `json:",omitempty"`
+	Iterations          []sim.Iterations `json:",omitempty"`
 	// Records holds the values of the series, in the recorder's own form.
 	Records json.RawMessage
 	// Chunks holds the time at which each chunk starts. The first is 0.
@@ -101,6 +103,9 @@ func NewWriter(out io.Writer, p *sim.Program, end sim.Time) *Writer {
 		Base:    p.BaseMap().Figures,
 		Credits: p.BaseMap().Credits,
 		Terrain: relief.Sample(p.Terrain()),
+
+		Networks:   networksOf(p),
+		Iterations: p.Iterations(),
 	}
 	for i, k := range p.Kinds {
 		w.Kinds = append(w.Kinds, kind{k.Name, k.Doc, k.Style, map[string]string{}})

@@ -122,7 +122,10 @@ export class Gestures extends Presses<Scene> {
   protected click(at: Point, adding: boolean, reach?: number): void {
     const [{ frame, run: { page } }, index] = [this.scene, this.scene.at(...at, reach)];
     if (index >= 0) page.select(toggled(adding ? page.address.selected : [], frame!.id(index)), "inspect");
-    else if (!adding) page.select([]);
+    if (index >= 0 || adding) return;
+    const road = this.scene.roadAt(...at);
+    page.select([]);
+    if (road) page.set({ road, tab: "inspect" });
   }
 
   protected hover(at: Point | undefined): void {

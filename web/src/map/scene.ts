@@ -23,6 +23,7 @@ import { drawGround } from "./ground";
 import { Labels } from "./labels";
 import { drawLinks, drawRegions, drawRing, drawSelected, type Marked } from "./marks";
 import { fit, type Look, nearest, type Place, Projection } from "./projection";
+import { ChosenRoad, hitsEdge } from "./road";
 import { Styling } from "./styling";
 import { Tracks } from "./tracks";
 import { Trails } from "./trails";
@@ -49,6 +50,7 @@ export class Scene {
   readonly edges: EdgeLayer;
   readonly figures: Figures;
   readonly tracks: Tracks;
+  readonly road: ChosenRoad;
   readonly trails = new Trails();
   /** solid is there while the map has three dimensions. */
   solid?: Solid;
@@ -92,6 +94,7 @@ export class Scene {
     this.edges = new EdgeLayer(about.networks);
     this.figures = new Figures(run, () => (this.widen(), page.changed()));
     this.tracks = new Tracks(run);
+    this.road = new ChosenRoad(run);
     this.labels = new Labels(run);
     this.styling = new Styling(about.kinds, page.address.colour, page.address.size, about.named);
     const get = async (call: string, signal: AbortSignal) => new Frame(await (await run.send(call, signal)).arrayBuffer());
@@ -124,6 +127,7 @@ export class Scene {
     this.feed.stop();
     this.terrain.stop();
     this.tracks.feed.stop();
+    this.road.feed.stop();
     this.labels.close();
     for (const part of [this.figures, this.base, this.ground, this.edges.backdrop]) part.close();
     cancelAnimationFrame(this.drawing);
@@ -269,6 +273,13 @@ export class Scene {
     return this.frame ? this.dots.nearest(this.frame, left, top, Math.max(reach, ...cells)) : -1;
   }
 
+  /** roadAt returns Address.road for a point of the flat map, or "" if no road with details is there. */
+  roadAt(left: number, top: number): string {
+    const { projection: p, networksShown: shown, run: { about } } = this;
+    const hit = !this.solid && this.frame?.edges.some((edges, n) => shown[n] && about.networks[n].details && hitsEdge(edges, p, [left, top]));
+    return hit ? p.wrap(...p.unproject(left, top)).map((v) => Number(v.toFixed(7))).join(",") : "";
+  }
+
   /** cellAt returns the name of the uppermost field that is drawn at a point, and its value there. */
   cellAt(left: number, top: number): [string, string] | undefined {
     const { frame } = this;
@@ -331,6 +342,7 @@ export class Scene {
     const kinds = run.about.kinds.filter((_, k) => this.shown(k)).map((kind) => kind.name);
     this.moveBox();
     this.tracks.want();
+    this.road.want();
     this.labels.want(this.frame, (k) => this.shown(k));
     const call = query("frame", {
       kinds: kinds.length < run.about.kinds.length ? kinds.join(",") : "",
@@ -433,6 +445,7 @@ export class Scene {
     else this.ground.draw(p, content, (ground) => paint(ground, p));
     this.edges.draw(p, colours, solid ? [] : this.networksShown);
     g.clearRect(0, 0, p.width + 1, p.height + 1);
+    if (!solid && this.roadsShown) this.road.draw(g, p);
     if (!frame || !this.run.about.kinds.some((_, k) => this.shown(k))) return;
 
     if (!dots.few) dots.drawPixels(g, frame, this.styling, p, colours);

@@ -25,7 +25,7 @@ export function Breakpoints({ run }: { run: Run }) {
         {breakpoints.map(({ id = 0, text, time }) => (
           <li class="row">
             <span class="muted">{id}</span>
-            <span class="grow">{time && about.start ? `at ${run.time(parseSeconds(time))}` : text} {id === hit && <b>(hit)</b>}</span>
+            <span class="grow">{time && (about.start || run.iterations) ? `at ${run.time(parseSeconds(time))}` : text} {id === hit && <b>(hit)</b>}</span>
             <IconButton icon="close" label={`Remove breakpoint ${id}`} onClick={() => run.control({ action: "unbreak", id })} />
           </li>
         ))}

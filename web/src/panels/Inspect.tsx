@@ -8,6 +8,7 @@ import { Section } from "../parts/controls";
 import type { Run } from "../run";
 import { EntityCard } from "./EntityCard";
 import { FirstPlot } from "./Plots";
+import { RoadCard } from "./RoadCard";
 
 /** Only so many in a list are asked for their labels. */
 const mostLabelled = 20;
@@ -16,6 +17,7 @@ const mostLabelled = 20;
 export function Inspect({ scene }: { scene: Scene }) {
   const { run } = scene;
   const { selected } = run.page.address;
+  if (run.page.address.road) return <RoadCard scene={scene} />;
   if (!selected.length) return <Overview run={run} />;
   if (selected.length === 1) return <EntityCard key={selected[0]} run={run} id={selected[0]} scene={scene} whole />;
   return (
@@ -50,6 +52,7 @@ function Overview({ run }: { run: Run }) {
     ["Model", about.model],
     ["Seed", about.seed],
     ["Length", about.end.text === "never" ? "no end" : formatDuration(about.end.s)],
+    ...(about.iterations ? [["Iterations", `${about.iterations}, one every ${formatDuration(about.period_s ?? 0)}`]] : []),
     ["Lookahead", about.lookahead.text === "never" ? "unlimited" : formatDuration(about.lookahead.s)],
     ["Space", about.space.kind],
     ...(about.range_m && !about.recording ? [["Entities see", sightOf(run)]] : []),
@@ -60,6 +63,7 @@ function Overview({ run }: { run: Run }) {
       <h2>{about.recording ? "A recorded run" : "Ask the run"}</h2>
       <ul class="hints">
         <li>Click an entity on the map to see {seen}.</li>
+        {about.networks.some((network) => network.details) && <li>Click a road to see its name and its traffic.</li>}
         <li>Click the timeline to go to any time, backwards too. The result stays the same.</li>
         {about.space.kind !== "none" && (
           <li><button class="link" onClick={() => page.set({ tab: "closest" })}>Find which two are closest</button> at a time.</li>

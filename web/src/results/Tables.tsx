@@ -41,6 +41,10 @@ export function ResultTable({ first, second }: Pair): JSX.Element {
     [first.summary, second.summary],
   );
   const found = names.filter((name) => name.toLowerCase().includes(filter.toLowerCase()));
+  const spans = useMemo(
+    () => [first.summary, second.summary].map((s) => new Map(Object.entries(s?.spans ?? {}))),
+    [first.summary, second.summary],
+  );
   const row = (name: string, x: unknown, y: unknown): JSX.Element => (
     <tr key={name}>
       <th scope="row">
@@ -49,6 +53,7 @@ export function ResultTable({ first, second }: Pair): JSX.Element {
       {(second.id ? [x, y] : [x]).map((value, i) => (
         <td key={i ? "second" : "first"} class={typeof value} title={String(value ?? "")}>
           {text(value, units[i].get(name))}
+          {spans[i].has(name) && <div class="muted">{spans[i].get(name)}</div>}
         </td>
       ))}
       {second.id && (

@@ -31,6 +31,7 @@ export interface Summary {
   results: unknown;
   own_results?: string[];
   units?: Record<string, string>;
+  spans?: Record<string, string>;
   warnings?: string[];
   interrupted?: boolean;
   end_time_s: number;

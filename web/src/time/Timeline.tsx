@@ -12,7 +12,7 @@ interface Lane { name: string; count: number; marks: Mark[] }
 
 /** Timeline shows how far the run is, and below that a lane of marks for its checkpoints and for each table. */
 export function Timeline({ run }: { run: Run }) {
-  const { state, length } = run;
+  const { state, length, iterations } = run;
   const { answer } = useFeed<Marks>(run, "marks", run.version + state.reached.text, 2000);
   const lanes = useMemo(() => lanesOf(run.about, answer), [answer]);
   const drawnLanes = useMemo(() => lanes.map((lane, i) => <LaneView run={run} lane={lane} colour={categories[i % categories.length]} />), [lanes, length]);
@@ -40,11 +40,13 @@ export function Timeline({ run }: { run: Run }) {
           <div class="reached" style={{ width: at(state.reached.s) }} />
           <div class="passed" style={{ width: at(state.now.s) }} />
         </div>
-        {timeTicks(0, length, trackWidth, run.tick, run.origin).map((t) => <span class="tick" style={{ left: at(t) }}>{run.tick(t)}</span>)}
+        {iterations && <span class="name muted">iteration</span>}
+        {iterations?.numbered(length, trackWidth).map((n) => <span class="iteration" style={{ left: at(iterations.startOf(n)) }}>{n}</span>)}
+        {!iterations && timeTicks(0, length, trackWidth, run.tick, run.origin).map((t) => <span class="tick" style={{ left: at(t) }}>{run.tick(t)}</span>)}
         {state.breakpoints.map(({ time, text }) => time && <i class="breakpoint" title={text} style={{ left: at(parseSeconds(time)) }} />)}
         {state.target && <i class="now target" style={{ left: at(state.target.s) }} />}
         <i class="now" style={{ left: at(state.now.s) }} />
-        {pointed !== undefined && <span class="tip pointed" style={{ left: at(pointed) }}>{run.tick(pointed)}</span>}
+        {pointed !== undefined && <span class="tip pointed" style={{ left: at(pointed) }}>{iterations ? run.time(pointed, 0) : run.tick(pointed)}</span>}
       </div>
       <div class="lanes">{drawnLanes}</div>
     </div>

@@ -41,7 +41,7 @@ function status(run: Run): string {
 
 export function GoTo({ run, label, id }: { run: Run; label: string; id?: string }) {
   const step = roundDuration(run.length / 10);
-  const example = run.time(Math.round((0.58 * run.length) / step) * step).replace(/(:\d\d):00$/, "$1");
+  const example = run.time(Math.round((0.58 * run.length) / step) * step).replace(/(:\d\d):00$/, "$1").replace(/ of \d+,/, ",");
   return <Entry label={label} id={id} button="Go" placeholder={`e.g. ${example}`} onEnter={(text) => run.goTo(run.withDate(text))} />;
 }
 

@@ -1,0 +1,81 @@
+// Package spans names the iterations that a run's times, results and series belong to.
+package spans
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Run holds what sim.Program.Iterations returns. Without iterations, all its names are empty.
+type Run []sim.Iterations
+
+func one(n, count int) string { return fmt.Sprintf("iteration %d of %d", n, count) }
+
+// All names the whole run.
+func (r Run) All() string {
+	if len(r) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("all %d iterations", r[0].Count)
+}
+
+// At names the iteration that contains a time, and returns the time since that iteration's start.
+func (r Run) At(t sim.Time) (name string, within sim.Time) {
+	if len(r) == 0 {
+		return "", t
+	}
+	period := sim.Time(r[0].Period)
+	before := min(t/period, sim.Time(r[0].Count-1))
+	return one(int(before)+1, r[0].Count), t - before*period
+}
+
+// Series names the iterations that a series covers.
+func (r Run) Series(name string) string {
+	for _, it := range r {
+		if n := it.Series[name]; n > 0 {
+			return one(n, it.Count)
+		}
+	}
+	return r.All()
+}
+
+// Result names the iterations that a result covers. sources is sim.ResultsInfo.Sources. The name is
+// empty for a result that describes no period.
+func (r Run) Result(path string, sources map[string][]string) string {
+	for group := path; group != ""; group = group[:max(strings.LastIndex(group, "."), 0)] {
+		for _, it := range r {
+			if n := it.Results[group]; n > 0 {
+				return one(n, it.Count)
+			}
+		}
+		if list, found := sources[group]; found {
+			return r.ofAll(list, sources, group)
+		}
+	}
+	return r.All()
+}
+
+// ofAll names the iterations of the results from which the result self is computed.
+func (r Run) ofAll(paths []string, sources map[string][]string, self string) string {
+	sources = maps.Clone(sources)
+	delete(sources, self) // so that no result leads back to itself
+	var names []string
+	for _, path := range paths {
+		if name := r.Result(path, sources); name != "" && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return strings.Join(names, " and ")
+}
+
+// Label adds a span to a name, unless the span is empty.
+func Label(name, span string) string {
+	if span == "" {
+		return name
+	}
+	return name + " (" + span + ")"
+}
