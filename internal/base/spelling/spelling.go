@@ -1,4 +1,4 @@
-// Package spelling suggests the name that a user probably meant.
+// Package spelling compares names, and suggests the name that a user probably meant.
 package spelling
 
 import (

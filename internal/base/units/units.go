@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/big"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -156,7 +157,24 @@ func Spelled(s string) string {
 			return list[0]
 		}
 	}
-	return ""
+	return spelledFlow(strings.ToLower(s))
+}
+
+// flowPattern matches a count of vehicles in a time, such as veh/h, pcu_per_hour or vph.
+var flowPattern = regexp.MustCompile(
+	`^(?:1/|veh_|pcu_|(?:v|vehs?|vehicles?|cars?|pc[ue]?s?|trips?) *(?:/|[ _]per[ _]|p) *)([a-z]+)$`)
+
+// spelledFlow returns the symbol of the frequency that a flow of vehicles stands for, or "".
+func spelledFlow(s string) string {
+	m := flowPattern.FindStringSubmatch(s)
+	if m == nil {
+		return ""
+	}
+	time := cmp.Or(Spelled(m[1]), m[1])
+	if !slices.Contains([]string{"s", "min", "h", "d"}, time) {
+		return ""
+	}
+	return "1/" + time
 }
 
 // Meant returns the unit that an unknown one may stand for, or "".
