@@ -147,7 +147,9 @@ func (gf *geoFiles) features(
 		if wanted.Written() && len(found) > 0 {
 			name := gf.source.resolved(wanted).Text()
 			help := featureHelp(gf.source.resolved(wanted).Text(), found)
-			found = slices.DeleteFunc(found, func(f *geodata.Feature) bool { return f.Name != name })
+			found = slices.DeleteFunc(found, func(f *geodata.Feature) bool {
+				return !spelling.Same(f.Name, name)
+			})
 			if len(found) == 0 {
 				wanted.Errorf(help,
 					"%s has no %s called %q", gf.source.resolved(file).Text(), sort.noun, name)

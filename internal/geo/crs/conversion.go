@@ -124,7 +124,7 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 			c.toEarth = append(chain{c.steps.reversed()}, toEarth...)
 			c.x, c.y = c.Forward(x, y)
 		}
-		if s.Kind == Metres || !(c.Stretch(c.x, c.y) > MaxStretch) {
+		if !(c.Stretch(c.x, c.y) > MaxStretch) {
 			return c, nil
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"math"
 	"os"
 	"os/exec"
-	"slices"
 	"strings"
 	"testing"
 
@@ -42,9 +41,8 @@ func TestPeerPositionsAreWherePROJPutsThem(t *testing.T) {
 		c.Described["code"] = fmt.Sprint(c.Code)
 		for form, text := range c.Described {
 			s := Parse([]byte(text))
-			// ESRI's form cannot describe three systems, and Cassini's series fail for the world.
-			if s.geodesy == nil || c.Code == 54028 ||
-				form == "WKT1_ESRI" && slices.Contains([]int{8044, 8045, 9311}, c.Code) {
+			// Cassini's series fail for the world.
+			if s.geodesy == nil || c.Code == 54028 {
 				continue
 			}
 			accepted[form]++

@@ -27,7 +27,8 @@ const (
 	Unnamed Kind = ""
 	Unknown Kind = "unknown"
 	Degrees Kind = "degrees"
-	// Metres are within 1 % of metres on the ground, wherever the system is meant to be used.
+	// Metres are meant to be within 1 % of metres on the ground. A description does not name the
+	// area for which that holds, so System.Into measures the stretch at a file's position.
 	Metres Kind = "metres"
 	// Stretched are map metres that can differ from metres on the ground by more than 1 %, as in
 	// Web Mercator.
@@ -42,9 +43,12 @@ type System struct {
 	Kind Kind
 	// WGS84 is set for degrees on WGS 84, or on a datum within two metres of it.
 	WGS84 bool
-	// HeightsInFeet is set if the system says that heights are not in metres.
-	HeightsInFeet bool
-	webMercator   bool
+	// HeightUnit is the length in metres of the unit of heights. It is 0 if the system names no
+	// such unit, or the metre.
+	HeightUnit  float64
+	webMercator bool
+	// continental is set for a described projection of a kind that also serves whole continents.
+	continental bool
 	// unit is in metres or degrees, and 0 if it is not known.
 	unit float64
 	// geodesy is nil if the system's place on the earth is not known.
@@ -74,6 +78,9 @@ var (
 	wktAxes = regexp.MustCompile(`(?s)\bCS\s*\[.*`)
 	// wktRegional matches the projections that are made for a region, and fit the ground there.
 	wktRegional = regexp.MustCompile(`(?i)transverse|gauss|utm|stateplane|oblique|hotine|skew|laborde|lambert$|albers|conic|stereographic|azimuthal|krovak|cassini|zealand|local|urban|igac`)
+	// wktContinental matches those regional projections that also serve whole continents.
+	wktContinental = regexp.MustCompile(`(?i)lambert|albers|conic|stereographic|azimuthal`)
+	wktHeightUnit  = regexp.MustCompile(`(?is)VERT_?CR?S.*UNIT\s*\[\s*"[^"]*"\s*,\s*([\d.e+-]+)`)
 	// wktFitted matches a cylinder that is made to fit the ground at a latitude other than 0.
 	wktFitted = regexp.MustCompile(`(?is)(mercator|equidistant.cylindrical|equirectangular).*standard.parallel[^,]*,\s*-?[0.]*[1-9]`)
 )
@@ -122,10 +129,11 @@ func Parse(prj []byte) System {
 	}
 	text := wktVertical.ReplaceAllString(string(prj), "")
 	s := System{
-		Name:          name[1] + name[2],
-		Kind:          Unknown,
-		HeightsInFeet: wktFeet.Match(wktVertical.Find(prj)),
-		webMercator:   wktWeb.MatchString(text),
+		Name:        name[1] + name[2],
+		Kind:        Unknown,
+		HeightUnit:  heightUnit(prj),
+		continental: wktContinental.MatchString(wktPlane.FindString(text)),
+		webMercator: wktWeb.MatchString(text),
 	}
 	switch projection := wktPlane.FindString(text); {
 	case wktDegrees.MatchString(projection), projection == "" && wktDegrees.MatchString(text):
@@ -147,6 +155,24 @@ func Parse(prj []byte) System {
 		return s.defined(d)
 	}
 	return s
+}
+
+// Foot is the international foot in metres.
+const Foot = 0.3048
+
+// heightUnit returns System.HeightUnit for a .prj file.
+func heightUnit(prj []byte) float64 {
+	vertical := wktVertical.Find(prj)
+	if unit := wktHeightUnit.FindSubmatch(vertical); unit != nil {
+		metres, err := strconv.ParseFloat(string(unit[1]), 64)
+		if err == nil && metres > 0 && metres != 1 {
+			return metres
+		}
+	}
+	if wktFeet.Match(vertical) { // ArcInfo's files give no factor, and know only feet.
+		return Foot
+	}
+	return 0
 }
 
 // Beside returns the names that the .prj file of a grid may have.
@@ -222,6 +248,11 @@ func (s System) AsMetres(x, y float64, format Format) *flaw.Flaw {
 			"the system %s stretches lengths by more than 1 %% in places, "+
 				"but its coordinates are read as metres on the ground",
 			name)
+	case s.Kind == Metres && s.continental && s.geodesy == nil:
+		return flaw.New("if the map covers more than a small country, "+help,
+			"the projection of the system %s is not known and may stretch lengths, "+
+				"but its coordinates are read as metres on the ground",
+			name)
 	case s.Kind == Unknown:
 		return flaw.New("if they are something else, "+help,
 			"the system %s is not known, and its coordinates are read as metres on the ground", name)
@@ -241,10 +272,11 @@ func (f Format) target(lon, lat float64) string {
 
 // AsHeights says why the values of a grid are not heights in metres, or returns nil.
 func (s System) AsHeights() *flaw.Flaw {
-	if !s.HeightsInFeet {
+	if s.HeightUnit == 0 {
 		return nil
 	}
-	return flaw.New("convert them, as with: gdal_translate -ot Float32 -scale 0 1 0 0.3048 -of "+
-		"AAIGrid FILE out.asc, and remove the vertical system from out.prj",
-		"the .prj file gives heights in feet, but they are read as metres")
+	help := fmt.Sprintf("convert them, as with: gdal_translate -ot Float32 -scale 0 1 0 %.4g -of "+
+		"AAIGrid FILE out.asc, and remove the vertical system from out.prj", s.HeightUnit)
+	return flaw.New(help,
+		"the .prj file gives heights in feet or a like unit, but they are read as metres")
 }

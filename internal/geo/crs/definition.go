@@ -17,7 +17,7 @@ import (
 type Definition struct {
 	// Datum is a name, the EPSG code of a system of degrees, or a code such as "datum 6326".
 	Datum string
-	// SemiMajor is in metres. If it is 0, the ellipsoid and the meridian are those of Datum.
+	// SemiMajor is in metres. If it is 0, the ellipsoid is that of Datum, and so is a Meridian of 0.
 	SemiMajor float64
 	// InverseFlattening is 0 for a sphere.
 	InverseFlattening float64
@@ -115,6 +115,7 @@ func Define(name string, d Definition) System {
 		s.Kind = Feet
 	case wktRegional.MatchString(d.Method):
 		s.Kind = Metres
+		s.continental = wktContinental.MatchString(d.Method)
 	}
 	return s.defined(d)
 }
@@ -157,7 +158,7 @@ func (d *Definition) datum() *geodesy {
 		fields := strings.Split(line, "|")
 		if n := numbers(fields[1]); d.SemiMajor == 0 {
 			g.ellipsoid = flattened(n[0], n[1])
-			d.Meridian = n[2]
+			d.Meridian = cmp.Or(d.Meridian, n[2])
 		}
 		for _, field := range fields[2:] {
 			n := numbers(field)

@@ -38,6 +38,7 @@ webmerc popularvisualisationpseudomercator mercatorauxiliarysphere
 lcc lambertconformalconic lambertconformalconic1sp lambertconformalconic2sp lambertconicconformal1sp lambertconicconformal2sp
 aea albers albersequalarea albersconicequalarea
 laea lambertazimuthalequalarea
+laeasphere lambertazimuthalequalareaspherical
 sterea obliquestereographic doublestereographic
 polar polarstereographic polarstereographicvarianta polarstereographicvariantb stereographicnorthpole stereographicsouthpole
 stereographic
@@ -94,6 +95,8 @@ func (e ellipsoid) project(method string, p parameters) chain {
 		return e.albers(p).from(p.lat0)
 	case "laea":
 		return e.azimuthalEqualArea(p.lat0)
+	case "laeasphere": // The sphere has the area of the ellipsoid.
+		return ellipsoid{a: e.a * math.Sqrt(e.q(1)/2)}.azimuthalEqualArea(p.lat0)
 	case "cass":
 		return e.cassini().from(p.lat0)
 	}

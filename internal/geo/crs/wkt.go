@@ -145,16 +145,29 @@ func readWKT(text string) (d Definition, ok bool) {
 	for _, axis := range system.all("AXIS") {
 		d.axes += strings.ToLower(axis.word(1))
 	}
-	// WKT 1 may omit unusual axes, and names a method without its variant. The authority code
+	// WKT 1 may omit unusual axes, and names a method without its variant. The system's code
 	// identifies both the axes and the variant.
-	if authority := system.all("AUTHORITY"); len(authority) > 0 {
-		if own, ok := definitionOf(int(authority[0].number(1))); ok && own.Method == "?" {
+	if own, ok := definitionOf(codeOf(system)); ok {
+		d.axes = cmp.Or(d.axes, own.axes)
+		if own.Method == "?" || own.Method == "laeasphere" {
 			d.Method = own.Method
-		} else if ok {
-			d.axes = cmp.Or(d.axes, own.axes)
 		}
 	}
 	return d, true
+}
+
+// codeOf returns the code of a projected system in WKT 1, or 0. ESRI's form has no codes, so the
+// systems that it cannot describe in full are known by their names.
+func codeOf(system *element) int {
+	if authority := system.all("AUTHORITY"); len(authority) > 0 {
+		code, _ := strconv.Atoi(authority[0].word(1))
+		return code
+	}
+	return map[string]int{
+		"gusterberggridferro":           8044,
+		"ststephengridferro":            8045,
+		"nad27usnationalatlasequalarea": 9311,
+	}[squeeze(system.word(0))]
 }
 
 // readShift returns the shift to WGS 84 that a description includes, if any.

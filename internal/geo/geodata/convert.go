@@ -1,6 +1,7 @@
 package geodata
 
 import (
+	"cmp"
 	"iter"
 	"math"
 
@@ -59,13 +60,17 @@ func (f *File) convert() *Problem {
 	}
 	f.Conversion = c
 	f.Warnings = appendFlaw(f.Warnings, c.Warning)
-	if c.IsIdentity() && !f.system.HeightsInFeet {
+	if c.IsIdentity() && f.system.HeightUnit == 0 {
 		return nil
+	}
+	heightUnit := cmp.Or(f.system.HeightUnit, 1)
+	if math.Abs(heightUnit/crs.Foot-1) < 1e-4 { // The kinds of feet differ by less than a survey errs.
+		heightUnit = crs.Foot
 	}
 	var unsure tally
 	for i := range f.Features {
 		feature := &f.Features[i]
-		if feature.HasAltitude && f.system.Kind == crs.Feet && !f.system.HeightsInFeet {
+		if feature.HasAltitude && f.system.Kind == crs.Feet && f.system.HeightUnit == 0 {
 			unsure.notef(feature.Line, "if they are feet, name a vertical system in the .prj file",
 				"%v: its altitudes are read as metres", feature)
 		}
@@ -79,9 +84,7 @@ func (f *File) convert() *Problem {
 						"the position %s, %s is beyond the range of the conversion",
 						number(p.X), number(p.Y))
 				}
-				if f.system.HeightsInFeet {
-					list[k].Z *= 0.3048
-				}
+				list[k].Z *= heightUnit
 			}
 		}
 	}
@@ -89,9 +92,9 @@ func (f *File) convert() *Problem {
 	return nil
 }
 
-// checkStretch warns if a file is too wide for the plane to which it was converted.
+// checkStretch warns if a file is too wide for its plane.
 func (f *File) checkStretch() {
-	if f.earth || f.system.Kind == crs.Metres {
+	if f.earth {
 		return
 	}
 	b := boxOf(f.positions)

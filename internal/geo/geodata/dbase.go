@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
+	"math"
 	"regexp"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -104,10 +106,26 @@ func (c dbaseColumn) value(cell string) string {
 		return fmt.Sprint(strings.ContainsAny(cell, "TtYy"))
 	case c.kind == 'D' && len(cell) == len("20060102"):
 		return cell[:4] + "-" + cell[4:6] + "-" + cell[6:]
-	case strings.Contains(cell, ".") && !strings.ContainsAny(cell, "eE"):
-		return strings.TrimSuffix(strings.TrimRight(cell, "0"), ".")
+	case c.kind == 'D':
+		return cell
 	}
-	return cell
+	return plainNumber(cell)
+}
+
+// plainNumber returns a numeric cell without an exponent, a decimal comma or needless zeros.
+func plainNumber(cell string) string {
+	const exactDigits = 15 // A float would round a longer number, which may be an ID.
+	text := strings.Replace(cell, ",", ".", 1)
+	x, err := strconv.ParseFloat(text, 64)
+	switch {
+	case err != nil || !(math.Abs(x) < 1e21):
+		return cell
+	case len(text) <= exactDigits || strings.ContainsAny(text, "eE"):
+		return number(x)
+	case strings.Contains(text, "."):
+		return strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
+	}
+	return text
 }
 
 // codePage decodes the text of a table.

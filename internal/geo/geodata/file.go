@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/internal/geo/sidefiles"
@@ -124,7 +125,8 @@ func (f *Feature) Problemf(help, format string, args ...any) *Problem {
 // Has reports whether a property has one of some values or, if none are given, any value.
 func (f *Feature) Has(key string, values ...string) bool {
 	value := f.Properties[strings.ToLower(key)]
-	return value != "" && (len(values) == 0 || slices.Contains(values, value))
+	matches := func(wanted string) bool { return spelling.Same(wanted, value) }
+	return value != "" && (len(values) == 0 || slices.ContainsFunc(values, matches))
 }
 
 // lists returns the points, lines and rings of the feature.

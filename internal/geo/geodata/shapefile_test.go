@@ -154,7 +154,7 @@ func TestCellsAreReadAsGeoJSONHasThem(t *testing.T) {
 		" \x00\x00\x00\x00\x00\x00\x00\x00******** 1.50e10?       00000000")
 	f := mustRead(t, zipped("d/A.SHP", shp(at, at, at), "__MACOSX/d/._A.SHP", "", "d/a.Dbf", table), false)
 	if got := fmt.Sprintln(f.Features[0].String(), f.Features[0].Properties, f.Features[1].Properties, len(f.Features), f.Warnings); !strings.HasPrefix(got,
-		`feature 2 ("Main") map[built:1999-01-02 lanes:20 name:Main oneway:true speed:50] map[speed:1.50e10] 2 [the column "notes"`) {
+		`feature 2 ("Main") map[built:1999-01-02 lanes:20 name:Main oneway:true speed:50] map[speed:15000000000] 2 [the column "notes"`) {
 		t.Errorf("got %s, want Main with five properties, one more feature, and a warning about notes", got)
 	}
 }

@@ -22,7 +22,7 @@ func (r *Reader) Into(earth bool, format crs.Format) (*crs.Conversion, *flaw.Fla
 	r.UsesPrj = r.IsText() && (!c.IsIdentity() || r.metres != 0)
 	warning := c.Warning
 	switch asGiven := !earth && c.IsIdentity(); {
-	case asGiven && warning != nil && !r.IsText():
+	case asGiven && warning != nil && !r.IsText() && r.System.Kind != crs.Metres:
 		return nil, flaw.New(warning.Help,
 			"the system %s is not known, so its coordinates cannot be taken for metres on the ground",
 			flaw.Quote(r.System.Name))
@@ -32,8 +32,10 @@ func (r *Reader) Into(earth bool, format crs.Format) (*crs.Conversion, *flaw.Fla
 		r.Warnings = append(r.Warnings, flaw.New("cut it to the area of the scenario",
 			"the grid is so wide that a plane stretches lengths at its edge by more than 1 %%"))
 	}
-	if warning != nil {
-		r.Warnings = append(r.Warnings, warning)
+	for _, w := range []*flaw.Flaw{warning, r.doubtUnit(format)} {
+		if w != nil {
+			r.Warnings = append(r.Warnings, w)
+		}
 	}
 	return c, nil
 }

@@ -41,6 +41,8 @@ type Reader struct {
 	cells func() ([]float64, *flaw.Flaw)
 	// metres is the length of the values' unit, or 0 if the file names no such unit.
 	metres float64
+	// unknownUnit is the name of the values' unit, if that unit is not a known length.
+	unknownUnit string
 	// classes is set for samples of a byte or less, which usually stand for kinds of ground.
 	classes bool
 }
@@ -68,9 +70,7 @@ func (r *Reader) ReadHeader(name string, data, prj []byte) *flaw.Flaw {
 		return r.openTile(name, data)
 	}
 	r.System = crs.Parse(prj)
-	if r.System.HeightsInFeet {
-		r.metres = describedHeights(prj)
-	}
+	r.metres = r.System.HeightUnit
 	return f
 }
 
@@ -138,10 +138,13 @@ func (r *Reader) openTIFF(data []byte) *flaw.Flaw {
 			m.X, m.Y, m.DX, m.DY)
 	}
 	r.System = systemOf(m)
-	r.metres = heightsOf(m)
+	r.metres, r.unknownUnit = heightsOf(m)
+	if r.metres == 0 && r.unknownUnit == "" {
+		r.metres = r.System.HeightUnit
+	}
 	r.classes = m.Bits <= 8
 	r.Warnings = m.Warnings
-	if r.metres == 0 && r.System.Kind == crs.Feet && m.Unit == "" {
+	if r.metres == 0 && r.System.Kind == crs.Feet && r.unknownUnit == "" {
 		r.Warnings = append(r.Warnings, flaw.New(
 			"if they are heights, say in which unit, as with: gdal_edit -units ft FILE, or -units m",
 			"the coordinates are in feet, but the values have no unit, and are used as they are"))

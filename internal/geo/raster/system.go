@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/simnode/simnode/fp"
@@ -21,6 +19,7 @@ const (
 	keyProjectedCitation = 3073
 	keyGeographic        = 2048
 	keyDatum             = 2050
+	keyMeridianCode      = 2051
 	keyAngularUnit       = 2054
 	keyMeridian          = 2061
 	keyShift             = 2062
@@ -44,24 +43,6 @@ const (
 	equirectangularMethod = 17
 )
 
-// Lengths in metres.
-const (
-	foot       = 0.3048
-	surveyFoot = 1200.0 / 3937
-)
-
-// lengthOf returns the metres in the unit of an EPSG code, or 0.
-func lengthOf(code float64) float64 {
-	return map[float64]float64{
-		9001: 1,
-		9002: foot,
-		9003: surveyFoot,
-		9036: 1000,
-		1033: 0.01,
-		1025: 0.001,
-	}[code]
-}
-
 // systemOf returns the system that the keys of an image name or define.
 func systemOf(m *geotiff.Image) crs.System {
 	k := m.Keys
@@ -73,6 +54,7 @@ func systemOf(m *geotiff.Image) crs.System {
 	}
 	name := cmp.Or(m.Texts[keyCitation], m.Texts[keyProjectedCitation], "of the file")
 	_, described, isDescribed := strings.Cut(m.Texts[keyProjectedCitation], "ESRI PE String = ")
+	meridian, meridianKnown := meridianOf(k)
 	switch {
 	case code != 0 && code != userDefined:
 		s := crs.Coded(int(code))
@@ -84,10 +66,12 @@ func systemOf(m *geotiff.Image) crs.System {
 		return crs.Parse([]byte(described))
 	case !geographic && code == 0 && cmp.Or(unit, 1) == 1:
 		return crs.System{}
-	case cmp.Or(k[keyAngularUnit], degreeUnit) != degreeUnit, !geographic && unit == 0 && k[keyUnit] != 0:
+	case cmp.Or(k[keyAngularUnit], degreeUnit) != degreeUnit,
+		!geographic && unit == 0 && k[keyUnit] != 0, !meridianKnown:
 		return crs.System{Name: name, Kind: crs.Unknown}
 	}
 	d := datumOf(k)
+	d.Meridian = meridian
 	if !geographic {
 		d.Unit = cmp.Or(unit, 1)
 		d.Method, d.Parameters = projectionOf(k, d.Unit)
@@ -99,6 +83,33 @@ func systemOf(m *geotiff.Image) crs.System {
 	return s
 }
 
+// meridianOf returns the prime meridian that the keys give as a code of EPSG or as a longitude, in
+// degrees east of Greenwich. It returns 0 if they give none.
+func meridianOf(k map[int]float64) (east float64, known bool) {
+	east, known = map[float64]float64{
+		1026: 12.57775,       // Copenhagen
+		8901: 0,              // Greenwich
+		8902: -9.1319061111,  // Lisbon
+		8903: 2.33722917,     // Paris
+		8904: -74.0809166667, // Bogotá
+		8905: -3.687375,      // Madrid
+		8906: 12.4523333333,  // Rome
+		8907: 7.4395833333,   // Bern
+		8908: 106.8077194444, // Jakarta
+		8909: -17.6666666667, // Ferro
+		8910: 4.367975,       // Brussels
+		8911: 18.0582777778,  // Stockholm
+		8912: 23.7163375,     // Athens
+		8913: 10.7229166667,  // Oslo
+		8914: 2.3372083333,   // Paris, as the Royal Geographical Society had it
+	}[k[keyMeridianCode]]
+	if known {
+		return east, true
+	}
+	east, given := k[keyMeridian]
+	return east, given || cmp.Or(k[keyMeridianCode], userDefined) == userDefined
+}
+
 func datumOf(k map[int]float64) crs.Definition {
 	d := crs.Definition{Datum: fmt.Sprint(k[keyGeographic])}
 	if cmp.Or(k[keyGeographic], userDefined) == userDefined {
@@ -106,7 +117,6 @@ func datumOf(k map[int]float64) crs.Definition {
 			Datum:             fmt.Sprint("datum ", k[keyDatum]),
 			SemiMajor:         k[keySemiMajor],
 			InverseFlattening: k[keyInverseFlattening],
-			Meridian:          k[keyMeridian],
 		}
 	}
 	if minor := k[keySemiMinor]; minor != 0 && minor < d.SemiMajor {
@@ -163,43 +173,4 @@ func projectionOf(k map[int]float64, unit float64) (method string, parameters ma
 		9815: "Oblique Mercator",
 	}
 	return cmp.Or(methods[k[keyMethod]], "?"), parameters
-}
-
-// heightsOf returns the length in metres of the unit of an image's values, or 0 if the unit is not
-// a known unit of length.
-func heightsOf(m *geotiff.Image) float64 {
-	unit := strings.ToLower(m.Unit)
-	namesFeet := strings.Contains(unit, "foot") || strings.Contains(unit, "feet")
-	switch {
-	case namesFeet && strings.Contains(unit, "us"), unit == "us-ft", unit == "ftus":
-		return surveyFoot
-	case unit != "":
-		metres := map[string]float64{
-			"m": 1, "metre": 1, "meter": 1, "metres": 1, "meters": 1,
-			"ft": foot, "foot": foot, "feet": foot, "cm": 0.01,
-		}
-		return metres[unit]
-	case m.Keys[keyVerticalUnit] != 0:
-		return lengthOf(m.Keys[keyVerticalUnit])
-	// These are all of EPSG's vertical systems that are not in metres.
-	case slices.Contains([]float64{5614, 5754, 6130, 6131, 6132, 8050, 8051, 8228, 8897},
-		m.Keys[keyVertical]):
-		return foot
-	case slices.Contains([]float64{5702, 6358, 6359, 6360, 8052, 8053, 10919}, m.Keys[keyVertical]):
-		return surveyFoot
-	case m.Keys[keyVertical] != 0:
-		return 1
-	}
-	return 0
-}
-
-var verticalUnit = regexp.MustCompile(`(?is)VERT_?CR?S.*UNIT\s*\[\s*"[^"]*"\s*,\s*([\d.]+)`)
-
-// describedHeights is heightsOf for a .prj file whose heights are not in metres. ArcInfo's files
-// give no factor, and know only feet.
-func describedHeights(prj []byte) (metres float64) {
-	if unit := verticalUnit.FindSubmatch(prj); unit != nil {
-		metres, _ = strconv.ParseFloat(string(unit[1]), 64)
-	}
-	return cmp.Or(metres, foot)
 }

@@ -5,10 +5,11 @@ package sidefiles
 import (
 	"archive/zip"
 	"bytes"
-	"cmp"
+	"compress/gzip"
 	"fmt"
 	"io"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -92,33 +93,72 @@ func Unpack(data []byte, kind string) (map[string][]byte, error) {
 		return nil, fmt.Errorf(
 			"the file is a zip archive, but damaged (%w); copy or download it again", err)
 	}
-	var names []string
-	for _, f := range z.File {
-		// For each file, macOS adds another whose name begins with "._".
-		if Kind(f.Name) == kind && !strings.HasPrefix(path.Base(f.Name), "._") {
-			names = append(names, f.Name)
-		}
-	}
-	if len(names) == 0 {
+	found := filesOfKind(z, kind)
+	if len(found) == 0 {
 		return nil, fmt.Errorf("the file is a zip archive without a %s file; unpack it", kind)
-	} else if len(names) > 1 {
+	} else if len(found) > 1 {
 		return nil, fmt.Errorf(
 			"the zip archive holds %d %s files, such as %.60q and %.60q; unpack it, and name one",
-			len(names), kind, names[0], names[1])
+			len(found), kind, found[0].Name, found[1].Name)
 	}
-	stem, _ := split(names[0])
+	stem, _ := split(found[0].Name)
 	files := map[string][]byte{}
 	for _, f := range z.File {
 		s, extension := split(f.Name)
-		extension = cmp.Or(Kind(f.Name), extension)
-		belongs := extension == kind || slices.Contains(besides(kind), extension)
-		if belongs && files[extension] == nil && strings.EqualFold(s, stem) {
-			if files[extension], err = content(f); err != nil {
-				return nil, fmt.Errorf("the %s file cannot be unpacked: %w", extension, err)
-			}
+		isSide := slices.Contains(besides(kind), extension) && strings.EqualFold(s, stem)
+		if f == found[0] {
+			extension = kind
+		} else if !isSide || files[extension] != nil {
+			continue
+		}
+		if files[extension], err = content(f); err != nil {
+			return nil, fmt.Errorf("the %s file cannot be unpacked: %w", extension, err)
 		}
 	}
 	return files, nil
+}
+
+// filesOfKind returns the files of a kind in an archive. The extensions of grids are also those of
+// other texts, such as a readme, so the content decides among several.
+func filesOfKind(z *zip.Reader, kind string) []*zip.File {
+	var found, grids []*zip.File
+	for _, f := range z.File {
+		// For each file, macOS adds another whose name begins with "._".
+		if Kind(f.Name) == kind && !strings.HasPrefix(path.Base(f.Name), "._") {
+			found = append(found, f)
+		}
+	}
+	if kind != Grid || len(found) == 1 {
+		return found
+	}
+	for _, f := range found {
+		if startsAsGrid(f) {
+			grids = append(grids, f)
+		}
+	}
+	if len(grids) == 0 {
+		return found
+	}
+	return grids
+}
+
+// gridStart matches a key of a grid's header with its number, perhaps after a byte order mark.
+var gridStart = regexp.MustCompile(`(?i)^\W*(ncols|nrows|[xy]llc|cellsize|d[xy]|nodata)\w*\s+[-+.\d]`)
+
+func startsAsGrid(f *zip.File) bool {
+	packed, err := f.Open()
+	if err != nil {
+		return false
+	}
+	defer packed.Close()
+	var text io.Reader = packed
+	if strings.EqualFold(path.Ext(f.Name), ".gz") {
+		if text, err = gzip.NewReader(packed); err != nil {
+			return false
+		}
+	}
+	start, _ := io.ReadAll(io.LimitReader(text, 256))
+	return gridStart.Match(bytes.ReplaceAll(start, []byte{0}, nil)) // UTF-16 has these zeros.
 }
 
 func content(f *zip.File) ([]byte, error) {
