@@ -15,6 +15,10 @@ type (
 	// Length in metres, a FreeTime in seconds, Lanes, a Capacity in vehicles a second, and maybe a
 	// Signal. Next lists the links into which a vehicle may turn.
 	Link = streets.Link
+	// StreetUnits gives what a TNTP network may leave open: the Seconds in its unit of time, the
+	// Metres in its unit of length, whether it has a CapacityPer "lane" or "link", and a
+	// CapacityFactor that gives vehicles an hour. A field that is zero is left to the file.
+	StreetUnits = streets.Units
 )
 
 // ReadStreets reads the roads for a profile: "cars", "bicycles" or "walking". The file may hold

@@ -34,14 +34,22 @@ func (gf *geoFiles) streetFile(node scenario.Node) (*streetFile, bool) {
 	})
 }
 
-// readStreets implements World.ReadStreets.
-func (gf *geoFiles) readStreets(file, nodes scenario.Node, profile string) (*geo.Streets, bool) {
+// readStreets implements World.ReadStreetsIn.
+func (gf *geoFiles) readStreets(
+	units streets.Units, file, nodes scenario.Node, profile string,
+) (*geo.Streets, bool) {
 	f, ok := gf.streetFile(file)
 	if !ok {
 		return nil, false
 	}
 	key := streetKey{Options: streets.Options{Profile: profile, Earth: gf.world.earth}}
 	key.Earlier = !gf.doc.Corrected(streets.Correction)
+	if f.format == streets.TNTP {
+		key.Units = units
+	} else if units != (streets.Units{}) {
+		file.Warnf("remove them; a table has its units in its headings",
+			"the settings for the units and capacities of TNTP are not used for this format")
+	}
 	var places *streets.Places
 	if nodes.Exists() && (f.format == streets.OSM || f.format == streets.Features) {
 		nodes.Warnf("remove it", "not used, because %s has the positions", gf.source.resolved(file).Text())

@@ -70,7 +70,14 @@ func (w *World) Select(templates ...Template) Selection {
 // table of links. For the last two, nodes may name the positions of the junctions. The same files
 // and profile give the same pointer.
 func (w *World) ReadStreets(file, nodes scenario.Node, profile string) (*geo.Streets, bool) {
-	return w.compiler.files.readStreets(file, nodes, profile)
+	return w.ReadStreetsIn(geo.StreetUnits{}, file, nodes, profile)
+}
+
+// ReadStreetsIn is like ReadStreets, with units for a TNTP network.
+func (w *World) ReadStreetsIn(
+	units geo.StreetUnits, file, nodes scenario.Node, profile string,
+) (*geo.Streets, bool) {
+	return w.compiler.files.readStreets(units, file, nodes, profile)
 }
 
 // Ceiling returns the greatest altitude of a template that is known. It is for Slot.Meets.

@@ -34,6 +34,8 @@ type demandReader struct {
 	// ends maps the name of each zone to its junctions. Without zones, it maps the name of each
 	// junction to that junction.
 	ends map[string][]int32
+	// respell returns a name as ends has it.
+	respell func(name string) string
 	// all holds the numbers of all junctions.
 	all    []int32
 	failed bool
@@ -87,6 +89,7 @@ func (r *demandReader) onEarth() bool { return r.slot.World().Space().Spec().Kin
 func (r *demandReader) read() *roads.Demand {
 	r.readProfile()
 	r.readZones()
+	r.respell = spelling.Matcher(r.ends, spelling.Key)
 	isTable := r.Trips.Exists() && namesTable(r.Trips)
 	switch {
 	case isTable:
@@ -235,7 +238,7 @@ func readEither[P, E any](
 // named returns the junctions that a name stands for. It reports an error for an unknown name,
 // unless reading has failed already.
 func (r *demandReader) named(name string, at func() scenario.Node) []int32 {
-	ends := r.ends[name]
+	ends := r.ends[r.respell(name)]
 	switch {
 	case ends != nil || r.failed:
 	case r.Zones.Exists():
@@ -342,9 +345,10 @@ func (r *demandReader) readMatrix() {
 	r.failed = r.failed || !ok
 	if flows != nil || !ok || holdsStreets(r.Matrix) {
 		at := func() scenario.Node { return r.Matrix }
+		heading := spelling.Matcher(r.ends, spelling.CaselessKey)
 		for _, f := range flows {
 			if f.Trips > 0 {
-				r.add(r.Matrix, r.named(f.From, at), r.named(f.To, at), f.Trips, roads.ByProfile)
+				r.add(r.Matrix, r.named(f.From, at), r.named(heading(f.To), at), f.Trips, roads.ByProfile)
 			}
 		}
 		return

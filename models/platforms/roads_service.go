@@ -14,6 +14,7 @@ type roadsSettings struct {
 	File  scenario.Node `doc:"the roads: OpenStreetMap, a Shapefile or GeoJSON of lines, TNTP, or a table of links"`
 	Nodes scenario.Node `optional:"yes" doc:"the junctions of a table of links, or of TNTP"`
 	For   string        `default:"cars" enum:"cars,bicycles,walking" doc:"which of a map's ways are used, and by which rules"`
+	tntpSettings
 	demandSettings
 	Signals    scenario.Node `optional:"yes" doc:"a table of plans with junction, from, cycle, green and start; or none, to ignore the map's lights"`
 	Cycle      sim.Duration  `default:"1 min" min:"10 s" max:"1 h" doc:"the cycle of the lights that have no plan in that table"`
@@ -60,7 +61,7 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 	if !set.File.Exists() || set.Interval == 0 || set.Iterations == 0 {
 		return
 	}
-	net, ok := w.ReadStreets(set.File, set.Nodes, set.For)
+	net, ok := w.ReadStreetsIn(set.units(), set.File, set.Nodes, set.For)
 	if !ok {
 		return
 	}

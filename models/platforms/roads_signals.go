@@ -3,6 +3,7 @@ package platforms
 import (
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -33,9 +34,11 @@ func readSignals(slot *platform.Slot, set *roadsSettings, reader *demandReader) 
 	for i, l := range net.Links {
 		entries[net.Junctions[l.To].Name] = append(entries[net.Junctions[l.To].Name], i)
 	}
+	respell := spelling.Matcher(entries, spelling.Key)
 	for i, row := range rows {
+		row.Junction = respell(row.Junction)
 		links := slices.DeleteFunc(slices.Clone(entries[row.Junction]), func(link int) bool {
-			return row.From != "" && net.Junctions[net.Links[link].From].Name != row.From
+			return row.From != "" && !spelling.Same(net.Junctions[net.Links[link].From].Name, row.From)
 		})
 		switch {
 		case entries[row.Junction] == nil:

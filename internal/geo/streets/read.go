@@ -35,6 +35,8 @@ type Options struct {
 	// Earlier selects the rules by which earlier programs read the file. The states of their stored
 	// runs refer to junctions, links and turns by the numbers that these rules give.
 	Earlier bool
+	// Units is for TNTP.
+	Units Units
 	// Team builds the network. The result is the same for any team.
 	Team sim.Team
 }

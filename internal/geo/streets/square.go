@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/internal/reading/flaw"
@@ -15,8 +17,8 @@ import (
 )
 
 // ReadSquareDemand reads a table with a row for each origin and a column for each destination. It
-// returns nil if the name of the first origin is not among the headings, since data is then not a
-// square table. The error is a *geodata.Problem.
+// returns nil if the name of the first origin is not among the headings in any letter case, since
+// data is then not a square table. Names keep their spelling. The error is a *geodata.Problem.
 func ReadSquareDemand(data []byte) ([]Flow, error) {
 	// Errors are ignored here: the reader of ordinary tables reports data that is not text.
 	data, _ = textfile.Gunzip(data, csvtext.MaxTable)
@@ -31,9 +33,7 @@ func ReadSquareDemand(data []byte) ([]Flow, error) {
 			if len(first) == 0 {
 				break
 			}
-			names := func(c csvtext.Cell) bool { return c.Text != "" && c.Text == first[0].Text }
-			if len(header) > 1 && isCorner(header[0].Text, first[0].Text) &&
-				slices.ContainsFunc(header[1:], names) {
+			if isSquare(header, first) {
 				return readSquare(s, header)
 			}
 			if csvtext.Filled(header) > 1 { // A title has only one cell.
@@ -46,6 +46,24 @@ func ReadSquareDemand(data []byte) ([]Flow, error) {
 
 // titleRows is the most rows above a square table.
 const titleRows = 20
+
+// isSquare reports whether a header and the row below it are those of a square table.
+func isSquare(header, first []csvtext.Cell) bool {
+	origin := first[0].Text
+	if len(header) < 2 || origin == "" || !isCorner(header[0].Text, origin) {
+		return false
+	}
+	// In a list of pairs, a zone such as D may look like a heading. The destination follows it.
+	mayBeList := header[0].Text != "" && len(first) > 1 &&
+		strings.ContainsFunc(first[1].Text, unicode.IsLetter) &&
+		quantity.NewNumeral(first[1].Text).Body == ""
+	return slices.ContainsFunc(header[1:], func(heading csvtext.Cell) bool {
+		if mayBeList {
+			return heading.Text == origin && !strings.EqualFold(header[0].Text, "o")
+		}
+		return spelling.CaselessKey(heading.Text) == spelling.CaselessKey(origin)
+	})
+}
 
 // isCorner reports whether a text can be the top left cell of a square table, above the first
 // origin. A number or the same origin in that cell points to a list without a header.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/netdraw"
 	"github.com/simnode/simnode/internal/geo/osm"
@@ -60,6 +61,7 @@ func (b *builder) place(places *Places, line func(link int) int) error {
 	for _, j := range places.Junctions {
 		known[j.Name] = j.At
 	}
+	respell := spelling.Matcher(known, spelling.Key)
 	placed := make([]bool, len(b.Junctions))
 	for i := range b.Links {
 		for _, end := range []int32{b.Links[i].From, b.Links[i].To} {
@@ -67,7 +69,7 @@ func (b *builder) place(places *Places, line func(link int) int) error {
 				continue
 			}
 			j := &b.Junctions[end]
-			j.At, placed[end] = known[j.Name]
+			j.At, placed[end] = known[respell(j.Name)]
 			if !placed[end] {
 				return problemf(line(i), "add it there, or correct the name",
 					"the file of nodes has no junction %s", flaw.Quote(j.Name))

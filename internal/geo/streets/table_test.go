@@ -66,8 +66,7 @@ func TestFilesAreReadAsTheyCome(t *testing.T) {
 	for _, c := range []struct{ links, nodes, want, note string }{
 		{tntp, "", fromTNTP, "made up"},
 		{strings.ReplaceAll(tntp, "\n", "\r\n"), tntpNodes, fromTNTP, "serve only for drawing"},
-		{strings.Replace(tntp, "(min)", "(h)", 1), "", "1>3 1524m 5400s", "read as hours"},
-		{strings.Replace(tntp, "(ft)", "", 1), "", "3>2 1000m", "taken for metres"},
+		{strings.Replace(tntp, "(min)", "(h)", 1), "", "1>3 1524m 5400s", "units of 3600 s"},
 		{tntp, "NodeID  Xcoord  Ycoord\n1 0 0\n2 0 0.01\n3 0.005 0.005", fromTNTP, "kept 4 links"},
 		{edges, "", fromOSMnx, "dropped 1 links (0.1 km)"},
 		{"\ufeff" + edges, nodes, fromOSMnx, "1 of them with traffic lights"},
@@ -96,8 +95,8 @@ func TestFilesAreReadAsTheyCome(t *testing.T) {
 
 func TestBadTablesAreRefusedAtTheirLines(t *testing.T) {
 	for _, c := range []struct{ links, nodes, want string }{
-		{tntp + "1 2 0 1 1 0.15 4 ;", "", "line 12: \"1 2 0 1 1 0.15 4\" is not a link"},
-		{tntp + "1 2 9 1 inf 0.15 4 ;", "", "line 12"},
+		{tntp + "1 2 -9 1 1 0.15 4 ;", "", "line 12: \"1 2 -9 1 1 0.15 4\" is not a link"},
+		{tntp + "1 2 9 1 nan 0.15 4 ;", "", "line 12"},
 		{tntp + "1 2 9 1", "", "line 12"},
 		{tntp + "1 4 9 1 1 0.15 4 ;", tntpNodes, `line 12: the file of nodes has no junction "4"`},
 		{tntp, tntpNodes + "3 1 1 ;", `line 5: the node "3" is repeated`},

@@ -1,9 +1,8 @@
 package streets
 
 import (
-	"cmp"
 	"iter"
-	"regexp"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -45,45 +44,126 @@ func metadata(head, tag string) int {
 	return n
 }
 
-var (
-	timeUnit   = regexp.MustCompile(`(?:time|fftt)[ _]*[(\[](s|sec|seconds|h|hr|hrs|hour|hours)[)\]]`)
-	lengthUnit = regexp.MustCompile(`length[ _]*[(\[](ft|feet|mi|mile|miles|km|m|meters|metres)[)\]]`)
-)
+// tntpColumns holds the indexes of the columns that differ between files, or 0 for a missing one.
+type tntpColumns struct{ toll, lanes int }
+
+// columnsOf finds the columns by the last comment that has a heading for each of a row's cells.
+func columnsOf(head string, cells int) tntpColumns {
+	const usualToll = 8
+	columns := tntpColumns{toll: usualToll}
+	for line := range strings.Lines(head) {
+		_, comment, _ := strings.Cut(strings.ReplaceAll(line, ";", ""), "~")
+		headings := strings.Fields(comment)
+		if len(headings) != cells {
+			isTab := func(r rune) bool { return r == '\t' }
+			headings = strings.FieldsFunc(strings.TrimSpace(comment), isTab)
+		}
+		if len(headings) != cells || !strings.Contains(comment, "cap") {
+			continue
+		}
+		index := func(word string) int {
+			return slices.IndexFunc(headings[min(tntpCells, cells):], func(heading string) bool {
+				return strings.Contains(heading, word)
+			})
+		}
+		columns = tntpColumns{}
+		if i := index("toll"); i >= 0 {
+			columns.toll = tntpCells + i
+		}
+		if i := index("lanes"); i >= 0 {
+			columns.lanes = tntpCells + i
+		}
+	}
+	return columns
+}
+
+// tntpCells is the number of cells that every link has.
+const tntpCells = 7
+
+// tntpLink reads the numbers of a link in the units of its file. Lanes is 0 without such a column,
+// and Capacity is 0 if the link is impassable.
+func tntpLink(words []string, columns tntpColumns) (l Link, ok bool) {
+	if len(words) < max(tntpCells, columns.lanes+1) {
+		return l, false
+	}
+	cells := slices.Clone(words[:tntpCells])
+	const capacity, time = 2, 4
+	if x, err := strconv.ParseFloat(cells[time], 64); err == nil && math.IsInf(x, 1) {
+		cells[capacity], cells[time] = "0", "0"
+	}
+	for _, column := range []int{columns.lanes, columns.toll} {
+		if column > 0 && column < len(words) {
+			cells = append(cells, words[column])
+		} else {
+			cells = append(cells, "0")
+		}
+	}
+	x, ok := numbers(cells...)
+	if !ok || slices.Min(x[:8]) < 0 {
+		return l, false
+	}
+	return Link{
+		Capacity: x[capacity],
+		Length:   x[3],
+		FreeTime: x[time],
+		B:        x[5],
+		Power:    x[6],
+		Lanes:    x[7],
+		Toll:     x[8],
+	}, true
+}
+
+// addTNTPLinks adds the junctions and links of a file, and returns the line of each link.
+func (b *builder) addTNTPLinks(text string) (lines []int, columns tntpColumns, _ error) {
+	junction := b.addJunctions()
+	for line, words := range tntpRows(text) {
+		if lines == nil {
+			columns = columnsOf(b.tntpHeadings(text), len(words))
+		}
+		link, ok := tntpLink(words, columns)
+		if !ok {
+			return nil, columns, problemf(line,
+				"expected two nodes, then the capacity, length, free-flow time, B and power "+
+					"as numbers of at least 0",
+				"%s is not a link", flaw.Quote(strings.Join(words, " ")))
+		}
+		link.From = junction(words[0])
+		link.To = junction(words[1])
+		b.Links = append(b.Links, link)
+		lines = append(lines, line)
+	}
+	return lines, columns, nil
+}
+
+// tntpHeadings returns the part of a file that may name columns and units.
+func (b *builder) tntpHeadings(text string) string {
+	if b.Earlier {
+		return earlierHeadings(tntpHead(text))
+	}
+	return tntpHead(text)
+}
+
+// dropImpassable leaves out the links without capacity. Their junctions stay, so that a trip from
+// such a junction counts as one without a route.
+func (b *builder) dropImpassable(lines []int) {
+	impassable := func(l Link) bool { return l.Capacity < 1e-9/hour }
+	first := slices.IndexFunc(b.Links, impassable)
+	if first < 0 {
+		return
+	}
+	b.Links = slices.DeleteFunc(b.Links, impassable)
+	b.Warnings = append(b.Warnings, problemf(lines[first],
+		"give them a capacity and a time, or remove them",
+		"left out %d of %d links, which have no capacity or an infinite time",
+		len(lines)-len(b.Links), len(lines)))
+}
 
 // readTNTP reads a network. places may be nil.
 func (b *builder) readTNTP(text string, places *Places) error {
 	head := tntpHead(text)
-	junction := b.addJunctions()
-	seconds, unit := 60.0, "minutes"
-	if m := timeUnit.FindStringSubmatch(head); m != nil && m[1][0] == 's' {
-		seconds, unit = 1, "seconds"
-	} else if m != nil {
-		seconds, unit = hour, "hours"
-	}
-	var lines []int
-	for line, words := range tntpRows(text) {
-		x, ok := numbers(words[:min(len(words), 9)]...)
-		if !ok || len(x) < 7 || slices.Min(x[:7]) < 0 || x[2] < 1e-9 {
-			return problemf(line,
-				"expected two nodes, a capacity above 0, and a finite length, free-flow time, "+
-					"B and power of at least 0",
-				"%s is not a link", flaw.Quote(strings.Join(words, " ")))
-		}
-		link := Link{
-			From:     junction(words[0]),
-			To:       junction(words[1]),
-			Capacity: x[2] / hour,
-			Lanes:    lanesFor(x[2] / hour),
-			Length:   x[3],
-			FreeTime: x[4] * seconds,
-			B:        x[5],
-			Power:    x[6],
-		}
-		if len(x) > 8 {
-			link.Toll = x[8]
-		}
-		b.Links = append(b.Links, link)
-		lines = append(lines, line)
+	lines, columns, err := b.addTNTPLinks(text)
+	if err != nil {
+		return err
 	}
 	if n := metadata(head, "<number of links>"); n > 0 && n != len(b.Links) {
 		b.warnf("is the file cut short? otherwise correct the number",
@@ -92,8 +172,8 @@ func (b *builder) readTNTP(text string, places *Places) error {
 	if len(b.Links) == 0 {
 		return b.finish(false)
 	}
-	lengths := b.convertLengths(head)
-	b.notef("free-flow times are read as %s and capacities as vehicles an hour; %s", unit, lengths)
+	b.convertTimesAndLengths(b.tntpHeadings(text))
+	b.convertCapacities(b.tntpHeadings(text), columns.lanes > 0)
 	if places == nil {
 		b.arrange()
 	} else if err := b.place(places, func(link int) int { return lines[link] }); err != nil {
@@ -104,7 +184,8 @@ func (b *builder) readTNTP(text string, places *Places) error {
 			"so they are scaled, and serve only for drawing")
 	}
 	b.straighten()
-	err := b.finish(false)
+	b.dropImpassable(lines)
+	err = b.finish(false)
 	firstThru := metadata(head, "<first thru node>")
 	for i, l := range b.Links {
 		// No route may lead through a zone.
@@ -113,48 +194,6 @@ func (b *builder) readTNTP(text string, places *Places) error {
 		}
 	}
 	return err
-}
-
-// convertLengths converts lengths to metres and says how. If the headings name no unit, it takes
-// the unit that gives the median link the speed of a car.
-func (b *builder) convertLengths(head string) (how string) {
-	speeds := []float64{0}
-	for _, l := range b.Links {
-		if l.FreeTime > 0 {
-			speeds = append(speeds, l.Length/l.FreeTime)
-		}
-	}
-	slices.Sort(speeds)
-	fits := func(metres float64) bool {
-		median := speeds[len(speeds)/2] * metres
-		return median >= 15*kmh && median <= 130*kmh
-	}
-	metres := 0.0
-	if m := lengthUnit.FindStringSubmatch(head); m != nil {
-		switch m[1] {
-		case "ft", "feet":
-			metres = 0.3048
-		case "mi", "mile", "miles":
-			metres = 1609.344
-		case "km":
-			metres = 1000
-		default:
-			metres = 1
-		}
-		how = "lengths are in " + m[1]
-	} else if fits(1000) {
-		metres, how = 1000, "lengths are taken for kilometres"
-	} else if fits(1) {
-		metres, how = 1, "lengths are taken for metres"
-	}
-	for i := range b.Links {
-		if l := &b.Links[i]; metres > 0 {
-			l.Length *= metres
-		} else {
-			l.Length = l.FreeTime * usualSpeed
-		}
-	}
-	return cmp.Or(how, "lengths fit no unit, and are replaced by the free-flow times at 50 km/h")
 }
 
 // fits reports whether the junctions are in the space, and as far apart as the links suggest.
@@ -202,7 +241,7 @@ func ReadTNTPDemand(data []byte) (flows []Flow, _ error) {
 	if len(flows) == 0 {
 		return nil, problemf(0, "name a *_trips.tntp file", "the file has no trips")
 	}
-	declared := wordAfter(text[:min(len(text), 4096)], "<TOTAL OD FLOW>")
+	declared := wordAfter(tntpHead(text), "<total od flow>")
 	if total, _ := strconv.ParseFloat(declared, 64); sum < 0.99*total {
 		return nil, problemf(0, "copy the file again if it is cut short, or correct TOTAL OD FLOW",
 			"the trips add up to %.6g, but the header says %.6g", sum, total)
