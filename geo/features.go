@@ -32,7 +32,8 @@ type Where struct {
 // ReadFeatures returns the features of a GeoJSON, GPX, Shapefile or OpenStreetMap file that meet
 // all conditions, in the order of the file. It is an error if there are none.
 func ReadFeatures(b *sim.Builder, file sim.File, conditions ...Where) ([]Feature, error) {
-	chosen, err := choose(b, file, conditions)
+	hasShape := func(f *geodata.Feature) bool { return !f.IsEmpty() }
+	chosen, err := choose(b, file, conditions, hasShape)
 	var features []Feature
 	for _, f := range chosen {
 		feature := Feature{Name: f.Name, Properties: f.Properties, Points: f.Points, Lines: f.Lines}
@@ -44,7 +45,11 @@ func ReadFeatures(b *sim.Builder, file sim.File, conditions ...Where) ([]Feature
 	return features, err
 }
 
-func choose(b *sim.Builder, file sim.File, conditions []Where) (chosen []*geodata.Feature, err error) {
+// choose returns the features that meet all conditions. It warns of those that the file has too
+// little of to be usable.
+func choose(
+	b *sim.Builder, file sim.File, conditions []Where, usable func(*geodata.Feature) bool,
+) (chosen []*geodata.Feature, err error) {
 	content, err := geodata.Read(file.Data, b.Space().Kind == sim.Earth)
 	if sidefiles.Kind(file.Name) == sidefiles.Shapefile && !sidefiles.IsArchive(file.Data) {
 		b.Warnf(`%s: it comes without side files; if they are there, the model's parameter lacks the tag geo:"yes"`,
@@ -53,17 +58,23 @@ func choose(b *sim.Builder, file sim.File, conditions []Where) (chosen []*geodat
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file.Name, err)
 	}
+	meets := func(f *geodata.Feature) bool {
+		fails := func(w Where) bool { return !f.Has(w.Key, w.Values...) }
+		return !slices.ContainsFunc(conditions, fails)
+	}
 	for i := range content.Features {
-		f := &content.Features[i]
-		if !slices.ContainsFunc(conditions, func(w Where) bool { return !f.Has(w.Key, w.Values...) }) {
+		if f := &content.Features[i]; meets(f) {
 			chosen = append(chosen, f)
 		}
 	}
-	if len(chosen) == 0 {
+	leftOut := content.LeftOut(meets, usable)
+	if len(chosen) == 0 && len(leftOut) > 0 {
+		return nil, fmt.Errorf("%s: %w", file.Name, leftOut[0])
+	} else if len(chosen) == 0 {
 		return nil, fmt.Errorf("%s: no feature has the properties %q", file.Name, conditions)
 	}
 	if len(conditions) > 0 {
-		content.Warnings = content.WarningsOf(chosen)
+		content.Warnings = append(content.WarningsOf(chosen), leftOut...)
 	}
 	warnOf(b, file, content.Warnings)
 	return chosen, nil
@@ -81,7 +92,8 @@ type Area struct{ area geodata.Area }
 // ReadArea unites the polygons of the features that ReadFeatures returns. The space must be set.
 // With conditions, a polygon that crosses itself is left out with a warning.
 func ReadArea(b *sim.Builder, file sim.File, conditions ...Where) (Area, error) {
-	chosen, err := choose(b, file, conditions)
+	hasPolygon := func(f *geodata.Feature) bool { return len(f.Polygons) > 0 }
+	chosen, err := choose(b, file, conditions, hasPolygon)
 	if err != nil {
 		return Area{}, err
 	}

@@ -129,6 +129,8 @@ func (gf *geoFiles) features(
 	wanted, where := node.Get("feature"), node.Get("where")
 	if !wanted.Written() && !where.Written() {
 		gf.warn(file, content.Warnings...)
+	} else {
+		gf.warn(file, content.LeftOut(gf.chooser(wanted, where), sort.in)...)
 	}
 	var others []*geodata.Feature
 	for i := range content.Features {
@@ -163,6 +165,40 @@ func (gf *geoFiles) features(
 	return file, found
 }
 
+// chooser returns a function that tests a feature against the keys "feature" and "where".
+func (gf *geoFiles) chooser(wanted, where scenario.Node) func(*geodata.Feature) bool {
+	var tests []func(*geodata.Feature) bool
+	if wanted.Written() {
+		name := gf.source.resolved(wanted).Text()
+		tests = append(tests, func(f *geodata.Feature) bool { return f.Name == name })
+	}
+	if where.IsMapping() {
+		for _, e := range where.Entries() {
+			values := gf.valuesOf(e.Value)
+			tests = append(tests, func(f *geodata.Feature) bool { return f.Has(e.Key, values...) })
+		}
+	}
+	return func(f *geodata.Feature) bool {
+		fails := func(test func(*geodata.Feature) bool) bool { return !test(f) }
+		return !slices.ContainsFunc(tests, fails)
+	}
+}
+
+// valuesOf returns the values that a condition of "where" allows, or nil if it allows any.
+func (gf *geoFiles) valuesOf(condition scenario.Node) (values []string) {
+	items := []scenario.Node{condition}
+	if condition.IsList() && len(condition.Items()) > 0 {
+		items = condition.Items()
+	}
+	for _, item := range items {
+		values = append(values, gf.source.resolved(item).Text())
+	}
+	if values[0] == "any" && !condition.IsList() {
+		return nil
+	}
+	return values
+}
+
 // withProperties keeps the features that meet all conditions of the key "where". The argument none
 // is the start of its error messages, such as "a.shp has no point".
 func (gf *geoFiles) withProperties(
@@ -174,17 +210,10 @@ func (gf *geoFiles) withProperties(
 		return nil
 	}
 	for _, e := range where.Entries() {
-		items := []scenario.Node{e.Value}
-		values := []string{}
-		if e.Value.IsList() && len(e.Value.Items()) > 0 {
-			items = e.Value.Items()
-		}
-		for _, item := range items {
-			values = append(values, gf.source.resolved(item).Text())
-		}
-		asked := strings.Join(values, " or ")
-		if asked == "any" && !e.Value.IsList() {
-			values = nil
+		values := gf.valuesOf(e.Value)
+		asked := "any"
+		if values != nil {
+			asked = strings.Join(values, " or ")
 		}
 		kept := slices.DeleteFunc(slices.Clone(features), func(f *geodata.Feature) bool {
 			return !f.Has(e.Key, values...)

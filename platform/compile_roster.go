@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/orbit"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
@@ -336,6 +337,9 @@ func (ros *roster) placeFromPoints(b *batch, each int) {
 	node := b.node.Get("at")
 	_, found := ros.files.features(node, pointsOf(node))
 	for _, f := range found {
+		if geodata.NeedsOSMCorrection(f) && !ros.doc.Corrected(geodata.OSMCorrection) {
+			continue
+		}
 		for _, at := range f.Spots() {
 			if len(b.positions) <= maxPlatforms { // addBatch refuses more.
 				b.positions = append(b.positions, slices.Repeat([]sim.Vec{ros.world.fitted(at)}, each)...)

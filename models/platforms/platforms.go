@@ -5,6 +5,7 @@ package platforms
 import (
 	"slices"
 
+	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -55,6 +56,7 @@ func Model(own ...platform.Part) sim.Model {
 			"bearings under large range errors",
 			"movers, sensors, stores and failures under step tables",
 			streets.Correction,
+			geodata.OSMCorrection,
 		},
 	}, slices.Concat(Parts(), own)...)
 }

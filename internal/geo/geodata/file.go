@@ -76,6 +76,7 @@ type File struct {
 	// system is the one that the file names.
 	system                   crs.System
 	empty, slivers, longLegs tally
+	incomplete               []incomplete
 }
 
 // Feature is a GeoJSON feature, a shape, or a waypoint, route or track of GPX.
@@ -97,6 +98,8 @@ type Feature struct {
 	HasAltitude bool
 	// slivers holds the rings and lines with too few positions.
 	slivers []*Problem
+	// fromOverpass is set if the feature has a place only by a centre or a drawing of Overpass.
+	fromOverpass bool
 }
 
 // Polygon is an outline followed by its holes. A ring has at least three vertices, none of which
@@ -231,7 +234,7 @@ func (f *File) check() *Problem {
 		for _, p := range feature.slivers {
 			f.slivers.note(new(*p))
 		}
-		empty := len(feature.Points)+len(feature.Lines)+len(feature.Polygons) == 0
+		empty := feature.IsEmpty()
 		if empty {
 			f.empty.note(feature.Problemf("remove it", "it has no positions and is not used"))
 		}

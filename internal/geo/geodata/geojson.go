@@ -39,6 +39,8 @@ type object struct {
 	Geometry   *geojson.Geometry
 	// Coordinates and Geometries are those of a bare geometry.
 	Coordinates, Geometries *json.RawMessage
+	// Elements holds the objects in the JSON of Overpass, which is often mistaken for GeoJSON.
+	Elements *json.RawMessage
 }
 
 // readGeoJSON reads one object, or several in a row, as in a file with one feature on each line.
@@ -52,6 +54,10 @@ func (f *File) readGeoJSON(text []byte) *Problem {
 			return nil
 		} else if err != nil {
 			return syntaxProblem(err, start, &lines)
+		}
+		if o.Type == "" && o.Elements != nil {
+			return problemf(0, "ask for [out:xml], or export GeoJSON from overpass turbo",
+				"the file is the JSON of Overpass, not GeoJSON")
 		}
 		if o.Type != "FeatureCollection" {
 			if p := f.addFeature(&o, lines.at(start)); p != nil {

@@ -2,12 +2,10 @@ package osm
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 
-	"github.com/tidwall/rtree"
-
-	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -21,7 +19,18 @@ type Geometry struct {
 	// Cut is set if the file lacks some of the nodes or members. An area then has the rings that
 	// still close, with straight lines in place of the missing nodes.
 	Cut bool
+	// Flaw is a mistake in the mapping of an area and how it was handled, or else empty.
+	Flaw string
+	// Drawn is set if the positions of a member come from within the relation.
+	Drawn bool
 }
+
+// The values of Geometry.Flaw.
+const (
+	unclosed = "a ring does not close or has no area, and is not used"
+	repeated = "it has a way or a side twice, which is used once"
+	tangled  = "its rings cross or are too intricate, so only their roles tell which are holes"
+)
 
 // IsArea reports whether the relation's members are the rings of an area.
 func (r *Relation) IsArea() bool {
@@ -33,8 +42,9 @@ func (d *Data) WayGeometry(w *Way) Geometry {
 	g := Geometry{Cut: w.Cut()}
 	linear := w.Tag("highway") != "" || w.Tag("natural") == "coastline" ||
 		w.Tag("railway") != "" && w.Tag("gauge") != ""
-	if area := w.Tag("area"); closed(w.Nodes) && area != "no" && (area == "yes" || !linear) {
-		g.Polygons = nest(d.rings([][]int64{w.Nodes}), nil)
+	area := w.Tag("area")
+	if closed(w.Nodes) && area != "no" && !linear || area == "yes" && d.endsMeet(w.Nodes) {
+		g.assemble([][]sim.Vec{d.path(w.Nodes)}, nil)
 		return g
 	}
 	for _, run := range runs(w.Nodes) {
@@ -43,9 +53,21 @@ func (d *Data) WayGeometry(w *Way) Geometry {
 	return g
 }
 
-// RelationGeometry returns the area of a relation for which IsArea holds.
+// endsMeet reports whether a way ends at its first node, or at another node in the same place.
+func (d *Data) endsMeet(nodes []int64) bool {
+	if len(nodes) < 4 {
+		return false
+	}
+	first, last := nodes[0], nodes[len(nodes)-1]
+	return first == last || !missing(first) && !missing(last) && d.At(first) == d.At(last)
+}
+
+// RelationGeometry returns the area of a relation for which IsArea holds. As in osmium, a ring is a
+// hole if it lies in an odd number of others. Roles count only if rings are missing or cross.
 func (d *Data) RelationGeometry(r *Relation) (g Geometry) {
 	var outer, inner [][]int64
+	roles := map[sim.Vec]int{}
+	listed := map[Member]bool{}
 	for _, m := range r.Members {
 		if m.Type != 'w' {
 			continue
@@ -55,16 +77,97 @@ func (d *Data) RelationGeometry(r *Relation) (g Geometry) {
 			g.Cut = true
 			continue
 		}
+		if listed[m] {
+			g.Flaw = repeated
+		}
+		listed[m] = true
 		way := &d.Ways[index]
-		g.Cut = g.Cut || way.Cut()
+		g.Cut = g.Cut || way.Cut() || len(way.Nodes) == 0
+		g.Drawn = g.Drawn || slices.ContainsFunc(way.Nodes, d.madeUp)
 		if m.Role == "inner" {
 			inner = append(inner, way.Nodes)
 		} else {
 			outer = append(outer, way.Nodes)
 		}
+		for _, p := range d.line(way.Nodes) {
+			roles[p] += vote(m.Role)
+		}
 	}
-	g.Polygons = nest(d.rings(join(outer, true)), d.rings(join(inner, true)))
+	var paths [][]sim.Vec
+	for _, ways := range [][][]int64{outer, inner} {
+		chains := join(ways, true)
+		distinct := withoutCopies(chains)
+		if len(distinct) < len(chains) {
+			g.Flaw = repeated
+		}
+		for _, chain := range distinct {
+			paths = append(paths, d.path(chain))
+		}
+	}
+	g.assemble(paths, roles)
 	return g
+}
+
+func (d *Data) madeUp(node int64) bool { return !missing(node) && d.Nodes[node].ID <= lastMadeUp }
+
+// vote returns what a role adds to the roles of assemble.
+func vote(role string) int {
+	switch role {
+	case "outer":
+		return 1
+	case "inner":
+		return -1
+	}
+	return 0
+}
+
+// withoutCopies returns the chains except the closed ones that have the sides of an earlier one.
+func withoutCopies(chains [][]int64) (distinct [][]int64) {
+	seen := map[string]bool{}
+	for _, chain := range chains {
+		if closed(chain) && len(chains) > 1 {
+			ring := chain[1:]
+			start := slices.Index(ring, slices.Min(ring))
+			ring = slices.Concat(ring[start:], ring[:start])
+			if ring[1] > ring[len(ring)-1] {
+				slices.Reverse(ring[1:])
+			}
+			key := fmt.Sprint(ring)
+			if seen[key] {
+				continue
+			}
+			seen[key] = true
+		}
+		distinct = append(distinct, chain)
+	}
+	return distinct
+}
+
+// assemble sets the polygons that some paths enclose. For each position, roles is positive if the
+// file marks the position as outer, and negative if as inner.
+func (g *Geometry) assemble(paths [][]sim.Vec, roles map[sim.Vec]int) {
+	rings, flaw := trace(paths)
+	depths, ok := depthsOf(rings)
+	if !ok {
+		flaw = cmp.Or(flaw, tangled)
+	}
+	g.Flaw = cmp.Or(flaw, g.Flaw)
+	doubtful := g.Cut || flaw == unclosed || !ok
+	var outlines, holes [][]sim.Vec
+	for i, ring := range rings {
+		role := 0
+		if doubtful {
+			for _, p := range ring {
+				role += roles[p]
+			}
+		}
+		if role < 0 || role == 0 && depths[i]%2 == 1 {
+			holes = append(holes, ring)
+		} else {
+			outlines = append(outlines, ring)
+		}
+	}
+	g.Polygons = nest(outlines, holes)
 }
 
 // runs returns the parts of a way between its missing nodes that are long enough to be lines.
@@ -94,18 +197,14 @@ func (d *Data) line(nodes []int64) []sim.Vec {
 	return line
 }
 
-// rings returns the positions of the chains that are closed.
-func (d *Data) rings(chains [][]int64) (rings [][]sim.Vec) {
-	for _, chain := range chains {
-		ring := slices.Compact(d.line(chain))
-		if n := len(ring); n > 1 && ring[0] == ring[n-1] {
-			ring = ring[:n-1]
-		}
-		if closed(chain) && len(ring) >= 3 {
-			rings = append(rings, ring)
-		}
+// path returns the positions of a chain, none of which repeats the one before it. The path of a
+// closed chain ends where it starts, even if that node is missing.
+func (d *Data) path(chain []int64) []sim.Vec {
+	line := d.line(chain)
+	if closed(chain) && missing(chain[0]) && len(line) > 0 {
+		line = append(line, line[0])
 	}
-	return rings
+	return slices.Compact(line)
 }
 
 // join joins ways end to end. If turn is set, it reverses a way where that is needed.
@@ -166,51 +265,4 @@ func grown(b sim.Box, p sim.Vec) sim.Box {
 		Min: sim.Vec{X: min(b.Min.X, p.X), Y: min(b.Min.Y, p.Y)},
 		Max: sim.Vec{X: max(b.Max.X, p.X), Y: max(b.Max.Y, p.Y)},
 	}
-}
-
-// nest gives each hole to the narrowest outline around it.
-func nest(outlines, holes [][]sim.Vec) (polygons []Polygon) {
-	var index rtree.RTreeG[int]
-	widths := make([]float64, len(outlines))
-	for i, ring := range outlines {
-		polygons = append(polygons, Polygon{ring})
-		if len(holes) > 0 {
-			b := BoxOf(ring)
-			widths[i] = b.Max.X - b.Min.X
-			index.Insert([2]float64{b.Min.X, b.Min.Y}, [2]float64{b.Max.X, b.Max.Y}, i)
-		}
-	}
-	for _, hole := range holes {
-		// A hole may touch its outline at a vertex, but not along an edge.
-		at := midpoint(hole[0], hole[1])
-		var around []int
-		index.Search([2]float64{at.X, at.Y}, [2]float64{at.X, at.Y}, func(_, _ [2]float64, i int) bool {
-			around = append(around, i)
-			return len(around) < maxDepth
-		})
-		slices.SortFunc(around, func(a, b int) int {
-			return cmp.Or(cmp.Compare(widths[a], widths[b]), a-b)
-		})
-		// The last candidate needs no test, which keeps a sea with many islands quick.
-		surrounds := func(i int) bool { return i == around[len(around)-1] || inside(outlines[i], at) }
-		if k := slices.IndexFunc(around, surrounds); k >= 0 {
-			polygons[around[k]] = append(polygons[around[k]], hole)
-		}
-	}
-	return polygons
-}
-
-func midpoint(a, b sim.Vec) sim.Vec {
-	return sim.Vec{X: fp.Unfused((a.X + b.X) / 2), Y: fp.Unfused((a.Y + b.Y) / 2)}
-}
-
-func inside(ring []sim.Vec, p sim.Vec) (in bool) {
-	a := ring[len(ring)-1]
-	for _, b := range ring {
-		if (a.Y > p.Y) != (b.Y > p.Y) && p.X < a.X+fp.Unfused((p.Y-a.Y)/(b.Y-a.Y)*(b.X-a.X)) {
-			in = !in
-		}
-		a = b
-	}
-	return in
 }

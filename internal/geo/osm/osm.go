@@ -24,7 +24,8 @@ const (
 	MaxBlock = 32 << 20
 	// MaxUnpacked is the most bytes that a file, or all its blocks together, may expand to.
 	MaxUnpacked = 512 << 20
-	// MaxItems bounds the sum of objects, tags, members, and the vertices of ways and areas.
+	// MaxItems bounds the sum of the objects that are kept, their tags and members, and the
+	// vertices of their ways and areas.
 	MaxItems = 40_000_000
 
 	cutHelp = "cut it to the area of the scenario, as with: " +
@@ -38,20 +39,24 @@ type Error struct {
 	Text, Help string
 }
 
-// Data holds the objects of a file by ascending ID, without the deleted ones.
+// Data holds objects of a file by ascending ID, each in its newest version and unless that version
+// is deleted.
 type Data struct {
 	Nodes     []Node
 	Ways      []Way
 	Relations []Relation
-	// Bounds is the box that the file claims to cover, or else the box around its nodes.
-	Bounds sim.Box
+	// Bounds is the box that the file claims to cover, or else the box around all its nodes.
+	Bounds   sim.Box
+	Warnings []*Error
 }
 
 // Object is what nodes, ways and relations have in common.
 type Object struct {
 	ID int64
 	// Tags holds keys and values in turn.
-	Tags    []string
+	Tags []string
+	// version is 0 if the file gives none.
+	version int32
 	deleted bool
 }
 
@@ -79,6 +84,8 @@ type Way struct {
 	// Nodes holds indexes into Data.Nodes. Each node that the file lacks gets a distinct negative
 	// number instead. Until the whole file has been read, Nodes holds node IDs.
 	Nodes []int64
+	// Centre is nil unless Overpass has added the middle of the way's box.
+	Centre *sim.Vec
 }
 
 // Cut reports whether the file lacks a node of the way.
@@ -90,6 +97,8 @@ func missing(node int64) bool { return node < 0 }
 type Relation struct {
 	Object
 	Members []Member
+	// Centre is as in Way.
+	Centre *sim.Vec
 }
 
 // Member is an object in a relation.
@@ -134,30 +143,42 @@ func unpack(data []byte, most int) (_ []byte, err error) {
 // reader keeps the first error, after which all its loops end.
 type reader struct {
 	Data
-	items, unpacked int
-	err             *Error
+	Choice
+	// scan shows the objects of the file to a visitor, in the order of the file.
+	scan  func(visitor)
+	items int
+	// outdated counts the versions that a newer one has replaced.
+	outdated int
+	err      *Error
 }
 
-// Read reads a file for which Is holds.
-func Read(data []byte) (*Data, *Error) {
-	r := &reader{}
+// visitor receives objects. A kind of object is skipped if its function is nil.
+type visitor struct {
+	node     func(Node)
+	way      func(Way)
+	relation func(Relation)
+}
+
+// Read reads the chosen objects of a file for which Is holds.
+func Read(data []byte, choice Choice) (*Data, *Error) {
+	r := &reader{Choice: choice}
 	switch data, err := unpack(data, MaxUnpacked+1); {
 	case err != nil:
 		r.failf(againHelp, "the file cannot be unpacked: %v", err)
 	case len(data) > MaxUnpacked:
-		r.expand(len(data))
+		r.tooLarge()
 	case isPBF(data):
-		r.readPBF(data)
+		r.openPBF(data)
 	default:
-		r.readXML(data)
+		r.openXML(data)
 	}
 	if r.err == nil {
-		r.link()
+		r.collect()
 	}
 	if r.err != nil {
 		return nil, r.err
 	}
-	return &r.Data, nil
+	return new(r.Data), nil
 }
 
 func (r *reader) failf(help, format string, args ...any) {
@@ -166,7 +187,7 @@ func (r *reader) failf(help, format string, args ...any) {
 	}
 }
 
-// count counts items before they are stored, and reports whether reading goes on.
+// count counts items before they are stored, and reports whether reading may continue.
 func (r *reader) count(items int) bool {
 	r.items += items
 	if r.items > MaxItems {
@@ -175,72 +196,14 @@ func (r *reader) count(items int) bool {
 	return r.err == nil
 }
 
-// expand counts size bytes against MaxUnpacked, and reports whether reading may continue.
-func (r *reader) expand(size int) bool {
-	r.unpacked += size
-	if r.unpacked > MaxUnpacked {
-		r.failf(cutHelp, "the file is larger than %s when unpacked", bytesize.MiB(MaxUnpacked))
-	}
-	return r.err == nil
+func (r *reader) tooLarge() {
+	r.failf(cutHelp, "the file is larger than %s when unpacked", bytesize.MiB(MaxUnpacked))
 }
 
-func (r *reader) addNode(n Node) {
-	if !n.deleted && !(math.Abs(n.Lon) <= 180 && math.Abs(n.Lat) <= 90) {
+func onEarth(lon, lat float64) bool { return math.Abs(lon) <= 180 && math.Abs(lat) <= 90 }
+
+func (r *reader) checkPosition(n Node) {
+	if !n.deleted && !onEarth(n.Lon, n.Lat) {
 		r.failf(againHelp, "node %d has no valid longitude and latitude", n.ID)
 	}
-	r.Nodes = append(r.Nodes, n)
-}
-
-// link sorts the objects, and finds the nodes of the ways.
-func (r *reader) link() {
-	r.Nodes = current(r.Nodes)
-	r.Ways = current(r.Ways)
-	r.Relations = current(r.Relations)
-	lacking := map[int64]int64{}
-	for _, w := range r.Ways {
-		for i, id := range w.Nodes {
-			w.Nodes[i] = Find(r.Nodes, id)
-			if w.Nodes[i] < 0 {
-				w.Nodes[i] = cmp.Or(lacking[id], -1-int64(len(lacking)))
-				lacking[id] = w.Nodes[i]
-			} else {
-				r.count(len(r.Nodes[w.Nodes[i]].Tags) / 32) // Readers of a way search its nodes' tags.
-			}
-		}
-	}
-	low, high := r.Bounds.Min, r.Bounds.Max
-	validLongitudes := -180 <= low.X && low.X < high.X && high.X <= 180
-	validLatitudes := -90 <= low.Y && low.Y < high.Y && high.Y <= 90
-	if !validLongitudes || !validLatitudes {
-		r.Bounds = BoxOf(nil)
-		for i := range int64(len(r.Nodes)) {
-			r.Bounds = grown(r.Bounds, r.At(i))
-		}
-	}
-	// Many areas can share one long way, so that a small file would take long to assemble.
-	for _, relation := range r.Relations {
-		for _, m := range relation.Members {
-			if w := Find(r.Ways, m.ID); m.Type == 'w' && w >= 0 && relation.IsArea() {
-				r.count(len(r.Ways[w].Nodes))
-			}
-		}
-	}
-}
-
-// current keeps the last version of each object, and drops the object if that version is deleted. A
-// repeated object without tags does not count as a new version, because Overpass lists a tagged
-// node again as a vertex.
-func current[T interface{ object() Object }](list []T) []T {
-	slices.SortStableFunc(list, func(a, b T) int { return cmp.Compare(a.object().ID, b.object().ID) })
-	kept := list[:0]
-	for _, item := range list {
-		o := item.object()
-		last := len(kept) - 1
-		if last < 0 || kept[last].object().ID != o.ID {
-			kept = append(kept, item)
-		} else if o.deleted || len(o.Tags) > 0 {
-			kept[last] = item
-		}
-	}
-	return slices.DeleteFunc(kept, func(o T) bool { return o.object().deleted })
 }

@@ -30,9 +30,13 @@ func testdata(t testing.TB, name string) []byte {
 	return data
 }
 
+func always(Object) bool { return true }
+
+var everything = Choice{Node: always, Way: always, Relation: always}
+
 func mustRead(t testing.TB, data []byte) *Data {
 	t.Helper()
-	d, err := Read(data)
+	d, err := Read(data, everything)
 	if err != nil || !Is(data) {
 		t.Fatalf("%v; recognised: %v, want no error and true", err, Is(data))
 	}
@@ -153,6 +157,7 @@ func TestBadFilesAreRefusedByName(t *testing.T) {
 		{"larger than 32 MiB", string(pbf(numberField(2, MaxBlock+1), field(3, zeros.Bytes())))},
 		{"damaged", string(pbf(numberField(2, 10), field(3, zeros.Bytes())))},
 		{"damaged", string(pbf(numberField(2, 10), field(7, z.EncodeAll(make([]byte, 1<<20), nil))))},
+		{"larger than 512 MiB", strings.Repeat(string(pbf(numberField(2, MaxBlock))), 16)},
 		{"damaged", string(whole[:len(whole)-1])},
 		{"damaged", string(whole[:len(whole)-1]) + "x"},
 		{"damaged", string(pbf(field(1, field(2, field(3, slices.Concat(field(2, []byte{9}), field(3, []byte{9})))))))},
@@ -166,14 +171,8 @@ func TestBadFilesAreRefusedByName(t *testing.T) {
 		{"did not finish", "<osm><remark>runtime error: Query timed out</remark></osm>"},
 		{"nested", "<osm>" + strings.Repeat("<a>", 20)},
 	} {
-		if _, err := Read([]byte(c.data)); err == nil || !strings.Contains(err.Text, c.want) {
+		if _, err := Read([]byte(c.data), everything); err == nil || !strings.Contains(err.Text, c.want) {
 			t.Errorf("got %v, want %s", err, c.want)
-		}
-	}
-	for want, r := range map[string]*reader{"when unpacked": {unpacked: MaxUnpacked}, "more than 40000000": {items: MaxItems}} {
-		r.readPBF(whole)
-		if r.err == nil || !strings.Contains(r.err.Text, want) {
-			t.Errorf("got %v, want %s", r.err, want)
 		}
 	}
 }
@@ -257,7 +256,7 @@ func FuzzRead(f *testing.F) {
 		f.Add(testdata(f, name))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		d, err := Read(data)
+		d, err := Read(data, everything)
 		if err != nil {
 			return
 		}

@@ -59,6 +59,8 @@ const (
 	objectID     = 1
 	objectKeys   = 2
 	objectValues = 3
+	objectInfo   = 4
+	denseInfo    = 5
 	nodeLat      = 8
 	nodeLon      = 9
 	denseTags    = 10
@@ -68,6 +70,9 @@ const (
 	memberRoles  = 8
 	memberIDs    = 9
 	memberTypes  = 10
+
+	// Info and DenseInfo
+	infoVersion = 1
 )
 
 const rewriteHelp = "rewrite it, as with: osmium time-filter FILE -o plain.osm.pbf"
@@ -125,7 +130,11 @@ func signed(b []byte) int64 { return protowire.DecodeZigZag(uint64(integer(b))) 
 
 // list decodes packed numbers.
 func (r *reader) list(b []byte) []int64 {
-	list := make([]int64, 0, len(b)/2)
+	size := 0
+	for _, c := range b {
+		size += int(^c >> 7) // Only the last byte of a number lacks the highest bit.
+	}
+	list := make([]int64, 0, size)
 	for len(b) > 0 {
 		x, size := protowire.ConsumeVarint(b)
 		if size < 0 {
@@ -148,7 +157,17 @@ func (r *reader) deltas(b []byte) []int64 {
 	return list
 }
 
-func (r *reader) readPBF(data []byte) {
+// kinds tells which kinds of objects a block may hold.
+type kinds struct{ nodes, ways, relations bool }
+
+// packedBlock is a block of objects as the file has it.
+type packedBlock struct {
+	blob []byte
+	kinds
+}
+
+// openPBF reads the header, and finds the blocks. Each scan unpacks those that it needs.
+func (r *reader) openPBF(data []byte) {
 	take := func(size int64) (part []byte) {
 		if size < 0 || size > int64(len(data)) {
 			r.damaged()
@@ -157,29 +176,51 @@ func (r *reader) readPBF(data []byte) {
 		part, data = data[:size], data[size:]
 		return part
 	}
+	var blocks []packedBlock
+	unpacked := 0
 	for len(data) > 0 && r.err == nil {
 		headerSize := int64(binary.BigEndian.Uint32(take(4)))
 		header := r.message(take(headerSize))
-		blob := r.message(take(integer(header[blobSize])))
+		blob := take(integer(header[blobSize]))
+		unpacked += r.sizeOf(r.message(blob))
+		if unpacked > MaxUnpacked {
+			r.tooLarge()
+		}
 		switch string(header[blobType]) {
 		case "OSMHeader":
-			r.readHeader(r.inflate(blob))
+			r.readHeader(r.inflate(r.message(blob)))
 		case "OSMData":
-			r.readBlock(r.inflate(blob))
+			blocks = append(blocks, packedBlock{blob, kinds{true, true, true}})
 		default:
 			r.damaged()
 		}
 	}
+	r.scan = func(v visitor) {
+		for i, b := range blocks {
+			needed := b.nodes && v.node != nil || b.ways && v.way != nil ||
+				b.relations && v.relation != nil
+			if needed && r.err == nil {
+				blocks[i].kinds = r.readBlock(r.inflate(r.message(b.blob)), v)
+			}
+		}
+	}
 }
 
-// inflate returns the content of a blob, which must have the size that the blob declares.
-func (r *reader) inflate(blob message) (content []byte) {
+// sizeOf returns the size that a blob declares for its content.
+func (r *reader) sizeOf(blob message) int {
 	size := max(uint64(integer(blob[blobRawSize])), uint64(len(blob[blobRaw])))
 	if size > MaxBlock {
 		r.failf(againHelp, "a block is larger than %s when unpacked, which the format forbids",
 			bytesize.MiB(MaxBlock))
+		return 0
 	}
-	if r.err != nil || !r.expand(int(size)) || blob[blobRaw] != nil {
+	return int(size)
+}
+
+// inflate returns the content of a blob, which must have the size that the blob declares.
+func (r *reader) inflate(blob message) (content []byte) {
+	size := r.sizeOf(blob)
+	if r.err != nil || blob[blobRaw] != nil {
 		return blob[blobRaw]
 	}
 	var n int
@@ -204,7 +245,7 @@ func (r *reader) inflate(blob message) (content []byte) {
 	default:
 		r.failf(rewriteHelp, "a block is not compressed with zlib, LZ4 or Zstandard")
 	}
-	if err != nil || n != int(size) {
+	if err != nil || n != size {
 		r.damaged()
 		return nil
 	}
@@ -231,15 +272,19 @@ func (r *reader) readHeader(b []byte) {
 // block reads the objects that share a table of strings and a grid of coordinates.
 type block struct {
 	*reader
+	visitor
+	// found holds the kinds of the objects so far, even of those that the visitor skips.
+	found   kinds
 	strings []string
 	// These are in billionths of a degree.
 	granularity, latOffset, lonOffset int64
 }
 
-func (r *reader) readBlock(content []byte) {
+func (r *reader) readBlock(content []byte, v visitor) kinds {
 	m := r.message(content)
 	b := block{
 		reader:      r,
+		visitor:     v,
 		granularity: 100,
 		latOffset:   integer(m[blockLatOffset]),
 		lonOffset:   integer(m[blockLonOffset]),
@@ -248,13 +293,12 @@ func (r *reader) readBlock(content []byte) {
 		b.granularity = integer(m[blockGranularity])
 	}
 	for _, text := range r.fields(m[blockStrings]) {
-		r.count(1)
 		b.strings = append(b.strings, strings.ToValidUTF8(string(text), "\uFFFD"))
 	}
 	for number, value := range r.fields(m[blockGroups]) {
 		switch m := r.message(value); number {
 		case groupNode:
-			b.place(b.object(signed(m[objectID]), &m), signed(m[nodeLon]), signed(m[nodeLat]))
+			b.readNode(&m)
 		case groupDenseNodes:
 			b.readDense(&m)
 		case groupWay:
@@ -263,6 +307,7 @@ func (r *reader) readBlock(content []byte) {
 			b.readRelation(&m)
 		}
 	}
+	return b.found
 }
 
 func (b *block) text(i int64) string {
@@ -273,21 +318,38 @@ func (b *block) text(i int64) string {
 	return b.strings[i]
 }
 
-// parallel checks that the lists have equal lengths, counts that length towards MaxItems, and
-// reports whether reading can continue.
+// parallel checks that the lists have equal lengths, and reports whether reading can continue.
 func (b *block) parallel(first []int64, others ...[]int64) bool {
 	for _, other := range others {
 		if len(other) != len(first) {
 			b.damaged()
 		}
 	}
-	return b.count(len(first))
+	return b.err == nil
+}
+
+// versions returns the versions in the metadata of an object or of dense nodes.
+func (b *block) versions(info []byte) []int64 {
+	for number, value := range b.fields(info) {
+		if number == infoVersion {
+			return b.list(value)
+		}
+	}
+	return nil
+}
+
+// versionAt returns a version from a list, or 0 if it is unknown.
+func versionAt(versions []int64, i int) int32 {
+	if i >= len(versions) {
+		return 0
+	}
+	return max(int32(versions[i]), 0)
 }
 
 func (b *block) object(id int64, m *message) Object {
-	o := Object{ID: id}
+	o := Object{ID: id, version: versionAt(b.versions(m[objectInfo]), 0)}
 	keys, values := b.list(m[objectKeys]), b.list(m[objectValues])
-	if b.count(1) && b.parallel(keys, values) {
+	if b.parallel(keys, values) {
 		o.Tags = make([]string, 0, 2*len(keys))
 		for i := range keys {
 			o.Tags = append(o.Tags, b.text(keys[i]), b.text(values[i]))
@@ -297,24 +359,38 @@ func (b *block) object(id int64, m *message) Object {
 }
 
 func (b *block) place(o Object, lon, lat int64) {
-	b.addNode(Node{
+	n := Node{
 		Object: o,
 		Lon:    float64(b.lonOffset+b.granularity*lon) / 1e9,
 		Lat:    float64(b.latOffset+b.granularity*lat) / 1e9,
-	})
+	}
+	b.checkPosition(n)
+	b.node(n)
+}
+
+func (b *block) readNode(m *message) {
+	b.found.nodes = true
+	if b.node != nil {
+		b.place(b.object(signed(m[objectID]), m), signed(m[nodeLon]), signed(m[nodeLat]))
+	}
 }
 
 func (b *block) readDense(m *message) {
+	b.found.nodes = true
+	if b.node == nil {
+		return
+	}
 	ids := b.deltas(m[objectID])
 	lats := b.deltas(m[nodeLat])
 	lons := b.deltas(m[nodeLon])
+	versions := b.versions(m[denseInfo])
 	tags := b.list(m[denseTags]) // keys and values in turn, with a 0 after each node
 	if !b.parallel(ids, lats, lons) {
 		return
 	}
 	for i, id := range ids {
-		o := Object{ID: id}
-		for ; len(tags) > 1 && tags[0] != 0 && b.count(1); tags = tags[2:] {
+		o := Object{ID: id, version: versionAt(versions, i)}
+		for ; len(tags) > 1 && tags[0] != 0; tags = tags[2:] {
 			o.Tags = append(o.Tags, b.text(tags[0]), b.text(tags[1]))
 		}
 		tags = tags[min(1, len(tags)):]
@@ -323,21 +399,40 @@ func (b *block) readDense(m *message) {
 }
 
 func (b *block) readWay(m *message) {
+	b.found.ways = true
+	if b.way != nil {
+		b.way(Way{Object: b.object(integer(m[objectID]), m), Nodes: b.deltas(m[wayNodes])})
+	}
+	if len(m[wayLats]) > 0 {
+		b.readVertices(m)
+	}
+}
+
+// readVertices reads the positions that a way gives for its nodes.
+func (b *block) readVertices(m *message) {
 	const unknown = 1<<31 - 1 // what osmium writes for the position of a node that it lacks
-	w := Way{b.object(integer(m[objectID]), m), b.deltas(m[wayNodes])}
+	b.found.nodes = true
+	if b.node == nil {
+		return
+	}
+	ids := b.deltas(m[wayNodes])
 	lats := b.deltas(m[wayLats])
 	lons := b.deltas(m[wayLons])
-	if b.count(len(w.Nodes)) && len(lats) > 0 && b.parallel(w.Nodes, lats, lons) {
-		for i, id := range w.Nodes {
-			if lats[i] != unknown {
-				b.place(Object{ID: id}, lons[i], lats[i])
-			}
+	if !b.parallel(ids, lats, lons) {
+		return
+	}
+	for i, id := range ids {
+		if lats[i] != unknown {
+			b.place(Object{ID: id}, lons[i], lats[i])
 		}
 	}
-	b.Ways = append(b.Ways, w)
 }
 
 func (b *block) readRelation(m *message) {
+	b.found.relations = true
+	if b.relation == nil {
+		return
+	}
 	relation := Relation{Object: b.object(integer(m[objectID]), m)}
 	roles := b.list(m[memberRoles])
 	ids := b.deltas(m[memberIDs])
@@ -348,5 +443,5 @@ func (b *block) readRelation(m *message) {
 			relation.Members = append(relation.Members, member)
 		}
 	}
-	b.Relations = append(b.Relations, relation)
+	b.relation(relation)
 }

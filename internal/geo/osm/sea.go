@@ -26,7 +26,9 @@ func (d *Data) Sea() []Polygon {
 		if closed(chain) {
 			out := slices.IndexFunc(line, f.excludes)
 			if out < 0 {
-				islands = append(islands, d.rings([][]int64{chain})...)
+				if path := d.path(chain); len(path) > 3 {
+					islands = append(islands, path[:len(path)-1])
+				}
 				continue
 			}
 			line = slices.Concat(line[out:], line[1:out+1]) // starts outside the frame

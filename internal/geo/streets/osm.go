@@ -17,11 +17,12 @@ const MaxLayer = 100_000
 
 // readOSM reads the roads of an OpenStreetMap file, and their surroundings.
 func (o Options) readOSM(data []byte) (*Network, error) {
-	d, problem := osm.Read(data)
+	d, problem := osm.Read(data, o.choice())
 	if problem != nil {
 		return nil, (*geodata.Problem)(problem)
 	}
 	return o.build(func(b *builder) error {
+		b.warnOfFile(d)
 		sea := d.Sea()
 		if err := b.project(d, sea); err != nil {
 			return err
