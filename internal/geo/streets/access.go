@@ -115,7 +115,8 @@ func (b *builder) nodeEntry(tag tags) entry {
 }
 
 func isWall(barrier string) bool {
-	return slices.Contains([]string{"wall", "retaining_wall", "city_wall", "fence", "hedge"}, barrier)
+	walls := []string{"wall", "retaining_wall", "city_wall", "fence", "hedge"}
+	return slices.Contains(walls, barrier)
 }
 
 // barrierEntry returns how far a barrier without access tags lets the profile pass.

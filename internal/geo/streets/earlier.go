@@ -25,7 +25,8 @@ func (b *builder) earlierLanes(tag tags) (both [2]lane) {
 	}
 	way := earlierDirection(tag, b.Profile)
 	for side := range both {
-		if way == geodata.Backward-side || !earlierAllowed(tag, b.Profile, sideSuffix(side), usually) {
+		allowed := earlierAllowed(tag, b.Profile, sideSuffix(side), usually)
+		if !allowed || way == geodata.Backward-side {
 			continue
 		}
 		both[side] = b.laneOf(tag, side, max(b.laneCount(tag, side, way != geodata.BothWays), 1))
@@ -51,7 +52,8 @@ func earlierAllowed(tag tags, profile, side string, usually bool) bool {
 		text := first(tag, key+side, key)
 		for value := range strings.SplitSeq(text, ";") {
 			switch value {
-			case "yes", "designated", "permissive", "destination", "official", "customers", "unknown":
+			case "yes", "designated", "permissive", "destination", "official",
+				"customers", "unknown":
 				return usually || isSpecific(key) && value != "destination"
 			}
 		}

@@ -72,17 +72,17 @@ func listedLanes(tag tags, suffix string) (listed, reserved float64) {
 // reservedLanes returns how many of the lanes that laneCount gives are for buses, taxis or shared
 // cars, by tags such as lanes:psv and busway.
 func (b *builder) reservedLanes(tag tags, side int, oneWay bool) float64 {
-	counted := func(suffix string) float64 {
+	given := func(suffix string) float64 {
 		public := max(b.number(tag, "lanes:psv"+suffix), b.number(tag, "lanes:bus"+suffix),
 			b.number(tag, "lanes:taxi"+suffix))
 		return public + b.number(tag, "lanes:hov"+suffix)
 	}
-	own, other := counted(sideSuffix(side)), counted(sideSuffix(1-side))
+	own, other := given(sideSuffix(side)), given(sideSuffix(1-side))
 	ownLanes := b.number(tag, "lanes"+sideSuffix(side))
 	otherLanes := b.number(tag, "lanes"+sideSuffix(1-side))
 	isSplit := ownLanes+otherLanes > 0
 	_, listed := listedLanes(tag, "")
-	both := cmp.Or(counted(""), listed, busways(tag, oneWay))
+	both := cmp.Or(given(""), listed, busways(tag, oneWay))
 	switch {
 	case own+other > 0 && isSplit:
 		return own

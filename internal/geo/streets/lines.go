@@ -26,7 +26,7 @@ type lineReader struct {
 }
 
 // FromLines joins the lines of a file where they share a vertex. If a line has a highway class, the
-// file is taken for an extract of OpenStreetMap. The links that simnode writes are read as they are.
+// file is taken for an extract of OpenStreetMap. The links of a run are read as they are.
 func (o Options) FromLines(f *geodata.File) (*Network, error) {
 	return o.build(func(b *builder) error {
 		b.conversion = f.Conversion
@@ -152,7 +152,7 @@ func (r *lineReader) joinTwin(from, to int32, f *geodata.Feature) bool {
 
 // pairedRoad returns the road whose directions are two features, each with its own values.
 func (r *lineReader) pairedRoad(pair [2]*geodata.Feature) road {
-	counted := r.losses // Both features have been counted already.
+	before := r.losses // Both features have been counted already.
 	paired := road{noFrontage: true}
 	for side, f := range pair {
 		tag := featureTags(f)
@@ -166,7 +166,7 @@ func (r *lineReader) pairedRoad(pair [2]*geodata.Feature) road {
 		paired.noFrontage = paired.noFrontage && own.noFrontage
 		paired.motorway = paired.motorway || own.motorway
 	}
-	r.losses = counted
+	r.losses = before
 	return paired
 }
 
@@ -195,14 +195,15 @@ func (r *lineReader) noteTwins() {
 
 // findBlankKeys finds the properties that are 0 in all lines. Such a column was never filled in.
 func (b *builder) findBlankKeys(features []geodata.Feature) {
-	for _, key := range []string{"capacity", "lanes", "maxspeed", "lanes:forward", "lanes:backward"} {
+	keys := []string{"capacity", "lanes", "maxspeed", "lanes:forward", "lanes:backward"}
+	for _, key := range keys {
 		hasOther := func(f geodata.Feature) bool { return len(f.Lines) > 0 && !isZero(f.Tag(key)) }
 		if !slices.ContainsFunc(features, hasOther) {
 			b.blank = append(b.blank, key)
 		}
 	}
-	isGeofabrik := slices.ContainsFunc(features, func(f geodata.Feature) bool { return f.Has("fclass") })
-	if isGeofabrik { // Its 0 means that the limit is unknown.
+	isGeofabrik := func(f geodata.Feature) bool { return f.Has("fclass") }
+	if slices.ContainsFunc(features, isGeofabrik) { // Its 0 means that the limit is unknown.
 		b.blank = append(b.blank, "maxspeed")
 	} else if len(b.blank) > 0 {
 		b.losef("ignored %s, which is 0 in every line", strings.Join(b.blank, " and "))
@@ -216,8 +217,8 @@ func (b *builder) withoutZeros(tag tags, lanes [2]lane) [2]lane {
 	}
 	zero := func(key string) bool { return isZero(tag(key)) && !slices.Contains(b.blank, key) }
 	for side := range lanes {
-		stopsCars := zero("lanes") || zero("maxspeed") || !isEdge(tag) && zero("lanes"+sideSuffix(side))
-		if zero("capacity") || b.Profile == Cars && stopsCars {
+		lacksLanes := zero("lanes") || !isEdge(tag) && zero("lanes"+sideSuffix(side))
+		if zero("capacity") || b.Profile == Cars && (lacksLanes || zero("maxspeed")) {
 			lanes[side] = lane{}
 		}
 	}
@@ -237,7 +238,8 @@ func isZero(text string) bool {
 // waysOf returns the ways of OpenStreetMap that a line or row names, as in 7, way/7 or [7, 8].
 func waysOf(tag tags) (ways []int64) {
 	isSeparator := func(c rune) bool { return strings.ContainsRune(`[](),; "'`, c) }
-	for word := range strings.FieldsFuncSeq(first(tag, "ways", "osm_id", "osmid", "@id"), isSeparator) {
+	text := first(tag, "ways", "osm_id", "osmid", "@id")
+	for word := range strings.FieldsFuncSeq(text, isSeparator) {
 		word = strings.TrimPrefix(strings.TrimPrefix(word, "way/"), "w")
 		if id, err := strconv.ParseInt(strings.TrimSuffix(word, ".0"), 10, 64); err == nil {
 			ways = append(ways, id)

@@ -66,7 +66,8 @@ func (b *builder) warnOfLosses() {
 			counted(l.doubted, "road"), strings.Join(l.examples, ", "))
 	}
 	if len(l.clauses) > 0 {
-		b.warnf("correct the file if these roads matter to the study", "%s", strings.Join(l.clauses, "; "))
+		b.warnf("correct the file if these roads matter to the study",
+			"%s", strings.Join(l.clauses, "; "))
 	}
 }
 

@@ -56,7 +56,8 @@ func (b *builder) roadOf(lanes [2]lane, tag tags, ways []int64) road {
 		r.motorway = tag("highway") == "motorway"
 	}
 	if len(ways) > 1 { // osmnx gives a joined edge the tag bridge if any part has the tag.
-		r.noFrontage = r.noFrontage && lacksFrontage(withTag(withTag(tag, "bridge", ""), "tunnel", ""))
+		onTheGround := withTag(withTag(tag, "bridge", ""), "tunnel", "")
+		r.noFrontage = r.noFrontage && lacksFrontage(onTheGround)
 	}
 	return r
 }

@@ -91,7 +91,8 @@ func (b *builder) meshOf(d *osm.Data) (m *mesh, vertexOf []int32) {
 	vertexOf = make([]int32, len(d.Nodes))
 	vertexAt := func(node int64) int32 {
 		if n := &d.Nodes[node]; vertexOf[node] == 0 {
-			m.vertices = append(m.vertices, vertex{at: d.At(node), id: n.ID, signal: b.signalOf(n.Tag)})
+			v := vertex{at: d.At(node), id: n.ID, signal: b.signalOf(n.Tag)}
+			m.vertices = append(m.vertices, v)
 			vertexOf[node] = int32(len(m.vertices))
 		}
 		return vertexOf[node] - 1
@@ -122,7 +123,9 @@ func (b *builder) meshOf(d *osm.Data) (m *mesh, vertexOf []int32) {
 }
 
 // addWay adds the steps of a way. A step is no more open than the nodes at its ends.
-func (b *builder) addWay(d *osm.Data, m *mesh, w *osm.Way, lanes [2]lane, vertexAt func(int64) int32) {
+func (b *builder) addWay(
+	d *osm.Data, m *mesh, w *osm.Way, lanes [2]lane, vertexAt func(node int64) int32,
+) {
 	road := m.addRoad(b.roadOf(lanes, w.Tag, []int64{w.ID}))
 	before := noEntry
 	for i, node := range w.Nodes {

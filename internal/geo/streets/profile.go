@@ -109,7 +109,10 @@ func (b *builder) lanesOf(tag tags) (both [2]lane) {
 		return both
 	}
 	usually := b.isMeantFor(tag)
-	entries := [2]entry{b.roadEntry(tag, ":forward", usually), b.roadEntry(tag, ":backward", usually)}
+	entries := [2]entry{
+		b.roadEntry(tag, ":forward", usually),
+		b.roadEntry(tag, ":backward", usually),
+	}
 	if entries == [2]entry{} || isImpassable(tag) || b.Profile == Cars && isTooSmall(tag) {
 		return both
 	}
@@ -153,7 +156,8 @@ func (b *builder) isMeantFor(tag tags) bool {
 func hasCycleway(tag tags, kinds ...string) bool {
 	for _, key := range []string{"cycleway", "cycleway:left", "cycleway:right", "cycleway:both"} {
 		value := tag(key)
-		if slices.ContainsFunc(kinds, func(kind string) bool { return strings.HasPrefix(value, kind) }) {
+		isOf := func(kind string) bool { return strings.HasPrefix(value, kind) }
+		if slices.ContainsFunc(kinds, isOf) {
 			return true
 		}
 	}
@@ -233,10 +237,10 @@ func withTag(tag tags, key, value string) tags {
 func (b *builder) hasCondition(tag tags) bool {
 	switch b.Profile {
 	case Cars:
-		return first(tag, "motorcar:conditional", "motor_vehicle:conditional", "vehicle:conditional",
-			"access:conditional", "oneway:conditional", "maxspeed:conditional", "lanes:conditional",
-			"lanes:psv:conditional", "lanes:bus:conditional", "psv:lanes:conditional",
-			"bus:lanes:conditional") != ""
+		return first(tag, "motorcar:conditional", "motor_vehicle:conditional",
+			"vehicle:conditional", "access:conditional", "oneway:conditional",
+			"maxspeed:conditional", "lanes:conditional", "lanes:psv:conditional",
+			"lanes:bus:conditional", "psv:lanes:conditional", "bus:lanes:conditional") != ""
 	case Bicycles:
 		return first(tag, "bicycle:conditional", "vehicle:conditional", "access:conditional") != ""
 	}

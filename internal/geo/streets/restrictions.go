@@ -25,7 +25,9 @@ type passage struct {
 }
 
 // restrictions returns the turn restrictions that bind the profile, and pins their vertices.
-func (b *builder) restrictions(d *osm.Data, m *mesh, vertexOf []int32) (bans []ban, passages []passage) {
+func (b *builder) restrictions(
+	d *osm.Data, m *mesh, vertexOf []int32,
+) (bans []ban, passages []passage) {
 	var used, timed, elsewhere int
 	for i := range d.Relations {
 		kind, binds := b.restrictionKind(d.Relations[i].Tag)

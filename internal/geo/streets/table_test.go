@@ -130,6 +130,8 @@ func FuzzRead(f *testing.F) {
 	small, _ := os.ReadFile("../osm/testdata/plain.osm.pbf")
 	for _, seed := range [][2]string{
 		{tntp, tntpNodes}, {tntp}, {edges, nodes}, {edges}, {trips}, {lines}, {string(small)},
+		{string(ladder("relation from:w2 via:w3 via:w4 to:w8 restriction=only_straight_on"))},
+		{string(drawn(`11 12 "from": "a", "to": "b", "capacity_per_h": 9, "free_time_s": 5, "key": "k"`))},
 		{string(cross("node 35 highway=traffic_signals", "relation from:w1 via:n55 to:w2 restriction=only_straight_on", "way 11 12 22 11 natural=water"))},
 	} {
 		f.Add(seed[0], seed[1], true)

@@ -20,7 +20,8 @@ func (b *builder) banned(from, to int32) bool {
 		ways := b.Links[from].Ways
 		in, out := ways[len(ways)-1], b.Links[to].Ways[0]
 		// A restriction from a way to itself means the U-turn, even if the way runs on.
-		named := slices.Contains(r.to, out) && (in != out || r.only || isBack(&b.Links[from], &b.Links[to]))
+		named := slices.Contains(r.to, out) &&
+			(in != out || r.only || isBack(&b.Links[from], &b.Links[to]))
 		return slices.Contains(r.from, in) && named != r.only
 	})
 }
