@@ -11,7 +11,6 @@ import (
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/geodata"
-	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -298,40 +297,6 @@ func pointsOf(node scenario.Node) sortOfFeature {
 		}}
 	}
 	return sortOfFeature{"point", func(f *geodata.Feature) bool { return len(f.Points) > 0 }}
-}
-
-// Roads is the graph of the lines in a file. It is shared, and must not be changed.
-type Roads struct {
-	// Spec has the nodes, their positions and the edges, for sim.DefineNetwork.
-	Spec sim.NetworkSpec
-	// Limits holds the speed limit of each edge in m/s, or 0 if it has none.
-	Limits     []float64
-	warnings   []*geodata.Problem
-	conversion *crs.Conversion
-}
-
-// readRoads implements World.ReadRoads.
-func (gf *geoFiles) readRoads(node scenario.Node) (*Roads, bool) {
-	roads, ok := readGeographic(gf, node, func(data []byte, earth bool) (*Roads, error) {
-		if osm.Is(data) {
-			return roadsOf(data, earth)
-		}
-		file, err := geodata.Read(data, earth)
-		if err != nil {
-			return nil, err
-		}
-		graph, err := file.Roads()
-		if err != nil {
-			return nil, err
-		}
-		return &Roads{graph.Spec, graph.Limits, slices.Concat(file.Warnings, graph.Warnings),
-			file.Conversion}, nil
-	})
-	if ok {
-		gf.noteSystem(node, roads.conversion)
-		gf.warn(node, roads.warnings...)
-	}
-	return roads, ok
 }
 
 // readHeights implements World.ReadHeights.

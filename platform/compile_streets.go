@@ -4,7 +4,6 @@ import (
 	"errors"
 	"reflect"
 	"slices"
-	"strconv"
 	"sync"
 
 	"github.com/simnode/simnode/geo"
@@ -20,12 +19,16 @@ type streetFile struct {
 	format streets.Format
 	// made maps a streetKey to a function that returns the network.
 	made sync.Map
+	// graphs maps such a network to a function that returns it as Roads.
+	graphs sync.Map
 }
 
 // streetKey is what a network depends on besides its file of roads.
 type streetKey struct {
 	streets.Options
 	nodes *streetFile
+	// row is the type of a table's rows.
+	row reflect.Type
 }
 
 func (gf *geoFiles) streetFile(node scenario.Node) (*streetFile, bool) {
@@ -34,9 +37,10 @@ func (gf *geoFiles) streetFile(node scenario.Node) (*streetFile, bool) {
 	})
 }
 
-// readStreets implements World.ReadStreetsIn.
+// readStreets implements World.ReadStreetsIn and World.ReadEmptyStreets. row is streets.Row, or a
+// part of it.
 func (gf *geoFiles) readStreets(
-	units streets.Units, file, nodes scenario.Node, profile string,
+	units streets.Units, file, nodes scenario.Node, profile string, row reflect.Type,
 ) (*geo.Streets, bool) {
 	f, ok := gf.streetFile(file)
 	if !ok {
@@ -50,6 +54,9 @@ func (gf *geoFiles) readStreets(
 		file.Warnf("remove them; a table has its units in its headings",
 			"the settings for the units and capacities of TNTP are not used for this format")
 	}
+	if f.format == streets.Table {
+		key.row = row
+	}
 	var places *streets.Places
 	if nodes.Exists() && (f.format == streets.OSM || f.format == streets.Features) {
 		nodes.Warnf("remove it", "not used, because %s has the positions", gf.source.resolved(file).Text())
@@ -61,13 +68,13 @@ func (gf *geoFiles) readStreets(
 	}
 	options := key.Options
 	options.Team = gf.doc.Team()
-	read, ok := gf.streetReader(file, f, options, places)
+	read, ok := gf.streetReader(file, f, row, options, places)
 	if !ok {
 		return nil, false
 	}
 	made, _ := f.made.LoadOrStore(key, sync.OnceValues(read))
 	network, err := made.(func() (*geo.Streets, error))()
-	if !gf.streetsAccepted(file, f, err) {
+	if !gf.streetsAccepted(file, f, row, err) {
 		return nil, false
 	}
 	if !slices.Contains(gf.networks, network) {
@@ -86,44 +93,16 @@ func (gf *geoFiles) readStreets(
 	return network, true
 }
 
-// roadsOf returns the roads for cars in OpenStreetMap as a graph of one-way edges.
-func roadsOf(data []byte, earth bool) (*Roads, error) {
-	network, err := streets.Options{Profile: streets.Cars, Earth: earth}.Read(data, nil)
-	if err != nil {
-		return nil, err
-	}
-	roads := &Roads{warnings: network.Warnings, conversion: streets.ConversionOf(network)}
-	names := map[sim.Vec]string{}
-	node := func(at sim.Vec) string {
-		if names[at] == "" {
-			names[at] = strconv.Itoa(len(names) + 1)
-			roads.Spec.Nodes = append(roads.Spec.Nodes, names[at])
-			roads.Spec.Positions = append(roads.Spec.Positions, at)
-		}
-		return names[at]
-	}
-	for _, l := range network.Links {
-		for i, at := range l.Shape[1:] {
-			if at != l.Shape[i] {
-				roads.Spec.Edges = append(roads.Spec.Edges,
-					sim.Edge{From: node(l.Shape[i]), To: node(at), OneWay: true})
-				roads.Limits = append(roads.Limits, l.Length/l.FreeTime)
-			}
-		}
-	}
-	return roads, nil
-}
-
 // streetReader reads the rows or features of a file through the document, which reports their
 // problems. It returns the function that builds the network.
 func (gf *geoFiles) streetReader(
-	file scenario.Node, f *streetFile, o streets.Options, places *streets.Places,
+	file scenario.Node, f *streetFile, row reflect.Type, o streets.Options, places *streets.Places,
 ) (func() (*geo.Streets, error), bool) {
 	switch f.format {
 	case streets.Table:
-		table, ok := gf.source.resolved(file).Table(reflect.TypeFor[streets.Row]())
+		table, ok := gf.source.resolved(file).Table(row)
 		return func() (*geo.Streets, error) {
-			return o.FromRows(table.Rows.Interface().([]streets.Row), places)
+			return o.FromRows(streets.RowsOf(table.Rows), places)
 		}, ok
 	case streets.Features:
 		lines, ok := readGeographic(gf, file, geodata.Read)
@@ -133,9 +112,9 @@ func (gf *geoFiles) streetReader(
 }
 
 // streetsAccepted is like accepted, but finds the line of a table's row.
-func (gf *geoFiles) streetsAccepted(file scenario.Node, f *streetFile, err error) bool {
+func (gf *geoFiles) streetsAccepted(file scenario.Node, f *streetFile, row reflect.Type, err error) bool {
 	if p, ok := errors.AsType[*geodata.Problem](err); ok && f.format == streets.Table && p.Line > 0 {
-		table, _ := gf.source.resolved(file).Table(reflect.TypeFor[streets.Row]())
+		table, _ := gf.source.resolved(file).Table(row)
 		table.Cell(p.Line-1, "from", "").Errorf(p.Help, "%s", p.Text)
 		return false
 	}

@@ -114,3 +114,24 @@ func BenchmarkATableOf100000Links(b *testing.B) {
 		c.Load()
 	}
 }
+
+func TestReadRoadsCutsLinesIntoEdges(t *testing.T) {
+	var roads *platform.Roads
+	reader := platform.DefinePart(platform.About{Name: "reader"},
+		func(s *platform.Slot, set *struct{ File scenario.Node }) { roads, _ = s.World().ReadRoads(set.File) })
+	platformtest.New(t, dataModel(reader), `
+end: 1 s
+templates: {t: {parts: {a: {is: reader, file: r.json}}}}
+platforms: [{template: t}]
+`, "r.json", `{"type": "FeatureCollection", "features": [
+{"type": "Feature", "geometry": {"type": "LineString", "coordinates": [[0,0],[100,0],[100,0],[200,0]]}},
+{"type": "Feature", "properties": {"oneway": "-1", "maxspeed": "36"},
+ "geometry": {"type": "LineString", "coordinates": [[200.0001,0],[200,100]]}}]}`).Load()
+	var got []string
+	for i, e := range roads.Spec.Edges {
+		got = append(got, fmt.Sprintf("%s-%s %t %.0f", e.From, e.To, e.OneWay, roads.Limits[i]))
+	}
+	if want := "[1-2 false 0 2-3 false 0 4-3 true 10]"; fmt.Sprint(got) != want {
+		t.Errorf("got %v, want %s", got, want)
+	}
+}

@@ -1,7 +1,10 @@
 package platform
 
 import (
+	"reflect"
+
 	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -23,9 +26,8 @@ func (w *World) ReadDistricts(node scenario.Node, property string) (districts []
 	return w.compiler.files.readDistricts(node, property)
 }
 
-// ReadRoads reads the GeoJSON or GPX file that a setting names, and reports its problems. Lines are
-// joined where they share a vertex, and their properties are read as those of OpenStreetMap. The
-// same file gives the same pointer.
+// ReadRoads returns the roads for cars that ReadStreets finds in a file of lines or of
+// OpenStreetMap, as a graph of straight edges. The same file gives the same pointer.
 func (w *World) ReadRoads(node scenario.Node) (*Roads, bool) {
 	return w.compiler.files.readRoads(node)
 }
@@ -77,7 +79,14 @@ func (w *World) ReadStreets(file, nodes scenario.Node, profile string) (*geo.Str
 func (w *World) ReadStreetsIn(
 	units geo.StreetUnits, file, nodes scenario.Node, profile string,
 ) (*geo.Streets, bool) {
-	return w.compiler.files.readStreets(units, file, nodes, profile)
+	return w.compiler.files.readStreets(units, file, nodes, profile, reflect.TypeFor[streets.Row]())
+}
+
+// ReadEmptyStreets is ReadStreets for roads without traffic. Of a table, it reads only the columns
+// from, to, length, one_way, speed_limit and free_time.
+func (w *World) ReadEmptyStreets(file, nodes scenario.Node, profile string) (*geo.Streets, bool) {
+	row := streets.PartOfRow("From", "To", "Length", "OneWay", "Limit", "FreeTime")
+	return w.compiler.files.readStreets(geo.StreetUnits{}, file, nodes, profile, row)
 }
 
 // Ceiling returns the greatest altitude of a template that is known. It is for Slot.Meets.

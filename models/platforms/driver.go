@@ -154,15 +154,14 @@ func (d *driver) Stop(p *platform.Platform) {
 func (d *driver) Go(p *platform.Platform, target sim.Vec) {
 	d.Stop(p)
 	state, roads := d.state.Of(p), d.ways
-	starts := roads.nearest(p.Position())
-	state.Join = roads.position(starts[0])
-	// Another road may be as near, as under a bridge.
+	var starts []roadSpot
 	if on := int(state.On - 1); on >= 0 && on < len(roads.limits) {
-		here, _ := roads.project(on, roads.flatten(p.Position()))
-		starts = slices.DeleteFunc(starts, func(s roadSpot) bool { return !roads.isWayBack(s.edge, on) })
-		starts, state.Join = slices.Insert(starts, 0, here), p.Position()
+		starts, state.Join = roads.startsOn(on, p.Position()), p.Position()
+	} else {
+		starts = roads.access(p.Position())
+		state.Join = roads.position(starts[0])
 	}
-	to, legs, ok := roads.between(starts, roads.nearest(target))
+	to, legs, ok := roads.between(starts, roads.access(target))
 	if !ok {
 		if !d.noWay.Heard(p.Template()) {
 			p.Decline("%s finds no way from %s to %s: connect the roads, or add a rule \"on: %s.no_way\"",

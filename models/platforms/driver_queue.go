@@ -30,7 +30,7 @@ type queueingState struct {
 
 func newQueueing(d *driver, m *roadMap) *queueing {
 	streets := m.streets
-	if streets == nil || streets.traffic == nil || !streets.traffic.HasQueues() {
+	if streets.traffic == nil || !streets.traffic.HasQueues() {
 		return nil
 	}
 	q := &queueing{roads: m, streets: streets, state: platform.DefineState[queueingState](d.slot)}

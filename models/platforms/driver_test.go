@@ -165,7 +165,7 @@ func TestMaxspeedInATableIsThatOfOpenStreetMap(t *testing.T) {
 }
 
 func TestFlawsOfRoadTablesAreNamed(t *testing.T) {
-	streetTrip(t, streetEnds, "u,v\na,b\na,north\neast,b", "").Refused(`unknown node "north" (2 of the roads name one)`)
+	streetTrip(t, streetEnds, "u,v\na,b\na,north\neast,b", "").Refused(`the file of nodes has no junction "north"`)
 	streetTrip(t, "name,lat,lon\na,60.1,24.9", "u,v\na,a", "").Refused("the table has degrees", "the table has degrees")
 	for want, c := range map[string]*platformtest.Case{
 		"the coordinates look like degrees": streetTrip(t, "name,x,y\na,24.94,60.17\nb,24.95,60.17", "u,v\na,b", ""),

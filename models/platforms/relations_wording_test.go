@@ -49,8 +49,6 @@ func withDefaultSettings(text string, topics []manual.Topic) string {
 		// These two are refused where they would do nothing: without a route, or a terrain.
 		"mover.repeat":   true,
 		"sensor.terrain": !strings.Contains(text, "is: grid"),
-		// A driver that has this setting reads a file of lines by the rules of road traffic.
-		"driver.for": strings.Contains(text, "roads: roads.geojson"),
 	}
 	var written strings.Builder
 	for line := range strings.Lines(text) {

@@ -36,6 +36,14 @@ func newStreetMap(
 	slot *platform.Slot, node scenario.Node, streets *geo.Streets,
 	seconds func(link int) float64, terrain platform.Terrain,
 ) *roadMap {
+	s, pieces := cutLinks(slot.World(), streets, seconds)
+	return newRoadMap(slot, node, s, pieces, terrain)
+}
+
+// cutLinks cuts each link into straight edges.
+func cutLinks(
+	w *platform.World, streets *geo.Streets, seconds func(link int) float64,
+) (*streetMap, *platform.Roads) {
 	s := &streetMap{Streets: streets, firstEdge: make([]int32, len(streets.Links)+1)}
 	for i := range streets.Links {
 		s.firstEdge[i+1] = s.firstEdge[i] + int32(len(streets.Links[i].Shape)-1)
@@ -50,18 +58,13 @@ func newStreetMap(
 	for i, j := range streets.Junctions {
 		pieces.Spec.Nodes[i], pieces.Spec.Positions[i] = j.Name, j.At
 	}
-	space := slot.World().Space()
-	slot.World().Team().Ranges(len(streets.Links), roadItemsPerTask, func(from, to int) {
+	space := w.Space()
+	w.Team().Ranges(len(streets.Links), roadItemsPerTask, func(from, to int) {
 		for link := from; link < to; link++ {
 			s.cutLink(link, seconds(link), space, pieces)
 		}
 	})
-	m := newRoadMap(slot, node, pieces, terrain)
-	if m != nil {
-		m.streets = s
-		slot.Builder().DrawBase(streets.Credit, streets.Backdrop...)
-	}
-	return m
+	return s, pieces
 }
 
 // roadItemsPerTask is the number of links or trips that a worker takes at once.
@@ -100,19 +103,26 @@ func (s *streetMap) cutLink(link int, seconds float64, space *spatial.Space, pie
 
 // router returns a router in which a link costs the sum of the costs of its edges.
 func (s *streetMap) router(team sim.Team, cost func(edge int) float64) *roads.Router {
-	return roads.NewRouter(team, s.Streets, func(link int) (sum float64) {
-		for e := s.firstEdge[link]; e < s.firstEdge[link+1]; e++ {
-			sum += cost(int(e))
+	// The router limits the cost of a link to a little more than this.
+	const highestCost = 500_000
+	costs := make([]float64, len(s.Links))
+	scale := 1.0
+	for e, link := range s.linkOf {
+		costs[link] += cost(e)
+		if sum := costs[link]; sum > highestCost && !math.IsInf(sum, 1) {
+			scale = min(scale, highestCost/sum)
 		}
-		return sum
-	})
+	}
+	return roads.NewRouter(team, s.Streets, func(link int) float64 { return costs[link] * scale })
 }
+
+func (s *streetMap) link(edge int) *geo.Link { return &s.Links[s.linkOf[edge]] }
 
 func (s *streetMap) endsLink(edge int32) bool { return edge+1 == s.firstEdge[s.linkOf[edge]+1] }
 
-// meanWait returns the mean wait in seconds at the lights at the end of an edge. s may be nil.
+// meanWait returns the mean wait in seconds at the lights at the end of an edge.
 func (s *streetMap) meanWait(edge int) float64 {
-	if s == nil || s.traffic == nil || !s.endsLink(int32(edge)) {
+	if s.traffic == nil || !s.endsLink(int32(edge)) {
 		return 0
 	}
 	return s.traffic.MeanWait(int(s.linkOf[edge]))
@@ -130,8 +140,10 @@ func (m *roadMap) shareOfLink(edge int32, at sim.Vec) float64 {
 	return before / max(m.streets.Links[link].Length, atNode)
 }
 
-// alongLinks implements roadWays.between for a map of links, and takes only the allowed turns.
-func (w roadWays) alongLinks(starts, ends []roadSpot) (to roadSpot, legs []roadLeg, ok bool) {
+// between chooses the cheapest route from any of starts to any of ends, along the allowed turns. It
+// returns the chosen end, and the legs up to the last node before it. There are no legs if the
+// route stays on one edge.
+func (w roadWays) between(starts, ends []roadSpot) (to roadSpot, legs []roadLeg, ok bool) {
 	least := math.Inf(1)
 	for _, start := range starts {
 		for _, end := range ends {

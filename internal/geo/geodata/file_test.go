@@ -233,12 +233,5 @@ func FuzzRead(f *testing.F) {
 				t.Fatalf("%d lists of times for %d lines", len(feature.Times), len(feature.Lines))
 			}
 		}
-		if roads, err := file.Roads(); err == nil {
-			for _, e := range roads.Spec.Edges {
-				if e.From == e.To {
-					t.Fatalf("a loop at node %s", e.From)
-				}
-			}
-		}
 	})
 }

@@ -1,9 +1,7 @@
 package geodata
 
 import (
-	"fmt"
 	"math"
-	"strings"
 	"testing"
 )
 
@@ -20,35 +18,6 @@ func streets() string {
 		feature(`"highway":"motorway","oneway":"reversible"`, line("[0,0],[50,50]")),
 		feature(`"highway":"crossing"`, point("1,1")),
 	)
-}
-
-func TestLinesJoinOnlyAtSharedVertices(t *testing.T) {
-	roads, err := mustRead(t, streets(), false).Roads()
-	if err != nil {
-		t.Fatal(err)
-	}
-	var got []string
-	for i, e := range roads.Spec.Edges {
-		got = append(got, fmt.Sprint(e.From, "-", e.To, " ", e.OneWay, " ", roads.Limits[i]))
-	}
-	if want := "1-2 false 10, 2-3 false 10, 4-2 true 10, 5-6 true 20, 3-4 true 0, 1-6 false 0"; strings.Join(got, ", ") != want {
-		t.Errorf("got %q", got)
-	}
-	for _, want := range []string{"line 7: feature 6: it is not a line", `line 6: feature 5: oneway is "reversible"`, `line 5: feature 4: maxspeed is "DE:urban"`} {
-		if !strings.Contains(fmt.Sprint(roads.Warnings), want) {
-			t.Errorf("%v lacks %q", roads.Warnings, want)
-		}
-	}
-	if _, err := mustRead(t, point("1,2"), true).Roads(); err == nil {
-		t.Error("a point is a road")
-	}
-}
-
-func TestRoadsJoinAcrossTheAntimeridian(t *testing.T) {
-	roads, err := mustRead(t, collection(line("[179,1],[180,1]"), line("[-180,1],[-179,1]"), line("[181,1],[182,1]")), true).Roads()
-	if err != nil || len(roads.Spec.Nodes) != 4 || roads.Spec.Positions[3].X != -178 {
-		t.Errorf("got %+v, %v", roads, err)
-	}
 }
 
 func TestSpeedLimitsAreReadInTheirUnits(t *testing.T) {

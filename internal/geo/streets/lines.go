@@ -54,7 +54,11 @@ func (o Options) FromLines(f *geodata.File) (*Network, error) {
 		if !extract && !b.Earlier {
 			b.orderJunctions()
 		}
-		return b.finish(extract)
+		if err := b.connect(); err != nil {
+			return err
+		}
+		// Lines that are all one-way, such as a single motorway, have no largest part to keep.
+		return b.keepLargest(extract && b.longestPart() != 0)
 	})
 }
 

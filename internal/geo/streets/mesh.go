@@ -153,6 +153,8 @@ func (b *builder) addChain(m *mesh, start int32) {
 		Power:      usualPower,
 		NoFrontage: true,
 		Local:      lane.local,
+		measured:   true,
+		noSpeed:    lane.noSpeed,
 	}
 	var last *road
 	for s := start; ; s = m.after(s) {

@@ -113,4 +113,15 @@ type Link struct {
 	// Local is set if the link is closed to through traffic. A route takes it only where the route
 	// cannot avoid it.
 	Local bool
+
+	// measured is set if Length is that of Shape, because the file gives none.
+	measured bool
+	// noSpeed is set if the file gives neither a speed nor a class, so that FreeTime is assumed.
+	noSpeed bool
 }
+
+// IsMeasured reports whether the length of a link comes from its shape rather than from the file.
+func IsMeasured(l *Link) bool { return l.measured }
+
+// HasSpeed reports whether the free time of a link follows from the file or the profile.
+func HasSpeed(l *Link) bool { return !l.noSpeed }

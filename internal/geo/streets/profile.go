@@ -94,6 +94,8 @@ type lane struct {
 	speed, lanes, capacity float64
 	// local is set if through traffic is banned.
 	local bool
+	// noSpeed is set if the road has neither a speed limit nor a class.
+	noSpeed bool
 }
 
 // lanesOf returns the lanes of a road along its line (0), and against its line (1).
@@ -179,6 +181,7 @@ func (b *builder) laneOf(tag tags, side int, lanes float64) lane {
 		speed:    cmp.Or(posted, ofZone, speed*kmh),
 		lanes:    lanes,
 		capacity: cmp.Or(b.number(tag, "capacity"), lanes*capacity) / hour,
+		noSpeed:  !b.Earlier && tag("highway") == "" && posted == 0 && ofZone == 0,
 	}
 }
 

@@ -3,6 +3,7 @@ package streets
 import (
 	"cmp"
 	"math"
+	"reflect"
 	"slices"
 
 	"github.com/simnode/simnode/fp"
@@ -34,6 +35,32 @@ type Row struct {
 	Power    float64 `col:"power" default:"4" min:"0"`
 }
 
+// PartOfRow returns a struct with only the named fields of Row, to read a table without checking
+// its other columns.
+func PartOfRow(names ...string) reflect.Type {
+	fields := make([]reflect.StructField, len(names))
+	for i, name := range names {
+		fields[i], _ = reflect.TypeFor[Row]().FieldByName(name)
+	}
+	return reflect.StructOf(fields)
+}
+
+// RowsOf returns the rows in a slice of Row, or of a type from PartOfRow.
+func RowsOf(table reflect.Value) []Row {
+	if rows, ok := table.Interface().([]Row); ok {
+		return rows
+	}
+	rows := slices.Repeat([]Row{{FreeTime: noTime, B: usualB, Power: usualPower}}, table.Len())
+	whole := reflect.ValueOf(rows)
+	for k := range table.Type().Elem().NumField() {
+		to, _ := whole.Type().Elem().FieldByName(table.Type().Elem().Field(k).Name)
+		for i := range rows {
+			whole.Index(i).FieldByIndex(to.Index).Set(table.Index(i).Field(k))
+		}
+	}
+	return rows
+}
+
 // Places is a table of junctions.
 type Places struct {
 	Junctions []Junction
@@ -58,8 +85,16 @@ func (b *builder) addJunctions() func(name string) int32 {
 // place gives the junctions their positions. line returns the line of a link in the file.
 func (b *builder) place(places *Places, line func(link int) int) error {
 	known := make(map[string]sim.Vec, len(places.Junctions))
+	var repeated []string
 	for _, j := range places.Junctions {
+		if at, seen := known[j.Name]; seen && at != j.At {
+			repeated = append(repeated, j.Name)
+		}
 		known[j.Name] = j.At
+	}
+	if len(repeated) > 0 {
+		b.warnf("give each junction a name of its own", "the file of nodes repeats a name such as %s "+
+			"in %d of its rows, and the last position counts", flaw.Quote(repeated[0]), len(repeated))
 	}
 	respell := spelling.Matcher(known, spelling.Key)
 	placed := make([]bool, len(b.Junctions))
@@ -239,6 +274,8 @@ func (o Options) FromRows(rows []Row, places *Places) (*Network, error) {
 		b.eachLink(func(i int, l *Link) {
 			speed := cmp.Or(rows[rowOf[i]].Limit, usualSpeed)
 			drawn := b.length(l.Shape...)
+			l.measured = l.Length == 0 && drawn > 0
+			l.noSpeed = l.FreeTime == noTime && rows[rowOf[i]].Limit == 0
 			l.Length = cmp.Or(l.Length, drawn)
 			if l.FreeTime == noTime {
 				l.FreeTime = l.Length / max(speed, 1e-3)
