@@ -297,7 +297,8 @@ func (c *localRun) observe(pending []pendingObs, floor sim.Time) (err error) {
 
 func (c *localRun) progress() Progress {
 	c.mu.Lock()
-	p := Progress{Now: min(c.reached(), c.w.prog.End), End: c.w.prog.End, Events: c.w.past.events, Speed: c.speed, Held: c.isHeld()}
+	now := min(c.reached(), c.w.prog.End)
+	p := Progress{Now: now, End: c.w.prog.Horizon(now), Events: c.w.past.events, Speed: c.speed, Held: c.isHeld()}
 	if c.stopped {
 		p.Now = c.stopAt
 	}

@@ -175,7 +175,7 @@ func (s *Sampler) runPeriod(ctx context.Context, until sim.Time, bound func() si
 	}
 	wall, alone := cputime.Since(mark)
 	recording := time.Duration(float64(alone) * float64(s.sink.took) / float64(max(wall, 1)))
-	s.sample.End = s.stepper.End()
+	s.sample.End = s.expectedEnd()
 	p := forecast.Period{
 		To: min(r.next(), until, s.sample.End), Handlers: alone - recording, Recording: recording,
 		Events: r.events - events, Publications: s.publications() - sent, Observations: s.sink.observations, Rows: s.sink.rows,
@@ -229,3 +229,6 @@ func (t *timedSink) Observe(obs []sim.Observation) error {
 	t.took, t.observations = t.took+time.Since(began), t.observations+uint64(len(obs))
 	return err
 }
+
+// expectedEnd returns the time up to which a forecast is made.
+func (s *Sampler) expectedEnd() sim.Time { return min(s.stepper.End(), s.prog.Horizon(s.r.now)) }

@@ -101,7 +101,7 @@ func (s *Sampler) skim(ctx context.Context, intervals map[eventType]sim.Duration
 		if err := s.skip(ctx, intervals, until); err != nil {
 			return err
 		}
-		if skipping, s.sample.End = time.Since(began), s.stepper.End(); s.sample.End <= until {
+		if skipping, s.sample.End = time.Since(began), s.expectedEnd(); s.sample.End <= until {
 			break
 		}
 		// A period ends at an event. It must start at one too, or it would seem too quiet.

@@ -44,7 +44,7 @@ func (s *Sampler) mayStartTrial() bool {
 // isTrialStartDue reports whether to take the trial's starting image now, during the sample. With
 // very many entities, taking the image would use up the sample's time.
 func (s *Sampler) isTrialStartDue() bool {
-	return s.mayStartTrial() && s.r.now >= s.prog.End/2 && s.r.ents.len() <= manyEntities
+	return s.mayStartTrial() && s.r.now >= s.prog.Horizon(0)/2 && s.r.ents.len() <= manyEntities
 }
 
 // takeTrialStart takes an image at the end of the last period, unless the run is already past that

@@ -137,7 +137,9 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 	case o.Rebin && !o.Resumable:
 		return nil, errors.New("option Rebin without Resumable: set both or neither")
 	}
-	g := newGrid(cmp.Or(o.Bins, defaultBins), p.End)
+	// A run that may last longer than planned gets further bins of the same width.
+	laps := max(p.End/max(p.Horizon(0), 1), 1)
+	g := newGrid(cmp.Or(o.Bins, defaultBins*int(min(laps, maxBins/defaultBins))), p.End)
 	if o.Bins == 0 && p.Steps.Every > 0 {
 		g = newGrid(p.Steps.Rows(p.End))
 	}

@@ -95,7 +95,14 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 func seriesOf(p *sim.Program, recorder *record.Recorder) map[string]sim.Stats {
 	series := make(map[string]sim.Stats, len(p.Series))
 	for i, s := range p.Series {
-		series[s.Name] = recorder.Stats(i)
+		stats := recorder.Stats(i)
+		// All replications have one timeline, even if some last longer than planned.
+		if planned := p.Horizon(0); planned < p.End {
+			laps := int(p.End / planned)
+			stats.Bins = slices.Clone(stats.Bins[:len(stats.Bins)/laps])
+			stats.BinCounts = slices.Clone(stats.BinCounts[:len(stats.BinCounts)/laps])
+		}
+		series[s.Name] = stats
 	}
 	return series
 }

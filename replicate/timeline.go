@@ -13,7 +13,7 @@ type Timeline struct {
 }
 
 func timelineOf(p *sim.Program) Timeline {
-	t := Timeline{End: p.End, Span: p.End}
+	t := Timeline{End: p.Horizon(0), Span: p.Horizon(0)}
 	for _, s := range p.Series {
 		t.Series = append(t.Series, sim.SeriesInfo{Name: s.Name, Unit: s.Unit, Kind: s.Kind})
 	}

@@ -32,7 +32,7 @@ func seedAndTimes(p *sim.Program) []Parameter {
 	list := []Parameter{
 		{Path: "seed", Value: strconv.FormatUint(p.Seed, 10), Default: "1", Type: "whole number",
 			Doc: "seed of all random numbers"},
-		{Path: "end", Value: p.End.String(), Type: "duration", Unit: "s",
+		{Path: "end", Value: p.Horizon(0).String(), Type: "duration", Unit: "s",
 			Doc: "simulated time at which the run ends"},
 	}
 	if p.WarmUp > 0 {

@@ -528,10 +528,10 @@ func (f *progressSource) progress(ctx context.Context, job string) (p *progress,
 	return &known, ""
 }
 
-// plannedEnd returns the end time of a program, or 0 if it has none.
-func plannedEnd(p *sim.Program) sim.Time {
+// plannedEnd returns the end time of a run that has reached a time, or 0 if it has none.
+func plannedEnd(p *sim.Program, reached sim.Time) sim.Time {
 	if p.End == sim.Never {
 		return 0
 	}
-	return p.End
+	return p.Horizon(reached)
 }

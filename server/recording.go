@@ -521,7 +521,7 @@ func (r *recording) keep(s *summary.Summary, load *loadReading, failure error) (
 		}
 	}
 	res := &result{
-		Recorder: r.self, Files: files, Reached: min(r.end.at, r.task.plan.Program.End), End: plannedEnd(r.task.plan.Program), Wall: r.task.clock.Elapsed(),
+		Recorder: r.self, Files: files, Reached: min(r.end.at, r.task.plan.Program.End), End: plannedEnd(r.task.plan.Program, r.end.at), Wall: r.task.clock.Elapsed(),
 		Load: load,
 	}
 	if failure != nil {

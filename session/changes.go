@@ -189,7 +189,9 @@ func sameRecording(a, b *Plan) bool {
 
 // sameSetup reports whether two programs start with the same limits, entities and events.
 func sameSetup(a, b *sim.Program) bool {
-	if a.Limits != b.Limits || a.StopEvery != b.StopEvery || !slices.Equal(a.EntityKind, b.EntityKind) || !slices.Equal(a.EntityPos, b.EntityPos) {
+	// A run that may last longer than planned stops itself, but need not once it is given an end.
+	sameStops := a.StopEvery == b.StopEvery || a.Horizon(0) < a.End
+	if a.Limits != b.Limits || !sameStops || !slices.Equal(a.EntityKind, b.EntityKind) || !slices.Equal(a.EntityPos, b.EntityPos) {
 		return false
 	}
 	return a.StatesDigest() == b.StatesDigest()

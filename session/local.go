@@ -138,7 +138,7 @@ func (r *local) perform(ctx context.Context, w *workspace) (*summary.Summary, er
 	if w.View != nil {
 		r.show(w)
 	}
-	r.publish(Progress{Phase: control.Initialising, Now: w.start.At, End: w.plan.Program.End})
+	r.publish(Progress{Phase: control.Initialising, Now: w.start.At, End: w.plan.Program.Horizon(w.start.At)})
 	// Nodes report their first event only after it has run.
 	if w.View != nil && w.plan.Spec.Nodes > 0 && !w.Paused {
 		w.View.ready()

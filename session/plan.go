@@ -258,7 +258,9 @@ func (p *Plan) Traces() bool { return p.Level == record.Raw }
 // Bins returns the number of intervals in which the report needs the load of the regions.
 func (p *Plan) Bins() int {
 	if p.Level >= record.Summary && p.Record.Report {
-		return summary.PageBins
+		// A run that may last longer than planned gets further bins of the same width.
+		laps := p.Program.End / max(p.Program.Horizon(0), 1)
+		return summary.PageBins * int(min(max(laps, 1), 1000))
 	}
 	return 0
 }

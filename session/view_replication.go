@@ -48,7 +48,7 @@ func (v *View) ShowReplication(ctx context.Context, s *sweep.Sweep, point, repli
 	if err != nil {
 		return err
 	}
-	began, end := time.Now(), p.End
+	began, end := time.Now(), p.Horizon(0)
 	r, err := replicate.Run(ctx, setup, o)
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -67,7 +67,7 @@ func (v *View) ShowReplication(ctx context.Context, s *sweep.Sweep, point, repli
 	viewer := view.New(source)
 	v.add(&viewJob{
 		name:   fmt.Sprintf("%s %d:%d", ScenarioName(s.Spec.Name), point, replication),
-		run:    endedRun(Progress{Now: source.Reached, End: end}, result, err),
+		run:    endedRun(Progress{Now: source.Reached, End: max(end, source.Reached)}, result, err),
 		recipe: made,
 		viewer: func() *view.Viewer { return viewer },
 	})

@@ -149,12 +149,12 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 		}
 		source.Reached = result.End
 		source.Digest, _ = strconv.ParseUint(result.Digest, 16, 64) // the summary has a checksum
-		j.run = endedRun(Progress{End: p.Program.End}, result, nil)
+		j.run = endedRun(Progress{End: p.Program.Horizon(source.Reached)}, result, nil)
 	} else {
 		if len(origins) > 0 {
 			source.Reached = origins[len(origins)-1].At
 		}
-		j.run = endedRun(Progress{Now: source.Reached, End: p.Program.End}, nil, &StoppedError{State: fmt.Sprintf("stopped at %v", source.Reached)})
+		j.run = endedRun(Progress{Now: source.Reached, End: p.Program.Horizon(source.Reached)}, nil, &StoppedError{State: fmt.Sprintf("stopped at %v", source.Reached)})
 	}
 	viewer := view.New(source)
 	j.viewer = func() *view.Viewer { return viewer }
@@ -220,7 +220,11 @@ func (s *Stored) openOutput(ctx context.Context, dir string, plays bool) (*viewJ
 	}
 	s.Notify(fmt.Sprintf("running %s again to verify that it is the run in %s", o.File, dir))
 	var j *viewJob
-	for _, end := range possibleEnds(p.Program.End, stored) {
+	ends := possibleEnds(p.Program.End, stored)
+	if p.Program.Horizon(0) < p.Program.End { // the run has probably stopped itself
+		ends = []string{"", stored.End.String()}
+	}
+	for _, end := range ends {
 		if end != o.End || p.Program.IsPartial() {
 			o.End = end
 			if p, err = packIfItFits(ctx, o, nil); err != nil {

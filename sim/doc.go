@@ -19,7 +19,7 @@
 //   - Handle events: [DefineEvent], [Event], [None], [Priority], [MaxPayload], [Handle], [Context],
 //     [Context.Self], [Context.Source], [Context.Again], [Context.Cancel], [Ref], [DefineGroup], [Group].
 //   - Keep time: [Time], [Duration], [FromSeconds], [ParseDuration], [Context.Now], [Context.Stop],
-//     [Builder.SetStopEvery], [Builder.OnWallClock], [Clock].
+//     [Builder.SetStopEvery], [Builder.SetLatestEnd], [Builder.OnWallClock], [Clock].
 //   - Draw random numbers: [Context.Rand], [Rand], [Shuffle], [Builder.Stream], [Builder.Seed], [NewRand],
 //     [Context.RestartStream].
 //   - Draw waits anew in a fork: [OnFork], [Event.Withdraw], [Withdrawn].

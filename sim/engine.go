@@ -299,6 +299,8 @@ type Program struct {
 	// resultsInfo is nil unless setup has called DescribeResults.
 	resultsInfo *ResultsInfo
 	outputFiles []OutputFile
+	// planned is the end that SetEnd has set if the run may last longer, and otherwise 0.
+	planned Time
 }
 
 // Range returns how far the entities of a kind can look, in metres.

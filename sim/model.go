@@ -152,6 +152,8 @@ type Builder struct {
 	seedRead bool
 	// streamWarned is set once a repeated call of Stream has been warned of.
 	streamWarned bool
+	// latestEnd is the argument of SetLatestEnd, or 0.
+	latestEnd Time
 	// endSet and spaceSet are true once a call of SetEnd or SetSpace has taken effect.
 	endSet, spaceSet bool
 	// later holds what must wait until all kinds, phases and entities are declared.
@@ -418,6 +420,7 @@ func (b *Builder) runSetup(params any) (err error) {
 		settle()
 	}
 	b.settleTiles()
+	b.settleEnd()
 	return nil
 }
 

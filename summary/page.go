@@ -27,14 +27,15 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 	if program.ResultsInfo() != nil { // The model says little about what is simulated.
 		title = strings.TrimSuffix(filepath.Base(s.Scenario), filepath.Ext(s.Scenario))
 	}
+	horizon := program.Horizon(r.Outcome.End)
 	doc := report.Report{
 		Title: cmp.Or(r.Scenario.Title, title), Model: s.Model, Scenario: s.Scenario, Facts: s.facts(), Overrides: setupOverrides(r.Scenario.Set),
-		Own: own, Results: s.withSpans(others, "", ""), End: program.End, Pictures: drawn.pictures, Maps: drawn.maps, ModelPlots: program.Plots,
+		Own: own, Results: s.withSpans(others, "", ""), End: horizon, Pictures: drawn.pictures, Maps: drawn.maps, ModelPlots: program.Plots,
 		Warnings: s.Warnings, Files: r.Recorder.Outputs(), WarmUp: program.WarmUp,
 		Iterations: program.Iterations(),
 	}
 	if s.Interrupted {
-		note := fmt.Sprintf("The run was interrupted at %v, before its end at %v.", s.End, program.End)
+		note := fmt.Sprintf("The run was interrupted at %v, before its end at %v.", s.End, horizon)
 		doc.Warnings = append([]string{note}, s.Warnings...)
 	}
 	final := r.Outcome.Final(r.Recorder)
@@ -44,6 +45,7 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 		if info.Kind == sim.CounterSeries || info.Kind == sim.TableSeries {
 			stats.Bins = completed(stats.Bins, r.Outcome.End, program.End)
 		}
+		stats.Bins = binsUntil(horizon, program.End, stats.Bins)
 		if r.repeatsCounter(i) {
 			stats.Bins = nil
 		}
@@ -54,6 +56,10 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 		doc.Series = append(doc.Series, series)
 	}
 	doc.Load, doc.Rate = loads(r.Outcome, r.From, program.End)
+	doc.Rate = binsUntil(horizon, program.End, doc.Rate)
+	for i, bins := range doc.Load {
+		doc.Load[i] = binsUntil(horizon, program.End, bins)
+	}
 	for _, load := range r.Outcome.Regions {
 		doc.RegionEvents = append(doc.RegionEvents, load.Events)
 		doc.RegionBusy = append(doc.RegionBusy, load.Busy.Seconds())
@@ -99,8 +105,12 @@ const PageBins = 288
 // loads returns each region's events per bin, and the events per simulated second in each bin. Bins
 // that an interrupted run did not finish, and bins that start before from, are NaN.
 func loads(out *node.Outcome, from, end sim.Time) (load [][]float64, rate []float64) {
-	width := end.Seconds() / PageBins
-	rate = make([]float64, PageBins)
+	count := PageBins
+	if len(out.Regions) > 0 {
+		count = max(count, len(out.Regions[0].Bins))
+	}
+	width := end.Seconds() / float64(count)
+	rate = make([]float64, count)
 	for _, r := range out.Regions {
 		bins := make([]float64, len(r.Bins))
 		for i, n := range r.Bins {
@@ -131,4 +141,12 @@ func completed(counts []float64, reached, end sim.Time) []float64 {
 		}
 	}
 	return counts
+}
+
+// binsUntil returns those of the equal bins of [0, end) that lie before the horizon.
+func binsUntil(horizon, end sim.Time, bins []float64) []float64 {
+	if horizon >= end {
+		return bins
+	}
+	return bins[:int(math.Round(float64(len(bins))*float64(horizon)/float64(end)))]
 }

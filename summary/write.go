@@ -87,7 +87,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		Scenario: r.Name, Model: program.Model.Name, Seed: program.Seed, Regions: r.Regions, Workers: r.Workers,
 		EndTime: out.End.Seconds(), Interrupted: out.Interrupted, Events: out.Events, Entities: out.Entities,
 		Digest: fmt.Sprintf("%016x", out.Digest), Wall: r.Wall.Seconds(), PeakRSS: PeakRSS(),
-		Outputs: []string{}, Results: results, End: out.End, Planned: program.End, Limit: r.limit(),
+		Outputs: []string{}, Results: results, End: out.End, Planned: program.Horizon(out.End), Limit: r.limit(),
 		WarmUp:  program.WarmUp.Seconds(),
 		Dropped: out.Dropped, Warnings: slices.Concat(r.Scenario.Warnings, out.Warnings, r.Recorder.Warnings(), warnings),
 	}

@@ -48,7 +48,7 @@ func describe(source *Source) (*description, error) {
 	d.drawing = sync.OnceValue(func() *netdraw.Drawing { return netdraw.New(p, d.entities, starts) })
 	p.Release()
 	d.about = About{
-		Title: cmp.Or(p.Title, p.Model.Name), Model: p.Model.Name, Seed: p.Seed, End: moment(p.End), Start: p.Start,
+		Title: cmp.Or(p.Title, p.Model.Name), Model: p.Model.Name, Seed: p.Seed, End: moment(p.Horizon(0)), Start: p.Start,
 		Lookahead: moment(sim.Time(p.Limits.Lookahead)), Range: p.LongestRange(), Pictures: p.HasPictures(),
 		Events: []string{}, Series: []SeriesInfo{}, Plots: list(p.Plots), Networks: []Network{},
 		Figures: len(p.DrawnFigures()), Named: list(p.NamedAttributes()), Recording: source.recording != nil,

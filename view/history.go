@@ -72,8 +72,10 @@ func (v *Viewer) series(ctx context.Context, d *description) (*Series, error) {
 	}
 	// The series of a stored run come from a replay, which may still be intervals from the end.
 	n := len(s.Times)
-	behind := n > 1 && s.Times[n-1]+1.5*s.Times[1] < d.prog.End.Seconds()
-	s.Unfinished = behind || max(at.time, st.Now) < d.prog.End
+	reached := max(at.time, st.Now)
+	end := d.prog.Horizon(reached)
+	behind := n > 1 && s.Times[n-1]+1.5*s.Times[1] < end.Seconds()
+	s.Unfinished = behind || reached < end
 	return s, nil
 }
 

@@ -2,6 +2,7 @@ package roads
 
 import (
 	"math"
+	"slices"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
@@ -12,8 +13,11 @@ import (
 type Trip struct {
 	Depart   sim.Time
 	From, To int32
-	// Number counts the trips from 1, in the order in which they were given.
+	// Number is the trip's row in the table of trips, counted from 1. The copies that a scale makes
+	// of a row share the number. Other trips are numbered consecutively after the last row.
 	Number int32
+	// index is the trip's place in Demand.Trips.
+	index int32
 }
 
 // Demand collects trips.
@@ -26,9 +30,16 @@ type Demand struct {
 	// Scale multiplies all numbers of trips.
 	Scale float64
 	Rand  *sim.Rand
+	// Numbered is the highest Trip.Number so far, including rows that have given no trip.
+	Numbered int32
+	// Earlier has the meaning of Options.Earlier.
+	Earlier bool
+	// followsProfile is set once trips have been spread over the profile.
+	followsProfile bool
+	rounding       rounding
 	// fractions holds the fractional trips lost to rounding, for pairs of junctions.
 	fractions []fraction
-	// owed is the total number of trips lost to rounding so far. Later calls of Add make up for it.
+	// owed replaces rounding if Earlier is set.
 	owed float64
 }
 
@@ -40,37 +51,65 @@ type fraction struct {
 // ByProfile is the departure of trips that are spread evenly over the hours of the profile.
 const ByProfile sim.Time = -1
 
-// Add adds trips between two zones, each a list of junctions. It reports false, and adds none, if
-// there would be more than MaxTrips.
+// Add adds trips between two zones, each an ascending list of junctions. It reports false, and adds
+// none, if there would be more than MaxTrips.
 func (d *Demand) Add(from, to []int32, trips float64, depart sim.Time) bool {
-	trips = fp.Unfused(trips * d.Scale)
-	single := len(from) == 1 && len(to) == 1
-	if single && from[0] == to[0] {
-		d.Circular += trips
+	if d.Earlier {
+		return d.addEarlier(from, to, trips, depart)
+	}
+	if isCircular(from, to) {
+		d.Circular += fp.Unfused(trips * d.Scale)
 		return true
 	}
-	whole := max(math.Round(trips+d.owed), 0)
+	first := len(d.Trips)
+	ok := d.draw(from, to, trips, depart)
+	for i := first; i < len(d.Trips); i++ {
+		d.Numbered++
+		d.Trips[i].Number = d.Numbered
+	}
+	return ok
+}
+
+// AddRow is like Add for the next row of the table of trips.
+func (d *Demand) AddRow(from, to []int32, depart sim.Time) bool {
+	if d.Earlier {
+		return d.addEarlier(from, to, 1, depart)
+	}
+	d.Numbered++
+	first := len(d.Trips)
+	// Even a circular row makes its draws, so that the later rows do not depend on the network.
+	ok := d.draw(from, to, 1, depart)
+	if isCircular(from, to) {
+		d.Circular += d.Scale
+		d.Trips = d.Trips[:first]
+	}
+	return ok
+}
+
+func isCircular(from, to []int32) bool { return len(from) == 1 && len(to) == 1 && from[0] == to[0] }
+
+// draw scales and rounds a number of trips, and appends so many. The number of draws does not depend
+// on the junctions, so that two networks get the same trips as far as possible.
+func (d *Demand) draw(from, to []int32, trips float64, depart sim.Time) bool {
+	if d.Rand == nil {
+		d.Rand = new(sim.Rand)
+	}
+	trips = fp.Unfused(trips * d.Scale)
+	whole := d.rounding.next(trips, d.Rand)
 	if whole > float64(MaxTrips-len(d.Trips)) {
 		return false
 	}
-	d.owed += trips - whole
-	if single && trips != whole {
+	if trips != whole && len(from) == 1 && len(to) == 1 && from[0] != to[0] {
 		d.fractions = append(d.fractions, fraction{from[0], to[0], trips - whole})
 	}
 	offset := 0.0
-	if depart == ByProfile {
+	if depart == ByProfile && trips > 0 {
+		d.followsProfile = true
 		offset = fp.Unfused(d.Rand.Float64())
 	}
 	for i := range int(whole) {
-		trip := Trip{
-			Depart: depart,
-			From:   d.pick(from),
-			To:     d.pick(to),
-			Number: int32(len(d.Trips) + 1),
-		}
-		for trip.From == trip.To {
-			trip.From, trip.To = d.pick(from), d.pick(to)
-		}
+		trip := Trip{Depart: depart, Number: d.Numbered}
+		trip.From, trip.To = d.pickEnds(from, to)
 		if depart == ByProfile {
 			trip.Depart = d.timeAt((float64(i) + offset) / whole)
 		}
@@ -79,11 +118,57 @@ func (d *Demand) Add(from, to []int32, trips float64, depart sim.Time) bool {
 	return true
 }
 
-func (d *Demand) pick(junctions []int32) int32 {
-	if len(junctions) == 1 {
-		return junctions[0]
+// rounding rounds a sequence of numbers at random, by Chromy's sequential method (1979). Each number
+// is rounded up with the probability of its fraction, whatever the order, and yet the sum of the
+// results stays within 1 of the true sum.
+type rounding struct {
+	// fraction is the fractional part of the true sum.
+	fraction float64
+	// ahead is 1 if the sum of the results is the true sum rounded up, and 0 if rounded down.
+	ahead float64
+}
+
+func (r *rounding) next(x float64, rand *sim.Rand) float64 {
+	whole := math.Floor(x)
+	if whole == x {
+		return whole
 	}
-	return junctions[d.Rand.IntN(int64(len(junctions)))]
+	before := *r
+	r.fraction += x - whole
+	chance := rand.Float64()
+	if r.fraction >= 1 {
+		r.fraction--
+		whole++
+		if chance*before.fraction >= r.fraction {
+			r.ahead = 0
+		}
+	} else if chance*(1-before.fraction) < r.fraction-before.fraction {
+		r.ahead = 1
+	}
+	return whole + r.ahead - before.ahead
+}
+
+// pickEnds returns a junction of each zone. The two differ, unless the zones leave no choice.
+func (d *Demand) pickEnds(from, to []int32) (origin, destination int32) {
+	first, second := d.Rand.Float64(), d.Rand.Float64()
+	if len(to) == 1 {
+		return pickOther(from, first, to[0]), to[0]
+	}
+	origin = from[int(first*float64(len(from)))]
+	return origin, pickOther(to, second, origin)
+}
+
+// pickOther returns the junction at a share of an ascending list, from which it leaves out one.
+func pickOther(junctions []int32, share float64, leftOut int32) int32 {
+	gap, isListed := slices.BinarySearch(junctions, leftOut)
+	if !isListed || len(junctions) == 1 {
+		return junctions[int(share*float64(len(junctions)))]
+	}
+	i := int(share * float64(len(junctions)-1))
+	if i >= gap {
+		i++
+	}
+	return junctions[i]
 }
 
 // timeAt returns the time by which a share of the profile's trips has started.
@@ -104,11 +189,39 @@ func (d *Demand) timeAt(share float64) sim.Time {
 	return sim.Time(sim.Hour.Mul(int64(hour)) + within)
 }
 
-// Hours returns the number of whole hours within which all trips start.
+// Hours returns the number of whole hours from time 0 within which all trips start.
 func (d *Demand) Hours() int {
 	last := sim.Time(0)
 	for _, trip := range d.Trips {
 		last = max(last, trip.Depart)
 	}
 	return int(last/sim.Time(sim.Hour)) + 1
+}
+
+// busyHours returns the least number of hours, each from any time on, that hold all departures.
+// Every hour of the profile that has a weight counts, whether or not a trip was drawn in it.
+func (d *Demand) busyHours() int {
+	if d.Earlier {
+		return d.Hours()
+	}
+	times := make([]sim.Time, len(d.Trips))
+	for i, trip := range d.Trips {
+		times[i] = trip.Depart
+	}
+	for hour, weight := range d.Profile {
+		if d.followsProfile && weight > 0 {
+			start := sim.Time(sim.Hour.Mul(int64(hour)))
+			times = append(times, start, start.Add(sim.Hour-1))
+		}
+	}
+	slices.Sort(times)
+	hours := 0
+	covered := sim.Time(0)
+	for _, at := range times {
+		if at >= covered {
+			hours++
+			covered = at.Add(sim.Hour)
+		}
+	}
+	return max(hours, 1)
 }

@@ -13,6 +13,10 @@ import (
 // describeIterations tells summaries, reports and the view which iteration each figure covers.
 func (t *Traffic) describeIterations() {
 	last := t.Iterations
+	unrouted := last
+	if t.Earlier {
+		unrouted = 1
+	}
 	t.builder.DescribeIterations(sim.Iterations{
 		Count:  last,
 		Period: t.Period,
@@ -23,7 +27,7 @@ func (t *Traffic) describeIterations() {
 		},
 		Series: map[string]int{
 			t.Name + ".trip_time":     last,
-			t.Name + ".without_route": 1,
+			t.Name + ".without_route": unrouted,
 			t.Name + "_trips":         last,
 			t.Name + "_links":         last,
 		},

@@ -231,7 +231,7 @@ func (t *Traffic) plan(c *sim.Context, s *planner, _ sim.None) {
 	j := &s.Journeys[s.Next]
 	q := t.queryOf(trip)
 	q.delays = &s.Delays
-	t.router.find(q, func(fastest []int32, cost int64) {
+	found := t.router.find(q, func(fastest []int32, cost int64) {
 		current := t.router.unpack(make([]int32, 0, 256), *j)
 		saving := max(t.router.costOf(q, current)-cost, 0)
 		t.saving.Observe(c, int(s.Iteration)-1, float64(saving)/1000)
@@ -241,6 +241,9 @@ func (t *Traffic) plan(c *sim.Context, s *planner, _ sim.None) {
 		j.Vehicle.Trip = uint32(trip) | uint32(s.Iteration)<<tripBits
 		t.departure.send(c, t.entityOf(t.trips[trip].From), Reaction, j)
 	})
+	if !found {
+		t.planNoRoute(c, s.Iteration, trip)
+	}
 	s.Next++
 	if int(s.Next) < len(trips) {
 		c.Again(t.trips[trips[s.Next]].Depart.Sub(t.trips[trip].Depart))

@@ -16,7 +16,7 @@ type recording struct {
 	iterationTime, saving sim.LabeledSample
 	gridlocks             sim.LabeledCounter
 
-	tripRows     sim.Table[tripRow]
+	writeTrip    tripWriter
 	linkRows     sim.Table[linkRow]
 	gridlockRows sim.Table[gridlockRow]
 	report       sim.Event[sim.None]
@@ -85,8 +85,7 @@ func (t *Traffic) defineRecording() {
 			"time that a trip would have saved on the fastest route, by iteration",
 			iterations[:t.Iterations-1])
 	}
-	t.tripRows = sim.DefineTable[tripRow](b, t.Name+"_trips",
-		"the trips that have arrived in the last iteration")
+	t.writeTrip = t.defineTripRows()
 	t.linkRows = sim.DefineTable[linkRow](b, t.Name+"_links",
 		"the traffic of the last iteration, by link and interval")
 	t.gridlockRows = sim.DefineTable[gridlockRow](b, t.Name+"_gridlocks",

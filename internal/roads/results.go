@@ -1,6 +1,7 @@
 package roads
 
 import (
+	"math"
 	"slices"
 
 	"github.com/simnode/simnode/fp"
@@ -19,13 +20,20 @@ func (t *Traffic) Results() []Result {
 	list := []Result{
 		{"trips", "", t.countTrips},
 		{"arrived", "", func(f *sim.Final) float64 { return float64(t.tripTime.Of(f).Count) }},
-		{"under_way", "", func(f *sim.Final) float64 { return t.driving.Of(f).Last }},
-		{"without_route", "", func(f *sim.Final) float64 { return t.unrouted.Of(f).Sum }},
+		{"under_way", "", t.countUnderWay},
+		{"without_route", "", t.countWithoutRoute},
 		{"trip_time", "s", func(f *sim.Final) float64 { return mean(t.tripTime.Of(f)) }},
 		{"distance", "m", t.distance},
 		{"gridlocks", "", func(f *sim.Final) float64 {
 			return t.gridlocks.Of(f).ByLabel[t.Iterations-1].Sum
 		}},
+	}
+	if !t.Earlier {
+		list = append(list,
+			Result{"not_started", "", t.countNotStarted},
+			Result{"trip_time_median", "s", t.quantileOfTimes(0.5)},
+			Result{"trip_time_p90", "s", t.quantileOfTimes(0.9)},
+			Result{"trip_time_p95", "s", t.quantileOfTimes(0.95)})
 	}
 	if t.assigned != nil {
 		return append(list, Result{"gap", "", func(*sim.Final) float64 { return t.assigned.Gap }})
@@ -35,10 +43,12 @@ func (t *Traffic) Results() []Result {
 	}
 	return append(list,
 		Result{"first_trip_time", "s", func(f *sim.Final) float64 {
+			t.warnOfAbandoned(f, 0, "first_trip_time is too short")
 			return mean(t.iterationTime.Of(f).ByLabel[0])
 		}},
 		Result{"gap", "", func(f *sim.Final) float64 {
 			previous := t.Iterations - 2
+			t.warnOfAbandoned(f, previous, "gap and the last routes rest on waits that are too short")
 			return mean(t.saving.Of(f).ByLabel[previous]) / mean(t.iterationTime.Of(f).ByLabel[previous])
 		}})
 }
@@ -51,6 +61,75 @@ func (t *Traffic) countTrips(f *sim.Final) float64 {
 			"remove it, or use one iteration", t.Name)
 	}
 	return float64(len(t.trips))
+}
+
+// countDue returns the number of trips of the last iteration whose departure the run has reached.
+func (t *Traffic) countDue(f *sim.Final) (due float64) {
+	reached := f.End - t.startOf(int32(t.Iterations-1))
+	for i := range t.trips {
+		if t.trips[i].Depart < reached {
+			due++
+		}
+	}
+	return due
+}
+
+func (t *Traffic) countNotStarted(f *sim.Final) float64 {
+	count := float64(len(t.trips)) - t.countDue(f)
+	if count > 0 {
+		f.Warnf("%s: %.0f of %d trips have not started by the end, and trip_time leaves them out: %s",
+			t.Name, count, len(t.trips), t.Ending.remedy(f))
+	}
+	return count
+}
+
+func (t *Traffic) countUnderWay(f *sim.Final) float64 {
+	count := t.driving.Of(f).Last
+	if !t.Earlier {
+		// The gauge may still count a vehicle of an earlier iteration, on a very long link.
+		ended := float64(t.tripTime.Of(f).Count) + t.unrouted.Of(f).Sum
+		count = min(count, t.countDue(f)-ended)
+	}
+	if count > 0 {
+		f.Warnf("%s: %.0f of %d trips are still under way at the end, and trip_time leaves them out: %s",
+			t.Name, count, len(t.trips), t.Ending.remedy(f))
+	}
+	return count
+}
+
+func (t *Traffic) countWithoutRoute(f *sim.Final) float64 {
+	count := t.unrouted.Of(f).Sum
+	if count > 0 {
+		f.Warnf("%s: %.0f of %d trips have no route, and trip_time leaves them out: "+
+			"look for closed or missing links", t.Name, count, len(t.trips))
+	}
+	return count
+}
+
+// warnOfAbandoned warns if vehicles were taken off the roads at the end of an iteration.
+func (t *Traffic) warnOfAbandoned(f *sim.Final, iteration int, consequence string) {
+	if t.Earlier {
+		return
+	}
+	if count := t.abandoned.Of(f).ByLabel[iteration].Sum; count > 0 {
+		f.Warnf("%s: %.0f of %d trips had not arrived by the end of iteration %d, so %s: "+
+			"make the period longer than %v",
+			t.Name, count, len(t.trips), iteration+1, consequence, t.Period)
+	}
+}
+
+// quantileOfTimes returns the result that is a quantile of the times of the trips that have arrived.
+func (t *Traffic) quantileOfTimes(p float64) func(f *sim.Final) float64 {
+	return func(f *sim.Final) float64 {
+		recorder, ok := f.Measured.(interface {
+			Quantile(series, label int, p float64) float64
+		})
+		if !ok {
+			return math.NaN()
+		}
+		isTripTime := func(s *sim.SeriesInfo) bool { return s.Name == t.Name+".trip_time" }
+		return recorder.Quantile(slices.IndexFunc(f.Program.Series, isTripTime), -1, p)
+	}
 }
 
 // tallies returns the tallies of each link at the end of the run, and the length of the longest
@@ -67,6 +146,8 @@ func (t *Traffic) tallies(f *sim.Final) (byLink [][]tally, intervals int) {
 				q.Tallies = slices.Clone(q.Tallies)
 				q.tally(t.intervalAt(s, f.End-1)).addPassed(&p, p.Passed)
 			}
+			// A queue that is not empty has a tally for the interval after the run's last.
+			q.Tallies = q.Tallies[:min(len(q.Tallies), t.intervalAt(s, f.End-1)+1)]
 			byLink[link] = q.Tallies
 			intervals = max(intervals, len(q.Tallies))
 		}

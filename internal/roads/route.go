@@ -24,6 +24,8 @@ type Router struct {
 	states
 	// bearings holds the bearing of each state.
 	bearings []bearing
+	// omitsDistance keeps the length of a route out of its journey, for Options.Earlier.
+	omitsDistance bool
 	// scratch is a pool of *search.
 	scratch sync.Pool
 }

@@ -49,6 +49,9 @@ type Options struct {
 	// Planners is the number of entities that choose routes, or 0 for a number that suits the
 	// trips.
 	Planners int
+	Labels   Labels
+	// Ending is shared by all traffic of a run. It may be nil if the run has an end of its own.
+	Ending *Ending
 	// Earlier is set for a run that an earlier program has started. It keeps that program's events
 	// and tables.
 	Earlier bool
@@ -69,7 +72,7 @@ type Traffic struct {
 	assigned *Assignment
 	// first is the entity of junction 0.
 	first sim.EntityID
-	// end is the end time of the run.
+	// end is the latest time at which the run ends.
 	end sim.Time
 	// lookahead is the delay of events between guests and junctions.
 	lookahead sim.Duration
@@ -81,6 +84,7 @@ type Traffic struct {
 	probed, turned     sim.Event[probe]
 	wake               sim.Event[sim.None]
 	permits            []sim.Event[Ticket]
+	accounts
 	learning
 	recording
 }
@@ -141,6 +145,7 @@ func New(o Options, trips []Trip, assigned *Assignment) *Traffic {
 		}
 	}
 	t.router = NewRouter(o.Team, net, func(i int) float64 { return t.DrivingTime(i) + t.MeanWait(i) })
+	t.router.omitsDistance = o.Earlier
 	t.orderTrips()
 	return t
 }
@@ -209,6 +214,10 @@ func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
 	}
 	if t.Iterations > 1 {
 		t.addPlanners()
+	}
+	if !t.Earlier {
+		t.defineAccounts()
+		t.joinEnding()
 	}
 }
 

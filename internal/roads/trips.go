@@ -3,6 +3,7 @@ package roads
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -16,7 +17,8 @@ func (t *Traffic) orderTrips() {
 		t.firstTrip[j] += t.firstTrip[j-1]
 	}
 	ordered := make([]Trip, len(t.trips))
-	for _, trip := range t.trips {
+	for i, trip := range t.trips {
+		trip.index = int32(i)
 		ordered[t.firstTrip[trip.From+1]] = trip
 		t.firstTrip[trip.From+1]++
 	}
@@ -37,8 +39,10 @@ func (t *Traffic) setOut(c *sim.Context, s *junction, _ sim.None) {
 	here := t.junctionOf(c.Self())
 	if j, ok := t.firstJourney(t.firstTrip[here] + s.Departed); ok {
 		t.depart(c, s, j)
-	} else {
+	} else if t.Earlier {
 		t.unrouted.Add(c, 1)
+	} else if t.isLast(0) {
+		t.strand(c, s, sim.None{})
 	}
 	s.Departed++
 	if int(s.Departed) < len(t.tripsFrom(here)) {
@@ -51,7 +55,7 @@ func (t *Traffic) setOut(c *sim.Context, s *junction, _ sim.None) {
 func (t *Traffic) firstJourney(trip int32) (j journey, ok bool) {
 	if t.assigned == nil {
 		ok = t.router.find(t.queryOf(trip), func(route []int32, _ int64) { j = t.router.pack(route) })
-	} else if route := t.assigned.routes[t.trips[trip].Number-1]; route != nil {
+	} else if route := t.assigned.routes[t.trips[trip].index]; route != nil {
 		j, ok = t.router.pack(route), true
 	}
 	j.Vehicle.Trip = uint32(trip)
@@ -62,7 +66,7 @@ func (t *Traffic) queryOf(index int32) query {
 	trip := &t.trips[index]
 	return query{
 		first: t.router.exits[trip.From], to: trip.To, onto: noLink,
-		salt: uint32(trip.Number) * 0x9e3779b9, depart: int64(trip.Depart) / int64(sim.Millisecond),
+		salt: uint32(trip.index+1) * 0x9e3779b9, depart: int64(trip.Depart) / int64(sim.Millisecond),
 	}
 }
 
@@ -78,36 +82,66 @@ func (t *Traffic) WithoutRoute() (trip Trip, found bool) {
 	return trip, false
 }
 
-type tripRow struct {
-	Trip   int32   `col:"trip"`
-	From   name    `col:"from"`
-	To     name    `col:"to"`
-	Depart float64 `col:"depart" unit:"s"`
-	Time   float64 `col:"travel_time" unit:"s"`
+// accounts is the part of a Traffic that tells what has become of each trip.
+type accounts struct {
+	stranded sim.Event[sim.None]
+	// abandoned has a label for each iteration but the last.
+	abandoned sim.LabeledCounter
+}
+
+func (t *Traffic) defineAccounts() {
+	if t.Iterations == 1 {
+		return
+	}
+	t.stranded = defineEvent(t, t.junctions, "no_route", sim.Planned, t.strand)
+	iterations := make([]string, t.Iterations-1)
+	for i := range iterations {
+		iterations[i] = strconv.Itoa(i + 1)
+	}
+	t.abandoned = sim.DefineLabeledCounter(t.builder, t.Name+".abandoned", "",
+		"vehicles that were taken off the roads at the end of an iteration", iterations)
+}
+
+// planNoRoute is called by a planner that has found no route for a trip, which would start after
+// Reaction.
+func (t *Traffic) planNoRoute(c *sim.Context, iteration, trip int32) {
+	if t.isLast(iteration) && !t.Earlier {
+		t.stranded.Send(c, t.entityOf(t.trips[trip].From), Reaction, sim.None{})
+	}
+}
+
+// strand counts a trip of the last iteration that has no route, at the time of its departure.
+func (t *Traffic) strand(c *sim.Context, _ *junction, _ sim.None) {
+	t.unrouted.Add(c, 1)
+	t.Ending.countTrip(c)
 }
 
 // finish ends a trip at its destination.
 func (t *Traffic) finish(c *sim.Context, v *vehicle) {
-	trip := &t.trips[v.trip()]
-	seconds := t.abandon(c, v)
+	seconds := t.takeOff(c, v)
 	if t.isLast(v.iteration()) {
 		t.tripTime.Observe(c, seconds)
-		t.tripRows.Write(c, tripRow{
-			Trip:   trip.Number,
-			From:   t.names[trip.From],
-			To:     t.names[trip.To],
-			Depart: trip.Depart.Seconds(),
-			Time:   seconds,
-		})
+		t.writeTrip(c, &t.trips[v.trip()], seconds, t.router.distanceOf(v))
 	}
 }
 
-// abandon ends a trip wherever its vehicle is, and returns the seconds since the planned departure.
-func (t *Traffic) abandon(c *sim.Context, v *vehicle) float64 {
+// abandon ends a trip whose iteration is over, wherever its vehicle is.
+func (t *Traffic) abandon(c *sim.Context, v *vehicle) {
+	t.takeOff(c, v)
+	if !t.Earlier {
+		t.abandoned.Add(c, int(v.iteration()), 1)
+	}
+}
+
+// takeOff takes a vehicle off the roads, and returns the seconds since the planned departure.
+func (t *Traffic) takeOff(c *sim.Context, v *vehicle) float64 {
 	seconds := (c.Now() - t.startOf(v.iteration()) - t.trips[v.trip()].Depart).Seconds()
 	t.driving.Add(c, -1)
 	if t.Iterations > 1 {
 		t.iterationTime.Observe(c, int(v.iteration()), seconds)
+	}
+	if t.isLast(v.iteration()) && !t.Earlier {
+		t.Ending.countTrip(c)
 	}
 	return seconds
 }

@@ -1,6 +1,7 @@
 package roads
 
 import (
+	"math"
 	"math/bits"
 
 	"github.com/simnode/simnode/sim"
@@ -21,8 +22,23 @@ func (v *vehicle) trip() int32      { return int32(v.Trip & (1<<tripBits - 1)) }
 func (v *vehicle) iteration() int32 { return int32(v.Trip >> tripBits) }
 
 // turnList packs the next turns of a route, starting at the lowest bit. A turn is 1 plus an index
-// into its link's allowed turns, and takes turnWidth bits. The value 0 ends the list.
+// into its link's allowed turns, and takes turnWidth bits. The value 0 ends the list. In the
+// last list of a journey, the length of the whole trip follows in distanceBits bits.
 type turnList [3]uint64
+
+const (
+	distanceBits = 32
+	// distanceSteps is the number of units of that length in a metre.
+	distanceSteps = 10
+)
+
+// put sets width bits of the list, from bit at on, which must have been 0.
+func (list *turnList) put(at, width int, value uint64) {
+	list[at/64] |= value << (at % 64)
+	if at%64+width > 64 {
+		list[at/64+1] = value >> (64 - at%64)
+	}
+}
 
 // journey is a vehicle, with the rest of its route if the route does not fit into one turnList.
 type journey struct {
@@ -33,7 +49,11 @@ type journey struct {
 func turnWidth(turns []int32) int { return bits.Len(uint(len(turns))) }
 
 // pack returns a journey that follows a route, with the vehicle on the first link.
-func (r *Router) pack(route []int32) (j journey) {
+func (r *Router) pack(route []int32) journey { return r.packAfter(0, route) }
+
+// packAfter is pack for a vehicle that has driven so many metres before the route's first link.
+func (r *Router) packAfter(driven float64, route []int32) (j journey) {
+	terminator := turnWidth(r.next(route[len(route)-1]))
 	j.Vehicle.Link = route[0]
 	var list turnList
 	lists, used := 0, 0
@@ -53,17 +73,47 @@ func (r *Router) pack(route []int32) (j journey) {
 			turn++
 		}
 		width := turnWidth(turns)
-		if used+width > 64*len(list) {
+		needed := width
+		if i == len(route)-2 && !r.omitsDistance { // the distance shares a list with the last turn
+			needed += terminator + distanceBits
+		}
+		if used+needed > 64*len(list) {
 			flush()
 		}
-		list[used/64] |= turn << (used % 64)
-		if used%64+width > 64 {
-			list[used/64+1] = turn >> (64 - used%64)
-		}
+		list.put(used, width, turn)
 		used += width
+	}
+	if !r.omitsDistance {
+		steps := math.Round((driven + r.lengthOf(route)) * distanceSteps)
+		list.put(used+terminator, distanceBits, uint64(min(steps, 1<<distanceBits-1)))
 	}
 	flush()
 	return j
+}
+
+func (r *Router) lengthOf(route []int32) (metres float64) {
+	for _, link := range route {
+		metres += r.net.Links[link].Length
+	}
+	return metres
+}
+
+// distanceOf returns the length in metres of the trip of a vehicle that is on its last link.
+func (r *Router) distanceOf(v *vehicle) float64 {
+	return float64(uint32(v.Turns[0]>>turnWidth(r.next(v.Link)))) / distanceSteps
+}
+
+// divert returns a journey that continues by another route, which starts with the vehicle's current
+// link. The turn at the end of that link must not have been taken from j yet.
+func (r *Router) divert(j journey, route []int32) journey {
+	ahead := r.net.Links[j.Vehicle.Link].Length
+	for link := r.turn(&j); link != noLink; link = r.turn(&j) {
+		j.Vehicle.Link = link
+		ahead += r.net.Links[link].Length
+	}
+	diverted := r.packAfter(max(r.distanceOf(&j.Vehicle)-ahead, 0), route)
+	diverted.Vehicle.Trip = j.Vehicle.Trip
+	return diverted
 }
 
 // turn takes the next turn from a journey, and returns the link that follows, or noLink.

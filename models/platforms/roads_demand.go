@@ -16,7 +16,7 @@ import (
 )
 
 type demandSettings struct {
-	Trips    scenario.Node `optional:"yes" doc:"a number of trips between random junctions; or a table with depart, and from and to or their coordinates"`
+	Trips    scenario.Node `optional:"yes" doc:"a number of trips between random junctions; or a table with depart, from and to or their coordinates, and optionally id"`
 	Matrix   scenario.Node `optional:"yes" doc:"the trips between zones or junctions: a table with from, to and trips, a square table, or TNTP"`
 	Zones    scenario.Node `optional:"yes" doc:"a file of named polygons, or a table with name, position and radius"`
 	ZoneName string        `param:"zone_name" optional:"yes" doc:"the property that names those polygons, if that is not name, title or id"`
@@ -30,15 +30,26 @@ type demandReader struct {
 	*demandSettings
 	slot   *platform.Slot
 	roads  *roadMap
+	places *tripPlaces
 	demand roads.Demand
+	labels roads.Labels
 	// ends maps the name of each zone to its junctions. Without zones, it maps the name of each
 	// junction to that junction.
-	ends map[string][]int32
+	ends map[string]terminus
+	// zoneOf holds the first zone that contains each junction. It is nil without zones.
+	zoneOf []int32
 	// respell returns a name as ends has it.
 	respell func(name string) string
 	// all holds the numbers of all junctions.
 	all    []int32
 	failed bool
+}
+
+// terminus is the origin or destination of some trips.
+type terminus struct {
+	junctions []int32
+	// zone is an index in Labels.ZoneNames, where 0 stands for none.
+	zone int32
 }
 
 // farFromRoads is the distance from the nearest road at which a position gets a warning, in metres.
@@ -50,17 +61,22 @@ func newDemandReader(slot *platform.Slot, m *roadMap, set *demandSettings) *dema
 		demandSettings: set,
 		slot:           slot,
 		roads:          m,
-		ends:           make(map[string][]int32, len(junctions)),
+		places:         newTripPlaces(m),
+		ends:           make(map[string]terminus, len(junctions)),
 		all:            make([]int32, len(junctions)),
 	}
 	for j, junction := range junctions {
 		r.all[j] = int32(j)
-		r.ends[junction.Name] = r.all[j : j+1 : j+1]
+		r.ends[junction.Name] = terminus{junctions: r.all[j : j+1 : j+1]}
 	}
 	r.demand = roads.Demand{
 		Profile: []float64{1},
 		Scale:   set.Scale,
 		Rand:    slot.Builder().Stream("trips of " + slot.NameOr("stream")),
+		Earlier: hasEarlierRoads(slot),
+	}
+	if r.demand.Earlier {
+		r.places.useEverywhere()
 	}
 	return r
 }
@@ -100,7 +116,8 @@ func (r *demandReader) read() *roads.Demand {
 			r.fail(r.Trips, "give a number, or name a table",
 				"the number of trips must be known before the run, and not below 0")
 		}
-		r.add(r.Trips, r.all, r.all, count, roads.ByProfile)
+		anywhere := terminus{junctions: junctionsWhere(r.places.isUsual, r.all)}
+		r.add(r.Trips, anywhere, anywhere, count)
 	}
 	switch {
 	case r.Matrix.Exists():
@@ -124,6 +141,10 @@ func (r *demandReader) read() *roads.Demand {
 		at.Warnf("remove them, or give their zones several junctions",
 			"%.6g trips end at the junction where they start, and are left out", r.demand.Circular)
 	}
+	if r.labels.Longest() > roads.MaxLabel {
+		r.slot.Setting("file").Key().Warnf("shorten them, or join the tables by the column trip",
+			"the table of trips cuts IDs and the names of zones at %d bytes", roads.MaxLabel)
+	}
 	return &r.demand
 }
 
@@ -134,9 +155,20 @@ func namesTable(node scenario.Node) bool {
 		!strings.ContainsAny(extension, "0123456789 )")
 }
 
-func (r *demandReader) add(at scenario.Node, from, to []int32, trips float64, depart sim.Time) {
-	if !r.failed && !r.demand.Add(from, to, trips, depart) {
+// add adds trips that follow the profile.
+func (r *demandReader) add(at scenario.Node, from, to terminus, trips float64) {
+	if !r.failed {
+		r.label(at, from, to, r.demand.Add(from.junctions, to.junctions, trips, roads.ByProfile))
+	}
+}
+
+// label notes the zones of the trips that have just been added, or reports that they did not fit.
+func (r *demandReader) label(at scenario.Node, from, to terminus, added bool) {
+	if !added {
 		r.fail(at, "lower the scale", "there are more than %d trips", roads.MaxTrips)
+	}
+	for r.zoneOf != nil && len(r.labels.Zones) < int(r.demand.Numbered) {
+		r.labels.Zones = append(r.labels.Zones, [2]int32{from.zone, to.zone})
 	}
 }
 
@@ -159,67 +191,6 @@ func (r *demandReader) readProfile() {
 	}
 }
 
-type planeZone struct {
-	Name   string  `col:"name" also:"zone,id" key:"yes"`
-	X      float64 `col:"x" unit:"m"`
-	Y      float64 `col:"y" unit:"m"`
-	Radius float64 `col:"radius" unit:"m" default:"0 m" min:"0 m"`
-}
-
-type earthZone struct {
-	Name   string  `col:"name" also:"zone,id" key:"yes"`
-	X      float64 `col:"lon" also:"longitude,lng,x" unit:"deg" min:"-180 deg" max:"180 deg"`
-	Y      float64 `col:"lat" also:"latitude,y" unit:"deg" min:"-90 deg" max:"90 deg"`
-	Radius float64 `col:"radius" unit:"m" default:"0 m" min:"0 m"`
-}
-
-// readZones finds the junctions in each zone. A zone without any gets the junction that is nearest
-// to its middle.
-func (r *demandReader) readZones() {
-	if !r.Zones.Exists() {
-		warnOfUnused(r.slot, "there are no zones", "zone_name")
-		return
-	}
-	w := r.slot.World()
-	zones := map[string][]int32{}
-	add := func(at scenario.Node, name string, middle sim.Vec, contains func(sim.Vec) bool) {
-		for j, junction := range r.roads.streets.Junctions {
-			if contains(junction.At) && !slices.Contains(zones[name], int32(j)) {
-				zones[name] = append(zones[name], int32(j))
-			}
-		}
-		if zones[name] == nil {
-			j, distance := r.roads.nearestJunction(middle)
-			zones[name] = []int32{j}
-			if distance > farFromRoads {
-				at.Warnf("are both in the same coordinates?",
-					"zone %q is %.1f km from the nearest road, where its trips start and end",
-					name, distance/1000)
-			}
-		}
-	}
-	districts, isFeatures := w.ReadDistricts(r.Zones, r.ZoneName)
-	for _, d := range districts {
-		add(r.Zones, d.Name, d.Bounds.Min.Plus(d.Bounds.Max).Times(0.5), d.Contains)
-	}
-	if !isFeatures {
-		warnOfUnused(r.slot, "the zones are a table", "zone_name")
-		table, rows := readEither(r, r.Zones, func(z earthZone) planeZone { return planeZone(z) })
-		r.failed = r.failed || !table.Rows.IsValid()
-		for i, z := range rows {
-			middle := sim.Vec{X: z.X, Y: z.Y}
-			add(table.Cell(i, "name", z.Name), z.Name, middle, func(at sim.Vec) bool {
-				return z.Radius > 0 &&
-					w.Space().Distance(middle, sim.Vec{X: at.X, Y: at.Y}) <= z.Radius
-			})
-		}
-	}
-	r.ends = zones
-	if isFeatures && len(zones) == 0 {
-		r.failed = true // ReadDistricts has reported the error
-	}
-}
-
 // readEither reads a table whose rows have one type on a plane, and another on the earth.
 func readEither[P, E any](
 	r *demandReader, node scenario.Node, convert func(E) P,
@@ -237,10 +208,10 @@ func readEither[P, E any](
 
 // named returns the junctions that a name stands for. It reports an error for an unknown name,
 // unless reading has failed already.
-func (r *demandReader) named(name string, at func() scenario.Node) []int32 {
-	ends := r.ends[r.respell(name)]
+func (r *demandReader) named(name string, at func() scenario.Node) terminus {
+	end, known := r.ends[r.respell(name)]
 	switch {
-	case ends != nil || r.failed:
+	case known || r.failed:
 	case r.Zones.Exists():
 		r.fail(at(), spelling.Help(name, "zones", slices.Sorted(maps.Keys(r.ends))),
 			"there is no zone called %q", name)
@@ -249,10 +220,11 @@ func (r *demandReader) named(name string, at func() scenario.Node) []int32 {
 			r.junctionHelp()+"; one may have been dropped, or lie within a link; for zones, add the setting zones",
 			"there is no junction called %q", name)
 	}
-	return ends
+	return end
 }
 
 type planeTrip struct {
+	ID     string       `col:"id" default:""`
 	Depart sim.Duration `col:"depart" also:"departure,departure_time,start,time" time:"point" min:"0 s" max:"100 d"`
 	From   string       `col:"from" also:"origin" default:""`
 	To     string       `col:"to" also:"destination" default:""`
@@ -263,6 +235,7 @@ type planeTrip struct {
 }
 
 type earthTrip struct {
+	ID     string       `col:"id" default:""`
 	Depart sim.Duration `col:"depart" also:"departure,departure_time,start,time" time:"point" min:"0 s" max:"100 d"`
 	From   string       `col:"from" also:"origin" default:""`
 	To     string       `col:"to" also:"destination" default:""`
@@ -280,7 +253,7 @@ func (r *demandReader) readTrips() {
 	}
 	snapped := map[sim.Vec]int32{}
 	far := 0
-	end := func(i int, column, name string, at sim.Vec) []int32 {
+	end := func(i int, column, name string, at sim.Vec) terminus {
 		cell := func() scenario.Node { return table.Cell(i, column, name) }
 		if name != "" {
 			return r.named(name, cell)
@@ -290,12 +263,12 @@ func (r *demandReader) readTrips() {
 			r.fail(cell(),
 				"name a zone or junction under "+column+", or give "+xColumn+" and "+yColumn,
 				"the trip has no origin or no destination")
-			return nil
+			return terminus{}
 		}
 		j, known := snapped[at]
 		if !known {
 			var distance float64
-			j, distance = r.roads.nearestJunction(at)
+			j, distance = r.places.nearestJunction(at)
 			if distance > farFromRoads {
 				far++
 				if far == 1 {
@@ -306,15 +279,15 @@ func (r *demandReader) readTrips() {
 			}
 			snapped[at] = j
 		}
-		return r.all[j : j+1]
+		return r.endAt(j)
 	}
 	// Look up known names in parallel. Any other origin or destination may cause an error or a
 	// warning, so those are resolved in order.
-	known := make([][2][]int32, len(rows))
+	known := make([][2]terminus, len(rows))
 	r.slot.World().Team().Ranges(len(rows), roadItemsPerTask, func(from, to int) {
 		for i := from; i < to; i++ {
 			if t := &rows[i]; t.From != "" && t.To != "" {
-				known[i] = [2][]int32{r.ends[t.From], r.ends[t.To]}
+				known[i] = [2]terminus{r.ends[t.From], r.ends[t.To]}
 			}
 		}
 	})
@@ -322,12 +295,30 @@ func (r *demandReader) readTrips() {
 	for i := 0; i < len(rows) && !r.failed; i++ {
 		t := &rows[i]
 		from, to := known[i][0], known[i][1]
-		if from == nil || to == nil {
+		if from.junctions == nil || to.junctions == nil {
 			from = end(i, "from", t.From, sim.Vec{X: t.FromX, Y: t.FromY})
 			to = end(i, "to", t.To, sim.Vec{X: t.ToX, Y: t.ToY})
 		}
-		r.add(r.Trips, from, to, 1, sim.Time(t.Depart))
+		if !r.failed {
+			added := r.demand.AddRow(from.junctions, to.junctions, sim.Time(t.Depart))
+			r.label(r.Trips, from, to, added)
+		}
 	}
+	if len(rows) > 0 && table.Has("id") {
+		r.labels.IDs = make([]string, len(rows))
+		for i := range rows {
+			r.labels.IDs[i] = rows[i].ID
+		}
+	}
+}
+
+// endAt returns the end of a trip at a junction.
+func (r *demandReader) endAt(junction int32) terminus {
+	end := terminus{junctions: r.all[junction : junction+1]}
+	if r.zoneOf != nil {
+		end.zone = r.zoneOf[junction]
+	}
+	return end
 }
 
 type matrixRow struct {
@@ -348,7 +339,7 @@ func (r *demandReader) readMatrix() {
 		heading := spelling.Matcher(r.ends, spelling.CaselessKey)
 		for _, f := range flows {
 			if f.Trips > 0 {
-				r.add(r.Matrix, r.named(f.From, at), r.named(heading(f.To), at), f.Trips, roads.ByProfile)
+				r.add(r.Matrix, r.named(f.From, at), r.named(heading(f.To), at), f.Trips)
 			}
 		}
 		return
@@ -357,21 +348,6 @@ func (r *demandReader) readMatrix() {
 	for i, row := range rows {
 		from := r.named(row.From, func() scenario.Node { return table.Cell(i, "from", row.From) })
 		to := r.named(row.To, func() scenario.Node { return table.Cell(i, "to", row.To) })
-		r.add(r.Matrix, from, to, row.Trips, roads.ByProfile)
+		r.add(r.Matrix, from, to, row.Trips)
 	}
-}
-
-// nearestJunction returns the nearer end of the link that is nearest to a position, and the
-// distance to that link.
-func (m *roadMap) nearestJunction(at sim.Vec) (junction int32, distance float64) {
-	m.buildIndex()
-	spot := m.nearest(at)[0]
-	flat := m.flatten(at)
-	from := func(p sim.Vec) float64 { return flat.Plus(p.Times(-1)).Length() }
-	l := &m.streets.Links[m.streets.linkOf[spot.edge]]
-	junction = l.From
-	if from(m.flat[l.To]) < from(m.flat[l.From]) {
-		junction = l.To
-	}
-	return junction, from(m.flatAt(spot))
 }

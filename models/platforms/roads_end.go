@@ -8,14 +8,21 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+// roadsEnding holds the ending that all roads services share. The first service plans it.
+type roadsEnding struct{ *roads.Ending }
+
 // fitToRun reports whether the iterations, intervals and trips fit into the run. If the scenario
-// has no end, it makes the run end with the last iteration.
+// has no end, it makes the run last for all iterations, and then until the traffic has arrived.
 func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool {
 	b := slot.Builder()
 	all := sim.Time(o.Period.Mul(int64(o.Iterations)))
-	if b.End() == sim.Never {
+	shared := platform.Shared[roadsEnding](slot)
+	if o.Earlier && b.End() == sim.Never {
 		b.SetEnd(all)
+	} else if !o.Earlier && shared.Ending == nil {
+		shared.Ending = roads.NewEnding(b, all)
 	}
+	o.Ending = shared.Ending
 	if started := int(max(b.End()-1, 0)/sim.Time(o.Period)) + 1; started < o.Iterations {
 		slot.Setting("iterations").Warnf("remove the scenario's end, or make it "+all.String(),
 			"the run ends in iteration %d of %d, since each takes %v",
@@ -27,7 +34,8 @@ func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool 
 	}
 	if i := slices.IndexFunc(demand.Trips, missesIteration); i >= 0 && o.Iterations > 1 {
 		slot.Setting("period").Errorf("make it longer, with time for the last trips to arrive",
-			"trip %d starts at %v, when its iteration is over", i+1, demand.Trips[i].Depart)
+			"trip %d starts at %v, when its iteration is over",
+			demand.Trips[i].Number, demand.Trips[i].Depart)
 		return false
 	}
 	lastStart := sim.Time(o.Period.Mul(int64(o.Iterations - 1)))
@@ -39,13 +47,16 @@ func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool 
 		return false
 	}
 	missesRun := func(t roads.Trip) bool { return t.Depart >= b.End() }
-	if i := slices.IndexFunc(demand.Trips, missesRun); i >= 0 {
+	if i := slices.IndexFunc(demand.Trips, missesRun); i >= 0 && !o.Ending.Waits() {
 		slot.Setting("file").Key().Warnf("remove the scenario's end, or correct the trip's departure",
 			"trip %d, and perhaps others, would start at %v, after the end",
-			i+1, demand.Trips[i].Depart)
+			demand.Trips[i].Number, demand.Trips[i].Depart)
 	}
 	if o.Iterations > 1 {
 		slot.Note("%d iterations of %v each", o.Iterations, o.Period)
+	}
+	if o.Ending.Waits() {
+		slot.Note("the run lasts beyond %v if trips are still under way", b.End())
 	}
 	return true
 }

@@ -37,7 +37,8 @@ func roadsService() platform.Part {
 		Summary: "roads with traffic that queues",
 		Doc: "A link takes its free time, lets vehicles leave at its capacity, and holds as many as its lanes have room for. Jams spill back, " +
 			"and links that compete for room share it by their capacities. A driver whose roads are this service queues with the traffic. " +
-			"The results are the service's trips, arrived, under_way, without_route, trip_time, distance and gridlocks, and with iterations " +
+			"The results are the service's trips, arrived, under_way, without_route, not_started, trip_time, trip_time_median, " +
+			"trip_time_p90, trip_time_p95, distance and gridlocks, and with iterations " +
 			"also first_trip_time and gap.",
 		Example: "{is: roads, file: town.osm.pbf, trips: 20000}",
 	}, installRoads)
@@ -64,6 +65,9 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 	net, ok := w.ReadStreetsIn(set.units(), set.File, set.Nodes, set.For)
 	if !ok {
 		return
+	}
+	if !hasEarlierRoads(slot) {
+		net = streets.Whole(net)
 	}
 	terrain, _ := platform.Find[platform.Terrain](slot, platform.TerrainRole, "terrain")
 	freeTime := func(link int) float64 { return net.Links[link].FreeTime }
@@ -109,6 +113,7 @@ func newTraffic(slot *platform.Slot, set *roadsSettings, reader *demandReader) *
 	if demand == nil {
 		return nil
 	}
+	o.Labels = reader.labels
 	var assigned *roads.Assignment
 	lastTrip := sim.Hour
 	if set.Delays == "functions" {

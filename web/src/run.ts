@@ -72,10 +72,10 @@ export class Run {
     return `${this.state.phase} ${this.state.now.text} ${this.state.done} `;
   }
 
-  /** length is that of the timeline in seconds. It grows if the run has no end. */
+  /** length is that of the timeline in seconds. It grows if the run has no end, or outlasts it. */
   get length(): number {
     const { about, state } = this;
-    if (about.end.text !== "never") return about.end.s || 1;
+    if (about.end.text !== "never") return Math.max(about.end.s, state.reached.s, state.now.s) || 1;
     return 2 ** Math.ceil(Math.log2(Math.max(state.reached.s, state.now.s, 1)));
   }
 

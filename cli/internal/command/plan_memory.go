@@ -16,7 +16,7 @@ import (
 func (r *sampledRun) describeMemory(latency time.Duration, room uint64) *planJSON {
 	program, memory := r.plan.Program, r.memory
 	p := &planJSON{
-		Scenario: r.plan.Name, Model: program.Model.Name, EndTime: program.End.Seconds(), Entities: len(program.EntityKind) - len(program.Tiles),
+		Scenario: r.plan.Name, Model: program.Model.Name, EndTime: program.Horizon(0).Seconds(), Entities: len(program.EntityKind) - len(program.Tiles),
 		Lookahead: program.Limits.Lookahead.Seconds(), Setup: r.setup.Seconds(), Latency: latency.Seconds(), Warnings: r.plan.Warnings, run: r,
 		Assumptions: []string{"Each entity has its state and one pending event. Strings, slices, ghosts, spawned entities and checkpoints take more."},
 	}

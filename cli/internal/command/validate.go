@@ -50,7 +50,7 @@ Exit codes: 0 valid, 2 invalid.`,
 				fmt.Fprintf(e.Stderr, "warning: %s\n", w)
 			}
 			err = e.Printf("ok: %s: model %s, %s entities, end %v, %s\n", file, s.Model.Name,
-				summary.Group(uint64(len(s.Program.EntityKind))), s.Program.End, possibleRegions(s))
+				summary.Group(uint64(len(s.Program.EntityKind))), s.Program.Horizon(0), possibleRegions(s))
 			for _, note := range s.Notes {
 				fmt.Fprintf(e.Stdout, "  %s\n", summary.Printable(note))
 			}
@@ -151,7 +151,7 @@ func (e *Env) validateJSON(file string, s *session.Plan, warnings []string, err 
 		p := s.Program
 		v.Model = s.Model.Name
 		v.Entities = len(p.EntityKind)
-		v.EndTime = p.End.Seconds()
+		v.EndTime = p.Horizon(0).Seconds()
 		v.Lookahead = new(p.Limits.Lookahead.Seconds())
 		v.Visibility = p.Limits.Visibility.Seconds()
 		v.Notes, v.outsideJSON = s.Notes, outsideJSON{p.Inputs, p.Agents}

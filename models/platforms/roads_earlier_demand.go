@@ -1,0 +1,25 @@
+package platforms
+
+import "slices"
+
+// useEverywhere lets trips start beside every link and at every junction, as earlier programs did.
+func (p *tripPlaces) useEverywhere() {
+	p.hasFrontage = slices.Repeat([]bool{true}, len(p.hasFrontage))
+	p.isUsual = slices.Repeat([]bool{true}, len(p.isUsual))
+}
+
+// useEarlierZones gives each zone the junctions that earlier programs gave it, in their order.
+func (r *demandReader) useEarlierZones(areas []zone) {
+	for _, z := range areas {
+		junctions := r.ends[z.name].junctions
+		for _, j := range z.junctions {
+			if !slices.Contains(junctions, j) {
+				junctions = append(junctions, j)
+			}
+		}
+		if junctions == nil {
+			junctions = []int32{r.junctionNear(z)}
+		}
+		r.ends[z.name] = terminus{junctions: junctions}
+	}
+}
