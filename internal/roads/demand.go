@@ -88,8 +88,8 @@ func (d *Demand) AddRow(from, to []int32, depart sim.Time) bool {
 
 func isCircular(from, to []int32) bool { return len(from) == 1 && len(to) == 1 && from[0] == to[0] }
 
-// draw scales and rounds a number of trips, and appends so many. The number of draws does not depend
-// on the junctions, so that two networks get the same trips as far as possible.
+// draw scales and rounds a number of trips, and appends so many. The number of draws does not
+// depend on the junctions, so that two networks get the same trips as far as possible.
 func (d *Demand) draw(from, to []int32, trips float64, depart sim.Time) bool {
 	if d.Rand == nil {
 		d.Rand = new(sim.Rand)
@@ -118,9 +118,9 @@ func (d *Demand) draw(from, to []int32, trips float64, depart sim.Time) bool {
 	return true
 }
 
-// rounding rounds a sequence of numbers at random, by Chromy's sequential method (1979). Each number
-// is rounded up with the probability of its fraction, whatever the order, and yet the sum of the
-// results stays within 1 of the true sum.
+// rounding rounds a sequence of numbers at random, by Chromy's sequential method (1979). Each
+// number is rounded up with the probability of its fraction, whatever the order, and yet the sum of
+// the results stays within 1 of the true sum.
 type rounding struct {
 	// fraction is the fractional part of the true sum.
 	fraction float64

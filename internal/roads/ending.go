@@ -3,13 +3,14 @@ package roads
 import "github.com/simnode/simnode/sim"
 
 // Ending stops a run without an end of its own once all traffic has arrived. An entity counts the
-// trips of the last iteration that have ended, and looks at the count just before each time at which
-// the run may stop. The entity also exists in a run with an end, so that a stored run can be given one.
+// trips of the last iteration that have ended, and looks at the count just before each time at
+// which the run may stop. The entity also exists in a run with an end, so that a stored run can be
+// given one.
 type Ending struct {
 	// planned is the earliest time at which the run stops.
 	planned sim.Time
-	// latest is the time at which the run stops even if vehicles are left. It is 0 if the run has an
-	// end of its own.
+	// latest is the time at which the run stops even if vehicles are left. It is 0 if the run has
+	// an end of its own.
 	latest sim.Time
 	// step is the time between two chances to stop. It divides planned and latest.
 	step sim.Duration
@@ -32,8 +33,8 @@ const (
 	notice = Reaction + 1
 )
 
-// NewEnding returns the ending of a run whose traffic is planned to last until the given time. If the
-// run has no end, NewEnding declares when it may stop.
+// NewEnding returns the ending of a run whose traffic is planned to last until the given time. If
+// the run has no end, NewEnding declares when it may stop.
 func NewEnding(b *sim.Builder, planned sim.Time) *Ending {
 	e := &Ending{planned: planned}
 	if b.End() != sim.Never {

@@ -48,7 +48,7 @@ func (t *Traffic) Results() []Result {
 		}},
 		Result{"gap", "", func(f *sim.Final) float64 {
 			previous := t.Iterations - 2
-			t.warnOfAbandoned(f, previous, "gap and the last routes rest on waits that are too short")
+			t.warnOfAbandoned(f, previous, "gap rests on times that are too short")
 			return mean(t.saving.Of(f).ByLabel[previous]) / mean(t.iterationTime.Of(f).ByLabel[previous])
 		}})
 }
@@ -77,8 +77,8 @@ func (t *Traffic) countDue(f *sim.Final) (due float64) {
 func (t *Traffic) countNotStarted(f *sim.Final) float64 {
 	count := float64(len(t.trips)) - t.countDue(f)
 	if count > 0 {
-		f.Warnf("%s: %.0f of %d trips have not started by the end, and trip_time leaves them out: %s",
-			t.Name, count, len(t.trips), t.Ending.remedy(f))
+		f.Warnf("%s: %.0f of %d trips have not started by the end, "+
+			"and trip_time leaves them out: %s", t.Name, count, len(t.trips), t.Ending.remedy(f))
 	}
 	return count
 }
@@ -91,8 +91,8 @@ func (t *Traffic) countUnderWay(f *sim.Final) float64 {
 		count = min(count, t.countDue(f)-ended)
 	}
 	if count > 0 {
-		f.Warnf("%s: %.0f of %d trips are still under way at the end, and trip_time leaves them out: %s",
-			t.Name, count, len(t.trips), t.Ending.remedy(f))
+		f.Warnf("%s: %.0f of %d trips are still under way at the end, "+
+			"and trip_time leaves them out: %s", t.Name, count, len(t.trips), t.Ending.remedy(f))
 	}
 	return count
 }
@@ -118,7 +118,8 @@ func (t *Traffic) warnOfAbandoned(f *sim.Final, iteration int, consequence strin
 	}
 }
 
-// quantileOfTimes returns the result that is a quantile of the times of the trips that have arrived.
+// quantileOfTimes returns the result that is a quantile of the times of the trips that have
+// arrived.
 func (t *Traffic) quantileOfTimes(p float64) func(f *sim.Final) float64 {
 	return func(f *sim.Final) float64 {
 		recorder, ok := f.Measured.(interface {

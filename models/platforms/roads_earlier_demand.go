@@ -4,7 +4,7 @@ import "slices"
 
 // useEverywhere lets trips start beside every link and at every junction, as earlier programs did.
 func (p *tripPlaces) useEverywhere() {
-	p.hasFrontage = slices.Repeat([]bool{true}, len(p.hasFrontage))
+	p.ignoresFrontage = true
 	p.isUsual = slices.Repeat([]bool{true}, len(p.isUsual))
 }
 

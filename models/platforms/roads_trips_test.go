@@ -21,7 +21,8 @@ func expectWarning(t *testing.T, warnings []string, want string) {
 	}
 }
 
-// expectFates checks how many trips have arrived, are under way, have no route and have not started.
+// expectFates checks how many trips have arrived, are under way, have no route and have not
+// started.
 func expectFates(t *testing.T, r *platformtest.Result, want [4]float64) {
 	t.Helper()
 	var got [4]float64
@@ -64,7 +65,8 @@ func TestRunEndsAsPlannedIfAllHaveArrived(t *testing.T) {
 			t.Errorf("the run ends at %v of %v, want %v", f.End, f.Program.Horizon(f.End), want)
 		}
 		tables := tablesOf(t, c)
-		if links, bins := len(tables("city_links")), len(tables("timeline")); links != 1 || bins != 288 {
+		links, bins := len(tables("city_links")), len(tables("timeline"))
+		if links != 1 || bins != 288 {
 			t.Errorf("got %d rows of links and %d of the timeline, want 1 and 288", links, bins)
 		}
 	}
@@ -72,13 +74,14 @@ func TestRunEndsAsPlannedIfAllHaveArrived(t *testing.T) {
 
 func TestRunWaitsForTheSlowestOfTwoServices(t *testing.T) {
 	const other = "  other: {is: roads, file: slow.csv, nodes: nodes.csv, trips: t.csv}\n"
-	r := town(t, "s,t,600,10,1800", "trips: t.csv", other, "t.csv", tripsHeader+steadyTrips("s", 5, 1),
-		"slow.csv", "from,to,capacity\ns,t,1\n").Run(2)
+	r := town(t, "s,t,600,10,1800", "trips: t.csv", other,
+		"t.csv", tripsHeader+steadyTrips("s", 5, 1), "slow.csv", "from,to,capacity\ns,t,1\n").Run(2)
 	r.Expect("other.arrived", 5, 0)
 }
 
 func TestRunGivesUpOnAJamThatLastsForDays(t *testing.T) {
-	r := town(t, "s,t,600,10,1", "trips: t.csv", "", "t.csv", tripsHeader+steadyTrips("s", 100, 1)).Run(2)
+	r := town(t, "s,t,600,10,1", "trips: t.csv", "",
+		"t.csv", tripsHeader+steadyTrips("s", 100, 1)).Run(2)
 	expectFates(t, r, [4]float64{74, 26, 0, 0})
 	expectWarning(t, r.Final.Warnings(), "26 of 100 trips are still under way")
 	expectWarning(t, r.Final.Warnings(), "waits only until")
@@ -123,14 +126,16 @@ func TestMorningPeakHasTheFlowOfItsHour(t *testing.T) {
 
 func TestTableOfTripsHasIDsDistancesAndZones(t *testing.T) {
 	const zones = "name,x (m),y (m),radius (m)\nwest,0,0,10\nthe zone far out in the east,120,0,10\n"
-	for _, id := range []string{"7", "123e4567-e89b-12d3-a456-426614174000", strings.Repeat("é", 100)} {
+	const uuid = "123e4567-e89b-12d3-a456-426614174000"
+	for _, id := range []string{"7", uuid, strings.Repeat("é", 100)} {
 		table := "id,depart,from,to,to_x (m),to_y (m)\nfirst,0 s,west,west,,\n" +
 			id + ",0 s,west,,119,0\nlast,1 h,west,,60,1\n"
 		c := town(t, "s,a,600.25,10,1800 a,t,50.25,10,1800", "trips: t.csv, zones: z.csv", "",
 			"t.csv", table, "z.csv", zones)
 		var got []string
 		for _, row := range tablesOf(t, c)("city_trips") {
-			got = append(got, row["trip"], row["id"], row["distance_m"], row["from_zone"], row["to_zone"])
+			got = append(got, row["trip"], row["id"], row["distance_m"])
+			got = append(got, row["from_zone"], row["to_zone"])
 		}
 		want := []string{
 			"2", id, "650.5", "west", "the zone far out in the east",
@@ -145,8 +150,8 @@ func TestTableOfTripsHasIDsDistancesAndZones(t *testing.T) {
 	expectWarning(t, c.Load().Warnings, "cuts IDs")
 }
 
-// riverside has a village, of nodes 5 and 6, whose bridge is closed. A motorway runs in a tunnel from
-// node 1 to node 3 by way of node 7, where it narrows.
+// riverside has a village, of nodes 5 and 6, whose bridge is closed. A motorway runs in a tunnel
+// from node 1 to node 3 by way of node 7, where it narrows.
 const riverside = `<osm version="0.6">
 <node id="1" lon="10.000" lat="0"/><node id="2" lon="10.009" lat="0"/>
 <node id="3" lon="10.018" lat="0"/><node id="4" lon="10.009" lat="0.007"/>
@@ -174,7 +179,8 @@ func TestPlacesBelongToTheirOwnStreets(t *testing.T) {
 	expectWarning(t, c.Load().Warnings, `zone "village" is cut off`)
 	expectWarning(t, c.Load().Warnings, `2 of the 3 junctions of zone "both banks" are cut off`)
 
-	c = with("trips: t.csv", "depart,from_lat,from_lon,to\n0 s,-0.005,10.001,3\n0 s,0.006,10.01,2\n")
+	c = with("trips: t.csv",
+		"depart,from_lat,from_lon,to\n0 s,-0.005,10.001,3\n0 s,0.006,10.01,2\n")
 	expectFates(t, c.Run(), [4]float64{1, 0, 1, 0})
 	if from := tablesOf(t, c)("city_trips")[0]["from"]; from != "4" {
 		t.Errorf("the trip from above the motorway starts at junction %s, want 4", from)
@@ -190,7 +196,8 @@ func TestPlacesBelongToTheirOwnStreets(t *testing.T) {
 // The digests are those of a program from before the correction of roads.
 func TestRunsOfEarlierProgramsKeepTheirTrips(t *testing.T) {
 	o := scenario.Options{Models: []sim.Model{platforms.Model()}}
-	c := platformtest.New(t, platforms.Model(), "end: 1 s\ntemplates: {a: {}}\nplatforms: [{template: a}]")
+	c := platformtest.New(t, platforms.Model(),
+		"end: 1 s\ntemplates: {a: {}}\nplatforms: [{template: a}]")
 	uncorrected, err := scenario.Pack(c.Path, o)
 	if err != nil {
 		t.Fatal(err)
