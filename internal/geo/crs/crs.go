@@ -49,6 +49,8 @@ type System struct {
 	webMercator bool
 	// continental is set for a described projection of a kind that also serves whole continents.
 	continental bool
+	// cylinder is nil unless the projection is equidistant cylindrical.
+	cylinder *cylinder
 	// unit is in metres or degrees, and 0 if it is not known.
 	unit float64
 	// geodesy is nil if the system's place on the earth is not known.
@@ -243,7 +245,7 @@ func (s System) AsMetres(x, y float64, format Format) *flaw.Flaw {
 	case s.Kind == Feet:
 		return flaw.New(help,
 			"the coordinates are in feet or a like unit (%s), but are read as metres", name)
-	case s.Kind == Stretched:
+	case s.Kind == Stretched, s.Kind == Metres && s.cylinder.stretch(y) > MaxStretch:
 		return flaw.New(help,
 			"the system %s stretches lengths by more than 1 %% in places, "+
 				"but its coordinates are read as metres on the ground",

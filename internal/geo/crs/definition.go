@@ -129,6 +129,7 @@ func (s System) defined(d Definition) System {
 		d.ToWGS84 = nil
 	}
 	s.unit = cmp.Or(d.Unit, 1)
+	s.cylinder = d.cylinder()
 	g := d.datum()
 	if !(g.a > 6.3e6 && g.a < 6.4e6 && g.e < 0.1 && s.unit > 0) {
 		return s
@@ -172,12 +173,18 @@ func (d *Definition) datum() *geodesy {
 	return g
 }
 
-// projection returns nil if the method or one of its parameters is not known.
-func (d *Definition) projection(e ellipsoid) chain {
+// shortParameters returns the parameters by their short names, with "" for unknown ones.
+func (d *Definition) shortParameters() map[string]float64 {
 	given := map[string]float64{}
 	for _, name := range slices.Sorted(maps.Keys(d.Parameters)) {
 		given[shortName(parameterNames, name)] = d.Parameters[name]
 	}
+	return given
+}
+
+// projection returns nil if the method or one of its parameters is not known.
+func (d *Definition) projection(e ellipsoid) chain {
+	given := d.shortParameters()
 	if _, unknown := given[""]; unknown || given["auxiliaryspheretype"] != 0 {
 		return nil
 	}

@@ -168,6 +168,7 @@ func projectionOf(k map[int]float64, unit float64) (method string, parameters ma
 		14:   "Stereographic",
 		15:   "Polar Stereographic",
 		16:   "Oblique Stereographic",
+		17:   "Equirectangular",
 		18:   "Cassini",
 		27:   "Transverse Mercator South Orientated",
 		9815: "Oblique Mercator",
