@@ -107,23 +107,8 @@ func settingFields(t reflect.Type) []reflect.StructField {
 
 // readSettings returns a pointer to the part's settings.
 func (s *Slot) readSettings() any {
-	to, names := reflect.New(s.part.settings), []string{"is"}
-	for _, f := range settingFields(s.part.settings) {
-		names = append(names, settingName(f))
-		node := s.Setting(settingName(f))
-		text, hasDefault := f.Tag.Lookup("default")
-		switch {
-		case node.Exists():
-		case hasDefault:
-			node = node.With(text)
-		case f.Tag.Get("optional") != "yes":
-			node.Errorf(s.settingHelp(f), "missing: a %s needs it", s.part.Name)
-		}
-		if kind := f.Tag.Get("names"); kind != "" {
-			s.Refers(node, kind)
-		}
-		s.readSetting(f, node, to.Elem().FieldByIndex(f.Index).Addr().Interface())
-	}
+	to := reflect.New(s.part.settings)
+	names := append([]string{"is"}, s.readFields(to.Elem(), s.Setting)...)
 	if !s.part.service {
 		names = append(names, "enabled")
 		if node := s.Setting("enabled"); node.Exists() && !s.compiler.values.flag(node) {
@@ -137,6 +122,35 @@ func (s *Slot) readSettings() any {
 		}
 	}
 	return to.Interface()
+}
+
+// ReadMapping reads a mapping within a setting of type scenario.Node into a struct, whose fields
+// are like those of a part's settings. It reports unknown keys.
+func ReadMapping[S any](s *Slot, mapping scenario.Node) *S {
+	to := new(S)
+	mapping.Known(s.readFields(reflect.ValueOf(to).Elem(), mapping.Get)...)
+	return to
+}
+
+// readFields sets the fields of a struct of settings, and returns their names.
+func (s *Slot) readFields(to reflect.Value, get func(name string) scenario.Node) (names []string) {
+	for _, f := range settingFields(to.Type()) {
+		names = append(names, settingName(f))
+		node := get(settingName(f))
+		text, hasDefault := f.Tag.Lookup("default")
+		switch {
+		case node.Exists():
+		case hasDefault:
+			node = node.With(text)
+		case f.Tag.Get("optional") != "yes":
+			node.Errorf(s.settingHelp(f), "missing: a %s needs it", s.part.Name)
+		}
+		if kind := f.Tag.Get("names"); kind != "" {
+			s.Refers(node, kind)
+		}
+		s.readSetting(f, node, to.FieldByIndex(f.Index).Addr().Interface())
+	}
+	return names
 }
 
 func (s *Slot) settingHelp(f reflect.StructField) string {
@@ -171,6 +185,11 @@ func (s *Slot) readSetting(f reflect.StructField, node scenario.Node, to any) {
 		*to = s.fixedNumber(f.Tag, node, s.numberType(f.Tag.Get("unit")))
 	case *sim.Duration:
 		*to = sim.FromSeconds(s.fixedNumber(f.Tag, node, secondsType()))
+	case *sim.Time:
+		var isPoint bool
+		if *to, isPoint = c.source.resolved(node).Time(); !isPoint {
+			*to = sim.Time(sim.FromSeconds(s.fixedNumber(f.Tag, node, secondsType())))
+		}
 	case *int:
 		*to = whole(node, s.fixedNumber(f.Tag, node, plainType()))
 	case *sim.Vec:

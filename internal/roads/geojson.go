@@ -7,7 +7,9 @@ import (
 	"encoding/json"
 	"io"
 	"math"
+	"slices"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
 )
@@ -23,6 +25,7 @@ type linkFeature struct {
 
 type linkProperties struct {
 	Link     int     `json:"link"`
+	Key      string  `json:"key"`
 	From     string  `json:"from"`
 	To       string  `json:"to"`
 	Name     string  `json:"name"`
@@ -32,6 +35,17 @@ type linkProperties struct {
 	Room     int32   `json:"room,omitempty"`
 	FreeTime float64 `json:"free_time_s"`
 	Signal   bool    `json:"signal"`
+
+	// These properties are present only where they apply.
+	Ways     []int64 `json:"ways,omitempty"`
+	Closed   bool    `json:"closed,omitempty"`
+	Local    bool    `json:"local,omitempty"`
+	Island   bool    `json:"island,omitempty"`
+	Frontage *bool   `json:"frontage,omitempty"`
+	// NoTurnInto lists the exits at the link's end into which no vehicle may turn.
+	NoTurnInto []int32 `json:"no_turn_into,omitempty"`
+	// NoRouteAlong lists the sequences of links that must not follow the link.
+	NoRouteAlong [][]int32 `json:"no_route_along,omitempty"`
 
 	Vehicles    int32    `json:"vehicles"`
 	Equilibrium *float64 `json:"equilibrium_vehicles,omitempty"`
@@ -52,6 +66,7 @@ func (t *Traffic) properties(i int, tallies []tally, intervals int) linkProperti
 	all := sum(tallies)
 	p := linkProperties{
 		Link:       i + 1,
+		Key:        t.Key(i),
 		From:       t.Network.Junctions[l.from].Name,
 		To:         t.Network.Junctions[l.to].Name,
 		Name:       given.Name,
@@ -61,13 +76,25 @@ func (t *Traffic) properties(i int, tallies []tally, intervals int) linkProperti
 		Room:       l.room,
 		FreeTime:   thousandths(given.FreeTime),
 		Signal:     l.signal != nil,
+		Ways:       given.Ways,
+		Closed:     given.Closed,
+		Local:      given.Local,
+		Island:     given.Island,
 		Vehicles:   all.Left,
-		Time:       thousandths(t.meanTime(l, all)),
+		Time:       thousandths(t.overallTime(l, tallies)),
 		Queue:      all.Longest,
 		Interval:   t.Interval.Seconds(),
 		VehiclesBy: make([]int32, intervals),
 		TimeBy:     make([]float64, intervals),
 		QueueBy:    make([]int32, intervals),
+	}
+	if given.NoFrontage {
+		p.Frontage = new(false)
+	}
+	for _, exit := range t.router.exits[l.to] {
+		if !slices.Contains(given.Next, exit) {
+			p.NoTurnInto = append(p.NoTurnInto, exit+1)
+		}
 	}
 	if t.assigned != nil {
 		p.Equilibrium = new(thousandths(t.assigned.Flows[i]))
@@ -79,10 +106,36 @@ func (t *Traffic) properties(i int, tallies []tally, intervals int) linkProperti
 			one = tallies[k]
 		}
 		p.VehiclesBy[k] = one.Left
-		p.TimeBy[k] = thousandths(t.meanTime(l, one))
+		p.TimeBy[k] = thousandths(t.meanTime(l, one, t.windowOf(k)))
 		p.QueueBy[k] = one.Longest
 	}
 	return p
+}
+
+// overallTime returns the mean travel time in seconds of all vehicles that have left a link.
+func (t *Traffic) overallTime(l *link, tallies []tally) float64 {
+	all := sum(tallies)
+	if l.timetable == 0 || all.Left == 0 {
+		return t.meanTime(l, all, t.windowOf(0))
+	}
+	seconds := 0.0
+	for k, one := range tallies {
+		seconds += fp.Unfused(float64(one.Left) * t.meanTime(l, one, t.windowOf(k)))
+	}
+	return seconds / float64(all.Left)
+}
+
+// forbiddenAfter returns the values of linkProperties.NoRouteAlong, by the index of the link.
+func forbiddenAfter(net *streets.Network) map[int32][][]int32 {
+	after := map[int32][][]int32{}
+	for _, links := range streets.Forbidden(net) {
+		var numbers []int32
+		for _, link := range links[1:] {
+			numbers = append(numbers, link+1)
+		}
+		after[links[0]] = append(after[links[0]], numbers)
+	}
+	return after
 }
 
 // writeGeoJSON writes one line for each link, with the link's traffic in the last iteration.
@@ -92,6 +145,7 @@ func (t *Traffic) writeGeoJSON(f *sim.Final, to io.Writer) error {
 	w.WriteString(`{"type":"FeatureCollection","attribution":` + string(credit))
 	w.WriteString(`,"features":[` + "\n")
 	byLink, intervals := t.tallies(f)
+	forbidden := forbiddenAfter(t.Network)
 	// Links are encoded in pieces of about 100 kB. One task writes the finished pieces while the
 	// other tasks encode the next ones.
 	linksPerPiece := 1 + 10_000/(intervals+40)
@@ -110,7 +164,7 @@ func (t *Traffic) writeGeoJSON(f *sim.Final, to io.Writer) error {
 			from := min(first+i*linksPerPiece, len(byLink))
 			piece := byLink[from:min(from+linksPerPiece, len(byLink))]
 			tasks = append(tasks, func() {
-				errs[i] = t.encodeLinks(&next[i], from, piece, intervals)
+				errs[i] = t.encodeLinks(&next[i], from, piece, intervals, forbidden)
 			})
 		}
 		f.Team.Do(tasks...)
@@ -125,8 +179,11 @@ func (t *Traffic) writeGeoJSON(f *sim.Final, to io.Writer) error {
 }
 
 // encodeLinks appends a feature for each element of byLink, which starts at the link first.
-func (t *Traffic) encodeLinks(to *bytes.Buffer, first int, byLink [][]tally, intervals int) error {
+func (t *Traffic) encodeLinks(
+	to *bytes.Buffer, first int, byLink [][]tally, intervals int, forbidden map[int32][][]int32,
+) error {
 	encoder := json.NewEncoder(to)
+	encoder.SetEscapeHTML(false) // keeps the keys readable
 	feature := linkFeature{Type: "Feature"}
 	feature.Geometry.Type = "LineString"
 	for k, tallies := range byLink {
@@ -135,6 +192,7 @@ func (t *Traffic) encodeLinks(to *bytes.Buffer, first int, byLink [][]tally, int
 			to.WriteByte(',')
 		}
 		feature.Properties = t.properties(link, tallies, intervals)
+		feature.Properties.NoRouteAlong = forbidden[int32(link)]
 		feature.Geometry.Coordinates = feature.Geometry.Coordinates[:0]
 		for _, at := range t.Network.Links[link].Shape {
 			x, y, _ := streets.ConversionOf(t.Network).OnEarth(at.X, at.Y)

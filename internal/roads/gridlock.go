@@ -41,17 +41,17 @@ func (t *Traffic) forward(c *sim.Context, p probe, link int32) {
 }
 
 // blocked returns the first vehicle of a link if its next link is full, and otherwise nil.
-func (t *Traffic) blocked(s *junction, link int32) *waiter {
+func (t *Traffic) blocked(s *junction, link int32, now sim.Time) *waiter {
 	q := &s.Queues[t.links[link].queue]
-	if len(q.Waiting) == 0 || t.hasRoom(s, q.Waiting[0].Next) {
+	if len(q.Waiting) == 0 || t.hasRoom(s, q.Waiting[0].Next, now) {
 		return nil
 	}
 	return &q.Waiting[0]
 }
 
 func (t *Traffic) takeProbe(c *sim.Context, s *junction, p probe) {
-	switch w := t.blocked(s, p.Link); {
-	case w == nil:
+	switch w := t.blocked(s, p.Link, c.Now()); {
+	case w == nil || t.meetsClosure(w, c.Now()):
 	case p.Link != p.Origin:
 		t.forward(c, p, w.Next)
 	default:
@@ -72,11 +72,13 @@ func (t *Traffic) takeProbe(c *sim.Context, s *junction, p probe) {
 func (t *Traffic) turnRing(c *sim.Context, s *junction, p probe) {
 	l := &t.links[p.Link]
 	origin := &t.links[p.Origin]
-	blocked := t.blocked(s, p.Link) != nil
+	blocked := t.blocked(s, p.Link, c.Now()) != nil
 	if !blocked && l == origin {
 		return
 	}
-	if len(s.Queues[l.queue].Waiting) == 0 { // all of the link's vehicles are still driving
+	// The turn ends here if all of the link's vehicles are still driving, or none can move on.
+	waiting := s.Queues[l.queue].Waiting
+	if len(waiting) == 0 || t.meetsClosure(&waiting[0], c.Now()) {
 		t.vacate(c, l, -1)
 		t.vacate(c, origin, 1)
 		return

@@ -103,7 +103,7 @@ func (t *Traffic) arrive(c *sim.Context, s *junction, j journey) {
 func (t *Traffic) passesAtOnce(c *sim.Context, s *junction, from *link, w *waiter) bool {
 	p := s.port(from.queue)
 	now := c.Now()
-	if p.Queued || p.Open > now || !t.hasRoom(s, w.Next) || from.signal.greenFrom(now) != now {
+	if p.Queued || p.Open > now || !t.hasRoom(s, w.Next, now) || from.signal.greenFrom(now) != now {
 		p.Queued = true
 		t.join(c, s, from.queue, w)
 		return false
@@ -114,7 +114,7 @@ func (t *Traffic) passesAtOnce(c *sim.Context, s *junction, from *link, w *waite
 	if p.Passed == 1 || p.Passed == math.MaxUint16 {
 		t.current(c, s, &s.Queues[from.queue]).addPassed(p, p.Passed-1)
 	}
-	p.Open = from.signal.afterGreen(now, from.headway)
+	p.Open = t.openAfter(from, now)
 	t.enter(c, s, w)
 	return true
 }
@@ -124,7 +124,7 @@ func (t *Traffic) depart(c *sim.Context, s *junction, j journey) {
 	t.driving.Add(c, 1)
 	w := waiter{Journey: j, Arrived: c.Now(), Next: j.Vehicle.Link}
 	k := s.Entries + t.links[w.Next].exit
-	if slices.Contains(s.Busy, k) || !t.hasRoom(s, w.Next) {
+	if slices.Contains(s.Busy, k) || !t.hasRoom(s, w.Next, c.Now()) {
 		t.join(c, s, k, &w)
 		return
 	}
@@ -144,8 +144,17 @@ func (t *Traffic) join(c *sim.Context, s *junction, k int32, w *waiter) {
 	}
 }
 
-func (t *Traffic) hasRoom(s *junction, link int32) bool {
-	return link == noLink || s.port(t.links[link].exit).Room > 0
+func (t *Traffic) hasRoom(s *junction, link int32, now sim.Time) bool {
+	return link == noLink || t.freeRoom(s, &t.links[link], now) > 0
+}
+
+// freeRoom returns how many vehicles may take an exit of a junction now.
+func (t *Traffic) freeRoom(s *junction, exit *link, now sim.Time) int32 {
+	room := s.port(exit.exit).Room
+	if exit.timetable != 0 {
+		return t.roomInPhase(exit, room, now)
+	}
+	return room
 }
 
 // linkOf returns the link that ends at queue k, or nil for a driveway. The queue must not be empty.
@@ -157,20 +166,26 @@ func (t *Traffic) linkOf(s *junction, k int32) *link {
 }
 
 // due returns the first time from now on at which the first vehicle of a queue may leave. While
-// that vehicle lacks room, due looks for a gridlock, and returns when to look again.
+// that vehicle lacks room, due looks for a detour or a gridlock, and returns when to look again.
 func (t *Traffic) due(c *sim.Context, s *junction, k int32) sim.Time {
 	q := &s.Queues[k]
 	from := t.linkOf(s, k)
-	hasRoom := t.hasRoom(s, q.Waiting[0].Next)
+	w, now := &q.Waiting[0], c.Now()
+	if w.Guest == 0 && t.meetsClosure(w, now) {
+		t.detour(c, w, from)
+	}
+	hasRoom := t.hasRoom(s, w.Next, now)
 	switch {
 	case from == nil && hasRoom:
-		return c.Now()
-	case from == nil:
-		return sim.Never
+		return now
 	case hasRoom:
-		return from.signal.greenFrom(max(s.port(k).Open, c.Now()))
+		return from.signal.greenFrom(max(s.port(k).Open, now))
 	}
-	return t.probeIfDue(c, q, s.port(k).Open)
+	change := t.nextChange(&t.links[w.Next], now)
+	if from == nil || t.meetsClosure(w, now) {
+		return change
+	}
+	return min(change, t.probeIfDue(c, q, s.port(k).Open))
 }
 
 // serve releases every vehicle that may leave now, and schedules the next call.
@@ -214,7 +229,7 @@ func (t *Traffic) shareOf(s *junction, k int32) sim.Duration {
 func (t *Traffic) release(c *sim.Context, s *junction, k int32, share sim.Duration) {
 	from := t.linkOf(s, k)
 	w := s.take(k, 0)
-	if w.Next != noLink && s.port(t.links[w.Next].exit).Room == 1 {
+	if w.Next != noLink && t.freeRoom(s, &t.links[w.Next], c.Now()) == 1 {
 		next := &t.links[w.Next]
 		x := s.contest(next.exit)
 		x.Clock = share
@@ -222,7 +237,7 @@ func (t *Traffic) release(c *sim.Context, s *junction, k int32, share sim.Durati
 	}
 	t.notePassage(c, s, k, &w)
 	if from != nil {
-		s.port(k).Open = from.signal.afterGreen(c.Now(), from.headway)
+		s.port(k).Open = t.openAfter(from, c.Now())
 		t.vacate(c, from, 1)
 	}
 	t.enter(c, s, &w)
@@ -277,7 +292,7 @@ func (t *Traffic) sendOn(c *sim.Context, w *waiter) {
 	default:
 		next := &t.links[w.Next]
 		v.Link = w.Next
-		t.arrival.send(c, t.entityOf(next.to), next.time, &w.Journey)
+		t.arrival.send(c, t.entityOf(next.to), t.timeOn(next, c.Now()), &w.Journey)
 	}
 }
 
@@ -291,7 +306,8 @@ func (t *Traffic) vacate(c *sim.Context, l *link, room int32) {
 func (t *Traffic) takeVacancy(c *sim.Context, s *junction, v vacancy) {
 	p := s.port(v.Exit)
 	p.Room += v.Room
-	if p.Room <= v.Room && len(s.Busy) > 0 {
+	// A timetable can withhold room, so a vehicle may be waiting although the exit was not full.
+	if len(s.Busy) > 0 && (p.Room <= v.Room || t.schedule != nil) {
 		t.serve(c, s)
 	}
 }

@@ -199,7 +199,7 @@ func (t *Traffic) endInterval(c *sim.Context, s *junction, _ sim.None) {
 				To:       t.names[here],
 				Start:    t.Interval.Mul(int64(interval)).Seconds(),
 				Vehicles: was.Left,
-				Time:     t.meanTime(l, was),
+				Time:     t.meanTime(l, was, t.windowOf(interval)),
 				Queue:    was.Longest,
 			})
 		}
@@ -214,14 +214,15 @@ func (t *Traffic) endInterval(c *sim.Context, s *junction, _ sim.None) {
 
 // meanTime returns the mean travel time in seconds of the vehicles that have left a link. If all
 // vehicles are still waiting, it assumes a wait of one interval.
-func (t *Traffic) meanTime(l *link, sum tally) float64 {
+func (t *Traffic) meanTime(l *link, sum tally, w Window) float64 {
+	driving := t.meanDrivingTime(l, w)
 	switch {
 	case sum.Left > 0:
-		return (l.time + sum.LeftWait/sim.Duration(sum.Left)).Seconds()
+		return (driving + sum.LeftWait/sim.Duration(sum.Left)).Seconds()
 	case sum.Longest > 0:
-		return (l.time + t.Interval).Seconds()
+		return (driving + t.Interval).Seconds()
 	}
-	return l.time.Seconds()
+	return driving.Seconds()
 }
 
 func (t *Traffic) noteGridlock(c *sim.Context, s *junction, w *waiter, links int32) {

@@ -36,6 +36,8 @@ type Options struct {
 	Network *streets.Network
 	// Signals is empty, or holds the plan of each link.
 	Signals []Signal
+	// Changes holds the changes that last for a time. Network has the other changes already.
+	Changes []Change
 	// Spacing is the length of a lane that a vehicle takes in a jam, in metres.
 	Spacing float64
 	// Patience is how long the first vehicle of a link waits for room before it looks for a
@@ -65,6 +67,8 @@ type Traffic struct {
 	builder *sim.Builder
 	links   []link
 	router  *Router
+	// schedule is nil unless links change for a time.
+	schedule *schedule
 	// trips is ordered by origin and departure. The trips from junction j start at firstTrip[j].
 	trips     []Trip
 	firstTrip []int32
@@ -96,12 +100,31 @@ type link struct {
 	// among the queues of the junction at its end.
 	exit, queue int32
 	room        int32
+	// timetable is the link's index in schedule.timetables, or 0 if the link never changes.
+	timetable int32
+	pace
+	// signal is nil without lights.
+	signal *Signal
+}
+
+// pace holds the times in which vehicles pass a link.
+type pace struct {
 	// time is the driving time from the start of the link to its queue.
 	time sim.Duration
 	// headway is the least time between two vehicles that leave the link.
 	headway sim.Duration
-	// signal is nil without lights.
-	signal *Signal
+}
+
+func paceOf(l *streets.Link) pace {
+	return pace{time: max(bounded(l.FreeTime), Reaction), headway: max(bounded(1/l.Capacity), 1)}
+}
+
+func (t *Traffic) roomOf(l *streets.Link) int32 {
+	// Even a short link needs room for all vehicles that are under way at full capacity. Otherwise
+	// the room would limit the flow.
+	underWay := math.Ceil(l.Capacity * (paceOf(l).time + Reaction).Seconds())
+	inJam := math.Floor(l.Length * l.Lanes / t.Spacing)
+	return int32(min(max(inJam, underWay+1), MaxTrips))
 }
 
 func bounded(seconds float64) sim.Duration { return sim.FromSeconds(min(seconds, longest)) }
@@ -133,24 +156,26 @@ func New(o Options, trips []Trip, assigned *Assignment) *Traffic {
 			l.time = max(bounded(assigned.Times[i]), Reaction)
 			continue
 		}
-		l.time = max(bounded(given.FreeTime), Reaction)
-		l.headway = max(bounded(1/given.Capacity), 1)
-		// Even a short link needs room for all vehicles that are under way at full capacity.
-		// Otherwise the room would limit the flow.
-		underWay := math.Ceil(given.Capacity * (l.time + Reaction).Seconds())
-		inJam := math.Floor(given.Length * given.Lanes / o.Spacing)
-		l.room = int32(min(max(inJam, underWay+1), MaxTrips))
+		l.pace = paceOf(given)
+		l.room = t.roomOf(given)
 		if len(o.Signals) > 0 && o.Signals[i].Green < o.Signals[i].Cycle {
 			l.signal = &o.Signals[i]
 		}
 	}
-	t.router = NewRouter(o.Team, net, func(i int) float64 { return t.DrivingTime(i) + t.MeanWait(i) })
+	t.schedule = t.newSchedule()
+	t.router = NewRouter(o.Team, net, func(i int) float64 {
+		if net.Links[i].Closed {
+			return math.Inf(1)
+		}
+		return t.DrivingTime(i) + t.MeanWait(i)
+	})
 	t.router.omitsDistance = o.Earlier
 	t.orderTrips()
 	return t
 }
 
-// DrivingTime returns the seconds that a vehicle takes from the start of a link to its queue.
+// DrivingTime returns the seconds that a vehicle takes from the start of a link to its queue. If
+// the link changes for a time, DrivingTime returns the least time.
 func (t *Traffic) DrivingTime(link int) float64 { return t.links[link].time.Seconds() }
 
 // MeanWait returns the seconds that a lone vehicle waits at the lights of a link, on average.

@@ -67,6 +67,7 @@ func (t *Traffic) queryOf(index int32) query {
 	return query{
 		first: t.router.exits[trip.From], to: trip.To, onto: noLink,
 		salt: uint32(trip.index+1) * 0x9e3779b9, depart: int64(trip.Depart) / int64(sim.Millisecond),
+		schedule: t.schedule,
 	}
 }
 

@@ -1,6 +1,8 @@
 package platforms
 
 import (
+	"math"
+
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/geo"
 	"github.com/simnode/simnode/internal/geo/streets"
@@ -16,6 +18,9 @@ type roadsSettings struct {
 	For   string        `default:"cars" enum:"cars,bicycles,walking" doc:"which of a map's ways are used, and by which rules"`
 	tntpSettings
 	demandSettings
+	Changes    scenario.Node `optional:"yes" doc:"a list of changes to links: each chooses them by name, way, link, area or at, sets closed, lanes, capacity, speed or speed_limit, and may last from a time, until a time or for a while"`
+	Flows      scenario.Node `optional:"yes" doc:"links whose vehicles are results, by the name of the result; they are chosen as for changes"`
+	Counts     scenario.Node `optional:"yes" doc:"a table of counted vehicles and their links, with which the traffic is compared"`
 	Signals    scenario.Node `optional:"yes" doc:"a table of plans with junction, from, cycle, green and start; or none, to ignore the map's lights"`
 	Cycle      sim.Duration  `default:"1 min" min:"10 s" max:"1 h" doc:"the cycle of the lights that have no plan in that table"`
 	Spacing    float64       `default:"7.5 m" unit:"m" min:"0.1 m" doc:"the length of a lane that a vehicle takes in a jam"`
@@ -39,7 +44,7 @@ func roadsService() platform.Part {
 			"and links that compete for room share it by their capacities. A driver whose roads are this service queues with the traffic. " +
 			"The results are the service's trips, arrived, under_way, without_route, not_started, trip_time, trip_time_median, " +
 			"trip_time_p90, trip_time_p95, distance and gridlocks, and with iterations " +
-			"also first_trip_time and gap.",
+			"also first_trip_time and gap. Its flows are results too, and counts add geh and geh_below_5.",
 		Example: "{is: roads, file: town.osm.pbf, trips: 20000}",
 	}, installRoads)
 }
@@ -76,7 +81,8 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 		return
 	}
 	reader := newDemandReader(slot, m, &set.demandSettings)
-	traffic := newTraffic(slot, set, reader)
+	links := newLinkChooser(w, m)
+	traffic := newTraffic(slot, set, reader, readChanges(slot, set, links))
 	if traffic == nil {
 		return
 	}
@@ -86,21 +92,33 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 	m.streets.traffic = traffic
 	maps.services[slot.Name()] = m
 	slot.Delays(roads.Reaction)
-	for _, r := range traffic.Results() {
+	results := traffic.Results()
+	counts := roads.Counts{Traffic: traffic, List: readCounts(set, links, reader.demand.Hours())}
+	if counts.List != nil {
+		results = append(results, counts.Results()...)
+	}
+	for _, r := range results {
 		slot.Result(r.Name, r.Unit, r.Of)
 	}
+	addFlows(slot, set, links, traffic)
 	add = func() {
 		traffic.Add(slot.Builder(), w.Lookahead())
 		traffic.Draw(m.net, m.streets.linkOf)
+		if counts.List != nil {
+			counts.AddFile(slot.Builder())
+		}
 	}
 }
 
 // newTraffic returns the traffic of a service, or nil if it has reported an error.
-func newTraffic(slot *platform.Slot, set *roadsSettings, reader *demandReader) *roads.Traffic {
-	net := reader.roads.streets.Streets
+func newTraffic(
+	slot *platform.Slot, set *roadsSettings, reader *demandReader, changes []roads.Change,
+) *roads.Traffic {
+	net, timed := roads.Apply(reader.roads.streets.Streets, changes)
 	o := roads.Options{
 		Name:       slot.Name(),
 		Network:    net,
+		Changes:    timed,
 		Spacing:    set.Spacing,
 		Patience:   set.Patience,
 		Interval:   set.Interval,
@@ -134,6 +152,7 @@ func newTraffic(slot *platform.Slot, set *roadsSettings, reader *demandReader) *
 	if !fitToRun(slot, &o, demand) {
 		return nil
 	}
+	warnOfLateChanges(slot, timed, o.Period)
 	if o.Iterations == 1 {
 		warnOfUnused(slot, "there is only one iteration", "planners")
 	}
@@ -152,6 +171,9 @@ func assign(
 	warnOfUnused(slot, "delays come from functions", "signals", "cycle", "spacing", "patience",
 		"iterations")
 	assigned, err := roads.Assign(net, demand, func(l *streets.Link) float64 {
+		if l.Closed {
+			return math.Inf(1)
+		}
 		return fp.Unfused(l.Toll*set.TollCost.Seconds()) + fp.Unfused(l.Length*set.LengthCost)
 	}, set.Gap)
 	if err != nil {

@@ -104,6 +104,8 @@ type Link struct {
 	B, Power float64
 	// Toll is in the unit of the file.
 	Toll float64
+	// Closed is set only by the changes of a scenario. Readers leave closed roads out.
+	Closed bool
 	// Ways lists the IDs of the ways of OpenStreetMap along the link, if the file has them.
 	Ways []int64
 	// Island is set if the link lies outside the largest connected part of an extract.

@@ -1,0 +1,99 @@
+package roads
+
+import (
+	"fmt"
+	"io"
+	"math"
+	"strings"
+
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+)
+
+// goodFit is the GEH below which planners accept a simulated flow.
+const goodFit = 5
+
+// Count is the number of vehicles that were counted at a section of the real roads.
+type Count struct {
+	Section
+	// Row is the count's row in its table, from 1.
+	Row      int
+	Name     string
+	Vehicles float64
+	// Hours is the time that Vehicles stands for.
+	Hours float64
+}
+
+// Counts compares the traffic with counts.
+type Counts struct {
+	Traffic *Traffic
+	List    []Count
+}
+
+// compare returns the simulated vehicles and the GEH of each count.
+func (c *Counts) compare(f *sim.Final) (simulated, distances []float64) {
+	sections := make([]Section, len(c.List))
+	for i, count := range c.List {
+		sections[i] = count.Section
+	}
+	simulated = c.Traffic.Flows(f, sections...)
+	for i, count := range c.List {
+		distances = append(distances, geh(simulated[i]/count.Hours, count.Vehicles/count.Hours))
+	}
+	return simulated, distances
+}
+
+// geh returns Geoffrey E. Havers's measure of the distance between two flows in vehicles an hour.
+func geh(simulated, counted float64) float64 {
+	if simulated == counted {
+		return 0
+	}
+	return math.Abs(simulated-counted) * math.Sqrt(2/(simulated+counted))
+}
+
+// Results lists the measures of the fit.
+func (c *Counts) Results() []Result {
+	meanOf := func(name string, value func(geh float64) float64) Result {
+		return Result{Name: name, Of: func(f *sim.Final) float64 {
+			f.WholeRun(c.Traffic.Name + "." + name)
+			_, distances := c.compare(f)
+			sum := 0.0
+			for _, d := range distances {
+				sum += value(d)
+			}
+			return sum / float64(len(distances))
+		}}
+	}
+	return []Result{
+		meanOf("geh", func(geh float64) float64 { return geh }),
+		meanOf("geh_below_5", func(geh float64) float64 {
+			if geh < goodFit {
+				return 1
+			}
+			return 0
+		}),
+	}
+}
+
+// AddFile adds a table of the counts and their simulated values to the run's output.
+func (c *Counts) AddFile(b *sim.Builder) {
+	b.File(strings.Map(inFileName, strings.ToLower(c.Traffic.Name))+"_counts.csv", c.write)
+}
+
+func (c *Counts) write(f *sim.Final, w io.Writer) error {
+	simulated, distances := c.compare(f)
+	text := []byte("row,name,links,start_s,hours,counted,simulated,geh\n")
+	for i, count := range c.List {
+		var keys []string
+		for _, link := range count.Links {
+			keys = append(keys, c.Traffic.Key(int(link)))
+		}
+		text = fmt.Appendf(text, "%d,", count.Row)
+		text = append(record.AppendCSVText(text, []byte(count.Name)), ',')
+		text = record.AppendCSVText(text, []byte(strings.Join(keys, " ")))
+		text = fmt.Appendf(text, ",%g,%g,%g,%g,%g\n", count.From.Seconds(), count.Hours,
+			count.Vehicles, thousandths(simulated[i]), thousandths(distances[i]))
+	}
+	_, err := w.Write(text)
+	return err
+}

@@ -1,0 +1,272 @@
+package platforms
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/internal/roads"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// linkChoice holds the keys by which a scenario chooses links. A chosen link meets all the
+// conditions that are given.
+type linkChoice struct {
+	Name    []string      `optional:"yes"`
+	Way     []string      `optional:"yes"`
+	Link    []string      `optional:"yes"`
+	Area    platform.Area `optional:"yes"`
+	At      sim.Vec       `optional:"yes"`
+	Heading float64       `optional:"yes" unit:"deg"`
+}
+
+// choicePlace tells where a linkChoice was written, in a mapping or in a row of a table.
+type choicePlace struct {
+	has func(key string) bool
+	// at returns the place of a key, for reports.
+	at func(key string) scenario.Node
+}
+
+func inMapping(mapping scenario.Node) choicePlace {
+	return choicePlace{func(key string) bool { return mapping.Get(key).Exists() }, mapping.Get}
+}
+
+const (
+	// besideRoad is how far a position may lie from the road that it stands for, in metres.
+	besideRoad = 100
+	// widestStreet is how far apart the two carriageways of a street may be, in metres.
+	widestStreet = 40
+)
+
+// linkChooser finds the links of a service that a linkChoice stands for.
+type linkChooser struct {
+	world *platform.World
+	roads *roadMap
+	net   *geo.Streets
+	// These maps are nil until the first choice.
+	byName, byWay, byKey map[string][]int32
+}
+
+func newLinkChooser(w *platform.World, m *roadMap) *linkChooser {
+	return &linkChooser{world: w, roads: m, net: m.streets.Streets}
+}
+
+// streetName returns the form in which the names of streets are compared.
+func streetName(name string) string { return strings.ToLower(strings.TrimSpace(name)) }
+
+func (c *linkChooser) index() {
+	if c.byKey != nil {
+		return
+	}
+	c.byName = map[string][]int32{}
+	c.byWay = map[string][]int32{}
+	c.byKey = map[string][]int32{}
+	exits := streets.Exits(c.net)
+	for i := range int32(len(c.net.Links)) {
+		l := &c.net.Links[i]
+		c.byKey[roads.Key(c.net, exits, i)] = []int32{i}
+		if name := streetName(l.Name); name != "" {
+			c.byName[name] = append(c.byName[name], i)
+		}
+		for _, id := range l.Ways {
+			way := strconv.FormatInt(id, 10)
+			c.byWay[way] = append(c.byWay[way], i)
+		}
+	}
+}
+
+// choose returns the chosen links in ascending order, or nil if it has reported an error.
+func (c *linkChooser) choose(choice *linkChoice, place choicePlace) []int32 {
+	if !slices.ContainsFunc([]string{"name", "way", "link", "area", "at"}, place.has) {
+		place.at("name").Errorf("choose them by name, way, link, area or at", "no links are chosen")
+		return nil
+	}
+	c.index()
+	var lists [][]int32
+	for _, key := range []string{"name", "way", "link"} {
+		if !place.has(key) {
+			continue
+		}
+		list, ok := c.lookUp(choice, key, place.at(key))
+		if !ok {
+			return nil
+		}
+		lists = append(lists, list)
+	}
+	meets := func(link int32) bool {
+		for _, list := range lists {
+			if _, listed := slices.BinarySearch(list, link); !listed {
+				return false
+			}
+		}
+		return !place.has("area") || c.passesThrough(link, choice.Area)
+	}
+	if place.has("at") {
+		return c.near(choice, place, meets)
+	}
+	candidates := c.all
+	if len(lists) > 0 {
+		candidates = slices.Values(lists[0])
+	}
+	var chosen []int32
+	for link := range candidates {
+		if meets(link) && (!place.has("heading") || isAlong(c.course(link), choice.Heading)) {
+			chosen = append(chosen, link)
+		}
+	}
+	if chosen == nil {
+		keys := []string{"heading", "area", "link", "way", "name"}
+		place.at(keys[slices.IndexFunc(keys, place.has)]).Errorf(
+			"a link must meet all the conditions; the run's file of links shows where they are",
+			"no link is chosen")
+	}
+	return chosen
+}
+
+func (c *linkChooser) all(yield func(link int32) bool) {
+	for link := range int32(len(c.net.Links)) {
+		if !yield(link) {
+			return
+		}
+	}
+}
+
+// lookUp returns the links that have any of a choice's names, ways or keys, in ascending order.
+func (c *linkChooser) lookUp(choice *linkChoice, key string, at scenario.Node) ([]int32, bool) {
+	values := map[string][]string{"name": choice.Name, "way": choice.Way, "link": choice.Link}[key]
+	var links []int32
+	for _, value := range values {
+		var found []int32
+		switch key {
+		case "name":
+			found = c.byName[streetName(value)]
+		case "way":
+			found = c.byWay[strings.TrimLeft(value, "way/ ")]
+		default:
+			found = c.byKey[value]
+		}
+		if found == nil {
+			at.Errorf(c.help(key, value), "the roads have no %s %q", key, value)
+			return nil, false
+		}
+		links = append(links, found...)
+	}
+	slices.Sort(links)
+	return slices.Compact(links), true
+}
+
+// help says what to write instead of an unknown name, way or key.
+func (c *linkChooser) help(key, value string) string {
+	const listed = "the run's file of links lists "
+	switch {
+	case key == "link":
+		return "write its junctions as in " + roads.Key(c.net, streets.Exits(c.net), 0) + "; " +
+			listed + "the keys"
+	case key == "way" && len(c.byWay) == 0:
+		return "only roads from OpenStreetMap have ways; use name or link"
+	case key == "way":
+		return "is the way open to this traffic? " + listed + "the ways"
+	}
+	near := spelling.Nearest(streetName(value), slices.Sorted(maps.Keys(c.byName)))
+	if near == "" {
+		return listed + "the names"
+	}
+	return "did you mean " + strconv.Quote(c.net.Links[c.byName[near][0]].Name) + "?"
+}
+
+// passesThrough reports whether any part of a link lies in an area.
+func (c *linkChooser) passesThrough(link int32, area platform.Area) bool {
+	shape := c.net.Links[link].Shape
+	for i := 1; i < len(shape); i++ {
+		piece := c.world.Space().Toward(shape[i-1], shape[i], 1, 0)
+		if c.world.Contains(area, shape[i-1]) || c.world.NextCrossing(area, piece, 0) < piece.Stop {
+			return true
+		}
+	}
+	return false
+}
+
+// course returns the direction from the start of a link to its end, in degrees.
+func (c *linkChooser) course(link int32) float64 {
+	shape := c.net.Links[link].Shape
+	return c.world.Bearing(shape[0], shape[len(shape)-1])
+}
+
+// isAlong reports whether two courses differ by less than a right angle.
+func isAlong(a, b float64) bool { return math.Abs(math.Remainder(a-b, 360)) < 90 }
+
+func (c *linkChooser) isBesideRoad(at sim.Vec) bool {
+	return c.roads.nearestLink(at, func(int32, float64) bool { return true }).distance <= besideRoad
+}
+
+// near returns the link that is nearest to a choice's position. Without a heading, it also returns
+// the opposite direction of that street, which may be a carriageway of its own.
+func (c *linkChooser) near(choice *linkChoice, place choicePlace, meets func(int32) bool) []int32 {
+	hasHeading := place.has("heading")
+	first := c.roads.nearestLink(choice.At, func(link int32, course float64) bool {
+		return meets(link) && (!hasHeading || isAlong(course, choice.Heading))
+	})
+	if first.distance > besideRoad {
+		place.at("at").Errorf("are both in the same coordinates? is the heading right?",
+			"no such link passes within %d m of this position", besideRoad)
+		return nil
+	}
+	if hasHeading {
+		return []int32{first.link}
+	}
+	opposite := c.roads.nearestLink(choice.At, func(link int32, course float64) bool {
+		isOpposite := math.Abs(math.Remainder(course-first.course, 360)) > 150
+		return isOpposite && c.net.Links[link].Name == c.net.Links[first.link].Name && meets(link)
+	})
+	if opposite.distance > first.distance+widestStreet || opposite.link == first.link {
+		return []int32{first.link}
+	}
+	return []int32{min(first.link, opposite.link), max(first.link, opposite.link)}
+}
+
+// section returns the cross-section of the chosen links, or false if it has reported an error. The
+// vehicles of a street are their mean along it, for each direction. Links that are chosen by their
+// keys add up.
+func (c *linkChooser) section(choice *linkChoice, place choicePlace) (roads.Section, bool) {
+	links := c.choose(choice, place)
+	if links == nil {
+		return roads.Section{}, false
+	}
+	s := roads.Section{Links: links, Weights: slices.Repeat([]float64{1}, len(links))}
+	if place.has("link") || place.has("at") {
+		return s, true
+	}
+	length := func(link int32) float64 { return max(c.net.Links[link].Length, atNode) }
+	longest := links[0]
+	for _, link := range links {
+		if length(link) > length(longest) {
+			longest = link
+		}
+	}
+	isForward := func(link int32) bool { return isAlong(c.course(link), c.course(longest)) }
+	total := map[bool]float64{}
+	for _, link := range links {
+		total[isForward(link)] += length(link)
+	}
+	for i, link := range links {
+		s.Weights[i] = length(link) / total[isForward(link)]
+	}
+	return s, true
+}
+
+// describe returns the number and length of some links, for a note.
+func (c *linkChooser) describe(links []int32) string {
+	metres := 0.0
+	for _, link := range links {
+		metres += c.net.Links[link].Length
+	}
+	return fmt.Sprintf("%d links (%.2f km)", len(links), metres/1000)
+}
