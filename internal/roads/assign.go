@@ -88,7 +88,7 @@ func Assign(
 	}
 	a.Flows = make([]float64, n)
 	a.Times = make([]float64, n)
-	a.Seconds = float64(d.busyHours()) * 3600
+	a.Seconds = float64(d.BusyHours()) * 3600
 	// The router knows only which links are closed. The costs come with each query.
 	closures := make([]float64, n)
 	for i := range net.Links {

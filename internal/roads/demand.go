@@ -198,9 +198,9 @@ func (d *Demand) Hours() int {
 	return int(last/sim.Time(sim.Hour)) + 1
 }
 
-// busyHours returns the least number of hours, each from any time on, that hold all departures.
+// BusyHours returns the least number of hours, each from any time on, that hold all departures.
 // Every hour of the profile that has a weight counts, whether or not a trip was drawn in it.
-func (d *Demand) busyHours() int {
+func (d *Demand) BusyHours() int {
 	if d.Earlier {
 		return d.Hours()
 	}

@@ -48,6 +48,7 @@ func (t *Traffic) details(link int32, s *junction, now sim.Time) sim.DetailGroup
 		sim.NumberField("capacity", math.Round(given.Capacity*3600), "veh/h"),
 		sim.Field{Name: "from", Value: t.Network.Junctions[given.From].Name},
 		sim.Field{Name: "to", Value: t.Network.Junctions[given.To].Name},
+		sim.Field{Name: "key", Value: t.Key(int(link))},
 		sim.Field{Name: "link", Value: strconv.Itoa(int(link) + 1)})
 	if len(given.Ways) > 0 {
 		var ways []string

@@ -33,6 +33,7 @@ func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 			link := linkOf[a.Edge]
 			return t.load(link, float64(len(s.Queues[t.links[link].queue].Waiting)))
 		},
+		Closed: func(a sim.Arc, at sim.Time) bool { return t.IsClosed(int(linkOf[a.Edge]), at) },
 		Details: func(a sim.Arc, s *junction, now sim.Time) sim.DetailGroup {
 			return t.details(linkOf[a.Edge], s, now)
 		},

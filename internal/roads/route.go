@@ -163,10 +163,18 @@ func (r *Router) costOf(q query, route []int32) (sum int64) {
 // Between returns the cheapest links that lead from the end of one link to the start of another.
 // The two links themselves may be closed.
 func (r *Router) Between(from, to int32) (route []int32, ok bool) {
+	return r.between(from, to, query{})
+}
+
+// between is Between with the time and the schedule of a query.
+func (r *Router) between(from, to int32, q query) (route []int32, ok bool) {
 	if slices.Contains(r.next(from), to) {
 		return nil, true
 	}
-	q := query{behind: []int32{from}, first: r.next(from), to: r.net.Links[to].From, onto: to}
+	q.behind = []int32{from}
+	q.first = r.next(from)
+	q.to = r.net.Links[to].From
+	q.onto = to
 	ok = r.find(q, func(found []int32, _ int64) { route = slices.Clone(found) })
 	return route, ok
 }

@@ -106,6 +106,8 @@ func (s *schedule) extraCost(link int32, enter int64) int64 {
 	return unreachable
 }
 
+func milliseconds(t sim.Time) int64 { return int64(t) / int64(sim.Millisecond) }
+
 // iterationAt returns the iteration in which a time of the run lies.
 func (t *Traffic) iterationAt(at sim.Time) int32 {
 	return int32(min(int64(at)/int64(t.Period), int64(t.Iterations-1)))
@@ -198,8 +200,9 @@ func (t *Traffic) meanDrivingTime(l *link, w Window) sim.Duration {
 // may turn round, and keeps its route if it is faster to wait. from is nil in a driveway.
 func (t *Traffic) detour(c *sim.Context, w *waiter, from *link) {
 	q := t.queryOf(w.Journey.Vehicle.trip())
-	q.depart = int64(t.intoIteration(c.Now())) / int64(sim.Millisecond)
+	q.depart = milliseconds(t.intoIteration(c.Now()))
 	if from != nil {
+		q.behind = []int32{w.Journey.Vehicle.Link}
 		allowed := t.router.next(w.Journey.Vehicle.Link)
 		q.first = slices.DeleteFunc(slices.Clone(t.router.exits[from.to]), func(exit int32) bool {
 			return t.links[exit].to != from.from && !slices.Contains(allowed, exit)

@@ -66,7 +66,7 @@ func (t *Traffic) queryOf(index int32) query {
 	trip := &t.trips[index]
 	return query{
 		first: t.router.exits[trip.From], to: trip.To, onto: noLink,
-		salt: uint32(trip.index+1) * 0x9e3779b9, depart: int64(trip.Depart) / int64(sim.Millisecond),
+		salt: uint32(trip.index+1) * 0x9e3779b9, depart: milliseconds(trip.Depart),
 		schedule: t.schedule,
 	}
 }

@@ -103,8 +103,8 @@ func (r *Router) distanceOf(v *vehicle) float64 {
 	return float64(uint32(v.Turns[0]>>turnWidth(r.next(v.Link)))) / distanceSteps
 }
 
-// divert returns a journey that continues by another route, which starts with the vehicle's current
-// link. The turn at the end of that link must not have been taken from j yet.
+// divert returns a journey that takes a route instead of j's current link and all that follow. The
+// turn at the end of that link must not have been taken from j yet.
 func (r *Router) divert(j journey, route []int32) journey {
 	ahead := r.net.Links[j.Vehicle.Link].Length
 	for link := r.turn(&j); link != noLink; link = r.turn(&j) {

@@ -1,6 +1,7 @@
 package platforms
 
 import (
+	"math"
 	"slices"
 
 	"github.com/simnode/simnode/platform"
@@ -108,6 +109,9 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 	slot.Moves(highest * roads.shortcut)
 	d.queueing = newQueueing(d, roads)
 	d.ways = roads.ways(func(edge int) float64 {
+		if roads.streets.link(edge).Closed {
+			return math.Inf(1)
+		}
 		if set.Path == "shortest" {
 			return roads.net.Edges()[edge].Length
 		}
@@ -161,7 +165,7 @@ func (d *driver) Go(p *platform.Platform, target sim.Vec) {
 		starts = roads.access(p.Position())
 		state.Join = roads.position(starts[0])
 	}
-	to, legs, ok := roads.between(starts, roads.access(target))
+	to, legs, ok := roads.between(starts, roads.access(target), p.Now())
 	if !ok {
 		if !d.noWay.Heard(p.Template()) {
 			p.Decline("%s finds no way from %s to %s: connect the roads, or add a rule \"on: %s.no_way\"",
@@ -222,7 +226,7 @@ func (d *driver) drive(p *platform.Platform) {
 			continue
 		}
 		if leg.Edge != offRoad {
-			speed = d.speedOn(int(leg.Edge), speed)
+			speed = d.speedOn(int(leg.Edge), speed, p.Now())
 		}
 		if leg.Edge != offRoad || distance > atNode {
 			state.On = leg.Edge + 1
@@ -243,8 +247,8 @@ func (d *driver) stand(p *platform.Platform, state *driverState) {
 }
 
 // speedOn returns the speed on the map, at which an edge takes as long as its length does.
-func (d *driver) speedOn(edge int, speed float64) float64 {
-	net, speed := d.ways.net, min(speed, d.ways.limits[edge])
+func (d *driver) speedOn(edge int, speed float64, now sim.Time) float64 {
+	net, speed := d.ways.net, min(speed, d.ways.limitAt(edge, now))
 	e := net.Edges()[edge]
 	if distance := d.ways.world.Space().Distance(net.Position(e.From), net.Position(e.To)); distance > 0 && e.Length > 0 {
 		return speed * (distance / e.Length)

@@ -79,11 +79,15 @@ func (m *roadMap) forDrivers(node scenario.Node) *roadMap {
 		return nil
 	}
 	m.buildIndex()
+	if m.nearest(m.net.Position(0), m.isUsable) == nil {
+		node.Errorf("leave some open", "all roads are closed")
+		return nil
+	}
 	parts, _ := m.net.Components(nil)
 	edges := m.net.Edges()
 	first := edges[0].From
 	for i, e := range edges {
-		if parts[e.From] != parts[first] && isConnected(m.streets.link(i)) {
+		if parts[e.From] != parts[first] && !m.streets.link(i).Island {
 			node.Warnf("roads join only where they share a vertex or a node",
 				"the roads are not all connected: none leads from %s to %s",
 				m.place(m.net.Position(first)), m.place(m.net.Position(e.From)))
@@ -93,7 +97,11 @@ func (m *roadMap) forDrivers(node scenario.Node) *roadMap {
 	return m
 }
 
-func isConnected(l *geo.Link) bool { return !l.Island }
+// isUsable reports whether a driver may join or leave the roads at an edge.
+func (m *roadMap) isUsable(edge int) bool {
+	l := m.streets.link(edge)
+	return !l.Island && !l.Closed
+}
 
 const (
 	// onRoad is how many metres from the line of a link a position still lies on the road.
@@ -105,13 +113,15 @@ const (
 
 // access returns the spots at which a driver joins or leaves the roads for a position.
 func (m *roadMap) access(position sim.Vec) []roadSpot {
-	spots := m.nearestOn(position, isConnected)
+	spots := m.nearest(position, m.isUsable)
 	at := m.flatten(position)
 	distance := m.distanceTo(spots[0], at)
 	if distance <= onRoad || !m.streets.link(spots[0].edge).NoFrontage {
 		return spots
 	}
-	street := m.nearestOn(position, func(l *geo.Link) bool { return isConnected(l) && !l.NoFrontage })
+	street := m.nearest(position, func(edge int) bool {
+		return m.isUsable(edge) && !m.streets.link(edge).NoFrontage
+	})
 	if street != nil && m.distanceTo(street[0], at) <= distance+frontageReach {
 		return street
 	}
@@ -125,7 +135,7 @@ func (m *roadMap) startsOn(edge int, position sim.Vec) []roadSpot {
 	edges := m.net.Edges()
 	// With traffic, the junction has already counted the driver into the link.
 	atJunction := here.share == 0 && m.streets.traffic == nil
-	others := slices.DeleteFunc(m.nearestOn(position, isConnected), func(s roadSpot) bool {
+	others := slices.DeleteFunc(m.nearest(position, m.isUsable), func(s roadSpot) bool {
 		otherExit := atJunction && s.edge != edge && edges[s.edge].From == edges[edge].From
 		return !otherExit && !m.isWayBack(s.edge, edge)
 	})

@@ -9,7 +9,6 @@ import (
 	"github.com/tidwall/rtree"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/geo"
 	"github.com/simnode/simnode/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
@@ -139,14 +138,9 @@ func (m *roadMap) project(edge int, at sim.Vec) (roadSpot, float64) {
 
 // nearest returns the spot that is nearest to a position, where the first edge wins a tie. It is
 // followed by the spots of other edges that pass through the same point, as when a street is listed
-// once for each direction.
-func (m *roadMap) nearest(position sim.Vec) []roadSpot {
-	return m.nearestOn(position, func(*geo.Link) bool { return true })
-}
-
-// nearestOn is nearest among the links that accept returns true for. It returns nil if there is no
-// such link.
-func (m *roadMap) nearestOn(position sim.Vec, accept func(*geo.Link) bool) []roadSpot {
+// once for each direction. Only the edges count that accept returns true for, and the result is nil
+// if there are none.
+func (m *roadMap) nearest(position sim.Vec, accept func(edge int) bool) []roadSpot {
 	at := m.flatten(position)
 	best := roadSpot{}
 	least := math.Inf(1)
@@ -154,7 +148,7 @@ func (m *roadMap) nearestOn(position sim.Vec, accept func(*geo.Link) bool) []roa
 	m.index.Nearby(func(low, high [2]float64, _ int, _ bool) float64 {
 		return fp.Norm(max(low[0]-at.X, 0, at.X-high[0]), max(low[1]-at.Y, 0, at.Y-high[1]))
 	}, func(_, _ [2]float64, edge int, toBox float64) bool {
-		if !accept(m.streets.link(edge)) {
+		if !accept(edge) {
 			return toBox <= least+atNode
 		}
 		spot, d := m.project(edge, at)

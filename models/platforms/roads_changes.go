@@ -103,7 +103,7 @@ func warnOfLateChanges(slot *platform.Slot, timed []roads.Change, period sim.Dur
 	for _, c := range timed {
 		if c.From >= sim.Time(period) {
 			slot.Setting("changes").Key().Warnf("times count from the start of the run, as departures do",
-				"a change starts at %v, when the traffic is over after %v", c.From, period)
+				"a change starts at %v, but the traffic is planned for only %v", c.From, period)
 			return
 		}
 	}

@@ -194,3 +194,24 @@ func TestChangesAndCountsRefuseWhatMakesNoSense(t *testing.T) {
 		onHighStreet(t, settings, "counts.csv", "count\n5\n").Refused(want)
 	}
 }
+
+func TestADriverHeedsChanges(t *testing.T) {
+	const van = `
+templates:
+  van:
+    parts: {move: {is: driver, roads: city, speed: 50 m/s}}
+    rules: [{on: start, do: "move.go(point(120 m, 0 m))"}, {on: move.arrived, do: "observe(arrival, now)"}]
+platforms: [{template: van, at: [0 m, 0 m]}]`
+	for change, want := range map[string]float64{
+		"closed: false":              120,
+		"closed: true":               300,
+		"closed: true, for: 1 h":     300,
+		"closed: true, for: 100 s":   160,
+		"speed: 5 m/s":               180,
+		"speed: 5 m/s, for: 1 h":     180,
+		"speed: 5 m/s, from: 10 min": 120,
+	} {
+		r := town(t, bridgeOrDetour, "changes: {link: a>t, "+change+"}", van).Run(2)
+		expectNear(t, "the arrival with "+change, r.Number("arrival.max"), want, 0.5)
+	}
+}

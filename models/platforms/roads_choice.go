@@ -60,7 +60,7 @@ func newLinkChooser(w *platform.World, m *roadMap) *linkChooser {
 }
 
 // streetName returns the form in which the names of streets are compared.
-func streetName(name string) string { return strings.ToLower(strings.TrimSpace(name)) }
+func streetName(name string) string { return spelling.CaselessKey(strings.TrimSpace(name)) }
 
 func (c *linkChooser) index() {
 	if c.byKey != nil {
@@ -72,7 +72,7 @@ func (c *linkChooser) index() {
 	exits := streets.Exits(c.net)
 	for i := range int32(len(c.net.Links)) {
 		l := &c.net.Links[i]
-		c.byKey[roads.Key(c.net, exits, i)] = []int32{i}
+		c.byKey[spelling.Key(roads.Key(c.net, exits, i))] = []int32{i}
 		if name := streetName(l.Name); name != "" {
 			c.byName[name] = append(c.byName[name], i)
 		}
@@ -149,9 +149,9 @@ func (c *linkChooser) lookUp(choice *linkChoice, key string, at scenario.Node) (
 		case "name":
 			found = c.byName[streetName(value)]
 		case "way":
-			found = c.byWay[strings.TrimLeft(value, "way/ ")]
+			found = c.byWay[strings.TrimPrefix(value, "way/")]
 		default:
-			found = c.byKey[value]
+			found = c.byKey[spelling.Key(value)]
 		}
 		if found == nil {
 			at.Errorf(c.help(key, value), "the roads have no %s %q", key, value)
@@ -203,15 +203,38 @@ func (c *linkChooser) course(link int32) float64 {
 // isAlong reports whether two courses differ by less than a right angle.
 func isAlong(a, b float64) bool { return math.Abs(math.Remainder(a-b, 360)) < 90 }
 
+// nearLink is a link near a position, with its course there in degrees.
+type nearLink struct {
+	link             int32
+	course, distance float64
+}
+
+// nearest returns the nearest link that accept returns true for. The distance is infinite if there
+// is no such link.
+func (c *linkChooser) nearest(at sim.Vec, accept func(link int32, course float64) bool) nearLink {
+	m := c.roads
+	m.buildIndex()
+	courseOf := func(edge int) float64 {
+		e := m.net.Edges()[edge]
+		return c.world.Bearing(m.net.Position(e.From), m.net.Position(e.To))
+	}
+	spots := m.nearest(at, func(edge int) bool { return accept(m.streets.linkOf[edge], courseOf(edge)) })
+	if spots == nil {
+		return nearLink{distance: math.Inf(1)}
+	}
+	edge := spots[0].edge
+	return nearLink{m.streets.linkOf[edge], courseOf(edge), m.distanceTo(spots[0], m.flatten(at))}
+}
+
 func (c *linkChooser) isBesideRoad(at sim.Vec) bool {
-	return c.roads.nearestLink(at, func(int32, float64) bool { return true }).distance <= besideRoad
+	return c.nearest(at, func(int32, float64) bool { return true }).distance <= besideRoad
 }
 
 // near returns the link that is nearest to a choice's position. Without a heading, it also returns
 // the opposite direction of that street, which may be a carriageway of its own.
 func (c *linkChooser) near(choice *linkChoice, place choicePlace, meets func(int32) bool) []int32 {
 	hasHeading := place.has("heading")
-	first := c.roads.nearestLink(choice.At, func(link int32, course float64) bool {
+	first := c.nearest(choice.At, func(link int32, course float64) bool {
 		return meets(link) && (!hasHeading || isAlong(course, choice.Heading))
 	})
 	if first.distance > besideRoad {
@@ -222,7 +245,7 @@ func (c *linkChooser) near(choice *linkChoice, place choicePlace, meets func(int
 	if hasHeading {
 		return []int32{first.link}
 	}
-	opposite := c.roads.nearestLink(choice.At, func(link int32, course float64) bool {
+	opposite := c.nearest(choice.At, func(link int32, course float64) bool {
 		isOpposite := math.Abs(math.Remainder(course-first.course, 360)) > 150
 		return isOpposite && c.net.Links[link].Name == c.net.Links[first.link].Name && meets(link)
 	})

@@ -93,9 +93,8 @@ func (r *countRow) choice(onEarth bool) (choice linkChoice, has map[string]bool)
 	return choice, has
 }
 
-// readCounts returns the counts of a service, or nil if it has none or has reported an error. A
-// count without a time stands for the given number of hours.
-func readCounts(set *roadsSettings, links *linkChooser, hours int) (counts []roads.Count) {
+// readCounts returns the counts of a service, or nil if it has none or has reported an error.
+func readCounts(set *roadsSettings, links *linkChooser, demand *roads.Demand) (counts []roads.Count) {
 	if !set.Counts.Exists() {
 		return nil
 	}
@@ -104,6 +103,7 @@ func readCounts(set *roadsSettings, links *linkChooser, hours int) (counts []roa
 		set.Counts.Errorf("add some rows, or remove the setting", "the table has no counts")
 	}
 	onEarth := links.world.Space().Spec().Kind == sim.Earth
+	hours := demand.BusyHours()
 	var outside []scenario.Node
 	for i, row := range rows {
 		cell := table.Cell(i, "count", "")

@@ -128,6 +128,14 @@ func (s *streetMap) meanWait(edge int) float64 {
 	return s.traffic.MeanWait(int(s.linkOf[edge]))
 }
 
+// limitAt returns the speed limit of an edge in m/s, which a change may lower for a time.
+func (m *roadMap) limitAt(edge int, now sim.Time) float64 {
+	if m.streets.traffic == nil {
+		return m.limits[edge]
+	}
+	return m.limits[edge] / m.streets.traffic.Slowdown(int(m.streets.linkOf[edge]), now)
+}
+
 // shareOfLink returns how far along its link a position on an edge lies, as a fraction.
 func (m *roadMap) shareOfLink(edge int32, at sim.Vec) float64 {
 	spot, _ := m.project(int(edge), m.flatten(at))
@@ -143,12 +151,14 @@ func (m *roadMap) shareOfLink(edge int32, at sim.Vec) float64 {
 // between chooses the cheapest route from any of starts to any of ends, along the allowed turns. It
 // returns the chosen end, and the legs up to the last node before it. There are no legs if the
 // route stays on one edge.
-func (w roadWays) between(starts, ends []roadSpot) (to roadSpot, legs []roadLeg, ok bool) {
+func (w roadWays) between(
+	starts, ends []roadSpot, now sim.Time,
+) (to roadSpot, legs []roadLeg, ok bool) {
 	least := math.Inf(1)
 	for _, start := range starts {
 		for _, end := range ends {
-			edges, found := w.edgesBetween(start, end)
-			cost := w.partOf(end) - w.partOf(start)
+			edges, delay, found := w.edgesBetween(start, end, now)
+			cost := w.partOf(end) - w.partOf(start) + delay
 			for _, e := range edges {
 				cost += w.cost(int(e))
 			}
@@ -174,8 +184,10 @@ func (w roadWays) between(starts, ends []roadSpot) (to roadSpot, legs []roadLeg,
 func (w roadWays) partOf(s roadSpot) float64 { return fp.Unfused(s.share * w.cost(s.edge)) }
 
 // edgesBetween returns the edges of the cheapest route between two spots, excluding the edge on
-// which the route ends.
-func (w roadWays) edgesBetween(from, to roadSpot) (edges []int32, ok bool) {
+// which the route ends. delay is the cost of the changes that the route meets if it starts now.
+func (w roadWays) edgesBetween(
+	from, to roadSpot, now sim.Time,
+) (edges []int32, delay float64, ok bool) {
 	s := w.streets
 	add := func(first, end int32) {
 		for e := first; e < end; e++ {
@@ -186,13 +198,13 @@ func (w roadWays) edgesBetween(from, to roadSpot) (edges []int32, ok bool) {
 	behind := (from.share - to.share) * w.course(from.edge).Length()
 	if first == last && (from.edge < to.edge || from.edge == to.edge && behind <= atNode) {
 		add(int32(from.edge), int32(to.edge))
-		return edges, true
+		return edges, 0, true
 	}
-	route, ok := w.router.Between(first, last)
+	route, delay, ok := s.traffic.Route(w.router, first, last, now)
 	add(int32(from.edge), s.firstEdge[first+1])
 	for _, link := range route {
 		add(s.firstEdge[link], s.firstEdge[link+1])
 	}
 	add(s.firstEdge[last], int32(to.edge))
-	return edges, ok
+	return edges, delay, ok
 }

@@ -236,13 +236,13 @@ func TestRandomRoadsAccountForEveryTrip(t *testing.T) {
 			seconds = 0
 		}
 		if !strings.Contains(settings, "iterations") && town.r.IntN(2) == 0 {
-			end = "end: 160 s"
+			end = "end: 140 s"
 		}
 		settings += town.changes(seconds, "closed: true", "closed: true", "lanes: 1", "lanes: 3", "capacity: 200/h", "speed: 9 km/h", "speed: 90 km/h")
 		c := town.study("town.osm", town.osm(true), town.table(town.trips(trips, 0.5), 0), settings, end)
 		r := c.Run(3)
 		r.Expect("city.trips", trips, 0)
-		r.Expect("city.under_way", trips-r.Number("city.arrived")-r.Number("city.without_route"), 0)
+		r.Expect("city.under_way", trips-r.Number("city.arrived")-r.Number("city.without_route")-r.Number("city.not_started"), 0)
 		if end == "" {
 			r.Expect("city.under_way", 0, 0)
 			driven := columnWhere(tablesOf(t, c)("city_trips"), "distance_m")

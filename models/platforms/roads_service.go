@@ -90,10 +90,11 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 		m.limits[e] = max(net.Links[link].Length, atNode) / traffic.DrivingTime(int(link))
 	}
 	m.streets.traffic = traffic
+	m.streets.Streets = traffic.Network // with the scenario's changes
 	maps.services[slot.Name()] = m
 	slot.Delays(roads.Reaction)
 	results := traffic.Results()
-	counts := roads.Counts{Traffic: traffic, List: readCounts(set, links, reader.demand.Hours())}
+	counts := roads.Counts{Traffic: traffic, List: readCounts(set, links, &reader.demand)}
 	if counts.List != nil {
 		results = append(results, counts.Results()...)
 	}
