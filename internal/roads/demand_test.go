@@ -93,7 +93,7 @@ func TestFlowCountsOnlyTheHoursWithDepartures(t *testing.T) {
 			d.Profile = c.profile
 			d.Add([]int32{0}, []int32{1}, 1, ByProfile)
 		}
-		if got := d.busyHours(); got != c.want {
+		if got := d.BusyHours(); got != c.want {
 			t.Errorf("%v has %d hours, want %d", c, got, c.want)
 		}
 	}

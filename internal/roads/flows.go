@@ -1,8 +1,6 @@
 package roads
 
 import (
-	"math"
-
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
