@@ -57,6 +57,9 @@ func (v *Viewer) road(ctx context.Context, d *description, q url.Values) (*roadA
 		from, to := at.ends(n, arc.Arc)
 		details := a.Arcs[i].DetailGroup
 		details.Fields = list(details.Fields)
+		if n.Style.Closed != nil && n.Style.Closed(arcOf(n, arc.Arc), a.At) {
+			details.Fields = slices.Insert(details.Fields, 0, sim.Field{Name: "closed", Value: "true"})
+		}
 		road.Directions = append(road.Directions, direction{
 			DetailGroup: details,
 			Course:      courseOf(n, arc.Arc),
@@ -89,13 +92,19 @@ func (d *description) placeOf(text string) (place, error) {
 	return p, nil
 }
 
-// ends returns the offsets from the place to the ends of an arc; see node.ArcNumber.
-func (p place) ends(n netdraw.Network, arc uint32) (from, to sim.Vec) {
-	a := n.Edges()[arc/2]
-	start, end := n.Points[a.From], n.Points[a.To]
-	if arc%2 == 1 {
-		start, end = end, start
+// arcOf returns the arc that has a number; see node.ArcNumber.
+func arcOf(n netdraw.Network, number uint32) sim.Arc {
+	a := n.Edges()[number/2]
+	if number%2 == 1 {
+		a.From, a.To = a.To, a.From
 	}
+	return a
+}
+
+// ends returns the offsets from the place to the ends of an arc.
+func (p place) ends(n netdraw.Network, arc uint32) (from, to sim.Vec) {
+	a := arcOf(n, arc)
+	start, end := n.Points[a.From], n.Points[a.To]
 	from = sim.Vec{X: p.east(start.X - p.x), Y: start.Y - p.y}
 	return from, sim.Vec{X: from.X + p.east(end.X-start.X), Y: end.Y - p.y}
 }

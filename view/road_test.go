@@ -77,14 +77,11 @@ func TestAClickOnARoadShowsItsNameFlowAndQueue(t *testing.T) {
 func TestARecordingHasItsRoadsAndTheirLoads(t *testing.T) {
 	s := highStreet(t, "record.tracks=[play]") // although it has no platform
 	bare := recordingOf(t, s, 1)
-	loaded := filepath.Join(t.TempDir(), "tracks.play")
-	file := must(os.Create(loaded))(t)
-	must(0, playback.CopyWithLoads(file, bare, must(s())(t), playback.Loads{0: {
+	loaded := withLoads(t, bare, s, sim.EdgeHistory{
 		Start:  sim.Time(sim.Hour),
 		Every:  sim.Minute,
 		Values: [][]float32{{0, 0, 0, 0}, {0.5, 0.5, 0.5, 0.5}},
-	}}))(t)
-	must(0, file.Close())(t)
+	})
 	live := frameOf(watch(t, s, 1), "edges=1")
 	for path, load := range map[string]string{bare: "", loaded: "0.5"} {
 		b := must(playing(t, path))(t)
@@ -102,4 +99,43 @@ func TestARecordingHasItsRoadsAndTheirLoads(t *testing.T) {
 			t.Errorf("the road is %+v with loads %v, want the load %q", north, f.edges[5], load)
 		}
 	}
+}
+
+func TestAClosedRoadIsShownAsClosedAlsoInARecording(t *testing.T) {
+	space := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 9, Y: 9}}}
+	s := custom(space, 2*sim.Minute, func(b *sim.Builder) {
+		net, _ := sim.DefineNetwork(b, sim.NetworkSpec{
+			Name:      "roads",
+			Nodes:     []string{"a", "b"},
+			Positions: []sim.Vec{{}, {X: 9}},
+			Edges:     []sim.Edge{{From: "a", To: "b", OneWay: true}},
+		})
+		junctions := sim.DefineKind[int](b, "junction", "")
+		id := sim.Add(junctions, sim.Vec{}, 0)
+		sim.DrawEdges(net, junctions, sim.EdgeStyle[int]{
+			Entity:  func(sim.Arc) sim.EntityID { return id },
+			Closed:  func(_ sim.Arc, at sim.Time) bool { return at >= sim.Time(sim.Minute) },
+			Details: func(sim.Arc, *int, sim.Time) sim.DetailGroup { return sim.DetailGroup{Name: "bridge"} },
+		})
+	})
+	history := sim.EdgeHistory{Every: sim.Minute, Values: [][]float32{{0}, {0}}}
+	played := must(playing(t, withLoads(t, recordingOf(t, s, 1), s, history)))(t)
+	for _, b := range []*bench{watch(t, s, 1), played} {
+		for minute, want := range []string{"", "true"} {
+			b.goTo(sim.Time(sim.Minute.Mul(int64(minute)) + sim.Second))
+			closed := ask[roadAnswer](b, "road", "at=1,0").Directions[0].value("closed")
+			dashed := frameOf(b, "edges=1").flags[0]&brokenForwards != 0
+			if closed != want || dashed != (want != "") {
+				t.Errorf("in minute %d, closed is %q and dashed %v, want %q", minute, closed, dashed, want)
+			}
+		}
+	}
+}
+
+// withLoads returns the path of a copy of a recording, whose first network has a history.
+func withLoads(t *testing.T, path string, s setup, h sim.EdgeHistory) string {
+	file := must(os.Create(filepath.Join(t.TempDir(), "tracks.play")))(t)
+	must(0, playback.CopyWithLoads(file, path, must(s())(t), playback.Loads{0: h}))(t)
+	must(0, file.Close())(t)
+	return file.Name()
 }

@@ -114,14 +114,16 @@ test("the clock names its iteration, and a road shows its traffic", async (t) =>
 test("a recording has the roads, their loads and the base map", async (t) => {
   const out = mkdtempSync(join(tmpdir(), "simnode-web-"));
   t.after(() => rmSync(out, { recursive: true }));
-  execFileSync(simnode(), [...oneMorning, "--tracks", "play", "--out", out], { stdio: "ignore" });
+  const record = ["--set", "params.mornings=2", "--tracks", "play", "--out", out];
+  execFileSync(simnode(), ["run", "city", ...record], { stdio: "ignore" });
   const server = await serve("view", out);
   t.after(server.stop);
   const view = await View.open(browser, server.url);
   await paints(view, 1, water);
   assert.match(await view.page.locator(".credit").textContent(), /OpenStreetMap/);
   await view.page.getByRole("checkbox", { name: "ambulance" }).uncheck();
-  await view.goTo("01:40:00");
+  await view.page.getByText("Only the last iteration has loads.").waitFor();
+  await view.goTo("iteration 2 of 2, 01:40:00");
   await paints(view, 2, full);
   assert.match(await (await clickRoad(view)).textContent(), /capacity.*mean load/);
   await photograph(view.page, "recorded-road", "body");

@@ -45,7 +45,7 @@ const pictures = [
   ["wolf-sheep", "wolf-sheep", "10 s", "tab=plots"],
   ["wildfire", "wildfire", "0d 05:00:00", ""],
   ["traffic", "traffic-town", "00:10:00", "theme=dark"],
-  ["city", "city", "0d 01:40:00", ""],
+  ["city", "city", "iteration 1 of 10, 01:40:00", ""],
   ["phold", "phold", "5 s", "select=8000"],
   ["rescue", "rescue", "00:50:00", "select=1"],
   ["harbour", "harbour", "2024-06-01 08:20:00", "select=1"],

@@ -202,7 +202,7 @@ func (t tiling) tile(i int, o Observed) string {
 	svg += fmt.Sprintf(`<svg %s viewBox="%d 0 %d %d"><use href="#observed"/>%s</svg>`,
 		frame, (worldmap.Width-t.width)/2, t.width, t.Height, discs)
 	if span := spans.Run(t.prog.Iterations()).Series(o.Name); span != "" {
-		const haloed = `font-size="120" stroke="#fff" stroke-width="40" paint-order="stroke"`
+		const haloed = `font-size="120" stroke="#fff" stroke-width="3" paint-order="stroke"`
 		svg += text(x+60, y+160, haloed, span)
 	}
 	svg += fmt.Sprintf(`<rect %s fill="none" %s/>`, frame, picture.Rule.Stroke())

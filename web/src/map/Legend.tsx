@@ -94,6 +94,9 @@ function NetworkKey({ scene, n }: { scene: Scene; n: number }) {
       {shown && scene.frame?.header.edges?.[n].too_many && <p class="muted">Zoom in to see the edges.</p>}
       {shown && scene.edges.anyBroken[n] && <div class="key"><Stroke colour={alarm} dashes="6 4" /> {network.max ? "closed" : "broken"}</div>}
       {shown && network.max > 0 && <Ramp title={scale.attribute} least={0} most={network.max} dark={page.dark} inks={loadInks(page.dark)} />}
+      {shown && network.max > 0 && about.recording && scene.frame?.edges[n]?.forwards.every(Number.isNaN) && (
+        <p class="muted">No load is recorded for this time.{about.iterations && " Only the last iteration has loads."}</p>
+      )}
       {shown && !network.max && !scale.empty && <Ramp title={scale.attribute} least={scale.least} most={scale.most} dark={page.dark} />}
     </>
   );

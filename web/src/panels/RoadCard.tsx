@@ -26,7 +26,7 @@ export function RoadCard({ scene: { run, road } }: { scene: Scene }): JSX.Elemen
         <h2 class="grow">{title}</h2>
         <IconButton icon="close" label="Deselect" onClick={() => run.page.select([])} />
       </div>
-      {answer ? <p class="muted">at {run.time(answer.time.s, 0)}</p> : <Pending feed={road.feed} />}
+      {answer ? <p class="muted">{run.time(answer.time.s, 0)}</p> : <Pending feed={road.feed} />}
       {answer?.directions.map(({ fields, heading_deg }, i) => (
         <Section key={i} title={bounds[Math.round(heading_deg / 45) % bounds.length]} open>
           <Fields run={run} fields={fields} />

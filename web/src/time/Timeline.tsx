@@ -35,7 +35,7 @@ export function Timeline({ run }: { run: Run }) {
       <div ref={track} class="track" role="slider" tabIndex={0} aria-label="Timeline"
         aria-valuemin={0} aria-valuemax={length} aria-valuenow={state.now.s} aria-valuetext={run.time(state.now.s, 0)}
         onPointerMove={(e) => setPointed(timeAt(e))} onPointerLeave={() => setPointed(undefined)}
-        onClick={(e) => run.goTo(exactTime(timeAt(e), run.about.end.s))} onKeyDown={(e) => onKey(e, run, lanes)}>
+        onClick={(e) => run.goTo(exactTime(timeAt(e), Math.max(run.about.end.s, run.length)))} onKeyDown={(e) => onKey(e, run, lanes)}>
         <div class="bar">
           <div class="reached" style={{ width: at(state.reached.s) }} />
           <div class="passed" style={{ width: at(state.now.s) }} />
@@ -100,7 +100,7 @@ function onKey(e: KeyboardEvent, run: Run, lanes: Lane[]): void {
   };
   if (e.key in times && !e.altKey && !e.metaKey) {
     e.preventDefault();
-    void run.goTo(exactTime(times[e.key], run.about.end.s));
+    void run.goTo(exactTime(times[e.key], Math.max(run.about.end.s, run.length)));
   } else if (e.key === "[" || e.key === "]") {
     const marks = lanes.flatMap((lane) => lane.marks).sort((a, b) => a.time.s - b.time.s);
     const mark = e.key === "[" ? marks.findLast((m) => m.time.s < now) : marks.find((m) => m.time.s > now);
