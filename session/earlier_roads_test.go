@@ -69,9 +69,9 @@ func TestStartingOverGivesTheCorrectedRoads(t *testing.T) {
 	if strings.Contains(warnings, keepsRoads) {
 		t.Errorf("warnings: %s", warnings)
 	}
-	// The van on the lines took the steps before.
-	if sum := results["arrival"]["sum"].(float64); sum < 27000 {
-		t.Errorf("the arrivals add up to %v s, want more than with the steps", sum)
+	const downTheSteps = 998 // seconds
+	if first := results["arrival"]["min"].(float64); first <= downTheSteps {
+		t.Errorf("a van arrives after %v s, so it took the steps", first)
 	}
 }
 

@@ -3,9 +3,15 @@ package traffic
 import (
 	"strings"
 
-	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
 )
+
+// readMap keeps the earlier rules, because stored states hold the numbers of roads, and this
+// model's setup cannot tell a stored run from a new one.
+func readMap(file sim.File, earth bool) (*streets.Network, error) {
+	return streets.Options{Profile: streets.Cars, Earth: earth, Earlier: true}.Read(file.Data, nil)
+}
 
 // fromMap returns a copy of the parameters whose roads and junctions are read from p.Map. A file
 // whose coordinates cannot be degrees is read as metres.
@@ -14,14 +20,14 @@ func (p Params) fromMap(b *sim.Builder) (*Params, error) {
 		return nil, sim.BadParam("params.map", "params.roads gives the roads too: keep one")
 	}
 	p.Junctions, p.EarthJunctions = nil, nil
-	streets, err := geo.ReadStreets(p.Map, sim.Earth, "cars")
+	network, err := readMap(p.Map, true)
 	if err != nil {
-		streets, _ = geo.ReadStreets(p.Map, sim.Plane, "cars")
-		if streets == nil {
+		network, _ = readMap(p.Map, false)
+		if network == nil {
 			return nil, sim.BadParam("params.map", "%s: %v", p.Map.Name, err)
 		}
 	}
-	for _, j := range streets.Junctions {
+	for _, j := range network.Junctions {
 		if err == nil {
 			p.EarthJunctions = append(p.EarthJunctions, sim.EarthNode{
 				Name: j.Name,
@@ -35,13 +41,13 @@ func (p Params) fromMap(b *sim.Builder) (*Params, error) {
 	// reviewRoads later joins the two directions of a street, matching them by their ends and
 	// length.
 	listed := map[[3]int32]bool{}
-	for _, l := range streets.Links {
+	for _, l := range network.Links {
 		listed[[3]int32{l.From, l.To, inCells(l.Length, maxCells)}] = true
 	}
-	for _, l := range streets.Links {
+	for _, l := range network.Links {
 		road := Road{
-			From:   streets.Junctions[l.From].Name,
-			To:     streets.Junctions[l.To].Name,
+			From:   network.Junctions[l.From].Name,
+			To:     network.Junctions[l.To].Name,
 			Length: max(l.Length, 1),
 		}
 		road.OneWay = !listed[[3]int32{l.To, l.From, inCells(l.Length, maxCells)}]
@@ -50,11 +56,11 @@ func (p Params) fromMap(b *sim.Builder) (*Params, error) {
 		}
 		p.Roads = append(p.Roads, road)
 	}
-	for _, w := range streets.Warnings {
+	for _, w := range network.Warnings {
 		b.Warnf("%s: %v", p.Map.Name, w)
 	}
 	b.Warnf("%s: %s; this model uses no lanes, traffic lights or turn restrictions",
-		p.Map.Name, strings.Join(streets.Notes, "; "))
-	b.DrawBase(streets.Credit, streets.Backdrop...)
+		p.Map.Name, strings.Join(network.Notes, "; "))
+	b.DrawBase(network.Credit, network.Backdrop...)
 	return &p, nil
 }

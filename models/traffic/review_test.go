@@ -62,6 +62,15 @@ func TestAMapGivesTheResultOfItsTable(t *testing.T) {
 	}
 }
 
+// Stored runs hold the numbers of roads, so a file must keep giving the same ones.
+func TestAMapKeepsItsRoads(t *testing.T) {
+	const line = `{"type": "Feature", "properties": {"oneway:motor_vehicle": "yes"},
+		"geometry": {"type": "LineString", "coordinates": [[0,0],[300,0]]}}`
+	if got := messages(modeltest.Table(t, "map", line)); !strings.Contains(got, "kept 2 links") {
+		t.Errorf("got %s, want both directions", got)
+	}
+}
+
 func TestParallelRoadsAreKept(t *testing.T) {
 	for _, row := range []string{"a,b,False,150", "b,a,False,300", "b,a,True,150"} {
 		if got, _ := run(t, 1, modeltest.Table(t, "roads", triangle+row)); got["cells"].(int64) <= 120 {

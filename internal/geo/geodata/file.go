@@ -1,5 +1,5 @@
 // Package geodata reads geographic files as people save them: features from GeoJSON, GPX,
-// Shapefiles and OpenStreetMap, the road graph of their lines, and terrain.
+// Shapefiles and OpenStreetMap, and terrain.
 //
 // A position is a sim.Vec in the space of the run: longitude, latitude and altitude on the earth,
 // and metres otherwise. Package crs converts what a file has. What the functions return does not
