@@ -3,6 +3,7 @@ package models
 import (
 	"os"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/scenario"
@@ -20,8 +21,11 @@ func TestExamplesHaveNoWarnings(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(template.Warnings) > 0 {
-			t.Errorf("%s: %q", example.Name, template.Warnings)
+		for _, warning := range template.Warnings {
+			// Like every extract, that of Helsinki is cut off at its edges.
+			if !strings.Contains(warning, "helsinki.osm.pbf: cut off") {
+				t.Errorf("%s: %s", example.Name, warning)
+			}
 		}
 	}
 }
