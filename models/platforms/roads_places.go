@@ -54,7 +54,7 @@ func junctionsWhere(is []bool, junctions []int32) []int32 {
 func (p *tripPlaces) nearestJunction(position sim.Vec) (junction int32, distance float64) {
 	m := p.roads
 	m.buildIndex()
-	spot := m.nearestOn(position, p.hasFrontage)[0]
+	spot := m.nearest(position, func(edge int) bool { return p.hasFrontage(m.streets.link(edge)) })[0]
 	l := m.streets.link(spot.edge)
 	at := m.flatten(position)
 	away := func(j int32) float64 { return at.Plus(m.flat[j].Times(-1)).Length() }
