@@ -17,6 +17,9 @@ func TestRoadsFollowTheNewestVersionsUnlessTheRunIsEarlier(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		if !strings.Contains(fmt.Sprint(n.Notes), "cut off or wrongly drawn: 1") {
+			t.Errorf("the notes %q do not count the lake", n.Notes)
+		}
 		got := fmt.Sprintf("%.0f m, %d warnings", n.Links[0].Length, len(n.Warnings))
 		if got != want || !earlier && !strings.Contains(n.Warnings[0].Text, "several versions") {
 			t.Errorf("earlier %v: got %s (%v), want %s", earlier, got, n.Warnings, want)

@@ -176,12 +176,16 @@ func layerOf(tag tags, area bool) string {
 
 func (b *builder) addBackdrop(d *osm.Data, sea []osm.Polygon) {
 	layers := map[string][]sim.Figure{}
+	flawed := 0
 	add := func(tag tags, geometry func() osm.Geometry) {
 		lines, areas := layerOf(tag, false), layerOf(tag, true)
 		if lines == "" && areas == "" {
 			return
 		}
 		g := geometry()
+		if g.Cut || g.Flaw != "" {
+			flawed++
+		}
 		for _, line := range g.Lines {
 			layers[lines] = append(layers[lines], sim.Figure{
 				Shape:  sim.LineFigure,
@@ -207,6 +211,9 @@ func (b *builder) addBackdrop(d *osm.Data, sea []osm.Polygon) {
 		if r.IsArea() {
 			add(r.Tag, func() osm.Geometry { return d.RelationGeometry(&r) })
 		}
+	}
+	if flawed > 0 { // Every extract has some at its edge, so they get no warning.
+		b.notef("objects of the base map that are cut off or wrongly drawn: %d", flawed)
 	}
 	for _, name := range []string{"parks", "water", "buildings", "railways"} {
 		kept := largest(layers[name])
