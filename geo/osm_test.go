@@ -1,6 +1,7 @@
 package geo_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -32,7 +33,7 @@ func TestAnAreaWarnsOfAChosenObjectWithoutAShape(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := strings.Join(s.Warnings, "\n"); !strings.Contains(got, "way/2: the file has only") {
+	if got := fmt.Sprint(s.Program.Warnings); !strings.Contains(got, "way/2: the file has only") {
 		t.Errorf("got the warnings %q, want one that names way 2", got)
 	}
 }

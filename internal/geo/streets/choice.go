@@ -29,3 +29,29 @@ func (b *builder) warnOfFile(d *osm.Data) {
 		b.Warnings = append(b.Warnings, (*geodata.Problem)(warning))
 	}
 }
+
+// checkVertices refuses roads that are sure to pass MaxVertices, before their mesh takes gigabytes.
+func (o Options) checkVertices(d *osm.Data) error {
+	if len(d.Nodes) <= MaxVertices {
+		return nil
+	}
+	// A node with tags may be a barrier, at which a way has no step.
+	plain := func(node int64) bool { return node >= 0 && len(d.Nodes[node].Tags) == 0 }
+	trial := builder{Options: o} // takes the warnings, which meshOf gives again
+	steps := 0
+	for _, w := range d.Ways {
+		if w.Tag("highway") == "" || trial.lanesOf(withTag(w.Tag, "capacity", "")) == [2]lane{} {
+			continue
+		}
+		for i := 1; i < len(w.Nodes); i++ {
+			if from, to := w.Nodes[i-1], w.Nodes[i]; from != to && plain(from) && plain(to) {
+				steps++
+			}
+		}
+	}
+	if steps > MaxVertices {
+		return problemf(0, cutHelp+", as with osmium extract",
+			"the roads have more than %d vertices", MaxVertices)
+	}
+	return nil
+}

@@ -21,6 +21,9 @@ func (o Options) readOSM(data []byte) (*Network, error) {
 	if problem != nil {
 		return nil, (*geodata.Problem)(problem)
 	}
+	if err := o.checkVertices(d); err != nil {
+		return nil, err
+	}
 	return o.build(func(b *builder) error {
 		b.warnOfFile(d)
 		sea := d.Sea()
