@@ -56,6 +56,8 @@ type Result struct {
 	// Early has the End, Series and Timeline of the run up to Options.Early, whose bins are finer
 	// than those of the whole run. It is nil unless that time is within the run.
 	Early *Result
+	// Flows has the totals of each network that has sim.Flows, by the name of the network.
+	Flows map[string][]float64
 }
 
 // Run runs one replication. If ctx is done before the end, it returns the error of ctx.
@@ -89,6 +91,9 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 	final := out.Final(m)
 	r.Results, r.Infinite, r.NullBooleans, err = summary.ResultsAndNulls(final)
 	r.Warnings = slices.Concat(out.Warnings, final.Warnings())
+	if err == nil {
+		r.Flows, err = flowsOf(final)
+	}
 	return r, cmp.Or(m.err, err)
 }
 

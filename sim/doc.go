@@ -47,7 +47,7 @@
 //     [Builder.PostponeGauge], [DefineTable], [Table], [Context.Logf].
 //   - Report: [Builder.Results], [Final], [Each], [Stats], [Row], [Series], [Interval], [AutoWarmup],
 //     [Builder.Plot], [Builder.Pictures], [Picture], [EdgeHistory], [Builder.File],
-//     [Builder.DescribeIterations], [Iterations].
+//     [Builder.DescribeIterations], [Iterations], [Flows], [FlowLink].
 //   - Leave out the warm-up, and warn of a result: [Final.WarmUp], [Final.Period], [Final.WholeRun],
 //     [Final.LaterWarmUp], [Final.Warnf].
 //   - Style the live view: [Draw], [Style], [Builder.DrawIn], [Builder.DrawCategories],

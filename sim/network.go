@@ -29,6 +29,8 @@ type Network struct {
 	homes []int32
 	// history is the function that MapHistory was given, or nil.
 	history func(*Final) EdgeHistory
+	// flows is what MapFlows was given, or nil.
+	flows *Flows
 }
 
 // Nodes returns the number of nodes.

@@ -56,6 +56,8 @@ type finding struct {
 	Rows        [][]string
 	// Figures may be nil. Only the report calls it.
 	Figures func() []report.Figure
+	// Map may be nil. The report shows it at full width, above the table.
+	Map *report.Figure
 	// Output, if set, places the finding in the report's section about that output.
 	Output string
 }

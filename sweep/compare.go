@@ -33,6 +33,8 @@ type Comparison struct {
 	Comparisons int `json:"comparisons"`
 	// Best has the candidates by output.
 	Best map[string]*Best `json:"best"`
+	// Flows compares the traffic of links at the first 8 other points, if the model has any.
+	Flows []FlowComparison `json:"flows,omitempty"`
 }
 
 // Best holds the points that may have the lowest true mean of an output, and the highest. Each set
@@ -102,11 +104,7 @@ func (w *writer) newComparer(ctx context.Context, dir string) (_ *comparer, err 
 		Baseline: *s.Baseline, Paired: s.Common, Comparisons: max(s.Template.Points-1, 1),
 		Best: map[string]*Best{},
 	}}
-	var settings []string
-	for _, set := range s.Describe(c.Baseline) {
-		settings = append(settings, strings.TrimPrefix(set, "params."))
-	}
-	c.Label = strings.Join(settings, ", ")
+	c.Label = s.label(c.Baseline)
 	for _, name := range outputs {
 		c.Best[name] = &Best{Candidates{Points: []int{}}, Candidates{Points: []int{}}}
 	}
@@ -121,6 +119,15 @@ func (w *writer) newComparer(ctx context.Context, dir string) (_ *comparer, err 
 		columnsLike("", "verdict"), columnsLike(false, "may_be_lowest", "may_be_highest"),
 		columnsLike(0, "warned", "baseline_warned"))
 	return c, err
+}
+
+// label names a point by its settings.
+func (s *Sweep) label(point int) string {
+	var settings []string
+	for _, set := range s.Describe(point) {
+		settings = append(settings, strings.TrimPrefix(set, "params."))
+	}
+	return strings.Join(settings, ", ")
 }
 
 // countBaselineWarnings reads ahead, since points may be written before the baseline.
@@ -199,9 +206,7 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 		cells := []any{name, o.N, nil, nil, nil, nil, nil, nil, "baseline"}
 		if p.Point != c.Baseline {
 			x := s.contrast(here, base)
-			d := &Difference{Joint: x.interval(1 - c.risk()), Estimate: Estimate{
-				x.n * s.runsPerObservation(), Number(x.Mean), Number(x.StdErr), x.interval(s.Confidence),
-			}}
+			d := &Difference{Joint: x.interval(1 - c.risk()), Estimate: s.estimateOf(x)}
 			d.Warned = p.Warned
 			d.BaselineWarned = c.baselineWarned
 			o.Difference = d

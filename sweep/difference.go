@@ -26,25 +26,37 @@ type observations map[string]*observed
 func (s *Sweep) newObservations(outputs []string) observations {
 	all := observations{}
 	for _, name := range outputs {
-		all[name] = &observed{outputStats: outputStats{paired: s.Antithetic, previous: -1}}
+		all[name] = s.newObserved()
 	}
 	return all
 }
 
+func (s *Sweep) newObserved() *observed {
+	return &observed{outputStats: outputStats{paired: s.Antithetic, previous: -1}}
+}
+
 // observe adds the next row of a point.
 func (s *Sweep) observe(all observations, r Row) {
-	at := r.Replication / s.runsPerObservation()
 	for name, o := range all {
-		had, partner := o.units.N, o.last
-		if o.add(r.Replication, r.output(name)); o.units.N == had || at >= maxSample {
-			continue
-		}
-		for len(o.values) <= at {
-			o.values = append(o.values, math.NaN())
-		}
-		if o.values[at] = o.last; s.Antithetic {
-			o.values[at] = (partner + o.last) / 2
-		}
+		o.observe(r.Replication, r.output(name))
+	}
+}
+
+// observe adds the value of the next replication.
+func (o *observed) observe(replication int, value any) {
+	at := replication
+	if o.paired {
+		at /= 2
+	}
+	had, partner := o.units.N, o.last
+	if o.add(replication, value); o.units.N == had || at >= maxSample {
+		return
+	}
+	for len(o.values) <= at {
+		o.values = append(o.values, math.NaN())
+	}
+	if o.values[at] = o.last; o.paired {
+		o.values[at] = (partner + o.last) / 2
 	}
 }
 
@@ -101,6 +113,12 @@ func (s *Sweep) contrast(a, b *observed) contrast {
 		c.padded = &padded
 	}
 	return c
+}
+
+// estimateOf returns a contrast with its interval at the confidence of the sweep.
+func (s *Sweep) estimateOf(c contrast) Estimate {
+	runs := c.n * s.runsPerObservation()
+	return Estimate{runs, Number(c.Mean), Number(c.StdErr), c.interval(s.Confidence)}
 }
 
 // skewnessIn returns what the mean adds to the skewness of a sum of independent terms that has the

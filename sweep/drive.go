@@ -70,6 +70,8 @@ type Drive struct {
 	active  map[int]*tally
 	// own is Row.Own.
 	own []string
+	// networks holds the names of the networks whose flows some run has had.
+	networks map[string]bool
 	// unfinished marks the points that a stopped Run left incomplete and whose stored rows Write
 	// has counted.
 	unfinished map[int]bool
@@ -173,7 +175,18 @@ func (d *Drive) recordPoint(point, n int, t *tally) error {
 	if t.own != nil {
 		d.own = t.own
 	}
+	for _, name := range t.networks {
+		d.addNetwork(name)
+	}
 	return checkCount(len(d.columns))
+}
+
+// addNetwork records that a network has flows. d.mu must be held.
+func (d *Drive) addNetwork(name string) {
+	if d.networks == nil {
+		d.networks = map[string]bool{}
+	}
+	d.networks[name] = true
 }
 
 // tallyBatch adds a range of replications to the tally, in order, as they become available.

@@ -13,7 +13,8 @@ import (
 // Files lists the results that Write creates for every sweep, the summary last.
 func Files() []string { return filesWith(nil) }
 
-// Files lists the results that Write creates for this sweep, the summary last.
+// Files lists the results that Write creates for this sweep, the summary last. It leaves out the
+// files about links, since only the runs show whether the model has any.
 func (s *Sweep) Files() []string { return filesWith(s.extraFiles()) }
 
 // Files lists the results that were written with the summary, which is last.
@@ -41,7 +42,9 @@ func (s *Sweep) extraFiles() (names []string) {
 
 // possibleFiles lists the results that any sweep may have written.
 func possibleFiles() []string {
-	return filesWith([]string{compareFile, bandsFile, sensitivityFile, fitFile})
+	return filesWith([]string{
+		compareFile, bandsFile, sensitivityFile, fitFile, linksMapFile, linksFile,
+	})
 }
 
 // RemoveOtherFiles removes from an object store the results that only other sweeps write, so that

@@ -12,7 +12,11 @@ func (s *Sweep) CheckOutput(out string) error { return s.checkOutput(out, false)
 
 // checkOutput also recognizes the input files by their content if the sweep was stored.
 func (s *Sweep) checkOutput(out string, stored bool) error {
-	return s.checkFiles(out, stored, append(s.Files(), saved.EarlierResults(out)...))
+	names := append(s.Files(), saved.EarlierResults(out)...)
+	if s.Baseline != nil {
+		names = append(names, linksMapFile, linksFile)
+	}
+	return s.checkFiles(out, stored, names)
 }
 
 // checkFiles returns an error if one of the named files in out is an input.

@@ -43,8 +43,8 @@ type page struct {
 	Sections []template.HTML
 	Script   template.JS
 	Varied   []factor
-	// Answers come before the overview, and OverTime after it.
-	Answers, OverTime []template.HTML
+	// Answers come before the overview, and Maps and OverTime after it.
+	Answers, Maps, OverTime []template.HTML
 	// sample lists the points in tables and scatter plots.
 	sample []int
 }
@@ -109,7 +109,9 @@ func (s *Summary) Page() ([]byte, error) {
 		answers = append(answers, s.candidates(s.firstShown(pageOutputs)))
 	}
 	answers = append(answers, s.warnedPoints()...)
-	p.Answers, p.OverTime = fitting(answers), fitting(p.overTime())
+	p.Answers = fitting(answers)
+	p.Maps = fitting(p.maps())
+	p.OverTime = fitting(p.overTime())
 	for i := range min(len(p.Overview), pageOutputs) {
 		text := render("output", p.section(i))
 		if room -= len(text); room < 0 {

@@ -60,6 +60,8 @@ type Row struct {
 	Curves map[string]Curve `json:"curves,omitempty"`
 	// Declared names series of the model, if one that the sweep follows is not among them.
 	Declared []string `json:"declared,omitempty"`
+	// Flows has the traffic of the networks that have sim.Flows, if the sweep varies anything.
+	Flows []RunFlows `json:"flows,omitempty"`
 	// Warnings are those that a single run would give: about the model, its results and its input.
 	Warnings []string `json:"warnings,omitempty"`
 	Error    string   `json:"error,omitempty"`
@@ -119,6 +121,9 @@ func (r Row) combine(other Row) Row {
 		}
 		if len(r.NullBooleans) == 0 {
 			r.NullBooleans = other.NullBooleans
+		}
+		if len(r.Flows) == 0 || !hasTotals(r.Flows) && len(other.Flows) > 0 {
+			r.Flows = other.Flows
 		}
 		if len(r.Warnings) == 0 {
 			r.Warnings = other.Warnings
@@ -185,14 +190,19 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	o.Regions = r.regions
 	var described *sim.ResultsInfo
 	var aboutInput []string
+	var program *sim.Program
 	result, err := replicate.Run(ctx, func(seed uint64, antithetic bool) (*sim.Program, error) {
 		p, warnings, err := r.variant.ProgramAndWarnings(seed, antithetic)
 		aboutInput = warnings
 		if err == nil && o.Split == nil {
 			described = p.ResultsInfo()
+			program = p
 		}
 		return p, err
 	}, o)
+	if err == nil {
+		err = r.setFlows(&row, program, result.Flows)
+	}
 	if err != nil {
 		return row.failedWith(err.Error())
 	}

@@ -217,7 +217,14 @@ func (e *execution) verifyBuilds(ctx context.Context, d *Drive) error {
 			return usage.Errorf("%s has a run of another program: %v", e.Out, err)
 		}
 		uncorrected := e.uncorrected(was.Corrections, arithmetic.IsOld(was.Arithmetic))
-		switch now, same, err := e.repeat(ctx, *was); {
+		now, same, err := e.repeat(ctx, *was)
+		// The rows of an earlier program do not show that flows are missing.
+		d.mu.Lock()
+		for _, f := range now.Flows {
+			d.addNetwork(f.Network)
+		}
+		d.mu.Unlock()
+		switch {
 		case err != nil:
 			return err
 		case now.Timeout > 0:

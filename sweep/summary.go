@@ -170,7 +170,7 @@ const maxLines = 60
 
 // Print writes the summary as "json", or else as text with as much as fits on a screen.
 func (s *Summary) Print(w io.Writer, format string) error {
-	const maxShown = 5
+	const maxShown, streetsShown = 5, 3
 	if format == "json" {
 		data, err := summary.Encode(s)
 		if err == nil {
@@ -206,7 +206,7 @@ func (s *Summary) Print(w io.Writer, format string) error {
 		s.differences(outputs, points).print(t)
 		s.candidates(outputs).print(t)
 	}
-	for _, f := range slices.Concat(s.designFindings(), s.warnedPoints()) {
+	for _, f := range slices.Concat(s.flowFindings(streetsShown), s.designFindings(), s.warnedPoints()) {
 		f.print(t)
 	}
 	for _, f := range s.Failures[:min(len(s.Failures), maxShown)] {

@@ -20,6 +20,8 @@ type tally struct {
 	outputs map[string]*outputStats
 	// own is Row.Own.
 	own []string
+	// networks names the networks that have flows in any row.
+	networks []string
 }
 
 func (s *Sweep) newTally() *tally { return &tally{sweep: s, outputs: map[string]*outputStats{}} }
@@ -34,6 +36,11 @@ func (t *tally) add(r Row) {
 	}
 	if len(r.Warnings) > 0 {
 		t.warned++
+	}
+	for _, f := range r.Flows {
+		if !slices.Contains(t.networks, f.Network) {
+			t.networks = append(t.networks, f.Network)
+		}
 	}
 	for name := range r.Outputs {
 		if !t.sweep.shows(name) {

@@ -65,6 +65,10 @@ func (s *Sweep) writeScenario(dir string) ([]string, error) {
 
 func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 	w := d.newWriter()
+	flows, err := w.compareFlows(ctx, dir)
+	if err != nil {
+		return nil, err
+	}
 	if w.json, err = createSummary(dir, w.summary); err != nil {
 		return nil, err
 	}
@@ -81,6 +85,7 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 			return nil, err
 		}
 	}
+	flows.finish()
 	page, err := w.summary.Page()
 	if err == nil {
 		err = summary.WriteFile(dir, summary.Page, page)
@@ -153,14 +158,19 @@ func (o *Output) cells() []any {
 	return numberCells(o.Mean, o.StdErr, o.Interval[0], o.Interval[1], o.Min, q.P05, q.P25, q.P50, q.P75, q.P95, o.Max)
 }
 
-// newTable creates a table whose rows begin with the key of a point. writeTables closes it.
-func (w *writer) newTable(dir, name string, columns ...[]record.Column) (*record.Table, error) {
+// keyColumns returns the columns of the cells that key returns.
+func (w *writer) keyColumns() []record.Column {
 	key := columnsLike(0, "point")
 	for i, like := range w.key(Point{Values: w.Sweep.Template.Point(0)})[1:] {
 		f := w.summary.Factors[i]
 		key = append(key, columnsLike(like, strings.TrimSuffix(f.Path+"_"+f.Unit, "_"))...)
 	}
-	t, err := record.NewTable(dir, name, append(key, slices.Concat(columns...)...))
+	return key
+}
+
+// newTable creates a table whose rows begin with the key of a point. writeTables closes it.
+func (w *writer) newTable(dir, name string, columns ...[]record.Column) (*record.Table, error) {
+	t, err := record.NewTable(dir, name, append(w.keyColumns(), slices.Concat(columns...)...))
 	if err == nil {
 		w.tables = append(w.tables, t)
 	}

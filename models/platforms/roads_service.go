@@ -105,6 +105,7 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 	add = func() {
 		traffic.Add(slot.Builder(), w.Lookahead())
 		traffic.Draw(m.net, m.streets.linkOf)
+		traffic.MapFlows(m.net)
 		if counts.List != nil {
 			counts.AddFile(slot.Builder())
 		}

@@ -31,11 +31,7 @@ func loadInks() []picture.Colour {
 // Network draws a network that has positions. If the history has intervals, the map has frames, and
 // peak is a picture of the interval with the highest values. id must be unique on the page.
 func Network(p *sim.Program, n sim.DrawnNetwork, h sim.EdgeHistory, id string) (m report.Map, peak sim.Picture, err error) {
-	places := make([]sim.Vec, n.Nodes())
-	for node := range places {
-		places[node] = n.Position(node)
-	}
-	s := newSheet(p, n.Space, places)
+	s := newSheet(p, n.Space, placesOf(n))
 	ground, err := s.ground(id, baseBudget)
 	m.Title = "Network " + n.Title
 	if err != nil || len(h.Values) == 0 {
@@ -62,6 +58,14 @@ func Network(p *sim.Program, n sim.DrawnNetwork, h sim.EdgeHistory, id string) (
 	return m, sim.Picture{SVG: s.document(body, s.Height, 1, f.legend())}, nil
 }
 
+func placesOf(n sim.DrawnNetwork) []sim.Vec {
+	places := make([]sim.Vec, n.Nodes())
+	for node := range places {
+		places[node] = n.Position(node)
+	}
+	return places
+}
+
 // film is the history of a network on a sheet.
 type film struct {
 	*sheet
@@ -77,9 +81,7 @@ func newFilm(s *sheet, n *sim.Network, h sim.EdgeHistory) *film {
 	f := &film{sheet: s, EdgeHistory: h, strokes: s.edges(n), levels: make([]float64, len(h.Values))}
 	f.width = s.widthFor(f.strokes)
 	for i, k := range f.strokes {
-		aside := f.width / 2 / max(k.length(), 1e-9)
-		x, y := fp.Unfused((k.y0-k.y1)*aside), fp.Unfused((k.x1-k.x0)*aside)
-		f.strokes[i] = stroke{k.x0 + x, k.y0 + y, k.x1 + x, k.y1 + y, k.edge}
+		f.strokes[i] = k.toTheRight(f.width / 2)
 	}
 	most := 0.0
 	for i, values := range h.Values {

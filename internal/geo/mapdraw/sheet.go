@@ -1,6 +1,6 @@
-// Package mapdraw draws the maps of the report in SVG: networks with their history, and series by
-// place. Their size is bounded, however large the scenario is. Lengths on a map are in tenths of a
-// pixel, as in package worldmap.
+// Package mapdraw draws the maps of the report in SVG: networks with their history, differences in
+// their traffic, and series by place. Their size is bounded, however large the scenario is. Lengths
+// on a map are in tenths of a pixel, as in package worldmap.
 package mapdraw
 
 import (
@@ -43,13 +43,15 @@ type sheet struct {
 	space sim.Space
 	// globe is nil unless the space is the earth.
 	globe *spatial.Space
+	// outlined holds the scenario's figures that the ground shows.
+	outlined []sim.Figure
 	// omitted names the layers whose areas were left out because they exceeded the budget.
 	omitted []string
 }
 
 // newSheet returns a sheet that covers one or more places.
 func newSheet(p *sim.Program, space sim.Space, places []sim.Vec) *sheet {
-	s := &sheet{prog: p, space: space}
+	s := &sheet{prog: p, space: space, outlined: p.DrawnFigures()}
 	if space.Kind != sim.Earth {
 		s.Map = worldmap.FitPlane(places, 1)
 		return s
@@ -99,7 +101,7 @@ func (s *sheet) ground(name string, budget int) (string, error) {
 	}
 	budget = lineBudget
 	svg += s.lines(roads, picture.None, max(0.6*s.widthFor(roads), 8))
-	return svg + s.figures(s.prog.DrawnFigures(), picture.Category(0), 0.03, &budget) +
+	return svg + s.figures(s.outlined, picture.Category(0), 0.03, &budget) +
 		fmt.Sprintf(`<rect width="%d" height="%d" fill="none" %s/></g>`,
 			worldmap.Width, s.Height, picture.Rule.Stroke()), nil
 }
@@ -221,7 +223,7 @@ func (s *sheet) document(body string, height int, share float64, legend string) 
 
 // notes returns the sentences of a caption about what the ground has and lacks.
 func (s *sheet) notes() (notes string) {
-	if len(s.prog.DrawnFigures()) > 0 {
+	if len(s.outlined) > 0 {
 		notes = " The scenario's areas, routes and places are outlined in blue."
 	}
 	if len(s.omitted) > 0 {

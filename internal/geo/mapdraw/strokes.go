@@ -23,6 +23,20 @@ type stroke struct {
 
 func (k stroke) length() float64 { return fp.Norm(k.x1-k.x0, k.y1-k.y0) }
 
+// toTheRight returns the stroke, moved sideways by a distance.
+func (k stroke) toTheRight(distance float64) stroke {
+	aside := distance / max(k.length(), 1e-9)
+	x, y := fp.Unfused((k.y0-k.y1)*aside), fp.Unfused((k.x1-k.x0)*aside)
+	return stroke{k.x0 + x, k.y0 + y, k.x1 + x, k.y1 + y, k.edge}
+}
+
+// layer is a list of strokes that look alike.
+type layer struct {
+	strokes []stroke
+	ink     picture.Colour
+	width   float64
+}
+
 // trace appends the strokes of a line. It leaves out those that cross a seam of the space or the
 // map, or that pass far from the map.
 func (s *sheet) trace(strokes []stroke, points []sim.Vec, edge int) []stroke {
@@ -123,14 +137,23 @@ func appendPath(b []byte, strokes []stroke, ink picture.Colour, width float64, l
 
 // pixels is like paths, but draws a PNG image, whose size does not grow with the number of strokes.
 func (s *sheet) pixels(lists [][]stroke, inks []picture.Colour, width float64) string {
+	layers := make([]layer, len(lists))
+	for i, list := range lists {
+		layers[i] = layer{list, inks[i], width}
+	}
+	return s.paint(layers)
+}
+
+// paint draws up to 255 layers as a PNG image.
+func (s *sheet) paint(layers []layer) string {
 	palette := color.Palette{color.Transparent}
-	for _, ink := range inks {
-		palette = append(palette, ink.Opacity(255))
+	for _, l := range layers {
+		palette = append(palette, l.ink.Opacity(255))
 	}
 	img := image.NewPaletted(image.Rect(0, 0, picture.Width, s.Height/10+1), palette)
-	brush := int(width+5) / 10
-	for i, list := range lists {
-		for _, k := range list {
+	for i, l := range layers {
+		brush := int(l.width+5) / 10
+		for _, k := range l.strokes {
 			steps := math.Floor(k.length()/10) + 1
 			for step := 0.0; step <= steps; step++ {
 				x := int(k.x0+(k.x1-k.x0)*step/steps)/10 - brush/2

@@ -1,0 +1,316 @@
+package sweep
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/internal/geo/mapdraw"
+	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+)
+
+const (
+	// maxMapped is how many points have their links compared with the baseline's.
+	maxMapped = 8
+	// maxStreets is how many gains, and how many losses, a FlowComparison lists.
+	maxStreets = 5
+	// mapBytes is the share of pageBytes that the maps may take.
+	mapBytes = 3_500_000
+)
+
+// FlowComparison compares the traffic of a network at a point with that at the baseline.
+type FlowComparison struct {
+	Point int `json:"point"`
+	// Label has the settings of the point.
+	Label   string `json:"label"`
+	Network string `json:"network"`
+	// Unit names what is counted.
+	Unit string `json:"unit"`
+	// Gains has, for the 5 streets that gain most, the link that gains most. It leaves out links
+	// whose interval includes 0.
+	Gains []LinkDifference `json:"gains"`
+	// Losses is like Gains.
+	Losses []LinkDifference `json:"losses"`
+	// N counts the runs of the point that enter the differences.
+	N int `json:"n"`
+
+	// figure is nil if the report has no map.
+	figure *report.Figure
+}
+
+// LinkDifference is the mean traffic of a link at a point less that at the baseline.
+type LinkDifference struct {
+	Key  string `json:"key"`
+	Name string `json:"name"`
+	// Baseline is the mean traffic at the baseline.
+	Baseline   Number   `json:"baseline"`
+	Difference Estimate `json:"difference"`
+}
+
+// isClear reports whether the interval excludes 0.
+func (d LinkDifference) isClear() bool {
+	return d.Difference.Interval[0] > 0 || d.Difference.Interval[1] < 0
+}
+
+// flowComparer compares the traffic of links. It holds the runs of the baseline and of one other
+// point at a time.
+type flowComparer struct {
+	*writer
+	files       *linkFiles
+	comparisons []FlowComparison
+	notes       []string
+	// room is what remains of mapBytes.
+	room int
+}
+
+// compareFlows writes the files about links, unless there is nothing to compare. It must precede
+// the start of summary.json, which lists the files.
+func (w *writer) compareFlows(ctx context.Context, dir string) (*flowComparer, error) {
+	c := &flowComparer{writer: w, files: &linkFiles{writer: w, dir: dir}, room: mapBytes}
+	if w.Sweep.Baseline == nil || len(w.networks) == 0 {
+		return c, nil
+	}
+	var points []int
+	for _, p := range w.summary.Points {
+		if p.Point != *w.Sweep.Baseline {
+			points = append(points, p.Point)
+		}
+	}
+	var err error
+	for _, network := range slices.Sorted(maps.Keys(w.networks)) {
+		if err == nil && len(points) > 0 {
+			err = c.compareNetwork(ctx, network, points[:min(len(points), maxMapped)])
+		}
+	}
+	if err := c.files.close(err); err != nil || len(c.comparisons) == 0 {
+		return c, err
+	}
+	if len(points) > maxMapped {
+		c.warnf("the traffic of links is compared at the first %d of %d points: "+
+			"to map the others, sweep fewer points at a time", maxMapped, len(points))
+	}
+	// The CSV is last, since Python names a table by the stem of its file.
+	w.summary.ExtraFiles = append(w.summary.ExtraFiles, linksMapFile, linksFile)
+	return c, nil
+}
+
+func (c *flowComparer) warnf(format string, args ...any) {
+	c.notes = append(c.notes, fmt.Sprintf(format, args...))
+}
+
+// finish completes a summary whose points have been compared.
+func (c *flowComparer) finish() {
+	if c.summary.Comparison != nil {
+		c.summary.Comparison.Flows = c.comparisons
+	}
+	c.summary.Warnings = append(c.summary.Warnings, c.notes...)
+}
+
+func (c *flowComparer) compareNetwork(ctx context.Context, network string, points []int) error {
+	base, err := c.load(ctx, *c.Sweep.Baseline, network, nil)
+	if base == nil {
+		return err
+	}
+	first := len(c.comparisons)
+	var lists [][]mapdraw.Difference
+	for _, point := range points {
+		here, err := c.load(ctx, point, network, base)
+		if err != nil {
+			return err
+		}
+		if here == nil {
+			continue
+		}
+		list, err := c.comparePoint(here, base)
+		if err != nil {
+			return err
+		}
+		lists = append(lists, list)
+	}
+	id := fmt.Sprint("flows-", first)
+	drawn, err := mapdraw.Differences(base.program, base.network, lists, id)
+	for i, m := range drawn {
+		c.addMap(&c.comparisons[first+i], m)
+	}
+	return err
+}
+
+// linkedFlows is the traffic of a network at a point, with the links to which it belongs.
+type linkedFlows struct {
+	*pointFlows
+	program *sim.Program
+	network sim.DrawnNetwork
+	links   []sim.FlowLink
+}
+
+// load returns the traffic of a network at a point, or nil if there is none to compare. base is nil
+// for the baseline itself.
+func (c *flowComparer) load(
+	ctx context.Context, point int, network string, base *linkedFlows,
+) (*linkedFlows, error) {
+	flows, err := c.readFlows(ctx, point, network)
+	if err != nil {
+		return nil, err
+	}
+	if c.warnOfGaps(flows, network); len(flows.runs) == 0 {
+		return nil, nil
+	}
+	if base != nil && base.keys == flows.keys {
+		return &linkedFlows{flows, base.program, base.network, base.links}, nil
+	}
+	linked, err := c.Sweep.setUpLinks(flows, network)
+	if err != nil {
+		c.warnf("the map of %s leaves out point %d: %v", network, point, err)
+	}
+	return linked, nil
+}
+
+func (c *flowComparer) warnOfGaps(p *pointFlows, network string) {
+	effect := "leaves them out"
+	if len(p.runs) == 0 {
+		effect = "is left out"
+	}
+	const opening = "%d of %d runs of point %d have not kept the traffic of their links, so the " +
+		"map of %s %s: "
+	if p.unkept > 0 {
+		c.warnf(opening+"if they are from an earlier program or a larger design, "+
+			"repeat them with sweep --fresh", p.unkept, p.succeeded, p.point, network, effect)
+	}
+	if p.tooLarge > 0 {
+		c.warnf(opening+"a run keeps at most %d kB, and a sweep %s links × points × runs; "+
+			"use a smaller network or fewer points", p.tooLarge, p.succeeded, p.point, network,
+			effect, maxFlowBytes/1000, summary.Group(maxFlowValues))
+	}
+}
+
+// setUpLinks repeats the setup of a run, because the names and courses of links are too large for
+// a row.
+func (s *Sweep) setUpLinks(flows *pointFlows, network string) (*linkedFlows, error) {
+	v, err := s.Template.At(flows.point)
+	if err != nil {
+		return nil, err
+	}
+	p, err := v.Program(s.Seed(flows.point, flows.runs[0].replication))
+	if err != nil {
+		return nil, err
+	}
+	for _, n := range networksWithFlows(p) {
+		if n.Title != network {
+			continue
+		}
+		links := n.Flows().Links()
+		if len(links) == len(flows.runs[0].byLink) && hashOfKeys(links) == flows.keys {
+			return &linkedFlows{flows, p, n, links}, nil
+		}
+	}
+	return nil, errors.New("its runs had other links than this program sets up; " +
+		"repeat them with sweep --fresh")
+}
+
+// linkPair is a link with its index at a point and at the baseline, or -1 where it is missing.
+type linkPair struct {
+	*sim.FlowLink
+	here, base int
+}
+
+// matchLinks pairs links by their keys. The baseline's links come first.
+func matchLinks(here, base []sim.FlowLink) []linkPair {
+	pairs := make([]linkPair, len(base))
+	byKey := make(map[string]int, len(base))
+	for i := range base {
+		pairs[i] = linkPair{&base[i], -1, i}
+		byKey[base[i].Key] = i
+	}
+	for i := range here {
+		switch k, found := byKey[here[i].Key]; {
+		case i < len(base) && base[i].Key == here[i].Key:
+			pairs[i].here = i
+		case found:
+			pairs[k].here = i
+		default:
+			pairs = append(pairs, linkPair{&here[i], i, -1})
+		}
+	}
+	return pairs
+}
+
+// comparePoint writes the links of a point, adds its comparison, and returns what its map shows.
+func (c *flowComparer) comparePoint(here, base *linkedFlows) ([]mapdraw.Difference, error) {
+	s, flows := c.Sweep, base.network.Flows()
+	result := FlowComparison{
+		Point:   here.point,
+		Label:   s.label(here.point),
+		Network: base.network.Title,
+		Unit:    flows.Unit,
+	}
+	if err := c.files.startPoint(&result, base.program); err != nil {
+		return nil, err
+	}
+	var drawn []mapdraw.Difference
+	var listed []LinkDifference
+	pairs := matchLinks(here.links, base.links)
+	for _, pair := range pairs {
+		was := s.observeLink(base.pointFlows, pair.base)
+		d := LinkDifference{
+			Key:        pair.Key,
+			Name:       pair.Name,
+			Baseline:   Number(was.runs.Mean),
+			Difference: s.estimateOf(s.contrast(s.observeLink(here.pointFlows, pair.here), was)),
+		}
+		result.N = d.Difference.N
+		onEarth := flows.OnEarth
+		if pair.base < 0 {
+			onEarth = here.network.Flows().OnEarth
+		}
+		if err := c.files.add(pair.FlowLink, d, onEarth); err != nil {
+			return nil, err
+		}
+		mean := float64(d.Difference.Mean)
+		if mean == 0 || !finite(mean) {
+			continue
+		}
+		isClear := d.isClear()
+		drawn = append(drawn, mapdraw.Difference{Course: pair.Course, Value: mean, Clear: isClear})
+		if hasInterval := finite(float64(d.Difference.Interval[0])); isClear || !hasInterval {
+			listed = append(listed, d)
+		}
+	}
+	if added, removed := len(pairs)-len(base.links), len(pairs)-len(here.links); added+removed > 0 {
+		c.warnf("at point %d, %s lacks %d of the baseline's links and has %d others; "+
+			"a missing link counts as empty, also where its street is only divided differently",
+			here.point, result.Network, removed, added)
+	}
+	result.Gains = leadingStreets(listed, 1)
+	result.Losses = leadingStreets(listed, -1)
+	c.comparisons = append(c.comparisons, result)
+	return drawn, nil
+}
+
+// leadingStreets returns the greatest differences that have a sign, at most one for each street.
+// The links along one street would otherwise fill the list. It reorders links.
+func leadingStreets(links []LinkDifference, sign Number) []LinkDifference {
+	// Means that differ only by rounding errors have one size.
+	size := func(d LinkDifference) float64 {
+		return math.Round(1e6 * float64(sign*d.Difference.Mean))
+	}
+	slices.SortFunc(links, func(a, b LinkDifference) int {
+		return cmp.Or(cmp.Compare(size(b), size(a)), cmp.Compare(a.Key, b.Key))
+	})
+	leading := []LinkDifference{}
+	for _, d := range links {
+		if len(leading) == maxStreets || sign*d.Difference.Mean < 0 {
+			break
+		}
+		sameStreet := func(other LinkDifference) bool { return other.Name == d.Name }
+		if d.Name == "" || !slices.ContainsFunc(leading, sameStreet) {
+			leading = append(leading, d)
+		}
+	}
+	return leading
+}
