@@ -73,3 +73,11 @@ func TestATableThatRepeatsACounterIsDrawnOnce(t *testing.T) {
 		t.Errorf("the report names the table %d times, want only in the list of series", n)
 	}
 }
+
+func TestTheTextShowsAGroupOfThirteenResultsInFull(t *testing.T) {
+	s := Summary{Results: []byte(`{"city": {"a": 1, "b": 1, "c": 1, "d": 1, "e": 1, "f": 1, "g": 1,
+		"h": 1, "i": 1, "j": 1, "k": 1, "l": 1, "without_route": 5}}`)}
+	if text, err := s.Text(); err != nil || !strings.Contains(string(text), "without_route  5") {
+		t.Errorf("the text lacks the last result: %v\n%s", err, text)
+	}
+}

@@ -14,17 +14,24 @@ import (
 // shownEntries is the number of entries of a list or map that the text shows. The JSON has all.
 const shownEntries = 12
 
+// wholeGroup is the size up to which a group of named results, such as those of roads, is not cut.
+const wholeGroup = 24
+
 // printTree prints decoded JSON, with map keys sorted. Labels get one line each.
 func printTree(b *bytes.Buffer, indent string, m map[string]any, labels bool) {
 	keys := numeral.SortedKeys(m)
+	shown := len(keys)
+	if labels || shown > wholeGroup {
+		shown = min(shown, shownEntries)
+	}
 	width := 0
-	for _, k := range keys[:min(len(keys), shownEntries)] {
+	for _, k := range keys[:shown] {
 		if _, section := m[k].(map[string]any); !section || labels {
 			width = max(width, len(oneLine(k)))
 		}
 	}
 	for i, k := range keys {
-		if i == shownEntries {
+		if i == shown {
 			fmt.Fprintf(b, "%s... %d more\n", indent, len(keys)-i)
 			return
 		}
