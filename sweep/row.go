@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
+	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/replicate"
@@ -216,6 +217,9 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 		}
 	}
 	r.setCurves(&row, result)
+	aboutInput = slices.DeleteFunc(aboutInput, func(warning string) bool {
+		return strings.HasSuffix(warning, flaw.ImperfectMap) && slices.Contains(r.Template.Warnings, warning)
+	})
 	warnings := slices.Concat(result.Warnings, aboutInput)
 	for _, warning := range warnings[:min(len(warnings), maxRowWarnings)] {
 		row.Warnings = append(row.Warnings, clip(warning))

@@ -124,3 +124,23 @@ sweep:
 	}
 	sameResults(t, "resumed", parts, want)
 }
+
+func TestFlawsOfAMapAreShownOnceAndMarkNoVerdict(t *testing.T) {
+	const text = `
+model: platforms
+params: {demand: 1}
+services: {city: {is: roads, file: map.geojson, trips: 20, scale: params.demand}}
+sweep: {replications: 2, baseline: 0, vary: {params.demand: [1, 2]}}
+`
+	const roads = `{"type": "Feature", "properties": {"maxspeed": "fast"},
+"geometry": {"type": "LineString", "coordinates": [[0, 0], [900, 0]]}}`
+	dir := t.TempDir()
+	check(t, os.WriteFile(filepath.Join(dir, "s.yaml"), []byte(text), 0o600))
+	check(t, os.WriteFile(filepath.Join(dir, "map.geojson"), []byte(roads), 0o600))
+	s, err := Load(t.Context(), Spec{Name: filepath.Join(dir, "s.yaml")}, testModels())
+	check(t, err)
+	result, _ := ran(t, s, Options{Out: t.TempDir(), Workers: 1})
+	if got := printed(t, result); strings.Count(got, `"fast"`) != 1 || strings.Contains(got, "but warnings") {
+		t.Errorf("want one warning about the speed, and verdicts without a caveat:\n%s", got)
+	}
+}

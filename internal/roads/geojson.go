@@ -37,11 +37,16 @@ type linkProperties struct {
 	Signal   bool    `json:"signal"`
 
 	// These properties are present only where they apply.
-	Ways     []int64 `json:"ways,omitempty"`
-	Closed   bool    `json:"closed,omitempty"`
-	Local    bool    `json:"local,omitempty"`
-	Island   bool    `json:"island,omitempty"`
-	Frontage *bool   `json:"frontage,omitempty"`
+	Ways  []int64  `json:"ways,omitempty"`
+	B     *float64 `json:"b,omitempty"`
+	Power *float64 `json:"power,omitempty"`
+	Toll  float64  `json:"toll,omitempty"`
+	// AtLights is set if the map has lights at the link's end, but no plan stops its vehicles.
+	AtLights bool  `json:"at_lights,omitempty"`
+	Closed   bool  `json:"closed,omitempty"`
+	Local    bool  `json:"local,omitempty"`
+	Island   bool  `json:"island,omitempty"`
+	Frontage *bool `json:"frontage,omitempty"`
 	// NoTurnInto lists the exits at the link's end into which no vehicle may turn.
 	NoTurnInto []int32 `json:"no_turn_into,omitempty"`
 	// NoRouteAlong lists the sequences of links that must not follow the link.
@@ -77,6 +82,8 @@ func (t *Traffic) properties(i int, tallies []tally, intervals int) linkProperti
 		FreeTime:   thousandths(given.FreeTime),
 		Signal:     l.signal != nil,
 		Ways:       given.Ways,
+		Toll:       given.Toll,
+		AtLights:   given.Signal && l.signal == nil,
 		Closed:     given.Closed,
 		Local:      given.Local,
 		Island:     given.Island,
@@ -87,6 +94,9 @@ func (t *Traffic) properties(i int, tallies []tally, intervals int) linkProperti
 		VehiclesBy: make([]int32, intervals),
 		TimeBy:     make([]float64, intervals),
 		QueueBy:    make([]int32, intervals),
+	}
+	if !streets.HasUsualFunction(given) {
+		p.B, p.Power = &given.B, &given.Power
 	}
 	if given.NoFrontage {
 		p.Frontage = new(false)

@@ -68,7 +68,7 @@ func (f *linkFeature) link(b *builder) Link {
 	l := Link{
 		Name:       f.Tag("name"),
 		Shape:      slices.Concat(f.Lines...),
-		Signal:     f.flag("signal", false),
+		Signal:     f.flag("signal", false) || f.flag("at_lights", false),
 		B:          f.number("b", usualB),
 		Power:      f.number("power", usualPower),
 		Toll:       f.number("toll", 0),

@@ -66,8 +66,7 @@ func (b *builder) warnOfLosses() {
 			counted(l.doubted, "road"), strings.Join(l.examples, ", "))
 	}
 	if len(l.clauses) > 0 {
-		b.warnf("correct the file if these roads matter to the study",
-			"%s", strings.Join(l.clauses, "; "))
+		b.warnf(flaw.ImperfectMap, "%s", strings.Join(l.clauses, "; "))
 	}
 }
 

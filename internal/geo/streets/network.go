@@ -127,3 +127,6 @@ func IsMeasured(l *Link) bool { return l.measured }
 
 // HasSpeed reports whether the free time of a link follows from the file or the profile.
 func HasSpeed(l *Link) bool { return !l.noSpeed }
+
+// HasUsualFunction reports whether a link has the B and Power that readers assume.
+func HasUsualFunction(l *Link) bool { return l.B == usualB && l.Power == usualPower }
