@@ -48,7 +48,9 @@ func (t *Traffic) Results() []Result {
 		}},
 		Result{"gap", "", func(f *sim.Final) float64 {
 			previous := t.Iterations - 2
-			t.warnOfAbandoned(f, previous, "gap rests on times that are too short")
+			if previous > 0 { // first_trip_time warns of the first iteration
+				t.warnOfAbandoned(f, previous, "gap rests on times that are too short")
+			}
 			return mean(t.saving.Of(f).ByLabel[previous]) / mean(t.iterationTime.Of(f).ByLabel[previous])
 		}})
 }

@@ -35,7 +35,7 @@ type demandReader struct {
 	labels roads.Labels
 	// ends maps the name of each zone to its junctions. Without zones, it maps the name of each
 	// junction to that junction.
-	ends map[string]terminus
+	ends map[string]*terminus
 	// zoneOf holds the first zone that contains each junction. It is nil without zones.
 	zoneOf []int32
 	// respell returns a name as ends has it.
@@ -62,12 +62,12 @@ func newDemandReader(slot *platform.Slot, m *roadMap, set *demandSettings) *dema
 		slot:           slot,
 		roads:          m,
 		places:         newTripPlaces(m),
-		ends:           make(map[string]terminus, len(junctions)),
+		ends:           make(map[string]*terminus, len(junctions)),
 		all:            make([]int32, len(junctions)),
 	}
 	for j, junction := range junctions {
 		r.all[j] = int32(j)
-		r.ends[junction.Name] = terminus{junctions: r.all[j : j+1 : j+1]}
+		r.ends[junction.Name] = &terminus{junctions: r.all[j : j+1 : j+1]}
 	}
 	r.demand = roads.Demand{
 		Profile: []float64{1},
@@ -209,9 +209,10 @@ func readEither[P, E any](
 // named returns the junctions that a name stands for. It reports an error for an unknown name,
 // unless reading has failed already.
 func (r *demandReader) named(name string, at func() scenario.Node) terminus {
-	end, known := r.ends[r.respell(name)]
-	switch {
-	case known || r.failed:
+	switch end := r.ends[r.respell(name)]; {
+	case end != nil:
+		return *end
+	case r.failed:
 	case r.Zones.Exists():
 		r.fail(at(), spelling.Help(name, "zones", slices.Sorted(maps.Keys(r.ends))),
 			"there is no zone called %q", name)
@@ -220,7 +221,7 @@ func (r *demandReader) named(name string, at func() scenario.Node) terminus {
 			r.junctionHelp()+"; one may have been dropped, or lie within a link; for zones, add the setting zones",
 			"there is no junction called %q", name)
 	}
-	return end
+	return terminus{}
 }
 
 type planeTrip struct {
@@ -283,19 +284,21 @@ func (r *demandReader) readTrips() {
 	}
 	// Look up known names in parallel. Any other origin or destination may cause an error or a
 	// warning, so those are resolved in order.
-	known := make([][2]terminus, len(rows))
+	known := make([][2]*terminus, len(rows))
 	r.slot.World().Team().Ranges(len(rows), roadItemsPerTask, func(from, to int) {
 		for i := from; i < to; i++ {
 			if t := &rows[i]; t.From != "" && t.To != "" {
-				known[i] = [2]terminus{r.ends[t.From], r.ends[t.To]}
+				known[i] = [2]*terminus{r.ends[t.From], r.ends[t.To]}
 			}
 		}
 	})
 	r.demand.Trips = slices.Grow(r.demand.Trips, len(rows))
 	for i := 0; i < len(rows) && !r.failed; i++ {
 		t := &rows[i]
-		from, to := known[i][0], known[i][1]
-		if from.junctions == nil || to.junctions == nil {
+		var from, to terminus
+		if known[i][0] != nil && known[i][1] != nil {
+			from, to = *known[i][0], *known[i][1]
+		} else {
 			from = end(i, "from", t.From, sim.Vec{X: t.FromX, Y: t.FromY})
 			to = end(i, "to", t.To, sim.Vec{X: t.ToX, Y: t.ToY})
 		}

@@ -11,7 +11,10 @@ func (p *tripPlaces) useEverywhere() {
 // useEarlierZones gives each zone the junctions that earlier programs gave it, in their order.
 func (r *demandReader) useEarlierZones(areas []zone) {
 	for _, z := range areas {
-		junctions := r.ends[z.name].junctions
+		var junctions []int32
+		if end := r.ends[z.name]; end != nil {
+			junctions = end.junctions
+		}
 		for _, j := range z.junctions {
 			if !slices.Contains(junctions, j) {
 				junctions = append(junctions, j)
@@ -20,6 +23,6 @@ func (r *demandReader) useEarlierZones(areas []zone) {
 		if junctions == nil {
 			junctions = []int32{r.junctionNear(z)}
 		}
-		r.ends[z.name] = terminus{junctions: junctions}
+		r.ends[z.name] = &terminus{junctions: junctions}
 	}
 }

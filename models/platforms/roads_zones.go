@@ -41,7 +41,7 @@ func (r *demandReader) readZones() {
 		warnOfUnused(r.slot, "there are no zones", "zone_name")
 		return
 	}
-	r.ends = map[string]terminus{}
+	r.ends = map[string]*terminus{}
 	r.labels.ZoneNames = []string{""}
 	r.zoneOf = make([]int32, len(r.all))
 	areas := r.readAreas()
@@ -52,8 +52,7 @@ func (r *demandReader) readZones() {
 	for _, z := range mergeZones(areas) {
 		number := int32(len(r.labels.ZoneNames))
 		r.labels.ZoneNames = append(r.labels.ZoneNames, z.name)
-		end := terminus{junctions: r.junctionsOf(z), zone: number}
-		r.ends[z.name] = end
+		r.ends[z.name] = &terminus{junctions: r.junctionsOf(z), zone: number}
 		for _, j := range z.junctions {
 			if r.zoneOf[j] == 0 {
 				r.zoneOf[j] = number
