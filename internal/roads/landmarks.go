@@ -8,7 +8,8 @@ import (
 )
 
 const (
-	landmarks = 8
+	// landmarks is the most landmarks that a router has. bounds_amd64.s relies on this number.
+	landmarks = 16
 	// farthest is the highest cost in a bearing. A higher cost is cut to it.
 	farthest = 1 << 29
 	// unconnected stands for the cost between a landmark and a state that no route connects. It
@@ -27,6 +28,13 @@ func (b *bearing) leastCostTo(goal *bearing) (least int32) {
 		least = max(least, goal[k]-b[k], goal[k+1]-b[k+1], goal[k+2]-b[k+2], goal[k+3]-b[k+3])
 	}
 	return least
+}
+
+// setBoundsPortably sets the key of each entry to the least cost from its state to the goal.
+func setBoundsPortably(entries []entry, goal *bearing, bearings []bearing) {
+	for i := range entries {
+		entries[i].key = uint64(bearings[entries[i].state].leastCostTo(goal))
+	}
 }
 
 // bearingOf returns a goal whose bounds hold for all states at a junction.
@@ -50,6 +58,7 @@ func (r *Router) placeLandmarks(team sim.Team) {
 	from, to := make([]int32, forth.size()), make([]int32, forth.size())
 	outward.spread(forth, sites[0], from)
 	nearest := slices.Clone(from)
+	isNeedless := false
 	for k := range landmarks {
 		mark := sites[0]
 		for _, site := range sites {
@@ -57,7 +66,16 @@ func (r *Router) placeLandmarks(team sim.Team) {
 				mark = site
 			}
 		}
-		team.Do(func() { outward.spread(forth, mark, from) }, func() { inward.spread(back, mark, to) })
+		team.Do(
+			func() { outward.spread(forth, mark, from) },
+			func() { inward.spread(back, mark, to) })
+		// On a regular grid, the corners give exact bounds. One needless landmark does not show that
+		// yet, because a corner bounds the opposite corner exactly.
+		wasNeedless := isNeedless
+		isNeedless = r.boundsExactly(mark, from)
+		if isNeedless && wasNeedless {
+			return
+		}
 		for state := range r.bearings {
 			r.bearings[state][k] = from[state]
 			r.bearings[state][landmarks+k] = -to[state]
@@ -68,13 +86,24 @@ func (r *Router) placeLandmarks(team sim.Team) {
 	}
 }
 
+// boundsExactly reports whether the bearings already give the costs from a source to all states.
+func (r *Router) boundsExactly(source int32, costs []int32) bool {
+	for state, cost := range costs {
+		if r.bearings[source].leastCostTo(&r.bearings[state]) != cost {
+			return false
+		}
+	}
+	return true
+}
+
 // spread sets costs to the cost from a source to each state, with penalties.
 func (s *search) spread(g *graph, source int32, costs []int32) {
 	for state := range costs {
 		costs[state] = unconnected
 	}
 	s.reset(g, &query{}, false)
-	s.offer(noLabel, []arc{{to: source}})
+	s.improve(noLabel, []arc{{to: source}})
+	s.enqueue()
 	for e := range s.settle {
 		costs[e.state] = int32(min(s.labels[e.label].rank, farthest))
 	}

@@ -38,7 +38,9 @@ type step struct {
 	// turns is the length of streets.Link.Next, up to 255. next is a copy of that slice if it fits.
 	turns             uint8
 	isLocal, isClosed bool
-	next              [5]int32
+	next              [3]int32
+	// length is in metres.
+	length float64
 }
 
 const (
@@ -70,6 +72,7 @@ func newRouterWithoutLandmarks(
 				state:    l.To,
 				cost:     int32(min(math.Round(exact*1000), unreachable)),
 				turns:    uint8(min(len(l.Next), math.MaxUint8)),
+				length:   l.Length,
 				isLocal:  l.Local,
 				isClosed: math.IsInf(exact, 1),
 			}
@@ -89,6 +92,8 @@ func (r *Router) next(link int32) []int32 {
 	}
 	return r.net.Links[link].Next
 }
+
+func (r *Router) hasTurn(from, to int32) bool { return slices.Contains(r.next(from), to) }
 
 // query asks for a route that begins with one of the links in first, and ends at the junction to.
 type query struct {
@@ -133,7 +138,7 @@ func (r *Router) find(q query, use func(route []int32, cost int64)) bool {
 
 func (r *Router) allowsTurns(route []int32) bool {
 	for i, link := range route[1:] {
-		if !slices.Contains(r.next(route[i]), link) {
+		if !r.hasTurn(route[i], link) {
 			return false
 		}
 	}
@@ -168,7 +173,7 @@ func (r *Router) Between(from, to int32) (route []int32, ok bool) {
 
 // between is Between with the time and the schedule of a query.
 func (r *Router) between(from, to int32, q query) (route []int32, ok bool) {
-	if slices.Contains(r.next(from), to) {
+	if r.hasTurn(from, to) {
 		return nil, true
 	}
 	q.behind = []int32{from}

@@ -78,9 +78,9 @@ func randomDelays(r *rand.Rand, links int, longest int32) *delays {
 	return d
 }
 
-// BenchmarkRoute finds and packs routes on grids of 100,488 links. A trip goes up to reach links
+// BenchmarkFindRoute finds and packs routes on grids of 100,488 links. A trip goes up to reach links
 // along each axis. With delays, a third of the queues hold a vehicle up for 5 s on average.
-func BenchmarkRoute(b *testing.B) {
+func BenchmarkFindRoute(b *testing.B) {
 	const side = 159
 	for _, c := range []struct {
 		grid  string

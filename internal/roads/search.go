@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// search settles the states of a graph in the order of their rank: by Dijkstra's algorithm, or by A*
-// if it has a goal.
+// search settles the states of a graph in the order of their rank: by Dijkstra's algorithm, or by
+// A* if it has a goal.
 //
 // A loose search keeps one label for each state, and may take the U-turns that only the graph
 // allows. A strict search gives each link to a junction's state a label of its own, and takes only
@@ -16,14 +16,18 @@ type search struct {
 	graph    *graph
 	query    query
 	isStrict bool
+	// hasExtras is set if the query adds to the costs of the arcs.
+	hasExtras bool
 	// goal is the bearing of the destination, if hasGoal is set.
 	goal    bearing
 	hasGoal bool
-	// labels holds the labels of the states, followed by those of the links in a strict search.
+	// labels holds the labels in the order in which they were made, which keeps them in the cache.
 	labels []label
-	// round distinguishes the labels of this search from the stale labels of earlier ones.
-	round    uint32
+	// slots holds the index of each state's label, and in a strict search then that of each link's.
+	slots    []int32
 	frontier frontier
+	// improved holds the entries between improve and enqueue. Their keys are 0 or a bound.
+	improved []entry
 	// firstArcs and route are kept for their memory.
 	firstArcs []arc
 	route     []int32
@@ -33,39 +37,43 @@ type search struct {
 type label struct {
 	// rank is the cost with penalties. Whole numbers are exact in a float64.
 	rank, cost float64
-	// link is the route's last link, and previous is the index of the label before it, or noLabel.
+	// link is the route's last link, and previous is the index of the label before it.
 	link, previous int32
-	// rest is a lower bound on the rank of the way to the goal.
-	rest  int32
-	round uint32
+	// slot is the label's place in search.slots.
+	slot    int32
+	isFinal bool
 }
 
-const noLabel = -1
+// noLabel is the index of the label of the empty route.
+const noLabel = 0
 
-func (l *label) key() uint64 { return math.Float64bits(l.rank + float64(l.rest)) }
-
-// reset forgets the previous search.
+// reset forgets the previous search, and keeps its memory.
 func (s *search) reset(g *graph, q *query, isStrict bool) {
 	s.graph = g
 	s.query = *q
 	s.isStrict = isStrict
+	s.hasExtras = q.delays != nil || q.schedule != nil || q.surcharges != nil
 	s.hasGoal = false
 	s.frontier.clear()
+	for i := range s.labels {
+		s.slots[s.labels[i].slot] = noLabel
+	}
+	s.labels = append(s.labels[:0], label{})
 	size := g.size()
 	if isStrict {
 		size += len(s.router.steps)
 	}
-	s.round++
-	if len(s.labels) < size || s.round == 0 {
-		s.labels = make([]label, size)
-		s.round = 1
+	if len(s.slots) < size {
+		s.slots = make([]int32, size)
 	}
 }
 
 // setOut offers the first links of the query.
 func (s *search) setOut() {
 	s.firstArcs = s.router.appendArcs(s.firstArcs[:0], s.query.behind, s.query.first)
-	s.offer(noLabel, s.firstArcs)
+	s.improve(noLabel, s.firstArcs)
+	s.enqueue()
+	s.query.stir()
 }
 
 // reach searches for the query's destination, and returns the last label of the best route.
@@ -105,70 +113,84 @@ func (s *search) reachAll(q *query, arrivals []int32) {
 func (s *search) settle(yield func(entry) bool) {
 	for !s.frontier.isEmpty() {
 		e := s.frontier.pop()
-		if e.key != s.labels[e.label].key() {
-			continue // a better route has replaced this one
+		l := &s.labels[e.label]
+		if l.isFinal {
+			continue
 		}
+		l.isFinal = true
 		if !yield(e) {
 			return
 		}
-		s.offer(e.label, s.graph.arcsOf(e.state))
+		s.improve(e.label, s.graph.arcsOf(e.state))
+		s.enqueue()
 	}
 }
 
-// offer extends the route of a label by each of the arcs, and keeps the routes that are better than
-// those known.
-func (s *search) offer(from int32, arcs []arc) {
-	var before label
-	if from != noLabel {
-		before = s.labels[from]
-	}
-	q := &s.query
-	hasExtras := q.delays != nil || q.schedule != nil || q.surcharges != nil
-	k, stride := q.shuffle(len(arcs))
+// improve extends the route of a label by each of the arcs. It keeps the routes that are better
+// than those known, and lists their labels in s.improved.
+func (s *search) improve(from int32, arcs []arc) {
+	s.improved = s.improved[:0]
+	rank := s.labels[from].rank
+	k, stride := s.query.shuffle(len(arcs))
 	for range arcs {
 		if k += stride; k >= len(arcs) {
 			k -= len(arcs)
 		}
 		a := &arcs[k]
-		index := a.to
-		if s.isStrict && a.to < s.router.junctions {
-			index = int32(s.graph.size()) + a.link
+		slot := a.to
+		if s.isStrict && slot < s.router.junctions {
+			slot = int32(s.graph.size()) + a.link
 		}
-		held := &s.labels[index]
-		isKnown := held.round == s.round
+		index := s.slots[slot]
+		if index != noLabel && s.labels[index].rank <= rank+float64(a.cost) {
+			continue
+		}
+		if s.isStrict && from != noLabel && !s.router.hasTurn(s.labels[from].link, a.link) {
+			continue
+		}
 		cost := float64(a.cost)
-		base := before.rank + float64(a.penalty)
-		if isKnown && held.rank <= base+cost {
+		if s.hasExtras {
+			cost = s.query.withExtras(a, from == noLabel, s.labels[from].cost)
+		}
+		newRank := rank + float64(a.penalty) + cost
+		if index == noLabel {
+			index = int32(len(s.labels))
+			s.slots[slot] = index
+			s.labels = append(s.labels, label{})
+		} else if s.labels[index].rank <= newRank {
 			continue
 		}
-		if hasExtras {
-			cost = q.withExtras(a, from == noLabel, before.cost)
-			if isKnown && held.rank <= base+cost {
-				continue
-			}
-		}
-		if s.isStrict && from != noLabel && !slices.Contains(s.router.next(before.link), a.link) {
-			continue
-		}
-		if !isKnown {
-			held.round = s.round
-			held.rest = 0
-			if s.hasGoal {
-				held.rest = s.router.bearings[a.to].leastCostTo(&s.goal)
-			}
-		}
-		held.rank, held.cost = base+cost, before.cost+cost
-		held.link, held.previous = a.link, from
-		if held.rest <= farthest {
-			s.frontier.push(entry{held.key(), index, a.to})
-		}
+		l := &s.labels[index]
+		l.rank, l.cost = newRank, s.labels[from].cost+cost
+		l.link, l.previous = a.link, from
+		l.slot = slot
+		s.improved = append(s.improved, entry{label: index, state: a.to})
 	}
 }
+
+// enqueue adds the improved labels to the frontier, unless they cannot lead to the goal.
+func (s *search) enqueue() {
+	if s.hasGoal {
+		setBounds(s.improved, &s.goal, s.router.bearings, s.graph)
+	}
+	ties := len(s.frontier.ties)
+	for _, e := range s.improved {
+		if bound := int64(e.key); bound <= farthest {
+			e.key = math.Float64bits(s.labels[e.label].rank + float64(bound))
+			s.frontier.push(e)
+		}
+	}
+	// Arcs keep their order until it has decided a tie, because a steady order is much faster.
+	if len(s.frontier.ties) > ties+1 {
+		s.query.stir()
+	}
+}
+
+func (q *query) stir() { q.salt = q.salt*747796405 + 2891336453 }
 
 // shuffle returns a pseudo-random start and stride for a walk round n arcs, so that trips spread
 // over routes of equal cost. Each of two arcs is as likely to come first as the other.
 func (q *query) shuffle(n int) (start, stride int) {
-	q.salt = q.salt*747796405 + 2891336453
 	start = int(uint64(q.salt<<1) * uint64(n) >> 32)
 	return start, 1 + int(q.salt>>31)*(n-2)
 }

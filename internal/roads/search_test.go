@@ -298,9 +298,43 @@ func TestSearchStaysSmallForDestinationsThatAreHardToReach(t *testing.T) {
 		cost := func(link int) float64 { return net.Links[link].FreeTime }
 		s := search{router: NewRouter(sim.Team{Workers: 2}, net, cost)}
 		_, ok := s.reach(&query{first: s.router.exits[from], to: to, onto: noLink}, false)
-		labelled := slices.DeleteFunc(s.labels, func(l label) bool { return l.round != s.round })
-		if ok != (name == "local") || len(labelled) > side*side/10 {
-			t.Errorf("%s: found a route: %t, with %d labels; want few", name, ok, len(labelled))
+		if ok != (name == "local") || len(s.labels) > side*side/10 {
+			t.Errorf("%s: found a route: %t, with %d labels; want few", name, ok, len(s.labels))
 		}
+	}
+}
+
+func TestSearchOfARegularGridGoesStraightToItsGoal(t *testing.T) {
+	const side = 30
+	r := rand.New(rand.NewPCG(1, 8))
+	s := search{router: freeFlowRouter(gridNetwork(side, false))}
+	for range 100 {
+		q := query{first: s.router.exits[r.IntN(side*side)], to: r.Int32N(side * side), onto: noLink}
+		last, _ := s.reach(&q, false)
+		if links := len(s.trace(last)); len(s.labels) > 3*links+6 {
+			t.Fatalf("got %d labels for %d links, want only those beside the route", len(s.labels), links)
+		}
+	}
+}
+
+func TestBoundsAreTheSameOnEveryProcessor(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 7))
+	bearings := make([]bearing, 200)
+	var got []entry
+	for state := range bearings {
+		for k := range bearings[state] {
+			bearings[state][k] = r.Int32N(farthest)
+		}
+		got = append(got, entry{label: r.Int32(), state: int32(state)})
+	}
+	want := slices.Clone(got)
+	var goal bearing
+	for k := range goal {
+		goal[k] = farthest / 8
+	}
+	setBounds(got, &goal, bearings, &graph{first: make([]int32, len(bearings)+1)})
+	setBoundsPortably(want, &goal, bearings)
+	if !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }

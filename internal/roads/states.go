@@ -1,8 +1,6 @@
 package roads
 
 import (
-	"slices"
-
 	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/internal/geo/streets"
 )
@@ -42,7 +40,7 @@ type graph struct {
 	arcs  []arc
 }
 
-// arc leads along a link to a state. Its penalty counts in the choice of a route, but takes no time.
+// arc leads along a link to a state. Its penalty affects the choice of a route, but takes no time.
 type arc struct{ to, link, cost, penalty int32 }
 
 func (g *graph) size() int { return len(g.first) - 1 }
@@ -189,15 +187,16 @@ func (r *Router) historyOf(state int32) []int32 {
 }
 
 func (r *Router) junctionOf(state int32) int32 {
-	if history := r.historyOf(state); history != nil {
-		return r.net.Links[history[len(history)-1]].To
+	if state < r.junctions {
+		return state
 	}
-	return state
+	history := r.historyOf(state)
+	return r.net.Links[history[len(history)-1]].To
 }
 
 // allowsTurn reports whether a route in a state may turn from its last link into another.
 func (r *Router) allowsTurn(state, from, to int32) bool {
-	return slices.Contains(r.next(from), to) && r.stateAfter(r.historyOf(state), to) != noState
+	return r.hasTurn(from, to) && r.stateAfter(r.historyOf(state), to) != noState
 }
 
 // penaltyOf returns the sum of the penalties on a route that starts at a junction.

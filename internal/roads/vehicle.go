@@ -93,7 +93,7 @@ func (r *Router) packAfter(driven float64, route []int32) (j journey) {
 
 func (r *Router) lengthOf(route []int32) (metres float64) {
 	for _, link := range route {
-		metres += r.net.Links[link].Length
+		metres += r.steps[link].length
 	}
 	return metres
 }

@@ -1,0 +1,7 @@
+//go:build !amd64 || purego
+
+package roads
+
+func setBounds(entries []entry, goal *bearing, bearings []bearing, _ *graph) {
+	setBoundsPortably(entries, goal, bearings)
+}
