@@ -1,12 +1,8 @@
 package roads
 
 import (
-	"fmt"
-	"io"
 	"math"
-	"strings"
 
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -30,8 +26,8 @@ type Counts struct {
 	List    []Count
 }
 
-// compare returns the simulated vehicles and the GEH of each count.
-func (c *Counts) compare(f *sim.Final) (simulated, distances []float64) {
+// Compare returns the simulated vehicles and the GEH of each count.
+func (c *Counts) Compare(f *sim.Final) (simulated, distances []float64) {
 	sections := make([]Section, len(c.List))
 	for i, count := range c.List {
 		sections[i] = count.Section
@@ -56,7 +52,7 @@ func (c *Counts) Results() []Result {
 	meanOf := func(name string, value func(geh float64) float64) Result {
 		return Result{Name: name, Of: func(f *sim.Final) float64 {
 			f.WholeRun(c.Traffic.Name + "." + name)
-			_, distances := c.compare(f)
+			_, distances := c.Compare(f)
 			sum := 0.0
 			for _, d := range distances {
 				sum += value(d)
@@ -73,27 +69,4 @@ func (c *Counts) Results() []Result {
 			return 0
 		}),
 	}
-}
-
-// AddFile adds a table of the counts and their simulated values to the run's output.
-func (c *Counts) AddFile(b *sim.Builder) {
-	b.File(strings.Map(inFileName, strings.ToLower(c.Traffic.Name))+"_counts.csv", c.write)
-}
-
-func (c *Counts) write(f *sim.Final, w io.Writer) error {
-	simulated, distances := c.compare(f)
-	text := []byte("row,name,links,start_s,hours,counted,simulated,geh\n")
-	for i, count := range c.List {
-		var keys []string
-		for _, link := range count.Links {
-			keys = append(keys, c.Traffic.Key(int(link)))
-		}
-		text = fmt.Appendf(text, "%d,", count.Row)
-		text = append(record.AppendCSVText(text, []byte(count.Name)), ',')
-		text = record.AppendCSVText(text, []byte(strings.Join(keys, " ")))
-		text = fmt.Appendf(text, ",%g,%g,%g,%g,%g\n", count.From.Seconds(), count.Hours,
-			count.Vehicles, thousandths(simulated[i]), thousandths(distances[i]))
-	}
-	_, err := w.Write(text)
-	return err
 }

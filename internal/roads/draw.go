@@ -54,8 +54,7 @@ func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 		})
 		return history
 	})
-	prefix := strings.Map(inFileName, strings.ToLower(t.Name))
-	t.builder.File(prefix+"_links.geojson", t.writeGeoJSON)
+	t.builder.File(t.FileName("_links.geojson"), t.writeGeoJSON)
 }
 
 // inFileName replaces the letters that sim.Builder.File refuses.
@@ -72,4 +71,9 @@ func (t *Traffic) meanQueue(one tally) float64 {
 		return float64(one.Longest)
 	}
 	return min(float64(one.LeftWait)/float64(t.Interval), float64(one.Longest))
+}
+
+// FileName returns the name of one of the traffic's output files, given the name's ending.
+func (t *Traffic) FileName(ending string) string {
+	return strings.Map(inFileName, strings.ToLower(t.Name)) + ending
 }

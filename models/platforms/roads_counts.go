@@ -1,8 +1,13 @@
 package platforms
 
 import (
+	"fmt"
+	"io"
+	"strings"
+
 	"github.com/simnode/simnode/internal/roads"
 	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -148,4 +153,23 @@ func readCounts(set *roadsSettings, links *linkChooser, demand *roads.Demand) (c
 			len(outside), len(rows), besideRoad)
 	}
 	return counts
+}
+
+// writeCounts writes a table of the counts and their simulated values.
+func writeCounts(w io.Writer, counts *roads.Counts, f *sim.Final) error {
+	simulated, distances := counts.Compare(f)
+	text := []byte("row,name,links,start_s,hours,counted,simulated,geh\n")
+	for i, count := range counts.List {
+		var keys []string
+		for _, link := range count.Links {
+			keys = append(keys, counts.Traffic.Key(int(link)))
+		}
+		text = fmt.Appendf(text, "%d,", count.Row)
+		text = append(record.AppendCSVText(text, []byte(count.Name)), ',')
+		text = record.AppendCSVText(text, []byte(strings.Join(keys, " ")))
+		text = fmt.Appendf(text, ",%.12g,%.6g,%.12g,%.8g,%.4g\n", count.From.Seconds(), count.Hours,
+			count.Vehicles, simulated[i], distances[i])
+	}
+	_, err := w.Write(text)
+	return err
 }

@@ -1,6 +1,7 @@
 package platforms
 
 import (
+	"io"
 	"math"
 
 	"github.com/simnode/simnode/fp"
@@ -107,7 +108,9 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 		traffic.Draw(m.net, m.streets.linkOf)
 		traffic.MapFlows(m.net)
 		if counts.List != nil {
-			counts.AddFile(slot.Builder())
+			slot.Builder().File(traffic.FileName("_counts.csv"), func(f *sim.Final, w io.Writer) error {
+				return writeCounts(w, &counts, f)
+			})
 		}
 	}
 }

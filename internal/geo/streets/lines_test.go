@@ -125,6 +125,9 @@ func TestWrittenLinksReadBackAsTheSameNetwork(t *testing.T) {
 		back := read(t, Cars, written(t, Whole(n)))
 		for _, pair := range [][2]*Network{{n, back}, {Whole(n), Whole(back)}} {
 			want, got := pair[0], pair[1]
+			for i := range want.Links { // the written links state their lengths and times
+				want.Links[i].measured, want.Links[i].noSpeed = false, false
+			}
 			if fmt.Sprint(got.Junctions, got.Links, Forbidden(got)) !=
 				fmt.Sprint(want.Junctions, want.Links, Forbidden(want)) {
 				t.Errorf("network %d: got %.500s, want %.500s", i, got.describe(), want.describe())
