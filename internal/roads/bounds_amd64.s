@@ -3,18 +3,15 @@
 #include "go_asm.h"
 #include "textflag.h"
 
-// EIGHT raises Y0 to the differences between eight numbers of the goal (DX) and a bearing (AX).
-#define EIGHT(offset) \
-	VMOVDQU offset(DX), Y1     \
-	VPSUBD  offset(AX), Y1, Y1 \
-	VPMAXSD Y1, Y0, Y0
-
-// func setBoundsAVX2(entries []entry, goal *bearing, bearings []bearing, over *graph)
+// func setBoundsAVX2(entries []entry, goal []int32, b *bearings, over *graph)
 TEXT ·setBoundsAVX2(SB), NOSPLIT, $0-64
 	MOVQ entries_base+0(FP), DI
 	MOVQ entries_len+8(FP), CX
-	MOVQ goal+24(FP), DX
-	MOVQ bearings_base+32(FP), SI
+	MOVQ goal_base+24(FP), DX
+	MOVQ goal_len+32(FP), R10
+	SHLQ $2, R10                  // the bytes of a bearing
+	MOVQ b+48(FP), AX
+	MOVQ bearings_costs(AX), SI
 	MOVQ over+56(FP), AX
 	MOVQ graph_first(AX), R8
 	MOVQ graph_arcs(AX), R9
@@ -26,14 +23,19 @@ next:
 	IMULQ      $arc__size, BX
 	PREFETCHT0 (R9)(BX*1)
 	PREFETCHT0 63(R9)(BX*1)
-	IMULQ      $(8*const_landmarks), AX
+	IMULQ      R10, AX
 	ADDQ       SI, AX
 
 	VPXOR Y0, Y0, Y0
-	EIGHT(0)
-	EIGHT(32)
-	EIGHT(64)
-	EIGHT(96)
+	XORQ  BX, BX
+
+compare:
+	VMOVDQU (DX)(BX*1), Y1
+	VPSUBD  (AX)(BX*1), Y1, Y1
+	VPMAXSD Y1, Y0, Y0
+	ADDQ    $(4*const_costsAtOnce), BX
+	CMPQ    BX, R10
+	JLT     compare
 
 	// Take the largest of the eight lanes.
 	VEXTRACTI128 $1, Y0, X1

@@ -2,6 +2,6 @@
 
 package roads
 
-func setBounds(entries []entry, goal *bearing, bearings []bearing, _ *graph) {
-	setBoundsPortably(entries, goal, bearings)
+func setBounds(entries []entry, goal []int32, b *bearings, _ *graph) {
+	setBoundsPortably(entries, goal, b)
 }

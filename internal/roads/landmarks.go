@@ -8,8 +8,14 @@ import (
 )
 
 const (
-	// landmarks is the most landmarks that a router has. bounds_amd64.s relies on this number.
-	landmarks = 16
+	// landmarks is the most landmarks that a router has. Each takes two searches of the whole
+	// network, and 8 bytes for each state.
+	landmarks = 32
+	// costsAtOnce is the number of costs that the processor compares at once.
+	costsAtOnce = 8
+	// largestToLeast is how many times smaller than the largest part of a network a part with
+	// landmarks may be.
+	largestToLeast = 8
 	// farthest is the highest cost in a bearing. A higher cost is cut to it.
 	farthest = 1 << 29
 	// unconnected stands for the cost between a landmark and a state that no route connects. It
@@ -17,96 +23,114 @@ const (
 	unconnected = 2*farthest + 1
 )
 
-// bearing holds the cost from each landmark to a state, followed by the negated cost from the state
-// to each landmark. These costs include penalties.
-type bearing [2 * landmarks]int32
-
-// leastCostTo returns a lower bound on the cost of reaching a goal. A bound above farthest proves
-// that no route leads there.
-func (b *bearing) leastCostTo(goal *bearing) (least int32) {
-	for k := 0; k < len(b); k += 4 {
-		least = max(least, goal[k]-b[k], goal[k+1]-b[k+1], goal[k+2]-b[k+2], goal[k+3]-b[k+3])
-	}
-	return least
+// bearings holds the bearing of each state: for each landmark the cost from the landmark to the
+// state, and the negated cost from the state to the landmark. These costs include penalties.
+type bearings struct {
+	costs []int32
+	// width is the length of a bearing, which zeros fill up to a multiple of costsAtOnce.
+	width int
 }
 
-// setBoundsPortably sets the key of each entry to the least cost from its state to the goal.
-func setBoundsPortably(entries []entry, goal *bearing, bearings []bearing) {
+func (b *bearings) of(state int32) []int32 { return b.costs[int(state)*b.width:][:b.width] }
+
+// setBoundsPortably sets the key of each entry to a lower bound on the cost from its state to the
+// goal, which is a bearing. A bound above farthest proves that no route leads there.
+func setBoundsPortably(entries []entry, goal []int32, b *bearings) {
 	for i := range entries {
-		entries[i].key = uint64(bearings[entries[i].state].leastCostTo(goal))
+		own := b.of(entries[i].state)
+		least := int32(0)
+		for k := 0; k < len(own); k += 4 {
+			to, from := (*[4]int32)(goal[k:]), (*[4]int32)(own[k:])
+			least = max(least, to[0]-from[0], to[1]-from[1], to[2]-from[2], to[3]-from[3])
+		}
+		entries[i].key = uint64(least)
 	}
 }
 
-// bearingOf returns a goal whose bounds hold for all states at a junction.
-func (r *Router) bearingOf(junction int32) bearing {
-	goal := r.bearings[junction]
+// appendGoal appends to an empty slice a goal whose bounds hold for all states at a junction.
+func (r *Router) appendGoal(goal []int32, junction int32) []int32 {
+	goal = append(goal, r.bearings.of(junction)...)
 	for _, state := range r.statesAt[junction] {
-		for k, cost := range &r.bearings[state] {
+		for k, cost := range r.bearings.of(state) {
 			goal[k] = min(goal[k], cost)
 		}
 	}
 	return goal
 }
 
-// placeLandmarks puts each landmark as far as possible from the earlier landmarks, and computes the
-// bearings.
-func (r *Router) placeLandmarks(team sim.Team) {
-	forth, back := &r.graph, r.graph.reversed()
-	r.bearings = hugepages.Resize[bearing](nil, forth.size())
-	sites := landmarkSites(forth, back)
-	outward, inward := &search{router: r}, &search{router: r}
-	from, to := make([]int32, forth.size()), make([]int32, forth.size())
-	outward.spread(forth, sites[0], from)
-	nearest := slices.Clone(from)
-	isNeedless := false
-	for k := range landmarks {
-		mark := sites[0]
-		for _, site := range sites {
-			if nearest[site] > nearest[mark] {
-				mark = site
+// landmark holds the cost from a landmark to each state, and the cost of the way back.
+type landmark struct{ from, to []int32 }
+
+func (r *Router) takeBearings(team sim.Team) {
+	marks := r.placeLandmarks(team)
+	b := &r.bearings
+	b.width = (2*len(marks) + costsAtOnce - 1) / costsAtOnce * costsAtOnce
+	b.costs = hugepages.Resize[int32](nil, b.width*r.graph.size())
+	team.Ranges(r.graph.size(), linksPerTask, func(first, end int) {
+		for state := first; state < end; state++ {
+			bearing := b.of(int32(state))
+			for k := range marks {
+				bearing[2*k] = marks[k].from[state]
+				bearing[2*k+1] = -marks[k].to[state]
 			}
 		}
+	})
+}
+
+// placeLandmarks puts each landmark as far as possible from the earlier landmarks.
+func (r *Router) placeLandmarks(team sim.Team) (marks []landmark) {
+	forth, back := &r.graph, r.graph.reversed()
+	sites := landmarkSites(forth, back)
+	outward, inward := &search{router: r}, &search{router: r}
+	nearest := outward.spread(forth, sites[0])
+	isNeedless := false
+	for k := range landmarks {
+		site := slices.MaxFunc(sites, func(a, b int32) int { return int(nearest[a] - nearest[b]) })
+		var mark landmark
 		team.Do(
-			func() { outward.spread(forth, mark, from) },
-			func() { inward.spread(back, mark, to) })
-		// On a regular grid, the corners give exact bounds. One needless landmark does not show that
-		// yet, because a corner bounds the opposite corner exactly.
+			func() { mark.from = outward.spread(forth, site) },
+			func() { mark.to = inward.spread(back, site) })
+		// On a regular grid, the corners give exact bounds. One needless landmark does not show
+		// that yet, because a corner bounds the opposite corner exactly.
 		wasNeedless := isNeedless
-		isNeedless = r.boundsExactly(mark, from)
+		isNeedless = boundExactly(marks, site, mark.from)
 		if isNeedless && wasNeedless {
-			return
+			break
 		}
-		for state := range r.bearings {
-			r.bearings[state][k] = from[state]
-			r.bearings[state][landmarks+k] = -to[state]
-			if away := min(from[state], to[state]); k == 0 || away < nearest[state] {
+		marks = append(marks, mark)
+		for state := range nearest {
+			if away := min(mark.from[state], mark.to[state]); k == 0 || away < nearest[state] {
 				nearest[state] = away
 			}
 		}
 	}
+	return marks
 }
 
-// boundsExactly reports whether the bearings already give the costs from a source to all states.
-func (r *Router) boundsExactly(source int32, costs []int32) bool {
+// boundExactly reports whether the landmarks already give the costs from a source to all states.
+func boundExactly(marks []landmark, source int32, costs []int32) bool {
 	for state, cost := range costs {
-		if r.bearings[source].leastCostTo(&r.bearings[state]) != cost {
+		least := int32(0)
+		for _, m := range marks {
+			least = max(least, m.from[state]-m.from[source], m.to[source]-m.to[state])
+		}
+		if least != cost {
 			return false
 		}
 	}
 	return true
 }
 
-// spread sets costs to the cost from a source to each state, with penalties.
-func (s *search) spread(g *graph, source int32, costs []int32) {
-	for state := range costs {
-		costs[state] = unconnected
-	}
+// spread returns the cost from a source to each state, with penalties.
+func (s *search) spread(g *graph, source int32) []int32 {
+	costs := slices.Repeat([]int32{unconnected}, g.size())
 	s.reset(g, &query{}, false)
 	s.improve(noLabel, []arc{{to: source}})
 	s.enqueue()
 	for e := range s.settle {
 		costs[e.state] = int32(min(s.labels[e.label].rank, farthest))
 	}
+	return costs
 }
 
 // landmarkSites lists the states in the large strongly connected parts of a graph, which it finds
@@ -127,7 +151,7 @@ func landmarkSites(forth, back *graph) (sites []int32) {
 		}
 	}
 	for _, part := range parts {
-		if len(part)*landmarks >= largest {
+		if len(part)*largestToLeast >= largest {
 			sites = append(sites, part...)
 		}
 	}

@@ -22,8 +22,7 @@ type Router struct {
 	// exits and entries list the links that start and that end at each junction.
 	exits, entries [][]int32
 	states
-	// bearings holds the bearing of each state.
-	bearings []bearing
+	bearings bearings
 	// omitsDistance keeps the length of a route out of its journey, for Options.Earlier.
 	omitsDistance bool
 	// scratch is a pool of *search.
@@ -55,7 +54,7 @@ const (
 // a link that costs +Inf is closed. The team's workers call cost concurrently.
 func NewRouter(team sim.Team, net *streets.Network, cost func(link int) float64) *Router {
 	r := newRouterWithoutLandmarks(team, net, cost)
-	r.placeLandmarks(team)
+	r.takeBearings(team)
 	return r
 }
 

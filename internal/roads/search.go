@@ -18,9 +18,8 @@ type search struct {
 	isStrict bool
 	// hasExtras is set if the query adds to the costs of the arcs.
 	hasExtras bool
-	// goal is the bearing of the destination, if hasGoal is set.
-	goal    bearing
-	hasGoal bool
+	// goal is the bearing of the destination, or empty.
+	goal []int32
 	// labels holds the labels in the order in which they were made, which keeps them in the cache.
 	labels []label
 	// slots holds the index of each state's label, and in a strict search then that of each link's.
@@ -53,7 +52,7 @@ func (s *search) reset(g *graph, q *query, isStrict bool) {
 	s.query = *q
 	s.isStrict = isStrict
 	s.hasExtras = q.delays != nil || q.schedule != nil || q.surcharges != nil
-	s.hasGoal = false
+	s.goal = s.goal[:0]
 	s.frontier.clear()
 	for i := range s.labels {
 		s.slots[s.labels[i].slot] = noLabel
@@ -80,8 +79,7 @@ func (s *search) setOut() {
 func (s *search) reach(q *query, isStrict bool) (last int32, ok bool) {
 	r := s.router
 	s.reset(&r.graph, q, isStrict)
-	s.goal = r.bearingOf(q.to)
-	s.hasGoal = true
+	s.goal = r.appendGoal(s.goal, q.to)
 	s.setOut()
 	for e := range s.settle {
 		if r.junctionOf(e.state) != q.to {
@@ -121,7 +119,11 @@ func (s *search) settle(yield func(entry) bool) {
 		if !yield(e) {
 			return
 		}
-		s.improve(e.label, s.graph.arcsOf(e.state))
+		if s.isStrict || s.hasExtras {
+			s.improve(e.label, s.graph.arcsOf(e.state))
+		} else {
+			s.improvePlainly(e.label, s.graph.arcsOf(e.state))
+		}
 		s.enqueue()
 	}
 }
@@ -168,10 +170,41 @@ func (s *search) improve(from int32, arcs []arc) {
 	}
 }
 
+// improvePlainly is improve for a loose search without extras, where most of the time goes.
+func (s *search) improvePlainly(from int32, arcs []arc) {
+	s.labels = slices.Grow(s.labels, len(arcs))
+	s.improved = slices.Grow(s.improved[:0], len(arcs))
+	rank, cost := s.labels[from].rank, s.labels[from].cost
+	found := 0
+	k, stride := s.query.shuffle(len(arcs))
+	for range arcs {
+		if k += stride; k >= len(arcs) {
+			k -= len(arcs)
+		}
+		a := &arcs[k]
+		newRank := rank + float64(a.cost+a.penalty)
+		index := s.slots[a.to]
+		if index == noLabel {
+			index = int32(len(s.labels))
+			s.slots[a.to] = index
+			s.labels = s.labels[:index+1]
+		} else if s.labels[index].rank <= newRank {
+			continue
+		}
+		l := &s.labels[index]
+		l.rank, l.cost = newRank, cost+float64(a.cost)
+		l.link, l.previous = a.link, from
+		l.slot, l.isFinal = a.to, false
+		s.improved = s.improved[:found+1]
+		s.improved[found] = entry{label: index, state: a.to}
+		found++
+	}
+}
+
 // enqueue adds the improved labels to the frontier, unless they cannot lead to the goal.
 func (s *search) enqueue() {
-	if s.hasGoal {
-		setBounds(s.improved, &s.goal, s.router.bearings, s.graph)
+	if len(s.goal) > 0 {
+		setBounds(s.improved, s.goal, &s.router.bearings, s.graph)
 	}
 	ties := len(s.frontier.ties)
 	for _, e := range s.improved {

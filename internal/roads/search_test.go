@@ -318,23 +318,22 @@ func TestSearchOfARegularGridGoesStraightToItsGoal(t *testing.T) {
 }
 
 func TestBoundsAreTheSameOnEveryProcessor(t *testing.T) {
+	const states = 200
 	r := rand.New(rand.NewPCG(1, 7))
-	bearings := make([]bearing, 200)
-	var got []entry
-	for state := range bearings {
-		for k := range bearings[state] {
-			bearings[state][k] = r.Int32N(farthest)
+	for width := costsAtOnce; width <= 2*landmarks; width += costsAtOnce {
+		b := &bearings{width: width}
+		for range states * width {
+			b.costs = append(b.costs, r.Int32N(farthest))
 		}
-		got = append(got, entry{label: r.Int32(), state: int32(state)})
-	}
-	want := slices.Clone(got)
-	var goal bearing
-	for k := range goal {
-		goal[k] = farthest / 8
-	}
-	setBounds(got, &goal, bearings, &graph{first: make([]int32, len(bearings)+1)})
-	setBoundsPortably(want, &goal, bearings)
-	if !slices.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
+		var got []entry
+		for state := range int32(states) {
+			got = append(got, entry{label: r.Int32(), state: state})
+		}
+		want := slices.Clone(got)
+		setBounds(got, b.of(0), b, &graph{first: make([]int32, states+1)})
+		setBoundsPortably(want, b.of(0), b)
+		if !slices.Equal(got, want) {
+			t.Errorf("width %d: got %v, want %v", width, got, want)
+		}
 	}
 }
