@@ -78,7 +78,7 @@ func randomDelays(r *rand.Rand, links int, longest int32) *delays {
 	return d
 }
 
-// BenchmarkFindRoute finds and packs routes on grids of 100,488 links. A trip goes up to reach links
+// BenchmarkFindRoute finds and packs routes on grids of 100,488 links. Trips go up to reach links
 // along each axis. With delays, a third of the queues hold a vehicle up for 5 s on average.
 func BenchmarkFindRoute(b *testing.B) {
 	const side = 159

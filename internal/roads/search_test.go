@@ -59,7 +59,8 @@ func mayFollow(net *streets.Network, driven []int32, link int32) bool {
 	}
 	return !slices.ContainsFunc(streets.Forbidden(net), func(sequence []int32) bool {
 		n := len(sequence) - 1
-		return sequence[n] == link && len(driven) >= n && slices.Equal(driven[len(driven)-n:], sequence[:n])
+		return sequence[n] == link && len(driven) >= n &&
+			slices.Equal(driven[len(driven)-n:], sequence[:n])
 	})
 }
 
@@ -139,7 +140,10 @@ func checkBest(net *streets.Network, q *query, route []int32) (got drive, err er
 			return got, fmt.Errorf("the route %v must not take link %d", route, link)
 		}
 	}
-	if exists && (!slices.Contains(q.first, route[0]) || !got.answers(net, q) || want.isBetter(got)) {
+	if !exists {
+		return got, nil
+	}
+	if !slices.Contains(q.first, route[0]) || !got.answers(net, q) || want.isBetter(got) {
 		return got, fmt.Errorf("got %+v, want %+v", got, want)
 	}
 	return got, nil
@@ -152,7 +156,8 @@ func TestRoutesAreTheBestThatTheRulesAllow(t *testing.T) {
 		router := freeFlowRouter(net)
 		n := int32(len(net.Junctions))
 		for range 10 {
-			q := query{first: router.exits[r.Int32N(n)], to: r.Int32N(n), onto: noLink, salt: r.Uint32()}
+			q := query{first: router.exits[r.Int32N(n)], to: r.Int32N(n), onto: noLink}
+			q.salt = r.Uint32()
 			if r.IntN(3) == 0 {
 				q.behind = randomWalk(r, net, 1+r.IntN(2))
 				q.first = router.next(q.behind[len(q.behind)-1])
@@ -190,7 +195,8 @@ func TestWaysBetweenLinksKeepTheRules(t *testing.T) {
 				}
 				continue
 			}
-			q := query{behind: []int32{from}, first: router.next(from), to: net.Links[to].From, onto: to}
+			q := query{behind: []int32{from}, first: router.next(from), onto: to}
+			q.to = net.Links[to].From
 			if _, err := checkBest(net, &q, route); err != nil || ok != (route != nil) {
 				t.Fatalf("seed %d: found %t: %v", seed, ok, err)
 			}
@@ -232,7 +238,7 @@ func TestAssignedRoutesKeepTheRules(t *testing.T) {
 }
 
 func TestEquilibriumLeavesALocalStreetEmpty(t *testing.T) {
-	// All trips begin on a local link. Of the three parallel links further on, the fastest is local.
+	// All trips begin on a local link. The fastest of three parallel links is local too.
 	net := &streets.Network{Junctions: make([]streets.Junction, 4), Links: []streets.Link{
 		{From: 0, To: 1, FreeTime: 10, Next: []int32{1}, Local: true},
 		{From: 1, To: 2, FreeTime: 10, Next: []int32{2, 3, 4}},
@@ -309,10 +315,11 @@ func TestSearchOfARegularGridGoesStraightToItsGoal(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 8))
 	s := search{router: freeFlowRouter(gridNetwork(side, false))}
 	for range 100 {
-		q := query{first: s.router.exits[r.IntN(side*side)], to: r.Int32N(side * side), onto: noLink}
+		q := query{first: s.router.exits[r.IntN(side*side)], onto: noLink}
+		q.to = r.Int32N(side * side)
 		last, _ := s.reach(&q, false)
 		if links := len(s.trace(last)); len(s.labels) > 3*links+6 {
-			t.Fatalf("got %d labels for %d links, want only those beside the route", len(s.labels), links)
+			t.Fatalf("got %d labels for %d links, want at most 3 a link", len(s.labels), links)
 		}
 	}
 }
