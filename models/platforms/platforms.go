@@ -57,6 +57,7 @@ func Model(own ...platform.Part) sim.Model {
 			"movers, sensors, stores and failures under step tables",
 			streets.Correction,
 			geodata.OSMCorrection,
+			"stretched maps, prime meridians, and the units and numbers of geographic files",
 		},
 	}, slices.Concat(Parts(), own)...)
 }

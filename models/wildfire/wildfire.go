@@ -49,7 +49,10 @@ func Model() sim.Model {
 		Check:   "On flat ground without wind, the fire crosses half of all large squares at the threshold of site percolation, a density of 0.5927.",
 		Version: 1,
 
-		Corrections: []string{"terrain whose .prj file names another system"},
+		Corrections: []string{
+			"terrain whose .prj file names another system",
+			"stretched maps, prime meridians, and the units of heights",
+		},
 	}, setup)
 }
 
