@@ -5,7 +5,6 @@ package platforms
 import (
 	"slices"
 
-	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -56,7 +55,7 @@ func Model(own ...platform.Part) sim.Model {
 			"bearings under large range errors",
 			"movers, sensors, stores and failures under step tables",
 			streets.Correction,
-			geodata.OSMCorrection,
+			streets.OSMCorrection,
 			"stretched maps, prime meridians, and the units and numbers of geographic files",
 		},
 	}, slices.Concat(Parts(), own)...)
