@@ -27,24 +27,37 @@ type Counts struct {
 }
 
 // Compare returns the simulated vehicles and the GEH of each count.
-func (c *Counts) Compare(f *sim.Final) (simulated, distances []float64) {
+func (c *Counts) Compare(f *sim.Final) (simulated []Flow, distances []float64) {
 	sections := make([]Section, len(c.List))
 	for i, count := range c.List {
 		sections[i] = count.Section
 	}
 	simulated = c.Traffic.Flows(f, sections...)
 	for i, count := range c.List {
-		distances = append(distances, geh(simulated[i]/count.Hours, count.Vehicles/count.Hours))
+		distances = append(distances, count.geh(simulated[i].Vehicles, count.Vehicles))
 	}
 	return simulated, distances
 }
 
-// geh returns Geoffrey E. Havers's measure of the distance between two flows in vehicles an hour.
-func geh(simulated, counted float64) float64 {
+// warnOfUneven warns if a count stands for a street whose traffic varies along it.
+func (c *Counts) warnOfUneven(f *sim.Final, simulated []Flow) {
+	for i, flow := range simulated {
+		if count := &c.List[i]; count.geh(flow.Vehicles, flow.Least) >= goodFit {
+			f.Warnf("%s: the count in row %d is compared with the busiest part of its street, but "+
+				"other parts carry much less: give it, and any like it, a position or a link",
+				c.Traffic.Name, count.Row)
+			return
+		}
+	}
+}
+
+// geh returns Geoffrey E. Havers's measure of the distance between two numbers of vehicles, which
+// is defined for the vehicles in an hour.
+func (c *Count) geh(simulated, counted float64) float64 {
 	if simulated == counted {
 		return 0
 	}
-	return math.Abs(simulated-counted) * math.Sqrt(2/(simulated+counted))
+	return math.Abs(simulated-counted) * math.Sqrt(2/(simulated+counted)/c.Hours)
 }
 
 // Results lists the measures of the fit.
@@ -52,7 +65,8 @@ func (c *Counts) Results() []Result {
 	meanOf := func(name string, value func(geh float64) float64) Result {
 		return Result{Name: name, Of: func(f *sim.Final) float64 {
 			f.WholeRun(c.Traffic.Name + "." + name)
-			_, distances := c.Compare(f)
+			simulated, distances := c.Compare(f)
+			c.warnOfUneven(f, simulated)
 			sum := 0.0
 			for _, d := range distances {
 				sum += value(d)

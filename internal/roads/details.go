@@ -28,6 +28,7 @@ func (t *Traffic) describeIterations() {
 		Series: map[string]int{
 			t.Name + ".trip_time":     last,
 			t.Name + ".without_route": unrouted,
+			t.Name + ".postponed":     last,
 			t.Name + "_trips":         last,
 			t.Name + "_links":         last,
 		},

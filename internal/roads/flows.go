@@ -1,35 +1,52 @@
 package roads
 
 import (
-	"github.com/simnode/simnode/fp"
+	"slices"
+
 	"github.com/simnode/simnode/sim"
 )
 
 // Section is a cross-section of some roads, at which vehicles are counted during a window. The
 // window starts and ends with an interval.
 type Section struct {
-	Links []int32
-	// Weights holds the factor by which the vehicles that leave each link count.
-	Weights []float64
+	// Roads lists the links of each road that the section crosses, in one direction. The busiest
+	// link stands for its road.
+	Roads [][]int32
 	Window
 }
 
-// Flows returns the vehicles that have passed each section in the last iteration.
-func (t *Traffic) Flows(f *sim.Final, sections ...Section) []float64 {
+// Flow is the number of vehicles that have passed a section.
+type Flow struct {
+	Vehicles float64
+	// Least is what Vehicles would be if the quietest link stood for each road.
+	Least float64
+}
+
+// Flows returns the flow of each section in the last iteration.
+func (t *Traffic) Flows(f *sim.Final, sections ...Section) []Flow {
 	byLink, _ := t.tallies(f)
-	flows := make([]float64, len(sections))
+	flows := make([]Flow, len(sections))
 	for i, s := range sections {
-		for k, link := range s.Links {
-			vehicles := 0
-			for interval, one := range byLink[link] {
-				if s.contains(t.windowOf(interval).From) {
-					vehicles += int(one.Left)
-				}
+		for _, road := range s.Roads {
+			var passed []float64
+			for _, link := range road {
+				passed = append(passed, t.leftWithin(byLink[link], s.Window))
 			}
-			flows[i] += fp.Unfused(s.Weights[k] * float64(vehicles))
+			flows[i].Vehicles += slices.Max(passed)
+			flows[i].Least += slices.Min(passed)
 		}
 	}
 	return flows
+}
+
+// leftWithin returns the number of vehicles that have left a link within a window.
+func (t *Traffic) leftWithin(tallies []tally, w Window) (vehicles float64) {
+	for interval, one := range tallies {
+		if w.contains(t.windowOf(interval).From) {
+			vehicles += float64(one.Left)
+		}
+	}
+	return vehicles
 }
 
 // windowOf returns the window of an interval.

@@ -119,10 +119,17 @@ func (t *Traffic) passesAtOnce(c *sim.Context, s *junction, from *link, w *waite
 	return true
 }
 
-// depart starts a trip.
+// depart handles a trip at the time of its departure.
 func (t *Traffic) depart(c *sim.Context, s *junction, j journey) {
 	t.driving.Add(c, 1)
-	w := waiter{Journey: j, Arrived: c.Now(), Next: j.Vehicle.Link}
+	if t.schedule == nil || !t.postpone(c, &j) {
+		t.start(c, s, &j)
+	}
+}
+
+// start puts a vehicle on its first link, or into the driveway of that link.
+func (t *Traffic) start(c *sim.Context, s *junction, j *journey) {
+	w := waiter{Journey: *j, Arrived: c.Now(), Next: j.Vehicle.Link}
 	k := s.Entries + t.links[w.Next].exit
 	if slices.Contains(s.Busy, k) || !t.hasRoom(s, w.Next, c.Now()) {
 		t.join(c, s, k, &w)

@@ -31,6 +31,7 @@ func (t *Traffic) Results() []Result {
 	if !t.Earlier {
 		list = append(list,
 			Result{"not_started", "", t.countNotStarted},
+			Result{"postponed", "", t.countPostponed},
 			Result{"trip_time_median", "s", t.quantileOfTimes(0.5)},
 			Result{"trip_time_p90", "s", t.quantileOfTimes(0.9)},
 			Result{"trip_time_p95", "s", t.quantileOfTimes(0.95)})

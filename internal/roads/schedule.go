@@ -97,13 +97,19 @@ func (s *schedule) extraCost(link int32, enter int64) int64 {
 		return 0
 	}
 	at := sim.Time(sim.Millisecond.Mul(enter))
-	for _, p := range s.phasesFrom(l, at) {
-		if !p.closed {
-			extra := max(p.From.Sub(at), 0) + p.time - l.time
-			return min(int64(extra/sim.Millisecond), unreachable)
-		}
+	open := s.openPhase(l, at)
+	extra := max(open.From.Sub(at), 0) + open.time - l.time
+	return min(int64(extra/sim.Millisecond), unreachable)
+}
+
+// openPhase returns the first phase from a time of an iteration on in which a link is open. Every
+// closure ends, so the last phase is open.
+func (s *schedule) openPhase(l *link, at sim.Time) *phase {
+	phases := s.phasesFrom(l, at)
+	for len(phases) > 1 && phases[0].closed {
+		phases = phases[1:]
 	}
-	return unreachable
+	return &phases[0]
 }
 
 func milliseconds(t sim.Time) int64 { return int64(t) / int64(sim.Millisecond) }

@@ -89,6 +89,7 @@ type Traffic struct {
 	wake               sim.Event[sim.None]
 	permits            []sim.Event[Ticket]
 	accounts
+	postponing
 	learning
 	recording
 }
@@ -243,6 +244,9 @@ func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
 	if !t.Earlier {
 		t.defineAccounts()
 		t.joinEnding()
+	}
+	if t.schedule != nil {
+		t.definePostponing()
 	}
 }
 

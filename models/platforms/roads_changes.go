@@ -65,6 +65,7 @@ func readChanges(slot *platform.Slot, set *roadsSettings, links *linkChooser) (l
 		for i, value := range []float64{s.Lanes, s.Capacity, s.Speed, s.SpeedLimit} {
 			change.Closed = change.Closed || value == 0 && place.has(keys[i])
 		}
+		slot.Note("%s chooses %s", item.Path(), links.describe(change.Links))
 		switch {
 		case !place.has("closed") && !slices.ContainsFunc(keys, place.has):
 			item.Errorf("add closed, lanes, capacity, speed or speed_limit", "this changes nothing")
@@ -76,7 +77,6 @@ func readChanges(slot *platform.Slot, set *roadsSettings, links *linkChooser) (l
 			item.Get("from").Errorf("add for or until; without from, the links are always closed",
 				"a closure that starts during the run needs an end, since vehicles may wait for it")
 		default:
-			slot.Note("change %s alters %s", item.Path(), links.describe(change.Links))
 			list = append(list, change)
 		}
 	}

@@ -137,10 +137,10 @@ func onHighStreet(t *testing.T, settings string, files ...string) *platformtest.
 
 func TestFlowsOfNamedLinks(t *testing.T) {
 	for choice, want := range map[string]float64{
-		"{name: Höhenweg}":                         0.75*140 + 0.25*100 + 20,
+		"{name: Höhenweg}":                         140 + 20,
 		"{name: HO\u0308HENWEG, heading: 270 deg}": 20,
 		"{way: 11}":                                160,
-		"{way: [11, 12], heading: 80 deg}":         130,
+		"{way: [11, 12], heading: 80 deg}":         140,
 		"{link: [2>3, 2>4]}":                       140,
 		"[{way: 12}, {way: 13}]":                   160,
 		"{at: {lat: 0.0001 deg, lon: 10.001 deg}}": 160,
@@ -213,5 +213,21 @@ platforms: [{template: van, at: [0 m, 0 m]}]`
 	} {
 		r := town(t, bridgeOrDetour, "changes: {link: a>t, "+change+"}", van).Run(2)
 		expectNear(t, "the arrival with "+change, r.Number("arrival.max"), want, 0.5)
+	}
+}
+
+// Trips to t can only wait. Those to b pass the closure's junction, and must not be held up.
+func TestTripsWithoutADetourWaitAtTheirOrigins(t *testing.T) {
+	trips := tripsHeader + steadyTrips("s", 100, 10) + "500 s,s,b\n"
+	for _, iterations := range []string{"1", "2", "2, period: 30 min"} {
+		c := town(t, "s,a,600,10,3600 a,t,600,10,3600 a,b,600,10,3600",
+			"trips: trips.csv, changes: {link: a>t, closed: true, for: 1 h}, iterations: "+iterations, "", "trips.csv", trips)
+		r := c.Run(2)
+		r.Expect("city.postponed", 100, 0)
+		r.Expect("city.arrived", 101, 0)
+		expectNear(t, "the trip to b", columnWhere(tablesOf(t, c)("city_trips"), "travel_time_s", "to", "b")[0], 120, 1e-6)
+		if warnings := fmt.Sprint(r.Final.Warnings()); !strings.Contains(warnings, "100 of 101 trips have no faster way") {
+			t.Errorf("the warnings are %s, want one about the postponed trips", warnings)
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package platforms
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -88,6 +89,9 @@ func (c *linkChooser) choose(choice *linkChoice, place choicePlace) []int32 {
 	if !slices.ContainsFunc([]string{"name", "way", "link", "area", "at"}, place.has) {
 		place.at("name").Errorf("choose them by name, way, link, area or at", "no links are chosen")
 		return nil
+	}
+	if place.has("area") && len(c.world.Outline(choice.Area)) == 0 {
+		return nil // the area has an error
 	}
 	c.index()
 	var lists [][]int32
@@ -255,32 +259,31 @@ func (c *linkChooser) near(choice *linkChoice, place choicePlace, meets func(int
 	return []int32{min(first.link, opposite.link), max(first.link, opposite.link)}
 }
 
-// section returns the cross-section of the chosen links, or false if it has reported an error. The
-// vehicles of a street are their mean along it, for each direction. Links that are chosen by their
-// keys add up.
-func (c *linkChooser) section(choice *linkChoice, place choicePlace) (roads.Section, bool) {
+// section returns the cross-section of the chosen links, or false if it has reported an error. Each
+// direction of a street is one road, and so is each link that is chosen by its key or position.
+func (c *linkChooser) section(choice *linkChoice, place choicePlace) (s roads.Section, ok bool) {
 	links := c.choose(choice, place)
 	if links == nil {
-		return roads.Section{}, false
+		return s, false
 	}
-	s := roads.Section{Links: links, Weights: slices.Repeat([]float64{1}, len(links))}
 	if place.has("link") || place.has("at") {
+		s.Roads = slices.Collect(slices.Chunk(links, 1))
 		return s, true
 	}
-	length := func(link int32) float64 { return max(c.net.Links[link].Length, atNode) }
-	longest := links[0]
+	longest := slices.MaxFunc(links, func(a, b int32) int {
+		return cmp.Compare(c.net.Links[a].Length, c.net.Links[b].Length)
+	})
+	var forward, backward []int32
 	for _, link := range links {
-		if length(link) > length(longest) {
-			longest = link
+		if isAlong(c.course(link), c.course(longest)) {
+			forward = append(forward, link)
+		} else {
+			backward = append(backward, link)
 		}
 	}
-	isForward := func(link int32) bool { return isAlong(c.course(link), c.course(longest)) }
-	total := map[bool]float64{}
-	for _, link := range links {
-		total[isForward(link)] += length(link)
-	}
-	for i, link := range links {
-		s.Weights[i] = length(link) / total[isForward(link)]
+	s.Roads = [][]int32{forward}
+	if backward != nil {
+		s.Roads = append(s.Roads, backward)
 	}
 	return s, true
 }

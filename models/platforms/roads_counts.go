@@ -3,6 +3,7 @@ package platforms
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/roads"
@@ -34,7 +35,7 @@ func addFlows(slot *platform.Slot, set *roadsSettings, links *linkChooser, traff
 		slot.Result(name, "", func(f *sim.Final) (vehicles float64) {
 			f.WholeRun(slot.Name() + "." + name)
 			for _, flow := range traffic.Flows(f, sections...) {
-				vehicles += flow
+				vehicles += flow.Vehicles
 			}
 			return vehicles
 		})
@@ -161,14 +162,14 @@ func writeCounts(w io.Writer, counts *roads.Counts, f *sim.Final) error {
 	text := []byte("row,name,links,start_s,hours,counted,simulated,geh\n")
 	for i, count := range counts.List {
 		var keys []string
-		for _, link := range count.Links {
+		for _, link := range slices.Concat(count.Roads...) {
 			keys = append(keys, counts.Traffic.Key(int(link)))
 		}
 		text = fmt.Appendf(text, "%d,", count.Row)
 		text = append(record.AppendCSVText(text, []byte(count.Name)), ',')
 		text = record.AppendCSVText(text, []byte(strings.Join(keys, " ")))
 		text = fmt.Appendf(text, ",%.12g,%.6g,%.12g,%.8g,%.4g\n", count.From.Seconds(), count.Hours,
-			count.Vehicles, simulated[i], distances[i])
+			count.Vehicles, simulated[i].Vehicles, distances[i])
 	}
 	_, err := w.Write(text)
 	return err

@@ -3,6 +3,7 @@ package platforms
 import (
 	"io"
 	"math"
+	"slices"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/geo"
@@ -43,7 +44,7 @@ func roadsService() platform.Part {
 		Summary: "roads with traffic that queues",
 		Doc: "A link takes its free time, lets vehicles leave at its capacity, and holds as many as its lanes have room for. Jams spill back, " +
 			"and links that compete for room share it by their capacities. A driver whose roads are this service queues with the traffic. " +
-			"The results are the service's trips, arrived, under_way, without_route, not_started, trip_time, trip_time_median, " +
+			"The results are the service's trips, arrived, under_way, without_route, not_started, postponed, trip_time, trip_time_median, " +
 			"trip_time_p90, trip_time_p95, distance and gridlocks, and with iterations " +
 			"also first_trip_time and gap. Its flows are results too, and counts add geh and geh_below_5.",
 		Example: "{is: roads, file: town.osm.pbf, trips: 20000}",
@@ -163,8 +164,11 @@ func newTraffic(
 	}
 	traffic := roads.New(o, demand.Trips, assigned)
 	if trip, found := traffic.WithoutRoute(); found {
-		set.File.Warnf("connect them, or look at the directions of the links",
-			"no route leads from junction %s to %s, so such trips do not start",
+		at, help := set.File, "connect them, or look at the directions of the links"
+		if slices.ContainsFunc(net.Links, func(l streets.Link) bool { return l.Closed }) {
+			at, help = set.Changes.Key(), "the closed links may be the only way"
+		}
+		at.Warnf(help, "no route leads from junction %s to %s, so such trips do not start",
 			net.Junctions[trip.From].Name, net.Junctions[trip.To].Name)
 	}
 	return traffic
