@@ -27,12 +27,15 @@ func (t *Traffic) postpone(c *sim.Context, j *journey) bool {
 	if wait == 0 {
 		return false
 	}
+	// All such trips reach the link as it opens. A tick for each earlier trip decides their order,
+	// which would otherwise depend on the order of the junctions in the file.
+	wait += sim.Duration(t.trips[j.Vehicle.trip()].index)
 	if i := j.Vehicle.iteration(); t.isLast(i) {
 		t.postponed.Observe(c, wait.Seconds())
 	} else {
 		wait = max(min(wait, t.closingOf(i).Sub(c.Now())), 1)
 	}
-	t.lateStart.send(c, c.Self(), max(wait, t.lookahead), j)
+	t.lateStart.send(c, c.Self(), wait, j)
 	return true
 }
 
