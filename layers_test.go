@@ -19,7 +19,7 @@ const module = "github.com/simnode/simnode/"
 const layers = `
 internal/base/tier internal/base/annex internal/base/atomicfile internal/base/bytesize internal/base/numeral internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest internal/base/disksort internal/base/wait internal/base/resultpath internal/base/timeheap internal/base/parallel
 internal/base/units internal/reading/flaw internal/reading/filetype internal/base/oserror internal/base/fileurl internal/base/block
-usage limits watchdog internal/recovery/stuck hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/cputime
+usage limits watchdog internal/recovery/stuck hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/profile internal/base/cputime
 internal/reading/asciigrid internal/reading/geotiff internal/reading/csvtext stats picture k8s/image internal/outdir/asrun
 internal/recovery/oom internal/outdir/inputs internal/geo/crs internal/geo/sidefiles internal/base/undo
 sim/internal/codec internal/geo/raster

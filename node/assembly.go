@@ -80,6 +80,9 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 	for i, r := range p.own {
 		piece = appendLoad(piece, r.id, t.Regions[i])
 	}
+	if p.w.prog.Profile {
+		piece = appendProfile(piece, p.w.timers.entries())
+	}
 	return piece, nil
 }
 
@@ -247,6 +250,9 @@ func (a *Assembly) readSummary(from int, d *reader) {
 		if d.Err() == nil {
 			o.Regions[region] = l
 		}
+	}
+	if a.prog.Profile {
+		o.Profile = append(o.Profile, d.profile()...)
 	}
 }
 

@@ -128,7 +128,7 @@ func (c *localRun) rollBack(ctx context.Context, o Options) (*localRun, error) {
 func (c *localRun) catchUp(ctx context.Context, o Options, t sim.Time) (*world, error) {
 	quiet := Options{
 		Regions: o.Regions, Workers: o.Workers, Trace: o.Trace, Tracks: o.Tracks, Places: o.Places, Bins: o.Bins, ChainLimit: o.ChainLimit,
-		Balance: o.Balance, StopWait: time.Nanosecond, hop: o.hop,
+		Balance: o.Balance, StopWait: time.Nanosecond, hop: o.hop, timers: o.timers,
 	}
 	if c.speculative {
 		quiet.Sync = lbts.Speculative

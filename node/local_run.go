@@ -66,6 +66,7 @@ type localRun struct {
 	// arrival is what the sink had received after the last delivery.
 	arrival Arrival
 
+	advances       advances
 	collect        collector
 	cuts, migrated int
 }
@@ -74,6 +75,7 @@ type localRun struct {
 func newLocalRun(ctx context.Context, w *world, o Options, t sim.Time) (*localRun, error) {
 	c := &localRun{saver: newSaver(o.Checkpoints, t), lastReshape: t, created: time.Now(), until: w.prog.End, rested: -1}
 	c.scheduler = newScheduler(w, o.Workers, c)
+	c.advances = advances{see: o.Advanced, last: t}
 	c.collect.team = w.team
 	c.collect.reducer = o.Reducer
 	if w.regions > 1 && w.team.Ledger == nil {

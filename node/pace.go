@@ -100,4 +100,7 @@ func (c *localRun) updateCap() {
 	}
 	c.cap = min(c.goal, c.pace.Line(), c.horizon.Line(), c.w.fence(), c.timedWindow())
 	c.solver.Cap(c.cap)
+	if c.advances.see != nil {
+		c.advances.note(min(c.horizonFloor, c.cap)) // the floor may lie beyond the time of a stop
+	}
 }

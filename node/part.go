@@ -142,6 +142,7 @@ func NewPart(ctx context.Context, p *sim.Program, o PartOptions) (*Part, error) 
 		return nil, err
 	}
 	options := Options{Regions: len(o.Owner), Workers: o.Workers, Trace: o.Trace, Bins: o.Bins, ChainLimit: o.ChainLimit, hop: o.Hop}
+	options.timers = newTimers(p)
 	if o.Restore != nil {
 		options.Restore = &Restore{At: o.Restore.At}
 		if o.Restore.At >= p.End {

@@ -3,6 +3,7 @@ package node
 import (
 	"sync/atomic"
 
+	"github.com/simnode/simnode/internal/base/profile"
 	"github.com/simnode/simnode/internal/geo/places"
 	"github.com/simnode/simnode/internal/recovery/stuck"
 	"github.com/simnode/simnode/node/internal/eventqueue"
@@ -50,6 +51,9 @@ type region struct {
 	speculating *speculator
 	// roundCounter counts only if scheduler.countsRounds is set.
 	roundCounter roundCounter
+
+	// timer is nil unless the run is profiled.
+	timer *profile.Timer
 
 	track tracker
 	load  load
@@ -168,6 +172,10 @@ func newRegion(w *world, id int, spare *region) *region {
 	r.queue.Dropped = r.discardCancelled
 	for i, k := range w.prog.Kinds {
 		r.kinds = append(r.kinds, regionKind{k.Handlers, k.Start, nil, k.Leave, w.prog.Range(uint16(i))})
+	}
+	if w.timers != nil {
+		r.timer = w.timers.add()
+		r.kinds = withHandlers(r.kinds, r.timed)
 	}
 	r.load = newLoad(w.bins, w.prog.End)
 	return r

@@ -11,6 +11,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/base/profile"
 	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
@@ -66,6 +67,9 @@ type Options struct {
 	// Progress, if not nil, is called on the goroutine that called Run: once after setup, and then
 	// several times a second.
 	Progress func(Progress)
+	// Advanced, if not nil, is called on the goroutine that called Run with each time that the floor
+	// has reached, in order. The calls come in batches, several times a second.
+	Advanced func(sim.Time)
 	// ChainLimit is the maximum number of zero-delay events that an entity may be sent at one
 	// simulated time; 0 means 1,000,000.
 	ChainLimit uint32
@@ -75,6 +79,8 @@ type Options struct {
 	hop float64
 	// spare, if not nil, is a region that is no longer needed. The first one takes its memory.
 	spare *region
+	// timers is nil unless the run is profiled.
+	timers *timers
 }
 
 // Progress describes how far a run has advanced.
@@ -130,6 +136,8 @@ type Outcome struct {
 	Elapsed time.Duration
 	// Spent says how each member, or the one process, has spent its time.
 	Spent []Spent
+	// Profile holds the times of the handlers if the program asks for them, in no particular order.
+	Profile []profile.Entry
 	// Cuts counts the cuts at which entities could migrate, and Migrated the migrations.
 	Cuts, Migrated int
 
@@ -200,6 +208,7 @@ func Run(ctx context.Context, p *sim.Program, o Options) (*Outcome, error) {
 		ledger.Enter(parallel.Partition)
 		o.Workers, o.Sync = 1, lbts.Conservative
 	}
+	o.timers = newTimers(p)
 	c, err := prepare(ctx, p, o)
 	if err != nil {
 		return nil, err
@@ -270,6 +279,7 @@ func (c *localRun) runToEnd(ctx context.Context, o Options) (*Outcome, error) {
 	c.w.team.Ledger.Enter(parallel.Report)
 	out, broken := c.outcome()
 	out.Elapsed, out.Spent = elapsed, spent.within(elapsed)
+	out.Profile = o.timers.entries()
 	return out, cmp.Or(err, broken)
 }
 
@@ -298,6 +308,7 @@ func (c *localRun) execute(ctx context.Context, o Options) error {
 	if err == nil {
 		err = c.deliverTimed()
 	}
+	c.deliverAdvances()
 	err = cmp.Or(err, c.finishCheckpoints())
 	if err == nil && c.failure != nil {
 		err = c.failure
@@ -345,6 +356,7 @@ func (c *localRun) eventLoop(ctx context.Context, o Options) error {
 		if err := c.deliverTimed(); err != nil {
 			return err
 		}
+		c.deliverAdvances()
 		if o.Lens != nil {
 			o.Lens.arrive(c.arrival)
 		}

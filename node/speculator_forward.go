@@ -2,6 +2,7 @@ package node
 
 import (
 	"github.com/simnode/simnode/internal/base/exactsum"
+	"github.com/simnode/simnode/internal/base/profile"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -52,6 +53,10 @@ func (s *speculator) ObserveRow(series uint16, size int) []byte {
 func (s *speculator) Logging() bool { return s.region.Logging() }
 
 func (s *speculator) Log(line string) { s.region.Log(line) }
+
+// A profile includes the time of events that are undone.
+
+func (s *speculator) Timer() *profile.Timer { return s.region.timer }
 
 // The region's blobs log their own changes.
 

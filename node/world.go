@@ -47,6 +47,8 @@ type world struct {
 	trace      bool
 	sink       sim.Sink
 	bins       int
+	// timers is nil unless the run is profiled.
+	timers *timers
 	// tracks is Options.Tracks, or nil without a sink.
 	tracks *sim.Tracks
 	// kept is the sink, if that keeps moves for a view.
@@ -163,6 +165,7 @@ func partitioned(ctx context.Context, p *sim.Program, o Options, m *members) (*w
 		cutEvery: sim.Forever, buffers: make([][]byte, o.Regions),
 		tagged: p.PublicTypes() > 1, maxLead: math.Inf(1), sight: make([]float64, o.Regions),
 	}
+	w.timers = o.timers
 	w.team = parallel.Team{Workers: o.Workers, Ledger: parallel.LedgerOf(ctx)}
 	w.visibility = max(p.Limits.Visibility, w.lookahead)
 	if w.kept, _ = o.Sink.(*tracks.Memory); o.Sink != nil {

@@ -36,7 +36,9 @@ func (t *template) compileRules() {
 			node.Known(keyNames(ruleKeys())...)
 			if node.IsMapping() || !node.Exists() {
 				t.compiler.currentRule = r
+				r.setLabel(t)
 				r.compile(t, t.compiler.doc.Problems() > before)
+				r.timeTrigger()
 				t.compiler.currentRule = nil
 			}
 		}
@@ -225,7 +227,8 @@ func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name strin
 	c.scripts.Under(c.scripts.If(test, true), func() {
 		act = r.compileAction(t, in)
 		if node := r.node.Get("after"); node.Written() {
-			act = r.delayed(t, name+"-after", t.duration(node, in, `min:"0 s"`), in.it, act)
+			act = r.delayed(t, name+"-after", t.duration(node, in, `min:"0 s"`), in.it,
+				timed(r.label, act))
 		}
 	})
 	if node := r.node.Get("once"); node.Written() && c.values.flag(node) {
@@ -240,14 +243,14 @@ func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name strin
 		}
 	}
 	if !r.node.Get("if").Written() {
-		return act
+		return timed(r.label, act)
 	}
 	holds, then := test.Bool, act
-	return func(p *Platform) {
+	return timed(r.label, func(p *Platform) {
 		if holds(&p.frame) {
 			then(p)
 		}
-	}
+	})
 }
 
 func (r *rule) compileAction(t *template, in *scope) func(*Platform) {

@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"github.com/simnode/simnode/internal/base/profile"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -12,6 +13,8 @@ type rule struct {
 	// name is that of its events, and bit stands for it in ruling.
 	name string
 	bit  uint64
+	// label is nil unless the run is profiled.
+	label *profile.Label
 	// at and every are nil unless it has a timer.
 	at, every *script.Expr
 	timer     sim.Event[sim.None]

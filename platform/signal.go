@@ -54,10 +54,12 @@ func (s Signal[T]) Heard(t Template) bool {
 
 // Listen makes a part listen to a signal of its platform. The record is valid during the call.
 func (s Signal[T]) Listen(part *Slot, h func(p *Platform, it *T)) {
-	s.s.listen(part.template, listener{uint64(part.bit), func(p *Platform) { h(p, (*T)(p.frame.It)) }})
+	run := timed(part.label(), func(p *Platform) { h(p, (*T)(p.frame.It)) })
+	s.s.listen(part.template, listener{uint64(part.bit), run})
 }
 
 // Overhear is Listen for a handler that changes nothing. It comes last, and Heard ignores it.
 func (s Signal[T]) Overhear(part *Slot, h func(p *Platform, it *T)) {
-	s.s.listen(part.template, listener{overhearRank, func(p *Platform) { h(p, (*T)(p.frame.It)) }})
+	run := timed(part.label(), func(p *Platform) { h(p, (*T)(p.frame.It)) })
+	s.s.listen(part.template, listener{overhearRank, run})
 }

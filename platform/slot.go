@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/profile"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/rules/script"
@@ -54,6 +55,8 @@ type Slot struct {
 	followed []string
 	// waits holds what Retimes has declared, by setting.
 	waits map[string]*wait
+	// profiled is the result of label.
+	profiled *profile.Label
 }
 
 type stage uint8
@@ -113,10 +116,12 @@ func (s *Slot) Populate(add func()) {
 }
 
 // OnStart calls f when a platform starts, before its rules and in the order of the parts.
-func (s *Slot) OnStart(f func(p *Platform)) { s.start = append(s.start, f) }
+func (s *Slot) OnStart(f func(p *Platform)) { s.start = append(s.start, timed(s.label(), f)) }
 
 // OnChange calls f after a platform has changed its motion or what else others can see of it.
-func (s *Slot) OnChange(f func(p *Platform)) { s.template.changed = append(s.template.changed, f) }
+func (s *Slot) OnChange(f func(p *Platform)) {
+	s.template.changed = append(s.template.changed, timed(s.label(), f))
+}
 
 // Provide offers other parts the value of the part's role.
 func (s *Slot) Provide(role any) { s.provided = role }
@@ -315,7 +320,7 @@ func DefineEvent[P any](
 	s *Slot, name string, class sim.Priority, h func(p *Platform, payload P),
 ) sim.Event[P] {
 	s.mustBePart("DefineEvent")
-	return defineEvent(s.compiler, s.String()+"."+name, class, h)
+	return defineEvent(s.compiler, s.String()+"."+name, class, timedWith(s.label(), h))
 }
 
 func defineEvent[P any](
@@ -361,6 +366,8 @@ func OnCutOff[O any](s *Slot, a sim.Agent[O], idle O, f func(p *Platform, asked 
 func DefineClaim(
 	s *Slot, name string, decide func(target *Platform) bool, answer func(p *Platform, a sim.Answer),
 ) *sim.Claim {
+	decide = timedTest(s.label(), decide)
+	answer = timedWith(s.label(), answer)
 	claim := sim.DefineClaim(s.compiler.builder, name)
 	s.compiler.limits.claims = append(s.compiler.limits.claims, claim)
 	s.compiler.deferred.handlers = append(s.compiler.deferred.handlers, func(t *template) {

@@ -35,7 +35,7 @@ func (s *Slot) Follow(setting string, value Varying, stepped func(p *Platform)) 
 	}
 	w := s.compiler.world
 	number := len(w.followers)
-	w.followers = append(w.followers, follower{e, stepped})
+	w.followers = append(w.followers, follower{e, timed(s.label(), stepped)})
 	s.followed = append(s.followed, setting)
 	s.OnStart(func(p *Platform) { p.awaitStep(number) })
 	return true

@@ -15,7 +15,9 @@ func (s *Slot) Working(p *Platform) bool {
 func (s *Slot) Failed(p *Platform) bool { return p.core.Failed&s.bit != 0 }
 
 // OnSwitch calls f when Working changes. It is not called at the start, when the part may be off.
-func (s *Slot) OnSwitch(f func(p *Platform, working bool)) { s.switched = append(s.switched, f) }
+func (s *Slot) OnSwitch(f func(p *Platform, working bool)) {
+	s.switched = append(s.switched, timedWith(s.label(), f))
+}
 
 // SetOn switches the part on or off.
 func (s *Slot) SetOn(p *Platform, on bool) { s.setBit(p, &p.core.Off, !on) }

@@ -124,7 +124,7 @@ func (s *Slot) Watch(z Zone) *Watch {
 		at:       s.at.Key(),
 		whom:     z.Whom,
 		radius:   z.Radius,
-		told:     w.told,
+		told:     timedWith(s.label(), w.told),
 	})
 	w.wake = DefineEvent(s, "crossing", sim.Interaction, w.woken)
 	s.OnStart(w.restart)

@@ -28,8 +28,10 @@ func (r *Recorder) compareFiles(s *saved) error {
 	o := r.options
 	was, now := s.formats&formatsAsked, o.formatBits()
 	if details := s.formats&formatDetails != 0; s.traced() && details != r.prog.TraceDetails {
-		return &ChangeError{What: "setting record.details", Saved: fmt.Sprint(details), Asked: fmt.Sprint(!details),
-			Remedy: "the table of events has been started with other columns: resume with the saved settings, or start a new run"}
+		return changeOfColumns("record.details", details)
+	}
+	if s.traced() && s.timed != r.prog.Profile {
+		return changeOfColumns("record.profile", s.timed)
 	}
 	if s.level == o.Level && was == now {
 		return r.sameFiles(s)
@@ -59,6 +61,12 @@ func (r *Recorder) compareFiles(s *saved) error {
 		return e
 	}
 	return nil
+}
+
+// changeOfColumns returns the error for a changed setting that adds columns to the table of events.
+func changeOfColumns(setting string, was bool) *ChangeError {
+	return &ChangeError{What: "setting " + setting, Saved: fmt.Sprint(was), Asked: fmt.Sprint(!was),
+		Remedy: "the table of events has been started with other columns: resume with the saved settings, or start a new run"}
 }
 
 // changeOfFiles returns a ChangeError that names the setting that differs.

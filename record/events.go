@@ -8,6 +8,9 @@ func (r *Recorder) eventColumns() []column {
 	if r.prog.TraceDetails {
 		columns = append(columns, column{"payload", text, true}, column{"log", text, true})
 	}
+	if r.prog.Profile {
+		columns = append(columns, column{name: "wall_ns", typ: integer})
+	}
 	return columns
 }
 
@@ -50,5 +53,8 @@ func (r *Recorder) eventRow(o *sim.Observation, b *rowBuffer) {
 		payload, log := o.Details()
 		b.add(textOrNull(payload))
 		b.add(textOrNull(log))
+	}
+	if r.prog.Profile {
+		b.add(intCell(int64(o.Value)))
 	}
 }

@@ -180,6 +180,7 @@ func (r *Recorder) plan() {
 	if r.options.Resumable || r.tracks != nil {
 		r.spool = newSpool(r.output(spoolName, nil))
 		r.spool.saved = r.options.Resumable
+		r.spool.timed = r.prog.Profile
 	}
 	if r.options.Level < Statistical {
 		return

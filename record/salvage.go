@@ -22,7 +22,7 @@ type Salvager struct {
 // NewSalvager returns a Salvager that moves files into o.Dir. It retains the program's
 // declarations, but not its entities.
 func NewSalvager(p *sim.Program, o Options) *Salvager {
-	declared := &sim.Program{End: p.End, Series: p.Series, TraceDetails: p.TraceDetails}
+	declared := &sim.Program{End: p.End, Series: p.Series, TraceDetails: p.TraceDetails, Profile: p.Profile}
 	for _, k := range p.Kinds {
 		declared.Kinds = append(declared.Kinds, &sim.KindInfo{Name: k.Name})
 	}

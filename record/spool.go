@@ -28,18 +28,22 @@ const (
 	withDetails = 1 << 16
 	// asMove is added to the kind instead if the observation is a move, and its row follows.
 	asMove = 2 << 16
+	// withWall is added to the kind of an event if its wall time follows, before any details.
+	withWall = 4 << 16
 )
 
 // spool is an append-only file of observations, in blocks of about 64 KB.
 //
 // An observation starts with its series + 1 (0 for an event) and the time since the previous one in
-// the block. An event continues with key, sequence, entity, kind and optional details; a move of
-// a track likewise, without key and sequence; a row with its entity and bytes; and a value with its
-// operation and the value.
+// the block. An event continues with key, sequence, entity, kind, and optional wall time and
+// details; a move of a track likewise, without key and sequence; a row with its entity and bytes;
+// and a value with its operation and the value.
 type spool struct {
 	*output
 	block []byte
 	last  sim.Time
+	// timed is set if the Value of an event is its wall time.
+	timed bool
 }
 
 func newSpool(o *output) *spool {
@@ -58,11 +62,7 @@ func (s *spool) add(o *sim.Observation) error {
 		b = binary.AppendUvarint(b, o.Key)
 		b = binary.AppendUvarint(b, o.Seq)
 		b = binary.AppendUvarint(b, uint64(o.Entity))
-		if len(o.Row) == 0 {
-			b = binary.AppendUvarint(b, uint64(o.Kind))
-		} else {
-			b = appendString(binary.AppendUvarint(b, uint64(o.Kind)+withDetails), string(o.Row))
-		}
+		b = s.appendTraced(b, o)
 	case o.Op == sim.OpRow:
 		b = append(binary.AppendUvarint(b, uint64(o.Entity)), o.Row...)
 	default:
@@ -73,6 +73,24 @@ func (s *spool) add(o *sim.Observation) error {
 		return nil
 	}
 	return s.seal()
+}
+
+// appendTraced appends the kind of a traced event, and its wall time and details if it has them.
+func (s *spool) appendTraced(b []byte, o *sim.Observation) []byte {
+	kind := uint64(o.Kind)
+	if len(o.Row) > 0 {
+		kind += withDetails
+	}
+	if s.timed {
+		b = binary.AppendUvarint(b, kind+withWall)
+		b = binary.AppendUvarint(b, uint64(o.Value))
+	} else {
+		b = binary.AppendUvarint(b, kind)
+	}
+	if len(o.Row) > 0 {
+		b = appendString(b, string(o.Row))
+	}
+	return b
 }
 
 // seal completes the current block and appends it to the file's buffer.
@@ -164,7 +182,11 @@ func readObservation(r *reader, now sim.Time, series []*series) (o sim.Observati
 		o.Key = r.Uvarint()
 		o.Seq = r.Uvarint()
 		o.Entity = sim.EntityID(r.Uvarint())
-		kind := r.integer(asMove + math.MaxUint16)
+		kind := r.integer(withWall + withDetails + math.MaxUint16)
+		if kind >= withWall {
+			kind -= withWall
+			o.Value = float64(r.integer(math.MaxInt64))
+		}
 		if o.Kind = uint16(kind); kind >= withDetails {
 			o.Row = r.Bytes(r.count())
 		}

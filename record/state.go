@@ -169,6 +169,17 @@ func (o Options) formatBits() (b byte) {
 	return b
 }
 
+// levelTimed is added to a saved state's level if events have the column of sim.Program.Profile. The
+// formats byte has no bit left for it.
+const levelTimed = 1 << 7
+
+func (r *Recorder) levelByte() byte {
+	if r.traced && r.prog.Profile {
+		return byte(r.options.Level) | levelTimed
+	}
+	return byte(r.options.Level)
+}
+
 // formatBits returns the formats byte for the recorder's options and history.
 func (r *Recorder) formatBits() byte {
 	b := r.options.formatBits()
@@ -196,6 +207,7 @@ func (r *Recorder) formatBits() byte {
 type saved struct {
 	files   []FileState
 	level   Level
+	timed   bool
 	formats byte
 	delta   bool
 	live    bool
@@ -230,7 +242,7 @@ func (r *Recorder) encode(files []FileState) []byte {
 		b[len(stateMagic)] = liveVersion
 		b = appendJournal(b, r.prog.Journal)
 	}
-	b = append(b, byte(r.options.Level), r.formatBits())
+	b = append(b, r.levelByte(), r.formatBits())
 	b = binary.AppendUvarint(b, uint64(r.cursor.grid.n))
 	b = binary.AppendUvarint(b, uint64(r.cursor.grid.end))
 	b = binary.AppendUvarint(b, uint64(r.now))
@@ -302,7 +314,9 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 	if s.live = version == liveVersion; s.live {
 		readJournal(r, state)
 	}
-	s.level, s.formats = Level(r.Uint8()), r.Uint8()
+	level := r.Uint8()
+	s.level, s.timed = Level(level&^levelTimed), level&levelTimed != 0
+	s.formats = r.Uint8()
 	s.delta = version == stateVersion && s.formats&formatParquet != 0
 	s.grid.n = int(r.integer(maxBins))
 	s.grid.end = sim.Time(r.integer(math.MaxInt64))

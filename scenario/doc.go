@@ -36,6 +36,7 @@
 //	  report: true          # write report.html
 //	  steady_state: false   # the model settles: estimate long-run means in the report
 //	  details: false        # at level raw, also payloads and log lines
+//	  profile: false        # list the wall time of the handlers
 //
 // A plane takes min (default 0) and max, lists of two or three lengths; a torus takes size, min
 // (default 0) and periodic (a list of x, y, z; default: every axis).

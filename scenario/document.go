@@ -41,6 +41,7 @@ type Document struct {
 	analysis         *analysis.Analysis
 	completeAnalysis func()
 	paired           bool
+	profiled         bool
 
 	// mu guards the rest.
 	mu       sync.Mutex
@@ -227,6 +228,7 @@ func (l *loader) newDocument() (*Document, Reader) {
 	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.own.asTexts,
 		reported: map[Problem]bool{}, inputs: map[string][32]byte{}, team: l.options.Team,
 		parsed: l.options.Parsed, paired: l.isPaired(), corrections: map[string]bool{}}
+	d.profiled = l.isProfiled()
 	if request := l.options.request; request != nil {
 		d.analysis = analysis.New(*request)
 	}

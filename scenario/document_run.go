@@ -15,6 +15,13 @@ func (d *Document) Start() (time.Time, bool) {
 // affect the run.
 func (d *Document) Paired() bool { return d.paired }
 
+// Profiled reports whether the run times its handlers, as record.profile asks. It must not affect
+// the results.
+func (d *Document) Profiled() bool { return d.profiled }
+
+// isProfiled is false in a sweep, whose runs have no summary to show a profile in.
+func (l *loader) isProfiled() bool { return l.record.profile && !l.sweeping }
+
 // isPaired returns the value of Document.Paired.
 func (l *loader) isPaired() bool {
 	return l.sweeping && (l.sweep.Antithetic || l.sweep.Common && l.points > 1)

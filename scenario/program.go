@@ -42,6 +42,7 @@ func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 	program.WarmUp = l.warmUp
 	program.Start = l.calendar.startText()
 	program.TraceDetails = l.record.traceDetails
+	program.Profile = l.isProfiled()
 	l.checkProgram(program)
 	l.readInputs(program)
 	l.setApart(program)

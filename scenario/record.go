@@ -13,7 +13,7 @@ type Record struct {
 }
 
 func recordKeys() []string {
-	keys := []string{"level", "formats", "report", "steady_state", "details", "tracks"}
+	keys := []string{"level", "formats", "report", "steady_state", "details", "profile", "tracks"}
 	return append(keys, trackOptions()...)
 }
 
@@ -23,6 +23,7 @@ func recordFormats() []string { return []string{"csv", "parquet"} }
 // recordExtras holds the keys of the section record that do not go into Record.
 type recordExtras struct {
 	traceDetails bool
+	profile      bool
 	steadyState  bool
 	tracks       trackSettings
 }
@@ -48,6 +49,11 @@ func (rr recordReader) readRecord() Record {
 	rr.bindKey(n, "record", "report", flag, &r.Report)
 	rr.bindKey(n, "record", "steady_state", flag, &rr.steadyState)
 	rr.bindKey(n, "record", "details", flag, &rr.traceDetails)
+	rr.bindKey(n, "record", "profile", flag, &rr.profile)
+	if rr.profile && rr.sweeping {
+		rr.warn(rr.place("record.profile"), "record.profile",
+			faultf("for the profile of one run, use the command run", "not used, because a sweep is not profiled"))
+	}
 	if len(r.Formats) == 0 {
 		rr.reject("record.formats", "to record nothing write \"level: off\"; "+choiceHelp("", "formats", recordFormats()), "the list is empty")
 	}

@@ -309,6 +309,8 @@ func recordSchema() object {
 			"steady_state": object{"type": "boolean", "default": false,
 				"description": "The model settles, so that the report may estimate long-run means."},
 			"details": object{"type": "boolean", "default": false, "description": "At level raw, also write the payload and the log lines of each event."},
+			"profile": object{"type": "boolean", "default": false,
+				"description": "List the wall time by kind, event, part and rule; at level raw, also of each event."},
 		}),
 	}
 }

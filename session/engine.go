@@ -116,6 +116,9 @@ func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 	if w.View != nil || w.gate != nil {
 		o.Lens, o.Paused = &e.lens, w.Paused
 	}
+	if w.Advanced != nil {
+		o.Advanced = w.advance
+	}
 	o.Regions, o.Workers = regionsAndWorkers(p.Spec, p.Program)
 	if w.Scaling > 0 {
 		o.Regions, _ = regionsAndWorkers(control.Spec{Regions: p.Spec.Regions, Workers: w.Scaling}, p.Program)

@@ -148,6 +148,9 @@ func (r *local) perform(ctx context.Context, w *workspace) (*summary.Summary, er
 	stopWatching := w.gate.watch()
 	s, err := r.backend.execute(ctx)
 	stopWatching()
+	if err == nil {
+		w.advance(s.End)
+	}
 	grace := w.policy.Grace
 	if !unwatch() {
 		grace -= time.Since(<-stopped)

@@ -241,6 +241,7 @@ func (n *nodes) report(p Progress) {
 		if g := n.w.gate; g != nil {
 			p.Reason = g.keeper.Explain(p.Reason)
 		}
+		n.w.advance(p.Now)
 		n.publish(p)
 	}
 }

@@ -82,6 +82,11 @@ type Options struct {
 	Warn func(warnings []string)
 	// Accept, if not nil, is given the plan before the run starts or resumes, and may refuse it.
 	Accept func(*Plan) error
+	// Advanced, if not nil, is called with each advance of the committed time: all events before that
+	// time have run, and none will be undone. The times increase up to the end of the run. The
+	// calls come one at a time and before Wait returns, and must not call the Run. Nodes report only
+	// their latest time, several times a second. Submit ignores Advanced.
+	Advanced func(committed sim.Time)
 	// Program is the command that messages suggest; the default is "simnode".
 	Program string
 	// Profile is a file for a CPU profile of the run, from reading the scenario to writing the report.

@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session/supervisor"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )
@@ -35,6 +36,8 @@ type workspace struct {
 	dir    *saved.Dir
 	writer *saved.Writer
 	start  saved.Point
+	// committed is the last time that Options.Advanced was given.
+	committed sim.Time
 	// gate is nil without participants.
 	gate *localGate
 	// resumedGate is the state with which that gate opens, or nil for a new run.

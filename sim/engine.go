@@ -220,6 +220,9 @@ type Program struct {
 	// TraceDetails makes a trace of events include their payloads and their handlers' log lines;
 	// see Observation.Details.
 	TraceDetails bool
+	// Profile makes a run time its handlers. The Value of a traced event is then the wall time of its
+	// handler, in nanoseconds.
+	Profile bool
 	// Tracks is nil unless the scenario asks for tracks.
 	Tracks *Tracks
 	// Apart lists the sets of entities that the scenario keeps in regions of their own.

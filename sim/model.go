@@ -382,6 +382,7 @@ func (p *Program) Rebuild() (*Program, error) {
 	}
 	q.Title = p.Title
 	q.TraceDetails = p.TraceDetails
+	q.Profile = p.Profile
 	q.End = p.End
 	q.WarmUp = p.WarmUp
 	q.Limits = p.Limits

@@ -34,6 +34,7 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 		Warnings: s.Warnings, Files: r.Recorder.Outputs(), WarmUp: program.WarmUp,
 		Iterations: program.Iterations(),
 	}
+	doc.Facts = append(doc.Facts, s.Profile.facts()...)
 	if s.Interrupted {
 		note := fmt.Sprintf("The run was interrupted at %v, before its end at %v.", s.End, horizon)
 		doc.Warnings = append([]string{note}, s.Warnings...)

@@ -59,6 +59,8 @@ type Summary struct {
 	Spans map[string]string `json:"spans,omitempty"`
 	// Scaling is set only with --scaling. It covers the writing of summary.json, which therefore lacks it.
 	Scaling *Scaling `json:"scaling,omitempty"`
+	// Profile is set only with --profile.
+	Profile *Profile `json:"profile,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -197,6 +199,9 @@ func (s *Summary) Text() ([]byte, error) {
 	}
 	printList(&b, "warnings", warnings)
 	printList(&b, "outputs", s.Outputs)
+	if s.Profile != nil {
+		s.Profile.print(&b)
+	}
 	if s.Scaling != nil {
 		s.Scaling.print(&b)
 	}

@@ -102,6 +102,9 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 	if s.Limit != nil {
 		s.Limit.Sync = r.sync()
 	}
+	if program.Profile {
+		s.Profile = newProfile(out.Profile)
+	}
 	if r.ShowBalance {
 		s.Balance = newBalance(out.Balanced)
 	}

@@ -376,6 +376,20 @@ func TestCPUProfile(t *testing.T) {
 	}
 }
 
+func TestProfileIsInTheSummaryAndTheReport(t *testing.T) {
+	file, out := probeFile(t, "")
+	r := simnode(t.Context(), "run", file, "--out", out, "--profile")
+	if r.code != Done || !strings.Contains(r.stdout, "time by event") {
+		t.Fatalf("got exit %d, want a table of events:\n%s%s", r.code, r.stdout, r.stderr)
+	}
+	for name, want := range map[string]string{"summary.json": `"calls"`, "report.html": "time by event"} {
+		data, err := os.ReadFile(filepath.Join(out, name))
+		if err != nil || !strings.Contains(string(data), want) {
+			t.Errorf("%s lacks %s: %v", name, want, err)
+		}
+	}
+}
+
 func TestRecordOffRemovesTheEarlierRun(t *testing.T) {
 	file, out := probeFile(t, "")
 	for _, level := range []string{"raw", "off"} {

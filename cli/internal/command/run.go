@@ -52,6 +52,8 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store 
 	f.addRecord(cmd)
 	flags.Func("tracks", "write tracks in these `FORMATS`, with commas between them: play (for the view command), geojson, czml, kml",
 		func(formats string) error { return flags.Set("set", "record.tracks=["+formats+"]") })
+	flags.BoolFunc("profile", "list the wall time by kind and event, and for platforms by part and rule",
+		func(on string) error { return flags.Set("set", "record.profile="+on) })
 	flags.StringVar(&f.Profile, "cpuprofile", "", "write a CPU profile of the whole run to `FILE`, and that of each node to FILE.NAME, for go tool pprof")
 	flags.IntVar(&f.Scaling, "scaling", 0, "measure the work and critical path on one worker, and compute the time on up to `N` cores")
 	flags.StringVar(&f.Data, "data", "", "run directory `DIR` for checkpoints, created if missing; enables resume")
