@@ -46,7 +46,9 @@ func (c *collector) Collect(to chan<- prometheus.Metric) {
 	s := samples{to}
 	status := c.n.loop.published.Load()
 	c.cluster(s)
+	c.resources(s)
 	c.jobs(s)
+	c.sweeps(s)
 	c.coordinator(s, status)
 	c.agent(s, status)
 	c.regions(s)

@@ -1,0 +1,44 @@
+package server
+
+import (
+	"github.com/prometheus/client_golang/prometheus/collectors"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/limits"
+)
+
+// resources collects the processor time and memory of this node. Its own process has the standard
+// names of Prometheus, which common dashboards expect.
+func (c *collector) resources(s samples) {
+	collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}).Collect(s.to)
+	collectWorkerProcesses(s)
+	if used, limit := limits.MemoryGauge()(); limit > 0 {
+		s.gauge("memory_used_bytes", "Memory in use in the cgroup or machine.", float64(used))
+		s.gauge("memory_limit_bytes", "Memory of the cgroup or machine.", float64(limit))
+	}
+}
+
+// sweeps collects the progress of sweeps. The results of ended sweeps are included, so that a
+// sweep that ends between two scrapes still shows its failures.
+func (c *collector) sweeps(s samples) {
+	running := c.n.sweeper.current.Load()
+	for _, job := range c.n.machine.state.Load().Jobs {
+		switch {
+		case !job.Spec.Sweep:
+		case job.Phase.Ended():
+			if r, err := decodeResult(job); err == nil && r != nil {
+				s.sweep(job.ID, r.Sweep)
+			}
+		case running != nil && running.job.ID == job.ID:
+			s.sweep(job.ID, running.progress().Sweep)
+		}
+	}
+}
+
+func (s samples) sweep(job string, p api.SweepProgress) {
+	s.gauge("sweep_runs_finished", "Finished runs, including failed ones.",
+		float64(p.Runs), jobLabel, job)
+	s.gauge("sweep_runs_failed", "Failed runs.", float64(p.Failed), jobLabel, job)
+	s.gauge("sweep_runs_left", "Remaining runs; an estimate if the sweep stops by precision.",
+		float64(p.Left), jobLabel, job)
+}
