@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/simnode/simnode/api"
@@ -34,13 +35,26 @@ func (b backend) Move(ctx context.Context, id string, to control.Phase) error {
 // waits describes what a job in the queue is waiting for.
 func (n *Node) waits(job *control.Job) string {
 	if why := n.obstacle(job); why != "" {
-		return why
+		return why + n.adviceOnMissingNodes(job)
 	}
 	// A first job that cannot start is about to be deferred.
 	if first := n.machine.state.Load().Current(); first != nil && first.ID != job.ID && (first.Active() || n.obstacle(first) == "") {
 		return "queued behind " + first.ID
 	}
 	return "waiting for the coordinator"
+}
+
+// adviceOnMissingNodes returns how a job with an obstacle can start on the nodes that are
+// available, as a clause to append. It returns "" if fewer nodes would not help, and for ranks and
+// local runs, whose jobs no user submits.
+func (n *Node) adviceOnMissingNodes(job *control.Job) string {
+	available := len(job.Takers(n.nodes.except("")))
+	submitted := n.config.disposable == nil && n.exec.parent == nil
+	if !submitted || available == 0 || job.Away || job.Phase == control.Paused {
+		return ""
+	}
+	const advice = "; to start without the missing nodes, stop it and submit it with --nodes %d"
+	return fmt.Sprintf(advice, available)
 }
 
 // obstacle says why a job in the queue could not start if it had its turn, or returns "".
