@@ -42,10 +42,11 @@ type seat struct {
 	*participant.Client
 	run  participant.Run
 	last *participant.Reply
+	hold hold
 }
 
 func (h *Host) join(ctx context.Context) (s *seat, err error) {
-	s = &seat{run: h.Run}
+	s = &seat{run: h.Run, hold: hold{host: h}}
 	s.Client, err = participant.Join(ctx, s, h.Name)
 	return s, err
 }
@@ -59,6 +60,7 @@ func (h *Host) Join(ctx context.Context) (*participant.Client, error) {
 // Exchange implements participant.Run.
 func (s *seat) Exchange(ctx context.Context, q participant.Request) (*participant.Reply, error) {
 	r, err := s.run.Exchange(ctx, q)
+	s.hold.note(err)
 	if err != nil {
 		return nil, &RunError{err}
 	}

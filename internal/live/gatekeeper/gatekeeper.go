@@ -59,6 +59,8 @@ type Keeper struct {
 	describe func() *participant.Description
 	// full is set while inputs wait for a roll-over.
 	full atomic.Bool
+	// rollFailure is the error of the last attempt at a roll-over, or nil if that did not fail.
+	rollFailure atomic.Pointer[error]
 
 	mu      sync.Mutex
 	callers map[string]*caller

@@ -35,10 +35,11 @@ func (k *Keeper) checkRoom(s *gate.State, inputs []sim.Input) (reason string, er
 		return full + " for times that the run has not reached: let time pass before sending more", nil
 	}
 	k.full.Store(true)
-	return "", &participant.Error{
-		Text:      full + ", and waits for a checkpoint to roll over",
-		Temporary: true,
+	text := full + ", and waits for a checkpoint to roll over"
+	if failure := k.rollFailure.Load(); failure != nil {
+		text = fmt.Sprintf("%s, and cannot roll over: %v", full, *failure)
 	}
+	return "", &participant.Error{Text: text, Temporary: true}
 }
 
 // tend rolls the journal over whenever that is due, until ctx is done.
@@ -62,8 +63,13 @@ func (k *Keeper) tend(ctx context.Context, notify func(message string)) {
 			}
 			continue
 		}
-		switch at, err := k.rollIfDue(ctx, s); {
+		at, err := k.rollIfDue(ctx, s)
+		if err == nil {
+			k.rollFailure.Store(nil)
+		}
+		switch {
 		case err != nil:
+			k.rollFailure.Store(&err)
 			tell(fmt.Sprintf("the journal cannot roll over: %v; inputs wait while it is full", err))
 			_ = wait.Sleep(ctx, time.Second) // before the next attempt; the loop sees the end of ctx
 		case at > 0 && s.Forgotten.Before == 0:
