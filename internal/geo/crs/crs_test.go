@@ -23,7 +23,7 @@ func TestEverySpellingOfASystemIsRecognised(t *testing.T) {
 			projected("Mercator_Auxiliary_Sphere", `UNIT["Meter",1.0]`)},
 		"in feet": {"EPSG:2263", "ESRI:102718", "urn:ogc:def:crs,crs:EPSG::2263,crs:EPSG::6360", "Projection STATEPLANE\r\nUnits FEET",
 			projected("Lambert_Conformal_Conic", `UNIT["Foot_US",0.3048006096012192]`)},
-		"stretches":  {"EPSG:3395", "EPSG:4087", "ESRI:54009", projected("Mercator", `PARAMETER["Standard_Parallel_1",0.0],UNIT["Meter",1.0]`),
+		"stretches": {"EPSG:3395", "EPSG:4087", "ESRI:54009", projected("Mercator", `PARAMETER["Standard_Parallel_1",0.0],UNIT["Meter",1.0]`),
 			projected("Equidistant_Cylindrical", `PARAMETER["Standard_Parallel_1",60],UNIT["Meter",1.0]`)},
 		"in degrees": {"EPSG:4283", "EPSG:4326+5773", "urn:ogc:def:crs:OGC:1.3:CRS84", globe, "\ufeff" + globe, "Projection GEOGRAPHIC\nUnits DD"},
 		"not known":  {"EPSG:999999", "site grid"},
