@@ -164,6 +164,7 @@ func (s *Server) routes() *http.ServeMux {
 	mux.HandleFunc("GET "+pathTables+"{hash}", s.table)
 	mux.HandleFunc("PUT "+pathTables+"{hash}", s.table)
 	s.viewRoutes(mux)
+	s.overviewRoute(mux)
 	return mux
 }
 

@@ -446,6 +446,10 @@ func (n *Node) serve(ctx context.Context, q *request) (*response, error) {
 	switch q.Ask {
 	case askProgress:
 		return &response{Progress: n.progressSource.own(q.Job)}, nil
+	case askUsage:
+		return &response{Usage: readUsage()}, nil
+	case askTrend:
+		return &response{Trend: n.trends.of(q.Job)}, nil
 	case askLogs:
 		after := q.After
 		if q.Last > 0 {

@@ -15,6 +15,8 @@ type machine struct {
 	state atomic.Pointer[control.State]
 	// changed is called with each new state.
 	changed func(*control.State)
+	// milestones is not part of a snapshot.
+	milestones milestones
 
 	mu sync.Mutex
 	// began maps a job's ID to the wall time at which it last started or resumed, in Unix
@@ -43,6 +45,7 @@ func (m *machine) Apply(_ uint64, command []byte) []byte {
 		m.began[answer.Job] = cmd.At
 		m.mu.Unlock()
 	}
+	m.milestones.apply(before, next, cmd.At)
 	m.set(next)
 	return encodeAnswer(answer)
 }
@@ -73,6 +76,7 @@ func (m *machine) Restore(data []byte) error {
 			return err
 		}
 	}
+	m.milestones.restore(state)
 	m.set(state)
 	return nil
 }

@@ -56,6 +56,8 @@ type Node struct {
 	progressSource *progressSource
 	commandQueue   commandQueue
 	nodes          roster
+	lost           lostNodes
+	trends         trends
 	frames         nodeloop.Frames
 	refused        refusals
 	drain          *drain
@@ -341,6 +343,7 @@ func (n *Node) follow() {
 
 func (n *Node) members(nodes []control.Node) {
 	n.nodes.set(nodes)
+	n.lost.update(nodes, time.Now())
 	n.loop.put(control.Members{Nodes: nodes})
 }
 

@@ -70,6 +70,8 @@ const (
 	askRelay    = "relay"
 	askRows     = "rows"
 	askStuck    = "stuck"
+	askUsage    = "usage"
+	askTrend    = "trend"
 	// askCancel cancels the call with the same ID. It has no response.
 	askCancel = "cancel"
 )
@@ -174,6 +176,9 @@ type response struct {
 	Reply      *participant.Reply `json:"reply,omitempty"`
 	NotRunning string             `json:"not_running,omitempty"`
 	Gate       gatekeeper.Answer  `json:"gate,omitzero"`
+	// Usage and Trend are for the overview.
+	Usage *nodeUsage  `json:"usage,omitempty"`
+	Trend *sweepTrend `json:"trend,omitempty"`
 }
 
 // progress is the progress of a job as its coordinator sees it.

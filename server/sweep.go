@@ -176,8 +176,10 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	files, closeFiles := sweep.NewScratchLedger(dir)
+	scratch, closeFiles := sweep.NewScratchLedger(dir)
 	defer closeFiles()
+	w.trends.begin(job.ID, s.Confidence, w.machine.state.Load())
+	files := trendLedger{scratch, &w.trends, job.ID}
 	client, err := session.DecodeSubmitter(job.Client)
 	if err != nil {
 		return nil, err
@@ -220,6 +222,7 @@ func (r *sweepRun) compute(ctx context.Context, ledger *loggedLedger) error {
 	driving, giveUp := context.WithCancelCause(driving)
 	group.Go(func() { giveUp(r.awaitAllRefused(driving)) })
 	group.Go(func() { r.feedNodes(driving) })
+	group.Go(func() { r.sampleTrend(driving) })
 	group.Go(func() {
 		err := ledger.replicate(logging, func(batch []byte) error {
 			return r.commitCommand(ctx, control.Command{Sweep: &control.Sweep{Job: r.job.ID, Rows: batch}})

@@ -1,5 +1,7 @@
 import type { ComponentType } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useReducer, useState } from "preact/hooks";
+import { Overview } from "./cluster/Overview";
+import { linkTo } from "./cluster/parts";
 import { Help, onClick, onKey } from "./keys";
 import { MapView } from "./map/MapView";
 import { Scene } from "./map/scene";
@@ -19,6 +21,7 @@ export function App({ page }: { page: Page }) {
   useLayoutEffect(() => page.listen(render), [page]);
   const run = page.needsToken ? undefined : page.run;
   const editing = page.address.editor === "edit" && !page.needsToken;
+  const overview = page.address.overview !== undefined && !page.needsToken;
   const [Editing, setEditing] = useState<ComponentType>();
   useEffect(() => void (editing && !Editing && loadEditor(page).then((loaded) => setEditing(() => loaded))), [editing]);
   if (editing && Editing) return <Editing />;
@@ -28,13 +31,14 @@ export function App({ page }: { page: Page }) {
         <img src="assets/icon.svg" alt="" width={18} height={18} />
         <h1>{run?.title ?? "simnode"}</h1>
         {page.address.editor === "editor" && <button onClick={() => page.turnTo()}>Back to the editor</button>}
-        <RunChoice page={page} />
+        {page.client.ofNode && page.address.run && <a href={linkTo(page, { overview: page.address.run })}>Cluster</a>}
+        {!overview && <RunChoice page={page} />}
         {run && <Search key={run.id} run={run} />}
         <CopyLink page={page} />
         <IconButton icon="theme" label={page.dark ? "Light theme" : "Dark theme"} shortcut="D" onClick={() => page.toggleTheme()} />
         <IconButton icon="help" label="Help" shortcut="?" onClick={() => page.help(true)} />
       </header>
-      {run ? <RunView key={run.id} run={run} /> : <Waiting page={page} />}
+      {overview ? <Overview page={page} /> : run ? <RunView key={run.id} run={run} /> : <Waiting page={page} />}
       {page.helping && <Help page={page} />}
     </div>
   );
@@ -100,7 +104,7 @@ function CopyLink({ page }: { page: Page }) {
 
 /** Waiting stands in for a run that cannot be shown yet. */
 function Waiting({ page }: { page: Page }) {
-  const empty = page.jobs?.length === 0 && !page.address.editor; // Only the editor's server has the call below.
+  const empty = page.jobs?.length === 0 && !page.address.editor && !page.client.ofNode; // Only the editor's server has the call below.
   useEffect(() => void (empty && fetch("edit/file").then(({ ok }) => ok && location.replace("#edit"), () => {})), [empty]);
   if (page.needsToken) {
     return (

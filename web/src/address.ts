@@ -52,6 +52,8 @@ export interface Address {
   theme: "" | "light" | "dark";
   /** editor is "edit" while the editor is shown, and "editor" in a view that leads back to it. */
   editor?: "edit" | "editor";
+  /** overview is set while the cluster is shown, and names the chosen job if there is one. */
+  overview?: string;
 }
 
 export function parseAddress(hash: string): Address {
@@ -83,6 +85,7 @@ export function parseAddress(hash: string): Address {
     inquiry: Object.fromEntries(inquiryKeys.map((key) => [key, text(key)])) as Inquiry,
     theme: (["light", "dark"] as const).find((theme) => theme === text("theme")) ?? "",
     editor: (["edit", "editor"] as const).find((word) => p.has(word)),
+    ...(p.has("overview") && { overview: text("overview") }),
   };
 }
 
@@ -90,6 +93,7 @@ export function parseAddress(hash: string): Address {
 export function formatAddress(a: Address): string {
   const p = new URLSearchParams();
   const put = (key: string, value: string, usual = "") => value !== usual && p.append(key, value);
+  put("overview", a.overview ?? "");
   put("run", a.run);
   put("time", a.time);
   put("done", String(a.done), "0");
@@ -110,7 +114,7 @@ export function formatAddress(a: Address): string {
   for (const run of a.compare) put("compare", run);
   for (const [key, value] of Object.entries(a.inquiry)) put(key, value);
   put("theme", a.theme);
-  return "#" + [a.editor, p.toString().replaceAll("%2C", ",")].filter(Boolean).join("&");
+  return "#" + [a.editor, a.overview === "" && "overview", p.toString().replaceAll("%2C", ",")].filter(Boolean).join("&");
 }
 
 /** formatLook keeps the digits that make a difference on a screen. */

@@ -20,6 +20,8 @@ export function refusal(error: unknown): Refusal {
 const tokenKey = "simnode-token";
 
 export class Client {
+  /** ofNode is set once the list of jobs has come from a node of a cluster. */
+  ofNode = false;
   private token = "";
 
   constructor(private readonly onUnauthorised: () => void) {
@@ -57,7 +59,8 @@ export class Client {
 
   /** jobs lists those that have a view. */
   async jobs(): Promise<Job[]> {
-    const status: { jobs?: Job[] } = await (await this.send("simnode.v1.Cluster/Status", {})).json();
+    const status: { node?: string; term?: string; jobs?: Job[] } = await (await this.send("simnode.v1.Cluster/Status", {})).json();
+    this.ofNode = status.node !== "local" || status.term !== undefined; // a single process has no Raft term
     return (status.jobs ?? []).filter((job) => !job.spec?.sweep);
   }
 }

@@ -104,7 +104,7 @@ export class Page implements Host {
     const address = parseAddress(hash);
     // "+" is common in tokens, and would be read as a space.
     const token = new URLSearchParams(hash.slice(1).replaceAll("+", "%2B")).get("token");
-    if (address.editor === "edit") this.closeRun();
+    if (address.editor === "edit" || address.overview !== undefined) this.closeRun();
     if (token !== null) {
       history.replaceState(null, "", formatAddress(address));
       this.signIn(token);
@@ -131,7 +131,7 @@ export class Page implements Host {
   }
 
   private async refresh(): Promise<number> {
-    if (this.needsToken || this.address.editor === "edit") return Infinity;
+    if (this.needsToken || this.address.editor === "edit" || this.address.overview !== undefined) return Infinity;
     try {
       const listed = this.client.jobs().then((jobs) => (this.jobs = jobs));
       // Both end before the next try, or a run could be opened twice.
@@ -144,12 +144,17 @@ export class Page implements Host {
     }
     this.changed();
     if (!this.run) return 1000;
+    if (this.client.ofNode && this.address.tab === "performance") return 1500;
     return this.address.tab === "federates" ? 500 : 5000;
   }
 
   /** openRun waits for the list of jobs only if the address names none. */
   private async openRun(listed: Promise<Job[]>): Promise<void> {
     const jobs = this.address.run ? [] : await listed;
+    if (!this.address.run && this.client.ofNode) {
+      this.address.overview ??= "";
+      return this.writeAddress();
+    }
     const underWay = jobs.find((job) => !job.place && (job.phase === "PHASE_RUNNING" || job.phase === "PHASE_PAUSED"));
     const id = (this.address.run ||= (underWay ?? jobs[0])?.id ?? "");
     if (!id) return;

@@ -35,11 +35,13 @@ export function Performance({ run }: { run: Run }) {
 function Rate({ run }: { run: Run }) {
   const { history, regions } = run.meter;
   const last = history.at(-1)!;
+  // Regions count from the last recovery. The job's count is older, but covers the whole run.
+  const events = Math.max(sum(regions.map((r) => r.events)), Number(run.page.jobs?.find(({ id }) => id === run.id)?.progress?.events ?? 0));
   const line = useMemo(() => ({ label: "events a second", x: history.map((h) => h.wall - last.wall), y: history.map((h) => h.rate) }), [history]);
   return (
     <>
       {regions.length > 0 && (
-        <h2>{formatNumber(Math.round(last.rate))} events a second <span class="muted">{formatNumber(sum(regions.map((r) => r.events)))} in all</span></h2>
+        <h2>{formatNumber(Math.round(last.rate))} events a second <span class="muted">{formatNumber(events)} in all</span></h2>
       )}
       <Chart title="Events a second" lines={[line]} dark={run.page.dark} height={120} range={[Math.min(-10, line.x[0]), 0]}
         formatX={(t) => (t < 0 ? formatDuration(t) : regions.length ? "now" : "end")} />

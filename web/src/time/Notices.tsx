@@ -1,3 +1,4 @@
+import { Loss } from "../cluster/Loss";
 import { parseSeconds } from "../format";
 import { EntityLink, Payload, Why } from "../parts/fields";
 import { IconButton } from "../parts/Icon";
@@ -13,6 +14,7 @@ export function Notices({ run }: { run: Run }) {
   return (
     <div class="notices">
       {lost && <div class="notice alarm" role="alert">{lost.message} Trying again…</div>}
+      <Loss run={run} />
       {failure && <div class="notice alarm" role="alert"><b>The run has failed:</b> {failure}</div>}
       {problem && problem !== refused && problem !== failure && <div class="notice alarm" role="alert">{problem}</div>}
       {refused && refused !== failure && (

@@ -1,0 +1,37 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+)
+
+type echoOverview struct{ Backend }
+
+func (echoOverview) Overview(_ context.Context, job string, nodes []string) ([]byte, error) {
+	return json.Marshal(append(nodes, job))
+}
+
+func TestOverviewNeedsRoleReadAndLimitsNodes(t *testing.T) {
+	get := func(open bool, query string) *httptest.ResponseRecorder {
+		s := New(Config{Backend: echoOverview{}, Access: Access{Open: open}})
+		if role := s.rules[pathOverview]; role != Read {
+			t.Errorf("the overview needs role %v", role)
+		}
+		w := httptest.NewRecorder()
+		s.Handler().ServeHTTP(w, httptest.NewRequest("GET", "http://localhost/overview?"+query, nil))
+		return w
+	}
+	if w := get(true, "job=job-1&node=a&node=b"); w.Body.String() != `["a","b","job-1"]` {
+		t.Errorf("answer: %d %s", w.Code, w.Body)
+	}
+	if w := get(false, ""); w.Code != http.StatusUnauthorized {
+		t.Errorf("without credentials: %d %s", w.Code, w.Body)
+	}
+	if w := get(true, strings.Repeat("node=a&", maxOverviewNodes+1)); w.Code != http.StatusBadRequest {
+		t.Errorf("too many nodes: %d %s", w.Code, w.Body)
+	}
+}

@@ -1,0 +1,58 @@
+package server
+
+import (
+	"context"
+	"encoding/json"
+	"sync"
+	"time"
+)
+
+// overviewTimeout is how long an overview waits for other nodes. Late answers are left out.
+const overviewTimeout = time.Second
+
+// overview holds what the page shows of a cluster beyond the answers to Status and Nodes.
+// web/src/cluster/answers.ts mirrors it.
+type overview struct {
+	// Usage has the requested nodes that answered, by name.
+	Usage map[string]*nodeUsage `json:"usage"`
+	Lost  []lostNode            `json:"lost,omitempty"`
+	// History and Sweep describe the requested job.
+	History []milestone `json:"history,omitempty"`
+	Sweep   *sweepTrend `json:"sweep,omitempty"`
+}
+
+// Overview answers the API's path /overview.
+func (b backend) Overview(ctx context.Context, id string, nodes []string) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, overviewTimeout)
+	defer cancel()
+	o := overview{
+		Usage:   map[string]*nodeUsage{},
+		Lost:    b.lost.list(time.Now()),
+		History: b.machine.milestones.of(id),
+	}
+	var group sync.WaitGroup
+	if job := b.machine.state.Load().Job(id); job != nil && job.Spec.Sweep {
+		group.Go(func() {
+			if a, err := b.askLeader(ctx, request{Ask: askTrend, Job: id}); err == nil {
+				o.Sweep = a.Trend
+			}
+		})
+	}
+	var mu sync.Mutex
+	for _, name := range nodes {
+		if name != b.config.Name && !b.nodes.isAlive(name) {
+			continue
+		}
+		group.Go(func() {
+			a, err := b.askNode(ctx, name, request{Ask: askUsage})
+			if err != nil || a.Usage == nil {
+				return
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			o.Usage[name] = a.Usage
+		})
+	}
+	group.Wait()
+	return json.Marshal(o)
+}

@@ -1,0 +1,93 @@
+package server
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/sweep"
+)
+
+func TestOverviewHistoryKeepsALossAmongManyCheckpoints(t *testing.T) {
+	var m milestones
+	state := &control.State{}
+	job := control.Job{ID: "job-1", Phase: control.Running}
+	commit := func() {
+		next := &control.State{Jobs: []*control.Job{new(job)}}
+		m.apply(state, next, 7)
+		state = next
+	}
+	commit()
+	job.Epoch = 1
+	job.Members = []string{"a", "b"}
+	commit()
+	job.Epoch = 2
+	job.Members = []string{"a"}
+	job.Recoveries = 1
+	job.LastLoss = "b died"
+	commit()
+	job.Balance = &control.Rebalance{Number: 1, Moved: 1200, Before: 2, After: 1}
+	commit()
+	for number := range uint64(3 * milestonesKept) {
+		job.Checkpoints = []control.Checkpoint{{Number: number + 1}}
+		commit()
+	}
+	var texts []string
+	for _, entry := range m.of(job.ID) {
+		texts = append(texts, entry.Text)
+	}
+	want := []string{
+		"submitted", "assigned to a, b", "b died", "went back to the start, on a",
+		"about 1,200 entities change region; imbalance from 2.00 to 1.00", "checkpoint 101 stored",
+	}
+	if len(texts) != 5+milestonesKept || !slices.Equal(texts[:len(want)], want) {
+		t.Errorf("history: %q", texts)
+	}
+	m.restore(state)
+	if list := m.of(job.ID); len(list) != 4 || list[2].Text != "b died" {
+		t.Errorf("history from a snapshot: %+v", list)
+	}
+	m.apply(state, &control.State{}, 8)
+	if list := m.of(job.ID); len(list) > 0 {
+		t.Errorf("history of a forgotten job: %+v", list)
+	}
+}
+
+func TestOverviewRemembersALostNodeUntilItReturns(t *testing.T) {
+	var l lostNodes
+	now := time.UnixMilli(1000)
+	l.update([]control.Node{{Name: "a"}, {Name: "b"}, {Name: "stopped", Leaving: true}}, now)
+	l.update([]control.Node{{Name: "a", Alive: true}}, now.Add(time.Hour))
+	if list := l.list(now.Add(time.Hour)); !slices.Equal(list, []lostNode{{Name: "b", Time: 1000}}) {
+		t.Errorf("lost: %+v", list)
+	}
+	if list := l.list(now.Add(2 * lostKept)); len(list) > 0 {
+		t.Errorf("still lost: %+v", list)
+	}
+}
+
+func TestOverviewTrendStaysSmallAndCurrent(t *testing.T) {
+	var trend sweepTrend
+	const runs = 10_000
+	for n := 1; n <= runs; n++ {
+		estimates := map[string]sweep.Estimate{"a": {N: n}, "target": {N: n}}
+		trend.sample(sweep.Progress{Estimates: estimates}, []string{"target"})
+	}
+	first := trend.Outputs[0]
+	n := len(first.Estimates)
+	if first.Name != "target" || n < 50 || n > 100 || first.Estimates[n-1].N != runs {
+		t.Errorf("%s has %d estimates, up to %+v", first.Name, n, first.Estimates[n-1])
+	}
+	trend.sample(sweep.Progress{Point: 1, Estimates: map[string]sweep.Estimate{"a": {N: 2}}}, nil)
+	if len(trend.Outputs) != 1 || len(trend.Outputs[0].Estimates) != 1 {
+		t.Errorf("the next point has %+v", trend.Outputs)
+	}
+}
+
+func TestOverviewReadsProcessorTime(t *testing.T) {
+	const stat = "7 (a) b) S 1 7 7 0 -1 4194560 90 0 0 0 100 20 3 2 20 0 1 0"
+	if got := processorSeconds(stat); got != 1.25 {
+		t.Errorf("%v s, want 1.25", got)
+	}
+}

@@ -1,0 +1,109 @@
+// What a node answers about its cluster. The API's JSON omits zeros, and has 64-bit integers as text.
+
+/** Status mirrors StatusResponse of simnode.proto, as Job, Progress and Node do their messages. */
+export interface Status {
+  cluster?: string;
+  node?: string;
+  leader?: string;
+  term?: string;
+  old?: string;
+  jobs?: Job[];
+}
+
+export interface Job {
+  id: string;
+  name?: string;
+  state?: string;
+  place?: number;
+  owner?: string;
+  epoch?: string;
+  endOrder?: string;
+  members?: string[];
+  regions?: number;
+  reason?: string;
+  recoveries?: number;
+  lastLoss?: string;
+  archiveTrouble?: string;
+  spec?: { sweep?: boolean; priority?: number; workers?: number };
+  progress?: Progress;
+}
+
+export interface Progress {
+  nowNs?: string;
+  endNs?: string;
+  events?: string;
+  eventsPerS?: number;
+  wallS?: number;
+  pace?: number;
+  reason?: string;
+  checkpointTrouble?: string;
+  load?: { measured?: boolean; imbalance?: number; regions?: { node?: string; busy?: number }[] };
+  sweep?: { runs?: string; failed?: string; left?: string };
+}
+
+export interface Node {
+  name: string;
+  role?: string;
+  state?: string;
+  leader?: boolean;
+  workers?: number;
+  version?: string;
+  labels?: string[];
+  /** lostMs is when the node was lost. The page takes it from Details. */
+  lostMs?: number;
+}
+
+/** Details mirrors overview in server/overview.go. */
+export interface Details {
+  usage: Record<string, Usage>;
+  lost?: { name: string; role: string; time_ms: number }[];
+  history?: Milestone[];
+  sweep?: Trend;
+}
+
+export interface Usage {
+  time_ms: number;
+  processor_s: number;
+  processors: number;
+  memory_bytes: number;
+  memory_limit_bytes: number;
+}
+
+export interface Milestone {
+  time_ms: number;
+  kind: string;
+  text: string;
+  at_ns?: number;
+}
+
+export interface Trend {
+  point: number;
+  confidence: number;
+  outputs?: { name: string; estimates: Estimate[] }[];
+  failures?: FailedRun[];
+}
+
+export interface Estimate {
+  n: number;
+  mean: number | null;
+  interval: [number | null, number | null];
+}
+
+export interface FailedRun {
+  point: number;
+  replication: number;
+  error: string;
+  command?: string;
+}
+
+/** SweepSummary is the part of a sweep's summary.json that the page shows. */
+export interface SweepSummary {
+  confidence: number;
+  output_names: string[];
+  shown_outputs?: string[];
+  points:
+    | { point: number; params: object | null; outputs: Record<string, Estimate> | null }[]
+    | null;
+  failures: FailedRun[] | null;
+  warnings?: string[];
+}
