@@ -75,7 +75,7 @@ func TestCallsOfParticipantsAreGuarded(t *testing.T) {
 		{exchangeCall, good, operateToken, "", 200, `"now_ns":0`},
 		{exchangeCall, good, readToken, "", 403, "requires role operate"},
 		{relayCall, good, readToken, "", 403, "requires role operate"},
-		{relayCall, good, operateToken, "", 404, "no node of a local run"},
+		{relayCall, good, operateToken, "", 404, "not a node of a local run"},
 		{exchangeCall, good, "wrong", "", 401, "invalid token"},
 		{exchangeCall, good, operateToken, "cross-site", 403, "cross-origin"},
 		{exchangeCall, `{"until": 1}`, operateToken, "", 400, `unknown field "until"`},

@@ -18,7 +18,7 @@ type Relayer interface {
 func (s *Server) relay(w http.ResponseWriter, r *http.Request) {
 	b, ok := s.config.Backend.(Relayer)
 	if !ok {
-		plain(w, http.StatusNotFound, "this server is no node of a local run")
+		plain(w, http.StatusNotFound, "this server is not a node of a local run")
 		return
 	}
 	var call json.RawMessage

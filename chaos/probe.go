@@ -62,7 +62,7 @@ func (p probe) inspect(outputs []control.Output) []control.Output {
 		}
 		to := p.w.byName(s.To)
 		if to < 0 {
-			p.w.fail("%s sends a message to %q, which is no node", p.boot, s.To)
+			p.w.fail("%s sends a message to %q, which is not a node", p.boot, s.To)
 			continue
 		}
 		p.w.traceMessage(p.process, to, s.Message)

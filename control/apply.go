@@ -402,7 +402,7 @@ func (c *Submit) check() error {
 		return err
 	}
 	if c.MostRegions < 0 {
-		return fmt.Errorf("%d regions at most: 0 is no bound, 1 or more is one", c.MostRegions)
+		return fmt.Errorf("%d regions at most: use 0 for no limit, or 1 or more", c.MostRegions)
 	}
 	return cmp.Or(lbts.CheckPace(c.Pace), errors.Join(c.From.check(), checkApart(c.Apart)), c.Spec.Check())
 }

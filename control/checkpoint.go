@@ -253,7 +253,7 @@ func (s *State) begin(c *Begin) error {
 		return err
 	}
 	if c.Number <= j.Begun {
-		return fmt.Errorf("checkpoint %d of %s was begun already: the next one is at least %d", c.Number, j.ID, j.Begun+1)
+		return fmt.Errorf("checkpoint %d of %s has already started: the next one is at least %d", c.Number, j.ID, j.Begun+1)
 	}
 	j.Begun = c.Number
 	s.put(j)

@@ -122,7 +122,7 @@ func TestOlderCheckpointInTheLog(t *testing.T) {
 	if len(j.Checkpoints) != 2 || j.Newest().Number != 2 || j.Begun != 3 || j.LastLoss != "node a is lost" {
 		t.Errorf("%+v", j)
 	}
-	refused(t, s, Command{Key: "third", Begin: &Begin{Job: "job-1", Epoch: 2, Number: 3}}, "was begun already")
+	refused(t, s, Command{Key: "third", Begin: &Begin{Job: "job-1", Epoch: 2, Number: 3}}, "has already started")
 }
 
 // Another job may run while one is suspended. If the suspended job is resumed, it waits for that

@@ -216,7 +216,7 @@ func TestCheckpointsInTheLog(t *testing.T) {
 	}
 	do(1, 10, 1)
 	refused(t, s, Command{Key: "c1", Commit: saved(1, 1, 10, 1)}, "numbers above 1, up to 1")
-	refused(t, s, Command{Key: "x1", Begin: &Begin{Job: "job-1", Epoch: 1, Number: 1}}, "begun already")
+	refused(t, s, Command{Key: "x1", Begin: &Begin{Job: "job-1", Epoch: 1, Number: 1}}, "already started")
 	refused(t, s, Command{Key: "x2", Begin: &Begin{Job: "job-1", Epoch: 2, Number: 9}}, "does not concern it")
 	do(2, 20, 1)
 	// Number 3 is never used.

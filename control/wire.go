@@ -255,7 +255,7 @@ func Parse(data []byte) (Message, error) {
 		r.fail("%d bytes are left over", r.Len())
 	}
 	if r.Err() == wire.ErrVarint {
-		return nil, &Malformed{r.Offset(), r.badNumber + " is no number"}
+		return nil, &Malformed{r.Offset(), r.badNumber + " is not a valid number"}
 	}
 	if err := r.Err(); err != nil {
 		return nil, err

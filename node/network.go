@@ -190,7 +190,7 @@ func (r *region) nodeOf(id, to sim.EntityID, event uint16) int {
 	remedy := "place it with Network.Place in setup, or " + w.otherWays()
 	switch {
 	case id == 0:
-		remedy = "0 is no entity, and what Network.Entity returns for a node without any"
+		remedy = "0 is not an entity; it is what Network.Entity returns for a node without any"
 	case id > sim.EntityID(w.scenarioEntities):
 		remedy = "only the scenario's entities can be placed, so " + w.otherWays()
 	}

@@ -155,7 +155,7 @@ func (u uncompiled) addScript(s script.Source) {
 
 func (u uncompiled) obstacle() string {
 	if u.faulty {
-		return "a problem hides what the word means there; mend the problem first"
+		return "a problem hides what the word means there; fix the problem first"
 	}
 	return "that value is not in use, so it is not known what the word means; use or remove the value"
 }

@@ -108,7 +108,7 @@ func (s *scope) templateArgument(c *script.Call) *template {
 	}
 	if name != "" {
 		c.Report(spelling.Help(name, "templates", s.compiler.definitions.names()),
-			"%q is no template of which there are platforms", name)
+			"%q is not a template that has platforms", name)
 	}
 	return nil
 }

@@ -159,7 +159,7 @@ func (gf *geoFiles) features(
 		gf.warn(file, content.WarningsOf(found)...)
 	case len(others) > 0:
 		gf.warn(file, others[0].Problemf("write {file: ..., feature: NAME} to choose what is used",
-			"it is no %s, and is not used here (%d in all)", sort.noun, len(others)))
+			"it is not a %s, and is not used here (%d in all)", sort.noun, len(others)))
 	}
 	return file, found
 }

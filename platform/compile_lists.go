@@ -28,7 +28,7 @@ func (vc *valueCompiler) blankMessage(node scenario.Node) *script.Expr {
 			return unsafe.Pointer(blank)
 		}}
 	} else if t.Kind != script.Invalid {
-		node.Errorf("give the variable its first value", "%v is no message", t)
+		node.Errorf("give the variable its first value", "%v is not a message", t)
 	}
 	return script.Failed()
 }

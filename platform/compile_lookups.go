@@ -122,7 +122,7 @@ func (l *lookup) readWeekdays() bool {
 		at, _, isClock := quantity.ReadClock(cmp.Or(strings.TrimSpace(clock), "0:00"))
 		if day < 0 || !isClock {
 			l.placeOf(i).Errorf(`write all keys like Mon or "Fri 18:00", or all as durations`,
-				"%q is no time of the week", row.Name)
+				"%q is not a valid time of the week", row.Name)
 			return false
 		}
 		at += sim.Duration(7+day-firstDay) * sim.Day
@@ -223,7 +223,7 @@ func (l *lookup) readKey(key scenario.Node, want script.Want) *script.Expr {
 		key.Errorf(`write a time of day such as 7:30 or, with "repeat: 1 week", a day such as Mon`,
 			"a table that repeats after whole days has no dates")
 	} else if !ok {
-		key.Errorf("write a time of day such as 7:30, a date or a duration", "%q is no time", text)
+		key.Errorf("write a time of day such as 7:30, a date or a duration", "%q is not a valid time", text)
 	}
 	return script.Constant(secondsType(), at.Seconds())
 }

@@ -161,7 +161,7 @@ func (pr *placeReader) addArea(name string, node scenario.Node) Area {
 		}
 	default:
 		node.Errorf("write {centre: ..., radius: ...}, {west: ..., east: ..., south: ..., north: ...}, a list of corners or a GeoJSON file",
-			"this is no area")
+			"this is not an area")
 	}
 	if err != nil {
 		node.Errorf("", "%v", err)

@@ -109,7 +109,7 @@ func (ros *roster) newBatch(index int, node scenario.Node, keys []string) *batch
 	before := ros.doc.Problems()
 	node.Known(keys...)
 	if !node.Get("template").Exists() && ros.doc.Problems() == before {
-		node.Errorf("add \"template: NAME\"", "it does not say what the platforms are made of")
+		node.Errorf("add \"template: NAME\"", "it does not specify what the platforms are made of")
 	}
 	t := ros.compiler.use(ros.compiler.definitions.namedAt(node.Get("template")))
 	if t == nil {

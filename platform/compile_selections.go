@@ -48,7 +48,7 @@ func (c *compiler) selection(node scenario.Node) Selection {
 		} else if item.IsText() {
 			names := slices.Concat(c.definitions.names(), c.world.sides.names, c.world.groups,
 				relationNames())
-			item.Errorf(spelling.Help(name, "", names), "%q is no template, side, group or relation", name)
+			item.Errorf(spelling.Help(name, "", names), "%q is not a template, side, group or relation", name)
 		}
 	}
 	c.selections = append(c.selections, s)

@@ -24,7 +24,7 @@ func (c *compiler) readSides() {
 		}
 	}
 	if len(entries) > maxSides {
-		entries[maxSides].Value.Key().Errorf("tell platforms apart by groups",
+		entries[maxSides].Value.Key().Errorf("use groups to distinguish platforms",
 			"a scenario has at most %d sides", maxSides)
 		entries = entries[:maxSides]
 	}

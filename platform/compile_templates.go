@@ -52,7 +52,7 @@ func (c *compiler) use(d *definition) *template {
 		return w.templates[i]
 	}
 	if len(w.templates) == maxTemplates {
-		d.node.Key().Errorf("let variables tell platforms apart",
+		d.node.Key().Errorf("use variables to distinguish platforms",
 			"a scenario has platforms of at most %d templates", maxTemplates)
 		return nil
 	}
@@ -204,7 +204,7 @@ func (t *template) findParts() {
 		switch {
 		case !is.Exists():
 			s.Errorf("add \"is: NAME\"; "+spelling.Help(s.name, what+"s", names),
-				"it does not say what kind of %s it is", what)
+				"it does not specify what kind of %s it is", what)
 		case s.broken:
 			is.Errorf(spelling.Help(name, what+"s", names), "unknown %s %q", what, name)
 		default:

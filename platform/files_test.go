@@ -31,7 +31,7 @@ templates:
       - {when: not inside(water), if: now > 0 s, do: "observe(left, now)"}
 platforms: [{template: duck, name: Donald, tracks: t.csv}]
 `, "w.geojson", waters, "t.csv", "time (s),x (m),y (m)\n0,-1,3\n20,19,3")
-	expectWarnings(t, c, `w.geojson:6: feature 3 ("pier"): it is no polygon, and is not used here (2 in all)`)
+	expectWarnings(t, c, `w.geojson:6: feature 3 ("pier"): it is not a polygon, and is not used here (2 in all)`)
 	r := c.Run()
 	for path, want := range map[string]float64{"entered.count": 2, "entered.min": 1, "entered.max": 7, "left.count": 2, "left.min": 3, "left.max": 13} {
 		r.Expect(path, want, 2e-9)

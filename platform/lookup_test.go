@@ -62,7 +62,7 @@ func TestMistakesInTablesAreNamed(t *testing.T) {
 		{"{rows: {x: 1}, between: linear}", "t(x)", "the keys are names"},
 		{"{rows: {1: 1}, between: liner}", "t(0)", `did you mean "linear"?`},
 		{"{rows: {7:00: 1, 9:00: 2}}", "t(0)", "put the key in quotes"},
-		{`{rows: {"7:99": 1}}`, "t(0)", "is no time"},
+		{`{rows: {"7:99": 1}}`, "t(0)", "is not a valid time"},
 		{"{rows: {minor: 1}}", "t(minr)", `did you mean "minor"?`},
 		{"{rows: {minor: 1}}", "t(3)", "the keys of t are names"},
 		{"{rows: {1 m: 1}}", "t(3 s)", "expected a length"},
@@ -200,7 +200,7 @@ func TestDaysOfTheWeekFollowTheCalendarOfTheStart(t *testing.T) {
 func TestTimesThatATableWouldMisreadAreNamed(t *testing.T) {
 	for sections, want := range map[string]string{
 		"tables: {t: {repeat: 1 week, rows: {Mon: 1}}}":                            "need a start",
-		"start: 2025-01-01\ntables: {t: {repeat: 1 week, rows: {Mon: 1, 5 d: 2}}}": `"5 d" is no time of the week`,
+		"start: 2025-01-01\ntables: {t: {repeat: 1 week, rows: {Mon: 1, 5 d: 2}}}": `"5 d" is not a valid time of the week`,
 		"start: 2025-01-01\ntables: {t: {repeat: 1 week, rows: {2025-01-06: 1}}}":  "a day such as Mon",
 		"tables: {t: {rows: {Mon: 1}}}":                                            "repeat: 1 week",
 		"tables: {t: {repeat: 1 d, file: t.csv, columns: {a: time, b: number}}}":   `write "a: h"`,

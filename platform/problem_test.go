@@ -63,7 +63,7 @@ func mistakes() [][3]string {
 		{"range: 100 m", "range: -1 m", "-1 m is out of range: expected more than 0 m"},
 		{"range: 100 m, ", "", "s.yaml:13:7: templates.scout.parts.eye.range: missing"},
 		{"range: 100 m", `range: "uniform(1 m, 2 m)"`, "draws random numbers, which is not allowed here"},
-		{"sees: [scout]", "sees: [scuot]", `"scuot" is no template, side, group or relation; did you mean "scout"?`},
+		{"sees: [scout]", "sees: [scuot]", `"scuot" is not a template, side, group or relation; did you mean "scout"?`},
 		{"sees: [scout]", "see: [scout]", `did you mean "sees"?`},
 		{"speed: params.pace", "speed: params.paec", `params has no "paec"`},
 		{"speed: params.pace", `speed: "normal(params.pace, 1 m/s)"`, "the greatest value must be known before the run; bound it"},

@@ -116,7 +116,7 @@ templates:
       - {at: 370 min, do: "observe(height, position.alt)"}
 platforms: [{template: walker, tracks: w.gpx}]
 `, "w.gpx", twoWalks)
-	expectWarnings(t, c, `w.gpx:2: feature 1 ("hut"): it is no GPX track`, "since 2024-03-01 00:00:00", "1 of its points have no time", `"Bo" has no altitude`,
+	expectWarnings(t, c, `w.gpx:2: feature 1 ("hut"): it is not a GPX track`, "since 2024-03-01 00:00:00", "1 of its points have no time", `"Bo" has no altitude`,
 		`"Bo" has only this report`)
 	r := c.Run(2)
 	r.Expect("began.count", 2, 0)

@@ -77,7 +77,7 @@ func (s *Slot) chooseMessage(node scenario.Node) *MessageType {
 	if s.message == nil {
 		names := namesOf(declared, func(t *MessageType) string { return t.Name })
 		node.Errorf("declare it, as in \"messages: {call: {at: position}}\"; "+spelling.Help(name,
-			"messages", names), "%q is no type of message", name)
+			"messages", names), "%q is not a message type", name)
 		return nil
 	}
 	s.message.heard = true

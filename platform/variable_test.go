@@ -164,7 +164,7 @@ func TestMistakesWithListsAreNamed(t *testing.T) {
 		{"{list: call, max: 2, by: one}", "do: pass", `unknown name "one"`},
 		{"{list: length, max: 2, values: [1 s]}", "do: q.clear()", "expected a length"},
 		{"{list: number, max: 2, by: it}", `do: "q[0] = 1"`, "the list is sorted"},
-		{"{message: number}", "do: pass", "is no message"},
+		{"{message: number}", "do: pass", "is not a message"},
 		{"[1, 2]", "do: pass", "write a list as"},
 		{plain, "do: q.append(1 s)", "expected a length, not a duration"},
 		{plain, "do: q.apend(1 m)", `did you mean "append"?`},

@@ -97,7 +97,7 @@ func (d *Dir) checkReaches(state *gate.State, at sim.Time) error {
 
 func (d *Dir) damagedJournal(why error) error {
 	return d.damaged("file %s is damaged: %v: restore it from a backup, "+
-		"or remove it to go on with the inputs that the checkpoint holds", journalFile, why)
+		"or remove it to continue with the inputs that the checkpoint holds", journalFile, why)
 }
 
 // gate returns the state of the participants that a checkpoint at a time holds.

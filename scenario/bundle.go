@@ -357,7 +357,7 @@ func (a *bundleReader) contents() (*contents, error) {
 	}
 	for i, f := range c.Files {
 		if f.Name == "" || len(f.Shown) > maxShownName {
-			return nil, fmt.Errorf("file %d has no name, or a longer one than %d bytes", i, maxShownName)
+			return nil, fmt.Errorf("file %d has no name, or a name longer than %d bytes", i, maxShownName)
 		}
 		if i > 0 && c.Files[i-1].Name >= f.Name {
 			return nil, fmt.Errorf("file %s is out of order", quote(f.Name))

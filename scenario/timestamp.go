@@ -55,7 +55,7 @@ func ParseInputTime(text, unit string, start time.Time) (d sim.Duration, assumed
 	if c.time = pointInTime; unit != "" && c.clockUnit == "" {
 		u, known := c.headingUnit(unit)
 		if !known || u.Dimension != quantity.Duration {
-			return 0, "", fmt.Errorf("%s is no unit of time", quote(unit))
+			return 0, "", fmt.Errorf("%s is not a unit of time", quote(unit))
 		}
 		c.setKnownUnit(u)
 	}

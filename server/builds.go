@@ -132,7 +132,7 @@ func refusal(job *control.Job, err error) error {
 	case !usage.Is(err):
 		return err
 	case job.Phase == control.Initialising && job.Restore == nil:
-		return fmt.Errorf("its model differs from that of another node: %w: run the same build on all nodes", err)
+		return fmt.Errorf("its model differs from another node's model: %w: run the same build on all nodes", err)
 	}
 	return &control.Unable{Err: fmt.Errorf("%w: restart the node with that program", err)}
 }

@@ -193,7 +193,7 @@ func (r *rank) runNode(ctx context.Context) (*ending, error) {
 		case <-n.Drained():
 			return r.leave(n, v)
 		case err := <-r.failed:
-			r.store.noteStop(stopNote("node %s could not go on: %v", n.Name(), err))
+			r.store.noteStop(stopNote("node %s could not continue: %v", n.Name(), err))
 			n.CloseWithin(leaveTimeout)
 			return nil, &RankError{err}
 		case <-tick:

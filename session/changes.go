@@ -36,7 +36,7 @@ func loadSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim.K
 	corrected := slices.IndexFunc(models, func(m sim.Model) bool { return m.Name == s.Model && len(m.Corrections) > 0 })
 	if corrected >= 0 && errors.As(err, new(scenario.Problems)) {
 		return nil, d.Errorf("this program refuses the run's scenario, and model %s has been corrected (%s): resume with the program "+
-			"that started the run, or mend this and start over with run --fresh: %v", s.Model, strings.Join(models[corrected].Corrections, "; "), err)
+			"that started the run, or fix this and start over with run --fresh: %v", s.Model, strings.Join(models[corrected].Corrections, "; "), err)
 	}
 	if err != nil {
 		return nil, err

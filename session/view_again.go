@@ -78,7 +78,7 @@ func (v *View) again(ctx context.Context, j *viewJob, set []string) (*viewJob, e
 	case j.run.ended.Err() == nil:
 		return nil, api.Errorf(api.Conflict, "%s has not ended: run it again when it has", j.id)
 	case !v.settingUp.TryLock():
-		return nil, api.Errorf(api.Exhausted, "another run is being set up: try again when it has begun")
+		return nil, api.Errorf(api.Exhausted, "another run is being set up: try again when it has started")
 	}
 	defer v.settingUp.Unlock()
 	if len(v.runAgain()) >= maxAgain {

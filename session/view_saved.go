@@ -185,7 +185,7 @@ func (s *Stored) openOutput(ctx context.Context, dir string, plays bool) (*viewJ
 	}
 	stored, err := summary.Parse(data)
 	if err != nil || stored.Digest == "" || stored.End <= 0 {
-		return nil, usage.Errorf("%s in %s is not the summary of a single run that has begun", summary.File, dir)
+		return nil, usage.Errorf("%s in %s is not the summary of a single run that has started", summary.File, dir)
 	}
 	// A recording that the summary does not list is that of another run.
 	if plays && slices.ContainsFunc(stored.Outputs, func(o string) bool { return strings.HasSuffix(o, tracks.FileName(tracks.Play)) }) {

@@ -147,7 +147,7 @@ func (b *Builder) inputOf(event uint16, function string) *InputInfo {
 			return info
 		}
 	}
-	b.faultf("%s: event %s is no input: declare it with DefineInput", function, b.prog.EventName(event))
+	b.faultf("%s: event %s is not an input: declare it with DefineInput", function, b.prog.EventName(event))
 	return new(InputInfo)
 }
 

@@ -102,7 +102,7 @@ func TestFaultyInputsAndAgentsFailTheSetup(t *testing.T) {
 		"only a string has": declareInput[struct {
 			N int `enum:"a"`
 		}],
-		"is no input": func(b *Builder, _ Kind[None]) {
+		"is not an input": func(b *Builder, _ Kind[None]) {
 			DefineAgent[struct{ X int }](b, "agent", "", DefineEvent[None](b, "tick", Planned))
 		},
 		"only numbers": func(b *Builder, _ Kind[None]) {

@@ -156,7 +156,7 @@ func (d *description) timeOf(text string) (sim.Time, error) {
 	date, _, dated := quantity.ParseDate(strings.TrimSpace(text), start.Format("-0700"))
 	switch number := strings.TrimSpace(text); {
 	case dated && (noStart != nil || date.Before(start) || sim.Time(date.Sub(start)) > d.prog.End):
-		return 0, errorf(Invalid, "%q is no date of the run, which lasts %v and whose start is %s", clip(text), d.prog.End, cmp.Or(d.prog.Start, "not given"))
+		return 0, errorf(Invalid, "%q is not a date in the run, which lasts %v and whose start is %s", clip(text), d.prog.End, cmp.Or(d.prog.Start, "not given"))
 	case dated:
 		return sim.Time(date.Sub(start)), nil
 	case err != nil && bareNumber.MatchString(number):

@@ -285,7 +285,7 @@ func (v *Viewer) pictures(ctx context.Context, d *description) (*Pictures, error
 		}
 		pictures, err := r.prog.Pictures(out.Final(r.recorder))
 		if err != nil {
-			return errorf(Refused, "the model cannot draw its pictures at %v: %v", out.End, err)
+			return errorf(Refused, "the model cannot draw its frames at %v: %v", out.End, err)
 		}
 		for _, picture := range pictures {
 			p.Pictures = append(p.Pictures, Picture{picture.Title, picture.Caption, string(picture.SVG)})

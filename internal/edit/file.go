@@ -92,7 +92,7 @@ func (had format) decode(data []byte) (text string, _ format, _ error) {
 		}
 	}
 	return "", had, cmp.Or(err,
-		errors.New("the file is no text, or has an encoding that cannot be kept; save it as UTF-8"))
+		errors.New("the file is not text, or has an encoding that cannot be kept; save it as UTF-8"))
 }
 
 // current reads the file and notes its format. The caller holds f.writing.

@@ -30,7 +30,7 @@ const (
 
 const turn, degree = 2 * math.Pi, math.Pi / 180
 
-var errDecayed = errors.New("it has decayed, or its orbit is no ellipse")
+var errDecayed = errors.New("it has decayed, or its orbit is not an ellipse")
 
 func sum(terms ...float64) (total float64) {
 	for _, term := range terms {

@@ -56,7 +56,7 @@ func (c *Client) Apply(ctx context.Context, objects []map[string]any, upload *Up
 	}
 	others, last := all[:len(all)-1], all[len(all)-1]
 	if last.GetKind() != "Job" {
-		return 0, usage.Errorf("release %s is no run or sweep: apply the output of k8s render with kubectl", last.GetName())
+		return 0, usage.Errorf("release %s is not a run or sweep: apply the output of k8s render with kubectl", last.GetName())
 	}
 	job, err := identify(last)
 	if err != nil {

@@ -163,7 +163,7 @@ func (e *loginError) Error() string {
 			advice += ". " + strings.Join(hint, " ")
 		}
 	case strings.HasPrefix(why, "decoding stdout"): // the rest quotes the output, which may hold a token
-		why, advice = "its output is no ExecCredential", "check its arguments in the kubeconfig"
+		why, advice = "its output is not an ExecCredential", "check its arguments in the kubeconfig"
 	case errors.As(e.err, new(*url.Error)):
 		advice = "check the network and idp-issuer-url"
 	}

@@ -182,7 +182,7 @@ func TestFailedLoginsAreNotBlamedOnTheServer(t *testing.T) {
 		command("no-such-plugin", `installHint: "Get it\nthere"`): "plugin no-such-plugin: it is not installed; install it, or choose another --context. Get it there",
 		command(filepath.Join(dir, "gone"), ""):                   "it is not installed",
 		plugin(dir, "exit 255"):                                   "failed with exit code 255; log in again",
-		plugin(dir, "echo s3cret"):                                "its output is no ExecCredential",
+		plugin(dir, "echo s3cret"):                                "its output is not an ExecCredential",
 		oidcUser(issuer(t, "").URL, "s3cret"):                     `"invalid_grant"; log in again`,
 		oidcUser(issuer(t, "").URL, ""):                           "refresh-token; log in again",
 		oidcUser(broken.URL, "s3cret"):                            "idp-issuer-url",

@@ -131,7 +131,7 @@ func (r *rankLog) follow(ctx context.Context) error {
 				r.notify(last.lost.Error())
 			}
 			if last != nil {
-				r.notify(fmt.Sprintf("%s %d goes on in pod %s", r.job.Unit(), r.rank, next.Name))
+				r.notify(fmt.Sprintf("%s %d continues in pod %s", r.job.Unit(), r.rank, next.Name))
 			}
 			last, r.passed[next.uid] = &podLog{pod: *next, print: r.print}, true
 			err = r.followPod(ctx, last)

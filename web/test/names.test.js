@@ -81,7 +81,7 @@ test("a run with a start is shown by its calendar, and its platforms by their na
   }
   await view.address("time=3h43m");
   await view.enter("Go to", "12:00");
-  await page.getByRole("alert").getByText('"2025-03-04 12:00" is no date of the run').waitFor();
+  await page.getByRole("alert").getByText('"2025-03-04 12:00" is not a date in the run').waitFor();
   await view.click("Dismiss");
   await page
     .locator('.lane button[title*="target: Seahorse"]')

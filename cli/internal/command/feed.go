@@ -84,7 +84,7 @@ func (e *Env) feedJob(ctx context.Context, job *session.Job, name string, line l
 		err = e.Printf("%s: %v\n", summary.OneLine(line.label), counts)
 	}
 	if c, ok := counts.(feed.Counts); ok && err == nil && c.Bad > 0 && c.Bad == c.Lines && c.Skipped == 0 {
-		return usage.Errorf("%s: every line was bad, and the job has gone on without them", line.label)
+		return usage.Errorf("%s: every line was bad, and the job has continued without them", line.label)
 	}
 	return err
 }

@@ -38,7 +38,7 @@ func (l *liveFlags) add(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&l.feeds, "feed", nil,
 		"take inputs as lines of JSON or CSV from `SOURCE`[,options]: -, a growing file, tcp://HOST:PORT or listen://HOST:PORT (repeatable)")
 	flags.StringArrayVar(&l.emits, "emit", nil,
-		"write the rows of a `TABLE`[=DEST][,options] as lines while the run goes: to standard output, a file or a socket (repeatable)")
+		"write the rows of a `TABLE`[=DEST][,options] as lines during the run: to standard output, a file or a socket (repeatable)")
 	l.gateways.add(flags)
 }
 
@@ -215,7 +215,7 @@ func checkNoLineMissing(all []participant.Terms, state *gate.State, named []part
 		given := slices.ContainsFunc(named, func(t participant.Terms) bool { return t.Name == terms.Name })
 		if p := state.Find(terms.Name); isLive && !given && p != nil && p.Gone == "" {
 			if isGateway {
-				return fmt.Errorf("the run would wait for its --%s: repeat that flag, or go on without it with --participant %s,silence=1ms,lost=release", flag, terms.Name)
+				return fmt.Errorf("the run would wait for its --%s: repeat that flag, or continue without it with --participant %s,silence=1ms,lost=release", flag, terms.Name)
 			}
 			without := map[string]string{"feed": "--feed ", "emit": "--emit TABLE="}[flag] + os.DevNull
 			return fmt.Errorf("the run would wait for its --%s number %s: repeat each --feed and --emit in their order, or end this one with %s", flag, number, without)

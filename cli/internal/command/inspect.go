@@ -22,7 +22,7 @@ func (e *Env) inspectCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "inspect",
 		Short: "Show an entity of a run",
-		Long: `Shows the entity with the id or label ENTITY at the time that the run is at: its state, what it has published, its pending
+		Long: `Shows the entity with the id or label ENTITY at the run's current time: its state, what it has published, its pending
 events and what it sees. It does not pause the run.`,
 	}
 	return e.onView(cmd, "ENTITY", func(ctx context.Context, v *jobView, name string) error {

@@ -111,7 +111,7 @@ func findTopics(all []manual.Topic, name string) ([]manual.Topic, error) {
 	case found != nil:
 		return found, nil
 	case related != nil:
-		return nil, usage.Errorf("%q is no part, service or topic, but is described under: %s", name, strings.Join(related, ", "))
+		return nil, usage.Errorf("%q is not a part, service or topic, but is described under: %s", name, strings.Join(related, ", "))
 	}
 	names := topicNames(all)
 	return nil, usage.Errorf("unknown part %q: %savailable parts, services and topics: %s", name, didYouMean(name, names), strings.Join(names, ", "))
@@ -155,7 +155,7 @@ func (e *Env) topicText(t manual.Topic) string {
 		}
 	}
 	if t.Incomplete {
-		fmt.Fprintf(&b, "\nNames may be missing, since it could not be installed. %s validate says why, given a scenario with it.\n", e.Program)
+		fmt.Fprintf(&b, "\nNames may be missing, since it could not be installed. %s validate explains why, given a scenario with it.\n", e.Program)
 	}
 	if t.Kind == manual.Part {
 		fmt.Fprintf(&b, "\nFor the rest, see %s parts every-part.\n", e.Program)

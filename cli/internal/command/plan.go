@@ -49,7 +49,7 @@ func (e *Env) planCommand() *cobra.Command {
 		Use:   "plan FILE [flags]",
 		Short: "Estimate the time and memory of a run on 1, 2, 4, ... nodes",
 		Long: `Runs the scenario in FILE for a few seconds, and prints its memory, its events per lookahead, and the time that
-the whole run would take in one process and on 2, 4, ... nodes like this machine. It says how much of the run it has
+the whole run would take in one process and on 2, 4, ... nodes like this machine. It reports how much of the run it has
 sampled and what it assumes of the rest. It writes no files. For a model that does not fit into one process here,
 it estimates only the memory.
 
@@ -141,7 +141,7 @@ func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 	r.sample, err = sampler.Run(ctx, f.sample)
 	r.busyNote = forecast.BusyNote(cputime.Since(mark))
 	if errors.Is(err, node.ErrSampleTooShort) {
-		return nil, usage.Errorf("%s: %w after %v, so nothing can be said of the rest: use a longer --sample", f.File, err, 2*f.sample)
+		return nil, usage.Errorf("%s: %w after %v, so the rest cannot be estimated: use a longer --sample", f.File, err, 2*f.sample)
 	} else if err != nil {
 		return nil, err
 	}

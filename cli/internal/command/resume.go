@@ -114,7 +114,7 @@ func meansJob(cmd *cobra.Command, client *clientFlags, args []string) (bool, err
 	case ofRun != "" || ofJob != "" || name == "":
 		return ofRun == "", NotEmpty(flags, "job")
 	case !isRun && !control.IsJobID(name):
-		return false, usage.Errorf("%s contains no run and is no job ID such as job-1: specify a run directory with --data, an archive with --from, or a cluster job with --job", usage.Quote(name))
+		return false, usage.Errorf("%s contains no run and is not a job ID such as job-1: specify a run directory with --data, an archive with --from, or a cluster job with --job", usage.Quote(name))
 	case isRun && control.IsJobID(name) && hasLiveJob(cmd, client, name):
 		return false, usage.Errorf("%[1]s is both a saved run here and a job in the cluster: use --data %[1]s for a run directory, --from %[1]s for an archive, or --job %[1]s", name)
 	}

@@ -54,7 +54,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store 
 		func(formats string) error { return flags.Set("set", "record.tracks=["+formats+"]") })
 	flags.BoolFunc("profile", "list the wall time by kind and event, and for platforms by part and rule",
 		func(on string) error { return flags.Set("set", "record.profile="+on) })
-	flags.StringVar(&f.Profile, "cpuprofile", "", "write a CPU profile of the whole run to `FILE`, and that of each node to FILE.NAME, for go tool pprof")
+	flags.StringVar(&f.Profile, "cpuprofile", "", "write a CPU profile of the whole run to `FILE`, and each node's profile to FILE.NAME, for go tool pprof")
 	flags.IntVar(&f.Scaling, "scaling", 0, "measure the work and critical path on one worker, and compute the time on up to `N` cores")
 	flags.StringVar(&f.Data, "data", "", "run directory `DIR` for checkpoints, created if missing; enables resume")
 	flags.BoolVar(&f.Fresh, "fresh", false, "delete the existing run in --data and start over")
@@ -91,7 +91,7 @@ func (e *Env) run(ctx context.Context, f *RunFlags, format string) (err error) {
 	resumes := f.File == "" || f.Resume
 	if f.view == "" && slices.ContainsFunc(f.Participants, func(t participant.Terms) bool { return !resumes || !t.Release || t.Silence == 0 }) {
 		return usage.Errorf("--participant needs --view, the address at which participants join%s",
-			map[bool]string{true: "; to go on without one, use --participant NAME,silence=1ms,lost=release"}[resumes])
+			map[bool]string{true: "; to continue without one, use --participant NAME,silence=1ms,lost=release"}[resumes])
 	}
 	if f.view == "" {
 		return e.follow(ctx, f, p, format)

@@ -49,7 +49,7 @@ func (e *Env) attach(ctx context.Context, client map[string]string, job string) 
 		}
 	}
 	if client["cluster"] == "" {
-		return nil, nil, usage.Errorf("the address is empty: give that of a node or a view, as HOST:PORT")
+		return nil, nil, usage.Errorf("the address is empty: give the address of a node or a view, as HOST:PORT")
 	}
 	c, err := f.connect(cmd)
 	if err != nil {

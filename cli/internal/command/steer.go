@@ -156,7 +156,7 @@ func (v *jobView) move(ctx context.Context, c view.Command) error {
 	p.close()
 	if err != nil {
 		if ctx.Err() != nil {
-			p.Say(v.job + " goes on; only the waiting has ended")
+			p.Say(v.job + " continues; only the waiting has ended")
 		}
 		return err
 	}
@@ -192,7 +192,7 @@ func (e *Env) stepCommand() *cobra.Command {
 	steps, back := Count{Most: 1_000_000_000}, false
 	cmd := &cobra.Command{
 		Use:   "step",
-		Short: "Move a run on, or back, by an event, a lookahead or a duration",
+		Short: "Move a run forwards or backwards by an event, a lookahead or a duration",
 		Long: `Pauses the run and moves it by BY, which is event (the default), lookahead or a duration such as 10s. It ignores
 breakpoints. Ctrl-C only ends the waiting.`,
 	}
@@ -224,7 +224,7 @@ func (e *Env) gotoCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "goto",
 		Short: "Move a run to a time, forwards or backwards",
-		Long: `Moves the run to TIME as fast as it can and pauses there, before the events of that time. TIME is such as 90s, 1h30m,
+		Long: `Moves the run to TIME as fast as it can and pauses there, before the events of that time. TIME can be, for example, 90s, 1h30m,
 14:00, start or end. It ignores breakpoints. Ctrl-C only ends the waiting.`,
 	}
 	return e.onView(cmd, "TIME", func(ctx context.Context, v *jobView, to string) error {
@@ -236,7 +236,7 @@ func (e *Env) continueCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "continue",
 		Short: "Continue a run and wait for a breakpoint or the end",
-		Long:  `Continues the run at its pace, waits until it pauses or ends, and tells where and why. Ctrl-C only ends the waiting.`,
+		Long:  `Continues the run at its pace, waits until it pauses or ends, and reports where and why. Ctrl-C only ends the waiting.`,
 	}
 	return e.onView(cmd, "", func(ctx context.Context, v *jobView, _ string) error {
 		return v.move(ctx, view.Command{Action: "continue"})

@@ -59,7 +59,7 @@ func (f *SweepFlags) AddDesign(flags *pflag.FlagSet) {
 
 func (f *SweepFlags) addSpec(flags *pflag.FlagSet) {
 	f.AddDesign(flags)
-	flags.StringVar(&f.Spec.Seed, "seed", "", "seed `S` of the sweep, from which those of the runs follow (default: from the scenario)")
+	flags.StringVar(&f.Spec.Seed, "seed", "", "seed `S` of the sweep, from which the runs' seeds are derived (default: from the scenario)")
 	flags.StringVar(&f.Spec.End, "end", "", "end time `T` of each run; with --from, from+T counts from the checkpoint (default: from the scenario)")
 	flags.StringArrayVar(&f.Spec.Set, "set", nil, "override a scenario value with `path=value`, such as sweep.antithetic=true (repeatable)")
 	addInputsFlag(flags)
@@ -352,7 +352,7 @@ those of a single machine. If the precision asked for needs more runs than the p
 	}
 	f.addMachine(cmd)
 	cmd.Flags().StringVar(&f.options.Out, "out", "", "output directory or object store `WHERE` (default: the source if there is only one, else out/NAME-sweep)")
-	cmd.Flags().BoolVar(&complete, "complete", false, "also run here what unfinished parts have left")
+	cmd.Flags().BoolVar(&complete, "complete", false, "also do the remaining runs of unfinished parts here")
 	cmd.Flags().BoolVar(&f.quiet, "no-progress", false, "do not show progress")
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		parts, err := sweep.FindParts(cmd.Context(), args, e.Models)

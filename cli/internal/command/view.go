@@ -181,7 +181,7 @@ func (e *Env) linger(ctx context.Context, v *session.View, say func(string)) {
 		say(fmt.Sprintf("the run has ended; its view stays open until it has not been used for %v", viewIdle))
 		awaitDisuse(ctx, v, viewIdle, say)
 	default:
-		say("the run has ended, and its view closes because nobody is using it; to be in time, add --paused, or open it while the run goes")
+		say("the run has ended, and its view closes because nobody is using it; to see it, add --paused, or open it during the run")
 	}
 }
 

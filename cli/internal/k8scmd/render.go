@@ -93,7 +93,7 @@ An administrator grants it with:
 Exit codes: 0 done, 2 bad usage.`,
 		Args: command.NoArguments,
 	}
-	cmd.Flags().StringVarP(&namespace, "namespace", "n", "", "Kubernetes `NAMESPACE` (default: that of the current context)")
+	cmd.Flags().StringVarP(&namespace, "namespace", "n", "", "Kubernetes `NAMESPACE` (default: from the current context)")
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, _ []string) error {
 		role, err := client.Role(namespace)
 		if err = cmp.Or(err, command.NotEmpty(cmd.Flags(), "namespace")); err == nil {

@@ -34,7 +34,7 @@ func newKubeFlags(cmd *cobra.Command) *kubeFlags {
 	flags.StringVar(&f.Kubeconfig, "kubeconfig", "", "kubeconfig `FILE` (default KUBECONFIG, or ~/.kube/config)")
 	flags.StringVar(&f.Context, "context", "", "`NAME` of a context in the kubeconfig (default: the current one)")
 	if flags.Lookup("namespace") == nil {
-		flags.StringP("namespace", "n", "", "Kubernetes `NAMESPACE` (default: that of the current context)")
+		flags.StringP("namespace", "n", "", "Kubernetes `NAMESPACE` (default: from the current context)")
 	}
 	return f
 }

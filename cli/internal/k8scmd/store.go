@@ -129,7 +129,7 @@ exists. It refuses while pods use the place. Other places, other files and the c
 		Args: oneRelease,
 	}
 	format, store := command.FormatFlag(cmd), newStoreFlags(cmd, true)
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only say what would be deleted")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would be deleted")
 	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, _ *kubeFlags, args []string) error {
 		j, err := store.locate(ctx, c, args[0])
 		if err != nil {

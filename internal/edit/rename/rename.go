@@ -40,7 +40,7 @@ type renaming struct {
 func Apply(text string, request Request, analyse Analyser) (string, error) {
 	before := analyse(text)
 	if len(before.References) == 0 && before.Errors() > 0 {
-		return "", fmt.Errorf("the uses of %s cannot be found until this is mended: %s",
+		return "", fmt.Errorf("the uses of %s cannot be found until this is fixed: %s",
 			request.From, describe(before.Problems[0]))
 	}
 	r, err := plan(request, before.References)

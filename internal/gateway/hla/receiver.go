@@ -114,7 +114,7 @@ func (r *receiver) decode(m *message, at sim.Time) (*participant.Input, error) {
 	}
 	c := r.inputs[m.subject]
 	if c == nil {
-		return nil, errors.New("its class is no input")
+		return nil, errors.New("its class is not an input")
 	}
 	d := r.run.Description
 	info := d.Inputs[c.index]

@@ -107,7 +107,7 @@ func unitePolygons(space *spatial.Space, features []*Feature, tolerant bool) (*U
 						err = nil
 						outline[j] = shortWay(ring)
 						stitched.notef(f.Line, "cut it at the 180th meridian, as GeoJSON asks",
-							"%v: ring %d of polygon %d is no polygon on a map, "+
+							"%v: ring %d of polygon %d is not a valid polygon on a map, "+
 								"so its sides are taken the short way round the earth",
 							f, j+1, i+1)
 					}

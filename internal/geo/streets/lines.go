@@ -97,7 +97,7 @@ func (r *lineReader) addFeatures(features []geodata.Feature, extract bool) {
 		}
 	}
 	if others+barred > 0 {
-		r.notef("left out %d of %d features, which are no roads for %s",
+		r.notef("left out %d of %d features, which are not roads for %s",
 			others+barred, len(features), r.Profile)
 	}
 	if others > 0 {

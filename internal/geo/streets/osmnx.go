@@ -188,7 +188,7 @@ func (b *builder) readOSMnx(text string, places *Places) error {
 	if err != nil {
 		return err
 	} else if closed > 0 {
-		b.notef("left out %d rows, which are no roads for %s", closed, b.Profile)
+		b.notef("left out %d rows, which are not roads for %s", closed, b.Profile)
 	}
 	b.straighten()
 	if !b.Earth && slices.ContainsFunc(b.Links, b.isDrawnTooShort) {

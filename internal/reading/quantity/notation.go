@@ -185,7 +185,7 @@ func IsShortClock(text string) bool {
 func (m Measure) Assumption(text string) *flaw.Flaw {
 	switch text = strings.TrimSpace(text); {
 	case m.Dimension == Duration && IsShortClock(text) && strings.Trim(text, "0:") != "":
-		return flaw.New(fmt.Sprintf("write %q or %q to say which is meant", text+" h", text+" min"),
+		return flaw.New(fmt.Sprintf("write %q or %q to specify which is meant", text+" h", text+" min"),
 			"%s is read as hours and minutes, not as minutes and seconds", flaw.Quote(text))
 	case m.Percent == PerhapsFraction && strings.HasSuffix(text, "%"):
 		return flaw.New("write the number that is meant without a percent sign",

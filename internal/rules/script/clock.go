@@ -80,7 +80,7 @@ func (t *Table) numberKey(c *Call) *Expr {
 	written := c.Any("key", t.Key)
 	if written.isWeekday() {
 		return c.Report("look it up by now; or write only days as its keys, and remove repeat",
-			"the keys of %s are no names, so it has no value for a weekday", c.Name)
+			"the keys of %s are not names, so it has no value for a weekday", c.Name)
 	}
 	key := c.As("key", written, t.Key)
 	if key.OK() {

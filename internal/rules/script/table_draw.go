@@ -127,7 +127,7 @@ func empirical(c *Call) *Expr {
 	}
 	if problem := t.whyNotCumulative(); problem != "" {
 		return c.Report("give each key the share of draws that are at most that key; for weights, write "+
-			"choice("+name+")", "%s is no cumulative table: %s", name, problem)
+			"choice("+name+")", "%s is not a cumulative table: %s", name, problem)
 	}
 	rows := t.Rows[:t.written]
 	e := &Expr{Type: t.Key, Number: func(f *Frame) float64 {

@@ -243,7 +243,7 @@ func syntaxFault(file string, err error) (flaw.Place, string, *flaw.Flaw) {
 	case strings.Contains(message, "mapping value is not allowed"):
 		help = "check the indentation, and quote text that contains \": \""
 	case strings.Contains(message, "value is not allowed in this context"):
-		help = "check the indentation; if a value begins with a quote and goes on after it, put all of it in 'single quotes'"
+		help = "check the indentation; if a value begins with a quote and continues after it, put all of it in 'single quotes'"
 	case strings.Contains(message, "non-map value"):
 		help = "write \"key: value\""
 	}
