@@ -1,6 +1,7 @@
 package server
 
 import (
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"github.com/simnode/simnode/api"
@@ -15,6 +16,20 @@ func (c *collector) resources(s samples) {
 	if used, limit := limits.MemoryGauge()(); limit > 0 {
 		s.gauge("memory_used_bytes", "Memory in use in the cgroup or machine.", float64(used))
 		s.gauge("memory_limit_bytes", "Memory of the cgroup or machine.", float64(limit))
+	}
+}
+
+// collectWorkerProcesses collects the usage of the processes that run the replications of sweeps.
+func collectWorkerProcesses(s samples) {
+	use, ok := readProcesses()
+	if !ok {
+		return
+	}
+	s.gauge("sweep_workers_memory_bytes", "Resident memory of the worker processes of sweeps.",
+		float64(use.workerBytes))
+	if use.isComplete { // Prometheus would take a lower value for a reset of the counter
+		s.put(prometheus.CounterValue, "sweep_workers_cpu_seconds_total",
+			"Processor time of the worker processes of sweeps, including ended ones.", use.workerSeconds)
 	}
 }
 

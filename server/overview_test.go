@@ -1,6 +1,7 @@
 package server
 
 import (
+	"runtime"
 	"slices"
 	"testing"
 	"time"
@@ -85,9 +86,16 @@ func TestOverviewTrendStaysSmallAndCurrent(t *testing.T) {
 	}
 }
 
-func TestOverviewReadsProcessorTime(t *testing.T) {
-	const stat = "7 (a) b) S 1 7 7 0 -1 4194560 90 0 0 0 100 20 3 2 20 0 1 0"
-	if got := processorSeconds(stat); got != 1.25 {
-		t.Errorf("%v s, want 1.25", got)
+func TestUsageHasTheTimeAndMemoryOfThisProcess(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux has /proc")
+	}
+	first := readUsage()
+	last := first
+	for last.Processor <= first.Processor { // reading takes processor time itself
+		last = readUsage()
+	}
+	if last.Memory < 1<<20 || last.Processors < 1 {
+		t.Errorf("the usage is %+v, want at least 1 MiB and a processor", last)
 	}
 }

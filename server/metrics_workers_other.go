@@ -1,6 +1,0 @@
-//go:build !linux
-
-package server
-
-// collectWorkerProcesses collects nothing, because only Linux has /proc.
-func collectWorkerProcesses(samples) {}
