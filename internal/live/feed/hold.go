@@ -7,7 +7,7 @@ import (
 	"github.com/simnode/simnode/participant"
 )
 
-// quietHold is how long a run may refuse calls before the user is told. A roll-over of the journal
+// quietHold is how long a run may refuse calls before the feed reports it. A roll-over of the journal
 // or a recovery usually takes less.
 const quietHold = 5 * time.Second
 
