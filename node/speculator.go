@@ -5,6 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/exactsum"
+	"github.com/simnode/simnode/internal/base/profile"
 	"github.com/simnode/simnode/internal/base/undo"
 	"github.com/simnode/simnode/sim"
 )
@@ -16,6 +17,7 @@ type engine interface {
 	sim.Logger
 	sim.ShortcutEngine
 	exactsum.Gatherer[sim.KindSet]
+	Timer() *profile.Timer
 }
 
 var (
