@@ -23,15 +23,15 @@ const degree = math.Pi / 180
 func Mathematics() []Builtin {
 	plain, angle := Type{Kind: Number}, Type{Kind: Number, Dim: units.Dim{Deg: 1}}
 	return []Builtin{
-		{"min", "a, b, ...", "the least", func(c *Call) *Expr { return extreme(c, math.Min) }},
-		{"max", "a, b, ...", "the greatest", func(c *Call) *Expr { return extreme(c, math.Max) }},
-		{"clamp", "x, low, high", "x, but no less than low and no more than high", clamp},
-		{"abs", "x", "x without its sign", absolute},
+		{"min", "a, b, ...", "the smallest of the values", func(c *Call) *Expr { return extreme(c, math.Min) }},
+		{"max", "a, b, ...", "the largest of the values", func(c *Call) *Expr { return extreme(c, math.Max) }},
+		{"clamp", "x, low, high", "x limited to the range from low to high", clamp},
+		{"abs", "x", "the absolute value of x", absolute},
 		{"round", "x", "the nearest whole number", ofOne(plain, plain, math.Round)},
-		{"floor", "x", "the whole number at or below x", ofOne(plain, plain, math.Floor)},
-		{"ceil", "x", "the whole number at or above x", ofOne(plain, plain, math.Ceil)},
-		{"sqrt", "x", "the square root, also of the unit", root},
-		{"pow", "x, y", "x to the power y; if x has a unit, y is a fixed whole number", power},
+		{"floor", "x", "the largest whole number not greater than x", ofOne(plain, plain, math.Floor)},
+		{"ceil", "x", "the smallest whole number not less than x", ofOne(plain, plain, math.Ceil)},
+		{"sqrt", "x", "the square root of x, including its unit", root},
+		{"pow", "x, y", "x to the power y; if x has a unit, y must be a constant whole number", power},
 		{"exp", "x", "e to the power x", ofOne(plain, plain, fp.Exp)},
 		{"log", "x", "the natural logarithm", ofOne(plain, plain, fp.Log)},
 		{"log10", "x", "the logarithm to base 10", ofOne(plain, plain, log10)},
@@ -98,7 +98,7 @@ func defined(c *Call, t Type, x *Expr, compute func(float64) float64) *Expr {
 		of := x.Number(f)
 		y := compute(of)
 		if math.IsNaN(y) {
-			c.Fail(f, "%s(%g) has no value: test the argument first", c.Name, of)
+			c.Fail(f, "%s(%g) is undefined: test the argument first", c.Name, of)
 		}
 		return y
 	}}
@@ -175,7 +175,7 @@ func power(c *Call) *Expr {
 		}
 		if !ok || n != math.Trunc(n) {
 			return c.Report("divide it by its unit first",
-				"%v can only be raised to a small, fixed whole number", x.Type)
+				"%v can only be raised to a small, constant whole number", x.Type)
 		}
 	}
 	e := &Expr{Type: t, Number: func(f *Frame) float64 { return fp.Pow(x.Number(f), y.Number(f)) }}

@@ -46,8 +46,8 @@ func (u *unit) call(n *syntax.CallExpr, want Want) *Expr {
 	case u.faults > before:
 		return Failed()
 	case e.Do != nil && !u.acts:
-		return u.start(n).Report("call it under do",
-			"%s has an effect, and only a value is expected here", name)
+		return u.start(n).Report("call it under \"do\"",
+			"%s has a side effect, but only a value is expected here", name)
 	}
 	return e
 }
@@ -60,7 +60,7 @@ func (u *unit) arguments(name string, n *syntax.CallExpr) *Call {
 		case ok && b.Op == syntax.EQ:
 			c.named = append(c.named, b)
 		case len(c.named) > 0:
-			u.start(arg).Report("name this one too", "an argument without a name follows one with a name")
+			u.start(arg).Report("name this argument too", "an unnamed argument follows a named argument")
 		default:
 			c.positional = append(c.positional, arg)
 		}
@@ -134,7 +134,7 @@ func (c *Call) Arg(param string, t Type, choices ...string) *Expr {
 func (c *Call) ArgAmong(param string, t Type, choices Choices) *Expr {
 	n := c.find(param)
 	if n == nil {
-		return c.Report("write "+c.usage(), "%s lacks its argument %s", c.Name, param)
+		return c.Report("write "+c.usage(), "%s is missing the argument %s", c.Name, param)
 	}
 	return Checked(c.unit.value(n, Want{Type: t, Choices: choices}), c.unit.start(n))
 }
@@ -193,7 +193,7 @@ func (c *Call) Word(param string) string {
 func (c *Call) Draws() {
 	c.unit.fleetingUses++
 	if c.unit.steady {
-		c.Report("draw it into a variable first, or use every and if",
+		c.Report("assign the random value to a variable first, or use \"every\" and \"if\"",
 			"%s draws random numbers, which is not allowed here", c.Name)
 	}
 }

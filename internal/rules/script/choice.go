@@ -90,7 +90,7 @@ func weightedIndex(c *Call, weights []*Expr) *Expr {
 			}
 		}
 		if slices.Max(into) == 0 {
-			c.Fail(f, "all weights of choice are 0: one must be above 0")
+			c.Fail(f, "all weights of choice are 0: at least one must be above 0")
 		}
 		return into
 	}

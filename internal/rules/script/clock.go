@@ -79,7 +79,7 @@ func (e *Expr) isWeekday() bool { return e.Clocked && e.Choices.Texts != nil }
 func (t *Table) numberKey(c *Call) *Expr {
 	written := c.Any("key", t.Key)
 	if written.isWeekday() {
-		return c.Report("look it up by now; or write only days as its keys, and remove repeat",
+		return c.Report("look it up with now; or use only days as its keys, and remove repeat",
 			"the keys of %s are not names, so it has no value for a weekday", c.Name)
 	}
 	key := c.As("key", written, t.Key)
@@ -90,11 +90,11 @@ func (t *Table) numberKey(c *Call) *Expr {
 	case key.isTimeOfDay && t.Period == sim.Day.Seconds():
 		return Now()
 	case key.isTimeOfDay:
-		return c.Report(`give it "repeat: 1 d", or look it up by now`,
+		return c.Report(`add "repeat: 1 d" to the table, or look it up with now`,
 			"%s is looked up by the time of day, but does not repeat every day", c.Name)
 	case key.usesTimeOfDay && t.Shift != 0:
-		return c.Report("write now in place of time_of_day",
-			"%s would take this value for a time since the start, which is not at midnight", c.Name)
+		return c.Report("use now instead of time_of_day",
+			"%s would treat this value as a time since the start, but the run does not start at midnight", c.Name)
 	}
 	return key
 }

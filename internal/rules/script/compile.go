@@ -198,8 +198,8 @@ func (c *Compiler) Condition(s Source, scope Scope) *Expr {
 	e := u.single(Want{Type: Type{Kind: Bool}})
 	if e.Drifts && e.Next == nil {
 		return u.report(0,
-			"compare one distance, time_of_day itself, or a sum of times and levels, with <, <=, > or >= "+
-				"to a value that only events change; or test it now and then, with every and if",
+			"compare a single distance, time_of_day itself, or a sum of times and levels (using <, <=, > or >=) with a "+
+				"value that changes only at events; or test the condition periodically, with \"every\" and \"if\"",
 			"the exact time at which this becomes true cannot be found")
 	}
 	return e
@@ -211,7 +211,7 @@ func (u *unit) single(want Want) *Expr {
 		return Failed()
 	}
 	if len(stmts) == 0 {
-		return u.report(0, "", "expected %v, but there is nothing", want.Type)
+		return u.report(0, "", "expected %v, but the expression is empty", want.Type)
 	}
 	stmt, ok := stmts[0].(*syntax.ExprStmt)
 	if !ok || len(stmts) > 1 {
@@ -255,13 +255,13 @@ func (u *unit) fit(e *Expr, want Want, at Place) *Expr {
 	case got == Type{Kind: Number} && to.Kind == Number:
 		help = fmt.Sprintf("give it a unit, as in %q", to.Dim.Example())
 	case got.Kind == Number && to == Type{Kind: Number}:
-		help = "divide it by its unit, or give one to the other value, such as the first of a variable"
+		help = "divide it by its unit, or add a unit to the other value, such as a variable's initial value"
 	case got.Kind == Number && to.Kind == Number:
 		help = "check the units"
 	case to.Kind == Bool && got.Kind != Object:
 		help = "compare it with something"
 	case len(names) > 0 && got.Kind != Handle:
-		help = "after a dot, it has " + strings.Join(names, ", ")
+		help = "after the dot, you can use " + strings.Join(names, ", ")
 	}
 	return at.Report(help, "expected %v, not %v", to, got)
 }
@@ -296,8 +296,8 @@ func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
 	}()
 	u.depth++
 	if u.depth > MaxDepth {
-		return u.start(n).Report("keep parts of it in variables",
-			"the expression is nested more than %d deep", MaxDepth)
+		return u.start(n).Report("store parts of it in variables",
+			"the expression is nested more than %d levels deep", MaxDepth)
 	}
 	switch n := n.(type) {
 	case *syntax.ParenExpr:
@@ -323,7 +323,7 @@ func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
 			"a comma is not expected here")
 	}
 	return u.start(n).Report("declare a list under vars, and empty it with clear(); there are also tables and functions",
-		"scripts have no lists in brackets, dictionaries, slices or lambdas")
+		"scripts do not support list literals, dictionaries, slices or lambdas")
 }
 
 func (u *unit) literal(n *syntax.Literal, want Want) *Expr {
@@ -416,7 +416,7 @@ func (u *unit) dot(n *syntax.DotExpr) *Expr {
 		}
 	}
 	owner := of.Type.String()
-	help := spelling.Help(n.Name.Name, "names after its dot", memberNames(list))
+	help := spelling.Help(n.Name.Name, "names that can follow the dot", memberNames(list))
 	padded := strings.Replace(n.Name.Name, "p", "p0", 1)
 	if of.Unlisted != nil && len(padded) == 3 && of.Unlisted(padded) != nil {
 		help = fmt.Sprintf("a percentile has two digits: write %s, or %s0", padded, n.Name.Name)
@@ -424,7 +424,7 @@ func (u *unit) dot(n *syntax.DotExpr) *Expr {
 	if id, ok := n.X.(*syntax.Ident); ok {
 		owner = id.Name
 		if owner == "self" && u.scope.Lookup(n.Name.Name, Type{}) != nil {
-			help = "write " + n.Name.Name + " alone"
+			help = "write " + n.Name.Name + " without self"
 		}
 	}
 	return u.start(n.Name).Report(help, "%s has no %q", owner, n.Name.Name)

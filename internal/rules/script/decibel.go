@@ -53,7 +53,7 @@ func (u *unit) sum(n *syntax.BinaryExpr) *Expr {
 	case isLevel(a) && isLevel(b) && n.Op == syntax.MINUS && measureAlike(a.Type, b.Type):
 		b, result = u.fit(b, Want{Type: a.Type}, at), ratioType()
 	default:
-		return at.Report("a level takes a gain or a loss in dB, and two levels differ by dB; add powers in W",
+		return at.Report("you can add a gain or loss in dB to a level, or subtract two levels to get dB; add powers in W",
 			"%v %v %v has no meaning", a.Type, n.Op, b.Type)
 	}
 	e := arithmetic(at, n.Op, a, b)
@@ -84,7 +84,7 @@ func product(at Place, op syntax.Token, a, b *Expr) *Expr {
 		valid = b.Type != ratio || a.Type.Dim.DB != 0
 	}
 	if !valid {
-		return at.Report("add or subtract decibels, as in 60 dBW + 3 dB; the factor of a ratio x is pow(10, x / (10 dB))",
+		return at.Report("add or subtract decibels, as in 60 dBW + 3 dB; to convert a ratio x to a factor, use pow(10, x / (10 dB))",
 			"%v %v %v has no meaning", a.Type, op, b.Type)
 	}
 	return arithmetic(at, op, a, b)

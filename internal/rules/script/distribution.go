@@ -36,9 +36,9 @@ const (
 // Distributions lists the functions that draw from the platform's own random stream.
 func Distributions() []Builtin {
 	list := []Builtin{
-		{"chance", "probability", "true with this probability", chance},
-		{"choice", "a, b, ...", "one of the values, each as likely unless weights=[1, 3] follows them; " +
-			"choice(TABLE) is a key of a table of weights", choice},
+		{"chance", "probability", "true with the given probability", chance},
+		{"choice", "a, b, ...", "one of the values, all equally likely unless followed by weights=[1, 3]; choice(TABLE) " +
+			"draws a key from a table of weights", choice},
 		{"empirical", "table", "a value from a cumulative table, or from observed values", empirical},
 	}
 	for _, d := range distributions() {
@@ -52,7 +52,7 @@ func distributions() []distribution {
 	positive := func(p [3]float64) bool { return p[0] > 0 && p[1] > 0 }
 	return []distribution{{
 		name:    "uniform",
-		doc:     "any value from low to high",
+		doc:     "a uniformly distributed value from low to high",
 		scaled:  []string{"low", "high"},
 		needs:   "low <= high",
 		valid:   func(p [3]float64) bool { return p[0] <= p[1] },
@@ -60,7 +60,7 @@ func distributions() []distribution {
 		support: betweenEnds,
 	}, {
 		name:  "randint",
-		doc:   "a whole number from low to high, both included",
+		doc:   "a whole number from low to high, inclusive",
 		plain: []string{"low", "high"},
 		needs: "whole numbers with low <= high",
 		valid: func(p [3]float64) bool {
@@ -85,7 +85,7 @@ func distributions() []distribution {
 		support: betweenEnds,
 	}, {
 		name:    "normal",
-		doc:     "a normal value; sd is its standard deviation",
+		doc:     "a normally distributed value with standard deviation sd",
 		scaled:  []string{"mean", "sd"},
 		needs:   "sd >= 0",
 		valid:   func(p [3]float64) bool { return p[1] >= 0 },
@@ -93,7 +93,7 @@ func distributions() []distribution {
 		support: anyValue,
 	}, {
 		name:    "exponential",
-		doc:     "the time to the next of independent events",
+		doc:     "an exponentially distributed value, such as the time between independent events",
 		scaled:  []string{"mean"},
 		needs:   "mean > 0",
 		valid:   func(p [3]float64) bool { return p[0] > 0 },
@@ -101,7 +101,7 @@ func distributions() []distribution {
 		support: notNegative,
 	}, {
 		name:    "lognormal",
-		doc:     "a value whose logarithm is normal, with the standard deviation sigma",
+		doc:     "a value whose logarithm is normally distributed, with standard deviation sigma",
 		scaled:  []string{"median"},
 		plain:   []string{"sigma"},
 		needs:   "median > 0 and sigma >= 0",
@@ -110,7 +110,7 @@ func distributions() []distribution {
 		support: notNegative,
 	}, {
 		name:    "weibull",
-		doc:     "a Weibull value, such as a lifetime",
+		doc:     "a Weibull-distributed value, such as a lifetime",
 		scaled:  []string{"scale"},
 		plain:   []string{"shape"},
 		needs:   "scale > 0 and shape > 0",
@@ -119,7 +119,7 @@ func distributions() []distribution {
 		support: notNegative,
 	}, {
 		name:    "gamma",
-		doc:     "a gamma value, whose mean is scale × shape",
+		doc:     "a gamma-distributed value, with mean scale × shape",
 		scaled:  []string{"scale"},
 		plain:   []string{"shape"},
 		needs:   "scale > 0 and shape > 0",
@@ -128,7 +128,7 @@ func distributions() []distribution {
 		support: notNegative,
 	}, {
 		name:    "poisson",
-		doc:     "the number of independent events",
+		doc:     "a Poisson-distributed count of independent events",
 		plain:   []string{"mean"},
 		needs:   "a mean from 0 to 1e12",
 		valid:   func(p [3]float64) bool { return p[0] >= 0 && p[0] <= 1e12 },
@@ -197,7 +197,7 @@ func chance(c *Call) *Expr {
 	}
 	if low, high := p.Range(); low > 1 || high < 0 {
 		return (&Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool {
-			c.Fail(f, "a probability is from 0 to 1: write 0.3 or 30%%")
+			c.Fail(f, "a probability must be from 0 to 1: write 0.3 or 30%%")
 			return false
 		}}).From()
 	}

@@ -52,13 +52,13 @@ func (d *Definition) Compile(c *Call) *Expr {
 	case d.faulty || slices.ContainsFunc(args, func(e *Expr) bool { return !e.OK() }):
 		return Failed()
 	case d.open:
-		return c.Report("write a loop instead", "%s calls itself, and functions have no recursion", c.Name)
+		return c.Report("write a loop instead", "%s calls itself, but functions cannot be recursive", c.Name)
 	}
 	d.open = true
 	e := u.function(args, stores)
 	if u.work > maxWork && e.OK() {
-		e = c.Report("call fewer, and keep their results in variables",
-			"the calls of functions are too much to compile")
+		e = c.Report("make fewer calls, and store their results in variables",
+			"there are too many function calls to compile")
 	}
 	d.open, d.faulty = false, !e.OK()
 	if d.faulty {
@@ -131,8 +131,8 @@ func (u *unit) function(args []*Expr, stores []func(*Frame)) *Expr {
 	case u.results == nil:
 		return NewAction(run)
 	case u.bareReturn || !returns(stmts):
-		return u.report(0, "end every way with return and a value",
-			"the function returns a value on some ways only")
+		return u.report(0, "end every path with return and a value",
+			"the function returns a value on some paths only")
 	case stores == nil && len(stmts) == 1 && leaves(stmts) && (!u.acted || u.results[0].value.Do != nil):
 		return readOnly(u.results[0].value)
 	}
@@ -186,7 +186,7 @@ func (u *unit) leave(s *syntax.ReturnStmt) statement {
 	case s.Result == nil:
 		u.bareReturn = true
 	case u.body == nil:
-		u.start(s.Result).Report("write return alone", "a script returns no value")
+		u.start(s.Result).Report("write return without a value", "a script cannot return a value")
 	default:
 		r.value, r.at = u.expr(s.Result, Want{}), u.start(s.Result)
 		if r.value.Type.Kind == Action {

@@ -54,7 +54,7 @@ func (p Place) Excuses(reason string) bool {
 	case Unguarded:
 		return false
 	case Undecided:
-		p.Warn("", "this fails whenever it is computed: %s", reason)
+		p.Warn("", "this fails whenever it is evaluated: %s", reason)
 	}
 	p.unit.excused++
 	return true

@@ -21,9 +21,9 @@ const powerHelp = "write pow(x, 2), or a unit such as m2 or m/s2"
 func syntaxHelp(text, message string) string {
 	switch {
 	case strings.Contains(text, "&&") || strings.Contains(text, "||") || strings.Contains(message, "'!'"):
-		return "write and, or and not"
+		return "use the operators \"and\", \"or\" and \"not\""
 	case strings.Contains(message, "nesting"):
-		return fmt.Sprintf("a script is nested at most %d deep", MaxDepth)
+		return fmt.Sprintf("a script can be nested at most %d levels deep", MaxDepth)
 	case strings.Contains(message, "**") || strings.ContainsAny(message, "²³"):
 		return powerHelp
 	case wordIs.MatchString(message):
@@ -56,7 +56,7 @@ func (u *unit) nameHelp(name string, want Type) string {
 	case "random", "rand":
 		return "write uniform(0, 1), chance(0.3) or another distribution"
 	case "time":
-		return "the time is now"
+		return "use now for the current time"
 	case "range":
 		if want.Kind == Function {
 			return "range is only for loops, as in \"for i in range(3):\""
@@ -72,5 +72,5 @@ func (u *unit) nameHelp(name string, want Type) string {
 	if want.Kind == Function {
 		return "the command \"parts every-platform\" lists the functions"
 	}
-	return "declare a variable under vars; a text needs quotes"
+	return "declare a variable under vars, or put text in quotes"
 }

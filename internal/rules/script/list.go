@@ -69,7 +69,7 @@ func (l *ListVariable) add(f *Frame, at Place, element unsafe.Pointer, width int
 	words, it := l.words(f), f.It
 	n := len(*words) / width
 	if n == l.Max {
-		at.Fail(f, "the list %s is full, with %d elements: raise its max, or test len(%[1]s) first",
+		at.Fail(f, "the list %s is full, with %d elements: increase its max, or test len(%[1]s) first",
 			l.Name, n)
 	}
 	key := func(e *Expr, of unsafe.Pointer) float64 { f.It = of; return e.Number(f) }
@@ -147,7 +147,7 @@ func indexIn(list, index *Expr, at Place) func(*Frame) int {
 		i := index.Number(f)
 		_, n := list.List(f)
 		if i != math.Trunc(i) || i < float64(-n) || i >= float64(n) {
-			at.Fail(f, "the list %s has %d elements, and none at the index %g: test its len first",
+			at.Fail(f, "the list %s has %d elements, so index %g does not exist: test its len first",
 				name, n, i)
 		}
 		return (int(i) + n) % n

@@ -140,7 +140,7 @@ func quantity(number, name string) (e *Expr, help, problem string) {
 		}
 		help = "to multiply, write *; to divide by a variable, put spaces around /"
 		if near := units.Meant(name); near != "" && strings.HasSuffix(name, near) {
-			help = fmt.Sprintf("%s takes no such prefix: convert the number, as in 5e-3 %[1]s", near)
+			help = fmt.Sprintf("%s does not accept this prefix: convert the number, as in 5e-3 %[1]s", near)
 		} else if near != "" {
 			help = fmt.Sprintf("did you mean %q?", near)
 		} else if strings.HasPrefix(strings.ToLower(name), "db") {

@@ -169,8 +169,7 @@ func allWords(text string) (words []Word) {
 var namePattern = regexp.MustCompile(`[\pL_][\pL\d_]*`)
 
 // NameHelp describes the rules for names that IsWord and IsKeyword check.
-const NameHelp = "use up to 60 letters, digits and _, starting with a letter, " +
-	"and no word of the script language"
+const NameHelp = "use up to 60 letters, digits and _, starting with a letter, and avoid the keywords of the script language"
 
 // IsWord reports whether a text has the form of a name.
 func IsWord(text string) bool {

@@ -67,7 +67,7 @@ func (u *unit) binary(n *syntax.BinaryExpr) *Expr {
 	case syntax.SLASH:
 		return product(at, n.Op, u.number(n.X), u.divisor(n.Y))
 	}
-	return at.Report("there are and, or and not; for a power, "+powerHelp,
+	return at.Report("the logical operators are \"and\", \"or\" and \"not\"; for a power, "+powerHelp,
 		"scripts have no operator %v", n.Op)
 }
 
@@ -251,7 +251,7 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 		e.Within(min(0, bLow), max(0, bHigh))
 	}
 	if !possible {
-		return at.Report("check the units", "the dimension of the result has too high a power")
+		return at.Report("check the units", "the unit of the result has too high an exponent")
 	}
 	return e.From(a, b)
 }

@@ -130,7 +130,7 @@ func mistakes() map[string]string {
 		"far = 5 km + 3 s":                     "13: expected a length, not a duration",
 		"far = 5 kmm":                          `6: unknown unit "kmm"; did you mean "km"?`,
 		"if a > 9:\n  out = farr":              `18: unknown name "farr"; did you mean "far"?`,
-		"otu = 1":                              `0: otu is set, but is forgotten when the script ends; did you mean "out"?`,
+		"otu = 1":                              `0: otu is set, but its value is discarded when the script ends; did you mean "out"?`,
 		"far = 4 knots * 1 s":                  `did you mean "kt"?`,
 		"out = 3 kg/hr":                        `did you mean "kg/h"?`,
 		"out = 1/2 h":                          "a fraction with a unit is ambiguous",
@@ -140,7 +140,7 @@ func mistakes() map[string]string {
 		"x = 0; out = x * 2; x = 1 m; far = x": "expected a plain number, not a length",
 		"x = 0; x = 1 m; x = 1 s; far = x":     "expected a length, not a duration",
 		"x = 0; x = true; out = x":             "expected a plain number, not true or false",
-		"out = " + strings.Repeat("(", 99) + "1" + strings.Repeat(")", 99): "at most 64 deep",
+		"out = " + strings.Repeat("(", 99) + "1" + strings.Repeat(")", 99): "at most 64 levels deep",
 		"n += 1":                           `unknown name "n"`,
 		"if a > 1: x = 1\nout = x":         "22: x may have no value here",
 		"for i in range(2): pass\nout = i": "i may have no value here",
@@ -148,16 +148,16 @@ func mistakes() map[string]string {
 		"a == 1":                           "not used; assign it with =",
 		"now = 1 s":                        "cannot be assigned",
 		"out = a ** 2":                     "write pow(x, 2)",
-		"if a > 1 && b > 1: pass":          "write and, or and not",
+		"if a > 1 && b > 1: pass":          `use the operators "and", "or" and "not"`,
 		"if a = 1: pass":                   "to compare, write ==",
 		"if 1 < a < 2: pass":               "write a < b and b < c",
 		"out = 1,5":                        "write decimals with a point",
-		"while true: pass":                 "scripts have no while",
-		"out = [1][0]":                     "scripts have no lists in brackets",
+		"while true: pass":                 "scripts do not support while",
+		"out = [1][0]":                     "scripts do not support list literals",
 		"break":                            "outside a loop",
 		"out = 1 / 0":                      "8: division by zero",
 		"out = 1 / (a - 2)":                "8: division by zero",
-		"out = sqrt(-a)":                   "sqrt(-2) has no value",
+		"out = sqrt(-a)":                   "sqrt(-2) is undefined",
 		"out = sqrt(far)":                  "a length has no square root",
 		"out = sin(1)":                     "expected an angle",
 		"out = inf - inf":                  "not a number",
@@ -166,10 +166,10 @@ func mistakes() map[string]string {
 		"out = min(1 m, 1 s) / 1 m":        "expected a length, not a duration",
 		"out = max":                        "this is a function",
 		"if chance(30): pass":              "write 0.3 or 30%",
-		"far = pow(far, 1000)":             "a small, fixed whole number",
+		"far = pow(far, 1000)":             "a small, constant whole number",
 		"out = 1e999":                      "too large",
-		"for i in range(1e18): pass":       "more than 1000000 turns",
-		"out = " + strings.Repeat("-", 500) + "1": "nested more than 64 deep",
+		"for i in range(1e18): pass":       "exceed 1000000 iterations",
+		"out = " + strings.Repeat("-", 500) + "1": "nested more than 64 levels deep",
 		strings.Repeat("pass\n", 7000):            "longer than 32768 bytes",
 	}
 }
@@ -262,7 +262,7 @@ func TestALinearConditionChangesAtTheTickThatItNames(t *testing.T) {
 func TestAConditionThatCannotBeWaitedForIsRefused(t *testing.T) {
 	for _, text := range []string{"now == 5 s", "now * now > 1 s2", "now % (2 s) > 1 s", "chance(0.5)", "max(now, 1 s) > 2 s"} {
 		var problems []string
-		if new(Compiler).Condition(sourceOf(text, &problems), variables{}).OK() || !strings.Contains(problems[0], "every and if") {
+		if new(Compiler).Condition(sourceOf(text, &problems), variables{}).OK() || !strings.Contains(problems[0], `"every" and "if"`) {
 			t.Errorf("%s: %q", text, problems)
 		}
 	}

@@ -56,7 +56,7 @@ func (u *unit) statements(stmts []syntax.Stmt) (run statement) {
 			if near := spelling.Nearest(l.field.Name, u.scope.Names()); near != "" {
 				help = fmt.Sprintf("did you mean %q? %s", near, help)
 			}
-			l.at.Report(help, "%s is set, but is forgotten when the script ends", l.field.Name)
+			l.at.Report(help, "%s is set, but its value is discarded when the script ends", l.field.Name)
 		}
 	}
 	return run
@@ -67,7 +67,7 @@ func (u *unit) block(stmts []syntax.Stmt) statement {
 	u.depth++
 	if u.depth > MaxDepth && len(stmts) > 0 {
 		u.start(stmts[0]).Report("split it into several rules",
-			"the script is nested more than %d deep", MaxDepth)
+			"the script is nested more than %d levels deep", MaxDepth)
 		return nil
 	}
 	list := make([]statement, len(stmts))
@@ -115,8 +115,8 @@ func (u *unit) statement(s syntax.Stmt) statement {
 	case *syntax.ReturnStmt:
 		return u.leave(s)
 	}
-	u.start(s).Report("loop with for, and put what is shared under functions",
-		"scripts have no while, def or load")
+	u.start(s).Report("use a for loop, and put shared code under functions",
+		"scripts do not support while, def or load")
 	return nil
 }
 
@@ -209,8 +209,8 @@ func (u *unit) assign(s *syntax.AssignStmt) func(*Frame) {
 	}
 	u.acted = true
 	if target.OK() && !u.acts {
-		u.start(s.LHS).Report("call the function under do",
-			"this has an effect, and only a value is expected here")
+		u.start(s.LHS).Report("call the function under \"do\"",
+			"this has a side effect, but only a value is expected here")
 	}
 	if value := u.assignedValue(s, Want{Type: target.Type, Choices: target.Choices}); target.OK() &&
 		value.OK() {
@@ -221,7 +221,7 @@ func (u *unit) assign(s *syntax.AssignStmt) func(*Frame) {
 
 func (u *unit) assignHelp(target syntax.Expr) string {
 	if _, ok := target.(*syntax.IndexExpr); ok {
-		return "the list is sorted, or a part's; pop the element, and append another"
+		return "the list is sorted or belongs to a part; pop the element, and append a new one"
 	}
 	dot, ok := target.(*syntax.DotExpr)
 	if !ok {
@@ -231,7 +231,7 @@ func (u *unit) assignHelp(target syntax.Expr) string {
 	if slices.Contains(memberNames(of.Members), "set_"+dot.Name.Name) {
 		return "call set_" + dot.Name.Name + "(...) instead"
 	}
-	return "use a command of the part, or send the other platform a message; to change a message, make another"
+	return "use one of the part's commands, or send a message to the other platform; to change a message, create a new one"
 }
 
 func (u *unit) assignLocal(id *syntax.Ident, s *syntax.AssignStmt) func(*Frame) {
@@ -250,8 +250,8 @@ func (u *unit) assignLocal(id *syntax.Ident, s *syntax.AssignStmt) func(*Frame) 
 	}
 	isNew := l == nil
 	if value.OK() && value.Type.Words() == 0 {
-		value = u.start(s.RHS).Report("use it where it is needed",
-			"%v cannot be kept in a variable", value.Type)
+		value = u.start(s.RHS).Report("use it directly where it is needed",
+			"%v cannot be stored in a variable", value.Type)
 	}
 	l = u.declare(id, value.Type)
 	if !value.OK() || l.field.Type != value.Type {
@@ -287,7 +287,7 @@ func Checked(e *Expr, at Place) *Expr {
 	checked.Number = func(f *Frame) float64 {
 		x := value(f)
 		if math.IsNaN(x) {
-			at.Fail(f, "the value is not a number, as after inf - inf, or it is unknown: test for inf, or with known(...), first")
+			at.Fail(f, "the value is not a number (as after inf - inf) or is unknown: first test for inf, or use known(...)")
 		}
 		return x
 	}
@@ -379,7 +379,7 @@ func (u *unit) loop(s *syntax.ForStmt) statement {
 		for i := range n {
 			f.Steps++
 			if f.Steps > MaxSteps {
-				at.Fail(f, "the loops of one event take more than %d turns: make them shorter", MaxSteps)
+				at.Fail(f, "the loops in one event exceed %d iterations: make them shorter", MaxSteps)
 			}
 			if list != nil {
 				Copy(l.memory(f), unsafe.Add(first, uintptr(i)*size), size)

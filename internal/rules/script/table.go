@@ -105,7 +105,7 @@ func (t *Table) at(x float64) float64 {
 
 // Compile compiles a call of the table.
 func (t *Table) Compile(c *Call) *Expr {
-	const lacks = "the table %s has no value for %v%s: add a row, or give otherwise a value"
+	const lacks = "the table %s has no value for %v%s: add a row, or set \"otherwise\" to a value"
 	if t.observed {
 		return c.Report("draw from it with empirical("+c.Name+"), or give it two columns",
 			"%s has observed values, and no keys", c.Name)

@@ -58,7 +58,7 @@ func (t *Table) describeKey(r Row) string {
 
 // choiceFromTable compiles the draw of a key, with the values of the table as weights.
 func choiceFromTable(c *Call) *Expr {
-	t, name := tableArgument(c, "choice(TABLE), or choice(a, b, ...) with two values or more")
+	t, name := tableArgument(c, "choice(TABLE), or choice(a, b, ...) with two or more values")
 	switch {
 	case t == nil:
 		return Failed()
@@ -116,7 +116,7 @@ func (t *Table) keyOf(c *Call, r Row) *Expr {
 	if named := c.unit.scope.Convert(text, c.want, c.Place); named != nil {
 		return named
 	}
-	return c.Report("correct the table", "expected %v, but none is called %q", c.want, r.Name)
+	return c.Report("correct the table", "expected %v, but there is none named %q", c.want, r.Name)
 }
 
 // empirical compiles a draw from a cumulative table, by inversion.
@@ -126,7 +126,7 @@ func empirical(c *Call) *Expr {
 		return Failed()
 	}
 	if problem := t.whyNotCumulative(); problem != "" {
-		return c.Report("give each key the share of draws that are at most that key; for weights, write "+
+		return c.Report("for each key, specify the fraction of draws that are at most that key; for weights, write "+
 			"choice("+name+")", "%s is not a cumulative table: %s", name, problem)
 	}
 	rows := t.Rows[:t.written]
