@@ -12,12 +12,12 @@ import (
 )
 
 type agentSettings struct {
-	Action     string          `names:"message" doc:"the message that answers it, which the template must accept"`
-	Observes   scenario.Node   `read:"use" doc:"its observations by name: each an expression that is a number or true or false, or {value: ..., min: ..., max: ...}, which keeps it within bounds"`
-	Every      platform.Number `unit:"s" above:"0 s" optional:"yes" read:"use" doc:"the time after which it asks again; without one, only the command ask does"`
-	Reward     platform.Number `min:"-1e15" max:"1e15" optional:"yes" read:"use" doc:"what it earns each time it asks, ends or is cut off, except at the start"`
-	Done       scenario.Node   `optional:"yes" read:"use" doc:"a condition on which it ends instead of asking"`
-	Controlled bool            `default:"true" doc:"false hides it from controllers, and leaves it to its rules"`
+	Action     string          `names:"message" doc:"the message type of its actions, which the template must accept"`
+	Observes   scenario.Node   `read:"use" doc:"its observations by name; each is a numeric or boolean expression, or {value: ..., min: ..., max: ...} to clamp it"`
+	Every      platform.Number `unit:"s" above:"0 s" optional:"yes" read:"use" doc:"the time between requests; if omitted, only the ask command makes further requests"`
+	Reward     platform.Number `min:"-1e15" max:"1e15" optional:"yes" read:"use" doc:"the reward earned each time it asks, ends or is cut off, except at the start"`
+	Done       scenario.Node   `optional:"yes" read:"use" doc:"a condition that ends the episode instead of asking for an action"`
+	Controlled bool            `default:"true" doc:"if false, it is hidden from controllers and follows only its rules"`
 }
 
 // maxObservations keeps a row of an agent's table small.
@@ -53,12 +53,14 @@ type agent struct {
 func agentPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "agent", Author: author, Version: 1,
-		Summary: "asks a controller outside for actions, with observations and a reward",
-		Doc: "It asks at the start, and then by every and ask, after all else that happens at that instant. Each time it " +
-			"writes a row of the table TEMPLATE.PART. An answer is an input one tick later, and triggers the rules on " +
-			"outside.ACTION. None need come. It ends by done, by end, or when its platform is removed. It does not ask " +
-			"while it is not working. Controllers know only the platforms that the run starts with; one without a name " +
-			"is called TEMPLATE-1, TEMPLATE-2 and so on.",
+		Summary: "asks an external controller for actions, and provides observations and a reward",
+		Doc: "The agent asks for an action at the start, and then at the interval set by \"every\" and whenever the ask " +
+			"command is called. It asks after all other events at that instant, and writes a row to the table " +
+			"TEMPLATE.PART each time. The answer arrives as an input one tick later, and triggers the rules on " +
+			"outside.ACTION. An answer is optional. The episode ends when the \"done\" condition is true, when the end " +
+			"command is called, or when the platform is removed. The agent does not ask while it is not working. " +
+			"Controllers see only the platforms that exist at the start of the run; unnamed platforms are called " +
+			"TEMPLATE-1, TEMPLATE-2 and so on.",
 		Example: "{is: agent, action: steer, every: 1 s, observes: {x: position.x}, reward: -position.x / 1 km}",
 	}, installAgent)
 }
@@ -66,7 +68,7 @@ func agentPart() platform.Part {
 func installAgent(slot *platform.Slot, set *agentSettings) {
 	a := &agent{slot: slot, set: set, state: platform.DefineState[agentState](slot), done: slot.Condition(set.Done),
 		asked: platform.DefineSignal[sim.None](slot, "asked", "it has asked for an action"),
-		ended: platform.DefineSignal[sim.None](slot, "ended", "its episode is over")}
+		ended: platform.DefineSignal[sim.None](slot, "ended", "its episode has ended")}
 	a.turn = platform.DefineEvent(slot, "ask", sim.Statistics, func(p *platform.Platform, _ sim.None) { a.takeTurn(p) })
 	a.declareNames()
 	a.declare(a.readObservations())
@@ -96,11 +98,15 @@ func (a *agent) declareNames() {
 	type amount struct {
 		Amount float64 `param:"amount" min:"-1e15" max:"1e15"`
 	}
-	platform.Attribute(a.slot, "steps", "", "how often it has asked", func(p *platform.Platform) int { return a.state.Of(p).Asked })
-	platform.Attribute(a.slot, "total", "", "the sum of the rewards that it has told of", func(p *platform.Platform) float64 { return a.state.Of(p).Total })
-	platform.Attribute(a.slot, "done", "", "whether it has ended", func(p *platform.Platform) bool { return a.state.Of(p).Ended })
-	platform.Command(a.slot, "ask", "asks at this instant", func(p *platform.Platform, _ sim.None) { a.askNow(p) })
-	platform.Command(a.slot, "reward", "adds to the reward that it will next tell of", func(p *platform.Platform, r amount) { a.state.Of(p).Earned += r.Amount })
+	platform.Attribute(a.slot, "steps", "", "the number of times it has asked for an action",
+		func(p *platform.Platform) int { return a.state.Of(p).Asked })
+	platform.Attribute(a.slot, "total", "", "the sum of the rewards reported so far",
+		func(p *platform.Platform) float64 { return a.state.Of(p).Total })
+	platform.Attribute(a.slot, "done", "", "whether its episode has ended",
+		func(p *platform.Platform) bool { return a.state.Of(p).Ended })
+	platform.Command(a.slot, "ask", "asks for an action at this instant", func(p *platform.Platform, _ sim.None) { a.askNow(p) })
+	platform.Command(a.slot, "reward", "adds an amount to the next reward that it reports",
+		func(p *platform.Platform, r amount) { a.state.Of(p).Earned += r.Amount })
 	platform.Command(a.slot, "end", "ends its episode at this instant", func(p *platform.Platform, _ sim.None) {
 		a.state.Of(p).Ending = true
 		a.askNow(p)
@@ -110,13 +116,13 @@ func (a *agent) declareNames() {
 func (a *agent) readObservations() (fields []sim.InputField) {
 	entries := a.set.Observes.Entries()
 	if len(entries) > maxObservations || len(entries) == 0 && a.set.Observes.IsMapping() {
-		a.set.Observes.Errorf("", "an agent has from 1 to %d observations", maxObservations)
+		a.set.Observes.Errorf("", "an agent must have between 1 and %d observations", maxObservations)
 		return nil
 	}
 	taken := map[string]bool{"time": true, "entity": true, "reward": true, "done": true}
 	for _, e := range entries {
 		if name := strings.ToLower(e.Key); platform.ValidName(e.Key, e.Value.Key()) && taken[name] {
-			e.Value.Key().Errorf("choose another name", "the agent's table has another column called %s", name)
+			e.Value.Key().Errorf("choose another name", "the agent's table already has a column named %s", name)
 		}
 		taken[strings.ToLower(e.Key)] = true
 		o, unit := a.readObservation(e.Value)
@@ -147,13 +153,13 @@ func (a *agent) readObservation(node scenario.Node) (o observation, unit string)
 	for i, key := range []string{"min", "max"} {
 		n := a.slot.Number(node.Get(key), unit)
 		if x, fixed := n.Fixed(); n.Given() && !fixed {
-			node.Get(key).Errorf("write a value, or an expression of params", "this must be known before the run")
+			node.Get(key).Errorf("use a constant, or an expression of params", "this must be known before the run")
 		} else if n.Given() {
 			*[]*float64{&o.low, &o.high}[i] = x
 		}
 	}
 	if o.low > o.high {
-		node.Errorf("correct min or max", "no value is from %g to %g", o.low, o.high)
+		node.Errorf("correct min or max", "the range from %g to %g is empty", o.low, o.high)
 	}
 	return o, unit
 }
@@ -168,7 +174,7 @@ func (a *agent) declare(observations []sim.InputField) {
 	unnamed := 0
 	has := &platform.Shared[agentTemplates](a.slot)[a.slot.Template()]
 	if *has {
-		a.slot.Errorf("merge them", "%s has an agent already, and controllers know agents by their platforms", template)
+		a.slot.Errorf("merge them", "%s already has an agent, and controllers identify agents by their platform", template)
 	}
 	*has = true
 	a.declared = sim.DefineAgentOf(b, a.slot.String(), "what "+template+" observes when it asks for "+a.set.Action, observations, action.Input)

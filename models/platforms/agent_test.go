@@ -63,12 +63,12 @@ func TestTheRulesOnEndedAddToTheLastRow(t *testing.T) {
 func TestMistakesInAnAgentHaveHints(t *testing.T) {
 	for _, test := range [][3]string{
 		{"action: step", "action: stepp", `did you mean "step"`},
-		{"up: height > 0 m", "reward: height", "another column called reward"},
+		{"up: height > 0 m", "reward: height", "already has a column named reward"},
 		{"up: height > 0 m", "up: position", "take a number from it"},
 		{"max: 4 m", "max: height", "must be known before the run"},
-		{"max: 4 m", "min: 5 m, max: 4 m", "no value is from 5 to 4"},
+		{"max: 4 m", "min: 5 m, max: 4 m", "the range from 5 to 4 is empty"},
 		{"done: height > 6 m", "done: height", "true or false"},
-		{"    parts:\n", "    parts:\n      other: {is: agent, action: step, observes: {h: height}}\n", "has an agent already"},
+		{"    parts:\n", "    parts:\n      other: {is: agent, action: step, observes: {h: height}}\n", "already has an agent"},
 	} {
 		platformtest.New(t, platforms.Model(), strings.Replace(climber, test[0], test[1], 1)).Refused(test[2])
 	}

@@ -14,11 +14,11 @@ import (
 
 type aggregateSettings struct {
 	Members     platform.Template  `doc:"the template of its members"`
-	Spread      float64            `unit:"m" min:"0 m" max:"1e6 m" default:"50 m" doc:"the radius of the circle that they fill"`
-	SplitWithin float64            `param:"split_within" unit:"m" above:"0 m" optional:"yes" doc:"it splits by itself when a chosen platform is this near"`
-	SplitFor    platform.Selection `param:"split_for" default:"hostile" doc:"the templates, sides, groups and relations that are chosen"`
-	MergeAfter  sim.Duration       `param:"merge_after" above:"0 s" optional:"yes" doc:"it merges by itself when for so long no member has had one that near, or been split itself"`
-	Keep        bool               `default:"false" doc:"whether members live on, dormant, while it is whole, and are the same at the next split"`
+	Spread      float64            `unit:"m" min:"0 m" max:"1e6 m" default:"50 m" doc:"the radius of the circle that the members are spread over"`
+	SplitWithin float64            `param:"split_within" unit:"m" above:"0 m" optional:"yes" doc:"it splits automatically when a platform that matches split_for is within this distance"`
+	SplitFor    platform.Selection `param:"split_for" default:"hostile" doc:"the templates, sides, groups and relations that trigger a split"`
+	MergeAfter  sim.Duration       `param:"merge_after" above:"0 s" optional:"yes" doc:"it merges automatically after this long with no match within split_within of any member, and no member split"`
+	Keep        bool               `default:"false" doc:"whether members are kept, dormant, while it is whole, and reused at the next split"`
 }
 
 // maxMembers limits one split.
@@ -84,18 +84,18 @@ type aggregates map[platform.Template]*aggregate
 func aggregatePart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "aggregate", Author: author, Version: 1,
-		Summary: "lets one platform stand for many, which it splits into and merges from",
-		Doc: "At a split the platform becomes dormant: nobody sees it and its parts do not work, but its rules go on. " +
-			"Two lookaheads later, when all effects have reached it, its strength passes to at most 10,000 members. " +
-			"Each has the strength of their template, the last has the rest, and their parent is the aggregate. " +
-			"They may be aggregates themselves.\n\n" +
-			"Members with a mover go on side by side to the end of the aggregate's present leg, unless their rules give other commands. " +
-			"The aggregate follows their centre, no faster than the fastest of them has moved.\n\n" +
-			"A merge takes five lookaheads for each level. It removes the members, and the aggregate wakes where it is, " +
-			"with the strength that they had left, and goes on with its own movement. Their variables and stores are lost, unless keep is set. " +
-			"If no strength is left, it is removed.\n\n" +
-			"A use of an effector on a platform that splits or merges meanwhile misses, " +
-			"except in its last two lookaheads.",
+		Summary: "represents many platforms as one, which can split into its members and merge again",
+		Doc: "When the aggregate splits, its platform becomes dormant: it is invisible and its parts do not work, but its " +
+			"rules still run. Two lookaheads later, once all pending effects have arrived, its strength is divided among " +
+			"at most 10,000 members. Each member has the strength of the member template, except the last, which gets the " +
+			"remainder. Their parent is the aggregate. Members can be aggregates themselves.\n\n" +
+			"Members that have a mover continue side by side to the end of the aggregate's current leg, unless their rules " +
+			"issue other commands. The aggregate follows their centre, but no faster than the fastest member has moved.\n\n" +
+			"A merge takes five lookaheads per level. The members are removed, and the aggregate wakes at its current " +
+			"position with their remaining strength and resumes its own movement. The members' variables and stores are " +
+			"lost unless \"keep\" is set. If no strength remains, the aggregate is removed.\n\n" +
+			"An effector misses if its target splits or merges during the use, except in the last two lookaheads of the " +
+			"use.",
 		Example: "{is: aggregate, members: soldier, split_within: 2 km, merge_after: 5 min}",
 	}, installAggregate)
 }
@@ -105,10 +105,10 @@ func installAggregate(slot *platform.Slot, set *aggregateSettings) {
 	a := &aggregate{aggregateSettings: set, slot: slot, state: platform.DefineState[aggregateState](slot),
 		hasSplit:  platform.DefineSignal[sim.None](slot, "split", "it has become dormant, and its members are about to start"),
 		hasMerged: platform.DefineSignal[sim.None](slot, "merged", "it is whole again")}
-	platform.Command(slot, "split", "splits it, if it is working", func(p *platform.Platform, _ sim.None) { a.split(p) })
-	platform.Command(slot, "merge", "merges it, if it is split", func(p *platform.Platform, _ sim.None) { a.merge(p) })
-	platform.Attribute(slot, "whole", "", "whether it is not split, nor splitting or merging", a.whole)
-	platform.Attribute(slot, "members", "", "how many members are left; 0 while it is whole",
+	platform.Command(slot, "split", "splits the aggregate, if it is working", func(p *platform.Platform, _ sim.None) { a.split(p) })
+	platform.Command(slot, "merge", "merges the aggregate, if it is split", func(p *platform.Platform, _ sim.None) { a.merge(p) })
+	platform.Attribute(slot, "whole", "", "whether it is whole: not split, splitting or merging", a.whole)
+	platform.Attribute(slot, "members", "", "the number of remaining members; 0 while it is whole",
 		func(p *platform.Platform) int { return int(a.state.Of(p).Left) })
 	a.declareEvents()
 	slot.Spawns(set.Spread)
@@ -135,7 +135,7 @@ func (a *aggregate) register() {
 	slot, w := a.slot, a.slot.World()
 	for _, name := range []string{"merge_after", "split_for"} {
 		if slot.Setting(name).Exists() && !slot.Setting("split_within").Exists() {
-			slot.Setting(name).Key().Errorf("add split_within", "it does not say how near a platform must be")
+			slot.Setting(name).Key().Errorf("add split_within", "this setting needs a distance at which to split")
 		}
 	}
 	all := platform.Shared[aggregates](slot)
@@ -143,7 +143,7 @@ func (a *aggregate) register() {
 		*all = aggregates{}
 	}
 	if other := (*all)[slot.Template()]; other != nil {
-		slot.Errorf("keep one", "%s is an aggregate already", other.slot)
+		slot.Errorf("keep one", "%s is already an aggregate", other.slot)
 		return
 	}
 	if (*all)[slot.Template()] = a; a.Members == 0 {
@@ -155,7 +155,8 @@ func (a *aggregate) register() {
 	// Every aggregate that closes a circle is refused, so none is in the map.
 	for o := a; o != nil; o = (*all)[o.Members] {
 		if o.Members == slot.Template() {
-			slot.Setting("members").Errorf("give each level a template of its own", "%s would be among its own members", w.TemplateName(o.Members))
+			slot.Setting("members").Errorf("use a separate template for each level",
+				"%s would be a member of itself", w.TemplateName(o.Members))
 			delete(*all, slot.Template())
 			return
 		}
@@ -232,8 +233,8 @@ func (a *aggregate) spawnMembers(p *platform.Platform) {
 	first := len(s.Members)
 	n := float64(first) + math.Ceil(strength/a.each*(1-1e-12)) // an error of rounding makes no member
 	if n > maxMembers {
-		p.Fail("%s would split into %g members, and at most %d are allowed: give their template more strength, "+
-			"and make it an aggregate too", a.slot, n, maxMembers)
+		p.Fail("%s would split into %g members, but at most %d are allowed: increase the strength of their template, and "+
+			"make it an aggregate too", a.slot, n, maxMembers)
 	}
 	s.Stage = aggregateSplit
 	s.Members = append(s.Members, make([]memberEntry, int(n)-first)...)

@@ -217,12 +217,12 @@ platforms: [{template: squad, strength: 10001}]
 `)
 	}
 	scenario("members: mna", "").Refused(`unknown template "mna"`)
-	scenario("members: squad", "").Refused("squad would be among its own members")
-	scenario("members: man", "parts: {men: {is: aggregate, members: squad}}").Refused("among its own members")
+	scenario("members: squad", "").Refused("squad would be a member of itself")
+	scenario("members: man", "parts: {men: {is: aggregate, members: squad}}").Refused("a member of itself")
 	scenario("members: man", "strength: 0").Refused("would have no strength")
 	scenario("members: man, merge_after: 1 s", "").Refused("add split_within")
-	scenario("members: man}, more: {is: aggregate, members: man", "").Refused("squad.men is an aggregate already")
-	if _, err := scenario("members: man", "").Try(node.Options{}); err == nil || !strings.Contains(err.Error(), "10001 members, and at most 10000") {
+	scenario("members: man}, more: {is: aggregate, members: man", "").Refused("squad.men is already an aggregate")
+	if _, err := scenario("members: man", "").Try(node.Options{}); err == nil || !strings.Contains(err.Error(), "10001 members, but at most 10000") {
 		t.Errorf("too many members give %v", err)
 	}
 }

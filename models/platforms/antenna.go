@@ -20,20 +20,20 @@ func fromDecibels(x float64) float64 { return fp.Pow(10, x/10) }
 func toDecibels(x float64) float64   { return fp.Unfused(10 / math.Ln10 * fp.Log(x)) }
 
 type antennaSettings struct {
-	Power     float64 `unit:"W" above:"0 W" max:"1e15 W" optional:"yes" doc:"the peak power that it sends, as in 1 MW or 60 dBW"`
-	Gain      float64 `unit:"dB" min:"-100 dB" max:"150 dB" default:"0 dBi" doc:"the gain of its antenna's main lobe"`
-	Frequency float64 `unit:"1/s" min:"1 Hz" optional:"yes" doc:"the middle of the band in which it sends; needed with a power"`
-	Bandwidth float64 `unit:"1/s" min:"0.001 Hz" optional:"yes" doc:"the width of the band in which it sends and takes in noise"`
+	Power     float64 `unit:"W" above:"0 W" max:"1e15 W" optional:"yes" doc:"the peak transmit power, such as 1 MW or 60 dBW"`
+	Gain      float64 `unit:"dB" min:"-100 dB" max:"150 dB" default:"0 dBi" doc:"the gain of the antenna's main lobe"`
+	Frequency float64 `unit:"1/s" min:"1 Hz" optional:"yes" doc:"the centre frequency of its transmit band; required if power is set"`
+	Bandwidth float64 `unit:"1/s" min:"0.001 Hz" optional:"yes" doc:"the width of the band in which it transmits and receives noise"`
 }
 
 type receiverSettings struct {
-	NoiseFigure float64 `param:"noise_figure" unit:"dB" min:"0 dB" max:"150 dB" default:"0 dB" doc:"by how much its noise exceeds k × temperature × bandwidth"`
-	Temperature float64 `unit:"K" min:"0.001 K" max:"1e12 K" default:"290 K" doc:"the temperature of that noise"`
-	Losses      float64 `unit:"dB" min:"0 dB" max:"300 dB" default:"0 dB" doc:"what weakens the wanted signal besides the distance"`
-	Threshold   float64 `unit:"dB" min:"-150 dB" max:"150 dB" optional:"yes" doc:"the least signal-to-noise ratio that it needs"`
-	Sensitivity float64 `unit:"W" min:"1e-40 W" optional:"yes" doc:"the least power that it needs without jamming, as in -110 dBm"`
-	Beamwidth   float64 `unit:"deg" above:"0 deg" max:"360 deg" optional:"yes" doc:"the width of the main lobe, for jamming; by default that of a radar's gain, and 360 deg for a radio"`
-	Sidelobes   float64 `unit:"dB" min:"-150 dB" max:"0 dB" default:"-30 dB" doc:"the gain outside the main lobe, relative to that within"`
+	NoiseFigure float64 `param:"noise_figure" unit:"dB" min:"0 dB" max:"150 dB" default:"0 dB" doc:"how much its noise exceeds k × temperature × bandwidth"`
+	Temperature float64 `unit:"K" min:"0.001 K" max:"1e12 K" default:"290 K" doc:"the noise temperature"`
+	Losses      float64 `unit:"dB" min:"0 dB" max:"300 dB" default:"0 dB" doc:"losses of the wanted signal, other than those due to distance"`
+	Threshold   float64 `unit:"dB" min:"-150 dB" max:"150 dB" optional:"yes" doc:"the minimum signal-to-noise ratio that it needs"`
+	Sensitivity float64 `unit:"W" min:"1e-40 W" optional:"yes" doc:"the minimum received power that it needs without jamming, such as -110 dBm"`
+	Beamwidth   float64 `unit:"deg" above:"0 deg" max:"360 deg" optional:"yes" doc:"the width of the main lobe, used for jamming; by default derived from the gain for a radar, and 360 deg for a radio"`
+	Sidelobes   float64 `unit:"dB" min:"-150 dB" max:"0 dB" default:"-30 dB" doc:"the gain outside the main lobe, relative to the main lobe"`
 }
 
 // waveSettings returns the names of antennaSettings and receiverSettings, except for power.
@@ -73,7 +73,7 @@ func emitters(slot *platform.Slot) *[]*emitter { return platform.Shared[[]*emitt
 func newEmitter(slot *platform.Slot, set antennaSettings, height float64) *emitter {
 	if !slot.Setting("frequency").Exists() {
 		slot.Errorf("add one, as in frequency: 3 GHz",
-			"%s has a power, so it needs a frequency", slot)
+			"%s has a power setting, so it needs a frequency", slot)
 	}
 	needSlant(slot)
 	e := &emitter{
@@ -90,7 +90,7 @@ func newEmitter(slot *platform.Slot, set antennaSettings, height float64) *emitt
 func needSlant(slot *platform.Slot) {
 	if w := slot.World(); w.Space().Spec().Kind == sim.Earth && !w.Slant() {
 		slot.Errorf(`add "ranges: slant" at the top of the scenario`,
-			"waves go along straight lines, but the ranges of this scenario are over the ground")
+			"radio waves travel in straight lines, but this scenario measures ranges over the ground")
 	}
 }
 
@@ -157,7 +157,7 @@ func newAntenna(slot *platform.Slot, set antennaSettings, rx receiverSettings) *
 		warnUnless(slot, false, "add a bandwidth", "noise_figure", "temperature")
 	case sensitive && slot.Setting("threshold").Exists():
 		slot.Setting("threshold").Errorf("remove the threshold, the bandwidth or the sensitivity",
-			"the bandwidth and the sensitivity give the threshold")
+			"the threshold is already determined by the bandwidth and the sensitivity")
 	case sensitive:
 		a.least = rx.Sensitivity / a.noise
 	}
@@ -172,7 +172,7 @@ func (a *antenna) hasThreshold() bool {
 func (a *antenna) needThreshold() {
 	if !a.hasThreshold() && a.bandwidth > 0 {
 		a.slot.Errorf("add a threshold, as in 10 dB, or a sensitivity, as in -110 dBm",
-			"%s does not say how much signal it needs", a.slot)
+			"%s does not specify the minimum signal that it needs", a.slot)
 	}
 }
 

@@ -12,8 +12,8 @@ import (
 )
 
 type dispatcherSettings struct {
-	Task *platform.MessageType       `doc:"the type of message that describes a task; its first position is where the task is"`
-	Cost platform.Formula[candidate] `unit:"own" default:"it.distance" doc:"a number for each free responder: the least gets the task, and one with inf cannot take it"`
+	Task *platform.MessageType       `doc:"the message type that describes a task; its first position field is the task's location"`
+	Cost platform.Formula[candidate] `unit:"own" default:"it.distance" doc:"the cost of each free responder; the lowest cost gets the task, and inf rules a responder out"`
 	lineSettings
 }
 
@@ -29,7 +29,7 @@ type candidate struct {
 type taskNews struct {
 	Task      platform.Message `param:"task" unit:"own" doc:"the task"`
 	Priority  float64          `param:"priority" doc:"its priority"`
-	Responder sim.EntityID     `param:"responder" doc:"the platform that has it, or nobody if refused"`
+	Responder sim.EntityID     `param:"responder" doc:"the platform that the task is assigned to, or nobody if it was refused"`
 	Elapsed   sim.Duration     `param:"elapsed" doc:"the time since the task was added"`
 	Reason    platform.Text    `param:"reason" enum:"full,patience,gone" doc:"why it was refused: the queue was full, its patience ran out, or the dispatcher is gone"`
 }
@@ -82,11 +82,12 @@ type dispatcher struct {
 func dispatcherPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "dispatcher", Author: author, Version: 1,
-		Summary: "queues tasks, and gives each to one responder: the nearest that is free, or the best by a formula",
-		Doc: "Tasks are taken by priority and then in order of arrival; one that no free responder can take is passed over. Of equal " +
-			"responders, the one that has been free longest is chosen. A task goes back to its place in the queue if its responder gives it back " +
-			"or is removed. The capacity is the number of responders that are free or busy. A dispatcher that is not working has none, and assigns nothing. " +
-			"It needs no radio and no range.",
+		Summary: "queues tasks and assigns each to one responder: the nearest free one, or the best according to a formula",
+		Doc: "Tasks are assigned by priority and then in order of arrival. A task that no free responder can take is " +
+			"skipped. If responders tie, the one that has been free longest is chosen. A task returns to its place in the " +
+			"queue if its responder gives it back or is removed. The capacity is the number of responders that are free or " +
+			"busy. A dispatcher that is not working has no capacity and assigns no tasks. A dispatcher needs no radio and " +
+			"has no range limit.",
 		Example: "{is: dispatcher, task: call}",
 	}, installDispatcher)
 }
@@ -98,10 +99,11 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 		state:              platform.DefineState[dispatcherState](slot),
 		dispatching:        dispatchingOf(slot),
 		roll:               slot.Roll(),
-		assigned:           platform.DefineSignal[taskNews](slot, "assigned", "it has given a task to a responder"),
+		assigned:           platform.DefineSignal[taskNews](slot, "assigned", "it has assigned a task to a responder"),
 		finished:           platform.DefineSignal[taskNews](slot, "finished", "a responder has finished a task"),
-		returned:           platform.DefineSignal[taskNews](slot, "returned", "a task has come back unfinished, and waits again"),
-		refused:            platform.DefineSignal[taskNews](slot, "refused", "a task has left the queue without a responder"),
+		returned: platform.DefineSignal[taskNews](slot, "returned",
+			"a task has been returned unfinished, and is back in the queue"),
+		refused: platform.DefineSignal[taskNews](slot, "refused", "a task has left the queue without being assigned"),
 	}
 	d.line = newLine[platform.Message](slot, set.lineSettings, d)
 	d.veto = set.Cost.Veto()
@@ -112,7 +114,7 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 	slot.OnResults(func(f *sim.Final) { d.line.series.warnOfLookahead(f, slot, 1, "") })
 	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { d.mismatches.Delete(p.ID()) })
 	type addition struct {
-		Task platform.Message `param:"task" unit:"own" doc:"the task, made by calling the name of its type"`
+		Task platform.Message `param:"task" unit:"own" doc:"the task, created by calling its message type by name"`
 		terms
 	}
 	add := platform.Command(slot, "add", "adds a task", func(p *platform.Platform, a addition) {

@@ -8,8 +8,8 @@ import (
 )
 
 type responderSettings struct {
-	Task   *platform.MessageType `doc:"the type of the tasks that it takes, which also says who its dispatcher is"`
-	Rating platform.Number       `default:"0" read:"use" doc:"a number for the dispatcher's cost, computed when it becomes free, whenever it turns, and at the steps of its tables"`
+	Task   *platform.MessageType `doc:"the message type of the tasks that it accepts, which also determines its dispatcher"`
+	Rating platform.Number       `default:"0" read:"use" doc:"a number for use in the dispatcher's cost; computed when it becomes free, whenever it turns, and at each step of its tables"`
 }
 
 type responderState struct {
@@ -75,7 +75,8 @@ func dispatchingOf(slot *platform.Slot) *dispatching {
 		task := p.World().Messages()[r.Task]
 		d := all.dispatchers[duty{p.Template(), task}]
 		if d == nil {
-			p.Fail("a responder of %s has joined this platform, which has no dispatcher of the task %s: give join a platform that has one",
+			p.Fail("a responder of %s has joined this platform, which has no dispatcher for the task %s: call join with a "+
+				"platform that has one",
 				p.World().TemplateName(r.Self.Template), task.Name)
 		}
 		d.receive(p, r)
@@ -86,7 +87,7 @@ func dispatchingOf(slot *platform.Slot) *dispatching {
 func (all *dispatching) addDispatcher(d *dispatcher) {
 	key := duty{d.slot.Template(), d.Task}
 	if other := all.dispatchers[key]; other != nil {
-		d.slot.Errorf("remove one, or give it another type of task", "%s already dispatches the task %s", other.slot, d.Task.Name)
+		d.slot.Errorf("remove one, or use a different task type for it", "%s already dispatches the task %s", other.slot, d.Task.Name)
 	}
 	all.dispatchers[key] = d
 	all.desks = append(all.desks, d)
@@ -96,7 +97,8 @@ func (all *dispatching) addDispatcher(d *dispatcher) {
 				return
 			}
 		}
-		d.slot.Errorf("give a platform a part such as {is: responder, task: "+d.Task.Name+"}", "nobody takes the tasks of %s", d.slot)
+		d.slot.Errorf("add a part to a platform, such as {is: responder, task: "+d.Task.Name+"}",
+			"no responder takes the tasks of %s", d.slot)
 	})
 }
 
@@ -116,8 +118,9 @@ func responderPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "responder", Author: author, Version: 1,
 		Summary: "takes tasks from a dispatcher, one at a time",
-		Doc: "It is free while it works and has no task. Switched off, it keeps a task that it has, and gets no further one. It serves the only " +
-			"dispatcher of its type of task; if there can be several, none until it joins one. An order and a report each take a lookahead.",
+		Doc: "A responder is free while it is working and has no task. If it is switched off, it keeps its current task " +
+			"but receives no new ones. If its task type has exactly one dispatcher, it serves that dispatcher. If there " +
+			"can be several, it serves none until it joins one. Orders and reports each take one lookahead to arrive.",
 		Example: "{is: responder, task: call}",
 	}, installResponder)
 }
@@ -128,23 +131,25 @@ func installResponder(slot *platform.Slot, set *responderSettings) {
 		slot:              slot,
 		state:             platform.DefineState[responderState](slot),
 		dispatching:       dispatchingOf(slot),
-		assigned:          platform.DefineSignal[platform.Message](slot, "assigned", "it has been given a task, which is the record"),
+		assigned: platform.DefineSignal[platform.Message](slot, "assigned",
+			"it has been assigned a task; \"it\" is the task"),
 	}
 	platform.Attribute(slot, "busy", "", "whether it has a task",
 		func(p *platform.Platform) bool { return r.state.Of(p).Busy })
-	platform.Attribute(slot, "task", "", "its task, or the last one",
+	platform.Attribute(slot, "task", "", "its current or most recent task",
 		func(p *platform.Platform) platform.Message { return r.state.Of(p).Order.Task })
-	platform.Command(slot, "finish", "ends its task, if it has one",
+	platform.Command(slot, "finish", "finishes its task, if it has one",
 		func(p *platform.Platform, _ sim.None) { r.end(p, true) })
-	platform.Command(slot, "give_back", "returns its task to the queue; switch it off first if it is not to get the task again",
+	platform.Command(slot, "give_back", "returns its task to the queue; switch it off first to avoid getting the same task again",
 		func(p *platform.Platform, _ sim.None) { r.end(p, false) })
-	join := platform.Command(slot, "join", "takes its tasks from the dispatcher of a platform, or of nobody", r.join)
+	join := platform.Command(slot, "join",
+		"takes its tasks from the given platform's dispatcher; with nobody, from no dispatcher", r.join)
 	if set.Task == nil {
 		return
 	}
 	key := duty{slot.Template(), set.Task}
 	if other := r.dispatching.responders[key]; other != nil {
-		slot.Errorf("remove one, or give it another type of task", "%s already takes the task %s", other.slot, set.Task.Name)
+		slot.Errorf("remove one, or use a different task type for it", "%s already takes the task %s", other.slot, set.Task.Name)
 	}
 	r.dispatching.responders[key] = r
 	joins := false
@@ -178,12 +183,13 @@ func (r *responder) findDispatcher(joins bool) {
 	r.desks = desks
 	switch {
 	case len(desks) == 0:
-		r.slot.Errorf("give a platform a part such as {is: dispatcher, task: "+r.Task.Name+"}", "nobody dispatches the task %s", r.Task.Name)
+		r.slot.Errorf("add a part to a platform, such as {is: dispatcher, task: "+r.Task.Name+"}",
+			"there is no dispatcher for the task %s", r.Task.Name)
 	case len(desks) == 1 && desks[0].slot.Single():
 		r.only = desks[0]
 	case !joins:
 		r.slot.Errorf("list one under platforms, or choose one of several, as in {on: start, do: "+r.slot.Name()+".join(north)}",
-			"not exactly one platform dispatches the task %s", r.Task.Name)
+			"there is no unique platform that dispatches the task %s", r.Task.Name)
 	}
 }
 
@@ -192,7 +198,7 @@ func (r *responder) join(p *platform.Platform, a whom) {
 	// input is checked here.
 	isNamed := func(d *dispatcher) bool { return d.roll.Has(p, a.ID) }
 	if p.FromOutside() && a.ID != 0 && !slices.ContainsFunc(r.desks, isNamed) {
-		p.Decline("platform %d has no dispatcher of the task %s", a.ID, r.Task.Name)
+		p.Decline("platform %d has no dispatcher for the task %s", a.ID, r.Task.Name)
 		return
 	}
 	state := r.state.Of(p)

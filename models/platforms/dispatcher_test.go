@@ -111,10 +111,10 @@ func TestFaultsOfDispatchersAreNamed(t *testing.T) {
 		centres          int
 		want             []string
 	}{
-		{"call", "call", "call()", 2, []string{"not exactly one platform dispatches the task call"}},
-		{"call", "other", "call()", 1, []string{"nobody takes the tasks of centre.desk", "nobody dispatches the task other"}},
+		{"call", "call", "call()", 2, []string{"no unique platform that dispatches the task call"}},
+		{"call", "other", "call()", 1, []string{"no responder takes the tasks of centre.desk", "no dispatcher for the task other"}},
 		{"call", "call", "other()", 1, []string{"have the type call, not other", "nobody receives"}},
-		{"call", "cal", "call()", 1, []string{"nobody takes", `did you mean "call"`}},
+		{"call", "cal", "call()", 1, []string{"no responder takes", `did you mean "call"`}},
 	} {
 		platformtest.New(t, platforms.Model(), fmt.Sprintf(`
 end: 1 s

@@ -40,7 +40,7 @@ func TestWhatWouldSilentlyDoNothingGetsAWarning(t *testing.T) {
 func TestHabitsAreAnsweredWithWhatToWrite(t *testing.T) {
 	for rule, want := range map[string]string{
 		"{on: start, do: move.speed = 3 m/s}":             "call set_speed(...) instead",
-		"{on: start, do: self.n += 1}":                    "write n alone",
+		"{on: start, do: self.n += 1}":                    "write n without self",
 		"{on: start, if: gap > 0 m, do: pass}":            "write params.gap",
 		"{every: params.gap, do: pass}":                   "expected a duration, not a length",
 		"{at: 5 m, do: pass}":                             "expected a duration, not a length",

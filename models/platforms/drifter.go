@@ -9,11 +9,11 @@ import (
 )
 
 type drifterSettings struct {
-	Current platform.Number `unit:"m/s" min:"0 m/s" optional:"yes" read:"steps" doc:"the speed of a steady drift, besides that of the weather"`
+	Current platform.Number `unit:"m/s" min:"0 m/s" optional:"yes" read:"steps" doc:"the speed of a steady drift, added to the weather's current"`
 	Toward  platform.Number `unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" read:"steps" doc:"the direction of that drift"`
-	Leeway  platform.Number `min:"0" max:"1" optional:"yes" read:"steps" doc:"the share of the wind that it drifts with, such as 0.03"`
-	Spread  float64         `unit:"m/s" min:"0 m/s" max:"3e8 m/s" optional:"yes" doc:"the greatest speed of a random drift"`
-	Every   sim.Duration    `default:"10 min" min:"1 ms" doc:"how often it draws the random drift, and asks for the weather at its new place"`
+	Leeway  platform.Number `min:"0" max:"1" optional:"yes" read:"steps" doc:"the fraction of the wind velocity added to its drift, such as 0.03"`
+	Spread  float64         `unit:"m/s" min:"0 m/s" max:"3e8 m/s" optional:"yes" doc:"the maximum speed of the random drift"`
+	Every   sim.Duration    `default:"10 min" min:"1 ms" doc:"how often it draws a new random drift and reads the weather at its new position"`
 	Weather string          `optional:"yes" doc:"the weather service, if there are several"`
 }
 
@@ -41,10 +41,10 @@ func drifterPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "drifter", Role: platform.MoverRole, Author: author, Version: 1,
 		Summary: "drifts with the current and the wind",
-		Doc: "Its velocity is the sum of its own current, the current of the weather service if there is one, its leeway " +
-			"times the wind, and a random velocity that is uniform in a disc. After n periods, the last has scattered it " +
-			"along each axis with a standard deviation of spread × every × √n / 2. It cannot be steered, and stands " +
-			"still while it is not working.",
+		Doc: "The drifter's velocity is the sum of its own current, the current of the weather service (if any), its " +
+			"leeway times the wind, and a random velocity drawn uniformly from a disc. After n periods, the random part " +
+			"has displaced it along each axis with a standard deviation of spread × every × √n / 2. It cannot be steered, " +
+			"and stands still while it is not working.",
 		Example: "{is: drifter, current: 0.5 kt, toward: 70 deg}",
 	}, installDrifter)
 }
@@ -61,7 +61,7 @@ func installDrifter(slot *platform.Slot, set *drifterSettings) {
 	case current.Exists() && !toward.Exists():
 		current.Errorf("add one, such as \"toward: 70 deg\"", "the current has no direction")
 	case toward.Exists() && !current.Exists():
-		toward.Errorf("add one, such as \"current: 0.5 kt\"", "there is no current to have this direction")
+		toward.Errorf("add one, such as \"current: 0.5 kt\"", "a direction is set, but there is no current")
 	}
 	find, fastest := platform.Find[platform.Weather], set.Current.Highest()+set.Spread
 	if set.Leeway.Given() {

@@ -10,11 +10,11 @@ import (
 )
 
 type driverSettings struct {
-	Roads   scenario.Node   `names:"service" doc:"the name of a service roads; a file of OpenStreetMap, or of lines; or, with nodes, a table with from, to, length, one_way and speed_limit"`
-	Nodes   scenario.Node   `optional:"yes" doc:"a table of the roads' nodes, with name, and x and y or lat and lon"`
-	For     string          `default:"cars" enum:"cars,bicycles,walking" doc:"which of a map's ways it may use, and by which rules"`
+	Roads   scenario.Node   `names:"service" doc:"the name of a roads service; an OpenStreetMap file or a file of lines; or, with nodes, a table with the columns from, to, length, one_way and speed_limit"`
+	Nodes   scenario.Node   `optional:"yes" doc:"a table of road nodes, with the columns name and either x and y or lat and lon"`
+	For     string          `default:"cars" enum:"cars,bicycles,walking" doc:"the mode of travel, which determines the usable ways of a map and their rules"`
 	Speed   platform.Number `unit:"m/s" above:"0 m/s" read:"steps" doc:"its speed where the road allows it"`
-	Path    string          `default:"fastest" enum:"fastest,shortest" doc:"which way it takes; the fastest is that at its highest speed"`
+	Path    string          `default:"fastest" enum:"fastest,shortest" doc:"which route it takes; the fastest route is computed for its maximum speed"`
 	Terrain string          `optional:"yes" doc:"the terrain on which the roads lie, if there are several"`
 	supplySettings
 }
@@ -57,18 +57,18 @@ type driver struct {
 // tripEnd has the fields of the general mover's arrival, so that rules fit both.
 type tripEnd struct {
 	Target   sim.EntityID `param:"target" doc:"always nobody"`
-	Position sim.Vec      `param:"position" doc:"where it was sent"`
+	Position sim.Vec      `param:"position" doc:"the destination that it was given"`
 }
 
 func driverPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "driver", Role: platform.MoverRole, Author: author, Version: 1,
-		Summary: "moves along a network of roads",
-		Doc: "It goes straight to the nearest point of a road, along the roads to the point nearest to its destination, and straight on " +
-			"to that. It keeps to one-way roads and speed limits. On the roads of a service it queues with the traffic, " +
-			"and elsewhere it is not slowed by others. It stands while it is not working, " +
-			"or while the store that its consumption or drain draws on is empty. " +
-			"With a terrain, the ends of each edge are on the ground.",
+		Summary: "moves along a road network",
+		Doc: "The driver moves in a straight line to the nearest point on a road, follows the roads to the point nearest " +
+			"its destination, and then moves straight to the destination. It obeys one-way restrictions and speed limits. " +
+			"On the roads of a roads service it queues with the traffic; on other roads, other vehicles do not slow it " +
+			"down. It stands still while it is not working, or while the store that supplies its consumption or drain is " +
+			"empty. If there is terrain, both ends of each edge lie on the ground.",
 		Example: "{is: driver, roads: town.geojson, speed: 50 km/h}",
 	}, installDriver)
 }
@@ -76,7 +76,8 @@ func driverPart() platform.Part {
 func installDriver(slot *platform.Slot, set *driverSettings) {
 	d := &driver{slot: slot, speed: set.Speed, state: platform.DefineState[driverState](slot),
 		arrived: platform.DefineSignal[tripEnd](slot, "arrived", "it has reached its destination"),
-		noWay:   platform.DefineSignal[tripEnd](slot, "no_way", "no road leads to its destination, and it has stopped; without a rule for this, the run fails")}
+		noWay: platform.DefineSignal[tripEnd](slot, "no_way",
+			"there is no route to its destination, and it has stopped; the run fails unless a rule handles this event")}
 	d.reached = platform.DefineEvent(slot, "reached", sim.Interaction, func(p *platform.Platform, _ sim.None) {
 		state := d.state.Of(p)
 		state.Reached = sim.Ref{}
@@ -124,11 +125,12 @@ func (d *driver) declareNames() {
 	type place struct {
 		Position sim.Vec `param:"position"`
 	}
-	platform.Attribute(d.slot, "idle", "", "whether it has nowhere to go", func(p *platform.Platform) bool { return len(d.state.Of(p).Legs) == 0 })
+	platform.Attribute(d.slot, "idle", "", "whether it has no destination",
+		func(p *platform.Platform) bool { return len(d.state.Of(p).Legs) == 0 })
 	platform.Attribute(d.slot, "speed", "m/s", "its speed where the road allows it", func(p *platform.Platform) float64 { return d.state.Of(p).Speed })
 	declareTravelled(d.slot, func(p *platform.Platform) *odometer { return &d.state.Of(p).Odometer })
 	platform.Command(d.slot, "go", "drives to a position", func(p *platform.Platform, a place) { d.Go(p, a.Position) })
-	platform.Command(d.slot, "stop", "stops, and forgets its destination", func(p *platform.Platform, _ sim.None) { d.Stop(p) })
+	platform.Command(d.slot, "stop", "stops and clears its destination", func(p *platform.Platform, _ sim.None) { d.Stop(p) })
 }
 
 // ownSpeed draws the speed on first use, since an earlier part may call Go as it starts.
@@ -168,7 +170,7 @@ func (d *driver) Go(p *platform.Platform, target sim.Vec) {
 	to, legs, ok := roads.between(starts, roads.access(target), p.Now())
 	if !ok {
 		if !d.noWay.Heard(p.Template()) {
-			p.Decline("%s finds no way from %s to %s: connect the roads, or add a rule \"on: %s.no_way\"",
+			p.Decline("%s cannot find a route from %s to %s: connect the roads, or add a rule \"on: %s.no_way\"",
 				d.slot, roads.place(p.Position()), roads.place(target), d.slot.Name())
 		}
 		d.noWay.Raise(p, tripEnd{Position: target})

@@ -28,7 +28,7 @@ func readRoads(slot *platform.Slot, set *driverSettings, terrain platform.Terrai
 	case !set.Roads.Exists():
 		return nil
 	case isShared:
-		warnOfUnused(slot, "the roads are those of the service "+set.Roads.Text(), "nodes", "for")
+		warnOfUnused(slot, "the roads come from the service "+set.Roads.Text(), "nodes", "for")
 		return shared.forDrivers(set.Roads)
 	case hasEarlierRoads(slot):
 		return readEarlierRoads(slot, set, terrain)
@@ -89,7 +89,7 @@ func (m *roadMap) forDrivers(node scenario.Node) *roadMap {
 	for i, e := range edges {
 		if parts[e.From] != parts[first] && !m.streets.link(i).Island {
 			node.Warnf("roads join only where they share a vertex or a node",
-				"the roads are not all connected: none leads from %s to %s",
+				"the roads are not all connected: there is no route from %s to %s",
 				m.place(m.net.Position(first)), m.place(m.net.Position(e.From)))
 			break
 		}

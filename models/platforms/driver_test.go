@@ -60,7 +60,8 @@ func TestADriverKeepsToRoadsAndTheirRules(t *testing.T) {
 
 func TestADriverWithoutAWaySaysSo(t *testing.T) {
 	c := roadTrip(t, "", "[0 m, 0 m]", "[0 m, 9 km]", "")
-	if got := strings.Join(c.Load().Warnings, "\n"); !strings.Contains(got, "none leads from {x: 0 m, y: 0 m} to {x: 0 m, y: 9000 m}") {
+	got := strings.Join(c.Load().Warnings, "\n")
+	if !strings.Contains(got, "there is no route from {x: 0 m, y: 0 m} to {x: 0 m, y: 9000 m}") {
 		t.Errorf("warnings: %s", got)
 	}
 	if _, err := c.Try(node.Options{Regions: 1, Workers: 1}); err == nil || !strings.Contains(err.Error(), `add a rule "on: move.no_way"`) {

@@ -164,7 +164,7 @@ func (e *effector) findReceivers() {
 			}
 		}
 		if len(names) > 1 {
-			e.slot.Setting("gives").Errorf("name one with \"into: NAME\"", "%s has several stores for it: %s",
+			e.slot.Setting("gives").Errorf("choose one with \"into: NAME\"", "%s has several matching stores: %s",
 				w.TemplateName(guest.Template()), strings.Join(names, ", "))
 		}
 	})
@@ -173,7 +173,8 @@ func (e *effector) findReceivers() {
 			if e.Into != "" {
 				at, what = "into", fmt.Sprintf("store %q", e.Into)
 			}
-			e.slot.Setting(at).Errorf("give them one, or correct into or targets", "none of its targets has a %s of the same unit", what)
+			e.slot.Setting(at).Errorf("add one to the targets, or correct \"into\" or \"targets\"",
+				"none of its targets has a %s with the same unit", what)
 		}
 	})
 }

@@ -11,26 +11,26 @@ import (
 )
 
 type effectorSettings struct {
-	Reach   platform.Number                    `unit:"m" above:"0 m" read:"use" doc:"how near the target must be when a use starts, altitude included"`
+	Reach   platform.Number                    `unit:"m" above:"0 m" read:"use" doc:"the maximum distance to the target when a use starts, including altitude"`
 	Takes   platform.Formula[platform.Contact] `unit:"s" min:"0 s" default:"0 s" doc:"how long a use on the target \"it\" lasts; at least two lookaheads, or four if it is exclusive"`
-	Stay    bool                               `default:"false" doc:"whether the target must be in reach at the end too"`
-	Effect  string                             `optional:"yes" names:"event" doc:"the name of the event at the target; by default that of the part"`
+	Stay    bool                               `default:"false" doc:"whether the target must still be within reach at the end"`
+	Effect  string                             `optional:"yes" names:"event" doc:"the name of the event raised on the target; defaults to the part's name"`
 	Targets platform.Selection                 `optional:"yes" doc:"the templates, sides, groups and relations that it can act on; all by default"`
 
-	Removes bool                               `default:"false" doc:"whether it takes the target out of the run"`
-	Damage  platform.Formula[platform.Contact] `min:"0" optional:"yes" doc:"the strength that it takes from the target, which is \"it\""`
-	Gives   platform.Number                    `unit:"own" min:"0" optional:"yes" read:"use" doc:"the most that it hands over from its store to that of the target"`
-	Into    string                             `optional:"yes" names:"part" doc:"the target's store that receives it; by default the only one of that unit"`
+	Removes bool                               `default:"false" doc:"whether it removes the target from the run"`
+	Damage  platform.Formula[platform.Contact] `min:"0" optional:"yes" doc:"how much it reduces the strength of the target, which is \"it\""`
+	Gives   platform.Number                    `unit:"own" min:"0" optional:"yes" read:"use" doc:"the maximum amount that it transfers from its store to the target's store"`
+	Into    string                             `optional:"yes" names:"part" doc:"the target's store that receives the amount; defaults to the only store with that unit"`
 
-	Store string        `optional:"yes" doc:"the store for uses and gives, if there are several"`
-	Uses  scenario.Node `optional:"yes" read:"use" doc:"what a use takes from that store, such as ammunition"`
+	Store string        `optional:"yes" doc:"the store for \"uses\" and \"gives\", if there are several"`
+	Uses  scenario.Node `optional:"yes" read:"use" doc:"the amount that each use takes from that store, such as ammunition"`
 
-	Exclusive   bool                               `optional:"yes" doc:"whether only one at a time can work on a target with this effect; by default if it removes"`
-	Probability platform.Formula[platform.Contact] `min:"0" max:"1" optional:"yes" doc:"the chance of success; \"it\" is the target. Without it, an outcome service decides, if there is one"`
-	Outcome     string                             `optional:"yes" doc:"that service, if there are several"`
+	Exclusive   bool                               `optional:"yes" doc:"whether only one effector at a time can apply this effect to a target; true by default if \"removes\" is set"`
+	Probability platform.Formula[platform.Contact] `min:"0" max:"1" optional:"yes" doc:"the probability of success; \"it\" is the target. If omitted, the outcome service decides, if there is one"`
+	Outcome     string                             `optional:"yes" doc:"the outcome service, if there are several"`
 
-	Every platform.Number `unit:"s" min:"0 s" optional:"yes" read:"wait" doc:"the period at which it uses itself on one of its targets in reach, unless it is busy"`
-	Pick  string          `enum:"nearest,random" default:"nearest" doc:"which of them it takes; if it is exclusive, nearest passes over those that are taken"`
+	Every platform.Number `unit:"s" min:"0 s" optional:"yes" read:"wait" doc:"the interval at which it automatically acts on a target within reach, unless it is busy"`
+	Pick  string          `enum:"nearest,random" default:"nearest" doc:"which target it chooses; if it is exclusive, nearest skips targets that are already claimed"`
 }
 
 // effector is one slot of that part. effector_use.go has the course of a use, and effect.go what
@@ -70,34 +70,37 @@ type effector struct {
 
 type effectDone struct {
 	Target sim.EntityID `param:"target" doc:"the platform that it has acted on"`
-	Amount float64      `param:"amount" unit:"own" doc:"the strength that it has taken or removed, or what it has handed over"`
+	Amount float64      `param:"amount" unit:"own" doc:"the strength that it destroyed or removed, or the amount that it transferred"`
 }
 
 type effectMissed struct {
-	Target sim.EntityID  `param:"target" doc:"the platform that it was to act on"`
-	Reason platform.Text `param:"reason" enum:"busy,stopped,empty,unfit,out_of_reach,gone,taken,chance" doc:"stopped is also a part that is not working, empty is its store, unfit is none of its targets or one without a store to fill, gone is also dormant, and taken is by another effector"`
+	Target sim.EntityID  `param:"target" doc:"the intended target"`
+	Reason platform.Text `param:"reason" enum:"busy,stopped,empty,unfit,out_of_reach,gone,taken,chance" doc:"why it missed: stopped includes a part that is not working; empty means that its store is empty; unfit means that the platform is not among its targets or has no store to fill; gone includes dormant; taken means claimed by another effector"`
 }
 
 type effectFelt struct {
-	By       sim.EntityID      `param:"by" doc:"the platform that has acted"`
+	By       sim.EntityID      `param:"by" doc:"the platform that acted on it"`
 	Template platform.Template `param:"template" doc:"its template"`
 	Side     platform.Side     `param:"side" doc:"its side"`
-	Amount   float64           `param:"amount" unit:"own" doc:"the strength that was taken or removed, or what was handed over"`
+	Amount   float64           `param:"amount" unit:"own" doc:"the strength that was destroyed or removed, or the amount that was transferred"`
 }
 
 func effectorPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "effector", Author: author, Version: 1,
 		Summary: "acts on another platform: rescues, destroys, damages or refuels it",
-		Doc: "A use ends with done, when its time is over, or with missed. Reach, chance and damage are computed when it starts. " +
-			"One lookahead before done, the target gets the event that effect names, and what one of removes, damage and gives says. " +
-			"Damage from many adds up, and a target whose strength is used up is removed. " +
-			"An exclusive use first claims its target: of simultaneous claims one wins by lot, and others miss until that use has ended. " +
-			"With every and pick: nearest, the loser claims the next nearest at once, and misses only if all are taken. " +
-			"Each claim lasts two lookaheads, which count towards takes. Effectors on different platforms share out their targets " +
-			"only if they are exclusive and have the same effect. " +
-			"A use stops if the part ceases to work, except in its last two lookaheads. " +
-			"The share from an outcome service scales damage and gives, and is the chance of any other effect.",
+		Doc: "Each use ends with the done event when its time is up, or with the missed event. Reach, probability and " +
+			"damage are computed when the use starts. One lookahead before done, the target receives the event named by " +
+			"\"effect\", and whichever of \"removes\", \"damage\" and \"gives\" is set is applied. Damage from several " +
+			"effectors adds up, and a target with no strength left is removed. A use is aborted if the part stops working, " +
+			"except during the last two lookaheads of the use.\n\n" +
+			"An exclusive use first claims its target. If several claims are simultaneous, a random one wins, and other " +
+			"uses miss until the winning use has ended. With \"every\" and \"pick: nearest\", the loser immediately claims " +
+			"the next nearest target, and misses only if all targets are taken. Each claim takes two lookaheads, which " +
+			"count towards \"takes\". Effectors on different platforms divide the targets among themselves only if they " +
+			"are exclusive and have the same effect.\n\n" +
+			"The share returned by an outcome service scales \"damage\" and \"gives\". For any other effect, it is the " +
+			"probability that the effect occurs.",
 		Example: "{is: effector, reach: 30 m, takes: 4 min, effect: rescued, removes: true}",
 	}, installEffector)
 }
@@ -153,16 +156,16 @@ func (e *effector) declareNames() {
 		Target sim.EntityID `param:"target"`
 	}
 	slot := e.slot
-	e.done = platform.DefineSignal[effectDone](slot, "done", "a use has had its effect")
-	e.missed = platform.DefineSignal[effectMissed](slot, "missed", "a use has had no effect")
+	e.done = platform.DefineSignal[effectDone](slot, "done", "a use has succeeded")
+	e.missed = platform.DefineSignal[effectMissed](slot, "missed", "a use has ended without effect")
 	e.felt = platform.DefineCommonSignal[effectFelt](slot, e.Effect, "an effector has acted on the platform")
 	for i := range e.reasons {
 		e.reasons[i] = slot.World().Text(missReason(i).String())
 	}
-	platform.Command(slot, "use", "starts to act on a platform", func(p *platform.Platform, a target) { e.use(p, a.Target) })
-	platform.Command(slot, "stop", "gives up the use", e.stop)
-	platform.Attribute(slot, "busy", "", "whether a use is going on", e.busy)
-	platform.Attribute(slot, "target", "", "the target of that use, or nobody",
+	platform.Command(slot, "use", "starts acting on a platform", func(p *platform.Platform, a target) { e.use(p, a.Target) })
+	platform.Command(slot, "stop", "aborts the current use", e.stop)
+	platform.Attribute(slot, "busy", "", "whether a use is in progress", e.busy)
+	platform.Attribute(slot, "target", "", "the target of the current use, or nobody",
 		func(p *platform.Platform) sim.EntityID { return e.state.Of(p).Target })
 }
 
@@ -175,13 +178,13 @@ func (e *effector) checkSettings() {
 		e.slot.Setting(actions[1]).Key().Errorf("keep one", "an effector cannot have both %s and %s", actions[0], actions[1])
 	}
 	if written("effect") && !token.IsIdentifier(e.Effect) && !token.IsKeyword(e.Effect) {
-		e.slot.Setting("effect").Errorf("use letters, digits and _", "%q cannot name an event", e.Effect)
+		e.slot.Setting("effect").Errorf("use letters, digits and _", "%q is not a valid event name", e.Effect)
 	}
 	if written("probability") && written("outcome") {
 		e.slot.Setting("outcome").Key().Errorf("keep one", "an effector cannot have both probability and outcome")
 	}
 	if written("every") && !written("targets") {
-		e.slot.Setting("every").Key().Errorf("add, for example, \"targets: hostile\"", "it does not say what to act on")
+		e.slot.Setting("every").Key().Errorf("add, for example, \"targets: hostile\"", "this setting needs targets to act on")
 	}
 	if _, most := e.Every.Range(); e.Every.Given() && most == 0 {
 		e.slot.Setting("every").Errorf("", "expected more than 0 s")
@@ -201,8 +204,8 @@ func (e *effector) checkSettings() {
 func (e *effector) checkTargets(target platform.Template, height, _ float64) {
 	all, name := platform.Shared[effects](e.slot), e.slot.World().TemplateName(target)
 	if _, reach := e.Reach.Range(); height > reach {
-		e.slot.Setting("reach").Warnf("raise it, or narrow targets", "the altitudes that the scenario gives %s and %s differ by "+
-			"a height of at least %.7g m, which is more than the reach of %.7g m", e.slot, name, height, reach)
+		e.slot.Setting("reach").Warnf("increase it, or restrict the targets", "the scenario's altitudes for %s and %s differ by a "+
+			"height of at least %.7g m, which is more than the reach of %.7g m", e.slot, name, height, reach)
 	}
 	if !e.seeks() || !e.Removes {
 		return
@@ -234,7 +237,8 @@ func (e *effector) findStores() {
 	switch {
 	case !e.Gives.Given():
 	case e.slot.Unit() != e.store.Unit():
-		e.slot.Setting("gives").Errorf("write it in a unit like that of the store's capacity", "the store holds another quantity")
+		e.slot.Setting("gives").Errorf("use a unit that is compatible with the store's capacity",
+			"the store holds a different kind of quantity")
 	default:
 		e.findReceivers()
 	}

@@ -8,9 +8,9 @@ import (
 )
 
 type failureSettings struct {
-	After  platform.Number `unit:"s" min:"0 s" read:"wait" doc:"the time from the start or a repair to the next failure"`
-	Repair platform.Number `unit:"s" above:"0 s" optional:"yes" read:"wait" doc:"the time from a failure to its repair; by default there is none"`
-	Parts  []string        `optional:"yes" doc:"the parts that fail together; by default all but those of this kind"`
+	After  platform.Number `unit:"s" min:"0 s" read:"wait" doc:"the time to the next failure, from the start or from a repair"`
+	Repair platform.Number `unit:"s" above:"0 s" optional:"yes" read:"wait" doc:"the time from a failure to its repair; by default there is no repair"`
+	Parts  []string        `optional:"yes" doc:"the parts that fail together; by default all except failure parts"`
 }
 
 type failureState struct {
@@ -39,11 +39,11 @@ type failure struct {
 func failurePart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "failure", Author: author, Version: 1,
-		Summary: "makes other parts fail after a time, and repairs them after another",
-		Doc: "Both times are drawn anew each time. An exponential one is also drawn anew when its mean steps, so that " +
-			"the rate follows a table. The parts raise their events failed and repaired. A part that several " +
-			"failures name is repaired when none of them is down. The clock stands still while the failure itself is not working: " +
-			"switch it off for the time in which nothing wears.",
+		Summary: "makes other parts fail after a given time, and repairs them after a repair time",
+		Doc: "Both times are drawn again for each failure. An exponential time is also redrawn when its mean changes in a " +
+			"step, so that the rate can follow a table. The affected parts raise their failed and repaired events. A part " +
+			"that is listed by several failure parts is repaired once none of them is down. The clock pauses while the " +
+			"failure part itself is not working, so switch it off during periods without wear.",
 		Example: "{is: failure, after: exponential(100 h), repair: 2 h}",
 	}, installFailure)
 }
@@ -51,7 +51,7 @@ func failurePart() platform.Part {
 func installFailure(slot *platform.Slot, set *failureSettings) {
 	f := &failure{slot: slot, set: set, state: platform.DefineState[failureState](slot), parts: slot.Parts("parts"),
 		down: platform.DefineSignal[sim.None](slot, "down", "it has made its parts fail"),
-		up:   platform.DefineSignal[sim.None](slot, "up", "the repair is done")}
+		up:   platform.DefineSignal[sim.None](slot, "up", "the repair is complete")}
 	if !slot.Setting("parts").Exists() {
 		f.parts = slices.DeleteFunc(f.parts, func(o *platform.Slot) bool { return o.About().Name == slot.About().Name })
 	}
@@ -98,19 +98,24 @@ func (f *failure) declareNames() {
 	platform.Attribute(f.slot, "down", "", "whether it has made its parts fail and has not repaired them", func(p *platform.Platform) bool {
 		return f.state.Of(p).Down
 	})
-	platform.Attribute(f.slot, "failures", "", "how often it has gone down", func(p *platform.Platform) int { return f.state.Of(p).Failures })
-	platform.Attribute(f.slot, "downtime", "", "how long it has been down in all", f.downtime).Linear(func(p *platform.Platform) float64 {
+	platform.Attribute(f.slot, "failures", "", "the number of failures so far",
+		func(p *platform.Platform) int { return f.state.Of(p).Failures })
+	platform.Attribute(f.slot, "downtime", "",
+		"the total time that it has been down", f.downtime).Linear(func(p *platform.Platform) float64 {
 		if f.state.Of(p).Down {
 			return 1
 		}
 		return 0
 	})
-	platform.Attribute(f.slot, "availability", "", "the share of the time since the platform's start in which it was not down",
+	platform.Attribute(f.slot, "availability", "",
+		"the fraction of the time since the platform started during which it was not down",
 		func(p *platform.Platform) float64 {
 			return 1 - float64(f.downtime(p))/float64(max(p.Now().Sub(f.state.Of(p).Started), 1))
 		}).Drifts()
-	platform.Command(f.slot, "cause", "makes its parts fail at once, unless it is down", func(p *platform.Platform, _ sim.None) { f.setDown(p, true) })
-	platform.Command(f.slot, "mend", "repairs them at once, if it is down", func(p *platform.Platform, _ sim.None) { f.setDown(p, false) })
+	platform.Command(f.slot, "cause", "makes its parts fail immediately, unless it is already down",
+		func(p *platform.Platform, _ sim.None) { f.setDown(p, true) })
+	platform.Command(f.slot, "mend", "repairs its parts immediately, if it is down",
+		func(p *platform.Platform, _ sim.None) { f.setDown(p, false) })
 }
 
 func (f *failure) downtime(p *platform.Platform) sim.Duration {

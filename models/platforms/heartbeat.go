@@ -32,14 +32,14 @@ type heartbeats struct{ sent, watched bool }
 type heartbeatSettings struct {
 	Every platform.Number `unit:"s" above:"0 s" read:"start" doc:"the time between beats"`
 	First platform.Number `unit:"s" min:"0 s" default:"0 s" read:"start" doc:"the time from the platform's start to the first beat"`
-	Radio string          `optional:"yes" doc:"the radio that sends them, if there are several"`
+	Radio string          `optional:"yes" doc:"the radio that sends the beats, if there are several"`
 }
 
 func heartbeatPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "heartbeat", Author: author, Version: 1,
-		Summary: "tells monitors by radio, every so often, that its platform is alive",
-		Doc:     "Beats are left out while it or its radio is not working, and keep their rhythm.",
+		Summary: "periodically signals to monitors by radio that its platform is alive",
+		Doc:     "Beats are skipped while the part or its radio is not working. Later beats stay on the original schedule.",
 		Example: "{is: heartbeat, every: 1 s}",
 	}, installHeartbeat)
 }
@@ -65,18 +65,18 @@ func installHeartbeat(slot *platform.Slot, set *heartbeatSettings) {
 	slot.OnStart(func(p *platform.Platform) { await(p, set.First.Duration(p), max(set.Every.Duration(p), 1)) })
 	slot.Later(func() {
 		if !all.watched {
-			slot.Errorf("give another platform a radio and a monitor", "nobody receives these heartbeats")
+			slot.Errorf("add a radio and a monitor to another platform", "no monitor receives these heartbeats")
 		}
 	})
 	if r, builtIn := through.(*radio); builtIn {
-		r.needsListener(kind, "put the radio of a monitor on it", slot.Errorf)
+		r.needsListener(kind, "put a monitor's radio on that network", slot.Errorf)
 	}
 }
 
 type monitorSettings struct {
-	Missed int          `min:"1" max:"1000000" default:"3" doc:"how many beats in a row must be missing"`
-	Grace  sim.Duration `min:"0 s" default:"0 s" doc:"how much longer it waits for the last of those, if delays vary"`
-	Radio  string       `optional:"yes" doc:"the radio that receives them, if there are several"`
+	Missed int          `min:"1" max:"1000000" default:"3" doc:"the number of consecutive missed beats after which a platform is lost"`
+	Grace  sim.Duration `min:"0 s" default:"0 s" doc:"the extra time to wait for the last of those beats, if delays vary"`
+	Radio  string       `optional:"yes" doc:"the radio that receives the beats, if there are several"`
 }
 
 // monitored is a platform whose heartbeat a monitor has heard.
@@ -113,10 +113,11 @@ type monitor struct {
 func monitorPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "monitor", Author: author, Version: 1,
-		Summary: "notices when the heartbeats of a platform stop, and when they return",
-		Doc: "It watches each platform from the first beat that its radio receives. A platform is lost at the time when the last of " +
-			"the missed beats should have arrived. While the monitor is not working it hears nothing and loses nobody; " +
-			"afterwards it counts anew. If only its radio is not working, it loses all.",
+		Summary: "detects when a platform's heartbeats stop, and when they resume",
+		Doc: "The monitor watches each platform from the first beat that its radio receives. A platform is lost at the " +
+			"time when the last missed beat should have arrived. While the monitor is not working, it receives no beats " +
+			"and loses no platforms; afterwards, it restarts the count. If only its radio is not working, it loses all " +
+			"platforms.",
 		Example: "{is: monitor, missed: 3}",
 	}, installMonitor)
 }
@@ -124,7 +125,7 @@ func monitorPart() platform.Part {
 func installMonitor(slot *platform.Slot, set *monitorSettings) {
 	m := &monitor{slot: slot, set: set, state: platform.DefineState[monitorState](slot),
 		found: platform.DefineSignal[monitored](slot, "found", "it has heard a platform for the first time"),
-		lost:  platform.DefineSignal[monitored](slot, "lost", "the beats of a platform are missing"),
+		lost:  platform.DefineSignal[monitored](slot, "lost", "a platform's beats have stopped arriving"),
 		back:  platform.DefineSignal[monitored](slot, "back", "it has heard a platform that was lost")}
 	// A check comes after a beat that arrives at the same time.
 	m.check = platform.DefineEvent(slot, "check", sim.State, m.checkOn)
@@ -135,7 +136,7 @@ func installMonitor(slot *platform.Slot, set *monitorSettings) {
 	}
 	slot.Later(func() {
 		if !all.sent {
-			slot.Errorf("give another platform a radio and a heartbeat", "nobody sends heartbeats")
+			slot.Errorf("add a radio and a heartbeat to another platform", "no platform sends heartbeats")
 		}
 	})
 	slot.OnSwitch(func(p *platform.Platform, _ bool) {
@@ -144,9 +145,11 @@ func installMonitor(slot *platform.Slot, set *monitorSettings) {
 			o.Due = p.Now().Add(o.Patience)
 		}
 	})
-	platform.Attribute(slot, "platforms", "", "all that it has ever heard", func(p *platform.Platform) []monitored { return m.state.Of(p).Platforms })
-	platform.Attribute(slot, "missing", "", "how many of them are lost", func(p *platform.Platform) int { return m.state.Of(p).Lost })
-	platform.Attribute(slot, "alive", "", "how many of them are not", func(p *platform.Platform) int {
+	platform.Attribute(slot, "platforms", "", "all platforms that it has ever heard",
+		func(p *platform.Platform) []monitored { return m.state.Of(p).Platforms })
+	platform.Attribute(slot, "missing", "", "the number of those platforms that are lost",
+		func(p *platform.Platform) int { return m.state.Of(p).Lost })
+	platform.Attribute(slot, "alive", "", "the number of those platforms that are not lost", func(p *platform.Platform) int {
 		return len(m.state.Of(p).Platforms) - m.state.Of(p).Lost
 	})
 	platform.Function(slot, "hears", "", "whether it has heard a platform and has not lost it", func(p *platform.Platform, a whom) bool {

@@ -83,9 +83,10 @@ platforms: [{template: base}, {template: agent, name: weak}, {template: agent}]
 func TestHeartbeatsNeedARadioAndAListener(t *testing.T) {
 	for _, c := range [][3]string{
 		{"{beat: {is: heartbeat, every: 1 s}}", "{link: radio, watch: monitor}", "agent.beat needs a radio"},
-		{"{link: radio, beat: {is: heartbeat, every: 1 s}}", "{link: radio}", "nobody receives these heartbeats"},
-		{"{link: radio}", "{link: radio, watch: monitor}", "nobody sends heartbeats"},
-		{"{link: {is: radio, network: red}, beat: {is: heartbeat, every: 1 s}}", "{link: radio, watch: monitor}", "nobody on the network red"},
+		{"{link: radio, beat: {is: heartbeat, every: 1 s}}", "{link: radio}", "no monitor receives these heartbeats"},
+		{"{link: radio}", "{link: radio, watch: monitor}", "no platform sends heartbeats"},
+		{"{link: {is: radio, network: red}, beat: {is: heartbeat, every: 1 s}}", "{link: radio, watch: monitor}",
+			"no radio on the network red"},
 	} {
 		platformtest.New(t, platforms.Model(), "end: 1 min\ntemplates: {agent: {parts: "+c[0]+"}, base: {parts: "+c[1]+"}}\n"+
 			"platforms: [{template: agent}, {template: base}]").Refused(c[2])

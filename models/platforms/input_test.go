@@ -128,7 +128,7 @@ func TestMistakesInAcceptsHavePlacesAndHints(t *testing.T) {
 		{"max: 50 m/s, ", "", "the greatest speed of set_speed must be known"},
 		{"default: 20 m/s", "default: 60 m/s", "60 m/s is out of range"},
 		{"word: {values: [hurry, rest]}, ", "", "the texts that word can be must be known"},
-		{"about: platform", "about: platform, time: time", "another column called time"},
+		{"about: platform", "about: platform, time: time", "already has a column named time"},
 		{"  float: {}", "  float: {accepts: [order], extends: []}", "the texts that word can be"},
 		{"  float: {}", "  float: {rules: [{on: outside.order, do: remove()}]}", `add "accepts: [order]" to it`},
 		{"  float: {}", "  float: {accepts: [m.go], parts: {m: {is: machine, states: [x]}}}\n  raft: {accepts: [m.go], parts: {m: {is: mover, speed: 1 kt}}}",

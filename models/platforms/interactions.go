@@ -29,7 +29,7 @@ func interactionsService() platform.Part {
 		Author:  author,
 		Version: 1,
 		Example: "{is: interactions, kinds: [told, affected]}",
-		Summary: "writes the table interactions: who detected, lost, told and affected whom",
+		Summary: "writes the interactions table, which records who detected, lost, sent messages to and affected whom",
 	}, installInteractions)
 }
 

@@ -12,13 +12,13 @@ import (
 )
 
 type kalmanSettings struct {
-	Sensors      []string     `optional:"yes" doc:"the sensors that it uses; by default all of its platform that scan"`
-	MaxSpeed     float64      `param:"max_speed" unit:"m/s" above:"0 m/s" max:"1e5 m/s" doc:"the highest speed that it expects; a new track's velocity is 0, with half of this as the standard deviation on each axis"`
-	ProcessNoise float64      `param:"process_noise" unit:"m2/s3" default:"1 m2/s3" min:"0 m2/s3" max:"1e9 m2/s3" doc:"how fast the variance of a target's velocity grows on each axis; more follows turns, less smooths errors"`
-	Gate         float64      `default:"0.999" above:"0" max:"0.999999999999" doc:"the probability that the gate of a track holds its target's plot"`
-	Confirm      int          `default:"3" min:"1" max:"64" doc:"the plots that confirm a track"`
-	OutOf        int          `param:"out_of" min:"1" max:"64" optional:"yes" doc:"the first scans of a track that must bring those plots; one more than confirm by default"`
-	LoseAfter    int          `param:"lose_after" default:"4" min:"1" max:"64" doc:"the scans in a row without a plot that drop a confirmed track"`
+	Sensors      []string     `optional:"yes" doc:"the sensors that it uses; by default all scanning sensors on its platform"`
+	MaxSpeed     float64      `param:"max_speed" unit:"m/s" above:"0 m/s" max:"1e5 m/s" doc:"the maximum expected speed; a new track has velocity 0, with a standard deviation of half this value on each axis"`
+	ProcessNoise float64      `param:"process_noise" unit:"m2/s3" default:"1 m2/s3" min:"0 m2/s3" max:"1e9 m2/s3" doc:"how fast the variance of a target's velocity grows on each axis; higher values follow turns, lower values smooth errors"`
+	Gate         float64      `default:"0.999" above:"0" max:"0.999999999999" doc:"the probability that a track's gate contains its target's plot"`
+	Confirm      int          `default:"3" min:"1" max:"64" doc:"the number of plots needed to confirm a track"`
+	OutOf        int          `param:"out_of" min:"1" max:"64" optional:"yes" doc:"the number of initial scans within which a track must get those plots; confirm + 1 by default"`
+	LoseAfter    int          `param:"lose_after" default:"4" min:"1" max:"64" doc:"the number of consecutive scans without a plot after which a confirmed track is dropped"`
 	Timeout      sim.Duration `default:"1 min" above:"0 s" doc:"the time after its last plot at which any track is dropped"`
 }
 
@@ -66,12 +66,15 @@ type kalman struct {
 func kalmanPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "kalman", Author: author, Version: 1,
-		Summary: "keeps tracks from noisy plots and false alarms, and can mistake one target for another",
-		Doc: "It sees only the positions that scanning sensors measure. Each track is a Kalman filter of a level motion with a constant velocity. " +
-			"A scan's plots go to the tracks in whose gates they are, the nearest pairs first, and confirmed tracks before others. Each other plot starts a tentative track. " +
-			"A scan counts as a miss only if its sensor covers the track, or faces it and gave its last plot. Rules see only confirmed tracks. A tracker that stops working drops all tracks.\n\n" +
-			"What a track does not know is unknown: known(it.speed) is false, and a table has an empty cell. " +
-			"Where a platform is expected, a track stands for its truth.",
+		Summary: "maintains tracks from noisy plots and false alarms, and can mistake one target for another",
+		Doc: "This tracker sees only the positions measured by scanning sensors. Each track is a Kalman filter that " +
+			"assumes horizontal motion at constant velocity. The plots of a scan are assigned to the tracks whose gates " +
+			"contain them, nearest pairs first, and confirmed tracks before tentative ones. Each remaining plot starts a " +
+			"tentative track. A scan counts as a miss only if its sensor covers the track, or if it faces the track and " +
+			"supplied the track's last plot. Rules see only confirmed tracks. A tracker that stops working drops all " +
+			"tracks.\n\n" +
+			"Values that a track has no information about are unknown: for example, known(it.speed) is false, and the cell " +
+			"in a table is empty. Where a platform is expected, a track is replaced by its truth field.",
 		Example: "{is: kalman, max_speed: 300 m/s, process_noise: 10 m2/s3, confirm: 3, out_of: 4}",
 	}, installKalman)
 }
@@ -83,14 +86,15 @@ func installKalman(slot *platform.Slot, set *kalmanSettings) {
 		geometry:       geometryOf(slot.World()),
 		slot:           slot,
 		state:          platform.DefineState[kalmanState](slot),
-		confirmed:      platform.DefineSignal[plotTrack](slot, "confirmed", "a track has had enough plots, and has got its number"),
-		updated:        platform.DefineSignal[plotTrack](slot, "updated", "a confirmed track has had another plot"),
-		dropped:        platform.DefineSignal[plotTrack](slot, "dropped", "a confirmed track has ended"),
-		gateSize:       -2 * fp.Log(1-set.Gate),
+		confirmed: platform.DefineSignal[plotTrack](slot, "confirmed",
+			"a track has received enough plots, and has been assigned its number"),
+		updated:  platform.DefineSignal[plotTrack](slot, "updated", "a confirmed track has received another plot"),
+		dropped:  platform.DefineSignal[plotTrack](slot, "dropped", "a confirmed track has ended"),
+		gateSize: -2 * fp.Log(1-set.Gate),
 	}
 	set.OutOf = cmp.Or(set.OutOf, set.Confirm+1)
 	if set.OutOf < set.Confirm {
-		slot.Setting("out_of").Errorf("raise it, or lower confirm", "%d scans cannot bring %d plots", set.OutOf, set.Confirm)
+		slot.Setting("out_of").Errorf("increase it, or reduce confirm", "%d scans cannot produce %d plots", set.OutOf, set.Confirm)
 	}
 	// The priority sim.State lets a scan at the instant of the timeout come first.
 	k.expiry = platform.DefineEvent(slot, "expiry", sim.State, func(p *platform.Platform, _ sim.None) {
@@ -120,7 +124,7 @@ func (k *kalman) listenToSensors() {
 	if len(all) == 0 && !named.Exists() {
 		k.slot.Lacks(platform.SensorRole)
 	} else if noneScans || namesUnusable {
-		named.Errorf("give each a period, as in every: 5 s, and name each once", "%s needs sensors that scan", k.slot)
+		named.Errorf("set a period for each sensor, as in every: 5 s, and list each only once", "%s needs sensors that scan", k.slot)
 	}
 }
 

@@ -11,28 +11,28 @@ import (
 
 // trackFacts holds the properties of a Kalman track other than its estimate.
 type trackFacts struct {
-	Number    int               `param:"number" doc:"counts from 1, in the order in which the tracker confirms tracks"`
-	Hits      int               `param:"hits" doc:"how many plots it has had"`
-	Began     sim.Time          `param:"began" doc:"the time of the first"`
-	Time      sim.Time          `param:"time" doc:"the time of the last"`
+	Number    int               `param:"number" doc:"the track number, counted from 1 in order of confirmation"`
+	Hits      int               `param:"hits" doc:"the number of plots that it has received"`
+	Began     sim.Time          `param:"began" doc:"the time of the first plot"`
+	Time      sim.Time          `param:"time" doc:"the time of the last plot"`
 	Side      platform.Side     `param:"side" doc:"unknown until a rule calls identify"`
 	Template  platform.Template `param:"template" doc:"unknown until a rule calls identify"`
-	Truth     sim.EntityID      `param:"truth" doc:"for scoring: the platform behind its last plot, or nobody if that was a false alarm"`
-	TrueError float64           `param:"true_error" unit:"m" doc:"for scoring: how far it was from the truth after that plot, without altitude"`
-	TrueNEES  float64           `param:"true_nees" doc:"for scoring: its squared error of position and velocity then, in units of its covariance; the mean is 4 if the filter fits"`
+	Truth     sim.EntityID      `param:"truth" doc:"for scoring: the platform that caused its last plot, or nobody if that was a false alarm"`
+	TrueError float64           `param:"true_error" unit:"m" doc:"for scoring: its distance from the true position after that plot, ignoring altitude"`
+	TrueNEES  float64           `param:"true_nees" doc:"for scoring: its normalised squared error of position and velocity (NEES) after that plot; the mean is 4 if the filter is consistent"`
 }
 
 // plotTrack is a Kalman track as rules see it. Unknown values are NaN.
 type plotTrack struct {
 	trackFacts
-	Position      sim.Vec           `param:"position" doc:"predicted to now, at the altitude of the last plot"`
-	Distance      float64           `param:"distance" unit:"m" doc:"how far away that is"`
-	Bearing       float64           `param:"bearing" unit:"deg" doc:"the direction to it"`
-	Speed         float64           `param:"speed" unit:"m/s" doc:"over the ground; unknown until it has plots of two times"`
-	Course        float64           `param:"course" unit:"deg" doc:"unknown until then too"`
-	PositionError float64           `param:"position_error" unit:"m" doc:"the root mean square of the position's error, by its own covariance"`
-	VelocityError float64           `param:"velocity_error" unit:"m/s" doc:"the same for its velocity, if that is known"`
-	Relation      platform.Relation `param:"relation" doc:"how the own side regards its side"`
+	Position      sim.Vec           `param:"position" doc:"its predicted current position, at the altitude of the last plot"`
+	Distance      float64           `param:"distance" unit:"m" doc:"the distance to that position"`
+	Bearing       float64           `param:"bearing" unit:"deg" doc:"the direction to that position"`
+	Speed         float64           `param:"speed" unit:"m/s" doc:"its ground speed; unknown until it has plots from two different times"`
+	Course        float64           `param:"course" unit:"deg" doc:"its course; unknown while the speed is unknown"`
+	PositionError float64           `param:"position_error" unit:"m" doc:"the root mean square position error, according to its own covariance"`
+	VelocityError float64           `param:"velocity_error" unit:"m/s" doc:"the root mean square velocity error, if the velocity is known"`
+	Relation      platform.Relation `param:"relation" doc:"how this platform's side regards the track's side"`
 }
 
 type trackNumber struct {
@@ -108,10 +108,10 @@ func (k *kalman) declareNames() {
 		Side     platform.Side     `param:"side" optional:"yes"`
 		Template platform.Template `param:"template" optional:"yes"`
 	}
-	const ifNone = "; if there is none, its number is 0 and its distance inf"
-	platform.Attribute(k.slot, "count", "", "how many confirmed tracks it has", k.count)
-	platform.Attribute(k.slot, "tracks", "", "its confirmed tracks, the oldest first", k.list).Drifts()
-	platform.Attribute(k.slot, "nearest", "", "the nearest of those"+ifNone, func(p *platform.Platform) plotTrack {
+	const ifNone = "; if there is none, its number is 0 and its distance is inf"
+	platform.Attribute(k.slot, "count", "", "the number of confirmed tracks", k.count)
+	platform.Attribute(k.slot, "tracks", "", "its confirmed tracks, oldest first", k.list).Drifts()
+	platform.Attribute(k.slot, "nearest", "", "the nearest confirmed track"+ifNone, func(p *platform.Platform) plotTrack {
 		best := k.shown(p, nil)
 		for _, t := range k.list(p) {
 			if t.Distance < best.Distance {
@@ -120,17 +120,20 @@ func (k *kalman) declareNames() {
 		}
 		return best
 	}).Drifts()
-	platform.Function(k.slot, "track", "", "the track with a number"+ifNone, func(p *platform.Platform, a trackNumber) plotTrack {
-		return k.shown(p, k.state.Of(p).find(a.Number))
-	}).Drifts()
-	platform.Command(k.slot, "drop", "ends the track with a number, if it has one", func(p *platform.Platform, a trackNumber) {
-		k.drop(p, func(t *filteredTrack) bool { return a.Number > 0 && t.Facts.Number == a.Number })
-	})
-	platform.Command(k.slot, "identify", "says what a track is taken for; what is left out becomes unknown", func(p *platform.Platform, a identity) {
-		if t := k.state.Of(p).find(a.Number); t != nil {
-			t.Facts.Side, t.Facts.Template = a.Side, a.Template
-		}
-	})
+	platform.Function(k.slot, "track", "",
+		"the track with the given number"+ifNone, func(p *platform.Platform, a trackNumber) plotTrack {
+			return k.shown(p, k.state.Of(p).find(a.Number))
+		}).Drifts()
+	platform.Command(k.slot, "drop",
+		"drops the track with the given number, if there is one", func(p *platform.Platform, a trackNumber) {
+			k.drop(p, func(t *filteredTrack) bool { return a.Number > 0 && t.Facts.Number == a.Number })
+		})
+	platform.Command(k.slot, "identify",
+		"sets the presumed side and template of a track; an omitted value becomes unknown", func(p *platform.Platform, a identity) {
+			if t := k.state.Of(p).find(a.Number); t != nil {
+				t.Facts.Side, t.Facts.Template = a.Side, a.Template
+			}
+		})
 	k.slot.Draw(func(p *platform.Platform) (lines []platform.Figure) {
 		for _, t := range k.list(p) {
 			lines = append(lines, platform.Figure{Layer: "tracks", Points: []sim.Vec{t.Position}, Side: &t.Side})

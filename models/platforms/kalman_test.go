@@ -244,9 +244,9 @@ func TestAKalmanTrackerNamesWhatItLacks(t *testing.T) {
 		log + ", sensors: []": "needs sensors that scan",
 		radar + eye + "}, " + log + ", sensors: [eye, radar]": "needs sensors that scan",
 		radar + log + ", sensors: [rader]":                    "not among the sensors",
-		radar + log + ", out_of: 2":                           "2 scans cannot bring 3 plots",
+		radar + log + ", out_of: 2":                           "2 scans cannot produce 3 plots",
 		radar + log + ", gate: 1":                             "out of range",
-		eye + ", false_alarms: 1":                             "only a scan has false alarms",
+		eye + ", false_alarms: 1":                             "false alarms require scans",
 	} {
 		sensing(t, "end: 1 min\ntemplates: {post: {parts: {"+parts+"}}}}\nplatforms: [{template: post}]").Refused(problem)
 	}

@@ -11,13 +11,13 @@ import (
 
 // lineSettings holds the settings that a resource and a dispatcher share.
 type lineSettings struct {
-	Queue platform.Number `min:"0" enum:"unlimited" default:"unlimited" read:"use" doc:"how many may wait; the latest to come is refused"`
+	Queue platform.Number `min:"0" enum:"unlimited" default:"unlimited" read:"use" doc:"the maximum queue length; when it is exceeded, the latest arrival is refused"`
 }
 
 // terms are the arguments with which a job joins a line.
 type terms struct {
-	Priority float64      `param:"priority" default:"0" doc:"the lowest number is served first, and of equals the first to come"`
-	Patience sim.Duration `param:"patience" min:"0 s" default:"inf" doc:"how long it waits at most"`
+	Priority float64      `param:"priority" default:"0" doc:"the lowest number is served first; ties are served in order of arrival"`
+	Patience sim.Duration `param:"patience" min:"0 s" default:"inf" doc:"the maximum time to wait"`
 }
 
 // job is a request or a task.
@@ -149,13 +149,13 @@ func newLine[T any](slot *platform.Slot, set lineSettings, s server[T]) *line[T]
 }
 
 func (l *line[T]) declareAttributes() {
-	l.posted.waiting = l.slot.Post("waiting", "how many wait", l.waiting)
-	l.posted.busy = l.slot.Post("busy", "how much of the capacity is in use",
+	l.posted.waiting = l.slot.Post("waiting", "the length of the queue", l.waiting)
+	l.posted.busy = l.slot.Post("busy", "the capacity in use",
 		func(p *platform.Platform) int { return l.levels(p).Busy })
 	l.posted.capacity = l.slot.Post("capacity",
-		"how much there is, in use or free; 0 while the part is not working",
+		"the total capacity, in use or free; 0 while the part is not working",
 		func(p *platform.Platform) int { return l.levels(p).Capacity })
-	l.slot.Post("free", "how much is not in use", func(p *platform.Platform) int {
+	l.slot.Post("free", "the capacity that is not in use", func(p *platform.Platform) int {
 		busy, capacity := l.server.load(p)
 		return max(capacity-busy, 0)
 	})

@@ -72,10 +72,10 @@ func defineLineStatistics(slot *platform.Slot) lineStatistics {
 	}
 	return lineStatistics{
 		wait: define(sim.SampleSeries, "wait", "s",
-			"the time in the queue of those that were served"),
+			"the queueing time of requests that were served"),
 		delayed: define(sim.SampleSeries, "delayed", "",
-			"1 for each that had to wait, even in vain, and 0 for each that was served at once"),
-		refused:  define(sim.CounterSeries, "refused", "", "those that were not served"),
+			"1 for each request that had to wait, even if it was never served, and 0 for each served immediately"),
+		refused:  define(sim.CounterSeries, "refused", "", "the requests that were not served"),
 		waiting:  define(sim.GaugeSeries, "waiting", "", "the length of the queue"),
 		busy:     define(sim.GaugeSeries, "busy", "", "the capacity in use"),
 		capacity: define(sim.GaugeSeries, "capacity", "", "the capacity, in use or free"),
@@ -88,15 +88,15 @@ func (s *lineStatistics) warnOfLeftOut(f *sim.Final, slot *platform.Slot) {
 	waiting := s.waiting.stats(f).Last
 	came := float64(s.wait.stats(f).Count) + gone + waiting
 	if gone/came >= notableLeftOut && !s.refused.inResults() {
-		f.Warnf("%s: %.0f of %.0f gave up or were refused, and wait counts only those who were "+
-			"served: show %s.refused beside it under results", slot, gone, came, slot)
+		f.Warnf("%s: %.0f of %.0f gave up or were refused, and wait counts only those who were served: also list "+
+			"%s.refused under results", slot, gone, came, slot)
 	}
 	// A slight overload leaves a small share waiting however long the run is. But chance alone
 	// moves a queue by only about the square root of the number of arrivals.
 	keepsGrowing := waiting > 2*math.Sqrt(came)
 	if waiting/came >= notableLeftOut || keepsGrowing {
-		f.Warnf("%s: %.0f of %.0f still wait at the end, and wait and delayed leave them out: "+
-			"if the queue keeps growing, add capacity, and otherwise run for longer",
+		f.Warnf("%s: %.0f of %.0f are still waiting at the end, and are not counted in wait and delayed: if the queue "+
+			"keeps growing, add capacity; otherwise run for longer",
 			slot, waiting, came)
 	}
 }
@@ -111,8 +111,8 @@ func (s *lineStatistics) warnOfLookahead(
 	busy := s.busy.stats(f).Sum
 	share := served * amount * lookahead.Mul(2).Seconds() / busy
 	if busy > 0 && share >= notableOverhead {
-		f.Warnf("%s: each service takes two lookaheads (%v) longer than its user needs, which is "+
-			"up to %.3g %% of the busy time, and lengthens the waits more: set \"lookahead: %v\"%s",
+		f.Warnf("%s: each service takes two lookaheads (%v) longer than its user needs, which is up to %.3g %% of the busy "+
+			"time and increases waiting times even more: set \"lookahead: %v\"%s",
 			slot, lookahead.Mul(2), 100*min(share, 1), max(lookahead/100, 1), remedy)
 	}
 }

@@ -146,7 +146,7 @@ platforms: [{template: ward}, {template: guest}]
 }
 
 func TestALongRunWarnsOfASlightOverload(t *testing.T) {
-	for hold, want := range map[string][]string{"1.04 s": {"still wait at the end"}, "0.99 s": nil} {
+	for hold, want := range map[string][]string{"1.04 s": {"are still waiting at the end"}, "0.99 s": nil} {
 		r := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
 end: 4000 s
 templates:

@@ -13,7 +13,7 @@ const maxStates = 64
 
 type machineSettings struct {
 	States      scenario.Node `doc:"the names of its states, at most 64; it starts in the first"`
-	Transitions scenario.Node `optional:"yes" doc:"for each state, those to which it may go, as in {patrol: [chase], chase: [patrol, rest]}; by default all"`
+	Transitions scenario.Node `optional:"yes" doc:"the allowed next states for each state, as in {patrol: [chase], chase: [patrol, rest]}; by default all are allowed"`
 }
 
 type machineState struct {
@@ -51,11 +51,11 @@ type machine struct {
 func machinePart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "machine", Author: author, Version: 1,
-		Summary: "a state machine: is in one of several named states, which rules change",
-		Doc: "Each state gives it an attribute, as in \"if: mode.chase\", and two events, \"on: mode.chase\" and \"on: mode.left_chase\". " +
-			"The first state is entered at the start. go does nothing if the machine is in that state or is not working, and " +
-			"fails the run if the transition is not allowed. The gauge TEMPLATE.PART.STATE has the number of platforms in a state; " +
-			"results can use it, as in person.health.ill.max.",
+		Summary: "a state machine: it is in one of several named states, and rules change the state",
+		Doc: "Each state adds an attribute, as in \"if: mode.chase\", and two events, \"on: mode.chase\" and \"on: " +
+			"mode.left_chase\". The machine enters the first state at the start. The go command does nothing if the " +
+			"machine is already in that state or is not working, and fails the run if the transition is not allowed. The " +
+			"gauge TEMPLATE.PART.STATE counts the platforms in a state; results can use it, as in person.health.ill.max.",
 		Example: "{is: machine, states: [patrol, chase]}",
 	}, installMachine)
 }
@@ -70,7 +70,7 @@ func installMachine(slot *platform.Slot, set *machineSettings) {
 	if len(m.names) == 0 {
 		return
 	}
-	m.census = slot.Gauges("the platforms in this state", m.names...)
+	m.census = slot.Gauges("the number of platforms in this state", m.names...)
 	slot.OnStart(func(p *platform.Platform) { m.enter(p, 0) })
 	platform.DefineCommonSignal[sim.None](slot, "removed", "").Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		m.census[m.current(p)].Add(p.Context(), -1)
@@ -80,7 +80,7 @@ func installMachine(slot *platform.Slot, set *machineSettings) {
 func (m *machine) readStates(list scenario.Node) {
 	taken := []string{"state", "elapsed", "go", "can", "left", "working", "failed", "repaired", "fail", "repair", "switch_on", "switch_off"}
 	if list.IsList() && len(list.Items()) == 0 {
-		list.Errorf("write, for example, [patrol, chase]", "a machine needs a state")
+		list.Errorf("write, for example, [patrol, chase]", "a machine needs at least one state")
 	}
 	for _, item := range list.Items() {
 		switch name := item.Text(); {
@@ -88,9 +88,10 @@ func (m *machine) readStates(list scenario.Node) {
 		case slices.Contains(m.names, name):
 			item.Errorf("keep one", "the state %s is listed twice", name)
 		case slices.Contains(taken, name) || strings.HasPrefix(name, "left_"):
-			item.Errorf("choose another name; taken are "+strings.Join(taken, ", ")+" and left_...", "%q cannot name a state", name)
+			item.Errorf("choose another name; the reserved names are "+strings.Join(taken, ", ")+" and left_...",
+				"%q is not a valid state name", name)
 		case len(m.names) == maxStates:
-			item.Errorf("split it into two", "a machine has at most %d states", maxStates)
+			item.Errorf("split it into two machines", "a machine can have at most %d states", maxStates)
 			return
 		default:
 			text := m.slot.World().Text(name)
@@ -130,17 +131,19 @@ func (m *machine) declareNames() {
 	type target struct {
 		State platform.Text `param:"state"`
 	}
-	platform.Attribute(m.slot, "state", "", "the name of its state", func(p *platform.Platform) platform.Text {
+	platform.Attribute(m.slot, "state", "", "the name of its current state", func(p *platform.Platform) platform.Text {
 		return m.state.Of(p).State
 	}).Choices(m.names...)
 	platform.Attribute(m.slot, "elapsed", "", "how long it has been in that state", func(p *platform.Platform) sim.Duration {
 		return p.Now().Sub(m.state.Of(p).Since)
 	}).Linear(func(*platform.Platform) float64 { return 1 })
-	platform.Command(m.slot, "go", "goes to a state", func(p *platform.Platform, a target) { m.goTo(p, a.State) }).Choices(m.names...)
-	platform.Function(m.slot, "can", "", "whether the transition to another state is allowed", func(p *platform.Platform, a target) bool {
-		from, to := m.current(p), m.index(p, a.State)
-		return from != to && m.modes[from].allowed>>to&1 != 0
-	}).Choices(m.names...)
+	platform.Command(m.slot, "go",
+		"changes to the given state", func(p *platform.Platform, a target) { m.goTo(p, a.State) }).Choices(m.names...)
+	platform.Function(m.slot, "can", "",
+		"whether the transition to the given state is allowed", func(p *platform.Platform, a target) bool {
+			from, to := m.current(p), m.index(p, a.State)
+			return from != to && m.modes[from].allowed>>to&1 != 0
+		}).Choices(m.names...)
 }
 
 func (m *machine) current(p *platform.Platform) int { return m.index(p, m.state.Of(p).State) }
@@ -160,7 +163,7 @@ func (m *machine) goTo(p *platform.Platform, name platform.Text) {
 		return
 	}
 	if m.modes[from].allowed>>to&1 == 0 {
-		p.Decline("%s may not go from %s to %s: add that to its transitions, or test %s.can(%[3]s) first",
+		p.Decline("%s is not allowed to go from %s to %s: add this transition, or test %s.can(%[3]s) first",
 			m.slot, m.names[from], m.names[to], m.slot.Name())
 		return
 	}

@@ -46,15 +46,18 @@ func TestMistakesWithMachinesAreNamed(t *testing.T) {
 		{"states: [patrol, chase]", "mode.go(chsae)", `did you mean "chase"`},
 		{"states: [patrol, chase]", `if mode.state == "chsae": pass`, `did you mean "chase"`},
 		{"states: [patrol, chase, patrol]", "mode.go(chase)", "listed twice"},
-		{"states: [patrol, failed]", "pass", `"failed" cannot name a state`},
+		{"states: [patrol, failed]", "pass", `"failed" is not a valid state name`},
 		{"states: [patrol, return]", "pass", `"return" cannot be a name`},
-		{"states: []", "pass", "needs a state"},
+		{"states: []", "pass", "needs at least one state"},
 		{"transitions: {a: b}", "pass", "missing"},
 		{"states: [patrol, chase], transitions: {patrol: chsae}", "pass", `no state "chsae"`},
 	} {
 		machineScenario(t, c[0], c[1]).Refused(c[2])
 	}
-	for script, want := range map[string]string{"mode.go(next)": `no state "sunk"`, "mode.go(chase)": "may not go from patrol to chase"} {
+	for script, want := range map[string]string{
+		"mode.go(next)":  `no state "sunk"`,
+		"mode.go(chase)": "is not allowed to go from patrol to chase",
+	} {
 		_, err := machineScenario(t, "states: [patrol, chase], transitions: {chase: patrol}", script).Try(node.Options{Regions: 1, Workers: 1})
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", script, err)

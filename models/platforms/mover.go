@@ -10,14 +10,14 @@ import (
 )
 
 type moverSettings struct {
-	Speed    platform.Number `unit:"m/s" min:"0 m/s" read:"steps" command:"set_speed" doc:"how fast it goes"`
-	Altitude platform.Number `unit:"m" min:"-1e9 m" max:"1e9 m" optional:"yes" read:"steps" command:"set_altitude" doc:"the altitude that it climbs to and holds, whatever that of its destination"`
-	Climb    float64         `unit:"m/s" above:"0 m/s" max:"3e8 m/s" optional:"yes" doc:"the fastest that it climbs or sinks; its speed by default"`
+	Speed    platform.Number `unit:"m/s" min:"0 m/s" read:"steps" command:"set_speed" doc:"its speed of travel"`
+	Altitude platform.Number `unit:"m" min:"-1e9 m" max:"1e9 m" optional:"yes" read:"steps" command:"set_altitude" doc:"the altitude that it climbs to and holds, regardless of the destination's altitude"`
+	Climb    float64         `unit:"m/s" above:"0 m/s" max:"3e8 m/s" optional:"yes" doc:"the maximum rate of climb or descent; defaults to its speed"`
 	Route    platform.Route  `optional:"yes" doc:"a route to follow from the start"`
-	Repeat   string          `default:"once" enum:"once,loop,back_and_forth" doc:"how often to follow that route"`
-	Pause    platform.Number `unit:"s" min:"0 s" optional:"yes" read:"use" doc:"how long it waits at a waypoint of follow or wander"`
-	Sight    float64         `unit:"m" above:"0 m" optional:"yes" doc:"how far it sees a target; by default everywhere, or half way round a torus, for which each region holds a copy of every platform"`
-	Review   sim.Duration    `default:"10 s" min:"20 ms" doc:"the longest time between two looks at a target"`
+	Repeat   string          `default:"once" enum:"once,loop,back_and_forth" doc:"whether and how to repeat that route"`
+	Pause    platform.Number `unit:"s" min:"0 s" optional:"yes" read:"use" doc:"how long it waits at each waypoint of follow or wander"`
+	Sight    float64         `unit:"m" above:"0 m" optional:"yes" doc:"how far it can see a target; by default unlimited (half way round a torus), which makes each region keep a copy of every platform"`
+	Review   sim.Duration    `default:"10 s" min:"20 ms" doc:"the maximum time between two checks on a target"`
 
 	limitSettings
 	supplySettings
@@ -88,13 +88,13 @@ type moverArrival struct {
 }
 
 type moverWaypoint struct {
-	Number   int     `param:"number" doc:"its place in the route or pattern, from 1"`
-	Position sim.Vec `param:"position" doc:"where it is"`
+	Number   int     `param:"number" doc:"the waypoint's position in the route or pattern, starting at 1"`
+	Position sim.Vec `param:"position" doc:"the position of the waypoint"`
 }
 
 type moverLoss struct {
 	Target   sim.EntityID `param:"target" doc:"the platform"`
-	Position sim.Vec      `param:"position" doc:"where it was last seen or looked for"`
+	Position sim.Vec      `param:"position" doc:"where the target was last seen or looked for"`
 }
 
 type mover struct {
@@ -120,18 +120,21 @@ type mover struct {
 func moverPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "mover", Role: platform.MoverRole, Author: author, Version: 1,
-		Summary: "goes to places, follows routes, searches, orbits and chases",
-		Doc: "Each command replaces the one before, and resume takes up an interrupted route or search. " +
-			"Without limits, it turns and changes speed at once. Legs are straight: the short way " +
-			"on a torus, and great circles on the earth.\n\n" +
-			"With an altitude, speeds and distances are over the ground; 0 m keeps a boat on the water. Without one, it " +
-			"takes the altitude of its destination or target, and keeps its own in a pattern.\n\n" +
-			"It stands still while it is not working. With a consumption or a drain, it also stands while the store " +
-			"that it draws on is empty, and goes on when that is refilled.\n\n" +
-			"A chase ends with arrived or lost, and the mover stops. While it cannot see the target, it heads for at, " +
-			"or with a sight for where it last saw it, and loses it there. Against a target that keeps its velocity, " +
-			"intercept is exact, and the time of pursue is within 0.01 % of that of a smooth curve. Since others are seen a " +
-			"lookahead late, one that has just turned is reached within what it covers in two lookaheads and 40 ms.",
+		Summary: "moves to positions, follows routes, searches, orbits and chases",
+		Doc: "Each command replaces the previous one; the resume command continues an interrupted route or search. Unless " +
+			"limits are set, the mover turns and changes speed instantly. Legs are straight: they take the shortest path " +
+			"on a torus, and follow great circles on the earth.\n\n" +
+			"If an altitude is set, speeds and distances are measured over the ground; 0 m keeps a boat on the water. " +
+			"Otherwise, the mover goes to the altitude of its destination or target, and keeps its current altitude in a " +
+			"pattern.\n\n" +
+			"The mover stands still while it is not working. If a consumption or drain is set, it also stops while the " +
+			"store that supplies it is empty, and continues when the store is refilled.\n\n" +
+			"A chase ends with the arrived or lost event, and the mover then stops. While it cannot see the target, it " +
+			"heads for the position passed as \"at\" or, if \"sight\" is set, for the position where it last saw the " +
+			"target. If it gets there without seeing the target, the target is lost. Against a target with constant " +
+			"velocity, intercept is exact, and the time that pursue takes is within 0.01 % of the time for a smooth " +
+			"pursuit curve. Because other platforms are seen one lookahead late, a target that has just turned is reached " +
+			"only to within the distance that it covers in two lookaheads plus 40 ms.",
 		Example: "{is: mover, speed: 40 kt, altitude: 120 m}",
 	}, installMover)
 }
@@ -196,7 +199,7 @@ func (m *mover) followSettings() {
 
 func (m *mover) checkSettings() {
 	if repeat := m.slot.Setting("repeat"); repeat.Exists() && !m.slot.Setting("route").Exists() {
-		repeat.Errorf("add a route, or pass repeat to follow", "there is no route to repeat")
+		repeat.Errorf("add a route, or pass repeat to the follow command", "there is no route to repeat")
 	}
 	if !m.flat {
 		return
@@ -218,7 +221,7 @@ func (m *mover) headsFor(argument string) func(platform.Use) {
 	}
 }
 
-const noThirdAxis, thirdAxisHelp = "the space has no third axis", "give the space three lengths"
+const noThirdAxis, thirdAxisHelp = "the space has no third axis", "specify three lengths for the space"
 
 func (m *mover) declareSpeed() {
 	if m.climbs && !m.earth && !m.flat {
@@ -293,7 +296,7 @@ func (m *mover) passWaypoints(p *platform.Platform, s *moverState, from sim.Vec)
 			return
 		}
 		if n == maxInstantLegs {
-			p.Fail("%s passes more than %d waypoints at one instant: give it a larger area or pattern", m.slot, n)
+			p.Fail("%s passes more than %d waypoints in one instant: use a larger area or pattern", m.slot, n)
 		}
 		rejoins := t.Known
 		t.Known = false

@@ -18,7 +18,7 @@ func (m *mover) declareAttributes() {
 		func(p *platform.Platform) bool { return task(p).Mode == modeIdle })
 	platform.Attribute(m.slot, "mode", "", "the name of the command that it is carrying out, or idle",
 		func(p *platform.Platform) platform.Text { return modes[task(p).Mode] }).Choices(moverModeNames()...)
-	platform.Attribute(m.slot, "target", "", "the platform that it chases, or nobody", func(p *platform.Platform) sim.EntityID {
+	platform.Attribute(m.slot, "target", "", "the platform that it is chasing, or nobody", func(p *platform.Platform) sim.EntityID {
 		if task(p).Mode < modePursue {
 			return 0
 		}
@@ -26,7 +26,8 @@ func (m *mover) declareAttributes() {
 	})
 	platform.Attribute(m.slot, "destination", "", "the end of its latest leg, or where it last saw its target",
 		func(p *platform.Platform) sim.Vec { return m.destination(m.state.Of(p), task(p).To) })
-	platform.Attribute(m.slot, "speed", "m/s", "its speed when it moves", func(p *platform.Platform) float64 { return m.state.Of(p).Speed })
+	platform.Attribute(m.slot, "speed", "m/s", "its speed while moving",
+		func(p *platform.Platform) float64 { return m.state.Of(p).Speed })
 	declareTravelled(m.slot, func(p *platform.Platform) *odometer { return &m.state.Of(p).Odometer })
 }
 
@@ -37,11 +38,13 @@ func (m *mover) declareCommands() {
 	type course struct {
 		Course float64 `param:"course" unit:"deg" min:"-1e9 deg" max:"1e9 deg" doc:"clockwise from north"`
 	}
-	platform.Command(m.slot, "go", "goes to a position, and stops there", func(p *platform.Platform, a position) { m.Go(p, a.Position) }).
+	platform.Command(m.slot, "go",
+		"moves to a position and stops there", func(p *platform.Platform, a position) { m.Go(p, a.Position) }).
 		OnUse(m.headsFor("position"))
-	platform.Command(m.slot, "head", "keeps a course; on the earth it corrects it every 10 km", func(p *platform.Platform, a course) {
-		m.begin(p, moverTask{Mode: modeHead, Course: a.Course, To: p.Position()})
-	})
+	platform.Command(m.slot, "head",
+		"holds a course; on the earth, the course is corrected every 10 km", func(p *platform.Platform, a course) {
+			m.begin(p, moverTask{Mode: modeHead, Course: a.Course, To: p.Position()})
+		})
 	m.declareWaypoints()
 	m.declarePatterns()
 	m.declareChases()
@@ -52,16 +55,18 @@ func (m *mover) declareCommands() {
 
 func (m *mover) declareSetters() {
 	type speed struct {
-		Speed float64 `param:"speed" unit:"m/s" min:"0 m/s" doc:"its greatest value must be known before the run"`
+		Speed float64 `param:"speed" unit:"m/s" min:"0 m/s" doc:"its maximum value must be known before the run"`
 	}
 	type altitude struct {
 		Altitude float64 `param:"altitude" unit:"m" min:"-1e9 m" max:"1e9 m"`
 	}
-	platform.Command(m.slot, "set_speed", "changes its speed, and goes on", func(p *platform.Platform, a speed) {
-		m.state.Of(p).Speed = a.Speed
-		m.steer(p)
-	}).OnUse(func(u platform.Use) { m.fastest = max(m.fastest, u.Highest("speed")) })
-	platform.Command(m.slot, "set_altitude", "climbs or sinks to an altitude and holds it, and goes on", func(p *platform.Platform, a altitude) {
+	platform.Command(m.slot, "set_speed",
+		"changes its speed without interrupting the current command", func(p *platform.Platform, a speed) {
+			m.state.Of(p).Speed = a.Speed
+			m.steer(p)
+		}).OnUse(func(u platform.Use) { m.fastest = max(m.fastest, u.Highest("speed")) })
+	platform.Command(m.slot, "set_altitude", "climbs or descends to an altitude and holds it, without interrupting the "+
+		"current command", func(p *platform.Platform, a altitude) {
 		m.state.Of(p).Altitude = a.Altitude
 		m.steer(p)
 	}).OnUse(func(u platform.Use) {
@@ -73,7 +78,7 @@ func (m *mover) declareSetters() {
 }
 
 type repeatArgument struct {
-	Repeat platform.Text `param:"repeat" default:"once" enum:"once,loop,back_and_forth" doc:"what follows the last waypoint"`
+	Repeat platform.Text `param:"repeat" default:"once" enum:"once,loop,back_and_forth" doc:"what to do after the last waypoint"`
 }
 
 func (m *mover) repetition(a repeatArgument) repetition {
@@ -81,7 +86,7 @@ func (m *mover) repetition(a repeatArgument) repetition {
 }
 
 type pauseArgument struct {
-	Pause  float64 `param:"pause" unit:"s" min:"0 s" optional:"yes" doc:"replaces the setting pause"`
+	Pause  float64 `param:"pause" unit:"s" min:"0 s" optional:"yes" doc:"overrides the pause setting"`
 	Paused bool    `given:"pause"`
 }
 
@@ -98,16 +103,16 @@ func (m *mover) declareWaypoints() {
 		Route platform.Route `param:"route"`
 		repeatArgument
 		pauseArgument
-		Reverse bool `param:"reverse" optional:"yes" doc:"whether to start with its last point"`
+		Reverse bool `param:"reverse" optional:"yes" doc:"whether to start at the route's last point"`
 	}
 	type wander struct {
 		Area platform.Area `param:"area"`
 		pauseArgument
 	}
-	platform.Command(m.slot, "follow", "goes to each point of a route in turn", func(p *platform.Platform, a follow) {
+	platform.Command(m.slot, "follow", "moves to each point of a route in turn", func(p *platform.Platform, a follow) {
 		m.begin(p, moverTask{Mode: modeFollow, Subject: uint64(a.Route), Repeat: m.repetition(a.repeatArgument), Size: a.size(), Reverse: a.Reverse})
 	}).OnUse(m.headsFor("route"))
-	platform.Command(m.slot, "wander", "goes to one random position in an area after another; its legs may leave a concave one",
+	platform.Command(m.slot, "wander", "moves from one random position in an area to the next; its legs may leave a concave area",
 		func(p *platform.Platform, a wander) {
 			m.begin(p, moverTask{Mode: modeWander, Subject: uint64(a.Area), Size: a.size()})
 		})
@@ -116,37 +121,40 @@ func (m *mover) declareWaypoints() {
 func (m *mover) declarePatterns() {
 	type sweep struct {
 		Area      platform.Area `param:"area"`
-		Spacing   float64       `param:"spacing" unit:"m" min:"1 mm" max:"1e11 m" doc:"the distance between two tracks"`
-		Direction float64       `param:"direction" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" doc:"that of the tracks; by default north or east, whichever takes fewer"`
+		Spacing   float64       `param:"spacing" unit:"m" min:"1 mm" max:"1e11 m" doc:"the distance between adjacent tracks"`
+		Direction float64       `param:"direction" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" doc:"the direction of the tracks; by default north or east, whichever needs fewer tracks"`
 		Directed  bool          `given:"direction"`
 		repeatArgument
 	}
 	type square struct {
 		Centre  sim.Vec `param:"centre"`
-		Spacing float64 `param:"spacing" unit:"m" min:"1 mm" max:"1e11 m" doc:"the distance between two tracks"`
-		Radius  float64 `param:"radius" unit:"m" above:"0 m" optional:"yes" doc:"how far from the centre to search; by default it goes on"`
-		Course  float64 `param:"course" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" doc:"that of the first leg; north by default"`
+		Spacing float64 `param:"spacing" unit:"m" min:"1 mm" max:"1e11 m" doc:"the distance between adjacent tracks"`
+		Radius  float64 `param:"radius" unit:"m" above:"0 m" optional:"yes" doc:"how far from the centre to search; unlimited by default"`
+		Course  float64 `param:"course" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" doc:"the course of the first leg; north by default"`
 	}
 	type orbit struct {
 		Centre    sim.Vec `param:"centre"`
 		Radius    float64 `param:"radius" unit:"m" min:"1 mm" max:"1e11 m"`
 		Clockwise bool    `param:"clockwise" default:"True"`
 	}
-	platform.Command(m.slot, "sweep", "passes within half a spacing of every point of an area, on parallel tracks that cross its bays, from the nearest corner",
+	platform.Command(m.slot, "sweep", "covers an area with parallel tracks, starting at the nearest corner and passing "+
+		"within half a spacing of every point; the tracks cross any concave parts",
 		func(p *platform.Platform, a sweep) {
 			task := moverTask{Mode: modeSweep, Subject: uint64(a.Area), Size: a.Spacing, Course: a.Direction, Repeat: m.repetition(a.repeatArgument)}
 			if task, ok := m.laySweep(p, task, a.Directed); ok {
 				m.begin(p, task)
 			}
 		})
-	platform.Command(m.slot, "square", "goes to a centre, and searches an expanding square with turns to the right", func(p *platform.Platform, a square) {
-		if m.tooFine(p, a.Spacing) {
-			return
-		}
-		m.begin(p, moverTask{Mode: modeSquare, Centre: [2]float64{a.Centre.X, a.Centre.Y}, Size: a.Spacing, Course: a.Course,
-			Subject: m.squareRings(a.Spacing, cmp.Or(a.Radius, math.Inf(1)))})
-	})
-	platform.Command(m.slot, "orbit", "goes to the nearest point of a circle and round it, in 72 legs that keep within 0.1 % of the radius",
+	platform.Command(m.slot, "square",
+		"moves to a centre, then searches in an expanding square, turning right", func(p *platform.Platform, a square) {
+			if m.tooFine(p, a.Spacing) {
+				return
+			}
+			m.begin(p, moverTask{Mode: modeSquare, Centre: [2]float64{a.Centre.X, a.Centre.Y}, Size: a.Spacing, Course: a.Course,
+				Subject: m.squareRings(a.Spacing, cmp.Or(a.Radius, math.Inf(1)))})
+		})
+	platform.Command(m.slot, "orbit",
+		"moves to the nearest point of a circle and follows the circle, in 72 legs that stay within 0.1 % of the radius",
 		func(p *platform.Platform, a orbit) {
 			if m.tooFine(p, a.Radius) {
 				return
@@ -164,7 +172,7 @@ const finestPattern = 0.1
 func (m *mover) tooFine(p *platform.Platform, size float64) bool {
 	fine := p.FromOutside() && size < m.fastest*finestPattern
 	if fine {
-		p.Decline("%s takes no pattern from outside that is finer than %g m", m.slot, m.fastest*finestPattern)
+		p.Decline("%s does not accept a pattern finer than %g m from an external input", m.slot, m.fastest*finestPattern)
 	}
 	return fine
 }
@@ -172,13 +180,13 @@ func (m *mover) tooFine(p *platform.Platform, size float64) bool {
 func (m *mover) declareChases() {
 	type chase struct {
 		Target sim.EntityID `param:"target"`
-		At     sim.Vec      `param:"at" optional:"yes" doc:"where to head until it sees the target"`
+		At     sim.Vec      `param:"at" optional:"yes" doc:"the position to head for until it sees the target"`
 		Known  bool         `given:"at"`
-		Within float64      `param:"within" unit:"m" min:"0 m" max:"1e11 m" optional:"yes" doc:"the distance at which it has arrived"`
+		Within float64      `param:"within" unit:"m" min:"0 m" max:"1e11 m" optional:"yes" doc:"the distance at which it counts as having arrived"`
 	}
 	type dock struct {
 		Carrier sim.EntityID `param:"carrier"`
-		At      sim.Vec      `param:"at" optional:"yes" doc:"where to head until it sees the carrier"`
+		At      sim.Vec      `param:"at" optional:"yes" doc:"the position to head for until it sees the carrier"`
 		Known   bool         `given:"at"`
 	}
 	begin := func(p *platform.Platform, mode moverMode, a chase) {
@@ -189,15 +197,17 @@ func (m *mover) declareChases() {
 			Wait: p.Now().Add(m.world.Lookahead()), Reverse: mode == modeDock && p.FromOutside()})
 	}
 	looks := func(platform.Use) { m.slot.Looks(cmp.Or(m.set.Sight, math.Inf(1))) }
-	platform.Command(m.slot, "pursue", "always heads for where a platform is, until it reaches it",
+	platform.Command(m.slot, "pursue", "keeps heading for a platform's current position until it reaches the platform",
 		func(p *platform.Platform, a chase) { begin(p, modePursue, a) }).OnUse(looks)
-	platform.Command(m.slot, "intercept", "takes a collision course with a platform, or pursues it while there is none",
+	platform.Command(m.slot, "intercept",
+		"takes a collision course towards a platform, or pursues the platform while no such course exists",
 		func(p *platform.Platform, a chase) { begin(p, modeIntercept, a) }).OnUse(looks)
 	platform.Command(m.slot, "dock", "intercepts a carrier and goes aboard", func(p *platform.Platform, a dock) {
 		begin(p, modeDock, chase{Target: a.Carrier, At: a.At, Known: a.Known})
 	}).OnUse(looks).OnUse(func(u platform.Use) {
 		if !m.world.Carried(m.slot.Template()) {
-			u.Errorf("list its template under aboard or room in that of a carrier", "%s has nowhere to dock: no template carries it", m.slot)
+			u.Errorf("list its template under aboard or room in a carrier's template",
+				"%s has nowhere to dock: no template carries it", m.slot)
 		}
 	})
 }

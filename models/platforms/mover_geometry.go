@@ -182,6 +182,7 @@ func (o *odometer) move(p *platform.Platform, next sim.Motion) {
 }
 
 func declareTravelled(slot *platform.Slot, of func(*platform.Platform) *odometer) {
-	platform.Attribute(slot, "travelled", "m", "the length of its path so far", func(p *platform.Platform) float64 { return of(p).read(p) }).
+	platform.Attribute(slot, "travelled", "m",
+		"the distance travelled so far", func(p *platform.Platform) float64 { return of(p).read(p) }).
 		Linear(func(p *platform.Platform) float64 { return p.World().Speed(p.OwnMotion(), p.Now()) })
 }

@@ -10,13 +10,13 @@ import (
 )
 
 type limitSettings struct {
-	TurnRate     float64         `param:"turn_rate" unit:"deg/s" min:"1e-6 deg/s" max:"1e6 deg/s" optional:"yes" doc:"the fastest that it turns"`
-	Bank         float64         `unit:"deg" min:"0.001 deg" max:"89.9 deg" optional:"yes" doc:"the steepest that it banks, which at the speed v gives the radius v² / (g tan bank)"`
-	TurnRadius   float64         `param:"turn_radius" unit:"m" min:"1 mm" max:"1e6 m" optional:"yes" doc:"the radius of its tightest turn"`
-	Acceleration float64         `unit:"m/s2" min:"1e-6 m/s2" max:"1e6 m/s2" optional:"yes" doc:"the fastest that its speed rises; its deceleration by default"`
-	Deceleration float64         `unit:"m/s2" min:"1e-6 m/s2" max:"1e6 m/s2" optional:"yes" doc:"the fastest that its speed falls; its acceleration by default"`
-	StartSpeed   platform.Number `param:"start_speed" unit:"m/s" min:"0 m/s" optional:"yes" read:"start" doc:"with a limit of acceleration, its speed at the start; 0 by default"`
-	StartCourse  platform.Number `param:"start_course" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" read:"start" doc:"with a limit, its course at the start; by default the one that it first needs"`
+	TurnRate     float64         `param:"turn_rate" unit:"deg/s" min:"1e-6 deg/s" max:"1e6 deg/s" optional:"yes" doc:"the maximum rate of turn"`
+	Bank         float64         `unit:"deg" min:"0.001 deg" max:"89.9 deg" optional:"yes" doc:"the maximum bank angle; at speed v, the turn radius is v² / (g tan bank)"`
+	TurnRadius   float64         `param:"turn_radius" unit:"m" min:"1 mm" max:"1e6 m" optional:"yes" doc:"the minimum turn radius"`
+	Acceleration float64         `unit:"m/s2" min:"1e-6 m/s2" max:"1e6 m/s2" optional:"yes" doc:"the maximum acceleration; defaults to the deceleration"`
+	Deceleration float64         `unit:"m/s2" min:"1e-6 m/s2" max:"1e6 m/s2" optional:"yes" doc:"the maximum deceleration; defaults to the acceleration"`
+	StartSpeed   platform.Number `param:"start_speed" unit:"m/s" min:"0 m/s" optional:"yes" read:"start" doc:"its initial speed, if acceleration is limited; 0 by default"`
+	StartCourse  platform.Number `param:"start_course" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" read:"start" doc:"its initial course, if a limit is set; defaults to the first course that it needs"`
 }
 
 // helm describes how the course and speed of a mover with limits change during one leg. The

@@ -46,7 +46,7 @@ func (m *mover) advance(p *platform.Platform, t *moverTask) bool {
 	}
 	to, ok := m.world.Anywhere(platform.Area(t.Subject), p.Rand())
 	if !ok {
-		p.Fail("%s finds no random position in the area, which is too thin or too scattered: use a compact one", m.slot)
+		p.Fail("%s cannot find a random position in the area, which is too thin or too scattered: use a more compact area", m.slot)
 	}
 	t.To.X, t.To.Y = to.X, to.Y
 	t.Step++
@@ -250,11 +250,11 @@ func (m *mover) middleOf(outline [][]sim.Vec) (middle sim.Vec, reach float64) {
 func (m *mover) laySweep(p *platform.Platform, t moverTask, directed bool) (moverTask, bool) {
 	outline := m.world.Outline(platform.Area(t.Subject))
 	if len(outline) == 0 {
-		p.Fail("%s is told to sweep an area that is not set", m.slot)
+		p.Fail("%s cannot sweep an area that is not set", m.slot)
 	}
 	middle, reach := m.middleOf(outline)
 	if t.Centre = [2]float64{middle.X, middle.Y}; reach > maxSweepReach {
-		p.Decline("%s cannot sweep an area that reaches more than %d km from its middle: divide it", m.slot, maxSweepReach/1000)
+		p.Decline("%s cannot sweep an area that extends more than %d km from its centre: divide the area", m.slot, maxSweepReach/1000)
 		return t, false
 	}
 	tracks := func(course float64) float64 {
@@ -268,7 +268,7 @@ func (m *mover) laySweep(p *platform.Platform, t moverTask, directed bool) (move
 		course = 90
 	}
 	if n := tracks(course); !(n <= maxSweepTracks) {
-		p.Decline("%s would sweep %g tracks, and the most is %d: use a wider spacing", m.slot, n, maxSweepTracks)
+		p.Decline("%s would sweep %g tracks, but the maximum is %d: use a wider spacing", m.slot, n, maxSweepTracks)
 		return t, false
 	}
 	best, least := t, math.Inf(1)

@@ -8,8 +8,8 @@ import (
 )
 
 func (m *mover) declareResume() {
-	const doc = "goes back to where another command last interrupted a follow, sweep or square, " +
-		"and goes on with it, or wanders on; does nothing if there is none"
+	const doc = "returns to where another command last interrupted a follow, sweep or square and continues it, or " +
+		"continues an interrupted wander; does nothing if there is nothing to resume"
 	platform.Command(m.slot, "resume", doc, m.resume).OnUse(func(platform.Use) {
 		if m.interrupted == nil {
 			m.interrupted = new(platform.DefineState[moverTask](m.slot))

@@ -10,9 +10,9 @@ import (
 )
 
 type supplySettings struct {
-	Store       string        `optional:"yes" doc:"the store that it draws on, if there are several"`
-	Consumption scenario.Node `optional:"yes" read:"steps" doc:"what it draws over a distance, such as 0.1 L/km"`
-	Drain       scenario.Node `optional:"yes" read:"steps" doc:"what it draws in a time while it moves, such as 2 kW"`
+	Store       string        `optional:"yes" doc:"the store that supplies it, if there are several"`
+	Consumption scenario.Node `optional:"yes" read:"steps" doc:"the amount consumed per unit of distance, such as 0.1 L/km"`
+	Drain       scenario.Node `optional:"yes" read:"steps" doc:"the amount consumed per unit of time while moving, such as 2 kW"`
 }
 
 // moverSupply is how a mover draws on a store.
@@ -31,7 +31,7 @@ type moverSupplyState struct {
 func findSupply(slot *platform.Slot, set supplySettings, steer func(*platform.Platform)) *moverSupply {
 	if !set.Consumption.Exists() && !set.Drain.Exists() {
 		if slot.Setting("store").Exists() {
-			slot.Setting("store").Errorf("add a consumption or a drain", "the mover draws nothing from it")
+			slot.Setting("store").Errorf("add a consumption or a drain", "the mover consumes nothing from this store")
 		}
 		return nil
 	}
@@ -43,7 +43,7 @@ func findSupply(slot *platform.Slot, set supplySettings, steer func(*platform.Pl
 	rate := func(node scenario.Node, per string) platform.Number {
 		n := slot.Number(node, cmp.Or(store.Unit(), "1")+per)
 		if _, high := n.Range(); high < 0 {
-			node.Errorf("give the store a negative drain to fill it", "a mover cannot draw less than nothing")
+			node.Errorf("to fill the store, set a negative drain on it", "a mover cannot consume a negative amount")
 		}
 		return n
 	}

@@ -200,9 +200,9 @@ func TestMistakesInAMoverAreNamed(t *testing.T) {
 		{"speed: 5 m/s", moverStart("move.sweep(pond, 0 m)"), "at least 1 mm"},
 		{"speed: 5 m/s", moverStart("move.follow(line, lop)"), "loop"},
 		{"speed: 5 m/s, drain: 1 kW", stop, "needs a store"},
-		{"speed: 5 m/s, store: tank", stop, "draws nothing"},
+		{"speed: 5 m/s, store: tank", stop, "consumes nothing"},
 		{"speed: 5 m/s, drain: 1 kW}\n      tank: {is: store, capacity: 5 L", stop, "m3/s"},
-		{"speed: 5 m/s, drain: -1 L/s}\n      tank: {is: store, capacity: 5 L", stop, "less than nothing"},
+		{"speed: 5 m/s, drain: -1 L/s}\n      tank: {is: store, capacity: 5 L", stop, "a negative amount"},
 	} {
 		flat.trip(t, c[0], c[1]).Refused(c[2])
 	}

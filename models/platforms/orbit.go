@@ -11,7 +11,7 @@ import (
 )
 
 type orbiterSettings struct {
-	Tolerance float64 `unit:"m" default:"100 m" min:"1 m" max:"100 km" doc:"how far its legs may stray from the orbit"`
+	Tolerance float64 `unit:"m" default:"100 m" min:"1 m" max:"100 km" doc:"how far its legs may deviate from the orbit"`
 }
 
 // These constants bound the duration of a leg. The lower bound lets a leg bridge the small
@@ -30,21 +30,21 @@ type orbiter struct {
 }
 
 type moment struct {
-	Time float64 `param:"time" unit:"s" min:"-1e9 s" max:"1e9 s" doc:"since the start of the run, such as now"`
+	Time float64 `param:"time" unit:"s" min:"-1e9 s" max:"1e9 s" doc:"the time since the start of the run, such as now"`
 }
 
 type inertial struct {
 	X float64 `param:"x" unit:"m" doc:"towards the mean equinox"`
-	Y float64 `param:"y" unit:"m" doc:"a quarter of a turn east of that"`
+	Y float64 `param:"y" unit:"m" doc:"90 degrees east of the x axis"`
 	Z float64 `param:"z" unit:"m" doc:"towards the north pole"`
 }
 
 func orbiterPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "orbiter", Role: platform.MoverRole, Author: author, Version: 1,
-		Summary: "moves a satellite by SGP4",
-		Doc: "The orbit comes from the key elements or walker of the platform's entry. The platform follows it in straight " +
-			"legs. It cannot be steered, and goes on while it is not working.",
+		Summary: "moves a satellite using the SGP4 model",
+		Doc: "The orbit is defined by the \"elements\" or \"walker\" key of the platform's entry. The platform follows the " +
+			"orbit in straight legs. It cannot be steered, and keeps moving while the part is not working.",
 		Example: "{is: orbiter, tolerance: 1 km}",
 	}, installOrbiter)
 }
@@ -54,11 +54,11 @@ func installOrbiter(slot *platform.Slot, set *orbiterSettings) {
 		set:   set,
 		fleet: *platform.Shared[orbit.Fleet](slot),
 		decayed: platform.DefineSignal[sim.None](slot, "decayed",
-			"SGP4 has no further position for it, and it is removed"),
+			"SGP4 cannot compute any further positions for it, and it is removed"),
 	}
 	o.renew = platform.DefineEvent(slot, "leg", sim.System, o.fly)
 	if !geometryOf(slot.World()).earth {
-		slot.Errorf(`add "space: {kind: earth}"`, "a satellite needs the earth")
+		slot.Errorf(`add "space: {kind: earth}"`, "a satellite requires the earth as its space")
 	}
 	slot.Provide(o)
 	slot.Moves(orbit.Fastest)
@@ -68,9 +68,9 @@ func installOrbiter(slot *platform.Slot, set *orbiterSettings) {
 			at, _ := o.of(p).Position(p.Now()) // fly removes the platform before SGP4 fails
 			return at
 		}).Drifts()
-	platform.Attribute(slot, "epoch", "s", "that of its elements, since the start",
+	platform.Attribute(slot, "epoch", "s", "the epoch of its orbital elements, relative to the start of the run",
 		func(p *platform.Platform) float64 { return o.of(p).Epoch })
-	platform.Function(slot, "teme", "", "its position at any time, in the inertial axes of SGP4",
+	platform.Function(slot, "teme", "", "its position at any time, in the inertial frame of SGP4",
 		func(p *platform.Platform, m moment) inertial {
 			at, err := o.of(p).TEME(m.Time)
 			if err != nil {
@@ -82,7 +82,8 @@ func installOrbiter(slot *platform.Slot, set *orbiterSettings) {
 
 func (o *orbiter) of(p *platform.Platform) orbit.Member { return satellite(p, o.fleet, p.ID()) }
 
-const otherOrbit = "platform %d is not on an orbit of the scenario: a satellite cannot be spawned, nor its orbit changed in a fork"
+const otherOrbit = "platform %d is not on one of the scenario's orbits: satellites cannot be spawned, and a fork cannot " +
+	"change their orbits"
 
 func satellite(p *platform.Platform, fleet orbit.Fleet, id sim.EntityID) orbit.Member {
 	if fleet[id].Satellite == nil {
@@ -141,9 +142,9 @@ func (o *orbiter) leg(p *platform.Platform, span sim.Time) (motion sim.Motion, s
 }
 
 type passesSettings struct {
-	Elevation float64            `unit:"deg" default:"0 deg" min:"-90 deg" max:"90 deg" doc:"the least elevation above the horizon"`
-	OffNadir  float64            `param:"off_nadir" unit:"deg" default:"180 deg" above:"0 deg" max:"180 deg" doc:"the greatest angle at the satellite between the platform and the earth's centre"`
-	Sees      platform.Selection `optional:"yes" doc:"which satellites count; all by default"`
+	Elevation float64            `unit:"deg" default:"0 deg" min:"-90 deg" max:"90 deg" doc:"the minimum elevation above the horizon"`
+	OffNadir  float64            `param:"off_nadir" unit:"deg" default:"180 deg" above:"0 deg" max:"180 deg" doc:"the maximum angle, seen from the satellite, between the platform and the earth's centre"`
+	Sees      platform.Selection `optional:"yes" doc:"the satellites that it watches; all by default"`
 }
 
 type passesState struct {
@@ -181,13 +182,13 @@ type followed struct {
 type pass struct {
 	ID       sim.EntityID  `param:"id" doc:"the satellite"`
 	Name     platform.Text `param:"name" doc:"its name"`
-	Highest  float64       `param:"highest" unit:"deg" doc:"the greatest elevation of the pass"`
-	Duration sim.Duration  `param:"duration" doc:"the length of the pass"`
-	InView   int           `param:"in_view" doc:"how many are in view from now on"`
+	Highest  float64       `param:"highest" unit:"deg" doc:"the maximum elevation of the pass"`
+	Duration sim.Duration  `param:"duration" doc:"the duration of the pass"`
+	InView   int           `param:"in_view" doc:"the number of satellites in view after this event"`
 }
 
 type revisit struct {
-	Gap sim.Duration `param:"gap" doc:"how long none was in view"`
+	Gap sim.Duration `param:"gap" doc:"how long no satellite was in view"`
 }
 
 type passes struct {
@@ -203,11 +204,11 @@ type passes struct {
 func passesPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "passes", Author: author, Version: 1,
-		Summary: "tells exactly when satellites rise and set",
-		Doc: "The times come from SGP4 itself and the ellipsoid of WGS 84, to the millisecond, without refraction or terrain. " +
-			"At a rise, highest and duration are a forecast for up to a day. A satellite in view that is removed, " +
-			"or no longer matches sees, sets within a minute. The results have longest_gap and coverage, which include the " +
-			"gaps at the start and the end of the run.",
+		Summary: "reports the exact times at which satellites rise and set",
+		Doc: "The times are computed to the millisecond, directly from SGP4 and the WGS 84 ellipsoid, ignoring refraction " +
+			"and terrain. When a satellite rises, \"highest\" and \"duration\" are predicted up to one day ahead. If a " +
+			"satellite in view is removed or no longer matches \"sees\", it sets within a minute. The results include " +
+			"longest_gap and coverage, both of which count the gaps at the start and end of the run.",
 		Example: "{is: passes, elevation: 10 deg}",
 	}, installPasses)
 }
@@ -232,7 +233,7 @@ func installPasses(slot *platform.Slot, set *passesSettings) {
 	var sky []followed
 	for _, id := range slices.Sorted(maps.Keys(w.fleet)) {
 		if t := platform.Template(w.fleet[id].Template); t == slot.Template() {
-			slot.Errorf("give it to a platform on the ground, at sea or in the air",
+			slot.Errorf("add this part to a platform on the ground, at sea or in the air",
 				"a satellite cannot watch passes")
 		} else if slot.World().Includes(set.Sees, t) {
 			sky = append(sky, followed{ID: id})
@@ -248,11 +249,11 @@ func installPasses(slot *platform.Slot, set *passesSettings) {
 	})
 	slot.OnChange(w.update) // a start is a change too
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { w.update(p) })
-	platform.Attribute(slot, "count", "", "how many are in view", func(p *platform.Platform) int {
+	platform.Attribute(slot, "count", "", "the number of satellites in view", func(p *platform.Platform) int {
 		return w.state.Of(p).Count
 	})
 	empty := func(p *platform.Platform) float64 { return float64(1 - min(w.state.Of(p).Count, 1)) }
-	platform.Attribute(slot, "gap", "s", "how long none has been in view",
+	platform.Attribute(slot, "gap", "s", "how long no satellite has been in view",
 		func(p *platform.Platform) float64 {
 			return empty(p) * p.Now().Sub(max(w.state.Of(p).Set, p.Since())).Seconds()
 		}).Linear(empty)

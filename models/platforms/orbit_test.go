@@ -248,7 +248,7 @@ templates: {rock: {}, satellite: {parts: {orbit: orbiter}}, watcher: {parts: {or
 platforms: [{template: `+entry+"}]", "a.tle", stationElements, "cut.tle", stationElements[:130]).Refused(problem)
 	}
 	platformtest.New(t, platforms.Model(), "end: 1 h\ntemplates: {s: {parts: {orbit: orbiter}}}\nplatforms: [{template: s, walker: {"+ring+"}}]").
-		Refused("a satellite needs the earth")
+		Refused("a satellite requires the earth")
 }
 
 func TestASatelliteIsNeitherSpawnedNorMovedByAFork(t *testing.T) {
@@ -260,8 +260,8 @@ platforms: [{template: satellite, walker: {altitude: params.altitude, inclinatio
 	image := watchedUntil(t, c.Load().Program, sim.Time(20*sim.Minute))
 	for set, o := range map[string]node.Options{"params.spawn_at=1 min": {}, "params.altitude=600 km": {Restore: image.Fork()}} {
 		c.Set = []string{set}
-		if _, err := c.Try(o); err == nil || !strings.Contains(err.Error(), "not on an orbit of the scenario") {
-			t.Errorf("with %s: got error %v, want \"not on an orbit of the scenario\"", set, err)
+		if _, err := c.Try(o); err == nil || !strings.Contains(err.Error(), "not on one of the scenario's orbits") {
+			t.Errorf("with %s: got error %v, want \"not on one of the scenario's orbits\"", set, err)
 		}
 	}
 }

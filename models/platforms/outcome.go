@@ -10,7 +10,7 @@ import (
 )
 
 type outcomeSettings struct {
-	Table     scenario.Node `doc:"a list of rows, or a CSV or Parquet file, with any of effect, by, target, probability and share"`
+	Table     scenario.Node `doc:"a list of rows, or a CSV or Parquet file, with any of the columns effect, by, target, probability and share"`
 	Otherwise float64       `min:"0" max:"1" default:"1" doc:"the probability of an effect that no row matches"`
 }
 
@@ -41,10 +41,11 @@ const maxOutcomeRows = 5000
 func outcomePart() platform.Part {
 	return platform.DefineService(platform.About{
 		Name: "outcomes", Role: platform.OutcomeRole, Author: author, Version: 1,
-		Summary: "decides by a table whether an effect succeeds, and how much of it arrives",
-		Doc: "The first row counts whose effect, by and target match. By and target are templates, and include those that extend them. " +
-			"One of the three that is left out matches all. With the row's probability, its share of the effect arrives; " +
-			"both are 1 by default. A table has at most 5,000 rows.",
+		Summary: "uses a table to decide whether an effect succeeds, and how much of it is applied",
+		Doc: "The first row whose \"effect\", \"by\" and \"target\" all match is used. \"by\" and \"target\" are " +
+			"templates, and also match templates that extend them. If one of the three is omitted, it matches anything. " +
+			"The row's share of the effect is applied with the row's probability; both default to 1. A table can have at " +
+			"most 5,000 rows.",
 		Example: "{is: outcomes, table: [{effect: hit, by: tank, target: truck, probability: 0.8}]}",
 	}, installOutcomes)
 }
@@ -67,7 +68,7 @@ func installOutcomes(slot *platform.Slot, set *outcomeSettings) {
 
 func (o *outcomeTable) fits(table scenario.Node, rows int) bool {
 	if rows > maxOutcomeRows {
-		table.Errorf("name templates that others extend", "a table has at most %d rows, not %d", maxOutcomeRows, rows)
+		table.Errorf("use base templates that others extend", "a table can have at most %d rows, not %d", maxOutcomeRows, rows)
 	}
 	return rows <= maxOutcomeRows
 }
@@ -94,7 +95,7 @@ func (o *outcomeTable) fraction(node scenario.Node) float64 {
 	}
 	x, fixed := o.slot.Number(node, "").Fixed()
 	if !fixed || !(x >= 0 && x <= 1) {
-		node.Errorf("", "expected a fixed number from 0 to 1")
+		node.Errorf("", "expected a constant from 0 to 1")
 	}
 	return x
 }
@@ -102,7 +103,7 @@ func (o *outcomeTable) fraction(node scenario.Node) float64 {
 func (o *outcomeTable) add(at, effect, by, target scenario.Node, probability, share float64) {
 	row := outcomeRow{effect.Text(), o.templates(by), o.templates(target), probability, share}
 	if row.by != 0 && row.target != 0 && slices.ContainsFunc(o.rows, func(r outcomeRow) bool { return r.matches(row.effect, row.by, row.target) }) {
-		at.Warnf("move it up, or remove it", "not used: an earlier row matches all that this one does")
+		at.Warnf("move it up, or remove it", "not used: an earlier row matches everything that this one does")
 	}
 	o.rows = append(o.rows, row)
 	o.slot.Refers(effect, "event")
@@ -110,7 +111,7 @@ func (o *outcomeTable) add(at, effect, by, target scenario.Node, probability, sh
 	o.slot.Later(func() {
 		asks := func(e *effector) bool { return e.Effect == row.effect && e.outcome == o }
 		if row.effect != "" && !effect.Included() && !slices.ContainsFunc(platform.Shared[effects](o.slot).effectors, asks) {
-			effect.Warnf("correct it, or remove the row", "no effector asks this service about the effect %q", row.effect)
+			effect.Warnf("correct it, or remove the row", "no effector uses this service for the effect %q", row.effect)
 		}
 	})
 }

@@ -37,7 +37,7 @@ func TestMistakesInATableOfOutcomesAreNamed(t *testing.T) {
 	outcomeCase(t, "o.csv", "o.csv", "target,share\ntank,1\ntruk,1\n").Refused("o.csv:3:1")
 	outcomeCase(t, "o.csv", "o.csv", "target\n"+strings.Repeat("tank\n", 5001)).Refused("at most 5000 rows")
 	warnings := fmt.Sprint(outcomeCase(t, "[{effect: hti}, {target: vehicle}, {target: tank}]").Load().Warnings)
-	for _, want := range []string{`about the effect "hti"`, "table[2]: not used"} {
+	for _, want := range []string{`for the effect "hti"`, "table[2]: not used"} {
 		if !strings.Contains(warnings, want) {
 			t.Errorf("no warning with %q in %s", want, warnings)
 		}

@@ -37,12 +37,13 @@ func Model(own ...platform.Part) sim.Model {
 	return platform.NewModel(sim.Model{
 		Name:    "platforms",
 		Summary: "platforms assembled from parts and rules, without Go",
-		Doc: "A scenario declares templates of parts, such as movers, sensors and radios, with rules in a small language " +
-			"with units, and places platforms made of them. It declares its own params. The command parts lists the parts, " +
-			"their settings, and what rules can use.",
-		Source:  "The known answers are textbook formulas of search theory, radar, pursuit and attrition.",
-		Check:   "Scenarios give those answers within their confidence intervals, and detections equal a brute-force search.",
-		Limits:  "At most 10 million platforms at the start, of 62 templates with 32 parts, 64 variables and 64 rules each.",
+		Doc: "A scenario declares templates and places platforms built from them. A template consists of parts, such as " +
+			"movers, sensors and radios, and rules written in a small language with units. The scenario declares its own " +
+			"params. The parts command lists the parts, their settings, and the names that rules can use.",
+		Source: "The known answers are textbook formulas of search theory, radar, pursuit and attrition.",
+		Check:  "Scenarios reproduce those answers within their confidence intervals, and detections match a brute-force search.",
+		Limits: "At most 10 million platforms at the start, and 62 templates, each with at most 32 parts, 64 variables " +
+			"and 64 rules.",
 		Version: 1,
 		Corrections: []string{
 			"the sides of areas from files", "drivers' detours", "missing values in tracks", "effectors that compete",

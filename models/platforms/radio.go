@@ -8,15 +8,15 @@ import (
 )
 
 type radioSettings struct {
-	Range   platform.Number               `unit:"m" min:"0 m" enum:"horizon,unlimited" default:"unlimited" read:"use" doc:"how far it sends: a length, horizon, or unlimited, which without a power is like a wire"`
-	Horizon bool                          `default:"false" doc:"whether the horizon also limits a range that is a length; faster than range: horizon in a large space"`
+	Range   platform.Number               `unit:"m" min:"0 m" enum:"horizon,unlimited" default:"unlimited" read:"use" doc:"the transmission range: a length, horizon or unlimited; unlimited with no power setting acts like a wire"`
+	Horizon bool                          `default:"false" doc:"whether the horizon also limits a range given as a length; faster than \"range: horizon\" in a large space"`
 	Antenna float64                       `unit:"m" min:"0 m" default:"2 m" doc:"the height of its antenna above the platform, or above the terrain if that is higher"`
-	Terrain string                        `optional:"yes" doc:"the terrain that blocks what it sends, or none; by default the scenario's"`
-	Delay   platform.Number               `unit:"s" default:"100 ms" read:"use" doc:"from sending to arrival; a distribution needs a least value above 0, as in 10 ms + exponential(1 s)"`
-	Loss    platform.Formula[radioSignal] `min:"0" max:"1" default:"0" doc:"the chance that a receiver misses what it sends; with a range it may use it.distance"`
+	Terrain string                        `optional:"yes" doc:"the terrain that blocks its transmissions, or none; defaults to the scenario's terrain"`
+	Delay   platform.Number               `unit:"s" default:"100 ms" read:"use" doc:"the time from sending to arrival; a distribution needs a minimum above 0, as in 10 ms + exponential(1 s)"`
+	Loss    platform.Formula[radioSignal] `min:"0" max:"1" default:"0" doc:"the probability that a receiver misses its message; can use it.distance if a range is set"`
 	Network string                        `default:"common" doc:"the network on which it sends and receives, or a variable that holds its name"`
-	Relay   bool                          `default:"false" doc:"whether it passes on what it receives"`
-	Hops    int                           `min:"1" max:"1000" default:"8" doc:"the most links that a message of its own crosses, by way of relays"`
+	Relay   bool                          `default:"false" doc:"whether it forwards the messages that it receives"`
+	Hops    int                           `min:"1" max:"1000" default:"8" doc:"the maximum number of hops that its own messages make through relays"`
 
 	antennaSettings
 	receiverSettings
@@ -80,16 +80,18 @@ type radio struct {
 func radioPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "radio", Role: platform.RadioRole, Author: author, Version: 1,
-		Summary: "sends messages to the radios of other platforms on its network, by air or by wire",
-		Doc: "Each type of message is an event of the receiver, as in \"on: vhf.sighting\". The sender's range, terrain, delay and " +
-			"loss apply, with the positions at the time of sending. The horizon is that of both antennas on an earth of 4/3 its radius. " +
-			"An unlimited range without a power ignores terrain. A radio that is not working neither sends nor receives. " +
-			"Each radio takes a message once, however many relays pass it on. " +
-			"A platform can be reached from a lookahead after it is spawned. At the start of the run, a radio with a range " +
-			"waits a lookahead for the others to be visible, so its messages arrive no sooner than after two, or after one and its least delay if that is shorter; " +
-			"they are dropped if its platform is removed meanwhile. Where there are relays, delays also need a greatest value.\n\n" +
-			"With a power, a message arrives only if its signal-to-noise ratio, jamming included, is enough for the receiver, " +
-			"whose attribute snr then has that ratio.",
+		Summary: "sends messages to the radios of other platforms on its network, over the air or by wire",
+		Doc: "Each message type is an event on the receiver, as in \"on: vhf.sighting\". The sender's range, terrain, " +
+			"delay and loss apply, using the positions at the time of sending. The horizon is computed for both antennas, " +
+			"on an earth with 4/3 of its true radius. A radio with unlimited range and no power setting ignores terrain. A " +
+			"radio that is not working neither sends nor receives. Each radio receives a message only once, however many " +
+			"relays forward it. If there are relays, delays must also have a maximum value.\n\n" +
+			"A platform becomes reachable one lookahead after it is spawned. At the start of the run, a radio with a range " +
+			"waits one lookahead for the other platforms to become visible. Its messages therefore arrive after two " +
+			"lookaheads at the earliest, or after one lookahead plus its minimum delay if that is shorter. They are " +
+			"dropped if its platform is removed during the wait.\n\n" +
+			"If a power is set, a message arrives only if its signal-to-noise ratio, including jamming, is high enough for " +
+			"the receiver. The receiver's snr attribute then contains that ratio.",
 		Example: "{is: radio, range: horizon, delay: 2 s, loss: 0.05}",
 	}, installRadio)
 }
@@ -131,27 +133,31 @@ func installRadio(slot *platform.Slot, set *radioSettings) {
 
 func (r *radio) declareNames() {
 	type send struct {
-		Message  platform.Message `param:"message" doc:"the message, made by calling the name of its type"`
-		To       sim.EntityID     `param:"to" optional:"yes" doc:"the only platform that it is for"`
-		Group    platform.Group   `param:"group" optional:"yes" doc:"the only group that it is for"`
+		Message  platform.Message `param:"message" doc:"the message, created by calling its message type by name"`
+		To       sim.EntityID     `param:"to" optional:"yes" doc:"send only to this platform"`
+		Group    platform.Group   `param:"group" optional:"yes" doc:"send only to this group"`
 		HasTo    bool             `given:"to"`
 		HasGroup bool             `given:"group"`
 	}
-	platform.Command(r.slot, "send", "sends a message to all in reach, or to a platform or a group among them", func(p *platform.Platform, a send) {
+	const sendDoc = "sends a message to all platforms in range, or to one platform or group among them"
+	platform.Command(r.slot, "send", sendDoc, func(p *platform.Platform, a send) {
 		if !(a.HasTo && a.To == 0 || a.HasGroup && a.Group == 0) { // nobody is not everybody
 			r.send(p, packet{Message: a.Message, To: a.To, Group: a.Group})
 		}
 	}).OnUse(func(u platform.Use) {
 		if u.Has("to") && u.Has("group") {
-			u.Errorf("keep one", "send has both to and group")
+			u.Errorf("keep one", "send cannot have both \"to\" and \"group\"")
 		}
 		if t := u.Message; t != nil {
-			r.needsListener(t, "give a radio on it a rule such as \"on: "+r.slot.Name()+"."+t.Name+"\"", u.Errorf)
+			r.needsListener(t, "give a radio on that network a rule such as \"on: "+r.slot.Name()+"."+t.Name+"\"", u.Errorf)
 		}
 	})
-	platform.Attribute(r.slot, "sent", "", "how many messages it has sent", func(p *platform.Platform) int { return r.state.Of(p).Sent })
-	platform.Attribute(r.slot, "received", "", "how many it has received for a rule or part", func(p *platform.Platform) int { return r.state.Of(p).Received })
-	platform.Attribute(r.slot, "relayed", "", "how many it has passed on", func(p *platform.Platform) int { return r.state.Of(p).Relayed })
+	platform.Attribute(r.slot, "sent", "", "the number of messages that it has sent",
+		func(p *platform.Platform) int { return r.state.Of(p).Sent })
+	platform.Attribute(r.slot, "received", "", "the number of messages that it has received for a rule or part",
+		func(p *platform.Platform) int { return r.state.Of(p).Received })
+	platform.Attribute(r.slot, "relayed", "", "the number of messages that it has forwarded",
+		func(p *platform.Platform) int { return r.state.Of(p).Relayed })
 }
 
 func (r *radio) wired() bool    { return r.set.Range.Word() == "unlimited" && !r.hasPower() }

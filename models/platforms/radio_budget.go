@@ -54,7 +54,7 @@ func (r *radio) installBudget() {
 				r.receive(p, w.Packet)
 			}
 		})
-	platform.Attribute(slot, "snr", "dB", "the signal-to-noise ratio of the last message that it has heard",
+	platform.Attribute(slot, "snr", "dB", "the signal-to-noise ratio of the last message that it received",
 		func(p *platform.Platform) float64 { return *b.snr.Of(p) })
 }
 
@@ -63,8 +63,8 @@ func (r *radio) installBudget() {
 func (r *radio) matchBudgets() {
 	r.peers = slices.DeleteFunc(r.peers, func(o *radio) bool {
 		if r.budget == nil && o.budget != nil && r.variable == nil && o.variable == nil {
-			r.slot.Errorf("give it a power too, or put it on another network",
-				"%s has no power, unlike %s on its network", r.slot, o.slot)
+			r.slot.Errorf("set a power for it too, or put it on another network",
+				"%s has no power setting, unlike %s on the same network", r.slot, o.slot)
 		}
 		return (r.budget == nil) != (o.budget == nil)
 	})
@@ -83,8 +83,8 @@ func (r *radio) matchBudgets() {
 	}
 	i := slices.IndexFunc(r.peers, apart)
 	if i >= 0 && r.variable == nil && r.peers[i].number < r.number {
-		r.slot.Setting("frequency").Warnf("unless these are the two ways of one link, put the radios on different networks",
-			"%s shares no band with %s, but the two hear each other, since they are on one network",
+		r.slot.Setting("frequency").Warnf("unless these are the two directions of one link, put the radios on different networks",
+			"%s shares no band with %s, but they hear each other because they are on the same network",
 			r.slot, r.peers[i].slot)
 	}
 	b.findJammers(frequencies...)

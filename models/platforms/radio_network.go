@@ -43,11 +43,11 @@ func (r *radio) declareLimits() {
 		r.leastDelay = sim.FromSeconds(least)
 		slot.Transmits(r.leastDelay)
 	} else if delay := slot.Setting("delay"); set.Delay.Given() {
-		help := fmt.Sprintf("bound it, as in max(10 ms, %s); the larger the bound, the faster the run", delay.Text())
+		help := fmt.Sprintf("set a lower bound, as in max(10 ms, %s); the larger the bound, the faster the run", delay.Text())
 		if _, fixed := set.Delay.Fixed(); fixed {
 			help = "write, for example, 10 ms"
 		}
-		delay.Errorf(help, "the least delay must be above 0, and known before the run")
+		delay.Errorf(help, "the minimum delay must be above 0 and known before the run")
 	}
 	switch word := set.Range.Word(); {
 	case word == "":
@@ -56,9 +56,9 @@ func (r *radio) declareLimits() {
 	case word == "horizon":
 		slot.Looks(math.Inf(1))
 	default:
-		const help = "give the radio a range, or remove this"
+		const help = "set a range for the radio, or remove this"
 		if loss := slot.Setting("loss"); loss.IsText() && usesIt.MatchString(loss.Text()) {
-			loss.Errorf(help, "a radio of unlimited range does not know the distance")
+			loss.Errorf(help, "a radio with unlimited range does not know the distance")
 		}
 		if set.Horizon {
 			slot.Setting("horizon").Warnf(help, "not used with an unlimited range")
@@ -89,7 +89,8 @@ func (r *radio) joinOthers() {
 		}
 		r.boundFloods()
 		if r.slot.Single() && !slices.ContainsFunc(r.peers, func(o *radio) bool { return o.slot.Template() != r.slot.Template() }) {
-			r.slot.Setting("network").Warnf("put a radio of another platform on it", "no other platform is on the network %s", r.set.Network)
+			r.slot.Setting("network").Warnf("put another platform's radio on this network",
+				"no other platform is on the network %s", r.set.Network)
 		}
 	})
 }
@@ -105,7 +106,7 @@ func (r *radio) audienceOf(t *platform.MessageType) (a radioAudience) {
 		a.platforms = r.slot.World().Select(templates...)
 	}
 	if _, reach := r.set.Range.Range(); r.set.Range.Word() == "" {
-		warnOfHeights(r.slot, a.platforms, reach, "raise the range, or put the two on different networks")
+		warnOfHeights(r.slot, a.platforms, reach, "increase the range, or put the two on different networks")
 	}
 	return a
 }
@@ -122,7 +123,8 @@ func (r *radio) boundFloods() {
 		// The margin allows for rounding.
 		r.floodLasts = max(sim.FromSeconds(max(slowest, r.set.Delay.Highest())*float64(r.set.Hops)*1.001), 1)
 	} else if hops := r.slot.Setting("hops"); hops.Exists() {
-		hops.Warnf("give a radio on it \"relay: true\", or remove this", "not used, because there is no relay on the network %s", r.set.Network)
+		hops.Warnf("set \"relay: true\" for a radio on this network, or remove this",
+			"not used, because there is no relay on the network %s", r.set.Network)
 	}
 }
 
@@ -131,7 +133,7 @@ func (r *radio) boundFloods() {
 func (r *radio) needsListener(t *platform.MessageType, help string, errorf func(help, format string, args ...any)) {
 	r.slot.Later(func() {
 		if r.slot.World().Heard(t) && !slices.ContainsFunc(r.peers, func(o *radio) bool { return o.inbox.Heard(t) }) {
-			errorf(help, "nobody on the network %s receives the message %s", r.set.Network, t.Name)
+			errorf(help, "no radio on the network %s receives the message %s", r.set.Network, t.Name)
 		}
 	})
 }

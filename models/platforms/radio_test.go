@@ -304,13 +304,13 @@ platforms: [{template: post}]
 
 func TestMistakesWithRadiosAreReportedOnce(t *testing.T) {
 	for _, c := range [][]string{
-		{"{is: radio, network: red}", "s.yaml:7:29: templates.unit.rules[0].do: nobody on the network red receives the message call"},
+		{"{is: radio, network: red}", "s.yaml:7:29: templates.unit.rules[0].do: no radio on the network red receives the message call"},
 		{"{is: radio, delay: exponential(1 s)}", "max(10 ms, exponential(1 s))"},
-		{"{is: radio, delay: 0 s}", "the least delay must be above 0"},
+		{"{is: radio, delay: 0 s}", "the minimum delay must be above 0"},
 		{"{is: radio, delay: 1 s + exponential(1 s), relay: true}", "the greatest value must be known"},
 		{"{is: radio, range: exponential(1 km)}", "the greatest value must be known"},
 		{"{is: radio, loss: it.distance / 1 km}", "does not know the distance"},
-		{"{is: radio, network: fuel}", "the variable fuel holds a mass", "nobody on the network fuel"},
+		{"{is: radio, network: fuel}", "the variable fuel holds a mass", "no radio on the network fuel"},
 		{"{is: radio, range: 5 kg, loss: 2, hops: 0}", "range", "loss", "hops"},
 	} {
 		platformtest.New(t, platforms.Model(), `

@@ -10,13 +10,13 @@ import (
 )
 
 type reckonerSettings struct {
-	MaxSpeed    float64         `param:"max_speed" unit:"m/s" above:"0 m/s" max:"1e8 m/s" doc:"the highest speed that it believes; a higher one counts as this"`
-	Every       sim.Duration    `default:"1 min" min:"1 ms" doc:"the time after a report, and from then on, at which it draws errors"`
-	SpeedError  platform.Number `param:"speed_error" min:"-1e9" max:"1e9" optional:"yes" read:"use" doc:"the share by which its speed changes each time, such as normal(0, 0.1)"`
-	CourseError platform.Number `param:"course_error" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" read:"use" doc:"the angle by which its course changes each time"`
-	ReportError float64         `param:"report_error" unit:"m" min:"1 mm" max:"1e9 m" default:"10 m" doc:"for deviated: the standard deviation of a reported position on each axis, unless the report states one"`
-	Drift       float64         `unit:"m/s" min:"0 m/s" max:"1e8 m/s" default:"0 m/s" doc:"for deviated: the same for the mean velocity until the next report"`
-	Sigmas      float64         `above:"0" default:"3" doc:"the deviation above which a report raises deviated"`
+	MaxSpeed    float64         `param:"max_speed" unit:"m/s" above:"0 m/s" max:"1e8 m/s" doc:"the maximum plausible speed; higher speeds are reduced to this value"`
+	Every       sim.Duration    `default:"1 min" min:"1 ms" doc:"the interval at which it draws errors, counted from the last report"`
+	SpeedError  platform.Number `param:"speed_error" min:"-1e9" max:"1e9" optional:"yes" read:"use" doc:"the relative change in speed at each draw, such as normal(0, 0.1)"`
+	CourseError platform.Number `param:"course_error" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" read:"use" doc:"the change in course at each draw"`
+	ReportError float64         `param:"report_error" unit:"m" min:"1 mm" max:"1e9 m" default:"10 m" doc:"for the deviated event: the standard deviation of a reported position on each axis, unless the report specifies one"`
+	Drift       float64         `unit:"m/s" min:"0 m/s" max:"1e8 m/s" default:"0 m/s" doc:"for the deviated event: the standard deviation, on each axis, of the mean velocity until the next report"`
+	Sigmas      float64         `above:"0" default:"3" doc:"the number of standard deviations above which a report raises the deviated event"`
 }
 
 // fix is a report of a position.
@@ -69,14 +69,14 @@ type reckoner struct {
 
 type deviation struct {
 	Position  sim.Vec `param:"position" doc:"the reported position"`
-	Predicted sim.Vec `param:"predicted" doc:"where the report before leads, without random errors"`
+	Predicted sim.Vec `param:"predicted" doc:"the position predicted from the previous report, without random errors"`
 	Error     float64 `param:"error" unit:"m" doc:"the distance between the two"`
-	Deviation float64 `param:"deviation" doc:"that distance in standard deviations, from the errors of both reports and the drift"`
+	Deviation float64 `param:"deviation" doc:"that distance in standard deviations, based on the errors of both reports and the drift"`
 }
 
 type reckoning struct {
 	Position sim.Vec `param:"position" doc:"the reported position"`
-	Error    float64 `param:"error" unit:"m" doc:"how far the platform was from it; 0 at the first report"`
+	Error    float64 `param:"error" unit:"m" doc:"how far the platform was from that position; 0 for the first report"`
 }
 
 // catchUp is how many times faster than max_speed a platform goes to where a report puts it. The
@@ -86,10 +86,11 @@ const catchUp = 2
 func reckonerPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "reckoner", Role: platform.MoverRole, Author: author, Version: 1,
-		Summary: "follows the reports that a traffic part passes on, by dead reckoning",
-		Doc: "It keeps the speed, course and climb of the last report. A platform cannot jump, so after a report it catches up " +
-			"with the reported motion at twice max_speed. While no report comes, its errors add up. They are drawn as " +
-			"time passes, so each fork of a run has its own. It cannot be steered, and stands still while it is not working.",
+		Summary: "follows the reports forwarded by a traffic part, using dead reckoning",
+		Doc: "The reckoner keeps the speed, course and climb rate of the last report. Platforms cannot jump, so after a " +
+			"report it catches up with the reported motion at twice max_speed. Its errors accumulate between reports. They " +
+			"are drawn as time passes, so each fork of a run gets different errors. It cannot be steered, and stands still " +
+			"while it is not working.",
 		Example: "{is: reckoner, max_speed: 60 kt, course_error: \"normal(0 deg, 10 deg)\"}",
 	}, installReckoner)
 }
@@ -100,8 +101,9 @@ func installReckoner(slot *platform.Slot, set *reckonerSettings) {
 		slot.Adjustable("speed_error", "course_error")
 	}
 	r := &reckoner{slot: slot, set: set, geometry: geometryOf(slot.World()), state: platform.DefineState[reckonerState](slot),
-		reported: platform.DefineSignal[reckoning](slot, "reported", "a report has come, the first included"),
-		deviated: platform.DefineSignal[deviation](slot, "deviated", "a report is further from its prediction than their errors allow")}
+		reported: platform.DefineSignal[reckoning](slot, "reported", "a report has arrived, including the first"),
+		deviated: platform.DefineSignal[deviation](slot, "deviated",
+			"a report is further from the predicted position than the errors can explain")}
 	platform.Shared[reckoners](slot)[slot.Template()] = r
 	r.fixed = platform.DefineEvent(slot, "report", sim.Interaction, func(p *platform.Platform, f fix) {
 		if r.compare(p, f); r.full != nil {
@@ -121,9 +123,10 @@ func installReckoner(slot *platform.Slot, set *reckonerSettings) {
 	platform.Attribute(slot, "age", "", "the time since its last report", func(p *platform.Platform) sim.Duration {
 		return p.Now().Sub(r.state.Of(p).Last.Time)
 	}).Linear(func(*platform.Platform) float64 { return 1 })
-	platform.Attribute(slot, "speed", "m/s", "the speed that it reckons with, also while it catches up",
+	platform.Attribute(slot, "speed", "m/s", "the speed used for dead reckoning, even while it is catching up",
 		func(p *platform.Platform) float64 { return r.state.Of(p).Speed })
-	platform.Attribute(slot, "max_speed", "m/s", "the highest speed that it believes", func(*platform.Platform) float64 { return set.MaxSpeed })
+	platform.Attribute(slot, "max_speed", "m/s", "the maximum plausible speed",
+		func(*platform.Platform) float64 { return set.MaxSpeed })
 	platform.DefineCommonSignal[sim.None](slot, "removed", "").Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		if s := r.state.Of(p); s.Keeper > 0 && int(s.Keeper) <= len(r.keepers) {
 			r.keepers[s.Keeper-1].Send(p.Context(), p.Parent(), r.world.Lookahead(), trafficKey{s.Key})

@@ -11,9 +11,9 @@ import (
 )
 
 type resourceSettings struct {
-	Capacity platform.Number `min:"0" max:"1e9" default:"1" read:"steps" command:"resize" doc:"how many berths, beds or the like it has"`
+	Capacity platform.Number `min:"0" max:"1e9" default:"1" read:"steps" command:"resize" doc:"the number of units, such as berths or beds"`
 	lineSettings
-	Preemption string `enum:"none,resume,restart" default:"none" doc:"whether a request interrupts holders with a higher priority number, who later resume or restart their hold"`
+	Preemption string `enum:"none,resume,restart" default:"none" doc:"whether a request interrupts holders with a higher priority number, which later resume or restart their hold"`
 	ShiftEnd   string `param:"shift_end" enum:"finish,resume,restart" default:"finish" doc:"whether holders finish when the capacity falls, or are interrupted and later resume or restart their hold"`
 }
 
@@ -48,13 +48,13 @@ type resourceState struct {
 
 // resourceNews is the record of the events of a resource and of a ticket.
 type resourceNews struct {
-	User   sim.EntityID  `param:"user" doc:"the platform that has asked"`
-	Owner  sim.EntityID  `param:"owner" doc:"the platform that has the resource"`
-	Amount int           `param:"amount" doc:"how much was asked for"`
-	Number int           `param:"number" doc:"of what is held, such as a berth: the lowest from 1 that was free"`
+	User   sim.EntityID  `param:"user" doc:"the platform that made the request"`
+	Owner  sim.EntityID  `param:"owner" doc:"the platform that owns the resource"`
+	Amount int           `param:"amount" doc:"the amount requested"`
+	Number int           `param:"number" doc:"the number of the unit held, such as a berth: the lowest that was free, starting at 1"`
 	Waited sim.Duration  `param:"waited" doc:"how long it waited, if granted, resumed or refused"`
-	Held   sim.Duration  `param:"held" doc:"how long it was held without a break, if released or interrupted"`
-	Reason platform.Text `param:"reason" enum:"full,patience,gone,amount,priority,capacity" doc:"why it was refused: the queue was full, its patience ran out, the owner is gone, or the amount can never fit; or why it was interrupted: by priority, or as the capacity fell"`
+	Held   sim.Duration  `param:"held" doc:"how long it was held without interruption, if released or interrupted"`
+	Reason platform.Text `param:"reason" enum:"full,patience,gone,amount,priority,capacity" doc:"why it was refused: the queue was full, its patience ran out, the owner is gone, or the amount can never fit; or why it was interrupted: by priority, or because the capacity fell"`
 }
 
 // resourceSignals holds the signals of a resource or a ticket, indexed by the outcome of a request.
@@ -74,9 +74,9 @@ func defineResourceSignals(slot *platform.Slot) resourceSignals {
 		refused: platform.DefineSignal[resourceNews](slot, "refused",
 			"a request has ended without being granted"),
 		released: platform.DefineSignal[resourceNews](slot, "released",
-			"what was granted has been released"),
+			"a granted request has been released"),
 		interrupted: platform.DefineSignal[resourceNews](slot, "interrupted",
-			"what was granted has been taken back, and the request waits to resume"),
+			"a granted request has been interrupted, and is waiting to resume"),
 		resumed: platform.DefineSignal[resourceNews](slot, "resumed",
 			"an interrupted request holds the resource again"),
 	}
@@ -104,9 +104,10 @@ type resource struct {
 func resourcePart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "resource", Author: author, Version: 1,
-		Summary: "has berths, beds or crews that tickets request, wait for and release",
-		Doc: "Requests are granted by priority and then in order of arrival; a small one does not pass a large one. " +
-			"A resource that is not working has no capacity. Nothing is taken back, unless preemption or shift_end says so.",
+		Summary: "provides berths, beds or crews that tickets request, wait for and release",
+		Doc: "Requests are granted by priority and then in order of arrival; a small request does not overtake a large " +
+			"one. A resource that is not working has no capacity. A granted request is never interrupted unless the " +
+			"preemption or shift_end setting allows it.",
 		Example: "{is: resource, capacity: 3}",
 	}, installResource)
 }
@@ -125,7 +126,7 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 		r.interrupter = newInterrupter(r)
 	}
 	r.line = newLine[loan](slot, set.lineSettings, r)
-	r.postedPaused = slot.Post("paused", "how many were interrupted and wait to resume", r.paused)
+	r.postedPaused = slot.Post("paused", "the number of interrupted requests that are waiting to resume", r.paused)
 	r.lending.resources = append(r.lending.resources, r)
 	r.end = platform.DefineEvent(slot, "end", sim.State, func(p *platform.Platform, number int) {
 		if number == noHolding {
@@ -143,7 +144,7 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 	type size struct {
 		Capacity float64 `param:"capacity" min:"0" max:"1e9"`
 	}
-	r.resizing = platform.Command(slot, "resize", "changes the capacity, until the setting next steps",
+	r.resizing = platform.Command(slot, "resize", "changes the capacity until the next step in the capacity setting",
 		func(p *platform.Platform, a size) { r.resize(p, a.Capacity) })
 	r.declareForks()
 	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
@@ -155,7 +156,7 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 		isFor := func(t *ticket) bool { return t.For == slot.Name() }
 		if !slices.ContainsFunc(r.lending.tickets, isFor) {
 			help := "give its users a part such as {is: ticket, for: " + slot.Name() + "}"
-			slot.Setting("is").Warnf(help, "no ticket is for %s", slot)
+			slot.Setting("is").Warnf(help, "no ticket requests %s", slot)
 		}
 	})
 	slot.OnResults(r.warnOfLookahead)
@@ -166,7 +167,7 @@ func (r *resource) applyCapacity(p *platform.Platform) { r.resize(p, r.Capacity.
 
 func (r *resource) resize(p *platform.Platform, capacity float64) {
 	if float64(fp.Int64(capacity)) != capacity {
-		p.Decline("%s is given a capacity of %g, which is not a whole number: use round(...)",
+		p.Decline("the capacity of %s is set to %g, which is not a whole number: use round(...)",
 			r.slot, capacity)
 		return
 	}
@@ -354,8 +355,8 @@ func (r *resource) warnOfBlockage(f *sim.Final) {
 		amount := jobs[0].What.Amount
 		if most := r.line.series.capacity.statsOf(f, p.ID()).Max; float64(amount) > most {
 			warned = true
-			f.Warnf("%s: a request for %d has waited since %v and blocks the queue, although the "+
-				"capacity has been at most %.0f: ask for less, or give it a patience",
+			f.Warnf("%s: a request for %d has waited since %v and blocks the queue, although the capacity has never "+
+				"exceeded %.0f: request less, or set a patience",
 				r.slot, amount, jobs[0].Since, most)
 		}
 	})

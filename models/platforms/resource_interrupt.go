@@ -52,9 +52,9 @@ func newInterrupter(r *resource) *interrupter {
 		in.interruptions = defineLineSeries(slot, sim.CounterSeries, "interrupted", "",
 			"the interruptions, by priority or at the end of a shift")
 		in.pauses = defineLineSeries(slot, sim.GaugeSeries, "paused", "",
-			"the interrupted requests that wait to resume")
+			"the interrupted requests that are waiting to resume")
 		in.pauseLengths = defineLineSeries(slot, sim.SampleSeries, "pause", "s",
-			"the time from an interruption to the resumption, which is not part of wait")
+			"the time from an interruption until the request resumes, which is not included in wait")
 	})
 	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		for at := len(r.line.jobs(p)) - 1; at >= 0; at-- {

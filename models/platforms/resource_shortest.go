@@ -9,15 +9,15 @@ import (
 
 // declareShortest declares the function by which a ticket chooses among several resources.
 func (t *ticket) declareShortest() {
-	const doc = "the platform whose resource had the least (waiting + paused + busy) / capacity " +
-		"a lookahead ago; of equals, the first"
+	const doc = "the platform whose resource had the lowest (waiting + paused + busy) / capacity one lookahead ago; the " +
+		"first in a tie"
 	shortest := platform.Function(t.slot, "shortest", "", doc, t.shortest).Drifts()
 	shortest.OnUse(func(u platform.Use) {
 		t.slot.Later(func() {
 			for _, r := range t.resources {
 				if r.slot.Spawned() {
 					u.Errorf("list them under platforms",
-						"platforms with %s are spawned, and others cannot read their queues", r.slot)
+						"platforms with %s are spawned, so other platforms cannot read their queues", r.slot)
 				}
 				r.line.posted.waiting.Use()
 				r.line.posted.busy.Use()

@@ -55,7 +55,7 @@ templates:
 platforms: [{template: street}]
 `, script))
 	}
-	scenario("till.request(at=till.shortest())").Refused("others cannot read their queues")
+	scenario("till.request(at=till.shortest())").Refused("other platforms cannot read their queues")
 	scenario("observe(x, self.tills.wating)").Refused(`did you mean "waiting"`)
 	const want = "has no part tills that others can read"
 	_, err := scenario("observe(x, self.tills.waiting)").Try(node.Options{})

@@ -169,7 +169,7 @@ platforms: [{template: dock, count: %d}, {template: ship}]
 `, name, call, docks))
 	}
 	scenario("berth", "berth.request()", 1).Refused(`did you mean "berths"`)
-	scenario("berths", "berth.request()", 2).Refused("the resource berths has none or several")
+	scenario("berths", "berth.request()", 2).Refused("the resource berths has no unique owner")
 	platformtest.New(t, platforms.Model(), "end: 1 s\ntemplates: {dock: {parts: {berths: {is: resource, capacity: 2.5}}}}\nplatforms: [{template: dock}]").
 		Refused("2.5 is not a whole number")
 	for call, want := range map[string]string{"berth.request(); berth.request()": "release it first", "berth.request(amount=1.5)": "not a whole number"} {

@@ -11,7 +11,7 @@ import (
 )
 
 type ticketSettings struct {
-	For string `names:"part" doc:"the name of the part that is the resource, in this or another template"`
+	For string `names:"part" doc:"the name of the resource part, in this or another template"`
 }
 
 type ticketState struct {
@@ -92,18 +92,19 @@ func ticketPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "ticket", Author: author, Version: 1,
 		Summary: "requests a resource, waits for it, holds it and releases it",
-		Doc: "It has one request at a time; use a second ticket to hold two things. A request, its answer and a release each take a " +
-			"lookahead. The end of a hold is timed by the resource, and is exact. A platform that is removed releases what it holds.",
+		Doc: "A ticket has one request at a time; use a second ticket to hold two things. A request, its answer and a " +
+			"release each take one lookahead. The resource times the end of a hold, so that time is exact. A platform that " +
+			"is removed releases everything that it holds.",
 		Example: "{is: ticket, for: berths}",
 	}, installTicket)
 }
 
 type resourceRequest struct {
-	At    sim.EntityID `param:"at" optional:"yes" doc:"the platform that has the resource; by default the own, or else the only one"`
+	At    sim.EntityID `param:"at" optional:"yes" doc:"the platform that owns the resource; by default this platform if it has the resource, otherwise the only one that does"`
 	HasAt bool         `given:"at"`
 	terms
 	Amount float64      `param:"amount" min:"1" max:"1e9" default:"1" doc:"how much of the capacity it needs"`
-	Hold   sim.Duration `param:"hold" min:"0 s" default:"inf" doc:"the time from the grant until it is released by itself"`
+	Hold   sim.Duration `param:"hold" min:"0 s" default:"inf" doc:"the time from the grant until it is released automatically"`
 }
 
 func installTicket(slot *platform.Slot, set *ticketSettings) {
@@ -127,7 +128,7 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 			}
 		})
 	slot.Later(t.findResources)
-	request := platform.Command(slot, "request", "asks for the resource", t.request)
+	request := platform.Command(slot, "request", "requests the resource", t.request)
 	request.OnUse(func(u platform.Use) {
 		if !u.Has("at") {
 			slot.Later(func() { t.checkDefaultOwner(u) })
@@ -140,17 +141,17 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 	slot.Later(t.warnOfUntimedWork)
 	t.declareShortest()
 	slot.Later(func() { t.declareForks(request) })
-	platform.Command(slot, "release", "releases what it holds, or stops waiting",
+	platform.Command(slot, "release", "releases the resource, or stops waiting for it",
 		func(p *platform.Platform, _ sim.None) { t.release(p) })
-	platform.Attribute(slot, "waits", "", "whether it waits, for a grant or to resume",
+	platform.Attribute(slot, "waits", "", "whether it is waiting for a grant or waiting to resume",
 		func(p *platform.Platform) bool {
 			return t.state.Of(p).Owner != 0 && t.state.Of(p).Number <= 0
 		})
 	platform.Attribute(slot, "holds", "", "whether it holds the resource",
 		func(p *platform.Platform) bool { return t.state.Of(p).Number > 0 })
-	platform.Attribute(slot, "number", "", "the number of what it holds, or 0",
+	platform.Attribute(slot, "number", "", "the number of the unit that it holds, or 0",
 		func(p *platform.Platform) int { return max(t.state.Of(p).Number, 0) })
-	platform.Attribute(slot, "owner", "", "the platform where it waits or holds, or nobody",
+	platform.Attribute(slot, "owner", "", "the platform whose resource it is waiting for or holding, or nobody",
 		func(p *platform.Platform) sim.EntityID { return t.state.Of(p).Owner })
 	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { t.release(p) })
 }
@@ -161,8 +162,8 @@ func (t *ticket) checkDefaultOwner(u platform.Use) {
 		return
 	}
 	if len(t.resources) > 1 || !t.resources[0].slot.Single() {
-		u.Errorf("list one under platforms, or name one of several, as in request(at=north)",
-			"the request names no owner, and the resource %s has none or several", t.For)
+		u.Errorf("list one under platforms, or choose one of several, as in request(at=north)",
+			"the request does not specify an owner, and the resource %s has no unique owner", t.For)
 	}
 }
 
@@ -208,11 +209,11 @@ func (t *ticket) request(p *platform.Platform, a resourceRequest) {
 	case p.Removed():
 		return
 	case state.Owner != 0:
-		p.Decline("%s: %s already waits for %s or holds it: release it first, or use a second ticket",
+		p.Decline("%s: %s is already waiting for or holding %s: release it first, or use a second ticket",
 			t.slot.Setting("for").Where(), t.slot, t.For)
 		return
 	case a.Amount != float64(fp.Int64(a.Amount)):
-		p.Decline("%s asks for %g, which is not a whole number: use ceil(...)", t.slot, a.Amount)
+		p.Decline("%s requests %g, which is not a whole number: use ceil(...)", t.slot, a.Amount)
 		return
 	case a.HasAt:
 	case t.isOwner():

@@ -22,10 +22,10 @@ func (s *windowSettings) window(mapping scenario.Node) roads.Window {
 	until, length := mapping.Get("until"), mapping.Get("for")
 	switch {
 	case until.Exists() && length.Exists():
-		length.Errorf("remove one of the two", "until gives the end too")
+		length.Errorf("remove one of the two", "\"until\" already sets the end")
 		w.Until = w.From
 	case until.Exists() && s.Until < s.From:
-		until.Errorf("give a later time, or the length as for", "this is before from, %v", s.From)
+		until.Errorf("use a later time, or set the duration with \"for\"", "this is earlier than \"from\" (%v)", s.From)
 		w.Until = w.From
 	case until.Exists():
 		w.Until = s.Until
@@ -65,16 +65,16 @@ func readChanges(slot *platform.Slot, set *roadsSettings, links *linkChooser) (l
 		for i, value := range []float64{s.Lanes, s.Capacity, s.Speed, s.SpeedLimit} {
 			change.Closed = change.Closed || value == 0 && place.has(keys[i])
 		}
-		slot.Note("%s chooses %s", item.Path(), links.describe(change.Links))
+		slot.Note("%s selects %s", item.Path(), links.describe(change.Links))
 		switch {
 		case !place.has("closed") && !slices.ContainsFunc(keys, place.has):
 			item.Errorf("add closed, lanes, capacity, speed or speed_limit", "this changes nothing")
 		case !s.Enabled || change.From == change.Until:
 		case !change.IsWhole() && set.Delays == "functions":
-			item.Errorf("remove from, until and for, or use delays: queues",
-				"travel-time functions know no time, so a change must last for the whole run")
+			item.Errorf("remove \"from\", \"until\" and \"for\", or use delays: queues",
+				"travel-time functions do not depend on time, so a change must last for the whole run")
 		case change.Closed && change.From > 0 && change.Until == sim.Never:
-			item.Get("from").Errorf("add for or until; without from, the links are always closed",
+			item.Get("from").Errorf("add \"for\" or \"until\"; without \"from\", the links are always closed",
 				"a closure that starts during the run needs an end, since vehicles may wait for it")
 		default:
 			list = append(list, change)

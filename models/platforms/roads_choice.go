@@ -87,7 +87,7 @@ func (c *linkChooser) index() {
 // choose returns the chosen links in ascending order, or nil if it has reported an error.
 func (c *linkChooser) choose(choice *linkChoice, place choicePlace) []int32 {
 	if !slices.ContainsFunc([]string{"name", "way", "link", "area", "at"}, place.has) {
-		place.at("name").Errorf("choose them by name, way, link, area or at", "no links are chosen")
+		place.at("name").Errorf("select them by name, way, link, area or at", "no links are selected")
 		return nil
 	}
 	if place.has("area") && len(c.world.Outline(choice.Area)) == 0 {
@@ -129,8 +129,8 @@ func (c *linkChooser) choose(choice *linkChoice, place choicePlace) []int32 {
 	if chosen == nil {
 		keys := []string{"heading", "area", "link", "way", "name"}
 		place.at(keys[slices.IndexFunc(keys, place.has)]).Errorf(
-			"a link must meet all the conditions; the run's file of links shows where they are",
-			"no link is chosen")
+			"a link must meet all the conditions; the run's links file shows where the links are",
+			"no link matches")
 	}
 	return chosen
 }
@@ -169,10 +169,10 @@ func (c *linkChooser) lookUp(choice *linkChoice, key string, at scenario.Node) (
 
 // help says what to write instead of an unknown name, way or key.
 func (c *linkChooser) help(key, value string) string {
-	const listed = "the run's file of links lists "
+	const listed = "the run's links file lists "
 	switch {
 	case key == "link":
-		return "write its junctions as in " + roads.Key(c.net, streets.Exits(c.net), 0) + "; " +
+		return "specify its junctions, as in " + roads.Key(c.net, streets.Exits(c.net), 0) + "; " +
 			listed + "the keys"
 	case key == "way" && len(c.byWay) == 0:
 		return "only roads from OpenStreetMap have ways; use name or link"
@@ -242,8 +242,8 @@ func (c *linkChooser) near(choice *linkChoice, place choicePlace, meets func(int
 		return meets(link) && (!hasHeading || isAlong(course, choice.Heading))
 	})
 	if first.distance > besideRoad {
-		place.at("at").Errorf("are both in the same coordinates? is the heading right?",
-			"no such link passes within %d m of this position", besideRoad)
+		place.at("at").Errorf("do the position and the roads use the same coordinates? is the heading correct?",
+			"no matching link passes within %d m of this position", besideRoad)
 		return nil
 	}
 	if hasHeading {

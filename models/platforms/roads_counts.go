@@ -115,8 +115,8 @@ func readCounts(set *roadsSettings, links *linkChooser, demand *roads.Demand) (c
 		cell := table.Cell(i, "count", "")
 		choice, has := row.choice(onEarth)
 		if !has["name"] && !has["way"] && !has["link"] && !has["at"] {
-			cell.Errorf("give its link, from and to, way, name, or position: lat and lon on the earth, "+
-				"x and y on a plane", "the count has no place")
+			cell.Errorf("specify its link, from and to, way, name, or position: lat and lon on the earth, x and y on a "+
+				"plane", "the count has no location")
 			return nil
 		}
 		if has["at"] && !links.isBesideRoad(choice.At) {
@@ -137,7 +137,7 @@ func readCounts(set *roadsSettings, links *linkChooser, demand *roads.Demand) (c
 			count.Until = sim.Never
 			count.Hours = float64(hours)
 		} else if row.End <= row.Start {
-			cell.Errorf("give both start and end", "the count does not end after its start")
+			cell.Errorf("specify both start and end", "the count's end is not after its start")
 			return nil
 		}
 		if !checkIntervals(cell, count.Window, set.Interval) {
@@ -146,11 +146,11 @@ func readCounts(set *roadsSettings, links *linkChooser, demand *roads.Demand) (c
 		counts = append(counts, count)
 	}
 	if len(outside) > 0 && counts == nil {
-		outside[0].Errorf("are both in the same coordinates?",
+		outside[0].Errorf("do the counts and the roads use the same coordinates?",
 			"no count lies within %d m of a road", besideRoad)
 	} else if len(outside) > 0 {
-		outside[0].Warnf("remove them, or take a larger map",
-			"%d of %d counts, such as this one, lie more than %d m from any road and are left out",
+		outside[0].Warnf("remove them, or use a larger map",
+			"%d of %d counts, including this one, lie more than %d m from any road and are ignored",
 			len(outside), len(rows), besideRoad)
 	}
 	return counts

@@ -16,13 +16,13 @@ import (
 )
 
 type demandSettings struct {
-	Trips    scenario.Node `optional:"yes" doc:"a number of trips between random junctions; or a table with depart, from and to or their coordinates, and optionally id"`
-	Matrix   scenario.Node `optional:"yes" doc:"the trips between zones or junctions: a table with from, to and trips, a square table, or TNTP"`
+	Trips    scenario.Node `optional:"yes" doc:"a number of trips between random junctions; or a table with the columns depart, from and to (or their coordinates), and optionally id"`
+	Matrix   scenario.Node `optional:"yes" doc:"the trips between zones or junctions: a table with the columns from, to and trips, a square table, or a TNTP file"`
 	Zones    scenario.Node `optional:"yes" doc:"a file of named polygons, or a table with name, position and radius"`
-	ZoneName string        `param:"zone_name" optional:"yes" doc:"the property that names those polygons, if that is not name, title or id"`
-	Profile  scenario.Node `optional:"yes" doc:"the weight of each hour from the start, for trips without a time; by default all start in the first"`
-	Scale    float64       `default:"1" min:"0" doc:"a factor for all numbers of trips"`
-	Stream   string        `optional:"yes" doc:"the name of the random stream from which the trips are drawn; by default that of the service"`
+	ZoneName string        `param:"zone_name" optional:"yes" doc:"the property that contains the polygons' names, if it is not name, title or id"`
+	Profile  scenario.Node `optional:"yes" doc:"the weight of each hour from the start, for trips without a departure time; by default all depart in the first hour"`
+	Scale    float64       `default:"1" min:"0" doc:"a factor applied to all trip counts"`
+	Stream   string        `optional:"yes" doc:"the name of the random stream from which the trips are drawn; defaults to the service's name"`
 }
 
 // demandReader reads the trips of a service.
@@ -95,7 +95,7 @@ func (r *demandReader) fail(at scenario.Node, help, format string, args ...any) 
 }
 
 func (r *demandReader) junctionHelp() string {
-	return "junctions have the names in " + r.slot.Setting("file").Text() + ", such as " +
+	return "use the junction names in " + r.slot.Setting("file").Text() + ", such as " +
 		r.roads.streets.Junctions[0].Name
 }
 
@@ -113,8 +113,8 @@ func (r *demandReader) read() *roads.Demand {
 	case r.Trips.Exists():
 		count, fixed := r.slot.Number(r.Trips, "").Fixed()
 		if !fixed || count < 0 {
-			r.fail(r.Trips, "give a number, or name a table",
-				"the number of trips must be known before the run, and not below 0")
+			r.fail(r.Trips, "specify a number or a table",
+				"the number of trips must be known before the run, and must not be negative")
 		}
 		anywhere := terminus{junctions: junctionsWhere(r.places.isUsual, r.all)}
 		r.add(r.Trips, anywhere, anywhere, count)
@@ -123,7 +123,7 @@ func (r *demandReader) read() *roads.Demand {
 	case r.Matrix.Exists():
 		r.readMatrix()
 	case isTable:
-		warnOfUnused(r.slot, "each trip has its time", "profile")
+		warnOfUnused(r.slot, "each trip has its own departure time", "profile")
 	case r.Trips.Exists():
 		warnOfUnused(r.slot, "the trips are random", "zones")
 	default:
@@ -139,11 +139,11 @@ func (r *demandReader) read() *roads.Demand {
 			at = r.Matrix
 		}
 		at.Warnf("remove them, or give their zones several junctions",
-			"%.6g trips end at the junction where they start, and are left out", r.demand.Circular)
+			"%.6g trips end at the junction where they start, and are ignored", r.demand.Circular)
 	}
 	if r.labels.Longest() > roads.MaxLabel {
-		r.slot.Setting("file").Key().Warnf("shorten them, or join the tables by the column trip",
-			"the table of trips cuts IDs and the names of zones at %d bytes", roads.MaxLabel)
+		r.slot.Setting("file").Key().Warnf("shorten them, or join the tables on the trip column",
+			"the trips table truncates IDs and zone names to %d bytes", roads.MaxLabel)
 	}
 	return &r.demand
 }
@@ -165,7 +165,7 @@ func (r *demandReader) add(at scenario.Node, from, to terminus, trips float64) {
 // label notes the zones of the trips that have just been added, or reports that they did not fit.
 func (r *demandReader) label(at scenario.Node, from, to terminus, added bool) {
 	if !added {
-		r.fail(at, "lower the scale", "there are more than %d trips", roads.MaxTrips)
+		r.fail(at, "reduce the scale", "there are more than %d trips", roads.MaxTrips)
 	}
 	for r.zoneOf != nil && len(r.labels.Zones) < int(r.demand.Numbered) {
 		r.labels.Zones = append(r.labels.Zones, [2]int32{from.zone, to.zone})
@@ -181,8 +181,8 @@ func (r *demandReader) readProfile() {
 		weight, fixed := r.slot.Number(item, "").Fixed()
 		weights = append(weights, weight)
 		if !fixed || weight < 0 {
-			r.fail(item, "give a number of at least 0",
-				"the weight of an hour must be known before the run, and not below 0")
+			r.fail(item, "use a number of at least 0",
+				"the weight of an hour must be known before the run, and must not be negative")
 		}
 	}
 	r.demand.Profile = weights
@@ -218,7 +218,7 @@ func (r *demandReader) named(name string, at func() scenario.Node) terminus {
 			"there is no zone called %q", name)
 	default:
 		r.fail(at(),
-			r.junctionHelp()+"; one may have been dropped, or lie within a link; for zones, add the setting zones",
+			r.junctionHelp()+"; a junction may have been dropped, or may lie within a link; to use zones, add the zones setting",
 			"there is no junction called %q", name)
 	}
 	return terminus{}
@@ -262,7 +262,7 @@ func (r *demandReader) readTrips() {
 		xColumn, yColumn := column+"_"+x, column+"_"+y
 		if !table.Has(xColumn) || !table.Has(yColumn) || r.onEarth() && at == (sim.Vec{}) {
 			r.fail(cell(),
-				"name a zone or junction under "+column+", or give "+xColumn+" and "+yColumn,
+				"specify a zone or junction under "+column+", or specify "+xColumn+" and "+yColumn,
 				"the trip has no origin or no destination")
 			return terminus{}
 		}
@@ -273,7 +273,7 @@ func (r *demandReader) readTrips() {
 			if distance > farFromRoads {
 				far++
 				if far == 1 {
-					cell().Warnf("are both in the same coordinates?",
+					cell().Warnf("do the trips and the roads use the same coordinates?",
 						"this end of a trip, and perhaps others, is %.1f km from the nearest road",
 						distance/1000)
 				}

@@ -24,7 +24,7 @@ func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool 
 	}
 	o.Ending = shared.Ending
 	if started := int(max(b.End()-1, 0)/sim.Time(o.Period)) + 1; started < o.Iterations {
-		slot.Setting("iterations").Warnf("remove the scenario's end, or make it "+all.String(),
+		slot.Setting("iterations").Warnf("remove the scenario's end, or set it to "+all.String(),
 			"the run ends in iteration %d of %d, since each takes %v",
 			started, o.Iterations, o.Period)
 		o.Iterations = started
@@ -34,14 +34,14 @@ func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool 
 	}
 	if i := slices.IndexFunc(demand.Trips, missesIteration); i >= 0 && o.Iterations > 1 {
 		slot.Setting("period").Errorf("make it longer, with time for the last trips to arrive",
-			"trip %d starts at %v, when its iteration is over",
+			"trip %d starts at %v, after its iteration has ended",
 			demand.Trips[i].Number, demand.Trips[i].Depart)
 		return false
 	}
 	lastStart := sim.Time(o.Period.Mul(int64(o.Iterations - 1)))
 	longest := max(b.End().Sub(lastStart), min(o.Period, sim.Duration(b.End())))
 	if longest > o.Interval.Mul(roads.MaxIntervals) {
-		slot.Setting("interval").Errorf("make it longer, or the run shorter",
+		slot.Setting("interval").Errorf("make it longer, or shorten the run",
 			"an iteration of %v has more than %d intervals of %v",
 			longest, roads.MaxIntervals, o.Interval)
 		return false
@@ -56,7 +56,7 @@ func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool 
 		slot.Note("%d iterations of %v each", o.Iterations, o.Period)
 	}
 	if o.Ending.Waits() {
-		slot.Note("the run lasts beyond %v if trips are still under way", b.End())
+		slot.Note("the run continues beyond %v if trips are still under way", b.End())
 	}
 	return true
 }

@@ -15,38 +15,40 @@ import (
 )
 
 type roadsSettings struct {
-	File  scenario.Node `doc:"the roads: OpenStreetMap, a Shapefile or GeoJSON of lines, TNTP, or a table of links"`
-	Nodes scenario.Node `optional:"yes" doc:"the junctions of a table of links, or of TNTP"`
-	For   string        `default:"cars" enum:"cars,bicycles,walking" doc:"which of a map's ways are used, and by which rules"`
+	File  scenario.Node `doc:"the roads: an OpenStreetMap file, a Shapefile or GeoJSON file of lines, a TNTP file, or a table of links"`
+	Nodes scenario.Node `optional:"yes" doc:"the junctions, for a table of links or a TNTP file"`
+	For   string        `default:"cars" enum:"cars,bicycles,walking" doc:"the mode of travel, which determines the usable ways of a map and their rules"`
 	tntpSettings
 	demandSettings
-	Changes    scenario.Node `optional:"yes" doc:"a list of changes to links: each chooses them by name, way, link, area or at, sets closed, lanes, capacity, speed or speed_limit, and may last from a time, until a time or for a while"`
-	Flows      scenario.Node `optional:"yes" doc:"links whose vehicles are results, by the name of the result; they are chosen as for changes"`
-	Counts     scenario.Node `optional:"yes" doc:"a table of counted vehicles and their links, with which the traffic is compared"`
-	Signals    scenario.Node `optional:"yes" doc:"a table of plans with junction, from, cycle, green and start; or none, to ignore the map's lights"`
-	Cycle      sim.Duration  `default:"1 min" min:"10 s" max:"1 h" doc:"the cycle of the lights that have no plan in that table"`
-	Spacing    float64       `default:"7.5 m" unit:"m" min:"0.1 m" doc:"the length of a lane that a vehicle takes in a jam"`
-	Patience   sim.Duration  `default:"10 s" min:"1 s" doc:"how long the first vehicle of a link waits for room, before the run looks for a gridlock there"`
-	Iterations int           `default:"1" min:"1" max:"200" doc:"how often the demand is repeated, with routes by the times of the iteration before"`
-	Planners   int           `optional:"yes" min:"1" max:"512" doc:"with iterations, how many entities choose routes, and so on how many cores; by default one for every 2,000 trips, up to 32"`
-	Period     sim.Duration  `optional:"yes" min:"1 min" max:"100 d" doc:"the length of an iteration; by default the whole hours of the demand, and one more"`
-	Interval   sim.Duration  `default:"15 min" min:"1 s" max:"100 d" doc:"the time for which the traffic of a link is counted"`
-	Delays     string        `default:"queues" enum:"queues,functions" doc:"where delays come from: queues, or the links' travel-time functions at their equilibrium"`
-	Gap        float64       `default:"1e-8" min:"0" max:"1" doc:"with functions, the relative gap at which the equilibrium is close enough"`
-	TollCost   sim.Duration  `param:"toll_cost" default:"0 s" min:"0 s" doc:"with functions, the time that a unit of toll is worth"`
-	LengthCost float64       `param:"length_cost" default:"0 s/m" unit:"s/m" min:"0 s/m" doc:"with functions, what a length is worth besides its time"`
+	Changes    scenario.Node `optional:"yes" doc:"a list of changes to links; each selects links by name, way, link, area or at, sets closed, lanes, capacity, speed or speed_limit, and can be limited in time with \"from\", \"until\" or \"for\""`
+	Flows      scenario.Node `optional:"yes" doc:"links whose vehicle counts are reported as results, by result name; links are selected as in changes"`
+	Counts     scenario.Node `optional:"yes" doc:"a table of observed vehicle counts and their links, to compare with the simulated traffic"`
+	Signals    scenario.Node `optional:"yes" doc:"a table of signal plans with the columns junction, from, cycle, green and start; or none, to ignore the map's traffic lights"`
+	Cycle      sim.Duration  `default:"1 min" min:"10 s" max:"1 h" doc:"the cycle time of traffic lights that have no plan in that table"`
+	Spacing    float64       `default:"7.5 m" unit:"m" min:"0.1 m" doc:"the length of lane that a vehicle occupies in a jam"`
+	Patience   sim.Duration  `default:"10 s" min:"1 s" doc:"how long the first vehicle on a link waits for room before the run checks for a gridlock there"`
+	Iterations int           `default:"1" min:"1" max:"200" doc:"how many times the demand is simulated, with routes based on the previous iteration's travel times"`
+	Planners   int           `optional:"yes" min:"1" max:"512" doc:"with iterations, the number of entities that choose routes, and so of cores used for this; by default one per 2,000 trips, up to 32"`
+	Period     sim.Duration  `optional:"yes" min:"1 min" max:"100 d" doc:"the duration of an iteration; by default the duration of the demand in whole hours, plus one hour"`
+	Interval   sim.Duration  `default:"15 min" min:"1 s" max:"100 d" doc:"the interval over which the traffic on a link is counted"`
+	Delays     string        `default:"queues" enum:"queues,functions" doc:"the source of delays: queues, or the links' travel-time functions at equilibrium"`
+	Gap        float64       `default:"1e-8" min:"0" max:"1" doc:"with \"delays: functions\", the relative gap at which the equilibrium counts as reached"`
+	TollCost   sim.Duration  `param:"toll_cost" default:"0 s" min:"0 s" doc:"with \"delays: functions\", the time equivalent of one unit of toll"`
+	LengthCost float64       `param:"length_cost" default:"0 s/m" unit:"s/m" min:"0 s/m" doc:"with \"delays: functions\", the cost per unit of length, in addition to the travel time"`
 	Terrain    string        `optional:"yes" doc:"the terrain on which the roads lie, if there are several"`
 }
 
 func roadsService() platform.Part {
 	return platform.DefineService(platform.About{
 		Name: "roads", Author: author, Version: 1,
-		Summary: "roads with traffic that queues",
-		Doc: "A link takes its free time, lets vehicles leave at its capacity, and holds as many as its lanes have room for. Jams spill back, " +
-			"and links that compete for room share it by their capacities. A driver whose roads are this service queues with the traffic. " +
-			"The results are the service's trips, arrived, under_way, without_route, not_started, postponed, trip_time, trip_time_median, " +
-			"trip_time_p90, trip_time_p95, distance and gridlocks, and with iterations " +
-			"also first_trip_time and gap. Its flows are results too, and counts add geh and geh_below_5.",
+		Summary: "a road network with queueing traffic",
+		Doc: "A vehicle needs the free-flow time to cross a link. A link lets vehicles leave at the rate of its capacity, " +
+			"and holds as many vehicles as fit in its lanes. Jams spill back, and links that compete for room share it in " +
+			"proportion to their capacities. A driver part that uses this service as its roads queues with the traffic.\n\n" +
+			"The service's results are trips, arrived, under_way, without_route, not_started, postponed, trip_time, " +
+			"trip_time_median, trip_time_p90, trip_time_p95, distance and gridlocks. The iterations setting adds " +
+			"first_trip_time and gap, each entry under flows adds a result, and the counts setting adds geh and " +
+			"geh_below_5.",
 		Example: "{is: roads, file: town.osm.pbf, trips: 20000}",
 	}, installRoads)
 }
@@ -164,9 +166,9 @@ func newTraffic(
 	}
 	traffic := roads.New(o, demand.Trips, assigned)
 	if trip, found := traffic.WithoutRoute(); found {
-		at, help := set.File, "connect them, or look at the directions of the links"
+		at, help := set.File, "connect them, or check the directions of the links"
 		if slices.ContainsFunc(net.Links, func(l streets.Link) bool { return l.Closed }) {
-			at, help = set.Changes.Key(), "the closed links may be the only way"
+			at, help = set.Changes.Key(), "the only route may use the closed links"
 		}
 		at.Warnf(help, "no route leads from junction %s to %s, so such trips do not start",
 			net.Junctions[trip.From].Name, net.Junctions[trip.To].Name)
@@ -192,7 +194,7 @@ func assign(
 	}
 	slot.Note("the equilibrium has a gap of %.2g after %d rounds", assigned.Gap, assigned.Rounds)
 	if assigned.Gap > set.Gap {
-		slot.Setting("delays").Warnf("accept a larger gap",
+		slot.Setting("delays").Warnf("allow a larger gap",
 			"the equilibrium still has a gap of %.2g after %d rounds", assigned.Gap, assigned.Rounds)
 	}
 	return assigned

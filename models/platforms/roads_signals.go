@@ -45,14 +45,14 @@ func readSignals(slot *platform.Slot, set *roadsSettings, reader *demandReader) 
 			table.Cell(i, "junction", row.Junction).Errorf(reader.junctionHelp(),
 				"no link ends at a junction called %q", row.Junction)
 		case len(links) == 0:
-			table.Cell(i, "from", row.From).Errorf("name the junction at which the link starts",
+			table.Cell(i, "from", row.From).Errorf("specify the junction at which the link starts",
 				"no link leads from %q to %q", row.From, row.Junction)
 		case row.Green > row.Cycle:
-			table.Cell(i, "green", "").Errorf("give the length of the green time",
-				"%v of green are more than the cycle of %v", row.Green, row.Cycle)
+			table.Cell(i, "green", "").Errorf("specify the duration of the green time",
+				"the green time of %v is longer than the cycle of %v", row.Green, row.Cycle)
 		case slices.ContainsFunc(links, func(link int) bool { return planned[link] }):
-			table.Cell(i, "junction", row.Junction).Errorf("give each link one row",
-				"a link to %q has a plan already", row.Junction)
+			table.Cell(i, "junction", row.Junction).Errorf("use only one row per link",
+				"a link to %q already has a plan", row.Junction)
 		}
 		for _, link := range links {
 			plans[link] = roads.Signal{Cycle: row.Cycle, Start: row.Start, Green: row.Green}

@@ -303,7 +303,7 @@ func TestRoadsRefuseWhatMakesNoSense(t *testing.T) {
 	for _, c := range []struct{ settings, file, want string }{
 		{"trips: f.csv", tripsHeader + "1 s,s,nowhere\n", `f.csv:2:1: services.city.trips.to: there is no junction called "nowhere"`},
 		{"trips: f.csv", tripsHeader + "1 s,s,\n", "the trip has no origin or no destination"},
-		{"trips: f.csv, iterations: 2, period: 1 h", tripsHeader + "1 h,s,t\n", "when its iteration is over"},
+		{"trips: f.csv, iterations: 2, period: 1 h", tripsHeader + "1 h,s,t\n", "after its iteration has ended"},
 		{"trips: 1e9", "", "more than 16777216 trips"},
 		{"trips: 5, profile: [0, 0]", "", "no hour has a weight"},
 		{"trips: 5, interval: 1 s", "", "more than 3000 intervals"},
@@ -312,7 +312,7 @@ func TestRoadsRefuseWhatMakesNoSense(t *testing.T) {
 		{"matrix: m.csv, zones: z.geojson", "", "it has no name; specify which property holds the names; it has taz"},
 		{"matrix: f.tntp", "", "the trips add up to 6, but the header says 60"},
 		{"matrix: f.csv", ";s;t\ns;0;1.234\n", "ambiguous"},
-		{"signals: f.csv", "junction,cycle,green\nt,60 s,70 s\n", "more than the cycle"},
+		{"signals: f.csv", "junction,cycle,green\nt,60 s,70 s\n", "longer than the cycle"},
 		{"signals: f.csv", "junction,from,cycle,green\nt,s,60 s,30 s\n", `no link leads from "s" to "t"`},
 	} {
 		town(t, links, c.settings, "", "f.csv", c.file, "m.csv", "from,to,trips\ns,t,1\n",

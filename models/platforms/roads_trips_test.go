@@ -147,7 +147,7 @@ func TestTableOfTripsHasIDsDistancesAndZones(t *testing.T) {
 	}
 	c := town(t, "s,t,600,10,1800", "trips: t.csv", "",
 		"t.csv", "id,depart,from,to\n"+strings.Repeat("x", 300)+",0 s,s,t\n")
-	expectWarning(t, c.Load().Warnings, "cuts IDs")
+	expectWarning(t, c.Load().Warnings, "truncates IDs")
 }
 
 // riverside has a village, of nodes 5 and 6, whose bridge is closed. A motorway runs in a tunnel

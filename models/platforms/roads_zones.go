@@ -81,7 +81,7 @@ func (r *demandReader) readAreas() (areas []zone) {
 		r.failed = r.failed || len(areas) == 0 // ReadDistricts has reported the error
 		return areas
 	}
-	warnOfUnused(r.slot, "the zones are a table", "zone_name")
+	warnOfUnused(r.slot, "the zones come from a table", "zone_name")
 	table, rows := readEither(r, r.Zones, func(z earthZone) planeZone { return planeZone(z) })
 	r.failed = r.failed || !table.Rows.IsValid()
 	for i, z := range rows {
@@ -113,7 +113,7 @@ func mergeZones(areas []zone) (zones []zone) {
 
 // junctionsOf returns the junctions at which the trips of a zone start and end.
 func (r *demandReader) junctionsOf(z zone) []int32 {
-	const help = "look for a closed or missing road, or take a larger extract"
+	const help = "look for a closed or missing road, or use a larger extract"
 	usual := junctionsWhere(r.places.isUsual, z.junctions)
 	cutOff := junctionsWhere(r.places.isCutOff, z.junctions)
 	if len(usual)+len(cutOff) == 0 {
@@ -139,7 +139,7 @@ func (r *demandReader) junctionsOf(z zone) []int32 {
 func (r *demandReader) junctionNear(z zone) int32 {
 	j, distance := r.places.nearestJunction(z.middle)
 	if distance > farFromRoads {
-		z.at.Warnf("are both in the same coordinates?",
+		z.at.Warnf("do the zones and the roads use the same coordinates?",
 			"zone %q is %.1f km from the nearest road, where its trips start and end",
 			z.name, distance/1000)
 	}

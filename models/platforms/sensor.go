@@ -11,32 +11,32 @@ import (
 )
 
 type sensorSettings struct {
-	Range platform.Number    `unit:"m" min:"0 m" optional:"yes" read:"steps" doc:"how far it sees; needed unless a law, a power or passive gives it"`
-	Sees  platform.Selection `optional:"yes" doc:"the templates, sides, groups and relations that it sees; all by default"`
+	Range platform.Number    `unit:"m" min:"0 m" optional:"yes" read:"steps" doc:"the detection range; required unless it is derived from law, power or passive"`
+	Sees  platform.Selection `optional:"yes" doc:"the templates, sides, groups and relations that it can detect; all by default"`
 
-	Sector    float64         `unit:"deg" default:"360 deg" above:"0 deg" max:"360 deg" doc:"the width of the sector that it sees"`
-	Direction platform.Number `unit:"deg" default:"0 deg" read:"steps" command:"point" doc:"the middle of the sector, clockwise"`
-	Relative  bool            `default:"true" doc:"whether the direction counts from the platform's course, which at rest is its last one, or else from north"`
+	Sector    float64         `unit:"deg" default:"360 deg" above:"0 deg" max:"360 deg" doc:"the width of the sector that it covers"`
+	Direction platform.Number `unit:"deg" default:"0 deg" read:"steps" command:"point" doc:"the direction of the sector's centre, measured clockwise"`
+	Relative  bool            `default:"true" doc:"whether the direction is relative to the platform's course (its last course when at rest) instead of north"`
 
-	MinElevation float64 `param:"min_elevation" unit:"deg" min:"-90 deg" max:"90 deg" default:"-90 deg" doc:"the least angle above the level at which it sees"`
-	MaxElevation float64 `param:"max_elevation" unit:"deg" min:"-90 deg" max:"90 deg" default:"90 deg" doc:"the greatest such angle"`
+	MinElevation float64 `param:"min_elevation" unit:"deg" min:"-90 deg" max:"90 deg" default:"-90 deg" doc:"the minimum angle above the horizontal that it covers"`
+	MaxElevation float64 `param:"max_elevation" unit:"deg" min:"-90 deg" max:"90 deg" default:"90 deg" doc:"the maximum angle above the horizontal that it covers"`
 
-	Every     platform.Number `unit:"s" above:"0 s" optional:"yes" read:"use" doc:"the time between scans; without it, entries and exits have their exact times"`
-	First     platform.Number `unit:"s" min:"0 s" optional:"yes" read:"use" doc:"the time from starting to work to the first scan; one period by default"`
-	LoseAfter platform.Number `param:"lose_after" min:"1" enum:"never" optional:"yes" read:"use" doc:"the scans in a row that must miss a contact to lose it; 1 by default, 3 with a probability or law"`
+	Every     platform.Number `unit:"s" above:"0 s" optional:"yes" read:"use" doc:"the time between scans; if omitted, entries and exits are detected at their exact times"`
+	First     platform.Number `unit:"s" min:"0 s" optional:"yes" read:"use" doc:"the time from when it starts working to the first scan; one period by default"`
+	LoseAfter platform.Number `param:"lose_after" min:"1" enum:"never" optional:"yes" read:"use" doc:"the number of consecutive missed scans after which a contact is lost; 1 by default, or 3 with a probability or law"`
 
-	Probability platform.Formula[detection] `min:"0" max:"1" optional:"yes" doc:"the chance that a scan detects the contact it, as in exp(-it.distance / 2 km); multiplies that of a law or a radar"`
-	Law         string                      `enum:"definite-range,inverse-cube" optional:"yes" doc:"a law of search that gives the range and the probability from sweep_width"`
-	SweepWidth  float64                     `param:"sweep_width" unit:"m" above:"0 m" optional:"yes" doc:"the width of the strip that a pass sweeps, in effect"`
-	SweepSpeed  float64                     `param:"sweep_speed" unit:"m/s" above:"0 m/s" optional:"yes" doc:"the speed for which inverse-cube has that width; by default the speed relative to the target, so that it misses one that keeps its place"`
+	Probability platform.Formula[detection] `min:"0" max:"1" optional:"yes" doc:"the probability that a scan detects the contact \"it\", as in exp(-it.distance / 2 km); multiplied by the probability from a law or radar"`
+	Law         string                      `enum:"definite-range,inverse-cube" optional:"yes" doc:"a search law that derives the range and the probability from sweep_width"`
+	SweepWidth  float64                     `param:"sweep_width" unit:"m" above:"0 m" optional:"yes" doc:"the effective width of the strip swept in one pass"`
+	SweepSpeed  float64                     `param:"sweep_speed" unit:"m/s" above:"0 m/s" optional:"yes" doc:"the speed at which inverse-cube has that sweep width; by default the speed relative to the target, so a target with no relative motion is missed"`
 
 	RangeError   float64 `param:"range_error" unit:"m" min:"0 m" default:"0 m" doc:"the standard deviation of a measured distance"`
 	BearingError float64 `param:"bearing_error" unit:"deg" min:"0 deg" default:"0 deg" doc:"the standard deviation of a measured bearing"`
 	plotSettings
 
-	Horizon      bool    `default:"false" doc:"whether the radar horizon of an earth with 4/3 of the radius limits it"`
-	Height       float64 `unit:"m" min:"0 m" default:"0 m" doc:"the height of the antenna above its platform, for horizon and terrain"`
-	TargetHeight float64 `param:"target_height" unit:"m" min:"0 m" default:"0 m" doc:"the height of targets above their positions, for horizon and terrain"`
+	Horizon      bool    `default:"false" doc:"whether it is limited by the radar horizon, on an earth with 4/3 of its true radius"`
+	Height       float64 `unit:"m" min:"0 m" default:"0 m" doc:"the height of the antenna above its platform, used for the horizon and terrain"`
+	TargetHeight float64 `param:"target_height" unit:"m" min:"0 m" default:"0 m" doc:"the height of targets above their positions, used for the horizon and terrain"`
 	Terrain      bool    `default:"true" doc:"whether the scenario's terrain, if it has one, hides targets"`
 	Visibility   bool    `default:"false" doc:"whether the weather's visibility at the sensor limits the range"`
 
@@ -85,28 +85,32 @@ type sensor struct {
 func sensorPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "sensor", Role: platform.SensorRole, Author: author, Version: 1,
-		Summary: "detects other platforms, by scans or at the exact times of entry and exit",
-		Doc: "With every, it scans, and misses what passes between two scans. Without, it finds and loses a platform at " +
-			"the exact tick, also at the horizon and (to a micrometre) at the edge of a sector, and detects it again whenever that changes its " +
-			"motion, status or the like; probability, inverse-cube, terrain and visibility need scans. " +
-			"On the earth, distances are over the ground unless the scenario has ranges: slant. " +
-			"Others are seen one lookahead late, and what they do within a lookahead of the sensor's own appearing up to two. A sensor that stops working loses all contacts.\n\n" +
-			"With a sweep width W, definite-range sees all within W/2. Under inverse-cube, a scan detects a target at the " +
-			"distance r with the probability 1 - exp(-W² v T / (8π r³)), where T is the period and v is sweep_speed. " +
-			"Its range is 25 W by default, which cuts off 1 % of W.\n\n" +
-			"With a power it is a radar, and with passive it hears emitters. Both need scans, derive their range, and give each contact " +
-			"its signal-to-noise ratio as snr. A radar also has range_for(cross_section, probability).\n\n" +
-			"Errors are normal and independent, and change a contact's position and distance, not its speed and course. " +
-			"A distance that comes out negative counts as positive, so that the bearing stays right.",
+		Summary: "detects other platforms, either by scanning or at the exact times of entry and exit",
+		Doc: "If \"every\" is set, the sensor scans, and misses anything that passes between two scans. Otherwise, it " +
+			"finds and loses a platform at the exact tick, including at the horizon and (to within a micrometre) at the " +
+			"edge of a sector, and detects it again whenever that platform changes its motion, status or a similar " +
+			"property. Probability, inverse-cube, terrain and visibility require scans. On the earth, distances are " +
+			"measured over the ground unless the scenario has \"ranges: slant\". Other platforms are seen one lookahead " +
+			"late; anything that they do within one lookahead of the sensor's own appearance is seen up to two lookaheads " +
+			"late. A sensor that stops working loses all contacts.\n\n" +
+			"With a sweep width W, the definite-range law detects everything within W/2. Under the inverse-cube law, a " +
+			"scan detects a target at distance r with probability 1 - exp(-W² v T / (8π r³)), where T is the period and v " +
+			"is sweep_speed. The range is then 25 W by default, which cuts off 1 % of W.\n\n" +
+			"If \"power\" is set, the sensor is a radar; if \"passive\" is set, it detects emitters. Both kinds require " +
+			"scans, derive their own range, and report each contact's signal-to-noise ratio as snr. A radar also has the " +
+			"function range_for(cross_section, probability).\n\n" +
+			"Errors are normally distributed and independent. They affect a contact's position and distance, but not its " +
+			"speed and course. If a measured distance comes out negative, its absolute value is used, so that the bearing " +
+			"stays correct.",
 		Example: "{is: sensor, range: 12 NM, sector: 120 deg, every: 5 s, sees: [hostile]}",
 	}, installSensor)
 }
 
 func installSensor(slot *platform.Slot, set *sensorSettings) {
 	s := &sensor{sensorSettings: set, slot: slot, state: platform.DefineState[sensorState](slot)}
-	s.detected = s.defineSignal("detected", "it has detected a platform, whether it held it or not")
-	s.found = s.defineSignal("found", "it has detected a platform that it did not hold")
-	s.lost = s.defineSignal("lost", "it no longer holds a platform; comes with the last detection")
+	s.detected = s.defineSignal("detected", "it has detected a platform, whether or not that was already a contact")
+	s.found = s.defineSignal("found", "it has detected a platform that was not yet a contact")
+	s.lost = s.defineSignal("lost", "it has lost a contact; the fields are those of the last detection")
 	slot.Provide(s)
 	s.declareNames()
 	s.declarePlots()
@@ -122,7 +126,8 @@ func installSensor(slot *platform.Slot, set *sensorSettings) {
 	}
 	s.warnOfEarth(reach)
 	if slot.Looks(s.sight.groundReach(reach)); !s.hasEquation() && !strings.Contains(strings.Join(slot.Setting("probability").Words(), ""), ".alt") {
-		warnOfHeights(slot, set.Sees, reach, "narrow sees, or scan, as with every: 5 s, and write probability: 1 if abs(it.position.alt - position.alt) < ... else 0")
+		warnOfHeights(slot, set.Sees, reach, "restrict \"sees\"; or scan, as in every: 5 s, and write probability: 1 if "+
+			"abs(it.position.alt - position.alt) < ... else 0")
 	}
 	slot.OnStart(func(p *platform.Platform) {
 		state := s.state.Of(p)
@@ -203,7 +208,7 @@ func (s *sensor) check() {
 	case !s.written("law") && !s.written("range") && !s.hasEquation():
 		s.slot.Errorf("add one, as in range: 5 km, or a law with a sweep_width", "%s needs a range", s.slot)
 	case s.Law == definiteRange && s.written("range"):
-		s.slot.Setting("range").Errorf("remove one of the two", "the law definite-range gives the range")
+		s.slot.Setting("range").Errorf("remove one of the two", "the definite-range law already determines the range")
 	case s.MinElevation > s.MaxElevation:
 		s.slot.Setting("min_elevation").Errorf("swap the two", "it is above max_elevation")
 	}
@@ -214,7 +219,7 @@ func (s *sensor) check() {
 			scans   bool
 		}{{"probability", s.written("probability")}, {"law", s.Law == inverseCube}, {"visibility", s.Visibility}} {
 			if c.scans {
-				s.slot.Setting(c.setting).Errorf(addScans, "with this, the times of entry and exit cannot be exact")
+				s.slot.Setting(c.setting).Errorf(addScans, "with this setting, the times of entry and exit cannot be exact")
 			}
 		}
 		if s.sight.terrain != nil {
@@ -222,8 +227,8 @@ func (s *sensor) check() {
 		}
 	}
 	if s.Horizon && s.TargetHeight == 0 && !s.written("height") && !slices.ContainsFunc(s.slot.Parts(""), isMover) {
-		s.slot.Setting("horizon").Warnf("give the height of its antenna above its platform, as in height: 20 m",
-			"an antenna at the altitude 0 sees nothing on the ground")
+		s.slot.Setting("horizon").Warnf("set the height of the antenna above its platform, as in height: 20 m",
+			"an antenna at altitude 0 sees nothing on the ground")
 	}
 	warnUnless(s.slot, !s.Follows(), addScans, "first", "lose_after")
 	warnUnless(s.slot, s.Sector < 360, "add a sector, as in sector: 90 deg", "direction", "relative")
@@ -242,11 +247,14 @@ func (s *sensor) declareNames() {
 	type direction struct {
 		Direction float64 `param:"direction" unit:"deg"`
 	}
-	platform.Attribute(s.slot, "range", "m", "how far it sees at most", func(p *platform.Platform) float64 { return s.rangeOf(s.state.Of(p)) })
-	platform.Attribute(s.slot, "direction", "deg", "the middle of the sector", func(p *platform.Platform) float64 { return s.state.Of(p).Direction })
-	platform.Attribute(s.slot, "count", "", "how many platforms it holds", func(p *platform.Platform) int { return len(s.state.Of(p).Held) })
-	const contactsDoc = "the platforms that it holds, as last detected or, without scans, as they are"
-	const nearestDoc = "the contact with the least distance; if there is none, its id is nobody and its distance inf"
+	platform.Attribute(s.slot, "range", "m", "its maximum detection range",
+		func(p *platform.Platform) float64 { return s.rangeOf(s.state.Of(p)) })
+	platform.Attribute(s.slot, "direction", "deg", "the direction of the sector's centre",
+		func(p *platform.Platform) float64 { return s.state.Of(p).Direction })
+	platform.Attribute(s.slot, "count", "", "the number of contacts",
+		func(p *platform.Platform) int { return len(s.state.Of(p).Held) })
+	const contactsDoc = "its contacts, as last detected or, without scans, in their current state"
+	const nearestDoc = "the nearest contact; if there is none, its id is nobody and its distance is inf"
 	if s.hasEquation() {
 		s.contacts = platform.Attribute(s.slot, "contacts", "", contactsDoc, s.detections).OnDemand()
 		s.nearest = platform.Attribute(s.slot, "nearest", "", nearestDoc, func(p *platform.Platform) detection { return s.withSNR(p, s.closest(p)) }).OnDemand()
@@ -258,16 +266,16 @@ func (s *sensor) declareNames() {
 		s.contacts.Drifts()
 		s.nearest.Drifts()
 	}
-	platform.Function(s.slot, "holds", "", "whether it holds a platform", func(p *platform.Platform, a whom) bool {
+	platform.Function(s.slot, "holds", "", "whether a platform is one of its contacts", func(p *platform.Platform, a whom) bool {
 		_, held := s.state.Of(p).find(a.ID)
 		return held
 	})
-	platform.Command(s.slot, "point", "turns the middle of the sector to a direction", func(p *platform.Platform, a direction) {
+	platform.Command(s.slot, "point", "points the centre of the sector in a direction", func(p *platform.Platform, a direction) {
 		s.state.Of(p).Direction = a.Direction
 		s.refresh(p)
 	}).OnUse(func(u platform.Use) {
 		if s.Sector == 360 {
-			u.Errorf("give it one, as in sector: 90 deg", "%s has no sector to point", s.slot)
+			u.Errorf("add one, as in sector: 90 deg", "%s has no sector to point", s.slot)
 		}
 	})
 }

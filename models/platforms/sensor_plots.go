@@ -10,12 +10,12 @@ import (
 )
 
 type plotSettings struct {
-	FalseAlarms platform.Number `param:"false_alarms" min:"0" max:"1000" optional:"yes" read:"use" doc:"the mean of the Poisson number of false alarms in a scan, which are uniform over the area of its range and sector"`
+	FalseAlarms platform.Number `param:"false_alarms" min:"0" max:"1000" optional:"yes" read:"use" doc:"the mean number of false alarms per scan; the number is Poisson distributed, and they are spread uniformly over the area of its range and sector"`
 }
 
 type falseAlarm struct {
-	Position sim.Vec `param:"position" doc:"where it seems to be, at the altitude of the sensor's platform"`
-	Distance float64 `param:"distance" unit:"m" doc:"how far away that is"`
+	Position sim.Vec `param:"position" doc:"its apparent position, at the altitude of the sensor's platform"`
+	Distance float64 `param:"distance" unit:"m" doc:"the distance to that position"`
 }
 
 // plotSignals holds the signals, besides detections, that a tracker of plots needs from a sensor.
@@ -31,12 +31,12 @@ func (s *sensor) declarePlots() {
 		s.halfWay = math.Pi * spatial.EarthRadius
 	}
 	s.falseAlarm = platform.DefineSignal[falseAlarm](s.slot, "false_alarm",
-		"a scan has shown something where nothing is")
+		"a scan has reported a detection where there is no target")
 	s.scanEnded = platform.DefineSignal[sim.None](s.slot, "scanned",
 		"a scan has ended, after its detections and false alarms")
 	if s.Follows() && s.written("false_alarms") {
 		s.slot.Setting("false_alarms").Errorf("add a period, as in every: 5 s",
-			"only a scan has false alarms")
+			"false alarms require scans")
 	} else if s.hasEquation() && s.written("false_alarms") && !s.written("range") {
 		s.slot.Setting("false_alarms").Warnf("add a range",
 			"false alarms are spread over the derived range, which changes with the targets of the scenario")

@@ -16,20 +16,20 @@ import (
 type radarSettings struct {
 	antennaSettings
 	receiverSettings
-	PulseWidth float64 `param:"pulse_width" unit:"s" min:"1e-15 s" optional:"yes" doc:"the length of a pulse, before any compression; its inverse stands for the bandwidth"`
-	Pulses     int     `min:"1" max:"1000" default:"1" doc:"how many pulses a scan adds up, without their phases"`
-	Swerling   int     `min:"0" max:"4" default:"0" doc:"how the targets' cross-sections fluctuate: Swerling's case, or 0 for not at all"`
-	Pfa        float64 `min:"1e-20" max:"0.1" default:"1e-6" doc:"the probability of a false alarm in one cell, which sets the threshold of a radar without one"`
+	PulseWidth float64 `param:"pulse_width" unit:"s" min:"1e-15 s" optional:"yes" doc:"the length of a pulse before any compression; its inverse is used as the bandwidth"`
+	Pulses     int     `min:"1" max:"1000" default:"1" doc:"the number of pulses integrated non-coherently in a scan"`
+	Swerling   int     `min:"0" max:"4" default:"0" doc:"how the targets' cross-sections fluctuate: the Swerling case, or 0 for no fluctuation"`
+	Pfa        float64 `min:"1e-20" max:"0.1" default:"1e-6" doc:"the probability of a false alarm in one cell; determines the threshold of a radar that has none set"`
 
-	Passive      bool    `default:"false" doc:"whether it detects the radars, radios and jammers that are working, rather than platforms"`
-	MinFrequency float64 `param:"min_frequency" unit:"1/s" min:"0 Hz" default:"0 Hz" doc:"the lower end of the band that a passive sensor hears"`
+	Passive      bool    `default:"false" doc:"whether it detects working radars, radios and jammers instead of platforms"`
+	MinFrequency float64 `param:"min_frequency" unit:"1/s" min:"0 Hz" default:"0 Hz" doc:"the lower end of the band that a passive sensor receives"`
 	MaxFrequency float64 `param:"max_frequency" unit:"1/s" above:"0 Hz" default:"3000 GHz" doc:"the upper end of that band"`
 }
 
 // detection is a contact of a sensor that has an equation.
 type detection struct {
 	platform.Contact
-	SNR float64 `param:"snr" unit:"dB" doc:"the mean signal-to-noise ratio of one pulse, jamming included"`
+	SNR float64 `param:"snr" unit:"dB" doc:"the mean signal-to-noise ratio of one pulse, including jamming"`
 }
 
 // equation computes signal-to-noise ratios for a radar or a passive sensor.
@@ -72,13 +72,13 @@ func (s *sensor) checkEquation() {
 	}
 	switch {
 	case isRadar && s.Passive:
-		s.slot.Setting("power").Errorf("use two sensors", "a passive sensor sends nothing")
+		s.slot.Setting("power").Errorf("use two sensors", "a passive sensor does not transmit")
 	case s.written("law"):
 		s.slot.Setting("law").Errorf("remove it",
 			"the signal-to-noise ratio decides what this sensor detects")
 	case s.written("pulse_width") && s.written("bandwidth"):
-		s.slot.Setting("bandwidth").Errorf("remove it, also for a compressed pulse",
-			"the pulse_width gives the band of noise")
+		s.slot.Setting("bandwidth").Errorf("remove it, even for a compressed pulse",
+			"pulse_width already determines the noise bandwidth")
 	case s.Follows():
 		s.slot.Errorf("add a period, as in every: 5 s", "a radar or a passive sensor needs scans")
 	}
@@ -107,7 +107,7 @@ func (s *sensor) installEquation() {
 	s.slot.Later(func() {
 		if !s.Range.Given() && math.IsInf(q.reach, 1) && q.noise > 0 {
 			s.slot.Errorf("add a range, or bound each cross_section, as in min(..., 100 m2)",
-				"the range of %s is unknown, because a cross-section or signature has no greatest value before the run",
+				"the range of %s is unknown, because a cross-section or signature has no known maximum before the run",
 				s.slot)
 		} else if !s.Range.Given() {
 			s.slot.Looks(s.sight.groundReach(q.reach))
@@ -133,7 +133,8 @@ func (s *sensor) installRadar(q *equation) {
 		CrossSection float64 `param:"cross_section" unit:"m2" min:"0 m2"`
 		Probability  float64 `param:"probability" above:"0" max:"0.999999999" default:"0.5"`
 	}
-	platform.Function(s.slot, "range_for", "m", "the distance at which one scan detects a cross-section with a probability, without jamming",
+	platform.Function(s.slot, "range_for", "m",
+		"the distance at which one scan detects the given cross-section with the given probability, without jamming",
 		func(_ *platform.Platform, a design) float64 {
 			return q.rangeFor(a.CrossSection, q.needs(a.Probability))
 		})
@@ -167,7 +168,7 @@ func (s *sensor) installPassive(q *equation) {
 			}
 		}
 		if q.hears == nil {
-			s.slot.Setting("passive").Warnf("give a sensor or radio a power, or widen the band or sees",
+			s.slot.Setting("passive").Warnf("set a power for a sensor or radio, or widen the band or \"sees\"",
 				"there is no emitter that %s can hear", s.slot)
 		}
 	})

@@ -11,11 +11,11 @@ import (
 
 type steadySettings struct {
 	Wind          float64       `unit:"m/s" default:"0 m/s" min:"0 m/s" max:"3e8 m/s" doc:"the speed of the wind"`
-	WindFrom      float64       `param:"wind_from" unit:"deg" default:"0 deg" min:"-360 deg" max:"360 deg" doc:"where the wind comes from"`
+	WindFrom      float64       `param:"wind_from" unit:"deg" default:"0 deg" min:"-360 deg" max:"360 deg" doc:"the direction that the wind blows from"`
 	Current       float64       `unit:"m/s" default:"0 m/s" min:"0 m/s" max:"3e8 m/s" doc:"the speed of the current"`
-	CurrentToward float64       `param:"current_toward" unit:"deg" default:"0 deg" min:"-360 deg" max:"360 deg" doc:"where the current flows to"`
-	Visibility    float64       `unit:"m" min:"0 m" optional:"yes" doc:"how far one can see; unlimited by default"`
-	Changes       scenario.Node `optional:"yes" doc:"a list, in the order of time, of at and the settings that change then"`
+	CurrentToward float64       `param:"current_toward" unit:"deg" default:"0 deg" min:"-360 deg" max:"360 deg" doc:"the direction that the current flows towards"`
+	Visibility    float64       `unit:"m" min:"0 m" optional:"yes" doc:"the visibility distance; unlimited by default"`
+	Changes       scenario.Node `optional:"yes" doc:"a chronological list of changes, each with a time (\"at\") and the settings that change then"`
 }
 
 // steadySpell is the weather from a time on.
@@ -35,10 +35,12 @@ type steadyQuantity struct {
 func steadyQuantities() []steadyQuantity {
 	return []steadyQuantity{
 		{"wind", "m/s", "the speed of the wind", 0, 3e8, func(s *steadySettings) *float64 { return &s.Wind }},
-		{"wind_from", "deg", "where the wind comes from", -360, 360, func(s *steadySettings) *float64 { return &s.WindFrom }},
+		{"wind_from", "deg",
+			"the direction that the wind blows from", -360, 360, func(s *steadySettings) *float64 { return &s.WindFrom }},
 		{"current", "m/s", "the speed of the current", 0, 3e8, func(s *steadySettings) *float64 { return &s.Current }},
-		{"current_toward", "deg", "where the current flows to", -360, 360, func(s *steadySettings) *float64 { return &s.CurrentToward }},
-		{"visibility", "m", "how far one can see", 0, math.Inf(1), func(s *steadySettings) *float64 { return &s.Visibility }},
+		{"current_toward", "deg",
+			"the direction that the current flows towards", -360, 360, func(s *steadySettings) *float64 { return &s.CurrentToward }},
+		{"visibility", "m", "the visibility distance", 0, math.Inf(1), func(s *steadySettings) *float64 { return &s.Visibility }},
 	}
 }
 
@@ -49,7 +51,8 @@ func steadyService() platform.Part {
 	return platform.DefineService(platform.About{
 		Name: "steady", Role: platform.WeatherRole, Author: author, Version: 1,
 		Summary: "weather that is the same everywhere, and may change at listed times",
-		Doc:     "A change takes effect at once, and keeps what it does not name. Directions are clockwise from north.",
+		Doc: "A change takes effect immediately; settings that it does not mention keep their values. Directions are " +
+			"clockwise from north.",
 		Example: "{is: steady, wind: 15 kt, wind_from: 270 deg, changes: [{at: 2 h, wind: 30 kt, visibility: 500 m}]}",
 	}, installSteady)
 }
@@ -80,7 +83,7 @@ func installSteady(slot *platform.Slot, set *steadySettings) {
 // after returns the spell that a change starts.
 func (s steadySpell) after(slot *platform.Slot, change scenario.Node) steadySpell {
 	if !change.IsMapping() || !change.Get("at").Exists() {
-		change.Errorf("write, for example, {at: 2 h, wind: 30 kt}", "a change needs the key at")
+		change.Errorf("write, for example, {at: 2 h, wind: 30 kt}", "a change needs the key \"at\"")
 		return s
 	}
 	fixed := func(key, unit string) (float64, bool) {
@@ -94,7 +97,7 @@ func (s steadySpell) after(slot *platform.Slot, change scenario.Node) steadySpel
 	if seconds, ok := fixed("at", "s"); ok {
 		at := sim.Time(sim.FromSeconds(seconds))
 		if at <= s.from {
-			change.Get("at").Errorf("list the changes in the order of time", "it is not after %v", s.from)
+			change.Get("at").Errorf("list the changes in chronological order", "this time is not after %v", s.from)
 		}
 		s.from = max(at, s.from)
 	}

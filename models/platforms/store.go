@@ -9,9 +9,9 @@ import (
 )
 
 type storeSettings struct {
-	Capacity platform.Number `unit:"own" above:"0" read:"steps" doc:"the most that it holds, in any unit"`
-	Level    platform.Number `unit:"own" min:"0" optional:"yes" read:"start" doc:"what it holds at the start; full by default"`
-	Drain    platform.Number `unit:"own/s" default:"0" read:"steps" command:"set_drain" doc:"what it loses in a time; negative to fill"`
+	Capacity platform.Number `unit:"own" above:"0" read:"steps" doc:"the maximum amount that it can hold, in any unit"`
+	Level    platform.Number `unit:"own" min:"0" optional:"yes" read:"start" doc:"its initial level; full by default"`
+	Drain    platform.Number `unit:"own/s" default:"0" read:"steps" command:"set_drain" doc:"the amount lost per unit of time; a negative value fills it"`
 }
 
 type storeState struct {
@@ -36,8 +36,8 @@ func storePart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "store", Role: platform.StoreRole, Author: author, Version: 1,
 		Summary: "holds fuel, charge or goods, and drains or fills steadily",
-		Doc: "The level stays between 0 and the capacity: if the capacity falls, what is above it is lost. " +
-			"It does not drain while the store is not working.",
+		Doc: "The level stays between 0 and the capacity. If the capacity falls below the level, the excess is lost. The " +
+			"store does not drain while it is not working.",
 		Example: "{is: store, capacity: 1 kWh, drain: 1.2 kW}",
 	}, installStore)
 }
@@ -52,10 +52,11 @@ func installStore(slot *platform.Slot, set *storeSettings) {
 		s.Add(p, 0)
 	})
 	slot.Provide(s)
-	slot.WarnIfIdle("give a mover a consumption or drain, or an effector uses; or add a rule such as \"on: " + slot.Name() + ".empty\"")
+	slot.WarnIfIdle("set consumption or drain on a mover, or \"uses\" on an effector; " +
+		"or add a rule such as \"on: " + slot.Name() + ".empty\"")
 	if least, _ := set.Level.Range(); set.Capacity.Given() {
 		if _, most := set.Capacity.Range(); least > most {
-			slot.Setting("level").Errorf("lower it, or raise the capacity", "it is more than the capacity")
+			slot.Setting("level").Errorf("reduce it, or increase the capacity", "the level is more than the capacity")
 		}
 	}
 	slot.OnStart(func(p *platform.Platform) {
@@ -90,16 +91,18 @@ func (s *store) declareNames() {
 		Drain float64 `param:"drain" unit:"own/s"`
 	}
 	capacity := func(p *platform.Platform) float64 { return s.state.Of(p).Capacity }
-	platform.Attribute(s.slot, "level", "own", "what it holds", s.Level).Linear(s.rate)
+	platform.Attribute(s.slot, "level", "own", "the amount that it holds", s.Level).Linear(s.rate)
 	platform.Attribute(s.slot, "share", "", "the level as a fraction of the capacity",
 		func(p *platform.Platform) float64 { return s.Level(p) / capacity(p) },
 	).Linear(func(p *platform.Platform) float64 { return s.rate(p) / capacity(p) })
-	platform.Attribute(s.slot, "capacity", "own", "the most that it holds", capacity)
-	platform.Attribute(s.slot, "drain", "own/s", "what it loses in a time, with what other parts draw",
+	platform.Attribute(s.slot, "capacity", "own", "the maximum amount that it can hold", capacity)
+	platform.Attribute(s.slot, "drain", "own/s", "the amount lost per unit of time, including what other parts consume",
 		func(p *platform.Platform) float64 { return 0 - s.rate(p) })
-	platform.Command(s.slot, "add", "adds an amount, as far as it fits", func(p *platform.Platform, a amount) { s.Add(p, a.Amount) })
-	platform.Command(s.slot, "take", "takes an amount, or what is left", func(p *platform.Platform, a amount) { s.Add(p, -a.Amount) })
-	platform.Command(s.slot, "fill", "fills it at once", func(p *platform.Platform, _ sim.None) { s.Add(p, math.Inf(1)) })
+	platform.Command(s.slot, "add", "adds an amount, up to the capacity",
+		func(p *platform.Platform, a amount) { s.Add(p, a.Amount) })
+	platform.Command(s.slot, "take", "removes an amount, or whatever is left if that is less",
+		func(p *platform.Platform, a amount) { s.Add(p, -a.Amount) })
+	platform.Command(s.slot, "fill", "fills it immediately", func(p *platform.Platform, _ sim.None) { s.Add(p, math.Inf(1)) })
 	platform.Command(s.slot, "set_drain", "changes its own drain", func(p *platform.Platform, a drain) {
 		s.change(p, func(state *storeState) { state.Drain = a.Drain })
 	})

@@ -7,8 +7,8 @@ import (
 )
 
 type gridSettings struct {
-	File       scenario.Node `doc:"a GeoTIFF, a tile of SRTM or an ESRI ASCII grid of heights"`
-	Refraction float64       `default:"4/3" above:"0" max:"1000" doc:"on the earth, by what factor its radius seems larger: 4/3 for radio, 7/6 for light"`
+	File       scenario.Node `doc:"a height grid: a GeoTIFF file, an SRTM tile or an ESRI ASCII grid"`
+	Refraction float64       `default:"4/3" above:"0" max:"1000" doc:"on the earth, the effective earth radius factor: 4/3 for radio, 7/6 for light"`
 }
 
 // gridTerrain is a platform.Terrain.
@@ -23,8 +23,9 @@ func gridService() platform.Part {
 	return platform.DefineService(platform.About{
 		Name: "grid", Role: platform.TerrainRole, Author: author, Version: 1,
 		Summary: "terrain from a grid of heights",
-		Doc: "The ground is bilinear between the centres of the cells, and at sea level outside the grid and where it has no data. " +
-			"A line of sight is tested exactly, with the curvature of the earth. An end of it that is below the ground counts as on it.",
+		Doc: "The ground is interpolated bilinearly between cell centres. It is at sea level outside the grid and where " +
+			"the grid has no data. Lines of sight are tested exactly, allowing for the curvature of the earth. An end " +
+			"point below the ground is treated as being on the ground.",
 		Example: "{is: grid, file: hills.asc}",
 	}, installGrid)
 }
@@ -50,7 +51,7 @@ func installGrid(slot *platform.Slot, set *gridSettings) {
 	}
 	platform.Function(slot, "height", "m", "the altitude of the ground at a position",
 		func(_ *platform.Platform, a place) float64 { return t.Height(a.At) })
-	platform.Function(slot, "clear", "", "whether the ground leaves the line between two positions free",
+	platform.Function(slot, "clear", "", "whether the line between two positions is clear of the ground",
 		func(_ *platform.Platform, a line) bool { return t.Clear(a.From, a.To) })
 }
 

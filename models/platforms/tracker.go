@@ -17,20 +17,20 @@ type Follower interface {
 }
 
 type trackerSettings struct {
-	Sensors  []string     `optional:"yes" doc:"the sensors that it uses; all of its platform by default"`
-	Reports  []string     `optional:"yes" names:"message" doc:"the types of messages that it takes as reports"`
-	Radios   []string     `optional:"yes" doc:"the radios that bring them; all of its platform by default"`
-	Confirm  int          `default:"1" min:"1" doc:"the hits, which are detections and reports, that confirm a track"`
+	Sensors  []string     `optional:"yes" doc:"the sensors that it uses; by default all sensors on its platform"`
+	Reports  []string     `optional:"yes" names:"message" doc:"the message types that it treats as reports"`
+	Radios   []string     `optional:"yes" doc:"the radios that receive the reports; by default all radios on its platform"`
+	Confirm  int          `default:"1" min:"1" doc:"the number of hits (detections and reports) needed to confirm a track"`
 	Timeout  sim.Duration `default:"1 min" above:"0 s" doc:"the time after its last hit at which a track is dropped"`
-	Memory   sim.Duration `default:"30 s" above:"0 s" doc:"the age at which a hit weighs 1/e in the fit; longer smooths errors, shorter follows turns"`
-	Unknowns bool         `default:"false" doc:"whether what no hit has told is unknown instead of 0: the strength, the signature, and the speed and course until there are hits of two times"`
+	Memory   sim.Duration `default:"30 s" above:"0 s" doc:"the age at which a hit has weight 1/e in the fit; longer values smooth errors, shorter values follow turns"`
+	Unknowns bool         `default:"false" doc:"whether values that no hit has supplied are unknown instead of 0: strength, signature and, until there are hits from two different times, speed and course"`
 }
 
 // track is a track as rules know it.
 type track struct {
 	platform.Contact
-	Hits  int      `param:"hits" doc:"how many detections and reports it has had"`
-	Began sim.Time `param:"began" doc:"the time of the first"`
+	Hits  int      `param:"hits" doc:"the number of detections and reports that it has received"`
+	Began sim.Time `param:"began" doc:"the time of the first hit"`
 }
 
 type keptTrack struct {
@@ -60,16 +60,18 @@ type tracker struct {
 func trackerPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "tracker", Author: author, Version: 1,
-		Summary: "keeps tracks of platforms from the detections of sensors and from reports",
-		Doc: "There is one track for each platform; it never mistakes one for another. Rules see only confirmed tracks. " +
-			"A track's position and distance are predicted to now, and its time is that of the last hit. Its speed and course " +
-			"are those of a straight line fitted to the hits by least squares, with the weights exp(-age / memory). " +
-			"A sensor without scans confirms a track at once, gives it its motion, and keeps it until it loses the platform. " +
-			"A tracker that stops working drops all tracks.\n\n" +
-			"A report is a received message with a field of the type position. It tells of the platform in its field of the " +
-			"type platform or, without one, of its sender. Of several such fields, those called position or at, and target or id, " +
-			"count. Fields called time, side, template and strength are used if there are any; the time is otherwise that of sending, " +
-			"and the relation of a track that only reports have told of is unknown.",
+		Summary: "maintains tracks of platforms from sensor detections and reports",
+		Doc: "The tracker keeps one track per platform, and never mistakes one platform for another. Rules see only " +
+			"confirmed tracks. A track's position and distance are extrapolated to the current time; its time field is the " +
+			"time of the last hit. Its speed and course come from a straight line fitted to the hits by least squares, " +
+			"with weights exp(-age / memory). A sensor that does not scan confirms a track immediately, supplies its " +
+			"motion, and keeps it alive until the sensor loses the platform. A tracker that stops working drops all " +
+			"tracks.\n\n" +
+			"A report is a received message with a field of type position. It describes the platform in its field of type " +
+			"platform or, if there is no such field, its sender. If there are several position fields, the one named " +
+			"\"position\" or \"at\" is used; if there are several platform fields, the one named \"target\" or \"id\". " +
+			"Fields named time, side, template and strength are used if present. Without a time field, the time of sending " +
+			"is used. The relation of a track that is based only on reports is unknown.",
 		Example: "{is: tracker, confirm: 3, timeout: 30 s, reports: [sighting]}",
 	}, installTracker)
 }
@@ -77,8 +79,8 @@ func trackerPart() platform.Part {
 func installTracker(slot *platform.Slot, set *trackerSettings) {
 	slot.Adjustable("confirm", "memory")
 	t := &tracker{trackerSettings: set, slot: slot, state: platform.DefineState[trackerState](slot),
-		confirmed: platform.DefineSignal[track](slot, "confirmed", "a track has had enough hits"),
-		updated:   platform.DefineSignal[track](slot, "updated", "a confirmed track has had another hit"),
+		confirmed: platform.DefineSignal[track](slot, "confirmed", "a track has received enough hits"),
+		updated:   platform.DefineSignal[track](slot, "updated", "a confirmed track has received another hit"),
 		dropped:   platform.DefineSignal[track](slot, "dropped", "a confirmed track has ended")}
 	// Its class lets a hit at the instant of the timeout come first.
 	t.expiry = platform.DefineEvent(slot, "expiry", sim.State, func(p *platform.Platform, _ sim.None) {
@@ -94,7 +96,7 @@ func installTracker(slot *platform.Slot, set *trackerSettings) {
 	t.listenToReports()
 	if named := slot.Setting("sensors"); len(sensors) == 0 && len(set.Sensors) == 0 && len(set.Reports) == 0 {
 		if named.Exists() {
-			named.Errorf("name a sensor, or list messages under reports", "%s has no source", slot)
+			named.Errorf("specify a sensor, or list messages under reports", "%s has no source", slot)
 		} else {
 			slot.Lacks(platform.SensorRole)
 		}
@@ -168,7 +170,7 @@ func (t *tracker) declareNames() {
 		}
 		return nil
 	}
-	platform.Attribute(t.slot, "count", "", "how many tracks it has", func(p *platform.Platform) (n int) {
+	platform.Attribute(t.slot, "count", "", "the number of tracks", func(p *platform.Platform) (n int) {
 		for range t.state.Of(p).confirmed {
 			n++
 		}
@@ -180,25 +182,27 @@ func (t *tracker) declareNames() {
 		}
 		return list
 	}).Drifts()
-	platform.Attribute(t.slot, "nearest", "", "the nearest track; if there is none, its id is nobody and its distance inf", func(p *platform.Platform) (best track) {
-		best = t.untold(track{Contact: platform.Contact{Distance: math.Inf(1)}})
-		for k := range t.state.Of(p).confirmed {
-			if now := t.predicted(p, k); best.ID == 0 || now.Distance < best.Distance {
-				best = now
+	platform.Attribute(t.slot, "nearest", "",
+		"the nearest track; if there is none, its id is nobody and its distance is inf", func(p *platform.Platform) (best track) {
+			best = t.untold(track{Contact: platform.Contact{Distance: math.Inf(1)}})
+			for k := range t.state.Of(p).confirmed {
+				if now := t.predicted(p, k); best.ID == 0 || now.Distance < best.Distance {
+					best = now
+				}
 			}
-		}
-		return best
-	}).Drifts()
+			return best
+		}).Drifts()
 	platform.Function(t.slot, "holds", "", "whether it has a track of a platform", func(p *platform.Platform, a whom) bool {
 		return confirmed(p, a.ID) != nil
 	})
-	platform.Function(t.slot, "track", "", "the track of a platform; if there is none, its id is nobody and its distance inf", func(p *platform.Platform, a whom) track {
+	platform.Function(t.slot, "track", "", "the track of a platform; if there is none, its id is nobody and its distance "+
+		"is inf", func(p *platform.Platform, a whom) track {
 		if k := confirmed(p, a.ID); k != nil {
 			return t.predicted(p, k)
 		}
 		return t.untold(track{Contact: platform.Contact{Distance: math.Inf(1)}})
 	}).Drifts()
-	platform.Command(t.slot, "drop", "ends the track of a platform, if it has one", func(p *platform.Platform, a whom) {
+	platform.Command(t.slot, "drop", "drops the track of a platform, if there is one", func(p *platform.Platform, a whom) {
 		state := t.state.Of(p)
 		if at, known := state.find(a.ID); known {
 			if state.Tracks[at].Confirmed {

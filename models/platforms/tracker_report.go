@@ -43,7 +43,7 @@ func (t *tracker) listenToReports() {
 		case slices.Index(t.Reports, name) < i:
 			at.Errorf("remove one", "%q is listed twice", name)
 		case index < 0:
-			at.Errorf("declare it under messages, which has ["+strings.Join(names, ", ")+"]", "there is no message %q", name)
+			at.Errorf("declare it under messages, which contains ["+strings.Join(names, ", ")+"]", "there is no message %q", name)
 		default:
 			r := reportOf(slot, types[index], at)
 			describe := r.describe
@@ -65,11 +65,11 @@ func reportOf(slot *platform.Slot, m *platform.MessageType, at scenario.Node) *r
 	r.position, positions = reportField[sim.Vec](slot, m, "position", "at")
 	switch {
 	case positions == 0:
-		at.Errorf("give it a field such as at: position", "the message %s has no position to report", m.Name)
+		at.Errorf("add a field such as at: position", "the message %s has no position to report", m.Name)
 	case r.position == nil:
-		at.Errorf("call the one that it reports position or at", "the message %s has %d positions", m.Name, positions)
+		at.Errorf("name the reported field \"position\" or \"at\"", "the message %s has %d positions", m.Name, positions)
 	case r.target == nil && targets > 0:
-		at.Errorf("call the one that it reports target or id", "the message %s names %d platforms", m.Name, targets)
+		at.Errorf("name the reported field \"target\" or \"id\"", "the message %s has %d platform fields", m.Name, targets)
 	}
 	r.time, _ = platform.MessageField[float64](slot, m, "time", "s")
 	r.strength, _ = platform.MessageField[float64](slot, m, "strength", "")

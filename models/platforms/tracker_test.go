@@ -129,7 +129,7 @@ func TestATrackerNamesWhatItLacks(t *testing.T) {
 		"log: {is: tracker, reports: [good, good]}, line: wire":  "listed twice",
 		"log: {is: tracker, reports: [placeless]}, line: wire":   "no position to report",
 		"log: {is: tracker, reports: [two_places]}, line: wire":  "has 2 positions",
-		"log: {is: tracker, reports: [two_targets]}, line: wire": "names 2 platforms",
+		"log: {is: tracker, reports: [two_targets]}, line: wire": "has 2 platform fields",
 		"log: {is: tracker, confirm: 0}" + eye:                   "at least 1",
 	} {
 		sensing(t, `

@@ -12,7 +12,7 @@ import (
 type trafficSettings struct {
 	Of      platform.Template `doc:"the template of its platforms, which must have a reckoner"`
 	Silence sim.Duration      `default:"30 min" above:"0 s" doc:"how long after its last report a platform is removed"`
-	Limit   int               `default:"100000" min:"1" max:"100000" doc:"the most platforms that it keeps; reports of further keys are ignored"`
+	Limit   int               `default:"100000" min:"1" max:"100000" doc:"the maximum number of platforms; reports for additional keys are ignored"`
 }
 
 // trafficEntry is the platform of a key, with the event that removes it.
@@ -33,26 +33,26 @@ func (s *trafficState) find(key float64) (int, bool) {
 }
 
 type trafficKey struct {
-	Key float64 `param:"key" min:"-1e15" max:"1e15" doc:"the number that tells one thing from another, such as an MMSI"`
+	Key float64 `param:"key" min:"-1e15" max:"1e15" doc:"the number that identifies the object, such as an MMSI"`
 }
 
 type trafficReport struct {
 	trafficKey
-	At     sim.Vec `param:"at" doc:"where it is"`
-	Speed  float64 `param:"speed" unit:"m/s" min:"0 m/s" optional:"yes" doc:"without one, it stands"`
+	At     sim.Vec `param:"at" doc:"its position"`
+	Speed  float64 `param:"speed" unit:"m/s" min:"0 m/s" optional:"yes" doc:"if omitted, it is stationary"`
 	Course float64 `param:"course" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" doc:"clockwise from north"`
 }
 
 type trafficUpdate struct {
 	trafficReport
-	Climb float64       `param:"climb" unit:"m/s" min:"-1e8 m/s" max:"1e8 m/s" optional:"yes" doc:"how fast it rises"`
-	Side  platform.Side `param:"side" optional:"yes" doc:"without one, that of its template"`
+	Climb float64       `param:"climb" unit:"m/s" min:"-1e8 m/s" max:"1e8 m/s" optional:"yes" doc:"its rate of climb"`
+	Side  platform.Side `param:"side" optional:"yes" doc:"defaults to the side of its template"`
 	Gone  bool          `param:"gone" optional:"yes" doc:"whether to drop it instead"`
 }
 
 type trafficMeasurement struct {
 	trafficReport
-	Error float64 `param:"error" unit:"m" min:"1 mm" optional:"yes" doc:"the standard deviation of at on each axis; the reckoner's report_error by default"`
+	Error float64 `param:"error" unit:"m" min:"1 mm" optional:"yes" doc:"the standard deviation of the position on each axis; defaults to the reckoner's report_error"`
 }
 
 // trafficFixes holds the last report of each of trafficState.Entries.
@@ -86,11 +86,13 @@ type traffic struct {
 func trafficPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "traffic", Author: author, Version: 1,
-		Summary: "keeps a platform for each key that is reported to it, such as live ships",
-		Doc: "The first report of a key spawns a platform at its position. Later ones reach that platform's reckoner a " +
-			"lookahead later. After a silence it is removed, and a further report spawns another. All are removed with " +
-			"the platform of this part. It ignores reports while it is not working. An update replaces the platform " +
-			"if that could not have come there at its max_speed, even with 10 s more. No silence follows an update.",
+		Summary: "maintains one platform for each reported key, for example for live ship positions",
+		Doc: "The first report for a key spawns a platform at the reported position. Later reports reach that platform's " +
+			"reckoner after one lookahead. If no report arrives within the \"silence\" time, the platform is removed, and " +
+			"a later report spawns a new one. All these platforms are removed when this part's own platform is removed. " +
+			"Reports are ignored while the part is not working. The update command replaces the platform if it could not " +
+			"have reached the new position at its max_speed, even with 10 s extra. The \"silence\" timeout does not apply " +
+			"after an update.",
 		Example: "{is: traffic, of: vessel, silence: 10 min}",
 	}, installTraffic)
 }
@@ -107,13 +109,16 @@ func installTraffic(slot *platform.Slot, set *trafficSettings) {
 			t.forget(p, i)
 		}
 	})
-	platform.Command(slot, "report", "tells where the thing with a key is", func(p *platform.Platform, a trafficReport) {
-		t.report(p, trafficUpdate{trafficReport: a}, false, 0)
-	})
-	measure := platform.Command(slot, "measure", "is report with the error of the position", func(p *platform.Platform, a trafficMeasurement) {
-		t.report(p, trafficUpdate{trafficReport: a.trafficReport}, false, a.Error)
-	})
-	update := platform.Command(slot, "update", "is report for an entity of another simulator, which may climb, have a side and jump",
+	platform.Command(slot, "report",
+		"reports the position of the object with the given key", func(p *platform.Platform, a trafficReport) {
+			t.report(p, trafficUpdate{trafficReport: a}, false, 0)
+		})
+	measure := platform.Command(slot, "measure",
+		"like report, but also takes the error of the position", func(p *platform.Platform, a trafficMeasurement) {
+			t.report(p, trafficUpdate{trafficReport: a.trafficReport}, false, a.Error)
+		})
+	update := platform.Command(slot, "update",
+		"like report, but for an entity from another simulator, which can climb, have a side and jump",
 		t.update).Makes(set.Of)
 	platform.Command(slot, "drop", "removes the platform of a key, if it has one", func(p *platform.Platform, a trafficKey) { t.drop(p, a.Key) })
 	platform.Function(slot, "platform", "", "the platform of a key, or nobody", func(p *platform.Platform, a trafficKey) sim.EntityID {
@@ -122,8 +127,10 @@ func installTraffic(slot *platform.Slot, set *trafficSettings) {
 		}
 		return 0
 	})
-	platform.Attribute(slot, "count", "", "how many platforms it keeps", func(p *platform.Platform) int { return len(t.state.Of(p).Entries) })
-	platform.Attribute(slot, "ignored", "", "how many reports it has ignored", func(p *platform.Platform) int { return t.state.Of(p).Ignored })
+	platform.Attribute(slot, "count", "", "the number of platforms that it maintains",
+		func(p *platform.Platform) int { return len(t.state.Of(p).Entries) })
+	platform.Attribute(slot, "ignored", "", "the number of reports that it has ignored",
+		func(p *platform.Platform) int { return t.state.Of(p).Ignored })
 	platform.DefineCommonSignal[sim.None](slot, "removed", "").Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		for _, e := range t.state.Of(p).Entries {
 			t.kept.leave.Send(p.Context(), e.ID, p.World().Lookahead(), sim.None{})
