@@ -33,28 +33,36 @@ func TestCommandsAndFlagsOfTheManualExist(t *testing.T) {
 	root := (&Env{Console: Console{Program: "simnode"}, extras: Everything}).root()
 	root.InitDefaultHelpCmd()
 	root.InitDefaultVersionFlag()
-	checked := 0
-	for page, text := range manualPages(t) {
-		for _, words := range commandLines(text) {
-			args := simnodeArguments(root, words)
-			if args == nil {
-				continue
-			}
-			checked++
-			if err := checkArguments(root, args); err != nil {
-				t.Errorf("%s: %s: %v", page, strings.Join(words, " "), err)
-			}
-		}
-	}
+	callsSimnode := func(words []string) bool { return simnodeArguments(root, words) != nil }
+	check := func(words []string) error { return checkArguments(root, simnodeArguments(root, words)) }
+	checked := checkCommandLines(t, callsSimnode, check)
 	if checked < 300 {
 		t.Errorf("only %d commands were found", checked)
 	}
 	for _, wrong := range []string{"simnode rnu", "$ ./simnode run x --ned 1h", "checkpoint lsit --all"} {
 		words := commandLines("`" + wrong + "`")[0]
-		if checkArguments(root, simnodeArguments(root, words)) == nil {
+		if check(words) == nil {
 			t.Errorf("%s passes the check", wrong)
 		}
 	}
+}
+
+// checkCommandLines calls check for each selected command line of the manual, reports the errors,
+// and returns the number of lines checked.
+func checkCommandLines(t *testing.T, selected func([]string) bool, check func([]string) error) (checked int) {
+	t.Helper()
+	for page, text := range manualPages(t) {
+		for _, words := range commandLines(text) {
+			if !selected(words) {
+				continue
+			}
+			checked++
+			if err := check(words); err != nil {
+				t.Errorf("%s: %s: %v", page, strings.Join(words, " "), err)
+			}
+		}
+	}
+	return checked
 }
 
 // simnodeArguments returns the arguments of a command line that calls simnode, or else nil. Prose
@@ -114,18 +122,7 @@ func checkArguments(cmd *cobra.Command, args []string) error {
 
 func TestTestsAndBenchmarksOfTheManualExist(t *testing.T) {
 	functions := testFunctions(t)
-	checked := 0
-	for page, text := range manualPages(t) {
-		for _, words := range commandLines(text) {
-			if !isGoTest(words) {
-				continue
-			}
-			checked++
-			if err := checkGoTest(functions, words); err != nil {
-				t.Errorf("%s: %s: %v", page, strings.Join(words, " "), err)
-			}
-		}
-	}
+	checked := checkCommandLines(t, isGoTest, func(words []string) error { return checkGoTest(functions, words) })
 	if checked < 25 {
 		t.Errorf("only %d tests and benchmarks were found", checked)
 	}
