@@ -63,8 +63,8 @@ Exit codes: 0 all seeds passed, 1 a seed failed, 2 bad usage, 130 interrupted.`,
 	}
 	cmd.Flags().Var(seeds, "seeds", fmt.Sprintf("number of seeds to run (default %d)", defaultSeeds))
 	cmd.Flags().Uint64Var(&first, "seed", 0, "start at seed `S`")
-	cmd.Flags().BoolVar(&queue, "queue", false, "give every seed several jobs that overtake and suspend one another")
-	cmd.Flags().BoolVar(&participants, "participants", false, "give every job participants that send it inputs and hold it back")
+	cmd.Flags().BoolVar(&queue, "queue", false, "run several jobs per seed, which overtake and suspend one another")
+	cmd.Flags().BoolVar(&participants, "participants", false, "add participants to every job, which send it inputs and make it wait")
 	format = command.FormatFlag(cmd)
 	return cmd
 }
@@ -176,16 +176,17 @@ func printChaos(e *command.Env, r *chaos.Report, first uint64, asJSON bool) erro
 	fmt.Fprintf(&b, "%d nodes, %d jobs (%d recoveries, %d expected model failures), %d cuts\n", c.Nodes, c.Jobs, c.Recoveries, c.Failed, c.Cuts)
 	fmt.Fprintf(&b, "%d faults, %d crashes, %d elections, %d takeovers\n", c.Faults, c.Crashes, c.Elections, c.Takeovers)
 	fmt.Fprintf(&b, "%d frames (%d lost), %d turns, %d bounds checked\n", c.Frames, c.FramesLost, c.Turns, c.Bounds)
-	fmt.Fprintf(&b, "%d checkpoints committed, %d parts abandoned, %d restores, %d copies found bad, %d jobs without a good copy\n", c.Commits, c.Abandoned, c.Restores, c.Unfit, c.Surrendered)
+	fmt.Fprintf(&b, "%d checkpoints committed, %d parts abandoned, %d restores, %d damaged copies found, "+
+		"%d jobs without a good copy\n", c.Commits, c.Abandoned, c.Restores, c.Unfit, c.Surrendered)
 	fmt.Fprintf(&b, "%d entities migrated to other members\n", c.Migrated)
 	fmt.Fprintf(&b, "%d new maps adopted, %d margins widened after a long jump\n", c.Balances, c.Widenings)
 	fmt.Fprintf(&b, "%d hand-overs (%d nodes joined, %d drained), %d kills and elections aimed at them\n", c.HandOvers, c.Joined, c.Drained, c.Upsets)
-	fmt.Fprintf(&b, "jobs passed one that could not start %d times; %d were suspended for a higher priority, %d when left paused; %d ran out of time\n",
+	fmt.Fprintf(&b, "%d jobs overtook a blocked job; %d were suspended for a higher priority, %d while paused; %d ran out of time\n",
 		c.Queue.Passed, c.Queue.Outranked, c.Queue.LeftPaused, c.Queue.OutOfTime)
 	if in := c.Inputs; in != (chaos.InputCounts{}) {
 		fmt.Fprintf(&b, "%d inputs accepted, %d changes repeated, %d participants released; %d complete runs waited for participants to leave\n",
 			in.Accepted, in.Repeats, in.Released, in.Endings)
-		fmt.Fprintf(&b, "%d roll-overs of journals\n", in.RollOvers)
+		fmt.Fprintf(&b, "%d journal rollovers\n", in.RollOvers)
 	}
 	printKills(&b, &c.Kills)
 	return e.Printf("%s", b.String())

@@ -293,9 +293,9 @@ func (e *env) checkpointVerify() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify DIR|WHERE|FILE [flags]",
 		Short: "Verify the integrity of all checkpoints",
-		Long: `Reads every checkpoint of the run in DIR, verifies its checksums, recomputes each region's digest from its
-entities, and checks all else that a resume reads: the settings, the scenario and its tables, the recorded files,
-the journal and its segments, and the places of feeds. An exported FILE is checked in a temporary directory.
+		Long: `Reads every checkpoint of the run in DIR, verifies its checksums, recomputes each region's digest from its entities,
+and checks everything else that is needed to resume: the settings, the scenario and its tables, the recorded files,
+the journal and its segments, and the positions of feeds. An exported FILE is checked in a temporary directory.
 
 For an archive WHERE (a directory or URL), verifies the checksum of every object that its checkpoints need,
 including recorded files, tables and the journal's segments.

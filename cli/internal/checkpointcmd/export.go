@@ -79,7 +79,8 @@ func importFrom(ctx context.Context, from, at, dir string) (*checkpoint.Manifest
 	case saved.IsArchive(from):
 		return saved.Restore(ctx, from, number, dir, func(*saved.Dir) error { return nil })
 	case number != 0:
-		return nil, usage.Errorf("--at applies only to archives, and %s is not one: an exported file holds a single checkpoint", from)
+		return nil, usage.Errorf("--at applies only to archives, and %s is not one: an exported file contains a single checkpoint",
+			from)
 	}
 	return saved.Import(from, dir)
 }

@@ -50,7 +50,7 @@ func (l *lifecycle) beginPart(ctx context.Context, f *SweepFlags, notify func(st
 func (l *lifecycle) beginAttempt(ctx context.Context, o attempts.Options, lacking, remedy string, notify func(string)) (err error) {
 	o.Job = os.Getenv(batchJobVariable)
 	if l.attempt, err = attempts.Begin(ctx, o); err != nil && ctx.Err() == nil {
-		notify(fmt.Sprintf("this start cannot be recorded: %v", err))
+		notify(fmt.Sprintf("cannot record this start: %v", err))
 	}
 	most := defaultMaxStarts
 	if text := os.Getenv(maxStartsVariable); text != "" {
@@ -59,7 +59,7 @@ func (l *lifecycle) beginAttempt(ctx context.Context, o attempts.Options, lackin
 		}
 	}
 	if n := l.attempt.Fruitless(); most > 0 && n >= most {
-		return fmt.Errorf("giving up: %s was started %s in a row and %s; the last ends were %s; "+
+		return fmt.Errorf("giving up: %s was started %s in a row and %s; the last attempts ended as follows: %s; "+
 			"give it more memory, disk space or time, %s, and start the job again; %s sets this limit",
 			o.Name, Counted(n, "time"), lacking, l.attempt.EarlierEnds(), remedy, maxStartsVariable)
 	}

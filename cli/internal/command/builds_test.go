@@ -148,7 +148,7 @@ func TestSweepComparesTheBuildAfterARestart(t *testing.T) {
 	before := 0
 	eventually(t, func() bool {
 		before = runs()
-		return before > 0 && strings.Contains(status(), "gets other results")
+		return before > 0 && strings.Contains(status(), "gets different results")
 	})
 	d.kill()
 

@@ -23,7 +23,7 @@ func (e *Env) certsCommand() *cobra.Command {
 They are signed by the CA in --dir, which is created if needed. Existing files are never overwritten.
 
 A node's certificate is valid for its NAME, localhost and each --host that is not the name of another certificate.
-A user's certificate is valid for no node and no host. A node needs ` + certs.CAFile + `, NAME.pem and NAME-key.pem.
+A user's certificate is not valid for any node or host. A node needs ` + certs.CAFile + `, NAME.pem and NAME-key.pem.
 Keep ` + certs.CAKeyFile + ` off the nodes: anyone who has it can issue certificates.
 
 Exit codes: 0 done, 1 a file could not be written, 2 bad usage.`,
@@ -38,7 +38,7 @@ Exit codes: 0 done, 1 a file could not be written, 2 bad usage.`,
 				return usage.Errorf("--dir must not be empty: set a value or omit the flag")
 			}
 			if len(names) == 0 && len(hosts) > 0 {
-				return usage.Errorf("--host applies to the certificates of nodes, and no node is named: omit the flag")
+				return usage.Errorf("--host applies only to node certificates, and no node was specified: omit the flag")
 			}
 			if err := certs.CreateWithUsers(dir, names, users, hosts); err != nil {
 				return err
@@ -55,7 +55,8 @@ Exit codes: 0 done, 1 a file could not be written, 2 bad usage.`,
 	}
 	cmd.Flags().StringVar(&dir, "dir", "certs", "directory `DIR` for the CA and certificates, created if missing")
 	cmd.Flags().StringArrayVar(&hosts, "host", nil, "additional `HOST` name or IP address of the nodes (repeatable)")
-	cmd.Flags().StringArrayVar(&users, "user", nil, "also generate a certificate for the user `NAME`, which cannot serve a node (repeatable)")
+	cmd.Flags().StringArrayVar(&users, "user", nil,
+		"also generate a certificate for the user `NAME`, which is not valid for a node (repeatable)")
 	format = FormatFlag(cmd)
 	return cmd
 }

@@ -32,13 +32,12 @@ func (e *Env) checkCommand() *cobra.Command {
 	f, list := e.NewRunFlags(), ""
 	cmd := &cobra.Command{
 		Use:   "check FILE [flags]",
-		Short: "Check that a model gives one answer, and find where it does not",
-		Long: `Runs the scenario in FILE side by side in several numbers of regions, and once more with checkpoints and
-resumes. Compares what every handler does: what it sends, publishes and records, and the state that it leaves. If the
-runs differ, names the first event at which they do, and the cause as far as further runs can tell.
-A last run undoes and repeats its events, as speculation does. A difference there is a warning, unless the model
-allows speculation.
-It writes no files, and takes several times as long as run: shorten a long scenario with --end.
+		Short: "Check that a model is deterministic, and find where runs diverge",
+		Long: `Runs the scenario in FILE side by side with different numbers of regions, and once more with checkpoints and
+resumes. Compares what every handler does: what it sends, publishes and records, and the resulting state. If the
+runs differ, reports the first event at which they diverge and, if further runs can identify it, the cause. A final
+run undoes and repeats its events, as speculation does. A difference there is a warning, unless the model allows
+speculation. The check writes no files, and takes several times as long as run: shorten a long scenario with --end.
 
 Exit codes: 0 the runs agree, 1 they differ or fail, 2 bad usage or scenario, 130 interrupted.`,
 		Args:              OneFile,

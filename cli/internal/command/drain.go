@@ -21,7 +21,7 @@ has left the cluster; its process then exits with 0. The running job pauses brie
 The drain is refused if no other node can take the work, or if the remaining voters would have no majority.
 Interrupting this command does not stop the drain. To restart a node rather than remove it, send it SIGTERM.
 
-A drained node joins again when it is started, as Kubernetes does at once. To make the cluster smaller, add --remove.
+A drained node rejoins when it is restarted, which Kubernetes does immediately. To shrink the cluster, add --remove.
 
 ` + clientCodes,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -31,7 +31,8 @@ A drained node joins again when it is started, as Kubernetes does at once. To ma
 			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&remove, "remove", false, "make the cluster smaller: the node stays out if it is restarted, and jobs no longer wait for it")
+	cmd.Flags().BoolVar(&remove, "remove", false,
+		"shrink the cluster: the node does not rejoin if it is restarted, and jobs no longer wait for it")
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		node := args[0]
 		drain := c.Drain

@@ -35,7 +35,8 @@ func (e *Env) examples() (list []example) {
 			list = append(list, example{s.Name, "scenario", s.Summary, append([]string{s.Name + ".yaml"}, s.Data...), scenarios.Files()})
 		}
 	}
-	return append(list, example{"flock", "model", "Go source of a small model to start your own from", []string{"main.go", "flock.yaml"}, examples.Flock()})
+	return append(list, example{"flock", "model", "Go source of a small model, as a starting point for your own",
+		[]string{"main.go", "flock.yaml"}, examples.Flock()})
 }
 
 func (e *Env) exampleNames() (names []string) {

@@ -22,28 +22,28 @@ func (e *Env) feedCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "feed SOURCE[,options] --participant NAME [flags]",
 		Short: "Send live data to a cluster job, or to a run with --view",
-		Long: `Takes the place of a participant of a job, and sends it the lines of JSON or CSV from SOURCE as inputs, as run --feed
-does. SOURCE is -, a growing file, tcp://HOST:PORT or listen://HOST:PORT. With --emit instead of SOURCE, writes the rows
-of a table as lines. With --hla or --dis instead, connects the job to other simulators from this machine, as run does.
+		Long: `Joins a job as a participant, and sends it the JSON or CSV lines from SOURCE as inputs, as run --feed does. SOURCE
+is -, a growing file, tcp://HOST:PORT or listen://HOST:PORT. With --emit instead of SOURCE, writes the rows of a
+table as lines. With --hla or --dis instead, connects the job to other simulators from this machine, as run does.
 
-It leaves the job when SOURCE or the job ends. After Ctrl-C or an error, the job waits for it as its terms say, and the
-same command goes on.
+The feed leaves the job when SOURCE or the job ends. After Ctrl-C or an error, the job waits for the feed as
+specified by submit --participant; run the same command again to continue.
 
 ` + clientCodes,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if emits := map[bool]int{true: 1}[cmd.Flags().Changed("emit")]; len(args)+emits+len(flags.gateways.HLA)+len(flags.gateways.DIS) != 1 {
-				return fmt.Errorf("feed takes either one source or --emit, --hla or --dis; name a job with --job: %s", cmd.UseLine())
+				return fmt.Errorf("feed takes either one source or --emit, --hla or --dis; select a job with --job: %s", cmd.UseLine())
 			}
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&name, "participant", "", "the `NAME` that the job was given with --participant")
-	cmd.Flags().StringVar(&job, "job", "", "the `JOB` (default: the only one of yours that is unfinished)")
+	cmd.Flags().StringVar(&name, "participant", "", "participant `NAME`, as passed to --participant when the job was started")
+	cmd.Flags().StringVar(&job, "job", "", "`JOB` to join (default: your only unfinished job)")
 	cmd.Flags().StringVar(&emit, "emit", "", "write the rows of a `TABLE`[=DEST][,options] instead of sending inputs")
 	flags.gateways.add(cmd.Flags())
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		if name == "" {
-			return usage.Errorf("feed needs --participant NAME, with a name that the job was given by submit --participant")
+			return usage.Errorf("feed needs --participant NAME, with a name that was passed to submit --participant")
 		}
 		flags.feeds = args
 		if cmd.Flags().Changed("emit") {
@@ -84,7 +84,7 @@ func (e *Env) feedJob(ctx context.Context, job *session.Job, name string, line l
 		err = e.Printf("%s: %v\n", summary.OneLine(line.label), counts)
 	}
 	if c, ok := counts.(feed.Counts); ok && err == nil && c.Bad > 0 && c.Bad == c.Lines && c.Skipped == 0 {
-		return usage.Errorf("%s: every line was bad, and the job has continued without them", line.label)
+		return usage.Errorf("%s: every line was invalid, and the job has continued without them", line.label)
 	}
 	return err
 }

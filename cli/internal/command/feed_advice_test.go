@@ -24,7 +24,7 @@ func TestFeedOfOnlyBadLinesFails(t *testing.T) {
 	t.Parallel()
 	lines := filepath.Join(tempDirWith(t, map[string]string{"a.csv": "time,right\n1,maybe\n"}), "a.csv")
 	v := startView(t, time.Hour, "run", "cartpole", "--view=0", "--participant", "a", "--out", t.TempDir())
-	v.says(BadUsage, "every line was bad", "feed", lines, "--participant", "a")
+	v.says(BadUsage, "every line was invalid", "feed", lines, "--participant", "a")
 	v.end()
 }
 

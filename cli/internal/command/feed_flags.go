@@ -36,7 +36,8 @@ type liveFlags struct {
 
 func (l *liveFlags) add(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&l.feeds, "feed", nil,
-		"take inputs as lines of JSON or CSV from `SOURCE`[,options]: -, a growing file, tcp://HOST:PORT or listen://HOST:PORT (repeatable)")
+		"read inputs as JSON or CSV lines from `SOURCE`[,options]: -, a growing file, "+
+			"tcp://HOST:PORT or listen://HOST:PORT (repeatable)")
 	flags.StringArrayVar(&l.emits, "emit", nil,
 		"write the rows of a `TABLE`[=DEST][,options] as lines during the run: to standard output, a file or a socket (repeatable)")
 	l.gateways.add(flags)
@@ -218,7 +219,8 @@ func checkNoLineMissing(all []participant.Terms, state *gate.State, named []part
 				return fmt.Errorf("the run would wait for its --%s: repeat that flag, or continue without it with --participant %s,silence=1ms,lost=release", flag, terms.Name)
 			}
 			without := map[string]string{"feed": "--feed ", "emit": "--emit TABLE="}[flag] + os.DevNull
-			return fmt.Errorf("the run would wait for its --%s number %s: repeat each --feed and --emit in their order, or end this one with %s", flag, number, without)
+			return fmt.Errorf("the run would wait for its --%s number %s: repeat each --feed and --emit in the original order, "+
+				"or end this one with %s", flag, number, without)
 		}
 	}
 	return nil
@@ -254,7 +256,7 @@ func (l *LiveLines) start(ctx context.Context, run session.Run, f *RunFlags) (wa
 			switch {
 			case err == nil, ctx.Err() != nil:
 			case feed.HasLeft(err):
-				h.Notify("it is not used, since it had ended before the run was resumed")
+				h.Notify("ignored, because it had ended before the run was resumed")
 			case !errors.As(err, new(*feed.RunError)) || !isEnding(ctx, run):
 				errs[i] = fmt.Errorf("%s: %w", line.label, err)
 				_ = run.Stop(ctx) // a run on this machine always takes it

@@ -15,9 +15,10 @@ type GatewayFlags struct {
 }
 
 func (g *GatewayFlags) add(flags *pflag.FlagSet) {
-	flags.StringArrayVar(&g.HLA, "hla", nil, "serve an HLA 4 federation at `ADDRESS`[,options], such as 127.0.0.1:15164, and take part in it")
-	flags.BoolVar(&g.Insecure, "insecure", false, "let --hla listen beyond loopback without TLS")
-	flags.StringArrayVar(&g.DIS, "dis", nil, "receive DIS entities at `ADDRESS`[,to=HOST:PORT][,options], and send the run's to HOST:PORT; needs a pace")
+	flags.StringArrayVar(&g.HLA, "hla", nil, "serve an HLA 4 federation at `ADDRESS`[,options], such as 127.0.0.1:15164, and join it")
+	flags.BoolVar(&g.Insecure, "insecure", false, "allow --hla to listen on a non-loopback address without TLS")
+	flags.StringArrayVar(&g.DIS, "dis", nil,
+		"receive DIS entities at `ADDRESS`[,to=HOST:PORT][,options], and send the run's entities to HOST:PORT; needs a pace")
 }
 
 // arguments returns the flags as text to append to a command line.

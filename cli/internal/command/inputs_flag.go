@@ -22,7 +22,8 @@ type inputsFlag struct {
 
 // addInputsFlag adds --inputs to flags that have --set.
 func addInputsFlag(flags *pflag.FlagSet) {
-	flags.Var(&inputsFlag{flags: flags}, "inputs", "table of inputs from outside, or the output directory of a run with participants (default: from the scenario)")
+	flags.Var(&inputsFlag{flags: flags}, "inputs",
+		"table of external inputs, or the output directory of a run with participants (default: from the scenario)")
 }
 
 func (f *inputsFlag) String() string { return f.file }
@@ -38,13 +39,14 @@ func (f *inputsFlag) Set(text string) error {
 	case path == f.file: // expandPaths sets it again
 		return nil
 	case f.file != "":
-		return errors.New("a run has one table of inputs: put all rows into one file")
+		return errors.New("a run accepts only one table of inputs: put all rows into one file")
 	}
 	f.file = path
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		path = asrun.JournalIn(path)
 		if _, err := os.Stat(path); err != nil {
-			return fmt.Errorf("the directory has no %s: give a CSV file, or the output directory of a run with participants", asrun.Journal)
+			return fmt.Errorf("the directory has no %s: specify a CSV file, or the output directory of a run with participants",
+				asrun.Journal)
 		}
 	}
 	if path, err = filepath.Abs(path); err != nil {

@@ -41,10 +41,10 @@ func TestInputsFlagNamesATableOrAnOutputDirectory(t *testing.T) {
 		t.Error("as-run.yaml must read its copy of the table, and --inputs the file")
 	}
 	for want, args := range map[string][]string{
-		"the directory has no inputs.csv": {"run", "cartpole", "--inputs", "sub"},
-		"a run has one table of inputs":   {"sweep", "cartpole", "--inputs", "a", "--inputs", "b"},
-		"input push, for cart":            {"validate", "cartpole"},
-		"is answered by input push":       {"models", "cartpole"},
+		"the directory has no inputs.csv":        {"run", "cartpole", "--inputs", "sub"},
+		"a run accepts only one table of inputs": {"sweep", "cartpole", "--inputs", "a", "--inputs", "b"},
+		"input push, for cart":                   {"validate", "cartpole"},
+		"is answered by input push":              {"models", "cartpole"},
 	} {
 		if text := command(args...); !strings.Contains(text, want) {
 			t.Errorf("%q: %s\nwant %s", args, text, want)

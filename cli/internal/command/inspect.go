@@ -22,8 +22,8 @@ func (e *Env) inspectCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "inspect",
 		Short: "Show an entity of a run",
-		Long: `Shows the entity with the id or label ENTITY at the run's current time: its state, what it has published, its pending
-events and what it sees. It does not pause the run.`,
+		Long: `Shows the entity with the ID or label ENTITY at the run's current time: its state, what it has published, its
+pending events and what it sees. It does not pause the run.`,
 	}
 	return e.onView(cmd, "ENTITY", func(ctx context.Context, v *jobView, name string) error {
 		id, err := v.findEntity(ctx, name)
@@ -43,10 +43,11 @@ func (e *Env) traceCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "trace",
 		Short: "Show the last events of an entity",
-		Long: `Shows the last events that the entity with the id or label ENTITY has handled up to the time that the run is at, each with its
-payload, what the handler did and logged, and how the state changed. It finds them by running that time again.`,
+		Long: `Shows the last events that the entity with the ID or label ENTITY has handled up to the run's current time, each
+with its payload, what the handler did and logged, and how the state changed. The events are found by replaying that
+period.`,
 	}
-	cmd.Flags().StringVar(&from, "from", "", "look back as far as `TIME` (default: two checkpoints, or some seconds of work)")
+	cmd.Flags().StringVar(&from, "from", "", "look back as far as `TIME` (default: two checkpoints, or a few seconds of computation)")
 	cmd.Flags().Var(&limit, "limit", "number of events to show (default 20)")
 	return e.onView(cmd, "ENTITY", func(ctx context.Context, v *jobView, name string) error {
 		id, err := v.findEntity(ctx, name)
@@ -85,7 +86,7 @@ func (v *jobView) findEntity(ctx context.Context, text string) (sim.EntityID, er
 	}
 	switch len(matches) {
 	case 0:
-		return 0, usage.Errorf("no entity has %q in its label or kind at this time: give a part of a label, or an id", text)
+		return 0, usage.Errorf("no entity has %q in its label or kind at this time: specify part of a label, or an ID", text)
 	case 1:
 		return matches[0].ID, nil
 	}
@@ -96,13 +97,13 @@ func (v *jobView) findEntity(ctx context.Context, text string) (sim.EntityID, er
 	if found.Count > len(names) {
 		names = append(names, "…")
 	}
-	return 0, usage.Errorf("%d entities match %q; give the id of one: %s", found.Count, text, strings.Join(names, ", "))
+	return 0, usage.Errorf("%d entities match %q; specify one by its ID: %s", found.Count, text, strings.Join(names, ", "))
 }
 
 func parseEntity(text string) (sim.EntityID, error) {
 	id, err := strconv.ParseUint(text, 10, 64)
 	if err != nil || id == 0 {
-		return 0, usage.Errorf("%q is not the id of an entity: expected a number from 1", text)
+		return 0, usage.Errorf("%q is not a valid entity ID: expected a number, 1 or greater", text)
 	}
 	return sim.EntityID(id), nil
 }

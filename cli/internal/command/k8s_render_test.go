@@ -94,7 +94,7 @@ func TestK8sRenderAndPackRefuse(t *testing.T) {
 		"render FILE --once --replications 2":        "omit --once",
 		"render FILE --once --shape sweep":           "use only one",
 		"render FILE --checkpoint-every none":        "long interval",
-		"render FILE --name Town":                    "cannot name a release",
+		"render FILE --name Town":                    "is not a valid release name",
 		"render FILE --memory 512m":                  "expected a size",
 		"render FILE --cpu lots":                     "expected a quantity",
 		"render FILE --store /mnt":                   "expected s3://BUCKET",

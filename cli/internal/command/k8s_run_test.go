@@ -63,7 +63,7 @@ func TestK8sClientCommands(t *testing.T) {
 	if err := os.WriteFile(kubeconfig, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	check("run phold", BadUsage, "no Kubernetes cluster is chosen")
+	check("run phold", BadUsage, "no Kubernetes cluster is selected")
 }
 
 func TestK8sImageRefusesWhatIsNoProgram(t *testing.T) {

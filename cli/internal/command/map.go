@@ -19,11 +19,12 @@ func (e *Env) mapCommand() *cobra.Command {
 	cmd := e.clientCommand(&cobra.Command{
 		Use:   "map [JOB] [flags]",
 		Short: "Draw the regions of a job, coloured by load",
-		Long: `Draws how the space of a job is divided. Each region shows its number, its node and its busy time relative to
-the mean. A job that has ended shows its last map and its average load. JOB may be left out if only one is
-unfinished, or for the last one if all have ended.
+		Long: `Draws how the space of a job is divided. Each region shows its number, its node and its busy time relative to the
+mean. A job that has ended shows its last map and its average load. JOB defaults to the only unfinished job, or to
+the last job if all have finished.
 
-A terminal gets colours unless NO_COLOR is set; anything else gets shades. For a picture use -o svg > map.svg.
+The map is in colour on a terminal, unless NO_COLOR is set, and shaded otherwise. For an image, use -o svg >
+map.svg.
 
 ` + clientCodes,
 		Args: oneJob,
@@ -33,7 +34,7 @@ A terminal gets colours unless NO_COLOR is set; anything else gets shades. For a
 			return err
 		}
 		if id == "" {
-			return usage.Errorf("JOB is empty: give an id such as job-1, or leave it out")
+			return usage.Errorf("JOB is empty: specify an ID such as job-1, or omit it")
 		}
 		_, jobs, err := e.askStatus(ctx, c, id)
 		if err != nil {
@@ -117,7 +118,7 @@ func noMap(j api.JobStatus) error {
 	if j.Progress != nil {
 		why = cmp.Or(j.Progress.Reason, why)
 	}
-	return fmt.Errorf("%s has no map yet (%s): try again when it runs", j.ID, why)
+	return fmt.Errorf("%s has no map yet (%s): try again when it is running", j.ID, why)
 }
 
 // mapJSON is the output of map -o json.

@@ -56,12 +56,12 @@ or else takes a final checkpoint, and transfers leadership. A second signal exit
 To remove a node permanently, use simnode drain --remove.
 
 With --job FILE the node is a rank of a batch job: --expect ranks find each other, run this one scenario, write its
-results and exit. Whatever happens to them, the same command continues from the newest checkpoint in --archive.
-After --rank-wait the run starts with the ranks that are there, and the others join when they come.
+results and exit. After any failure or interruption, the same command continues from the newest checkpoint in
+--archive. After --rank-wait the run starts with the ranks that are present, and the others join when they arrive.
 
 Exit codes: 0 graceful shutdown, 1 fatal error or unusable data directory, 2 bad usage, 130 a second signal.
 With --job: 0 done, 1 the run failed, 2 bad usage or scenario, 74 this rank or its storage failed,
-75 told to end before the run was done, 130 the job was stopped.`,
+75 asked to stop before the run had finished, 130 the job was stopped.`,
 		Args: NoArguments,
 		RunE: e.WrapRun(func(cmd *cobra.Command, _ []string) error { return e.node(cmd.Context(), cmd.Flags(), f) }),
 	}
@@ -181,7 +181,7 @@ func joinLocalRun(config *server.Config, ticket string) (err error) {
 	}
 	var orders supervisor.Orders
 	if err := json.NewDecoder(os.Stdin).Decode(&orders); err != nil {
-		return fmt.Errorf("the process that started this node has sent no orders: %w", err)
+		return fmt.Errorf("the process that started this node sent no instructions: %w", err)
 	}
 	config.Join, config.Spin = orders.Join, orders.Spin
 	if len(config.Join) == 0 {

@@ -37,7 +37,8 @@ func (e *Env) addJobFlags(cmd *cobra.Command) *jobFlags {
 		f.names = append(f.names, flag.Name)
 		cmd.Flags().AddFlag(flag)
 	})
-	cmd.Flags().StringVar(&f.File, "job", "", "be one of --expect ranks that run the scenario in `FILE`, and exit when it has ended; needs --archive")
+	cmd.Flags().StringVar(&f.File, "job", "",
+		"run the scenario in `FILE` as one of --expect ranks, and exit when the run ends; needs --archive")
 	return f
 }
 

@@ -20,7 +20,8 @@ type participantsFlag struct{ list *[]participant.Terms }
 
 func (f *RunFlags) addParticipants(flags *pflag.FlagSet) {
 	flags.Var(participantsFlag{&f.Participants}, "participant",
-		"wait for an outside program that sends inputs: `NAME`[,silence=T|none][,lost=stop|release] (repeatable; default silence=1m,lost=stop)")
+		"wait for an external program that sends inputs: `NAME`[,silence=T|none][,lost=stop|release] "+
+			"(repeatable; default silence=1m,lost=stop)")
 }
 
 func (participantsFlag) String() string { return "" }
@@ -39,7 +40,7 @@ func (f participantsFlag) Set(text string) error {
 		case key == "silence":
 			d, err := sim.ParseDuration(value)
 			if err != nil || d <= 0 {
-				return fmt.Errorf("silence %q: expected a time above 0, such as 30s, or none", value)
+				return fmt.Errorf("silence %q: expected a duration greater than 0, such as 30s, or none", value)
 			}
 			terms.Silence = time.Duration(d)
 		default:

@@ -155,10 +155,11 @@ func (e *Env) topicText(t manual.Topic) string {
 		}
 	}
 	if t.Incomplete {
-		fmt.Fprintf(&b, "\nNames may be missing, since it could not be installed. %s validate explains why, given a scenario with it.\n", e.Program)
+		fmt.Fprintf(&b, "\nThis list may be incomplete, because installation failed. "+
+			"To see why, run %s validate on a scenario that uses it.\n", e.Program)
 	}
 	if t.Kind == manual.Part {
-		fmt.Fprintf(&b, "\nFor the rest, see %s parts every-part.\n", e.Program)
+		fmt.Fprintf(&b, "\nFor what all parts have in common, see %s parts every-part.\n", e.Program)
 	}
 	return b.String()
 }

@@ -103,7 +103,7 @@ func pickEnded(ctx context.Context, c *api.Client, args []string) (string, error
 	}
 	own, err := askOwnJobs(ctx, c)
 	if err == nil && own.last == "" {
-		err = own.none("has finished yet", "status lists them")
+		err = own.none("has finished yet", "use status to list the jobs")
 	}
 	return own.last, err
 }

@@ -48,25 +48,25 @@ func (e *Env) planCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "plan FILE [flags]",
 		Short: "Estimate the time and memory of a run on 1, 2, 4, ... nodes",
-		Long: `Runs the scenario in FILE for a few seconds, and prints its memory, its events per lookahead, and the time that
-the whole run would take in one process and on 2, 4, ... nodes like this machine. It reports how much of the run it has
-sampled and what it assumes of the rest. It writes no files. For a model that does not fit into one process here,
-it estimates only the memory.
+		Long: `Runs the scenario in FILE for a few seconds, and prints its memory, its events per lookahead, and the time that the
+whole run would take in one process and on 2, 4, ... nodes like this machine. It reports how much of the run it has
+sampled and what it assumes about the rest. It writes no files. For a model that does not fit into one process on
+this machine, it estimates only the memory.
 
 Exit codes: 0 done, 1 the model failed, 2 bad usage or scenario, 130 interrupted.`,
 		Args:              OneFile,
 		ValidArgsFunction: ScenarioFiles,
 	}
 	flags, format := cmd.Flags(), FormatFlag(cmd)
-	latency := flags.String("latency", "200us", "round-trip time `T` between nodes, as ping shows it; 0s for nodes on one machine")
-	sample := flags.String("sample", "5s", "wall time `T` for which to run the scenario, besides its setup")
+	latency := flags.String("latency", "200us", "round-trip time `T` between nodes, as reported by ping; 0s for nodes on one machine")
+	sample := flags.String("sample", "5s", "wall time `T` for which to run the scenario, excluding its setup")
 	flags.Var(&f.nodes, "nodes", fmt.Sprintf("largest number of nodes to consider (default %d)", plannedNodes))
-	flags.Var(&f.workers, "workers", "number of workers on each node (default: number of CPUs here)")
+	flags.Var(&f.workers, "workers", "number of workers on each node (default: number of CPUs on this machine)")
 	flags.Var(&f.regions, "regions", "number of regions (default: as in run)")
 	f.AddOverrides(flags)
 	f.addRecord(cmd)
 	sync := setting.Named(setting.Sync)
-	sync.Default = "the faster in each layout"
+	sync.Default = "whichever is faster in each layout"
 	f.addSetting(flags, sync)
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {

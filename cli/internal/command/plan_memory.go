@@ -18,7 +18,8 @@ func (r *sampledRun) describeMemory(latency time.Duration, room uint64) *planJSO
 	p := &planJSON{
 		Scenario: r.plan.Name, Model: program.Model.Name, EndTime: program.Horizon(0).Seconds(), Entities: len(program.EntityKind) - len(program.Tiles),
 		Lookahead: program.Limits.Lookahead.Seconds(), Setup: r.setup.Seconds(), Latency: latency.Seconds(), Warnings: r.plan.Warnings, run: r,
-		Assumptions: []string{"Each entity has its state and one pending event. Strings, slices, ghosts, spawned entities and checkpoints take more."},
+		Assumptions: []string{"Each entity has its state and one pending event. Strings, slices, ghosts, " +
+			"spawned entities and checkpoints need extra memory."},
 	}
 	if r.sweep != "" {
 		p.Assumptions = append(p.Assumptions, r.sweep+". A sweep needs the memory of one process for each of its workers.")
@@ -36,9 +37,9 @@ func (r *sampledRun) describeMemory(latency time.Duration, room uint64) *planJSO
 	case p.Lookahead == 0:
 		p.Advice = "Use a larger machine. A model with lookahead 0 runs in one region only."
 	default:
-		p.Advice = "Use larger machines, or see a larger --nodes."
+		p.Advice = "Use larger machines, or try a larger --nodes."
 	}
-	p.Advice += " For the times, plan a smaller model with --set, or plan with more memory."
+	p.Advice += " For time estimates, make the model smaller with --set, or run plan with more memory."
 	return p
 }
 

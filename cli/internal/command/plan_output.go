@@ -124,7 +124,7 @@ func (r *sampledRun) assumptions() (list []string) {
 	s, p := r.sample, r.plan.Program
 	add := func(format string, args ...any) { list = append(list, fmt.Sprintf(format, args...)) }
 	if r.sweep != "" {
-		add("%s. Its runs divide among workers and nodes without waiting: take the time of one worker for each.", r.sweep)
+		add("%s. Its runs are spread over workers and nodes without waiting: use the one-worker time for each.", r.sweep)
 	}
 	if s.Skipped != nil {
 		add("Between the periods, events that seem to affect no other entity were skipped: %s.", strings.Join(s.Skipped, ", "))
@@ -133,30 +133,30 @@ func (r *sampledRun) assumptions() (list []string) {
 		add("After %v, the load and the memory stay as they are at the end of the sample.", roundTo(s.Reached(), s.Reached()))
 		switch growth := s.Growth(); {
 		case growth > growthToMention:
-			add("But the load was rising there, by a factor of %.1f: the run may take longer. Use a longer --sample.", growth)
+			add("But the load was still rising, by a factor of %.1f: the run may take longer. Use a longer --sample.", growth)
 		case growth < 1/growthToMention:
-			add("But the load was falling there, to %.0f %%: the run may be shorter. Use a longer --sample.", 100*growth)
+			add("But the load was still falling, to %.0f %%: the run may be shorter. Use a longer --sample.", 100*growth)
 		}
 	}
 	if p.StopEvery > 0 && s.Reached() < s.End {
 		add("The model does not stop the run before its end.")
 	}
 	if len(p.Agents)+len(p.Inputs) > 0 {
-		add("No participant takes part. With one, the run waits for it, and its inputs may change the load.")
+		add("There are no participants. A participant would make the run wait, and its inputs may change the load.")
 	}
 	if r.plan.Pace > 0 {
 		add("The run keeps to its pace of %g; use --pace none to see how fast it could be.", r.plan.Pace)
 	}
 	if r.plan.Spec.Sync == lbts.Speculative.String() {
-		add("--sync speculative is not used in one region, nor on nodes at a pace.")
+		add("--sync speculative is not used with a single region, or in a paced run on several nodes.")
 	}
 	if r.trial != nil {
-		add("Time slices, the scheduler's lock, cuts and merging cost what they did in a trial in %d regions.", r.trial.Layout.Regions)
+		add("Time slices, the scheduler's lock, cuts and merging cost the same as in a trial with %d regions.", r.trial.Layout.Regions)
 	} else if len(r.layouts) > 1 {
-		add("Time slices, the scheduler's lock and cuts have their usual costs: no trial has measured them.")
+		add("Time slices, the scheduler's lock and cuts have typical costs; they were not measured in a trial.")
 	}
 	if len(r.layouts) > 1 {
-		add("Each worker has a processor to itself, as fast as the one here. Checkpoints and results take no time.")
+		add("Each worker has a processor to itself, as fast as this machine's. Checkpoints and results take no time.")
 		if r.busyNote != "" {
 			add("%s", r.busyNote)
 		}
@@ -170,10 +170,10 @@ func (p *planJSON) advice() string {
 	best := slices.MinFunc(p.Layouts, func(a, b layoutJSON) int { return cmp.Compare(a.Wall, b.Wall) })
 	text := "Use " + chosen.name() + "."
 	if speedup := p.Layouts[0].Wall / chosen.Wall; 4*speedup < float64(chosen.Nodes*chosen.Workers) {
-		text += fmt.Sprintf(" That is only %.1f times as fast as one worker, so fewer may do.", speedup)
+		text += fmt.Sprintf(" That is only %.1f times as fast as one worker, so fewer may be enough.", speedup)
 	}
 	if chosen.EventsPerRound > 0 {
-		text += fmt.Sprintf(" With --sync speculative, a round holds about %s.", Counted(int(chosen.EventsPerRound), "event"))
+		text += fmt.Sprintf(" With --sync speculative, a round contains about %s.", Counted(int(chosen.EventsPerRound), "event"))
 	}
 	switch {
 	case p.Lookahead == 0:
@@ -181,13 +181,13 @@ func (p *planJSON) advice() string {
 	case last.Nodes == 1:
 		return text
 	case chosen == last:
-		return text + " More may be faster still: see a larger --nodes."
+		return text + " More nodes may be faster still: try a larger --nodes."
 	case best.Nodes == 1:
-		return text + " Nodes would not be faster; they help only if the memory does not fit."
+		return text + " Nodes would not be faster; they help only if the model does not fit in memory."
 	case chosen == best:
-		return text + " More would not be faster."
+		return text + " More nodes would not be faster."
 	}
-	return fmt.Sprintf("%s More would gain little: %d nodes would save %s.", text, best.Nodes, roughly(chosen.Wall-best.Wall))
+	return fmt.Sprintf("%s More nodes would gain little: %d nodes would save %s.", text, best.Nodes, roughly(chosen.Wall-best.Wall))
 }
 
 func (l layoutJSON) name() string {
@@ -244,7 +244,7 @@ func (p *planJSON) print(w io.Writer) error {
 	} {
 		fmt.Fprintf(&b, "%-10s %s\n", fact[0], summary.OneLine(fact[1]))
 	}
-	fmt.Fprint(&b, "\nComputed for the whole run:")
+	fmt.Fprint(&b, "\nEstimates for the whole run:")
 	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "\nNODES\tWORKERS EACH\tTIME\tMEMORY EACH\tSYNC\tMOSTLY")
 	for _, l := range p.Layouts {

@@ -141,7 +141,7 @@ func TestPlanMeasuresTheEngineInATrial(t *testing.T) {
 	if p.Sampled != 60 || p.Layouts[1].Time.Lock <= 0 {
 		t.Errorf("got %+v", p)
 	}
-	if said := strings.Join(p.Assumptions, "\n"); !strings.Contains(said, "a trial in 16 regions") {
+	if said := strings.Join(p.Assumptions, "\n"); !strings.Contains(said, "a trial with 16 regions") {
 		t.Errorf("it assumes: %s", said)
 	}
 }
@@ -150,7 +150,7 @@ func TestPlanSaysWhenManyWorkersGainLittle(t *testing.T) {
 	for wall, want := range map[float64]bool{8: true, 1: false} {
 		layouts := []layoutJSON{{Nodes: 1, Workers: 1, Wall: 12}, {Nodes: 1, Workers: 32, Wall: wall}}
 		p := planJSON{Lookahead: 1, Layouts: layouts, Recommended: 1}
-		if got := p.advice(); strings.Contains(got, "fewer may do") != want {
+		if got := p.advice(); strings.Contains(got, "fewer may be enough") != want {
 			t.Errorf("for %v s: %s", wall, got)
 		}
 	}

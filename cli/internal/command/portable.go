@@ -23,11 +23,11 @@ func (e *Env) portableCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "portable [PATH] [flags]",
 		Short: "Find the lines of a Go model that compute differently on arm64",
-		Long: `Lists the lines at which a program for arm64 fuses a product with a sum, or calls a function whose results
-differ from those on amd64. The runs of a Go model can use both architectures only if its program has no such line.
-PATH is a program built for arm64, or the directory of a main package, which is then built with go (default: ".").
+		Long: `Lists the lines at which a program for arm64 fuses a product with a sum, or calls a function whose results differ
+from those on amd64. Runs of a Go model can use both architectures only if its program has no such line. PATH is a
+program built for arm64, or the directory of a main package, which is then built with go (default: ".").
 
-Exit codes: 0 there is no such line, 1 there are some, 2 bad usage, or PATH cannot be built or read.`,
+Exit codes: 0 no such lines, 1 some were found, 2 bad usage, or PATH cannot be built or read.`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	format := FormatFlag(cmd)
@@ -82,7 +82,7 @@ func scanForArm64(ctx context.Context, path string) ([]arithmetic.Finding, error
 	build.Dir = path
 	build.Env = append(build.Environ(), "GOARCH=arm64")
 	if output, err := build.CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("%s cannot be built for arm64 (%w): name the directory of a main "+
+		return nil, fmt.Errorf("%s cannot be built for arm64 (%w): specify the directory of a main "+
 			"package, or a program built with GOARCH=arm64\n%s", path, err, output)
 	}
 	return arithmetic.Scan(program)

@@ -23,7 +23,7 @@ type progressRecord struct {
 // addProgressJSON adds the flag that makes progress readable for programs.
 func (c *Console) addProgressJSON(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&c.progressJSON, "progress-json", false,
-		"print progress and notices on standard error as lines of JSON, for programs")
+		"print progress and notices on standard error as JSON lines, for programs")
 	cmd.MarkFlagsMutuallyExclusive("progress-json", "no-progress")
 }
 

@@ -19,16 +19,16 @@ func (e *Env) recoverCommand() *cobra.Command {
 		Long: `Makes a stopped node the only voter of its cluster and keeps all jobs in its log. Start the node again as
 usual; nodes with empty data directories then join it and get their votes back.
 
-Use it on one node only, and only when a majority of the voters is gone for good: it cannot be undone, and
-whatever this node had not yet received is lost. If several nodes survived, compare them with --dry-run and
-pick the one with the highest term, then the highest index.
+Use it on one node only, and only when a majority of the voters is permanently lost: it cannot be undone, and
+whatever this node had not yet received is lost. If several nodes survived, compare them with --dry-run and pick the
+one with the highest term, then the highest index.
 
-Exit codes: 0 done, 1 the directory holds no usable log or its node is running, 2 bad usage.`,
+Exit codes: 0 done, 1 the directory contains no usable log or its node is running, 2 bad usage.`,
 		Args: NoArguments,
 		RunE: e.WrapRun(func(*cobra.Command, []string) error { return e.recoverCluster(dir, dryRun, format.Text) }),
 	}
 	cmd.Flags().StringVar(&dir, "data", "", "data directory `DIR` of the surviving node")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only show what the node's log holds")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only show what the node's log contains")
 	format = FormatFlag(cmd)
 	return cmd
 }

@@ -12,10 +12,10 @@ func (e *Env) rejoinCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rejoin --data DIR",
 		Short: "Let a removed node join its cluster again",
-		Long: `Takes back a node that drain --remove has removed. Run it on that node's machine. A node that is running
-joins at once, and a stopped one at its next start.
+		Long: `Readmits a node that was removed with drain --remove. Run it on that node's machine. A running node joins
+immediately, and a stopped node joins when it is next started.
 
-A removed node that has been stopped for ten minutes, or has an empty data directory, joins without this.
+A removed node that has been stopped for ten minutes, or has an empty data directory, joins without this command.
 
 Exit codes: 0 done, or the node was not removed, 1 the directory is not a node's or cannot be changed, 2 bad usage.`,
 		Args: NoArguments,
@@ -30,7 +30,7 @@ Exit codes: 0 done, or the node was not removed, 1 the directory is not a node's
 			if removed {
 				return e.Printf("the node may join its cluster again\n")
 			}
-			return e.Printf("the node is not removed; nothing was changed\n")
+			return e.Printf("the node has not been removed; nothing was changed\n")
 		}),
 	}
 	cmd.Flags().StringVar(&dir, "data", "", "data directory `DIR` of the removed node")

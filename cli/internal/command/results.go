@@ -16,8 +16,8 @@ func (e *Env) resultsCommand() *cobra.Command {
 		Use:   "results [JOB] [flags]",
 		Short: "Fetch the summary and files of a finished job",
 		Long: `Prints the summary of a finished job, in the same format as run or sweep. With --out, also downloads its files
-through any node. JOB defaults to your last finished job. If the cluster has an archive, JOB may also be one that
-status has ceased to list.
+through any node. JOB defaults to your last finished job. If the cluster has an archive, JOB may also be a job that
+status no longer lists.
 
 ` + clientCodes,
 		Args: oneJob,

@@ -33,7 +33,7 @@ Given an archive WHERE (a directory or URL used with --archive), restores the ru
 Given a cluster JOB, resumes that job if it is paused or suspended. JOB is optional if only one job is
 unfinished.
 
-Instead of the argument, --data DIR, --from WHERE or --job JOB say which of the three is meant.
+Instead of the argument, use --data DIR, --from WHERE or --job JOB to state which of the three you mean.
 
 Exit codes: 0 done, 1 the run failed, 2 bad usage or unusable directory, 3 cluster unreachable,
 74 disk or store unresponsive, 75 stopped with a checkpoint, 130 interrupted.`
@@ -102,7 +102,7 @@ func meansJob(cmd *cobra.Command, client *clientFlags, args []string) (bool, err
 	isRun := name != "" && (saved.HoldsRun(name) || saved.IsArchive(name)) || flags.Changed("data") || flags.Changed("from")
 	switch kept := FirstGiven(flags, tuningNames()...); {
 	case len(args) > 0 && (flags.Changed("job") || flags.Changed("from")):
-		return false, usage.Errorf("--job and --from take the place of the argument %q: use only one", name)
+		return false, usage.Errorf("--job and --from replace the argument %q: use only one", name)
 	case len(args) > 0 && name == "":
 		return false, usage.Errorf("the argument is empty: specify a run directory, an archive or a job")
 	case kept != "" && !isRun:

@@ -25,10 +25,11 @@ of a built-in scenario (see examples), or an output directory, whose as-run.yaml
 With --nodes, the run uses a temporary cluster of local processes. If one dies, it is restarted and the run
 resumes from its last checkpoint. Results do not depend on --nodes, --regions or --workers.
 
-With --view, a page in the browser shows the run and steers it, as do pause, step, goto, break and continue.
+With --view, you can watch and control the run in a browser, or control it with the commands pause, step, goto,
+break and continue.
 
-With --hla, the run is the RTI of an HLA 4 federation and one of its federates (see fom and rti). With --dis, a paced
-run exchanges entities with DIS simulators. Either run can be replayed without the others.
+With --hla, the run is the RTI of an HLA 4 federation and one of its federates (see fom and rti). With --dis, a
+paced run exchanges entities with DIS simulators. Both kinds of run can be replayed without the other simulators.
 
 Ctrl-C stops the run cleanly and keeps the output recorded so far; a second Ctrl-C quits immediately.
 
@@ -50,7 +51,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store 
 	flags.StringVar(&f.Out, "out", "", "output directory `DIR`, created if missing; replaces the files of an earlier run and leaves others alone (default out/NAME for NAME.yaml)")
 	format := FormatFlag(cmd)
 	f.addRecord(cmd)
-	flags.Func("tracks", "write tracks in these `FORMATS`, with commas between them: play (for the view command), geojson, czml, kml",
+	flags.Func("tracks", "write tracks in these comma-separated `FORMATS`: play (for the view command), geojson, czml, kml",
 		func(formats string) error { return flags.Set("set", "record.tracks=["+formats+"]") })
 	flags.BoolFunc("profile", "list the wall time by kind and event, and for platforms by part and rule",
 		func(on string) error { return flags.Set("set", "record.profile="+on) })
@@ -58,7 +59,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store 
 	flags.IntVar(&f.Scaling, "scaling", 0, "measure the work and critical path on one worker, and compute the time on up to `N` cores")
 	flags.StringVar(&f.Data, "data", "", "run directory `DIR` for checkpoints, created if missing; enables resume")
 	flags.BoolVar(&f.Fresh, "fresh", false, "delete the existing run in --data and start over")
-	flags.BoolVar(&f.Resume, "resume", false, "continue this run if --data or --archive holds it, and start it otherwise")
+	flags.BoolVar(&f.Resume, "resume", false, "continue this run if --data or --archive contains it, and start it otherwise")
 	f.addLocal(flags)
 	e.addProgressJSON(cmd)
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {

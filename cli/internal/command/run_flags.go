@@ -81,7 +81,7 @@ func (f *RunFlags) AddForPods(cmd *cobra.Command) {
 	flags.Var(&f.regions, "regions", "number of regions (default: two per worker; 1 with zero lookahead or in a sweep)")
 	flags.Var(&f.workers, "workers", "number of regions, or runs of a sweep, each pod runs in parallel (default: its number of CPUs)")
 	f.addTuning(flags, defaultOfNewRun)
-	flags.StringVar(&f.grace, "grace", "", "time `T` allowed for the final checkpoint when a pod is told to end (default 30s)")
+	flags.StringVar(&f.grace, "grace", "", "time `T` allowed for the final checkpoint when a pod is asked to stop (default 30s)")
 	f.keep.Most = control.MostKept
 	f.addSchedule(flags)
 	flags.Lookup("checkpoint-every").Usage = "wall time `T` between checkpoints; auto derives it from their cost and --mtbf (default 30s unless --checkpoint-every-sim is set)"

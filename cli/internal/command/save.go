@@ -54,7 +54,7 @@ func (e *Env) suspendCommand() *cobra.Command {
 next job. simnode resume JOB continues from that checkpoint on the nodes available at that time.
 JOB is optional if only one of your jobs is unfinished. Ctrl-C stops waiting but does not cancel the suspension.
 
-A sweep keeps its finished runs, and repeats those under way. Any other job that takes no checkpoints cannot be
+A sweep keeps its finished runs, and repeats those in progress. Any other job that takes no checkpoints cannot be
 suspended; pause it instead.
 
 ` + clientCodes,

@@ -16,12 +16,12 @@ import (
 func (e *Env) serveCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "serve",
-		Short: "Host runs that Python steps",
-		Long: `Hosts runs for the Python package, which starts this command by itself: see simnode.Simulation and simnode.gym.
-Requests arrive on standard input and replies leave on standard output, both binary. What a model prints goes to
-standard error. The command ends as soon as standard input does, even during a request.
+		Short: "Host runs that are controlled from Python",
+		Long: `Hosts runs for the Python package, which starts this command automatically: see simnode.Simulation and simnode.gym.
+Requests are read from standard input and replies are written to standard output, both in binary. Anything that a
+model prints goes to standard error. The command exits as soon as standard input is closed, even during a request.
 
-Exit codes: 0 standard input has ended, 2 bad usage or a broken stream, 130 interrupted.`,
+Exit codes: 0 standard input was closed, 2 bad usage or a broken stream, 130 interrupted.`,
 		Args: NoArguments,
 	}
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, _ []string) error {
@@ -49,7 +49,7 @@ func (e *Env) attach(ctx context.Context, client map[string]string, job string) 
 		}
 	}
 	if client["cluster"] == "" {
-		return nil, nil, usage.Errorf("the address is empty: give the address of a node or a view, as HOST:PORT")
+		return nil, nil, usage.Errorf("the address is empty: specify the address of a node or a view, as HOST:PORT")
 	}
 	c, err := f.connect(cmd)
 	if err != nil {

@@ -51,7 +51,7 @@ func tuningNames() []string { return setting.NamesWithout(setting.OverridesScena
 // Format strings that describe a flag's default in the help. %s is the default for a new run.
 const (
 	defaultOfNewRun = "%s"
-	defaultOfResume = "as last given for this run, or %s"
+	defaultOfResume = "as last set for this run, or %s"
 	defaultOfSubmit = "%s, or with --from that of the archived run"
 )
 

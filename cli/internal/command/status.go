@@ -24,7 +24,7 @@ func (e *Env) statusCommand() *cobra.Command {
 		Use:   "status [JOB] [flags]",
 		Short: "Show the status of cluster jobs",
 		Long: `Lists the jobs of a cluster, or describes one. For a job in an HLA federation, it also shows each federate's time,
-lookahead and request, and whom it waits for.
+lookahead and request, and what it is waiting for.
 
 ` + clientCodes,
 		Args: oneJob,

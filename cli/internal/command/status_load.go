@@ -94,11 +94,12 @@ func balanceFacts(j api.JobStatus) [][2]string {
 	}
 	l := jobLoad(j)
 	if l.Imbalance > 0 {
-		facts = append(facts, [2]string{"imbalance", fmt.Sprintf("%.2f (largest to mean load of a worker)", l.Imbalance)})
+		facts = append(facts, [2]string{"imbalance", fmt.Sprintf("%.2f (ratio of maximum to mean worker load)", l.Imbalance)})
 	}
 	last := "never"
 	if c := l.Last; c != nil {
-		last = fmt.Sprintf("change %d at %v moved about %s entities (largest to mean of regions %.2f -> %.2f)", c.Number, c.At, summary.Group(uint64(c.Moved)), c.Before, c.After)
+		last = fmt.Sprintf("change %d at %v moved about %s entities (maximum/mean region load %.2f -> %.2f)",
+			c.Number, c.At, summary.Group(uint64(c.Moved)), c.Before, c.After)
 		if c.Pause > 0 {
 			last += fmt.Sprintf(", pause %v", c.Pause.Round(10*time.Microsecond))
 		}

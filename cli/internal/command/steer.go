@@ -70,7 +70,7 @@ func (e *Env) onView(cmd *cobra.Command, what string, run func(ctx context.Conte
 			return err
 		}
 		if _, all, _ := c.Status(ctx, ""); len(jobs) == 0 && len(all) > 1 && f.format.Text != "json" {
-			e.Notify(fmt.Sprintf("this is %s; to choose another of those that status lists, add its ID", job))
+			e.Notify(fmt.Sprintf("using %s; to choose another job listed by status, add its ID", job))
 		}
 		return run(ctx, &jobView{e, c, job, f}, arg)
 	})
@@ -156,7 +156,7 @@ func (v *jobView) move(ctx context.Context, c view.Command) error {
 	p.close()
 	if err != nil {
 		if ctx.Err() != nil {
-			p.Say(v.job + " continues; only the waiting has ended")
+			p.Say(v.job + " continues; this command has only stopped waiting for it")
 		}
 		return err
 	}
@@ -194,14 +194,14 @@ func (e *Env) stepCommand() *cobra.Command {
 		Use:   "step",
 		Short: "Move a run forwards or backwards by an event, a lookahead or a duration",
 		Long: `Pauses the run and moves it by BY, which is event (the default), lookahead or a duration such as 10s. It ignores
-breakpoints. Ctrl-C only ends the waiting.`,
+breakpoints. Ctrl-C only stops waiting.`,
 	}
 	cmd.Flags().Var(&steps, "count", "number of steps (default 1)")
 	cmd.Flags().BoolVar(&back, "back", false, "step backwards")
 	entity := cmd.Flags().String("entity", "", "count only the events of the entity with this `ID` or label")
 	return e.onView(cmd, "[BY]", func(ctx context.Context, v *jobView, by string) error {
 		if n, err := strconv.Atoi(by); err == nil && n > 0 {
-			return usage.Errorf("%[1]d has no unit: use --count %[1]d for so many events, or a duration such as %[1]ds", n)
+			return usage.Errorf("%[1]d has no unit: use --count %[1]d for that many events, or a duration such as %[1]ds", n)
 		}
 		if strings.HasPrefix(by, "back") {
 			return usage.Errorf("cannot step by %q: use --back to step backwards", by)
@@ -224,8 +224,8 @@ func (e *Env) gotoCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "goto",
 		Short: "Move a run to a time, forwards or backwards",
-		Long: `Moves the run to TIME as fast as it can and pauses there, before the events of that time. TIME can be, for example, 90s, 1h30m,
-14:00, start or end. It ignores breakpoints. Ctrl-C only ends the waiting.`,
+		Long: `Moves the run to TIME as fast as possible and pauses there, before the events at that time. TIME can be, for
+example, 90s, 1h30m, 14:00, start or end. It ignores breakpoints. Ctrl-C only stops waiting.`,
 	}
 	return e.onView(cmd, "TIME", func(ctx context.Context, v *jobView, to string) error {
 		return v.move(ctx, view.Command{Action: "goto", To: to})
@@ -236,7 +236,7 @@ func (e *Env) continueCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "continue",
 		Short: "Continue a run and wait for a breakpoint or the end",
-		Long:  `Continues the run at its pace, waits until it pauses or ends, and reports where and why. Ctrl-C only ends the waiting.`,
+		Long:  `Continues the run at its pace, waits until it pauses or ends, and reports where and why. Ctrl-C only stops waiting.`,
 	}
 	return e.onView(cmd, "", func(ctx context.Context, v *jobView, _ string) error {
 		return v.move(ctx, view.Command{Action: "continue"})
@@ -246,14 +246,14 @@ func (e *Env) continueCommand() *cobra.Command {
 func (e *Env) paceCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "pace",
-		Short: "Change how fast a run may go",
+		Short: "Change the pace of a run",
 		Long: `Limits a run, or its replay, to X simulated seconds per second: 1 is real time, none is unlimited. It does not
 change the results, and a paused run stays paused.`,
 	}
 	return e.onView(cmd, "X", func(ctx context.Context, v *jobView, text string) error {
 		pace, err := strconv.ParseFloat(text, 64)
 		if text != "none" && (err != nil || pace == 0 || lbts.CheckPace(pace) != nil) {
-			return usage.Errorf("pace %q: expected a number above 0, or none", text)
+			return usage.Errorf("pace %q: expected a number greater than 0, or none", text)
 		}
 		if err := v.client.SetPace(ctx, v.job, pace); err != nil {
 			if _, done := steerReplay(ctx, v.client, []string{v.job}, view.Command{Action: "pace", Pace: pace}); !done {
@@ -270,14 +270,15 @@ func (e *Env) breakCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "break",
 		Short: "Add, list or delete breakpoints",
-		Long: `Adds a breakpoint, and lists all. It pauses the run at a TIME, or else after an event that matches all of CONDITION,
---entity, --kind, --event and --log. A CONDITION such as 'airborne > 500' compares a series or an attribute with a
-number, and matches when it becomes true. Without any of them, it only lists the breakpoints.`,
+		Long: `Adds a breakpoint and lists all breakpoints. A breakpoint pauses the run at a TIME, or else after an event that
+matches all of CONDITION, --entity, --kind, --event and --log. A CONDITION such as 'airborne > 500' compares a
+series or an attribute with a number, and matches when it becomes true. With no arguments or flags, the command only
+lists the breakpoints.`,
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&entity, "entity", "", "match the events of the entity with this `ID` or label")
 	flags.StringVar(&b.Kind, "kind", "", "match the events of entities of this `KIND`")
-	flags.StringVar(&b.Event, "event", "", "match events of this `NAME`")
+	flags.StringVar(&b.Event, "event", "", "match events with this `NAME`")
 	flags.StringVar(&b.Log, "log", "", "match events that log a line with this `TEXT`")
 	flags.StringVar(&remove, "delete", "", "delete breakpoint `N`, or all")
 	return e.onView(cmd, "[TIME|CONDITION]", func(ctx context.Context, v *jobView, at string) error {

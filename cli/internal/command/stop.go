@@ -15,9 +15,9 @@ import (
 
 func (e *Env) stopCommand() *cobra.Command {
 	return e.moveCommand("stop", control.Stopping, (*session.Job).Stop, "Stop a cluster job, or a run with --view, early",
-		`Stops a job at the simulated time it has reached. The output recorded so far is finalized and the summary
-is marked as interrupted. A sweep has the results of its finished runs. Any other job that is
-queued or suspended ends without results.`)
+		`Stops a job at the simulated time it has reached. The output recorded so far is finalized and the summary is marked
+as interrupted. A sweep keeps the results of its finished runs. Any other job that is queued or suspended ends
+without results.`)
 }
 
 func (e *Env) pauseCommand() *cobra.Command {

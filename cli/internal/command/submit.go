@@ -65,14 +65,17 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	design.AddDesign(flags)
 	flags.StringVar(&design.Spec.From, "fork", "", "start every run of a sweep from the newest checkpoint in `DIR`, or from DIR@N")
 	flags.BoolVar(&once, "once", false, "submit a single run even if the scenario has a sweep section")
-	flags.Var((*priority)(&f.Priority), "priority", "priority from -1000 to 1000: a higher one goes first, and suspends a running job with a lower one (default 0)")
-	flags.Var((*timeLimit)(&f.TimeLimit), "time-limit", "stop the job, with its results so far, when it has had the nodes for wall time T (default: no limit)")
+	flags.Var((*priority)(&f.Priority), "priority",
+		"priority from -1000 to 1000: a higher-priority job runs first, and suspends a running job of lower priority (default 0)")
+	flags.Var((*timeLimit)(&f.TimeLimit), "time-limit",
+		"stop the job, with its results so far, after it has used the nodes for wall time T (default: no limit)")
 	flags.BoolVar(&watch, "watch", false, "follow the job until it finishes and print its summary instead of its ID")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress with --watch")
 	flags.StringVar(&f.Out, "out", "", "with --watch, download the results to `DIR` when the job has finished")
-	flags.StringVar(&f.Key, "job-key", "", "make retries harmless: if the cluster has a job with key `K`, use that one; --key K does the same unless --cert or SIMNODE_CERT is set")
+	flags.StringVar(&f.Key, "job-key", "", "make retries safe: if the cluster has a job with key `K`, use that one; "+
+		"--key K does the same unless --cert or SIMNODE_CERT is set")
 	client := e.clientFlags(cmd)
-	client.wait.add(flags, "a cluster that is not there yet")
+	client.wait.add(flags, "the cluster to become available")
 	submit := func(ctx context.Context, c *api.Client, cf *clientFlags, args []string) error {
 		if len(args) > 0 {
 			f.File = e.Locate(args[0])
@@ -121,7 +124,7 @@ func (p *priority) Type() string   { return "N" }
 func (p *priority) Set(text string) error {
 	n, err := strconv.Atoi(text)
 	if err != nil || n < -control.MaxPriority || n > control.MaxPriority {
-		return fmt.Errorf("use a whole number from %d to %d; higher goes first", -control.MaxPriority, control.MaxPriority)
+		return fmt.Errorf("use a whole number from %d to %d; higher priorities run first", -control.MaxPriority, control.MaxPriority)
 	}
 	*p = priority(n)
 	return nil

@@ -37,7 +37,8 @@ func (e *Env) submitJob(cmd *cobra.Command, c *api.Client, name string, f *RunFl
 	flags, single := cmd.Flags(), once || f.From != ""
 	switch asked := FirstGiven(flags, "replications", "vary", "fork"); {
 	case single && asked != "":
-		return nil, usage.Errorf("--%s makes a sweep, and --%s a single run: use only one", asked, FirstGiven(flags, "from", "once"))
+		return nil, usage.Errorf("--%s requests a sweep, and --%s a single run: use only one",
+			asked, FirstGiven(flags, "from", "once"))
 	case single, asked == "" && !session.IsSweep(cmd.Context(), f.Options):
 		return session.Submit(cmd.Context(), c, name, f.Options)
 	}

@@ -67,7 +67,7 @@ func (f *SweepFlags) addSpec(flags *pflag.FlagSet) {
 }
 
 func (f *SweepFlags) addMachine(cmd *cobra.Command) {
-	cmd.Flags().Var(&f.workers, "workers", "number of runs at once (default: number of CPUs divided by --regions)")
+	cmd.Flags().Var(&f.workers, "workers", "number of parallel runs (default: number of CPUs divided by --regions)")
 	cmd.Flags().Var(&f.regions, "regions", "number of regions and threads of each run, for large models (default 1)")
 	f.format = FormatFlag(cmd)
 }
@@ -109,8 +109,8 @@ func (e *Env) sweepCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sweep FILE [flags]",
 		Short: "Run a scenario many times and estimate its outputs",
-		Long: `Runs the scenario in FILE with many seeds and parameter values, as its sweep section or --replications and --vary
-say. Writes a table of all runs, means with confidence intervals, and a report.
+		Long: `Runs the scenario in FILE with many seeds and parameter values, as specified by its sweep section or by
+--replications and --vary. Writes a table of all runs, means with confidence intervals, and a report.
 
 Each run is stored when it ends. After Ctrl-C or a crash, the same command continues with the missing runs.
 A sweep that is stopped, or ended by a failed run, writes its results so far and marks them as partial.
@@ -134,7 +134,8 @@ Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a
 	flags.Lookup("view").NoOptDefVal = "127.0.0.1"
 	flags.BoolVar(&f.options.Fresh, "fresh", false, "discard the runs stored in --out")
 	flags.StringVar(&f.runsCSV, "runs-csv", "", "also write the table of runs to `FILE`, as CSV")
-	flags.BoolVar(&f.asRun, "repeat-as-run", false, "let the commands that repeat runs name as-run.yaml in --out, for files that will not last")
+	flags.BoolVar(&f.asRun, "repeat-as-run", false,
+		"make the commands for repeating runs refer to as-run.yaml in --out; use it if the input files are temporary")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
 	e.addProgressJSON(cmd)
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
@@ -189,7 +190,7 @@ func (e *Env) sweepFile(cmd *cobra.Command, f *SweepFlags, file string) (err err
 		s.AsRun = strings.TrimRight(f.out(s), "/") + "/" + asrun.Scenario
 	}
 	if slices.Contains(s.Files(), filepath.Base(f.runsCSV)) {
-		return usage.Errorf("--runs-csv %q is a file of the sweep: choose another name", f.runsCSV)
+		return usage.Errorf("--runs-csv %q is one of the sweep's own files: choose another name", f.runsCSV)
 	}
 	if flags.Changed("only") {
 		return e.sweepOnly(ctx, s, f)
@@ -286,7 +287,7 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 		printed := result.Print(e.Stdout, f.format.Text)
 		if files := strings.Join(append(result.Files(), asrun.Scenario), ", "); printed == nil {
 			took := time.Since(p.made).Round(10 * time.Millisecond)
-			printed = e.Printf("\n%s in %v; %s has %s\n", runs, took, o.Out, files)
+			printed = e.Printf("\n%s in %v; %s contains %s\n", runs, took, o.Out, files)
 		}
 		err = cmp.Or(err, printed)
 	}
@@ -304,7 +305,8 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	case result == nil && o.Merge:
 		return e.Printf("part %v is done: %s, %d failed; the part that finishes last merges\n", o.Part, runs, last.Failed)
 	case result == nil:
-		return e.Printf("part %v is done: %s, %d failed; when all are, use %s sweep merge %s\n", o.Part, runs, last.Failed, e.Program, usage.Quote(o.Out))
+		return e.Printf("part %v is done: %s, %d failed; when all parts are done, use %s sweep merge %s\n",
+			o.Part, runs, last.Failed, e.Program, usage.Quote(o.Out))
 	case result.Failed == result.Runs:
 		return errors.New("every run failed")
 	}
@@ -347,12 +349,12 @@ func (e *Env) sweepMerge() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "merge WHERE... [flags]",
 		Short: "Combine the parts of a sweep",
-		Long: `Combines the runs that sweep --part has stored in directories or object stores. The results are byte for byte
-those of a single machine. If the precision asked for needs more runs than the parts have made, merge runs them.`,
+		Long: `Combines the runs that sweep --part has stored in directories or object stores. The results are byte for byte those
+of a single machine. If the requested precision needs more runs than the parts have completed, merge performs them.`,
 	}
 	f.addMachine(cmd)
 	cmd.Flags().StringVar(&f.options.Out, "out", "", "output directory or object store `WHERE` (default: the source if there is only one, else out/NAME-sweep)")
-	cmd.Flags().BoolVar(&complete, "complete", false, "also do the remaining runs of unfinished parts here")
+	cmd.Flags().BoolVar(&complete, "complete", false, "also perform the remaining runs of unfinished parts on this machine")
 	cmd.Flags().BoolVar(&f.quiet, "no-progress", false, "do not show progress")
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		parts, err := sweep.FindParts(cmd.Context(), args, e.Models)
@@ -361,7 +363,7 @@ those of a single machine. If the precision asked for needs more runs than the p
 		}
 		defer parts.Close()
 		if old := parts.Outdated; len(old) > 0 && !complete {
-			return usage.Errorf("%d of %d parts, such as %v, ran with another scenario, input file, seed or sweep setting "+
+			return usage.Errorf("%d of %d parts, such as %v, ran with a different scenario, input file, seed or sweep setting "+
 				"than the part that started last: run all parts with the same ones, or add --complete to finish "+
 				"the sweep of that last part here", len(old), old[0].Of, old[0])
 		}
@@ -383,8 +385,8 @@ func (e *Env) sweepPlan() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "plan FILE [flags]",
 		Short: "Show the points, runs, time and memory of a sweep",
-		Long: `Checks a sweep and shows what it will take, without starting it or writing anything. Time and memory are estimated
-from trials of up to three points, of at most 5 s each.`,
+		Long: `Checks a sweep and shows the resources that it will need, without starting it or writing anything. Time and memory
+are estimated from trials of up to three points, of at most 5 s each.`,
 		Args:              OneFile,
 		ValidArgsFunction: ScenarioFiles,
 	}
@@ -418,10 +420,11 @@ func planRows(s *sweep.Sweep, p *sweep.Plan) [][]string {
 	about := "about "
 	memory := "unknown"
 	if p.Round > 0 {
-		runs += fmt.Sprintf(" to %s; precision is checked after %d at a point, then in rounds of %d", summary.Group(uint64(p.MostRuns)), s.Fewest, p.Round)
+		runs += fmt.Sprintf(" to %s; precision is checked after %d runs per point, then in rounds of %d",
+			summary.Group(uint64(p.MostRuns)), s.Fewest, p.Round)
 		took += " to " + roughly(p.MostTime)
 	} else if s.Fit != nil {
-		runs += fmt.Sprintf(" to %s; a fit ends when its searches have settled", summary.Group(uint64(p.MostRuns)))
+		runs += fmt.Sprintf(" to %s; a fit ends when its searches have converged", summary.Group(uint64(p.MostRuns)))
 		took += " to " + roughly(p.MostTime)
 	}
 	if p.AtLeast {

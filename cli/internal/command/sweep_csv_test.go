@@ -39,7 +39,7 @@ func TestRunsAsCSVAreRefusedBeforeTheSweep(t *testing.T) {
 		"must end in .csv":     {"--runs-csv", out + ".txt"},
 		"create its directory": {"--runs-csv", filepath.Join(out, "missing", "runs.csv")},
 		"needs a whole sweep":  {"--runs-csv", out + ".csv", "--only", "0:0"},
-		"is a file of":         {"--runs-csv", filepath.Join(filepath.Dir(file), "points.csv"), "--out", filepath.Dir(file)},
+		"sweep's own files":    {"--runs-csv", filepath.Join(filepath.Dir(file), "points.csv"), "--out", filepath.Dir(file)},
 	} {
 		r := simnode(t.Context(), append([]string{"sweep", file, "--out", out}, flags...)...)
 		if r.code != BadUsage || !strings.Contains(r.stderr, want) {

@@ -102,7 +102,7 @@ func TestSweepCommands(t *testing.T) {
 		{"sweep s.yaml --part 2/2 --out b --seed 2", Done, "15 runs"},
 		{"sweep merge a b", BadUsage, "different sweeps"},
 		{"sweep s.yaml --part 1/2 --out b", Done, "15 runs"},
-		{"sweep merge b", BadUsage, "ran with another scenario, input file"},
+		{"sweep merge b", BadUsage, "ran with a different scenario, input file"},
 		{"sweep merge a", BadUsage, "1 of 2 parts are missing"},
 		{"sweep merge a --complete", Done, "30 runs (15 already stored)"},
 		{"run s.yaml --data d --checkpoint-every-sim 1s --pace 30 --keep 20", Done, ""},

@@ -257,7 +257,9 @@ func TestQuietDisplayNamesWhatHoldsTimeBack(t *testing.T) {
 		p.close()
 		time.Sleep(time.Minute)
 		synctest.Wait()
-		if want := "time stands at 10s: waiting for participant feed.1\ntime stands at 12s: the run is paused\n"; b.String() != want {
+		const want = "simulated time is stalled at 10s: waiting for participant feed.1\n" +
+			"simulated time is stalled at 12s: the run is paused\n"
+		if b.String() != want {
 			t.Errorf("got %q, not %q", &b, want)
 		}
 	})

@@ -20,11 +20,11 @@ func (e *Env) validateCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "validate FILE [flags]",
 		Short: "Check a scenario without running it",
-		Long: `Checks the scenario in FILE and prints every problem, one per line, with file:line:column, the field, the
-allowed values and a spelling suggestion. A valid scenario gets a one-line summary, and on standard error a
-warning for all input that is not used or is read under an assumption. If its platforms are made of parts, the
-summary is followed by the limits that are derived from them, each with the part that set it. The inputs
-that the scenario takes and its agents come last.
+		Long: `Checks the scenario in FILE and prints every problem, one per line, with file:line:column, the field, the allowed
+values and a spelling suggestion. A valid scenario gets a one-line summary, and on standard error a warning for any
+input that is unused or whose meaning had to be assumed. If its platforms are made of parts, the summary is followed
+by the limits that are derived from them, each with the part that set it. The scenario's inputs and agents are
+listed last.
 
 Exit codes: 0 valid, 2 invalid.`,
 		Args:              OneFile,

@@ -28,13 +28,13 @@ func (e *Env) viewCommand() *cobra.Command {
 	quiet := false
 	cmd := &cobra.Command{
 		Use:   "view DIR... [flags]",
-		Short: "Look at finished or stopped runs in the browser",
+		Short: "View finished or stopped runs in the browser",
 		Long: `Serves the live view of finished or stopped runs until Ctrl-C, with a job for each DIR. Commands such as goto and
 inspect work on them too. Nothing in DIR is changed, except that the checkpoints of a killed run are repaired.
 
-DIR is a run directory (run --data) or an output directory (run --out). If the latter was written by
-run --tracks play, it is played from its tracks.play at once, and needs neither the scenario nor the model. Otherwise,
-or with --replay, its as-run.yaml is run again first, and must end with the same digest.
+DIR is a run directory (run --data) or an output directory (run --out). If the latter was written by run --tracks
+play, it is played directly from its tracks.play, and needs neither the scenario nor the model. Otherwise, or with
+--replay, its as-run.yaml is run again first, and must end with the same digest.
 
 Exit codes: 0 done, 2 bad usage or unusable directory, 130 interrupted before the view was ready.`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -46,9 +46,11 @@ Exit codes: 0 done, 2 bad usage or unusable directory, 130 interrupted before th
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&address, "listen", "", "address `HOST:PORT` of the view (default "+defaultCluster()+", or a free port if that is taken)")
-	flags.StringVar(&s.File, "scenario", "", "scenario `FILE` of an output directory (default: its as-run.yaml, or else the one that its summary names)")
-	flags.StringArrayVar(&s.Set, "set", nil, "override `path=value` that the run of an output directory had, if the directory does not name it (repeatable)")
-	flags.BoolVar(&s.Replay, "replay", false, "compute a recorded run again, for its events, states and breakpoints")
+	flags.StringVar(&s.File, "scenario", "",
+		"scenario `FILE` of an output directory (default: its as-run.yaml, or else the file named in its summary)")
+	flags.StringArrayVar(&s.Set, "set", nil,
+		"`path=value` override that the original run used, if its output directory does not record it (repeatable)")
+	flags.BoolVar(&s.Replay, "replay", false, "simulate a recorded run again, to make its events, states and breakpoints available")
 	flags.BoolVar(&quiet, "no-progress", false, "do not show progress")
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		if err := NotEmpty(flags, "listen", "scenario"); err != nil {
@@ -78,8 +80,8 @@ func (e *Env) editCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "edit FILE [flags]",
 		Short: "Draw a scenario on a map in the browser",
-		Long: `Serves the editor of the scenario in FILE until Ctrl-C. Each edit is saved at once, and a change by another
-program shows in the page. FILE need not exist yet. No other file is written, also not by runs from the page.`,
+		Long: `Serves the editor of the scenario in FILE until Ctrl-C. Each edit is saved immediately, and changes made by other
+programs appear in the page. FILE need not exist yet. No other file is written, even by runs started from the page.`,
 		Args:              OneFile,
 		ValidArgsFunction: ScenarioFiles,
 	}
@@ -97,7 +99,8 @@ program shows in the page. FILE need not exist yet. No other file is written, al
 		url := "http://" + v.Address + "/#edit"
 		if v.Token != "" {
 			url += "&token=" + v.Token
-			fmt.Fprintln(e.Stderr, "the connection is not encrypted, and whoever has this address can change the file, and make it read your other files")
+			fmt.Fprintln(e.Stderr,
+				"the connection is not encrypted, and anyone with this address can change the file and make it read your other files")
 		}
 		fmt.Fprintf(e.Stderr, "editor: %s\nit stays open until Ctrl-C\n", url)
 		if e.onTerminal() {
@@ -113,7 +116,7 @@ program shows in the page. FILE need not exist yet. No other file is written, al
 func (f *RunFlags) addView(flags *pflag.FlagSet) {
 	flags.StringVar(&f.view, "view", "", "serve a live view for the browser and for commands such as step; --view=`HOST:PORT` chooses its address")
 	flags.Lookup("view").NoOptDefVal = "127.0.0.1"
-	flags.BoolVar(&f.Paused, "paused", false, "begin paused, before the first event; needs --view")
+	flags.BoolVar(&f.Paused, "paused", false, "start paused, before the first event; needs --view")
 }
 
 // openView opens a view, which prints its address as soon as it has something to show.
@@ -122,7 +125,8 @@ func (e *Env) openView(address string, say func(string)) (*session.View, error) 
 		say("view: " + v.URL())
 		switch {
 		case v.Token != "":
-			say("the connection is not encrypted, and whoever has this address can steer the run; give commands the whole address as --cluster")
+			say("the connection is not encrypted, and anyone with this address can control the run; for commands, " +
+				"pass the full address to --cluster")
 		case v.Address != defaultCluster():
 			say(fmt.Sprintf("commands such as %s step need --cluster %s", e.Program, v.Address))
 		}
@@ -178,10 +182,11 @@ func (e *Env) linger(ctx context.Context, v *session.View, say func(string)) {
 		say("the run has ended; its view stays open until Ctrl-C")
 		<-ctx.Done()
 	case v.Idle() < viewIdle || v.Revisited(ctx):
-		say(fmt.Sprintf("the run has ended; its view stays open until it has not been used for %v", viewIdle))
+		say(fmt.Sprintf("the run has ended; its view stays open until it has been idle for %v", viewIdle))
 		awaitDisuse(ctx, v, viewIdle, say)
 	default:
-		say("the run has ended, and its view closes because nobody is using it; to see it, add --paused, or open it during the run")
+		say("the run has ended, and its view is closing because nobody is using it; to see it, add --paused, " +
+			"or open it during the run")
 	}
 }
 
@@ -195,7 +200,7 @@ func awaitDisuse(ctx context.Context, v *session.View, limit time.Duration, say 
 				return
 			}
 			if !told {
-				say("the view has been taken back, so it stays open until Ctrl-C, or until it is at the end again")
+				say("the view has been rewound, so it stays open until Ctrl-C, or until it reaches the end again")
 			}
 			left, told = limit, true
 		}

@@ -30,7 +30,7 @@ func TestViewThatWasTakenBackStaysOpen(t *testing.T) {
 		e.linger(t.Context(), served, func(text string) { v.stderr.Write([]byte(text)) })
 		closed <- true
 	}()
-	eventually(t, func() bool { return len(closed) > 0 || strings.Contains(v.stderr.String(), "taken back") })
+	eventually(t, func() bool { return len(closed) > 0 || strings.Contains(v.stderr.String(), "rewound") })
 	v.says(Done, "paused at 6s", "step", "1s")
 	if len(closed) > 0 {
 		t.Fatalf("closed during a pause: %s", v.stderr.String())
@@ -56,8 +56,8 @@ func TestCommandsFindEntitiesByLabel(t *testing.T) {
 	if s := answerOf[view.State](v, "break", "--entity", "repair"); s.Breakpoints[0].Entity != repair.ID {
 		t.Errorf("break: %+v", s.Breakpoints)
 	}
-	v.says(BadUsage, `entities match "station"; give the id of one: station `, "inspect", "station")
+	v.says(BadUsage, `entities match "station"; specify one by its ID: station `, "inspect", "station")
 	v.says(BadUsage, `no entity has "\x1b[2J"`, "inspect", "\x1b[2J")
-	v.says(BadUsage, "not the id of an entity", "inspect", " ")
+	v.says(BadUsage, "not a valid entity ID", "inspect", " ")
 	v.says(BadUsage, "needs a unit, as in 14s, 14min or 14h", "goto", "14")
 }

@@ -272,7 +272,7 @@ func TestViewRefusesBadInput(t *testing.T) {
 		"extra argument":            {"break", "ticks", ">", "5"},
 		"cannot read the condition": {"break", "ticks >"},
 		"takes nothing else":        {"break", "1s", "--entity", "3"},
-		"not the id of an entity":   {"break", "--entity", "0"},
+		"not a valid entity ID":     {"break", "--entity", "0"},
 		"use two commands":          {"break", "1s", "--delete", "1"},
 		"or all":                    {"break", "--delete", "0"},
 		"no breakpoint 9":           {"break", "--delete", "9"},
@@ -282,7 +282,7 @@ func TestViewRefusesBadInput(t *testing.T) {
 		"takes only a job":          {"continue", "5s"},
 		"no entity 21":              {"inspect", "21"},
 		`no job "job-2"`:            {"trace", "1", "job-2"},
-		"above 0, or none":          {"pace", "NaN"},
+		"greater than 0, or none":   {"pace", "NaN"},
 	} {
 		v.says(BadUsage, text, args...)
 	}

@@ -14,7 +14,7 @@ import (
 type waitFlag struct{ time.Duration }
 
 func (w *waitFlag) add(flags *pflag.FlagSet, what string) {
-	flags.Var(w, "wait", "wait for "+what+", without a limit or for at most T")
+	flags.Var(w, "wait", "wait for "+what+", indefinitely or for at most T")
 	flags.Lookup("wait").NoOptDefVal = "forever"
 }
 

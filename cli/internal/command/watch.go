@@ -35,7 +35,7 @@ JOB defaults to your only unfinished job, or to your last if all have finished.
 	}
 	cmd.Flags().BoolVar(&quiet, "no-progress", false, "do not show progress")
 	f := e.clientFlags(cmd)
-	f.wait.add(cmd.Flags(), "a cluster and a job that are not there yet")
+	f.wait.add(cmd.Flags(), "the cluster and the job to become available")
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		return f.call(cmd, args, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 			if f.wait.Duration > 0 {
@@ -159,7 +159,7 @@ func (p *progress) watchStandstill(now session.Progress) {
 	}
 	s.cancel = afterDelay(LineEvery, func() {
 		if _, again := s.named.LoadOrStore(cause, nil); !again {
-			p.Say(fmt.Sprintf("time stands at %v: %s", now.Now, cause))
+			p.Say(fmt.Sprintf("simulated time is stalled at %v: %s", now.Now, cause))
 		}
 	})
 }

@@ -15,9 +15,9 @@ import (
 func Open(g *command.GatewayFlags, l *command.LiveLines) error {
 	switch {
 	case len(g.HLA) > 1 || len(g.DIS) > 1:
-		return usage.Errorf("--hla and --dis can each be given once: put options after the address, with commas")
+		return usage.Errorf("--hla and --dis can each be used only once: put options after the address, separated by commas")
 	case slices.Contains(g.HLA, "") || slices.Contains(g.DIS, ""):
-		return usage.Errorf("--hla and --dis must not be empty: give HOST:PORT or omit the flag")
+		return usage.Errorf("--hla and --dis must not be empty: specify HOST:PORT or omit the flag")
 	case g.Insecure && len(g.HLA) == 0:
 		return usage.Errorf("--insecure applies only to --hla: omit it")
 	}

@@ -20,23 +20,24 @@ func RTI(e *command.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rti [ADDRESS[,options]] [flags]",
 		Short: "Serve HLA 4 federations, without a model",
-		Long: `Is the RTI of any number of HLA 4 federations, until Ctrl-C. Federates connect to ADDRESS with the Federate Protocol;
-the default is 127.0.0.1:15164. An address beyond loopback needs TLS, with the options cert=FILE and key=FILE, or
---insecure. To let a scenario take part, use run --hla instead.
+		Long: `Acts as the RTI for any number of HLA 4 federations, until Ctrl-C. Federates connect to ADDRESS with the Federate
+Protocol; the default is 127.0.0.1:15164. A non-loopback address needs TLS, with the options cert=FILE and key=FILE,
+or --insecure. To let a scenario take part, use run --hla instead.
 
-With --status, the status command shows each federate's time, lookahead and request, and whom it waits for.
+With --status, the status command shows each federate's time, lookahead and request, and what it is waiting for.
 
 Exit codes: 0 ended by Ctrl-C or SIGTERM, 1 failed, 2 bad usage or unusable address.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 1 {
-				return fmt.Errorf("rti takes one address; its options follow with commas, and the address of --status with =: %s", cmd.UseLine())
+				return fmt.Errorf("rti takes one address; append options with commas, and write --status=HOST:PORT with the =: %s",
+					cmd.UseLine())
 			}
 			return nil
 		},
 	}
 	flags := cmd.Flags()
-	flags.BoolVar(&insecure, "insecure", false, "listen beyond loopback without TLS")
-	flags.StringVar(&status, "status", "", "answer the status command; --status=`HOST:PORT` chooses the address for that")
+	flags.BoolVar(&insecure, "insecure", false, "allow listening on a non-loopback address without TLS")
+	flags.StringVar(&status, "status", "", "serve the status command; --status=`HOST:PORT` sets the address")
 	flags.Lookup("status").NoOptDefVal = "127.0.0.1"
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		if err := command.NotEmpty(flags, "status"); err != nil {

@@ -17,11 +17,11 @@ func (e *env) k8sImageCommand() *cobra.Command {
 	var out, tag, executable string
 	cmd := &cobra.Command{
 		Use:   "image [flags]",
-		Short: "Make a container image of this program, without Docker",
+		Short: "Build a container image of this program, without Docker",
 		Long: `Writes a container image with this program, its models and this machine's CA certificates to an OCI archive.
 Load it with "ctr -n k8s.io images import", "docker load" or "kind load image-archive", or push it with skopeo.
 
-The executable must be a static Linux one: CGO_ENABLED=0 GOOS=linux go build.`,
+The executable must be a statically linked Linux binary: CGO_ENABLED=0 GOOS=linux go build.`,
 		Args: command.NoArguments,
 	}
 	cmd.Flags().StringVar(&out, "out", "simnode-image.tar", "write the archive to `FILE`")
@@ -33,7 +33,7 @@ The executable must be a static Linux one: CGO_ENABLED=0 GOOS=linux go build.`,
 		}
 		if executable == "" {
 			if executable, err = os.Executable(); err != nil {
-				return usage.Errorf("cannot find this program's file: %w; name it with --executable", err)
+				return usage.Errorf("cannot find this program's file: %w; specify it with --executable", err)
 			}
 		}
 		m := image.Image{Tag: tag}
@@ -55,7 +55,7 @@ The executable must be a static Linux one: CGO_ENABLED=0 GOOS=linux go build.`,
 // writeImage writes the image archive to a temporary file and then renames it to path.
 func writeImage(m image.Image, path string) (digest string, err error) {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
-		return "", usage.Errorf("--out %s is not a regular file: name one such as simnode-image.tar", path)
+		return "", usage.Errorf("--out %s is not a regular file: specify a file such as simnode-image.tar", path)
 	}
 	file, err := atomicfile.Create(path, atomicfile.Options{Suffix: ".partial", Mode: 0o666})
 	if err != nil {

@@ -37,7 +37,7 @@ func Command(shared *command.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "k8s COMMAND",
 		Short: "Run scenarios on Kubernetes",
-		Long:  "Runs a scenario, a sweep or a standing cluster on Kubernetes, or prints the manifests that do.",
+		Long:  "Runs a scenario, a sweep or a standing cluster on Kubernetes, or prints the manifests for doing so.",
 		Args:  command.KnownCommand,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -123,7 +123,7 @@ func (e *env) newK8sFlags(flags *pflag.FlagSet) *k8sFlags {
 	f := &k8sFlags{run: e.NewRunFlags(), design: command.NewSweepFlags()}
 	f.run.AddOverrides(flags)
 	f.design.AddDesign(flags)
-	flags.BoolVar(&f.once, "once", false, "make a single run even if the scenario has a sweep section")
+	flags.BoolVar(&f.once, "once", false, "start a single run even if the scenario has a sweep section")
 	return f
 }
 
@@ -135,15 +135,17 @@ func (e *env) releaseFlags(cmd *cobra.Command) *k8sFlags {
 	flags.StringVarP(&f.namespace, "namespace", "n", "", "Kubernetes `NAMESPACE` (default: from the current context)")
 	flags.String("image", "", "container `IMAGE` of this program (default SIMNODE_IMAGE, or localhost/simnode:dev)")
 	flags.Var(&command.Count{Most: 1024}, "ranks", "number of pods of a run or a cluster (default 3)")
-	flags.Var(&command.Count{Most: 100_000}, "parts", "number of shares of a sweep, each done by one pod (default 4)")
+	flags.Var(&command.Count{Most: 100_000}, "parts", "number of parts of a sweep, each run by one pod (default 4)")
 	flags.Var(&command.Count{Most: 100_000}, "parallelism", "number of parts of a sweep that run at once (default: all)")
 	flags.String("cpu", "", "`CPUS` that each pod requests and is limited to, such as 4 or 500m (default: 100m, no limit)")
 	flags.String("memory", "", "`BYTES` that each pod requests and is limited to, such as 8Gi (default: 128Mi, no limit)")
 	flags.String("claim", "", "`NAME` of a ReadWriteMany claim as the store for checkpoints and results (default: a new one)")
 	flags.String("store", "", "object store `URL` to use instead of a claim: s3://BUCKET/PREFIX?region=REGION, gs://BUCKET/PREFIX or azblob://CONTAINER/PREFIX")
 	flags.String("store-secret", "", "`NAME` of a Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY for --store")
-	flags.String("path", "", "`PLACE` of the run within the store; an earlier release's place continues its run (default: --name)")
-	flags.String("packed-at", "", "`PLACE` where the pods find what k8s pack made of FILE: a path within the store, or an object store's URL")
+	flags.String("path", "",
+		"path `PLACE` of the run within the store; reuse an earlier release's path to continue its run (default: --name)")
+	flags.String("packed-at", "",
+		"`PLACE` where the pods find the output of k8s pack for FILE: a path within the store, or an object store's URL")
 	flags.String("secret", "", "`NAME` of a Secret with the certificate, gossip key and tokens (default: a new one)")
 	flags.String("queue", "", "`NAME` of a Kueue queue")
 	flags.StringArrayVar(&f.files, "values", nil, "YAML `FILE` with values of the Helm chart; other flags override it (repeatable)")
@@ -225,7 +227,8 @@ func unusedStorage(given, all map[string]any) (warnings []string) {
 	}
 	for _, key := range []string{"storage.size", "storage.storageClass", "storage.accessMode"} {
 		if k8s.Get(given, key) != nil {
-			warnings = append(warnings, "value "+key+" has no effect with --claim or --store: it describes the claim that a release makes itself")
+			warnings = append(warnings, "value "+key+" has no effect with --claim or --store: "+
+				"it describes the claim that a release creates itself")
 		}
 	}
 	return warnings
@@ -318,7 +321,7 @@ func (f *k8sFlags) takeOverrides(values map[string]any) {
 func (f *k8sFlags) pickShape(ctx context.Context, flags *pflag.FlagSet, shape string) (string, error) {
 	switch {
 	case f.once && shape != "" && shape != "run":
-		return "", usage.Errorf("--once makes a single run, but the shape is %s: use only one", shape)
+		return "", usage.Errorf("--once requests a single run, but the shape is %s: use only one", shape)
 	case shape == "cluster" && f.run.File != "":
 		return "", usage.Errorf("a standing cluster takes no scenario: omit %q, and send it with submit later", f.run.File)
 	case shape != "":
@@ -333,7 +336,10 @@ func (f *k8sFlags) pickShape(ctx context.Context, flags *pflag.FlagSet, shape st
 		if !flags.Changed(v.flag) || v.shapes == "" || strings.Contains(v.shapes, shape) {
 			continue
 		}
-		help := map[string]string{"run": ", or make a sweep with --replications or --vary", "sweep": ", or make a single run with --once"}
+		help := map[string]string{
+			"run":   ", or start a sweep with --replications or --vary",
+			"sweep": ", or start a single run with --once",
+		}
 		if v.flag == "ranks" {
 			help["sweep"] = " and use --parts" + help["sweep"]
 		}
@@ -366,7 +372,7 @@ func (e *env) packScenario(cmd *cobra.Command, f *k8sFlags, shape string) ([]byt
 	return plan.Bundle, cmp.Or(session.RefuseLargeTables(plan.Bundle, noPackedTables), plan.Check(), plan.CheckDownload(f.run.Out))
 }
 
-const noPackedTables = "the pods would lack it: submit the scenario to a standing cluster that has an archive"
+const noPackedTables = "the pods would not have access to it: submit the scenario to a standing cluster that has an archive"
 
 // releaseName derives a valid Kubernetes name from the name of a scenario file.
 func releaseName(file string) string {

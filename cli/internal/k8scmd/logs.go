@@ -16,14 +16,14 @@ func (e *env) k8sLogsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "logs NAME [flags]",
 		Short: "Print the log of a rank of a job on Kubernetes",
-		Long: `Prints the log of the newest pod of a rank, or of a part of a sweep. Logs vanish with their pods.
+		Long: `Prints the log of the newest pod of a rank, or of a part of a sweep. Logs are deleted with their pods.
 --follow reconnects if the connection closes, and ends with the rank or the job.
 
 ` + k8sCodes,
 		Args: oneRelease,
 	}
 	cmd.Flags().IntVar(&rank, "rank", 0, "rank or part `I`, counting from 0")
-	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "stream new lines, also of the pods that replace this one, until the rank ends")
+	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "stream new lines, including those of replacement pods, until the rank ends")
 	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, _ *kubeFlags, args []string) error {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()

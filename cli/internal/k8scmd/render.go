@@ -34,11 +34,12 @@ those of the Helm chart, and no cluster is contacted:
 
   simnode k8s render airspace-us --ranks 4 --image IMAGE | kubectl apply -f -
 
-A scenario with a sweep section, or any with --replications or --vary, becomes a sweep; --once makes a single run
-instead. --shape cluster needs no FILE and makes a standing cluster for simnode submit.
+A scenario with a sweep section, or any with --replications or --vary, becomes a sweep; --once selects a single run
+instead. --shape cluster needs no FILE and defines a standing cluster for simnode submit.
 
-The output holds new secret keys unless --secret names a Secret, and a new claim for checkpoints and results unless
---claim or --store is given. "kubectl delete -f" deletes that claim too; deleting the Job leaves all other objects.
+The output contains new secret keys unless --secret names a Secret, and a new claim for checkpoints and results
+unless --claim or --store is given. "kubectl delete -f" deletes that claim too; deleting the Job leaves all other
+objects.
 
 Exit codes: 0 done, 2 bad usage, values or scenario.`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -59,15 +60,17 @@ Exit codes: 0 done, 2 bad usage, values or scenario.`,
 			return err
 		}
 		if r.tooLarge {
-			return usage.Errorf("the scenario and its tables are %d KiB when packed, and a ConfigMap holds %d: write them to the claim or an "+
-				"object store with \"%s k8s pack %s --out WHERE\", and name that place with --packed-at", len(r.packed)>>10, maxInConfigMap>>10, e.Program, args[0])
+			return usage.Errorf("the scenario and its tables are %d KiB when packed, and the ConfigMap limit is %d KiB: "+
+				"write them to the claim or an object store with \"%s k8s pack %s --out WHERE\", "+
+				"and pass that location to --packed-at", len(r.packed)>>10, maxInConfigMap>>10, e.Program, args[0])
 		}
 		manifests, err := r.Render()
 		if err != nil {
 			return err
 		}
 		if len(r.packed) > maxClientSide && k8s.Get(r.Values, "scenario.packed") != nil {
-			fmt.Fprintf(e.Stderr, "the packed scenario has %d KiB, too much for a plain kubectl apply: use kubectl apply --server-side\n", len(r.packed)>>10)
+			fmt.Fprintf(e.Stderr, "the packed scenario is %d KiB, too large for a plain kubectl apply: "+
+				"use kubectl apply --server-side\n", len(r.packed)>>10)
 		}
 		if r.shape == "cluster" && r.Namespace == "" && bytes.Contains(manifests, []byte("\nkind: Secret\n")) {
 			fmt.Fprintf(e.Stderr, "without --namespace, the certificate lacks the Service's full name, %s-api.NAMESPACE.svc, "+
@@ -84,7 +87,7 @@ func (e *env) k8sRoleCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "role [flags]",
 		Short: "Print the Kubernetes Role that the k8s commands need",
-		Long: `Prints a Role named simnode with the rights that the k8s commands need in a namespace. No cluster is contacted.
+		Long: `Prints a Role named simnode with the permissions that the k8s commands need in a namespace. No cluster is contacted.
 An administrator grants it with:
 
   simnode k8s role -n NAMESPACE | kubectl apply -f -
@@ -112,15 +115,16 @@ func (e *env) k8sPackCommand() *cobra.Command {
 		Long: `Validates the scenario in FILE and packs it with the files that it reads. Every command accepts the packed scenario
 as its FILE, also in an object store, and gives the same results as with the original.
 
-The flags select the files to pack, such as a table that only --set or --vary names. They are not stored: give them
-again when you run it.
+The flags select the files to pack, such as a table that only --set or --vary refers to. They are not stored: pass
+them again when you run it.
 
-Exit codes: 0 done, 1 it could not be written, 2 bad usage or scenario.`,
+Exit codes: 0 done, 1 the file could not be written, 2 bad usage or scenario.`,
 		Args:              command.OneFile,
 		ValidArgsFunction: command.ScenarioFiles,
 	}
 	f := e.newK8sFlags(cmd.Flags())
-	cmd.Flags().StringVar(&out, "out", "", "`WHERE` to write: NAME.simnode, also at an s3://, gs:// or azblob:// URL (default NAME.simnode for NAME.yaml)")
+	cmd.Flags().StringVar(&out, "out", "",
+		"`WHERE` to write: NAME.simnode, locally or at an s3://, gs:// or azblob:// URL (default NAME.simnode for NAME.yaml)")
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		if err := f.run.Parse(cmd.Flags()); err != nil {
 			return err

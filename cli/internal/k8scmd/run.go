@@ -113,7 +113,8 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 			err = e.k8sResults(ctx, c, kube, j, out, format.Text)
 		}
 		if errors.Is(err, context.Canceled) || errors.As(err, new(*client.UnreachableError)) {
-			kube.Notify(fmt.Sprintf("job %s stays on the cluster; come back to it with the same command, or stop it with: %s", r.Name, e.k8sHint(kube, "stop", r.Name)))
+			kube.Notify(fmt.Sprintf("job %s stays on the cluster; attach to it again with the same command, or stop it with: %s",
+				r.Name, e.k8sHint(kube, "stop", r.Name)))
 		}
 		return err
 	})
@@ -151,7 +152,7 @@ func (e *env) k8sResultsCommand() *cobra.Command {
 		Use:   "results NAME [flags]",
 		Short: "Fetch the results of a job on Kubernetes from its store",
 		Long: `Fetches the files of a finished run or sweep from its store, and prints its summary. The job may also have been
-made with k8s render or Helm. If it failed, the exit code is that of its run. After simnode stop, it fetches the
+created with k8s render or Helm. If it failed, the exit code is that of its run. After simnode stop, it fetches the
 results so far and exits with 130.
 
 ` + k8sGoneHelp + k8sCodes,
@@ -203,7 +204,10 @@ func (e *env) k8sResults(ctx context.Context, c *client.Client, kube *kubeFlags,
 		return e.failureOf(kube, j)
 	}
 	e.hintRestart(kube, j)
-	return &command.ExitError{Err: fmt.Errorf("job %s was ended early by simnode stop; %s has its results so far", j.Name, dir), Code: command.Interrupted}
+	return &command.ExitError{
+		Err:  fmt.Errorf("job %s was stopped early by simnode stop; %s contains its results so far", j.Name, dir),
+		Code: command.Interrupted,
+	}
 }
 
 func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.Job, dir, format string) error {
@@ -245,6 +249,7 @@ func (e *env) failureOf(kube *kubeFlags, j *client.Job) error {
 
 func (e *env) hintRestart(kube *kubeFlags, j *client.Job) {
 	if !j.Gone {
-		e.Notify("the job can be started again once it is removed, as with: " + e.k8sHint(kube, "stop", j.Name, "--delete"))
+		e.Notify("the job can be started again once it has been removed, for example with: " +
+			e.k8sHint(kube, "stop", j.Name, "--delete"))
 	}
 }

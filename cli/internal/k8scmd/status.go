@@ -24,7 +24,7 @@ const k8sCodes = `Exit codes: 0 done, 1 the job's state does not allow it, 2 bad
 // oneRelease accepts the name of a Kubernetes job as the only argument.
 func oneRelease(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
-		return fmt.Errorf("%s needs the name of a job, as k8s status lists them: %s", cmd.Name(), cmd.UseLine())
+		return fmt.Errorf("%s needs the name of a job, as listed by k8s status: %s", cmd.Name(), cmd.UseLine())
 	}
 	return command.AtMostOneName(cmd, args)
 }
@@ -54,7 +54,7 @@ func (e *env) k8sStatusCommand() *cobra.Command {
 		Use:   "status [NAME] [flags]",
 		Short: "List the jobs on Kubernetes, or show one with its pods",
 		Long: `Lists the runs and sweeps in a namespace. With NAME, shows that job's pods with their exit codes and termination
-messages, and what it waits for.
+messages, and what it is waiting for.
 
 ` + k8sGoneHelp + k8sCodes,
 		Args: command.AtMostOneName,
@@ -63,7 +63,7 @@ messages, and what it waits for.
 	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, _ *kubeFlags, args []string) error {
 		if len(args) == 0 {
 			if flag := command.FirstGiven(cmd.Flags(), store.names...); flag != "" {
-				return usage.Errorf("--%s needs the name of a job; k8s list shows what a store holds", flag)
+				return usage.Errorf("--%s needs the name of a job; k8s list shows the contents of a store", flag)
 			}
 			return e.listK8sJobs(ctx, c, format.Text)
 		}
@@ -86,7 +86,7 @@ func (e *env) listK8sJobs(ctx context.Context, c *client.Client, format string) 
 	case format == "json":
 		return e.PrintJSON(map[string]any{"jobs": jobs})
 	case len(jobs) == 0:
-		return e.Printf("no jobs in namespace %s; k8s list shows what earlier ones have stored\n", c.Namespace)
+		return e.Printf("no jobs in namespace %s; k8s list shows what earlier jobs have stored\n", c.Namespace)
 	}
 	rows := [][]string{{"NAME", "SHAPE", "STATE", "ACTIVE", "DONE", "CREATED"}}
 	for _, j := range jobs {
@@ -98,7 +98,7 @@ func (e *env) listK8sJobs(ctx context.Context, c *client.Client, format string) 
 func (e *env) showK8sJob(j *client.Job) error {
 	facts := [][]string{{"job", j.Name}, {"namespace", j.Namespace}, {"shape", j.Shape}, {"state", string(j.State)}}
 	if j.Gone {
-		facts[0][1] += " (gone; this is what its store says)"
+		facts[0][1] += " (deleted; this status comes from its store)"
 	} else {
 		facts = append(facts, []string{j.Unit() + "s", fmt.Sprintf("%d, %d active, %d done", j.Ranks, j.Active, j.Succeeded)}, []string{"created", command.Stamp(j.Created)})
 	}
@@ -138,7 +138,8 @@ func (e *env) k8sStopCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "stop NAME [flags]",
 		Short: "Stop a job on Kubernetes with a checkpoint, or delete it",
-		Long: `Suspends a job and waits until its pods have saved their work. The k8s run that started it continues it.
+		Long: `Suspends a job and waits until its pods have saved their work. To continue the job, repeat the k8s run command that
+started it.
 
 --delete also removes the job and the other objects of its release. The claim stays, with the checkpoints and results;
 k8s delete removes those.
@@ -161,7 +162,7 @@ k8s delete removes those.
 		}
 		next := "--delete removes it"
 		if state == client.Stopped {
-			next = "continue it with the k8s run that started it"
+			next = "continue it with the k8s run command that started it"
 		}
 		return e.Printf("job %s is %s; %s\n", args[0], state, next)
 	})

@@ -18,8 +18,8 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-const k8sGoneHelp = `If the Job is gone, its work is looked for in the claim NAME-store. For another store, give --claim or --store, and
---path, as they were given to k8s run.
+const k8sGoneHelp = `If the Job has been deleted, the command looks for its data in the claim NAME-store. For another store, pass the
+same --claim or --store, and --path, as for k8s run.
 
 `
 
@@ -35,11 +35,11 @@ func newStoreFlags(cmd *cobra.Command, place bool) *storeFlags {
 	f := &storeFlags{flags: cmd.Flags()}
 	own := pflag.NewFlagSet("", pflag.ContinueOnError)
 	own.SortFlags = false
-	own.String("claim", "", "`NAME` of the claim that is the store")
+	own.String("claim", "", "`NAME` of the claim used as the store")
 	own.String("store", "", "`URL` of the object store")
 	own.String("store-secret", "", "`NAME` of a Secret with the credentials for --store")
 	if place {
-		own.String("path", "", "`PLACE` within the store (default: the job's)")
+		own.String("path", "", "path `PLACE` within the store (default: the job's)")
 	}
 	own.String("image", "", "container `IMAGE` of the pod that reads the store (default: the job's, or SIMNODE_IMAGE)")
 	own.StringArrayVar(&f.files, "values", nil, "YAML `FILE` with values of the Helm chart for that pod (repeatable)")
@@ -84,9 +84,9 @@ func (e *env) k8sListCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "list [flags]",
 		Short: "List the runs and sweeps in the stores on Kubernetes",
-		Long: `Lists the runs and sweeps that stores hold, whether or not their Jobs still exist. It looks into the claims that
-simnode has made in the namespace and into the stores of its jobs, or only into the one that --claim or --store names.
-It starts a short-lived pod for each store.
+		Long: `Lists the runs and sweeps in stores, whether or not their Jobs still exist. It searches the claims that simnode has
+created in the namespace and the stores of its jobs, or only the store specified with --claim or --store. It starts
+a short-lived pod for each store.
 
 Exit codes: 0 done, 1 a store cannot be read, 2 bad usage or missing permission, 3 the API server is unreachable.`,
 		Args: command.NoArguments,
@@ -103,7 +103,7 @@ Exit codes: 0 done, 1 a store cannot be read, 2 bad usage or missing permission,
 		case format.Text == "json":
 			err = e.PrintJSON(map[string]any{"stored": all})
 		case len(all) == 0:
-			_, err = fmt.Fprintln(e.Stdout, "no stored runs or sweeps; --claim or --store names another store")
+			_, err = fmt.Fprintln(e.Stdout, "no stored runs or sweeps; use --claim or --store for another store")
 		default:
 			rows := [][]string{{"STORE", "PATH", "SHAPE", "STATE", "SIZE", "LAST START", "USED BY"}}
 			for _, w := range all {
@@ -122,8 +122,8 @@ func (e *env) k8sDeleteCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "delete NAME [flags]",
 		Short: "Delete the checkpoints and results of a job on Kubernetes",
-		Long: `Deletes the checkpoints and results of a run or a sweep from its store, for good, and then its Job if that still
-exists. It refuses while pods use the place. Other places, other files and the claim itself stay.
+		Long: `Permanently deletes the checkpoints and results of a run or a sweep from its store, and then its Job if that still
+exists. Nothing is deleted while pods are using that path. Other paths, other files and the claim itself are kept.
 
 ` + k8sGoneHelp + k8sCodes,
 		Args: oneRelease,
@@ -165,7 +165,8 @@ func describeErased(c *client.Client, erased *client.Erased, dryRun bool) string
 		fmt.Fprintf(&b, "%s %s\n", verb, strings.Join(erased.Objects, ", "))
 	}
 	if erased.OwnClaim != "" {
-		fmt.Fprintf(&b, "the claim stays; if nothing else needs it: %s delete pvc %s --namespace %s\n", c.Kubectl, erased.OwnClaim, c.Namespace)
+		fmt.Fprintf(&b, "the claim is kept; if nothing else needs it: %s delete pvc %s --namespace %s\n",
+			c.Kubectl, erased.OwnClaim, c.Namespace)
 	}
 	return b.String()
 }
