@@ -256,7 +256,7 @@ func TestBadValuesAreRefused(t *testing.T) {
 	for _, names := range [][2]string{{"", ""}, {"1st", ""}, {"a\nb", ""}, {strings.Repeat("a", 53), ""}, {"a", "Lab"}} {
 		r := fromFile("testdata/values/run.yaml")
 		r.Name, r.Namespace = names[0], names[1]
-		if _, err := r.Render(); !usage.Is(err) || !strings.Contains(err.Error(), "cannot name a") {
+		if _, err := r.Render(); !usage.Is(err) || !strings.Contains(err.Error(), "is not a valid") {
 			t.Errorf("%q: %v", names, err)
 		}
 	}

@@ -166,7 +166,7 @@ func problems(e *jsonschema.ValidationError, schema *jsonschema.Schema) (lines [
 		}
 		return lines
 	case *kind.Required:
-		return []string{fmt.Sprintf("value %s: must not be null; set it or leave it out", key(k.Missing[0]))}
+		return []string{fmt.Sprintf("value %s: must not be null; set it or omit it", key(k.Missing[0]))}
 	case *kind.Pattern:
 		return []string{fmt.Sprintf("value %s: %.80q is not valid; expected %s", key(), k.Got, expected(schema, e.InstanceLocation, k.Want))}
 	}
@@ -187,7 +187,7 @@ func expected(schema *jsonschema.Schema, location []string, pattern string) stri
 		}
 	}
 	if schema.Description == "" {
-		return "a match of " + pattern
+		return "a value matching " + pattern
 	}
 	return schema.Description
 }

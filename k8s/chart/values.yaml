@@ -1,11 +1,11 @@
 # What the release is:
-#   run      one long run on several pods (an Indexed Job), which outlives any of them
-#   sweep    many runs, shared out among pods (an Indexed Job); the part that finishes last merges the results
+#   run      one long run on several pods (an Indexed Job), which survives the loss of any of them
+#   sweep    many runs, divided among pods (an Indexed Job); the part that finishes last merges the results
 #   cluster  a standing cluster (a StatefulSet) that takes jobs from "simnode submit"
 shape: run
 
-# An image whose entry point is simnode, or your own model's program; "simnode k8s image" makes one.
-# The default is its default tag, for an image that was imported on the nodes.
+# An image whose entry point is simnode, or your own model's program; "simnode k8s image" builds one.
+# The default is that command's default tag, for an image that was imported on the nodes.
 image: localhost/simnode:dev
 imagePullPolicy: IfNotPresent
 # Secrets with credentials for the registry, such as [{name: registry}].
@@ -13,11 +13,11 @@ imagePullSecrets: []
 
 # Number of pods of a run or a cluster.
 ranks: 3
-# Threads of a rank, or runs at once in a part of a sweep. 0 is the pod's number of CPUs.
+# Threads per rank, or parallel runs per part of a sweep. 0 means the pod's number of CPUs.
 workers: 0
 # Regions of a run, or of each run of a sweep. 0 lets simnode choose.
 regions: 0
-# Time for a final checkpoint when a pod is told to end. Kubernetes waits 15 seconds longer before it kills the pod.
+# Time for a final checkpoint when a pod is asked to stop. Kubernetes waits 15 seconds longer before it kills the pod.
 graceSeconds: 30
 
 # What a run or a sweep simulates. Set one of builtin, text, packed and location.
@@ -28,11 +28,11 @@ scenario:
   text: ""
   # The tables that text reads, by the path that it uses: --set-file 'scenario.files.data/roads\.csv=data/roads.csv'
   files: {}
-  # What "simnode k8s pack" writes, in base64. Like text and files it goes into a ConfigMap, and twice into Helm's
-  # record of the release. Each holds 1 MiB, so use location for more than about 400 KiB.
+  # The output of "simnode k8s pack", in base64. Like text and files it goes into a ConfigMap, and twice into Helm's
+  # record of the release. Each is limited to 1 MiB, so use location for more than about 400 KiB.
   packed: ""
   # Where the pods find a scenario of any size: a path below the root of the store, an absolute path in the pod,
-  # or a URL. In an object store it must be a packed one.
+  # or a URL. In an object store the scenario must be packed.
   location: ""
   # File name of text or packed in the pod, without extension; it appears in the results.
   name: scenario
@@ -41,13 +41,13 @@ scenario:
   end: ""
   set: []
 
-# For shape run; like the flags of "simnode run". Empty or 0 is the flag's default.
+# For shape run; like the flags of "simnode run". Empty or 0 means the flag's default.
 run:
   pace: ""
   record: ""
   balance: ""
   sync: ""
-  # Settings of the run as texts, by the names of their flags, such as {sync: conservative}. If a setting also has a key
+  # Settings of the run as strings, keyed by flag name, such as {sync: conservative}. If a setting also has a key
   # of its own, that key takes precedence.
   settings: {}
   checkpointEvery: ""
@@ -55,14 +55,14 @@ run:
   mtbf: ""
   keep: 0
   keepEvery: 0
-  # Like --rank-wait of "simnode node": after this time (2m) the run starts with the ranks that came. "all" is no limit.
+  # Like --rank-wait of "simnode node": after this time (2m) the run starts with the ranks present. "all" means no limit.
   rankWait: ""
 
 # For shape sweep.
 sweep:
-  # Number of shares that the runs are divided into: the completions of the Job.
+  # Number of parts that the runs are divided into: the completions of the Job.
   parts: 4
-  # Number of parts that run at once; 0 is all. It can be changed while the sweep runs.
+  # Number of parts that run at once; 0 means all. It can be changed while the sweep runs.
   parallelism: 0
   # Like the flags --replications, --vary and --yes of "simnode sweep".
   replications: 0
@@ -71,58 +71,58 @@ sweep:
 
 # For shape cluster.
 cluster:
-  # Number of nodes that found the cluster, and that a job waits for unless it says otherwise. 0 is ranks.
+  # Number of nodes that form the initial cluster, and that a job waits for by default. 0 means the value of ranks.
   expect: 0
-  # The claim of each node, for its log, checkpoints and results. An empty class is the default one.
+  # The claim of each node, for its log, checkpoints and results. An empty storageClass means the default class.
   size: 10Gi
   storageClass: ""
-  # Make a claim for a store, and copy checkpoints to it. Setting storage.existingClaim or storage.url also copies them.
+  # Create a claim for a store, and copy checkpoints to it. Setting storage.existingClaim or storage.url also copies them.
   archive: false
-  # Type of the Service RELEASE-api, which leads clients to a node that is ready.
+  # Type of the Service RELEASE-api, which routes clients to a node that is ready.
   serviceType: ClusterIP
 
 # For shapes run and sweep.
 job:
-  # Create the Job suspended, or suspend it. A run takes a checkpoint, and goes on from there when resumed.
+  # Create the Job suspended, or suspend it. A run takes a checkpoint, and continues from there when resumed.
   suspend: false
-  # How often one rank or part may crash or be killed for memory before the Job fails; evictions do not count.
+  # How often one rank or part may crash or be killed for lack of memory before the Job fails; evictions do not count.
   backoffLimitPerIndex: 4
-  # Time after which the Job is failed, and after which a finished Job is deleted. null is never.
+  # Time after which the Job is marked as failed, and after which a finished Job is deleted. null means never.
   activeDeadlineSeconds: null
   ttlSecondsAfterFinished: null
 
-# The store holds PATH/checkpoints and PATH/results. Without existingClaim and url, the chart makes the claim
+# The store contains PATH/checkpoints and PATH/results. Without existingClaim and url, the chart creates the claim
 # RELEASE-store, which "helm uninstall" keeps.
 storage:
-  # PATH; empty is the name of the release. A new release with the same store and path goes on with the same run.
+  # PATH; empty means the release name. A new release with the same store and path continues the same run.
   path: ""
-  # A claim that all pods can write at once.
+  # A claim that all pods can write to at the same time.
   existingClaim: ""
-  # An object store: s3://BUCKET/PREFIX?region=REGION, with &endpoint=URL for others than Amazon's;
+  # An object store: s3://BUCKET/PREFIX?region=REGION, with &endpoint=URL for providers other than Amazon;
   # gs://BUCKET/PREFIX; or azblob://CONTAINER/PREFIX?storage_account=ACCOUNT.
   url: ""
   # A Secret whose keys become environment variables: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,
   # GOOGLE_APPLICATION_CREDENTIALS_JSON, or AZURE_STORAGE_CONNECTION_STRING.
   credentialsSecret: ""
-  # The claim that the chart makes. ReadWriteOnce will do if all pods are on one node. Once the claim exists, its size can
-  # only grow, and the others cannot change.
+  # The claim that the chart creates. ReadWriteOnce is enough if all pods are on one node. Once the claim exists, its size can
+  # only grow, and its other settings cannot change.
   size: 10Gi
   storageClass: ""
   accessMode: ReadWriteMany
 
 # Mutual TLS between the ranks of a run or a cluster, encrypted gossip, and credentials for the API.
 security:
-  # With false, anyone who can reach the pods is trusted.
+  # If false, anyone who can reach the pods is trusted.
   enabled: true
   # A Secret with the keys ca.crt, tls.crt, tls.key, gossip.key and tokens. The certificate must allow server and
   # client authentication and list RELEASE-0, RELEASE-1 ... as DNS names, and 127.0.0.1 for "kubectl exec".
-  # If empty, the chart makes the Secret RELEASE, with a certificate for 820 days and at least 64 ranks; docs/operator/kubernetes.md
-  # says how to renew it.
-  # "helm upgrade" keeps it. "helm template" and "simnode k8s render" make new keys each time, which Kubernetes
-  # refuses to put in place of those in use: to apply such output again, set this to RELEASE.
+  # If empty, the chart creates the Secret RELEASE, with a certificate for 820 days and at least 64 ranks;
+  # docs/operator/kubernetes.md explains how to renew it.
+  # "helm upgrade" keeps it. "helm template" and "simnode k8s render" generate new keys each time, and Kubernetes
+  # refuses to replace the keys in use: to apply such output again, set this to RELEASE.
   # The certificate is valid from the time of rendering, so that machine's clock must not be ahead of the cluster's.
   existingSecret: ""
-  # More DNS names for the certificate that the chart makes, such as that of a load balancer.
+  # Additional DNS names for the certificate that the chart creates, such as that of a load balancer.
   extraNames: []
 
 # Let a drain evict only one rank of a run or a cluster at a time.
@@ -135,11 +135,11 @@ networkPolicy:
   # Who else may reach the API, as peers of a NetworkPolicy. The default is all pods of the namespace.
   apiFrom:
     - podSelector: {}
-  # Who may reach the port for health and metrics. Empty is everyone.
+  # Who may reach the port for health and metrics. Empty means everyone.
   metricsFrom: []
 
-# For shapes run and cluster. The rules and the dashboard cover all releases, so one release should install them, and a
-# lasting one: those of "simnode k8s run" go with its Job.
+# For shapes run and cluster. The rules and the dashboard cover all releases, so install them with a single,
+# long-lived release: those installed by "simnode k8s run" are deleted with its Job.
 monitoring:
   # These two need the Prometheus Operator.
   podMonitor: false
@@ -151,7 +151,7 @@ monitoring:
   # Labels by which your Prometheus selects monitors and rules, such as {release: prometheus}.
   labels: {}
 
-# Resources of each pod. simnode fits its threads and its heap to the limits; without a CPU limit or workers,
+# Resources of each pod. simnode adapts its thread count and heap size to the limits; without a CPU limit or workers,
 # each pod uses all CPUs of its node.
 resources:
   requests:
@@ -172,7 +172,7 @@ topologySpreadConstraints:
     maxSkew: 1
     whenUnsatisfiable: ScheduleAnyway
 
-# The pods never call Kubernetes and mount no token for it. An account can lend them a cloud role for storage.url.
+# The pods never call Kubernetes and mount no token for it. An account can grant them a cloud role for storage.url.
 serviceAccountName: ""
 # These meet the Pod Security Standard "restricted". Where the platform assigns the IDs, set them to null.
 podSecurityContext:
@@ -193,7 +193,7 @@ securityContext:
 labels: {}
 podLabels: {}
 podAnnotations: {}
-# More for the container. Any setting of a node has a variable, such as {name: SIMNODE_LOG_FORMAT, value: json}.
+# Extras for the container. Every node setting has a variable, such as {name: SIMNODE_LOG_FORMAT, value: json}.
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []

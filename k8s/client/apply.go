@@ -137,7 +137,7 @@ func (c *Client) launch(ctx context.Context, job *batchv1.Job, others []unstruct
 	ctx = context.WithoutCancel(ctx)
 	for _, o := range present {
 		if err := c.replace(ctx, o); err != nil {
-			c.notify(fmt.Sprintf("warning: %s %s is as an earlier release left it: %v", o.GetKind(), o.GetName(), err))
+			c.notify(fmt.Sprintf("warning: %s %s from an earlier release could not be updated: %v", o.GetKind(), o.GetName(), err))
 		}
 	}
 	c.own(ctx, &created, others)
@@ -157,7 +157,7 @@ func identify(o unstructured.Unstructured) (*batchv1.Job, error) {
 		err = runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(o.Object, job, true)
 	}
 	if err != nil {
-		return nil, usage.Errorf("the values do not make a valid Job: %w", err)
+		return nil, usage.Errorf("the values do not produce a valid Job: %w", err)
 	}
 	return job, nil
 }
@@ -191,9 +191,11 @@ func (c *Client) attach(ctx context.Context, old, job *batchv1.Job, others []uns
 	case old.DeletionTimestamp != nil:
 		return 0, usage.Errorf("job %s is being deleted: try again when k8s status no longer lists it", job.Name)
 	case identity == "":
-		return 0, usage.Errorf("job %s in namespace %s (%s) was not started by k8s run: see it with k8s status and k8s results, or choose another --name", job.Name, c.Namespace, state)
+		return 0, usage.Errorf("job %s in namespace %s (%s) was not started by k8s run: inspect it with k8s status and k8s results, "+
+			"or choose another --name", job.Name, c.Namespace, state)
 	case identity != job.Annotations[identityAnnotation]:
-		return 0, usage.Errorf("job %s in namespace %s (%s) has another scenario or other settings, and a job cannot be changed: "+
+		return 0, usage.Errorf("job %s in namespace %s (%s) has a different scenario or different settings, "+
+			"and a job cannot be changed: "+
 			"choose another --name, or remove it with k8s stop %[1]s --delete -n %[2]s", job.Name, c.Namespace, state)
 	}
 	if err := c.updateClaim(ctx, others); err != nil {

@@ -147,7 +147,7 @@ func TestOnlyOneOfTwoCreatesTheJob(t *testing.T) {
 				winner = 1
 			}
 			if loser := 1 - winner; ranks == 5 {
-				wantRefusal(t, errs[loser], "other settings")
+				wantRefusal(t, errs[loser], "different settings")
 			} else if outcomes[loser] != Attached || errs[loser] != nil {
 				t.Errorf("turn %d: outcomes %v, errors %v", turn, outcomes, errs)
 			}
@@ -185,7 +185,7 @@ func TestStorageValuesAreAppliedOrRefused(t *testing.T) {
 		s.locked(func() { clear(s.refuses) })
 
 		s.start(outcome, "storage.size=1Ti")
-		s.awaitLine("claim town-store grows to 1Ti")
+		s.awaitLine("expanding claim town-store to 1Ti")
 		if got := k8s.Get(s.objects[claim], "spec.resources.requests.storage"); got != "1Ti" {
 			t.Errorf("the claim has %v", got)
 		}

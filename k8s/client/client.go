@@ -92,7 +92,8 @@ func Open(o Options) (*Client, error) {
 	chosen := clientcmd.NewNonInteractiveClientConfig(*merged, o.Context, overrides, rules)
 	config, err := chosen.ClientConfig()
 	if clientcmd.IsEmptyConfig(err) || err == nil && config.Host == "" {
-		return nil, usage.Errorf("no Kubernetes cluster is chosen in %s: pass --kubeconfig or --context, or set KUBECONFIG", strings.Join(rules.GetLoadingPrecedence(), ", "))
+		return nil, usage.Errorf("no Kubernetes cluster is selected in %s: pass --kubeconfig or --context, or set KUBECONFIG",
+			strings.Join(rules.GetLoadingPrecedence(), ", "))
 	}
 	c := &Client{notify: o.Notify, poll: 500 * time.Millisecond, outageTimeout: 2 * time.Minute, requestTimeout: 30 * time.Second, silence: 5 * time.Second}
 	if c.notify == nil {
@@ -160,7 +161,7 @@ func (c *Client) do(ctx context.Context, r *rest.Request, body, answer any) erro
 	}
 	if data, _ := result.Raw(); answer != nil {
 		if err := json.Unmarshal(data, answer); err != nil {
-			return &UnreachableError{c.config.Host, fmt.Errorf("the answer is not from Kubernetes: %w", err)}
+			return &UnreachableError{c.config.Host, fmt.Errorf("the response is not from Kubernetes: %w", err)}
 		}
 	}
 	return nil
@@ -212,7 +213,7 @@ func (c *Client) await(ctx context.Context, look func() (done bool, err error)) 
 		done, err := look()
 		outage := ""
 		if errors.As(err, new(*UnreachableError)) {
-			outage = "the API server does not answer"
+			outage = "the API server is not responding"
 		} else if errors.As(err, new(*loginError)) {
 			outage = "the login cannot be renewed"
 		}
@@ -224,7 +225,7 @@ func (c *Client) await(ctx context.Context, look func() (done bool, err error)) 
 			lost = time.Time{}
 		case lost.IsZero():
 			lost = began
-			c.notify(fmt.Sprintf("%s; trying again for %v", outage, c.outageTimeout))
+			c.notify(fmt.Sprintf("%s; retrying for %v", outage, c.outageTimeout))
 		case time.Since(lost) > c.outageTimeout:
 			return err
 		}

@@ -50,7 +50,7 @@ func TestApplyAgain(t *testing.T) {
 	s.forget()
 	s.start(Attached)
 	_, err := s.Apply(t.Context(), s.release("scenario.seed=2"), nil, true)
-	wantRefusal(t, err, "other settings")
+	wantRefusal(t, err, "different settings")
 	_, err = s.Apply(t.Context(), s.release("tolerations=[{kee: x}]"), nil, true)
 	wantRefusal(t, err, "tolerations[0].kee")
 	s.wrote()
@@ -89,7 +89,7 @@ func TestKueueDecidesOnSuspension(t *testing.T) {
 func TestRefusedReleaseLeavesNothing(t *testing.T) {
 	for want, prepare := range map[string]func(*server){
 		"belongs to something else": func(s *server) { s.set("services/town", "metadata.name", "town") },
-		"not one of simnode's":      func(s *server) { s.set("jobs/town", "metadata.name", "town") },
+		"not a simnode job":         func(s *server) { s.set("jobs/town", "metadata.name", "town") },
 		"not started by k8s run":    func(s *server) { s.set("jobs/town", "metadata.labels", object{nameLabel: "simnode"}) },
 		"administrator":             func(s *server) { s.refuses["POST jobs"] = http.StatusForbidden },
 		"log in again":              func(s *server) { s.refuses["GET jobs/town"] = http.StatusUnauthorized },
@@ -143,10 +143,10 @@ func TestFollow(t *testing.T) {
 	s.set("events/e", "message", "no storage class")
 	s.set("events/e", "reason", "FailedBinding")
 	wait := s.follow(t.Context())
-	s.awaitLine("rank 0 waits: Unschedulable: no room")
+	s.awaitLine("rank 0 is waiting: Unschedulable: no room")
 	s.awaitLine("claim town-store is not bound to a volume: FailedBinding: no storage class")
 	s.setPod(pod("a", 0, "n1", process("waiting", object{"reason": "ErrImagePull"})))
-	s.awaitLine("rank 0 waits: ErrImagePull")
+	s.awaitLine("rank 0 is waiting: ErrImagePull")
 	s.setPod(pod("a", 0, "n1", process("running", object{})))
 	s.awaitLine("42 %  10h of 1d")
 
@@ -154,13 +154,13 @@ func TestFollow(t *testing.T) {
 	s.awaitLine("rank 1 ended with exit code 75: saved")
 
 	s.locked(func() { s.refuses["GET jobs/town"] = http.StatusServiceUnavailable })
-	s.awaitLine("the API server does not answer; trying again for 2m0s")
+	s.awaitLine("the API server is not responding; retrying for 2m0s")
 	s.end("Failed", "Container simnode for pod team/c failed with exit code 2 matching FailJob rule at index 2")
 	s.locked(func() { clear(s.refuses) })
 	if j, err := wait(); err != nil || j.State != Failed || j.ExitCode != 2 {
 		t.Fatalf("%+v, %v", j, err)
 	}
-	runs := slices.DeleteFunc(slices.Clone(s.said), func(line string) bool { return line != "rank 0 runs in pod a on n1" })
+	runs := slices.DeleteFunc(slices.Clone(s.said), func(line string) bool { return line != "rank 0 is running in pod a on n1" })
 	if all := strings.Join(s.said, "\n"); len(runs) != 1 || strings.Contains(all, "time=") || strings.Contains(all, "scenario") {
 		t.Errorf("said:\n%s", all)
 	}
@@ -179,7 +179,7 @@ func TestFollowEndsEarly(t *testing.T) {
 		s.setPod(pod("a", 0, "n1", process("running", object{})))
 		ctx, cancel := context.WithCancel(t.Context())
 		wait := s.follow(ctx)
-		s.awaitLine("rank 0 runs in pod a on n1")
+		s.awaitLine("rank 0 is running in pod a on n1")
 		s.locked(func() { event(s, cancel) })
 		if _, err := wait(); err == nil || !strings.Contains(err.Error(), want) || usage.Is(err) {
 			t.Errorf("%s: %v", want, err)

@@ -51,9 +51,9 @@ func (o *once) pod(who string, p Pod) {
 	case p.Lost:
 		o.say(p.uid+"lost", fmt.Sprintf("%s is lost in pod %s on %s", who, p.Name, p.Node))
 	case p.State == Waiting && why != "" && p.Reason != "ContainerCreating":
-		o.obstacle(who+" waits: ", p.Why())
+		o.obstacle(who+" is waiting: ", p.Why())
 	case p.State == Running:
-		o.say(key, fmt.Sprintf("%s runs in pod %s on %s", who, p.Name, p.Node))
+		o.say(key, fmt.Sprintf("%s is running in pod %s on %s", who, p.Name, p.Node))
 	case p.State == Failed && p.ExitCode != nil:
 		o.say(key, fmt.Sprintf("%s ended with exit code %d%s", who, *p.ExitCode, why))
 	case p.State == Failed:

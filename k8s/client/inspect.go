@@ -58,11 +58,11 @@ func (c *Client) Inspect(ctx context.Context, j *Job) error {
 			j.Messages = []string{earlierResults + s.Last.Reason}
 		}
 	case len(names) > 0:
-		j.State, j.Messages = Running, []string{"job " + strings.Join(names, ", ") + " uses the place"}
+		j.State, j.Messages = Running, []string{"job " + strings.Join(names, ", ") + " is using this path"}
 	case s.State == Partial:
 		j.State = Failed
 		j.ExitCode = codeInterrupted
-		j.Reason = "it was ended early, and has the results so far"
+		j.Reason = "it was stopped early and has partial results"
 	case s.State == Failed:
 		j.ExitCode, j.Reason = cmp.Or(s.Last.ExitCode, codeFailed), s.Last.Reason
 	}
@@ -87,7 +87,7 @@ func (c *Client) usersDuring(ctx context.Context, read func() error) (map[string
 }
 
 func nothingAt(p place) error {
-	return usage.Errorf("nothing of simnode's is stored at %s: k8s list shows the places, and --path chooses one", p)
+	return usage.Errorf("no simnode data is stored at %s: k8s list shows the paths, and --path selects one", p)
 }
 
 // unexplained reports whether a job has failed, and either its pods do not say why or its results
@@ -108,10 +108,10 @@ func (c *Client) consult(ctx context.Context, j *Job) {
 	defer cancel()
 	err := c.ask(limited, j.place, &j.Stored, "show", j.place.where())
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("no answer within %v", consultTimeout)
+		err = fmt.Errorf("no response within %v", consultTimeout)
 	}
 	if err != nil && ctx.Err() == nil {
-		c.notify(fmt.Sprintf("cannot look into the store of job %s: %v", j.Name, err))
+		c.notify(fmt.Sprintf("cannot read the store of job %s: %v", j.Name, err))
 	}
 	s := j.Stored
 	if err != nil || s == nil {
@@ -309,5 +309,5 @@ func (c *Client) checkUnused(ctx context.Context, p place) error {
 	if i := slices.IndexFunc(users, func(u user) bool { return u.lostNode != "" }); i >= 0 {
 		return fmt.Errorf("%s; %s", text, c.lostMessage(users[i].lostNode))
 	}
-	return fmt.Errorf("%s: wait until its pods have ended, or end them with k8s stop", text)
+	return fmt.Errorf("%s: wait until its pods have ended, or stop them with k8s stop", text)
 }

@@ -90,7 +90,7 @@ func TestClaimLeadsToTheWorkOfAJobThatIsGone(t *testing.T) {
 	s.set("persistentvolumeclaims/pending", "status.phase", "Pending")
 	for assignment, want := range map[string]string{
 		"storage.existingClaim=none": "--claim", "storage.existingClaim=pending": "not bound", "storage.path=../x": "storage.path",
-		"storage.path=other": "nothing of simnode's is stored at other in claim town-store",
+		"storage.path=other": "no simnode data is stored at other in claim town-store",
 	} {
 		j, err := s.Locate(t.Context(), "town", accessWith(assignment))
 		if err == nil {
@@ -119,7 +119,7 @@ func TestFollowAsksTheStoreAboutAJobThatIsGone(t *testing.T) {
 		s := startStored(t, c.files)
 		s.setPod(pod("a", 0, "n1", process("running", object{})))
 		wait := s.follow(t.Context())
-		s.awaitLine("rank 0 runs in pod a on n1")
+		s.awaitLine("rank 0 is running in pod a on n1")
 		s.loseJob()
 		j, err := wait()
 		got := fmt.Sprint(err)
@@ -215,7 +215,8 @@ func TestReasonOfAFailureComesFromPodsOrTheStore(t *testing.T) {
 	}
 	s.forget()
 	s.setPod(pod("b", 1, "n1", process("terminated", object{"exitCode": 137, "reason": "OOMKilled", "message": "out of memory"})))
-	if j := s.inspected(accessWith()); j.Reason != "rank 1 ended too often, last with exit code 137: OOMKilled: out of memory" {
+	const reason = "rank 1 failed too often, most recently with exit code 137: OOMKilled: out of memory"
+	if j := s.inspected(accessWith()); j.Reason != reason {
 		t.Errorf("%+v", j)
 	}
 	s.wrote()
@@ -249,7 +250,7 @@ func TestEraseRefusesAPlaceInUse(t *testing.T) {
 	wantFiles(t, s.store, "town")
 	erase("town", false, "[jobs/town")
 	wantFiles(t, s.store)
-	erase("town", false, "nothing of simnode's")
+	erase("town", false, "no simnode data")
 }
 
 func TestTransferPodWaitsForNothingOfTheJob(t *testing.T) {
@@ -279,7 +280,7 @@ func TestStatusNeedsNoRightToStartPods(t *testing.T) {
 	s := startStored(t, nil)
 	s.end("Failed", "too often")
 	s.refuses["POST pods"] = http.StatusForbidden
-	if j := s.inspected(accessWith()); j.State != Failed || !strings.Contains(fmt.Sprint(s.said), "cannot look into the store") {
+	if j := s.inspected(accessWith()); j.State != Failed || !strings.Contains(fmt.Sprint(s.said), "cannot read the store") {
 		t.Errorf("%+v; said %q", j, s.said)
 	}
 }
@@ -289,7 +290,7 @@ func TestImageOfAnEarlierReleaseIsNamed(t *testing.T) {
 	s.sends = []byte("Copy files from and to a store, inside a pod\n")
 	s.end("Complete", "")
 	_, err := s.Survey(t.Context(), accessWith())
-	wantRefusal(t, err, "image old:1 is of another version")
+	wantRefusal(t, err, "image old:1 contains another version")
 	_, err = s.Erase(t.Context(), s.inspected(accessWith()), false)
 	wantRefusal(t, err, "--image")
 	if j := s.inspected(accessWith()); j.Gone || j.State != Done {

@@ -49,7 +49,7 @@ func (t wireTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err != nil { // a stream
 		return t.next.RoundTrip(r)
 	}
-	ctx, cancel := context.WithTimeoutCause(r.Context(), timeout, fmt.Errorf("no answer within %v", timeout))
+	ctx, cancel := context.WithTimeoutCause(r.Context(), timeout, fmt.Errorf("no response within %v", timeout))
 	response, err := t.next.RoundTrip(r.WithContext(ctx))
 	if err != nil {
 		if ctx.Err() != nil {

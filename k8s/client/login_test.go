@@ -109,7 +109,8 @@ func TestRequestsTimeOut(t *testing.T) {
 	s := newServer(t)
 	s.requestTimeout = 10 * time.Millisecond
 	s.before = func(_ http.ResponseWriter, r *http.Request, _ string) bool { <-r.Context().Done(); return true }
-	if err := s.get(t.Context(), jobs(), "town", nil); !errors.As(err, new(*UnreachableError)) || !strings.Contains(err.Error(), "no answer within 10ms") {
+	if err := s.get(t.Context(), jobs(), "town", nil); !errors.As(err, new(*UnreachableError)) ||
+		!strings.Contains(err.Error(), "no response within 10ms") {
 		t.Error(err)
 	}
 }

@@ -177,7 +177,7 @@ func (r *rankLog) followPod(ctx context.Context, log *podLog) error {
 				return nil
 			}
 		case err != nil && !apierrors.IsNotFound(err):
-			r.notified.say(log.pod.uid, fmt.Sprintf("the log of pod %s cannot be read; trying again: %s", log.pod.Name, logTrouble(err)))
+			r.notified.say(log.pod.uid, fmt.Sprintf("the log of pod %s cannot be read; retrying: %s", log.pod.Name, logTrouble(err)))
 		}
 		if !news || !ended {
 			_ = wait.Sleep(ctx, r.poll) // await sees the end of ctx
@@ -220,7 +220,7 @@ func (r *rankLog) readWatched(ctx context.Context, log *podLog, follow bool) err
 	})()
 	err := r.readLog(reading, log, follow)
 	if err != nil && log.printErr == nil && reading.Err() != nil {
-		return errors.New("its machine does not answer")
+		return errors.New("its machine is not responding")
 	}
 	return err
 }

@@ -151,7 +151,8 @@ func TestLogsWaitForAKubeletThatIsAway(t *testing.T) {
 		fmt.Fprint(w, text)
 	})
 	lines, err := s.followLog()
-	if err != nil || !slices.Equal(lines, []string{"back"}) || len(s.said) != 1 || !strings.Contains(s.said[0], "the log of pod a cannot be read; trying again") {
+	if err != nil || !slices.Equal(lines, []string{"back"}) || len(s.said) != 1 ||
+		!strings.Contains(s.said[0], "the log of pod a cannot be read; retrying") {
 		t.Errorf("%q, %v; said %q", lines, err, s.said)
 	}
 }

@@ -43,7 +43,7 @@ func (j *Job) nodesOf(match func(Pod) bool) (nodes []string) {
 func (j *Job) lostNodes() []string { return j.nodesOf(func(p Pod) bool { return p.Lost }) }
 
 func (c *Client) lostMessage(node string) string {
-	return fmt.Sprintf("node %s does not answer, so Kubernetes can neither end nor replace its pods. If the machine is off, "+
+	return fmt.Sprintf("node %s is not responding, so Kubernetes can neither stop nor replace its pods. If the machine is off, "+
 		"you or an administrator can release them with: %s taint node %s node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
 		node, cmp.Or(c.Kubectl, "kubectl"), usage.Quote(node))
 }

@@ -102,7 +102,7 @@ func (c *Client) awaitEarlier(ctx context.Context, job, what string, gone func()
 			return done, err
 		}
 		if _, err := c.job(ctx, job); err == nil {
-			return false, fmt.Errorf("job %s was started by someone else meanwhile: try again", job)
+			return false, fmt.Errorf("job %s was started by someone else in the meantime: try again", job)
 		} else if !errors.As(err, new(*NotFoundError)) {
 			return false, err
 		}
@@ -180,7 +180,7 @@ func (c *Client) setOwners(ctx context.Context, r resource, name string, owners 
 func (c *Client) claimGrowth(ctx context.Context, o unstructured.Unstructured) (grow bool, err error) {
 	var old, now corev1.PersistentVolumeClaim
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &now); err != nil {
-		return false, usage.Errorf("the values do not make a valid claim: %w", err)
+		return false, usage.Errorf("the values do not produce a valid claim: %w", err)
 	}
 	if err := c.get(ctx, claims(), o.GetName(), &old); apierrors.IsNotFound(err) {
 		return false, nil
@@ -213,7 +213,8 @@ func (c *Client) claimGrowth(ctx context.Context, o unstructured.Unstructured) (
 	}
 	advice := "use it as it is with --claim " + old.Name + ", or choose another --name"
 	if old.Status.Phase == corev1.ClaimPending {
-		advice = fmt.Sprintf("it has no volume yet, so remove its job with k8s stop %s --delete -n %s, and then it with kubectl delete pvc %s -n %[2]s",
+		advice = fmt.Sprintf("it has no volume yet, so remove its job with k8s stop %s --delete -n %s, "+
+			"and then the claim with kubectl delete pvc %s -n %[2]s",
 			old.Labels[instanceLabel], c.Namespace, old.Name)
 	}
 	return false, usage.Errorf("claim %s exists with %s, and a claim can only grow: %s", old.Name, strings.Join(differences, ", and "), advice)
@@ -236,7 +237,7 @@ func (c *Client) updateClaim(ctx context.Context, objects []unstructured.Unstruc
 		why, _, _ := strings.Cut(refusal.Error(), "\n") // a listing of the whole claim may follow
 		return usage.Errorf("claim %s cannot grow to storage.size %v (%s): use it as it is with --claim %[1]s, or choose another --name", o.GetName(), size, why)
 	} else if err == nil {
-		c.notify(fmt.Sprintf("claim %s grows to %v", o.GetName(), size))
+		c.notify(fmt.Sprintf("expanding claim %s to %v", o.GetName(), size))
 	}
 	return err
 }

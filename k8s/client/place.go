@@ -161,13 +161,13 @@ func (c *Client) valuesOfClaim(ctx context.Context, name string) (map[string]any
 	var claim corev1.PersistentVolumeClaim
 	switch err := c.get(ctx, claims(), name, &claim); {
 	case apierrors.IsNotFound(err):
-		return nil, usage.Errorf("%w in namespace %s: name the store with --claim or --store", err, c.Namespace)
+		return nil, usage.Errorf("%w in namespace %s: specify the store with --claim or --store", err, c.Namespace)
 	case err != nil:
 		return nil, err
 	case claim.DeletionTimestamp != nil:
 		return nil, usage.Errorf("claim %s is being deleted, and no pod can use it", name)
 	case claim.Status.Phase != corev1.ClaimBound:
-		return nil, usage.Errorf("claim %s is not bound to a volume, so it holds nothing", name)
+		return nil, usage.Errorf("claim %s is not bound to a volume, so it is empty", name)
 	case claim.Annotations[valuesAnnotation] == "":
 		return nil, nil
 	}

@@ -96,7 +96,7 @@ func (c *Client) checkRights(ctx context.Context, objects []unstructured.Unstruc
 	if missing == nil {
 		return nil
 	}
-	return usage.Errorf("the run needs rights in namespace %s that you lack:\n%s"+
+	return usage.Errorf("the run needs permissions in namespace %s that you lack:\n%s"+
 		"ask the cluster's administrator for the Role that k8s role prints, or choose another --namespace", c.Namespace, strings.Join(missing, ""))
 }
 

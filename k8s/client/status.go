@@ -182,7 +182,7 @@ func (j *Job) reasonOfPods() string {
 	}
 	for _, p := range slices.Backward(j.Pods) {
 		if p.State == Failed && p.ExitCode != nil && *p.ExitCode != codeStopped && strconv.Itoa(p.Rank) == index && p.Why() != "" {
-			return fmt.Sprintf("%s %d ended too often, last with exit code %d: %s", j.Unit(), p.Rank, *p.ExitCode, p.Why())
+			return fmt.Sprintf("%s %d failed too often, most recently with exit code %d: %s", j.Unit(), p.Rank, *p.ExitCode, p.Why())
 		}
 	}
 	return ""
@@ -200,7 +200,7 @@ func (c *Client) job(ctx context.Context, name string) (*batchv1.Job, error) {
 	case err != nil:
 		return nil, err
 	case object.Labels[nameLabel] != "simnode":
-		return nil, usage.Errorf("job %s in namespace %s is not one of simnode's: check the name and --namespace", name, c.Namespace)
+		return nil, usage.Errorf("job %s in namespace %s is not a simnode job: check the name and --namespace", name, c.Namespace)
 	}
 	return object, nil
 }
@@ -210,7 +210,7 @@ type NotFoundError struct{ Name, Namespace string }
 
 func (e *NotFoundError) Error() string {
 	return fmt.Sprintf("no job %s in namespace %s: k8s status lists the jobs, and --namespace chooses another namespace; "+
-		"for the work of a job that is gone, name its store with --claim or --store", e.Name, e.Namespace)
+		"for the data of a deleted job, specify its store with --claim or --store", e.Name, e.Namespace)
 }
 
 // podsOf returns a selector for the pods of a Job. It excludes those of an earlier Job with the

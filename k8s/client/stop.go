@@ -22,7 +22,8 @@ func (c *Client) Stop(ctx context.Context, name string) (State, error) {
 	case j.State == Done || j.State == Failed:
 		return j.State, nil
 	case j.object.Labels[queueLabel] != "":
-		return "", usage.Errorf("job %s is in a Kueue queue, which would start it again at once: deactivate its Workload, or use --delete", name)
+		return "", usage.Errorf("job %s is in a Kueue queue, which would restart it immediately: deactivate its Workload, "+
+			"or use --delete", name)
 	}
 	if err := c.patchJob(ctx, name, map[string]any{"suspend": true}); err != nil {
 		return "", err

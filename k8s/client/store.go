@@ -42,7 +42,7 @@ func splitPlace(where string) (parent, name, query string) {
 func openParent(ctx context.Context, where string) (a *archive.Archive, name string, err error) {
 	parent, name, query := splitPlace(where)
 	if parent == "" || name == "" {
-		return nil, "", usage.Errorf("%q is not a place in a store: expected a path or URL such as /store/NAME/results", where)
+		return nil, "", usage.Errorf("%q is not a location in a store: expected a path or URL such as /store/NAME/results", where)
 	}
 	a, err = archive.Open(ctx, parent+query)
 	return a, name, err

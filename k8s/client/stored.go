@@ -318,7 +318,7 @@ func ErasePlace(ctx context.Context, where string) (*Stored, error) {
 	slices.SortStableFunc(c.own, func(a, b string) int { return order(a) - order(b) })
 	for _, key := range c.own {
 		if err := c.Delete(ctx, key); err != nil {
-			return nil, fmt.Errorf("%w; the place is partly removed, and the same command removes the rest", err)
+			return nil, fmt.Errorf("%w; the data was only partly deleted; repeat the command to delete the rest", err)
 		}
 	}
 	c.RemoveEmptyDirs(ctx, c.dirs)

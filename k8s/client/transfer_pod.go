@@ -59,7 +59,8 @@ func (t transfer) ask(ctx context.Context, answer any, args ...string) error {
 		return err
 	}
 	if json.Unmarshal(out.Bytes(), answer) != nil { // a program that lacks the command prints its help
-		return usage.Errorf("image %s is of another version of the program and cannot do that: name one of this version with --image", t.pod.Spec.Containers[0].Image)
+		return usage.Errorf("image %s contains another version of the program, which cannot do this: "+
+			"specify an image of this version with --image", t.pod.Spec.Containers[0].Image)
 	}
 	return nil
 }
@@ -72,7 +73,7 @@ func (c *Client) ask(ctx context.Context, p place, answer any, args ...string) e
 // unacceptedError means that a node has not reacted to a pod.
 type unacceptedError struct{ node string }
 
-func (e *unacceptedError) Error() string { return "node " + e.node + " does not answer" }
+func (e *unacceptedError) Error() string { return "node " + e.node + " is not responding" }
 
 // withTransferPod starts a transfer pod, calls use and removes the pod.
 func (c *Client) withTransferPod(ctx context.Context, p place, use func(transfer) error) error {
@@ -91,13 +92,14 @@ func (c *Client) withTransferPod(ctx context.Context, p place, use func(transfer
 		// An interrupted request may still have created the pod. It keeps its grace period even on
 		// a lost node, since a kubelet that is only slow can crash if a pod vanishes as it starts.
 		if err := c.remove(context.WithoutCancel(ctx), pods(), pod.Name); err != nil && !apierrors.IsForbidden(err) {
-			c.notify(fmt.Sprintf("pod %s may be left, and ends by itself within %v: %v", pod.Name, transferDeadline, err))
+			c.notify(fmt.Sprintf("pod %s may have been left running, and will exit by itself within %v: %v",
+				pod.Name, transferDeadline, err))
 		}
 		silent, again := errors.AsType[*unacceptedError](err)
 		if !again {
 			return err
 		}
-		c.notify(fmt.Sprintf("node %s has not accepted pod %s within %v; trying with another", silent.node, pod.Name, patience))
+		c.notify(fmt.Sprintf("node %s has not accepted pod %s within %v; trying another pod", silent.node, pod.Name, patience))
 		p.avoid = append([]string{silent.node}, p.avoid...)
 	}
 }
@@ -131,7 +133,7 @@ func (c *Client) createTransferPod(ctx context.Context, pod *corev1.Pod, p place
 		}
 		first = cmp.Or(first, err)
 	}
-	return fmt.Errorf("starting a pod that reaches %s: %w", storeName(p), first)
+	return fmt.Errorf("starting a pod to access %s: %w", storeName(p), first)
 }
 
 // awaitTransferPod waits until a pod runs, and says why it waits.
@@ -156,7 +158,8 @@ func (c *Client) awaitTransferPod(ctx context.Context, name string, patience tim
 		case p.State == Running:
 			return true, nil
 		case p.State != Waiting:
-			return false, fmt.Errorf("pod %s is %s (%s); its image must be of this version of the program", p.Name, p.State, cmp.Or(p.Why(), "no reason given"))
+			return false, fmt.Errorf("pod %s is %s (%s); its image must contain this version of the program",
+				p.Name, p.State, cmp.Or(p.Why(), "no reason given"))
 		case now.Status.StartTime == nil && time.Since(unbound) > patience:
 			return false, &unacceptedError{p.Node}
 		case time.Since(fine) > setupPolls*c.poll:
@@ -178,7 +181,8 @@ func transferPod(p place) (*corev1.Pod, error) {
 	spec := template.Spec
 	i := slices.IndexFunc(spec.Containers, func(c corev1.Container) bool { return c.Name == containerName })
 	if i < 0 || p.job.Annotations[resultsAnnotation] == "" {
-		return nil, usage.Errorf("job %s was not made from simnode's chart: it needs a container %q and the annotation %s", p.job.Name, containerName, resultsAnnotation)
+		return nil, usage.Errorf("job %s was not created from simnode's chart: it needs a container %q and the annotation %s",
+			p.job.Name, containerName, resultsAnnotation)
 	}
 	c := spec.Containers[i]
 	c.Image = cmp.Or(p.image, c.Image)

@@ -136,7 +136,7 @@ func TestResultsSoFarAfterSimnodeStop(t *testing.T) {
 	s.call("delete", "day").ends(1, "nothing was deleted, because day in claim store is in use by day")
 	s.call("list").ends(0, "running")
 	_, _ = s.try("", "kubectl", "exec", "job/day", "--", "/simnode", "stop") // the pod may end before the command
-	run.ends(130, "digest", "has its results so far")
+	run.ends(130, "digest", "contains its results so far")
 	s.call("stop", "day", "--delete").ends(0)
 
 	s.call("results", "day").ends(2, "--claim or --store")

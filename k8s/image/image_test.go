@@ -154,7 +154,7 @@ func TestAgreesWithTheDockerfile(t *testing.T) {
 func TestRefusedExecutables(t *testing.T) {
 	for want, executable := range map[string][]byte{
 		"not a Linux program":      []byte("#!/bin/sh\n"),
-		"linked dynamically":       program(elf.EM_X86_64, 0, elf.PT_INTERP),
+		"dynamically linked":       program(elf.EM_X86_64, 0, elf.PT_INTERP),
 		"another operating system": program(elf.EM_X86_64, elf.ELFOSABI_FREEBSD, elf.PT_LOAD),
 		"unsupported processor":    program(elf.EM_SPARC, 0, elf.PT_LOAD),
 	} {

@@ -14,7 +14,7 @@ import (
 // architecture returns the OCI name of a static Linux executable's architecture.
 func architecture(executable []byte) (string, error) {
 	refuse := func(why string) (string, error) {
-		return "", usage.Errorf("the executable %s, but the image needs a static Linux one: build it with "+
+		return "", usage.Errorf("the executable %s, but the image needs a static Linux binary: build it with "+
 			"CGO_ENABLED=0 GOOS=linux go build -o FILE PACKAGE (and GOARCH of the cluster's nodes), then pass --executable FILE", why)
 	}
 	f, err := elf.NewFile(bytes.NewReader(executable))
@@ -26,7 +26,7 @@ func architecture(executable []byte) (string, error) {
 	}
 	for _, p := range f.Progs {
 		if p.Type == elf.PT_INTERP {
-			return refuse("is linked dynamically")
+			return refuse("is dynamically linked")
 		}
 	}
 	names := map[elf.Machine]string{

@@ -1,4 +1,4 @@
-# Prometheus alert rules for simnode. They take the label "job" for the cluster, so scrape each cluster as one job.
+# Prometheus alert rules for simnode. They identify a cluster by the label "job", so scrape each cluster as one job.
 groups:
   - name: simnode
     rules:
@@ -7,9 +7,9 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} does not answer"
+          summary: "{{ $labels.instance }} of {{ $labels.job }} is not responding"
           description: Restart the node with its name and data directory, or remove it with simnode drain.
-      # A pod that is gone is no target, so it has no "up" that could be 0. The other nodes miss it, and then forget it.
+      # A deleted pod is not a target, so it has no "up" series. The other nodes mark it as dead, and then forget it.
       - alert: SimnodeNodesGone
         expr: >-
           (max by (job) (simnode_nodes{state="alive"}) < max by (job) (max_over_time(simnode_nodes{state="alive"}[1h]))
@@ -19,21 +19,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }} has lost nodes"
-          description: Unless it was shrunk on purpose, see with kubectl get pods why they are not replaced.
+          description: Unless it was scaled down on purpose, use kubectl get pods to find out why the nodes are not being replaced.
       - alert: SimnodeClusterGone
         expr: max by (job) (max_over_time(up{shape="cluster"}[1h])) unless on (job) up
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "The standing cluster {{ $labels.job }} has no pods"
-          description: Unless it was removed on purpose, see with kubectl describe statefulset why there are none.
+          description: Unless it was removed on purpose, use kubectl describe statefulset to find out why.
       - alert: SimnodeNoCoordinator
         expr: max by (job) (simnode_leader) == 0
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.job }} has no coordinator"
-          description: No job advances until more than half of the voters can reach each other. simnode nodes says who is missing.
+          description: No job advances until more than half of the voters can reach each other. simnode nodes shows which are missing.
       - alert: SimnodeFrequentElections
         expr: max by (job) (changes(simnode_term[15m])) > 5
         labels: {severity: warning}
@@ -66,7 +66,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.job_id }} of {{ $labels.job }} cannot store checkpoints"
-          description: A failure would lose all work since the last one. simnode status gives the reason.
+          description: A failure would lose all work since the last checkpoint. simnode status shows the reason.
       - alert: SimnodeArchiveFailing
         expr: max by (job, job_id) (simnode_archive_trouble) == 1
         for: 5m
@@ -80,7 +80,7 @@ groups:
         annotations:
           summary: "{{ $labels.job_id }} of {{ $labels.job }} keeps rolling back"
           description: Nodes are being lost. Look for evictions and for nodes that run out of memory.
-      # All nodes count the same jobs. increase() would take one that restarts and replays its log for more failures.
+      # All nodes count the same jobs. increase() would count the log replay of a restarted node as more failures.
       - alert: SimnodeJobFailed
         expr: >-
           max by (job) (simnode_jobs_ended_total{outcome="failed"})
@@ -88,18 +88,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A job of {{ $labels.job }} has failed within the last hour"
-          description: simnode status gives the reason.
+          description: simnode status shows the reason.
       - alert: SimnodeJobStalled
         expr: changes(simnode_simulated_seconds[5m]) == 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Simulated time stands still in {{ $labels.job }}"
-          description: Unless the job was paused on purpose, see what simnode status says that it waits for.
+          summary: "Simulated time is not advancing in {{ $labels.job }}"
+          description: Unless the job was paused on purpose, use simnode status to see what it is waiting for.
       - alert: SimnodeLoadImbalance
         expr: simnode_load_imbalance > 2
         for: 30m
         labels: {severity: info}
         annotations:
           summary: "One worker of {{ $labels.job }} has more than twice the mean load"
-          description: The others wait for it. Use more regions, or --balance auto.
+          description: The other workers are waiting for it. Use more regions, or --balance auto.

@@ -3,7 +3,7 @@
 - {{ replace "$" "$$" . | quote }}
 {{- end }}
 
-{{/* Flags from a dict. A list repeats its flag; an empty value or 0 leaves it out. */}}
+{{/* Flags from a dict. A list repeats its flag; an empty value or 0 omits it. */}}
 {{- define "simnode.flags" }}
 {{- range $flag, $values := . }}
   {{- range ternary $values (list $values) (kindIs "slice" $values) | compact }}
@@ -16,7 +16,7 @@
 {{/* The flags that a run and a sweep share. */}}
 {{- define "simnode.jobFlags" }}
 {{- $s := .Values.scenario }}
-{{- /* 0 is a seed. */}}
+{{- /* 0 is a valid seed. */}}
 {{- $seed := ternary $s.seed (toJson $s.seed) (kindIs "string" $s.seed) }}
 {{- include "simnode.flags" (dict "out" (include "simnode.results" .) "seed" $seed "end" $s.end "set" $s.set "regions" .Values.regions) }}
 {{- end }}

@@ -4,7 +4,7 @@ app.kubernetes.io/name: simnode
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
-{{/* The labels of every object. They hold no version, since the pods of a Job cannot be changed. */}}
+{{/* The labels of every object. They contain no version, since the pods of a Job cannot be changed. */}}
 {{- define "simnode.labels" -}}
 {{ include "simnode.selector" . }}
 app.kubernetes.io/component: {{ .Values.shape }}
@@ -35,7 +35,7 @@ metadata:
 {{- end }}
 {{- end }}
 
-{{/* A path in the store, as pods name it. Takes the root and the path. The query of a URL stays at its end. */}}
+{{/* A path in the store, as the pods see it. Takes the root and the path. The query of a URL stays at its end. */}}
 {{- define "simnode.inStore" -}}
 {{- $store := (first .).Values.storage.url | default "/store" | splitn "?" 2 }}
 {{- trimSuffix "/" $store._0 }}/{{ last . }}{{ with index $store "_1" }}?{{ . }}{{ end }}
@@ -59,7 +59,7 @@ metadata:
 {{- end }}
 
 {{/*
-The name of the ConfigMap with the scenario; empty if there is none. It follows from the content, so that applying
+The name of the ConfigMap with the scenario; empty if there is none. It is derived from the content, so that applying
 another scenario cannot change what a replaced pod of a running Job reads.
 */}}
 {{- define "simnode.scenarioMap" -}}
@@ -70,7 +70,7 @@ another scenario cannot change what a replaced pod of a running Job reads.
 {{- end }}
 {{- end }}
 
-{{/* The scenario, as pods name it. */}}
+{{/* The scenario's location, as the pods see it. */}}
 {{- define "simnode.scenario" -}}
 {{- with .Values.scenario }}
   {{- if .builtin }}{{ .builtin }}

@@ -50,12 +50,12 @@ spec:
   {{- if or $advertise $secret .Values.extraEnv (ne .Values.shape "cluster") }}
   env:
     {{- if ne .Values.shape "cluster" }}
-    # Starts without progress are counted for each Job, so that one made again begins at 0.
+    # Starts without progress are counted for each Job, so that a recreated Job starts at 0.
     - name: SIMNODE_BATCH_JOB
       valueFrom: {fieldRef: {fieldPath: "metadata.labels['batch.kubernetes.io/controller-uid']"}}
     {{- end }}
     {{- if $advertise }}
-    # A node that listens on all addresses can only guess its own. The brackets suit IPv4 too.
+    # A node that listens on all addresses can only guess its own. The brackets also work for IPv4.
     - {name: SIMNODE_POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
     - {name: SIMNODE_ADVERTISE, value: "[$(SIMNODE_POD_IP)]:7374"}
     {{- end }}

@@ -1,12 +1,12 @@
-{{- /* What values.schema.json cannot say, or not in words that help. */}}
+{{- /* Checks that values.schema.json cannot express, or not with a helpful message. */}}
 {{- $s := .Values.scenario }}
 {{- $given := list $s.builtin $s.text $s.packed $s.location | compact | len }}
 
 {{- if not (regexMatch "^[a-z]([a-z0-9-]{0,50}[a-z0-9])?$" .Release.Name) }}
-  {{- fail (printf "%q cannot name a release: use at most 52 lower-case letters, digits and dashes, starting with a letter and not ending with a dash" .Release.Name) }}
+  {{- fail (printf "%q is not a valid release name: use at most 52 lower-case letters, digits and dashes, starting with a letter and not ending with a dash" .Release.Name) }}
 {{- end }}
 {{- if and .Release.Namespace (not (regexMatch "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$" .Release.Namespace)) }}
-  {{- fail (printf "%q cannot name a namespace: use at most 63 lower-case letters, digits and dashes" .Release.Namespace) }}
+  {{- fail (printf "%q is not a valid namespace name: use at most 63 lower-case letters, digits and dashes" .Release.Namespace) }}
 {{- end }}
 
 {{- if eq .Values.shape "cluster" }}
@@ -14,7 +14,7 @@
     {{- fail "a standing cluster takes no scenario: remove it from the values, and send it with simnode submit" }}
   {{- end }}
   {{- if gt (int .Values.cluster.expect) (int .Values.ranks) }}
-    {{- fail "cluster.expect is more than ranks, so the cluster would never start: lower it" }}
+    {{- fail "cluster.expect is greater than ranks, so the cluster would never start: lower it" }}
   {{- end }}
 {{- else if ne $given 1 }}
   {{- fail "set exactly one of scenario.builtin, scenario.text, scenario.packed and scenario.location" }}
@@ -33,7 +33,7 @@
   {{- fail "a release has one store: set storage.url or storage.existingClaim, not both" }}
 {{- end }}
 {{- if eq .Values.run.checkpointEvery "none" }}
-  {{- fail "a run outlives its pods only with checkpoints: in place of none, use a long interval such as 1000d" }}
+  {{- fail "a run needs checkpoints to survive the loss of its pods: instead of none, use a long interval such as 1000d" }}
 {{- end }}
 {{- if and .Values.monitoring.podMonitor (eq .Values.shape "sweep") }}
   {{- fail "the parts of a sweep serve no metrics: set monitoring.podMonitor to false" }}

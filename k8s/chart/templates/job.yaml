@@ -28,12 +28,12 @@ spec:
   {{- end }}
   # Two pods must never have the same index at once.
   podReplacementPolicy: Failed
-  # What no rule matches, such as 137 (killed) or 74 (disk), is retried up to backoffLimitPerIndex times.
+  # A failure that matches no rule, such as 137 (killed) or 74 (disk), is retried up to backoffLimitPerIndex times.
   podFailurePolicy:
     rules:
       - action: Ignore # evicted or preempted
         onPodConditions: [{type: DisruptionTarget, status: "True"}]
-      - action: Ignore # told to end before the work was done
+      - action: Ignore # asked to stop before the work was done
         onExitCodes: {containerName: simnode, operator: In, values: [75]}
       - action: FailJob # the run failed, its settings are wrong, or it was stopped
         onExitCodes: {containerName: simnode, operator: In, values: [1, 2, 130]}

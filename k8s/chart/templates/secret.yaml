@@ -38,7 +38,7 @@ kind: Secret
   annotations:
     simnode.io/ranks: {{ quote $ranks }}
 # Pods with different keys cannot talk to each other, so a later rendering must not replace these.
-# To leave this Secret out of one, set security.existingSecret to its name.
+# To omit this Secret from the output, set security.existingSecret to its name.
 immutable: true
 data:
   {{- toYaml $data | nindent 2 }}

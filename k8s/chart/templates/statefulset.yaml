@@ -8,7 +8,7 @@ kind: StatefulSet
 spec:
   replicas: {{ int .Values.ranks }}
   serviceName: {{ .Release.Name | quote }}
-  # No node is ready before enough others are there to elect a coordinator.
+  # No node is ready before enough others are running to elect a coordinator.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
