@@ -53,8 +53,8 @@ func (o *original) admit(p *sim.Program) error {
 	hooks.Adapters = plan.Adapters
 	p.Warnings = append(p.Warnings, plan.Warnings...)
 	if hooks.Planner == nil && len(hooks.Handlers) == 0 && p.Steps.Every == 0 && o.at > 0 {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("all forks share the waits that are under way at %v, and spread too "+
-			"little if those are random: model %s has no handler of sim.OnFork to draw them anew",
+		p.Warnings = append(p.Warnings, fmt.Sprintf("all forks share the waits in progress at %v, so they vary too "+
+			"little if those waits are random: model %s has no sim.OnFork handler to redraw them",
 			o.at, p.Model.Name))
 	}
 	return nil
@@ -98,7 +98,7 @@ func (o *original) planChanges(changes []change) (sim.ForkPlan, error) {
 	err := o.compareBeginnings(undeclared)
 	if err == nil {
 		plan.Warnings = []string{fmt.Sprintf("the change of %s applies only where handlers read it after the "+
-			"fork: waits that are under way, and states, stay as the old value made them; %s",
+			"fork: states and waits in progress still reflect the old value; %s",
 			strings.Join(namesOf(undeclared), ", "), declareHelp)}
 		return plan, nil
 	}
@@ -112,12 +112,12 @@ func (o *original) planChanges(changes []change) (sim.ForkPlan, error) {
 		names, err, declareHelp)
 }
 
-const declareHelp = `a model that applies the change says so with the tag fork:"yes"`
+const declareHelp = `a model that applies the change declares this with the tag fork:"yes"`
 
 // These errors describe how a change affects the beginning of a run.
 var (
-	errStates    = errors.New("the value shapes the initial states, but a fork takes them from its checkpoint")
-	errEvents    = errors.New("the value shapes the first events, but a fork takes them from its checkpoint")
+	errStates    = errors.New("the value affects the initial states, but a fork takes them from its checkpoint")
+	errEvents    = errors.New("the value affects the first events, but a fork takes them from its checkpoint")
 	errPastTimes = errors.New("the value sets the times of events before the checkpoint")
 )
 

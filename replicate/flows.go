@@ -26,7 +26,7 @@ func flowsOf(f *sim.Final) (byNetwork map[string][]float64, err error) {
 		isInvalid := func(total float64) bool { return !(total >= 0 && total <= maxFlow) }
 		if i := slices.IndexFunc(totals, isInvalid); i >= 0 {
 			return nil, fmt.Errorf("model %s: link %d of network %s has a flow of %v: "+
-				"give a number from 0 to %g", model, i, n.Title, totals[i], maxFlow)
+				"expected a number from 0 to %g", model, i, n.Title, totals[i], maxFlow)
 		}
 		if byNetwork == nil {
 			byNetwork = map[string][]float64{}

@@ -23,8 +23,8 @@ func (s *Snapshot) withInputs(setup Setup) Setup {
 				err = info.Check(in.Values)
 			}
 			if err != nil {
-				return nil, usage.Errorf("cannot continue from checkpoint %d at %v: it holds input %s of participant %s for %v, "+
-					"which this scenario does not take: %w", s.Number, s.At, in.Name, in.Participant, in.Time, err)
+				return nil, usage.Errorf("cannot continue from checkpoint %d at %v: it contains input %s of participant %s for %v, "+
+					"which this scenario does not accept: %w", s.Number, s.At, in.Name, in.Participant, in.Time, err)
 			}
 		}
 		p.Journal = p.Journal.With(ahead)

@@ -36,8 +36,8 @@ func (s *Snapshot) replay(ctx context.Context, model sim.Model) (*record.Recorde
 		return s.past, nil
 	}
 	if s.gone.Before > 0 {
-		return nil, fmt.Errorf("the model's results read the rows of a table from before checkpoint %d, which takes the "+
-			"inputs from the start, but the run's journal has rolled over: use results that need no table", s.Number)
+		return nil, fmt.Errorf("the model's results read the rows of a table from before checkpoint %d, which requires all "+
+			"inputs since the start, but the run's journal has rolled over: use results that need no table", s.Number)
 	}
 	p, err := s.originalProgram(model)
 	if err != nil {

@@ -36,7 +36,7 @@ func (s shape) visibility() sim.Duration { return max(s.limits.Visibility, s.lim
 // admits returns an error if a run with shape s cannot continue with shape now.
 func (s shape) admits(now shape) error {
 	changed := func(what string, was, now any) error {
-		return fmt.Errorf("%s was %+v and is now %+v: keep the parameters that decide it as they were", what, was, now)
+		return fmt.Errorf("%s was %+v and is now %+v: do not change the parameters that determine it", what, was, now)
 	}
 	switch speed := now.limits.Speed; {
 	case !slices.Equal(s.kinds, now.kinds):
@@ -56,7 +56,7 @@ func (s shape) admits(now shape) error {
 	case s.limits.Lookahead != now.limits.Lookahead:
 		return changed("the lookahead", s.limits.Lookahead, now.limits.Lookahead)
 	case s.visibility() != now.visibility():
-		return changed("the delay of visibility", s.visibility(), now.visibility())
+		return changed("the visibility delay", s.visibility(), now.visibility())
 	// Motions under way could exceed a lower speed limit.
 	case speed > 0 && (s.limits.Speed == 0 || speed < s.limits.Speed):
 		return changed("the speed limit in m/s", s.limits.Speed, speed)

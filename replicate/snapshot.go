@@ -94,9 +94,10 @@ func (s *Snapshot) fits(p *sim.Program) error {
 	m := &s.image
 	switch {
 	case p.Model.Name != m.Model:
-		return fmt.Errorf("it is of model %s, not %s: use the scenario of its run", m.Model, p.Model.Name)
+		return fmt.Errorf("it belongs to model %s, not %s: use the scenario of its run", m.Model, p.Model.Name)
 	case p.Model.Version != m.ModelVersion:
-		return fmt.Errorf("it is of version %d of model %s, but this program has version %d: use the program that wrote it", m.ModelVersion, m.Model, p.Model.Version)
+		return fmt.Errorf("it was written by version %d of model %s, but this program has version %d: use the program that wrote it",
+			m.ModelVersion, m.Model, p.Model.Version)
 	case p.End <= s.At:
 		return fmt.Errorf("the scenario ends at %v: choose a later end or an earlier checkpoint", p.End)
 	}

@@ -172,7 +172,7 @@ func (r Run) addObservations(d *drawings) error {
 	}
 	if since > 0 {
 		m.Caption += fmt.Sprintf(
-			" The places before %v are missing, since the checkpoint from which the run resumed has none.",
+			" Positions before %v are missing, because the checkpoint from which the run resumed contains none.",
 			since)
 	}
 	d.maps = append(d.maps, m)

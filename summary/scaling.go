@@ -38,12 +38,12 @@ func (s *Scaling) print(b *bytes.Buffer) {
 		stage.print(b)
 	}
 	s.Total.print(b)
-	fmt.Fprintln(b, "  The times are for the whole command, without speculation. Regions add work, so take")
-	fmt.Fprintln(b, "  a speedup against a run with --regions 1, and not against the column for one core.")
+	fmt.Fprintln(b, "  The times are for the whole command, without speculation. Regions add overhead, so measure")
+	fmt.Fprintln(b, "  speedup against a run with --regions 1, not against the one-core column.")
 	if s.Slowed {
 		fmt.Fprintf(b, "  The run had a processor for only %.0f %% of its time, so the times for many cores\n",
 			100*s.ProcessorShare)
-		fmt.Fprintln(b, "  can be several times too long. Measure again on a quiet machine.")
+		fmt.Fprintln(b, "  can be several times too long. Measure again on an idle machine.")
 	}
 }
 

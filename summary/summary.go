@@ -119,7 +119,7 @@ func (s *Summary) facts() []report.Fact {
 		{Name: "end", Value: end},
 	}
 	if s.WarmUp > 0 {
-		value := sim.FromSeconds(s.WarmUp).String() + ", which the statistics leave out"
+		value := sim.FromSeconds(s.WarmUp).String() + ", excluded from the statistics"
 		facts = append(facts, report.Fact{Name: "warm-up", Value: value})
 	}
 	facts = append(facts, []report.Fact{

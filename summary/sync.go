@@ -19,7 +19,7 @@ type Sync struct {
 }
 
 // speculationAdvice explains Sync.WouldPay.
-const speculationAdvice = "speculation would probably be faster: if the handlers may run too early, " +
+const speculationAdvice = "speculation would probably be faster: if the handlers can safely run early and be undone, " +
 	"declare that with AllowSpeculation in the model's setup, or in the About of your own parts"
 
 // sync returns nil if there is nothing to say about the synchronization.

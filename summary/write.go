@@ -127,7 +127,7 @@ func describeChoice(c *node.Choice, regions int) string {
 		}
 		text += fmt.Sprintf(" from %v on", c.At-c.At%unit)
 	}
-	why := "kept as a change would not pay in so short a run"
+	why := "kept because the run is too short to benefit from a change"
 	if c.PerLookahead > 0 {
 		why = "chosen for " + counted(c.PerLookahead, "event") + " per lookahead"
 	}

@@ -57,6 +57,6 @@ func (s *Sweep) CheckRepetition(was, now Row) error {
 	case s.sameResults(was, now), was.Corrections < now.Corrections, arithmetic.IsOld(was.Arithmetic):
 		return nil
 	}
-	return usage.Errorf("its program (%v) gets other results in %s than %v: use that program",
+	return usage.Errorf("its program (%v) gets different results in %s than %v: use that program",
 		now.build(), run, was.build())
 }

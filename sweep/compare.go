@@ -254,7 +254,7 @@ func (c *comparer) finish(context.Context, string) error {
 	}
 	if c.unmatched > 0 {
 		s.Warnings = append(s.Warnings, fmt.Sprintf("at %d of %d points, some runs could not be paired "+
-			"with the baseline's; differences leave them out, and so are not those of the means",
+			"with the baseline's; the differences exclude them, and so do not equal the differences of the means",
 			c.unmatched, c.Comparisons))
 	}
 	return nil

@@ -23,7 +23,7 @@ func (c *Comparison) method() string {
 		text = "Runs are paired by their seeds."
 	}
 	if c.Comparisons > 1 {
-		text += fmt.Sprintf(" The %d joint intervals of an output hold together, and give the verdicts.",
+		text += fmt.Sprintf(" The %d joint intervals of an output hold simultaneously and determine the verdicts.",
 			c.Comparisons)
 	}
 	return text
@@ -66,7 +66,7 @@ func (s *Summary) differences(outputs []string, points []Point) finding {
 func (s *Summary) candidates(outputs []string) finding {
 	f := finding{
 		Title:   "Points that may be the best",
-		Text:    "Each set holds the point with the truly lowest or highest mean, at " + s.level() + " confidence.",
+		Text:    "Each set contains the point with the true lowest or highest mean, at " + s.level() + " confidence.",
 		Columns: []string{"Output", "May be lowest", "May be highest"},
 	}
 	for _, name := range outputs {

@@ -107,7 +107,7 @@ func (c *crew) complete(ctx context.Context, share Part) (result *Summary, allSt
 // lost machine may hold that lock for ever.
 func (c *crew) merge(ctx context.Context, share Part) (*Summary, error) {
 	const lockRetry = 100 * time.Millisecond
-	c.Notify(fmt.Sprintf("part %v is done, and no other is left: merging", share))
+	c.Notify(fmt.Sprintf("part %v is done, and no others remain: merging", share))
 	o := c.Options
 	o.Part = Part{}
 	sayWaiting := sync.OnceFunc(func() {
@@ -209,5 +209,6 @@ func (c *crew) sayWaiting(shares []pulse) {
 	if len(shares) > 1 {
 		which = fmt.Sprintf("%d parts, such as %v", len(shares), shares[0].part)
 	}
-	c.Notify(fmt.Sprintf("part %v is done and waits for %s, to take over from any that is silent for %v", c.Part, which, c.LostAfter))
+	c.Notify(fmt.Sprintf("part %v is done and is waiting for %s, to take over from any that is silent for %v",
+		c.Part, which, c.LostAfter))
 }

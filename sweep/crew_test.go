@@ -42,7 +42,7 @@ func TestAShareIsLostAMinuteAfterItsLastBeat(t *testing.T) {
 		if took := time.Since(began); err != nil || lost == nil || *lost != (Part{0, 2}) || took < 11*time.Minute || took > 11*time.Minute+10*time.Second {
 			t.Errorf("%v, %v after %v", lost, err, took)
 		}
-		if len(said) != 2 || !strings.Contains(said[0], "waits for part 0/2") {
+		if len(said) != 2 || !strings.Contains(said[0], "is waiting for part 0/2") {
 			t.Errorf("%q", said)
 		}
 	})

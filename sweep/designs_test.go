@@ -181,7 +181,7 @@ func TestSobolIndicesAreInEveryResult(t *testing.T) {
 	var text bytes.Buffer
 	check(t, got.Print(&text, "text"))
 	top := got.Sensitivity[0].Effects[0].Total.String()
-	mentions(t, &text, "What matters for ishigami", top, "bias that of: root", "seen to change: one")
+	mentions(t, &text, "What matters for ishigami", top, "bias the sensitivity of: root", "observable effect on: one")
 	mentions(t, resultText(t, out, "report.html"), "What matters most", top, "Effects on ishigami")
 	mentions(t, resultText(t, out, "summary.json"), `"parameter": "params.a"`, `"first": {`)
 	mentions(t, resultText(t, out, sensitivityFile), "n,total,total_low,total_high,first,", "ishigami,params.a,256,0.")
@@ -217,7 +217,7 @@ func TestFitFindsOptimaAndNamesDoubts(t *testing.T) {
 		}
 	}
 	got, _ := ran(t, designed(t, fitRanges+"{minimize: root, rounds: 9}", ""), Options{})
-	mentions(t, got.Warnings, "did not settle in 9 rounds")
+	mentions(t, got.Warnings, "did not converge in 9 rounds")
 	got, _ = ran(t, designed(t, fitRanges+"{minimize: root}", "", "sweep.vary.params.a.to=-1"), Options{})
 	mentions(t, got.Warnings, "nothing was fitted")
 }

@@ -100,7 +100,7 @@ func TestEqualValuesAreNotPrecise(t *testing.T) {
 		if p := result.Points[0]; p.N != 50 || *p.Precise {
 			t.Errorf("%s to 0.1 %%: %+v", output, p)
 		}
-		warns(t, result, "did not reach the precision")
+		warns(t, result, "did not reach the requested precision")
 		// A constant does not use up sweep.most: 3 / 0.05 runs are enough.
 		result, _ = ran(t, oddSweep(t, until+"0.05}"), Options{})
 		if p := result.Points[0]; p.N != 60 || *p.Precise {

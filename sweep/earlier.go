@@ -120,7 +120,7 @@ func (e *execution) agreesWith(ctx context.Context, runs *earlierRuns, was Row) 
 			return false, err
 		}
 		if runs.agrees = &same; !same {
-			e.Notify(e.Out + " has runs of an earlier design from a program that gets other results: they are not used")
+			e.Notify(e.Out + " has runs of an earlier design from a program that gets different results: they are ignored")
 		}
 	}
 	return *runs.agrees, nil

@@ -35,7 +35,7 @@ func (s *Sweep) Locate(ctx context.Context, point int, o Options) error {
 	pool := s.NewPool(o.Workers, o.Regions)
 	defer pool.Close()
 	tell := sync.OnceFunc(func() {
-		o.Notify(fmt.Sprintf("point %d of a fit follows from earlier runs: repeating those that %s lacks", point, o.Out))
+		o.Notify(fmt.Sprintf("point %d of a fit depends on earlier runs: repeating those missing from %s", point, o.Out))
 	})
 	d := &Drive{Sweep: s, Ledger: ledger, Parallel: o.Workers, course: fitCourse{sought: point}}
 	d.Runner = func(ctx context.Context, point int, replications []int, done func(Row) error) error {

@@ -106,7 +106,8 @@ func (w *fitWriter) finish(context.Context, string) error {
 	}
 	best := slices.MinFunc(w.best, func(a, b fitPoint) int { return cmp.Compare(a.loss, b.loss) })
 	if best.Point == nil {
-		w.warn("nothing was fitted: no finished point has a finite %s; check the ranges, and that runs give the values", measure)
+		w.warn("nothing was fitted: no finished point has a finite %s; check the ranges, and that the runs produce the values",
+			measure)
 		return nil
 	}
 	f := &Fitted{
@@ -123,7 +124,7 @@ func (w *fitWriter) finish(context.Context, string) error {
 	w.warnOfDoubts(f)
 	w.warnOfTies(f.Point)
 	if best.lacking > 0 {
-		w.warn("%d of the %d runs at the best point have no value of %s, and its mean leaves them out",
+		w.warn("%d of the %d runs at the best point have no value of %s, and its mean excludes them",
 			best.lacking, w.counts[f.Point], fit.Output)
 	}
 	return nil
@@ -134,7 +135,7 @@ func (w *fitWriter) warnOfDoubts(f *Fitted) {
 	const nearEnd, farApart = 0.001, 0.1
 	t := w.Sweep.Template
 	if n := w.course.unsettled; n > 0 {
-		w.warn("%d of the fit's searches did not settle in %d rounds; raise sweep.fit.rounds to continue", n, f.Rounds)
+		w.warn("%d of the fit's searches did not converge in %d rounds; raise sweep.fit.rounds to continue", n, f.Rounds)
 	}
 	at, values := t.Position(f.Point), t.Point(f.Point)
 	for k, s := range w.spans {
@@ -174,12 +175,12 @@ func (w *fitWriter) warnOfTies(best int) {
 		if slices.ContainsFunc(w.tied, func(point int) bool { return w.distances(best, point)[k] > near }) {
 			open = append(open, f.Path)
 		} else if w.isIdle(k, w.spans[k].Axis) {
-			w.warn("changing only %s made no difference where the searches began, so its best value may be "+
+			w.warn("changing only %s made no difference where the searches started, so its best value may be "+
 				"arbitrary: fix it, or choose a goal that depends on it", f.Path)
 		}
 	}
 	if len(open) > 0 {
-		w.warn("%d points tie for best, so the goal does not determine %s; %s has them all",
+		w.warn("%d points tie for best, so the goal does not determine %s; %s lists them all",
 			len(w.tied), strings.Join(open, " and "), fitFile)
 	}
 }

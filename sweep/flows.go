@@ -63,7 +63,7 @@ func (s *Sweep) setFlows(row *Row, p *sim.Program, totals map[string][]float64) 
 		f := &flows[i]
 		links := n.Flows().Links()
 		if len(links) != f.Links {
-			return fmt.Errorf("model %s: network %s has %d links and %d flows: give one for each",
+			return fmt.Errorf("model %s: network %s has %d links and %d flows: expected one flow per link",
 				p.Model.Name, n.Title, len(links), f.Links)
 		}
 		f.Keys = hashOfKeys(links)

@@ -166,24 +166,24 @@ func (c *flowComparer) load(
 	}
 	linked, err := c.Sweep.setUpLinks(flows, network)
 	if err != nil {
-		c.warnf("the map of %s leaves out point %d: %v", network, point, err)
+		c.warnf("the map of %s omits point %d: %v", network, point, err)
 	}
 	return linked, nil
 }
 
 func (c *flowComparer) warnOfGaps(p *pointFlows, network string) {
-	effect := "leaves them out"
+	effect := "omits them"
 	if len(p.runs) == 0 {
-		effect = "is left out"
+		effect = "is omitted"
 	}
-	const opening = "%d of %d runs of point %d have not kept the traffic of their links, so the " +
+	const opening = "%d of %d runs of point %d did not store the traffic of their links, so the " +
 		"map of %s %s: "
 	if p.unkept > 0 {
 		c.warnf(opening+"if they are from an earlier program or a larger design, "+
 			"repeat them with sweep --fresh", p.unkept, p.succeeded, p.point, network, effect)
 	}
 	if p.tooLarge > 0 {
-		c.warnf(opening+"a run keeps at most %d kB, and a sweep %s links × points × runs; "+
+		c.warnf(opening+"a run stores at most %d kB, and a sweep %s links × points × runs; "+
 			"use a smaller network or fewer points", p.tooLarge, p.succeeded, p.point, network,
 			effect, maxFlowBytes/1000, summary.Group(maxFlowValues))
 	}
@@ -209,7 +209,7 @@ func (s *Sweep) setUpLinks(flows *pointFlows, network string) (*linkedFlows, err
 			return &linkedFlows{flows, p, n, links}, nil
 		}
 	}
-	return nil, errors.New("its runs had other links than this program sets up; " +
+	return nil, errors.New("its runs had different links from those that this program sets up; " +
 		"repeat them with sweep --fresh")
 }
 
@@ -283,7 +283,7 @@ func (c *flowComparer) comparePoint(here, base *linkedFlows) ([]mapdraw.Differen
 	}
 	if added, removed := len(pairs)-len(base.links), len(pairs)-len(here.links); added+removed > 0 {
 		c.warnf("at point %d, %s lacks %d of the baseline's links and has %d others; "+
-			"a missing link counts as empty, also where its street is only divided differently",
+			"a missing link counts as empty, even if its street is merely divided differently",
 			here.point, result.Network, removed, added)
 	}
 	result.Gains = leadingStreets(listed, 1)

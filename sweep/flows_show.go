@@ -12,7 +12,7 @@ import (
 // addMap gives a comparison its map, if the page has room for the map.
 func (c *flowComparer) addMap(to *FlowComparison, m report.Map) {
 	if len(m.SVG) > c.room {
-		c.warnf("the map of %s at point %d is left out to keep the report small; %s has its links",
+		c.warnf("the map of %s at point %d is omitted to keep the report small; %s lists its links",
 			to.Network, to.Point, linksMapFile)
 		return
 	}
@@ -20,7 +20,7 @@ func (c *flowComparer) addMap(to *FlowComparison, m report.Map) {
 	to.figure = &report.Figure{
 		Title: "Mean difference in " + report.Label(to.Unit),
 		SVG:   template.HTML(m.SVG), // mapdraw escapes all text
-		Caption: m.Caption + " Each interval holds by itself, so some links differ by chance. " +
+		Caption: m.Caption + " Each interval is calculated separately, so some links differ by chance. " +
 			"All links are in " + linksFile + " and " + linksMapFile + ".",
 	}
 }
@@ -77,7 +77,7 @@ func (s *Summary) flowText(c FlowComparison) string {
 	if p := s.point(c.Point); p != nil && p.N > c.N {
 		runs = fmt.Sprintf("%d of %d runs", c.N, p.N)
 	}
-	text := "The streets that gain and lose most against point %d, in %s%s."
+	text := "The streets that gain and lose the most compared with point %d, in %s%s."
 	if len(c.Gains)+len(c.Losses) == 0 {
 		text = "No link differs clearly from point %d, in %s%s."
 	}

@@ -38,7 +38,7 @@ func (c *crew) beat(ctx context.Context, name string) (end func(remove bool), er
 	if err := put(); err != nil {
 		return nil, err
 	}
-	loop := keepStoring(ctx, c.beatEvery(), c.Notify, "other parts may take this one for lost and repeat its runs", put)
+	loop := keepStoring(ctx, c.beatEvery(), c.Notify, "other parts may consider this part lost and repeat its runs", put)
 	return func(remove bool) {
 		if <-loop.Stop(); remove {
 			ctx, cancel := finalContext(ctx)

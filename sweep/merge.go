@@ -53,7 +53,8 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 			first = latest
 		}
 		if latest.Rule != first.Rule {
-			return nil, usage.Errorf("%s and %s hold parts of different sweeps: all parts need the same scenario, input files, seed and sweep settings", p.stores[0], at)
+			return nil, usage.Errorf("%s and %s contain parts of different sweeps: all parts need the same scenario, input files, "+
+				"seed and sweep settings", p.stores[0], at)
 		}
 		for _, m := range markers {
 			current[m.Part] = current[m.Part] || m.Rule == first.Rule
@@ -90,7 +91,7 @@ func unfinished(stores []*outputStore, rule string, n int) (parts []Part) {
 }
 
 func noParts(where string) error {
-	return usage.Errorf("%s holds no part of a sweep: specify what was passed as --out to sweep --part", where)
+	return usage.Errorf("%s contains no part of a sweep: specify what was passed as --out to sweep --part", where)
 }
 
 func (p *outputStore) markers(ctx context.Context) (list []marker, err error) {

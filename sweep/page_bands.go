@@ -17,7 +17,7 @@ func (p *page) overTime() (list []finding) {
 		done = append(done, b.series)
 		bands := slices.DeleteFunc(slices.Clone(p.bands), func(c band) bool { return c.series != b.series })
 		list = append(list, finding{
-			Title: b.series + " over time", Text: "The numbers of all points are in " + bandsFile + ".",
+			Title: b.series + " over time", Text: "The values for all points are in " + bandsFile + ".",
 			Figures: func() []report.Figure { return p.bandFigures(bands) },
 		})
 	}

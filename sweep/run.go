@@ -235,7 +235,8 @@ func (e *execution) verifyBuilds(ctx context.Context, d *Drive) error {
 			agrees = false
 			e.Notify(e.Out + ": " + uncorrected)
 		case !same:
-			return usage.Errorf("%s has runs of another program or architecture, for which this one gets other results (replication %d of point %d): use that program, or %s",
+			return usage.Errorf("%s has runs of another program or architecture, "+
+				"for which this one gets different results (replication %d of point %d): use that program, or %s",
 				e.Out, was.Replication, was.Point, e.startOver())
 		}
 	}

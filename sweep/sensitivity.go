@@ -118,8 +118,8 @@ func (w *sensitivityWriter) finish(_ context.Context, dir string) error {
 			s.Warnings = append(s.Warnings, text+report.Shorten(strings.Join(names, ", "), 200))
 		}
 	}
-	warn("a point without a value is left out of the sensitivity with its whole block, which can bias that of: ", gaps)
-	warn("no varied parameter was seen to change: ", constant)
+	warn("a point without a value is excluded together with its whole block, which can bias the sensitivity of: ", gaps)
+	warn("no varied parameter had an observable effect on: ", constant)
 	warn("the effect is 0 because every path keeps one value of: ", still)
 	return w.writeEffects(dir)
 }
@@ -191,7 +191,7 @@ func (w *sensitivityWriter) writeEffects(dir string) (err error) {
 // sensitivityFindings returns an overview, and then the effects on each output.
 func (s *Summary) sensitivityFindings() []finding {
 	measures, axis := []string{"Total index", "First-order index"}, "share of the variance"
-	text := "The total index is the share of an output's variance in which a parameter has a part; " +
+	text := "The total index is the share of an output's variance to which a parameter contributes; " +
 		"the first-order index is the share that it causes alone."
 	if s.Design == morrisDesign {
 		measures, axis = []string{"Mean size (mu*)", "Mean (mu)", "Spread (sigma)"}, "change over the range"

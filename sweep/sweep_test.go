@@ -274,7 +274,7 @@ func TestStoredRowsAreReusedOnlyIfTheyFit(t *testing.T) {
 		t.Errorf("rows of another build, one damaged and one torn: %+v", p)
 	}
 	t.Setenv("DICE_EDIT", "yes")
-	if _, err := s.Run(t.Context(), Options{Out: out}); !usage.Is(err) || !strings.Contains(err.Error(), "other results") {
+	if _, err := s.Run(t.Context(), Options{Out: out}); !usage.Is(err) || !strings.Contains(err.Error(), "different results") {
 		t.Errorf("rows of a model that has been edited: %v", err)
 	}
 }

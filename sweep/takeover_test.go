@@ -41,7 +41,7 @@ func TestTheShareOfALostPartIsTakenOver(t *testing.T) {
 				t.Fatalf("part 1 did not just end: %s", first.said())
 			}
 			last := startChild(t, part(2), nil)
-			await(t, "part 2 to wait", func() bool { return strings.Contains(last.said(), "waits for part 0/3") })
+			await(t, "part 2 to wait", func() bool { return strings.Contains(last.said(), "is waiting for part 0/3") })
 			check(t, lost.Process.Signal(c.fault))
 			last.succeeds(t, "part 0/3 (or 3/3) has been silent for 1s: taking over", "merging")
 			sameResults(t, "taken over", out, want)
@@ -74,7 +74,7 @@ func TestAMergeThatIsLostWithItsLockIsTakenOver(t *testing.T) {
 	endBeat, err := c.beat(t.Context(), c.beatName(c.Part))
 	check(t, err)
 	other := startChild(t, order{Spec: s.Spec, Out: out, Part: Part{1, 2}, LostAfter: 2 * time.Second}, nil)
-	await(t, "part 1 to wait", func() bool { return strings.Contains(other.said(), "waits for part 0/2") })
+	await(t, "part 1 to wait", func() bool { return strings.Contains(other.said(), "is waiting for part 0/2") })
 	open()
 	await(t, "the merge", func() bool { return strings.Contains(merger.said(), "waiting up to") })
 	check(t, merger.Process.Signal(syscall.SIGSTOP))

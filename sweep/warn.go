@@ -173,26 +173,26 @@ func (w *writer) warnings() (list []string) {
 			n.text, n.runs, s.Runs, n.first[1], n.first[0])
 	}
 	if d.ofSweep.more {
-		add("the model gave further warnings, which single runs show")
+		add("the model produced more warnings; repeat individual runs to see them")
 	}
 	if len(d.unreached) > 0 {
 		add("at %d of %d points no trial of the splitting reached the last level (at point %d, none reached %g), "+
-			"so a probability of 0 and its interval only say that the event was too rare to find: "+
+			"so a probability of 0 and its interval only indicate that the event was too rare to find: "+
 			"raise sweep.split.effort, or add levels below that one",
 			len(d.unreached), len(s.Points), d.unreached[0].point, d.unreached[0].level)
 	}
 	if d.imprecise > 0 {
-		add("%d of %d points did not reach the precision asked for; raise sweep.most (%d) to continue",
+		add("%d of %d points did not reach the requested precision; raise sweep.most (%d) to continue",
 			d.imprecise, len(s.Points), w.Sweep.Most)
 	}
 	for _, name := range s.Outputs {
 		if n := d.constant[name]; n > 0 && w.Sweep.isTarget(name) {
-			add("%s did not vary at %d of %d points, so its precision there is unknown: a rare other "+
+			add("%s did not vary at %d of %d points, so its precision there is unknown: a rare different "+
 				"value may have been missed; raise sweep.fewest to look further", name, n, len(s.Points))
 		}
 	}
 	if s.Failed > 0 {
-		add("%d of %d runs failed and are left out, which biases the statistics if failure depends on "+
+		add("%d of %d runs failed and are excluded, which biases the statistics if failure depends on "+
 			"the outcome; see %s", s.Failed, s.Runs, failedFile)
 	}
 	if len(s.Outputs) == 0 && s.Failed < s.Runs {
@@ -210,11 +210,11 @@ func (d *summaryWarnings) aboutOutputs(s *Summary) (list []string) {
 		}
 		if n := d.leftOut[name].missing; n > 0 {
 			missing = append(missing, fmt.Sprintf("%s is NaN or missing in %d of %d runs, which its "+
-				"statistics leave out", name, n, s.Runs))
+				"statistics exclude", name, n, s.Runs))
 		}
 	}
 	if list = append(list, missing...); len(list) > maxWarningsPerKind {
-		list = append(list[:maxWarningsPerKind], fmt.Sprintf("further outputs lack values; see the columns "+
+		list = append(list[:maxWarningsPerKind], fmt.Sprintf("more outputs have missing values; see the columns "+
 			"missing and infinite of %s", pointsFile))
 	}
 	return list

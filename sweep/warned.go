@@ -49,7 +49,7 @@ func (s *Summary) caveat(points ...int) string {
 	}
 	text := ", but warnings in " + strings.Join(parts[:min(len(parts), maxNamed)], " and ")
 	if len(parts) > maxNamed {
-		text += " and at further points"
+		text += " and at other points"
 	}
 	return text
 }
@@ -58,8 +58,8 @@ func (s *Summary) caveat(points ...int) string {
 // summary's own warnings say as much.
 func (s *Summary) warnedPoints() []finding {
 	f := finding{
-		Title:   "Points whose runs warned",
-		Text:    "Their results, and any comparison with them, may mislead.",
+		Title:   "Points with warnings",
+		Text:    "Their results, and any comparison with them, may be misleading.",
 		Columns: []string{"Point", "At", "Runs", "Warning"},
 	}
 	count := 0
