@@ -341,7 +341,7 @@ func (c calls) Submit(ctx context.Context, r *connect.Request[pb.SubmitRequest])
 
 // ErrSampleWanted is the answer to a Submission whose Client is of another build than the node, and
 // has no sample for a spot check. No job was added.
-var ErrSampleWanted = errors.New("the node has another build, and needs a sample of the client's model")
+var ErrSampleWanted = errors.New("the node has a different build and needs a sample of the client's model")
 
 // Limits of a submission.
 const (
@@ -502,7 +502,8 @@ func takesNoCheckpoints(j *control.Job) bool { return j.Spec.Checkpoints == (con
 
 func noCheckpoints(j *control.Job) *Error {
 	if j.Spec.Sweep {
-		return Errorf(Conflict, "%s is a sweep, which stores each run as it ends and takes no checkpoints; suspend, pause or stop it instead", j.ID)
+		return Errorf(Conflict,
+			"%s is a sweep, which stores each run as it finishes and takes no checkpoints; suspend, pause or stop it instead", j.ID)
 	}
 	return Errorf(Conflict, "%s takes no checkpoints, so it could not be resumed; resubmit it with --checkpoint-every 30s (a local run needs --data), or pause it", j.ID)
 }
@@ -544,7 +545,7 @@ func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
 		return nil
 	case j.Phase == control.Failed && to == control.Running && !j.Spec.Sweep:
 		return wireError(Errorf(Conflict, "%s has ended (%s) and cannot be %s; if the archive has its checkpoints, "+
-			"submit --from continues from them", id, j.Phase, verb))
+			"use submit --from to continue from them", id, j.Phase, verb))
 	case j.Phase.Ended():
 		return wireError(Errorf(Conflict, "%s has ended (%s) and cannot be %s", id, j.Phase, verb))
 	case to == control.Running && j.Phase != control.Paused && j.Phase != control.Suspended,

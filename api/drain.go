@@ -69,7 +69,8 @@ func (c *Client) drain(ctx context.Context, node string, remove bool, see func(s
 		a, err := call(ctx, c, why, 1, &pb.DrainRequest{Node: node, Poll: why == reads, Remove: remove}, (*endpoint).Drain)
 		switch {
 		case err == nil && remove && why == writes && a.Step != removing:
-			return Errorf(Conflict, "the cluster's release cannot remove nodes: it only drains node %s, which joins again if it is restarted; upgrade the cluster first", clip(node))
+			return Errorf(Conflict, "the cluster's release does not support removing nodes: it only drains node %s, "+
+				"which rejoins if it is restarted; upgrade the cluster first", clip(node))
 		case a.GetState() == Gone, err != nil && last.State == Leaving:
 			// An error after Leaving counts as success: the node that has left may be the one that
 			// was responding.

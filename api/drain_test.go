@@ -30,5 +30,5 @@ func TestPlainDrainIsNotTakenForARemoval(t *testing.T) {
 	if err := c.Drain(t.Context(), "a", func(string) {}); err != nil {
 		t.Error(err)
 	}
-	mustSay(t, c.Remove(t.Context(), "a", func(string) {}), "cannot remove nodes", "joins again")
+	mustSay(t, c.Remove(t.Context(), "a", func(string) {}), "does not support removing nodes", "rejoins")
 }

@@ -78,7 +78,7 @@ func decodeBody(w http.ResponseWriter, r *http.Request, q any) bool {
 		if _, err = d.Token(); err == io.EOF {
 			return true
 		} else if err == nil {
-			err = errors.New("text follows the JSON object")
+			err = errors.New("unexpected text after the JSON object")
 		}
 	}
 	if errors.As(err, new(*http.MaxBytesError)) {

@@ -79,7 +79,7 @@ func TestCallsOfParticipantsAreGuarded(t *testing.T) {
 		{exchangeCall, good, "wrong", "", 401, "invalid token"},
 		{exchangeCall, good, operateToken, "cross-site", 403, "cross-origin"},
 		{exchangeCall, `{"until": 1}`, operateToken, "", 400, `unknown field "until"`},
-		{exchangeCall, good + good, operateToken, "", 400, "text follows"},
+		{exchangeCall, good + good, operateToken, "", 400, "unexpected text after"},
 		{exchangeCall, strings.Repeat(" ", maxExchangeBody) + good, operateToken, "", 400, "larger than 7 MiB"},
 	} {
 		code, text, _ := ask(t, "POST", "http://"+address+"/jobs/job-1"+c.call, c.body, "Authorization", "Bearer "+c.token, "Sec-Fetch-Site", c.origin)

@@ -34,7 +34,7 @@ func (s *Server) table(w http.ResponseWriter, r *http.Request) {
 	var err error
 	switch {
 	case !ok:
-		err = Errorf(Conflict, "this server stores no tables")
+		err = Errorf(Conflict, "this server does not store tables")
 	case !scenario.IsTableHash(hash):
 		err = Errorf(Invalid, "%q is not a SHA-256 in lower-case hexadecimal", clip(hash))
 	case r.Method != http.MethodPut:
@@ -80,7 +80,7 @@ func (c *Client) PutTable(ctx context.Context, hash string, size int64, write fu
 		status, text, err := c.fetch(soon, http.MethodGet, url, nil)
 		var answer tableAnswer
 		if status == http.StatusNotFound {
-			return Errorf(Conflict, "%s runs a release that takes no large tables: upgrade the nodes", node.address)
+			return Errorf(Conflict, "%s runs a release that does not support large tables: upgrade the nodes", node.address)
 		} else if err != nil || json.Unmarshal(text, &answer) == nil && answer.Stored {
 			return err
 		}

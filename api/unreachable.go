@@ -34,7 +34,8 @@ func (u *Unreachable) Error() string {
 	case errors.Is(u.Err, errSpeaksTLS):
 		return fmt.Sprintf("the node at %s %v: pass the cluster's CA certificate with --ca (or SIMNODE_CA)", u.Address, u.Err)
 	case errors.Is(u.Err, errSilent):
-		return fmt.Sprintf("the node at %s %v; check its machine and the network, or name another node with --cluster", u.Address, u.Err)
+		return fmt.Sprintf("the node at %s %v; check its machine and the network, or specify another node with --cluster",
+			u.Address, u.Err)
 	case errors.Is(u.Err, http.ErrSchemeMismatch):
 		return fmt.Sprintf("the node at %s does not use TLS: omit https://, --ca, --cert and --key (and SIMNODE_CA, SIMNODE_CERT and SIMNODE_KEY), or start the node with certificates", u.Address)
 	case errors.As(u.Err, &name):

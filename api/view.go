@@ -71,7 +71,7 @@ func (s *Server) view(w http.ResponseWriter, r *http.Request) {
 	c := view.Call{Name: r.PathValue("call"), Query: r.URL.RawQuery}
 	if method := viewMethod(c.Name); r.Method != method {
 		w.Header().Set("Allow", method)
-		plain(w, http.StatusMethodNotAllowed, "this call takes the method "+method)
+		plain(w, http.StatusMethodNotAllowed, "this call requires the method "+method)
 		return
 	}
 	var err error

@@ -44,7 +44,7 @@ func (c *Client) Watch(ctx context.Context, job string, see func(Progress) error
 			return err
 		}
 		if !told && (errors.Is(err, errSilent) || time.Since(lost) > min(c.options.Patience/10, 3*time.Second)) {
-			told, last.Reason = true, "lost contact with the cluster, and retrying: "+strings.Join(strings.Fields(err.Error()), " ")
+			told, last.Reason = true, "lost contact with the cluster; retrying: "+strings.Join(strings.Fields(err.Error()), " ")
 			if err := see(last); err != nil {
 				return err
 			}

@@ -57,7 +57,7 @@ func (n *Node) transferResults(ctx context.Context) error {
 }
 
 func (n *Node) transferJobResults(ctx context.Context, job string) error {
-	err := errors.New("none is staying")
+	err := errors.New("no other node is staying in the cluster")
 	for _, successor := range slices.DeleteFunc(n.nodes.except(n.config.Name), func(x control.Node) bool { return !x.Alive || x.Leaving || x.Draining }) {
 		n.drain.report(fmt.Sprintf("copying the results of %s to node %s", job, successor.Name))
 		for err = nil; err == nil; {

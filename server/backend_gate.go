@@ -22,7 +22,7 @@ var (
 )
 
 // errNoKeeper is returned for a participant's request that did not reach the leader.
-var errNoKeeper = api.Errorf(api.Unavailable, "the coordinator is changing; repeat the request")
+var errNoKeeper = api.Errorf(api.Unavailable, "the coordinator is changing; retry the request")
 
 // Exchange implements api.Exchanger. The keeper is on the leader, so other nodes forward the
 // request.
@@ -41,7 +41,7 @@ func (b backend) Exchange(ctx context.Context, id string, q participant.Request)
 	soon, cancel := context.WithTimeout(ctx, readyWithin)
 	defer cancel()
 	if err := b.Fresh(soon); err != nil {
-		return nil, api.Errorf(api.Unavailable, "node %s cannot answer at present: %v", b.config.Name, err)
+		return nil, api.Errorf(api.Unavailable, "node %s cannot respond at the moment: %v", b.config.Name, err)
 	}
 	return b.exchange(ctx, id, &q)
 }
@@ -57,7 +57,7 @@ func (b backend) exchange(ctx context.Context, id string, q *participant.Request
 	case !job.Active() && job.Gate.Find(q.Participant) == nil:
 		return nil, api.Errorf(api.Invalid, "%s has no participant %.70q", id, q.Participant)
 	case !job.Active():
-		return nil, &api.NotRunning{Text: fmt.Sprintf("%s is %s; repeat the request", id, job.Status())}
+		return nil, &api.NotRunning{Text: fmt.Sprintf("%s is %s; retry the request", id, job.Status())}
 	}
 	const rest = 1 << 10 // for the other fields of the request between nodes
 	if text, err := json.Marshal(q); err != nil || len(text) > maxRequestBytes-rest {
@@ -90,7 +90,7 @@ func afterEnd(job *control.Job, q *participant.Request) (*participant.Reply, err
 // Relay implements api.Relayer.
 func (b backend) Relay(ctx context.Context, id string, call []byte) (any, error) {
 	if b.config.Parent == nil {
-		return nil, api.Errorf(api.Forbidden, "only the nodes of a local run take this call: use /jobs/JOB/exchange")
+		return nil, api.Errorf(api.Forbidden, "only the nodes of a local run accept this call: use /jobs/JOB/exchange")
 	}
 	q := request{Ask: askRelay, Job: id, Gate: new(gatekeeper.Call)}
 	if err := json.Unmarshal(call, q.Gate); err != nil {

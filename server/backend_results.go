@@ -87,7 +87,7 @@ func (b backend) resultAt(ctx context.Context, node, id string) (*result, error)
 		return nil, err
 	}
 	if a.Result == nil {
-		return nil, fmt.Errorf("node %s answered without the result of %s", node, id)
+		return nil, fmt.Errorf("node %s responded without the result of %s", node, id)
 	}
 	return a.Result, nil
 }

@@ -18,7 +18,7 @@ const maxViewCall = 8 << 10
 // View implements api.Backend. Viewers live on the leader, so other nodes forward the call.
 func (b backend) View(ctx context.Context, job string, call view.Call) ([]byte, error) {
 	if size := len(job) + len(call.Name) + len(call.Query) + len(call.Body); size > maxViewCall {
-		return nil, api.Errorf(api.Invalid, "a call of %d bytes: the limit is %d", size, maxViewCall)
+		return nil, api.Errorf(api.Invalid, "the request has %d bytes: the limit is %d", size, maxViewCall)
 	}
 	a, err := b.askLeader(ctx, request{Ask: askView, Job: job, Call: &call})
 	if err != nil {

@@ -109,7 +109,7 @@ func (e *executor) compareBuild(s *task, was *spotcheck.Sample, from saved.Point
 func (e *executor) checkFirstBuild(s *task, from saved.Point) error {
 	own := fmt.Sprintf("%s %d", s.plan.Model.Name, s.plan.Model.Version)
 	if m := from.Manifest; m != nil && m.Model != own {
-		return usage.Errorf("the run is from another program with model and version %q, and this one has %q",
+		return usage.Errorf("the run was started by another program with model and version %q, but this program has %q",
 			m.Model, own)
 	}
 	client, err := session.DecodeSubmitter(s.job.Client)

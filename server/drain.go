@@ -37,7 +37,8 @@ type drain struct {
 }
 
 func newDrain() *drain {
-	d := &drain{drained: make(chan struct{}), cancel: func() {}, failure: errors.New("no drain is under way; it may have been restarted, so drain it again")}
+	d := &drain{drained: make(chan struct{}), cancel: func() {}}
+	d.failure = errors.New("no drain is in progress; the node may have been restarted, so drain it again")
 	d.release = sync.OnceFunc(func() { close(d.drained) })
 	return d
 }
@@ -76,11 +77,13 @@ func (b backend) askToDrain(ctx context.Context, name string, q request) (api.Dr
 		switch {
 		case n.Name != name:
 		case n.Leaving && q.Ask == askRemove:
-			return api.DrainStatus{}, api.Errorf(api.Conflict, "cannot remove node %s: it has left already; if it was drained without --remove, try again once it is back", name)
+			return api.DrainStatus{}, api.Errorf(api.Conflict,
+				"cannot remove node %s: it has already left; if it was drained without --remove, try again once it is back", name)
 		case n.Leaving:
 			return api.DrainStatus{State: stateOf(n)}, nil
 		case !n.Alive:
-			return api.DrainStatus{}, api.Errorf(api.Conflict, "cannot drain node %s: it is %s, and only a running node can hand over its work; if it is lost for good, lower --job-nodes on the others, or submit with --nodes", name, stateOf(n))
+			return api.DrainStatus{}, api.Errorf(api.Conflict, "cannot drain node %s: it is %s, and only a running node can hand "+
+				"over its work; if it is permanently lost, lower --job-nodes on the others, or submit with --nodes", name, stateOf(n))
 		}
 	}
 	a, err := b.peers.ask(ctx, name, q)
@@ -97,7 +100,8 @@ func (n *Node) drainSelf(ctx context.Context, q request) (api.DrainStatus, error
 	poll := q.Poll
 	remove := q.Ask == askRemove
 	if remove && n.config.disposable != nil {
-		return api.DrainStatus{}, api.Errorf(api.Conflict, "cannot remove node %s: it is a rank, which is replaced when it ends; drain it without --remove", n.config.Name)
+		return api.DrainStatus{}, api.Errorf(api.Conflict,
+			"cannot remove node %s: it is a rank, which is replaced when it exits; drain it without --remove", n.config.Name)
 	}
 	if !poll && !d.started() {
 		if err := n.catchUp(ctx); err != nil {

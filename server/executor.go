@@ -556,7 +556,7 @@ func (e *executor) recorded(f func(*recording)) error {
 		return err
 	}
 	if s.recording == nil {
-		return fmt.Errorf("internal error: member %d of %s does not record; please report it", s.me, s.job.ID)
+		return fmt.Errorf("internal error: member %d of %s is not the recorder; please report it", s.me, s.job.ID)
 	}
 	f(s.recording)
 	return nil

@@ -19,7 +19,8 @@ func (e *executor) record(s *task) (err error) {
 	archived := false
 	if from := s.job.Restore; from != nil {
 		if c == nil || source < 0 || from.Sources[source].Node != e.self {
-			return fmt.Errorf("internal error: this node is to record and does not read what was recorded up to %v; please report it", from.At)
+			return fmt.Errorf("internal error: this node is the recorder, "+
+				"but is not assigned to read the output recorded up to %v; please report it", from.At)
 		}
 		archived = from.Sources[source].Archive
 		_, store, err := e.open(s, c, c.Recorder, archived)
@@ -148,7 +149,7 @@ func (u *unreadable) asInput(s *task) control.Unreadable {
 func (e *executor) retrieve(s *task) error {
 	c := restoreCheckpoint(s.job)
 	if c == nil {
-		return errors.New("internal error: the checkpoint to begin from is not in the log; please report it")
+		return errors.New("internal error: the checkpoint to resume from is not in the log; please report it")
 	}
 	var regions []node.RegionChunks
 	for _, source := range s.job.Restore.Sources {

@@ -194,7 +194,7 @@ func (e *executor) fetchFiles(s *task, c *control.Checkpoint, dir string) error 
 	}
 	got := filepath.Join(s.fetched.dir, name)
 	if !s.start.In(got) {
-		return &unreadable{c.Recorder, errors.New("the archive lacks recorded files")}
+		return &unreadable{c.Recorder, errors.New("recorded files are missing from the archive")}
 	}
 	return saved.ReplaceDir(dir, got)
 }

@@ -44,12 +44,12 @@ func (n *Node) windDown(ctx context.Context, permanent bool) {
 		return
 	}
 	if err := n.handOver(ctx, permanent); err != nil {
-		n.log.Info("stopping without a hand-over", "job", job.ID, "reason", err)
+		n.log.Info("stopping without a handover", "job", job.ID, "reason", err)
 		return
 	}
 	if job = n.machine.state.Load().Job(job.ID); job != nil && job.Newest() != nil && !job.Unsaved() {
 		if err := n.awaitArchived(ctx, job.ID, job.Newest().Number); err != nil {
-			n.log.Warn("the checkpoint after the hand-over is not archived", "job", job.ID, "reason", err)
+			n.log.Warn("the checkpoint after the handover is not archived", "job", job.ID, "reason", err)
 		}
 	}
 }

@@ -128,7 +128,7 @@ func (g *jobGate) keep(job *control.Job) {
 }
 
 func (g *jobGate) notRunning() error {
-	return &api.NotRunning{Text: g.id + " is being set up, recovered or finished; repeat the request"}
+	return &api.NotRunning{Text: g.id + " is being set up, recovered or finished; retry the request"}
 }
 
 // Gate implements gatekeeper.Run.
@@ -221,7 +221,7 @@ func (g *jobGate) query(ctx context.Context, t sim.Time, do func(*control.Job, c
 
 // errDisturbed is returned for a look that overlaps a cut, at which an entity that migrates may be
 // seen twice or not at all.
-var errDisturbed = api.Errorf(api.Unavailable, "entities kept moving between nodes while they were read; repeat the request")
+var errDisturbed = api.Errorf(api.Unavailable, "entities kept moving between nodes while they were being read; retry the request")
 
 // Look implements gatekeeper.Run.
 func (g *jobGate) Look(ctx context.Context, q node.Question) (a *node.Answer, err error) {

@@ -44,7 +44,8 @@ func (s *journals) open(ctx context.Context, id string, job func(id string) *con
 }
 
 func errNoInputs(job string) error {
-	return fmt.Errorf("%s has ended and the cluster no longer has its inputs: fetch its results, and run the as-run.yaml among them", job)
+	return fmt.Errorf("%s has ended and the cluster no longer has its inputs: fetch its results, "+
+		"and run the as-run.yaml that they include", job)
 }
 
 // update is called with every new state.

@@ -41,7 +41,7 @@ func (n *Node) watchMemory() {
 		deaths := guard.Deaths(key)
 		if died && deaths > 0 {
 			died = false
-			n.noteStop(stopNote("node %s %s, and was started again", n.Name(), ranOutOfMemory))
+			n.noteStop(stopNote("node %s %s, and was restarted", n.Name(), ranOutOfMemory))
 		}
 		switch {
 		case deaths >= fatalDeaths:

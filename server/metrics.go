@@ -123,14 +123,14 @@ func (c *collector) coordinator(s samples, status *loopStatus) {
 	s.counter("reports_received_total", "Report frames received by the coordinator.", n.Reports)
 	s.counter("grants_sent_total", "Region bounds granted by the coordinator.", n.Grants)
 	s.counter("grant_messages_total", "Grant and window messages sent by the coordinator.", n.Messages)
-	s.counter("cuts_total", "Cuts that the coordinator made.", n.Cuts)
+	s.counter("cuts_total", "Cuts made by the coordinator.", n.Cuts)
 	s.counter("balance_changes_total", "New maps adopted under this coordinator.", n.Balances)
 	s.counter("takeovers_total", "Jobs taken over from another coordinator.", n.Takeovers)
 	if !k.Leading || k.Job == "" {
 		return
 	}
 	for _, m := range k.Members {
-		s.gauge("member_silent_seconds", "Time since a member was last heard.", m.Silent.Seconds(), "node", m.Name)
+		s.gauge("member_silent_seconds", "Time since a member was last heard from.", m.Silent.Seconds(), "node", m.Name)
 		s.counter("member_events_total", "Events that a member has handled in the current job.", m.Events, "node", m.Name)
 		s.gauge("member_backlog", "1 if a member is applying backpressure.", boolValue(m.Backlog), "node", m.Name)
 	}

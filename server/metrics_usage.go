@@ -29,7 +29,7 @@ func collectWorkerProcesses(s samples) {
 		float64(use.workerBytes))
 	if use.isComplete { // Prometheus would take a lower value for a reset of the counter
 		s.put(prometheus.CounterValue, "sweep_workers_cpu_seconds_total",
-			"Processor time of the worker processes of sweeps, including ended ones.", use.workerSeconds)
+			"Processor time of the worker processes of sweeps, including those that have exited.", use.workerSeconds)
 	}
 }
 

@@ -103,7 +103,8 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 // open creates, locks and migrates the data directory.
 func (n *Node) open() error {
 	if saved.HoldsRun(n.config.Dir) {
-		return fmt.Errorf("directory %s holds a run created by run --data: give the node its own directory with --data", n.config.Dir)
+		return fmt.Errorf("directory %s contains a run created by run --data: give the node its own directory with --data",
+			n.config.Dir)
 	}
 	if err := refuseOtherFormat(n.config.Dir); err != nil {
 		return err
@@ -227,7 +228,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 	})
 	n.log.Info("node started", "node", c.Name, "cluster", c.Cluster, "role", c.Role, "address", n.Address(), "api", n.API(), "version", c.Version)
 	if c.Parent == nil {
-		n.log.Info("summaries name this program by its build", "build", version.Build())
+		n.log.Info("summaries identify this program by its build", "build", version.Build())
 	}
 	return nil
 }
@@ -476,7 +477,7 @@ func (n *Node) Shutdown(ctx context.Context) error {
 		// The API closes last, so that simnode drain returns only when the node has left.
 		return errors.Join(n.cluster.Leave(ctx), n.api.Shutdown(ctx), n.stopComponents(ctx))
 	}
-	n.noteStop(stopNote("node %s was told to end", n.config.Name))
+	n.noteStop(stopNote("node %s was asked to stop", n.config.Name))
 	n.windDown(ctx, false)
 	err := n.api.Shutdown(ctx)
 	n.resign(ctx, fmt.Sprintf("node %s is shutting down", n.config.Name))

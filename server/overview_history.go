@@ -178,7 +178,7 @@ func epochMilestone(was, job *control.Job) milestone {
 	switch {
 	case job.Recoveries > was.Recoveries:
 		m.Kind = kindRecovery
-		m.Text = fmt.Sprintf("went back to %s, on %s", from, nodes)
+		m.Text = fmt.Sprintf("rolled back to %s, on %s", from, nodes)
 	case was.Epoch == 0:
 		m.Text = "assigned to " + nodes
 	case was.Away:

@@ -39,7 +39,7 @@ func TestOverviewHistoryKeepsALossAmongManyCheckpoints(t *testing.T) {
 		texts = append(texts, entry.Text)
 	}
 	want := []string{
-		"submitted", "assigned to a, b", "b died", "went back to the start, on a",
+		"submitted", "assigned to a, b", "b died", "rolled back to the start, on a",
 		"about 1,200 entities change region; imbalance from 2.00 to 1.00", "checkpoint 101 stored",
 	}
 	if len(texts) != 5+milestonesKept || !slices.Equal(texts[:len(want)], want) {

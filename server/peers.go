@@ -395,7 +395,7 @@ func (p *peers) answer(to string, a *response) {
 		err = fmt.Errorf("it has %d bytes and the limit is %d", len(data), maxResponseBytes)
 	}
 	if err != nil {
-		p.answer(to, &response{ID: a.ID, Kind: api.Conflict, Error: "the answer cannot be sent to another node: " + err.Error()})
+		p.answer(to, &response{ID: a.ID, Kind: api.Conflict, Error: "the response cannot be sent to another node: " + err.Error()})
 		return
 	}
 	ctx, cancel := context.WithTimeout(p.ctx, requestTimeout)

@@ -33,7 +33,7 @@ func (p *Probes) ready() error {
 		return backend{n}.Ready()
 	}
 	if p.removed.Load() {
-		return errors.New("the node was removed from its cluster; simnode rejoin takes it back")
+		return errors.New("the node was removed from its cluster; use simnode rejoin to add it back")
 	}
 	return errors.New("the node is starting or stopping")
 }

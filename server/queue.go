@@ -105,7 +105,7 @@ func (c *collector) jobs(s samples) {
 		s.gauge("job_state", "1 for the state of each job that the cluster keeps.", 1, jobLabel, job.ID, "state", displayedJob(job).Status(), "owner", job.User)
 	}
 	s.gauge("jobs", "Unfinished jobs.", float64(unfinished))
-	s.gauge("jobs_queued", "Jobs that wait for their turn.", float64(len(control.Queue(state.Jobs))))
+	s.gauge("jobs_queued", "Jobs waiting in the queue.", float64(len(control.Queue(state.Jobs))))
 	// A restarted node that has not read its log would show the counts as reset.
 	if (backend{c.n}).Ready() != nil {
 		return

@@ -202,7 +202,7 @@ func (r *rank) runNode(ctx context.Context) (*ending, error) {
 		job := rankJob(state)
 		if job != nil && !r.store.isOwn(job) {
 			n.CloseWithin(leaveTimeout)
-			return nil, usage.Errorf("the other ranks run another scenario or version of the model: " +
+			return nil, usage.Errorf("the other ranks are running a different scenario or version of the model: " +
 				"give all of them the same program, --job, input files, seed, end and overrides")
 		}
 		r.store.noteWork(job)
@@ -220,18 +220,18 @@ func (r *rank) runNode(ctx context.Context) (*ending, error) {
 		}
 		switch seen := v.verdict(); {
 		case seen.missed != nil:
-			r.log.Warn("this rank came too late for a run that did not finish; start all ranks to try it again")
+			r.log.Warn("this rank started too late to join a run that did not finish; start all ranks to retry the run")
 			n.CloseWithin(leaveTimeout)
 			return seen.missed, nil
 		case seen.over:
-			r.log.Warn("another group of ranks has the run; giving way to it")
-			r.store.noteStop(stopNote("node %s gave way to another group of ranks", n.Name()))
+			r.log.Warn("another group of ranks owns the run; yielding to it")
+			r.store.noteStop(stopNote("node %s yielded to another group of ranks", n.Name()))
 			r.abandoned = append(r.abandoned, n.cluster.Formation())
 			return nil, n.Close()
 		}
 		if why := lost(); why != "" {
 			r.log.Warn("the cluster is lost; forming a new one, which resumes from the archive", "cause", why)
-			r.store.noteStop(stopNote("node %s gave up its cluster, which %s", n.Name(), why))
+			r.store.noteStop(stopNote("node %s abandoned its cluster, which %s", n.Name(), why))
 			return nil, n.Close()
 		}
 		// Every rank polls the leader, so larger clusters poll less often.
@@ -291,7 +291,7 @@ func watchClusterLoss(n *Node) func() string {
 		}
 		switch {
 		case time.Since(hoped) > noQuorumTimeout:
-			return "had lost half of its voters or more"
+			return "had lost at least half of its voters"
 		case time.Since(led) > strandedTimeout:
 			return fmt.Sprintf("had no leader for %v", strandedTimeout)
 		}
@@ -302,7 +302,7 @@ func watchClusterLoss(n *Node) func() string {
 // leave shuts a rank down on request. The rank leaves the cluster permanently, because its
 // replacement has an empty disk, and a voter without its log would count against the majority.
 func (r *rank) leave(n *Node, v *rivals) (*ending, error) {
-	note := stopNote("node %s was told to end", n.Name())
+	note := stopNote("node %s was asked to stop", n.Name())
 	n.noteStop(note)
 	n.group.Go(func() { r.store.noteStop(note) })
 	ctx, cancel := context.WithTimeout(context.Background(), r.config.Grace)
@@ -330,7 +330,7 @@ func (r *rank) leave(n *Node, v *rivals) (*ending, error) {
 	n.resign(ctx, fmt.Sprintf("node %s is shutting down", n.Name()))
 	v.signOff(ctx, n)
 	if err := n.cluster.Leave(ctx); err != nil {
-		r.log.Info("leaving without the consent of the others", "reason", err)
+		r.log.Info("leaving the cluster without confirmation from the other nodes", "reason", err)
 	}
 	n.CloseWithin(leaveTimeout)
 	return nil, r.stopped(safeUpTo(job) + n.exec.watches.note())
@@ -351,5 +351,5 @@ func safeUpTo(job *control.Job) (text string) {
 }
 
 func (r *rank) stopped(safe string) error {
-	return &session.StoppedError{State: fmt.Sprintf("node %s was told to end before the run was done%s", r.config.Name, safe)}
+	return &session.StoppedError{State: fmt.Sprintf("node %s was asked to stop before the run finished%s", r.config.Name, safe)}
 }

@@ -132,10 +132,10 @@ func (v *rivals) mayStart(there int) bool {
 // waitsFor describes what keeps the run from starting with the given number of worker ranks. It
 // returns "" if nothing does.
 func (v *rivals) waitsFor(there int) string {
-	seen, count := v.verdict(), fmt.Sprintf("waiting for %d ranks, %d are there", v.config.JobNodes, there)
+	seen, count := v.verdict(), fmt.Sprintf("waiting for %d ranks, %d present", v.config.JobNodes, there)
 	switch {
 	case seen.running != "":
-		return fmt.Sprintf("waiting to join the ranks that have the run, led from %s; if this lasts, check the network", seen.running)
+		return fmt.Sprintf("waiting to join the ranks that own the run, led by %s; if this persists, check the network", seen.running)
 	case there >= v.config.JobNodes:
 		return ""
 	case v.config.RankWait == 0:

@@ -69,7 +69,7 @@ func TestWaitingRanksSayHowLongTheyWait(t *testing.T) {
 			r := newRanked(t)
 			r.change = func(c *Config) { c.RankWait = wait }
 			r.start("a", 2)
-			r.says("a", "waiting for 2 ranks, 1 are there")
+			r.says("a", "waiting for 2 ranks, 1 present")
 			r.says("a", want)
 			r.ranks["a"].term()
 			if _, err := r.wait("a"); !errors.As(err, new(*session.StoppedError)) || len(r.archivedRuns()) > 0 {
@@ -106,7 +106,7 @@ func TestRankThatIsCutOffWaitsForTheRun(t *testing.T) {
 	others := r.detach()
 	r.also(func(c *Config) { c.Cluster = "apart" })
 	r.start("b", 2)
-	r.says("b", "waiting to join the ranks that have the run, led from "+others.nodes()[0].Address())
+	r.says("b", "waiting to join the ranks that own the run, led by "+others.nodes()[0].Address())
 	others.release()
 	others.finished("a")
 	r.finished("b")

@@ -131,7 +131,7 @@ func openRankStore(ctx context.Context, c Config, plan *session.Plan, out string
 func checkWritable(ctx context.Context, where, name string) error {
 	if !archive.IsURL(where) {
 		if err := os.MkdirAll(where, 0o777); err != nil {
-			return fmt.Errorf("%w: all ranks need to write there", err)
+			return fmt.Errorf("%w: all ranks need write access to it", err)
 		}
 	}
 	a, err := archive.Open(ctx, where)
@@ -151,10 +151,11 @@ func (s *rankStore) key() string { return rankKey + s.hash + "/" }
 func (s *rankStore) isOwn(job *control.Job) bool { return strings.HasPrefix(job.Key, s.key()) }
 
 func (s *rankStore) otherRun(how string) error {
-	return usage.Errorf("%s holds a run with %s: use the same as before, or another --archive (on Kubernetes, another --name or --path)", s, how)
+	return usage.Errorf("%s contains a run with %s: use the original settings, or another --archive (on Kubernetes, "+
+		"another --name or --path)", s, how)
 }
 
-const otherScenario = "another scenario, input file, seed, end or model version"
+const otherScenario = "a different scenario, input file, seed, end or model version"
 
 // callWithShortTimeout calls f with the timeout for archive calls that transfer little data.
 func callWithShortTimeout(ctx context.Context, f func(context.Context) error) error {
@@ -241,7 +242,7 @@ func (s *rankStore) newest(ctx context.Context, jobs []*control.Job) (from strin
 	for _, name := range slices.Sorted(maps.Keys(runs)) {
 		list, err := runs[name].Checkpoints(ctx)
 		if errors.As(err, new(*archive.DamageError)) {
-			s.log.Warn("passing over a damaged checkpoint", "error", err)
+			s.log.Warn("skipping a damaged checkpoint", "error", err)
 		} else if err != nil {
 			return "", nil, err
 		}

@@ -192,7 +192,7 @@ func TestRanksEndWithTheirRun(t *testing.T) {
 
 	r.options.Seed = "4"
 	r.start("a", 1)
-	if _, err := r.wait("a"); !usage.Is(err) || !strings.Contains(err.Error(), "another scenario") {
+	if _, err := r.wait("a"); !usage.Is(err) || !strings.Contains(err.Error(), "a different scenario") {
 		t.Errorf("another seed: %v", err)
 	}
 }
@@ -224,7 +224,7 @@ func TestRankComesBack(t *testing.T) {
 	r.start("abc", 3)
 	r.running("abc")
 	r.evict("a")
-	if job := r.running("bc"); len(job.Stops) != 1 || !strings.HasSuffix(job.Stops[0], "node a was told to end") {
+	if job := r.running("bc"); len(job.Stops) != 1 || !strings.HasSuffix(job.Stops[0], "node a was asked to stop") {
 		t.Errorf("stops: %q", job.Stops)
 	}
 	r.start("a", 3)
@@ -243,7 +243,7 @@ func TestRanksOutliveTheirMajority(t *testing.T) {
 	eventually(r, "a new cluster", func() bool {
 		return !slices.ContainsFunc(r.nodes(), func(n *Node) bool { job := rankJob(n.machine.state.Load()); return job == nil || job.From == nil })
 	})
-	if job := r.running("abc"); !strings.Contains(fmt.Sprint(job.Stops), "node c gave up its cluster") {
+	if job := r.running("abc"); !strings.Contains(fmt.Sprint(job.Stops), "node c abandoned its cluster") {
 		t.Errorf("stops: %q", job.Stops)
 	}
 	r.release()

@@ -521,8 +521,8 @@ func (r *recording) keep(s *summary.Summary, load *loadReading, failure error) (
 		}
 	}
 	res := &result{
-		Recorder: r.self, Files: files, Reached: min(r.end.at, r.task.plan.Program.End), End: plannedEnd(r.task.plan.Program, r.end.at), Wall: r.task.clock.Elapsed(),
-		Load: load,
+		Recorder: r.self, Files: files, Reached: min(r.end.at, r.task.plan.Program.End),
+		End: plannedEnd(r.task.plan.Program, r.end.at), Wall: r.task.clock.Elapsed(), Load: load,
 	}
 	if failure != nil {
 		res.Failure = failure.Error()

@@ -44,7 +44,7 @@ func (n *Node) recordRemoval(ctx context.Context) error {
 	if err := n.cluster.Shrink(ctx); err != nil {
 		return fmt.Errorf("its removal could not be logged: %w", err)
 	}
-	text := "This node was removed from its cluster. simnode rejoin takes it back.\n"
+	text := "This node was removed from its cluster. Use simnode rejoin to add it back.\n"
 	if err := stored.WriteFile(filepath.Join(n.config.Dir, removedFile), []byte(text)); err != nil {
 		return fmt.Errorf("its data directory could not be marked: %w", err)
 	}
@@ -81,15 +81,16 @@ func AwaitRejoin(ctx context.Context, c Config) bool {
 	}
 	if away := time.Since(info.ModTime()); away > rejoinAfter {
 		if _, err = Rejoin(c.Dir); err == nil {
-			log.Info("this node was removed from its cluster, and joins it again", "stopped_for", away.Round(time.Second))
+			log.Info("this node was removed from its cluster, and is rejoining it", "stopped_for", away.Round(time.Second))
 			return true
 		}
-		log.Warn("this node cannot join its cluster again", "error", err)
+		log.Warn("this node cannot rejoin its cluster", "error", err)
 	}
 	if cluster.HasLog(filepath.Join(c.Dir, logDir)) {
 		return true
 	}
-	log.Warn("this node was removed from its cluster and stays out of it; stop it for good, or take it back with simnode rejoin", "node", c.Name, "data", c.Dir)
+	log.Warn("this node was removed from its cluster and will not join it; shut it down permanently, "+
+		"or add it back with simnode rejoin", "node", c.Name, "data", c.Dir)
 	if c.Probes != nil {
 		c.Probes.removed.Store(true)
 		defer c.Probes.removed.Store(false)

@@ -446,7 +446,7 @@ func TestPauseResumeStop(t *testing.T) {
 	if err := c.Move(t.Context(), second, control.Stopping); err != nil {
 		t.Fatal(err)
 	}
-	if p := waitForEnd(t, c, second); p.Phase != control.Done || p.Reason != "stopped before it began" {
+	if p := waitForEnd(t, c, second); p.Phase != control.Done || p.Reason != "stopped before it started" {
 		t.Errorf("%+v", p)
 	}
 	if err := c.Move(t.Context(), first, control.Stopping); err != nil {
@@ -591,7 +591,7 @@ func TestRunDirectoryIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Dir, c.Bind, c.API = dir, "127.0.0.1:0", "127.0.0.1:0"
-	if n, err := Start(t.Context(), c); err == nil || !strings.Contains(err.Error(), "holds a run") {
+	if n, err := Start(t.Context(), c); err == nil || !strings.Contains(err.Error(), "contains a run") {
 		if n != nil {
 			_ = n.Close()
 		}

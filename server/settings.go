@@ -49,15 +49,19 @@ func SettingsOfNode() []Setting {
 		{Name: "join", Value: "HOST:PORT,...", Doc: "comma-separated nodes to join, retried periodically; all addresses of a DNS name are used"},
 		{Name: "data", Value: "DIR", Doc: "persistent directory for the Raft log, checkpoints and results (default simnode-data)"},
 		{Name: "archive", Value: "WHERE", Doc: "archive for job checkpoints, the same on all nodes: a shared directory, or an s3://, gs:// or azblob:// URL (default none)"},
-		{Name: "grace", Value: "T", Doc: "time to wait on shutdown for a final checkpoint and for other nodes to take the regions, and for a stuck handler when a job is to stop (default 30s)"},
+		{Name: "grace", Value: "T", Doc: "time to wait on shutdown for a final checkpoint and for other nodes to take the regions, " +
+			"and for a stuck handler when a job is being stopped (default 30s)"},
 		{Name: "role", Value: "ROLE", Doc: "both, coordinator (votes and coordinates, owns no regions) or worker (only runs regions) (default both)"},
 		{Name: "workers", Value: "N", Doc: "number of regions to run in parallel (default: number of CPUs)"},
 		{Name: "capacity", Value: "X", Doc: "speed of one worker relative to those of other nodes, such as 0.5 for half as fast; 0 takes no regions (default: measured)"},
-		{Name: "label", Value: "LABEL,...", Doc: "comma-separated labels, by which a scenario ties the regions of some entities to this node (default none)"},
+		{Name: "label", Value: "LABEL,...", Doc: "comma-separated labels that a scenario can use to pin the regions of some " +
+			"entities to this node (default none)"},
 		{Name: "expect", Value: "N", Doc: "number of coordinator nodes expected at bootstrap, the same on all nodes (default 1)"},
 		{Name: "job-nodes", Value: "N", Doc: "number of worker nodes a job waits for by default (default: --expect)"},
-		{Name: "pause-limit", Value: "T", Doc: "time for which a job may stay paused while another could start, before it is suspended, or none (default 1m)"},
-		{Name: "rank-wait", Value: "T", Doc: "with --job: time to wait for all ranks before the run starts with those that are there, or all to wait for ever (default 2m)"},
+		{Name: "pause-limit", Value: "T", Doc: "how long a job may stay paused while another job could start before it is " +
+			"suspended, or none for no limit (default 1m)"},
+		{Name: "rank-wait", Value: "T", Doc: "with --job: time to wait for all ranks before the run starts with those present, " +
+			"or all to wait indefinitely (default 2m)"},
 		{Name: "ca", Value: "FILE", Doc: "CA certificate of the cluster; see simnode certs"},
 		{Name: "cert", Value: "FILE", Doc: "certificate of this node"},
 		{Name: "key", Value: "FILE", Doc: "private key of this node"},

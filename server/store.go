@@ -170,7 +170,7 @@ func (s store) open(id, name string) (*os.File, error) {
 	case err != nil:
 		return nil, err
 	case r == nil:
-		return nil, api.Errorf(api.NotFound, "the files of %s are no longer here", id)
+		return nil, api.Errorf(api.NotFound, "the files of %s are no longer on this node", id)
 	}
 	if !slices.ContainsFunc(r.Files, func(f api.File) bool { return f.Name == name }) {
 		return nil, api.Errorf(api.NotFound, "%s has no file %q", id, name)

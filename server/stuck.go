@@ -114,7 +114,7 @@ func (n *Node) watchModels() {
 // pollInactive reports whether a job that does not have the nodes has left a call behind.
 func (n *Node) pollInactive(id string, w *jobWatch) bool {
 	if w.timer.Note(w.Poll(false), false) {
-		n.log.Warn("a call of an earlier job is still running; restart this node to free what it holds",
+		n.log.Warn("model code from an earlier job is still running; restart this node to free its resources",
 			"job", id, "call", w.timer.Warning)
 	}
 	w.quiet++
@@ -145,7 +145,7 @@ func (n *Node) pollActive(state *control.State, job *control.Job, w *jobWatch) *
 	// The parent of a local run has its own deadline for the final checkpoint.
 	enforced := demand != "" && (n.config.Parent == nil || job.Phase == control.Stopping)
 	if enforced && w.timer.Overdue(grace) {
-		reason := fmt.Sprintf("%s did not give up the nodes within %v (%s): on node %s, %v",
+		reason := fmt.Sprintf("%s did not release the nodes within %v (%s): on node %s, %v",
 			job.ID, grace, demand, n.Name(), call)
 		if job.Phase == control.Stopping {
 			n.abort(job, reason)
@@ -229,7 +229,7 @@ func (e *executor) awaitUnlessStuck(ctx context.Context, done <-chan struct{}) e
 		}
 		for id, w := range e.watches.all() {
 			if call := w.Poll(false); call.Age >= stuckAtExit && waited >= stuckStopWait {
-				e.log.Warn(fmt.Sprint("the node ends although ", call), "job", id)
+				e.log.Warn(fmt.Sprint("the node is exiting although ", call), "job", id)
 				return nil
 			}
 		}

@@ -39,7 +39,7 @@ const (
 )
 
 // errSuspending reports that a sweep has given up the nodes in order to be suspended.
-var errSuspending = errors.New("the sweep is to be suspended")
+var errSuspending = errors.New("the sweep is being suspended")
 
 // sweepStopped reports that a sweep has been stopped, and by whom.
 type sweepStopped struct{ by string }

@@ -23,7 +23,7 @@ import (
 const refusedWait = 2 * time.Minute
 
 // errAllRefused ends a sweep for which no node has the right model.
-var errAllRefused = errors.New("no node is left with the model of the sweep")
+var errAllRefused = errors.New("no remaining node has the sweep's model")
 
 // sweepBuilds decides which builds may add rows to a sweep. One build works alone until a run has
 // succeeded. Any other build must then repeat that run. Rows name their builds, so a new leader

@@ -212,7 +212,7 @@ func (d *dispatcher) collect(held map[runKey]bool, rows []byte) error {
 	return readRows(bytes.NewReader(rows), func(r sweep.Row) error {
 		key := runKey{r.Point, r.Replication}
 		if !held[key] {
-			return fmt.Errorf("it sent replication %d of point %d, which it does not hold", r.Replication, r.Point)
+			return fmt.Errorf("it sent replication %d of point %d, which is not assigned to it", r.Replication, r.Point)
 		}
 		d.builds.addRow(r)
 		d.mu.Lock()

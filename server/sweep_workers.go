@@ -69,7 +69,7 @@ func (n *Node) takeBlock(ctx context.Context, id string, b block) (*response, er
 		job = n.machine.state.Load().Job(id)
 	}
 	if job == nil || !job.Active() {
-		return nil, fmt.Errorf("it has not read from the cluster log that it is the turn of %s", id)
+		return nil, fmt.Errorf("its copy of the cluster log does not show %s as the active job", id)
 	}
 	n.currentWorkers.mu.Lock()
 	defer n.currentWorkers.mu.Unlock()
@@ -137,7 +137,7 @@ func (c *sweepWorkers) work(s *sweep.Sweep, pool *sweep.Pool) (err error) {
 func (c *sweepWorkers) finish(r sweep.Row) error {
 	data, err := json.Marshal(r)
 	if len(data) > piece {
-		reason := fmt.Sprintf("its %d numeric results are too many: choose among them with sweep.outputs", len(r.Outputs))
+		reason := fmt.Sprintf("it has too many numeric results (%d): select fewer with sweep.outputs", len(r.Outputs))
 		data, err = json.Marshal(sweep.Row{Point: r.Point, Replication: r.Replication, Error: reason})
 	}
 	if err == nil {

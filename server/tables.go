@@ -50,7 +50,7 @@ func tablesOf(own []byte) scenario.TableStore {
 				return scenario.InPlace(have)
 			}
 		}
-		return nil, errors.New("the scenario of this rank has another: give all ranks the same files")
+		return nil, errors.New("this rank's scenario has a different table: give all ranks the same files")
 	}
 }
 
@@ -111,7 +111,7 @@ func (b backend) tableError(err error) error {
 	case errors.Is(err, archive.ErrOtherContent):
 		return api.Errorf(api.Invalid, "the table was not stored: %v", archive.ErrOtherContent)
 	}
-	return api.Errorf(api.Unavailable, "the archive of node %s cannot take the table: %v", b.config.Name, err)
+	return api.Errorf(api.Unavailable, "the archive of node %s cannot store the table: %v", b.config.Name, err)
 }
 
 // HasTable implements api.TableKeeper.

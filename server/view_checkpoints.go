@@ -48,7 +48,7 @@ func (j *viewedJob) read(ctx context.Context, c *control.Checkpoint, restore fun
 			from.Regions = append(from.Regions, g.Read)
 		}
 	}
-	j.node.log.Debug("a replay begins from a checkpoint", "job", j.id, "checkpoint", c.Number)
+	j.node.log.Debug("starting a replay from a checkpoint", "job", j.id, "checkpoint", c.Number)
 	return restore(from, recording.State)
 }
 
@@ -135,7 +135,7 @@ func (e *executor) stored(q *request) (*response, error) {
 			return nil
 		}
 		if a.More = size >= maxChunkBytesPerResponse; a.More {
-			return errors.New("the answer is full")
+			return errors.New("the response is full")
 		}
 		size += len(data)
 		a.Chunks = append(a.Chunks, node.ImageChunk{Number: number, Kind: kind, Data: slices.Clone(data)})

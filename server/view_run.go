@@ -243,7 +243,7 @@ func (j *viewedJob) records(ctx context.Context, q record.Query) (g *record.Glan
 
 // notHere returns the error of a member that has no task for the job, or none that can be read.
 func (e *executor) notHere(job string) error {
-	return api.Errorf(api.Unavailable, "node %s cannot show %s at present; try again in a moment", e.self, job)
+	return api.Errorf(api.Unavailable, "node %s cannot show %s at the moment; try again in a moment", e.self, job)
 }
 
 // asked returns the task that a request refers to, or nil unless that task is ready.

@@ -294,7 +294,7 @@ func TestViewOfAJobsLife(t *testing.T) {
 	w.goTo(atSecond(9))
 	w.compare(atSecond(6))
 	lines, _, _ := nodes[0].logLines.after(0, keptLines)
-	if !slices.ContainsFunc(lines, func(l api.LogLine) bool { return l.Text == "a replay begins from a checkpoint" }) {
+	if !slices.ContainsFunc(lines, func(l api.LogLine) bool { return l.Text == "starting a replay from a checkpoint" }) {
 		t.Error("no replay has begun from a checkpoint")
 	}
 

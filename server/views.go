@@ -60,7 +60,7 @@ func (v *viewer) Serve(ctx context.Context, c view.Call) ([]byte, error) {
 }
 
 func (n *Node) parametersOf(job *control.Job, bundle []byte) ([]byte, error) {
-	a := api.Parameters{Fixed: "it is a job of a cluster; submit it again with --set"}
+	a := api.Parameters{Fixed: "it is a cluster job; submit it again with --set"}
 	err := guard("the setup of "+job.ID, func() error {
 		plan, err := n.unpacker().UnpackOutline(job.Name, bundle, n.config.Models, job.Spec)
 		if err == nil {
@@ -156,7 +156,7 @@ func (n *Node) viewable(id string) (*control.Job, error) {
 	case job.Gate == nil && len(job.Spec.Participants) > 0:
 		return nil, api.Errorf(api.Conflict, "%v", errNoInputs(id))
 	case !job.Phase.Ended() && job.Phase != control.Suspended && current.ID != id:
-		return nil, api.Errorf(api.Conflict, "%s is %s: it can be viewed when it has its turn", id, n.waits(job))
+		return nil, api.Errorf(api.Conflict, "%s is %s: it can be viewed once it is active", id, n.waits(job))
 	}
 	return job, nil
 }

@@ -89,7 +89,7 @@ func parseEntry(file string, e *ast.MappingValueNode, keys []string, values map[
 		return fmt.Errorf("%s: unknown key %q: valid keys are %s", at, key.Value, strings.Join(keys, ", "))
 	}
 	if before, twice := values[key.Value]; twice {
-		return fmt.Errorf("%s: %s is given twice, first in %s", at, key.Value, before.From)
+		return fmt.Errorf("%s: %s is specified twice, first in %s", at, key.Value, before.From)
 	}
 	text, err := parseValue(e.Value)
 	if err != nil {

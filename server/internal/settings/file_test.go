@@ -8,7 +8,7 @@ import (
 func TestFilesThatAreRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"rolle: both\n":                   `did you mean "role"`,
-		"role: both\nrole: worker\n":      "node.yaml:2: role is given twice, first in node.yaml:1",
+		"role: both\nrole: worker\n":      "node.yaml:2: role is specified twice, first in node.yaml:1",
 		"- a\n- b\n":                      "key: value",
 		"join: {a: b}\n":                  "a single value or a list",
 		"join: [[a]]\n":                   "a single value or a list",
