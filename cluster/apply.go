@@ -25,7 +25,7 @@ var errNotLeader = errors.New("this node is not the leader")
 // idempotent.
 func (c *Cluster) Apply(ctx context.Context, command []byte) (answer []byte, err error) {
 	if len(command) > MaxCommand {
-		return nil, fmt.Errorf("a command of %d bytes; at most %d are allowed", len(command), MaxCommand)
+		return nil, fmt.Errorf("the command has %d bytes; at most %d are allowed", len(command), MaxCommand)
 	}
 	return c.applyEntry(ctx, askApply, command)
 }
@@ -116,7 +116,7 @@ func (c *Cluster) applyHere(ctx context.Context, request byte, command []byte) (
 	}
 	a, ok := future.Response().(applyResult)
 	if !ok {
-		return nil, fmt.Errorf("%w: the log answered with %T", errRefused, future.Response())
+		return nil, fmt.Errorf("%w: the log returned %T", errRefused, future.Response())
 	}
 	if a.err != nil {
 		return nil, fmt.Errorf("%w: %w", errRefused, a.err)

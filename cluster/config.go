@@ -203,18 +203,21 @@ func (c *Config) check() error {
 			errs = append(errs, fmt.Errorf(format, args...))
 		}
 	}
-	bad(!nameShape.MatchString(c.Name), "node name %q: letters, digits, '.', '-' and '_' are expected, at most 64, with a letter or digit at both ends", c.Name)
-	bad(!nameShape.MatchString(c.Cluster), "cluster name %q: letters, digits, '.', '-' and '_' are expected, at most 64, with a letter or digit at both ends", c.Cluster)
-	bad(len(c.Boot) == 0 || len(c.Boot) > maxBoot, "boot id of %d bytes, 1 to %d expected", len(c.Boot), maxBoot)
-	bad(len(c.API) > maxAPI, "API address of %d bytes, at most %d expected", len(c.API), maxAPI)
-	bad(c.Role != control.Both && c.Role != control.Coordinates && c.Role != control.Works, "role %q: %q, %q or %q is expected", c.Role, control.Both, control.Coordinates, control.Works)
-	bad(c.Workers < 0 || c.Workers > 1<<20, "%d workers", c.Workers)
+	bad(!nameShape.MatchString(c.Name),
+		"node name %q: use at most 64 letters, digits, '.', '-' and '_', starting and ending with a letter or digit", c.Name)
+	bad(!nameShape.MatchString(c.Cluster),
+		"cluster name %q: use at most 64 letters, digits, '.', '-' and '_', starting and ending with a letter or digit", c.Cluster)
+	bad(len(c.Boot) == 0 || len(c.Boot) > maxBoot, "boot ID has %d bytes; expected 1 to %d", len(c.Boot), maxBoot)
+	bad(len(c.API) > maxAPI, "API address has %d bytes; expected at most %d", len(c.API), maxAPI)
+	bad(c.Role != control.Both && c.Role != control.Coordinates && c.Role != control.Works, "role %q: expected %q, %q or %q",
+		c.Role, control.Both, control.Coordinates, control.Works)
+	bad(c.Workers < 0 || c.Workers > 1<<20, "invalid number of workers: %d", c.Workers)
 	bad(!control.ValidCapacity(c.Capacity), "capacity %g is out of range", c.Capacity)
 	errs = append(errs, label.CheckList(c.Labels))
-	bad(c.Expected < 1, "%d expected nodes; at least 1", c.Expected)
-	bad(c.Version < 0 || c.Version > 1<<30, "protocol version %d", c.Version)
+	bad(c.Expected < 1, "%d expected nodes; must be at least 1", c.Expected)
+	bad(c.Version < 0 || c.Version > 1<<30, "invalid protocol version %d", c.Version)
 	n := len(c.GossipKey)
-	bad(n != 0 && n != 16 && n != 24 && n != 32, "gossip key of %d bytes; 16, 24 or 32 are expected", n)
+	bad(n != 0 && n != 16 && n != 24 && n != 32, "gossip key has %d bytes; expected 16, 24 or 32", n)
 	bad(c.Dir == "", "no data directory specified")
 	bad(c.FSM == nil || c.Log == nil, "FSM and Log are required")
 	for _, j := range c.Join {
@@ -224,7 +227,7 @@ func (c *Config) check() error {
 		errs = append(errs, fmt.Errorf("bind address %q: %w", c.Bind, err))
 	}
 	t := c.Timing
-	bad(t.Lease > t.Heartbeat, "lease of %v with heartbeats of %v: it must not be longer", t.Lease, t.Heartbeat)
+	bad(t.Lease > t.Heartbeat, "the lease (%v) must not be longer than the heartbeat timeout (%v)", t.Lease, t.Heartbeat)
 	return errors.Join(errs...)
 }
 

@@ -55,7 +55,7 @@ func (n census) explain() string {
 	if len(n.blank) > 0 {
 		absent += "; lost their log: " + strings.Join(n.blank, ", ")
 	}
-	return fmt.Sprintf("a majority of the %d voters is needed (%s); bring them back, or, only if their data is gone for good, %s",
+	return fmt.Sprintf("a majority of the %d voters is needed (%s); bring them back, or, only if their data is permanently lost, %s",
 		n.voters(), absent, recoveryAdvice(n.intact))
 }
 
@@ -132,7 +132,7 @@ func (t *reconciler) warnNoLeader(peers []*peer) {
 	for _, p := range peers {
 		state := "gone"
 		if p.alive {
-			state = "there"
+			state = "present"
 			if !p.meta.running {
 				state = "present without a log"
 			}

@@ -81,7 +81,7 @@ func (m *machine) Apply(l *raft.Log) any {
 		return applyResult{answer: answer}
 	case entryFormation:
 		if len(rest) != 8 {
-			return applyResult{err: fmt.Errorf("log entry %d: a formation of %d bytes", l.Index, len(rest))}
+			return applyResult{err: fmt.Errorf("log entry %d: invalid formation ID of %d bytes", l.Index, len(rest))}
 		}
 		m.mu.Lock()
 		if m.formation == 0 {
@@ -103,7 +103,7 @@ func (m *machine) Apply(l *raft.Log) any {
 		m.changed()
 		return applyResult{}
 	}
-	return applyResult{err: fmt.Errorf("log entry %d is of kind %d, which this version does not know", l.Index, l.Data[0])}
+	return applyResult{err: fmt.Errorf("log entry %d is of kind %d, which this version does not support", l.Index, l.Data[0])}
 }
 
 // reset returns the machine and the FSM to their initial state.

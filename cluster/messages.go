@@ -48,7 +48,7 @@ func (c *Cluster) SendWait(ctx context.Context, to string, payload []byte) error
 }
 
 // unknown returns the error for a node that gossip does not know.
-func unknown(name string) error { return fmt.Errorf("node %q is not known", name) }
+func unknown(name string) error { return fmt.Errorf("unknown node %q", name) }
 
 func (c *Cluster) sendSelf(payload []byte) error {
 	c.loop.push(func() { c.received(c.c.Name, c.c.Boot, payload) })

@@ -90,7 +90,7 @@ func parseMeta(b []byte, version int) (m meta, err error) {
 	}
 	flags, role := r.Uint8(), r.Uint8()
 	if r.Err() != nil || flags > 31 || int(role) >= len(roles) {
-		return m, fmt.Errorf("%w: flags or role", errMeta)
+		return m, fmt.Errorf("%w: invalid flags or role", errMeta)
 	}
 	m.leaving = flags&1 != 0
 	m.running = flags&2 != 0
@@ -103,7 +103,7 @@ func parseMeta(b []byte, version int) (m meta, err error) {
 		*to = r.Uvarint()
 	}
 	if r.Err() != nil {
-		return m, fmt.Errorf("%w: it ends early", errMeta)
+		return m, fmt.Errorf("%w: it is truncated", errMeta)
 	}
 	if workers > 1<<20 {
 		return m, fmt.Errorf("%w: %d workers", errMeta, workers)
@@ -118,12 +118,12 @@ func parseMeta(b []byte, version int) (m meta, err error) {
 	}{{&m.boot, maxBoot}, {&m.api, maxAPI}, {&m.release, maxRelease}, {&m.labels, label.MaxList}} {
 		text := r.Bytes(int(r.Uint8()))
 		if r.Err() != nil || len(text) > f.max {
-			return m, fmt.Errorf("%w: a text ends early or is too long", errMeta)
+			return m, fmt.Errorf("%w: a string is truncated or too long", errMeta)
 		}
 		*f.to = string(text)
 	}
 	if r.Len() > 0 || m.boot == "" {
-		return m, fmt.Errorf("%w: %d bytes follow, boot id %q", errMeta, r.Len(), m.boot)
+		return m, fmt.Errorf("%w: %d trailing bytes, boot ID %q", errMeta, r.Len(), m.boot)
 	}
 	if err := label.CheckList(m.labels); err != nil {
 		return m, fmt.Errorf("%w: %w", errMeta, err)

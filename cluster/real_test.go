@@ -508,7 +508,7 @@ func TestConfigIsChecked(t *testing.T) {
 	for what, change := range map[string]func(*Config){
 		"node name":      func(c *Config) { c.Name = "a b" },
 		"cluster name":   func(c *Config) { c.Cluster = "" },
-		"boot id":        func(c *Config) { c.Boot = strings.Repeat("b", 65) },
+		"boot ID":        func(c *Config) { c.Boot = strings.Repeat("b", 65) },
 		"bind address":   func(c *Config) { c.Bind = "127.0.0.1" },
 		"API address":    func(c *Config) { c.API = strings.Repeat("b", 201) },
 		"role":           func(c *Config) { c.Role = "boss" },

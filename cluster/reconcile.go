@@ -255,11 +255,13 @@ func (t *reconciler) logForeignNodes(formation uint64, bootstrapped bool, peers 
 		}
 		t.loggedForeign[p.meta.boot] = true
 		if recoveredFrom(formation, p.meta.formation) {
-			t.c.c.Log.Warn("a node still has the log from before the recovery; if it does not rejoin by itself, stop it, delete the directory 'log' in its data directory, and start it again", "node", p.name)
+			t.c.c.Log.Warn("a node still has the log from before the recovery; if it does not rejoin automatically, stop it, "+
+				"delete the directory 'log' in its data directory, and start it again", "node", p.name)
 			continue
 		}
 		if recoveredFrom(p.meta.formation, formation) {
-			t.c.c.Log.Warn("the cluster was recovered without this node; if it does not rejoin by itself, stop it, delete its log, and start it again", "recovered", p.name, "log", t.c.c.Dir)
+			t.c.c.Log.Warn("the cluster was recovered without this node; if it does not rejoin automatically, stop it, "+
+				"delete its log, and start it again", "recovered", p.name, "log", t.c.c.Dir)
 			continue
 		}
 		t.c.c.Log.Error("ignoring a node that was bootstrapped separately under the same cluster name; to add it, stop it, delete its data directory and restart it",

@@ -107,7 +107,7 @@ func Recover(dir string, fsm FSM, dryRun bool) (_ Survivor, err error) {
 	return s, nil
 }
 
-var errNoLog = errors.New("it holds no cluster log; expected the data directory of a node that kept its data")
+var errNoLog = errors.New("it contains no cluster log; expected the data directory of a node that kept its data")
 
 // replay applies the latest readable snapshot and all entries after it, and returns the term and
 // index of the last entry. raft.RecoverCluster replays a log too, but offers neither a dry run nor

@@ -142,7 +142,7 @@ func bind(s raft.StableStore, formation uint64) (uint64, error) {
 	}
 	formation, err := s.GetUint64(key)
 	if err != nil || formation == 0 {
-		return 0, errors.Join(errors.New("the log does not say which cluster it belongs to"), err)
+		return 0, errors.Join(errors.New("the log does not record which cluster it belongs to"), err)
 	}
 	return formation, nil
 }

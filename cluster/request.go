@@ -40,7 +40,7 @@ var errRefused = errors.New("refused")
 
 func writeMessage(w io.Writer, kind byte, body []byte) error {
 	if len(body) > maxRequest {
-		return fmt.Errorf("%w: a message of %d bytes, at most %d are sent", errRefused, len(body), maxRequest)
+		return fmt.Errorf("%w: the message has %d bytes; the limit is %d", errRefused, len(body), maxRequest)
 	}
 	b := make([]byte, 0, 5+len(body))
 	b = append(b, kind)
@@ -235,7 +235,7 @@ func (c *Cluster) exchange(ctx context.Context, name, addr string, conn net.Conn
 	if err != nil {
 		stop()
 		_ = conn.Close()
-		return nil, fmt.Errorf("no answer: %w", errors.Join(ctx.Err(), err))
+		return nil, fmt.Errorf("no response: %w", errors.Join(ctx.Err(), err))
 	}
 	if stop() {
 		c.connPool.put(name, addr, conn)
@@ -317,7 +317,7 @@ func (c *Cluster) handle(kind byte, body []byte) ([]byte, error) {
 	switch kind {
 	case askApply, askShrink:
 		if len(body) < 4 {
-			return nil, fmt.Errorf("%w: a request to apply of %d bytes", errRefused, len(body))
+			return nil, fmt.Errorf("%w: malformed apply request of %d bytes", errRefused, len(body))
 		}
 		wait := time.Duration(binary.LittleEndian.Uint32(body)) * time.Millisecond
 		ctx, cancel := context.WithTimeout(c.ctx, min(wait, idleLimit/2))
@@ -337,7 +337,7 @@ func (c *Cluster) handle(kind byte, body []byte) ([]byte, error) {
 		k, err := c.committed(ctx)
 		return k.encode(), err
 	}
-	return nil, fmt.Errorf("%w: no request of kind %d is known", errRefused, kind)
+	return nil, fmt.Errorf("%w: unknown request kind %d", errRefused, kind)
 }
 
 func (c *Cluster) status(asking string) ([]byte, error) {
@@ -366,7 +366,7 @@ func (c *Cluster) enter(i invitation) error {
 	case i.boot != c.c.Boot:
 		return errors.New("the request is for another process with this node's name")
 	case i.formation == 0:
-		return fmt.Errorf("%w: an invitation to no cluster", errRefused)
+		return fmt.Errorf("%w: the invitation does not specify a cluster", errRefused)
 	case c.c.Disposable.declines(i.formation):
 		return errors.New("this node has abandoned that cluster")
 	case rep == nil:

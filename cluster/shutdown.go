@@ -28,7 +28,8 @@ func (rep *replica) stop() error {
 	case closing := <-ended:
 		return errors.Join(err, closing)
 	case <-time.After(shutdownLimit):
-		return errors.Join(err, fmt.Errorf("the log was still busy %v after it was told to close; what it has stored is safe", shutdownLimit))
+		return errors.Join(err, fmt.Errorf("the log was still busy %v after it was asked to close; its stored data is safe",
+			shutdownLimit))
 	}
 }
 

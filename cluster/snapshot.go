@@ -117,14 +117,14 @@ func readSnapshot(r io.Reader, format stored.Format[*snapshotContent]) (*snapsho
 		return nil, err
 	}
 	if !ok || b[8] > flagBootstrapped|flagShrunk {
-		return nil, fmt.Errorf("snapshot begins with %q: not one of this version", head[:len(snapshotMagic)+1])
+		return nil, fmt.Errorf("snapshot begins with %q, which this version does not support", head[:len(snapshotMagic)+1])
 	}
 	formation := binary.LittleEndian.Uint64(b)
 	flags := b[8]
 	applied := binary.LittleEndian.Uint64(b[9:])
 	size, sum := binary.LittleEndian.Uint64(b[17:]), binary.LittleEndian.Uint32(b[25:])
 	if size > maxSnapshot {
-		return nil, fmt.Errorf("snapshot claims %d bytes, at most %d are possible", size, int64(maxSnapshot))
+		return nil, fmt.Errorf("snapshot claims %d bytes; the limit is %d", size, int64(maxSnapshot))
 	}
 	// Allocate for the bytes that are present, not for the size that the header claims.
 	var buf bytes.Buffer

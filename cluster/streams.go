@@ -93,7 +93,8 @@ func (t *trackedConn) Read(b []byte) (int, error) {
 			return 0, err
 		}
 		if f := binary.LittleEndian.Uint64(head[:]); f != t.s.formation {
-			return 0, fmt.Errorf("a stream from the log of another cluster, formation %016x; this node takes part in %016x", f, t.s.formation)
+			return 0, fmt.Errorf("a stream from the log of another cluster, formation %016x; this node belongs to %016x",
+				f, t.s.formation)
 		}
 		t.formationExchanged = true
 	}
@@ -138,7 +139,7 @@ func (s *raftStreams) Dial(name raft.ServerAddress, timeout time.Duration) (net.
 	}
 	addr, ok := s.resolve(string(name))
 	if !ok {
-		return nil, fmt.Errorf("no node %q is known", name)
+		return nil, fmt.Errorf("unknown node %q", name)
 	}
 	conn, err := s.net.Dial(kindRaft, string(name), addr, timeout)
 	if err != nil {

@@ -194,7 +194,7 @@ func (a *Agent) drop(s *assignment) {
 	if s.stage == Replaced {
 		return
 	}
-	reason := "the job is forgotten"
+	reason := "the job was removed from the history"
 	if job := a.state.Job(s.job.ID); job != nil {
 		reason = "the job is " + string(job.Phase)
 		if job.Epoch != s.epoch {

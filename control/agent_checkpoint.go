@@ -106,7 +106,7 @@ func (a *Agent) retrieve() {
 	case s.restored:
 		a.sendCoordinator(&Retrieved{s.header()})
 	case s.job.Restore == nil:
-		a.fail("internal error: a checkpoint is to be restored in an epoch that begins without one")
+		a.fail("internal error: asked to restore a checkpoint in an epoch that starts without one")
 	case s.unfit != nil:
 		a.sendUnfit()
 	case !s.retrieving:
@@ -127,7 +127,7 @@ func (a *Agent) restorePiece(in RestorePiece) {
 func (a *Agent) takeRestored(from int, m *Restored) {
 	s := a.assignment
 	if s.job.Restore == nil || s.restored {
-		a.fail(fmt.Sprintf("internal error: node %s sent a piece of a checkpoint when all was in", s.job.Members[from]))
+		a.fail(fmt.Sprintf("internal error: node %s sent a piece of a checkpoint when none was expected", s.job.Members[from]))
 		return
 	}
 	a.try(a.exec.TakeRestored(from, m.Data, m.Last))

@@ -332,7 +332,7 @@ func (a *Agent) grants(m *Grants) {
 	list := make([]lbts.Grant, 0, len(m.Grants))
 	for _, g := range m.Grants {
 		if g.Region < 0 || g.Region >= len(s.held) || s.job.Owner[g.Region] != s.me {
-			a.fail(fmt.Sprintf("internal error: a grant for region %d, which is not of node %s", g.Region, a.self))
+			a.fail(fmt.Sprintf("internal error: a grant for region %d, which does not belong to node %s", g.Region, a.self))
 			return
 		}
 		if g.Bound > s.held[g.Region] {
@@ -359,7 +359,8 @@ func (a *Agent) batch(from int, m *Batch) {
 		return // its events are after the end
 	}
 	if want := s.received[from] + 1; m.Number != want {
-		a.fail(fmt.Sprintf("internal error: event frame %d of node %s came where %d was next: a link lost or repeated a message", m.Number, s.job.Members[from], want))
+		a.fail(fmt.Sprintf("internal error: event frame %d from node %s arrived when %d was expected: "+
+			"a link lost or repeated a message", m.Number, s.job.Members[from], want))
 		return
 	}
 	if !a.try(a.exec.Receive(from, m.Number, m.Data)) {
@@ -439,7 +440,8 @@ func (a *Agent) parcel(from int, m *Parcel) {
 		return
 	}
 	if m.Number != s.cut.number || m.At != s.cut.at || s.cut.done || s.cut.have[from] {
-		a.fail(fmt.Sprintf("internal error: parcel of node %s for cut %d at %v came at cut %d at %v", s.job.Members[from], m.Number, m.At, s.cut.number, s.cut.at))
+		a.fail(fmt.Sprintf("internal error: parcel from node %s for cut %d at %v arrived at cut %d at %v",
+			s.job.Members[from], m.Number, m.At, s.cut.number, s.cut.at))
 		return
 	}
 	s.cut.parcels[from], s.cut.have[from] = m.Data, true
@@ -496,7 +498,8 @@ func (a *Agent) memberStatus() Asides {
 func (a *Agent) observed(from int, m *Observed) {
 	s := a.assignment
 	if s.me != s.job.Recorder || m.Number != s.observed[from]+1 {
-		a.fail(fmt.Sprintf("internal error: observation frame %d of node %s came to node %s after frame %d", m.Number, s.job.Members[from], a.self, s.observed[from]))
+		a.fail(fmt.Sprintf("internal error: observation frame %d from node %s arrived at node %s after frame %d",
+			m.Number, s.job.Members[from], a.self, s.observed[from]))
 		return
 	}
 	s.observed[from] = m.Number
@@ -539,7 +542,8 @@ func (a *Agent) final(from int, m *Final) {
 	s := a.assignment
 	switch {
 	case s.me != s.job.Recorder:
-		a.fail(fmt.Sprintf("internal error: node %s sent its part of the result to node %s, which does not record", s.job.Members[from], a.self))
+		a.fail(fmt.Sprintf("internal error: node %s sent its part of the result to node %s, which is not the recorder",
+			s.job.Members[from], a.self))
 	case !s.finishStarted:
 		s.finals = append(s.finals, finalPiece{from, m.Data, m.Last})
 	default:

@@ -71,7 +71,7 @@ func (j *Job) checkSheets(sheets []int, lacking []string, regions int) error {
 	}
 	labels := Labels(j.Apart)
 	if len(lacking) > len(labels) || slices.ContainsFunc(lacking, func(l string) bool { return !slices.Contains(labels, l) }) {
-		return fmt.Errorf("%.64q lacks labels that it does not ask for", j.ID)
+		return fmt.Errorf("%.64q lists missing labels that it does not require", j.ID)
 	}
 	return nil
 }

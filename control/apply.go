@@ -142,7 +142,7 @@ func (s *State) upload(c *Upload) error {
 	n.Data = slices.Concat(b.Data[:c.Offset], c.Data)
 	if len(n.Data) == n.Size {
 		if sum := stored.Hash(n.Data); sum != n.Hash {
-			return fmt.Errorf("bundle %s arrived whole but has the hash %s: send it again", short(n.Hash), short(sum))
+			return fmt.Errorf("bundle %s was received in full but has the hash %s: send it again", short(n.Hash), short(sum))
 		}
 		n.Complete = true
 	}
@@ -199,7 +199,7 @@ func BundleMissing(refusal string) bool { return strings.Contains(refusal, noBun
 func (s *State) submit(c *Submit, at int64) (string, error) {
 	if i := slices.IndexFunc(s.Jobs, func(j *Job) bool { return j.Key == c.Key }); i >= 0 && c.Key != "" {
 		if j := s.Jobs[i]; j.Bundle != c.Bundle || !j.Spec.equal(&c.Spec) {
-			return "", fmt.Errorf("key %q belongs to %s, which has another scenario or other settings: choose another key", c.Key, j.ID)
+			return "", fmt.Errorf("key %q belongs to %s, which has a different scenario or settings: choose another key", c.Key, j.ID)
 		}
 		return s.Jobs[i].ID, nil
 	}
@@ -288,7 +288,7 @@ func (s *State) end(c *End) error {
 	case j.Phase.Ended():
 		return fmt.Errorf("%s is already %s", j.ID, j.Phase)
 	case j.Epoch != c.Epoch:
-		return fmt.Errorf("%s is in epoch %d: the end of epoch %d does not concern it", j.ID, j.Epoch, c.Epoch)
+		return fmt.Errorf("%s is in epoch %d: the end of epoch %d does not apply to it", j.ID, j.Epoch, c.Epoch)
 	}
 	for i := range j.Checkpoints {
 		if n := &j.Checkpoints[i]; c.Unreadable && j.inArchive(n, c.Damaged) {
@@ -315,7 +315,7 @@ func (c *Command) check() error {
 		}
 	}
 	if n != 1 {
-		return fmt.Errorf("a command asks for one thing, not %d", n)
+		return fmt.Errorf("a command must contain exactly one operation, not %d", n)
 	}
 	if len(c.Key) > 256 {
 		return fmt.Errorf("key of %d bytes: the limit is 256", len(c.Key))
@@ -362,19 +362,19 @@ func (c *Command) check() error {
 }
 
 func (c *Found) check() error {
-	return cmp.Or(checkText("id of a cluster", c.ID, 0, 64), checkText("name of a cluster", c.Cluster, 1, 256))
+	return cmp.Or(checkText("cluster ID", c.ID, 0, 64), checkText("cluster name", c.Cluster, 1, 256))
 }
 
 func checkText(what, text string, least, most int) error {
 	if len(text) < least || len(text) > most {
-		return fmt.Errorf("%s of %d bytes: %d to %d are allowed", what, len(text), least, most)
+		return fmt.Errorf("%s has %d bytes: expected %d to %d", what, len(text), least, most)
 	}
 	return nil
 }
 
 func checkHash(hash string) error {
 	if raw, err := hex.DecodeString(hash); err != nil || len(raw) != sha256.Size || hex.EncodeToString(raw) != hash {
-		return fmt.Errorf("hash %.80q of a bundle: 64 hexadecimal digits in small letters are expected", hash)
+		return fmt.Errorf("bundle hash %.80q: expected 64 lower-case hexadecimal digits", hash)
 	}
 	return nil
 }
@@ -384,9 +384,9 @@ func (c *Upload) check() error {
 	case c.Size < 1 || c.Size > MaxBundle:
 		return fmt.Errorf("bundle of %d bytes: 1 to %d are allowed", c.Size, MaxBundle)
 	case len(c.Data) < 1 || len(c.Data) > MaxPiece:
-		return fmt.Errorf("piece of %d bytes of a bundle: 1 to %d are allowed", len(c.Data), MaxPiece)
+		return fmt.Errorf("bundle piece of %d bytes: 1 to %d are allowed", len(c.Data), MaxPiece)
 	case c.Offset < 0 || c.Offset > c.Size-len(c.Data):
-		return fmt.Errorf("piece of %d bytes at byte %d of a bundle of %d", len(c.Data), c.Offset, c.Size)
+		return fmt.Errorf("piece of %d bytes at byte %d is outside a bundle of %d bytes", len(c.Data), c.Offset, c.Size)
 	}
 	return checkHash(c.Hash)
 }
@@ -394,15 +394,15 @@ func (c *Upload) check() error {
 func (c *Submit) check() error {
 	if err := cmp.Or(
 		checkHash(c.Bundle),
-		checkText("name of a scenario", c.Name, 0, 4096),
-		checkText("key of a job", c.Key, 0, MaxKey),
-		checkText("name of a user", c.User, 0, MaxUser),
-		checkText("description of a client", c.Client, 0, maxText),
+		checkText("scenario name", c.Name, 0, 4096),
+		checkText("job key", c.Key, 0, MaxKey),
+		checkText("user name", c.User, 0, MaxUser),
+		checkText("client description", c.Client, 0, maxText),
 	); err != nil {
 		return err
 	}
 	if c.MostRegions < 0 {
-		return fmt.Errorf("%d regions at most: use 0 for no limit, or 1 or more", c.MostRegions)
+		return fmt.Errorf("invalid region limit %d: use 0 for no limit, or 1 or more", c.MostRegions)
 	}
 	return cmp.Or(lbts.CheckPace(c.Pace), errors.Join(c.From.check(), checkApart(c.Apart)), c.Spec.Check())
 }
@@ -411,15 +411,15 @@ func (c *Submit) check() error {
 func (s *Spec) Check() error {
 	switch {
 	case s.Regions < 0 || s.Regions > MaxRegions:
-		return fmt.Errorf("%d regions: from 1 to %d are possible, 0 is the default", s.Regions, MaxRegions)
+		return fmt.Errorf("%d regions: use 1 to %d, or 0 for the default", s.Regions, MaxRegions)
 	case s.Nodes < 0 || s.Nodes > MaxMembers:
-		return fmt.Errorf("%d nodes: from 1 to %d are possible, 0 is the expected size of the cluster", s.Nodes, MaxMembers)
+		return fmt.Errorf("%d nodes: use 1 to %d, or 0 for the expected size of the cluster", s.Nodes, MaxMembers)
 	case s.Workers < 0 || s.Workers > MaxRegions:
-		return fmt.Errorf("%d workers: from 1 to %d are possible, 0 is one a processor", s.Workers, MaxRegions)
+		return fmt.Errorf("%d workers: use 1 to %d, or 0 for one per processor", s.Workers, MaxRegions)
 	case s.Priority < -MaxPriority || s.Priority > MaxPriority:
-		return fmt.Errorf("priority %d: from %d to %d are possible", s.Priority, -MaxPriority, MaxPriority)
+		return fmt.Errorf("priority %d: must be from %d to %d", s.Priority, -MaxPriority, MaxPriority)
 	case s.TimeLimit < 0 || s.TimeLimit > MaxTimeLimit.Milliseconds():
-		return fmt.Errorf("time limit of %d ms: up to 100 years are possible, 0 is none", s.TimeLimit)
+		return fmt.Errorf("time limit of %d ms: use up to 100 years, or 0 for no limit", s.TimeLimit)
 	}
 	values := s.Values()
 	total := 0
@@ -436,7 +436,7 @@ func (s *Spec) Check() error {
 		return err
 	}
 	if s.Sweep && len(s.Participants) > 0 {
-		return errors.New("a sweep has no participants: give its scenario a table of inputs")
+		return errors.New("a sweep cannot have participants: add a table of inputs to its scenario")
 	}
 	return errors.Join(gate.CheckTerms(s.Participants), s.Checkpoints.check())
 }
@@ -450,28 +450,29 @@ func (c *Start) check() error {
 func checkMembers(members, boots []string, owner []int, recorder int) error {
 	switch {
 	case len(members) < 1 || len(members) > MaxMembers:
-		return fmt.Errorf("%d members: 1 to %d are possible", len(members), MaxMembers)
+		return fmt.Errorf("%d members: must be from 1 to %d", len(members), MaxMembers)
 	case len(boots) != len(members):
 		return fmt.Errorf("%d members with %d processes", len(members), len(boots))
 	case len(owner) < 1 || len(owner) > MaxRegions:
-		return fmt.Errorf("%d regions: 1 to %d are possible", len(owner), MaxRegions)
+		return fmt.Errorf("%d regions: must be from 1 to %d", len(owner), MaxRegions)
 	case recorder < 0 || recorder >= len(members):
-		return fmt.Errorf("member %d of %d records", recorder, len(members))
+		return fmt.Errorf("the recorder is member %d, but there are %d members", recorder, len(members))
 	}
 	seen := make(map[string]bool, len(members)) // looked up, never iterated
 	for i, name := range members {
-		if err := cmp.Or(checkText("name of a node", name, 1, 256), checkText("process of a node", boots[i], 0, 256)); err != nil {
+		if err := cmp.Or(checkText("node name", name, 1, 256), checkText("node process ID", boots[i], 0, 256)); err != nil {
 			return err
 		}
 		if seen[name] {
-			return fmt.Errorf("node %s is a member twice", name)
+			return fmt.Errorf("node %s is listed twice as a member", name)
 		}
 		seen[name] = true
 	}
 	at := 0
 	for region, m := range owner {
 		if region == 0 && m != 0 || m != at && m != at+1 || m >= len(members) {
-			return fmt.Errorf("region %d is owned by member %d of %d: each member owns a block of regions, in order", region, m, len(members))
+			return fmt.Errorf("region %d is owned by member %d of %d: each member must own a block of regions, in order",
+				region, m, len(members))
 		}
 		at = m
 	}
@@ -486,7 +487,7 @@ func (c *End) check() error {
 		return err
 	}
 	if !c.Phase.Ended() {
-		return fmt.Errorf("a job ends done or failed, not %.40q", c.Phase)
+		return fmt.Errorf("a job must end as done or failed, not %.40q", c.Phase)
 	}
 	if len(c.Damaged) > maxDamaged {
 		return fmt.Errorf("%d damaged copies: the limit is %d", len(c.Damaged), maxDamaged)

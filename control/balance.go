@@ -64,7 +64,8 @@ func (s *State) rebalance(c *Rebalance) error {
 		return err
 	}
 	if c.Number != j.changes()+1 || !c.fits(j) {
-		return fmt.Errorf("change %d of %d regions does not fit %s, which has had %d and has %d regions", c.Number, c.Regions, j.ID, j.changes(), len(j.Owner))
+		return fmt.Errorf("change %d of %d regions does not fit %s, which has had %d changes and has %d regions",
+			c.Number, c.Regions, j.ID, j.changes(), len(j.Owner))
 	}
 	j.Balance = c
 	s.put(j)

@@ -223,11 +223,14 @@ func (s *Checkpoints) keep(list []Checkpoint) (kept []Checkpoint) {
 func (s *Checkpoints) check() error {
 	switch {
 	case s.Every < 0 || s.EverySim < 0:
-		return fmt.Errorf("checkpoints each %d ms and each %v of simulated time: 0 is none, less is impossible", s.Every, s.EverySim)
+		return fmt.Errorf("checkpoints every %d ms and every %v of simulated time: intervals must be positive, or 0 for none",
+			s.Every, s.EverySim)
 	case s.MTBF < 0 || s.MTBF > 0 && s.Every == 0:
-		return fmt.Errorf("checkpoints follow a mean time between failures of %d ms, and each %d ms before the first: more than 0 is needed", s.MTBF, s.Every)
+		return fmt.Errorf("checkpoints with a mean time between failures of %d ms and an initial interval of %d ms: "+
+			"both must be positive", s.MTBF, s.Every)
 	case s.KeepLast < 0 || s.KeepLast > MostKept:
-		return fmt.Errorf("the last %d checkpoints are to be kept: 1 to %d are possible, 0 is %d", s.KeepLast, MostKept, DefaultKeepLast)
+		return fmt.Errorf("cannot keep the last %d checkpoints: use 1 to %d, or 0 for the default of %d",
+			s.KeepLast, MostKept, DefaultKeepLast)
 	}
 	return nil
 }
@@ -240,9 +243,9 @@ func (s *State) inEpoch(id string, epoch uint64, what string) (*Job, error) {
 	case err != nil:
 		return nil, err
 	case j.Phase.Ended():
-		return nil, fmt.Errorf("%s is %s: %s comes too late", j.ID, j.Phase, what)
+		return nil, fmt.Errorf("%s is %s: it is too late for %s", j.ID, j.Phase, what)
 	case j.Epoch != epoch || epoch == 0:
-		return nil, fmt.Errorf("%s is in epoch %d: %s of epoch %d does not concern it", j.ID, j.Epoch, what, epoch)
+		return nil, fmt.Errorf("%s is in epoch %d: %s of epoch %d does not apply to it", j.ID, j.Epoch, what, epoch)
 	}
 	return j, nil
 }
@@ -274,7 +277,7 @@ func (s *State) commit(c *Commit, at int64) error {
 		}
 	}
 	if n.Number <= newest || n.Number > j.Begun {
-		return fmt.Errorf("checkpoint %d of %s: numbers above %d, up to %d, can be committed", n.Number, j.ID, newest, j.Begun)
+		return fmt.Errorf("checkpoint %d of %s: only numbers above %d and up to %d can be committed", n.Number, j.ID, newest, j.Begun)
 	}
 	if err := n.fits(j); err != nil {
 		return err
@@ -295,24 +298,26 @@ func (s *State) commit(c *Commit, at int64) error {
 // fits returns an error unless the parts match the job's members, regions and recorder.
 func (c *Checkpoint) fits(j *Job) error {
 	if len(c.Parts) != len(j.Members) || c.Recorder != j.Recorder {
-		return fmt.Errorf("checkpoint %d of %s has %d parts with what part %d recorded: %d members, of which member %d records, are expected",
+		return fmt.Errorf("checkpoint %d of %s has %d parts, with the recording in part %d: expected %d parts, "+
+			"with the recording in part %d",
 			c.Number, j.ID, len(c.Parts), c.Recorder, len(j.Members), j.Recorder)
 	}
 	region := 0
 	for i := range c.Parts {
 		p := &c.Parts[i]
 		if p.Member != j.Members[i] || p.Boot != j.Boots[i] {
-			return fmt.Errorf("part %d of checkpoint %d is of process %s of node %s: that of %s of node %s is expected", i, c.Number, p.Boot, p.Member, j.Boots[i], j.Members[i])
+			return fmt.Errorf("part %d of checkpoint %d is from process %s of node %s: expected process %s of node %s",
+				i, c.Number, p.Boot, p.Member, j.Boots[i], j.Members[i])
 		}
 		for _, r := range p.Regions {
 			if r != region || j.Owner[r] != i {
-				return fmt.Errorf("part %d of checkpoint %d holds region %d where region %d comes next", i, c.Number, r, region)
+				return fmt.Errorf("part %d of checkpoint %d contains region %d where region %d is expected", i, c.Number, r, region)
 			}
 			region++
 		}
 	}
 	if region != len(j.Owner) {
-		return fmt.Errorf("checkpoint %d holds %d regions of %d", c.Number, region, len(j.Owner))
+		return fmt.Errorf("checkpoint %d contains %d of %d regions", c.Number, region, len(j.Owner))
 	}
 	return nil
 }
@@ -332,7 +337,8 @@ func (j *Job) chain(n *Checkpoint) ([]uint64, error) {
 	chain = append(chain, n.Number)
 	for i := range n.Parts {
 		if _, ok := slices.BinarySearch(chain, n.Parts[i].Base); !ok {
-			return nil, fmt.Errorf("part %d of checkpoint %d needs checkpoint %d: %v are there", i, n.Number, n.Parts[i].Base, chain)
+			return nil, fmt.Errorf("part %d of checkpoint %d needs checkpoint %d: only %v are available",
+				i, n.Number, n.Parts[i].Base, chain)
 		}
 	}
 	if len(chain) > MaxChain {
@@ -424,17 +430,19 @@ func (r *Restore) fits(newest *Checkpoint, members []string) error {
 	case r == nil && newest == nil:
 		return nil
 	case r == nil:
-		return fmt.Errorf("checkpoint %d was committed: the recovery must begin from it", newest.Number)
+		return fmt.Errorf("checkpoint %d was committed: the recovery must start from it", newest.Number)
 	case newest == nil:
-		return fmt.Errorf("the recovery begins from checkpoint %d, but none is there", r.Number)
+		return fmt.Errorf("the recovery starts from checkpoint %d, but there is no checkpoint", r.Number)
 	case r.Number != newest.Number || r.At != newest.At:
-		return fmt.Errorf("the recovery begins from checkpoint %d at %v, but the newest is %d at %v", r.Number, r.At, newest.Number, newest.At)
+		return fmt.Errorf("the recovery starts from checkpoint %d at %v, but the newest is %d at %v",
+			r.Number, r.At, newest.Number, newest.At)
 	case len(r.Sources) != len(newest.Parts):
 		return fmt.Errorf("the recovery reads %d parts of checkpoint %d, which has %d", len(r.Sources), r.Number, len(newest.Parts))
 	}
 	for i, s := range r.Sources {
 		if s.Part != i || !slices.Contains(members, s.Node) {
-			return fmt.Errorf("part %d of checkpoint %d is read as part %d by node %s: a member is expected", i, r.Number, s.Part, s.Node)
+			return fmt.Errorf("part %d of checkpoint %d is read as part %d by node %s: expected the same part, read by a member",
+				i, r.Number, s.Part, s.Node)
 		}
 	}
 	return nil
@@ -458,7 +466,7 @@ func (j *Job) fallback(recovery *Recover) (*Checkpoint, error) {
 			return c, nil
 		}
 	}
-	return nil, fmt.Errorf("%s cannot begin from a checkpoint before %d that is not kept", j.ID, lost)
+	return nil, fmt.Errorf("%s cannot resume from a checkpoint before %d that is no longer kept", j.ID, lost)
 }
 
 // inArchive reports whether every part of c is in the archive, with no archived copy listed in

@@ -10,7 +10,7 @@ import (
 
 func (c *Begin) check() error {
 	if c.Number == 0 || c.Number > 1<<62 {
-		return fmt.Errorf("checkpoint number %d: 1 is the first", c.Number)
+		return fmt.Errorf("checkpoint number %d: out of range; numbers start at 1", c.Number)
 	}
 	return checkText("job", c.Job, 1, 64)
 }
@@ -20,7 +20,8 @@ func (c *Commit) check() error {
 		return err
 	}
 	if c.Checkpoint.Parent != 0 || len(c.Checkpoint.Chain) > 0 {
-		return fmt.Errorf("checkpoint %d comes with its parent and chain, which follow from those before", c.Checkpoint.Number)
+		return fmt.Errorf("checkpoint %d must not specify its parent and chain, which are derived from earlier checkpoints",
+			c.Checkpoint.Number)
 	}
 	return c.Checkpoint.check()
 }
@@ -29,17 +30,18 @@ func (c *Commit) check() error {
 func (c *Checkpoint) check() error {
 	switch {
 	case c.Number == 0 || c.Parent >= c.Number || c.Epoch == 0 || c.At < 0 || c.Cost < 0:
-		return fmt.Errorf("checkpoint %d after %d of epoch %d at %v", c.Number, c.Parent, c.Epoch, c.At)
+		return fmt.Errorf("invalid checkpoint %d after %d of epoch %d at %v", c.Number, c.Parent, c.Epoch, c.At)
 	case len(c.Parts) < 1 || len(c.Parts) > MaxMembers:
-		return fmt.Errorf("checkpoint %d of %d parts: 1 to %d are possible", c.Number, len(c.Parts), MaxMembers)
+		return fmt.Errorf("checkpoint %d has %d parts: expected 1 to %d", c.Number, len(c.Parts), MaxMembers)
 	case c.Recorder < 0 || c.Recorder >= len(c.Parts):
-		return fmt.Errorf("part %d of %d of checkpoint %d holds what was recorded", c.Recorder, len(c.Parts), c.Number)
+		return fmt.Errorf("the recording is in part %d, but there are %d parts in checkpoint %d", c.Recorder, len(c.Parts), c.Number)
 	case len(c.Chain) > MaxChain:
 		return fmt.Errorf("chain of %d checkpoints: the limit is %d", len(c.Chain), MaxChain)
 	}
 	for i, n := range c.Chain {
 		if n == 0 || i > 0 && n <= c.Chain[i-1] || i == len(c.Chain)-1 && n != c.Number {
-			return fmt.Errorf("the chain of checkpoint %d is %v: it must rise and end with itself", c.Number, c.Chain)
+			return fmt.Errorf("the chain of checkpoint %d is %v: it must be in ascending order and end with that checkpoint",
+				c.Number, c.Chain)
 		}
 	}
 	regions := 0
@@ -50,30 +52,30 @@ func (c *Checkpoint) check() error {
 		regions += len(c.Parts[i].Regions)
 	}
 	if regions > MaxRegions {
-		return fmt.Errorf("checkpoint %d of %d regions: the limit is %d", c.Number, regions, MaxRegions)
+		return fmt.Errorf("checkpoint %d has %d regions: the limit is %d", c.Number, regions, MaxRegions)
 	}
 	return nil
 }
 
 func (p *CheckpointPart) check(number uint64) error {
-	if err := checkText("name of a node", p.Member, 1, 256); err != nil {
+	if err := checkText("node name", p.Member, 1, 256); err != nil {
 		return err
 	}
 	for _, name := range []string{p.Boot, p.Partner} {
-		if err := checkText("name of a node", name, 0, 256); err != nil {
+		if err := checkText("node name", name, 0, 256); err != nil {
 			return err
 		}
 	}
 	if _, err := hex.DecodeString(p.Root); err != nil || len(p.Root) > 128 {
-		return fmt.Errorf("root %.140q: up to 128 hexadecimal digits are expected", p.Root)
+		return fmt.Errorf("root %.140q: expected up to 128 hexadecimal digits", p.Root)
 	}
 	for i, r := range p.Regions {
 		if r < 0 || r >= MaxRegions || i > 0 && r <= p.Regions[i-1] {
-			return fmt.Errorf("region %d: regions rise from 0 to %d", r, MaxRegions-1)
+			return fmt.Errorf("region %d: regions must be in ascending order, from 0 to %d", r, MaxRegions-1)
 		}
 	}
 	if p.Base == 0 || p.Base > number || p.Chunks < 0 {
-		return fmt.Errorf("base %d with %d chunks: 1 to %d is possible", p.Base, p.Chunks, number)
+		return fmt.Errorf("base %d with %d chunks: the base must be from 1 to %d", p.Base, p.Chunks, number)
 	}
 	return nil
 }
@@ -89,7 +91,7 @@ func (c *Recover) check() error {
 		return fmt.Errorf("%d excluded processes and %d damaged copies: the limits are %d and %d", len(c.Excluded), len(c.Damaged), maxExcluded, maxDamaged)
 	}
 	for _, boot := range c.Excluded {
-		if err := checkText("process of a node", boot, 1, 512); err != nil {
+		if err := checkText("node process ID", boot, 1, 512); err != nil {
 			return err
 		}
 	}
@@ -103,9 +105,9 @@ func (c *Recover) check() error {
 
 func (d *Damage) check() error {
 	if d.Number == 0 || d.Part < 0 || d.Part >= MaxMembers {
-		return fmt.Errorf("damage of part %d of checkpoint %d", d.Part, d.Number)
+		return fmt.Errorf("invalid damage report for part %d of checkpoint %d", d.Part, d.Number)
 	}
-	return checkText("name of a node", d.Node, 1, 256)
+	return checkText("node name", d.Node, 1, 256)
 }
 
 func (r *Restore) check() error {
@@ -113,13 +115,14 @@ func (r *Restore) check() error {
 		return nil
 	}
 	if r.Number == 0 || r.At < 0 || len(r.Sources) < 1 || len(r.Sources) > MaxMembers {
-		return fmt.Errorf("restore of checkpoint %d at %v with %d sources: 1 to %d are possible", r.Number, r.At, len(r.Sources), MaxMembers)
+		return fmt.Errorf("restore of checkpoint %d at %v with %d sources: expected 1 to %d",
+			r.Number, r.At, len(r.Sources), MaxMembers)
 	}
 	for i, s := range r.Sources {
 		if s.Part != i {
 			return fmt.Errorf("found part %d, expected part %d", s.Part, i)
 		}
-		if err := checkText("name of a node", s.Node, 1, 256); err != nil {
+		if err := checkText("node name", s.Node, 1, 256); err != nil {
 			return err
 		}
 	}
@@ -129,7 +132,7 @@ func (r *Restore) check() error {
 // checkSaved validates the job's checkpoint and recovery fields.
 func (j *Job) checkSaved() error {
 	if len(j.Checkpoints) > MostKept || len(j.Losses) > maxLosses || len(j.Excluded) > maxExcluded || len(j.Damaged) > maxDamaged {
-		return fmt.Errorf("%d checkpoints, %d losses, %d excluded processes, %d damaged copies: more than may be",
+		return fmt.Errorf("%d checkpoints, %d losses, %d excluded processes, %d damaged copies: a limit is exceeded",
 			len(j.Checkpoints), len(j.Losses), len(j.Excluded), len(j.Damaged))
 	}
 	if err := j.Spec.Checkpoints.check(); err != nil {

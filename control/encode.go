@@ -17,7 +17,7 @@ const maxCommand = gate.MaxBlock + 8*maxText
 func MarshalState(s *State) ([]byte, error) {
 	data, err := encodeVersioned(logFormat(), s)
 	if err != nil {
-		return nil, fmt.Errorf("state of the cluster: %w", err)
+		return nil, fmt.Errorf("cluster state: %w", err)
 	}
 	return data, nil
 }
@@ -27,10 +27,10 @@ func MarshalState(s *State) ([]byte, error) {
 func UnmarshalState(data []byte) (*State, error) {
 	s := new(State)
 	if err := decodeVersioned(logFormat(), stateDocument, data, s); err != nil {
-		return nil, fmt.Errorf("state of the cluster: %w", err)
+		return nil, fmt.Errorf("cluster state: %w", err)
 	}
 	if err := s.check(); err != nil {
-		return nil, fmt.Errorf("state of the cluster: %w", err)
+		return nil, fmt.Errorf("cluster state: %w", err)
 	}
 	return s, nil
 }
@@ -71,7 +71,7 @@ func strict(data []byte, v any) error {
 		return err
 	}
 	if d.More() {
-		return fmt.Errorf("more follows at byte %d", d.InputOffset())
+		return fmt.Errorf("unexpected trailing data at byte %d", d.InputOffset())
 	}
 	return nil
 }
@@ -96,7 +96,7 @@ func (s *State) check() error {
 			return err
 		}
 		if ids[j.ID] {
-			return fmt.Errorf("%s is there twice", j.ID)
+			return fmt.Errorf("%s is listed twice", j.ID)
 		}
 		ids[j.ID] = true
 	}
@@ -108,7 +108,7 @@ func (b *Bundle) check() error {
 	case b == nil:
 		return fmt.Errorf("a bundle is missing")
 	case b.Size < 1 || b.Size > MaxBundle || len(b.Data) > b.Size || b.Complete != (len(b.Data) == b.Size):
-		return fmt.Errorf("bundle %.12q of %d bytes holds %d, complete is %v", b.Hash, b.Size, len(b.Data), b.Complete)
+		return fmt.Errorf("bundle %.12q of %d bytes contains %d, complete is %v", b.Hash, b.Size, len(b.Data), b.Complete)
 	}
 	return checkHash(b.Hash)
 }

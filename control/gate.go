@@ -30,7 +30,7 @@ func (s *State) take(c *Take) error {
 		return err
 	}
 	if j.Phase.Ended() {
-		return fmt.Errorf("%s has ended (%s): it takes no more inputs", j.ID, j.Phase)
+		return fmt.Errorf("%s has ended (%s): it accepts no more inputs", j.ID, j.Phase)
 	}
 	if j.Gate, err = j.Gate.Apply(c.Change); err != nil {
 		return err

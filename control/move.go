@@ -55,7 +55,7 @@ func (c *Move) check() error {
 	default:
 		return fmt.Errorf("a job cannot become %.40q with the cause %.40q", c.To, c.Cause)
 	}
-	return errors.Join(checkText("job", c.Job, 1, 64), checkText("author of a move", c.By, 0, MaxUser))
+	return errors.Join(checkText("job", c.Job, 1, 64), checkText("requester of a phase change", c.By, 0, MaxUser))
 }
 
 func (s *State) move(c *Move) error {
@@ -110,7 +110,7 @@ func (s *State) stop(j *Job, c *Move) {
 	case j.Away:
 		j.Reason = by + " while it was suspended"
 	default:
-		j.Reason = by + " before it began"
+		j.Reason = by + " before it started"
 	}
 	if j.Phase = Done; c.Cause != "" {
 		s.Outcomes.add(OutcomeStopped)

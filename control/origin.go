@@ -47,18 +47,19 @@ func (o *Origin) check() error {
 	if o == nil {
 		return nil
 	}
-	if err := cmp.Or(checkText("name of an archived run", o.Run, 1, 256), o.Checkpoint.check()); err != nil {
+	if err := cmp.Or(checkText("archived run name", o.Run, 1, 256), o.Checkpoint.check()); err != nil {
 		return err
 	}
 	if len(o.Checkpoint.Chain) == 0 {
 		return fmt.Errorf("archived checkpoint %d has no chain", o.Checkpoint.Number)
 	}
 	if max(o.Checkpoint.Number, o.After) > 1<<62 || o.Checkpoint.Epoch > 1<<62 {
-		return fmt.Errorf("archived checkpoint %d of epoch %d, after %d: no number is that large", o.Checkpoint.Number, o.Checkpoint.Epoch, o.After)
+		return fmt.Errorf("archived checkpoint %d of epoch %d, after %d: a number is out of range",
+			o.Checkpoint.Number, o.Checkpoint.Epoch, o.After)
 	}
 	for i := range o.Checkpoint.Parts {
 		if p := &o.Checkpoint.Parts[i]; p.Member != Archive || p.Partner != "" || !p.Archived {
-			return fmt.Errorf("part %d of archived checkpoint %d is said to be held by node %s", i, o.Checkpoint.Number, p.Member)
+			return fmt.Errorf("part %d of archived checkpoint %d is listed as held by node %s", i, o.Checkpoint.Number, p.Member)
 		}
 	}
 	return nil

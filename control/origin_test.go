@@ -20,13 +20,13 @@ func TestOriginInTheLog(t *testing.T) {
 	s, hash := withBundle(t)
 	from := NewOrigin("north-1-job-3", foreign())
 	for sign, change := range map[string]func(*Origin){
-		"name of an archived run":   func(o *Origin) { o.Run = "" },
-		"held by node x":            func(o *Origin) { o.Checkpoint.Parts[0].Member = "x" },
-		"has no chain":              func(o *Origin) { o.Checkpoint.Chain = nil },
-		"no number is that large":   func(o *Origin) { o.Checkpoint.Epoch = 1 << 63 },
-		"after 9223372036854775808": func(o *Origin) { o.After = 1 << 63 },
-		"of 0 parts":                func(o *Origin) { o.Checkpoint.Parts = nil },
-		"it must rise and end with": func(o *Origin) { o.Checkpoint.Chain = []uint64{20, 19} },
+		"archived run name":            func(o *Origin) { o.Run = "" },
+		"held by node x":               func(o *Origin) { o.Checkpoint.Parts[0].Member = "x" },
+		"has no chain":                 func(o *Origin) { o.Checkpoint.Chain = nil },
+		"a number is out of range":     func(o *Origin) { o.Checkpoint.Epoch = 1 << 63 },
+		"after 9223372036854775808":    func(o *Origin) { o.After = 1 << 63 },
+		"has 0 parts":                  func(o *Origin) { o.Checkpoint.Parts = nil },
+		"ascending order and end with": func(o *Origin) { o.Checkpoint.Chain = []uint64{20, 19} },
 	} {
 		o := NewOrigin("north-1-job-3", foreign())
 		change(o)
@@ -50,7 +50,7 @@ func TestOriginInTheLog(t *testing.T) {
 		t.Errorf("%v", err)
 	}
 	start := startOf("job-1")
-	refused(t, s, Command{Key: "plain", Start: start}, "must begin from it")
+	refused(t, s, Command{Key: "plain", Start: start}, "must start from it")
 	start = startOf("job-1")
 	start.Restore = &Restore{Number: 20, At: 500, Sources: []Source{{0, start.Members[0], true}, {1, start.Members[0], true}, {2, start.Members[0], true}}}
 	s = must(t, s, Command{Key: "st", Start: start})
@@ -103,9 +103,9 @@ func TestOlderCheckpointInTheLog(t *testing.T) {
 		return r
 	}
 	refused(t, s, Command{Key: "a", Recover: lost(2, 1, 10)}, "checkpoint 2 of job-1 is not the newest, which is 3")
-	refused(t, s, Command{Key: "b", Recover: lost(3, 3, 30)}, "cannot begin from a checkpoint before 3 that is not kept")
-	refused(t, s, Command{Key: "c", Recover: lost(3, 2, 25)}, "begins from checkpoint 2 at 25ns")
-	refused(t, s, Command{Key: "d", Recover: lost(3, 0, 0)}, "is not kept")
+	refused(t, s, Command{Key: "b", Recover: lost(3, 3, 30)}, "cannot resume from a checkpoint before 3 that is no longer kept")
+	refused(t, s, Command{Key: "c", Recover: lost(3, 2, 25)}, "starts from checkpoint 2 at 25ns")
+	refused(t, s, Command{Key: "d", Recover: lost(3, 0, 0)}, "is no longer kept")
 	// An archived checkpoint cannot be declared lost unless its archived copy is damaged.
 	kept := must(t, s, Command{Key: "ar", Archived: &Archived{Job: "job-1", Number: 3}})
 	refused(t, kept, Command{Key: "f", Recover: lost(3, 2, 20)}, "checkpoint 3 of job-1 is in the archive")

@@ -306,7 +306,8 @@ func TestFrozenMemberIsReplacedAndRefused(t *testing.T) {
 	b.stopped = true
 	c.ticks(30*time.Second, settle)
 	job := c.job()
-	if job.Phase != Done || job.Epoch != 2 || len(job.Losses) != 1 || !strings.Contains(job.Losses[0], "node b of job-1 was last heard 3") {
+	if job.Phase != Done || job.Epoch != 2 || len(job.Losses) != 1 ||
+		!strings.Contains(job.Losses[0], "node b of job-1 was last heard from 3") {
 		t.Fatalf("%s in epoch %d: %s, %v", job.Phase, job.Epoch, job.Reason, job.Losses)
 	}
 	if wrong := c.verdict(c.nodes[0].exec.model); wrong != "" {
@@ -391,9 +392,9 @@ func TestLostDuplicatedAndReorderedMessages(t *testing.T) {
 		numbers []uint64
 		sign    string
 	}{
-		"twice":       {[]uint64{1, 1}, "event frame 1 of node b came where 2 was next"},
-		"lost":        {[]uint64{2}, "event frame 2 of node b came where 1 was next"},
-		"out of turn": {[]uint64{2, 1}, "event frame 2 of node b came where 1 was next"},
+		"twice":       {[]uint64{1, 1}, "event frame 1 from node b arrived when 2 was expected"},
+		"lost":        {[]uint64{2}, "event frame 2 from node b arrived when 1 was expected"},
+		"out of turn": {[]uint64{2, 1}, "event frame 2 from node b arrived when 1 was expected"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, settle := runToFirstBatch(t)

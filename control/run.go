@@ -548,7 +548,7 @@ func (c *Coordinator) handleUnfit(m *member, x *Unfit) error {
 	r := c.run
 	from := r.job.Restore
 	if from == nil || x.Number != from.Number || x.Part >= len(from.Sources) {
-		return fmt.Errorf("part %d of checkpoint %d is unfit, which nobody reads", x.Part, x.Number)
+		return fmt.Errorf("part %d of checkpoint %d was reported as unusable, but is not being restored", x.Part, x.Number)
 	}
 	d := Damage{x.Number, x.Part, m.name}
 	if from.Sources[x.Part].Archive {
@@ -574,7 +574,9 @@ func (r *run) findMismatch() (odd int, reason string) {
 	for i := range r.members {
 		b := &r.members[i]
 		if x, y := a.full.Shape, b.full.Shape; x.Digest != y.Digest || x.End != y.End || x.CutEvery != y.CutEvery || x.StopEvery != y.StopEvery {
-			return i, fmt.Sprintf("nodes %s and %s set %s up differently (digests %016x and %016x): they differ in processor architecture, or in the version of the program or its models; run the same build on every node. If they do, setup is not repeatable, which simnode check shows",
+			return i, fmt.Sprintf("nodes %s and %s set %s up differently (digests %016x and %016x): they differ in processor "+
+				"architecture, or in the version of the program or its models; run the same build on every node. If they already "+
+				"run the same build, setup is not repeatable; use simnode check to confirm this",
 				a.name, b.name, r.job.ID, x.Digest, y.Digest)
 		}
 	}

@@ -26,7 +26,7 @@ func (s *State) setSample(c *SetSample) error {
 	case j.Phase.Ended():
 		return fmt.Errorf("%s is already %s", j.ID, j.Phase)
 	case j.Sample != c.Was:
-		return fmt.Errorf("the sample of %s has changed meanwhile", j.ID)
+		return fmt.Errorf("the sample of %s has changed in the meantime", j.ID)
 	}
 	j.Sample = c.Sample
 	s.put(j)

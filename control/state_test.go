@@ -77,14 +77,14 @@ func TestLifecycle(t *testing.T) {
 	s = must(t, s, Command{Key: "r3", Move: &Move{Job: "job-1", To: Running}})
 	s = must(t, s, Command{Key: "x", Move: &Move{Job: "job-1", To: Stopping}})
 	refused(t, s, Command{Key: "r4", Move: &Move{Job: "job-1", To: Running}}, "job-1 is stopping")
-	refused(t, s, Command{Key: "e0", End: &End{Job: "job-1", Epoch: 4, Phase: Done}}, "the end of epoch 4 does not concern it")
+	refused(t, s, Command{Key: "e0", End: &End{Job: "job-1", Epoch: 4, Phase: Done}}, "the end of epoch 4 does not apply to it")
 	s = must(t, s, Command{Key: "e", End: &End{Job: "job-1", Epoch: 1, Phase: Done, Result: []byte("r")}})
 	refused(t, s, Command{Key: "e2", End: &End{Job: "job-1", Epoch: 1, Phase: Failed}}, "job-1 is already done")
 	refused(t, s, Command{Key: "x2", Move: &Move{Job: "job-1", To: Stopping}}, "job-1 is done")
 
 	// A stopped job without members is done at once, and the next job becomes current.
 	s = must(t, s, Command{Key: "x3", Move: &Move{Job: "job-2", To: Stopping}})
-	if j := s.Job("job-2"); j.Phase != Done || j.Reason != "stopped before it began" {
+	if j := s.Job("job-2"); j.Phase != Done || j.Reason != "stopped before it started" {
 		t.Errorf("%+v", j)
 	}
 	if s.Bundle(hash) == nil {
@@ -116,8 +116,8 @@ func TestCommandsAreAppliedOnce(t *testing.T) {
 	if _, a := s.Apply(Command{Submit: &Submit{Bundle: hash}}); !strings.Contains(a.Error, "key") {
 		t.Errorf("%+v", a)
 	}
-	refused(t, s, Command{Key: "two", Move: bad.Move, Submit: c.Submit}, "one thing, not 2")
-	refused(t, s, Command{Key: "nothing"}, "one thing, not 0")
+	refused(t, s, Command{Key: "two", Move: bad.Move, Submit: c.Submit}, "one operation, not 2")
+	refused(t, s, Command{Key: "nothing"}, "one operation, not 0")
 }
 
 func TestBoundsOfTheState(t *testing.T) {
@@ -169,8 +169,8 @@ func TestStartsThatAreRefused(t *testing.T) {
 		{func(x *Start) { x.Owner = []int{1, 1} }, "in order"},
 		{func(x *Start) { x.Owner = []int{0, 0} }, "member 1 owns no region"},
 		{func(x *Start) { x.Owner = []int{0, 1, 2} }, "in order"},
-		{func(x *Start) { x.Recorder = 2 }, "member 2 of 2 records"},
-		{func(x *Start) { x.Members = []string{"a", "a"} }, "a member twice"},
+		{func(x *Start) { x.Recorder = 2 }, "member 2, but there are 2 members"},
+		{func(x *Start) { x.Members = []string{"a", "a"} }, "twice as a member"},
 		{func(x *Start) { x.Owner = []int{0, 0, 0, 0, 1} }, "it allows 4 at most"},
 	} {
 		x := startOf("job-1")
@@ -207,7 +207,7 @@ func running(t testing.TB, c Checkpoints) *State {
 
 func TestCheckpointsInTheLog(t *testing.T) {
 	s := running(t, Checkpoints{KeepLast: 2, KeepEvery: 5})
-	refused(t, s, Command{Key: "c0", Commit: saved(1, 1, 10, 1)}, "numbers above 0, up to 0")
+	refused(t, s, Command{Key: "c0", Commit: saved(1, 1, 10, 1)}, "numbers above 0 and up to 0")
 	n := 0
 	do := func(number uint64, at sim.Time, base uint64) {
 		n++
@@ -215,22 +215,22 @@ func TestCheckpointsInTheLog(t *testing.T) {
 		s = must(t, s, Command{Key: fmt.Sprint("k", n), Commit: saved(number, 1, at, base)})
 	}
 	do(1, 10, 1)
-	refused(t, s, Command{Key: "c1", Commit: saved(1, 1, 10, 1)}, "numbers above 1, up to 1")
+	refused(t, s, Command{Key: "c1", Commit: saved(1, 1, 10, 1)}, "numbers above 1 and up to 1")
 	refused(t, s, Command{Key: "x1", Begin: &Begin{Job: "job-1", Epoch: 1, Number: 1}}, "already started")
-	refused(t, s, Command{Key: "x2", Begin: &Begin{Job: "job-1", Epoch: 2, Number: 9}}, "does not concern it")
+	refused(t, s, Command{Key: "x2", Begin: &Begin{Job: "job-1", Epoch: 2, Number: 9}}, "does not apply to it")
 	do(2, 20, 1)
 	// Number 3 is never used.
 	s = must(t, s, Command{Key: "x3", Begin: &Begin{Job: "job-1", Epoch: 1, Number: 4}})
 	for sign, change := range map[string]func(*Commit){
-		"does not concern it":                 func(c *Commit) { c.Checkpoint.Epoch = 2 },
+		"does not apply to it":                func(c *Commit) { c.Checkpoint.Epoch = 2 },
 		"before checkpoint 2":                 func(c *Commit) { c.Checkpoint.At = 5 },
 		"needs checkpoint 3: [1 2 4]":         func(c *Commit) { c.Checkpoint.Parts[1].Base, c.Checkpoint.Parts[0].Base = 3, 1 },
-		"that of 1 of node b is expected":     func(c *Commit) { c.Checkpoint.Parts[1].Boot = "2" },
+		"expected process 1 of node b":        func(c *Commit) { c.Checkpoint.Parts[1].Boot = "2" },
 		"has 1 parts":                         func(c *Commit) { c.Checkpoint.Parts = c.Checkpoint.Parts[:1] },
-		"holds region 2 where region 1 comes": func(c *Commit) { c.Checkpoint.Parts[0].Regions = []int{0, 2} },
-		"holds 2 regions of 3":                func(c *Commit) { c.Checkpoint.Parts[1].Regions = nil },
+		"region 2 where region 1 is expected": func(c *Commit) { c.Checkpoint.Parts[0].Regions = []int{0, 2} },
+		"contains 2 of 3 regions":             func(c *Commit) { c.Checkpoint.Parts[1].Regions = nil },
 		"hexadecimal":                         func(c *Commit) { c.Checkpoint.Parts[1].Root = "x" },
-		"follow from those before":            func(c *Commit) { c.Checkpoint.Parent = 2 },
+		"derived from earlier checkpoints":    func(c *Commit) { c.Checkpoint.Parent = 2 },
 	} {
 		c := saved(4, 1, 30, 2)
 		change(c)
@@ -269,7 +269,7 @@ func TestRecoveriesInTheLog(t *testing.T) {
 	s := running(t, Checkpoints{})
 	for sign, change := range map[string]func(*Recover){
 		"a recovery of epoch 2 does not": func(r *Recover) { r.Epoch = 2 },
-		"none is there":                  func(r *Recover) { r.Restore = recovery(1, 4, 30).Restore },
+		"there is no checkpoint":         func(r *Recover) { r.Restore = recovery(1, 4, 30).Restore },
 		"in order":                       func(r *Recover) { r.Owner = []int{0, 1, 0} },
 		"no job":                         func(r *Recover) { r.Job = "job-7" },
 	} {
@@ -289,11 +289,11 @@ func TestRecoveriesInTheLog(t *testing.T) {
 		s = must(t, s, Command{Key: fmt.Sprint("b", n), Begin: &Begin{Job: "job-1", Epoch: 1, Number: n}})
 		s = must(t, s, Command{Key: fmt.Sprint("c", n), Commit: saved(n, 1, sim.Time(10*n), 1)})
 	}
-	refused(t, s, Command{Key: "none", Recover: recovery(1, 0, 0)}, "must begin from it")
+	refused(t, s, Command{Key: "none", Recover: recovery(1, 0, 0)}, "must start from it")
 	refused(t, s, Command{Key: "stale", Recover: recovery(1, 1, 10)}, "the newest is 2")
 	foreign := recovery(1, 2, 20)
 	foreign.Restore.Sources[1].Node = "a"
-	refused(t, s, Command{Key: "foreign", Recover: foreign}, "a member is expected")
+	refused(t, s, Command{Key: "foreign", Recover: foreign}, "read by a member")
 	s = must(t, s, Command{Key: "r2", Recover: recovery(1, 2, 20)})
 	refused(t, s, Command{Key: "zombie", Commit: saved(3, 1, 30, 1)}, "is in epoch 2")
 	// The first checkpoint of an epoch must not depend on an earlier one.

@@ -22,7 +22,7 @@ type NoteStop struct {
 }
 
 func (c *NoteStop) check() error {
-	return cmp.Or(checkText("job", c.Job, 1, 64), checkText("reason for a stop", c.Text, 1, MaxStop))
+	return cmp.Or(checkText("job", c.Job, 1, 64), checkText("stop reason", c.Text, 1, MaxStop))
 }
 
 func (s *State) noteStop(c *NoteStop) error {

@@ -50,7 +50,7 @@ func TestAKeyFindsItsJob(t *testing.T) {
 		{"k", "b", Spec{}, "belongs to job-1"},
 		{"k", "a", Spec{Seed: "2"}, "belongs to job-1"},
 		{"k", "a", Spec{Set: []string{"end=1s"}}, "belongs to job-1"},
-		{strings.Repeat("k", MaxKey+1), "a", Spec{}, "key of a job"},
+		{strings.Repeat("k", MaxKey+1), "a", Spec{}, "job key"},
 	} {
 		if a := s.submit(c.key, c.bundle, c.spec); a.Job != c.want && (a.Job != "" || !strings.Contains(a.Error, c.want)) {
 			t.Errorf("%+v: %+v", c, a)

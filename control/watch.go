@@ -62,9 +62,9 @@ func (c *Coordinator) dead(m *member) bool {
 func (c *Coordinator) lossReason(m *member, silent time.Duration) string {
 	r := c.run
 	ago := silent.Round(100 * time.Millisecond)
-	when := fmt.Sprintf("was last heard %v ago", ago)
+	when := fmt.Sprintf("was last heard from %v ago", ago)
 	if !m.everHeard {
-		when = fmt.Sprintf("was never heard in the %v since node %s became coordinator", ago, c.self)
+		when = fmt.Sprintf("was never heard from in the %v since node %s became coordinator", ago, c.self)
 	}
 	return fmt.Sprintf("node %s of %s %s and is lost", m.name, r.job.ID, when)
 }

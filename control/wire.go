@@ -339,14 +339,14 @@ func (r *reader) message(kind byte) Message {
 		last := r.flag("last")
 		return &Final{h, r.blob("result"), last}
 	}
-	r.Fail(&Malformed{0, fmt.Sprintf("kind %d is unknown", kind)})
+	r.Fail(&Malformed{0, fmt.Sprintf("unknown kind %d", kind)})
 	return nil
 }
 
 func (r *reader) finish(h Header) *Finish {
 	f := &Finish{Header: h, At: r.time("end"), How: Ending(r.byte("ending"))}
 	if r.Err() == nil && (f.How < EndReached || f.How > EndFailed) {
-		r.fail("ending %d is unknown", f.How)
+		r.fail("unknown ending %d", f.How)
 	}
 	f.Reason = r.text("reason")
 	return f
@@ -429,7 +429,7 @@ func (r *reader) asides() Asides {
 	}
 	if bits&asideWindow != 0 {
 		if a.Window = r.duration("window"); a.Window == 0 {
-			r.fail("a window without width")
+			r.fail("a window of zero width")
 		}
 	}
 	if bits&asideSpeculated != 0 {
@@ -476,7 +476,7 @@ func (r *reader) number(what string) uint64 {
 	case size == 0 && r.badNumber == "":
 		r.badNumber = what
 	case size > 1 && n>>uint(7*(size-1)) == 0:
-		r.Fail(&Malformed{at, what + " is written longer than it must be"})
+		r.Fail(&Malformed{at, what + " is encoded with more bytes than necessary"})
 		return 0
 	}
 	return n
@@ -485,7 +485,7 @@ func (r *reader) number(what string) uint64 {
 func (r *reader) time(what string) sim.Time {
 	n := r.number(what)
 	if n > math.MaxInt64 {
-		r.fail("%s at %d, after every time", what, n)
+		r.fail("%s at %d, beyond the maximum time", what, n)
 		return 0
 	}
 	return sim.Time(n)

@@ -66,7 +66,7 @@ func (m *Matrix) check(from, to int, d sim.Duration) error {
 	case from < 0 || from >= m.n || to < 0 || to >= m.n:
 		return fmt.Errorf("lookahead from region %d to region %d: regions are 0 to %d", from, to, m.n-1)
 	case from == to:
-		return fmt.Errorf("lookahead from region %d to itself: state it between different regions only", from)
+		return fmt.Errorf("lookahead from region %d to itself: set it only between different regions", from)
 	case d < 0:
 		return fmt.Errorf("lookahead from region %d to region %d is %d ns: it must be 0 or more", from, to, d)
 	}
@@ -218,11 +218,12 @@ type ZeroCycle struct {
 
 func (e *ZeroCycle) Error() string {
 	var b strings.Builder
-	b.WriteString("lookahead 0 all around the cycle of regions ")
+	b.WriteString("lookahead is 0 all around the cycle of regions ")
 	for _, r := range e.Regions {
 		fmt.Fprintf(&b, "%d to ", r)
 	}
-	fmt.Fprintf(&b, "%d: no region of it can advance; give the model a lookahead of at least 1 ns or run it in one region", e.Regions[0])
+	fmt.Fprintf(&b, "%d: none of these regions can advance; give the model a lookahead of at least 1 ns or run it in one region",
+		e.Regions[0])
 	return b.String()
 }
 

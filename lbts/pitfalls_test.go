@@ -76,7 +76,7 @@ func TestSilentAndIdleRegions(t *testing.T) {
 	if len(list) != 1 || list[0] != (Absence{Region: 2, Heard: true, Tag: 1, Since: 6}) {
 		t.Fatalf("absent since 3: %v, region 2 expected", list)
 	}
-	if got := list[0].String(); got != "region 2 last reported at mark 1; others did 6 times since" {
+	if got := list[0].String(); got != "region 2 last reported at mark 1; others have reported 6 times since" {
 		t.Error(got)
 	}
 	if text := s.Describe(); !strings.Contains(text, "held by region 2 at 7ns") || !strings.Contains(text, "last report at mark 1, 6 reports ago") {
@@ -85,7 +85,7 @@ func TestSilentAndIdleRegions(t *testing.T) {
 
 	silent := uniform(t, 2, 5)
 	mustReport(t, silent, Report{Region: 0, Next: 1})
-	if list := silent.Absent(0); len(list) != 1 || list[0].String() != "region 1 never reported; others did 1 times" {
+	if list := silent.Absent(0); len(list) != 1 || list[0].String() != "region 1 never reported; others reported 1 times" {
 		t.Errorf("absent: %v", list)
 	}
 
@@ -312,7 +312,7 @@ func TestRegionJoinsAtCut(t *testing.T) {
 		t.Fatal(err)
 	}
 	err := s.Reopen(11, three, []sim.Time{30, 29, 11})
-	if err == nil || !strings.Contains(err.Error(), "region 0 may run up to 34ns already") {
+	if err == nil || !strings.Contains(err.Error(), "region 0 may already run up to 34ns") {
 		t.Fatalf("joined at 11 while others may run up to 34: %v", err)
 	}
 	cut := s.Cap(11)
@@ -352,7 +352,7 @@ func TestMigrationAtCut(t *testing.T) {
 		t.Errorf("moved before the cut: %v", err)
 	}
 	mustReport(t, s, Report{Region: 0, Next: 6})
-	if err := s.Reopen(4, nil, []sim.Time{sim.Never, 6}); err == nil || !strings.Contains(err.Error(), "on the way to region 1") {
+	if err := s.Reopen(4, nil, []sim.Time{sim.Never, 6}); err == nil || !strings.Contains(err.Error(), "in flight to region 1") {
 		t.Errorf("moved while a channel holds a batch: %v", err)
 	}
 	mustReport(t, s, Report{Region: 1, Next: 7, Received: []Received{{0, 1}}})

@@ -450,9 +450,9 @@ func TestResumeRefusals(t *testing.T) {
 		held, next []sim.Time
 		sign       string
 	}{
-		{[]sim.Time{0, 0}, []sim.Time{0, 0, 0}, "give one of each"},
-		{[]sim.Time{0, 0, 0}, []sim.Time{0, -1, 0}, "no time is before the start"},
-		{[]sim.Time{-2, 0, 0}, []sim.Time{0, 0, 0}, "no time is before the start"},
+		{[]sim.Time{0, 0}, []sim.Time{0, 0, 0}, "expected one of each"},
+		{[]sim.Time{0, 0, 0}, []sim.Time{0, -1, 0}, "times must not be negative"},
+		{[]sim.Time{-2, 0, 0}, []sim.Time{0, 0, 0}, "times must not be negative"},
 		{[]sim.Time{0, 0, 16}, []sim.Time{10, 20, 30}, "region 0 at 10ns can still reach it at 15ns"},
 	}
 	for _, c := range cases {

@@ -49,7 +49,7 @@ func (s *Solver) ReportAll(reports []Report) error {
 			return err
 		}
 		if i := reports[k].Region; s.named[i] == s.frame {
-			return refuse(i, "it reports twice in one frame: state all of a moment in one report")
+			return refuse(i, "it appears twice in one frame: combine both into one report")
 		} else {
 			s.named[i] = s.frame
 		}
@@ -162,7 +162,8 @@ func (s *Solver) checkReport(r Report) error {
 	}
 	earliest := s.earliest(i)
 	if r.Next < earliest {
-		return refuse(i, "next event at %v, but nothing at it can be before %v: others may have run beyond", r.Next, earliest)
+		return refuse(i, "next event at %v, but it cannot have an event before %v: other regions may already have run further",
+			r.Next, earliest)
 	}
 	s.check++
 	for _, m := range r.Sent {
@@ -170,10 +171,12 @@ func (s *Solver) checkReport(r Report) error {
 			return err
 		}
 		if last, _ := s.batches(i, m.To); m.Batch <= last {
-			return refuse(i, "batch %d to region %d, but batch %d was reported already: batches are numbered upwards and reported once", m.Batch, m.To, last)
+			return refuse(i,
+				"batch %d to region %d, but batch %d was already reported: batch numbers must increase, and each is reported once",
+				m.Batch, m.To, last)
 		}
 		if !s.first(m.To) {
-			return refuse(i, "batches to region %d stated twice: state the latest batch and the least time of all once", m.To)
+			return refuse(i, "batches to region %d listed twice: list them once, with the latest batch and the earliest time", m.To)
 		}
 	}
 	s.check++
@@ -196,7 +199,8 @@ func (s *Solver) checkSent(i int, earliest sim.Time, to int, least sim.Time) err
 	}
 	ahead := s.closed.At(i, to)
 	if allowed := earliest.Add(ahead); least < allowed {
-		return refuse(i, "sent an event for %v to region %d, but from %v on with a lookahead of %v nothing before %v is allowed", least, to, earliest, ahead, allowed)
+		return refuse(i, "sent an event for %v to region %d, but starting at %v with a lookahead of %v, nothing before %v is allowed",
+			least, to, earliest, ahead, allowed)
 	}
 	return nil
 }
@@ -209,10 +213,10 @@ func (s *Solver) checkReceived(i int, m Received) error {
 		return refuse(i, "received from itself: events inside a region are counted in its next event")
 	}
 	if _, last := s.batches(m.From, i); m.Batch < last {
-		return refuse(i, "received batch %d from region %d as the last, but batch %d was received already", m.Batch, m.From, last)
+		return refuse(i, "received batch %d from region %d as the last, but batch %d was already received", m.Batch, m.From, last)
 	}
 	if !s.first(m.From) {
-		return refuse(i, "batches from region %d stated twice: state the last one received once", m.From)
+		return refuse(i, "batches from region %d listed twice: list only the last one received", m.From)
 	}
 	return nil
 }

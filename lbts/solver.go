@@ -111,7 +111,7 @@ func usable(m *Matrix) error {
 		return m.err
 	}
 	if !m.closed {
-		return fmt.Errorf("lookahead of %d regions is not closed: call Close on it and look at its error first", m.n)
+		return fmt.Errorf("lookahead of %d regions is not closed: call Close on it and check the error first", m.n)
 	}
 	return nil
 }
@@ -294,15 +294,18 @@ func (s *Solver) Drained() bool { return s.busy == 0 }
 // Batch numbers may continue or restart from 1.
 func (s *Solver) Resume(held, next []sim.Time) error {
 	if len(held) != s.n || len(next) != s.n {
-		return fmt.Errorf("full reports with %d bounds and %d next events for %d regions: give one of each for each", len(held), len(next), s.n)
+		return fmt.Errorf("full reports with %d bounds and %d next events for %d regions: expected one of each per region",
+			len(held), len(next), s.n)
 	}
 	boundOf := s.closed.bounds(next)
 	for i, t := range held {
 		if next[i] < 0 || t < 0 {
-			return refuse(i, "next event at %v, bound of %v: no time is before the start", next[i], t)
+			return refuse(i, "next event at %v, bound of %v: times must not be negative", next[i], t)
 		}
 		if bound, by := boundOf(i); t > bound {
-			return refuse(i, "it was given a bound of %v, but region %d at %v can still reach it at %v: a report is wrong or a batch was left out", t, by, next[by], bound)
+			return refuse(i,
+				"it was given a bound of %v, but region %d at %v can still reach it at %v: a report is wrong or a batch was omitted",
+				t, by, next[by], bound)
 		}
 	}
 	s.restart(next, func(i int) sim.Time { return held[i] })
@@ -373,25 +376,28 @@ func (s *Solver) reopenable(cut sim.Time, closed *Matrix, next []sim.Time) error
 		n = closed.n
 	}
 	if len(next) != n {
-		return fmt.Errorf("cut at %v: %d next events for %d regions: give one for each", cut, len(next), n)
+		return fmt.Errorf("cut at %v: %d next events for %d regions: expected one per region", cut, len(next), n)
 	}
 	for i, t := range next {
 		if t < cut {
-			return fmt.Errorf("cut at %v: next event of region %d is at %v, before the cut: it would be in the past of others", cut, i, t)
+			return fmt.Errorf("cut at %v: next event of region %d is at %v, before the cut: it would be in the past for other regions",
+				cut, i, t)
 		}
 	}
 	for i := range s.n {
 		switch {
 		case s.granted[i] > cut:
-			return fmt.Errorf("cut at %v: region %d may run up to %v already: cap the bounds at a later cut and wait for it", cut, i, s.granted[i])
+			return fmt.Errorf("cut at %v: region %d may already run up to %v: cap the bounds at a later cut and wait for it",
+				cut, i, s.granted[i])
 		case s.eff[i] < cut:
 			return fmt.Errorf("cut at %v is not reached: region %d is at %v", cut, i, s.eff[i])
 		case len(s.pending[i]) > 0:
-			return fmt.Errorf("cut at %v: batches from %d regions are on the way to region %d: wait for them", cut, len(s.pending[i]), i)
+			return fmt.Errorf("cut at %v: batches from %d regions are in flight to region %d: wait for them",
+				cut, len(s.pending[i]), i)
 		}
 	}
 	if s.highest > cut {
-		return fmt.Errorf("cut at %v: a window reaches to %v already: cap the bounds at a later cut and wait for it", cut, s.highest)
+		return fmt.Errorf("cut at %v: a window already extends to %v: cap the bounds at a later cut and wait for it", cut, s.highest)
 	}
 	return nil
 }

@@ -155,18 +155,19 @@ func TestRefusedReportsChangeNothing(t *testing.T) {
 	}{
 		{"region too large", Report{Region: 3}, "no such region: regions are 0 to 2"},
 		{"region negative", Report{Region: -1}, "no such region"},
-		{"time before", Report{Region: 0, Next: 9, Sent: ok}, "next event at 9ns, but nothing at it can be before 10ns"},
+		{"time before", Report{Region: 0, Next: 9, Sent: ok}, "next event at 9ns, but it cannot have an event before 10ns"},
 		{"time negative", Report{Region: 0, Next: -9}, "next event"},
 		{"lookahead", Report{Region: 0, Next: 10, Sent: []Sent{{1, 4, 14}}}, "nothing before 15ns is allowed"},
 		{"no channel", Report{Region: 0, Next: 10, Sent: []Sent{{1, 4, 15}, {2, 1, 19}}}, "nothing before 20ns is allowed"},
-		{"sent batch again", Report{Region: 0, Next: 10, Sent: []Sent{{1, 3, 15}}}, "batch 3 was reported already"},
-		{"sent batch back", Report{Region: 0, Next: 10, Sent: []Sent{{1, 2, 15}}}, "batch 3 was reported already"},
-		{"sent batch 0", Report{Region: 1, Next: 10, Sent: []Sent{{2, 0, 15}}}, "batch 0 was reported already"},
-		{"sent twice", Report{Region: 0, Next: 10, Sent: []Sent{{1, 4, 15}, {1, 5, 15}}}, "stated twice"},
+		{"sent batch again", Report{Region: 0, Next: 10, Sent: []Sent{{1, 3, 15}}}, "batch 3 was already reported"},
+		{"sent batch back", Report{Region: 0, Next: 10, Sent: []Sent{{1, 2, 15}}}, "batch 3 was already reported"},
+		{"sent batch 0", Report{Region: 1, Next: 10, Sent: []Sent{{2, 0, 15}}}, "batch 0 was already reported"},
+		{"sent twice", Report{Region: 0, Next: 10, Sent: []Sent{{1, 4, 15}, {1, 5, 15}}}, "listed twice"},
 		{"sent to nobody", Report{Region: 0, Next: 10, Sent: []Sent{{3, 4, 15}}}, "sent to region 3: regions are 0 to 2"},
 		{"sent to itself", Report{Region: 0, Next: 10, Sent: []Sent{{0, 4, 15}}}, "sent to itself"},
-		{"received back", Report{Region: 1, Next: 20, Sent: []Sent{{2, 1, 40}}, Received: []Received{{0, 1}}}, "batch 2 was received already"},
-		{"received twice", Report{Region: 1, Next: 20, Received: []Received{{0, 2}, {0, 3}}}, "stated twice"},
+		{"received back", Report{Region: 1, Next: 20, Sent: []Sent{{2, 1, 40}}, Received: []Received{{0, 1}}},
+			"batch 2 was already received"},
+		{"received twice", Report{Region: 1, Next: 20, Received: []Received{{0, 2}, {0, 3}}}, "listed twice"},
 		{"received from nobody", Report{Region: 1, Next: 20, Received: []Received{{-1, 3}}}, "received from region -1"},
 		{"received from itself", Report{Region: 1, Next: 20, Received: []Received{{1, 3}}}, "received from itself"},
 	}
@@ -354,11 +355,11 @@ func TestReopenRefusals(t *testing.T) {
 		{"next too few", nil, 10, nil, []sim.Time{12}, "1 next events for 2 regions"},
 		{"next before", nil, 10, nil, []sim.Time{12, 9}, "next event of region 1 is at 9ns"},
 		{"open matrix", nil, 10, zero, []sim.Time{12, 12}, "not closed"},
-		{"bound beyond", nil, 9, nil, []sim.Time{12, 12}, "may run up to 10ns already"},
+		{"bound beyond", nil, 9, nil, []sim.Time{12, 12}, "may already run up to 10ns"},
 		{"not reached", nil, 13, nil, []sim.Time{13, 13}, "not reached: region 0 is at 12ns"},
 		{"on the way", func(s *Solver) {
 			mustReport(t, s, Report{Region: 0, Next: 14, Sent: []Sent{{1, 2, 17}}})
-		}, 10, nil, []sim.Time{12, 12}, "on the way to region 1"},
+		}, 10, nil, []sim.Time{12, 12}, "in flight to region 1"},
 	}
 	for _, c := range cases {
 		s := base()
@@ -410,7 +411,7 @@ func TestDescribe(t *testing.T) {
 	for _, want := range []string{
 		"floor 0s, cap never, 2 reports\n",
 		"region 0: next event 10ns, granted up to 5ns, held by region 2 at 0s with lookahead 5ns; last report at mark 7, 1 reports ago\n",
-		"region 1: next event 20ns, on the way from region 0 for 9ns up to batch 2 (received 0), granted up to 0s, held by region 2",
+		"region 1: next event 20ns, in flight from region 0 for 9ns up to batch 2 (received 0), granted up to 0s, held by region 2",
 		"region 2: next event 0s, granted up to 0s, held by region 2 at 0s with lookahead 10ns; never reported\n",
 	} {
 		if !strings.Contains(text, want) {

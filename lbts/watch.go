@@ -30,9 +30,9 @@ type Absence struct {
 
 func (a Absence) String() string {
 	if !a.Heard {
-		return fmt.Sprintf("region %d never reported; others did %d times", a.Region, a.Since)
+		return fmt.Sprintf("region %d never reported; others reported %d times", a.Region, a.Since)
 	}
-	return fmt.Sprintf("region %d last reported at mark %d; others did %d times since", a.Region, a.Tag, a.Since)
+	return fmt.Sprintf("region %d last reported at mark %d; others have reported %d times since", a.Region, a.Tag, a.Since)
 }
 
 // Absent lists the regions that have no report with a tag of since or later.
@@ -70,7 +70,8 @@ func (s *Solver) Describe() string {
 func (s *Solver) describeInFlight(b *strings.Builder, i int) {
 	for _, k := range s.pending[i] {
 		c := &s.channel[k]
-		fmt.Fprintf(b, ", on the way from region %d for %v up to batch %d (received %d)", c.from, c.least(), c.at(c.n-1).batch, c.received)
+		fmt.Fprintf(b, ", in flight from region %d for %v up to batch %d (received %d)",
+			c.from, c.least(), c.at(c.n-1).batch, c.received)
 	}
 }
 

@@ -42,7 +42,8 @@ func ParsePolicy(text string) (Policy, error) {
 			return Policy{}, err
 		}
 		if seen[key == "by"] {
-			return Policy{}, fmt.Errorf("%q contradicts what comes before it: give one of auto, off and every=T, and at most one by=", part)
+			return Policy{}, fmt.Errorf("%q conflicts with an earlier setting: specify one of auto, off or every=T, "+
+				"and at most one by=", part)
 		}
 		seen[key == "by"] = true
 	}

@@ -112,7 +112,7 @@ func decodeNodes(data []byte, spec sim.Space) (nodes []node, rest []byte, err er
 	count := int(binary.LittleEndian.Uint32(data))
 	data = data[4:]
 	if count < 1 || count > 2*MaxRegions-1 || count > len(data) {
-		return nil, nil, fmt.Errorf("%d nodes in %d bytes: allowed is 1 to %d", count, len(data), 2*MaxRegions-1)
+		return nil, nil, fmt.Errorf("%d nodes in %d bytes: expected 1 to %d", count, len(data), 2*MaxRegions-1)
 	}
 	axes := spec.Dims
 	if spec.Kind == sim.Earth {
@@ -121,7 +121,7 @@ func decodeNodes(data []byte, spec sim.Space) (nodes []node, rest []byte, err er
 	nodes = make([]node, count)
 	for i := range nodes {
 		if len(data) == 0 {
-			return nil, nil, fmt.Errorf("the data end before node %d of %d", i, count)
+			return nil, nil, fmt.Errorf("the data ends before node %d of %d", i, count)
 		}
 		axis := int(data[0]) - 1
 		data = data[1:]

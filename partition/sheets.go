@@ -17,12 +17,12 @@ const MaxSheets = 64
 // same space and have one sheet each. sheetOf holds the sheet of each region of the result.
 func Stack(sheets []*Map, sheetOf []int) (*Map, error) {
 	if len(sheets) == 0 || len(sheetOf) > MaxRegions {
-		return nil, fmt.Errorf("%d sheets with %d regions: 1 to %d regions are possible", len(sheets), len(sheetOf), MaxRegions)
+		return nil, fmt.Errorf("%d sheets with %d regions: expected 1 to %d regions", len(sheets), len(sheetOf), MaxRegions)
 	}
 	m := &Map{space: sheets[0].space, version: 1, sheetOf: slices.Clone(sheetOf)}
 	for _, s := range sheets {
 		if s.Sheets() > 1 || s.space.Spec() != m.space.Spec() {
-			return nil, errors.New("a sheet has sheets itself, or divides another space")
+			return nil, errors.New("a sheet has nested sheets, or divides a different space")
 		}
 		m.nodes = append(m.nodes, s.nodes...)
 	}
@@ -94,7 +94,7 @@ func (m *Map) fillSheets() (next int32, err error) {
 			return 0, err
 		}
 		if n := len(m.boxes) - before; counts != nil && n != counts[s] {
-			return 0, fmt.Errorf("sheet %d has %d regions, and %d are said to be in it", s, n, counts[s])
+			return 0, fmt.Errorf("sheet %d has %d regions, but %d are assigned to it", s, n, counts[s])
 		}
 	}
 	if len(counts) < 2 {

@@ -87,5 +87,6 @@ func CheckPrivate(path string) error {
 	if info.Mode()&0o002 != 0 {
 		access = "writable"
 	}
-	return fmt.Errorf("%s holds a secret but is %s by all users (mode %04o); restrict it with chmod 600", path, access, info.Mode().Perm())
+	return fmt.Errorf("%s contains a secret but is %s by all users (mode %04o); restrict it with chmod 600",
+		path, access, info.Mode().Perm())
 }

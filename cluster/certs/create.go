@@ -99,7 +99,8 @@ func check(dir string, names, hosts []string) error {
 	}
 	for i, name := range names {
 		if !nodeName.MatchString(name) {
-			return fmt.Errorf("node name %q: letters, digits, '.', '-' and '_' are expected, at most 64, with a letter or digit at both ends", name)
+			return fmt.Errorf("node name %q: use at most 64 letters, digits, '.', '-' and '_', "+
+				"starting and ending with a letter or digit", name)
 		}
 		if name == "ca" || slices.Contains(names[:i], name) {
 			return fmt.Errorf("node name %q is taken", name)

@@ -49,7 +49,7 @@ var (
 	// ErrName means that the peer has an unexpected name, or expects another name of this node.
 	ErrName = errors.New("node mismatch")
 	// ErrStale means a frame from or for a process that is not a current end of the link.
-	ErrStale = errors.New("frame from or for another process of that name")
+	ErrStale = errors.New("frame from or for another process with the same name")
 	// ErrFull means that the window is full. Retry when Backlog has fallen.
 	ErrFull = errors.New("link is full: too much unacknowledged data")
 	// ErrTooLarge means that a message is larger than Config.MaxMessage.
@@ -124,7 +124,7 @@ const maxRefusal = 1 << 10
 func Length(prefix []byte, limit int) (int, error) {
 	limit = cmp.Or(limit, MaxFrame)
 	if len(prefix) < PrefixSize {
-		return 0, fmt.Errorf("%w: %d bytes, a frame begins with %d", ErrFrame, len(prefix), PrefixSize)
+		return 0, fmt.Errorf("%w: %d bytes, but a frame starts with a %d-byte length", ErrFrame, len(prefix), PrefixSize)
 	}
 	n := uint64(binary.LittleEndian.Uint32(prefix)) + PrefixSize
 	if n > uint64(limit) || n <= PrefixSize {
@@ -147,7 +147,7 @@ func parse(frame []byte) (received, error) {
 		return received{}, err
 	}
 	if n != len(frame) {
-		return received{}, fmt.Errorf("%w: %d bytes, its length says %d", ErrFrame, len(frame), n)
+		return received{}, fmt.Errorf("%w: %d bytes, but its length field is %d", ErrFrame, len(frame), n)
 	}
 	r := received{kind: kind(frame[kindAt])}
 	head := kindAt + 1

@@ -97,7 +97,7 @@ func (x *receiver) reassemble(last []byte, compressed bool, limit int) ([]byte, 
 	}
 	n, err := s2.DecodedLen(message)
 	if err != nil || n > limit {
-		return nil, fmt.Errorf("%w: a compressed message that says %d bytes, at most %d are allowed (%v)", ErrFrame, n, limit, err)
+		return nil, fmt.Errorf("%w: a compressed message that claims %d bytes, at most %d are allowed (%v)", ErrFrame, n, limit, err)
 	}
 	out, err := s2.Decode(nil, message)
 	if err != nil {

@@ -73,7 +73,7 @@ func (c Config) withDefaults() (Config, error) {
 	case min(c.HelloEvery, c.AckDelay) < 0 || c.Resend < 0:
 		return c, fmt.Errorf("link: negative time in %+v", c)
 	case c.MaxMessage > maxMessage:
-		return c, fmt.Errorf("link: messages of %d bytes, at most %d can be allowed", c.MaxMessage, maxMessage)
+		return c, fmt.Errorf("link: maximum message size of %d bytes exceeds the limit of %d", c.MaxMessage, maxMessage)
 	case c.Fragment < frameCost || c.Fragment > MaxFrame-headSize:
 		return c, fmt.Errorf("link: fragments of %d bytes, %d to %d are allowed", c.Fragment, frameCost, MaxFrame-headSize)
 	}
@@ -441,7 +441,7 @@ func (s *Session) receive(now time.Duration, frame []byte) (Arrival, error) {
 		return Arrival{}, nil
 	}
 	if r.seq == 0 {
-		return Arrival{}, fmt.Errorf("%w: data numbered 0, numbers begin at 1", ErrFrame)
+		return Arrival{}, fmt.Errorf("%w: data frame numbered 0, but numbers start at 1", ErrFrame)
 	}
 	s.out = s.out[:0]
 	if err := s.data(now, r); err != nil {
@@ -487,7 +487,7 @@ func (s *Session) handleHello(body []byte) (Arrival, error) {
 		s.helloNow = true
 		return Arrival{}, nil
 	case h.received != 0:
-		return Arrival{}, fmt.Errorf("%w: a hello of a new process acknowledges %d frames", ErrFrame, h.received)
+		return Arrival{}, fmt.Errorf("%w: a hello from a new process acknowledges %d frames", ErrFrame, h.received)
 	}
 	replaced := s.adopt(from, h.number, fresh)
 	s.helloNow = h.asks || !fresh
@@ -505,7 +505,7 @@ func (s *Session) check(h *hello) error {
 	case h.from.Name != s.name:
 		return fmt.Errorf("%w: %q where %q was expected", ErrName, h.from.Name, s.name)
 	case h.toName != s.self.Name:
-		return fmt.Errorf("%w: %s speaks to %q, this is %q", ErrName, s.name, h.toName, s.self.Name)
+		return fmt.Errorf("%w: %s is addressing %q, but this is %q", ErrName, s.name, h.toName, s.self.Name)
 	}
 	return nil
 }
@@ -564,7 +564,7 @@ func (s *Session) checkAck(ack uint64) error {
 		return nil
 	}
 	if n := ack - t.first + 1; n > uint64(len(t.queue)-t.released) || !t.queue[t.released+int(n)-1].sent {
-		return fmt.Errorf("%w: frame %d is acknowledged, which was not sent", ErrFrame, ack)
+		return fmt.Errorf("%w: frame %d was acknowledged but never sent", ErrFrame, ack)
 	}
 	return nil
 }

@@ -27,7 +27,7 @@ func (l *Log) deleteRange(from, to uint64) error {
 		s, _, end := l.find(st.last)
 		st.segment, st.end = s.first, end
 	default:
-		return fmt.Errorf("entries %d to %d cannot be deleted out of the middle of %d to %d", from, to, st.first, st.last)
+		return fmt.Errorf("entries %d to %d cannot be deleted from the middle of %d to %d", from, to, st.first, st.last)
 	}
 	if err := l.writeState(st); err != nil {
 		return err

@@ -23,7 +23,7 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 func appendRecord(to []byte, l *raft.Log) ([]byte, error) {
 	body := bodyMin + len(l.Extensions) + len(l.Data)
 	if body > MaxRecord {
-		return to, fmt.Errorf("entry %d has %d bytes; at most %d are stored", l.Index, body, MaxRecord)
+		return to, fmt.Errorf("entry %d has %d bytes; the limit is %d", l.Index, body, MaxRecord)
 	}
 	start := len(to)
 	var at int64
@@ -48,7 +48,7 @@ func appendRecord(to []byte, l *raft.Log) ([]byte, error) {
 func bodySize(head []byte, room int64) (int, error) {
 	n := binary.LittleEndian.Uint32(head[4:])
 	if n < bodyMin || n > MaxRecord || headSize+int64(n) > room {
-		return 0, fmt.Errorf("a record claims %d bytes where %d to %d are possible", n, bodyMin, min(MaxRecord, room-headSize))
+		return 0, fmt.Errorf("a record claims %d bytes; expected %d to %d", n, bodyMin, min(MaxRecord, room-headSize))
 	}
 	return int(n), nil
 }

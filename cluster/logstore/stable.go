@@ -15,7 +15,7 @@ const KeyFormation = "Formation"
 // Set stores the candidate that Raft voted for. Raft calls it with no other key.
 func (l *Log) Set(key, value []byte) error {
 	if string(key) != keyVote || len(value) > maxVote {
-		return fmt.Errorf("key %q with %d bytes: only %q with at most %d is kept", key, len(value), keyVote, maxVote)
+		return fmt.Errorf("key %q with %d bytes: only %q with at most %d bytes is supported", key, len(value), keyVote, maxVote)
 	}
 	return l.write("storing a vote", func() error {
 		st := l.st
@@ -46,7 +46,7 @@ func (l *Log) SetUint64(key []byte, value uint64) error {
 		case KeyFormation:
 			st.formation = value
 		default:
-			return fmt.Errorf("key %q is not kept", key)
+			return fmt.Errorf("key %q is not supported", key)
 		}
 		return l.writeState(st)
 	})

@@ -69,13 +69,13 @@ func flag(on bool) byte {
 // decodeState verifies and decodes one copy of the state.
 func decodeState(b []byte, format stored.Format[logFiles]) (state, error) {
 	if len(b) != slotSize {
-		return state{}, fmt.Errorf("a state of %d bytes; %d are expected", len(b), slotSize)
+		return state{}, fmt.Errorf("the state has %d bytes; expected %d", len(b), slotSize)
 	}
 	if crc32.Checksum(b[:slotSize-4], castagnoli) != binary.LittleEndian.Uint32(b[slotSize-4:]) {
 		return state{}, errChecksum
 	}
 	if string(b[:len(stateMagic)]) != stateMagic {
-		return state{}, fmt.Errorf("the state begins with %q; %q is expected: another program or version wrote it", b[:8], stateMagic)
+		return state{}, fmt.Errorf("the state begins with %q instead of %q: another program or version wrote it", b[:8], stateMagic)
 	}
 	version := int(b[len(stateMagic)]) - '0'
 	if err := format.Check("the raft log", version); err != nil {
@@ -95,7 +95,8 @@ func decodeState(b []byte, format stored.Format[logFiles]) (state, error) {
 	s.vote = string(b[3 : 3+vote])
 	s.owner = string(b[3+vote : 3+vote+owner])
 	if (s.first == 0) != (s.last == 0) || s.first > s.last || s.end < 0 || s.segment > s.last {
-		return state{}, fmt.Errorf("the state says entries %d to %d, ending at byte %d of segment %d", s.first, s.last, s.end, s.segment)
+		return state{}, fmt.Errorf("the state lists entries %d to %d, ending at byte %d of segment %d",
+			s.first, s.last, s.end, s.segment)
 	}
 	return s, nil
 }
@@ -117,7 +118,7 @@ func readState(f File, format stored.Format[logFiles]) (s state, fresh bool, err
 		return state{}, true, nil // create fills the file with zeros before the first state
 	}
 	if size < stateSize {
-		return state{}, false, fmt.Errorf("the file has %d bytes; %d are expected", size, stateSize)
+		return state{}, false, fmt.Errorf("the file has %d bytes; expected %d", size, stateSize)
 	}
 	a, errA := decodeState(buf[:slotSize], format)
 	b, errB := decodeState(buf[slotDistance:slotDistance+slotSize], format)

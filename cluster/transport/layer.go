@@ -62,7 +62,7 @@ func (t *Transport) Layer(kind byte) (net.Listener, error) {
 	case t.closed:
 		return nil, ErrClosed
 	case kind == KindLink || t.layers[kind] != nil:
-		return nil, fmt.Errorf("transport: streams of kind %d have a listener already", kind)
+		return nil, fmt.Errorf("transport: streams of kind %d already have a listener", kind)
 	}
 	l := &layer{t: t, kind: kind, streams: make(chan *Stream, waitingStreams), ended: make(chan struct{})}
 	t.layers[kind] = l
@@ -76,7 +76,7 @@ func (l *layer) offer(s *Stream) {
 	case l.streams <- s:
 	default:
 		_ = s.Close()
-		l.t.refused(s.peer, s, fmt.Errorf("%d streams of kind %d wait already", waitingStreams, l.kind))
+		l.t.refused(s.peer, s, fmt.Errorf("%d streams of kind %d are already waiting", waitingStreams, l.kind))
 		return
 	}
 	if wait.IsClosed(l.ended) { // the stream may have been queued after Close emptied the queue

@@ -69,7 +69,8 @@ func (t *Transport) Mesh(o MeshOptions) (*Mesh, error) {
 	o.BackoffMin = cmp.Or(o.BackoffMin, 20*time.Millisecond)
 	o.BackoffMax = cmp.Or(o.BackoffMax, 2*time.Second)
 	if o.Keepalive <= 0 || o.DeadAfter < 2*o.Keepalive || o.BackoffMin <= 0 || o.BackoffMax < o.BackoffMin {
-		return nil, fmt.Errorf("transport: Keepalive %v, DeadAfter %v (at least twice that), BackoffMin %v, BackoffMax %v (no less) are not in order",
+		return nil, fmt.Errorf("transport: invalid timing: Keepalive %v, DeadAfter %v (at least twice Keepalive), BackoffMin %v, "+
+			"BackoffMax %v (at least BackoffMin)",
 			o.Keepalive, o.DeadAfter, o.BackoffMin, o.BackoffMax)
 	}
 	if _, err := link.New(t.o.Self, "check", o.Link); err != nil {
@@ -81,7 +82,7 @@ func (t *Transport) Mesh(o MeshOptions) (*Mesh, error) {
 	defer t.mu.Unlock()
 	if t.closed || t.mesh != nil {
 		m.cancel(ErrClosed)
-		return nil, fmt.Errorf("transport: closed, or has a mesh already: %w", ErrClosed)
+		return nil, fmt.Errorf("transport: closed, or already has a mesh: %w", ErrClosed)
 	}
 	t.mesh = m
 	m.wait.Go(m.watch)
@@ -235,7 +236,7 @@ func (m *Mesh) peer(name string) (*peer, error) {
 		return p, nil
 	}
 	if name == m.t.o.Self.Name {
-		return nil, fmt.Errorf("transport: %q is this node, it has no link with itself", name)
+		return nil, fmt.Errorf("transport: %q is this node, which cannot have a link to itself", name)
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -264,7 +265,7 @@ func (m *Mesh) expects(name string) error {
 		return fmt.Errorf("%w: it has the name of this node, %q", link.ErrName, name)
 	}
 	if _, ok := m.o.Resolve(name); !ok {
-		return fmt.Errorf("%w: %s does not know a node %q yet", link.ErrName, m.t.o.Self.Name, name)
+		return fmt.Errorf("%w: %s does not know about node %q yet", link.ErrName, m.t.o.Self.Name, name)
 	}
 	return nil
 }

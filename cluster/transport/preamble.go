@@ -144,7 +144,7 @@ func (p *preamble) check(self link.Identity) error {
 	case p.from == "":
 		return fmt.Errorf("%w: it sent no name", link.ErrName)
 	case p.to != "" && p.to != self.Name:
-		return fmt.Errorf("%w: %s wants to reach %q, this is %q", link.ErrName, p.from, p.to, self.Name)
+		return fmt.Errorf("%w: %s is trying to reach %q, but this is %q", link.ErrName, p.from, p.to, self.Name)
 	}
 	return nil
 }

@@ -353,7 +353,7 @@ func (t *Transport) dial(ctx context.Context, kind byte, name, addr string, time
 	stop := context.AfterFunc(ctx, func() { _ = raw.Close() })
 	conn, peer, err = t.dialHandshake(ctx, raw, kind, name)
 	if !stop() {
-		err = fmt.Errorf("no answer: %w", context.Cause(ctx))
+		err = fmt.Errorf("no response: %w", context.Cause(ctx))
 	}
 	if err != nil {
 		_ = raw.Close()

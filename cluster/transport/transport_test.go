@@ -446,7 +446,7 @@ func TestDialTimesOut(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	if _, err := a.Dial(2, "b", l.Addr().String(), 50*time.Millisecond); err == nil || !strings.Contains(err.Error(), "no answer") {
+	if _, err := a.Dial(2, "b", l.Addr().String(), 50*time.Millisecond); err == nil || !strings.Contains(err.Error(), "no response") {
 		t.Error(err)
 	}
 }
