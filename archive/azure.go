@@ -117,9 +117,9 @@ func explainAzure(e *storeError) *storeError {
 	case "ContainerNotFound":
 		e.advice = "no such container (create it first)"
 	case "InvalidResourceName", "OutOfRangeInput":
-		e.advice = "the name is not valid: that of a container has 3 to 63 lower-case letters, digits and dashes"
+		e.advice = "the name is not valid: a container name must have 3 to 63 lower-case letters, digits and dashes"
 	case "AuthorizationPermissionMismatch", "InsufficientAccountPermissions":
-		e.advice = notAllowed(credentials, "the role Storage Blob Data Contributor, or a SAS token the permissions rcwdl")
+		e.advice = notAllowed(credentials, "the role Storage Blob Data Contributor, or, for a SAS token, the permissions rcwdl")
 	case "AuthorizationFailure":
 		e.advice = "access is denied: check the account's network rules, and the credentials from " + credentials
 	case "InvalidBlockList": // another writer's commit has discarded our blocks

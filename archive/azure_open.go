@@ -77,7 +77,7 @@ func parseAzureConnection(connection string) (a *azureAccount, err error) {
 		name, value, ok := strings.Cut(setting, "=")
 		set[name] = value
 		if !ok {
-			return nil, errors.New("expected settings of the form NAME=VALUE with semicolons between them")
+			return nil, errors.New("expected NAME=VALUE settings separated by semicolons")
 		}
 	}
 	a = &azureAccount{name: set["AccountName"]}
@@ -136,7 +136,7 @@ func azureEndpoint(account string, query url.Values) (string, error) {
 	case err != nil:
 		return "", err
 	case account == "":
-		return "", errors.New("no storage account is named: add ?storage_account=ACCOUNT to the URL, or set " +
+		return "", errors.New("no storage account specified: add ?storage_account=ACCOUNT to the URL, or set " +
 			"AZURE_STORAGE_ACCOUNT or AZURE_STORAGE_CONNECTION_STRING")
 	case !azureAccountName.MatchString(account):
 		return "", fmt.Errorf("the storage account is %q: expected letters and digits", account)
@@ -171,7 +171,7 @@ func (a *azureAccount) authorize(r *http.Request, _ []byte) error {
 	case a.identity == nil:
 		r.Header.Set("Authorization", "SharedKey "+a.name+":"+a.signature(r))
 	case r.URL.Scheme != "https":
-		return credentialsError{errors.New("the token of an identity is not sent without TLS")}
+		return credentialsError{errors.New("an identity token cannot be sent without TLS")}
 	}
 	return nil
 }

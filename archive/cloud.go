@@ -117,7 +117,7 @@ func (b *cloudBucket) allPages(ctx context.Context, prefix, delimiter string) (a
 		}
 		seen[token], token = true, p.next
 	}
-	return all, garbled("the pages of the listing go round in a circle")
+	return all, garbled("the pages of the listing repeat in a loop")
 }
 
 func (b *cloudBucket) page(ctx context.Context, l listing) (p page, err error) {

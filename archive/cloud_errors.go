@@ -83,7 +83,7 @@ func rootElement(body []byte) string {
 // since a proxy may have cut the response short.
 func garbled(format string, args ...any) *storeError {
 	e := newStoreError(fmt.Errorf(format, args...))
-	e.advice = "the store's answer makes no sense; check the store's address, and any proxy on the way"
+	e.advice = "the store's response is invalid; check the store's address and any proxy in between"
 	e.transient = true
 	return e
 }
@@ -101,7 +101,7 @@ func commonAdvice(e *storeError, credentials string) string {
 	case e.status == http.StatusTooManyRequests || e.status >= http.StatusInternalServerError:
 		return overloaded
 	case errors.As(e, new(*tls.CertificateVerificationError)):
-		return "the store's certificate is not trusted; check the URL, or name its authority in SSL_CERT_FILE"
+		return "the store's certificate is not trusted; check the URL, or set SSL_CERT_FILE to its CA certificate"
 	case errors.As(e, new(*net.OpError)), errors.As(e, new(*net.DNSError)):
 		return "the store cannot be reached; check the URL and the network"
 	}

@@ -44,7 +44,7 @@ func (b *dirBucket) file(key string) (string, error) {
 	}
 	name, err := filepath.Localize(key)
 	if err != nil || name == "." {
-		return "", fmt.Errorf("%q is not a valid name for an object", key)
+		return "", fmt.Errorf("%q is not a valid object name", key)
 	}
 	return filepath.Join(b.dir, name), nil
 }
@@ -103,7 +103,7 @@ func (b *dirBucket) moveIfAbsent(ctx context.Context, from, to string) (exists b
 	lock := flock.New(filepath.Join(filepath.Dir(to), lockFile))
 	defer lock.Close()
 	if _, err := lock.TryLockContext(ctx, lockPoll); err != nil {
-		return false, cmp.Or(ctx.Err(), fmt.Errorf("neither a hard link nor a lock can be made, so two runs could overwrite "+
+		return false, cmp.Or(ctx.Err(), fmt.Errorf("cannot create a hard link or a lock, so two runs could overwrite "+
 			"each other's checkpoints: use another file system, or an object store by its URL: %w", err))
 	}
 	if _, err := os.Lstat(to); !errors.Is(err, fs.ErrNotExist) {

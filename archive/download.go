@@ -65,7 +65,7 @@ func sizeInRange(contentRange string, offset int64) (size int64, err error) {
 	case n == 2 && from == offset && strings.HasSuffix(contentRange, "/*"):
 		return -1, nil
 	}
-	return 0, garbled("it has the range %q instead of one from byte %d", contentRange, offset)
+	return 0, garbled("it has the range %q instead of one starting at byte %d", contentRange, offset)
 }
 
 // skip discards n bytes.
@@ -161,7 +161,7 @@ func (r *cloudReader) readOnce(p []byte) (int, error) {
 	case err != io.EOF:
 		return n, err
 	case r.offset < r.size:
-		return n, &storeError{transient: true, text: "the download has ended early"}
+		return n, &storeError{transient: true, text: "the download ended early"}
 	case r.size < 0 && r.body.unframed && r.offset != r.lastEnd:
 		r.lastEnd = r.offset // the next request shows whether more follows
 		return n, r.Close()

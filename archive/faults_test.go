@@ -270,7 +270,7 @@ func TestACutDownloadContinuesUnlessTheObjectChanged(t *testing.T) {
 		}{
 			"unchanged":      {func(*http.Request) {}, content + "<nil>"},
 			"ranges ignored": {func(r *http.Request) { r.Header.Del("Range") }, content + "<nil>"},
-			"wrong range":    {func(r *http.Request) { r.Header.Set("Range", "bytes=1-") }, "makes no sense"},
+			"wrong range":    {func(r *http.Request) { r.Header.Set("Range", "bytes=1-") }, "response is invalid"},
 			"replaced":       {func(*http.Request) { s.objects["name/x"] = []byte(strings.ToUpper(content)) }, "was replaced"},
 			"shortened":      {func(*http.Request) { s.objects["name/x"] = []byte("0") }, "was replaced"},
 			"removed":        {func(*http.Request) { clear(s.objects) }, "was replaced or removed"},
@@ -389,7 +389,8 @@ func TestAGarbledListingIsAnError(t *testing.T) {
 			"<EnumerationResults><NextMarker>same</NextMarker></EnumerationResults>", `{"nextPageToken": "same"}`,
 		} {
 			a := openMocked(t, scheme, "", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, answer) })
-			if _, err := a.List(t.Context(), "d"); !strings.Contains(fmt.Sprint(err), scheme+"://bucket/name: the store's answer makes no sense") {
+			if _, err := a.List(t.Context(), "d"); !strings.Contains(fmt.Sprint(err),
+				scheme+"://bucket/name: the store's response is invalid") {
 				t.Errorf("%s, %q: got error %v, want one that says the answer makes no sense",
 					scheme, answer, err)
 			}

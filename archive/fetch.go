@@ -110,7 +110,7 @@ func (a *Archive) needs(ctx context.Context, m *checkpoint.Manifest, refs []chec
 			return nil, err
 		}
 		if p.Root != ref.Root {
-			return nil, a.damage(m.Number, id.key(), fmt.Errorf("its root is %.12s, and the manifest has %.12s", p.Root, ref.Root))
+			return nil, a.damage(m.Number, id.key(), fmt.Errorf("its root is %.12s, but the manifest has %.12s", p.Root, ref.Root))
 		}
 		for _, l := range p.Chain {
 			list = append(list, needed{increment{l.Number, ref.Part}, l.Root})
@@ -165,7 +165,7 @@ func (a *Archive) ReadFile(ctx context.Context, number uint64, name string, from
 	}
 	i := slices.IndexFunc(c.Files, func(f File) bool { return f.Name == name })
 	if i < 0 {
-		return a.damage(number, manifestKey(number), errors.New("it names no file "+name))
+		return a.damage(number, manifestKey(number), errors.New("it does not list the file "+name))
 	}
 	return a.writeFile(ctx, number, c.Files[i], from, w)
 }

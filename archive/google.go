@@ -176,7 +176,7 @@ func (s googleStore) begin(ctx context.Context, to target) (*upload, error) {
 	}
 	session := response.Header.Get("Location")
 	if session == "" {
-		return nil, garbled("it names no upload")
+		return nil, garbled("it contains no upload URL")
 	}
 	sum, summed := newCRC32C(), 0
 	return &upload{parallel: 1, send: func(ctx context.Context, p part) (string, error) {

@@ -114,7 +114,8 @@ func (a *Archive) checkParts(ctx context.Context, m *checkpoint.Manifest) error 
 				return fmt.Errorf("archive %s: checkpoint %d cannot be committed: it builds on %s, which is missing", a.where, m.Number, older.key())
 			}
 			if l.Number < ref.Base || !slices.Contains(m.Chain, l.Number) {
-				return fmt.Errorf("archive %s: checkpoint %d: part %d builds on %d, which its chain from %d on does not name", a.where, m.Number, ref.Part, l.Number, ref.Base)
+				return fmt.Errorf("archive %s: checkpoint %d: part %d builds on %d, which is not in its chain starting at %d",
+					a.where, m.Number, ref.Part, l.Number, ref.Base)
 			}
 		}
 	}

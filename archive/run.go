@@ -37,7 +37,7 @@ type Run struct {
 // run.Bundle may be left empty.
 func (a *Archive) Begin(ctx context.Context, run Run, bundle []byte) error {
 	if run.ID == "" {
-		return errors.New("an archive needs the id of the run")
+		return errors.New("an archive needs the ID of the run")
 	}
 	hash, version := stored.Hash(bundle), a.format.Version()
 	run.Format = cmp.Or(run.Format, version)
@@ -150,7 +150,7 @@ func (a *Archive) Run(ctx context.Context) (*Run, error) {
 		return nil, fmt.Errorf("archive %s has format %d, but this program supports format %d: use the version that wrote it", a.where, other.Have, other.Want)
 	}
 	if err == nil && r.ID == "" {
-		err = errors.New("it names no run")
+		err = errors.New("it contains no run ID")
 	}
 	if err != nil {
 		return nil, a.damage(0, runObject, err)

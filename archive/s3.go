@@ -58,7 +58,7 @@ func (s *s3Store) begin(ctx context.Context, to target) (*upload, error) {
 		return nil, err
 	}
 	if begun.ID == "" {
-		return nil, garbled("it names no upload")
+		return nil, garbled("it contains no upload ID")
 	}
 	address += "?uploadId=" + url.QueryEscape(begun.ID)
 	return &upload{
@@ -110,12 +110,12 @@ func (s *s3Store) list(ctx context.Context, l listing) (p page, err error) {
 		err = garbled("it has <%s> instead of a listing", root)
 	}
 	if err == nil && answer.IsTruncated && answer.Next == "" && l.limit == pageSize {
-		err = garbled("the listing is incomplete, but names no next page")
+		err = garbled("the listing is incomplete, but has no continuation token")
 	}
 	return unescapedPage([]listedObject(answer.Contents), answer.Dirs, answer.Next), err
 }
 
-const wrongClock = "the store finds this machine's clock wrong; set it"
+const wrongClock = "this machine's clock differs too much from the store's; set the correct time"
 
 func explainS3(e *storeError) *storeError {
 	const credentials = "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the files in ~/.aws"
@@ -133,16 +133,17 @@ func explainS3(e *storeError) *storeError {
 	case e.code == "NoSuchBucket":
 		e.advice = noSuchBucket
 	case e.code == "SignatureDoesNotMatch":
-		e.advice = "the store computed another signature for the request: either the secret key is wrong, or something on the way " +
-			"changes signed headers, or the store lacks S3's checksums (add request_checksum_calculation=when_required to the URL)"
+		e.advice = "the store computed a different signature for the request: either the secret key is wrong, or a proxy in between " +
+			"changes signed headers, or the store does not support S3 checksums " +
+			"(add request_checksum_calculation=when_required to the URL)"
 	case e.code == "RequestTimeTooSkewed":
 		e.advice = wrongClock
 	case e.code == "AccessDenied":
-		e.advice = notAllowed(credentials, "the rights to list, get, put and delete objects")
+		e.advice = notAllowed(credentials, "permission to list, get, put and delete objects")
 	case e.code == "AuthorizationHeaderMalformed" || e.status == http.StatusMovedPermanently:
-		e.advice = "the bucket is in another region; correct region in the URL"
+		e.advice = "the bucket is in another region; correct the region in the URL"
 	case e.status == http.StatusNotImplemented:
-		e.advice = "the store lacks a feature of S3, most likely conditional writes (If-None-Match), which keep runs from " +
+		e.advice = "the store does not support an S3 feature, most likely conditional writes (If-None-Match), which keep runs from " +
 			"overwriting each other's checkpoints; upgrade the store, or use another store or a directory"
 	default:
 		e.advice = commonAdvice(e, credentials)

@@ -171,7 +171,8 @@ func (p s3Place) resolve(ctx context.Context, cfg aws.Config) (a s3Address, err 
 	hostIsName := net.ParseIP(u.Hostname()) == nil
 	inHost := !p.pathStyle && hostLabel.MatchString(p.bucket) && hostIsName && covered
 	if p.accelerate && (!inHost || endpoint != "" || fips != "") {
-		return a, errors.New("accelerate does not go with an endpoint, fips, use_path_style or dots in the bucket's name: remove it from the URL")
+		return a, errors.New("accelerate cannot be used with an endpoint, fips, use_path_style or dots in the bucket name: " +
+			"remove it from the URL")
 	}
 	if p.plainHTTP {
 		u.Scheme = "http"

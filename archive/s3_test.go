@@ -107,7 +107,7 @@ func TestSignaturesSurviveGooglesFrontEnd(t *testing.T) {
 
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "wrong")
 	a = openAt(t, "s3://bucket/name?endpoint="+server.URL)
-	if _, err := a.Run(t.Context()); !strings.Contains(fmt.Sprint(err), "another signature") {
+	if _, err := a.Run(t.Context()); !strings.Contains(fmt.Sprint(err), "a different signature") {
 		t.Errorf("with a wrong key: %v", err)
 	}
 }

@@ -60,7 +60,8 @@ func openParent(ctx context.Context, where string) (a *Archive, key string, err 
 	}
 	if key == "" || !IsObjectStore(where) {
 		scheme, _, _ := strings.Cut(where, "://")
-		return nil, "", usage.Errorf("%q names no object: expected %s", Shown(where), cmp.Or(urlForm(scheme), urlForm("s3")))
+		return nil, "", usage.Errorf("%q does not specify an object: expected %s",
+			Shown(where), cmp.Or(urlForm(scheme), urlForm("s3")))
 	}
 	a, err = openObjectStore(ctx, u.String())
 	return a, key, usage.Wrap(err)

@@ -15,7 +15,7 @@ import (
 const tablesDir = "tables"
 
 // ErrOtherContent means that what was given as a table does not have the table's hash.
-var ErrOtherContent = errors.New("its content does not have the SHA-256 that names it")
+var ErrOtherContent = errors.New("its content does not match the SHA-256 in its name")
 
 func tableKey(hash string) (string, error) {
 	if !isHash(hash) {

@@ -264,7 +264,7 @@ func (im *importer) end(m *Manifest) error {
 			}
 		}
 		if err != nil {
-			return damaged("the exported checkpoint", "", "it lacks a part that the manifest names: %v", err)
+			return damaged("the exported checkpoint", "", "a part listed in the manifest is missing: %v", err)
 		}
 	}
 	im.manifest = m

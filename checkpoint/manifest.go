@@ -160,19 +160,20 @@ func (p *Part) root() string {
 // check validates a part that was read or is about to be stored.
 func (p *Part) check() error {
 	if p.Number == 0 || p.Number > maxNumber || p.Part < 0 || p.Part > maxIndex {
-		return fmt.Errorf("checkpoint %d, part %d: numbers are from 1 and parts from 0 to %d", p.Number, p.Part, maxIndex)
+		return fmt.Errorf("checkpoint %d, part %d: checkpoint numbers start at 1, and part numbers must be from 0 to %d",
+			p.Number, p.Part, maxIndex)
 	}
 	if p.Root != p.root() {
 		return errors.New("the region list does not match its root hash")
 	}
 	for i, l := range p.Chain {
 		if l.Number >= p.Number || i > 0 && l.Number <= p.Chain[i-1].Number || l.Number == 0 {
-			return errors.New("the chain does not ascend to the checkpoint")
+			return errors.New("the chain is not in ascending order up to the checkpoint")
 		}
 	}
 	for i, g := range p.Regions {
 		if g.Region < 0 || g.Region > maxIndex || i > 0 && g.Region <= p.Regions[i-1].Region {
-			return errors.New("the regions do not ascend")
+			return errors.New("the regions are not in ascending order")
 		}
 		if g.Chunks < 0 || !p.has(g.Base) {
 			return fmt.Errorf("region %d: base %d is not in the chain", g.Region, g.Base)
@@ -193,22 +194,22 @@ func (m *Manifest) Check() error {
 		return &stored.FormatError{What: fmt.Sprintf("checkpoint %d", m.Number), Have: m.Format, Want: Format}
 	}
 	if m.Number == 0 || m.Number > maxNumber {
-		return fmt.Errorf("a checkpoint has number %d; numbers are from 1 to %d", m.Number, uint64(maxNumber))
+		return fmt.Errorf("a checkpoint has number %d; it must be from 1 to %d", m.Number, uint64(maxNumber))
 	}
 	if m.Parent >= m.Number {
-		return fmt.Errorf("checkpoint %d names %d as its parent, which is not older", m.Number, m.Parent)
+		return fmt.Errorf("checkpoint %d lists %d as its parent, which is not older", m.Number, m.Parent)
 	}
 	if n := len(m.Chain); n == 0 || m.Chain[n-1] != m.Number {
 		return fmt.Errorf("checkpoint %d: the chain must end with its own number", m.Number)
 	}
 	for i, c := range m.Chain {
 		if i > 0 && c <= m.Chain[i-1] || c == 0 {
-			return fmt.Errorf("checkpoint %d: the chain does not ascend at %d", m.Number, c)
+			return fmt.Errorf("checkpoint %d: the chain is not in ascending order at %d", m.Number, c)
 		}
 	}
 	for i, p := range m.Parts {
 		if p.Part < 0 || p.Part > maxIndex || i > 0 && p.Part <= m.Parts[i-1].Part {
-			return fmt.Errorf("checkpoint %d: the parts do not ascend at %d", m.Number, p.Part)
+			return fmt.Errorf("checkpoint %d: the parts are not in ascending order at %d", m.Number, p.Part)
 		}
 		if !slices.Contains(m.Chain, p.Base) {
 			return fmt.Errorf("checkpoint %d: part %d needs %d, which is not in the chain", m.Number, p.Part, p.Base)

@@ -157,7 +157,7 @@ func Probe(dir string, memory int64) error {
 	}
 	if err != nil {
 		firstLine, _, _ := strings.Cut(strings.TrimSpace(stderr.String()), "\n")
-		return damaged(dir, dbName, "the database crashes on it: %v: %s", err, firstLine)
+		return damaged(dir, dbName, "the database crashes when opening it: %v: %s", err, firstLine)
 	}
 	var a probeAnswer
 	if err := json.Unmarshal(stdout.Bytes(), &a); err != nil {
@@ -191,7 +191,7 @@ func (s *Store) recoverUnclean(memory int64) error {
 		return err
 	}
 	if !s.sums.Clean {
-		return damaged(s.dir, sumsName, "it was not brought up to date")
+		return damaged(s.dir, sumsName, "it was not updated")
 	}
 	return nil
 }

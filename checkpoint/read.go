@@ -218,7 +218,7 @@ func (r *reader) chunk(it *badger.Iterator, index uint32) (err error) {
 		}
 		err := it.Item().Value(func(v []byte) error {
 			if len(v) > maxPiece+chunkHeader || piece > 0 && len(v) == 0 {
-				return errors.New("a piece has an impossible length")
+				return errors.New("a piece has an invalid length")
 			}
 			r.data = append(r.data, v...)
 			return nil

@@ -196,7 +196,7 @@ func (s *Store) acquire() error {
 		if _, err := os.Stat(filepath.Join(s.dir, dbName)); err == nil {
 			return damaged(s.dir, identityName, "the file is missing")
 		}
-		return fmt.Errorf("%s holds no checkpoints", s.dir)
+		return fmt.Errorf("%s contains no checkpoints", s.dir)
 	}
 	s.lock = flock.New(filepath.Join(s.dir, lockName), flock.SetPermissions(0o600))
 	take := s.lock.TryLock

@@ -166,7 +166,7 @@ func (in *streamReader) next() (byte, error) {
 	}
 	n := int64(binary.BigEndian.Uint32(head[1:]))
 	if n > maxRecord {
-		return 0, in.damage("a record has an impossible length of %d bytes", n)
+		return 0, in.damage("a record has an invalid length of %d bytes", n)
 	}
 	in.buf.Reset() // grows only as data arrives, in case the length is corrupt
 	if got, err := io.CopyN(&in.buf, in.r, n); err != nil || got != n {

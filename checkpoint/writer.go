@@ -77,7 +77,7 @@ func (s *Store) links(number uint64, part int, chain []uint64) ([]Link, error) {
 	links := make([]Link, 0, len(chain))
 	for i, n := range chain {
 		if n >= number || i > 0 && n <= chain[i-1] {
-			return nil, fmt.Errorf("checkpoint %d: the chain does not ascend to it at %d", number, n)
+			return nil, fmt.Errorf("checkpoint %d: the chain is not in ascending order at %d", number, n)
 		}
 		p := s.parts[increment{n, part}]
 		if p == nil {
@@ -90,7 +90,8 @@ func (s *Store) links(number uint64, part int, chain []uint64) ([]Link, error) {
 
 func (s *Store) write(id increment, links []Link, estimate int64) (*Writer, error) {
 	if id.number == 0 || id.number > maxNumber || id.part < 0 || id.part > maxIndex || estimate < 0 {
-		return nil, fmt.Errorf("checkpoint %d, part %d: numbers are from 1, parts from 0 to %d, and estimates not negative", id.number, id.part, maxIndex)
+		return nil, fmt.Errorf("checkpoint %d, part %d: checkpoint numbers start at 1, part numbers must be from 0 to %d, "+
+			"and estimates must not be negative", id.number, id.part, maxIndex)
 	}
 	s.mu.Lock()
 	err := s.writable()
@@ -161,10 +162,11 @@ func (w *Writer) Put(region int, kind byte, data []byte) error {
 		return w.err
 	}
 	if region < 0 || region > maxIndex {
-		return fmt.Errorf("checkpoint %d: region %d is not from 0 to %d", w.id.number, region, maxIndex)
+		return fmt.Errorf("checkpoint %d: region %d is outside the range 0 to %d", w.id.number, region, maxIndex)
 	}
 	if len(data) > MaxChunk {
-		return fmt.Errorf("checkpoint %d: a chunk of region %d has %d bytes; at most %d are possible", w.id.number, region, len(data), MaxChunk)
+		return fmt.Errorf("checkpoint %d: a chunk of region %d has %d bytes; the limit is %d",
+			w.id.number, region, len(data), MaxChunk)
 	}
 	done, err := w.s.use()
 	if err != nil {
@@ -234,7 +236,7 @@ func header(key []byte, kind byte, data []byte) (h [chunkHeader]byte) {
 // contains only the described regions.
 func (w *Writer) Describe(d RegionPart) error {
 	if d.Region < 0 || d.Region > maxIndex {
-		return fmt.Errorf("checkpoint %d: region %d is not from 0 to %d", w.id.number, d.Region, maxIndex)
+		return fmt.Errorf("checkpoint %d: region %d is outside the range 0 to %d", w.id.number, d.Region, maxIndex)
 	}
 	if d.Base != w.id.number && !slices.ContainsFunc(w.links, func(l Link) bool { return l.Number == d.Base }) {
 		return fmt.Errorf("checkpoint %d: region %d is based on %d, which is not in the chain", w.id.number, d.Region, d.Base)
@@ -304,7 +306,7 @@ func (w *Writer) part() (*Part, error) {
 	p := &Part{Number: w.id.number, Part: w.id.part}
 	for region, g := range w.regions {
 		if !g.described {
-			return nil, fmt.Errorf("checkpoint %d: region %d has chunks and was not described", w.id.number, region)
+			return nil, fmt.Errorf("checkpoint %d: region %d has chunks but was not described", w.id.number, region)
 		}
 		g.Root = hex.EncodeToString(g.root.Sum(nil))
 		p.Regions = append(p.Regions, g.RegionPart)

@@ -36,9 +36,9 @@ func (in *Input) columns(info *sim.InputInfo) (columns []column, err error) {
 		switch n := len(numbers) + len(list); {
 		case !packed && !listed:
 		case packed && in.Values[f.Name] != nil:
-			return nil, fmt.Errorf("%s is given twice: as a column, and among the values", f.Name)
+			return nil, fmt.Errorf("%s is specified twice: as a column and in the values", f.Name)
 		case n != len(in.IDs):
-			return nil, fmt.Errorf("%s has %d values for %d entities: give one for each, or a single value for all",
+			return nil, fmt.Errorf("%s has %d values for %d entities: pass one per entity, or a single value for all",
 				f.Name, n, len(in.IDs))
 		default:
 			columns = append(columns, column{i, numbers, list})
@@ -57,7 +57,7 @@ func (c *column) value(p *sim.Program, f *sim.InputField, row int) (sim.InputVal
 	case f.Type == sim.DurationInput || f.Type == sim.TextInput || x != math.Trunc(x):
 		return valueOrDefault(p, f, x)
 	case math.Abs(x) > 1<<53:
-		return sim.InputValue{}, fmt.Errorf("%s: %g is too large to be exact as a float: give whole numbers",
+		return sim.InputValue{}, fmt.Errorf("%s: %g is too large to be represented exactly as a float: pass integers",
 			f.Name, x)
 	default:
 		return sim.InputValue{Whole: int64(x)}, nil
@@ -72,7 +72,7 @@ func (in *Input) pack(p *sim.Program, info *sim.InputInfo, out *sim.Input) error
 		return err
 	}
 	if in.Entity != "" || in.ID != 0 {
-		return errors.New("it has both a receiver and a list of receivers: give only one")
+		return errors.New("it has both a receiver and a list of receivers: specify only one")
 	}
 	values := out.Values
 	journal.SetRows(out, len(values), func(yield func(sim.EntityID, []sim.InputValue) bool) {
@@ -108,7 +108,7 @@ func (in *Input) checkDistinct() error {
 	for i := 1; i < len(ids); i++ {
 		if ids[i] == ids[i-1] {
 			return in.inRow(slices.Index(in.IDs, ids[i]),
-				errors.New("a later row has that entity too: give each once"))
+				errors.New("a later row has the same entity: list each entity only once"))
 		}
 	}
 	return nil

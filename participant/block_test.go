@@ -57,10 +57,10 @@ func TestBadBlockIsRefusedWithItsRow(t *testing.T) {
 		"speed has 1 values for 2 entities":         {IDs: two, Columns: columns{"speed": {1}}},
 		"speed has 1 values for 0 entities":         {Columns: columns{"speed": {1}}},
 		"note has 3 values for 2 entities":          {IDs: two, Values: values{"note": []any{"a", "b", "c"}}},
-		"speed is given twice":                      {IDs: two, Columns: columns{"speed": {1, 2}}, Values: values{"speed": 1}},
+		"speed is specified twice":                  {IDs: two, Columns: columns{"speed": {1, 2}}, Values: values{"speed": 1}},
 		`unknown field "sped"`:                      {IDs: two, Columns: columns{"sped": {1, 2}}},
 		"it has both a receiver and a list":         {IDs: two, Entity: "cart"},
-		"row 0, entity 5: a later row has that":     {IDs: []sim.EntityID{5, 1, 5}},
+		"row 0, entity 5: a later row has the same": {IDs: []sim.EntityID{5, 1, 5}},
 		"row 1, entity 9: unknown entity":           {IDs: []sim.EntityID{1, 9}},
 		"row 1, entity 2: entities of kind wall do": {IDs: []sim.EntityID{1, 2}},
 	} {

@@ -123,11 +123,12 @@ func (c *Client) AdvanceTo(ctx context.Context, t sim.Time, read *node.ReadQuest
 		return nil, err
 	}
 	if len(r.Rows) != len(c.tables) {
-		return nil, fmt.Errorf("the run has answered for %d tables instead of %d", len(r.Rows), len(c.tables))
+		return nil, fmt.Errorf("the run returned rows for %d tables instead of %d", len(r.Rows), len(c.tables))
 	}
 	for i, rows := range r.Rows {
 		if t := c.tables[i]; rows.First > t.From {
-			return nil, fmt.Errorf("rows %d to %d of table %s are gone, since a run keeps the last %d for its participants: "+
+			return nil, fmt.Errorf("rows %d to %d of table %s are no longer available, "+
+				"because a run keeps only the last %d for its participants: "+
 				"advance in shorter steps, and subscribe again from row %d", t.From, rows.First-1, t.Table, record.RecentRows, rows.First)
 		}
 	}
@@ -223,7 +224,8 @@ func (c *Client) batch() (n int) {
 	for size := 0; n < len(c.unsent); n++ {
 		own := c.sizeOf(&c.unsent[n])
 		for n == 0 && own > gate.MaxChange {
-			reason := fmt.Sprintf("input %.70s for %.70q is too large: a text has at most %d bytes", c.unsent[0].Name, c.unsent[0].Receiver(), sim.MaxInputText)
+			reason := fmt.Sprintf("input %.70s for %.70q is too large: text values are limited to %d bytes",
+				c.unsent[0].Name, c.unsent[0].Receiver(), sim.MaxInputText)
 			if in := &c.unsent[0]; in.isBlock() {
 				reason = in.refusal(gate.ErrLargeBlock).Error()
 			}

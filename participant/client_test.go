@@ -211,7 +211,7 @@ func TestRowsContinueWhereTheLastStepEnded(t *testing.T) {
 	}
 	gone = 1
 	_, err := c.AdvanceTo(t.Context(), 4*second, nil)
-	wantError(t, err, "rows 7 to 7 of table track are gone")
+	wantError(t, err, "rows 7 to 7 of table track are no longer available")
 }
 
 func TestRedoPassesOverRepeatsAndReportsDivergence(t *testing.T) {

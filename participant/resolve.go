@@ -98,7 +98,7 @@ func checkKind(p *sim.Program, info *sim.InputInfo, kind uint16, exists bool) er
 	case !exists:
 		return errors.New("unknown entity: it has been removed, or has never existed")
 	case !p.Takes(kind, info):
-		return fmt.Errorf("entities of kind %s do not take it", p.Kinds[kind].Name)
+		return fmt.Errorf("entities of kind %s do not accept this input", p.Kinds[kind].Name)
 	}
 	return nil
 }

@@ -166,7 +166,7 @@ func TestReceiverMustExistAndTakeTheInput(t *testing.T) {
 		t.Error(err)
 	}
 	wantError(t, in.CheckReceiver(p, 0, false), "it has been removed")
-	wantError(t, in.CheckReceiver(p, 1, true), "entities of kind wall do not take it")
+	wantError(t, in.CheckReceiver(p, 1, true), "entities of kind wall do not accept this input")
 }
 
 func TestNumberInJSONIsAnIDAndTextIsAName(t *testing.T) {

@@ -151,7 +151,7 @@ func (d *Dir) importScenario(f format, run *oldRun) error {
 func (r *oldRun) importTable(t scenario.LargeTable, w io.Writer) error {
 	in, err := r.export.Open(tableEntry + t.SHA256)
 	if err != nil {
-		return fmt.Errorf("it lacks the table %q", t.Name)
+		return fmt.Errorf("the table %q is missing", t.Name)
 	}
 	defer in.Close()
 	sum := sha256.New()
@@ -177,7 +177,7 @@ func (d *Dir) importCheckpoint(export fs.FS) (*checkpoint.Manifest, error) {
 	return m, d.createRecorded(func(f record.FileState, w io.Writer) error {
 		in, err := export.Open(recordingEntry + f.Name)
 		if err != nil {
-			return fmt.Errorf("it lacks the recorded file %s", f.Name)
+			return fmt.Errorf("the recorded file %s is missing", f.Name)
 		}
 		defer in.Close()
 		_, err = io.Copy(w, io.LimitReader(in, f.Length))

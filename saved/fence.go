@@ -55,7 +55,8 @@ func (r *Remote) ClaimRecording(ctx context.Context) (release func(), err error)
 func awaitRecorder(dir string) error {
 	lock, err := lockRecording(context.Background(), dir)
 	if errors.Is(err, context.DeadlineExceeded) {
-		return usage.Errorf("a node of an earlier run is still writing to %s: end its process, or choose another directory with --out", dir)
+		return usage.Errorf("a node of an earlier run is still writing to %s: stop its process, "+
+			"or choose another directory with --out", dir)
 	}
 	// Ignore other errors: if the directory cannot be locked, no node has recorded into it.
 	return lock.Close()

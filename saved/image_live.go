@@ -22,7 +22,7 @@ import (
 // reads a copy, and the run notices nothing.
 
 // errChanged means that the run wrote a checkpoint while its directory was copied.
-var errChanged = errors.New("it changed while it was copied")
+var errChanged = errors.New("it changed while it was being copied")
 
 // readLiveImage reads a checkpoint from a run directory that is in use.
 func readLiveImage(ctx context.Context, where string, number uint64) (image *Image, err error) {
@@ -35,7 +35,8 @@ func readLiveImage(ctx context.Context, where string, number uint64) (image *Ima
 			return nil, err
 		}
 	}
-	return nil, usage.Errorf("run directory %s is in use, and cannot be read beside its run: %v: pause the run, or fork from its --archive", where, err)
+	return nil, usage.Errorf("run directory %s cannot be read while its run is in progress: %v: pause the run, "+
+		"or fork from its --archive", where, err)
 }
 
 func readFromCopy(ctx context.Context, where string, number uint64) (_ *Image, err error) {

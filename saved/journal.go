@@ -97,7 +97,7 @@ func (d *Dir) checkReaches(state *gate.State, at sim.Time) error {
 
 func (d *Dir) damagedJournal(why error) error {
 	return d.damaged("file %s is damaged: %v: restore it from a backup, "+
-		"or remove it to continue with the inputs that the checkpoint holds", journalFile, why)
+		"or remove it to continue with the inputs stored in the checkpoint", journalFile, why)
 }
 
 // gate returns the state of the participants that a checkpoint at a time holds.
@@ -113,7 +113,7 @@ func readJournal(data []byte) (state *gate.State, err error) {
 		data, ok = bytes.CutPrefix(data, []byte(rolledHeader))
 	}
 	if !ok {
-		return nil, errors.New("it does not start as a journal of this version does")
+		return nil, errors.New("it does not have a journal header that this version supports")
 	}
 	for number := 2; len(data) > 0 && err == nil; number++ {
 		line, rest, whole := bytes.Cut(data, []byte("\n"))

@@ -70,7 +70,8 @@ func ClaimOutput(dir, data string) error {
 		return nil
 	}
 	if len(owner) > 0 && needsOutput(string(owner), dir) {
-		return usage.Errorf("%s holds the output of the unfinished run in %s: choose another directory with --out, or resume that run first", dir, owner)
+		return usage.Errorf("%s contains the output of the unfinished run in %s: choose another directory with --out, "+
+			"or resume that run first", dir, owner)
 	}
 	if err := os.WriteFile(name, []byte(data), 0o666); err != nil {
 		return &record.DirError{Dir: dir, Err: err}

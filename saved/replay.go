@@ -48,7 +48,7 @@ func readOrigin(s *checkpoint.Store, m *checkpoint.Manifest, restore func(*node.
 		return err
 	}
 	if !slices.EqualFunc(there.Parts, m.Parts, func(a, b checkpoint.PartRef) bool { return a.Root == b.Root }) {
-		return fmt.Errorf("checkpoint %d has been replaced by that of another run", m.Number)
+		return fmt.Errorf("checkpoint %d has been replaced by a checkpoint of another run", m.Number)
 	}
 	recording, err := recordingOf(s, m)
 	if err != nil {

@@ -35,7 +35,7 @@ func openArchive(ctx context.Context, where string) (*archive.Archive, *archive.
 	run, err := a.Run(ctx)
 	if errors.Is(err, archive.ErrNone) {
 		if names, _ := a.Names(ctx); len(names) > 0 {
-			err = fmt.Errorf("%w, but its subdirectories hold %s: specify one of them", err, strings.Join(names, ", "))
+			err = fmt.Errorf("%w, but its subdirectories contain %s: specify one of them", err, strings.Join(names, ", "))
 		}
 	}
 	if err != nil {

@@ -158,7 +158,7 @@ func recall(s *gate.State, t sim.Time, get segmentSource) (*gate.State, error) {
 		}
 		size += segment.Size
 		if footprint.Check(copies*uint64(size)) != nil {
-			return nil, errors.New("they do not fit into this machine's memory")
+			return nil, errors.New("the inputs do not fit in this machine's memory")
 		}
 		return segment, nil
 	})

@@ -35,7 +35,7 @@ func loadSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim.K
 	p, err := unpackSaved(ctx, d, models, keep, team)
 	corrected := slices.IndexFunc(models, func(m sim.Model) bool { return m.Name == s.Model && len(m.Corrections) > 0 })
 	if corrected >= 0 && errors.As(err, new(scenario.Problems)) {
-		return nil, d.Errorf("this program refuses the run's scenario, and model %s has been corrected (%s): resume with the program "+
+		return nil, d.Errorf("this program rejects the run's scenario, and model %s has been corrected (%s): resume with the program "+
 			"that started the run, or fix this and start over with run --fresh: %v", s.Model, strings.Join(models[corrected].Corrections, "; "), err)
 	}
 	if err != nil {

@@ -73,7 +73,7 @@ func (w *workspace) readGate() (err error) {
 		return err
 	}
 	if size := w.resumedGate.Size; size > gate.MaxJournal && w.plan.Spec.Nodes > 0 {
-		return w.dir.Errorf("%d MiB of inputs follow the checkpoint at %v, and nodes start with at most %d: "+
+		return w.dir.Errorf("%d MiB of inputs follow the checkpoint at %v, but nodes can start with at most %d: "+
 			"resume with --regions and without --nodes until the run has caught up", size>>20, w.start.At, gate.MaxJournal>>20)
 	}
 	return nil

@@ -58,7 +58,8 @@ func (p *Plan) checkTable(dir string) error {
 	defer f.Close()
 	header := "\n" + strings.Join(sim.InputColumns(), ",") // after a roll-over, it is the second line
 	if start, _ := io.ReadAll(io.LimitReader(f, 128)); !strings.Contains("\n"+string(start), header) {
-		return usage.Errorf("%s is not from a run, and would be replaced: rename it, or choose another directory with --out", path)
+		return usage.Errorf("%s was not written by a run and would be overwritten: rename it, or choose another directory with --out",
+			path)
 	}
 	return nil
 }
@@ -158,7 +159,7 @@ func (t *liveTable) restart() {
 	}
 	t.close()
 	if err := t.open(); err != nil {
-		t.notify(fmt.Sprintf("%s lacks the latest inputs until the run ends: %v", t.path, err))
+		t.notify(fmt.Sprintf("%s will not include the latest inputs until the run ends: %v", t.path, err))
 	}
 }
 
@@ -176,7 +177,7 @@ func (t *liveTable) add(inputs []sim.Input) {
 		t.size += int64(t.pending.Len())
 		return
 	}
-	t.notify(fmt.Sprintf("%s lacks the latest inputs until the run ends: %v", t.file.Name(), err))
+	t.notify(fmt.Sprintf("%s will not include the latest inputs until the run ends: %v", t.file.Name(), err))
 	// A part of a row might be read as another input. Windows cannot truncate a file through a
 	// handle that only appends.
 	t.close()

@@ -139,7 +139,8 @@ func TestTheTableOfInputsSparesAUsersFileAndTheLevelOff(t *testing.T) {
 	if err := os.WriteFile(path, []byte("mine"), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := session.Start(t.Context(), o).Wait(t.Context()); err == nil || !strings.Contains(err.Error(), "is not from a run") {
+	if _, err := session.Start(t.Context(), o).Wait(t.Context()); err == nil ||
+		!strings.Contains(err.Error(), "was not written by a run") {
 		t.Errorf("a user's file: %v", err)
 	}
 	o.Record = "off"

@@ -58,9 +58,9 @@ func (o *Options) checkScaling() error {
 	case o.Scaling < 0 || o.Scaling > node.MaxRegions:
 		return usage.Errorf("--scaling %d: use a number of cores from 1 to %d", o.Scaling, node.MaxRegions)
 	case o.Workers > 1 || o.Nodes > 0 || sync == lbts.Speculative:
-		return usage.Errorf("--scaling times a conservative run on one worker: leave out --workers, --nodes and --sync")
+		return usage.Errorf("--scaling times a conservative run on one worker: omit --workers, --nodes and --sync")
 	case waits || o.Data != "":
-		return usage.Errorf("--scaling times a run that waits for nothing: leave out --data, --pace, --view and participants")
+		return usage.Errorf("--scaling times a run that never waits: omit --data, --pace, --view and participants")
 	}
 	return nil
 }

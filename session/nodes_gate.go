@@ -49,7 +49,7 @@ func (n *nodes) call(ctx context.Context, c gatekeeper.Call) (a gatekeeper.Answe
 	client := n.relay.client.Load()
 	if client == nil {
 		if err := n.ask(ctx, func(fresh *api.Client) error { client = fresh; return nil }); err != nil {
-			return a, &participant.Error{Text: "the nodes do not answer: " + err.Error(), Temporary: true}
+			return a, &participant.Error{Text: "the nodes are not responding: " + err.Error(), Temporary: true}
 		}
 		n.relay.use(client)
 	}
@@ -72,7 +72,7 @@ func (n *nodes) admit(_ context.Context, c gate.Change) error {
 		return nil
 	}
 	if s, _ := n.Status(alive); !s.Phase.Ended() {
-		n.relay.giveUp(fmt.Errorf("the nodes cannot be given a change of the journal: %w", err))
+		n.relay.giveUp(fmt.Errorf("cannot send a journal update to the nodes: %w", err))
 	}
 	return ErrEnded
 }

@@ -34,7 +34,7 @@ func (n *nodes) askView(ctx context.Context, c view.Call) (data []byte, err erro
 		return nil
 	})
 	if err = cmp.Or(lost, err); err != nil && !errors.As(err, new(*api.Error)) {
-		err = api.Errorf(api.Unavailable, "the nodes do not answer: %v", err)
+		err = api.Errorf(api.Unavailable, "the nodes are not responding: %v", err)
 	}
 	return data, err
 }

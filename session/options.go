@@ -117,7 +117,7 @@ func (o *Options) check() error {
 	case o.Checkpoints.Never && o.Data != "":
 		return usage.Errorf("--checkpoint-every none requires --nodes without --data; to take only a final checkpoint, use a long interval such as 1000d")
 	case o.Paused && o.View == nil:
-		return usage.Errorf("--paused needs --view, through which the run is continued")
+		return usage.Errorf("--paused needs --view, which is used to continue the run")
 	case o.HungAfter < 0:
 		return usage.Errorf("HungAfter is %v: use a positive duration, or 0 for the default", o.HungAfter)
 	case o.Nodes < 0 || o.Nodes > supervisor.MaxNodes:

@@ -145,7 +145,7 @@ func (p *Plan) SetUpShare(ctx context.Context, keep sim.Keep) error {
 		return err
 	}
 	if p.Program.StatesDigest() != first {
-		return fmt.Errorf("model %s: a second setup gave other states or initial events than the first: "+
+		return fmt.Errorf("model %s: a second setup produced different states or initial events than the first: "+
 			"setup must depend only on the parameters and the streams of its Builder; simnode check finds the difference", p.Model.Name)
 	}
 	return nil
@@ -222,7 +222,7 @@ func (p *Plan) warningsIn(regions int, onNodes bool) []string {
 	case regions == 1:
 		why = "the run has one region: use more --workers or --regions"
 	case onNodes && p.Pace > 0:
-		why = "nodes do not speculate at a pace: use --pace none, or one process"
+		why = "nodes do not speculate when a pace is set: use --pace none, or one process"
 	default:
 		return p.Warnings
 	}

@@ -34,7 +34,8 @@ func TestAShareMustRepeatTheSetupOfItsOutline(t *testing.T) {
 		t.Fatal(err)
 	}
 	last++
-	if err := p.SetUpShare(t.Context(), few); err == nil || !strings.Contains(err.Error(), "a second setup gave other states") {
+	if err := p.SetUpShare(t.Context(), few); err == nil ||
+		!strings.Contains(err.Error(), "a second setup produced different states") {
 		t.Errorf("with a change in a state that is left out: %v", err)
 	}
 }

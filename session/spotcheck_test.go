@@ -20,7 +20,7 @@ func TestRunFromBeforeACorrectionGoesOnAndKeepsItsWarning(t *testing.T) {
 		t.Errorf("a finished run: got %q (%v), want a note that its results are not corrected", note, err)
 	}
 	warning, err := check(other, false)
-	if err != nil || !strings.Contains(warning, "corrected since (second)") || !strings.Contains(warning, "mix") {
+	if err != nil || !strings.Contains(warning, "has since been corrected (second)") || !strings.Contains(warning, "mix") {
 		t.Fatalf("a stopped run: got %q (%v), want a warning that names the second correction", warning, err)
 	}
 	next := *p.Sample()

@@ -35,7 +35,8 @@ func SubmitSweep(ctx context.Context, c *api.Client, name string, s *sweep.Sweep
 		return nil, err
 	}
 	if len(bundle) > api.MaxBundle {
-		return nil, usage.Errorf("the sweep packs to %d MiB with its inputs and checkpoint, and a cluster takes at most %d: use sweep --part instead", len(bundle)>>20, api.MaxBundle>>20)
+		return nil, usage.Errorf("the sweep packs to %d MiB with its inputs and checkpoint, and a cluster accepts at most %d: "+
+			"use sweep --part instead", len(bundle)>>20, api.MaxBundle>>20)
 	}
 	spec := control.Spec{Sweep: true, Nodes: o.Nodes, Workers: o.Workers, Regions: o.Regions, Participants: o.Participants}
 	submission := api.Submission{Name: cmp.Or(name, ScenarioName(s.Spec.Name)), Bundle: bundle, Spec: spec}
@@ -46,7 +47,7 @@ func SubmitSweep(ctx context.Context, c *api.Client, name string, s *sweep.Sweep
 func UnpackSweep(bundle []byte, models []sim.Model) (*sweep.Sweep, error) {
 	var p packedSweep
 	if err := json.Unmarshal(bundle, &p); err != nil {
-		return nil, fmt.Errorf("the bundle is not a sweep as simnode submit packs it: %w", err)
+		return nil, fmt.Errorf("the bundle is not a sweep packed by simnode submit: %w", err)
 	}
 	// A node must not open the paths that a client names.
 	if err := RefuseLargeTables(p.Bundle, noSweepTables); err != nil {

@@ -72,4 +72,4 @@ func RefuseLargeTables(bundle []byte, why string) error {
 	return nil
 }
 
-const noSweepTables = "a cluster takes such tables only for single runs: use sweep, with --part for several machines"
+const noSweepTables = "a cluster accepts such tables only for single runs: use sweep, with --part for several machines"

@@ -28,7 +28,7 @@ func (v *View) serve(ctx context.Context, j *viewJob, c view.Call) ([]byte, erro
 	case "stay":
 		defer v.stays.Add(-1)
 		if v.stays.Add(1) > maxStays {
-			return nil, api.Errorf(api.Exhausted, "%d pages keep the view open already", maxStays)
+			return nil, api.Errorf(api.Exhausted, "the view is already open in %d pages", maxStays)
 		}
 		<-ctx.Done()
 		return nil, ctx.Err()
@@ -54,11 +54,11 @@ func (v *View) changeRuns(ctx context.Context, j *viewJob, body []byte) ([]byte,
 	switch {
 	case err != nil:
 		err = api.Errorf(api.Invalid,
-			`the command: %v; expected JSON such as {"action": "again", "set": ["seed=2"]}`, err)
+			`invalid command: %v; expected JSON such as {"action": "again", "set": ["seed=2"]}`, err)
 	case command.Action == "again":
 		j, err = v.again(ctx, j, command.Set)
 	case command.Set != nil:
-		err = api.Errorf(api.Invalid, `the action discard takes no "set"`)
+		err = api.Errorf(api.Invalid, `the discard action does not accept "set"`)
 	case j.recipe.origin == "":
 		err = api.Errorf(api.Conflict, "%s was not started from the view, so it cannot be discarded", j.id)
 	default:
@@ -76,13 +76,13 @@ func (v *View) again(ctx context.Context, j *viewJob, set []string) (*viewJob, e
 	case j.recipe.fixed != "":
 		return nil, api.Errorf(api.Conflict, "%s cannot be run again here: %s", j.id, j.recipe.fixed)
 	case j.run.ended.Err() == nil:
-		return nil, api.Errorf(api.Conflict, "%s has not ended: run it again when it has", j.id)
+		return nil, api.Errorf(api.Conflict, "%s has not ended: wait for it to end before running it again", j.id)
 	case !v.settingUp.TryLock():
 		return nil, api.Errorf(api.Exhausted, "another run is being set up: try again when it has started")
 	}
 	defer v.settingUp.Unlock()
 	if len(v.runAgain()) >= maxAgain {
-		return nil, api.Errorf(api.Conflict, "the view keeps at most %d further runs: discard one", maxAgain)
+		return nil, api.Errorf(api.Conflict, "the view keeps at most %d additional runs: discard one", maxAgain)
 	}
 	p, err := j.recipe.plan(set)
 	if err != nil {

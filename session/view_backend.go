@@ -43,11 +43,11 @@ func onlyInClusters(what string) error {
 }
 
 func (viewBackend) Submit(context.Context, api.Submission) (string, error) {
-	return "", onlyInClusters("takes no jobs")
+	return "", onlyInClusters("does not accept jobs")
 }
 
 func (viewBackend) Archives(context.Context) (string, []api.ArchivedRun, error) {
-	return "", nil, onlyInClusters("lists no archives")
+	return "", nil, onlyInClusters("cannot list archives")
 }
 
 func (viewBackend) Drain(context.Context, string, bool) (api.DrainStatus, error) {
@@ -190,7 +190,7 @@ func (b viewBackend) Exchange(ctx context.Context, id string, q participant.Requ
 	case <-j.run.running:
 	case <-j.run.ended.Done():
 	case <-time.After(setupWait):
-		return nil, &api.NotRunning{Text: id + " is being set up; repeat the request"}
+		return nil, &api.NotRunning{Text: id + " is being set up; retry the request"}
 	}
 	return j.run.Exchange(ctx, q)
 }

@@ -29,7 +29,7 @@ func OpenEditor(address, file string, models []sim.Model) (*View, error) {
 	case err != nil || !folder.IsDir():
 		return nil, usage.Errorf("there is no directory %s: create it, or check the path", filepath.Dir(file))
 	case missing == nil && info.IsDir():
-		return nil, usage.Errorf("%s is a directory: name a file in it, such as %s", file, filepath.Join(file, "scenario.yaml"))
+		return nil, usage.Errorf("%s is a directory: specify a file in it, such as %s", file, filepath.Join(file, "scenario.yaml"))
 	}
 	return openView(address, nil, func(v *View) api.Backend {
 		b := editBackend{viewBackend{v: v}, &edit.File{Path: file, Models: models}}

@@ -36,7 +36,7 @@ func recipeOf(p *Plan) recipe {
 	switch {
 	case len(p.Spec.Participants) > 0:
 		r.fixed = "it has live participants or feeds, which would not take part; " +
-			"to replay their inputs, give its output directory to the run command, with --set"
+			"to replay their inputs, pass its output directory to the run command, with --set"
 	case p.Bundle == nil:
 		r.fixed = "its input files are too large to be kept in memory; use the run command with --set"
 	}
@@ -66,10 +66,10 @@ func (r recipe) plan(set []string) (*Plan, error) {
 		i := slices.IndexFunc(r.parameters, func(p scenario.Parameter) bool { return p.Path == path })
 		switch {
 		case !ok || i < 0:
-			return nil, api.Errorf(api.Invalid, "%.80q: the view takes seed=VALUE, end=VALUE and "+
+			return nil, api.Errorf(api.Invalid, "%.80q: the view accepts seed=VALUE, end=VALUE and "+
 				"params.NAME=VALUE for a parameter of the run; change anything else with run --set", s)
 		case r.parameters[i].File:
-			return nil, api.Errorf(api.Invalid, "%s names a file, which the view does not open: "+
+			return nil, api.Errorf(api.Invalid, "%s refers to a file, which the view does not open: "+
 				"change it with run --set", path)
 		}
 		r.override(path, value)

@@ -73,7 +73,8 @@ func (s *Stored) open(ctx context.Context, dir string) (*viewJob, error) {
 	case err != nil:
 		return nil, usage.Errorf("%w: specify the directory passed to run --data or --out", err)
 	case saved.HoldsRun(dir) && overridden:
-		return nil, usage.Errorf("%s is a run directory, which holds its scenario: --scenario and --set apply only to output directories", dir)
+		return nil, usage.Errorf("%s is a run directory, which contains its scenario: "+
+			"--scenario and --set apply only to output directories", dir)
 	case saved.HoldsRun(dir):
 		return s.openRun(ctx, dir)
 	case owner != "" && !overridden && !plays:
@@ -91,7 +92,7 @@ func inUse(dir string) error {
 }
 
 func tooLargeToShow(dir string, why error) error {
-	return usage.Errorf("cannot show %s, which takes a replay: %v; view it with more memory", dir, why)
+	return usage.Errorf("cannot show %s, which requires a replay: %v; view it with more memory", dir, why)
 }
 
 // endedRun returns a Run that has already ended with the given outcome.
@@ -131,7 +132,7 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 	if participants != nil {
 		if len(origins) > 0 {
 			if participants, err = d.Recall(participants, origins[0].At); err != nil {
-				s.Notify(fmt.Sprintf("%s is shown from %v on: %v", dir, participants.Forgotten.Before, err))
+				s.Notify(fmt.Sprintf("%s is shown starting at %v: %v", dir, participants.Forgotten.Before, err))
 			}
 		}
 		p.Program.Journal = p.Program.Journal.With(participants.Since(0))
@@ -198,10 +199,10 @@ func (s *Stored) openOutput(ctx context.Context, dir string, plays bool) (*viewJ
 	}
 	refuse := func(why error) error {
 		if s.File == "" && o.isAsItRan() && !stored.Interrupted && errors.As(why, new(digestError)) {
-			return usage.Errorf("cannot show %s: %s; the scenario is as it ran, so the program probably "+
-				"differs: use the one named under as_run in that file", dir, why)
+			return usage.Errorf("cannot show %s: %s; the scenario is the one that was run, so the program probably "+
+				"differs: use the program listed under as_run in that file", dir, why)
 		}
-		return usage.Errorf("cannot show %s: %s; specify the scenario as it was with --scenario FILE and its overrides with --set, "+
+		return usage.Errorf("cannot show %s: %s; specify the original scenario with --scenario FILE and its overrides with --set, "+
 			// Not %w, or only the scenario's problems would be printed.
 			"or view the run directory if it had --data", dir, why)
 	}

@@ -191,7 +191,8 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 		return err
 	}
 	if given != nil && (given.Pace != w.plan.Pace || !sameRecording(given, w.plan)) {
-		w.Notify(fmt.Sprintf("%s has another pace or recording than when the run started, which has no effect: use --pace, --record or --set", w.File))
+		w.Notify(fmt.Sprintf("%s has different pace or recording settings than when the run started; the change is ignored: "+
+			"use --pace, --record or --set", w.File))
 	}
 	w.policy = d.Settings.Policy
 	w.out = cmp.Or(how.Out, d.Out())
@@ -297,7 +298,7 @@ func (w *workspace) finishedBefore() (*summary.Summary, error) {
 	case w.File == "" && (w.changesResults() || w.At != saved.Latest):
 		return nil, d.Errorf("the run has finished and its files are in %s: it cannot be continued; start a new one with run", d.Out())
 	case w.Out != "" && !d.WritesTo(w.Out):
-		return nil, d.Errorf("the run has finished and its files are in %s: copy them to %s from there", d.Out(), w.Out)
+		return nil, d.Errorf("the run has finished and its files are in %s: copy them from there to %s", d.Out(), w.Out)
 	}
 	s, err := d.Summary()
 	if err != nil {

@@ -39,7 +39,7 @@ func (k *Store) Hear(from string, data []byte) error {
 		return nil
 	}
 	if m.epoch != k.epoch {
-		return fmt.Errorf("a copy of epoch %d, this is epoch %d", m.epoch, k.epoch)
+		return fmt.Errorf("received a copy for epoch %d, but the current epoch is %d", m.epoch, k.epoch)
 	}
 	in := k.copies[m.copyID]
 	if m.op == copyBegin && in == nil {
@@ -48,7 +48,7 @@ func (k *Store) Hear(from string, data []byte) error {
 		k.group.Go(func() { k.receive(in) })
 	}
 	if in == nil || in.from != from {
-		return fmt.Errorf("a message of a copy of checkpoint %d that was not begun", m.number)
+		return fmt.Errorf("received a message for a copy of checkpoint %d that was not started", m.number)
 	}
 	m.body = append([]byte(nil), m.body...)
 	select {
@@ -101,7 +101,7 @@ func (r *receiver) handle(m *copyMessage) error {
 		return r.begin(m)
 	}
 	if r.w == nil {
-		return errors.New("a copy without its beginning")
+		return errors.New("the start of the copy is missing")
 	}
 	switch m.op {
 	case copyChunks:
@@ -137,7 +137,7 @@ func (r *receiver) file(epoch uint64, body []byte) error {
 		return err
 	}
 	if p.Name == "" || p.Name != filepath.Base(p.Name) || strings.HasPrefix(p.Name, ".") || p.Offset < 0 {
-		return fmt.Errorf("a piece of a recorded file called %q at %d", p.Name, p.Offset)
+		return fmt.Errorf("invalid piece of recorded file %q at offset %d", p.Name, p.Offset)
 	}
 	r.k.mirrorMu.Lock()
 	defer r.k.mirrorMu.Unlock()

@@ -104,7 +104,7 @@ func eachChunk(b []byte, f func(region int, kind byte, data []byte) error) error
 		}
 		n := binary.LittleEndian.Uint32(b[3:])
 		if uint64(n) > uint64(len(b)-7) {
-			return fmt.Errorf("a chunk of a copy claims %d bytes, %d are there", n, len(b)-7)
+			return fmt.Errorf("a chunk of a copy claims %d bytes, but only %d are present", n, len(b)-7)
 		}
 		if err := f(int(binary.LittleEndian.Uint16(b)), b[2], b[7:7+n]); err != nil {
 			return err

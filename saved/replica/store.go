@@ -171,7 +171,7 @@ func (k *Store) Begin(epoch uint64) {
 		delete(k.copies, id)
 	}
 	for id, c := range k.sent {
-		c.answer(copyReply{Error: "another epoch has begun"})
+		c.answer(copyReply{Error: "another epoch has started"})
 		delete(k.sent, id)
 	}
 	k.mirrored, k.partner = map[string]int64{}, ""

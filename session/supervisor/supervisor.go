@@ -264,7 +264,7 @@ func (c *child) failure() error {
 	if lastOutput := strings.TrimSpace(c.output.text()); lastOutput != "" {
 		why += "; its output:\n" + lastOutput
 	}
-	return fmt.Errorf("the process of %s is gone: %s", c.name, why)
+	return fmt.Errorf("the process of %s has exited: %s", c.name, why)
 }
 
 // client returns an API client for the nodes.

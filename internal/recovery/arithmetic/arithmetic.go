@@ -21,7 +21,7 @@ import (
 const Reference = "amd64"
 
 // Remedy tells the user what to do about two labels that differ.
-const Remedy = "stay on one architecture, or change the lines that the command portable lists"
+const Remedy = "stay on one architecture, or change the lines that the portable command lists"
 
 // Of returns this program's label for a model: the architecture whose results it gives. Programs
 // with equal labels may share a result.
@@ -45,7 +45,7 @@ func Check(m sim.Model, label string) error {
 	}
 	if err := obstacle(m); err != nil {
 		return fmt.Errorf("the run has the floating-point results of architecture %s, and model %s "+
-			"may give others on %s (%w): %s", label, m.Name, runtime.GOARCH, err, Remedy)
+			"may give different results on %s (%w): %s", label, m.Name, runtime.GOARCH, err, Remedy)
 	}
 	return nil
 }

@@ -184,7 +184,7 @@ func (s *scanner) findHiddenCalls(stored map[uint64]bool) {
 	}
 	for file := range s.table.Files {
 		if strings.Contains(file, "gonum.org/v1/gonum") && strings.Contains(file, "/internal/asm/") {
-			s.report(frame{"gonum", file, 1}, "has other code for amd64, which sums in another order")
+			s.report(frame{"gonum", file, 1}, "has different code for amd64, which sums in a different order")
 		}
 	}
 }

@@ -59,7 +59,7 @@ func (r *Record) final() bool {
 // Outcome says how an attempt ended, given that its process is gone. It may have several lines.
 func (r *Record) Outcome() string {
 	if r.End == nil {
-		return "killed without warning, as for lack of memory or with its machine, or crashed"
+		return "killed without warning (for example, out of memory or machine lost), or crashed"
 	}
 	return fmt.Sprintf("exit code %d: %s", r.End.Code, r.End.Message)
 }

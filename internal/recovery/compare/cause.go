@@ -8,12 +8,12 @@ import (
 )
 
 // chance lists the usual sources of nondeterminism.
-const chance = "map iteration, the wall clock, random numbers that are not the engine's, or a package-level variable"
+const chance = "map iteration, the wall clock, random numbers that do not come from the engine, or a package-level variable"
 
 // cause finds out why the runs differ, by ruling out one explanation after another.
 func (c *comparison) cause(ctx context.Context, d *Difference) string {
 	if d.Where == "setup" {
-		return "setup gives another result each time: look there for " + chance
+		return "setup gives a different result each time: check it for " + chance
 	}
 	twins := &comparison{setup: c.setup, layouts: []Side{{Regions: 1}, {Regions: 1}}}
 	_, err := twins.run(ctx)
@@ -23,23 +23,23 @@ func (c *comparison) cause(ctx context.Context, d *Difference) string {
 	}
 	switch {
 	case d.Where == "results" && unsteady:
-		return "all events agree, and the function given to Results does not: look there for " + chance
+		return "all events agree, but the output of the function passed to Results differs: check it for " + chance
 	case d.Where == "results":
-		return "all events agree, so the function given to Results reads something besides states and series: " +
+		return "all events agree, so the function passed to Results reads something besides states and series: " +
 			"Final.Regions, or a variable that handlers write; keep such data in a state or a series"
 	case unsteady:
-		return "even two runs in one region differ, so regions and checkpoints are not the cause: look there for " + chance
+		return "even two runs in one region differ, so regions and checkpoints are not the cause: check the model for " + chance
 	}
 	if flaw := c.stateFlaw(ctx, d); flaw != "" {
 		return flaw
 	}
 	if d.Runs[1].Resumed {
-		return "runs without a resume agree, so the model depends on something that a checkpoint does not hold: a variable outside " +
+		return "runs without a resume agree, so the model depends on something that a checkpoint does not store: a variable outside " +
 			"the state that handlers write, a memo or a revision, " +
-			"a slice's capacity, or whether an empty slice is nil; keep all that changes in the state"
+			"a slice's capacity, or whether an empty slice is nil; keep everything that changes in the state"
 	}
 	return "two runs in one region agree, so the result depends on the order in which different entities run: " +
-		"look there for a variable or slice outside the state that handlers write, and keep it in a state"
+		"check the model for a variable or slice outside the state that handlers write, and keep it in a state"
 }
 
 // stateFlaw checks the states at the time of the difference; see sim.Program.StateFlaw.

@@ -292,7 +292,7 @@ func (d *Difference) between(runs [2]*audit, lines [2][]string) *Difference {
 		const most = 10
 		switch {
 		case len(own) == 0:
-			own = []string{"does none of that"}
+			own = []string{"does none of these"}
 		case len(own) > most:
 			own = append(own[:most:most], fmt.Sprintf("and %d more", len(own)-most))
 		}

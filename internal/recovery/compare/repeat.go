@@ -10,7 +10,7 @@ import (
 
 // notUndone explains a difference that appears only when events are undone.
 const notUndone = "runs that undo nothing agree, so a handler changes something that is not undone, " +
-	"such as a cache or a variable outside its state: keep all that changes in the state"
+	"such as a cache or a variable outside its state: keep everything that changes in the state"
 
 // compareRepeated compares a plain run with one that undoes and repeats its events. A difference is
 // an error if the model allows speculation, and otherwise a warning, since no rule is broken then.

@@ -111,7 +111,7 @@ func noteSkipped(warning string, skipped bool) string {
 	if warning == "" || !skipped {
 		return warning
 	}
-	return JoinNotes(warning, "not even the start of the run was compared, for lack of a sample")
+	return JoinNotes(warning, "not even the start of the run was compared, because there is no sample")
 }
 
 // Note returns all that a summary must say about the programs of the run so far, followed by more.
@@ -135,6 +135,6 @@ func (s *Sample) CheckVersion(m sim.Model) error {
 	if s.Model != m.Name || s.ModelVersion == m.Version {
 		return nil
 	}
-	return fmt.Errorf("the run is from %s with version %d of model %s, and this one has version %d",
+	return fmt.Errorf("the run is from %s with version %d of model %s, but this program has version %d",
 		s.author(), s.ModelVersion, m.Name, m.Version)
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-const clientRemedy = "restart the nodes with the client's program, or submit with theirs"
+const clientRemedy = "restart the nodes with the client's program, or submit with the nodes' program"
 
 // Client describes the program that has submitted a job. The client computes none of the result,
 // but its user expects the job to run the client's model.
@@ -73,7 +73,7 @@ func (c *Client) Compare(again *Sample, m sim.Model, end sim.Time) error {
 	if what == "" || c.Sample.Corrections < len(m.Corrections) {
 		return nil
 	}
-	return usage.Errorf("the client is %s, and model %s gives other %s in the first %v on this node "+
+	return usage.Errorf("the client is %s, and model %s gives different %s in the first %v on this node "+
 		"(build %s): %s", c.Sample.author(), m.Name, what, c.Sample.At, version.Build(), clientRemedy)
 }
 

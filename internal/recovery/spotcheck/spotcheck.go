@@ -164,13 +164,13 @@ func (s *Sample) Repeat(ctx context.Context, p *sim.Program) (*Sample, error) {
 func (s *Sample) Compare(again *Sample, finished bool) (note string, err error) {
 	other := s.author()
 	if s.At == 0 {
-		return "the run is from " + other + ", and has no sample to compare this one with", nil
+		return "the run is from " + other + ", and has no sample to compare this program with", nil
 	}
 	if what := s.difference(again, finished); what != "" {
-		return "", fmt.Errorf("the run is from %s, and this one gives other %s in the first %v",
+		return "", fmt.Errorf("the run is from %s, and this program gives different %s in the first %v",
 			other, what, s.At)
 	}
-	return fmt.Sprintf("the run is from %s; this one agrees with it in a spot check of the "+
+	return fmt.Sprintf("the run is from %s; this program agrees with it in a spot check of the "+
 		"first %s events", other, summary.Group(s.Events)), nil
 }
 
@@ -206,7 +206,7 @@ func (s *Sample) Follow(was *Sample, m sim.Model, finished bool) (note string, e
 	if err == nil && !oldRounding || corrected == "" {
 		return s.Warning(note), err
 	}
-	outcome := "the run goes on, so its results mix both programs"
+	outcome := "the run continues, so its results mix both programs"
 	if finished {
 		outcome = "the run had finished, so its results are not corrected"
 	}
@@ -231,12 +231,12 @@ func CorrectedSince(m sim.Model, known int, oldRounding bool) string {
 	if len(corrections) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("model %s was corrected since (%s)", m.Name, strings.Join(corrections, "; "))
+	return fmt.Sprintf("model %s has since been corrected (%s)", m.Name, strings.Join(corrections, "; "))
 }
 
 // Unchecked returns the note for a sample that cannot be repeated here.
 func (s *Sample) Unchecked(why error) string {
-	return fmt.Sprintf("the run is from %s, and the spot check of this one is skipped: %v",
+	return fmt.Sprintf("the run is from %s, and the spot check of this program is skipped: %v",
 		s.author(), why)
 }
 

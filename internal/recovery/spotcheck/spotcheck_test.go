@@ -113,7 +113,7 @@ func TestTheWarningSaysIfNothingWasCompared(t *testing.T) {
 	for _, at := range []sim.Time{0, 5} {
 		s := &Sample{Build: "b", At: 5}
 		s.InheritBuilds(&Sample{Build: "a", At: at}, 10)
-		if got := s.BuildsWarning(nil); strings.Contains(got, "lack of a sample") != (at == 0) {
+		if got := s.BuildsWarning(nil); strings.Contains(got, "because there is no sample") != (at == 0) {
 			t.Errorf("after a sample up to %v, got %q", at, got)
 		}
 	}

@@ -71,6 +71,6 @@ func BusyNote(wall, withProcessor time.Duration) string {
 	if !slowed {
 		return ""
 	}
-	return fmt.Sprintf("But the sample had a processor for only %.0f %% of its time. On so busy a machine, "+
+	return fmt.Sprintf("However, the sample had a processor for only %.0f %% of the time. On such a busy machine, "+
 		"workers and nodes that often wait for each other can take several times as long.", 100*share)
 }

@@ -18,7 +18,7 @@ func newGrid(nodes int) (grid, error) {
 		return grid{2, 2, 2}, nil
 	}
 	if side < 3 || side*side != nodes || nodes > control.MaxMembers {
-		return grid{}, fmt.Errorf("%d nodes: give 2, or a square from 9 to %d", nodes, control.MaxMembers)
+		return grid{}, fmt.Errorf("%d nodes: use 2, or a square number from 9 to %d", nodes, control.MaxMembers)
 	}
 	perNode := min(2, control.MaxRegions/nodes)
 	return grid{side * perNode, side, perNode}, nil
