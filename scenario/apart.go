@@ -37,7 +37,7 @@ func (l *loader) readApart() {
 		l.add(e.Value.At, apartKey, faultf(example, "expected a list, not %v", e.Value.Kind))
 		return
 	case len(e.Value.Items) > maxApart:
-		l.add(e.Value.At, apartKey, faultf("join some of them", "%d sets: the limit is %d", len(e.Value.Items), maxApart))
+		l.add(e.Value.At, apartKey, faultf("merge some of them", "%d sets: the limit is %d", len(e.Value.Items), maxApart))
 		return
 	}
 	for i, n := range e.Value.Items {
@@ -90,7 +90,7 @@ func (l *loader) setApart(p *sim.Program) {
 	case p.Limits.Lookahead == 0:
 		l.warn(l.place(apartKey), apartKey, faultf("remove it", "not used, because the model has lookahead 0 here and runs in one region"))
 	case len(x.kindIn) == len(x.kindNames()):
-		l.reject(apartKey, "leave one set out: it is then the rest, which has its own regions too",
+		l.reject(apartKey, "remove one set: its entities then form the remainder, which also has its own regions",
 			"all kinds are kept apart, so nothing is left for the other regions")
 	}
 }
@@ -167,13 +167,13 @@ func (x apartResolver) take(set *sim.Apart, path string, kinds sim.KindSet, ids 
 			continue
 		}
 		if other, taken := x.kindIn[i]; taken && other != path {
-			return faultf(help, "kind %s is in %s too", k.Name, other)
+			return faultf(help, "kind %s is also in %s", k.Name, other)
 		}
 		x.kindIn[i], set.Kinds = path, set.Kinds|1<<i
 	}
 	for _, id := range ids {
 		if other, taken := x.entityIn[id]; taken && other != path {
-			return faultf(help, "entity %d is in %s too", id, other)
+			return faultf(help, "entity %d is also in %s", id, other)
 		}
 		x.entityIn[id], set.Entities = path, append(set.Entities, id)
 	}
@@ -185,18 +185,19 @@ func apartSchema() object {
 		return object{"type": "array", "items": object{"type": scalarTypes()}, "description": doc}
 	}
 	properties := object{
-		"kinds":    names("Kinds of entities, or templates of platforms. Entities that are spawned later count too."),
+		"kinds":    names("Kinds of entities, or templates of platforms. Includes entities that are spawned later."),
 		"groups":   names("Groups of the model, with the members that they have at the start."),
-		"entities": names("Single entities, by name or ID."),
+		"entities": names("Individual entities, by name or ID."),
 	}
 	var some []any
 	for _, key := range slices.Sorted(maps.Keys(properties)) {
 		some = append(some, object{"required": []string{key}})
 	}
-	properties["regions"] = object{"type": "integer", "minimum": 1, "maximum": 4096, "description": "The most regions that the set gets."}
+	properties["regions"] = object{"type": "integer", "minimum": 1, "maximum": 4096,
+		"description": "The maximum number of regions for the set."}
 	properties["label"] = object{"type": scalarTypes(), "pattern": nodelabel.Pattern, "maxLength": nodelabel.MaxLength,
-		"description": "The label of the nodes that are to run the set's regions."}
+		"description": "The label of the nodes that should run the set's regions."}
 	return object{"type": []string{"array", "null"}, "maxItems": maxApart,
 		"items":       object{"type": "object", "additionalProperties": false, "properties": properties, "anyOf": some},
-		"description": "Sets of entities that are kept in regions of their own. They change no result."}
+		"description": "Sets of entities that are kept in regions of their own. This does not affect results."}
 }

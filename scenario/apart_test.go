@@ -73,9 +73,9 @@ func TestProblemsOfSetsThatAreKeptApart(t *testing.T) {
 		"[{entities: [Adda]}]":                    `did you mean "Ada"`,
 		"[{entities: [5]}]":                       "entities are 1 to 4",
 		"[{kinds: [radar], regions: 0}]":          "apart[0].regions",
-		"[{kinds: [radar], label: 'a,b'}]":        "is not a label",
-		"[{kinds: [radar]}, {groups: [sensors]}]": "kind radar is in apart[0] too",
-		"[{entities: [1]}, {entities: [Ada]}]":    "entity 1 is in apart[0] too",
+		"[{kinds: [radar], label: 'a,b'}]":        "is not a valid label",
+		"[{kinds: [radar]}, {groups: [sensors]}]": "kind radar is also in apart[0]",
+		"[{entities: [1]}, {entities: [Ada]}]":    "entity 1 is also in apart[0]",
 		"[{kinds: [radar, buoy, boat]}]":          "all kinds are kept apart",
 		"[" + strings.Repeat("{}, ", 64) + "]":    "64 sets: the limit is 63",
 	} {

@@ -183,7 +183,7 @@ func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 		l.own.wrapTexts(l.root.Present("params"))
 	}
 	w := new(bytes.Buffer)
-	fmt.Fprintf(w, "# The scenario as it ran. To repeat it, give this file to the command run or sweep.\n")
+	fmt.Fprintf(w, "# The scenario as it ran. To repeat it, pass this file to the run or sweep command.\n")
 	for _, key := range l.sections() {
 		if e := l.root.Get(key); e != nil {
 			w.WriteString(e.Block("", a.path))
@@ -195,7 +195,7 @@ func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 	fmt.Fprintf(w, "\n%s:\n  program: %s\n", asRunKey, yamltree.Quote(version.Program()))
 	fmt.Fprintf(w, "  model_version: %d\n", l.scenario.Model.Version)
 	if a.From != "" {
-		fmt.Fprintf(w, "  from: %s  # give this to sweep --from\n", yamltree.Quote(filepath.ToSlash(a.From)))
+		fmt.Fprintf(w, "  from: %s  # pass this to sweep --from\n", yamltree.Quote(filepath.ToSlash(a.From)))
 	}
 	if a.verbatim {
 		fmt.Fprintf(w, "  verbatim: true  # tables are plain CSV, as an earlier release read them\n")
@@ -215,7 +215,7 @@ func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 func (l *loader) writeDefaults(w io.Writer) {
 	vary := l.root.Present("sweep").Present("vary")
 	if l.root.Present("sweep").Present("table") != nil {
-		fmt.Fprintf(w, "# In a sweep, the columns of sweep.table replace given values and defaults.\n")
+		fmt.Fprintf(w, "# In a sweep, the columns of sweep.table override the specified values and defaults.\n")
 	}
 	for _, f := range l.fields {
 		given := l.root.Present("params").Get(f.name) != nil || vary.Get("params."+f.name) != nil

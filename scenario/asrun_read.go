@@ -161,7 +161,7 @@ func readCopy(path string, in asRunInput) ([]byte, error) {
 	defer r.Close()
 	data, err := io.ReadAll(io.LimitReader(r, min(in.Bytes, maxUnpacked)+1))
 	if err == nil && stored.Hash(data) != in.SHA256 {
-		err = fmt.Errorf("entry %s does not have the hash in %s.inputs", quote(in.Copy), asRunKey)
+		err = fmt.Errorf("entry %s does not match the hash in %s.inputs", quote(in.Copy), asRunKey)
 	}
 	return data, err
 }

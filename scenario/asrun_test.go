@@ -81,7 +81,7 @@ func TestAsRunRefusesAnotherRunsInputs(t *testing.T) {
 	if err := os.Rename(filepath.Join(filepath.Dir(other), asrun.Inputs), inputs); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Load(path, o); err == nil || !strings.Contains(err.Error(), "does not have the hash") {
+	if _, err := Load(path, o); err == nil || !strings.Contains(err.Error(), "does not match the hash") {
 		t.Errorf("with other inputs: %v", err)
 	}
 	if err := os.Remove(inputs); err != nil {

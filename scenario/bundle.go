@@ -345,10 +345,10 @@ func (a *bundleReader) contents() (*contents, error) {
 		return nil, fmt.Errorf("it has format %d, but this program reads format %d", c.Format, bundleFormat)
 	}
 	if c.Scenario == "" || len(c.Scenario) > maxShownName {
-		return nil, fmt.Errorf("it names the scenario with %d bytes; expected 1 to %d", len(c.Scenario), maxShownName)
+		return nil, fmt.Errorf("its scenario name has %d bytes; expected 1 to %d", len(c.Scenario), maxShownName)
 	}
 	if n := len(c.Files) + len(c.Large); n > maxNames {
-		return nil, fmt.Errorf("it lists %d files; at most %d are read", n, maxNames)
+		return nil, fmt.Errorf("it lists %d files; the limit is %d", n, maxNames)
 	}
 	for i, t := range c.Large {
 		if t.Name == "" || len(t.Shown) > maxShownName || t.Bytes <= 0 || t.Bytes > maxStreamed || !IsTableHash(t.SHA256) {
@@ -379,9 +379,9 @@ func (a *bundleReader) next(name string, most int64) (*tar.Header, error) {
 	case err != nil:
 		return nil, fmt.Errorf("it is damaged before %s: %s", name, shorten(err.Error()))
 	case h.Name != name, h.Typeflag != tar.TypeReg, len(h.PAXRecords) > 0:
-		return nil, fmt.Errorf("it holds %s where the plain file %s belongs", quote(h.Name), name)
+		return nil, fmt.Errorf("it contains %s where the regular file %s is expected", quote(h.Name), name)
 	case h.Size > most || h.Size > a.left:
-		return nil, fmt.Errorf("its %s has %d bytes; at most %d are read", name, h.Size, min(most, a.left))
+		return nil, fmt.Errorf("its %s has %d bytes; the limit is %d", name, h.Size, min(most, a.left))
 	}
 	a.left -= h.Size
 	return h, nil

@@ -181,22 +181,24 @@ func TestDamagedBundles(t *testing.T) {
 		data []byte
 		want string
 	}{
-		"empty":           {nil, "it ends before contents.json"},
-		"text":            {[]byte("model: tower\n"), "it is damaged before contents.json"},
-		"cut":             {whole[:len(whole)/2], "damaged"},
-		"too large":       {make([]byte, MaxPacked+1), "it has 67108865 bytes, more than 64 MiB"},
-		"a link":          {link, `it holds "contents.json" where the plain file contents.json belongs`},
-		"no list":         {huge, "its contents.json cannot be read: unexpected end of JSON input"},
-		"other format":    {mustArchive(t, contents{Format: 2, Scenario: "s"}, "x"), "it has format 2, but this program reads format 1"},
-		"no path":         {mustArchive(t, contents{Format: 1}, "x"), "it names the scenario with 0 bytes"},
-		"long path":       {mustArchive(t, contents{1, strings.Repeat("x", maxShownName+1), nil, true, nil, nil}, "x"), "it names the scenario with 8193 bytes"},
-		"no scenario":     {mustArchive(t, list()), "it ends before scenario.yaml"},
-		"large scenario":  {mustArchive(t, list(), strings.Repeat("#", yamltree.MaxBytes+1)), "its scenario.yaml has 1048577 bytes; at most 1048576 are read"},
+		"empty":        {nil, "it ends before contents.json"},
+		"text":         {[]byte("model: tower\n"), "it is damaged before contents.json"},
+		"cut":          {whole[:len(whole)/2], "damaged"},
+		"too large":    {make([]byte, MaxPacked+1), "it has 67108865 bytes, more than 64 MiB"},
+		"a link":       {link, `it contains "contents.json" where the regular file contents.json is expected`},
+		"no list":      {huge, "its contents.json cannot be read: unexpected end of JSON input"},
+		"other format": {mustArchive(t, contents{Format: 2, Scenario: "s"}, "x"), "it has format 2, but this program reads format 1"},
+		"no path":      {mustArchive(t, contents{Format: 1}, "x"), "its scenario name has 0 bytes"},
+		"long path": {mustArchive(t, contents{1, strings.Repeat("x", maxShownName+1), nil, true, nil, nil}, "x"),
+			"its scenario name has 8193 bytes"},
+		"no scenario": {mustArchive(t, list()), "it ends before scenario.yaml"},
+		"large scenario": {mustArchive(t, list(), strings.Repeat("#", yamltree.MaxBytes+1)),
+			"its scenario.yaml has 1048577 bytes; the limit is 1048576"},
 		"missing file":    {mustArchive(t, list(packedFile{"a", "a"}), "x"), "it ends before files/0"},
 		"unlisted file":   {mustArchive(t, list(), "x", "y"), `it contains "files/0", which is not listed in its index`},
 		"twice":           {mustArchive(t, list(packedFile{"a", "a"}, packedFile{"a", "b"}), "x", "y", "z"), `file "a" is out of order`},
 		"nameless":        {mustArchive(t, list(packedFile{"", "a"}), "x", "y"), "file 0 has no name"},
-		"too many files":  {mustArchive(t, list(make([]packedFile, maxNames+1)...), "x"), "it lists 4097 files; at most 4096 are read"},
+		"too many files":  {mustArchive(t, list(make([]packedFile, maxNames+1)...), "x"), "it lists 4097 files; the limit is 4096"},
 		"more at the end": {append(bytes.Clone(whole), whole...), "it has trailing data"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -241,7 +243,8 @@ func TestBundleThatUnpacksTooLargeIsRefused(t *testing.T) {
 		}
 	})
 	_, err := CheckBundle(data)
-	if want := fmt.Sprintf("its files/1 has %d bytes; at most", maxUnpacked/2); err == nil || !strings.Contains(err.Error(), want) {
+	if want := fmt.Sprintf("its files/1 has %d bytes; the limit is", maxUnpacked/2); err == nil ||
+		!strings.Contains(err.Error(), want) {
 		t.Errorf("%d bytes: %v", len(data), err)
 	}
 }

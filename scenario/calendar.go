@@ -79,7 +79,7 @@ func (c *calendar) parseEnd(text string) (sim.Duration, *fault) {
 	case !ok:
 		return quantity.ParseDuration(c.elapsed(endField(), text))
 	case !c.given:
-		return 0, faultf("add start with the date at time 0, or give a duration such as \"1 d\"",
+		return 0, faultf("add start with the date at time 0, or specify a duration such as \"1 d\"",
 			"%s is a date, but the scenario has no start", quote(text))
 	}
 	return c.since(date, text)

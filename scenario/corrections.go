@@ -46,7 +46,7 @@ func (l *loader) reviewCorrections() {
 		for _, entry := range bundle.index.Corrections {
 			if !asked[entry] && !slices.Contains(model.Corrections, entry) {
 				l.add(l.root.At, "model", faultf("use the program that started the run, or a later one",
-					"the run has a correction that this program lacks: %s", quote(entry)))
+					"the run uses a correction that this program does not have: %s", quote(entry)))
 			}
 		}
 	}

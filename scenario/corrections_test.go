@@ -88,7 +88,7 @@ func TestProgramsWithoutACorrectionRefuseItsBundle(t *testing.T) {
 		t.Errorf("a bundle without corrections has format %d", c.Format)
 	}
 	_, err := LoadBundle(corrected, askingOptions())
-	if err == nil || !strings.Contains(err.Error(), `this program lacks: "tugs"`) {
+	if err == nil || !strings.Contains(err.Error(), `this program does not have: "tugs"`) {
 		t.Errorf("got %v", err)
 	}
 }

@@ -133,7 +133,7 @@ func newField(sf reflect.StructField, nameTag string) (*field, error) {
 	f.heading, f.required = sf.Tag.Get("heading"), sf.Tag.Get("required") == "yes"
 	if also := sf.Tag.Get("also"); also != "" {
 		if nameTag != "col" {
-			return nil, fmt.Errorf("tag also: only a column of a table has further headings")
+			return nil, fmt.Errorf("tag also: only a column of a table can have alternative headings")
 		}
 		for heading := range strings.SplitSeq(also, ",") {
 			f.also = append(f.also, strings.TrimSpace(heading))
@@ -231,7 +231,7 @@ func (f *field) setColumns(row reflect.Type) error {
 			return fmt.Errorf("column %s: %w", sf.Name, err)
 		}
 		if c.kind > durationField {
-			return fmt.Errorf("column %s: type %v does not fit a cell", c.name, c.typ)
+			return fmt.Errorf("column %s: type %v cannot be stored in a cell", c.name, c.typ)
 		}
 		c.path = sf.Index
 		f.columns = append(f.columns, c)

@@ -56,8 +56,8 @@ func readInputTable(r *tableReader, p *sim.Program) []sim.Input {
 		if len(p.Inputs) > 0 {
 			break
 		}
-		t.problem(row[0].Line, 1, "", faultf("remove the table, or use it with the scenario that it is for",
-			"model %s takes no inputs in this scenario", p.Model.Name))
+		t.problem(row[0].Line, 1, "", faultf("remove the table, or use it with the scenario that it was written for",
+			"model %s accepts no inputs in this scenario", p.Model.Name))
 		return nil
 	}
 	t.bindColumns(indexes)
@@ -154,7 +154,7 @@ func (t *inputTable) readInput(row []cell) bool {
 		return false
 	}
 	if err := info.Check(in.Values); err != nil {
-		t.problem(row[0].Line, 1, "", faultf("change or remove the row", "input %s is refused: %s", info.Name, shorten(err.Error())))
+		t.problem(row[0].Line, 1, "", faultf("change or remove the row", "input %s is rejected: %s", info.Name, shorten(err.Error())))
 		return false
 	}
 	t.keep(in, row)
@@ -168,7 +168,8 @@ func (t *inputTable) refuse(c *column, row []cell, f *fault) {
 
 func (t *inputTable) readTime(row []cell) sim.Time {
 	if text := t.time.in(row).Text; cellNumeral(text).Sign == "-" && strings.ContainsAny(text, "123456789") {
-		t.refuse(t.time, row, faultf("a run starts at time 0: make it later, or remove the row", "%s is before the start", quote(text)))
+		t.refuse(t.time, row,
+			faultf("a run starts at time 0: use a later time, or remove the row", "%s is before the start", quote(text)))
 	} else if v := t.readCell(t.time, row); v.IsValid() {
 		return sim.Time(v.Int())
 	}
@@ -181,7 +182,7 @@ func (t *inputTable) readReceiver(row []cell, info *sim.InputInfo) sim.EntityID 
 	id, f := t.entityIn(text)
 	switch {
 	case text == "":
-		f = faultf("expected the name or the ID of the entity that gets the input", "the cell is empty")
+		f = faultf("expected the name or the ID of the entity that receives the input", "the cell is empty")
 	case f != nil, isSpawned(id):
 	case uint64(id) > uint64(len(p.EntityKind)):
 		f = faultf(fmt.Sprintf("the scenario has the IDs 1 to %d", len(p.EntityKind)), "unknown entity %s", quote(text))
@@ -192,7 +193,7 @@ func (t *inputTable) readReceiver(row []cell, info *sim.InputInfo) sim.EntityID 
 				takers = append(takers, k.Name)
 			}
 		}
-		f = faultf("kinds that do: "+strings.Join(takers, ", "), "%s is of kind %s, which does not take input %s",
+		f = faultf("kinds that accept it: "+strings.Join(takers, ", "), "%s is of kind %s, which does not accept input %s",
 			quote(text), p.Kinds[p.EntityKind[id-1]].Name, info.Name)
 	}
 	if f != nil {
@@ -261,7 +262,7 @@ func missingValueHelp(c *column, of *sim.InputField) string {
 	case len(of.Enum) > 0:
 		return "allowed: " + spelling.List(of.Enum)
 	case of.Type == sim.TextInput:
-		return `write "" for an empty text`
+		return `write "" for empty text`
 	case of.Type == sim.EntityInput:
 		return "expected the name or the ID of an entity, or 0 for none"
 	}
@@ -320,11 +321,11 @@ func (t *inputTable) warnOfInputs() {
 		t.warn(t.header[0], "", faultf("add the rows; was it exported with a filter on?", "the table has a header but no rows"))
 	}
 	if t.late.count > 0 {
-		t.warnOf(t.late, t.time.name, faultf("make it earlier, or the run longer",
+		t.warnOf(t.late, t.time.name, faultf("use an earlier time, or extend the run",
 			"the row is not used, because %s is not before the end of the run, %v", quote(t.late.first.Text), t.program.End))
 	}
 	if t.repeats.count > 0 {
-		t.warnOf(t.repeats, "", faultf("remove it, or give it a sequence number of its own",
+		t.warnOf(t.repeats, "", faultf("remove it, or give it a unique sequence number",
 			"the row is not used, because it repeats an earlier one with the same participant and sequence"))
 	}
 }

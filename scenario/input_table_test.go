@@ -179,12 +179,13 @@ func TestTheHashCoversInputsAndTheirOrder(t *testing.T) {
 func TestBadInputRowsAreNamed(t *testing.T) {
 	const header = "time,entity,input,speed,force,count,whom,tone\n"
 	for row, want := range map[string]string{
-		"1,anna,stear,1,,,,":      `in.csv:2:8: inputs.input: unknown input "stear": did you mean "steer"?`,
-		"1,anna,,1,,,,":           `in.csv:2:8: inputs.input: unknown input ""`,
-		"1,ana,steer,1,,,,":       `in.csv:2:3: inputs.entity: unknown entity "ana": did you mean "anna"?`,
-		"1,8,steer,1,,,,":         `in.csv:2:3: inputs.entity: unknown entity "8"; the scenario has the IDs 1 to 7`,
-		"1,,steer,1,,,,":          `in.csv:2:3: inputs.entity: the cell is empty`,
-		"1,mark,steer,1,,,,":      `in.csv:2:3: inputs.entity: "mark" is of kind buoy, which does not take input steer; kinds that do: ship`,
+		"1,anna,stear,1,,,,": `in.csv:2:8: inputs.input: unknown input "stear": did you mean "steer"?`,
+		"1,anna,,1,,,,":      `in.csv:2:8: inputs.input: unknown input ""`,
+		"1,ana,steer,1,,,,":  `in.csv:2:3: inputs.entity: unknown entity "ana": did you mean "anna"?`,
+		"1,8,steer,1,,,,":    `in.csv:2:3: inputs.entity: unknown entity "8"; the scenario has the IDs 1 to 7`,
+		"1,,steer,1,,,,":     `in.csv:2:3: inputs.entity: the cell is empty`,
+		"1,mark,steer,1,,,,": `in.csv:2:3: inputs.entity: "mark" is of kind buoy, which does not accept input steer; ` +
+			`kinds that accept it: ship`,
 		"-1,anna,steer,1,,,,":     `in.csv:2:1: inputs.time: "-1" is before the start`,
 		",anna,steer,1,,,,":       `in.csv:2:1: inputs.time: the cell is empty`,
 		"1,anna,steer,fast,,,,":   `in.csv:2:14: inputs.speed: "fast" is not a number`,
@@ -195,7 +196,7 @@ func TestBadInputRowsAreNamed(t *testing.T) {
 		"1,anna,tow,,2 kN,,,":     `in.csv:2:13: inputs.force: unknown unit "kN"; expected a number of N`,
 		"1,anna,tow,,2,1.5,,":     `in.csv:2:15: inputs.count: "1.5" is not a whole number`,
 		"1,anna,tow,,2,,bob,":     `in.csv:2:16: inputs.whom: unknown entity "bob"`,
-		"1,anna,tow,,13,,,":       `in.csv:2:1: inputs: input tow is refused: the rope breaks`,
+		"1,anna,tow,,13,,,":       `in.csv:2:1: inputs: input tow is rejected: the rope breaks`,
 		"1,anna,hail,,,,,loud":    `in.csv:2:17: inputs.tone: "loud" is not one of the allowed values`,
 		"1,anna,steer,1,5,,,,,,x": `in.csv:2:1: inputs: the row has 11 cells`,
 	} {
@@ -221,7 +222,7 @@ func TestAModelWithoutInputsTakesOnlyAnEmptyTable(t *testing.T) {
 		sim.Add(sim.DefineKind[struct{ N int }](b, "buoy", ""), sim.Vec{}, struct{ N int }{})
 		return nil
 	})
-	for rows, want := range map[string]string{"": "<nil>", "1,1,push,,\n": "in.csv:2:1: inputs: model fleet takes no inputs"} {
+	for rows, want := range map[string]string{"": "<nil>", "1,1,push,,\n": "in.csv:2:1: inputs: model fleet accepts no inputs"} {
 		files := map[string][]byte{"in.csv": []byte("time,entity,input,participant,sequence\n" + rows)}
 		_, err := loadFrom(&bundleSource{tolerant: true, files: files}, "s.yaml", []byte(fleet), Options{Models: []sim.Model{none}})
 		if !strings.HasPrefix(fmt.Sprint(err), want) {

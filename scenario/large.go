@@ -119,7 +119,7 @@ var errChanged = errors.New("the file has changed since it was first read")
 // fileFault describes an error in reading a file.
 func fileFault(err error) *fault {
 	if errors.Is(err, errChanged) {
-		return faultf("leave it as it is while the run needs it; restore it, or start again", "%v", errChanged)
+		return faultf("do not change it while the run needs it; restore it, or start again", "%v", errChanged)
 	}
 	return faultf("", "cannot be read: %s", reason(err))
 }

@@ -98,7 +98,7 @@ func (f *field) readAsOne(text, help string) *fault {
 	if d, fault := quantity.ParseDuration(text); f.measure.Dimension == quantity.Duration && fault == nil {
 		one = d.String()
 	}
-	return faultf(fmt.Sprintf("%s; if one value is meant, write %s", help, one), "%s is read as one value", quote(text))
+	return faultf(fmt.Sprintf("%s; if you mean a single value, write %s", help, one), "%s is read as one value", quote(text))
 }
 
 // fromBundle reports whether the scenario comes from a bundle, and so was already accepted when it

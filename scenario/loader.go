@@ -213,7 +213,7 @@ func (l *loader) takeEnd(n *node) {
 		l.add(n.At, "end", fault)
 	case d == 0:
 		l.add(n.At, "end", faultf("a run starts at time 0; expected a duration such as \"1 d\"",
-			"the run ends when it starts"))
+			"the run has zero length"))
 	default:
 		l.end = sim.Time(d)
 		l.warnOfReading(endField(), "end", n)

@@ -91,7 +91,7 @@ func TestPointsInTime(t *testing.T) {
 	}
 	const six = "start: 2024-03-01 06:00\nend: 9:00 am\nparams: {demand: t.csv}"
 	got, _ := loadDepot(t, six, "time,factor\n00:00,1\n01:00,1")
-	wantLines(t, "rows from midnight", got, `says "00:00", but is taken for time 0s`)
+	wantLines(t, "rows from midnight", got, `contains "00:00", but is used for time 0s`)
 	o, _ := depot(t, six, "time,factor\n06:00,1\n07:00,1")
 	if s, err := Load("s.yaml", o); err != nil || len(s.Warnings) > 0 || s.Program.End != sim.Time(3*sim.Hour) {
 		t.Errorf("rows from the start: got %+v, %v", s, err)

@@ -24,13 +24,13 @@ func (p packedScenario) open(name string) (io.ReadCloser, *fault) {
 // openPacked opens the bundle that was read from path. The scenario keeps the path that it was
 // packed from, so that problems point into that file, and packing it again gives the same bytes.
 func openPacked(path string, data []byte, tables TableStore) (*scenarioFile, error) {
-	const help = "make one with the k8s pack command"
+	const help = "create one with the k8s pack command"
 	if !isPacked(data) {
 		return nil, Problems{{File: path, Text: "this is not a packed scenario", Help: help}}
 	}
 	b, err := unpack(data, true)
 	if err == nil && !b.tolerant {
-		err = errors.New("an older version of this program packed it")
+		err = errors.New("it was packed by an older version of this program")
 	}
 	if err != nil {
 		return nil, Problems{{File: path, Text: "the packed scenario cannot be read: " + oneLine(err.Error()), Help: help}}

@@ -37,7 +37,7 @@ func seedAndTimes(p *sim.Program) []Parameter {
 	}
 	if p.WarmUp > 0 {
 		list = append(list, Parameter{Path: warmUpKey, Value: p.WarmUp.String(), Default: "0 s",
-			Type: "duration", Unit: "s", Doc: "simulated time from which the statistics count"})
+			Type: "duration", Unit: "s", Doc: "simulated time from which statistics are collected"})
 	}
 	return list
 }

@@ -42,7 +42,8 @@ func (l *loader) readParam(f *field, e *entry, to reflect.Value) {
 	case f.hasDefault:
 		e = l.defaultEntry(f)
 	case l.root.Present("sweep").Present("vary").Get(path) != nil:
-		l.add(l.place("params"), path, faultf("use the sweep command, or choose a value with --set "+path+"=VALUE", "only the sweep gives it a value"))
+		l.add(l.place("params"), path, faultf("use the sweep command, or choose a value with --set "+path+"=VALUE",
+			"it has a value only in a sweep"))
 	case !l.sweeping && l.sweep.Design == tableDesign:
 		l.add(l.place("params"), path, faultf("use the sweep command, or choose a value with --set "+path+"=VALUE", "missing, and only a sweep reads sweep.table"))
 	default:

@@ -198,7 +198,7 @@ func (t *tree) checkEvents(p *sim.Program, model place) {
 			continue
 		}
 		reported[which] = true
-		t.add(model, "model", faultf(modelBugHelp, "entity %d of kind %s begins with event %s, which its kind does not handle",
+		t.add(model, "model", faultf(modelBugHelp, "entity %d of kind %s has the initial event %s, which its kind does not handle",
 			i.Entity, p.Kinds[kind].Name, p.EventName(i.Event)))
 	}
 }

@@ -50,7 +50,7 @@ func packSideFiles(files source, name string, data []byte) (packed []byte, faile
 }
 
 func tooLargeGeographic(name string) *fault {
-	return faultf("cut it to the area of the scenario",
+	return faultf("crop it to the area of the scenario",
 		"%s is larger than %s", quote(name), bytesize.MiB(sidefiles.MaxFile))
 }
 

@@ -52,7 +52,7 @@ func (rr recordReader) readRecord() Record {
 	rr.bindKey(n, "record", "profile", flag, &rr.profile)
 	if rr.profile && rr.sweeping {
 		rr.warn(rr.place("record.profile"), "record.profile",
-			faultf("for the profile of one run, use the command run", "not used, because a sweep is not profiled"))
+			faultf("to profile a single run, use the run command", "not used, because a sweep is not profiled"))
 	}
 	if len(r.Formats) == 0 {
 		rr.reject("record.formats", "to record nothing write \"level: off\"; "+choiceHelp("", "formats", recordFormats()), "the list is empty")

@@ -56,9 +56,10 @@ func (rr recordReader) readTracks(n *node) {
 			}
 		}
 	case n.Get("track_kinds") != nil && len(t.kinds) == 0:
-		rr.reject("record.track_kinds", "name the kinds to track, or remove it", "the list is empty")
+		rr.reject("record.track_kinds", "list the kinds to track, or remove it", "the list is empty")
 	case rr.sweeping:
-		rr.warn(rr.place("record.tracks"), "record.tracks", faultf("for the tracks of one run, use the command run", "not used, because a sweep writes no tracks"))
+		rr.warn(rr.place("record.tracks"), "record.tracks", faultf("to record the tracks of a single run, use the run command",
+			"not used, because a sweep writes no tracks"))
 	}
 }
 
@@ -153,11 +154,12 @@ func (rr recordReader) trackedKinds(p *sim.Program) (tracked []bool, warnings []
 	case !some && len(onGrid) > 0:
 		rr.add(at, "record.tracks", faultf("remove it", "model %s has nothing to track: %s (kind %s)", p.Model.Name, noPublications, grid))
 	case !some:
-		rr.add(at, "record.tracks", faultf("remove it, or name a kind in record.track_kinds; "+choiceHelp("", "kinds to track", possible),
-			"model %s has nothing to track: its kinds are cells, or hidden", p.Model.Name))
+		rr.add(at, "record.tracks",
+			faultf("remove it, or list a kind in record.track_kinds; "+choiceHelp("", "kinds to track", possible),
+				"model %s has nothing to track: its kinds are cells, or hidden", p.Model.Name))
 	case len(onGrid) > 0:
 		warnings = append(warnings, newWarning(at, "record.tracks",
-			faultf("name the other kinds in record.track_kinds", "kind %s gets no tracks: %s", grid, noPublications)))
+			faultf("list the other kinds in record.track_kinds", "kind %s is not tracked: %s", grid, noPublications)))
 	}
 	return tracked, warnings
 }
@@ -167,11 +169,12 @@ func addTrackSchema(properties object) object {
 	properties["tracks"] = object{"type": "array", "items": object{"enum": tracks.Formats()}, "uniqueItems": true, "default": []string{},
 		"description": "Formats in which to write the tracks of the entities. The model needs a space."}
 	properties["track_kinds"] = object{"type": "array", "items": object{"type": scalarTypes()}, "uniqueItems": true,
-		"description": "The kinds that get tracks; by default, those that the live view shows as dots."}
+		"description": "The kinds to track; by default, those that the live view shows as dots."}
 	properties["track_tolerance"] = withDoc(lengthField().typeSchema(),
-		"How far a track may be from its entity at any time, from 0.001 m to 100 km; by default 10 m, or a thousandth of a smaller plane or torus.")
+		"The maximum distance between a track and its entity, from 0.001 m to 100 km; "+
+			"by default 10 m, or a thousandth of a smaller plane or torus.")
 	properties["track_origin"] = object{"type": "object", "additionalProperties": false, "required": []string{"lat", "lon"},
 		"properties":  object{"lat": angleField(90).typeSchema(), "lon": angleField(180).typeSchema()},
-		"description": "Where on the earth the point (0, 0) of a plane or torus lies; by default at latitude and longitude 0."}
+		"description": "The location on the earth of the point (0, 0) of a plane or torus; by default latitude and longitude 0."}
 	return properties
 }

@@ -134,7 +134,7 @@ func (s *Scenario) CheckRun(regions, workers int) error {
 		return fmt.Errorf("regions %d: model %s has lookahead 0 here: an entity may affect another without delay, so nothing can run "+
 			"in parallel; use 1 region%s", regions, s.Model.Name, s.lookaheadHint())
 	case regions > 1 && regions <= len(s.Program.Apart):
-		return fmt.Errorf("regions %d: the scenario keeps %d sets apart, and each needs a region besides one for the rest; "+
+		return fmt.Errorf("regions %d: the scenario keeps %d sets apart, and each needs a region in addition to one for the rest; "+
 			"use at least %d regions, or 1 to run everything together", regions, len(s.Program.Apart), len(s.Program.Apart)+1)
 	}
 	return nil

@@ -132,7 +132,7 @@ func TestSpaceProblems(t *testing.T) {
 		"{kind: plane, max: [1, 1 km]}":                        `s.yaml:3:28: space.max[0]: "1" has no unit... "250 km"`,
 		"{kind: plane, max: [1 km]}":                           "s.yaml:3:27: space.max: 1 lengths",
 		"{kind: plane, max: [0 km, 1 km]}":                     "s.yaml:3:27: space.max: bounds.x... below the upper",
-		"{kind: plane, max: [1 m, 1 m], min: [0 m, 0 m, 0 m]}": "s.yaml:3:44: space.min: 3 lengths, and the space has 2",
+		"{kind: plane, max: [1 m, 1 m], min: [0 m, 0 m, 0 m]}": "s.yaml:3:44: space.min: 3 lengths, but the space has 2",
 		"{kind: plane, max: [1 m, 1 m], size: [1 m, 1 m]}":     "s.yaml:3:39: space.size: unknown key",
 		"{kind: torus, size: [1 km, -1 km]}":                   "s.yaml:3:28: space.size: bounds.y",
 		"{kind: torus, size: [40 km, 40 km], periodic: [a]}":   `s.yaml:3:55: space.periodic[0]: "a" is not one of... x, y`,
@@ -167,7 +167,7 @@ record:
   format: csv
 `, nil, nil,
 		`s.yaml:2:7: seed: "-1" is out of range; expected a whole number from 0 to 18446744073709551615`,
-		`s.yaml:3:6: end: the run ends when it starts`,
+		`s.yaml:3:6: end: the run has zero length`,
 		`s.yaml:4:1: tittle: unknown key; did you mean "title"?`,
 		`s.yaml:5:34: space.max[1]: "5" has no unit`,
 		`s.yaml:6:1: params.plain: missing`,
@@ -212,14 +212,14 @@ func TestBadInput(t *testing.T) {
 		{"seed with a fraction", plainParam + "seed: 1.5\n", `s.yaml:3:7: seed: "1.5" is not a whole number`},
 		{"seed too large", plainParam + "seed: 18446744073709551616\n", "s.yaml:3:7: seed: "},
 		{"end before start", plainParam + "end: -1 d\n", `s.yaml:3:6: end: "-1 d" is before the start`},
-		{"end at start", plainParam + "end: 0 d\n", "s.yaml:3:6: end: the run ends when it starts"},
+		{"end at start", plainParam + "end: 0 d\n", "s.yaml:3:6: end: the run has zero length"},
 		{"end below a tick", plainParam + "end: 0.2 ns\n", `s.yaml:3:6: end: "0.2 ns" is shorter than half a tick`},
 		{"end too far", plainParam + "end: 300000 d\n", "s.yaml:3:6: end: ...292 years"},
 		{"end in metres", plainParam + "end: 5 km\n", `s.yaml:3:6: end: "5 km" is a length, not a duration`},
 		{"two documents", plainParam + "---\nmodel: tower\n", "s.yaml:3:1: a scenario must be a single YAML document"},
 		{"alias without anchor", "model: *m\n", `s.yaml:1:8: model: the alias "*m" has no anchor; ...quote text`},
 		{"alias of itself", "a: &a 1\nb: &a [*a]\n", `s.yaml:2:8: b[0]: the alias "*a" has no anchor; ...does not contain the alias`},
-		{"alias bomb", bomb, "s.yaml:17:18: a16[1]: with its aliases written out, the file is larger than 1 MiB"},
+		{"alias bomb", bomb, "s.yaml:17:18: a16[1]: with its aliases expanded, the file is larger than 1 MiB"},
 		{"merged text", "model: &m tower\nparams:\n  <<: *m\n  plain: 1\n", "s.yaml:3:7: params: only mappings can be merged, not a single value"},
 		{"wrong at the alias", "model: &m tower\nparams: {plain: *m}\n", `s.yaml:2:17: params.plain: "tower" is not`},
 		{"tag", "model: !!str tower\n", "s.yaml:1:8: YAML tags"},
@@ -526,8 +526,9 @@ func TestProgramProblems(t *testing.T) {
 		}
 	}
 	check([]string{"params.space=false"}, "end: the run ends at 0s, not after its start",
-		"entity 1 of kind idle begins with event tick, which its kind does not handle", "space: model odd declares a range of 5 m but has no space")
-	check(nil, "end: ", "begins with event tick", "model: in the space that model odd sets, entity 1 of kind idle: latitude",
+		"entity 1 of kind idle has the initial event tick, which its kind does not handle",
+		"space: model odd declares a range of 5 m but has no space")
+	check(nil, "end: ", "has the initial event tick", "model: in the space that model odd sets, entity 1 of kind idle: latitude",
 		"entity 2", "entity 3", "entity 4", "entity 5", "and 4 more entities with invalid positions")
 	check([]string{"space.kind=earth", "space.east=-180 deg"}, "--set space.west: from -180 to -180: the bounds must differ")
 }

@@ -33,11 +33,12 @@ func (b *binder) applySets(only string) {
 			continue
 		}
 		if !ok || path == "" {
-			b.add(at, join("", s), faultf("write --set path=value, such as --set params.radars=10", "there is no %s", missingPart(ok)))
+			b.add(at, join("", s), faultf("write --set path=value, such as --set params.radars=10", "missing %s", missingPart(ok)))
 			continue
 		}
 		if !isPath(path) {
-			b.add(at, join("", path), faultf("write --set path=value, such as --set params.radars=10", "%s is not a path", quote(path)))
+			b.add(at, join("", path), faultf("write --set path=value, such as --set params.radars=10",
+				"%s is not a valid path", quote(path)))
 			continue
 		}
 		v := b.parseSet(at, path, value)

@@ -148,7 +148,7 @@ func (sr spaceReader) corner(n *node, dims int) (sim.Vec, bool) {
 		return sim.Vec{}, false
 	}
 	if len(low) != dims {
-		sr.reject("space.min", fmt.Sprintf("give %d", dims), "%d lengths, and the space has %d axes", len(low), dims)
+		sr.reject("space.min", fmt.Sprintf("specify %d", dims), "%d lengths, but the space has %d axes", len(low), dims)
 		return sim.Vec{}, false
 	}
 	return vec(low), true

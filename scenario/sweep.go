@@ -132,11 +132,11 @@ func (sr sweepReader) readImpliedDesign(section *node) {
 func (sr sweepReader) checkSeries(path string, names []string) {
 	switch {
 	case len(names) > maxSeries:
-		sr.reject(path, fmt.Sprintf("name at most %d", maxSeries), "%d series are too many", len(names))
+		sr.reject(path, fmt.Sprintf("list at most %d", maxSeries), "too many series (%d)", len(names))
 	case len(names) > 0 && sr.sweep.Split != nil:
 		sr.reject(path, "keep one", "cannot be combined with split")
 	case slices.Contains(names, ""):
-		sr.reject(path, "name a series of the model", "a name is empty")
+		sr.reject(path, "specify a series of the model", "a name is empty")
 	default:
 		sr.checkRepeats(path, names, quote)
 	}
@@ -170,7 +170,7 @@ func (sr sweepReader) readTarget(n *node, path string, keys *sweepKeys, single b
 	const help = "write, for example, {output: wait, relative: 0.05}"
 	switch {
 	case t.Output == "":
-		sr.reject(path, help, "no output is named")
+		sr.reject(path, help, "no output is specified")
 	case (t.Relative == 0) == (t.Absolute == 0):
 		sr.reject(path, help, "expected exactly one of relative and absolute")
 	case !single && t.Fewest+t.Most > 0:
@@ -212,7 +212,8 @@ func (sr sweepReader) readReplications(keys sweepKeys) {
 		s.Fewest = cmp.Or(keys.Replications, 30)
 		s.Most = s.Fewest
 	case keys.Replications > 0:
-		sr.reject("sweep.replications", "bound until with fewest and most, or replace it with --replications", "cannot be combined with until")
+		sr.reject("sweep.replications",
+			"limit until with fewest and most, or replace it with --replications", "cannot be combined with until")
 	default:
 		s.Most = cmp.Or(keys.Most, max(keys.Fewest, 100_000))
 		if s.Fewest = cmp.Or(keys.Fewest, min(s.Most, 30)); s.Fewest > s.Most {

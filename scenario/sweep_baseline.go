@@ -27,7 +27,7 @@ func (sr sweepReader) readBaseline(n *node) {
 	case sr.points < 2:
 		sr.reject(baselineKey, "add vary, or use --vary", "there is no other point to compare with")
 	case n.Kind == yamltree.Mapping && !sr.sweep.combines():
-		sr.reject(baselineKey, "give the number of a point", "design %s draws its values", name)
+		sr.reject(baselineKey, "specify the number of a point", "design %s samples its values", name)
 	case n.Kind == yamltree.Mapping:
 		if point, problem := sr.findPoint(n); problem != nil {
 			sr.add(sr.place(baselineKey), baselineKey, problem)
@@ -63,7 +63,7 @@ func (sr sweepReader) findPoint(n *node) (point int, _ *fault) {
 		case 0:
 			return 0, faultf("use values that are varied, with their units; sweep plan shows points", "no point has these values")
 		case 2:
-			return 0, faultf("give a value for each varied path, or the number of a point", "several points have these values")
+			return 0, faultf("specify a value for each varied path, or the number of a point", "several points have these values")
 		}
 		point = point*size + found[0]
 	}

@@ -33,7 +33,8 @@ func (b *binder) applyVary() {
 	for _, flag := range b.options.Vary {
 		path, text, ok := strings.Cut(flag, "=")
 		if path = strings.TrimSpace(path); !ok || !isPath(path) {
-			b.add(at, "", faultf("write params.radars=10,20,40 or params.radars=FROM:TO:STEP", "%s is not path=values", quote(flag)))
+			b.add(at, "", faultf("write params.radars=10,20,40 or params.radars=FROM:TO:STEP",
+				"%s is not of the form path=values", quote(flag)))
 			continue
 		}
 		if v := b.parseVary(at, path, strings.TrimSpace(text)); v != nil {
@@ -136,14 +137,15 @@ func (sr sweepReader) countPoints(given int) {
 	case name == sobolDesign && len(sr.sizes) > design.MaxSobolAxes:
 		sr.reject("sweep.design", "use design latin", "design sobol varies at most %d parameters, not %d", design.MaxSobolAxes, len(sr.sizes))
 	case (name == saltelliDesign || name == fitDesign) && len(sr.sizes) > design.MaxSaltelliAxes:
-		sr.reject("sweep.vary", "find those that matter with design morris", "design %s varies at most %d parameters, not %d", name, design.MaxSaltelliAxes, len(sr.sizes))
+		sr.reject("sweep.vary", "use design morris to find the important ones",
+			"design %s varies at most %d parameters, not %d", name, design.MaxSaltelliAxes, len(sr.sizes))
 	case name == fitDesign:
 		sr.countFitPoints()
 	case name == saltelliDesign:
 		sr.countBlocks(given, len(sr.sizes)+2)
 		if fewest := fewestBlocks(len(sr.sizes)); given < fewest && sr.sweeping {
 			sr.warn(sr.place("sweep.points"), "sweep.points", faultf(fmt.Sprintf("use at least %d", fewest),
-				"with %d blocks, parameters move in step, so indices and their intervals can be far off", given))
+				"with %d blocks, parameters vary together, so indices and their intervals can be very inaccurate", given))
 		}
 	case name == morrisDesign:
 		sr.countBlocks(given, len(sr.sizes)+1)
@@ -175,7 +177,8 @@ func (sr sweepReader) warnOfUnorderedLists() {
 
 func (sr sweepReader) countBlocks(blocks, size int) {
 	if blocks < 2 || blocks > maxAnalysed/size {
-		sr.reject("sweep.points", fmt.Sprintf("expected 2 to %d, since each stands for %d points", maxAnalysed/size, size), "%d is out of range", blocks)
+		sr.reject("sweep.points", fmt.Sprintf("expected 2 to %d, since each requires %d points", maxAnalysed/size, size),
+			"%d is out of range", blocks)
 		return
 	}
 	sr.points = blocks * size
@@ -230,9 +233,9 @@ func (sr sweepReader) link(group *node, groups map[*factor]*factor) *fault {
 		case f.tabled:
 			return faultf("put the linked values into the table", "%s is a column of sweep.table", f.Path)
 		case groups[f] != nil:
-			return faultf("name each path once", "%s is linked twice", f.Path)
+			return faultf("list each path only once", "%s is linked twice", f.Path)
 		case (f.size == 0) != (first.size == 0):
-			return faultf("give the range a count", "only one of %s and %s is a continuous range", first.Path, f.Path)
+			return faultf("add a count to the range", "only one of %s and %s is a continuous range", first.Path, f.Path)
 		case f.size != first.size:
 			return faultf("linked lists must have the same length", "%s has %d values, but %s has %d", first.Path, first.size, f.Path, f.size)
 		}

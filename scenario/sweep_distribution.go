@@ -44,7 +44,7 @@ func (sr sweepReader) readDistribution(f *factor, n *node) *fault {
 		return faultf("add, for example, design: sobol and points: 256", "a %s cannot draw from a distribution", sr.sweep.Design)
 	}
 	name, needs := keys.Distribution, distributionNeeds(keys.Distribution)
-	help := "give " + strings.Join(needs, ", ")
+	help := "specify " + strings.Join(needs, ", ")
 	for _, key := range needs {
 		if n.Present(key) == nil {
 			return faultf(help, "distribution %s needs %s", name, key)
@@ -132,7 +132,7 @@ func (sr sweepReader) cutOff(f *factor, from, to float64) *fault {
 		return faultf(f.field.help(), "almost all of the distribution is out of range")
 	}
 	if lost := 1 - (d.high-d.low)/asked; lost > 0.001 && sr.sweeping {
-		sr.warn(f.at, f.key(), faultf("cut it off with from and to, or narrow it",
+		sr.warn(f.at, f.key(), faultf("truncate it with from and to, or narrow it",
 			"%.3g %% of the distribution is out of range and is not drawn", 100*lost))
 	}
 	return nil

@@ -185,13 +185,13 @@ func (sr sweepReader) resolve(f *factor) *fault {
 func (sr sweepReader) conflict(path string) *fault {
 	for _, other := range sr.factors {
 		if within(path, other.Path) || within(other.Path, path) {
-			return faultf("keep one", "%s is varied already", other.Path)
+			return faultf("keep one", "%s is already varied", other.Path)
 		}
 	}
 	if !sr.sweeping {
 		return nil
 	}
-	help := "to hold it at one value, use --vary " + path + "=VALUE"
+	help := "to fix it at one value, use --vary " + path + "=VALUE"
 	for _, s := range sr.options.Set {
 		if set, _, _ := strings.Cut(s, "="); within(strings.TrimSpace(set), path) {
 			return faultf(help, "is varied, so --set cannot also set it")
@@ -215,7 +215,7 @@ func (sr sweepReader) readFactor(e *entry) {
 	case e.Value.Kind != yamltree.List:
 		problem = faultf("write [10, 20, 40] or {from: 10, to: 40, step: 10}", "expected a list or a range, not %v", e.Value.Kind)
 	case len(e.Value.Items) == 0:
-		problem = faultf("give at least one value", "the list is empty")
+		problem = faultf("specify at least one value", "the list is empty")
 	default:
 		sr.readList(f, e.Value.Items)
 	}
@@ -252,7 +252,7 @@ func (sr sweepReader) readList(f *factor, items []*node) {
 		}
 		sum := h.sum()
 		if seen[sum] && !f.tabled && !sr.isLinked(f.Path) {
-			sr.add(n.At, f.key(), faultf("keep one; for more runs raise replications", "%s is given twice", quote(n.Summary())))
+			sr.add(n.At, f.key(), faultf("keep one; for more runs, increase replications", "%s is given twice", quote(n.Summary())))
 			return
 		}
 		seen[sum] = true

@@ -49,7 +49,7 @@ func (sr sweepReader) readFit(section *node) {
 	case len(goals) != 1:
 		sr.reject("sweep.fit", help, "expected exactly one of minimize, maximize and observed")
 	case (keys.Observed == "") != (len(keys.Series) == 0):
-		sr.reject("sweep.fit", help, "observed and series need each other")
+		sr.reject("sweep.fit", help, "observed and series must be used together")
 	case section.Present("common") != nil && !sr.sweep.Common:
 		sr.reject("sweep.common", "remove it", "a fit uses the same seeds at every point")
 	case keys.Survey > 0 && keys.Survey < keys.Starts:

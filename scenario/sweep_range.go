@@ -88,11 +88,11 @@ func (s *valueRange) check(keys rangeKeys, grid bool) *fault {
 	case s.step != nil && keys.Count > 0:
 		return faultf("keep one", "both step and count are given")
 	case s.step != nil && s.log:
-		return faultf("give the number of values with count", "a log range has no step")
+		return faultf("specify the number of values with count", "a log range has no step")
 	case s.step == nil && keys.Count == 0 && grid:
 		return faultf("add one, or use design latin or sobol", "a range in a grid needs a step or a count")
 	case s.whole && s.width().Cmp(big.NewRat(int64(keys.Count)-1, 1)) < 0:
-		return faultf("lower the count", "the range holds fewer than %d whole numbers", keys.Count)
+		return faultf("lower the count", "the range contains fewer than %d whole numbers", keys.Count)
 	}
 	return nil
 }
@@ -110,7 +110,7 @@ func (f *factor) checkDistinct() *fault {
 				return problem
 			}
 			if v.Interface() == previous {
-				return faultf("use fewer values", "the range gives %s twice after rounding", quote(text))
+				return faultf("use fewer values", "the range contains %s twice after rounding", quote(text))
 			}
 			previous = v.Interface()
 		}

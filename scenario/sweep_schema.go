@@ -26,26 +26,26 @@ type (
 		OverTime     []string     `param:"over_time" doc:"Series to summarise over time; at most 8."`
 	}
 	fitKeys struct {
-		Minimize  string   `doc:"The output whose mean is to be lowest."`
-		Maximize  string   `doc:"The output whose mean is to be highest."`
-		Observed  string   `doc:"A CSV file with a column time and one for each series."`
-		Series    []string `doc:"The series that are to match the observations."`
+		Minimize  string   `doc:"The output whose mean should be minimised."`
+		Maximize  string   `doc:"The output whose mean should be maximised."`
+		Observed  string   `doc:"A CSV file with a time column and a column for each series."`
+		Series    []string `doc:"The series to fit to the observations."`
 		Survey    int      `min:"1" max:"100000" doc:"Points tried before the searches; default 16 for each range"`
-		Starts    int      `min:"1" max:"64" doc:"Searches that run side by side; default 2"`
-		Rounds    int      `min:"1" max:"1000" doc:"Most points of a search; default 200"`
-		Tolerance float64  `above:"0" doc:"Share of each range within which a search settles; default 0.001"`
+		Starts    int      `min:"1" max:"64" doc:"Searches that run in parallel; default 2"`
+		Rounds    int      `min:"1" max:"1000" doc:"Maximum points per search; default 200"`
+		Tolerance float64  `above:"0" doc:"Convergence tolerance of a search, as a fraction of each range; default 0.001"`
 	}
 	distributionKeys struct {
-		Distribution string  `enum:"uniform,triangular,normal,lognormal,exponential,weibull" doc:"What the values are drawn from."`
+		Distribution string  `enum:"uniform,triangular,normal,lognormal,exponential,weibull" doc:"The type of distribution."`
 		From         string  `doc:"The lowest value."`
 		To           string  `doc:"The highest value."`
-		Mode         string  `doc:"The most likely value of triangular."`
-		Mean         string  `doc:"The mean of normal or exponential."`
-		SD           string  `doc:"The standard deviation of normal."`
-		Median       string  `doc:"The median of lognormal."`
-		Sigma        float64 `above:"0" doc:"The standard deviation of the logarithm of lognormal"`
-		Scale        string  `doc:"The scale of weibull."`
-		Shape        float64 `above:"0" doc:"The shape of weibull"`
+		Mode         string  `doc:"The most likely value of a triangular distribution."`
+		Mean         string  `doc:"The mean of a normal or exponential distribution."`
+		SD           string  `doc:"The standard deviation of a normal distribution."`
+		Median       string  `doc:"The median of a lognormal distribution."`
+		Sigma        float64 `above:"0" doc:"The standard deviation of the logarithm of a lognormal distribution"`
+		Scale        string  `doc:"The scale of a Weibull distribution."`
+		Shape        float64 `above:"0" doc:"The shape of a Weibull distribution"`
 	}
 	targetKeys struct {
 		Output     string  `doc:"The output whose interval is checked."`

@@ -94,7 +94,7 @@ func (t *tableReader) checkPointHeadings() bool {
 		case repeated >= 0:
 			c := t.columns[repeated]
 			t.problem(h.Line, h.Column, "", faultf("remove one, or "+notes,
-				"the columns %s and %s both give %s", quote(t.header[c.at].Text), quote(h.Text), c.also[0]))
+				"the columns %s and %s both set %s", quote(t.header[c.at].Text), quote(h.Text), c.also[0]))
 		case meant >= 0:
 			help := fmt.Sprintf("did you mean %q? rename the column, or %s", t.columns[meant].name, notes)
 			t.problem(h.Line, h.Column, "", faultf(help, "%s is not a parameter", quote(h.Text)))

@@ -355,7 +355,7 @@ func (t *tableReader) readCell(c *column, row []cell) reflect.Value {
 	case at != c.in(row):
 		t.problem(at.Line, at.Column, "", fault)
 	case c.osmSpeed:
-		c.odd.note(at, faultf(`expected km/h as in 50, or "30 mph"`, "%s is not one speed limit", quote(at.Text)))
+		c.odd.note(at, faultf(`expected km/h as in 50, or "30 mph"`, "%s is not a single speed limit", quote(at.Text)))
 	default:
 		t.cellProblem(c, row, fault)
 	}

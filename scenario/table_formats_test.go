@@ -102,10 +102,10 @@ func TestRefusedTablesNameTheCause(t *testing.T) {
 		"id,size,x\nA,9,847,":                   "thousands commas",
 		"id,size (thousands)\nA,5":              `the unit "thousands"`,
 		"id,reach_kg\nA,5":                      `the unit "kg"`,
-		"id,reach_yd\nA,5":                      `"reach_yd" may mean`,
-		"id,size %\nA,5":                        `"size %" may mean`,
-		"id,szie\nA,5":                          `"szie" may mean`,
-		"id,ShopSize\nA,5":                      `"ShopSize" may mean`,
+		"id,reach_yd\nA,5":                      `"reach_yd" may refer to`,
+		"id,size %\nA,5":                        `"size %" may refer to`,
+		"id,szie\nA,5":                          `"szie" may refer to`,
+		"id,ShopSize\nA,5":                      `"ShopSize" may refer to`,
 		"id,Size,SIZE\nA,1,2":                   "two columns",
 		"id,reach_m\n,km\nA,5":                  "two units",
 		"All in km\nid,reach\nA,5":              `says "km"`,
@@ -119,7 +119,7 @@ func TestRefusedTablesNameTheCause(t *testing.T) {
 		"Staff x 1000\nid,size\nA,5":            `says "1000"`,
 		"Angaben in Tsd.\nid,size\nA,5":         `says "Tsd"`,
 		"Vols en milliers\nid,size\nA,5":        `says "milliers"`,
-		"id,REACHKM\nA,5":                       `"REACHKM" may mean`,
+		"id,REACHKM\nA,5":                       `"REACHKM" may refer to`,
 		",,reach\nid,size,(km)\nA,1,5":          "one row",
 		",size\nid,\nA,5":                       "no column",
 		"id,size\nA,1\n# B,3":                   "like a comment",
@@ -226,7 +226,7 @@ func TestVerbatimTablesMustBePlainCSV(t *testing.T) {
 	const header = "iata,latitude,longitude\n"
 	for table, want := range map[string]string{
 		"":                        `a.csv:1:1: params.airports: cannot be read: the table has no column "iata"`,
-		header + "\nA,1\n":        "a.csv:3:1: params.airports: the row has 2 cells and the header has 3",
+		header + "\nA,1\n":        "a.csv:3:1: params.airports: the row has 2 cells but the header has 3",
 		header + "A, \"1\",2\n":   "a.csv:2:3: params.airports: misplaced quote",
 		header + "\"A\" ,1,2\r\n": "a.csv:2:1: params.airports: misplaced quote",
 	} {

@@ -213,9 +213,9 @@ func (t *tableReader) setUnit(c *column, h cell, name string) {
 		c.clockUnit = clock
 	case !known || u.Dimension != c.measure.Dimension:
 		t.problem(h.Line, h.Column, c.name, faultf(fmt.Sprintf("convert the values if necessary and name the column just %q; %s", c.name, c.cellHelp()),
-			"the heading %s gives the unit %s, which this column cannot be converted from", quote(h.Text), quote(name)))
+			"the heading %s specifies the unit %s, which cannot be converted to this column's unit", quote(h.Text), quote(name)))
 	case c.unit != "" && c.unit != u.Name:
-		t.problem(h.Line, h.Column, c.name, faultf("keep one", "the header gives two units, %s and %s", c.unit, u.Name))
+		t.problem(h.Line, h.Column, c.name, faultf("keep one", "the header specifies two units, %s and %s", c.unit, u.Name))
 	default:
 		c.setKnownUnit(u)
 	}
@@ -272,7 +272,7 @@ func (t *tableReader) checkAbsent(c *column) {
 		}
 		if t.couldHold(&column{field: c.field, at: i}) {
 			t.problem(h.Line, h.Column, c.name, faultf(fmt.Sprintf("did you mean %q? rename it or, if it is something else, add an empty column %[1]q", c.name),
-				"the heading %s may mean the optional column %q", quote(h.Text), c.name))
+				"the heading %s may refer to the optional column %q", quote(h.Text), c.name))
 			return
 		}
 	}
@@ -367,7 +367,7 @@ func (t *tableReader) checkTitleUnit(h cell, word string) {
 		other := known && u.Dimension == c.measure.Dimension && u.Ratio().Cmp(c.measure.Ratio) != 0
 		if c.at >= 0 && c.numeric() && c.unit == "" && (scale || other) {
 			t.problem(h.Line, h.Column, c.name, faultf("put the unit in the column's heading, or convert the values and remove this row",
-				"the title above the header says %s, which may be the unit of this column", quote(word)))
+				"the title above the header contains %s, which may be the unit of this column", quote(word)))
 		}
 	}
 }

@@ -261,7 +261,7 @@ func TestParquetTableOfTheRecorderEqualsItsCSV(t *testing.T) {
 func TestParquetTableThatIsCutShortIsRefused(t *testing.T) {
 	data := bytesOf(t, parquetSamples(t)[0])
 	for n := 5; n < len(data); n += 1 + n/20 {
-		if _, r := rowsOf[shop](t, data[:n]); !strings.HasPrefix(fmt.Sprint(r.err()), "t.data: rows: the Parquet file is cut short") {
+		if _, r := rowsOf[shop](t, data[:n]); !strings.HasPrefix(fmt.Sprint(r.err()), "t.data: rows: the Parquet file is truncated") {
 			t.Fatalf("%d bytes: %v", n, r.err())
 		}
 	}

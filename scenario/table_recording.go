@@ -106,10 +106,10 @@ func (t *tableReader) reportOdd() {
 	}
 	report(t.oddRows, "", "this row is not used")
 	for _, c := range t.columns {
-		report(c.odd, c.name, "the cell counts as empty")
+		report(c.odd, c.name, "the cell is treated as empty")
 		if c.notAvailable.count > 0 {
 			t.warnOf(c.notAvailable, c.name,
-				faultf("", "%s stands for no value, so the cell counts as empty",
+				faultf("", "%s indicates a missing value, so the cell is treated as empty",
 					quote(c.notAvailable.first.Text)))
 		}
 	}

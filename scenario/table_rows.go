@@ -50,7 +50,7 @@ func (t *tableReader) checkWidth(row []cell) *fault {
 	case t.scanner.Separator != ',':
 		help = "give every column a heading, and quote text that contains the separator"
 	}
-	return faultf(help, "the row has %d cells and the header has %d", len(row), len(t.header))
+	return faultf(help, "the row has %d cells but the header has %d", len(row), len(t.header))
 }
 
 // splitsNumber reports whether a row that is too wide may hold a number with an unquoted comma.
@@ -97,18 +97,20 @@ func (t *tableReader) isSummary(row []cell) bool {
 		}
 		return true
 	case adds && (t.count > 1 || bare && t.scanner.AtEnd()):
-		t.problem(l.Line, l.Column, "", faultf("remove it or, if it is data, move it elsewhere", "this looks like a totals row: it holds the sum of the rows above it"))
+		t.problem(l.Line, l.Column, "", faultf("remove it or, if it is data, move it elsewhere",
+			"this looks like a totals row: it contains the sum of the rows above it"))
 		return true
 	case bare && (t.count == 0 || t.scanner.AtEnd()):
 		t.problem(l.Line, l.Column, "", faultf("remove it or, if it is data, move it between other rows",
-			"%s looks like a totals row, but does not hold the sums of the rows above it", quote(l.Text)))
+			"%s looks like a totals row, but does not contain the sums of the rows above it", quote(l.Text)))
 		return true
 	case csvtext.Filled(row) == 1 && csvtext.Filled(t.header) > 1 && len(name) > 1 && l.Line > t.nextLine && t.count > 0 && t.scanner.AtEnd():
-		t.problem(l.Line, l.Column, "", faultf("remove it or, if it is data, the empty row above it", "%s looks like a note below the table", quote(l.Text)))
+		t.problem(l.Line, l.Column, "", faultf("remove it or, if it is data, remove the empty row above it",
+			"%s looks like a note below the table", quote(l.Text)))
 		return true
 	case t.count > 1 && t.scanner.AtEnd() && t.mayBeTotal(row):
 		t.warn(l, "", faultf("remove it or, if it is data, move it between other rows",
-			"%s is read as data, but holds the sum of the rows above it", quote(l.Text)))
+			"%s is read as data, but contains the sum of the rows above it", quote(l.Text)))
 	}
 	return false
 }

@@ -41,7 +41,8 @@ func TestTableProblems(t *testing.T) {
 			`a.csv:2:8: params.airports.longitude: "1e400" is too large`,
 			`a.csv:2:14: params.airports.size: "-1" is out of range; expected at least 0`}},
 		{"ragged rows", head + "A,1\nB,1,2,3,4\n", []string{
-			"a.csv:2:1: params.airports: the row has 2 cells and the header has 4", "a.csv:3:1: params.airports: the row has 5 cells"}},
+			"a.csv:2:1: params.airports: the row has 2 cells but the header has 4",
+			"a.csv:3:1: params.airports: the row has 5 cells"}},
 		{"bare quote", head + "A\"B,1,2,3\nC,x,2,3\n", []string{"a.csv:2:2: params.airports: misplaced quote", "a.csv:3:3: params.airports.latitude: "}},
 		{"open quote", head + "\"A,1,2,3\nC,1,2,3\n", []string{"a.csv:...params.airports: misplaced quote"}},
 		{"not UTF-8", head + "A\xff,1,2,3\n", []string{`a.csv:2:1: params.airports.iata: "A\xff" is not valid UTF-8`}},

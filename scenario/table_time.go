@@ -206,8 +206,8 @@ func (t *tableReader) checkTimeline(tl timeline) {
 			continue
 		}
 		at.Line = row[0].Line
-		t.warn(at, "", faultf(fmt.Sprintf("give one row for every %v, in order and without gaps", step),
-			"the column %s is not used: this row says %s, but is taken for time %v because it is row %d",
+		t.warn(at, "", faultf(fmt.Sprintf("provide one row for every %v, in order and without gaps", step),
+			"the column %s is not used: this row contains %s, but is used for time %v because it is row %d",
 			quote(t.header[tl.at].Text), quote(at.Text), taken, n))
 		return
 	}

@@ -37,7 +37,8 @@ func (t *tableReader) readVerbatim() reflect.Value {
 			break
 		}
 		if line := row[0].Line; len(row) != len(header) {
-			err = &csvtext.Error{Line: line, Column: 1, Flaw: faultf("", "the row has %d cells and the header has %d", len(row), len(header))}
+			err = &csvtext.Error{Line: line, Column: 1,
+				Flaw: faultf("", "the row has %d cells but the header has %d", len(row), len(header))}
 		} else {
 			rows = reflect.Append(rows, t.verbatimRow(row, at, line))
 			t.lines.add(line)

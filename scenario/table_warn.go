@@ -126,10 +126,10 @@ func (t *tableReader) warnOfThousands(c *column) {
 	n := cellNumeral(text)
 	read, _ := n.With(t.decimalMark(c, n))
 	t.warnOf(c.thousands, c.name, faultf("use one decimal mark in all cells, and none for thousands",
-		"%s is read as %s, because other cells have another decimal mark", quote(text), read))
+		"%s is read as %s, because other cells use a different decimal mark", quote(text), read))
 }
 
-const degreesHelp = "project them to metres, or give them as lat and lon where the model takes positions on the earth"
+const degreesHelp = "project them to metres, or specify them as lat and lon if the model accepts positions on the earth"
 
 func (f *field) isPlaneAxis() bool { return (f.name == "x" || f.name == "y") && f.measure.Name == "m" }
 
@@ -181,7 +181,7 @@ func (t *tableReader) noteAssumptions(c *column, at cell, v reflect.Value) {
 // assumption returns what was assumed to read a cell, unless the heading settles it.
 func (t *tableReader) assumption(c *column, text string) *fault {
 	if _, offset := t.calendar.start.Zone(); c.utc && offset != 0 && !c.dated && strings.Contains(text, ":") {
-		return faultf("add the date, or give start in UTC", "%s has no date, and is not read as UTC", quote(text))
+		return faultf("add the date, or specify start in UTC", "%s has no date, and is not read as UTC", quote(text))
 	}
 	if c.unit == "%" || c.clockUnit == "min" && quantity.IsShortClock(text) {
 		return nil
@@ -263,7 +263,7 @@ func (t *tableReader) warnOfColumns(unused []int) {
 	if t.ofPoints {
 		help = choiceHelp(t.header[unused[0]].Text, "headings", fieldNames(t.field.columns)) + "; " + help
 	} else if len(missing) > 0 {
-		help = "optional columns that are missing and take their defaults: " + strings.Join(missing, ", ") + "; " + help
+		help = "optional columns that are missing and use their defaults: " + strings.Join(missing, ", ") + "; " + help
 	}
 	t.warn(t.header[unused[0]], "", faultf(help, text, strings.Join(names, ", ")))
 }

@@ -62,13 +62,13 @@ func (c *calendar) assumption(f *field, text string) *fault {
 	case clock && f.time == timeOfDay:
 		return nil
 	case (dated || clock && half) && f.time != pointInTime && f.time != timeStamp:
-		return faultf(`if a length of time is meant, write it as one, such as "1 h"`,
+		return faultf(`if you mean a duration, write it as one, such as "1 h"`,
 			"%s is a point in time, but the model does not declare one here; it is read as the time since the start",
 			quote(text))
 	case dated && offset != 0 && c.given && !c.zoned:
 		return faultf("add the offset to start", "%s has an offset, but start has none and is read as UTC", quote(text))
 	case clock && half && d < start:
-		return faultf("give the date, or an earlier start",
+		return faultf("specify the date, or an earlier start",
 			"%s is earlier in the day than the start, and is read as that time on the next day", quote(text))
 	case clock && !half && start > 0 && (f.time == pointInTime || d >= start):
 		return faultf(fmt.Sprintf("for a time of day add am or pm, or the date; otherwise write %q", d.String()),
@@ -94,7 +94,7 @@ func (b *binder) latePoints(end sim.Time) (warnings []Problem) {
 		return f.time == pointInTime && f.kind == durationField && sim.Time(v.Int()) >= end
 	}
 	warn := func(at place, path string, v reflect.Value, count int) {
-		f := faultf("make it earlier, or the run longer", "%v is not before the end of the run, %v", v, end)
+		f := faultf("use an earlier time, or extend the run", "%v is not before the end of the run, %v", v, end)
 		if count > 1 {
 			f.Text += fmt.Sprintf(" (and %d more like it)", count-1)
 		}

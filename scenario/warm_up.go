@@ -39,7 +39,7 @@ func (l *loader) takeWarmUp(n *node) {
 // checkWarmUp refuses a warm-up that would leave nothing to count.
 func (l *loader) checkWarmUp(end sim.Time) {
 	if l.warmUp > 0 && l.warmUp >= end {
-		l.reject(warmUpKey, "make it shorter, or the run longer",
+		l.reject(warmUpKey, "shorten the warm-up, or extend the run",
 			"%v is not before the end of the run, %v, so nothing would be counted", l.warmUp, end)
 	}
 }
@@ -54,5 +54,5 @@ func (l *loader) fixedWarmUp() sim.Time {
 
 func warmUpSchema() object {
 	return withDoc(object{"anyOf": []any{durationSchema(), dateSchema()}},
-		"The time from which all statistics count, such as \"2 h\". It must be before the end.")
+		"The time from which all statistics are collected, such as \"2 h\". It must be before the end.")
 }

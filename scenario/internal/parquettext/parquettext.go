@@ -141,7 +141,7 @@ func readFooter(file *io.SectionReader) (*fileFooter, *flaw.Flaw) {
 	case string(head[:]) != magic:
 		return nil, flaw.New("export it without encryption", "the Parquet file is encrypted")
 	case end < int64(len(head)) || !bytes.HasSuffix(tail[:], head[:]):
-		return nil, flaw.New("copy or export it again, or wait until it is written", "the Parquet file is cut short")
+		return nil, flaw.New("copy or export it again, or wait until it is written", "the Parquet file is truncated")
 	}
 	size := int64(binary.LittleEndian.Uint32(tail[:]))
 	if size > end {
@@ -188,7 +188,7 @@ func (f *fileFooter) columns() (columns []Column, _ error) {
 	left := f.Rows
 	for i, g := range f.Groups {
 		if len(g.Chunks) != chunks || g.Rows < 0 || g.Rows > left {
-			return nil, fmt.Errorf("row group %d does not fit the table", i+1)
+			return nil, fmt.Errorf("row group %d is inconsistent with the table", i+1)
 		}
 		left -= g.Rows
 		for k := range columns {
@@ -311,7 +311,7 @@ func (p *tablePass) appendCell(text []byte, r *chunkReader) ([]byte, *flaw.Flaw)
 		return text, csvtext.TooLarge(p.limit)
 	case errors.Is(err, errPages):
 		return text, flaw.New("export it with smaller pages or row groups",
-			"the pages that hold row %d are larger than %s together", p.rows, bytesize.MiB(csvtext.MaxTable))
+			"the pages that contain row %d are larger than %s in total", p.rows, bytesize.MiB(csvtext.MaxTable))
 	}
 	return text, damaged(fmt.Errorf("column %s cannot be read from row %d on: %w", flaw.Quote(r.column.Name), p.rows, err))
 }

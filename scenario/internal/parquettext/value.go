@@ -21,12 +21,12 @@ const (
 	maxDecimalScale = 76
 )
 
-const otherType = "has a type that tables cannot hold"
+const otherType = "has a type that tables do not support"
 
 func newColumn(e *format.SchemaElement, chunk int) Column {
 	c := Column{SchemaElement: e, chunk: chunk}
 	if !e.Type.Valid || e.NumChildren.V > 0 || e.RepetitionType.V == format.Repeated {
-		c.Unreadable = "is nested: it holds lists, maps or structs"
+		c.Unreadable = "is nested: it contains lists, maps or structs"
 		return c
 	}
 	c.chooseWriter()

@@ -60,7 +60,7 @@ func Parse(file string, data []byte, report Reporter) (root *Node) {
 	}
 	if counted > MaxTokens {
 		report(startOf(file), "", flaw.New("put large data into a CSV table",
-			"the file has %d YAML tokens, with each short entry of platforms as one; the limit is %d", counted, MaxTokens))
+			"the file has %d YAML tokens, counting each short entry of platforms as one; the limit is %d", counted, MaxTokens))
 		return nil
 	}
 	parsed, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
@@ -145,7 +145,7 @@ func checkTokens(file string, tokens token.Tokens, report Reporter) bool {
 			dashes = 0
 		}
 		if depth > maxNesting || dashes > maxNesting {
-			report(tokenPlace(file, t), "", flaw.New("", "nested more than %d deep", maxNesting))
+			report(tokenPlace(file, t), "", flaw.New("", "nested more than %d levels deep", maxNesting))
 			return false
 		}
 	}
@@ -274,7 +274,7 @@ func (c *converter) alias(name string, at flaw.Place, path string) *Node {
 		c.report(at, path, flaw.New("write &NAME before an earlier value that does not contain the alias, or quote text that starts with *",
 			"the alias %s has no anchor", flaw.Quote("*"+name)))
 	} else if c.size += len(n.Flow()); c.size > MaxBytes {
-		c.report(at, path, flaw.New("use templates or a CSV table", "with its aliases written out, the file is larger than 1 MiB"))
+		c.report(at, path, flaw.New("use templates or a CSV table", "with its aliases expanded, the file is larger than 1 MiB"))
 	} else {
 		alias := n.Clone()
 		alias.At = at

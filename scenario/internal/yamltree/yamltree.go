@@ -90,7 +90,7 @@ func (n *Node) Put(at flaw.Place, step string, v *Node) *flaw.Flaw {
 	case List:
 		i, err := strconv.Atoi(step)
 		if err != nil || i < 0 || i >= len(n.Items) {
-			return flaw.New("indexes start at 0", "the list has %d elements and none at %s", len(n.Items), flaw.Quote(step))
+			return flaw.New("indexes start at 0", "the list has %d elements, so there is none at %s", len(n.Items), flaw.Quote(step))
 		}
 		n.Items[i] = v
 	case Mapping:
