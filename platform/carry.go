@@ -30,7 +30,7 @@ type carrying struct {
 }
 
 type recovery struct {
-	ID       sim.EntityID `param:"id" doc:"the platform that it was"`
+	ID       sim.EntityID `param:"id" doc:"the ID of the platform"`
 	Template Template     `param:"template" doc:"its template"`
 }
 

@@ -255,7 +255,7 @@ func (c *compiler) warnOfUnused() {
 	}
 	for _, t := range c.world.templates {
 		if t.count == 0 && !t.spawned && !t.listed {
-			t.at.Warnf("list it under platforms, or remove it", "no platform is made of this template")
+			t.at.Warnf("list it under platforms, or remove it", "no platform uses this template")
 		}
 	}
 }

@@ -155,8 +155,8 @@ func (r *references) addRivalChoices() {
 	}
 }
 
-const rivalObstacle = "the part there has that name too, and a script may compare the two; " +
-	"change the name in the file's text"
+const rivalObstacle = "the part there has the same name, and a script may compare the two; " +
+	"change the name directly in the file"
 
 func (s *Slot) hasChoice(text string) bool {
 	return slices.ContainsFunc(s.members, func(m *Member) bool {

@@ -182,7 +182,7 @@ func (r *references) column(b *batch, table scenario.Table, v *variable) {
 func (r *references) fieldOfPart(s *Slot, m *MessageType, field string) {
 	if r != nil {
 		r.Obstruct(startOf(s.keyNode()), analysis.FieldKind.In(m.Name, field),
-			"the "+s.part.Name+" there knows the field by this name")
+			"the "+s.part.Name+" there refers to the field by this name")
 	}
 }
 

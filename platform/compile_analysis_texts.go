@@ -107,7 +107,7 @@ func (r *references) addKey(key *writtenText, types []script.Type) {
 		case t == textType():
 			key.role = script.ComparedText
 		case slices.Contains(types, textType()):
-			r.Obstruct(key.at, symbol, "the table is also looked up by a text; split it first")
+			r.Obstruct(key.at, symbol, "the table is also looked up by text; split it first")
 		default:
 			r.Use(key.at, symbol)
 		}
@@ -134,7 +134,7 @@ func (r *references) addTexts() {
 }
 
 const comparedObstacle = "a script may compare the text there with the name; " +
-	"change both in the file's text"
+	"change both directly in the file"
 
 // handledAsText returns the symbols with a name that scripts may read or give as a text.
 func (r *references) handledAsText(name string) (symbols []analysis.Symbol) {

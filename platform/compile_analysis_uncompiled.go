@@ -155,9 +155,9 @@ func (u uncompiled) addScript(s script.Source) {
 
 func (u uncompiled) obstacle() string {
 	if u.faulty {
-		return "a problem hides what the word means there; fix the problem first"
+		return "the word cannot be resolved there because of a problem; fix the problem first"
 	}
-	return "that value is not in use, so it is not known what the word means; use or remove the value"
+	return "that value is not in use, so the word cannot be resolved; use or remove the value"
 }
 
 func (u uncompiled) isCertain(word script.Word, symbols []analysis.Symbol) bool {

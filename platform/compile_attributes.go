@@ -57,7 +57,8 @@ func (t *template) attributes() []sim.Computed[core] {
 					l.list[i].Withheld = "the part keeps it only if a script of the template uses " + name
 				}
 			case s.hasAttributes(m.choices.Texts):
-				l.withhold(name, "it is a text: read the attribute of each value, such as "+s.name+"."+m.choices.Texts[0]+", which is 1 or 0")
+				l.withhold(name,
+					"it is a text value: read the attribute of each value, such as "+s.name+"."+m.choices.Texts[0]+", which is 1 or 0")
 				l.addText(name, m.expr(), started)
 			default:
 				l.add(name, m.expr(), started)
@@ -133,10 +134,11 @@ func (l *attributeList) add(name string, e *script.Expr, has func(*core) bool) {
 			l.add(name+"."+d.Name, d.Get(e.Record), has)
 		}
 	case e.Type.Kind == script.List:
-		l.withhold(name, "it is a list: let a rule keep what you need of it in variables")
+		l.withhold(name, "it is a list: use a rule to copy the values that you need into variables")
 	default:
 		// The ID of a spawned platform has more digits than a float64.
-		l.withhold(name, "it is "+e.Type.String()+", and attributes are numbers: let a rule record it in a table, and read that")
+		l.withhold(name,
+			"it is "+e.Type.String()+", and attributes are numbers: use a rule to record it in a table, and read the table")
 	}
 }
 

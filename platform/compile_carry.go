@@ -47,13 +47,13 @@ func (t *template) readLivingCargo(e scenario.Entry) {
 	case load.of == 0:
 		return
 	case slices.ContainsFunc(t.merged("carries"), func(o scenario.Entry) bool { return o.Key == e.Key }):
-		e.Value.Key().Errorf("remove it from carries", "%s has %s under carries too", t.name, e.Key)
+		e.Value.Key().Errorf("remove it from carries", "%s also has %s under carries", t.name, e.Key)
 	case load.initial > load.room:
 		e.Value.Errorf("raise it",
-			"%s starts with %d aboard, which is more than this room", t.name, load.initial)
+			"%s starts with %d aboard, which is more than it has room for", t.name, load.initial)
 	case load.initial > 0 && w.templates[load.of-1].startsWith(t):
 		e.Value.Key().Errorf("give "+t.name+" \"aboard: {"+e.Key+": 0}\", which also overrides a template that it extends",
-			"every %s would start with another %[1]s aboard, without end, because it starts with %s",
+			"every %s would start with another %[1]s aboard, endlessly, because it starts with %s",
 			t.name, e.Key)
 	case load.initial > 0:
 		c.spawns(load.of)
@@ -108,7 +108,7 @@ func (s *scope) templateArgument(c *script.Call) *template {
 	}
 	if name != "" {
 		c.Report(spelling.Help(name, "templates", s.compiler.definitions.names()),
-			"%q is not a template that has platforms", name)
+			"%q is not a template used by any platform", name)
 	}
 	return nil
 }
@@ -170,13 +170,13 @@ func (s *scope) disembark(c *script.Call) *script.Expr {
 
 func boardingAttributes() []attribute {
 	return []attribute{
-		{"aboard", "whether it is aboard another; only in a scenario with room for any",
+		{"aboard", "whether it is aboard another platform; only in a scenario with carriers",
 			attributeOf((*Platform).Aboard)},
 		{"carrier", "the platform that it is aboard or is boarding, or nobody",
 			attributeOf(func(p *Platform) sim.EntityID {
 				return p.ride().Carrier
 			})},
-		{"passengers", "those aboard it, if it has room for any; the longest aboard first",
+		{"passengers", "the platforms aboard it, if it has room for any, in order of boarding",
 			attributeOf((*Platform).passengers)},
 	}
 }
@@ -283,10 +283,10 @@ func (c *compiler) needBoarding() {
 	}
 	b := &boarding{}
 	w.boarding = b
-	b.boarded = DefineCommonSignal[carrierNews](c.common, "boarded", "it has gone aboard a carrier")
-	b.launched = DefineCommonSignal[carrierNews](c.common, "launched", "it has left its carrier")
+	b.boarded = DefineCommonSignal[carrierNews](c.common, "boarded", "the platform has boarded a carrier")
+	b.launched = DefineCommonSignal[carrierNews](c.common, "launched", "the platform has left its carrier")
 	b.refused = DefineCommonSignal[carrierNews](c.common, "refused",
-		"a carrier that it has tried to board is full, or gone")
+		"a carrier that it tried to board is full or no longer exists")
 	b.departed = DefineCommonSignal[recovery](c.common, "departed",
 		"a platform aboard it was launched or removed")
 

@@ -51,7 +51,7 @@ func (gf *geoFiles) readDistricts(
 			d.Name = f.Properties[strings.ToLower(property)]
 		}
 		if d.Name == "" {
-			help := "specify which property holds the names; it has " + spelling.List(slices.Sorted(maps.Keys(f.Properties)))
+			help := "specify which property contains the names; it has " + spelling.List(slices.Sorted(maps.Keys(f.Properties)))
 			if len(f.Properties) == 0 {
 				help = "give it a property called name; a Shapefile needs its .dbf file"
 			}

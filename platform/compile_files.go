@@ -86,7 +86,7 @@ func (gf *geoFiles) noteSystem(file scenario.Node, c *crs.Conversion) {
 	i := slices.IndexFunc(gf.placed, func(f placedFile) bool { return !c.Agrees(f.conversion) })
 	if i >= 0 {
 		gf.source.resolved(file).Warnf("set space: {kind: earth}, or convert both to one system with ogr2ogr -t_srs or gdalwarp -t_srs",
-			"%s is in metres of %s, but %s in those of %s, so they do not line up", name, c.Plane,
+			"%s has coordinates in metres in %s, but %s has them in %s, so they do not line up", name, c.Plane,
 			gf.placed[i].name, gf.placed[i].conversion.Plane)
 	}
 	gf.placed = append(gf.placed, placedFile{name, c})
@@ -116,7 +116,7 @@ func (gf *geoFiles) features(
 		node.Known("file", "feature", "where")
 		file = node.Get("file")
 		if !file.Exists() {
-			file.Errorf("name a file of features, such as GeoJSON", "missing")
+			file.Errorf("specify a file of features, such as GeoJSON", "missing")
 			return file, nil
 		}
 	}
@@ -141,7 +141,7 @@ func (gf *geoFiles) features(
 	}
 	switch {
 	case len(found) == 0:
-		file.Errorf("draw one, or name another file",
+		file.Errorf("draw one, or specify another file",
 			"%s has no %s", gf.source.resolved(file).Text(), sort.noun)
 	case wanted.Written() || where.Written():
 		found = gf.withProperties(where, found, gf.source.resolved(file).Text()+" has no "+sort.noun)
@@ -158,7 +158,7 @@ func (gf *geoFiles) features(
 		}
 		gf.warn(file, content.WarningsOf(found)...)
 	case len(others) > 0:
-		gf.warn(file, others[0].Problemf("write {file: ..., feature: NAME} to choose what is used",
+		gf.warn(file, others[0].Problemf("write {file: ..., feature: NAME} to choose a feature",
 			"it is not a %s, and is not used here (%d in all)", sort.noun, len(others)))
 	}
 	return file, found
@@ -314,7 +314,7 @@ func (gf *geoFiles) readHeights(node scenario.Node) (Heights, bool) {
 	gf.noteSystem(node, grid.Conversion)
 	gf.warn(node, grid.Warnings...)
 	if gf.extent.known && !grid.Meets(gf.extent.box) {
-		gf.source.resolved(node).Warnf("are both in the same coordinates?",
+		gf.source.resolved(node).Warnf("do both use the same coordinate system?",
 			"no platform, area or route of the scenario is on this grid")
 	}
 	return Heights{geo.HeightsOf(gf.builder, grid)}, true

@@ -30,7 +30,8 @@ func (s *scope) contact(of *script.Expr, at script.Place) script.Memory {
 		p, id := platformOf(f), of.Handle(f)
 		seen, ok := p.seeAny(sim.EntityID(id))
 		if !ok {
-			at.Fail(f, "platform %s cannot be seen: it is gone, hidden, or younger than a lookahead; test it with exists(...) first",
+			at.Fail(f, "platform %s cannot be seen: it was removed, is hidden, or is less than one lookahead old; "+
+				"test it with exists(...) first",
 				p.world.handleText(platformName, id))
 		}
 		*(*Contact)(memory(f)) = p.Contact(&seen)

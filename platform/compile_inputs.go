@@ -116,7 +116,7 @@ func (t *template) acceptMessage(a *acceptance, m *MessageType) {
 		t.outside = &Slot{compiler: c, template: t, name: outsideName, at: a.at}
 		if s := t.slot(outsideName); s != nil {
 			s.Errorf("choose another name",
-				"%q stands for the messages that %s accepts", outsideName, t.name)
+				"%q is reserved for the messages that %s accepts", outsideName, t.name)
 		}
 	}
 	f := newForm(c.common, a)
@@ -128,7 +128,7 @@ func (t *template) acceptMessage(a *acceptance, m *MessageType) {
 	}
 	m.bounded = append(m.bounded, &layout)
 	c.messages.sentByParts[m] = true
-	arrived := Signal[Message]{t.outside.addSignal(m.Name, "this message has come from outside", &layout)}
+	arrived := Signal[Message]{t.outside.addSignal(m.Name, "this message has arrived as an external input", &layout)}
 	c.deferred.last = append(c.deferred.last, func() {
 		if !arrived.Heard(t.handle) && !c.doc.Failed() {
 			a.at.Errorf(fmt.Sprintf("add a rule such as \"on: %s.%s\"", outsideName, m.Name),
@@ -198,12 +198,12 @@ func (t *template) acceptCommand(a *acceptance, s *Slot, m *Member) {
 			return slices.ContainsFunc(m.args, func(a argument) bool { return a.Name == name })
 		}}
 	use.boundHelp = func(argument, example string) string {
-		return fmt.Sprintf("bound it, as in \"accepts: {%s: {%s: {max: %s}}}\"", a.name, argument, example)
+		return fmt.Sprintf("set a limit, as in \"accepts: {%s: {%s: {max: %s}}}\"", a.name, argument, example)
 	}
 	for i, arg := range m.args {
 		if arg.Type.Kind == script.Record {
 			a.at.Errorf("accept a message, and call "+a.name+" in a rule on it",
-				"the argument %s cannot come from outside", arg.Name)
+				"the argument %s cannot be set by an external input", arg.Name)
 			return
 		}
 		choices := words(arg.tag.Get("enum"))
@@ -264,9 +264,9 @@ func (t *template) defineInput(
 	in := c.inputs[i]
 	if slices.Contains(t.inputs, in) || !reflect.DeepEqual(in.form.fields, f.fields) ||
 		!slices.Equal(in.form.hidden, f.hidden) {
-		other := map[bool]string{false: "with other fields or bounds",
+		other := map[bool]string{false: "with different fields or bounds",
 			true: "already"}[slices.Contains(t.inputs, in)]
-		a.at.Errorf(fmt.Sprintf("give it a name of its own, as in \"accepts: {%s: {%s: NAME}}\"",
+		a.at.Errorf(fmt.Sprintf("give it a different name, as in \"accepts: {%s: {%s: NAME}}\"",
 			a.name, renameKey),
 			"%s accepts an input called %s %s", in.by.name, name, other)
 		return nil

@@ -61,7 +61,7 @@ func (f *form) complete() bool {
 		same := func(name string) bool { return strings.EqualFold(name, field.Name) }
 		if slices.ContainsFunc(sim.InputColumns(), same) || slices.ContainsFunc(names[1:], same) {
 			f.entry.at.Errorf("rename the field",
-				"a table of inputs has another column called %s", strings.ToLower(field.Name))
+				"a table of inputs already has a column called %s", strings.ToLower(field.Name))
 		}
 		names = append(names, field.Name)
 	}
@@ -175,7 +175,7 @@ func (f *form) addName(a argument, names []string) []string {
 		return nil // it can only be left out, so it needs no field
 	} else if names == nil && a.Type != textType() {
 		f.entry.at.Errorf("declare one under "+a.Type.Name+"s",
-			"%s is %v, and the scenario names none", a.Name, a.Type)
+			"%s is %v, but the scenario declares none", a.Name, a.Type)
 	} else if items := limits.Get("values").Items(); items != nil {
 		all := names
 		names = nil
@@ -188,7 +188,7 @@ func (f *form) addName(a argument, names []string) []string {
 	} else if names == nil {
 		f.entry.at.Errorf(fmt.Sprintf("list them, as in \"accepts: {%s: {%s: {values: [a, b]}}}\"",
 			f.entry.name, a.Name),
-			"the texts that %s can be must be known before the run", a.Name)
+			"the possible values of %s must be known before the run", a.Name)
 	}
 	handles := map[string]uint64{}
 	for _, name := range names {
@@ -265,7 +265,7 @@ func (f *form) addBounded(a argument, l limit) (number, allowed) {
 		n.optional = true
 		if a.given != nil {
 			n.absent = map[bool]float64{true: -1, false: -10 * greatestArgument}[l.low > -1]
-			field.Doc = strings.TrimPrefix(fmt.Sprintf("%s; %g stands for none", a.Doc, n.absent), "; ")
+			field.Doc = strings.TrimPrefix(fmt.Sprintf("%s; %g means none", a.Doc, n.absent), "; ")
 		}
 		field.Default = &sim.InputValue{Number: n.absent}
 		f.hidden = append(f.hidden, limit{low: l.low, high: l.high})
@@ -349,7 +349,7 @@ func (f *form) addPosition(a argument) {
 	f.checks = append(f.checks, func(values []sim.InputValue) error {
 		switch at, hasX, hasY := position(values); {
 		case hasX != hasY:
-			return fmt.Errorf("%s: give both %s and %s, or neither", a.Name,
+			return fmt.Errorf("%s: specify both %s and %s, or neither", a.Name,
 				f.fields[axes[0].index].Name, f.fields[axes[1].index].Name)
 		case hasX && w.earth && at.X < b.Min.X && at.X > b.Max.X:
 			return fmt.Errorf("%s.lon: %g deg is outside the space: expected from %g deg east to %g deg",

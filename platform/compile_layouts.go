@@ -58,15 +58,15 @@ func addContactMembers(w *World, l *script.Layout, offset uintptr) {
 	number("bearing", "deg", "the direction to that position", func(p *Platform, c *Contact) float64 {
 		return w.Bearing(p.Position(), c.Position)
 	})
-	number("elevation", "deg", "the angle of that position above the level",
+	number("elevation", "deg", "the angle of that position above the horizontal",
 		func(p *Platform, c *Contact) float64 {
 			_, elevation := w.Sight(p.Position(), c.Position)
 			return elevation
 		})
-	number("range_rate", "m/s", "how fast the straight line to it grows", (*Platform).rangeRate)
+	number("range_rate", "m/s", "the rate at which the straight-line distance to it increases", (*Platform).rangeRate)
 	number("aspect", "deg",
-		"from where it is seen: 0 deg is from ahead, 180 deg from behind", (*Platform).aspect)
-	add("relation", "how the own side regards its side",
+		"the direction from which it is seen: 0 deg is from ahead, 180 deg from behind", (*Platform).aspect)
+	add("relation", "how the observer's side regards its side",
 		func(contact func(*script.Frame) *Contact) *script.Expr {
 			return &script.Expr{Type: script.HandleOf(relationName), Handle: func(f *script.Frame) uint64 {
 				return uint64(platformOf(f).Relation(contact(f).Side))

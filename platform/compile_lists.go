@@ -28,7 +28,7 @@ func (vc *valueCompiler) blankMessage(node scenario.Node) *script.Expr {
 			return unsafe.Pointer(blank)
 		}}
 	} else if t.Kind != script.Invalid {
-		node.Errorf("give the variable its first value", "%v is not a message", t)
+		node.Errorf("give the variable an initial value", "%v is not a message", t)
 	}
 	return script.Failed()
 }
@@ -39,7 +39,7 @@ func (vc *valueCompiler) readList(node scenario.Node, in *scope) (*script.ListVa
 	node.Known(keyNames(listKeys())...)
 	element := vc.declaredType(get("list"))
 	if !get("max").Exists() {
-		node.Errorf("add \"max: 1000\"; only the elements that it has take memory", "a list needs a bound")
+		node.Errorf("add \"max: 1000\"; only the actual elements use memory", "a list needs a maximum length")
 	}
 	if element.Kind == script.Invalid || !get("max").Exists() {
 		return nil, script.Failed()

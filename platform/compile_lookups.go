@@ -110,8 +110,8 @@ func (l *lookup) read() {
 // form.
 func (l *lookup) readWeekdays() bool {
 	if !l.compiler.doc.Section("start").Exists() {
-		l.placeOf(0).Errorf(`give the scenario a date, as in "start: 2025-01-06"`,
-			"days of the week need a start")
+		l.placeOf(0).Errorf(`set a start date, as in "start: 2025-01-06"`,
+			"days of the week need a start date")
 		return false
 	}
 	firstDay := l.compiler.clock().FirstDay
@@ -153,10 +153,10 @@ func (l *lookup) checkTimes() {
 			"the keys are read as seconds, and end at %g s after midnight", last)
 	case spansDays && l.Period == 0 && l.Otherwise == nil:
 		l.node.Key().Warnf(`add "repeat: 1 d", or give the keys a unit such as h`,
-			"the keys look like times of day, but the last value holds from the first day on")
+			"the keys look like times of day, but the last value stays in effect after the first day")
 	case spansDays && l.weekly && last < sim.Day.Seconds():
-		l.node.Key().Warnf(`write "repeat: 1 d", or give the keys their days, as in "Mon 8:00"`,
-			"the keys look like times of day, but the last value holds for the rest of the week")
+		l.node.Key().Warnf(`write "repeat: 1 d", or add days to the keys, as in "Mon 8:00"`,
+			"the keys look like times of day, but the last value stays in effect for the rest of the week")
 	}
 }
 
@@ -172,7 +172,7 @@ func (l *lookup) readManner() {
 	l.readBetween()
 	if l.Key.Kind != script.Number && (l.Linear || get("repeat").Written()) {
 		l.node.Errorf(`remove between and repeat, or correct the keys; days of the week need "repeat: 1 week"`,
-			"the keys are names, and have nothing between them")
+			"the keys are names, so they cannot be interpolated or repeated")
 	} else if get("repeat").Written() {
 		l.Period = c.values.number(`above:"0" max:"1e15 `+reflect.StructTag(l.Key.Dim.Unit())+`"`,
 			get("repeat"), l.Key)
@@ -221,7 +221,7 @@ func (l *lookup) readKey(key scenario.Node, want script.Want) *script.Expr {
 	at, ok := l.compiler.source.resolved(key).Time()
 	if l.daily && quantity.LooksLikeDate(text) {
 		key.Errorf(`write a time of day such as 7:30 or, with "repeat: 1 week", a day such as Mon`,
-			"a table that repeats after whole days has no dates")
+			"a table that repeats after whole days cannot have dates")
 	} else if !ok {
 		key.Errorf("write a time of day such as 7:30, a date or a duration", "%q is not a valid time", text)
 	}
@@ -236,7 +236,7 @@ func alike(node scenario.Node, e *script.Expr, want *script.Want, t *script.Type
 		return 0
 	} else if t.Kind != script.Number || want.Type.Kind != script.Invalid && want.Type != *t ||
 		math.IsInf(e.Number(nil), 0) {
-		node.Errorf("give all one unit; a function can return other values",
+		node.Errorf("use the same unit for all; for other values, use a function",
 			"expected a finite number like the others, not %v", *t)
 		return 0
 	}

@@ -29,13 +29,13 @@ func (mt *messageTypes) read() {
 		l := &script.Layout{Name: e.Key, Size: unsafe.Offsetof(Message{}.Words), Fields: []script.Field{
 			{
 				Name:   "sender",
-				Doc:    "the platform that has made it",
+				Doc:    "the platform that created it",
 				Type:   platformType(),
 				Offset: unsafe.Offsetof(Message{}.Sender),
 			},
 			{
 				Name:   "sent",
-				Doc:    "when it was made",
+				Doc:    "when it was created",
 				Type:   secondsType(),
 				Offset: unsafe.Offsetof(Message{}.Sent),
 				Held:   script.AsTicks,
@@ -47,7 +47,7 @@ func (mt *messageTypes) read() {
 				f.Value.Key().Errorf("remove it", "every message has the field %s", f.Key)
 			} else if l.Size+8*uintptr(t.Words()) > unsafe.Sizeof(Message{}) {
 				f.Value.Key().Errorf("split it",
-					"a message holds at most %d values, of which a position takes 3", messageWords)
+					"a message can contain at most %d values, and a position counts as 3", messageWords)
 			} else if ValidName(f.Key, f.Value.Key()) {
 				l.Add(f.Key, t)
 			}
@@ -145,9 +145,9 @@ func (mt *messageTypes) check() {
 		case t.ofParts:
 		case t.made != nil && !t.heard:
 			t.made[0].Report("give the receiver a radio and a rule such as \"on: radio."+t.Name+"\"",
-				"nobody receives the message %s", t.Name)
+				"no platform receives the message %s", t.Name)
 		case t.made == nil && !mt.sentByParts[t] && (t.heard || !t.at.Included()):
-			t.at.Warnf("send it in a rule, or remove it", "nobody sends this message")
+			t.at.Warnf("send it in a rule, or remove it", "no platform sends this message")
 		}
 	}
 }

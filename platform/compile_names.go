@@ -81,7 +81,7 @@ func (sym *symbols) help(got string, t script.Type) string {
 // ValidName reports whether a name can be used in scripts, and reports a problem if not.
 func ValidName(name string, at scenario.Node) bool {
 	if !script.IsWord(name) || script.IsKeyword(name) {
-		at.Errorf(script.NameHelp, "%q cannot be a name", name)
+		at.Errorf(script.NameHelp, "%q is not a valid name", name)
 		return false
 	}
 	return true
@@ -179,7 +179,7 @@ func (sym *symbols) declareCallable(
 	name string, at scenario.Node, compile func(*script.Call) *script.Expr,
 ) *script.Expr {
 	if ValidName(name, at) && isReservedFunction(name) {
-		at.Errorf("choose another name", "every platform has the function %s already", name)
+		at.Errorf("choose another name", "every platform already has the function %s", name)
 	}
 	if !at.Included() {
 		sym.uncalled[name] = at

@@ -128,7 +128,7 @@ func (pr *placeReader) addRoute(name string, node scenario.Node) Route {
 	case node.IsList() && len(node.Items()) > 0:
 		r.points = pr.positions(node)
 	default:
-		node.Errorf("list its positions, or name a GeoJSON or GPX file",
+		node.Errorf("list its positions, or specify a GeoJSON or GPX file",
 			"a route needs at least one position")
 	}
 	pr.world.routes = append(pr.world.routes, r)
@@ -199,7 +199,7 @@ func (pr *placeReader) readBox(node scenario.Node) sim.Box {
 func (pr *placeReader) placeFromFile(node scenario.Node) (sim.Vec, bool) {
 	file, f := pr.files.oneFeature(node, pointsOf(node))
 	if f == nil || len(f.Points) > 1 && !pr.files.accepted(file,
-		f.Problemf("make each a feature with a name", "it has %d points, not one", len(f.Points))) {
+		f.Problemf("make each point a named feature", "it has %d points, not one", len(f.Points))) {
 		return sim.Vec{}, false
 	}
 	at := pr.world.fitted(f.Spots()[0])
@@ -249,7 +249,7 @@ func (pr *placeReader) areaFromFile(node scenario.Node) *area {
 
 func (pr *placeReader) readRanges() {
 	if node := pr.doc.Section("ranges"); node.Exists() && !pr.world.earth {
-		node.Warnf("remove it", "not used: only on the earth can ranges be over the ground")
+		node.Warnf("remove it", "not used: ground ranges apply only on the earth")
 	} else if node.Exists() {
 		pr.world.slant = pr.source.choice(node, []string{"ground", "slant"}) == "slant"
 	}

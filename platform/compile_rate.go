@@ -38,8 +38,8 @@ func (r *rule) compileRate(t *template) {
 	if !rate.Drifts {
 		highest = 0 // a rate that only events change is its own ceiling
 	} else if math.IsInf(highest, 1) {
-		node.Errorf("bound it, as in min(..., 20/h), or take it from a table",
-			"the rate changes between events, so its greatest value must be known")
+		node.Errorf("limit it, as in min(..., 20/h), or take it from a table",
+			"the rate changes between events, so its maximum value must be known")
 	}
 	rate = c.common.limited(`min:"0 Hz" max:"1e9 Hz"`, node, rate)
 	state := State[arrivals]{t, t.addField("arrivals", reflect.TypeFor[arrivals]())}

@@ -30,7 +30,7 @@ func (t *template) compileRecord(rule scenario.Node, in *scope) func(*script.Fra
 	if !node.Written() {
 		for _, key := range []string{"columns", "tolerance"} {
 			if rule.Get(key).Written() {
-				rule.Get(key).Key().Errorf("name a table with record", "the rule records nothing")
+				rule.Get(key).Key().Errorf("specify a table with record", "the rule records nothing")
 			}
 		}
 		return nil
@@ -66,11 +66,11 @@ func (out *outputs) readColumns(node scenario.Node, in *scope) (row script.Layou
 	for _, e := range entries {
 		if ValidName(e.Key, e.Value.Key()) &&
 			slices.Contains([]string{"time", "time_s", "time_ns", "entity"}, e.Key) {
-			e.Value.Key().Errorf("choose another name", "every table has the time and the entity")
+			e.Value.Key().Errorf("choose another name", "every table already has columns for the time and the entity")
 		}
 		value := out.values.expression(e.Value, in, script.Want{})
 		if value.OK() && (value.Type.Words() == 0 || value.Type.Kind == script.Record) {
-			e.Value.Errorf("give each of its fields a column", "a column cannot hold %v", value.Type)
+			e.Value.Errorf("give each of its fields a column", "a column cannot contain %v", value.Type)
 		} else if value.OK() {
 			row.Add(e.Key, value.Type)
 			values = append(values, value)
@@ -86,12 +86,12 @@ func (out *outputs) tableFor(node scenario.Node, row script.Layout) *table {
 	switch {
 	case t != nil && !slices.Equal(t.row.Fields, row.Fields) && !out.doc.Failed():
 		node.Errorf("give it the same columns, in the same order and units",
-			"table %s has other columns at %s", name, t.at.Where())
+			"table %s has different columns at %s", name, t.at.Where())
 	case t != nil:
 	case !tableNamePattern.MatchString(name) || out.isResult(name) ||
 		slices.Contains([]string{"series", "timeline", "events", "tracks", "summary", "report"}, name):
-		node.Errorf("use a-z, digits and _, and no name of a series or of another output file",
-			"%q cannot name a table", name)
+		node.Errorf("use a-z, digits and _, and avoid the names of series and other output files",
+			"%q is not a valid table name", name)
 	}
 	if t == nil {
 		t = &table{name: name, at: node, row: row}

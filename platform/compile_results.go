@@ -222,7 +222,7 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 	out.builder.DescribeResults(info)
 	return func(f *sim.Final) (map[string]any, error) {
 		if f.WarmUp() > 0 && len(ignoringWarmUp) > 0 {
-			f.Warnf("these results use end, although the statistics count only from warm_up: %s; "+
+			f.Warnf("these results use end, although statistics are collected only after warm_up: %s; "+
 				"for a rate, divide by (end - warm_up)", strings.Join(ignoringWarmUp, ", "))
 		}
 		return w.allResults(f, own), nil

@@ -109,7 +109,7 @@ func (ros *roster) newBatch(index int, node scenario.Node, keys []string) *batch
 	before := ros.doc.Problems()
 	node.Known(keys...)
 	if !node.Get("template").Exists() && ros.doc.Problems() == before {
-		node.Errorf("add \"template: NAME\"", "it does not specify what the platforms are made of")
+		node.Errorf("add \"template: NAME\"", "the entry does not specify a template for the platforms")
 	}
 	t := ros.compiler.use(ros.compiler.definitions.namedAt(node.Get("template")))
 	if t == nil {
@@ -120,7 +120,7 @@ func (ros *roster) newBatch(index int, node scenario.Node, keys []string) *batch
 	}
 	for _, key := range keyNames(trackKeys()) {
 		if node.Get(key).Written() && !node.Get("tracks").Written() {
-			node.Get(key).Key().Errorf("remove it", "only an entry with tracks has %s", key)
+			node.Get(key).Key().Errorf("remove it", "only an entry with tracks can have %s", key)
 		}
 	}
 	b := &batch{
@@ -135,7 +135,7 @@ func (ros *roster) newBatch(index int, node scenario.Node, keys []string) *batch
 		node.Errorf("give it \"parts: {orbit: {is: orbiter}}\"",
 			"%s has no part that moves a satellite", t.name)
 	} else if t.orbits() && !given {
-		node.Errorf("add elements or walker", "%s has an orbiter, but the entry gives no orbits", t.name)
+		node.Errorf("add elements or walker", "%s has an orbiter, but the entry specifies no orbits", t.name)
 	}
 	ros.compiler.readPublic(node, &b.public)
 	return b
@@ -232,7 +232,7 @@ func (b *batch) publicOf(i int) public {
 func (ros *roster) addBatch(b *batch) {
 	w := ros.world
 	if len(b.positions) > maxPlatforms-w.count {
-		b.node.Errorf("", "a scenario starts with at most %d platforms", maxPlatforms)
+		b.node.Errorf("", "a scenario can start with at most %d platforms", maxPlatforms)
 		return
 	}
 	ros.warnIfSwapped(b)
@@ -348,7 +348,7 @@ func (ros *roster) placeFromPoints(b *batch, each int) {
 	}
 	if name := b.node.Get("name"); name.Written() && len(b.positions) > 1 {
 		name.Errorf("remove it, or choose one with feature: NAME",
-			"there are %d points, whose platforms cannot have one name", len(b.positions))
+			"there are %d points, whose platforms cannot share one name", len(b.positions))
 		b.positions = b.positions[:1]
 	}
 }

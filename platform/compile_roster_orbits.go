@@ -54,20 +54,20 @@ func (ros *roster) readElements(b *batch) {
 		}
 	}
 	if n := len(file.Sets) - len(sets); n > 0 {
-		node.Warnf("each satellite takes the set whose epoch is nearest to the start",
-			"%d sets repeat the number of another, and are not used", n)
+		node.Warnf("each satellite uses the element set whose epoch is nearest to the start",
+			"%d element sets have a duplicate satellite number and are not used", n)
 	}
 	oldest := slices.MaxFunc(sets, func(a, b orbit.Elements) int { return cmp.Compare(days(a), days(b)) })
 	if days(oldest) > 30 {
-		node.Warnf("positions grow wrong by kilometres a day: take elements of that time, or change start",
+		node.Warnf("position errors grow by kilometres per day: use elements from that time, or change start",
 			"the epoch of satellite %s, %s, is %.0f days from the start", oldest.Number,
 			oldest.Epoch.Format(time.DateOnly), days(oldest))
 	}
 	if name := b.node.Get("name"); name.Written() && len(sets) == 1 {
 		sets[0].Name = ros.source.resolved(name).Text()
 	} else if name.Written() {
-		name.Errorf("remove it; the elements name them",
-			"there are %d satellites, which cannot have one name", len(sets))
+		name.Errorf("remove it; their names come from the elements",
+			"there are %d satellites, which cannot share one name", len(sets))
 	}
 	ros.addSatellites(b, sets, start)
 }
@@ -104,8 +104,8 @@ func (ros *roster) readWalker(b *batch) {
 		return
 	}
 	if c.Satellites%c.Planes != 0 {
-		node.Get("satellites").Errorf("it is the number in all planes together",
-			"%d satellites cannot be shared among %d planes", c.Satellites, c.Planes)
+		node.Get("satellites").Errorf("it is the total number in all planes",
+			"%d satellites cannot be divided evenly among %d planes", c.Satellites, c.Planes)
 		return
 	}
 	start, _ := ros.startDate(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC))
@@ -126,7 +126,7 @@ func (ros *roster) addSatellites(b *batch, sets []orbit.Elements, start time.Tim
 		}
 		at, err := satellite.Position(0)
 		if err != nil {
-			b.node.Warnf("it is removed at once",
+			b.node.Warnf("it is removed immediately",
 				"satellite %s has no position at the start: %v", name, err)
 		}
 		public.Name = uint32(ros.names.text(name))

@@ -91,7 +91,8 @@ func (ros *roster) readTable(b *batch) {
 	b.exclude("table", "name", "count")
 	node := b.node.Get("table")
 	if ros.source.namesFeatures(node) && !ros.source.namesFile(node, filetype.Table) {
-		node.Errorf("for a platform at each point, write at in place of table; or export the layer as CSV with its coordinates, as with ogr2ogr -f CSV -lco GEOMETRY=AS_XY, and name the columns "+
+		node.Errorf("for a platform at each point, write at in place of table; or export the layer as CSV with its coordinates, "+
+			"for example with ogr2ogr -f CSV -lco GEOMETRY=AS_XY, and name the columns "+
 			ros.world.axisNames()[0]+" and "+ros.world.axisNames()[1],
 			"a table of platforms is a CSV or Parquet file")
 		return
@@ -119,7 +120,7 @@ func (ros *roster) readTable(b *batch) {
 			return table.Cell(i, columns[k].name, text), text != ""
 		}
 		if node, ok := cell(0); ok && (names[node.Text()] || ros.names.isPlatform(node.Text())) {
-			node.Errorf("give each its own name", "there is already a platform called %q", node.Text())
+			node.Errorf("give each platform a unique name", "there is already a platform called %q", node.Text())
 		} else if ok {
 			p.Name, names[node.Text()] = uint32(ros.names.text(node.Text())), true
 		}

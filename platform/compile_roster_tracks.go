@@ -42,7 +42,7 @@ func (ros *roster) readTracks(b *batch) {
 	if i := slices.IndexFunc(t.slots, func(s *Slot) bool { return s.part.Role == MoverRole }); i >= 0 {
 		node.Errorf(fmt.Sprintf("use a template that extends it and has \"parts: {%s: none}\"",
 			t.slots[i].name),
-			"%s has a mover, but the tracks say how these platforms move", t.name)
+			"%s has a mover, but the tracks determine how these platforms move", t.name)
 	}
 	ros.compiler.defineReplay()
 	shared := &recording{rules: geodata.TrackRules{Space: ros.world.space, End: ros.builder.End(),
@@ -78,8 +78,8 @@ func (ros *roster) addTracks(b *batch, file trackFile, shared *recording) {
 	if name := b.node.Get("name"); name.Written() && len(file.tracks) == 1 {
 		file.names[0] = ros.source.resolved(name).Text()
 	} else if name.Written() {
-		name.Errorf("remove it; the file names them",
-			"there are %d tracks, which cannot have one name", len(file.tracks))
+		name.Errorf("remove it; their names come from the file",
+			"there are %d tracks, which cannot share one name", len(file.tracks))
 	}
 	for i, track := range file.tracks {
 		if len(track.Reports) == 0 {
@@ -362,5 +362,5 @@ func (r *replay) begin(b *sim.Builder, id sim.EntityID, track *recorded) {
 
 func (c *compiler) reportSignal() Signal[sim.None] {
 	return DefineCommonSignal[sim.None](c.common, "position_reported",
-		"it is at a report of its recorded track")
+		"the platform has reached a position report of its recorded track")
 }

@@ -59,7 +59,7 @@ func (r *rule) compile(t *template, misspelt bool) {
 	case len(triggers) == 0 && !misspelt:
 		r.node.Errorf("add on, at, every, rate or when", "nothing triggers the rule")
 	case len(triggers) > 1 && triggers[0] != "at":
-		r.node.Get(triggers[1]).Key().Errorf("for a further condition, write if",
+		r.node.Get(triggers[1]).Key().Errorf("for an additional condition, use if",
 			"the rule has both %s and %s", triggers[0], triggers[1])
 	}
 	switch {
@@ -119,7 +119,7 @@ func (r *rule) compileWhen(t *template) {
 func (r *rule) compileOn(t *template) {
 	on := r.node.Get("on")
 	if !on.Exists() || on.IsList() && len(on.Items()) == 0 {
-		on.Errorf("write, for example, \"on: start\"", "no event is named")
+		on.Errorf("write, for example, \"on: start\"", "no event is specified")
 	}
 	for i, item := range on.Items() {
 		in, s := t.scope(), t.signal(item)
@@ -171,7 +171,7 @@ func (t *template) signal(node scenario.Node) *signal {
 		help = fmt.Sprintf("did you mean %q?", meant[0])
 	}
 	if name == "end" {
-		help = "no rule runs at the end; the section results has a gauge's last value, and a site's longest_gap"
+		help = "no rule runs at the end; the results section can use a gauge's last value and a site's longest_gap"
 	}
 	m := t.compiler.messages.named(strings.TrimPrefix(name, outsideName+"."))
 	if m != nil && part == outsideName {
@@ -193,7 +193,7 @@ func (r *rule) compileTimer(t *template) {
 			r.at = t.duration(node, t.scope(), `min:"0 s"`)
 		}
 		if end := c.builder.End(); r.at.Const && sim.Time(sim.FromSeconds(r.at.Number(nil))) >= end {
-			node.Warnf("correct it, or end",
+			node.Warnf("change this time, or the scenario's end",
 				"this is not before the end at %v, so the rule never runs", end)
 		}
 	}
@@ -201,7 +201,7 @@ func (r *rule) compileTimer(t *template) {
 		r.every = t.duration(node, t.scope(), `above:"0 s"`)
 		if r.every != nil && r.every.Exponential && r.every.Drifts {
 			node.Warnf("give the rule a rate instead, as in \"rate: demand(now)\"",
-				"every is read when a wait begins, so a long wait misses how its mean changes")
+				"every is read when a wait begins, so changes in its mean during a long wait are missed")
 		}
 	}
 	r.timer = defineEvent(c, r.name, sim.Planned, func(p *Platform, _ sim.None) {

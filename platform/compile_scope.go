@@ -56,7 +56,7 @@ func (s *scope) Compared(text string, at script.Place) uint64 {
 		if near := spelling.Nearest(text, texts); near != "" {
 			help = fmt.Sprintf("did you mean %q?", near)
 		}
-		at.Warn(help, "nothing in the scenario has or sets the text %q", text)
+		at.Warn(help, "nothing in the scenario contains or sets the text %q", text)
 	})
 	return uint64(handle)
 }
@@ -70,13 +70,13 @@ func (s *scope) Help(name string) string {
 	case s.compiler.doc.Section("params").Get(name).Written():
 		return "write params." + name
 	case name == "it" && s.template != nil:
-		return "only a rule with on has it, and the settings whose description says so"
+		return "it is available only in rules with on, and in settings whose description mentions it"
 	case s.template == nil && name == "now":
 		return "this value is fixed before the run, so it cannot depend on the time"
 	case s.template == nil && isOwnName(name):
-		return "this value belongs to no platform"
+		return "this value is not evaluated for a platform"
 	case s.template != nil && s.compiler.lacksWeekday(name):
-		return `give the scenario a date, as in "start: 2025-01-06"`
+		return `set a start date, as in "start: 2025-01-06"`
 	case s.template != nil && s.template.lacks(name):
 		return "it needs the key aboard or room in the carrier's template"
 	}
@@ -322,12 +322,12 @@ func ownAttributes() []attribute {
 	return []attribute{
 		{"now", "the time since the start", func(*compiler) *script.Expr { return script.Now() }},
 		{"self", "the platform", handle(platformName, func(p *Platform) uint64 { return uint64(p.ID()) })},
-		{"parent", "the platform that has launched or spawned it, or nobody",
+		{"parent", "the platform that launched or spawned it, or nobody",
 			handle(platformName, func(p *Platform) uint64 {
 				return uint64(p.Parent())
 			})},
 		{"name", "its name", handle(script.Text, func(p *Platform) uint64 { return uint64(p.Name()) })},
-		{"position", "where it is", (*compiler).ownPosition},
+		{"position", "its position", (*compiler).ownPosition},
 		{"speed", "its speed", number("m/s", func(p *Platform) float64 {
 			return p.world.Speed(p.core.Motion, p.Now())
 		})},
@@ -341,15 +341,15 @@ func ownAttributes() []attribute {
 		{"side", "its side; can be set", publicHandle(sideName, func(p *Platform) *uint32 {
 			return &p.core.Public.Side
 		})},
-		{"status", "a text that others see; can be set",
+		{"status", "text that is visible to other platforms; can be set",
 			publicHandle(script.Text, func(p *Platform) *uint32 {
 				return &p.core.Public.Status
 			})},
-		{"strength", "how many units it stands for, at least 0; can be set",
+		{"strength", "the number of units that it represents, at least 0; can be set",
 			publicNumber(func(p *Platform) *float64 {
 				return &p.core.Public.Strength
 			})},
-		{"signature", "a number that others see, for the probability of a sensor; at least 0; can be set",
+		{"signature", "a number visible to other platforms, for use in a sensor's probability; at least 0; can be set",
 			publicNumber(func(p *Platform) *float64 {
 				return &p.core.Public.Signature
 			})},

@@ -53,7 +53,7 @@ func labelKey(c *script.Call, label *script.Expr) func(*script.Frame) uint64 {
 			return uint64(int64(x))
 		}
 	case label.OK():
-		c.Report("use a text, a name such as a side, a platform, true or false, or a whole number such as floor(now / (1 h))",
+		c.Report("use text, a name such as a side, a platform, true or false, or a whole number such as floor(now / (1 h))",
 			"%v cannot be a label", label.Type)
 	}
 	return nil
@@ -81,7 +81,7 @@ func (s *scope) seriesOf(call *script.Call, value *script.Expr) (*series, func(*
 	}
 	if e := s.own(name); e != nil && e.Type.Kind == script.Handle && !call.Has("label") {
 		call.Warn("choose another name; for results by "+name+", add label="+name,
-			"this is one series called %s, whatever the value of %[1]s", name)
+			"this is a single series called %s, regardless of the value of %[1]s", name)
 	}
 	if o := firstWith(w.series, func(o *series) bool { return o.name == name }); o != nil {
 		switch {
@@ -89,15 +89,16 @@ func (s *scope) seriesOf(call *script.Call, value *script.Expr) (*series, func(*
 			call.Report("choose another name, or check the units",
 				"%s is given %v by %s at %v", name, o.typ, o.function, o.first)
 		case o.label != label:
-			call.Report("give it a label of one type everywhere, or none",
+			call.Report("use the same type of label everywhere, or no label",
 				"%s is labelled differently at %v", name, o.first)
 		}
 		return o, key
 	}
 	if !script.IsWord(name) || c.outputs.isResult(name) || len(w.series) == maxSeries {
-		call.Report(fmt.Sprintf("use letters, digits and _, and at most %d names; platforms, strength and those of other results are taken",
+		call.Report(fmt.Sprintf("use letters, digits and _, and at most %d names; "+
+			"platforms, strength and the names of other results are reserved",
 			maxSeries),
-			"%q cannot name a series", name)
+			"%q is not a valid series name", name)
 		return nil, nil
 	}
 	o := c.outputs.defineSeries(&series{name: name, function: call.Name, typ: value.Type,

@@ -68,8 +68,8 @@ func (c *compiler) checkRelation(at scenario.Node, r Relation) {
 	has := func(row [maxSides + 1]Relation) bool { return slices.Contains(row[:], r) }
 	if c.world.sides.changes == nil && !slices.ContainsFunc(c.world.sides.initial[:], has) {
 		name := relationNames()[r]
-		at.Warnf("say who is, as in \"sides: {blue: {"+name+": [red]}, red: {}}\"",
-			"no side is %s, so this chooses nobody", name)
+		at.Warnf("declare the relation, as in \"sides: {blue: {"+name+": [red]}, red: {}}\"",
+			"no side is %s, so this selects no platforms", name)
 	}
 }
 
@@ -87,7 +87,7 @@ func (s *scope) setRelation(c *script.Call) *script.Expr {
 		change := relationChange{p.Side(), Side(side(f)), Relation(relation(f))}
 		total := sides.changes[change.Side][change.Toward]
 		if total == nil {
-			c.Fail(f, "a platform without a side has no relations: give both platforms one")
+			c.Fail(f, "a platform without a side has no relations: assign a side to both platforms")
 		}
 		if p.Relation(change.Toward) != change.Relation {
 			total.Add(p.context, float64(4*(total.Read(p.context).Count+1)+int64(change.Relation)))

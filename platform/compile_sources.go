@@ -35,7 +35,7 @@ func (src *sources) readLibraries(list scenario.Node, open []scenario.Node) {
 		case !file.Exists() || slices.Contains(src.libraries, file) || slices.Contains(open, file):
 		case len(open) == maxIncludeDepth:
 			item.Errorf("include it from the scenario",
-				"files are included more than %d deep", maxIncludeDepth)
+				"files are included more than %d levels deep", maxIncludeDepth)
 		case len(src.libraries)+len(open) >= maxLibraries:
 			item.Errorf("merge some", "a scenario includes at most %d files", maxLibraries)
 		default:

@@ -134,7 +134,7 @@ func (o *series) ofLabel(c *compiler, call *script.Call) *script.Expr {
 	if o.label == textType() && len(c.names.givenTexts) > texts &&
 		c.names.globals[c.world.String(Text(key))] == nil {
 		call.Warn("check its spelling",
-			"nothing in the scenario has or sets the text %q", c.world.String(Text(key)))
+			"nothing in the scenario contains or sets the text %q", c.world.String(Text(key)))
 	}
 	return selected{o, &key}.expr(c)
 }

@@ -26,7 +26,7 @@ func (c *compiler) adviseStableStreams() {
 	spawned := firstWith(c.world.templates, func(t *template) bool { return t.spawned })
 	if spawned != nil && c.doc.Paired() {
 		spawned.at.Warnf(`add "streams: stable" to the scenario`,
-			"spawned platforms may draw other numbers in runs that share a seed, "+
-				"so the intervals of this sweep may be wider than they need be")
+			"spawned platforms may draw different random numbers in runs that share a seed, "+
+				"so the intervals of this sweep may be wider than necessary")
 	}
 }

@@ -59,7 +59,7 @@ func (gf *geoFiles) readStreets(
 	}
 	var places *streets.Places
 	if nodes.Exists() && (f.format == streets.OSM || f.format == streets.Features) {
-		nodes.Warnf("remove it", "not used, because %s has the positions", gf.source.resolved(file).Text())
+		nodes.Warnf("remove it", "not used, because %s contains the positions", gf.source.resolved(file).Text())
 	} else if nodes.Exists() {
 		key.nodes, places, ok = gf.readJunctions(nodes)
 		if !ok {

@@ -53,7 +53,7 @@ func (c *compiler) use(d *definition) *template {
 	}
 	if len(w.templates) == maxTemplates {
 		d.node.Key().Errorf("use variables to distinguish platforms",
-			"a scenario has platforms of at most %d templates", maxTemplates)
+			"the platforms of a scenario can use at most %d templates", maxTemplates)
 		return nil
 	}
 	t := &template{
@@ -226,14 +226,14 @@ func (t *template) checkMovers() {
 	})
 	if len(movers) > 1 {
 		movers[1].Errorf("give it the name "+movers[0].name+" to replace that one",
-			"%s has a mover already", t.name)
+			"%s already has a mover", t.name)
 	}
 }
 
 // checkName reports a name of a part or variable that scripts could not use.
 func (t *template) checkName(name string, at scenario.Node) {
 	if ValidName(name, at) && (isOwnName(name) || name == "it" || name == "params") {
-		at.Errorf("choose another name", "every platform has %q already", name)
+		at.Errorf("choose another name", "every platform already has %q", name)
 	}
 }
 

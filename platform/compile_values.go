@@ -113,7 +113,7 @@ func (vc *valueCompiler) textOrExpression(node scenario.Node, in *scope, want sc
 		known := meaning != nil && !meaning.Yields || script.IsBuiltin(text)
 		if meaning != nil && meaning.Yields && want != textType() {
 			node.Warnf(fmt.Sprintf(`for its value write (%s), and for the text '"%[1]s"'`, text),
-				"on its own, this word is taken for a text")
+				"on its own, this word is read as a text value")
 		}
 		if isWords && (want == textType() || !known && !strings.Contains(text, " - ")) {
 			return vc.text(node, text)
@@ -201,7 +201,7 @@ func (vc *valueCompiler) param(name string, node scenario.Node) *script.Expr {
 	defer delete(vc.openParams, name)
 	vc.paramUses++
 	if vc.paramUses > maxParamUses {
-		node.Errorf("write their values out",
+		node.Errorf("specify their values directly",
 			"params are computed from one another more than %d times", maxParamUses)
 		return script.Failed()
 	}
@@ -236,9 +236,9 @@ func (vc *valueCompiler) coordinates(node scenario.Node) (sim.Vec, bool) {
 	var axes []scenario.Node
 	switch items := node.IsList(); {
 	case node.Get("lat").Written() && !w.earth:
-		node.Errorf("add \"space: {kind: earth}\", or write x and y", "a latitude needs the earth")
+		node.Errorf("add \"space: {kind: earth}\", or write x and y", "a latitude can be used only on the earth")
 	case items && w.earth:
-		node.Errorf("write {lat: 40 deg, lon: -74 deg}", "a list does not say which is the latitude")
+		node.Errorf("write {lat: 40 deg, lon: -74 deg}", "in a list, the order of latitude and longitude is ambiguous")
 	case items && (len(node.Items()) < 2 || len(node.Items()) > 3):
 		node.Errorf("write [x, y] or [x, y, z]", "a position has two or three coordinates")
 	case items:

@@ -86,7 +86,7 @@ func (t *template) firstValue(e scenario.Entry, in *scope) (*script.ListVariable
 	value := c.values.textOrExpression(e.Value, in, script.Type{})
 	if value.OK() && (value.Type.Words() == 0 || value.Type.Kind == script.Record) {
 		e.Value.Errorf("write {list: TYPE, max: 10}, or {message: NAME}",
-			"a variable cannot start as %v", value.Type)
+			"the initial value of a variable cannot be %v", value.Type)
 		value = script.Failed()
 	}
 	return nil, value

@@ -159,23 +159,23 @@ func otherTopics(standard *Slot) []manual.Topic {
 		return t
 	}
 	part := topic("every-part", "the settings, attributes, commands and events that every part has",
-		"Rules write a name after that of the part, as in tank.level, tank.fill() and \"on: tank.empty\". "+
-			"Any setting may be params.NAME. One that may vary can also be a distribution, or use the time and the "+
-			"platform's variables, and its description says when it is read. Any other is fixed before the run.")
+		"Rules prefix these names with the name of the part, as in tank.level, tank.fill() and \"on: tank.empty\". "+
+			"Any setting may be params.NAME. A setting that may vary can also be a distribution, or use the time and the "+
+			"platform's variables, and its description states when it is read. All others are fixed before the run.")
 	part.Settings = []manual.Entry{{Name: "is", Type: "name", Required: true, Doc: isDoc},
 		{Name: "enabled", Type: "true or false", Default: "true", Doc: enabledDoc}}
 	standard.describeNames(&part, true)
 	platform := topic("every-platform", "the attributes, functions and events that every platform has",
-		"A position has x, y and z, or on the earth lat, lon and alt. The value nobody is no platform.")
+		"A position has x, y and z, or on the earth lat, lon and alt. The value nobody means no platform.")
 	standard.compiler.describePlatform(&platform)
 	return []manual.Topic{
-		keys("sections", "the top-level keys of a scenario, besides those of every model", sectionKeys()),
+		keys("sections", "the top-level keys of a scenario, in addition to those common to all models", sectionKeys()),
 		keys("templates", "the keys of a template", templateKeys()),
 		keys("rules", "the keys of a rule", ruleKeys()),
 		keys("lists", "the keys of a variable that is a list; its methods are append, pop, remove, index and clear",
 			listKeys()),
 		keys("tables", "the keys of a table", lookupKeys()),
-		keys("platforms", "the keys of an entry of the section platforms", entryKeys()),
+		keys("platforms", "the keys of an entry in the platforms section", entryKeys()),
 		part, platform,
 		builtins("mathematics", "the mathematical functions of scripts",
 			"The constants are pi, inf, true and false.", script.Mathematics()),
@@ -189,7 +189,7 @@ func (c *compiler) describePlatform(t *manual.Topic) {
 		t.Attributes = append(t.Attributes, describeValue(a.name, a.doc, a.compile(c).Type))
 	}
 	t.Attributes = append(t.Attributes, manual.Entry{Name: "PLATFORM", Type: platformName,
-		Doc:    "any platform that a name, variable or field holds",
+		Doc:    "any platform that a name, variable or field refers to",
 		Fields: describeFields(c.common.layoutOf(contactType()))})
 	for _, f := range functions() {
 		t.Functions = append(t.Functions,

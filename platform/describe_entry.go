@@ -32,7 +32,7 @@ func describeSetting(f reflect.StructField) manual.Entry {
 	case *string:
 		e.Type = "text"
 	case *[]string:
-		e.Type = "one or more texts"
+		e.Type = "one or more text values"
 	case *sim.Vec:
 		e.Type = "position"
 	case **MessageType:
@@ -144,9 +144,9 @@ func (m *Member) describe() manual.Entry {
 	e := describeValue(m.name, m.doc, m.result)
 	switch {
 	case m.rate != nil:
-		e.Note = "changes steadily, and a condition can wait for it"
+		e.Note = "changes at a steady rate, and a condition can wait for it"
 	case m.drifts:
-		e.Note = "changes between events, and no condition can wait for it"
+		e.Note = "changes between events, but a condition cannot wait for it"
 	}
 	if m.args == nil {
 		e.Allowed = alternatives(m.choices.Texts)

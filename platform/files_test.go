@@ -79,7 +79,7 @@ func TestMistakesWithFilesOfFeaturesHaveARemedy(t *testing.T) {
 	for section, want := range map[string]string{
 		"areas: {a: {file: w.geojson, feature: laek}}":       `w.geojson has no polygon called "laek"`,
 		"areas: {a: {file: w.geojson, feature: sea}}":        `the names are ["lake" "ponds"]`,
-		"areas: {a: {feature: lake}}":                        "name a file of features",
+		"areas: {a: {feature: lake}}":                        "specify a file of features",
 		"areas: {a: {file: w.geojson, where: {name: laek}}}": `did you mean "lake"`,
 		"areas: {a: {file: w.geojson, where: {naem: any}}}":  `did you mean "name"`,
 		"areas: {a: {file: w.geojson, where: water}}":        "expected properties with their values",
@@ -145,7 +145,8 @@ platforms: [{template: duck, at: hut.gpx}]`, files...)
 	if s := c.Load(); !strings.Contains(strings.Join(s.Notes, ""), `land.shp: converted from "RD_New" to WGS 84`) || s.Hash == load(earth, "1251").Load().Hash {
 		t.Errorf("a side file does not count in the hash, or a note is missing: %q", s.Notes)
 	}
-	expectWarnings(t, load("", "1252"), "converted from degrees", `hut.gpx is in metres of UTM zone 31N (EPSG:32631), but land.shp in those of "RD_New"`)
+	expectWarnings(t, load("", "1252"), "converted from degrees",
+		`hut.gpx has coordinates in metres in UTM zone 31N (EPSG:32631), but land.shp has them in "RD_New"`)
 }
 
 func TestABrokenPolygonAmongThoseOfAPropertyIsLeftOut(t *testing.T) {

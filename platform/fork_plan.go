@@ -42,9 +42,9 @@ type forkValue struct {
 }
 
 const (
-	keepsWaits = "waits that are under way end as they began"
-	keepsSpent = "the rule does not run again where it has run once"
-	keepsStart = "platforms that started before the fork keep the old value, except in waits that are drawn anew"
+	keepsWaits = "waits in progress end as originally scheduled"
+	keepsSpent = "the rule does not run again where it has already run once"
+	keepsStart = "platforms that started before the fork keep the old value, except in waits that are redrawn"
 )
 
 // forkPlanner implements sim.ForkPlanner. It changes nothing, since runs may share it.
@@ -66,7 +66,7 @@ func (f *forkPlanner) Plan(original sim.ForkPlanner, at sim.Time) (plan sim.Fork
 	if shared := was.sharedDraws; len(shared) > 0 && at > 0 {
 		plan.Warnings = append(plan.Warnings,
 			fmt.Sprintf("all forks share the exponential times that the run "+
-				"has drawn at %s, so they may spread too little: write exponential(FIXED MEAN) directly as the wait, "+
+				"has drawn at %s, so they may vary too little: write exponential(FIXED MEAN) directly as the wait, "+
 				"or use a rule with rate", firstFew(shared)))
 	}
 	compared := newComparison(was.source, now.source)
@@ -85,8 +85,8 @@ func (f *forkPlanner) Plan(original sim.ForkPlanner, at sim.Time) (plan sim.Fork
 	}
 	for i, t := range now.templates {
 		if i < len(was.templates) && !t.hasStateOf(was.templates[i]) {
-			return plan, fmt.Errorf("with the change of %s, the platforms of %s need other states than "+
-				"the checkpoint has: keep the scenario as it was, or sweep from the start",
+			return plan, fmt.Errorf("after changing %s, the platforms of %s need different states from "+
+				"those in the checkpoint: keep the scenario unchanged, or sweep from the start",
 				strings.Join(plan.Changed, ", "), t.name)
 		}
 		for _, watch := range t.watches {
@@ -142,14 +142,14 @@ func planChange(plan *sim.ForkPlan, name string, was, now forkValue) error {
 		return fmt.Errorf("a fork cannot change %s: the states in the checkpoint were computed from the old value: "+
 			"keep it, make the change in a rule at a later time, or sweep from the start", name)
 	case effect == ifRetimed && retimed == 0:
-		return fmt.Errorf("a fork cannot change %s: a wait that is under way can only become exponential, or "+
-			"go from one fixed and finite length to another: keep the value, or sweep from the start", name)
+		return fmt.Errorf("a fork cannot change %s: a wait in progress can only become exponential, or "+
+			"change from one fixed and finite length to another: keep the value, or sweep from the start", name)
 	case effect == onSpawned:
 		caveats = append(caveats, keepsStart)
 	}
 	if len(caveats) > 0 {
 		plan.Warnings = append(plan.Warnings,
-			fmt.Sprintf("the change of %s applies only in part: %s", name,
+			fmt.Sprintf("the change to %s applies only in part: %s", name,
 				strings.Join(distinct(caveats), "; ")))
 	}
 	return nil

@@ -124,7 +124,7 @@ func TestMistakesInFunctionsAreNamed(t *testing.T) {
 		{"f(x, x): x", "do: pass", "two parameters are called x"},
 		{"f(x: x", "do: pass", "expected a name with its parameters"},
 		{"f(x): {return: x}", "do: pass", "expected a name with its parameters"},
-		{"distance(x): x", "do: pass", "every platform has the function distance already"},
+		{"distance(x): x", "do: pass", "every platform already has the function distance"},
 		{"f(x): x\n  f(y): y", "do: pass", "there is already a function"},
 	} {
 		scenarioOf(t, fmt.Sprintf("end: 1 s\nfunctions:\n  %s\nplatforms: [{template: a}]\ntemplates:\n  a:\n    vars: {one: 1}\n    rules:\n      - {on: start, %s}", m[0], m[1])).Refused(m[2])
@@ -160,5 +160,5 @@ func TestAFunctionThatFailsInTheRunNamesItsLine(t *testing.T) {
 
 func TestAVariableThatAFunctionChangesGivesNoBound(t *testing.T) {
 	text := strings.NewReplacer("{seen: 0}", "{seen: 0, pace: params.pace}", "speed: params.pace", "speed: pace", "seen += 1", "f()").Replace(validScenario)
-	scenarioOf(t, text+"functions:\n  f(): g()\n  g(): pace *= 2").Refused("the greatest value must be known")
+	scenarioOf(t, text+"functions:\n  f(): g()\n  g(): pace *= 2").Refused("the maximum value must be known")
 }

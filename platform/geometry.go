@@ -93,7 +93,7 @@ func (g *geometry) levelled(ring []sim.Vec) []sim.Vec {
 // checked returns at, and makes the call fail if at is not a valid position.
 func (g *geometry) checked(c *script.Call, f *script.Frame, at sim.Vec) sim.Vec {
 	if err := g.space.CheckPosition(at); err != nil {
-		c.Fail(f, "%s gives no position: %v", c.Name, err)
+		c.Fail(f, "%s does not return a valid position: %v", c.Name, err)
 	}
 	return at
 }

@@ -21,7 +21,7 @@ const firstSpawnedID = 1 << 60
 
 func (w *World) checkPlatform(id int64) error {
 	if id > int64(w.count) && id < firstSpawnedID {
-		return fmt.Errorf("there is no platform %d: those of the scenario are 1 to %d", id, w.count)
+		return fmt.Errorf("there is no platform %d: the scenario's platforms are 1 to %d", id, w.count)
 	}
 	return nil
 }

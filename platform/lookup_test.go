@@ -166,7 +166,7 @@ templates:
 
 func TestARateThatCannotBeDrawnIsRefused(t *testing.T) {
 	text := "end: 1 h\nplatforms: [{template: a}]\ntemplates: {a: {vars: {n: 1}, rules: [{rate: %q, do: n -= 2}]}}"
-	for rate, want := range map[string]string{"now / 1 h2": "its greatest value must be known", "5 min": "expected a frequency",
+	for rate, want := range map[string]string{"now / 1 h2": "its maximum value must be known", "5 min": "expected a frequency",
 		"-1/h": "out of range", "uniform(1/h, 2/h)": "draws random numbers"} {
 		scenarioOf(t, fmt.Sprintf(text, rate)).Refused(want)
 	}

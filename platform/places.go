@@ -62,7 +62,7 @@ func (w *World) Outline(a Area) [][]sim.Vec {
 }
 
 // tooThin says why Anywhere has failed.
-const tooThin = "no random position was found in the area, which is too thin or too scattered: use a compact one"
+const tooThin = "no random position was found in the area, which is too narrow or too scattered: use a more compact area"
 
 // Anywhere draws a uniform position in an area, at the altitude 0. It reports false if the area is
 // so thin that it finds none.

@@ -167,7 +167,7 @@ func (p *Platform) AtEnd(f func()) {
 func (p *Platform) deepen(from int) {
 	p.depth = from + 1
 	if p.depth > maxChain {
-		p.Fail("the rules of %s trigger each other more than %d times at one instant: break the circle, "+
+		p.Fail("the rules of %s trigger each other more than %d times at one instant: break the cycle, "+
 			"or give one of them a delay with after", p.template.name, maxChain)
 	}
 }
@@ -314,7 +314,7 @@ func (p *Platform) spawn(t *template, at sim.Vec, complete func(child *core)) si
 	}
 	p.spawns++
 	if p.spawns > maxSpawns>>(7*generation) {
-		p.Fail("%s: %s spawns too many platforms at one instant, at which %d of its ancestors have started too: "+
+		p.Fail("%s: %s spawns too many platforms at one instant, at which %d of its ancestors have also started: "+
 			"spread them over time, with after or every", p.template.at.Where(), p.template.name,
 			generation)
 	}

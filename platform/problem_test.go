@@ -50,7 +50,8 @@ func mistakes() [][3]string {
 		{"legs.head(bearing(it.to))", "legs.head()", "head lacks its argument course; write head(course)"},
 		{"on: eye.found", "on: found", `scout has no event "found"; did you mean "eye.found"?`},
 		{"on: voice.call", "on: radio.call", `scout has no event "radio.call"`},
-		{"on: voice.call", "on: eye.lost\n        if: false\n        after: 1", "it has no \"to\"|nobody receives the message call|expected a duration"},
+		{"on: voice.call", "on: eye.lost\n        if: false\n        after: 1",
+			"it has no \"to\"|no platform receives the message call|expected a duration"},
 		{"{when: seen > 3,", "{wehn: seen > 3,", `unknown key; did you mean "when"?`},
 		{"{when: seen > 3,", "{", "nothing triggers the rule"},
 		{"{when: seen > 3,", "{when: seen > 3, every: 1 s,", "the rule has both when and every"},
@@ -66,12 +67,12 @@ func mistakes() [][3]string {
 		{"sees: [scout]", "sees: [scuot]", `"scuot" is not a template, side, group or relation; did you mean "scout"?`},
 		{"sees: [scout]", "see: [scout]", `did you mean "sees"?`},
 		{"speed: params.pace", "speed: params.paec", `params has no "paec"`},
-		{"speed: params.pace", `speed: "normal(params.pace, 1 m/s)"`, "the greatest value must be known before the run; bound it"},
+		{"speed: params.pace", `speed: "normal(params.pace, 1 m/s)"`, "the maximum value must be known before the run; limit it"},
 		{"speed: params.pace", `speed: "params.pace if legs.working else 0"`, "depend on the part itself"},
 		{"pace: 2 m/s", "pace: params.pace * 2", "the value depends on itself"},
 		{"side: blue", "side: bleu", `unknown side "bleu"; did you mean "blue"?`},
 		{"side: blue", "extends: scout", "extends itself"},
-		{"{seen: 0}", "{seen: 0, speed: 1}", `every platform has "speed" already`},
+		{"{seen: 0}", "{seen: 0, speed: 1}", `every platform already has "speed"`},
 		{"hostile: red", "helps: red", "unknown key"},
 		{"to: position}", "to: position, n: numbr}", `unknown type "numbr"|call lacks its argument n`},
 		{"extends: unit", "extends: uint", `unknown template "uint"; did you mean "unit"?`},
@@ -116,7 +117,7 @@ func TestLimitsAreDerivedAndUnusedInputIsNamed(t *testing.T) {
 	if !slices.Equal(s.Notes, want) {
 		t.Errorf("the notes are %q", s.Notes)
 	}
-	for i, want := range []string{"params.spare: not used", "messages.noise: nobody sends", "templates.idle: no platform is made"} {
+	for i, want := range []string{"params.spare: not used", "messages.noise: no platform sends", "templates.idle: no platform uses"} {
 		if len(s.Warnings) != 3 || !strings.Contains(s.Warnings[i], want) {
 			t.Fatalf("the warnings are %q", s.Warnings)
 		}
@@ -182,7 +183,8 @@ func TestASettingTakesItsBoundFromAVariableThatNothingChanges(t *testing.T) {
 		t.Errorf("the notes are %q", s.Notes)
 	}
 	for _, change := range []string{"pace *= 2", "(pace) = 9 m/s", "spawn(scout, pace = 9 m/s)"} {
-		scenarioOf(t, strings.Replace(text, "seen += 1", change, 1), "more.csv", "x (m)\n0\n").Refused("the greatest value must be known")
+		scenarioOf(t, strings.Replace(text, "seen += 1", change, 1), "more.csv", "x (m)\n0\n").
+			Refused("the maximum value must be known")
 	}
 }
 

@@ -49,8 +49,9 @@ func (r *replay) reach(p *Platform, n reportNumber) {
 	i := int(n.Report)
 	if int(n.Track) >= len(r.tracks) || i >= len(r.tracks[n.Track].Reports) ||
 		r.tracks[n.Track].Reports[i].At != p.Now() {
-		p.Fail("the recorded tracks are not those with which the run began: keep their files, start, max_gap and max_speed, " +
-			"or start over if the model was corrected since")
+		p.Fail("the recorded tracks differ from those that the run started with: " +
+			"keep their files, start, max_gap and max_speed unchanged, " +
+			"or start over if the model has since been corrected")
 	}
 	track := r.tracks[n.Track]
 	p.Move(track.motion(i))

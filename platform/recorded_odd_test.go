@@ -39,9 +39,9 @@ func TestOneOddRowIsNamedAndDoesNotRefuseARecording(t *testing.T) {
 		"7,2024-05-01 10:01,55.":                {2, "the row has 3 cells"},
 		`7,"2024"-05-01 10:01,55.5,11,100,5`:    {2, "misplaced quote"},
 		"7,2024-05-01 10:01,55.5,11,,":          {3, `this report of "7" has no altitude`},
-		"7,2024-05-01 10:01,55.5,11,100,102.30": {3, `"102.30" stands for no value`},
-		"7,2024-05-01 10:01,55.5,11,100,NaN":    {3, `"NaN" stands for no value`},
-		"7,2024-05-01 10:01,55.5,11,100,fast":   {3, "so the cell counts as empty"},
+		"7,2024-05-01 10:01,55.5,11,100,102.30": {3, `"102.30" indicates a missing value`},
+		"7,2024-05-01 10:01,55.5,11,100,NaN":    {3, `"NaN" indicates a missing value`},
+		"7,2024-05-01 10:01,55.5,11,100,fast":   {3, "so the cell is treated as empty"},
 	} {
 		t.Run(row, func(t *testing.T) {
 			recording := recordingCase(t, "t.csv", aisHeader+first+row+"\n"+last)
@@ -58,7 +58,8 @@ func TestOneOddRowIsNamedAndDoesNotRefuseARecording(t *testing.T) {
 
 func TestMissingAltitudesAreNamed(t *testing.T) {
 	c := recordingCase(t, "t.csv", "hex,time (s),Y,X,alt (m)\na,0,52,13,ground\na,9,52,13,ground\na,60,52,13,300\nb,0,52,13,\nb,60,52,13,\n")
-	expectWarnings(t, c, `"ground" stands for no value, so the cell counts as empty (and 1 more`, `this report of "a" has no altitude`,
+	expectWarnings(t, c, `"ground" indicates a missing value, so the cell is treated as empty (and 1 more`,
+		`this report of "a" has no altitude`,
 		`t.csv:5:1: platforms[0].tracks.time: "b" has no altitude in any report, and is put at 0 m`)
 	c.Run().Expect("height.mean", 900/5, 1e-9)
 }

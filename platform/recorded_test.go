@@ -130,7 +130,7 @@ func TestMistakesWithTracksHaveARemedy(t *testing.T) {
 	for _, c := range []struct{ entry, table, want string }{
 		{"template: boat, tracks: t.csv", table, `has "parts: {move: none}"`},
 		{"template: ship, tracks: t.csv, count: 2", table, "both tracks and count"},
-		{"template: ship, tracks: t.csv, name: x", table, "2 tracks, which cannot have one name"},
+		{"template: ship, tracks: t.csv, name: x", table, "2 tracks, which cannot share one name"},
 		{"template: ship, tracks: t.csv, max_gap: 0 s", table, "more than 0 s"},
 		{"template: ship, max_gap: 1 s", table, "only an entry with tracks"},
 		{"template: ship, tracks: t.csv, columns: {lta: y}", table, `did you mean "lat"`},

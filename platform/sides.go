@@ -22,9 +22,9 @@ type sides struct {
 }
 
 type relationChange struct {
-	Side     Side     `param:"side" doc:"the side that has changed its mind"`
-	Toward   Side     `param:"toward" doc:"the side that it regards"`
-	Relation Relation `param:"relation" doc:"how it regards it"`
+	Side     Side     `param:"side" doc:"the side that changed the relation"`
+	Toward   Side     `param:"toward" doc:"the side to which the relation applies"`
+	Relation Relation `param:"relation" doc:"the new relation"`
 }
 
 // Relation returns how the platform's side regards another.

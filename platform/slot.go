@@ -131,8 +131,8 @@ func (s *Slot) Provide(role any) { s.provided = role }
 func Find[T any](s *Slot, role, setting string) (provided T, ok bool) {
 	all := FindAll[T](s, role, setting)
 	if len(all) > 1 {
-		s.Setting(setting).Errorf(fmt.Sprintf("name one with %q", setting+": NAME"),
-			"%s can use only one %s, and there are %d", s, role, len(all))
+		s.Setting(setting).Errorf(fmt.Sprintf("choose one with %q", setting+": NAME"),
+			"%s can use only one %s, but there are %d", s, role, len(all))
 	}
 	if len(all) != 1 {
 		return provided, false

@@ -91,7 +91,7 @@ func (c *compiler) checkCrossSections() {
 		if node.Exists() && t.crossSection.number.node == nil {
 			t.readCrossSection()
 			if !node.Included() {
-				node.Key().Warnf("give a sensor that sees it a power, or remove it", "not used")
+				node.Key().Warnf("set the power of a sensor that sees it, or remove it", "not used")
 			}
 		}
 	}

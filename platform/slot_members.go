@@ -85,7 +85,7 @@ func (u Use) Highest(argument string) float64 {
 	_, high := value.Range()
 	if math.IsInf(high, 1) {
 		u.Errorf(u.boundHelp(argument, value.Type.Dim.Example()),
-			"the greatest %s of %s must be known before the run", argument, u.name)
+			"the maximum %s of %s must be known before the run", argument, u.name)
 		return 0
 	}
 	return high
@@ -256,7 +256,7 @@ func passed[A any](s *Slot, m *Member, c *script.Call) (compute func(*script.Fra
 	use := Use{name: c.Name, values: map[string]*script.Expr{}, has: c.Has}
 	use.rule = s.compiler.currentRule
 	use.report = func(help, format string, args ...any) { c.Report(help, format, args...) }
-	use.boundHelp = func(_, example string) string { return "bound it, as in min(..., " + example + ")" }
+	use.boundHelp = func(_, example string) string { return "limit it, as in min(..., " + example + ")" }
 	var stores []func(*script.Frame)
 	for i, a := range m.args {
 		value := s.argument(c, a, &use, i == 0, m.choices)
@@ -303,7 +303,7 @@ func (s *Slot) argument(
 		value := c.Any(a.Name, a.Type)
 		use.Message = s.compiler.messages.ofType(value.Type)
 		if use.Message == nil && value.OK() {
-			return c.Report("make one by calling its name; declare it under messages",
+			return c.Report("create one by calling its name; declare it under messages",
 				"%s needs a message, not %v", c.Name, value.Type)
 		}
 		return value

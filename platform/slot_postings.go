@@ -124,7 +124,7 @@ func postedValue(postings []*Posting, of *script.Expr, at script.Place) *script.
 				return float64(value)
 			}
 		}
-		at.Fail(f, "platform %s has no part %s that others can read: name one that has the part "+
+		at.Fail(f, "platform %s has no part %s that others can read: specify a platform that has the part "+
 			"and is listed under platforms", p.world.handleText(platformName, id), postings[0].slot.name)
 		return 0
 	}

@@ -36,7 +36,7 @@ func readingText(f reflect.StructField) string {
 	case readAtStart:
 		return "read at the start"
 	case readAtSteps:
-		return "follows steps in time"
+		return "follows step changes over time"
 	case readAtUse:
 		return "read at each use"
 	case readAtWait:
@@ -114,16 +114,16 @@ func (s *Slot) missedChange(f reflect.StructField, e *script.Expr, changing stri
 		return "", ""
 	}
 	cause := cmp.Or(changing, "the time")
-	const keep = "to keep the first value, compute it in a variable that no rule changes"
+	const keep = "to keep the initial value, compute it in a variable that no rule changes"
 	switch {
 	case reading == readAtUse:
 	case reading == readAtWait && e.Exponential && e.Drifts:
-		problem = fmt.Sprintf("%s is read when a wait begins, so a long wait misses how its mean changes with %s",
+		problem = fmt.Sprintf("%s is read when a wait begins, so changes in its mean with %s are missed during a long wait",
 			name, cause)
 		help = "take the mean from a table of now with \"between: step\", or use a rule with rate"
 	case reading == readAtWait:
 	case reading == readAtSteps || s.follows(name):
-		problem = fmt.Sprintf("%s is read when the platform starts and at steps in time, so it does not follow %s",
+		problem = fmt.Sprintf("%s is read when the platform starts and at step changes over time, so it does not follow %s",
 			name, cmp.Or(changing, "a value that changes gradually or at unknown times"))
 		help = "take it from a table of now with \"between: step\""
 		if command := f.Tag.Get("command"); command != "" {
@@ -134,7 +134,7 @@ func (s *Slot) missedChange(f reflect.StructField, e *script.Expr, changing stri
 		problem = fmt.Sprintf("%s is read only when the platform starts, so it does not follow %s", name, cause)
 		help = "write a value that does not change; " + keep
 	default:
-		problem = fmt.Sprintf("%s may not follow %s, since a %s does not say when it reads the setting",
+		problem = fmt.Sprintf("%s may not follow %s, since a %s does not declare when it reads the setting",
 			name, cause, s.part.Name)
 		help = "if the part reads it at each use, give the setting the tag read:\"use\" in Go; " + keep
 	}

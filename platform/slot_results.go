@@ -59,7 +59,7 @@ func (s *Slot) Outcome(name, unit string, of func(p *Platform, end sim.Time) flo
 		case one.Const && one.Handle(nil) != 0:
 			return figure{typ: typ, of: over(sim.EntityID(one.Handle(nil)), mean)}.expr()
 		}
-		return call.Report("write its name", "the platform must be known before the run")
+		return call.Report("specify it by name", "the platform must be known before the run")
 	})
 	c.outputs.outcomes = append(c.outputs.outcomes, script.Member{
 		Name: path + "." + resultpath.ByLabel,

@@ -50,8 +50,8 @@ func (s *Slot) TextVariable(name string, at scenario.Node) func(*Platform) Text 
 		return nil
 	}
 	if v.Type != s.fieldOf(reflect.TypeFor[Text](), "").Type {
-		at.Errorf("choose another name, or give the variable a text",
-			"the variable %s holds %v, not a text", name, v.Type)
+		at.Errorf("choose another name, or give the variable a text value",
+			"the variable %s is %v, not a text value", name, v.Type)
 		return nil
 	}
 	s.compiler.refs.textVariable(at, analysis.VariableKind.In(s.template.name, name))

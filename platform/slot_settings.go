@@ -56,8 +56,8 @@ func (n Number) Range() (low, high float64) { return n.low, n.high }
 func (n Number) Highest() float64 {
 	_, high := n.Range()
 	if math.IsInf(high, 1) {
-		n.node.Errorf(fmt.Sprintf("bound it, as in min(%s, %s)", n.node.Text(), n.expr.Type.Dim.Example()),
-			"the greatest value must be known before the run")
+		n.node.Errorf(fmt.Sprintf("limit it, as in min(%s, %s)", n.node.Text(), n.expr.Type.Dim.Example()),
+			"the maximum value must be known before the run")
 		return 0
 	}
 	return high
@@ -307,7 +307,7 @@ func (s *Slot) limited(tag reflect.StructTag, node scenario.Node, e *script.Expr
 			node.Errorf("", "%s", problem)
 			return
 		}
-		platformOf(f).Fail("%s: %s: %s; bound it with clamp, min or max", node.Where(), node.Path(),
+		platformOf(f).Fail("%s: %s: %s; limit it with clamp, min or max", node.Where(), node.Path(),
 			problem)
 	})
 }

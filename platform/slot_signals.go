@@ -32,8 +32,8 @@ func DefineCommonSignal[T any](s *Slot, name, doc string) Signal[T] {
 			return Signal[T]{o}
 		}
 		if o.name == name {
-			s.Errorf("rename this part or, if a setting such as effect names the event, change that",
-				"the platform or another part has an event called %q, with other fields or units", name)
+			s.Errorf("rename this part or, if a setting such as effect names the event, change that setting",
+				"the platform or another part has an event called %q, with different fields or units", name)
 			return Signal[T]{&signal{}}
 		}
 	}

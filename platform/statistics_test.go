@@ -87,7 +87,7 @@ func TestMistakesInLabelsQuantilesAndUnitsAreNamed(t *testing.T) {
 	}
 	scenarioOf(t, onStart("for i in range(2000):\n  count(x, label=i % 1000)", "")).Run().Expect("x.of.999", 2, 0)
 	_, err := scenarioOf(t, onStart("for i in range(1001):\n  count(x, label=i)", "")).Try(node.Options{})
-	if err == nil || !strings.Contains(err.Error(), `label "1000" is one more`) {
+	if err == nil || !strings.Contains(err.Error(), `label "1000" exceeds the limit`) {
 		t.Errorf("got error %v, want label \"1000\" refused as one too many", err)
 	}
 }

@@ -75,7 +75,7 @@ func TestMistakesInTablesOfLinksAreFoundAtTheirRows(t *testing.T) {
 
 func TestOpenStreetMapGivesRoadsAreasAndPlaces(t *testing.T) {
 	c, read := streetsCase(t, "file: params.map, nodes: roads", "roads", village)
-	expectWarnings(t, c, "metres of UTM zone 32N", "not used, because roads has the positions", "not used")
+	expectWarnings(t, c, "metres of UTM zone 32N", "not used, because roads contains the positions", "not used")
 	if (*read)[0].Junctions[0].At.Y < 5e6 {
 		t.Errorf("%v is not in metres", (*read)[0].Junctions)
 	}

@@ -156,7 +156,7 @@ func withList(declaration, rule string) string {
 func TestMistakesWithListsAreNamed(t *testing.T) {
 	const plain = "{list: length, max: 2}"
 	for _, m := range [][3]string{
-		{"{list: number}", "do: q.append(1)", "a list needs a bound"},
+		{"{list: number}", "do: q.append(1)", "a list needs a maximum length"},
 		{"{list: cal, max: 2}", "do: q.append(1)", `did you mean "call"?`},
 		{"{list: number, max: 1e9}", "do: pass", "at most 100000"},
 		{"{list: number, max: 2, bye: it}", "do: pass", `did you mean "by"?`},
@@ -174,7 +174,7 @@ func TestMistakesWithListsAreNamed(t *testing.T) {
 		{plain, `do: "one = one[0]"`, "expected a list"},
 		{plain, `do: "q = []"`, "empty it with clear()"},
 		{plain, `do: "spawn(a, q=q)"`, "q is a list, which cannot be passed on"},
-		{plain, "record: t, columns: {q: q}", "a column cannot hold a list"},
+		{plain, "record: t, columns: {q: q}", "a column cannot contain a list"},
 	} {
 		scenarioOf(t, withList(m[0], m[1])).Refused(m[2])
 	}
