@@ -52,7 +52,7 @@ func choose(
 ) (chosen []*geodata.Feature, err error) {
 	content, err := geodata.Read(file.Data, b.Space().Kind == sim.Earth)
 	if sidefiles.Kind(file.Name) == sidefiles.Shapefile && !sidefiles.IsArchive(file.Data) {
-		b.Warnf(`%s: it comes without side files; if they are there, the model's parameter lacks the tag geo:"yes"`,
+		b.Warnf(`%s: its sidecar files were not loaded; if they exist, the model's parameter lacks the tag geo:"yes"`,
 			file.Name)
 	}
 	if err != nil {

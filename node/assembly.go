@@ -197,7 +197,7 @@ func (a *Assembly) Close() {
 // It only stores the final states, so as to keep up with all members; Outcome checks them.
 func (a *Assembly) Take(from int, piece []byte, last bool) (complete bool, err error) {
 	if from < 0 || from >= len(a.ended) || a.ended[from] {
-		return false, fmt.Errorf("result of member %d of %d, which is not there or complete already", from, len(a.ended))
+		return false, fmt.Errorf("result of member %d of %d, which does not exist or is already complete", from, len(a.ended))
 	}
 	d := newReader(piece)
 	if !a.started[from] {

@@ -153,11 +153,11 @@ func (w *world) decodeMap(encoded []byte) (*partition.Map, error) {
 	case err != nil:
 		return nil, err
 	case w.firstMap == nil || m.Space().Spec() != w.firstMap.Space().Spec():
-		return nil, errors.New("internal error: the new map is of another space")
+		return nil, errors.New("internal error: the new map is for a different space")
 	case m.Len() != w.regions:
 		return nil, fmt.Errorf("internal error: a map of %d regions for a run with %d", m.Len(), w.regions)
 	case !slices.Equal(m.Layout(), w.sheets.ofRegion):
-		return nil, errors.New("internal error: the new map keeps other regions apart")
+		return nil, errors.New("internal error: the new map keeps different regions apart")
 	}
 	return m, nil
 }

@@ -113,7 +113,7 @@ func (c *scheduler) capture(n uint64, t sim.Time) (*Capture, error) {
 	k := &Capture{scheduler: c, number: n, at: t}
 	for i, r := range c.own {
 		if !r.track.on {
-			return nil, errors.New("internal error: a checkpoint of a run that takes none")
+			return nil, errors.New("internal error: checkpoint requested in a run without checkpoints")
 		}
 		started := time.Now()
 		s := r.freeze(n, t)

@@ -144,7 +144,8 @@ func (a *Assembly) sort() error {
 }
 
 func (a *Assembly) sortingError(err error) error {
-	return fmt.Errorf("the final states cannot be sorted in %s, which needs room for twice their size: %w: check that disk", a.arrived.dir, err)
+	return fmt.Errorf("the final states cannot be sorted in %s, which needs free space for twice their size: %w: check that disk",
+		a.arrived.dir, err)
 }
 
 // addPieces checks the states of a.pieces and adds them to a sorter, with their IDs as keys.

@@ -13,7 +13,7 @@ import (
 // never pending, and checkpoints, migration and speculation know nothing of them.
 
 // forkRule is appended to the reason whenever a fork handler fails.
-const forkRule = "; a handler of OnFork may only change its state, draw, and schedule, cancel and " +
+const forkRule = "; a handler of OnFork may only change its state, draw random numbers, and schedule, cancel and " +
 	"withdraw its own events: for anything else, schedule an event with no delay"
 
 // fork gives every restored entity a new random stream, and runs the fork handlers.
@@ -133,9 +133,9 @@ func (*forkEngine) Spawn(uint16, sim.Vec) (sim.EntityID, unsafe.Pointer) {
 func (*forkEngine) Again(sim.Duration) sim.Ref             { panic(notInFork("call Again")) }
 func (*forkEngine) Publish(sim.Motion, sim.Body)           { panic(notInFork("publish")) }
 func (*forkEngine) Hide()                                  { panic(notInFork("hide")) }
-func (*forkEngine) Near(float64, sim.KindSet) []sim.Seen   { panic(notInFork("look around")) }
-func (*forkEngine) Nearest(int, sim.KindSet) []sim.Seen    { panic(notInFork("look around")) }
-func (*forkEngine) Within(sim.Box, sim.KindSet) []sim.Seen { panic(notInFork("look around")) }
+func (*forkEngine) Near(float64, sim.KindSet) []sim.Seen   { panic(notInFork("query its neighbours")) }
+func (*forkEngine) Nearest(int, sim.KindSet) []sim.Seen    { panic(notInFork("query its neighbours")) }
+func (*forkEngine) Within(sim.Box, sim.KindSet) []sim.Seen { panic(notInFork("query its neighbours")) }
 func (*forkEngine) Remove()                                { panic(notInFork("be removed")) }
 func (*forkEngine) Stop()                                  { panic(notInFork("stop the run")) }
 func (*forkEngine) Observe(uint16, sim.Op, float64)        { panic(notInFork("observe")) }

@@ -107,7 +107,7 @@ func (c *localRun) rollBack(ctx context.Context, o Options) (*localRun, error) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s, and going back failed: %w", c.failure.Reason, err)
+		return nil, fmt.Errorf("%s, and the rollback failed: %w", c.failure.Reason, err)
 	}
 	w.sink = o.Sink
 	for i, r := range w.rs {
@@ -152,7 +152,7 @@ func (c *localRun) catchUp(ctx context.Context, o Options, t sim.Time) (*world, 
 		return c.catchUp(ctx, o, t)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the model is not deterministic; try check: %v", err)
+		return nil, fmt.Errorf("the model is not deterministic; try the check command: %v", err)
 	}
 	for _, r := range again.w.rs {
 		again.takeInbox(r)

@@ -96,7 +96,7 @@ func (a *Answer) Merge(node string, b *Answer) {
 
 // ErrNotRunning is returned by a look at a run that is not set up yet, or at a Part that was
 // stopped in the middle of a cut.
-var ErrNotRunning = errors.New("the run is not under way")
+var ErrNotRunning = errors.New("the run is not in progress")
 
 // ErrStyle is returned by a look during which a function of the model panicked.
 var ErrStyle = errors.New("a label, derived attribute, figure or detail of the model panicked")

@@ -110,7 +110,7 @@ func unmarshalMemory[T any](text []byte, what string) ([]T, error) {
 	}
 	size := int(unsafe.Sizeof(*new(T)))
 	if len(data)%size != 0 {
-		return nil, fmt.Errorf("the %s of a frame are cut short", what)
+		return nil, fmt.Errorf("the %s of a frame are truncated", what)
 	}
 	list := make([]T, len(data)/size)
 	copy(memoryOf(list), data)

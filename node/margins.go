@@ -56,7 +56,8 @@ func (r *region) needSight(radius float64) {
 	if radius <= w.usualSight || radius <= w.sight[r.id] {
 		return
 	}
-	reason := fmt.Sprintf("an entity looks %.3g m far at %v, from a region where none with that range started", radius, r.now)
+	reason := fmt.Sprintf("an entity queries a radius of %.3g m at %v, in a region where no entity with that range started",
+		radius, r.now)
 	// Record the failure first, in case the model recovers the panic.
 	r.fail(&Failure{Time: r.now, Reason: reason, hop: wider(max(w.hop, w.tolerance))})
 	r.breach("%s", reason)

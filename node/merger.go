@@ -91,7 +91,7 @@ func (m *Merger) appendBlocks(blocks []frameBlock, f ObservationFrame) ([]frameB
 	}
 	if want := m.received[f.From] + 1; f.Number != want {
 		return nil, fmt.Errorf("observation frame %d of member %d, but %d is next: "+
-			"a frame was lost or came twice", f.Number, f.From, want)
+			"a frame was lost or duplicated", f.Number, f.From, want)
 	}
 	d := newReader(f.Data)
 	for d.Len() > 0 && d.Err() == nil {
@@ -134,7 +134,7 @@ func (m *Merger) decode(blocks []frameBlock) error {
 // replaces the previous announcement, unless at is lower, in which case it is ignored.
 func (m *Merger) Floor(at sim.Time, frames []uint64) error {
 	if len(frames) != len(m.received) {
-		return fmt.Errorf("floor of %d members, %d are there", len(frames), len(m.received))
+		return fmt.Errorf("floor for %d members, but there are %d", len(frames), len(m.received))
 	}
 	if at < m.floor {
 		return nil

@@ -118,7 +118,7 @@ func (r *region) Within(box sim.Box, kinds sim.KindSet) []sim.Seen {
 	}
 	if isInverted(box, w.prog.Space) && r.wantsWarning(invertedBox) {
 		r.warn(invertedBox, "Within was given a box from %v to %v, which is empty because its Min exceeds its Max: "+
-			"swap them; on a torus, let the box run over the edge instead of wrapping its corners", box.Min, box.Max)
+			"swap them; on a torus, let the box extend past the edge instead of wrapping its corners", box.Min, box.Max)
 	}
 	return r.untag(r.view.scene.Within(r.query(r.sight(), kinds), box))
 }
@@ -144,7 +144,7 @@ func (r *region) untag(list []sim.Seen) []sim.Seen {
 // entity.
 func (r *region) query(radius float64, kinds sim.KindSet) *spatial.Query {
 	if kinds == 0 && r.wantsWarning(noKinds) {
-		r.warn(noKinds, "a query was given an empty set of kinds, so it finds nothing: pass sim.AnyKind, or join sets with |")
+		r.warn(noKinds, "a query was given an empty set of kinds, so it finds nothing: pass sim.AnyKind, or combine sets with |")
 	}
 	v := r.view
 	if radius > r.world.usualSight {

@@ -169,7 +169,7 @@ func (r *region) checkEdge(to sim.EntityID, d sim.Duration, event uint16) {
 	if !ok {
 		remedy := "add one"
 		if slices.ContainsFunc(w.neighbours[there], func(n neighbour) bool { return n.node == from }) {
-			remedy = "let the one-way edge between them lead both ways"
+			remedy = "make the one-way edge between them two-way"
 		}
 		r.breach("event %s sent to entity %d, but no edge leads from node %s to its node %s: %s, or %s",
 			w.prog.EventName(event), to, net.Name(from), net.Name(there), remedy, w.otherWays())
@@ -190,11 +190,12 @@ func (r *region) nodeOf(id, to sim.EntityID, event uint16) int {
 	remedy := "place it with Network.Place in setup, or " + w.otherWays()
 	switch {
 	case id == 0:
-		remedy = "0 is not an entity; it is what Network.Entity returns for a node without any"
+		remedy = "0 is not an entity; it is what Network.Entity returns for a node without entities"
 	case id > sim.EntityID(w.scenarioEntities):
 		remedy = "only the scenario's entities can be placed, so " + w.otherWays()
 	}
-	r.breach("event %s sent to entity %d with Limits.LocalSends, but entity %d is at no node: %s", w.prog.EventName(event), to, id, remedy)
+	r.breach("event %s sent to entity %d with Limits.LocalSends, but entity %d is not placed at a node: %s",
+		w.prog.EventName(event), to, id, remedy)
 	return 0
 }
 

@@ -161,7 +161,7 @@ func (d *reader) observations(p *sim.Program, list []sim.Observation, done sim.T
 		case !valid:
 			d.fail("observation of series %d (of %d) with operation %d", o.Series, len(p.Series), o.Op)
 		case o.Time < done:
-			d.fail("observation at %v, but all below %v has been handed on", o.Time, done)
+			d.fail("observation at %v, but everything before %v has already been delivered", o.Time, done)
 		}
 		before = o
 	}

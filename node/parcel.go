@@ -253,7 +253,7 @@ func (w *world) unpack(from int, data []byte, t sim.Time) error {
 func (d *reader) localRegion(w *world) int {
 	region := d.region(w.regions)
 	if d.Err() == nil && (!w.isLocal(region) || w.rs[region].view == nil) {
-		d.fail("region %d is not one of this member's that shows entities", region)
+		d.fail("region %d does not belong to this member or has no view", region)
 	}
 	return region
 }
@@ -275,7 +275,7 @@ const minPackedSize = 2 + 8 + 2 + 4 + 8 + 8 + 8 + 4 + 24 + 8 + 4 + 1 + 4
 func (w *world) readPacked(d *reader) {
 	to := d.region(w.regions)
 	if d.Err() == nil && (!w.isLocal(to) || w.pmap == nil) {
-		d.fail("region %d is not one of this member's that takes entities", to)
+		d.fail("region %d does not belong to this member or cannot receive entities", to)
 	}
 	e := entity{id: sim.EntityID(d.Uint64()), kind: d.kind(len(w.prog.Kinds)), flags: flagLive}
 	rng := d.blob()
@@ -320,7 +320,7 @@ func (r *region) readOwn(d *reader, slot uint32, id sim.EntityID) {
 		return
 	}
 	if r.view == nil {
-		d.fail("entity %d has published, and the program has no space", id)
+		d.fail("entity %d has published, but the program has no space", id)
 		return
 	}
 	motion := d.motion()

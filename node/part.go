@@ -177,7 +177,7 @@ type placeholderSink struct{}
 
 // Observe implements sim.Sink.
 func (placeholderSink) Observe([]sim.Observation) error {
-	return errors.New("internal error: a part hands its observations to the recording member")
+	return errors.New("internal error: a part must pass its observations to the recording member")
 }
 
 func newMembers(o PartOptions) (*members, error) {
@@ -410,7 +410,7 @@ func (p *Part) Receive(from int, n uint64, data []byte) error {
 		return fmt.Errorf("event frame of member %d of %d at member %d", from, p.w.members.n, p.options.Me)
 	}
 	if want := p.received[from] + 1; n != want {
-		return fmt.Errorf("event frame %d of member %d, but %d is next: a frame was lost or came twice", n, from, want)
+		return fmt.Errorf("event frame %d of member %d, but %d is next: a frame was lost or duplicated", n, from, want)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()

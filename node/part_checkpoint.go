@@ -35,7 +35,7 @@ func (p *Part) Checkpoint(n uint64, at sim.Time) (*Capture, error) {
 // it is empty. The caller may retain the pieces.
 func (p *Part) Restore(ctx context.Context, regions []RegionChunks, yield func(to int, data []byte, last bool) error) error {
 	if p.options.Restore == nil {
-		return fmt.Errorf("internal error: a part that begins with the scenario restores nothing")
+		return fmt.Errorf("internal error: a part that starts from the scenario has nothing to restore")
 	}
 	x := newRestorer(p.w, p.options.Restore.At)
 	// yield is called without the lock, since it may wait for the goroutine that calls
@@ -76,7 +76,7 @@ func (p *Part) TakeRestored(from int, data []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.options.Restore == nil {
-		return fmt.Errorf("internal error: member %d restores for a part that begins with the scenario", from)
+		return fmt.Errorf("internal error: member %d restores for a part that starts from the scenario", from)
 	}
 	return p.w.applyRestorePiece(p.restoredPublications(), from, data, p.options.Restore.At)
 }
@@ -87,7 +87,7 @@ func (p *Part) EndRestore() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.options.Restore == nil {
-		return fmt.Errorf("internal error: the end of a restore in a part that begins with the scenario")
+		return fmt.Errorf("internal error: the end of a restore in a part that starts from the scenario")
 	}
 	at := p.options.Restore.At
 	p.restoring = nil
@@ -99,7 +99,7 @@ func (p *Part) EndRestore() error {
 	}
 	for _, r := range p.own {
 		if next := r.next(); next < at {
-			return fmt.Errorf("the checkpoint at %v holds an event for region %d at %v", at, r.id, next)
+			return fmt.Errorf("the checkpoint at %v contains an event for region %d at %v", at, r.id, next)
 		}
 	}
 	p.refreshRegions()

@@ -18,7 +18,8 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 		p.waitForCapture()
 	}
 	if p.running > 0 || p.cutting >= 0 {
-		return nil, fmt.Errorf("internal error: cut at %v while %d regions run and the cut at %v is under way", t, p.running, p.cutting)
+		return nil, fmt.Errorf("internal error: cut at %v while %d regions run and the cut at %v is in progress",
+			t, p.running, p.cutting)
 	}
 	for _, r := range p.own {
 		if p.next[r.id] < t {
@@ -63,7 +64,7 @@ func (p *Part) EndCut() ([]sim.Time, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.cutting < 0 {
-		return nil, errors.New("internal error: the end of a cut that was not begun")
+		return nil, errors.New("internal error: the end of a cut that was not started")
 	}
 	p.w.linkTiles()
 	p.forgetPromises()

@@ -147,7 +147,7 @@ func (r *region) checkTimes(m *sim.Motion, now sim.Time) {
 		}
 	case now > 0 && r.wantsWarning(missingStart) && m.From == r.Position():
 		r.warn(missingStart, "a motion was published from the entity's present position, but its Start is 0, so the entity "+
-			"is moved on as if it had left then: set Motion.Start to c.Now()")
+			"moves as if it had left at time 0: set Motion.Start to c.Now()")
 	}
 }
 
@@ -164,7 +164,7 @@ func (r *region) checkSpawnPosition(pos sim.Vec) (lead float64) {
 	far := r.world.space.Distance(r.Position(), pos)
 	if radius := r.world.limits.SpawnRadius; far > radius+r.world.tolerance {
 		r.breach("entity spawned %g m away from its parent, beyond the Limits.SpawnRadius of %g m: with a declared speed, "+
-			"spawn it nearer or raise that limit", far, radius)
+			"spawn it closer or raise that limit", far, radius)
 	}
 	if r.world.regions == 1 {
 		far = min(far, r.world.tolerance) // there are no cuts that would forget it

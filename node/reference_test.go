@@ -318,7 +318,7 @@ func (r *reference) requireEdge(to sim.EntityID, d sim.Duration) {
 	net := r.prog.Placed
 	from, isPlaced := net.NodeOf(r.self.id)
 	there, reachesNode := net.NodeOf(to)
-	if r.require(isPlaced && reachesNode, "at no node"); from != there {
+	if r.require(isPlaced && reachesNode, "is not placed at a node"); from != there {
 		r.require(slices.ContainsFunc(net.Arcs(from), func(a sim.Arc) bool { return a.To == there }), "no edge leads")
 		r.require(slices.ContainsFunc(net.Arcs(from), func(a sim.Arc) bool { return a.To == there && a.Delay <= d }), "sooner than the edge")
 	}

@@ -159,7 +159,7 @@ func (w *world) readEntries(d *reader, at place) {
 func (d *reader) spawned() sim.EntityID {
 	id := sim.EntityID(d.Uint64())
 	if id < 1<<60 && d.Err() == nil {
-		d.fail("spawned entity %d has an id of the scenario's", id)
+		d.fail("spawned entity %d has an ID reserved for the scenario's entities", id)
 	}
 	return id
 }

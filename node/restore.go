@@ -220,7 +220,7 @@ func (w *world) takeEntity(d *reader, s *saved, to int, at sim.Time) {
 		return
 	}
 	if r.view == nil {
-		d.fail("entity %d has published, and the program has no space", s.id)
+		d.fail("entity %d has published, but the program has no space", s.id)
 		return
 	}
 	var m marks

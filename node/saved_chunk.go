@@ -51,7 +51,7 @@ func expand(buf *[]byte, data []byte) ([]byte, error) {
 		*buf = out
 		return out, nil
 	}
-	return nil, fmt.Errorf("%w: chunk stored in way %d", errFrame, data[0])
+	return nil, fmt.Errorf("%w: chunk with unknown encoding %d", errFrame, data[0])
 }
 
 // deltaBase is the base for delta-encoding the records of a chunk, most of which differ little from

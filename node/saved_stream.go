@@ -99,7 +99,7 @@ func streamAfter(seed uint64, id sim.EntityID, n uint64) sim.Rand {
 	state := afterDraws(streamState(buf), n)
 	buf = binary.BigEndian.AppendUint64(append(buf[:0], streamMark...), state.hi)
 	if r.LoadState(binary.BigEndian.AppendUint64(buf, state.lo)) != nil {
-		panic("internal error: the random generator does not take its own state")
+		panic("internal error: the random generator rejects its own state")
 	}
 	return r
 }

@@ -69,7 +69,7 @@ func (r *region) file() {
 }
 
 func (r *region) refuseID(id sim.EntityID) {
-	r.breach("the id %d of a spawned entity is in use by another: change the seed", id)
+	r.breach("the id %d of a spawned entity is already in use: change the seed", id)
 }
 
 // checkSpawnChain treats entities that spawn one another at the same time as a chain of zero-delay
@@ -91,7 +91,7 @@ func startMessage(t sim.Time, at place, id sim.EntityID) *sim.Message {
 func (r *region) addEntity(id sim.EntityID, kind uint16, pos sim.Vec) uint32 {
 	slot := r.ents.add()
 	if slot >= maxSlots {
-		r.breach("region %d is full: it holds %d entities", r.id, maxSlots)
+		r.breach("region %d is full: it contains %d entities", r.id, maxSlots)
 	}
 	if r.track.on {
 		r.track.grow(slot + 1)

@@ -42,7 +42,7 @@ func (s *spool) add(data []byte) (spooled, error) {
 		return at, nil
 	}
 	if err := s.flush(); err != nil {
-		return at, fmt.Errorf("the final states cannot be stored in %s, which needs room for twice their size: %w", s.dir, err)
+		return at, fmt.Errorf("the final states cannot be stored in %s, which needs free space for twice their size: %w", s.dir, err)
 	}
 	return at, nil
 }

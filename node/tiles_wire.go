@@ -144,7 +144,7 @@ func (w *world) readShares(d *reader) {
 	for range d.count(2 + 3*4) {
 		region := d.region(w.regions)
 		if !w.isLocal(region) {
-			d.fail("tiles for region %d, which is not one of this member's", region)
+			d.fail("tiles for region %d, which does not belong to this member", region)
 		}
 		var s tileShare
 		for range d.count(4 + 4) {

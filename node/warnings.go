@@ -75,8 +75,9 @@ func (w *warnings) lines(p *sim.Program) []string {
 		}
 	}
 	if w.hop > 0 {
-		list = append(list, fmt.Sprintf("entities jump up to %.4g m, and the model declares a Limits.Hop of %g m: the results are right, "+
-			"but a run in several regions has to go back and repeat work; to make it fast, declare Hop: %g", w.hop, p.Limits.Hop, roundUp(w.hop)))
+		list = append(list, fmt.Sprintf("entities jump up to %.4g m, but the model declares a Limits.Hop of %g m: "+
+			"the results are correct, but a run in several regions has to roll back and repeat work; "+
+			"to avoid this, declare Hop: %g", w.hop, p.Limits.Hop, roundUp(w.hop)))
 	}
 	return list
 }

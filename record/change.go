@@ -57,7 +57,8 @@ func (r *Recorder) compareFiles(s *saved) error {
 		return e
 	}
 	if s.traced() && now&formatParquet != 0 && was&formatParquet == 0 {
-		e.Remedy = "the events so far are only in events.csv, and events.parquet would lack them: resume with the formats that were saved"
+		e.Remedy = "the events so far are only in events.csv, and would be missing from events.parquet: " +
+			"resume with the formats that were saved"
 		return e
 	}
 	return nil
@@ -66,7 +67,7 @@ func (r *Recorder) compareFiles(s *saved) error {
 // changeOfColumns returns the error for a changed setting that adds columns to the table of events.
 func changeOfColumns(setting string, was bool) *ChangeError {
 	return &ChangeError{What: "setting " + setting, Saved: fmt.Sprint(was), Asked: fmt.Sprint(!was),
-		Remedy: "the table of events has been started with other columns: resume with the saved settings, or start a new run"}
+		Remedy: "the table of events was started with different columns: resume with the saved settings, or start a new run"}
 }
 
 // changeOfFiles returns a ChangeError that names the setting that differs.
@@ -85,7 +86,7 @@ func changeOfFiles(s *saved, o *Options) *ChangeError {
 func (r *Recorder) sameFiles(s *saved) error {
 	growing := r.growing()
 	if len(growing) != len(s.files) {
-		return &DamageError{"", reason(nil, "it lists %d files, and a recording of this level has %d", len(s.files), len(growing))}
+		return &DamageError{"", reason(nil, "it lists %d files, but a recording of this level has %d", len(s.files), len(growing))}
 	}
 	for _, o := range growing {
 		if s.find(o) < 0 {

@@ -19,14 +19,14 @@ func Fork(p *sim.Program, state []byte) (*Recorder, error) {
 	}
 	s, err := decodeState(state, r.series)
 	if change, ok := errors.AsType[*ChangeError](err); ok {
-		change.Remedy = "keep the parameters that decide it as they were"
+		change.Remedy = "do not change the parameters that determine it"
 	}
 	if err != nil {
 		return nil, err
 	}
 	if s.warmUp != r.warmUp && r.warmUp <= s.now {
 		return nil, &ChangeError{What: "warm-up", Saved: s.warmUp.String(), Asked: r.warmUp.String(),
-			Remedy: "that time has passed: keep warm_up as it was, " +
+			Remedy: "that time has passed: leave warm_up unchanged, " +
 				"or set it to the time of the checkpoint or later"}
 	}
 	r.now = s.now

@@ -186,7 +186,8 @@ func (s *series) checkLabeled(o *sim.Observation) string {
 	}
 	if l, ok := s.meter.(*labeled); ok && len(l.keys) == maxKeys {
 		if _, known := l.byKey[key]; !known {
-			return fmt.Sprintf("label %q is one more than the %d that a series can have: use fewer, or write a table", s.labelName(label, key), maxKeys)
+			return fmt.Sprintf("label %q exceeds the limit of %d labels per series: use fewer, or write a table",
+				s.labelName(label, key), maxKeys)
 		}
 	}
 	if math.IsNaN(v) || math.IsInf(v, 0) {

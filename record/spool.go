@@ -142,7 +142,8 @@ func readSpool(f io.ReaderAt, length int64, series []*series, yield func(o *sim.
 		}
 		n := int64(binary.LittleEndian.Uint32(head[:]))
 		if n > length-at-blockHead {
-			return &DamageError{spoolName + partial, reason(nil, "the block at byte %d has %d bytes, and %d are left", at, n, length-at-blockHead)}
+			return &DamageError{spoolName + partial,
+				reason(nil, "the block at byte %d has %d bytes, but only %d are left", at, n, length-at-blockHead)}
 		}
 		body = slices.Grow(body[:0], int(n))[:n]
 		if _, err := io.ReadFull(in, body); err != nil {

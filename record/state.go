@@ -345,7 +345,7 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 		s.readPlaces(r, has.values)
 	}
 	if r.Err() != nil || r.Len() > 0 {
-		return nil, &DamageError{"", reason(nil, "%d bytes follow its end", r.Len())}
+		return nil, &DamageError{"", reason(nil, "it has %d trailing bytes", r.Len())}
 	}
 	return s, nil
 }

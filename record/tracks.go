@@ -48,7 +48,7 @@ func (r *Recorder) compareTracks(s *saved) error {
 		return nil
 	case s.tracked == "":
 		return &ChangeError{What: "recording of tracks", Saved: "off", Asked: "on",
-			Remedy: "the motions so far were not kept: resume with --set 'record.tracks=[]', or start a new run"}
+			Remedy: "earlier motion was not recorded: resume with --set 'record.tracks=[]', or start a new run"}
 	case now == "":
 		return &ChangeError{What: "recording of tracks", Saved: "on", Asked: "off",
 			Remedy: "the tracks have been started and would be lost: resume with the saved settings"}

@@ -97,7 +97,7 @@ func TestFieldRegrowsByWholeSteps(t *testing.T) {
 }
 
 func TestClaimsOfATurnMustFitIntoItsPhase(t *testing.T) {
-	for tries, want := range map[int8]string{4: "", 5: "would take 5 lookaheads, and a phase has 4"} {
+	for tries, want := range map[int8]string{4: "", 5: "would take 5 lookaheads, but a phase has 4"} {
 		_, err := trySteps(t, 1, 2, func(b *sim.Builder) {
 			g, k := street(b, sim.AllAtOnce, sim.OnePerCell, 0, 1)
 			try := func(c *sim.Context, s *body) {

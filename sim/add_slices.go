@@ -184,7 +184,7 @@ func (b *Builder) fillSlices() {
 		}
 		if s.Update(); s.signs&several != 0 && !warned[s.Field] {
 			warned[s.Field] = true
-			b.warn("kind %s, %s: setup wrote to a slice after sim.Add had given it to several entities, "+
+			b.warn("kind %s, %s: setup wrote to a slice after sim.Add had passed it to several entities, "+
 				"and all of them start with its final content: fill it before the first Add, or pass slices.Clone of it",
 				p.Kinds[s.kind].Name, s.Field.Name())
 		}

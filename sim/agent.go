@@ -55,7 +55,7 @@ func DefineAgent[O, A any](b *Builder, name, doc string, action Event[A]) Agent[
 		eachLeaf(t, func(f reflect.StructField) { readers = append(readers, numberReader(f.Type)) })
 	}
 	if err == nil && (len(readers) != len(layout.places) || slices.ContainsFunc(readers, func(read func(unsafe.Pointer) float64) bool { return read == nil })) {
-		err = fmt.Errorf("%v must hold only numbers, booleans and durations", t)
+		err = fmt.Errorf("%v must contain only numbers, booleans and durations", t)
 	}
 	if err != nil {
 		b.faultf("agent %s: observation: %w", name, err)
@@ -131,7 +131,7 @@ func (a Agent[O]) write(c *Context, observation O, reward float64, done byte) {
 
 func (a Agent[O]) fill(row []byte, observation O, reward float64, done byte) {
 	if !finite(reward) {
-		panic(breach("agent %s: the reward is %g: give a finite number", a.info.Name, reward))
+		panic(breach("agent %s: the reward is %g: use a finite number", a.info.Name, reward))
 	}
 	n := len(a.info.Observations)
 	a.values(row, observation)

@@ -52,8 +52,8 @@ func (c *Context) waited(d Duration) verdict {
 		n++
 	}
 	if n > lookaheadsPerPhase {
-		panic(breach("the claims that follow from one turn would take %d lookaheads, and a phase has %d, of which a claim on a cell "+
-			"takes one and on an entity two: try again in a further phase, or in the next step", n, lookaheadsPerPhase))
+		panic(breach("the claims that follow from one turn would take %d lookaheads, but a phase has %d (a claim on a cell "+
+			"takes one, a claim on an entity two): try again in a later phase, or in the next step", n, lookaheadsPerPhase))
 	}
 	return n << verdictBits
 }
@@ -89,7 +89,7 @@ func (b *Builder) handleByDefault(event uint16, format string, args ...any) {
 			if int(event) >= len(k.Handlers) || k.Handlers[event] == nil {
 				b.setHandler(uint16(kind), event, func(*Context, unsafe.Pointer, *Message) {
 					if k.Tiles {
-						panic(breach("the tiles of %s cannot make claims or be claimed: leave claims to entities", k.Name))
+						panic(breach("the tiles of %s cannot make claims or be claimed: use entities for claims", k.Name))
 					}
 					panic(breach("kind %s %s", k.Name, fmt.Sprintf(format, args...)))
 				})
@@ -189,7 +189,7 @@ func (cl *Claim) SetDelay(d Duration) {
 	cl.delay = d
 	b.later = append(b.later, func() {
 		if d < 0 || b.prog.Steps.Every > 0 {
-			b.faultf("claim %s cannot have a delay of %v: that must be 0 or more, and needs a model without steps", name, d)
+			b.faultf("claim %s cannot have a delay of %v: a delay must be 0 or more, and requires a model without steps", name, d)
 		}
 	})
 }

@@ -113,7 +113,8 @@ func (b *Builder) checkDrawing() {
 	for i, k := range p.Kinds {
 		for _, name := range []string{k.Style.Colour, k.Style.Size} {
 			if name != "" && !p.hasAttribute(uint16(i), name) {
-				b.faultf("style of kind %s: it has no attribute %q: name a numeric field of its state, or add it to Derived", k.Name, name)
+				b.faultf("style of kind %s: it has no attribute %q: specify a numeric field of its state, or add it to Derived",
+					k.Name, name)
 			}
 		}
 	}

@@ -64,7 +64,8 @@ func (b *Builder) checkNamedAttributes() {
 			found = found || p.hasAttribute(uint16(kind), a.Attribute)
 		}
 		if !found {
-			b.faultf("style of attribute %s: no kind has it: name a numeric field of a state, or add it to a style's Derived", a.Attribute)
+			b.faultf("style of attribute %s: no kind has this attribute: "+
+				"specify a numeric field of a state, or add it to a style's Derived", a.Attribute)
 		}
 	}
 }

@@ -94,8 +94,8 @@ func checkedVolume(v *Volume, kind string) *Volume {
 	allFinite := finite(v.Bearing) && finite(v.Angle)
 	for _, row := range rows {
 		if len(v.Floors) == 0 || len(row) != len(v.Distances) {
-			panic(fmt.Sprintf("kind %s: a volume has %d Distances: give it as many Ceilings, "+
-				"and one or more rows of as many Floors", kind, len(v.Distances)))
+			panic(fmt.Sprintf("kind %s: a volume has %d Distances: it needs the same number of Ceilings, "+
+				"and one or more rows of Floors of the same length", kind, len(v.Distances)))
 		}
 		for _, x := range row {
 			allFinite = allFinite && finite(float64(x))

@@ -19,19 +19,19 @@ func TestFaultsOfFiguresAndCategories(t *testing.T) {
 		}
 	}
 	for want, setup := range map[string]func(*Builder){
-		"the layer needs a name":                 fixed(Figure{Shape: LineFigure, Points: two}),
-		`"lane" in layer "a" has the shape ""`:   fixed(Figure{Layer: "a", Name: "lane", Points: two}),
-		`has the tone "loud"`:                    fixed(Figure{Shape: LineFigure, Layer: "a", Points: two, Tone: "loud"}),
-		`has the colour "white"`:                 fixed(Figure{Shape: LineFigure, Layer: "a", Points: two, Colour: "white"}),
-		"has 2 points, and needs at least 3":     fixed(Figure{Shape: AreaFigure, Layer: "a", Points: two}),
-		"depends on an entity":                   fixed(Figure{Shape: LinkFigure, Layer: "a", To: 1}),
-		"not finite":                             fixed(Figure{Shape: LineFigure, Layer: "a", Points: two, Holes: [][]Vec{{{Y: math.NaN()}}}}),
-		"negative radius":                        fixed(Figure{Shape: SectorFigure, Layer: "a", Points: two, Radius: -1}),
-		"attribute side: no kind has it":         named("side", Category{0, "ours", "blue"}),
-		"two categories have the value 0":        named("docked", Category{0, "a", "blue"}, Category{0, "b", "red"}),
-		"its categories are given twice":         func(b *Builder) { named("Docked")(b); b.DrawCategories("docked") },
-		"DrawFigures for kind k has no function": func(b *Builder) { DrawFigures(DefineKind[ship](b, "k", ""), nil) },
-		"DrawDetails for kind k has no function": func(b *Builder) { DrawDetails(DefineKind[ship](b, "k", ""), nil) },
+		"the layer needs a name":                     fixed(Figure{Shape: LineFigure, Points: two}),
+		`"lane" in layer "a" has the shape ""`:       fixed(Figure{Layer: "a", Name: "lane", Points: two}),
+		`has the tone "loud"`:                        fixed(Figure{Shape: LineFigure, Layer: "a", Points: two, Tone: "loud"}),
+		`has the colour "white"`:                     fixed(Figure{Shape: LineFigure, Layer: "a", Points: two, Colour: "white"}),
+		"has 2 points, and needs at least 3":         fixed(Figure{Shape: AreaFigure, Layer: "a", Points: two}),
+		"depends on an entity":                       fixed(Figure{Shape: LinkFigure, Layer: "a", To: 1}),
+		"not finite":                                 fixed(Figure{Shape: LineFigure, Layer: "a", Points: two, Holes: [][]Vec{{{Y: math.NaN()}}}}),
+		"negative radius":                            fixed(Figure{Shape: SectorFigure, Layer: "a", Points: two, Radius: -1}),
+		"attribute side: no kind has this attribute": named("side", Category{0, "ours", "blue"}),
+		"two categories have the value 0":            named("docked", Category{0, "a", "blue"}, Category{0, "b", "red"}),
+		"its categories are given twice":             func(b *Builder) { named("Docked")(b); b.DrawCategories("docked") },
+		"DrawFigures for kind k has no function":     func(b *Builder) { DrawFigures(DefineKind[ship](b, "k", ""), nil) },
+		"DrawDetails for kind k has no function":     func(b *Builder) { DrawDetails(DefineKind[ship](b, "k", ""), nil) },
 	} {
 		if _, err := program(func(b *Builder) { setup(b); addOneEntity(b) }); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("got %v, want only %s", err, want)

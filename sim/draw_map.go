@@ -10,7 +10,7 @@ func (b *Builder) DrawBase(credit string, figures ...Figure) {
 	b.mustBeInSetup("DrawBase")
 	for _, f := range figures {
 		if f.Shape != LineFigure && f.Shape != AreaFigure {
-			b.faultf("%s has the shape %q: a base map takes LineFigure and AreaFigure", f.title(), f.Shape)
+			b.faultf("%s has the shape %q: a base map accepts only LineFigure and AreaFigure", f.title(), f.Shape)
 			return
 		}
 		if !b.checkFixedFigure(f) {

@@ -49,7 +49,7 @@ func DrawEdges[S any](n *Network, k Kind[S], s EdgeStyle[S]) {
 		}
 	}
 	if !(s.Max >= 0 && finite(s.Max)) {
-		k.b.errorf("DrawEdges: Max is %g, and must be 0 or more, and finite", s.Max)
+		k.b.errorf("DrawEdges: Max is %g, but must be 0 or more, and finite", s.Max)
 	}
 	layout := &k.b.prog.Layout
 	if layout.edgeStyles == nil {

@@ -33,8 +33,8 @@ func (p *Program) StateFlaw(entity EntityID, states func(yield func(EntityID, ui
 	var farthest heldSlice // the slice with the highest end address so far
 	for _, s := range all {
 		if s.First < farthest.End && (entity == 0 || s.id == entity || farthest.id == entity) {
-			return fmt.Sprintf("%v and %v share the memory of a slice, so what is written to one changes the other, "+
-				"until a resume or a move to another node separates them: assign slices.Clone of it", farthest, s)
+			return fmt.Sprintf("%v and %v share the memory of a slice, so writing to one changes the other, "+
+				"until a resume or a move to another node separates them: copy it with slices.Clone", farthest, s)
 		}
 		if s.End > farthest.End {
 			farthest = s

@@ -53,7 +53,7 @@ func (p *Program) Input(name string) (*InputInfo, error) {
 		return info, nil
 	}
 	if len(p.Inputs) == 0 {
-		return nil, fmt.Errorf("unknown input %q: model %s takes none here", clipped(name), p.Model.Name)
+		return nil, fmt.Errorf("unknown input %q: model %s accepts no inputs in this scenario", clipped(name), p.Model.Name)
 	}
 	var names []string
 	for _, info := range p.Inputs {
@@ -85,7 +85,7 @@ func (p *Program) EntityNamed(text string) (EntityID, error) {
 	if id, err := strconv.ParseUint(text, 10, keyBits); err == nil && id > 0 {
 		return EntityID(id), nil
 	}
-	help := "expected an ID, or a name that the scenario gives"
+	help := "expected an ID, or a name defined in the scenario"
 	if len(p.Names) <= maxSuggested {
 		names := make([]string, 0, len(p.Names))
 		for name := range p.Names {

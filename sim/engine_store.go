@@ -151,7 +151,7 @@ func (s *Store) Load(i uint32, data []byte) error {
 		return fmt.Errorf("state of kind %s: %w", s.kind.Name, err)
 	}
 	if len(rest) > 0 {
-		return fmt.Errorf("state of kind %s: %d bytes too many", s.kind.Name, len(rest))
+		return fmt.Errorf("state of kind %s: %d extra bytes", s.kind.Name, len(rest))
 	}
 	return nil
 }

@@ -323,8 +323,8 @@ func newTiling[T any](b *Builder, sort, name, doc string, l Lattice, of layer, e
 	if p.Space.Kind == NoSpace {
 		b.SetSpace(l.space())
 	} else if !l.fits(p.Space) {
-		b.errorf("%s covers %v to %v, which runs over the edge of the space: "+
-			"enlarge the space, which is that of the first grid or field unless it is set", t.what, l.Bounds().Min, l.Bounds().Max)
+		b.errorf("%s covers %v to %v, which extends beyond the space: "+
+			"enlarge the space, which defaults to that of the first grid or field", t.what, l.Bounds().Min, l.Bounds().Max)
 	}
 	t.kind = DefineKind[T](b, name, doc).id
 	p.Kinds[t.kind].Style.label = func(id EntityID, _ unsafe.Pointer) string {

@@ -72,7 +72,8 @@ func (f *CellField) Fill(value func(cell Cell) float64) {
 // for setup. A cell costs no time while it regrows.
 func (f *CellField) Regrow(rate, limit float64) {
 	if f.mustBeInSetup("Regrow"); !(rate > 0 && finite(rate)) || math.IsNaN(limit) {
-		f.b.errorf("%s regrows by %g per second up to %g: the rate must be above 0 and finite, and the limit a number", f.what, rate, limit)
+		f.b.errorf("%s regrows by %g per second up to %g: the rate must be above 0 and finite, and the limit must be a number",
+			f.what, rate, limit)
 	}
 	f.rate, f.limit = rate, limit
 	for i := range f.count() {

@@ -76,7 +76,7 @@ func (f *CellField) Stencil(p Phase, radius int, next func(c *Context, w *Window
 // 0 to 1, in equal parts to its four neighbours. What would leave a bounded lattice stays.
 func (f *CellField) Diffuse(p Phase, share float64) {
 	if !(share >= 0 && share <= 1) {
-		f.b.errorf("%s diffuses a share of %g: it must be from 0 to 1", f.what, share)
+		f.b.errorf("%s diffuses a fraction of %g: it must be from 0 to 1", f.what, share)
 	}
 	kept, part := 1-share, share/4
 	f.addStencil(p, 1, true, func(_ *Context, w *Window, first int, row []float64) {
@@ -99,7 +99,7 @@ func (f *CellField) addStencil(p Phase, radius int, clamp bool, compute stencilR
 	f.mustBeInSetup("Stencil")
 	b := f.b
 	if handlers := b.prog.Kinds[f.kind].Handlers; int(p.event) < len(handlers) && handlers[p.event] != nil {
-		b.faultf("%s has two stencils in phase %s: give each a phase of its own", f.what, b.prog.Events[p.event].Name)
+		b.faultf("%s has two stencils in phase %s: use a separate phase for each", f.what, b.prog.Events[p.event].Name)
 		return
 	}
 	b.prog.hasStencils = true

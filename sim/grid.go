@@ -450,7 +450,7 @@ func (g *Grid[A]) MoveIfEmpty(c *Context, cell Cell) {
 
 func (g *Grid[A]) claimable(cell Cell) Cell {
 	if !g.single {
-		panic(breach("a cell of %s holds many entities, so it needs no claim: just move there", g.what))
+		panic(breach("a cell of %s can hold many entities, so no claim is needed: move there directly", g.what))
 	}
 	return g.own(cell, g.what)
 }

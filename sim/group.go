@@ -65,7 +65,7 @@ func (g *Group) Add(id EntityID) {
 	case g.b.done:
 		panic(breach("group %s: Add may only be called in setup: in a handler, call Join", g.name))
 	case id == 0 || int(id) > len(g.b.prog.EntityKind):
-		g.b.faultf("entity %d is put into group %s, but has not been added", id, g.name)
+		g.b.faultf("entity %d is assigned to group %s, but has not been added", id, g.name)
 	default:
 		(*groupsTile)(g.b.initial(g.tile)).grown(g.index).add(id)
 		if g.kinds>>g.b.prog.EntityKind[id-1]&1 == 0 {

@@ -89,8 +89,8 @@ func TestPayloadWithSlicesIsCopiedWhenItIsSent(t *testing.T) {
 
 func TestBadUseOfGroupsPayloadsAndLimitsIsNamed(t *testing.T) {
 	for want, setup := range map[string]func(*sim.Builder, sim.Kind[body]){
-		"group a is declared twice":    func(b *sim.Builder, _ sim.Kind[body]) { sim.DefineGroup(b, "a", 0); sim.DefineGroup(b, "a", 0) },
-		"entity 2 is put into group a": func(b *sim.Builder, _ sim.Kind[body]) { sim.DefineGroup(b, "a", 0).Add(2) },
+		"group a is declared twice":       func(b *sim.Builder, _ sim.Kind[body]) { sim.DefineGroup(b, "a", 0); sim.DefineGroup(b, "a", 0) },
+		"entity 2 is assigned to group a": func(b *sim.Builder, _ sim.Kind[body]) { sim.DefineGroup(b, "a", 0).Add(2) },
 		"in a handler, call Join": func(b *sim.Builder, k sim.Kind[body]) {
 			g := sim.DefineGroup(b, "a", 0)
 			sim.OnStart(k, func(*sim.Context, *body) { g.Add(1) })
@@ -103,8 +103,8 @@ func TestBadUseOfGroupsPayloadsAndLimitsIsNamed(t *testing.T) {
 		"range -1 m of kind body":       func(_ *sim.Builder, k sim.Kind[body]) { k.SetRange(-1) },
 		"spawn radius 2 m needs a":      func(b *sim.Builder, _ sim.Kind[body]) { b.SetLimits(sim.Limits{SpawnRadius: 2}) },
 		"distant sends needs LocalSend": func(b *sim.Builder, _ sim.Kind[body]) { b.SetLimits(sim.Limits{Distant: 2}) },
-		"-1ns of visibility must be":    func(b *sim.Builder, _ sim.Kind[body]) { b.SetLimits(sim.Limits{Visibility: -1}) },
-		"2ns of visibility must be":     func(b *sim.Builder, _ sim.Kind[body]) { b.SetLimits(sim.Limits{Lookahead: 3, Visibility: 2}) },
+		"delay -1ns must be at least":   func(b *sim.Builder, _ sim.Kind[body]) { b.SetLimits(sim.Limits{Visibility: -1}) },
+		"delay 2ns must be at least":    func(b *sim.Builder, _ sim.Kind[body]) { b.SetLimits(sim.Limits{Lookahead: 3, Visibility: 2}) },
 		"cannot be used with steps":     func(b *sim.Builder, _ sim.Kind[body]) { b.SetLimits(sim.Limits{Visibility: 2}) },
 		"eat cannot have a delay":       func(b *sim.Builder, _ sim.Kind[body]) { sim.DefineClaim(b, "eat").SetDelay(2) },
 		"at least the lookahead of 3": func(b *sim.Builder, _ sim.Kind[body]) {

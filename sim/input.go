@@ -109,7 +109,7 @@ func (b *Builder) SetName(id EntityID, name string) {
 	p := b.prog
 	switch other, taken := p.Names[name]; {
 	case id == 0 || int(id) > len(p.EntityKind) || name == "":
-		b.faultf("name %q of entity %d: the entity must exist and the name not be empty", name, id)
+		b.faultf("name %q of entity %d: the entity must exist and the name must not be empty", name, id)
 	case taken && other != id:
 		b.errorf("entities %d and %d are both called %q", other, id, name)
 	case p.Names == nil:
@@ -127,7 +127,7 @@ func (b *Builder) addInput(info *InputInfo) {
 	for i := range info.Fields {
 		f := &info.Fields[i]
 		if f.Name == "" || slices.ContainsFunc(taken, func(name string) bool { return strings.EqualFold(name, f.Name) }) {
-			b.faultf("input %s: a field is called %q: each needs a name of its own, and none of %s",
+			b.faultf("input %s: a field is called %q: names must be unique and must not be any of %s",
 				info.Name, f.Name, strings.Join(InputColumns(), ", "))
 		}
 		if taken = append(taken, f.Name); f.Default == nil {
@@ -212,7 +212,7 @@ func inputFieldOf(name string, t reflect.Type, tag reflect.StructTag) (f InputFi
 func (f *InputField) readTags(tag reflect.StructTag) error {
 	if words := tag.Get("enum"); words != "" {
 		if f.Type != TextInput {
-			return fmt.Errorf("tag enum: only a string has one")
+			return fmt.Errorf("tag enum: allowed only on a string")
 		}
 		for word := range strings.SplitSeq(words, ",") {
 			f.Enum = append(f.Enum, strings.TrimSpace(word))

@@ -99,7 +99,7 @@ func TestFaultyInputsAndAgentsFailTheSetup(t *testing.T) {
 		"the default of n": declareInput[struct {
 			N int `min:"1" default:"0"`
 		}],
-		"only a string has": declareInput[struct {
+		"allowed only on a string": declareInput[struct {
 			N int `enum:"a"`
 		}],
 		"is not an input": func(b *Builder, _ Kind[None]) {

@@ -196,7 +196,8 @@ func (l *Lattice) check() error {
 	case !(size > 0) || !finite(size*MaxCells) || !finite(1/size):
 		return fmt.Errorf("a lattice has cells of size %g: it must be above 0 and finite", l.Size)
 	case !(max(math.Abs(l.Origin.X), math.Abs(l.Origin.Y))/size < 1<<40) || !finite(l.Origin.Z):
-		return fmt.Errorf("a lattice has its origin at %v, where cells of size %g cannot be told apart: move it closer to 0", l.Origin, size)
+		return fmt.Errorf("a lattice has its origin at %v, where cells of size %g cannot be distinguished: move it closer to 0",
+			l.Origin, size)
 	}
 	return nil
 }

@@ -635,7 +635,7 @@ func TestBadUseNamesThePlace(t *testing.T) {
 			"cannot declare Limits.Speed":                                     func(x trap) { x.b.SetLimits(sim.Limits{Speed: 1}) },
 			"declare a lookahead of at most 249.999999ms":                     func(x trap) { x.b.SetLimits(sim.Limits{Lookahead: sim.Second}) },
 			"the stencil of field heat has the radius 33":                     func(x trap) { x.field.Stencil(x.phase, 33, nil) },
-			"field heat diffuses a share of 1.5":                              func(x trap) { x.field.Diffuse(x.phase, 1.5) },
+			"field heat diffuses a fraction of 1.5":                           func(x trap) { x.field.Diffuse(x.phase, 1.5) },
 			"kind body takes part in a phase that DefinePhase did not return": func(x trap) { sim.OnPhase(x.k, sim.Phase{}, nil) },
 		} {
 			_, err := trySteps(t, 1, 2, func(b *sim.Builder) {

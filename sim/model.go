@@ -210,7 +210,7 @@ func (b *Builder) SetEnd(t Time) {
 	case b.prog.End == Never:
 		b.prog.End, b.endSet = t, true
 	case b.endSet && t != b.prog.End:
-		b.warn("setup calls SetEnd(%v) after SetEnd(%v), and only the first call counts: call it once", t, b.prog.End)
+		b.warn("setup calls SetEnd(%v) after SetEnd(%v), but only the first call takes effect: call it once", t, b.prog.End)
 	}
 }
 
@@ -237,7 +237,7 @@ func (b *Builder) SetSpace(s Space) {
 	}
 	if b.prog.Space.Kind != NoSpace {
 		if b.spaceSet && s != b.prog.Space {
-			b.warn("setup calls SetSpace twice with different spaces, and only the first call counts: call it once")
+			b.warn("setup calls SetSpace twice with different spaces, but only the first call takes effect: call it once")
 		}
 		return
 	}
@@ -263,7 +263,7 @@ func (b *Builder) SetLimits(l Limits) {
 	case !(l.Hop >= 0 && l.Hop <= math.MaxFloat64):
 		b.errorf("hop %g m must be 0 or more, and finite", l.Hop)
 	case l.Hop > 0 && l.Speed == 0:
-		b.errorf("hop %g m needs a speed: declare the length of a jump divided by the shortest time between two", l.Hop)
+		b.errorf("hop %g m needs a speed: declare the length of a jump divided by the shortest time between jumps", l.Hop)
 	}
 	switch {
 	case !(l.SpawnRadius >= 0 && l.SpawnRadius <= math.MaxFloat64):
@@ -273,12 +273,13 @@ func (b *Builder) SetLimits(l Limits) {
 	}
 	switch {
 	case l.Distant != 0 && !l.LocalSends:
-		b.errorf("the delay %v of distant sends needs LocalSends: without it, any send may go anywhere", l.Distant)
+		b.errorf("the delay %v for distant sends needs LocalSends: without it, any send may go anywhere", l.Distant)
 	case l.Distant != 0 && l.Distant < l.Lookahead:
-		b.errorf("the delay %v of distant sends must be at least the lookahead of %v", l.Distant, l.Lookahead)
+		b.errorf("the delay %v for distant sends must be at least the lookahead of %v", l.Distant, l.Lookahead)
 	}
 	if l.Visibility != 0 && l.Visibility < max(l.Lookahead, 0) {
-		b.errorf("the delay %v of visibility must be at least the lookahead of %v, or 0 to be the same: change Limits.Visibility", l.Visibility, l.Lookahead)
+		b.errorf("the visibility delay %v must be at least the lookahead of %v, or 0 to use the lookahead: change Limits.Visibility",
+			l.Visibility, l.Lookahead)
 	}
 	b.prog.Limits = l
 }
@@ -435,9 +436,10 @@ func (b *Builder) check() {
 	}
 	switch v := p.Limits.Visibility; {
 	case v > 0 && p.Steps.Every > 0:
-		b.errorf("the delay %v of visibility cannot be used with steps, where each phase sees what the last has published: omit it", v)
+		b.errorf("the visibility delay %v cannot be used with steps, where each phase sees what the previous one published: omit it",
+			v)
 	case v > 0 && p.Space.Kind == NoSpace:
-		b.errorf("the delay %v of visibility needs a space, since only publications have it: call SetSpace, or omit it", v)
+		b.errorf("the visibility delay %v needs a space, since it applies only to publications: call SetSpace, or omit it", v)
 	}
 	if len(p.EntityKind) == 0 {
 		b.errorf("model %s has no entities", p.Model.Name)

@@ -15,7 +15,7 @@ type Edge struct {
 	From   string   `col:"from" doc:"node at one end"`
 	To     string   `col:"to" doc:"node at the other end"`
 	Length float64  `col:"length" unit:"m" default:"0 m" min:"0 m" doc:"length of the edge; 0 for the distance between its nodes"`
-	Delay  Duration `col:"delay" default:"0 s" min:"0 s" doc:"least time that it takes to pass the edge"`
+	Delay  Duration `col:"delay" default:"0 s" min:"0 s" doc:"minimum time to traverse the edge"`
 	OneWay bool     `col:"one_way" default:"false" doc:"whether it leads only from the first node to the second"`
 }
 
@@ -107,7 +107,7 @@ func DefineNetwork(b *Builder, spec NetworkSpec) (*Network, error) {
 
 func (n *Network) addNodes(spec *NetworkSpec) error {
 	if len(spec.Positions) > 0 && len(spec.Positions) != len(spec.Nodes) {
-		return &Fault{fmt.Sprintf("network %s has %d positions for %d nodes: give one for each of Nodes, or none",
+		return &Fault{fmt.Sprintf("network %s has %d positions for %d nodes: provide one for each element of Nodes, or none",
 			n.name, len(spec.Positions), len(spec.Nodes))}
 	}
 	n.names, n.positions = slices.Clone(spec.Nodes), slices.Clone(spec.Positions)
@@ -117,7 +117,7 @@ func (n *Network) addNodes(spec *NetworkSpec) error {
 		case name == "":
 			return badRow(spec.NodesFrom, i, "the %s has no name: give it one", spec.Noun)
 		case taken:
-			return &DuplicateError{spec.NodesFrom, first + 1, i + 1, name, "give each " + spec.Noun + " a name of its own"}
+			return &DuplicateError{spec.NodesFrom, first + 1, i + 1, name, "give each " + spec.Noun + " a unique name"}
 		case !finite(at.X) || !finite(at.Y) || !finite(at.Z):
 			return badRow(spec.NodesFrom, i, "%s %q is at %v: a position must be finite", spec.Noun, name, at)
 		case spec.Space.Kind == Earth && (math.Abs(at.X) > 180 || math.Abs(at.Y) > 90):
@@ -136,7 +136,8 @@ func (n *Network) addEdge(spec *NetworkSpec, i int) error {
 		node, known := n.numbers[name]
 		switch {
 		case name == "":
-			return badRow(spec.EdgesFrom, i, "the edge from %q to %q leads nowhere: name the %s at each end", e.From, e.To, spec.Noun)
+			return badRow(spec.EdgesFrom, i,
+				"the edge from %q to %q is missing an end: specify the %s at each end", e.From, e.To, spec.Noun)
 		case !known && len(spec.Nodes) > 0:
 			return UnknownName(spec.EdgesFrom, i+1, name, slices.Sorted(slices.Values(n.names)),
 				"unknown %s %q%s: use a name from %s", spec.Noun, name, n.moreUnknown(spec.Edges[i+1:]), spec.NodesFrom)
@@ -214,7 +215,7 @@ func (n *Network) groupArcs(node func(*Arc) int) (order []int32, first []int) {
 // checkSpaceIsFlat refuses a space that was set after the edges had been measured on a plane.
 func (n *Network) checkSpaceIsFlat() {
 	if kind := n.b.prog.Space.Kind; kind == Torus || kind == Earth {
-		n.b.faultf("the space is set after network %s was defined: set it first, since it decides the lengths of the edges", n.name)
+		n.b.faultf("the space is set after network %s was defined: set it first, since it determines the lengths of the edges", n.name)
 	}
 }
 

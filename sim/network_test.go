@@ -179,17 +179,17 @@ func TestBadNetworksNameThePlace(t *testing.T) {
 	}
 	for want, spec := range map[string]NetworkSpec{
 		`params.roads: row 2: unknown node "c": use a name from params.towns`: second(Edge{From: "a", To: "c"}),
-		`params.roads: row 2: the edge from "a" to "" leads nowhere`:          second(Edge{From: "a"}),
+		`params.roads: row 2: the edge from "a" to "" is missing an end`:      second(Edge{From: "a"}),
 		`row 2: the edge from "a" to "b" has the length -1 m`:                 second(Edge{From: "a", To: "b", Length: -1}),
-		`has the length NaN m`:                                                   second(Edge{From: "a", To: "b", Length: nan}),
-		`has the length +Inf m`:                                                  second(Edge{From: "a", To: "b", Length: math.Inf(1)}),
-		`row 2: the edge from "a" to "b" has the delay -`:                        second(Edge{From: "a", To: "b", Delay: -Second}),
-		`the edges of network map: row 1: the edge from "" to "b" leads nowhere`: {Edges: []Edge{{To: "b"}}},
-		`the nodes of network map: row 2: the node has no name`:                  {Nodes: []string{"a", ""}},
-		`duplicate "a": rows 1 and 3`:                                            {Nodes: []string{"a", "b", "a"}},
-		`network map has 1 positions for 2 nodes`:                                {Nodes: ab, Positions: []Vec{{}}},
-		`row 2: node "b" is at {0 NaN 0}`:                                        {Nodes: ab, Positions: []Vec{{}, {Y: nan}}},
-		`row 1: node "a" is at longitude 0 and latitude 91`:                      {Nodes: ab, Positions: []Vec{{Y: 91}, {}}, Space: Space{Kind: Earth}},
+		`has the length NaN m`:                            second(Edge{From: "a", To: "b", Length: nan}),
+		`has the length +Inf m`:                           second(Edge{From: "a", To: "b", Length: math.Inf(1)}),
+		`row 2: the edge from "a" to "b" has the delay -`: second(Edge{From: "a", To: "b", Delay: -Second}),
+		`the edges of network map: row 1: the edge from "" to "b" is missing an end`: {Edges: []Edge{{To: "b"}}},
+		`the nodes of network map: row 2: the node has no name`:                      {Nodes: []string{"a", ""}},
+		`duplicate "a": rows 1 and 3`:                                                {Nodes: []string{"a", "b", "a"}},
+		`network map has 1 positions for 2 nodes`:                                    {Nodes: ab, Positions: []Vec{{}}},
+		`row 2: node "b" is at {0 NaN 0}`:                                            {Nodes: ab, Positions: []Vec{{}, {Y: nan}}},
+		`row 1: node "a" is at longitude 0 and latitude 91`:                          {Nodes: ab, Positions: []Vec{{Y: 91}, {}}, Space: Space{Kind: Earth}},
 	} {
 		spec.Name = "map"
 		if _, err := DefineNetwork(&Builder{prog: &Program{}}, spec); err == nil || !strings.Contains(err.Error(), want) {

@@ -259,7 +259,7 @@ func (f *Final) Position(id EntityID) Vec {
 	p, ok := f.Positions(id)
 	if !ok {
 		panic(breach("entity %d has no position, since it does not exist at the end of the run: "+
-			"take IDs from sim.Each, or ask Final.Positions, which tells whether it exists", id))
+			"take IDs from sim.Each, or call Final.Positions, which reports whether it exists", id))
 	}
 	return p
 }

@@ -29,7 +29,7 @@ func (b *Builder) File(name string, write func(f *Final, w io.Writer) error) {
 		b.faultf("file %q: use up to %d of a-z, 0-9, dashes and underscores, and then one of: %s",
 			name, longest, strings.Join(extensions, " "))
 	case slices.Contains(strings.Fields(reserved), stem):
-		b.faultf("file %q: a run writes files named %s itself: choose another name", name, stem)
+		b.faultf("file %q: the name %s is reserved for the run's own files: choose another name", name, stem)
 	case slices.ContainsFunc(b.prog.outputFiles, func(f OutputFile) bool { return f.Name == name }):
 		b.faultf("file %q is declared twice", name)
 	default:

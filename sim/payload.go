@@ -35,7 +35,8 @@ func encodedBody[P any](c *Context, event uint16, payload P) (b Body) {
 	e := s.prog.Events[event]
 	data := e.codec.Append(s.encoded[:0], unsafe.Pointer(&payload))
 	if len(data) > MaxPayload {
-		panic(breach("event %s has a payload of %d bytes, and at most %d are allowed: split it into several events", e.Name, len(data), MaxPayload))
+		panic(breach("event %s has a payload of %d bytes, but at most %d are allowed: split it into several events",
+			e.Name, len(data), MaxPayload))
 	}
 	s.encoded = data
 	copy(c.eng.NewPayload(&b, len(data)), data)

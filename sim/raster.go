@@ -69,7 +69,8 @@ func readRaster(f File, fill *float64) (*Raster, error) {
 		}
 		at := l.Centre(Cell{c.Column, l.Height - 1 - c.Row})
 		if !r.IsText() {
-			return 0, flaw.New("crop the raster, or fill its holes, as with (GDAL 3.11): gdal raster fill-nodata FILE filled.tif",
+			return 0, flaw.New("crop the raster, or fill its holes, for example with (GDAL 3.11): "+
+				"gdal raster fill-nodata FILE filled.tif",
 				"there is no data at position %.10g, %.10g", at.X, at.Y)
 		}
 		return 0, flaw.New("fill the hole, or crop the raster; to fill the corners that gdalwarp leaves, run (GDAL 3.11): gdal raster fill-nodata FILE filled.asc",

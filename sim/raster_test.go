@@ -52,10 +52,10 @@ func TestRasterErrorsNameThePlace(t *testing.T) {
 		{rasterHead + "1 2 3\n4 1e999 6", `a.asc:8: "1e999" in row 2 from the top, column 2 is not a finite number`},
 		{rasterHead + "1 2\n3 4\n5 6", "a.asc: there are 3 lines of 2 values, but the header has ncols 3 and nrows 2; swap them"},
 		{change("cellsize 10", "dx 10\ndy 20"), "square cells"},
-		{change("nrows", "ncols"), "a.asc:2: the header gives ncols twice"},
+		{change("nrows", "ncols"), "a.asc:2: the header specifies ncols twice"},
 		{change("nrows 2", "nrows 1e12"), "not from 1 to 268435456"},
 		{change("nrows 2", "nrows 50000000"), "too short for 3 by 50000000 values"},
-		{change("xllcorner 100", "xllcorner 1e300"), "cannot be told apart"},
+		{change("xllcorner 100", "xllcorner 1e300"), "cannot be distinguished"},
 	} {
 		if _, err := ReadRaster(File{"a.asc", []byte(c[0])}); err == nil || !strings.Contains(err.Error(), c[1]) {
 			t.Errorf("%q: %v; want %q", c[0], err, c[1])

@@ -64,7 +64,8 @@ func DefineResource[S, J any](b *Builder, k Kind[S], spec ResourceSpec[S, J]) *R
 	case spec.Queue == nil || spec.Start == nil:
 		b.faultf("resource %s: set both Queue and Start", spec.Name)
 	case len(spec.Servers) != len(spec.Labels):
-		b.faultf("resource %s: Servers has %d entries and Labels has %d: give one for each label", spec.Name, len(spec.Servers), len(spec.Labels))
+		b.faultf("resource %s: Servers has %d entries but Labels has %d: provide one for each label",
+			spec.Name, len(spec.Servers), len(spec.Labels))
 	case slices.ContainsFunc(spec.Servers, func(n int) bool { return n < 0 }):
 		b.errorf("resource %s has %d servers: use 0 or more", spec.Name, slices.Min(spec.Servers))
 	}

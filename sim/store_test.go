@@ -173,7 +173,7 @@ func TestStoreLoadNamesTheKind(t *testing.T) {
 		want string
 	}{
 		{nil, "state of kind radar: the encoding is truncated"},
-		{append(s.Append(nil, i), 1, 2, 3), "state of kind radar: 3 bytes too many"},
+		{append(s.Append(nil, i), 1, 2, 3), "state of kind radar: 3 extra bytes"},
 	} {
 		if err := s.Load(i, c.data); err == nil || err.Error() != c.want {
 			t.Errorf("%x: %v, not %q", c.data, err, c.want)

@@ -52,7 +52,7 @@ func DefineTotal(b *Builder, name, unit, doc string) *Total {
 		if p.Steps.Every > 0 {
 			t.series = DefineSample(b, name, unit, doc)
 		} else if t.perStep {
-			b.faultf("total %s starts anew with each step, but the model has none: call SetSteps, or use DefineTotal", name)
+			b.faultf("total %s is reset at each step, but the model has no steps: call SetSteps, or use DefineTotal", name)
 		}
 	})
 	return t

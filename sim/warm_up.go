@@ -50,7 +50,7 @@ func (f *Final) WholeRun(results ...string) {
 // count. The run warns if the parameter overrules the scenario's warm_up.
 func (f *Final) LaterWarmUp(param string, own Time) Time {
 	if 0 < f.WarmUp() && f.WarmUp() < own {
-		f.Warnf("the model's results count from %v, since %s is later than warm_up (%v): set %s to 0 s",
+		f.Warnf("the model's results are collected from %v, since %s is later than warm_up (%v): set %s to 0 s",
 			own, param, f.WarmUp(), param)
 	}
 	return max(own, f.WarmUp())
@@ -71,8 +71,8 @@ func (f *Final) Warnings() []string { return slices.Clone(f.remarks.warnings) }
 // resultsAfterWarmUp is Results for a program with a warm-up.
 func (p *Program) resultsAfterWarmUp(f *Final) (map[string]any, error) {
 	if f.Period() == 0 {
-		f.Warnf("the run has stopped at %v, before the end of its warm-up at %v, so its statistics "+
-			"have counted nothing", f.End, p.WarmUp)
+		f.Warnf("the run stopped at %v, before the end of its warm-up at %v, so no statistics "+
+			"were collected", f.End, p.WarmUp)
 	}
 	if p.results == nil {
 		return nil, nil
@@ -91,7 +91,7 @@ func (p *Program) resultsAfterWarmUp(f *Final) (map[string]any, error) {
 			strings.Join(f.remarks.wholeRun, ", "))
 	case readStates.Load() && !f.remarks.reviewed:
 		f.Warnf("model %s computes results from the states of its entities, which may include the "+
-			"warm-up: compute those from series, or name them with Final.WholeRun", p.Model.Name)
+			"warm-up: compute those from series, or declare them with Final.WholeRun", p.Model.Name)
 	}
 	return results, err
 }

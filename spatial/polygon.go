@@ -67,7 +67,7 @@ func (s *Space) polygon(vertices []sim.Vec, o *outline) (*Shape, error) {
 		vs = vs[:n-1]
 	}
 	if len(vs) < 3 {
-		return nil, fault("vertices", "%d given: a polygon needs at least 3 different ones", len(vs))
+		return nil, fault("vertices", "%d given: a polygon needs at least 3 distinct vertices", len(vs))
 	}
 	h, place := &Shape{space: s, outline: o}, (*Shape).placeFlat
 	if s.spec.Kind == sim.Earth && !o.onMap {
@@ -116,7 +116,7 @@ func (h *Shape) placeFlat(vs []sim.Vec) error {
 		o.border = max(o.border, borderWidth*max(-a.lo, a.hi))
 		if h.space.spec.Kind == sim.Earth {
 			if hi-lo > maxMapWidth {
-				return vertexFault(vs, last, "is more than %d degrees from %s: divide the polygon", maxMapWidth, vertexName(vs, first))
+				return vertexFault(vs, last, "is more than %d degrees from %s: split the polygon", maxMapWidth, vertexName(vs, first))
 			}
 		} else if hi-lo >= a.period {
 			return vertexFault(vs, last, "is %v m from %s along axis %s: a polygon must be narrower than the torus, which is %v m",
@@ -142,7 +142,7 @@ func (h *Shape) placeOnEarth(vs []sim.Vec) error {
 	far := farthestFrom(o.up, ups)
 	cos := dot(ups[far], o.up)
 	if cos < fp.Cos(maxSpread*degree) {
-		return vertexFault(vs, far, "is more than %d degrees from the middle of the polygon: divide the polygon", maxSpread)
+		return vertexFault(vs, far, "is more than %d degrees from the middle of the polygon: split the polygon", maxSpread)
 	}
 	o.border = borderWidth / (cos * cos) // the projection magnifies by so much
 	for _, up := range ups {
@@ -212,7 +212,7 @@ func (o *outline) checkSimple(vs []sim.Vec) error {
 
 // checkSides refuses sides i < j if they meet anywhere but at a common vertex.
 func (o *outline) checkSides(vs []sim.Vec, i, j int) error {
-	const help = "list the vertices in their order around the polygon, whose sides must not cross or touch"
+	const help = "list the vertices in order around the polygon, whose sides must not cross or touch"
 	a, b := o.side(i)
 	c, d := o.side(j)
 	jFollows, iFollows := j == i+1, (j+1)%len(vs) == i

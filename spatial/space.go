@@ -119,7 +119,7 @@ func checkEarthBounds(field string, i int, lo, hi float64) error {
 		return fault(field, "from %v to %v: the southern bound must be below the northern bound", lo, hi)
 	}
 	if lo == hi {
-		return fault(field, "from %v to %v: the bounds must differ; the whole circle is -180 to 180", lo, hi)
+		return fault(field, "from %v to %v: the bounds must differ; the full range is -180 to 180", lo, hi)
 	}
 	return nil
 }

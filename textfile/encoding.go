@@ -90,7 +90,8 @@ func (w wide) decode(data []byte) ([]byte, error) {
 	}
 	narrowEnd := len(data) >= 2 && data[len(data)-1] == '\n' && data[len(data)-2] != 0
 	if len(data)%size != 0 || narrowEnd {
-		return nil, fmt.Errorf("the file is UTF-%d but is cut short or ends in another encoding; check its last lines and save it as UTF-8", 8*size)
+		return nil, fmt.Errorf("the file is UTF-%d but is truncated or ends in another encoding; "+
+			"check its last lines and save it as UTF-8", 8*size)
 	}
 	return w.NewDecoder().Bytes(data)
 }

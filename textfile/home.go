@@ -25,7 +25,7 @@ func ExpandHome(path string) (string, error) {
 	}
 	home, err := os.UserHomeDir()
 	if err != nil {
-		return path, fmt.Errorf("cannot expand ~ in %q: %w; give the full path", path, err)
+		return path, fmt.Errorf("cannot expand ~ in %q: %w; specify the full path", path, err)
 	}
 	return home + rest, nil
 }

@@ -53,7 +53,7 @@ func TestRefusalsNameFileAndCause(t *testing.T) {
 	for data, want := range map[string]string{
 		"PK\x03\x04[Content_Types].xml": ".xlsx", "PK\x03\x04opendocument.spreadsheet": ".ods", "PK\x03\x04": "zip",
 		"\xd0\xcf\x11\xe0": ".xls", "\x1f\x8b": "gzip", `{\rtf1`: "RTF", "\n<!DOCTYPE html>": "web page",
-		"\xff\xfea\x00b": "cut short", "\xff\xfea\x00\n\x00b\n": "another encoding", "name: abc\nb\x00\r\x00\n\x00": "PowerShell",
+		"\xff\xfea\x00b": "truncated", "\xff\xfea\x00\n\x00b\n": "another encoding", "name: abc\nb\x00\r\x00\n\x00": "PowerShell",
 		strings.Repeat("a", maxSmall+1): "larger than",
 	} {
 		if err := os.WriteFile(path, []byte(data), 0o600); err != nil {

@@ -92,7 +92,7 @@ func (had format) decode(data []byte) (text string, _ format, _ error) {
 		}
 	}
 	return "", had, cmp.Or(err,
-		errors.New("the file is not text, or has an encoding that cannot be kept; save it as UTF-8"))
+		errors.New("the file is not text, or has an encoding that cannot be preserved; save it as UTF-8"))
 }
 
 // current reads the file and notes its format. The caller holds f.writing.
@@ -195,7 +195,7 @@ func (f *File) target() (path string, mode os.FileMode, _ error) {
 	if _, err := os.Lstat(f.Path); err != nil {
 		return f.Path, 0, nil
 	}
-	refusal := fmt.Errorf("%s is read-only, or a link to nothing; allow writing, or edit a copy", f.Path)
+	refusal := fmt.Errorf("%s is read-only, or is a broken link; make it writable, or edit a copy", f.Path)
 	path, err := filepath.EvalSymlinks(f.Path)
 	if err != nil {
 		return "", 0, refusal

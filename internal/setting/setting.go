@@ -61,8 +61,8 @@ func All() []Setting {
 		{
 			Name:        Sync,
 			Placeholder: "HOW",
-			Help: "how regions keep in step: conservative ones wait, " +
-				"speculative ones run ahead and undo, and auto chooses",
+			Help: "how regions synchronise: conservative regions wait, " +
+				"speculative regions run ahead and roll back, and auto chooses",
 			Default:  "auto",
 			Example:  "conservative",
 			Expected: "auto, conservative or speculative",
@@ -71,7 +71,7 @@ func All() []Setting {
 		{
 			Name:        Balance,
 			Placeholder: "WHEN",
-			Help: "when region borders move to even out the load: " +
+			Help: "when region borders move to balance the load: " +
 				"auto, off, or every=T in simulated time",
 			Default:  "auto",
 			Example:  "every=30s",

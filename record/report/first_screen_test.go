@@ -57,8 +57,8 @@ func TestThePageOpensWithWarningsAndResults(t *testing.T) {
 	page := write(t, r)
 	check(t, page)
 	const want = "A day Model airspace · Scenario us.yaml Warnings w0 w1 w2 w3 w4 w5 w6 w7 w8 and 11 more " +
-		"Results Statistics count from 2h on, the end of the warm-up. in_time 72.3 % " +
-		"Results are rounded; summary.json has all digits. " +
+		"Results Statistics are collected from 2h, the end of the warm-up. in_time 72.3 % " +
+		"Results are rounded; summary.json has them at full precision. " +
 		"More results Over simulated time Series The run Regions"
 	if got := unfolded(page); got != want {
 		t.Errorf("the page shows\n%s\nwant\n%s", got, want)

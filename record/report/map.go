@@ -60,6 +60,6 @@ func (v *view) addMaps(remaining budget) {
 		}
 	}
 	if n := len(v.Maps) - len(v.MapFigures); n > 0 {
-		v.Omitted.Maps = fmt.Sprintf("%d of %d maps are left out to keep the page small.", n, len(v.Maps))
+		v.Omitted.Maps = fmt.Sprintf("%d of %d maps are omitted to keep the page small.", n, len(v.Maps))
 	}
 }

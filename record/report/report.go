@@ -263,7 +263,8 @@ func (v *view) addDrawings() {
 			break
 		}
 	}
-	v.Omitted.Pictures = omitted(len(v.Drawings), len(v.Pictures), "pictures", "Each picture is an SVG file next to this page.")
+	v.Omitted.Pictures = omitted(len(v.Drawings), len(v.Pictures), "pictures",
+		"Each picture is an SVG file next to this page.")
 	v.addMaps(remaining)
 }
 
@@ -280,14 +281,14 @@ func drawing(p sim.Picture, remaining budget) Figure {
 			return f
 		}
 	}
-	f.Note = clip(fmt.Sprintf("This picture was left out to keep the page small. Open %s.svg next to this page.", p.Name))
+	f.Note = clip(fmt.Sprintf("This picture was omitted to keep the page small. Open %s.svg next to this page.", p.Name))
 	return f
 }
 
 func newFigure(title, caption string, svg []byte, err error) Figure {
 	f := Figure{Title: title, Caption: caption, SVG: template.HTML(svg)}
 	if err != nil {
-		f.SVG, f.Note = "", fmt.Sprintf("There is no plot: %v.", err)
+		f.SVG, f.Note = "", fmt.Sprintf("The plot cannot be shown: %v.", err)
 	}
 	return f
 }

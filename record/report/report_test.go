@@ -153,7 +153,7 @@ func TestManyRegions(t *testing.T) {
 		}
 		page := write(t, r)
 		check(t, page)
-		if !strings.Contains(page, "largest") || strings.Contains(page, "There is no plot") != (n > maxBars) {
+		if !strings.Contains(page, "largest") || strings.Contains(page, "The plot cannot be shown") != (n > maxBars) {
 			t.Errorf("%d regions", n)
 		}
 	}

@@ -89,7 +89,7 @@ func WriteBytes(path string, o Options, data []byte) error {
 // any parents that it lacked.
 func CreateDir(dir, suffix string, fill func(temp string) error) error {
 	if dir == "" {
-		return errors.New("no directory was given")
+		return errors.New("no directory was specified")
 	}
 	switch entries, err := os.ReadDir(dir); {
 	case err != nil && !errors.Is(err, fs.ErrNotExist):

@@ -23,7 +23,7 @@ func Check(text string) error {
 		return !('a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9' || strings.ContainsRune("._-", c))
 	}
 	if text == "" || len(text) > MaxLength || strings.ContainsFunc(text, foreign) {
-		return fmt.Errorf("%.40q is not a label: use 1 to %d letters, digits, '.', '-' and '_'", text, MaxLength)
+		return fmt.Errorf("%.40q is not a valid label: use 1 to %d letters, digits, '.', '-' and '_'", text, MaxLength)
 	}
 	return nil
 }
@@ -31,7 +31,8 @@ func Check(text string) error {
 // CheckList returns an error unless list holds the labels of a node. It may be empty.
 func CheckList(list string) error {
 	if len(list) > MaxList {
-		return fmt.Errorf("the labels take %d characters: use fewer or shorter ones, up to %d with the commas", len(list), MaxList)
+		return fmt.Errorf("the labels have %d characters in total: use fewer or shorter ones, up to %d including commas",
+			len(list), MaxList)
 	}
 	for _, text := range Split(list) {
 		if err := Check(text); err != nil {

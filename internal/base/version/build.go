@@ -88,7 +88,7 @@ func (e *executable) command(args []string) (*exec.Cmd, error) {
 	}
 	if e.isReplaced() && hashFile(e.path) != e.build() {
 		return nil, fmt.Errorf("the executable %s has changed since this program started: start the "+
-			"program again, from a copy if you rebuild it meanwhile", e.name)
+			"program again, from a copy if you will rebuild it while it runs", e.name)
 	}
 	cmd := exec.Command(e.path, args...)
 	cmd.Args[0] = e.name

@@ -16,7 +16,7 @@ import (
 
 // ErrUndeclared means that the old name is not a declaration. For example, it may be the heading of
 // a column.
-var ErrUndeclared = errors.New("nothing of that name is declared there")
+var ErrUndeclared = errors.New("nothing with that name is declared there")
 
 // Analyser returns the analysis of a text of the scenario, with references.
 type Analyser func(text string) *analysis.Analysis
@@ -100,7 +100,7 @@ func plan(request Request, references []analysis.Reference) (*renaming, error) {
 	r := &renaming{Request: request, symbols: map[analysis.Symbol]bool{symbol: true}}
 	// A platform may have any name, as long as no script needs that name.
 	if r.To == "" || symbol.Kind != analysis.PlatformKind && !isScriptName(r.To) {
-		return nil, fmt.Errorf("%q cannot be a name; %s", r.To, script.NameHelp)
+		return nil, fmt.Errorf("%q is not a valid name; %s", r.To, script.NameHelp)
 	}
 	if err := r.addLinkedSymbols(symbol, references); err != nil {
 		return nil, err
@@ -172,7 +172,7 @@ func (r *renaming) addLinkedSymbols(first analysis.Symbol, references []analysis
 			}
 			bothDeclare := ref.Declares && other.Declares
 			if other.Symbol.Kind != ref.Symbol.Kind && !bothDeclare {
-				return fmt.Errorf("in %s, one word stands for both %v and %v; write the two uses apart first",
+				return fmt.Errorf("in %s, one word refers to both %v and %v; separate the two uses first",
 					ref.At.Where(), ref.Symbol, other.Symbol)
 			}
 			r.symbols[other.Symbol] = true
@@ -194,8 +194,8 @@ func (r *renaming) check(ref analysis.Reference) error {
 	case ref.Obstacle != "":
 		return fmt.Errorf("%v cannot be renamed in %s: %s", ref.Symbol, ref.At.Where(), ref.Obstacle)
 	case ref.At.File != "":
-		return fmt.Errorf("%s names %v too, and the editor changes only this file; "+
-			"rename it in both with a text editor", ref.At.Where(), ref.Symbol)
+		return fmt.Errorf("%s also refers to %v, but the editor changes only this file; "+
+			"rename it in both files with a text editor", ref.At.Where(), ref.Symbol)
 	}
 	return nil
 }

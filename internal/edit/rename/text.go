@@ -48,7 +48,7 @@ func (r *renaming) rewrite(text string, references []analysis.Reference) (string
 		head, tail, _ := file.cut(at)
 		rest, found := strings.CutPrefix(tail, escaped(r.From, head))
 		if !found {
-			return "", fmt.Errorf("%s has the name with an escape or a line break; write it plainly first",
+			return "", fmt.Errorf("in %s, the name contains an escape or a line break; write it without them first",
 				at.Where())
 		}
 		file[at.Line-1] = head + spelled(r.To, head) + rest

@@ -22,7 +22,7 @@ func (r *renaming) verify(before, after *analysis.Analysis) error {
 	case hasProblem && !mends:
 		return fmt.Errorf("that name would cause a problem: %s", describe(problem))
 	case len(lost) > 0:
-		return fmt.Errorf("in %s, %s would not mean %v; choose another name",
+		return fmt.Errorf("in %s, %s would not refer to %v; choose another name",
 			lost[0].At.Where(), lost[0].Symbol.Name, lost[0].Symbol)
 	case len(gained) > 0 && !mends:
 		return fmt.Errorf("in %s, %s already has another meaning; choose another name",

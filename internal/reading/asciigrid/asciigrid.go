@@ -21,7 +21,7 @@ const (
 	noDataKey = "nodata_value"
 	// defaultNoData is the format's mark of missing data, unless the header gives another.
 	defaultNoData = -9999
-	convertHelp   = "convert it, as with: gdal_translate FILE out.tif"
+	convertHelp   = "convert it, for example with: gdal_translate FILE out.tif"
 )
 
 // Reader reads one grid: first the header, then the values.
@@ -128,7 +128,7 @@ func (r *Reader) readKeys() *flaw.Flaw {
 		switch known := slices.Contains(keys, key); {
 		case !known && len(r.header) == 0:
 			return flaw.New(convertHelp,
-				"the file is not an ASCII grid, a GeoTIFF or a tile of SRTM: it begins with %s, not with ncols",
+				"the file is not an ASCII grid, a GeoTIFF or an SRTM tile: it begins with %s, not with ncols",
 				flaw.Quote(string(word)))
 		case len(word) == 0:
 			return flaw.New("add a number for each cell below the header", "there are no values")
@@ -140,7 +140,7 @@ func (r *Reader) readKeys() *flaw.Flaw {
 				strings.Join(keys, ", "),
 				"%s is neither a number nor a key of the header", flaw.Quote(string(word)))
 		case repeated:
-			return flaw.New("keep one", "the header gives %s twice", key)
+			return flaw.New("keep one", "the header specifies %s twice", key)
 		}
 		word = r.word()
 		value, ok := number(word)
@@ -157,7 +157,7 @@ func (r *Reader) either(first, second string) (value float64, isFirst bool, f *f
 	a, hasFirst := r.header[first]
 	b, hasSecond := r.header[second]
 	if hasFirst && hasSecond {
-		f = flaw.New("keep one", "the header gives both %s and %s", first, second)
+		f = flaw.New("keep one", "the header specifies both %s and %s", first, second)
 	} else if !hasFirst && !hasSecond {
 		f = flaw.New("add it above the values", "the header has neither %s nor %s", first, second)
 	}
@@ -171,14 +171,14 @@ func (r *Reader) setAxes(size int) *flaw.Flaw {
 	if !hasDY {
 		dy = dx
 	} else if square && dy != dx {
-		return flaw.New("keep one", "the header gives both cellsize and dy")
+		return flaw.New("keep one", "the header specifies both cellsize and dy")
 	}
 	f = cmp.Or(f, r.setAxis(&r.X, "x", "ncols", dx), r.setAxis(&r.Y, "y", "nrows", dy))
 	switch {
 	case f != nil:
 		return f
 	case r.X.Cells > r.MaxCells/r.Y.Cells:
-		return flaw.New("cut it to the area of the scenario, or use larger cells",
+		return flaw.New("crop it to the area of the scenario, or use larger cells",
 			"the grid has %d by %d cells, more than %d", r.X.Cells, r.Y.Cells, r.MaxCells)
 	case r.X.Cells*r.Y.Cells > size/2: // A false header must not cause a large allocation.
 		return flaw.New(countHelp, "the file is too short for %d by %d values", r.X.Cells, r.Y.Cells)
@@ -189,11 +189,11 @@ func (r *Reader) setAxes(size int) *flaw.Flaw {
 func (r *Reader) setAxis(a *Axis, name, countKey string, side float64) *flaw.Flaw {
 	n := r.header[countKey]
 	if n < 1 || n > float64(r.MaxCells) || n != math.Floor(n) {
-		return flaw.New("give it as a whole number above the values",
+		return flaw.New("specify it as a whole number above the values",
 			"%s is missing or not from 1 to %d", countKey, r.MaxCells)
 	}
 	if side <= 0 {
-		return flaw.New("expected a size above 0", "the cells have the size %g", side)
+		return flaw.New("expected a size above 0", "the cell size is %g", side)
 	}
 	at, corner, f := r.either(name+"llcorner", name+"llcenter")
 	*a = Axis{Cells: int(n), Side: side, Edge: at, Centre: at}
@@ -268,7 +268,7 @@ func (s *shape) add(line int) {
 	if line != s.line && s.count > 0 {
 		s.uneven = s.uneven || s.count != s.rows
 		if s.count != s.columns && s.ragged == "" {
-			s.ragged = fmt.Sprintf("line %d has %d values, and ncols is %d; ",
+			s.ragged = fmt.Sprintf("line %d has %d values, but ncols is %d; ",
 				s.line, s.count, s.columns)
 		}
 		s.count = 0

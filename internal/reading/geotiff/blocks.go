@@ -81,7 +81,7 @@ func (f *file) layout(d directory, maxCells int) (*layout, *flaw.Flaw) {
 		l.predictor = d.get(tagPredictor, 1)
 	}
 	if min(l.columns, l.rows, l.bands, l.bits, l.length) == 0 || l.bands > math.MaxUint16 {
-		return nil, damaged("it gives no size for its image")
+		return nil, damaged("it does not specify the size of its image")
 	}
 	l.across = (l.columns-1)/l.width + 1
 	l.down = (l.rows-1)/l.length + 1
@@ -103,14 +103,14 @@ func (l *layout) checkCoding(d directory) *flaw.Flaw {
 		name := cmp.Or(names[l.compression], fmt.Sprint(l.compression))
 		return flaw.New(plainHelp, "the compression %s is not supported", name)
 	case !knownFormat || !usual && (l.bits > 32 || l.format == floatFormat):
-		return flaw.New("convert it, as with: gdal_translate -b 1 -ot Float64 FILE out.tif",
+		return flaw.New("convert it, for example with: gdal_translate -b 1 -ot Float64 FILE out.tif",
 			"samples of %d bits in format %d are not supported", l.bits, l.format)
 	case l.predictor > byteDifferences,
 		l.predictor > 1 && !usual && l.bits != 8,
 		d.get(tagFillOrder, 1) != 1,
 		d.get(tagColours, 1) == yCbCr:
 		return flaw.New(plainHelp,
-			"the predictor, the order of bits or the colour space is not supported")
+			"the predictor, the bit order or the colour space is not supported")
 	}
 	return nil
 }
@@ -120,7 +120,8 @@ func (l *layout) checkSize(maxCells int) *flaw.Flaw {
 	blocks := l.across * l.down
 	switch {
 	case l.columns*l.rows > maxCells:
-		return flaw.New("cut it to the area of the scenario, as with: gdal_translate -projwin WEST NORTH EAST SOUTH FILE out.tif, or use larger cells (-outsize 25% 25%)",
+		return flaw.New("crop it to the area of the scenario, for example with: "+
+			"gdal_translate -projwin WEST NORTH EAST SOUTH FILE out.tif, or use larger cells (-outsize 25% 25%)",
 			"the grid has %d by %d cells, more than %d", l.columns, l.rows, maxCells)
 	case blocks > maxBlocks || l.rowSize > maxRow || l.rowSize*l.across > maxUnpacked/l.rows:
 		return flaw.New(plainHelp,

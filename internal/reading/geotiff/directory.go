@@ -60,7 +60,7 @@ type field struct {
 
 func damaged(format string, args ...any) *flaw.Flaw {
 	return flaw.New("copy or download it again",
-		"the TIFF file is damaged or cut short: "+format, args...)
+		"the TIFF file is damaged or truncated: "+format, args...)
 }
 
 // span returns the bytes of count items of the given size, and whether they lie within the file.

@@ -29,7 +29,7 @@ const (
 	maxWindow = 128 << 20
 )
 
-const plainHelp = "convert it, as with: gdal_translate -b 1 -co COMPRESS=DEFLATE FILE out.tif"
+const plainHelp = "convert it, for example with: gdal_translate -b 1 -co COMPRESS=DEFLATE FILE out.tif"
 
 // Image is the first image of a file.
 type Image struct {
@@ -123,7 +123,7 @@ func (m *Image) readPlace(list []directory) *flaw.Flaw {
 		pixelIsPoint      = 2
 		keyVerticalSystem = 4096
 	)
-	const warp = "convert it, as with: gdalwarp -r bilinear -dstnodata -9999 FILE out.tif"
+	const warp = "convert it, for example with: gdalwarp -r bilinear -dstnodata -9999 FILE out.tif"
 	scale := list[0][tagPixelScale]
 	tie := list[0][tagTiePoints]
 	matrix := list[0][tagMatrix]
@@ -148,7 +148,8 @@ func (m *Image) readPlace(list []directory) *flaw.Flaw {
 	case tie.count >= 6:
 		return flaw.New(warp, "the image is placed by control points, not as a grid")
 	default:
-		return flaw.New("add it, as with: gdal_translate -a_srs EPSG:CODE -a_ullr WEST NORTH EAST SOUTH FILE out.tif; with a .tfw file beside it, leave out -a_ullr",
+		return flaw.New("add it, for example with: gdal_translate -a_srs EPSG:CODE -a_ullr WEST NORTH EAST SOUTH FILE out.tif; "+
+			"with a .tfw file beside it, omit -a_ullr",
 			"the TIFF image has no georeferencing")
 	}
 	if m.Keys[keyRasterType] == pixelIsPoint {
@@ -182,7 +183,7 @@ func (m *Image) readMeaning(list []directory) (f *flaw.Flaw) {
 		}
 	}
 	if text := list[0][tagNoData].text(); text != "" {
-		m.noData = number("mark of missing data", text)
+		m.noData = number("no-data value", text)
 		m.hasNoData = true
 	}
 	if m.samples.format == floatFormat && m.Bits == 16 {
@@ -216,11 +217,11 @@ func (m *Image) readMasks(list []directory) (f *flaw.Flaw) {
 		}
 	}
 	if bands > 1 {
-		m.Warnings = append(m.Warnings, flaw.New("choose one, as with: gdal_translate -b 1 FILE out.tif",
+		m.Warnings = append(m.Warnings, flaw.New("choose one, for example with: gdal_translate -b 1 FILE out.tif",
 			"only the first of %d bands is used", bands))
 	}
 	if images > 1 {
-		m.Warnings = append(m.Warnings, flaw.New("choose one, as with: gdal_translate GTIFF_DIR:1:FILE out.tif",
+		m.Warnings = append(m.Warnings, flaw.New("choose one, for example with: gdal_translate GTIFF_DIR:1:FILE out.tif",
 			"only the first of %d images is used", images))
 	}
 	return f

@@ -13,7 +13,7 @@ import (
 // ParseDuration is sim.ParseDuration with messages for scenario files.
 func ParseDuration(text string) (sim.Duration, *flaw.Flaw) {
 	if LooksLikeDate(text) {
-		return 0, flaw.New("dates are accepted for end and in columns of only dates; "+DateHelp,
+		return 0, flaw.New("dates are accepted for end and in columns that contain only dates; "+DateHelp,
 			"%s is a date that cannot be read here", flaw.Quote(text))
 	}
 	text, f := PlainNumber(text)

@@ -93,7 +93,7 @@ func (m Measure) parseCoordinate(text string) (*big.Rat, *flaw.Flaw) {
 	case m.Compass == "" && letter != g[1]+g[6]:
 		return nil, nil // The angle may not be a coordinate, so a lower-case s may mean seconds.
 	case len(letter) > 1 || letter != "" && sign == "-":
-		return nil, flaw.New("keep one; south and west are negative", "%s gives its direction twice", flaw.Quote(text))
+		return nil, flaw.New("keep one; south and west are negative", "%s specifies its direction twice", flaw.Quote(text))
 	case m.Compass != "" && !strings.Contains(m.Compass, letter):
 		return nil, flaw.New(fmt.Sprintf("expected %c or %c; are latitude and longitude swapped?", m.Compass[0], m.Compass[1]),
 			"%s has the compass letter %s", flaw.Quote(text), letter)
@@ -188,7 +188,7 @@ func (m Measure) Assumption(text string) *flaw.Flaw {
 		return flaw.New(fmt.Sprintf("write %q or %q to specify which is meant", text+" h", text+" min"),
 			"%s is read as hours and minutes, not as minutes and seconds", flaw.Quote(text))
 	case m.Percent == PerhapsFraction && strings.HasSuffix(text, "%"):
-		return flaw.New("write the number that is meant without a percent sign",
+		return flaw.New("write the intended number without a percent sign",
 			"%s is read as a fraction, so that 100%% is 1", flaw.Quote(text))
 	}
 	return nil

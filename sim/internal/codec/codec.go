@@ -210,7 +210,7 @@ func (c *Codec) addVariable(t reflect.Type, offset uintptr, path string, within 
 		return err
 	}
 	if e.MinSize == 0 && elem.Size() > 0 {
-		return fmt.Errorf("field %s: elements of type %v hold no data", path, elem)
+		return fmt.Errorf("field %s: elements of type %v contain no data", path, elem)
 	}
 	c.fields = append(c.fields, Field{Offset: offset, size: t.Size(), elem: e, Type: t, path: path})
 	return nil

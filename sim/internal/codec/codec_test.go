@@ -516,7 +516,7 @@ func TestCodecNamesTheFieldThatIsNotPlain(t *testing.T) {
 		{reflect.TypeFor[stray](), "would be promoted to codec_test.stray"},
 		{reflect.TypeFor[behind](), "would be promoted to codec_test.behind"},
 		{reflect.TypeFor[struct{ In stray }](), "field In.Rand: its methods"},
-		{reflect.TypeFor[struct{ A []struct{ _ int } }](), "hold no data"},
+		{reflect.TypeFor[struct{ A []struct{ _ int } }](), "contain no data"},
 		{reflect.TypeFor[[1 << 20]padded](), "too long"},
 		{reflect.TypeFor[[1 << 10][1 << 10]string](), "too long"},
 	} {
