@@ -24,10 +24,10 @@ type Params struct {
 	Separation     float64      `param:"separation" default:"5 NM" unit:"m" above:"0 m" max:"1000 km" doc:"two aircraft closer than this, and closer than vertical_separation, have lost separation"`
 	Vertical       float64      `param:"vertical_separation" default:"1000 ft" unit:"m" min:"0 m" max:"20 km" doc:"minimum altitude difference that separates two aircraft at any distance"`
 	TerminalRadius float64      `param:"terminal_radius" default:"40 NM" unit:"m" min:"0 m" max:"1000 km" doc:"within this distance of its origin or destination an aircraft is separated by approach control and is not checked"`
-	Lookahead      sim.Duration `param:"lookahead" default:"10 s" min:"0 s" max:"1 h" doc:"an aircraft is seen by others this long after its departure; also how far regions may run apart"`
+	Lookahead      sim.Duration `param:"lookahead" default:"10 s" min:"0 s" max:"1 h" doc:"delay after departure until an aircraft is visible to others; also how far one region may run ahead of another"`
 	Start          string       `param:"start" default:"steady" enum:"steady,empty" doc:"steady: begin with the aircraft that departed before time 0 and are still airborne; empty: begin with none"`
 	UTCStart       sim.Duration `param:"utc_start" time:"of-day" default:"5 h" min:"0 s" max:"24 h" needs:"profile=hourly" doc:"time of day, UTC, at simulated time 0; 5 h is midnight in the east of the US"`
-	RecordHits     bool         `param:"record_detections" default:"false" needs:"radars" doc:"write a row for every detection: 10 million rows a day at the defaults"`
+	RecordHits     bool         `param:"record_detections" default:"false" needs:"radars" doc:"write a row for every detection: 10 million rows per day at the defaults"`
 }
 
 // Model returns the model.
@@ -144,7 +144,7 @@ func (m *airspace) declare(b *sim.Builder) {
 	m.scan = sim.DefineEvent[sim.None](b, "scan", sim.State)
 	m.public = sim.DefinePublic[flight](b)
 
-	m.routeKind = sim.DefineKind[routeState](b, "route", "a pair of airports, where flights depart")
+	m.routeKind = sim.DefineKind[routeState](b, "route", "an airport pair that generates departures")
 	m.aircraftKind = sim.DefineKind[flight](b, "aircraft", "a flight in the air")
 	m.radarKind = sim.DefineKind[radarState](b, "radar", "a radar at an airport")
 	sim.OnStart(m.routeKind, func(c *sim.Context, s *routeState) { m.scheduleDeparture(c, s) })
@@ -160,7 +160,7 @@ func (m *airspace) declare(b *sim.Builder) {
 
 	m.departures = sim.DefineCounter(b, "departures", "flights", "flights that departed")
 	m.arrivals = sim.DefineCounter(b, "arrivals", "flights", "flights that arrived")
-	m.detections = sim.DefineCounter(b, "detected", "detections", "aircraft seen by radars, once a scan and radar")
+	m.detections = sim.DefineCounter(b, "detected", "detections", "aircraft seen by radars, counted once per scan and radar")
 	m.flightTime = sim.DefineSample(b, "flight_time", "s", "time in the air of the flights that departed")
 	m.flightRows = sim.DefineTable[FlightRow](b, "flights", "flights, written at departure or at time 0")
 	m.conflictRows = sim.DefineTable[ConflictRow](b, "conflicts", "losses of separation, written when first seen by the aircraft with the smaller id")

@@ -23,7 +23,7 @@ type Airport struct {
 type Pair struct {
 	Origin      string `col:"origin" doc:"code of the airport of departure"`
 	Destination string `col:"destination" doc:"code of the airport of arrival"`
-	Count       int64  `col:"count" min:"0" max:"100000000" doc:"flights in the time that the table covers"`
+	Count       int64  `col:"count" min:"0" max:"100000000" doc:"number of flights in the period covered by the table"`
 }
 
 // code is an airport's code, padded with zero bytes.
@@ -112,7 +112,8 @@ func unknownHelp(p *Params, name string) string {
 	bare := func(s string) string { return strings.Trim(norm.NFKC.String(s), " \t.'") }
 	for _, a := range p.Airports {
 		if strings.EqualFold(bare(a.Code), bare(name)) {
-			return fmt.Sprintf("it has %.20q, which differs only in letter case, width, spaces or punctuation; spell both alike", a.Code)
+			return fmt.Sprintf("it has %.20q, which differs only in letter case, width, spaces or punctuation; "+
+				"use the same spelling in both tables", a.Code)
 		}
 	}
 	return "add it there or remove the row"
@@ -135,7 +136,7 @@ func newPairs(p *Params, index map[string]int32) ([]pair, error) {
 			return nil, badRow("params.flights", i, "count %d must be 0 or more", f.Count)
 		case first[[2]int32{o, d}] > 0:
 			return nil, &sim.DuplicateError{Path: "params.flights", First: first[[2]int32{o, d}], Row: i + 1,
-				What: f.Origin + "-" + f.Destination, Help: "keep one and add the counts up"}
+				What: f.Origin + "-" + f.Destination, Help: "keep one and add up the counts"}
 		}
 		first[[2]int32{o, d}] = i + 1
 		if f.Count > 0 {

@@ -33,9 +33,9 @@ func (m *airspace) pictures(f *sim.Final) ([]sim.Picture, error) {
 	d := drawing{m: m, frame: frame, svg: svg.New(&buf)}
 	buf.WriteString(picture.Start(picture.Width, (d.frame.Height+legendHeight)/10))
 	d.draw(f, ground)
-	caption := fmt.Sprintf("%d flights in %s; the stronger a line, the more flights on it. ", int64(m.departures.Of(f).Last), sim.Duration(f.End))
+	caption := fmt.Sprintf("%d flights in %s; stronger lines have more flights. ", int64(m.departures.Of(f).Last), sim.Duration(f.End))
 	if off := slices.DeleteFunc(slices.Clone(m.net.pos), frame.Shows); len(off) > 0 {
-		caption += fmt.Sprintf("The map leaves out %d of the %d airports. ", len(off), len(m.net.pos))
+		caption += fmt.Sprintf("The map omits %d of the %d airports. ", len(off), len(m.net.pos))
 	}
 	return []sim.Picture{{
 		Name: "airspace", Title: "Traffic, radars and losses of separation", Caption: caption + worldmap.Credit, SVG: buf.Bytes(),

@@ -4,15 +4,15 @@ import "github.com/simnode/simnode/sim"
 
 // Params are the parameters of the model.
 type Params struct {
-	Activation sim.Activation `default:"one-after-another" enum:"one-after-another,all-at-once" doc:"how the birds take their turns"`
+	Activation sim.Activation `default:"one-after-another" enum:"one-after-another,all-at-once" doc:"activation order of the birds"`
 	Birds      int            `default:"400" min:"1" max:"20000000" doc:"number of birds"`
 	Side       float64        `default:"150 m" unit:"m" min:"2 m" doc:"side of the torus"`
 	Sight      float64        `default:"15 m" unit:"m" above:"0 m" doc:"how far a bird sees; at most half the side"`
 	Separation float64        `default:"1 m" unit:"m" min:"0 m" doc:"distance that a bird keeps from others"`
-	Cohere     float64        `default:"0.03" min:"0" max:"1" doc:"weight of the way to the neighbours"`
-	Separate   float64        `default:"0.015" min:"0" max:"1" doc:"weight of the way from those that are too close"`
+	Cohere     float64        `default:"0.03" min:"0" max:"1" doc:"weight of the vector towards the neighbours"`
+	Separate   float64        `default:"0.015" min:"0" max:"1" doc:"weight of the vector away from birds that are too close"`
 	Match      float64        `default:"0.05" min:"0" max:"1" doc:"weight of the neighbours' headings"`
-	Summed     bool           `default:"false" added:"yes" doc:"add up the neighbours without listing them, which is faster and rounds differently"`
+	Summed     bool           `default:"false" added:"yes" doc:"sum over the neighbours without building a list, which is faster and rounds differently"`
 }
 
 // bird has a heading of length 1.
@@ -23,7 +23,7 @@ func setup(b *sim.Builder, p *Params) error {
 	b.AllowSpeculation()
 	b.SetSteps(sim.Second, p.Activation)
 	b.SetLimits(sim.Limits{Range: p.Sight, Speed: 1})
-	birds, public := sim.DefineKind[bird](b, "bird", "flies a metre in each step"), sim.DefinePublic[bird](b)
+	birds, public := sim.DefineKind[bird](b, "bird", "flies one metre per step"), sim.DefinePublic[bird](b)
 	sum := sim.DefineNearSum[bird](b)
 	neighbours := sim.DefineStepTotal(b, "neighbours", "1", "birds in sight, summed over all birds")
 	sim.OnStart(birds, func(c *sim.Context, s *bird) { public.Publish(c, sim.At(c.Position()), *s) })

@@ -13,7 +13,7 @@ import (
 // Params are the parameters of the model.
 type Params struct {
 	Carts      int       `default:"1" min:"1" max:"1000000" doc:"number of carts, which do not affect each other"`
-	Controller string    `default:"outside" enum:"outside,random,linear" doc:"who pushes: inputs, a coin, or the gains; the last push lasts until the next"`
+	Controller string    `default:"outside" enum:"outside,random,linear" doc:"source of the pushes: inputs, a coin toss, or the gains; each push lasts until the next"`
 	Gains      []float64 `default:"[0, 0, 1, 1]" needs:"controller=linear" doc:"weights of x, speed, angle and spin; the cart is pushed to the right if their sum is above 0"`
 }
 
@@ -22,7 +22,7 @@ func Model() sim.Model {
 	return sim.Define(sim.Model{
 		Name:    "cartpole",
 		Summary: "a pole on a cart, which a controller keeps upright by pushing left or right",
-		Doc: "Every 20 ms, each cart asks for the direction of a push of 10 N, and earns a reward of 1 for the step before. " +
+		Doc: "Every 20 ms, each cart asks for the direction of a push of 10 N, and earns a reward of 1 for the previous step. " +
 			"It has fallen when the pole leans by more than 12 degrees, or the cart is more than 2.4 m from the middle.",
 		Source:  "A. Barto, R. Sutton and C. Anderson, \"Neuronlike adaptive elements that can solve difficult learning control problems\", 1983",
 		Check:   "the steps equal those of CartPole-v1 in Gymnasium",
@@ -61,7 +61,7 @@ type push struct {
 
 func setup(b *sim.Builder, p *Params) error {
 	if p.Controller == "linear" && len(p.Gains) != 4 {
-		return sim.BadParam("params.gains", "%d numbers: give four, for x, speed, angle and spin", len(p.Gains))
+		return sim.BadParam("params.gains", "%d numbers: specify four, for x, speed, angle and spin", len(p.Gains))
 	}
 	b.SetEnd(sim.Time(500*step + 1))
 	b.AllowSpeculation()
@@ -70,7 +70,7 @@ func setup(b *sim.Builder, p *Params) error {
 	kind := sim.DefineKind[cart](b, "cart", "a cart with its pole")
 	tick := sim.DefineEvent[sim.None](b, "step", sim.Planned)
 	pushed := sim.DefineInput[push](b, "push", "sets the direction of the push")
-	agent := sim.DefineAgent[motion](b, "balance", "a cart asks where to be pushed", pushed)
+	agent := sim.DefineAgent[motion](b, "balance", "a cart that asks for the direction of the next push", pushed)
 
 	ask := func(c *sim.Context, s *cart, reward float64) {
 		agent.Ask(c, motion{s.X, s.Speed, s.Angle, s.Spin}, reward)

@@ -26,7 +26,7 @@ type Params struct {
 	Drift       float64      `param:"drift" default:"1.15 m/s" unit:"m/s" min:"0 m/s" needs:"groups,grouped" doc:"speed of the groups' centres; at most that of people"`
 	RouteX      []float64    `param:"route_x" default:"[0.68, 0.68, 0.32, 0.32]" needs:"groups,grouped,drift" doc:"waypoints that the groups visit in a loop, as fractions of the width"`
 	RouteY      []float64    `param:"route_y" default:"[0.62, 0.25, 0.25, 0.62]" needs:"groups,grouped,drift" doc:"the same waypoints, as fractions of the height"`
-	Surveyed    int          `param:"surveyed" default:"300" min:"1" max:"10000000" doc:"how many people the series are measured on"`
+	Surveyed    int          `param:"surveyed" default:"300" min:"1" max:"10000000" doc:"number of people sampled for the series"`
 	Warmup      sim.Duration `param:"warmup" time:"point" default:"0 s" doc:"time before which nothing is measured"`
 }
 
@@ -99,7 +99,7 @@ func setup(b *sim.Builder, p *Params) error {
 	space := sim.Space{Kind: sim.Torus, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: p.Width, Y: p.Height}}, Periodic: [3]bool{true, true}}
 	b.SetSpace(space)
 	if b.Space() != space {
-		return sim.BadParam("space", "the model makes its own space: leave space out and use params.width and params.height")
+		return sim.BadParam("space", "the model defines its own space: omit space and use params.width and params.height")
 	}
 	b.SetEnd(sim.Time(3 * sim.Minute))
 	b.AllowSpeculation()
@@ -151,7 +151,7 @@ func (p *Params) check() error {
 	half, sight := min(p.Width, p.Height)/2, p.Radius*p.Radius
 	switch neighbours := float64(p.People) * math.Pi * sight / (p.Width * p.Height); {
 	case p.Radius >= half:
-		return sim.BadParam("params.radius", "%g m reaches around the area: use less than half its shorter side, %g m", p.Radius, half)
+		return sim.BadParam("params.radius", "%g m wraps around the area: use less than half its shorter side, %g m", p.Radius, half)
 	case p.Speed*step.Seconds() >= half:
 		return sim.BadParam("params.speed", "%g m/s crosses half the area in one step: use less than %g m/s", p.Speed, half/step.Seconds())
 	case neighbours > maxNeighbours:
@@ -160,7 +160,8 @@ func (p *Params) check() error {
 		return nil
 	}
 	if n := float64(p.members()/p.Groups) * min(sight/(p.GroupRadius*p.GroupRadius), 1); n > maxNeighbours {
-		return sim.BadParam("params.group_radius", "each member would have about %.0f neighbours, and the limit is %d: use wider groups, or more", n, maxNeighbours)
+		return sim.BadParam("params.group_radius", "each member would have about %.0f neighbours, and the limit is %d: "+
+			"use wider groups or more groups", n, maxNeighbours)
 	}
 	if p.Drift > p.Speed {
 		return sim.BadParam("params.drift", "people cannot keep up with %g m/s: use at most params.speed, %g m/s", p.Drift, p.Speed)

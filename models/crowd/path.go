@@ -20,10 +20,11 @@ type path struct {
 
 func (p *Params) checkRoute() error {
 	if n := len(p.RouteX); n == 0 || n > maxWaypoints {
-		return sim.BadParam("params.route_x", "%d waypoints: give 1 to %d", n, maxWaypoints)
+		return sim.BadParam("params.route_x", "%d waypoints: specify 1 to %d", n, maxWaypoints)
 	}
 	if len(p.RouteY) != len(p.RouteX) {
-		return sim.BadParam("params.route_y", "%d values, but params.route_x has %d: give one for each waypoint", len(p.RouteY), len(p.RouteX))
+		return sim.BadParam("params.route_y", "%d values, but params.route_x has %d: specify one per waypoint",
+			len(p.RouteY), len(p.RouteX))
 	}
 	for axis, list := range [][]float64{p.RouteX, p.RouteY} {
 		if i := slices.IndexFunc(list, func(v float64) bool { return !(v >= 0 && v <= 1) }); i >= 0 {

@@ -46,7 +46,8 @@ func (w *crowd) pictures(f *sim.Final) ([]sim.Picture, error) {
 	}
 	s.Gend()
 	s.End()
-	caption := "Each stroke is a person, coloured by group; grey ones have none. Grey lines are the borders of the regions at the start."
+	caption := "Each stroke is a person, coloured by group; " +
+		"grey strokes are people without a group. Grey lines are the borders of the regions at the start."
 	if w.People > maxDrawn {
 		caption += fmt.Sprintf(" %d of %d people are drawn.", maxDrawn, w.People)
 	}

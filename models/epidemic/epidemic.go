@@ -8,17 +8,17 @@ import (
 
 // Params are the parameters of the model.
 type Params struct {
-	Beta       float64      `param:"beta" default:"2" min:"0" max:"1000" fork:"yes" doc:"contacts per day of an infectious person; each infects a susceptible one"`
+	Beta       float64      `param:"beta" default:"2" min:"0" max:"1000" fork:"yes" doc:"contacts per day of an infectious person; each contact with a susceptible person infects them"`
 	Gamma      float64      `param:"gamma" default:"1" min:"0.0001" max:"1000" fork:"yes" doc:"rate of recovery per day"`
-	Latent     sim.Duration `param:"latent" default:"0 d" min:"0 d" added:"yes" fork:"yes" doc:"mean time from infection to being infectious; 0 means at once"`
+	Latent     sim.Duration `param:"latent" default:"0 d" min:"0 d" added:"yes" fork:"yes" doc:"mean time from infection to being infectious; 0 means immediately"`
 	Infected   int64        `param:"infected" default:"1" min:"1" doc:"people who are infectious at the start"`
 	Population int64        `param:"population" default:"50" min:"1" max:"10000000000" unless:"towns" doc:"without a towns table: people in the only town"`
 	Towns      []Town       `param:"towns" table:"yes" default:"" doc:"the towns"`
 	Origin     string       `param:"origin" default:"" doc:"name of the town of the first cases; by default the first town"`
-	Travel     float64      `param:"travel" default:"0.001" min:"0" max:"1" needs:"towns>1" fork:"yes" doc:"journeys per person and day if distance did not matter"`
+	Travel     float64      `param:"travel" default:"0.001" min:"0" max:"1" needs:"towns>1" fork:"yes" doc:"journeys per person per day, before the effect of distance"`
 	Reach      float64      `param:"reach" default:"500 km" unit:"m" min:"1 m" needs:"towns>1,travel,decay" doc:"distance from which travel falls off"`
 	Decay      float64      `param:"decay" default:"2" min:"0" max:"10" needs:"towns>1,travel" doc:"exponent with which travel falls off"`
-	Transit    sim.Duration `param:"transit" default:"12 h" min:"0 s" needs:"towns>1,travel" doc:"duration of a journey; also how far regions may run apart"`
+	Transit    sim.Duration `param:"transit" default:"12 h" min:"0 s" needs:"towns>1,travel" doc:"duration of a journey; also how far one region may run ahead of another"`
 	Exact      int64        `param:"exact" default:"1000" min:"50" fork:"yes" doc:"a town with more infectious people than this advances in leaps, not case by case"`
 }
 
@@ -52,7 +52,7 @@ type model struct {
 
 func setup(b *sim.Builder, p *Params) error {
 	if b.Space().Kind != sim.NoSpace {
-		return sim.BadParam("space", "distances follow from params.towns: omit space")
+		return sim.BadParam("space", "distances are computed from params.towns: omit space")
 	}
 	w, err := newWorld(p)
 	if err != nil {

@@ -62,7 +62,7 @@ func (p *Params) Warnings() []sim.ParamError {
 		return nil
 	}
 	return []sim.ParamError{{Path: "params.towns", Row: first + 1, Reason: fmt.Sprintf(
-		"several towns are called %q, and params.origin is taken to be this one; rename it if another is meant", p.Origin)}}
+		"several towns are called %q, and this one is used for params.origin; rename it if you meant another", p.Origin)}}
 }
 
 func (w *world) hasTravel() bool { return len(w.towns) > 1 }

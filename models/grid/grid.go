@@ -13,16 +13,16 @@ import (
 type Params struct {
 	Units     []Unit       `param:"units" table:"yes" doc:"the generating units"`
 	Peak      float64      `param:"peak" unit:"MW" min:"0 MW" max:"10000 GW" doc:"peak load of the whole system"`
-	Load      []Hour       `param:"load" table:"yes" default:"" step:"1 h" doc:"the load of each hour, repeated at its end; without it the load stays at the peak"`
+	Load      []Hour       `param:"load" table:"yes" default:"" step:"1 h" doc:"the hourly load, repeated cyclically; without it the load stays at the peak"`
 	Buses     []Bus        `param:"buses" table:"yes" default:"" fork:"no" doc:"the buses; without them, all units and load are on one bus"`
 	Lines     []Line       `param:"lines" table:"yes" default:"" fork:"no" doc:"the lines between buses"`
 	Faults    []Fault      `param:"faults" table:"yes" default:"" fork:"no" doc:"faults of lines and agents at given times"`
 	Breaker   sim.Duration `param:"breaker_delay" default:"80 ms" min:"0 s" needs:"faults.kind=line" doc:"time from a line fault until its breaker is open"`
-	Islanding sim.Duration `param:"islanding_delay" default:"120 ms" above:"0 s" needs:"faults.kind=line" doc:"time from a breaker's switching until the operator has formed the islands"`
+	Islanding sim.Duration `param:"islanding_delay" default:"120 ms" above:"0 s" needs:"faults.kind=line" doc:"time from when a breaker switches until the operator has formed the islands"`
 	Shedding  sim.Duration `param:"shedding_delay" default:"30 ms" above:"0 s" doc:"time from a shortage until the buses have shed load"`
 	Latency   sim.Duration `param:"latency" default:"10 ms" above:"0 s" doc:"time for a heartbeat or a unit's status to reach the operator"`
 	Heartbeat sim.Duration `param:"heartbeat" default:"0 s" min:"0 s" doc:"time between the heartbeats of each bus's agent; 0 means none"`
-	Missed    int64        `param:"missed" default:"3" min:"1" needs:"heartbeat" doc:"number of heartbeats missing in a row that mark an agent as lost"`
+	Missed    int64        `param:"missed" default:"3" min:"1" needs:"heartbeat" doc:"number of consecutive missed heartbeats after which an agent is marked as lost"`
 }
 
 // Warnings implements sim.Warner.
@@ -43,7 +43,7 @@ func Model() sim.Model {
 		Doc: "Generating units fail and are repaired at random. An island whose capacity is below its load sheds the " +
 			"difference. Line faults open breakers and can split the network. Lines have no limits; there is no power flow.",
 		Source:  "IEEE Reliability Test System, IEEE Transactions on Power Apparatus and Systems 98(6), 1979",
-		Check:   "The test system's loss-of-load expectation is 9.394 h a year, as its capacity outage table gives.",
+		Check:   "The test system's loss-of-load expectation is 9.394 h per year, as computed from its capacity outage table.",
 		Version: 1,
 
 		Corrections: []string{"the minimum and maximum of gauges", "pending waits in forks and splitting"},

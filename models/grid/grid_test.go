@@ -120,7 +120,7 @@ func TestBadTables(t *testing.T) {
 		{"units", "bus,mw,mttf_h,mttr_h\ndam,1,0,0\nmoon,1,0,0", `units.csv:3.*unknown bus "moon"`},
 		{"units", "bus,mw,mttf_h,mttr_h\ndam,1,9,0", "units.csv:2.*mttr is 0"},
 		{"units", "bus,mw,count,mttf_h,mttr_h\ndam,1,600000,0,0\ndam,1,600000,0,0", "units.csv:3.*lower the counts"},
-		{"buses", "name,share\ndam,0", "no bus takes the load"},
+		{"buses", "name,share\ndam,0", "no bus has any load"},
 		{"lines", "name,from,to\na,dam,moon", `lines.csv:2.*unknown bus "moon"`},
 		{"lines", "name,from,to\na,dam,dam", "lines.csv:2.*both ends"},
 		{"faults", "at,kind,name\n1 s,line,dam", `faults.csv:2.*unknown line "dam"`},

@@ -26,7 +26,7 @@ type Hour struct {
 // Bus is a row of the buses table.
 type Bus struct {
 	Name  string  `col:"name" key:"yes" doc:"name of the bus and of its agent"`
-	Share float64 `col:"share" min:"0" max:"1e15" doc:"its part of the load, relative to the sum of this column"`
+	Share float64 `col:"share" min:"0" max:"1e15" doc:"its share of the load, relative to the sum of this column"`
 }
 
 // Line is a row of the lines table.
@@ -78,7 +78,7 @@ func newNetwork(b *sim.Builder, p *Params) (n *network, err error) {
 		n.shares += bus.Share
 	}
 	if n.shares == 0 {
-		return nil, sim.BadParam("params.buses", "no bus takes the load: give at least one a share above 0")
+		return nil, sim.BadParam("params.buses", "no bus has any load: set the share of at least one bus above 0")
 	}
 	for _, l := range p.Lines {
 		spec.Edges = append(spec.Edges, sim.Edge{From: l.From, To: l.To})
@@ -88,7 +88,7 @@ func newNetwork(b *sim.Builder, p *Params) (n *network, err error) {
 	}
 	for row, l := range p.Lines {
 		if l.From == l.To {
-			return nil, badRow("lines", row, "both ends are at bus %q: name two different buses", l.From)
+			return nil, badRow("lines", row, "both ends are at bus %q: specify two different buses", l.From)
 		}
 	}
 	n.installed = make([]watts, len(n.buses))
@@ -100,9 +100,9 @@ func newNetwork(b *sim.Builder, p *Params) (n *network, err error) {
 		case !ok && len(p.Buses) > 0:
 			return nil, unknownName("units", row, "bus", u.Bus, "buses", n.busNames())
 		case u.MTTF > 0 && u.MTTR == 0:
-			return nil, badRow("units", row, "mttr is 0: give a time to repair, or set mttf to 0 for a unit that never fails")
+			return nil, badRow("units", row, "mttr is 0: specify a repair time, or set mttf to 0 for a unit that never fails")
 		case units > maxUnits:
-			return nil, badRow("units", row, "more than %d units in all: lower the counts", maxUnits)
+			return nil, badRow("units", row, "more than %d units in total: lower the counts", maxUnits)
 		}
 		n.unitBus = append(n.unitBus, bus)
 		n.installed[bus] += watts(u.Count) * fromMW(u.MW)

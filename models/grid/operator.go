@@ -99,7 +99,7 @@ func (m *model) onLineStatus(c *sim.Context, s *operator, l lineStatus) {
 	switch {
 	case len(formed) > len(old):
 		m.recordIncident(c, islanded, l.Row)
-		c.Logf("without line %s the network is in %d islands", m.Lines[l.Row].Name, len(s.Islands))
+		c.Logf("without line %s the network splits into %d islands", m.Lines[l.Row].Name, len(s.Islands))
 	case len(formed) < len(old):
 		m.recordIncident(c, rejoined, l.Row)
 	}

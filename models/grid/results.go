@@ -79,7 +79,7 @@ func (m *model) pictures(f *sim.Final) ([]sim.Picture, error) {
 	if len(rows) == 0 {
 		return nil, nil
 	}
-	caption := fmt.Sprintf("Each bar spans the run, from 0 to %v. Orange dots are trouble, and blue ones recoveries.", f.End)
+	caption := fmt.Sprintf("Each bar spans the run, from 0 to %v. Orange dots mark problems, and blue dots mark recoveries.", f.End)
 	if len(rows) > most {
 		rows, caption = rows[:most], fmt.Sprintf("The first %d of %d incidents. %s", most, m.log.Count(f), caption)
 	}

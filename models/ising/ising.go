@@ -7,9 +7,9 @@ import "github.com/simnode/simnode/sim"
 func Model() sim.Model {
 	return sim.Define(sim.Model{
 		Name:    "ising",
-		Summary: "spins that flip one at a time, with next to no lookahead",
-		Doc: "Every spin has a Poisson clock that rings once a second on average. " +
-			"The spin then flips with Glauber's probability, and tells its four neighbours.",
+		Summary: "spins that flip one at a time, with almost no lookahead",
+		Doc: "Every spin has a Poisson clock that rings once per second on average. " +
+			"The spin then flips with Glauber's probability, and notifies its four neighbours.",
 		Source:  "R. Glauber, Time-dependent statistics of the Ising model, Journal of Mathematical Physics 4, 1963.",
 		Check:   "The magnetisation agrees with Onsager's formula, which gives 0.9113 at a temperature of 2.",
 		Version: 1,
@@ -22,9 +22,9 @@ func Model() sim.Model {
 type Params struct {
 	Side        int          `default:"256" min:"4" max:"4096" doc:"spins along each side of the torus"`
 	Temperature float64      `default:"2" above:"0" doc:"in units of the coupling"`
-	Delay       sim.Duration `default:"1 ns" min:"0 s" doc:"time until the neighbours know of a flip, and so the lookahead"`
-	Work        int          `default:"0" min:"0" doc:"idle rounds of arithmetic in each attempt, to stand for a costlier model"`
-	Warmup      sim.Duration `default:"20 s" min:"0 s" time:"point" doc:"time that the magnetisation leaves out"`
+	Delay       sim.Duration `default:"1 ns" min:"0 s" doc:"delay until the neighbours learn of a flip; also the lookahead"`
+	Work        int          `default:"0" min:"0" doc:"rounds of dummy arithmetic per attempt, to imitate a more expensive model"`
+	Warmup      sim.Duration `default:"20 s" min:"0 s" time:"point" doc:"warm-up period, excluded from the magnetisation"`
 }
 
 type spin struct {
@@ -50,7 +50,7 @@ func setup(b *sim.Builder, p *Params) error {
 	flipped := sim.DefineEvent[int8](b, "flipped", sim.Interaction)
 	flips := sim.DefineCounter(b, "flips", "1", "attempts that succeeded")
 	seen := sim.DefineSample(b, "magnetisation", "1",
-		"the spins at one attempt in 16 after the warm-up")
+		"spin values, sampled at one in 16 attempts after the warm-up")
 	sim.Draw(spins, sim.Style[spin]{Colour: "Value", Side: 1})
 
 	var chance [5]float64 // the probability of a flip, by the number of neighbours that agree

@@ -35,8 +35,9 @@ func Model() sim.Model {
 		Summary: "Conway's Game of Life, event-driven: quiet cells cost nothing",
 		Doc: "A cell that changes notifies its eight neighbours, which update one generation later. " +
 			"Plane with a dead border or torus; any pattern from an RLE file; rules of the B3/S23 family without B0.",
-		Source:  "M. Gardner, \"The fantastic combinations of John Conway's new solitaire game 'life'\", Scientific American, October 1970. Format: LifeWiki, \"Run Length Encoded\".",
-		Check:   "The r-pentomino has 121 cells at generation 100 and 116 at 1103; random patterns on planes and tori equal a plain array of cells.",
+		Source: "M. Gardner, \"The fantastic combinations of John Conway's new solitaire game 'life'\", Scientific American, October 1970. Format: LifeWiki, \"Run Length Encoded\".",
+		Check: "The r-pentomino has 121 cells at generation 100 and 116 at 1103; " +
+			"random patterns on planes and tori match a simple array implementation.",
 		Limits:  fmt.Sprintf("A grid has at most %d cells (width times height), a pattern at most %d live cells.", maxCells, MaxLive),
 		Version: 1,
 

@@ -60,7 +60,8 @@ func digits(set uint16) string {
 // lower case. Rules with B0 are refused: they make empty space change, so no cell is ever quiet.
 func ParseRule(text string) (Rule, error) {
 	if _, grid, bounded := strings.Cut(text, ":"); bounded {
-		return Rule{}, fmt.Errorf("rule %.40q names a bounded grid: remove the part from the colon on, and %s", text, gridHelp(grid))
+		return Rule{}, fmt.Errorf("rule %.40q specifies a bounded grid: remove the colon and everything after it, and %s",
+			text, gridHelp(grid))
 	}
 	first, second, ok := strings.Cut(withSlash(text), "/")
 	if !ok || len(text) > 40 {
@@ -70,7 +71,7 @@ func ParseRule(text string) (Rule, error) {
 	if !strings.HasPrefix(strings.ToUpper(first), "B") {
 		birth, survival = second, first
 	} else if !strings.HasPrefix(strings.ToUpper(second), "S") {
-		return Rule{}, fmt.Errorf("rule %q: after the slash an S must follow, as in B3/S23", text)
+		return Rule{}, fmt.Errorf("rule %q: the slash must be followed by S, as in B3/S23", text)
 	}
 	b, errB := neighbourCounts(strings.TrimLeft(birth, "Bb"))
 	s, errS := neighbourCounts(strings.TrimLeft(survival, "Ss"))

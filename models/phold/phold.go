@@ -50,7 +50,8 @@ func setup(b *sim.Builder, p *Params) error {
 		return sim.BadParam("params.mean", "%v is below the lookahead of %v, which it includes", p.Mean, p.Lookahead)
 	}
 	if p.Entities > maxInFlight/p.Population {
-		return sim.BadParam("params.population", "%d events in flight for each of %d entities are more than %d: lower population or entities", p.Population, p.Entities, maxInFlight)
+		return sim.BadParam("params.population", "%d events in flight for each of %d entities exceed the limit of %d: "+
+			"lower population or entities", p.Population, p.Entities, maxInFlight)
 	}
 	b.AllowSpeculation()
 	b.SetLimits(sim.Limits{Lookahead: p.Lookahead})
@@ -70,7 +71,7 @@ func setup(b *sim.Builder, p *Params) error {
 		return sim.BadParam("space", "phold defines its own space: omit space and use params.destinations and radius")
 	}
 	hold := sim.DefineEvent[sim.None](b, "hold", sim.Planned)
-	k := sim.DefineKind[State](b, "entity", "handles events and sends them on")
+	k := sim.DefineKind[State](b, "entity", "handles events and forwards them")
 	above := p.Mean - p.Lookahead
 	send := func(c *sim.Context) {
 		r := c.Rand()

@@ -12,13 +12,13 @@ import (
 // Station is a row of the stations table.
 type Station struct {
 	Name     string       `col:"name" key:"yes" doc:"name of the station"`
-	Service  sim.Duration `col:"service" default:"0 s" min:"0 s" doc:"mean service time, or the value of service in a service_time; needed unless that does not use it"`
+	Service  sim.Duration `col:"service" default:"0 s" min:"0 s" doc:"mean service time, or the value of service in a service_time; required unless the service_time does not use it"`
 	Servers  int          `col:"servers" default:"1" min:"1" doc:"number of servers"`
 	Arrivals float64      `col:"arrival_rate" default:"0 1/s" unit:"1/s" min:"0 1/s" max:"1000000 1/s" fork:"yes" doc:"rate of arrivals from outside"`
 	Patience sim.Duration `col:"patience" default:"0 s" min:"0 s" doc:"mean time until a waiting customer gives up; 0 means never"`
 
 	ServiceTime string `col:"service_time" default:"" added:"yes" doc:"distribution of the service time; replaces params.service_time"`
-	Capacity    int    `col:"capacity" default:"0" min:"0" added:"yes" doc:"most customers waiting or in service; 0 means no limit"`
+	Capacity    int    `col:"capacity" default:"0" min:"0" added:"yes" doc:"limit on customers waiting or in service; 0 means no limit"`
 }
 
 // Route is a row of the routes table.
@@ -119,7 +119,8 @@ func (p *Params) Warnings() (warnings []sim.ParamError) {
 			effect = "the other customers leave"
 		}
 		warnings = append(warnings, sim.ParamError{Path: "params.routes", Row: i + 1, Reason: fmt.Sprintf(
-			"the probabilities of the routes from %q add up to %.10g, and %s; if they are rounded, give more digits", r.From, t.sum, effect)})
+			"the probabilities of the routes from %q add up to %.10g, and %s; if they are rounded, use more digits",
+			r.From, t.sum, effect)})
 	}
 	return warnings
 }

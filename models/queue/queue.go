@@ -18,11 +18,11 @@ type Params struct {
 	Routes   []Route      `param:"routes" table:"yes" default:"" doc:"where customers go after service; the rest leave"`
 	Traffic  float64      `param:"traffic" default:"1" min:"0" max:"100" fork:"yes" doc:"scale factor of every arrival rate"`
 	Urgent   float64      `param:"urgent" default:"0" min:"0" max:"1" doc:"fraction of customers who are served first, without preemption"`
-	Transit  sim.Duration `param:"transit" default:"1 s" min:"0 s" doc:"travel time to a station; also how far regions may run apart"`
-	Warmup   sim.Duration `param:"warmup" time:"point" default:"10 min" min:"0 s" doc:"initial period that the results leave out"`
+	Transit  sim.Duration `param:"transit" default:"1 s" min:"0 s" doc:"travel time to a station; also the lookahead"`
+	Warmup   sim.Duration `param:"warmup" time:"point" default:"10 min" min:"0 s" doc:"initial period excluded from the results"`
 
 	ServiceTime string `param:"service_time" default:"" added:"yes" doc:"distribution of the service time, such as lognormal(1 s, 0.5) or uniform(0 s, 2 * service); by default exponential(service)"`
-	Capacity    int    `param:"capacity" default:"0" min:"0" unless:"stations" added:"yes" doc:"without a stations table: most customers waiting or in service, beyond which arrivals are lost; 0 means no limit"`
+	Capacity    int    `param:"capacity" default:"0" min:"0" unless:"stations" added:"yes" doc:"without a stations table: maximum number of customers waiting or in service, beyond which arrivals are lost; 0 means no limit"`
 	Customers   int    `param:"customers" default:"0" min:"0" max:"1000000" added:"yes" doc:"customers at the first station at the start, such as the population of a closed network"`
 }
 
@@ -32,7 +32,7 @@ func Model() sim.Model {
 		Name:    "queue",
 		Summary: "open and closed queueing networks, with priorities and impatient customers",
 		Doc: "Customers arrive at stations as Poisson processes, wait for a server, and then move on to another station " +
-			"or leave. Service times have any distribution, patience is exponential, and room may be limited. " +
+			"or leave. Service times have any distribution, patience is exponential, and capacity may be limited. " +
 			"Without a stations table there is one station.",
 		Source:  "J. Jackson, Networks of waiting lines, Operations Research 5, 1957",
 		Check:   "Agrees with the formulas for M/M/1, M/M/1/K, M/G/1, Erlang A, B and C, Cobham's priorities, Jackson networks and mean value analysis.",

@@ -62,7 +62,8 @@ func newService(text string, value sim.Duration) (s *service, err error) {
 	}
 	switch {
 	case s.usesValue && value <= 0:
-		return nil, errors.New("the station has no service: give one above 0 s, or a service_time that does not use it")
+		return nil, errors.New("the station has no service time: " +
+			"set service above 0 s, or specify a service_time that does not use it")
 	case err == nil && text != "":
 		err = s.estimateMean()
 	}
@@ -89,7 +90,7 @@ func (s *service) estimateMean() (err error) {
 	}
 	if s.mean = sim.FromSeconds(sum / draws); s.mean == 0 {
 		// Customers could go round a network for ever while no time passes.
-		return fmt.Errorf("%s takes no time: use one whose mean is above 0 s", s.name())
+		return fmt.Errorf("%s takes no time: use a distribution whose mean is above 0 s", s.name())
 	}
 	return nil
 }
@@ -101,7 +102,7 @@ func (s *service) draw(r *sim.Rand) sim.Duration {
 	seconds := s.formula.Number(&script.Frame{Rand: r, Slots: make([]uint64, s.slots)})
 	if !(seconds >= 0) {
 		panic(&sim.Breach{Reason: fmt.Sprintf(
-			"%s gave %.3g s: use a distribution that is never negative, or max(0 s, ...)", s.name(), seconds)})
+			"%s returned %.3g s: use a distribution that is never negative, or max(0 s, ...)", s.name(), seconds)})
 	}
 	return sim.FromSeconds(seconds)
 }

@@ -76,7 +76,8 @@ func (p *Params) serviceWarnings() (warnings []sim.ParamError) {
 		}
 		isDefault := stations[i].Service == 0 || len(p.Stations) == 0 && p.Service == sim.Second
 		if !s.usesValue && !isDefault {
-			return append(warnings, *p.atStation(i, "service", fmt.Sprintf("service is not used, because %s does not name it", s.name())))
+			return append(warnings, *p.atStation(i, "service", fmt.Sprintf("service is not used, because %s does not refer to it",
+				s.name())))
 		}
 	}
 	return warnings

@@ -90,18 +90,18 @@ func TestRegionsChangeNothing(t *testing.T) {
 func TestBadAndDoubtfulStations(t *testing.T) {
 	stations := func(csv string) string { return modeltest.Table(t, "stations", csv) }
 	for want, set := range map[string][]string{
-		"lognormal":          {"params.service_time=lognorml(1 s, 1)"},
-		"a length":           {"params.service_time=uniform(1 m, 2 m)"},
-		"low <= high":        {"params.service_time=uniform(exponential(1 s), 1 s)"},
-		"never negative":     {"params.service_time=normal(1 s, 1 s)"},
-		"takes no time":      {"params.service_time=0 s"},
-		"use at least 3":     {"params.servers=3", "params.capacity=2"},
-		"do not fit":         {"params.customers=3", "params.capacity=2"},
-		"has no service":     {stations("name\na")},
-		"stations.csv:3":     {stations("name,service_time\na,1 s\nb,gamma(")},
-		"does not name it":   {"params.service=2 s", "params.service_time=1 s"},
-		"has its own":        {"params.service_time=1 s", stations("name,service_time\na,2 s")},
-		"routes add up to 1": {"params.customers=3", stations("name,service\na,2 s")},
+		"lognormal":            {"params.service_time=lognorml(1 s, 1)"},
+		"a length":             {"params.service_time=uniform(1 m, 2 m)"},
+		"low <= high":          {"params.service_time=uniform(exponential(1 s), 1 s)"},
+		"never negative":       {"params.service_time=normal(1 s, 1 s)"},
+		"takes no time":        {"params.service_time=0 s"},
+		"use at least 3":       {"params.servers=3", "params.capacity=2"},
+		"do not fit":           {"params.customers=3", "params.capacity=2"},
+		"has no service":       {stations("name\na")},
+		"stations.csv:3":       {stations("name,service_time\na,1 s\nb,gamma(")},
+		"does not refer to it": {"params.service=2 s", "params.service_time=1 s"},
+		"has its own":          {"params.service_time=1 s", stations("name,service_time\na,2 s")},
+		"routes add up to 1":   {"params.customers=3", stations("name,service\na,2 s")},
 	} {
 		s, err := scenario.Load("queue-mm1", scenario.Options{Models: []sim.Model{Model()}, Set: set})
 		said := fmt.Sprint(err)

@@ -9,10 +9,11 @@ func Model() sim.Model {
 		Name:    "schelling",
 		Summary: "people of two groups move until enough of their neighbours are like them",
 		Doc: "In each step of one second, a person counts the neighbours of the same group. " +
-			"With too few, the person moves to an empty cell that is drawn from the whole town.",
+			"With too few, the person moves to an empty cell chosen at random from the whole town.",
 		Source: "T. Schelling, Dynamic models of segregation, Journal of Mathematical Sociology 1, 1971. " +
-			"The rules and the default sizes are those that JuliaDynamics/ABMFrameworksComparison declares.",
-		Check:   "The number of happy people agrees with the hypergeometric distribution in the first step, and with plain loops later.",
+			"The rules and the default sizes follow JuliaDynamics/ABMFrameworksComparison.",
+		Check: "The number of happy people agrees with the hypergeometric distribution in the first step, " +
+			"and with a simple loop-based implementation in later steps.",
 		Version: 1,
 	}, setup)
 }

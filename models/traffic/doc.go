@@ -14,9 +14,9 @@ func Model() sim.Model {
 		Summary: "cars that speed up, brake and dawdle on a ring or a network of roads",
 		Doc: "Lanes consist of cells of 7.5 m. In each step of one second, all vehicles at once speed up by one cell per step, " +
 			"brake for the vehicle ahead, slow down at random, and move. They drive from one destination to the next by the " +
-			"quickest way on empty roads, and draw lots where lanes merge.",
+			"route that is fastest on empty roads, and draw lots where lanes merge.",
 		Source: "K. Nagel, M. Schreckenberg, A cellular automaton model for freeway traffic, Journal de Physique I 2, 1992.",
-		Check: "On a ring, the flow is the exact one for a top speed of 1 and for no slowdown, " +
+		Check: "On a ring, the flow matches the exact solution for a top speed of 1 and for no slowdown, " +
 			"and the published maximum of 0.318 for a top speed of 5 and a slowdown of 0.5.",
 		Limits:  "All lanes together have at most 100 million cells.",
 		Version: 1,

@@ -17,7 +17,7 @@ func readMap(file sim.File, earth bool) (*streets.Network, error) {
 // whose coordinates cannot be degrees is read as metres.
 func (p Params) fromMap(b *sim.Builder) (*Params, error) {
 	if len(p.Roads) > 0 {
-		return nil, sim.BadParam("params.map", "params.roads gives the roads too: keep one")
+		return nil, sim.BadParam("params.map", "params.roads also defines the roads: use only one of them")
 	}
 	p.Junctions, p.EarthJunctions = nil, nil
 	network, err := readMap(p.Map, true)

@@ -115,13 +115,13 @@ func (p *Params) Warnings() (warnings []sim.ParamError) {
 		}
 	}
 	traps, cutOff, hub := r.traps(p.Roads)
-	warn(r.repeated, "is taken for the way back of a two-way road above, and adds no lanes",
+	warn(r.repeated, "is treated as the reverse direction of an earlier two-way road, and adds no lanes",
 		"for further lanes, list one-way roads")
 	warn(r.deadEnds, "is one-way to a dead end, and is not used",
-		"to use it, add a road that leaves there, or make it two-way")
+		"to use it, add a road out of the dead end, or make it two-way")
 	warn(traps,
-		fmt.Sprintf("is one-way, and no way leads back to %q, so vehicles gather beyond it", hub),
-		"remove it, or add a way back")
+		fmt.Sprintf("is one-way, and no route leads back to %q, so vehicles gather beyond it", hub),
+		"remove it, or add a return route")
 	warn(cutOff, fmt.Sprintf("is cut off from %q, so some destinations are unreachable", hub),
 		"remove it, or connect it")
 	return append(warnings, p.shortRoad(r)...)
@@ -148,17 +148,17 @@ func (p *Params) shortRoad(r *review) []sim.ParamError {
 		longest = max(longest, length)
 		limit := p.limit(road)
 		if first == nil && !r.unused[i] && length > 0 && inCells(length, limit) < limit {
-			reason := fmt.Sprintf("a road of %.4g m is shorter than a step's drive of %g m, "+
-				"and slows the vehicles, which pass one junction in a step at most: "+
+			reason := fmt.Sprintf("a road of %.4g m is shorter than the distance per step of %g m, "+
+				"and slows the vehicles, which pass at most one junction per step: "+
 				"join such roads to their neighbours, or give them a lower limit",
 				length, float64(limit)*cellLength)
 			first = []sim.ParamError{{Path: "params.roads", Row: i + 1, Reason: reason}}
 		}
 	}
 	if longest > 0 && longest < cellLength/2 {
-		reason := fmt.Sprintf("the longest road has %.4g m, so lengths or positions seem to be "+
-			"degrees that are read as metres: give longitudes and latitudes as "+
-			"params.earth_junctions, and lengths in metres or not at all", longest)
+		reason := fmt.Sprintf("the longest road is %.4g m long, so lengths or positions seem to be "+
+			"degrees that are read as metres: put longitudes and latitudes in "+
+			"params.earth_junctions, and specify lengths in metres or omit them", longest)
 		return []sim.ParamError{{Path: "params.roads", Row: 1, Reason: reason}}
 	}
 	return first

@@ -52,7 +52,7 @@ func TestAMapGivesTheResultOfItsTable(t *testing.T) {
 	for want, set := range map[string][]string{
 		"kept 6 links":        {fromMap, "params.patience=5s"},
 		"params.map is set":   {fromMap, "params.cells=77"},
-		"keep one":            {fromMap, modeltest.Table(t, "roads", triangle)},
+		"use only one":        {fromMap, modeltest.Table(t, "roads", triangle)},
 		"no known format":     {modeltest.Table(t, "map", triangle)},
 		"params.map is not s": {"params.patience=5s"},
 	} {
@@ -96,7 +96,7 @@ func TestFlawsOfANetworkAreCounted(t *testing.T) {
 	for table, want := range map[string]string{
 		triangle + "a,north,True,150\neast,b,True,150": `unknown junction "north" (and 1 more like it)`,
 		triangle + "a,d,False,\nd,a,True,":             "has no length (and 1 more like it)",
-		triangle + "a,d,True,150\nd,e,False,150":       `from "a" to "d" is one-way, and no way leads back`,
+		triangle + "a,d,True,150\nd,e,False,150":       `from "a" to "d" is one-way, and no route leads back`,
 		triangle + "d,e,False,150":                     `from "d" to "e" is cut off from`,
 		"u,v,oneway\na,b,True\nb,c,True":               "all roads are one-way and lead to dead ends",
 	} {

@@ -57,7 +57,7 @@ func newRoads(b *sim.Builder, p *Params) (*roads, error) {
 	spec.Nodes, spec.Positions = sim.NodesOf(junctions)
 	if len(p.Roads) > 0 && len(p.EarthJunctions) > 0 {
 		if len(junctions) > 0 {
-			return nil, sim.BadParam("params.earth_junctions", "params.junctions gives the positions too: keep one")
+			return nil, sim.BadParam("params.earth_junctions", "params.junctions also defines the positions: use only one of them")
 		}
 		spec.Nodes, spec.Positions = sim.NodesOf(p.EarthJunctions)
 		spec.NodesFrom, spec.Space = "params.earth_junctions", earthAround(spec.Positions)
@@ -98,7 +98,7 @@ func newRoads(b *sim.Builder, p *Params) (*roads, error) {
 		}
 	}
 	if r.cells == 0 {
-		return nil, badRoad(0, "all roads are one-way and lead to dead ends: add a way back, or make some two-way")
+		return nil, badRoad(0, "all roads are one-way and lead to dead ends: add a return route, or make some two-way")
 	}
 	return r, nil
 }

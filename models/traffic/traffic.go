@@ -9,17 +9,17 @@ import (
 
 // Params are the parameters of the model.
 type Params struct {
-	Roads          []Road          `table:"yes" default:"" fork:"no" doc:"the roads; a ring without them"`
+	Roads          []Road          `table:"yes" default:"" fork:"no" doc:"the roads; by default a ring road"`
 	Junctions      []sim.Node      `table:"yes" default:"" needs:"roads" doc:"positions of the junctions, for the map and for missing lengths"`
 	EarthJunctions []sim.EarthNode `param:"earth_junctions" table:"yes" default:"" needs:"roads" added:"yes" doc:"instead of junctions: their latitudes and longitudes"`
 	Cells          int64           `default:"10000" min:"1" max:"100000000" unless:"roads|map" doc:"cells of the ring"`
-	Stretches      int64           `default:"32" min:"1" max:"1000000" unless:"roads|map" doc:"most roads that the ring is cut into"`
-	Density        float64         `default:"0.1" min:"0" max:"1" doc:"share of the cells that hold a vehicle"`
-	TopSpeed       int32           `param:"top_speed" default:"5" min:"1" max:"100" doc:"highest speed in cells per step, of 27 km/h each"`
+	Stretches      int64           `default:"32" min:"1" max:"1000000" unless:"roads|map" doc:"maximum number of roads in the ring"`
+	Density        float64         `default:"0.1" min:"0" max:"1" doc:"fraction of cells occupied by a vehicle"`
+	TopSpeed       int32           `param:"top_speed" default:"5" min:"1" max:"100" doc:"maximum speed in cells per step; one cell per step is 27 km/h"`
 	Slowdown       float64         `default:"0.25" min:"0" max:"1" doc:"probability that a vehicle slows down in a step"`
-	Destinations   int             `default:"200" min:"2" max:"1000000" needs:"roads|map" doc:"most junctions that are destinations, drawn at random"`
-	Patience       sim.Duration    `default:"30 s" min:"1 s" needs:"roads|map" doc:"wait at a junction after which a driver takes any road"`
-	Warmup         sim.Duration    `default:"0 s" min:"0 s" time:"point" doc:"start of the time that the results cover"`
+	Destinations   int             `default:"200" min:"2" max:"1000000" needs:"roads|map" doc:"maximum number of junctions chosen at random as destinations"`
+	Patience       sim.Duration    `default:"30 s" min:"1 s" needs:"roads|map" doc:"waiting time at a junction after which a driver takes any road"`
+	Warmup         sim.Duration    `default:"0 s" min:"0 s" time:"point" doc:"start of the period covered by the results"`
 	Map            sim.File        `default:"" added:"yes" geo:"yes" fork:"no" doc:"instead of roads: OpenStreetMap, lines in GeoJSON, the edges of osmnx, or TNTP"`
 }
 
@@ -89,7 +89,7 @@ type traffic struct {
 
 func setup(b *sim.Builder, p *Params) error {
 	if b.Space().Kind != sim.NoSpace {
-		return sim.BadParam("space", "the model has no space: remove it, and give positions in params.junctions")
+		return sim.BadParam("space", "the model has no space: remove it, and specify positions in params.junctions")
 	}
 	if p.Map.Name != "" {
 		tables, err := p.fromMap(b)
@@ -110,8 +110,8 @@ func setup(b *sim.Builder, p *Params) error {
 		junctions:   sim.DefineKind[junction](b, "junction", "moves the vehicles on the lanes that lead to it"),
 		enter:       sim.DefineEvent[vehicle](b, "enter", sim.Planned),
 		room:        sim.DefineEvent[roomNews](b, "room", sim.Planned),
-		moved:       sim.DefineCounter(b, "moved", "1", "cells that vehicles move"),
-		unreachable: sim.DefineCounter(b, "unreachable", "1", "destinations that are given up because no road leads there"),
+		moved:       sim.DefineCounter(b, "moved", "1", "distance travelled by vehicles, in cells"),
+		unreachable: sim.DefineCounter(b, "unreachable", "1", "destinations abandoned because no road leads there"),
 		trip:        sim.DefineSample(b, "trip", "s", "time from one destination to the next"),
 	}
 	sim.OnStart(t.junctions, t.start)

@@ -211,11 +211,12 @@ func TestTownKeepsMovingAndHasOneDigest(t *testing.T) {
 
 func TestBadRoadsAreNamed(t *testing.T) {
 	for rows, want := range map[string]string{
-		"market,mill,,no\nmill,markt,,no":  `roads.csv:3:1: params.roads: unknown junction "markt": use a name from params.junctions; did you mean "market"?`,
-		"market,mill,,no\nmill,quay,,yes":  `roads.csv:3:1: params.roads: the road from "mill" to "quay" is one-way to a dead end`,
-		"market,mill,,no\nmill,mill,,no":   `roads.csv:3:1: params.roads: the road from "mill" to "mill" has no length`,
-		"market,mill,1e300,no":             "roads.csv:2:1: params.roads: the lanes up to this road have more than",
-		"market,mill,,no\nmill,quay,10,no": "roads.csv:3:1: params.roads: a road of 10 m is shorter than a step's drive of 22.5 m",
+		"market,mill,,no\nmill,markt,,no": `roads.csv:3:1: params.roads: unknown junction "markt": use a name from params.junctions; did you mean "market"?`,
+		"market,mill,,no\nmill,quay,,yes": `roads.csv:3:1: params.roads: the road from "mill" to "quay" is one-way to a dead end`,
+		"market,mill,,no\nmill,mill,,no":  `roads.csv:3:1: params.roads: the road from "mill" to "mill" has no length`,
+		"market,mill,1e300,no":            "roads.csv:2:1: params.roads: the lanes up to this road have more than",
+		"market,mill,,no\nmill,quay,10,no": "roads.csv:3:1: params.roads: " +
+			"a road of 10 m is shorter than the distance per step of 22.5 m",
 	} {
 		roads := modeltest.Table(t, "roads", "from,to,length (m),one_way\n"+rows)
 		s, err := scenario.Load("traffic-town", scenario.Options{Models: []sim.Model{Model()}, Set: []string{roads}})

@@ -11,11 +11,11 @@ import (
 
 // Params are the parameters of the model.
 type Params struct {
-	Terrain    sim.File `default:"" geo:"field" doc:"a GeoTIFF, a tile of SRTM or an ESRI ASCII grid of elevations; flat without it"`
+	Terrain    sim.File `default:"" geo:"field" doc:"elevations as a GeoTIFF, an SRTM tile or an ESRI ASCII grid; flat by default"`
 	Side       int      `default:"300" min:"2" max:"16384" unless:"terrain" doc:"cells along each side of flat ground"`
 	Density    float64  `default:"0.62" min:"0" max:"1" doc:"probability that a cell has a tree"`
-	Neighbours int      `default:"4" min:"4" max:"8" doc:"cells that a fire reaches: 4 or 8"`
-	Spread     float64  `default:"1" min:"0" max:"1" doc:"probability that a burning tree lights a neighbour, without wind or slope"`
+	Neighbours int      `default:"4" min:"4" max:"8" doc:"number of neighbouring cells that a fire can spread to: 4 or 8"`
+	Spread     float64  `default:"1" min:"0" max:"1" doc:"probability that a burning tree ignites a neighbour, without wind or slope"`
 	Wind       float64  `default:"0 m/s" unit:"m/s" min:"0 m/s" max:"100 m/s" doc:"speed of the wind"`
 	WindFrom   float64  `param:"wind_from" default:"270 deg" unit:"deg" min:"0 deg" max:"360 deg" needs:"wind" doc:"where the wind comes from, clockwise from north"`
 	Ignition   string   `default:"west" enum:"west,centre" doc:"what burns at the start: the trees on the western edge, or the cell in the centre"`
@@ -42,7 +42,7 @@ func Model() sim.Model {
 	return sim.Define(sim.Model{
 		Name:    "wildfire",
 		Summary: "a fire that spreads from tree to tree, faster with the wind and uphill",
-		Doc: "In each step of one minute, every burning tree may light its neighbours, and then has burnt out. " +
+		Doc: "In each step of one minute, every burning tree may ignite its neighbours, and then burns out. " +
 			"Wind and slope multiply the probability. The run ends when nothing burns.",
 		Source: "A. Alexandridis, D. Vakalis, C. Siettos, G. Bafas, A cellular automata model for forest fire spread prediction, " +
 			"Applied Mathematics and Computation 204, 2008.",

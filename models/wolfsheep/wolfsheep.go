@@ -4,11 +4,11 @@ import "github.com/simnode/simnode/sim"
 
 // Params are the parameters of the model.
 type Params struct {
-	Activation sim.Activation `default:"one-after-another" enum:"one-after-another,all-at-once" doc:"how the animals take their turns"`
+	Activation sim.Activation `default:"one-after-another" enum:"one-after-another,all-at-once" doc:"activation order of the animals"`
 	Side       int            `default:"100" min:"1" max:"8192" doc:"cells along each side of the pasture"`
 	Sheep      int            `default:"1000" min:"0" max:"20000000" doc:"sheep at the start"`
 	Wolves     int            `default:"500" min:"0" max:"20000000" doc:"wolves at the start"`
-	Regrowth   int64          `default:"10" min:"1" max:"1000000" doc:"steps that eaten grass needs to grow again"`
+	Regrowth   int64          `default:"10" min:"1" max:"1000000" doc:"number of steps until eaten grass regrows"`
 	SheepGain  int64          `param:"sheep_gain" default:"5" min:"1" max:"1000" fork:"yes" doc:"energy that a sheep gets from a meal"`
 	WolfGain   int64          `param:"wolf_gain" default:"13" min:"1" max:"1000" fork:"yes" doc:"energy that a wolf gets from a meal"`
 	SheepBirth float64        `param:"sheep_birth" default:"0.4" min:"0" max:"1" doc:"probability that a sheep breeds in a step"`
