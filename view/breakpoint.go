@@ -49,7 +49,7 @@ func (v *Viewer) changeBreakpoints(c Command, d *description) error {
 		return nil
 	}
 	if len(v.breakpoints) == maxBreakpoints {
-		return errorf(Refused, "there are %d breakpoints already: remove some", maxBreakpoints)
+		return errorf(Refused, "there are already %d breakpoints: remove some", maxBreakpoints)
 	}
 	b, err := d.breakpoint(c.Breakpoint)
 	if err != nil {
@@ -65,12 +65,12 @@ func (v *Viewer) changeBreakpoints(c Command, d *description) error {
 
 func (d *description) breakpoint(asked *Breakpoint) (b *breakpoint, err error) {
 	if asked == nil || asked.Time+asked.Kind+asked.Event+asked.When+asked.Log == "" && asked.Entity == 0 {
-		return nil, errorf(Invalid, "a breakpoint needs a time, an entity, a kind, an event, a condition or a text to be logged")
+		return nil, errorf(Invalid, "a breakpoint needs a time, an entity, a kind, an event, a condition or a log text")
 	}
 	b = &breakpoint{Breakpoint: *asked, time: -1, kinds: sim.AnyKind, event: -1}
 	if b.Time != "" {
 		if b.Kind+b.Event+b.When+b.Log != "" || b.Entity != 0 {
-			return nil, errorf(Invalid, "a breakpoint at a time takes nothing else: add two, or go to the time first")
+			return nil, errorf(Invalid, "a time breakpoint cannot have other criteria: add two breakpoints, or go to the time first")
 		}
 		b.time, err = d.timeOf(b.Time)
 		b.Time, b.Text = b.time.String(), "at "+b.time.String()

@@ -96,7 +96,7 @@ func (v *Viewer) causes(ctx context.Context, d *description, q url.Values, links
 	}
 	if text := q.Get("stamp"); text != "" {
 		if _, err := fmt.Sscanf(text, "%d.%d", &c.stamp.Sender, &c.stamp.Serial); err != nil || stampText(c.stamp) != text {
-			return nil, errorf(Invalid, "stamp %q: expected that of a pending event, such as 17.4", clip(text))
+			return nil, errorf(Invalid, "stamp %q: expected the stamp of a pending event, such as 17.4", clip(text))
 		}
 	} else if err := c.findEvent(ctx, v); err != nil {
 		return nil, err
@@ -116,14 +116,14 @@ func (v *Viewer) causes(ctx context.Context, d *description, q url.Values, links
 func (c *chase) findEvent(ctx context.Context, v *Viewer) error {
 	at := c.before
 	if at.done == 0 {
-		return errorf(Invalid, "causes needs an event: give its time and done, as the call events lists them, or step to it")
+		return errorf(Invalid, "the causes call needs an event: pass its time and done values from the events call, or step to it")
 	}
 	c.sought = func(l *link) bool { return l.at == at }
 	if _, err := v.scan(ctx, v.library.origins(ctx, at.time), at, c); err != nil {
 		return err
 	}
 	if !c.found {
-		return errorf(NotFound, "there is no event number %d at %v: the call events lists those that have run", at.done, at.time)
+		return errorf(NotFound, "there is no event number %d at %v: the events call lists the events that have run", at.done, at.time)
 	}
 	c.takeLinks()
 	return nil

@@ -36,7 +36,7 @@ func (v *Viewer) closest(ctx context.Context, d *description, q url.Values) (*Cl
 		return nil, err
 	}
 	if a.Frame.Density != nil {
-		return nil, errorf(Refused, "closest pairs are found among at most %d entities: choose a kind that has fewer", maxDots)
+		return nil, errorf(Refused, "the search for closest pairs is limited to %d entities: choose a kind that has fewer", maxDots)
 	}
 	pairs := closestPairs(space, a.Frame.Dots, limit)
 	if q.Get("in") == "space" {

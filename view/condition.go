@@ -139,7 +139,7 @@ func (d *description) valueOf(attributes []sim.Attribute, text string) (float64,
 		if x, other := numberIn(name, a.Unit, text); x != first || (other == nil) != (err == nil) {
 			return 0, errorf(Invalid,
 				"cannot compare %[1]s with %[2]q, since its unit differs between kinds: "+
-					"name one, as in KIND.%[1]s",
+					"specify the kind, as in KIND.%[1]s",
 				name, clip(text))
 		}
 	}
@@ -157,7 +157,7 @@ func numberIn(name, unit, text string) (float64, error) {
 	}
 	if unit == "" || unit == "1" {
 		return 0, errorf(Invalid,
-			"%s has no unit, and %q is not a number without one, true, false or the name of a category",
+			"%s has no unit, and %q is not a plain number, true, false or the name of a category",
 			name, clip(text))
 	}
 	measure := quantity.NewMeasure(cmp.Or(units.Spelled(unit), unit))
@@ -185,7 +185,7 @@ func (d *description) filter(texts []string) (all []node.Condition, _ error) {
 			return nil, err
 		}
 		if math.IsInf(c.Number, 0) { // the nodes receive JSON, which cannot encode infinity
-			return nil, errorf(Invalid, "filter %q: expected a number that is finite", clip(text))
+			return nil, errorf(Invalid, "filter %q: expected a finite number", clip(text))
 		}
 		all = append(all, c.Condition)
 	}

@@ -44,8 +44,9 @@ func TestAFilterComesBeforeTheBoxAndTheDensity(t *testing.T) {
 			f.Passed, f.Tested, dense)
 	}
 	for query, want := range map[string]string{
-		"x": "cannot read", "style>1": "no attribute", "x>inf": "a number", "x>NaN": "not a number", "x>300min": "is a duration, not a length",
-		"x=ours": "a number", "x>1" + strings.Repeat("&where=x>1", 8): "at most 8",
+		"x": "cannot read", "style>1": "no attribute", "x>inf": "a finite number", "x>NaN": "not a number",
+		"x>300min": "is a duration, not a length",
+		"x=ours":   "a number", "x>1" + strings.Repeat("&where=x>1", 8): "at most 8",
 	} {
 		b.refuses(FrameCall, "where="+query, want)
 	}

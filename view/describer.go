@@ -47,7 +47,8 @@ func (v *Viewer) occurrences(ctx context.Context, d *description, wanted []posit
 		return all, err
 	}
 	if len(by.wanted) > 0 {
-		return all, errorf(Refused, "two replays differ at %v: the model is not deterministic, which the command check can explain", by.wanted[0].time)
+		return all, errorf(Refused, "two replays differ at %v: the model is not deterministic; use the check command to find out why",
+			by.wanted[0].time)
 	}
 	var ids []sim.EntityID
 	for i, o := range by.kept {

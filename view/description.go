@@ -156,13 +156,15 @@ func (d *description) timeOf(text string) (sim.Time, error) {
 	date, _, dated := quantity.ParseDate(strings.TrimSpace(text), start.Format("-0700"))
 	switch number := strings.TrimSpace(text); {
 	case dated && (noStart != nil || date.Before(start) || sim.Time(date.Sub(start)) > d.prog.End):
-		return 0, errorf(Invalid, "%q is not a date in the run, which lasts %v and whose start is %s", clip(text), d.prog.End, cmp.Or(d.prog.Start, "not given"))
+		return 0, errorf(Invalid, "%q is not a date in the run, which lasts %v and starts at %s",
+			clip(text), d.prog.End, cmp.Or(d.prog.Start, "not given"))
 	case dated:
 		return sim.Time(date.Sub(start)), nil
 	case err != nil && bareNumber.MatchString(number):
 		return 0, errorf(Invalid, "cannot read the time %[1]q: it needs a unit, as in %[1]ss, %[1]smin or %[1]sh", clip(number))
 	case err != nil:
-		return 0, errorf(Invalid, "cannot read the time %q: expected one such as 90s or 1h30m, a clock time such as 14:00, a date, or start or end", clip(text))
+		return 0, errorf(Invalid, "cannot read the time %q: "+
+			"expected a duration such as 90s or 1h30m, a clock time such as 14:00, a date, or start or end", clip(text))
 	case t > d.prog.End:
 		return 0, errorf(Invalid, "%v is after the end of the run at %v", t, d.prog.End)
 	}
@@ -211,7 +213,7 @@ func unknown(what, name string, names []string) error {
 func (d *description) entityOf(text string) (sim.EntityID, error) {
 	id, err := strconv.ParseUint(strings.TrimSpace(text), 10, 64)
 	if err != nil {
-		return 0, errorf(Invalid, "%q is not the id of an entity: expected a number", clip(text))
+		return 0, errorf(Invalid, "%q is not a valid entity id: expected a number", clip(text))
 	}
 	if !d.mayExist(sim.EntityID(id)) {
 		return 0, d.noEntity(sim.EntityID(id))
@@ -225,7 +227,8 @@ func (d *description) mayExist(id sim.EntityID) bool {
 }
 
 func (d *description) noEntity(id sim.EntityID) error {
-	return errorf(NotFound, "there is no entity %d: those of the scenario are 1 to %d, and spawned ones have ids of 19 digits", id, d.entities)
+	return errorf(NotFound, "there is no entity %d: the scenario's entities have ids 1 to %d, and spawned entities have 19-digit ids",
+		id, d.entities)
 }
 
 // clip truncates user input for use in a message.

@@ -64,7 +64,7 @@ func mentions(text string, lines ...string) bool {
 
 func soughtText(text string) (string, error) {
 	if len(text) > maxText {
-		return "", errorf(Invalid, "the text %q has %d bytes: give a part of at most %d", clip(text), len(text), maxText)
+		return "", errorf(Invalid, "the text %q has %d bytes: shorten it to at most %d", clip(text), len(text), maxText)
 	}
 	return strings.ToLower(text), nil
 }
@@ -98,7 +98,7 @@ func (d *description) entitiesOf(text string, most int) (ids []sim.EntityID, _ e
 func (d *description) filterOf(q url.Values) (f *filter, err error) {
 	for _, name := range []string{"sent", "logged"} {
 		if q.Has(name) && q.Get(name) != "1" {
-			return nil, errorf(Invalid, "%s=%q: give 1, or leave it out", name, clip(q.Get(name)))
+			return nil, errorf(Invalid, "%s=%q: set it to 1, or omit it", name, clip(q.Get(name)))
 		}
 	}
 	f = &filter{kinds: sim.AnyKind, event: -1, sent: q.Has("sent"), logged: q.Has("logged")}

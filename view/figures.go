@@ -109,7 +109,8 @@ func selection(text string) (ids []sim.EntityID, _ error) {
 	for part := range strings.SplitSeq(text, ",") {
 		id, err := strconv.ParseUint(part, 10, 64)
 		if err != nil || len(ids) == maxSelected {
-			return nil, errorf(Invalid, "select %q: expected the ids of up to %d entities, with commas between them", clip(text), maxSelected)
+			return nil, errorf(Invalid, "select %q: expected the ids of up to %d entities, separated by commas",
+				clip(text), maxSelected)
 		}
 		ids = append(ids, sim.EntityID(id))
 	}

@@ -154,9 +154,10 @@ func (v *Viewer) entity(ctx context.Context, d *description, q url.Values) (*Ent
 	}
 	x := a.Entity
 	if x == nil && v.source.recording != nil {
-		return nil, errorf(NotFound, "entity %d is not on the map at %v: it is hidden, has been removed or is yet to appear", id, a.At)
+		return nil, errorf(NotFound, "entity %d is not on the map at %v: it is hidden, has been removed or has not appeared yet",
+			id, a.At)
 	} else if x == nil {
-		return nil, errorf(NotFound, "entity %d does not exist at %v: it has been removed or is yet to be spawned", id, a.At)
+		return nil, errorf(NotFound, "entity %d does not exist at %v: it has been removed or has not been spawned yet", id, a.At)
 	}
 	e := &Entity{
 		Brief: d.brief(x.Brief), Time: moment(a.At), Region: &x.Region, Node: x.Node, State: list(x.State), Motion: d.motion(x.Motion, a.At),

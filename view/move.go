@@ -127,7 +127,8 @@ func verify(r *replay, run Status) error {
 	digest, err := r.Digest()
 	if err == nil && digest != run.Digest {
 		err = fmt.Errorf("the replay differs from the run: it has digest %016x at %v instead of %016x; "+
-			"the model is not deterministic, which the command check can explain, or another program has made the run", digest, run.Now, run.Digest)
+			"either the model is not deterministic (use the check command to find out why), or a different program produced the run",
+			digest, run.Now, run.Digest)
 	}
 	return err
 }
@@ -184,7 +185,7 @@ func (v *Viewer) show(r *replay) {
 func (v *Viewer) stepOrder(c Command, d *description) (func(context.Context) error, error) {
 	count := cmp.Or(c.Count, 1)
 	if count > maxSteps || count < -maxSteps {
-		return nil, errorf(Invalid, "%d steps: at most %d are taken at once", count, maxSteps)
+		return nil, errorf(Invalid, "%d steps: at most %d can be taken at once", count, maxSteps)
 	}
 	if c.Entity != 0 {
 		return v.entityStepOrder(c, count, d)

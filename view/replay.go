@@ -87,7 +87,7 @@ func (l *library) origins(ctx context.Context, t sim.Time) []Checkpoint {
 // checkInputs refuses a replay from t on if the journal has rolled over since.
 func (l *library) checkInputs(t sim.Time) error {
 	if d, err := l.program(); err == nil && t < d.prog.Journal.Forgotten().Before {
-		return errorf(Refused, "the run's journal has rolled over, so the view cannot repeat what came before %v: "+
+		return errorf(Refused, "the run's journal has rolled over, so the view cannot replay anything before %v: "+
 			"go to a later time", d.prog.Journal.Forgotten().Before)
 	}
 	return nil
@@ -105,10 +105,11 @@ func (l *library) open(ctx context.Context, origins []Checkpoint, prepare func(*
 	}
 	if most := l.source.MostEntities; most > 0 && d.entities > most {
 		return nil, errorf(Refused, "this needs a copy of all %d entities in one process, and a node copies at most %d: "+
-			"restore the run from its archive on a machine of its own, and use resume --view or view there", d.entities, most)
+			"restore the run from its archive on a separate machine, and use resume --view or view there", d.entities, most)
 	}
 	if err := footprint.Check(d.bytes); err != nil {
-		return nil, errorf(Refused, "this takes a replay, but %v: view the run's directory or output on a machine with more memory", err)
+		return nil, errorf(Refused, "this requires a replay, but %v: view the run's directory or output on a machine with more memory",
+			err)
 	}
 	for _, from := range origins {
 		if err := l.checkInputs(from.At); err != nil {

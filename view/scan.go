@@ -156,7 +156,7 @@ func (v *Viewer) stretchOf(ctx context.Context, d *description, q url.Values) (s
 		return s, nil
 	}
 	if s.from, err = d.timeOf(q.Get("from")); err == nil && s.from > s.to.time {
-		err = errorf(Invalid, "this looks back from %v, and %v is later: go to a later time first", s.to.time, s.from)
+		err = errorf(Invalid, "this request looks back from %v, and %v is later: go to a later time first", s.to.time, s.from)
 	}
 	s.origins = v.library.origins(ctx, s.from)
 	return s, err

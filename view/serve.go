@@ -105,7 +105,8 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 	case "pictures":
 		return v.pictures(ctx, d)
 	}
-	return nil, errorf(NotFound, "the view has no call %q; it has about, state, control, frame, figures, base, terrain, entity, road, trace, events, causes, lanes, tracks, search, closest, series, marks, load and pictures", clip(c.Name))
+	return nil, errorf(NotFound, "unknown view call %q: expected about, state, control, frame, figures, base, terrain, entity, "+
+		"road, trace, events, causes, lanes, tracks, search, closest, series, marks, load or pictures", clip(c.Name))
 }
 
 // limitOf parses the query parameter limit.

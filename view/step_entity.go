@@ -13,11 +13,11 @@ import (
 func (v *Viewer) entityStepOrder(c Command, count int, d *description) (func(context.Context) error, error) {
 	switch {
 	case !slices.Contains([]string{"", "event", "events"}, strings.ToLower(strings.TrimSpace(c.By))):
-		return nil, errorf(Invalid, "a step of an entity goes by its events: leave out %q, or the entity", clip(c.By))
+		return nil, errorf(Invalid, "an entity can only be stepped by events: omit either %q or the entity", clip(c.By))
 	case !d.mayExist(c.Entity):
 		return nil, d.noEntity(c.Entity)
 	case max(count, -count) > maxListed:
-		return nil, errorf(Invalid, "%d steps of an entity: at most %d are taken at once", max(count, -count), maxListed)
+		return nil, errorf(Invalid, "%d steps of an entity: at most %d can be taken at once", max(count, -count), maxListed)
 	}
 	return func(ctx context.Context) error {
 		at, _, err := v.pauseForMove(ctx)

@@ -123,7 +123,7 @@ func (v *Viewer) enqueue(o order, urgent bool) error {
 		return errorf(Early, "the view is being closed")
 	}
 	if v.orders = slices.DeleteFunc(v.orders, func(o order) bool { return urgent || o.plays }); len(v.orders) == maxOrders {
-		return errorf(Refused, "%d steps are waiting: wait for them, or pause", maxOrders)
+		return errorf(Refused, "%d steps are waiting: wait for them to finish, or pause", maxOrders)
 	}
 	v.orders, v.problem = append(v.orders, o), ""
 	if v.current == nil {

@@ -348,16 +348,16 @@ func TestASlowRunIsBehind(t *testing.T) {
 func TestBadCalls(t *testing.T) {
 	b := watch(t, walkers(nil), 1)
 	for call, want := range map[[2]string]string{
-		{"nothing", ""}:                                                           "the view has no call",
-		{"entity", "id=x"}:                                                        "not the id of an entity",
-		{"entity", "id=4"}:                                                        "those of the scenario are 1 to 3",
+		{"nothing", ""}:                                                           "unknown view call",
+		{"entity", "id=x"}:                                                        "not a valid entity id",
+		{"entity", "id=4"}:                                                        "entities have ids 1 to 3",
 		{"entity", "%"}:                                                           "invalid URL escape",
 		{"entity", fmt.Sprint("id=", 1<<60+5)}:                                    "does not exist at 0s",
 		{"trace", "id=1&limit=0"}:                                                 "from 1 to 10000",
 		{"trace", "id=1&from=5s"}:                                                 "go to a later time first",
 		{"frame", "kinds=bird"}:                                                   `no kind "bird"; it has walker`,
 		{"frame", "colour=hue"}:                                                   "it has Saw, Steps, region, speed, x, y",
-		{"frame", "box=1,2,NaN,4"}:                                                "expected least x",
+		{"frame", "box=1,2,NaN,4"}:                                                "expected minimum x",
 		{"search", "text=+"}:                                                      "expected an id",
 		{"control", `{"action":"fly"}`}:                                           "unknown action",
 		{"control", `{"act":"pause"}`}:                                            "unknown field",
@@ -371,7 +371,7 @@ func TestBadCalls(t *testing.T) {
 		{"control", `{"action":"break","breakpoint":{"when":"steps"}}`}:           "cannot read the condition",
 		{"control", `{"action":"break","breakpoint":{"when":"region>1"}}`}:        "cannot use the region",
 		{"control", `{"action":"break","breakpoint":{"when":"x>nan"}}`}:           "is not a number",
-		{"control", `{"action":"break","breakpoint":{"time":"1s","entity":"1"}}`}: "takes nothing else",
+		{"control", `{"action":"break","breakpoint":{"time":"1s","entity":"1"}}`}: "cannot have other criteria",
 	} {
 		c := Call{Name: call[0], Query: call[1]}
 		if c.Name == ControlCall {

@@ -204,7 +204,7 @@ func TestBadQuestionsAboutPastEventsAreRefused(t *testing.T) {
 		"causes?": "needs an event", "causes?time=1s&done=999": "no event number", "causes?time=9s&done=1": "is later",
 		"causes?time=1s&done=-1": "expected a number", "causes?stamp=1.2x": "such as", "events?limit=1001": "1 to 1000",
 		"events?event=x": "no event", "events?kind=x": "no kind", "events?entity=1,9": "no entity 9", "events?from=5s": "is later",
-		"events?logged=no": "give 1", "events?text=" + strings.Repeat("x", 201): "at most 200",
+		"events?logged=no": "set it to 1", "events?text=" + strings.Repeat("x", 201): "at most 200",
 		"lanes?entity=1" + strings.Repeat(",1", 12): "at most 12",
 	} {
 		name, query, _ := strings.Cut(call, "?")
