@@ -45,9 +45,9 @@ func (c Counts) String() string {
 	}
 	return count(c.Sent, "PDU", "PDUs") + " sent" + some(c.Unsent, "not sent") +
 		fmt.Sprintf("; %d received: %d used, %d bad", c.Received, c.Used, c.Bad) + some(c.Unknown, "unknown") +
-		some(c.Own, "own") + some(c.Foreign, "of other exercises") + some(c.Stale, "out of order") +
-		some(c.Unmatched, "without a place in the run") + some(c.OverLimit, "over the limit") +
-		"; " + count(c.Entities, "entity", "entities") + " came" + some(c.TimedOut, "timed out") + some(c.Destroyed, "destroyed") +
+		some(c.Own, "own") + some(c.Foreign, "from other exercises") + some(c.Stale, "out of order") +
+		some(c.Unmatched, "unmatched") + some(c.OverLimit, "over the limit") +
+		"; " + count(c.Entities, "entity", "entities") + " seen" + some(c.TimedOut, "timed out") + some(c.Destroyed, "destroyed") +
 		"; " + count(c.Inputs, "input", "inputs") + some(c.Refused, "refused")
 }
 

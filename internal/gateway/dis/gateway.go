@@ -51,7 +51,7 @@ func Open(spec string) (*Gateway, error) {
 	g := &Gateway{spec: s}
 	if s.listen != nil {
 		if g.in, err = listen(s.listen); err != nil {
-			return nil, usage.Errorf("%w: name an address of this machine, with a port that is free", err)
+			return nil, usage.Errorf("%w: specify a local address with a free port", err)
 		}
 	}
 	if s.to != nil {
@@ -153,7 +153,7 @@ func (p *player) join(ctx context.Context) (first scene, err error) {
 		return first, usage.Wrap(err)
 	}
 	if first.pace = p.host.Pace(); first.pace == 0 && !p.client.Over() {
-		return first, usage.Errorf("DIS goes by the clock, and the run has no pace: add --pace 1")
+		return first, usage.Errorf("DIS works in real time, but the run has no pace: add --pace 1")
 	}
 	p.reader = exchange.NewReader(p.client.Description)
 	p.receiver = newReceiver(m, p.host.Notify)
@@ -179,7 +179,7 @@ func (p *player) play(ctx context.Context, now scene) error {
 		pace := p.host.Pace()
 		now.pace = cmp.Or(pace, now.pace)
 		if pace == 0 {
-			v.sayOnce("the run has no pace any more, so other simulators cannot follow it: set one again")
+			v.sayOnce("the run is no longer paced, so other simulators cannot follow it: set a pace again")
 		}
 		select {
 		case <-p.scenes:
@@ -217,7 +217,7 @@ func (p *player) receive() {
 		case errors.Is(err, net.ErrClosed):
 			return
 		default:
-			v.sayOnce("receiving has failed, and is tried again: %v", err)
+			v.sayOnce("failed to receive, retrying: %v", err)
 			time.Sleep(feed.StepWall)
 		}
 	}
@@ -241,7 +241,7 @@ func (p *player) send() (sent, unsent int64) {
 		now.wall = later(now.wall, before) // or receivers would take its PDUs for old ones
 		for i, pdu := range s.update(now) {
 			if _, err := p.out.WriteTo(pdu.encode(), p.spec.to); err != nil {
-				s.sayOnce("a PDU cannot be sent, and the run goes on: %v", err)
+				s.sayOnce("cannot send a PDU, but the run continues: %v", err)
 				unsent++
 			} else if sent++; i%burst == burst-1 {
 				time.Sleep(time.Millisecond)

@@ -181,7 +181,7 @@ func TestAnEntityThatClimbsAboveItsMaxSpeedIsNamed(t *testing.T) {
 		s, at := bandit(1), sim.Vec{X: 7, Y: 80}
 		s.Location = centred(at)
 		s.Velocity = narrow(horizon(at)[2].Times(5000))
-		if _, x := plot(t, s, "", 1, 4*sim.Second); !strings.Contains(x.said, "goes at 5000 m/s, and falls behind") {
+		if _, x := plot(t, s, "", 1, 4*sim.Second); !strings.Contains(x.said, "moves at 5000 m/s and falls behind") {
 			t.Errorf("the gateway says %q", x.said)
 		}
 	})

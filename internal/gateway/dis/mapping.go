@@ -30,11 +30,12 @@ func newMapping(s *spec, d *participant.Description, inlets []*exchange.Inlet) (
 	case d.Space == "":
 		return nil, fmt.Errorf("the entities of model %s have no positions: choose a scenario with a space", d.Model)
 	case d.Space == "earth" && s.origin != nil:
-		return nil, errors.New("origin applies only to a flat space, and this scenario is on the earth: leave it out")
+		return nil, errors.New("origin applies only to a flat space, and this scenario is on the earth: omit origin")
 	case d.Space != "earth" && s.origin == nil:
-		return nil, errors.New("the scenario's space is flat: say where on the earth it lies, as in origin=36.6:-121.9")
+		return nil, errors.New("the scenario's space is flat: specify its location on the earth, as in origin=36.6:-121.9")
 	case len(inlets) == 0 && s.to == nil:
-		return nil, errors.New("the scenario takes no entities from outside, and none are sent: add to=HOST:PORT, or " + exchange.NoInletHelp)
+		return nil, errors.New("the scenario accepts no external entities, and none are sent: " +
+			"add to=HOST:PORT, or " + exchange.NoInletHelp)
 	}
 	m := &mapping{spec: s, inlets: inlets, forceOf: maps.Clone(s.forces)}
 	for _, k := range d.Kinds {

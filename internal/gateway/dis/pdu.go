@@ -130,7 +130,7 @@ var errUnknown = errors.New("only Entity State and Entity State Update PDUs of v
 // decode reads the first PDU of a datagram. rest is empty if there is no telling where the next is.
 func decode(data []byte) (s entityState, rest []byte, err error) {
 	if len(data) < headerSize {
-		return s, nil, fmt.Errorf("it has %d bytes, and a header alone has %d", len(data), headerSize)
+		return s, nil, fmt.Errorf("it has %d bytes, but the header alone needs %d", len(data), headerSize)
 	}
 	version := data[0]
 	kind := data[2]

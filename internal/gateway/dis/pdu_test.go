@@ -66,7 +66,7 @@ func TestABarePortIsOnLoopback(t *testing.T) {
 }
 
 func TestCountsOfOneAreSingular(t *testing.T) {
-	if got := (Counts{Sent: 1, Entities: 1, Inputs: 1}).String(); got != "1 PDU sent; 0 received: 0 used, 0 bad; 1 entity came; 1 input" {
+	if got := (Counts{Sent: 1, Entities: 1, Inputs: 1}).String(); got != "1 PDU sent; 0 received: 0 used, 0 bad; 1 entity seen; 1 input" {
 		t.Error(got)
 	}
 }

@@ -111,38 +111,40 @@ func (r *receiver) take(s *entityState, err error, from netip.AddrPort, now time
 	switch {
 	case errors.Is(err, errUnknown):
 		if len(r.unknown.said) < maxUnknown {
-			r.unknown.sayOnce("a PDU from %v is not used: "+err.Error(), from)
+			r.unknown.sayOnce("ignoring a PDU from %v: "+err.Error(), from)
 		}
 		return &r.counts.Unknown
 	case err != nil:
-		r.sayOnce("a PDU from %v is bad: %v; further ones are only counted", from, err)
+		r.sayOnce("a PDU from %v is invalid: %v; further ones are only counted", from, err)
 		return &r.counts.Bad
 	case s.Exercise != r.exercise:
-		r.sayOnce("%v sends for exercise %d, which is not used: to join that, add exercise=%[2]d", from, s.Exercise)
+		r.sayOnce("%v sends PDUs for exercise %d, which are ignored: to join that exercise, add exercise=%[2]d", from, s.Exercise)
 		return &r.counts.Foreign
 	case s.ID.Site == r.site && s.ID.Application == r.application:
 		if from.Port() != r.ownPort {
-			r.sayOnce("%v has this run's site and application, so its entities are not used: choose another with application=N", from)
+			r.sayOnce("%v uses the same site and application as this run, so its entities are ignored: "+
+				"change yours with application=N", from)
 		}
 		return &r.counts.Own
 	case t != nil && t.account != nil && isBefore(s.Timestamp, t.last.Timestamp) && now.Sub(t.heard) < disorder:
-		r.sayOnce("a PDU of entity %v is not used, since its timestamp is earlier than the last one; further ones are only counted", s.ID)
+		r.sayOnce("a PDU of entity %v is ignored because its timestamp is earlier than the previous one; "+
+			"further ones are only counted", s.ID)
 		return &r.counts.Stale
 	case leaves && t == nil:
 		return &r.counts.Used
 	case leaves:
 	case isUpdate && (t == nil || t.account == nil):
-		r.sayOnce("an Entity State Update PDU of entity %v is not used, since no Entity State PDU of it has been", s.ID)
+		r.sayOnce("an Entity State Update PDU of entity %v is ignored because no Entity State PDU has been accepted for it", s.ID)
 		return &r.counts.Unmatched
 	case len(r.inlets) == 0:
-		r.sayOnce("entity %v is not used, since the scenario takes none from outside: %s", s.ID, exchange.NoInletHelp)
+		r.sayOnce("entity %v is ignored because the scenario accepts no external entities: %s", s.ID, exchange.NoInletHelp)
 		return &r.counts.Unmatched
 	case !isUpdate && r.inletFor(s.Type) == nil:
-		r.sayOnce("entity %v is not used, since no kind from outside has its type %v: add such a kind, with type.KIND=%d.%d",
+		r.sayOnce("entity %v is ignored because no external kind matches its type %v: add such a kind, with type.KIND=%d.%d",
 			s.ID, s.Type, s.Type.Kind, s.Type.Domain)
 		return &r.counts.Unmatched
 	case !r.covers(s.Location):
-		r.sayOnce("entity %v is not used, since it is more than 1,100 km from the origin", s.ID)
+		r.sayOnce("entity %v is ignored because it is more than 1,100 km from the origin", s.ID)
 		return &r.counts.Unmatched
 	}
 	if t == nil {
@@ -150,7 +152,8 @@ func (r *receiver) take(s *entityState, err error, from netip.AddrPort, now time
 	}
 	if t.account == nil {
 		if t.account = r.quotas.open(from); t.account == nil {
-			r.sayOnce("entity %v from %v is not used: a sender has at most %d, a host 4 times and all 16 times as many", s.ID, from, maxOfSender)
+			r.sayOnce("entity %v from %v is ignored: "+
+				"the limit is %d entities per sender, 4 times that per host and 16 times that in total", s.ID, from, maxOfSender)
 			return &r.counts.OverLimit
 		}
 		r.tracks[t.key] = t
@@ -158,7 +161,7 @@ func (r *receiver) take(s *entityState, err error, from netip.AddrPort, now time
 	}
 	if r.isWreck(s) && !r.isWreck(&t.last) {
 		r.counts.Destroyed++
-		r.sayOnce("entity %v is destroyed, and so is left out of the run: to keep such entities, add destroyed=keep", s.ID)
+		r.sayOnce("entity %v is destroyed, so it is excluded from the run: to keep such entities, add destroyed=keep", s.ID)
 	}
 	if isUpdate {
 		*s = t.last.updatedBy(s)
@@ -205,7 +208,8 @@ func (r *receiver) compare(now scene) {
 			t.kept = now.time
 		} else if now.time.Sub(t.kept) >= longestDelay {
 			t.kept, t.lag = now.time, off/speed
-			r.sayOnce("entity %v goes at %.4g m/s, and falls behind in the run: raise the max_speed of %s", t.last.ID, speed, t.told.inlet.KindName)
+			r.sayOnce("entity %v moves at %.4g m/s and falls behind in the run: raise the max_speed of %s",
+				t.last.ID, speed, t.told.inlet.KindName)
 		}
 	}
 }
@@ -274,11 +278,13 @@ func (r *receiver) tell(inputs []participant.Input, t *track, now moment) []part
 		delete(r.tracks, t.key)
 		if !left && !r.isWreck(&t.last) {
 			r.counts.TimedOut++
-			r.sayOnce("entity %v is removed after %v without a PDU: if its simulator sends so rarely, raise %s", idOf(t.key), timeout, option)
+			r.sayOnce("entity %v was removed after %v without a PDU: if its simulator sends this infrequently, raise %s",
+				idOf(t.key), timeout, option)
 		}
 	case b.inlet == nil:
 	case t.account.isSpent(r.rate):
-		r.sayOnce("the sender of entity %v needs more than %g inputs a second, so its entities lag: raise rate or threshold", t.last.ID, r.rate)
+		r.sayOnce("the sender of entity %v needs more than %g inputs per second, so its entities lag: raise rate or threshold",
+			t.last.ID, r.rate)
 	default:
 		t.account.spend()
 		t.before = t.told
@@ -307,7 +313,7 @@ func (r *receiver) noteRefused(list []participant.Refused) {
 		key, _ := x.Input.Values["key"].(int64)
 		if t := r.tracks[key]; t != nil && t.told.inlet != nil {
 			t.told.inlet, t.refused = t.before.inlet, r.stepped
-			r.sayOnce("the run refuses entity %v: %s; further refusals are only counted", t.last.ID, x.Reason)
+			r.sayOnce("the run rejected entity %v: %s; further rejections are only counted", t.last.ID, x.Reason)
 		}
 	}
 }

@@ -178,7 +178,7 @@ func TestAStandingEntityMayBeSilentForLonger(t *testing.T) {
 		for b.send(1, c.entityState); len(b.tracks) > 0 && seconds < 200; seconds++ {
 			b.after(time.Second)
 		}
-		if seconds != c.seconds || b.counts.TimedOut != 1 || !strings.Contains(said, "entity 2:3:1 is removed") {
+		if seconds != c.seconds || b.counts.TimedOut != 1 || !strings.Contains(said, "entity 2:3:1 was removed") {
 			t.Errorf("entity %d stays for %d s, not %d: %v: %s", i, seconds, c.seconds, b.counts, said)
 		}
 	}

@@ -57,7 +57,7 @@ func (s *sender) update(now scene) (out []entityState) {
 		}
 		g := s.ghostOf(e.ID)
 		if g == nil {
-			s.sayOnce("DIS has numbers for %d entities, so the others are not sent: leave kinds out with type.KIND=none", maxSent)
+			s.sayOnce("DIS can number only %d entities, so the rest are not sent: exclude kinds with type.KIND=none", maxSent)
 			continue
 		}
 		g.present = true

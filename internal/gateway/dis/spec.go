@@ -88,11 +88,11 @@ func (s *spec) setAddresses(listen, to string, public bool) (err error) {
 	case listen == "none" && to == "":
 		return errors.New("it would neither receive nor send: add to=HOST:PORT")
 	case listen == "none" && public:
-		return errors.New("public applies only to an address to listen on")
+		return errors.New("public applies only to a listen address")
 	case listen == "none":
 		return nil
 	case !strings.Contains(listen, ":") || strings.ContainsAny(listen, "=/"):
-		return errors.New("expected first the HOST:PORT to listen on, such as 127.0.0.1:3000, or none")
+		return errors.New("expected the HOST:PORT to listen on (such as 127.0.0.1:3000) or none as the first item")
 	case strings.HasPrefix(listen, ":") && !public:
 		listen = "127.0.0.1" + listen
 	}
@@ -100,7 +100,7 @@ func (s *spec) setAddresses(listen, to string, public bool) (err error) {
 		return fmt.Errorf("%w: expected HOST:PORT", err)
 	}
 	if !public && !s.listen.IP.IsLoopback() {
-		return fmt.Errorf("%v is not loopback, and whoever reaches it can add entities: add public=yes", s.listen.IP)
+		return fmt.Errorf("%v is not a loopback address, so anyone who can reach it can add entities: add public=yes", s.listen.IP)
 	}
 	return nil
 }

@@ -133,7 +133,7 @@ func attribute(k *participant.Kind, short string) string {
 func (r *Reader) Entities(x *node.Readings) ([]Entity, error) {
 	n := len(r.Question.Attributes)
 	if x == nil || len(x.Values) != n+6 || len(x.Labels) != len(x.IDs) {
-		return nil, errors.New("the run has not told how its entities move: use the same version of simnode on all machines")
+		return nil, errors.New("the run has not reported how its entities move: use the same version of simnode on all machines")
 	}
 	list := make([]Entity, len(x.IDs))
 	for i, id := range x.IDs {

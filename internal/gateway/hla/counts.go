@@ -36,7 +36,7 @@ func (c Counts) String() string {
 		return fmt.Sprintf(format, n)
 	}
 	return fmt.Sprintf("%s received: %d applied, %d bad%s%s; %s and %s sent%s%s",
-		count(c.Received, "message"), c.Applied, c.Bad, some(", %d dropped", c.Dropped), some(", %d not before the end", c.Unreached),
+		count(c.Received, "message"), c.Applied, c.Bad, some(", %d dropped", c.Dropped), some(", %d at or after the end", c.Unreached),
 		count(c.Updates, "update"), count(c.Rows, "row"), some(", %d not sent", c.Unsent), some("; unused classes: %d", c.Unused))
 }
 
@@ -67,7 +67,7 @@ func (t *tally) name(topic, format string, args ...any) {
 	if n <= maxNamed {
 		t.notify(fmt.Sprintf(format, args...))
 	} else if n == maxNamed+1 {
-		t.notify("further " + topic + " are not named")
+		t.notify("further " + topic + " are not reported")
 	}
 }
 
@@ -82,6 +82,6 @@ func (t *tally) sent(n *int64, c *class, err error) {
 		*n++
 	} else if errors.As(err, new(*fedpro.Exception)) { // any other error ends the gateway
 		t.Unsent++
-		t.name("messages that are not sent", "a message of class %s is not sent: %v", c.name, err)
+		t.name("unsent messages", "a message of class %s was not sent: %v", c.name, err)
 	}
 }

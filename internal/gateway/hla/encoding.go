@@ -63,7 +63,7 @@ func decodeVector(b []byte) (sim.Vec, error) {
 
 func decodeText(b []byte) (string, error) {
 	if len(b) < 4 || 2*int64(binary.BigEndian.Uint32(b)) != int64(len(b)-4) {
-		return "", errors.New("expected an HLAunicodeString: a count of 4 bytes, and so many units of UTF-16BE")
+		return "", errors.New("expected an HLAunicodeString: a 4-byte count followed by that many UTF-16BE code units")
 	}
 	n := len(b)/2 - 2
 	if n > sim.MaxInputText {
@@ -87,7 +87,7 @@ func decodeField(typ sim.InputType, b []byte) (any, error) {
 		}
 		return b[3] == 1, nil
 	case len(b) != 8:
-		return nil, fmt.Errorf("it has %d bytes: expected a %s in 8", len(b), typ)
+		return nil, fmt.Errorf("it has %d bytes: expected an 8-byte %s", len(b), typ)
 	case typ == sim.NumberInput:
 		return numberAt(b), nil
 	case typ == sim.DurationInput:

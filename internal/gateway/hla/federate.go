@@ -199,7 +199,8 @@ func (f *federate) awaitFederates() error {
 	if n <= 0 || f.run.Over() {
 		return nil
 	}
-	f.host.Say("the run waits at %v for %s to join", f.run.Now(), map[bool]string{true: "a federate", false: fmt.Sprint(n, " federates")}[n == 1])
+	f.host.Say("the run is waiting at %v for %s to join",
+		f.run.Now(), map[bool]string{true: "a federate", false: fmt.Sprint(n, " federates")}[n == 1])
 	var once sync.Once
 	return f.await(f.link.box.questioned, func(a attendance) bool {
 		if a.arrived < n || a.preparing > 0 && time.Since(a.prepared) < f.settle {
@@ -210,7 +211,7 @@ func (f *federate) awaitFederates() error {
 			return true
 		}
 		once.Do(func() {
-			f.host.Say("the run waits for its federates to achieve the synchronization point %.70q", *point)
+			f.host.Say("the run is waiting for its federates to achieve the synchronization point %.70q", *point)
 		})
 		return false
 	})
@@ -282,7 +283,7 @@ func (f *federate) leave() error {
 	began := time.Now()
 	err := f.await(nil, func(a attendance) bool { return a.sessions == 0 || time.Since(began) >= f.linger })
 	if left := f.members(); err == nil && len(left) > 0 {
-		f.host.Say("federate %.70q has not resigned within %v of the end: linger=T gives it longer", left[0].Name, f.linger)
+		f.host.Say("federate %.70q has not resigned within %v of the end: use linger=T to wait longer", left[0].Name, f.linger)
 	}
 	return f.link.err
 }

@@ -245,8 +245,8 @@ func TestBadMessagesAreNamedAndNothingIsReadForNobody(t *testing.T) {
 	if x.counts != (Counts{Received: 8, Applied: 1, Bad: 7, Unused: 1}) || x.reads != 0 || strings.Contains(x.said, "\x1b") {
 		t.Errorf("%v, and %d reads", x.counts, x.reads)
 	}
-	x.hasSaid("parameter n of SimnodeInput.say: it has 1 bytes", "lacks the parameter Entity", `federate "a" for 2s is refused`, "attribute Position", `"green"`,
-		"further bad messages", `SimnodeEntity.boat", which the run does not use: it takes objects of SimnodeEntity.ship`)
+	x.hasSaid("parameter n of SimnodeInput.say: it has 1 bytes", "lacks the parameter Entity", `federate "a" for 2s was rejected`, "attribute Position", `"green"`,
+		"further bad messages", `SimnodeEntity.boat", which the run does not use: it accepts objects of SimnodeEntity.ship`)
 }
 
 func TestFederateThatFloodsTheFutureIsRefusedAndTheRunGoesOn(t *testing.T) {

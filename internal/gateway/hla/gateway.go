@@ -55,7 +55,7 @@ func Open(spec string, insecure bool) (*Gateway, error) {
 	}
 	if text := o.Text("federates"); text != "" {
 		if g.federates, err = strconv.Atoi(text); err != nil || g.federates < 0 {
-			o.Expected("federates", "the number of federates for which the run waits")
+			o.Expected("federates", "the number of federates to wait for")
 		}
 	}
 	for _, path := range filepath.SplitList(o.Text("fom")) {

@@ -78,9 +78,9 @@ func (r *receiver) inletHelp() string {
 	}
 	slices.Sort(list)
 	if len(list) == 0 {
-		return "to take objects, " + exchange.NoInletHelp
+		return "to accept objects, " + exchange.NoInletHelp
 	}
-	return "it takes objects of " + strings.Join(list, ", ")
+	return "it accepts objects of " + strings.Join(list, ", ")
 }
 
 // follow returns the input for an update or a removal, or nil while the guest has no position.
@@ -88,7 +88,7 @@ func (r *receiver) follow(m *message, at sim.Time) (*participant.Input, error) {
 	g := m.guest
 	in, ok := r.inlets[g.class]
 	if !ok || g.isGone {
-		return nil, fmt.Errorf("object %.70q is deleted, or of a class that the run does not take", g.name)
+		return nil, fmt.Errorf("object %.70q was deleted, or has a class that the run does not accept", g.name)
 	}
 	if g.isGone = m.removes; g.isGone && g.key != 0 {
 		return new(in.Drop(g.key)), nil
@@ -191,7 +191,8 @@ func (r *receiver) nameTooFast() error {
 			return err
 		}
 		if in.fastest.isNamed = in.fastest.speed > limit*(1+1e-6); in.fastest.isNamed {
-			r.tally.name("objects that are too fast", "object %.70q goes at %.4g m/s, and falls behind in the run: raise the max_speed of %s, which is %.4g m/s",
+			r.tally.name("objects that are too fast", "object %.70q moves at %.4g m/s and falls behind in the run: "+
+				"raise the max_speed of %s, which is %.4g m/s",
 				in.fastest.name, in.fastest.speed, in.KindName, limit)
 		}
 	}

@@ -19,7 +19,7 @@ func TestAnObjectAboveItsMaxSpeedIsNamedOnce(t *testing.T) {
 		}
 		p.goTo(11)
 		x.end(p)
-		text := fmt.Sprintf("goes at %g m/s, and falls behind in the run: raise the max_speed of ship, which is 200 m/s", speed)
+		text := fmt.Sprintf("moves at %g m/s and falls behind in the run: raise the max_speed of ship, which is 200 m/s", speed)
 		if strings.Count(x.said, text) != want || strings.Count(x.said, "max_speed") != want {
 			t.Errorf("at %g m/s the gateway says:\n%s\nwant %d warnings about max_speed",
 				speed, x.said, want)
@@ -38,7 +38,7 @@ func TestAnObjectWithoutAVelocityIsNamedForItsPositionsUnlessItJumps(t *testing.
 		}
 		p.goTo(11)
 		x.end(p)
-		if strings.Count(x.said, "goes at 500 m/s") != want || strings.Count(x.said, "max_speed") != want {
+		if strings.Count(x.said, "moves at 500 m/s") != want || strings.Count(x.said, "max_speed") != want {
 			t.Errorf("for %v the gateway says:\n%s\nwant %d warnings about max_speed",
 				positions, x.said, want)
 		}

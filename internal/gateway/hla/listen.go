@@ -82,7 +82,7 @@ func completeAddress(text string, secure, insecure bool) (string, error) {
 		return "", errors.New("expected HOST:PORT, such as 127.0.0.1:" + plainPort)
 	}
 	if ip, _ := netip.ParseAddr(host); !ip.IsLoopback() && !secure && !insecure {
-		return "", fmt.Errorf("%s is not loopback, and whoever reaches it could join: "+
+		return "", fmt.Errorf("%s is not a loopback address, so anyone who can reach it could join: "+
 			"add cert=FILE,key=FILE,ca=FILE for TLS, or --insecure on a network that you trust", host)
 	}
 	return net.JoinHostPort(host, number), nil
@@ -94,7 +94,7 @@ func loadTLS(cert, key, ca string) (*tls.Config, error) {
 		return nil, nil
 	}
 	if cert == "" || key == "" {
-		return nil, errors.New("TLS needs both cert=FILE and key=FILE: simnode certs makes them")
+		return nil, errors.New("TLS needs both cert=FILE and key=FILE: create them with simnode certs")
 	}
 	pair, err := tls.LoadX509KeyPair(cert, key)
 	if err != nil {
@@ -111,7 +111,7 @@ func loadTLS(cert, key, ca string) (*tls.Config, error) {
 	config.ClientAuth = tls.RequireAndVerifyClientCert
 	config.ClientCAs = x509.NewCertPool()
 	if !config.ClientCAs.AppendCertsFromPEM(text) {
-		return nil, fmt.Errorf("ca=%s: expected a file of certificates in PEM", ca)
+		return nil, fmt.Errorf("ca=%s: expected a file of PEM certificates", ca)
 	}
 	return config, nil
 }

@@ -165,7 +165,8 @@ func (v *visitor) approach(q *fedpb.CallRequest) {
 			l.tally.name("other types of time", "a federate expects %.70q, but the federation has %v: set time=float or time=integer", c.TimeType, l.clock)
 		}
 	case complete != nil && federation != l.federation:
-		l.tally.name("other federations", "a federate asks for federation %.70q, but the run is in %q: federation=NAME changes that", federation, l.federation)
+		l.tally.name("other federations", "a federate asks for federation %.70q, but the run is in %q: "+
+			"use federation=NAME to change it", federation, l.federation)
 	case complete != nil && v.exception == "":
 		v.modules = nil
 		v.isMember.Store(true)

@@ -118,18 +118,18 @@ func (m *model) entity(d *participant.Description) fom.ObjectClass {
 		sides += ", or " + side.Name
 	}
 	base := fom.ObjectClass{Name: entityClass, Sharing: sharing, Semantics: "an entity that has a position", Attributes: []fom.Attribute{
-		idAt:       attribute("ID", m.whole(""), "its ID in the run, as rows have it"),
+		idAt:       attribute("ID", m.whole(""), "its ID in the run, as used in table rows"),
 		nameAt:     attribute("Name", textType, "its name or label, which may be empty"),
 		sideAt:     attribute("Side", textType, sides),
-		positionAt: attribute("Position", m.record("Position", position, unit, unit, "m"), "where it is at the time stamp"),
-		velocityAt: attribute("Velocity", m.record("Velocity", velocity, "m/s", "m/s", "m/s"), "how it moves on"),
+		positionAt: attribute("Position", m.record("Position", position, unit, unit, "m"), "its position at the time stamp"),
+		velocityAt: attribute("Velocity", m.record("Velocity", velocity, "m/s", "m/s", "m/s"), "its velocity from then on"),
 	}}
 	for _, a := range m.axes {
 		base.Dimensions = append(base.Dimensions, a.name)
 		m.module.Dimensions = append(m.module.Dimensions, fom.Dimension{
 			Name: a.name, InputTypes: []string{m.number(unit)}, InputDescription: "the " + a.coordinate + " of an entity",
 			UpperBound: uint64(a.cells), Normalization: fmt.Sprintf("floor((%s + %.0f) * %g)", a.coordinate, -a.least, a.perUnit),
-			OutputSemantics: "the cell in which it is", Value: "Excluded",
+			OutputSemantics: "the cell that contains it", Value: "Excluded",
 		})
 	}
 	return base
@@ -159,7 +159,7 @@ func (m *model) entities(d *participant.Description) fom.ObjectClass {
 		}
 		for _, name := range kind.Attributes {
 			if !slices.Contains(told, name) {
-				a := attribute(members.add(name), m.number(""), "the attribute "+name+", or NaN while it has none")
+				a := attribute(members.add(name), m.number(""), "the attribute "+name+", or NaN while it has no value")
 				sub.Attributes = append(sub.Attributes, a)
 				c.members = append(c.members, a.Name)
 				c.attributes = append(c.attributes, name)

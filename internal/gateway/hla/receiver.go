@@ -50,7 +50,8 @@ func (r *receiver) collect(now sim.Time) {
 	r.tally.Received += int64(len(messages)) + dropped
 	if dropped > 0 {
 		r.tally.Dropped += dropped
-		r.tally.name("floods", "%d messages are dropped at %v: a step takes %d MiB from one federate and %d from all; send fewer, or shorten it with every=T",
+		r.tally.name("floods", "%d messages were dropped at %v: a step accepts at most %d MiB per federate and %d in total; "+
+			"send less, or shorten the step with every=T",
 			dropped, now, maxFromOne>>20, maxFromAll>>20)
 	}
 	senders := map[uint32]string{}
@@ -95,7 +96,7 @@ func (r *receiver) deliver(now, until sim.Time) {
 		}
 		in, err := r.decode(m, at)
 		if err != nil {
-			r.tally.bad("a message of federate %.70q for %v is bad: %v", m.from, at, err)
+			r.tally.bad("a message from federate %.70q for %v is invalid: %v", m.from, at, err)
 			continue
 		}
 		r.tally.Applied++
@@ -133,7 +134,7 @@ func (r *receiver) decode(m *message, at sim.Time) (*participant.Input, error) {
 		}
 	}
 	if in.Entity == "" && len(d.Names) != 1 {
-		return nil, fmt.Errorf("%s lacks the parameter Entity: give the name or the ID of its receiver", c.name)
+		return nil, fmt.Errorf("%s lacks the parameter Entity: specify the name or ID of its receiver", c.name)
 	} else if in.Entity == "" {
 		for in.Entity = range d.Names {
 		}
@@ -145,14 +146,14 @@ func (r *receiver) noteRefused(list []participant.Refused) {
 	for _, x := range list {
 		m, ok := r.sent[x.Input.Time]
 		if !ok {
-			r.tally.name("entities that stay", "an entity of an earlier federation stays: %.400s", x.Reason)
+			r.tally.name("leftover entities", "an entity from an earlier federation could not be removed: %.400s", x.Reason)
 			continue
 		}
 		r.tally.Applied--
 		if m.guest != nil {
 			x.Reason = fmt.Sprintf("object %.70q: %s", m.guest.name, x.Reason)
 		}
-		r.tally.bad("a message of federate %.70q for %v is refused: %.400s", m.from, *x.Input.Time, x.Reason)
+		r.tally.bad("a message from federate %.70q for %v was rejected: %.400s", m.from, *x.Input.Time, x.Reason)
 	}
 }
 
@@ -160,7 +161,7 @@ func (r *receiver) noteRefused(list []participant.Refused) {
 func (r *receiver) nameUnused(list []publication) {
 	for _, p := range list {
 		var call fedpb.Call = &fedpb.CallRequest_GetInteractionClassName{GetInteractionClassName: subject(p.class)}
-		help := "it takes the subclasses of " + inputClass
+		help := "it accepts subclasses of " + inputClass
 		if p.isObject {
 			call = &fedpb.CallRequest_GetObjectClassName{GetObjectClassName: subject(p.class)}
 			help = r.inletHelp()

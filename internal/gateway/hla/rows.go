@@ -48,7 +48,7 @@ func (r *rows) Exchange(ctx context.Context, q participant.Request) (*participan
 		return reply, err
 	}
 	if len(reply.Rows) != len(q.Rows) {
-		return nil, fmt.Errorf("the run has answered for %d tables instead of %d", len(reply.Rows), len(q.Rows))
+		return nil, fmt.Errorf("the run returned rows for %d tables instead of %d", len(reply.Rows), len(q.Rows))
 	}
 	r.read, reply.Rows = reply.Rows, nil
 	return reply, nil
@@ -61,7 +61,8 @@ func (r *rows) send(from sim.Time, stamp *fedpb.Handle) {
 		table := &r.tables[c.index]
 		if lost := read.First - r.next[c.index]; lost > 0 && len(read.Times) > 0 && read.Times[0] >= from {
 			r.tally.Unsent += lost
-			r.tally.name("lost rows", "%d rows of table %s are not sent, since a run keeps only its last %d: shorten the step with every=T",
+			r.tally.name("lost rows", "%d rows of table %s were not sent because a run keeps only its last %d: "+
+				"shorten the step with every=T",
 				lost, table.Name, record.RecentRows)
 		}
 		r.next[c.index] = read.First + int64(len(read.Times))

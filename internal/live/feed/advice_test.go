@@ -58,7 +58,7 @@ func TestWithoutStateAFileThatCannotBeTheFirstIsRefused(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 			defer cancel()
 			_, _ = x.open(x.write("first", "time,n\n1,1\n2,2\n")+",follow=yes", nil).Play(ctx, h)
-			for text, want := range map[string]string{"1,3\n": "has only 1", "50,3\n51,4\n52,5\n": "first 2 is for 5"} {
+			for text, want := range map[string]string{"1,3\n": "has only 1", "50,3\n51,4\n52,5\n": "first 2 lines is for 5"} {
 				if _, err := x.open(x.write("second", "time,n\n"+text), nil).Play(t.Context(), h); !usage.Is(err) || !strings.Contains(err.Error(), want) {
 					t.Fatalf("pace %v, %q: got %v", pace, text, err)
 				}
@@ -98,7 +98,7 @@ func TestResumedRunRepeatsWithoutItsPaceAndThenKeepsIt(t *testing.T) {
 	}
 	_, err = x.open("-,origin=now", io.MultiReader()).Play(ctx, x.host())
 	must(t, err)
-	x.hasSaid("origin=now: the run goes on at 1h")
+	x.hasSaid("origin=now: the run continues at 1h")
 }
 
 func TestMarksThatMaySeparateThousandsAreNamed(t *testing.T) {

@@ -101,7 +101,7 @@ func (b *bookmark) begin(p *player, text, header string, timed bool) *mark {
 		b.guess = &guess{earliest: sim.Never}
 		return nil
 	case isFile:
-		p.host.Say("this is another file than the run has read so far: reading it from its start")
+		p.host.Say("this is not the file that the run has read so far: reading it from the start")
 	}
 	return m
 }
@@ -111,7 +111,8 @@ func (b *bookmark) refuseSwapped(h *Host, m *mark) bool {
 	for _, name := range slices.Sorted(maps.Keys(h.OtherStates)) {
 		var other mark
 		if feedstate.Read(h.OtherStates[name], &other) == nil && other.Head == m.Head {
-			b.refusal = usage.Errorf("%s has read this file, so nothing was sent: repeat each --feed in its first order", name)
+			b.refusal = usage.Errorf("%s has read this file, so nothing was sent: repeat the --feed flags in their original order",
+				name)
 			return true
 		}
 	}
@@ -124,8 +125,8 @@ func (b *bookmark) skipOne(p *player, e *entry) {
 	b.skip, p.Skipped = b.skip-1, p.Skipped+1
 	if had := b.current.Had; e.upTo.Lines == had.Lines && e.upTo != had {
 		p.Skipped = 0
-		b.refusal = usage.Errorf("its first %d lines of data have changed since the run had them, so nothing was sent: "+
-			"undo the change, or feed a file that has only the lines that are still to come", had.Lines)
+		b.refusal = usage.Errorf("its first %d lines of data have changed since the run received them, so nothing was sent: "+
+			"undo the change, or feed a file that has only the remaining lines", had.Lines)
 	}
 	g := b.guess
 	if g == nil {
@@ -147,10 +148,10 @@ func (b *bookmark) skipOne(p *player, e *entry) {
 	}
 	b.guess = nil
 	if now > 0 && at != sim.Never && at > now.Add(p.step).Add(p.spec.delay) {
-		b.refuse(p, fmt.Sprintf("it is at %v, and one of this file's first %d is for %v", now, b.next-1, at))
+		b.refuse(p, fmt.Sprintf("it is at %v, and one of this file's first %d lines is for %v", now, b.next-1, at))
 		return
 	}
-	p.host.Say("the run has had %d lines, which are taken to be the first of this file", b.next-1)
+	p.host.Say("the run has received %d lines, which are assumed to be the first lines of this file", b.next-1)
 }
 
 // atEnd is called when all that a file holds has been read.
@@ -163,9 +164,9 @@ func (b *bookmark) atEnd(p *player) {
 func (b *bookmark) refuse(p *player, why string) {
 	p.Skipped = 0
 	b.guess = nil
-	b.refusal = usage.Errorf("the run has had %d lines, but %s, so this is not the file that it has read, and nothing was sent: "+
+	b.refusal = usage.Errorf("the run has received %d lines, but %s, so this is not the file that it has read, and nothing was sent: "+
 		"append the lines to that file and feed it again, or send them on standard input with the source -; "+
-		"a feed that always has state=FILE tells files apart", b.next-1, why)
+		"a feed can distinguish files if it always uses state=FILE", b.next-1, why)
 }
 
 // pass is called before an entry is sent, and stores the mark if that has changed.
@@ -198,7 +199,7 @@ func (b *bookmark) note() error {
 
 func (b *bookmark) store() error {
 	if err := feedstate.Write(b.path, b.current); err != nil {
-		return fmt.Errorf("the place in the file cannot be stored: %w", err)
+		return fmt.Errorf("cannot save the position in the file: %w", err)
 	}
 	return nil
 }

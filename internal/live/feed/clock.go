@@ -32,7 +32,8 @@ func (c *clock) parseStamp(text, unit string) (stamp, error) {
 	}
 	d, assumed, err := scenario.ParseInputTime(text, unit, c.start)
 	if err != nil || d > 6*earliestUnixTime {
-		return stamp{}, fmt.Errorf("its time %.40q is not an ISO date, Unix time or duration; give the unit of a number as in time=COLUMN:us", text)
+		return stamp{}, fmt.Errorf("its time %.40q is not an ISO date, Unix time or duration; "+
+			"specify the unit of a number as in time=COLUMN:us", text)
 	}
 	c.assumed = assumed
 	return stamp{int64(d), d >= earliestUnixTime}, nil

@@ -22,7 +22,7 @@ func (p *player) checkHeader(s *stream) {
 			continue
 		}
 		s.lacking = append(s.lacking, c)
-		p.sayOnce("column "+c.field, "the header has no column %q, which is to give %s, so lines that need that are bad: %.400s",
+		p.sayOnce("column "+c.field, "the header has no column %q, which should supply %s, so lines that need it are rejected: %.400s",
 			c.name, c.field, spelling.Help(c.name, "columns", s.parser.columns))
 	}
 }
@@ -49,12 +49,12 @@ func (p *player) explainUntimed(where string, cells []cell) {
 		_, isDate := scenario.ParseTimestamp(fmt.Sprint(c.value), p.clock.start)
 		return isDate && !p.mapping.isUsed(c.column)
 	})
-	const text = "%s has no time, and such lines take effect at once: %s; time=none says that this is meant"
+	const text = "%s has no time, and such lines take effect immediately: %s; set time=none if this is intended"
 	switch {
 	case p.spec.untimed:
 	case i >= 0:
 		p.sayOnce("untimed", text, where, fmt.Sprintf("for the date in %.40q, add time=%.40[1]s", cells[i].column))
 	case p.source.file != nil:
-		p.sayOnce("untimed", text, where, "name a column of times with time=COLUMN")
+		p.sayOnce("untimed", text, where, "specify a time column with time=COLUMN")
 	}
 }

@@ -34,11 +34,12 @@ func (c Counts) String() string {
 	}
 	text += fmt.Sprintf(", %d bad", c.Bad)
 	if c.Skipped > 0 {
-		text += fmt.Sprintf("; the run already had the %d before them", c.Skipped)
+		text += fmt.Sprintf("; the run had already received the previous %d", c.Skipped)
 	}
 	if c.Unreached > 0 {
 		atLeast := map[bool]string{true: "at least "}[c.Unread]
-		text += fmt.Sprintf("; %s%d more were not used, since their time had not come: the first is for %v", atLeast, c.Unreached, c.FirstUnreached)
+		text += fmt.Sprintf("; %s%d more were not used, because their time was not reached: the first is for %v",
+			atLeast, c.Unreached, c.FirstUnreached)
 	}
 	return text
 }

@@ -22,7 +22,7 @@ type destination interface {
 	close() error
 }
 
-var errUnread = errors.New("the reader has gone")
+var errUnread = errors.New("the reader has disconnected")
 
 // fileDestination is a regular file.
 type fileDestination struct{ file *os.File }
@@ -37,7 +37,7 @@ func openFile(path string, f *format, resumed bool) (d *fileDestination, next in
 	var size int64
 	if resumed {
 		if size, next, err = f.scan(file); err != nil {
-			err = fmt.Errorf("the file cannot be continued: %w: move it away, or name another", err)
+			err = fmt.Errorf("cannot append to the file: %w: move it, or specify another file", err)
 		}
 	}
 	if err == nil {
@@ -199,7 +199,7 @@ func (d *socketDestination) write(ctx context.Context, lines []byte) (delivered 
 		if len(lines) > 0 && r.offer(ctx, lines, stall) {
 			delivered = true
 		} else if len(r.queue) == maxUnread && ctx.Err() == nil && r.conn.Close() == nil {
-			d.host.Say("the connection with %v is closed, because it does not read fast enough", r.conn.RemoteAddr())
+			d.host.Say("the connection with %v was closed because the peer does not read fast enough", r.conn.RemoteAddr())
 		}
 	}
 	return delivered, ctx.Err()

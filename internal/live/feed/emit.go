@@ -54,7 +54,7 @@ func OpenEmitter(s *EmitSpec, stdout io.Writer) (e *Emitter, err error) {
 	} else if info, missing := os.Stat(s.address); s.isFile() && missing != nil {
 		_, err = os.Stat(filepath.Dir(s.address))
 	} else if s.isFile() && info.IsDir() {
-		err = errors.New("it is a directory: name a file")
+		err = errors.New("it is a directory: specify a file")
 	}
 	if err != nil {
 		return nil, usage.Wrap(err)
@@ -75,7 +75,7 @@ func (e *Emitter) Play(ctx context.Context, h Host) (Emitted, error) {
 	}
 	err := w.play(ctx)
 	if errors.Is(err, errUnread) {
-		h.Say("%v; the run goes on without it", err)
+		h.Say("%v; the run continues without it", err)
 		err = nil
 	}
 	if err == nil {
@@ -102,7 +102,7 @@ func (w *rowWriter) open(ctx context.Context) (err error) {
 	}
 	table, err := w.seat.Description.Table(w.spec.table)
 	if err != nil && strings.ContainsAny(w.spec.table, "./:") {
-		return usage.Errorf("%w; name the table first, as in TABLE=%.70s", err, w.spec.table)
+		return usage.Errorf("%w; specify the table first, as in TABLE=%.70s", err, w.spec.table)
 	} else if err != nil {
 		return usage.Wrap(err)
 	}
@@ -197,7 +197,8 @@ func (w *rowWriter) advance(ctx context.Context, t sim.Time) (*record.Rows, erro
 		return nil, err
 	}
 	if w.Lost == 0 {
-		w.host.Say("rows %d to %d are lost, since a run keeps only its last %d: a shorter step, with every=T, avoids that; the table's own file has them all",
+		w.host.Say("rows %d to %d were lost because a run keeps only its last %d: to avoid this, shorten the step with every=T; "+
+			"the table's own file has them all",
 			w.next, got[0].First-1, record.RecentRows)
 	}
 	w.Lost += got[0].First - w.next

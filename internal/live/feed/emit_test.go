@@ -129,7 +129,7 @@ func TestRowsComeAtThePaceAndTheRunOutlastsTheirReader(t *testing.T) {
 				t.Errorf("row %d came after %v", i, at.Sub(began))
 			}
 		}
-		x.hasSaid("the reader has gone")
+		x.hasSaid("the reader has disconnected")
 	})
 }
 

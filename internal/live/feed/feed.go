@@ -46,7 +46,7 @@ func (f *Feed) Play(ctx context.Context, h Host) (Counts, error) {
 		}
 	}
 	if f.source.midLine.Load() {
-		h.Say("the last line has no line end, so it was not used: with follow=no it is")
+		h.Say("the last line does not end with a newline, so it was not used: set follow=no to use it")
 	}
 	return p.Counts, err
 }
@@ -94,7 +94,8 @@ func (p *player) play(ctx context.Context) error {
 	follow := p.spec.follow == "yes" || p.spec.follow == "" && p.host.Pace() > 0
 	defer p.source.start(ctx, p.host, follow)()
 	if p.host.Pace() == 0 && (follow || p.source.socket != nil) {
-		p.host.Say("the run has no pace, so it goes only as far as the times of the lines: use --pace to let time pass without them")
+		p.host.Say("the run has no pace, so it advances only as far as the times of the lines: " +
+			"use --pace to let time pass without them")
 	}
 	if err := p.advance(ctx, p.seat.Now()); err != nil { // a resumed run first repeats what it had done
 		return err
@@ -109,7 +110,7 @@ func (p *player) play(ctx context.Context) error {
 		}
 		if p.closed && len(p.streams) == 0 {
 			if p.source.err != nil {
-				p.host.Say("reading has failed, and the run goes on without the feed: %v", p.source.err)
+				p.host.Say("reading failed, and the run continues without the feed: %v", p.source.err)
 			}
 			break
 		}
@@ -171,9 +172,9 @@ func (p *player) explainOrigin() {
 	}
 	except := ""
 	if p.bookmark.earlier.Zero != nil {
-		except = "; but if the source starts with the same line as before, its lines keep their first origin"
+		except = "; but if the source starts with the same line as before, its lines keep their original origin"
 	}
-	p.host.Say("origin=now: the run goes on at %v, which stands for %s from here on, so the time without the feed is left out%s",
+	p.host.Say("origin=now: the run continues at %v, which now corresponds to %s, so the time without the feed is skipped%s",
 		p.seat.Now(), p.began.Format(time.RFC3339), except)
 }
 

@@ -217,7 +217,7 @@ func TestGrowingFileIsFollowedThroughTruncationAndRotation(t *testing.T) {
 		if counts, got := wait(); numbers(got) != "1 22 3 4 5" || counts.Bad != 1 {
 			t.Errorf("got %v and %v", got, counts)
 		}
-		x.hasSaid("line 4 is bad: it is cut short", "truncated", "another file", "no line end")
+		x.hasSaid("line 4 is bad: it is truncated", "file was truncated", "file was replaced", "not end with a newline")
 	})
 }
 

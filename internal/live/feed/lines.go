@@ -90,7 +90,7 @@ func readLines(r io.Reader, deliver func([]line) bool) error {
 		if err == io.EOF {
 			lines = s.end(lines, nil)
 		} else if err != nil {
-			lines = s.end(lines, errors.New("it is cut short"))
+			lines = s.end(lines, errors.New("it is truncated"))
 		}
 		if len(lines) > 0 && !deliver(lines) || err == io.EOF {
 			return nil

@@ -80,7 +80,7 @@ func (m *mapping) check(c column, fields []string) error {
 			spelling.Help(c.field, "fields and options", slices.Concat(fields, m.spec.optionNames)))
 	}
 	if c.unit != "" && !isNumeric(f) {
-		return fmt.Errorf("%s takes no unit: write %[1]s=COLUMN, with a colon after a name that has one", c.field)
+		return fmt.Errorf("%s takes no unit: write %[1]s=COLUMN, with a trailing colon if the column name contains a colon", c.field)
 	}
 	if c.unit == "" {
 		return nil
@@ -159,7 +159,7 @@ func (m *mapping) read(cells []cell, decimalComma bool) (r reading, err error) {
 			case c.field == "input":
 				r.input.Name = text
 			case r.input.Values[c.field] != nil:
-				return r, fmt.Errorf("two columns give %s: keep one", c.field)
+				return r, fmt.Errorf("two columns supply %s: keep one", c.field)
 			default:
 				r.input.Values[c.field] = c.value(m.fields[c.field], at.value, decimalComma)
 			}
@@ -167,11 +167,11 @@ func (m *mapping) read(cells []cell, decimalComma bool) (r reading, err error) {
 	}
 	switch {
 	case r.input.Entity == "":
-		err = errors.New("it names no entity: add the column entity, or the option entity=NAME")
+		err = errors.New("it specifies no entity: add the column entity, or the option entity=NAME")
 	case r.input.Name == "":
-		err = errors.New("it names no input: add the column input, or the option input=NAME")
+		err = errors.New("it specifies no input: add the column input, or the option input=NAME")
 	case r.time == "" && slices.ContainsFunc(m.spec.columns, func(c column) bool { return c.field == "time" }):
-		err = errors.New("it has nothing in the column that the option time names")
+		err = errors.New("it has no value in the column specified by the time option")
 	}
 	return r, err
 }

@@ -51,7 +51,7 @@ func (p *parser) parse(l line) ([]cell, error) {
 	case strings.HasPrefix(text, "#"), len(text) == len("sep=;") && strings.HasPrefix(text, "sep="):
 		return nil, errNoData
 	case p.columns == nil:
-		return nil, fmt.Errorf("%.40q is neither a JSON object nor a header of CSV that names a field, time, entity or input", text)
+		return nil, fmt.Errorf("%.40q is neither a JSON object nor a CSV header that names a field, time, entity or input", text)
 	}
 	p.inBody = true
 	return p.parseCSV(l.text)
@@ -91,7 +91,7 @@ func (p *parser) takeHeader(text string) bool {
 func (p *parser) parseCSV(text string) (cells []cell, err error) {
 	texts := csvtext.Split(text, p.separator, csvtext.Inches)
 	if texts == nil {
-		return nil, errors.New("its quotes do not match: a cell ends in the line in which it starts")
+		return nil, errors.New("its quotes do not match: a cell must end on the line where it starts")
 	}
 	for i, text := range texts {
 		if text = strings.TrimSpace(text); text == "" {

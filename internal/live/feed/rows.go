@@ -147,4 +147,4 @@ func (f *format) scan(file io.Reader) (size, next int64, err error) {
 	}
 }
 
-var errForeign = errors.New("it holds other lines than the rows of this table in this format")
+var errForeign = errors.New("it contains lines that are not rows of this table in this format")

@@ -100,7 +100,7 @@ func (s *socket) connect(ctx context.Context, h *Host, use func(net.Conn)) {
 			}
 		}
 		if pause == firstRetry && ctx.Err() == nil {
-			h.Say("%v; trying again until the run ends", err)
+			h.Say("%v; retrying until the run ends", err)
 		}
 		if wait.Sleep(ctx, pause) != nil {
 			return

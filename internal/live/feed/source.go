@@ -75,7 +75,7 @@ func openSource(p *place, stdin io.Reader) (s *source, err error) {
 	case err != nil:
 		return nil, fmt.Errorf("%w: the file must exist, but may be empty", err)
 	case info.IsDir():
-		return nil, errors.New("it is a directory: name a file")
+		return nil, errors.New("it is a directory: specify a file")
 	case info.Mode().IsRegular():
 		s.file, err = os.Open(p.address)
 	}
@@ -173,7 +173,7 @@ func (s *source) follow(ctx context.Context, h *Host, deliver func([]line) bool)
 		case ctx.Err() != nil:
 			return nil
 		case errors.Is(err, errTruncated):
-			h.Say("the file was truncated; reading it from its start")
+			h.Say("the file was truncated; reading it from the start")
 			continue
 		case err != nil:
 			return err
@@ -182,7 +182,7 @@ func (s *source) follow(ctx context.Context, h *Host, deliver func([]line) bool)
 		if err != nil {
 			return err
 		}
-		h.Say("another file has taken its name; reading that")
+		h.Say("the file was replaced; reading the new file")
 		_ = file.Close() // it was only read
 		file = next
 	}

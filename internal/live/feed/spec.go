@@ -58,7 +58,8 @@ func parsePlace(text string, public bool) (p place, err error) {
 		host = "127.0.0.1"
 	}
 	if ip, _ := netip.ParseAddr(host); p.listens && !public && !ip.IsLoopback() {
-		return p, fmt.Errorf("%s is not loopback, and whoever reaches it needs no credentials: add public=yes, or use an SSH tunnel", host)
+		return p, fmt.Errorf("%s is not a loopback address, so anyone who can reach it can connect without credentials: "+
+			"add public=yes, or use an SSH tunnel", host)
 	}
 	p.network, p.address = "tcp", net.JoinHostPort(host, port)
 	return p, nil
@@ -259,7 +260,7 @@ func CheckTogether(feeds []*Spec, emits []*EmitSpec) error {
 	}
 	for i, e := range emits {
 		if slices.ContainsFunc(emits[:i], func(o *EmitSpec) bool { return e.IsStandard() && o.IsStandard() || e.isSameFile(&o.place) }) {
-			return fmt.Errorf("two tables go to %s: give each a destination of its own, as in TABLE=FILE", e.text)
+			return fmt.Errorf("two tables go to %s: give each its own destination, as in TABLE=FILE", e.text)
 		}
 		if slices.ContainsFunc(feeds, func(f *Spec) bool { return e.isSameFile(&f.place) }) {
 			return fmt.Errorf("table %s would replace %s, which a feed reads: choose another file", e.table, e.text)

@@ -185,7 +185,8 @@ func (p *player) queue(peer string, e *entry) {
 	late := e.timed && e.at < now
 	if late && !p.warnedLate {
 		p.warnedLate = true
-		p.host.Say("%s is late: it is for %v, and the run has let %v pass; late lines are counted, and delay=T allows for them", whereIs(peer, e.number), e.at, now)
+		p.host.Say("%s is late: it is for %v, but the run has already passed %v; late lines are counted; "+
+			"use delay=T to allow for them", whereIs(peer, e.number), e.at, now)
 	}
 	switch {
 	case e.problem != nil:

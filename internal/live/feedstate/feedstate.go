@@ -26,7 +26,7 @@ func Read(path string, v any) error {
 		err = stored.Unseal(header, data, v)
 	}
 	if err != nil {
-		return fmt.Errorf("the state file %s cannot be read: %w: remove it, or name another with state=FILE",
+		return fmt.Errorf("the state file %s cannot be read: %w: remove it, or specify another with state=FILE",
 			path, err)
 	}
 	return nil

@@ -26,7 +26,8 @@ const (
 const MaxBlock = 6 << 20
 
 // ErrLargeBlock refuses a block beyond MaxBlock.
-var ErrLargeBlock = errors.New("the block is larger than 6 MiB, which hold about 500,000 IDs and numbers: split the entities among several")
+var ErrLargeBlock = errors.New("the block is larger than 6 MiB, or about 500,000 IDs and numbers: " +
+	"split the entities across several blocks")
 
 // Terms are the conditions on which a participant takes part.
 type Terms struct {
@@ -60,11 +61,12 @@ func CheckTerms(list []Terms) error {
 	for i, t := range list {
 		switch {
 		case t.Name == "" || len(t.Name) > MaxName || !strings.Contains(letters, t.Name[:1]) || strings.Trim(t.Name, letters+"0123456789-_.") != "":
-			return fmt.Errorf("participant %.70q: use a letter and then letters, digits, '-', '_' and '.', at most %d in all", t.Name, MaxName)
+			return fmt.Errorf("participant %.70q: "+
+				"use a letter and then letters, digits, '-', '_' and '.', at most %d characters in total", t.Name, MaxName)
 		case t.Silence < 0:
-			return fmt.Errorf("participant %s: the silence of %v is negative: use 0 for no limit", t.Name, t.Silence)
+			return fmt.Errorf("participant %s: the silence limit of %v is negative: use 0 for no limit", t.Name, t.Silence)
 		case slices.ContainsFunc(list[:i], func(o Terms) bool { return o.Name == t.Name }):
-			return fmt.Errorf("participant %s is named twice: give each a name of its own", t.Name)
+			return fmt.Errorf("participant %s is specified twice: give each participant a unique name", t.Name)
 		}
 	}
 	return nil
@@ -151,7 +153,7 @@ func (c *Change) Check() error {
 	for i := range c.Inputs {
 		in := &c.Inputs[i]
 		if in.Participant != c.Participant || in.Sequence <= last || in.Sequence >= c.Next || in.Time == sim.Never {
-			return fmt.Errorf("input %d of participant %.70q is out of place", in.Sequence, c.Participant)
+			return fmt.Errorf("input %d of participant %.70q does not belong in this change", in.Sequence, c.Participant)
 		}
 		size, last = size+SizeOf(in), in.Sequence
 	}
@@ -197,7 +199,8 @@ func (s *State) Apply(c Change) (*State, error) {
 	case was.Gone != "":
 		return s, nil
 	case slices.ContainsFunc(inputs, func(in sim.Input) bool { return in.Time < was.Bound }):
-		return s, fmt.Errorf("participant %s has sent an input for a time before %v, which it has let pass", was.Name, was.Bound)
+		return s, fmt.Errorf("participant %s has sent an input for a time before %v, which it has already allowed the run to reach",
+			was.Name, was.Bound)
 	}
 	next := *s
 	next.Participants = slices.Clone(s.Participants)

@@ -68,7 +68,7 @@ func TestChangesThatWouldRewriteThePastAreRefused(t *testing.T) {
 	other := input("b", 9)
 	other.Participant = "a"
 	for want, c := range map[string]Change{
-		"has let pass": input("a", 4), "it has left": input("b", 9), "no participant": input("c", 9), "out of place": other,
+		"already allowed": input("a", 4), "it has left": input("b", 9), "no participant": input("c", 9), "not belong": other,
 	} {
 		if next, err := s.Apply(c); err == nil || !strings.Contains(err.Error(), want) || next != s {
 			t.Errorf("%+v: %v, want %q", c, err, want)

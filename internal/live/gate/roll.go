@@ -36,7 +36,7 @@ func (s *State) Segment(t sim.Time) *State {
 func (s *State) forget(c Change) (*State, error) {
 	switch {
 	case s == nil || c.Forget > s.Fence():
-		return s, fmt.Errorf("the journal cannot roll over at %v, which the participants have not let pass",
+		return s, fmt.Errorf("the journal cannot roll over at %v, which the participants have not yet allowed the run to reach",
 			c.Forget)
 	case c.Forget <= s.Forgotten.Before:
 		return s, nil

@@ -139,9 +139,10 @@ func (k *Keeper) check(q *participant.Request) error {
 	case p.Gone != "" && !q.Leave && !q.Lost:
 		return &participant.Error{Text: p.Absence()}
 	case len(q.Inputs) > 0 && (q.Sequence == 0 || q.Sequence > p.Next):
-		return invalid("inputs from number %d on, but the next of participant %s is %d: join again, and send what the run lacks", q.Sequence, p.Name, p.Next)
+		return invalid("the inputs start at number %d, but the next number for participant %s is %d: "+
+			"rejoin and send the missing inputs", q.Sequence, p.Name, p.Next)
 	case len(q.Rows) > maxRead || q.Read != nil && len(q.Read.Attributes) > maxRead:
-		return invalid("a request reads at most %d tables and %d attributes", maxRead, maxRead)
+		return invalid("a request can read at most %d tables and %d attributes", maxRead, maxRead)
 	}
 	for _, t := range q.Rows {
 		if _, err := k.describe().Table(t.Table); err != nil {
@@ -191,7 +192,8 @@ func (k *Keeper) accept(ctx context.Context, c *caller, q *participant.Request, 
 		case sequence < p.Next && state.Has(p.Name, sequence):
 		case sequence < state.Forgotten.Next[p.Name] && err == nil: // the journal cannot tell any more
 		case sequence < p.Next:
-			refuse(sequence, cmp.Or(err, fmt.Errorf("input %s was refused when it first came, for its time or its entity", in.Name)))
+			refuse(sequence, cmp.Or(err, fmt.Errorf("input %s was refused when it was first sent, because of its time or entity",
+				in.Name)))
 		case err != nil:
 			refuse(sequence, err)
 		case gate.SizeOf(&in) > gate.MaxBlock:
@@ -257,7 +259,8 @@ func (k *Keeper) kindsOf(ctx context.Context, inputs []sim.Input) (func(sim.Enti
 		if at, err := k.run.Await(ctx, fence, longestWait); err != nil {
 			return nil, err
 		} else if at.Now < fence && !at.Ending {
-			return nil, &participant.Error{Text: fmt.Sprintf("the run is at %v, and has to reach %v before it knows an entity", at.Now, fence), Temporary: true}
+			return nil, &participant.Error{Text: fmt.Sprintf("the run is at %v, and has to reach %v before it can look up an entity",
+				at.Now, fence), Temporary: true}
 		}
 	}
 	return func(id sim.EntityID) (uint16, bool) {

@@ -32,8 +32,8 @@ func TestBadRequestsChangeNothing(t *testing.T) {
 	long.Values["note"] = strings.Repeat("x", sim.MaxInputText)
 	for want, q := range map[string]request{
 		`no participant "pilto": did you mean`: {Participant: "pilto"},
-		"inputs from number 0 on":              {Participant: "pilot", Inputs: one},
-		"inputs from number 2 on":              {Participant: "pilot", Sequence: 2, Inputs: one},
+		"inputs start at number 0":             {Participant: "pilot", Inputs: one},
+		"inputs start at number 2":             {Participant: "pilot", Sequence: 2, Inputs: one},
 		`unknown table "pushes"`:               {Participant: "pilot", Rows: []participant.RowsFrom{{Table: "pushes"}}},
 		"at most 256 tables":                   {Participant: "pilot", Rows: make([]participant.RowsFrom, maxRead+1)},
 		"and 256 attributes":                   {Participant: "pilot", Read: &node.ReadQuestion{Attributes: make([]string, maxRead+1)}},

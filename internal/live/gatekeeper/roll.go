@@ -35,7 +35,7 @@ func (k *Keeper) checkRoom(s *gate.State, inputs []sim.Input) (reason string, er
 		return full + " for times that the run has not reached: let time pass before sending more", nil
 	}
 	k.full.Store(true)
-	text := full + ", and waits for a checkpoint to roll over"
+	text := full + ", and is waiting for a checkpoint to roll over"
 	if failure := k.rollFailure.Load(); failure != nil {
 		text = fmt.Sprintf("%s, and cannot roll over: %v", full, *failure)
 	}

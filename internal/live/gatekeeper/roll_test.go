@@ -29,7 +29,7 @@ func TestInputsThatWaitForARollOverLearnWhyItFails(t *testing.T) {
 		go k.Watch(t.Context(), func(string) {})
 
 		q := request{Participant: "pilot", Sequence: 2, Inputs: inputs{push("cart", second, 2)}}
-		for _, want := range []string{"waits for a checkpoint", "no space left on device"} {
+		for _, want := range []string{"waiting for a checkpoint", "no space left on device"} {
 			_, err := k.Exchange(t.Context(), q)
 			e, ok := errors.AsType[*participant.Error](err)
 			if !ok || !e.Temporary || !strings.Contains(e.Text, want) {

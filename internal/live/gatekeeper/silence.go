@@ -27,7 +27,7 @@ func (k *Keeper) Watch(ctx context.Context, notify func(message string)) {
 			what := fmt.Sprintf("was silent for %v at %v", p.Silence, at.Now)
 			// After an error, the next check tries again.
 			if k.lose(ctx, p, at.Ending, what) == nil && (p.Release || at.Ending) {
-				notify(fmt.Sprintf("participant %s %s; the run goes on without it", p.Name, what))
+				notify(fmt.Sprintf("participant %s %s; the run continues without it", p.Name, what))
 			}
 		}
 	}

@@ -41,7 +41,7 @@ func TestSilenceStopsTheRunOrReleasesTheParticipant(t *testing.T) {
 					release, run.Gate(), run.stopped())
 			}
 			pass(time.Minute)
-			if release && <-notices != "participant pilot was silent for 1s at 0s; the run goes on without it" || len(notices) > 0 {
+			if release && <-notices != "participant pilot was silent for 1s at 0s; the run continues without it" || len(notices) > 0 {
 				t.Errorf("release %t: got a wrong notice or %d extra, want one only for a release",
 					release, len(notices))
 			}

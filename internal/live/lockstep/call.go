@@ -188,7 +188,7 @@ func (s *server) open(c *call) (run, []string, error) {
 		return nil, nil, err
 	}
 	if loaded.Pace > 0 {
-		loaded.Warnings = append(loaded.Warnings, "pace: not used by a run in memory: give pace= to have a paced run")
+		loaded.Warnings = append(loaded.Warnings, "pace: not used by a run in memory: pass pace= for a paced run")
 	}
 	m := &memory{server: s, source: source}
 	return m, loaded.Warnings, m.start(loaded.Program)
@@ -273,7 +273,7 @@ func (s *server) callMemory(m *memory, c *call, a *answer) (err error) {
 		if err != nil {
 			return err
 		} else if from.source != m.source {
-			return usage.Errorf("the snapshot is of a run that was opened separately: restore it in its own run, or in a fork of that")
+			return usage.Errorf("the snapshot belongs to a run that was opened separately: restore it in that run, or in a fork of it")
 		}
 		return m.restore(from, nil)
 	case "inputs":
@@ -312,7 +312,8 @@ func send(r run, c *call, a *answer) error {
 		inputs[i].SetReceiver(entity)
 		for name, values := range c.Values {
 			if len(values) != 1 && len(values) != len(inputs) {
-				return refusal{fmt.Sprintf("input %.70s: field %.70s has %d values, but the entities number %d: give one value, or one for each",
+				return refusal{fmt.Sprintf("input %.70s: field %.70s has %d values, but there are %d entities: "+
+					"pass one value, or one per entity",
 					c.Input, name, len(values), len(inputs))}
 			}
 			inputs[i].Values[name] = values[i%len(values)]

@@ -59,7 +59,8 @@ func (m *memory) load(s *savedRun) error {
 		return err
 	}
 	if digest, err := m.stepper.Digest(); err != nil || digest != s.Digest {
-		return usage.Errorf("the episode cannot be repeated for its copy: the scenario or the program has changed, or it was restored from a fork with a seed")
+		return usage.Errorf("cannot replay the episode to copy it: " +
+			"the scenario or the program has changed, or it was restored from a fork with a seed")
 	}
 	m.sent = s.Sent
 	if s.Names == nil {

@@ -61,7 +61,7 @@ func newEpisode(p *sim.Program, names []string) (*episode, error) {
 	for i := range e.agents {
 		a := &e.agents[i]
 		if a.info == nil {
-			return nil, usage.Errorf("with seed %d, the scenario has no agent %.70q, or it is named twice", p.Seed, a.name)
+			return nil, usage.Errorf("with seed %d, the scenario has no agent %.70q, or it is listed twice", p.Seed, a.name)
 		}
 		var err error
 		if a.action, err = p.Input(a.info.Action); err != nil {

@@ -23,7 +23,8 @@ func (f finished) send([]participant.Input) error { return endedAt(f.summary.End
 func (finished) advance(sim.Time) error { return nil }
 
 func (finished) read(*node.ReadQuestion) (*node.Readings, error) {
-	return nil, usage.Errorf("the run had finished before it was resumed, and has only its results: give another data= to run it again")
+	return nil, usage.Errorf("the run had finished before it was resumed, and has only its results: " +
+		"pass a different data= to run it again")
 }
 
 func (finished) subscribe(*subscription) error { return nil }
@@ -35,7 +36,7 @@ func (f finished) results() ([]byte, []string, error) { return f.summary.Results
 func (finished) close(bool) error { return nil }
 
 func endedAt(t sim.Time) error {
-	return refusal{"the run has ended at " + t.String() + ", and takes no more inputs"}
+	return refusal{"the run has ended at " + t.String() + ", and accepts no more inputs"}
 }
 
 func outcomeOf(s *summary.Summary) *outcome {

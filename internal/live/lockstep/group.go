@@ -137,7 +137,7 @@ func (g *group) begin(m *memory, seed uint64) error {
 	if err != nil {
 		return err
 	} else if !g.fits(e) {
-		return usage.Errorf("with seed %d, the agents have other observations or actions than before", seed)
+		return usage.Errorf("with seed %d, the agents have different observations or actions from before", seed)
 	}
 	if err := m.start(p); err != nil {
 		return err
@@ -148,7 +148,7 @@ func (g *group) begin(m *memory, seed uint64) error {
 
 func (g *group) check(m *memory) error {
 	if !g.fits(m.episode) {
-		return usage.Errorf("no episode has begun: call reset first")
+		return usage.Errorf("no episode has started: call reset first")
 	}
 	return m.failed
 }

@@ -172,7 +172,7 @@ func (j *joined) status() (now sim.Time, over bool) {
 // arrive sends the queued inputs, and waits for the run to reach the goal.
 func (j *joined) arrive(q *node.ReadQuestion) (*participant.Step, error) {
 	if j.gone.Load() {
-		return nil, usage.Errorf("the run has been left for its results: read entities and tables before those")
+		return nil, usage.Errorf("the participant has left the run to get its results: read entities and tables before the results")
 	}
 	step, err := j.client.AdvanceTo(j.server.ctx, j.goal, q)
 	if err != nil {
@@ -180,7 +180,7 @@ func (j *joined) arrive(q *node.ReadQuestion) (*participant.Step, error) {
 	}
 	if step.Diverged {
 		j.warnings = append(j.warnings, "the inputs at "+j.goal.String()+" differ from those that "+j.name+
-			" had sent there before it joined again: the earlier ones stay in effect, and these are added")
+			" had sent there before it rejoined: the earlier ones stay in effect, and these are added")
 	}
 	j.subscriptions = withoutClosed(j.subscriptions)
 	for _, s := range j.subscriptions {
@@ -256,7 +256,8 @@ func (j *joined) subscribe(to *subscription) error {
 // finish leaves a run that is over, and waits for its summary.
 func (j *joined) finish() (err error) {
 	if !j.client.Over() {
-		return usage.Errorf("the run is at %v, and has its digest and results only at its end: advance to there first", j.goal)
+		return usage.Errorf("the run is at %v, and its digest and results are available only at the end: advance to the end first",
+			j.goal)
 	}
 	if err = j.leave(); err == nil && j.summary == nil {
 		j.summary, err = j.run.Wait(j.server.ctx)

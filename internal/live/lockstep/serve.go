@@ -139,7 +139,7 @@ func (s *server) answer(f frame) {
 	s.running = nil
 	reply, err := s.perform(f, append(s.reply[:0], make([]byte, headerSize)...))
 	if err == nil && len(reply) > headerSize+maxReply {
-		err = usage.Errorf("the answer has %d MiB, and at most %d fit: ask for less at once", len(reply)>>20, maxReply>>20)
+		err = usage.Errorf("the response is %d MiB, but the limit is %d: request less at a time", len(reply)>>20, maxReply>>20)
 	}
 	returned = true
 	if err != nil {
@@ -155,7 +155,7 @@ func (s *server) perform(f frame, reply []byte) ([]byte, error) {
 	case f.kind == callFrame:
 		return s.call(f.body, reply)
 	case len(f.body) < 8:
-		return nil, usage.Errorf("the request names no group")
+		return nil, usage.Errorf("the request specifies no group")
 	}
 	g, err := find[*group](s, binary.LittleEndian.Uint32(f.body))
 	if err != nil {
@@ -224,7 +224,7 @@ func (s *server) failure(err error) []byte {
 func find[T any](s *server, id uint32) (T, error) {
 	object, ok := s.objects[id].(T)
 	if !ok {
-		return object, usage.Errorf("object %d is closed, or does not suit the request", id)
+		return object, usage.Errorf("object %d is closed, or has the wrong type for the request", id)
 	}
 	return object, nil
 }

@@ -52,7 +52,7 @@ func (t *instant) in(r run) (*sim.Time, error) {
 	}
 	start, _ := time.Parse(time.RFC3339Nano, r.describe().Start) // zero if there is none
 	if date, ok := scenario.ParseTimestamp(t.clock, start); ok && start.IsZero() {
-		return nil, fmt.Errorf("%.40q is a date, but the scenario has no start: add one, or give a duration", t.clock)
+		return nil, fmt.Errorf("%.40q is a date, but the scenario has no start: add one, or pass a duration", t.clock)
 	} else if ok {
 		return new(sim.Time(date.Sub(start))), nil
 	}

@@ -74,7 +74,7 @@ func (s *server) hindrance() string {
 		if len(*names) == 0 {
 			return "the run is paused, paced slowly, recovering, or in a long handler"
 		}
-		return "the run waits for participant " + strings.Join(*names, ", ")
+		return "the run is waiting for participant " + strings.Join(*names, ", ")
 	}
 	all := make([]byte, 1<<20)
 	stacks := strings.Split(string(all[:runtime.Stack(all, true)]), "\n\n")
@@ -85,7 +85,7 @@ func (s *server) hindrance() string {
 			}
 		}
 	}
-	return "the client does not read its reply"
+	return "the client is not reading its reply"
 }
 
 // innermost returns the first few places of a goroutine's stack that are outside the runtime.

@@ -52,7 +52,7 @@ func dial(ctx context.Context, connect func(context.Context) (net.Conn, error)) 
 	}
 	r.init(status.session, new(atomic.Int64))
 	r.client.transport = r
-	r.running.Go(func() { r.client.end(fmt.Errorf("the RTI is lost: %w", r.run(c))) })
+	r.running.Go(func() { r.client.end(fmt.Errorf("lost the connection to the RTI: %w", r.run(c))) })
 	r.running.Go(r.beat)
 	return r.client, nil
 }
@@ -79,7 +79,7 @@ func (r *remote) handshake(ctx context.Context, h header, words ...uint32) (*con
 	case status.word(0) == accepted:
 		return c, status, nil
 	case h.kind == newSession && status.word(0) == outOfResources:
-		err = violation("it has no room for another session")
+		err = violation("it cannot accept another session")
 	default:
 		err = violated("it refused the session with status %d", status.word(0))
 	}
@@ -159,10 +159,10 @@ func (r *remote) handle(f frame) error {
 		}
 		r.client.put(letter{request, f.seq, len(f.body)})
 		if lost := request.GetConnectionLost(); lost != nil {
-			return violated("it said %.200q", lost.Reason)
+			return violated("it reported %.200q", lost.Reason)
 		}
 	default:
-		return violated("it sent a frame of type %d, which has no place in an open session", f.kind)
+		return violated("it sent a frame of type %d, which is not allowed in an open session", f.kind)
 	}
 	return nil
 }

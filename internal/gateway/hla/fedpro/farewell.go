@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
 )
 
-func (s *session) lose(why string) { s.dismiss(why, "the RTI gave this federate up: "+why) }
+func (s *session) lose(why string) { s.dismiss(why, "the RTI dropped this federate: "+why) }
 
 // dismiss ends the session, and tells the peer why.
 func (s *session) dismiss(lost, reason string) {

@@ -104,7 +104,7 @@ func (h header) check() error {
 	case resume, resumeStatus:
 		least += 8
 	default:
-		return violated("it sent a frame of the unknown type %d", h.kind)
+		return violated("it sent a frame of unknown type %d", h.kind)
 	}
 	if h.size < least || h.size > least && !h.durable() {
 		return violated("it sent a frame of type %d with %d bytes instead of %d", h.kind, h.size, least)

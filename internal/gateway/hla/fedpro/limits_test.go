@@ -47,7 +47,7 @@ func TestHandshakesAreRefusedWithAReason(t *testing.T) {
 		for range maxSessions - 1 {
 			r.session()
 		}
-		if _, err := dial(r.Context(), r.connect); err == nil || !strings.Contains(err.Error(), "no room") {
+		if _, err := dial(r.Context(), r.connect); err == nil || !strings.Contains(err.Error(), "cannot accept another session") {
 			r.Fatal(err)
 		}
 		c.Close()

@@ -110,7 +110,7 @@ func (s *server) welcome(c *conn) {
 	case !awaited || err == io.EOF:
 		c.cut()
 	case err != nil:
-		refuse("%v; it must speak the HLA 4 Federate Protocol, with TLS only if this port has it", err)
+		refuse("%v; it must speak the HLA 4 Federate Protocol, with TLS only if this port uses TLS", err)
 	case session != nil && f.kind == newSession:
 		session.run(c)
 	case session != nil && session.offer(c, f):
@@ -166,7 +166,7 @@ func (s *server) notify(format string, args ...any) {
 		s.minute, s.notices = time.Now(), 0
 	}
 	if s.notices++; s.notices == 10 {
-		format += " (no more is said about connections for up to a minute)"
+		format += " (further connection messages are suppressed for up to a minute)"
 	}
 	if s.notices <= 10 {
 		s.Notify(fmt.Sprintf(format, args...))

@@ -142,7 +142,7 @@ func (s *session) handle(c *conn, f frame) error {
 		s.end("")
 		s.seal(following(s.sent))
 	default:
-		return violated("it sent a frame of type %d, which has no place in an open session", f.kind)
+		return violated("it sent a frame of type %d, which is not allowed in an open session", f.kind)
 	}
 	return nil
 }
@@ -255,7 +255,7 @@ func (s *session) reconnect() *conn {
 			return o.conn
 		}
 		o.conn.greet(status, historyMissing, received)
-		s.lose("its connection broke with more messages under way than are kept for resuming")
+		s.lose("its connection broke with more messages in flight than are kept for resuming")
 	}
 	return nil
 }

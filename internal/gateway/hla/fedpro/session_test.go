@@ -176,7 +176,7 @@ func TestSilenceLosesASessionEvenInTheMiddleOfAFrame(t *testing.T) {
 func TestABreachOfTheProtocolLosesTheSession(t *testing.T) {
 	for want, breach := range map[string]func(*peer){
 		"unknown type 99":    func(p *peer) { p.send(99, 1, nil) },
-		"has no place":       func(p *peer) { p.send(callback, 1, nil) },
+		"is not allowed":     func(p *peer) { p.send(callback, 1, nil) },
 		"24 bytes instead":   func(p *peer) { p.send(callbackReply, 1, nil) },
 		"without a sequence": func(p *peer) { p.send(call, none, nil) },
 		"another session":    func(p *peer) { p.id++; p.send(call, 1, nil) },

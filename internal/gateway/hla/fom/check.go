@@ -55,7 +55,7 @@ func (m *Module) check() error {
 	for _, r := range m.UpdateRates {
 		c.checkName(r.Line, "updateRate", r.Name, "")
 		if !(r.Rate >= 0) || math.IsInf(r.Rate, 0) {
-			c.failf(r.Line, "update rate %s is %v: expected a number of updates a second", r.Name, r.Rate)
+			c.failf(r.Line, "update rate %s is %v: expected a number of updates per second", r.Name, r.Rate)
 		}
 	}
 	for _, s := range m.Switches.List {
@@ -67,7 +67,7 @@ func (m *Module) check() error {
 // checkName checks the name of an element, and the property that a Model keeps with it.
 func (c *complaint) checkName(line Line, element, name, property string) {
 	if name == "" {
-		c.failf(line, "<%s> has no <name>: give it one, as the formats of 2010 and 2025 do", element)
+		c.failf(line, "<%s> has no <name>: add one, as in the 2010 and 2025 formats", element)
 	}
 	for _, text := range []string{name, property} {
 		if len(text) > MaxName || strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }) {

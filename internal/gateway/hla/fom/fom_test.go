@@ -149,7 +149,7 @@ func TestBadModulesAreRefusedWithTheirLine(t *testing.T) {
 		{ship(named("objectClass", "A.B")), "has a dot"},
 		{ship(named("objectClass", ObjectRoot)), "one root"},
 		{ship(named("objectClass", strings.Repeat("A", MaxName))), "full name"},
-		{strings.Replace(base, "100", "-1", 1), `line 13: expected a whole number from 0 on, not "-1"`},
+		{strings.Replace(base, "100", "-1", 1), `line 13: expected a non-negative whole number, not "-1"`},
 		{strings.Replace(base, "0.5", "NaN", 1), "line 15: update rate Slow"},
 		{ship(strings.Repeat("<a>", MaxDepth)), "64 deep"},
 		{ship(strings.Repeat("<a/>", MaxElements)), "200000 elements"},

@@ -45,13 +45,14 @@ type merger struct {
 // grow counts a new definition.
 func (g *merger) grow(line Line) {
 	if g.size++; g.size > MaxDefinitions {
-		g.failf(line, "the modules of a federation hold at most %d classes, attributes and other definitions: leave some out", MaxDefinitions)
+		g.failf(line, "the modules of a federation can contain at most %d classes, attributes and other definitions: remove some",
+			MaxDefinitions)
 	}
 }
 
 // addTables keeps only what an RTI uses, so that no text of unlimited length stays in memory.
 func (g *merger) addTables(m *Module) {
-	const differs = "%s %s has %s %v, but %v where it was first defined: make them agree"
+	const differs = "%s %s has %s %v, but %v where it was first defined: make them match"
 	for _, d := range m.Dimensions {
 		switch old := g.Dimensions.Named(d.Name); {
 		case old == nil:
@@ -172,7 +173,7 @@ func (g *merger) member(tree *Classes, c *Class, decl Parameter) (*Member, place
 // agree sets a property that no module has stated yet, and refuses a contradiction.
 func (g *merger) agree(at place, property string, known *string, stated string) {
 	if *known = cmp.Or(*known, stated); stated != "" && stated != *known {
-		g.failf(at.line, "%v has the %s %q, but %q in module %q: make them agree", at, property, stated, *known, at.origin)
+		g.failf(at.line, "%v has the %s %q, but %q in module %q: make them match", at, property, stated, *known, at.origin)
 	}
 }
 
@@ -205,7 +206,7 @@ func (g *merger) link(set *[]uint32, handle uint32, line Line) {
 }
 
 func (g *merger) undefined(at place, what, name string) {
-	g.failf(at.line, "%v has the %s %.200q, which no module defines: add the module that does", at, what, name)
+	g.failf(at.line, "%v has the %s %.200q, which no module defines: add the module that defines it", at, what, name)
 }
 
 // checkInherited refuses a member with the name of an inherited one. Either may be the newer.
@@ -213,7 +214,8 @@ func (t *Classes) checkInherited() error {
 	for _, c := range t.list {
 		for _, m := range c.own.list {
 			if inherited := c.Parent.MemberNamed(m.Name); inherited != nil {
-				return fmt.Errorf("FOM module %q: class %s declares %s, which it also inherits by module %q: remove or rename one",
+				return fmt.Errorf("FOM module %q: class %s declares %s, which it also inherits according to module %q: "+
+					"remove or rename one",
 					m.origin, c.Name, m.Name, cmp.Or(inherited.origin, "HLAstandardMIM"))
 			}
 		}

@@ -60,7 +60,8 @@ func explain(err error) string {
 		return "it is not well-formed XML: " + syntax.Msg
 	}
 	if number, ok := errors.AsType[*strconv.NumError](err); ok {
-		expected := map[string]string{"ParseBool": "true or false", "ParseUint": "a whole number from 0 on", "ParseFloat": "a number"}
+		expected := map[string]string{"ParseBool": "true or false", "ParseUint": "a non-negative whole number",
+			"ParseFloat": "a number"}
 		return fmt.Sprintf("expected %s, not %.70q", expected[number.Func], number.Num)
 	}
 	if err == io.EOF {
@@ -87,11 +88,11 @@ func (r *reader) Token() (xml.Token, error) {
 	case xml.StartElement:
 		switch r.depth, r.elements = r.depth+1, r.elements+1; {
 		case r.depth == 1 && r.elements > 1:
-			return nil, fmt.Errorf("<%.70s> follows the end of the module: give each module a file of its own", t.Name.Local)
+			return nil, fmt.Errorf("<%.70s> follows the end of the module: put each module in a separate file", t.Name.Local)
 		case r.depth == 1 && t.Name.Local != "objectModel":
 			return nil, fmt.Errorf("it starts with <%.70s>: expected the <objectModel> of IEEE 1516.2-2010 or -2025", t.Name.Local)
 		case r.depth > MaxDepth:
-			return nil, fmt.Errorf("elements nest more than %d deep: use fewer levels of classes", MaxDepth)
+			return nil, fmt.Errorf("elements are nested more than %d deep: use fewer levels of classes", MaxDepth)
 		case r.elements > MaxElements:
 			return nil, fmt.Errorf("it has more than %d elements: divide it into modules", MaxElements)
 		}

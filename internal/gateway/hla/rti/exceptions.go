@@ -68,13 +68,13 @@ const (
 
 func within(n, limit int, what string) {
 	if n > limit {
-		throw(internalError, "that makes %d %s, and the limit is %d; use fewer", n, what, limit)
+		throw(internalError, "there would be %d %s, but the limit is %d; use fewer", n, what, limit)
 	}
 }
 
 // next draws a handle. None is used twice, so that a stale one never means something else.
 func next(last *uint32) uint32 {
-	require(*last < firstManaged-1, internalError, "the handles are used up; create a new federation")
+	require(*last < firstManaged-1, internalError, "no handles are left; create a new federation")
 	*last++
 	return *last
 }

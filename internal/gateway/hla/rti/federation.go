@@ -78,7 +78,7 @@ func (s *session) connectionServices(c call, out *response) bool {
 	switch c.name {
 	case "connect", "connectWithCredentials", "connectWithConfiguration",
 		"connectWithConfigurationAndCredentials":
-		require(!s.connected, "AlreadyConnected", "this session has called connect before")
+		require(!s.connected, "AlreadyConnected", "this session has already called connect")
 		s.connected = true
 		out.Connected = &fedpb.Connected{}
 		if c.says("With") {
@@ -146,13 +146,13 @@ func (r *RTI) create(c creation, brought modules) {
 	name, scale := c.GetFederation(), timing.Float
 	require(name != "", internalError, "a federation needs a name")
 	within(len(name), maxNameBytes, "bytes in a name")
-	require(r.executions[name] == nil, "FederationExecutionAlreadyExists", "%q exists; join it", name)
+	require(r.executions[name] == nil, "FederationExecutionAlreadyExists", "%q already exists; join it", name)
 	switch c.GetTimeType() {
 	case "", timing.Float.String():
 	case timing.Integer.String():
 		scale = timing.Integer
 	default:
-		throw("CouldNotCreateLogicalTimeFactory", "there is no time %.256q; use %v or %v",
+		throw("CouldNotCreateLogicalTimeFactory", "unknown time implementation %.256q; use %v or %v",
 			c.GetTimeType(), timing.Float, timing.Integer)
 	}
 	within(len(r.executions)+1, r.limits.federations, "federations")
@@ -185,7 +185,7 @@ func (s *session) join(federation, name, kind string, brought modules) *fedpb.Jo
 	x := s.rti.execution(federation)
 	within(max(len(name), len(kind)), maxNameBytes, "bytes in a federate's name or type")
 	require(x.federateNamed(name) == nil, "FederateNameAlreadyInUse",
-		"%q has a federate %q; choose another name", x.name, name)
+		"%q already has a federate %q; choose another name", x.name, name)
 	within(len(x.federates)+1, s.rti.limits.federates, "federates")
 	if name == "" {
 		name = x.freeName(cmp.Or(kind, "federate"))
@@ -261,7 +261,7 @@ func (x *execution) federateName(id uint32) string {
 
 func resignAction(c call) fedpb.ResignAction {
 	a := c.args.(*fedpb.Resign).Action
-	require(0 <= a && a <= fedpb.ResignAction_NO_ACTION, "InvalidResignAction", "there is no action %d", a)
+	require(0 <= a && a <= fedpb.ResignAction_NO_ACTION, "InvalidResignAction", "unknown action %d", a)
 	return a
 }
 
@@ -286,7 +286,7 @@ func (f *federate) resign(a fedpb.ResignAction) {
 // stay only if its directive expressly divests them.
 func (f *federate) lose(why string) {
 	if why != fedpro.Stopped {
-		f.rti.note("federate %q of federation %q was lost and is resigned: %s", f.name, f.x.name, why)
+		f.rti.note("federate %q of federation %q was lost and has been resigned: %s", f.name, f.x.name, why)
 	}
 	f.leave(f.whenLost != fedpb.ResignAction_UNCONDITIONALLY_DIVEST_ATTRIBUTES)
 }

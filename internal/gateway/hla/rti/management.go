@@ -216,7 +216,7 @@ func (f *federate) noteUnserved(k class, set []uint32) {
 	}
 	for _, o := range []*object{f.managed, f.x.managed} {
 		if rest := minus(set, o.owned.set); o.class == k && len(rest) > 0 {
-			f.noteOfMOM("subscribes to attributes of %s that simnode does not serve: %d, such as %s",
+			f.noteOfMOM("subscribes to attributes of %s that simnode does not support: %d, such as %s",
 				name, len(rest), f.x.memberName(k, rest[0]))
 		}
 	}
@@ -235,7 +235,7 @@ func (f *federate) obey(k class, name string, values []*fedpb.Value) {
 		if len(b) == 8 && parameter == "HLAfederate" {
 			b = bytes.TrimPrefix(b, encodeWord(4))
 		}
-		require(len(b) == 4, internalError, "%s has %d bytes: encode it as the standard's MIM says",
+		require(len(b) == 4, internalError, "%s has %d bytes: encode it as specified in the standard MIM",
 			parameter, len(values[i].Value))
 		return binary.BigEndian.Uint32(b)
 	}
@@ -258,12 +258,12 @@ func (f *federate) obey(k class, name string, values []*fedpb.Value) {
 		action := word("HLAresignAction")
 		require(!g.provides, internalError, "%q is the run: stop the run instead", g.name)
 		require(action <= uint32(fedpb.ResignAction_NO_ACTION), internalError,
-			"there is no resign action %d: expected 0 to 5", action)
-		why := fmt.Sprintf("federate %q has asked for it", f.name)
-		f.rti.note("federate %q of federation %q is resigned: %s", g.name, x.name, why)
+			"unknown resign action %d: expected 0 to 5", action)
+		why := fmt.Sprintf("federate %q requested it", f.name)
+		f.rti.note("federate %q of federation %q was forced to resign: %s", g.name, x.name, why)
 		g.leave(deletes(fedpb.ResignAction(action)))
 		g.tell(&fedpb.CallbackRequest_FederateResigned{FederateResigned: &fedpb.Reason{Reason: why}})
 	default:
-		throw(internalError, "simnode does not serve it")
+		throw(internalError, "simnode does not support it")
 	}
 }

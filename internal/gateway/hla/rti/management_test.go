@@ -93,7 +93,7 @@ a publishInteractionClass Switches
 a sendInteraction Switches autoProvideTo:W\1
   a reflectAttributeValues F autoProvide:W\1
 a getAutoProvideSwitch = flag true`)
-	if last := s.notes[len(s.notes)-1]; !strings.Contains(last, "does not serve: 1, such as HLAROlength") {
+	if last := s.notes[len(s.notes)-1]; !strings.Contains(last, "does not support: 1, such as HLAROlength") {
 		t.Errorf("got note %q, want one about the unserved HLAROlength", last)
 	}
 }
@@ -124,8 +124,8 @@ a sendInteraction Resign federate:W\4W\2,resignAction:W\1
 b queryGALT ! FederateNotExecutionMember
 a sendInteraction Resign federate:W\1,resignAction:W\5
   a federateResigned`)
-	for i, want := range []string{"is the run", "no resign action 7", "lacks the parameter HLAresignAction", "has 5 bytes",
-		`"b" of federation "F" is resigned: federate "a"`, "no federate with the handle 2"} {
+	for i, want := range []string{"is the run", "unknown resign action 7", "lacks the parameter HLAresignAction", "has 5 bytes",
+		`"b" of federation "F" was forced to resign: federate "a"`, "no federate with the handle 2"} {
 		if !strings.Contains(s.notes[4+i], want) {
 			t.Errorf("got %s, want %s", s.notes[4+i], want)
 		}

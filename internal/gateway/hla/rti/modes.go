@@ -125,7 +125,7 @@ func (f *federate) sendable(h *fedpb.Handle) class {
 func (x *execution) modeChange(c call) func(*mode) {
 	if r, ok := c.args.(interface{ GetOrder() fedpb.OrderType }); ok {
 		ordered := r.GetOrder() == fedpb.OrderType_TIMESTAMP
-		require(r.GetOrder() == orderType(ordered), internalError, "there is no order %d", r.GetOrder())
+		require(r.GetOrder() == orderType(ordered), internalError, "unknown order type %d", r.GetOrder())
 		return func(m *mode) { m.ordered = ordered }
 	}
 	x.transportationName(c.other())

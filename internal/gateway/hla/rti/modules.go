@@ -33,7 +33,7 @@ func (s *session) load(c call) (m modules) {
 	case interface{ GetModules() *fedpb.ModuleSet }:
 		list = r.GetModules().GetModules()
 	}
-	require(len(list) <= maxModules, "ErrorReadingFOM", "there are %d modules, and the limit is %d",
+	require(len(list) <= maxModules, "ErrorReadingFOM", "there are %d modules, but the limit is %d",
 		len(list), maxModules)
 	withMIM, _ := r.(*fedpb.CreateWithMIM)
 	if len(list) == 0 && !c.says("create") {
@@ -85,7 +85,7 @@ func parse(m *fedpb.Module, sort string, room *int) *fom.Module {
 		require(err == nil, "ErrorReading"+sort, "a module cannot be unzipped: %v", err)
 	default:
 		throw("CouldNotOpen"+sort, "the module %.256q came without its content, and simnode opens "+
-			"neither URLs nor its own files; name a file that the federate can read", m.GetUrl())
+			"neither URLs nor its own files; specify a file that the federate can read", m.GetUrl())
 	}
 	name = fmt.Sprintf("%.256s", name)
 	*room -= len(content)
@@ -104,7 +104,7 @@ func unzip(data []byte, limit int) (name string, content []byte, err error) {
 	}
 	files := filter(archive.File, func(f *zip.File) bool { return !f.Mode().IsDir() })
 	if len(files) != 1 {
-		return "", nil, fmt.Errorf("it holds %d files; expected one", len(files))
+		return "", nil, fmt.Errorf("it contains %d files; expected one", len(files))
 	}
 	r, err := files[0].Open()
 	if err != nil {
@@ -131,6 +131,6 @@ func (r *RTI) noteIgnored(x *execution, before model) {
 		}
 	}
 	if len(ignored) > 0 {
-		r.note("federation %q does not use this of its FOM: %s", x.name, strings.Join(ignored, "; "))
+		r.note("federation %q ignores these parts of its FOM: %s", x.name, strings.Join(ignored, "; "))
 	}
 }

@@ -92,7 +92,7 @@ func (f *federate) objectServices(c call, out *response) bool {
 // reserve takes all of the names or none.
 func (f *federate) reserve(names []string) bool {
 	x, free := f.x, true
-	require(len(names) > 0, "NameSetWasEmpty", "give at least one name")
+	require(len(names) > 0, "NameSetWasEmpty", "specify at least one name")
 	for _, name := range names {
 		require(name != "" && len(name) <= maxNameBytes && !strings.HasPrefix(name, "HLA"), "IllegalName",
 			"the name %.256q must have 1 to %d bytes and not begin with HLA", name, maxNameBytes)
@@ -141,7 +141,7 @@ func (f *federate) register(c call, list *fedpb.AssociationList) *fedpb.Handle {
 	within(len(x.objects)+1, f.rti.limits.objects, "objects")
 	name := c.text()
 	if c.says("WithName") {
-		require(x.named[name] == nil, "ObjectInstanceNameInUse", "there is an object %q", name)
+		require(x.named[name] == nil, "ObjectInstanceNameInUse", "object %q already exists", name)
 		f.checkReserved(name)
 	} else {
 		name = fmt.Sprintf("HLAobject%d", x.lastObject+1)

@@ -107,7 +107,7 @@ func (m *monkey) send(who string, request *fedpb.CallRequest) {
 	out, err := m.client(who).Call(m.Context(), request)
 	m.log = fmt.Append(m.log, err)
 	if err != nil {
-		if strings.Contains(err.Error(), "does not serve") || m.listen() > 0 {
+		if strings.Contains(err.Error(), "does not support") || m.listen() > 0 {
 			m.Fatalf("%v is not served, or has an effect although it is refused: %v", request, err)
 		}
 		return

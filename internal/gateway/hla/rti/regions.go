@@ -214,7 +214,7 @@ func (x *execution) fitting(k class, where placement) placement {
 			for _, e := range r.box {
 				if !slices.Contains(available, e.dimension) {
 					name, _ := x.dimension(e.dimension)
-					throw("InvalidRegionContext", "region %d has the dimension %s, which the FOM does not give %s",
+					throw("InvalidRegionContext", "region %d has the dimension %s, which the FOM does not declare for %s",
 						r.id, name, x.className(k))
 				}
 			}

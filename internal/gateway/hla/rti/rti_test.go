@@ -22,7 +22,7 @@ func TestUnservedCallsAreNamed(t *testing.T) {
 	s.call("d", save, "FederateNotExecutionMember")
 	s.call("a", &fedpb.CallRequest{}, internalError)
 	_, err := s.client("a").Call(t.Context(), save)
-	if !strings.HasPrefix(fmt.Sprint(err), "RTIinternalError: simnode does not serve requestFederationSave;") {
+	if !strings.HasPrefix(fmt.Sprint(err), "RTIinternalError: simnode does not support requestFederationSave;") {
 		t.Fatal(err)
 	}
 }
@@ -53,7 +53,7 @@ func TestStatusAndNotes(t *testing.T) {
 	}
 	s.do("a resignFederationExecution")
 	if !slices.Equal(s.notes[2:], []string{`federate "c" joined federation "F"`,
-		`federate "c" of federation "F" was lost and is resigned: it broke off its session`,
+		`federate "c" of federation "F" was lost and has been resigned: it broke off its session`,
 		`federate "a" resigned from federation "F"`}) {
 		t.Error(s.notes)
 	}

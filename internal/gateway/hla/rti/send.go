@@ -204,7 +204,7 @@ func (f *federate) interact(c call, values *fedpb.ValueMap, regions []*region) t
 	if name, isManaged := x.managedName(sent); isManaged {
 		// The call succeeds, as the standard has it: its target may have resigned a moment ago.
 		if e := try(func() { f.obey(sent, name, values.GetValues()) }); e != nil {
-			f.noteOfMOM("has sent %s in vain: %s", name, e.Details)
+			f.noteOfMOM("sent %s, which had no effect: %s", name, e.Details)
 		}
 	}
 	return serial

@@ -34,7 +34,7 @@ func (f *federate) nameServices(c call, out *response) bool {
 	case "getAttributeName", "getParameterName":
 		k := x.askedClass(c)
 		require(c.other().ID() != 0, k.pick("InvalidAttributeHandle", "InvalidParameterHandle"),
-			"the handle is not one of this RTI")
+			"the handle was not issued by this RTI")
 		out.Name = x.memberName(k, x.member(k, c.other()))
 	case "getObjectInstanceHandle":
 		v := f.knownAs[c.text()]
@@ -44,11 +44,11 @@ func (f *federate) nameServices(c call, out *response) bool {
 		out.Name = f.view(c.subject()).object.name
 	case "getOrderType":
 		require(c.text() == fom.Receive || c.text() == fom.TimeStamp, "InvalidOrderName",
-			"there is no order %.256q; use Receive or TimeStamp", c.text())
+			"unknown order type %.256q; use Receive or TimeStamp", c.text())
 		out.Order = orderType(c.text() == fom.TimeStamp)
 	case "getOrderName":
 		order := c.args.(*fedpb.Order).Order
-		require(order == 0 || order == 1, "InvalidOrderType", "there is no order %d", order)
+		require(order == 0 || order == 1, "InvalidOrderType", "unknown order type %d", order)
 		out.Name = [...]string{fom.Receive, fom.TimeStamp}[order]
 	case "getTransportationTypeHandle":
 		out.Handle = fedpb.NewHandle(x.Transportations.Handle(c.text()))
@@ -81,7 +81,7 @@ func (f *federate) supportServices(c call, out *response) bool {
 		_, out.Number = x.dimension(c.subject().ID())
 	case "normalizeServiceGroup":
 		out.Number = uint32(c.args.(*fedpb.Group).Group)
-		require(out.Number < 7, "InvalidServiceGroup", "there is no group %d; expected 0 to 6", out.Number)
+		require(out.Number < 7, "InvalidServiceGroup", "unknown group %d; expected 0 to 6", out.Number)
 	case "normalizeFederateHandle":
 		out.Number = x.checkFederate(c.subject().ID())
 	case "normalizeObjectClassHandle", "normalizeInteractionClassHandle":

@@ -75,14 +75,16 @@ func (m *Federate) checkSend(msg Message) error {
 	case earliest > scale.Final():
 		return refuse("InvalidLogicalTime", "the time stamp is %s, but the federate has asked for the end of time", scale.Format(msg.Stamp))
 	case msg.Stamp < earliest:
-		return refuse("InvalidLogicalTime", "the time stamp is %s, but the federate's time or request, %s, and its lookahead allow none before %s",
+		return refuse("InvalidLogicalTime", "the time stamp is %s, but the federate's time or request, %s, "+
+			"and its lookahead allow no time stamp before %s",
 			scale.Format(msg.Stamp), scale.Format(m.asked()), scale.Format(earliest))
 	case m.ahead+msg.Size+overhead > MaxAhead:
 		return refuse("RTIinternalError", "the federate has sent %d MiB ahead of its time, which is the limit: advance or retract first", MaxAhead>>20)
 	default:
 		for _, c := range msg.Copies {
 			if c.To.Essential && (m.unread+msg.Size > MaxAhead || c.To.backlog+msg.Size > MaxBacklog) {
-				return refuse("RTIinternalError", "%d MiB wait for federate %q, which is at %s: send later, or call enableTimeConstrained to keep its pace",
+				return refuse("RTIinternalError", "%d MiB are queued for federate %q, which is at %s: "+
+					"send later, or call enableTimeConstrained to stay in step with it",
 					c.To.backlog>>20, c.To.Name, scale.Format(c.To.time))
 			}
 		}

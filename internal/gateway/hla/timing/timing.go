@@ -147,7 +147,8 @@ func (m *Federate) Resign() {
 // itself constrained may have to wait for this advance.
 func (m *Federate) EnableRegulation(lookahead Time) error {
 	if m.Regulating() {
-		return refuse("TimeRegulationAlreadyEnabled", "the federate is regulating: use modifyLookahead to change its lookahead")
+		return refuse("TimeRegulationAlreadyEnabled", "the federate is already regulating: "+
+			"use modifyLookahead to change its lookahead")
 	}
 	if err := m.checkGranted(); err != nil {
 		return err
@@ -225,7 +226,7 @@ func (m *Federate) ModifyLookahead(lookahead Time) error {
 // EnableConstrained makes the federate constrained as soon as nobody can send into its past.
 func (m *Federate) EnableConstrained() error {
 	if m.constrained {
-		return refuse("TimeConstrainedAlreadyEnabled", "the federate is constrained")
+		return refuse("TimeConstrainedAlreadyEnabled", "the federate is already constrained")
 	}
 	if err := m.checkIdle(); err != nil {
 		return err
@@ -251,9 +252,9 @@ func (m *Federate) DisableConstrained() error {
 func (m *Federate) SetAsynchronous(on bool) error {
 	switch {
 	case on && m.asynchronous:
-		return refuse("AsynchronousDeliveryAlreadyEnabled", "the federate has enabled it before")
+		return refuse("AsynchronousDeliveryAlreadyEnabled", "asynchronous delivery is already enabled")
 	case !on && !m.asynchronous:
-		return refuse("AsynchronousDeliveryAlreadyDisabled", "the federate has not enabled it")
+		return refuse("AsynchronousDeliveryAlreadyDisabled", "asynchronous delivery is not enabled")
 	}
 	m.asynchronous = on
 	m.deliverHeld()
