@@ -118,7 +118,7 @@ func Read(data []byte) (f *File, err error) {
 			name, first = line{}, line{}
 		case first.text != "" || isElements && l.text[0] == '2':
 			l = cmp.Or(first, l)
-			f.fail(l, `keep each on a line of its own, in a scenario below "elements: |"`,
+			f.fail(l, `keep each on a separate line; in a scenario, put them below "elements: |"`,
 				"line %c of a set lacks its other line", l.text[0])
 		case isElements:
 			first = l
@@ -132,7 +132,7 @@ func Read(data []byte) (f *File, err error) {
 	}
 	if f.Sets == nil && f.err == nil {
 		f.err = errors.New("there are no two-line elements, whose lines begin with 1 and 2; " +
-			"download the format TLE or 3LE")
+			"download the TLE or 3LE format")
 	}
 	return f, f.err
 }
@@ -157,10 +157,10 @@ func (f *File) add(name, first, second line) {
 	title := strings.ToValidUTF8(strings.TrimPrefix(name.text, "0 "), "?")
 	el := Elements{Name: flaw.Clip(title, 100), Number: catalogueNumber(first)}
 	if other := catalogueNumber(second); other != el.Number {
-		f.fail(second, "is a line missing?", "this is satellite %s, but the line before is %s",
+		f.fail(second, "is a line missing?", "this is satellite %s, but the previous line is for %s",
 			other, el.Number)
 	} else if len(f.Sets) == maxSets {
-		f.fail(first, "leave some out", "there are more than %d sets", maxSets)
+		f.fail(first, "remove some", "there are more than %d sets", maxSets)
 	}
 	// Two-digit years run from 1957 to 2056.
 	year := (int(f.field(first, 19, 20, "year", 0, 99))+43)%100 + 1957
@@ -185,7 +185,7 @@ func (f *File) add(name, first, second line) {
 	}
 	if first.text[62] == '4' {
 		f.fail(first, "download elements for SGP4",
-			"these elements are for SGP4-XP, as column 63 says")
+			"these elements are for SGP4-XP, according to column 63")
 	}
 	f.Sets = append(f.Sets, el)
 }
@@ -197,7 +197,7 @@ func catalogueNumber(l line) string { return strings.ReplaceAll(l.text[2:7], " "
 func (f *File) whole(l line) bool {
 	n := len(l.text)
 	if n < lineLength || n > lineLength && !textfile.IsSpace(rune(l.text[lineLength])) {
-		f.fail(l, "copy it again, whole and with all its spaces",
+		f.fail(l, "copy it again in full, including all spaces",
 			"it has %d characters, not %d", n, lineLength)
 		return false
 	}

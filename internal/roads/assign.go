@@ -106,7 +106,7 @@ func Assign(
 	sameOrigin := func(p, q pair) bool { return p.from == q.from }
 	origins := len(slices.CompactFunc(slices.Clone(pairs), sameOrigin))
 	if origins*n > maxAssignment {
-		return nil, fmt.Errorf("%d origins times %d links are more than %d",
+		return nil, fmt.Errorf("%d origins times %d links exceed the limit of %d",
 			origins, n, int(maxAssignment))
 	}
 	a.Gap = math.Inf(1)

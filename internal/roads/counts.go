@@ -44,7 +44,7 @@ func (c *Counts) warnOfUneven(f *sim.Final, simulated []Flow) {
 	for i, flow := range simulated {
 		if count := &c.List[i]; count.geh(flow.Vehicles, flow.Least) >= goodFit {
 			f.Warnf("%s: the count in row %d is compared with the busiest part of its street, but "+
-				"other parts carry much less: give it, and any like it, a position or a link",
+				"other parts carry much less: specify a position or a link for this and any similar counts",
 				c.Traffic.Name, count.Row)
 			return
 		}

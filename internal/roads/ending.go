@@ -61,7 +61,7 @@ func (e *Ending) remedy(f *sim.Final) string {
 		return "a run without an end waits only until " + e.latest.String() +
 			", so set a later end or lower the demand"
 	}
-	return "let the run last longer; without an end, it waits for them"
+	return "set a later end, or omit the end so that the run waits for them"
 }
 
 // joinEnding makes the run wait for the traffic, and adds the counter unless other traffic has.

@@ -84,7 +84,7 @@ func (t *Traffic) intervalsOfPeriod() int { return int((t.Period-1)/t.Interval) 
 func (t *Traffic) addPlanners() {
 	b, junctions := t.builder, t.Network.Junctions
 	planners := sim.DefineKind[planner](b, t.Name+".planner",
-		"chooses routes by the times of the last iteration")
+		"chooses routes based on the travel times of the last iteration")
 	sim.Draw(planners, sim.Style[planner]{Hidden: true})
 	t.closing = defineEvent(t, t.junctions, "close", sim.System, t.closeIteration)
 	t.gather = defineEvent(t, planners, "gather", sim.Interaction,

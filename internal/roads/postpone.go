@@ -71,7 +71,7 @@ func (t *Traffic) countPostponed(f *sim.Final) float64 {
 	}
 	waits := t.postponed.Of(f)
 	if waits.Count > 0 && waits.Max > longWait {
-		f.Warnf("%s: %d of %d trips have no faster way than to wait for a closure to end, "+
+		f.Warnf("%s: %d of %d trips have no faster option than waiting for a closure to end, "+
 			"for up to %.0f s; their waits make up %.0f s of trip_time",
 			t.Name, waits.Count, len(t.trips), waits.Max, waits.Sum/float64(t.tripTime.Of(f).Count))
 	}

@@ -71,13 +71,13 @@ func (t *Traffic) defineRecording() {
 		iterations[i] = strconv.Itoa(i + 1)
 	}
 	t.driving = sim.DefineGauge(b, prefix+"driving", "",
-		"vehicles that are under way or wait to start", 0)
+		"vehicles that are under way or waiting to start", 0)
 	t.tripTime = sim.DefineSample(b, prefix+"trip_time", "s",
 		"time from the planned departure to the arrival, in the last iteration")
 	t.unrouted = sim.DefineCounter(b, prefix+"without_route", "",
 		"trips to a junction that no route leads to")
 	t.gridlocks = sim.DefineLabeledCounter(b, prefix+"gridlocks", "",
-		"rings of full links that have had to turn, by iteration", iterations)
+		"gridlocks (rings of full links) that had to be released, by iteration", iterations)
 	if t.Iterations > 1 {
 		t.iterationTime = sim.DefineLabeledSample(b, prefix+"time_by_iteration", "s",
 			"time of a trip", iterations)
@@ -89,7 +89,7 @@ func (t *Traffic) defineRecording() {
 	t.linkRows = sim.DefineTable[linkRow](b, t.Name+"_links",
 		"the traffic of the last iteration, by link and interval")
 	t.gridlockRows = sim.DefineTable[gridlockRow](b, t.Name+"_gridlocks",
-		"the rings of full links that have had to turn")
+		"the gridlocks (rings of full links) that had to be released")
 	t.report = defineEvent(t, t.junctions, "report", sim.Statistics, t.endInterval)
 	t.names = make([]name, len(t.Network.Junctions))
 	for j, at := range t.Network.Junctions {

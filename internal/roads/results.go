@@ -50,7 +50,7 @@ func (t *Traffic) Results() []Result {
 		Result{"gap", "", func(f *sim.Final) float64 {
 			previous := t.Iterations - 2
 			if previous > 0 { // first_trip_time warns of the first iteration
-				t.warnOfAbandoned(f, previous, "gap rests on times that are too short")
+				t.warnOfAbandoned(f, previous, "gap is based on times that are too short")
 			}
 			return mean(t.saving.Of(f).ByLabel[previous]) / mean(t.iterationTime.Of(f).ByLabel[previous])
 		}})
@@ -60,7 +60,7 @@ func (t *Traffic) Results() []Result {
 func (t *Traffic) countTrips(f *sim.Final) float64 {
 	f.WholeRun(t.Name + ".trips")
 	if f.WarmUp() > 0 && t.Iterations > 1 {
-		f.Warnf("%s: warm_up leaves out the start of the first iteration, and not that of each: "+
+		f.Warnf("%s: warm_up excludes only the start of the first iteration, not of every iteration: "+
 			"remove it, or use one iteration", t.Name)
 	}
 	return float64(len(t.trips))
@@ -81,7 +81,7 @@ func (t *Traffic) countNotStarted(f *sim.Final) float64 {
 	count := float64(len(t.trips)) - t.countDue(f)
 	if count > 0 {
 		f.Warnf("%s: %.0f of %d trips have not started by the end, "+
-			"and trip_time leaves them out: %s", t.Name, count, len(t.trips), t.Ending.remedy(f))
+			"and trip_time excludes them: %s", t.Name, count, len(t.trips), t.Ending.remedy(f))
 	}
 	return count
 }
@@ -95,7 +95,7 @@ func (t *Traffic) countUnderWay(f *sim.Final) float64 {
 	}
 	if count > 0 {
 		f.Warnf("%s: %.0f of %d trips are still under way at the end, "+
-			"and trip_time leaves them out: %s", t.Name, count, len(t.trips), t.Ending.remedy(f))
+			"and trip_time excludes them: %s", t.Name, count, len(t.trips), t.Ending.remedy(f))
 	}
 	return count
 }
@@ -103,7 +103,7 @@ func (t *Traffic) countUnderWay(f *sim.Final) float64 {
 func (t *Traffic) countWithoutRoute(f *sim.Final) float64 {
 	count := t.unrouted.Of(f).Sum
 	if count > 0 {
-		f.Warnf("%s: %.0f of %d trips have no route, and trip_time leaves them out: "+
+		f.Warnf("%s: %.0f of %d trips have no route, and trip_time excludes them: "+
 			"look for closed or missing links", t.Name, count, len(t.trips))
 	}
 	return count

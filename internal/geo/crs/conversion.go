@@ -105,10 +105,10 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 	case s.Kind == Unnamed, earth && s.WGS84:
 		return &Conversion{}, nil
 	case s.geodesy == nil && earth && s.Kind == Unknown:
-		help = format.Convert("-s_srs EPSG:CODE -t_srs EPSG:4326") + ", with the code of the file's system"
-		return nil, flaw.New(help, "the system %s is not known", name)
+		help = format.Convert("-s_srs EPSG:CODE -t_srs EPSG:4326") + ", with the code of the file's coordinate system"
+		return nil, flaw.New(help, "the coordinate system %s is unknown", name)
 	case s.geodesy == nil && earth:
-		return nil, flaw.New(help, "the projection or the datum of the system %s is not known", name)
+		return nil, flaw.New(help, "the projection or datum of the coordinate system %s is unknown", name)
 	case s.geodesy == nil && s.Kind == Feet && s.unit > 0:
 		return &Conversion{steps: chain{linear(s.unit, s.unit, 0, 0)}, Warning: s.scaled()}, nil
 	case s.geodesy == nil:
@@ -129,8 +129,8 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 		}
 	}
 	if !(math.Abs(lon) <= 540 && math.Abs(lat) <= 90) {
-		return nil, flaw.New("is that the system of the file?",
-			"the position %.10g, %.10g is beyond the range of the system %s", x, y, name)
+		return nil, flaw.New("is that the file's coordinate system?",
+			"the position %.10g, %.10g is outside the range of the coordinate system %s", x, y, name)
 	}
 	if earth {
 		return s.onEarth(toEarth, accuracy, help), nil
@@ -147,11 +147,11 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 	if s.webMercator {
 		from = "Web Mercator"
 	} else if s.Kind != Degrees {
-		from = "a map that stretches lengths here"
+		from = "a projection that distorts lengths here"
 	}
-	c.Warning = flaw.New("give other positions in those metres, or set space: {kind: earth}",
+	c.Warning = flaw.New("specify other positions in the same metre coordinates, or set space: {kind: earth}",
 		"the coordinates are converted from %s (%s) to metres of %s, "+
-			"in which the middle of the file is %.0f, %.0f",
+			"in which the centre of the data is %.0f, %.0f",
 		from, name, c.Plane, c.x, c.y)
 	return c, nil
 }
@@ -161,16 +161,16 @@ func (s System) onEarth(steps chain, accuracy float64, help string) *Conversion 
 	c := &Conversion{steps: steps}
 	name := flaw.Quote(s.Name)
 	c.Note = fmt.Sprintf("converted from %s to WGS 84", name)
-	help = "for better, " + help + ", with PROJ's grids or a shift of your own"
+	help = "for better accuracy, " + help + ", with PROJ's grids or a shift of your own"
 	switch {
 	case accuracy >= unknown:
 		c.Warning = flaw.New(help,
-			"no accurate shift is known for the datum of the system %s, "+
+			"no accurate shift is known for the datum of the coordinate system %s, "+
 				"so positions may be off by hundreds of metres",
 			name)
 	case accuracy > tolerated:
 		c.Warning = flaw.New(help,
-			"the datum of the system %s is shifted to WGS 84 with an accuracy of %g m", name, accuracy)
+			"the datum of the coordinate system %s is shifted to WGS 84 with an accuracy of %g m", name, accuracy)
 	case accuracy > 0:
 		c.Note += fmt.Sprintf(", with an accuracy of %g m for the datum", accuracy)
 	}
@@ -178,8 +178,8 @@ func (s System) onEarth(steps chain, accuracy float64, help string) *Conversion 
 }
 
 func (s System) scaled() *flaw.Flaw {
-	return flaw.New("give other positions in metres",
-		"the coordinates are in feet or a like unit (%s), and are multiplied by %.9g to give metres",
+	return flaw.New("specify other positions in metres",
+		"the coordinates are in feet or a similar unit (%s), and are multiplied by %.9g to give metres",
 		flaw.Quote(s.Name), s.unit)
 }
 

@@ -218,9 +218,9 @@ const (
 // Convert returns advice that tells the user to convert the file with the given GDAL options.
 func (f Format) Convert(options string) string {
 	if f == Features {
-		return "convert it, as with: ogr2ogr " + options + " out.geojson FILE"
+		return "convert it, for example with: ogr2ogr " + options + " out.geojson FILE"
 	}
-	return "convert it, as with: gdalwarp " + options + " -r bilinear -dstnodata -9999 FILE out.tif"
+	return "convert it, for example with: gdalwarp " + options + " -r bilinear -dstnodata -9999 FILE out.tif"
 }
 
 // AsMetres says why coordinates near x, y are not metres on the ground, or returns nil.
@@ -244,20 +244,20 @@ func (s System) AsMetres(x, y float64, format Format) *flaw.Flaw {
 			name, fp.Cos(lat))
 	case s.Kind == Feet:
 		return flaw.New(help,
-			"the coordinates are in feet or a like unit (%s), but are read as metres", name)
+			"the coordinates are in feet or a similar unit (%s), but are read as metres", name)
 	case s.Kind == Stretched, s.Kind == Metres && s.cylinder.stretch(y) > MaxStretch:
 		return flaw.New(help,
-			"the system %s stretches lengths by more than 1 %% in places, "+
+			"the coordinate system %s distorts lengths by more than 1 %% in places, "+
 				"but its coordinates are read as metres on the ground",
 			name)
 	case s.Kind == Metres && s.continental && s.geodesy == nil:
 		return flaw.New("if the map covers more than a small country, "+help,
-			"the projection of the system %s is not known and may stretch lengths, "+
+			"the projection of the coordinate system %s is unknown and may distort lengths, "+
 				"but its coordinates are read as metres on the ground",
 			name)
 	case s.Kind == Unknown:
 		return flaw.New("if they are something else, "+help,
-			"the system %s is not known, and its coordinates are read as metres on the ground", name)
+			"the coordinate system %s is unknown, and its coordinates are read as metres on the ground", name)
 	}
 	return nil
 }
@@ -277,8 +277,8 @@ func (s System) AsHeights() *flaw.Flaw {
 	if s.HeightUnit == 0 {
 		return nil
 	}
-	help := fmt.Sprintf("convert them, as with: gdal_translate -ot Float32 -scale 0 1 0 %.4g -of "+
+	help := fmt.Sprintf("convert them, for example with: gdal_translate -ot Float32 -scale 0 1 0 %.4g -of "+
 		"AAIGrid FILE out.asc, and remove the vertical system from out.prj", s.HeightUnit)
 	return flaw.New(help,
-		"the .prj file gives heights in feet or a like unit, but they are read as metres")
+		"the .prj file gives heights in feet or a similar unit, but they are read as metres")
 }

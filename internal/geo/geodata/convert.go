@@ -71,7 +71,7 @@ func (f *File) convert() *Problem {
 	for i := range f.Features {
 		feature := &f.Features[i]
 		if feature.HasAltitude && f.system.Kind == crs.Feet && f.system.HeightUnit == 0 {
-			unsure.notef(feature.Line, "if they are feet, name a vertical system in the .prj file",
+			unsure.notef(feature.Line, "if they are feet, specify a vertical coordinate system in the .prj file",
 				"%v: its altitudes are read as metres", feature)
 		}
 		for _, list := range feature.lists() {
@@ -79,9 +79,9 @@ func (f *File) convert() *Problem {
 				list[k].X, list[k].Y = c.Forward(p.X, p.Y)
 				if math.IsNaN(list[k].X+list[k].Y) || f.system.Kind == crs.Degrees && math.Abs(p.Y) > 100 {
 					return feature.Problemf(
-						"is the file's system right? For a large part of the world, set space: "+
+						"is the file's coordinate system correct? For a large part of the world, set space: "+
 							"{kind: earth}",
-						"the position %s, %s is beyond the range of the conversion",
+						"the position %s, %s is outside the range of the conversion",
 						number(p.X), number(p.Y))
 				}
 				list[k].Z *= heightUnit
@@ -105,7 +105,7 @@ func (f *File) checkStretch() {
 	)
 	if share > crs.MaxStretch {
 		f.Warnings = append(f.Warnings, problemf(0,
-			"cut it to the area of the scenario, or set space: {kind: earth}",
+			"crop it to the area of the scenario, or set space: {kind: earth}",
 			"in %s, lengths at the edge of the file are off by %.1f %%", c.Plane, 100*share))
 	}
 }

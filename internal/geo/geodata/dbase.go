@@ -30,7 +30,7 @@ type dbaseColumn struct {
 // cpg names the code page, or is empty.
 func (f *File) readDBase(data []byte, cpg string, shapes int) ([]map[string]string, *Problem) {
 	const entry = 32 // the size of the header, and of the description of a column
-	damaged := problemf(0, exportHelp, "the .dbf file is cut short or damaged")
+	damaged := problemf(0, exportHelp, "the .dbf file is truncated or damaged")
 	if len(data) < entry {
 		return nil, damaged
 	}
@@ -41,7 +41,7 @@ func (f *File) readDBase(data []byte, cpg string, shapes int) ([]map[string]stri
 		return nil, damaged
 	}
 	if int(count) != shapes {
-		return nil, problemf(0, "export both again; was the table edited alone?",
+		return nil, problemf(0, "export both again; was the table edited separately?",
 			"the .dbf file has %d rows, but the .shp file has %d features", count, shapes)
 	}
 	page := newCodePage(cpg, data[29])
@@ -60,7 +60,7 @@ func (f *File) readDBase(data []byte, cpg string, shapes int) ([]map[string]stri
 			return nil, damaged
 		}
 		if strings.IndexByte("CNFLD", c.kind) < 0 {
-			binaries.notef(0, convertHelp, "the column %s is of the type %q, and is not read",
+			binaries.notef(0, convertHelp, "the column %s has type %q, and is not read",
 				flaw.Quote(c.name), c.kind)
 			continue
 		}
@@ -80,16 +80,16 @@ func (f *File) readDBase(data []byte, cpg string, shapes int) ([]map[string]stri
 		values += len(rows[i])
 		if values > maxValues {
 			return nil, problemf(0,
-				"keep the columns that are needed, as with: ogr2ogr -select name out.shp FILE",
+				"keep the columns that are needed, for example with: ogr2ogr -select name out.shp FILE",
 				"the .dbf file has more than %d values", maxValues)
 		}
 	}
 	f.Warnings = binaries.appendTo(f.Warnings)
 	if page.guessed {
 		f.Warnings = append(f.Warnings, problemf(0,
-			"if names look wrong, convert it, as with: "+
+			"if names look wrong, convert it, for example with: "+
 				"ogr2ogr -oo ENCODING=CP932 -lco ENCODING=UTF-8 out.shp FILE, with the file's code page",
-			"the code page of the .dbf file is not named or not known, "+
+			"the code page of the .dbf file is missing or unknown, "+
 				"and its text is read as Windows-1252"))
 	}
 	return rows, nil

@@ -197,22 +197,23 @@ func (f *File) read(data []byte) *Problem {
 	case start[0] == '{':
 		return f.readGeoJSON(text)
 	default:
-		return problemf(0, convertHelp, "the file is neither GeoJSON nor GPX, OpenStreetMap or a Shapefile: it begins with %s", flaw.Quote(string(start[:min(len(start), 20)])))
+		return problemf(0, convertHelp, "the file is not GeoJSON, GPX, OpenStreetMap or a Shapefile: it begins with %s",
+			flaw.Quote(string(start[:min(len(start), 20)])))
 	}
 }
 
-const convertHelp = "convert it, as with: ogr2ogr -t_srs EPSG:4326 out.geojson FILE"
+const convertHelp = "convert it, for example with: ogr2ogr -t_srs EPSG:4326 out.geojson FILE"
 
 // GDAL takes a file that names no system for degrees, and would leave it as it is.
 const (
 	unnamedToDegrees = "-s_srs EPSG:CODE -t_srs EPSG:4326"
-	unnamedHelp      = ", with the code of the file's system"
+	unnamedHelp      = ", with the code of the file's coordinate system"
 )
 
 // decode unpacks a file and converts it to UTF-8.
 func decode(data []byte) ([]byte, *Problem) {
 	if len(data) > MaxFile {
-		return nil, problemf(0, "cut it to the area of the scenario", "the file is larger than %s", bytesize.MiB(MaxFile))
+		return nil, problemf(0, "crop it to the area of the scenario", "the file is larger than %s", bytesize.MiB(MaxFile))
 	}
 	data, err := textfile.Gunzip(data, MaxFile)
 	if err != nil {
@@ -241,7 +242,8 @@ func (f *File) check() *Problem {
 		return empty
 	})
 	if len(f.Features) == 0 {
-		return cmp.Or(f.slivers.first, problemf(0, "export it again; was a filter on?", "the file has no points, lines or polygons"))
+		return cmp.Or(f.slivers.first, problemf(0, "export it again; was a filter active?", "the file has no points, "+
+			"lines or polygons"))
 	}
 	if problem := f.convert(); problem != nil {
 		return problem
@@ -264,7 +266,8 @@ func (f *File) check() *Problem {
 	f.Warnings = f.longLegs.appendTo(f.slivers.appendTo(f.empty.appendTo(f.Warnings)))
 	switch {
 	case f.earth && swapped:
-		f.Warnings = append(f.Warnings, problemf(0, "if that is not meant, put the longitude before the latitude", "all positions are in the Antarctic"))
+		f.Warnings = append(f.Warnings, problemf(0, "if that is not intended, put the longitude before the latitude",
+			"all positions are in the Antarctic"))
 	case !f.earth && (f.system.Kind == crs.Unnamed || f.system.Kind == crs.Unknown) && degrees && f.hasFineFractions():
 		f.Warnings = append(f.Warnings, problemf(0, earthHelp, "the coordinates look like degrees, but are read as metres"))
 	}

@@ -142,35 +142,35 @@ func refusals() map[string]string {
 	good := feature("", point("1,2"))
 	return map[string]string{
 		"":                                 "the file is empty",
-		"lat,lon\n1,2":                     "neither GeoJSON nor GPX",
-		"PK\x03\x04":                       "a zip archive, but damaged",
+		"lat,lon\n1,2":                     "not GeoJSON, GPX",
+		"PK\x03\x04":                       "a damaged zip archive",
 		collection():                       "no points, lines or polygons",
 		collection(good, good+" "+good):    "line 3: this is not JSON",
 		good + "\n\n\n{\n]":                "line 5: this is not JSON",
 		collection(good, good)[:150]:       "line 3: the file ends in the middle",
 		collection(good, "5"):              "line 3: feature 2: a feature cannot be a JSON number",
 		`{"type":"Topology","objects":{}}`: "TopoJSON",
-		`{"type":"polygon"}`:               `"polygon" is not a type of geometry`,
+		`{"type":"polygon"}`:               `"polygon" is not a valid geometry type`,
 		point("40.7,-122.4"):               "look swapped",
 		point("583960,4507523"):            "583960, 4507523 is not a longitude and a latitude: the coordinates look projected",
 		point("1,null"):                    "a coordinate is null",
 		point("1"):                         "too few or too many",
 		point("1,2,1e300"):                 "out of range",
 
-		collection(good, good, feature(`"name":"x"`, point(`"1","2"`))):                                           `line 4: feature 3 ("x"): the coordinates are not those of a Point`,
+		collection(good, good, feature(`"name":"x"`, point(`"1","2"`))):                                           `line 4: feature 3 ("x"): the coordinates do not form a Point`,
 		`{"type":"Polygon","coordinates":[[0,0],[1,0],[1,1]]}`:                                                    "as in [[[8.5, 47.4]]]",
 		`{"type":"Polygon","coordinates":[[[0,0],[1,0],[0,0]]]}`:                                                  "ring 1 of polygon 1 has 2 different positions",
 		`{"type":"LineString","coordinates":[[0,0]]}`:                                                             "only one position",
 		`{"type":"LineString","coordinates":[[0,0],[1,1,1]]}`:                                                     "too few or too many",
-		strings.Replace(harbour, "OGC:1.3:CRS84", "EPSG::999999", 1):                                              `999999" is not known; convert it, as with: ogr2ogr`,
+		strings.Replace(harbour, "OGC:1.3:CRS84", "EPSG::999999", 1):                                              `999999" is unknown; convert it, for example with: ogr2ogr`,
 		strings.Repeat(`{"type":"GeometryCollection","geometries":[`, 9) + point("1,2") + strings.Repeat("]}", 9): "more than 8 deep",
 
-		`<?xml version="1.0"?><kml/>`:                     `of the kind "kml", not GPX`,
+		`<?xml version="1.0"?><kml/>`:                     `with root element "kml", not GPX`,
 		walk[:strings.Index(walk, "<trkpt")]:              "line 7: this is not XML",
 		strings.Replace(walk, `"47.5"`, `"47,5"`, 1):      `line 4: the point is at lat="47,5"`,
 		strings.Replace(walk, `"47.5"`, `"NaN"`, 1):       "line 4: the position",
-		strings.Replace(walk, ">400<", ">400 m<", 1):      `line 4: "400 m" is not an elevation`,
-		strings.ReplaceAll(walk, "2024-03-01T", "1/3/24"): "line 7: \"1/3/2406:00:00Z\" is not a time",
+		strings.Replace(walk, ">400<", ">400 m<", 1):      `line 4: "400 m" is not a valid elevation`,
+		strings.ReplaceAll(walk, "2024-03-01T", "1/3/24"): "line 7: \"1/3/2406:00:00Z\" is not a valid time",
 	}
 }
 

@@ -57,7 +57,7 @@ func (f *File) readGeoJSON(text []byte) *Problem {
 		}
 		if o.Type == "" && o.Elements != nil {
 			return problemf(0, "ask for [out:xml], or export GeoJSON from overpass turbo",
-				"the file is the JSON of Overpass, not GeoJSON")
+				"the file is Overpass JSON, not GeoJSON")
 		}
 		if o.Type != "FeatureCollection" {
 			if p := f.addFeature(&o, lines.at(start)); p != nil {
@@ -87,7 +87,7 @@ func (f *File) readGeoJSON(text []byte) *Problem {
 // syntaxProblem explains the error of decoding the object at the offset start.
 func syntaxProblem(err error, start int, lines *lineCounter) *Problem {
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return problemf(lines.at(start), "see RFC 7946 for the form of GeoJSON", "%s cannot be a JSON %s",
+		return problemf(lines.at(start), "see RFC 7946 for the GeoJSON format", "%s cannot be a JSON %s",
 			cmp.Or(strings.ToLower(wrong.Field), "a feature"), wrong.Value)
 	}
 	if err == io.ErrUnexpectedEOF {
@@ -119,7 +119,8 @@ func (f *File) checkCRS(member *geojson.CRS) *Problem {
 	if before.Kind == crs.Unnamed || before.WGS84 && f.system.WGS84 || !f.earth && before.Kind == crs.Metres && f.system.Kind == crs.Metres {
 		return nil
 	}
-	return problemf(0, "put each into a file of its own", "the file has features in two systems, %s and %s", flaw.Quote(before.Name), flaw.Quote(f.system.Name))
+	return problemf(0, "use a separate file for each", "the file has features in two coordinate systems, %s and %s",
+		flaw.Quote(before.Name), flaw.Quote(f.system.Name))
 }
 
 // addFeature adds a feature, or a bare geometry as a feature without properties.
@@ -225,7 +226,7 @@ func (f *Feature) addCollection(g *geojson.Geometry, depth int) *Problem {
 	}
 	var members []geojson.Geometry
 	if g.Geometries != nil && json.Unmarshal(*g.Geometries, &members) != nil {
-		return f.Problemf("see RFC 7946 for the form of GeoJSON", "geometries is not a list of geometries")
+		return f.Problemf("see RFC 7946 for the GeoJSON format", "geometries is not a list of geometries")
 	}
 	for i := range members {
 		if p := f.addGeometry(&members[i], depth+1); p != nil {
@@ -241,13 +242,14 @@ func (f *Feature) geometryProblem(kind string, err error) *Problem {
 		if kind == "Topology" {
 			return problemf(0, convertHelp, "the file is TopoJSON, not GeoJSON")
 		}
-		return f.Problemf(typesHelp, "%s is not a type of geometry", flaw.Quote(kind))
+		return f.Problemf(typesHelp, "%s is not a valid geometry type", flaw.Quote(kind))
 	case geom.ErrStrideMismatch, geojson.ErrDimensionalityTooLow:
-		return f.Problemf("give two coordinates for all positions, or three for all", "a position of the %s has too few or too many coordinates", kind)
+		return f.Problemf("use two coordinates for all positions, or three for all", "a position of the %s has too few or too "+
+			"many coordinates", kind)
 	}
 	depth := map[string]int{"Point": 1, "MultiPoint": 2, "LineString": 2, "MultiLineString": 3, "Polygon": 3, "MultiPolygon": 4}[kind]
 	return f.Problemf(fmt.Sprintf("expected numbers without quotes, as in %s8.5, 47.4%s", strings.Repeat("[", depth), strings.Repeat("]", depth)),
-		"the coordinates are not those of a %s", kind)
+		"the coordinates do not form a %s", kind)
 }
 
 func (f *Feature) addLines(lines ...[]sim.Vec) {
@@ -281,7 +283,7 @@ func (f *Feature) addPolygon(p Polygon) {
 			rings = append(rings, ring)
 			continue
 		}
-		f.slivers = append(f.slivers, f.Problemf("give at least 3, or remove it",
+		f.slivers = append(f.slivers, f.Problemf("use at least 3, or remove it",
 			"ring %d of polygon %d has %d different positions, and is not used", i+1, len(f.Polygons)+1, len(ring)))
 		if i == 0 {
 			return

@@ -42,7 +42,7 @@ func (f *File) readGPX(text []byte) *Problem {
 	r.Entity = xml.HTMLEntity
 	err := r.children(func(root xml.StartElement) error {
 		if root.Name.Local != "gpx" {
-			return problemf(r.line(), convertHelp, "the file is XML of the kind %s, not GPX", flaw.Quote(root.Name.Local))
+			return problemf(r.line(), convertHelp, "the file is XML with root element %s, not GPX", flaw.Quote(root.Name.Local))
 		}
 		return r.children(r.feature)
 	})
@@ -195,7 +195,7 @@ func (r gpxReader) point(e xml.StartElement, to *segment) error {
 	}
 	ele, err := strconv.ParseFloat(cmp.Or(strings.TrimSpace(p.Ele), "NaN"), 64)
 	if err != nil {
-		return problemf(line, "expected metres, as in <ele>412.5</ele>", "%s is not an elevation", flaw.Quote(p.Ele))
+		return problemf(line, "expected metres, as in <ele>412.5</ele>", "%s is not a valid elevation", flaw.Quote(p.Ele))
 	}
 	at := sim.Vec{X: lon, Y: lat, Z: ele}
 	if text, _ := Misplaced(atKnownAltitude(at), true); text != "" {
@@ -203,7 +203,7 @@ func (r gpxReader) point(e xml.StartElement, to *segment) error {
 	}
 	when, _, ok := quantity.ParseDate(strings.TrimSpace(p.Time), "+0000")
 	if !ok && strings.TrimSpace(p.Time) != "" {
-		return problemf(line, "expected a time such as 2024-01-31T06:00:00Z", "%s is not a time", flaw.Quote(p.Time))
+		return problemf(line, "expected a time such as 2024-01-31T06:00:00Z", "%s is not a valid time", flaw.Quote(p.Time))
 	}
 	to.points = append(to.points, at)
 	to.times = append(to.times, when.UTC())

@@ -79,16 +79,16 @@ func ReadGrid(name string, data, prj []byte, earth bool) (*Grid, error) {
 	g.heights, f = r.ReadValues(func(c asciigrid.Cell) (float64, *flaw.Flaw) {
 		switch {
 		case c.Hole:
-			missing.notef(r.Line, "", "a cell has no data, and is taken to be at sea level")
+			missing.notef(r.Line, "", "a cell has no data, and is assumed to be at sea level")
 			return seaLevel, nil
 		case math.Abs(c.Value) <= maxHeight:
 			return c.Value, nil
 		case r.IsText():
-			return 0, flaw.New("expected metres; if it marks missing data, give it as NODATA_value",
-				"%s is not a height", flaw.Quote(string(c.Word)))
+			return 0, flaw.New("expected metres; if it marks missing data, declare it as NODATA_value",
+				"%s is not a valid height", flaw.Quote(string(c.Word)))
 		}
 		return 0, flaw.New("expected metres; "+raster.NoDataHelp,
-			"%v in row %d from the top, column %d is not a height", c.Value, c.Row+1, c.Column+1)
+			"%v in row %d from the top, column %d is not a valid height", c.Value, c.Row+1, c.Column+1)
 	})
 	if f != nil {
 		return nil, &Problem{r.Line, f.Text, f.Help}
@@ -109,7 +109,7 @@ func (g *Grid) place(r *raster.Reader) (f *flaw.Flaw) {
 			"the grid begins at %g, %g and has cells of %g by %g, which is out of range",
 			g.west, g.south, g.dx, g.dy)
 	case g.earth && g.wraps && !fits:
-		return flaw.New("name its system, as with: gdal_translate -a_srs EPSG:CODE FILE out.tif",
+		return flaw.New("specify its coordinate system, for example with: gdal_translate -a_srs EPSG:CODE FILE out.tif",
 			"the grid begins at %s, %s and has cells of %s, which are not degrees: it looks projected",
 			number(g.west), number(g.south), number(g.dx))
 	}

@@ -43,7 +43,7 @@ func TestHeightsAreBilinearBetweenTheCentres(t *testing.T) {
 			t.Errorf("%v: got %v", want, got)
 		}
 	}
-	if got := fmt.Sprint(g.Warnings); got != "[line 7: a cell has no data, and is taken to be at sea level]" {
+	if got := fmt.Sprint(g.Warnings); got != "[line 7: a cell has no data, and is assumed to be at sea level]" {
 		t.Errorf("warnings: %s", got)
 	}
 }
@@ -74,7 +74,7 @@ func badGrids() map[string]string {
 		with("ncols 3\nnrows 2", "ncols 2\nnrows 3"): "2 lines of 3 values, but the header has ncols 2 and nrows 3; swap them",
 		with("cellsize 10", "cellsize 1e-10"):        "out of range",
 		with("xllcorner 100", "xllcorner 1e13"):      "out of range",
-		with("6.5", "-32768"):                        `line 8: "-32768" is not a height; expected metres; if it marks missing data, give it as NODATA_value`,
+		with("6.5", "-32768"):                        `line 8: "-32768" is not a valid height; expected metres; if it marks missing data, declare it as NODATA_value`,
 		with("6.5", "inf"):                           "is not a finite number",
 	}
 }

@@ -14,7 +14,7 @@ import (
 const maxTagged = 2_000_000
 
 const (
-	wholeHelp = "keep areas whole, as with: osmium extract --strategy smart; " +
+	wholeHelp = "keep areas whole, for example with: osmium extract --strategy smart; " +
 		"or ask Overpass for: out geom"
 	mappingHelp = "correct it in an editor, such as JOSM"
 )
@@ -88,7 +88,7 @@ func (f *File) addRelation(d *osm.Data, r *osm.Relation) {
 		f.addShape(feature, osm.Geometry{}, r.Centre)
 	default:
 		// Every extract has routes and restrictions, so only a choice of them gets a warning.
-		reason := fmt.Sprintf("a relation of the type %s has no shape", flaw.Quote(r.Tag("type")))
+		reason := fmt.Sprintf("a relation of type %s has no geometry", flaw.Quote(r.Tag("type")))
 		help := "choose its members, or ask Overpass for: out center"
 		f.incomplete = append(f.incomplete, incomplete{feature, reason, help})
 	}
@@ -110,7 +110,7 @@ func (f *File) addShape(feature Feature, g osm.Geometry, centre *sim.Vec) {
 	case shapeless && centre != nil:
 		reason, help = "the file has only its centre", wholeHelp
 	case g.Cut:
-		reason, help = "the file lacks a part of it", wholeHelp
+		reason, help = "part of it is missing from the file", wholeHelp
 	case shapeless:
 		reason, help = "it has too few positions, or its rings do not close", mappingHelp
 	default:

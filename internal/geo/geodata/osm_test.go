@@ -67,7 +67,7 @@ func TestTheGeometryOfOverpassGivesAreas(t *testing.T) {
 			t.Errorf("got %v and %v, want only a triangle", feature.Points, feature.Polygons)
 		}
 	}
-	expectProblem(t, f.Warnings, "relation/3: the file lacks a part of it, so it is not used")
+	expectProblem(t, f.Warnings, "relation/3: part of it is missing from the file, so it is not used")
 }
 
 func TestOnlyChosenObjectsWithoutAShapeGetAWarning(t *testing.T) {
@@ -81,15 +81,15 @@ func TestOnlyChosenObjectsWithoutAShapeGetAWarning(t *testing.T) {
 <tag k="type" v="multipolygon"/><tag k="leisure" v="park"/></relation>
 <relation id="3"><tag k="type" v="site"/><tag k="amenity" v="school"/></relation>`)
 	expectProblem(t, f.Warnings,
-		"way/1: the file lacks a part of it, so it is not used (and 2 more like it)")
+		"way/1: part of it is missing from the file, so it is not used (and 2 more like it)")
 	if got := f.WarningsOf([]*Feature{&f.Features[0]}); len(got) > 0 {
 		t.Errorf("the node gets %v", got)
 	}
 	for key, want := range map[string]string{
-		"building": "way/1: the file lacks a part of it",
-		"natural":  "relation/1: the file lacks a part of it",
+		"building": "way/1: part of it is missing from the file",
+		"natural":  "relation/1: part of it is missing from the file",
 		"leisure":  "relation/2: it has too few positions, or its rings do not close",
-		"amenity":  `relation/3: a relation of the type "site" has no shape`,
+		"amenity":  `relation/3: a relation of type "site" has no geometry`,
 	} {
 		chosen := func(f *Feature) bool { return f.Has(key) }
 		expectProblem(t, f.LeftOut(chosen, hasPolygon), want+", so it is not used")

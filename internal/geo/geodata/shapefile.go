@@ -48,14 +48,14 @@ func (f *File) readShapefile(data []byte) *Problem {
 	}
 	var rows []map[string]string
 	if files[".dbf"] == nil {
-		f.Warnings = append(f.Warnings, problemf(0, "put it beside the .shp file",
+		f.Warnings = append(f.Warnings, problemf(0, "put it next to the .shp file",
 			"there is no .dbf file, so the features have no names or properties"))
 	} else if rows, problem = f.readDBase(files[".dbf"], string(files[".cpg"]), len(records)); problem != nil {
 		return problem
 	}
 	f.system = crs.Parse(files[".prj"])
 	if f.system.Kind == crs.Unnamed && f.earth {
-		f.Warnings = append(f.Warnings, problemf(0, "put it beside the .shp file",
+		f.Warnings = append(f.Warnings, problemf(0, "put it next to the .shp file",
 			"there is no .prj file, so the coordinates are read as WGS 84"))
 	}
 	steps := 0
@@ -69,7 +69,7 @@ func (f *File) readShapefile(data []byte) *Problem {
 		}
 		sound := feature.addShape(record, &steps)
 		if steps > maxRingSteps {
-			return feature.Problemf("cut the file to the area of the scenario",
+			return feature.Problemf("crop the file to the area of the scenario",
 				"the file has too many lines, rings and holes")
 		} else if !sound {
 			return feature.Problemf(exportHelp, "its shape is damaged, or of an unknown type")
@@ -84,7 +84,7 @@ func (f *File) readShapefile(data []byte) *Problem {
 func shapeRecords(shp, index []byte) (records [][]byte, problem *Problem) {
 	words := func(b []byte) int { return 2 * int(min(binary.BigEndian.Uint32(b), 1<<29)) }
 	if len(shp) < shapeHeader || !bytes.HasPrefix(shp, []byte(shapeMagic)) {
-		return nil, problemf(0, exportHelp, "the .shp file does not begin as a Shapefile does")
+		return nil, problemf(0, exportHelp, "the .shp file does not start with a Shapefile header")
 	}
 	indexed := len(index) >= shapeHeader && words(index[24:]) == len(index)
 	end := words(shp[24:])
@@ -99,10 +99,10 @@ func shapeRecords(shp, index []byte) (records [][]byte, problem *Problem) {
 		}
 		if at+8 > len(shp) || words(shp[at+4:]) > len(shp)-max(at+8, total) {
 			return nil, problemf(0, exportHelp+", with its .shx file",
-				"the .shp file is cut short or damaged at feature %d", len(records)+1)
+				"the .shp file is truncated or damaged at feature %d", len(records)+1)
 		}
 		if len(records) == maxShapes {
-			return nil, problemf(0, "cut it to the area of the scenario",
+			return nil, problemf(0, "crop it to the area of the scenario",
 				"the file has more than %d features", maxShapes)
 		}
 		size := words(shp[at+4:])

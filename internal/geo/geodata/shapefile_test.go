@@ -187,20 +187,21 @@ func badShapefiles() map[string]string {
 	z.CreateRaw(&zip.FileHeader{Name: "a.shp", Method: zip.Deflate, UncompressedSize64: 1 << 40})
 	z.Close()
 	return map[string]string{
-		good[:110]:                          "cut short or damaged at feature 1",
-		good[:50]:                           "does not begin as a Shapefile does",
+		good[:110]:                          "truncated or damaged at feature 1",
+		good[:50]:                           "does not start with a Shapefile header",
 		shp():                               "no points, lines or polygons",
 		shp(record(7)):                      "feature 1: its shape is damaged",
 		shp(record(8, [4]float64{}, 1<<30)): "feature 1: its shape is damaged",
-		shp(record(3, [4]float64{}, 1, 1, 2, [2]float64{})):               "feature 1: its shape is damaged",
-		shp(record(1, []float64{math.Inf(1), 2})):                         "out of range",
-		shp(record(1, []float64{120000, 480000})):                         "look projected; convert it, as with: ogr2ogr -s_srs",
-		zipped("a.shp", good, "b.shp", good):                              `holds 2 .shp files, such as "a.shp" and "b.shp"`,
-		zipped("a.csv", ""):                                               "without a .shp file",
-		bomb.String():                                                     "larger than 256 MiB",
+		shp(record(3, [4]float64{}, 1, 1, 2, [2]float64{})): "feature 1: its shape is damaged",
+		shp(record(1, []float64{math.Inf(1), 2})):           "out of range",
+		shp(record(1, []float64{120000, 480000})): "look projected; convert it, " +
+			"for example with: ogr2ogr -s_srs",
+		zipped("a.shp", good, "b.shp", good): `holds 2 .shp files, such as "a.shp" and "b.shp"`,
+		zipped("a.csv", ""):                  "without a .shp file",
+		bomb.String():                        "larger than 256 MiB",
 		zipped("a.shp", good, "a.dbf", dbf(0, []string{"Ca"})):            "has 0 rows, but the .shp file has 1 features",
-		zipped("a.shp", good, "a.dbf", dbf(0, []string{"Ca"}, " x")[:70]): "the .dbf file is cut short",
-		zipped("a.shp", good, "a.prj", "ESRI:54009"):                      "is not known; convert it, as with: ogr2ogr -t_srs EPSG:4326",
+		zipped("a.shp", good, "a.dbf", dbf(0, []string{"Ca"}, " x")[:70]): "the .dbf file is truncated",
+		zipped("a.shp", good, "a.prj", "ESRI:54009"):                      "is unknown; convert it, for example with: ogr2ogr -t_srs EPSG:4326",
 	}
 }
 

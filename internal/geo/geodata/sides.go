@@ -60,7 +60,7 @@ func (f *Feature) noteLongLegs(long *tally) {
 		for i := 1; i < len(line); i++ {
 			if bow(line[i-1], beside(line[i-1], line[i])) > warnedBow {
 				long.notef(f.Line,
-					"to follow the line of the map, add vertices, as with: "+
+					"to follow the line of the map, add vertices, for example with: "+
 						"ogr2ogr -segmentize 0.1 out.geojson FILE",
 					"%v: a platform takes the great circle from vertex %d to the next, "+
 						"which is not the straight line that a map shows", f, i)
@@ -106,7 +106,7 @@ func unitePolygons(space *spatial.Space, features []*Feature, tolerant bool) (*U
 						shape = short
 						err = nil
 						outline[j] = shortWay(ring)
-						stitched.notef(f.Line, "cut it at the 180th meridian, as GeoJSON asks",
+						stitched.notef(f.Line, "cut it at the 180th meridian, as GeoJSON recommends",
 							"%v: ring %d of polygon %d is not a valid polygon on a map, "+
 								"so its sides are taken the short way round the earth",
 							f, j+1, i+1)
@@ -114,7 +114,7 @@ func unitePolygons(space *spatial.Space, features []*Feature, tolerant bool) (*U
 				} else if earth && span > 180 && span < 360 {
 					wide.notef(f.Line,
 						"to cross the 180th meridian, write 190 for -170; "+
-							"if the long way is meant, add a vertex on it",
+							"if the long way is intended, add a vertex on it",
 						"%v: a side spans %.6g degrees of longitude, "+
 							"and goes the long way round the earth, as on a map", f, span)
 				} else if err != nil {
@@ -124,7 +124,7 @@ func unitePolygons(space *spatial.Space, features []*Feature, tolerant bool) (*U
 						outline[j] = withoutSmallLoops(ring)
 						looped.notef(f.Line, "",
 							"%v: ring %d of polygon %d crosses itself slightly, "+
-								"and the small loops are left out",
+								"and the small loops are removed",
 							f, j+1, i+1)
 					}
 				}

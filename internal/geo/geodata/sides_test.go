@@ -145,7 +145,7 @@ func TestWhatIsNotUsedOrMayBeMisreadGetsAWarning(t *testing.T) {
 		{`{"type":"LineString","coordinates":[[-120,49],[-119.9,49],[-95,49]]}`, true, "the great circle from vertex 2"},
 		{`{"type":"LineString","coordinates":[[179.9,49],[-179.9,49]]}`, true, "[]"},
 		{in(`{"type":"name","properties":{"name":"urn:ogc:def:crs:EPSG::3857"}}`), false, "to metres of UTM zone 32N"},
-		{in(`{"type":"EPSG","properties":{"code":2263}}`), false, "from a map that stretches lengths here"},
+		{in(`{"type":"EPSG","properties":{"code":2263}}`), false, "from a projection that distorts lengths here"},
 		{in(`{"type":"name","properties":{"name":"EPSG:25832"}}`), false, "[]"},
 		{in("null"), false, "[]"},
 	} {

@@ -68,14 +68,14 @@ type cleaner struct {
 func (c *cleaner) ordered(reports []Report) []Report {
 	for i := 1; i < len(reports); i++ {
 		if reports[i].At < reports[i-1].At {
-			c.unsorted.notef(reports[i].Row, "", "this report of %s is earlier than the one above it, and is put in order", c.id)
+			c.unsorted.notef(reports[i].Row, "", "this report of %s is earlier than the one above it, so the reports are sorted", c.id)
 		}
 	}
 	slices.SortStableFunc(reports, ByTime)
 	kept := reports[:min(len(reports), 1)]
 	for _, report := range reports[len(kept):] {
 		if report.At == kept[len(kept)-1].At {
-			c.repeated.notef(report.Row, "remove one", "%s has a report for this time already, so this one is not used", c.id)
+			c.repeated.notef(report.Row, "remove one", "%s already has a report for this time, so this one is not used", c.id)
 		} else {
 			kept = append(kept, report)
 		}
@@ -96,7 +96,7 @@ func (c *cleaner) withAltitudes(reports []Report) []Report {
 		return reports
 	}
 	for _, row := range unknown {
-		c.fewAltitudes.notef(row, "", "this report of %s has no altitude, and takes the last known one, or else the first", c.id)
+		c.fewAltitudes.notef(row, "", "this report of %s has no altitude, so the last known altitude is used, or else the first", c.id)
 	}
 	return reports
 }
@@ -143,13 +143,15 @@ func Sift(tracks []Track, earth bool) (warnings []*Problem, refusal *Problem) {
 		for _, r := range t.Reports {
 			at := atKnownAltitude(r.Position)
 			if earth && (at.Y == noLatitude || at.X == noLongitude && !pacific) {
-				unknown.notef(r.Row, "", "the latitude 91 or longitude 181 stands for no position, so this row is not used")
+				unknown.notef(r.Row, "", "the latitude 91 or longitude 181 means that the position is unavailable, "+
+					"so this row is not used")
 				continue
 			}
 			if text, _ := Misplaced(at, earth); text == "" {
 				kept, good = append(kept, r), good+1
 			} else {
-				impossible.notef(r.Row, "correct it or, if columns are swapped, name the right headings under columns", "%s", text)
+				impossible.notef(r.Row, "correct it or, if columns are swapped, specify the correct headings under columns",
+					"%s", text)
 				if at.Y != last.Y && math.Abs(at.X-last.X)+math.Abs(at.Y-last.Y) < 2 {
 					steady++
 				}
@@ -161,7 +163,7 @@ func Sift(tracks []Track, earth bool) (warnings []*Problem, refusal *Problem) {
 	if impossible.count > good || 20*steady > good {
 		return nil, impossible.appendTo(nil)[0]
 	} else if impossible.count > 0 {
-		impossible.first.Text = "this row has no possible position, and is not used"
+		impossible.first.Text = "this row has an impossible position, and is not used"
 	}
 	return impossible.appendTo(unknown.appendTo(nil)), nil
 }
@@ -184,7 +186,8 @@ func (c *cleaner) withoutJumps(reports []Report) []Report {
 	kept := []Report{reports[anchor]}
 	extend := func(report Report) {
 		if speed := c.Speed(kept[len(kept)-1], report); speed > c.MaxSpeed {
-			c.jumps.notef(report.Row, "raise max_speed if it is right", "%s would need %.0f m/s to be here, so this report is not used", c.id, speed)
+			c.jumps.notef(report.Row, "raise max_speed if the report is correct", "%s would need %.0f m/s to be here, "+
+				"so this report is not used", c.id, speed)
 		} else {
 			kept = append(kept, report)
 		}
@@ -220,11 +223,12 @@ func (c *cleaner) withinRun(reports []Report) []Report {
 
 func (c *cleaner) noteGaps(reports []Report) {
 	if len(reports) == 1 {
-		c.single.notef(reports[0].Row, "", "%s has only this report in the run, and is there for no more than an instant", c.id)
+		c.single.notef(reports[0].Row, "", "%s has only this report in the run, so it exists only for an instant", c.id)
 	}
 	for i := 1; i < len(reports); i++ {
 		if c.IsGap(reports[i-1], reports[i]) {
-			c.gaps.notef(reports[i].Row, "raise max_gap to have it move straight on", "%s has no report for %v before this one, and is absent meanwhile",
+			c.gaps.notef(reports[i].Row, "raise max_gap to make it move in a straight line across the gap", "%s has no report for "+
+				"%v before this one, and is absent during the gap",
 				c.id, reports[i].At.Sub(reports[i-1].At))
 		}
 	}

@@ -30,10 +30,10 @@ func TestADescribedMapIsMeasuredWhereItsFileLies(t *testing.T) {
 		north, length float64
 		warning       string
 	}{
-		{europe, 2700000, 10356, "stretches lengths here"},
-		{"EPSG:3034", 2700000, 10356, "stretches lengths here"},
+		{europe, 2700000, 10356, "distorts lengths here"},
+		{"EPSG:3034", 2700000, 10356, "distorts lengths here"},
 		{europe, 950000, 10000, "[]"}, // near a standard parallel
-		{strings.Replace(europe, "Lambert_Conformal", "Equidistant", 1), 2700000, 10000, "may stretch"},
+		{strings.Replace(europe, "Lambert_Conformal", "Equidistant", 1), 2700000, 10000, "may distort"},
 	} {
 		line := partsRecord(3, []float64{4000000, c.north, 4010000, c.north})
 		f := mustRead(t, zipped("a.shp", shp(line), "a.prj", c.prj, "a.dbf", dbf(0, nil, " ")), false)

@@ -88,8 +88,8 @@ func Differences(
 		}
 		maps = append(maps, report.Map{
 			SVG: s.document(ground+s.draw(list), s.Height, 1, s.legend()),
-			Caption: fmt.Sprintf("Each direction lies on its right side. Differences below %g %% "+
-				"of the greatest are not drawn.", 100*leastShare) + s.notes(),
+			Caption: fmt.Sprintf("Each direction is drawn on its right-hand side. Differences below %g %% "+
+				"of the largest are not drawn.", 100*leastShare) + s.notes(),
 		})
 	}
 	return maps, nil

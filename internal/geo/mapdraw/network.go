@@ -45,7 +45,7 @@ func Network(p *sim.Program, n sim.DrawnNetwork, h sim.EdgeHistory, id string) (
 	f := newFilm(s, n.Network, h)
 	m.Title = fmt.Sprintf("%s: %s over time", n.Title, h.Name)
 	m.Caption = "Choose a bar, or step with the arrow keys; " +
-		"its height is the mean over the length of all edges. Each direction lies on its right side." + s.notes()
+		"its height is the mean over the length of all edges. Each direction is drawn on its right-hand side." + s.notes()
 	m.SVG = s.document(ground, s.Height, 1, f.legend())
 	m.Frames = f.frames()
 	for i, frame := range m.Frames {

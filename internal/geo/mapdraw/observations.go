@@ -134,7 +134,7 @@ func placesToShow(p *sim.Program, series []Observed) (all []sim.Vec) {
 }
 
 func observedCaption(series []Observed) string {
-	caption := "A disc gathers the observations that entities made there, " +
+	caption := "Each disc summarises the observations that entities made there, " +
 		"in a random sample of up to 2,048 for each series."
 	if slices.ContainsFunc(series, Observed.hasMeans) {
 		caption += " On a map of means, the colour is their mean, and the size grows with their number."

@@ -227,7 +227,7 @@ func (s *sheet) notes() (notes string) {
 		notes = " The scenario's areas, routes and places are outlined in blue."
 	}
 	if len(s.omitted) > 0 {
-		notes += " Left out to keep the page small: " + strings.Join(s.omitted, ", ") + "."
+		notes += " Omitted to keep the page small: " + strings.Join(s.omitted, ", ") + "."
 	}
 	return notes
 }

@@ -28,8 +28,8 @@ type Geometry struct {
 // The values of Geometry.Flaw.
 const (
 	unclosed = "a ring does not close or has no area, and is not used"
-	repeated = "it has a way or a side twice, which is used once"
-	tangled  = "its rings cross or are too intricate, so only their roles tell which are holes"
+	repeated = "it has a duplicate way or side, which is used only once"
+	tangled  = "its rings cross or are too complex, so holes are identified only by their roles"
 )
 
 // IsArea reports whether the relation's members are the rings of an area.

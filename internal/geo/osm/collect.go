@@ -52,7 +52,7 @@ func (r *reader) collect() {
 	if r.outdated > 0 {
 		r.Warnings = append(r.Warnings, &Error{
 			Text: fmt.Sprintf("the file has several versions of some objects; "+
-				"the newest are used, and older ones are left out (%d in all)", r.outdated),
+				"the newest are used, and older ones are ignored (%d in total)", r.outdated),
 			Help: "to keep the versions of one day, use osmium time-filter",
 		})
 	}

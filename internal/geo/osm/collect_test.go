@@ -134,7 +134,7 @@ r1 Ta=a Mn3@
 			if err != nil {
 				t.Fatal(err)
 			}
-			warned := len(d.Warnings) == 1 && strings.Contains(d.Warnings[0].Text, "(8 in all)")
+			warned := len(d.Warnings) == 1 && strings.Contains(d.Warnings[0].Text, "(8 in total)")
 			if got := opl(d); got != want || !warned {
 				t.Errorf("%v: got\n%sand %v, want\n%sand a warning", order, got, d.Warnings, want)
 			}

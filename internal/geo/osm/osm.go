@@ -28,7 +28,7 @@ const (
 	// vertices of their ways and areas.
 	MaxItems = 40_000_000
 
-	cutHelp = "cut it to the area of the scenario, as with: " +
+	cutHelp = "crop it to the area of the scenario, for example with: " +
 		"osmium extract -b WEST,SOUTH,EAST,NORTH FILE -o cut.osm.pbf"
 	againHelp = "download or export it again"
 )

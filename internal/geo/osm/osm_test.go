@@ -164,10 +164,10 @@ func TestBadFilesAreRefusedByName(t *testing.T) {
 		{"not compressed with", string(pbf(field(4, []byte("lzma"))))},
 		{"HistoricalInformation", string(blob("OSMHeader", field(1, field(4, []byte("HistoricalInformation")))))},
 		{"cannot be unpacked", string(gzipped(whole)[:100])},
-		{"cut short", "<osm>\n<way id='1'>"},
+		{"truncated", "<osm>\n<way id='1'>"},
 		{"node 1 has no valid", "<osm><node id='1' lat='91' lon='0'/></osm>"},
 		{"not a whole number", "<osm><way id='x'/></osm>"},
-		{"holds changes", "<osmChange></osmChange>"},
+		{"contains changes", "<osmChange></osmChange>"},
 		{"did not finish", "<osm><remark>runtime error: Query timed out</remark></osm>"},
 		{"nested", "<osm>" + strings.Repeat("<a>", 20)},
 	} {

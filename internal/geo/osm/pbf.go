@@ -75,14 +75,14 @@ const (
 	infoVersion = 1
 )
 
-const rewriteHelp = "rewrite it, as with: osmium time-filter FILE -o plain.osm.pbf"
+const rewriteHelp = "rewrite it, for example with: osmium time-filter FILE -o plain.osm.pbf"
 
 func isPBF(data []byte) bool {
 	return len(data) > 4 && data[0] == 0 &&
 		bytes.Contains(data[:min(len(data), 64)], []byte("\x0a\x09OSMHeader"))
 }
 
-func (r *reader) damaged() { r.failf(againHelp, "the PBF file is damaged or cut short") }
+func (r *reader) damaged() { r.failf(againHelp, "the PBF file is damaged or truncated") }
 
 // fields iterates over the fields of a message. A number stays encoded, and so can also be read as
 // a packed list of one number.

@@ -88,7 +88,7 @@ func (r *document) parse(data []byte) {
 		if err == io.EOF {
 			return
 		} else if err != nil {
-			r.failf(againHelp, "the file is damaged or cut short: %s", flaw.Shorten(err.Error()))
+			r.failf(againHelp, "the file is damaged or truncated: %s", flaw.Shorten(err.Error()))
 		}
 		switch t := token.(type) {
 		case xml.StartElement:
@@ -209,7 +209,7 @@ func (r *document) readElement(path string, a attributes) {
 	switch path {
 	case "osmChange":
 		r.failf("apply it to an extract, with osmium apply-changes",
-			"the file holds changes, not a map")
+			"the file contains changes, not a map")
 	case "osm/bounds":
 		b := a.box()
 		if r.Bounds != (sim.Box{}) { // JOSM lists each download.

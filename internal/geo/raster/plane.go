@@ -15,7 +15,7 @@ func (r *Reader) Into(earth bool, format crs.Format) (*crs.Conversion, *flaw.Fla
 	if f != nil && r.IsText() && r.System.Kind == crs.Degrees && earth {
 		// ArcInfo's .prj files give no datum in numbers.
 		c = &crs.Conversion{Warning: flaw.New(f.Help,
-			"the coordinates are in the system %s, but are read as WGS 84", flaw.Quote(r.System.Name))}
+			"the coordinates are in the coordinate system %s, but are read as WGS 84", flaw.Quote(r.System.Name))}
 	} else if f != nil {
 		return nil, f
 	}
@@ -24,13 +24,13 @@ func (r *Reader) Into(earth bool, format crs.Format) (*crs.Conversion, *flaw.Fla
 	switch asGiven := !earth && c.IsIdentity(); {
 	case asGiven && warning != nil && !r.IsText() && r.System.Kind != crs.Metres:
 		return nil, flaw.New(warning.Help,
-			"the system %s is not known, so its coordinates cannot be taken for metres on the ground",
+			"the coordinate system %s is unknown, so its coordinates cannot be treated as metres on the ground",
 			flaw.Quote(r.System.Name))
 	case asGiven && (warning != nil || r.System.Kind == crs.Unnamed):
 		warning = r.System.GridAsMetres(r.X, r.Y, format)
 	case !earth && !asGiven && !(r.stretchAtEdges(c) <= crs.MaxStretch):
-		r.Warnings = append(r.Warnings, flaw.New("cut it to the area of the scenario",
-			"the grid is so wide that a plane stretches lengths at its edge by more than 1 %%"))
+		r.Warnings = append(r.Warnings, flaw.New("crop it to the area of the scenario",
+			"the grid is so wide that projecting it onto a plane distorts lengths at its edge by more than 1 %%"))
 	}
 	for _, w := range []*flaw.Flaw{warning, r.doubtUnit(format)} {
 		if w != nil {
@@ -58,7 +58,7 @@ func (r *Reader) MakeSquare() *flaw.Flaw {
 		return f
 	}
 	if c.Warning != nil { // The usual advice is to run on the earth, which a field cannot do.
-		c.Warning.Help = "give other positions in those metres"
+		c.Warning.Help = "specify other positions in the same metre coordinates"
 	}
 	if text := r.Reader; r.IsText() {
 		r.cells = func() ([]float64, *flaw.Flaw) {
@@ -98,7 +98,8 @@ func (r *Reader) MakeSquare() *flaw.Flaw {
 	columns := math.Floor((east-west)/side + rounding)
 	rows := math.Floor((north-south)/side + rounding)
 	if !(min(columns, rows) >= 1 && columns*rows <= float64(min(r.MaxCells, maxPackedCells))) {
-		return flaw.New(crs.Raster.Convert("-t_srs EPSG:CODE -te WEST SOUTH EAST NORTH -tr SIDE SIDE")+", with a system in metres",
+		return flaw.New(crs.Raster.Convert("-t_srs EPSG:CODE -te WEST SOUTH EAST NORTH "+
+			"-tr SIDE SIDE")+", with a coordinate system in metres",
 			"the grid is too narrow, too wide or too oblique to be resampled to square cells in metres")
 	}
 	r.X = axis(int(columns), west, side)

@@ -146,7 +146,7 @@ func (r *Reader) openTIFF(data []byte) *flaw.Flaw {
 	r.Warnings = m.Warnings
 	if r.metres == 0 && r.System.Kind == crs.Feet && r.unknownUnit == "" {
 		r.Warnings = append(r.Warnings, flaw.New(
-			"if they are heights, say in which unit, as with: gdal_edit -units ft FILE, or -units m",
+			"if they are heights, specify their unit, for example with: gdal_edit -units ft FILE, or -units m",
 			"the coordinates are in feet, but the values have no unit, and are used as they are"))
 	}
 	r.cells = func() ([]float64, *flaw.Flaw) {
@@ -178,11 +178,11 @@ func (r *Reader) openTile(name string, data []byte) *flaw.Flaw {
 	corner := tileName.FindStringSubmatch(path.Base(name))
 	if columns == 0 {
 		return flaw.New("copy or download it again",
-			"the file has %d bytes, but a tile of SRTM has 2884802 or 25934402", len(data))
+			"the file has %d bytes, but an SRTM tile has 2884802 or 25934402", len(data))
 	}
 	if corner == nil {
 		return flaw.New("name it after its south-western corner, as in N47E008.hgt",
-			"a tile of SRTM has its position only in its name")
+			"the position of an SRTM tile is known only from its file name")
 	}
 	degree := func(cells int, side, digits string) asciigrid.Axis {
 		n, _ := strconv.Atoi(digits)
@@ -251,4 +251,4 @@ func (r *Reader) ReadValues(take func(asciigrid.Cell) (float64, *flaw.Flaw)) ([]
 }
 
 // NoDataHelp is the advice for an impossible value in a GeoTIFF file.
-const NoDataHelp = "if it marks missing data, say so, as with: gdal_translate -a_nodata VALUE FILE out.tif"
+const NoDataHelp = "if it marks missing data, declare that, for example with: gdal_translate -a_nodata VALUE FILE out.tif"

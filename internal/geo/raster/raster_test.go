@@ -164,12 +164,12 @@ func badFiles() map[string][]byte {
 		`data is "none"`:                 with(tags{42113: "none"}),
 		"+Inf in row 2 from the top":     tiff(good, encode([]float64{1, 2, math.Inf(1), 4})),
 		"-32768 in row 1 from the top":   tiff(good, encode([]float64{1, -32768, 3, 4})),
-		`"EPSG:1234" is not known`:       tiff(image(2, 2, 1234, 5e5, 5e6, 10, 10), cells),
+		`"EPSG:1234" is unknown`:         tiff(image(2, 2, 1234, 5e5, 5e6, 10, 10), cells),
 		"with another unit":              with(tags{34735: []uint16{1, 1, 0, 2, 3072, 0, 1, 32632, 3076, 0, 1, 9002}}),
 		"with 2 .hgt or .tif files":      zipped(cells, "a.tif", "b.hgt"),
 		"the zip archive is damaged":     zipped(cells, "a.tif")[:50],
 		"the file has 32 bytes":          zipped(cells, "N47E008.hgt"),
-		"position only in its name":      make([]byte, 2*1201*1201),
+		"known only from its file name":  make([]byte, 2*1201*1201),
 	}
 }
 
@@ -209,7 +209,7 @@ func TestWhatIsNotUsedOrNotKnownGetsAWarning(t *testing.T) {
 		"but the values have no unit": image(1, 1, 2263, 1e6, 2e5, 10, 10),
 		"look like degrees":           image(1, 1, 0, 8, 47, 0.001, 0.001),
 		"to metres of UTM zone 32N":   image(1, 1, 4326, 8, 47, 0.001, 0.001),
-		"a plane stretches lengths":   image(1, 1, 4326, -20, 47, 60, 1),
+		"a plane distorts lengths":    image(1, 1, 4326, -20, 47, 60, 1),
 		"a cell has no data":          good.with(tags{42113: "7"}),
 	} {
 		if g, err := geodata.ReadGrid("", tiff(fields, encode([]float64{7, 8})), nil, false); err != nil {

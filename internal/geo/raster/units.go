@@ -105,11 +105,11 @@ func heightsOf(m *geotiff.Image) (metres float64, unknown string) {
 func (r *Reader) doubtUnit(format crs.Format) *flaw.Flaw {
 	switch {
 	case format == crs.Terrain && r.unknownUnit != "":
-		return flaw.New("name a length, as with: gdal_edit -units m FILE, or -units ft",
-			"the unit %s of the heights is not known, and is taken for metres",
+		return flaw.New("specify a unit of length, for example with: gdal_edit -units m FILE, or -units ft",
+			"the height unit %s is unknown, so metres are assumed",
 			flaw.Quote(r.unknownUnit))
 	case format == crs.Raster && r.metres == millimetre:
-		return flaw.New(`to keep the numbers, remove the unit, as with: gdal_edit -units "" FILE`,
+		return flaw.New(`to keep the numbers, remove the unit, for example with: gdal_edit -units "" FILE`,
 			"the values are converted from millimetres to metres")
 	}
 	return nil

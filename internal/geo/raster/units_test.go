@@ -25,7 +25,7 @@ func TestHeightsAreConvertedFromTheirUnitOrGetAWarning(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, cells, _ := read("", file)
-		warned := strings.Contains(fmt.Sprint(g.Warnings), "is not known")
+		warned := strings.Contains(fmt.Sprint(g.Warnings), "is unknown")
 		if warned != (want == 0) || !warned && cells[0] != want {
 			t.Errorf("1 %s is %g m, with %v; want %g m, or a warning for 0",
 				unit, cells[0], g.Warnings, want)

@@ -91,14 +91,14 @@ func Unpack(data []byte, kind string) (map[string][]byte, error) {
 	z, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if z == nil {
 		return nil, fmt.Errorf(
-			"the file is a zip archive, but damaged (%w); copy or download it again", err)
+			"the file is a damaged zip archive (%w); copy or download it again", err)
 	}
 	found := filesOfKind(z, kind)
 	if len(found) == 0 {
 		return nil, fmt.Errorf("the file is a zip archive without a %s file; unpack it", kind)
 	} else if len(found) > 1 {
 		return nil, fmt.Errorf(
-			"the zip archive holds %d %s files, such as %.60q and %.60q; unpack it, and name one",
+			"the zip archive contains %d %s files, such as %.60q and %.60q; unpack it and specify one of them",
 			len(found), kind, found[0].Name, found[1].Name)
 	}
 	stem, _ := split(found[0].Name)
@@ -163,7 +163,7 @@ func startsAsGrid(f *zip.File) bool {
 
 func content(f *zip.File) ([]byte, error) {
 	if f.UncompressedSize64 > MaxFile { // Package zip refuses more data than this size.
-		return nil, fmt.Errorf("it is larger than %s; cut it to the area of the scenario",
+		return nil, fmt.Errorf("it is larger than %s; crop it to the area of the scenario",
 			bytesize.MiB(MaxFile))
 	}
 	r, err := f.Open()

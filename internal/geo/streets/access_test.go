@@ -145,10 +145,10 @@ func TestAccessAndLimitsOpenOrCloseARoad(t *testing.T) {
 
 func TestWhatIsDroppedOrGuessedGivesOneWarning(t *testing.T) {
 	for words, want := range map[string][2]string{
-		"cars access=sometimes":                {"1L 1L", `1 road with values that are not understood`},
+		"cars access=sometimes":                {"1L 1L", `1 road with unrecognised values`},
 		"cars /barrier=moat":                   {"- -", `barrier "moat"`},
 		"cars highway=residental":              {"- -", `highway "residental"`},
-		"cars oneway=maybe lanes=two":          {"1 1", `1 road with values`},
+		"cars oneway=maybe lanes=two":          {"1 1", `1 road with unrecognised values`},
 		"cars oneway=reversible":               {"- -", "1 reversible road"},
 		"cars access:conditional=no~@~(Su)":    {"1 1", "conditional rules of 1 road"},
 		"cars 41 100 oneway=yes maxspeed=fast": {"1 -", "cut off 1 way where the file lacks nodes; found"},

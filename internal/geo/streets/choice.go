@@ -50,7 +50,7 @@ func (o Options) checkVertices(d *osm.Data) error {
 		}
 	}
 	if steps > MaxVertices {
-		return problemf(0, cutHelp+", as with osmium extract",
+		return problemf(0, cutHelp+", for example with osmium extract",
 			"the roads have more than %d vertices", MaxVertices)
 	}
 	return nil

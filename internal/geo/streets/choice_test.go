@@ -17,7 +17,7 @@ func TestRoadsFollowTheNewestVersionsUnlessTheRunIsEarlier(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !strings.Contains(fmt.Sprint(n.Notes), "cut off or wrongly drawn: 1") {
+		if !strings.Contains(fmt.Sprint(n.Notes), "cut off or malformed: 1") {
 			t.Errorf("the notes %q do not count the lake", n.Notes)
 		}
 		got := fmt.Sprintf("%.0f m, %d warnings", n.Links[0].Length, len(n.Warnings))

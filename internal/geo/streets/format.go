@@ -83,7 +83,7 @@ func (o Options) Read(data []byte, places *Places) (*Network, error) {
 				return b.readOSMnx(text, places)
 			}
 			return problemf(0, "expected OpenStreetMap, GeoJSON, GPX, TNTP or the edges of osmnx",
-				"the file is in no known format of roads")
+				"the file is not in a known road network format")
 		})
 	}
 }
@@ -98,7 +98,7 @@ func ReadPlaces(data []byte) (*Places, error) {
 	seen := map[string]bool{}
 	add := func(line int, name string, at []float64) error {
 		if len(at) < 2 || seen[name] {
-			return problemf(line, "each node needs a name of its own, and two coordinates",
+			return problemf(line, "each node needs a unique name and two coordinates",
 				"the node %s is repeated or has no position", flaw.Quote(name))
 		}
 		seen[name] = true

@@ -10,7 +10,7 @@ import (
 func (b *builder) keepLargest(extract bool) error {
 	best := b.longestPart()
 	if extract && best == 0 {
-		return problemf(0, "take a larger area; roads join only where they share a vertex",
+		return problemf(0, "use a larger area; roads join only where they share a vertex",
 			"all roads are one-way, and none leads back")
 	}
 	if extract {
@@ -28,8 +28,8 @@ func (b *builder) keepLargest(extract bool) error {
 		}
 	}
 	if len(outside) > 0 {
-		b.notef("not every junction reaches every other: no way leads to %s, or none back, "+
-			"as from %q to %q",
+		b.notef("not every junction reaches every other: there is no route to or from %s, "+
+			"for example the link from %q to %q",
 			measure(outside), b.Junctions[outside[0].From].Name, b.Junctions[outside[0].To].Name)
 	}
 	return nil

@@ -97,11 +97,11 @@ func (r *lineReader) addFeatures(features []geodata.Feature, extract bool) {
 		}
 	}
 	if others+barred > 0 {
-		r.notef("left out %d of %d features, which are not roads for %s",
+		r.notef("skipped %d of %d features, which are not roads for %s",
 			others+barred, len(features), r.Profile)
 	}
 	if others > 0 {
-		r.losef("left out %d of %d features that are not roads", others, len(features))
+		r.losef("skipped %d of %d features that are not roads", others, len(features))
 	}
 }
 
@@ -184,7 +184,7 @@ func (r *lineReader) noteTwins() {
 	if len(paired) == 0 {
 		return
 	}
-	r.notef("%d lines have a twin in reverse, and are one direction each", len(paired))
+	r.notef("%d lines have a reversed duplicate, so each is treated as one direction", len(paired))
 	lone := 0
 	for _, f := range r.twoWay {
 		if f != nil && !paired[f] && f.Tag("oneway") == "" {
@@ -192,7 +192,7 @@ func (r *lineReader) noteTwins() {
 		}
 	}
 	if lone > 0 && lone < len(paired) {
-		r.losef("took %s without a twin in reverse for two-way (set oneway to be sure)",
+		r.losef("treated %s without a reversed duplicate as two-way (set oneway to be sure)",
 			counted(lone, "line"))
 	}
 }
@@ -270,7 +270,7 @@ func (b *builder) noteLookalikes(f *geodata.File) {
 				strings.Contains(key, ":"+l.meant) || strings.HasPrefix(key, "busway") ||
 				strings.HasPrefix(key, "cycleway")
 			if strings.Contains(key, l.fragment) && !keys[l.meant] && !isRead {
-				b.losef("the property %s is not used (rename it to %s if it is that)",
+				b.losef("the property %s is not used (rename it to %s if that is what it means)",
 					flaw.Quote(key), l.meant)
 			}
 		}

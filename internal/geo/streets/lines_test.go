@@ -47,7 +47,7 @@ func TestTwinsAndZerosInLines(t *testing.T) {
 		{[]string{`11 12`, `12 11 "capacity": 0`}, "1>2 1x1800", "closed 1 road"},
 		{[]string{`11 12`, `12 11 "oneway": "yes"`}, "1>2 1x1800, 2>1 1x1800, 2>1 1x1800", ""},
 		{[]string{`11 12`, `12 11`, `12 13 "lanes": 4`},
-			"1>2 1x1800, 2>1 1x1800, 2>3 2x3600, 3>2 2x3600", "1 line without a twin"},
+			"1>2 1x1800, 2>1 1x1800, 2>3 2x3600, 3>2 2x3600", "1 line without a reversed duplicate"},
 		{[]string{`11 12 "capacity": 0`, `12 13`}, "2>3 1x1800, 3>2 1x1800", "closed 1 road"},
 		{[]string{`11 12 "lanes": "0"`, `12 13`}, "2>3 1x1800, 3>2 1x1800", "closed 1 road"},
 		{[]string{`11 12 "maxspeed": "0 mph"`, `12 13`}, "2>3 1x1800, 3>2 1x1800", "closed 1 road"},

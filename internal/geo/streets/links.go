@@ -59,7 +59,7 @@ func (f *linkFeature) flag(key string, usual bool) bool {
 
 func (f *linkFeature) list(key, example string, into any) {
 	if f.Has(key) && json.Unmarshal([]byte(f.Tag(key)), into) != nil {
-		f.fail(key, "numbers of links, as in "+example)
+		f.fail(key, "link numbers, as in "+example)
 	}
 }
 
@@ -134,10 +134,10 @@ func (b *builder) readLinks(features []geodata.Feature) error {
 		turns = append(turns, t)
 	}
 	if others > 0 {
-		b.losef("left out %d of %d features that are not roads", others, len(features))
+		b.losef("skipped %d of %d features that are not roads", others, len(features))
 	}
 	if closed > 0 {
-		b.losef("left out %s with a capacity or lanes of 0, or closed", counted(closed, "link"))
+		b.losef("skipped %s with a capacity or lanes of 0, or closed", counted(closed, "link"))
 	}
 	if added > 0 {
 		b.losef("guessed from, to, free_time_s or capacity_per_h of %s, in the direction drawn",

@@ -56,13 +56,13 @@ func (b *builder) warnOfLosses() {
 		b.losef("closed %s with a capacity, lanes or speed of 0", counted(l.closed, "road"))
 	}
 	if l.reversible > 0 {
-		b.losef("left out %s", counted(l.reversible, "reversible road"))
+		b.losef("skipped %s", counted(l.reversible, "reversible road"))
 	}
 	if l.conditional > 0 {
 		b.losef("ignored the conditional rules of %s", counted(l.conditional, "road"))
 	}
 	if l.doubted > 0 {
-		b.losef("guessed on %s with values that are not understood, such as %s",
+		b.losef("used guesses for %s with unrecognised values, such as %s",
 			counted(l.doubted, "road"), strings.Join(l.examples, ", "))
 	}
 	if len(l.clauses) > 0 {

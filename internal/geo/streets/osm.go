@@ -216,7 +216,7 @@ func (b *builder) addBackdrop(d *osm.Data, sea []osm.Polygon) {
 		}
 	}
 	if flawed > 0 { // Every extract has some at its edge, so they get no warning.
-		b.notef("objects of the base map that are cut off or wrongly drawn: %d", flawed)
+		b.notef("objects of the base map that are cut off or malformed: %d", flawed)
 	}
 	for _, name := range []string{"parks", "water", "buildings", "railways"} {
 		kept := largest(layers[name])

@@ -183,12 +183,12 @@ func (b *builder) readOSMnx(text string, places *Places) error {
 		err = cmp.Or(b.place(places, func(link int) int { return lines[link] }),
 			b.misplaced(b.positions()...))
 	} else if err == nil && !shaped {
-		err = problemf(0, "name the table of nodes too", "the edges have no geometry")
+		err = problemf(0, "specify the node table too", "the edges have no geometry")
 	}
 	if err != nil {
 		return err
 	} else if closed > 0 {
-		b.notef("left out %d rows, which are not roads for %s", closed, b.Profile)
+		b.notef("skipped %d rows, which are not roads for %s", closed, b.Profile)
 	}
 	b.straighten()
 	if !b.Earth && slices.ContainsFunc(b.Links, b.isDrawnTooShort) {

@@ -65,7 +65,7 @@ func TestPeerOSMnx(t *testing.T) {
 			for _, l := range n.Links {
 				total += l.Length
 			}
-			if math.Abs(total-want.Total) > 0.01 || strings.Contains(fmt.Sprint(n.Warnings), "guessed") {
+			if math.Abs(total-want.Total) > 0.01 || strings.Contains(fmt.Sprint(n.Warnings), "guess") {
 				t.Errorf("seed %d, %s: %v m in all, want %v m; %v",
 					seed, c[0], total, want.Total, n.Warnings)
 			}

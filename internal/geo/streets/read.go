@@ -23,7 +23,7 @@ const (
 	// linksPerTask is the number of links that a worker takes at once.
 	linksPerTask = 1024
 
-	cutHelp = "cut the file to the area of the scenario"
+	cutHelp = "crop the file to the area of the scenario"
 )
 
 // Options say for whom roads are read. All errors of this package are of type *geodata.Problem.
@@ -59,7 +59,7 @@ type builder struct {
 func (o Options) build(read func(b *builder) error) (*Network, error) {
 	if !slices.Contains([]string{Cars, Bicycles, Walking}, o.Profile) {
 		return nil, problemf(0, "expected cars, bicycles or walking",
-			"there is no profile %s", flaw.Quote(o.Profile))
+			"unknown profile %s", flaw.Quote(o.Profile))
 	}
 	spec := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: 1}}}
 	if o.Earth {

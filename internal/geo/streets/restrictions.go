@@ -68,11 +68,11 @@ func (b *builder) restrictions(
 	}
 	all := used + timed + elsewhere
 	if all > 0 {
-		b.notef("%d of %d turn restrictions are used; not used are %d with a condition, "+
+		b.notef("%d of %d turn restrictions are used; skipped %d with a condition, "+
 			"and %d whose roads are closed or missing", used, all, timed, elsewhere)
 	}
 	if used < all {
-		b.losef("left out %d of %s", all-used, counted(all, "turn restriction"))
+		b.losef("skipped %d of %s", all-used, counted(all, "turn restriction"))
 	}
 	return bans, passages
 }

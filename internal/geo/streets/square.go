@@ -99,7 +99,7 @@ func readSquare(s *csvtext.Scanner, header []csvtext.Cell) ([]Flow, error) {
 		case len(row) != len(header):
 			return nil, &geodata.Problem{
 				Line: row[0].Line,
-				Text: fmt.Sprintf("the row has %d cells, and the header %d", len(row), len(header)),
+				Text: fmt.Sprintf("the row has %d cells, but the header has %d", len(row), len(header)),
 				Help: "give each row the name of its origin, and a cell for each destination",
 			}
 		}
@@ -134,8 +134,8 @@ func tripsIn(cell string, separator byte, mark quantity.Marks) (float64, *flaw.F
 	}
 	trips, err := strconv.ParseFloat(plain, 64)
 	if err != nil || !(trips >= 0) || math.IsInf(trips, 0) {
-		return 0, flaw.New("expected a number from 0 on, or an empty cell",
-			"%s is not a number of trips", flaw.Quote(cell))
+		return 0, flaw.New("expected a non-negative number, or an empty cell",
+			"%s is not a valid number of trips", flaw.Quote(cell))
 	}
 	return trips, nil
 }

@@ -93,8 +93,8 @@ func (b *builder) place(places *Places, line func(link int) int) error {
 		known[j.Name] = j.At
 	}
 	if len(repeated) > 0 {
-		b.warnf("give each junction a name of its own", "the file of nodes repeats a name such as %s "+
-			"in %d of its rows, and the last position counts", flaw.Quote(repeated[0]), len(repeated))
+		b.warnf("give each junction a unique name", "the node file repeats a name such as %s "+
+			"in %d of its rows, and the last position is used", flaw.Quote(repeated[0]), len(repeated))
 	}
 	respell := spelling.Matcher(known, spelling.Key)
 	placed := make([]bool, len(b.Junctions))
@@ -107,7 +107,7 @@ func (b *builder) place(places *Places, line func(link int) int) error {
 			j.At, placed[end] = known[respell(j.Name)]
 			if !placed[end] {
 				return problemf(line(i), "add it there, or correct the name",
-					"the file of nodes has no junction %s", flaw.Quote(j.Name))
+					"the node file has no junction %s", flaw.Quote(j.Name))
 			}
 		}
 	}
@@ -142,7 +142,7 @@ func (b *builder) arrange() {
 		b.Junctions[i].At = sim.Vec{X: p.X, Y: p.Y}
 	}
 	b.rescale()
-	b.notef("without a file of nodes, the positions are made up, and serve only for drawing")
+	b.notef("without a node file, the positions are generated and used only for drawing")
 }
 
 // rescale moves the junctions to the origin, and scales them so that the links are drawn with their
@@ -265,7 +265,7 @@ func (o Options) FromRows(rows []Row, places *Places) (*Network, error) {
 		}
 		for i := 0; places == nil && i < len(rows); i++ {
 			if r := &rows[i]; r.FreeTime == noTime && r.Length == 0 {
-				return problemf(i+1, "give it a length or a free_time, or name a table of nodes",
+				return problemf(i+1, "give it a length or a free_time, or specify a node table",
 					"the road from %s to %s has no length and no time",
 					flaw.Quote(r.From), flaw.Quote(r.To))
 			}
@@ -289,7 +289,7 @@ func (o Options) FromRows(rows []Row, places *Places) (*Network, error) {
 			b.straighten()
 		}
 		if slices.Contains(tooShort, true) {
-			b.warnf("are the lengths in degrees or kilometres? convert them, or leave them out",
+			b.warnf("are the lengths in degrees or kilometres? convert or omit them",
 				"the ends of a road are over 100 times as far apart as its length in metres")
 		}
 		return b.finish(false)

@@ -64,13 +64,13 @@ func TestFilesAreReadAsTheyCome(t *testing.T) {
 		fromOSMnx = "1>2 120m 14s 1x 1800/h [1]; 2>1 120m 9s 1x 1800/h [0]"
 	)
 	for _, c := range []struct{ links, nodes, want, note string }{
-		{tntp, "", fromTNTP, "made up"},
-		{strings.ReplaceAll(tntp, "\n", "\r\n"), tntpNodes, fromTNTP, "serve only for drawing"},
+		{tntp, "", fromTNTP, "are generated"},
+		{strings.ReplaceAll(tntp, "\n", "\r\n"), tntpNodes, fromTNTP, "used only for drawing"},
 		{strings.Replace(tntp, "(min)", "(h)", 1), "", "1>3 1524m 5400s", "units of 3600 s"},
 		{tntp, "NodeID  Xcoord  Ycoord\n1 0 0\n2 0 0.01\n3 0.005 0.005", fromTNTP, "kept 4 links"},
 		{edges, "", fromOSMnx, "dropped 1 links (0.1 km)"},
 		{"\ufeff" + edges, nodes, fromOSMnx, "1 of them with traffic lights"},
-		{lines, "", "2>1 111m 8s 1x 900/h [1]; 1>2 268m 27s 1x 1500/h [0]", "left out 2 of 4 features"},
+		{lines, "", "2>1 111m 8s 1x 900/h [1]; 1>2 268m 27s 1x 1500/h [0]", "skipped 2 of 4 features"},
 	} {
 		n, err := readWith(t, true, c.links, c.nodes)
 		if err != nil {
@@ -95,16 +95,16 @@ func TestFilesAreReadAsTheyCome(t *testing.T) {
 
 func TestBadTablesAreRefusedAtTheirLines(t *testing.T) {
 	for _, c := range []struct{ links, nodes, want string }{
-		{tntp + "1 2 -9 1 1 0.15 4 ;", "", "line 12: \"1 2 -9 1 1 0.15 4\" is not a link"},
+		{tntp + "1 2 -9 1 1 0.15 4 ;", "", "line 12: \"1 2 -9 1 1 0.15 4\" is not a valid link"},
 		{tntp + "1 2 9 1 nan 0.15 4 ;", "", "line 12"},
 		{tntp + "1 2 9 1", "", "line 12"},
-		{tntp + "1 4 9 1 1 0.15 4 ;", tntpNodes, `line 12: the file of nodes has no junction "4"`},
+		{tntp + "1 4 9 1 1 0.15 4 ;", tntpNodes, `line 12: the node file has no junction "4"`},
 		{tntp, tntpNodes + "3 1 1 ;", `line 5: the node "3" is repeated`},
-		{trips, "", "is not a link"},
+		{trips, "", "is not a valid link"},
 		{edges + "1,2,0", "", "line 5: the row has 3 cells"},
 		{strings.Replace(edges, "120.0", "far", 1), "", `line 2: the length "far"`},
 		{edges, nodes, "in degrees"},
-		{"from,to\na,b", "", "no known format"},
+		{"from,to\na,b", "", "not in a known road network format"},
 	} {
 		if _, err := readWith(t, false, c.links, c.nodes); err == nil ||
 			!strings.Contains(err.Error(), c.want) {

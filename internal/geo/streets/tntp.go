@@ -125,7 +125,7 @@ func (b *builder) addTNTPLinks(text string) (lines []int, columns tntpColumns, _
 			return nil, columns, problemf(line,
 				"expected two nodes, then the capacity, length, free-flow time, B and power "+
 					"as numbers of at least 0",
-				"%s is not a link", flaw.Quote(strings.Join(words, " ")))
+				"%s is not a valid link", flaw.Quote(strings.Join(words, " ")))
 		}
 		link.From = junction(words[0])
 		link.To = junction(words[1])
@@ -154,7 +154,7 @@ func (b *builder) dropImpassable(lines []int) {
 	b.Links = slices.DeleteFunc(b.Links, impassable)
 	b.Warnings = append(b.Warnings, problemf(lines[first],
 		"give them a capacity and a time, or remove them",
-		"left out %d of %d links, which have no capacity or an infinite time",
+		"skipped %d of %d links, which have no capacity or an infinite time",
 		len(lines)-len(b.Links), len(lines)))
 }
 
@@ -166,7 +166,7 @@ func (b *builder) readTNTP(text string, places *Places) error {
 		return err
 	}
 	if n := metadata(head, "<number of links>"); n > 0 && n != len(b.Links) {
-		b.warnf("is the file cut short? otherwise correct the number",
+		b.warnf("is the file truncated? otherwise correct the number",
 			"NUMBER OF LINKS is %d, but the file has %d", n, len(b.Links))
 	}
 	if len(b.Links) == 0 {
@@ -181,7 +181,7 @@ func (b *builder) readTNTP(text string, places *Places) error {
 	} else if !b.fits() {
 		b.rescale()
 		b.notef("the coordinates of the nodes do not fit the space or the lengths, " +
-			"so they are scaled, and serve only for drawing")
+			"so they are scaled and used only for drawing")
 	}
 	b.straighten()
 	b.dropImpassable(lines)
@@ -239,11 +239,11 @@ func ReadTNTPDemand(data []byte) (flows []Flow, _ error) {
 		}
 	}
 	if len(flows) == 0 {
-		return nil, problemf(0, "name a *_trips.tntp file", "the file has no trips")
+		return nil, problemf(0, "specify a *_trips.tntp file", "the file has no trips")
 	}
 	declared := wordAfter(tntpHead(text), "<total od flow>")
 	if total, _ := strconv.ParseFloat(declared, 64); sum < 0.99*total {
-		return nil, problemf(0, "copy the file again if it is cut short, or correct TOTAL OD FLOW",
+		return nil, problemf(0, "copy the file again if it is truncated, or correct TOTAL OD FLOW",
 			"the trips add up to %.6g, but the header says %.6g", sum, total)
 	}
 	return flows, nil

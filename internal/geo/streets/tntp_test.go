@@ -36,9 +36,9 @@ func TestTNTPUnitsComeFromSettingsOrHeadingsOrGetAWarning(t *testing.T) {
 		warnings              []string
 	}{
 		{Units{}, "", quarter, "20000 m 900 s 1 lanes 2000/h toll 7", []string{"hours", "kilometres"}},
-		{Units{}, "", "900 800 1 0 0", "800 m 60 s", []string{"minutes", "for metres"}},
+		{Units{}, "", "900 800 1 0 0", "800 m 60 s", []string{"minutes", "in metres"}},
 		{Units{}, "", "900 100 50 0 0", "100000 m 3000 s", []string{"minutes", "kilometres"}},
-		{Units{}, "", "900 275 7 0 0", "5833 m 420 s", []string{"minutes", "replaced"}},
+		{Units{}, "", "900 275 7 0 0", "5833 m 420 s", []string{"minutes", "computed from"}},
 		{Units{}, "~ length (miles) time (0.01 h)", quarter, "32187 m 900 s", []string{"hours"}},
 		{Units{}, "~ LENGTH [Feet] fftt(secs)", "900 1000 30 0 0", "305 m 30 s", nil},
 		{Units{Seconds: 36}, "", "900 6 10 0 0", "6000 m 360 s", []string{"kilometres"}},
@@ -48,10 +48,10 @@ func TestTNTPUnitsComeFromSettingsOrHeadingsOrGetAWarning(t *testing.T) {
 		{Units{}, "~\tfrom\tto\tcapacity (veh/h/lane)\tlength (km)\ttime (min)\tb\tpower\tlanes\t;",
 			"300 1 1 0.15 4 3", summed, nil},
 		{Units{}, namedUnits + "~ total capacity\n" + laneHeads, threeLanes, total, nil},
-		{Units{}, namedUnits + laneHeads, threeLanes, total, []string{"all lanes together"}},
+		{Units{}, namedUnits + laneHeads, threeLanes, total, []string{"totals for all lanes"}},
 		{Units{CapacityPer: "link"}, namedUnits + laneHeads, threeLanes, total, nil},
 		{Units{CapacityPer: "lane"}, namedUnits + laneHeads, threeLanes, summed, nil},
-		{Units{}, namedUnits + "~ capacity (per lane)", threeLanes, "300/h", []string{"no column"}},
+		{Units{}, namedUnits + "~ capacity (per lane)", threeLanes, "300/h", []string{"no lanes column"}},
 		{Units{}, namedUnits + "~ capacity (veh/day)", threeLanes, "300/h", []string{"veh/day"}},
 		{Units{CapacityFactor: 0.1}, namedUnits + "~ capacity (veh/day)", "36000 1 1 0 0",
 			"2 lanes 3600/h", nil},
@@ -71,7 +71,7 @@ func TestTNTPUnitsComeFromSettingsOrHeadingsOrGetAWarning(t *testing.T) {
 func TestImpassableTNTPLinksAreCountedAndLeaveTheirJunctions(t *testing.T) {
 	_, n := readLink(t, Options{}, namedUnits, "900 1 1 0 0 ;\n2 3 0 1 0 0 0 ;\n2 4 900 0 inf 0 0")
 	if len(n.Links) != 1 || len(n.Junctions) != 4 ||
-		!strings.Contains(fmt.Sprint(n.Warnings), "line 5: left out 2 of 3 links") {
+		!strings.Contains(fmt.Sprint(n.Warnings), "line 5: skipped 2 of 3 links") {
 		t.Errorf("got %d links, %d junctions and %v, want 1, 4 and a warning about 2 links",
 			len(n.Links), len(n.Junctions), n.Warnings)
 	}

@@ -112,7 +112,7 @@ func (b *builder) convertTimesAndLengths(head string) {
 	}
 	if speed, _ := b.medians(); metres > 0 {
 		b.notef("times are read in units of %g s and lengths in units of %g m, "+
-			"so the median link has %.0f km/h", seconds, metres, speed/kmh)
+			"so the median link speed is %.0f km/h", seconds, metres, speed/kmh)
 	}
 }
 
@@ -126,7 +126,7 @@ func (b *builder) guessTimeUnit(lengthUnits []float64) (seconds float64) {
 		seconds, name = hour, "hours"
 	}
 	b.warnf(unitHelp("time_unit: 1 min, 1 h or 1 s", "free_flow_time (min)"),
-		"the file names no known unit of time, so its times are taken for %s", name)
+		"the file specifies no known time unit, so its times are assumed to be in %s", name)
 	return seconds
 }
 
@@ -135,17 +135,17 @@ func (b *builder) guessLengthUnit(units []float64) (metres float64) {
 	speed, _ := b.medians()
 	metres = lengthUnitFor(speed, units)
 	outcome := map[float64]string{
-		kilometre: "taken for kilometres",
-		1:         "taken for metres",
-		0:         "replaced by the times at 50 km/h, since they fit neither kilometres nor metres",
+		kilometre: "assumed to be in kilometres",
+		1:         "assumed to be in metres",
+		0:         "computed from the times at 50 km/h, since they fit neither kilometres nor metres",
 	}
 	b.warnf(unitHelp("length_unit: 1 km, 1 mi, 1 m or 1 ft", "length (km)"),
-		"the file names no known unit of length, so its lengths are %s", outcome[metres])
+		"the file specifies no known length unit, so its lengths are %s", outcome[metres])
 	return metres
 }
 
 func unitHelp(setting, heading string) string {
-	return fmt.Sprintf("give the service roads %s; or write a heading such as %q", setting, heading)
+	return fmt.Sprintf("in the roads service, set %s; or use a heading such as %q", setting, heading)
 }
 
 // convertCapacities converts to vehicles a second on all lanes together, and completes the lanes.
@@ -164,7 +164,7 @@ func (b *builder) convertCapacities(head string, hasLanes bool) {
 		l.Lanes = min(max(cmp.Or(l.Lanes, lanesFor(l.Capacity)), 1), 1e6)
 	}
 	if isPerLane {
-		b.notef("capacities are those of one lane, and are multiplied by the lanes")
+		b.notef("capacities are per lane, and are multiplied by the number of lanes")
 	}
 }
 
@@ -174,8 +174,8 @@ func (b *builder) checkCapacityUnit(head string) {
 	if m := capacityHeading.FindStringSubmatch(head); m != nil {
 		unit := perLane.ReplaceAllString(m[1], "")
 		if unit != "" && unit != "total" && sizeOf(unit, "frequency") != 1.0/hour {
-			b.warnf("give the service roads a capacity_factor that converts them, or 1",
-				"the capacities have the unit %s, but are read as vehicles an hour", flaw.Quote(m[1]))
+			b.warnf("in the roads service, set capacity_factor to a conversion factor, or to 1",
+				"the capacities have the unit %s, but are read as vehicles per hour", flaw.Quote(m[1]))
 		}
 	}
 }
@@ -190,11 +190,11 @@ func (b *builder) isPerLane(head string, hasLanes bool) bool {
 	}
 	switch {
 	case per == "lane" && !hasLanes:
-		b.warnf("add a column with the heading lanes, or give the service roads capacity_per: link",
-			"the capacities are per lane, but no column has the lanes, so each link counts as one")
+		b.warnf("add a column with the heading lanes, or in the roads service, set capacity_per: link",
+			"the capacities are per lane, but there is no lanes column, so each link is assumed to have one lane")
 	case per == "" && hasLanes:
-		b.warnf("give the service roads capacity_per: link, or capacity_per: lane",
-			"the file has lanes, and its capacities are taken for those of all lanes together")
+		b.warnf("in the roads service, set capacity_per: link, or capacity_per: lane",
+			"the file has lanes, and its capacities are assumed to be totals for all lanes")
 	}
 	return per == "lane" && hasLanes
 }

@@ -41,7 +41,7 @@ func (b *builder) checkedExits() ([][]int32, error) {
 		return nil, problemf(0, "give at least one road a capacity, lanes and a speed above 0",
 			"all roads for %s are closed", b.Profile)
 	} else if len(b.Links) == 0 {
-		return nil, problemf(0, "was a filter on, or is another profile meant?",
+		return nil, problemf(0, "was a filter active, or did you mean another profile?",
 			"the file has no roads for %s", b.Profile)
 	}
 	exits, turns := Exits(&b.Network), 0

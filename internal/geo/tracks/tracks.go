@@ -139,7 +139,7 @@ func (s *Set) begin(end sim.Time, files []io.Writer) (docs []*document, err erro
 		case Play:
 			continue
 		default:
-			return nil, errors.New("unknown format of tracks " + name + ": use " + strings.Join(Formats(), ", "))
+			return nil, errors.New("unknown track format " + name + ": use " + strings.Join(Formats(), ", "))
 		}
 		d.format.begin()
 		docs = append(docs, d)
