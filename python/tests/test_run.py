@@ -72,7 +72,7 @@ def test_errors_carry_the_message_and_the_exit_code(monkeypatch):
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
-        ({"scenario": 3}, "a scenario is a path"),
+        ({"scenario": 3}, "a scenario must be a path"),
         ({"set": ["a=1"]}, "set= takes a dict"),
         ({"out": "s3://bucket/a"}, "a path on this machine"),
         ({"flags": "--pace 1"}, "flags= takes a list"),

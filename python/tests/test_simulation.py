@@ -198,7 +198,7 @@ def test_a_participant_says_what_it_cannot_do():
         for call in sim.snapshot, sim.fork, sim.next_event:
             with pytest.raises(UsageError, match="needs a run in memory"):
                 call()
-        with pytest.raises(UsageError, match="only at its end"):
+        with pytest.raises(UsageError, match="only at the end"):
             _ = sim.digest
 
 
@@ -306,7 +306,7 @@ def test_what_is_printed_before_the_stream_is_passed_on(capsys, program):
     ("text", "message"),
     [
         (r"printf '\0simnode serve 99\n'; cat", "version 99.*version 1"),
-        ("echo unknown command >&2; exit 2", "did not start to serve.*\nunknown command"),
+        ("echo unknown command >&2; exit 2", "did not start serving.*\nunknown command"),
     ],
 )
 def test_another_program_is_named(text, message):

@@ -13,7 +13,7 @@ from ._errors import UsageError
 
 
 class Entities(dict[str, NDArray[np.float64]]):
-    """Attributes of entities by name in any case, in the order of `ids`. NaN: one lacks it."""
+    """Entity attributes by case-insensitive name, in the order of `ids`. NaN where missing."""
 
     def __init__(
         self, data: memoryview, count: int, attributes: Sequence[str], kinds: Sequence[str]
@@ -42,7 +42,7 @@ class Entities(dict[str, NDArray[np.float64]]):
 
 
 class Subscription:
-    """The rows that a table has got since `Simulation.subscribe`."""
+    """The rows added to a table since `Simulation.subscribe`."""
 
     def __init__(self, handle: Handle, table: Mapping[str, Any]) -> None:
         self.table: str = table["name"]
@@ -59,10 +59,10 @@ class Subscription:
             fields[name] = kinds.get(column["type"]) or _stored(column)
         self._names = list(fields)[3:]
         self.dtype = np.dtype(list(fields.items()))
-        """time_s, time_ns, entity, and the table's columns. Times in those are in seconds."""
+        """time_s, time_ns, entity, and the table's columns. Time columns are in seconds."""
 
     def read(self) -> NDArray[np.void]:
-        """Return the rows that no earlier call has, up to 512 MiB, as a structured array."""
+        """Return the rows that have not been read yet, up to 512 MiB, as a structured array."""
         if self._handle is None:
             raise UsageError(f"the subscription to {self.table} is closed")
         handle = self._handle

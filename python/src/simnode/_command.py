@@ -1,4 +1,4 @@
-"""Runs a command of the program to its end, and returns its JSON summary."""
+"""Runs a command of the program to completion, and returns its JSON summary."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ def execute(
             command.append("--repeat-as-run")
         command += ["--", file.argument]
         if any("\0" in word for word in command):
-            raise UsageError("an argument contains the character NUL")
+            raise UsageError("an argument contains a NUL character")
         # Standard output goes to a file, so that only one pipe needs a reader.
         with tempfile.TemporaryFile() as stdout:
             with Child(command, stdout=stdout, stderr=PIPE) as child:
@@ -124,7 +124,7 @@ class _Listener:
         self.lines: collections.deque[str] = collections.deque()
 
     def follow(self) -> int:
-        """Return the exit code. At a KeyboardInterrupt, let the program stop cleanly first."""
+        """Return the exit code. On a KeyboardInterrupt, let the program stop cleanly first."""
         try:
             return self._listen()
         except KeyboardInterrupt:

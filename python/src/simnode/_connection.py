@@ -41,7 +41,7 @@ def frame(kind: int, body: bytes) -> bytes:
     """Return a request."""
     if len(body) > _MAX_REQUEST:
         size, most = len(body) >> 20, _MAX_REQUEST >> 20
-        raise UsageError(f"the request is too large: it has {size} MiB, and {most} are allowed")
+        raise UsageError(f"the request is too large: {size} MiB, but the limit is {most}")
     return HEADER.pack(len(body), kind) + body
 
 
@@ -61,7 +61,7 @@ class Connection:
     def __init__(self, program: str, timeout: float | None) -> None:
         self.program = program
         self.requests = 0
-        """The number of requests so far. While it stays, no run has moved."""
+        """The number of requests so far. While it is unchanged, no run has advanced."""
         self.ended: SimnodeError | None = None
         self.dropped: collections.deque[int] = collections.deque()
         """Objects that the next call releases. A finalizer cannot use the stream itself."""
@@ -96,20 +96,20 @@ class Connection:
         seen = b""
         while b"\n" not in seen.partition(_GREETING)[2]:
             if len(seen) > 1 << 20 or not (more := self._in.read(4096)):
-                self._lose("did not start to serve: is it a recent simnode, or built on cli.Main?")
+                self._lose("did not start serving: is it a recent simnode, or built on cli.Main?")
             seen += more
         printed, _, version = seen.partition(_GREETING)
         print(printed.decode(errors="replace"), end="", file=sys.stderr)
         if version != b"%d\n" % PROTOCOL:
             raise RunError(
                 f"{self.program} speaks version {version.decode(errors='replace').strip()} of the "
-                f"protocol, and this package version {PROTOCOL}: install both from one release"
+                f"protocol, but this package speaks {PROTOCOL}: install both from the same release"
             )
 
     def call(
         self, name: str, arrays: bytes = b"", /, **arguments: object
     ) -> tuple[dict[str, Any], memoryview]:
-        """Make a call, which arrays may follow. Return its answer and the bytes of its arrays."""
+        """Make a call, optionally followed by arrays. Return the reply and its array bytes."""
         arguments["call"] = name
         if self.dropped:
             with self._lock:
@@ -177,7 +177,7 @@ class Connection:
             start += self._in.read(HEADER.size - len(start)) or self._lose("has ended")
         size, kind = HEADER.unpack_from(start)
         if kind > ECHO or size > 1 << 30 or len(start) > HEADER.size + size:
-            self._lose(f"has written {start[:40]!r} in place of a reply")
+            self._lose(f"wrote {start[:40]!r} instead of a reply")
         reply = bytearray(HEADER.size + size)
         reply[: len(start)] = start
         rest = memoryview(reply)[len(start) :]
@@ -286,7 +286,7 @@ def _watch(ref: weakref.ref[Connection], listener: _Listener, timeout: float | N
             connection._abort(f"was killed after the timeout of {timeout:g} s without an answer")
         elif waited >= _SECONDS_OF_SILENCE and heard == listener.heard:
             heard = -1
-            message = "%s (process %d) has been at one request for %.0f s; Ctrl-C interrupts it"
+            message = "%s (process %d) has spent %.0f s on one request; Ctrl-C interrupts it"
             _log.warning(message, connection.program, connection.pid, waited)
         del connection
 
@@ -296,7 +296,7 @@ _shared: weakref.WeakValueDictionary[object, Connection] = weakref.WeakValueDict
 
 
 def connect(program: StrPath | None, shared: bool, timeout: float | None) -> Connection:
-    """Return a new process, or a shared one that a new one would not differ from."""
+    """Return a new process, or an equivalent shared one."""
     if timeout is not None and not (isinstance(timeout, int | float) and timeout > 0):
         raise UsageError(f"timeout= takes a number of seconds above 0, not {timeout!r}")
     path = find_program(program)

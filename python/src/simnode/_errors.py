@@ -30,7 +30,7 @@ class UsageError(SimnodeError, ValueError):
 
 
 class InputError(UsageError):
-    """An input to a simulation was refused, and has no effect. The run goes on."""
+    """An input to a simulation was refused, and has no effect. The run continues."""
 
     def __init__(self, message: str, refused: Sequence[str] = ()) -> None:
         super().__init__(message)
@@ -47,11 +47,11 @@ class StorageError(SimnodeError):
 
 
 class StoppedError(SimnodeError):
-    """A signal from elsewhere stopped the program (exit code 75 or 130)."""
+    """An external signal stopped the program (exit code 75 or 130)."""
 
 
 class SimnodeWarning(UserWarning):
-    """A warning of the program, such as one about a table that a scenario reads."""
+    """A warning from the program, such as one about a table that a scenario reads."""
 
 
 def exit_error(program: str, code: int, message: str) -> SimnodeError:

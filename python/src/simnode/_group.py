@@ -101,7 +101,7 @@ class Group:
         self.terminated, self.truncated, self.asked = flags
 
     def reset(self, seeds: Sequence[int | None], mask: Any = None) -> None:
-        """Begin episodes, where `mask` is set. Without a seed, one follows from the last."""
+        """Start episodes where `mask` is set. A missing seed is derived from the previous one."""
         values, modes = bytearray(8 * len(seeds)), bytearray([_NEXT_SEED]) * len(seeds)
         for i, seed in enumerate(seeds):
             if seed is None and not self._begun:

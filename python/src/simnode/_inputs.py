@@ -1,4 +1,4 @@
-"""Gives the program tables that are DataFrames, and inputs that are a dict of columns."""
+"""Passes tables (DataFrames) and inputs (dicts of columns) to the program."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ class _File:
 
 
 def is_frame(value: object) -> bool:
-    """Tell a DataFrame, without importing pandas."""
+    """Report whether a value is a DataFrame, without importing pandas."""
     return hasattr(value, "reset_index") and hasattr(value, "columns")
 
 
@@ -66,8 +66,8 @@ def map_frames(value: Any, change: Callable[[Any, str], object], key: str = "") 
 class Frames:
     """Writes the tables among the arguments of a call as CSV files.
 
-    The name of a file can be part of a scenario's hash. So a file is named by its content, and lies
-    in `kept`, if there is such a directory, for a run or sweep that may continue later.
+    The name of a file can be part of a scenario's hash. So a file is named after its content. For a
+    run or sweep that may be resumed later, it is stored in the directory `kept`, if there is one.
     """
 
     def __init__(self, kept: Path | None = None) -> None:
@@ -99,7 +99,7 @@ class Frames:
         labels = range(len(lines)) if labels is None else labels
         self.files.append(_File(key, path, lines, labels))
         if empty := [labels[i] for i, row in enumerate(rows[1:]) if len(row) > 1 and not any(row)]:
-            doubt = f"{key}, row {empty[0]}: rows without any value are left out ({len(empty)})"
+            doubt = f"{key}, row {empty[0]}: rows without any value are skipped ({len(empty)})"
             warnings.warn(doubt, SimnodeWarning, stacklevel=2)
         return path
 
@@ -135,7 +135,7 @@ def _rows(table: Any, key: str) -> tuple[list[list[str]], Any]:
 def _cell(value: Any, is_time: bool) -> str:
     if isinstance(value, str):
         if "\0" in value:
-            raise UsageError("a text contains the character NUL")
+            raise UsageError("a string contains a NUL character")
     elif str(value) in ("None", "nan", "NaT", "<NA>"):
         return ""
     if is_time and not isinstance(value, np.datetime64):

@@ -33,7 +33,7 @@ def find_program(program: StrPath | None = None) -> str:
     if program is not None:
         name, origin = os.fspath(program), " (from program=)"
     elif os.environ.get("SIMNODE"):
-        name, origin = os.environ["SIMNODE"], " (from the variable SIMNODE)"
+        name, origin = os.environ["SIMNODE"], " (from the environment variable SIMNODE)"
     elif bundled := _bundled_program():
         return bundled
     else:
@@ -50,7 +50,7 @@ def find_program(program: StrPath | None = None) -> str:
     else:
         problem = "does not exist"
     advice = (
-        "give the path of simnode or of your own model program as program= or in the variable "
+        "set the path of simnode or of your own model program as program= or in the variable "
         "SIMNODE"
     )
     if not origin:
@@ -64,7 +64,7 @@ def find_program(program: StrPath | None = None) -> str:
 def _bundled_program() -> str | None:
     """Return the program that was installed with this copy of the package, if there is one.
 
-    A platform wheel holds the program as a script, so the installer chooses its directory and
+    A platform wheel contains the program as a script, so the installer chooses its directory and
     records the path. That directory need not be on the PATH.
     """
     name = "simnode.exe" if sys.platform == "win32" else "simnode"
@@ -80,8 +80,8 @@ def _bundled_program() -> str | None:
 class Child:
     """A running program that ends when this object is collected or Python dies in any way.
 
-    The program inherits the reading end of a pipe, its lifeline. A byte on it acts as Ctrl-C. At
-    its end, which the system brings about even after kill -9, the program stops, and exits within
+    The program inherits the read end of a pipe, its lifeline. A byte on it acts as Ctrl-C. When
+    the pipe is closed, which happens even after kill -9, the program stops, and exits within
     seconds whatever its model does. Unlike PR_SET_PDEATHSIG, this is portable and does not depend
     on the thread that started the program. The standard streams remain free for the caller.
 
@@ -127,7 +127,7 @@ class Child:
             self._lifeline.write(b"\0")
 
     def close(self) -> int:
-        """End the program if it still runs, close its pipes and return its exit code."""
+        """End the program if it is still running, close its pipes and return its exit code."""
         self._end()
         return self.process.wait()
 

@@ -15,7 +15,7 @@ from ._errors import UsageError
 
 @dataclass(frozen=True)
 class Progress:
-    """How far a run or a sweep has come."""
+    """The progress of a run or a sweep."""
 
     done: float
     """The fraction that is done, from 0 to 1. An estimate in a sweep that stops by precision."""
@@ -29,7 +29,7 @@ class Progress:
     runs: int = 0
     """The finished runs of a sweep."""
     failed: int = 0
-    """Those of `runs` that have failed."""
+    """How many of `runs` have failed."""
     left: int = 0
     """The runs that a sweep still needs."""
 
@@ -38,13 +38,13 @@ ProgressOption: TypeAlias = "bool | Callable[[Progress], object]"
 
 
 class Display:
-    """Shows progress. This base shows none."""
+    """Shows progress. This base class shows nothing."""
 
     def show(self, progress: Progress) -> None:
         """Show the progress of a command that is under way."""
 
     def finish(self, progress: Progress) -> None:
-        """Take the last progress of a command that has succeeded."""
+        """Receive the final progress of a command that has succeeded."""
 
     def clear(self) -> None:
         """Erase what is shown, to make room for other output."""

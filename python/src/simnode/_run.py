@@ -82,13 +82,13 @@ def run(
     progress: ProgressOption = True,
     program: StrPath | None = None,
 ) -> RunResult:
-    """Run a scenario to its end, as `simnode run` does.
+    """Run a scenario to completion, as `simnode run` does.
 
     Args:
         scenario: a path, the name of a built-in scenario, or a dict with the keys of a file.
         seed: the random seed.
-        end: the end time: seconds, a timedelta, a date, or a text such as "6 h".
-        warm_up: the time from which the statistics count, given like `end`.
+        end: the end time: seconds, a timedelta, a date, or a string such as "6 h".
+        warm_up: the time at which statistics collection starts, in the same forms as `end`.
         params: parameters by name, such as {"radars": 10, "range": "250 km"}.
         set: any values of the scenario by path, such as {"record.details": True}.
         inputs: a CSV file or a DataFrame with the columns time, entity, input and the fields.
@@ -97,8 +97,8 @@ def run(
         data: a directory for checkpoints.
         resume: continue the run in `data` if there is one, and start it otherwise.
         record: the recording level.
-        flags: further flags of the command, such as ["--checkpoint-every-sim", "1h"].
-        progress: whether to show progress, or a function that gets each Progress.
+        flags: additional command-line flags, such as ["--checkpoint-every-sim", "1h"].
+        progress: whether to show progress, or a function that receives each Progress.
         program: simnode or your own model program; by default $SIMNODE, or simnode on the PATH.
 
     Raises:

@@ -1,4 +1,4 @@
-"""Gives the program a scenario that is a path, a built-in name or a dict."""
+"""Passes a scenario (a path, a built-in name or a dict) to the program."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ class ScenarioFile:
     temporary: bool = False
 
     def tidy(self, message: str) -> str:
-        """Return a message of the program without places in a file that the user never saw."""
+        """Return a message of the program without positions in a file that the user never saw."""
         for file in self.frames.files:
             message = file.tidy(message)
         if not self.temporary:
@@ -41,8 +41,8 @@ def with_file(
 ) -> _T:
     """Call `use` with the scenario's file.
 
-    A text such as "007", "555-1234" or "true" among the params of a dict declares a text, unless
-    `flags` give it numbers or the scenario is then refused. It is read as in a file in those cases.
+    A string such as "007", "555-1234" or "true" in a dict's params declares a text parameter. If
+    `flags` set it to numbers, or that makes the scenario invalid, it is read as in a file instead.
     """
     if isinstance(scenario, Mapping):
         scenario = plain = frames.replace(scenario)
@@ -68,7 +68,7 @@ def _scenario_file(scenario: Scenario, frames: Frames) -> Iterator[ScenarioFile]
         return
     if not isinstance(scenario, Mapping):
         kind = type(scenario).__name__
-        raise UsageError(f"a scenario is a path, a built-in name or a dict, not a {kind}")
+        raise UsageError(f"a scenario must be a path, a built-in name or a dict, not a {kind}")
     text = yaml_text(scenario)
     # Paths in a scenario are relative to its file, and those in a dict to the working directory.
     try:

@@ -1,4 +1,4 @@
-"""simnode.Simulation: a run that moves only when Python lets it."""
+"""simnode.Simulation: a run that advances only under Python's control."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ class Snapshot:
         self.now = seconds(now_ns)
 
     def fork(self, seed: int | None = None) -> Simulation:
-        """Return a simulation that continues from here: exactly, or with other random numbers."""
+        """Return a simulation that continues from here: exactly, or with a different seed."""
         fork = Simulation._on(self._handle.connection, self._frames)
         source = {"from": self._handle.number}
         fork._call("fork", new=fork._live().number, seed=checked_seed(seed), **source)
@@ -57,21 +57,21 @@ class Snapshot:
 
 
 class Simulation:
-    """A run that moves only when it is told to, and takes inputs in between.
+    """A run that advances only on request, and accepts inputs between advances.
 
-    All events before `now` have run, and none at `now`. A time is seconds, a timedelta, or a text
-    such as "5 min".
+    All events before `now` have run, and none at `now`. A time is a number of seconds, a
+    timedelta, or a string such as "5 min".
 
     The run is in memory, unless one of the arguments from `regions` to `pace` is given. It is then
     a run like those of `simnode.run`, of which Python is a participant. Such a run has no
-    `snapshot`, `restore`, `fork` and `next_event`, and has `digest` and `results` only at its end.
+    `snapshot`, `restore`, `fork` or `next_event`, and has `digest` and `results` only at its end.
 
     Args:
-        view: the address HOST:PORT of a live view, or True for the usual one.
-        pace: the most simulated seconds per second.
+        view: the address HOST:PORT of a live view, or True for the default address.
+        pace: the maximum number of simulated seconds per second.
         shared: whether a run in memory shares its process with others. Threads that step runs at
             the same time need a process each.
-        timeout: the seconds after which a call that has no answer kills the process.
+        timeout: how many seconds to wait for a reply before killing the process.
 
     The other arguments are those of `simnode.run`.
     """
@@ -210,18 +210,18 @@ class Simulation:
         return {**found, **lists, "names": found["names"] or {}}
 
     def advance(self, dt: Duration) -> float:
-        """Let `dt` pass, or less if the run ends before. Return `now`."""
+        """Advance by `dt`, or less if the run ends first. Return `now`."""
         return self._advance(by=_time(dt))
 
     def advance_to(self, t: Duration | datetime.datetime) -> float:
         """Run all events before `t`, or to the end. Return `now`.
 
-        If the scenario has a `start`, `t` may be a datetime, or a text such as "8:30 am".
+        If the scenario has a `start`, `t` may be a datetime, or a string such as "8:30 am".
         """
         return self._advance(to=_time(self._unrounded(t)))
 
     def _unrounded(self, t: _T) -> _T | float:
-        """Return `now` in place of a late time that is `now` as far as a float can tell."""
+        """Return `now` in place of a late time that is `now` within float precision."""
         if not isinstance(t, float) or t < COARSE:
             return t
         now = self.now
@@ -259,12 +259,12 @@ class Simulation:
         at: Duration | datetime.datetime | Mapping[str, object] | None = None,
         **fields: object,
     ) -> None:
-        """Send an input to an entity, by name (a text) or ID, or to each of a list or array.
+        """Send an input to an entity, by name (a string) or ID, or to each one in a list or array.
 
         Args:
-            values, fields: the input's fields. A number is in the unit of its field; a text such
-                as "12 kt" has its own. A list, array or DataFrame has a value for each entity.
-            at: when the input takes effect; by default `now`. A dict is the field called at.
+            values, fields: the input's fields. A number is in the unit of its field; a string such
+                as "12 kt" has its own unit. A list, array or DataFrame has one value per entity.
+            at: when the input takes effect; by default `now`. A dict sets the field named "at".
 
         Raises:
             InputError: with the reason for each input that is refused. The others take effect.
@@ -281,7 +281,7 @@ class Simulation:
         at: Duration | datetime.datetime | Mapping[str, object] | None = None,
         **fields: object,
     ) -> None:
-        """Like `send`, but as one block, which is fast, and takes effect whole or not at all.
+        """Like `send`, but as one block, which is fast, and takes effect entirely or not at all.
 
         `entities` is a kind or template, a result of `Simulation.entities`, or IDs.
         """
@@ -321,13 +321,13 @@ class Simulation:
             if name not in known and (parts := [k for k in known if k.startswith(f"{name}.")]):
                 example = ", ".join(f'"{part[len(name) + 1 :]}": ...' for part in parts)
                 raise InputError(
-                    f"input {input}: {name} has several fields: give a dict, {name}={{{example}}}"
+                    f"input {input}: {name} has several fields: pass a dict, {name}={{{example}}}"
                 ) from None
 
     def entities(
         self, kind: str | Sequence[str] | None = None, attributes: str | Sequence[str] | None = None
     ) -> Entities:
-        """Return the entities of a kind, of several or of all, with some or all attributes."""
+        """Return the entities of one, several or all kinds, with some or all attributes."""
         known = self.description["kinds"]
         kinds = [kind] if isinstance(kind, str) else list(kind or ())
         if attributes is None:
@@ -346,33 +346,33 @@ class Simulation:
         return Entities(data, count, names, [k["name"] for k in known])
 
     def subscribe(self, table: str) -> Subscription:
-        """Collect the rows that a table of the model gets from now on."""
+        """Collect the rows that are added to a table of the model from now on."""
         handle = Handle(self._live().connection)
         self._call("subscribe", new=handle.number, table=table)
         (layout,) = (each for each in self.description["tables"] if each["name"] == table)
         return Subscription(handle, layout)
 
     def snapshot(self) -> Snapshot:
-        """Return the state, with the statistics and the inputs that are still to come."""
+        """Return the state, including the statistics and the pending inputs."""
         handle = Handle(self._live().connection)
         return Snapshot(handle, self._call("snapshot", new=handle.number)[0]["now"], self._frames)
 
     def restore(self, snapshot: Snapshot) -> None:
-        """Go to a snapshot of this simulation or of a fork, as if nothing had happened since."""
+        """Restore a snapshot of this simulation or of a fork, as if nothing had happened since."""
         if not isinstance(snapshot, Snapshot):
             raise UsageError(f"restore takes a Snapshot, not a {type(snapshot).__name__}")
         if self._in_memory and snapshot._handle.connection is not self._live().connection:
-            raise UsageError("the snapshot is of another simulation: use its fork()")
+            raise UsageError("the snapshot belongs to another simulation: use its fork()")
         self._call("restore", **{"from": snapshot._handle.number})
         self._restores += 1
 
     def fork(self, seed: int | None = None) -> Simulation:
-        """Return a simulation that continues from here: exactly, or with other random numbers."""
+        """Return a simulation that continues from here: exactly, or with a different seed."""
         return self.snapshot().fork(seed)
 
     @property
     def digest(self) -> str:
-        """The digest of a run that ends now. Equal digests mean equal runs."""
+        """The digest as if the run ended now. Equal digests mean equal runs."""
         return str(self._call("outcome")[0]["value"]["digest"])
 
     @property
@@ -382,17 +382,17 @@ class Simulation:
 
     @property
     def dropped(self) -> int:
-        """The number of events and inputs so far whose receiver was gone."""
+        """The number of events and inputs so far whose receiver no longer existed."""
         return int(self._call("outcome")[0]["value"]["dropped"])
 
     @property
     def seed(self) -> int:
-        """The seed that the run began with."""
+        """The seed that the run started with."""
         return int(self._call("outcome")[0]["value"]["seed"])
 
     @property
     def results(self) -> dict[str, Any]:
-        """The model's results for a run that ends now. At the end, with warnings about them."""
+        """The model's results as if the run ended now. At the end, also issues their warnings."""
         answer, _ = self._call("results")
         if answer["over"]:
             for text in answer.get("warnings", ()):
@@ -413,7 +413,7 @@ class Simulation:
         shutil.copyfile(self.out / "inputs.csv", path)
 
     def close(self) -> None:
-        """Free the run. One with `data` takes a checkpoint, and one that was joined goes on."""
+        """Free the run. A run with `data` takes a checkpoint, and a joined run continues."""
         self._close(lost=False)
 
     def _close(self, lost: bool) -> None:
@@ -462,10 +462,10 @@ def join(
         address: HOST:PORT of a node or a view.
         name: the name that the run was given with --participant.
         job: the job; by default the only one that is unfinished.
-        token, ca, cert, key: as the client flags, whose variables are the defaults.
+        token, ca, cert, key: like the client flags; the defaults are their environment variables.
 
-    `close` lets the run go on without the participant. If a `with` block fails or Python dies, the
-    participant is lost, and its terms say what follows.
+    `close` lets the run continue without the participant. If a `with` block fails or Python dies,
+    the participant is lost, and its terms determine what happens next.
     """
     client = {"cluster": address} if token is None else {"cluster": address, "token": token}
     for flag, path in ("ca", ca), ("cert", cert), ("key", key):
@@ -487,7 +487,7 @@ def checked_seed(seed: object) -> int | None:
         return None
     if isinstance(seed, numbers.Integral) and 0 <= int(seed) < 2**64:
         return int(seed)
-    raise UsageError(f"a seed is a whole number from 0 to 2**64 - 1, not {seed!r}")
+    raise UsageError(f"a seed must be a whole number from 0 to 2**64 - 1, not {seed!r}")
 
 
 def checked_count(argument: str, value: object) -> int | None:
@@ -530,7 +530,7 @@ def _write_arguments(
     """Return the arrays and the other arguments of a block, as lockstep/write.go reads them."""
     ids = np.asarray(entities)
     if ids.ndim != 1 or (ids.size and ids.dtype.kind not in "iu"):
-        raise InputError(f"input {input}: give a kind, or IDs as a list or array of integers")
+        raise InputError(f"input {input}: pass a kind, or IDs as a list or array of integers")
     columns = {k: floats for k, v in fields.items() if (floats := _floats(v)) is not None}
     rest = _send_arguments(input, [], {k: v for k, v in fields.items() if k not in columns}, at)
     lists = {k for k, v in fields.items() if np.iterable(v) and not isinstance(v, str)}
@@ -541,7 +541,7 @@ def _write_arguments(
 
 
 def _floats(given: object) -> np.ndarray[Any, Any] | None:
-    """Return a column of numbers or bools as floats, or None if floats cannot stand for it."""
+    """Return a column of numbers or bools as floats, or None if floats cannot represent it."""
     array = np.asanyarray(given)  # A masked array stays one.
     if type(array) is not np.ndarray or array.ndim != 1 or array.dtype.kind not in "biuf":
         return None
@@ -561,13 +561,13 @@ def _flat(values: Mapping[str, object], prefix: str = "") -> dict[str, object]:
 
 
 def _column(given: object) -> list[object]:
-    """Return one value or several as those of JSON."""
+    """Return one value or several as JSON values."""
     if isinstance(given, str | bytes | Mapping) or not isinstance(given, Iterable):
         return [_value(given)]
     if isinstance(given, np.ndarray):
         array = np.atleast_1d(given)
         if array.ndim > 1:
-            raise UsageError(f"the array has the shape {array.shape}: give one of one dimension")
+            raise UsageError(f"the array has shape {array.shape}: pass a one-dimensional array")
         if array.dtype.kind in "biuf" and np.isfinite(array).all():
             return list(array.tolist())
         given = array

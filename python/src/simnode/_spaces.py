@@ -52,7 +52,7 @@ class Actions:
         for i, field in enumerate(every):
             if i not in self._places and "default" not in field:
                 raise UsageError(
-                    f"input {self.name}: no space holds the free text {field['name']}: "
+                    f"input {self.name}: no space can represent the free text {field['name']}: "
                     "give the field a list of values or a default"
                 )
         self._fields = [every[i] for i in self._places]

@@ -27,7 +27,7 @@ class SweepResult:
     model: str
     seed: int
     confidence: float
-    """The level of the intervals, such as 0.95."""
+    """The confidence level of the intervals, such as 0.95."""
     run_count: int
     failed_count: int
     outputs: list[str]
@@ -38,7 +38,7 @@ class SweepResult:
     out: Path = field(repr=False)
     """The output directory. A temporary one lasts as long as this result or its `tables`."""
     tables: Tables = field(repr=False)
-    """The tables below by name, as far as the sweep has them."""
+    """The tables below by name, if the sweep has them."""
 
     @property
     def points(self) -> Table:
@@ -67,7 +67,7 @@ class SweepResult:
 
     @property
     def sensitivity(self) -> Table:
-        """A row for each output and parameter: Sobol indices, or the effects of Morris."""
+        """A row for each output and parameter: Sobol indices, or Morris elementary effects."""
         return self._optional("sensitivity", "sweep.design to saltelli or morris")
 
     @property
@@ -123,12 +123,12 @@ def sweep(
             {"distribution": "normal", "mean": 1, "sd": 0.2}.
         replications: the number of runs at each point; by default the scenario's, or 30.
         from_: a run directory, or "DIR@N", from whose checkpoint every run starts.
-        warm_up: the time from which the statistics count, or a list of such times to vary it.
-        set: also reaches the sweep section, such as {"sweep.common": True}.
+        warm_up: the time at which statistics collection starts, or a list of times to vary it.
+        set: can also set values in the sweep section, such as {"sweep.common": True}.
         regions: the number of regions of each run.
-        workers: the number of runs at once.
+        workers: the number of concurrent runs.
         out: the output directory; by default a temporary one. A sweep that was stopped
-            continues with the runs that it lacks.
+            continues with its remaining runs.
 
     The other arguments and the exceptions are those of `run`.
     """
@@ -182,7 +182,7 @@ def sweep(
 
 
 def _text_columns(vary: Mapping[str, object], summary: Mapping[str, Any]) -> list[str]:
-    """Return the columns of params that were given texts, and that the program took as texts."""
+    """Return the columns of params that were given strings, which the program read as text."""
     taken = summary["points"][0]["params"] if summary["points"] else {}
     return [
         path.replace(".", "_")

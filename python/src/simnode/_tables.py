@@ -93,7 +93,7 @@ class Tables(Mapping[str, Table]):
         return stem if stem in self._files and f"{stem}-2" not in self._files else name
 
     def arrays(self, name: str) -> Arrays:
-        """Return a table as a dict of NumPy arrays, also if pandas is installed."""
+        """Return a table as a dict of NumPy arrays, even if pandas is installed."""
         name = self._key(name)
         if name not in self._files:
             have = ", ".join(self._files) or "none; record='statistical' writes them"
@@ -177,7 +177,7 @@ def _read_csv(table: str, path: Path, known_texts: Sequence[str] = ()) -> Arrays
 
 
 def _begin_with_empty_text(path: Path) -> list[str]:
-    """Return the columns whose first cell is "". The csv module takes that for a missing number."""
+    """Return the columns whose first cell is "". The csv module reads that as a missing number."""
     with open(path, encoding="utf-8", errors="replace", newline="") as file:
         names, row = next(csv.reader(file)), file.readline()
         while row.count('"') % 2 and (more := file.readline()):
@@ -219,7 +219,7 @@ def _texts(cells: Sequence[str]) -> NDArray[Any]:
 
 
 def _restore(cell: str) -> str:
-    """Remove the apostrophe that keeps a spreadsheet from taking a text for a formula."""
+    """Remove the apostrophe that keeps a spreadsheet from treating text as a formula."""
     cell = cell.replace("\ud800", "\0")
     rest = cell[1:].lstrip(" \t\r\n")
     if cell[:1] == "'" and len(rest) > 1 and rest[0] in "=@+-" and not _SIGNED.fullmatch(rest):

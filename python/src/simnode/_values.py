@@ -1,4 +1,4 @@
-"""Turns Python values into the texts of scenarios and flags."""
+"""Turns Python values into text for scenarios and flags."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ import numpy as np
 from ._errors import UsageError
 
 Duration: TypeAlias = "float | str | datetime.timedelta | np.timedelta64"
-"""Seconds, a text with a unit such as "6 h", or a timedelta."""
+"""Seconds, a string with a unit such as "6 h", or a timedelta."""
 
 
 COARSE = 2**23
@@ -54,11 +54,11 @@ def nanoseconds(value: float | datetime.timedelta | np.timedelta64) -> int:
             return int(value.astype(np.int64)) * step * int(each)
     elif isinstance(value, numbers.Real) and not isinstance(value, bool) and math.isfinite(value):
         return round(decimal.Decimal(repr(float(value))).scaleb(9))
-    raise UsageError(f"{value!r} is not a duration: give seconds, a timedelta or a text like '6 h'")
+    raise UsageError(f"{value!r} is not a duration: use seconds, a timedelta or text like '6 h'")
 
 
 def duration_text(value: Duration | datetime.date) -> str:
-    """Return a duration or a date as a flag such as --end takes it. A number is in seconds."""
+    """Return a duration or a date in the format of flags such as --end. Numbers are seconds."""
     if isinstance(value, str):
         return value
     if isinstance(value, datetime.date):
@@ -90,12 +90,12 @@ def scalar_text(value: object) -> str:
         return os.path.abspath(os.path.expanduser(os.fsdecode(value)))
     raise UsageError(
         f"a value of type {type(value).__name__} cannot be passed to simnode: "
-        "give a number, text, bool, timedelta, date, Path, DataFrame, list or dict"
+        "use a number, string, bool, timedelta, date, Path, DataFrame, list or dict"
     )
 
 
 def yaml_text(value: object) -> str:
-    """Return a value as one line of YAML. A text is always one text, whatever is in it."""
+    """Return a value as one line of YAML. A string stays one string, whatever it contains."""
     if isinstance(value, np.ndarray):
         value = list(value) if value.ndim else value[()]
     if value is None:

@@ -1,7 +1,7 @@
 """The agents of a scenario as environments of Gymnasium and PettingZoo.
 
 A step sends the action, and runs to one tick after the next instant at which an agent asks or ends.
-Further arguments of all three classes, such as `params` and `end`, are those of `Simulation`.
+Additional arguments of all three classes, such as `params` and `end`, are those of `Simulation`.
 `max_episode_steps` truncates an episode at that step. All three can be deep-copied and pickled.
 """
 
@@ -42,11 +42,11 @@ _MOST_PREPARED = 256
 
 
 class _NoRenderingError(UsageError, TypeError):
-    """Libraries try a render_mode first, and go on without one after a TypeError."""
+    """Libraries try a render_mode first, and continue without one after a TypeError."""
 
 
 class _Copyable:
-    """An environment whose copies make the attributes anew that refer to its group."""
+    """An environment whose copies recreate the attributes that refer to its group."""
 
     _BOUND: tuple[str, ...]
 
@@ -70,7 +70,7 @@ def _open(scenario: Scenario, render_mode: str | None, options: Mapping[str, Any
         if options.get(name) not in (None, False):
             raise UsageError(
                 f"an environment runs in memory, and takes no {name}=: "
-                "leave it out, or use simnode.Simulation"
+                "omit it, or use simnode.Simulation"
             )
     return Simulation(scenario, **options)
 
@@ -90,13 +90,13 @@ def _limit(steps: int | None) -> int | None:
 
 
 def _warn_of_silence(agent: str) -> None:
-    message = f"agent {agent!r} never asked in its episode, so no action has an effect: "
-    warnings.warn(message + "is it switched off, or the end too early?", SimnodeWarning, 3)
+    message = f"agent {agent!r} never asked for an action in its episode, so none has an effect: "
+    warnings.warn(message + "is it switched off, or is the end too early?", SimnodeWarning, 3)
 
 
 def _no_options(options: Mapping[str, Any] | None) -> None:
     if options:
-        gymnasium.logger.warn("reset has no use for the options %s", ", ".join(map(str, options)))
+        gymnasium.logger.warn("reset ignores the options %s", ", ".join(map(str, options)))
 
 
 class Env(_Copyable, gymnasium.Env[Observation, Any]):
@@ -104,7 +104,7 @@ class Env(_Copyable, gymnasium.Env[Observation, Any]):
 
     Args:
         agent: the name of its entity, if the scenario has several. The others get no actions.
-        dtype: that of observations.
+        dtype: the dtype of observations.
     """
 
     _BOUND = ("simulation", "_observation", "_unpack", "_prepared")
@@ -144,7 +144,7 @@ class Env(_Copyable, gymnasium.Env[Observation, Any]):
     def reset(
         self, *, seed: int | None = None, options: dict[str, Any] | None = None
     ) -> tuple[Observation, Info]:
-        """Begin a run with `seed`, and run until the agent asks."""
+        """Start a run with `seed`, and run until the agent asks."""
         _no_options(options)
         self._group.reset([seed])
         self._ended = None
@@ -154,7 +154,7 @@ class Env(_Copyable, gymnasium.Env[Observation, Any]):
         return self._observation.astype(self._dtype), {"time_s": float(self._group.times[0])}
 
     def step(self, action: Any) -> tuple[Observation, float, bool, bool, Info]:
-        """Answer the agent, and run until it asks again, ends, or the run does."""
+        """Answer the agent, and run until it asks again, it ends, or the run ends."""
         group = self._group
         request: bytes | bytearray | None = None
         if action.__hash__ is not None and not isinstance(action, tuple):
@@ -176,10 +176,10 @@ class Env(_Copyable, gymnasium.Env[Observation, Any]):
 
 
 class VectorEnv(_Copyable, gymnasium.vector.VectorEnv[Observation, Any, NDArray[Any]]):
-    """Copies of an `Env`, which one message steps.
+    """Copies of an `Env`, all stepped by a single message.
 
     Args:
-        autoreset_mode: Gymnasium's; by default, the step after an episode's last resets it.
+        autoreset_mode: as in Gymnasium; by default, an episode is reset on the step after its last.
     """
 
     _BOUND = ("_outcome",)
@@ -223,7 +223,7 @@ class VectorEnv(_Copyable, gymnasium.vector.VectorEnv[Observation, Any, NDArray[
         seed: int | Sequence[int | None] | None = None,
         options: dict[str, Any] | None = None,
     ) -> tuple[Observation, Info]:
-        """Begin runs with the seeds `seed`, `seed` + 1 and so on, or with a list of seeds.
+        """Start runs with the seeds `seed`, `seed` + 1 and so on, or with a list of seeds.
 
         The option "reset_mask", an array of bools, chooses the environments.
         """
@@ -236,7 +236,7 @@ class VectorEnv(_Copyable, gymnasium.vector.VectorEnv[Observation, Any, NDArray[
         elif seed is not None:
             seeds = seed
         if len(seeds) != self.num_envs or mask.shape != self._all.shape or mask.dtype != bool:
-            raise UsageError(f"give a seed, or a bool of reset_mask, for each of {self.num_envs}")
+            raise UsageError(f"expected {self.num_envs} seeds or reset_mask values, one per env")
         self._group.reset(seeds, mask)
         if isinstance(seed, numbers.Integral | int):
             super().reset(seed=int(seed))
@@ -245,7 +245,7 @@ class VectorEnv(_Copyable, gymnasium.vector.VectorEnv[Observation, Any, NDArray[
     def step(
         self, actions: Any
     ) -> tuple[Observation, NDArray[Any], NDArray[Any], NDArray[Any], Info]:
-        """Step every environment. If an action is refused, none moves."""
+        """Step every environment. If an action is refused, none advances."""
         group = self._group
         self._store(actions, group.actions)
         group.exchange(group.request, group.reply)
@@ -333,7 +333,7 @@ class ParallelEnv(_Copyable, _ParallelBase):
     def reset(
         self, seed: int | None = None, options: dict[str, Any] | None = None
     ) -> tuple[dict[str, Observation], dict[str, Info]]:
-        """Begin a run with `seed`, and run until an agent asks."""
+        """Start a run with `seed`, and run until an agent asks."""
         _no_options(options)
         self._group.reset([seed])
         self.agents, self._silent = list(self.possible_agents), set(self.possible_agents)
