@@ -65,7 +65,7 @@ srun --export=ALL --ntasks "$ranks" --cpus-per-task "$cpus" --label --kill-on-ba
 	--archive "$dir/checkpoints" --out "$dir/results" "$@" || code=$?
 trap '' TERM # Slurm's signal must not end the removal of the keys
 
-# 75 means "told to end". If the job still counts as running, the time limit is near. Otherwise
+# 75 means "asked to stop". If the job still counts as running, the time limit is near. Otherwise
 # Slurm has already requeued or cancelled it.
 if [ $code = 75 ] && [ "$(squeue -h -j "$SLURM_JOB_ID" -o %T)" = RUNNING ]; then
 	scontrol requeue "$SLURM_JOB_ID"

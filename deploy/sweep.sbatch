@@ -30,7 +30,7 @@ code=0
 srun --export=ALL --cpus-per-task "$cpus" "${SIMNODE:-simnode}" sweep "$scenario" \
 	--part "$SLURM_ARRAY_TASK_ID/$parts" --merge --out "$dir" "$@" || code=$?
 
-# 75 means "told to end". If the task still counts as running, the time limit is near. Otherwise
+# 75 means "asked to stop". If the task still counts as running, the time limit is near. Otherwise
 # Slurm has already requeued or cancelled it. SLURM_JOB_ID may name the whole array.
 task=${SLURM_ARRAY_JOB_ID}_$SLURM_ARRAY_TASK_ID
 if [ $code = 75 ] && [ "$(squeue -h -j "$task" -o %T)" = RUNNING ]; then

@@ -72,7 +72,7 @@ func TestModelsNameWhatTheyDoNotUse(t *testing.T) {
 		{"grid-rts79", "bus,mw,mttf_h,mttr_h\na,1,0,0", []string{"params.units=t.csv"}, `t.csv:1:1: params.units.bus: .*params.buses is not given`},
 		{"grid-rts79", "MW,MTTF_H,MTTR_H\n50,1000,50", []string{"params.units=t.csv"}, ""},
 		{"grid-rts79", "factor\r\n0,5371\r\n0,505\r\n", []string{"params.load=t.csv"}, ""},
-		{"grid-rts79", "hour,factor\n0,0.4\n2,0.4", []string{"params.load=t.csv"}, `t.csv:3:1: .*says "2", but is taken for time 1h`},
+		{"grid-rts79", "hour,factor\n0,0.4\n2,0.4", []string{"params.load=t.csv"}, `t.csv:3:1: .*contains "2", but is used for time 1h`},
 
 		{"queue-network", thirds("0.333333334"), []string{"params.routes=t.csv"}, ""},
 		{"queue-network", thirds("0.33"), []string{"params.routes=t.csv"}, `^t.csv:4:1: .*0.99, and the other customers leave`},

@@ -109,18 +109,18 @@ func TestMistakesInFunctionsAreNamed(t *testing.T) {
 		{"f(far): farr", "do: one = f(1) + f(2)", `did you mean "far"?`},
 		{"f(x): f(x)", "do: one = f(1)", "f calls itself"},
 		{"f(x): g(x)\n  g(x): f(x)", "do: one = f(1)", "f calls itself"},
-		{"f(x): x", "do: one = f()", "f lacks its argument x; write f(x)"},
+		{"f(x): x", "do: one = f()", "f is missing the argument x; write f(x)"},
 		{"fuel(x): x", "do: one = feul(1)", `did you mean "fuel"?`},
 		{"f(x): x", "do: f(one)", "computed here, but not used"},
 		{"f(x): count(n)", "do: one = f(1)", "this action has no value"},
 		{"f(x): x = 2", "do: f(one)", "cannot be assigned"},
-		{`f(x): "if x > 0: return 1"`, "do: one = f(one)", "on some ways only"},
-		{`f(x): "if x > 0: return\nreturn 1"`, "do: one = f(one)", "on some ways only"},
+		{`f(x): "if x > 0: return 1"`, "do: one = f(one)", "on some paths only"},
+		{`f(x): "if x > 0: return\nreturn 1"`, "do: one = f(one)", "on some paths only"},
 		{`f(x): "if x > 0: return 1 m\nreturn 1 s"`, "do: one = f(one) / 1 m", "expected a length, not a duration"},
 		{`f(x): "y = x; return 1 / y"`, "do: one = f(0)", "s.yaml:4:26: functions.f(x): division by zero"},
-		{`f(): "one += 1; return true"`, "if: f(), do: pass", "this has an effect"},
-		{`f(): "count(n); return true"`, "if: f(), do: pass", "count has an effect"},
-		{`f(): "for i in range(1e9): pass\nreturn 1"`, "do: one = f()", "more than 1000000 turns"},
+		{`f(): "one += 1; return true"`, "if: f(), do: pass", "this has a side effect"},
+		{`f(): "count(n); return true"`, "if: f(), do: pass", "count has a side effect"},
+		{`f(): "for i in range(1e9): pass\nreturn 1"`, "do: one = f()", "exceed 1000000 iterations"},
 		{"f(x, x): x", "do: pass", "two parameters are called x"},
 		{"f(x: x", "do: pass", "expected a name with its parameters"},
 		{"f(x): {return: x}", "do: pass", "expected a name with its parameters"},
@@ -147,8 +147,8 @@ func TestCallsThatDoubleAtEachLevelAreRefusedQuickly(t *testing.T) {
 	for i := 1; i < 18; i++ {
 		text += fmt.Sprintf("  f%d(x): f%d(x) + f%[2]d(x)\n", i, i-1)
 	}
-	scenarioOf(t, fmt.Sprintf(text, "f17(now) > 1 s")).Refused("too much to compile")
-	scenarioOf(t, fmt.Sprintf(text, strings.Repeat("f0(", 40)+"now"+strings.Repeat(")", 40)+" > 1 s")).Refused("too much to compile")
+	scenarioOf(t, fmt.Sprintf(text, "f17(now) > 1 s")).Refused("too many function calls to compile")
+	scenarioOf(t, fmt.Sprintf(text, strings.Repeat("f0(", 40)+"now"+strings.Repeat(")", 40)+" > 1 s")).Refused("too many function calls to compile")
 }
 
 func TestAFunctionThatFailsInTheRunNamesItsLine(t *testing.T) {

@@ -29,7 +29,7 @@ platforms: [{template: port}]
 }
 
 func failureWarnings(c *platformtest.Case) (n int) {
-	return strings.Count(strings.Join(c.Load().Warnings, "\n"), "this fails whenever it is computed")
+	return strings.Count(strings.Join(c.Load().Warnings, "\n"), "this fails whenever it is evaluated")
 }
 
 func TestAGuardProtectsAConstantThatFails(t *testing.T) {

@@ -28,7 +28,7 @@ templates: {t: {rules: [{on: start, do: "observe(dry, 0 if inside(wet) else 1)"}
 platforms: [{template: t, at: {file: map.osm, where: {amenity: clinic}}}]
 `, choice), "map.osm", overpassExport)
 	}
-	expectWarnings(t, choosing("where: {natural: water}"), "relation/7: the file lacks a part")
+	expectWarnings(t, choosing("where: {natural: water}"), "relation/7: part of it is missing")
 	if got := choosing("feature: Pond").Load().Warnings; len(got) > 0 {
 		t.Errorf("the pond alone gets the warnings %v", got)
 	}

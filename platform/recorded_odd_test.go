@@ -28,9 +28,9 @@ func TestOneOddRowIsNamedAndDoesNotRefuseARecording(t *testing.T) {
 		reports float64
 		warning string
 	}{
-		"7,2024-05-01 10:01,91,0,100,5":         {2, "stands for no position"},
-		"7,2024-05-01 10:01,55.5,181,100,5":     {2, "stands for no position"},
-		"7,2024-05-01 10:01,102.2,11,100,5":     {2, "no possible position"},
+		"7,2024-05-01 10:01,91,0,100,5":         {2, "position is unavailable"},
+		"7,2024-05-01 10:01,55.5,181,100,5":     {2, "position is unavailable"},
+		"7,2024-05-01 10:01,102.2,11,100,5":     {2, "an impossible position"},
 		"7,2024-05-01 10:01,null,null,100,5":    {2, "no ID or no position"},
 		"7,2024-05-01 10:01,north,11,100,5":     {2, "so this row is not used"},
 		"7,,55.5,11,100,5":                      {2, "the cell is empty, so this row is not used"},

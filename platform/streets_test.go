@@ -61,14 +61,14 @@ e,d,2,no,72,,,,,,
 		t.Errorf("got\n%s\n%v\nwant no warnings, one shared network and\n%s",
 			strings.Join(got, "\n"), s.Warnings, want)
 	}
-	if notes := fmt.Sprint(s.Notes); strings.Count(notes, "roads: kept 6 links") != 1 || !strings.Contains(notes, "no way leads to 2 links") {
+	if notes := fmt.Sprint(s.Notes); strings.Count(notes, "roads: kept 6 links") != 1 || !strings.Contains(notes, "no route to or from 2 links") {
 		t.Errorf("got notes %s, want one about 6 kept links and 2 unreachable links", notes)
 	}
 }
 
 func TestMistakesInTablesOfLinksAreFoundAtTheirRows(t *testing.T) {
 	c, _ := streetsCase(t, "file: r.csv, nodes: n.csv", "r.csv", "from,to\na,b\n\nb,c", "n.csv", "name,x (m),y (m)\na,0,0\nb,3,4")
-	c.Refused(`r.csv:4:1: templates.t.parts.a.file.from: the file of nodes has no junction "c"`)
+	c.Refused(`r.csv:4:1: templates.t.parts.a.file.from: the node file has no junction "c"`)
 	c, _ = streetsCase(t, "file: r.csv", "r.csv", "from,to,length (m)\na,b,5\nb,c,")
 	c.Refused(`r.csv:3:1: templates.t.parts.a.file.from: the road from "b" to "c" has no length and no time`)
 }

@@ -168,7 +168,7 @@ func TestMistakesWithListsAreNamed(t *testing.T) {
 		{"[1, 2]", "do: pass", "write a list as"},
 		{plain, "do: q.append(1 s)", "expected a length, not a duration"},
 		{plain, "do: q.apend(1 m)", `did you mean "append"?`},
-		{plain, "if: q.pop() > 0, do: pass", "pop has an effect"},
+		{plain, "if: q.pop() > 0, do: pass", "pop has a side effect"},
 		{plain, "if: q, do: pass", "not a list, each a length"},
 		{plain, "if: 1 in one, do: pass", "expected a list"},
 		{plain, `do: "one = one[0]"`, "expected a list"},
@@ -179,10 +179,10 @@ func TestMistakesWithListsAreNamed(t *testing.T) {
 		scenarioOf(t, withList(m[0], m[1])).Refused(m[2])
 	}
 	for script, want := range map[string]string{
-		"for i in range(3): q.append(1 m)": "s.yaml:8:49: the list q is full, with 2 elements: raise its max, or test len(q) first",
-		"q.pop(0)":                         "the list q has 0 elements, and none at the index 0: test its len first",
-		"q.append(0); q[0.5] = 0":          "none at the index 0.5",
-		"q.append(0); one = q[-2] / 1 m":   "none at the index -2",
+		"for i in range(3): q.append(1 m)": "s.yaml:8:49: the list q is full, with 2 elements: increase its max, or test len(q) first",
+		"q.pop(0)":                         "the list q has 0 elements, so index 0 does not exist: test its len first",
+		"q.append(0); q[0.5] = 0":          "index 0.5 does not exist",
+		"q.append(0); one = q[-2] / 1 m":   "index -2 does not exist",
 		"q.remove(1 m)":                    `the value is not in the list q: test it with "in q" first`,
 	} {
 		if _, err := scenarioOf(t, withList(plain, fmt.Sprintf("do: %q", script))).Try(node.Options{}); !strings.Contains(fmt.Sprint(err), want) {

@@ -61,7 +61,7 @@ func TestCompareNamesWhatAResumeChanges(t *testing.T) {
 		"a counter outside the state": {ticking(1, 20, 0, func() func(*sim.Context, *int) {
 			calls := 0
 			return func(_ *sim.Context, s *int) { calls++; *s += calls }
-		}), "something that a checkpoint does not hold"},
+		}), "something that a checkpoint does not store"},
 		"a value outside the state for two events": {ticking(50, 40, 0, func() func(*sim.Context, *int) {
 			note := map[sim.EntityID]int{}
 			return func(c *sim.Context, s *int) {
@@ -72,7 +72,7 @@ func TestCompareNamesWhatAResumeChanges(t *testing.T) {
 					*s = note[c.Self()]
 				}
 			}
-		}), "something that a checkpoint does not hold"},
+		}), "something that a checkpoint does not store"},
 		"a hook leaves a field out": {ticking(2, 20, struct{ Memory forgetful }{}, func() func(*sim.Context, *struct{ Memory forgetful }) {
 			return func(_ *sim.Context, s *struct{ Memory forgetful }) { s.Memory.lost++; s.Memory.kept += s.Memory.lost }
 		}), "do not restore all of field Memory of entity 1"},

@@ -309,9 +309,9 @@ func TestAForkNamesAChangeThatOnlyNewPlatformsGet(t *testing.T) {
 
 func TestAForkNamesAChangeThatAppliesOnlyInPart(t *testing.T) {
 	for rule, want := range map[string]string{
-		`after: "weibull(params.x, 2)", do: count(faults)`: "waits that are under way",
-		`do: x.request(hold=params.x)`:                     "waits that are under way",
-		`once: true, do: "observe(faults, params.x)"`:      "has run once",
+		`after: "weibull(params.x, 2)", do: count(faults)`: "waits in progress",
+		`do: x.request(hold=params.x)`:                     "waits in progress",
+		`once: true, do: "observe(faults, params.x)"`:      "has already run once",
 		`do: x.request(hold=exponential(params.x))`:        "",
 		`after: params.x, do: count(faults)`:               "",
 	} {
@@ -319,7 +319,7 @@ func TestAForkNamesAChangeThatAppliesOnlyInPart(t *testing.T) {
 		s := newStudy(t, fmt.Sprintf(changeable, "100 h", pump, ""))
 		r, err := s.with("params.x=2 h").fork(s.snapshot(sim.Hour))
 		check(t, err)
-		_, got, warned := strings.Cut(fmt.Sprint(r.Warnings), "the change of params.x")
+		_, got, warned := strings.Cut(fmt.Sprint(r.Warnings), "the change to params.x")
 		if warned != (want != "") || !strings.Contains(got, want) {
 			t.Errorf("%s: got the warnings %q, want %q", rule, r.Warnings, want)
 		}

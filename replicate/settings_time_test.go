@@ -66,7 +66,7 @@ func wantedReaction(setting manual.Entry, between string) reaction {
 		return refused
 	case strings.HasSuffix(setting.Note, "read at the start"):
 		return named
-	case strings.HasSuffix(setting.Note, "follows steps in time") && between == "linear":
+	case strings.HasSuffix(setting.Note, "follows step changes over time") && between == "linear":
 		return named
 	}
 	return followed

@@ -71,7 +71,7 @@ type Node struct {
 	adopting sync.Mutex
 	// unwatch stops watchDisk.
 	unwatch func()
-	// windingDown is set once the node has been told to end.
+	// windingDown is set once the node has been asked to stop.
 	windingDown atomic.Bool
 	stuckReport stuckReport
 

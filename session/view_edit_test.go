@@ -190,7 +190,7 @@ func TestEditorKeepsPermissionsAndLinks(t *testing.T) {
 		t.Errorf("the file is %v (%v)", info, err)
 	}
 	check(t, os.Chmod(target.path, 0o444))
-	for _, says := range []string{"read-only", "a link to nothing"} {
+	for _, says := range []string{"read-only", "a broken link"} {
 		if status, body := e.save("c: d\n", e.file().Revision); status != 400 || !strings.Contains(body, says) {
 			t.Errorf("status %d: %s", status, body)
 		}

@@ -116,11 +116,11 @@ func TestSameNamesTheFirstDifference(t *testing.T) {
 		"row":       {event, "writes {N:1} to rows", "{N:2}"},
 		"child":     {event, "gives a child the state {Ticks:1 Name:}"},
 		"draws":     {event, "random stream"},
-		"remove":    {event, "does none of that", "removes itself"},
+		"remove":    {event, "does none of these", "removes itself"},
 		"panic":     {event, "boom"},
 		"all panic": {"s.yaml: the model panicked: boom (in entity 7"},
 		"shared":    {"handles event tick", "leaves its state as {Ticks:", "outside the state that handlers write"},
-		"setup":     {"in their setup", "entity 20 is a clock with state {Ticks:1 Name:}", "setup gives another result"},
+		"setup":     {"in their setup", "entity 20 is a clock with state {Ticks:1 Name:}", "setup gives a different result"},
 		"initial":   {"in their setup", "initial event 1 is tick for entity 1 at 21ns"},
 		"results":   {"in their results", `"b": 1`, `"b": 2`, "all events agree"},
 	} {

@@ -252,7 +252,7 @@ func TestLongRunMeansStartAfterTheWarmUp(t *testing.T) {
 	w.steady = true
 	w.warmUp = sim.Time(50 * sim.Second)
 	files, _ := w.mustRun(t, node.Options{Regions: 1}, record.Summary)
-	for _, want := range []string{"Statistics count from 50s on", "(95 %)</td><td>50s<"} {
+	for _, want := range []string{"Statistics are collected from 50s,", "(95 %)</td><td>50s<"} {
 		if !strings.Contains(files[Page], want) {
 			t.Errorf("the report lacks %q", want)
 		}

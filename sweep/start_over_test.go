@@ -46,7 +46,7 @@ func TestSweepFromBeforeACorrectionGoesOnAndSaysSo(t *testing.T) {
 		s.Template.Model.Corrections = []string{"loaded dice"}
 		result, p := ran(t, s, o)
 		for _, texts := range [][]string{said, result.Warnings} {
-			if strings.Contains(strings.Join(texts, "\n"), "corrected since (loaded dice)") != c.warned || p.Reused != 2 {
+			if strings.Contains(strings.Join(texts, "\n"), "has since been corrected (loaded dice)") != c.warned || p.Reused != 2 {
 				t.Errorf("edit %q: %q, %+v", c.edit, texts, p)
 			}
 		}

@@ -101,7 +101,7 @@ func (s standing) staysOut(name string) {
 	s.Helper()
 	s.until(name+" to stay out", func() bool {
 		log, _ := s.try("", "kubectl", "logs", name)
-		return strings.Contains(log, "stays out of it")
+		return strings.Contains(log, "will not join it")
 	})
 }
 

@@ -246,7 +246,7 @@ func TestLoseSingleRanks(t *testing.T) {
 		fault.do(p)
 		d.replaced(4, p)
 	}
-	if _, job := d.running(4, 4*sim.Hour); job.Recoveries == 0 && job.From == "" || !strings.Contains(fmt.Sprint(job.Stops), "was told to end") {
+	if _, job := d.running(4, 4*sim.Hour); job.Recoveries == 0 && job.From == "" || !strings.Contains(fmt.Sprint(job.Stops), "was asked to stop") {
 		t.Errorf("%d rollbacks; stops: %q", job.Recoveries, job.Stops)
 	}
 	d.finish()

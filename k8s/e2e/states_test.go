@@ -71,7 +71,7 @@ func TestExitCodes(t *testing.T) {
 	})
 	p := s.podOf("paced", "paced-0")
 	s.signal(p, syscall.SIGTERM)
-	s.endedWith("paced", 75, "told to end")
+	s.endedWith("paced", 75, "asked to stop")
 	d.replaced(1, p)
 	if failed := s.get("job/paced", "{.status.failed}"); failed != "" {
 		t.Errorf("exit code 75 counts as %s failures", failed)

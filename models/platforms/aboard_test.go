@@ -274,7 +274,7 @@ func TestMistakesWithPassengersAreNamed(t *testing.T) {
 	scenario("aboard: {dorne: 1}", "").Refused(`did you mean "drone"`)
 	scenario("aboard: {drone: 3}, room: {drone: 2}", "").Refused("starts with 3 aboard")
 	scenario("aboard: {drone: 1.5}", "").Refused("not a whole number")
-	scenario("aboard: {drone: 1}, carries: {drone: 1}", "").Refused("under carries too")
+	scenario("aboard: {drone: 1}, carries: {drone: 1}", "").Refused("also has drone under carries")
 	scenario("carries: {drone: 1}", "rules: [{on: start, do: board(parent)}]").Refused("needs the key aboard or room")
 	scenario(`aboard: {drone: 1}, rules: [{on: start, do: "launch(drone, fuel=1)"}]`, "").Refused(`no variable "fuel"`)
 	scenario("aboard: {ship: 1}", "").Refused("every ship would start with another ship aboard")

@@ -113,7 +113,7 @@ func TestFaultsOfDispatchersAreNamed(t *testing.T) {
 	}{
 		{"call", "call", "call()", 2, []string{"no unique platform that dispatches the task call"}},
 		{"call", "other", "call()", 1, []string{"no responder takes the tasks of centre.desk", "no dispatcher for the task other"}},
-		{"call", "call", "other()", 1, []string{"have the type call, not other", "nobody receives"}},
+		{"call", "call", "other()", 1, []string{"have the type call, not other", "no platform receives"}},
 		{"call", "cal", "call()", 1, []string{"no responder takes", `did you mean "call"`}},
 	} {
 		platformtest.New(t, platforms.Model(), fmt.Sprintf(`

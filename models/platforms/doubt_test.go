@@ -27,7 +27,7 @@ func TestWhatWouldSilentlyDoNothingGetsAWarning(t *testing.T) {
 		{`{parts: {eye: {is: sensor, range: 1 km, sees: hostile}}}`, "sides: [blue, red]", "no side is hostile"},
 		{`{parts: {eye: {is: sensor, range: 1 km, horizon: true}}}`, "", "sees nothing on the ground"},
 		{`{status: free, rules: [{when: status == "fre", do: count(x)}]}`, "", `the text "fre"; did you mean "free"?`},
-		{`{vars: {district: north}, rules: [{on: start, do: count(district)}]}`, "", "one series called district"},
+		{`{vars: {district: north}, rules: [{on: start, do: count(district)}]}`, "", "a single series called district"},
 		{`{}`, swiss + "platforms: [{template: a, table: t.csv}]", "latitude and longitude swapped?"},
 	} {
 		warnings := single(t, c[0], c[1], "t.csv", "Latitude;Longitude\n8,5;47,5\n").Load().Warnings
@@ -48,7 +48,7 @@ func TestHabitsAreAnsweredWithWhatToWrite(t *testing.T) {
 	} {
 		single(t, "{vars: {n: 0}, parts: {move: {is: mover, speed: 1 kt}}, rules: ["+rule+"]}", "params: {gap: 5 m}").Refused(want)
 	}
-	single(t, `{parts: {move: {is: mover, speed: "normal(5 kt, 1 kt)"}}}`, "").Refused("the greatest value must be known")
+	single(t, `{parts: {move: {is: mover, speed: "normal(5 kt, 1 kt)"}}}`, "").Refused("the maximum value must be known")
 }
 
 func TestAMissingContactIsNotAtTheOrigin(t *testing.T) {

@@ -160,13 +160,13 @@ func TestADriverUsesEitherSideOfAStreetOfOneWayLinks(t *testing.T) {
 func TestMaxspeedInATableIsThatOfOpenStreetMap(t *testing.T) {
 	c := streetTrip(t, streetEnds, "u,v,oneway,maxspeed\nm,b,False,36\na,m,False,\"['30', '40']\"", "")
 	c.Run().Expect("arrival.max", 100, 1e-6)
-	if got := strings.Join(c.Load().Warnings, "\n"); !strings.Contains(got, "is not one speed limit") {
+	if got := strings.Join(c.Load().Warnings, "\n"); !strings.Contains(got, "is not a single speed limit") {
 		t.Errorf("warnings: %s", got)
 	}
 }
 
 func TestFlawsOfRoadTablesAreNamed(t *testing.T) {
-	streetTrip(t, streetEnds, "u,v\na,b\na,north\neast,b", "").Refused(`the file of nodes has no junction "north"`)
+	streetTrip(t, streetEnds, "u,v\na,b\na,north\neast,b", "").Refused(`the node file has no junction "north"`)
 	streetTrip(t, "name,lat,lon\na,60.1,24.9", "u,v\na,a", "").Refused("the table has degrees", "the table has degrees")
 	for want, c := range map[string]*platformtest.Case{
 		"the coordinates look like degrees": streetTrip(t, "name,x,y\na,24.94,60.17\nb,24.95,60.17", "u,v\na,b", ""),

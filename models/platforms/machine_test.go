@@ -47,7 +47,7 @@ func TestMistakesWithMachinesAreNamed(t *testing.T) {
 		{"states: [patrol, chase]", `if mode.state == "chsae": pass`, `did you mean "chase"`},
 		{"states: [patrol, chase, patrol]", "mode.go(chase)", "listed twice"},
 		{"states: [patrol, failed]", "pass", `"failed" is not a valid state name`},
-		{"states: [patrol, return]", "pass", `"return" cannot be a name`},
+		{"states: [patrol, return]", "pass", `"return" is not a valid name`},
 		{"states: []", "pass", "needs at least one state"},
 		{"transitions: {a: b}", "pass", "missing"},
 		{"states: [patrol, chase], transitions: {patrol: chsae}", "pass", `no state "chsae"`},

@@ -190,12 +190,12 @@ func TestMistakesInAMoverAreNamed(t *testing.T) {
 	flat, stop := moverSpaces()[1], moverStart("move.stop()")
 	for _, c := range [][3]string{
 		{"speed: 5 m", moverStart("move.go(far)"), "expected a speed"},
-		{`speed: "exponential(5 m/s)"`, stop, "the greatest value must be known"},
+		{`speed: "exponential(5 m/s)"`, stop, "the maximum value must be known"},
 		{"speed: 5 m/s, repeat: loop", stop, "no route to repeat"},
 		{"speed: 5 m/s, altitude: 5 m", stop, "no third axis"},
 		{"speed: 5 m/s, climb: 5 m/s", stop, "no third axis"},
 		{"speed: 5 m/s", moverStart("move.set_altitude(5 m)"), "no third axis"},
-		{"speed: 5 m/s", moverStart("move.set_speed(move.speed * 2)"), "the greatest speed of set_speed must be known"},
+		{"speed: 5 m/s", moverStart("move.set_speed(move.speed * 2)"), "the maximum speed of set_speed must be known"},
 		{"speed: 5 m/s", moverStart("move.dock(parent)"), "no template carries it"},
 		{"speed: 5 m/s", moverStart("move.sweep(pond, 0 m)"), "at least 1 mm"},
 		{"speed: 5 m/s", moverStart("move.follow(line, lop)"), "loop"},

@@ -218,7 +218,7 @@ platforms:
 	r.Expect("named", 4, 0)
 	r.Expect("platforms.satellite", 5, 0)
 	r.Expect("epoch.sum", 273.51782528-306, 1e-9)
-	if warnings := fmt.Sprint(c.Load().Warnings); !regexp.MustCompile(`(?s)line 8: the checksum.*1 sets repeat.*A0001, 2008-09-20, is 41 days`).MatchString(warnings) {
+	if warnings := fmt.Sprint(c.Load().Warnings); !regexp.MustCompile(`(?s)line 8: the checksum.*1 element sets have a duplicate.*A0001, 2008-09-20, is 41 days`).MatchString(warnings) {
 		t.Errorf("got warnings %s, want a wrong checksum, a repeated set and an old epoch",
 			warnings)
 	}
@@ -227,7 +227,7 @@ platforms:
 func TestMistakesWithSatellitesAreNamed(t *testing.T) {
 	const ring = "altitude: 500 km, inclination: 50 deg, satellites: 4"
 	for entry, problem := range map[string]string{
-		"satellite":                                                   "has an orbiter, but the entry gives no orbits",
+		"satellite":                                                   "has an orbiter, but the entry specifies no orbits",
 		"rock, elements: a.tle":                                       "rock has no part that moves a satellite",
 		"satellite, elements: a.tle, count: 2":                        "cannot have both elements and count",
 		"satellite, elements: cut.tle":                                "cut.tle: line 2: it has 60 characters",
@@ -235,7 +235,7 @@ func TestMistakesWithSatellitesAreNamed(t *testing.T) {
 		"satellite, elements: {a: b}":                                 "expected",
 		"satellite, elements: ":                                       "",
 		"satellite, elements: " + stationElements[:69]:                "lacks its other line",
-		"satellite, walker: {" + ring + ", planes: 3}":                "cannot be shared among 3 planes",
+		"satellite, walker: {" + ring + ", planes: 3}":                "cannot be divided evenly among 3 planes",
 		"satellite, walker: {" + ring + ", planes: 0}":                "out of range",
 		"satellite, walker: {" + ring + ", phase: 1}":                 "a walker has no such setting",
 		"satellite, walker: {inclination: 9 deg, satellites: 1}":      "altitude",

@@ -226,7 +226,7 @@ func TestTripsWithoutADetourWaitAtTheirOrigins(t *testing.T) {
 		r.Expect("city.postponed", 100, 0)
 		r.Expect("city.arrived", 101, 0)
 		expectNear(t, "the trip to b", columnWhere(tablesOf(t, c)("city_trips"), "travel_time_s", "to", "b")[0], 120, 1e-6)
-		if warnings := fmt.Sprint(r.Final.Warnings()); !strings.Contains(warnings, "100 of 101 trips have no faster way") {
+		if warnings := fmt.Sprint(r.Final.Warnings()); !strings.Contains(warnings, "100 of 101 trips have no faster option") {
 			t.Errorf("the warnings are %s, want one about the postponed trips", warnings)
 		}
 	}

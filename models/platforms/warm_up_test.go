@@ -52,7 +52,7 @@ results:
 
 func TestARateOverTheWholeRunIsNamed(t *testing.T) {
 	c := platformtest.New(t, platforms.Model(), warmWard+"results: {rate: admitted / end, length: end}")
-	wantWarmUpWarning(t, c.Run(), "only from warm_up: rate;")
+	wantWarmUpWarning(t, c.Run(), "only after warm_up: rate;")
 	c.Set = []string{"warm_up=0 s"}
 	wantWarmUpWarning(t, c.Run(), "")
 }

@@ -130,7 +130,7 @@ def test_drawn_parameters_are_ranked(design, column):
 def test_a_fit_lists_its_points():
     pd.DataFrame({"day": [1, 2], "infectious": [3, 6]}).to_csv("cases.csv", index=False)
     fit = {"observed": Path("cases.csv"), "series": ["infectious"], "survey": 4, "rounds": 2}
-    with pytest.warns(simnode.SimnodeWarning, match="did not settle"):
+    with pytest.warns(simnode.SimnodeWarning, match="did not converge"):
         result = town({"beta": {"from": 1, "to": 4}}, fit=fit)
     assert result.fit["round"].tolist() == [0, 0, 0, 0, 1, 1, 2, 2]
     assert result.fit.objective.min() == result.summary["fit"]["objective"]

@@ -91,13 +91,13 @@ def test_a_bad_row_is_named_and_no_row_takes_effect(layout):
             ("person", np.ma.array([5, 5, 5], mask=[0, 1, 0]), "row 1, entity 3: load is missing"),
             ("person", np.ones((3, 1)), "shape"),
             ("person", [5], "1 values for 3 entities"),
-            ([2, 3, 2], 5, "row 0, entity 2: a later row has that entity too"),
+            ([2, 3, 2], 5, "row 0, entity 2: a later row has the same entity"),
             ([2, 99], 5, "row 1, entity 99: unknown entity"),
             ([2, -1], 5, "row 1, entity -1: unknown entity"),
             ([2, 0], 5, "row 1, entity 0: unknown entity"),
             (["ann", "bob"], 5, "IDs as a list"),
             (np.array([True, False, True]), 5, "IDs as a list"),
-            ([2, 1], 5, "row 1, entity 1: entities of kind dog do not take it"),
+            ([2, 1], 5, "row 1, entity 1: entities of kind dog do not accept this input"),
         ]:
             with pytest.raises(InputError, match=message):
                 sim.write(entities, "update", load=load)

@@ -48,7 +48,7 @@ export function App({ page }: { page: Page }) {
 async function loadEditor(page: Page): Promise<ComponentType> {
   const link = document.head.appendChild(Object.assign(document.createElement("link"), { rel: "stylesheet", href: "assets/edit.css" }));
   const [shell] = await Promise.all([import("./edit/Shell").catch(() => {}), new Promise((done) => (link.onload = link.onerror = done))]);
-  return shell?.editorOf(page) ?? (() => <p role="alert">The editor could not be loaded. Reload the page when the server answers.</p>);
+  return shell?.editorOf(page) ?? (() => <p role="alert">The editor could not be loaded. Reload the page when the server is available.</p>);
 }
 
 function RunView({ run }: { run: Run }) {
@@ -110,7 +110,7 @@ function Waiting({ page }: { page: Page }) {
     return (
       <main class="waiting">
         <h2>This server needs a token</h2>
-        <p role="alert">{page.client.hasToken ? "It did not accept the last one." : "It is kept until you close this tab."}</p>
+        <p role="alert">{page.client.hasToken ? "The last token was not accepted." : "It is kept until you close this tab."}</p>
         <Entry label="Token" type="password" button="Sign in" onEnter={(token) => page.signIn(token)} />
       </main>
     );

@@ -14,7 +14,7 @@ export class Refusal extends Error {
 }
 
 export function refusal(error: unknown): Refusal {
-  return error instanceof Refusal ? error : new Refusal(0, "The server does not answer.");
+  return error instanceof Refusal ? error : new Refusal(0, "The server is not responding.");
 }
 
 const tokenKey = "simnode-token";
@@ -54,7 +54,7 @@ export class Client {
     const response = await fetch(path, { method: body ? "POST" : "GET", body: JSON.stringify(body), headers, signal, cache: "no-store" });
     if (response.ok) return response;
     if (response.status === 401 && token === this.token) this.onUnauthorised();
-    throw new Refusal(response.status, reason(await response.text()) || `The server answered with status ${response.status}.`);
+    throw new Refusal(response.status, reason(await response.text()) || `The server responded with status ${response.status}.`);
   }
 
   /** jobs lists those that have a view. */

@@ -35,7 +35,7 @@ const shortcuts: Shortcut[] = [
   { keys: ["t"], does: "Trails", act: (scene) => toggleLayer(scene, "trails") },
   { keys: ["r"], does: "Regions", act: (scene) => toggleLayer(scene, "regions") },
   { keys: ["w"], does: "Who sends to whom", act: (scene) => toggleLayer(scene, "links") },
-  { keys: ["Escape"], shown: "Esc", does: "Select nothing", act: ({ run }) => run.page.select([]) },
+  { keys: ["Escape"], shown: "Esc", does: "Clear the selection", act: ({ run }) => run.page.select([]) },
   { keys: ["1", "2", "3", "4", "5", "6", "7"], shown: "1 … 7", does: "Choose a tab", act: ({ run }, which) => run.page.set({ tab: tabs[which] }) },
   { keys: ["d"], does: "Dark or light theme", act: ({ run }) => run.page.toggleTheme() },
   { keys: ["?"], does: "This help", act: ({ run }) => run.page.help(true) },
@@ -63,7 +63,7 @@ export function onKey(e: KeyboardEvent, scene: Scene): void {
 }
 
 const gestures = [
-  ["Click", "Select an entity; with Shift, one more"],
+  ["Click", "Select an entity; with Shift, add to the selection"],
   ["Shift + drag", "Select all in a rectangle"],
   ["Drag, wheel, pinch", "Pan and zoom"],
   ["Right or Ctrl + drag", "In 3D, turn and tilt; also with two fingers, or Shift + arrows on the map"],
@@ -85,7 +85,7 @@ export function Help({ page, children }: { page: Page; children?: ComponentChild
           {shortcuts.map(({ keys, shown, does }) => <><dt><kbd>{shown ?? keys.join(" ").toUpperCase()}</kbd></dt><dd>{does}</dd></>)}
           {gestures.map(([gesture, does]) => <><dt>{gesture}</dt><dd>{does}</dd></>)}
         </dl>
-        <p>Pausing, stepping and going back never change the result of a run. Everybody who watches it sees the same time.</p>
+        <p>Pausing, stepping and going back never change the result of a run. All viewers see the same time.</p>
       </>}
       <p class="muted">Made with Preact, uPlot, three.js, yaml and Natural Earth: <a href="assets/licences.txt" target="_blank">licences</a>.</p>
     </dialog>

@@ -218,7 +218,7 @@ export class Run {
       this.take(state);
     } catch (error) {
       const { status, message } = refusal(error);
-      this.refused = status === 403 ? `You may watch this run but not steer it: ${message}` : message;
+      this.refused = status === 403 ? `You may watch this run but not control it: ${message}` : message;
       this.page.changed();
     }
     this.turn++;

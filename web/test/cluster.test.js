@@ -105,7 +105,7 @@ test("the overview follows a sweep, and a job that loses a node", {
   await page.getByText("Its pace of 20 simulated seconds per second.").waitFor();
   await row(view, "Jobs", /job-2.*\d min/).waitFor();
   await killC();
-  await row(view, "History", /went back to checkpoint \d+, on a, b/).waitFor();
+  await row(view, "History", /rolled back to checkpoint \d+, on a, b/).waitFor();
   await row(view, "Nodes", /^c .*lost/).waitFor();
   await page.getByRole("alert").getByText("Node c was lost").waitFor();
   await photograph(page, "cluster-loss", "body");
@@ -196,7 +196,7 @@ test("the overview pages through 1,000 nodes and a full queue", async (t) => {
   assert.equal(mostAsked, 15);
 
   await page.route("**/simnode.v1.Cluster/Status", (route) => route.abort());
-  await page.getByRole("alert").getByText("The figures below are old").waitFor();
+  await page.getByRole("alert").getByText("The figures below are out of date").waitFor();
   assert.equal(await page.locator("main img").count(), 0);
   assert.deepEqual(view.errors, []);
 });

@@ -251,7 +251,7 @@ test("a failed save is shown and tried again, and a lost answer makes no edit tw
       await saver.saved();
       assert.deepEqual(
         [saver.status, notice()],
-        ["failed", "Your edits are not saved yet. The server does not answer."],
+        ["failed", "Your edits are not saved yet. The server is not responding."],
       );
       draft.apply({ append: ["platforms"], value: { name: "d" } });
       disk.fault = "";

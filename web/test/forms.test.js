@@ -63,8 +63,8 @@ test("a problem stands at its field, marks what holds it, and leads there from t
   await fresh("Templates", "boat");
   await (await forms.unfold("eye")).enter("range", "3 kg");
   assert.match(await forms.problemsAt("range").innerText(), /length/);
-  await forms.within("eye").scope.getByRole("img", { name: "1 to mend" }).waitFor();
-  await view.page.getByRole("tab", { name: "Templates 1 to mend" }).waitFor();
+  await forms.within("eye").scope.getByRole("img", { name: "1 to fix" }).waitFor();
+  await view.page.getByRole("tab", { name: "Templates 1 to fix" }).waitFor();
   await photograph(view.page, "forms-problem");
   await view.click("1 problem");
   await forms.scope.getByRole("button", { name: "templates.boat.parts.eye.range" }).click();

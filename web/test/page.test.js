@@ -251,7 +251,7 @@ test("hostile text stays text, mistakes are told, a narrow screen is enough, and
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
   }
   await server.stop();
-  await page.getByRole("alert").filter({ hasText: "does not answer" }).waitFor();
+  await page.getByRole("alert").filter({ hasText: "is not responding" }).waitFor();
 });
 
 test("a failure of the run is told once", async (t) => {
@@ -276,13 +276,13 @@ test("a token is asked for, taken out of the address, and told to be too weak", 
   });
   await page.getByLabel("Token").fill("wrong");
   await view.click("Sign in");
-  await page.getByText("did not accept").waitFor();
+  await page.getByText("was not accepted").waitFor();
 
   await page.evaluate(() => (location.hash = "token=a+b/c="));
   await view.shows("paused");
   assert.doesNotMatch(await view.address("run="), /token/);
   await page.reload();
   await view.click("Play");
-  await page.getByRole("alert").filter({ hasText: "watch this run but not steer it" }).waitFor();
+  await page.getByRole("alert").filter({ hasText: "watch this run but not control it" }).waitFor();
   await page.unrouteAll({ behavior: "ignoreErrors" });
 });

@@ -48,7 +48,7 @@ async function saved() {
 
 test("a name that is hidden, or cannot be one, stays unsaved in its field", async () => {
   await open(boats, "Places", "buoy");
-  const reasons = { home: "this variable or the place home", "North Buoy": "cannot be a name" };
+  const reasons = { home: "this variable or the place home", "North Buoy": "is not a valid name" };
   for (const [name, reason] of Object.entries(reasons)) {
     await forms.enter("Name of buoy", name);
     await forms.scope.getByRole("alert").filter({ hasText: reason }).waitFor();

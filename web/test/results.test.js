@@ -75,10 +75,10 @@ test("a finished run shows its results, and is run again beside itself", async (
 
   await view.tab("Plots");
   await page.route(/\/parameters$/, (route) =>
-    route.fulfill({ json: { parameters: [], fixed: "it is a job of a cluster" } }),
+    route.fulfill({ json: { parameters: [], fixed: "it is a cluster job" } }),
   );
   await view.tab("Results");
-  await page.getByText("cannot be run again here: it is a job of a cluster").waitFor();
+  await page.getByText("cannot be run again here: it is a cluster job").waitFor();
   assert.equal(await page.getByRole("button", { name: "Run again" }).count(), 0);
 
   await Promise.all([

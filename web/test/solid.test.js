@@ -421,7 +421,7 @@ test("a platform is shown at its altitude, and is selected, stepped, taken back,
   await page.keyboard.press("v");
   await page.getByRole("button", { name: "Face north" }).waitFor();
   assert.equal(await hasThree(), true);
-  await view.choose("Exaggeration of heights", "Heights × 2");
+  await view.choose("Vertical exaggeration", "Heights × 2");
   await view.address("3d=55,0,2");
 
   const { height } = await page.locator(".surface").boundingBox();
@@ -451,7 +451,7 @@ test("a platform is shown at its altitude, and is selected, stepped, taken back,
   await view.address("3d=55,0,2");
   const [download] = await Promise.all([
     page.waitForEvent("download"),
-    view.click("Save the map as a picture"),
+    view.click("Save the map as an image"),
   ]);
   assert.ok(readFileSync(await download.path()).length > 10_000);
   assert.deepEqual(view.errors, []);
@@ -514,7 +514,7 @@ test("the globe hides the far side until the search turns it, and a lost context
     window.refusing = true;
   });
   await view.click("Three dimensions");
-  await page.getByRole("alert").getByText("need WebGL 2").waitFor();
+  await page.getByRole("alert").getByText("needs WebGL 2").waitFor();
   assert.equal(
     await page.getByRole("button", { name: "Three dimensions" }).getAttribute("aria-pressed"),
     "false",

@@ -51,7 +51,7 @@ test("a time without a unit is refused, as by the command", async () => {
 test("the map starts without regions, and is saved", async () => {
   await view.drawn();
   assert.equal(await page.getByLabel("Regions and their load").isChecked(), false);
-  const { name, width } = await saved("Save the map as a picture");
+  const { name, width } = await saved("Save the map as an image");
   assert.match(name, /-at-00-59-59-9\.png$/);
   assert.equal(width, await page.getByRole("application").evaluate((map) => map.clientWidth));
 });
@@ -74,7 +74,7 @@ test("a plot enlarges, zooms, leaves out an unfinished count and is saved", asyn
   };
   assert.match(await countAt(5, /^00:45/), /^\d/);
   assert.equal(await countAt(width - 3, /^00:59/), "");
-  assert.ok((await saved("Save the plot as a picture")).width > 1000);
+  assert.ok((await saved("Save the plot as an image")).width > 1000);
   await view.click("Close");
   await view.click("Show the whole run");
   await page.getByText("Show the whole run").waitFor({ state: "detached" });

@@ -159,7 +159,7 @@ test("an aircraft that is selected late has its whole track, until a filter hide
 
   const [download] = await Promise.all([
     page.waitForEvent("download"),
-    view.click("Save the map as a picture"),
+    view.click("Save the map as an image"),
   ]);
   if (process.env.SCREENSHOTS)
     await download.saveAs(join(process.env.SCREENSHOTS, "saved-map.png"));

@@ -111,7 +111,7 @@ func TestExitCodesOfARank(t *testing.T) {
 	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	if code := exitCode(cmd.Wait()); code != Stopped || !strings.Contains(stderr.String(), "told to end before the run was done; checkpoint") {
+	if code := exitCode(cmd.Wait()); code != Stopped || !strings.Contains(stderr.String(), "asked to stop before the run finished; checkpoint") {
 		t.Errorf("exit %d, message %q", code, stderr.String())
 	}
 	for _, c := range []struct {
@@ -121,7 +121,7 @@ func TestExitCodesOfARank(t *testing.T) {
 	}{
 		{rank("a"), Done, filepath.Join(dir, "a", "results", "rows.csv")},
 		{rank("off", "--record", "off"), Done, filepath.Join(dir, "off", "results", "summary.json")},
-		{rank("a", "--seed", "2"), BadUsage, "holds a run with another scenario"},
+		{rank("a", "--seed", "2"), BadUsage, "contains a run with a different scenario"},
 		{rank("b", "--set", "params.mode=panic"), Failed, "panic"},
 		{rank("c", "--set", "params.mode=results-error"), Failed, "no results today"},
 		{rank("d", "--set", "params.mod=x"), BadUsage, "unknown key"},

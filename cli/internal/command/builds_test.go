@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	otherEvents = "gives other events or states"
+	otherEvents = "gives different events or states"
 	namesBuilds = "cannot show that these programs have the same model"
 	// A sample has only the start of a run with this setting, so it would miss a late edit.
 	longerThanSample = "params.mode=slow"

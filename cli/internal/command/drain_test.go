@@ -57,7 +57,7 @@ func TestRemovedNodeStaysOutUntilItIsTakenBack(t *testing.T) {
 	data := filepath.Join(dir, "b")
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if r = simnode(ctx, append([]string{"node", "--name", "b", "--data", data}, flags...)...); r.code != Done || !strings.Contains(r.stderr, "stays out") {
+	if r = simnode(ctx, append([]string{"node", "--name", "b", "--data", data}, flags...)...); r.code != Done || !strings.Contains(r.stderr, "will not join it") {
 		t.Errorf("after a restart: %+v", r)
 	}
 	for _, want := range []string{"may join", "nothing was changed"} {

@@ -97,11 +97,11 @@ func TestKilledRunResumesItsFeedAndItsRows(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "pushes.csv"), []byte(text), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	if r := simnode(t.Context(), "resume", filepath.Join(dir, "d")); r.code != BadUsage || !strings.Contains(r.stderr, "repeat each --feed") {
+	if r := simnode(t.Context(), "resume", filepath.Join(dir, "d")); r.code != BadUsage || !strings.Contains(r.stderr, "repeat the --feed flags") {
 		t.Errorf("without its feed: exit code %d: %s", r.code, r.stderr)
 	}
 	second, out, errs := process(t, dir, nil, append([]string{"resume", "d"}, live...)...)
-	if err := second.Run(); err != nil || !strings.Contains(errs.String(), "360 applied, 0 late, 0 bad; the run already had the 40 before") {
+	if err := second.Run(); err != nil || !strings.Contains(errs.String(), "360 applied, 0 late, 0 bad; the run had already received the previous 40") {
 		t.Fatal(err, errs)
 	}
 	if got, want := summaryOf(t, out.String()).Digest, digestOfRun(t, append(flags, "--inputs", filepath.Join(dir, "pushes.csv"))...); got != want {
@@ -226,7 +226,7 @@ func TestRunFromAnArchiveAsksForItsFeed(t *testing.T) {
 	}
 	for _, args := range [][]string{{"resume", at("archive")}, append(run, "--resume")} {
 		r := simnode(t.Context(), append(args, "--data", at("fetched"))...)
-		if _, err := os.Stat(at("fetched")); r.code != BadUsage || !strings.Contains(r.stderr, "repeat each --feed") || err == nil {
+		if _, err := os.Stat(at("fetched")); r.code != BadUsage || !strings.Contains(r.stderr, "repeat the --feed flags") || err == nil {
 			t.Errorf("%s: exit code %d, run directory %v: %s", args[0], r.code, err, r.stderr)
 		}
 	}

@@ -89,7 +89,7 @@ func TestFederationOutlivesANodeAndHasTheDigestOfItsReplay(t *testing.T) {
 	dir := t.TempDir()
 	r := startOnNodes(t, dir, "run", "exercise", "--end", "20 s", "--out", "o", "--nodes", "3", "--checkpoint-every-sim", "4s",
 		"--hla=127.0.0.1:0,time=integer,tick=1s,settle=1h,linger=1h")
-	r.said("the run waits", 1)
+	r.said("the run is waiting", 1)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	client, err := fedpro.Dial(ctx, regexp.MustCompile(`listening on (\S+)`).FindStringSubmatch(read2(t, r.says))[1], nil)

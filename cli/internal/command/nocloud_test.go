@@ -37,7 +37,7 @@ func TestTagNocloudRefusesObjectStoresBeforeAnythingHappens(t *testing.T) {
 			args[i] = words.Replace(args[i])
 		}
 		r := simnode(t.Context(), args...)
-		if r.code != BadUsage || !strings.Contains(r.stderr, "s3://bucket/name: object stores were left out of this program by the build tag nocloud: rebuild") {
+		if r.code != BadUsage || !strings.Contains(r.stderr, "s3://bucket/name: object store support was excluded from this program by the build tag nocloud: rebuild") {
 			t.Errorf("%s: %+v", line, r)
 		}
 		if left, err := os.ReadDir("."); err != nil || len(left) > 0 {

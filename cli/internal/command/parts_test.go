@@ -16,7 +16,7 @@ import (
 func TestPartsListsAndDescribes(t *testing.T) {
 	for command, want := range map[string]string{
 		"parts":               "store store 1 simnode holds fuel",
-		"parts store":         "add(amount) adds an amount, as far as it fits amount (number in UNIT; at least 0; required)",
+		"parts store":         "add(amount) adds an amount, up to the capacity amount (number in UNIT; at least 0; required)",
 		"parts every-part":    "switch_off()",
 		"parts distributions": "uniform(low, high)",
 		"parts rules":         "once if true",

@@ -46,7 +46,7 @@ func TestRecoverKeepsTheSurvivorsJobs(t *testing.T) {
 		return strings.Contains(old, "lost their log") && strings.Contains(old, "stop c0 and run 'simnode recover --data DIR'")
 	})
 	expect(BadUsage, "--data DIR", "recover")
-	expect(Failed, "holds no cluster log", "recover", "--data", filepath.Join(c.dir, "typo"))
+	expect(Failed, "contains no cluster log", "recover", "--data", filepath.Join(c.dir, "typo"))
 	expect(Failed, "c0 is still running", "recover", "--data", survivor)
 	c.coords["c0"].kill()
 	expect(Done, "jobs: 1\ndry run", "recover", "--data", survivor, "--dry-run")

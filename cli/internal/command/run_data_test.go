@@ -527,8 +527,8 @@ func TestRefusedRunsChangeNothing(t *testing.T) {
 	}{
 		{[]string{"--data", data, "--fresh", "--out", filepath.Join(scenario, "x")}, "is not writable"},
 		{[]string{"--data", data, "--fresh", "--cpuprofile", filepath.Join(scenario, "x")}, "--cpuprofile"},
-		{[]string{"--out", out}, "holds the output of the unfinished run in"},
-		{[]string{"--data", filepath.Join(dir, "d2"), "--out", out}, "holds the output of the unfinished run in"},
+		{[]string{"--out", out}, "contains the output of the unfinished run in"},
+		{[]string{"--data", filepath.Join(dir, "d2"), "--out", out}, "contains the output of the unfinished run in"},
 	} {
 		r := simnode(t.Context(), append([]string{"run", scenario, "--end", "5 s", "--no-progress"}, c.args...)...)
 		if r.code != BadUsage || !strings.Contains(r.stderr, c.want) {

@@ -129,7 +129,7 @@ func TestRunNodesGivesUp(t *testing.T) {
 	}
 	r.kill("node-2")
 	r.ends(Failed)
-	if said := read2(t, r.says); !strings.Contains(said, "the process of node-2 is gone: signal: killed") || !strings.Contains(said, "it cannot be restarted: ") {
+	if said := read2(t, r.says); !strings.Contains(said, "the process of node-2 has exited: signal: killed") || !strings.Contains(said, "it cannot be restarted: ") {
 		t.Errorf("it says: %s", said)
 	}
 }

@@ -322,7 +322,7 @@ func TestNodeRefuses(t *testing.T) {
 		"--role boss":       `--role: "boss": use one of both, coordinator, worker`,
 		"--bind 0.0.0.0:1":  "or pass --insecure",
 		"--api 10.0.0.1:80": "simnode certs generates them",
-		"--config " + filepath.Join(dir, "node.yaml"): "node.yaml:2: role is given twice",
+		"--config " + filepath.Join(dir, "node.yaml"): "node.yaml:2: role is specified twice",
 		"--config " + filepath.Join(dir, "bad.yaml"):  "bad.yaml:1: unknown key",
 		"--config " + filepath.Join(dir, "none.yaml"): "does not exist",
 		"--cert x":      "--ca, --cert and --key must be used together",

@@ -55,7 +55,7 @@ func (b rebuilt) says(edited bool, code int, text string, args ...string) {
 
 func TestChangedProgramIsRefusedAndRebuiltOneAccepted(t *testing.T) {
 	skipIfShort(t)
-	const differs, agrees = "this one gives other events or states", "agrees with it in a spot check"
+	const differs, agrees = "this program gives different events or states", "agrees with it in a spot check"
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})
 	at := func(name string) string { return filepath.Join(dir, name) }
 	b := rebuild(t, dir)

@@ -38,8 +38,8 @@ func TestSyncReachesNodesAndIsRemembered(t *testing.T) {
 	file, out := probeFile(t, "")
 	data := filepath.Join(t.TempDir(), "d")
 	r := program(t, "run", file, "--out", out, "--data", data, "--nodes", "2", "--pace", "1000", "--sync", "speculative")
-	if !strings.Contains(r.stdout, "nodes do not speculate at a pace") {
-		t.Errorf("got %+v, want a warning that nodes do not speculate at a pace", r)
+	if !strings.Contains(r.stdout, "nodes do not speculate when a pace is set") {
+		t.Errorf("got %+v, want a warning that nodes do not speculate when a pace is set", r)
 	}
 	if d, err := saved.Open(data, false); err != nil || d.Settings.Spec().Sync != "speculative" {
 		t.Errorf("stored %+v (%v), want sync speculative", d, err)

@@ -166,7 +166,7 @@ func TestRunAgainTakesNoFilesOrParticipants(t *testing.T) {
 	t.Parallel()
 	p := pausedTab(t, "harbour", "--end", "5min", "--record", "off")
 	p.says(Done, "ended", "continue")
-	p.answers("names a file", "job-1", "again", "params.ais="+filepath.Join(t.TempDir(), "other.csv"))
+	p.answers("refers to a file", "job-1", "again", "params.ais="+filepath.Join(t.TempDir(), "other.csv"))
 	p.answers(`"job-2"`, "job-1", "again", "params.range=3 km")
 	p.equals("job-2", "run", "harbour", "--end", "5min", "--set", "params.range=3 km")
 

@@ -271,7 +271,7 @@ func TestViewRefusesBadInput(t *testing.T) {
 		`\x1b`:                      {"goto", "\x1b[2J"},
 		"extra argument":            {"break", "ticks", ">", "5"},
 		"cannot read the condition": {"break", "ticks >"},
-		"takes nothing else":        {"break", "1s", "--entity", "3"},
+		"cannot have other criteria":        {"break", "1s", "--entity", "3"},
 		"not a valid entity ID":     {"break", "--entity", "0"},
 		"use two commands":          {"break", "1s", "--delete", "1"},
 		"or all":                    {"break", "--delete", "0"},
@@ -287,7 +287,7 @@ func TestViewRefusesBadInput(t *testing.T) {
 		v.says(BadUsage, text, args...)
 	}
 	v.says(Failed, "--data", "save")
-	v.says(Failed, "takes no jobs", "submit", file)
+	v.says(Failed, "does not accept jobs", "submit", file)
 
 	waiting, interrupt := context.WithCancel(t.Context())
 	done := make(chan result)

@@ -52,7 +52,7 @@ templates:
 platforms: [{template: hall}]
 `})
 	r := simnode(t.Context(), "run", filepath.Join(dir, "s.yaml"), "--record", "off", "-o", "json")
-	const want = "warning: hall.gates: 1 of 1 still wait at the end"
+	const want = "warning: hall.gates: 1 of 1 are still waiting at the end"
 	if r.code != Done || strings.Count(r.stderr, want) != 1 {
 		t.Errorf("got exit code %d and %q, want %q once", r.code, r.stderr, want)
 	}

@@ -145,7 +145,7 @@ func badFiles() map[string][]byte {
 			273: []uint32{8, 8},
 			279: []uint32{200, 200},
 		}),
-		"gives no size":                 with(tags{278: uint32(0)}),
+		"does not specify the size":                 with(tags{278: uint32(0)}),
 		"9000 by 9000 cells, more than": with(tags{256: uint32(9000), 257: uint32(9000), 279: uint32(0)}),
 		"more than 16 MiB in one row":   with(tags{322: uint32(1<<32 - 1), 323: uint32(1<<32 - 1)}),
 		"unpack to more than 1024 MiB": with(tags{

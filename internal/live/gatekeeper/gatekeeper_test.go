@@ -63,7 +63,7 @@ func TestBadInputsAreRefusedOneByOneAndUseUpTheirNumbers(t *testing.T) {
 		t.Fatalf("got journal %s, next %d and refusals %v, want 2@2s=2 6@3s=6, 8 and [1 3 4 5 7]",
 			got, r.Next, r.Refused)
 	}
-	for i, want := range []string{"kind wall do not take it", "in the past", "unknown entity", "too large", "not before the end"} {
+	for i, want := range []string{"kind wall do not accept this input", "in the past", "unknown entity", "too large", "not before the end"} {
 		if !strings.Contains(r.Refused[i].Reason, want) {
 			t.Errorf("%v does not say %q", r.Refused[i], want)
 		}

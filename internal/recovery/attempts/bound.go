@@ -59,7 +59,7 @@ func (a *Attempt) EarlierEnds() string {
 
 // RunProgress describes the progress in the archive of ranks. It changes with the simulated time of
 // the newest checkpoint, and when the run has finished. The number of a checkpoint says nothing,
-// since a rank that is told to end takes one wherever it is.
+// since a rank that is asked to stop takes one wherever it is.
 func RunProgress(ctx context.Context, a *archive.Archive) (string, error) {
 	endings, err := a.List(ctx, "ranks/ended")
 	if _, finished := endings["finished"]; finished || err != nil {

@@ -46,7 +46,7 @@ type End struct {
 const (
 	// CodeStorage means that the process's disk or the store failed.
 	CodeStorage = 74
-	// CodeStopped means that it was told to end.
+	// CodeStopped means that it was asked to stop.
 	CodeStopped = 75
 )
 
@@ -96,7 +96,7 @@ func (h *History) Latest(job string) (latest []Record) {
 
 // Cause returns the attempt that best explains why a job has failed: the first that failed the
 // work, or else one whose storage failed, or else one without an end. It returns nil if all ranks
-// or parts are done or were told to end, as they are when another one fails.
+// or parts are done or were asked to stop, as they are when another one fails.
 func (h *History) Cause(job string) *Record {
 	failed := slices.DeleteFunc(h.Latest(job), func(r Record) bool {
 		return r.End != nil && (r.End.Code == 0 || r.End.Code == CodeStopped)

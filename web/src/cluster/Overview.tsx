@@ -54,9 +54,9 @@ function Alerts({ watcher }: { watcher: Watcher }): JSX.Element {
   const { status, error, nodes } = watcher;
   const lost = nodes.filter((node) => node.lostMs);
   const alerts = [
-    error && `${error.message} The figures below are old. Trying again…`,
+    error && `${error.message} The figures below are out of date. Trying again…`,
     !status?.leader && "The cluster has no coordinator.",
-    status?.old && `The figures may be old: ${status.old}`,
+    status?.old && `The figures may be out of date: ${status.old}`,
     lost.length === 1 && `Node ${lost[0].name} was lost at ${formatWall(lost[0].lostMs ?? 0)}.`,
     lost.length > 1 && `${formatNumber(lost.length)} nodes were lost. They are listed first below.`,
   ];

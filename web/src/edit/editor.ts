@@ -106,7 +106,7 @@ export class Editor {
     await this.forms?.renaming;
     if (this.starting) return;
     if (this.forms?.showTyped()) {
-      this.changed("Something that you typed is not saved. Mend or discard it, and then run.");
+      this.changed("Something that you typed is not saved. Fix or discard it, and then run.");
       return;
     }
     this.starting = true;

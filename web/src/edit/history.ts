@@ -94,7 +94,7 @@ function revertLast(from: Step[], to: Step[], current: Source): Source {
   const result = merged(step.after, step.before, current);
   if (!result) {
     throw new Error(
-      "That step is left out, because its lines have since been changed outside this page.",
+      "That step was skipped because its lines have since been changed outside this page.",
     );
   }
   const valueBefore = step.valueBefore === undefined ? undefined : current.root.value;

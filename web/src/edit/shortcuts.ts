@@ -53,7 +53,7 @@ export const shortcuts: Shortcut[] = [
   },
   {
     label: "Ctrl+D",
-    help: "Copy the selection beside itself",
+    help: "Duplicate the selection",
     keys: ["^d"],
     act: ({ scene }) => paste(scene),
   },

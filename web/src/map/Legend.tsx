@@ -114,7 +114,7 @@ function AttributeChoice({ run, what, label, alike }: { run: Run; what: "colour"
     <label class="choice">
       <span>{label}</span>
       <select aria-label={label} value={run.page.address[what]} onChange={(e) => run.page.set({ [what]: e.currentTarget.value })}>
-        <option value="style">as the model says</option>
+        <option value="style">model default</option>
         <option value="kind">{alike}</option>
         {attributes.map((name) => <option value={name}>{name}</option>)}
       </select>

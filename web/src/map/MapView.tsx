@@ -38,7 +38,7 @@ export function MapView({ scene }: { scene: Scene }) {
       <Legend scene={scene} />
       <div class="zoom">
         <ZoomButtons scene={scene} />
-        <IconButton icon="save" label="Save the map as a picture" onClick={() => save(scene)} />
+        <IconButton icon="save" label="Save the map as an image" onClick={() => save(scene)} />
         <SolidButtons scene={scene} />
       </div>
       <Exaggeration scene={scene} />

@@ -76,8 +76,8 @@ export function Exaggeration({ scene }: { scene: Scene }): JSX.Element | null {
   return (
     <select
       class="heights"
-      aria-label="Exaggeration of heights"
-      title="Exaggeration of heights"
+      aria-label="Vertical exaggeration"
+      title="Vertical exaggeration"
       value={angle.exaggeration}
       onChange={(e) =>
         page.set({ angle: { ...angle, exaggeration: Number(e.currentTarget.value) } })

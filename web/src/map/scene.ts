@@ -33,10 +33,10 @@ const many = 20000;
 const legendWidth = 230;
 const usualAngle = { tilt: 55, heading: 0, exaggeration: 0 };
 const flatBecause = {
-  unloaded: "The view in three dimensions could not be loaded. Load the page again when the server answers.",
-  refused: "Three dimensions need WebGL 2, which this browser does not offer. Switch on graphics acceleration in its settings. "
+  unloaded: "The 3D view could not be loaded. Reload the page when the server is available.",
+  refused: "The 3D view needs WebGL 2, which this browser does not support. Switch on graphics acceleration in its settings. "
     + "Without a graphics card, use Firefox, or start Chrome with --enable-unsafe-swiftshader.",
-  lost: "The browser has taken WebGL away from this page. Press 3D to try again.",
+  lost: "This page has lost its WebGL context. Press 3D to try again.",
 };
 
 const wall = () => performance.now() / 1000;

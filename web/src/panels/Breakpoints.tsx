@@ -41,8 +41,8 @@ export function Breakpoints({ run }: { run: Run }) {
           <input name="entity" list="selected" placeholder="any id" pattern="\s*\d{1,19}\s*" title="The id of an entity" autocomplete="off" />
         </label>
         <label><span>Condition</span><input name="when" list="quantities" placeholder={`e.g. ${example} > 500`} autocomplete="off" /></label>
-        <label><span>Log line</span><input name="log" placeholder="a part of its text" autocomplete="off" /></label>
-        <p class="muted">All that you fill in must match. A condition on a series or an attribute matches when it becomes true.</p>
+        <label><span>Log line</span><input name="log" placeholder="part of its text" autocomplete="off" /></label>
+        <p class="muted">Every field that you fill in must match. A condition on a series or an attribute matches when it becomes true.</p>
         <button>Add breakpoint</button>
       </form>
       <datalist id="selected">{run.page.address.selected.map((id) => <option value={id}>{run.known.get(id)?.label}</option>)}</datalist>

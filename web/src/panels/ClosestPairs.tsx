@@ -25,7 +25,7 @@ export function ClosestPairs({ run }: { run: Run }) {
       <div class="row wrapping">
         <GoTo run={run} label="At time" />
         <select aria-label="Kind" value={kind} onChange={(e) => page.set({ pairs: e.currentTarget.value })}>
-          <option value="" title="Entities that publish nothing are left out">any kind that others can see</option>
+          <option value="" title="Entities that publish nothing are excluded">any kind that others can see</option>
           {about.kinds.map(({ name }) => <option value={name}>{name}</option>)}
         </select>
         {earth && (

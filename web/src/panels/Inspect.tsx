@@ -23,7 +23,7 @@ export function Inspect({ scene }: { scene: Scene }) {
   return (
     <>
       <div class="row">
-        <h2 class="grow">{selected.length} selected{selected.length === mostSelected && ", which is the most"}</h2>
+        <h2 class="grow">{selected.length} selected{selected.length === mostSelected && " (the maximum)"}</h2>
         <button onClick={() => run.page.select([])}>Select none</button>
       </div>
       {selected.map((id, i) => selected.length === 2

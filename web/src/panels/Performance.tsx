@@ -21,7 +21,7 @@ export function Performance({ run }: { run: Run }) {
       {nodes.length > 0 && <LoadTable run={run} by="Node" groups={nodes.map((node) => [node, regions.filter((r) => r.node === node)])} />}
       {regions.length > 0 && (
         <dl class="fields muted">
-          <dt>Load</dt><dd>its share of the events in the last seconds of running</dd>
+          <dt>Load</dt><dd>its share of the events in the last few seconds of the run</dd>
           <dt>Idle</dt><dd>its time waiting for others, a core or the pace</dd>
           <dt>Slowest</dt><dd>how often the others were found waiting for it</dd>
           <dt>Ghosts</dt><dd>its copies of other regions' entities</dd>
@@ -37,13 +37,13 @@ function Rate({ run }: { run: Run }) {
   const last = history.at(-1)!;
   // Regions count from the last recovery. The job's count is older, but covers the whole run.
   const events = Math.max(sum(regions.map((r) => r.events)), Number(run.page.jobs?.find(({ id }) => id === run.id)?.progress?.events ?? 0));
-  const line = useMemo(() => ({ label: "events a second", x: history.map((h) => h.wall - last.wall), y: history.map((h) => h.rate) }), [history]);
+  const line = useMemo(() => ({ label: "events per second", x: history.map((h) => h.wall - last.wall), y: history.map((h) => h.rate) }), [history]);
   return (
     <>
       {regions.length > 0 && (
-        <h2>{formatNumber(Math.round(last.rate))} events a second <span class="muted">{formatNumber(events)} in all</span></h2>
+        <h2>{formatNumber(Math.round(last.rate))} events per second <span class="muted">{formatNumber(events)} in all</span></h2>
       )}
-      <Chart title="Events a second" lines={[line]} dark={run.page.dark} height={120} range={[Math.min(-10, line.x[0]), 0]}
+      <Chart title="Events per second" lines={[line]} dark={run.page.dark} height={120} range={[Math.min(-10, line.x[0]), 0]}
         formatX={(t) => (t < 0 ? formatDuration(t) : regions.length ? "now" : "end")} />
     </>
   );
@@ -58,7 +58,7 @@ function LoadTable({ run, by, groups }: { run: Run; by: string; groups: [name: s
     return (
       <tr>
         <th scope="row">{name}</th>
-        <td title={`${formatNumber(total(regions, (r) => r.rate))} events a second`}>
+        <td title={`${formatNumber(total(regions, (r) => r.rate))} events per second`}>
           {formatShare(share)}
           <div class="load" style={{ width: `${(100 * share) / most}%`, background: viridis(share / most, run.page.dark) }} />
         </td>
@@ -85,7 +85,7 @@ function Checkpoints({ run }: { run: Run }) {
   return (
     <>
       <h2>Checkpoints</h2>
-      {checkpoints?.length === 0 && <p class="muted">None is stored, so going back may run again from the start.</p>}
+      {checkpoints?.length === 0 && <p class="muted">None is stored, so going back may replay from the start.</p>}
       <div class="payload">
         {checkpoints?.map(({ number, time }) => (
           <button class="link" title={`Go to checkpoint ${number}`} onClick={() => run.goTo(time.text)}>{run.time(time.s, 0)}</button>

@@ -57,7 +57,7 @@ export function Search({ run }: { run: Run }) {
             ))}
           </ul>
           {!found && <Pending feed={feed} text="Searching…" />}
-          {found?.count === 0 && <p class="muted">No entity has that id, label or kind at this time. The tab Events also finds removed ones.</p>}
+          {found?.count === 0 && <p class="muted">No entity has that id, label or kind at this time. The Events tab also finds removed ones.</p>}
           {found && found.count > entities.length && <p class="muted">and {formatNumber(found.count - entities.length)} more</p>}
         </div>
       )}

@@ -34,7 +34,7 @@ export function TrackProfile({
       </p>
       {answer.no_replay && (
         <p class="muted">
-          It has only the places seen while it was selected. As for the rest, {answer.no_replay}.
+          It shows only the positions seen while it was selected. As for the rest, {answer.no_replay}.
         </p>
       )}
       {answer.altitude && moves(track) && to > from && line.y.some(Boolean) && (

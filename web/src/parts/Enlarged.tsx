@@ -27,7 +27,7 @@ export function Enlarged({ title, onSave, onClose, children }: Props): JSX.Eleme
       <div class="row">
         <h2 class="grow">{title}</h2>
         <span class="muted">Drag to zoom</span>
-        <IconButton icon="save" label="Save the plot as a picture" onClick={save} />
+        <IconButton icon="save" label="Save the plot as an image" onClick={save} />
         <IconButton icon="close" label="Close" onClick={() => dialog.current?.close()} />
       </div>
       {open && children}

@@ -52,7 +52,7 @@ export function Results({ run }: { run: Run }): JSX.Element {
             value={second.id}
             onChange={(e) => page.set({ compare: [e.currentTarget.value].filter(Boolean) })}
           >
-            <option value="">No run beside it</option>
+            <option value="">No comparison</option>
             {others.map(({ id, name }) => (
               <option key={id} value={id}>
                 Beside {id}: {name}
@@ -148,7 +148,7 @@ function Remarks({
     return (
       <p class="muted" role="status">
         {state
-          ? `${id} is at ${run.time(state.reached.s, 0)}; its results come at its end.`
+          ? `${id} is at ${run.time(state.reached.s, 0)}; its results will be available when it ends.`
           : "Loading…"}
       </p>
     );

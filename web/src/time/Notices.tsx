@@ -25,12 +25,12 @@ export function Notices({ run }: { run: Run }) {
       )}
       {offered && (
         <div class="notice row" role="status">
-          <span class="grow">This link is to {run.time(parseSeconds(offered.time))}, but the run is going on.</span>
+          <span class="grow">This link is to {run.time(parseSeconds(offered.time))}, but the run is in progress.</span>
           <button onClick={() => run.visit(offered, true)}>Pause and go there</button>
           <IconButton icon="close" label="Dismiss" onClick={() => dismiss({ offered: undefined })} />
         </div>
       )}
-      {visited && <div class="notice" role="status">This link has moved the run to {run.time(parseSeconds(visited.time))}, for all who watch it.</div>}
+      {visited && <div class="notice" role="status">This link has moved the run to {run.time(parseSeconds(visited.time))}, for all viewers.</div>}
       {run.still && <Stop run={run} />}
     </div>
   );

@@ -65,7 +65,7 @@ function PaceChoice({ run }: { run: Run }) {
   const choose = (text: string) => {
     const chosen = Number.isNaN(Number(text)) ? parseSeconds(text) || NaN : Number(text);
     if (chosen >= 0 && chosen < Infinity) return void run.control({ action: "pace", pace: chosen });
-    run.refused = `The pace "${text}" is not understood. Give the simulated time that passes in a second, such as 30 or 5 min.`;
+    run.refused = `The pace "${text}" is not understood. Enter the simulated time per second, such as 30 or 5 min.`;
     run.page.changed();
   };
   return <Presets label="Pace" value={String(pace)} options={options.slice(run.about.recording && pace ? 1 : 0)} example="5 min" onChoose={choose} />;

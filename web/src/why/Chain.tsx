@@ -12,11 +12,11 @@ import { Sequence } from "./Sequence";
 
 const roots: Record<Causes["root"], string> = {
   setup: "The scenario scheduled that before the run began.",
-  start: "That is how an entity of the scenario begins.",
-  phase: "That is a turn in a step of the model, which comes by the clock.",
+  start: "That is how an entity of the scenario starts.",
+  phase: "That is a turn in a step of the model, which is triggered by the clock.",
   input: "That is an input from outside the model.",
   fork: "That was sent before the checkpoint at which this run began.",
-  more: "The chain goes on.",
+  more: "The chain continues.",
 };
 
 /** Chain shows an event, its cause, the cause of that, and so on. */

@@ -70,7 +70,7 @@ function Values({
         {name}{" "}
         {count > spans.length && (
           <Link
-            title="Show only their time"
+            title="Show only this period"
             onClick={() => inquire(run, { from: spans[0].time.text })}
           >
             last {spans.length} of {formatNumber(count)} values

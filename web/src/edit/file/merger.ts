@@ -43,7 +43,7 @@ export class Merger {
       draft.history.add({ before: mine, after: draft.text });
       this.notices.edit =
         "An edit was dropped, because another program changed the same lines at the same time. " +
-        "Undo brings back your version.";
+        "Undo restores your version.";
     }
   }
 

@@ -61,7 +61,7 @@ function Tabs({ panel }: { panel: Panel }): JSX.Element {
     <>
       <TabList panel={panel} />
       <div key={key} ref={body} role="tabpanel" aria-labelledby={`tab-${tab}`}>
-        {broken && <p class="problem">The forms return when the file is YAML again. {broken}</p>}
+        {broken && <p class="problem">The forms return when the file is valid YAML again. {broken}</p>}
         {content.current}
       </div>
       {next && (
@@ -128,12 +128,12 @@ function nextStep({ book, draft, editor }: Panel): string {
   if (!templates.length) return "add a template, under Templates.";
   if (!anyHas("parts")) return "add parts to a template, such as a mover and a sensor.";
   if (!draft.get(["platforms", 0])) {
-    return "choose the tool Platform, and click on the map. Draw an area or a route too.";
+    return "choose the Platform tool, and click on the map. Draw an area or a route too.";
   }
   if (!anyHas("rules")) {
     return "add a rule to a template, which says where it goes or what it counts.";
   }
-  if (editor.problems.some(({ warning }) => !warning)) return "mend what is listed under Problems.";
+  if (editor.problems.some(({ warning }) => !warning)) return "fix what is listed under Problems.";
   if (draft.get(["results"])) return "";
   return "press Run. What rules count is in the results; name your own under Scenario.";
 }

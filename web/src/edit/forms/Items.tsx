@@ -16,8 +16,8 @@ const introductions: Record<string, string> = {
     "A template is a kind of platform, such as a ship or a drone. " +
     "Its parts give it abilities, and its rules say what it does.",
   platforms:
-    "These platforms are there at the start. " +
-    "To add one of a template, choose the tool Platform and click on the map.",
+    "These platforms exist at the start. " +
+    "To add one of a template, choose the Platform tool and click on the map.",
   places:
     "Draw places, areas and routes with the tools on the map. " +
     "Platforms can start there, and rules use their names.",

@@ -22,7 +22,7 @@ const examples: Record<string, Rule> = {
     do: "count(found); observe(found_after, now)",
   },
   "Chase what it finds": { on: "$sensor.found", if: "$mover.idle", do: "$mover.intercept(it.id)" },
-  "Record its speed again and again": { every: "1 min", do: "observe(speeds, speed)" },
+  "Record its speed periodically": { every: "1 min", do: "observe(speeds, speed)" },
 };
 
 /** generalTopic matches the topics of the manual that apply to all rules. */
@@ -52,7 +52,7 @@ export function Rules({ panel, path }: At): JSX.Element {
         panel={panel}
         path={path}
         label="Rules"
-        placeholder="Each rule says when to do what. Begin with an example from below."
+        placeholder="Each rule says when to do what. Start with one of the examples below."
       />
       <Problems panel={panel} path={path} />
       <Section title={<span class="action">Add an example</span>} open={!panel.draft.get(path)}>

@@ -63,7 +63,7 @@ export function Mark({ problems }: { problems: Located[] }): JSX.Element | null 
   if (!problems.length) return null;
   const look = problems.every(({ warning }) => warning) ? "mark warning" : "mark";
   return (
-    <span class={look} role="img" aria-label={`${problems.length} to mend`}>
+    <span class={look} role="img" aria-label={`${problems.length} to fix`}>
       {problems.length}
     </span>
   );

@@ -138,7 +138,7 @@ export class Writer {
 }
 
 function wouldReplace(expression: Value | undefined): Error {
-  return new Error(`Pointing would replace “${expression}”. Change that in the form.`);
+  return new Error(`Editing on the map would replace “${expression}”. Change that in the form.`);
 }
 
 function length(metres: number, old: Value | undefined, precision: number): string {

@@ -44,7 +44,7 @@ export function edited(original: Source, edits: Edit[]): Source {
 }
 
 export function mustBeMended(why: string): Error {
-  return new Error(`The file must be mended first. ${why}`);
+  return new Error(`The file must be fixed first. ${why}`);
 }
 
 /** applied tries all changes in one pass. If they depend on each other, it goes by halves. */

@@ -93,7 +93,7 @@ class Reader {
     else this.fillCollection(node, parsed, base);
 
     if (node.size > maxValues) {
-      this.fail(node.from, "the aliases stand for more than a million values");
+      this.fail(node.from, "the aliases expand to more than a million values");
     }
     if (anchor) this.anchors.set(anchor, node);
     return node;
