@@ -34,7 +34,8 @@ export function TrackProfile({
       </p>
       {answer.no_replay && (
         <p class="muted">
-          It shows only the positions seen while it was selected. As for the rest, {answer.no_replay}.
+          It shows only the positions seen while it was selected. As for the rest,{" "}
+          {answer.no_replay}.
         </p>
       )}
       {answer.altitude && moves(track) && to > from && line.y.some(Boolean) && (

@@ -61,7 +61,9 @@ function Tabs({ panel }: { panel: Panel }): JSX.Element {
     <>
       <TabList panel={panel} />
       <div key={key} ref={body} role="tabpanel" aria-labelledby={`tab-${tab}`}>
-        {broken && <p class="problem">The forms return when the file is valid YAML again. {broken}</p>}
+        {broken && (
+          <p class="problem">The forms return when the file is valid YAML again. {broken}</p>
+        )}
         {content.current}
       </div>
       {next && (

@@ -28,7 +28,9 @@ export interface Objection {
   choices?: string[];
 }
 
-export const overtaken: Objection = { text: "The file has changed here since you started editing." };
+export const overtaken: Objection = {
+  text: "The file has changed here since you started editing.",
+};
 
 /** Outcome is the result of saving a text. That of a new name must wait for the server. */
 export type Outcome = Objection | undefined | Promise<Objection | undefined>;
