@@ -28,6 +28,9 @@ type exchangeWatch struct {
 	stepped bool
 	// from is the progress at the start of the period being watched.
 	from Progress
+	// watched is the wall time of all periods so far, and bound is that of the periods that were bound
+	// by exchanges. A short quiet period, such as the end of a busy day, deserves no hint.
+	watched, bound time.Duration
 	// done is set if there is no hint to give, or it has been given.
 	done bool
 }
@@ -54,12 +57,17 @@ func (w *exchangeWatch) hint(p Progress) string {
 		return ""
 	}
 	w.from = p
+	w.watched += wall
 	exchanges := uint64(p.Now.Sub(from.Now) / w.every)
 	if !w.stepped {
 		exchanges = min(exchanges, events)
 	}
 	rate := float64(exchanges) / wall.Seconds()
 	if rate < fewestExchanges || rate > mostExchanges || events/exchanges >= nodeEvents {
+		return ""
+	}
+	w.bound += wall
+	if w.bound <= w.watched/2 {
 		return ""
 	}
 	w.done = true

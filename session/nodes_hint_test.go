@@ -48,3 +48,26 @@ func TestNodesThatMostlyWaitGetOneHint(t *testing.T) {
 		}
 	}
 }
+
+func TestQuietEndOfABusyRunGetsAHintOnlyIfItTakesMostOfTheTime(t *testing.T) {
+	const busySeconds = 30
+	program := sim.Program{Limits: sim.Limits{Lookahead: sim.Second}}
+	w := newExchangeWatch(&Plan{Scenario: &scenario.Scenario{Program: &program}, Spec: control.Spec{Nodes: 2}})
+	progress := Progress{Phase: control.Running}
+	for second := range 3 * busySeconds {
+		if w.hint(progress) != "" {
+			if second <= 2*busySeconds {
+				t.Errorf("got a hint after %d s, of which %d s were busy", second, busySeconds)
+			}
+			return
+		}
+		covered, events := 100*sim.Second, uint64(2_000_000)
+		if second >= busySeconds {
+			covered, events = 1000*sim.Second, 26_000
+		}
+		progress.Wall += time.Second
+		progress.Now += sim.Time(covered)
+		progress.Events += events
+	}
+	t.Error("got no hint, although most of the run was quiet")
+}
