@@ -96,7 +96,7 @@ func TestParticipantsTravelInASpec(t *testing.T) {
 	}
 	for want, bad := range map[string]control.Spec{
 		"a sweep cannot have participants": {Sweep: true, Participants: spec.Participants},
-		"named twice":                      {Participants: append(spec.Participants, spec.Participants...)},
+		"specified twice":                  {Participants: append(spec.Participants, spec.Participants...)},
 	} {
 		if err := checkSubmission(Submission{Spec: bad}); err == nil || err.Kind != Invalid || !strings.Contains(err.Text, want) {
 			t.Errorf("%v, not %s", err, want)

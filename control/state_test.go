@@ -224,7 +224,7 @@ func TestCheckpointsInTheLog(t *testing.T) {
 	for sign, change := range map[string]func(*Commit){
 		"does not apply to it":                func(c *Commit) { c.Checkpoint.Epoch = 2 },
 		"before checkpoint 2":                 func(c *Commit) { c.Checkpoint.At = 5 },
-		"needs checkpoint 3: [1 2 4]":         func(c *Commit) { c.Checkpoint.Parts[1].Base, c.Checkpoint.Parts[0].Base = 3, 1 },
+		"needs checkpoint 3: only [1 2 4]":    func(c *Commit) { c.Checkpoint.Parts[1].Base, c.Checkpoint.Parts[0].Base = 3, 1 },
 		"expected process 1 of node b":        func(c *Commit) { c.Checkpoint.Parts[1].Boot = "2" },
 		"has 1 parts":                         func(c *Commit) { c.Checkpoint.Parts = c.Checkpoint.Parts[:1] },
 		"region 2 where region 1 is expected": func(c *Commit) { c.Checkpoint.Parts[0].Regions = []int{0, 2} },
@@ -299,7 +299,7 @@ func TestRecoveriesInTheLog(t *testing.T) {
 	// The first checkpoint of an epoch must not depend on an earlier one.
 	s = must(t, s, Command{Key: "b3", Begin: &Begin{Job: "job-1", Epoch: 2, Number: 3}})
 	c := &Commit{Job: "job-1", Checkpoint: Checkpoint{Number: 3, Epoch: 2, At: 40, Parts: []CheckpointPart{{Member: "b", Boot: "2", Regions: []int{0, 1, 2}, Base: 2}}}}
-	refused(t, s, Command{Key: "c3", Commit: c}, "needs checkpoint 2: [3]")
+	refused(t, s, Command{Key: "c3", Commit: c}, "needs checkpoint 2: only [3]")
 	c.Checkpoint.Parts[0].Base = 3
 	s = must(t, s, Command{Key: "c3b", Commit: c})
 	if j := s.Job("job-1"); j.Fruitless != 0 || j.Recoveries != 1 || len(j.Losses) != 0 || fmt.Sprint(j.Newest().Chain, j.Newest().Parent) != "[3] 2" {

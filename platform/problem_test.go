@@ -131,7 +131,7 @@ func TestIncludesHaveLimits(t *testing.T) {
 	for i := range 9 {
 		chain = append(chain, fmt.Sprint(i, ".yaml"), fmt.Sprintf("include: %d.yaml", i+1))
 	}
-	scenarioOf(t, text, chain...).Refused("6.yaml:1:10: include: files are included more than 8 deep")
+	scenarioOf(t, text, chain...).Refused("6.yaml:1:10: include: files are included more than 8 levels deep")
 	scenarioOf(t, text, "a.yaml", "platforms: []").Refused("a.yaml:1:1: platforms: unknown key")
 	scenarioOf(t, text, "a.yaml", "templates: {unit: {}}").Refused("unit is already declared at a.yaml:1:13", `unknown name "seen"`, `unknown name "seen"`)
 	scenarioOf(t, text, "a.yaml", "include: [b.yaml, c.yaml]", "b.yaml", "include: c.yaml", "c.yaml", "templates: {spare: {}}").Load()

@@ -78,7 +78,7 @@ func TestAForkNamesTheParamsOfAGoModelThatShapeItsBeginning(t *testing.T) {
 		wantError(t, from.Check(s.with("params."+set).setup()), "a fork cannot change params."+name+":")
 	}
 	r, err := s.fork(from)
-	if err != nil || faults(r) != 2*59 || !strings.Contains(fmt.Sprint(r.Warnings), "change to params.handled applies") {
+	if err != nil || faults(r) != 2*59 || !strings.Contains(fmt.Sprint(r.Warnings), "change of params.handled applies") {
 		t.Errorf("%g faults, want 118 and a warning about params.handled (%v, %q)", faults(r), err, r.Warnings)
 	}
 	if r, err = s.with("params.handled=1").fork(from); err != nil || len(r.Warnings) > 0 {

@@ -132,7 +132,7 @@ func TestRowsThatAreSteps(t *testing.T) {
 		"hour,factor\n0,1\n2,1": {
 			`^t.csv:3:1: params.demand: .*"hour" is not used: this row contains "2", but is used for time 1h`},
 		"hour,factor\n5,1\n6,1":                                    {`^t.csv:2:1: .*used for time 0s`},
-		"minutes,factor\n0,1\n30,1":                                {`^t.csv:3:1: .*says "30"`},
+		"minutes,factor\n0,1\n30,1":                                {`^t.csv:3:1: .*contains "30"`},
 		"when,factor\n2024-01-01 00:00,1\n2024-01-01 00:15,1":      {`^t.csv:3:1: .*one row for every 1h`},
 		"when,factor\n2024-01-01 00:00,1\n2024-01-02 01:00,1":      {`^t.csv:3:1: `},
 		"date,hour,factor\n2024-01-01,0,1\n2024-01-01,1,1":         {`the column "date" is not used`},

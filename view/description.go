@@ -157,7 +157,7 @@ func (d *description) timeOf(text string) (sim.Time, error) {
 	switch number := strings.TrimSpace(text); {
 	case dated && (noStart != nil || date.Before(start) || sim.Time(date.Sub(start)) > d.prog.End):
 		return 0, errorf(Invalid, "%q is not a date in the run, which lasts %v and starts at %s",
-			clip(text), d.prog.End, cmp.Or(d.prog.Start, "not given"))
+			clip(text), d.prog.End, cmp.Or(d.prog.Start, "no particular date"))
 	case dated:
 		return sim.Time(date.Sub(start)), nil
 	case err != nil && bareNumber.MatchString(number):

@@ -168,5 +168,5 @@ func TestTimesMayBeDatesAndAreOtherwiseSinceTheStart(t *testing.T) {
 	for _, to := range []string{"2025-03-03 22:29", "2025-03-04 02:31", "9999-01-01", "0001-01-01"} {
 		b.refuses("marks", "to="+url.QueryEscape(to), "lasts 4h and starts at 2025-03-03T22:30")
 	}
-	watch(t, flight(), 1).refuses("marks", "to=0001-01-01", "start is not given")
+	watch(t, flight(), 1).refuses("marks", "to=0001-01-01", "starts at no particular date")
 }

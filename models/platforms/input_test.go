@@ -93,7 +93,7 @@ func TestInputsThatWouldFailAreRefusedByName(t *testing.T) {
 		`did you mean "lane"`:              {"move.follow", values{"route": "lanes"}},
 		"pause: -0.5 s is out of range":    {"move.follow", values{"route": "lane", "pause": -0.5}},
 		"there is no platform 3":           {"move.pursue", values{"target": 3}},
-		"specify both at.x and at.y":          {"move.pursue", values{"target": 2, "at.x": 5}},
+		"specify both at.x and at.y":       {"move.pursue", values{"target": 2, "at.x": 5}},
 		`state: "d" is not allowed`:        {"mode.go", values{"state": "d"}},
 	} {
 		if _, err := c.Resolve(0, "boat", in.name, in.values); err == nil || !strings.Contains(err.Error(), want) {
@@ -128,7 +128,7 @@ func TestMistakesInAcceptsHavePlacesAndHints(t *testing.T) {
 		{"max: 50 m/s, ", "", "the maximum speed of set_speed must be known"},
 		{"default: 20 m/s", "default: 60 m/s", "60 m/s is out of range"},
 		{"word: {values: [hurry, rest]}, ", "", "the possible values of word must be known"},
-		{"about: platform", "about: platform, time: time", "already has a column named time"},
+		{"about: platform", "about: platform, time: time", "already has a column called time"},
 		{"  float: {}", "  float: {accepts: [order], extends: []}", "the possible values of word"},
 		{"  float: {}", "  float: {rules: [{on: outside.order, do: remove()}]}", `add "accepts: [order]" to it`},
 		{"  float: {}", "  float: {accepts: [m.go], parts: {m: {is: machine, states: [x]}}}\n  raft: {accepts: [m.go], parts: {m: {is: mover, speed: 1 kt}}}",

@@ -70,7 +70,7 @@ func TestARunWarnsWhereTheStatisticsOfAResourceMislead(t *testing.T) {
 		{"untimed", "", "pass", "", 20, []string{`two lookaheads (200ms)`}},
 		{"untimed with amounts", "", "pass", "amount=2", 20, []string{`up to 3.85 %`}},
 		{"short lookahead", "lookahead: 1 ms", "pass", "", 20, nil},
-		{"closed", "", "gates.switch_off()", "hold=5 s", 0, []string{"20 of 20 still wait"}},
+		{"closed", "", "gates.switch_off()", "hold=5 s", 0, []string{"20 of 20 are still waiting"}},
 		{"given up", "", "gates.switch_off()", "hold=5 s, patience=1 s", 0, []string{"20 of 20 gave up"}},
 		{"given up and shown", "results: {gone: hall.gates.refused}", "gates.switch_off()",
 			"hold=5 s, patience=1 s", 0, nil},
@@ -119,7 +119,7 @@ results: {fewest: control.desk.capacity.of(east).min}
 `, task)).Run(2)
 		r.Expect("fewest", 3, 0)
 		r.Expect("control.desk.capacity.min", 3, 0)
-		want = append([]string{"9 of 18 still wait"}, want...)
+		want = append([]string{"9 of 18 are still waiting"}, want...)
 		if got := r.Final.Warnings(); !slices.EqualFunc(got, want, strings.Contains) {
 			t.Errorf("tasks of %s: got the warnings %q, want %q", task, got, want)
 		}

@@ -310,7 +310,7 @@ func TestMistakesWithRadiosAreReportedOnce(t *testing.T) {
 		{"{is: radio, delay: 1 s + exponential(1 s), relay: true}", "the maximum value must be known"},
 		{"{is: radio, range: exponential(1 km)}", "the maximum value must be known"},
 		{"{is: radio, loss: it.distance / 1 km}", "does not know the distance"},
-		{"{is: radio, network: fuel}", "the variable fuel holds a mass", "no radio on the network fuel"},
+		{"{is: radio, network: fuel}", "the variable fuel is a mass", "no radio on the network fuel"},
 		{"{is: radio, range: 5 kg, loss: 2, hops: 0}", "range", "loss", "hops"},
 	} {
 		platformtest.New(t, platforms.Model(), `

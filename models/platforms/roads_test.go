@@ -307,7 +307,7 @@ func TestRoadsRefuseWhatMakesNoSense(t *testing.T) {
 		{"trips: 1e9", "", "more than 16777216 trips"},
 		{"trips: 5, profile: [0, 0]", "", "no hour has a weight"},
 		{"trips: 5, interval: 1 s", "", "more than 3000 intervals"},
-		{"matrix: f.csv", ",s,t\ns,0,many\n", `"many" is not a number of trips`},
+		{"matrix: f.csv", ",s,t\ns,0,many\n", `"many" is not a valid number of trips`},
 		{"matrix: m.csv, zones: f.csv", "name,x (m),y (m)\nS,0,0\n", `there is no zone called "s"; did you mean "S"?`},
 		{"matrix: m.csv, zones: z.geojson", "", "it has no name; specify which property contains the names; it has taz"},
 		{"matrix: f.tntp", "", "the trips add up to 6, but the header says 60"},

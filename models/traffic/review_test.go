@@ -50,11 +50,11 @@ func TestAMapGivesTheResultOfItsTable(t *testing.T) {
 		t.Errorf("got %v, want some trips and none unreachable", got)
 	}
 	for want, set := range map[string][]string{
-		"kept 6 links":        {fromMap, "params.patience=5s"},
-		"params.map is set":   {fromMap, "params.cells=77"},
-		"use only one":        {fromMap, modeltest.Table(t, "roads", triangle)},
-		"no known format":     {modeltest.Table(t, "map", triangle)},
-		"params.map is not s": {"params.patience=5s"},
+		"kept 6 links":                       {fromMap, "params.patience=5s"},
+		"params.map is set":                  {fromMap, "params.cells=77"},
+		"use only one":                       {fromMap, modeltest.Table(t, "roads", triangle)},
+		"not in a known road network format": {modeltest.Table(t, "map", triangle)},
+		"params.map is not s":                {"params.patience=5s"},
 	} {
 		if got := messages(set...); !strings.Contains(got, want) || want == "kept 6 links" && strings.Contains(got, "patience") {
 			t.Errorf("got %s, want %s", got, want)

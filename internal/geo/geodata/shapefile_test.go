@@ -196,7 +196,7 @@ func badShapefiles() map[string]string {
 		shp(record(1, []float64{math.Inf(1), 2})):           "out of range",
 		shp(record(1, []float64{120000, 480000})): "look projected; convert it, " +
 			"for example with: ogr2ogr -s_srs",
-		zipped("a.shp", good, "b.shp", good): `holds 2 .shp files, such as "a.shp" and "b.shp"`,
+		zipped("a.shp", good, "b.shp", good): `contains 2 .shp files, such as "a.shp" and "b.shp"`,
 		zipped("a.csv", ""):                  "without a .shp file",
 		bomb.String():                        "larger than 256 MiB",
 		zipped("a.shp", good, "a.dbf", dbf(0, []string{"Ca"})):            "has 0 rows, but the .shp file has 1 features",

@@ -72,7 +72,7 @@ func TestAZippedGridMayHaveOtherTextsBesideIt(t *testing.T) {
 		}
 	}
 	two := zipped("readme.txt", "", "a.asc", grid, "b.txt", grid)
-	if _, err := ReadGrid("", []byte(two), nil, false); !strings.Contains(fmt.Sprint(err), "holds 2") {
+	if _, err := ReadGrid("", []byte(two), nil, false); !strings.Contains(fmt.Sprint(err), "contains 2") {
 		t.Errorf("got %v, want an error about two grids", err)
 	}
 }

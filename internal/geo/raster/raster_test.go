@@ -145,7 +145,7 @@ func badFiles() map[string][]byte {
 			273: []uint32{8, 8},
 			279: []uint32{200, 200},
 		}),
-		"does not specify the size":                 with(tags{278: uint32(0)}),
+		"does not specify the size":     with(tags{278: uint32(0)}),
 		"9000 by 9000 cells, more than": with(tags{256: uint32(9000), 257: uint32(9000), 279: uint32(0)}),
 		"more than 16 MiB in one row":   with(tags{322: uint32(1<<32 - 1), 323: uint32(1<<32 - 1)}),
 		"unpack to more than 1024 MiB": with(tags{
@@ -161,7 +161,7 @@ func badFiles() map[string][]byte {
 		"control points":                 with(tags{33550: nil}),
 		"sheared; convert it":            with(tags{33550: nil, 34264: []float64{1: 0.1, 15: 1}}),
 		"cells of NaN":                   with(tags{33550: []float64{math.NaN(), 1}}),
-		`data is "none"`:                 with(tags{42113: "none"}),
+		`no-data value is "none"`:        with(tags{42113: "none"}),
 		"+Inf in row 2 from the top":     tiff(good, encode([]float64{1, 2, math.Inf(1), 4})),
 		"-32768 in row 1 from the top":   tiff(good, encode([]float64{1, -32768, 3, 4})),
 		`"EPSG:1234" is unknown`:         tiff(image(2, 2, 1234, 5e5, 5e6, 10, 10), cells),

@@ -63,10 +63,10 @@ func TestSampleTellsChangedModelsFromRebuiltOnes(t *testing.T) {
 			want     string
 		}{
 			{edit{}, true, ""},
-			{edit{state: 1}, false, "other events or states"},
-			{edit{panics: true}, false, "other events or states"},
-			{edit{observed: 1}, false, "other recorded values"},
-			{edit{result: 1}, true, "other results"},
+			{edit{state: 1}, false, "different events or states"},
+			{edit{panics: true}, false, "different events or states"},
+			{edit{observed: 1}, false, "different recorded values"},
+			{edit{result: 1}, true, "different results"},
 			{edit{result: 1}, false, ""},
 		} {
 			again, err := was.Repeat(t.Context(), program(t, c.edit, end))
