@@ -97,7 +97,7 @@ func TestKilledRunResumesItsFeedAndItsRows(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "pushes.csv"), []byte(text), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	if r := simnode(t.Context(), "resume", filepath.Join(dir, "d")); r.code != BadUsage || !strings.Contains(r.stderr, "repeat the --feed flags") {
+	if r := simnode(t.Context(), "resume", filepath.Join(dir, "d")); r.code != BadUsage || !strings.Contains(r.stderr, "repeat each --feed and --emit") {
 		t.Errorf("without its feed: exit code %d: %s", r.code, r.stderr)
 	}
 	second, out, errs := process(t, dir, nil, append([]string{"resume", "d"}, live...)...)
