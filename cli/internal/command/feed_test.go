@@ -226,7 +226,7 @@ func TestRunFromAnArchiveAsksForItsFeed(t *testing.T) {
 	}
 	for _, args := range [][]string{{"resume", at("archive")}, append(run, "--resume")} {
 		r := simnode(t.Context(), append(args, "--data", at("fetched"))...)
-		if _, err := os.Stat(at("fetched")); r.code != BadUsage || !strings.Contains(r.stderr, "repeat the --feed flags") || err == nil {
+		if _, err := os.Stat(at("fetched")); r.code != BadUsage || !strings.Contains(r.stderr, "repeat each --feed and --emit") || err == nil {
 			t.Errorf("%s: exit code %d, run directory %v: %s", args[0], r.code, err, r.stderr)
 		}
 	}
