@@ -108,7 +108,7 @@ func readPE(f *pe.File) (*executable, error) {
 	return &executable{
 		code:  code,
 		base:  header.ImageBase + uint64(text.VirtualAddress),
-		lines: lineTable{data: constants[start:], skew: start},
+		lines: lineTable{data: constants[start:]},
 		data:  []io.Reader{bytes.NewReader(constants[:start])},
 	}, nil
 }

@@ -10,8 +10,8 @@ import (
 // line to report, so no verdict depends on it.
 type lineTable struct {
 	data []byte
-	// skew is how far into its section the table begins. Only sections are aligned.
-	skew int
+	// functionData is the offset of the data of all functions; see findFunctionData.
+	functionData int
 }
 
 // Offsets in the table's header, in a function's record and in an inlined call's record.
@@ -60,24 +60,58 @@ func (t lineTable) record(function int) (tables, data, end int) {
 	return tables, data, data + 4*(t.word(start+functionDataCount)>>24)
 }
 
+// inlining returns the offset of a function's table of inlined calls among the tables of values,
+// and the offset of the calls' records in the data of all functions.
+func (t lineTable) inlining(function int) (table, calls int, ok bool) {
+	tables, data, end := t.record(function)
+	if data-tables <= 4*inliningTable || end-data <= 4*inliningData {
+		return 0, 0, false
+	}
+	table = t.word(tables + 4*inliningTable)
+	calls = t.word(data + 4*inliningData)
+	return table, calls, table != 0 && calls >= 0
+}
+
+// findFunctionData returns the offset of the data of all functions. The data follows the last
+// record, after padding whose length the table does not state. The right offset is the one at
+// which the most records of inlined calls point to the start of a name.
+func (t lineTable) findFunctionData() int {
+	const maxPadding = 32
+	count := t.word(headerCount)
+	_, _, last := t.record(count - 1)
+	best, mostNames := last, 0
+	for offset := last; offset <= last+maxPadding; offset += 4 {
+		names := 0
+		for function := range count {
+			if _, calls, ok := t.inlining(function); ok && t.isName(t.word(offset+calls+callName)) {
+				names++
+			}
+		}
+		if names > mostNames {
+			best, mostNames = offset, names
+		}
+	}
+	return best
+}
+
+// isName reports whether a name other than the first starts at an offset in the list of names.
+func (t lineTable) isName(offset int) bool {
+	return offset > 0 && bytes.HasPrefix(t.from(t.word(headerNames)+offset-1), []byte{0})
+}
+
 // inlinedAt looks up an offset in the code of the function with the given index. It returns the
 // name of the function that was inlined there, or "", and the offset of an instruction on the line
 // of the inlined call.
 func (t lineTable) inlinedAt(function, offset int) (name string, call int) {
-	tables, data, end := t.record(function)
-	if data-tables <= 4*inliningTable || end-data <= 4*inliningData {
+	table, calls, ok := t.inlining(function)
+	if !ok {
 		return "", 0
 	}
-	table := t.word(tables + 4*inliningTable)
-	calls := t.word(data + 4*inliningData)
 	index := t.valueAt(table, offset)
-	if table == 0 || calls < 0 || index < 0 {
+	if index < 0 {
 		return "", 0
 	}
-	// The data of all functions follows the last record, aligned to 16 bytes.
-	_, _, last := t.record(t.word(headerCount) - 1)
-	allData := (t.skew+last+15)&^15 - t.skew
-	record := allData + calls + index*callSize
+	record := t.functionData + calls + index*callSize
 	text, _, _ := bytes.Cut(t.from(t.word(headerNames)+t.word(record+callName)), []byte{0})
 	return string(text), t.word(record + callParent)
 }

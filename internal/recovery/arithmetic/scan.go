@@ -49,6 +49,7 @@ func scan(file io.ReaderAt) ([]Finding, error) {
 	if err != nil {
 		return nil, err
 	}
+	e.lines.functionData = e.lines.findFunctionData()
 	stored, err := e.storedAddresses()
 	if err != nil {
 		return nil, err

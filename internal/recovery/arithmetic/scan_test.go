@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 
@@ -72,6 +73,23 @@ func TestScanReadsOtherFormats(t *testing.T) {
 	tier.Slow(t)
 	for _, system := range []string{"darwin", "windows", "linux"} {
 		t.Run(system, func(t *testing.T) { wantMarkedLines(t, buildLines(t, system, "pie")) })
+	}
+}
+
+// The linker's padding depends on the system, and on the lengths of the source files' paths.
+func TestFunctionDataIsFoundAfterAnyPadding(t *testing.T) {
+	tier.Full(t)
+	e, err := readExecutable(bytes.NewReader(read(t, buildLines(t, "linux", "exe"))))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, _, last := e.lines.record(e.lines.word(headerCount) - 1)
+	records, data := e.lines.data[:last], e.lines.from(e.lines.findFunctionData())
+	for padding := 0; padding < 32; padding += 4 {
+		padded := lineTable{data: slices.Concat(records, make([]byte, padding), data)}
+		if got := padded.findFunctionData(); got != last+padding {
+			t.Errorf("got a padding of %d bytes, want %d", got-last, padding)
+		}
 	}
 }
 
