@@ -360,7 +360,7 @@ func (g *Grid[A]) refuse(c *Context, cell Cell) {
 	if list := g.In(c, cell, AnyKind); len(list) > 0 {
 		by = fmt.Sprint("entity ", list[0].ID)
 	}
-	panic(breach("cell %v of %s is taken by %s, and holds one entity: "+
+	panic(breach("cell %v of %s is taken by %s, and can hold only one entity: "+
 		"use MoveIfEmpty, or Claim the cell and move or spawn there only if Answer.Won is true", cell, g.what, by))
 }
 

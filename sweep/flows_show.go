@@ -79,7 +79,7 @@ func (s *Summary) flowText(c FlowComparison) string {
 	}
 	text := "The streets that gain and lose the most compared with point %d, in %s%s."
 	if len(c.Gains)+len(c.Losses) == 0 {
-		text = "No link differs clearly from point %d, in %s%s."
+		text = "No link differs clearly from point %d in its total traffic, in %s%s."
 	}
 	return fmt.Sprintf(text, s.Comparison.Baseline, runs, s.caveat(c.Point, s.Comparison.Baseline))
 }

@@ -116,7 +116,7 @@ func (t *Traffic) warnOfAbandoned(f *sim.Final, iteration int, consequence strin
 	}
 	if count := t.abandoned.Of(f).ByLabel[iteration].Sum; count > 0 {
 		f.Warnf("%s: %.0f of %d trips had not arrived by the end of iteration %d, so %s: "+
-			"make the period longer than %v",
+			"make the period longer than %v, or reduce the demand if that iteration has gridlocks",
 			t.Name, count, len(t.trips), iteration+1, consequence, t.Period)
 	}
 }

@@ -175,8 +175,8 @@ func TestCountsGiveGEH(t *testing.T) {
 func TestChangesAndCountsRefuseWhatMakesNoSense(t *testing.T) {
 	for settings, want := range map[string]string{
 		"changes: [{name: Hohenweg, closed: true}]":                       `did you mean "Höhenweg"?`,
-		"changes: [{way: 14, closed: true}]":                              `the roads have no way "14"`,
-		"changes: [{link: 1>3, closed: true}]":                            `the roads have no link "1>3"`,
+		"changes: [{way: 14, closed: true}]":                              `no road matches the way "14"`,
+		"changes: [{link: 1>3, closed: true}]":                            `no road matches the link "1>3"`,
 		"changes: [{closed: true}]":                                       "no links are selected",
 		"changes: [{way: 13, name: Höhenweg, closed: true}]":              "no link matches",
 		"changes: [{at: {lat: 1 deg, lon: 10 deg}, closed: true}]":        "within 100 m",

@@ -158,7 +158,7 @@ func (c *linkChooser) lookUp(choice *linkChoice, key string, at scenario.Node) (
 			found = c.byKey[spelling.Key(value)]
 		}
 		if found == nil {
-			at.Errorf(c.help(key, value), "the roads have no %s %q", key, value)
+			at.Errorf(c.help(key, value), "no road matches the %s %q", key, value)
 			return nil, false
 		}
 		links = append(links, found...)

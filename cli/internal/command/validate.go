@@ -49,8 +49,12 @@ Exit codes: 0 valid, 2 invalid.`,
 			for _, w := range warnings {
 				fmt.Fprintf(e.Stderr, "warning: %s\n", w)
 			}
-			err = e.Printf("ok: %s: model %s, %s entities, end %v, %s\n", file, s.Model.Name,
-				summary.Group(uint64(len(s.Program.EntityKind))), s.Program.Horizon(0), possibleRegions(s))
+			entities := summary.Group(uint64(len(s.Program.EntityKind))) + " entities"
+			if len(s.Program.EntityKind) == 1 {
+				entities = "1 entity"
+			}
+			err = e.Printf("ok: %s: model %s, %s, end %v, %s\n", file, s.Model.Name,
+				entities, s.Program.Horizon(0), possibleRegions(s))
 			for _, note := range s.Notes {
 				fmt.Fprintf(e.Stdout, "  %s\n", summary.Printable(note))
 			}

@@ -75,8 +75,12 @@ func (e *Env) watch(ctx context.Context, job *session.Job, format, out string, p
 	err := job.Follow(ctx, func(now session.Progress) { p.update(job.ID, now) })
 	p.close()
 	if err == nil {
-		if s, _ := job.Status(ctx); s.Spec.Sweep && s.Progress != nil {
-			return e.printSweep(ctx, job, *s.Progress, format, out)
+		status, _ := job.Status(ctx)
+		if status.Cause == control.OutOfTime {
+			p.Say(summary.OneLine(job.ID + " was " + status.Explanation()))
+		}
+		if status.Spec.Sweep && status.Progress != nil {
+			return e.printSweep(ctx, job, *status.Progress, format, out)
 		}
 		s, err := job.Wait(ctx)
 		if err == nil && out != "" {

@@ -37,7 +37,8 @@ type group struct {
 // newGroup returns environments of which m is the first. None has an episode until it is reset.
 func newGroup(m *memory, c *call) (*group, error) {
 	if c.Copies < 1 || c.Copies > maxCopies || len(c.Agents) == 0 {
-		return nil, usage.Errorf("%d environments with %d agents: expected 1 to %d, with at least one", c.Copies, len(c.Agents), maxCopies)
+		return nil, usage.Errorf("expected 1 to %d environments and at least one agent, not %d and %d",
+			maxCopies, c.Copies, len(c.Agents))
 	}
 	e, err := newEpisode(m.prog, c.Agents)
 	if err != nil {

@@ -41,7 +41,7 @@ def agent_names(simulation: Simulation, chosen: Sequence[str] | None) -> list[st
     names = {entity: name for name, entity in description["names"].items()}
     known = [names[entity] for a in description["agents"] for entity in a["entities"] or ()]
     if not known:
-        raise UsageError(f"this scenario of model {description['model']} has no agents")
+        raise UsageError(f"the scenario has no agents (its model is {description['model']})")
     for name in chosen or ():
         if name not in known:
             raise UsageError(f"unknown agent {name!r}: expected one of {', '.join(known[:20])}")

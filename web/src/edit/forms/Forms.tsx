@@ -137,7 +137,7 @@ function nextStep({ book, draft, editor }: Panel): string {
   }
   if (editor.problems.some(({ warning }) => !warning)) return "fix what is listed under Problems.";
   if (draft.get(["results"])) return "";
-  return "press Run. What rules count is in the results; name your own under Scenario.";
+  return "press Run. The results include the rules' counters; define more under Scenario.";
 }
 
 function Content({ panel }: { panel: Panel }): JSX.Element {

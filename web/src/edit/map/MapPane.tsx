@@ -107,8 +107,7 @@ function Alerts({ editor }: { editor: Editor }): JSX.Element {
 
 const pointByPoint = "Click each point. Enter or a double click ends, and Esc cancels.";
 const toolHints = {
-  platform:
-    "Click the map or a place. With more than one, click an area to scatter them in it. Esc ends.",
+  platform: "Click the map or a place. To scatter several, click an area. Press Esc to finish.",
   place: "Click the map. A place is a position with a name, for platforms, routes and rules.",
   box: "Drag from one corner to the other.",
   circle: "Drag from the centre to the rim.",
