@@ -76,11 +76,12 @@ func (e *Env) watch(ctx context.Context, job *session.Job, format, out string, p
 	p.close()
 	if err == nil {
 		status, _ := job.Status(ctx)
-		if status.Cause == control.OutOfTime {
-			p.Say(summary.OneLine(job.ID + " was " + status.Explanation()))
-		}
 		if status.Spec.Sweep && status.Progress != nil {
 			return e.printSweep(ctx, job, *status.Progress, format, out)
+		}
+		// The summary alone would not show that the time limit has ended the job.
+		if status.Spec.TimeLimit > 0 && strings.HasPrefix(status.Reason, "stopped ") {
+			e.Notify(summary.OneLine(job.ID + " was " + status.Reason))
 		}
 		s, err := job.Wait(ctx)
 		if err == nil && out != "" {
