@@ -103,7 +103,8 @@ class Connection:
         if version != b"%d\n" % PROTOCOL:
             raise RunError(
                 f"{self.program} speaks version {version.decode(errors='replace').strip()} of the "
-                f"protocol, but this package speaks {PROTOCOL}: install both from the same release"
+                f"protocol, but this package speaks version {PROTOCOL}: "
+                "install both from the same release"
             )
 
     def call(
