@@ -106,6 +106,7 @@ func startGossip(c *Config, n network, m meta, changed func()) (*gossip, error) 
 	if g.ml, err = memberlist.Create(mc); err != nil {
 		return nil, errors.Join(fmt.Errorf("gossip: %w", err), trans.Shutdown())
 	}
+	g.take() // memberlist.Create has queued this node, which must be in the table from the start
 	trans.listen()
 	return g, nil
 }

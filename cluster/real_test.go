@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"net"
@@ -81,11 +82,13 @@ func (n *realNode) halt(t testing.TB) {
 // realCluster starts nodes that all join the first one.
 func realCluster(t testing.TB, count int, change func(i int, c *Config, n *realNode)) []*realNode {
 	t.Helper()
+	// A key of its own keeps out the nodes of other tests, which retry ports that may be in use again.
+	key := []byte(rand.Text()[:16])
 	var nodes []*realNode
 	for i := range count {
 		n := &realNode{config: Config{
 			Name: fmt.Sprint("n", i), Cluster: "test", Bind: "127.0.0.1:0", Dir: t.TempDir(), Expected: min(count, 5), Version: 1, Timing: Loopback(),
-			GossipKey: []byte("0123456789abcdef"), API: fmt.Sprint("127.0.0.1:", 8000+i),
+			GossipKey: key, API: fmt.Sprint("127.0.0.1:", 8000+i),
 		}}
 		if i > 0 {
 			n.config.Join = []string{nodes[0].Addr()}
@@ -402,8 +405,10 @@ func TestOtherVersionIsRefusedByTheTransport(t *testing.T) {
 	eventually(t, "both versions to be named", func() bool {
 		return nodes[1].log.has("speaks version 1, this node (n1) version 2") && nodes[0].log.has("speaks version 2, this node (n0) version 1")
 	})
-	if nodes[0].Metrics().Alive != 1 || nodes[1].Metrics().Alive != 1 {
-		t.Error("they met")
+	for _, n := range nodes {
+		if alive := n.Metrics().Alive; alive != 1 {
+			t.Errorf("%s counts %d live nodes, want only itself", n.config.Name, alive)
+		}
 	}
 }
 
@@ -475,7 +480,7 @@ func TestRealStartAndStopLeaveNothingBehind(t *testing.T) {
 			before, goroutines = count(), runtime.NumGoroutine()
 		}
 		n := &realNode{config: Config{Name: "x", Cluster: "test", Bind: "127.0.0.1:0", Dir: t.TempDir(), Expected: 1, Version: 1, Timing: Loopback(),
-			GossipKey: []byte("0123456789abcdef"), Join: []string{nodes[0].Addr()}, Role: control.Works}}
+			GossipKey: nodes[0].config.GossipKey, Join: []string{nodes[0].Addr()}, Role: control.Works}}
 		n.start(t)
 		eventually(t, "it to take part", func() bool { return n.replica() != nil && nodes[0].Metrics().Others == 1 })
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -525,5 +530,13 @@ func TestConfigIsChecked(t *testing.T) {
 		if _, err := Start(t.Context(), c); err == nil || !strings.Contains(err.Error(), what) {
 			t.Errorf("%s: %v", what, err)
 		}
+	}
+}
+
+func TestNodeKnowsItselfWhenStartReturns(t *testing.T) {
+	t.Parallel()
+	n := realCluster(t, 1, nil)[0]
+	if nodes := n.Nodes(); len(nodes) != 1 || nodes[0].Name != "n0" || !nodes[0].Alive {
+		t.Errorf("nodes = %+v, want n0 alone and alive", nodes)
 	}
 }
