@@ -8,6 +8,7 @@ import (
 	"math"
 	"strconv"
 	"time"
+	"unicode/utf8"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/numeral"
@@ -182,8 +183,13 @@ func (s *Summary) Text() ([]byte, error) {
 		return nil, err
 	}
 	heading, lines := "results", []string{}
+	width := 20
 	for _, f := range own {
-		heading, lines = "more results", append(lines, fmt.Sprintf("%-20s %s", f.Name, f.Value))
+		width = max(width, utf8.RuneCountInString(f.Name))
+	}
+	for _, f := range own {
+		heading = "more results"
+		lines = append(lines, fmt.Sprintf("%-*s %s", width, f.Name, f.Value))
 	}
 	printList(&b, "results", lines)
 	for _, f := range s.facts() {

@@ -49,3 +49,17 @@ func TestTheHeadlineIsRoundedAndChosenIfTheScenarioHasNone(t *testing.T) {
 		}
 	}
 }
+
+func TestOwnResultsLineUpAfterTheLongestName(t *testing.T) {
+	const long = "share_of_calls_answered_in_time"
+	s := &Summary{Results: json.RawMessage(`{"n":7,"` + long + `":8}`)}
+	s.describe(&sim.ResultsInfo{Own: []string{"n", long}})
+	text, err := s.Text()
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := strings.Split(string(text), "\n")
+	if column := strings.Index(lines[1], "7"); column < 0 || column != strings.Index(lines[2], "8") {
+		t.Errorf("the values are not in one column:\n%s", text)
+	}
+}

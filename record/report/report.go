@@ -384,7 +384,9 @@ func describe(s Series) seriesRow {
 	case s.Kind == sim.TableSeries, s.Kind == sim.SampleSeries && st.Count == 0:
 		return row
 	case s.Kind == sim.SampleSeries:
-		row.Total = Rounded(st.Sum)
+		if !strings.HasPrefix(s.Unit, "dB") { // a sum of decibels is not their total
+			row.Total = Rounded(st.Sum)
+		}
 		row.Median = Rounded(st.Quantiles[2])
 		row.P95 = Rounded(st.Quantiles[4])
 	}

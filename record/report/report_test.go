@@ -432,3 +432,14 @@ func TestOverridesAreReadBack(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestSamplesInDecibelsHaveNoTotal(t *testing.T) {
+	for unit, want := range map[string]string{"m": "30", "dB": "–", "dBm": "–"} {
+		var s Series
+		s.Kind, s.Unit = sim.SampleSeries, unit
+		s.Stats = sim.Stats{Count: 2, Sum: 30, Mean: 15}
+		if row := describe(s); row.Total != want || row.Mean != "15" {
+			t.Errorf("%s: the total is %s and the mean %s, want %s and 15", unit, row.Total, row.Mean, want)
+		}
+	}
+}

@@ -79,6 +79,7 @@ func TestSubmitAndWatchWaitAndCanBeRepeated(t *testing.T) {
 		text string
 	}{
 		{[]string{"submit", file, "--job-key", "k"}, Done, "job-1"},
+		{[]string{"submit", file, "--job-key", "k", "--watch"}, Done, `job-1 submitted with the key "k", now or earlier`},
 		{[]string{"submit", file, "--key", "k", "--seed", "5"}, Failed, "belongs to job-1"},
 		{[]string{"submit", file, "--key", filepath.Join(dir, "me-key.pem")}, BadUsage, "--cert and --key need --ca"},
 		{[]string{"submit", file, "--out", out}, BadUsage, "--out needs --watch"},

@@ -93,7 +93,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 		case watch:
 			p := e.NewProgress(f.quiet)
 			if !f.quiet {
-				p.Say(summary.OneLine(job.ID) + " submitted")
+				p.Say(submittedText(job.ID, f.Key))
 			}
 			return e.watch(ctx, job, cf.format.Text, f.Out, p)
 		case cf.format.Text == "json":
@@ -113,6 +113,14 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 		return client.call(cmd, args, submit)
 	})
 	return cmd
+}
+
+// submittedText announces a job. The cluster does not say whether a job with a key is new.
+func submittedText(id, key string) string {
+	if key == "" {
+		return summary.OneLine(id) + " submitted"
+	}
+	return fmt.Sprintf("%s submitted with the key %q, now or earlier", summary.OneLine(id), key)
 }
 
 // priority is the value of --priority.
