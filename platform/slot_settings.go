@@ -143,7 +143,7 @@ func (s *Slot) readFields(to reflect.Value, get func(name string) scenario.Node)
 		case hasDefault:
 			node = node.With(text)
 		case f.Tag.Get("optional") != "yes":
-			node.Errorf(s.settingHelp(f), "missing: a %s needs it", s.part.Name)
+			node.Errorf(s.settingHelp(f), "missing: every %s needs this setting", s.part.Name)
 		}
 		if kind := f.Tag.Get("names"); kind != "" {
 			s.Refers(node, kind)

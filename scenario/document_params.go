@@ -129,7 +129,10 @@ func (l *loader) mayNeedText(name string, value *node) bool {
 	if value == nil || strings.Contains(value.Text, "params.") || !l.own.textParams[name] && callPattern.MatchString(value.Text) {
 		return false
 	}
-	return slices.ContainsFunc(l.list, func(p Problem) bool { return p.Field == join("params", name) || strings.Contains(p.Text, "a text") })
+	const textType = "a text" // as script.Type.String writes it in a problem
+	return slices.ContainsFunc(l.list, func(p Problem) bool {
+		return p.Field == join("params", name) || strings.Contains(p.Text, textType)
+	})
 }
 
 var callPattern = regexp.MustCompile(`\w\(`)

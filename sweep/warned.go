@@ -47,7 +47,7 @@ func (s *Summary) caveat(points ...int) string {
 	if len(parts) == 0 {
 		return ""
 	}
-	text := ", but warnings in " + strings.Join(parts[:min(len(parts), maxNamed)], " and ")
+	text := ", but with warnings in " + strings.Join(parts[:min(len(parts), maxNamed)], " and ")
 	if len(parts) > maxNamed {
 		text += " and at other points"
 	}

@@ -56,9 +56,9 @@ func TestVerdictsNameThePointsWhoseRunsWarned(t *testing.T) {
 	}).Write(t.Context(), dir)
 	check(t, err)
 	verdicts := []string{
-		"lower, but warnings in 3 of 4 runs of point 0 and 1 of 4 runs of point 2",
-		"lower, but warnings in 1 of 4 runs of point 2",
-		"mean=1, but warnings in 3 of 4 runs of point 0",
+		"lower, but with warnings in 3 of 4 runs of point 0 and 1 of 4 runs of point 2",
+		"lower, but with warnings in 1 of 4 runs of point 2",
+		"mean=1, but with warnings in 3 of 4 runs of point 0",
 	}
 	wantTexts(t, "text", printed(t, s), append(verdicts, "0 mean=1 3 of 4 6 <b>still</b> wait")...)
 	wantTexts(t, "page", string(content(t, dir, summary.Page)),
@@ -112,7 +112,7 @@ sweep:
 	if !reflect.DeepEqual(warned, []int{0, 3, 3}) {
 		t.Errorf("got %v runs with warnings, want 0, 3 and 3", warned)
 	}
-	wantTexts(t, "text", printed(t, result), "lower, but warnings in 3 of 3 runs of point 1", "(end - warm_up)")
+	wantTexts(t, "text", printed(t, result), "lower, but with warnings in 3 of 3 runs of point 1", "(end - warm_up)")
 
 	parts := t.TempDir()
 	for i := range 2 {
@@ -140,7 +140,7 @@ sweep: {replications: 2, baseline: 0, vary: {params.demand: [1, 2]}}
 	s, err := Load(t.Context(), Spec{Name: filepath.Join(dir, "s.yaml")}, testModels())
 	check(t, err)
 	result, _ := ran(t, s, Options{Out: t.TempDir(), Workers: 1})
-	if got := printed(t, result); strings.Count(got, `"fast"`) != 1 || strings.Contains(got, "but warnings") {
+	if got := printed(t, result); strings.Count(got, `"fast"`) != 1 || strings.Contains(got, "but with warnings") {
 		t.Errorf("want one warning about the speed, and verdicts without a caveat:\n%s", got)
 	}
 }

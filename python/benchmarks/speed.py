@@ -73,9 +73,9 @@ def environments(seconds: float) -> None:
         reset=reset,
     )
     print(f"bare round trips           {r['bare']:9,.0f} a second")
-    print(f"one environment            {r['single']:9,.0f} steps a second", end=", ")
+    print(f"one environment            {r['single']:9,.0f} steps per second", end=", ")
     print(f"{r['single'] / r['bare']:.2f} of bare round trips")
-    print(f"{BATCH} environments            {r['many']:9,.0f} steps a second", end=", ")
+    print(f"{BATCH} environments            {r['many']:9,.0f} steps per second", end=", ")
     print(f"{r['many'] / r['single']:.1f} times one", end=", ")
     print(f"{r['many'] / r['theirs']:.1f} times SyncVectorEnv ({r['theirs']:,.0f})")
     print(f"reset                      {1000 / r['reset']:9.3f} ms")

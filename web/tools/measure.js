@@ -47,7 +47,7 @@ async function crowd(browser, people) {
   await view.shows("running");
   const [pictures, frames] = await view.page.evaluate(count, seconds);
   const how = (await view.page.getByText("Entities in a cell").count()) ? "density" : "dots";
-  console.log(`${people.toLocaleString("en")} entities as ${how}: ${pictures} pictures a second, from ${frames} updates a second`);
+  console.log(`${people.toLocaleString("en")} entities as ${how}: ${pictures} frames per second, from ${frames} updates per second`);
   await view.page.close();
   await server.stop();
 }
@@ -91,7 +91,7 @@ async function solid(browser, name, text) {
   const [still] = await view.page.evaluate(count, seconds);
   await view.page.evaluate(turn);
   const [turning] = await view.page.evaluate(count, seconds);
-  console.log(`10,000 platforms in 3D ${name}: ${still} pictures a second, and ${turning} while the map turns`);
+  console.log(`10,000 platforms in 3D ${name}: ${still} frames per second, and ${turning} while the map rotates`);
   await view.page.close();
   await server.stop();
   rmSync(dir, { recursive: true });
