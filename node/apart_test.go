@@ -131,7 +131,7 @@ func watched(b *testing.B, n int) *sim.Program {
 // four regions that those get by default. It reports the medians of the ratios of their speeds, and
 // of that to one region.
 //
-// On two EPYC cores, the ratios are 1.4 and 1.1.
+// On two EPYC cores, the ratios are 1.0 to 1.1, and 1.0 to 1.25.
 func BenchmarkSensorsApart(b *testing.B) {
 	n := 50_000
 	if testing.Short() {

@@ -129,7 +129,7 @@ func TestStandingCluster(t *testing.T) {
 	}
 }
 
-// The run needs 192 MiB: the peak of its anonymous memory with GOGC=10.
+// The run needs up to 150 MiB: the peak of its anonymous memory with GOGC=10.
 func TestLimitsOfThePod(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
@@ -139,7 +139,7 @@ func TestLimitsOfThePod(t *testing.T) {
 	}
 	start("enough", "240Mi")
 	if how := s.ended("enough"); how != "Complete" {
-		t.Errorf("with a quarter more than it needs, the Job ended with %s: %+v", how, s.terminations("enough"))
+		t.Errorf("with more memory than it needs, the Job ended with %s: %+v", how, s.terminations("enough"))
 	}
 	if log := s.kubectl("logs", "job/enough"); !regexp.MustCompile(`(?m)^workers +1$`).MatchString(log) {
 		t.Errorf("expected one worker for one CPU:\n%s", log)
