@@ -145,6 +145,17 @@ function Queue({ page, watcher }: Props): JSX.Element {
   );
 }
 
+/** BuildCell shows a version such as "simnode v1.2.3, go1.26.8 linux/amd64" in two short lines. */
+function BuildCell({ version }: { version: string | undefined }): JSX.Element {
+  const [, release, platform] = version?.match(/^\S+ (.+), go\S+ (\S+)$/) ?? [];
+  return (
+    <td class="text" title={version}>
+      {release ?? version}
+      <div class="muted platform">{platform}</div>
+    </td>
+  );
+}
+
 function Nodes({ watcher }: { watcher: Watcher }): JSX.Element {
   const { nodes } = watcher;
   const counts = new Map<string | undefined, number>();
@@ -166,9 +177,9 @@ function Nodes({ watcher }: { watcher: Watcher }): JSX.Element {
         </td>
         <td>
           <StateBadge state={node.state} />
-          {node.lostMs && <span class="muted"> at {formatWall(node.lostMs)}</span>}
+          {node.lostMs && <div class="muted"> at {formatWall(node.lostMs)}</div>}
         </td>
-        <td class="text">{node.version}</td>
+        <BuildCell version={node.version} />
         <td>{node.workers}</td>
         <td>
           {usage && cores !== undefined ? `${cores.toFixed(2)} of ${usage.processors}` : "–"}
