@@ -56,13 +56,17 @@ func (s *Summary) shown() (own []report.Fact, others map[string]any, err error) 
 }
 
 // withUnits returns the results with text in place of each number that has a unit. A large number of
-// seconds is also shown in minutes, hours or days, for which formatLonger is used.
+// seconds is also shown in minutes, hours or days, for which formatLonger is used. The sum of a
+// series in decibels is shown as missing, because it is not the total of the series.
 func (s *Summary) withUnits(format, formatLonger func(float64) string) (map[string]any, error) {
 	return s.decoded(func(path string, value any) any {
 		n, isNumber := value.(json.Number)
 		unit := s.Units[path]
 		if !isNumber || unit == "" {
 			return value
+		}
+		if strings.HasSuffix(path, ".sum") && strings.HasPrefix(unit, "dB") {
+			return nil
 		}
 		x, _ := n.Float64()
 		text := format(x) + " " + unit

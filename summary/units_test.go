@@ -63,3 +63,13 @@ func TestOwnResultsLineUpAfterTheLongestName(t *testing.T) {
 		t.Errorf("the values are not in one column:\n%s", text)
 	}
 }
+
+func TestTheSumOfASeriesInDecibelsIsNotShown(t *testing.T) {
+	s := &Summary{Results: json.RawMessage(`{"power":{"mean":-80,"sum":-160},"wait":{"sum":9}}`)}
+	s.describe(&sim.ResultsInfo{Units: map[string]string{"power.mean": "dBm", "power.sum": "dBm", "wait.sum": "s"}})
+	text, err := s.Text()
+	got := strings.Join(strings.Fields(string(text)), " ")
+	if want := "power mean -80 dBm sum - wait sum 9 s"; err != nil || !strings.HasSuffix(got, want) {
+		t.Errorf("got the error %v and the text\n%s\nwant it to end with %q", err, text, want)
+	}
+}
