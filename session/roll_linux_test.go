@@ -36,13 +36,9 @@ func useOf(pid int, dir string) (u use) {
 // blocksOf leaves out the holes of a file.
 func blocksOf(info fs.FileInfo) int64 { return 512 * info.Sys().(*syscall.Stat_t).Blocks }
 
-// higher returns the higher memory and the higher disk use of a and b.
-func higher(a, b use) use { return use{max(a.memory, b.memory), max(a.disk, b.disk)} }
-
-// Memory and disk rise and fall with each roll-over, so the test takes their peaks in the 400,000
-// reports before each million. One such peak varies by a quarter with the backlog of inputs, so the
-// test compares the first two peaks with the last two.
-func TestFeedOfFiveMillionReportsDoesNotGrow(t *testing.T) {
+// Memory and disk rise and fall with each roll-over, so the test compares their highest values
+// in the 400,000 reports before each million.
+func TestFeedOfFiveMillionReportsEndsAsSmallAsAfterOne(t *testing.T) {
 	if !tier.IsLong() {
 		t.Skip("in the long tier: set SIMNODE_LONG_TESTS=1")
 	}
@@ -65,7 +61,7 @@ func TestFeedOfFiveMillionReportsDoesNotGrow(t *testing.T) {
 		}
 		if u := &most[i/million]; i%million >= 600_000 && i%5000 == 4999 {
 			now := useOf(cmd.Process.Pid, dir)
-			*u = higher(*u, now)
+			*u = use{max(u.memory, now.memory), max(u.disk, now.disk)}
 			if i%million == million-1 {
 				t.Logf("after %d reports: %+v MB, and at most %+v", i+1, now, *u)
 			}
@@ -76,8 +72,7 @@ func TestFeedOfFiveMillionReportsDoesNotGrow(t *testing.T) {
 	if err := cmd.Wait(); err != nil || !strings.Contains(said.String(), "5000000 applied, 0 late, 0 bad") {
 		t.Fatalf("got %q (%v), want 5000000 reports applied, none late or bad", said.String(), err)
 	}
-	first, last := higher(most[0], most[1]), higher(most[3], most[4])
-	if last.memory > first.memory*5/4 || last.disk > first.disk*5/4 {
-		t.Errorf("%+v MB in the first two million reports and %+v in the last two, want at most 25%% more", first, last)
+	if first, last := most[0], most[len(most)-1]; last.memory > first.memory*5/4 || last.disk > first.disk*5/4 {
+		t.Errorf("%+v MB after one million reports and %+v after five, want at most 25%% more", first, last)
 	}
 }
