@@ -23,8 +23,8 @@ func cpuTime() time.Duration {
 // BenchmarkWrite writes checkpoints of 64 MiB in chunks of several sizes, keeping three. It reports
 // throughput per CPU second, including compaction and checksums, and the peak heap size.
 //
-// On two EPYC cores, the store writes 93 to 102 MB per CPU second. With a budget of 64 MB, the live
-// heap is 29 MB and peaks at 55 to 90 MB.
+// On two EPYC cores, the store writes 67 to 126 MB per CPU second. With a budget of 64 MB, the heap
+// peaks at 70 to 85 MiB.
 func BenchmarkWrite(b *testing.B) {
 	for _, size := range []int{1 << 10, 4 << 10, 16 << 10, 64 << 10, 1 << 20} {
 		b.Run(fmt.Sprintf("chunk=%dKiB", size>>10), func(b *testing.B) {

@@ -48,7 +48,9 @@ func openDatabase(dir string, memory int64, readOnly bool, log *slog.Logger) (db
 	o.Compression = options.None
 	o.BlockCacheSize = 0
 	o.IndexCacheSize = max(1<<20, memory/8)
-	o.BlockSize = 16 << 10
+	// A block must hold a whole piece with its key. Otherwise Badger grows the block's buffer twice
+	// while it builds a table, and keeps three times the table's size in its pool of buffers.
+	o.BlockSize = maxPiece + 1<<10
 	o.MemTableSize = memtable
 	o.BaseTableSize = memtable / 2
 	o.NumMemtables = 2

@@ -78,11 +78,10 @@ func warmModel(entities, hot int64) sim.Model {
 //
 //	CHECKPOINT_SECONDS=52 go test ./node -run XXX -bench 'Checkpoint$' -benchtime 5x -timeout 30m
 //
-// On two Xeon cores, an increment takes 0.2 to 0.3 s. Against the changed state, 1.45 times the
-// bytes are passed to the database, 1.48 times written by the process and 1.52 times written to the
-// device, with ext4. That leaves out pruning, which rewrites live data about once more. Checkpoints
-// under 4 MB are written twice. At this rate of change, a checkpoint needs up to 52 increments, 6
-// times the state in total.
+// On two EPYC cores, an increment takes 0.3 to 0.4 s. Against the changed state, 1.45 times the
+// bytes are passed to the database, and 1.47 times the bytes are written to the device. That leaves
+// out pruning, which rewrites live data about once more. Checkpoints under 4 MB are written twice.
+// At this rate of change, a checkpoint needs up to 52 increments, 6 times the state in total.
 func BenchmarkCheckpoint(b *testing.B) {
 	if side := os.Getenv(warmSide); side != "" {
 		for b.Loop() {
