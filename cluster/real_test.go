@@ -85,9 +85,9 @@ func realCluster(t testing.TB, count int, change func(i int, c *Config, n *realN
 	// A key of its own keeps out the nodes of other tests, which retry ports that may be in use again.
 	key := []byte(rand.Text()[:16])
 	var nodes []*realNode
-	for i := range count {
+	for i, host := range tier.OwnHosts(t, count) {
 		n := &realNode{config: Config{
-			Name: fmt.Sprint("n", i), Cluster: "test", Bind: "127.0.0.1:0", Dir: t.TempDir(), Expected: min(count, 5), Version: 1, Timing: Loopback(),
+			Name: fmt.Sprint("n", i), Cluster: "test", Bind: host + ":0", Dir: t.TempDir(), Expected: min(count, 5), Version: 1, Timing: Loopback(),
 			GossipKey: key, API: fmt.Sprint("127.0.0.1:", 8000+i),
 		}}
 		if i > 0 {
@@ -496,7 +496,7 @@ func TestRealStartAndStopLeaveNothingBehind(t *testing.T) {
 
 func TestJoinByName(t *testing.T) {
 	t.Parallel()
-	nodes := realCluster(t, 1, nil)
+	nodes := realCluster(t, 1, func(_ int, c *Config, _ *realNode) { c.Bind = "127.0.0.1:0" })
 	_, port, _ := net.SplitHostPort(nodes[0].Addr())
 	n := &realNode{config: nodes[0].config}
 	n.config.Name, n.config.Dir, n.config.Bind, n.config.Join = "n1", t.TempDir(), "127.0.0.1:0", []string{"no-such-host.invalid", "localhost:" + port}

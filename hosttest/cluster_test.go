@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,6 +18,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/cli"
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // All nodes use the same ports, since each has its own address.
@@ -70,26 +70,9 @@ type cluster struct {
 // them.
 func newCluster(t testing.TB, list []nodeSpec) *cluster {
 	t.Helper()
-	c := &cluster{t: t, dir: t.TempDir(), list: list}
-	block := loopback(t)
-	for i := range list {
-		c.address = append(c.address, fmt.Sprint(block, i+1))
-	}
+	c := &cluster{t: t, dir: t.TempDir(), list: list, address: tier.OwnHosts(t, len(list))}
 	c.define()
 	return c
-}
-
-// loopback returns the first three octets of loopback addresses that no other test uses. They
-// derive from a port that stays bound until the test ends.
-func loopback(t testing.TB) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = l.Close() })
-	port := l.Addr().(*net.TCPAddr).Port
-	return fmt.Sprintf("127.%d.%d.", port>>8|128, port&255)
 }
 
 // define creates the processes of all nodes without starting them, and directs clients to all of

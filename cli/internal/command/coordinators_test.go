@@ -86,7 +86,7 @@ func newCoordinated(t *testing.T, coords, workers int) *coordinated {
 	c := &coordinated{t: t, dir: t.TempDir(), coords: map[string]*daemon{}, args: map[string][]string{}}
 	var join string
 	var apis []string
-	for i := range coords + workers {
+	for i, host := range tier.OwnHosts(t, coords+workers) {
 		name, role := fmt.Sprintf("c%d", i), "coordinator"
 		if i >= coords {
 			name, role = fmt.Sprintf("w%d", i-coords), "worker"
@@ -95,7 +95,7 @@ func newCoordinated(t *testing.T, coords, workers int) *coordinated {
 		if join != "" {
 			args = append(args, "--join", join)
 		}
-		d := daemonAt(t, c.dir, name, append(args, "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0")...)
+		d := daemonAt(t, c.dir, name, append(args, "--bind", host+":0", "--api", host+":0")...)
 		join = d.at.Address
 		if i >= coords {
 			c.workers = append(c.workers, d)

@@ -35,8 +35,9 @@ func TestTerminatedNodesTakeFinalCheckpoint(t *testing.T) {
 		}
 		c.clients = strings.Join(apis, ",")
 	}
-	for i := range nodes { // choose the ports once, and reuse them on restart
-		args[i] = []string{"--expect", fmt.Sprint(nodes), "--workers", "1", "--grace", "60s", "--archive", filepath.Join(c.dir, "archive"), "--api", "127.0.0.1:0", "--bind", "127.0.0.1:0"}
+	for i, host := range tier.OwnHosts(t, nodes) { // choose the ports once, and reuse them on restart
+		args[i] = []string{"--expect", fmt.Sprint(nodes), "--workers", "1", "--grace", "60s", "--archive", filepath.Join(c.dir, "archive"),
+			"--api", host + ":0", "--bind", host + ":0"}
 		if i > 0 {
 			args[i] = append(args[i], "--join", list[0].at.Address)
 		}
