@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
+	"strings"
 	"testing"
 	"time"
 
@@ -147,9 +149,12 @@ func misbehave(c *sim.Context, mode string, wait sim.Sample, tick sim.Event[sim.
 	case "nan":
 		wait.Observe(c, math.NaN())
 	case "hang":
-		before, _ := os.ReadFile("hangs")
-		if err := os.WriteFile("hangs", append(before, 'x'), 0o666); err != nil {
-			panic(err)
+		// Only the run leaves a mark. The sample of a spot check, which uses a Stepper, is limited by
+		// wall time, and may end before it gets here.
+		if !strings.Contains(string(debug.Stack()), "node.(*Stepper)") {
+			if err := os.WriteFile("hangs", nil, 0o666); err != nil {
+				panic(err)
+			}
 		}
 		select {}
 	}

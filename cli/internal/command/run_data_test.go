@@ -474,7 +474,7 @@ func TestGraceAndSecondSignal(t *testing.T) {
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
-		waitForSecondHang(t, dir)
+		waitForHang(t, dir)
 		_ = cmd.Process.Signal(syscall.SIGTERM)
 		var text bytes.Buffer
 		if c.code == Interrupted {
@@ -493,12 +493,12 @@ func TestGraceAndSecondSignal(t *testing.T) {
 	}
 }
 
-// waitForSecondHang waits until the run itself hangs. The sample for the spot check hangs first.
-func waitForSecondHang(t *testing.T, dir string) {
+// waitForHang waits until the run of the probe model hangs.
+func waitForHang(t *testing.T, dir string) {
 	t.Helper()
 	eventually(t, func() bool {
-		hangs, _ := os.ReadFile(filepath.Join(dir, "hangs"))
-		return len(hangs) > 1
+		_, err := os.Stat(filepath.Join(dir, "hangs"))
+		return err == nil
 	})
 }
 

@@ -280,7 +280,7 @@ func TestGraceOfNodes(t *testing.T) {
 	} {
 		dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: hang}\n"})
 		r := startOnNodes(t, dir, "run", "s.yaml", "--out", "o", "--data", "d", "--nodes", "2", "--grace", grace)
-		waitForSecondHang(t, dir)
+		waitForHang(t, dir)
 		_ = r.cmd.Process.Signal(syscall.SIGTERM)
 		code := Stopped
 		if grace == "1 h" {
