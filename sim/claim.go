@@ -5,6 +5,7 @@ import (
 	"math"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/lots"
 )
 
@@ -27,7 +28,7 @@ type request struct {
 }
 
 // verdict is the last word of the Body of an answer. It follows the request, so traces omit it. Its
-// bits above verdictBits are those of Context.waited.
+// bits above verdictBits are those of Context.waited, and those of declared.RenumberedShift.
 type verdict = uint64
 
 // The outcome of a claim is open when it is made, unless it takes effect at once.
@@ -43,7 +44,7 @@ const (
 // would come after the next phase.
 func (c *Context) waited(d Duration) verdict {
 	class := c.cur.Priority()
-	n := c.cur.Body.D >> verdictBits
+	n := verdict(uint32(c.cur.Body.D) >> verdictBits)
 	lookahead := c.shared.lookahead
 	if lookahead == 0 || class != phaseClass && (class != answerClass || n == 0) {
 		return 0
@@ -106,6 +107,11 @@ func (a *answering) await(c *Context, d Duration, r request, v verdict) uint64 {
 // ticket identifies a claim by the event that will answer it.
 func ticket(source EntityID, seq uint64) uint64 { return uint64(ChildID(source, seq)) }
 
+// answeredTicket returns the ticket of the claim that m answers.
+func answeredTicket(source EntityID, m *Message) uint64 {
+	return ticket(source, m.Seq^m.Body.D>>declared.RenumberedShift)
+}
+
 func (c *Context) post(to EntityID, d Duration, key uint64, event uint16, b Body) uint64 {
 	if a, ok := c.eng.(*auditor); ok {
 		a.put(entrySend, event, a.payload(a.words(uint64(to), uint64(d)), event, b))
@@ -138,7 +144,7 @@ func OnAnswer[S any](k Kind[S], on Claimable, h func(c *Context, s *S, a Answer)
 		v := m.Body.D % (1 << verdictBits)
 		a := Answer{v == won, Cell{int(r.X), int(r.Y)}, r.Amount, r.Target}
 		if v == open {
-			a.Won = from.decide(c, a.Cell, ticket(c.self, m.Seq))
+			a.Won = from.decide(c, a.Cell, answeredTicket(c.self, m))
 		}
 		if s := c.shared; s.prog.TraceDetails || s.prog.audit != nil {
 			c.Logf("won: %t", a.Won)

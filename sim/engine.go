@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
 
@@ -192,6 +193,8 @@ type EventInfo struct {
 	Variable bool
 
 	codec *codec.Codec
+	// initial is set if setup has scheduled an event of this type.
+	initial bool
 }
 
 // InitialEvent is an event of the scenario.
@@ -288,6 +291,8 @@ type Program struct {
 	allowsSpeculation bool
 
 	public []reflect.Type
+	// census describes the entities of the scenario by kind, without the tiles.
+	census []declared.Entities
 	// totals is the number of totals.
 	totals      int
 	hasStencils bool

@@ -161,6 +161,7 @@ func (b *Builder) free(id EntityID) {
 // and kind stays even so, for the check that the kind handles it.
 func (b *Builder) addInitial(e InitialEvent) {
 	p := b.prog
+	p.Events[e.Event].initial = true
 	h := Digest(p.initialDigest, uint64(e.At), uint64(e.Entity)<<16|uint64(e.Event))
 	p.initialDigest = Digest(Digest(h, e.Body.A, e.Body.B), e.Body.C, e.Body.D)
 	for len(b.begun) <= int(e.Event) {

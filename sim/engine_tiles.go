@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/idmap"
 	"github.com/simnode/simnode/internal/base/lots"
 	"github.com/simnode/simnode/prefetch"
@@ -58,6 +59,8 @@ type layer interface {
 	describe(cell Cell, ch *Change) string
 	// shape describes what gives the states of the tiles their meaning.
 	shape() string
+	// declaration describes the layer in checkpoints, so its texts must never change.
+	declaration() declared.Layer
 }
 
 // Change is a write to one cell of a tile.

@@ -350,7 +350,8 @@ func (g *Grid[A]) displace(c *Context, cell Cell) {
 
 func (g *Grid[A]) checkEntry(c *Context, _ unsafe.Pointer, m *Message) {
 	r := (*request)(unsafe.Pointer(&m.Body))
-	if cell := (Cell{int(r.X), int(r.Y)}); m.Body.D == lost || !g.succeeded(c, cell, ticket(m.Source(), m.Seq)) {
+	cell := Cell{int(r.X), int(r.Y)}
+	if m.Body.D%(1<<verdictBits) == lost || !g.succeeded(c, cell, answeredTicket(m.Source(), m)) {
 		g.refuse(c, cell)
 	}
 }
@@ -465,7 +466,7 @@ func (g *Grid[A]) claim(c *Context, cell Cell, answer uint16) {
 
 func (g *Grid[A]) answerMove(c *Context, _ unsafe.Pointer, m *Message) {
 	r := (*request)(unsafe.Pointer(&m.Body))
-	if cell := (Cell{int(r.X), int(r.Y)}); g.decideClaim(c, cell, ticket(c.self, m.Seq)) {
+	if cell := (Cell{int(r.X), int(r.Y)}); g.decideClaim(c, cell, answeredTicket(c.self, m)) {
 		g.Move(c, cell)
 	}
 	c.shared.hasReserved = false

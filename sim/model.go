@@ -421,6 +421,7 @@ func (b *Builder) runSetup(params any) (err error) {
 	for _, settle := range b.later {
 		settle()
 	}
+	b.prog.takeCensus()
 	b.settleTiles()
 	b.settleEnd()
 	return nil

@@ -1,0 +1,55 @@
+// Package declared carries the private parts of a model's declarations from package sim to package
+// schema, so that they need not be part of the API of sim.
+package declared
+
+import "reflect"
+
+// Program is what a setup has declared. The lists are indexed by the numbers of the declarations.
+type Program struct {
+	States   []reflect.Type
+	Payloads []reflect.Type
+	// Publics holds the types of published attributes, by sim.Seen.PublicType - 1.
+	Publics []reflect.Type
+	// Entities describes the scenario's entities of each kind.
+	Entities []Entities
+	// Initial is set for the types of event that setup has scheduled.
+	Initial []bool
+	Layers  []Layer
+}
+
+// Entities describes the entities of one kind that setup has added.
+type Entities struct {
+	Count uint64 `json:"count"`
+	// First is the lowest ID.
+	First uint64 `json:"first"`
+	// IDs is a hash of all IDs.
+	IDs uint64 `json:"ids"`
+}
+
+// Layer is a grid, a field, a total, or all groups. Its tiles follow those of the previous layer.
+type Layer struct {
+	// Name includes the sort of layer, as in "field grass".
+	Name string
+	// Shape describes what gives the stored cells their meaning.
+	Shape string
+	Tiles int
+	// Value is the type that entities show on a grid. It is nil for other layers.
+	Value reflect.Type
+	// Sets holds the occupants of a grid, or the members of each group.
+	Sets []Set
+}
+
+// Set says which entities a grid or a group holds from the start.
+type Set struct {
+	// Name includes the sort of set, as in "group staff".
+	Name string `json:"name"`
+	// Kinds is the sim.KindSet whose entities all belong to the set.
+	Kinds uint64 `json:"kinds"`
+	// Added counts the other entities that setup has added.
+	Added int `json:"added,omitempty"`
+}
+
+// RenumberedShift is the position of 16 bits in Body.D of the answer to a claim. They hold the bits
+// by which the number of the event has changed since the claim was made. The claim's ticket is a
+// hash of the original number, and cannot be converted.
+const RenumberedShift = 48

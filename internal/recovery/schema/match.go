@@ -1,0 +1,178 @@
+package schema
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/usage"
+)
+
+// Refusal says why a program cannot continue a stored run. Its text gives the remedy for each
+// reason. The stored data is intact, and another program may be able to read it.
+type Refusal struct{ reasons []string }
+
+func newRefusal(reasons ...string) error { return usage.Wrap(&Refusal{reasons}) }
+
+func (r *Refusal) Error() string {
+	const most = 5
+	text := strings.Join(r.reasons[:min(len(r.reasons), most)], "; ")
+	if len(r.reasons) > most {
+		text += fmt.Sprintf("; and %d more", len(r.reasons)-most)
+	}
+	return text
+}
+
+// Compare returns a phrase for each way in which a program's declarations differ from the stored
+// ones. The error is a *Refusal if the program cannot continue the run.
+func Compare(stored, now *Description) (changes []string, err error) {
+	m, err := Match(stored, now)
+	if err != nil {
+		return nil, err
+	}
+	return m.changes, nil
+}
+
+// Match pairs the stored declarations with those of a program. The error is a *Refusal.
+func Match(stored, now *Description) (*Mapping, error) {
+	m := &Mapping{stored: stored, now: now}
+	// The numbers come first, since any value may refer to a kind, an event or a series.
+	m.kinds = matchNames(stored.Kinds, now.Kinds, func(k kind) string { return k.Name })
+	m.events = matchNames(stored.Events, now.Events, func(e event) string { return e.Name })
+	m.series = matchNames(stored.Series, now.Series, func(s series) string { return s.Name })
+
+	mustKeep(m, "the space", stored.Space, now.Space)
+	mustKeep(m, "the length of a step", stored.Step, now.Step)
+	mustKeep(m, "the activation", stored.Activation, now.Activation)
+	if mustKeep(m, "the lookahead", stored.Lookahead, now.Lookahead) {
+		mustKeep(m, "the visibility delay", stored.Visibility, now.Visibility)
+	}
+	m.matchLayers()
+	m.matchKinds()
+	m.matchEvents()
+	m.matchPublics()
+	m.matchSeries()
+	if len(m.reasons) > 0 {
+		return nil, newRefusal(m.reasons...)
+	}
+	return m, nil
+}
+
+func (m *Mapping) change(format string, args ...any) {
+	m.changes = append(m.changes, fmt.Sprintf(format, args...))
+}
+
+func (m *Mapping) refuse(format string, args ...any) {
+	m.reasons = append(m.reasons, fmt.Sprintf(format, args...))
+}
+
+// mustKeep refuses any change of a value, and reports whether there is none.
+func mustKeep[T comparable](m *Mapping, what string, was, now T) bool {
+	if was != now {
+		m.refuse("%s was %v and is now %v: change it back", what, was, now)
+	}
+	return was == now
+}
+
+func (m *Mapping) refuseMissing(what string) {
+	m.refuse("%s is stored but is now missing: declare it again under that name, even if it is unused",
+		what)
+}
+
+func (m *Mapping) noteOrder(numbers numbering, of string) {
+	if !slices.IsSorted(numbers) {
+		m.change("the %s are declared in another order", of)
+	}
+}
+
+func (m *Mapping) matchKinds() {
+	m.states = make([]conversion, len(m.kinds))
+	for i, was := range m.stored.Kinds {
+		name := "kind " + was.Name
+		if m.kinds[i] == missing || m.now.Kinds[m.kinds[i]].Tiles != was.Tiles {
+			m.refuseMissing(name)
+			continue
+		}
+		now := m.now.Kinds[m.kinds[i]]
+		m.states[i] = m.conversionOf(place{owner: name, whole: "the state"}, was.State, now.State)
+		m.checkEntities(was, now)
+	}
+	for _, i := range m.kinds.added(len(m.now.Kinds)) {
+		switch k := m.now.Kinds[i]; {
+		case k.Entities.Count > 0:
+			m.change("kind %s is new, and its entities start at the checkpoint", k.Name)
+		case !k.Tiles:
+			m.change("kind %s is new", k.Name)
+		}
+	}
+	m.noteOrder(m.kinds, "kinds")
+	mayBeKind := func(t dataType) bool { return t.Form == formUint && t.Size == 2 && t.Role == "" }
+	if !m.kinds.isIdentity() && slices.ContainsFunc(m.stored.Types, mayBeKind) {
+		m.change("a Kind.Number that the model has stored in a uint16 keeps its earlier value")
+	}
+}
+
+// checkEntities makes sure that the IDs which setup gives to its handlers name the stored entities.
+func (m *Mapping) checkEntities(was, now kind) {
+	switch {
+	case was.Entities.Count != now.Entities.Count:
+		m.refuse("setup added %d entities of kind %s and now adds %d: add as many as before, and spawn "+
+			"or remove others in a handler", was.Entities.Count, was.Name, now.Entities.Count)
+	case was.Entities != now.Entities:
+		m.refuse("the entities of kind %s have other IDs (the first was %d and is now %d): add entities "+
+			"in the earlier order, and those of new kinds last",
+			was.Name, was.Entities.First, now.Entities.First)
+	}
+}
+
+func (m *Mapping) matchEvents() {
+	m.payloads = make([]conversion, len(m.events))
+	for i, was := range m.stored.Events {
+		name := "event " + was.Name
+		if m.events[i] == missing {
+			m.refuseMissing(name)
+			continue
+		}
+		now := m.now.Events[m.events[i]]
+		if mustKeep(m, "the priority of "+name, was.Class, now.Class) && was.Offset != now.Offset {
+			m.refuse("phase %s came %v after the start of a step and now comes after %v: keep the order "+
+				"of the phases, and declare new ones last", was.Name, was.Offset, now.Offset)
+		}
+		m.payloads[i] = m.conversionOf(place{owner: name, whole: "the payload"}, was.Payload, now.Payload)
+	}
+	m.newInitial = map[uint16]bool{}
+	for _, i := range m.events.added(len(m.now.Events)) {
+		e := m.now.Events[i]
+		if !e.Initial {
+			m.change("event %s is new", e.Name)
+			continue
+		}
+		m.newInitial[uint16(i)] = true
+		m.change("event %s is new, and comes at the checkpoint where setup schedules it earlier", e.Name)
+	}
+	m.noteOrder(m.events, "events")
+}
+
+func (m *Mapping) matchPublics() {
+	stored, now := m.stored.Publics, m.now.Publics
+	m.publics = matchNames(stored, now, func(p public) string { return p.Name })
+	// The name is that of a Go type, so one that disappears while one appears has been renamed.
+	lost := slices.Index(m.publics, missing)
+	if added := m.publics.added(len(now)); lost >= 0 && len(added) == 1 {
+		m.publics[lost] = added[0]
+		m.change("publication %s is taken to be the earlier %s", now[added[0]].Name, stored[lost].Name)
+	}
+	m.attributes = make([]conversion, len(stored))
+	for i, was := range stored {
+		at := place{owner: "publication " + was.Name, whole: "the value"}
+		if m.publics[i] == missing {
+			m.refuseMissing(at.owner)
+			continue
+		}
+		m.attributes[i] = m.conversionOf(at, was.Type, now[m.publics[i]].Type)
+	}
+	for _, i := range m.publics.added(len(now)) {
+		m.change("publication %s is new", now[i].Name)
+	}
+	m.noteOrder(m.publics, "publications")
+}

@@ -1,0 +1,89 @@
+package sim
+
+import (
+	"fmt"
+	"reflect"
+
+	"github.com/simnode/simnode/internal/base/declared"
+)
+
+// Declared returns the types and layers that setup has declared, from which the engine describes
+// the program in its checkpoints. The result is the same for a partial program, and after Release.
+func (p *Program) Declared() declared.Program {
+	d := declared.Program{
+		Publics:  p.public,
+		Entities: make([]declared.Entities, len(p.Kinds)),
+	}
+	copy(d.Entities, p.census)
+	for _, k := range p.Kinds {
+		d.States = append(d.States, k.codec.Type)
+	}
+	for _, e := range p.Events {
+		d.Payloads = append(d.Payloads, e.codec.Type)
+		d.Initial = append(d.Initial, e.initial)
+	}
+	for i, t := range p.Tiles {
+		if i == 0 || t.layer != p.Tiles[i-1].layer {
+			d.Layers = append(d.Layers, t.layer.declaration())
+		}
+	}
+	return d
+}
+
+// takeCensus sums up the scenario's entities by kind. The tiles must not have been added yet.
+func (p *Program) takeCensus() {
+	p.census = make([]declared.Entities, len(p.Kinds))
+	for i, kind := range p.EntityKind {
+		id := uint64(i + 1)
+		entities := &p.census[kind]
+		if entities.Count == 0 {
+			entities.First = id
+		}
+		entities.Count++
+		entities.IDs += mix64(id)
+	}
+}
+
+func (t *tiling) layerOfCells(rule string) declared.Layer {
+	shape := fmt.Sprintf("%d x %d cells of size %g from (%g, %g)",
+		t.Width, t.Height, t.Size, t.Origin.X, t.Origin.Y)
+	if t.Periodic {
+		shape += ", periodic"
+	}
+	return declared.Layer{Name: t.what, Shape: shape + rule, Tiles: t.count()}
+}
+
+func (g *Grid[A]) declaration() declared.Layer {
+	rule := ""
+	if g.single {
+		rule = ", one entity per cell"
+	}
+	l := g.layerOfCells(rule)
+	l.Value = reflect.TypeFor[A]()
+	l.Sets = []declared.Set{{Name: g.what, Kinds: uint64(g.kinds)}}
+	return l
+}
+
+func (f *CellField) declaration() declared.Layer {
+	if f.rate > 0 {
+		return f.layerOfCells(", regrowing")
+	}
+	return f.layerOfCells("")
+}
+
+func (t *Total) declaration() declared.Layer {
+	l := declared.Layer{Name: "total " + t.name, Shape: "over the whole run", Tiles: 1}
+	if t.perStep {
+		l.Shape = "per step"
+	}
+	return l
+}
+
+func (gs *groups) declaration() declared.Layer {
+	l := declared.Layer{Name: "the list of groups", Tiles: 1}
+	for _, g := range gs.list {
+		set := declared.Set{Name: "group " + g.name, Kinds: uint64(g.kinds), Added: len(g.added)}
+		l.Sets = append(l.Sets, set)
+	}
+	return l
+}
