@@ -574,10 +574,10 @@ func (r *run) findMismatch() (odd int, reason string) {
 	for i := range r.members {
 		b := &r.members[i]
 		if x, y := a.full.Shape, b.full.Shape; x.Digest != y.Digest || x.End != y.End || x.CutEvery != y.CutEvery || x.StopEvery != y.StopEvery {
-			return i, fmt.Sprintf("nodes %s and %s set %s up differently (digests %016x and %016x): they differ in processor "+
+			return i, fmt.Sprintf("nodes %s and %s set %s up differently: they differ in processor "+
 				"architecture, or in the version of the program or its models; run the same build on every node. If they already "+
 				"run the same build, setup is not repeatable; use simnode check to confirm this",
-				a.name, b.name, r.job.ID, x.Digest, y.Digest)
+				a.name, b.name, r.job.ID)
 		}
 	}
 	return 0, ""

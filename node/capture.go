@@ -67,7 +67,8 @@ type eventChunk struct {
 type phase int
 
 const (
-	eventsPhase phase = iota
+	descriptionPhase phase = iota
+	eventsPhase
 	entitiesPhase
 	restPhase
 )
@@ -233,6 +234,13 @@ func (k *Capture) Next(put Put) (more bool, err error) {
 		return given(region, kind, compress(&k.compressBuf, data))
 	}
 	switch s.phase {
+	case descriptionPhase:
+		err = put(s.r.id, chunkDescription, s.r.world.description().chunk(s.r.id))
+		s.phase = eventsPhase
+		if err != nil {
+			return false, err
+		}
+		fallthrough
 	case eventsPhase:
 		if err = s.writeEvents(put); s.phase != eventsPhase {
 			k.thaw(s)

@@ -197,7 +197,7 @@ func (c *localRun) finishCheckpoints() error {
 func (w *world) restore(ctx context.Context, from *Restore) error {
 	x := newRestorer(w, from.At)
 	for _, chunks := range from.Regions {
-		if err := readRegion(ctx, kindsOf(w.prog), from.At, chunks, x, runDirectly); err != nil {
+		if err := x.readRegion(ctx, chunks, x, runDirectly); err != nil {
 			return fmt.Errorf("restoring the checkpoint at %v: %w", from.At, err)
 		}
 	}

@@ -48,6 +48,9 @@ type PartOptions struct {
 	// Restore is the checkpoint to resume from, or nil to start from the scenario. Its entities are
 	// loaded by Part.Restore and Part.TakeRestored.
 	Restore *RestoredFrom
+	// SetUpAgain returns another program, with at least the given states. A restore calls it if an
+	// edit has added entities or events to the setup. Only a partial program needs it.
+	SetUpAgain func(sim.Keep) (*sim.Program, error)
 	// Checkpoints enables Part.Checkpoint.
 	Checkpoints bool
 	// TurnEvents is a fixed event budget for each time slice; 0 derives the budget from the cost of
@@ -163,6 +166,9 @@ func NewPart(ctx context.Context, p *sim.Program, o PartOptions) (*Part, error) 
 	w, err := newWorld(ctx, p, options.withDefaults(), m)
 	if err != nil {
 		return nil, err
+	}
+	if o.Restore != nil && o.SetUpAgain != nil {
+		w.setUpAgain = o.SetUpAgain
 	}
 	shape := w.shape(ctx)
 	if m.lookahead, err = w.closedMatrix(ctx); err != nil {

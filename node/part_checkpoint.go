@@ -54,7 +54,7 @@ func (p *Part) Restore(ctx context.Context, regions []RegionChunks, yield func(t
 		return err
 	}
 	for _, chunks := range regions {
-		if err := readRegion(ctx, kindsOf(p.w.prog), x.at, chunks, x, do); err != nil {
+		if err := x.readRegion(ctx, chunks, x, do); err != nil {
 			return fmt.Errorf("restoring the checkpoint at %v: %w", x.at, err)
 		}
 	}

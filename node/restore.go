@@ -10,10 +10,12 @@ import (
 // pending events, to the region that contains it in this run's map, whether local or remote. The
 // numbers of regions and members that wrote the checkpoint do not matter.
 
-// restorer loads a checkpoint taken at time at into a world.
+// restorer loads a checkpoint into a world.
 type restorer struct {
-	w  *world
-	at sim.Time
+	checkpointReading
+	w *world
+	// added is empty unless the model was edited.
+	added additions
 	// out collects the records for each other member. It is nil in a single process.
 	out [][]byte
 	// seenPublications deduplicates the publications of removed entities, which several regions may
@@ -50,6 +52,7 @@ const fullPiece = 256 << 10
 // prepareRestore prepares empty regions for a restore to fill. It reserves the slots that follow
 // from scenario entities' IDs, and marks every scenario entity as removed until it is restored.
 func (w *world) prepareRestore() {
+	w.setUpAgain = wholeSetUp(w.prog)
 	for _, r := range w.local() {
 		for k := range r.kinds {
 			r.kinds[k].store = w.prog.Kinds[k].NewStore()
@@ -106,10 +109,15 @@ func (w *world) finishRestore(at sim.Time) {
 	}
 	w.linkTiles()
 	w.unshared = true
+	w.setUpAgain = nil
 }
 
 func newRestorer(w *world, at sim.Time) *restorer {
-	x := &restorer{w: w, at: at, seenPublications: map[publicationID]bool{}}
+	x := &restorer{
+		checkpointReading: checkpointReading{w.prog, w.description, at},
+		w:                 w,
+		seenPublications:  map[publicationID]bool{},
+	}
 	if w.hasOtherMembers() {
 		x.out = make([][]byte, w.members.n)
 	}
@@ -174,6 +182,7 @@ func (x *restorer) setOutput(to int, data []byte) {
 // region's member. For each remaining member it encodes only the entity's ID and region.
 func (x *restorer) entity(d *reader, s *saved) {
 	w := x.w
+	added := x.newInitialEvents(s)
 	to := x.home(s)
 	if w.isLocal(to) {
 		w.takeEntity(d, s, to, x.at)
@@ -188,6 +197,9 @@ func (x *restorer) entity(d *reader, s *saved) {
 		default:
 			x.setOutput(m, le.AppendUint16(le.AppendUint64(append(x.out[m], restorePlace), uint64(s.id)), uint16(to)))
 		}
+	}
+	for i := range added {
+		x.event(d, &added[i], nil, false)
 	}
 }
 
@@ -262,9 +274,9 @@ func (x *restorer) orphan(t sim.Time) {
 }
 
 // rest applies one record of a ChunkRegion.
-func (x *restorer) rest(d *reader) {
+func (x *restorer) rest(d *reader, kind byte) {
 	w := x.w
-	switch kind := d.Uint8(); kind {
+	switch kind {
 	case savedCounts:
 		c := d.counts()
 		if d.Err() == nil {

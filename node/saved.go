@@ -21,6 +21,9 @@ const (
 	// ChunkRegion holds the rest of a region's state. Every increment has it in full, and the
 	// newest applies.
 	ChunkRegion byte = 3
+	// chunkDescription names the program's declarations, and is the first chunk of each increment.
+	// Images that a run takes of itself and the checkpoints of earlier releases have none.
+	chunkDescription byte = 5
 )
 
 // chunkSize is the size in bytes at which a chunk is full.
@@ -64,6 +67,8 @@ type saved struct {
 	anchor   sim.Vec
 	anchorAt sim.Time
 	seen     seenEntity
+	// stored is the record before its conversion for an edited model, or nil if there was none.
+	stored *saved
 }
 
 // appendSaved appends the record of a slot, and returns the entity's digest, or 0 if the slot is

@@ -1,9 +1,11 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
+	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -54,7 +56,8 @@ func ReadSaved(ctx context.Context, p *sim.Program, at sim.Time, chunks RegionCh
 		}
 		s.position = space.Position
 	}
-	if err := readRegion(ctx, kindsOf(p), at, chunks, s, runDirectly); err != nil {
+	reading := checkpointReading{p, describeOnce(p), at}
+	if err := reading.readRegion(ctx, chunks, s, runDirectly); err != nil {
 		return s.sum, fmt.Errorf("reading the checkpoint at %v: %w", at, err)
 	}
 	return s.sum, nil
@@ -82,13 +85,16 @@ type savedReader struct {
 	buf []byte
 }
 
+func (r *savedReader) edited(*schema.Mapping, bool) error { return nil }
+
 func (r *savedReader) entity(d *reader, s *saved) {
-	s.setStream(r.prog.Seed)
-	r.buf = append(s.rng.AppendState(r.buf[:0]), s.state...)
+	stored := cmp.Or(s.stored, s) // the manifest has the digest of what was written
+	stored.setStream(r.prog.Seed)
+	r.buf = append(stored.rng.AppendState(r.buf[:0]), stored.state...)
 	e := SavedEntity{
 		ID: s.id, Kind: s.kind, Sequence: s.seq, Last: s.last, Position: s.pos, State: s.state,
 		Published: s.flags&savedPublished != 0, Hidden: s.flags&savedHidden != 0, Motion: s.motion,
-		Digest: digestSaved(&s.header, r.buf),
+		Digest: digestSaved(&stored.header, r.buf),
 	}
 	if e.Published && r.position != nil {
 		e.Position = r.position(s.motion, r.at)
@@ -114,9 +120,9 @@ func (r *savedReader) event(d *reader, m *sim.Message, _ []byte, cancelled bool)
 
 func (r *savedReader) orphan(sim.Time) { r.sum.Events++ }
 
-func (r *savedReader) rest(d *reader) {
+func (r *savedReader) rest(d *reader, kind byte) {
 	kinds := kindsOf(r.prog)
-	switch kind := d.Uint8(); kind {
+	switch kind {
 	case savedCounts:
 		c := d.counts()
 		r.sum.Digest += c.removedDigest

@@ -2,8 +2,10 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
+	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -14,20 +16,37 @@ type RegionChunks func(yield func(number uint64, kind byte, data []byte) error) 
 // regionVisitor receives the contents of one region of a checkpoint. Each entity comes before its
 // pending events. Methods record errors in the reader.
 type regionVisitor interface {
+	// edited comes first, and only if the model was edited after the checkpoint was written. The
+	// other methods then receive converted records. isFirst is set for one region of a checkpoint.
+	edited(m *schema.Mapping, isFirst bool) error
 	// entity receives a live entity.
 	entity(d *reader, s *saved)
 	// event receives a pending event, whose Dst is the ID of its receiver.
 	event(d *reader, m *sim.Message, blob []byte, cancelled bool)
 	// orphan receives the time of a pending event whose receiver was removed.
 	orphan(t sim.Time)
-	// rest decodes one record of a ChunkRegion. It is called after all entities and events.
-	rest(d *reader)
+	// rest decodes one record of a ChunkRegion, whose first byte was kind. It is called after all
+	// entities and events.
+	rest(d *reader, kind byte)
 }
 
-// readRegion merges the increments of one region of the checkpoint at time at, and passes the
-// result to the regionVisitor. It runs each step through do, which may take a lock.
-func readRegion(ctx context.Context, kinds kindLimits, at sim.Time, chunks RegionChunks, to regionVisitor, do func(func() error) error) error {
-	g := &regionReading{to: to, kinds: kinds, at: at, slots: map[uint32]*[pageOfSlots]slotRead{}}
+// checkpointReading is a program's reading of the checkpoint at a time.
+type checkpointReading struct {
+	prog        *sim.Program
+	description func() description
+	at          sim.Time
+}
+
+// readRegion merges the increments of one region of the checkpoint, and passes the result to the
+// regionVisitor. It runs each step through do, which may take a lock.
+func (c checkpointReading) readRegion(ctx context.Context, chunks RegionChunks, to regionVisitor,
+	do func(func() error) error) error {
+	g := &regionReading{
+		checkpointReading: c,
+		to:                to,
+		kinds:             kindsOf(c.prog),
+		slots:             map[uint32]*[pageOfSlots]slotRead{},
+	}
 	err := chunks(func(number uint64, kind byte, data []byte) error {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -37,6 +56,10 @@ func readRegion(ctx context.Context, kinds kindLimits, at sim.Time, chunks Regio
 	if err == nil {
 		err = do(g.end)
 	}
+	if errors.Is(err, errFrame) && !g.isDescribed {
+		return fmt.Errorf("%w; the checkpoint does not describe its model, so if the model was edited, "+
+			"first resume without the edit until there is a new checkpoint", err)
+	}
 	return err
 }
 
@@ -44,9 +67,13 @@ func readRegion(ctx context.Context, kinds kindLimits, at sim.Time, chunks Regio
 func runDirectly(f func() error) error { return f() }
 
 type regionReading struct {
-	to     regionVisitor
-	kinds  kindLimits
-	at     sim.Time
+	checkpointReading
+	to regionVisitor
+	// kinds is that of the program that wrote the checkpoint.
+	kinds kindLimits
+	// isDescribed is set once a chunkDescription has been read.
+	isDescribed bool
+
 	number uint64
 	newest uint64
 	// slots records, for each slot, the newest increment that holds it and the entity in it.
@@ -99,6 +126,10 @@ func (g *regionReading) chunk(number uint64, kind byte, data []byte) error {
 		return err
 	}
 	switch kind {
+	case chunkDescription:
+		if number == g.newest { // one program has written all increments
+			return g.described(data)
+		}
 	case ChunkEntities:
 		return g.entities(data)
 	case ChunkEvents:
@@ -189,7 +220,7 @@ func (g *regionReading) end() error {
 	for _, data := range g.rest {
 		d := newReader(data)
 		for d.Len() > 0 {
-			g.to.rest(d)
+			g.to.rest(d, d.Uint8())
 		}
 		if err := d.done(); err != nil {
 			return err

@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -45,12 +46,7 @@ func (w *world) computeDigest(owner []uint16) {
 	if w.visibility > w.lookahead {
 		h = sim.Digest(h, uint64(w.visibility), 0)
 	}
-	for _, k := range p.Kinds {
-		h = sim.DigestBytes(h, []byte(k.Name))
-	}
-	for _, e := range p.Events {
-		h = sim.DigestBytes(h, []byte(e.Name))
-	}
+	h = sim.DigestBytes(h, schema.Of(p).Encode())
 	h = sim.Digest(h, p.StatesDigest(), 0)
 	for i, kind := range p.EntityKind {
 		h = sim.Digest(h, uint64(kind), uint64(owner[i]))

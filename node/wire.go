@@ -16,7 +16,7 @@ import (
 // is checked against the rest of the frame before anything is allocated.
 
 // errFrame is wrapped by errors about a malformed frame or checkpoint chunk.
-var errFrame = errors.New("malformed frame from another member")
+var errFrame = errors.New("the data does not fit this program")
 
 // reader decodes a frame, or a chunk of a checkpoint.
 type reader struct{ wire.Reader }

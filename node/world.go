@@ -20,6 +20,10 @@ import (
 // cuts.
 type world struct {
 	prog *sim.Program
+	// description describes prog.
+	description func() description
+	// setUpAgain returns another program like prog. It is nil outside a restore.
+	setUpAgain func(sim.Keep) (*sim.Program, error)
 	// rs holds the regions by number. The entries for other members' regions are nil.
 	rs      []*region
 	regions int
@@ -165,6 +169,7 @@ func partitioned(ctx context.Context, p *sim.Program, o Options, m *members) (*w
 		cutEvery: sim.Forever, buffers: make([][]byte, o.Regions),
 		tagged: p.PublicTypes() > 1, maxLead: math.Inf(1), sight: make([]float64, o.Regions),
 	}
+	w.description = describeOnce(p)
 	w.timers = o.timers
 	w.team = parallel.Team{Workers: o.Workers, Ledger: parallel.LedgerOf(ctx)}
 	w.visibility = max(p.Limits.Visibility, w.lookahead)

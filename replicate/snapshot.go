@@ -29,8 +29,7 @@ type Snapshot struct {
 	// gone describes the inputs that the run's journal had forgotten in a roll-over.
 	gone sim.ForgottenInputs
 
-	// A checkpoint does not describe its program, so the original program is set up once, when the
-	// model is known.
+	// The program with the original parameters is set up once, when the model is known.
 	once     sync.Once
 	original *original
 	err      error

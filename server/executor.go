@@ -234,6 +234,7 @@ func (e *executor) prepare(s *task, data []byte) error {
 	}
 	if from := s.job.Restore; from != nil {
 		o.Restore = &node.RestoredFrom{At: from.At}
+		o.SetUpAgain = s.plan.AnotherProgram
 		s.undelivered.Store(int64(len(s.job.Members)))
 	}
 	if s.part, err = node.NewPart(s.ctx, program, o); err != nil {

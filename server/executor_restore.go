@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/stored"
@@ -125,7 +126,8 @@ func (e *executor) Retrieve() {
 		case errors.As(err, &bad):
 			e.input(bad.asInput(s))
 		case err != nil:
-			e.input(control.RestoreEnded{Epoch: s.job.Epoch, Err: err.Error(), Elsewhere: errors.As(err, new(*control.Unable))})
+			elsewhere := errors.As(err, new(*control.Unable)) || errors.As(err, new(*schema.Refusal))
+			e.input(control.RestoreEnded{Epoch: s.job.Epoch, Err: err.Error(), Elsewhere: elsewhere})
 		default:
 			e.restored(s)
 		}

@@ -151,6 +151,15 @@ func (p *Plan) SetUpShare(ctx context.Context, keep sim.Keep) error {
 	return nil
 }
 
+// AnotherProgram sets a packed plan up again with the given states, and leaves the plan unchanged.
+func (p *Plan) AnotherProgram(keep sim.Keep) (*sim.Program, error) {
+	again, err := Unpacker{p.tables}.unpack(p.Name, p.Bundle, []sim.Model{p.Model}, p.Spec, keep)
+	if err != nil {
+		return nil, err
+	}
+	return again.Program, nil
+}
+
 func (u Unpacker) unpack(name string, bundle []byte, models []sim.Model, spec control.Spec, keep sim.Keep) (*Plan, error) {
 	return u.unpackSized(name, bundle, models, spec, keep, 0)
 }

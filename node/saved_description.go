@@ -1,0 +1,162 @@
+package node
+
+import (
+	"bytes"
+	"fmt"
+	"sync"
+
+	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/sim"
+)
+
+// description is what a checkpoint says about the program that wrote it.
+type description struct {
+	*schema.Description
+	encoded []byte
+}
+
+// describeOnce postpones the work, since most runs neither write nor read a checkpoint.
+func describeOnce(p *sim.Program) func() description {
+	return sync.OnceValue(func() description {
+		d := schema.OfEntities(p)
+		return description{d, d.Encode()}
+	})
+}
+
+// chunk returns the chunkDescription of a region: the region's number, then the description.
+func (d description) chunk(region int) []byte {
+	return append(le.AppendUint16(nil, uint16(region)), d.encoded...)
+}
+
+// described reads a chunkDescription. If the model was edited since, the region's other chunks go
+// through a converter.
+func (g *regionReading) described(data []byte) error {
+	d := newReader(data)
+	region := d.Uint16()
+	encoded := d.Bytes(d.Len())
+	if len(g.slots) > 0 || g.isDescribed {
+		d.fail("a description that is not the region's first chunk")
+	}
+	if err := d.done(); err != nil {
+		return err
+	}
+	g.isDescribed = true
+	own := g.description()
+	if bytes.Equal(encoded, own.encoded) {
+		return nil
+	}
+	stored, err := schema.Decode(encoded)
+	if err != nil {
+		return err
+	}
+	mapping, err := schema.Match(stored, own.Description)
+	if err != nil {
+		return fmt.Errorf("model %s was edited: %w", g.prog.Model.Name, err)
+	}
+	g.kinds = kindLimits{len(stored.Kinds), len(stored.Publics)}
+	if err := g.to.edited(mapping, region == 0); err != nil {
+		return err
+	}
+	g.to = &converter{
+		regionVisitor: g.to,
+		mapping:       mapping,
+		seed:          g.prog.Seed,
+		kinds:         g.kinds,
+		layers:        &sim.Program{Kinds: g.prog.Kinds, Tiles: mapping.StoredTiles(g.prog.Tiles)},
+	}
+	return nil
+}
+
+// converter passes a region to a visitor as the edited program would have written that region.
+type converter struct {
+	regionVisitor
+	mapping *schema.Mapping
+	seed    uint64
+	// kinds and layers stand for the stored program while a record is decoded.
+	kinds  kindLimits
+	layers *sim.Program
+	// buf is a scratch buffer for a converted record.
+	buf []byte
+}
+
+func (c *converter) entity(d *reader, s *saved) {
+	stored := *s
+	s.stored = &stored
+	// A tile may get another ID, from which its stream would not follow.
+	s.setStream(c.seed)
+	s.flags |= savedStream
+	s.id = c.mapping.Entity(stored.id)
+	s.kind = c.mapping.Kind(stored.kind)
+	var err error
+	s.state, err = c.mapping.State(stored.id, stored.kind, stored.state)
+	if err == nil && s.flags&savedVisible != 0 {
+		err = c.convertPublic(&s.seen.kind, &s.seen.public)
+	}
+	if err != nil {
+		d.Fail(fmt.Errorf("entity %d: %w", stored.id, err))
+		return
+	}
+	c.regionVisitor.entity(d, s)
+}
+
+func (c *converter) event(d *reader, m *sim.Message, blob []byte, cancelled bool) {
+	blob, err := c.mapping.Event(m, blob)
+	if err != nil {
+		d.Fail(fmt.Errorf("the event at %v for entity %d: %w", m.Time, m.Dst, err))
+		return
+	}
+	c.regionVisitor.event(d, m, blob, cancelled)
+}
+
+func (c *converter) rest(d *reader, kind byte) {
+	var err error
+	switch kind {
+	case savedWaiting:
+		p := d.publication(c.kinds)
+		p.id = c.mapping.Entity(p.id)
+		err = c.convertPublic(&p.kind, &p.public)
+		c.buf = appendPublication(append(c.buf[:0], kind), &p)
+	case savedRemnant:
+		m := d.remnant(c.kinds)
+		err = c.convertPublic(&m.seen.kind, &m.seen.public)
+		c.buf = m.append(c.buf[:0])
+	case savedWrites:
+		var piece writes
+		d.writes(c.layers, anyTile, &piece)
+		err = c.convertWrites(&piece)
+		c.buf = piece.append(append(c.buf[:0], kind))
+	default:
+		c.regionVisitor.rest(d, kind)
+		return
+	}
+	if d.Err() != nil {
+		return
+	}
+	if err == nil {
+		record := newReader(c.buf)
+		c.regionVisitor.rest(record, record.Uint8())
+		err = record.done()
+	}
+	if err != nil {
+		d.Fail(err)
+	}
+}
+
+func (c *converter) convertPublic(kind *taggedKind, attributes *sim.Body) error {
+	publicType, converted, err := c.mapping.Publication(kind.publicType(), *attributes)
+	*kind = taggedKind(c.mapping.Kind(kind.kind()) | publicType<<kindBits)
+	*attributes = converted
+	return err
+}
+
+func (c *converter) convertWrites(w *writes) error {
+	for i := range w.patches {
+		c.mapping.Patch(&w.patches[i])
+	}
+	for i := range w.changes {
+		if err := c.mapping.Change(&w.changes[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
