@@ -85,6 +85,11 @@ func changeOfFiles(s *saved, o *Options) *ChangeError {
 // sameFiles checks that the saved state lists exactly the files that r writes during the run.
 func (r *Recorder) sameFiles(s *saved) error {
 	growing := r.growing()
+	for i, added := range r.series {
+		if s.lacks(i) {
+			growing = slices.DeleteFunc(growing, func(o *output) bool { return slices.Contains(added.table, o) })
+		}
+	}
 	if len(growing) != len(s.files) {
 		return &DamageError{"", reason(nil, "it lists %d files, but a recording of this level has %d", len(s.files), len(growing))}
 	}

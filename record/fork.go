@@ -12,14 +12,17 @@ import (
 // It needs none of that recording's files. As a result, Rows yields only later rows, and if the
 // program has another end time, the saved bins are redistributed approximately over the new ones.
 // All other statistics are exact. The warm-up may change to a time after all saved observations.
-func Fork(p *sim.Program, state []byte) (*Recorder, error) {
-	r, err := prepare(p, Options{})
+func Fork(p *sim.Program, state []byte) (*Recorder, error) { return ForkAt(p, state, 0) }
+
+// ForkAt is Fork with the time of the state's checkpoint; see Options.ResumeAt.
+func ForkAt(p *sim.Program, state []byte, at sim.Time) (*Recorder, error) {
+	r, err := prepare(p, Options{ResumeAt: at})
 	if err != nil {
 		return nil, err
 	}
 	s, err := decodeState(state, r.series)
 	if change, ok := errors.AsType[*ChangeError](err); ok {
-		change.Remedy = "do not change the parameters that determine it"
+		change.Remedy = "declare it as it was, and do not change the parameters that determine it"
 	}
 	if err != nil {
 		return nil, err
@@ -28,6 +31,9 @@ func Fork(p *sim.Program, state []byte) (*Recorder, error) {
 		return nil, &ChangeError{What: "warm-up", Saved: s.warmUp.String(), Asked: r.warmUp.String(),
 			Remedy: "that time has passed: leave warm_up unchanged, " +
 				"or set it to the time of the checkpoint or later"}
+	}
+	if err := r.adoptEditions(s); err != nil {
+		return nil, err
 	}
 	r.now = s.now
 	for i, to := range r.series {
@@ -42,6 +48,7 @@ func Fork(p *sim.Program, state []byte) (*Recorder, error) {
 			regrid(to.meter, s.grid, r.cursor.grid, s.now.Add(1))
 		}
 	}
+	r.startAdded()
 	return r, nil
 }
 
@@ -51,13 +58,23 @@ func (r *Recorder) LacksRows(series int) bool {
 }
 
 // PrependRows supplies the rows that a forked table lacks, from a recording that ended at the fork.
+// The table goes on lacking them if that recording has no matching table.
 func (r *Recorder) PrependRows(series int, past *Recorder) {
-	s, first := r.series[series], &past.series[series].kept
+	s := r.series[series]
+	i := slices.Index(seriesNames(past.series), s.info.Name)
+	if i < 0 {
+		return
+	}
+	m, err := matchSeries(past.series[i], s)
+	if err != nil {
+		return
+	}
+	first := &m.was.kept
 	n := min(len(s.kept.times), keptRows-len(first.times))
 	s.kept = rows{
 		times:    slices.Concat(first.times, s.kept.times[:n]),
 		entities: slices.Concat(first.entities, s.kept.entities[:n]),
-		data:     slices.Concat(first.data, s.kept.data[:n*s.size]),
+		data:     slices.Concat(m.convertRows(first.data, len(first.times)), s.kept.data[:n*s.size]),
 	}
 }
 

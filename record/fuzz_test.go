@@ -179,7 +179,7 @@ func FuzzSpool(f *testing.F) {
 	f.Add(whole[len(spoolMagic)+blockHead:])
 	f.Add([]byte{1, 0, byte(sim.OpMove), 2}) // a counter has no moves
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if err := readSpool(bytes.NewReader(data), int64(len(data)), r.series, func(*sim.Observation) (bool, error) { return true, nil }); err != nil && err.Error() == "" {
+		if err := readSpool(bytes.NewReader(data), int64(len(data)), r.series, nil, func(*sim.Observation) (bool, error) { return true, nil }); err != nil && err.Error() == "" {
 			t.Fatal("an error that says nothing")
 		}
 		block := binary.LittleEndian.AppendUint32([]byte(spoolMagic), uint32(len(data)))
@@ -187,7 +187,7 @@ func FuzzSpool(f *testing.F) {
 		block = append(block, data...)
 		again := newSpool(&output{out: &appender{}})
 		write := func(o *sim.Observation) (bool, error) { return true, again.add(o) }
-		if err := readSpool(bytes.NewReader(block), int64(len(block)), r.series, write); err != nil {
+		if err := readSpool(bytes.NewReader(block), int64(len(block)), r.series, nil, write); err != nil {
 			return
 		}
 		if err := again.seal(); err != nil || len(data) >= spoolBlock {
@@ -195,7 +195,7 @@ func FuzzSpool(f *testing.F) {
 		}
 		first := append([]byte(spoolMagic), again.out.buf...)
 		again = newSpool(&output{out: &appender{}})
-		if err := readSpool(bytes.NewReader(first), int64(len(first)), r.series, write); err != nil {
+		if err := readSpool(bytes.NewReader(first), int64(len(first)), r.series, nil, write); err != nil {
 			t.Fatal(err)
 		}
 		if err := again.seal(); err != nil || !bytes.Equal(again.out.buf, first[len(spoolMagic):]) {

@@ -58,7 +58,7 @@ func (r *Recorder) Glance(q Query) *Glance {
 			m = &copied
 		}
 		bins := make([]*float64, len(g.Starts))
-		for i, v := range m.stats(now).Bins[:len(bins)] {
+		for i, v := range s.blankBeforeAdded(m.stats(now), r.cursor.grid).Bins[:len(bins)] {
 			if !math.IsNaN(v) && !math.IsInf(v, 0) {
 				bins[i] = &v
 			}
@@ -109,9 +109,10 @@ func (r *Recorder) Level(series int) float64 {
 
 // Statistics returns a state for Fork, without the rows of tables.
 func (r *Recorder) Statistics() []byte {
-	bare := &Recorder{options: r.options, cursor: r.cursor, now: r.now, warmUp: r.warmUp}
+	bare := &Recorder{options: r.options, cursor: r.cursor, now: r.now, warmUp: r.warmUp,
+		editions: r.editions}
 	for _, s := range r.series {
-		bare.series = append(bare.series, &series{info: s.info, meter: s.meter})
+		bare.series = append(bare.series, &series{info: s.info, meter: s.meter, name: s.name})
 	}
 	return bare.encode(nil)
 }

@@ -56,7 +56,7 @@ s,'=b,sample,m,0,0,,,,,
 			ok(r.Observe(obs[:cut]))
 			state, err := r.Save()
 			ok(errors.Join(err, r.Close()))
-			if err := CheckResume(labeledProgram(firstEnd, "=b", "a"), o, state); !errors.As(err, new(*ChangeError)) {
+			if err := CheckResume(labeledProgram(firstEnd, "=b", "c"), o, state); !errors.As(err, new(*ChangeError)) {
 				t.Errorf("with other labels: %v", err)
 			}
 			r, err = Resume(p, o, state)

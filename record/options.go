@@ -65,6 +65,9 @@ type Options struct {
 	// Places keeps a sample of where the observations happened, if the engine tells that; see
 	// Recorder.Places.
 	Places bool
+	// ResumeAt is the time of the checkpoint from which Resume continues. A series that the saved
+	// state lacks starts then. The default is the time of the state's last observation.
+	ResumeAt sim.Time
 }
 
 const (

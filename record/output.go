@@ -33,12 +33,21 @@ type output struct {
 	saved bool
 	// delta is Recorder.delta.
 	delta bool
+	// remade is set for a CSV file that replaces one with other columns, which keeps the usual
+	// partial name.
+	remade bool
 }
 
 const partial = ".partial"
 
-func (o *output) path() string    { return filepath.Join(o.dir, o.name) }
-func (o *output) partial() string { return o.path() + partial }
+func (o *output) path() string { return filepath.Join(o.dir, o.name) }
+
+func (o *output) partial() string {
+	if o.remade {
+		return o.path() + ".new" + partial
+	}
+	return o.path() + partial
+}
 
 // create creates the file under its partial name.
 func (o *output) create() error {
@@ -102,7 +111,7 @@ func (o *output) keep(cause error) error {
 	if info, err := os.Stat(o.partial()); err == nil && info.Size() == 0 && !o.saved {
 		return errors.Join(o.fail(cause), os.Remove(o.partial()))
 	}
-	return fmt.Errorf("%w; the rows written so far are in %s", o.fail(cause), o.name+partial)
+	return fmt.Errorf("%w; the rows written so far are in %s", o.fail(cause), filepath.Base(o.partial()))
 }
 
 // discard closes and removes the file.

@@ -31,9 +31,7 @@ type Peak struct {
 func (r *Recorder) Peak(index int) *Peak {
 	s := r.series[index]
 	p := &Peak{index: index, series: &series{info: s.info, fields: s.fields, size: s.size}}
-	for _, k := range r.prog.Kinds {
-		p.kinds = append(p.kinds, k.Name)
-	}
+	p.kinds = kindNames(r.prog)
 	if l, ok := s.meter.(*labeled); ok && l.kind == sim.GaugeSeries {
 		p.levels = map[uint64]float64{}
 		for i, each := range l.each {

@@ -62,14 +62,25 @@ func (r *Recorder) appendPlaces(b []byte) []byte {
 func (s *saved) readPlaces(r *reader, hasValues bool) {
 	s.placedSince = sim.Time(r.integer(int64(s.now)))
 	s.places = make([]places.Sample, len(s.series))
-	for i := range s.places {
-		s.places[i].Least = uint8(r.integer(places.TopRank + 1))
-		for range r.integer(places.Most) {
-			p := places.Place{Rank: uint8(r.integer(places.TopRank)), Bits: r.Uint64(), Value: math.NaN()}
-			if hasValues {
-				p.Value = math.Float64frombits(r.Uint64())
-			}
-			s.places[i].Add(p)
+	if s.model == nil {
+		for i := range s.places {
+			s.places[i] = readSample(r, hasValues)
 		}
+		return
 	}
+	for _, i := range s.model.seriesNow {
+		s.places[i] = readSample(r, hasValues)
+	}
+}
+
+func readSample(r *reader, hasValues bool) (sample places.Sample) {
+	sample.Least = uint8(r.integer(places.TopRank + 1))
+	for range r.integer(places.Most) {
+		p := places.Place{Rank: uint8(r.integer(places.TopRank)), Bits: r.Uint64(), Value: math.NaN()}
+		if hasValues {
+			p.Value = math.Float64frombits(r.Uint64())
+		}
+		sample.Add(p)
+	}
+	return sample
 }

@@ -71,10 +71,12 @@ func TestPlacesKeepTheirValuesAndOpenWithoutThem(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// A state without values lacks just these bytes, and has a lower version.
+	// A state without values lacks just these bytes, and the section that announces them.
 	value := binary.LittleEndian.AppendUint64(nil, math.Float64bits(0.1))
-	released := bytes.Replace(state[:len(state)-stateSum], value, nil, 1)
-	released[len(stateMagic)] -= valuesStep
+	section := r.appendPlaces(nil)
+	with := appendSection(appendSection(nil, tagPlaces, section), tagPlaceValues, nil)
+	without := appendSection(nil, tagPlaces, bytes.Replace(section, value, nil, 1))
+	released := bytes.Replace(state[:len(state)-stateSum], with, without, 1)
 	for want, state := range map[string][]byte{"[0.1 7]": state, "[NaN 7]": sealState(released)} {
 		r, err := Resume(p, o, state)
 		if err == nil {

@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -82,47 +81,55 @@ func Inputs(state []byte) ([]sim.Input, error) {
 
 // Journal is Inputs, and also describes the inputs that had left the journal, but for their count.
 func Journal(state []byte) (inputs []sim.Input, gone sim.ForgottenInputs, err error) {
-	r, err := openState(state)
+	all, err := openState(state)
 	if err == nil {
-		_, err = readFiles(r)
+		_, err = readFiles(all[tagFiles])
 	}
 	if err != nil {
 		return nil, gone, err
 	}
-	if version, _ := versionOf(state); version != liveVersion {
-		return nil, gone, nil
-	}
-	if inputs, gone = readJournal(r, state); r.Err() != nil {
-		return nil, gone, &DamageError{"", reason(nil, "its inputs are truncated or invalid")}
-	}
-	return inputs, gone, nil
+	return readJournal(all)
 }
 
-// appendJournal appends to a state, and raises its version if the journal has rolled over or has
-// a block, which earlier versions would misread.
+// appendJournal appends the sections of a journal to a state.
 func appendJournal(b []byte, j *sim.Journal) []byte {
 	sent := j.Sent()
 	gone := j.Forgotten() // second, since the journal may roll over in between
-	if gone.Before > 0 || slices.ContainsFunc(sent, func(in sim.Input) bool { return journal.IsBlock(&in) }) {
-		b[len(stateMagic)] += rolledStep
-		b = appendString(binary.AppendUvarint(b, uint64(gone.Before)), gone.Segment)
-		b = binary.AppendUvarint(b, uint64(len(gone.Next)))
-		for _, name := range slices.Sorted(maps.Keys(gone.Next)) {
-			b = binary.AppendUvarint(appendString(b, name), gone.Next[name])
-		}
+	if gone.Before > 0 {
+		b = appendSection(b, tagForgotten, appendForgotten(nil, gone))
 	}
-	return appendInputs(b, slices.DeleteFunc(sent, func(in sim.Input) bool { return in.Time < gone.Before }))
+	sent = slices.DeleteFunc(sent, func(in sim.Input) bool { return in.Time < gone.Before })
+	return appendSection(b, tagInputs, appendInputs(nil, sent))
 }
 
-func readJournal(r *reader, state []byte) (_ []sim.Input, gone sim.ForgottenInputs) {
-	if _, has := versionOf(state); has.rolled {
-		gone = sim.ForgottenInputs{Before: sim.Time(r.integer(math.MaxInt64 - 1)), Segment: r.string(), Next: map[string]uint64{}}
+func appendForgotten(b []byte, gone sim.ForgottenInputs) []byte {
+	b = appendString(binary.AppendUvarint(b, uint64(gone.Before)), gone.Segment)
+	b = binary.AppendUvarint(b, uint64(len(gone.Next)))
+	for _, name := range slices.Sorted(maps.Keys(gone.Next)) {
+		b = binary.AppendUvarint(appendString(b, name), gone.Next[name])
+	}
+	return b
+}
+
+func readJournal(all *sections) (inputs []sim.Input, gone sim.ForgottenInputs, err error) {
+	if all[tagInputs] == nil {
+		return nil, gone, nil
+	}
+	if r := all[tagForgotten]; r != nil {
+		gone.Before = sim.Time(r.integer(math.MaxInt64 - 1))
+		gone.Segment = r.string()
+		gone.Next = map[string]uint64{}
 		for n := r.count(); n > 0 && r.Err() == nil; n-- {
 			name := r.string()
 			gone.Next[name] = r.Uvarint()
 		}
+		err = r.Err()
 	}
-	return readInputs(r), gone
+	inputs = readInputs(all[tagInputs])
+	if err != nil || all[tagInputs].Err() != nil {
+		return nil, gone, damagedState("its inputs are truncated or invalid")
+	}
+	return inputs, gone, nil
 }
 
 func appendInputs(b []byte, inputs []sim.Input) []byte {

@@ -64,6 +64,8 @@ type Recorder struct {
 	// places is by series, and nil without Options.Places. It lacks what came before placedSince.
 	places      []places.Sample
 	placedSince sim.Time
+	// editions holds the model as it was before each edit, oldest first.
+	editions []*edition
 }
 
 var (
@@ -92,6 +94,27 @@ type series struct {
 	table  table
 	// late are the files that Finish makes from the spool.
 	late table
+	// added is the time at which an edit of the model added the series, or 0.
+	added sim.Time
+}
+
+// newSeries returns a series without a meter and files.
+func newSeries(info *sim.SeriesInfo) *series {
+	s := &series{info: info}
+	s.fields = tableFields(info)
+	for _, f := range s.fields {
+		if f.cellType() == text {
+			s.texts = append(s.texts, f)
+		}
+	}
+	s.size = rowSize(s.fields)
+	if s.hasLabels() {
+		s.size = sim.LabeledSize
+	}
+	if isKeyed(info) {
+		s.size += 8
+	}
+	return s
 }
 
 // rows holds the first keptRows rows of a table.
@@ -149,21 +172,9 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 		if info.Kind == sim.GaugeSeries && !slices.IsSorted(info.At) {
 			return nil, fmt.Errorf("gauge %s: sample times must be in ascending order", info.Name)
 		}
-		s := &series{info: info, meter: newMeter(info, g, p.WarmUp)}
+		s := newSeries(info)
+		s.meter = newMeter(info, g, p.WarmUp)
 		s.bare = !s.takesRows() && info.Kind != sim.GaugeSeries && !o.Rebin
-		s.fields = tableFields(info)
-		for _, f := range s.fields {
-			if f.cellType() == text {
-				s.texts = append(s.texts, f)
-			}
-		}
-		s.size = rowSize(s.fields)
-		if s.hasLabels() {
-			s.size = sim.LabeledSize
-		}
-		if isKeyed(info) {
-			s.size += 8
-		}
 		if info.Kind == sim.TableSeries {
 			s.name, s.unknowns = p.EntityName, p.ResultsInfo() != nil
 		}
@@ -485,7 +496,7 @@ func (r *Recorder) Finish(end sim.Time) error {
 	end = max(end, r.now)
 	r.mu.Lock()
 	for _, s := range r.series {
-		s.stats = s.meter.stats(end)
+		s.stats = s.blankBeforeAdded(s.meter.stats(end), r.cursor.grid)
 		r.blank(s.stats.Bins, end)
 	}
 	r.mu.Unlock()

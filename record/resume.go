@@ -49,9 +49,12 @@ func (r *Recorder) Save() ([]byte, error) {
 // state; longer ones are truncated to their saved lengths. The new recorder is resumable, and its
 // final output is byte-identical to that of an uninterrupted recording.
 //
-// The program must have the same series and warm-up. Other changes are limited, and a refused one
-// gives a *ChangeError:
+// The program must have the same warm-up. Other changes are limited, and a refused one gives a
+// *ChangeError:
 //
+//   - Series, labels, columns, kinds and events are matched by name, and new ones may be added. A
+//     column may get a type that holds all values of its old one. Other columns in a CSV file need
+//     Rebin.
 //   - The level and formats may change if no started file would be left incomplete, and either
 //     Rebin was and is set or the saved level is off. Tables that were not written before are
 //     complete, except after level off, when they start at the resume, as events do. Event
@@ -73,7 +76,7 @@ func Resume(p *sim.Program, o Options, state []byte) (*Recorder, error) {
 	if err := r.restore(s); err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
-	if err := r.cut(); err != nil {
+	if err := errors.Join(r.cut(), s.keepRetired()); err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
 	if r.spool != nil {
@@ -109,6 +112,9 @@ func planResume(p *sim.Program, o Options, state []byte) (*Recorder, *saved, err
 	if o.Level != Off {
 		r.plan()
 	}
+	if err := r.adoptEditions(s); err != nil {
+		return nil, nil, err
+	}
 	return r, s, r.compare(s)
 }
 
@@ -127,7 +133,7 @@ func (r *Recorder) compare(s *saved) error {
 	if !r.changed(s) {
 		return nil
 	}
-	if !o.Rebin || s.level == Off || r.late {
+	if len(r.series) > 0 && (!o.Rebin || r.late) {
 		return &ChangeError{What: "end of the run or its bins", Saved: s.grid.String(), Asked: r.cursor.grid.String(),
 			Remedy: "bins cannot be changed because their values were not kept (at level off, or since the journal " +
 				"has rolled over): resume with the saved end and bins"}
@@ -258,7 +264,7 @@ func (r *Recorder) released() string {
 // restore loads the saved statistics, and reads the kept rows from the spool. If the bins have
 // changed, it recomputes all statistics from the spool.
 func (r *Recorder) restore(s *saved) error {
-	recompute := r.changed(s)
+	recompute := r.changed(s) && len(r.series) > 0
 	missing := 0
 	for i, to := range r.series {
 		if !recompute {
@@ -267,7 +273,10 @@ func (r *Recorder) restore(s *saved) error {
 		to.kept, to.recent = s.series[i].rows, s.series[i].recent
 		missing += s.series[i].kept - len(to.kept.times)
 	}
-	if r.now, r.placedSince = s.now, s.now; r.places != nil && s.places != nil {
+	r.startAdded()
+	r.now = s.now
+	r.placedSince = s.now
+	if r.places != nil && s.places != nil {
 		r.places, r.placedSince = s.places, s.placedSince
 	}
 	if r.spool == nil || missing == 0 && !recompute {

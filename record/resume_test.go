@@ -279,8 +279,8 @@ func TestResumeRefusesChanges(t *testing.T) {
 		"the option Rebin was false and is now true":         func(o *Options) *sim.Program { o.Rebin = true; return same() },
 		"was 100ns in 7 bins and is now 100ns in 8":          func(o *Options) *sim.Program { o.Bins = 8; return same() },
 		"100ns in 7 bins and is now 200ns in 7 bins":         func(*Options) *sim.Program { return program(t, 200, 2, 50) },
-		"its bins was":                        func(*Options) *sim.Program { return program(t, 100, 2, 51) },
-		"number of series was 4 and is now 3": func(*Options) *sim.Program { p := same(); p.Series = p.Series[:3]; return p },
+		"its bins was": func(*Options) *sim.Program { return program(t, 100, 2, 51) },
+		`table "contacts" of unit "" and is now missing`:                     func(*Options) *sim.Program { p := same(); p.Series = p.Series[:3]; return p },
 		`was sample "wait" of unit "s" and is now sample "wait" of unit "h"`: func(*Options) *sim.Program { p := same(); p.Series[wait].Unit = "h"; return p },
 		`from 2 and is now gauge "airborne" of unit "aircraft" from 3`:       func(*Options) *sim.Program { p := same(); p.Series[airborne].Start = 3; return p },
 	} {
@@ -755,22 +755,21 @@ func TestSaveRefusals(t *testing.T) {
 func TestResumeOtherVersion(t *testing.T) {
 	r, state := resumable(t, Options{})
 	state = bytes.Clone(state[:len(state)-stateSum])
-	state[len(stateMagic)] = lastVersion + 1
+	state[len(stateMagic)] = stateVersion + 1
 	_, err := Resume(r.prog, r.options, sealState(state))
-	if err == nil || !strings.Contains(err.Error(), "format version 49: this version of simnode reads up to version 48") {
+	if err == nil || !strings.Contains(err.Error(), "format version 50: this version of simnode reads up to version 49") {
 		t.Errorf("error %v", err)
 	}
 }
 
 // Only the recordings of earlier releases have delta-encoded columns, which fastparquet misreads.
 func TestResumeKeepsParquetEncoding(t *testing.T) {
-	for version, want := range map[byte]bool{stateVersion: true, plainVersion: false} {
+	for _, want := range []bool{true, false} {
 		r, state := resumable(t, Options{Level: Raw, Parquet: true, Dir: t.TempDir()})
 		state = bytes.Clone(state[:len(state)-stateSum])
-		if state[len(stateMagic)] != plainVersion {
-			t.Errorf("a new recording has version %d", state[len(stateMagic)])
+		if want {
+			state = appendSection(state, tagDelta, nil)
 		}
-		state[len(stateMagic)] = version
 		state = sealState(state)
 		for range 2 {
 			err := r.Close()
@@ -794,7 +793,7 @@ func TestResumeKeepsParquetEncoding(t *testing.T) {
 		}
 		encoding := f.Root().Column("entity").Encoding()
 		if (encoding.Encoding() == parquet.DeltaBinaryPacked.Encoding()) != want {
-			t.Errorf("version %d: entity has the encoding %v", version, encoding)
+			t.Errorf("delta %v: entity has the encoding %v", want, encoding)
 		}
 	}
 }

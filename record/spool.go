@@ -44,6 +44,8 @@ type spool struct {
 	last  sim.Time
 	// timed is set if the Value of an event is its wall time.
 	timed bool
+	// editions is Recorder.editions.
+	editions []*edition
 }
 
 func newSpool(o *output) *spool {
@@ -122,13 +124,14 @@ func (s *spool) flush() error {
 
 // read calls yield with every observation up to the last flush; see readSpool.
 func (s *spool) read(series []*series, yield func(o *sim.Observation) (bool, error)) error {
-	return readSpool(s.out.file, s.out.length, series, yield)
+	return readSpool(s.out.file, s.out.length, series, s.editions, yield)
 }
 
 // readSpool calls yield with each observation in the first length bytes of a spool, until yield
 // returns false. An observation and its row are valid only during the call. Damage gives a
 // *DamageError.
-func readSpool(f io.ReaderAt, length int64, series []*series, yield func(o *sim.Observation) (bool, error)) error {
+func readSpool(f io.ReaderAt, length int64, series []*series, editions []*edition,
+	yield func(o *sim.Observation) (bool, error)) error {
 	in := bufio.NewReaderSize(io.NewSectionReader(f, 0, length), spoolBlock)
 	head := make([]byte, len(spoolMagic))
 	if n, err := io.ReadFull(in, head); err != nil || string(head) != spoolMagic {
@@ -152,7 +155,7 @@ func readSpool(f io.ReaderAt, length int64, series []*series, yield func(o *sim.
 		if crc32.Checksum(body, crc32.MakeTable(crc32.Castagnoli)) != binary.LittleEndian.Uint32(head[4:]) {
 			return &DamageError{spoolName + partial, reason(nil, "the checksum of the block at byte %d does not match", at)}
 		}
-		if more, err := readBlock(body, at, series, yield); err != nil || !more {
+		if more, err := readBlock(body, at, series, editions, yield); err != nil || !more {
 			return err
 		}
 		at += blockHead + n
@@ -160,13 +163,21 @@ func readSpool(f io.ReaderAt, length int64, series []*series, yield func(o *sim.
 	return nil
 }
 
-func readBlock(body []byte, at int64, series []*series, yield func(o *sim.Observation) (bool, error)) (more bool, err error) {
+func readBlock(body []byte, at int64, series []*series, editions []*edition,
+	yield func(o *sim.Observation) (bool, error)) (more bool, err error) {
+	writer := slices.IndexFunc(editions, func(e *edition) bool { return at < e.spooled })
+	if writer >= 0 {
+		series = editions[writer].series
+	}
 	r := newReader(body)
 	var o sim.Observation
 	for r.Len() > 0 {
 		o = readObservation(r, o.Time, series)
 		if r.Err() != nil {
 			return false, &DamageError{spoolName + partial, reason(nil, "an observation in the block at byte %d does not match the model", at)}
+		}
+		if writer >= 0 {
+			editions[writer].convert(&o)
 		}
 		if more, err := yield(&o); err != nil || !more {
 			return false, err

@@ -2,56 +2,13 @@ package record
 
 import (
 	"encoding/binary"
-	"fmt"
 	"math"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/cespare/xxhash/v2"
-
 	"github.com/simnode/simnode/internal/geo/places"
 	"github.com/simnode/simnode/sim"
-)
-
-// A saved state consists of stateMagic, the version (1 byte), and these sections, encoded as in
-// wire.go:
-//
-//	files   their number, then each file's name, length and hash (8 bytes)
-//	rolled  what the journal has forgotten: the time, the segment, and the number of participants,
-//	        each with its name and next number; only in versions 9 and 12, otherwise 3 and 6;
-//	        a journal with a block has this section too
-//	inputs  those of participants; only in version 3
-//	run     level and formats (1 byte each), number of bins, end, time reached
-//	warm-up its end; only in versions 13 to 24, which are otherwise 1 to 12
-//	series  their number, then each series' declaration, sample times and meter; for a
-//	        table also the number of kept rows, and the rows if the spool lacks them;
-//	        in version 3, its recent rows come first
-//	tracks  the names of the tracked kinds; only with formatTracks
-//	places  since when, then each series' least rank, and its number of places, ranks and
-//	        positions (8 bytes); only in versions 4 to 6, which are otherwise 1 to 3;
-//	        in versions above 24, which are otherwise 24 lower, a value (8 bytes) follows
-//	        each position
-//
-// The XXH64 of all this follows (8 bytes, little endian). Version 2 has the same layout. It is used
-// for recordings with Parquet files, and means that these have no delta encoding. So does
-// version 3, which is used for runs with participants.
-const (
-	stateMagic   = "simrec\x00"
-	stateVersion = 1
-	plainVersion = 2
-	liveVersion  = 3
-	// placesStep is what the section of places adds to the version.
-	placesStep = 3
-	// rolledStep is what the section of a journal that has rolled over adds.
-	rolledStep = 2 * placesStep
-	// warmUpStep is what the section of a warm-up adds.
-	warmUpStep = 2 * rolledStep
-	// valuesStep is what the values of places add.
-	valuesStep  = 2 * warmUpStep
-	lastVersion = liveVersion + placesStep + rolledStep + warmUpStep + valuesStep
-	stateHead   = len(stateMagic) + 1
-	stateSum    = 8
 )
 
 // FileState describes an unfinished file of a saved recording.
@@ -67,50 +24,12 @@ type FileState struct {
 // Files returns the unfinished files of a saved state; there are none at level off. A damaged state
 // or an unsupported version is an error.
 func Files(state []byte) ([]FileState, error) {
-	r, err := openState(state)
+	all, err := openState(state)
 	if err != nil {
 		return nil, err
 	}
-	return readFiles(r)
+	return readFiles(all[tagFiles])
 }
-
-// openState checks a state's magic, version and checksum, and returns a reader for its contents.
-func openState(state []byte) (*reader, error) {
-	if len(state) < stateHead+stateSum || string(state[:len(stateMagic)]) != stateMagic {
-		return nil, &DamageError{"", reason(nil, "%d bytes without a valid recording header", len(state))}
-	}
-	if v := state[len(stateMagic)]; v < stateVersion || v > lastVersion {
-		return nil, fmt.Errorf("saved recording of format version %d: this version of simnode reads up to version %d: resume with the version that saved it", v, lastVersion)
-	}
-	body := state[:len(state)-stateSum]
-	if xxhash.Sum64(body) != binary.LittleEndian.Uint64(state[len(body):]) {
-		return nil, &DamageError{"", reason(nil, "its checksum does not match")}
-	}
-	return newReader(body[stateHead:]), nil
-}
-
-// stateSteps says which steps the version of a state includes.
-type stateSteps struct{ places, rolled, warmUp, values bool }
-
-// versionOf returns the version of an opened state without the steps, and the steps.
-func versionOf(state []byte) (version byte, has stateSteps) {
-	version = state[len(stateMagic)]
-	if has.values = version > valuesStep; has.values {
-		version -= valuesStep
-	}
-	if has.warmUp = version > warmUpStep; has.warmUp {
-		version -= warmUpStep
-	}
-	if has.rolled = version > rolledStep; has.rolled {
-		version -= rolledStep
-	}
-	if has.places = version > placesStep; has.places {
-		version -= placesStep
-	}
-	return version, has
-}
-
-func sealState(b []byte) []byte { return binary.LittleEndian.AppendUint64(b, xxhash.Sum64(b)) }
 
 func appendFiles(b []byte, files []FileState) []byte {
 	b = binary.AppendUvarint(b, uint64(len(files)))
@@ -214,7 +133,14 @@ type saved struct {
 	grid    grid
 	now     sim.Time
 	warmUp  sim.Time
-	series  []savedSeries
+	// series and places are in the order of the present program.
+	series []savedSeries
+	// model is the model that saved the state, or nil if the state does not describe it.
+	model *edition
+	// editions are the editions before that model, oldest first.
+	editions []*edition
+	// retired are the saved files that have been taken out of files, because Finish remakes them.
+	retired []*output
 	// tracked is Recorder.trackedKinds.
 	tracked string
 	// places is nil if the state has none.
@@ -235,24 +161,42 @@ type savedSeries struct {
 // encode returns the state of the recording with the given files.
 func (r *Recorder) encode(files []FileState) []byte {
 	b := append([]byte(stateMagic), stateVersion)
-	if r.options.Parquet && !r.delta {
-		b[len(stateMagic)] = plainVersion
-	}
-	if b = appendFiles(b, files); r.live {
-		b[len(stateMagic)] = liveVersion
+	b = appendSection(b, tagFiles, appendFiles(nil, files))
+	if r.live {
 		b = appendJournal(b, r.prog.Journal)
 	}
+	b = appendSection(b, tagRun, r.appendRun(nil))
+	if r.warmUp > 0 {
+		b = appendSection(b, tagWarmUp, binary.AppendUvarint(nil, uint64(r.warmUp)))
+	}
+	b = appendSection(b, tagSeries, r.appendSeries(nil))
+	if r.tracks != nil {
+		b = appendSection(b, tagTracks, appendString(nil, r.trackedKinds(nil)))
+	}
+	if r.places != nil {
+		b = appendSection(b, tagPlaces, r.appendPlaces(nil))
+		b = appendSection(b, tagPlaceValues, nil)
+	}
+	if r.delta {
+		b = appendSection(b, tagDelta, nil)
+	}
+	b = appendSection(b, tagModel, r.describe().save(nil))
+	if len(r.editions) > 0 {
+		b = appendSection(b, tagEditions, appendEditions(nil, r.editions))
+	}
+	return sealState(b)
+}
+
+func (r *Recorder) appendRun(b []byte) []byte {
 	b = append(b, r.levelByte(), r.formatBits())
 	b = binary.AppendUvarint(b, uint64(r.cursor.grid.n))
 	b = binary.AppendUvarint(b, uint64(r.cursor.grid.end))
-	b = binary.AppendUvarint(b, uint64(r.now))
-	if r.warmUp > 0 {
-		b[len(stateMagic)] += warmUpStep
-		b = binary.AppendUvarint(b, uint64(r.warmUp))
-	}
+	return binary.AppendUvarint(b, uint64(r.now))
+}
+
+func (r *Recorder) appendSeries(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(len(r.series)))
 	for _, s := range r.series {
-		b = appendString(b, s.declaration())
 		b = appendTimes(binary.AppendUvarint(b, uint64(len(s.info.At))), s.info.At)
 		b = s.meter.save(b)
 		if s.info.Kind != sim.TableSeries {
@@ -266,98 +210,106 @@ func (r *Recorder) encode(files []FileState) []byte {
 			b = s.kept.save(b)
 		}
 	}
-	if r.tracks != nil {
-		b = appendString(b, r.trackedKinds())
-	}
-	if r.places != nil {
-		b[len(stateMagic)] += placesStep + valuesStep
-		b = r.appendPlaces(b)
-	}
-	return sealState(b)
+	return b
 }
 
-// withNames ends the declaration of a table whose files have columns of names.
-const withNames = ", with names"
-
-// declaration describes the properties of a series that must not change in a resume.
-func (s *series) declaration() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "%s %q of unit %q", s.info.Kind, s.info.Name, s.info.Unit)
-	if s.info.Kind == sim.GaugeSeries {
-		fmt.Fprintf(&b, " from %g", s.info.Start)
-	}
-	if isKeyed(s.info) {
-		b.WriteString(" by key")
-	} else if s.hasLabels() {
-		fmt.Fprintf(&b, " by %d labels with hash %016x", len(s.info.Labels), xxhash.Sum64(fmt.Appendf(nil, "%q", s.info.Labels)))
-	}
-	for _, c := range s.info.Columns {
-		fmt.Fprintf(&b, ", column %q of unit %q and type %s", c.Name, c.Unit, c.Type)
-	}
-	if s.name != nil {
-		b.WriteString(withNames)
-	}
-	return b.String()
-}
-
-// decodeState reads the state of a recording of the given series.
+// decodeState reads a state, and converts it for a recording of the given series.
 func decodeState(state []byte, series []*series) (*saved, error) {
-	r, err := openState(state)
+	all, err := openState(state)
 	if err != nil {
 		return nil, err
 	}
-	s := &saved{}
-	if s.files, err = readFiles(r); err != nil {
+	s := &saved{live: all[tagInputs] != nil}
+	if s.files, err = readFiles(all[tagFiles]); err != nil {
 		return nil, err
 	}
-	version, has := versionOf(state)
-	if s.live = version == liveVersion; s.live {
-		readJournal(r, state)
+	if _, _, err := readJournal(all); err != nil {
+		return nil, err
 	}
+	if err := s.readRun(all); err != nil {
+		return nil, err
+	}
+	if all[tagModel] == nil {
+		err = s.readSeriesInOrder(all[tagSeries], series)
+	} else {
+		err = s.readSeriesByName(all, series)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if r := all[tagTracks]; r != nil && s.formats&formatTracks != 0 {
+		s.tracked = r.string()
+	}
+	if r := all[tagPlaces]; r != nil {
+		s.readPlaces(r, all[tagPlaceValues] != nil)
+	}
+	return s, all.checkRead()
+}
+
+func (s *saved) readRun(all *sections) error {
+	r := all[tagRun]
 	level := r.Uint8()
-	s.level, s.timed = Level(level&^levelTimed), level&levelTimed != 0
+	s.level = Level(level &^ levelTimed)
+	s.timed = level&levelTimed != 0
 	s.formats = r.Uint8()
-	s.delta = version == stateVersion && s.formats&formatParquet != 0
+	s.delta = all[tagDelta] != nil && s.formats&formatParquet != 0
 	s.grid.n = int(r.integer(maxBins))
 	s.grid.end = sim.Time(r.integer(math.MaxInt64))
 	s.now = sim.Time(r.integer(math.MaxInt64))
-	if has.warmUp {
-		s.warmUp = sim.Time(r.integer(math.MaxInt64))
+	if warmUp := all[tagWarmUp]; warmUp != nil {
+		s.warmUp = sim.Time(warmUp.integer(math.MaxInt64))
 	}
-	n := r.integer(math.MaxInt64)
 	if r.Err() != nil || s.level > Raw || s.grid.n < 1 || sim.Time(s.grid.n) > s.grid.end {
-		return nil, &DamageError{"", reason(nil, "it is truncated or contains invalid data")}
+		return damagedState("it is truncated or contains invalid data")
 	}
-	if n != int64(len(series)) {
-		return nil, &ChangeError{What: "number of series", Saved: fmt.Sprint(n), Asked: fmt.Sprint(len(series))}
-	}
-	for _, declared := range series {
-		next, err := s.readSeries(r, declared)
-		if err != nil {
-			return nil, err
-		}
-		s.series = append(s.series, next)
-	}
-	if s.formats&formatTracks != 0 {
-		s.tracked = r.string()
-	}
-	if has.places {
-		s.readPlaces(r, has.values)
-	}
-	if r.Err() != nil || r.Len() > 0 {
-		return nil, &DamageError{"", reason(nil, "it has %d trailing bytes", r.Len())}
-	}
-	return s, nil
+	return nil
 }
 
+// readModels reads the descriptions in a state, and matches their series with the present ones.
+func (s *saved) readModels(all *sections, present []*series) error {
+	s.model = &edition{}
+	s.model.load(all[tagModel])
+	if all[tagModel].Err() != nil || all[tagSeries].count() != len(s.model.series) {
+		return damagedState("its description of the model is invalid")
+	}
+	if r := all[tagEditions]; r != nil {
+		s.editions = readEditions(r)
+		if r.Err() != nil {
+			return damagedState("its description of the model before an edit is invalid")
+		}
+	}
+	for _, e := range append([]*edition{s.model}, s.editions...) {
+		if err := e.matchSeries(present); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *saved) readSeriesByName(all *sections, present []*series) (err error) {
+	if err := s.readModels(all, present); err != nil {
+		return err
+	}
+	s.series = make([]savedSeries, len(present))
+	for _, i := range s.model.seriesNow {
+		m := s.model.matches[i]
+		if s.series[i], err = s.readSeries(all[tagSeries], m.was); err != nil {
+			return err
+		}
+		m.convert(&s.series[i], s.grid, s.warmUp)
+	}
+	for i, added := range present {
+		if s.lacks(i) {
+			s.series[i] = savedSeries{at: added.info.At, meter: newMeter(added.info, s.grid, s.warmUp)}
+		}
+	}
+	return nil
+}
+
+// lacks reports whether a series was added after the state was saved.
+func (s *saved) lacks(series int) bool { return s.model != nil && s.model.matches[series] == nil }
+
 func (s *saved) readSeries(r *reader, declared *series) (out savedSeries, err error) {
-	was := r.string()
-	if !strings.HasSuffix(was, withNames) {
-		declared.name = nil // Files that were begun without names go on without them.
-	}
-	if now := declared.declaration(); r.Err() == nil && was != now {
-		return out, &ChangeError{What: "series", Saved: was, Asked: now}
-	}
 	info := *declared.info
 	info.At = readTimes(r, r.count())
 	if r.Err() == nil && r.Len() >= s.grid.n {

@@ -25,8 +25,9 @@ func tracksOf(p *sim.Program, o Options) *sim.Tracks {
 	return p.Tracks
 }
 
-// trackedKinds names the kinds that have tracks. It returns "" without tracks.
-func (r *Recorder) trackedKinds() string {
+// trackedKinds names the kinds that have tracks. It returns "" without tracks. Given an edition that
+// lists kinds, it names only those, in the edition's order.
+func (r *Recorder) trackedKinds(of *edition) string {
 	if r.tracks == nil {
 		return ""
 	}
@@ -36,13 +37,17 @@ func (r *Recorder) trackedKinds() string {
 			names = append(names, r.prog.Kinds[kind].Name)
 		}
 	}
+	if of != nil && len(of.kinds) > 0 {
+		isUntracked := func(kind string) bool { return !slices.Contains(names, kind) }
+		names = slices.DeleteFunc(slices.Clone(of.kinds), isUntracked)
+	}
 	return "[" + strings.Join(names, ", ") + "]"
 }
 
 // compareTracks refuses a resume that tracks other kinds. The other settings of tracks apply only
 // in Finish, and may change.
 func (r *Recorder) compareTracks(s *saved) error {
-	now := r.trackedKinds()
+	now := r.trackedKinds(s.model)
 	switch {
 	case now == s.tracked:
 		return nil
@@ -114,7 +119,9 @@ func (r *Recorder) fillTracks(outputs []*output, end sim.Time) (err error) {
 	err, played := r.spool.flush(), slices.Index(r.tracks.Formats, tracks.Play)
 	if err == nil && (played < 0 || len(files) > 1) {
 		if err = r.eachMove(set.Add); err == nil {
-			r.warnings, err = set.Write(end, files)
+			var warnings []string
+			warnings, err = set.Write(end, files)
+			r.warnings = append(r.warnings, warnings...)
 		}
 	}
 	if err == nil && played >= 0 {
@@ -139,5 +146,5 @@ func (r *Recorder) eachMove(add func(*sim.Observation) error) error {
 	})
 }
 
-// Warnings returns what Finish found missing from the files, one line each.
+// Warnings returns what the statistics and files lack, one line each. Finish may add to them.
 func (r *Recorder) Warnings() []string { return slices.Clone(r.warnings) }

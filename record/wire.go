@@ -27,6 +27,14 @@ func appendString(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 
+func appendStrings(b []byte, list []string) []byte {
+	b = binary.AppendUvarint(b, uint64(len(list)))
+	for _, s := range list {
+		b = appendString(b, s)
+	}
+	return b
+}
+
 // errInvalid marks a value that is out of range. Callers report the record that holds it instead.
 var errInvalid = errors.New("invalid value")
 
@@ -67,3 +75,10 @@ func (r *reader) floats(vs []float64) {
 }
 
 func (r *reader) string() string { return string(r.Bytes(r.count())) }
+
+func (r *reader) strings() (list []string) {
+	for range r.count() {
+		list = append(list, r.string())
+	}
+	return list
+}

@@ -30,7 +30,7 @@ func (o *Options) withEarly(p *sim.Program, whole *record.Recorder) (_ recording
 	}
 	r := &earlyRecording{whole: whole, short: *p}
 	if r.short.End = o.Early; o.From != nil {
-		r.early, err = record.Fork(&r.short, o.From.image.Recording)
+		r.early, err = record.ForkAt(&r.short, o.From.image.Recording, o.From.At)
 	} else {
 		r.early, err = record.New(&r.short, record.Options{})
 	}

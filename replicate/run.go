@@ -90,7 +90,7 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 	r.Timeline = timelineOf(p)
 	final := out.Final(m)
 	r.Results, r.Infinite, r.NullBooleans, err = summary.ResultsAndNulls(final)
-	r.Warnings = slices.Concat(out.Warnings, final.Warnings())
+	r.Warnings = slices.Concat(out.Warnings, recorder.Warnings(), final.Warnings())
 	if err == nil {
 		r.Flows, err = flowsOf(final)
 	}

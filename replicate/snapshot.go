@@ -81,7 +81,7 @@ func (s *Snapshot) open(setup Setup) (p *sim.Program, r *record.Recorder, err er
 		return nil, nil, err
 	}
 	if err = s.fits(p); err == nil {
-		r, err = record.Fork(p, s.image.Recording)
+		r, err = record.ForkAt(p, s.image.Recording, s.At)
 	}
 	if err != nil {
 		return nil, nil, usage.Errorf("cannot continue from checkpoint %d at %v: %w", s.Number, s.At, err)

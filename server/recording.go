@@ -132,7 +132,11 @@ func newRecording(o executorHost, s *task, dir string) (r *recording, err error)
 	members, program := len(s.job.Members), s.plan.Program
 	r = &recording{executorHost: o, task: s, dir: dir, frames: make([]uint64, members), ended: make([]bool, members), given: make([]bool, members)}
 	r.more, r.admitted = sync.NewCond(&r.mu), make(chan struct{}, maxAdmitted)
-	if r.recorder, err = s.plan.OpenRecorder(o.recordOptions(s, dir), s.start); err != nil {
+	options := o.recordOptions(s, dir)
+	if from := s.job.Restore; from != nil {
+		options.ResumeAt = from.At
+	}
+	if r.recorder, err = s.plan.OpenRecorder(options, s.start); err != nil {
 		return nil, err
 	}
 	if s.adder != nil {

@@ -132,7 +132,9 @@ func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 	if o.Sync, err = lbts.ParseSync(settings[setting.Sync]); err != nil {
 		return o, err
 	}
-	if e.recorder, err = p.OpenRecorder(p.RecordOptions(w.out, w.dir != nil), w.start.Recording); err != nil {
+	recording := p.RecordOptions(w.out, w.dir != nil)
+	recording.ResumeAt = w.start.At
+	if e.recorder, err = p.OpenRecorder(recording, w.start.Recording); err != nil {
 		return o, usage.Wrap(err)
 	}
 	e.recorder.SetWorkers(ctx, o.Workers)

@@ -93,7 +93,9 @@ func (f *Final) history(series int) (h history) {
 	n := Time(len(st.Bins))
 	start := func(bin int) Time { return end/n*Time(bin) + (end%n*Time(bin)+n-1)/n }
 	for bin := 0; bin < len(st.Bins) && start(bin+1) <= f.End; bin++ {
-		if start(bin) < f.WarmUp() {
+		// A series that was added during the run lacks its first bins, and a part of the next one.
+		isPartial := st.BinCounts == nil && math.IsNaN(st.Bins[max(bin-1, 0)])
+		if start(bin) < f.WarmUp() || isPartial {
 			continue
 		}
 		mean, weight := st.Bins[bin], start(bin+1).Sub(start(bin)).Seconds()

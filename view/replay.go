@@ -141,7 +141,7 @@ func (r *replay) initStepper(ctx context.Context, from *node.Restore, recording 
 	if recording == nil {
 		r.recorder, err = record.New(r.prog, record.Options{})
 	} else {
-		r.recorder, err = record.Fork(r.prog, recording)
+		r.recorder, err = record.ForkAt(r.prog, recording, from.At)
 	}
 	if err != nil {
 		return err
