@@ -17,14 +17,14 @@ const module = "github.com/simnode/simnode/"
 // layers lists the packages from the bottom up, as in docs/internals/packages.md. A package may
 // import packages on earlier lines and, on its own line, only packages under the same entry.
 const layers = `
-internal/base/tier internal/base/annex internal/base/declared internal/base/atomicfile internal/base/bytesize internal/base/numeral internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest internal/base/disksort internal/base/wait internal/base/resultpath internal/base/timeheap internal/base/parallel
+internal/base/tier internal/base/annex internal/base/declared internal/base/atomicfile internal/base/bytesize internal/base/numeral internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest internal/base/disksort internal/base/wait internal/base/resultpath internal/base/timeheap internal/base/parallel internal/compat/ruleset
 internal/base/units internal/reading/flaw internal/reading/filetype internal/base/oserror internal/base/fileurl internal/base/block
 usage limits watchdog internal/recovery/stuck hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/profile internal/base/cputime
 internal/reading/asciigrid internal/reading/geotiff internal/reading/csvtext stats picture k8s/image internal/outdir/asrun
 internal/recovery/oom internal/outdir/inputs internal/geo/crs internal/geo/sidefiles internal/base/undo
 sim/internal/codec internal/geo/raster
 sim
-internal/rules/analysis internal/recovery/arithmetic internal/geo/relief internal/spans
+internal/rules/analysis internal/recovery/arithmetic internal/geo/relief internal/spans internal/compat
 internal/live/feedstate internal/live/journal internal/orbit internal/reading/quantity spatial design internal/geo/osm internal/geo/netdraw internal/geo/places internal/geo/worldmap internal/rules/script internal/rules/manual internal/sizing/footprint
 internal/recovery/schema internal/edit/rename partition internal/geo/tracks internal/geo/geodata
 internal/geo/streets

@@ -14,7 +14,7 @@ import (
 // algorithms or readers that a user could write too, and gives no access to the engine.
 const modelLibraries = `
 internal/base/spelling internal/geo/streets internal/geo/worldmap internal/orbit internal/roads
-internal/reading/filetype internal/rules/script
+internal/reading/filetype internal/rules/script internal/compat internal/compat/ruleset
 `
 
 // libraryHelpers lists what those libraries may import besides: more code of the same sort.

@@ -25,5 +25,6 @@ type (
 // OpenStreetMap data, lines in a format such as GeoJSON, osmnx edges, or TNTP. Positions are in the
 // given kind of space. A parameter that may name a Shapefile needs the tag geo:"yes".
 func ReadStreets(file sim.File, space sim.SpaceKind, profile string) (*Streets, error) {
-	return streets.Options{Profile: profile, Earth: space == sim.Earth}.Read(file.Data, nil)
+	options := streets.Options{Profile: profile, Earth: space == sim.Earth, Rules: file.Rules}
+	return options.Read(file.Data, nil)
 }

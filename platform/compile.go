@@ -141,6 +141,7 @@ func (c *compiler) compile() (*World, error) {
 	c.builder.Results(results)
 	c.builder.SetForkPlanner(c.forkPlanner())
 	c.builder.SetReusable()
+	c.excludeCorrections()
 	c.warnOfUnused()
 	c.warnOfHiddenNames()
 	c.world.frameSlots = c.scripts.Slots

@@ -24,6 +24,7 @@ type geoFiles struct {
 	placed []placedFile
 	// networks holds the road networks whose notes have been given.
 	networks []*geo.Streets
+	read     filesRead
 }
 
 // parsed is the result of parsing a file. Files are cached by name and content type. A sweep may
@@ -52,6 +53,10 @@ func readFor[T, S any](
 		return parsed[T, S]{content, err}, nil
 	})
 	return file.content, ok && gf.accepted(node, file.err)
+}
+
+func (gf *geoFiles) parseFeatures(data []byte, earth bool) (*geodata.File, error) {
+	return geodata.Read(data, earth, gf.doc.Rules())
 }
 
 // accepted returns true if err is nil. It reports a geodata.Problem as an error in the file.
@@ -120,10 +125,12 @@ func (gf *geoFiles) features(
 			return file, nil
 		}
 	}
-	content, ok := readGeographic(gf, file, geodata.Read)
+	content, ok := readGeographic(gf, file, gf.parseFeatures)
 	if !ok {
 		return file, nil
 	}
+	gf.read.features = true
+	gf.read.osmFeatures = gf.read.osmFeatures || content.IsOSM
 	gf.noteSystem(file, content.Conversion)
 	wanted, where := node.Get("feature"), node.Get("where")
 	if !wanted.Written() && !where.Written() {
@@ -149,7 +156,7 @@ func (gf *geoFiles) features(
 			name := gf.source.resolved(wanted).Text()
 			help := featureHelp(gf.source.resolved(wanted).Text(), found)
 			found = slices.DeleteFunc(found, func(f *geodata.Feature) bool {
-				return !spelling.Same(f.Name, name)
+				return !f.IsCalled(name)
 			})
 			if len(found) == 0 {
 				wanted.Errorf(help,
@@ -301,9 +308,10 @@ func pointsOf(node scenario.Node) sortOfFeature {
 
 // readHeights implements World.ReadHeights.
 func (gf *geoFiles) readHeights(node scenario.Node) (Heights, bool) {
+	gf.read.heights = true
 	prj := gf.source.resolved(node).Projection()
 	grid, ok := readGeographic(gf, node, func(data []byte, earth bool) (*geodata.Grid, error) {
-		return geodata.ReadGrid(gf.source.resolved(node).Text(), data, prj, earth)
+		return geodata.ReadGrid(gf.source.resolved(node).Text(), data, prj, earth, gf.doc.Rules())
 	})
 	if !ok {
 		return Heights{}, false

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -26,7 +27,7 @@ func (gf *geoFiles) readRoads(node scenario.Node) (*Roads, bool) {
 		return nil, false
 	}
 	ofLines := f.format != streets.OSM
-	if ofLines && !gf.doc.Corrected(streets.Correction) {
+	if ofLines && gf.world.RoadRules().Lacks(ruleset.RoadNetworks) {
 		return gf.readEarlierRoads(node)
 	}
 	network, ok := gf.world.ReadStreets(node, scenario.Node{}, streets.Cars)

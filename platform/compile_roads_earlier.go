@@ -10,11 +10,11 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// readEarlierRoads is readRoads for a run that lacks streets.Correction. Its stored states hold the
+// readEarlierRoads is readRoads before ruleset.RoadNetworks. The states of such runs hold the
 // numbers of a graph in which every line is a road, and nodes and edges are in the file's order.
 func (gf *geoFiles) readEarlierRoads(node scenario.Node) (*Roads, bool) {
 	return readGeographic(gf, node, func(data []byte, earth bool) (*Roads, error) {
-		file, err := geodata.Read(data, earth)
+		file, err := gf.parseFeatures(data, earth)
 		if err != nil {
 			return nil, err
 		}

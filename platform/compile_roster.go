@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/orbit"
 	"github.com/simnode/simnode/internal/rules/script"
@@ -337,7 +338,7 @@ func (ros *roster) placeFromPoints(b *batch, each int) {
 	node := b.node.Get("at")
 	_, found := ros.files.features(node, pointsOf(node))
 	for _, f := range found {
-		if geodata.NeedsOSMCorrection(f) && !ros.doc.Corrected(geodata.OSMCorrection) {
+		if geodata.NeedsOSMCorrection(f) && !ros.doc.Corrected(ruleset.OSMAreas.String()) {
 			continue
 		}
 		for _, at := range f.Spots() {

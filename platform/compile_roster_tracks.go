@@ -35,6 +35,7 @@ type trackFile struct {
 
 // readTracks makes a platform of each track in a file.
 func (ros *roster) readTracks(b *batch) {
+	ros.files.read.tracks = true
 	b.exclude("tracks", "table", "count", "at", "in")
 	node := b.node.Get("tracks")
 	t := b.template

@@ -32,6 +32,7 @@ type streetKey struct {
 }
 
 func (gf *geoFiles) streetFile(node scenario.Node) (*streetFile, bool) {
+	gf.read.roads = true
 	return scenario.ReadGeographic(gf.source.resolved(node), func(data []byte) (*streetFile, error) {
 		return &streetFile{data: data, format: streets.FormatOf(data)}, nil
 	})
@@ -47,7 +48,6 @@ func (gf *geoFiles) readStreets(
 		return nil, false
 	}
 	key := streetKey{Options: streets.Options{Profile: profile, Earth: gf.world.earth}}
-	key.Earlier = !gf.doc.Corrected(streets.Correction)
 	if f.format == streets.TNTP {
 		key.Units = units
 	} else if units != (streets.Units{}) {
@@ -67,6 +67,7 @@ func (gf *geoFiles) readStreets(
 		}
 	}
 	options := key.Options
+	options.Rules = gf.world.RoadRules()
 	options.Team = gf.doc.Team()
 	read, ok := gf.streetReader(file, f, row, options, places)
 	if !ok {
@@ -105,7 +106,7 @@ func (gf *geoFiles) streetReader(
 			return o.FromRows(streets.RowsOf(table.Rows), places)
 		}, ok
 	case streets.Features:
-		lines, ok := readGeographic(gf, file, geodata.Read)
+		lines, ok := readGeographic(gf, file, gf.parseFeatures)
 		return func() (*geo.Streets, error) { return o.FromLines(lines) }, ok
 	}
 	return func() (*geo.Streets, error) { return o.Read(f.data, places) }, true
@@ -127,7 +128,7 @@ func (gf *geoFiles) readJunctions(node scenario.Node) (*streetFile, *streets.Pla
 		return nil, nil, false
 	} else if f.format != streets.Table {
 		places, ok := readGeographic(gf, node, func(data []byte, _ bool) (*streets.Places, error) {
-			return streets.ReadPlaces(data)
+			return streets.ReadPlaces(data, gf.doc.Rules())
 		})
 		return f, places, ok
 	}

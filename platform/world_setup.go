@@ -4,6 +4,7 @@ import (
 	"reflect"
 
 	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -17,6 +18,16 @@ func (w *World) Team() sim.Team { return w.compiler.doc.Team() }
 // Corrected reports whether an entry of the model's Corrections applies to the run; see
 // scenario.Document.Corrected.
 func (w *World) Corrected(entry string) bool { return w.compiler.doc.Corrected(entry) }
+
+// RoadRules returns the rules of the run's roads, for the built-in parts.
+func (w *World) RoadRules() ruleset.Rules {
+	rules := w.compiler.doc.Rules()
+	// Release 5e4d374 kept only the roads of the runs that it continued, as their bundles show.
+	if !w.Corrected(ruleset.RoadNetworks.String()) {
+		return rules.Before(ruleset.RoadNetworks)
+	}
+	return rules
+}
 
 // ReadDistricts returns each polygon of the file that a setting names, and reports the file's
 // problems. property is the property that holds the names of the districts; if it is empty, the

@@ -237,6 +237,9 @@ type streamed interface {
 
 // contentOf returns the value of a parameter or, for a streamed table, a hash of its rows.
 func contentOf(param reflect.Value) any {
+	if file, ok := param.Interface().(sim.File); ok {
+		return sim.File{Name: file.Name, Data: file.Data}
+	}
 	table, ok := param.Interface().(streamed)
 	if !ok || table.Source() == nil {
 		return param.Interface()

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
@@ -21,6 +22,8 @@ type binder struct {
 	options  Options
 	files    source
 	calendar calendar
+	// rules are those of options.Rules.
+	rules ruleset.Rules
 }
 
 // maxFile is the maximum size, in bytes, of the file that a file parameter names.
@@ -122,7 +125,7 @@ func (b *binder) bindFile(f *field, path string, n *node, to reflect.Value) {
 	if geo := f.tag.Get("geo"); geo == "yes" || geo == "field" {
 		b.bindGeographic(path, n, to, geo == "field")
 	} else if data, ok := b.readNamed(path, n, maxFile, tooLargeFile(maxFile)); ok {
-		to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data}))
+		to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data, Rules: b.rules}))
 	}
 }
 

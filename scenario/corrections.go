@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // Corrected reports whether an entry of the model's Corrections applies to the run. It is for a
@@ -24,6 +26,9 @@ func (d *Document) Corrected(entry string) bool {
 	return applies
 }
 
+// Rules returns the rules by which the run reads geographic files, for sim.File.Rules.
+func (d *Document) Rules() ruleset.Rules { return d.rules }
+
 // isCorrected reports whether a correction applies to the scenario of a source. Only the bundle of
 // a run can lack one: a packed scenario that a user names starts a new run.
 func isCorrected(s source, entry string) bool {
@@ -37,15 +42,19 @@ func isCorrected(s source, entry string) bool {
 // reviewCorrections warns of the corrections that the run lacks, and refuses a run that has one
 // which this program lacks.
 func (l *loader) reviewCorrections() {
-	if l.document == nil {
-		return
+	const useLater = "use the program that started the run, or a later one"
+	if v := l.options.Rules; v > ruleset.Latest {
+		l.add(l.root.At, "model", faultf(useLater, "the run follows %v, which this program does not have", v))
 	}
 	model := l.scenario.Model
-	asked := l.document.corrections
+	var asked map[string]bool
+	if l.document != nil {
+		asked = l.document.corrections
+	}
 	if bundle, ok := l.files.(*bundleSource); ok && bundle.index != nil {
 		for _, entry := range bundle.index.Corrections {
 			if !asked[entry] && !slices.Contains(model.Corrections, entry) {
-				l.add(l.root.At, "model", faultf("use the program that started the run, or a later one",
+				l.add(l.root.At, "model", faultf(useLater,
 					"the run uses a correction that this program does not have: %s", quote(entry)))
 			}
 		}
@@ -56,10 +65,14 @@ func (l *loader) reviewCorrections() {
 			lacking = append(lacking, entry)
 		}
 	}
+	for _, v := range l.rules.Missed() {
+		lacking = append(lacking, v.String())
+	}
 	if len(lacking) == 0 {
 		return
 	}
 	slices.Sort(lacking)
+	lacking = slices.Compact(lacking)
 	l.warn(l.root.At, "model", &fault{
 		Text: fmt.Sprintf("model %s was corrected after this run had started, so the run keeps the "+
 			"earlier %s", model.Name, strings.Join(lacking, "; ")),

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
@@ -42,6 +43,7 @@ type Document struct {
 	completeAnalysis func()
 	paired           bool
 	profiled         bool
+	rules            ruleset.Rules
 
 	// mu guards the rest.
 	mu       sync.Mutex
@@ -228,6 +230,7 @@ func (l *loader) newDocument() (*Document, Reader) {
 	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.own.asTexts,
 		reported: map[Problem]bool{}, inputs: map[string][32]byte{}, team: l.options.Team,
 		parsed: l.options.Parsed, paired: l.isPaired(), corrections: map[string]bool{}}
+	d.rules = l.rules
 	d.profiled = l.isProfiled()
 	if request := l.options.request; request != nil {
 		d.analysis = analysis.New(*request)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
@@ -42,7 +43,7 @@ type readerState struct {
 
 func newLoader(files source, path string, o Options) *loader {
 	return &loader{
-		binder:   binder{tree: tree{file: path}, files: files, options: o},
+		binder:   binder{tree: tree{file: path}, files: files, options: o, rules: ruleset.At(o.Rules)},
 		scenario: &Scenario{Path: path, Set: o.Set},
 	}
 }
@@ -124,6 +125,7 @@ func (l *loader) run() {
 	case runnable && !l.sweeping:
 		warnings := l.runWarnings() // Setup may change the parameters.
 		l.setUp()
+		l.reviewCorrections()
 		if l.count == 0 {
 			warnings = slices.Concat(warnings, l.warnings) // the table of inputs adds warnings
 			warnings = append(warnings, l.latePoints(l.scenario.Program.End)...)

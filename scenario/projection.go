@@ -5,6 +5,7 @@ import (
 	"reflect"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/raster"
 	"github.com/simnode/simnode/internal/geo/sidefiles"
@@ -62,8 +63,9 @@ func (b *binder) bindGeographic(path string, n *node, to reflect.Value, isField 
 		return
 	}
 	if isField {
-		if r := openField(n.Text, data, readProjection(b.files, n.Text)); r != nil && !r.UsesPrj {
-			to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data}))
+		grid := sim.File{Name: n.Text, Data: data, Rules: b.rules}
+		if r := openField(grid, readProjection(b.files, n.Text)); r != nil && !r.UsesPrj {
+			to.Set(reflect.ValueOf(grid))
 			return
 		}
 	}
@@ -71,7 +73,7 @@ func (b *binder) bindGeographic(path string, n *node, to reflect.Value, isField 
 	if failed != nil {
 		b.add(n.At, path, failed)
 	}
-	to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data}))
+	to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data, Rules: b.rules}))
 }
 
 func readProjection(files source, grid string) []byte {
@@ -84,9 +86,10 @@ func readProjection(files source, grid string) []byte {
 }
 
 // openField reads the header of a grid as sim.ReadRaster does, or returns nil.
-func openField(name string, data, prj []byte) *raster.Reader {
+func openField(grid sim.File, prj []byte) *raster.Reader {
 	r := &raster.Reader{Reader: asciigrid.Reader{MaxBytes: 1 << 30, MaxCells: sim.MaxCells}}
-	if r.ReadHeader(name, data, prj) != nil || r.MakeSquare() != nil {
+	r.Rules = grid.Rules
+	if r.ReadHeader(grid.Name, grid.Data, prj) != nil || r.MakeSquare() != nil {
 		return nil
 	}
 	return r
@@ -102,12 +105,12 @@ func (l *loader) rasterWarnings() (warnings []Problem) {
 		}
 		file := l.valueOf(f).Interface().(sim.File)
 		path := join("params", f.name)
-		r := openField(file.Name, file.Data, nil)
+		r := openField(file, nil)
 		if r == nil {
 			continue
 		}
 		if r.IsText() && !sidefiles.IsArchive(file.Data) { // The model does not get the .prj file.
-			system := crs.Parse(readProjection(l.files, file.Name))
+			system := crs.Parse(readProjection(l.files, file.Name), ruleset.Rules{})
 			r.Warnings = []*flaw.Flaw{system.GridAsMetres(r.X, r.Y, crs.Raster), system.AsHeights()}
 		}
 		for _, w := range r.Warnings {

@@ -3,6 +3,7 @@ package scenario
 import (
 	"fmt"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/sim"
 )
@@ -26,6 +27,8 @@ type Options struct {
 	// Continues, unless nil, is the bundle of the run that forks start from. Pack and PackSweep then
 	// apply only the corrections of that run; see Document.Corrected.
 	Continues []byte
+	// Rules is the rule version of the stored run that is continued or forked, or 0 for a new run.
+	Rules ruleset.Version
 	// Keep, unless nil, lets setup leave out states; see sim.NewPartialProgram.
 	Keep sim.Keep
 	// Entities is the number of entities if it is known, or 0. With Keep, it saves memory.

@@ -13,7 +13,7 @@
 //     [Builder.SetEnd], [Builder.End], [Builder.SetReusable], [Builder.AllowSpeculation],
 //     [Program.AllowsSpeculation].
 //   - Read and refuse parameters: [File], [Rows], [RowsOf], [BadParam], [ParamError], [UnknownName],
-//     [NameError], [DuplicateError], [Warner], [Builder.Warnf].
+//     [NameError], [DuplicateError], [Warner], [Builder.Warnf], [Builder.UnaffectedBy].
 //   - Make entities: [DefineKind], [Kind], [EntityID], [Add], [Builder.SetWeight], [OnStart], [Spawn],
 //     [Context.Remove], [StateCodec].
 //   - Handle events: [DefineEvent], [Event], [None], [Priority], [MaxPayload], [Handle], [Context],

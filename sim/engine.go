@@ -8,6 +8,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
 
@@ -261,6 +262,10 @@ type Program struct {
 	Fork ForkHooks
 	// Warnings name what setup did that is allowed but probably not meant, one line each.
 	Warnings []string
+	// Unaffected holds the corrections that Builder.UnaffectedBy was given.
+	Unaffected []string
+	// Rules is the version of the rules by which the scenario's files were read.
+	Rules ruleset.Version
 
 	// EntityKind holds the kind of each entity of the scenario. Like the next three, it is indexed
 	// by ID - 1.

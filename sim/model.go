@@ -6,6 +6,8 @@ import (
 	"math"
 	"reflect"
 	"slices"
+
+	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // Model is a model that can be run: its description for people, its parameters and its setup.
@@ -27,7 +29,7 @@ type Model struct {
 	Version int
 	// Corrections names, oldest first, the wrong results that were corrected without a change to the
 	// meaning of stored states. Runs and sweeps from before a correction go on, with a warning. They
-	// store the length of the list, so only append to it.
+	// store the length of the list, so only append to it. See also Builder.UnaffectedBy.
 	Corrections []string
 
 	params func() any
@@ -107,6 +109,9 @@ type File struct {
 	Name string
 	// Data is the content.
 	Data []byte
+	// Rules makes ReadRaster and package geo read the file as they did when the run began. A model
+	// that derives one File from another should copy it.
+	Rules ruleset.Rules
 }
 
 // Limits are what a model promises; the engine derives from them how far apart in time regions may
@@ -382,6 +387,7 @@ func (p *Program) Rebuild() (*Program, error) {
 		return nil, fmt.Errorf("setting model %s up again: %w", p.Model.Name, err)
 	}
 	q.Title = p.Title
+	q.Rules = p.Rules
 	q.TraceDetails = p.TraceDetails
 	q.Profile = p.Profile
 	q.End = p.End

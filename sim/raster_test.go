@@ -27,14 +27,14 @@ func TestRasterAsPeopleSaveIt(t *testing.T) {
 		"wrapped rows":   "\n" + rasterHead + "\n1 25e-1\n3 4 5\n-6",
 		"centres":        "nrows 2\nncols 3\nxllcenter 105\nyllcenter -15\ndx 10\ndy 10\n1 2.5 3 4 5 -6",
 	} {
-		if got, err := ReadRaster(File{"a.asc", []byte(text)}); err != nil || !reflect.DeepEqual(got, want) {
+		if got, err := ReadRaster(File{Name: "a.asc", Data: []byte(text)}); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, %v", name, got, err)
 		}
 	}
 	if got := want.AtPosition(Vec{X: 119.9, Y: -10}); got != 2.5 {
 		t.Errorf("the value at a position is %v", got)
 	}
-	got, err := ReadRasterWithHoles(File{"a.asc", []byte(rasterHead + "nan 2.5 3\n4 -9999.0 -6\n")}, 7)
+	got, err := ReadRasterWithHoles(File{Name: "a.asc", Data: []byte(rasterHead + "nan 2.5 3\n4 -9999.0 -6\n")}, 7)
 	if err != nil || !reflect.DeepEqual(got.Values, []float64{4, 7, -6, 7, 2.5, 3}) {
 		t.Errorf("with holes: %+v, %v", got, err)
 	}
@@ -57,7 +57,7 @@ func TestRasterErrorsNameThePlace(t *testing.T) {
 		{change("nrows 2", "nrows 50000000"), "too short for 3 by 50000000 values"},
 		{change("xllcorner 100", "xllcorner 1e300"), "cannot be distinguished"},
 	} {
-		if _, err := ReadRaster(File{"a.asc", []byte(c[0])}); err == nil || !strings.Contains(err.Error(), c[1]) {
+		if _, err := ReadRaster(File{Name: "a.asc", Data: []byte(c[0])}); err == nil || !strings.Contains(err.Error(), c[1]) {
 			t.Errorf("%q: %v; want %q", c[0], err, c[1])
 		}
 	}
@@ -67,7 +67,7 @@ func FuzzReadRaster(f *testing.F) {
 	f.Add([]byte(rasterHead + "1 2.5 3\n4 -9999 -6\n"))
 	f.Add([]byte("NCOLS 1\r\nNROWS 1\r\nXLLCENTER 0,5\r\nYLLCENTER 0\r\nDX 1\r\nDY 1\r\nnodata_value nan\r\n7"))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		r, err := ReadRasterWithHoles(File{"a.asc", data}, 0)
+		r, err := ReadRasterWithHoles(File{Name: "a.asc", Data: data}, 0)
 		if err != nil {
 			return
 		}

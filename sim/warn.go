@@ -33,3 +33,10 @@ func (b *Builder) Warnf(format string, args ...any) {
 	b.mustBeInSetup("Warnf")
 	b.warn(format, args...)
 }
+
+// UnaffectedBy says that some entries of Model.Corrections cannot change the results of this
+// scenario, so that its stored runs and sweeps do not warn of them.
+func (b *Builder) UnaffectedBy(corrections ...string) {
+	b.mustBeInSetup("UnaffectedBy")
+	b.prog.Unaffected = append(b.prog.Unaffected, corrections...)
+}

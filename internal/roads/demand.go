@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -32,14 +33,14 @@ type Demand struct {
 	Rand  *sim.Rand
 	// Numbered is the highest Trip.Number so far, including rows that have given no trip.
 	Numbered int32
-	// Earlier has the meaning of Options.Earlier.
-	Earlier bool
+	// Rules are those of Options.
+	Rules ruleset.Rules
 	// followsProfile is set once trips have been spread over the profile.
 	followsProfile bool
 	rounding       rounding
 	// fractions holds the fractional trips lost to rounding, for pairs of junctions.
 	fractions []fraction
-	// owed replaces rounding if Earlier is set.
+	// owed replaces rounding before ruleset.RoadNetworks.
 	owed float64
 }
 
@@ -54,7 +55,7 @@ const ByProfile sim.Time = -1
 // Add adds trips between two zones, each an ascending list of junctions. It reports false, and adds
 // none, if there would be more than MaxTrips.
 func (d *Demand) Add(from, to []int32, trips float64, depart sim.Time) bool {
-	if d.Earlier {
+	if d.Rules.Lacks(ruleset.RoadNetworks) {
 		return d.addEarlier(from, to, trips, depart)
 	}
 	if isCircular(from, to) {
@@ -72,7 +73,7 @@ func (d *Demand) Add(from, to []int32, trips float64, depart sim.Time) bool {
 
 // AddRow is like Add for the next row of the table of trips.
 func (d *Demand) AddRow(from, to []int32, depart sim.Time) bool {
-	if d.Earlier {
+	if d.Rules.Lacks(ruleset.RoadNetworks) {
 		return d.addEarlier(from, to, 1, depart)
 	}
 	d.Numbered++
@@ -201,7 +202,7 @@ func (d *Demand) Hours() int {
 // BusyHours returns the least number of hours, each from any time on, that hold all departures.
 // Every hour of the profile that has a weight counts, whether or not a trip was drawn in it.
 func (d *Demand) BusyHours() int {
-	if d.Earlier {
+	if d.Rules.Lacks(ruleset.RoadNetworks) {
 		return d.Hours()
 	}
 	times := make([]sim.Time, len(d.Trips))

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -14,7 +15,7 @@ import (
 func (t *Traffic) describeIterations() {
 	last := t.Iterations
 	unrouted := last
-	if t.Earlier {
+	if t.Rules.Lacks(ruleset.RoadNetworks) {
 		unrouted = 1
 	}
 	t.builder.DescribeIterations(sim.Iterations{
@@ -91,7 +92,7 @@ func (t *Traffic) trafficFields(link int32, s *junction, now sim.Time) []sim.Fie
 // leftIn returns the number of vehicles that have left a queue in an interval. Before its last
 // iteration, a run of an earlier program counts each vehicle only for the interval of its arrival.
 func (t *Traffic) leftIn(s *junction, one tally) int32 {
-	if t.Earlier && !t.isLast(s.Iteration) {
+	if t.Rules.Lacks(ruleset.RoadNetworks) && !t.isLast(s.Iteration) {
 		return one.Came
 	}
 	return one.Left

@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -146,7 +147,7 @@ func (t *Traffic) notePassage(c *sim.Context, s *junction, k int32, w *waiter) {
 	q := &s.Queues[k]
 	if !t.isLast(s.Iteration) {
 		t.noteWait(s, q, w, c.Now())
-		if !t.Earlier { // Only the view reads this count.
+		if t.Rules.Has(ruleset.RoadNetworks) { // Only the view reads this count.
 			q.tally(t.intervalAt(s, c.Now())).Left++
 		}
 	} else if k < s.Entries {

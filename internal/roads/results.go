@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -28,7 +29,7 @@ func (t *Traffic) Results() []Result {
 			return t.gridlocks.Of(f).ByLabel[t.Iterations-1].Sum
 		}},
 	}
-	if !t.Earlier {
+	if t.Rules.Has(ruleset.RoadNetworks) {
 		list = append(list,
 			Result{"not_started", "", t.countNotStarted},
 			Result{"postponed", "", t.countPostponed},
@@ -88,7 +89,7 @@ func (t *Traffic) countNotStarted(f *sim.Final) float64 {
 
 func (t *Traffic) countUnderWay(f *sim.Final) float64 {
 	count := t.driving.Of(f).Last
-	if !t.Earlier {
+	if t.Rules.Has(ruleset.RoadNetworks) {
 		// The gauge may still count a vehicle of an earlier iteration, on a very long link.
 		ended := float64(t.tripTime.Of(f).Count) + t.unrouted.Of(f).Sum
 		count = min(count, t.countDue(f)-ended)
@@ -111,7 +112,7 @@ func (t *Traffic) countWithoutRoute(f *sim.Final) float64 {
 
 // warnOfAbandoned warns if vehicles were taken off the roads at the end of an iteration.
 func (t *Traffic) warnOfAbandoned(f *sim.Final, iteration int, consequence string) {
-	if t.Earlier {
+	if t.Rules.Lacks(ruleset.RoadNetworks) {
 		return
 	}
 	if count := t.abandoned.Of(f).ByLabel[iteration].Sum; count > 0 {

@@ -23,7 +23,7 @@ type Router struct {
 	exits, entries [][]int32
 	states
 	bearings bearings
-	// omitsDistance keeps the length of a route out of its journey, for Options.Earlier.
+	// omitsDistance keeps the length of a route out of its journey, before ruleset.RoadNetworks.
 	omitsDistance bool
 	// scratch is a pool of *search.
 	scratch sync.Pool

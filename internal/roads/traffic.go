@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
 )
@@ -54,9 +55,8 @@ type Options struct {
 	Labels   Labels
 	// Ending is shared by all traffic of a run. It may be nil if the run has an end of its own.
 	Ending *Ending
-	// Earlier is set for a run that an earlier program has started. It keeps that program's events
-	// and tables.
-	Earlier bool
+	// Rules are those that the run began with. They shape its events and tables.
+	Rules ruleset.Rules
 	// Team does the work of setup.
 	Team sim.Team
 }
@@ -170,7 +170,7 @@ func New(o Options, trips []Trip, assigned *Assignment) *Traffic {
 		}
 		return t.DrivingTime(i) + t.MeanWait(i)
 	})
-	t.router.omitsDistance = o.Earlier
+	t.router.omitsDistance = o.Rules.Lacks(ruleset.RoadNetworks)
 	t.orderTrips()
 	return t
 }
@@ -241,7 +241,7 @@ func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
 	if t.Iterations > 1 {
 		t.addPlanners()
 	}
-	if !t.Earlier {
+	if t.Rules.Has(ruleset.RoadNetworks) {
 		t.defineAccounts()
 		t.joinEnding()
 	}

@@ -3,6 +3,7 @@ package roads
 import (
 	"strings"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -63,7 +64,7 @@ type tripWriter func(c *sim.Context, trip *Trip, seconds, metres float64)
 // defineTripRows declares the table of trips.
 func (t *Traffic) defineTripRows() tripWriter {
 	switch longest := t.Labels.Longest(); {
-	case t.Earlier:
+	case t.Rules.Lacks(ruleset.RoadNetworks):
 		return t.defineEarlierTripRows()
 	case longest <= 8:
 		return defineTripRowsWith[[8]byte](t)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -39,7 +40,7 @@ func (t *Traffic) setOut(c *sim.Context, s *junction, _ sim.None) {
 	here := t.junctionOf(c.Self())
 	if j, ok := t.firstJourney(t.firstTrip[here] + s.Departed); ok {
 		t.depart(c, s, j)
-	} else if t.Earlier {
+	} else if t.Rules.Lacks(ruleset.RoadNetworks) {
 		t.unrouted.Add(c, 1)
 	} else if t.isLast(0) {
 		t.strand(c, s, sim.None{})
@@ -106,7 +107,7 @@ func (t *Traffic) defineAccounts() {
 // planNoRoute is called by a planner that has found no route for a trip, which would start after
 // Reaction.
 func (t *Traffic) planNoRoute(c *sim.Context, iteration, trip int32) {
-	if t.isLast(iteration) && !t.Earlier {
+	if t.isLast(iteration) && t.Rules.Has(ruleset.RoadNetworks) {
 		t.stranded.Send(c, t.entityOf(t.trips[trip].From), Reaction, sim.None{})
 	}
 }
@@ -129,7 +130,7 @@ func (t *Traffic) finish(c *sim.Context, v *vehicle) {
 // abandon ends a trip whose iteration is over, wherever its vehicle is.
 func (t *Traffic) abandon(c *sim.Context, v *vehicle) {
 	t.takeOff(c, v)
-	if !t.Earlier {
+	if t.Rules.Has(ruleset.RoadNetworks) {
 		t.abandoned.Add(c, int(v.iteration()), 1)
 	}
 }
@@ -141,7 +142,7 @@ func (t *Traffic) takeOff(c *sim.Context, v *vehicle) float64 {
 	if t.Iterations > 1 {
 		t.iterationTime.Observe(c, int(v.iteration()), seconds)
 	}
-	if t.isLast(v.iteration()) && !t.Earlier {
+	if t.isLast(v.iteration()) && t.Rules.Has(ruleset.RoadNetworks) {
 		t.Ending.countTrip(c)
 	}
 	return seconds

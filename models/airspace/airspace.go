@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -45,7 +46,7 @@ func Model() sim.Model {
 		Limits:  fmt.Sprintf("At most %d aircraft airborne on average, and %d departures per day.", maxAirborne, maxDepartures),
 		Version: 1,
 
-		Corrections: []string{"the minimum and maximum of gauges", "pending waits in forks and splitting"},
+		Corrections: []string{compat.GaugeExtremes, compat.ForkWaits},
 	}, setup)
 }
 

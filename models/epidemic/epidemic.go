@@ -3,6 +3,7 @@ package epidemic
 
 import (
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -34,7 +35,7 @@ func Model() sim.Model {
 		Check:   "Agrees with the exact distribution of the final size; with beta 2 and gamma 1, a single case infects nobody in 1/3 of the runs.",
 		Version: 1,
 
-		Corrections: []string{"the minimum and maximum of gauges", "pending waits in forks and splitting"},
+		Corrections: []string{compat.GaugeExtremes, compat.ForkWaits},
 	}, setup)
 }
 

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -46,7 +47,7 @@ func Model() sim.Model {
 		Check:   "The test system's loss-of-load expectation is 9.394 h per year, as computed from its capacity outage table.",
 		Version: 1,
 
-		Corrections: []string{"the minimum and maximum of gauges", "pending waits in forks and splitting"},
+		Corrections: []string{compat.GaugeExtremes, compat.ForkWaits},
 	}, setup)
 }
 

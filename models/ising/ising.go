@@ -1,7 +1,10 @@
 // Package ising is the kinetic Ising model on a square lattice, in continuous time.
 package ising
 
-import "github.com/simnode/simnode/sim"
+import (
+	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/sim"
+)
 
 // Model returns the model.
 func Model() sim.Model {
@@ -14,7 +17,7 @@ func Model() sim.Model {
 		Check:   "The magnetisation agrees with Onsager's formula, which gives 0.9113 at a temperature of 2.",
 		Version: 1,
 
-		Corrections: []string{"pending waits in forks and splitting"},
+		Corrections: []string{compat.ForkWaits},
 	}, setup)
 }
 

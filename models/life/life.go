@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -41,7 +42,7 @@ func Model() sim.Model {
 		Limits:  fmt.Sprintf("A grid has at most %d cells (width times height), a pattern at most %d live cells.", maxCells, MaxLive),
 		Version: 1,
 
-		Corrections: []string{"the minimum and maximum of gauges"},
+		Corrections: []string{compat.GaugeExtremes},
 	}, setup)
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file serves only runs for which hasEarlierRoads holds.
+// This file serves only runs that lack ruleset.RoadNetworks.
 
 // readEarlierRoads is readRoads for a file. Unless the file or the setting "for" asked for links,
 // stored drivers hold the numbers of a graph with an edge for each row or straight piece of a line.

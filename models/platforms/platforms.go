@@ -5,7 +5,8 @@ package platforms
 import (
 	"slices"
 
-	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -46,18 +47,25 @@ func Model(own ...platform.Part) sim.Model {
 			"and 64 rules.",
 		Version: 1,
 		Corrections: []string{
-			"the sides of areas from files", "drivers' detours", "missing values in tracks", "effectors that compete",
-			"agents' last rewards", "log10", "the minimum and maximum of gauges", "terrain whose .prj file names another system",
-			"features in feet, degrees or Web Mercator on a plane", "pending waits in forks and splitting",
-			"needless events of sensors that reach around the earth",
-			"resources and dispatchers whose settings step with the time, or that are switched off",
-			"requests that give up, or exceed the capacity",
-			"the first lookahead of a dispatcher's capacity",
-			"bearings under large range errors",
-			"movers, sensors, stores and failures under step tables",
-			streets.Correction,
-			streets.OSMCorrection,
-			"stretched maps, prime meridians, and the units and numbers of geographic files",
+			compat.AreaSides,
+			compat.Detours,
+			compat.TrackGaps,
+			compat.CompetingEffectors,
+			compat.LastRewards,
+			compat.Log10,
+			compat.GaugeExtremes,
+			compat.TerrainSystems,
+			compat.FeaturesOnAPlane,
+			compat.ForkWaits,
+			compat.GlobalSensors,
+			compat.ResourceSteps,
+			compat.LostRequests,
+			compat.FirstLookahead,
+			compat.Bearings,
+			compat.SettingSteps,
+			ruleset.RoadNetworks.String(),
+			ruleset.OSMAreas.String(),
+			ruleset.MapUnits.String(),
 		},
 	}, slices.Concat(Parts(), own)...)
 }

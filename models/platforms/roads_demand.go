@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/internal/roads"
 	"github.com/simnode/simnode/platform"
@@ -73,9 +74,9 @@ func newDemandReader(slot *platform.Slot, m *roadMap, set *demandSettings) *dema
 		Profile: []float64{1},
 		Scale:   set.Scale,
 		Rand:    slot.Builder().Stream("trips of " + slot.NameOr("stream")),
-		Earlier: hasEarlierRoads(slot),
+		Rules:   slot.World().RoadRules(),
 	}
-	if r.demand.Earlier {
+	if r.demand.Rules.Lacks(ruleset.RoadNetworks) {
 		r.places.useEverywhere()
 	}
 	return r

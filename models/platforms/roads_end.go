@@ -3,6 +3,7 @@ package platforms
 import (
 	"slices"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -17,9 +18,9 @@ func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool 
 	b := slot.Builder()
 	all := sim.Time(o.Period.Mul(int64(o.Iterations)))
 	shared := platform.Shared[roadsEnding](slot)
-	if o.Earlier && b.End() == sim.Never {
+	if o.Rules.Lacks(ruleset.RoadNetworks) && b.End() == sim.Never {
 		b.SetEnd(all)
-	} else if !o.Earlier && shared.Ending == nil {
+	} else if o.Rules.Has(ruleset.RoadNetworks) && shared.Ending == nil {
 		shared.Ending = roads.NewEnding(b, all)
 	}
 	o.Ending = shared.Ending

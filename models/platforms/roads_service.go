@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/internal/roads"
 	"github.com/simnode/simnode/platform"
@@ -75,7 +76,7 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 	if !ok {
 		return
 	}
-	if !hasEarlierRoads(slot) {
+	if slot.World().RoadRules().Has(ruleset.RoadNetworks) {
 		net = streets.Whole(net)
 	}
 	terrain, _ := platform.Find[platform.Terrain](slot, platform.TerrainRole, "terrain")
@@ -132,7 +133,7 @@ func newTraffic(
 		Interval:   set.Interval,
 		Iterations: set.Iterations,
 		Planners:   set.Planners,
-		Earlier:    hasEarlierRoads(slot),
+		Rules:      slot.World().RoadRules(),
 		Team:       slot.World().Team(),
 	}
 	demand := reader.read()

@@ -3,6 +3,7 @@ package platforms
 import (
 	"slices"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -45,7 +46,7 @@ func (r *demandReader) readZones() {
 	r.labels.ZoneNames = []string{""}
 	r.zoneOf = make([]int32, len(r.all))
 	areas := r.readAreas()
-	if hasEarlierRoads(r.slot) {
+	if r.slot.World().RoadRules().Lacks(ruleset.RoadNetworks) {
 		r.useEarlierZones(areas)
 		return
 	}

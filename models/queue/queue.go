@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -38,7 +39,7 @@ func Model() sim.Model {
 		Check:   "Agrees with the formulas for M/M/1, M/M/1/K, M/G/1, Erlang A, B and C, Cobham's priorities, Jackson networks and mean value analysis.",
 		Version: 1,
 
-		Corrections: []string{"the minimum and maximum of gauges", "pending waits in forks and splitting"},
+		Corrections: []string{compat.GaugeExtremes, compat.ForkWaits},
 	}, setup)
 }
 

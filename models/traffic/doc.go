@@ -5,7 +5,11 @@
 // of those lanes.
 package traffic
 
-import "github.com/simnode/simnode/sim"
+import (
+	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/sim"
+)
 
 // Model returns the model.
 func Model() sim.Model {
@@ -21,6 +25,6 @@ func Model() sim.Model {
 		Limits:  "All lanes together have at most 100 million cells.",
 		Version: 1,
 
-		Corrections: []string{"two-way roads that are listed twice, and one-way dead ends"},
+		Corrections: []string{compat.DoubledRoads, ruleset.TrafficMaps.String()},
 	}, setup)
 }

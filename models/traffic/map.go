@@ -3,14 +3,17 @@ package traffic
 import (
 	"strings"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
 )
 
-// readMap keeps the earlier rules, because stored states hold the numbers of roads, and this
-// model's setup cannot tell a stored run from a new one.
 func readMap(file sim.File, earth bool) (*streets.Network, error) {
-	return streets.Options{Profile: streets.Cars, Earth: earth, Earlier: true}.Read(file.Data, nil)
+	rules := file.Rules
+	if rules.Lacks(ruleset.TrafficMaps) {
+		rules = rules.Before(ruleset.RoadNetworks)
+	}
+	return streets.Options{Profile: streets.Cars, Earth: earth, Rules: rules}.Read(file.Data, nil)
 }
 
 // fromMap returns a copy of the parameters whose roads and junctions are read from p.Map. A file

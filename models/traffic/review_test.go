@@ -62,12 +62,12 @@ func TestAMapGivesTheResultOfItsTable(t *testing.T) {
 	}
 }
 
-// Stored runs hold the numbers of roads, so a file must keep giving the same ones.
-func TestAMapKeepsItsRoads(t *testing.T) {
+func TestAMapHasOneWayStreetsForCars(t *testing.T) {
 	const line = `{"type": "Feature", "properties": {"oneway:motor_vehicle": "yes"},
-		"geometry": {"type": "LineString", "coordinates": [[0,0],[300,0]]}}`
-	if got := messages(modeltest.Table(t, "map", line)); !strings.Contains(got, "kept 2 links") {
-		t.Errorf("got %s, want both directions", got)
+		"geometry": {"type": "LineString", "coordinates": [[0,0],[300,0]]}}
+		{"type": "LineString", "coordinates": [[300,0],[300,300],[0,0]]}`
+	if got := messages(modeltest.Table(t, "map", line)); !strings.Contains(got, "kept 3 links") {
+		t.Errorf("got %s, want one direction of the first street", got)
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -97,6 +99,11 @@ func setup(b *sim.Builder, p *Params) error {
 			return err
 		}
 		p = tables
+	} else {
+		b.UnaffectedBy(ruleset.TrafficMaps.String())
+	}
+	if len(p.Roads) == 0 {
+		b.UnaffectedBy(compat.DoubledRoads)
 	}
 	r, err := newRoads(b, p)
 	if err != nil {

@@ -6,6 +6,8 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -49,10 +51,7 @@ func Model() sim.Model {
 		Check:   "On flat ground without wind, the fire crosses half of all large squares at the threshold of site percolation, a density of 0.5927.",
 		Version: 1,
 
-		Corrections: []string{
-			"terrain whose .prj file names another system",
-			"stretched maps, prime meridians, and the units of heights",
-		},
+		Corrections: []string{compat.TerrainSystems, ruleset.MapUnits.String()},
 	}, setup)
 }
 
@@ -91,6 +90,8 @@ func setup(b *sim.Builder, p *Params) (err error) {
 			Rows:    cells.Height,
 			Height:  f.terrain.AtPosition,
 		})
+	} else {
+		b.UnaffectedBy(compat.TerrainSystems, ruleset.MapUnits.String())
 	}
 	b.AllowSpeculation()
 	b.SetSteps(sim.Minute, sim.AllAtOnce)

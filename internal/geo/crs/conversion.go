@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
 
@@ -124,7 +125,8 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 			c.toEarth = append(chain{c.steps.reversed()}, toEarth...)
 			c.x, c.y = c.Forward(x, y)
 		}
-		if !(c.Stretch(c.x, c.y) > MaxStretch) {
+		stretched := c.Stretch(c.x, c.y) > MaxStretch
+		if !stretched || s.Kind == Metres && s.rules.Lacks(ruleset.MapUnits) {
 			return c, nil
 		}
 	}
@@ -136,7 +138,7 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 		return s.onEarth(toEarth, accuracy, help), nil
 	}
 	code, zone := utmZone(lon, lat)
-	utm := Coded(code).geodesy.fromDegrees
+	utm := Coded(code, s.rules).geodesy.fromDegrees
 	c := &Conversion{
 		Plane:   fmt.Sprintf("UTM zone %s (EPSG:%d)", zone, code),
 		steps:   slices.Concat(toEarth, utm),

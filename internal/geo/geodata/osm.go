@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/internal/reading/flaw"
@@ -28,9 +29,10 @@ type incomplete struct {
 // readOSM adds the objects that have tags. Each object is identified by its property @id, such as
 // way/123.
 func (f *File) readOSM(data []byte) *Problem {
-	f.system = crs.Coded(4326)
-	tagged := func(o osm.Object) bool { return len(o.Tags) > 0 }
-	choice := osm.Choice{Node: tagged, Way: tagged, Relation: tagged, Most: maxTagged}
+	f.system = crs.Coded(4326, f.rules)
+	f.IsOSM = true
+	choice := osm.Choice{Node: tagged, Way: tagged, Relation: tagged, Most: maxTagged, Rules: f.rules}
+	choice.IgnoreVersions = f.rules.Lacks(ruleset.OSMAreas)
 	d, problem := osm.Read(data, choice)
 	if problem != nil {
 		return (*Problem)(problem)
@@ -45,6 +47,21 @@ func (f *File) readOSM(data []byte) *Problem {
 			f.Features = append(f.Features, feature)
 		}
 	}
+	if f.rules.Lacks(ruleset.OSMAreas) {
+		f.addEarlierShapes(d)
+	} else {
+		f.addShapes(d)
+	}
+	if len(f.Features) == 0 {
+		return f.empty.first
+	}
+	return nil
+}
+
+func tagged(o osm.Object) bool { return len(o.Tags) > 0 }
+
+// addShapes adds the ways and relations.
+func (f *File) addShapes(d *osm.Data) {
 	for _, w := range d.Ways {
 		if tagged(w.Object) {
 			g := d.WayGeometry(&w)
@@ -57,10 +74,6 @@ func (f *File) readOSM(data []byte) *Problem {
 			f.addRelation(d, &r)
 		}
 	}
-	if len(f.Features) == 0 {
-		return f.empty.first
-	}
-	return nil
 }
 
 func (f *File) featureOf(kind string, o osm.Object) Feature {

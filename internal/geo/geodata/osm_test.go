@@ -5,12 +5,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
 func readMap(t *testing.T, objects string) *File {
 	t.Helper()
-	f, err := Read([]byte("<osm>"+objects+"</osm>"), true)
+	f, err := Read([]byte("<osm>"+objects+"</osm>"), true, ruleset.Rules{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -97,7 +98,7 @@ func TestOnlyChosenObjectsWithoutAShapeGetAWarning(t *testing.T) {
 }
 
 func TestTheJSONOfOverpassIsRefusedByName(t *testing.T) {
-	_, err := Read([]byte(`{"version": 0.6, "elements": []}`), true)
+	_, err := Read([]byte(`{"version": 0.6, "elements": []}`), true, ruleset.Rules{})
 	if err == nil || !strings.Contains(err.Error(), "[out:xml]") {
 		t.Errorf("got %v, want the advice to ask for XML", err)
 	}

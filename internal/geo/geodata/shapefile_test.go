@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/sidefiles"
 	"github.com/simnode/simnode/sim"
 )
@@ -207,7 +208,7 @@ func badShapefiles() map[string]string {
 
 func TestBadShapefilesAreRefusedWithTheCause(t *testing.T) {
 	for data, want := range badShapefiles() {
-		if _, err := Read([]byte(data), true); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Read([]byte(data), true, ruleset.Rules{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
@@ -216,7 +217,7 @@ func TestBadShapefilesAreRefusedWithTheCause(t *testing.T) {
 func TestMillionsOfEmptyRingsAreRefusedAtOnce(t *testing.T) {
 	const rings = maxRingSteps/partSteps + 1
 	data := shp(append(record(5, [4]float64{}, rings, 0), make([]byte, 4*rings)...))
-	if _, err := Read([]byte(data), false); err == nil ||
+	if _, err := Read([]byte(data), false, ruleset.Rules{}); err == nil ||
 		!strings.Contains(err.Error(), "too many lines, rings and holes") {
 		t.Error(err)
 	}
@@ -256,7 +257,7 @@ func FuzzShapefile(f *testing.F) {
 	f.Fuzz(func(t *testing.T, shapes, index []byte, earth bool) {
 		file, err := Read(sidefiles.Pack("a.shp", shapes, func(name string) []byte {
 			return map[string][]byte{"a.shx": index}[name]
-		}), earth)
+		}), earth, ruleset.Rules{})
 		if err != nil {
 			return
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -16,6 +17,8 @@ type Choice struct {
 	Most int
 	// IgnoreVersions lets the order of the file decide between the versions of an object.
 	IgnoreVersions bool
+	// Rules decides whether the members that Overpass draws within relations are read.
+	Rules ruleset.Rules
 }
 
 // collect fills Data. A file lists nodes before the ways that need them, and ways before their

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
@@ -243,6 +244,9 @@ func (r *document) readElement(path string, a attributes) {
 		})
 		r.drawing = false
 	case "osm/relation/member/nd":
+		if r.Rules.Lacks(ruleset.OSMAreas) {
+			return
+		}
 		if !r.drawing {
 			members := r.relations.last().Members
 			r.members.add(Way{Object: Object{ID: members[len(members)-1].ID}})

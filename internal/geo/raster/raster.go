@@ -16,6 +16,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/sidefiles"
 	"github.com/simnode/simnode/internal/reading/asciigrid"
@@ -32,6 +33,9 @@ const maxPackedCells = 1 << 26
 // asciigrid.Reader holds the limits, the axes and the line number.
 type Reader struct {
 	asciigrid.Reader
+	// Rules must be set before ReadHeader.
+	Rules ruleset.Rules
+
 	System   crs.System
 	Warnings []*flaw.Flaw
 	// UsesPrj is set by Into if a .prj file changes the numbers, and so belongs in a hash.
@@ -69,7 +73,7 @@ func (r *Reader) ReadHeader(name string, data, prj []byte) *flaw.Flaw {
 		r.Line = 0
 		return r.openTile(name, data)
 	}
-	r.System = crs.Parse(prj)
+	r.System = crs.Parse(prj, r.Rules)
 	r.metres = r.System.HeightUnit
 	return f
 }
@@ -137,11 +141,12 @@ func (r *Reader) openTIFF(data []byte) *flaw.Flaw {
 			"the grid begins at %g, %g and has cells of %g by %g, which is out of range",
 			m.X, m.Y, m.DX, m.DY)
 	}
-	r.System = systemOf(m)
+	r.System = systemOf(m, r.Rules)
 	r.metres, r.unknownUnit = heightsOf(m)
 	if r.metres == 0 && r.unknownUnit == "" {
 		r.metres = r.System.HeightUnit
 	}
+	r.metres = ruleset.Choose(r.Rules, ruleset.MapUnits, earlierHeightsOf(m), r.metres)
 	r.classes = m.Bits <= 8
 	r.Warnings = m.Warnings
 	if r.metres == 0 && r.System.Kind == crs.Feet && r.unknownUnit == "" {
@@ -200,7 +205,7 @@ func (r *Reader) openTile(name string, data []byte) *flaw.Flaw {
 	rows := len(data) / 2 / columns
 	r.X = degree(columns, corner[3], corner[4])
 	r.Y = degree(rows, corner[1], corner[2])
-	r.System = crs.Coded(4326)
+	r.System = crs.Coded(4326, r.Rules)
 	r.cells = func() ([]float64, *flaw.Flaw) {
 		cells := make([]float64, columns*rows)
 		for i := range cells {

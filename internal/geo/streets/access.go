@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // entry is how far a road or a node admits a profile. A greater value admits more.
@@ -92,7 +94,7 @@ func (b *builder) roadEntry(tag tags, side string, usually bool) entry {
 
 // nodeEntry returns how far the profile may pass a node of a road.
 func (b *builder) nodeEntry(tag tags) entry {
-	if b.Earlier {
+	if b.Rules.Lacks(ruleset.RoadNetworks) {
 		return earlierNodeEntry(tag, b.Profile)
 	}
 	barrier := tag("barrier")

@@ -3,6 +3,7 @@ package streets
 import (
 	"strings"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/osm"
 )
@@ -19,7 +20,8 @@ func (o Options) choice() osm.Choice {
 		Relation: func(r osm.Object) bool {
 			return strings.HasPrefix(r.Tag("type"), "restriction") || drawn(r)
 		},
-		IgnoreVersions: o.Earlier,
+		IgnoreVersions: o.Rules.Lacks(ruleset.RoadNetworks),
+		Rules:          o.Rules,
 	}
 }
 

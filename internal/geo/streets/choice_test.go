@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 func TestRoadsFollowTheNewestVersionsUnlessTheRunIsEarlier(t *testing.T) {
@@ -12,8 +14,12 @@ func TestRoadsFollowTheNewestVersionsUnlessTheRunIsEarlier(t *testing.T) {
 <way id="1"><nd ref="1"/><nd ref="2"/><tag k="highway" v="primary"/></way>
 <relation id="1"><member type="way" ref="9" role="outer"/>
 <tag k="type" v="multipolygon"/><tag k="natural" v="water"/></relation></osm>`
-	for earlier, want := range map[bool]string{false: "222 m, 1 warnings", true: "111 m, 0 warnings"} {
-		n, err := Options{Profile: Cars, Earth: true, Earlier: earlier}.Read([]byte(merged), nil)
+	for version, want := range map[ruleset.Version]string{
+		ruleset.Latest:   "222 m, 1 warnings",
+		ruleset.Original: "111 m, 0 warnings",
+	} {
+		earlier := version == ruleset.Original
+		n, err := Options{Profile: Cars, Earth: true, Rules: ruleset.At(version)}.Read([]byte(merged), nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/internal/geo/geodata"
 )
 
-// This file holds the rules for Options.Earlier. Stored runs depend on them, so they never change.
+// This file holds the rules before ruleset.RoadNetworks. Stored runs depend on them.
 
 // earlierLanes is lanesOf by the earlier rules.
 func (b *builder) earlierLanes(tag tags) (both [2]lane) {

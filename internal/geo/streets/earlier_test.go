@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"testing"
+
+	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // fingerprint covers all that the states of stored runs depend on.
@@ -42,7 +44,7 @@ func TestEarlierRulesGiveTheNetworksOfStoredRuns(t *testing.T) {
 			"node 97 highway=traffic_signals traffic_signals=emergency",
 			"relation from:w1 via:w2 to:w4 restriction=no_left_turn")},
 	} {
-		n, err := Options{Profile: c.profile, Earth: true, Earlier: true}.Read(c.data, nil)
+		n, err := Options{Profile: c.profile, Earth: true, Rules: ruleset.At(ruleset.Original)}.Read(c.data, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

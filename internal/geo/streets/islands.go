@@ -3,6 +3,8 @@ package streets
 import (
 	"fmt"
 	"slices"
+
+	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // keepLargest adds a note about the links outside the longest component. If the network is an
@@ -77,7 +79,7 @@ func (b *builder) setIslandsAside() {
 	} else {
 		b.losef("found %s on islands and in one-way dead ends", dropped)
 	}
-	if !b.Earlier {
+	if b.Rules.Has(ruleset.RoadNetworks) {
 		b.whole = whole
 	}
 }

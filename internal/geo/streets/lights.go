@@ -1,5 +1,7 @@
 package streets
 
+import "github.com/simnode/simnode/internal/compat/ruleset"
+
 // signalReach is how many metres before a junction its traffic lights may be mapped.
 const signalReach = 40
 
@@ -18,7 +20,7 @@ func (b *builder) signalOf(tag tags) signal {
 	}
 	facing := first(tag, "traffic_signals:direction", "direction")
 	s := signal{faces: [2]bool{facing != "backward", facing != "forward"}}
-	if b.Earlier {
+	if b.Rules.Lacks(ruleset.RoadNetworks) {
 		return s
 	}
 	switch tag("traffic_signals") {

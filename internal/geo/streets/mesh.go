@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -51,7 +52,7 @@ func (b *builder) roadOf(lanes [2]lane, tag tags, ways []int64) road {
 		r.ways[1] = slices.Clone(ways)
 		slices.Reverse(r.ways[1])
 	}
-	if !b.Earlier {
+	if b.Rules.Has(ruleset.RoadNetworks) {
 		r.noFrontage = lacksFrontage(tag)
 		r.motorway = tag("highway") == "motorway"
 	}

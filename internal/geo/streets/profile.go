@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/geodata"
 )
 
@@ -100,7 +101,7 @@ type lane struct {
 
 // lanesOf returns the lanes of a road along its line (0), and against its line (1).
 func (b *builder) lanesOf(tag tags) (both [2]lane) {
-	if b.Earlier {
+	if b.Rules.Lacks(ruleset.RoadNetworks) {
 		return b.earlierLanes(tag)
 	}
 	speed, _, _ := class(tag("highway"))
@@ -181,7 +182,7 @@ func (b *builder) laneOf(tag tags, side int, lanes float64) lane {
 		speed:    cmp.Or(posted, ofZone, speed*kmh),
 		lanes:    lanes,
 		capacity: cmp.Or(b.number(tag, "capacity"), lanes*capacity) / hour,
-		noSpeed:  !b.Earlier && tag("highway") == "" && posted == 0 && ofZone == 0,
+		noSpeed:  b.Rules.Has(ruleset.RoadNetworks) && tag("highway") == "" && posted == 0 && ofZone == 0,
 	}
 }
 

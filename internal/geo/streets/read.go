@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
@@ -32,9 +33,8 @@ type Options struct {
 	Profile string
 	// Earth is set for a run on the earth, rather than on a plane.
 	Earth bool
-	// Earlier selects the rules by which earlier programs read the file. The states of their stored
-	// runs refer to junctions, links and turns by the numbers that these rules give.
-	Earlier bool
+	// Rules are those of the run, whose states refer to junctions, links and turns by their numbers.
+	Rules ruleset.Rules
 	// Units is for TNTP.
 	Units Units
 	// Team builds the network. The result is the same for any team.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/osm"
 )
 
@@ -41,7 +42,7 @@ func (b *builder) restrictions(
 			timed++
 		case len(r.viaWays) > 0:
 			var found []passage
-			if !b.Earlier {
+			if b.Rules.Has(ruleset.RoadNetworks) {
 				found = m.passages(r, endsOf(d, r.viaWays, vertexOf))
 			}
 			if len(found) == 0 {
@@ -90,7 +91,7 @@ func (b *builder) restrictionKind(tag tags) (kind string, binds bool) {
 		return "", false
 	}
 	kind = first(tag, "restriction:"+modes[0], "restriction:"+modes[1])
-	if kind == "" && b.Earlier {
+	if kind == "" && b.Rules.Lacks(ruleset.RoadNetworks) {
 		kind = tag("restriction")
 	} else if kind == "" && forWhom != "" && !isOurs(forWhom) { // such as restriction:hgv
 		return "", false

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
 
@@ -137,7 +138,7 @@ func (b *builder) addTNTPLinks(text string) (lines []int, columns tntpColumns, _
 
 // tntpHeadings returns the part of a file that may name columns and units.
 func (b *builder) tntpHeadings(text string) string {
-	if b.Earlier {
+	if b.Rules.Lacks(ruleset.RoadNetworks) {
 		return earlierHeadings(tntpHead(text))
 	}
 	return tntpHead(text)

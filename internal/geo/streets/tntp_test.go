@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // readLink reads a network of one link from 1 to 2, and describes that link.
@@ -85,7 +87,7 @@ func TestEarlierRulesKeepTheLinksOfTNTP(t *testing.T) {
 		{"~ length (kilometres) time (secs)", "900 800 1 0 0", "800 m 60 s 1 lanes 900/h toll 0"},
 		{"~ capacity (per lane)\n" + laneHeads, threeLanes, "1000 m 60 s 1 lanes 300/h toll 45"},
 	} {
-		if got, _ := readLink(t, Options{Earlier: true}, c.headings, c.cells); got != c.want {
+		if got, _ := readLink(t, Options{Rules: ruleset.At(ruleset.Original)}, c.headings, c.cells); got != c.want {
 			t.Errorf("%q: got %s, want %s", c.headings, got, c.want)
 		}
 	}

@@ -34,7 +34,7 @@ func Mathematics() []Builtin {
 		{"pow", "x, y", "x to the power y; if x has a unit, y must be a constant whole number", power},
 		{"exp", "x", "e to the power x", ofOne(plain, plain, fp.Exp)},
 		{"log", "x", "the natural logarithm", ofOne(plain, plain, fp.Log)},
-		{"log10", "x", "the logarithm to base 10", ofOne(plain, plain, log10)},
+		{"log10", "x", "the logarithm to base 10", callLog10},
 		{"sin", "x", "the sine of an angle", ofOne(angle, plain, func(x float64) float64 {
 			return fp.Sin(x * degree)
 		})},
@@ -103,6 +103,12 @@ func defined(c *Call, t Type, x *Expr, compute func(float64) float64) *Expr {
 		return y
 	}}
 	return e.From(x)
+}
+
+func callLog10(c *Call) *Expr {
+	c.unit.CallsLog10 = true
+	plain := Type{Kind: Number}
+	return ofOne(plain, plain, log10)(c)
 }
 
 // log10 is exact for a power of ten, so that floor(log10(1000)) is 3.

@@ -71,6 +71,8 @@ type Compiler struct {
 	Guard Guard
 	// ExponentialTimes lists the calls that draw a duration from an exponential distribution.
 	ExponentialTimes []Place
+	// CallsLog10 is set once a script has called log10.
+	CallsLog10 bool
 	// Observer is nil unless the references of scripts are wanted.
 	Observer Observer
 	// excused counts the constants that have failed under guards.

@@ -1,0 +1,78 @@
+// Package compat knows how the results of built-in models have been corrected, and which of those
+// corrections concern a scenario.
+//
+// There are two sorts of corrections. Those that this package names apply to a stored run as soon
+// as it continues. Those that would change the meaning of stored states are the versions of package
+// ruleset, which apply only to new runs. A model lists both sorts in its Corrections.
+package compat
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/sim"
+)
+
+// The corrections of release a9e026a; docs/upgrading.md describes each.
+const (
+	AreaSides          = "the sides of areas from files"
+	Detours            = "drivers' detours"
+	TrackGaps          = "missing values in tracks"
+	CompetingEffectors = "effectors that compete"
+	LastRewards        = "agents' last rewards"
+	Log10              = "log10"
+	GaugeExtremes      = "the minimum and maximum of gauges"
+	TerrainSystems     = "terrain whose .prj file names another system"
+	FeaturesOnAPlane   = "features in feet, degrees or Web Mercator on a plane"
+	DoubledRoads       = "two-way roads that are listed twice, and one-way dead ends"
+)
+
+// The corrections of release 5e4d374.
+const (
+	ForkWaits     = "pending waits in forks and splitting"
+	GlobalSensors = "needless events of sensors that reach around the earth"
+	ResourceSteps = "resources and dispatchers whose settings step with the time, " +
+		"or that are switched off"
+	LostRequests   = "requests that give up, or exceed the capacity"
+	FirstLookahead = "the first lookahead of a dispatcher's capacity"
+	Bearings       = "bearings under large range errors"
+	SettingSteps   = "movers, sensors, stores and failures under step tables"
+)
+
+// Since returns the entries of p.Model.Corrections[known:] that can affect the program's scenario.
+// It leaves out the rule versions that the program does not follow: they change nothing in its run,
+// and its scenario warns of them.
+func Since(p *sim.Program, known int) (entries []string) {
+	all := p.Model.Corrections
+	if known < 0 || known > len(all) {
+		return nil
+	}
+	for _, entry := range all[known:] {
+		if affects(entry, p) {
+			entries = append(entries, entry)
+		}
+	}
+	return entries
+}
+
+func affects(entry string, p *sim.Program) bool {
+	if slices.Contains(p.Unaffected, entry) {
+		return false
+	}
+	if entry == GaugeExtremes {
+		isGauge := func(s *sim.SeriesInfo) bool { return s.Kind == sim.GaugeSeries }
+		return slices.ContainsFunc(p.Series, isGauge)
+	}
+	for v := ruleset.At(p.Rules).Version() + 1; v <= ruleset.Latest; v++ {
+		if entry == v.String() {
+			return false
+		}
+	}
+	return true
+}
+
+// WithoutForks returns the entries that concern a run that is neither forked nor split.
+func WithoutForks(entries []string) []string {
+	onlyForks := func(entry string) bool { return entry == ForkWaits }
+	return slices.DeleteFunc(slices.Clone(entries), onlyForks)
+}

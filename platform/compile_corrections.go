@@ -1,0 +1,63 @@
+package platform
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/compat/ruleset"
+)
+
+// filesRead tells which sorts of geographic files a scenario has read.
+type filesRead struct{ features, osmFeatures, heights, roads, tracks bool }
+
+// excludeCorrections declares the corrections of features that the scenario does not use.
+func (c *compiler) excludeCorrections() {
+	read := c.files.read
+	earth := c.world.earth
+	queues := c.hasPart("resource") || c.hasPart("dispatcher")
+	for _, correction := range []struct {
+		entry string
+		used  bool
+	}{
+		{compat.AreaSides, read.features},
+		{compat.Detours, c.hasPart("driver")},
+		{compat.TrackGaps, read.tracks},
+		{compat.CompetingEffectors, c.hasPart("effector")},
+		{compat.LastRewards, c.hasPart("agent")},
+		{compat.Log10, c.scripts.CallsLog10},
+		{compat.TerrainSystems, read.heights},
+		{compat.FeaturesOnAPlane, !earth && (read.features || read.roads || read.tracks)},
+		{compat.GlobalSensors, earth && slices.ContainsFunc(c.world.templates, watches)},
+		{compat.ResourceSteps, queues},
+		{compat.LostRequests, queues},
+		{compat.FirstLookahead, c.hasPart("dispatcher")},
+		{compat.Bearings, c.hasSlot(hasRangeError)},
+		{compat.SettingSteps, c.hasSlot(stepsOutsideQueues)},
+		{ruleset.RoadNetworks.String(), read.roads || c.hasPart("driver") || c.hasPart("roads")},
+		{ruleset.OSMAreas.String(), read.osmFeatures},
+		{ruleset.MapUnits.String(), read.features || read.heights || read.roads},
+	} {
+		if !correction.used {
+			c.builder.UnaffectedBy(correction.entry)
+		}
+	}
+}
+
+// hasSlot reports whether any part or service passes a test.
+func (c *compiler) hasSlot(test func(*Slot) bool) bool {
+	has := func(t *template) bool { return slices.ContainsFunc(t.slots, test) }
+	return has(c.services) || slices.ContainsFunc(c.world.templates, has)
+}
+
+func (c *compiler) hasPart(name string) bool {
+	return c.hasSlot(func(s *Slot) bool { return s.part.Name == name })
+}
+
+func watches(t *template) bool { return len(t.watchers) > 0 }
+
+func hasRangeError(s *Slot) bool { return s.Setting("range_error").Exists() }
+
+func stepsOutsideQueues(s *Slot) bool {
+	ofQueue := slices.Contains([]string{"resource", "dispatcher", "responder"}, s.part.Name)
+	return len(s.followed) > 0 && !ofQueue
+}
