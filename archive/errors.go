@@ -49,7 +49,7 @@ type OtherRunError struct {
 }
 
 func (e *OtherRunError) Error() string {
-	return fmt.Sprintf("archive %s belongs to run %.12s, not %.12s: choose an empty location or a subdirectory", e.Where, e.Have, e.Want)
+	return fmt.Sprintf("archive %s belongs to another run: choose an empty location or a subdirectory", e.Where)
 }
 
 // ConflictError reports that an object already exists with different content. The object is left

@@ -110,7 +110,7 @@ func (a *Archive) needs(ctx context.Context, m *checkpoint.Manifest, refs []chec
 			return nil, err
 		}
 		if p.Root != ref.Root {
-			return nil, a.damage(m.Number, id.key(), fmt.Errorf("its root is %.12s, but the manifest has %.12s", p.Root, ref.Root))
+			return nil, a.damage(m.Number, id.key(), errors.New("its root is not the one that the manifest names"))
 		}
 		for _, l := range p.Chain {
 			list = append(list, needed{increment{l.Number, ref.Part}, l.Root})

@@ -123,7 +123,7 @@ func (a *Archive) putBundle(ctx context.Context, hash string, bundle []byte) err
 	}
 	have, err := a.readAll(ctx, bundleObject, maxBundle)
 	if err == nil && stored.Hash(have) != hash {
-		err = a.damage(0, bundleObject, fmt.Errorf("its SHA-256 is %s, but the run's scenario has %s", stored.Hash(have), hash))
+		err = a.damage(0, bundleObject, errors.New("its SHA-256 is not that of the run's scenario"))
 	}
 	return err
 }

@@ -214,6 +214,7 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 	j := &Job{
 		ID: fmt.Sprintf("job-%d", s.NextJob), Name: c.Name, User: c.User, Key: c.Key, Bundle: c.Bundle, Spec: c.Spec,
 		MostRegions: c.MostRegions, Apart: c.Apart, Pace: c.Pace, Submitted: at, Phase: Initialising, Client: c.Client,
+		Written: c.Written,
 	}
 	s.setOrigin(j, c.From)
 	j.Gate = gate.New(c.Spec.Participants, c.From.at(), nil)

@@ -51,6 +51,9 @@ type Job struct {
 	Bundle string `json:"bundle"`
 	// Spec holds the user's settings for the run.
 	Spec Spec `json:"spec"`
+	// Written stands for the scenario of a job with a key, once the bundle has been dropped; see
+	// scenario.Written. Earlier releases did not set it.
+	Written string `json:"written,omitempty"`
 	// Client describes the program that submitted the job, as the server encodes it. It may be empty.
 	Client string `json:"client,omitempty"`
 	// Sample is the spot check of a run with the builds that have passed it, as the server encodes

@@ -134,6 +134,8 @@ type (
 		After uint64 `json:"after,omitempty"`
 		// User is who submits the job, or empty.
 		User string `json:"user,omitempty"`
+		// Written becomes Job.Written.
+		Written string `json:"written,omitempty"`
 		// Client becomes Job.Client.
 		Client string `json:"client,omitempty"`
 		// Gate, unless empty, is the hash of a bundle with the packed gate of the run that the job

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
@@ -25,11 +26,17 @@ type Copier struct {
 // NewCopier initializes to as the archive of a run, and returns a Copier for one epoch. start is
 // the state of the recording at the start of that epoch.
 func NewCopier(ctx context.Context, to *archive.Archive, run *Run, epoch uint64, start Recording) (*Copier, error) {
-	settings, err := json.Marshal(run.Settings.portable())
+	own := run.Settings.portable()
+	id, err := archivedID(ctx, to, own)
 	if err != nil {
 		return nil, err
 	}
-	owner := archive.Run{ID: run.Settings.ID, Settings: settings}
+	own.ID = id
+	settings, err := json.Marshal(own)
+	if err != nil {
+		return nil, err
+	}
+	owner := archive.Run{ID: own.ID, Settings: settings}
 	if err = to.Begin(ctx, owner, run.Bundle); err != nil {
 		// Another member may have initialized the archive concurrently. If so, try once more.
 		if have, e := to.Run(ctx); e == nil && have.ID == owner.ID {
@@ -40,6 +47,24 @@ func NewCopier(ctx context.Context, to *archive.Archive, run *Run, epoch uint64,
 		return nil, err
 	}
 	return &Copier{to, run, epoch, start.lengths(), map[string]int64{}}, nil
+}
+
+// archivedID returns the ID under which an archive holds a run, or is to hold it. The members of a
+// job derive the ID at each setup, so they get another one once the model has a new parameter.
+func archivedID(ctx context.Context, a *archive.Archive, own Settings) (string, error) {
+	run, err := a.Run(ctx)
+	if errors.Is(err, archive.ErrNone) {
+		return own.ID, nil
+	}
+	if err != nil || run.ID == own.ID || run.Bundle != own.Bundle {
+		return own.ID, err
+	}
+	was, err := ArchivedSettings(a, run)
+	sameOverrides := was.Seed == own.Seed && was.End == own.End && slices.Equal(was.Set, own.Set)
+	if sameOverrides && was.ModelVersion == own.ModelVersion {
+		return run.ID, err
+	}
+	return own.ID, err
 }
 
 // Part copies the increments that a part needs and the archive lacks. It returns the numbers of the

@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
@@ -51,6 +52,22 @@ func ArchivedSettings(a *archive.Archive, run *archive.Run) (Settings, error) {
 		err = fmt.Errorf("archive %s: its settings do not match its scenario", a)
 	}
 	return s, err
+}
+
+// ArchivedBundle reads the packed scenario of the run in an archive.
+func ArchivedBundle(ctx context.Context, where string) ([]byte, error) {
+	a, _, err := openArchive(ctx, where)
+	if err != nil {
+		return nil, err
+	}
+	bundle, err := a.Bundle(ctx)
+	return bundle, usage.Wrap(cmp.Or(err, a.Close()))
+}
+
+// PlannedEnd returns the end that the run had when a checkpoint was taken, or 0 if it is unknown.
+func PlannedEnd(m *checkpoint.Manifest) sim.Time {
+	about, _ := metaOf(m) // a restore reports unreadable metadata
+	return about.End
 }
 
 // Restore creates a run directory from a checkpoint in an archive. Before the checkpoint is

@@ -28,6 +28,8 @@ type Settings struct {
 	ModelVersion int    `json:"model_version"`
 	// Hash is the hash of the scenario with Seed, End and Set applied.
 	Hash string `json:"hash"`
+	// Declarations belongs to Hash; see scenario.Scenario. Earlier releases did not store it.
+	Declarations string `json:"declarations,omitempty"`
 	// Bundle is the hash of the bundle.
 	Bundle string `json:"bundle"`
 	// Arch is the architecture whose floating-point results the run has, wherever it ran.
@@ -75,6 +77,7 @@ func NewSettings(name string, s *scenario.Scenario, bundle []byte, spec control.
 		Model:        s.Program.Model.Name,
 		ModelVersion: s.Program.Model.Version,
 		Hash:         hash,
+		Declarations: s.Declarations,
 		Bundle:       packed,
 		Arch:         arithmetic.Of(s.Program.Model),
 		Set:          spec.Set,
@@ -84,6 +87,17 @@ func NewSettings(name string, s *scenario.Scenario, bundle []byte, spec control.
 	}
 	settings.SetValues(spec.Values())
 	return settings
+}
+
+// Identity returns what identifies the run, given its bundle.
+func (s *Settings) Identity(bundle []byte) scenario.Identity {
+	return scenario.Identity{
+		Bundle:       bundle,
+		Options:      scenario.Options{Seed: s.Seed, End: s.End, Set: s.Set},
+		Hash:         s.Hash,
+		ModelVersion: s.ModelVersion,
+		Declarations: s.Declarations,
+	}
 }
 
 // Values returns the run's settings by name, from their own fields and from Extra.

@@ -39,6 +39,8 @@ type AsRun struct {
 	files    map[string][]byte
 	large    []LargeTable
 	shown    func(name string) string
+	// defaults is nil unless the scenario comes from a bundle.
+	defaults *defaults
 }
 
 // asRunInput describes an input file in the as_run section.
@@ -79,9 +81,12 @@ func BundleAsRun(bundle []byte, o Options) (*AsRun, error) {
 	if err != nil {
 		return nil, bundleProblem(err)
 	}
-	a := &AsRun{path: b.path, text: b.scenario, options: o, verbatim: isVerbatim(b), files: b.files}
-	a.shown, a.large = b.shown, b.large
-	return a, nil
+	return b.asRun(o), nil
+}
+
+func (u *bundleSource) asRun(o Options) *AsRun {
+	return &AsRun{path: u.path, text: u.scenario, options: o, verbatim: isVerbatim(u), files: u.files,
+		large: u.large, shown: u.shown, defaults: u.index.Defaults}
 }
 
 // inputs describes the input files in the order of their names. A copy's name has no directory, so
@@ -149,6 +154,7 @@ func (a *AsRun) Write(dir string) (names []string, err error) {
 func (a *AsRun) overridden() (*loader, error) {
 	o := a.options
 	l := newLoader(nil, a.path, o)
+	l.stored = a.defaults
 	if l.root = parseYAML(l.file, a.text, &l.problemList); l.root == nil {
 		return nil, l.err()
 	}
@@ -169,7 +175,7 @@ func (a *AsRun) overridden() (*loader, error) {
 			}
 		}
 	}
-	l.root.Remove("pace")
+	l.writeKeptDefaults()
 	return l, l.err()
 }
 
@@ -179,6 +185,7 @@ func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	l.root.Remove("pace")
 	if l.hasSections {
 		l.own.wrapTexts(l.root.Present("params"))
 	}

@@ -47,8 +47,8 @@ const (
 //
 // Data is a tar archive compressed with zstd (RFC 8878). It holds contents.json, scenario.yaml and
 // files/0, files/1 and so on. The file names that the scenario uses appear only in contents.json,
-// never as archive paths, so unpacking a bundle by hand is as safe as loading it. Equal scenarios
-// and files give equal bytes.
+// never as archive paths, so unpacking a bundle by hand is as safe as loading it. Equal scenarios,
+// files and overrides give equal bytes with one program.
 type Bundle struct {
 	Data []byte
 	// Hash is the SHA-256 of Data, in hexadecimal.
@@ -71,6 +71,8 @@ type contents struct {
 	Large []LargeTable `json:"large,omitempty"`
 	// Corrections lists, sorted, the entries for which Document.Corrected has returned true.
 	Corrections []string `json:"corrections,omitempty"`
+	// Defaults is nil in the bundles of earlier releases, which also overlook it.
+	Defaults *defaults `json:"defaults,omitempty"`
 }
 
 // format returns the oldest format that can hold the contents.
@@ -140,6 +142,22 @@ func pack(path string, scenario []byte, files *keepingSource) ([]byte, error) {
 	}
 	c.Large = files.largeTables()
 	c.Corrections = files.corrections
+	c.Defaults = files.defaults
+	return c.pack(scenario, files.kept)
+}
+
+// pack packs a bundle again after it has been changed.
+func (u *bundleSource) pack() ([]byte, error) {
+	c := *u.index
+	c.Files = []packedFile{}
+	for _, name := range slices.Sorted(maps.Keys(u.files)) {
+		c.Files = append(c.Files, packedFile{name, u.shown(name)})
+	}
+	return c.pack(u.scenario, u.files)
+}
+
+// pack returns the compressed archive with this index.
+func (c contents) pack(scenario []byte, files map[string][]byte) ([]byte, error) {
 	c.Format = c.format()
 	list, err := json.Marshal(c)
 	if err != nil {
@@ -152,8 +170,8 @@ func pack(path string, scenario []byte, files *keepingSource) ([]byte, error) {
 	}
 	t := tar.NewWriter(z)
 	errs := []error{put(t, contentsEntry, list), put(t, scenarioEntry, scenario)}
-	for i, name := range names {
-		errs = append(errs, put(t, fileEntry(i), files.kept[name]))
+	for i, file := range c.Files {
+		errs = append(errs, put(t, fileEntry(i), files[file.Name]))
 	}
 	if err := errors.Join(append(errs, t.Close(), z.Close())...); err != nil {
 		return nil, err

@@ -478,7 +478,8 @@ func (f *field) limitText(l *limit) string {
 	return l.text
 }
 
-// typeText returns the name of the field's type for messages and documentation.
+// typeText returns the name of the field's type for messages and documentation. Bundles store it,
+// so canReplace must know a name that is changed here.
 func (f *field) typeText() string {
 	switch f.kind {
 	case boolField:

@@ -4,6 +4,8 @@ import (
 	"bufio"
 	"crypto/sha256"
 	"encoding/binary"
+	"encoding/hex"
+	"fmt"
 	"hash"
 	"io"
 	"math"
@@ -41,6 +43,23 @@ func (l *loader) hashInputs(end sim.Time, space sim.Space) *hasher {
 	return h
 }
 
+// hashDeclarations returns Scenario.Declarations.
+func (l *loader) hashDeclarations() string {
+	h := newHasher()
+	for path, f := range l.declaredFields() {
+		h.text(fmt.Sprintln(path, f.typ, f.tag))
+		if f.kind == tableField && !f.streamed { // Scenario.Hash also covers fields without a column.
+			for member := range f.typ.Elem().Fields() {
+				h.text(fmt.Sprintln(member.Name, member.Type))
+			}
+		}
+	}
+	if p := l.scenario.Program; l.chosen.Overruns || p.End == sim.Never { // No run keeps such an end.
+		h.number(uint64(p.End))
+	}
+	return h.short()
+}
+
 // isUnusedAddition reports whether a parameter or column has the tag added, and is zero. The hash
 // leaves it out, so that runs and sweeps that were stored before the model had it can go on.
 func isUnusedAddition(tag reflect.StructTag, v reflect.Value) bool {
@@ -61,6 +80,12 @@ func (h *hasher) sum() (sum [32]byte) {
 	_ = h.buffer.Flush() // Writing to a hash cannot fail.
 	h.sha.Sum(sum[:0])
 	return sum
+}
+
+// short returns the beginning of the sum, in hexadecimal.
+func (h *hasher) short() string {
+	sum := h.sum()
+	return hex.EncodeToString(sum[:8])
 }
 
 func (h *hasher) number(x uint64) {

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"strings"
@@ -18,6 +19,7 @@ type loader struct {
 	binder
 	sweepPlan
 	readerState
+	defaultsState
 
 	scenario *Scenario
 	end      sim.Time
@@ -43,8 +45,9 @@ type readerState struct {
 
 func newLoader(files source, path string, o Options) *loader {
 	return &loader{
-		binder:   binder{tree: tree{file: path}, files: files, options: o, rules: ruleset.At(o.Rules)},
-		scenario: &Scenario{Path: path, Set: o.Set},
+		binder:        binder{tree: tree{file: path}, files: files, options: o, rules: ruleset.At(o.Rules)},
+		scenario:      &Scenario{Path: path, Set: o.Set},
+		defaultsState: defaultsState{stored: storedDefaults(files)},
 	}
 }
 
@@ -58,6 +61,7 @@ func (l *loader) load(data []byte) error {
 	l.root = parseYAML(l.file, data, &l.problemList)
 	if l.root != nil {
 		l.run()
+		l.noteDefaults()
 	}
 	return l.err()
 }
@@ -87,6 +91,9 @@ func (l *loader) run() {
 	hasModel := l.readModel()
 	l.applySets("")
 	l.applyVary()
+	if hasModel && !l.reviewStored() {
+		return
+	}
 	l.knownKeys(l.root, "", l.sections())
 	l.readTitle()
 	before := l.count
@@ -109,6 +116,7 @@ func (l *loader) run() {
 	l.readWarmUp()
 	beforeSpace := l.count
 	spaceReader{&l.binder, &l.space}.readSpace()
+	l.space = cmp.Or(l.keptSpace, l.space)
 	hasSpace := l.count == beforeSpace
 	if hasModel {
 		l.readParams()
@@ -134,6 +142,14 @@ func (l *loader) run() {
 		l.scenario.warnings = warnings
 		l.scenario.Warnings = warningLines(warnings)
 	}
+}
+
+// reviewStored reports whether this program can read the scenario of a stored run.
+func (l *loader) reviewStored() bool {
+	before := l.count
+	l.reviewExample()
+	l.reviewFields()
+	return l.count == before
 }
 
 func (l *loader) modelNames() []string {
@@ -170,6 +186,7 @@ func (l *loader) readModel() bool {
 		if l.hasSections {
 			l.declareParams()
 		}
+		l.keepDefaults()
 		return true
 	}
 	l.add(e.Value.At, "model",
@@ -195,7 +212,7 @@ func (l *loader) takeSeed(n *node) {
 }
 
 func (l *loader) readEnd() {
-	l.end = sim.Never
+	l.end = cmp.Or(l.keptEnd, sim.Never)
 	l.readOverridable("end", l.options.End, l.takeEnd)
 }
 

@@ -22,6 +22,8 @@ func (l *loader) setUp() {
 		h := l.hashInputs(s.Program.End, s.Program.Space)
 		h.journal(s.Program.Journal)
 		s.Space, s.Hash = s.Program.Space, h.sum()
+		l.chosen = l.choicesOf(s.Program)
+		l.reviewVersions()
 	}
 }
 

@@ -25,7 +25,7 @@ type Options struct {
 	// Packed, unless nil, is the packed scenario that the caller has fetched from path.
 	Packed []byte
 	// Continues, unless nil, is the bundle of the run that forks start from. Pack and PackSweep then
-	// apply only the corrections of that run; see Document.Corrected.
+	// apply only the defaults and corrections of that run; see Document.Corrected.
 	Continues []byte
 	// Rules is the rule version of the stored run that is continued or forked, or 0 for a new run.
 	Rules ruleset.Version
@@ -76,7 +76,12 @@ type Scenario struct {
 	// warm-up, space, parameters, and the content of tables, files and inputs. Scenarios that differ
 	// only in spelling, units, comments, title, pace or recording have the same hash.
 	Hash [32]byte
+	// Declarations is a hash of how the model declares its parameters. Two values of Hash can be
+	// compared only if their Declarations are equal.
+	Declarations string
 
+	// assumed is the result of loader.assumedDefaults.
+	assumed    string
 	parameters []Parameter
 	// warnings holds Warnings with their places.
 	warnings []Problem
@@ -108,6 +113,14 @@ func loadFrom(files source, path string, data []byte, o Options) (*Scenario, err
 	if err := l.load(data); err != nil {
 		return nil, err
 	}
+	if again := l.withStoredChoices(); again != nil {
+		l = again
+		if err := l.load(data); err != nil {
+			return nil, err
+		}
+	}
+	l.scenario.Declarations = l.hashDeclarations()
+	l.scenario.assumed = l.assumedDefaults()
 	l.scenario.parameters = l.parameters()
 	return l.scenario, nil
 }

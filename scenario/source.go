@@ -76,6 +76,8 @@ type keepingSource struct {
 	corrections []string
 	// origin is the index of Options.Continues, or nil.
 	origin *contents
+	// defaults becomes contents.Defaults.
+	defaults *defaults
 }
 
 func (k *keepingSource) openLarge(name string) (*pinnedFile, *fault) {

@@ -27,6 +27,9 @@ type Template struct {
 	// inputs, and the points. It leaves out the rest of Sweep, the title, pace, recording and the
 	// path of the scenario.
 	Hash [32]byte
+	// KeepsDefaults is set if the bundle holds the defaults of this version of the model. The sweep
+	// then has the values that it was packed with, even if new parameters have changed Hash.
+	KeepsDefaults bool
 
 	// warnings holds Warnings with their places.
 	warnings []Problem
@@ -76,6 +79,7 @@ func openTemplate(files source, path string, data []byte, o Options) (*Template,
 	t := &Template{Title: s.Title, Model: s.Model, Seed: s.Seed, Sweep: l.sweep, Points: l.points, Hash: l.sweepHash(),
 		first: l, parsed: map[string]*loader{l.variedFiles(l.levels(0)): l}}
 	t.WarmUp = l.fixedWarmUp()
+	t.KeepsDefaults = l.stored != nil
 	for _, f := range l.factors {
 		t.Factors = append(t.Factors, f.Factor)
 		if err := l.checkLevels(f); err != nil {

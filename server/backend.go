@@ -39,9 +39,9 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	}
 	var from *control.Origin
 	var manifest *checkpoint.Manifest
-	var hash string
+	var archived scenario.Identity
 	if s.From != "" {
-		if from, manifest, hash, err = b.origin(ctx, &s); err != nil {
+		if from, manifest, archived, err = b.origin(ctx, &s); err != nil {
 			return "", err
 		}
 	}
@@ -50,7 +50,7 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 		return "", api.Errorf(api.Invalid, "%v", err)
 	}
 	job, err := b.trySetup(ctx, s, func(plan *session.Plan) error {
-		if err := checkResumable(plan.Scenario, from, hash); err != nil {
+		if err := b.checkResumable(plan.Scenario, from, archived); err != nil {
 			return err
 		}
 		if err := plan.CheckClient(ctx, client); err != nil {
@@ -92,7 +92,10 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 // is the scenario, and the second, if any, that of job.Gate.
 func (b backend) enqueue(ctx context.Context, job *control.Submit, bundles ...[]byte) (string, error) {
 	job.Bundle, job.User = stored.Hash(bundles[0]), api.Caller(ctx)
-	hashes := []string{job.Bundle, job.Gate}
+	if err := b.identify(job, bundles[0]); err != nil {
+		return "", err
+	}
+	hashes := []string{stored.Hash(bundles[0]), job.Gate}
 	for i, data := range bundles {
 		if b.bundle(hashes[i]) == nil {
 			if err := b.upload(ctx, hashes[i], data); err != nil {

@@ -3,7 +3,6 @@ package server
 import (
 	"cmp"
 	"context"
-	"encoding/hex"
 	"errors"
 	"time"
 
@@ -95,15 +94,15 @@ func (b backend) ArchiveTrouble(ctx context.Context, id string) string {
 }
 
 // origin finds the archived checkpoint that a submission resumes from. It fills in s with the
-// archived run's scenario and all choices that can change a result. hash is the archived hash of
-// the scenario with those choices, for checkResumable.
-func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.Origin, m *checkpoint.Manifest, hash string, err error) {
+// archived run's scenario and all choices that can change a result. run identifies the archived
+// run, for checkResumable.
+func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.Origin, m *checkpoint.Manifest, run scenario.Identity, err error) {
 	name, number, bad := api.ParseFrom(s.From)
 	if bad != nil {
-		return nil, nil, "", bad
+		return nil, nil, run, bad
 	}
 	if b.exec.archive == nil {
-		return nil, nil, "", api.Errorf(api.Invalid, "node %s has no archive: start it with --archive, or use a node that has one", b.config.Name)
+		return nil, nil, run, api.Errorf(api.Invalid, "node %s has no archive: start it with --archive, or use a node that has one", b.config.Name)
 	}
 	var settings saved.Settings
 	var bundle []byte
@@ -133,29 +132,29 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	var told *api.Error
 	switch {
 	case errors.As(err, &told):
-		return nil, nil, "", told
+		return nil, nil, run, told
 	case errors.As(err, new(*archive.DamageError)), errors.As(err, new(*stored.FormatError)):
-		return nil, nil, "", api.Errorf(api.Conflict, "archived run %s: %v", name, err)
+		return nil, nil, run, api.Errorf(api.Conflict, "archived run %s: %v", name, err)
 	case err != nil:
-		return nil, nil, "", b.unreadableArchive(err)
+		return nil, nil, run, b.unreadableArchive(err)
 	}
 	if err := settings.CheckArch(b.config.Models); err != nil {
-		return nil, nil, "", api.Errorf(api.Conflict, "archived run %s: %v", name, err)
+		return nil, nil, run, api.Errorf(api.Conflict, "archived run %s: %v", name, err)
 	}
 	s.Name, s.Bundle = cmp.Or(s.Name, settings.Name), bundle
 	changes := s.Spec.Values().Without(setting.ChangesOutput)
 	s.Spec.SetValues(changes.Over(settings.Values()))
 	s.Spec.Set = settings.Set
 	if s.Spec.Participants, err = gate.ChangeTerms(settings.Participants, s.Spec.Participants); err != nil {
-		return nil, nil, "", api.Errorf(api.Invalid, "run %s: %v", name, err)
+		return nil, nil, run, api.Errorf(api.Invalid, "run %s: %v", name, err)
 	}
 	start, err := saved.Logged(c.Manifest)
 	if err != nil {
-		return nil, nil, "", api.Errorf(api.Conflict, "checkpoint %d of archived run %s: %v", c.Manifest.Number, name, err)
+		return nil, nil, run, api.Errorf(api.Conflict, "checkpoint %d of archived run %s: %v", c.Manifest.Number, name, err)
 	}
 	from = control.NewOrigin(name, *start)
 	from.After = settings.After
-	return from, c.Manifest, settings.Hash, nil
+	return from, c.Manifest, settings.Identity(bundle), nil
 }
 
 // pickCheckpoint returns the given checkpoint of a run, or the newest if number is 0.
@@ -180,15 +179,20 @@ func pickCheckpoint(ctx context.Context, a *archive.Archive, name string, number
 	}
 }
 
-// checkResumable returns an error unless sc has the hash of the archived run and ends after the
+// checkResumable returns an error unless sc can continue the archived run and ends after the
 // checkpoint that it resumes from. It returns nil if from is nil, since nothing is resumed.
-func checkResumable(sc *scenario.Scenario, from *control.Origin, hash string) error {
-	switch {
-	case from == nil:
+func (b backend) checkResumable(sc *scenario.Scenario, from *control.Origin, run scenario.Identity) error {
+	if from == nil {
 		return nil
-	case hex.EncodeToString(sc.Hash[:]) != hash:
-		return api.Errorf(api.Conflict, "this program sets run %s up differently (hash %.12s, not %.12s): resume with the program that started it", from.Run, hex.EncodeToString(sc.Hash[:]), hash)
-	case from.Checkpoint.At >= sc.Program.End:
+	}
+	known := len(sc.Warnings)
+	if err := sc.CheckStored(run); err != nil {
+		return api.Errorf(api.Conflict, "archived run %s: %v: resume with the program that started it", from.Run, err)
+	}
+	for _, warning := range sc.Warnings[known:] {
+		b.config.logger().Warn(warning, "run", from.Run)
+	}
+	if from.Checkpoint.At >= sc.Program.End {
 		return api.Errorf(api.Conflict, "checkpoint %d of run %s is at %v, but the run ends at %v: choose an older one", from.Checkpoint.Number, from.Run, from.Checkpoint.At, sc.Program.End)
 	}
 	return nil

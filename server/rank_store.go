@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -13,6 +12,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
@@ -20,6 +20,7 @@ import (
 	"github.com/simnode/simnode/internal/recovery/attempts"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
@@ -30,6 +31,8 @@ import (
 // Names of what ranks store in the archive, in addition to one archived run per submitted job.
 const (
 	endingsDir = "ranks/ended"
+	// scenariosDir holds the bundles that endings name, by their hashes.
+	scenariosDir = "ranks/scenarios"
 	// finished is the name of the run's final ending. Other endings are named after their clusters.
 	finished     = "finished"
 	endingHeader = "simnode ending 1 "
@@ -39,6 +42,9 @@ const (
 type ending struct {
 	// Hash is the hash of the scenario.
 	Hash string `json:"hash"`
+	// Run has the bundle's hash and the overrides, since a run without a checkpoint is not archived.
+	// It is nil unless the ending is final, and in endings that earlier releases wrote.
+	Run *saved.Settings `json:"run,omitempty"`
 	// Final is set if the run is complete. Any other ending applies only to its cluster, so that
 	// the run can be tried again.
 	Final bool `json:"final,omitempty"`
@@ -86,8 +92,12 @@ type rankStore struct {
 	*archive.Archive
 	log  *slog.Logger
 	name string
-	// hash is the scenario's hash, and record the recording level as the user gave it.
-	hash, record string
+	// given is the run that the rank's command describes.
+	given scenario.Identity
+	// settings are those of given.
+	settings saved.Settings
+	// matched holds the other hashes under which the run has been found.
+	matched sync.Map
 	// until is the scenario's end time.
 	until sim.Time
 	// sample identifies this program. It is stored in the ending, for the spot check of later
@@ -109,7 +119,11 @@ func openRankStore(ctx context.Context, c Config, plan *session.Plan, out string
 	if err != nil {
 		return nil, &RankError{err}
 	}
-	s := &rankStore{a, c.logger(), c.Name, hex.EncodeToString(plan.Hash[:]), plan.Spec.Record, plan.Program.End, nil, attempts.FromContext(ctx)}
+	s := &rankStore{
+		Archive: a, log: c.logger(), name: c.Name, given: plan.Identity(c.Models),
+		settings: plan.Saved(saved.Policy{}).Settings, until: plan.Program.End,
+		attempt: attempts.FromContext(ctx),
+	}
 	if _, err = s.ending(ctx, ""); err == nil {
 		_, err = s.runs(ctx)
 	}
@@ -146,7 +160,7 @@ func checkWritable(ctx context.Context, where, name string) error {
 }
 
 // key returns the key prefix of this run's jobs.
-func (s *rankStore) key() string { return rankKey + s.hash + "/" }
+func (s *rankStore) key() string { return rankKey + s.given.Hash + "/" }
 
 func (s *rankStore) isOwn(job *control.Job) bool { return strings.HasPrefix(job.Key, s.key()) }
 
@@ -154,8 +168,6 @@ func (s *rankStore) otherRun(how string) error {
 	return usage.Errorf("%s contains a run with %s: use the original settings, or another --archive (on Kubernetes, "+
 		"another --name or --path)", s, how)
 }
-
-const otherScenario = "a different scenario, input file, seed, end or model version"
 
 // callWithShortTimeout calls f with the timeout for archive calls that transfer little data.
 func callWithShortTimeout(ctx context.Context, f func(context.Context) error) error {
@@ -182,15 +194,21 @@ func (s *rankStore) ending(ctx context.Context, cluster string) (*ending, error)
 	if err := stored.Unseal(endingHeader, data.Bytes(), e); err != nil {
 		return nil, usage.Errorf("a file in %s/%s is damaged: %v; remove it to repeat the end of the run", s, endingsDir, err)
 	}
-	if e.Hash != s.hash {
-		return nil, s.otherRun(otherScenario)
+	if err := s.matchEnding(ctx, e); err != nil {
+		return nil, err
 	}
 	return e, nil
 }
 
 func (s *rankStore) end(ctx context.Context, cluster string, e *ending) error {
-	if e.Hash, e.Sample = s.hash, s.sample; e.Final {
+	e.Hash = s.given.Hash
+	e.Sample = s.sample
+	if e.Final {
 		cluster = finished
+		e.Run = &s.settings
+		if err := s.putScenario(ctx); err != nil {
+			return err
+		}
 	}
 	data, err := stored.Seal(endingHeader, e)
 	if err != nil {
@@ -218,12 +236,14 @@ func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, erro
 		if err != nil {
 			return nil, err
 		}
-		switch settings, err := saved.ArchivedSettings(a, run); {
-		case err != nil:
+		settings, err := saved.ArchivedSettings(a, run)
+		if err != nil {
 			return nil, usage.Wrap(err)
-		case settings.Hash != s.hash:
-			return nil, s.otherRun(otherScenario)
-		case settings.Record != s.record:
+		}
+		if err := s.match(ctx, &settings, a.Bundle); err != nil {
+			return nil, err
+		}
+		if settings.Record != s.settings.Record {
 			return nil, s.otherRun("another --record")
 		}
 		runs[name] = a
@@ -251,7 +271,7 @@ func (s *rankStore) newest(ctx context.Context, jobs []*control.Job) (from strin
 			unreadable := slices.ContainsFunc(jobs, func(j *control.Job) bool {
 				return j.Unreadable && j.From != nil && j.From.Run == name && j.From.Checkpoint.Number == m.Number
 			})
-			if !unreadable && m.At < s.until && (best == nil || cmp.Or(cmp.Compare(m.At, best.At), cmp.Compare(m.Number, best.Number)) > 0) {
+			if !unreadable && m.At < cmp.Or(saved.PlannedEnd(m), s.until) && (best == nil || cmp.Or(cmp.Compare(m.At, best.At), cmp.Compare(m.Number, best.Number)) > 0) {
 				best, from = m, fmt.Sprintf("%s@%d", name, m.Number)
 			}
 		}

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"bytes"
 	"context"
 
 	"github.com/simnode/simnode/api"
@@ -11,7 +10,6 @@ import (
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
-	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -79,8 +77,11 @@ func checkOrigin(ctx context.Context, plan *session.Plan, from *control.Origin, 
 // spotCheck keeps a sample for the ending to come.
 func (r *rank) spotCheck(ctx context.Context, plan *session.Plan, end *ending) (err error) {
 	from, newest, err := r.store.newest(ctx, nil)
-	if err == nil && from != "" {
-		plan, err = r.archivedPlan(ctx, plan, from)
+	if err == nil {
+		plan, err = r.storedPlan(ctx, plan, from, end)
+	}
+	if usage.Is(err) {
+		return err
 	}
 	if err != nil && end == nil { // a finished run does not need its checkpoints
 		return &RankError{err}
@@ -101,24 +102,4 @@ func (r *rank) spotCheck(ctx context.Context, plan *session.Plan, end *ending) (
 		r.log.Warn(note)
 	}
 	return err
-}
-
-// archivedPlan returns the plan of a job that continues from a checkpoint, or own after an error.
-// Such a job has the archived bundle, which may lack a correction that the rank's own has.
-func (r *rank) archivedPlan(ctx context.Context, own *session.Plan, from string) (*session.Plan, error) {
-	name, _, _ := api.ParseFrom(from) // rankStore.newest has written it
-	run, err := r.store.Sub(name)
-	if err != nil {
-		return own, err
-	}
-	bundle, err := run.Bundle(ctx)
-	if err != nil || bytes.Equal(bundle, own.Bundle) {
-		return own, err
-	}
-	unpacker := session.Unpacker{Tables: r.config.ownTables}
-	plan, err := unpacker.UnpackOutline(own.Name, bundle, []sim.Model{own.Model}, own.Spec)
-	if err != nil {
-		return own, err
-	}
-	return plan, nil
 }

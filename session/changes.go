@@ -19,8 +19,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// LoadSaved sets up the scenario of a run directory. It fails if the model version or the
-// scenario's hash differs from that of the program that started the run.
+// LoadSaved sets up the scenario of a run directory. It fails if this program cannot continue the
+// run; see scenario.Scenario.CheckStored.
 func LoadSaved(ctx context.Context, d *saved.Dir, models []sim.Model) (*Plan, error) {
 	return loadSaved(ctx, d, models, nil, parallel.Team{})
 }
@@ -38,14 +38,15 @@ func loadSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim.K
 		return nil, d.Errorf("this program rejects the run's scenario, and model %s has been corrected (%s): resume with the program "+
 			"that started the run, or fix this and start over with run --fresh: %v", s.Model, strings.Join(models[corrected].Corrections, "; "), err)
 	}
+	if errors.As(err, new(scenario.Problems)) {
+		return nil, d.Errorf("this program rejects the run's scenario: resume with the program that "+
+			"started the run, or fix this and start over with run --fresh: %w", err)
+	}
 	if err != nil {
 		return nil, err
 	}
-	if v := p.Program.Model.Version; v != s.ModelVersion {
-		return nil, d.Errorf("the run started with version %d of model %s, but this program has version %d: resume with the program that started it", s.ModelVersion, s.Model, v)
-	}
-	if p.hash() != s.Hash {
-		return nil, d.Errorf("this program sets the scenario up differently (hash %.12s, not %.12s): resume with the program that started the run", p.hash(), s.Hash)
+	if err := p.CheckStored(s.Identity(p.Bundle)); err != nil {
+		return nil, d.Errorf("%v: resume with the program that started it", err)
 	}
 	return p, nil
 }
@@ -103,13 +104,7 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 		keep = outline
 	}
 	team := teamFor(ctx, control.Spec{Workers: cmp.Or(o.Workers, s.Workers), Regions: cmp.Or(o.Regions, s.Regions)})
-	// An override may have moved into the file.
-	if p, err = loadSaved(ctx, d, o.Models, keep, team); err != nil && o.File != "" {
-		s.Seed = before.Seed
-		s.End = before.End
-		s.Set = before.Set
-		p, err = loadSaved(ctx, d, o.Models, keep, team)
-	}
+	p, err = loadWithOverrides(ctx, d, before, o.Models, keep, team)
 	if err != nil {
 		return nil, err
 	}
@@ -123,6 +118,7 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 			return nil, d.Errorf("%v: only end, pace, record and the number of regions and workers may change; for other changes, start a new run", err)
 		}
 		s.Hash = p.hash()
+		s.Declarations = p.Declarations
 	}
 	p.Spec.Nodes = nodes
 	p.Spec.Regions = cmp.Or(o.Regions, p.Spec.Regions)

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -109,16 +108,27 @@ func (w *workspace) createRun(ctx context.Context) (err error) {
 		case err != nil:
 			return err
 		case found == nil:
+		case found.Settings.ID != s.ID:
+			return w.adoptArchived(ctx, found, s)
 		case w.Resume && found.Checkpoints > 0 && found.Settings.Hash == s.Hash:
 			return w.restore(ctx, where, s.Out)
-		case found.Settings.ID != s.ID:
-			return usage.Wrap(&archive.OtherRunError{Where: found.Where, Have: found.Settings.ID, Want: s.ID})
 		case w.Resume && found.Checkpoints == 0:
 			s.After = found.After
 		case found.After > 0:
 			return usage.Wrap(&saved.AheadError{Where: where, Number: found.After})
 		}
 	}
+	if err := w.beginDir(ctx, s, w.plan.Bundle); err != nil {
+		return err
+	}
+	if err := w.spotCheck(ctx, w.plan, nil, false); err != nil {
+		return err
+	}
+	return w.openWriter(ctx, true)
+}
+
+// beginDir creates the run directory, with the large tables of the plan.
+func (w *workspace) beginDir(ctx context.Context, s saved.Settings, bundle []byte) (err error) {
 	if w.dir, err = saved.Create(w.Data, w.Fresh, w.lockOutput); err != nil {
 		return err
 	}
@@ -126,13 +136,7 @@ func (w *workspace) createRun(ctx context.Context) (err error) {
 	if err := w.plan.keepTables(ctx, w.dir); err != nil {
 		return err
 	}
-	if err := w.dir.Begin(s, w.plan.Bundle); err != nil {
-		return err
-	}
-	if err := w.spotCheck(ctx, w.plan, nil, false); err != nil {
-		return err
-	}
-	return w.openWriter(ctx, true)
+	return w.dir.Begin(s, bundle)
 }
 
 // restore creates the run directory from an archive and resumes the run there. The recorded files
@@ -167,9 +171,8 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 		return err
 	}
 	d, given := w.dir, w.plan
-	if s := &d.Settings; given != nil && given.hash() != s.Hash {
-		return d.Errorf("it contains another run, of %s (model %s%s): --resume needs the same model, seed, end, parameters and input files; continue that run with %q, start over with --fresh, or choose another directory",
-			s.Name, s.Model, w.difference(ctx, given), "resume "+usage.Quote(d.Path))
+	if err := w.checkSameRun(ctx, given); err != nil {
+		return err
 	}
 	if d.Disk, w.plan = w.Disk, nil; d.Finished() {
 		return w.checkFinished(ctx)
@@ -226,18 +229,6 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 		w.Notify(fmt.Sprintf("resuming from checkpoint %d at %v", w.start.Manifest.Number, w.start.At))
 	}
 	return usage.Wrap(d.SaveSettings())
-}
-
-// difference describes how a plan differs from the run in the run directory, as far as it can tell.
-func (w *workspace) difference(ctx context.Context, given *Plan) string {
-	was, err := LoadSavedOutline(ctx, w.dir, w.Models)
-	if err != nil {
-		return ""
-	}
-	if was.Program.End != given.Program.End {
-		return fmt.Sprintf("; end was %v and is now %v", was.Program.End, given.Program.End)
-	}
-	return fmt.Sprint("; ", cmp.Or(sameRun(was.Scenario, given.Scenario), errors.New("an input file differs")))
 }
 
 func (w *workspace) openWriter(ctx context.Context, needsArchive bool) (err error) {

@@ -82,6 +82,10 @@ func (s *Sweep) Run(ctx context.Context, o Options) (*Summary, error) {
 	if err := s.checkOptions(o, false); err != nil {
 		return nil, err
 	}
+	s, err := s.asStored(ctx, o)
+	if err != nil {
+		return nil, err
+	}
 	if o.Merge && o.Part.Of > 0 {
 		return s.runInCrew(ctx, o)
 	}
@@ -271,6 +275,9 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 		}
 	}
 	if err := e.claim(ctx); err != nil {
+		return nil, err
+	}
+	if err := e.putOrigin(ctx); err != nil {
 		return nil, err
 	}
 	if e.Part.Of > 0 {

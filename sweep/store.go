@@ -28,6 +28,7 @@ import (
 //	RULE-IofN.done                 empty; that part has stored all its rows, even if restarted
 //	RULE.results                   empty; any results in the store are of that sweep
 //	ID-BUILD-IofN-RANDOM.rows      rows of the sweeps with that id, computed by that executable
+//	ID.origin                      how the first sweep with that id was written; see origin
 //	FAMILY-ID.family               empty; sweeps of one family differ only in their points
 //	ID-IofN.memory                 the runs that were filling the memory of that part; see suspects
 //	alive/RULE-IofN.beat           heartbeat of whoever runs or merges that share; see crew
@@ -39,6 +40,7 @@ const (
 	ledgerDir      = "ledger"
 	sealHeader     = "simnode sweep, sha256 "
 	resultsSuffix  = ".results"
+	originSuffix   = ".origin"
 	familySuffix   = ".family"
 	suspectsSuffix = ".memory"
 )
@@ -175,7 +177,7 @@ func (p *outputStore) finish(ctx context.Context, rule string, part Part) error 
 // clear removes the ledgers of all sweeps.
 func (p *outputStore) clear(ctx context.Context) error {
 	for name := range p.sizes {
-		if slices.Contains([]string{".rows", ".sweep", ".part", ".done", resultsSuffix, familySuffix, suspectsSuffix, beatSuffix, watchSuffix}, filepath.Ext(name)) {
+		if slices.Contains([]string{".rows", ".sweep", ".part", ".done", resultsSuffix, familySuffix, originSuffix, suspectsSuffix, beatSuffix, watchSuffix}, filepath.Ext(name)) {
 			if err := p.Delete(ctx, ledgerDir+"/"+name); err != nil {
 				return err
 			}

@@ -182,8 +182,7 @@ func Open(s Spec, models []sim.Model) (*Sweep, error) {
 	for _, target := range w.Until {
 		w.wanted = append(w.wanted, target.Output)
 	}
-	w.id = fingerprint(t.Hash, w.Common, w.Antithetic, w.Split, stored.Hash(s.Fork))
-	w.rule = fingerprint(w.id, w.Fewest, w.Most, w.Round, w.Until, w.Confidence, w.Outputs)
+	w.setID(fingerprint(t.Hash, w.Common, w.Antithetic, w.Split, stored.Hash(s.Fork)))
 	w.followed, w.block = slices.Clone(w.OverTime), w.blockSize()
 	if w.Fit != nil {
 		if w.Fit.Output != "" {
@@ -195,10 +194,6 @@ func Open(s Spec, models []sim.Model) (*Sweep, error) {
 		for _, o := range w.Fit.Observed {
 			w.followed = append(w.followed, w.fitCurve(o.Series))
 		}
-	}
-	// Sweeps without these settings keep the rule under which their parts were stored.
-	if w.Baseline != nil || len(w.OverTime) > 0 || w.Fit != nil {
-		w.rule = fingerprint(w.rule, w.Baseline, w.OverTime, w.Fit)
 	}
 	return w, nil
 }

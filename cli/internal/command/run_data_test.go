@@ -214,7 +214,7 @@ func TestRunDirectoryRefusals(t *testing.T) {
 		{name: "scenario altered", args: []string{"resume", "D"}, spoil: func() { alter(t, filepath.Join(data, scenarioFile), 50) }, want: []string{"scenario", "has been modified", "backup"}},
 		{name: "scenario missing", args: []string{"resume", "D"}, spoil: func() { remove(t, filepath.Join(data, scenarioFile)) }, want: []string{"scenario", "cannot be read"}},
 		{name: "other model version", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.ModelVersion = 7 }) }, want: []string{"version 7 of model probe", "version 1"}},
-		{name: "other scenario", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.Hash = strings.Repeat("0", 64) }) }, want: []string{"sets the scenario up differently", "000000000000"}},
+		{name: "other scenario", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.Hash = strings.Repeat("0", 64) }) }, want: []string{"sets the scenario up differently", "gets other values"}},
 		{name: "other machine", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.Arch = "pdp11" }) }, want: []string{"architecture pdp11", runtime.GOARCH}},
 		{name: "other format", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.Format = 2 }) }, want: []string{"format 2", "format 1"}},
 		{name: "other checkpoints", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.ID = "x" }) }, want: []string{"checkpoint directory", `not "x"`}},

@@ -18,8 +18,8 @@ import (
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
-	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
 	"github.com/simnode/simnode/usage"
@@ -105,7 +105,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 			}
 			lock.Close()
 		}
-		if err := startRelease(ctx, c, r, releaseName(f.run.File), kube.Notify); err != nil {
+		if err := e.startRelease(ctx, c, r, f, releaseName(f.run.File), kube.Notify); err != nil {
 			return err
 		}
 		j, err := c.Follow(ctx, r.Name, !quiet)
@@ -122,11 +122,18 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 
 // startRelease applies a release. A bundle that is too large for a ConfigMap is uploaded to the
 // store under name.
-func startRelease(ctx context.Context, c *client.Client, r *k8sRelease, name string, say func(string)) error {
+func (e *env) startRelease(
+	ctx context.Context, c *client.Client, r *k8sRelease, f *k8sFlags, name string, say func(string),
+) error {
+	packed, args := c.Scenario(ctx, r.Name)
+	difference := r.keepScenario(packed, scenario.Options{Models: e.Models, Set: f.run.Set}, say)
 	var upload *client.Upload
 	if r.tooLarge {
-		// The path depends on the content, so that a different scenario yields a different job.
-		upload = &client.Upload{Name: "scenario-" + stored.Hash(r.packed)[:10] + "/" + name + ".simnode", Data: r.packed}
+		dir, err := uploadDir(r.packed, args)
+		if err != nil {
+			return err
+		}
+		upload = &client.Upload{Name: dir + name + ".simnode", Data: r.packed}
 		place, _ := k8s.Get(r.Values, "storage.path").(string)
 		k8s.Set(r.Values, "scenario.location", cmp.Or(place, r.Name)+"/"+upload.Name)
 	}
@@ -135,6 +142,9 @@ func startRelease(ctx context.Context, c *client.Client, r *k8sRelease, name str
 		return err
 	}
 	outcome, err := c.Apply(ctx, objects, upload, k8s.Get(r.Values, "sweep.parallelism") != nil)
+	if usage.Is(err) && difference != nil {
+		return fmt.Errorf("%w (%v)", err, difference)
+	}
 	if err != nil {
 		return err
 	}

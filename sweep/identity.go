@@ -1,0 +1,215 @@
+package sweep
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/scenarios"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// origin is the sweep that began the rows of an id. An id also depends on the program: on the
+// parameters and defaults of the model, and on the built-in scenarios. The origin lets another
+// program find the rows for the same command.
+type origin struct {
+	// Spec has no Fork.
+	Spec Spec `json:"spec"`
+	// Fork is the hash of the checkpoint that the replications start from.
+	Fork string `json:"fork"`
+}
+
+// Identity returns what identifies the sweep among the given models, apart from its Fork.
+func (s *Spec) Identity(models []sim.Model) scenario.Identity {
+	return scenario.Identity{Bundle: s.Bundle, Options: s.options(models)}
+}
+
+// setID sets the id, and the rule that follows from it.
+func (s *Sweep) setID(id string) {
+	s.id = id
+	s.rule = fingerprint(id, s.Fewest, s.Most, s.Round, s.Until, s.Confidence, s.Outputs)
+	// Sweeps without these settings keep the rule under which their parts were stored.
+	if s.Baseline != nil || len(s.OverTime) > 0 || s.Fit != nil {
+		s.rule = fingerprint(s.rule, s.Baseline, s.OverTime, s.Fit)
+	}
+}
+
+// takeRule gives a sweep that was opened from a stored Spec the rule under which it was stored, and
+// reports whether it could.
+func (s *Sweep) takeRule(rule string, stores []*outputStore) bool {
+	for _, store := range stores {
+		for _, id := range store.stems(originSuffix) {
+			if s.rule != rule && s.Template.KeepsDefaults {
+				s.setID(id)
+			}
+		}
+	}
+	return s.rule == rule
+}
+
+// stems returns the names of the ledger's files with a suffix, sorted and without the suffix.
+func (p *outputStore) stems(suffix string) (stems []string) {
+	for _, name := range slices.Sorted(maps.Keys(p.sizes)) {
+		if stem, ok := strings.CutSuffix(name, suffix); ok {
+			stems = append(stems, stem)
+		}
+	}
+	return stems
+}
+
+func (p *outputStore) hasRows(id string) bool { return len(p.rowFiles(id, Part{})) > 0 }
+
+func (e *execution) putOrigin(ctx context.Context) error {
+	name := e.id + originSuffix
+	if _, exists := e.store.sizes[name]; exists {
+		return nil
+	}
+	began := origin{Spec: e.Spec, Fork: stored.Hash(e.Spec.Fork)}
+	began.Spec.Fork = nil
+	return e.store.write(ctx, name, began)
+}
+
+// asStored returns the sweep in o.Out that another program has begun for the same command, or else s.
+func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, error) {
+	if _, err := os.Stat(filepath.Join(o.Out, ledgerDir)); o.Fresh || err != nil && !archive.IsURL(o.Out) {
+		return s, nil
+	}
+	store, err := openOutputStore(ctx, o.Out)
+	if err != nil {
+		return nil, err
+	}
+	defer store.Close()
+	if store.hasRows(s.id) {
+		return s, nil
+	}
+	found, err := s.findByOrigin(ctx, store, o.Notify)
+	if err != nil {
+		return nil, err
+	}
+	if found == nil {
+		found = s.findExample(ctx, store, o.Out)
+	}
+	if found == nil {
+		return s, nil
+	}
+	for _, warning := range found.Template.Warnings {
+		if !slices.Contains(s.Template.Warnings, warning) {
+			o.Notify("warning: " + warning)
+		}
+	}
+	return found, nil
+}
+
+// findByOrigin returns s under the id of the stored sweep that it continues, or nil.
+func (s *Sweep) findByOrigin(ctx context.Context, store *outputStore, notify func(string)) (*Sweep, error) {
+	for _, id := range store.stems(originSuffix) {
+		if !store.hasRows(id) {
+			continue
+		}
+		var began origin
+		if err := store.read(ctx, id+originSuffix, &began); errors.As(err, new(*StoreError)) {
+			return nil, err
+		} else if err != nil {
+			notify("warning: " + err.Error())
+			continue
+		}
+		found, err := s.continuing(began, id)
+		if err != nil {
+			return nil, usage.Errorf("%s has runs of this sweep that this program cannot continue: %v", store, err)
+		}
+		if found != nil {
+			return found, nil
+		}
+	}
+	return nil, nil
+}
+
+// continuing returns s with the defaults and the id of a stored sweep, or nil if it is another sweep.
+func (s *Sweep) continuing(began origin, id string) (*Sweep, error) {
+	models := []sim.Model{s.Template.Model}
+	_, differs := scenario.Match(began.Spec.Identity(models), s.Spec.Identity(models), scenario.SameValues)
+	if differs != nil || began.Fork != stored.Hash(s.Spec.Fork) {
+		return nil, nil
+	}
+	began.Spec.Fork = s.Spec.Fork
+	was, err := Open(began.Spec, models)
+	if err != nil {
+		// Only the same command is refused. Another design may do without what the model has lost.
+		if _, differs := scenario.Match(began.Spec.Identity(models), s.Spec.Identity(models), scenario.SameText); differs != nil {
+			return nil, nil
+		}
+		return nil, err
+	}
+	now := s.withDefaultsOf(began.Spec.Bundle)
+	if now == nil || now.id != was.id || was.id != id && !was.Template.KeepsDefaults {
+		return nil, nil
+	}
+	now.setID(id)
+	return now, nil
+}
+
+// withDefaultsOf returns s as scenario.Continued changes it, or nil if it is then not valid.
+func (s *Sweep) withDefaultsOf(run []byte) *Sweep {
+	bundle, err := scenario.Continued(run, s.Spec.Bundle)
+	if err != nil {
+		return nil
+	}
+	spec := s.Spec
+	spec.Bundle = bundle
+	now, err := Open(spec, []sim.Model{s.Template.Model})
+	if err != nil {
+		return nil
+	}
+	now.Program = s.Program
+	now.AsRun = s.AsRun
+	return now
+}
+
+// findExample returns s with the copy of its built-in scenario that a release without origins has
+// left in the store, if there are rows for that copy, and otherwise nil.
+func (s *Sweep) findExample(ctx context.Context, store *outputStore, out string) *Sweep {
+	if _, isExample := scenarios.Find(s.Spec.Name); !isExample || len(store.stems(originSuffix)) > 0 {
+		return nil
+	}
+	var copies [][]byte
+	for _, rule := range store.stems(".sweep") {
+		var spec Spec
+		if store.read(ctx, rule+".sweep", &spec) == nil {
+			copies = append(copies, spec.Bundle)
+		}
+	}
+	if !archive.IsURL(out) && store.summarizedScenario(ctx) == s.Spec.Name {
+		options := scenario.Options{Models: []sim.Model{s.Template.Model}}
+		if bundle, err := scenario.PackSweep(filepath.Join(out, asrun.Scenario), options); err == nil {
+			copies = append(copies, bundle)
+		}
+	}
+	for _, bundle := range copies {
+		if now := s.withDefaultsOf(bundle); now != nil && store.hasRows(now.id) {
+			return now
+		}
+	}
+	return nil
+}
+
+// summarizedScenario returns the scenario that the summary in the store names, or "".
+func (p *outputStore) summarizedScenario(ctx context.Context) string {
+	var text bytes.Buffer
+	var about struct{ Scenario string }
+	if p.Get(ctx, summary.File, &text) != nil || json.Unmarshal(text.Bytes(), &about) != nil {
+		return ""
+	}
+	return about.Scenario
+}
