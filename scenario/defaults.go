@@ -175,6 +175,29 @@ func (l *loader) reviewFields() {
 	}
 }
 
+// reviewNewParams refuses a stored run if the model has gained a parameter that gets no value.
+func (l *loader) reviewNewParams() {
+	bundle, isRun := l.files.(*bundleSource)
+	if !isRun || l.stored == nil || l.hasSections {
+		return
+	}
+	for _, f := range l.fields {
+		path := "params." + f.name
+		_, known := l.stored.Fields[path]
+		_, packed := bundle.files[f.defaultText]
+		namesFile := f.defaultText != "" && (f.kind == fileField || f.kind == tableField)
+		switch {
+		case known || l.isGiven(path):
+		case !f.hasDefault:
+			l.reject(path, "give it a default, or "+startOverHelp,
+				"the run started before the model had this parameter")
+		case namesFile && !packed:
+			l.reject(path, "make the default empty, or "+startOverHelp, "the run started before the "+
+				"model had this parameter, and has no copy of its default %s", quote(f.defaultText))
+		}
+	}
+}
+
 func paramName(path string) string { return strings.TrimPrefix(path, "params.") }
 
 // isGiven reports whether the scenario sets or varies the parameter at path.

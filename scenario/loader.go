@@ -149,6 +149,7 @@ func (l *loader) reviewStored() bool {
 	before := l.count
 	l.reviewExample()
 	l.reviewFields()
+	l.reviewNewParams()
 	return l.count == before
 }
 

@@ -38,10 +38,6 @@ func loadSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim.K
 		return nil, d.Errorf("this program rejects the run's scenario, and model %s has been corrected (%s): resume with the program "+
 			"that started the run, or fix this and start over with run --fresh: %v", s.Model, strings.Join(models[corrected].Corrections, "; "), err)
 	}
-	if errors.As(err, new(scenario.Problems)) {
-		return nil, d.Errorf("this program rejects the run's scenario: resume with the program that "+
-			"started the run, or fix this and start over with run --fresh: %w", err)
-	}
 	if err != nil {
 		return nil, err
 	}
