@@ -201,6 +201,9 @@ func (w *world) restore(ctx context.Context, from *Restore) error {
 			return fmt.Errorf("restoring the checkpoint at %v: %w", from.At, err)
 		}
 	}
+	if err := x.addNewEntities(); err != nil {
+		return err
+	}
 	w.finishRestore(from.At)
 	if from.reseed {
 		if err := w.fork(from.At); err != nil {

@@ -58,6 +58,9 @@ func (p *Part) Restore(ctx context.Context, regions []RegionChunks, yield func(t
 			return fmt.Errorf("restoring the checkpoint at %v: %w", x.at, err)
 		}
 	}
+	if err := do(x.addNewEntities); err != nil {
+		return err
+	}
 	return do(func() error {
 		x.finish()
 		return nil

@@ -46,6 +46,8 @@ type recipe struct {
 	Buffers bool
 	// Growth is 0 but for the models of drawGrowingRecipe.
 	Growth int64
+	// Edition is 0 but for the models of TestRandomModelsResumeAfterEdits.
+	Edition edition
 }
 
 // behaviour describes the behaviour of the entities of one kind.

@@ -51,7 +51,7 @@ func (o *outsideEvents) declare(b *sim.Builder) {
 	o.agent = sim.DefineAgent[sense](b, "agent", "", o.nudge)
 }
 
-func handleInputs[S any](o *outsideEvents, k sim.Kind[S], as func(*sim.Context, *S) agent) {
+func handleInputs[S any](o *outsideEvents, k sim.Kind[S], e edition, as func(*sim.Context, *S) agent) {
 	act := func(c *sim.Context, s *S, hash uint64) {
 		a := as(c, s)
 		if a.fold(hash ^ uint64(c.Source())); a.r.Bernoulli(0.5) {
@@ -62,7 +62,7 @@ func handleInputs[S any](o *outsideEvents, k sim.Kind[S], as func(*sim.Context, 
 	sim.Handle(k, o.nudge, func(c *sim.Context, s *S, p nudge) { act(c, s, uint64(p.About)) })
 	sim.Handle(k, o.order, func(c *sim.Context, s *S, p order) { act(c, s, uint64(p.Towards.Z)+uint64(p.Count)) })
 	sim.Handle(k, o.listed, func(c *sim.Context, s *S, p []sim.InputValue) { act(c, s, uint64(p[0].Number)) })
-	if k.Number()%2 == 0 {
+	if e > 0 || k.Number()%2 == 0 {
 		sim.Handle(k, o.remark, func(c *sim.Context, s *S, p remark) { act(c, s, sim.DigestBytes(0, []byte(p.Text))) })
 	}
 }

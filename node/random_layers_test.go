@@ -116,6 +116,7 @@ func (m *randomModel) declareLayers(b *sim.Builder) {
 	l := &layers{layerRecipe: m.Layers}
 	m.layers = l
 	l.claims = []*sim.Claim{sim.DefineClaim(b, "hire"), sim.DefineClaim(b, "eat")}
+	m.addLayers(b)
 	l.totals = []*sim.Total{sim.DefineTotal(b, "total", "1", "")}
 	if l.Every > 0 {
 		b.SetSteps(l.Every, l.Activation)
@@ -174,9 +175,9 @@ func (m *randomModel) declareWalkers(b *sim.Builder) {
 	}
 }
 
-func handleLayers[S any](l *layers, k sim.Kind[S], as func(*sim.Context, *S) agent) {
+func handleLayers[S any](l *layers, k sim.Kind[S], e edition, as func(*sim.Context, *S) agent) {
 	for i, phase := range l.phases {
-		if i == 0 || (int(k.Number())+i)%3 != 0 {
+		if i == 0 || e > 0 || (int(k.Number())+i)%3 != 0 {
 			sim.OnPhase(k, phase, func(c *sim.Context, s *S) { as(c, s).onPhase() })
 		}
 	}
@@ -291,7 +292,7 @@ func (a agent) useGrid(what layerAction, cell sim.Cell) {
 	switch {
 	case what == lookAround:
 		for _, o := range g.Near(c, cell, oneOf(a.r, sim.Moore(0), sim.Moore(2), sim.VonNeumann(40)), a.someKinds()) {
-			a.fold(uint64(o.ID) ^ uint64(o.Cell.X)<<32 ^ uint64(o.Kind)<<20 ^ uint64(o.Value.Kin) ^ map[bool]uint64{true: 64}[o.Value.Flag])
+			a.fold(uint64(o.ID) ^ uint64(o.Cell.X)<<32 ^ a.kindName(o.Kind)<<20 ^ uint64(o.Value.Kin) ^ map[bool]uint64{true: 64}[o.Value.Flag])
 			a.learn(o.ID)
 		}
 		if a.isWalker {

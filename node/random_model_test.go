@@ -111,6 +111,8 @@ type randomModel struct {
 	buffers *buffers
 	// adding is the ID of the entity that setup adds next.
 	adding sim.EntityID
+	// shuffles and gaps count the calls of order and of inAnyOrder.
+	shuffles, gaps uint64
 
 	tick, loop, orphan sim.Event[sim.None]
 	notes              []sim.Event[letter] // one for each priority
@@ -179,13 +181,16 @@ func (m *randomModel) setUp(b *sim.Builder) (err error) {
 	if m.declare(b); p.Layers != nil {
 		m.declareLayers(b)
 	}
-	for i := range p.Kinds {
+	order := m.order(len(p.Kinds))
+	for _, i := range order {
 		if p.Kinds[i].Rich {
 			m.declareRich(b, i)
 		} else {
 			m.declarePlain(b, i)
 		}
 	}
+	m.kinds = inRecipeOrder(m.kinds, order)
+	m.sets = inRecipeOrder(m.sets, order)
 	m.breeder = sim.DefineKind[sim.None](b, "breeder", "")
 	sim.OnStart(m.breeder, func(c *sim.Context, _ *sim.None) { sim.Spawn(c, m.breeder, m.position(c), sim.None{}) })
 	r := b.Stream("places")
@@ -207,37 +212,44 @@ func (m *randomModel) setUp(b *sim.Builder) (err error) {
 }
 
 func (m *randomModel) declare(b *sim.Builder) {
-	m.tick = sim.DefineEvent[sim.None](b, "tick", sim.Planned)
-	m.loop = sim.DefineEvent[sim.None](b, "loop", sim.State)
-	m.orphan = sim.DefineEvent[sim.None](b, "orphan", sim.Interaction)
-	for p := sim.System; p <= sim.Statistics; p++ {
-		m.notes = append(m.notes, sim.DefineEvent[letter](b, "note-"+p.String(), p))
-	}
-	m.parcel = sim.DefineEvent[parcel](b, "parcel", sim.State)
-	m.served = sim.DefineEvent[uint32](b, "served", sim.State)
+	m.notes = make([]sim.Event[letter], sim.Statistics+1)
+	m.inAnyOrder(b,
+		func() { m.tick = sim.DefineEvent[sim.None](b, "tick", sim.Planned) },
+		func() { m.loop = sim.DefineEvent[sim.None](b, "loop", sim.State) },
+		func() { m.orphan = sim.DefineEvent[sim.None](b, "orphan", sim.Interaction) },
+		func() {
+			for _, i := range m.order(len(m.notes)) {
+				m.notes[i] = sim.DefineEvent[letter](b, "note-"+sim.Priority(i).String(), sim.Priority(i))
+			}
+		},
+		func() { m.parcel = sim.DefineEvent[parcel](b, "parcel", sim.State) },
+		func() { m.served = sim.DefineEvent[uint32](b, "served", sim.State) },
+	)
 	if m.Reach != nil {
 		m.story = sim.DefineEvent[story](b, "story", sim.State)
 	}
 	if m.Inputs != nil {
 		m.outside.declare(b)
 	}
-	m.mood = sim.DefinePublic[mood](b)
-	if m.PublicTypes > 1 {
-		m.wealth, m.riches = sim.DefinePublic[wealth](b), sim.DefineNearSum[wealth](b)
+	publics := []func(){
+		func() { m.mood = sim.DefinePublic[mood](b) },
+		func() { m.wealth, m.riches = sim.DefinePublic[wealth](b), sim.DefineNearSum[wealth](b) },
+		func() { m.size = sim.DefinePublic[uint16](b) },
 	}
-	if m.PublicTypes > 2 {
-		m.size = sim.DefinePublic[uint16](b)
-	}
-	m.counter = sim.DefineCounter(b, "counter", "1", "")
-	m.gauge = sim.DefineGauge(b, "gauge", "1", "", 0)
-	m.sample = sim.DefineSample(b, "sample", "m", "")
-	m.labeled = sim.DefineLabeledGauge(b, "labeled", "1", "", []string{"a", "b", "c"})
-	m.keyed = sim.DefineKeyedSeries(b, sim.SampleSeries, "keyed", "1", "", func(key uint64) string { return fmt.Sprint(key) })
-	m.sightings = sim.DefineTable[sighting](b, "sightings", "")
+	m.inAnyOrder(b, publics[:max(m.PublicTypes, 1)]...)
+	keyName := func(key uint64) string { return fmt.Sprint(key) }
+	m.inAnyOrder(b,
+		func() { m.counter = sim.DefineCounter(b, "counter", "1", "") },
+		func() { m.gauge = sim.DefineGauge(b, "gauge", "1", "", 0) },
+		func() { m.sample = sim.DefineSample(b, "sample", "m", "") },
+		func() { m.labeled = sim.DefineLabeledGauge(b, "labeled", "1", "", []string{"a", "b", "c"}) },
+		func() { m.keyed = sim.DefineKeyedSeries(b, sim.SampleSeries, "keyed", "1", "", keyName) },
+		func() { m.sightings = sim.DefineTable[sighting](b, "sightings", "") },
+	)
 }
 
 func (m *randomModel) declarePlain(b *sim.Builder, i int) {
-	k := sim.DefineKind[core](b, fmt.Sprint("plain", i), "")
+	k := m.definePlainKind(b, fmt.Sprint("plain", i))
 	if m.Seed%4 == 1 {
 		k.Reserve(3000, sim.Team{Workers: 2})
 	}
@@ -310,13 +322,13 @@ func declareRichAs[S any](m *randomModel, b *sim.Builder, i int, template S, par
 
 func handleAll[S any](m *randomModel, k sim.Kind[S], as func(*sim.Context, *S) agent) {
 	if m.sets = append(m.sets, k.Set()); m.layers != nil {
-		handleLayers(m.layers, k, as)
+		handleLayers(m.layers, k, m.Edition, as)
 	}
 	if m.Reach != nil {
 		sim.Handle(k, m.story, func(c *sim.Context, s *S, p story) { as(c, s).onStory(p) })
 	}
 	if m.Inputs != nil {
-		handleInputs(&m.outside, k, as)
+		handleInputs(&m.outside, k, m.Edition, as)
 	}
 	sim.OnStart(k, func(c *sim.Context, s *S) { as(c, s).start() })
 	sim.OnFork(k, func(c *sim.Context, s *S) { as(c, s).onFork() })

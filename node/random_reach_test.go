@@ -125,7 +125,11 @@ func (m *randomModel) someKind(r *sim.Rand, number int) randomKind {
 func (m *randomModel) declareReach(b *sim.Builder) (err error) {
 	x, r := m.Reach, b.Stream("reach")
 	if x.HasGroups {
-		m.groups = []*sim.Group{sim.DefineGroup(b, "club", 0), sim.DefineGroup(b, "kin", oneOf(r, m.sets...))}
+		m.groups = make([]*sim.Group, 2)
+		m.inAnyOrder(b,
+			func() { m.groups[0] = sim.DefineGroup(b, "club", 0) },
+			func() { m.groups[1] = sim.DefineGroup(b, "kin", oneOf(r, m.sets...)) },
+		)
 		m.groups[0].Add(1)
 	}
 	if x.Nodes == 0 {

@@ -64,7 +64,7 @@ func (a agent) see(list []sim.Seen) {
 	for i := range list {
 		o := &list[i]
 		m := a.mood.Of(o)
-		a.fold(uint64(o.ID) ^ uint64(o.Kind)<<32 ^ uint64(o.Motion.Start) ^ uint64(o.Motion.Stop) ^ uint64(m.Level))
+		a.fold(uint64(o.ID) ^ a.kindName(o.Kind)<<32 ^ uint64(o.Motion.Start) ^ uint64(o.Motion.Stop) ^ uint64(m.Level))
 		a.foldFloats(o.Distance, o.Position.X, o.Position.Y, o.Position.Z, o.Motion.From.X, o.Motion.Vel.Y, m.Age)
 		if a.PublicTypes > 1 {
 			a.foldFloats(a.wealth.Of(o).Coins[3], a.wealth.Of(o).Coins[0])

@@ -15,6 +15,8 @@ import (
 // additions is what the setup of an edited model has added.
 type additions struct {
 	entities []saved
+	// isOwn is set in the one member that adds the entities: the reader of the first region.
+	isOwn bool
 	// events holds the new initial events by receiver. It is looked up, never iterated.
 	events map[sim.EntityID][]sim.InitialEvent
 }
@@ -30,15 +32,19 @@ func wholeSetUp(p *sim.Program) func(sim.Keep) (*sim.Program, error) {
 	}
 }
 
-// edited implements regionVisitor. The reader of the first region adds the new entities.
+// edited implements regionVisitor. It changes no region, so it needs no lock.
 func (x *restorer) edited(m *schema.Mapping, isFirst bool) error {
+	x.added.isOwn = x.added.isOwn || isFirst
 	needed := m.HasNewInitialTypes() || isFirst && m.HasNewEntities()
-	if needed && x.added.events == nil {
-		if err := x.findAdditions(m); err != nil {
-			return err
-		}
+	if !needed || x.added.events != nil {
+		return nil
 	}
-	if !isFirst {
+	return x.findAdditions(m)
+}
+
+// addNewEntities follows the reading of the regions.
+func (x *restorer) addNewEntities() error {
+	if !x.added.isOwn {
 		return nil
 	}
 	d := newReader(nil)
@@ -51,7 +57,6 @@ func (x *restorer) edited(m *schema.Mapping, isFirst bool) error {
 			x.event(d, start, nil, false)
 		}
 	}
-	x.added.entities = nil
 	return d.done()
 }
 

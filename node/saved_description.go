@@ -31,10 +31,17 @@ func (d description) chunk(region int) []byte {
 // described reads a chunkDescription. If the model was edited since, the region's other chunks go
 // through a converter.
 func (g *regionReading) described(data []byte) error {
+	if g.isDescribed {
+		return nil // one program has written all increments
+	}
+	data, err := expand(&g.buf, data)
+	if err != nil {
+		return err
+	}
 	d := newReader(data)
 	region := d.Uint16()
 	encoded := d.Bytes(d.Len())
-	if len(g.slots) > 0 || g.isDescribed {
+	if g.number != 0 {
 		d.fail("a description that is not the region's first chunk")
 	}
 	if err := d.done(); err != nil {

@@ -51,6 +51,9 @@ func (c checkpointReading) readRegion(ctx context.Context, chunks RegionChunks, 
 		if err := ctx.Err(); err != nil {
 			return err
 		}
+		if kind == chunkDescription {
+			return g.described(data) // needs no lock, and may take as long as a setup
+		}
 		return do(func() error { return g.chunk(number, kind, data) })
 	})
 	if err == nil {
@@ -126,10 +129,6 @@ func (g *regionReading) chunk(number uint64, kind byte, data []byte) error {
 		return err
 	}
 	switch kind {
-	case chunkDescription:
-		if number == g.newest { // one program has written all increments
-			return g.described(data)
-		}
 	case ChunkEntities:
 		return g.entities(data)
 	case ChunkEvents:

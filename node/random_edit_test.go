@@ -1,0 +1,167 @@
+package node_test
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+)
+
+// edition numbers the versions of an edited model, from 1. All behave alike, but each has its
+// declarations in another order, and some more than the one before.
+type edition uint64
+
+// order returns the order in which this edition makes n declarations.
+func (m *randomModel) order(n int) []int {
+	m.shuffles++
+	r := sim.NewRand(m.Seed, sim.EntityID(uint64(m.Edition)<<16|m.shuffles))
+	order := make([]int, n)
+	for i := range order {
+		order[i] = i
+		if m.Edition > 0 {
+			j := r.IntN(int64(i + 1))
+			order[i], order[j] = order[j], order[i]
+		}
+	}
+	return order
+}
+
+func inRecipeOrder[T any](declared []T, order []int) []T {
+	list := make([]T, len(declared))
+	for i, x := range declared {
+		list[order[i]] = x
+	}
+	return list
+}
+
+// inAnyOrder makes the declarations, and between them those that the editions have added.
+func (m *randomModel) inAnyOrder(b *sim.Builder, declarations ...func()) {
+	m.gaps++
+	r := new(sim.NewRand(m.Seed, sim.EntityID(1000+m.gaps)))
+	for e := edition(2); e <= m.Edition; e++ {
+		name := fmt.Sprint("added", m.gaps, "_", e)
+		declarations = append(declarations, oneOf(r,
+			func() { sim.DefineEvent[letter](b, name, sim.State) },
+			func() { sim.DefineEvent[string](b, name, sim.Planned) },
+			func() { sim.DefineKind[core](b, name, "") },
+			func() { sim.DefineCounter(b, name, "1", "") },
+			func() { sim.DefinePublic[[3]float32](b) },
+		))
+	}
+	for _, i := range m.order(len(declarations)) {
+		declarations[i]()
+	}
+}
+
+// addLayers puts new tiles before the others, unless a stencil draws from the stream of a tile's ID.
+func (m *randomModel) addLayers(b *sim.Builder) {
+	for e := m.Edition; e >= 2 && m.Layers.Radius < 0; e-- {
+		sim.DefineTotal(b, fmt.Sprint("added_total", e), "1", "")
+	}
+}
+
+func (m *randomModel) definePlainKind(b *sim.Builder, name string) sim.Kind[core] {
+	if m.Edition == 0 {
+		return sim.DefineKind[core](b, name, "")
+	}
+	fields := []reflect.StructField{{Name: "Core", Type: reflect.TypeFor[core]()}}
+	added := []any{int8(0), []string{}, 0.0}
+	for _, i := range m.order(int(m.Edition)) {
+		fields = append(fields, reflect.StructField{Name: fmt.Sprint("Added", i), Type: reflect.TypeOf(added[i])})
+	}
+	return sim.DefineKindOf[core](b, name, "", reflect.StructOf(fields))
+}
+
+// kindName returns a number for a kind that is the same in all editions.
+func (m *randomModel) kindName(kind uint16) uint64 {
+	if m.Edition == 0 {
+		return uint64(kind)
+	}
+	return uint64(slices.Index(m.sets, 1<<kind))
+}
+
+// Each edition resumes from a checkpoint of the one before, in a random layout. From there on it
+// must do what the reference does, which runs that edition from the start.
+func TestRandomModelsResumeAfterEdits(t *testing.T) {
+	t.Parallel()
+	withInputs := func(seed uint64) *recipe { return drawInputRecipe(t, seed) }
+	draws := []func(uint64) *recipe{drawRecipe, drawLayeredRecipe, drawReachRecipe, drawLayeredRecipe, withInputs}
+	first, end := tier.Seeds(60)
+	met := map[string]int{}
+	for seed := first; seed < end; seed++ {
+		p := draws[seed%uint64(len(draws))](seed)
+		p.Faults = nil
+		x := &trial{t: t, recipe: p, rand: new(sim.NewRand(seed, 7)), met: met, got: &tape{}}
+		for p.Edition = 1; p.Edition <= 3; p.Edition++ {
+			x.sync = oneOf(x.rand, lbts.Conservative, lbts.Speculative)
+			from := x.from
+			got := x.next()
+			if err := x.compareSince(from, got); err != nil {
+				t.Errorf("SIMNODE_SEEDS=%d-%d, edition %d, %s: %v", seed, seed+1, p.Edition, got.layout, err)
+				break
+			}
+			if len(x.shelf.taken) == 0 {
+				break
+			}
+			x.from = oneOf(x.rand, x.shelf.taken[:(len(x.shelf.taken)+1)/2]...)
+		}
+	}
+	if t.Log(met); end-first >= 8 && met["resumes"] < int(end-first)/2 {
+		t.Errorf("only %d resumes", met["resumes"])
+	}
+}
+
+// compareSince compares the observations since a checkpoint and the final states with those of the
+// reference. The digest differs, since it covers the earlier numbers of the events.
+func (x *trial) compareSince(from *memoryCheckpoint, got ending) error {
+	if from == nil {
+		return nil
+	}
+	p := x.recipe.program(x.t)
+	want := runReference(p)
+	wanted := slices.DeleteFunc(want.tape.lines, func(line string) bool {
+		text, _, _ := strings.Cut(line, " ")
+		at, _ := strconv.ParseInt(text, 10, 64)
+		return sim.Time(at) < from.at
+	})
+	lines := x.got.lines[from.lines:]
+	if i := firstDifference(lines, wanted); i >= 0 {
+		return fmt.Errorf("observation %d is\n%s\nin the reference\n%s\nfailure: %q; the reference ends at %v with %v",
+			i, lineAt(lines, i), lineAt(wanted, i), got.failure, want.end, want.failure)
+	}
+	if (got.failure != "") != (want.failure != nil) {
+		return fmt.Errorf("it fails with %q, the reference with %v", got.failure, want.failure)
+	}
+	if got.failure != "" {
+		return nil
+	}
+	cores := finalCores(got.out, p)
+	for _, e := range want.births {
+		if e.gone || p.Kinds[e.kind].Tiles {
+			continue
+		}
+		if right := *(*core)(e.state.At(0)); cores[e.id] != right {
+			return fmt.Errorf("entity %d ends as %+v\nwant %+v", e.id, cores[e.id], right)
+		}
+	}
+	return nil
+}
+
+func finalCores(out *node.Outcome, p *sim.Program) map[sim.EntityID]core {
+	cores := map[sim.EntityID]core{}
+	out.Final(nil).States(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
+		if !p.Kinds[kind].Tiles {
+			cores[id] = *(*core)(state)
+		}
+		return true
+	})
+	return cores
+}
