@@ -28,6 +28,9 @@ func (a *Archive) Prune(ctx context.Context, last, every int) error {
 	if err != nil || len(all) == 0 {
 		return err
 	}
+	if all[len(all)-1].Manifest.Closing {
+		last++
+	}
 	var kept []Checkpoint
 	for i, c := range all {
 		if keeps(c.Manifest, len(all)-i, last, uint64(every)) {

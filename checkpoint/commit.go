@@ -22,6 +22,9 @@ type retention struct{ last, every int }
 
 // keeps reports which of the manifests to keep. They must be in ascending order.
 func (r retention) keeps(all []*manifestRecord) []bool {
+	if len(all) > 0 && all[len(all)-1].Manifest.Closing {
+		r.last++
+	}
 	keep := make([]bool, len(all))
 	for i, m := range all {
 		keep[i] = i >= len(all)-r.last

@@ -95,6 +95,9 @@ type Manifest struct {
 	Parts []PartRef `json:"parts"`
 	// Written is the wall time of the commit. It is for display only.
 	Written time.Time `json:"written"`
+	// Closing marks the checkpoint that a run took at its end. While it is the newest, it is kept in
+	// addition to the others.
+	Closing bool `json:"closing,omitempty"`
 	// Meta holds the caller's data, such as regions, nodes and file positions.
 	Meta json.RawMessage `json:"meta,omitempty"`
 }

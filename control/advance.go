@@ -17,7 +17,7 @@ const Uneven = "the regions stopped at different times"
 func (r *run) setCap(t sim.Time) {
 	cuts := lbts.Cuts{Regions: len(r.job.Owner), End: r.shape.End, Every: r.shape.CutEvery, StopEvery: r.shape.StopEvery}
 	r.cap, r.stopAt = cuts.Next(t, t)
-	r.cap = min(r.cap, r.nextCheckpointTime(t), r.balance.Next(t))
+	r.cap = min(r.cap, r.nextCheckpointTime(t), r.balance.Next(t), r.closingTime())
 	r.checkpoints.capLowered = false
 	r.limit = -1
 }
@@ -35,7 +35,7 @@ func (c *Coordinator) advance() {
 		return
 	}
 	c.steer()
-	floor := r.reached()
+	floor := min(r.reached(), r.closingTime())
 	c.scheduleCheckpoint(floor)
 	r.advanceCutForBalance()
 	r.updateLimit(c.clock.now)
@@ -59,11 +59,12 @@ func (c *Coordinator) advance() {
 		if at < r.shape.End {
 			how = EndInterrupted
 		}
-		if !c.awaitsLeaving(at) {
+		if !r.awaitsClosing() && !c.awaitsLeaving(at) {
 			c.finishAt(at, how, "")
 		}
 		return
 	case r.checkpoints.due && !r.checkpointReady(): // its number is not reserved yet
+	case floor == r.closingTime() && r.checkpoints.open != nil: // one checkpoint at a time
 	case r.solver.Drained() && c.planned(floor):
 		c.startCut(floor)
 		return

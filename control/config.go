@@ -56,6 +56,9 @@ type Config struct {
 	// PauseLimit is how long a job may stay paused while another could start, before it is
 	// suspended. The default is 1 minute.
 	PauseLimit time.Duration
+	// Closing makes each job take a checkpoint at lbts.ClosingTime, and wait for it before it ends.
+	// It must be the same on all nodes.
+	Closing bool
 }
 
 func (c Config) withDefaults() Config {

@@ -514,6 +514,7 @@ func (c *Coordinator) startSolver() {
 		return
 	}
 	r.startSync()
+	r.checkpoints.closing = c.cfg.Closing
 	for i := range r.members {
 		c.probeLink(i)
 	}

@@ -13,6 +13,8 @@ type checkpointState struct {
 	// due is set while a checkpoint is wanted. capLowered is set once the cap has been lowered for
 	// it.
 	due, capLowered bool
+	// closing is Config.Closing.
+	closing bool
 	// simAt is the simulated time at which the next checkpoint is due, or sim.Never.
 	simAt sim.Time
 	// since is when the last checkpoint was committed, or when this coordinator took over.
@@ -100,6 +102,7 @@ func (c *Coordinator) scheduleCheckpoint(floor sim.Time) {
 	// checkpoint, nor to one that a Hold keeps at its start.
 	wall := spec.Every > 0 && floor > r.lastCheckpointTime() && (floor > 0 || !r.steered) && c.clock.now-s.since >= r.job.checkpointInterval()
 	s.due = c.clock.now >= s.notBefore && (wall || r.handoverDue() || r.job.Asked || r.job.Phase == Suspending || s.simAt <= floor)
+	s.due = s.due || floor == r.closingTime()
 	if (s.due || spec.EverySim > 0) && !r.numberReserved() {
 		c.reserveNumber()
 	}

@@ -33,3 +33,7 @@ func NextMultiple(t sim.Time, every sim.Duration) sim.Time {
 	}
 	return (t - t%sim.Time(every)).Add(every)
 }
+
+// ClosingTime returns the time of a run's closing checkpoint, from which the run can continue to a
+// later end. It is the last instant before the end, so a resume with the same end can use it too.
+func ClosingTime(end sim.Time) sim.Time { return end - 1 }

@@ -73,7 +73,7 @@ type localRun struct {
 
 // newLocalRun returns a localRun that runs w from time t.
 func newLocalRun(ctx context.Context, w *world, o Options, t sim.Time) (*localRun, error) {
-	c := &localRun{saver: newSaver(o.Checkpoints, t), lastReshape: t, created: time.Now(), until: w.prog.End, rested: -1}
+	c := &localRun{saver: newSaver(o.Checkpoints, t, w.prog.End), lastReshape: t, created: time.Now(), until: w.prog.End, rested: -1}
 	c.scheduler = newScheduler(w, o.Workers, c)
 	c.advances = advances{see: o.Advanced, last: t}
 	c.collect.team = w.team
@@ -168,7 +168,7 @@ func (c *localRun) setCut(t sim.Time) {
 	c.goal, c.stopAt = c.w.cutSchedule().Next(t, c.lastReshape)
 	c.goal = min(c.goal, c.balancer.Next(t), c.until)
 	if c.saver != nil {
-		c.goal = min(c.goal, c.saver.next)
+		c.goal = min(c.goal, c.saver.next, c.saver.closeAt)
 	}
 	if c.chooser != nil {
 		c.goal = min(c.goal, c.chooser.due)
@@ -205,6 +205,8 @@ func (c *localRun) advance() bool {
 		}
 		c.stopped = true
 		c.end(nil)
+	case c.isClosingDue(floor):
+		return c.cutForClosing()
 	case c.interrupted || c.goal >= c.until || floor >= c.until:
 		if c.awaitsLeaving(c.until) {
 			return false

@@ -19,6 +19,8 @@ type Checkpoints struct {
 	Due func() bool
 	// Final makes an interrupted run take a checkpoint when it stops.
 	Final bool
+	// Closing makes the run take a checkpoint at lbts.ClosingTime, and wait for it before it ends.
+	Closing bool
 	// Number returns the number of the next checkpoint, which must exceed all earlier ones.
 	Number func() uint64
 	// Snapshot returns the state of the sink. It is called when the sink has received exactly the
@@ -57,6 +59,8 @@ type saver struct {
 	wanted bool
 	// next is the simulated time of the next periodic checkpoint.
 	next sim.Time
+	// closeAt is the time of the closing checkpoint until that is taken, and otherwise sim.Never.
+	closeAt sim.Time
 	// taken is the capture that is waiting for the sink's snapshot, if any.
 	taken *Capture
 	// saving is set while a checkpoint is being written.
@@ -67,13 +71,37 @@ type saver struct {
 	saved chan struct{}
 }
 
-func newSaver(o *Checkpoints, at sim.Time) *saver {
+func newSaver(o *Checkpoints, at, end sim.Time) *saver {
 	if o == nil {
 		return nil
 	}
 	s := &saver{Checkpoints: *o, next: lbts.NextMultiple(at, o.Every), saved: make(chan struct{})}
 	close(s.saved)
+	s.closeAt = sim.Never
+	if o.Closing && at < lbts.ClosingTime(end) {
+		s.closeAt = lbts.ClosingTime(end)
+	}
 	return s
+}
+
+// isClosingDue reports whether the run has reached the time of its closing checkpoint.
+func (c *localRun) isClosingDue(floor sim.Time) bool {
+	s := c.saver
+	return s != nil && s.closeAt != sim.Never && floor >= s.closeAt && !c.interrupted
+}
+
+// cutForClosing starts the closing checkpoint. It reports false if that has to wait for another.
+func (c *localRun) cutForClosing() bool {
+	s := c.saver
+	if s.saving || s.taken != nil {
+		return false
+	}
+	at := s.closeAt
+	s.closeAt = sim.Never
+	s.wanted = true
+	c.finishCapture = true
+	c.cut(at)
+	return true
 }
 
 // isDue reports whether a cut at time t takes a checkpoint.
@@ -151,6 +179,7 @@ func (c *localRun) writeCheckpoint(k *Capture, state []byte, broken error) {
 	}
 	c.mu.Lock()
 	c.saver.saving, c.saver.lost = false, errors.Is(err, ErrOver)
+	c.changed() // the closing checkpoint may be waiting
 	c.mu.Unlock()
 }
 

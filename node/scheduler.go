@@ -97,7 +97,7 @@ type scheduler struct {
 	captureBlocked bool
 	// looking counts the looks that are waiting for all regions to stop.
 	looking int
-	// finishCapture lets a checkpoint finish after the run has ended. Only tests set it.
+	// finishCapture lets a checkpoint finish after the run has ended.
 	finishCapture bool
 	// inbox holds, by region, the batches that the region has not processed yet.
 	inbox [][]*outbox

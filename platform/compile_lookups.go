@@ -146,7 +146,7 @@ func (l *lookup) checkTimes() {
 		last = max(last, row.Key)
 		clocks = clocks && isClock
 	}
-	spansDays := clocks && last >= sim.Hour.Seconds() && l.compiler.builder.End() > sim.Time(sim.Day)
+	spansDays := clocks && last >= sim.Hour.Seconds() && l.compiler.builder.PeekEnd() > sim.Time(sim.Day)
 	switch {
 	case len(columns) > 0 && l.daily && last > 0 && last*3600 <= l.Period:
 		columns[0].Value.Errorf(`if they are hours, write "`+columns[0].Key+`: h"`,

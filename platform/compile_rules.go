@@ -192,7 +192,7 @@ func (r *rule) compileTimer(t *template) {
 		} else {
 			r.at = t.duration(node, t.scope(), `min:"0 s"`)
 		}
-		if end := c.builder.End(); r.at.Const && sim.Time(sim.FromSeconds(r.at.Number(nil))) >= end {
+		if end := c.builder.PeekEnd(); r.at.Const && sim.Time(sim.FromSeconds(r.at.Number(nil))) >= end {
 			node.Warnf("change this time, or the scenario's end",
 				"this is not before the end at %v, so the rule never runs", end)
 		}

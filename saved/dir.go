@@ -37,7 +37,8 @@ const (
 )
 
 func runEntries() []string {
-	return []string{settingsFile, endFile, journalFile, segmentsName, fetchedName, scenarioFile, checkpointsName, feedsName, tablesName}
+	return []string{settingsFile, endFile, journalFile, segmentsName, fetchedName, scenarioFile, checkpointsName, feedsName, tablesName,
+		spoolFile}
 }
 
 // FeedFile returns the file in a run directory in which a feed notes how far it has come.
@@ -57,6 +58,8 @@ type Dir struct {
 	// sample is the program's spot-check sample. NewWriter sets it, and Finish writes it to
 	// endFile.
 	sample *spotcheck.Sample
+	// closing is Run.Closing, and takes the same way.
+	closing bool
 }
 
 // HoldsRun reports whether a directory is a run directory.

@@ -22,6 +22,8 @@ type runEnd struct {
 	Summary string `json:"summary"`
 	// Sample is nil in the runs of earlier releases.
 	Sample *spotcheck.Sample `json:"sample,omitempty"`
+	// Closing is Run.Closing.
+	Closing bool `json:"closing,omitempty"`
 }
 
 // damagedFile reports damage to a file of a run, other than a checkpoint or a recorded file.
@@ -38,7 +40,7 @@ func (d *Dir) Finish(s *summary.Summary) error {
 	if err != nil {
 		return err
 	}
-	end := runEnd{s.End, string(data), d.sample}
+	end := runEnd{s.End, string(data), d.sample, d.closing}
 	err = d.write(endFile, end)
 	if oserror.IsDiskFull(err) && d.closeStore() == nil && checkpoint.GiveSpace(d.file(checkpointsName)) == nil {
 		err = d.write(endFile, end)
@@ -104,5 +106,6 @@ func (d *Dir) Tidy(s *summary.Summary) error {
 			return d.Errorf("the run has finished, but a partial file cannot be removed: %v", err)
 		}
 	}
+	d.keepSpool()
 	return record.Release(d.Out())
 }

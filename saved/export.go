@@ -35,7 +35,8 @@ const (
 func (d *Dir) Export(m *checkpoint.Manifest, file string) error {
 	switch _, err := os.Lstat(file); {
 	case d.Finished():
-		return d.Errorf("the run has finished and its recording state was removed: there is nothing to resume")
+		return d.Errorf("the run has finished, so there is nothing to resume: to continue it elsewhere with a later --end, " +
+			"copy this directory and its output directory")
 	case d.Settings.isAbandoned(m.Number):
 		return d.Errorf("checkpoint %d was abandoned when the run resumed from an older one: its recording is gone", m.Number)
 	case !errors.Is(err, fs.ErrNotExist):

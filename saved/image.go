@@ -48,6 +48,11 @@ func ReadImage(ctx context.Context, where string, number uint64) (*Image, error)
 func readImage(ctx context.Context, where string, number uint64) (_ *Image, err error) {
 	path := where
 	if IsArchive(where) {
+		if number == Latest {
+			if number, err = archivedForkPoint(ctx, where); err != nil {
+				return nil, err
+			}
+		}
 		if path, err = os.MkdirTemp("", "simnode-fork-"); err != nil {
 			return nil, err
 		}
@@ -74,6 +79,9 @@ func readImage(ctx context.Context, where string, number uint64) (_ *Image, err 
 
 func (d *Dir) image(ctx context.Context, number uint64) (*Image, error) {
 	m, err := d.find(number)
+	if err == nil && number == Latest && m.Closing {
+		m, err = forkPoint(d.Path, d.usable())
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -99,4 +107,38 @@ func (d *Dir) image(ctx context.Context, number uint64) (*Image, error) {
 		}
 	}
 	return image, nil
+}
+
+// forkPoint returns the newest of some checkpoints that is not a closing one, from which a fork
+// would have nothing left to run.
+func forkPoint(where string, list []*checkpoint.Manifest) (*checkpoint.Manifest, error) {
+	for _, m := range slices.Backward(list) {
+		if !m.Closing {
+			return m, nil
+		}
+	}
+	return nil, usage.Errorf("%s has no checkpoint yet, apart from the one at its end: to fork from "+
+		"there, use %[1]s@%d and a later end", where, list[len(list)-1].Number)
+}
+
+// archivedForkPoint returns the number of an archive's forkPoint, or Latest.
+func archivedForkPoint(ctx context.Context, where string) (uint64, error) {
+	a, _, err := openArchive(ctx, where)
+	if err != nil {
+		return 0, err
+	}
+	defer a.Close()
+	all, err := a.Checkpoints(ctx)
+	if err != nil || len(all) == 0 {
+		return Latest, nil // Restore reports what is wrong
+	}
+	var list []*checkpoint.Manifest
+	for _, c := range all {
+		list = append(list, c.Manifest)
+	}
+	m, err := forkPoint(where, list)
+	if err != nil {
+		return 0, err
+	}
+	return m.Number, nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -50,6 +51,8 @@ type Run struct {
 	Sample *spotcheck.Sample
 	// Tables has the large tables that Bundle names.
 	Tables scenario.TableStore
+	// Closing is set if the run takes a closing checkpoint and keeps its spool, for a later end.
+	Closing bool
 }
 
 // Manifest returns the manifest for checkpoint c. wall is the run's wall time up to c.
@@ -59,6 +62,7 @@ func (r *Run) Manifest(c *control.Checkpoint, wall time.Duration) *checkpoint.Ma
 		Format: checkpoint.Format, Number: c.Number, Parent: c.Parent, Epoch: c.Epoch, Chain: slices.Clone(c.Chain), At: c.At,
 		Scenario: s.Hash, Model: fmt.Sprintf("%s %d", s.Model, s.ModelVersion), Seed: strconv.FormatUint(r.Seed, 10), Arch: s.Arch,
 		Written: time.UnixMilli(c.Committed),
+		Closing: r.Closing && c.At == lbts.ClosingTime(r.End),
 	}
 	about := meta{Nodes: len(c.Parts), Wall: wall, End: r.End, Level: r.Level.String(), Recorder: c.Recorder, Sample: r.Sample}
 	digest := uint64(0)

@@ -173,13 +173,18 @@ func (d *Dir) Rewind(p Point, out string) error {
 		return err
 	}
 	if out != "" && !d.WritesTo(out) {
-		if err := p.Recording.create(out, func(f record.FileState, w io.Writer) error { return readRecorded(d.Out(), f, w) }); err != nil {
+		fill := func(f record.FileState, w io.Writer) error { return readRecorded(d.dirOf(f, d.Out()), f, w) }
+		if err := p.Recording.create(out, fill); err != nil {
 			return err
 		}
 		d.Settings.Out = out
 	}
-	if newest := d.store.Latest(); p.Manifest != nil && p.Manifest.Number < newest.Number {
-		if later := (Range{p.Manifest.Number + 1, newest.Number}); !slices.Contains(d.Settings.Abandoned, later) {
+	next := uint64(1)
+	if p.Manifest != nil {
+		next = p.Manifest.Number + 1
+	}
+	if newest := d.store.Latest(); newest != nil && next <= newest.Number {
+		if later := (Range{next, newest.Number}); !slices.Contains(d.Settings.Abandoned, later) {
 			d.Settings.Abandoned = append(d.Settings.Abandoned, later)
 		}
 	}

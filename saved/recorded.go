@@ -60,10 +60,10 @@ func (r Recording) In(dir string) bool {
 	})
 }
 
-// verify checks the content of the files in dir.
-func (r Recording) verify(dir string) error {
+// verifyIn checks the content of the recorded files, with out as the output directory.
+func (d *Dir) verifyIn(out string, r Recording) error {
 	for _, f := range r.Files {
-		if err := readRecorded(dir, f, io.Discard); err != nil {
+		if err := readRecorded(d.dirOf(f, out), f, io.Discard); err != nil {
 			return err
 		}
 	}
@@ -95,7 +95,7 @@ func (r Recording) lengths() map[string]int64 {
 
 // verifyRecording checks the files that a checkpoint needs in the output directory.
 func (d *Dir) verifyRecording(r Recording) error {
-	err := r.verify(d.Out())
+	err := d.verifyIn(d.Out(), r)
 	if errors.Is(err, fs.ErrNotExist) {
 		err = fmt.Errorf("%w; looked in %s: if the output directory has moved, pass it to resume with --out", err, d.Out())
 	}
@@ -106,8 +106,8 @@ func (d *Dir) verifyRecording(r Recording) error {
 // after a user has copied both the run and the output directory. If a file in out is damaged, it
 // does so only if a file is missing from the old output directory.
 func (d *Dir) relocate(out string, r Recording) {
-	err := r.verify(out)
-	if err == nil || !errors.Is(err, fs.ErrNotExist) && errors.Is(r.verify(d.Out()), fs.ErrNotExist) {
+	err := d.verifyIn(out, r)
+	if err == nil || !errors.Is(err, fs.ErrNotExist) && errors.Is(d.verifyIn(d.Out(), r), fs.ErrNotExist) {
 		d.Settings.Out = out
 	}
 }

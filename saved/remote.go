@@ -94,6 +94,8 @@ type Brief struct {
 	// Temporary is set if the checkpoints serve only to recover from the loss of a node. No run with
 	// another end resumes from them, so the recording need not keep every value.
 	Temporary bool
+	// Closing is Run.Closing.
+	Closing bool
 }
 
 // Service lets other processes on this machine use a Writer.
@@ -122,6 +124,7 @@ func (w *Writer) Serve(b Brief, kill func(node string)) (*Service, error) {
 	b.At = w.start.At
 	b.Wall = w.start.Wall
 	b.After = w.after
+	b.Closing = w.run.Closing
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &Service{w: w, brief: b, kill: kill, secret: rand.Text(), listener: l, cancel: cancel}
 	s.calls.Go(func() {

@@ -171,7 +171,7 @@ func (d *Dir) createRecorded(fill func(record.FileState, io.Writer) error) error
 	if err := r.create(d.Out(), fill); err != nil {
 		return err
 	}
-	return r.verify(d.Out())
+	return d.verifyIn(d.Out(), r)
 }
 
 // intactBefore returns the archive's newest intact checkpoint older than number, or 0.

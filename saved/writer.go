@@ -52,6 +52,7 @@ type Writer struct {
 // the first checkpoint opens it.
 func (d *Dir) NewWriter(run Run, start Point, notify func(string)) (w *Writer, err error) {
 	d.sample = run.Sample
+	d.closing = run.Closing
 	w = &Writer{dir: d, run: run, start: start, wall: start.Wall, started: time.Now(), notify: notify, after: d.Settings.After, changed: make(chan struct{})}
 	if w.opened.Store(d.store); d.store != nil {
 		w.after = max(w.after, d.store.Next()-1)

@@ -174,6 +174,9 @@ func (n *Node) startComponents(ctx context.Context) error {
 	c.OrderFor = cmp.Or(c.OrderFor, 30*time.Second)
 	c.Control.ExpectedNodes = cmp.Or(c.Control.ExpectedNodes, c.JobNodes)
 	c.Control.LostAfter = cmp.Or(c.Control.LostAfter, lostAfter)
+	if c.Parent != nil {
+		c.Control.Closing = c.Parent.Closing
+	}
 	n.loop = newLoop(c.Name, boot, c.Control, n.exec, n.log)
 	n.loop.propose = n.commandQueue.put
 	n.machine = newMachine(func(s *control.State) {

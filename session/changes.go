@@ -113,6 +113,10 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 		if err := sameRun(was.Scenario, p.Scenario); err != nil {
 			return nil, d.Errorf("%v: only end, pace, record and the number of regions and workers may change; for other changes, start a new run", err)
 		}
+		if was.Program.End != p.Program.End && p.Program.DependsOnEnd() {
+			p.Warnings = append(p.Warnings, fmt.Sprintf("the setup of model %s depends on the end, which was %v "+
+				"before this resume: a run with the new end from its start may differ", s.Model, was.Program.End))
+		}
 		s.Hash = p.hash()
 		s.Declarations = p.Declarations
 	}

@@ -202,6 +202,7 @@ func (n *nodes) supervise(ctx context.Context, job api.Submission) (s *summary.S
 		return nil, ErrNotStarted
 	} else if err == nil {
 		s.End = n.last.Now
+		n.awaitClosing(alive)
 	}
 	return s, err
 }

@@ -39,7 +39,7 @@ func newSaver(w *workspace, r *record.Recorder, clock *stopwatch.Stopwatch) *sav
 // checkpoints returns the options for a run that stops when ctx is done.
 func (s *saver) checkpoints(ctx context.Context) *node.Checkpoints {
 	return &node.Checkpoints{
-		Every: s.schedule.EverySim, Final: true,
+		Every: s.schedule.EverySim, Final: true, Closing: s.w.closing,
 		Due:    func() bool { return s.requested.Swap(false) || s.schedule.due() },
 		Number: func() uint64 { return s.number.Add(1) },
 		Snapshot: func() ([]byte, error) {

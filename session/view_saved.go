@@ -148,6 +148,10 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 		if !d.HasOutput(result) {
 			result.Outputs = []string{} // the existing files belong to another run
 		}
+		// A replay from the closing checkpoint would show no rows or tracks.
+		if n := len(origins); n > 0 && origins[n-1].At == lbts.ClosingTime(result.End) {
+			origins = origins[:n-1]
+		}
 		source.Reached = result.End
 		source.Digest, _ = strconv.ParseUint(result.Digest, 16, 64) // the summary has a checksum
 		j.run = endedRun(Progress{End: p.Program.Horizon(source.Reached)}, result, nil)

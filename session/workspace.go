@@ -35,6 +35,10 @@ type workspace struct {
 	dir    *saved.Dir
 	writer *saved.Writer
 	start  saved.Point
+	// closing is saved.Run.Closing.
+	closing bool
+	// continues is the summary of the finished run that this one continues to a later end, or nil.
+	continues *summary.Summary
 	// committed is the last time that Options.Advanced was given.
 	committed sim.Time
 	// gate is nil without participants.
@@ -171,10 +175,15 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 		return err
 	}
 	d, given := w.dir, w.plan
+	if err := w.askLaterEnd(ctx, given); err != nil {
+		return err
+	}
 	if err := w.checkSameRun(ctx, given); err != nil {
 		return err
 	}
-	if d.Disk, w.plan = w.Disk, nil; d.Finished() {
+	d.Disk = w.Disk
+	w.plan = nil
+	if d.Finished() && w.continues == nil {
 		return w.checkFinished(ctx)
 	}
 	how := saved.Resume{Number: w.At, Program: w.Program}
@@ -200,7 +209,7 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	w.policy = d.Settings.Policy
 	w.out = cmp.Or(how.Out, d.Out())
 	how.End = w.plan.Program.End
-	if w.start, err = d.FindPoint(ctx, how); err != nil {
+	if w.start, err = w.findStart(ctx, how); err != nil {
 		return err
 	}
 	if err := w.spotCheck(ctx, w.plan, w.start.Sample, false); err != nil {
@@ -225,6 +234,9 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	if err := w.openWriter(ctx, named); err != nil {
 		return err
 	}
+	if err := w.reopen(); err != nil {
+		return err
+	}
 	if given != nil && w.start.Manifest != nil {
 		w.Notify(fmt.Sprintf("resuming from checkpoint %d at %v", w.start.Manifest.Number, w.start.At))
 	}
@@ -234,6 +246,8 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 func (w *workspace) openWriter(ctx context.Context, needsArchive bool) (err error) {
 	run := w.plan.Saved(w.policy)
 	run.Settings = w.dir.Settings
+	w.closing = w.takesClosing()
+	run.Closing = w.closing
 	if w.writer, err = w.dir.NewWriter(run, w.start, w.Notify); err != nil {
 		return err
 	}
@@ -287,7 +301,7 @@ func (w *workspace) finishedBefore() (*summary.Summary, error) {
 	d := w.dir
 	switch {
 	case w.File == "" && (w.changesResults() || w.At != saved.Latest):
-		return nil, d.Errorf("the run has finished and its files are in %s: it cannot be continued; start a new one with run", d.Out())
+		return nil, d.Errorf("the run has finished and its files are in %s: continue it with a later --end, or start a new one with run", d.Out())
 	case w.Out != "" && !d.WritesTo(w.Out):
 		return nil, d.Errorf("the run has finished and its files are in %s: copy them from there to %s", d.Out(), w.Out)
 	}

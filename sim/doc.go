@@ -10,7 +10,8 @@
 // # Index by task
 //
 //   - Declare a model: [Define], [DefineWith], [Model], [Builder], [Builder.SetLimits], [Limits],
-//     [Builder.SetEnd], [Builder.End], [Builder.SetReusable], [Builder.AllowSpeculation],
+//     [Builder.SetEnd], [Builder.End], [Builder.PeekEnd],
+//     [Builder.SetReusable], [Builder.AllowSpeculation],
 //     [Program.AllowsSpeculation].
 //   - Read and refuse parameters: [File], [Rows], [RowsOf], [BadParam], [ParamError], [UnknownName],
 //     [NameError], [DuplicateError], [Warner], [Builder.Warnf], [Builder.UnaffectedBy].

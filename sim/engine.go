@@ -314,6 +314,8 @@ type Program struct {
 	outputFiles []OutputFile
 	// planned is the end that SetEnd has set if the run may last longer, and otherwise 0.
 	planned Time
+	// dependsOnEnd is set by Builder.End.
+	dependsOnEnd bool
 }
 
 // Range returns how far the entities of a kind can look, in metres.

@@ -205,8 +205,18 @@ func (b *Builder) Stream(name string) *Rand {
 	return &r
 }
 
-// End returns the end that the scenario gives, or Never if it gives none.
-func (b *Builder) End() Time { return b.prog.End }
+// End returns the end that the scenario gives, or Never if it gives none. A finished run whose
+// setup has called End cannot be continued to a later end; see [Builder.PeekEnd].
+func (b *Builder) End() Time {
+	if !b.done {
+		b.prog.dependsOnEnd = true
+	}
+	return b.prog.End
+}
+
+// PeekEnd is End for checks, warnings, plots and sample times. The model promises that no state,
+// event or observation depends on the result, so a finished run can be continued to a later end.
+func (b *Builder) PeekEnd() Time { return b.prog.End }
 
 // SetEnd sets the end of a run whose scenario gives none. The first call counts; a later one with
 // another time gets a warning.

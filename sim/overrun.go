@@ -27,3 +27,6 @@ func (p *Program) Horizon(reached Time) Time {
 
 // roundUp returns the first multiple of unit from t on, or Never. Both must be above 0.
 func roundUp(t, unit Time) Time { return (t - 1 - (t-1)%unit).Add(Duration(unit)) }
+
+// DependsOnEnd reports whether setup has called Builder.End.
+func (p *Program) DependsOnEnd() bool { return p.dependsOnEnd }

@@ -123,7 +123,7 @@ func (m *model) defineSeries(b *sim.Builder, islands int) {
 	m.shortages = sim.DefineCounter(b, "shortages", "", "periods with unserved load")
 	m.shedAt = sim.DefineLabeledGauge(b, "shed", "MW", "load that the buses have shed", m.busNames())
 	m.log = sim.DefineTable[incident](b, "incidents", "faults and their consequences")
-	if b.End() > sim.Time(sim.Day) {
+	if b.PeekEnd() > sim.Time(sim.Day) {
 		b.Plot("Capacity and load", "capacity", "daily_peak")
 	}
 	b.Plot("Load that is not served", "unserved", "shed")

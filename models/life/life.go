@@ -90,7 +90,7 @@ func newLife(b *sim.Builder, p *Params) (*grid, error) {
 		return nil, err
 	}
 	b.SetEnd(g.last.Add(generation / 2))
-	if err := g.checkReport(b.End()); err != nil {
+	if err := g.checkReport(b.PeekEnd()); err != nil {
 		return nil, err
 	}
 	b.SetSpace(g.space())

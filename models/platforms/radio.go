@@ -119,7 +119,7 @@ func installRadio(slot *platform.Slot, set *radioSettings) {
 	r.declareLimits()
 	r.declareNames()
 	r.joinOthers()
-	recent := sim.Duration(slot.Builder().End()) / 50
+	recent := sim.Duration(slot.Builder().PeekEnd()) / 50
 	slot.Draw(func(p *platform.Platform) (figures []platform.Figure) {
 		for _, link := range r.state.Of(p).Links {
 			if p.Now().Sub(link.At) <= recent {

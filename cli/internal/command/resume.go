@@ -26,6 +26,7 @@ func (e *Env) resumeCommand() *cobra.Command {
 	cmd.Long = `Resumes the run in DIR (created by run --data) from its newest checkpoint and continues checkpointing.
 The results and recorded files are bit-identical to those of an uninterrupted run, on any number of regions
 and nodes. Use --nodes to resume in several processes, or --regions without --nodes to resume in one.
+With a later --end, a finished run continues too.
 
 Given an archive WHERE (a directory or URL used with --archive), restores the run into the new directory
 --data and continues archiving to WHERE.

@@ -1,0 +1,148 @@
+package session
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file continues a finished run to a later end.
+
+// fixedEnd says why the plan's run cannot be continued once it has finished, or returns "".
+func (p *Plan) fixedEnd() string {
+	switch {
+	case len(p.Spec.Participants) > 0:
+		return "its participants have left"
+	case p.Program.DependsOnEnd():
+		return fmt.Sprintf("the setup of model %s depends on the end, so a longer run may differ "+
+			"from its start", p.Model.Name)
+	}
+	return ""
+}
+
+// lacksValues reports whether the recording keeps too little to fill the bins of another end.
+func (p *Plan) lacksValues() bool { return p.Level == record.Off && len(p.Program.Series) > 0 }
+
+// takesClosing reports whether the run takes a closing checkpoint, which it does only if a later
+// end could use it.
+func (w *workspace) takesClosing() bool {
+	isScheduled := w.policy.Every > 0 || w.policy.EverySim > 0
+	return isScheduled && w.plan.fixedEnd() == "" && !w.plan.lacksValues()
+}
+
+// endOptions returns only the options that set the end, or nil if there are none.
+func (o *Options) endOptions() *Options {
+	var only Options
+	only.End = o.End
+	only.Set = slices.DeleteFunc(slices.Clone(o.Set), func(set string) bool {
+		path, _, _ := strings.Cut(set, "=")
+		return strings.TrimSpace(path) != "end"
+	})
+	if only.End == "" && len(only.Set) == 0 {
+		return nil
+	}
+	return &only
+}
+
+// askLaterEnd sets w.continues if the run has finished and the options give it a later end. It
+// changes the end in the settings in memory only. given is the plan of run --resume, or nil.
+func (w *workspace) askLaterEnd(ctx context.Context, given *Plan) error {
+	d, asked := w.dir, w.endOptions()
+	if !d.Finished() || asked == nil {
+		return nil
+	}
+	finished, err := d.Summary()
+	if err != nil || given != nil && given.Program.End <= finished.End {
+		return err
+	}
+	was, err := LoadSavedOutline(ctx, d, w.Models)
+	if err != nil {
+		return err
+	}
+	trial := *d
+	override(&trial.Settings, asked)
+	later, err := unpackSaved(ctx, &trial, w.Models, outline, parallel.Team{})
+	if err != nil {
+		return err
+	}
+	if end := later.Program.End; end <= finished.End || end == was.Program.End {
+		return nil
+	}
+	if why := whyNotLater(was, later, finished.End); why != "" {
+		return d.Errorf("the run has finished at %v, and cannot be continued to %v: %s: "+
+			"start a new run with that end", finished.End, later.Program.End, why)
+	}
+	d.Settings = trial.Settings
+	d.Settings.Hash = later.hash()
+	w.continues = finished
+	if !d.HasOutput(finished) {
+		return nil
+	}
+	return d.Tidy(finished) // in case a crash has interrupted that
+}
+
+// whyNotLater says why a run that has finished at a time is not the beginning of a longer one, or
+// returns "".
+func whyNotLater(was, later *Plan, reached sim.Time) string {
+	if why := was.fixedEnd(); why != "" {
+		return why
+	}
+	if reached < was.Program.End {
+		return "the model itself has stopped it"
+	}
+	if err := sameRun(was.Scenario, later.Scenario); err != nil {
+		return err.Error()
+	}
+	return ""
+}
+
+// findStart is Dir.FindPoint, but chooses the beginning for a finished run whose checkpoints lack
+// their recording.
+func (w *workspace) findStart(ctx context.Context, how saved.Resume) (saved.Point, error) {
+	if w.continues != nil && how.Number == saved.Latest && !w.dir.CanContinue() {
+		return saved.Point{}, nil
+	}
+	return w.dir.FindPoint(ctx, how)
+}
+
+// reopen makes the run unfinished if it continues to a later end. Nothing may be refused afterwards.
+func (w *workspace) reopen() error {
+	if w.continues == nil {
+		return nil
+	}
+	how := "it is computed again from its stored scenario, because it has kept no checkpoint with " +
+		"its recorded values (as with an earlier release, --record off or --checkpoint-every none)"
+	if m := w.start.Manifest; m != nil {
+		how = fmt.Sprintf("it continues from checkpoint %d at %v", m.Number, m.At)
+	}
+	w.Notify(fmt.Sprintf("%s: the run in %s had finished at %v, and now ends at %v; %s",
+		w.Program, w.Data, w.continues.End, w.plan.Program.End, how))
+	return w.dir.Reopen()
+}
+
+// awaitClosing gives the nodes of a job that has reached its end a moment to pass on the commit of
+// its closing checkpoint, which they do in the background.
+func (n *nodes) awaitClosing(ctx context.Context) {
+	if !n.w.closing || n.last.Now < n.last.End {
+		return
+	}
+	next := n.writer.After() + 1
+	if c := n.writer.Newest(); c != nil {
+		if c.At >= lbts.ClosingTime(n.last.End) {
+			return
+		}
+		next = c.Number + 1
+	}
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	// Without that checkpoint, a later end starts from an older one.
+	_ = n.writer.Await(ctx, func(context.Context) (uint64, error) { return next, nil })
+}
