@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 
+	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -15,6 +16,8 @@ type description struct {
 	kinds []string
 	// events is empty unless the spool has events.
 	events []string
+	// entities is an encoded schema.Description, for publications. It is empty without moves.
+	entities string
 }
 
 // The bits that describe a series.
@@ -31,6 +34,9 @@ func (r *Recorder) describe() *description {
 	}
 	if r.lateEvents != nil {
 		d.events = eventNames(r.prog)
+	}
+	if r.tracks != nil {
+		d.entities = string(schema.OfEntities(r.prog).Encode())
 	}
 	return d
 }
@@ -55,7 +61,8 @@ func (d *description) save(b []byte) []byte {
 		b = s.appendDescription(b)
 	}
 	b = appendStrings(b, d.kinds)
-	return appendStrings(b, d.events)
+	b = appendStrings(b, d.events)
+	return appendString(b, d.entities)
 }
 
 func (d *description) load(r *reader) {
@@ -64,6 +71,7 @@ func (d *description) load(r *reader) {
 	}
 	d.kinds = r.strings()
 	d.events = r.strings()
+	d.entities = r.string()
 }
 
 func (s *series) appendDescription(b []byte) []byte {

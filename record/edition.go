@@ -10,6 +10,8 @@ import (
 	"os"
 	"slices"
 
+	"github.com/simnode/simnode/internal/geo/tracks"
+	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -27,6 +29,8 @@ type edition struct {
 	seriesNow, kindsNow, eventsNow []int
 	// matches is indexed by present series, and is nil for a series that the edition lacks.
 	matches []*seriesMatch
+	// publications is nil unless the edition has moves.
+	publications schema.Publications
 	// row is the memory of convert.
 	row []byte
 }
@@ -83,21 +87,55 @@ func (e *edition) matchEvents(p *sim.Program) error {
 	return nil
 }
 
+func (e *edition) matchPublications(p *sim.Program) error {
+	if e.entities == "" {
+		return nil
+	}
+	stored, err := schema.Decode([]byte(e.entities))
+	if err != nil {
+		return &DamageError{Err: err}
+	}
+	if e.publications, err = schema.MatchPublications(stored, schema.OfEntities(p)); err != nil {
+		return fmt.Errorf("the tracks that were recorded before %v: %w", e.until, err)
+	}
+	return nil
+}
+
 // convert puts a spooled observation into the terms of the present program. The row is valid until
 // the next call.
-func (e *edition) convert(o *sim.Observation) {
+func (e *edition) convert(o *sim.Observation) error {
 	if o.Series != sim.TraceSeries {
 		o.Series = renumber(o.Series, e.seriesNow)
 		if o.Op == sim.OpRow {
 			e.row = e.matches[o.Series].appendRow(e.row[:0], o.Row)
 			o.Row = e.row
 		}
-		return
+		return nil
 	}
 	o.Kind = renumber(o.Kind, e.kindsNow)
-	if o.Op != sim.OpMove {
-		o.Seq = o.Seq&^math.MaxUint16 | uint64(renumber(uint16(o.Seq), e.eventsNow))
+	if o.Op == sim.OpMove {
+		return e.convertMove(o)
 	}
+	o.Seq = o.Seq&^math.MaxUint16 | uint64(renumber(uint16(o.Seq), e.eventsNow))
+	return nil
+}
+
+func (e *edition) convertMove(o *sim.Observation) error {
+	move, err := tracks.Decode(o)
+	if err != nil || e.publications == nil {
+		return err
+	}
+	publicType, public, ok := move.Published()
+	if !ok {
+		return nil
+	}
+	if publicType, public, err = e.publications(publicType, public); err != nil {
+		return fmt.Errorf("the track of entity %d at %v: %w", o.Entity, o.Time, err)
+	}
+	move.Public = tracks.AppendPublic(nil, publicType, public)
+	e.row = move.AppendRow(e.row[:0])
+	o.Row = e.row
+	return nil
 }
 
 // renumber leaves a number as it is if no model declares it, such as sim.StartEvent.
@@ -125,7 +163,7 @@ func (r *Recorder) adoptEditions(s *saved) error {
 	}
 	r.spool.editions = r.editions
 	for _, e := range r.editions {
-		if err := e.matchEvents(r.prog); err != nil {
+		if err := errors.Join(e.matchEvents(r.prog), e.matchPublications(r.prog)); err != nil {
 			return err
 		}
 	}

@@ -339,3 +339,55 @@ func TestUnknownSectionIsRefused(t *testing.T) {
 		t.Errorf("error %v", err)
 	}
 }
+
+// publisher returns a program with one entity of each kind, and published attributes of type P.
+func publisher[P any](t *testing.T, kinds ...string) *sim.Program {
+	m := sim.Define(sim.Model{Name: "harbour"}, func(b *sim.Builder, _ *struct{}) error {
+		sim.DefinePublic[P](b)
+		for _, name := range kinds {
+			sim.Add(sim.DefineKind[sim.None](b, name, ""), sim.Vec{X: 1}, sim.None{})
+		}
+		return nil
+	})
+	space := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 100, Y: 100}}}
+	p, err := sim.NewProgram(m, m.NewParams(), space, 1, 100)
+	if err != nil {
+		t.Fatal(err)
+	}
+	all := slices.Repeat([]bool{true}, len(kinds))
+	p.SetTracks(sim.Tracks{Formats: []string{"geojson", tracks.Play}, Kinds: all, Tolerance: 1})
+	return p
+}
+
+func TestTracksFollowEditedPublicationsAndNewKinds(t *testing.T) {
+	o := Options{Level: Summary, Dir: t.TempDir(), Resumable: true, ResumeAt: 40}
+	r, err := New(publisher[struct{ Side, Load int64 }](t, "ship"), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	move := tracks.Move{Action: tracks.Publish, Seq: 1, Public: tracks.AppendPublic(nil, 0, sim.Body{A: 2, B: 9})}
+	observed := r.Observe([]sim.Observation{{Series: sim.TraceSeries, Op: sim.OpMove, Entity: 1, Row: move.AppendRow(nil)}})
+	state, err := r.Save()
+	if err := errors.Join(observed, err, r.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if r, err = Resume(publisher[struct{ Load, Crew, Side int64 }](t, "ship", "buoy"), o, state); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	note := func(o *sim.Observation) error {
+		move, err := tracks.Decode(o)
+		_, public, _ := move.Published()
+		got = append(got, fmt.Sprint(move.Entity, move.Time, public))
+		return err
+	}
+	if err := errors.Join(r.spool.flush(), r.eachMove(note), r.Finish(100)); err != nil {
+		t.Fatal(err)
+	}
+	if want := []string{"1 0s {0 0 0 0}", "1 0s {9 0 2 0}", "2 40ns {0 0 0 0}"}; !slices.Equal(got, want) {
+		t.Errorf("got the moves %q, want %q", got, want)
+	}
+	if !bytes.Contains(storedFile(t, o.Dir, "tracks.geojson"), []byte("buoy")) {
+		t.Error("the new kind has no track")
+	}
+}

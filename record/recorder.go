@@ -144,7 +144,7 @@ func New(p *sim.Program, o Options) (*Recorder, error) {
 	if err := r.begin(); err != nil {
 		return nil, errors.Join(err, r.Discard())
 	}
-	if err := r.spoolAdded(); err != nil {
+	if err := r.spoolAdded(new(edition)); err != nil {
 		return nil, errors.Join(err, r.Discard())
 	}
 	return r, nil

@@ -84,6 +84,11 @@ func Resume(p *sim.Program, o Options, state []byte) (*Recorder, error) {
 			return nil, errors.Join(err, r.Close())
 		}
 	}
+	if slices.Contains(r.editions, s.model) {
+		if err := r.spoolAdded(s.model); err != nil {
+			return nil, errors.Join(err, r.Close())
+		}
+	}
 	return r, nil
 }
 

@@ -177,7 +177,9 @@ func readBlock(body []byte, at int64, series []*series, editions []*edition,
 			return false, &DamageError{spoolName + partial, reason(nil, "an observation in the block at byte %d does not match the model", at)}
 		}
 		if writer >= 0 {
-			editions[writer].convert(&o)
+			if err := editions[writer].convert(&o); err != nil {
+				return false, err
+			}
 		}
 		if more, err := yield(&o); err != nil || !more {
 			return false, err

@@ -61,17 +61,21 @@ func (r *Recorder) compareTracks(s *saved) error {
 	return &ChangeError{What: "setting record.track_kinds", Saved: s.tracked, Asked: now}
 }
 
-// spoolAdded spools where the scenario's entities start.
-func (r *Recorder) spoolAdded() error {
+// spoolAdded spools where the scenario's entities start, but not for the kinds that the model had
+// before an edit.
+func (r *Recorder) spoolAdded(before *edition) error {
 	if r.tracks == nil {
 		return nil
 	}
 	if err := r.prog.CompleteLabels(); err != nil {
 		return err
 	}
-	o := sim.Observation{Series: sim.TraceSeries, Op: sim.OpMove}
+	o := sim.Observation{Series: sim.TraceSeries, Op: sim.OpMove, Time: before.until}
 	for _, e := range r.tracks.Added {
-		m := tracks.Move{Action: tracks.Add, Motion: sim.At(e.Pos), Label: e.Label}
+		if slices.Contains(before.kindsNow, int(e.Kind)) {
+			continue
+		}
+		m := tracks.Move{Action: tracks.Add, Time: o.Time, Motion: sim.At(e.Pos), Label: e.Label}
 		o.Entity = e.ID
 		o.Kind = e.Kind
 		o.Row = m.AppendRow(o.Row[:0])

@@ -73,7 +73,11 @@ func (w *workspace) askLaterEnd(ctx context.Context, given *Plan) error {
 	if err != nil {
 		return err
 	}
-	if end := later.Program.End; end <= finished.End || end == was.Program.End {
+	if later.Program.End == was.Program.End {
+		w.End = "" // A repeated command gets the summary again.
+		return nil
+	}
+	if later.Program.End <= finished.End {
 		return nil
 	}
 	if why := whyNotLater(was, later, finished.End); why != "" {
@@ -82,6 +86,7 @@ func (w *workspace) askLaterEnd(ctx context.Context, given *Plan) error {
 	}
 	d.Settings = trial.Settings
 	d.Settings.Hash = later.hash()
+	d.Settings.Declarations = later.Declarations
 	w.continues = finished
 	if !d.HasOutput(finished) {
 		return nil

@@ -26,7 +26,7 @@ import (
 func TestMain(m *testing.M) {
 	session.Init()
 	if len(os.Args) > 1 && (os.Args[1] == "node" || os.Args[1] == "run") {
-		light.Main(append(models.All(), hoppers(new(atomic.Int64)))...)
+		light.Main(append(models.All(), hoppers(new(atomic.Int64)), bells(new(atomic.Int64)))...)
 	}
 	goleak.VerifyTestMain(tier.WithNodes{M: m})
 }

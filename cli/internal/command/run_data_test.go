@@ -386,7 +386,7 @@ func TestResumeOfARunThatHasEnded(t *testing.T) {
 	if r.code != Done || r.stdout != first.stdout || !strings.Contains(r.stderr, "already finished at 10s") || !strings.Contains(r.stderr, out) {
 		t.Errorf("exit %d: %s%s", r.code, r.stdout, r.stderr)
 	}
-	r = simnode(t.Context(), "resume", data, "--end", "20 s")
+	r = simnode(t.Context(), "resume", data, "--end", "5 s")
 	if r.code != BadUsage || !strings.Contains(r.stderr, "has finished") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}

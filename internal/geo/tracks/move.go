@@ -57,14 +57,19 @@ func AppendPublic(b []byte, publicType uint16, public sim.Body) []byte {
 	return b
 }
 
+// Published decodes Public. ok is false if the move has no valid attributes.
+func (m *Move) Published() (publicType uint16, public sim.Body, ok bool) {
+	r := wire.NewReader(m.Public)
+	number := r.Uvarint()
+	public = sim.Body{A: r.Uvarint(), B: r.Uvarint(), C: r.Uvarint(), D: r.Uvarint()}
+	return uint16(number), public, r.Err() == nil && number <= math.MaxUint16
+}
+
 // PublicFields decodes Public into fields. If a field's text names a category, such as a side, the
 // field also gets the category's number.
 func (m *Move) PublicFields(p *sim.Program) (fields []sim.Field) {
-	r := wire.NewReader(m.Public)
-	publicType := r.Uvarint()
-	body := sim.Body{A: r.Uvarint(), B: r.Uvarint(), C: r.Uvarint(), D: r.Uvarint()}
-	if r.Err() == nil && publicType <= uint64(p.PublicTypes()) {
-		fields = p.PublicFieldsOf(uint16(publicType), &body)
+	if publicType, body, ok := m.Published(); ok && int(publicType) <= p.PublicTypes() {
+		fields = p.PublicFieldsOf(publicType, &body)
 	}
 	for i, f := range fields {
 		for _, c := range categories(p, f.Name) {

@@ -33,14 +33,18 @@ func Compare(stored, now *Description) (changes []string, err error) {
 	return m.changes, nil
 }
 
-// Match pairs the stored declarations with those of a program. The error is a *Refusal.
-func Match(stored, now *Description) (*Mapping, error) {
+func newMapping(stored, now *Description) *Mapping {
 	m := &Mapping{stored: stored, now: now}
 	// The numbers come first, since any value may refer to a kind, an event or a series.
 	m.kinds = matchNames(stored.Kinds, now.Kinds, func(k kind) string { return k.Name })
 	m.events = matchNames(stored.Events, now.Events, func(e event) string { return e.Name })
 	m.series = matchNames(stored.Series, now.Series, func(s series) string { return s.Name })
+	return m
+}
 
+// Match pairs the stored declarations with those of a program. The error is a *Refusal.
+func Match(stored, now *Description) (*Mapping, error) {
+	m := newMapping(stored, now)
 	mustKeep(m, "the space", stored.Space, now.Space)
 	mustKeep(m, "the length of a step", stored.Step, now.Step)
 	mustKeep(m, "the activation", stored.Activation, now.Activation)
