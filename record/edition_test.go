@@ -210,8 +210,7 @@ func TestEditedModelsResumeToTheUninterruptedRecording(t *testing.T) {
 		x.must(err)
 		for i, d := range drafts {
 			x.save()
-			x.crash()
-			x.must(x.r.Finish(x.p.End))
+			x.must(x.r.Close())
 			x.p = d.program(t)
 			x.o.ResumeAt = sim.Time(i * editEvery)
 			x.resume()
@@ -219,6 +218,7 @@ func TestEditedModelsResumeToTheUninterruptedRecording(t *testing.T) {
 			x.crash() // the state from before the edit must still be usable
 			x.must(x.r.Observe(observedBy(drafts, i, d)))
 		}
+		checkKindsOfMoves(x)
 		x.must(x.r.Finish(x.p.End))
 		if got, want := outcome(t, x.r), outcome(t, want); got != want {
 			rt.Fatal(differ(got, want))
@@ -230,6 +230,20 @@ func TestEditedModelsResumeToTheUninterruptedRecording(t *testing.T) {
 			checkFork(x, observedBy(drafts, 2, drafts[2]), want)
 		}
 	})
+}
+
+// checkKindsOfMoves reads the spool, since the files of tracks show only whole milliseconds.
+func checkKindsOfMoves(x *interrupted) {
+	if x.o.Level == Off {
+		return
+	}
+	x.must(x.r.spool.flush())
+	x.must(x.r.eachMove(func(o *sim.Observation) error {
+		if kind := x.p.Kinds[o.Kind].Name; o.Entity > 1 && o.Entity != sim.EntityID(kind[0]) {
+			return fmt.Errorf("entity %c moves as a %s", rune(o.Entity), kind)
+		}
+		return nil
+	}))
 }
 
 func checkFork(x *interrupted, rest []sim.Observation, want *Recorder) {
@@ -350,7 +364,7 @@ func publisher[P any](t *testing.T, kinds ...string) *sim.Program {
 		return nil
 	})
 	space := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 100, Y: 100}}}
-	p, err := sim.NewProgram(m, m.NewParams(), space, 1, 100)
+	p, err := sim.NewProgram(m, m.NewParams(), space, 1, sim.Time(sim.Second))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -381,7 +395,7 @@ func TestTracksFollowEditedPublicationsAndNewKinds(t *testing.T) {
 		got = append(got, fmt.Sprint(move.Entity, move.Time, public))
 		return err
 	}
-	if err := errors.Join(r.spool.flush(), r.eachMove(note), r.Finish(100)); err != nil {
+	if err := errors.Join(r.spool.flush(), r.eachMove(note), r.Finish(r.prog.End)); err != nil {
 		t.Fatal(err)
 	}
 	if want := []string{"1 0s {0 0 0 0}", "1 0s {9 0 2 0}", "2 40ns {0 0 0 0}"}; !slices.Equal(got, want) {

@@ -47,6 +47,8 @@ func storedStates() []storedState {
 		{release: "unreleased", version: 28, places: true, values: true},
 		{release: "unreleased", version: 48, places: true, values: true, live: true, rolled: true,
 			warmUp: true, tracks: true, timed: true},
+		{release: "unreleased", version: 49, places: true, values: true, live: true, rolled: true,
+			warmUp: true, tracks: true, timed: true, parquet: true},
 	}
 }
 
