@@ -52,6 +52,18 @@ var machines = []struct {
 		"sys/fs/cgroup/a/b:c/memory.events": "oom_kill 1",
 		"sys/fs/cgroup/a/b:c/cpu.max":       "400000 100000",
 	}},
+	{name: "v2 with memory.high", memory: memory{limit: mib}, processors: many, files: map[string]string{
+		groups: "0::/", mounts: mountV2,
+		"sys/fs/cgroup/memory.max":  "max",
+		"sys/fs/cgroup/memory.high": "1048576",
+	}},
+	{name: "v2 in a full parent", memory: memory{limit: 150, used: 100}, processors: many, files: map[string]string{
+		groups: "0::/a", mounts: mountV2,
+		"sys/fs/cgroup/memory.max":    "2000",
+		"sys/fs/cgroup/memory.stat":   "anon 1950",
+		"sys/fs/cgroup/a/memory.max":  "1000",
+		"sys/fs/cgroup/a/memory.stat": "anon 100",
+	}},
 	{name: "v2 without limits", processors: many, files: map[string]string{
 		groups: "0::/a", mounts: mountV2, "sys/fs/cgroup/a/memory.max": "max", "sys/fs/cgroup/a/cpu.max": "max 100000",
 	}},

@@ -1,6 +1,7 @@
 package limits
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -27,7 +28,8 @@ const (
 
 // memory is the state of the cgroup with the smallest memory limit, in bytes.
 type memory struct {
-	// limit is 0 if there is none.
+	// limit is 0 if there is none. It is less than the group's own limit if other groups have
+	// filled a parent.
 	limit int64
 	// used is the memory of all the group's processes that the system cannot reclaim. It includes
 	// heaps, stacks and files in a tmpfs, but not cached or mapped files on a disk, such as the
@@ -39,32 +41,61 @@ type memory struct {
 
 // memory reads the current state of the memory controller.
 func (c cgroup) memory() memory {
-	limitFile := "memory.max"
-	anonymous := "anon"
-	shared := "shmem"
-	if c.v1 {
-		limitFile = "memory.limit_in_bytes"
-		anonymous = "total_rss"
-		shared = "total_shmem"
-	}
-	if len(c.dirs) == 0 {
+	limit, tightest := c.smallestLimit()
+	if limit == 0 {
 		return memory{}
 	}
-	least, tightest := int64(noLimit), c.dirs[0]
-	for _, dir := range c.dirs {
-		if n := number(c.text(dir, limitFile)); n > 0 && n < least {
-			least, tightest = n, dir
+	m := memory{limit: limit, used: c.usedBy(c.dirs[tightest])}
+	for _, parent := range c.dirs[tightest+1:] {
+		if most := c.limitOf(parent); most < noLimit {
+			free := max(most-c.usedBy(parent), 1)
+			m.limit = min(m.limit, m.used+free)
 		}
 	}
-	stat := c.text(tightest, "memory.stat")
-	// In v1, this counter includes the limits of ancestors that are not visible.
-	if n := counter(stat, "hierarchical_memory_limit"); n > 0 {
-		least = min(least, n)
+	return m
+}
+
+// smallestLimit returns the smallest memory limit, or 0, and the index of its group in c.dirs.
+func (c cgroup) smallestLimit() (limit int64, tightest int) {
+	limit = noLimit
+	for i, dir := range c.dirs {
+		if n := c.limitOf(dir); n < limit {
+			limit = n
+			tightest = i
+		}
 	}
-	if least == noLimit {
-		return memory{}
+	if c.v1 && len(c.dirs) > 0 {
+		// This counter includes the limits of ancestors that are not visible.
+		stat := c.text(c.dirs[tightest], "memory.stat")
+		limit = min(limit, cmp.Or(counter(stat, "hierarchical_memory_limit"), noLimit))
 	}
-	return memory{limit: least, used: counter(stat, anonymous) + counter(stat, shared)}
+	if limit == noLimit {
+		return 0, 0
+	}
+	return limit, tightest
+}
+
+// limitOf returns the memory limit of one group, or noLimit. Above memory.high the system kills
+// nothing, but slows the group almost to a halt, so that is a limit too.
+func (c cgroup) limitOf(dir string) int64 {
+	if c.v1 {
+		return c.limitIn(dir, "memory.limit_in_bytes")
+	}
+	return min(c.limitIn(dir, "memory.max"), c.limitIn(dir, "memory.high"))
+}
+
+// limitIn returns the limit in a file, or noLimit.
+func (c cgroup) limitIn(dir, file string) int64 {
+	return min(cmp.Or(number(c.text(dir, file)), noLimit), noLimit)
+}
+
+// usedBy returns the memory of a group that the system cannot reclaim.
+func (c cgroup) usedBy(dir string) int64 {
+	stat := c.text(dir, "memory.stat")
+	if c.v1 {
+		return counter(stat, "total_rss") + counter(stat, "total_shmem")
+	}
+	return counter(stat, "anon") + counter(stat, "shmem")
 }
 
 // Kills returns how many processes of this cgroup the system has killed for lack of memory.

@@ -1,6 +1,7 @@
 package limits
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -22,7 +23,7 @@ const (
 type Pressure struct {
 	// Used is the memory that the system cannot reclaim, in bytes, including what it has swapped.
 	Used int64
-	// Limit is the value of Used at which the system kills.
+	// Limit is the value of Used at which the system kills or throttles.
 	Limit int64
 	// Full is set if Used is within a twentieth of Limit, which a process that has room for its
 	// live data never reaches; see KeepWithinMemory.
@@ -33,7 +34,19 @@ type Pressure struct {
 }
 
 // Memory returns the memory limit of this process's cgroup in bytes, or 0 if there is none.
-func Memory() int64 { return ownCgroup("memory").memory().limit }
+func Memory() int64 {
+	limit, _ := ownCgroup("memory").smallestLimit()
+	return limit
+}
+
+// Throttles reports whether the system answers a lack of memory by slowing this cgroup almost to a
+// halt instead of killing a process, as it does above memory.high.
+func Throttles() bool { return ownCgroup("memory").throttles() }
+
+func (c cgroup) throttles() bool {
+	limit, tightest := c.smallestLimit()
+	return !c.v1 && limit > 0 && limit < c.limitIn(c.dirs[tightest], "memory.max")
+}
 
 // KillsWholeGroup reports whether the system answers a lack of memory by killing all processes of
 // this cgroup instead of the largest. Kubernetes asks for that on cgroup v2.
@@ -87,12 +100,29 @@ func (c cgroup) swapAllowed() (most int64) {
 	_, total, _ := strings.Cut(c.text("proc/meminfo"), "SwapTotal:")
 	_, _ = fmt.Sscan(total, &most) // 0 if unknown
 	most <<= 10
+	if c.v1 {
+		return min(most, c.swapAllowedV1())
+	}
 	for _, dir := range c.dirs {
 		if text := strings.TrimSpace(c.text(dir, "memory.swap.max")); text != "" && text != "max" {
 			most = min(most, number(text))
 		}
 	}
 	return most
+}
+
+// swapAllowedV1 derives the limit on swap space from memsw, the limit on memory and swap together.
+func (c cgroup) swapAllowedV1() int64 {
+	limit, tightest := c.smallestLimit()
+	if limit == 0 || strings.TrimSpace(c.text(c.dirs[0], "memory.swappiness")) == "0" {
+		return 0
+	}
+	stat := c.text(c.dirs[tightest], "memory.stat")
+	both := cmp.Or(counter(stat, "hierarchical_memsw_limit"), noLimit)
+	for _, dir := range c.dirs {
+		both = min(both, c.limitIn(dir, "memory.memsw.limit_in_bytes"))
+	}
+	return max(both-limit, 0)
 }
 
 func (c cgroup) swapped() int64 {

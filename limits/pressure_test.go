@@ -69,3 +69,36 @@ func TestResidentGrowsWithTouchedMemory(t *testing.T) {
 	}
 	runtime.KeepAlive(block)
 }
+
+func TestSwapIsLimitedInV1(t *testing.T) {
+	for _, c := range []struct {
+		file, text string
+		want       int64
+	}{
+		{"g/a/memory.memsw.limit_in_bytes", "1000", 1000},
+		{"g/memory.memsw.limit_in_bytes", "1500", 1500},
+		{"g/a/memory.stat", "hierarchical_memsw_limit 1200", 1200},
+		{"g/a/memory.swappiness", "0", 1000},
+		{"g/a/memory.memsw.limit_in_bytes", "9223372036854771712", 1000 + 4096},
+	} {
+		root := tree(map[string]string{
+			groups: "4:memory:/a", mounts: "1 1 0:1 / /g rw - cgroup cgroup rw,memory",
+			"proc/meminfo": "SwapTotal: 4 kB", "g/a/memory.limit_in_bytes": "1000", c.file: c.text,
+		})
+		if _, got := findCgroup(root, "memory").gauge()(); got != c.want {
+			t.Errorf("%s with %s: got the limit %d, want %d", c.file, c.text, got, c.want)
+		}
+	}
+}
+
+func TestGroupIsThrottledIfHighIsBelowMax(t *testing.T) {
+	for high, want := range map[string]bool{"500": true, "1000": false, "max": false} {
+		root := tree(map[string]string{
+			groups: "0::/", mounts: mountV2,
+			"sys/fs/cgroup/memory.max": "1000", "sys/fs/cgroup/memory.high": high,
+		})
+		if got := findCgroup(root, "memory").throttles(); got != want {
+			t.Errorf("memory.high %s: got %v, want %v", high, got, want)
+		}
+	}
+}

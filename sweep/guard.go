@@ -50,13 +50,14 @@ func checkGuardVariable() error {
 }
 
 // shouldKill applies guardVariable to what is known about the system.
-func shouldKill(wholeGroupDies bool) bool {
+func shouldKill(wholeGroupSuffers bool) bool {
 	setting := os.Getenv(guardVariable)
-	return setting == "on" || setting != "off" && wholeGroupDies
+	return setting == "on" || setting != "off" && wholeGroupSuffers
 }
 
 func startMemoryGuard(workers int) *memoryGuard {
-	g := &memoryGuard{stop: make(chan struct{}), notify: func(string) {}, kills: shouldKill(limits.KillsWholeGroup())}
+	g := &memoryGuard{stop: make(chan struct{}), notify: func(string) {}}
+	g.kills = shouldKill(limits.KillsWholeGroup() || limits.Throttles())
 	g.watching.Go(func() { limits.WatchPressure(g.stop, workers, g.see) })
 	return g
 }
