@@ -83,6 +83,7 @@ func (c *Client) Follow(ctx context.Context, name string, progress bool) (*Job, 
 		return nil, err
 	}
 	f := &follower{Client: c, job: j, unit: j.Unit(), notified: newOnce(c.notify), live: make(chan Pod), ended: map[int]Pod{}}
+	f.releases = map[string]int{}
 	var streams sync.WaitGroup
 	defer streams.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -111,6 +112,8 @@ type follower struct {
 	since     time.Time
 	// consulted is the time of the last look into the store in this situation, or zero.
 	consulted time.Time
+	// releases counts the attempts to delete each held pod, by UID.
+	releases map[string]int
 
 	mu sync.Mutex
 	// ended holds, by exit code, the first pod that was seen to end with it.
@@ -140,6 +143,9 @@ func (f *follower) look(ctx context.Context) (done bool, err error) {
 		f.report(p)
 	}
 	f.reportLost(j, f.notified)
+	if err := f.releaseHeldPods(ctx, j); err != nil {
+		return false, err
+	}
 	lost := len(j.lostNodes()) > 0
 	if now := fmt.Sprint(j.State, j.Succeeded, lost); now != f.situation {
 		f.situation = now

@@ -103,6 +103,12 @@ type Pod struct {
 
 	uid     string
 	created time.Time
+	// heldBy is a container that keeps the pod alive after simnode has ended, or "".
+	heldBy string
+	// disrupted is set if the pod was evicted or preempted.
+	disrupted bool
+	// deleted is set once the pod is being deleted.
+	deleted bool
 }
 
 // Unit returns the name for one index of the job: "rank" or "part".
@@ -121,7 +127,12 @@ func (c *Client) List(ctx context.Context) ([]*Job, error) {
 	}
 	all := []*Job{}
 	for i := range list.Items {
-		all = append(all, newJob(&list.Items[i]))
+		j := newJob(&list.Items[i])
+		// A held pod is active but not ready. Without the right to list pods, the Job must do.
+		if j.Active > count(j.object.Status.Ready) && c.readPods(ctx, j) == nil {
+			j.Pods = nil
+		}
+		all = append(all, j)
 	}
 	return all, nil
 }
@@ -132,17 +143,10 @@ func (c *Client) Status(ctx context.Context, name string) (*Job, error) {
 	if err != nil {
 		return nil, err
 	}
-	var list corev1.PodList
-	if err := c.do(ctx, c.request("GET", pods()).Param("labelSelector", podsOf(object)), nil, &list); err != nil {
+	j := newJob(object)
+	if err := c.readPods(ctx, j); err != nil {
 		return nil, err
 	}
-	j := newJob(object)
-	for i := range list.Items {
-		j.Pods = append(j.Pods, newPod(&list.Items[i]))
-	}
-	slices.SortFunc(j.Pods, func(a, b Pod) int {
-		return cmp.Or(a.Rank-b.Rank, a.created.Compare(b.created), cmp.Compare(a.Name, b.Name))
-	})
 	lost := j.lostNodes()
 	switch {
 	case j.State == Waiting && j.first(Running) != nil:
@@ -167,6 +171,23 @@ func (c *Client) Status(ctx context.Context, name string) (*Job, error) {
 		j.place.avoid = j.nodesOf(func(p Pod) bool { return p.State != Done && p.State != Failed })
 	}
 	return j, nil
+}
+
+// readPods adds its pods to a job, and counts those that are held.
+func (c *Client) readPods(ctx context.Context, j *Job) error {
+	var list corev1.PodList
+	request := c.request("GET", pods()).Param("labelSelector", podsOf(j.object))
+	if err := c.do(ctx, request, nil, &list); err != nil {
+		return err
+	}
+	for i := range list.Items {
+		j.Pods = append(j.Pods, newPod(&list.Items[i]))
+	}
+	slices.SortFunc(j.Pods, func(a, b Pod) int {
+		return cmp.Or(a.Rank-b.Rank, a.created.Compare(b.created), cmp.Compare(a.Name, b.Name))
+	})
+	j.countHeldPods()
+	return nil
 }
 
 // reasonOfPods returns why the pod that failed the job has ended, or "" if it no longer exists.
@@ -286,11 +307,13 @@ func newPod(object *corev1.Pod) Pod {
 	p := Pod{
 		Name: object.Name, State: Waiting, Node: object.Spec.NodeName, Reason: status.Reason, Message: status.Message,
 		uid: string(object.UID), created: object.CreationTimestamp.Time,
+		deleted: object.DeletionTimestamp != nil,
 	}
 	p.Rank, _ = strconv.Atoi(object.Annotations[batchv1.JobCompletionIndexAnnotation])
 	for _, c := range status.Conditions {
 		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse || c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue {
 			p.Reason, p.Message = c.Reason, c.Message
+			p.disrupted = c.Type == corev1.DisruptionTarget
 		}
 	}
 	var process corev1.ContainerState
@@ -302,6 +325,7 @@ func newPod(object *corev1.Pod) Pod {
 	switch end := process.Terminated; {
 	case end != nil:
 		p.State = Done
+		p.heldBy = sidecarOf(status)
 		p.ExitCode = new(int(end.ExitCode))
 		p.Message = cmp.Or(strings.TrimSpace(end.Message), p.Message)
 		if end.ExitCode != 0 {
