@@ -19,7 +19,7 @@ internal/reading/filetype internal/rules/script internal/compat internal/compat/
 
 // libraryHelpers lists what those libraries may import besides: more code of the same sort.
 const libraryHelpers = `
-internal/base/bytesize internal/base/numeral internal/base/units
+internal/base/bytesize internal/base/numeral internal/base/stray internal/base/units
 internal/geo/crs internal/geo/geodata internal/geo/netdraw internal/geo/osm internal/geo/raster
 internal/geo/sidefiles
 internal/reading/asciigrid internal/reading/csvtext internal/reading/flaw internal/reading/geotiff

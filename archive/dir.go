@@ -7,31 +7,32 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"math/rand/v2"
 	"os"
 	"path"
 	"path/filepath"
 	"slices"
 	"sync/atomic"
-	"time"
 
-	"github.com/gofrs/flock"
-
+	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/stored"
 )
 
 const (
-	dirMode = 0o700
+	// The modes of directories, before the umask.
+	privateMode = 0o700
+	resultsMode = 0o777
 	// lockFile is the file that writers to a directory lock if they cannot use hard links. It is
 	// not an object, and stays, since another writer may be about to lock it.
 	lockFile = ".simnode-lock"
-	lockPoll = 5 * time.Millisecond
 )
 
-// dirBucket is a bucket in a directory, with one file per object. Only their owner can read the
-// files.
+// dirBucket is a bucket in a directory, with one file per object.
 type dirBucket struct {
 	// dir is an absolute path.
 	dir string
+	// mode is the mode of new directories and, without the right to execute, of new files.
+	mode fs.FileMode
 	// link is os.Link, except in tests.
 	link   func(from, to string) error
 	closed atomic.Bool
@@ -64,11 +65,12 @@ func (b *dirBucket) put(ctx context.Context, key string, _ int64, replace bool, 
 	if err != nil {
 		return false, err
 	}
-	if err := os.MkdirAll(filepath.Dir(name), dirMode); err != nil {
+	if err := os.MkdirAll(filepath.Dir(name), b.mode); err != nil {
 		return false, err
 	}
 	// Each writer has its own temporary file, named so that finishedKey recognizes it.
-	temp, err := os.CreateTemp(filepath.Dir(name), filepath.Base(name)+".*.tmp")
+	tempName := fmt.Sprintf("%s.%d.tmp", name, rand.Uint64())
+	temp, err := os.OpenFile(tempName, os.O_CREATE|os.O_EXCL|os.O_WRONLY, b.mode&0o666)
 	if err != nil {
 		return false, err
 	}
@@ -100,9 +102,13 @@ func (b *dirBucket) moveIfAbsent(ctx context.Context, from, to string) (exists b
 	case errors.Is(err, fs.ErrExist):
 		return true, nil
 	}
-	lock := flock.New(filepath.Join(filepath.Dir(to), lockFile))
+	lock := filelock.New(filepath.Join(filepath.Dir(to), lockFile))
 	defer lock.Close()
-	if _, err := lock.TryLockContext(ctx, lockPoll); err != nil {
+	err = lock.Await(ctx)
+	if lock.IsLocal() {
+		err = errors.New("the file system has no locks")
+	}
+	if err != nil {
 		return false, cmp.Or(ctx.Err(), fmt.Errorf("cannot create a hard link or a lock, so two runs could overwrite "+
 			"each other's checkpoints: use another file system, or an object store by its URL: %w", err))
 	}

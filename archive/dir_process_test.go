@@ -18,7 +18,7 @@ const racedNames = 200
 // raceAsWriter is a process of TestOneOfSeveralProcessesCreatesEachName. It creates names once
 // standard input is closed, and prints those that it won.
 func raceAsWriter(t *testing.T, dir string) {
-	b := &dirBucket{dir: dir, link: os.Link}
+	b := &dirBucket{dir: dir, mode: privateMode, link: os.Link}
 	if os.Getenv("WRITER_LINKS") == "false" {
 		b.link = func(string, string) error { return errors.ErrUnsupported }
 	}
@@ -44,7 +44,7 @@ func TestOneOfSeveralProcessesCreatesEachName(t *testing.T) {
 	}
 	for _, links := range []string{"true", "false"} {
 		dir := t.TempDir()
-		must(t, os.Mkdir(filepath.Join(dir, "d"), dirMode))
+		must(t, os.Mkdir(filepath.Join(dir, "d"), privateMode))
 		gate, opener, err := os.Pipe()
 		must(t, err)
 		outputs := map[*exec.Cmd]io.Reader{}

@@ -56,7 +56,7 @@ func startOnFreePort(t *testing.T, start func(address string) string) string {
 // startFakeGCS starts fake-gcs-server with the bucket runs.
 func startFakeGCS(t *testing.T) {
 	data := t.TempDir()
-	must(t, os.Mkdir(filepath.Join(data, "runs"), dirMode))
+	must(t, os.Mkdir(filepath.Join(data, "runs"), privateMode))
 	t.Setenv("STORAGE_EMULATOR_HOST", startOnFreePort(t, func(address string) string {
 		_, port, _ := net.SplitHostPort(address)
 		return startEmulator(t, "server started at", "fake-gcs-server", "-scheme=http", "-backend=memory", "-data="+data,

@@ -128,7 +128,7 @@ func (a *Archive) FetchFiles(ctx context.Context, number uint64, dir string) (er
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(dir, dirMode); err != nil {
+	if err := os.MkdirAll(dir, resultsMode); err != nil {
 		return err
 	}
 	var made []string

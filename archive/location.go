@@ -54,18 +54,28 @@ type Archive struct {
 // Open does not contact an object store, so an unreachable one fails only on first use. In a
 // program built with the tag nocloud, it returns a usage error for object stores and mem://.
 func Open(ctx context.Context, where string) (*Archive, error) {
+	return openLocation(ctx, where, privateMode)
+}
+
+// OpenResults is like Open, for a location that holds results. In a directory, its files follow the
+// umask, whereas only their owner can read those of an archive.
+func OpenResults(ctx context.Context, where string) (*Archive, error) {
+	return openLocation(ctx, where, resultsMode)
+}
+
+func openLocation(ctx context.Context, where string, mode os.FileMode) (*Archive, error) {
 	scheme, rest, isURL := strings.Cut(where, "://")
 	switch {
 	case where == "":
 		return nil, errors.New("an archive needs a location: a directory, or a URL such as s3://bucket/name")
 	case !isURL:
-		return openDir(where)
+		return openDir(where, mode)
 	case scheme == "file":
 		dir, err := fileurl.Path(where)
 		if err != nil {
 			return nil, fmt.Errorf("archive %s: %w", where, err)
 		}
-		return openDir(dir)
+		return openDir(dir, mode)
 	case IsObjectStore(where):
 		return openObjectStore(ctx, where)
 	case scheme == "mem" && rest == "":
@@ -118,15 +128,15 @@ func newArchive(b bucket, where string) *Archive {
 	return &Archive{bucket: b, format: archiveFormat(), where: where, trusted: new(atomic.Bool), roots: make(map[increment]string)}
 }
 
-func openDir(dir string) (*Archive, error) {
+func openDir(dir string, mode os.FileMode) (*Archive, error) {
 	abs, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, fmt.Errorf("archive %s: %w", dir, err)
 	}
-	if err := os.MkdirAll(abs, dirMode); err != nil {
+	if err := os.MkdirAll(abs, mode); err != nil {
 		return nil, fmt.Errorf("archive %s: %w: choose a writable directory", dir, err)
 	}
-	a := newArchive(&dirBucket{dir: abs, link: os.Link}, dir)
+	a := newArchive(&dirBucket{dir: abs, mode: mode, link: os.Link}, dir)
 	a.dir = abs
 	a.trusted.Store(true)
 	return a, nil

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/stored"
 )
 
@@ -199,6 +200,9 @@ func (a *Archive) list(ctx context.Context, subdir string) ([]object, error) {
 	for i := range all {
 		all[i].key = strings.TrimPrefix(all[i].key, a.prefix)
 	}
+	all = slices.DeleteFunc(all, func(o object) bool {
+		return stray.Is(strings.TrimPrefix(o.key, subdir))
+	})
 	slices.SortFunc(all, func(x, y object) int { return strings.Compare(x.key, y.key) })
 	return all, ctx.Err()
 }

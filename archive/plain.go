@@ -5,6 +5,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"github.com/simnode/simnode/internal/base/stray"
 )
 
 // Plain objects have no checksum and belong to no run. They let other data, such as that of a
@@ -29,6 +31,7 @@ func (a *Archive) Dirs(ctx context.Context, dir string) ([]string, error) {
 	if err != nil {
 		return nil, a.failed("list", "subdirectories", err)
 	}
+	names = slices.DeleteFunc(names, stray.Is)
 	slices.Sort(names)
 	return names, nil
 }

@@ -115,6 +115,9 @@ func (s *Store) commit(m *Manifest) error {
 	if err != nil {
 		return fmt.Errorf("checkpoint %d: %w", m.Number, err)
 	}
+	if err := s.checkRoom(2 * int64(len(value))); err != nil { // in a log and in a table
+		return err
+	}
 	if err := s.setRecord(m.Number, manifestKey(m.Number), value); err != nil {
 		return err
 	}

@@ -61,7 +61,7 @@ func (s *Store) live() int64 {
 	var n int64
 	for _, p := range s.parts {
 		ref := p.Ref()
-		n += int64(ref.Bytes) + int64(ref.Chunks)*(chunkKeyLen+chunkHeader+32) + int64(len(p.Regions))*256
+		n += int64(ref.Bytes) + int64(ref.Chunks)*chunkOverhead + int64(len(p.Regions))*256
 	}
 	return n
 }
@@ -112,8 +112,11 @@ func (s *Store) checkSpaceToCompact(live int64) error {
 	if err := s.checkSpace(s.reserve/4 + live + 3*s.memtable); err != nil {
 		return err
 	}
-	_, count := s.tables()
-	return s.checkDescriptors(count + spareFiles)
+	if err := s.checkRoom(live); err != nil {
+		return err
+	}
+	// A compaction writes tables of a little less than half a memtable.
+	return s.checkDescriptors(int(live/(s.memtable*9/20)) + spareFiles/2)
 }
 
 // confirmRemoved removes from s.dead those of ids that have no chunks left. It checks because the

@@ -18,10 +18,9 @@ type Disk struct {
 }
 
 const (
-	// spareInodes and spareFiles are the inodes and file descriptors kept free for the database,
-	// which does not survive a failure to create a file.
+	// spareInodes is the number of inodes kept free for the database, which does not survive a
+	// failure to create a file.
 	spareInodes = 64
-	spareFiles  = 16
 	ballastName = "ballast"
 )
 
@@ -61,9 +60,9 @@ func (s *Store) checkWritable() error {
 	return nil
 }
 
-// checkSpace returns a *FullError if fewer than need bytes, or too few inodes or file descriptors,
-// are free. It is called before the database is given more to write, and blocks while the disk
-// hangs.
+// checkSpace returns a *FullError if the file system reports fewer than need bytes, or too few
+// inodes, as free. It is called before the database is given more to write, and blocks while the
+// disk hangs.
 func (s *Store) checkSpace(need int64) error {
 	_ = touch(s.dir) // any error recurs below or in the write that follows
 	bytes, inodes, err := s.disk.free(s.dir)
@@ -75,18 +74,6 @@ func (s *Store) checkSpace(need int64) error {
 	}
 	if inodes < spareInodes {
 		return &FullError{Dir: s.dir, What: "inodes", Need: spareInodes, Free: inodes}
-	}
-	return s.checkDescriptors(spareFiles)
-}
-
-// checkDescriptors returns a *FullError unless the process can open need more files.
-func (s *Store) checkDescriptors(need int) error {
-	for free := range need {
-		f, err := os.OpenRoot(s.dir) // takes fewer system calls than os.Open
-		if err != nil {
-			return &FullError{Dir: s.dir, What: "descriptors", Need: uint64(need), Free: uint64(free)}
-		}
-		defer f.Close()
 	}
 	return nil
 }
@@ -107,7 +94,7 @@ func (s *Store) dropBallast() {
 func GiveSpace(dir string) error { return os.Remove(filepath.Join(dir, ballastName)) }
 
 // createBallast creates the ballast file, if the disk has enough free space. It ignores errors: the
-// store also works without the file.
+// store also works without the file. The database must be at rest, as for a trial.
 func (s *Store) createBallast() {
 	s.ballast.Lock()
 	defer s.ballast.Unlock()
@@ -126,7 +113,9 @@ func (s *Store) createBallast() {
 		return
 	}
 	defer f.Close()
-	if allocate(f, s.ballastSize()) != nil {
+	// The ballast must not take most of what a quota has left.
+	if allocate(f, 3*s.ballastSize()) != nil || f.Truncate(s.ballastSize()) != nil {
+		_ = f.Truncate(0)
 		_ = os.Remove(path)
 	}
 }

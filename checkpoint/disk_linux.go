@@ -1,11 +1,17 @@
 package checkpoint
 
 import (
+	"errors"
 	"fmt"
+	"io"
 	"math"
+	"math/rand/v2"
 	"os"
+	"path/filepath"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/simnode/simnode/internal/base/oserror"
 )
 
 // syncCoversMaps is true if syncing a file also makes writes to its memory mappings durable.
@@ -33,5 +39,90 @@ func mayWrite(path string) error {
 
 // allocate extends f to size bytes and allocates disk blocks for all of them.
 func allocate(f *os.File, size int64) error {
-	return unix.Fallocate(int(f.Fd()), 0, 0, size)
+	for {
+		if err := unix.Fallocate(int(f.Fd()), 0, 0, size); !errors.Is(err, unix.EINTR) {
+			return err
+		}
+	}
+}
+
+// logBytes returns the disk space that the database's logs take.
+func logBytes(dir string) (total int64) {
+	logs, _ := dbLogs(dir) // an error recurs in the trial
+	for _, name := range logs {
+		var st unix.Stat_t
+		if unix.Stat(filepath.Join(dir, dbName, name), &st) == nil {
+			total += st.Blocks * 512
+		}
+	}
+	return total
+}
+
+// tryFiles returns a *FullError unless need bytes can be stored in files of the size of tables.
+// s.room.mu must be held.
+func (s *Store) tryFiles(need int64) error {
+	count := need/s.memtable + 4 // with a log, the head and the database's small files
+	if err := s.checkDescriptors(int(count)); err != nil {
+		return err
+	}
+	got := int64(0)
+	for range count {
+		size := min(s.memtable, need-got)
+		f, err := os.OpenFile(filepath.Join(s.dir, trialName), os.O_CREATE|os.O_WRONLY, 0o600)
+		if err == nil {
+			defer discard(f)
+			err = os.Remove(f.Name()) // so that a kill leaves nothing behind
+		}
+		if err == nil && size > 0 {
+			err = s.occupy(f, size)
+		}
+		if oserror.IsDiskFull(err) {
+			return &FullError{Dir: s.dir, What: "quota", Need: uint64(need), Free: uint64(got)}
+		}
+		if err != nil {
+			return fmt.Errorf("write to checkpoint directory %s: %w", s.dir, err)
+		}
+		got += size
+	}
+	return nil
+}
+
+// occupy makes f take size bytes of the disk. s.room.mu must be held.
+func (s *Store) occupy(f *os.File, size int64) error {
+	if !s.room.costly {
+		if err := allocate(f, size); err == nil || oserror.IsDiskFull(err) {
+			return err
+		}
+	}
+	// A file system may compress zeros, and a file server reports a quota only when it gets data.
+	if _, err := io.CopyN(f, rand.NewChaCha8([32]byte{}), size); err != nil {
+		return err
+	}
+	s.room.costly = true
+	return f.Sync()
+}
+
+// discard frees the space of a removed file at once, even if a new child process has the file open.
+func discard(f *os.File) {
+	_ = f.Truncate(0)
+	_ = f.Close()
+}
+
+// descriptorLimit returns the most files that the process may have open.
+func descriptorLimit() int {
+	var limit unix.Rlimit
+	if unix.Getrlimit(unix.RLIMIT_NOFILE, &limit) != nil {
+		return math.MaxInt32
+	}
+	return int(min(limit.Cur, math.MaxInt32))
+}
+
+// freeDescriptors returns how many more files the process can open, up to most. It prefers counting
+// to trying, which would take the last descriptors from the rest of the process.
+func freeDescriptors(most int) int {
+	open, err := os.ReadDir("/proc/self/fd")
+	if err != nil {
+		return openUpTo(most)
+	}
+	return min(max(descriptorLimit()-len(open), 0), most)
 }

@@ -351,7 +351,10 @@ func fewDescriptors(dir string) error {
 }
 
 // tasks maps each childRequest.Task to its function.
-var tasks = map[string]func(dir string) error{"descriptors": fewDescriptors, "failing logs": failingLogs, "failing tables": failingTables}
+var tasks = map[string]func(dir string) error{
+	"descriptors": fewDescriptors, "failing logs": failingLogs, "failing tables": failingTables,
+	"quota": underQuota, "low limit": underLowLimit,
+}
 
 func TestOutOfDescriptors(t *testing.T) {
 	t.Parallel()

@@ -23,3 +23,13 @@ func mayWrite(string) error { return nil }
 func allocate(*os.File, int64) error {
 	return errors.ErrUnsupported
 }
+
+func logBytes(string) int64 { return 0 }
+
+// tryFiles checks nothing on this system.
+func (s *Store) tryFiles(int64) error { return nil }
+
+// descriptorLimit reports no limit on this system, so tables keep their size.
+func descriptorLimit() int { return math.MaxInt32 }
+
+func freeDescriptors(most int) int { return openUpTo(most) }

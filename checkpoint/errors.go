@@ -73,14 +73,24 @@ func damaged(dir, file, format string, a ...any) *DamageError {
 // operation may be retried.
 type FullError struct {
 	Dir string
-	// What is the exhausted resource: "bytes", "inodes" or "descriptors".
+	// What is the exhausted resource: "bytes", "inodes", "descriptors", or "quota" for bytes that
+	// cannot be stored although the file system reports them as free.
 	What string
 	// Need is the amount required, including the reserve, and Free is the amount available.
 	Need, Free uint64
 }
 
 func (e *FullError) Error() string {
-	if e.What == "bytes" {
+	switch e.What {
+	case "quota":
+		return fmt.Sprintf("no space for a checkpoint in %s: %.1f MiB needed, but the disk or "+
+			"your quota of bytes or files is full; free some space, raise the quota or keep fewer "+
+			"checkpoints", e.Dir, float64(e.Need)/(1<<20))
+	case "descriptors":
+		return fmt.Sprintf("too many open files for the checkpoints in %s: %d more descriptors "+
+			"needed, %d available; raise the hard limit (ulimit -n, LimitNOFILE) or keep fewer "+
+			"checkpoints", e.Dir, e.Need, e.Free)
+	case "bytes":
 		return fmt.Sprintf("no space for a checkpoint in %s: %.1f MiB needed, %.1f MiB available; free some space or keep fewer checkpoints", e.Dir, float64(e.Need)/(1<<20), float64(e.Free)/(1<<20))
 	}
 	return fmt.Sprintf("no space for a checkpoint in %s: %d %s needed, %d available", e.Dir, e.Need, e.What, e.Free)

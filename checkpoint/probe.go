@@ -13,8 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/gofrs/flock"
-
+	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/version"
 )
 
@@ -72,7 +71,7 @@ func Probing() {
 func repair(r probeRequest) error {
 	// Take a separate lock: the parent process may have been killed, which releases its lock on the
 	// directory.
-	lock := flock.New(filepath.Join(r.Dir, probingName), flock.SetPermissions(0o600))
+	lock := filelock.New(filepath.Join(r.Dir, probingName))
 	if ok, err := lock.TryLock(); errors.Is(err, fs.ErrNotExist) {
 		return damaged(r.Dir, "", "%v", err)
 	} else if err != nil {
@@ -104,6 +103,9 @@ func repair(r probeRequest) error {
 	if err != nil {
 		return err // the process exits without closing the database
 	}
+	if err := s.makeRoomToFlush(); err != nil {
+		return err
+	}
 	return s.closeDatabase(nil)
 }
 
@@ -115,7 +117,7 @@ func removeEmpty(dir string) error {
 		return err
 	}
 	for _, name := range names {
-		if ext := filepath.Ext(name); ext != ".mem" && ext != ".vlog" {
+		if !isLog(name) {
 			continue
 		}
 		path := filepath.Join(dir, dbName, name)
@@ -216,7 +218,7 @@ func (s *Store) recoverReadOnly(memory int64) error {
 // asWriter lets a read-only store call write: it exchanges the shared lock for the exclusive one,
 // and exchanges them back if write succeeds. It returns busy if others use the directory.
 func (s *Store) asWriter(busy error, write func() error) error {
-	if err := s.lock.Unlock(); err != nil {
+	if err := s.lock.Close(); err != nil {
 		return err
 	}
 	if ok, err := s.lock.TryLock(); err != nil || !ok {
@@ -231,7 +233,7 @@ func (s *Store) asWriter(busy error, write func() error) error {
 	if err != nil {
 		return err
 	}
-	if err := s.lock.Unlock(); err != nil {
+	if err := s.lock.Close(); err != nil {
 		return err
 	}
 	if ok, err := s.lock.TryRLock(); err != nil || !ok {

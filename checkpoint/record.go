@@ -24,25 +24,33 @@ func recordKeyLen(kind byte) int {
 
 // setRecord writes a record durably.
 func (s *Store) setRecord(version uint64, key, value []byte) error {
-	first, rest := value[:min(len(value), maxPiece)], value[min(len(value), maxPiece):]
-	if len(rest) > 0 {
-		batch := s.db.NewWriteBatchAt(version)
-		defer batch.Cancel()
-		for piece := uint16(1); len(rest) > 0; piece++ {
-			n := min(len(rest), maxPiece)
-			if err := batch.Set(binary.BigEndian.AppendUint16(slices.Clone(key), piece), rest[:n]); err != nil {
-				return s.fail(err)
-			}
-			rest = rest[n:]
-		}
-		if err := batch.Flush(); err != nil {
-			return s.fail(err)
-		}
-		if err := s.persist(); err != nil {
+	first := value[:min(len(value), maxPiece)]
+	if len(value) > maxPiece {
+		if err := s.setLaterPieces(version, key, value[maxPiece:]); err != nil {
 			return err
 		}
 	}
 	return s.set(version, key, first)
+}
+
+// setLaterPieces durably writes what follows the first piece of a record.
+func (s *Store) setLaterPieces(version uint64, key, rest []byte) error {
+	s.room.mu.Lock()
+	defer s.room.mu.Unlock()
+	batch := s.db.NewWriteBatchAt(version)
+	defer batch.Cancel()
+	for piece := uint16(1); len(rest) > 0; piece++ {
+		n := min(len(rest), maxPiece)
+		pieceKey := binary.BigEndian.AppendUint16(slices.Clone(key), piece)
+		if err := batch.Set(pieceKey, rest[:n]); err != nil {
+			return s.fail(err)
+		}
+		rest = rest[n:]
+	}
+	if err := batch.Flush(); err != nil {
+		return s.fail(err)
+	}
+	return s.persist()
 }
 
 // set writes one key durably.
@@ -55,6 +63,13 @@ func (s *Store) set(version uint64, key, value []byte) error {
 
 // transact commits one transaction, without making it durable.
 func (s *Store) transact(version uint64, write func(*badger.Txn) error) error {
+	s.room.mu.Lock()
+	defer s.room.mu.Unlock()
+	return s.transactLocked(version, write)
+}
+
+// transactLocked is transact for callers that hold s.room.mu.
+func (s *Store) transactLocked(version uint64, write func(*badger.Txn) error) error {
 	txn := s.db.NewTransactionAt(version, true)
 	defer txn.Discard()
 	if err := write(txn); err != nil {
@@ -149,6 +164,8 @@ func (s *Store) delete(keys [][]byte) error {
 	if len(keys) == 0 {
 		return nil
 	}
+	s.room.mu.Lock()
+	defer s.room.mu.Unlock()
 	batch := s.db.NewWriteBatchAt(s.Next()) // above the version of any key
 	defer batch.Cancel()
 	for _, k := range keys {

@@ -19,7 +19,10 @@ func (s *Store) reopenIfFailed() error {
 	if err := s.disk.writeSealed(s.dir, sumsName, s.sums); err != nil {
 		return failure
 	}
-	if err := s.closeFailedDB(); err != nil {
+	if s.makeRoomToFlush() != nil {
+		return failure
+	}
+	if err := s.detachDB(); err != nil {
 		s.log.Warn("cannot close the failed checkpoint database", "dir", s.dir, "error", err)
 	}
 	o := s.options
@@ -45,8 +48,8 @@ func (s *Store) hasFailed() bool {
 	return s.failed != nil
 }
 
-// closeFailedDB closes the database after a write failure. s.dbMu must be held.
-func (s *Store) closeFailedDB() (err error) {
+// detachDB closes the database so that it can be reopened. s.dbMu must be held.
+func (s *Store) detachDB() (err error) {
 	if s.db == nil {
 		return nil
 	}
@@ -61,6 +64,7 @@ func (s *Store) closeFailedDB() (err error) {
 func (s *Store) adopt(o *Store) {
 	o.head.Next = max(o.head.Next, s.head.Next)
 	s.db = o.db
+	s.memtable = o.memtable
 	s.failed = nil
 	s.lastSyncedLog = o.lastSyncedLog
 	s.head = o.head

@@ -13,8 +13,9 @@ import (
 	"sync"
 
 	"github.com/dgraph-io/badger/v4"
-	"github.com/gofrs/flock"
 
+	"github.com/simnode/simnode/internal/base/filelock"
+	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/stored"
 )
 
@@ -30,7 +31,8 @@ type Options struct {
 	// that has not reached it is an old copy, and is refused with a *StaleError.
 	AtLeast uint64
 	// Memory bounds the database's live memory, in bytes. The default and effective minimum is 64
-	// MiB. Uncollected garbage and the page cache do not count.
+	// MiB. Uncollected garbage and the page cache do not count. The default grows, up to 1 GiB, for
+	// a store that would otherwise exceed the limit on open files.
 	Memory int64
 	// Reserve is the disk space to keep free, in bytes, because the database does not survive a
 	// full disk. The default is 256 MiB.
@@ -60,9 +62,10 @@ type Store struct {
 	keep     retention
 	job      string
 	node     string
-	lock     *flock.Flock
+	lock     *filelock.Lock
 	db       *badger.DB
 	ballast  sync.Mutex
+	room     room
 	// commitMu serializes commits, pruning and compaction. It guards dropped and sums.
 	commitMu sync.Mutex
 	// compactMu is read-locked by each open Writer and locked by compact, because the database
@@ -101,6 +104,8 @@ type Store struct {
 	held map[increment]int
 	// written is the number of chunk bytes in the parts finished since the store was opened.
 	written uint64
+	// lastPart is the number of bytes that the last writer wrote, even if it failed.
+	lastPart int64
 }
 
 type identity struct {
@@ -198,7 +203,7 @@ func (s *Store) acquire() error {
 		}
 		return fmt.Errorf("%s contains no checkpoints", s.dir)
 	}
-	s.lock = flock.New(filepath.Join(s.dir, lockName), flock.SetPermissions(0o600))
+	s.lock = filelock.New(filepath.Join(s.dir, lockName))
 	take := s.lock.TryLock
 	if s.readOnly {
 		take = s.lock.TryRLock
@@ -227,6 +232,14 @@ func (s *Store) begin(o Options) error {
 	if err := s.sums.verify(s.dir); err != nil {
 		return err
 	}
+	if err := removeFalseLogs(s.dir); err != nil {
+		return err
+	}
+	// The database's own error for a lack of descriptors would be reported as damage.
+	names, _ := dbFiles(s.dir) // verify has reported errors
+	if err := s.checkDescriptors(len(names) + spareFiles/2); err != nil {
+		return err
+	}
 	if !s.sums.Clean {
 		if err := s.recoverUnclean(o.Memory); err != nil {
 			return err
@@ -236,7 +249,7 @@ func (s *Store) begin(o Options) error {
 	if newest := s.head.newest(); newest < o.AtLeast {
 		return &StaleError{Dir: s.dir, Newest: newest, AtLeast: o.AtLeast}
 	}
-	return s.start(o)
+	return s.start()
 }
 
 // readHead reads the head and sums files, which describe what the database must contain.
@@ -245,7 +258,10 @@ func (s *Store) readHead() error {
 	if err := readSealed(s.dir, headName, &s.head); err != nil {
 		return err
 	}
-	return readSealed(s.dir, sumsName, &s.sums)
+	err := readSealed(s.dir, sumsName, &s.sums)
+	// Older versions listed the stray files too.
+	s.sums.Files = slices.DeleteFunc(s.sums.Files, func(f fileSum) bool { return stray.Is(f.Name) })
+	return err
 }
 
 // identify checks the directory's identity against the options and upgrades its format. It
@@ -278,7 +294,7 @@ func (s *Store) identify() error {
 // create initializes the directory, unless it holds other files. The identity is written last, so a
 // directory that has one is complete.
 func (s *Store) create() error {
-	entries, err := os.ReadDir(s.dir)
+	entries, err := stray.ReadDirWithout(s.dir)
 	if err != nil {
 		return err
 	}
@@ -318,8 +334,9 @@ func (s *Store) removeTempFiles() error {
 }
 
 // start opens and loads the database. Its files must already be verified.
-func (s *Store) start(o Options) error {
-	memory := cmp.Or(o.Memory, defaultMemory)
+func (s *Store) start() error {
+	memory := s.memoryFor(s.sums.bytes())
+	s.memtable = memtableFor(memory)
 	if !s.readOnly {
 		if err := s.checkSpaceToOpen(); err != nil {
 			return err
@@ -355,11 +372,22 @@ func isTable(name string) bool { return filepath.Ext(name) == ".sst" }
 // checkSpaceToOpen checks that the database has room to create its files and flush its logs. It
 // drops the ballast if necessary.
 func (s *Store) checkSpaceToOpen() error {
-	if s.checkSpace(2*s.memtable) == nil {
+	if s.checkSpace(2*s.memtable) != nil {
+		s.dropBallast()
+		if err := s.checkSpace(2 * s.memtable); err != nil {
+			return err
+		}
+	}
+	return s.makeRoomToFlush()
+}
+
+// makeRoomToFlush makes a trial for the flush of the logs. It drops the ballast if necessary.
+func (s *Store) makeRoomToFlush() error {
+	if s.readOnly || s.checkRoom(0) == nil {
 		return nil
 	}
 	s.dropBallast()
-	return s.checkSpace(2 * s.memtable)
+	return s.checkRoom(0)
 }
 
 // Close aborts all writers and closes the store. Committed checkpoints are kept. It returns a
@@ -399,6 +427,11 @@ func (s *Store) closeDatabase(failed error) error {
 	}
 	if !s.readOnly && s.checkSpace(2*s.memtable) != nil {
 		s.dropBallast() // closing flushes the memtables
+	}
+	if err := s.makeRoomToFlush(); errors.As(err, new(*FullError)) {
+		// Closing would crash. The logs are durable, and the next Open repairs the directory.
+		s.log.Warn("no room to close the checkpoint database", "dir", s.dir, "error", err)
+		return nil
 	}
 	if err := s.db.Close(); err != nil {
 		return fmt.Errorf("close checkpoint directory %s: %w", s.dir, err)

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/simnode/simnode/internal/base/stray"
 )
 
 // sums holds the sizes and hashes of the database's immutable files.
@@ -51,7 +53,7 @@ func sumFile(dir, name string) (fileSum, error) {
 
 // dbFiles lists the files of the database. A missing directory gives an empty list.
 func dbFiles(dir string) ([]string, error) {
-	entries, err := os.ReadDir(filepath.Join(dir, dbName))
+	entries, err := stray.ReadDirWithout(filepath.Join(dir, dbName))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -60,6 +62,32 @@ func dbFiles(dir string) ([]string, error) {
 		names = append(names, e.Name())
 	}
 	return names, err
+}
+
+// removeFalseLogs removes the stray files that Badger would take for logs because of their
+// extension, such as the ._000001.vlog of a Mac's tar.
+func removeFalseLogs(dir string) error {
+	entries, _ := os.ReadDir(filepath.Join(dir, dbName)) // dbFiles reports errors
+	for _, e := range entries {
+		if !stray.Is(e.Name()) || !isLog(e.Name()) {
+			continue
+		}
+		err := os.Remove(filepath.Join(dir, dbName, e.Name()))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return &AccessError{Dir: dir, Err: err}
+		}
+	}
+	return nil
+}
+
+func isLog(name string) bool { return filepath.Ext(name) == ".mem" || filepath.Ext(name) == ".vlog" }
+
+// bytes returns the size of the listed files.
+func (u *sums) bytes() (total int64) {
+	for _, f := range u.Files {
+		total += f.Size
+	}
+	return total
 }
 
 // sumAll returns the sums of a closed database. Files listed in sealed must be unchanged.

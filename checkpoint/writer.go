@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"hash"
 	"slices"
+	"time"
 
 	"github.com/cespare/xxhash/v2"
 	"github.com/dgraph-io/badger/v4"
@@ -36,7 +37,8 @@ type Writer struct {
 	batch          *badger.WriteBatch
 	links          []Link
 	regions        map[int]*regionWriter
-	uncheckedBytes int // bytes written since the last check of the free space
+	uncheckedBytes int   // bytes written since the last check of the free space
+	spent          int64 // bytes taken from the allowance of trials
 	err            error
 	done           bool
 }
@@ -58,6 +60,9 @@ func (s *Store) Write(number uint64, part int, chain []uint64, estimate int64) (
 	if err := s.reopenIfFailed(); err != nil {
 		return nil, err
 	}
+	if err := s.enlargeTables(estimate); err != nil {
+		return nil, err
+	}
 	done, err := s.use()
 	if err != nil {
 		return nil, err
@@ -67,7 +72,11 @@ func (s *Store) Write(number uint64, part int, chain []uint64, estimate int64) (
 	if err != nil {
 		return nil, err
 	}
-	return s.write(increment{number, part}, links, estimate)
+	w, err := s.write(increment{number, part}, links, estimate)
+	if s.reclaim(err) {
+		return s.write(increment{number, part}, links, estimate)
+	}
+	return w, err
 }
 
 // links finds the parts that a new one builds on.
@@ -113,7 +122,9 @@ func (s *Store) beginPart(id increment, links []Link, estimate int64) (*Writer, 
 		s.dropBallastIfFull(err)
 		return nil, err
 	}
-	s.createBallast()
+	if err := s.allowPart(estimate); err != nil {
+		return nil, err
+	}
 	w := &Writer{s: s, id: id, links: links, regions: make(map[int]*regionWriter)}
 	if err := s.reserveNumber(w); err != nil {
 		return nil, err
@@ -196,6 +207,11 @@ func (w *Writer) put(g *regionWriter, kind byte, data []byte) error {
 			return err
 		}
 	}
+	w.s.room.mu.Lock()
+	defer w.s.room.mu.Unlock()
+	if err := w.spend(int64(len(data)) + chunkOverhead); err != nil {
+		return err
+	}
 	key := w.id.chunkKey(g.Region, uint32(g.Chunks))
 	head := header(key, kind, data)
 	g.root.Write(head[:])
@@ -214,6 +230,7 @@ func (w *Writer) put(g *regionWriter, kind byte, data []byte) error {
 			return w.s.fail(err)
 		}
 	}
+	w.s.room.putAt = time.Now()
 	return nil
 }
 
@@ -266,6 +283,7 @@ func (w *Writer) Close() (*Part, error) {
 	}
 	w.end(p)
 	w.s.compactMu.RUnlock()
+	w.s.reclaim(err)
 	return p, err
 }
 
@@ -282,14 +300,15 @@ func (w *Writer) finish() (*Part, error) {
 		w.s.dropBallastIfFull(err)
 		return nil, err
 	}
-	if err := w.batch.Flush(); err != nil {
-		return nil, w.s.fail(err)
-	}
 	value, err := encodeRecord(p)
 	if err != nil {
 		return nil, err
 	}
-	if p.bytes() >= uint64(w.s.memtable) && w.s.checkSpace(w.s.reserve/4+w.s.memtable) == nil {
+	if err := w.flush(int64(len(value))); err != nil {
+		return nil, err
+	}
+	large := p.bytes() >= uint64(w.s.memtable)
+	if large && w.s.checkSpace(w.s.reserve/4+w.s.memtable) == nil && w.s.checkRoom(w.s.memtable) == nil {
 		if err := w.s.rotateLog(w.id.number); err != nil {
 			return nil, err
 		}
@@ -299,6 +318,16 @@ func (w *Writer) finish() (*Part, error) {
 		return nil, err
 	}
 	return p, w.s.setRecord(w.id.number, w.id.key(keyPart), value)
+}
+
+// flush writes the rest of the batch, if there is also room for a record of the given size.
+func (w *Writer) flush(recordBytes int64) error {
+	w.s.room.mu.Lock()
+	defer w.s.room.mu.Unlock()
+	if err := w.spend(recordBytes); err != nil {
+		return err
+	}
+	return w.s.fail(w.batch.Flush())
 }
 
 // part builds the Part from the chunks and descriptions received so far.
@@ -335,6 +364,7 @@ func (w *Writer) Abort() {
 	defer done()
 	w.end(nil)
 	w.s.compactMu.RUnlock()
+	w.s.reclaim(w.err)
 }
 
 // end unregisters the writer and adds p to the store. If p is nil, it marks the written data for
@@ -346,6 +376,7 @@ func (w *Writer) end(p *Part) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.open, w.id)
+	s.lastPart = w.spent
 	if p == nil {
 		s.garbage[w.id] = true
 		return

@@ -8,10 +8,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/gofrs/flock"
 	"github.com/hashicorp/raft"
 
 	"github.com/simnode/simnode/cluster/logstore"
+	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/wait"
 )
 
@@ -28,7 +28,7 @@ type Cluster struct {
 	events   *callbackQueue
 	loop     *callbackQueue // delivers this node's messages to itself
 	connPool connPool
-	dirLock  *flock.Flock
+	dirLock  *filelock.Lock
 	started  time.Time
 	syncs    latency // fsync latency of the log's disk
 
@@ -67,16 +67,16 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 		return nil, err
 	}
 	if err := ctx.Err(); err != nil {
-		return nil, errors.Join(err, dirLock.Unlock())
+		return nil, errors.Join(err, dirLock.Close())
 	}
 	w, err := listen(&config)
 	if err != nil {
-		return nil, errors.Join(err, dirLock.Unlock())
+		return nil, errors.Join(err, dirLock.Close())
 	}
 	config.API = reachable(config.API, w.Addr().Addr())
 	c, err := start(config, w, nil)
 	if err != nil {
-		return nil, errors.Join(err, dirLock.Unlock())
+		return nil, errors.Join(err, dirLock.Close())
 	}
 	c.dirLock = dirLock
 	return c, nil
@@ -296,7 +296,7 @@ func (c *Cluster) Stop() error {
 	errs := []error{c.abort()}
 	c.connPool.close()
 	if c.dirLock != nil {
-		errs = append(errs, c.dirLock.Unlock())
+		errs = append(errs, c.dirLock.Close())
 	}
 	return errors.Join(errs...)
 }

@@ -84,7 +84,7 @@ func Recover(dir string, fsm FSM, dryRun bool) (_ Survivor, err error) {
 	if err != nil {
 		return Survivor{}, err
 	}
-	defer func() { err = errors.Join(err, dirLock.Unlock()) }()
+	defer func() { err = errors.Join(err, dirLock.Close()) }()
 	store, err := d.open()
 	if err != nil {
 		return Survivor{}, err

@@ -7,10 +7,10 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/gofrs/flock"
 	"github.com/hashicorp/raft"
 
 	"github.com/simnode/simnode/cluster/logstore"
+	"github.com/simnode/simnode/internal/base/filelock"
 )
 
 // stores is Raft's storage: on disk in production, and in memory in tests with simulated time.
@@ -92,11 +92,11 @@ func (d *disk) wipe() error {
 var errInUse = errors.New("in use by another node")
 
 // lock creates the data directory and locks it against other processes.
-func lock(dir string) (*flock.Flock, error) {
+func lock(dir string) (*filelock.Lock, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("data directory: %w", err)
 	}
-	l := flock.New(filepath.Join(dir, "lock"))
+	l := filelock.New(filepath.Join(dir, "lock"))
 	ok, err := l.TryLock()
 	if err != nil {
 		return nil, fmt.Errorf("data directory %s cannot be locked: %w", dir, err)

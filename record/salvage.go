@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/sim"
 )
@@ -38,7 +39,7 @@ func NewSalvager(p *sim.Program, o Options) *Salvager {
 // Parquet files whose names end in ".partial".
 func (s *Salvager) Take(from string) (files int, err error) {
 	err = s.unspool(from)
-	entries, unread := os.ReadDir(from)
+	entries, unread := stray.ReadDirWithout(from)
 	for _, e := range entries {
 		if info, err := e.Info(); err != nil || info.Size() == 0 || e.Name() == spoolName+partial || e.Name() == sortedName || asrun.Is(e.Name()) {
 			continue

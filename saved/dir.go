@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gofrs/flock"
-
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/base/filelock"
+	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
@@ -52,7 +52,7 @@ type Dir struct {
 	// Disk replaces the machine's disk in tests.
 	Disk checkpoint.Disk
 
-	lock *flock.Flock
+	lock *filelock.Lock
 	// store is the checkpoint store while it is open, and otherwise nil.
 	store *checkpoint.Store
 	// sample is the program's spot-check sample. NewWriter sets it, and Finish writes it to
@@ -69,7 +69,7 @@ func HoldsRun(path string) bool { return isFile(filepath.Join(path, settingsFile
 // set, in which case it is removed. ready is called before anything is removed, and an error from
 // it aborts the call.
 func Create(path string, fresh bool, ready func() error) (*Dir, error) {
-	if err := os.MkdirAll(path, 0o700); err != nil {
+	if err := os.MkdirAll(path, 0o777); err != nil {
 		return nil, usage.Errorf("--data: %w: choose a writable directory", err)
 	}
 	d := &Dir{Path: path}
@@ -156,7 +156,7 @@ func (d *Dir) Out() string {
 // acquire locks the directory. The operating system releases the lock when the process ends, even
 // in a crash.
 func (d *Dir) acquire() error {
-	lock := flock.New(d.file(lockFile))
+	lock := filelock.New(d.file(lockFile))
 	switch mine, err := lock.TryLock(); {
 	case err != nil:
 		return usage.Errorf("run directory %s cannot be locked: %w", d.Path, err)
@@ -179,12 +179,11 @@ func (d *Dir) Close() error {
 // leftovers lists the temporary entries that killed processes left in the directory. It fails on
 // any entry that does not belong to a run.
 func (d *Dir) leftovers() (names []string, err error) {
-	entries, err := os.ReadDir(d.Path)
+	entries, err := stray.ReadDirWithout(d.Path)
 	if err != nil {
 		return nil, usage.Errorf("--data: %w", err)
 	}
-	// The root of a new volume contains lost+found.
-	known := append(runEntries(), lockFile, resultsName, "lost+found")
+	known := append(runEntries(), lockFile, resultsName)
 	for _, e := range entries {
 		switch name := e.Name(); {
 		case strings.HasPrefix(name, checkpointsName+"."), strings.HasPrefix(name, pendingPrefix):

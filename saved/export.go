@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stored"
@@ -42,7 +43,7 @@ func (d *Dir) Export(m *checkpoint.Manifest, file string) error {
 	case !errors.Is(err, fs.ErrNotExist):
 		return usage.Errorf("%s already exists: choose another name", file)
 	}
-	o := atomicfile.Options{Suffix: stored.TempSuffix, Mode: 0o600, Sync: (*os.File).Sync}
+	o := atomicfile.Options{Suffix: stored.TempSuffix, Mode: 0o666, Sync: (*os.File).Sync}
 	out, err := atomicfile.Create(file, o)
 	if err != nil {
 		return usage.Wrap(err)
@@ -97,7 +98,7 @@ func importAs(f format, file, path string) (*checkpoint.Manifest, error) {
 		return nil, usage.Errorf("%s is not an exported checkpoint, or is truncated: %w", file, err)
 	}
 	defer z.Close()
-	entries, err := os.ReadDir(path)
+	entries, err := stray.ReadDirWithout(path)
 	missing := errors.Is(err, fs.ErrNotExist)
 	switch {
 	case err != nil && !missing:
@@ -140,7 +141,7 @@ func (d *Dir) importScenario(f format, run *oldRun) error {
 	if stored.Hash(bundle) != settings.Bundle {
 		return errors.New("its scenario does not match its settings")
 	}
-	if err := os.MkdirAll(d.Path, 0o700); err != nil {
+	if err := os.MkdirAll(d.Path, 0o777); err != nil {
 		return err
 	}
 	if err := d.writeTables(bundle, run.importTable); err != nil {

@@ -3,11 +3,9 @@ package saved
 import (
 	"context"
 	"errors"
-	"os"
 	"time"
 
-	"github.com/gofrs/flock"
-
+	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -18,12 +16,11 @@ import (
 // fenceWait is how long to wait for an old recorder to release the lock.
 const fenceWait = 5 * time.Second
 
-func lockRecording(ctx context.Context, dir string) (*flock.Flock, error) {
+func lockRecording(ctx context.Context, dir string) (*filelock.Lock, error) {
 	ctx, cancel := context.WithTimeout(ctx, fenceWait)
 	defer cancel()
-	lock := flock.New(dir, flock.SetFlag(os.O_RDONLY))
-	_, err := lock.TryLockContext(ctx, 5*time.Millisecond)
-	return lock, err
+	lock := filelock.Existing(dir)
+	return lock, lock.Await(ctx)
 }
 
 // ClaimRecording makes this node the only writer of the recorded files until release is called. If

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/usage"
 )
@@ -75,7 +76,7 @@ func forkFiles(dir string) (list []fileVersion, err error) {
 	for _, root := range []string{settingsFile, checkpointsName} {
 		err := fs.WalkDir(os.DirFS(dir), root, func(name string, e fs.DirEntry, err error) error {
 			// The ballast only reserves space.
-			if err != nil || !e.Type().IsRegular() || e.Name() == "ballast" {
+			if err != nil || !e.Type().IsRegular() || e.Name() == "ballast" || stray.Is(name) {
 				return err
 			}
 			info, err := e.Info()

@@ -8,9 +8,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/gofrs/flock"
-
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/record"
@@ -38,7 +37,7 @@ func LockOutput(dir string) (io.Closer, error) {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return nil, &record.DirError{Dir: dir, Err: err}
 	}
-	lock := flock.New(filepath.Join(dir, outputLock))
+	lock := filelock.New(filepath.Join(dir, outputLock))
 	switch mine, err := lock.TryLock(); {
 	case err != nil:
 		return nil, &record.DirError{Dir: dir, Err: err}
@@ -83,6 +82,9 @@ func ClaimOutput(dir, data string) error {
 // dir.
 func needsOutput(data, dir string) bool {
 	d, err := Open(data, false)
+	if errors.Is(err, fs.ErrPermission) {
+		return !HasResults(dir) // the run is a colleague's
+	}
 	if err != nil {
 		return false // the run directory was removed or moved
 	}
@@ -159,7 +161,7 @@ func OutputOwner(dir string) string {
 
 // OutputInUse reports whether a run is writing to an output directory.
 func OutputInUse(dir string) bool {
-	lock := flock.New(filepath.Join(dir, outputLock), flock.SetFlag(os.O_RDONLY))
+	lock := filelock.Existing(filepath.Join(dir, outputLock))
 	defer lock.Close()
 	free, err := lock.TryRLock()
 	return err == nil && !free

@@ -165,7 +165,7 @@ func (d *Dir) createRecorded(fill func(record.FileState, io.Writer) error) error
 	if err != nil || len(r.Files) == 0 {
 		return err
 	}
-	if err := os.MkdirAll(d.Out(), 0o700); err != nil {
+	if err := os.MkdirAll(d.Out(), 0o777); err != nil {
 		return err
 	}
 	if err := r.create(d.Out(), fill); err != nil {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/sim"
@@ -42,7 +43,7 @@ func (w *Writer) KeepSegment(s *gate.State, before sim.Time) (name string, err e
 	dir := w.dir.file(segmentsName)
 	archives := w.run.Settings.Policy.Archive != ""
 	oldest := slices.Min(append(w.Times(), before))
-	entries, _ := os.ReadDir(dir) // the first segment creates the directory
+	entries, _ := stray.ReadDirWithout(dir) // the first segment creates the directory
 	for _, e := range entries {
 		digits, _, _ := strings.Cut(e.Name(), "-")
 		end, _ := strconv.ParseInt(digits, 10, 64)
@@ -92,7 +93,7 @@ func putSegment(ctx context.Context, to *archive.Archive, name string, data []by
 
 // archiveSegments copies the segments that the archive lacks.
 func (d *Dir) archiveSegments(ctx context.Context, to *archive.Archive) error {
-	entries, err := os.ReadDir(d.file(segmentsName))
+	entries, err := stray.ReadDirWithout(d.file(segmentsName))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

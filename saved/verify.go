@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/live/feedstate"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/outdir/asrun"
@@ -103,7 +104,7 @@ func (d *Dir) verifyUnarchived() error {
 		return nil
 	}
 	var errs []error
-	entries, _ := os.ReadDir(d.file(segmentsName)) // the first segment creates the directory
+	entries, _ := stray.ReadDirWithout(d.file(segmentsName)) // the first segment creates the directory
 	for _, e := range entries {
 		if name, lacks := strings.CutSuffix(e.Name(), unarchived); lacks {
 			if _, err := unpackSegment(name, d.readSegment); err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/wait"
 )
 
@@ -57,6 +58,7 @@ func (d *Dir) NewWriter(run Run, start Point, notify func(string)) (w *Writer, e
 	if w.opened.Store(d.store); d.store != nil {
 		w.after = max(w.after, d.store.Next()-1)
 	}
+	filelock.Warn(d.lock, notify)
 	if start.Manifest != nil {
 		w.newest, err = Logged(start.Manifest)
 	}

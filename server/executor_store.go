@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved/replica"
 )
@@ -83,7 +84,7 @@ func (e *executor) discard(job string, failed bool) error {
 // prune removes the checkpoints of jobs that have ended or are no longer in the replicated state.
 func (e *executor) prune(state *control.State) error {
 	dir := filepath.Join(e.store.dir, checkpointsDir)
-	entries, err := os.ReadDir(dir)
+	entries, err := stray.ReadDirWithout(dir)
 	if err != nil {
 		return nil // there are no checkpoints
 	}

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/saved/replica"
 	"github.com/simnode/simnode/stored"
 )
@@ -72,7 +73,7 @@ func refuseOtherFormat(dir string) error {
 	if _, err := dataVersion(dir, dataFormat()); err != nil {
 		return err
 	}
-	jobs, err := os.ReadDir(filepath.Join(dir, checkpointsDir))
+	jobs, err := stray.ReadDirWithout(filepath.Join(dir, checkpointsDir))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

@@ -18,12 +18,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/gofrs/flock"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/nodeloop"
@@ -40,7 +40,7 @@ type Node struct {
 	log      *slog.Logger
 	logLines *logBuffer
 	store    store
-	held     *flock.Flock
+	held     *filelock.Lock
 	// tableCopies serializes the changes to tablesDir.
 	tableCopies sync.Mutex
 
@@ -114,7 +114,7 @@ func (n *Node) open() error {
 			return fmt.Errorf("the data directory cannot be created: %w; choose another one with --data", err)
 		}
 	}
-	n.held = flock.New(filepath.Join(n.config.Dir, ".lock"))
+	n.held = filelock.New(filepath.Join(n.config.Dir, ".lock"))
 	mine, err := n.held.TryLock()
 	if err != nil {
 		return fmt.Errorf("the data directory cannot be locked: %w", err)
@@ -122,8 +122,12 @@ func (n *Node) open() error {
 	if !mine {
 		return fmt.Errorf("another node is using the data directory %s: give each node its own with --data", n.config.Dir)
 	}
+	if n.held.IsLocal() {
+		n.log.Warn("the data directory has no file locks: make sure that no other node uses it",
+			"dir", n.config.Dir)
+	}
 	if err := upgradeData(n.config.Dir, dataFormat()); err != nil {
-		return errors.Join(err, n.held.Unlock())
+		return errors.Join(err, n.held.Close())
 	}
 	// A killed process may have left fetched data behind.
 	if err := os.RemoveAll(filepath.Join(n.config.Dir, fetchedDir)); err != nil {

@@ -12,12 +12,11 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/gofrs/flock"
-
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/stuck"
 	"github.com/simnode/simnode/scenario"
@@ -152,7 +151,7 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 // claimScratch locks a directory in the data directory for this rank. release removes it.
 func claimScratch(c Config) (dir string, release func(), err error) {
 	dir = filepath.Join(c.Dir, "rank-"+c.Name)
-	lock, mine := flock.New(dir+".lock"), false
+	lock, mine := filelock.New(dir+".lock"), false
 	if err = os.MkdirAll(c.Dir, 0o700); err == nil {
 		mine, err = lock.TryLock()
 	}

@@ -148,7 +148,7 @@ func checkWritable(ctx context.Context, where, name string) error {
 			return fmt.Errorf("%w: all ranks need write access to it", err)
 		}
 	}
-	a, err := archive.Open(ctx, where)
+	a, err := archive.OpenResults(ctx, where)
 	if err != nil {
 		return err
 	}

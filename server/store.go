@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/summary"
@@ -131,7 +132,7 @@ func (s store) files(id string, sum *summary.Summary) (list []api.File, err erro
 
 // completeFiles lists the regular files in dir that are not partial, sorted by name.
 func completeFiles(dir string) (names []string, err error) {
-	entries, err := os.ReadDir(dir)
+	entries, err := stray.ReadDirWithout(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -202,7 +203,7 @@ func (s store) read(id, name string, offset int64) ([]byte, error) {
 
 // jobs lists the names of the jobs' directories.
 func (s store) jobs() (ids []string, err error) {
-	entries, err := os.ReadDir(filepath.Join(s.dir, "jobs"))
+	entries, err := stray.ReadDirWithout(filepath.Join(s.dir, "jobs"))
 	for _, e := range entries {
 		ids = append(ids, e.Name())
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/label"
+	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/sizing/choice"
@@ -346,7 +347,7 @@ func (n *nodes) salvage(s *record.Salvager, from string) error {
 // moveResults moves complete files to another directory on the same disk, the summary last.
 func moveResults(from, to string) error {
 	move := func(name string) error { return os.Rename(filepath.Join(from, name), filepath.Join(to, name)) }
-	entries, err := os.ReadDir(from)
+	entries, err := stray.ReadDirWithout(from)
 	for _, e := range entries {
 		if saved.IsResult(e.Name()) && e.Name() != summary.File {
 			err = errors.Join(err, move(e.Name()))

@@ -120,7 +120,7 @@ type output struct {
 
 func openOutput(ctx context.Context, where string) (output, error) {
 	if archive.IsURL(where) {
-		a, err := archive.Open(ctx, where)
+		a, err := archive.OpenResults(ctx, where)
 		return output{a, func(name string, fill func(*os.File) error) error { return upload(ctx, a, name, fill) }}, usage.Wrap(err)
 	}
 	lock, err := saved.LockOutput(where)

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -272,6 +273,7 @@ func (w *workspace) lockOutput() (err error) {
 	if w.outLock, err = saved.LockOutput(w.out); err != nil {
 		return err
 	}
+	filelock.Warn(w.outLock, w.Notify)
 	if err := saved.ClaimOutput(w.out, w.Data); err != nil {
 		return err
 	}

@@ -50,7 +50,7 @@ func possibleFiles() []string {
 // RemoveOtherFiles removes from an object store the results that only other sweeps write, so that
 // they are not taken for those of s.
 func (s *Summary) RemoveOtherFiles(ctx context.Context, where string) error {
-	store, err := archive.Open(ctx, where)
+	store, err := archive.OpenResults(ctx, where)
 	if err != nil {
 		return usage.Wrap(err)
 	}

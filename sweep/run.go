@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
@@ -140,6 +141,7 @@ func (s *Sweep) run(ctx context.Context, o Options, sources []*outputStore, lock
 			return nil, err
 		}
 		defer held.Close()
+		filelock.Warn(held, o.Notify)
 	}
 	if err := os.MkdirAll(filepath.Join(e.dir, ledgerDir), 0o777); err != nil {
 		return nil, &record.DirError{Dir: e.dir, Err: err}

@@ -89,7 +89,7 @@ func storeError(err error) error {
 
 // openOutputStore opens a store and lists its ledger.
 func openOutputStore(ctx context.Context, where string) (*outputStore, error) {
-	a, err := archive.Open(ctx, where)
+	a, err := archive.OpenResults(ctx, where)
 	if err != nil {
 		return nil, usage.Wrap(err)
 	}
@@ -107,7 +107,7 @@ func openForWriting(ctx context.Context, where string) (*outputStore, error) {
 			return nil, &record.DirError{Dir: where, Err: err}
 		}
 	}
-	a, err := archive.Open(ctx, where)
+	a, err := archive.OpenResults(ctx, where)
 	return &outputStore{Archive: a}, usage.Wrap(err)
 }
 

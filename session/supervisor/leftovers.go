@@ -8,8 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gofrs/flock"
-
+	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -31,7 +30,7 @@ const (
 
 // makeDir creates and locks a directory for a run's nodes in dir. It first removes the leftovers of
 // dead processes.
-func makeDir(dir string) (path string, owner *flock.Flock, err error) {
+func makeDir(dir string) (path string, owner *filelock.Lock, err error) {
 	if dir == "" {
 		dir = os.TempDir()
 	}
@@ -40,9 +39,13 @@ func makeDir(dir string) (path string, owner *flock.Flock, err error) {
 		if path, err = os.MkdirTemp(dir, dirPrefix); err != nil {
 			return "", nil, err
 		}
-		owner = flock.New(filepath.Join(path, ownerFile))
+		owner = filelock.New(filepath.Join(path, ownerFile))
 		mine, err := owner.TryLock()
 		if _, gone := os.Stat(owner.Path()); mine && gone == nil {
+			if owner.IsLocal() {
+				// Without the name, the directory only stays behind after a kill.
+				_ = os.WriteFile(owner.Path(), []byte(hostname()), 0o666)
+			}
 			return path, owner, nil
 		}
 		// Another run mistook the directory for a leftover before it was locked.
@@ -79,14 +82,29 @@ func removeDead(path string) {
 	if !info.Mode().IsRegular() {
 		return
 	}
-	owner := flock.New(filepath.Join(path, ownerFile))
-	if dead, err := owner.TryLock(); err == nil && dead {
+	owner := filelock.New(filepath.Join(path, ownerFile))
+	if dead, err := owner.TryLock(); err == nil && dead && excludesOwner(owner) {
 		_ = os.RemoveAll(path)
 		_ = owner.Close()
 		_ = os.RemoveAll(path) // again, for systems that cannot remove an open file
 		return
 	}
 	_ = owner.Close()
+}
+
+// excludesOwner reports whether holding the lock of an owner file shows that the owner is dead. A
+// local lock shows that only on the owner's machine, which the file then names.
+func excludesOwner(owner *filelock.Lock) bool {
+	machine, _ := os.ReadFile(owner.Path())
+	if len(machine) == 0 {
+		return !owner.IsLocal()
+	}
+	return string(machine) == hostname()
+}
+
+func hostname() string {
+	name, _ := os.Hostname()
+	return name
 }
 
 // isNodesDir reports whether a run with --nodes created path for the data of its nodes.

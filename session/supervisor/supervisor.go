@@ -23,9 +23,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/gofrs/flock"
-
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/limits"
 )
@@ -45,7 +44,7 @@ const (
 // that none outlives this process, however it ends.
 type Cluster struct {
 	dir   string
-	owner *flock.Flock // the lock on dir
+	owner *filelock.Lock // the lock on dir
 	token string
 	// env is the environment of the nodes, and args holds their common arguments.
 	env, args []string

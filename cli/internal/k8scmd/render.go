@@ -155,8 +155,8 @@ func writePacked(ctx context.Context, where string, packed []byte) error {
 	if archive.IsURL(where) {
 		return archive.Upload(ctx, where, packed)
 	}
-	if err := os.MkdirAll(filepath.Dir(where), 0o755); err != nil {
+	if err := os.MkdirAll(filepath.Dir(where), 0o777); err != nil {
 		return err
 	}
-	return os.WriteFile(where, packed, 0o644)
+	return os.WriteFile(where, packed, 0o666)
 }

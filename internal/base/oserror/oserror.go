@@ -39,6 +39,14 @@ func IsFileTooLarge(err error) bool {
 		isOnWindows(err, fileTooLarge)
 }
 
+// IsWithoutLocks reports whether err, from an attempt to lock a file, means that the file system
+// has no locks.
+func IsWithoutLocks(err error) bool {
+	const notSupported = syscall.Errno(524) // Linux's internal ENOTSUPP, which Cray's DVS returns
+	return errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.ENOLCK) ||
+		errors.Is(err, notSupported)
+}
+
 // IsBrokenPipe reports whether err means that the reader of a pipe has gone.
 func IsBrokenPipe(err error) bool {
 	return errors.Is(err, syscall.EPIPE) ||

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/textfile"
 )
 
@@ -123,8 +124,7 @@ func Unpack(data []byte, kind string) (map[string][]byte, error) {
 func filesOfKind(z *zip.Reader, kind string) []*zip.File {
 	var found, grids []*zip.File
 	for _, f := range z.File {
-		// For each file, macOS adds another whose name begins with "._".
-		if Kind(f.Name) == kind && !strings.HasPrefix(path.Base(f.Name), "._") {
+		if Kind(f.Name) == kind && !stray.Is(f.Name) {
 			found = append(found, f)
 		}
 	}

@@ -112,12 +112,11 @@ func (a *Attempt) begin(ctx context.Context, store *archive.Archive, r Record, o
 // withStore calls f with an open store.
 func withStore(ctx context.Context, where string, f func(*archive.Archive) error) error {
 	if !archive.IsURL(where) {
-		// Open would keep everyone but its owner out of the directory, and so out of the results.
 		if err := os.MkdirAll(where, 0o777); err != nil {
 			return err
 		}
 	}
-	store, err := archive.Open(ctx, where)
+	store, err := archive.OpenResults(ctx, where)
 	if err != nil {
 		return err
 	}

@@ -135,7 +135,7 @@ func Read(ctx context.Context, where string) (*History, error) {
 	if _, err := os.Stat(where); !archive.IsURL(where) && errors.Is(err, fs.ErrNotExist) {
 		return &History{}, nil
 	}
-	a, err := archive.Open(ctx, where)
+	a, err := archive.OpenResults(ctx, where)
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
 	"github.com/simnode/simnode/internal/gateway/hla/fom"
 )
@@ -102,7 +103,9 @@ func unzip(data []byte, limit int) (name string, content []byte, err error) {
 	if err != nil {
 		return "", nil, err
 	}
-	files := filter(archive.File, func(f *zip.File) bool { return !f.Mode().IsDir() })
+	files := filter(archive.File, func(f *zip.File) bool {
+		return !f.Mode().IsDir() && !stray.Is(f.Name)
+	})
 	if len(files) != 1 {
 		return "", nil, fmt.Errorf("it contains %d files; expected one", len(files))
 	}
