@@ -87,7 +87,7 @@ func (s *Store) allow(bytes, margin int64) error {
 	bytes = max(bytes, minAllowance)
 	// Up to four logs exist beside the tables that replace them.
 	need := bytes + min(bytes, 4*s.memtable) + margin
-	if err := s.checkDescriptors(int(need/s.memtable) + spareFiles); err != nil {
+	if err := s.checkDescriptors(int(need/s.memtable) + spareFiles*3/4); err != nil {
 		return err
 	}
 	if err := s.trial(need); err != nil {
@@ -110,6 +110,9 @@ func (s *Store) allowPart(estimate int64) error {
 		estimate = 0 // try only as much as is really written
 	}
 	// A refusal now can be mended by a compaction, so ask for more than later trials will.
+	if err := s.checkDescriptors(int(estimate/s.memtable) + spareFiles); err != nil {
+		return err
+	}
 	return s.allow(estimate, trialMargin+minMemtable)
 }
 

@@ -16,6 +16,7 @@ import (
 )
 
 func TestQuotaRefusesCheckpointsUntilThereIsRoom(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	// In namespaces of its own, a process can mount a tmpfs without being root.
 	apart := &syscall.SysProcAttr{
@@ -94,7 +95,7 @@ func exceedQuota(s *Store, disk string) error {
 }
 
 func TestStoreOutgrowsALowLimitOnOpenFiles(t *testing.T) {
-	tier.Full(t)
+	tier.Slow(t)
 	t.Parallel()
 	runChild(t, exec.Command(os.Args[0]), childRequest{Dir: t.TempDir(), Task: "low limit"})
 }
