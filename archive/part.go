@@ -74,7 +74,7 @@ func (a *Archive) sameRoot(id increment, have, want string) error {
 	if have == want {
 		return nil
 	}
-	return &ConflictError{a.where, id.key(), fmt.Sprintf("its root is %.12s instead of %.12s", have, want)}
+	return &ConflictError{a.where, id.key(), "it holds other states or events"}
 }
 
 func (a *Archive) cacheRoot(id increment, root string) {

@@ -42,8 +42,11 @@ func (a *Archive) Begin(ctx context.Context, run Run, bundle []byte) error {
 	hash, version := stored.Hash(bundle), a.format.Version()
 	run.Format = cmp.Or(run.Format, version)
 	run.Bundle = cmp.Or(run.Bundle, hash)
-	if run.Format != version || run.Bundle != hash {
-		return fmt.Errorf("archive %s: the archived run has format %d and scenario %.12s, but this run has %d and %.12s", a.where, run.Format, run.Bundle, version, hash)
+	if run.Format != version {
+		return fmt.Errorf("archive %s: the run has format %d, but this program writes %d", a.where, run.Format, version)
+	}
+	if run.Bundle != hash {
+		return fmt.Errorf("archive %s: the packed scenario is not the one that the run names", a.where)
 	}
 	data, err := seal(runObject, run)
 	if err != nil {

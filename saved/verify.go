@@ -130,8 +130,10 @@ func (d *Dir) verifyDigests(ctx context.Context, p *sim.Program, m *checkpoint.M
 		switch {
 		case err != nil:
 			return fmt.Errorf("region %d: %w", g.Region, err)
-		case got.Digest != g.Digest || got.Entities != g.Entities:
-			return fmt.Errorf("region %d has digest %016x and %d entities, but was written with %016x and %d", g.Region, got.Digest, got.Entities, g.Digest, g.Entities)
+		case got.Entities != g.Entities:
+			return fmt.Errorf("region %d has %d entities, but was written with %d", g.Region, got.Entities, g.Entities)
+		case got.Digest != g.Digest:
+			return fmt.Errorf("the states and events of region %d do not have the digest that they were written with", g.Region)
 		}
 		sum += got.Digest
 	}

@@ -19,7 +19,7 @@ func TestAStoredJobRecordGivesItsResults(t *testing.T) {
 	n := testNode(t, "a", func(c *Config) { c.Archive = where })
 	// A node looks only for the records of job IDs that its cluster has assigned. This job waits.
 	id := submit(t, client(t, n), file(t, "model: probe\n"), control.Spec{Nodes: 99})
-	z, err := zip.OpenReader("testdata/stored/unreleased/job-1.zip")
+	z, err := zip.OpenReader("testdata/stored/5e4d374/job-1.zip")
 	must(t, err)
 	must(t, errors.Join(os.CopyFS(filepath.Join(where, n.exec.runName(id)), z), z.Close()))
 

@@ -111,11 +111,23 @@ func (s storedData) resume(arguments, out string) {
 func TestStoredRunDirectoriesResume(t *testing.T) {
 	names := []string{
 		"b6332ff/queue", "9c528e1/life", "20e847e/platforms", "20e847e/journal",
-		"a9e026a/speculative", "unreleased/block", "unreleased/roads",
+		"a9e026a/speculative", "5e4d374/block", "5e4d374/roads", "5e4d374/grid",
 	}
 	eachStored(t, names, func(s storedData) {
 		// The flags replace the absolute paths that the run has stored.
 		s.resume("run --out out --archive copy --regions 2", "out")
+	})
+}
+
+func TestTheSameCommandContinuesAStoredRun(t *testing.T) {
+	eachStored(t, []string{"5e4d374/grid"}, func(s storedData) {
+		const flags = " --data fetched --resume --archive archive --out again --pace none -o json"
+		summary, log := s.run(read(s.T, s.path("command")) + flags)
+		s.wantDigest(summary)
+		s.wantFiles("again")
+		if !strings.Contains(log, "resuming from checkpoint") {
+			s.Errorf("the run has started over: %s", log)
+		}
 	})
 }
 
@@ -129,7 +141,7 @@ func TestStoredExportsAndArchivesResume(t *testing.T) {
 
 func TestStoredSweepsContinueAndMerge(t *testing.T) {
 	tier.Full(t)
-	eachStored(t, []string{"b6332ff/sweep", "a9e026a/sweep"}, func(s storedData) {
+	eachStored(t, []string{"b6332ff/sweep", "a9e026a/sweep", "5e4d374/sweep"}, func(s storedData) {
 		s.run(read(s.T, s.path("command")) + " --out begun")
 		s.run("sweep merge parts")
 		want := readTable(s.T, s.path("expected.csv"))
@@ -153,7 +165,7 @@ func TestStoredClustersResumeTheirJobs(t *testing.T) {
 	tier.Full(t)
 	names := []string{
 		"9c528e1/cluster", "b6332ff/cluster", "20e847e/cluster", "a9e026a/cluster",
-		"unreleased/cluster",
+		"5e4d374/cluster",
 	}
 	eachStored(t, names, func(s storedData) {
 		flags := strings.Fields("--bind 127.0.0.1:0 --api 127.0.0.1:0 --job-nodes 2")
@@ -179,7 +191,7 @@ func TestStoredClustersResumeTheirJobs(t *testing.T) {
 }
 
 func TestAStoredRankKnowsThatItsRunHasFinished(t *testing.T) {
-	eachStored(t, []string{"unreleased/rank"}, func(s storedData) {
+	eachStored(t, []string{"5e4d374/rank"}, func(s storedData) {
 		summary, log := s.run(strings.Join(rankArgs("-o", "json"), " "))
 		s.wantDigest(summary)
 		if strings.Contains(log, "run submitted") {
