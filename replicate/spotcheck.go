@@ -2,10 +2,10 @@ package replicate
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
-	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -36,41 +36,29 @@ func PackChecked(
 }
 
 func spotCheck(ctx context.Context, image *saved.Image, models []sim.Model) (note string, err error) {
-	was := image.Sample
-	i := slices.IndexFunc(models, func(m sim.Model) bool {
+	hasModel := slices.ContainsFunc(models, func(m sim.Model) bool {
 		return m.Name == image.Model && m.Version == image.ModelVersion
 	})
-	switch {
-	case i < 0:
+	if !hasModel {
 		return "", nil // Snapshot.Check refuses the fork.
-	case was == nil:
-		return "the run is from an earlier release, and has no sample to compare this program with", nil
-	case was.IsOwn():
-		return was.Note(""), nil
-	case was.At == 0:
-		note, err = was.Compare(nil, false)
-		return was.Note(note), err
 	}
-	// This program might only submit the forks and not run them, so a difference in its arithmetic
-	// is no reason to refuse the forks.
-	if why := arithmetic.Check(models[i], was.Arithmetic); why != nil && was.Arithmetic != "" {
-		return was.Note(was.Unchecked(why)), nil
+	setUp := func(end string) (*sim.Program, error) {
+		options := scenario.Options{Models: models, Seed: image.Seed, End: end, Set: image.Set}
+		s, err := scenario.LoadBundle(image.Bundle, options)
+		if err != nil {
+			return nil, usage.Errorf("this program cannot set up the scenario of its run: %w", err)
+		}
+		return s.Program, nil
 	}
-	options := scenario.Options{Models: models, Seed: image.Seed, End: image.End, Set: image.Set}
-	original, err := scenario.LoadBundle(image.Bundle, options)
-	if err == nil && original.Program.End != was.End { // a resume has changed the end
-		options.End = fmt.Sprintf("%d ns", int64(was.End))
-		original, err = scenario.LoadBundle(image.Bundle, options)
-	}
-	if err != nil {
-		return "", usage.Errorf("this program cannot set up the scenario of its run: %w", err)
-	}
-	again, err := was.Repeat(ctx, original.Program)
-	if err != nil {
+	original := spotcheck.Scenario{SetUp: func(end sim.Time) (*sim.Program, error) {
+		return setUp(fmt.Sprintf("%d ns", int64(end)))
+	}}
+	if original.Program, err = setUp(image.End); err != nil {
 		return "", err
 	}
-	if note, err = again.Follow(was, models[i], false); err != nil {
+	verdict, err := original.Check(ctx, image.Sample, spotcheck.Fork)
+	if errors.As(err, new(*spotcheck.Refusal)) {
 		return "", usage.Errorf("%w: use that program, or fork from a run of this one", err)
 	}
-	return spotcheck.JoinNotes(note, was.BuildsWarning(nil)), nil
+	return verdict.Note, err
 }

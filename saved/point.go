@@ -40,7 +40,7 @@ type Point struct {
 	At sim.Time
 	// Wall is the run's wall time up to At.
 	Wall time.Duration
-	// Sample identifies the program that wrote the checkpoint; it may be nil.
+	// Sample identifies the program that wrote the checkpoint. It is nil without a checkpoint.
 	Sample *spotcheck.Sample
 }
 
@@ -51,7 +51,29 @@ func PointOf(m *checkpoint.Manifest) Point {
 		return Point{}
 	}
 	about, _ := metaOf(m) // a restore reports unreadable metadata
+	if about.Sample == nil {
+		about.Sample = new(spotcheck.Sample) // an earlier release
+	}
 	return Point{Manifest: m, At: m.At, Wall: about.Wall, Sample: about.Sample}
+}
+
+// NewestSample returns the sample of the run's end, or else that of its newest checkpoint. It
+// returns nil if neither can be read. The store must not be open.
+func (d *Dir) NewestSample() *spotcheck.Sample {
+	if sample := d.FinalSample(); sample != nil {
+		return sample
+	}
+	store, err := checkpoint.Open(d.storeOptions(true))
+	if err != nil {
+		return nil
+	}
+	defer store.Close()
+	for _, m := range slices.Backward(store.Manifests()) {
+		if !d.Settings.isAbandoned(m.Number) {
+			return PointOf(m).Sample
+		}
+	}
+	return nil
 }
 
 // usable lists the checkpoints that were not abandoned, oldest first.

@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/simnode/simnode/api"
@@ -19,12 +20,16 @@ import (
 // recorder takes the sample. A member of any other build must reproduce the sample and log its own
 // build before it runs an event.
 // That one rule covers the nodes that start a job, join it, or restart with another program.
+// spotcheck.Member decides each step.
 
 const (
 	// samplePoll is the interval at which a member looks for a change of its job's sample.
 	samplePoll = 2 * time.Millisecond
 	// sampleRetry is the pause after a member has failed to log a sample.
 	sampleRetry = 200 * time.Millisecond
+	// editedWait is the head start of the members that have the job's declarations over a member
+	// with an edited model.
+	editedWait = time.Second
 )
 
 // clientOf returns the client of a submission, or nil if the client has not identified itself. A
@@ -55,37 +60,79 @@ func accepted(client *spotcheck.Client) string {
 	return spotcheck.Encode(client)
 }
 
-// admitBuild returns once the job's sample in the Raft log lists this node's build. from is the
-// point at which the task resumes.
+// admitBuild returns once the job's sample in the Raft log lets this node work. from is the point
+// at which the task resumes.
 func (e *executor) admitBuild(s *task, from saved.Point) error {
-	// command is kept between attempts, so that the check is repeated only if the logged sample
-	// changes.
-	var command *control.SetSample
+	member := spotcheck.NewMember(s.plan.Program, processesOf(s.job), s.me)
 	for range wait.Poll(s.ctx, samplePoll) {
 		logged := e.loggedSample(s.job)
-		was, err := spotcheck.Decode[spotcheck.Sample](logged)
-		switch {
-		case err != nil:
+		if logged == "" && !s.records() {
+			continue // The recorder goes first, since it knows the sample of any checkpoint.
+		}
+		sample, err := spotcheck.Decode[spotcheck.Sample](logged)
+		if err != nil {
 			return err
-		case was != nil && was.HasBuild(version.Build()):
+		}
+		step, err := member.Next(sample)
+		if err != nil {
+			return refusal(s.job, err)
+		}
+		if step == spotcheck.Work {
 			return nil
-		case was == nil && !s.records():
-			// The recorder goes first, since it knows the sample of any checkpoint.
-		case command == nil || command.Was != logged:
-			if err := e.compareBuild(s, was, from); err != nil {
+		}
+		if step == spotcheck.Replace && !e.sampleStays(s, logged, editedWait) {
+			continue
+		}
+		if step != spotcheck.Hold {
+			if err := e.compareBuild(s, sample, from); err != nil {
 				return refusal(s.job, err)
 			}
-			command = &control.SetSample{Job: s.job.ID, Was: logged, Sample: spotcheck.Encode(s.plan.Sample())}
-			// After an upgrade all members get here at once, and one command is enough.
-			_ = wait.Sleep(s.ctx, time.Duration(s.me)*time.Millisecond)
-		default:
-			if e.commitCommand(s.ctx, control.Command{SetSample: command}) == nil {
-				return nil
-			}
-			_ = wait.Sleep(s.ctx, sampleRetry) // the loop ends with the context
+			sample = s.plan.Sample()
+		}
+		if e.replaceSample(s, logged, member.Holding(sample)) {
+			return nil
 		}
 	}
 	return errDropped
+}
+
+// processesOf identifies the process of each member of a job.
+func processesOf(job *control.Job) []string {
+	processes := slices.Clone(job.Members)
+	for i, boot := range job.Boots {
+		processes[i] += "/" + boot
+	}
+	return processes
+}
+
+// replaceSample logs the job's next sample. It returns false if another member has replaced the
+// logged sample first, or if the task is dropped.
+func (e *executor) replaceSample(s *task, logged string, next *spotcheck.Sample) bool {
+	command := &control.SetSample{Job: s.job.ID, Was: logged, Sample: spotcheck.Encode(next)}
+	// After a restart all members get here at once, and one command is enough.
+	pause := time.Duration(s.me) * time.Millisecond
+	for e.sampleStays(s, logged, pause) {
+		if e.commitCommand(s.ctx, control.Command{SetSample: command}) == nil {
+			return true
+		}
+		pause = sampleRetry
+	}
+	return false
+}
+
+// sampleStays waits for the given time. It returns false as soon as the job's sample differs from
+// logged, or the task is dropped.
+func (e *executor) sampleStays(s *task, logged string, pause time.Duration) bool {
+	began := time.Now()
+	for range wait.Poll(s.ctx, samplePoll) {
+		if e.loggedSample(s.job) != logged {
+			return false
+		}
+		if time.Since(began) >= pause {
+			return true
+		}
+	}
+	return false
 }
 
 // compareBuild repeats the logged sample, was, or takes the job's first sample if was is nil. The
@@ -125,7 +172,7 @@ func (e *executor) checkFirstBuild(s *task, from saved.Point) error {
 	return nil
 }
 
-// refusal returns the error of a member for which compareBuild has failed. A new job fails, since
+// refusal returns the error of a member that has failed the spot check. A new job fails, since
 // nothing tells which of its nodes is right. Any other job continues without the member.
 func refusal(job *control.Job, err error) error {
 	switch {
@@ -169,7 +216,7 @@ func (r *recording) buildsNote() (string, error) {
 		return "", err
 	}
 	client, err := session.DecodeSubmitter(r.task.job.Client)
-	return sample.Warning(sample.BuildsWarning(client)), err
+	return sample.Warning(client), err
 }
 
 // readLog waits until this node has applied all that the Raft log has committed. It fails only when

@@ -61,11 +61,11 @@ func (e *executor) startingPoint(s *task) saved.Point {
 
 // checkOrigin refuses to resume an archived run that this program would compute differently.
 func checkOrigin(ctx context.Context, plan *session.Plan, from *control.Origin, m *checkpoint.Manifest) error {
-	was := saved.PointOf(m).Sample
-	if was == nil || was.At == 0 {
+	if from == nil {
 		return nil
 	}
-	_, err := plan.SpotCheck(ctx, was, false) // The members log the note.
+	// The job may get any number of members, and they log the note.
+	_, err := plan.SpotCheckOn(ctx, control.MaxMembers, saved.PointOf(m).Sample, false)
 	if usage.Is(err) {
 		return api.Errorf(api.Conflict, "archived run %s: %v: resume with that program", from.Run, err)
 	}

@@ -15,8 +15,8 @@ import (
 type ownModel struct {
 	model sim.Model
 	// take returns a sample of the model. The sample is empty if sampling fails.
-	take   func(context.Context) *spotcheck.Sample
-	sample *spotcheck.Sample
+	take   func(context.Context) spotcheck.Start
+	sample *spotcheck.Start
 }
 
 // submit sends a submission with a description of this program. Only a node of another build asks
@@ -25,7 +25,7 @@ func (m *ownModel) submit(ctx context.Context, c *api.Client, s api.Submission) 
 	s.Client = spotcheck.Encode(spotcheck.NewClient(m.model, m.sample))
 	id, err := c.Submit(ctx, s)
 	if errors.Is(err, api.ErrSampleWanted) && m.sample == nil {
-		m.sample = m.take(ctx)
+		m.sample = new(m.take(ctx))
 		return m.submit(ctx, c, s)
 	}
 	return id, err
@@ -35,27 +35,32 @@ func (m *ownModel) submit(ctx context.Context, c *api.Client, s api.Submission) 
 // program, which cannot be used afterwards.
 func modelOfRun(p *Plan) *ownModel {
 	if p == nil {
-		return &ownModel{sample: spotcheck.Empty()} // an archived run has no scenario here to sample
+		return &ownModel{sample: new(spotcheck.Start)} // an archived run has no scenario here to sample
 	}
-	return &ownModel{model: p.Model, take: func(ctx context.Context) *spotcheck.Sample {
-		if isTooLargeToSample(p.Program) || p.checkRoom() != nil {
-			return spotcheck.Empty()
-		}
-		if err := p.setUpWhole(ctx, p.Program.End); err != nil {
-			return spotcheck.Empty()
-		}
-		return p.takeSample(ctx)
+	return &ownModel{model: p.Model, take: func(ctx context.Context) spotcheck.Start {
+		return p.lend(ctx).TakeForClient(ctx)
 	}}
 }
 
 func modelOfSweep(s *sweep.Sweep) *ownModel {
-	return &ownModel{model: s.Template.Model, take: func(ctx context.Context) *spotcheck.Sample {
-		p := firstProgram(ctx, s)
-		if p == nil || isTooLargeToSample(p) {
-			return spotcheck.Empty()
+	return &ownModel{model: s.Template.Model, take: func(ctx context.Context) spotcheck.Start {
+		first := firstRun(ctx, s)
+		if first.Program == nil {
+			return spotcheck.Start{}
 		}
-		return spotcheck.Take(ctx, p, func() *sim.Program { return firstProgram(ctx, s) })
+		return first.TakeForClient(ctx)
 	}}
+}
+
+// firstRun returns the result of firstProgram for a spot check.
+func firstRun(ctx context.Context, s *sweep.Sweep) *spotcheck.Scenario {
+	setUp := func(sim.Time) (*sim.Program, error) {
+		if p := firstProgram(ctx, s); p != nil {
+			return p, nil
+		}
+		return nil, errors.New("the first run of the sweep cannot be set up a second time")
+	}
+	return &spotcheck.Scenario{Program: firstProgram(ctx, s), SetUp: setUp, Open: true}
 }
 
 // firstProgram sets up the first replication of a sweep. It returns nil if that fails or exceeds
@@ -88,20 +93,11 @@ func DecodeSubmitter(text string) (*Submitter, error) { return spotcheck.Decode[
 // CheckClient returns a usage error if the plan's model computes differently from the model of a
 // job's client. client may be nil. Like SpotCheck, CheckClient replaces the plan's Program.
 func (p *Plan) CheckClient(ctx context.Context, client *Submitter) error {
-	if !client.NeedsRepeat(p.Model) || p.checkRoom() != nil {
-		return nil
-	}
-	if err := p.setUpWhole(ctx, p.Program.End); err != nil {
+	lent := p.lend(ctx)
+	if err := lent.CheckClient(ctx, client); err != nil {
 		return err
 	}
-	again, err := client.Sample.Repeat(ctx, p.Program)
-	if err != nil {
-		return err
-	}
-	if err := client.Compare(again, p.Model, p.sampledEnd()); err != nil {
-		return err
-	}
-	return p.setUpAgain(ctx, p.Spec, p.keep)
+	return p.takeBack(ctx, lent)
 }
 
 // CheckSweepClient is Plan.CheckClient for a sweep.
@@ -109,13 +105,9 @@ func CheckSweepClient(ctx context.Context, s *sweep.Sweep, client *Submitter) er
 	if !client.NeedsRepeat(s.Template.Model) {
 		return nil
 	}
-	p := firstProgram(ctx, s)
-	if p == nil {
+	first := firstRun(ctx, s)
+	if first.Program == nil {
 		return ctx.Err()
 	}
-	again, err := client.Sample.Repeat(ctx, p)
-	if err != nil {
-		return err
-	}
-	return client.Compare(again, s.Template.Model, sim.Never)
+	return first.CheckClient(ctx, client)
 }

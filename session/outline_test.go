@@ -48,7 +48,7 @@ func openedPlan(t *testing.T, o Options) *Plan {
 
 func TestNodesTakeNoSampleOfFewButLargeEntities(t *testing.T) {
 	setups := 0
-	p := openedPlan(t, blocksOnNodes(t, maxSampledBytes, &setups))
+	p := openedPlan(t, blocksOnNodes(t, spotcheck.MaxBytes, &setups))
 	note, err := p.SpotCheckOn(t.Context(), 2, &spotcheck.Sample{Build: "other"}, false)
 	if err != nil || !strings.Contains(note, "has no sample") || p.note != note {
 		t.Errorf("after another program: %q, %v", note, err)
@@ -60,7 +60,8 @@ func TestNodesTakeNoSampleOfFewButLargeEntities(t *testing.T) {
 
 func TestAnOutlineRepeatsASampleThatFits(t *testing.T) {
 	p := openedPlan(t, blocksOnNodes(t, outlineBytes, new(int)))
-	other := &spotcheck.Sample{Build: "other", End: p.Program.End, At: 1, Digest: 1}
+	other := &spotcheck.Sample{Build: "other"}
+	other.Start = spotcheck.Start{End: p.Program.End, At: 1, Digest: 1}
 	if note, err := p.SpotCheckOn(t.Context(), 2, other, false); !usage.Is(err) {
 		t.Errorf("another digest gives %q, %v", note, err)
 	}

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
@@ -76,7 +77,7 @@ func (m Member) likelyShare() (keep sim.Keep, entities int) {
 	}
 	// The members may share a machine, and together take at most an eighth of its free memory.
 	room := footprint.Free() / 8 / uint64(max(len(m.Job.Members), 1))
-	room = min(max(room, outlineBytes), maxSampledBytes)
+	room = min(max(room, outlineBytes), spotcheck.MaxBytes)
 	return func(id sim.EntityID, size uintptr) bool { return uint64(id)*uint64(size) <= room }, 0
 }
 

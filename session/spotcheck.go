@@ -1,33 +1,22 @@
 package session
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"runtime"
 	"runtime/debug"
-	"strings"
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/internal/sizing/footprint"
+	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/usage"
 )
 
-// A sample runs the whole scenario in one process, and nodes may have been chosen to avoid just
-// that. So a run on several takes no new sample of a scenario that exceeds either of these.
-const (
-	maxSampledEntities = 500_000
-	maxSampledBytes    = 128_000_000
-)
-
-// SpotCheck gives a packed plan the sample that Saved stores with its checkpoints. If was is nil,
-// it takes a new sample. If another executable took was, it repeats that sample, and returns a
-// usage error if the two differ and the model was not corrected since, or else a note for the user.
-// finished is true if the stored results are wanted. An outline skips a sample for which the
-// process lacks the memory.
+// SpotCheck gives a packed plan the sample that Saved stores with its checkpoints. was is the run's
+// stored sample, or nil for a new run. SpotCheck returns a usage error if this program must not use
+// the run, or else a note for the user. finished is true if the stored results are wanted.
 //
 // It replaces the plan's Program, so it must be called before that is used.
 func (p *Plan) SpotCheck(ctx context.Context, was *spotcheck.Sample, finished bool) (note string, err error) {
@@ -37,82 +26,53 @@ func (p *Plan) SpotCheck(ctx context.Context, was *spotcheck.Sample, finished bo
 // SpotCheckOn is SpotCheck for a run on the given number of nodes. With several, a large scenario
 // gets an empty sample in place of a new one.
 func (p *Plan) SpotCheckOn(ctx context.Context, nodes int, was *spotcheck.Sample, finished bool) (note string, err error) {
-	if was != nil && was.IsOwn() {
-		p.sample, p.note = was, was.Note("")
-		return p.note, nil
+	purpose := spotcheck.Run
+	if finished {
+		purpose = spotcheck.Report
 	}
-	if was != nil {
-		if err := was.CheckVersion(p.Model); err != nil {
-			return "", usage.Wrap(&otherProgramError{err})
-		}
-	}
-	end := p.sampledEnd()
-	switch isNew := was == nil || was.At == 0; {
-	case isNew && (finished || nodes > 1 && isTooLargeToSample(p.Program) || p.checkRoom() != nil):
-		p.sample = spotcheck.Empty()
-		err = p.follow(was, end, finished)
-		return p.note, err
-	case isNew:
-		if err := p.setUpWhole(ctx, p.Program.End); err != nil {
-			return "", err
-		}
-		p.sample = p.takeSample(ctx)
-	default:
-		if why := p.checkRoom(); why != nil {
-			p.sample = was.WithThisBuild() // a larger machine can still repeat it
-			p.note = was.Note(was.Unchecked(why))
-			return p.note, nil
-		}
-		if err := p.setUpWhole(ctx, was.End); err != nil {
-			return "", err
-		}
-		if p.sample, err = was.Repeat(ctx, p.Program); err != nil {
-			return "", err
-		}
-	}
-	if err := p.follow(was, end, finished); err != nil {
-		return "", err
-	}
-	return p.note, p.setUpAgain(ctx, p.Spec, p.keep)
+	verdict, err := p.checkFor(ctx, purpose, nodes, was)
+	return verdict.Note, err
 }
 
-// takeSample uses up the plan's program, which must be whole.
-func (p *Plan) takeSample(ctx context.Context) *spotcheck.Sample {
-	return spotcheck.Take(ctx, p.Program, func() *sim.Program {
-		again, err := interruptibly(ctx, p.Name, func() (*Plan, error) {
-			return Unpacker{p.tables}.unpackSized(p.Name, p.Bundle, []sim.Model{p.Model}, p.Spec, nil, 0)
-		})
-		if err != nil {
-			return nil
-		}
-		return again.Program
-	})
+// checkFor makes the spot check, and keeps its sample and its note.
+func (p *Plan) checkFor(
+	ctx context.Context, purpose spotcheck.Purpose, nodes int, was *spotcheck.Sample,
+) (spotcheck.Verdict, error) {
+	lent := p.lend(ctx)
+	lent.Nodes = nodes
+	verdict, err := lent.Check(ctx, was, purpose)
+	if err != nil {
+		return verdict, err
+	}
+	p.sample = verdict.Sample
+	p.note = verdict.Note
+	return verdict, p.takeBack(ctx, lent)
 }
 
-// follow makes the plan's sample the successor of was, which may be nil, and sets the plan's note.
-func (p *Plan) follow(was *spotcheck.Sample, end sim.Time, finished bool) (err error) {
-	if p.note, err = p.sample.Follow(was, p.Model, finished); err != nil {
-		return usage.Wrap(&otherProgramError{err})
+// lend hands the plan's program to a spot check. The plan cannot run until takeBack is called.
+func (p *Plan) lend(ctx context.Context) *spotcheck.Scenario {
+	planned := p.Program.End
+	return &spotcheck.Scenario{
+		Program: p.Program,
+		NoRoom:  p.checkRoom(),
+		Open:    len(p.Spec.Participants) > 0,
+		SetUp: func(end sim.Time) (*sim.Program, error) {
+			spec := p.Spec
+			if end != planned {
+				spec.End = fmt.Sprintf("%d ns", int64(end))
+			}
+			err := p.setUpAgain(ctx, spec, nil)
+			return p.Program, err
+		},
 	}
-	p.sample.SetModel(p.Model)
-	p.sample.InheritBuilds(was, end)
-	if was != nil && was.MayDiffer && !finished { // The note names only the last build.
-		p.note = spotcheck.JoinNotes(p.note, p.sample.BuildsWarning(nil))
-	}
-	return nil
 }
 
-// sampledEnd returns the time that a sample must reach to have all of the run. No sample has the
-// inputs of participants.
-func (p *Plan) sampledEnd() sim.Time {
-	if len(p.Spec.Participants) > 0 {
-		return sim.Never
+// takeBack replaces the plan's program if a spot check has used it up.
+func (p *Plan) takeBack(ctx context.Context, lent *spotcheck.Scenario) error {
+	if lent.Program != nil {
+		return nil
 	}
-	return p.Program.End
-}
-
-func isTooLargeToSample(p *sim.Program) bool {
-	return len(p.EntityKind) > maxSampledEntities || footprint.Of(p) > maxSampledBytes
+	return p.setUpAgain(ctx, p.Spec, p.keep)
 }
 
 // checkRoom returns an error if the plan is an outline of more than this process could run.
@@ -123,23 +83,8 @@ func (p *Plan) checkRoom() error {
 	return footprint.Check(footprint.Rest(p.Program))
 }
 
-// setUpWhole makes sure that the plan's program has all states and the given end, which a resume
-// may have changed.
-func (p *Plan) setUpWhole(ctx context.Context, end sim.Time) error {
-	spec := p.Spec
-	if end != p.Program.End {
-		spec.End = fmt.Sprintf("%d ns", int64(end))
-	} else if !p.Program.IsPartial() {
-		return nil
-	}
-	return p.setUpAgain(ctx, spec, nil)
-}
-
 // Sample returns the sample of SpotCheck, or nil.
 func (p *Plan) Sample() *spotcheck.Sample { return p.sample }
-
-// otherProgramError describes how a stored run differs from what this program computes.
-type otherProgramError struct{ error }
 
 // setUpAgain replaces the plan's program, which can run only once. It frees the old program first,
 // so that a large one does not take its memory twice.
@@ -150,7 +95,8 @@ func (p *Plan) setUpAgain(ctx context.Context, spec control.Spec, keep sim.Keep)
 	models := []sim.Model{p.Model}
 	from := Unpacker{p.tables}
 	entities := len(p.Program.EntityKind)
-	if p.Program = nil; entities > huge && keep != nil {
+	p.Program = nil
+	if entities > huge && keep != nil {
 		debug.FreeOSMemory() // the new lists of all entities may not fit where the old ones were
 	} else if entities > large {
 		runtime.GC()
@@ -167,7 +113,12 @@ func (p *Plan) setUpAgain(ctx context.Context, spec control.Spec, keep sim.Keep)
 // spotCheck is Plan.SpotCheck for the run in the run directory.
 func (w *workspace) spotCheck(ctx context.Context, p *Plan, was *spotcheck.Sample, finished bool) error {
 	note, err := p.SpotCheckOn(ctx, p.Spec.Nodes, was, finished)
-	if errors.As(err, new(*otherProgramError)) {
+	return w.reportCheck(note, err)
+}
+
+// reportCheck prints the note of a spot check, and adds the remedy to a refusal.
+func (w *workspace) reportCheck(note string, err error) error {
+	if errors.As(err, new(*spotcheck.Refusal)) {
 		return w.dir.Errorf("%v: use that program, or start over with run --fresh", err)
 	}
 	if note != "" {
@@ -186,10 +137,23 @@ func (w *workspace) checkFinished(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := w.spotCheck(ctx, p, was, true); err != nil {
-		return err
+	verdict, err := p.checkFor(ctx, spotcheck.Report, p.Spec.Nodes, was)
+	w.uncorrected = p.Uncorrected
+	if verdict.Change != nil {
+		w.uncorrected = verdict.Change.String()
 	}
-	w.uncorrected = strings.TrimPrefix(p.sample.Mixed[len(was.Mixed):], "; ")
-	w.uncorrected = cmp.Or(w.uncorrected, p.Uncorrected)
-	return nil
+	return w.reportCheck(verdict.Note, err)
+}
+
+// checkReplay refuses to view a run that this program cannot read. It reports whether the digest of
+// a replay can be compared with the run's digest.
+func (s *Stored) checkReplay(ctx context.Context, d *saved.Dir, p *Plan) (bool, error) {
+	verdict, err := p.lend(ctx).Check(ctx, d.NewestSample(), spotcheck.View)
+	if err != nil {
+		return false, d.Errorf("%v: view it with that program", err)
+	}
+	if verdict.Note != "" {
+		s.Notify(d.Path + ": " + verdict.Note)
+	}
+	return !verdict.Change.IsEdit(), nil
 }

@@ -15,7 +15,8 @@ func TestRunFromBeforeACorrectionGoesOnAndKeepsItsWarning(t *testing.T) {
 	check := func(was spotcheck.Sample, finished bool) (string, error) {
 		return p.SpotCheck(t.Context(), &was, finished)
 	}
-	other := spotcheck.Sample{Build: "other", End: p.Program.End, At: 1, Digest: 1, Corrections: 1}
+	other := spotcheck.Sample{Build: "other", Corrections: 1}
+	other.Start = spotcheck.Start{End: p.Program.End, At: 1, Digest: 1}
 	if note, err := check(other, true); err != nil || !strings.Contains(note, "are not corrected") {
 		t.Errorf("a finished run: got %q (%v), want a note that its results are not corrected", note, err)
 	}
@@ -25,7 +26,7 @@ func TestRunFromBeforeACorrectionGoesOnAndKeepsItsWarning(t *testing.T) {
 	}
 	next := *p.Sample()
 	for _, next.Build = range []string{next.Build, "rebuilt"} {
-		if note, err := check(next, false); err != nil || !strings.HasPrefix(note, warning) || p.note != note || p.Sample().Mixed != warning {
+		if note, err := check(next, false); err != nil || !strings.HasPrefix(note, warning) || p.note != note || len(p.Sample().Changes) != 1 {
 			t.Errorf("a later resume of build %s: got %q (%v), want %q to be kept", next.Build, note, err, warning)
 		}
 	}

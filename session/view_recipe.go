@@ -83,9 +83,9 @@ func inMemory(p *Plan, err error) (*Plan, error) {
 	if err == nil {
 		err = cmp.Or(p.Check(), p.checkRoom())
 	}
-	if err == nil {
+	if err == nil && p.Program.IsPartial() {
 		// A setup that was abandoned would go on, and hold memory beyond the view's limit.
-		err = p.setUpWhole(context.Background(), p.Program.End)
+		err = p.setUpAgain(context.Background(), p.Spec, nil)
 	}
 	if err != nil {
 		return nil, api.Errorf(api.Invalid, "%v", err)

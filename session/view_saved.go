@@ -125,6 +125,10 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 	if err := p.checkRoom(); err != nil {
 		return nil, tooLargeToShow(dir, err)
 	}
+	sameDigests, err := s.checkReplay(ctx, d, p)
+	if err != nil {
+		return nil, err
+	}
 	participants, err := d.Gate(saved.Point{})
 	if err != nil {
 		return nil, err
@@ -153,7 +157,9 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 			origins = origins[:n-1]
 		}
 		source.Reached = result.End
-		source.Digest, _ = strconv.ParseUint(result.Digest, 16, 64) // the summary has a checksum
+		if sameDigests {
+			source.Digest, _ = strconv.ParseUint(result.Digest, 16, 64) // the summary has a checksum
+		}
 		j.run = endedRun(Progress{End: p.Program.Horizon(source.Reached)}, result, nil)
 	} else {
 		if len(origins) > 0 {

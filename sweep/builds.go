@@ -54,7 +54,7 @@ func (s *Sweep) CheckRepetition(was, now Row) error {
 	case was.Arithmetic != "" && was.Arithmetic != now.Arithmetic:
 		return usage.Errorf("its program has the floating-point results of architecture %s, and the "+
 			"sweep those of %s: %s", now.Arithmetic, was.Arithmetic, arithmetic.Remedy)
-	case s.sameResults(was, now), was.Corrections < now.Corrections, arithmetic.IsOld(was.Arithmetic):
+	case s.sameResults(was, now), was.predates(now.Corrections):
 		return nil
 	}
 	return usage.Errorf("its program (%v) gets different results in %s than %v: use that program",

@@ -100,7 +100,34 @@ func (c *crew) complete(ctx context.Context, share Part) (result *Summary, allSt
 		result, err = c.merge(ctx, share)
 		return result, true, err
 	}
-	return nil, !slices.ContainsFunc(left, func(p Part) bool { _, has := alive[c.beatName(p)]; return !has }), nil
+	absent := slices.DeleteFunc(left, func(p Part) bool {
+		_, has := alive[c.beatName(p)]
+		return has
+	})
+	c.warnOfOtherSweep(ctx, absent)
+	return nil, len(absent) == 0, nil
+}
+
+// warnOfOtherSweep says so if one of the given parts has last worked on another sweep. That is no
+// error, because a scheduler may be about to start the part again.
+func (c *crew) warnOfOtherSweep(ctx context.Context, parts []Part) {
+	for _, part := range parts {
+		if _, started := c.store.sizes[markerName(part)]; !started {
+			continue
+		}
+		var last marker
+		if err := c.store.read(ctx, markerName(part), &last); err != nil {
+			c.Notify(fmt.Sprintf("warning: cannot tell which sweep part %v has run: %v", part, err))
+			return
+		}
+		if last.Rule != c.rule {
+			c.Notify(fmt.Sprintf("warning: part %v ran with a different scenario, input file, seed or "+
+				"sweep setting than this part, so nothing is merged: run all parts with the same ones, "+
+				"or finish the sweep of the part that started last with %s sweep merge %s --complete",
+				part, c.Program, usage.Quote(c.Out)))
+			return
+		}
+	}
 }
 
 // merge writes the results. In a directory, parts take turns by its lock, which only saves work. A

@@ -56,9 +56,8 @@ type Drive struct {
 	// earlier, unless nil, finds runs that other designs have stored.
 	earlier func(ctx context.Context, point int, replications []int) (map[int]Row, error)
 	course  fitCourse
-	// agrees is set once this executable has repeated a run of every other executable, with the
-	// same results.
-	agrees bool
+	// differs is set if this executable has repeated a stored run with other results.
+	differs bool
 
 	mu sync.Mutex
 	// planned is the number of points. In a fit it is an upper bound until the searches have ended.

@@ -2,14 +2,12 @@ package sweep
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
 
-	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/stored"
 )
 
@@ -97,8 +95,6 @@ func (e *execution) findEarlier(ctx context.Context, in []*earlierRuns, point in
 				}
 				r.Point = point
 				r.At = e.Template.Position(point)
-				r.Corrections = len(e.Template.Model.Corrections)
-				r.Arithmetic = cmp.Or(r.Arithmetic, arithmetic.Of(e.Template.Model))
 				if agrees, err := e.agreesWith(ctx, runs, r); err != nil {
 					return nil, err
 				} else if agrees {

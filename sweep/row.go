@@ -113,6 +113,7 @@ func (r Row) combine(other Row) Row {
 		if other.Build != r.Build || other.combined != nil {
 			r.combined = other.addBuilds(r.combined)
 		}
+		r.Corrections = min(r.Corrections, other.Corrections)
 		maps.Copy(r.Outputs, other.Outputs)
 		for name, c := range other.Curves {
 			r.setCurve(name, c)

@@ -213,7 +213,7 @@ func (e *execution) startOver() string {
 // edited without a new version, or another architecture, would otherwise mix its numbers with this
 // one's. Only the runs from before a correction of the model may differ.
 func (e *execution) verifyBuilds(ctx context.Context, d *Drive) error {
-	agrees := true
+	var repeated rowRules
 	for _, build := range slices.Sorted(maps.Keys(e.samples)) {
 		was := e.samples[build]
 		if build == e.build {
@@ -222,7 +222,7 @@ func (e *execution) verifyBuilds(ctx context.Context, d *Drive) error {
 		if err := arithmetic.Check(e.Template.Model, was.Arithmetic); err != nil && was.Arithmetic != "" {
 			return usage.Errorf("%s has a run of another program: %v", e.Out, err)
 		}
-		uncorrected := e.uncorrected(was.Corrections, arithmetic.IsOld(was.Arithmetic))
+		repeated.add(*was)
 		now, same, err := e.repeat(ctx, *was)
 		// The rows of an earlier program do not show that flows are missing.
 		d.mu.Lock()
@@ -237,16 +237,17 @@ func (e *execution) verifyBuilds(ctx context.Context, d *Drive) error {
 			return usage.Errorf("%s has runs of another program, and replication %d of point %d, repeated to "+
 				"compare them, failed: %s; raise it, or %s",
 				e.Out, was.Replication, was.Point, now.Error, e.startOver())
-		case !same && uncorrected != "":
-			agrees = false
-			e.Notify(e.Out + ": " + uncorrected)
+		case !same && was.predates(len(e.Template.Model.Corrections)):
+			d.differs = true
 		case !same:
 			return usage.Errorf("%s has runs of another program or architecture, "+
 				"for which this one gets different results (replication %d of point %d): use that program, or %s",
 				e.Out, was.Replication, was.Point, e.startOver())
 		}
 	}
-	d.agrees = agrees
+	if text := e.mixedRules(ctx, repeated, d.differs); text != "" {
+		e.Notify(e.Out + ": " + text)
+	}
 	return nil
 }
 
@@ -283,8 +284,8 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 		return nil, err
 	}
 	if e.Part.Of > 0 {
-		m, markerName := marker{Part: e.Part, Rule: e.rule, Started: time.Now()}, fmt.Sprintf("%dof%d.part", e.Part.Index, e.Part.Of)
-		if err := cmp.Or(e.store.write(ctx, e.rule+".sweep", e.Spec), e.store.write(ctx, markerName, m)); err != nil {
+		m := marker{Part: e.Part, Rule: e.rule, Started: time.Now()}
+		if err := cmp.Or(e.store.write(ctx, e.rule+".sweep", e.Spec), e.store.write(ctx, markerName(e.Part), m)); err != nil {
 			return nil, err
 		}
 	}

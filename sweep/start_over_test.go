@@ -30,10 +30,7 @@ func TestPartOfAChangedProgramSaysHowToStartOverOnKubernetes(t *testing.T) {
 }
 
 func TestSweepFromBeforeACorrectionGoesOnAndSaysSo(t *testing.T) {
-	for _, c := range []struct {
-		edit   string
-		warned bool
-	}{{"", false}, {"yes", true}} {
+	for _, edit := range []string{"", "yes"} { // without an edit, the repeated run matches
 		t.Setenv("DICE_EDIT", "")
 		var said []string
 		o := Options{Out: t.TempDir(), Workers: 1, Notify: func(text string) { said = append(said, text) }}
@@ -41,14 +38,46 @@ func TestSweepFromBeforeACorrectionGoesOnAndSaysSo(t *testing.T) {
 		build, _ := thisBuild()
 		files, _ := filepath.Glob(filepath.Join(o.Out, ledgerDir, "*.rows"))
 		check(t, os.Rename(files[0], strings.Replace(files[0], build, strings.Repeat("0", 16), 1)))
-		t.Setenv("DICE_EDIT", c.edit)
+		t.Setenv("DICE_EDIT", edit)
 		s := diceSweep(t, "replications: 3")
 		s.Template.Model.Corrections = []string{"loaded dice"}
 		result, p := ran(t, s, o)
 		for _, texts := range [][]string{said, result.Warnings} {
-			if strings.Contains(strings.Join(texts, "\n"), "has since been corrected (loaded dice)") != c.warned || p.Reused != 2 {
-				t.Errorf("edit %q: %q, %+v", c.edit, texts, p)
+			if !strings.Contains(strings.Join(texts, "\n"), "has since been corrected (loaded dice)") || p.Reused != 2 {
+				t.Errorf("edit %q: %q, %+v", edit, texts, p)
 			}
+		}
+	}
+}
+
+func TestRunsOfAnEarlierDesignStillLackACorrection(t *testing.T) {
+	o := Options{Out: t.TempDir(), Workers: 1}
+	ran(t, diceSweep(t, "replications: 2, vary: {params.mean: [1, 2, 3]}"), o)
+	s := diceSweep(t, "replications: 2, vary: {params.mean: [1, 2]}")
+	s.Template.Model.Corrections = []string{"loaded dice"}
+	result, p := ran(t, s, o)
+	if !strings.Contains(strings.Join(result.Warnings, "\n"), "(loaded dice)") || p.Reused != 4 {
+		t.Errorf("got the warnings %q after %+v", result.Warnings, p)
+	}
+}
+
+func TestAPartSaysThatAnotherPartRanADifferentSweep(t *testing.T) {
+	out := t.TempDir()
+	for i, c := range []struct {
+		sweep          string
+		warned, merged bool
+	}{
+		{sweep: "replications: 2"},
+		{sweep: "replications: 4", warned: true},
+		{sweep: "replications: 4", merged: true},
+	} {
+		said := ""
+		o := Options{Out: out, Part: Part{i % 2, 2}, Merge: true, Workers: 1}
+		o.Notify = func(text string) { said += text }
+		result, err := diceSweep(t, c.sweep).Run(t.Context(), o)
+		check(t, err)
+		if strings.Contains(said, "a different scenario") != c.warned || (result != nil) != c.merged {
+			t.Errorf("step %d: merged: %t, said %q", i, result != nil, said)
 		}
 	}
 }

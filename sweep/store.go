@@ -155,6 +155,8 @@ func (p *outputStore) read(ctx context.Context, name string, v any) error {
 	return json.Unmarshal(e.Content, v)
 }
 
+func markerName(part Part) string { return fmt.Sprintf("%dof%d.part", part.Index, part.Of) }
+
 func doneName(rule string, part Part) string {
 	return fmt.Sprintf("%s-%dof%d.done", rule, part.Index, part.Of)
 }

@@ -1,12 +1,11 @@
 package sweep
 
 import (
+	"context"
 	"fmt"
-	"math"
 	"regexp"
 	"slices"
 
-	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 )
 
@@ -29,10 +28,7 @@ type summaryWarnings struct {
 	// ofSweep holds the warnings of all runs, and ofPoint those of the point that is being written.
 	ofSweep, ofPoint modelWarnings
 	numbers          *regexp.Regexp
-	// corrections is the least Row.Corrections.
-	corrections int
-	// oldRounding is set if arithmetic.IsOld holds for a row.
-	oldRounding bool
+	rules            rowRules
 }
 
 // leftOut counts the values of an output that its statistics lack.
@@ -68,16 +64,13 @@ func (m *modelWarnings) add(pattern, text string, run [2]int) {
 
 func newSummaryWarnings() summaryWarnings {
 	return summaryWarnings{
-		constant: map[string]int{}, leftOut: map[string]leftOut{}, corrections: math.MaxInt,
+		constant: map[string]int{}, leftOut: map[string]leftOut{},
 		numbers: regexp.MustCompile(`-?\b\d([.,]?[\wµ]|[+-]\d)*`),
 	}
 }
 
 func (d *summaryWarnings) addRow(r Row) {
-	if r.Error == "" {
-		d.corrections = min(d.corrections, r.Corrections)
-		d.oldRounding = d.oldRounding || arithmetic.IsOld(r.Arithmetic)
-	}
+	d.rules.add(r)
 	d.builds = r.addBuilds(d.builds)
 	run := [2]int{r.Point, r.Replication}
 	for _, text := range r.Warnings {
@@ -138,24 +131,14 @@ func (d *summaryWarnings) addOutput(name string, o *Output, wanted bool) {
 	}
 }
 
-// uncorrected returns the warning about rows with the given Corrections, or "" if they lack none.
-func (s *Sweep) uncorrected(known int, oldRounding bool) string {
-	corrected := spotcheck.CorrectedSince(s.Template.Model, known, oldRounding)
-	if corrected == "" {
-		return ""
-	}
-	return "stored runs are from another program, and " + corrected + "; they are kept, so with any new runs " +
-		"the results mix both programs: for corrected results, start over with sweep --fresh, or with a new job"
-}
-
-func (w *writer) warnings() (list []string) {
+func (w *writer) warnings(ctx context.Context) (list []string) {
 	s, d := w.summary, &w.warned
 	add := func(format string, args ...any) { list = append(list, fmt.Sprintf(format, args...)) }
 	if s.Partial {
 		add("these results are partial: the sweep ended early, with %d of %d points complete; "+
 			"runs that take long may be under-represented", w.finished, w.planned)
 	}
-	if text := w.Sweep.uncorrected(d.corrections, d.oldRounding); text != "" && !w.agrees {
+	if text := w.Sweep.mixedRules(ctx, d.rules, w.differs); text != "" {
 		list = append(list, text)
 	}
 	if text := spotcheck.BuildsWarning(d.builds, w.Requester); text != "" {

@@ -76,7 +76,7 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 	if err := w.writeTables(ctx, dir); err != nil {
 		return nil, err
 	}
-	w.summary.Warnings = w.warnings()
+	w.summary.Warnings = w.warnings(ctx)
 	if w.excerpt != nil {
 		w.excerpt.restore(w.summary)
 	}

@@ -115,13 +115,48 @@ func TestNodesThatJoinARunAreLeftOutOrNamed(t *testing.T) {
 	b.node(true, "edited", "--role", "worker", join)
 	eventually(t, func() bool { return strings.Contains(succeeds(t, "status", "job-1", cluster), otherEvents) })
 	_, log := b.node(false, "rebuilt", "--role", "worker", join)
-	waitFor(t, log, "agrees with it in a spot check")
+	waitFor(t, log, "found no difference")
 
 	succeeds(t, "pace", "none", cluster)
 	summary := succeeds(t, "watch", "job-1", cluster, "-o", "json")
 	wantBuildsNamed(t, summary, true)
 	if digest := digestOfRun(t, scenario); !strings.Contains(summary, digest) {
 		t.Errorf("expected digest %s: %s", digest, summary)
+	}
+}
+
+func TestAJobTakesNewDeclarationsOnlyFromAllItsNodes(t *testing.T) {
+	tier.Full(t)
+	b, scenario := withTwoBuilds(t)
+	b.env = []string{extendedProbe + "=visits"}
+	a := daemonAt(t, b.dir, "a", onLoopback()...)
+	onJob := func(command string) []string { return []string{command, "job-1", "--cluster", a.at.API} }
+	awaitStatus := func(text string) {
+		t.Helper()
+		eventually(t, func() bool { return strings.Contains(succeeds(t, onJob("status")...), text) })
+	}
+	insist := func(command string) {
+		t.Helper()
+		eventually(t, func() bool { return simnode(t.Context(), onJob(command)...).code == Done })
+	}
+	succeeds(t, "submit", scenario, "--cluster", a.at.API, "--wait=2m", "--pace", "0.001")
+	awaitStatus("running")
+	joined, _ := b.node(false, "b", "--role", "worker", "--join", a.at.Address)
+	awaitStatus("visits")
+	joined.kill()
+	insist("suspend")
+	awaitStatus("suspended")
+	a.kill()
+
+	a, _ = b.node(false, "a")
+	insist("resume")
+	awaitStatus("running")
+	succeeds(t, "pace", "none", "--cluster", a.at.API)
+	summary := succeeds(t, append(onJob("watch"), "-o", "json")...)
+	for _, want := range []string{"has since been edited", "visits", digestOfRun(t, scenario)} {
+		if !strings.Contains(summary, want) {
+			t.Errorf("the summary lacks %q: %s", want, summary)
+		}
 	}
 }
 

@@ -34,6 +34,9 @@ type probeRow struct {
 // of its version.
 const editedProbe = "TEST_EDITED_PROBE"
 
+// extendedProbe is an environment variable that gives the probe model a further series of that name.
+const extendedProbe = "TEST_EXTENDED_PROBE"
+
 // printingProbe is an environment variable whose text each entity prints when it starts.
 const printingProbe = "TEST_PRINTING_PROBE"
 
@@ -59,6 +62,9 @@ func probe() sim.Model {
 			b.SetLimits(sim.Limits{Lookahead: p.Lookahead, Range: p.Reach, Speed: 1})
 			k := sim.DefineKind[probeState](b, "counter", "counts")
 			tick := sim.DefineEvent[sim.None](b, "tick", sim.Planned)
+			if name := os.Getenv(extendedProbe); name != "" {
+				sim.DefineCounter(b, name, "1", "an addition")
+			}
 			ticks := sim.DefineCounter(b, "ticks", "1", "how often")
 			level := sim.DefineGauge(b, "level", "1", "how many", 0)
 			wait := sim.DefineSample(b, "wait", "s", "how long")

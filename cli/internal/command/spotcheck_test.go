@@ -13,6 +13,8 @@ import (
 type rebuilt struct {
 	t         *testing.T
 	dir, path string
+	// env is added to the environment of the copy.
+	env []string
 }
 
 // rebuild must be called before t.Parallel. A file cannot be executed while the child of another
@@ -30,12 +32,12 @@ func rebuild(t *testing.T, dir string) rebuilt {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return rebuilt{t, dir, path}
+	return rebuilt{t: t, dir: dir, path: path}
 }
 
 // command runs the copy, with an edited probe model if edited is set.
 func (b rebuilt) command(edited bool, args ...string) (*exec.Cmd, *lockedBuffer) {
-	cmd, _, _ := process(b.t, b.dir, nil, args...)
+	cmd, _, _ := process(b.t, b.dir, b.env, args...)
 	cmd.Path = b.path
 	if edited {
 		cmd.Env = append(cmd.Env, editedProbe+"=1")
@@ -55,7 +57,7 @@ func (b rebuilt) says(edited bool, code int, text string, args ...string) {
 
 func TestChangedProgramIsRefusedAndRebuiltOneAccepted(t *testing.T) {
 	skipIfShort(t)
-	const differs, agrees = "this program gives different events or states", "agrees with it in a spot check"
+	const differs, matches = "this program gives different events or states", "found no difference"
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})
 	at := func(name string) string { return filepath.Join(dir, name) }
 	b := rebuild(t, dir)
@@ -71,21 +73,21 @@ func TestChangedProgramIsRefusedAndRebuiltOneAccepted(t *testing.T) {
 	b.says(true, BadUsage, differs, "resume", "./a", "--data", "restored")
 	b.says(true, BadUsage, differs, "resume", "imported")
 	sameTree(t, at("out"), before)
-	b.says(false, Done, agrees, "resume", "imported", "--pace", "none", "--end", "12s", "--out", "noted")
-	if text := read2(t, at("noted/summary.json")); !strings.Contains(text, agrees) {
+	b.says(false, Done, matches, "resume", "imported", "--pace", "none", "--end", "12s", "--out", "noted")
+	if text := read2(t, at("noted/summary.json")); !strings.Contains(text, matches) {
 		t.Errorf("the summary has no note: %s", text)
 	}
 
 	succeeds(t, run...)
 	b.says(true, BadUsage, differs, run...)
 	b.says(true, BadUsage, differs, "resume", "d")
-	b.says(false, Done, agrees, "resume", "d")
+	b.says(false, Done, matches, "resume", "d")
 
 	rank := []string{"node", "--job", at("s.yaml"), "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0",
 		"--data", at("rank"), "--archive", at("store")}
 	succeeds(t, rank...)
 	b.says(true, BadUsage, differs, rank...)
-	b.says(false, Done, agrees, rank...)
+	b.says(false, Done, matches, rank...)
 
 	node := []string{"--bind", "127.0.0.1:0", "--api", "127.0.0.1:0", "--archive", "jobs"}
 	d := daemonAt(t, dir, "n", node...)

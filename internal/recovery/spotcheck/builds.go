@@ -58,26 +58,24 @@ func (s *Sample) Builds() []Build {
 
 func (s *Sample) ownBuild() Build { return Build{Hash: s.Build, Commit: s.Commit} }
 
-// HasBuild reports whether the build with the given hash is among Builds.
-func (s *Sample) HasBuild(hash string) bool {
+// hasBuild reports whether the build with the given hash is among Builds.
+func (s *Sample) hasBuild(hash string) bool {
 	return slices.ContainsFunc(s.Builds(), func(b Build) bool { return b.Hash == hash })
 }
 
-// InheritBuilds copies the builds of the earlier sample was, which may be nil, to s. end is the end
-// of the run, or sim.Never if the run has inputs that samples do not cover.
-func (s *Sample) InheritBuilds(was *Sample, end sim.Time) {
-	if was == nil {
-		return
-	}
+// inheritBuilds copies the builds of the earlier sample was to s. end is Scenario.end.
+func (s *Sample) inheritBuilds(was *Sample, end sim.Time) {
 	s.Others = slices.DeleteFunc(was.Builds(), func(b Build) bool { return b.Hash == s.Build })
-	s.MayDiffer = was.MayDiffer || !was.showsSameRun(s, end)
-	s.Skipped = was.Skipped || was.At == 0
+	s.MayDiffer = was.MayDiffer || !was.showsSameRun(s.Start, end)
+	s.Skipped = was.Skipped || was.At == 0 || s.At == 0
 }
 
-// WithThisBuild returns a copy of the sample for a run that this program continues unchecked.
-func (s *Sample) WithThisBuild() *Sample {
+// continuedUnchecked returns a copy of the sample for a run that this program, which now describes,
+// continues without a repetition.
+func (s *Sample) continuedUnchecked(now *Sample) *Sample {
 	next := *s
-	if !s.HasBuild(version.Build()) {
+	next.Declarations = now.Declarations
+	if !s.hasBuild(version.Build()) {
 		next.Others = append(slices.Clip(s.Others), ThisBuild())
 		next.MayDiffer = true
 		next.Skipped = true
@@ -85,18 +83,12 @@ func (s *Sample) WithThisBuild() *Sample {
 	return &next
 }
 
-// showsSameRun reports whether the sample covers the whole of a run with the given end, and agrees
-// completely with its repetition.
-func (s *Sample) showsSameRun(again *Sample, end sim.Time) bool {
-	return end != sim.Never && s.End == end && s.At >= end && s.difference(again, true) == ""
-}
-
-// BuildsWarning returns the warning that names the builds of the run, or "" if the builds are known
-// to have the same model. client is nil unless the run is a job whose client has identified itself.
-func (s *Sample) BuildsWarning(client *Client) string {
+// buildsWarning returns the part of Warning that names the builds of the run, or "" if they are
+// known to give the same result.
+func (s *Sample) buildsWarning(client *Client) string {
 	if client != nil {
-		verified := client.Same && s.HasBuild(client.CheckedBy)
-		if !verified && !s.HasBuild(client.Sample.Build) {
+		verified := client.Same && s.hasBuild(client.CheckedBy)
+		if !verified && !s.hasBuild(client.Sample.Build) {
 			warning := BuildsWarning(s.Builds(), client.Build())
 			return noteSkipped(warning, s.Skipped || client.Sample.At == 0)
 		}
@@ -114,24 +106,13 @@ func noteSkipped(warning string, skipped bool) string {
 	return JoinNotes(warning, "not even the start of the run was compared, because there is no sample")
 }
 
-// Note returns all that a summary must say about the programs of the run so far, followed by more.
-func (s *Sample) Note(more string) string {
-	return JoinNotes(s.Mixed, s.BuildsWarning(nil), more)
-}
-
 // JoinNotes joins the notes that are not empty.
 func JoinNotes(notes ...string) string {
 	return strings.Join(slices.DeleteFunc(notes, func(note string) bool { return note == "" }), "; ")
 }
 
-// SetModel records the name and version of the sample's model.
-func (s *Sample) SetModel(m sim.Model) {
-	s.Model = m.Name
-	s.ModelVersion = m.Version
-}
-
-// CheckVersion returns an error if m is another version of the sample's model.
-func (s *Sample) CheckVersion(m sim.Model) error {
+// checkVersion returns an error if m is another version of the sample's model.
+func (s *Sample) checkVersion(m sim.Model) error {
 	if s.Model != m.Name || s.ModelVersion == m.Version {
 		return nil
 	}

@@ -8,8 +8,8 @@ import (
 )
 
 func TestBuildsAreNamedUnlessShownToBeEqual(t *testing.T) {
-	whole, start := Sample{End: 10, At: 10}, Sample{End: 10, At: 1}
-	released := Sample{End: 10, At: 1, Commit: "abc"}
+	whole, start := Sample{Start: Start{End: 10, At: 10}}, Sample{Start: Start{End: 10, At: 1}}
+	released := Sample{Start: Start{End: 10, At: 1}, Commit: "abc"}
 	for name, c := range map[string]struct {
 		was, again Sample
 		end        sim.Time
@@ -21,14 +21,14 @@ func TestBuildsAreNamedUnlessShownToBeEqual(t *testing.T) {
 		"no sample":        {Sample{}, whole, 10, true},
 		"a later end":      {whole, whole, 20, true},
 		"participants":     {whole, whole, sim.Never, true},
-		"different result": {whole, Sample{End: 10, At: 10, Results: 1}, 10, true},
+		"different result": {whole, Sample{Start: Start{End: 10, At: 10, Results: 1}}, 10, true},
 	} {
 		c.was.Build, c.again.Build = "a", "b"
-		c.again.InheritBuilds(&c.was, c.end)
+		c.again.inheritBuilds(&c.was, c.end)
 		third := c.again
 		third.Build = "c"
-		third.InheritBuilds(&c.again, c.end)
-		note := third.Note("")
+		third.inheritBuilds(&c.again, c.end)
+		note := third.Warning(nil)
 		if (note != "") != c.named || c.named && !strings.Contains(note, "build a and build b and build c") {
 			t.Errorf("%s: got note %q, want the builds named: %t", name, note, c.named)
 		}
@@ -37,22 +37,23 @@ func TestBuildsAreNamedUnlessShownToBeEqual(t *testing.T) {
 
 func TestClientMayBeOlderThanACorrectionOrHaveOtherArithmetic(t *testing.T) {
 	m := sim.Model{Name: "m"}
-	client := NewClient(m, &Sample{Build: "client", End: 10, At: 10})
-	node := &Sample{Build: "node", End: 10, At: 10}
+	client := NewClient(m, &Start{End: 10, At: 10})
+	client.Sample.Build = "client"
+	node := &Sample{Build: "node", Start: Start{End: 10, At: 10}}
 	client.CheckedBy = node.Build
-	if err := client.Compare(node, m, 10); err != nil || node.BuildsWarning(client) != "" {
+	if err := client.compare(node.Start, m, 10); err != nil || node.buildsWarning(client) != "" {
 		t.Errorf("an equal run: got error %v and warning %q, want neither",
-			err, node.BuildsWarning(client))
+			err, node.buildsWarning(client))
 	}
 	node.Results++
-	if !client.NeedsRepeat(m) || client.Compare(node, m, 10) == nil {
+	if !client.NeedsRepeat(m) || client.compare(node.Start, m, 10) == nil {
 		t.Error("other results are accepted")
 	}
 	m.Corrections = []string{"tugs"}
-	if err := client.Compare(node, m, 10); err != nil || !strings.Contains(node.BuildsWarning(client), "by build client") {
+	if err := client.compare(node.Start, m, 10); err != nil || !strings.Contains(node.buildsWarning(client), "by build client") {
 		t.Errorf("after a correction: got error %v and warning %q, "+
 			"want only a warning about the client",
-			err, node.BuildsWarning(client))
+			err, node.buildsWarning(client))
 	}
 	client.Sample.Arithmetic = "other"
 	if client.NeedsRepeat(m) {

@@ -1,6 +1,7 @@
 package spotcheck
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 
@@ -26,15 +27,42 @@ type Client struct {
 	Same bool `json:"same,omitempty"`
 }
 
-// NewClient describes this program as the client of a job with model m. sample may be nil.
-func NewClient(m sim.Model, sample *Sample) *Client {
-	c := &Client{Sample: *Empty()}
-	if sample != nil {
-		c = &Client{Sample: *sample, Sampled: true}
+// NewClient describes this program as the client of a job with model m. start is nil until a node
+// has asked for a sample.
+func NewClient(m sim.Model, start *Start) *Client {
+	c := &Client{Sample: *identify(m), Sampled: start != nil}
+	if start != nil {
+		c.Sample.Start = *start
+		c.Sample.Series = nil // a submission has little room
 		c.Sample.Arithmetic = arithmetic.Of(m)
 	}
-	c.Sample.SetModel(m)
 	return c
+}
+
+// TakeForClient returns the Start for NewClient. It is zero if the scenario is large or fails.
+func (sc *Scenario) TakeForClient(ctx context.Context) Start {
+	if sc.NoRoom != nil || sc.isLarge() {
+		return Start{}
+	}
+	start, _ := sc.take(ctx) // the job reports what is wrong with the setup
+	return start
+}
+
+// CheckClient returns a usage error if this program computes differently from the client of a job.
+// c may be nil.
+func (sc *Scenario) CheckClient(ctx context.Context, c *Client) error {
+	m := sc.Program.Model
+	if !c.NeedsRepeat(m) || sc.NoRoom != nil {
+		return nil
+	}
+	end := sc.end()
+	was := c.Sample.Start
+	was.End = sc.Program.End // the job's own settings count, whatever the client has sent
+	again, err := sc.repeat(ctx, was)
+	if err != nil {
+		return err
+	}
+	return c.compare(again, m, end)
 }
 
 // Build returns the client's build, or nil for a nil client.
@@ -48,7 +76,7 @@ func (c *Client) Build() *Build {
 // CheckVersion returns a usage error if models has another version of the client's model.
 func (c *Client) CheckVersion(models []sim.Model) error {
 	for _, m := range models {
-		if c.Sample.CheckVersion(m) != nil {
+		if c.Sample.checkVersion(m) != nil {
 			return usage.Errorf("the client has version %d of model %s, but this node has version %d: %s",
 				c.Sample.ModelVersion, m.Name, m.Version, clientRemedy)
 		}
@@ -65,9 +93,9 @@ func (c *Client) NeedsRepeat(m sim.Model) bool {
 	return c.Sample.Arithmetic == arithmetic.Of(m)
 }
 
-// Compare returns a usage error if a repetition differs from the client's sample, unless the model
-// was corrected since the client was built. It sets Same; end is as for Sample.InheritBuilds.
-func (c *Client) Compare(again *Sample, m sim.Model, end sim.Time) error {
+// compare returns a usage error if a repetition differs from the client's sample, unless the model
+// was corrected since the client was built. It sets Same; end is Scenario.end.
+func (c *Client) compare(again Start, m sim.Model, end sim.Time) error {
 	c.Same = c.Sample.showsSameRun(again, end)
 	what := c.Sample.difference(again, true)
 	if what == "" || c.Sample.Corrections < len(m.Corrections) {

@@ -15,11 +15,22 @@ type edit struct {
 	panics                  bool
 	// slowAt is the time of an event that takes a minute.
 	slowAt sim.Time
+	// declares selects a further declaration.
+	declares   string
+	correction string
 }
 
 func program(t *testing.T, e edit, end sim.Time) *sim.Program {
 	model := sim.Define(sim.Model{Name: "m", Version: 1}, func(b *sim.Builder, _ *struct{}) error {
 		b.SetLimits(sim.Limits{Lookahead: sim.Second})
+		switch e.declares {
+		case "series":
+			sim.DefineCounter(b, "visits", "1", "")
+		case "float":
+			sim.DefineKind[struct{ Level float64 }](b, "tank", "")
+		case "bool":
+			sim.DefineKind[struct{ Level bool }](b, "tank", "")
+		}
 		kind := sim.DefineKind[struct{ X float64 }](b, "k", "")
 		tick := sim.DefineEvent[sim.None](b, "tick", sim.Planned)
 		seen := sim.DefineSample(b, "seen", "1", "")
@@ -41,6 +52,7 @@ func program(t *testing.T, e edit, end sim.Time) *sim.Program {
 		b.Results(func(*sim.Final) (map[string]any, error) { return map[string]any{"r": e.result}, nil })
 		return nil
 	})
+	model.Corrections = strings.Fields(e.correction)
 	p, err := sim.NewProgram(model, model.NewParams(), sim.Space{}, 1, end)
 	if err != nil {
 		t.Fatal(err)
@@ -48,60 +60,55 @@ func program(t *testing.T, e edit, end sim.Time) *sim.Program {
 	return p
 }
 
+func scenario(t *testing.T, e edit, end sim.Time) *Scenario {
+	setUp := func(end sim.Time) (*sim.Program, error) { return program(t, e, end), nil }
+	return &Scenario{Program: program(t, e, end), SetUp: setUp}
+}
+
 func TestSampleTellsChangedModelsFromRebuiltOnes(t *testing.T) {
 	for _, end := range []sim.Time{sim.Time(5 * sim.Second), sim.Time(1000 * sim.Hour)} {
-		was := Take(t.Context(), program(t, edit{}, end), noProgram)
-		if !was.IsOwn() || was.At == 0 || was.At > sim.Time(100*sim.Hour) {
+		was := sampleOf(t, edit{}, end)
+		if was.At == 0 || was.At > sim.Time(100*sim.Hour) {
 			t.Fatalf("sample of a run until %v: %+v", end, was)
 		}
-		if was.At <= sim.Time(sim.Second) {
-			t.Skip("the machine is too busy to run a tick within the time for a sample")
-		}
 		for _, c := range []struct {
-			edit     edit
-			finished bool
-			want     string
+			edit    edit
+			purpose Purpose
+			want    string
 		}{
-			{edit{}, true, ""},
-			{edit{state: 1}, false, "different events or states"},
-			{edit{panics: true}, false, "different events or states"},
-			{edit{observed: 1}, false, "different recorded values"},
-			{edit{result: 1}, true, "different results"},
-			{edit{result: 1}, false, ""},
+			{edit{}, Report, ""},
+			{edit{state: 1}, Run, "different events or states"},
+			{edit{panics: true}, Run, "different events or states"},
+			{edit{observed: 1}, Run, "different recorded values"},
+			{edit{result: 1}, Report, "different results"},
+			{edit{result: 1}, Run, ""},
 		} {
-			again, err := was.Repeat(t.Context(), program(t, c.edit, end))
-			if err != nil {
-				t.Fatal(err)
-			}
-			note, err := was.Compare(again, c.finished)
-			agrees := err == nil && strings.Contains(note, "agrees")
-			if agrees != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
-				t.Errorf("%+v: %q, %v", c, note, err)
+			v, err := scenario(t, c.edit, end).Check(t.Context(), was, c.purpose)
+			matches := err == nil && strings.Contains(v.Note, "found no difference, but would miss")
+			if matches != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+				t.Errorf("%+v: %q, %v", c, v.Note, err)
 			}
 		}
 	}
 }
 
 func TestFailingModelGivesAnEmptySample(t *testing.T) {
-	s := Take(t.Context(), program(t, edit{panics: true}, sim.Time(sim.Hour)), noProgram)
-	if note, err := s.Compare(nil, true); err != nil || !strings.Contains(note, "no sample") {
-		t.Errorf("%+v: %q, %v", s, note, err)
+	s := sampleOf(t, edit{panics: true}, short)
+	if v := accepted(t, scenario(t, edit{}, short), s, Report); !strings.Contains(v.Note, "no sample") {
+		t.Errorf("%+v: %q", s, v.Note)
 	}
 }
-
-func noProgram() *sim.Program { return nil }
 
 func TestASampleEndsBeforeASlowHandler(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const slowAt, end = sim.Time(9 * sim.Second), sim.Time(10 * sim.Second)
-		setUp := func() *sim.Program { return program(t, edit{slowAt: slowAt}, end) }
-		was := Take(t.Context(), setUp(), setUp)
+		was := accepted(t, scenario(t, edit{slowAt: slowAt}, end), nil, Run).Sample
+		was.Build = "other"
 		if was.At < slowAt/2 || was.At > slowAt {
 			t.Errorf("the sample ends at %v, want shortly before %v", was.At, slowAt)
 		}
 		for _, e := range []edit{{}, {state: 1}} {
-			again, _ := was.Repeat(t.Context(), program(t, e, end))
-			if _, err := was.Compare(again, false); (err == nil) != (e == edit{}) {
+			if _, err := scenario(t, e, end).Check(t.Context(), was, Run); (err == nil) != (e == edit{}) {
 				t.Errorf("with the edit %+v, got the error %v", e, err)
 			}
 		}
@@ -111,9 +118,9 @@ func TestASampleEndsBeforeASlowHandler(t *testing.T) {
 
 func TestTheWarningSaysIfNothingWasCompared(t *testing.T) {
 	for _, at := range []sim.Time{0, 5} {
-		s := &Sample{Build: "b", At: 5}
-		s.InheritBuilds(&Sample{Build: "a", At: at}, 10)
-		if got := s.BuildsWarning(nil); strings.Contains(got, "because there is no sample") != (at == 0) {
+		s := &Sample{Build: "b", Start: Start{At: 5}}
+		s.inheritBuilds(&Sample{Build: "a", Start: Start{At: at}}, 10)
+		if got := s.buildsWarning(nil); strings.Contains(got, "because there is no sample") != (at == 0) {
 			t.Errorf("after a sample up to %v, got %q", at, got)
 		}
 	}

@@ -1,0 +1,53 @@
+package spotcheck
+
+import (
+	"encoding/json"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/sim"
+)
+
+// maxPacked limits Declarations.Packed, so that a sample fits into a command of a cluster's log.
+const maxPacked = 32 << 10
+
+// Declarations is a schema.Description that is encoded once, and decoded only after an edit.
+type Declarations struct {
+	// Hash is the same for equal descriptions.
+	Hash uint64 `json:"hash,string"`
+	// Packed is the description's JSON. If that would exceed maxPacked, Packed is empty. An edit is
+	// then detected but not named, and only the restore of a checkpoint can refuse the edit.
+	Packed json.RawMessage `json:"packed,omitempty"`
+}
+
+func declarationsOf(p *sim.Program) *Declarations {
+	description := schema.Of(p)
+	d := &Declarations{Hash: xxhash.Sum64(description.Encode())}
+	if packed, err := json.Marshal(description); err == nil && len(packed) <= maxPacked {
+		d.Packed = packed
+	}
+	return d
+}
+
+// editsTo is schema.Compare. It finds no edits if d is nil.
+func (d *Declarations) editsTo(now *Declarations) ([]string, error) {
+	if d == nil || d.Hash == now.Hash {
+		return nil, nil
+	}
+	if len(d.Packed) == 0 || len(now.Packed) == 0 {
+		return []string{"its declarations differ, and are too many to compare by name"}, nil
+	}
+	var before, after schema.Description
+	if err := json.Unmarshal(d.Packed, &before); err != nil {
+		return nil, err
+	}
+	if err := json.Unmarshal(now.Packed, &after); err != nil {
+		return nil, err
+	}
+	edits, err := schema.Compare(&before, &after)
+	if err == nil && len(edits) == 0 && !before.Equal(&after) {
+		edits = []string{"details of its declarations differ"}
+	}
+	return edits, err
+}

@@ -1,0 +1,262 @@
+package spotcheck
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"maps"
+	"math"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/recovery/stuck"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+)
+
+const (
+	// A sample aims to cover 1/share of the simulated time. It goes on until it has leastEvents, so
+	// that a small run is covered completely, and it ends early once it has mostEvents.
+	share       = 50
+	leastEvents = 30_000
+	mostEvents  = 500_000
+	// Only wall time shows that handlers are slow. A sample ends after mostWall, or after twice the
+	// time of its setup if that is longer. If it has covered its share, it ends after spareWall.
+	mostWall  = 250 * time.Millisecond
+	spareWall = 50 * time.Millisecond
+	// overtime is the factor by which a sample may exceed its time limit to complete its last
+	// instant.
+	overtime = 4
+	// maxSeries is the number of series that have a hash of their own.
+	maxSeries = 64
+)
+
+// Start is what a program computes at the start of a run. It is zero if nothing was computed.
+type Start struct {
+	// End is the planned end of the run.
+	End sim.Time `json:"end,omitempty"`
+	// At is the time before which all events are covered.
+	At     sim.Time `json:"at,omitempty"`
+	Events uint64   `json:"events,omitempty"`
+	// Digest, Observations and Results are hashes of a run that is stopped at At.
+	Digest       uint64 `json:"digest,omitempty,string"`
+	Observations uint64 `json:"observations,omitempty,string"`
+	Results      uint64 `json:"results,omitempty,string"`
+	// Series has hashes of the times and values of series, by name. Unlike the other hashes, they
+	// do not depend on declarations.
+	Series map[string]uint32 `json:"series,omitempty"`
+}
+
+// difference names what differs in a repetition, or returns "".
+func (s Start) difference(again Start, withResults bool) string {
+	switch {
+	case again.At != s.At || again.Events != s.Events || again.Digest != s.Digest:
+		return "events or states"
+	case again.Observations != s.Observations:
+		return "recorded values"
+	case again.Results != s.Results && withResults:
+		return "results"
+	}
+	return ""
+}
+
+// differingSeries returns the names of the series that have other values in a repetition.
+func (s Start) differingSeries(again Start) (names []string) {
+	for _, name := range slices.Sorted(maps.Keys(s.Series)) {
+		if hash, has := again.Series[name]; has && hash != s.Series[name] {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// showsSameRun reports whether s covers the whole of a run with the given end, and equals its
+// repetition.
+func (s Start) showsSameRun(again Start, end sim.Time) bool {
+	return end != sim.Never && s.End == end && s.At >= end && s.difference(again, true) == ""
+}
+
+// take computes the start of the run. If a handler takes too long, take tries again and ends before
+// that handler. If the model fails or is slow from the beginning, the Start is zero.
+func (sc *Scenario) take(ctx context.Context) (Start, error) {
+	end := sc.Program.End
+	p, err := sc.whole(end)
+	if err != nil {
+		return Start{}, err
+	}
+	s, shorter := takeUntil(ctx, p, end)
+	if shorter == 0 || ctx.Err() != nil {
+		return s, nil
+	}
+	if p, err = sc.whole(end); err != nil {
+		return Start{}, err
+	}
+	s, _ = takeUntil(ctx, p, shorter)
+	return s, nil
+}
+
+// takeUntil computes a Start that ends no later than end. If that takes too long, the Start is
+// zero, and shorter is an end that was reached in time.
+func takeUntil(ctx context.Context, p *sim.Program, end sim.Time) (_ Start, shorter sim.Time) {
+	ctx, leave := stuck.Exclude(ctx) // a slow sample is left behind, and holds nothing up
+	defer leave()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	began := time.Now()
+	r, err := newRun(ctx, p)
+	if err != nil {
+		return Start{}, 0
+	}
+	limit := max(mostWall, 2*time.Since(began))
+	defer time.AfterFunc(overtime*limit, cancel).Stop()
+	began = time.Now()
+	tooSlow := func(now sim.Time) bool {
+		took := time.Since(began)
+		return took > limit || took > spareWall && now >= p.End/share
+	}
+	var reached atomic.Int64
+	s, err := await(ctx, func() (Start, error) {
+		now := sim.Time(0)
+		// Events are counted only between steps, whose ends are the same on every machine.
+		for now < min(end, r.End()) && !r.hasEnoughEvents(now) && !tooSlow(now) {
+			// Doubling the step means that a slow handler costs at most half of the sample.
+			until := min(now.Add(sim.Duration(now)+1), end)
+			if err := r.advance(ctx, until, tooSlow); err != nil {
+				return Start{}, err
+			}
+			now, _ = r.Now()
+			if time.Since(began) <= limit {
+				reached.Store(int64(now))
+			}
+		}
+		return r.finish(ctx, min(now, end-1)+1, math.MaxUint64)
+	})
+	if err != nil && ctx.Err() != nil {
+		return Start{}, sim.Time(reached.Load())
+	}
+	return s, 0
+}
+
+// repeat computes was again. If the model fails or has far more events, the Start is zero.
+func (sc *Scenario) repeat(ctx context.Context, was Start) (Start, error) {
+	p, err := sc.whole(was.End) // a resume may have changed the end
+	if err != nil {
+		return Start{}, err
+	}
+	again, err := await(ctx, func() (Start, error) {
+		r, err := newRun(ctx, p)
+		if err != nil {
+			return Start{}, err
+		}
+		return r.finish(ctx, was.At, 4*was.Events+leastEvents)
+	})
+	if err != nil {
+		return Start{}, ctx.Err()
+	}
+	return again, nil
+}
+
+// await returns the result of f. It abandons f when ctx is done, since a handler may never return.
+func await(ctx context.Context, f func() (Start, error)) (Start, error) {
+	var s Start
+	err := errors.New("the model panicked or exited its goroutine")
+	done := wait.Go(func() {
+		defer func() { _ = recover() }() // The run itself reports what is wrong with the model.
+		s, err = f()
+	})
+	if !wait.For(ctx, done) {
+		return Start{}, ctx.Err()
+	}
+	return s, err
+}
+
+// run is a program in one region, and the sink of its observations.
+type run struct {
+	*node.Stepper
+	program  *sim.Program
+	recorder *record.Recorder
+	observed *xxhash.Digest
+	// series has the sum of the hashes of each series' observations.
+	series []uint32
+}
+
+func newRun(ctx context.Context, p *sim.Program) (r *run, err error) {
+	r = &run{program: p, observed: xxhash.New()}
+	r.series = make([]uint32, min(len(p.Series), maxSeries))
+	if r.recorder, err = record.New(p, record.Options{}); err == nil {
+		r.Stepper, err = node.NewStepper(ctx, p, nil, r)
+	}
+	return r, err
+}
+
+// Observe implements sim.Sink.
+func (r *run) Observe(obs []sim.Observation) error {
+	var b []byte
+	for i := range obs {
+		o := &obs[i]
+		b = b[:0]
+		for _, x := range [...]uint64{uint64(o.Time), uint64(o.Series), math.Float64bits(o.Value)} {
+			b = binary.LittleEndian.AppendUint64(b, x)
+		}
+		b = append(b, o.Row...)
+		_, _ = r.observed.Write(b) // Writing to a hash cannot fail.
+		if int(o.Series) < len(r.series) {
+			b = binary.LittleEndian.AppendUint64(b[:0], uint64(o.Time))
+			b = binary.LittleEndian.AppendUint64(b, math.Float64bits(o.Value))
+			r.series[o.Series] += uint32(xxhash.Sum64(b))
+		}
+	}
+	return r.recorder.Observe(obs)
+}
+
+func (r *run) hasEnoughEvents(now sim.Time) bool {
+	return r.Events() >= mostEvents || r.Events() >= leastEvents && now >= r.program.End/share
+}
+
+// advance runs the events before until in batches, and stops early once enough returns true.
+func (r *run) advance(ctx context.Context, until sim.Time, enough func(now sim.Time) bool) error {
+	for ctx.Err() == nil {
+		if now, _ := r.Now(); now >= min(until, r.End()) || enough(now) {
+			return nil
+		}
+		if _, err := r.Run(until, nil); err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+// finish stops the run at until. It fails once the run has more than most events.
+func (r *run) finish(ctx context.Context, until sim.Time, most uint64) (Start, error) {
+	err := r.advance(ctx, until, func(sim.Time) bool { return r.Events() > most })
+	if err != nil {
+		return Start{}, err
+	}
+	if r.Events() > most {
+		return Start{}, errors.New("too many events")
+	}
+	s := Start{Series: map[string]uint32{}}
+	s.At, _ = r.Now()
+	s.End = r.program.End
+	s.Events = r.Events()
+	s.Observations = r.observed.Sum64()
+	for i, hash := range r.series {
+		s.Series[r.program.Series[i].Name] = hash
+	}
+	if s.Digest, err = r.Digest(); err == nil {
+		err = r.recorder.Finish(s.At)
+	}
+	if err != nil {
+		return Start{}, err
+	}
+	// Ignore errors, since a model may have no results this early.
+	results, _, _ := summary.Results(r.Outcome().Final(r.recorder))
+	s.Results = xxhash.Sum64(results)
+	return s, nil
+}
