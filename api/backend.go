@@ -149,8 +149,9 @@ type (
 		Address string
 		API     string
 		Workers int
-		// State is "alive", "draining", "suspect" for a silent node, "stopping" or "stopped" for
-		// one that shut down and may return, or "leaving" or "gone" for one that left permanently.
+		// State is "alive", "unhealthy", "draining", "suspect" for a silent node, "stopping" or
+		// "stopped" for one that shut down and may return, or "leaving" or "gone" for one that left
+		// permanently.
 		State         string
 		Voter, Leader bool
 		// Heard is when the responding node last heard from this node, or zero if that is unknown.
@@ -158,6 +159,8 @@ type (
 		Version string
 		// Labels holds the node's labels, separated by commas.
 		Labels string
+		// Problem says why the node is unhealthy, or is empty.
+		Problem string
 	}
 
 	// LogQuery selects log lines.

@@ -535,9 +535,10 @@ func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
 	case to == control.Suspending && takesNoCheckpoints(j) && !j.Spec.Sweep && !j.Away && !j.Phase.Ended():
 		return wireError(noCheckpoints(j))
 	case stale != "": // the phase may have changed, so leave the decision to the backend
+	case to == control.Suspending && (j.Cause == control.Outranked || j.Cause == control.LacksNodes):
+		// The job would resume by itself.
 	case to == control.Suspending && j.Phase == control.Suspended:
 		return nil
-	case to == control.Suspending && j.Cause == control.Outranked: // it would resume by itself
 	case j.Phase == to:
 		if b, ok := s.config.Backend.(Steerer); ok && to == control.Paused {
 			b.Steer(ctx, id, to)

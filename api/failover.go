@@ -49,6 +49,7 @@ type health int
 const (
 	healthy    health = iota
 	leaderless        // the node says that it is not ready
+	unhealthy         // the node has a leader, but also a fault
 	doubtful          // slow, lagging, or behind a proxy that does not pass the probe on
 	down              // no connection
 )
@@ -74,7 +75,7 @@ func (c *Client) each(ctx context.Context, why intent, ask func(*endpoint) error
 }
 
 // round probes the nodes, starting with the one that answered last, and tries the healthy ones. If
-// none serves the request, it tries the leaderless and doubtful ones. But a write that finds a
+// none serves the request, it tries the others that are not down. But a write that finds a
 // leaderless node returns with again set instead, so that the caller waits for a leader.
 func (c *Client) round(ctx context.Context, why intent, ask func(*endpoint) error) (again bool, _ error) {
 	reasons := make(failures, len(c.nodes))
@@ -97,7 +98,7 @@ func (c *Client) round(ctx context.Context, why intent, ask func(*endpoint) erro
 	if why == writes && len(found[leaderless]) > 0 {
 		return true, reasons
 	}
-	for _, node := range slices.Concat(found[leaderless], found[doubtful]) {
+	for _, node := range slices.Concat(found[unhealthy], found[leaderless], found[doubtful]) {
 		done, err := c.try(ctx, node, ask)
 		if done {
 			return false, err
@@ -133,6 +134,8 @@ func (c *Client) probe(ctx context.Context, node *endpoint, why intent) (health,
 		return down, c.convertError(ctx, node, err)
 	case code == http.StatusServiceUnavailable && strings.HasPrefix(text, notReady) && printable(text):
 		return leaderless, Errorf(Unavailable, "%s", text)
+	case code == http.StatusServiceUnavailable && strings.HasPrefix(text, ErrUnhealthy.Error()) && printable(text):
+		return unhealthy, Errorf(Unavailable, "%s", text)
 	case code != http.StatusOK:
 		return doubtful, c.unreachable(node, fmt.Errorf("%s returned HTTP status %d", pathReady, code))
 	case why == reads:
@@ -165,13 +168,14 @@ func (c *Client) readiness(ctx context.Context, node *endpoint) (code int, text 
 	return response.StatusCode, strings.TrimSpace(string(body)), err
 }
 
-// cutOff reports whether a node has lost its leader while another node has one.
+// cutOff reports whether a node has lost its leader or its health, while another node has both.
 func (c *Client) cutOff(ctx context.Context, node *endpoint) bool {
-	is := func(n *endpoint, want health) bool {
+	is := func(n *endpoint, want ...health) bool {
 		state, _ := c.probe(ctx, n, reads)
-		return state == want
+		return slices.Contains(want, state)
 	}
-	return len(c.nodes) > 1 && is(node, leaderless) && slices.ContainsFunc(c.nodes, func(n *endpoint) bool { return is(n, healthy) })
+	return len(c.nodes) > 1 && is(node, leaderless, unhealthy) &&
+		slices.ContainsFunc(c.nodes, func(n *endpoint) bool { return is(n, healthy) })
 }
 
 // failures holds the reason why each address did not serve a request, in the order the addresses

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"strings"
@@ -155,5 +156,29 @@ func TestTLSFailuresAreNamed(t *testing.T) {
 	} {
 		_, err := newTestClient(t, options).Nodes(t.Context())
 		mustSay(t, err, want)
+	}
+}
+
+// ailing is a backend that has a leader and a fault.
+type ailing struct{ *fake }
+
+func (ailing) Ready() error { return fmt.Errorf("%w: its disk is full", ErrUnhealthy) }
+
+func TestUnhealthyNodesServeWritesOnlyAsALastResort(t *testing.T) {
+	ill := newFake()
+	_, first := serve(t, Config{Backend: ailing{ill}, Access: Access{Open: true}})
+	_, second := serve(t, Config{Backend: ailing{ill}, Access: Access{Open: true}})
+	if code, text, _ := ask(t, "GET", "http://"+first+pathReady, ""); code != 503 || text != "unhealthy: its disk is full\n" {
+		t.Errorf("%s answers %d %s", pathReady, code, text)
+	}
+	for want, other := range []string{serveNode(t, newFake(), always), second} {
+		c, err := NewClient(ClientOptions{Address: first + "," + other})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		if _, err := c.Submit(t.Context(), Submission{From: "run"}); err != nil || ill.submissions() != want {
+			t.Errorf("unhealthy nodes got %d submissions, want %d: %v", ill.submissions(), want, err)
+		}
 	}
 }

@@ -56,16 +56,23 @@ func (p *Probes) Close() error {
 // notReady is the prefix of the response of a node that is not ready. The reason follows it.
 const notReady = "not ready: "
 
+// ErrUnhealthy begins the error of Backend.Ready for a node that has a leader, but also a fault.
+// The response then lacks the prefix notReady, so that clients do not wait for an election.
+var ErrUnhealthy = errors.New("unhealthy")
+
 // probeRoutes returns the routes that the API and Probes share.
 func probeRoutes(ready func() error, metrics prometheus.Gatherer, limits Limits) *http.ServeMux {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+pathHealth, func(w http.ResponseWriter, _ *http.Request) { plain(w, http.StatusOK, "ok") })
 	mux.HandleFunc("GET "+pathReady, func(w http.ResponseWriter, _ *http.Request) {
-		if err := ready(); err != nil {
+		switch err := ready(); {
+		case errors.Is(err, ErrUnhealthy):
+			plain(w, http.StatusServiceUnavailable, err.Error())
+		case err != nil:
 			plain(w, http.StatusServiceUnavailable, notReady+err.Error())
-			return
+		default:
+			plain(w, http.StatusOK, "ready")
 		}
-		plain(w, http.StatusOK, "ready")
 	})
 	if metrics != nil {
 		mux.Handle("GET "+pathMetrics, promhttp.HandlerFor(metrics, promhttp.HandlerOpts{MaxRequestsInFlight: 4, Timeout: limits.Write}))

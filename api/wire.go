@@ -177,13 +177,14 @@ func fromProgress(p *pb.Progress) Progress {
 
 func toNode(n NodeStatus) *pb.Node {
 	return &pb.Node{Name: n.Name, Role: string(n.Role), Address: n.Address, Api: n.API, Workers: clampCount(n.Workers), State: n.State,
-		Voter: n.Voter, Leader: n.Leader, HeardMs: toMillis(n.Heard), Version: n.Version, Labels: label.Split(n.Labels)}
+		Voter: n.Voter, Leader: n.Leader, HeardMs: toMillis(n.Heard), Version: n.Version, Labels: label.Split(n.Labels),
+		Problem: n.Problem}
 }
 
 func fromNode(n *pb.Node) NodeStatus {
 	return NodeStatus{Name: n.GetName(), Role: control.Role(n.GetRole()), Address: n.GetAddress(), API: n.GetApi(), Workers: int(n.GetWorkers()),
 		State: n.GetState(), Voter: n.GetVoter(), Leader: n.GetLeader(), Heard: fromMillis(n.GetHeardMs()), Version: n.GetVersion(),
-		Labels: strings.Join(n.GetLabels(), ",")}
+		Labels: strings.Join(n.GetLabels(), ","), Problem: n.GetProblem()}
 }
 
 func toMillis(t time.Time) int64 {

@@ -157,3 +157,13 @@ func (s *Store) reclaim(cause error) bool {
 	}
 	return err == nil
 }
+
+// smallestWrite is the space in bytes, beyond the reserve, that a node needs to start a part.
+const smallestWrite = 32 << 20
+
+// LacksRoom reports whether the disk that holds dir is known to be too full for any checkpoint of
+// a store with the default reserve.
+func (d *Disk) LacksRoom(dir string) bool {
+	bytes, inodes, err := d.free(dir)
+	return err == nil && (bytes < defaultReserve+smallestWrite || inodes < spareInodes)
+}

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/simnode/simnode/cluster/logstore"
+	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/wait"
 )
@@ -52,6 +53,7 @@ type Cluster struct {
 	leaving   bool
 	stopping  bool
 	draining  bool
+	health    control.Health
 	stopped   bool
 	change    chan struct{} // closed and replaced when the node's state changes
 }
@@ -126,6 +128,9 @@ func start(config Config, n network, s stores) (_ *Cluster, err error) {
 	c.wait.Go(func() { c.acceptRequests(l) })
 	c.wait.Go(func() { g.run(c.ctx) })
 	c.wait.Go(c.runReconciler)
+	if config.Faults != nil {
+		c.wait.Go(c.watchHealth)
+	}
 	return c, nil
 }
 
@@ -241,7 +246,7 @@ func (c *Cluster) meta() meta {
 	defer c.mu.RUnlock()
 	m := meta{
 		version: c.c.Version, boot: c.c.Boot, role: c.c.Role, workers: c.c.Workers, api: c.c.API,
-		capacity: c.c.Capacity, labels: c.c.Labels, draining: c.draining,
+		capacity: c.c.Capacity, labels: c.c.Labels, draining: c.draining, health: c.health,
 		release: c.c.Release[:min(len(c.c.Release), maxRelease)],
 		leaving: c.leaving, stopping: c.stopping, formation: formation, bootstrapped: bootstrapped, term: c.term, instance: c.instance,
 	}

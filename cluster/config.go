@@ -88,6 +88,9 @@ type Config struct {
 	// failed in a way that leaves its content unknown. It must end the process; the other nodes
 	// continue without it. The default prints the error and exits with status 1.
 	Failed func(error)
+	// Faults is polled for the faults that the node's owner finds. They are announced with those of
+	// the log and the links. If Faults is nil, the node does not check its health.
+	Faults func() control.Faults
 
 	// snapshotAfter is the number of new log entries after which Raft takes a snapshot, and kept is
 	// the number of entries retained behind a snapshot. If too few are retained, a returning leader

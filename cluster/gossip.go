@@ -24,6 +24,8 @@ type peer struct {
 	// exited is set if the node counts as dead because its machine refuses connections; see
 	// exited.go.
 	exited bool
+	// silent is set if memberlist considers the node dead, whatever the links have shown.
+	silent bool
 	// since is when alive last changed.
 	since time.Time
 	// heard is when a message, a reply to a probe or news that the node is alive last arrived, in
@@ -141,6 +143,10 @@ func (g *gossip) take() (changed bool) {
 		}
 		p := &peer{name: e.name, addr: e.addr, meta: e.meta, alive: e.alive, exited: e.hasExited(old), since: now}
 		p.alive = p.alive && !p.exited
+		p.silent = !e.alive
+		if e.link {
+			p.silent = old.silent
+		}
 		if old != nil {
 			p.heard = old.heard
 			if old.alive == p.alive {

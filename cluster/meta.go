@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/label"
@@ -24,6 +25,7 @@ type meta struct {
 	draining bool
 	// labels becomes its Labels.
 	labels string
+	health control.Health
 	// release is the program's release, for display.
 	release string
 	// leaving announces a permanent removal, and stopping a shutdown after which the node may
@@ -52,7 +54,8 @@ const (
 var roles = []control.Role{control.Both, control.Coordinates, control.Works}
 
 // append appends the encoding of m to b. It fits into maxMeta, since it has four strings of at
-// most 64, 200, 64 and 100 bytes, and less than 60 other bytes.
+// most 64, 200, 64 and 100 bytes, and less than 60 other bytes. The names of unreached nodes get
+// the space that is left.
 func (m *meta) append(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(m.version))
 	flags := byte(0)
@@ -69,7 +72,13 @@ func (m *meta) append(b []byte) []byte {
 		b = append(b, byte(len(s)))
 		b = append(b, s...)
 	}
-	return b
+	b = append(b, byte(m.health.Faults))
+	names := m.health.Unreached
+	for names != "" && len(names) > min(maxMeta-len(b)-1, math.MaxUint8) {
+		names = names[:max(strings.LastIndexByte(names, ','), 0)]
+	}
+	b = append(b, byte(len(names)))
+	return append(b, names...)
 }
 
 var errMeta = errors.New("metadata is malformed")
@@ -121,6 +130,11 @@ func parseMeta(b []byte, version int) (m meta, err error) {
 			return m, fmt.Errorf("%w: a string is truncated or too long", errMeta)
 		}
 		*f.to = string(text)
+	}
+	m.health.Faults = control.Faults(r.Uint8())
+	m.health.Unreached = string(r.Bytes(int(r.Uint8())))
+	if r.Err() != nil {
+		return m, fmt.Errorf("%w: its health is truncated", errMeta)
 	}
 	if r.Len() > 0 || m.boot == "" {
 		return m, fmt.Errorf("%w: %d trailing bytes, boot ID %q", errMeta, r.Len(), m.boot)

@@ -37,6 +37,16 @@ func TestLargestMetadataFits(t *testing.T) {
 	}
 }
 
+func TestUnreachedNodesGetTheRestOfTheMetadata(t *testing.T) {
+	for _, m := range []meta{fullMeta(), {version: 3, boot: "b", role: control.Both}} {
+		m.health = control.Health{Faults: control.DiskFull, Unreached: strings.Repeat("node,", 200) + "node"}
+		got, err := parseMeta(m.append(nil), 3)
+		if err != nil || got.health.Faults != control.DiskFull || !strings.HasSuffix(got.health.Unreached, ",node") {
+			t.Errorf("got %+v: %v", got.health, err)
+		}
+	}
+}
+
 func FuzzMeta(f *testing.F) {
 	m := fullMeta()
 	f.Add(m.append(nil))

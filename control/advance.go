@@ -349,7 +349,8 @@ func (c *Coordinator) recorded(m *Recorded) {
 	if r.finish.How == EndFailed {
 		end.Phase, end.Reason = Failed, r.finish.Reason
 	}
-	r.end, r.step = end, stepEnding
+	r.end = Command{End: end}
+	r.step = stepEnding
 }
 
 // fail makes the job end as Failed, without results. It does nothing if the job's End is already
@@ -359,7 +360,8 @@ func (c *Coordinator) fail(reason string) {
 	if r.step == stepEnding {
 		return
 	}
-	r.end, r.step = c.failed(r.job, reason), stepEnding
+	r.end = Command{End: c.failed(r.job, reason)}
+	r.step = stepEnding
 }
 
 func (c *Coordinator) failed(job *Job, reason string) *End {

@@ -88,6 +88,8 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 		return cmd.Take.Job, s.take(cmd.Take)
 	case cmd.Spend != nil:
 		return cmd.Spend.Job, s.spend(cmd.Spend)
+	case cmd.SetAside != nil:
+		return cmd.SetAside.Job, s.setAside(cmd.SetAside)
 	}
 	return cmd.End.Job, s.end(cmd.End)
 }
@@ -310,7 +312,7 @@ func (c *Command) check() error {
 	n := 0
 	for _, set := range []bool{c.Found != nil, c.Upload != nil, c.Submit != nil, c.Start != nil, c.Move != nil, c.End != nil,
 		c.Begin != nil, c.Commit != nil, c.Save != nil, c.Recover != nil, c.Archived != nil, c.Rebalance != nil, c.SetPace != nil, c.Sweep != nil, c.NoteStop != nil,
-		c.Defer != nil, c.Spend != nil, c.Take != nil, c.SetSample != nil} {
+		c.Defer != nil, c.Spend != nil, c.Take != nil, c.SetSample != nil, c.SetAside != nil} {
 		if set {
 			n++
 		}
@@ -356,6 +358,8 @@ func (c *Command) check() error {
 		return c.Defer.check()
 	case c.Take != nil:
 		return c.Take.check()
+	case c.SetAside != nil:
+		return c.SetAside.check()
 	case c.Spend != nil:
 		return checkText("job", c.Spend.Job, 1, 64)
 	}

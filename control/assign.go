@@ -24,10 +24,22 @@ func ableOf(nodes []Node) []Node {
 	return able
 }
 
+// usableOf returns the nodes that can own regions of the job together, sorted by name.
+func (j *Job) usableOf(nodes []Node) []Node {
+	able := slices.DeleteFunc(ableOf(nodes), j.excludes)
+	return slices.DeleteFunc(Diagnose(able, j), func(n Node) bool { return !n.usable() })
+}
+
+func (j *Job) excludes(n Node) bool { return slices.Contains(j.Excluded, processID(n)) }
+
 // Takers returns the nodes that can own regions of the job and are neither draining nor excluded,
-// sorted by name.
+// sorted by name. It includes unhealthy nodes only if they can still compute and no node is healthy.
 func (j *Job) Takers(nodes []Node) []Node {
-	return slices.DeleteFunc(ableOf(nodes), func(n Node) bool { return n.Draining || slices.Contains(j.Excluded, processID(n)) })
+	takers := slices.DeleteFunc(j.usableOf(nodes), func(n Node) bool { return n.Draining })
+	if count(takers, Node.unhealthy) == len(takers) {
+		return takers
+	}
+	return slices.DeleteFunc(takers, Node.unhealthy)
 }
 
 // named returns the index of the node with the given name, or -1.

@@ -87,20 +87,29 @@ func (c *Recover) check() error {
 	if c.Hop < 0 {
 		return fmt.Errorf("hop of %g m: it must not be negative", c.Hop)
 	}
-	if len(c.Excluded) > maxExcluded || len(c.Damaged) > maxDamaged {
-		return fmt.Errorf("%d excluded processes and %d damaged copies: the limits are %d and %d", len(c.Excluded), len(c.Damaged), maxExcluded, maxDamaged)
+	return cmp.Or(
+		checkFindings(c.Excluded, c.Damaged),
+		c.Restore.check(),
+		checkMembers(c.Members, c.Boots, c.Owner, c.Recorder))
+}
+
+// checkFindings validates what a command adds to Job.Excluded and Job.Damaged.
+func checkFindings(excluded []string, damaged []Damage) error {
+	if len(excluded) > maxExcluded || len(damaged) > maxDamaged {
+		return fmt.Errorf("%d excluded processes and %d damaged copies: the limits are %d and %d",
+			len(excluded), len(damaged), maxExcluded, maxDamaged)
 	}
-	for _, boot := range c.Excluded {
+	for _, boot := range excluded {
 		if err := checkText("node process ID", boot, 1, 512); err != nil {
 			return err
 		}
 	}
-	for _, d := range c.Damaged {
+	for _, d := range damaged {
 		if err := d.check(); err != nil {
 			return err
 		}
 	}
-	return cmp.Or(c.Restore.check(), checkMembers(c.Members, c.Boots, c.Owner, c.Recorder))
+	return nil
 }
 
 func (d *Damage) check() error {

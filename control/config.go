@@ -38,8 +38,11 @@ type Config struct {
 	// 10 s.
 	RetryAfter time.Duration
 	// HolderWait is how long a recovery waits for a node that holds a checkpoint part, before it
-	// falls back to an older checkpoint or fails the job. The default is 2 minutes.
+	// falls back to an older checkpoint or suspends the job. The default is 2 minutes.
 	HolderWait time.Duration
+	// StopWait is how long the recovery of a stopping job waits for nodes, before the job ends
+	// without results. The default is 15 s.
+	StopWait time.Duration
 	// ArchiveAfter is how long a recovery waits for a node that holds a checkpoint part, before it
 	// reads the part from the archive. The default is 5 s.
 	ArchiveAfter time.Duration
@@ -51,7 +54,8 @@ type Config struct {
 	// lost repeatedly. The default is 1 s.
 	GatherFor time.Duration
 	// MostRecoveries is the number of recoveries allowed without a new checkpoint in between, not
-	// counting those caused by damaged copies. The next loss fails the job. The default is 10.
+	// counting those caused by damaged copies. The next loss suspends the job, or fails it if it
+	// has no checkpoint. The default is 10.
 	MostRecoveries int
 	// PauseLimit is how long a job may stay paused while another could start, before it is
 	// suspended. The default is 1 minute.
@@ -59,6 +63,9 @@ type Config struct {
 	// Closing makes each job take a checkpoint at lbts.ClosingTime, and wait for it before it ends.
 	// It must be the same on all nodes.
 	Closing bool
+	// Disposable is set if the cluster exists for one run, whose checkpoints are kept elsewhere. A
+	// job that cannot continue then fails instead of being suspended.
+	Disposable bool
 }
 
 func (c Config) withDefaults() Config {
@@ -72,6 +79,7 @@ func (c Config) withDefaults() Config {
 	c.SaveWait = orDefault(c.SaveWait, 5*time.Minute)
 	c.RetryAfter = orDefault(c.RetryAfter, 10*time.Second)
 	c.HolderWait = orDefault(c.HolderWait, 2*time.Minute)
+	c.StopWait = orDefault(c.StopWait, 15*time.Second)
 	c.ArchiveAfter = orDefault(c.ArchiveAfter, 5*time.Second)
 	c.UnableWait = orDefault(c.UnableWait, 2*time.Minute)
 	c.GatherFor = orDefault(c.GatherFor, time.Second)

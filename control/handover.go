@@ -147,7 +147,7 @@ func (c *Coordinator) advanceHandover() bool {
 func (c *Coordinator) planHandover() *Recover {
 	r := c.run
 	joining, leaving := c.movers()
-	able := slices.DeleteFunc(ableOf(c.nodes), func(n Node) bool {
+	able := slices.DeleteFunc(r.job.usableOf(c.nodes), func(n Node) bool {
 		if i := r.find(n.Name); i >= 0 {
 			return n.Boot != r.members[i].boot
 		}

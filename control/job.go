@@ -73,7 +73,7 @@ type Job struct {
 	Phase Phase `json:"phase"`
 	// Cause is why the job was stopped, or why the coordinator suspended it.
 	Cause Cause `json:"cause,omitempty"`
-	// By is the user or job that Cause refers to, if any.
+	// By is the user, job or problem that Cause refers to, if any.
 	By string `json:"by,omitempty"`
 	// Deferred is set while the job lets others pass because it cannot start.
 	Deferred bool `json:"deferred,omitempty"`

@@ -103,6 +103,7 @@ type Node struct {
 	Capacity float64
 	// Labels holds the node's labels, separated by commas; see Apart.
 	Labels string
+	Health
 }
 
 // NoCapacity is the capacity of a node that takes no regions. MinCapacity and MaxCapacity bound the

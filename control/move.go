@@ -25,6 +25,10 @@ const (
 	// ParticipantLost is the cause of a stop for a participant that is lost. Job.By says what has
 	// happened.
 	ParticipantLost Cause = "participant lost"
+	// LacksNodes is the cause of a suspension that ends when the nodes that Job.By names are back.
+	LacksNodes Cause = "lacks nodes"
+	// Blocked is the cause of a suspension for the problem in Job.By, until a user resumes the job.
+	Blocked Cause = "blocked"
 )
 
 // Explanation says who or what has stopped the job, or why the coordinator has suspended it. It is
@@ -41,6 +45,10 @@ func (j *Job) Explanation() string {
 		return fmt.Sprintf("making way for %s, which has a higher priority", j.By)
 	case LeftPaused:
 		return fmt.Sprintf("it was paused while %s waited; simnode resume %s queues it again", j.By, j.ID)
+	case LacksNodes:
+		return j.By + "; it continues by itself when the nodes are back"
+	case Blocked:
+		return fmt.Sprintf("%s; its checkpoints are kept, and simnode resume %s tries again", j.By, j.ID)
 	}
 	return ""
 }
@@ -52,6 +60,7 @@ func (c *Move) check() error {
 		return errors.Join(checkText("job", c.Job, 1, 64), checkText("reason", c.By, 1, 1024))
 	case c.To == Stopping && (c.Cause == Requested || c.Cause == OutOfTime):
 	case c.To == Suspending && (c.Cause == Outranked || c.Cause == LeftPaused):
+	case c.To == Running && c.Cause == LacksNodes:
 	default:
 		return fmt.Errorf("a job cannot become %.40q with the cause %.40q", c.To, c.Cause)
 	}
@@ -69,6 +78,10 @@ func (s *State) move(c *Move) error {
 	switch {
 	case c.To == Stopping:
 		s.stop(j, c)
+	case c.To == Running && j.Cause.setsAside():
+		j.takeUp(c.Cause == "")
+	case c.To == Suspending && j.Cause == LacksNodes:
+		j.Cause = Blocked
 	case c.To == Suspended && j.Phase == Initialising:
 		j.Away = true
 	case c.To == Suspended && j.Cause == Outranked:
@@ -122,6 +135,7 @@ func movable(j *Job, c *Move) bool {
 	switch {
 	case (c.Cause == OutOfTime || c.Cause == ParticipantLost) && !j.Active(),
 		c.Cause == Outranked && !(j.Active() && j.Phase == Running),
+		c.Cause == LacksNodes && j.Cause != LacksNodes,
 		c.Cause == LeftPaused && !(j.Active() && j.Phase == Paused):
 		return false
 	}
@@ -133,7 +147,8 @@ func movable(j *Job, c *Move) bool {
 	case Stopping:
 		return !j.Phase.Ended() && j.Phase != Stopping
 	case Suspending:
-		return j.Phase == Running || j.Phase == Paused || j.Phase == Suspending && j.Cause == Outranked
+		resumesByItself := j.Phase == Suspending && j.Cause == Outranked || j.Cause == LacksNodes
+		return j.Phase == Running || j.Phase == Paused || resumesByItself
 	case Suspended:
 		if c.Overdue {
 			return j.Active() && c.Epoch == j.Epoch && (j.Phase == Suspending || j.Phase == Initialising)

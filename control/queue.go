@@ -74,24 +74,26 @@ func (s *State) Current() (current *Job) {
 }
 
 // Obstacle says why a waiting job could not start on nodes if it had its turn, or returns "". A
-// job that does not name a number of nodes needs expected of them.
+// job that does not name a number of nodes needs expected of them. An unhealthy node counts towards
+// that number, and the job starts without it, as the job would continue without it later.
 func (j *Job) Obstacle(nodes []Node, expected int) string {
-	takers, need := j.Takers(nodes), max(cmp.Or(j.Spec.Nodes, expected), 1)
+	need := max(cmp.Or(j.Spec.Nodes, expected), 1)
+	present := count(nodes, func(n Node) bool { return n.Able() && !n.Draining })
 	switch {
 	case j.Phase == Paused:
 		return "held in the queue until it is resumed"
-	case !j.Away && len(takers) < need:
-		return fmt.Sprintf("waiting for %d worker nodes, %d available", need, len(takers))
-	case !j.Away:
-		return ""
-	case len(takers) == 0:
+	case !j.Away && present < need:
+		return fmt.Sprintf("waiting for %d worker nodes, %d available", need, present)
+	case present == 0:
 		return "waiting for nodes to resume on"
-	case j.Spec.Sweep:
+	case len(j.Takers(nodes)) == 0:
+		return j.WithUnhealthy("waiting for a usable worker node", nodes)
+	case !j.Away || j.Spec.Sweep:
 		return ""
 	}
 	// Waiting cannot help a job whose checkpoints are all bad: it needs its turn in order to fail.
 	if _, missing := planRecovery(j, nodes, nil, holderWait{older: true}); missing != nil && !missing.permanent {
-		return "waiting for a node that holds its checkpoint"
+		return j.WithUnhealthy("waiting for a node that holds its checkpoint: it needs "+missing.needs, nodes)
 	}
 	return ""
 }

@@ -18,6 +18,8 @@ type rollback struct {
 	damaged []Damage
 	// hop is the new Job.Hop if a jump beyond the ghost margins caused the rollback, or else 0.
 	hop float64
+	// lacks says what the recovery is waiting for, or is empty.
+	lacks string
 }
 
 // lose marks member i as lost and starts a recovery, unless one is under way. More members may be
@@ -31,7 +33,24 @@ func (c *Coordinator) lose(i int, reason string) {
 	c.rollBack(reason)
 }
 
-// rollBack starts a recovery from the last checkpoint, or fails the job after too many recoveries.
+// handleBroken handles the report of member i that it cannot continue.
+func (c *Coordinator) handleBroken(i int, x *Broken) {
+	r := c.run
+	reason := fmt.Sprintf("node %s cannot continue %s: %s", r.members[i].name, r.job.ID, x.Reason)
+	starting := r.solver == nil
+	// A job that has run before is not to blame if a new process cannot set it up.
+	misfit := r.newcomer(i) || c.hasWorkToKeep(r.job) && !r.proven(r.members[i])
+	switch {
+	case x.Elsewhere || starting && misfit:
+		c.exclude(i, reason)
+	case starting:
+		c.giveUp(reason)
+	default:
+		c.fail(reason)
+	}
+}
+
+// rollBack starts a recovery from the last checkpoint, or gives up after too many recoveries.
 func (c *Coordinator) rollBack(reason string) {
 	r := c.run
 	if r.step == stepEnding || r.step == stepRecovering {
@@ -40,7 +59,7 @@ func (c *Coordinator) rollBack(reason string) {
 	reason = reason[:min(len(reason), maxLoss)]
 	if r.job.Fruitless >= c.cfg.MostRecoveries && len(r.rollback.damaged) == 0 {
 		reasons := append(slices.Clone(r.job.Losses), reason)
-		c.fail(fmt.Sprintf("%s rolled back %d times without a new checkpoint: %s", r.job.ID, r.job.Fruitless, strings.Join(reasons, "; ")))
+		c.giveUp(fmt.Sprintf("%s rolled back %d times without a new checkpoint: %s", r.job.ID, r.job.Fruitless, strings.Join(reasons, "; ")))
 		return
 	}
 	r.rollback.reason, r.rollback.since = reason, c.clock.now
@@ -76,51 +95,102 @@ func (j *Job) rollbackTarget() string {
 	return "its beginning, since no checkpoint was committed"
 }
 
-// recover proposes a new epoch as soon as the nodes and checkpoint parts for it are available. It
-// fails the job if waiting cannot help or has timed out.
+// recover proposes a new epoch as soon as the nodes and checkpoint parts for it are available.
 func (c *Coordinator) recover(job *Job, l *rollback, absent func(Node) bool) {
-	var there, unable []Node
+	var there []Node
 	for _, n := range c.nodes {
-		switch {
-		case slices.Contains(l.excluded, processID(n)):
-			// Only a process excluded by this rollback counts as unable, and can make the job fail
-			// after Config.UnableWait. Those excluded earlier do not: this loss may be a crash,
-			// after which the node returns.
-			unable = append(unable, n)
-		case !absent(n) && !slices.Contains(job.Excluded, processID(n)):
+		if n.Faults.Disabling() && !c.cfg.Disposable {
+			l.excuse(n)
+		}
+		if !absent(n) && !l.excludes(n) {
 			there = append(there, n)
 		}
 	}
 	waited := c.clock.now - l.since
-	rec, missing := planRecovery(job, there, l.damaged, holderWait{waited < c.cfg.ArchiveAfter, waited < c.cfg.HolderWait})
-	if missing != nil && missing.part && job.Unsaved() && (missing.permanent || waited >= c.cfg.HolderWait) {
+	wait := holderWait{archive: waited < c.cfg.ArchiveAfter, older: waited < c.cfg.HolderWait}
+	rec, missing := planRecovery(job, there, l.damaged, wait)
+	if missing != nil && missing.part && !wait.older && !c.hasWorkToKeep(job) {
+		missing.permanent = true
+	}
+	if missing != nil && missing.permanent && job.Unsaved() {
 		// The job is configured without checkpoints. Had it taken none, it would start again from
 		// the scenario, so it does that instead of failing.
-		rec, missing = nextEpoch(job, ableOf(there), nil, nil, job.regionsFor), nil
+		rec = nextEpoch(job, job.usableOf(there), nil, nil, job.regionsFor)
 		rec.Lost = job.lastCommitted()
 	}
-	if missing != nil {
-		if !missing.part && waited >= c.cfg.UnableWait && len(ableOf(unable)) > 0 {
-			reasons := append(slices.Clone(job.Losses), l.reason)
-			missing = &shortfall{text: fmt.Sprintf("%s cannot continue because no usable node is left: %s", job.ID, strings.Join(reasons, "; ")), permanent: true}
-		}
-		if missing.permanent || missing.part && waited >= c.cfg.HolderWait {
-			end := c.failed(job, missing.text)
-			end.Unreadable, end.Damaged = missing.part, l.damaged
-			c.propose(fmt.Sprintf("end/%s/%d", job.ID, job.Epoch), Command{End: end})
-			return
-		}
-		if missing := missing.text; c.waiting != missing {
-			c.waiting = missing
-			c.note(Warn, missing, "job", job.ID)
-		}
+	if rec == nil {
+		c.awaitNodes(job, l, missing)
 		return
 	}
+	l.lacks = ""
 	rec.Reason = l.reason
 	rec.Excluded = l.excluded
 	rec.Damaged = l.damaged
 	rec.Hop = l.hop
 	c.propose(fmt.Sprintf("recover/%s/%d", job.ID, job.Epoch), Command{Recover: rec})
+}
+
+func (l *rollback) excludes(n Node) bool { return slices.Contains(l.excluded, processID(n)) }
+
+// excuse lifts the exclusion of a node whose health explains why it could not continue. The node
+// can then return as soon as it is healthy.
+func (l *rollback) excuse(n Node) {
+	isNode := func(id string) bool { return id == processID(n) }
+	l.excluded = slices.DeleteFunc(slices.Clone(l.excluded), isNode)
+}
+
+// awaitNodes handles a recovery that is not possible now. If the wait is over, the job is set
+// aside. It fails only if it has no checkpoint that could still be of use.
+func (c *Coordinator) awaitNodes(job *Job, l *rollback, missing *shortfall) {
+	l.lacks = c.explain(job, l, missing)
+	waited := c.clock.now - l.since
+	// Only a process that this rollback has excluded counts as unable. After earlier exclusions,
+	// this loss may be a crash, from which the node returns.
+	unable := !missing.part && waited >= c.cfg.UnableWait && slices.ContainsFunc(ableOf(c.nodes), l.excludes)
+	var end Command
+	switch {
+	case missing.permanent:
+		end.End = c.failed(job, missing.text)
+		end.End.Unreadable = true
+		end.End.Damaged = l.damaged
+	case job.Phase == Stopping && waited >= c.cfg.StopWait,
+		c.hasWorkToKeep(job) && (unable || waited >= c.cfg.HolderWait):
+		end = c.setAside(job, l, LacksNodes, l.lacks)
+	case unable:
+		reasons := strings.Join(append(slices.Clone(job.Losses), l.reason), "; ")
+		end.End = c.failed(job, job.ID+" cannot continue because no usable node is left: "+reasons)
+	default:
+		if c.waiting != l.lacks {
+			c.waiting = l.lacks
+			c.note(Warn, l.lacks, "job", job.ID)
+		}
+		return
+	}
+	c.propose(fmt.Sprintf("end/%s/%d", job.ID, job.Epoch), end)
+}
+
+// explain describes a shortfall: which nodes the job needs, and what is wrong with those that are
+// there.
+func (c *Coordinator) explain(job *Job, l *rollback, missing *shortfall) string {
+	text := missing.text
+	if missing.needs != "" {
+		text += "; it needs " + missing.needs
+	} else if newest := job.Newest(); newest != nil {
+		if _, all := sourcesOf(job, newest, nil, job.Damaged, holderWait{}); all != nil && !all.permanent {
+			text += "; it needs " + all.needs
+		}
+	}
+	var excluded []string
+	for _, n := range ableOf(c.nodes) {
+		if l.excludes(n) || job.excludes(n) {
+			excluded = append(excluded, n.Name)
+		}
+	}
+	if len(excluded) > 0 {
+		text += fmt.Sprintf("; excluded until restarted: %s (%s)",
+			listed(excluded, ", "), cmp.Or(l.reason, job.LastLoss))
+	}
+	return job.WithUnhealthy(text, c.nodes)
 }
 
 // processID returns "name/boot ID", which identifies a process in the cluster.
@@ -148,7 +218,7 @@ type holderWait struct{ archive, older bool }
 // when the wait for them is over (wait.older is false). If no epoch is possible, it returns what is
 // missing.
 func planRecovery(job *Job, there []Node, damaged []Damage, wait holderWait) (*Recover, *shortfall) {
-	able := ableOf(there)
+	able := job.usableOf(there)
 	if len(able) == 0 {
 		return nil, &shortfall{text: fmt.Sprintf("%s is waiting for a worker node to resume from %s: none is available", job.ID, job.rollbackTarget())}
 	}
@@ -169,12 +239,14 @@ func planRecovery(job *Job, there []Node, damaged []Damage, wait holderWait) (*R
 }
 
 // nextEpoch chooses the members, owners and recorder of an epoch that resumes from the checkpoint
-// from, or starts from the scenario if that is nil. A draining node is a member only if it must
-// read a part or if all nodes are draining.
+// from, or starts from the scenario if that is nil. A draining or unhealthy node is a member only
+// if it must read a part or if there is no better node.
 func nextEpoch(job *Job, able []Node, from *Checkpoint, restore *Restore, regions func([]Node) int) *Recover {
 	readers := restore.holders()
-	if len(job.Takers(able)) > 0 {
-		able = slices.DeleteFunc(slices.Clone(able), func(n Node) bool { return n.Draining && !slices.Contains(readers, n.Name) })
+	if takers := job.Takers(able); len(takers) > 0 && len(takers) < len(able) {
+		able = slices.DeleteFunc(slices.Clone(able), func(n Node) bool {
+			return named(takers, n.Name) < 0 && !slices.Contains(readers, n.Name)
+		})
 	}
 	p := job.assignRegions(able, readers, regions(able))
 	rec := &Recover{
@@ -206,7 +278,7 @@ func (r *Restore) holders() (names []string) {
 // chooseCheckpoint returns the newest checkpoint of which every part has a readable copy, and the
 // readers of its parts. While wait.older is set, it does not pass over a checkpoint whose missing
 // part may still appear, and returns that shortfall instead. If no checkpoint is readable, it
-// returns the shortfall of the newest.
+// returns the shortfall of the newest that may become readable, or else that of the newest.
 func chooseCheckpoint(job *Job, able []Node, damaged []Damage, wait holderWait) (*Checkpoint, *Restore, *shortfall) {
 	var first *shortfall
 	for i := len(job.Checkpoints) - 1; i >= 0; i-- {
@@ -215,7 +287,9 @@ func chooseCheckpoint(job *Job, able []Node, damaged []Damage, wait holderWait) 
 		if missing == nil {
 			return from, r, nil
 		}
-		first = cmp.Or(first, missing)
+		if first == nil || first.permanent && !missing.permanent {
+			first = missing
+		}
 		if !missing.permanent && wait.older {
 			return nil, nil, missing
 		}
@@ -242,27 +316,32 @@ func (r *Restore) reader(part int, members []string) int {
 type shortfall struct {
 	text            string
 	part, permanent bool
+	// needs names the holders of all missing parts.
+	needs string
 }
 
 // sourcesOf chooses the source of each part of a checkpoint: the node that stored it, that node's
-// partner, or the archive. It returns a shortfall for the first part that has no source now.
+// partner, or the archive. It returns a shortfall if a part has no source now.
 func sourcesOf(job *Job, c *Checkpoint, able []Node, damaged []Damage, wait holderWait) (*Restore, *shortfall) {
 	r := &Restore{Number: c.Number, At: c.At}
+	var missing *shortfall
+	var needs []string
 	for i := range c.Parts {
 		p := &c.Parts[i]
 		good := func(node string) bool {
 			return node != "" && !(node == p.Member && job.Origin(c)) && !slices.Contains(damaged, Damage{c.Number, i, node})
 		}
 		archived := p.Archived && !slices.Contains(damaged, Damage{c.Number, i, Archive})
-		hopeless := !good(p.Member) && !good(p.Partner)
+		holders := slices.DeleteFunc([]string{p.Member, p.Partner}, func(n string) bool { return !good(n) })
+		hopeless := len(holders) == 0
 		source, best := Source{Part: i}, -1
-		for _, name := range []string{p.Member, p.Partner} {
+		for _, name := range holders {
 			k := named(able, name)
-			if k < 0 || !good(name) {
+			if k < 0 {
 				continue
 			}
 			rank := 2
-			if able[k].Draining { // Readers stay members, so use as few draining nodes as possible.
+			if able[k].Draining || able[k].unhealthy() { // Readers stay members, so use few of these.
 				rank = isIn(r.holders(), name)
 			}
 			if rank > best {
@@ -273,11 +352,18 @@ func sourcesOf(job *Job, c *Checkpoint, able []Node, damaged []Damage, wait hold
 		case source.Node != "":
 		case archived && (hopeless || !wait.archive):
 			source.Archive = true
+		case hopeless:
+			return nil, &shortfall{text: missingPart(job, c, i, true), part: true, permanent: true}
 		default:
-			hopeless = hopeless && !archived
-			return nil, &shortfall{missingPart(job, c, i, hopeless), true, hopeless}
+			missing = cmp.Or(missing, &shortfall{text: missingPart(job, c, i, false), part: true})
+			slices.Sort(holders)
+			needs = appendNew(needs, "node "+strings.Join(holders, " or "))
 		}
 		r.Sources = append(r.Sources, source)
+	}
+	if missing != nil {
+		missing.needs = listed(needs, ", and ")
+		return nil, missing
 	}
 	return r, nil
 }

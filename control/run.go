@@ -114,7 +114,8 @@ type run struct {
 	balance balancing
 
 	finish *Finish
-	end    *End
+	// end is the End or SetAside that stepEnding proposes.
+	end Command
 }
 
 // member is what the coordinator knows of a member.
@@ -156,6 +157,10 @@ type member struct {
 	stored *Stored
 	// lost is set while the member counts as lost.
 	lost bool
+	// lastHealthy is when gossip last showed the member without a fault.
+	lastHealthy time.Duration
+	// lastHarmless is when the member last had no fault that calls for a recovery.
+	lastHarmless time.Duration
 }
 
 func newRun(job *Job, now time.Duration) *run {
@@ -165,7 +170,10 @@ func newRun(job *Job, now time.Duration) *run {
 	r.index = make(map[string]int, len(r.members))
 	for i := range r.members {
 		r.index[job.Members[i]] = i
-		r.members[i] = member{name: job.Members[i], boot: job.Boots[i], lastHeard: now, pinged: now}
+		r.members[i] = member{
+			name: job.Members[i], boot: job.Boots[i],
+			lastHeard: now, pinged: now, lastHealthy: now, lastHarmless: now,
+		}
 	}
 	r.first[len(job.Members)] = len(job.Owner)
 	for region := len(job.Owner) - 1; region >= 0; region-- {
@@ -229,12 +237,7 @@ func (c *Coordinator) handleAnswer(i int, message Message) error {
 	m := &r.members[i]
 	switch x := message.(type) {
 	case *Broken:
-		reason := fmt.Sprintf("node %s cannot continue %s: %s", m.name, r.job.ID, x.Reason)
-		if misfit := r.solver == nil && r.newcomer(i); !x.Elsewhere && !misfit {
-			c.fail(reason)
-			return nil
-		}
-		c.exclude(i, reason)
+		c.handleBroken(i, x)
 	case *Unfit:
 		return c.handleUnfit(m, x)
 	case *Stored:
@@ -425,7 +428,7 @@ func (c *Coordinator) advanceSteps() {
 				c.reopen()
 			}
 		case stepEnding:
-			c.propose(fmt.Sprintf("end/%s/%d", r.job.ID, r.job.Epoch), Command{End: r.end})
+			c.propose(fmt.Sprintf("end/%s/%d", r.job.ID, r.job.Epoch), r.end)
 		}
 		if r.step == before {
 			return
@@ -484,7 +487,7 @@ func (c *Coordinator) startSolver() {
 		if r.newcomer(i) {
 			c.exclude(i, reason)
 		} else {
-			c.fail(reason)
+			c.giveUp(reason)
 		}
 		return
 	}

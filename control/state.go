@@ -101,6 +101,7 @@ type Command struct {
 	Defer     *Defer     `json:"defer,omitempty"`
 	Spend     *Spend     `json:"spend,omitempty"`
 	Take      *Take      `json:"take,omitempty"`
+	SetAside  *SetAside  `json:"set_aside,omitempty"`
 }
 
 type (
@@ -158,7 +159,8 @@ type (
 	//   - to Running from Paused or Suspended, or by the coordinator from Initialising;
 	//   - to Paused from Running;
 	//   - to Stopping from any other phase that is not final;
-	//   - to Suspending from Running or Paused, or by a user while the job is Outranked;
+	//   - to Suspending from Running or Paused, or by a user while the job is Outranked or
+	//     LacksNodes;
 	//   - to Suspended from Suspending, by the coordinator. An Outranked job is resumed at once.
 	//   - to Suspended by a member, if the move is Overdue.
 	//

@@ -19,6 +19,8 @@ type turns struct {
 	// deferred lists the jobs that should be deferred, and differs is set if others are.
 	deferred []string
 	differs  bool
+	// recoverable is a job that was set aside and whose nodes are back, or nil.
+	recoverable *Job
 	// next is the first job in the queue if it can start, or else nil.
 	next *Job
 
@@ -31,7 +33,7 @@ type turns struct {
 	busy time.Duration
 	at   sim.Time
 
-	deferring, spending, moving proposal
+	deferring, spending, moving, resuming proposal
 }
 
 // watchQueue runs on each tick. It lets jobs pass those that cannot start, and takes the nodes
@@ -43,6 +45,10 @@ func (c *Coordinator) watchQueue() {
 	}
 	if t.differs {
 		c.proposeBy(&t.deferring, fmt.Sprintf("defer/%d", c.state.Applied), Command{Defer: &Defer{t.deferred}})
+	}
+	if j := t.recoverable; j != nil {
+		resume := Command{Move: &Move{Job: j.ID, To: Running, Cause: LacksNodes}}
+		c.proposeBy(&t.resuming, fmt.Sprintf("resume/%s/%d", j.ID, j.Epoch), resume)
 	}
 	job := c.state.Current()
 	if job != nil && !job.Active() {
@@ -76,6 +82,7 @@ func (t *turns) survey(s *State, nodes []Node, expected int) {
 	t.known = true
 	t.deferred = nil
 	t.next = nil
+	t.recoverable = firstRecoverable(s.Jobs, nodes)
 	for i, j := range queue {
 		if j.Obstacle(nodes, expected) != "" {
 			t.deferred = append(t.deferred, j.ID)
@@ -98,8 +105,10 @@ func (c *Coordinator) endTurn(job *Job) {
 	}
 	move := &Move{Job: job.ID, To: Suspending}
 	outranked := t.next != nil && t.next.Spec.Priority > job.Spec.Priority
+	// A suspension that cannot store its checkpoint must not outlast the time limit.
+	hindered := c.run != nil && (c.abandoned.why != "" || c.run.rollback.lacks != "")
 	switch {
-	case job.Phase == Stopping || job.Phase == Suspending:
+	case job.Phase == Stopping || job.Phase == Suspending && !hindered:
 		return
 	case limit > 0 && spent >= limit:
 		move.To, move.Cause = Stopping, OutOfTime

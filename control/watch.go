@@ -9,8 +9,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// watch runs on each tick. It repeats unanswered requests, pings members, detects silent or lost
-// members and a stalled run, and decides whether a handover is due.
+// watch runs on each tick. It repeats unanswered requests, pings members, detects silent, lost or
+// unhealthy members and a stalled run, and decides whether a handover is due.
 func (c *Coordinator) watch() {
 	r := c.run
 	if r.step == stepEnding {
@@ -25,6 +25,7 @@ func (c *Coordinator) watch() {
 			return
 		}
 	}
+	c.watchHealth()
 	c.watchMovers()
 	c.watchFloor()
 	c.watchStep()
@@ -242,6 +243,8 @@ type CoordinatorStatus struct {
 	Unsaved string
 	// Awaited describes what the job is waiting for, and from which nodes.
 	Awaited string
+	// Lacks says which nodes a recovery is waiting for, and why. It is empty if there are none.
+	Lacks   string
 	Members []MemberStatus
 	// Regions is indexed like Job.Owner. It is empty unless Running is set.
 	Regions []RegionStatus
@@ -279,6 +282,7 @@ func (c *Coordinator) Status() CoordinatorStatus {
 	s.Job = r.job.ID
 	s.Epoch = r.job.Epoch
 	s.Awaited = c.awaited()
+	s.Lacks = r.rollback.lacks
 	s.Cut = r.cut
 	s.CutAt = r.cutAt
 	s.Braked = r.withholding

@@ -188,6 +188,9 @@ func (b backend) applied(ctx context.Context, key string) error {
 	case b.ctx.Err() != nil:
 		return api.Errorf(api.Unavailable, "this node is shutting down; try another node")
 	}
+	if err := b.checkFollowsLog(); err != nil {
+		return api.Errorf(api.Unavailable, "the request succeeded, but %v; ask another node for the status", err)
+	}
 	return api.Errorf(api.Unavailable, "the request succeeded, but this node has not caught up yet; check again in a moment")
 }
 
@@ -204,7 +207,16 @@ func (n *Node) apply(ctx context.Context, cmd control.Command) (answer control.A
 }
 
 // Fresh implements api.Backend.
-func (b backend) Fresh(ctx context.Context) error { return b.cluster.Fresh(ctx) }
+func (b backend) Fresh(ctx context.Context) error {
+	err := b.cluster.Fresh(ctx)
+	if err == nil {
+		return nil
+	}
+	if fault := b.checkFollowsLog(); fault != nil {
+		return fmt.Errorf("%w; %w", err, fault)
+	}
+	return err
+}
 
 // Cluster implements api.Backend.
 func (b backend) Cluster() api.ClusterStatus {
@@ -289,6 +301,9 @@ func (b backend) progressOf(ctx context.Context, job *control.Job) api.Progress 
 	p.Reason = now.Waits
 	p.CheckpointTrouble = now.Unsaved
 	p.Sweep, p.Reason = now.Sweep, cmp.Or(p.Reason, job.Explanation())
+	if !now.LacksNodes { // or the reason names them already
+		p.Reason = job.WithUnhealthy(p.Reason, b.nodes.all())
+	}
 	return p
 }
 
@@ -432,6 +447,19 @@ func (b backend) otherLogs(ctx context.Context, q api.LogQuery, a *response, out
 
 // Ready implements api.Backend.
 func (b backend) Ready() error {
+	err := b.checkJoined()
+	problem := b.health()[b.config.Name].Problem()
+	switch {
+	case problem == "":
+		return err
+	case err != nil:
+		return fmt.Errorf("%w; this node is unhealthy: %s", err, problem)
+	}
+	return fmt.Errorf("%w: %s", api.ErrUnhealthy, problem)
+}
+
+// checkJoined returns an error unless this node has a leader and has read the log.
+func (b backend) checkJoined() error {
 	if leader, _ := b.cluster.Leader(); leader == "" {
 		if why := b.cluster.WhyNoLeader(); why != "" {
 			return errors.New("the cluster has no coordinator: " + why)

@@ -10,13 +10,20 @@ import (
 // Nodes implements api.Backend.
 func (b backend) Nodes() []api.NodeStatus {
 	var list []api.NodeStatus
+	health := b.health()
 	for _, n := range b.cluster.Nodes() {
 		if n.Name == b.config.Name {
 			n.LastHeard = time.Now()
 		}
+		state := stateOf(n)
+		problem := health[n.Name].Problem()
+		if state == "alive" && problem != "" {
+			state = "unhealthy"
+		}
 		list = append(list, api.NodeStatus{
-			Name: n.Name, Role: n.Role, Address: n.Addr, API: n.API, Workers: n.Workers, State: stateOf(n),
+			Name: n.Name, Role: n.Role, Address: n.Addr, API: n.API, Workers: n.Workers, State: state,
 			Voter: n.Voter, Leader: n.Leader, Heard: n.LastHeard, Version: n.Release, Labels: n.Labels,
+			Problem: problem,
 		})
 	}
 	return list

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,9 @@ import (
 // drainLinger is the longest that a drained node waits for a client to see the end of the drain
 // before the node leaves.
 const drainLinger = 2 * time.Second
+
+// handOverLimit is how long a drain waits for a job to move. It allows for two checkpoints.
+const handOverLimit = 10 * time.Minute
 
 // drain is the state of this node's drain.
 type drain struct {
@@ -136,7 +140,7 @@ func (n *Node) catchUp(ctx context.Context) error {
 	// Time out before a request from another node does, to leave time for the answer.
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout-time.Second)
 	defer cancel()
-	return n.cluster.Fresh(ctx)
+	return backend{n}.Fresh(ctx)
 }
 
 // runDrain moves the node's regions and stored results to other nodes. If that fails, the node
@@ -144,7 +148,9 @@ func (n *Node) catchUp(ctx context.Context) error {
 func (n *Node) runDrain(ctx context.Context, remove bool) {
 	n.log.Info("draining", "node", n.config.Name)
 	n.cluster.SetDraining(true)
-	err := n.handOver(ctx, true)
+	limited, cancel := context.WithTimeout(ctx, handOverLimit)
+	defer cancel()
+	err := n.handOver(limited, true)
 	if err == nil {
 		err = n.transferResults(ctx)
 	}
@@ -183,7 +189,8 @@ func (n *Node) endDrain() bool {
 
 // handOver waits until the running job no longer uses this node, which must have announced that it
 // is draining. permanent is true if the node will not come back. handOver fails if the cluster
-// cannot spare the node or stays without a leader, a checkpoint is abandoned, or ctx is done.
+// cannot spare the node or stays without a leader, a checkpoint is abandoned, the job lacks nodes,
+// this node cannot follow the log, or ctx is done.
 func (n *Node) handOver(ctx context.Context, permanent bool) error {
 	led, storing := n.watchLeaderLoss(), n.watchCheckpointErrors(ctx)
 	for {
@@ -195,7 +202,7 @@ func (n *Node) handOver(ctx context.Context, permanent bool) error {
 		if job == nil || job.Epoch == 0 || job.Away || !job.Uses(n.config.Name) {
 			return nil
 		}
-		if err := storing(job.ID); err != nil {
+		if err := cmp.Or(n.checkFollowsLog(), storing(job.ID)); err != nil {
 			return err
 		}
 		if slices.Contains(job.Members, n.config.Name) {
@@ -213,13 +220,16 @@ func (n *Node) handOver(ctx context.Context, permanent bool) error {
 }
 
 // watchCheckpointErrors returns a function that fails if the job's progress reports an abandoned
-// checkpoint, other than one that it reported when the function first read it.
+// checkpoint, other than one that it reported when the function first read it. The function also
+// fails if the job cannot recover.
 func (n *Node) watchCheckpointErrors(ctx context.Context) func(job string) error {
 	var first *progress
 	return func(job string) error {
 		ctx, cancel := context.WithTimeout(ctx, errorPollInterval)
 		defer cancel()
 		switch p, _ := n.progressSource.progress(ctx, job); {
+		case p != nil && p.LacksNodes:
+			return errors.New(p.Waits)
 		case first == nil:
 			first = p
 		case p != nil && p.Unsaved != "" && p.Unsaved != first.Unsaved:
@@ -231,18 +241,20 @@ func (n *Node) watchCheckpointErrors(ctx context.Context) func(job string) error
 
 // checkRemovable returns the reason why the cluster cannot spare this node, or nil.
 func (n *Node) checkRemovable(state *control.State, permanent bool) error {
-	others := n.nodes.except(n.config.Name)
+	isSelf := func(node control.Node) bool { return node.Name == n.config.Name }
 	for _, job := range state.Jobs {
 		if job.Phase.Ended() || job.Epoch == 0 || !job.Uses(n.config.Name) {
 			continue
 		}
+		others := slices.DeleteFunc(control.Diagnose(n.nodes.except(""), job), isSelf)
 		switch takers := job.Takers(others); {
 		case job.Away:
 			if permanent && holdsOnlyCopy(n.config.Name, job, takers) {
 				return fmt.Errorf("it holds the only copy of part of the checkpoint of %s, which is %s; let the job run again, or stop it, first", job.ID, job.Status())
 			}
 		case len(takers) == 0:
-			return fmt.Errorf("no other node can take its regions of %s; start another node or stop the job first", job.ID)
+			why := job.WithUnhealthy("no other node can take its regions of "+job.ID, others)
+			return fmt.Errorf("%s; start another node or stop the job first", why)
 		case job.RegionLimit() == 1 && job.Members[0] == n.config.Name:
 			return fmt.Errorf("%s runs in a single region, which cannot be handed over; let the job finish or stop it first", job.ID)
 		}

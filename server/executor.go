@@ -176,6 +176,7 @@ func (e *executor) Prepare(job *control.Job, me int) {
 		if dropped {
 			return
 		}
+		err = blameDisk(err)
 		if bad, ok := errors.AsType[*unreadable](err); ok {
 			e.input(bad.asInput(s)) // the coordinator starts another epoch
 			return

@@ -120,6 +120,7 @@ func (e *executor) Retrieve() {
 	}
 	e.group.Go(func() {
 		err := guard("restoring a checkpoint", func() error { return e.retrieve(s) })
+		err = blameDisk(err)
 		var bad *unreadable
 		switch {
 		case s.ctx.Err() != nil:

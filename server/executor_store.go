@@ -90,7 +90,7 @@ func (e *executor) prune(state *control.State) error {
 	}
 	var errs []error
 	for _, entry := range entries {
-		if wasAborted(state.Job(entry.Name())) {
+		if brokeOff(state.Job(entry.Name())) {
 			continue
 		}
 		// A job that state lacks counts as forgotten only if its ID was assigned. Otherwise this
@@ -100,6 +100,19 @@ func (e *executor) prune(state *control.State) error {
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// brokeOff reports whether a job, which may be nil, has ended before its recorder could finish. Its
+// checkpoints are then all that is left of its work, and stay as long as the job is listed.
+func brokeOff(job *control.Job) bool {
+	if job == nil || !job.Phase.Ended() || job.Newest() == nil {
+		return false
+	}
+	if job.Phase == control.Done && job.Away {
+		return false // a user has discarded a suspended job
+	}
+	r, _ := decodeResult(job) // nil after an error
+	return r == nil || r.Recorder == ""
 }
 
 // wasAssigned reports whether the cluster has already assigned the job ID, according to state.

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"sync"
+	"time"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
@@ -115,15 +116,24 @@ func (e *executor) archivedRun(job *control.Job, c *control.Checkpoint) string {
 	return e.runName(job.ID)
 }
 
+// stoppingRetries is how long a member of a stopping job tries to reach the archive.
+const stoppingRetries = 5 * time.Second
+
+func (e *executor) isStopping(id string) bool {
+	job := e.job(id)
+	return job != nil && job.Phase == control.Stopping
+}
+
 // fromArchive calls f with the archived run that a checkpoint belongs to. It retries for as long as
 // the archive is unreachable, because there is no other copy to resume from. It returns an
 // *unreadable if the data is damaged or missing, and a *control.Unable if this node has no archive
-// or no disk space, or cannot read the format.
+// or no disk space, cannot read the format, or would hold up a stop.
 func (e *executor) fromArchive(s *task, c *control.Checkpoint, part int, f func(context.Context, *archive.Archive) error) error {
 	if e.archive == nil {
 		_, err := e.archive.all(s.ctx)
 		return &control.Unable{Err: err}
 	}
+	began := time.Now()
 	for pause := e.archive.times.Pause; ; pause = min(2*pause, maxRetryDelay) {
 		left, err := callWithTimeout(s.ctx, e.archive.times.Copy, func(ctx context.Context) error {
 			a, err := e.archive.run(ctx, e.archivedRun(s.job, c))
@@ -141,6 +151,8 @@ func (e *executor) fromArchive(s *task, c *control.Checkpoint, part int, f func(
 		case errors.As(err, new(*archive.DamageError)), errors.Is(err, archive.ErrUnknown), errors.Is(err, archive.ErrNone):
 			return &unreadable{part, err}
 		case errors.As(err, new(*checkpoint.FullError)), errors.As(err, new(*stored.FormatError)):
+			return &control.Unable{Err: err}
+		case time.Since(began) > stoppingRetries && e.isStopping(s.job.ID):
 			return &control.Unable{Err: err}
 		}
 		e.noteArchiveError(s, err.Error())

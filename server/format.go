@@ -26,6 +26,7 @@ func dataFormat() stored.Format[string] {
 		func(string) error { return nil }, // in version 7 it can hold the synchronization of a job
 		func(string) error { return nil }, // in version 8 it can hold the roll-over of a journal, and blocks
 		func(string) error { return nil }, // in version 9 it can hold the order in which jobs end, and samples
+		func(string) error { return nil }, // in version 10 it can hold jobs that are set aside
 	}}
 }
 
@@ -67,8 +68,7 @@ func upgradeData(dir string, format stored.Format[string]) error {
 }
 
 // refuseOtherFormat rejects a data directory whose layout or checkpoints have an unsupported
-// format, without changing it. If the node started, its jobs would fail to resume, and it would
-// then remove their checkpoints, as it does for any failed job.
+// format, without changing it. If the node started, its jobs could not resume.
 func refuseOtherFormat(dir string) error {
 	if _, err := dataVersion(dir, dataFormat()); err != nil {
 		return err

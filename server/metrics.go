@@ -46,6 +46,7 @@ func (c *collector) Collect(to chan<- prometheus.Metric) {
 	s := samples{to}
 	status := c.n.loop.published.Load()
 	c.cluster(s)
+	c.health(s)
 	c.resources(s)
 	c.jobs(s)
 	c.sweeps(s)
@@ -98,7 +99,7 @@ func (c *collector) cluster(s samples) {
 	}
 	s.gauge("loop_idle_seconds", "Time since the control loop last made progress.", time.Since(c.n.loop.published.Load().at).Seconds())
 	if certs := c.n.config.Certs; certs != nil {
-		s.gauge("certificate_remaining_seconds", "Time until this node's certificate expires.", time.Until(certs.Expires()).Seconds())
+		s.gauge("certificate_remaining_seconds", "Time until a certificate of this node's chain expires.", time.Until(certs.Expires()).Seconds())
 	}
 	s.gauge("epoch", "Latest epoch assigned by the log.", float64(c.n.machine.state.Load().LastEpoch))
 	s.counter("unreadable_messages_total", "Malformed messages received.", c.n.refused.total())

@@ -32,7 +32,7 @@ import (
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
-const Protocol = 15
+const Protocol = 16
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {
@@ -177,6 +177,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 	}
 	c.OrderFor = cmp.Or(c.OrderFor, 30*time.Second)
 	c.Control.ExpectedNodes = cmp.Or(c.Control.ExpectedNodes, c.JobNodes)
+	c.Control.Disposable = c.Control.Disposable || c.disposable != nil || c.Parent != nil
 	c.Control.LostAfter = cmp.Or(c.Control.LostAfter, lostAfter)
 	if c.Parent != nil {
 		c.Control.Closing = c.Parent.Closing
@@ -299,6 +300,9 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 		},
 	}
 	out.Link.Memory = &n.frames
+	if c.Parent == nil { // the nodes of a local run share one machine, which their parent watches
+		out.Faults = n.ownFaults
+	}
 	if c.Compress {
 		out.Link.CompressAbove = compressAbove
 	}

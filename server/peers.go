@@ -189,6 +189,8 @@ type progress struct {
 	Rate   float64  `json:"rate"`
 	// Waits describes what the job is waiting for.
 	Waits string `json:"waits,omitempty"`
+	// LacksNodes is set if the job cannot recover on the nodes that are there.
+	LacksNodes bool `json:"lacks_nodes,omitempty"`
 	// Unsaved describes the last abandoned checkpoint, until a later one is committed.
 	Unsaved string `json:"unsaved,omitempty"`
 	// Load is the load of the job's regions.

@@ -52,6 +52,8 @@ func measure(c *control.CoordinatorStatus, job string) *progress {
 	if len(silent) > 0 {
 		p.Waits = "nothing heard from " + strings.Join(silent, ", ")
 	}
+	p.Waits = cmp.Or(c.Lacks, p.Waits)
+	p.LacksNodes = c.Lacks != ""
 	return p
 }
 

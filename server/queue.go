@@ -107,7 +107,7 @@ func (c *collector) jobs(s samples) {
 	s.gauge("jobs", "Unfinished jobs.", float64(unfinished))
 	s.gauge("jobs_queued", "Jobs waiting in the queue.", float64(len(control.Queue(state.Jobs))))
 	// A restarted node that has not read its log would show the counts as reset.
-	if (backend{c.n}).Ready() != nil {
+	if (backend{c.n}).checkJoined() != nil {
 		return
 	}
 	const ended = "Jobs that have ended, by outcome."

@@ -42,7 +42,7 @@ type result struct {
 	Events uint64   `json:"events"`
 	// Interrupted is set if a user stopped the run early.
 	Interrupted bool `json:"interrupted,omitempty"`
-	// Aborted is set if Node.abort has ended the job. Its checkpoints stay as long as it is listed.
+	// Aborted is set if Node.abort has ended the job.
 	Aborted bool `json:"aborted,omitempty"`
 	// Wall is the wall time that the run took.
 	Wall time.Duration `json:"wall"`

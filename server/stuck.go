@@ -211,15 +211,6 @@ func (n *Node) abort(job *control.Job, reason string) {
 	}
 }
 
-// wasAborted reports whether Node.abort has ended a job, which may be nil.
-func wasAborted(job *control.Job) bool {
-	if job == nil || job.Phase != control.Failed {
-		return false
-	}
-	r, _ := decodeResult(job) // nil after an error
-	return r != nil && r.Aborted
-}
-
 // awaitUnlessStuck waits for done, but gives up if a call is stuck. It polls the watches itself,
 // because the node is stopping and Node.watchModels has returned.
 func (e *executor) awaitUnlessStuck(ctx context.Context, done <-chan struct{}) error {

@@ -83,7 +83,15 @@ func (d *dispatcher) announce() {
 	d.queued = make(chan struct{})
 }
 
-func (d *dispatcher) takers() []control.Node { return d.job.Takers(d.nodes.except("")) }
+// takers returns the nodes that can work on the sweep. It clears their health, because feedNodes
+// takes a node that differs in any field for a new one.
+func (d *dispatcher) takers() []control.Node {
+	takers := d.job.Takers(d.nodes.all())
+	for i := range takers {
+		takers[i].Health = control.Health{}
+	}
+	return takers
+}
 
 func (d *dispatcher) allWorkers() (n int) {
 	for _, node := range d.takers() {

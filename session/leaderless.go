@@ -43,7 +43,7 @@ func describeCoordinatorNodes(nodes []api.NodeStatus) string {
 	for _, n := range nodes {
 		switch {
 		case n.Role == control.Works:
-		case n.State == "alive", n.State == api.Draining:
+		case n.State == "alive", n.State == "unhealthy", n.State == api.Draining:
 			there = append(there, summary.OneLine(n.Name))
 		default:
 			missing = append(missing, summary.OneLine(n.Name)+" ("+summary.OneLine(n.State)+")")

@@ -1392,8 +1392,8 @@ type Node struct {
 	// Address of the API.
 	Api     string `protobuf:"bytes,4,opt,name=api,proto3" json:"api,omitempty"`
 	Workers uint32 `protobuf:"varint,5,opt,name=workers,proto3" json:"workers,omitempty"`
-	// One of: alive; draining (handing over its work); suspect (silent); stopping or stopped (shut
-	// down gracefully and expected back); leaving or gone (removed permanently).
+	// One of: alive; unhealthy; draining (handing over its work); suspect (silent); stopping or
+	// stopped (shut down gracefully and expected back); leaving or gone (removed permanently).
 	State string `protobuf:"bytes,6,opt,name=state,proto3" json:"state,omitempty"`
 	// Whether the node votes in Raft elections.
 	Voter  bool `protobuf:"varint,7,opt,name=voter,proto3" json:"voter,omitempty"`
@@ -1402,7 +1402,9 @@ type Node struct {
 	HeardMs int64  `protobuf:"varint,9,opt,name=heard_ms,json=heardMs,proto3" json:"heard_ms,omitempty"`
 	Version string `protobuf:"bytes,10,opt,name=version,proto3" json:"version,omitempty"`
 	// The labels by which scenarios tie regions to it.
-	Labels        []string `protobuf:"bytes,11,rep,name=labels,proto3" json:"labels,omitempty"`
+	Labels []string `protobuf:"bytes,11,rep,name=labels,proto3" json:"labels,omitempty"`
+	// What is wrong with its disk, log, links or certificates; empty for a healthy node.
+	Problem       string `protobuf:"bytes,12,opt,name=problem,proto3" json:"problem,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1512,6 +1514,13 @@ func (x *Node) GetLabels() []string {
 		return x.Labels
 	}
 	return nil
+}
+
+func (x *Node) GetProblem() string {
+	if x != nil {
+		return x.Problem
+	}
+	return ""
 }
 
 type StatusRequest struct {
@@ -3418,7 +3427,7 @@ const file_simnode_proto_rawDesc = "" +
 	"\x05moved\x18\x03 \x01(\rR\x05moved\x12\x16\n" +
 	"\x06before\x18\x04 \x01(\x01R\x06before\x12\x14\n" +
 	"\x05after\x18\x05 \x01(\x01R\x05after\x12\x19\n" +
-	"\bpause_ns\x18\x06 \x01(\x03R\apauseNs\"\x85\x02\n" +
+	"\bpause_ns\x18\x06 \x01(\x03R\apauseNs\"\x9f\x02\n" +
 	"\x04Node\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x18\n" +
@@ -3431,7 +3440,8 @@ const file_simnode_proto_rawDesc = "" +
 	"\bheard_ms\x18\t \x01(\x03R\aheardMs\x12\x18\n" +
 	"\aversion\x18\n" +
 	" \x01(\tR\aversion\x12\x16\n" +
-	"\x06labels\x18\v \x03(\tR\x06labels\"!\n" +
+	"\x06labels\x18\v \x03(\tR\x06labels\x12\x18\n" +
+	"\aproblem\x18\f \x01(\tR\aproblem\"!\n" +
 	"\rStatusRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\tR\x03job\"\xa1\x01\n" +
 	"\x0eStatusResponse\x12\x18\n" +

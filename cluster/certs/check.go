@@ -14,15 +14,21 @@ import (
 // Verify checks that a certificate is currently valid, is signed by one of the roots, and allows
 // the given usage.
 func Verify(pair tls.Certificate, roots *x509.CertPool, usage x509.ExtKeyUsage) error {
+	_, err := verifiedChains(pair, roots, usage)
+	return err
+}
+
+func verifiedChains(pair tls.Certificate, roots *x509.CertPool, usage x509.ExtKeyUsage) ([][]*x509.Certificate, error) {
 	if len(pair.Certificate) == 0 {
-		return errors.New("the certificate is empty")
+		return nil, errors.New("the certificate is empty")
 	}
 	leaf, err := x509.ParseCertificate(pair.Certificate[0])
 	if err != nil {
-		return err
+		return nil, err
 	}
-	_, err = leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: intermediates(pair), KeyUsages: []x509.ExtKeyUsage{usage}})
-	return err
+	return leaf.Verify(x509.VerifyOptions{
+		Roots: roots, Intermediates: intermediates(pair), KeyUsages: []x509.ExtKeyUsage{usage},
+	})
 }
 
 // Names returns the node names that a certificate is valid for. A certificate from Create is valid
@@ -58,15 +64,22 @@ func (f *Files) CheckNode(name string) error {
 	return nil
 }
 
-// Expires returns when other nodes stop accepting the certificate.
-func (f *Files) Expires() time.Time { return f.latest().pair.Leaf.NotAfter }
+// Expires returns when other nodes stop accepting the certificate, because it or a certificate of
+// its CAs expires.
+func (f *Files) Expires() time.Time { return f.latest().expiring.NotAfter }
 
-// CheckExpiry returns an error if the certificate expires within 30 days.
+// CheckExpiry returns an error if a certificate of the chain expires within 30 days.
 func (f *Files) CheckExpiry() error {
-	if end := f.Expires(); time.Until(end) < 30*24*time.Hour {
-		return fmt.Errorf("certificate %s expires on %s; %s", f.cert, end.Format(time.DateOnly), renewal)
+	m := f.latest()
+	end := m.expiring.NotAfter
+	if time.Until(end) >= 30*24*time.Hour {
+		return nil
 	}
-	return nil
+	what := "certificate " + f.cert
+	if !m.expiring.Equal(m.pair.Leaf) {
+		what = fmt.Sprintf("the CA %q of %s", m.expiring.Subject.CommonName, what)
+	}
+	return fmt.Errorf("%s expires on %s; %s", what, end.Format(time.DateOnly), renewal)
 }
 
 // renewal says how to get a new certificate.

@@ -36,3 +36,18 @@ func TestExpiryIsAnnounced(t *testing.T) {
 		}
 	})
 }
+
+func TestCertificateExpiresWithItsAuthority(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := create(t, []string{"a"}, nil)
+		time.Sleep(CAValidity - day)
+		if err := Create(dir, []string{"b"}, nil); err != nil {
+			t.Fatal(err)
+		}
+		f := load(t, dir, "b")
+		err := f.CheckExpiry()
+		if err == nil || !strings.Contains(err.Error(), "the CA") || time.Until(f.Expires()) != day {
+			t.Errorf("%v before the end: %v", time.Until(f.Expires()), err)
+		}
+	})
+}

@@ -33,6 +33,8 @@ type Files struct {
 type material struct {
 	pair  tls.Certificate
 	roots *x509.CertPool
+	// expiring is the certificate of the chain that expires first.
+	expiring *x509.Certificate
 }
 
 // Load reads the CA, certificate and key of a node.
@@ -127,10 +129,22 @@ func (f *Files) read() (*material, [3][]byte, error) {
 	if now := time.Now(); now.After(leaf.NotAfter) || now.Before(leaf.NotBefore) {
 		return nil, raw, fmt.Errorf("%s is only valid from %s to %s; %s", f.cert, leaf.NotBefore.Format(time.DateTime), leaf.NotAfter.Format(time.DateTime), renewal)
 	}
-	if err := Verify(m.pair, m.roots, x509.ExtKeyUsageAny); err != nil {
+	chains, err := verifiedChains(m.pair, m.roots, x509.ExtKeyUsageAny)
+	if err != nil {
 		return nil, raw, fmt.Errorf("%s is not signed by %s: %w", f.cert, f.ca, err)
 	}
+	m.expiring = firstToExpire(chains)
 	return m, raw, nil
+}
+
+// firstToExpire returns the certificate that ends the validity of the chain that lasts longest.
+func firstToExpire(chains [][]*x509.Certificate) *x509.Certificate {
+	byEnd := func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }
+	var firsts []*x509.Certificate
+	for _, chain := range chains {
+		firsts = append(firsts, slices.MinFunc(chain, byEnd))
+	}
+	return slices.MaxFunc(firsts, byEnd)
 }
 
 func intermediates(pair tls.Certificate) *x509.CertPool {

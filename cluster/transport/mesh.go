@@ -192,6 +192,8 @@ type PeerStats struct {
 	Boot string
 	// Up is set while the peer responds.
 	Up bool
+	// Unreachable is set if the last attempt to connect has failed.
+	Unreachable bool
 	// Backlog is in bytes; see Mesh.Backlog.
 	Backlog int
 	Link    link.Stats

@@ -203,6 +203,7 @@ func (p *peer) dial() (*connection, error) {
 	conn, _, err := p.m.t.dial(p.ctx, KindLink, p.name, addr, p.m.t.o.HandshakeTimeout)
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.stats.Unreachable = err != nil
 	if err != nil {
 		if errors.Is(err, ErrRefused) {
 			p.stats.RefusedThere++

@@ -117,6 +117,7 @@ func (e *Env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 		// before it has removed its data.
 		signal.Ignore(syscall.SIGPIPE)
 		config.Control.UnableWait = supervisor.UnableWait
+		config.Control.Disposable = true
 		if ticket, ok := os.LookupEnv(supervisor.TicketVariable); ok {
 			if err := joinLocalRun(&config, ticket); err != nil {
 				return err

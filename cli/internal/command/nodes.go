@@ -28,7 +28,7 @@ func (e *Env) nodesCommand() *cobra.Command {
 		if f.format.Text == "json" {
 			return e.PrintJSON(map[string]any{"nodes": nodesJSON(nodes)})
 		}
-		rows := [][]string{{"NODE", "STATE", "ROLE", "VOTE", "WORKERS", "ADDRESS", "API", "HEARD", "VERSION", "LABELS"}}
+		rows := [][]string{{"NODE", "STATE", "ROLE", "VOTE", "WORKERS", "ADDRESS", "API", "HEARD", "VERSION", "LABELS", "PROBLEM"}}
 		for _, n := range nodes {
 			vote := ""
 			switch {
@@ -37,9 +37,12 @@ func (e *Env) nodesCommand() *cobra.Command {
 			case n.Voter:
 				vote = "voter"
 			}
-			rows = append(rows, []string{n.Name, n.State, string(n.Role), vote, strconv.Itoa(n.Workers), n.Address, n.API, Stamp(n.Heard), n.Version, n.Labels})
+			rows = append(rows, []string{
+				n.Name, n.State, string(n.Role), vote, strconv.Itoa(n.Workers), n.Address, n.API,
+				Stamp(n.Heard), n.Version, n.Labels, n.Problem,
+			})
 		}
-		return e.Table(withoutEmpty(rows, "LABELS"))
+		return e.Table(withoutEmpty(rows, "LABELS", "PROBLEM"))
 	})
 }
 
@@ -56,12 +59,16 @@ type nodeJSON struct {
 	Heard   string       `json:"heard"`
 	Version string       `json:"version"`
 	Labels  []string     `json:"labels,omitempty"`
+	Problem string       `json:"problem,omitempty"`
 }
 
 func nodesJSON(nodes []api.NodeStatus) []nodeJSON {
 	out := []nodeJSON{}
 	for _, n := range nodes {
-		out = append(out, nodeJSON{n.Name, n.State, n.Role, n.Voter, n.Leader, n.Workers, n.Address, n.API, Stamp(n.Heard), n.Version, label.Split(n.Labels)})
+		out = append(out, nodeJSON{
+			n.Name, n.State, n.Role, n.Voter, n.Leader, n.Workers, n.Address, n.API,
+			Stamp(n.Heard), n.Version, label.Split(n.Labels), n.Problem,
+		})
 	}
 	return out
 }

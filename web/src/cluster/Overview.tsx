@@ -53,12 +53,15 @@ export function Overview({ page }: { page: Host }): JSX.Element {
 function Alerts({ watcher }: { watcher: Watcher }): JSX.Element {
   const { status, error, nodes } = watcher;
   const lost = nodes.filter((node) => node.lostMs);
+  const unhealthy = nodes.filter((node) => node.problem);
   const alerts = [
     error && `${error.message} The figures below are out of date. Trying again…`,
     !status?.leader && "The cluster has no coordinator.",
     status?.old && `The figures may be out of date: ${status.old}`,
     lost.length === 1 && `Node ${lost[0].name} was lost at ${formatWall(lost[0].lostMs ?? 0)}.`,
     lost.length > 1 && `${formatNumber(lost.length)} nodes were lost. They are listed first below.`,
+    ...unhealthy.slice(0, 3).map((node) => `Node ${node.name} is unhealthy: ${node.problem}.`),
+    unhealthy.length > 3 && `In all, ${formatNumber(unhealthy.length)} nodes are unhealthy.`,
   ];
   return (
     <div role="alert">
@@ -175,7 +178,7 @@ function Nodes({ watcher }: { watcher: Watcher }): JSX.Element {
           {node.role}
           {node.leader && <b>, leader</b>}
         </td>
-        <td>
+        <td title={node.problem}>
           <StateBadge state={node.state} />
           {node.lostMs && <div class="muted"> at {formatWall(node.lostMs)}</div>}
         </td>

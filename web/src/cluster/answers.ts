@@ -49,6 +49,8 @@ export interface Node {
   workers?: number;
   version?: string;
   labels?: string[];
+  /** problem says why the node is unhealthy. */
+  problem?: string;
   /** lostMs is when the node was lost. The page takes it from Details. */
   lostMs?: number;
 }

@@ -1,0 +1,228 @@
+package server
+
+import (
+	"errors"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/cluster/certs"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
+)
+
+// oneVoter makes all nodes of a test cluster but the first mere workers.
+func oneVoter(c *Config) {
+	c.Expected = 1
+	if c.Name != "a" {
+		c.Role = control.Works
+	}
+}
+
+// shownAs waits until the API lists a node in a state, and returns its problem.
+func shownAs(t *testing.T, c *api.Client, name, state string) (problem string) {
+	t.Helper()
+	eventually(t, name+" to be "+state, func() bool {
+		nodes, _ := c.Nodes(t.Context())
+		return slices.ContainsFunc(nodes, func(n api.NodeStatus) bool {
+			problem = n.Problem
+			return n.Name == name && n.State == state
+		})
+	})
+	return problem
+}
+
+// held returns the settings of a job that barely advances until its pace is lifted.
+func held() control.Spec {
+	spec := slower(0)
+	spec.Pace = "0.01"
+	return spec
+}
+
+// finishes lifts the pace of a job, and compares its results.
+func finishes(t *testing.T, c *api.Client, job string, want outcome) {
+	t.Helper()
+	if err := c.SetPace(t.Context(), job, 0); err != nil {
+		t.Fatal(err)
+	}
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
+		t.Fatalf("%+v", p)
+	}
+	same(t, fetch(t, c, job), want)
+}
+
+func TestUnwritableNodeIsShownAndLeftOutUntilItHeals(t *testing.T) {
+	t.Parallel()
+	nodes := testCluster(t, 2, oneVoter)
+	c := client(t, nodes[0])
+	ill := backend{nodes[1]}
+	probe := filepath.Join(ill.config.Dir, probeFile)
+	eventually(t, "the probe to be blocked", func() bool {
+		return os.MkdirAll(filepath.Join(probe, "x"), 0o700) == nil
+	})
+	wantParts(t, shownAs(t, c, "b", "unhealthy"), "cannot be written")
+	eventually(t, "b to be unready", func() bool { return errors.Is(ill.Ready(), api.ErrUnhealthy) })
+	if m := measured(t, ill.Node); m["simnode_healthy"] != 0 || m["simnode_unhealthy_nodes"] != 1 {
+		t.Errorf("healthy is %v, with %v unhealthy nodes", m["simnode_healthy"], m["simnode_unhealthy_nodes"])
+	}
+
+	path, want := undisturbed(t)
+	job := submit(t, c, path, held())
+	wantParts(t, inState(t, c, job, "running").Progress.Reason, "node b is unhealthy")
+	members := func() []string { return nodes[0].machine.state.Load().Job(job).Members }
+	if !slices.Equal(members(), []string{"a"}) {
+		t.Errorf("the job runs on %v", members())
+	}
+	if err := os.Rename(probe, probe+".moved"); err != nil {
+		t.Fatal(err)
+	}
+	shownAs(t, c, "b", "alive")
+	eventually(t, "b to get regions", func() bool { return len(members()) == 2 })
+	finishes(t, c, job, want)
+}
+
+func TestSuspendedJobResumesBesideAFullDisk(t *testing.T) {
+	t.Parallel()
+	var free atomic.Uint64
+	free.Store(math.MaxUint64)
+	nodes := testCluster(t, 3, func(c *Config) {
+		oneVoter(c)
+		if c.Name == "c" {
+			c.disk.Free = func(string) (uint64, uint64, error) { return free.Load(), math.MaxUint64, nil }
+		}
+	})
+	c := client(t, nodes[0])
+	path, want := undisturbed(t)
+	job := submit(t, c, path, held())
+	inState(t, c, job, "running")
+	if err := c.Move(t.Context(), job, control.Suspending); err != nil {
+		t.Fatal(err)
+	}
+	inState(t, c, job, "suspended")
+	free.Store(1 << 20)
+	wantParts(t, shownAs(t, c, "c", "unhealthy"), "too full for checkpoints")
+	if err := c.Move(t.Context(), job, control.Running); err != nil {
+		t.Fatal(err)
+	}
+	finishes(t, c, job, want)
+	if j := nodes[0].machine.state.Load().Job(job); slices.Contains(j.Members, "c") || j.Restore == nil {
+		t.Errorf("the job ended on %v, from %+v", j.Members, j.Restore)
+	}
+}
+
+func TestJobOutlastsASlowRestartOfItsWorkers(t *testing.T) {
+	t.Parallel()
+	nodes := testCluster(t, 3, func(c *Config) {
+		oneVoter(c)
+		c.Control.HolderWait = 100 * time.Millisecond
+	})
+	c := client(t, nodes[0])
+	path, want := undisturbed(t)
+	job := submit(t, c, path, held())
+	inState(t, c, job, "running")
+	// A suspended job cannot take a checkpoint on the last two nodes while they are closed in turn.
+	if err := c.Move(t.Context(), job, control.Suspending); err != nil {
+		t.Fatal(err)
+	}
+	inState(t, c, job, "suspended")
+	if err := errors.Join(nodes[1].Close(), nodes[2].Close()); err != nil {
+		t.Fatal(err)
+	}
+	if err := c.Move(t.Context(), job, control.Running); err != nil {
+		t.Fatal(err)
+	}
+	wantParts(t, inState(t, c, job, "suspended").Progress.Reason, "it needs node b or c", "continues by itself")
+	testNode(t, "c", func(c *Config) {
+		oneVoter(c)
+		c.Dir = nodes[2].config.Dir
+		c.Join = []string{nodes[0].Address()}
+	})
+	finishes(t, c, job, want)
+}
+
+// Node c has a certificate from a new CA, which node b does not trust yet.
+func TestJobEndsWithoutOneEndOfABrokenLink(t *testing.T) {
+	tier.Full(t)
+	t.Parallel()
+	oldDir := t.TempDir()
+	newDir := t.TempDir()
+	var both []byte
+	for _, dir := range []string{oldDir, newDir} {
+		if err := certs.Create(dir, []string{"a", "b", "c"}, nil); err != nil {
+			t.Fatal(err)
+		}
+		ca, err := os.ReadFile(filepath.Join(dir, certs.CAFile))
+		if err != nil {
+			t.Fatal(err)
+		}
+		both = append(both, ca...)
+	}
+	nodes := testCluster(t, 3, func(c *Config) {
+		oneVoter(c)
+		dir := oldDir
+		ca := file(t, string(both))
+		switch c.Name {
+		case "b":
+			ca = filepath.Join(oldDir, certs.CAFile)
+		case "c":
+			dir = newDir
+		}
+		var err error
+		cert := filepath.Join(dir, certs.CertFile(c.Name))
+		if c.Certs, err = certs.Load(ca, cert, filepath.Join(dir, certs.KeyFile(c.Name)), nil); err != nil {
+			t.Fatal(err)
+		}
+	})
+	b := backend{nodes[0]}
+	id, err := b.Submit(t.Context(), api.Submission{Bundle: packed(t, file(t, slowly)), Spec: slower(0)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "the job to end", func() bool { return b.job(id).Phase.Ended() })
+	job := b.job(id)
+	if job.Outcome() != control.OutcomeDone || len(job.Members) != 2 {
+		t.Errorf("the job is %s on %v: %s", job.Outcome(), job.Members, job.Reason)
+	}
+	wantParts(t, job.LastLoss, "node c is unhealthy: it has no link to b")
+}
+
+func TestFullDiskIsNotTakenForADamagedCopy(t *testing.T) {
+	if err := blameDisk(&unreadable{err: &checkpoint.FullError{}}); !errors.As(err, new(*control.Unable)) {
+		t.Errorf("a full disk gives a %T", err)
+	}
+	if err := blameDisk(&unreadable{err: &checkpoint.DamageError{}}); !errors.As(err, new(*unreadable)) {
+		t.Errorf("damage gives a %T", err)
+	}
+}
+
+func TestCheckpointsOutliveAJobThatBrokeOff(t *testing.T) {
+	recorded := []byte(`{"recorder": "a"}`)
+	for name, c := range map[string]struct {
+		job  control.Job
+		kept bool
+	}{
+		"done":                    {control.Job{Phase: control.Done, Result: recorded}, false},
+		"failed in the model":     {control.Job{Phase: control.Failed, Result: recorded}, false},
+		"stopped while suspended": {control.Job{Phase: control.Done, Away: true}, false},
+		"stopped without nodes":   {control.Job{Phase: control.Done}, true},
+		"failed in the engine":    {control.Job{Phase: control.Failed, Result: []byte("{}")}, true},
+	} {
+		e := &executor{executorHost: executorHost{store: store{t.TempDir()}}}
+		dir := filepath.Join(e.store.dir, checkpointsDir, "job-1")
+		c.job.ID = "job-1"
+		c.job.Checkpoints = []control.Checkpoint{{Number: 1}}
+		state := &control.State{NextJob: 1, Jobs: []*control.Job{&c.job}}
+		if err := errors.Join(os.MkdirAll(dir, 0o700), e.prune(state)); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := os.Stat(dir); (err == nil) != c.kept {
+			t.Errorf("%s: kept is %t", name, err == nil)
+		}
+	}
+}
