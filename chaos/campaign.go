@@ -42,6 +42,13 @@ func (o *Options) settings(seed uint64) *settings {
 	return s
 }
 
+// planOf draws all faults of a seed.
+func planOf(seed uint64, s *settings) *plan {
+	p := drawPlan(seed, s)
+	p.drawLasting(newStream(seed, streamLasting), s)
+	return p
+}
+
 // Progress is the progress of a campaign.
 type Progress struct {
 	Done, Seeds uint64
@@ -103,7 +110,7 @@ func Run(seed uint64, m *Mutant) *Result { return runSeed(seed, &Options{Mutant:
 
 func runSeed(seed uint64, o *Options, refs *references) *Result {
 	s := o.settings(seed)
-	return play(seed, s, drawPlan(seed, s), o.Mutant, refs)
+	return play(seed, s, planOf(seed, s), o.Mutant, refs)
 }
 
 // Campaign runs many seeds. It starts no more once there are o.MostFindings findings or ctx is
@@ -198,7 +205,7 @@ func (c *campaign) shrink(r *Result) *Finding {
 		f.Command += " --participants"
 	}
 	s := c.o.settings(r.Seed)
-	p := drawPlan(r.Seed, s)
+	p := planOf(r.Seed, s)
 	for i := len(p.faults) - 1; i >= 0; i-- {
 		q := p.without(i, s)
 		if x := play(r.Seed, s, q, c.o.Mutant, c.refs); x.Wrong != "" {

@@ -68,6 +68,13 @@ func TestCorpus(t *testing.T) {
 	}
 	for _, seed := range seeds {
 		check(t, Campaign(context.Background(), Options{Seed: seed, Seeds: 1}))
+		// A lasting fault may hide what the seed has found.
+		s := drawSettings(seed)
+		if p := drawPlan(seed, s); len(p.faults) < len(planOf(seed, s).faults) {
+			if r := play(seed, s, p, nil, newReferences()); r.Wrong != "" {
+				t.Errorf("seed %d without its lasting fault: %s", seed, r.Wrong)
+			}
+		}
 	}
 }
 

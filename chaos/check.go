@@ -92,24 +92,35 @@ func (w *world) checkFallback(job *control.Job, newest *control.Checkpoint) {
 // hadToFail reports whether a job had to fail because each of its checkpoints has a part
 // without a good copy.
 func (w *world) hadToFail(job *control.Job) bool {
-	if job.Newest() == nil || !strings.Contains(job.Reason, "cannot resume from checkpoint") {
+	if job.Newest() == nil || !strings.Contains(job.Reason, "no good copy is left") {
 		return false
 	}
 	return !slices.ContainsFunc(job.Checkpoints, func(c control.Checkpoint) bool { return w.readable(job, &c) })
 }
 
 // readable reports whether every part of a checkpoint has a good copy, either in the archive or on
-// a node that has been running and connected to the leader for more than twice maxUnheard.
+// a steady node, whichever doubtful node is avoided.
 func (w *world) readable(job *control.Job, c *control.Checkpoint) bool {
+	needed := func(node string) bool { return !w.readableWithout(node, job, c) }
+	return !slices.ContainsFunc(append(w.doubtful(), ""), needed)
+}
+
+// steady reports whether a host has been running and connected to the leader for more than twice
+// maxUnheard.
+func (w *world) steady(h *host) bool {
+	since := w.truth.well[max(w.log.leader, 0)][h.i]
+	return h.running() && since >= 0 && w.now-since > 2*maxUnheard
+}
+
+func (w *world) readableWithout(avoided string, job *control.Job, c *control.Checkpoint) bool {
 	for i := range c.Parts {
 		there := w.archive.good(job.ID, c, i)
 		for _, name := range []string{c.Parts[i].Member, c.Parts[i].Partner} {
-			if name == "" {
+			if name == "" || name == avoided {
 				continue
 			}
 			h := w.hosts[w.byName(name)]
-			since := w.truth.well[max(w.log.leader, 0)][h.i]
-			if h.running() && since >= 0 && w.now-since > 2*maxUnheard && h.disk.good(partKey{job.ID, c.Number, i}, c.Parts[i].Root, c.Chain) == nil {
+			if w.steady(h) && h.disk.good(partKey{job.ID, c.Number, i}, c.Parts[i].Root, c.Chain) == nil {
 				there = true
 			}
 		}
@@ -171,7 +182,8 @@ func (w *world) checkModelFailure(job *control.Job, x *wanted) {
 // checkDone compares a finished job with the reference.
 func (w *world) checkDone(job *control.Job, x *wanted) {
 	if job.Result == nil {
-		if !x.stopped || job.Epoch != 0 && !job.Away {
+		setAside := strings.Contains(job.Reason, "without results") // checkSetAside has checked why
+		if !x.stopped || job.Epoch != 0 && !job.Away && !setAside {
 			w.fail("%s is done without a result: %s", job.ID, job.Reason)
 		}
 		return

@@ -55,7 +55,7 @@ func (s *task) writeChunk(v *saving) {
 		case s.cutting: // regions must not be read during a cut
 			s.writeChunk(v)
 			return
-		case s.p.disk.full > 0:
+		case !s.p.storesCheckpoints():
 			s.saveFails(v, "the disk is full")
 			return
 		}
@@ -267,7 +267,7 @@ func (p *process) receiveCopy(from int, boot string, data []byte) {
 		switch {
 		case p.disk.parts[key] != part:
 			return // the part or the disk has been replaced
-		case p.disk.full > 0:
+		case !p.storesCheckpoints():
 			answer.Err = "the disk is full"
 		case part.sum() != part.root:
 			p.w.fail("a copy at %s of part %d of checkpoint %d is not what was sent", p.boot, m.Part, m.Number)

@@ -114,8 +114,8 @@ func TestNodeKilledDuringCommit(t *testing.T) {
 	}
 }
 
-// A node and its partner die. If both restart in time, the job continues. Otherwise it fails, and
-// the error names the missing part.
+// A node and its partner die. If both restart in time, the job continues. Otherwise it is
+// suspended, names them, and continues when they are back.
 func TestNodeAndPartnerDie(t *testing.T) {
 	t.Parallel()
 	list := scene{settings: frequentCheckpoints, plan: shots(partnerNode, inRunning)}.run(t)
@@ -130,11 +130,13 @@ func TestNodeAndPartnerDie(t *testing.T) {
 			p.faults = append(p.faults, fault{kind: crash, a: sceneLeaders, at: at, lasts: 30 * time.Second}, fault{kind: crash, a: sceneLeaders + 1, at: at, lasts: 30 * time.Second})
 		},
 	}.run(t)
-	some(t, list, "jobs that failed since nobody has a part", func(w *world) uint64 { return w.surrendered })
+	some(t, list, "jobs that were set aside", func(w *world) uint64 { return w.lastingCounts.SetAside })
+	none(t, list, "jobs that failed", func(w *world) uint64 { return w.surrendered })
 	for _, w := range list {
-		for _, j := range w.log.last().Jobs {
-			if j.Phase == control.Failed && j.Result == nil && !(strings.Contains(j.Reason, "was held by node n") && strings.HasSuffix(j.Reason, "and no such node is available")) {
-				t.Errorf("seed %d: %s", w.seed, j.Reason)
+		for _, state := range w.log.states {
+			j := state.Job("job-1")
+			if j != nil && j.Phase == control.Suspended && !strings.Contains(j.By, "it needs node n3 or n4") {
+				t.Errorf("seed %d: %s", w.seed, j.By)
 			}
 		}
 	}

@@ -17,6 +17,10 @@ func (w *world) begin(f *fault) {
 			}
 		}
 		w.note("FAULT: %s (%s)", f, nodeName(a))
+		if f.lasting {
+			w.beginLasting(f)
+			return
+		}
 		end := w.cause(f, a)
 		if end == nil {
 			return

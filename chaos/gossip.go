@@ -18,7 +18,9 @@ type gossip struct {
 	boot [][]string
 	// leaving[i][j] and draining[i][j] are the flags that node i last heard from node j.
 	leaving, draining [][]bool
-	lastView          [][]control.Node
+	// health[i][j] is the health that node i last heard from node j.
+	health   [][]control.Health
+	lastView [][]control.Node
 }
 
 func newGossip(w *world, seed uint64) *gossip {
@@ -26,6 +28,7 @@ func newGossip(w *world, seed uint64) *gossip {
 	return &gossip{
 		w: w, r: newStream(seed, streamGossip), lastView: make([][]control.Node, n),
 		heard: square[time.Duration](n), boot: square[string](n), leaving: square[bool](n), draining: square[bool](n),
+		health: square[control.Health](n),
 	}
 }
 
@@ -42,6 +45,7 @@ func (g *gossip) round() {
 				g.boot[i][j] = p.boot
 				g.leaving[i][j] = p.leaving
 				g.draining[i][j] = p.draining
+				g.health[i][j] = p.health()
 			}
 		}
 		if h.role == control.Works {
@@ -77,6 +81,7 @@ func (g *gossip) view(i int) (nodes []control.Node) {
 		nodes = append(nodes, control.Node{
 			Name: h.name, Boot: g.boot[i][j], Role: h.role, Workers: h.workers, Alive: g.w.now-g.heard[i][j] <= g.w.settings.suspect, Leaving: g.leaving[i][j],
 			Draining: g.draining[i][j], Capacity: g.w.settings.capacities[j], Labels: g.w.settings.labels[j],
+			Health: g.health[i][j],
 		})
 	}
 	return nodes

@@ -60,12 +60,12 @@ func (l *replog) last() *control.State { return l.states[len(l.states)-1] }
 
 // reaches reports whether node i is running and reaches a majority of the voters, counting itself.
 func (l *replog) reaches(i int) bool {
-	if !l.w.hosts[i].running() {
+	if !l.w.hosts[i].running() || !l.w.hosts[i].storesLog() {
 		return false
 	}
 	n := 0
 	for _, v := range l.voters {
-		if v == i || l.w.net.connected(i, v) {
+		if v == i || l.w.net.connected(i, v) && l.w.hosts[v].storesLog() {
 			n++
 		}
 	}
@@ -224,6 +224,9 @@ func (l *replog) commit(c control.Command) {
 	if c.Take != nil {
 		l.w.checkTake(c.Take, answer)
 	}
+	if c.SetAside != nil && answer.Error == "" {
+		l.w.checkSetAside(before.Job(answer.Job), after.Job(answer.Job))
+	}
 	l.w.checkTransition(before, after)
 	for i := range l.w.hosts {
 		l.w.after(l.r.exp(l.w.settings.replicate), func() { l.replicateTo(i) })
@@ -234,7 +237,7 @@ func (l *replog) commit(c control.Command) {
 // fault or not connected to a leader.
 func (l *replog) replicateTo(i int) {
 	h := l.w.hosts[i]
-	if h.p == nil || h.lag > 0 || h.p.applied == len(l.states)-1 {
+	if h.p == nil || h.lag > 0 || !h.storesLog() || h.p.applied == len(l.states)-1 {
 		return
 	}
 	if i != l.leader && (l.leader < 0 || !l.w.net.connected(l.leader, i)) {

@@ -41,6 +41,7 @@ const (
 	stale     kind = "stale"     // a process is restarted with an old copy of its disk
 	foreign   kind = "foreign"   // a process is restarted with a copy of another node's disk
 	full      kind = "full"      // a disk is full
+	cramped   kind = "cramped"   // a disk has room for the log, but not for checkpoints
 	save      kind = "save"      // a user asks for a checkpoint
 	suspend   kind = "suspend"   // a user suspends the job and resumes it
 )
@@ -62,6 +63,8 @@ type fault struct {
 	phase phase   // the phase in which a snipe kills, or a leave exits and rejoins
 	saved bool    // for a snipe, wait until a checkpoint has been committed
 	times float64 // for slow and slowDisk, the slowdown factor
+	// lasting is set for a fault that does not end by itself; see lasting.go.
+	lasting bool
 }
 
 func nodeName(i int) string {
@@ -74,7 +77,7 @@ func nodeName(i int) string {
 func (f *fault) String() string {
 	s := fmt.Sprintf("%9.3f s  %s", f.at.Seconds(), f.kind)
 	switch f.kind {
-	case crash, pause, isolate, lag, wipe, flip, stale, full, drain, join, upset:
+	case crash, pause, isolate, lag, wipe, flip, stale, full, cramped, drain, join, upset:
 		s += " " + nodeName(f.a)
 	case foreign:
 		s += " " + nodeName(f.a) + " of " + nodeName(f.b)
@@ -100,7 +103,7 @@ func (f *fault) String() string {
 		s += fmt.Sprintf(" %s, %.0f times", nodeName(f.a), f.times)
 	}
 	switch {
-	case f.kind == crash && f.lasts == 0:
+	case f.lasting, f.kind == crash && f.lasts == 0:
 		s += " for good"
 	case f.lasts > 0:
 		s += fmt.Sprintf(" for %.3f s", f.lasts.Seconds())

@@ -63,6 +63,7 @@ type Counts struct {
 	Balances uint64
 	Queue    QueueCounts
 	Inputs   InputCounts
+	Lasting  LastingCounts
 }
 
 // Add adds o to c.
@@ -73,6 +74,7 @@ func (c *Counts) Add(o *Counts) {
 	}
 	c.Queue.add(o.Queue)
 	c.Inputs.add(o.Inputs)
+	c.Lasting.add(o.Lasting)
 	for r := range c.Kills {
 		for p := range c.Kills[r] {
 			c.Kills[r][p] += o.Kills[r][p]
@@ -119,6 +121,7 @@ func (w *world) count(c *Counts) {
 	c.Widenings = w.widenings
 	c.Queue = w.turns
 	c.Inputs = w.inputs
+	c.Lasting = w.lastingCounts
 	c.HandOvers = w.moves.handovers
 	c.Joined = w.moves.joined
 	c.Drained = w.moves.drained

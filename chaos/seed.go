@@ -43,6 +43,7 @@ const (
 	streamApart
 	streamRelays
 	streamRollOvers
+	streamLasting
 )
 
 func newStream(seed uint64, subsystem sim.EntityID) *stream {

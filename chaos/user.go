@@ -79,6 +79,9 @@ func (u *user) poll() {
 		u.move(control.Running)
 	}
 	for _, other := range u.w.log.last().Jobs {
+		if other.Cause == control.LacksNodes {
+			continue // it must resume by itself
+		}
 		if other.Phase == control.Suspended || other.Phase == control.Paused && other != job {
 			u.ask(control.Command{Move: &control.Move{Job: other.ID, To: control.Running}}, nil)
 		}

@@ -45,6 +45,10 @@ type world struct {
 	// ambushes is how many more times the start of a cut, or of a run's end, triggers an election.
 	ambushes int
 
+	// lasting is nil until a lasting fault begins.
+	lasting       *lasting
+	lastingCounts LastingCounts
+
 	moves  moves
 	turns  QueueCounts
 	inputs InputCounts
@@ -157,7 +161,7 @@ func (w *world) scheduleFaults() {
 	}
 }
 
-// faultsEnded reports whether all faults have ended.
+// faultsEnded reports whether all faults have ended, except for a lasting one.
 func (w *world) faultsEnded() bool { return w.healed >= 0 && w.now >= w.healed }
 
 // play runs the agenda's events until done returns true or a check fails.
@@ -183,16 +187,17 @@ func (w *world) play(done func() bool) {
 	}
 }
 
-// watchProgress fails the run if all faults have ended and unfinished jobs then make no progress
-// for longer than patience. It reschedules itself every second.
+// watchProgress fails the run if all faults but a lasting one have ended, and unfinished jobs then
+// make no progress for longer than patience. It reschedules itself every second.
 func (w *world) watchProgress() {
+	w.operate()
 	t := w.truth
 	now := t.slicesRun + t.taken + uint64(len(w.log.states))
 	if now != t.progress || !w.faultsEnded() {
 		t.progress, t.progressAt = now, w.now
 	}
 	if w.now-t.progressAt > patience && !w.user.satisfied() {
-		w.fail("nothing has gone on for %v though all faults are over: %s", patience, w.status())
+		w.fail("nothing has gone on for %v though a majority is healthy: %s", patience, w.status())
 	}
 	w.after(time.Second, w.watchProgress)
 }

@@ -33,7 +33,8 @@ func Command(e *command.Env) *cobra.Command {
 		Short: "Test the cluster protocol with deterministic fault injection",
 		Long: `Simulates clusters of one to eight nodes in virtual time. Each seed determines a topology, settings, a small
 random model and faults (crashes, pauses, partitions, packet loss, elections, clock jumps). The outcome must
-match a fault-free run event for event, and invariants are checked at every step.
+match a fault-free run event for event, and invariants are checked at every step. Some seeds have a full disk or
+a broken link that never heals, and the healthy nodes must finish all the same.
 
 A failing seed is reported with a command to reproduce it, the faults needed to trigger it and the events
 leading up to it.
@@ -123,9 +124,16 @@ type chaosCountsJSON struct {
 	Unfit       uint64 `json:"copies_found_bad"`
 	Surrendered uint64 `json:"jobs_without_a_good_copy"`
 	// Kills counts killed processes by their role and by the job's phase.
-	Kills  []chaosKillsJSON `json:"kills"`
-	Queue  chaosQueueJSON   `json:"queue"`
-	Inputs chaosInputsJSON  `json:"inputs"`
+	Kills   []chaosKillsJSON `json:"kills"`
+	Queue   chaosQueueJSON   `json:"queue"`
+	Inputs  chaosInputsJSON  `json:"inputs"`
+	Lasting chaosLastingJSON `json:"lasting"`
+}
+
+type chaosLastingJSON struct {
+	Faults   uint64 `json:"faults"`
+	Repaired uint64 `json:"repaired"`
+	SetAside uint64 `json:"set_aside"`
 }
 
 type chaosInputsJSON struct {
@@ -183,6 +191,8 @@ func printChaos(e *command.Env, r *chaos.Report, first uint64, asJSON bool) erro
 	fmt.Fprintf(&b, "%d hand-overs (%d nodes joined, %d drained), %d kills and elections aimed at them\n", c.HandOvers, c.Joined, c.Drained, c.Upsets)
 	fmt.Fprintf(&b, "%d jobs overtook a blocked job; %d were suspended for a higher priority, %d while paused; %d ran out of time\n",
 		c.Queue.Passed, c.Queue.Outranked, c.Queue.LeftPaused, c.Queue.OutOfTime)
+	fmt.Fprintf(&b, "%d faults did not heal; a job had to wait for the repair of %d; jobs were set aside %d times\n",
+		c.Lasting.Faults, c.Lasting.Repaired, c.Lasting.SetAside)
 	if in := c.Inputs; in != (chaos.InputCounts{}) {
 		fmt.Fprintf(&b, "%d inputs accepted, %d changes repeated, %d participants released; %d complete runs waited for participants to leave\n",
 			in.Accepted, in.Repeats, in.Released, in.Endings)
@@ -219,6 +229,7 @@ func newChaosJSON(r *chaos.Report, first uint64) *chaosJSON {
 			c.Nodes, c.Jobs, c.Recoveries, c.Failed, c.Faults, c.Crashes, c.Elections, c.Takeovers, c.Frames, c.FramesLost, c.Turns, c.Bounds, c.Cuts,
 			c.Migrated, c.Balances, c.HandOvers, c.Joined, c.Drained, c.Upsets, c.Widenings, c.Commits, c.Abandoned, c.Restores, c.Unfit, c.Surrendered, nil,
 			chaosQueueJSON(c.Queue), chaosInputsJSON(c.Inputs),
+			chaosLastingJSON(c.Lasting),
 		},
 		Findings: []chaosFindingJSON{},
 	}
