@@ -48,7 +48,7 @@ func (j *Job) Explanation() string {
 	case LacksNodes:
 		return j.By + "; it continues by itself when the nodes are back"
 	case Blocked:
-		return fmt.Sprintf("%s; its checkpoints are kept, and simnode resume %s tries again", j.By, j.ID)
+		return fmt.Sprintf("%s; its work is kept, and simnode resume %s tries again", j.By, j.ID)
 	}
 	return ""
 }

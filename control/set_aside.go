@@ -7,7 +7,8 @@ import (
 )
 
 // SetAside is the command that takes the nodes from a job which cannot continue at present. The job
-// is suspended at its newest checkpoint. If it is stopping, it ends without results instead.
+// is suspended at its newest checkpoint, and a sweep with its rows. If it is stopping, it ends
+// without results instead.
 type SetAside struct {
 	Job   string `json:"job"`
 	Epoch uint64 `json:"epoch"`
@@ -33,12 +34,15 @@ func (c *SetAside) check() error {
 func (c Cause) setsAside() bool { return c == LacksNodes || c == Blocked }
 
 func (s *State) setAside(c *SetAside) error {
-	j, err := s.inEpoch(c.Job, c.Epoch, "a suspension")
+	j, err := s.find(c.Job)
 	if err != nil {
 		return err
 	}
+	if j.Epoch != c.Epoch {
+		return fmt.Errorf("%s is in epoch %d, not %d: it cannot be suspended", j.ID, j.Epoch, c.Epoch)
+	}
 	switch j.Phase {
-	case Initialising, Suspended:
+	case Initialising, Suspended, Done, Failed:
 		return fmt.Errorf("%s is %s: it cannot be suspended", j.ID, j.Phase)
 	case Stopping:
 		j.Phase = Done

@@ -168,6 +168,25 @@ func TestJobSurvivesAPartitionBetweenTwoMembers(t *testing.T) {
 	})
 }
 
+// TestJobEndsBehindALastingFirewallRule gives a member's host a rule against one other node, and
+// never removes it.
+func TestJobEndsBehindALastingFirewallRule(t *testing.T) {
+	long(t, "30 s")
+	for name, c := range map[string]struct{ from, rule string }{
+		"member dropped":      {"w1", "drop"},
+		"member refused":      {"w1", "meta l4proto tcp reject with tcp reset"},
+		"coordinator dropped": {"c0", "drop"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newHosts(t, nodeSpecs(1, 3, 0))
+			h.useAPIsOf("c0", "w2")
+			h.runWithFault(pacedPhold(100, 5*time.Second), func() {
+				h.filter(h.host("w0"), "ip saddr "+h.address[h.host(c.from)]+" "+c.rule)
+			})
+		})
+	}
+}
+
 // TestRecoveryAfterAHostIsLost permanently disconnects a member's host. The others recover the job
 // from its last checkpoint.
 func TestRecoveryAfterAHostIsLost(t *testing.T) {

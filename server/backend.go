@@ -177,19 +177,22 @@ func (b backend) commitCommand(ctx context.Context, cmd control.Command) (contro
 	return answer, b.applied(ctx, cmd.Key)
 }
 
-// applied waits until this node has applied the command with the given key.
+// applied waits until this node has applied the command with the given key. It does not wait on a
+// node that cannot follow the log, whose answers say that they are stale.
 func (b backend) applied(ctx context.Context, key string) error {
+	if b.checkFollowsLog() != nil {
+		return nil
+	}
 	ctx, cancel := wait.Either(ctx, b.ctx)
 	defer cancel()
 	hasKey := func(a control.Answered) bool { return a.Key == key }
 	switch {
 	case b.machine.await(ctx, func(s *control.State) bool { return slices.ContainsFunc(s.Keys, hasKey) }):
 		return nil
+	case b.checkFollowsLog() != nil:
+		return nil
 	case b.ctx.Err() != nil:
 		return api.Errorf(api.Unavailable, "this node is shutting down; try another node")
-	}
-	if err := b.checkFollowsLog(); err != nil {
-		return api.Errorf(api.Unavailable, "the request succeeded, but %v; ask another node for the status", err)
 	}
 	return api.Errorf(api.Unavailable, "the request succeeded, but this node has not caught up yet; check again in a moment")
 }
@@ -321,6 +324,9 @@ func decodeResult(job *control.Job) (*result, error) {
 
 // Watch implements api.Backend.
 func (b backend) Watch(ctx context.Context, id string) (<-chan api.Progress, error) {
+	if err := b.checkCurrent(ctx); err != nil {
+		return nil, err
+	}
 	if b.machine.state.Load().Job(id) == nil {
 		return nil, api.Errorf(api.NotFound, "no job %q", id)
 	}
@@ -345,7 +351,7 @@ func (b backend) watch(ctx context.Context, id string, out chan<- api.Progress) 
 	for first, tick := true, time.Tick(watchEvery); ; first = false {
 		_, updated := b.machine.watch()
 		job := b.job(id)
-		if job == nil {
+		if job == nil || b.checkCurrent(ctx) != nil {
 			return
 		}
 		if p := b.progressOf(ctx, job); first || p != last {

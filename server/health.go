@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -9,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/oserror"
@@ -60,8 +62,8 @@ func (n *Node) lacksRoomForCheckpoints() bool {
 	return c.disk.LacksRoom(dir)
 }
 
-// blameDisk turns an error of a setup or a restore into a *control.Unable if this node's disk is
-// full or cannot be written. Such an error must neither fail the job nor mark a good copy as damaged.
+// blameDisk turns an error into a *control.Unable if this node's disk is full or cannot be written.
+// Such an error must neither fail the job nor mark a good copy as damaged.
 func blameDisk(err error) error {
 	cause := err
 	if bad, ok := errors.AsType[*unreadable](err); ok {
@@ -71,7 +73,7 @@ func blameDisk(err error) error {
 	case oserror.IsDiskFull(cause), errors.As(cause, new(*checkpoint.FullError)),
 		errors.Is(cause, os.ErrPermission), errors.As(cause, new(*checkpoint.AccessError)),
 		errors.Is(cause, syscall.EROFS), errors.Is(cause, syscall.EMFILE),
-		errors.Is(cause, checkpoint.ErrInUse):
+		errors.Is(cause, syscall.ENOTDIR), errors.Is(cause, checkpoint.ErrInUse):
 		return &control.Unable{Err: cause}
 	}
 	return err
@@ -95,6 +97,17 @@ func (n *Node) checkFollowsLog() error {
 		return nil
 	}
 	return fmt.Errorf("node %s is unhealthy: %s", n.config.Name, own.Problem())
+}
+
+// checkCurrent returns an error if such a fault has indeed left this node's state behind.
+func (n *Node) checkCurrent(ctx context.Context) error {
+	if n.checkFollowsLog() == nil {
+		return nil
+	}
+	if err := n.catchUp(ctx); err != nil {
+		return api.Errorf(api.Unavailable, "%v; give --cluster the address of another node", err)
+	}
+	return nil
 }
 
 // health collects the metrics of the nodes' health.

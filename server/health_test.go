@@ -192,6 +192,21 @@ func TestJobEndsWithoutOneEndOfABrokenLink(t *testing.T) {
 	wantParts(t, job.LastLoss, "node c is unhealthy: it has no link to b")
 }
 
+func TestSweepOutlastsACoordinatorThatCannotWrite(t *testing.T) {
+	t.Parallel()
+	n := testNode(t, "a", withTurnstile)
+	results := filepath.Join(n.config.Dir, "jobs")
+	g := submitGated(t, n)
+	g.check(errors.Join(os.Remove(results), os.WriteFile(results, nil, 0o600), os.RemoveAll(g.tickets)))
+	s := inState(t, client(t, n), g.job.ID, "suspended")
+	wantParts(t, s.Progress.Reason, "node a cannot coordinate", results)
+	if len(n.machine.state.Load().Job(g.job.ID).Rows) == 0 {
+		t.Error("the finished runs are gone")
+	}
+	g.check(errors.Join(os.Remove(results), g.job.Continue(g.ctx)))
+	g.finish(n)
+}
+
 func TestFullDiskIsNotTakenForADamagedCopy(t *testing.T) {
 	if err := blameDisk(&unreadable{err: &checkpoint.FullError{}}); !errors.As(err, new(*control.Unable)) {
 		t.Errorf("a full disk gives a %T", err)

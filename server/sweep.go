@@ -55,6 +55,8 @@ type sweeper struct {
 	// endTerm cancels the context of the current term. Only the handlers of cluster events use it.
 	endTerm context.CancelFunc
 	current atomic.Pointer[sweepRun]
+	// passedOn holds the ID of the last sweep for which this node has stepped down.
+	passedOn atomic.Value
 }
 
 // sweepRun is a sweep that is being driven.
@@ -153,6 +155,9 @@ func (w *sweeper) runTurn(ctx context.Context, job *control.Job) {
 		// If the command fails, serveTerm starts another turn, which ends at once.
 		_ = w.commitCommand(ctx, control.Command{Move: &control.Move{Job: job.ID, To: control.Suspended}})
 		return
+	case end.Result == nil && errors.As(blameDisk(err), new(*control.Unable)):
+		w.passOn(ctx, job, err)
+		return
 	case err != nil:
 		end.Phase, end.Reason = control.Failed, fmt.Sprintf("%.8000s", err)
 	}
@@ -164,10 +169,27 @@ func (w *sweeper) runTurn(ctx context.Context, job *control.Job) {
 	}
 }
 
+// passOn keeps the rows of a sweep that this node cannot coordinate. The first time, it lets another
+// node lead. If there is none, or the sweep comes back, it sets the sweep aside.
+func (w *sweeper) passOn(ctx context.Context, job *control.Job, cause error) {
+	reason := fmt.Sprintf("node %s cannot coordinate %s: %.8000s", w.Name(), job.ID, cause)
+	w.log.Error(reason, "job", job.ID)
+	if w.passedOn.Swap(job.ID) != job.ID && w.StepDown(ctx) == nil {
+		_ = wait.Sleep(ctx, time.Second) // ctx ends with the term
+		return
+	}
+	// If the command fails, serveTerm starts another turn.
+	aside := &control.SetAside{Job: job.ID, Cause: control.Blocked, Reason: reason}
+	_ = w.commitCommand(ctx, control.Command{SetAside: aside})
+}
+
 // complete runs the missing replications, writes the results and returns their encoding for the
 // Raft log. After a stop or a failed run, it returns partial results along with the error.
 func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error) {
 	s, err := session.UnpackSweep(w.bundle(job.Bundle), w.config.Models)
+	if err != nil && len(job.Rows) > 0 {
+		return nil, &control.Unable{Err: err} // another program could set it up
+	}
 	if err != nil {
 		return nil, err
 	}
