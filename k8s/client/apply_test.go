@@ -217,3 +217,14 @@ func TestMissingClaimIsRefusedBeforeAnythingIsCreated(t *testing.T) {
 	wantRefusal(t, err, "no claim shraed")
 	s.wrote()
 }
+
+func TestScenarioIsThatOfTheExistingJob(t *testing.T) {
+	s := newServer(t)
+	if packed, args := s.Scenario(t.Context(), "town"); packed != nil || args != nil {
+		t.Errorf("without a job: got %q and %q", packed, args)
+	}
+	s.start(Created, `scenario.builtin=""`, "scenario.packed=dG93bg==")
+	if packed, args := s.Scenario(t.Context(), "town"); string(packed) != "town" || !slices.Contains(args, "node") {
+		t.Errorf("got %q and %q", packed, args)
+	}
+}
