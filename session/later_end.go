@@ -34,8 +34,7 @@ func (p *Plan) lacksValues() bool { return p.Level == record.Off && len(p.Progra
 // takesClosing reports whether the run takes a closing checkpoint, which it does only if a later
 // end could use it.
 func (w *workspace) takesClosing() bool {
-	isScheduled := w.policy.Every > 0 || w.policy.EverySim > 0
-	return isScheduled && w.plan.fixedEnd() == "" && !w.plan.lacksValues()
+	return w.plan.fixedEnd() == "" && !w.plan.lacksValues()
 }
 
 // endOptions returns only the options that set the end, or nil if there are none.
@@ -124,7 +123,7 @@ func (w *workspace) reopen() error {
 		return nil
 	}
 	how := "it is computed again from its stored scenario, because it has kept no checkpoint with " +
-		"its recorded values (as with an earlier release, --record off or --checkpoint-every none)"
+		"its recorded values (as with an earlier release, or --record off)"
 	if m := w.start.Manifest; m != nil {
 		how = fmt.Sprintf("it continues from checkpoint %d at %v", m.Number, m.At)
 	}

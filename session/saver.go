@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/stopwatch"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -57,11 +58,19 @@ func (s *saver) checkpoints(ctx context.Context) *node.Checkpoints {
 			}
 			// A failure during a stop is reported when the run ends.
 			if ctx.Err() == nil && !errors.Is(err, node.ErrOver) {
-				s.w.writer.Failed(err, s.schedule.retry())
+				s.w.writer.Failed(err, s.retry(c))
 			}
 			return saveError{err}
 		},
 	}
+}
+
+// retry describes, for a message, when the checkpoint after a failed one will be attempted.
+func (s *saver) retry(failed *node.Capture) string {
+	if failed.At() == lbts.ClosingTime(s.w.plan.Program.End) {
+		return "only if it is given a later end"
+	}
+	return s.schedule.retry()
 }
 
 // newest reads the checkpoint that the run would resume from, if there is one.

@@ -142,6 +142,6 @@ func TestVerifySaysThatThereAreNoCheckpoints(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
 	dir := t.TempDir()
-	wantFrom(t, dir, Done, "", "run", "phold", "--end", "1ms", "--data", "d", "--checkpoint-every", "24h")
+	wantFrom(t, dir, Done, "", "run", "queue-mm1", "--end", "1h", "--data", "d", "--checkpoint-every", "24h", "--record", "off")
 	wantFrom(t, dir, Done, "no checkpoints", "checkpoint", "verify", "d")
 }
