@@ -170,7 +170,7 @@ func New(o Options, trips []Trip, assigned *Assignment) *Traffic {
 		}
 		return t.DrivingTime(i) + t.MeanWait(i)
 	})
-	t.router.omitsDistance = o.Rules.Lacks(ruleset.RoadNetworks)
+	t.router.Follow(o.Rules)
 	t.orderTrips()
 	return t
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/tidwall/rtree"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
@@ -207,5 +208,7 @@ type roadWays struct {
 }
 
 func (m *roadMap) ways(cost func(edge int) float64) roadWays {
-	return roadWays{roadMap: m, router: m.streets.router(m.world.Team(), cost), cost: cost}
+	router := m.streets.router(m.world.Team(), cost)
+	router.Follow(m.world.RoadRules())
+	return roadWays{roadMap: m, router: router, cost: cost}
 }
