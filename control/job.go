@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/sim"
@@ -171,6 +172,8 @@ type Spec struct {
 	Sync string `json:"sync,omitempty"`
 	// Extra holds the settings that have no field of their own, by the names of their flags.
 	Extra map[string]string `json:"settings,omitempty"`
+	// Rules is the rule version of the stored run that the job continues, or 0. No client sets it.
+	Rules ruleset.Version `json:"rules,omitempty"`
 	// Checkpoints is the checkpoint schedule and retention policy.
 	Checkpoints Checkpoints `json:"checkpoints,omitzero"`
 	// Sweep is set if the bundle is a sweep. Regions then applies to each run, and Workers is the
@@ -209,6 +212,7 @@ func (s *Spec) equal(t *Spec) bool {
 	a.Set, b.Set = nil, nil // a snapshot restores an empty list as nil
 	a.Participants, b.Participants = nil, nil
 	a.Extra, b.Extra = nil, nil
+	a.Rules = b.Rules // not a choice of the user
 	return reflect.DeepEqual(a, b) && maps.Equal(s.Extra, t.Extra) &&
 		slices.Equal(s.Set, t.Set) && slices.Equal(s.Participants, t.Participants)
 }

@@ -29,7 +29,7 @@ func (m *measured) Rows(series int, yield func(sim.Time, sim.EntityID, []byte) b
 
 // replay repeats the original run up to the checkpoint, once. That is the only source of its rows
 // that always exists: checkpoints leave them to a file that is removed when the run finishes.
-func (s *Snapshot) replay(ctx context.Context, model sim.Model) (*record.Recorder, error) {
+func (s *Snapshot) replay(ctx context.Context, fork *sim.Program) (*record.Recorder, error) {
 	s.replaying.Lock()
 	defer s.replaying.Unlock()
 	if s.past != nil {
@@ -39,7 +39,7 @@ func (s *Snapshot) replay(ctx context.Context, model sim.Model) (*record.Recorde
 		return nil, fmt.Errorf("the model's results read the rows of a table from before checkpoint %d, which requires all "+
 			"inputs since the start, but the run's journal has rolled over: use results that need no table", s.Number)
 	}
-	p, err := s.originalProgram(model)
+	p, err := s.originalProgram(fork)
 	if err != nil {
 		return nil, err
 	}

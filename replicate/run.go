@@ -84,7 +84,7 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 	if both, is := sink.(*earlyRecording); is {
 		r.Early = &both.result
 	}
-	m := &measured{Recorder: recorder, past: func() (*record.Recorder, error) { return o.From.replay(ctx, p.Model) }}
+	m := &measured{Recorder: recorder, past: func() (*record.Recorder, error) { return o.From.replay(ctx, p) }}
 	r.WarmUp = p.WarmUp
 	r.Entities = out.Entities
 	r.Timeline = timelineOf(p)

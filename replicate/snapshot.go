@@ -102,7 +102,7 @@ func (s *Snapshot) fits(p *sim.Program) error {
 	}
 	s.once.Do(func() {
 		var was *sim.Program
-		if was, s.err = s.originalProgram(p.Model); s.err == nil {
+		if was, s.err = s.originalProgram(p); s.err == nil {
 			s.original = newOriginal(was, s.At)
 		}
 	})
@@ -112,9 +112,10 @@ func (s *Snapshot) fits(p *sim.Program) error {
 	return s.original.admit(p)
 }
 
-func (s *Snapshot) originalProgram(model sim.Model) (*sim.Program, error) {
+func (s *Snapshot) originalProgram(fork *sim.Program) (*sim.Program, error) {
 	m := &s.image
-	was, err := scenario.LoadBundle(m.Bundle, scenario.Options{Models: []sim.Model{model}, Seed: m.Seed, End: m.End, Set: m.Set})
+	was, err := scenario.LoadBundle(m.Bundle, scenario.Options{Models: []sim.Model{fork.Model},
+		Rules: fork.Rules, Seed: m.Seed, End: m.End, Set: m.Set})
 	if err != nil {
 		return nil, fmt.Errorf("this program cannot set up the scenario of its run: %w", err)
 	}

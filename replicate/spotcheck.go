@@ -24,6 +24,13 @@ func PackChecked(
 	if err != nil {
 		return nil, "", err
 	}
+	return PackImage(ctx, image, models)
+}
+
+// PackImage is PackChecked for a checkpoint that has been read.
+func PackImage(
+	ctx context.Context, image *saved.Image, models []sim.Model,
+) (data []byte, note string, err error) {
 	about := fmt.Sprintf("checkpoint %d at %v", image.Number, image.At)
 	if note, err = spotCheck(ctx, image, models); err != nil {
 		return nil, "", fmt.Errorf("cannot continue from %s: %w", about, err)
@@ -44,6 +51,7 @@ func spotCheck(ctx context.Context, image *saved.Image, models []sim.Model) (not
 	}
 	setUp := func(end string) (*sim.Program, error) {
 		options := scenario.Options{Models: models, Seed: image.Seed, End: end, Set: image.Set}
+		options.Rules = image.Sample.RuleVersion()
 		s, err := scenario.LoadBundle(image.Bundle, options)
 		if err != nil {
 			return nil, usage.Errorf("this program cannot set up the scenario of its run: %w", err)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -74,6 +75,8 @@ type Brief struct {
 	Wall  time.Duration
 	// After is the highest checkpoint number already used. New checkpoints must exceed it.
 	After uint64
+	// Rules is the rule version of the run.
+	Rules ruleset.Version
 	// Paused makes the job pause before its first event, until the view continues it.
 	Paused bool
 	// Note and Repeats are the values for the summary.Run fields of the same names.

@@ -118,6 +118,9 @@ func (d *Dir) fetchScenario(ctx context.Context, a *archive.Archive, run *archiv
 	}
 	d.Settings = d.Settings.portable()
 	d.Settings.After = next - 1
+	if d.Settings.Rules == 0 {
+		d.Settings.Rules = archivedRules(ctx, a)
+	}
 	if numbers, err := a.Numbers(ctx); err == nil && len(numbers) == 0 && len(scenario.LargeTables(bundle)) > 0 {
 		return noCheckpoint(a) // The tables come with the first one.
 	}

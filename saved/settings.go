@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/setting"
@@ -32,6 +33,8 @@ type Settings struct {
 	Declarations string `json:"declarations,omitempty"`
 	// Bundle is the hash of the bundle.
 	Bundle string `json:"bundle"`
+	// Rules is the rule version that the run began with; see Dir.FindRules.
+	Rules ruleset.Version `json:"rules,omitempty"`
 	// Arch is the architecture whose floating-point results the run has, wherever it ran.
 	Arch    string   `json:"arch"`
 	Seed    string   `json:"seed,omitempty"`
@@ -79,6 +82,7 @@ func NewSettings(name string, s *scenario.Scenario, bundle []byte, spec control.
 		Hash:         hash,
 		Declarations: s.Declarations,
 		Bundle:       packed,
+		Rules:        s.Program.Rules,
 		Arch:         arithmetic.Of(s.Program.Model),
 		Set:          spec.Set,
 		Participants: spec.Participants,
@@ -136,6 +140,7 @@ func (s *Settings) Spec() control.Spec {
 		Regions:      s.Regions,
 		Workers:      s.Workers,
 		Nodes:        s.Nodes,
+		Rules:        s.Rules,
 		Checkpoints:  s.Policy.Job(),
 		Participants: s.Participants,
 	}

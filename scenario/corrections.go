@@ -73,10 +73,21 @@ func (l *loader) reviewCorrections() {
 	}
 	slices.Sort(lacking)
 	lacking = slices.Compact(lacking)
+	command := "run"
+	if l.sweeping {
+		command = "sweep"
+	}
 	l.warn(l.root.At, "model", &fault{
 		Text: fmt.Sprintf("model %s was corrected after this run had started, so the run keeps the "+
 			"earlier %s", model.Name, strings.Join(lacking, "; ")),
-		Help: "for corrected results, start over with run --fresh, or with a new job or archive",
+		Help: "for corrected results, start over with " + command + " --fresh, or with a new job or archive",
 	})
 	l.scenario.Uncorrected = warningLines(l.warnings[len(l.warnings)-1:])[0]
+}
+
+// Uncorrected is Scenario.Uncorrected for the points that have been set up so far.
+func (t *Template) Uncorrected() string {
+	l := t.first.atPoint(t.first.levels(0))
+	l.reviewCorrections()
+	return l.scenario.Uncorrected
 }

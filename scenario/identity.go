@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
@@ -80,8 +81,11 @@ func Match(stored, given Identity, strictness Strictness) (note string, err erro
 func matchHash(hash string, given *bundleSource, o Options) error {
 	for index := range given.index.earlierForms() {
 		given.index = index
-		if given.hash(o) == hash {
-			return nil
+		for _, rules := range []ruleset.Version{ruleset.RoadNetworks, ruleset.Original} {
+			o.Rules = rules
+			if given.hash(o) == hash {
+				return nil
+			}
 		}
 	}
 	return errors.New("the as-run.yaml among its results shows its model, seed, end, parameters " +

@@ -45,6 +45,9 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 			return "", err
 		}
 	}
+	if p := b.config.Parent; p != nil {
+		s.Spec.Rules = p.Rules
+	}
 	path, err := scenario.CheckBundle(s.Bundle)
 	if err != nil {
 		return "", api.Errorf(api.Invalid, "%v", err)

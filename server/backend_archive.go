@@ -145,6 +145,7 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	changes := s.Spec.Values().Without(setting.ChangesOutput)
 	s.Spec.SetValues(changes.Over(settings.Values()))
 	s.Spec.Set = settings.Set
+	s.Spec.Rules = saved.RulesOf(c.Manifest)
 	if s.Spec.Participants, err = gate.ChangeTerms(settings.Participants, s.Spec.Participants); err != nil {
 		return nil, nil, run, api.Errorf(api.Invalid, "run %s: %v", name, err)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -111,7 +112,7 @@ func (g *jobGate) keep(job *control.Job) {
 		p = s.plan.Program
 	} else { // the leader is no member
 		g.failure = guard("the setup of "+g.id, func() error {
-			plan, err := g.node.unpacker().UnpackOutline(job.Name, g.node.bundle(job.Bundle), g.node.config.Models, job.Spec)
+			plan, err := g.node.unpacker().UnpackOutline(job.Name, g.node.bundle(job.Bundle), g.node.config.Models, session.SpecOf(job))
 			if err == nil {
 				p = plan.Program
 			}

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
@@ -93,13 +94,24 @@ func (s *rankStore) storedRun(ctx context.Context, from string, end *ending) (no
 }
 
 // storedPlan returns the plan of the stored run, which may have other defaults and corrections than
-// the rank's own. It returns own if nothing is stored, and after an error.
-func (r *rank) storedPlan(ctx context.Context, own *session.Plan, from string, end *ending) (*session.Plan, error) {
+// the rank's own. rules is the version of the checkpoint from. It returns own if nothing is stored,
+// and after an error.
+func (r *rank) storedPlan(
+	ctx context.Context, own *session.Plan, from string, rules ruleset.Version, end *ending,
+) (*session.Plan, error) {
 	run, err := r.store.storedRun(ctx, from, end)
-	if err != nil || run.Bundle == nil || bytes.Equal(run.Bundle, own.Bundle) {
+	if run.Bundle == nil {
+		run = own.Identity(r.config.Models)
+	}
+	if end != nil && end.Sample != nil {
+		rules = end.Sample.RuleVersion()
+	}
+	isLatest := ruleset.At(rules).Version() == ruleset.Latest
+	if err != nil || isLatest && bytes.Equal(run.Bundle, own.Bundle) {
 		return own, err
 	}
 	spec := own.Spec
+	spec.Rules = rules
 	spec.Seed = run.Options.Seed
 	spec.End = run.Options.End
 	spec.Set = run.Options.Set

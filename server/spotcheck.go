@@ -78,7 +78,7 @@ func checkOrigin(ctx context.Context, plan *session.Plan, from *control.Origin, 
 func (r *rank) spotCheck(ctx context.Context, plan *session.Plan, end *ending) (err error) {
 	from, newest, err := r.store.newest(ctx, nil)
 	if err == nil {
-		plan, err = r.storedPlan(ctx, plan, from, end)
+		plan, err = r.storedPlan(ctx, plan, from, saved.RulesOf(newest), end)
 	}
 	if usage.Is(err) {
 		return err

@@ -62,7 +62,7 @@ func (v *viewer) Serve(ctx context.Context, c view.Call) ([]byte, error) {
 func (n *Node) parametersOf(job *control.Job, bundle []byte) ([]byte, error) {
 	a := api.Parameters{Fixed: "it is a cluster job; submit it again with --set"}
 	err := guard("the setup of "+job.ID, func() error {
-		plan, err := n.unpacker().UnpackOutline(job.Name, bundle, n.config.Models, job.Spec)
+		plan, err := n.unpacker().UnpackOutline(job.Name, bundle, n.config.Models, session.SpecOf(job))
 		if err == nil {
 			a.Parameters = plan.Parameters()
 		}
@@ -193,7 +193,7 @@ func (n *Node) viewSource(ctx context.Context, job *control.Job, bundle []byte) 
 	var noJournal error
 	setUp := func(unpack func(string, []byte, []sim.Model, control.Spec) (*session.Plan, error)) (p *sim.Program, err error) {
 		err = guard("the setup of "+job.ID, func() error {
-			plan, err := unpack(job.Name, bundle, n.config.Models, job.Spec)
+			plan, err := unpack(job.Name, bundle, n.config.Models, session.SpecOf(job))
 			if err != nil {
 				return err
 			}

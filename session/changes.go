@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/saved"
@@ -33,6 +34,14 @@ func LoadSavedOutline(ctx context.Context, d *saved.Dir, models []sim.Model) (*P
 func loadSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim.Keep, team parallel.Team) (*Plan, error) {
 	s := &d.Settings
 	p, err := unpackSaved(ctx, d, models, keep, team)
+	if err == nil && s.Rules == 0 && p.hash() != s.Hash {
+		// Without a checkpoint, only the hash tells the rule version.
+		s.Rules = ruleset.Original
+		if original, err := unpackSaved(ctx, d, models, keep, team); err == nil && original.hash() == s.Hash {
+			return original, nil
+		}
+		s.Rules = 0
+	}
 	corrected := slices.IndexFunc(models, func(m sim.Model) bool { return m.Name == s.Model && len(m.Corrections) > 0 })
 	if corrected >= 0 && errors.As(err, new(scenario.Problems)) {
 		return nil, d.Errorf("this program rejects the run's scenario, and model %s has been corrected (%s): resume with the program "+
@@ -52,6 +61,7 @@ func unpackSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim
 	if err != nil {
 		return nil, err
 	}
+	d.FindRules()
 	name := d.Settings.Name
 	spec := d.Settings.Spec()
 	from := Unpacker{d.Tables()}

@@ -96,6 +96,7 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	n.waits = newExchangeWatch(p)
 	p.table = p.tableName()
 	brief := saved.Brief{Name: p.Name, Out: n.w.out, Paused: n.w.Paused, MostRegions: p.MostRegions(), Pace: p.Pace}
+	brief.Rules = p.Program.Rules
 	if len(p.Program.Apart) > 0 {
 		brief.MostRegions = 0 // so that the leader reads the sets from the scenario
 	}

@@ -185,7 +185,8 @@ func (u Unpacker) unpackWith(name string, bundle []byte, spec control.Spec, opti
 }
 
 func overrides(models []sim.Model, spec control.Spec) scenario.Options {
-	return scenario.Options{Models: models, Set: spec.Set, Seed: spec.Seed, End: spec.End, Pace: spec.Pace}
+	return scenario.Options{Models: models, Set: spec.Set, Seed: spec.Seed, End: spec.End, Pace: spec.Pace,
+		Rules: spec.Rules}
 }
 
 func newPlan(name string, s *scenario.Scenario, bundle []byte, spec control.Spec) (*Plan, error) {

@@ -20,11 +20,13 @@ import (
 	"github.com/simnode/simnode/server"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/sweep"
 	"github.com/simnode/simnode/usage"
 )
 
 func TestMain(m *testing.M) {
 	session.Init()
+	sweep.Init(models.All())
 	if len(os.Args) > 1 && (os.Args[1] == "node" || os.Args[1] == "run") {
 		light.Main(append(models.All(), hoppers(new(atomic.Int64)), bells(new(atomic.Int64)))...)
 	}

@@ -55,13 +55,14 @@ type Member struct {
 
 // UnpackFor is UnpackOutline, but the program is likely to have the states that the member needs.
 func (u Unpacker) UnpackFor(m Member, bundle []byte, models []sim.Model) (*Plan, error) {
-	options := overrides(models, m.Job.Spec)
+	spec := SpecOf(m.Job)
+	options := overrides(models, spec)
 	options.Keep, options.Entities = m.likelyShare()
 	options.Team.Workers = min(cmp.Or(m.Job.Spec.Workers, m.Workers), limits.Processors())
 	if m.ParsedIn != "" {
 		options.Parsed = scenario.ParsedTablesIn(m.ParsedIn)
 	}
-	return u.unpackWith(m.Job.Name, bundle, m.Job.Spec, options)
+	return u.unpackWith(m.Job.Name, bundle, spec, options)
 }
 
 // likelyShare returns the states to keep in the first setup, and the total number of entities,

@@ -242,7 +242,7 @@ func (s *Stored) openOutput(ctx context.Context, dir string, plays bool) (*viewJ
 				continue
 			}
 		}
-		if j, err = s.rerun(ctx, p, stored); err == nil {
+		if j, err = s.rerunByAnyRules(ctx, p, stored); err == nil {
 			break
 		}
 	}

@@ -91,10 +91,13 @@ func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, error) {
 		return nil, err
 	}
 	defer store.Close()
-	if store.hasRows(s.id) {
+	found := s.withStoredRules(ctx, store)
+	if found == nil && store.hasRows(s.id) {
 		return s, nil
 	}
-	found, err := s.findByOrigin(ctx, store, o.Notify)
+	if found == nil {
+		found, err = s.findByOrigin(ctx, store, o.Notify)
+	}
 	if err != nil {
 		return nil, err
 	}

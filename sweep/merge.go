@@ -73,7 +73,14 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 	if err := p.stores[0].read(ctx, first.Rule+".sweep", &spec); err != nil {
 		return nil, err
 	}
-	if p.Sweep, err = Open(spec, models); err == nil && !p.Sweep.takeRule(first.Rule, p.stores) {
+	if p.Sweep, err = Open(spec, models); err != nil {
+		return p, err
+	}
+	p.Sweep.warnOfRules(ctx)
+	if was := p.Sweep.withStoredRules(ctx, p.stores[0]); was != nil {
+		p.Sweep = was
+	}
+	if !p.Sweep.takeRule(first.Rule, p.stores) {
 		err = usage.Errorf("this program sets up the sweep in %s differently, perhaps with another version of the model: merge with the program that ran the parts", p.stores[0])
 	}
 	return p, err

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
@@ -40,6 +41,8 @@ type Row struct {
 	Digest      string `json:"digest,omitempty"`
 	// Corrections is the length of the model's Corrections, in a row without an error.
 	Corrections int `json:"corrections,omitempty"`
+	// Rules is the rule version of such a row. Older rows have none; see ruleVersion.
+	Rules ruleset.Version `json:"rules,omitempty"`
 	// Arithmetic names the architecture whose floating-point results such a row has. Older rows
 	// name none.
 	Arithmetic string `json:"arithmetic,omitempty"`
@@ -210,6 +213,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	}
 	row.Events, row.Digest = result.Events, fmt.Sprintf("%016x", result.Digest)
 	row.Corrections = len(r.Template.Model.Corrections)
+	row.Rules = ruleset.At(r.Spec.Rules).Version()
 	row.Arithmetic = arithmetic.Of(r.Template.Model)
 	if r.setOutputs(&row, result); described != nil {
 		maps.Copy(row.Outputs, described.Absent)

@@ -21,6 +21,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -47,11 +48,13 @@ type Spec struct {
 	Fork []byte `json:"fork,omitempty"`
 	// ForkNote is the warning about a checkpoint that another program has written. Load sets it.
 	ForkNote string `json:"fork_note,omitempty"`
+	// Rules is the rule version of that checkpoint or of stored rows, or 0 for the latest.
+	Rules ruleset.Version `json:"rules,omitempty"`
 }
 
 func (s *Spec) options(models []sim.Model) scenario.Options {
 	return scenario.Options{Models: models, Seed: s.Seed, End: s.End, Set: s.Set, Vary: s.Vary, Replications: s.Replications,
-		Tables: scenario.InPlace}
+		Tables: scenario.InPlace, Rules: s.Rules}
 }
 
 // Sweep is a Spec that has been checked.
@@ -91,7 +94,12 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 	}
 	var origin []byte
 	if s.From != "" {
-		if s.Fork, s.ForkNote, err = replicate.PackChecked(ctx, where, number, models); err != nil {
+		image, err := saved.ReadImage(ctx, where, number)
+		if err != nil {
+			return nil, err
+		}
+		s.Rules = image.Sample.RuleVersion()
+		if s.Fork, s.ForkNote, err = replicate.PackImage(ctx, image, models); err != nil {
 			return nil, err
 		}
 		from, err := replicate.Unpack(s.Fork)
@@ -123,6 +131,7 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 	}
 	if w.fork != nil {
 		w.Spec.From = fmt.Sprintf("%s@%d", where, w.fork.Number)
+		w.warnOfRules(ctx)
 	}
 	for _, point := range w.trialPoints() {
 		refusal, err := callWithTimeout(ctx, w.Timeout, func() error { return w.checkSetup(point) })

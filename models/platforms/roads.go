@@ -9,7 +9,6 @@ import (
 	"github.com/tidwall/rtree"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"

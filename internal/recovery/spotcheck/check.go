@@ -200,6 +200,7 @@ func (c *comparison) verdict(note string) Verdict {
 func describe(p *sim.Program) *Sample {
 	s := identify(p.Model)
 	s.Arithmetic = arithmetic.Of(p.Model)
+	s.Rules = p.Rules
 	s.Declarations = declarationsOf(p)
 	return s
 }

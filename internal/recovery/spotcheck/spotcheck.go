@@ -12,6 +12,7 @@ package spotcheck
 
 import (
 	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -38,6 +39,8 @@ type Sample struct {
 	Declarations *Declarations `json:"declarations,omitempty"`
 	// Corrections is the length of the model's Corrections.
 	Corrections int `json:"corrections,omitempty"`
+	// Rules is the rule version of the run. Older samples have none; see RuleVersion.
+	Rules ruleset.Version `json:"rules,omitempty"`
 	// Arithmetic is the label of arithmetic.Of. Older samples have none.
 	Arithmetic string `json:"arithmetic,omitempty"`
 	// Changes lists, oldest first, the changes of program that the result must mention.

@@ -1,0 +1,190 @@
+package session_test
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/models"
+	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
+)
+
+type walkParams struct {
+	Streets sim.File `geo:"yes"`
+}
+
+// walkModel is a user's model whose state is the number of a link.
+func walkModel() sim.Model {
+	about := sim.Model{Name: "walk", Summary: "a van turns at random", Version: 1}
+	return sim.Define(about, func(b *sim.Builder, p *walkParams) error {
+		town, err := geo.ReadStreets(p.Streets, sim.Earth, "cars")
+		if err != nil {
+			return err
+		}
+		type van struct {
+			Link   int32
+			Metres float64
+		}
+		b.SetLimits(sim.Limits{Lookahead: sim.Second})
+		vans := sim.DefineKind[van](b, "van", "turns at random")
+		turn := sim.DefineEvent[sim.None](b, "turn", sim.Planned)
+		turns := sim.DefineCounter(b, "turns", "", "turns")
+		sim.OnStart(vans, func(c *sim.Context, _ *van) { turn.Schedule(c, sim.Second, sim.None{}) })
+		sim.Handle(vans, turn, func(c *sim.Context, s *van, _ sim.None) {
+			link := &town.Links[s.Link]
+			s.Metres += link.Length
+			s.Link = link.Next[c.Rand().IntN(int64(len(link.Next)))]
+			turns.Add(c, 1)
+			c.Again(sim.FromSeconds(link.FreeTime))
+		})
+		sim.Add(vans, sim.Vec{}, van{})
+		return nil
+	})
+}
+
+func modelsWithWalk() []sim.Model { return append(models.All(), walkModel()) }
+
+// releasedRun is a run that a release has archived after two minutes, and how that release ends it.
+type releasedRun struct {
+	release, scenario string
+	digest            string
+	// result is a part of the results, where the digest does not depend on the rules.
+	result string
+	// lacks is 0 if the latest rules give the same.
+	lacks ruleset.Version
+}
+
+func releasedRuns() []releasedRun {
+	return []releasedRun{
+		{"a9e026a", "terrain", "bbe4b3771c87ef78", `"mean":259,`, ruleset.MapUnits},
+		{"a9e026a", "wildfire", "dd2a9382a8c3be35", "", ruleset.MapUnits},
+		{"a9e026a", "island", "1f696424f3bdec3e", `"mean":1,`, ruleset.OSMAreas},
+		{"a9e026a", "ties", "950138ef28405843", "", ruleset.RouteTies},
+		{"a9e026a", "walk", "0bfa92453533a74d", "", ruleset.RoadNetworks},
+		{"5e4d374", "terrain", "bbe4b3771c87ef78", `"mean":0,`, 0},
+		{"5e4d374", "walk", "d5806e2dcde4b4e6", "", 0},
+		{"5e4d374", "traffic", "692b81ee4868af1d", "", ruleset.TrafficMaps},
+	}
+}
+
+func (r releasedRun) name() string { return r.release + "-" + r.scenario }
+func (r releasedRun) file() string { return "testdata/rules/" + r.scenario + ".yaml" }
+
+func (r releasedRun) endsAs(s *summary.Summary) bool {
+	results, _ := json.Marshal(s.Results)
+	return s.Digest == r.digest && strings.Contains(string(results), r.result)
+}
+
+func (r releasedRun) expect(t *testing.T, run session.Run) {
+	t.Helper()
+	s, err := run.Wait(t.Context())
+	check(t, err)
+	if !r.endsAs(s) {
+		t.Errorf("got %s and %s, want %+v", s.Digest, s.Results, r)
+	}
+	r.expectWarning(t, s.Warnings)
+}
+
+func (r releasedRun) expectWarning(t *testing.T, warnings []string) {
+	t.Helper()
+	all := strings.Join(warnings, "\n")
+	_, kept, warns := strings.Cut(all, "keeps the earlier")
+	named := r.lacks == 0 || strings.Contains(kept, r.lacks.String())
+	if warns != (r.lacks != 0) || !named || strings.Contains(all, "mix both") {
+		t.Errorf("%+v has the warnings: %s", r, all)
+	}
+}
+
+func copyOfReleased(t *testing.T, name string) string {
+	if runtime.GOARCH != "amd64" {
+		t.Skip("the runs were stored on amd64")
+	}
+	dir := t.TempDir()
+	check(t, os.CopyFS(dir, os.DirFS("testdata/rules/"+name)))
+	return dir
+}
+
+func TestStoredRunsKeepTheirRulesAndNewRunsGetTheLatest(t *testing.T) {
+	for _, r := range releasedRuns() {
+		t.Run(r.name(), func(t *testing.T) {
+			from := copyOfReleased(t, "archive/"+r.name())
+			forks, err := sweep.Load(t.Context(), sweep.Spec{Name: r.file(), From: from}, modelsWithWalk())
+			check(t, err)
+			r.expectWarning(t, forks.Template.Warnings)
+
+			o := session.Options{Models: modelsWithWalk(), From: from, Data: t.TempDir(), Pace: "none"}
+			r.expect(t, session.Start(t.Context(), o))
+
+			o = session.Options{Models: modelsWithWalk(), File: r.file(), Record: "off"}
+			fresh, err := session.Start(t.Context(), o).Wait(t.Context())
+			check(t, err)
+			if r.endsAs(fresh) != (r.lacks == 0) {
+				t.Errorf("a new run gives %s and %s", fresh.Digest, fresh.Results)
+			}
+		})
+	}
+}
+
+func TestJobsKeepTheRulesOfTheirArchivedRuns(t *testing.T) {
+	config, _, err := server.Settings{}.Config()
+	check(t, err)
+	config.Dir = t.TempDir()
+	config.Bind = "127.0.0.1:0"
+	config.API = "127.0.0.1:0"
+	config.Models = modelsWithWalk()
+	config.Archive = copyOfReleased(t, "archive")
+	n, err := server.Start(t.Context(), config)
+	check(t, err)
+	t.Cleanup(func() { check(t, n.Close()) })
+	c, err := api.NewClient(api.ClientOptions{Address: n.API()})
+	check(t, err)
+	t.Cleanup(c.Close)
+	for _, r := range releasedRuns() {
+		job, err := session.Submit(t.Context(), c, "", session.Options{From: r.name(), Pace: "none"})
+		check(t, err)
+		r.expect(t, job)
+	}
+}
+
+func TestAJobsRecordTellsItsRuleVersion(t *testing.T) {
+	saved := []control.Checkpoint{{Number: 1}}
+	for _, c := range []struct {
+		job  control.Job
+		want ruleset.Version
+	}{
+		{control.Job{}, 0},
+		{control.Job{Checkpoints: saved}, ruleset.Original},
+		{control.Job{Checkpoints: saved, Sample: `{"model":"walk"}`}, ruleset.RoadNetworks},
+		{control.Job{Checkpoints: saved, Sample: `{"model":"walk","rules":1}`}, ruleset.Original},
+	} {
+		if got := session.SpecOf(&c.job).Rules; got != c.want {
+			t.Errorf("with the sample %q: got %v, want %v", c.job.Sample, got, c.want)
+		}
+	}
+}
+
+func TestASweepKeepsItsRulesRatherThanLoseItsRuns(t *testing.T) {
+	r := releasedRuns()[0]
+	out := copyOfReleased(t, "sweep-terrain")
+	s, err := sweep.Load(t.Context(), sweep.Spec{Name: r.file(), Replications: 3}, models.All())
+	check(t, err)
+	done, err := s.Run(t.Context(), sweep.Options{Out: out, Workers: 1, Notify: func(string) {}})
+	check(t, err)
+	r.expectWarning(t, done.Warnings)
+	runs, err := os.ReadFile(filepath.Join(out, "points.csv"))
+	check(t, err)
+	if !strings.Contains(string(runs), ",259,") {
+		t.Errorf("want a mean height of 259 m, got:\n%s", runs)
+	}
+}

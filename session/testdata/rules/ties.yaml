@@ -1,0 +1,3 @@
+model: platforms
+end: 1 h
+services: {city: {is: roads, file: grid.geojson, trips: 40}}

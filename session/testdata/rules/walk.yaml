@@ -1,0 +1,3 @@
+model: walk
+end: 10 min
+params: {streets: town.osm}
