@@ -76,7 +76,7 @@ func (s *Sample) changeTo(now *Sample, p *sim.Program) (Change, error) {
 	}
 	edits, err := s.Declarations.editsTo(now.Declarations)
 	if err != nil {
-		return Change{}, fmt.Errorf("the run is from %v: %w", s.author(), err)
+		return Change{}, fmt.Errorf("%w; the run is from %v", err, s.author())
 	}
 	c := Change{
 		From:        s.author(),
