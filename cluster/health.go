@@ -46,10 +46,13 @@ func (c *Cluster) watchHealth() {
 			continue
 		}
 		wait.Signal(c.kick) // the reconciler announces it
-		if health == (control.Health{}) {
+		if health.Unreached != "" {
+			health.Faults |= control.BrokenLink // both ends log it
+		}
+		if health.Faults == 0 {
 			c.c.Log.Info("this node is healthy again")
 		} else {
-			c.c.Log.Warn("this node has a fault", "problem", health.Problem(), "unreached", health.Unreached)
+			c.c.Log.Warn("this node has a fault", "problem", health.Problem())
 		}
 	}
 }

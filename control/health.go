@@ -25,7 +25,8 @@ const (
 	DiskFails
 	// CutOff means that the cluster has a leader, with which the node has no contact.
 	CutOff
-	// BrokenLink marks the end of a broken link that jobs do without. Only Diagnose sets it.
+	// BrokenLink marks the end of a broken link that jobs do without. Nodes do not announce it:
+	// Diagnose derives it from Unreached.
 	BrokenLink
 	// LowSpace means that a job takes checkpoints, for which the node has no space.
 	LowSpace

@@ -41,11 +41,16 @@ func TestCertificateExpiresWithItsAuthority(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		dir := create(t, []string{"a"}, nil)
 		time.Sleep(CAValidity - day)
-		if err := Create(dir, []string{"b"}, nil); err != nil {
+		ca, key, err := authority(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ca.NotAfter = ca.NotAfter.Add(NodeValidity) // other issuers let a certificate outlast its CA
+		if err := issue(dir, "b", []string{"b"}, ca, key); err != nil {
 			t.Fatal(err)
 		}
 		f := load(t, dir, "b")
-		err := f.CheckExpiry()
+		err = f.CheckExpiry()
 		if err == nil || !strings.Contains(err.Error(), "the CA") || time.Until(f.Expires()) != day {
 			t.Errorf("%v before the end: %v", time.Until(f.Expires()), err)
 		}
