@@ -42,7 +42,8 @@ func newMapping(stored, now *Description) *Mapping {
 	return m
 }
 
-// Match pairs the stored declarations with those of a program. The error is a *Refusal.
+// Match pairs the stored declarations with those of a program, which must come from Of or
+// OfEntities. The error is a *Refusal.
 func Match(stored, now *Description) (*Mapping, error) {
 	m := newMapping(stored, now)
 	mustKeep(m, "the space", stored.Space, now.Space)

@@ -114,6 +114,7 @@ func TestEditsWithLossAreRefusedByName(t *testing.T) {
 		{labelled("m", "a"), labelled("s", "a"), `the unit of series cases was "m" and is now "s"`},
 		{labelled("1", "a"), func(b *sim.Builder) { sim.DefineSample(b, "cases", "1", "") }, "was a counter by label and is now a sample"},
 		{tableOf[float64], tableOf[float32], "column days of table stays was float64 and is now float32"},
+		{tableOf[int], tableOf[float64], "column days of table stays was int64 and is now float64"},
 		{phases("move", "eat"), phases("eat", "move"), "keep the order of the phases"},
 		{fieldOf(3), fieldOf(4), "field grass was 3 x 1 cells"},
 		{func(b *sim.Builder) { sim.DefinePublic[int](b) }, nothing, "publication int is stored"},

@@ -25,6 +25,11 @@ func numberFits(was, now *dataType) bool {
 	return false
 }
 
+// mayRound reports whether a conversion that numberFits allows depends on the value.
+func mayRound(was, now *dataType) bool {
+	return was.Role == "" && was.Size == now.Size && numberFits(was, now)
+}
+
 func numberConverter(at place, was, now *dataType) converter {
 	if was.Form == formFloat || was.Form == formComplex {
 		return widenFloats

@@ -89,11 +89,7 @@ func (m *Mapping) checkLabels(was, now series) {
 	if was.LabelsHash == now.LabelsHash {
 		return
 	}
-	appended := now.Labels > was.Labels
-	if appended && now.labels != nil {
-		appended = hashLabels(now.labels[:was.Labels]) == was.LabelsHash
-	}
-	if appended {
+	if len(now.labels) > was.Labels && hashLabels(now.labels[:was.Labels]) == was.LabelsHash {
 		m.change("%s has new labels", was.title())
 		return
 	}
@@ -111,6 +107,10 @@ func (m *Mapping) checkColumns(stored, table series) {
 		}
 		now := table.Columns[numbers[i]]
 		m.converterOf(at, was.Type, now.Type)
+		// Recorded rows are converted only at the end, which is too late to refuse a value.
+		if mayRound(&m.stored.Types[was.Type], &m.now.Types[now.Type]) {
+			m.refuseType(at.String(), was.Type, now.Type)
+		}
 		m.checkUnit(at.String(), was.Unit, now.Unit)
 	}
 	for _, i := range numbers.added(len(table.Columns)) {

@@ -155,3 +155,11 @@ func TestDeclarationsOfAJobChangeOnlyWithoutTheirHolder(t *testing.T) {
 		t.Errorf("beside the holder: got %v, want a refusal that names the series", err)
 	}
 }
+
+func TestALabelBeforeTheStoredOnesIsRefused(t *testing.T) {
+	was := sampleOf(t, edit{declares: "old"}, short)
+	_, err := scenario(t, edit{declares: "young old"}, short).Check(t.Context(), was, Run)
+	if !usage.Is(err) || !strings.Contains(err.Error(), "the labels of series cases") {
+		t.Errorf("got %v", err)
+	}
+}

@@ -19,34 +19,34 @@ type Declarations struct {
 	// Packed is the description's JSON. If that would exceed maxPacked, Packed is empty. An edit is
 	// then detected but not named, and only the restore of a checkpoint can refuse the edit.
 	Packed json.RawMessage `json:"packed,omitempty"`
+
+	// own is set for this program. Unlike Packed, it has the names of labels.
+	own *schema.Description
 }
 
 func declarationsOf(p *sim.Program) *Declarations {
 	description := schema.Of(p)
-	d := &Declarations{Hash: xxhash.Sum64(description.Encode())}
+	d := &Declarations{Hash: xxhash.Sum64(description.Encode()), own: description}
 	if packed, err := json.Marshal(description); err == nil && len(packed) <= maxPacked {
 		d.Packed = packed
 	}
 	return d
 }
 
-// editsTo is schema.Compare. It finds no edits if d is nil.
+// editsTo is schema.Compare. It finds no edits if d is nil. now must be from declarationsOf.
 func (d *Declarations) editsTo(now *Declarations) ([]string, error) {
 	if d == nil || d.Hash == now.Hash {
 		return nil, nil
 	}
-	if len(d.Packed) == 0 || len(now.Packed) == 0 {
+	if len(d.Packed) == 0 {
 		return []string{"its declarations differ, and are too many to compare by name"}, nil
 	}
-	var before, after schema.Description
+	var before schema.Description
 	if err := json.Unmarshal(d.Packed, &before); err != nil {
 		return nil, err
 	}
-	if err := json.Unmarshal(now.Packed, &after); err != nil {
-		return nil, err
-	}
-	edits, err := schema.Compare(&before, &after)
-	if err == nil && len(edits) == 0 && !before.Equal(&after) {
+	edits, err := schema.Compare(&before, now.own)
+	if err == nil && len(edits) == 0 && !before.Equal(now.own) {
 		edits = []string{"details of its declarations differ"}
 	}
 	return edits, err

@@ -28,6 +28,8 @@ func program(t *testing.T, e edit, end sim.Time) *sim.Program {
 			sim.DefineCounter(b, "visits", "1", "")
 		case "float":
 			sim.DefineKind[struct{ Level float64 }](b, "tank", "")
+		case "old", "young old":
+			sim.DefineLabeledCounter(b, "cases", "1", "", strings.Fields(e.declares))
 		case "bool":
 			sim.DefineKind[struct{ Level bool }](b, "tank", "")
 		}
