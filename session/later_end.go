@@ -16,25 +16,14 @@ import (
 
 // This file continues a finished run to a later end.
 
-// fixedEnd says why the plan's run cannot be continued once it has finished, or returns "".
-func (p *Plan) fixedEnd() string {
-	switch {
-	case len(p.Spec.Participants) > 0:
-		return "its participants have left"
-	case p.Program.DependsOnEnd():
-		return fmt.Sprintf("the setup of model %s depends on the end, so a longer run may differ "+
-			"from its start", p.Model.Name)
-	}
-	return ""
-}
-
 // lacksValues reports whether the recording keeps too little to fill the bins of another end.
 func (p *Plan) lacksValues() bool { return p.Level == record.Off && len(p.Program.Series) > 0 }
 
 // takesClosing reports whether the run takes a closing checkpoint, which it does only if a later
 // end could use it.
 func (w *workspace) takesClosing() bool {
-	return w.plan.fixedEnd() == "" && !w.plan.lacksValues()
+	p := w.plan
+	return len(p.Spec.Participants) == 0 && !p.Program.DependsOnEnd() && !p.lacksValues()
 }
 
 // endOptions returns only the options that set the end, or nil if there are none.
@@ -79,7 +68,7 @@ func (w *workspace) askLaterEnd(ctx context.Context, given *Plan) error {
 	if later.Program.End <= finished.End {
 		return nil
 	}
-	if why := whyNotLater(was, later, finished.End); why != "" {
+	if why := w.whyNotLater(was, later, finished.End); why != "" {
 		return d.Errorf("the run has finished at %v, and cannot be continued to %v: %s: "+
 			"start a new run with that end", finished.End, later.Program.End, why)
 	}
@@ -93,19 +82,28 @@ func (w *workspace) askLaterEnd(ctx context.Context, given *Plan) error {
 	return d.Tidy(finished) // in case a crash has interrupted that
 }
 
-// whyNotLater says why a run that has finished at a time is not the beginning of a longer one, or
-// returns "".
-func whyNotLater(was, later *Plan, reached sim.Time) string {
-	if why := was.fixedEnd(); why != "" {
-		return why
+// whyNotLater says why a run that has finished at a time cannot get a later end, or returns "".
+func (w *workspace) whyNotLater(was, later *Plan, reached sim.Time) string {
+	if len(was.Spec.Participants) > 0 {
+		return "its participants have left"
 	}
 	if reached < was.Program.End {
 		return "the model itself has stopped it"
+	}
+	if was.Program.DependsOnEnd() {
+		if w.At == saved.Latest {
+			return "" // it is computed again
+		}
+		return dependsOnEnd(was) + ", so --at cannot be used"
 	}
 	if err := sameRun(was.Scenario, later.Scenario); err != nil {
 		return err.Error()
 	}
 	return ""
+}
+
+func dependsOnEnd(p *Plan) string {
+	return fmt.Sprintf("the setup of model %s depends on the end", p.Model.Name)
 }
 
 // findStart is Dir.FindPoint, but chooses the beginning for a finished run whose checkpoints lack
@@ -122,8 +120,12 @@ func (w *workspace) reopen() error {
 	if w.continues == nil {
 		return nil
 	}
-	how := "it is computed again from its stored scenario, because it has kept no checkpoint with " +
-		"its recorded values (as with an earlier release, or --record off)"
+	why := "it has kept no checkpoint with its recorded values " +
+		"(as with an earlier release, or --record off)"
+	if w.plan.Program.DependsOnEnd() {
+		why = dependsOnEnd(w.plan)
+	}
+	how := "it is computed again from its stored scenario, because " + why
 	if m := w.start.Manifest; m != nil {
 		how = fmt.Sprintf("it continues from checkpoint %d at %v", m.Number, m.At)
 	}

@@ -165,6 +165,20 @@ func TestRunWithoutItsSpoolIsComputedAgainAndSaysSo(t *testing.T) {
 	b.expectAsPlanned(b.run(session.Options{Data: b.first.Data, Pace: "none"}), "2 h")
 }
 
+func TestRunWhoseSetupReadsTheEndIsComputedAgain(t *testing.T) {
+	b := newBelfry(t)
+	b.first.Set = []string{"params.quirk=reads"}
+	b.first.Checkpoints.EverySim = 59*sim.Minute + sim.Second // after the last bells have fallen silent
+	b.run(b.first)
+	var told atomic.Bool
+	b.expectAsPlanned(b.run(session.Options{Data: b.first.Data, End: "2 h", Notify: func(line string) {
+		told.CompareAndSwap(false, strings.Contains(line, "the setup of model bells depends on the end"))
+	}}), "2 h")
+	if !told.Load() {
+		t.Error("the run does not say why it starts again")
+	}
+}
+
 func TestCrashBeforeTheLaterEndIsStoredLosesNothing(t *testing.T) {
 	b := newBelfry(t)
 	b.run(b.first)
@@ -178,10 +192,9 @@ func TestCrashBeforeTheLaterEndIsStoredLosesNothing(t *testing.T) {
 
 func TestRefusedLaterEndLeavesTheRunFinished(t *testing.T) {
 	for want, c := range map[string]struct{ quirk, end, level string }{
-		"setup of model bells depends on the end": {"reads", "3 h", ""},
-		"the model itself has stopped it":         {"stops", "3 h", ""},
-		"continue it with a later --end":          {"none", "1 h", ""},
-		"cannot be switched off":                  {"none", "3 h", "off"},
+		"the model itself has stopped it": {"stops", "3 h", ""},
+		"continue it with a later --end":  {"none", "1 h", ""},
+		"cannot be switched off":          {"none", "3 h", "off"},
 	} {
 		t.Run(want, func(t *testing.T) {
 			b := newBelfry(t)

@@ -206,7 +206,7 @@ func (b *Builder) Stream(name string) *Rand {
 }
 
 // End returns the end that the scenario gives, or Never if it gives none. A finished run whose
-// setup has called End cannot be continued to a later end; see [Builder.PeekEnd].
+// setup has called End is computed again if it gets a later end; see [Builder.PeekEnd].
 func (b *Builder) End() Time {
 	if !b.done {
 		b.prog.dependsOnEnd = true
