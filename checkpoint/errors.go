@@ -1,6 +1,7 @@
 package checkpoint
 
 import (
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"strings"
@@ -125,6 +126,10 @@ type IdentityError struct {
 }
 
 func (e *IdentityError) Error() string {
+	if _, err := hex.DecodeString(e.Have); err == nil && len(e.Have) >= 16 { // a hash tells nothing
+		return fmt.Sprintf("checkpoint directory %s belongs to another %s: use the matching directory "+
+			"or an empty one", e.Dir, e.What)
+	}
 	return fmt.Sprintf("checkpoint directory %s belongs to %s %q, not %q: use the matching directory or an empty one", e.Dir, e.What, e.Have, e.Want)
 }
 

@@ -144,7 +144,7 @@ func (s *State) upload(c *Upload) error {
 	n.Data = slices.Concat(b.Data[:c.Offset], c.Data)
 	if len(n.Data) == n.Size {
 		if sum := stored.Hash(n.Data); sum != n.Hash {
-			return fmt.Errorf("bundle %s was received in full but has the hash %s: send it again", short(n.Hash), short(sum))
+			return fmt.Errorf("bundle %s was received in full but is damaged: send it again", short(n.Hash))
 		}
 		n.Complete = true
 	}

@@ -138,7 +138,7 @@ func (d *Dir) verifyDigests(ctx context.Context, p *sim.Program, m *checkpoint.M
 		sum += got.Digest
 	}
 	if digest := fmt.Sprintf("%016x", sum); digest != about.Digest {
-		return fmt.Errorf("the digest is %s, expected %s", digest, about.Digest)
+		return errors.New("its states do not add up to the digest in its manifest")
 	}
 	return nil
 }

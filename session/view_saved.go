@@ -310,7 +310,7 @@ func (s *Stored) rerun(ctx context.Context, p *Plan, stored *summary.Summary) (_
 		return nil, err
 	}
 	if digest := fmt.Sprintf("%016x", out.Digest); digest != stored.Digest {
-		return nil, digestError{fmt.Errorf("it has digest %s, but %s gives %s", stored.Digest, p.Name, digest)}
+		return nil, digestError{fmt.Errorf("%s gives other events or states than that run had", p.Name)}
 	}
 	j, source := &viewJob{spec: p.Spec, recipe: made, run: endedRun(Progress{End: planned}, stored, nil)}, sourceOf(p, s.Models)
 	run := engineRun{j.run, e}

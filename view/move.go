@@ -126,9 +126,9 @@ func verify(r *replay, run Status) error {
 	}
 	digest, err := r.Digest()
 	if err == nil && digest != run.Digest {
-		err = fmt.Errorf("the replay differs from the run: it has digest %016x at %v instead of %016x; "+
+		err = fmt.Errorf("the replay differs from the run in its events or states up to %v; "+
 			"either the model is not deterministic (use the check command to find out why), or a different program produced the run",
-			digest, run.Now, run.Digest)
+			run.Now)
 	}
 	return err
 }

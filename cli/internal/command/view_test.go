@@ -220,7 +220,7 @@ func TestViewOfOutputDirectories(t *testing.T) {
 	startView(t, 0, "view", b, "--scenario", moved, "--listen", ":0").says(Done, "counter 30", "inspect", "30")
 	for text, args := range map[string][]string{
 		"--scenario FILE":        {a},
-		"it has digest":          {a, "--scenario", moved, "--set", "params.entities=21"},
+		"other events or states": {a, "--scenario", moved, "--set", "params.entities=21"},
 		"a run of model probe":   {a, "--scenario", "phold"},
 		"contains no run":        {dir},
 		"no such file":           {a + "x"},
