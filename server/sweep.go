@@ -186,7 +186,7 @@ func (w *sweeper) passOn(ctx context.Context, job *control.Job, cause error) {
 // complete runs the missing replications, writes the results and returns their encoding for the
 // Raft log. After a stop or a failed run, it returns partial results along with the error.
 func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error) {
-	s, err := session.UnpackSweep(w.bundle(job.Bundle), w.config.Models)
+	s, err := w.openSweep(ctx, job)
 	if err != nil && len(job.Rows) > 0 {
 		return nil, &control.Unable{Err: err} // another program could set it up
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sweep"
 )
 
@@ -99,7 +98,7 @@ func (n *Node) startSweepWorkers(job *control.Job, id string) *sweepWorkers {
 	c.lease = time.AfterFunc(workersLease, func() { c.end(errors.New("it lost contact with the coordinator")) })
 	n.currentWorkers.group.Go(func() {
 		defer cancel()
-		s, err := session.UnpackSweep(n.bundle(job.Bundle), n.config.Models)
+		s, err := n.openSweep(c.ctx, job)
 		if err != nil {
 			c.end(err)
 			return

@@ -188,3 +188,14 @@ func TestASweepKeepsItsRulesRatherThanLoseItsRuns(t *testing.T) {
 		t.Errorf("want a mean height of 259 m, got:\n%s", runs)
 	}
 }
+
+func TestASweepOfAUsersModelFollowsTheRulesOfItsRows(t *testing.T) {
+	r := releasedRun{scenario: "walk", lacks: ruleset.RoadNetworks}
+	s, err := sweep.Load(t.Context(), sweep.Spec{Name: r.file()}, modelsWithWalk())
+	check(t, err)
+	ofFirstReleases := sweep.Row{}
+	r.expectWarning(t, s.Following(t.Context(), ofFirstReleases).Template.Warnings)
+	if s.Following(t.Context(), sweep.Row{Rules: ruleset.Latest}) != s {
+		t.Error("a row of the latest rules changes the sweep")
+	}
+}

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"maps"
@@ -23,28 +24,52 @@ func (r Row) ruleVersion() ruleset.Version {
 	return ruleset.Original
 }
 
-// withStoredRules returns s under the rule version of its stored rows if the latest version would
-// lose or refuse them: because it changes the sweep's id, or the model lists no correction for it.
-// Otherwise it returns nil.
+// Following returns the sweep that continues from a successful stored row: s under the row's rule
+// version if s could not use the row otherwise, or else s itself.
+func (s *Sweep) Following(ctx context.Context, row Row) *Sweep {
+	kept := s
+	if s.mustFollow(row) {
+		kept = cmp.Or(s.withRules(row.ruleVersion()), s)
+	}
+	kept.warnOfRules(ctx)
+	return kept
+}
+
+// mustFollow reports whether other rules than the row's would be refused: because the model lists
+// no correction that explains the difference, or because they do not fit the checkpoint of a fork.
+func (s *Sweep) mustFollow(row Row) bool {
+	return row.Corrections >= len(s.Template.Model.Corrections) || s.fork != nil && s.Spec.Rules == 0
+}
+
+// withRules returns s under another rule version, or nil if that is its own or cannot read it.
+func (s *Sweep) withRules(v ruleset.Version) *Sweep {
+	if ruleset.At(v).Version() == ruleset.At(s.Spec.Rules).Version() {
+		return nil
+	}
+	spec := s.Spec
+	spec.Rules = v
+	other, err := Open(spec, []sim.Model{s.Template.Model})
+	if err != nil {
+		return nil
+	}
+	other.Program = s.Program
+	other.AsRun = s.AsRun
+	return other
+}
+
+// withStoredRules returns s under the rule version of the rows in a store, if its own version would
+// refuse them or give the sweep another id. Otherwise it returns nil.
 func (s *Sweep) withStoredRules(ctx context.Context, store *outputStore) *Sweep {
 	rows := store.newestRules(ctx)
 	for _, id := range slices.Sorted(maps.Keys(rows)) {
-		row := rows[id]
-		lost := !store.hasRows(s.id)
-		refused := id == s.id && row.Corrections >= len(s.Template.Model.Corrections)
-		if row.ruleVersion() >= ruleset.At(s.Spec.Rules).Version() || !lost && !refused {
+		refused := id == s.id && s.mustFollow(rows[id])
+		if store.hasRows(s.id) && !refused {
 			continue
 		}
-		spec := s.Spec
-		spec.Rules = row.ruleVersion()
-		was, err := Open(spec, []sim.Model{s.Template.Model})
-		if err != nil || was.id != id {
-			continue
+		if was := s.withRules(rows[id].ruleVersion()); was != nil && was.id == id {
+			was.warnOfRules(ctx)
+			return was
 		}
-		was.Program = s.Program
-		was.AsRun = s.AsRun
-		was.warnOfRules(ctx)
-		return was
 	}
 	return nil
 }
