@@ -111,7 +111,7 @@ type File struct {
 	Data []byte
 	// Rules makes ReadRaster and package geo read the file as they did when the run began. A model
 	// that derives one File from another should copy it.
-	Rules ruleset.Rules
+	Rules ruleset.Rules `json:"-" stored:"no"`
 }
 
 // Limits are what a model promises; the engine derives from them how far apart in time regions may

@@ -17,6 +17,10 @@ type Program struct {
 	Layers  []Layer
 }
 
+// IsStored reports whether a field belongs to the encoding of its struct. The tag is for
+// sim.File.Rules, so that a state may hold a File.
+func IsStored(f reflect.StructField) bool { return f.Name != "_" && f.Tag != `json:"-" stored:"no"` }
+
 // Entities describes the entities of one kind that setup has added.
 type Entities struct {
 	Count uint64 `json:"count"`

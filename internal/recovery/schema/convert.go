@@ -140,9 +140,7 @@ func (m *Mapping) matchFields(at place, was, now []field) numbering {
 			m.change("%v is now named %s", at.field(stored.Name), now[targets[i]].Name)
 		}
 	}
-	if !slices.IsSorted(targets) {
-		m.change("%v has its fields in another order", at)
-	}
+	m.noteOrder(targets, "fields of "+at.String())
 	sources := targets.inverse(len(now))
 	for i, f := range now {
 		if sources[i] == missing {

@@ -14,6 +14,8 @@ type Mapping struct {
 	stored, now *Description
 	// changes names the edits that Match has accepted, and reasons those that it has refused.
 	changes, reasons []string
+	// reordered names the lists of declarations that have another order.
+	reordered []string
 
 	// These lists are indexed by stored numbers.
 	kinds, events, publics, series numbering

@@ -14,11 +14,13 @@ type Refusal struct{ reasons []string }
 
 func newRefusal(reasons ...string) error { return usage.Wrap(&Refusal{reasons}) }
 
-func (r *Refusal) Error() string {
+func (r *Refusal) Error() string { return abridge(r.reasons, "; ") }
+
+func abridge(phrases []string, separator string) string {
 	const most = 5
-	text := strings.Join(r.reasons[:min(len(r.reasons), most)], "; ")
-	if len(r.reasons) > most {
-		text += fmt.Sprintf("; and %d more", len(r.reasons)-most)
+	text := strings.Join(phrases[:min(len(phrases), most)], separator)
+	if len(phrases) > most {
+		text += fmt.Sprintf("%sand %d more", separator, len(phrases)-most)
 	}
 	return text
 }
@@ -60,6 +62,9 @@ func Match(stored, now *Description) (*Mapping, error) {
 	if len(m.reasons) > 0 {
 		return nil, newRefusal(m.reasons...)
 	}
+	if len(m.reordered) > 0 { // These changes are harmless, so they come last and are brief.
+		m.change("the order has changed for %s", abridge(m.reordered, ", "))
+	}
 	return m, nil
 }
 
@@ -86,7 +91,7 @@ func (m *Mapping) refuseMissing(what string) {
 
 func (m *Mapping) noteOrder(numbers numbering, of string) {
 	if !slices.IsSorted(numbers) {
-		m.change("the %s are declared in another order", of)
+		m.reordered = append(m.reordered, "the "+of)
 	}
 }
 

@@ -190,6 +190,17 @@ func TestStatesFollowTheDeclarationsThatTheyName(t *testing.T) {
 	expectState(t, model, all(kindOf[int]("lab"), labelled("1", "a"), eventOf[int]("die", sim.State), model))
 }
 
+func TestAFileInAStateIsItsNameAndData(t *testing.T) {
+	plain := struct {
+		Name string
+		Data []byte
+	}{"a.csv", []byte{1}}
+	file := sim.File{Name: plain.Name, Data: plain.Data}
+	if changes := expectState(t, kindOf("ward", plain), kindOf("ward", file)); changes != nil {
+		t.Error(changes)
+	}
+}
+
 // Checkpoints hold this text, so a change to it needs a migration.
 func TestTheStoredFormStays(t *testing.T) {
 	p := programOf(t, fieldOf(3), labelled("1", "a"), phases("move"), kindOf("ward", struct{ Due []sim.Time }{}))

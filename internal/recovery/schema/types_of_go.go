@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -68,7 +69,7 @@ func (l *typeLister) describe(t reflect.Type) dataType {
 		d.Elem = l.add(t.Elem())
 	case formStruct:
 		for f := range t.Fields() {
-			if f.Name != "_" {
+			if declared.IsStored(f) {
 				id := l.addInRole(f.Type, roleOfField(t, f))
 				d.Fields = append(d.Fields, field{f.Name, f.Tag.Get("was"), id, int(f.Offset)})
 			}

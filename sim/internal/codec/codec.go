@@ -15,6 +15,8 @@ import (
 	"reflect"
 	"slices"
 	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/declared"
 )
 
 // hooks is sim.StateCodec: the methods by which a type encodes itself.
@@ -133,7 +135,7 @@ func (c *Codec) add(t reflect.Type, offset uintptr, path string, within []reflec
 	case reflect.Struct:
 		for i := range t.NumField() {
 			f := t.Field(i)
-			if f.Name == "_" {
+			if !declared.IsStored(f) {
 				continue
 			}
 			if err := c.addField(f.Type, offset+f.Offset, join(path, f.Name), within); err != nil {
