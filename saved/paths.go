@@ -14,6 +14,17 @@ func IsArchive(where string) bool {
 	return archive.IsURL(where) || isFile(filepath.Join(where, "run")) && !HoldsRun(where)
 }
 
+// ArchivesIn returns the paths of the archived runs in the directory of a cluster or of ranks.
+func ArchivesIn(dir string) (paths []string) {
+	entries, _ := os.ReadDir(dir) // anything but a readable directory has none
+	for _, e := range entries {
+		if path := filepath.Join(dir, e.Name()); IsArchive(path) {
+			paths = append(paths, path)
+		}
+	}
+	return paths
+}
+
 func isFile(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.Mode().IsRegular()

@@ -139,6 +139,10 @@ func openRankStore(ctx context.Context, c Config, plan *session.Plan, out string
 	if err != nil {
 		return nil, errors.Join(err, a.Close())
 	}
+	if _, err := a.Run(ctx); err == nil {
+		s.log.Warn("the archive holds a run of run --archive, which ranks do not continue: to continue "+
+			"that run, move it into an empty directory and give the ranks that directory", "archive", s.String())
+	}
 	return s, nil
 }
 

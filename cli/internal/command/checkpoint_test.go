@@ -166,6 +166,9 @@ func TestResumeFromExportAndArchive(t *testing.T) {
 	if r := until(t, hasCheckpoint(data), "run", at("s.yaml"), "--data", data, "--out", at("o"), "--archive", archive, "--checkpoint-every", "100ms", "--no-progress"); r.code != Stopped {
 		t.Fatalf("exit %d: %s", r.code, r.stderr)
 	}
+	if r := simnode(t.Context(), "resume", dir); r.code != BadUsage || !strings.Contains(r.stderr, "in it: "+archive) {
+		t.Errorf("the directory above an archive: exit %d: %s", r.code, r.stderr)
+	}
 	list := listed(t, data)
 	more := 500.0
 	if !tier.IsSlow() {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -55,6 +56,9 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or unusable directory, 3 clust
 	f.addTuning(flags, defaultOfResume)
 	f.addLocal(flags)
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
+		if err := checkIsOneRun(cmp.Or(args...)); err != nil {
+			return err
+		}
 		isJob, err := meansJob(cmd, client, args)
 		if err != nil {
 			return err
@@ -72,6 +76,16 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or unusable directory, 3 clust
 		return e.run(cmd.Context(), f, client.format.Text)
 	})
 	return cmd
+}
+
+// checkIsOneRun refuses the archive of a cluster or of ranks, and names the runs in it.
+func checkIsOneRun(name string) error {
+	runs := saved.ArchivesIn(name)
+	if len(runs) == 0 || control.IsJobID(name) || saved.HoldsRun(name) || saved.IsArchive(name) {
+		return nil
+	}
+	return usage.Errorf("%s contains no run itself: specify one of the archived runs in it: %s",
+		usage.Quote(name), strings.Join(runs, ", "))
 }
 
 // setSource interprets the argument of resume as an archive or a run directory, by its content.

@@ -187,6 +187,10 @@ func submitted(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
 		return fmt.Errorf("specify either a scenario (%q) or --from, not both", args[0])
 	}
+	if flags.Changed("end") {
+		return errors.New("--end cannot be used with --from: the run keeps its original settings; " +
+			"for another end, use resume ARCHIVE/RUN --data DIR --end TIME")
+	}
 	fixed := append(setting.NamesWith(setting.ChangesOutput), "inputs", "set")
 	if name := FirstGiven(flags, fixed...); name != "" {
 		return fmt.Errorf("--%s cannot be used with --from: the run keeps its original settings", name)
