@@ -2,6 +2,7 @@ package chaos
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/simnode/simnode/control"
@@ -120,10 +121,14 @@ func (w *world) doubtful() []string {
 
 // checkSetAside checks that a job gives up its nodes only if the healthy nodes cannot continue it,
 // and that it keeps its checkpoints.
-func (w *world) checkSetAside(was, job *control.Job) {
+func (w *world) checkSetAside(c *control.SetAside, was, job *control.Job) {
 	w.lastingCounts.SetAside++
+	// No fault keeps a process from running a job, so it can only be a lack of nodes.
+	if c.Cause != control.LacksNodes || strings.Contains(c.Reason, "cannot be restored") {
+		w.fail("%s was set aside without need: %s", job.ID, c.Reason)
+	}
 	if newest := job.Newest(); newest != nil && w.readable(job, newest) && w.hasSteadyWorker() {
-		w.fail("%s was set aside, though healthy nodes have its checkpoint: %s", job.ID, job.By+job.Reason)
+		w.fail("%s was set aside, though healthy nodes have its checkpoint: %s", job.ID, c.Reason)
 	}
 	if len(job.Checkpoints) != len(was.Checkpoints) {
 		w.fail("%s was set aside, and has lost checkpoints", job.ID)

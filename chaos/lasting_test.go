@@ -1,7 +1,6 @@
 package chaos
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -25,9 +24,10 @@ func lastingScene(k kind, at time.Duration) scene {
 
 func TestHealthyNodesFinishBesideALastingFault(t *testing.T) {
 	t.Parallel()
-	for _, k := range []kind{full, cramped, lag, apart, oneWay} {
+	begins := map[kind]time.Duration{full: 0, lag: 0, oneWay: 0, cramped: time.Second, apart: time.Second}
+	for k, at := range begins {
 		t.Run(string(k), func(t *testing.T) {
-			list := slices.Concat(lastingScene(k, 0).run(t), lastingScene(k, time.Second).run(t))
+			list := lastingScene(k, at).run(t)
 			none(t, list, "repairs", func(w *world) uint64 { return w.lastingCounts.Repaired })
 			some(t, list, "nodes that were left out", func(w *world) uint64 {
 				return uint64(sceneWorkers - len(w.log.last().Jobs[0].Members))

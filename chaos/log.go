@@ -225,7 +225,7 @@ func (l *replog) commit(c control.Command) {
 		l.w.checkTake(c.Take, answer)
 	}
 	if c.SetAside != nil && answer.Error == "" {
-		l.w.checkSetAside(before.Job(answer.Job), after.Job(answer.Job))
+		l.w.checkSetAside(c.SetAside, before.Job(answer.Job), after.Job(answer.Job))
 	}
 	l.w.checkTransition(before, after)
 	for i := range l.w.hosts {

@@ -18,7 +18,7 @@ var firstSeeds = map[string]uint64{
 	"reports state what has not come":                   24,
 	"a takeover leaves the window open":                 24,
 	"a takeover forgets the bounds that are held":       13,
-	"a takeover takes a cut for complete":               651,
+	"a takeover takes a cut for complete":               850,
 	"what is read of a checkpoint is not checked":       49,
 	"a failure leaves the windows open":                 361,
 	"a takeover leaves the rounds running":              75,

@@ -2,6 +2,7 @@ package chaos
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/simnode/simnode/control"
@@ -132,6 +133,10 @@ func (p *process) Propose(c control.Command) { p.w.log.propose(p.i, c) }
 
 // Note implements nodeloop.Host.
 func (p *process) Note(n control.Note) {
+	// A job may outlive an internal error by excluding the node or by being set aside.
+	if strings.Contains(n.Text, "internal error") {
+		p.w.fail("%s notes: %s", p.boot, n.Text)
+	}
 	p.w.truth.checkNote(p, n.Text)
 	p.w.note("%s notes: %s %v", p.boot, n.Text, n.Fields)
 }
