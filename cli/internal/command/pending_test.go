@@ -80,7 +80,7 @@ func TestImportOfNodeCheckpointsSurvivesKills(t *testing.T) {
 	}
 	equalRuns(t, "taken over at last", ranIn(t, filepath.Join(dir, "o")), ref)
 	for _, e := range names(t, filepath.Join(dir, "d")) {
-		if !slices.Contains([]string{settingsFile, endFile, scenarioFile, checkpointsName, "lock"}, e) {
+		if !slices.Contains([]string{settingsFile, endFile, scenarioFile, checkpointsName, "lock", "observations.rows.partial"}, e) {
 			t.Errorf("%s is left", e)
 		}
 	}

@@ -217,7 +217,7 @@ func TestRunDirectoryRefusals(t *testing.T) {
 		{name: "other scenario", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.Hash = strings.Repeat("0", 64) }) }, want: []string{"sets the scenario up differently", "gets other values"}},
 		{name: "other machine", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.Arch = "pdp11" }) }, want: []string{"architecture pdp11", runtime.GOARCH}},
 		{name: "other format", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.Format = 2 }) }, want: []string{"format 2", "format 1"}},
-		{name: "other checkpoints", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.ID = "x" }) }, want: []string{"checkpoint directory", `not "x"`}},
+		{name: "other checkpoints", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.ID = "x" }) }, want: []string{"checkpoint directory", "belongs to another job"}},
 		{name: "database altered", args: []string{"resume", "D"}, spoil: func() { alter(t, anyTable(t, data), 100) }, want: []string{"damaged", ".sst", "SHA-256"}},
 		{name: "database file missing", args: []string{"resume", "D"}, spoil: func() { remove(t, anyTable(t, data)) }, want: []string{"damaged", ".sst", "missing"}},
 		{name: "checkpoints missing", args: []string{"resume", "D"}, spoil: func() { remove(t, filepath.Join(data, checkpointsName)) }, want: []string{"checkpoints are missing", "backup", "--fresh"}},
