@@ -92,7 +92,7 @@ func TestEpochEndsWhilePartsAreFetched(t *testing.T) {
 	}, bundle: func(string) []byte { return data }}
 	for epoch := uint64(100); epoch < 120; epoch++ {
 		job := *was
-		job.Epoch, job.Members, job.Boots, job.Owner, job.Recorder = epoch, []string{"a", "b"}, []string{"x", "y"}, []int{0, 1}, 1
+		job.Epoch, job.Members, job.Boots, job.Owner, job.Recorder = epoch, []string{"a", "b"}, []string{was.Boots[0], "y"}, []int{0, 1}, 1
 		job.Restore = &control.Restore{Number: from.Number, At: from.At, Sources: []control.Source{{Part: 0, Node: "a", Archive: true}}}
 		dropWhileFetching(t, e, &job, inputs)
 	}
