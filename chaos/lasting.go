@@ -35,7 +35,7 @@ func (c *LastingCounts) add(o LastingCounts) {
 	c.SetAside += o.SetAside
 }
 
-// lasting is a lasting fault that has begun.
+// lasting is a lasting fault that has started.
 type lasting struct {
 	*fault
 	began time.Duration
@@ -44,7 +44,7 @@ type lasting struct {
 	ended time.Duration
 }
 
-// drawLasting may add a lasting fault to a plan in which no node is lost for good.
+// drawLasting may add a lasting fault to a plan in which no node is lost permanently.
 func (p *plan) drawLasting(r *stream, s *settings) {
 	workers, voters := s.countRoles()
 	losesNode := slices.ContainsFunc(p.faults, func(f fault) bool { return f.kind == crash && f.lasts == 0 })
@@ -141,7 +141,7 @@ func (w *world) hasSteadyWorker() bool {
 	})
 }
 
-// operate plays the operator once all other faults are over. If a job says that it needs a node,
+// operate plays the operator once all other faults are over. If a job reports that it needs a node,
 // the operator starts the dead nodes and repairs the lasting fault, but never resumes the job.
 func (w *world) operate() {
 	if !w.faultsEnded() || w.now-w.healed < namedWithin || !w.asksForRepair() {

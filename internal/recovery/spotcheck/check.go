@@ -47,7 +47,7 @@ type Scenario struct {
 	Open bool
 }
 
-// Verdict is the outcome of a check that lets this program go on.
+// Verdict is the outcome of a check that lets this program continue.
 type Verdict struct {
 	// Sample is the sample to store from now on.
 	Sample *Sample
@@ -160,7 +160,7 @@ func (c *comparison) decide() (Verdict, error) {
 		return c.verdict(""), nil
 	}
 	corrected := was.Corrections < c.now.Corrections || was.hasOldRounding()
-	// A run that goes on computes its own results, but a correction may not reach what is recorded.
+	// A run that continues computes its own results, but a correction may not reach what is recorded.
 	what := was.difference(c.now.Start, corrected || c.change.Purpose == Report)
 	if what != "" && !corrected {
 		return Verdict{}, refuse(fmt.Errorf("%s, and this program gives different %s in the first %v",

@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	// A sample aims to cover 1/share of the simulated time. It goes on until it has leastEvents, so
+	// A sample aims to cover 1/share of the simulated time. It continues until it has leastEvents, so
 	// that a small run is covered completely, and it ends early once it has mostEvents.
 	share       = 50
 	leastEvents = 30_000
