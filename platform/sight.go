@@ -123,7 +123,7 @@ func (s *selection) admits(side, groups uint32) bool {
 
 // Near returns the chosen platforms within a radius that Slot.Looks has declared, ordered by
 // distance and ID. They are seen as they published themselves a lookahead ago, moved on to now. The
-// result is valid until the next call.
+// result is valid until the handler returns.
 func (p *Platform) Near(radius float64, whom Selection) []sim.Seen {
 	kinds := whom.kindsIn(p.world)
 	if kinds == 0 {

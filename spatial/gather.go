@@ -37,10 +37,7 @@ func (sc *Scene) Gather(q *Query, tag uint16) []exactsum.Term {
 	if len(rest) == 0 {
 		return terms
 	}
-	// Use a separate list, so that the index's order cannot show in an earlier result of Near.
-	a.seen, a.unsorted = a.unsorted, a.seen
 	seen := sc.refine(q, q.Radius, rest)
-	a.seen, a.unsorted = a.unsorted, a.seen
 	sc.tuning.found(len(seen))
 	for i := range seen {
 		s := &seen[i]

@@ -8,8 +8,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Query describes a search in a Scene. Its result is valid until the next query, and the motions
-// that the result points to are valid until Scene.Release.
+// Query describes a search in a Scene. Its result and the motions that the result points to are
+// valid until Scene.Release.
 type Query struct {
 	Now sim.Time
 	// Center is the point that distances are measured from, unless FromSelf is set.
@@ -97,7 +97,7 @@ func (sc *Scene) Within(q *Query, b sim.Box) []sim.Seen {
 func (sc *Scene) byDistance(q *Query, radius float64) []sim.Seen {
 	c := &sc.candidates
 	if len(c.handles) == 0 {
-		return sc.results.seen[:0]
+		return sc.results.seen[:0:0]
 	}
 	if sc.Large() {
 		sc.Expect(c.handles...)

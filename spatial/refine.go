@@ -8,18 +8,21 @@ import (
 
 // resultBuffers holds the buffers for query results.
 type resultBuffers struct {
+	// seen holds the results since the last Release.
 	seen []sim.Seen
-	// terms and unsorted are memory for Gather.
-	terms    []exactsum.Term
-	unsorted []sim.Seen
+	// terms is memory for Gather.
+	terms []exactsum.Term
 	// motions holds the motions that results have pointed to since the last Release.
 	motions []sim.Motion
 	// batch is set only on the earth, and only if the processor has fast trigonometry.
 	batch *batch
 }
 
-// Release lets the scene reuse the memory of the motions that earlier results point to.
-func (sc *Scene) Release() { sc.results.motions = sc.results.motions[:0] }
+// Release lets the scene reuse the memory of earlier results and their motions.
+func (sc *Scene) Release() {
+	sc.results.seen = sc.results.seen[:0]
+	sc.results.motions = sc.results.motions[:0]
+}
 
 func (r *record) is(kinds sim.KindSet) bool { return kinds>>(r.kind&63)&1 != 0 }
 
@@ -27,12 +30,11 @@ func (r *record) is(kinds sim.KindSet) bool { return kinds>>(r.kind&63)&1 != 0 }
 // radius. Positions and distances are bit-identical to those of Space.Position and Space.Distance.
 func (sc *Scene) refine(q *Query, radius float64, handles []Handle) []sim.Seen {
 	a, n := &sc.results, len(handles)
-	if n > len(a.seen) {
-		a.seen = make([]sim.Seen, n+n/4)
-	}
-	if n > cap(a.motions)-len(a.motions) { // earlier results keep the old array
+	if n > cap(a.motions)-len(a.motions) { // earlier results keep the old arrays
 		a.motions = make([]sim.Motion, 0, max(n+n/4, min(2*cap(a.motions), 1<<14)))
+		a.seen = make([]sim.Seen, 0, cap(a.motions)) // it never holds more than motions
 	}
+	seen := a.seen[len(a.seen):][:n]
 	centre := sc.exactCentre(q)
 	motions := a.motions[len(a.motions):][:n]
 	a.motions = a.motions[:len(a.motions)+n]
@@ -40,18 +42,19 @@ func (sc *Scene) refine(q *Query, radius float64, handles []Handle) []sim.Seen {
 	for len(handles) > 0 {
 		var done, found int
 		if a.batch != nil {
-			done, found = sc.refineEarth(q, centre, radius, handles, a.seen[n:], motions)
+			done, found = sc.refineEarth(q, centre, radius, handles, seen[n:], motions)
 		} else if !sc.chart.hasZ {
-			done, found = sc.refinePlanar(q, centre, radius, handles, a.seen[n:], motions)
+			done, found = sc.refinePlanar(q, centre, radius, handles, seen[n:], motions)
 		}
 		if done == 0 {
-			done, found = 1, sc.refineOne(q, centre, radius, handles[0], &a.seen[n], &motions[0])
+			done, found = 1, sc.refineOne(q, centre, radius, handles[0], &seen[n], &motions[0])
 		}
 		handles = handles[done:]
 		motions = motions[done:]
 		n += found
 	}
-	return a.seen[:n]
+	a.seen = a.seen[:len(a.seen)+n]
+	return seen[:n:n]
 }
 
 // exactCentre returns the canonical position that a query measures from.
