@@ -135,12 +135,13 @@ func (p *Platform) settle() {
 			}
 		}
 		if len(p.queue) == next && !p.changed && (p.template.conditions == nil || !p.testConditions()) {
-			break
+			p.runLast()
+			if len(p.queue) == next && !p.changed {
+				break
+			}
 		}
 	}
-	for _, f := range p.last {
-		f()
-	}
+	p.runLast()
 	p.queue = p.queue[:0]
 	p.words = p.words[:0]
 	p.last = nil
@@ -157,11 +158,20 @@ func (p *Platform) settle() {
 	}
 }
 
-// AtEnd calls f when all signals and conditions of the event have run. f must raise no signal,
-// and change nothing that others see.
+// AtEnd calls f when all signals and conditions of the event have run. The signals that f raises
+// run after it.
 func (p *Platform) AtEnd(f func()) {
 	p.reserve(0) // so that the event settles
 	p.last = append(p.last, f)
+}
+
+// runLast calls the functions that AtEnd has been given so far.
+func (p *Platform) runLast() {
+	last := p.last
+	p.last = nil
+	for _, f := range last {
+		f()
+	}
 }
 
 func (p *Platform) deepen(from int) {
