@@ -121,6 +121,7 @@ func (c *scheduler) capture(n uint64, t sim.Time) (*Capture, error) {
 		k.pauses = append(k.pauses, time.Since(started))
 		if i == 0 {
 			s.counts.add(c.w.past)
+			s.counts.warnings.note(c.w.prog.RunWarnings())
 		}
 		k.regions = append(k.regions, s)
 	}

@@ -97,6 +97,7 @@ type (
 		Other sim.EntityID `col:"other"`
 		Dist  float64      `col:"distance" unit:"m"`
 		Tag   [5]byte      `col:"tag"`
+		Note  string       `col:"note" size:"7"`
 	}
 )
 
@@ -134,7 +135,7 @@ type randomModel struct {
 	sample    sim.Sample
 	labeled   sim.LabeledGauge
 	keyed     sim.KeyedSeries
-	sightings sim.Table[sighting]
+	sightings sim.FullTable[sighting]
 }
 
 // randomKind hides whether a kind is plain or rich.
@@ -244,7 +245,7 @@ func (m *randomModel) declare(b *sim.Builder) {
 		func() { m.sample = sim.DefineSample(b, "sample", "m", "") },
 		func() { m.labeled = sim.DefineLabeledGauge(b, "labeled", "1", "", []string{"a", "b", "c"}) },
 		func() { m.keyed = sim.DefineKeyedSeries(b, sim.SampleSeries, "keyed", "1", "", keyName) },
-		func() { m.sightings = sim.DefineTable[sighting](b, "sightings", "") },
+		func() { m.sightings = sim.DefineFullTable[sighting](b, "sightings", "") },
 	)
 }
 

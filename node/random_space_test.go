@@ -31,7 +31,11 @@ func (a agent) doInSpace(what action) {
 		if a.Seed%4 == 2 {
 			a.lookByShortcuts(radius, kinds)
 		}
-		a.see(c.Near(radius, kinds))
+		near := c.Near(radius, kinds)
+		if a.Seed%2 == 1 { // a later query must leave the first list alone
+			_ = append(c.Nearest(3, sim.AnyKind), sim.Seen{})
+		}
+		a.see(near)
 	case lookNearest:
 		a.see(c.Nearest(int(r.IntN(6))-1, a.someKinds()))
 	case lookWithin:
@@ -77,7 +81,7 @@ func (a agent) see(list []sim.Seen) {
 		last := &list[n-1]
 		a.learn(last.ID)
 		a.sample.Observe(a.c, last.Distance)
-		a.sightings.Write(a.c, sighting{last.ID, last.Distance, [5]byte{'a' + byte(n)}})
+		a.sightings.Write(a.c, sighting{last.ID, last.Distance, [5]byte{'a' + byte(n)}, "größe"[n%2*4:]})
 	}
 }
 

@@ -398,6 +398,7 @@ type totals struct {
 // totals adds up the local regions and the checkpoint that they resumed from, without the digest.
 func (w *world) totals() totals {
 	t := totals{Outcome{Events: w.past.events, Dropped: w.past.dropped, Map: w.firstMap}, w.past.warnings, w.outlook()}
+	t.warnings.note(w.prog.RunWarnings())
 	for _, r := range w.local() {
 		t.Events += r.events
 		t.Dropped += r.dropped

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -29,6 +30,9 @@ type warnings struct {
 	// hop is the longest jump and lead the largest lead, in metres. Each is 0 unless it exceeded
 	// Limits.Hop + freeHop. See checkJump.
 	hop, lead float64
+	// noted holds the sim.Program.RunWarnings of all processes, sorted, with a line for each. It is
+	// stored as one more topic, unless it is empty.
+	noted string
 }
 
 // warning is a message with the event that caused it. The zero value means no warning.
@@ -64,11 +68,25 @@ func (w *warnings) add(o *warnings) {
 		}
 	}
 	w.hop, w.lead = max(w.hop, o.hop), max(w.lead, o.lead)
+	w.note(o.notedLines())
+}
+
+func (w *warnings) notedLines() []string {
+	if w.noted == "" {
+		return nil
+	}
+	return strings.Split(w.noted, "\n")
+}
+
+func (w *warnings) note(lines []string) {
+	all := append(w.notedLines(), lines...)
+	slices.Sort(all)
+	w.noted = strings.Join(slices.Compact(all), "\n")
 }
 
 // lines returns the program's warnings and those in w as text, for Outcome.Warnings.
 func (w *warnings) lines(p *sim.Program) []string {
-	list := slices.Clone(p.Warnings)
+	list := append(slices.Clone(p.Warnings), w.notedLines()...)
 	for _, x := range w.first {
 		if x.text != "" {
 			list = append(list, x.text)
@@ -97,8 +115,12 @@ func roundUp(x float64) float64 {
 
 func (w *warnings) append(dst []byte) []byte {
 	dst = le.AppendUint64(le.AppendUint64(dst, math.Float64bits(w.hop)), math.Float64bits(w.lead))
-	dst = append(dst, byte(topics))
-	for _, x := range w.first {
+	stored := w.first[:]
+	if w.noted != "" {
+		stored = append(stored, warning{text: w.noted})
+	}
+	dst = append(dst, byte(len(stored)))
+	for _, x := range stored {
 		dst = le.AppendUint64(le.AppendUint64(le.AppendUint64(dst, uint64(x.time)), x.key), x.seq)
 		dst = appendBytes(dst, []byte(x.text))
 	}
@@ -108,12 +130,17 @@ func (w *warnings) append(dst []byte) []byte {
 func (d *reader) warnings() (w warnings) {
 	w.hop, w.lead = d.float(), d.float()
 	n := topic(d.Uint8())
-	if n > topics || !(w.hop >= 0 && w.lead >= 0) {
+	if n > topics+1 || !(w.hop >= 0 && w.lead >= 0) {
 		d.fail("warnings on %d topics, with a hop of %g m and a lead of %g m", n, w.hop, w.lead)
 		return warnings{}
 	}
 	for t := range n {
-		w.first[t] = warning{d.time(), d.Uint64(), d.Uint64(), string(d.blob())}
+		x := warning{d.time(), d.Uint64(), d.Uint64(), string(d.blob())}
+		if t < topics {
+			w.first[t] = x
+		} else {
+			w.noted = x.text
+		}
 	}
 	return w
 }

@@ -163,7 +163,7 @@ func (k Kind[S]) Is(s *Seen) bool { return s.Kind == k.id }
 
 // Near returns the visible entities of the given kinds within radius metres of the entity, itself
 // left out, ordered by (distance, id). The radius must not exceed the declared range. The slice is
-// valid until the next query or the end of the handler.
+// valid until the handler returns, as are those of all queries.
 func (c *Context) Near(radius float64, kinds KindSet) []Seen { return c.eng.Near(radius, kinds) }
 
 // Nearest returns the k visible entities of the given kinds that are nearest to the entity within

@@ -17,6 +17,8 @@
 //     [NameError], [DuplicateError], [Warner], [Builder.Warnf], [Builder.UnaffectedBy].
 //   - Make entities: [DefineKind], [Kind], [EntityID], [Add], [Builder.SetWeight], [OnStart], [Spawn],
 //     [Context.Remove], [StateCodec].
+//   - Make entities from a table: [NewRoster], [Roster], [AddRows], [KeysOf], [Keys], [GroupRows],
+//     [RowGroups], [AddRowGroups].
 //   - Handle events: [DefineEvent], [Event], [None], [Priority], [MaxPayload], [Handle], [Context],
 //     [Context.Self], [Context.Source], [Context.Again], [Context.Cancel], [Ref], [DefineGroup], [Group].
 //   - Keep time: [Time], [Duration], [FromSeconds], [ParseDuration], [Context.Now], [Context.Stop],
@@ -45,7 +47,7 @@
 //   - Observe: [DefineCounter], [Counter], [DefineGauge], [Gauge], [DefineSample], [Sample],
 //     [DefineLabeledCounter], [LabeledCounter], [DefineLabeledGauge], [LabeledGauge],
 //     [DefineLabeledSample], [LabeledSample], [DefineKeyedSeries], [KeyedSeries], [SeriesKind],
-//     [Builder.PostponeGauge], [DefineTable], [Table], [Context.Logf].
+//     [Builder.PostponeGauge], [DefineTable], [Table], [DefineFullTable], [FullTable], [Context.Logf].
 //   - Report: [Builder.Results], [Final], [Each], [Stats], [Row], [Series], [Interval], [AutoWarmup],
 //     [Builder.Plot], [Builder.Pictures], [Picture], [EdgeHistory], [Builder.File],
 //     [Builder.DescribeIterations], [Iterations], [Flows], [FlowLink].

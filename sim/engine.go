@@ -217,6 +217,11 @@ type Program struct {
 	Limits Limits
 	// WarmUp is the time from which statistics count. It is set after setup, and no handler sees it.
 	WarmUp Time
+	// Interval is the length of the bins of all series, or 0 for the default. Like WarmUp, it is
+	// set after setup.
+	Interval Duration
+	// ByLabel names the series that have bins for each label.
+	ByLabel []string
 	// Start is the scenario's date at time 0 as in RFC 3339, or empty if it has none.
 	Start string
 	// Antithetic says that every uniform u of the random streams is replaced by 1-u.
@@ -316,6 +321,10 @@ type Program struct {
 	planned Time
 	// dependsOnEnd is set by Builder.End.
 	dependsOnEnd bool
+	// notes is nil until setup has returned.
+	notes *runNotes
+	// reviews warn of what the end of a run shows about the model.
+	reviews []func(*Final)
 }
 
 // Range returns how far the entities of a kind can look, in metres.
@@ -388,6 +397,9 @@ func (p *Program) HasPictures() bool { return p.pictures != nil }
 func (p *Program) Results(f *Final) (map[string]any, error) {
 	if f != nil {
 		f.remarks = remarks{}
+		for _, review := range p.reviews {
+			review(f)
+		}
 	}
 	if p.WarmUp > 0 {
 		return p.resultsAfterWarmUp(f)

@@ -63,8 +63,8 @@ func (g *Grid[A]) RandomEmpty(c *Context) (Cell, bool) {
 }
 
 // Neighbours returns the entities of the given kinds in the neighbourhood of the entity's cell and
-// in that cell, itself left out. They are ordered by rows. The slice is valid until the next query
-// of the grid or the end of the handler.
+// in that cell, itself left out. They are ordered by rows. The slice is valid until the handler
+// returns.
 func (g *Grid[A]) Neighbours(c *Context, n Neighbourhood, kinds KindSet) []Occupant[A] {
 	return g.Near(c, g.Cell(c), n, kinds)
 }
@@ -80,27 +80,48 @@ func (g *Grid[A]) In(c *Context, cell Cell, kinds KindSet) []Occupant[A] {
 		return nil
 	}
 	found := g.found(c)
-	*found = t.collect((*found)[:0], i, cell, kinds, c.self)
-	return *found
+	return found.extend(t.collect(found.list, i, cell, kinds, c.self))
 }
 
 // Near is Neighbours around any cell. An entity need not be on the grid to call it.
 func (g *Grid[A]) Near(c *Context, at Cell, n Neighbourhood, kinds KindSet) []Occupant[A] {
 	found := g.found(c)
-	list := (*found)[:0]
+	list := found.list
 	g.eachBlock(c, g.own(at, g.what), n, 1, func(t *gridTile[A], i uint16, width, _ int, first Cell) {
 		list = t.collectRow(list, i, width, first, kinds, c.self)
 	})
-	*found = list
-	return list
+	return found.extend(list)
+}
+
+// gridResults holds, one after another, the results of one entity's queries at one time.
+type gridResults[A comparable] struct {
+	self EntityID
+	now  Time
+	list []Occupant[A]
+}
+
+// extend takes the list with one more result, and returns that result.
+func (r *gridResults[A]) extend(list []Occupant[A]) []Occupant[A] {
+	start := len(r.list)
+	r.list = list
+	return list[start:len(list):len(list)]
 }
 
 // found returns the memory for the result of a query.
-func (g *Grid[A]) found(c *Context) *[]Occupant[A] {
+func (g *Grid[A]) found(c *Context) *gridResults[A] {
+	const longest = 1 << 12
 	if c.shared.found == nil {
-		c.shared.found = unsafe.Pointer(new([]Occupant[A]))
+		c.shared.found = unsafe.Pointer(new(gridResults[A]))
 	}
-	return (*[]Occupant[A])(c.shared.found)
+	r := (*gridResults[A])(c.shared.found)
+	if r.self != c.self || r.now != c.now {
+		r.self = c.self
+		r.now = c.now
+		r.list = r.list[:0]
+	} else if len(r.list) > longest { // the garbage collector frees what the handler has dropped
+		r.list = make([]Occupant[A], 0, longest+longest/4)
+	}
+	return r
 }
 
 // eachBlock divides a neighbourhood into rectangles that lie in one tile and have at most the given

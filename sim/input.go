@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/tagcheck"
 )
 
 // InputType is the type of a field of an input.
@@ -73,6 +75,7 @@ func DefineInput[P any](b *Builder, name, doc string) Event[P] {
 	} else if err := info.addFields(t, 0, "", ""); err != nil {
 		b.faultf("input %s: %w", name, err)
 	}
+	b.prog.Warnings = append(b.prog.Warnings, tagcheck.Fields(reflect.TypeFor[P]())...)
 	b.addInput(info)
 	return e
 }

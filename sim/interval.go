@@ -85,7 +85,9 @@ type history struct {
 
 func (f *Final) history(series int) (h history) {
 	st, end := f.Measured.Stats(series), f.Program.End
-	if steps := &f.Program.Steps; steps.Every > 0 {
+	if f.Program.Interval > 0 {
+		_, end = f.Program.Intervals(end)
+	} else if steps := &f.Program.Steps; steps.Every > 0 {
 		if rows, span := steps.Rows(end); rows == len(st.Bins) {
 			end = span
 		}

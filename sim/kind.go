@@ -109,6 +109,7 @@ func DefineKind[S any](b *Builder, name, doc string) Kind[S] {
 
 // defineKind declares a kind whose state is of type t, and returns its number.
 func (b *Builder) defineKind(name, doc string, t reflect.Type, newPages func(n int) unsafe.Pointer) uint16 {
+	b.shouldBeInSetup("DefineKind")
 	p := b.prog
 	c, err := codec.New(t)
 	if err != nil {
@@ -142,6 +143,7 @@ func DefineEvent[P any](b *Builder, name string, prio Priority) Event[P] {
 
 // defineEvent declares a type of event of any class, and returns its number.
 func defineEvent[P any](b *Builder, name string, prio Priority) uint16 {
+	b.shouldBeInSetup("DefineEvent")
 	p := b.prog
 	c, err := codec.New(reflect.TypeFor[P]())
 	switch {
@@ -184,6 +186,7 @@ func Handle[S, P any](k Kind[S], e Event[P], h func(c *Context, s *S, p P)) {
 }
 
 func (b *Builder) setHandler(kind, event uint16, h Handler) {
+	b.shouldBeInSetup("Handle")
 	info := b.prog.Kinds[kind]
 	for len(info.Handlers) <= int(event) {
 		info.Handlers = append(info.Handlers, nil)
@@ -197,6 +200,7 @@ func (b *Builder) setHandler(kind, event uint16, h Handler) {
 // OnStart sets what an entity of kind k does first: at time 0 for the scenario's entities, at the
 // time of spawning for the others, before every other event of that time (class system).
 func OnStart[S any](k Kind[S], h func(c *Context, s *S)) {
+	k.b.shouldBeInSetup("OnStart")
 	if k.b.prog.Kinds[k.id].Start != nil {
 		k.b.faultf("kind %s has two start handlers", k.b.prog.Kinds[k.id].Name)
 	}
@@ -254,6 +258,7 @@ func (b *Builder) add(kind uint16, pos Vec) uint32 {
 // SetWeight sets the work that an entity is expected to cause, relative to 1. The initial partition
 // into regions balances the weights.
 func (b *Builder) SetWeight(id EntityID, weight float64) {
+	b.shouldBeInSetup("SetWeight")
 	p := b.prog
 	if cap(p.EntityWeight) < len(p.EntityKind) {
 		p.EntityWeight = withRoom(p.EntityWeight, cap(p.EntityKind))
@@ -271,6 +276,11 @@ func (b *Builder) SetWeight(id EntityID, weight float64) {
 // Init schedules event e of an entity of the scenario for itself at time at.
 func (e Event[P]) Init(b *Builder, id EntityID, at Time, payload P) {
 	p := b.prog
+	if b.done {
+		p.notes.warn("the model calls Event.Init of event %q during the run, which schedules "+
+			"nothing: in a handler, call Schedule or Send", p.Events[e.id].Name)
+		return
+	}
 	if id == 0 || int(id) > len(p.EntityKind) || at < 0 {
 		b.errorf("initial event %s of entity %d at %v: the entity must exist and the time must be 0 or later",
 			p.Events[e.id].Name, id, at)

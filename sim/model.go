@@ -6,7 +6,9 @@ import (
 	"math"
 	"reflect"
 	"slices"
+	"sync"
 
+	"github.com/simnode/simnode/internal/base/tagcheck"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
@@ -61,18 +63,21 @@ type Model struct {
 //
 // Field types: bool, string, integers, float64, Duration (always with a unit), File, Table fields
 // ([]T, where T is a struct whose fields carry col:"name" and the tags above, and key:"yes" on a
-// column without duplicates) tagged table:"yes", Rows[T] for a table that is streamed, and slices
-// of booleans, strings, integers, floats and durations.
+// column without duplicates) tagged table:"yes", Rows[T] for a table that is streamed, lists and
+// matrices of booleans, strings, integers, floats and durations, and structs, which are groups of
+// parameters. A tag that has no effect gets a warning.
 //
 // setup declares kinds, events, limits and entities. It must depend on its arguments alone.
 func Define[P any](m Model, setup func(b *Builder, p *P) error) Model {
 	m.defined = setup
 	m.params = func() any { return new(P) }
+	flaws := sync.OnceValue(func() []string { return tagcheck.Params(reflect.TypeFor[P]()) })
 	m.setup = func(b *Builder, params any) error {
 		p, ok := params.(*P)
 		if !ok {
 			return fmt.Errorf("model %s takes parameters of type %T, not %T", m.Name, new(P), params)
 		}
+		b.prog.Warnings = append(b.prog.Warnings, flaws()...)
 		return setup(b, p)
 	}
 	return m
@@ -171,6 +176,10 @@ type Builder struct {
 	// refill holds the kinds for which setup must run again, keeping all their states.
 	refill KindSet
 	slices sliceLog
+	// reserved holds the rosters and row groups that have yet to be added, in order.
+	reserved []reservation
+	// adding has the table and the row for which an entity is being made.
+	adding ParamError
 	omitter
 }
 
@@ -186,13 +195,11 @@ func (b *Builder) Seed() uint64 {
 // of one another and of all entities'. Every call starts the stream anew, so call it once for each
 // name and keep the result; a second call gets a warning.
 func (b *Builder) Stream(name string) *Rand {
-	if b.streams == nil {
-		b.streams = map[string]int{}
-	}
-	if b.streams[name]++; b.streams[name] == 2 && !b.streamWarned {
-		b.streamWarned = true
-		b.warn("setup calls Stream(%q) more than once, and each call returns the same numbers again: "+
-			"call it once and keep the result, or use different names", name)
+	if b.done {
+		b.prog.notes.warn("the model calls Builder.Stream during the run, and each call with one " +
+			"name returns the same numbers: in a handler, draw from Context.Rand")
+	} else {
+		b.countStream(name)
 	}
 	h := b.prog.Seed
 	for _, c := range []byte(name) {
@@ -205,11 +212,26 @@ func (b *Builder) Stream(name string) *Rand {
 	return &r
 }
 
+func (b *Builder) countStream(name string) {
+	if b.streams == nil {
+		b.streams = map[string]int{}
+	}
+	if b.streams[name]++; b.streams[name] == 2 && !b.streamWarned {
+		b.streamWarned = true
+		b.warn("setup calls Stream(%q) more than once, and each call returns the same numbers again: "+
+			"call it once and keep the result, or use different names", name)
+	}
+}
+
 // End returns the end that the scenario gives, or Never if it gives none. A finished run whose
 // setup has called End is computed again if it gets a later end; see [Builder.PeekEnd].
 func (b *Builder) End() Time {
 	if !b.done {
 		b.prog.dependsOnEnd = true
+	} else if notes := b.prog.notes; !b.prog.dependsOnEnd && !notes.readEnd.Load() {
+		notes.warn("the model calls Builder.End during the run but not in setup, so the run would be " +
+			"wrong if it were continued to a later end: call End in setup, and keep the result")
+		notes.readEnd.Store(true)
 	}
 	return b.prog.End
 }
@@ -221,6 +243,7 @@ func (b *Builder) PeekEnd() Time { return b.prog.End }
 // SetEnd sets the end of a run whose scenario gives none. The first call counts; a later one with
 // another time gets a warning.
 func (b *Builder) SetEnd(t Time) {
+	b.shouldBeInSetup("SetEnd")
 	switch {
 	case b.prog.End == Never:
 		b.prog.End, b.endSet = t, true
@@ -232,6 +255,7 @@ func (b *Builder) SetEnd(t Time) {
 // SetStopEvery lets entities end the run: the run ends at the first multiple of d after an entity
 // has called Context.Stop. Without SetStopEvery, Context.Stop is a breach.
 func (b *Builder) SetStopEvery(d Duration) {
+	b.warnIfReplaced("SetStopEvery", b.prog.StopEvery != 0 && b.prog.StopEvery != d)
 	if d <= 0 {
 		b.errorf("stop every %v: the duration must be above 0", d)
 		return
@@ -247,6 +271,7 @@ func (b *Builder) Space() Space { return b.prog.Space }
 // The first call counts; a later one with another space gets a warning. On the earth, Dims and
 // Bounds may be left out.
 func (b *Builder) SetSpace(s Space) {
+	b.shouldBeInSetup("SetSpace")
 	if s = s.withDefaults(); s.Kind == NoSpace && s != (Space{}) {
 		b.warn("setup calls SetSpace with a sim.Space without a Kind, which sets no space: give it sim.Plane, sim.Torus or sim.Earth")
 	}
@@ -265,6 +290,7 @@ func (b *Builder) SetSpace(s Space) {
 
 // SetLimits declares lookahead, range and speed. A model that does not call it has lookahead 0.
 func (b *Builder) SetLimits(l Limits) {
+	b.warnIfReplaced("SetLimits", l.drops(b.prog.Limits))
 	if l.Lookahead < 0 {
 		b.errorf("lookahead %v is negative", l.Lookahead)
 	}
@@ -301,10 +327,16 @@ func (b *Builder) SetLimits(l Limits) {
 
 // Results sets the function that makes the model's own results from the end of a run. The values
 // must be what encoding/json can write.
-func (b *Builder) Results(f func(f *Final) (map[string]any, error)) { b.prog.results = f }
+func (b *Builder) Results(f func(f *Final) (map[string]any, error)) {
+	b.warnIfReplaced("Results", b.prog.results != nil)
+	b.prog.results = f
+}
 
 // Pictures sets the function that draws the model's own pictures for the report.
-func (b *Builder) Pictures(f func(f *Final) ([]Picture, error)) { b.prog.pictures = f }
+func (b *Builder) Pictures(f func(f *Final) ([]Picture, error)) {
+	b.warnIfReplaced("Pictures", b.prog.pictures != nil)
+	b.prog.pictures = f
+}
 
 // mustBeInSetup fails the run if a handler calls a function that is for setup.
 func (b *Builder) mustBeInSetup(function string) {
@@ -360,7 +392,9 @@ func build(p *Program, params any, o omitter) (*Program, error) {
 	if b.omitter = (omitter{}); p.lackingLabels() == 0 {
 		p.again = nil
 	}
-	if b.done = true; len(b.errs) == 0 {
+	p.notes = new(runNotes)
+	b.done = true
+	if len(b.errs) == 0 {
 		b.check()
 	}
 	p.reusable, b.given = p.reusable && !b.usedSeed(), nil
@@ -402,6 +436,9 @@ func (p *Program) Rebuild() (*Program, error) {
 	q.Profile = p.Profile
 	q.End = p.End
 	q.WarmUp = p.WarmUp
+	q.Interval = p.Interval
+	q.ByLabel = p.ByLabel
+	q.notes = p.notes
 	q.Limits = p.Limits
 	q.Seed = p.Seed
 	q.Antithetic = p.Antithetic
@@ -471,6 +508,7 @@ func (b *Builder) check() {
 	if p.Limits.LocalSends && p.Space.Kind == NoSpace && p.Placed == nil {
 		b.warn("Limits.LocalSends has no effect without a space or a network: place the entities with Network.Place, or turn it off")
 	}
+	b.checkReserved()
 	b.checkEntities()
 	b.checkDrawing()
 }
@@ -511,6 +549,19 @@ func cloneSlices(v reflect.Value) {
 	case v.Kind() == reflect.Slice && !v.IsNil():
 		own := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
 		reflect.Copy(own, v)
-		v.Set(own) // the rows of a table hold no slices
+		v.Set(own)
+		cloneRows(v)
+	case v.Kind() == reflect.Array:
+		cloneRows(v)
+	}
+}
+
+// cloneRows clones the rows of a matrix. Those of a table hold no slices.
+func cloneRows(v reflect.Value) {
+	if kind := v.Type().Elem().Kind(); kind != reflect.Slice && kind != reflect.Array {
+		return
+	}
+	for i := range v.Len() {
+		cloneSlices(v.Index(i))
 	}
 }

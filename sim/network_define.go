@@ -100,9 +100,25 @@ func DefineNetwork(b *Builder, spec NetworkSpec) (*Network, error) {
 	if spec.Space.Kind == NoSpace && n.HasPositions() {
 		b.later = append(b.later, n.checkSpaceIsFlat)
 	}
+	defined := n.checksum()
+	b.later = append(b.later, func() {
+		if n.checksum() != defined {
+			b.warn("setup changes what Edges or Arcs of network %s has returned, so routes may be "+
+				"wrong: change the edges before DefineNetwork, or work on a copy", n.name)
+		}
+	})
 	n.entities = make([]EntityID, len(n.names))
 	b.prog.Networks = append(b.prog.Networks, n)
 	return n, nil
+}
+
+func (n *Network) checksum() (sum uint64) {
+	for _, list := range [][]Arc{n.edges, n.arcs} {
+		for _, a := range list {
+			sum = Digest(sum, uint64(a.From)<<32^uint64(a.To), math.Float64bits(a.Length)^uint64(a.Delay))
+		}
+	}
+	return sum
 }
 
 func (n *Network) addNodes(spec *NetworkSpec) error {

@@ -1,8 +1,8 @@
 package sim
 
 import (
-	"fmt"
 	"reflect"
+	"sync"
 	"unsafe"
 
 	"github.com/simnode/simnode/sim/internal/codec"
@@ -46,6 +46,8 @@ type SeriesInfo struct {
 	At []Time
 	// Columns describes the columns of a table.
 	Columns []Column
+	// Full is set for a FullTable.
+	Full bool `json:"-"`
 	// Labels holds the labels of a labeled series, whose observations are rows: see
 	// Observation.Labeled.
 	Labels []string
@@ -78,13 +80,6 @@ type Gauge struct{ id uint16 }
 // Sample collects single values, such as waiting times.
 type Sample struct{ id uint16 }
 
-// Table records rows of type R, a struct of numbers, booleans, times, ids and byte arrays, whose
-// fields carry col:"name" and unit:"m".
-type Table[R any] struct {
-	id    uint16
-	codec *codec.Codec
-}
-
 // DefineCounter declares a counter.
 func DefineCounter(b *Builder, name, unit, doc string) Counter {
 	return Counter{b.series(SeriesInfo{Name: name, Unit: unit, Doc: doc, Kind: CounterSeries})}
@@ -114,23 +109,8 @@ func DefineSample(b *Builder, name, unit, doc string) Sample {
 	return Sample{b.series(SeriesInfo{Name: name, Unit: unit, Doc: doc, Kind: SampleSeries})}
 }
 
-// DefineTable declares a table of records.
-func DefineTable[R any](b *Builder, name, doc string) Table[R] {
-	b.mustBePlain("table "+name, *new(R))
-	id, c := b.defineTable(name, doc, reflect.TypeFor[R]())
-	return Table[R]{id, c}
-}
-
-func (b *Builder) defineTable(name, doc string, row reflect.Type) (uint16, *codec.Codec) {
-	columns, err := tableColumns(row)
-	if err != nil {
-		b.faultf("table %s: %w", name, err)
-	}
-	c, _ := codec.New(row)
-	return b.series(SeriesInfo{Name: name, Doc: doc, Kind: TableSeries, Columns: columns, codec: c}), c
-}
-
 func (b *Builder) series(s SeriesInfo) uint16 {
+	b.shouldBeInSetup("a function that defines a series")
 	for _, o := range b.prog.Series {
 		if o.Name == s.Name {
 			b.faultf("series %s is declared twice", s.Name)
@@ -154,12 +134,6 @@ func (s Gauge) Set(c *Context, v float64) { c.eng.Observe(s.id, OpSet, v) }
 
 // Observe adds one value.
 func (s Sample) Observe(c *Context, v float64) { c.eng.Observe(s.id, OpSet, v) }
-
-// Write adds one row.
-func (t Table[R]) Write(c *Context, row R) {
-	buf := c.eng.ObserveRow(t.id, t.codec.FixedSize)
-	t.codec.Put(buf, unsafe.Pointer(&row))
-}
 
 // Stats are the statistics of one series from the warm-up to the end of the run. Only At, Bins and
 // BinCounts include the warm-up.
@@ -185,18 +159,12 @@ type Stats struct {
 	Bins []float64
 	// BinCounts are the numbers of values behind the Bins of a sample.
 	BinCounts []int64 `json:"-"`
-	// ByLabel has the statistics of each label in the order declared, without Quantiles and Bins.
+	// ByLabel has the statistics of each label in the order declared, without Quantiles. They have
+	// Bins only if the scenario names the series in record.by_label.
 	// A KeyedSeries has those of the keys that have occurred, in the order in which they first did.
 	ByLabel []Stats `json:",omitempty"`
 	// Key is that of a label of a KeyedSeries.
 	Key uint64 `json:",omitempty"`
-}
-
-// Row is one row of a table with the time and entity that wrote it.
-type Row[R any] struct {
-	Time   Time
-	Entity EntityID
-	Row    R
 }
 
 // Picture is a drawing for the report.
@@ -228,6 +196,8 @@ type Final struct {
 	Team Team
 
 	remarks remarks
+	// warning guards remarks.warnings, since the tasks of a team may read tables.
+	warning sync.Mutex
 }
 
 // Measured is what was observed in a run.
@@ -235,7 +205,7 @@ type Measured interface {
 	// Stats returns the statistics of a series.
 	Stats(series int) Stats
 	// Rows calls yield for the kept rows of a table in order; the data is valid during the call. At
-	// least the first 100,000 rows of each table are kept.
+	// least the first 100,000 rows of each table are kept, and all rows of a FullTable.
 	Rows(series int, yield func(t Time, entity EntityID, data []byte) bool)
 }
 
@@ -273,23 +243,6 @@ func (s Gauge) Of(f *Final) Stats { return f.Measured.Stats(int(s.id)) }
 // Of returns the statistics of the sample.
 func (s Sample) Of(f *Final) Stats { return f.Measured.Stats(int(s.id)) }
 
-// Count returns how many rows were written since the warm-up.
-func (t Table[R]) Count(f *Final) int64 { return f.Measured.Stats(int(t.id)).Count }
-
-// Rows returns the kept rows since the warm-up, in order.
-func (t Table[R]) Rows(f *Final) (rows []Row[R]) {
-	f.Measured.Rows(int(t.id), func(at Time, e EntityID, data []byte) bool {
-		if at < f.WarmUp() {
-			return true
-		}
-		r := Row[R]{Time: at, Entity: e}
-		t.codec.Get(unsafe.Pointer(&r.Row), data)
-		rows = append(rows, r)
-		return true
-	})
-	return rows
-}
-
 func (b *Builder) mustBePlain(what string, v any) {
 	if v == nil {
 		b.faultf("%s: an interface is not plain data: use a struct", what)
@@ -302,33 +255,4 @@ func (b *Builder) mustBePlain(what string, v any) {
 	case !c.Plain():
 		b.faultf("%s: %T must have a fixed size: no strings, slices or hooks", what, v)
 	}
-}
-
-// tableColumns lists the columns of a row type.
-func tableColumns(t reflect.Type) ([]Column, error) {
-	if t.Kind() != reflect.Struct || t.NumField() == 0 {
-		return nil, fmt.Errorf("a row must be a struct with at least one field, not %v", t)
-	}
-	var columns []Column
-	offset, seen := 0, map[string]bool{}
-	for i := range t.NumField() {
-		f := t.Field(i)
-		name := f.Tag.Get("col")
-		if name == "" {
-			return nil, fmt.Errorf("field %s has no col tag", f.Name)
-		}
-		if f.Name == "_" || seen[name] {
-			return nil, fmt.Errorf("column %s: each column needs a named field with a unique tag", name)
-		}
-		seen[name] = true
-		switch k := f.Type.Kind(); {
-		case k == reflect.Array && f.Type.Elem().Kind() == reflect.Uint8:
-		case k >= reflect.Bool && k <= reflect.Float64 && k != reflect.Uintptr:
-		default:
-			return nil, fmt.Errorf("column %s: type %v: use booleans, numbers, times, ids and byte arrays", name, f.Type)
-		}
-		columns = append(columns, Column{Name: name, Unit: f.Tag.Get("unit"), Type: f.Type, Offset: offset})
-		offset += int(f.Type.Size())
-	}
-	return columns, nil
 }

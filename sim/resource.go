@@ -80,7 +80,37 @@ func DefineResource[S, J any](b *Builder, k Kind[S], spec ResourceSpec[S, J]) *R
 	}
 	Handle(k, r.timeout, r.renege)
 	OnFork(k, r.useAddedServers)
+	b.prog.reviews = append(b.prog.reviews, func(f *Final) { r.reviewLabels(f, k) })
 	return r
+}
+
+// reviewLabels warns if Queue.Label has changed during the run, or seems not to have been set.
+func (r *Resource[S, J]) reviewLabels(f *Final, k Kind[S]) {
+	if len(r.spec.Labels) < 2 || f.Measured == nil {
+		return
+	}
+	onlyFirst := true
+	for label, busy := range r.Busy.Of(f).ByLabel {
+		if busy.Min < 0 {
+			f.Warnf("resource %s: a queue has got the label %q while a server was busy, so the "+
+				"statistics by label are wrong: do not change Queue.Label", r.spec.Name, r.spec.Labels[label])
+		}
+		onlyFirst = onlyFirst && (label == 0 || busy.Count == 0)
+	}
+	if !onlyFirst || !k.b.prog.ReadsStates() {
+		return
+	}
+	queues := 0
+	Each(f, k, func(_ EntityID, s *S) {
+		if q := r.spec.Queue(s); q != nil {
+			queues++
+			onlyFirst = onlyFirst && q.Label == 0
+		}
+	})
+	if onlyFirst && queues > 1 {
+		f.Warnf("resource %s: all %d queues have the label %q and its number of servers: "+
+			"set Queue.Label in the state of each entity", r.spec.Name, queues, r.spec.Labels[0])
+	}
 }
 
 // noTicket is the payload of a timeout at which no job reneges, and waiting jobs get free servers.

@@ -50,6 +50,7 @@ const lookaheadsPerPhase = 4
 // A model with steps need not declare a lookahead: it is then 1 ns for AllAtOnce. It is always 0
 // for OneAfterAnother.
 func (b *Builder) SetSteps(every Duration, how Activation) {
+	b.shouldBeInSetup("SetSteps")
 	switch {
 	case b.prog.Steps.Every > 0:
 		b.faultf("setup calls SetSteps twice: call it once")

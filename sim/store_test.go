@@ -234,7 +234,8 @@ func TestBuilderRefusesWhatIsNotPlain(t *testing.T) {
 		{func(b *Builder) { DefinePublic[any](b) }, "published attributes: an interface is not plain data"},
 		{func(b *Builder) { DefinePublic[[33]byte](b) }, "at most 32 bytes"},
 		{func(b *Builder) { DefineTable[any](b, "seen", "") }, "table seen: an interface is not plain data"},
-		{func(b *Builder) { DefineTable[withText](b, "seen", "") }, "table seen: sim.withText must have a fixed size"},
+		{func(b *Builder) { DefineTable[withText](b, "seen", "") }, "table seen: field Name has no col tag"},
+		{func(b *Builder) { DefineTable[struct{ N []int }](b, "seen", "") }, "must have a fixed size"},
 	} {
 		b := &Builder{prog: &Program{}}
 		c.declare(b)

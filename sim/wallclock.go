@@ -29,6 +29,7 @@ type WallClockEvent struct {
 // which is reported as a warning. f is called in only one process of a run, and never in a sweep, a
 // check or a replay.
 func (b *Builder) OnWallClock(every time.Duration, f func(Clock)) {
+	b.shouldBeInSetup("OnWallClock")
 	switch {
 	case f == nil:
 		b.faultf("wall-clock event every %v: it has no function", every)

@@ -57,15 +57,17 @@ func (f *Final) LaterWarmUp(param string, own Time) Time {
 }
 
 // Warnf tells the user why a result may mislead, such as that it leaves out customers who were
-// still waiting. The warning appears in the run's summary, and beside the verdicts of a sweep. Like
-// WholeRun, it is for the goroutine that runs the function given to Builder.Results.
+// still waiting. The warning appears in the run's summary, and beside the verdicts of a sweep. The
+// functions for pictures and files may call it too.
 func (f *Final) Warnf(format string, args ...any) {
+	f.warning.Lock()
+	defer f.warning.Unlock()
 	if text := fmt.Sprintf(format, args...); !slices.Contains(f.remarks.warnings, text) {
 		f.remarks.warnings = append(f.remarks.warnings, text)
 	}
 }
 
-// Warnings returns the warnings of the last call of Program.Results.
+// Warnings returns the warnings since the last call of Program.Results.
 func (f *Final) Warnings() []string { return slices.Clone(f.remarks.warnings) }
 
 // resultsAfterWarmUp is Results for a program with a warm-up.

@@ -21,6 +21,8 @@ const (
 	// maxTracks and maxConflicts bound the size of the picture.
 	maxTracks    = 3000
 	maxConflicts = 3000
+	// maxFlights is the number of rows that a table keeps.
+	maxFlights = 100_000
 )
 
 func (m *airspace) pictures(f *sim.Final) ([]sim.Picture, error) {
@@ -34,6 +36,9 @@ func (m *airspace) pictures(f *sim.Final) ([]sim.Picture, error) {
 	buf.WriteString(picture.Start(picture.Width, (d.frame.Height+legendHeight)/10))
 	d.draw(f, ground)
 	caption := fmt.Sprintf("%d flights in %s; stronger lines have more flights. ", int64(m.departures.Of(f).Last), sim.Duration(f.End))
+	if m.flightRows.Count(f) > maxFlights {
+		caption += "The lines count the first 100,000 flights. "
+	}
 	if off := slices.DeleteFunc(slices.Clone(m.net.pos), frame.Shows); len(off) > 0 {
 		caption += fmt.Sprintf("The map omits %d of the %d airports. ", len(off), len(m.net.pos))
 	}
@@ -121,7 +126,7 @@ func (m *airspace) countTracks(f *sim.Final) []track {
 		index[[2]code{o, d}] = len(tracks)
 		tracks = append(tracks, track{route: int32(i)})
 	}
-	for _, row := range m.flightRows.Rows(f) {
+	for _, row := range m.flightRows.First(f, maxFlights) {
 		tracks[index[[2]code{row.Row.Origin, row.Row.Destination}]].flights++
 	}
 	tracks = slices.DeleteFunc(tracks, func(t track) bool { return t.flights == 0 })
@@ -169,8 +174,7 @@ func (m *airspace) greatCircle(route int32) []sim.Vec {
 
 // conflicts draws the first losses of separation and returns how many it drew.
 func (d *drawing) conflicts(f *sim.Final) int {
-	rows := d.m.conflictRows.Rows(f)
-	rows = rows[:min(len(rows), maxConflicts)]
+	rows := d.m.conflictRows.First(f, maxConflicts)
 	d.svg.Group(picture.Alarm.Fill(), `fill-opacity="0.75"`)
 	for _, r := range rows {
 		if at := (sim.Vec{X: r.Row.Longitude, Y: r.Row.Latitude}); d.frame.Shows(at) {

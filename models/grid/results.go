@@ -75,7 +75,7 @@ func (m *model) pictures(f *sim.Final) ([]sim.Picture, error) {
 		left      = 520
 		length    = 420
 	)
-	rows := m.log.Rows(f)
+	rows := m.log.First(f, most+1)
 	if len(rows) == 0 {
 		return nil, nil
 	}
