@@ -84,21 +84,21 @@ func countFrom(m meter, t sim.Time) {
 	}
 }
 
-// blankBeforeAdded returns statistics with NaN in the bins and samples from before the series was
+// blankBefore returns statistics with NaN in the bins and samples from before they were
 // added. A gauge has no average for the bin in which it was added either.
-func (s *series) blankBeforeAdded(st sim.Stats, g grid) sim.Stats {
-	if s.added == 0 {
+func (s *series) blankBefore(added sim.Time, st sim.Stats, g grid) sim.Stats {
+	if added == 0 {
 		return st
 	}
 	st.Bins = slices.Clone(st.Bins)
 	for i := range st.Bins {
-		if g.stop(i) <= s.added || s.info.Kind == sim.GaugeSeries && g.start(i) < s.added {
+		if g.stop(i) <= added || s.info.Kind == sim.GaugeSeries && g.start(i) < added {
 			st.Bins[i] = math.NaN()
 		}
 	}
 	st.At = slices.Clone(st.At)
 	for i := range st.At {
-		if s.info.At[i] < s.added {
+		if s.info.At[i] < added {
 			st.At[i] = math.NaN()
 		}
 	}

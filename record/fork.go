@@ -2,6 +2,7 @@ package record
 
 import (
 	"errors"
+	"fmt"
 	"math"
 	"slices"
 
@@ -49,6 +50,13 @@ func ForkAt(p *sim.Program, state []byte, at sim.Time) (*Recorder, error) {
 		}
 	}
 	r.startAdded()
+	if p.Interval > 0 && !s.grid.divides(p.Interval) {
+		r.warnings = append(r.warnings, fmt.Sprintf("the intervals before the fork are estimated from "+
+			"others, since the original run recorded %v: give it the same record.interval", s.grid))
+	}
+	if err := r.restoreCurves(s); err != nil {
+		return nil, err
+	}
 	return r, nil
 }
 
@@ -69,13 +77,8 @@ func (r *Recorder) PrependRows(series int, past *Recorder) {
 	if err != nil {
 		return
 	}
-	first := &m.was.kept
-	n := min(len(s.kept.times), keptRows-len(first.times))
-	s.kept = rows{
-		times:    slices.Concat(first.times, s.kept.times[:n]),
-		entities: slices.Concat(first.entities, s.kept.entities[:n]),
-		data:     slices.Concat(m.convertRows(first.data, len(first.times)), s.kept.data[:n*s.size]),
-	}
+	s.past = m
+	s.kept.lacking = false
 }
 
 // setSampleTimes changes the times at which the gauge's level is sampled, from before to times. A

@@ -58,7 +58,7 @@ func (r *Recorder) Glance(q Query) *Glance {
 			m = &copied
 		}
 		bins := make([]*float64, len(g.Starts))
-		for i, v := range s.blankBeforeAdded(m.stats(now), r.cursor.grid).Bins[:len(bins)] {
+		for i, v := range s.blankBefore(s.added, m.stats(now), r.cursor.grid).Bins[:len(bins)] {
 			if !math.IsNaN(v) && !math.IsInf(v, 0) {
 				bins[i] = &v
 			}
@@ -112,7 +112,7 @@ func (r *Recorder) Statistics() []byte {
 	bare := &Recorder{options: r.options, cursor: r.cursor, now: r.now, warmUp: r.warmUp,
 		editions: r.editions}
 	for _, s := range r.series {
-		bare.series = append(bare.series, &series{info: s.info, meter: s.meter, name: s.name})
+		bare.series = append(bare.series, &series{info: s.info, meter: s.meter, name: s.name, curves: s.curves})
 	}
-	return bare.encode(nil)
+	return bare.encode(nil, nil)
 }

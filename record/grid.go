@@ -19,6 +19,27 @@ func newGrid(n int, end sim.Time) grid {
 	return grid{n: int(min(int64(n), int64(end))), end: end}
 }
 
+// gridOf returns the bins of a recording.
+func gridOf(p *sim.Program, o Options) grid {
+	switch {
+	case o.Bins > 0:
+		return newGrid(o.Bins, p.End)
+	case p.Interval > 0:
+		return newGrid(p.Intervals(p.End))
+	case p.Steps.Every > 0:
+		return newGrid(p.Steps.Rows(p.End))
+	}
+	// A run that may last longer than planned gets further bins of the same width.
+	laps := max(p.End/max(p.Horizon(0), 1), 1)
+	return newGrid(defaultBins*int(min(laps, maxBins/defaultBins)), p.End)
+}
+
+// divides reports whether an interval is a whole number of bins.
+func (g grid) divides(interval sim.Duration) bool {
+	n := sim.Time(g.n)
+	return g.end%n == 0 && sim.Time(interval)%(g.end/n) == 0
+}
+
 // bin returns the index of the bin that contains t.
 func (g grid) bin(t sim.Time) int {
 	if t >= g.end {

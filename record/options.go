@@ -51,7 +51,7 @@ type Options struct {
 	// Dir is the output directory. It is created if it does not exist.
 	Dir string
 	// Bins is the number of equal intervals into which the run is divided for time series. The
-	// default is 288, which gives five minutes each in a run of one day.
+	// default follows from sim.Program.Interval, or is 288: five minutes each in a run of one day.
 	Bins int
 	// Resumable enables Save and Resume. At level summary and above, the recorder then keeps rows
 	// in an extra file, the spool, from which Finish makes the Parquet files. It also syncs each

@@ -81,6 +81,12 @@ type series struct {
 	fields []field
 	size   int
 	kept   rows
+	// further is the temporary file with the rows of a full table that follow kept, or nil.
+	further *appender
+	// past has the rows from before a fork, once PrependRows has supplied them.
+	past *seriesMatch
+	// curves is nil unless each label has bins.
+	curves *curves
 	// bare is set for a counter or sample without labels, whose values never go to the spool.
 	bare bool
 	// texts are the fields that hold text.
@@ -117,15 +123,6 @@ func newSeries(info *sim.SeriesInfo) *series {
 	return s
 }
 
-// rows holds the first keptRows rows of a table.
-type rows struct {
-	times    []sim.Time
-	entities []sim.EntityID
-	data     []byte
-	// lacking is true if the rows from before a fork are missing.
-	lacking bool
-}
-
 // New returns a recorder for the program's series. At level summary and above it creates the output
 // directory, and returns a *DirError if that is not writable. It opens the level's files, so Finish
 // must be called even if nothing was observed.
@@ -160,12 +157,7 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 	case o.Rebin && !o.Resumable:
 		return nil, errors.New("option Rebin without Resumable: set both or neither")
 	}
-	// A run that may last longer than planned gets further bins of the same width.
-	laps := max(p.End/max(p.Horizon(0), 1), 1)
-	g := newGrid(cmp.Or(o.Bins, defaultBins*int(min(laps, maxBins/defaultBins))), p.End)
-	if o.Bins == 0 && p.Steps.Every > 0 {
-		g = newGrid(p.Steps.Rows(p.End))
-	}
+	g := gridOf(p, o)
 	r := &Recorder{prog: p, options: o, cursor: g.cursor(), warmUp: p.WarmUp,
 		tracks: tracksOf(p, o), live: p.Journal.Live()}
 	for _, info := range p.Series {
@@ -174,6 +166,9 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 		}
 		s := newSeries(info)
 		s.meter = newMeter(info, g, p.WarmUp)
+		if s.hasLabels() && slices.Contains(p.ByLabel, info.Name) {
+			s.curves = newCurves(info.Kind, g)
+		}
 		s.bare = !s.takesRows() && info.Kind != sim.GaugeSeries && !o.Rebin
 		if info.Kind == sim.TableSeries {
 			s.name, s.unknowns = p.EntityName, p.ResultsInfo() != nil
@@ -386,13 +381,13 @@ func (r *Recorder) observe(o *sim.Observation) error {
 	if s.info.Kind != sim.TableSeries {
 		return nil
 	}
-	if s.kept.add(o); r.live {
+	if r.live {
 		s.recent.add(o)
 	}
 	if s.table != nil {
 		r.queue.add(o)
 	}
-	return nil
+	return r.keep(s, o)
 }
 
 // spools reports whether the next observation of s goes into the spool.
@@ -400,7 +395,7 @@ func (r *Recorder) spools(s *series) bool {
 	if !r.options.Resumable || r.options.Rebin {
 		return r.options.Rebin && (!r.rolled || s.info.Kind == sim.TableSeries)
 	}
-	return s.info.Kind == sim.TableSeries && (s.late != nil || len(s.kept.times) < keptRows)
+	return s.info.Kind == sim.TableSeries && (s.late != nil || s.info.Full || len(s.kept.times) < keptRows)
 }
 
 // takesRows reports whether the observations of the series are rows.
@@ -447,21 +442,6 @@ func (r *Recorder) kindName(kind uint16) string {
 	return fmt.Sprintf("kind-%d", kind)
 }
 
-func (k *rows) add(o *sim.Observation) {
-	if len(k.times) == keptRows {
-		return
-	}
-	if n := len(k.times); n == cap(k.times) { // append alone would grow them by a quarter
-		room := min(max(32, 2*n), keptRows-n)
-		k.times = slices.Grow(k.times, room)
-		k.entities = slices.Grow(k.entities, room)
-		k.data = slices.Grow(k.data, (cap(k.times)-n)*len(o.Row))
-	}
-	k.times = append(k.times, o.Time)
-	k.entities = append(k.entities, o.Entity)
-	k.data = append(k.data, o.Row...)
-}
-
 // Stats returns the statistics of a series. They are zero before Finish, and for a series that does
 // not exist.
 func (r *Recorder) Stats(series int) sim.Stats {
@@ -469,19 +449,6 @@ func (r *Recorder) Stats(series int) sim.Stats {
 		return sim.Stats{}
 	}
 	return r.series[series].stats
-}
-
-// Rows calls yield for the first 100,000 rows of a table in order; see sim.Measured.
-func (r *Recorder) Rows(series int, yield func(t sim.Time, entity sim.EntityID, data []byte) bool) {
-	if series < 0 || series >= len(r.series) {
-		return
-	}
-	s := r.series[series]
-	for i, t := range s.kept.times {
-		if !yield(t, s.kept.entities[i], s.kept.data[i*s.size:(i+1)*s.size]) {
-			return
-		}
-	}
 }
 
 // Finish ends the recording at simulated time end, and completes the statistics and files. Call it
@@ -496,8 +463,11 @@ func (r *Recorder) Finish(end sim.Time) error {
 	end = max(end, r.now)
 	r.mu.Lock()
 	for _, s := range r.series {
-		s.stats = s.blankBeforeAdded(s.meter.stats(end), r.cursor.grid)
+		s.stats = s.blankBefore(s.added, s.meter.stats(end), r.cursor.grid)
 		r.blank(s.stats.Bins, end)
+		if s.curves != nil {
+			r.finishCurves(s, end)
+		}
 	}
 	r.mu.Unlock()
 	err := errors.Join(r.convert(), r.writeStatistics(end), r.writeTracks(end))
@@ -564,11 +534,11 @@ func (r *Recorder) measure(s *series, o *sim.Observation) {
 		if late := o.Time % step; late < min(step/1000, sim.Time(sim.Microsecond)) {
 			early := *o
 			early.Time -= late
-			s.meter.observe(&early, bin, r.counts(o))
+			s.observe(&early, bin, r.counts(o))
 			return
 		}
 	}
-	s.meter.observe(o, bin, r.counts(o))
+	s.observe(o, bin, r.counts(o))
 }
 
 // blank sets the bins that an interrupted run did not reach to NaN.

@@ -82,10 +82,11 @@ func (r *Recorder) Reduce(regions [][]sim.Observation) {
 }
 
 // summedSeries marks the counters whose increments do not go to the spool, which takes them in order.
+// Tallies do not cover curves by label.
 func (r *Recorder) summedSeries() []bool {
 	summed := make([]bool, len(r.series))
 	for i, s := range r.series {
-		summed[i] = s.info.Kind == sim.CounterSeries && (r.spool == nil || !r.spools(s))
+		summed[i] = s.info.Kind == sim.CounterSeries && s.curves == nil && (r.spool == nil || !r.spools(s))
 	}
 	return summed
 }

@@ -42,7 +42,11 @@ func (r *Recorder) Save() ([]byte, error) {
 		}
 		files = append(files, FileState{filepath.Base(o.partial()), o.out.length, o.out.hash.Sum64()})
 	}
-	return r.encode(files), nil
+	further, err := r.encodeFurther()
+	if err != nil {
+		return nil, err
+	}
+	return r.encode(files, further), nil
 }
 
 // Resume continues a recording from a state that Save returned. o.Dir must hold the files of that
@@ -269,14 +273,12 @@ func (r *Recorder) released() string {
 // restore loads the saved statistics, and reads the kept rows from the spool. If the bins have
 // changed, it recomputes all statistics from the spool.
 func (r *Recorder) restore(s *saved) error {
-	recompute := r.changed(s) && len(r.series) > 0
-	missing := 0
+	recompute := r.changed(s) && len(r.series) > 0 || r.asksNewCurves(s) && r.options.Rebin && !r.late
 	for i, to := range r.series {
 		if !recompute {
 			to.meter = s.series[i].meter
 		}
 		to.kept, to.recent = s.series[i].rows, s.series[i].recent
-		missing += s.series[i].kept - len(to.kept.times)
 	}
 	r.startAdded()
 	r.now = s.now
@@ -284,7 +286,25 @@ func (r *Recorder) restore(s *saved) error {
 	if r.places != nil && s.places != nil {
 		r.places, r.placedSince = s.places, s.placedSince
 	}
-	if r.spool == nil || missing == 0 && !recompute {
+	if !recompute {
+		if err := r.restoreCurves(s); err != nil {
+			return err
+		}
+	}
+	if err := r.restoreFurther(s); err != nil {
+		return err
+	}
+	return r.restoreFromSpool(s, recompute)
+}
+
+func (r *Recorder) restoreFromSpool(s *saved, recompute bool) error {
+	missing := 0
+	toTheEnd := recompute
+	for i, to := range r.series {
+		missing += s.series[i].kept - len(to.kept.times)
+		toTheEnd = toTheEnd || to.info.Full && s.series[i].kept == keptRows && !r.late
+	}
+	if r.spool == nil || missing == 0 && !toTheEnd {
 		return nil
 	}
 	err := r.spool.read(r.series, func(o *sim.Observation) (bool, error) {
@@ -298,8 +318,10 @@ func (r *Recorder) restore(s *saved) error {
 		if o.Op == sim.OpRow && len(to.kept.times) < s.series[o.Series].kept {
 			to.kept.add(o)
 			missing--
+		} else if to.info.Full {
+			return true, r.keep(to, o)
 		}
-		return recompute || missing > 0, nil
+		return toTheEnd || missing > 0, nil
 	})
 	if err == nil && missing > 0 {
 		err = &DamageError{spoolName + partial, reason(nil, "%d rows are missing", missing)}

@@ -46,6 +46,10 @@ const (
 	tagModel
 	// tagEditions has the earlier editions of a model that was edited during the run.
 	tagEditions
+	// tagCurves has, by the name of a series, the time from which it has curves, and their meters.
+	tagCurves
+	// tagFurtherRows has, by the name of a full table, the rows after keptRows if no spool has them.
+	tagFurtherRows
 	knownTags
 )
 
@@ -56,6 +60,22 @@ func appendSection(b []byte, t tag, contents []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(t))
 	b = binary.AppendUvarint(b, uint64(len(contents)))
 	return append(b, contents...)
+}
+
+// appendNamed adds the data of one series to the contents of a section.
+func appendNamed(b []byte, name string, data []byte) []byte {
+	b = binary.AppendUvarint(appendString(b, name), uint64(len(data)))
+	return append(b, data...)
+}
+
+// readNamed reads what appendNamed has written. The section may be nil.
+func readNamed(r *reader) map[string][]byte {
+	byName := map[string][]byte{}
+	for r != nil && r.Len() > 0 && r.Err() == nil {
+		name := r.string()
+		byName[name] = r.Bytes(r.count())
+	}
+	return byName
 }
 
 func sealState(b []byte) []byte { return binary.LittleEndian.AppendUint64(b, xxhash.Sum64(b)) }

@@ -146,6 +146,8 @@ type saved struct {
 	// places is nil if the state has none.
 	places      []places.Sample
 	placedSince sim.Time
+	// curves and further hold the sections tagCurves and tagFurtherRows, by series.
+	curves, further map[string][]byte
 }
 
 type savedSeries struct {
@@ -158,8 +160,8 @@ type savedSeries struct {
 	recent Rows
 }
 
-// encode returns the state of the recording with the given files.
-func (r *Recorder) encode(files []FileState) []byte {
+// encode returns the state of the recording with the given files and the result of encodeFurther.
+func (r *Recorder) encode(files []FileState, further []byte) []byte {
 	b := append([]byte(stateMagic), stateVersion)
 	b = appendSection(b, tagFiles, appendFiles(nil, files))
 	if r.live {
@@ -183,6 +185,12 @@ func (r *Recorder) encode(files []FileState) []byte {
 	b = appendSection(b, tagModel, r.describe().save(nil))
 	if len(r.editions) > 0 {
 		b = appendSection(b, tagEditions, appendEditions(nil, r.editions))
+	}
+	if curves := r.encodeCurves(); curves != nil {
+		b = appendSection(b, tagCurves, curves)
+	}
+	if further != nil {
+		b = appendSection(b, tagFurtherRows, further)
 	}
 	return sealState(b)
 }
@@ -243,6 +251,8 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 	if r := all[tagPlaces]; r != nil {
 		s.readPlaces(r, all[tagPlaceValues] != nil)
 	}
+	s.curves = readNamed(all[tagCurves])
+	s.further = readNamed(all[tagFurtherRows])
 	return s, all.checkRead()
 }
 

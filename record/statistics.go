@@ -59,8 +59,18 @@ func (s *series) describe(st *sim.Stats) []cell {
 
 func (r *Recorder) writeTimeline(end sim.Time) error {
 	columns := []column{{name: "time_s", typ: float64s}, {name: "time_ns", typ: integer}}
+	var curves [][]float64
+	add := func(name, unit string, bins []float64) {
+		columns = append(columns, column{name: header(name, unit), typ: float64s, optional: true})
+		curves = append(curves, bins)
+	}
 	for _, s := range r.series {
-		columns = append(columns, column{name: header(s.info.Name, s.info.Unit), typ: float64s, optional: true})
+		add(s.info.Name, s.info.Unit, s.stats.Bins)
+	}
+	for i, s := range r.series {
+		for label, st := range r.Curves(i) {
+			add(s.info.Name+"_"+label, s.info.Unit, st.Bins)
+		}
 	}
 	t, err := r.create("timeline", distinct(columns))
 	if err != nil {
@@ -73,8 +83,8 @@ func (r *Recorder) writeTimeline(end sim.Time) error {
 			break
 		}
 		row := []cell{floatCell(start.Seconds()), intCell(int64(start))}
-		for _, s := range r.series {
-			row = append(row, floatOrNull(s.stats.Bins[i]))
+		for _, bins := range curves {
+			row = append(row, floatOrNull(bins[i]))
 		}
 		if err := t.write(row); err != nil {
 			return err

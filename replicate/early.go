@@ -45,6 +45,6 @@ func (r *earlyRecording) Observe(obs []sim.Observation) error {
 func (r *earlyRecording) Finish(end sim.Time) error {
 	reached := min(end, r.short.End)
 	err := cmp.Or(r.whole.Finish(end), r.early.Finish(reached))
-	r.result = Result{End: reached, Series: seriesOf(&r.short, r.early), Timeline: timelineOf(&r.short)}
+	r.result = Result{End: reached, Series: seriesOf(&r.short, r.early), Timeline: timelineOf(&r.short, r.early)}
 	return err
 }

@@ -87,7 +87,7 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 	m := &measured{Recorder: recorder, past: func() (*record.Recorder, error) { return o.From.replay(ctx, p) }}
 	r.WarmUp = p.WarmUp
 	r.Entities = out.Entities
-	r.Timeline = timelineOf(p)
+	r.Timeline = timelineOf(p, recorder)
 	final := out.Final(m)
 	r.Results, r.Infinite, r.NullBooleans, err = summary.ResultsAndNulls(final)
 	r.Warnings = slices.Concat(out.Warnings, recorder.Warnings(), final.Warnings())
@@ -102,10 +102,8 @@ func seriesOf(p *sim.Program, recorder *record.Recorder) map[string]sim.Stats {
 	for i, s := range p.Series {
 		stats := recorder.Stats(i)
 		// All replications have one timeline, even if some last longer than planned.
-		if planned := p.Horizon(0); planned < p.End {
-			laps := int(p.End / planned)
-			stats.Bins = slices.Clone(stats.Bins[:len(stats.Bins)/laps])
-			stats.BinCounts = slices.Clone(stats.BinCounts[:len(stats.BinCounts)/laps])
+		if p.Horizon(0) < p.End {
+			stats = untilPlannedEnd(p, stats)
 		}
 		series[s.Name] = stats
 	}

@@ -178,6 +178,7 @@ func TestAntitheticMirrorsEveryStream(t *testing.T) {
 func TestFailuresAreErrors(t *testing.T) {
 	_, err := replicate.Run(t.Context(), load(t, clocks, "params.quirk=results"), replicate.Options{})
 	wantError(t, err, "results panicked")
+	wantError(t, err, "_test.go:")
 	for _, o := range []replicate.Options{{}, {Split: levels("level", 1, 1e18)}} {
 		for quirk, want := range map[string]string{"panic": "panicked: broken", "exit": "Goexit", "breach": "Stop"} {
 			_, err := replicate.Run(t.Context(), load(t, clocks, "params.quirk="+quirk), o)

@@ -34,6 +34,8 @@
 //	  level: statistical    # off, summary, statistical (default) or raw
 //	  formats: [csv]        # csv, parquet
 //	  report: true          # write report.html
+//	  interval: 1 d         # the time that each row of the timeline covers
+//	  by_label: [cases]     # the series that get a curve for each label
 //	  steady_state: false   # the model settles: estimate long-run means in the report
 //	  details: false        # at level raw, also payloads and log lines
 //	  profile: false        # list the wall time of the handlers

@@ -3,11 +3,9 @@ package scenario
 import (
 	"errors"
 	"fmt"
-	"path/filepath"
-	"runtime"
 	"slices"
-	"strings"
 
+	"github.com/simnode/simnode/internal/base/panicline"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -47,6 +45,7 @@ func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 	program.TraceDetails = l.record.traceDetails
 	program.Profile = l.isProfiled()
 	l.checkProgram(program)
+	l.recordReader().setTimeline(program)
 	l.readInputs(program)
 	l.setApart(program)
 	return program
@@ -59,7 +58,7 @@ func (l *loader) newProgram(seed uint64, antithetic bool) (p *sim.Program, err e
 		if failed, ok := r.(*streamError); ok {
 			p, err = nil, failed
 		} else if r != nil {
-			p, err = nil, fmt.Errorf("the model's setup panicked: %s (at %s)", shorten(fmt.Sprint(r)), panicLine())
+			p, err = nil, fmt.Errorf("the model's setup panicked: %s (at %s)", shorten(fmt.Sprint(r)), panicline.Find())
 		}
 	}()
 	build := sim.NewProgram
@@ -76,23 +75,6 @@ func (l *loader) newProgram(seed uint64, antithetic bool) (p *sim.Program, err e
 		return sim.NewSizedProgram(l.scenario.Model, params, l.space, seed, l.end, keep, l.options.Entities)
 	}
 	return build(l.scenario.Model, params, l.space, seed, l.end)
-}
-
-// panicLine returns the source line that panicked: the innermost frame outside the runtime and
-// package sim.
-func panicLine() string {
-	var pcs [64]uintptr
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs[:])])
-	for {
-		f, more := frames.Next()
-		own := strings.HasPrefix(f.Function, "runtime.") || strings.HasPrefix(f.Function, "github.com/simnode/simnode/sim.")
-		if !own && f.File != "" {
-			return fmt.Sprintf("%s:%d", filepath.Base(f.File), f.Line)
-		}
-		if !more {
-			return "an unknown line"
-		}
-	}
 }
 
 // setupProblems reports each error of the model's setup at the place in the input that caused it.

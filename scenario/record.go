@@ -13,7 +13,8 @@ type Record struct {
 }
 
 func recordKeys() []string {
-	keys := []string{"level", "formats", "report", "steady_state", "details", "profile", "tracks"}
+	keys := []string{"level", "formats", "report", "steady_state", "details", "profile", "interval",
+		"by_label", "tracks"}
 	return append(keys, trackOptions()...)
 }
 
@@ -26,6 +27,7 @@ type recordExtras struct {
 	profile      bool
 	steadyState  bool
 	tracks       trackSettings
+	timeline     timelineSettings
 }
 
 // recordReader reads the section record, and applies its tracks to a program.
@@ -58,6 +60,7 @@ func (rr recordReader) readRecord() Record {
 		rr.reject("record.formats", "to record nothing write \"level: off\"; "+choiceHelp("", "formats", recordFormats()), "the list is empty")
 	}
 	rr.checkRepeats("record.formats", r.Formats, shorten)
+	rr.readTimeline(n)
 	rr.readTracks(n)
 	return r
 }

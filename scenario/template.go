@@ -21,11 +21,13 @@ type Template struct {
 	Points int
 	// WarmUp is the time from which the statistics of all runs count. It is 0 if the sweep varies it.
 	WarmUp sim.Time
+	// HasTimeline is set if the scenario has record.interval or record.by_label.
+	HasTimeline bool
 	// Warnings are those of Scenario.Warnings, for all points together and each once.
 	Warnings []string
 	// Hash covers the model and its version, the seed, end, space, parameters, the content of
-	// inputs, and the points. It leaves out the rest of Sweep, the title, pace, recording and the
-	// path of the scenario.
+	// inputs, the timeline and the points. It leaves out the rest of Sweep and of the recording, the
+	// title, the pace and the path of the scenario.
 	Hash [32]byte
 	// KeepsDefaults is set if the bundle holds the defaults of this version of the model. The sweep
 	// then has the values that it was packed with, even if new parameters have changed Hash.
@@ -79,6 +81,7 @@ func openTemplate(files source, path string, data []byte, o Options) (*Template,
 	t := &Template{Title: s.Title, Model: s.Model, Seed: s.Seed, Sweep: l.sweep, Points: l.points, Hash: l.sweepHash(),
 		first: l, parsed: map[string]*loader{l.variedFiles(l.levels(0)): l}}
 	t.WarmUp = l.fixedWarmUp()
+	t.HasTimeline = l.record.timeline.isSet()
 	t.KeepsDefaults = l.stored != nil
 	for _, f := range l.factors {
 		t.Factors = append(t.Factors, f.Factor)
@@ -112,6 +115,7 @@ func (l *loader) checkLevels(f *factor) error {
 func (l *loader) sweepHash() [32]byte {
 	h := l.hashInputs(l.end, l.space)
 	l.hashInputsFile(h)
+	l.record.timeline.hash(h)
 	h.text(l.sweep.Design)
 	h.number(uint64(l.points))
 	for _, f := range l.factors {

@@ -190,7 +190,9 @@ func sameRun(was, now *scenario.Scenario) error {
 
 // sameRecording reports whether two plans of one run write the same files.
 func sameRecording(a, b *Plan) bool {
-	return reflect.DeepEqual(a.Record, b.Record) && reflect.DeepEqual(a.Program.Tracks, b.Program.Tracks)
+	p, q := a.Program, b.Program
+	sameTimeline := p.Interval == q.Interval && slices.Equal(p.ByLabel, q.ByLabel)
+	return sameTimeline && reflect.DeepEqual(a.Record, b.Record) && reflect.DeepEqual(p.Tracks, q.Tracks)
 }
 
 // sameSetup reports whether two programs start with the same limits, entities and events.

@@ -41,16 +41,11 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 	}
 	final := r.Outcome.Final(r.Recorder)
 	warmUp := cmp.Or(sim.Duration(program.WarmUp), sim.AutoWarmup)
-	for i, info := range program.Series {
-		stats := r.Recorder.Stats(i)
-		if info.Kind == sim.CounterSeries || info.Kind == sim.TableSeries {
-			stats.Bins = completed(stats.Bins, r.Outcome.End, program.End)
-		}
-		stats.Bins = binsUntil(horizon, program.End, stats.Bins)
-		if r.repeatsCounter(i) {
-			stats.Bins = nil
-		}
-		series := report.Series{Name: info.Name, Unit: info.Unit, Doc: info.Doc, Kind: info.Kind, Stats: stats}
+	if program.Interval > 0 {
+		_, doc.SeriesEnd = program.Intervals(horizon)
+	}
+	for i := range program.Series {
+		series := r.shownSeries(i, cmp.Or(doc.SeriesEnd, horizon))
 		if r.Scenario.SteadyState {
 			series.LongRun = final.Interval(sim.SeriesIndex(i), warmUp, 0.95)
 		}
@@ -76,6 +71,31 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 	var b bytes.Buffer
 	err = report.Write(&b, doc)
 	return b.Bytes(), err
+}
+
+// shownSeries returns a series with the bins that the report plots, up to a time.
+func (r Run) shownSeries(i int, until sim.Time) report.Series {
+	program := r.Scenario.Program
+	info := program.Series[i]
+	span := program.End
+	if program.Interval > 0 {
+		_, span = program.Intervals(program.End)
+	}
+	shown := func(name string, stats sim.Stats) report.Series {
+		if info.Kind == sim.CounterSeries || info.Kind == sim.TableSeries {
+			stats.Bins = completed(stats.Bins, r.Outcome.End, span)
+		}
+		stats.Bins = binsUntil(until, span, stats.Bins)
+		return report.Series{Name: name, Unit: info.Unit, Doc: info.Doc, Kind: info.Kind, Stats: stats}
+	}
+	series := shown(info.Name, r.Recorder.Stats(i))
+	if r.repeatsCounter(i) {
+		series.Stats.Bins = nil
+	}
+	for label, stats := range r.Recorder.Curves(i) {
+		series.Labels = append(series.Labels, shown(label, stats))
+	}
+	return series
 }
 
 // setupOverrides returns the overrides to show in the report. It omits those that the summary

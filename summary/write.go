@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/base/panicline"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -183,6 +184,12 @@ func (r Run) writeFiles(s *Summary, final *sim.Final, drawn *drawings) error {
 		}))
 	}
 	first = cmp.Or(first, r.addLoads(dir, final))
+	// Pictures and files may have warned since the results, from several goroutines.
+	for _, warning := range slices.Sorted(slices.Values(final.Warnings())) {
+		if !slices.Contains(s.Warnings, warning) {
+			s.Warnings = append(s.Warnings, warning)
+		}
+	}
 	if r.Scenario.Record.Report {
 		for _, p := range drawn.files() {
 			write(p.Name+".svg", p.SVG)
@@ -253,7 +260,8 @@ func modelPictures(f *sim.Final) (pictures []sim.Picture, err error) {
 func askModel(f *sim.Final, what string, ask func() error) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
-			err = fmt.Errorf("model %s: its %s panicked: %v", f.Program.Model.Name, what, v)
+			err = fmt.Errorf("model %s: its %s panicked: %v (at %s)",
+				f.Program.Model.Name, what, v, panicline.Find())
 		}
 	}()
 	if err := ask(); err != nil {

@@ -18,6 +18,8 @@ const (
 // band is the distribution of a series over time at one point.
 type band struct {
 	series string
+	// label is a string, or nil for all labels together.
+	label any
 	// index is that of the point in Summary.Points.
 	index int
 	// first is the curve of the first run, whose times the band has.
@@ -30,15 +32,19 @@ type bandTally struct {
 	first   Curve
 	stats   []outputStats
 	samples [][]float32
+	// increases is that of each interval, for a running total.
+	increases []outputStats
 }
 
 func (t *bandTally) add(replication int, c Curve, antithetic bool) {
 	if n := c.intervals(); t.stats == nil {
 		t.first, t.samples = c, make([][]float32, n)
 		t.stats = slices.Repeat([]outputStats{{paired: antithetic, previous: -1}}, n)
+		t.increases = slices.Clone(t.stats)
 	}
 	// A model may draw its end at random.
 	aligned := c.End == t.first.End && c.Step == t.first.Step && c.intervals() == len(t.stats)
+	before := 0.0
 	for i := range t.stats {
 		var x float64
 		if aligned {
@@ -48,6 +54,10 @@ func (t *bandTally) add(replication int, c Curve, antithetic bool) {
 		}
 		if t.stats[i].add(replication, x); finite(x) && len(t.samples[i]) < maxBandSample {
 			t.samples[i] = append(t.samples[i], float32(x))
+		}
+		if c.Total && finite(x) {
+			t.increases[i].add(replication, x-before)
+			before = x
 		}
 	}
 }
@@ -87,6 +97,7 @@ type bandWriter struct {
 	*writer
 	table   *record.Table
 	tallies []bandTally
+	labels  []labelTallies
 	// index is that of the current point in Summary.Points.
 	index int
 	// shown has the indexes of the points for the report.
@@ -95,38 +106,69 @@ type bandWriter struct {
 
 func (w *writer) newBandWriter(dir string) (_ *bandWriter, err error) {
 	b := &bandWriter{writer: w, tallies: make([]bandTally, len(w.Sweep.OverTime))}
+	b.labels = make([]labelTallies, len(b.tallies))
+	var further []record.Column
+	if w.Sweep.Template.HasTimeline {
+		further = append(columnsLike("", "label"), columnsLike(0.0, "increase", "increase_low", "increase_high")...)
+	}
 	for i := range pageCurves {
 		b.shown = append(b.shown, i*(len(w.summary.Points)-1)/(pageCurves-1))
 	}
 	b.table, err = w.newTable(dir, bandsFile, columnsLike("", "series", "unit"),
-		columnsLike(0.0, "time_s"), columnsLike(0, "n"), distributionColumns())
+		columnsLike(0.0, "time_s"), columnsLike(0, "n"), distributionColumns(), further)
 	return b, err
 }
 
 func (b *bandWriter) addRow(r Row) {
 	for i, name := range b.Sweep.OverTime {
-		if c, has := r.Curves[name]; has {
+		c, has := r.Curves[name]
+		if has {
 			b.tallies[i].add(r.Replication, c, b.Sweep.Antithetic)
+		}
+		if has && b.Sweep.Template.HasTimeline {
+			b.labels[i].add(r.Replication, c, b.Sweep.Antithetic)
 		}
 	}
 }
 
 func (b *bandWriter) addPoint(_ context.Context, p *Point) error {
 	key := b.key(*p)
-	for k, t := range b.tallies {
-		name, at := b.Sweep.OverTime[k], t.distributions(b.Sweep.Confidence)
-		for i, o := range at {
-			cells := append(key, name, t.first.Unit, t.first.time(i), o.N)
-			if err := b.table.Write(append(cells, o.cells()...)); err != nil {
+	for k, series := range b.Sweep.OverTime {
+		if err := b.writeBand(key, band{series: series}, &b.tallies[k]); err != nil {
+			return err
+		}
+		for _, label := range b.labels[k].labels {
+			if err := b.writeBand(key, band{series: series, label: label}, b.labels[k].tallies[label]); err != nil {
 				return err
 			}
 		}
-		if len(at) > 0 && slices.Contains(b.shown, b.index) {
-			b.summary.bands = append(b.summary.bands, band{name, b.index, t.first, at})
-		}
 	}
 	clear(b.tallies)
+	clear(b.labels)
 	b.index++
+	return nil
+}
+
+// writeBand completes a band that has only its series and label, and writes its rows.
+func (b *bandWriter) writeBand(key []any, of band, t *bandTally) error {
+	of.index = b.index
+	of.first = t.first
+	of.at = t.distributions(b.Sweep.Confidence)
+	for i, o := range of.at {
+		cells := append(key, of.series, t.first.Unit, t.first.time(i), o.N)
+		cells = append(cells, o.cells()...)
+		if b.Sweep.Template.HasTimeline {
+			e := t.increases[i].estimate(b.Sweep.Confidence)
+			cells = append(cells, of.label)
+			cells = append(cells, numberCells(e.Mean, e.Interval[0], e.Interval[1])...)
+		}
+		if err := b.table.Write(cells); err != nil {
+			return err
+		}
+	}
+	if len(of.at) > 0 && slices.Contains(b.shown, b.index) {
+		b.summary.bands = append(b.summary.bands, of)
+	}
 	return nil
 }
 

@@ -16,8 +16,10 @@ import (
 )
 
 const (
-	// maxIntervals is how many values a curve has at most.
+	// maxIntervals is how many values a curve has at most, unless the scenario sets record.interval.
 	maxIntervals = 288
+	// maxValues is how many values the curves of one run have at most, with those of all labels.
+	maxValues = 30_000
 	// maxDeclared is how many of a model's series a message lists.
 	maxDeclared = 30
 )
@@ -35,9 +37,19 @@ type Curve struct {
 	Unit  string `json:"unit,omitempty"`
 	// Values are 32-bit floats in little-endian order, to spare ledgers and a cluster's log.
 	Values []byte `json:"values"`
+	// Labels is empty unless record.by_label names the series.
+	Labels []LabelCurve `json:"labels,omitempty"`
+	// Sample is set for the means of a sample.
+	Sample bool `json:"sample,omitempty"`
 }
 
-func (c Curve) intervals() int { return min(len(c.Values)/4, maxIntervals) }
+// LabelCurve holds the Values of a Curve for one label.
+type LabelCurve struct {
+	Label  string `json:"label"`
+	Values []byte `json:"values"`
+}
+
+func (c Curve) intervals() int { return min(len(c.Values)/4, maxValues) }
 
 func (c Curve) value(i int) float64 {
 	return float64(math.Float32frombits(binary.LittleEndian.Uint32(c.Values[4*i:])))
@@ -82,15 +94,29 @@ func (c Curve) At(seconds float64) float64 {
 func newCurve(info sim.SeriesInfo, r replicate.Result) Curve {
 	st := r.Series[info.Name]
 	each := (len(st.Bins)-1)/maxIntervals + 1
+	if r.Timeline.Interval > 0 {
+		each = 1
+	}
 	width := r.Timeline.Span.Seconds() / float64(max(len(st.Bins), 1))
 	c := Curve{
 		Step: width * float64(each), End: r.Timeline.End.Seconds(), Unit: info.Unit,
-		Total: info.Kind == sim.CounterSeries || info.Kind == sim.TableSeries,
+		Total:  info.Kind == sim.CounterSeries || info.Kind == sim.TableSeries,
+		Sample: info.Kind == sim.SampleSeries,
 	}
+	stopped := r.End < r.Timeline.End
+	c.Values = c.encode(st, each, stopped)
+	for i, label := range info.Labels {
+		c.Labels = append(c.Labels, LabelCurve{label, c.encode(st.ByLabel[i], each, stopped)})
+	}
+	return c
+}
+
+// encode returns the values for some statistics, of whose bins each value covers a given number.
+func (c Curve) encode(st sim.Stats, each int, stopped bool) (values []byte) {
 	// Levels and totals stay as they are once a model has stopped its run. Leaving such a run out
 	// would leave only the long runs in the statistics of late times.
 	reached := len(st.Bins)
-	for r.End < r.Timeline.End && reached > 0 && math.IsNaN(st.Bins[reached-1]) {
+	for stopped && reached > 0 && math.IsNaN(st.Bins[reached-1]) {
 		reached--
 	}
 	total := 0.0
@@ -99,7 +125,7 @@ func newCurve(info sim.SeriesInfo, r replicate.Result) Curve {
 		for i := from; i < min(from+each, len(st.Bins)); i++ {
 			x, w := st.Bins[i], 1.0
 			switch {
-			case info.Kind == sim.SampleSeries:
+			case c.Sample:
 				w = float64(st.BinCounts[i])
 			case i >= reached && c.Total:
 				w = 0
@@ -111,12 +137,13 @@ func newCurve(info sim.SeriesInfo, r replicate.Result) Curve {
 			}
 		}
 		value := sum / weight
-		if total += sum; c.Total {
+		if c.Total && !math.IsNaN(sum) { // there are no bins from before a series was added
+			total += sum
 			value = total
 		}
-		c.Values = binary.LittleEndian.AppendUint32(c.Values, math.Float32bits(float32(value)))
+		values = binary.LittleEndian.AppendUint32(values, math.Float32bits(float32(value)))
 	}
-	return c
+	return values
 }
 
 // fitCurve returns the key of the curve that a fit compares with observations. That curve ends with
@@ -126,7 +153,7 @@ func (s *Sweep) fitCurve(series string) string {
 }
 
 // setCurves keeps the series that the sweep follows over time.
-func (s *Sweep) setCurves(row *Row, r replicate.Result) {
+func (s *Sweep) setCurves(row *Row, r replicate.Result) error {
 	declared := r.Timeline.Series
 	for _, info := range declared {
 		if slices.Contains(s.followed, info.Name) {
@@ -141,6 +168,21 @@ func (s *Sweep) setCurves(row *Row, r replicate.Result) {
 			row.Declared = append(row.Declared, info.Name)
 		}
 	}
+	return row.limitCurves()
+}
+
+// limitCurves drops and refuses curves that are too large for a ledger.
+func (r *Row) limitCurves() error {
+	values := 0
+	for _, c := range r.Curves {
+		values += len(c.Values) / 4 * (1 + len(c.Labels))
+	}
+	if values <= maxValues {
+		return nil
+	}
+	r.Curves = nil
+	return fmt.Errorf("the curves of a run have %d values, but a sweep keeps at most %d: use a longer "+
+		"record.interval, or fewer series in sweep.over_time or record.by_label", values, maxValues)
 }
 
 func (r *Row) setCurve(name string, c Curve) {
@@ -177,7 +219,7 @@ func (s *Sweep) checkCurves(r Row) error {
 
 // batch is how many rows of a point are in memory at once.
 func (s *Sweep) batch() int {
-	if len(s.followed) > 1 {
+	if len(s.followed) > 1 || len(s.followed) > 0 && s.Template.HasTimeline {
 		return spanSize
 	}
 	return batchSize

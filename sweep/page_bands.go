@@ -16,15 +16,38 @@ func (p *page) overTime() (list []finding) {
 		}
 		done = append(done, b.series)
 		bands := slices.DeleteFunc(slices.Clone(p.bands), func(c band) bool { return c.series != b.series })
-		list = append(list, finding{
-			Title: b.series + " over time", Text: "The values for all points are in " + bandsFile + ".",
-			Figures: func() []report.Figure { return p.bandFigures(bands) },
-		})
+		list = append(list, p.bandFinding(bands))
 	}
 	return list
 }
 
-// bandFigures draws the means of one series at several points, and its spread at a few.
+// bandFinding shows the bands of one series, and the means of its first labels.
+func (p *page) bandFinding(bands []band) finding {
+	const mostLabels = 12
+	var labels []any
+	byLabel := map[any][]band{}
+	for _, b := range bands {
+		if b.label != nil && byLabel[b.label] == nil {
+			labels = append(labels, b.label)
+		}
+		byLabel[b.label] = append(byLabel[b.label], b)
+	}
+	text := "The values for all points are in " + bandsFile + "."
+	if len(labels) > mostLabels {
+		text += fmt.Sprintf(" The plots show %d of its %d labels.", mostLabels, len(labels))
+		labels = labels[:mostLabels]
+	}
+	return finding{Title: bands[0].series + " over time", Text: text, Figures: func() []report.Figure {
+		figures := p.bandFigures(byLabel[nil])
+		for _, label := range labels {
+			figures = append(figures, p.bandFigures(byLabel[label])...)
+		}
+		return figures
+	}}
+}
+
+// bandFigures draws the means of one series or label at several points, and the spread of a series
+// at a few.
 func (p *page) bandFigures(bands []band) []report.Figure {
 	first, y := bands[0].first, report.Axis{Label: bands[0].series}
 	if first.Total {
@@ -49,6 +72,10 @@ func (p *page) bandFigures(bands []band) []report.Figure {
 			name = fmt.Sprint("point ", p.Points[b.index].Point)
 		}
 		means.Curves = append(means.Curves, curve(name, b, func(o Output) Estimate { return o.Estimate }))
+	}
+	if label := bands[0].label; label != nil {
+		means.Title = fmt.Sprint("Mean of ", label)
+		return []report.Figure{means.Figure()}
 	}
 	figures := []report.Figure{means.Figure()}
 	for _, b := range spread(bands, pageDetails) {

@@ -208,6 +208,9 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	if err == nil {
 		err = r.setFlows(&row, program, result.Flows)
 	}
+	if err == nil {
+		err = r.setCurves(&row, result)
+	}
 	if err != nil {
 		return row.failedWith(err.Error())
 	}
@@ -221,7 +224,6 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 			row.Units, row.Own = described.Units, described.Own
 		}
 	}
-	r.setCurves(&row, result)
 	aboutInput = slices.DeleteFunc(aboutInput, func(warning string) bool {
 		return strings.HasSuffix(warning, flaw.ImperfectMap) && slices.Contains(r.Template.Warnings, warning)
 	})

@@ -8,18 +8,36 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// addModelPlots draws the plots that the model defines, skipping those without values.
+// chosenPlots yields the title and series of each plot that the model defines, and then those of the
+// curves by label, in as many plots as it takes to tell the colours apart.
+func (v *view) chosenPlots(yield func(string, []Series) bool) {
+	for _, p := range v.ModelPlots {
+		if !yield(p.Title, v.drawableOf(p)) {
+			return
+		}
+	}
+	for _, s := range v.Series {
+		isEmpty := func(label Series) bool { return !drawable(label.Stats.Bins) }
+		labels := slices.DeleteFunc(slices.Clone(s.Labels), isEmpty)
+		for some := range slices.Chunk(labels, picture.Categories) {
+			if !yield(s.Name+" by label", some) {
+				return
+			}
+		}
+	}
+}
+
+// addModelPlots draws the chosen plots, skipping those without values.
 func (v *view) addModelPlots(remaining *budget) {
 	all := 0
-	for _, p := range v.ModelPlots {
-		series := v.drawableOf(p)
+	for title, series := range v.chosenPlots {
 		if len(series) == 0 {
 			continue
 		}
 		if all++; len(v.OwnPlots) == maxPlots || *remaining < 0 {
 			continue
 		}
-		f := plotTogether(p.Title, series, v.period())
+		f := plotTogether(title, series, v.period())
 		texts := []string{f.Title, f.Caption}
 		for _, e := range f.Legend {
 			texts = append(texts, e.Name)

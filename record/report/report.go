@@ -41,6 +41,8 @@ type Report struct {
 	ModelPlots []sim.Plot
 	// End is the end of the simulated time that the bins of Series, Rate and Load divide equally.
 	End sim.Time
+	// SeriesEnd, unless 0, replaces End for the bins of Series.
+	SeriesEnd sim.Time
 	// WarmUp is the time from which statistics count. Plots shade the time before it.
 	WarmUp sim.Time
 	// Iterations is what sim.Program.Iterations returns. Plots mark the iterations, and each series
@@ -75,6 +77,8 @@ type Series struct {
 	// LongRun is the confidence interval of the long-run mean. It is shown only if High > Low.
 	// Otherwise the page names the series with the interval's error, if there is one.
 	LongRun sim.Interval
+	// Labels holds the series of each label, under the label's name, if those are to be plotted.
+	Labels []Series
 }
 
 //go:embed page.html
@@ -294,7 +298,7 @@ func newFigure(title, caption string, svg []byte, err error) Figure {
 }
 
 func (v *view) period() period {
-	d := period{warmUp: v.WarmUp, end: v.End}
+	d := period{warmUp: v.WarmUp, end: cmp.Or(v.SeriesEnd, v.End)}
 	if len(v.Iterations) > 0 {
 		d.iterations = v.Iterations[0]
 	}
