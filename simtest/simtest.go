@@ -1,4 +1,7 @@
-// Package simtest tests that a model is deterministic:
+// Package simtest runs a model in a test, and tests that it is deterministic:
+//
+//	r := simtest.Run(t, model(), simtest.Scenario{End: "1 h", Params: simtest.Params{"birds": 50}})
+//	order := r.Number("order")
 //
 //	func TestDeterminism(t *testing.T) { simtest.Same(t, model(), "small.yaml", 1, 4, 8) }
 package simtest

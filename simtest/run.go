@@ -1,0 +1,75 @@
+package simtest
+
+import (
+	"reflect"
+	"slices"
+	"testing"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// Result is the outcome of Run.
+type Result struct {
+	// Results holds the values that the function of Builder.Results has returned.
+	Results map[string]any
+	// Series holds the statistics of each series by its name.
+	Series map[string]sim.Stats
+	// End is the simulated time that the run has reached.
+	End            sim.Time
+	Events, Digest uint64
+	// Warnings are those that the run command would print. Run also logs them.
+	Warnings []string
+
+	t testing.TB
+}
+
+// Run runs a model and returns its results. It ends the test if the scenario is refused or the run
+// fails.
+func Run(t testing.TB, m sim.Model, s Scenario) *Result {
+	t.Helper()
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatalf("model %s: %v", m.Name, err)
+		}
+	}
+	loaded, err := scenario.Load(s.File(t, m), scenario.Options{Models: []sim.Model{m}})
+	check(err)
+	p := loaded.Program
+	recorder, err := record.New(p, record.Options{})
+	check(err)
+	out, err := node.Run(t.Context(), p, node.Options{Regions: 1, Sink: recorder})
+	check(err)
+	check(recorder.Finish(out.End))
+
+	r := &Result{Series: map[string]sim.Stats{}, End: out.End, Events: out.Events, Digest: out.Digest, t: t}
+	for i, series := range p.Series {
+		r.Series[series.Name] = recorder.Stats(i)
+	}
+	final := out.Final(recorder)
+	r.Results, err = p.Results(final)
+	check(err)
+	r.Warnings = slices.Concat(loaded.Warnings, out.Warnings, recorder.Warnings(), final.Warnings())
+	for _, warning := range r.Warnings {
+		t.Log("warning:", warning)
+	}
+	return r
+}
+
+// Number returns a result of any numeric type. It ends the test if there is no such result.
+func (r *Result) Number(name string) float64 {
+	r.t.Helper()
+	switch v := reflect.ValueOf(r.Results[name]); {
+	case v.CanFloat():
+		return v.Float()
+	case v.CanInt():
+		return float64(v.Int())
+	case v.CanUint():
+		return float64(v.Uint())
+	}
+	r.t.Fatalf("there is no number %q among the results %v", name, r.Results)
+	return 0
+}

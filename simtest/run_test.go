@@ -1,0 +1,148 @@
+package simtest
+
+import (
+	"fmt"
+	"reflect"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// defined returns a model without parameters.
+func defined(setup func(b *sim.Builder)) sim.Model {
+	return sim.Define(sim.Model{Name: "m"}, func(b *sim.Builder, _ *struct{}) error {
+		setup(b)
+		return nil
+	})
+}
+
+// every adds an entity that calls a handler from time 0 on.
+func every(b *sim.Builder, d sim.Duration, handler func(c *sim.Context)) sim.Event[sim.None] {
+	clocks := sim.DefineKind[int](b, "clock", "")
+	tick := sim.DefineEvent[sim.None](b, "tick", sim.Planned)
+	sim.Handle(clocks, tick, func(c *sim.Context, _ *int, _ sim.None) {
+		handler(c)
+		c.Again(d)
+	})
+	tick.Init(b, sim.Add(clocks, sim.Vec{}, 0), 0, sim.None{})
+	return tick
+}
+
+func (l *listener) Fatalf(format string, args ...any) {
+	l.Errorf(format, args...)
+	runtime.Goexit()
+}
+
+// wantSaid checks the error or else the warnings of a run. An empty text asks for neither.
+func wantSaid(t *testing.T, m sim.Model, s Scenario, want string) {
+	t.Helper()
+	l := &listener{TB: t}
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		l.said = strings.Join(Run(l, m, s).Warnings, "\n")
+	}()
+	<-done
+	if !strings.Contains(l.said, want) || want == "" && l.said != "" {
+		t.Errorf("the run says %q, want %q", l.said, want)
+	}
+}
+
+func TestRunPassesValuesOfEveryKind(t *testing.T) {
+	type stop struct {
+		Name string       `col:"name"`
+		Far  float64      `col:"far" unit:"km"`
+		Wait sim.Duration `col:"wait"`
+		Open bool         `col:"open"`
+	}
+	type params struct {
+		Sight float64 `unit:"m"`
+		Note  string
+		Kept  int `default:"7"`
+		Waits []sim.Duration
+		Stops []stop `table:"yes"`
+	}
+	var got params
+	m := sim.Define(sim.Model{Name: "m"}, func(b *sim.Builder, p *params) error {
+		got = *p
+		every(b, sim.Hour, func(*sim.Context) {})
+		b.Results(func(*sim.Final) (map[string]any, error) { return map[string]any{"seed": b.Seed()}, nil })
+		return nil
+	})
+	stops := []stop{{`a, "b"`, 1.234, 1, true}, {"ö", 1e-9 / 3, sim.Hour, false}}
+	want := params{2000, "<a>: #1 😀", 7, []sim.Duration{sim.Minute}, stops}
+	r := Run(t, m, Scenario{End: "1 d", Seed: 5,
+		Params: Params{"sight": "2 km", "note": want.Note, "waits": want.Waits, "stops": stops}})
+	if !reflect.DeepEqual(got, want) || r.Number("seed") != 5 || r.Events != 24 || len(r.Warnings) > 0 {
+		t.Errorf("got %+v and %+v, want %+v", got, r, want)
+	}
+	wantSaid(t, m, Scenario{End: "1 d", Params: Params{"sigth": "1 m"}}, `did you mean "sight"`)
+}
+
+func TestResultsReadAllRowsOrTheRunWarns(t *testing.T) {
+	type entry struct {
+		Odd    int8   `col:"odd"`
+		Parity string `col:"parity" size:"4"`
+	}
+	m := defined(func(b *sim.Builder) {
+		some := sim.DefineTable[entry](b, "some", "")
+		all := sim.DefineFullTable[entry](b, "all", "")
+		every(b, sim.Second, func(c *sim.Context) {
+			row := []entry{{0, "even"}, {1, "odd"}}[int(c.Now().Seconds())%2]
+			some.Write(c, row)
+			all.Write(c, row)
+		})
+		b.Results(func(f *sim.Final) (map[string]any, error) {
+			odd := 0
+			for r := range all.All(f) {
+				if r.Row == (entry{1, "odd"}) {
+					odd++
+				}
+			}
+			return map[string]any{"odd": odd, "some": len(some.Rows(f)), "first": len(all.First(f, 3))}, nil
+		})
+	})
+	r := Run(t, m, Scenario{End: "300000 s"})
+	if got := fmt.Sprint(r.Results); got != "map[first:3 odd:150000 some:100000]" || len(r.Warnings) != 1 ||
+		!strings.Contains(r.Warnings[0], `100,000 of the 300,000 rows of table "some"`) {
+		t.Errorf("got %s with %q", got, r.Warnings)
+	}
+	wantSaid(t, m, Scenario{End: "100000 s"}, "")
+	wantSaid(t, m, Scenario{End: "100001 s", Keys: Params{"warm_up": "99990 s"}}, "only 10 of the 11 rows")
+}
+
+func TestTextIsNeverCutShort(t *testing.T) {
+	type entry struct {
+		text string `col:"text"`
+	}
+	for text, want := range map[string]string{
+		strings.Repeat("ö", 32): "", strings.Repeat("ö", 33): "holds 64 bytes", "a\x00b": "zero byte",
+	} {
+		wantSaid(t, defined(func(b *sim.Builder) {
+			table := sim.DefineTable[entry](b, "entries", "")
+			every(b, sim.Second, func(c *sim.Context) { table.Write(c, entry{text}) })
+		}), Scenario{End: "1 s"}, want)
+	}
+}
+
+func TestEqualDailyCountsReadEqualWithAnIntervalOfADay(t *testing.T) {
+	m := defined(func(b *sim.Builder) {
+		cases := sim.DefineLabeledCounter(b, "cases", "", "", []string{"young", "old"})
+		every(b, 24*sim.Hour, func(c *sim.Context) { cases.Add(c, 1, 100) })
+	})
+	recording := func(interval, series string) Scenario {
+		return Scenario{End: "365 d", Keys: Params{"record": Params{"interval": interval, "by_label": []string{series}}}}
+	}
+	cases := Run(t, m, recording("1 d", "cases")).Series["cases"]
+	want := slices.Repeat([]float64{100}, 365)
+	if !slices.Equal(cases.Bins, want) || !slices.Equal(cases.ByLabel[1].Bins, want) {
+		t.Errorf("got %v and %v", cases.Bins, cases.ByLabel[1].Bins)
+	}
+	wantSaid(t, m, recording("7 d", "cases"), "the last interval lasts only")
+	wantSaid(t, m, recording("1 s", "cases"), "the limit is 100000")
+	wantSaid(t, m, recording("0 s", "cases"), "out of range")
+	wantSaid(t, m, recording("1 d", "case"), `did you mean "cases"`)
+}

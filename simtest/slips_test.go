@@ -1,0 +1,138 @@
+package simtest
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/internal/recovery/compare"
+	"github.com/simnode/simnode/sim"
+)
+
+func TestSlipsOfAModelAreWarnings(t *testing.T) {
+	idle := func(*sim.Context) {}
+	for want, setup := range map[string]func(b *sim.Builder){
+		`Event.Init of event "tick" during the run`: func(b *sim.Builder) {
+			var tick sim.Event[sim.None]
+			tick = every(b, sim.Second, func(c *sim.Context) { tick.Init(b, c.Self(), c.Now(), sim.None{}) })
+		},
+		"Builder.Stream during the run": func(b *sim.Builder) {
+			every(b, sim.Second, func(*sim.Context) { b.Stream("noise") })
+		},
+		"Builder.End during the run": func(b *sim.Builder) {
+			every(b, sim.Second, func(*sim.Context) { b.End() })
+		},
+		"SetEnd during the run": func(b *sim.Builder) {
+			every(b, sim.Second, func(c *sim.Context) { b.SetEnd(c.Now()) })
+		},
+		"Results more than once": func(b *sim.Builder) {
+			every(b, sim.Second, idle)
+			for range 2 {
+				b.Results(func(*sim.Final) (map[string]any, error) { return nil, nil })
+			}
+		},
+		"SetLimits more than once": func(b *sim.Builder) {
+			every(b, sim.Second, idle)
+			b.SetLimits(sim.Limits{Lookahead: sim.Second})
+			b.SetLimits(sim.Limits{Speed: 1})
+		},
+		"Edges or Arcs of network roads": func(b *sim.Builder) {
+			every(b, sim.Second, idle)
+			net, _ := sim.DefineNetwork(b, sim.NetworkSpec{Name: "roads", Edges: []sim.Edge{{From: "a", To: "b"}}})
+			net.Edges()[0].Length = 5
+		},
+		`all 2 queues have the label "north"`: banks(0),
+		`has got the label "south"`:           banks(1),
+	} {
+		wantSaid(t, defined(setup), Scenario{End: "2 s"}, want)
+	}
+}
+
+// banks returns the setup of two queues that get a label while they serve a job.
+func banks(label int) func(b *sim.Builder) {
+	type queue = sim.Queue[int]
+	return func(b *sim.Builder) {
+		kind := sim.DefineKind[queue](b, "bank", "")
+		tellers := sim.DefineResource(b, kind, sim.ResourceSpec[queue, int]{
+			Name: "teller", Labels: []string{"north", "south"}, Servers: []int{3, 1},
+			Queue: func(q *queue) *queue { return q },
+			Start: func(_ *sim.Context, q *queue, _ int, _ sim.Duration) { q.Label = label },
+		})
+		sim.OnStart(kind, func(c *sim.Context, q *queue) {
+			tellers.Request(c, q, 0, 0, sim.Forever)
+			tellers.Release(c, q)
+		})
+		sim.Add(kind, sim.Vec{}, queue{})
+		sim.Add(kind, sim.Vec{}, queue{})
+		b.Results(func(*sim.Final) (map[string]any, error) { return nil, nil })
+	}
+}
+
+func TestAParameterInLowerCaseIsNamed(t *testing.T) {
+	type params struct {
+		waning sim.Duration `default:"2 s"`
+	}
+	m := sim.Define(sim.Model{Name: "m"}, func(b *sim.Builder, p *params) error {
+		every(b, sim.Second+p.waning, func(*sim.Context) {})
+		return nil
+	})
+	wantSaid(t, m, Scenario{End: "1 s"}, "params.waning: it is unexported")
+}
+
+func TestCheckNamesAPublicationThatErasesAttributes(t *testing.T) {
+	m := defined(func(b *sim.Builder) {
+		b.SetSpace(sim.Space{Kind: sim.Earth})
+		health := sim.DefinePublic[bool](b)
+		every(b, sim.Second, func(c *sim.Context) {
+			health.Publish(c, sim.At(c.Position()), true)
+			c.Publish(sim.At(c.Position()))
+		})
+	})
+	setup := func() (*sim.Program, error) { return sim.NewProgram(m, m.NewParams(), sim.Space{}, 1, 1) }
+	result, err := compare.Runs(t.Context(), setup, nil, nil)
+	if err != nil || !strings.Contains(strings.Join(result.Warnings, ""), "erases the attributes") {
+		t.Errorf("got %q and %v", result.Warnings, err)
+	}
+}
+
+// keepsLists checks that thousands of lists keep their contents, even if the handler appends to them.
+func keepsLists[T comparable](t *testing.T, query func(i int) []T) {
+	var lists, copies [][]T
+	for i := range 10_000 {
+		lists = append(lists, query(i))
+		copies = append(copies, slices.Clone(lists[i]))
+		_ = append(lists[max(i-1, 0)], *new(T))
+	}
+	if slices.Equal(lists[0], lists[1]) || !slices.EqualFunc(lists, copies, slices.Equal) {
+		t.Errorf("a list of %T has changed, or the first two are equal", lists[0])
+	}
+}
+
+func TestListsStayValidUntilTheHandlerReturns(t *testing.T) {
+	Run(t, defined(func(b *sim.Builder) {
+		b.SetSpace(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 200, Y: 10}}})
+		b.SetLimits(sim.Limits{Range: 20})
+		kinds := []sim.Kind[int]{sim.DefineKind[int](b, "bush", ""), sim.DefineKind[int](b, "wolf", "")}
+		for i, kind := range kinds {
+			sim.OnStart(kind, func(c *sim.Context, _ *int) { c.Publish(sim.At(c.Position())) })
+			sim.Add(kind, sim.Vec{X: float64(1 + i)}, 0)
+		}
+		every(b, sim.Second, func(c *sim.Context) {
+			keepsLists(t, func(i int) []sim.Seen { return c.Near(4, kinds[i%2].Set()) })
+			keepsLists(t, func(i int) []sim.Seen { return c.Nearest(1, kinds[i%2].Set()) })
+		})
+	}), Scenario{End: "2 s"})
+	Run(t, defined(func(b *sim.Builder) {
+		grid := sim.DefineGrid[sim.None](b, "meadow", sim.Lattice{Width: 4, Height: 1}, sim.ManyPerCell)
+		sheep := sim.DefineKind[int](b, "sheep", "")
+		sim.Occupy(grid, sheep, nil)
+		for x := range 4 {
+			sim.Add(sheep, grid.Centre(sim.Cell{X: x}), 0)
+		}
+		every(b, sim.Second, func(c *sim.Context) {
+			type list = []sim.Occupant[sim.None]
+			keepsLists(t, func(i int) list { return grid.In(c, sim.Cell{X: i % 4}, sim.AnyKind) })
+			keepsLists(t, func(i int) list { return grid.Near(c, sim.Cell{X: i % 4}, sim.Moore(1), sim.AnyKind) })
+		})
+	}), Scenario{End: "2 s"})
+}
