@@ -1,4 +1,4 @@
-// Package image builds a container image of one static executable, without a container engine.
+// Package image builds a container image of a static program, without a container engine.
 //
 // The image has the same files and settings as the one that deploy/Dockerfile builds. The archive
 // is an OCI image layout, for ctr images import, podman load and skopeo, and also has the
@@ -14,10 +14,12 @@ import (
 	"bytes"
 	"encoding/json"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/usage"
 )
 
 // DefaultTag names an image that is loaded into nodes directly and never pulled.
@@ -31,6 +33,9 @@ type Image struct {
 	Executable []byte
 	// Certificates are the trusted CAs in PEM, for object stores.
 	Certificates []byte
+	// OtherExecutables are the same program for further architectures. A node picks its own, but
+	// Docker without containerd's image store loads only Executable.
+	OtherExecutables [][]byte
 }
 
 // settings are the USER, WORKDIR, EXPOSE and ENTRYPOINT of the Dockerfile.
@@ -64,59 +69,118 @@ type entry struct {
 	data []byte
 }
 
-// Write writes the archive and returns the digest of the image's manifest. For an invalid tag or
-// executable, it writes nothing and returns a usage error.
+// Platforms returns the platform of each executable, such as linux/amd64.
+func (m Image) Platforms() ([]string, error) {
+	var platforms []string
+	for _, executable := range m.executables() {
+		arch, err := architecture(executable)
+		if err != nil {
+			return nil, err
+		}
+		if slices.Contains(platforms, "linux/"+arch) {
+			return nil, usage.Errorf("two executables are for %s: expected one for each architecture", arch)
+		}
+		platforms = append(platforms, "linux/"+arch)
+	}
+	return platforms, nil
+}
+
+func (m Image) executables() [][]byte { return append([][]byte{m.Executable}, m.OtherExecutables...) }
+
+// Write writes the archive and returns the digest of the image's manifest or, with several
+// executables, of its index. For an invalid tag or executable, it writes nothing and returns a
+// usage error.
 func (m Image) Write(w io.Writer) (digest string, err error) {
 	name, version, err := parseTag(m.Tag)
 	if err != nil {
 		return "", err
 	}
-	arch, err := architecture(m.Executable)
+	platforms, err := m.Platforms()
 	if err != nil {
 		return "", err
 	}
-	var root bytes.Buffer
-	if err := writeTar(&root, m.files()); err != nil {
-		return "", err
+	l := layout{entries: []entry{{"blobs/", 0o755, nil}, {"blobs/sha256/", 0o755, nil}}}
+	for i, executable := range m.executables() {
+		if err := l.addPlatform(platforms[i], m.files(executable)); err != nil {
+			return "", err
+		}
 	}
+	// Tools take each entry of index.json as an image, so the platforms get an index of their own.
+	top := l.manifests[0]
+	if len(l.manifests) > 1 {
+		top = l.addBlob("index.v1+json", encodeIndex(l.manifests...))
+	}
+	tag := name + ":" + version
+	top.Annotations = map[string]string{
+		"io.containerd.image.name":          tag,
+		"org.opencontainers.image.ref.name": version,
+	}
+	forDocker := map[string]any{
+		"Config":   l.configs[0].path(),
+		"RepoTags": []string{tag},
+		"Layers":   []string{l.layers[0].path()},
+	}
+	return top.Digest, writeTar(w, append(l.entries,
+		entry{"index.json", 0o644, encodeIndex(top)},
+		entry{"manifest.json", 0o644, encode([]any{forDocker})},
+		entry{"oci-layout", 0o644, encode(map[string]string{"imageLayoutVersion": "1.0.0"})},
+	))
+}
 
-	entries := []entry{{"blobs/", 0o755, nil}, {"blobs/sha256/", 0o755, nil}}
-	add := func(kind string, data []byte) descriptor {
-		d := descriptor{MediaType: mediaType + kind, Digest: "sha256:" + stored.Hash(data), Size: len(data)}
-		entries = append(entries, entry{d.path(), 0o644, data})
-		return d
+// layout collects the blobs of an archive.
+type layout struct {
+	entries []entry
+	// Each platform has one layer, one configuration and one manifest.
+	layers, configs, manifests []descriptor
+}
+
+func (l *layout) addBlob(kind string, data []byte) descriptor {
+	d := descriptor{MediaType: mediaType + kind, Digest: "sha256:" + stored.Hash(data), Size: len(data)}
+	l.entries = append(l.entries, entry{d.path(), 0o644, data})
+	return d
+}
+
+func (l *layout) addPlatform(name string, files []entry) error {
+	var root bytes.Buffer
+	if err := writeTar(&root, files); err != nil {
+		return err
 	}
-	layer := add("layer.v1.tar", root.Bytes())
-	config := add("config.v1+json", encode(map[string]any{
-		"architecture": arch, "os": "linux",
+	system, arch, _ := strings.Cut(name, "/")
+	layer := l.addBlob("layer.v1.tar", root.Bytes())
+	config := l.addBlob("config.v1+json", encode(map[string]any{
+		"architecture": arch, "os": system,
 		"config": settings{
 			User: "65532:65532", WorkingDir: "/data", Entrypoint: []string{"/simnode"},
 			ExposedPorts: map[string]struct{}{"7373/tcp": {}, "7374/tcp": {}, "7374/udp": {}, "7375/tcp": {}},
 		},
 		"rootfs": map[string]any{"type": "layers", "diff_ids": []string{layer.Digest}},
 	}))
-	manifest := add("manifest.v1+json", encode(map[string]any{
-		"schemaVersion": 2, "mediaType": mediaType + "manifest.v1+json", "config": config, "layers": []descriptor{layer},
+	manifest := l.addBlob("manifest.v1+json", encode(map[string]any{
+		"schemaVersion": 2, "mediaType": mediaType + "manifest.v1+json",
+		"config": config, "layers": []descriptor{layer},
 	}))
-	tag := name + ":" + version
-	manifest.Platform = &platform{arch, "linux"}
-	manifest.Annotations = map[string]string{"io.containerd.image.name": tag, "org.opencontainers.image.ref.name": version}
-	return manifest.Digest, writeTar(w, append(entries,
-		entry{"index.json", 0o644, encode(map[string]any{"schemaVersion": 2, "mediaType": mediaType + "index.v1+json", "manifests": []descriptor{manifest}})},
-		entry{"manifest.json", 0o644, encode([]map[string]any{{"Config": config.path(), "RepoTags": []string{tag}, "Layers": []string{layer.path()}}})},
-		entry{"oci-layout", 0o644, encode(map[string]string{"imageLayoutVersion": "1.0.0"})},
-	))
+	manifest.Platform = &platform{arch, system}
+	l.layers = append(l.layers, layer)
+	l.configs = append(l.configs, config)
+	l.manifests = append(l.manifests, manifest)
+	return nil
 }
 
-// files returns the image's file system.
-func (m Image) files() []entry {
+func encodeIndex(manifests ...descriptor) []byte {
+	return encode(map[string]any{
+		"schemaVersion": 2, "mediaType": mediaType + "index.v1+json", "manifests": manifests,
+	})
+}
+
+// files returns the file system of one platform.
+func (m Image) files(executable []byte) []entry {
 	return []entry{
 		{"data/", 0o1777, nil},
 		{"etc/", 0o755, nil},
 		{"etc/ssl/", 0o755, nil},
 		{"etc/ssl/certs/", 0o755, nil},
 		{"etc/ssl/certs/ca-certificates.crt", 0o644, m.Certificates},
-		{"simnode", 0o755, m.Executable},
+		{"simnode", 0o755, executable},
 		{"tmp/", 0o1777, nil},
 	}
 }

@@ -116,6 +116,47 @@ func TestArchive(t *testing.T) {
 	}
 }
 
+func TestOneNameForSeveralArchitectures(t *testing.T) {
+	m := example()
+	m.OtherExecutables = [][]byte{program(elf.EM_X86_64, 0, elf.PT_LOAD)}
+	var b bytes.Buffer
+	digest, err := m.Write(&b)
+	if err != nil {
+		t.Fatal(err)
+	}
+	all := untar(t, b.Bytes())
+	listed := func(name string, want int) []descriptor {
+		var index struct{ Manifests []descriptor }
+		if err := json.Unmarshal(all[name].data, &index); err != nil || len(index.Manifests) != want {
+			t.Fatalf("%s lists %+v, want %d entries: %v", name, index, want, err)
+		}
+		return index.Manifests
+	}
+	top := listed("index.json", 1)[0]
+	name := top.Annotations["io.containerd.image.name"]
+	if top.Digest != digest || top.MediaType != mediaType+"index.v1+json" || name != m.Tag {
+		t.Errorf("the archive's image is %+v", top)
+	}
+	for i, arch := range []string{"arm64", "amd64"} {
+		alone := example()
+		alone.Executable = m.executables()[i]
+		b.Reset()
+		want, _ := alone.Write(&b)
+		if got := listed(top.path(), 2)[i]; got.Digest != want || got.Platform.Architecture != arch {
+			t.Errorf("%s: got %+v, want the digest %s", arch, got, want)
+		}
+		for name, e := range untar(t, b.Bytes()) {
+			if strings.HasPrefix(name, "blobs/") && !bytes.Equal(all[name].data, e.data) {
+				t.Errorf("%s: %s is missing", arch, name)
+			}
+		}
+	}
+	m.OtherExecutables = [][]byte{m.Executable}
+	if _, err := m.Write(io.Discard); !usage.Is(err) {
+		t.Errorf("one architecture twice: error %v", err)
+	}
+}
+
 func TestAgreesWithTheDockerfile(t *testing.T) {
 	data, err := os.ReadFile("../../deploy/Dockerfile")
 	if err != nil {

@@ -14,8 +14,9 @@ import (
 // architecture returns the OCI name of a static Linux executable's architecture.
 func architecture(executable []byte) (string, error) {
 	refuse := func(why string) (string, error) {
-		return "", usage.Errorf("the executable %s, but the image needs a static Linux binary: build it with "+
-			"CGO_ENABLED=0 GOOS=linux go build -o FILE PACKAGE (and GOARCH of the cluster's nodes), then pass --executable FILE", why)
+		return "", usage.Errorf("the executable %s, but the image needs a static Linux binary: "+
+			"give the directory of its main package, as in k8s image DIR, or build it with "+
+			"CGO_ENABLED=0 GOOS=linux and the GOARCH of the cluster's nodes, and pass --executable FILE", why)
 	}
 	f, err := elf.NewFile(bytes.NewReader(executable))
 	switch {
@@ -40,6 +41,12 @@ func architecture(executable []byte) (string, error) {
 		return "ppc64", nil
 	}
 	return names[f.Machine], nil
+}
+
+// CheckTag returns the error that Write would return for a tag.
+func CheckTag(tag string) error {
+	_, _, err := parseTag(tag)
+	return err
 }
 
 // parseTag splits an image reference into its full name and its version. It fills in the defaults
