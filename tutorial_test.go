@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -22,6 +21,11 @@ func TestTutorial(t *testing.T) {
 	}
 	// Reading the source directories makes go test drop a cached result when a file in them changes.
 	filesOfModule(t, ".go")
+	checkout, err := os.Getwd()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("CHECKOUT", checkout)
 	dir, commands := t.TempDir(), 0
 	block := regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```$")
 	for _, m := range block.FindAllStringSubmatch(read(t, "docs/go/tutorial.md"), -1) {
@@ -46,18 +50,13 @@ func TestTutorial(t *testing.T) {
 	}
 }
 
-// requireCheckout stands in for go mod tidy, which needs a network. The module in dir gets this
-// checkout as simnode, and the same versions of all other modules.
+// requireCheckout stands in for go mod tidy, which needs a network. The module in dir gets simnode,
+// and the same versions of all other modules as this checkout.
 func requireCheckout(t *testing.T, dir string) {
 	t.Helper()
-	checkout, err := os.Getwd()
-	if err != nil {
-		t.Fatal(err)
-	}
 	own, file := read(t, "go.mod"), filepath.Join(dir, "go.mod")
 	write(t, file, read(t, file)+own[strings.Index(own, "\nrequire"):]+
-		"require github.com/simnode/simnode v0.0.0\n"+
-		"replace github.com/simnode/simnode => "+strconv.Quote(checkout)+"\n")
+		"require github.com/simnode/simnode v0.0.0\n")
 	write(t, filepath.Join(dir, "go.sum"), read(t, "go.sum"))
 }
 

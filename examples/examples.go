@@ -1,4 +1,4 @@
-// Package examples holds the source of the model that the examples command writes out for users
+// Package examples holds the source of the models that the examples command writes out for users
 // to copy.
 //
 // This package is part of the engine. Its API is kept compatible, but is not recommended for use
@@ -10,11 +10,33 @@ import (
 	"io/fs"
 )
 
-//go:embed flock/main.go flock/flock.yaml
+// files holds what users get. The files may import only the packages for users, and the modules
+// that simnode requires.
+//
+//go:embed flock/main.go flock/model_test.go flock/*.yaml
 var files embed.FS
 
-// Flock returns main.go and flock.yaml.
-func Flock() fs.FS {
-	sub, _ := fs.Sub(files, "flock") // fails only for a malformed name
+// Model is an example in Go.
+type Model struct {
+	// Name is the name of the example's directory.
+	Name    string
+	Summary string
+	// Run is a shell command that runs the example in its directory.
+	Run string
+}
+
+// Models lists the examples.
+func Models() []Model {
+	return []Model{
+		{"flock", "a small Go model, as a starting point for your own", "go run . run flock.yaml"},
+	}
+}
+
+// Files returns the example's source, tests and scenarios.
+func (m Model) Files() fs.FS {
+	sub, _ := fs.Sub(files, m.Name) // fails only for a malformed name
 	return sub
 }
+
+// Flock returns the files of the example flock.
+func Flock() fs.FS { return Model{Name: "flock"}.Files() }

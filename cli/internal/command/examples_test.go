@@ -3,10 +3,12 @@ package command
 import (
 	"io/fs"
 	"os"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/examples"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/scenarios"
 	"github.com/simnode/simnode/summary"
@@ -51,8 +53,43 @@ func TestExamplesRunInAnEmptyDirectory(t *testing.T) {
 			t.Errorf("the copy gives %+v, the example %+v", own, builtin)
 		}
 	}
-	if r := simnode(t.Context(), "examples", "flock", "--out", "mine"); r.code != Done || !slices.Equal(names(t, "mine"), []string{"flock.yaml", "main.go"}) {
-		t.Errorf("flock: exit %d, files %q: %s", r.code, names(t, "mine"), r.stderr)
+}
+
+func TestExampleModelIsAModule(t *testing.T) {
+	t.Setenv("GOWORK", "off")
+	t.Chdir(t.TempDir())
+	for _, args := range []string{"flock --checkout .", "phold --checkout .", "--checkout ."} {
+		r := simnode(t.Context(), strings.Fields("examples "+args)...)
+		if r.code != BadUsage || len(names(t, ".")) > 0 {
+			t.Errorf("%s: got %+v and the files %q, want bad usage", args, r, names(t, "."))
+		}
+	}
+	want := []string{"flock.yaml", "go.mod", "go.sum", "main.go", "model_test.go", "small.yaml"}
+	for range 2 {
+		r := simnode(t.Context(), "examples", "flock", "--out", "my own")
+		if r.code != Done || !strings.Contains(r.stdout, ": cd 'my own' && go run . run flock.yaml\n") {
+			t.Fatalf("%+v", r)
+		}
+		if got := names(t, "my own"); !slices.Equal(got, want) {
+			t.Errorf("got the files %q, want %q", got, want)
+		}
+	}
+}
+
+func TestExampleModelsPassTheirTestsWithoutANetwork(t *testing.T) {
+	tier.Full(t)
+	skipIfShort(t)
+	for _, m := range examples.Models() {
+		dir := t.TempDir()
+		if r := simnode(t.Context(), "examples", m.Name, "--out", dir); r.code != Done {
+			t.Fatalf("%s: %+v", m.Name, r)
+		}
+		test := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-short", "-v", "./...")
+		test.Dir = dir
+		test.Env = append(test.Environ(), "GOPROXY=off", "GOWORK=off")
+		if out, err := test.CombinedOutput(); err != nil || !strings.Contains(string(out), "--- PASS") {
+			t.Errorf("%s: %v\n%s", m.Name, err, out)
+		}
 	}
 }
 
