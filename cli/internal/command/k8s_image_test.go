@@ -58,7 +58,7 @@ func TestK8sImageFindsMistakesBeforeItCompiles(t *testing.T) {
 		". --executable main.go": "use only one",
 		"--executable main.go":   "k8s image DIR",
 		"--arch arm64":           "k8s image DIR",
-		". --arch amd64,":        "empty name",
+		". --arch x86_64":        "such as amd64",
 		". --tag Model":          "invalid image tag",
 		". --out none/image.tar": "--out none/image.tar",
 	} {

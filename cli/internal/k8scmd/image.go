@@ -70,8 +70,9 @@ func (f *imageFlags) parse(flags *pflag.FlagSet, args []string) error {
 		return usage.Errorf("both the directory %s and --executable give a program: use only one", f.dir)
 	case f.dir == "" && flags.Changed("arch"):
 		return usage.Errorf("--arch needs a main package to compile: add its directory, as in k8s image DIR")
-	case len(f.architectures) == 0 || slices.Contains(f.architectures, ""):
-		return usage.Errorf("--arch has an empty name: expected a list such as amd64,arm64")
+	case len(f.architectures) == 0 || slices.ContainsFunc(f.architectures, isUnknownArchitecture):
+		return usage.Errorf("--arch %q: expected Go's names of architectures, such as amd64,arm64",
+			strings.Join(f.architectures, ","))
 	}
 	slices.Sort(f.architectures)
 	f.architectures = slices.Compact(f.architectures)
@@ -81,6 +82,11 @@ func (f *imageFlags) parse(flags *pflag.FlagSet, args []string) error {
 	}
 	file.Discard() // Go would record the file as a change to the user's repository.
 	return image.CheckTag(f.tag)
+}
+
+func isUnknownArchitecture(name string) bool {
+	const known = "amd64 arm64 386 arm loong64 ppc64 ppc64le riscv64 s390x"
+	return !slices.Contains(strings.Fields(known), name)
 }
 
 func (e *env) buildImage(ctx context.Context, f *imageFlags) error {
@@ -126,10 +132,7 @@ func (e *env) imageAdvice(f *imageFlags, platforms []string) string {
 	file := usage.Quote(f.out)
 	fmt.Fprintf(&b, "Load it on a node:  ctr -n k8s.io images import --all-platforms %s\n", file)
 	fmt.Fprintf(&b, "Load it into kind:  kind load image-archive %s\n", file)
-	if f.dir != "" {
-		fmt.Fprintf(&b, "Start a job:        cd %s && go run . k8s run FILE --image %s\n",
-			usage.Quote(f.dir), f.tag)
-	}
+	fmt.Fprintf(&b, "Then start jobs with that program's own command: k8s run FILE --image %s\n", f.tag)
 	if len(platforms) > 1 {
 		fmt.Fprintf(&b, "\ndocker load may keep only %s.\n", platforms[0])
 		return b.String()
