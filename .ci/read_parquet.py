@@ -32,6 +32,7 @@ sweep:
   vary: {params.rows: [3, 40], params.label: [fine, broken]}
   replications: 40
   on_error: skip
+  keep_tables: [rows, empty]
 """
 
 
@@ -111,6 +112,24 @@ def check_sweep(out: Path) -> None:
             assert right, f"{what}: {output} at point {point} does not have the mean {mean}"
 
 
+def check_kept_tables(out: Path, single: Path) -> None:
+    """Opens each data set with one call. single has the output of the sweep's first run."""
+    runs = pandas.read_parquet(out / "runs.parquet").set_index(["point", "replication"])
+    sizes = runs[runs.error.isna()].params_rows.to_dict()
+    want = read_csv(single / "rows.csv")
+    readers: dict[str, Callable[[Path], Any]] = {
+        "DuckDB": lambda path: duckdb.sql(f"from '{path}/**/*.parquet'").df(),
+        "pandas": pandas.read_parquet,
+    }
+    for what, read in readers.items():
+        rows, empty = read(out / "tables/rows"), read(out / "tables/empty")
+        got = rows.groupby(["point", "replication"], observed=True).size().to_dict()
+        assert got == sizes, f"{what}: the runs have {got} rows, not {sizes}"
+        first = rows[(rows.point == 0) & (rows.replication == 0)]
+        compare(what, {name: first[name].tolist() for name in want}, want)
+        assert empty.empty and list(empty) == list(rows), f"{what}: the empty table is {empty}"
+
+
 def main(program: str, work: Path) -> None:
     def simnode(*args: str) -> None:
         command = [program, *args, "--no-progress"]
@@ -125,6 +144,9 @@ def main(program: str, work: Path) -> None:
         check_run(work / name)
     simnode("sweep", "sweep.yaml", "--out", "sweep")
     check_sweep(work / "sweep")
+    seed = str(read_pyarrow(work / "sweep/runs.parquet")["seed"][0])
+    simnode("run", "columns.yaml", "--seed", seed, "--set", "params.rows=3", "--out", "first")
+    check_kept_tables(work / "sweep", work / "first")
     print(f"{len(list(work.glob('*/*.parquet')))} Parquet files are read alike by all three")
 
 

@@ -27,7 +27,7 @@ func (r *references) addRunSettings() {
 	}
 	fit := sweep.Get("fit")
 	for _, outputs := range []scenario.Node{
-		sweep.Get("outputs"), sweep.Get("over_time"), sweep.Get("until"),
+		sweep.Get("outputs"), sweep.Get("over_time"), sweep.Get("keep_tables"), sweep.Get("until"),
 		sweep.Get("split").Get("series"), fit.Get("minimize"), fit.Get("maximize"), fit.Get("series"),
 	} {
 		for _, output := range singleValues(outputs) {

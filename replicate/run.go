@@ -1,6 +1,6 @@
 // Package replicate runs one replication of a scenario in memory: from its start, as a fork of a
 // checkpoint, or as an estimate of a rare event's probability. It also compares runs that should be
-// equal. It writes no files and draws no pictures.
+// equal. It writes no files but the tables that are asked for, and draws no pictures.
 package replicate
 
 import (
@@ -31,6 +31,8 @@ type Options struct {
 	Split *scenario.Split
 	// Early, if it is within the run, asks for Result.Early.
 	Early sim.Time
+	// Tables may be nil. Split ignores it.
+	Tables *Tables
 }
 
 // Result is the outcome of a replication.
@@ -70,6 +72,10 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 	}
 	p, recorder, image, err := o.open(setup, o.Seed)
 	if err != nil {
+		return Result{}, err
+	}
+	defer func() { _ = recorder.Discard() }() // for the unfinished tables of a run that fails
+	if err := o.Tables.begin(p, recorder); err != nil {
 		return Result{}, err
 	}
 	sink, err := o.withEarly(p, recorder)

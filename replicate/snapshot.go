@@ -68,6 +68,14 @@ func Unpack(data []byte) (*Snapshot, error) {
 // Bundle returns the packed scenario of the checkpoint's run, for scenario.Options.Continues.
 func (s *Snapshot) Bundle() []byte { return s.image.Bundle }
 
+// HasReplayed reports whether the original run was repeated for the rows of its tables. Further
+// forks of this Snapshot are spared that work.
+func (s *Snapshot) HasReplayed() bool {
+	s.replaying.Lock()
+	defer s.replaying.Unlock()
+	return s.past != nil
+}
+
 // Check returns an error if a scenario cannot continue from the snapshot.
 func (s *Snapshot) Check(setup Setup) error {
 	_, _, err := s.open(s.withInputs(setup))

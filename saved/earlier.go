@@ -1,6 +1,10 @@
 package saved
 
-import "path/filepath"
+import (
+	"path/filepath"
+
+	"github.com/simnode/simnode/internal/outdir/dataset"
+)
 
 // EarlierResults lists the names of the files that RemoveResults would remove from dir.
 func EarlierResults(dir string) (names []string) {
@@ -9,5 +13,5 @@ func EarlierResults(dir string) (names []string) {
 			names = append(names, filepath.Base(path))
 		}
 	}
-	return names
+	return append(names, dataset.Keys(dir)...)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/summary"
@@ -98,11 +99,12 @@ func HasResults(dir string) bool { return isFile(filepath.Join(dir, summary.File
 // IsResult reports whether a file name has an extension that results can have.
 func IsResult(name string) bool { return filetype.Result.Has(name) }
 
-// RemoveResults removes the result files that the summary in dir lists, so that the outputs of two
-// runs never mix. It keeps the scenario, which may be the one that is about to run.
+// RemoveResults removes the result files that the summary in dir lists, and the tables that a sweep
+// has kept, so that the outputs of two runs never mix. It keeps the scenario, which may be the one
+// that is about to run.
 func RemoveResults(dir string) error {
 	for _, name := range EarlierResults(dir) {
-		if err := os.Remove(filepath.Join(dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := dataset.Remove(dir, name); err != nil {
 			return &record.DirError{Dir: dir, Err: err}
 		}
 	}

@@ -38,6 +38,8 @@ type Sweep struct {
 	Baseline *int
 	// OverTime names the series that are summarised over time.
 	OverTime []string
+	// KeepTables names the tables of the model that are kept for every run.
+	KeepTables []string
 	// Fit is nil unless Design is fit.
 	Fit *Fit
 }
@@ -103,6 +105,8 @@ func (sr sweepReader) readSweep() {
 	sr.readSplit(n.Present("split"))
 	sr.sweep.OverTime = keys.OverTime
 	sr.checkSeries("sweep.over_time", keys.OverTime)
+	sr.sweep.KeepTables = keys.KeepTables
+	sr.checkSeries("sweep.keep_tables", keys.KeepTables)
 	before = sr.count
 	sr.readImpliedDesign(n)
 	if sr.readFit(n); sr.count == before {
@@ -128,7 +132,7 @@ func (sr sweepReader) readImpliedDesign(section *node) {
 	}
 }
 
-// checkSeries checks a list of series that runs are to follow over time.
+// checkSeries checks a list of series that runs are to follow over time, or to keep.
 func (sr sweepReader) checkSeries(path string, names []string) {
 	switch {
 	case len(names) > maxSeries:

@@ -24,6 +24,7 @@ type (
 		Timeout      sim.Duration `min:"0" doc:"Wall time after which a run fails; default 0 s, no limit"`
 		Table        string       `doc:"A CSV file with a point in each row and a parameter in each column."`
 		OverTime     []string     `param:"over_time" doc:"Series to summarise over time; at most 8."`
+		KeepTables   []string     `param:"keep_tables" doc:"Tables to keep for every run, as Parquet data sets; at most 8."`
 	}
 	fitKeys struct {
 		Minimize  string   `doc:"The output whose mean should be minimised."`

@@ -518,6 +518,8 @@ func (n *Node) serve(ctx context.Context, q *request) (*response, error) {
 	case askAdopt:
 		done, err := n.adopt(ctx, q.From, q.Job)
 		return &response{Adopted: done}, err
+	case askKept:
+		return n.serveKeptTable(q)
 	case askBlock:
 		return n.takeBlock(ctx, q.Job, q.Block)
 	case askFile:

@@ -60,6 +60,7 @@ const (
 	askRemove   = "remove"
 	askAdopt    = "adopt"
 	askBlock    = "block"
+	askKept     = "kept"
 	askView     = "view"
 	askSteer    = "steer"
 	askLook     = "look"

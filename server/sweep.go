@@ -84,6 +84,8 @@ func (w *sweeper) beginTerm() {
 func (w *sweeper) run() {
 	// Remove any ledger that a killed process has left. It is never read, so an error is ignored.
 	_ = os.RemoveAll(filepath.Join(w.config.Dir, sweepDir))
+	cleaned := wait.Go(w.removeKeptTables)
+	defer func() { <-cleaned }()
 	for {
 		select {
 		case term := <-w.terms:
@@ -213,6 +215,8 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 	ledger, d := &loggedLedger{Ledger: files}, newDispatcher(w.Node, job, s, builds)
 	drive := &sweep.Drive{Sweep: s, Ledger: ledger, Runner: d.run, Parallel: max(parallelPoints, 2*d.allWorkers()), Brief: true}
 	drive.Requester = client.Build()
+	drive.TableDir = string(w.keptTables(job.ID))
+	drive.FetchTable = d.fetchTable
 	run := &sweepRun{d, drive, time.Now()}
 	if job.Active() {
 		w.current.Store(run)

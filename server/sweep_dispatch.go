@@ -11,6 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/sweep"
@@ -34,11 +36,15 @@ type dispatcher struct {
 	job    *control.Job
 	sweep  *sweep.Sweep
 	builds *sweepBuilds
+	// tableCopies has a unit for each table that may be copied at once.
+	tableCopies *semaphore.Weighted
+	// lostTables holds each dataset.File that no node had.
+	lostTables sync.Map
 
 	mu sync.Mutex
 	// wanted maps each unfinished replication to the channel for its row. Each is either in queue
 	// or held by one node.
-	wanted map[runKey]chan<- sweep.Row
+	wanted map[runKey]chan<- deliveredRow
 	queue  []runKey
 	// queued is closed and replaced when the queue grows.
 	queued chan struct{}
@@ -50,24 +56,25 @@ type dispatcher struct {
 
 func newDispatcher(n *Node, job *control.Job, s *sweep.Sweep, builds *sweepBuilds) *dispatcher {
 	return &dispatcher{
-		Node: n, job: job, sweep: s, wanted: map[runKey]chan<- sweep.Row{}, queued: make(chan struct{}),
+		Node: n, job: job, sweep: s, wanted: map[runKey]chan<- deliveredRow{}, queued: make(chan struct{}),
 		problems: map[string]string{}, timings: map[string]sweep.Timing{}, builds: builds,
+		tableCopies: semaphore.NewWeighted(parallelTableCopies),
 	}
 }
 
 // run is a sweep.Runner.
 func (d *dispatcher) run(ctx context.Context, point int, replications []int, done func(sweep.Row) error) error {
-	rows := make(chan sweep.Row, len(replications))
-	d.mu.Lock()
-	for _, i := range replications {
-		d.wanted[runKey{point, i}], d.queue = rows, append(d.queue, runKey{point, i})
-	}
-	d.announce()
-	d.mu.Unlock()
-	for range replications {
+	rows := make(chan deliveredRow, len(replications))
+	d.enqueueRuns(point, replications, rows)
+	for left := len(replications); left > 0; {
 		select {
 		case r := <-rows:
-			if err := done(r); err != nil {
+			complete, err := d.collectTables(ctx, r, rows)
+			if complete {
+				left--
+				err = done(r.Row)
+			}
+			if err != nil {
 				return err
 			}
 		case <-ctx.Done():
@@ -75,6 +82,17 @@ func (d *dispatcher) run(ctx context.Context, point int, replications []int, don
 		}
 	}
 	return nil
+}
+
+// enqueueRuns queues replications of a point. The channel must have room for their rows.
+func (d *dispatcher) enqueueRuns(point int, replications []int, rows chan<- deliveredRow) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, i := range replications {
+		d.wanted[runKey{point, i}] = rows
+		d.queue = append(d.queue, runKey{point, i})
+	}
+	d.announce()
 }
 
 // announce wakes the goroutines that feed idle nodes. d.mu must be held.
@@ -154,7 +172,7 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 		began, before := time.Now(), len(held)
 		a, err := d.send(ctx, node, request{Ask: askBlock, Job: d.job.ID, Block: b})
 		if err == nil {
-			err = d.collect(held, a.Data)
+			err = d.collect(node.Name, held, a.Data)
 		}
 		if err != nil {
 			return err
@@ -216,7 +234,7 @@ func (d *dispatcher) handOut(held map[runKey]bool, workers, depth int) (runs []r
 }
 
 // collect passes on the rows that a node has sent.
-func (d *dispatcher) collect(held map[runKey]bool, rows []byte) error {
+func (d *dispatcher) collect(node string, held map[runKey]bool, rows []byte) error {
 	return readRows(bytes.NewReader(rows), func(r sweep.Row) error {
 		key := runKey{r.Point, r.Replication}
 		if !held[key] {
@@ -225,7 +243,7 @@ func (d *dispatcher) collect(held map[runKey]bool, rows []byte) error {
 		d.builds.addRow(r)
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		d.wanted[key] <- r
+		d.wanted[key] <- deliveredRow{r, node}
 		delete(d.wanted, key)
 		delete(held, key)
 		return nil

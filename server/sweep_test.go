@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/sweep"
@@ -28,12 +29,21 @@ func turnstile() sim.Model {
 	type params struct {
 		Tickets string
 		Mean    float64
+		Rows    int `default:"0"`
 	}
 	return sim.Define(sim.Model{Name: "turnstile", Version: 1}, func(b *sim.Builder, p *params) error {
 		b.SetEnd(sim.Time(sim.Second))
 		kind, drawn := sim.DefineKind[probeState](b, "die", ""), sim.DefineSample(b, "drawn", "1", "")
 		sim.Add(kind, sim.Vec{}, probeState{})
-		sim.OnStart(kind, func(c *sim.Context, _ *probeState) { drawn.Observe(c, c.Rand().Exp(p.Mean)) })
+		type draw struct{ X float64 }
+		draws := sim.DefineTable[draw](b, "draws", "")
+		sim.OnStart(kind, func(c *sim.Context, _ *probeState) {
+			x := c.Rand().Exp(p.Mean)
+			drawn.Observe(c, x)
+			for range p.Rows {
+				draws.Write(c, draw{c.Rand().Exp(x)})
+			}
+		})
 		b.Results(func(f *sim.Final) (map[string]any, error) {
 			for ; ; time.Sleep(5 * time.Millisecond) {
 				if left, err := os.ReadDir(p.Tickets); err != nil || len(left) > 0 && os.Remove(filepath.Join(p.Tickets, left[0].Name())) == nil {
@@ -120,7 +130,11 @@ func (g *gatedSweep) finish(n *Node) {
 	g.check(err)
 	_, err = g.sweep.Run(g.ctx, sweep.Options{Out: want, Workers: 1})
 	g.check(err)
-	for _, name := range g.sweep.Files() {
+	tables := dataset.Keys(got)
+	if want := len(g.sweep.KeepTables) * (s.Runs - s.Failed); len(tables) != want {
+		g.Errorf("got %d files of tables, want %d", len(tables), want)
+	}
+	for _, name := range append(g.sweep.Files(), tables...) {
 		a, errA := os.ReadFile(filepath.Join(got, name))
 		b, errB := os.ReadFile(filepath.Join(want, name))
 		if g.check(errors.Join(errA, errB)); !bytes.Equal(a, b) {
@@ -160,6 +174,39 @@ func TestSweepLosesANode(t *testing.T) {
 			g.finish(nodes[0])
 		})
 	}
+}
+
+// Only the worker computes runs, so the coordinator finds all tables there.
+func TestSweepKeepsItsTablesWhenTheCoordinatorLosesThem(t *testing.T) {
+	t.Parallel()
+	a := testNode(t, "a", func(c *Config) { withTurnstile(c); c.Role = control.Coordinates })
+	testNode(t, "b", func(c *Config) { withTurnstile(c); c.Role, c.Join = control.Works, []string{a.Address()} })
+	// A table of so many rows travels in two pieces.
+	g := submitGated(t, a, "params.rows=35000", "params.mean=1",
+		"sweep={replications: 30, on_error: skip, keep_tables: [draws]}")
+	g.advance(a)
+	g.check(client(t, a).Move(g.ctx, g.job.ID, control.Suspending))
+	eventually(t, "the suspension", func() bool {
+		return a.machine.state.Load().Job(g.job.ID).Phase == control.Suspended
+	})
+	g.check(os.RemoveAll(string(a.keptTables(g.job.ID))))
+	g.check(g.job.Continue(g.ctx))
+	g.driver([]*Node{a}, reusing)
+	g.finish(a)
+}
+
+func TestSweepKeepsItsTablesWithoutItsFirstCoordinator(t *testing.T) {
+	tier.Slow(t)
+	t.Parallel()
+	nodes := testCluster(t, 3, withTurnstile)
+	allVote(t, nodes...)
+	g := submitGated(t, nodes[0], "params.rows=3", "sweep.keep_tables=[draws]", "sweep.most=60")
+	for range 3 {
+		g.advance(nodes[0])
+	}
+	i := g.driver(nodes, func(sweep.Progress) bool { return true })
+	g.check(nodes[i].Close())
+	g.finish(nodes[(i+1)%3])
 }
 
 // The only node restarts as a pure coordinator, so a new node has to run the rest.

@@ -106,6 +106,8 @@ func (n *Node) startSweepWorkers(job *control.Job, id string) *sweepWorkers {
 		pool := s.NewPool(c.workers, job.Spec.Regions)
 		defer pool.Close()
 		pool.SetNotify(func(message string) { n.log.Warn(message, "job", job.ID) })
+		pool.SetPools(len(job.Takers(n.nodes.all())))
+		pool.SetTableDir(string(n.keptTables(job.ID)))
 		c.pool.Store(pool)
 		var group sync.WaitGroup
 		for range c.workers {

@@ -2,10 +2,8 @@ package session
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -70,7 +69,7 @@ func (p *Plan) removeResults(dir string, scenario *scenario.AsRun) error {
 	for _, name := range saved.EarlierResults(dir) {
 		if name == p.tableName() && p.replaysTableIn(dir, scenario) {
 			p.keptTable = true
-		} else if err := os.Remove(filepath.Join(dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		} else if err := dataset.Remove(dir, name); err != nil {
 			return &record.DirError{Dir: dir, Err: err}
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -78,7 +78,7 @@ func (j *Job) results(ctx context.Context) (r api.Results, err error) {
 // given text.
 func download(ctx context.Context, fetch Fetch, text []byte, files []api.File, where string) (err error) {
 	for _, f := range files {
-		if !isOutputName(f.Name) {
+		if !isOutputName(f.Name) && f.Name != dataset.Packed {
 			return fmt.Errorf("the cluster sent an invalid file name %q; nothing was written", f.Name)
 		}
 	}
@@ -88,7 +88,9 @@ func download(ctx context.Context, fetch Fetch, text []byte, files []api.File, w
 	}
 	defer func() { err = cmp.Or(err, out.Close()) }()
 	for _, f := range files {
-		if err == nil && f.Name != summary.File {
+		if err == nil && f.Name == dataset.Packed {
+			err = downloadDataSets(ctx, fetch, f, out)
+		} else if err == nil && f.Name != summary.File {
 			err = out.write(f.Name, func(to *os.File) error { return downloadFile(ctx, fetch, f, to) })
 		}
 	}
@@ -133,7 +135,11 @@ func openOutput(ctx context.Context, where string) (output, error) {
 	// The suffix differs from a recorder's, whose unfinished files may be in the same directory.
 	o := atomicfile.Options{Suffix: ".fetched.partial", Mode: 0o666, Sync: (*os.File).Sync}
 	return output{lock, func(name string, fill func(*os.File) error) error {
-		return atomicfile.Write(filepath.Join(where, name), o, fill)
+		path, err := dataset.Prepare(where, name)
+		if err != nil {
+			return err
+		}
+		return atomicfile.Write(path, o, fill)
 	}}, nil
 }
 

@@ -160,7 +160,7 @@ func TestRowsThatCannotBeUploadedAreReported(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
 			l := newFileLedger(dir, "")
-			end := startMirror(ctx, member(t, out, 0, 1, "").store, l, func(string) {})
+			end := startMirror(ctx, member(t, out, 0, 1, "").store, l, new(ledgerTables), func(string) {})
 			for i := range 5 {
 				if check(t, l.Append(Row{Replication: i})); i == 1 {
 					time.Sleep(uploadEvery + time.Second)

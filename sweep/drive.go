@@ -52,7 +52,14 @@ type Drive struct {
 	// Requester, unless nil, is the build whose model the user expects. The summary warns if other
 	// builds have computed the rows.
 	Requester *Build
+	// TableDir is the directory with the files that rows name, if the sweep keeps tables. A stored
+	// run whose files are missing is repeated.
+	TableDir string
+	// FetchTable, unless nil, brings a missing file to TableDir, and reports whether it has found one.
+	FetchTable func(context.Context, TableFile) (bool, error)
 
+	// lacksTables, unless nil, is called for each stored run whose tables are missing.
+	lacksTables func()
 	// earlier, unless nil, finds runs that other designs have stored.
 	earlier func(ctx context.Context, point int, replications []int) (map[int]Row, error)
 	course  fitCourse
@@ -195,6 +202,9 @@ func (d *Drive) tallyBatch(ctx context.Context, t *tally, point, from, to int) e
 	if err = cmp.Or(err, ctx.Err()); err != nil {
 		return err
 	}
+	if err := d.dropRowsWithoutTables(ctx, rows); err != nil {
+		return err
+	}
 	var waiting, missing []int
 	for i := from; i < to; i++ {
 		if !s.owns(d.Part, point, i) {
@@ -275,7 +285,7 @@ func (s *Sweep) checkOutputs(r Row) error {
 		names = append(names[:min(len(names), 30)], "series.NAME.mean (or count, sum, min, max, last)")
 		return usage.Errorf("%s: model %s produced no output %q at point %d: %sits outputs are %s", s.Spec.Name, s.Template.Model.Name, name, r.Point, hint, strings.Join(names, ", "))
 	}
-	return cmp.Or(s.checkCurves(r), s.checkObserved(r))
+	return cmp.Or(s.checkCurves(r), s.checkObserved(r), s.checkTables(r))
 }
 
 func checkCount(outputs int) error {

@@ -129,6 +129,9 @@ func (d *Drive) adopt(ctx context.Context, point int, missing []int, rows map[in
 		return missing, nil
 	}
 	found, err := d.earlier(ctx, point, missing)
+	if err == nil {
+		err = d.dropRowsWithoutTables(ctx, found)
+	}
 	for _, i := range missing {
 		if r, have := found[i]; have && err == nil {
 			rows[i], err = r, d.Ledger.Append(r)

@@ -48,7 +48,7 @@ func possibleFiles() []string {
 }
 
 // RemoveOtherFiles removes from an object store the results that only other sweeps write, so that
-// they are not taken for those of s.
+// they are not taken for those of s. It also removes all tables that a sweep has kept.
 func (s *Summary) RemoveOtherFiles(ctx context.Context, where string) error {
 	store, err := archive.OpenResults(ctx, where)
 	if err != nil {
@@ -58,6 +58,9 @@ func (s *Summary) RemoveOtherFiles(ctx context.Context, where string) error {
 		if err == nil && !slices.Contains(s.Files(), name) {
 			err = store.Delete(ctx, name)
 		}
+	}
+	if err == nil {
+		err = removeDataSets(ctx, store, nil)
 	}
 	return errors.Join(err, store.Close())
 }

@@ -44,6 +44,9 @@ func (s *Sweep) setID(id string) {
 	if s.Baseline != nil || len(s.OverTime) > 0 || s.Fit != nil {
 		s.rule = fingerprint(s.rule, s.Baseline, s.OverTime, s.Fit)
 	}
+	if len(s.KeepTables) > 0 {
+		s.rule = fingerprint(s.rule, s.KeepTables)
+	}
 }
 
 // takeRule gives a sweep that was opened from a stored Spec the rule under which it was stored, and

@@ -23,18 +23,20 @@ const (
 	signalGrace = 10 * time.Second
 )
 
-// mirror uploads the new rows of a ledger to an object store.
+// mirror uploads the new rows and tables of a ledger to an object store.
 type mirror struct {
 	store  *outputStore
 	ledger *fileLedger
+	tables *ledgerTables
 	// sent holds the size that the store has of each file.
 	sent map[string]int64
 }
 
 // startMirror uploads periodically. The returned function ends that with a final upload. If it
 // fails, its error refers to the ledger's directory, which the caller must therefore keep.
-func startMirror(ctx context.Context, store *outputStore, l *fileLedger, notify func(string)) (end func() error) {
-	m := &mirror{store, l, map[string]int64{}}
+func startMirror(ctx context.Context, store *outputStore, l *fileLedger, tables *ledgerTables,
+	notify func(string)) (end func() error) {
+	m := &mirror{store, l, tables, map[string]int64{}}
 	loop := keepStoring(ctx, uploadEvery, notify, "the sweep continues and will retry", func() error { return m.send(ctx) })
 	return func() error {
 		<-loop.Stop()
@@ -52,6 +54,9 @@ func startMirror(ctx context.Context, store *outputStore, l *fileLedger, notify 
 }
 
 func (m *mirror) send(ctx context.Context) (err error) {
+	if err := m.tables.send(ctx); err != nil {
+		return err
+	}
 	for _, name := range m.ledger.files() {
 		m.sent[name], err = m.store.upload(ctx, filepath.Dir(m.ledger.dir), ledgerDir+"/"+name, m.sent[name])
 		if err != nil {

@@ -48,6 +48,11 @@ func (d *Drive) eachRow(ctx context.Context, point, n int, f func(Row) error) er
 		case len(rows) == 0:
 			return nil
 		}
+		if !finished {
+			if err := d.dropRowsWithoutTables(ctx, rows); err != nil {
+				return err
+			}
+		}
 		for i := from; i < to; i++ {
 			if r, have := rows[i]; have && (finished || r.Error != "" || s.reusable(r)) {
 				if err := f(r); err != nil {

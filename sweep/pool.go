@@ -19,6 +19,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/limits"
 )
 
@@ -36,12 +37,19 @@ type Pool struct {
 	// turns has a unit for each worker. A run that must be alone takes them all.
 	turns *semaphore.Weighted
 	guard *memoryGuard
+	// pools is the number of pools that share the runs of the sweep.
+	pools       int
+	repetitions *repetitions
+	// tables is empty unless the runs write tables.
+	tables dataset.Store
 }
 
 // NewPool returns a pool that runs up to workers replications at once, each in the given number of
 // regions with one thread per region.
 func (s *Sweep) NewPool(workers, regions int) *Pool {
 	p := &Pool{sweep: s, regions: max(regions, 1), idle: make(chan *process, max(workers, 1))}
+	p.pools = 1
+	p.repetitions = newRepetitions()
 	p.watch = &stopwatch{running: map[*Row]time.Time{}}
 	p.turns, p.guard = semaphore.NewWeighted(int64(cap(p.idle))), startMemoryGuard(cap(p.idle))
 	for range cap(p.idle) {
@@ -85,9 +93,10 @@ func (p *Pool) Run(ctx context.Context, point int, replications []int, done func
 			}
 			defer func() { stopWaiting(); p.idle <- w }()
 			for i := range todo {
-				r, err := p.replicate(ctx, &w, Row{Point: point, Replication: i, At: p.sweep.Template.Position(point)})
+				task := Row{Point: point, Replication: i, At: p.sweep.Template.Position(point)}
+				row, err := p.replicateAndCheck(ctx, &w, task)
 				if err == nil {
-					err = done(r.Row.ofThisBuild())
+					err = done(row.ofThisBuild())
 				}
 				if err != nil {
 					return err
@@ -133,6 +142,10 @@ func (p *Pool) replicate(ctx context.Context, w **process, task Row) (r reply, e
 				return r, fmt.Errorf("a worker process did not start: %s; does this program's main function call cli.Main or sweep.Init?", dead.reason)
 			}
 		}
+		if r.Unwritten != "" {
+			return r, fmt.Errorf("cannot keep the tables of replication %d of point %d: %s; "+
+				"the same command continues once that is fixed", task.Replication, task.Point, r.Unwritten)
+		}
 		if retries--; r.Row.Error == "" || retries < 0 {
 			return r, nil
 		}
@@ -168,6 +181,9 @@ func (p *Pool) attempt(ctx context.Context, w **process, task Row, alone bool) (
 	stop, ended := p.watch.start(task, time.Now()), p.guard.running(*w, task)
 	r, err = (*w).runTask(ctx, task, p.sweep.Timeout)
 	stop(r)
+	if err == nil {
+		r.past = (*w).noteRun(task)
+	}
 	if ended(); err != nil || alone {
 		dead, *w = *w, nil
 		dead.end()
@@ -194,6 +210,11 @@ type process struct {
 	// stuck describes a call of the model that has not returned in the current run, or is empty.
 	stuck  string
 	notify func(string)
+	// startup is the wall time that the process took to get ready.
+	startup time.Duration
+	// firstPoint is the point of its first run, or nil until that has ended.
+	firstPoint *int
+	tables     tableWriter
 
 	ending sync.Once
 	ended  atomic.Bool
@@ -211,7 +232,11 @@ func (p *Pool) start(alone bool) (*process, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot start a worker process: %w", err)
 	}
-	w := &process{cmd: cmd, init: &workerInit{p.sweep.Spec, p.regions}, oomKills: limits.Kills(), alone: alone}
+	w := &process{cmd: cmd, init: &workerInit{Spec: p.sweep.Spec, Regions: p.regions}, oomKills: limits.Kills(), alone: alone}
+	if w.tables, err = newTableWriter(p.tables); err != nil {
+		return nil, fmt.Errorf("cannot keep the tables of runs: %w", err)
+	}
+	w.init.Tables = w.tables
 	sharers := cap(p.idle)
 	if alone {
 		sharers = 1
@@ -227,6 +252,7 @@ func (p *Pool) start(alone bool) (*process, error) {
 		err = w.cmd.Start()
 	}
 	if err != nil {
+		w.tables.close()
 		return nil, fmt.Errorf("cannot start a worker process: %w", err)
 	}
 	w.in, w.out = json.NewEncoder(in), bufio.NewReader(out)
@@ -243,6 +269,7 @@ func (w *process) runTask(ctx context.Context, task Row, timeout time.Duration) 
 	defer cancel(nil)
 	defer context.AfterFunc(ctx, func() { _ = w.cmd.Process.Kill() })()
 	if w.init != nil {
+		began := time.Now()
 		err = w.in.Encode(w.init)
 		for line := ""; err == nil && line != readyLine; {
 			line, err = w.out.ReadString('\n')
@@ -251,6 +278,7 @@ func (w *process) runTask(ctx context.Context, task Row, timeout time.Duration) 
 			return r, err
 		}
 		w.init = nil
+		w.startup = time.Since(began)
 	}
 	if timeout > 0 {
 		go func() {
@@ -278,6 +306,7 @@ func (w *process) end() {
 	w.ending.Do(func() {
 		_ = w.cmd.Process.Kill()
 		_ = w.cmd.Wait()
+		w.tables.close()
 		w.ended.Store(true)
 		switch w.killed = !w.cmd.ProcessState.Exited(); {
 		case w.killed && (w.starved.Load() || limits.Kills() > w.oomKills):

@@ -73,6 +73,9 @@ func (e *execution) removeResults(ctx context.Context, names map[string]int64, m
 			return err
 		}
 	}
+	if e.dir != e.Out {
+		return removeDataSets(ctx, e.store.Archive, nil)
+	}
 	return nil
 }
 
@@ -140,6 +143,9 @@ func (e *execution) writeFinalResults(ctx context.Context, d *Drive, ended error
 // writeResults writes the result files, unless there are no runs.
 func (e *execution) writeResults(ctx context.Context, d *Drive) (*Summary, error) {
 	if err := d.recordUnfinished(ctx); err != nil || d.runs == 0 {
+		return nil, err
+	}
+	if err := e.publishTables(ctx, d); err != nil {
 		return nil, err
 	}
 	dir := e.dir

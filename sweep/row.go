@@ -66,6 +66,13 @@ type Row struct {
 	Declared []string `json:"declared,omitempty"`
 	// Flows has the traffic of the networks that have sim.Flows, if the sweep varies anything.
 	Flows []RunFlows `json:"flows,omitempty"`
+	// Tables has the files of the tables that the sweep keeps.
+	Tables []TableFile `json:"tables,omitempty"`
+	// DeclaredTables names the tables of the model, if one that the sweep keeps is not among them.
+	DeclaredTables []string `json:"declared_tables,omitzero"`
+	// Unrepeatable names what differed when this run, or an earlier one of its pool, was repeated in
+	// a fresh worker.
+	Unrepeatable []string `json:"unrepeatable,omitempty"`
 	// Warnings are those that a single run would give: about the model, its results and its input.
 	Warnings []string `json:"warnings,omitempty"`
 	Error    string   `json:"error,omitempty"`
@@ -108,6 +115,8 @@ func (r *Row) setInfinite(name string, sign int) {
 // combine merges two rows of one replication. The result does not depend on their order. A success
 // beats a failure, any other failure beats a timeout, and a longer timeout beats a shorter one.
 func (r Row) combine(other Row) Row {
+	r.Unrepeatable = joinDifferences(r.Unrepeatable, other.Unrepeatable)
+	other.Unrepeatable = r.Unrepeatable
 	switch {
 	case r.Error == "" && other.Error == "":
 		if r.Outputs == nil {
@@ -116,6 +125,7 @@ func (r Row) combine(other Row) Row {
 		if other.Build != r.Build || other.combined != nil {
 			r.combined = other.addBuilds(r.combined)
 		}
+		r.Tables = joinTables(r.Tables, other.Tables)
 		r.Corrections = min(r.Corrections, other.Corrections)
 		maps.Copy(r.Outputs, other.Outputs)
 		for name, c := range other.Curves {
@@ -175,6 +185,7 @@ type replicator struct {
 	regions int
 	point   int
 	variant *scenario.Variant
+	tables  tableWriter
 }
 
 func (r *replicator) run(ctx context.Context, row Row) Row {
@@ -193,6 +204,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	}
 	o := r.runOptions(row.Point, row.Replication)
 	o.Regions = r.regions
+	o.Tables = r.tables.request(r.KeepTables)
 	var described *sim.ResultsInfo
 	var aboutInput []string
 	var program *sim.Program
@@ -211,7 +223,11 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	if err == nil {
 		err = r.setCurves(&row, result)
 	}
+	if err == nil {
+		err = r.setTables(&row, program, o.Tables)
+	}
 	if err != nil {
+		r.tables.noteFailure(err)
 		return row.failedWith(err.Error())
 	}
 	row.Events, row.Digest = result.Events, fmt.Sprintf("%016x", result.Digest)

@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/limits"
@@ -110,6 +111,7 @@ type execution struct {
 	// dir is Out or, for an object store, a temporary copy.
 	dir    string
 	ledger *fileLedger
+	tables *ledgerTables
 	pool   *Pool
 	// build identifies this executable.
 	build string
@@ -124,6 +126,7 @@ type execution struct {
 func (s *Sweep) run(ctx context.Context, o Options, sources []*outputStore, lock bool) (_ *Summary, err error) {
 	e := &execution{Sweep: s, Options: o, dir: o.Out, pool: s.NewPool(o.Workers, o.Regions), samples: map[string]*Row{}}
 	e.pool.SetNotify(o.Notify)
+	e.pool.SetPools(o.Part.Of)
 	defer e.pool.Close()
 	if archive.IsURL(o.Out) {
 		if e.dir, err = os.MkdirTemp("", "simnode-sweep-"); err != nil {
@@ -171,6 +174,8 @@ func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err
 	if e.Fit != nil { // With other data or replications, it has placed its points elsewhere.
 		e.ledger.keyOf = e.pointKey
 	}
+	local := dataset.Store(filepath.Join(e.ledger.dir, tablesDir))
+	e.tables = &ledgerTables{local: local, out: e.store, sources: sources}
 	var names []string
 	for _, p := range append(sources, e.store) {
 		for _, name := range p.rowFiles(e.id, e.Part) {
@@ -267,6 +272,7 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	}
 	e.pool.guard.keep(suspects)
 	d := &Drive{Sweep: e.Sweep, Ledger: e.ledger, Part: e.Part, Parallel: e.Workers, Brief: e.Brief}
+	e.keepTables(d, merging)
 	if !merging {
 		d.Requester = new(spotcheck.ThisBuild())
 	}
@@ -309,7 +315,7 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	}
 	endMirror := func() error { return nil }
 	if e.dir != e.Out {
-		endMirror = startMirror(ctx, e.store, e.ledger, e.Notify)
+		endMirror = startMirror(ctx, e.store, e.ledger, e.tables, e.Notify)
 	}
 	report := func(error) error {
 		p := d.Progress()

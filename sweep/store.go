@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
@@ -31,6 +32,7 @@ import (
 //	ID.origin                      how the first sweep with that id was written; see origin
 //	FAMILY-ID.family               empty; sweeps of one family differ only in their points
 //	ID-IofN.memory                 the runs that were filling the memory of that part; see suspects
+//	tables/HASH.table              a table of a run, which rows name; see dataset.Store
 //	alive/RULE-IofN.beat           heartbeat of whoever runs or merges that share; see crew
 //	alive/RULE-IofN-MACHINE.watch  heartbeat of that part while it waits for the others
 //
@@ -179,7 +181,8 @@ func (p *outputStore) finish(ctx context.Context, rule string, part Part) error 
 // clear removes the ledgers of all sweeps.
 func (p *outputStore) clear(ctx context.Context) error {
 	for name := range p.sizes {
-		if slices.Contains([]string{".rows", ".sweep", ".part", ".done", resultsSuffix, familySuffix, originSuffix, suspectsSuffix, beatSuffix, watchSuffix}, filepath.Ext(name)) {
+		if slices.Contains([]string{".rows", ".sweep", ".part", ".done", resultsSuffix, familySuffix, originSuffix,
+			suspectsSuffix, beatSuffix, watchSuffix, dataset.Suffix}, filepath.Ext(name)) {
 			if err := p.Delete(ctx, ledgerDir+"/"+name); err != nil {
 				return err
 			}

@@ -51,6 +51,11 @@ type Summary struct {
 	// Warnings name unused input and doubtful actions of the model, and say why a number may be
 	// less trustworthy than it looks.
 	Warnings []string `json:"warnings,omitempty"`
+	// Unrepeatable names up to 20 results, and other things, that differed when a run was repeated in
+	// a fresh worker. Unless it is empty, the estimates cannot be trusted.
+	Unrepeatable []string `json:"unrepeatable,omitempty"`
+	// Tables has the directory of each kept table within the results, by the name of the table.
+	Tables map[string]string `json:"tables,omitempty"`
 	// Comparison is nil unless the sweep has a baseline.
 	Comparison *Comparison `json:"comparison,omitempty"`
 	Findings
@@ -195,7 +200,8 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	for _, name := range outputs {
 		for _, p := range points {
 			if o := p.Outputs[name]; o != nil {
-				fmt.Fprintf(t, "%s\t%s\t%d\t%v\n", summary.OneLine(s.withUnit(name)), summary.OneLine(p.Label()), o.N, o.Estimate)
+				fmt.Fprintf(t, "%s\t%s\t%d\t%v%s\n", summary.OneLine(s.withUnit(name)),
+					summary.OneLine(p.Label()), o.N, o.Estimate, s.estimateSuffix())
 			}
 		}
 	}
@@ -209,6 +215,10 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	for _, f := range slices.Concat(s.flowFindings(streetsShown), s.designFindings(), s.warnedPoints()) {
 		f.print(t)
 	}
+	if len(s.Tables) > 0 {
+		dirs := strings.Join(slices.Sorted(maps.Values(s.Tables)), ", ")
+		fmt.Fprintf(t, "\nThe tables of the runs are Parquet data sets: %s\n", summary.OneLine(dirs))
+	}
 	for _, f := range s.Failures[:min(len(s.Failures), maxShown)] {
 		fmt.Fprintf(t, "\n%s\n", summary.Printable(f.Error()))
 	}
@@ -219,11 +229,14 @@ func (s *Summary) Print(w io.Writer, format string) error {
 }
 
 // headingSuffix returns the suffix of a heading.
-func (s *Summary) headingSuffix() string {
+func (s *Summary) headingSuffix() (suffix string) {
 	if s.Partial {
-		return " (partial results)"
+		suffix = " (partial results)"
 	}
-	return ""
+	if len(s.Unrepeatable) > 0 {
+		suffix += " (unreliable: " + doNotRepeat + ")"
+	}
+	return suffix
 }
 
 // Label describes the point, as in "radars=10, range=200 km". It returns "-" if nothing is varied.

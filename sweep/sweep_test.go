@@ -89,7 +89,9 @@ func misbehave(p *diceParams) {
 	}
 }
 
-func testModels() []sim.Model { return append(models.All(), dice(), odd(), hog(), formulas()) }
+func testModels() []sim.Model {
+	return append(models.All(), dice(), odd(), hog(), formulas(), leaky(), diary())
+}
 
 func TestMain(m *testing.M) {
 	checkpoint.Probing()

@@ -34,7 +34,7 @@ func (t *tally) add(r Row) {
 	if t.n++; r.Own != nil {
 		t.own = r.Own
 	}
-	if len(r.Warnings) > 0 {
+	if len(r.Warnings) > 0 || len(r.Unrepeatable) > 0 {
 		t.warned++
 	}
 	for _, f := range r.Flows {

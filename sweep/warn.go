@@ -29,6 +29,8 @@ type summaryWarnings struct {
 	ofSweep, ofPoint modelWarnings
 	numbers          *regexp.Regexp
 	rules            rowRules
+	// unrepeatable joins Row.Unrepeatable of all rows.
+	unrepeatable []string
 }
 
 // leftOut counts the values of an output that its statistics lack.
@@ -73,6 +75,10 @@ func (d *summaryWarnings) addRow(r Row) {
 	d.rules.add(r)
 	d.builds = r.addBuilds(d.builds)
 	run := [2]int{r.Point, r.Replication}
+	if len(r.Unrepeatable) > 0 {
+		d.unrepeatable = joinDifferences(d.unrepeatable, r.Unrepeatable)
+		d.ofPoint.add(doNotRepeat, doNotRepeat, run)
+	}
 	for _, text := range r.Warnings {
 		pattern := d.numbers.ReplaceAllLiteralString(text, "0")
 		d.ofSweep.add(pattern, text, run)
@@ -134,6 +140,9 @@ func (d *summaryWarnings) addOutput(name string, o *Output, wanted bool) {
 func (w *writer) warnings(ctx context.Context) (list []string) {
 	s, d := w.summary, &w.warned
 	add := func(format string, args ...any) { list = append(list, fmt.Sprintf(format, args...)) }
+	if len(d.unrepeatable) > 0 {
+		list = append(list, w.Sweep.unrepeatableWarning(d.unrepeatable))
+	}
 	if s.Partial {
 		add("these results are partial: the sweep ended early, with %d of %d points complete; "+
 			"runs that take long may be under-represented", w.finished, w.planned)
@@ -146,6 +155,10 @@ func (w *writer) warnings(ctx context.Context) (list []string) {
 	}
 	if text := w.Sweep.Spec.ForkNote; text != "" {
 		list = append(list, text)
+	}
+	if fork := w.Sweep.fork; fork != nil && len(s.Tables) > 0 {
+		add("the kept tables have the rows from the checkpoint at %v on, although the results cover "+
+			"the whole run; the earlier rows are in the output of the original run", fork.At)
 	}
 	list = append(list, w.Sweep.Template.Warnings...)
 	for _, n := range d.ofSweep.list {

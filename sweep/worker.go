@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -28,12 +29,20 @@ const readyLine = "simnode sweep worker\n"
 type workerInit struct {
 	Spec    Spec
 	Regions int
+	Tables  tableWriter
 }
 
 type reply struct {
 	Row    Row
 	Wall   time.Duration
 	Memory int64
+	// Replayed is set if the worker has repeated the original run of a fork, which it does once.
+	Replayed bool `json:",omitempty"`
+	// Unwritten says why the run's tables could not be written. Row is then of no use.
+	Unwritten string `json:",omitempty"`
+
+	// past is set by the pool.
+	past workerPast
 }
 
 // Init must be called early in main, and in TestMain, of a program that runs sweeps; cli.Main does.
@@ -73,15 +82,25 @@ func work(in *json.Decoder, out io.Writer, models []sim.Model) error {
 	// collection every few megabytes.
 	defer runtime.KeepAlive(make([]byte, 16<<20))
 	r, replies := &replicator{Sweep: s, regions: g.Regions}, &workerOutput{out: out}
+	r.tables = g.Tables
 	ctx, endWatch := replies.watchModel()
 	defer endWatch()
 	for err == nil {
 		var row Row
 		if err = in.Decode(&row); err == nil {
-			began := time.Now()
-			row = r.run(ctx, row)
-			err = replies.send(reply{row, time.Since(began), summary.PeakRSS()})
+			err = replies.send(r.answer(ctx, row))
 		}
 	}
 	return err
+}
+
+func (r *replicator) answer(ctx context.Context, task Row) reply {
+	began := time.Now()
+	row := r.run(ctx, task)
+	a := reply{Row: row, Wall: time.Since(began), Memory: summary.PeakRSS()}
+	a.Replayed = r.fork != nil && r.fork.HasReplayed()
+	if r.tables.err != nil {
+		a.Unwritten = r.tables.err.Error()
+	}
+	return a
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -42,12 +43,16 @@ type writer struct {
 }
 
 // Write writes the scenario as it ran and the results to a directory. Call it after Run of the
-// whole sweep has returned. If Run did not complete the sweep, the results are partial.
+// whole sweep has returned. If Run did not complete the sweep, the results are partial. The
+// tables that the sweep keeps are packed into tables.tar.
 func (d *Drive) Write(ctx context.Context, dir string) (*Summary, error) {
 	if _, err := d.Sweep.writeScenario(dir); err != nil {
 		return nil, err
 	}
 	if err := d.recordUnfinished(ctx); err != nil {
+		return nil, err
+	}
+	if err := d.packTables(ctx, dir); err != nil {
 		return nil, err
 	}
 	return d.write(ctx, dir)
@@ -76,6 +81,7 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 	if err := w.writeTables(ctx, dir); err != nil {
 		return nil, err
 	}
+	w.summary.Unrepeatable = w.warned.unrepeatable
 	w.summary.Warnings = w.warnings(ctx)
 	if w.excerpt != nil {
 		w.excerpt.restore(w.summary)
@@ -110,6 +116,9 @@ func (d *Drive) newWriter() *writer {
 		Points: make([]Point, 0, d.finished+len(d.unfinished)), ExtraFiles: s.extraFiles(),
 		WarmUp: t.WarmUp.Seconds(),
 	}}
+	if len(s.KeepTables) > 0 && d.runs > d.failed {
+		w.summary.Tables = dataset.Dirs(s.KeepTables)
+	}
 	if len(d.own) > 0 {
 		w.summary.Shown = s.order(maps.Keys(d.columns), d.own)
 	}

@@ -14,9 +14,11 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -24,9 +26,12 @@ import (
 
 // This file implements both ends of the tar streams between the user's machine and a transfer pod.
 
-// isResult reports whether name is the plain name of a result file. That excludes a sweep's ledger,
-// locks and unfinished files.
+// isResult reports whether name is the plain name of a result file, or the key of a table that a
+// sweep has kept. That excludes a sweep's ledger, locks and unfinished files.
 func isResult(name string) bool {
+	if strings.Contains(name, "/") {
+		return dataset.IsKey(name)
+	}
 	return regexp.MustCompile(`^[\w-][\w.-]{0,199}$`).MatchString(name) && filepath.IsLocal(name) &&
 		(saved.IsResult(name) || asrun.Is(name))
 }
@@ -121,7 +126,11 @@ func unpackResults(r io.Reader, dir string) (names []string, err error) {
 		case header.Typeflag != tar.TypeReg || !isResult(header.Name):
 			return nil, fmt.Errorf("the pod sent %q, which is not a result file", header.Name)
 		}
-		file, err := os.OpenFile(filepath.Join(dir, header.Name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+		to, err := dataset.Prepare(dir, header.Name)
+		if err != nil {
+			return nil, err
+		}
+		file, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 		if err != nil {
 			return nil, err
 		}
@@ -143,7 +152,13 @@ func replaceResults(names []string, from, dir string) error {
 	if err := os.Remove(filepath.Join(dir, summary.File)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
+	if err := dataset.Move(from, dir); err != nil {
+		return err
+	}
 	for _, name := range names {
+		if dataset.IsKey(name) {
+			continue
+		}
 		if err := os.Rename(filepath.Join(from, name), filepath.Join(dir, name)); err != nil {
 			return err
 		}

@@ -134,3 +134,20 @@ def test_a_fit_lists_its_points():
         result = town({"beta": {"from": 1, "to": 4}}, fit=fit)
     assert result.fit["round"].tolist() == [0, 0, 0, 0, 1, 1, 2, 2]
     assert result.fit.objective.min() == result.summary["fit"]["objective"]
+
+
+def test_a_kept_table_has_the_rows_of_single_runs():
+    ends = {"end": ["20 d", "30 d"]}
+    result = simnode.sweep("grid-rts79", ends, replications=11, keep_tables="incidents")
+    rows = result.table("incidents")
+    assert list(rows)[:4] == ["point", "end_s", "replication", "time_s"]
+    assert rows.set_index(["point", "replication", "time_s"]).index.is_monotonic_increasing
+    assert len(pd.read_parquet(result.out / "tables/incidents")) == len(rows)
+    run = result.runs.iloc[-1]
+    single = simnode.run("grid-rts79", seed=run.seed, end="30 d", record="statistical")
+    kept = rows[(rows.end_s == run.end_s) & (rows.replication == 10)]
+    assert kept.time_ns.tolist() == single.tables["incidents"].time_ns.tolist() != []
+    assert pickle.loads(pickle.dumps(result)).table("incidents").equals(rows)
+    assert result.unrepeatable == []
+    with pytest.raises(KeyError, match="kept are: incidents"):
+        result.table("other")

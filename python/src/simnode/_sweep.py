@@ -16,7 +16,7 @@ from ._inputs import Frames, is_frame
 from ._program import StrPath
 from ._progress import Progress, ProgressOption, display_for
 from ._scenario import Scenario
-from ._tables import Table, Tables
+from ._tables import Table, Tables, as_table
 from ._values import Duration, duration_text, set_texts, warm_up_texts, yaml_text
 
 
@@ -75,6 +75,26 @@ class SweepResult:
         """A row for each point of a fit: round, search, objective. summary["fit"] has the best."""
         return self._optional("fit", "sweep.fit")
 
+    @property
+    def unrepeatable(self) -> list[str]:
+        """What differed when a run was repeated. If anything did, the estimates are unreliable."""
+        return list(self.summary.get("unrepeatable", ()))
+
+    def table(self, name: str) -> Table:
+        """Return a table of `keep_tables`, with each row's point, parameters and replication.
+
+        It needs pyarrow.
+        """
+        kept = self.summary.get("tables", {})
+        if name not in kept:
+            have = ", ".join(kept) or "none"
+            raise KeyError(f"add {name!r} to keep_tables=; the tables that were kept are: {have}")
+        rows = self.tables.arrays(kept[name])
+        runs = self.tables.arrays("runs")
+        first_run = runs["point"].searchsorted(rows["point"])
+        of_point = list(runs)[: list(runs).index("replication")]
+        return as_table({column: runs[column][first_run] for column in of_point} | rows)
+
     def _optional(self, name: str, setting: str) -> Table:
         if name not in self.tables:
             # Not a UsageError, which would break hasattr and the inspectors of notebooks.
@@ -108,6 +128,7 @@ def sweep(
     params: Mapping[str, object] | None = None,
     set: Mapping[str, object] | None = None,
     inputs: StrPath | Table | None = None,
+    keep_tables: str | Sequence[str] | None = None,
     regions: int | None = None,
     workers: int | None = None,
     out: StrPath | None = None,
@@ -125,6 +146,7 @@ def sweep(
         from_: a run directory, or "DIR@N", from whose checkpoint every run starts.
         warm_up: the time at which statistics collection starts, or a list of times to vary it.
         set: can also set values in the sweep section, such as {"sweep.common": True}.
+        keep_tables: tables of the model to keep for every run; see `SweepResult.table`.
         regions: the number of regions of each run.
         workers: the number of concurrent runs.
         out: the output directory; by default a temporary one. A sweep that was stopped
@@ -145,6 +167,9 @@ def sweep(
             factors.append(f"warm_up={yaml_text([duration_text(each) for each in warm_up])}")
         else:
             overrides += warm_up_texts(warm_up)
+        if keep_tables is not None:
+            names = [keep_tables] if isinstance(keep_tables, str) else keep_tables
+            overrides.append(f"sweep.keep_tables={yaml_text(names)}")
         own = flags_of(
             vary=factors,
             replications=replications,
@@ -167,6 +192,7 @@ def sweep(
     display.finish(Progress(1.0, "done", runs=summary["runs"], failed=summary["failed"]))
     files = {"points": out / "points.csv", "runs": runs, "failed": out / "failed.csv"}
     files |= {Path(name).stem: out / name for name in summary.get("extra_files", ())}
+    files |= {place: out / place for place in summary.get("tables", {}).values()}
     return SweepResult(
         model=summary["model"],
         seed=summary["seed"],

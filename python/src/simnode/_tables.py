@@ -113,12 +113,7 @@ class Tables(Mapping[str, Table]):
     def __getitem__(self, name: str) -> Table:
         name = self._key(name)
         if name not in self._frames:
-            arrays = self.arrays(name)
-            try:
-                import pandas as pd
-            except ImportError:
-                return arrays
-            self._frames[name] = pd.DataFrame(arrays)
+            self._frames[name] = as_table(self.arrays(name))
         return self._frames[name]
 
     def __contains__(self, name: object) -> bool:
@@ -136,7 +131,7 @@ class Tables(Mapping[str, Table]):
     def __getstate__(self) -> dict[str, Any]:
         # A copy, such as one that a worker process returns, outlives the temporary directory.
         for name, path in self._files.items():
-            if path.name != _OVER_TIME or importlib.util.find_spec("pyarrow"):
+            if not _only_parquet(path) or importlib.util.find_spec("pyarrow"):
                 self.arrays(name)
         return {**vars(self), "_scratch": None, "_frames": {}}
 
@@ -149,12 +144,34 @@ def _stamp(path: Path) -> tuple[int, int, int] | None:
     return found.st_ino, found.st_size, found.st_mtime_ns
 
 
+def _only_parquet(path: Path) -> bool:
+    """Report whether a table has no CSV form. A data set is a directory without a suffix."""
+    return path.name == _OVER_TIME or not path.suffix
+
+
 def _parquet(path: Path) -> Arrays:
     if importlib.util.find_spec("pyarrow") is None:
-        other = "" if path.name == _OVER_TIME else ", or add csv to record.formats"
+        other = "" if _only_parquet(path) else ", or add csv to record.formats"
         raise SimnodeError(f"{path} needs pyarrow: install it{other}")
     table = importlib.import_module("pyarrow.parquet").read_table(path)
-    return {name: table[name].to_numpy() for name in table.column_names}
+    arrays = {name: table[name].to_numpy() for name in table.column_names}
+    return _in_order_of_runs(arrays) if path.is_dir() else arrays
+
+
+def _in_order_of_runs(arrays: Arrays) -> Arrays:
+    """Sort the rows of a data set, whose files are read in alphabetical order."""
+    run = {name: arrays.pop(name).astype(np.int64) for name in ("point", "replication")}
+    order = np.lexsort((run["replication"], run["point"]))
+    return {name: column[order] for name, column in (run | arrays).items()}
+
+
+def as_table(arrays: Arrays) -> Table:
+    """Return a DataFrame if pandas is installed, and otherwise the arrays."""
+    try:
+        import pandas as pd
+    except ImportError:
+        return arrays
+    return pd.DataFrame(arrays)
 
 
 def _read_csv(table: str, path: Path, known_texts: Sequence[str] = ()) -> Arrays:
