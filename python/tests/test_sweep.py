@@ -137,17 +137,31 @@ def test_a_fit_lists_its_points():
 
 
 def test_a_kept_table_has_the_rows_of_single_runs():
-    ends = {"end": ["20 d", "30 d"]}
-    result = simnode.sweep("grid-rts79", ends, replications=11, keep_tables="incidents")
+    ends = {"end": ["8 s", "10 s"]}
+    result = simnode.sweep("grid-fault", ends, replications=11, keep_tables="incidents")
     rows = result.table("incidents")
     assert list(rows)[:4] == ["point", "end_s", "replication", "time_s"]
     assert rows.set_index(["point", "replication", "time_s"]).index.is_monotonic_increasing
     assert len(pd.read_parquet(result.out / "tables/incidents")) == len(rows)
     run = result.runs.iloc[-1]
-    single = simnode.run("grid-rts79", seed=run.seed, end="30 d", record="statistical")
+    single = simnode.run("grid-fault", seed=run.seed, end="10 s", record="statistical")
     kept = rows[(rows.end_s == run.end_s) & (rows.replication == 10)]
     assert kept.time_ns.tolist() == single.tables["incidents"].time_ns.tolist() != []
     assert pickle.loads(pickle.dumps(result)).table("incidents").equals(rows)
     assert result.unrepeatable == []
     with pytest.raises(KeyError, match="kept are: incidents"):
         result.table("other")
+
+
+def test_the_table_of_a_fork_begins_at_its_checkpoint():
+    def interrupt(progress):
+        if progress.now_s > 0:
+            raise KeyboardInterrupt
+
+    with pytest.raises(KeyboardInterrupt):
+        simnode.run("airspace-us", end="5 min", data="d", flags=["--pace=1"], progress=interrupt)
+    with pytest.warns(simnode.SimnodeWarning, match="rows from the checkpoint at"):
+        fork = simnode.sweep(
+            "airspace-us", end="5 min", from_="d", replications=1, keep_tables=["flights"]
+        )
+    assert fork.table("flights").time_s.min() > 0
