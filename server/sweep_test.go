@@ -35,7 +35,9 @@ func turnstile() sim.Model {
 		b.SetEnd(sim.Time(sim.Second))
 		kind, drawn := sim.DefineKind[probeState](b, "die", ""), sim.DefineSample(b, "drawn", "1", "")
 		sim.Add(kind, sim.Vec{}, probeState{})
-		type draw struct{ X float64 }
+		type draw struct {
+			X float64 `col:"x"`
+		}
 		draws := sim.DefineTable[draw](b, "draws", "")
 		sim.OnStart(kind, func(c *sim.Context, _ *probeState) {
 			x := c.Rand().Exp(p.Mean)
@@ -130,6 +132,9 @@ func (g *gatedSweep) finish(n *Node) {
 	g.check(err)
 	_, err = g.sweep.Run(g.ctx, sweep.Options{Out: want, Workers: 1})
 	g.check(err)
+	if s.Failed == s.Runs {
+		g.Fatalf("every run failed: %v", s.Failures[0])
+	}
 	tables := dataset.Keys(got)
 	if want := len(g.sweep.KeepTables) * (s.Runs - s.Failed); len(tables) != want {
 		g.Errorf("got %d files of tables, want %d", len(tables), want)
