@@ -183,6 +183,7 @@ func TestSweepLosesANode(t *testing.T) {
 
 // Only the worker computes runs, so the coordinator finds all tables there.
 func TestSweepKeepsItsTablesWhenTheCoordinatorLosesThem(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	a := testNode(t, "a", func(c *Config) { withTurnstile(c); c.Role = control.Coordinates })
 	testNode(t, "b", func(c *Config) { withTurnstile(c); c.Role, c.Join = control.Works, []string{a.Address()} })
