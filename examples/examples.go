@@ -14,6 +14,7 @@ import (
 // that simnode requires.
 //
 //go:embed flock/main.go flock/model_test.go flock/*.yaml
+//go:embed population/*.go population/*.yaml population/plot.py population/generate/main.go
 var files embed.FS
 
 // Model is an example in Go.
@@ -29,6 +30,8 @@ type Model struct {
 func Models() []Model {
 	return []Model{
 		{"flock", "a small Go model, as a starting point for your own", "go run . run flock.yaml"},
+		{"population", "a Go model of an epidemic among the people of a large table",
+			"go run ./generate && go run . run study.yaml"},
 	}
 }
 
