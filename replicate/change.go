@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/simnode/simnode/internal/reading/paramstruct"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -70,7 +71,7 @@ func (o *original) plan(hooks *sim.ForkHooks) (sim.ForkPlan, error) {
 	}
 	hash := sha256.New()
 	for _, c := range changes {
-		fmt.Fprintf(hash, "%s=%#v;", c.field.Name, contentOf(c.now))
+		fmt.Fprintf(hash, "%s=%#v;", c.name(), contentOf(c.now))
 	}
 	compute := sync.OnceValues(func() (sim.ForkPlan, error) { return o.planChanges(changes) })
 	plan, _ := o.plans.LoadOrStore(string(hash.Sum(nil)), compute)
@@ -149,6 +150,9 @@ func (o *original) programWith(changes []change) (_ *sim.Program, err error) {
 	for _, c := range changes {
 		params.Elem().FieldByIndex(c.field.Index).Set(c.now)
 	}
+	for _, p := range paramsOf(was) {
+		paramstruct.Unshare(params.Elem().FieldByIndex(p.Index))
+	}
 	return o.hooks.SetUp(params.Interface())
 }
 
@@ -198,7 +202,7 @@ func withoutPastTimes(b *node.Beginning, now sim.Time) map[sim.InitialEvent]int 
 
 // change is a parameter of a Go model to which a fork gives another value.
 type change struct {
-	field    reflect.StructField
+	field    paramstruct.Param
 	was, now reflect.Value
 }
 
@@ -207,13 +211,20 @@ func changesOf(was, now any) (changes []change) {
 	if now == nil || reflect.TypeOf(was) != reflect.TypeOf(now) {
 		return nil
 	}
-	for field, value := range reflect.ValueOf(was).Elem().Fields() {
-		c := change{field, value, reflect.ValueOf(now).Elem().FieldByIndex(field.Index)}
-		if field.IsExported() && c.differs() {
+	old := reflect.ValueOf(was).Elem()
+	for _, field := range paramsOf(old) {
+		c := change{field: field, was: old.FieldByIndex(field.Index)}
+		c.now = reflect.ValueOf(now).Elem().FieldByIndex(field.Index)
+		if c.differs() {
 			changes = append(changes, c)
 		}
 	}
 	return changes
+}
+
+func paramsOf(params reflect.Value) []paramstruct.Param {
+	list, _ := paramstruct.List(params.Type()) // Loading a scenario refuses a model with an error.
+	return list
 }
 
 func namesOf(changes []change) (names []string) {
@@ -223,9 +234,7 @@ func namesOf(changes []change) (names []string) {
 	return names
 }
 
-func (c change) name() string {
-	return "params." + cmp.Or(c.field.Tag.Get("param"), strings.ToLower(c.field.Name))
-}
+func (c change) name() string { return "params." + c.field.Path }
 
 func (c change) differs() bool { return !reflect.DeepEqual(contentOf(c.was), contentOf(c.now)) }
 
@@ -243,6 +252,9 @@ func contentOf(param reflect.Value) any {
 	table, ok := param.Interface().(streamed)
 	if !ok || table.Source() == nil {
 		return param.Interface()
+	}
+	if file, ok := table.Source().(interface{ Sum() [32]byte }); ok {
+		return file.Sum()
 	}
 	hash := sha256.New()
 	row := reflect.New(table.RowType())

@@ -18,6 +18,9 @@ const packHeader = "simnode fork 1, sha256 "
 
 // Snapshot is a checkpoint that replications fork from. It is safe for concurrent use.
 type Snapshot struct {
+	// Cache, unless nil, has the tables of the forks, which the original scenario then shares.
+	Cache *scenario.TableCache
+
 	Number uint64
 	At     sim.Time
 
@@ -123,7 +126,7 @@ func (s *Snapshot) fits(p *sim.Program) error {
 func (s *Snapshot) originalProgram(fork *sim.Program) (*sim.Program, error) {
 	m := &s.image
 	was, err := scenario.LoadBundle(m.Bundle, scenario.Options{Models: []sim.Model{fork.Model},
-		Rules: fork.Rules, Seed: m.Seed, End: m.End, Set: m.Set})
+		Rules: fork.Rules, Seed: m.Seed, End: m.End, Set: m.Set, Cache: s.Cache})
 	if err != nil {
 		return nil, fmt.Errorf("this program cannot set up the scenario of its run: %w", err)
 	}

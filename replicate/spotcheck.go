@@ -49,9 +49,11 @@ func spotCheck(ctx context.Context, image *saved.Image, models []sim.Model) (not
 	if !hasModel {
 		return "", nil // Snapshot.Check refuses the fork.
 	}
+	cache := new(scenario.TableCache)
 	setUp := func(end string) (*sim.Program, error) {
 		options := scenario.Options{Models: models, Seed: image.Seed, End: end, Set: image.Set}
 		options.Rules = image.Sample.RuleVersion()
+		options.Cache = cache
 		s, err := scenario.LoadBundle(image.Bundle, options)
 		if err != nil {
 			return nil, usage.Errorf("this program cannot set up the scenario of its run: %w", err)

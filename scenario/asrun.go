@@ -225,7 +225,7 @@ func (l *loader) writeDefaults(w io.Writer) {
 		fmt.Fprintf(w, "# In a sweep, the columns of sweep.table override the specified values and defaults.\n")
 	}
 	for _, f := range l.fields {
-		given := l.root.Present("params").Get(f.name) != nil || vary.Get("params."+f.name) != nil
+		given := l.givenParam(f.name) != nil || vary.Get("params."+f.name) != nil
 		if given || f.defaultText == "" {
 			continue
 		}

@@ -90,14 +90,18 @@ func (b *binder) parse(f *field, text string) (reflect.Value, *fault) {
 }
 
 func (b *binder) bindList(f *field, path string, n *node, to reflect.Value) {
-	if n.Kind == yamltree.Scalar && n.Text == "" {
+	mayBeEmpty := !f.isArray() || f.hasDefault && f.defaultText == ""
+	if n.Kind == yamltree.Scalar && n.Text == "" && mayBeEmpty {
 		return // An empty default.
 	}
-	if n.Kind != yamltree.List {
-		b.add(n.At, path, faultf("write it in brackets, such as [1, 2]", "expected a list, not %v", n.Kind))
+	if at, problem := f.checkShape(n); problem != nil {
+		b.add(at, path, problem)
 		return
 	}
-	list := reflect.MakeSlice(f.typ, len(n.Items), len(n.Items))
+	list := reflect.New(f.typ).Elem()
+	if !f.isArray() {
+		list = reflect.MakeSlice(f.typ, len(n.Items), len(n.Items))
+	}
 	for i, item := range n.Items {
 		b.checkComma(f.elem, path, n.Items, i)
 		b.bind(f.elem, fmt.Sprintf("%s[%d]", path, i), item, list.Index(i))

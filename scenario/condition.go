@@ -67,7 +67,7 @@ func parseCondition(text string, params []*field) (c condition, err error) {
 		c.operator = text[i : i+1]
 		c.word = strings.TrimSpace(text[i+1:])
 	}
-	name, column, inTable := strings.Cut(strings.TrimSpace(path), ".")
+	name, column, inTable := cutColumn(strings.TrimSpace(path), params)
 	if c.param, err = findField(params, "parameter", name); err != nil {
 		return c, err
 	}
@@ -92,6 +92,17 @@ func parseCondition(text string, params []*field) (c condition, err error) {
 		return c, nil
 	}
 	return c, fmt.Errorf("%s: expected NAME, NAME>NUMBER or, for text, NAME=WORD or TABLE.COLUMN=WORD", quote(text))
+}
+
+// cutColumn splits the path of a condition into a parameter and its column, if there is one.
+func cutColumn(path string, params []*field) (name, column string, inTable bool) {
+	for _, f := range params {
+		if f.group != "" && within(path, f.name) {
+			column, inTable = strings.CutPrefix(path, f.name+".")
+			return f.name, column, inTable
+		}
+	}
+	return strings.Cut(path, ".")
 }
 
 func findField(fields []*field, what, name string) (*field, error) {
@@ -124,7 +135,7 @@ func (c condition) holds(v reflect.Value) bool {
 		return v.String() == c.word
 	case c.param.streamed:
 		return float64(v.Interface().(streamedValue).Len()) > c.above
-	case v.Kind() == reflect.Slice:
+	case v.Kind() == reflect.Slice, v.Kind() == reflect.Array && c.operator == ">":
 		return float64(v.Len()) > c.above
 	case c.operator == ">":
 		return magnitude(v) > c.above

@@ -202,7 +202,7 @@ func paramName(path string) string { return strings.TrimPrefix(path, "params.") 
 
 // isGiven reports whether the scenario sets or varies the parameter at path.
 func (l *loader) isGiven(path string) bool {
-	return l.root.Present("params").Get(paramName(path)) != nil ||
+	return l.givenParam(paramName(path)) != nil ||
 		l.root.Present("sweep").Present("vary").Get(path) != nil
 }
 

@@ -59,9 +59,7 @@ func (f *field) describe() ParamDoc {
 
 // allowedText describes the allowed words or range, or returns "" if there is no restriction.
 func (f *field) allowedText() string {
-	if f.elem != nil {
-		f = f.elem
-	}
+	f = f.innermost()
 	if len(f.enum) > 0 {
 		return spelling.List(f.enum)
 	}

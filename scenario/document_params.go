@@ -47,17 +47,20 @@ func (l *loader) declareParams() {
 			member.Type, member.Tag = reflect.TypeFor[string](), declaredParam(i, e.Key, "").Tag
 		}
 		f, _ := newField(member, "param") // it accepts every type that declaredParam chooses
-		f.index = i
+		f.path = []int{i}
 		members, l.fields = append(members, member), append(l.fields, f)
 	}
 	l.own.structType = reflect.StructOf(members)
 }
 
 // unwrapTexts replaces each param that is written as {text: VALUE} by its value, and notes its name.
-func (own *ownParams) unwrapTexts(params *node) {
+func (own *ownParams) unwrapTexts(params *node, isGroup func(path string) bool) {
 	own.textParams = map[string]bool{}
 	for i := 0; params != nil && i < len(params.Entries); i++ {
 		e := params.Entries[i]
+		if isGroup("params." + e.Key) {
+			continue
+		}
 		if text := e.Value.Present("text"); text != nil && text.Kind == yamltree.Scalar && len(e.Value.Entries) == 1 {
 			e.Value, own.textParams[e.Key] = text, true
 		}

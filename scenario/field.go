@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/reading/paramstruct"
 	"github.com/simnode/simnode/internal/reading/quantity"
-	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )
@@ -35,9 +35,10 @@ type field struct {
 	name, doc string
 	kind      fieldKind
 	typ       reflect.Type
-	// index is a parameter's index in its Go struct.
-	index int
-	// path leads to a column in the Go struct of a row, as for reflect.Value.FieldByIndex.
+	// group is the path of a parameter's group, with which its name begins, or empty.
+	group string
+	// path leads to the field in the Go struct of the parameters or of a row, as for
+	// reflect.Value.FieldByIndex.
 	path    []int
 	measure quantity.Measure
 	// defaultText is the default, as a scenario would write it.
@@ -90,25 +91,31 @@ func paramFields(m sim.Model) (fields []*field, err error) {
 	if t.Kind() != reflect.Struct {
 		return nil, fmt.Errorf("model %s: parameters must be a struct, not %v", m.Name, t)
 	}
-	for i := range t.NumField() {
-		sf := t.Field(i)
-		if !sf.IsExported() {
-			continue
-		}
-		f, err := newField(sf, "param")
+	params, err := paramstruct.List(t)
+	if err != nil {
+		return nil, fmt.Errorf("model %s: %w", m.Name, err)
+	}
+	for _, p := range params {
+		f, err := newField(p.StructField, "param")
 		if err != nil {
-			return nil, fmt.Errorf("model %s: parameter %s: %w", m.Name, sf.Name, err)
+			return nil, fmt.Errorf("model %s: parameter %s: %w", m.Name, join(p.Group, p.Name), err)
 		}
+		f.name = p.Path
+		f.group = p.Group
+		f.path = p.Index
 		if err := f.checkDefault(); err != nil {
 			return nil, fmt.Errorf("model %s: parameter %s: %w", m.Name, f.name, err)
 		}
 		if slices.Contains(fieldNames(fields), f.name) {
 			return nil, fmt.Errorf("model %s: two parameters are called %s", m.Name, f.name)
 		}
-		f.index = i
 		fields = append(fields, f)
 	}
+	all := paramSet{fields: fields}
 	for _, f := range fields {
+		if all.isGroup("params." + f.name) {
+			return nil, fmt.Errorf("model %s: a parameter and a group are both called %s", m.Name, f.name)
+		}
 		if err := f.setConditions(fields); err != nil {
 			return nil, fmt.Errorf("model %s: parameter %s: %w", m.Name, f.name, err)
 		}
@@ -142,7 +149,7 @@ func newField(sf reflect.StructField, nameTag string) (*field, error) {
 	if err := f.setKind(sf); err != nil {
 		return nil, err
 	}
-	if of := cmp.Or(f.elem, f); of.kind == durationField {
+	if of := f.innermost(); of.kind == durationField {
 		of.time = sf.Tag.Get("time")
 		if of.time != "" && of.time != pointInTime && of.time != timeOfDay && (of.time != timeStamp || nameTag != "col") {
 			return nil, fmt.Errorf("tag time: %s is neither %s nor %s nor, in a column, %s", quote(of.time), pointInTime, timeOfDay, timeStamp)
@@ -151,7 +158,7 @@ func newField(sf reflect.StructField, nameTag string) (*field, error) {
 	if err := f.setLimits(sf.Tag); err != nil {
 		return nil, err
 	}
-	cmp.Or(f.elem, f).setNotation()
+	f.innermost().setNotation()
 	return f, f.setStep()
 }
 
@@ -176,19 +183,16 @@ func (f *field) setKind(sf reflect.StructField) error {
 		f.kind, f.streamed = tableField, true
 		return f.setColumns(rows.RowType())
 	}
-	if t.Kind() != reflect.Slice {
+	if !paramstruct.IsList(t) {
 		return f.setScalarKind(t)
 	}
-	if sf.Tag.Get("table") == "yes" {
+	if sf.Tag.Get("table") == "yes" && t.Kind() == reflect.Slice {
 		f.kind = tableField
 		return f.setColumns(t.Elem())
 	}
-	elem := *f
-	elem.typ = t.Elem()
-	if err := elem.setScalarKind(t.Elem()); err != nil {
+	if err := f.setListKind(); err != nil {
 		return fmt.Errorf("list: %w", err)
 	}
-	f.kind, f.elem = listField, &elem
 	return nil
 }
 
@@ -213,7 +217,8 @@ func (f *field) setScalarKind(t reflect.Type) error {
 	case t.Kind() >= reflect.Uint && t.Kind() <= reflect.Uint64:
 		f.kind = uintField
 	default:
-		return fmt.Errorf("type %v: use bool, string, integers, float64, sim.Duration, sim.File, slices of these or a table", t)
+		return fmt.Errorf("type %v: use bool, string, integers, float64, sim.Duration, "+
+			"slices or arrays of these, sim.File, a table or a struct of parameters", t)
 	}
 	return nil
 }
@@ -270,36 +275,8 @@ func (f *field) checkDefault() error {
 	return nil
 }
 
-func (f *field) checkDefaultList() error {
-	if f.defaultText == "" {
-		return nil // An empty list.
-	}
-	list := f.defaultList()
-	if list == nil {
-		return fmt.Errorf("default %s: it is not a list such as [1, 2]", quote(f.defaultText))
-	}
-	for _, item := range list.Items {
-		if item.Kind != yamltree.Scalar {
-			return fmt.Errorf("default %s: its elements must be single values", quote(f.defaultText))
-		}
-		if _, fault := f.elem.parse(item.Text, false); fault != nil {
-			return fmt.Errorf("default %s: %s", quote(f.defaultText), fault.Text)
-		}
-	}
-	return nil
-}
-
-// defaultList parses the default of a list parameter. It returns nil if the default is not a list.
-func (f *field) defaultList() *node {
-	var r problemList
-	if n := parseYAML("", []byte(f.defaultText), &r); n != nil && n.Kind == yamltree.List {
-		return n
-	}
-	return nil
-}
-
 func (f *field) setLimits(tag reflect.StructTag) error {
-	of := cmp.Or(f.elem, f)
+	of := f.innermost()
 	var errs [3]error
 	of.min, errs[0] = f.limit(tag, "min")
 	of.max, errs[1] = f.limit(tag, "max")
@@ -443,11 +420,15 @@ func (f *field) parseDuration(text string, bare bool) (v reflect.Value, _ *fault
 	return reflect.ValueOf(d), fault
 }
 
+// excludes reports whether x is outside the limits.
+func (f *field) excludes(x float64) bool {
+	return f.min != nil && x < f.min.value ||
+		f.max != nil && x > f.max.value ||
+		f.above != nil && x <= f.above.value
+}
+
 func (f *field) inRange(x float64, text string) *fault {
-	switch {
-	case f.min != nil && x < f.min.value,
-		f.max != nil && x > f.max.value,
-		f.above != nil && x <= f.above.value:
+	if f.excludes(x) {
 		return faultf("expected "+f.rangeText(), "%s is out of range", quote(text))
 	}
 	return nil
@@ -495,7 +476,7 @@ func (f *field) typeText() string {
 	case tableField:
 		return "table (CSV file)"
 	case listField:
-		return "list of " + f.elem.plural()
+		return "list of " + f.elementsText()
 	}
 	if f.measure.Dimension != quantity.Plain {
 		return string(f.measure.Dimension)
@@ -504,6 +485,9 @@ func (f *field) typeText() string {
 }
 
 func (f *field) plural() string {
+	if f.kind == listField {
+		return "lists of " + f.elementsText()
+	}
 	if f.kind == boolField || f.kind == textField {
 		return f.typeText()
 	}

@@ -1,16 +1,15 @@
 package scenario
 
 import (
-	"bufio"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
 	"hash"
-	"io"
 	"math"
 	"reflect"
 
+	"github.com/simnode/simnode/internal/reading/paramstruct"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -29,13 +28,12 @@ func (l *loader) hashInputs(end sim.Time, space sim.Space) *hasher {
 		h.number(uint64(l.warmUp))
 	}
 	h.value(reflect.ValueOf(space))
-	params := reflect.ValueOf(l.params).Elem()
 	for _, f := range l.fields {
-		if isUnusedAddition(f.tag, params.Field(f.index)) {
+		if isUnusedAddition(f.tag, l.valueOf(f)) {
 			continue
 		}
 		h.text(f.name)
-		h.value(params.Field(f.index))
+		h.value(l.valueOf(f))
 	}
 	if l.hasSections {
 		l.hashDocument(h)
@@ -67,17 +65,23 @@ func isUnusedAddition(tag reflect.StructTag, v reflect.Value) bool {
 }
 
 type hasher struct {
-	sha    hash.Hash
-	buffer *bufio.Writer
+	sha hash.Hash
+	// pending holds the bytes that sha has not seen yet.
+	pending []byte
 }
 
-func newHasher() *hasher {
-	sha := sha256.New()
-	return &hasher{sha, bufio.NewWriter(sha)}
+// hashBatch is the number of bytes that a hasher collects before it hashes them.
+const hashBatch = 4096
+
+func newHasher() *hasher { return &hasher{sha: sha256.New()} }
+
+func (h *hasher) flush() {
+	h.sha.Write(h.pending)
+	h.pending = h.pending[:0]
 }
 
 func (h *hasher) sum() (sum [32]byte) {
-	_ = h.buffer.Flush() // Writing to a hash cannot fail.
+	h.flush()
 	h.sha.Sum(sum[:0])
 	return sum
 }
@@ -89,14 +93,59 @@ func (h *hasher) short() string {
 }
 
 func (h *hasher) number(x uint64) {
-	var b [8]byte
-	binary.LittleEndian.PutUint64(b[:], x)
-	_, _ = h.buffer.Write(b[:])
+	h.pending = binary.LittleEndian.AppendUint64(h.pending, x)
+	if len(h.pending) >= hashBatch {
+		h.flush()
+	}
 }
 
 func (h *hasher) text(s string) {
 	h.number(uint64(len(s)))
-	_, _ = io.WriteString(h.buffer, s)
+	for len(s) > hashBatch {
+		h.pending = append(h.pending, s[:hashBatch]...)
+		h.flush()
+		s = s[hashBatch:]
+	}
+	h.pending = append(h.pending, s...)
+}
+
+// hashedMember is an exported field of a struct.
+type hashedMember struct {
+	index int
+	name  string
+	// added is set if the field has the tag added.
+	added bool
+}
+
+func hashedMembers(t reflect.Type) (members []hashedMember) {
+	for f := range t.Fields() {
+		if f.IsExported() {
+			added := isUnusedAddition(f.Tag, reflect.Zero(f.Type))
+			members = append(members, hashedMember{f.Index[0], f.Name, added})
+		}
+	}
+	return members
+}
+
+func (h *hasher) members(v reflect.Value, members []hashedMember) {
+	for _, m := range members {
+		if member := v.Field(m.index); !m.added || !member.IsZero() {
+			h.text(m.name)
+			h.value(member)
+		}
+	}
+}
+
+func (h *hasher) list(v reflect.Value) {
+	h.number(uint64(v.Len()))
+	hashElement := h.value
+	if row := v.Type().Elem(); paramstruct.IsGroup(row) {
+		members := hashedMembers(row) // Listing them costs more than hashing a row.
+		hashElement = func(v reflect.Value) { h.members(v, members) }
+	}
+	for i := range v.Len() {
+		hashElement(v.Index(i))
+	}
 }
 
 // value hashes a value of any type that a parameter can have.
@@ -128,17 +177,9 @@ func (h *hasher) value(v reflect.Value) {
 			}
 			return
 		}
-		for i := range v.NumField() {
-			if f := v.Type().Field(i); f.IsExported() && !isUnusedAddition(f.Tag, v.Field(i)) {
-				h.text(f.Name)
-				h.value(v.Field(i))
-			}
-		}
+		h.members(v, hashedMembers(v.Type()))
 	case reflect.Slice, reflect.Array:
-		h.number(uint64(v.Len()))
-		for i := range v.Len() {
-			h.value(v.Index(i))
-		}
+		h.list(v)
 	default:
 		h.text(v.Type().String())
 	}

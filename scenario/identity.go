@@ -190,7 +190,8 @@ func (c *comparison) compareNodes(path string, was, now *node) {
 	alike := was != nil && now != nil && was.Kind == now.Kind
 	switch {
 	case was == nil && now == nil:
-	case path == "params" || alike && was.Kind == yamltree.Mapping:
+	case path == "params" || c.holdsParams(path) && mayBeGroup(was) && mayBeGroup(now),
+		alike && was.Kind == yamltree.Mapping:
 		c.compareMappings(path, was, now)
 	case alike && len(was.Items) != len(now.Items):
 		c.addf("%s had %d elements and now has %d", path, len(was.Items), len(now.Items))
@@ -203,6 +204,11 @@ func (c *comparison) compareNodes(path string, was, now *node) {
 	}
 }
 
+// holdsParams reports whether the keys at path are parameters, whose order does not matter.
+func (c *comparison) holdsParams(path string) bool {
+	return path == "params" || c.now.loader.isGroup(path)
+}
+
 func (c *comparison) compareMappings(path string, was, now *node) {
 	before := len(c.differences)
 	keys := slices.Concat(keysOf(was), keysOf(now))
@@ -210,12 +216,14 @@ func (c *comparison) compareMappings(path string, was, now *node) {
 	for _, key := range slices.Compact(keys) {
 		c.compareNodes(join(path, key), was.Present(key), now.Present(key))
 	}
-	ordered := path != "" && path != "params"
+	ordered := path != "" && !c.holdsParams(path)
 	if ordered && len(c.differences) == before && !slices.Equal(keysOf(was), keysOf(now)) {
 		c.addf("the keys of %s were %s and are now %s", path,
 			shorten(fmt.Sprint(keysOf(was))), shorten(fmt.Sprint(keysOf(now))))
 	}
 }
+
+func mayBeGroup(n *node) bool { return n == nil || n.Kind == yamltree.Mapping }
 
 func keysOf(n *node) (keys []string) {
 	if n == nil {

@@ -132,6 +132,9 @@ func (l *loader) run() {
 		l.setUpDocument()
 	case runnable && !l.sweeping:
 		warnings := l.runWarnings() // Setup may change the parameters.
+		if l.options.Cache != nil {
+			l.params = l.copyParams()
+		}
 		l.setUp()
 		l.reviewCorrections()
 		if l.count == 0 {
@@ -182,7 +185,7 @@ func (l *loader) readModel() bool {
 			return false
 		}
 		l.scenario.Model, l.fields = m, fields
-		l.own.unwrapTexts(l.root.Present("params"))
+		l.own.unwrapTexts(l.root.Present("params"), l.isGroup)
 		_, l.hasSections = m.NewParams().(Reader)
 		if l.hasSections {
 			l.declareParams()

@@ -44,7 +44,7 @@ func seedAndTimes(p *sim.Program) []Parameter {
 
 func (l *loader) parameters() (list []Parameter) {
 	for _, f := range l.fields {
-		e := l.root.Present("params").Get(f.name)
+		e := l.givenParam(f.name)
 		if e == nil {
 			e = l.defaultEntry(f)
 		}

@@ -26,11 +26,9 @@ func (l *loader) readParams() {
 	l.params = l.newParams()
 	l.tables, l.spellings = map[string]*tableFile{}, spellings{}
 	l.calendar.forgetAssumed()
-	section := l.section("params")
-	l.knownKeys(section, "params", fieldNames(l.fields))
-	to := reflect.ValueOf(l.params).Elem()
+	l.checkParamKeys(l.section("params"), "params")
 	for _, f := range l.fields {
-		l.readParam(f, section.Get(f.name), to.Field(f.index))
+		l.readParam(f, l.givenParam(f.name), l.valueOf(f))
 	}
 }
 
@@ -119,6 +117,8 @@ func (f *field) noValueHelp() string {
 // where it was written.
 func (ps *paramSet) misplacedHelp(path, key string, allowed []string) string {
 	switch param := Nearest(key, fieldNames(ps.fields)); {
+	case ps.paramAt(path+"."+key) != nil:
+		return "write the members of a group below it, indented; "
 	case Nearest(key, allowed) != "":
 	case path == "" && param != "":
 		return fmt.Sprintf("did you mean %q? ", join("params", param))
@@ -136,5 +136,5 @@ func (ps *paramSet) shallowParams() any {
 }
 
 func (ps *paramSet) valueOf(f *field) reflect.Value {
-	return reflect.ValueOf(ps.params).Elem().Field(f.index)
+	return reflect.ValueOf(ps.params).Elem().FieldByIndex(f.path)
 }

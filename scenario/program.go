@@ -124,13 +124,20 @@ func (ps *paramSet) reason(err error, p *sim.ParamError) string {
 	return d.Reason("lines", first, second)
 }
 
+// tableAt returns the table that a path names or leads into, or nil.
+func (ps *paramSet) tableAt(path string) *tableFile {
+	steps := splitPath(path)
+	for end := 2; end <= len(steps); end++ {
+		if t := ps.tables[strings.Join(steps[1:end], ".")]; t != nil {
+			return t
+		}
+	}
+	return nil
+}
+
 // line returns the line of a row of a table, or 0 if it is unknown.
 func (ps *paramSet) line(path string, row int) int {
-	steps := splitPath(path)
-	if len(steps) < 2 {
-		return 0
-	}
-	t := ps.tables[steps[1]]
+	t := ps.tableAt(path)
 	if t == nil || row < 1 || row > t.lines.count {
 		return 0
 	}
@@ -143,7 +150,7 @@ func (ps *paramSet) rowPlace(p *sim.ParamError, otherwise place) place {
 	if line == 0 {
 		return otherwise
 	}
-	return place{File: ps.tables[splitPath(p.Path)[1]].path, Line: line, Column: 1}
+	return place{File: ps.tableAt(p.Path).path, Line: line, Column: 1}
 }
 
 // checkProgram checks what setup declared.

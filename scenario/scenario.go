@@ -37,6 +37,8 @@ type Options struct {
 	Tables TableStore
 	// Parsed, unless nil, collects the tables that setup parses, or supplies them.
 	Parsed *ParsedTables
+	// Cache, unless nil, keeps the tables of parameters for other scenarios that have this cache.
+	Cache *TableCache
 	// Team reads tables and builds networks on up to Team.Workers goroutines; by default on one. The
 	// scenario, its problems and its warnings do not depend on the team.
 	Team sim.Team
@@ -89,7 +91,8 @@ type Scenario struct {
 
 // Setting is the value of one parameter.
 type Setting struct {
-	// Name is the parameter's key in the file, without "params.".
+	// Name is the parameter's key in the file, without "params.". In a group it is a path, such as
+	// "contacts.home".
 	Name string
 	// Text is the value as it was written. For a table or file, it is the file name.
 	Text string

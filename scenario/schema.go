@@ -94,7 +94,7 @@ func modelRule(m sim.Model, fields []*field, ownSections []string) object {
 	var required []any
 	for _, f := range fields {
 		if !f.hasDefault {
-			required = append(required, object{"anyOf": []any{requires("params", f.name), requires("sweep", "vary", "params."+f.name),
+			required = append(required, object{"anyOf": []any{requires(f.keys()...), requires("sweep", "vary", "params."+f.name),
 				requires("sweep", "table")}})
 			then["allOf"] = required
 		}
@@ -112,11 +112,10 @@ func paramsSchema(m sim.Model, fields []*field) object {
 		return object{"type": []string{"object", "null"}, "additionalProperties": object{"anyOf": []any{single, text}}, "maxProperties": maxOwnParams,
 			"description": "The scenario's own parameters, which it uses as params.NAME and a sweep can vary."}
 	}
-	properties := object{}
-	for _, f := range fields {
-		properties[f.name] = f.schema()
-	}
-	return object{"type": []string{"object", "null"}, "description": m.Summary, "additionalProperties": false, "properties": properties}
+	params := paramSet{fields: fields}
+	schema := params.groupSchema("params")
+	schema["description"] = m.Summary
+	return schema
 }
 
 func scalarTypes() []string { return []string{"string", "number", "boolean"} }
@@ -188,6 +187,9 @@ func (f *field) defaultItems() []any {
 	for _, i := range n.Items {
 		e := *f.elem
 		e.defaultText = i.Text
+		if e.kind == listField {
+			e.defaultText = i.Flow()
+		}
 		items = append(items, e.defaultValue())
 	}
 	return items
@@ -207,7 +209,12 @@ func (f *field) typeSchema() object {
 	case intField, uintField, floatField:
 		return f.numberSchema()
 	case listField:
-		return object{"type": "array", "items": f.elem.typeSchema()}
+		s := object{"type": "array", "items": f.elem.typeSchema()}
+		if f.isArray() {
+			s["minItems"] = f.typ.Len()
+			s["maxItems"] = f.typ.Len()
+		}
+		return s
 	}
 	return object{"type": "string"}
 }

@@ -11,12 +11,13 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/sim"
 )
 
 // compiled returns the schema of the test models, checked against the meta-schema.
-func compiled(t *testing.T) *jsonschema.Schema {
+func compiled(t *testing.T, more ...sim.Model) *jsonschema.Schema {
 	t.Helper()
-	data, err := Schema(testModels())
+	data, err := Schema(append(testModels(), more...))
 	if err != nil {
 		t.Fatal(err)
 	}

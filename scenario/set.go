@@ -85,6 +85,9 @@ func (t *tree) parseSet(at place, path, value string) *node {
 
 // set stores v at path, creating any missing sections.
 func (b *binder) set(at place, path string, v *node) *fault {
+	if v.Kind == yamltree.Mapping && b.isGroup(path) {
+		return b.setMembers(at, path, v)
+	}
 	steps := b.steps(path)
 	n := b.root
 	for i, step := range steps[:len(steps)-1] {
@@ -107,17 +110,11 @@ func (b *binder) set(at place, path string, v *node) *fault {
 // defaultList returns the default of the list parameter at steps, so that an override can set its
 // elements. It returns nil if there is none.
 func (ps *paramSet) defaultList(steps []string) *node {
-	if len(steps) != 2 || steps[0] != "params" {
+	f := ps.paramAt(strings.Join(steps, "."))
+	if f == nil || f.kind != listField || !f.hasDefault {
 		return nil
 	}
-	for _, f := range ps.fields {
-		if f.name != steps[1] || f.kind != listField || !f.hasDefault {
-			continue
-		}
-		if n := f.defaultList(); n != nil {
-			n.MoveTo(place{File: setFlag})
-			return n
-		}
-	}
-	return nil
+	n := f.defaultList()
+	n.MoveTo(place{File: setFlag})
+	return n
 }

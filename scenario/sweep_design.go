@@ -62,7 +62,7 @@ func (t *tree) parseVary(at place, path, text string) *node {
 
 // steps splits the path of an override. The keys of sweep.vary are paths themselves and stay in one
 // piece.
-func (t *tree) steps(path string) []string {
+func (b *binder) steps(path string) []string {
 	if key, ok := strings.CutPrefix(path, baselineKey+"."); ok {
 		return []string{"sweep", "baseline", key}
 	}
@@ -72,10 +72,11 @@ func (t *tree) steps(path string) []string {
 	}
 	var rest []string
 	inner := strings.Fields("from to step count scale distribution mode mean sd median sigma shape")
-	if i := strings.LastIndex(key, "."); i > 0 && key[:i] != "params" && slices.Contains(inner, key[i+1:]) {
+	i := strings.LastIndex(key, ".")
+	if i > 0 && key[:i] != "params" && !b.isGroup(key[:i]) && slices.Contains(inner, key[i+1:]) {
 		key, rest = key[:i], []string{key[i+1:]}
 	}
-	if vary := t.root.Present("sweep").Present("vary"); vary != nil {
+	if vary := b.root.Present("sweep").Present("vary"); vary != nil {
 		for _, e := range vary.Entries {
 			if samePath(e.Key, key) {
 				key = e.Key

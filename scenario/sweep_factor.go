@@ -156,6 +156,10 @@ func (sr sweepReader) resolve(f *factor) *fault {
 	switch {
 	case f.Path == "seed":
 		return faultf("every replication gets its own seed: set replications instead", "the seed cannot be varied")
+	case sr.isGroup(f.Path):
+		member := join(f.Path, sr.keysBelow(f.Path)[0])
+		return faultf("vary its members, such as "+member+"; with sweep.linked they advance together",
+			"a group cannot be varied as a whole")
 	case i < 0 || !isPath(f.Path):
 		help := choiceHelp("", "paths", paths)
 		names := make([]string, len(paths))

@@ -36,32 +36,6 @@ type tableFile struct {
 	missing map[string][]int
 }
 
-// bindTable reads the table that n names.
-func (b *binder) bindTable(f *field, path string, n *node, to reflect.Value) {
-	if n.Text == "" && f.hasDefault && f.defaultText == "" {
-		return // The empty default means that there is no table.
-	}
-	if f.streamed {
-		b.bindStream(f, path, n, to)
-		return
-	}
-	r, file := b.openTable(f, path, n)
-	if r == nil {
-		return
-	}
-	defer file.Close()
-	r.spellings = b.spellings
-	if slices.ContainsFunc(b.fields, func(f *field) bool { return f.streamed }) {
-		r.spellings = nil // Its names have to match those of the streamed table.
-	}
-	if b.verbatim() {
-		to.Set(r.readVerbatim())
-	} else {
-		to.Set(r.read())
-	}
-	b.tables[f.name] = r.tableFile()
-}
-
 // openTable returns a reader of the table that n names and the file to close, or nil after a problem.
 func (b *binder) openTable(f *field, path string, n *node) (*tableReader, io.Closer) {
 	if !b.openable(path, n, maxTable, tooLargeTable()) {

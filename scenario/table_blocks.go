@@ -70,13 +70,16 @@ func (t *tableReader) readBlocks() (parts []reflect.Value) {
 func (t *tableReader) readUntil(end int64) reflect.Value {
 	rows := reflect.New(t.field.typ).Elem()
 	rows.Grow(min(t.scanner.LinesUntil(end), t.blockBytes))
-	t.readRows(t.field.typ.Elem(), end, func(row reflect.Value) {
-		n := rows.Len()
-		rows.Grow(1)
-		rows.SetLen(n + 1)
-		rows.Index(n).Set(row)
-	})
+	t.readRows(t.field.typ.Elem(), end, func(row reflect.Value) { appendRow(rows, row) })
 	return rows
+}
+
+// appendRow appends to an addressable slice. Unlike reflect.Append, it allocates only to grow.
+func appendRow(rows, row reflect.Value) {
+	n := rows.Len()
+	rows.Grow(1)
+	rows.SetLen(n + 1)
+	rows.Index(n).Set(row)
 }
 
 // concat joins slices of rows.
@@ -139,10 +142,8 @@ func (t *tableReader) canAdopt(draft *tableReader) bool {
 	if draft.problemCount > maxTableProblems || draft.usedSums {
 		return false
 	}
-	for normal, spelling := range draft.spellings {
-		if first, known := t.spellings[normal]; known && first != spelling {
-			return false
-		}
+	if !t.spellings.agrees(draft.spellings) {
+		return false
 	}
 	for i, c := range t.columns {
 		for key := range draft.columns[i].seen {

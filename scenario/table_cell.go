@@ -187,6 +187,16 @@ func (f *field) cellHelp() string {
 // normalized spelling for the first.
 type spellings map[string]string
 
+// agrees reports whether all texts that both know have the same spelling.
+func (s spellings) agrees(other spellings) bool {
+	for normal, spelling := range other {
+		if first, known := s[normal]; known && first != spelling {
+			return false
+		}
+	}
+	return true
+}
+
 // first returns the first spelling seen of text. The result is a copy, so that a row does not keep
 // the whole file in memory.
 func (s spellings) first(text string) string {

@@ -58,6 +58,10 @@ func (t *tableReader) findHeader(start csvtext.Scanner) (above [][]cell, _ *csvt
 			rows = append(rows, row)
 		}
 	}
+	perfect := len(t.field.columns) * scoreOf(identical)
+	if len(candidates) > 0 && t.score(candidates[0].row) == perfect {
+		candidates = candidates[:1]
+	}
 	t.team.Each(len(candidates), func(i int) { candidates[i].score = t.score(candidates[i].row) })
 	best := -1
 	for _, c := range candidates {
@@ -77,11 +81,13 @@ func (t *tableReader) score(row []cell) int {
 	score := 0
 	for _, f := range t.field.columns {
 		if _, _, like := t.headings(f, row); like != unlike {
-			score += 2 + int(min(like, respelled))
+			score += scoreOf(like)
 		}
 	}
 	return score
 }
+
+func scoreOf(heading likeness) int { return 2 + int(min(heading, respelled)) }
 
 // headings returns the indexes of the cells that name f: by its own name or, failing that, by the
 // first of its further headings that the row has. as is f under that name.

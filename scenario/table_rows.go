@@ -10,6 +10,9 @@ import (
 	"github.com/simnode/simnode/internal/reading/quantity"
 )
 
+// ruleMarks are the characters of a horizontal rule.
+const ruleMarks = "-:+"
+
 // isDecoration reports whether a row is a comment, a horizontal rule, or a header that is repeated
 // because files were concatenated.
 func (t *tableReader) isDecoration(row []cell) bool {
@@ -19,7 +22,7 @@ func (t *tableReader) isDecoration(row []cell) bool {
 	first := row[0].Text
 	comment := len(row) != len(t.header) && strings.HasPrefix(first, "#") && (len(row) == 1 || strings.HasPrefix(first, "# "))
 	// A lone dash is a value in a table of text, and "no unit" or "nothing" under a number.
-	rule := !slices.ContainsFunc(row, func(c cell) bool { return strings.Trim(c.Text, "-:+") != "" }) &&
+	rule := !slices.ContainsFunc(row, func(c cell) bool { return strings.Trim(c.Text, ruleMarks) != "" }) &&
 		(len(label(row).Text) > 2 || slices.ContainsFunc(t.columns, func(c *column) bool { return c.numeric() && c.in(row).Text != "" }))
 	return comment || rule || slices.EqualFunc(row, t.header, func(a, b cell) bool { return a.Text == b.Text })
 }
@@ -32,7 +35,10 @@ func (t *tableReader) checkWidth(row []cell) *fault {
 	if len(t.header) > 1 && !row[0].Quoted && strings.HasPrefix(row[0].Text, "# ") {
 		return faultf("remove the row or, if it is data, quote its first cell", "the row starts like a comment but has as many cells as the header")
 	}
-	if slices.ContainsFunc(t.columns, func(c *column) bool { return t.splits(c, row) && c.at+1 < len(t.header) && t.header[c.at+1].Text == "" }) {
+	spills := func(c *column) bool {
+		return c.at+1 < len(t.header) && t.header[c.at+1].Text == "" && t.splits(c, row)
+	}
+	if slices.ContainsFunc(t.columns, spills) {
 		return faultf("quote numbers with decimal or thousands commas, or give the column a heading", "a number is followed by digits in a column without a heading")
 	}
 	help := "quote text that contains commas"
@@ -77,6 +83,25 @@ func meansTotal(word string) bool {
 	return false
 }
 
+// namesTotal reports whether the label of a row has a word for a total.
+func namesTotal(label string) bool {
+	letters := 0
+	for i := range len(label) {
+		if label[i] >= 'A' {
+			letters++
+		}
+	}
+	if letters < len("sum") {
+		return false // Most labels are numbers or codes.
+	}
+	for word := range strings.FieldsFuncSeq(strings.ToLower(label), isPunctuation) {
+		if meansTotal(word) {
+			return true
+		}
+	}
+	return label == "All" // as pandas calls it
+}
+
 // isSummary reports whether a row holds totals or a note instead of data. A label alone does not
 // decide, since Total is also a name: the numbers have to add up. Doubtful rows are reported.
 func (t *tableReader) isSummary(row []cell) bool {
@@ -85,7 +110,7 @@ func (t *tableReader) isSummary(row []cell) bool {
 		return false // Most rows start with a short code or number, which cannot mean "total".
 	}
 	name := words(l.Text)
-	labelled := slices.ContainsFunc(name, meansTotal) || l.Text == "All" // as pandas calls it
+	labelled := namesTotal(l.Text)
 	// SUM in capitals may well be a code.
 	bare := labelled && meansTotal(fold(l.Text)) && l.Text != "SUM"
 	unnamed := slices.ContainsFunc(t.columns, func(c *column) bool { return c.kind == textField && !c.optional && c.in(row).Text == "" })

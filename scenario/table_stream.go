@@ -25,13 +25,14 @@ type streamedValue interface {
 	Source() sim.RowSource
 }
 
-// streamedTable is the sim.RowSource of a file. Loading reads the file as it reads any table, but
-// keeps only what the reader has found out about it. Each parses the rows again with that.
+// streamedTable is the sim.RowSource of a file. Loading reads the file as it reads any table, and
+// puts the rows into a spool. If that fails, Each parses the rows again.
 type streamedTable struct {
 	// reader has read the whole table without problems. It is never changed.
 	reader *tableReader
 	// calendar is the one with which it has read the rows.
 	calendar calendar
+	spool    spool
 	row      reflect.Type
 	// sum is the hash of the values.
 	sum [32]byte
@@ -60,99 +61,112 @@ func rowsIn(v reflect.Value) iter.Seq2[int, reflect.Value] {
 	}
 }
 
-// bindStream is bindTable for a sim.Rows.
-func (b *binder) bindStream(f *field, path string, n *node, to reflect.Value) {
-	file := b.openStreamed(path, n)
-	if file == nil {
-		return
-	}
-	rows := to.Addr().Interface().(streamedParam)
-	var found problemList
-	r := newTableReader(f, path, b.files.shown(n.Text), nil, &found)
-	r.spellings, r.calendar = nil, &b.calendar
-	table, failure := r.check(file, rows.RowType())
-	if failure != nil { // Whatever else was found may come from text that is cut short.
-		b.add(r.place(r.scanner.FirstLine(), 1), path, failure)
-		return
-	}
-	for _, p := range found.list {
-		b.add(p.place(), p.Field, p.fault())
-	}
-	b.warnings = append(b.warnings, found.warnings...)
-	b.tables[f.name] = r.tableFile()
-	if found.count == 0 {
-		rows.SetSource(table)
-	}
+// streamBuilder makes a streamedTable from the rows of its reader.
+type streamBuilder struct {
+	table  *streamedTable
+	hasher *hasher
+	// cells holds the columns of the value in which the reader passes its rows.
+	cells []reflect.Value
 }
 
-// openStreamed returns the file that n names, or nil if it has reported why not.
-func (b *binder) openStreamed(path string, n *node) *io.SectionReader {
-	file, f := b.files.openLarge(n.Text)
-	if file != nil {
-		return io.NewSectionReader(file, 0, file.size)
+func newStreamBuilder(t *tableReader) *streamBuilder {
+	row := reflect.New(t.field.typ).Interface().(streamedParam).RowType()
+	b := &streamBuilder{table: &streamedTable{reader: t, row: row}, hasher: newHasher()}
+	for _, c := range t.field.columns {
+		b.hasher.text(c.name)
 	}
-	if f != nil {
-		b.add(n.At, path, f)
-	} else if data, ok := b.readNamed(path, n, maxTable, tooLargeTable()); ok {
-		return inMemory(data)
+	return b
+}
+
+// cellsOf returns the fields of a row in the order of the table's columns.
+func (f *field) cellsOf(row reflect.Value) (cells []reflect.Value) {
+	for _, c := range f.columns {
+		cells = append(cells, row.FieldByIndex(c.path))
 	}
-	return nil
+	return cells
+}
+
+func (b *streamBuilder) add(row reflect.Value) {
+	s := b.table
+	if b.cells == nil {
+		b.cells = s.reader.field.cellsOf(row)
+		s.calendar = *s.reader.calendar
+	}
+	for i, c := range s.reader.field.columns {
+		b.hasher.value(b.cells[i])
+		if c.time == pointInTime {
+			s.latest = max(s.latest, sim.Duration(b.cells[i].Int()))
+		}
+	}
+	s.spool.add(b.cells)
+}
+
+// finish returns the sim.Rows.
+func (b *streamBuilder) finish() reflect.Value {
+	s := b.table
+	s.spool.flush()
+	s.sum = b.hasher.sum()
+	s.reader.scanner.Text = ""
+	s.reader.scanner.More = nil
+	rows := reflect.New(s.reader.field.typ)
+	rows.Interface().(streamedParam).SetSource(s)
+	return rows.Elem()
 }
 
 // check is read for a streamed table. The fault is one that keeps the text from being read.
-func (t *tableReader) check(file *io.SectionReader, row reflect.Type) (_ *streamedTable, f *fault) {
-	t.stream, t.parquet, f = openText(file)
-	if t.scanner.ByRow = t.parquet != nil; f != nil {
-		return nil, f
+func (t *tableReader) check(file *io.SectionReader, to *streamBuilder) *fault {
+	if f := t.openStream(file); f != nil {
+		return f
 	}
-	if !t.readHeader(csvtext.Scanner{More: t.stream.from(0)}) {
-		return nil, t.stream.failure
+	if t.readHeader(csvtext.Scanner{More: t.stream.from(0)}) {
+		t.findDates()
+		t.findSuspects()
+		t.readRows(to.table.row, endOfTable, to.add)
+		t.finish()
 	}
-	t.findDates()
-	t.findSuspects()
-	s, h := &streamedTable{reader: t, calendar: *t.calendar, row: row}, newHasher()
-	for _, c := range t.columns {
-		h.text(c.name)
-	}
-	t.readRows(row, endOfTable, func(v reflect.Value) {
-		for _, c := range t.columns {
-			cell := v.FieldByIndex(c.path)
-			if h.value(cell); c.time == pointInTime {
-				s.latest = max(s.latest, sim.Duration(cell.Int()))
-			}
-		}
-	})
-	t.finish()
-	s.sum, t.scanner.Text = h.sum(), ""
-	return s, t.stream.failure
+	return t.stream.failure
 }
 
 // findSuspects finds the values of key columns that may occur twice, so that unique has to remember
-// only those. It takes 8 bytes for each row and key column while it runs.
+// only those.
 func (t *tableReader) findSuspects() {
-	// So many are not all collisions of hashes: the table is refused anyway.
-	const enough = 1 << 16
 	for _, c := range t.columns {
 		if !c.key {
 			continue
 		}
-		var blocks [256][]uint64 // One list would need several times its size to grow.
+		var hashes keyHashes
 		for row := range t.rows {
 			if v, f := t.value(c, c.in(row).Text); f == nil && v.IsValid() {
-				x := keyHash(v)
-				blocks[byte(x>>32)] = append(blocks[byte(x>>32)], x)
+				hashes.add(v)
 			}
 		}
-		c.suspects = map[uint64]bool{}
-		for _, hashes := range blocks {
-			slices.Sort(hashes)
-			for i := 1; i < len(hashes) && len(c.suspects) < enough; i++ {
-				if hashes[i] == hashes[i-1] {
-					c.suspects[hashes[i]] = true
-				}
+		c.suspects = hashes.repeated()
+	}
+}
+
+// keyHashes holds 8 bytes for each value of a key column. It has many lists, because a single one
+// would need several times its size to grow.
+type keyHashes [256][]uint64
+
+func (k *keyHashes) add(v reflect.Value) {
+	x := keyHash(v)
+	k[byte(x>>32)] = append(k[byte(x>>32)], x)
+}
+
+// repeated returns hashes that have been added more than once.
+func (k *keyHashes) repeated() map[uint64]bool {
+	// So many are not all collisions of hashes: the table is refused anyway.
+	const enough = 1 << 16
+	found := map[uint64]bool{}
+	for _, hashes := range k {
+		slices.Sort(hashes)
+		for i := 1; i < len(hashes) && len(found) < enough; i++ {
+			if hashes[i] == hashes[i-1] {
+				found[hashes[i]] = true
 			}
 		}
 	}
+	return found
 }
 
 // keyHash returns a hash that is the same for equal values of a column.
@@ -174,11 +188,27 @@ func keyHash(v reflect.Value) uint64 {
 // Len implements sim.RowSource.
 func (s *streamedTable) Len() int { return s.reader.lines.count }
 
+// Sum returns a hash of the rows, by which a fork compares tables.
+func (s *streamedTable) Sum() [32]byte { return s.sum }
+
 // Each implements sim.RowSource.
 func (s *streamedTable) Each(to any, yield func() bool) error {
+	row := reflect.ValueOf(to).Elem()
+	if s.spool.discarded {
+		return s.parseAgain(row, yield)
+	}
+	row.SetZero()
+	if err := s.spool.each(s.reader.field.cellsOf(row), yield); err != nil {
+		return &streamError{s.reader.file, s.reader.path, faultf("set TMPDIR to a local directory",
+			"the temporary copy of its rows cannot be read: %s", reason(err))}
+	}
+	return nil
+}
+
+// parseAgain is Each without a spool.
+func (s *streamedTable) parseAgain(value reflect.Value, yield func() bool) error {
 	t := *s.reader
 	calendar := s.calendar
-	value := reflect.ValueOf(to).Elem()
 	t.stream, t.calendar = &textStream{file: t.stream.file, begin: t.stream.begin}, &calendar
 	n := 0
 	for row := range t.rows {

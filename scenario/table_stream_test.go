@@ -187,18 +187,49 @@ func TestStreamedTableInAScenario(t *testing.T) {
 	}
 }
 
+// longNames returns a table whose rows do not fit into the memory of a spool.
+func longNames() (table string, names []string) {
+	const size = 4000
+	for i := range 5 * spoolInMemory / 4 / size {
+		names = append(names, fmt.Sprint("s", i, strings.Repeat("0", size), "s"))
+	}
+	names = append(names, "z")
+	return "id\n" + strings.Join(names, "\n") + "\n", names
+}
+
 func TestNoRowOfAChangedFileReachesTheModel(t *testing.T) {
-	table := longTable("z,1,\n")
-	for _, changed := range []string{table[:len(table)-5] + "y,1,\n", table[:len(table)-5]} {
-		path, file := mallFiles(t, table)
-		_, err := Load(path, mall(func(i int, s shop) error {
-			if s.ID == "y" {
-				t.Error("the changed row was read")
-			} else if i == 0 {
+	table, names := longNames()
+	path, file := mallFiles(t, "")
+	load := func(changed string) (seen []string, err error) {
+		if err := os.WriteFile(file, []byte(table), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		_, err = Load(path, mall(func(i int, s shop) error {
+			seen = append(seen, s.ID)
+			if i == 0 {
 				return os.WriteFile(file, []byte(changed), 0o644)
 			}
 			return nil
 		}))
+		return seen, err
+	}
+	temporary := t.TempDir()
+	t.Setenv("TMPDIR", temporary)
+	if seen, err := load(""); err != nil || !slices.Equal(seen, names) {
+		t.Errorf("with a spool: %d of %d rows; %v", len(seen), len(names), err)
+	}
+	if err := os.Remove(temporary); err != nil {
+		t.Fatalf("the spool has left a file: %v", err)
+	}
+	if seen, err := load(table); err != nil || !slices.Equal(seen, names) {
+		t.Errorf("without a spool: %d of %d rows; %v", len(seen), len(names), err)
+	}
+	shorter := strings.TrimSuffix(table, "z\n")
+	for _, changed := range []string{shorter + "y\n", shorter} {
+		seen, err := load(changed)
+		if slices.Contains(seen, "y") {
+			t.Error("the changed row was read")
+		}
 		wantError(t, err, file+": params.shops: the file has changed")
 	}
 }

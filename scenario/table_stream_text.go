@@ -21,21 +21,35 @@ type textStream struct {
 	// begin starts to read the text from its start.
 	begin   func() nextPiece
 	failure *fault
+	// parquet is nil for a CSV file.
+	parquet *parquettext.Table
+}
+
+// openStream makes t read a file piece by piece.
+func (t *tableReader) openStream(file *io.SectionReader) (f *fault) {
+	limit := int64(maxTable)
+	if t.field.streamed {
+		limit = maxStreamed
+	}
+	t.stream, t.parquet, f = openText(file, limit)
+	t.scanner.ByRow = t.parquet != nil
+	return f
 }
 
 // openText returns the text of a CSV or Parquet file and, for the latter, its columns.
-func openText(file *io.SectionReader) (*textStream, []parquettext.Column, *fault) {
+func openText(file *io.SectionReader, limit int64) (*textStream, []parquettext.Column, *fault) {
 	if parquettext.IsParquet(file) {
-		table, f := parquettext.Open(file, maxStreamed)
+		table, f := parquettext.Open(file, limit)
 		if f != nil {
 			return nil, []parquettext.Column{}, orFileFault(file, f)
 		}
-		return &textStream{file: file, begin: func() nextPiece { return table.Pieces() }}, table.Columns, nil
+		begin := func() nextPiece { return table.Pieces() }
+		return &textStream{file: file, begin: begin, parquet: table}, table.Columns, nil
 	}
 	if isGzippedParquet(file) {
 		return nil, nil, faultf("unpack it: Parquet compresses its own pages", "a gzipped Parquet file cannot be streamed")
 	}
-	text, err := textfile.NewStream(file, maxStreamed)
+	text, err := textfile.NewStream(file, limit)
 	if err != nil {
 		return nil, nil, orFileFault(file, textFault(err))
 	}

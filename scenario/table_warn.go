@@ -170,12 +170,18 @@ func (t *tableReader) noteAssumptions(c *column, at cell, v reflect.Value) {
 		c.thousands.note(at)
 	}
 	switch {
-	case c.unit == "%" || c.measure.Percent == quantity.NoPercent || c.measure.Percent == quantity.AsPercent:
+	case !c.countsPercents():
 	case strings.Contains(at.Text, "%"):
 		c.percents.note(at)
 	case magnitude(v) != 0:
 		c.nonPercents.note(at)
 	}
+}
+
+// countsPercents reports whether a percent sign changes the meaning of a number in the column.
+func (c *column) countsPercents() bool {
+	mode := c.measure.Percent
+	return mode != quantity.NoPercent && mode != quantity.AsPercent && c.unit != "%"
 }
 
 // assumption returns what was assumed to read a cell, unless the heading settles it.

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/simnode/simnode/internal/reading/paramstruct"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -45,7 +46,8 @@ type Template struct {
 	placed sync.Map
 }
 
-// maxParsed bounds the combinations of varied files that a Template keeps in memory.
+// maxParsed bounds the combinations of varied files that a Template keeps in memory, and the tables
+// of a TableCache.
 const maxParsed = 64
 
 // PackSweep checks the sweep at path and returns a bundle with every file that any point reads.
@@ -70,7 +72,7 @@ func OpenTemplate(bundle []byte, o Options) (*Template, error) {
 }
 
 func openTemplate(files source, path string, data []byte, o Options) (*Template, error) {
-	l := newLoader(files, path, o)
+	l := newLoader(files, path, o.withCache())
 	l.sweeping = true
 	if err := l.load(data); err != nil {
 		return nil, err
@@ -275,20 +277,14 @@ func (v *Variant) ProgramAndWarnings(seed uint64, antithetic bool) (*sim.Program
 	return p, warnings, nil
 }
 
-// copyParams returns parameters that share nothing mutable with those of l. Elements and cells are
-// plain values.
+// copyParams returns parameters that share nothing mutable with those of l.
 func (l *loader) copyParams() any {
 	params := l.newParams()
-	from, to := reflect.ValueOf(l.params).Elem(), reflect.ValueOf(params).Elem()
+	to := reflect.ValueOf(params).Elem()
 	for _, f := range l.fields {
-		v := to.Field(f.index)
-		v.Set(from.Field(f.index))
-		if f.kind == fileField {
-			v = v.FieldByName("Data")
-		}
-		if v.Kind() == reflect.Slice && !v.IsNil() {
-			v.Set(reflect.AppendSlice(reflect.MakeSlice(v.Type(), 0, v.Len()), v))
-		}
+		v := to.FieldByIndex(f.path)
+		v.Set(l.valueOf(f))
+		paramstruct.Unshare(v)
 	}
 	return params
 }

@@ -80,7 +80,7 @@ func (c *calendar) assumption(f *field, text string) *fault {
 // ignoredStart warns of a start beside a time of day that the model takes from a default instead.
 func (b *binder) ignoredStart() (warnings []Problem) {
 	for _, f := range b.fields {
-		if b.calendar.given && f.time == timeOfDay && b.whyUnused(f) == "" && b.root.Present("params").Get(f.name) == nil {
+		if b.calendar.given && f.time == timeOfDay && b.whyUnused(f) == "" && b.givenParam(f.name) == nil {
 			warnings = append(warnings, newWarning(b.place("start"), "start",
 				faultf("set "+join("params", f.name)+" too", "not used for the model's time of day")))
 		}
@@ -105,14 +105,11 @@ func (b *binder) latePoints(end sim.Time) (warnings []Problem) {
 		if b.whyUnused(f) != "" {
 			continue
 		}
-		if late(f, v) {
-			warn(b.place(path), path, v, 1)
-		}
-		for i := 0; f.elem != nil && i < v.Len(); i++ {
-			if late(f.elem, v.Index(i)) {
-				warn(b.place(path), fmt.Sprintf("%s[%d]", path, i), v.Index(i), 1)
+		f.eachValue(path, v, func(element string, v reflect.Value) {
+			if late(f.innermost(), v) {
+				warn(b.place(path), element, v, 1)
 			}
-		}
+		})
 		for _, c := range f.columns {
 			if s := streamOf(v); c.time != pointInTime || s != nil && sim.Time(s.latest) < end {
 				continue

@@ -7,7 +7,7 @@ func LoadVariant(path string, o Options) (*Scenario, *Variant, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	l := newLoader(f.files, f.path, o)
+	l := newLoader(f.files, f.path, o.withCache())
 	if err := l.load(f.text); err != nil {
 		return nil, nil, err
 	}

@@ -53,7 +53,7 @@ func (b *binder) unused() []Problem {
 	warnings := b.ignoredStart()
 	for _, f := range b.fields {
 		path := join("params", f.name)
-		if e := b.root.Present("params").Get(f.name); e != nil {
+		if e := b.givenParam(f.name); e != nil {
 			if why := b.whyUnused(f); why != "" {
 				warnings = append(warnings, newWarning(e.At, path, faultf("remove it", "not used, because %s", why)))
 				continue
@@ -143,5 +143,5 @@ func (l *loader) reviewedPoints(yield func(*loader) bool) {
 func (l *loader) rereadParam(f *field) {
 	to := l.valueOf(f)
 	to.SetZero()
-	l.readParam(f, l.section("params").Get(f.name), to)
+	l.readParam(f, l.givenParam(f.name), to)
 }

@@ -113,6 +113,7 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 	}
 	options := s.options(models)
 	options.Continues = origin
+	options.Cache = new(scenario.TableCache)
 	if archive.IsObjectStore(s.Name) {
 		if options.Packed, err = archive.Download(ctx, s.Name, scenario.MaxPacked); err != nil {
 			return nil, storeError(err)
@@ -125,7 +126,7 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 	if s.Name, err = scenario.CheckBundle(s.Bundle); err != nil {
 		return nil, err
 	}
-	w, err := Open(s, models)
+	w, err := openWithCache(s, models, options.Cache)
 	if err != nil || w.fork == nil && w.Split == nil {
 		return w, err
 	}
@@ -178,7 +179,13 @@ func (s *Sweep) trialPoints() []int {
 
 // Open checks a complete spec. It reads no file but large tables, and runs no model code.
 func Open(s Spec, models []sim.Model) (*Sweep, error) {
-	t, err := scenario.OpenTemplate(s.Bundle, s.options(models))
+	return openWithCache(s, models, new(scenario.TableCache))
+}
+
+func openWithCache(s Spec, models []sim.Model, cache *scenario.TableCache) (*Sweep, error) {
+	options := s.options(models)
+	options.Cache = cache
+	t, err := scenario.OpenTemplate(s.Bundle, options)
 	if err != nil {
 		return nil, err
 	}
@@ -187,6 +194,7 @@ func Open(s Spec, models []sim.Model) (*Sweep, error) {
 		if w.fork, err = replicate.Unpack(s.Fork); err != nil {
 			return nil, err
 		}
+		w.fork.Cache = cache
 	}
 	for _, target := range w.Until {
 		w.wanted = append(w.wanted, target.Output)

@@ -159,9 +159,13 @@ func (s *Scanner) LinesUntil(end int64) int { return strings.Count(s.Text[s.at:e
 // Offset returns the position of the next byte in the whole text.
 func (s *Scanner) Offset() int64 { return s.Passed + int64(s.at) }
 
-// Fill moves the window until it holds the longest row possible, and reports whether text is left.
+// Fill moves the window until it is sure to hold the next row, and reports whether text is left.
 func (s *Scanner) Fill() bool {
-	for s.More != nil && len(s.Text)-s.at <= MaxRow+1 {
+	ahead := MaxRow + 1
+	if s.ByRow {
+		ahead = 0 // Each piece consists of whole rows.
+	}
+	for s.More != nil && len(s.Text)-s.at <= ahead {
 		text, more := s.More.read()
 		s.Text = s.Text[s.at:] + text
 		s.More = more
@@ -180,7 +184,9 @@ func (s *Scanner) stop() {
 
 // AtEnd reports whether only empty rows are left.
 func (s *Scanner) AtEnd() bool {
-	if rest := s.Text[min(s.at, len(s.Text)):]; len(rest) > 0 && startsCell(rest[0]) {
+	rest := strings.TrimPrefix(s.Text[min(s.at, len(s.Text)):], `"`)
+	rest = strings.TrimPrefix(rest, "-")
+	if len(rest) > 0 && startsCell(rest[0]) {
 		return false // AtEnd is called for every row, which must not be scanned twice.
 	}
 	ahead := *s
@@ -204,6 +210,46 @@ func Filled(row []Cell) int {
 
 // Row appends the cells of the next row to row, even if all of them are empty.
 func (s *Scanner) Row(row []Cell) ([]Cell, *Error) {
+	if cells := s.bareRow(row); cells != nil {
+		return cells, nil
+	}
+	return s.anyRow(row)
+}
+
+// bareRow is Row for a complete line without quotes, whose cells start and end with visible ASCII
+// characters. For any other row it returns nil, and leaves the scanner where it is.
+func (s *Scanner) bareRow(row []Cell) []Cell {
+	text := s.Text[s.at:]
+	end := strings.IndexByte(text, '\n')
+	if s.ByRow || end < 0 || end > MaxRow || strings.IndexByte(text[:end], '"') >= 0 {
+		return nil
+	}
+	text = text[:end]
+	separator := s.Separator
+	for from := 0; from <= len(text); {
+		to := from
+		for to < len(text) && text[to] != separator {
+			to++
+		}
+		if to > from && !(isVisible(text[from]) && isVisible(text[to-1])) {
+			return nil
+		}
+		row = append(row, Cell{})
+		c := &row[len(row)-1]
+		c.Text = text[from:to]
+		c.Line = s.Line
+		c.Column = s.at + from - s.start + 1
+		from = to + 1
+	}
+	s.at += end + 1
+	s.start = s.at
+	s.Line++
+	return row
+}
+
+func isVisible(c byte) bool { return '!' <= c && c <= '~' }
+
+func (s *Scanner) anyRow(row []Cell) ([]Cell, *Error) {
 	line := s.Line
 	limit := s.at + MaxRow
 	s.lax = s.dialect == Lax

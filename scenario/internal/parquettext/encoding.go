@@ -12,7 +12,9 @@ type storedBytes struct {
 
 // holds reports whether a condition holds, and sets broken if not.
 func (s *storedBytes) holds(condition bool) bool {
-	*s.broken = *s.broken || !condition
+	if !condition {
+		*s.broken = true
+	}
 	return condition
 }
 
@@ -55,6 +57,11 @@ func (s *storedBytes) zigzag() uint64 {
 func (s *storedBytes) bits(width uint64) func() uint64 {
 	var at uint64
 	return func() (x uint64) {
+		if width <= 56 && at/8+8 <= uint64(len(s.data)) { // One word holds the number.
+			x = binary.LittleEndian.Uint64(s.data[at/8:]) >> (at % 8) & (1<<width - 1)
+			at += width
+			return x
+		}
 		if !s.holds(width <= 64 && at+width <= 8*uint64(len(s.data))) {
 			return 0
 		}
@@ -192,11 +199,14 @@ func (s *storedBytes) dictionary(width int) func(index uint64) []byte {
 		s.sized()
 	}
 	return func(i uint64) []byte {
-		s.data = all
 		if width > 0 {
-			s.take(i * uint64(width))
-			return s.take(uint64(width))
+			end := (i + 1) * uint64(width)
+			if !s.holds(end <= uint64(len(all))) {
+				return nil
+			}
+			return all[end-uint64(width) : end]
 		}
+		s.data = all
 		if s.holds(i < uint64(len(starts))) {
 			s.data = all[starts[i]:]
 		}

@@ -23,7 +23,9 @@ var errPage = errors.New("a page is malformed")
 type chunkReader struct {
 	pass   *tablePass
 	column *Column
-	codec  format.CompressionCodec
+	// width is that of the column.
+	width int
+	codec format.CompressionCodec
 	// pages is the part of the chunk that has not been fetched, and ahead is the part that has been
 	// fetched but not read.
 	pages io.LimitedReader
@@ -43,7 +45,7 @@ type chunkReader struct {
 }
 
 func newChunkReader(p *tablePass, c *Column, chunk *columnChunk) *chunkReader {
-	r := &chunkReader{pass: p, column: c, codec: chunk.Pages.Codec}
+	r := &chunkReader{pass: p, column: c, width: c.width(), codec: chunk.Pages.Codec}
 	start, size := chunk.Pages.Data, chunk.Pages.Size
 	if at := chunk.Pages.Dictionary; at > 0 && (at < start || start == 0) {
 		start = at
@@ -95,7 +97,7 @@ func (r *chunkReader) next() (value []byte, given bool, _ error) {
 	if given = r.defined == nil || r.defined() != 0; given {
 		value = r.value()
 	}
-	if width := r.column.width(); r.broken || given && width > 0 && len(value) != width {
+	if r.broken || given && r.width > 0 && len(value) != r.width {
 		return nil, false, errPage
 	}
 	return value, given, nil
@@ -137,7 +139,7 @@ func (r *chunkReader) readPage() error {
 		if r.column.Type.V == format.Boolean && len(page) > 0 { // The two booleans are stored as bits.
 			page = []byte{page[0] & 1, page[0] >> 1 & 1}
 		}
-		r.entry = r.over(page).dictionary(r.column.width())
+		r.entry = r.over(page).dictionary(r.width)
 	case format.DataPage:
 		return r.beginPageV1(&h.DataPageHeader.V, r.over(page))
 	}
@@ -188,7 +190,7 @@ func (r *chunkReader) beginValues(encoding format.Encoding, cells int, page *sto
 // decoder returns the function that yields a page's values in turn, or nil if the column cannot
 // have the encoding.
 func (r *chunkReader) decoder(encoding format.Encoding, page *storedBytes) func() []byte {
-	width, boolean := r.column.width(), r.column.Type.V == format.Boolean
+	width, boolean := r.width, r.column.Type.V == format.Boolean
 	switch {
 	case encoding == format.Plain && boolean:
 		return asBytes(page.bits(1), 1)

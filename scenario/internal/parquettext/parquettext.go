@@ -1,5 +1,5 @@
 // Package parquettext turns a Parquet table into the CSV text of the same table, so that one reader
-// interprets both formats.
+// interprets both formats. Rows gives the stored values, for cells that need no interpretation.
 //
 // The Parquet library is used only to decode the metadata. The library's page reader allocates as
 // much memory as a damaged length or count asks for, and never stops allocating on a damaged LZ4
@@ -67,6 +67,7 @@ type Column struct {
 	chunk int
 	// write takes a value in its stored form, and appends it to CSV text.
 	write func(text, value []byte) []byte
+	Kind  Kind
 	// IsText is set if the values are strings, which may hold numbers in any notation.
 	IsText bool
 	// Unreadable, unless empty, says why the column's cells are left empty.
@@ -233,9 +234,10 @@ type tablePass struct {
 }
 
 // Pieces starts reading the table as CSV text. Each call of the returned function yields the next
-// piece, which is valid until the next call. more is false after the last piece and after a flaw.
+// piece of whole rows, which is valid until the next call. more is false after the last piece and
+// after a flaw.
 func (t *Table) Pieces() func() (piece []byte, more bool, _ *flaw.Flaw) {
-	const pieceSize = 1 << 20
+	const pieceSize = 32 << 10
 	p := &tablePass{Table: *t, room: t.limit}
 	var text []byte
 	return func() (_ []byte, more bool, f *flaw.Flaw) {

@@ -91,6 +91,7 @@ func (c *Column) chooseWriter() {
 	switch t := c.logicalType().(type) {
 	case nil, *format.NullType, *format.StringType, *format.EnumType, *format.JsonType:
 		c.write, c.IsText = plainWriter(c.Type.V), array
+		c.Kind = plainKind(c.Type.V)
 		if array {
 			c.write = appendQuoted
 		}
@@ -103,6 +104,7 @@ func (c *Column) chooseWriter() {
 	case *format.IntType:
 		if whole && t.IsSigned {
 			c.write = plainWriter(c.Type.V)
+			c.Kind = Int
 		} else if whole {
 			c.write = func(text, v []byte) []byte { return strconv.AppendUint(text, storedBits(v), 10) }
 		}
@@ -135,6 +137,18 @@ func (c *Column) chooseWriter() {
 }
 
 const secondsPerDay = 24 * 60 * 60
+
+// plainKind returns the kind of values that have no logical type. A float of 32 bits stands for its
+// shortest decimal, so it needs its text.
+func plainKind(t format.Type) Kind {
+	switch t {
+	case format.Int32, format.Int64:
+		return Int
+	case format.Double:
+		return Float
+	}
+	return Other
+}
 
 // plainWriter returns the writer of values that have no logical type and are not byte arrays.
 func plainWriter(t format.Type) func(text, value []byte) []byte {

@@ -1,0 +1,188 @@
+package scenario
+
+import (
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/scenario/internal/parquettext"
+)
+
+// quickReader reads a typical large table in one pass. It stores plain numbers and texts directly,
+// and leaves every other cell or row to its tableReader. It assumes that the table has no problem,
+// no key twice and, between commas, no decimal comma. If that turns out to be wrong it gives up,
+// and a new tableReader starts again. So rows, problems and warnings are those of a tableReader.
+type quickReader struct {
+	*tableReader
+	// targets has an element for each of tableReader.columns.
+	targets []*quickColumn
+	row     reflect.Value
+	take    func(reflect.Value)
+	// assumesPoint is set if the decimal marks have not been surveyed.
+	assumesPoint bool
+	gaveUp       bool
+}
+
+// readQuickly reads all that follows the header, and passes the rows to take as readRows does. If
+// it returns false, t and the rows so far must be discarded.
+func (t *tableReader) readQuickly(row reflect.Type, take func(reflect.Value)) bool {
+	t.findDates()
+	q := &quickReader{tableReader: t, row: reflect.New(row).Elem(), take: take}
+	q.assumesPoint = t.scanner.Separator == ','
+	if q.assumesPoint {
+		t.surveyed = true
+	} else {
+		t.surveyMarks()
+	}
+	for _, c := range t.columns {
+		c.suspects = map[uint64]bool{} // Keys are compared at the end.
+		q.targets = append(q.targets, q.newColumn(c))
+	}
+	if t.stream != nil && t.stream.parquet != nil {
+		q.readParquet(t.stream.parquet.Rows())
+	} else {
+		q.readCSV()
+	}
+	repeatsKey := func(c *quickColumn) bool { return len(c.hashes.repeated()) > 0 }
+	if q.failed() || slices.ContainsFunc(q.targets, repeatsKey) {
+		return false
+	}
+	t.finish()
+	return !q.failed()
+}
+
+func (q *quickReader) failed() bool {
+	return q.gaveUp || q.problemCount > 0 || q.stream != nil && q.stream.failure != nil
+}
+
+func (q *quickReader) readCSV() {
+	q.eachRowUntil(endOfTable, func(row []cell) bool {
+		if q.failed() {
+			q.scanner = csvtext.Scanner{} // It has no further rows.
+			return false
+		}
+		return q.takeCells(row)
+	})
+}
+
+// takeCells reads a row of text, and reports whether it is data.
+func (q *quickReader) takeCells(row []cell) bool {
+	if q.scanner.AtEnd() || namesTotal(label(row).Text) {
+		for _, c := range q.columns {
+			q.checkMark(c, row)
+		}
+		if q.isSummary(row) {
+			return false
+		}
+	}
+	if !q.accepts(row) {
+		return false
+	}
+	for _, c := range q.targets {
+		if c.at < 0 || c.at >= len(row) || !c.setText(row[c.at].Text) {
+			q.setByRules(c, row)
+		}
+	}
+	q.take(q.row)
+	return true
+}
+
+// setByRules reads a cell that is not plain.
+func (q *quickReader) setByRules(c *quickColumn, row []cell) {
+	q.checkMark(c.column, row)
+	if v := q.readCell(c.column, row); v.IsValid() {
+		c.to.Set(v)
+		c.addKey()
+	} else {
+		c.to.SetZero()
+	}
+}
+
+// checkMark gives up at a number for which the survey of decimal marks matters.
+func (q *quickReader) checkMark(c *column, row []cell) {
+	text := c.in(row).Text
+	if !q.assumesPoint || text == "" || !c.numeric() || q.isTyped(c) {
+		return
+	}
+	switch n := cellNumeral(text); n.ValidMarks() {
+	case quantity.DecimalComma:
+		q.gaveUp = true
+	case quantity.EitherMark:
+		q.gaveUp = q.gaveUp || c.whole() || n.AsDecimal() == quantity.DecimalComma
+	}
+}
+
+func (q *quickReader) readParquet(rows *parquettext.Rows) {
+	// Under other headings, a row of numbers may be a repeated header or hold a split number.
+	_, notNumber := strconv.ParseFloat(q.header[0].Text, 64)
+	named := notNumber != nil && csvtext.Filled(q.header) == len(q.header)
+	cells := make([]cell, len(q.header))
+	for line := 1; rows.Left > 0 && !q.failed(); line++ {
+		switch {
+		case !rows.Next():
+			q.gaveUp = true
+		case named && rows.Left > 0 && !rows.Escaped && q.isData(rows.Values):
+			q.takeValues(rows.Values, line, cells)
+		default:
+			q.takeLine(rows, line, cells)
+		}
+	}
+}
+
+// isData reports whether the first value of a row shows that the row is no total or decoration.
+func (q *quickReader) isData(values []parquettext.Value) bool {
+	for i := range values {
+		v := &values[i]
+		if v.IsEmpty() {
+			continue
+		}
+		if v.Column.Kind != parquettext.Other {
+			return true
+		}
+		text := v.Text()
+		return text != q.header[i].Text && strings.Trim(text, ruleMarks) != "" && !namesTotal(text)
+	}
+	return false
+}
+
+// takeValues reads a data row of a Parquet file. cells is a buffer for the values that need text.
+func (q *quickReader) takeValues(values []parquettext.Value, line int, cells []cell) {
+	q.count++
+	for i, has := range q.hasValues {
+		if !has {
+			q.hasValues[i] = !values[i].IsEmpty()
+		}
+	}
+	cells[0].Line = line
+	for _, c := range q.targets {
+		if c.at >= 0 {
+			v := &values[c.at]
+			if c.setValue(v) {
+				continue
+			}
+			cells[c.at] = cell{Text: v.Text(), Line: line, Column: c.at + 1, Quoted: v.Column.IsText}
+		}
+		q.setByRules(c, cells)
+	}
+	q.take(q.row)
+	q.lines.add(line)
+}
+
+// takeLine reads the current row of a Parquet file as text.
+func (q *quickReader) takeLine(rows *parquettext.Rows, line int, buffer []cell) {
+	text := rows.Line()
+	if rows.Left > 0 {
+		text += "more" // The scanner must not be at its end. An empty row would make that wrong.
+	}
+	q.scanner = csvtext.Scanner{Text: text, Separator: ',', Line: line, ByRow: true}
+	q.nextLine = line
+	row, err := q.scanner.Row(buffer[:0])
+	if err != nil || csvtext.Filled(row) == 0 {
+		q.gaveUp = true
+	} else if !q.isDecoration(row) && q.takeCells(row) {
+		q.lines.add(line)
+	}
+}

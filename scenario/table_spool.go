@@ -1,0 +1,133 @@
+package scenario
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"math"
+	"os"
+	"reflect"
+
+	"github.com/simnode/simnode/internal/base/wire"
+)
+
+// Sizes of a spool, in bytes.
+const (
+	spoolBlock    = 128 << 10
+	spoolInMemory = 4 << 20
+	maxSpool      = 4 << 30
+)
+
+// spool holds the parsed rows of a streamed table in blocks: the first in memory, and the rest in a
+// temporary file. After the last flush it is safe for concurrent use.
+type spool struct {
+	// pending is the block that is being filled.
+	pending []byte
+	held    [][]byte
+	// file has no name, so its space is freed with the spool or the process.
+	file *os.File
+	// written holds the sizes of the blocks in the file.
+	written []int
+	size    int64
+	// discarded is set if the rows could not be kept.
+	discarded bool
+}
+
+// add appends a row.
+func (s *spool) add(cells []reflect.Value) {
+	data := s.pending
+	for _, v := range cells {
+		switch {
+		case v.CanInt():
+			data = binary.AppendVarint(data, v.Int())
+		case v.CanFloat():
+			data = binary.LittleEndian.AppendUint64(data, math.Float64bits(v.Float()))
+		default:
+			data = appendParsedCell(data, v)
+		}
+	}
+	s.pending = data
+	if len(data) >= spoolBlock {
+		s.flush()
+	}
+}
+
+// flush ends a block.
+func (s *spool) flush() {
+	s.size += int64(len(s.pending))
+	switch {
+	case s.discarded:
+	case s.size <= spoolInMemory:
+		s.held = append(s.held, bytes.Clone(s.pending))
+	case s.size > maxSpool || s.write(s.pending) != nil:
+		s.discard()
+	}
+	s.pending = s.pending[:0]
+}
+
+func (s *spool) write(block []byte) error {
+	if s.file == nil {
+		file, err := os.CreateTemp("", "simnode-rows-")
+		if err != nil {
+			return err
+		}
+		if err := os.Remove(file.Name()); err != nil { // Some systems remove only a closed file.
+			return errors.Join(err, file.Close(), os.Remove(file.Name()))
+		}
+		s.file = file
+	}
+	s.written = append(s.written, len(block))
+	_, err := s.file.Write(block)
+	return err
+}
+
+func (s *spool) discard() {
+	if s.file != nil {
+		_ = s.file.Close() // Its content is not needed.
+	}
+	*s = spool{discarded: true}
+}
+
+// each stores one row after another in cells, until yield returns false.
+func (s *spool) each(cells []reflect.Value, yield func() bool) error {
+	for _, block := range s.held {
+		if !eachSpooled(block, cells, yield) {
+			return nil
+		}
+	}
+	var block []byte
+	var at int64
+	for _, size := range s.written {
+		block = append(block[:0], make([]byte, size)...)
+		if _, err := s.file.ReadAt(block, at); err != nil {
+			return err
+		}
+		if !eachSpooled(block, cells, yield) {
+			return nil
+		}
+		at += int64(size)
+	}
+	return nil
+}
+
+// eachSpooled is spool.each for one block. It reports whether yield wants more rows.
+func eachSpooled(block []byte, cells []reflect.Value, yield func() bool) bool {
+	data := wire.NewReader(block)
+	for data.Len() > 0 {
+		for _, to := range cells {
+			switch {
+			case to.CanInt():
+				to.SetInt(data.Varint())
+			case to.CanFloat():
+				to.SetFloat(math.Float64frombits(data.Uint64()))
+			default:
+				to.SetZero()
+				loadParsedCell(&data, to)
+			}
+		}
+		if !yield() {
+			return false
+		}
+	}
+	return true
+}
