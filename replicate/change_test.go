@@ -23,6 +23,10 @@ type pumpParams struct {
 	Fixed  int                `default:"1" fork:"no"`
 	Warmup sim.Duration       `default:"1 s" time:"point"`
 	Stock  sim.Rows[clockRow] `table:"yes" default:"" fork:"no"`
+	Pipes  struct {
+		Flows [][]int `default:"[[1, 2]]"`
+		Open  bool    `default:"true" fork:"yes"`
+	} `fork:"no"`
 }
 
 func pumpsModel() sim.Model { return sim.Define(sim.Model{Name: "pumps", Version: 1}, setUpPumps) }
@@ -69,10 +73,11 @@ func setUpPumps(b *sim.Builder, p *pumpParams) error {
 func TestAForkNamesTheParamsOfAGoModelThatShapeItsBeginning(t *testing.T) {
 	s := newStudy(t, "{model: pumps, params: {stock: a.csv}}", "a.csv", "step\n1\n", "b.csv", "step\n2\n")
 	from := s.snapshot(sim.Minute)
-	s = s.with("params.rate=3600", "params.handled=2")
+	s = s.with("params.rate=3600", "params.handled=2", "params.pipes.open=false")
 	for _, set := range []string{
 		"count=2", "state=2", "position=2", "level=2", "payload=2", "due=2", "started=2", "published=2",
 		"observed=2", "scheduled=2", "timers=2", "fixed=2", "warmup=90 s", "stock=b.csv",
+		"pipes.flows=[[1, 3]]",
 	} {
 		name, _, _ := strings.Cut(set, "=")
 		wantError(t, from.Check(s.with("params."+set).setup()), "a fork cannot change params."+name+":")

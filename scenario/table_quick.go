@@ -23,7 +23,9 @@ type quickReader struct {
 	take    func(reflect.Value)
 	// assumesPoint is set if the decimal marks have not been surveyed.
 	assumesPoint bool
-	gaveUp       bool
+	// allNamed is set if no heading is empty.
+	allNamed bool
+	gaveUp   bool
 }
 
 // readQuickly reads all that follows the header, and passes the rows to take as readRows does. If
@@ -31,6 +33,7 @@ type quickReader struct {
 func (t *tableReader) readQuickly(row reflect.Type, take func(reflect.Value)) bool {
 	t.findDates()
 	q := &quickReader{tableReader: t, row: reflect.New(row).Elem(), take: take}
+	q.allNamed = csvtext.Filled(t.header) == len(t.header)
 	q.assumesPoint = t.scanner.Separator == ','
 	if q.assumesPoint {
 		t.surveyed = true
@@ -78,7 +81,9 @@ func (q *quickReader) takeCells(row []cell) bool {
 			return false
 		}
 	}
-	if !q.accepts(row) {
+	if q.isRegular(row) {
+		q.count++
+	} else if !q.accepts(row) {
 		return false
 	}
 	for _, c := range q.targets {
@@ -88,6 +93,12 @@ func (q *quickReader) takeCells(row []cell) bool {
 	}
 	q.take(q.row)
 	return true
+}
+
+// isRegular reports whether tableReader.accepts would only count a row.
+func (q *quickReader) isRegular(row []cell) bool {
+	return q.allNamed && len(row) == len(q.header) && !strings.HasPrefix(row[0].Text, "#") &&
+		!slices.Contains(q.hasValues, false)
 }
 
 // setByRules reads a cell that is not plain.
@@ -118,7 +129,7 @@ func (q *quickReader) checkMark(c *column, row []cell) {
 func (q *quickReader) readParquet(rows *parquettext.Rows) {
 	// Under other headings, a row of numbers may be a repeated header or hold a split number.
 	_, notNumber := strconv.ParseFloat(q.header[0].Text, 64)
-	named := notNumber != nil && csvtext.Filled(q.header) == len(q.header)
+	named := notNumber != nil && q.allNamed
 	cells := make([]cell, len(q.header))
 	for line := 1; rows.Left > 0 && !q.failed(); line++ {
 		switch {

@@ -24,17 +24,28 @@ type quickColumn struct {
 	hasPoint bool
 	// keepsText is set if the rows outlive the text of the file.
 	keepsText bool
-	hashes    keyHashes
+	// least and most are the limits of an integer type.
+	least, most int64
+	// warns is set if a plain number may deserve a warning.
+	warns  bool
+	hashes keyHashes
 }
 
 func (q *quickReader) newColumn(c *column) *quickColumn {
-	return &quickColumn{
+	quick := &quickColumn{
 		column:    c,
 		to:        q.row.FieldByIndex(c.path),
 		plain:     !c.converts() && !c.utc && c.measure.Dimension != quantity.Duration,
 		hasPoint:  c.kind == floatField && (q.assumesPoint || c.proven == quantity.DecimalPoint),
 		keepsText: !q.field.streamed,
+		warns:     c.unitAssumed || c.countsPercents(),
 	}
+	if c.whole() {
+		low, high := c.intBounds()
+		quick.least = low.Int64()
+		quick.most = int64(min(high.Uint64(), math.MaxInt64))
+	}
+	return quick
 }
 
 func (c *quickColumn) addKey() {
@@ -146,12 +157,12 @@ func (c *quickColumn) setInt(n int64) bool {
 	switch {
 	case c.kind == floatField:
 		return c.setFloat(float64(n))
-	case c.kind == intField && !c.to.OverflowInt(n) && c.admit(float64(n)):
-		c.to.SetInt(n)
-	case c.kind == uintField && n >= 0 && !c.to.OverflowUint(uint64(n)) && c.admit(float64(n)):
-		c.to.SetUint(uint64(n))
-	default:
+	case n < c.least || n > c.most || !c.admit(float64(n)):
 		return false
+	case c.kind == intField:
+		c.to.SetInt(n)
+	default:
+		c.to.SetUint(uint64(n))
 	}
 	c.addKey()
 	return true
@@ -169,12 +180,20 @@ func (c *quickColumn) setFloat(x float64) bool {
 	return true
 }
 
-// admit adds a number to the column's findings, unless the number is out of range or is the first
-// to deserve a warning, which quotes its text.
+// admit adds a number to the column's findings, unless a message must quote its text.
 func (c *quickColumn) admit(x float64) bool {
-	bare := x != 0 && c.unitAssumed
-	nonPercent := x != 0 && c.countsPercents()
-	if bare && c.bare.count == 0 || nonPercent && c.nonPercents.count == 0 || c.excludes(x) {
+	if c.excludes(x) || c.warns && x != 0 && !c.countWarnings() {
+		return false
+	}
+	c.addToSums(x)
+	return true
+}
+
+// countWarnings counts a number other than 0, unless it is the first to deserve a warning.
+func (c *quickColumn) countWarnings() bool {
+	bare := c.unitAssumed
+	nonPercent := c.countsPercents()
+	if bare && c.bare.count == 0 || nonPercent && c.nonPercents.count == 0 {
 		return false
 	}
 	if bare {
@@ -183,6 +202,5 @@ func (c *quickColumn) admit(x float64) bool {
 	if nonPercent {
 		c.nonPercents.count++
 	}
-	c.addToSums(x)
 	return true
 }

@@ -42,6 +42,20 @@ func outcomeOf(table *paramTable) string {
 	return text
 }
 
+// sumOfRows returns the hash that stored runs have for a streamed table.
+func sumOfRows(f *field, table reflect.Value) [32]byte {
+	h := newHasher()
+	for _, c := range f.columns {
+		h.text(c.name)
+	}
+	for _, row := range rowsIn(table) {
+		for _, v := range f.cellsOf(row) {
+			h.value(v)
+		}
+	}
+	return h.sum()
+}
+
 // compareReaders checks a quickReader against the rules, and reports whether it has read the table.
 func compareReaders[T any](t *testing.T, about string, data []byte) (read bool) {
 	t.Helper()
@@ -63,6 +77,9 @@ func compareReaders[T any](t *testing.T, about string, data []byte) (read bool) 
 			t.Fatalf("%s\nas %v: got\n%s\nwant\n%s", about, typ, got, want)
 		}
 		if s := streamOf(quick.value); s != nil {
+			if s.sum != sumOfRows(f, quick.value) {
+				t.Fatalf("%s\nthe hash is not that of the rows", about)
+			}
 			s.spool.discard()
 			if got := outcomeOf(quick); got != want {
 				t.Fatalf("%s\nwithout a spool: got\n%s\nwant\n%s", about, got, want)

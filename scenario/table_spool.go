@@ -33,21 +33,16 @@ type spool struct {
 	discarded bool
 }
 
-// add appends a row.
-func (s *spool) add(cells []reflect.Value) {
-	data := s.pending
-	for _, v := range cells {
-		switch {
-		case v.CanInt():
-			data = binary.AppendVarint(data, v.Int())
-		case v.CanFloat():
-			data = binary.LittleEndian.AppendUint64(data, math.Float64bits(v.Float()))
-		default:
-			data = appendParsedCell(data, v)
-		}
-	}
-	s.pending = data
-	if len(data) >= spoolBlock {
+func (s *spool) addInt(n int64) { s.pending = binary.AppendVarint(s.pending, n) }
+
+func (s *spool) addFloat(x float64) {
+	s.pending = binary.LittleEndian.AppendUint64(s.pending, math.Float64bits(x))
+}
+
+func (s *spool) addOther(v reflect.Value) { s.pending = appendParsedCell(s.pending, v) }
+
+func (s *spool) endRow() {
+	if len(s.pending) >= spoolBlock {
 		s.flush()
 	}
 }
@@ -110,6 +105,13 @@ func (s *spool) each(cells []reflect.Value, yield func() bool) error {
 	return nil
 }
 
+// setSpooledText allocates only if the row before had another text.
+func setSpooledText(to reflect.Value, text []byte) {
+	if to.String() != string(text) {
+		to.SetString(string(text))
+	}
+}
+
 // eachSpooled is spool.each for one block. It reports whether yield wants more rows.
 func eachSpooled(block []byte, cells []reflect.Value, yield func() bool) bool {
 	data := wire.NewReader(block)
@@ -120,6 +122,8 @@ func eachSpooled(block []byte, cells []reflect.Value, yield func() bool) bool {
 				to.SetInt(data.Varint())
 			case to.CanFloat():
 				to.SetFloat(math.Float64frombits(data.Uint64()))
+			case to.Kind() == reflect.String:
+				setSpooledText(to, data.Bytes(int(data.Uvarint())))
 			default:
 				to.SetZero()
 				loadParsedCell(&data, to)

@@ -93,12 +93,24 @@ func (b *streamBuilder) add(row reflect.Value) {
 		s.calendar = *s.reader.calendar
 	}
 	for i, c := range s.reader.field.columns {
-		b.hasher.value(b.cells[i])
-		if c.time == pointInTime {
-			s.latest = max(s.latest, sim.Duration(b.cells[i].Int()))
+		switch v := b.cells[i]; c.kind {
+		case intField, durationField:
+			n := v.Int()
+			b.hasher.number(uint64(n))
+			s.spool.addInt(n)
+			if c.time == pointInTime {
+				s.latest = max(s.latest, sim.Duration(n))
+			}
+		case floatField:
+			x := v.Float()
+			b.hasher.number(math.Float64bits(x))
+			s.spool.addFloat(x)
+		default:
+			b.hasher.value(v)
+			s.spool.addOther(v)
 		}
 	}
-	s.spool.add(b.cells)
+	s.spool.endRow()
 }
 
 // finish returns the sim.Rows.
