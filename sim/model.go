@@ -65,7 +65,8 @@ type Model struct {
 // ([]T, where T is a struct whose fields carry col:"name" and the tags above, and key:"yes" on a
 // column without duplicates) tagged table:"yes", Rows[T] for a table that is streamed, lists and
 // matrices of booleans, strings, integers, floats and durations, and structs, which are groups of
-// parameters. A tag that has no effect gets a warning.
+// parameters such as params.contacts.home. The tags of a group apply to the members that lack them.
+// A tag that has no effect gets a warning.
 //
 // setup declares kinds, events, limits and entities. It must depend on its arguments alone.
 func Define[P any](m Model, setup func(b *Builder, p *P) error) Model {

@@ -25,9 +25,9 @@ func (r Rows[T]) Len() int {
 	return len(r.held)
 }
 
-// All iterates over the rows with their indexes, counted from 0. Each iteration reads the file
-// again. Every row has been checked before setup starts. If the file has changed since or cannot be
-// read, the iteration panics, which package scenario reports as a problem with that file.
+// All iterates over the rows with their indexes, counted from 0. Every row has been parsed and
+// checked before setup starts, so a further iteration costs little. If the rows cannot be read
+// again, the iteration panics, which package scenario reports as a problem with the table.
 func (r Rows[T]) All() iter.Seq2[int, T] {
 	if r.source == nil {
 		return slices.All(r.held)
