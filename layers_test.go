@@ -40,7 +40,7 @@ node/internal/eventqueue scenario/internal/yamltree scenario/internal/parquettex
 node scenarios
 internal/geo/playback
 record scenario
-record/report k8s view participant
+record/report k8s view participant internal/recovery/tablestore
 internal/geo/mapdraw
 summary internal/live/feed internal/live/gatekeeper platform internal/rules/platformtest internal/gateway/exchange
 models internal/recovery/compare internal/recovery/spotcheck internal/gateway/hla internal/gateway/dis

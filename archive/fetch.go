@@ -183,3 +183,54 @@ func (a *Archive) writeFile(ctx context.Context, number uint64, f File, from int
 	}
 	return nil
 }
+
+// EachObject calls f for the objects that make up an archive with only the given checkpoint. The
+// object that marks a location as an archive comes last, so an incomplete copy is not one.
+func (a *Archive) EachObject(
+	ctx context.Context, number uint64, f func(key string, size int64, content io.Reader) error,
+) error {
+	c, err := a.Checkpoint(ctx, number)
+	if err != nil {
+		return err
+	}
+	increments, err := a.needs(ctx, c.Manifest, c.Manifest.Parts)
+	if err != nil {
+		return err
+	}
+	var keys []string
+	for _, n := range increments {
+		keys = append(keys, n.id.key())
+	}
+	for _, file := range c.Files {
+		for _, p := range file.Pieces {
+			keys = append(keys, file.header(p).key())
+		}
+	}
+	for _, subdir := range []string{tablesDir, "segments"} {
+		all, err := a.list(ctx, subdir)
+		if err != nil {
+			return err
+		}
+		for _, o := range all {
+			if o.key == finishedKey(o.key) {
+				keys = append(keys, o.key)
+			}
+		}
+	}
+	slices.Sort(keys)
+	for _, key := range append(slices.Compact(keys), manifestKey(number), bundleObject, runObject) {
+		err := a.withObject(ctx, number, key, func(r *objectReader) error {
+			if r.size < 0 {
+				return &unrelatedError{a.failed("read", key, errors.New("the store gives no size"))}
+			}
+			if err := f(key, r.size, r); err != nil && r.err == nil {
+				return &unrelatedError{err}
+			}
+			return r.err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

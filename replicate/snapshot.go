@@ -10,11 +10,8 @@ import (
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
-
-const packHeader = "simnode fork 1, sha256 "
 
 // Snapshot is a checkpoint that replications fork from. It is safe for concurrent use.
 type Snapshot struct {
@@ -25,6 +22,8 @@ type Snapshot struct {
 	At     sim.Time
 
 	image saved.Image
+	// tables has the large tables of its run.
+	tables scenario.TableStore
 	// seed is that of the run that took the checkpoint.
 	seed uint64
 	// sent holds the inputs that its participants had sent, in order.
@@ -41,20 +40,24 @@ type Snapshot struct {
 	past      *record.Recorder
 }
 
-// Pack returns a self-contained copy of a checkpoint, the same bytes each time. Number 0 is the
-// newest.
+// Pack returns a copy of a checkpoint with all but the large tables of its run, the same bytes each
+// time. Number 0 is the newest.
 func Pack(ctx context.Context, dirOrArchive string, number uint64) ([]byte, error) {
 	image, err := saved.ReadImage(ctx, dirOrArchive, number)
 	if err != nil {
 		return nil, err
 	}
-	return stored.SealCompact(packHeader, image)
+	return encodeImage(image)
 }
 
-// Unpack reads what Pack returned.
-func Unpack(data []byte) (*Snapshot, error) {
-	s := &Snapshot{}
-	err := stored.Unseal(packHeader, data, &s.image)
+// Unpack reads what Pack returned, which must not change afterwards. It expects large tables where
+// the run first read them; see scenario.InPlace.
+func Unpack(data []byte) (*Snapshot, error) { return UnpackWith(data, scenario.InPlace) }
+
+// UnpackWith is Unpack for a run whose large tables are in a store.
+func UnpackWith(data []byte, tables scenario.TableStore) (*Snapshot, error) {
+	s := &Snapshot{tables: tables}
+	err := decodeImage(data, &s.image)
 	if err == nil {
 		s.seed, err = strconv.ParseUint(s.image.Seed, 10, 64)
 	}
@@ -126,7 +129,7 @@ func (s *Snapshot) fits(p *sim.Program) error {
 func (s *Snapshot) originalProgram(fork *sim.Program) (*sim.Program, error) {
 	m := &s.image
 	was, err := scenario.LoadBundle(m.Bundle, scenario.Options{Models: []sim.Model{fork.Model},
-		Rules: fork.Rules, Seed: m.Seed, End: m.End, Set: m.Set, Cache: s.Cache})
+		Rules: fork.Rules, Seed: m.Seed, End: m.End, Set: m.Set, Tables: s.tables, Cache: s.Cache})
 	if err != nil {
 		return nil, fmt.Errorf("this program cannot set up the scenario of its run: %w", err)
 	}

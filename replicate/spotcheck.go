@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
+	"github.com/simnode/simnode/internal/recovery/tablestore"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -38,7 +38,7 @@ func PackImage(
 	if note != "" {
 		note = "the forks start from " + about + ": " + note
 	}
-	data, err = stored.SealCompact(packHeader, image)
+	data, err = encodeImage(image)
 	return data, note, err
 }
 
@@ -54,6 +54,7 @@ func spotCheck(ctx context.Context, image *saved.Image, models []sim.Model) (not
 		options := scenario.Options{Models: models, Seed: image.Seed, End: end, Set: image.Set}
 		options.Rules = image.Sample.RuleVersion()
 		options.Cache = cache
+		options.Tables = tablestore.Places{Stores: []string{image.Source}}.Open
 		s, err := scenario.LoadBundle(image.Bundle, options)
 		if err != nil {
 			return nil, usage.Errorf("this program cannot set up the scenario of its run: %w", err)

@@ -7,10 +7,10 @@ import (
 	"os"
 	"slices"
 
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -29,58 +29,68 @@ type Image struct {
 	Set    []string `json:"set,omitempty"`
 	// Sample is Point.Sample. It is not encoded, since the encoding identifies a sweep.
 	Sample *spotcheck.Sample `json:"-"`
+	// Source is the run directory, archive or export that has the checkpoint and its large tables.
+	Source string `json:"-"`
 }
 
-// ReadImage reads a checkpoint from an archive or a run directory, whose run may be going on.
-// It refuses a run with large tables, which an Image cannot hold.
+// ReadImage reads a checkpoint from an archive, an exported file or a run directory, whose run may
+// be going on.
 func ReadImage(ctx context.Context, where string, number uint64) (*Image, error) {
-	image, err := readImage(ctx, where, number)
-	if err != nil {
+	return Choice{Number: number}.ReadImage(ctx, where)
+}
+
+// ReadImage is like the function ReadImage.
+func (c Choice) ReadImage(ctx context.Context, where string) (image *Image, err error) {
+	if IsArchive(where) || !HoldsRun(where) && len(ArchivesIn(where)) > 0 {
+		if where, c.Number, err = c.FindArchived(ctx, where); err != nil {
+			return nil, err
+		}
+	}
+	if image, err = readImage(ctx, where, c); err != nil {
 		return nil, err
 	}
-	if large := scenario.LargeTables(image.Bundle); len(large) > 0 {
-		return nil, usage.Errorf("%s: the run has the large streamed table %q, so no sweep can start from its checkpoints: "+
-			"start the sweep from the beginning", where, large[0].Name)
-	}
+	image.Source = where
 	return image, nil
 }
 
-func readImage(ctx context.Context, where string, number uint64) (_ *Image, err error) {
+func readImage(ctx context.Context, where string, c Choice) (_ *Image, err error) {
 	path := where
-	if IsArchive(where) {
-		if number == Latest {
-			if number, err = archivedForkPoint(ctx, where); err != nil {
-				return nil, err
-			}
-		}
+	if IsArchive(where) || isFile(where) {
 		if path, err = os.MkdirTemp("", "simnode-fork-"); err != nil {
 			return nil, err
 		}
 		defer os.RemoveAll(path)
-		alone := func(d *Dir) error { d.Settings.Participants = nil; return nil } // so it fetches no journal
-		if _, err := Restore(ctx, where, number, path, alone); err != nil {
+		if isFile(where) {
+			_, err = Import(where, path)
+		} else {
+			_, err = restore(ctx, where, c.Number, path, func(d *Dir, _ *archive.Archive) error {
+				d.Settings.Participants = nil // so it fetches no journal
+				return nil
+			})
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
 	d, err := Inspect(ctx, path, false, func(string) {})
 	if errors.Is(err, checkpoint.ErrInUse) {
-		return readLiveImage(ctx, where, number)
+		return readLiveImage(ctx, where, c)
 	}
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = cmp.Or(err, d.Close()) }()
-	image, err := d.image(ctx, number)
+	image, err := d.image(ctx, where, c)
 	if IsDamage(err) {
 		err = usage.Errorf("%s: %w; checkpoint verify lists the intact checkpoints", where, err)
 	}
 	return image, err
 }
 
-func (d *Dir) image(ctx context.Context, number uint64) (*Image, error) {
-	m, err := d.find(number)
-	if err == nil && number == Latest && m.Closing {
-		m, err = forkPoint(d.Path, d.usable())
+func (d *Dir) image(ctx context.Context, where string, c Choice) (*Image, error) {
+	m, err := d.find(c.Number)
+	if err == nil && c.Number == Latest {
+		m, err = c.among(where, d.usable())
 	}
 	if err != nil {
 		return nil, err
@@ -119,26 +129,4 @@ func forkPoint(where string, list []*checkpoint.Manifest) (*checkpoint.Manifest,
 	}
 	return nil, usage.Errorf("%s has no checkpoint yet, apart from the one at its end: to fork from "+
 		"there, use %[1]s@%d and a later end", where, list[len(list)-1].Number)
-}
-
-// archivedForkPoint returns the number of an archive's forkPoint, or Latest.
-func archivedForkPoint(ctx context.Context, where string) (uint64, error) {
-	a, _, err := openArchive(ctx, where)
-	if err != nil {
-		return 0, err
-	}
-	defer a.Close()
-	all, err := a.Checkpoints(ctx)
-	if err != nil || len(all) == 0 {
-		return Latest, nil // Restore reports what is wrong
-	}
-	var list []*checkpoint.Manifest
-	for _, c := range all {
-		list = append(list, c.Manifest)
-	}
-	m, err := forkPoint(where, list)
-	if err != nil {
-		return 0, err
-	}
-	return m.Number, nil
 }

@@ -26,10 +26,10 @@ import (
 var errChanged = errors.New("it changed while it was being copied")
 
 // readLiveImage reads a checkpoint from a run directory that is in use.
-func readLiveImage(ctx context.Context, where string, number uint64) (image *Image, err error) {
+func readLiveImage(ctx context.Context, where string, c Choice) (image *Image, err error) {
 	const tries, pause = 10, 100 * time.Millisecond
 	for range tries {
-		if image, err = readFromCopy(ctx, where, number); !errors.Is(err, errChanged) && !IsDamage(err) {
+		if image, err = readFromCopy(ctx, where, c); !errors.Is(err, errChanged) && !IsDamage(err) {
 			return image, err
 		}
 		if err := wait.Sleep(ctx, pause); err != nil {
@@ -40,7 +40,7 @@ func readLiveImage(ctx context.Context, where string, number uint64) (image *Ima
 		"or fork from its --archive", where, err)
 }
 
-func readFromCopy(ctx context.Context, where string, number uint64) (_ *Image, err error) {
+func readFromCopy(ctx context.Context, where string, c Choice) (_ *Image, err error) {
 	temp, err := os.MkdirTemp("", "simnode-fork-")
 	if err != nil {
 		return nil, err
@@ -62,7 +62,7 @@ func readFromCopy(ctx context.Context, where string, number uint64) (_ *Image, e
 	}
 	defer func() { err = cmp.Or(err, d.Close()) }()
 	d.Path = where // for messages; the scenario's file never changes
-	return d.image(ctx, number)
+	return d.image(ctx, where, c)
 }
 
 // fileVersion tells whether a file has changed.

@@ -75,6 +75,19 @@ func PlannedEnd(m *checkpoint.Manifest) sim.Time {
 // fetched, and the directory too if Restore created it. If the run's journal has rolled over, the
 // directory also gets the inputs that the archive has for later times.
 func Restore(ctx context.Context, where string, number uint64, path string, check func(*Dir) error) (m *checkpoint.Manifest, err error) {
+	return restore(ctx, where, number, path, func(d *Dir, a *archive.Archive) error {
+		if err := d.fetchTables(ctx, a); err != nil {
+			return err
+		}
+		return check(d)
+	})
+}
+
+// restore is Restore without the large tables. It calls prepare once the scenario has arrived.
+func restore(
+	ctx context.Context, where string, number uint64, path string,
+	prepare func(*Dir, *archive.Archive) error,
+) (m *checkpoint.Manifest, err error) {
 	a, run, err := openArchive(ctx, where)
 	if err != nil {
 		return nil, err
@@ -87,7 +100,7 @@ func Restore(ctx context.Context, where string, number uint64, path string, chec
 		return nil, err
 	}
 	if err = d.fetchScenario(ctx, a, run); err == nil {
-		err = check(d)
+		err = prepare(d, a)
 	}
 	if err == nil {
 		m, err = d.fetchCheckpoint(ctx, a, number)
@@ -121,16 +134,20 @@ func (d *Dir) fetchScenario(ctx context.Context, a *archive.Archive, run *archiv
 	if d.Settings.Rules == 0 {
 		d.Settings.Rules = archivedRules(ctx, a)
 	}
-	if numbers, err := a.Numbers(ctx); err == nil && len(numbers) == 0 && len(scenario.LargeTables(bundle)) > 0 {
-		return noCheckpoint(a) // The tables come with the first one.
-	}
-	err = d.writeTables(bundle, func(t scenario.LargeTable, w io.Writer) error {
-		return a.GetTable(ctx, t.SHA256, cancellableWriter{ctx, w})
-	})
+	return stored.WriteFile(d.file(scenarioFile), bundle)
+}
+
+func (d *Dir) fetchTables(ctx context.Context, a *archive.Archive) error {
+	bundle, err := d.Bundle()
 	if err != nil {
 		return err
 	}
-	return stored.WriteFile(d.file(scenarioFile), bundle)
+	if numbers, err := a.Numbers(ctx); err == nil && len(numbers) == 0 && len(scenario.LargeTables(bundle)) > 0 {
+		return noCheckpoint(a) // The tables come with the first one.
+	}
+	return d.writeTables(bundle, func(t scenario.LargeTable, w io.Writer) error {
+		return a.GetTable(ctx, t.SHA256, cancellableWriter{ctx, w})
+	})
 }
 
 func noCheckpoint(a *archive.Archive) error {

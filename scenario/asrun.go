@@ -69,7 +69,9 @@ func LoadAsRun(path string, o Options) (*Scenario, *AsRun, error) {
 	}
 	a := &AsRun{path: f.path, text: f.text, options: o, verbatim: isVerbatim(files), files: files.kept}
 	a.shown, a.large = f.files.shown, files.largeTables()
-	if o.Tables == nil {
+	if packed, ok := f.files.(packedScenario); ok {
+		a.options.Tables = packed.store
+	} else if o.Tables == nil {
 		a.options.Tables = InPlace
 	}
 	return s, a, nil

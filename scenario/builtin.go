@@ -69,6 +69,9 @@ func find(path string, o Options) (*scenarioFile, error) {
 	if !ok || isFile(path) {
 		data, err := readScenario(path)
 		if isPacked(data) {
+			if o.Tables == nil {
+				o.Tables = TablesIn(filepath.Join(filepath.Dir(path), "tables"))
+			}
 			return openPacked(path, data, o.Tables)
 		}
 		if err != nil {

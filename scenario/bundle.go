@@ -116,6 +116,7 @@ func packRead(path string, o Options, read func(*scenarioFile) error) ([]byte, e
 	}
 	files := &keepingSource{source: f.files, left: maxUnpacked - int64(len(f.text)), kept: map[string][]byte{}}
 	if o.Continues != nil {
+		files.originTables = o.Tables
 		if files.origin, err = contentsOf(o.Continues); err != nil {
 			return nil, bundleProblem(err)
 		}

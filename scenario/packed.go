@@ -11,6 +11,17 @@ const zstdMagic = "\x28\xb5\x2f\xfd"
 
 func isPacked(data []byte) bool { return bytes.HasPrefix(data, []byte(zstdMagic)) }
 
+// IsPackedFile reports whether the file at path is a packed scenario.
+func IsPackedFile(path string) bool {
+	file, err := regularFile(path)
+	if err != nil {
+		return false
+	}
+	head := make([]byte, len(zstdMagic))
+	_, err = file.ReadAt(head, 0)
+	return err == nil && isPacked(head)
+}
+
 // packedScenario is the source of a bundle that the user gave in place of a scenario.
 type packedScenario struct{ *bundleSource }
 

@@ -33,7 +33,8 @@ type Options struct {
 	Keep sim.Keep
 	// Entities is the number of entities if it is known, or 0. With Keep, it saves memory.
 	Entities int
-	// Tables supplies the large tables that a bundle names. If it is nil, such a bundle is refused.
+	// Tables supplies the large tables that a bundle names. If it is nil, such a bundle is refused,
+	// unless it is a file with the directory "tables" beside it.
 	Tables TableStore
 	// Parsed, unless nil, collects the tables that setup parses, or supplies them.
 	Parsed *ParsedTables

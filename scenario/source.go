@@ -76,6 +76,8 @@ type keepingSource struct {
 	corrections []string
 	// origin is the index of Options.Continues, or nil.
 	origin *contents
+	// originTables has the large tables of origin. It may be nil.
+	originTables TableStore
 	// defaults becomes contents.Defaults.
 	defaults *defaults
 }
@@ -85,6 +87,9 @@ func (k *keepingSource) openLarge(name string) (*pinnedFile, *fault) {
 		return file, nil
 	}
 	file, f := k.source.openLarge(name)
+	if file == nil && f == nil {
+		file, f = k.openOriginTable(name)
+	}
 	if file != nil {
 		if k.large == nil {
 			k.large = map[string]*pinnedFile{}
@@ -92,6 +97,17 @@ func (k *keepingSource) openLarge(name string) (*pinnedFile, *fault) {
 		k.large[name] = file
 	}
 	return file, f
+}
+
+// openOriginTable opens the copy that a forked run has of a large table whose file is gone. It
+// returns nil, nil for any other file.
+func (k *keepingSource) openOriginTable(name string) (*pinnedFile, *fault) {
+	_, onDisk := k.source.(builtinSource)
+	if !onDisk || k.originTables == nil || isFile(k.shown(name)) {
+		return nil, nil
+	}
+	run := bundleSource{large: k.origin.Large, store: k.originTables}
+	return run.openLarge(name)
 }
 
 // largeTables lists the large tables that have been opened, sorted by name.

@@ -118,7 +118,7 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 	case err != nil: // for example, an object store does not respond
 		return nil, &RankError{err}
 	}
-	r.config.ownTables = tablesOf(plan.Bundle)
+	r.config.ownTables = tablesOf(plan.Bundle, plan.TableStore())
 	// Always set the pace, so that an archived run's pace does not apply.
 	if r.run.Spec.Pace = "none"; plan.Pace > 0 {
 		r.run.Spec.Pace = strconv.FormatFloat(plan.Pace, 'f', -1, 64)

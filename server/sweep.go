@@ -325,7 +325,7 @@ func (r *sweepRun) progress() *progress {
 
 // submitSweep checks a sweep and adds it to the queue.
 func (b backend) submitSweep(ctx context.Context, s api.Submission, client *spotcheck.Client) (string, error) {
-	w, err := session.UnpackSweep(s.Bundle, b.config.Models)
+	w, err := b.unpackSweep(s.Bundle)
 	if err == nil {
 		err = session.CheckSweepClient(ctx, w, client)
 	}

@@ -6,14 +6,13 @@ import (
 	"context"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sweep"
 )
 
 // openSweep opens the sweep of a job. Its first successful row decides the rule version, so that the
 // coordinator and all workers follow the same one.
 func (n *Node) openSweep(ctx context.Context, job *control.Job) (*sweep.Sweep, error) {
-	s, err := session.UnpackSweep(n.bundle(job.Bundle), n.config.Models)
+	s, err := n.unpackSweep(n.bundle(job.Bundle))
 	if err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sweep"
 )
 
 // A bundle names its large tables by their hashes, so they never enter the Raft log. A client puts
@@ -43,11 +44,11 @@ func (n *Node) unpacker() session.Unpacker {
 
 // tablesOf returns the store of a rank, which has the files of the bundle that it has packed. It
 // takes nothing but the hash from the bundle of a job.
-func tablesOf(own []byte) scenario.TableStore {
+func tablesOf(own []byte, files scenario.TableStore) scenario.TableStore {
 	return func(t scenario.LargeTable) (io.ReaderAt, error) {
 		for _, have := range scenario.LargeTables(own) {
 			if have.SHA256 == t.SHA256 {
-				return scenario.InPlace(have)
+				return files(have)
 			}
 		}
 		return nil, errors.New("this rank's scenario has a different table: give all ranks the same files")
@@ -79,11 +80,34 @@ func (n *Node) archivedTable(t scenario.LargeTable) (io.ReaderAt, error) {
 	return scenario.TablesIn(dir)(t)
 }
 
+// unpackSweep opens the bundle of a sweep, once its large tables are files that the worker
+// processes of this node can read.
+func (n *Node) unpackSweep(bundle []byte) (*sweep.Sweep, error) {
+	tables := session.SweepTables(bundle)
+	if len(tables) == 0 {
+		return session.UnpackSweep(bundle, n.config.Models)
+	}
+	a, err := n.exec.archive.all(n.ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range tables {
+		if _, err := n.archivedTable(t); err != nil {
+			return nil, fmt.Errorf("the sweep's %s/%s cannot be read: %w", tablesDir, t.SHA256, err)
+		}
+	}
+	store := n.config.Dir
+	if dir := a.TableDir(); dir != "" {
+		store = filepath.Dir(dir)
+	}
+	return session.UnpackSweepFrom([]string{store}, bundle, n.config.Models)
+}
+
 // pruneTables removes the copies that no job needs and that have not been opened lately.
 func (n *Node) pruneTables(dir string, now time.Time) {
 	var needed []string
 	for _, b := range n.machine.state.Load().Bundles {
-		for _, t := range scenario.LargeTables(b.Data) {
+		for _, t := range append(scenario.LargeTables(b.Data), session.SweepTables(b.Data)...) {
 			needed = append(needed, t.SHA256)
 		}
 	}
@@ -97,8 +121,9 @@ func (n *Node) pruneTables(dir string, now time.Time) {
 
 func (b backend) tableArchive(ctx context.Context) (*archive.Archive, error) {
 	if b.exec.archive == nil {
-		return nil, api.Errorf(api.Conflict, "the scenario has a large table, which nodes read from their archive, and node %s "+
-			"has none: start all nodes with the same --archive, a shared directory or an object store", b.config.Name)
+		return nil, api.Errorf(api.Conflict, "the job has a large table or checkpoint, which nodes read "+
+			"from their archive, and node %s has none: start all nodes with the same --archive, "+
+			"a shared directory or an object store", b.config.Name)
 	}
 	a, err := b.exec.archive.all(ctx)
 	return a, b.tableError(err)

@@ -48,7 +48,11 @@ func Submit(ctx context.Context, c *api.Client, name string, o Options) (*Job, e
 	if err != nil {
 		return nil, err
 	}
-	return submit(ctx, c, s, modelOfRun(p), o)
+	var upload tableUpload
+	if p != nil {
+		upload = tableUpload{scenario.LargeTables(p.Bundle), p.tables}
+	}
+	return submit(ctx, c, s, upload, modelOfRun(p), o)
 }
 
 // Prepare returns what Submit would send, and the plan of the scenario unless o.From is set.
@@ -79,7 +83,9 @@ func prepare(ctx context.Context, name string, o Options, keep sim.Keep) (s api.
 	return s, p, cmp.Or(err, p.Check(), p.CheckDownload(o.Out))
 }
 
-func submit(ctx context.Context, c *api.Client, s api.Submission, own *ownModel, o Options) (*Job, error) {
+func submit(
+	ctx context.Context, c *api.Client, s api.Submission, upload tableUpload, own *ownModel, o Options,
+) (*Job, error) {
 	if o.Notify != nil {
 		defer explainWait(ctx, c, o.Notify)()
 	}
@@ -90,7 +96,7 @@ func submit(ctx context.Context, c *api.Client, s api.Submission, own *ownModel,
 	s.Spec.Priority, s.Spec.TimeLimit = o.Priority, (o.TimeLimit + time.Millisecond - 1).Milliseconds()
 	var id string
 	err := Patiently(ctx, o.Patience, o.Notify, func() (err error) {
-		if err = sendTables(ctx, c, s.Bundle); err == nil {
+		if err = upload.send(ctx, c); err == nil {
 			id, err = own.submit(ctx, c, s)
 		}
 		return err

@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
+	"github.com/simnode/simnode/internal/recovery/tablestore"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
@@ -77,6 +78,7 @@ func LoadKeeping(ctx context.Context, o Options, keep sim.Keep) (*Plan, error) {
 		}
 		p, err := newPlan(o.File, s, nil, o.spec())
 		p.asRun, p.keep = asRun, keep
+		p.tables = options.Tables
 		return p, err
 	})
 }
@@ -102,7 +104,7 @@ func pack(ctx context.Context, o Options, keep sim.Keep) (*Plan, error) {
 			return nil, err
 		}
 		p, err := newPlan(o.File, b.Scenario, b.Data, o.spec())
-		p.keep, p.tables = keep, scenario.InPlace
+		p.keep, p.tables = keep, options.Tables
 		p.parsed = options.Parsed
 		return p, err
 	})
@@ -120,10 +122,15 @@ func IsSweep(ctx context.Context, o Options) bool {
 func (o *Options) fetch(ctx context.Context) (options scenario.Options, err error) {
 	options = overrides(o.Models, o.spec())
 	options.Team = teamFor(ctx, o.spec())
-	if archive.IsObjectStore(o.File) {
-		options.Packed, err = archive.Download(ctx, o.File, scenario.MaxPacked)
+	places := tablestore.OfScenario(o.File)
+	options.Tables = places.Open
+	if !archive.IsObjectStore(o.File) {
+		return options, nil
 	}
-	return options, err
+	if options.Packed, err = archive.Download(ctx, o.File, scenario.MaxPacked); err != nil {
+		return options, err
+	}
+	return options, places.Fetch(ctx, options.Packed)
 }
 
 // Unpack sets up a scenario that was packed on this machine; see scenario.InPlace.

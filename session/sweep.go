@@ -6,10 +6,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/recovery/tablestore"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
@@ -21,38 +24,66 @@ type packedSweep struct {
 	sweep.Spec
 	Program      string `json:"program"`
 	ModelVersion int    `json:"model_version"`
+	// Large lists what the client has put into the cluster's archive; see sweep.Parcel.
+	Large []scenario.LargeTable `json:"large,omitempty"`
 }
 
 // SubmitSweep submits a sweep to a cluster. Of the options, only Key, Priority, TimeLimit,
 // Patience, Nodes, Notify, Workers (parallel runs per node) and Regions (per run) apply. An empty
 // name is derived from the scenario.
 func SubmitSweep(ctx context.Context, c *api.Client, name string, s *sweep.Sweep, o Options) (*Job, error) {
-	if err := RefuseLargeTables(s.Spec.Bundle, noSweepTables); err != nil {
-		return nil, err
-	}
-	bundle, err := json.Marshal(packedSweep{s.Spec, s.Program, s.Template.Model.Version})
+	bundle, upload, err := packSweep(s)
 	if err != nil {
 		return nil, err
 	}
 	if len(bundle) > api.MaxBundle {
-		return nil, usage.Errorf("the sweep packs to %d MiB with its inputs and checkpoint, and a cluster accepts at most %d: "+
+		return nil, usage.Errorf("the sweep packs to %d MiB with its inputs, and a cluster accepts at most %d: "+
 			"use sweep --part instead", len(bundle)>>20, api.MaxBundle>>20)
 	}
 	spec := control.Spec{Sweep: true, Nodes: o.Nodes, Workers: o.Workers, Regions: o.Regions, Participants: o.Participants}
 	submission := api.Submission{Name: cmp.Or(name, ScenarioName(s.Spec.Name)), Bundle: bundle, Spec: spec}
-	return submit(ctx, c, submission, modelOfSweep(s), o)
+	return submit(ctx, c, submission, upload, modelOfSweep(s), o)
 }
 
-// UnpackSweep opens the bundle that SubmitSweep has sent.
+// packSweep returns the bundle of a sweep's job. The bundle holds the checkpoint of a fork only if
+// that spares the cluster an archive.
+func packSweep(s *sweep.Sweep) ([]byte, tableUpload, error) {
+	pack := func(p sweep.Parcel) ([]byte, tableUpload, error) {
+		bundle, err := json.Marshal(packedSweep{p.Spec, s.Program, s.Template.Model.Version, p.Tables})
+		return bundle, tableUpload{p.Tables, p.From}, err
+	}
+	if whole := s.Parcel(api.MaxBundle); len(whole.Tables) == 0 {
+		if bundle, upload, err := pack(whole); len(bundle) <= api.MaxBundle {
+			return bundle, upload, err
+		}
+	}
+	return pack(s.Parcel(0))
+}
+
+// SweepTables lists the large tables that SubmitSweep has sent beside a bundle. It lists none for
+// any other data.
+func SweepTables(bundle []byte) []scenario.LargeTable {
+	var p struct{ Large []scenario.LargeTable }
+	if json.Unmarshal(bundle, &p) != nil {
+		return nil
+	}
+	invalid := func(t scenario.LargeTable) bool { return !scenario.IsTableHash(t.SHA256) }
+	return slices.DeleteFunc(p.Large, invalid)
+}
+
+// UnpackSweep opens the bundle that SubmitSweep has sent, if it needs no large tables.
 func UnpackSweep(bundle []byte, models []sim.Model) (*sweep.Sweep, error) {
+	return UnpackSweepFrom(nil, bundle, models)
+}
+
+// UnpackSweepFrom is like UnpackSweep, and looks for large tables as tables/SHA256 in dirs.
+func UnpackSweepFrom(dirs []string, bundle []byte, models []sim.Model) (*sweep.Sweep, error) {
 	var p packedSweep
 	if err := json.Unmarshal(bundle, &p); err != nil {
 		return nil, fmt.Errorf("the bundle is not a sweep packed by simnode submit: %w", err)
 	}
 	// A node must not open the paths that a client names.
-	if err := RefuseLargeTables(p.Bundle, noSweepTables); err != nil {
-		return nil, err
-	}
+	p.LargeTables = tablestore.Places{Stores: dirs, OnlyStores: true}
 	s, err := sweep.Open(p.Spec, models)
 	if err != nil {
 		return nil, err

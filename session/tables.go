@@ -53,10 +53,20 @@ func (n *nodes) tableDir() (string, error) {
 	return filepath.Abs((&saved.Dir{Path: n.cluster.Dir()}).TableDir())
 }
 
-// sendTables puts the large tables of a bundle that was packed here into a cluster's archive.
-func sendTables(ctx context.Context, c *api.Client, bundle []byte) error {
-	for _, t := range scenario.LargeTables(bundle) {
-		if err := c.PutTable(ctx, t.SHA256, t.Bytes, func(w io.Writer) error { return t.Copy(w, scenario.InPlace) }); err != nil {
+// TableStore returns the store of the large tables that the plan's bundle names.
+func (p *Plan) TableStore() scenario.TableStore { return p.tables }
+
+// tableUpload is what a cluster needs beside the bundle of a job.
+type tableUpload struct {
+	tables []scenario.LargeTable
+	from   scenario.TableStore
+}
+
+// send puts the tables into a cluster's archive.
+func (u tableUpload) send(ctx context.Context, c *api.Client) error {
+	for _, t := range u.tables {
+		write := func(w io.Writer) error { return t.Copy(w, u.from) }
+		if err := c.PutTable(ctx, t.SHA256, t.Bytes, write); err != nil {
 			return err
 		}
 	}
@@ -65,11 +75,11 @@ func sendTables(ctx context.Context, c *api.Client, bundle []byte) error {
 
 // RefuseLargeTables returns a usage error if a bundle names large tables. why says what cannot take
 // them, and what to do.
+//
+// Deprecated: All that takes a bundle takes large tables too. scenario.LargeTables lists them.
 func RefuseLargeTables(bundle []byte, why string) error {
 	if large := scenario.LargeTables(bundle); len(large) > 0 {
 		return usage.Errorf("the streamed table %q is too large to be packed with the scenario, and %s", large[0].Name, why)
 	}
 	return nil
 }
-
-const noSweepTables = "a cluster accepts such tables only for single runs: use sweep, with --part for several machines"

@@ -11,7 +11,6 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/replicate"
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
@@ -85,7 +84,7 @@ func replicationRecipe(s *sweep.Sweep, point int, o replicate.Options, p *sim.Pr
 	ofSweep := func(set string) bool { return strings.HasPrefix(set, "sweep") }
 	set := slices.DeleteFunc(slices.Clone(s.Spec.Set), ofSweep)
 	r := recipe{parameters: variant.Parameters(p), file: s.Spec.Name, model: s.Template.Model,
-		bundle: s.Spec.Bundle, tables: scenario.InPlace,
+		bundle: s.Spec.Bundle, tables: s.Spec.LargeTables.Open,
 		spec: control.Spec{Seed: fmt.Sprint(o.Seed), End: s.Spec.End, Set: set}}
 	for i, value := range s.Template.Point(point) {
 		r.override(s.Template.Factors[i].Path, value.Text)

@@ -150,6 +150,7 @@ func (s *Sweep) continuing(began origin, id string) (*Sweep, error) {
 		return nil, nil
 	}
 	began.Spec.Fork = s.Spec.Fork
+	began.Spec.LargeTables = s.Spec.LargeTables
 	was, err := Open(began.Spec, models)
 	if err != nil {
 		// Only the same command is refused. Another design may do without what the model has lost.

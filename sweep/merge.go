@@ -73,6 +73,9 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 	if err := p.stores[0].read(ctx, first.Rule+".sweep", &spec); err != nil {
 		return nil, err
 	}
+	for _, where := range sources {
+		spec.LargeTables.Stores = append(spec.LargeTables.Stores, parcelStore(where))
+	}
 	if p.Sweep, err = Open(spec, models); err != nil {
 		return p, err
 	}

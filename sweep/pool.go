@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"strings"
@@ -196,7 +197,7 @@ type process struct {
 	cmd *exec.Cmd
 	// init is the first message to send. It is nil once the process has answered it.
 	init   *workerInit
-	in     *json.Encoder
+	in     io.Writer
 	out    *bufio.Reader
 	stderr crashLog
 	// oomKills is the value of limits.Kills before the process started.
@@ -255,7 +256,7 @@ func (p *Pool) start(alone bool) (*process, error) {
 		w.tables.close()
 		return nil, fmt.Errorf("cannot start a worker process: %w", err)
 	}
-	w.in, w.out = json.NewEncoder(in), bufio.NewReader(out)
+	w.in, w.out = in, bufio.NewReader(out)
 	w.notify = p.guard.notify
 	p.guard.add(w)
 	return w, nil
@@ -270,7 +271,7 @@ func (w *process) runTask(ctx context.Context, task Row, timeout time.Duration) 
 	defer context.AfterFunc(ctx, func() { _ = w.cmd.Process.Kill() })()
 	if w.init != nil {
 		began := time.Now()
-		err = w.in.Encode(w.init)
+		err = w.init.writeTo(w.in)
 		for line := ""; err == nil && line != readyLine; {
 			line, err = w.out.ReadString('\n')
 		}
@@ -288,7 +289,7 @@ func (w *process) runTask(ctx context.Context, task Row, timeout time.Duration) 
 		}()
 	}
 	w.stuck = ""
-	err = cmp.Or(ctx.Err(), w.in.Encode(task))
+	err = cmp.Or(ctx.Err(), json.NewEncoder(w.in).Encode(task))
 	for err == nil {
 		var line []byte
 		line, err = w.out.ReadBytes('\n')

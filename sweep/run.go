@@ -291,7 +291,10 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	}
 	if e.Part.Of > 0 {
 		m := marker{Part: e.Part, Rule: e.rule, Started: time.Now()}
-		if err := cmp.Or(e.store.write(ctx, e.rule+".sweep", e.Spec), e.store.write(ctx, markerName(e.Part), m)); err != nil {
+		if err := e.putParcel(ctx); err != nil {
+			return nil, err
+		}
+		if err := e.store.write(ctx, markerName(e.Part), m); err != nil {
 			return nil, err
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/simnode/simnode/archive"
@@ -25,6 +26,7 @@ import (
 // ledgerDir, these files:
 //
 //	RULE.sweep                     the Spec
+//	inputs/tables/SHA256           a large table or checkpoint that a Spec names; see Parcel
 //	IofN.part                      which sweep part I of N has last worked on
 //	RULE-IofN.done                 empty; that part has stored all its rows, even if restarted
 //	RULE.results                   empty; any results in the store are of that sweep
@@ -180,9 +182,10 @@ func (p *outputStore) finish(ctx context.Context, rule string, part Part) error 
 
 // clear removes the ledgers of all sweeps.
 func (p *outputStore) clear(ctx context.Context) error {
+	suffixes := []string{".rows", ".sweep", ".part", ".done", resultsSuffix, familySuffix, originSuffix,
+		suspectsSuffix, beatSuffix, watchSuffix, dataset.Suffix}
 	for name := range p.sizes {
-		if slices.Contains([]string{".rows", ".sweep", ".part", ".done", resultsSuffix, familySuffix, originSuffix,
-			suspectsSuffix, beatSuffix, watchSuffix, dataset.Suffix}, filepath.Ext(name)) {
+		if strings.HasPrefix(name, parcelDir+"/") || slices.Contains(suffixes, filepath.Ext(name)) {
 			if err := p.Delete(ctx, ledgerDir+"/"+name); err != nil {
 				return err
 			}

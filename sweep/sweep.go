@@ -22,6 +22,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/recovery/tablestore"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -30,21 +31,24 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// Spec defines a sweep. It can be stored and sent: only large tables stay in their files.
+// Spec defines a sweep. It can be stored and sent: only large tables stay where they are.
 type Spec struct {
 	// Name is the scenario as the user gave it.
 	Name string `json:"name"`
 	// Bundle is the scenario packed with its input files.
 	Bundle []byte `json:"bundle"`
+	// LargeTables says where this machine has the large tables. Load sets it. It is not encoded, so
+	// that a sender cannot choose the files that are opened.
+	LargeTables tablestore.Places `json:"-"`
 	// These override the scenario; see scenario.Options.
 	Seed         string   `json:"seed,omitempty"`
 	End          string   `json:"end,omitempty"`
 	Set          []string `json:"set,omitempty"`
 	Vary         []string `json:"vary,omitempty"`
 	Replications int      `json:"replications,omitempty"`
-	// From is DIR or DIR@N of a checkpoint that every replication starts from.
+	// From is DIR, DIR@N or DIR@TIME of a checkpoint that every replication starts from.
 	From string `json:"from,omitempty"`
-	// Fork is that checkpoint, packed.
+	// Fork is that checkpoint, packed, or a reference to it; see Sweep.Parcel.
 	Fork []byte `json:"fork,omitempty"`
 	// ForkNote is the warning about a checkpoint that another program has written. Load sets it.
 	ForkNote string `json:"fork_note,omitempty"`
@@ -54,7 +58,7 @@ type Spec struct {
 
 func (s *Spec) options(models []sim.Model) scenario.Options {
 	return scenario.Options{Models: models, Seed: s.Seed, End: s.End, Set: s.Set, Vary: s.Vary, Replications: s.Replications,
-		Tables: scenario.InPlace, Rules: s.Rules}
+		Tables: s.LargeTables.Open, Rules: s.Rules}
 }
 
 // Sweep is a Spec that has been checked.
@@ -85,37 +89,21 @@ type Sweep struct {
 
 // Load reads the scenario s.Name and the checkpoint s.From into the spec, and opens it.
 func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error) {
-	where, number := s.From, uint64(saved.Latest)
-	if i := strings.LastIndex(where, "@"); i >= 0 && !saved.HoldsRun(where) {
-		if number, err = saved.ParseNumber(where[i+1:]); err != nil {
-			return nil, err
-		}
-		where = where[:i]
-	}
+	s.LargeTables = tablestore.OfScenario(s.Name)
 	var origin []byte
 	if s.From != "" {
-		image, err := saved.ReadImage(ctx, where, number)
-		if err != nil {
+		if origin, err = s.readFork(ctx, models); err != nil {
 			return nil, err
 		}
-		s.Rules = image.Sample.RuleVersion()
-		if s.Fork, s.ForkNote, err = replicate.PackImage(ctx, image, models); err != nil {
-			return nil, err
-		}
-		from, err := replicate.Unpack(s.Fork)
-		if err != nil {
-			return nil, err
-		}
-		if s.End, err = endAfter(from, s.End); err != nil {
-			return nil, err
-		}
-		origin = from.Bundle()
 	}
 	options := s.options(models)
 	options.Continues = origin
 	options.Cache = new(scenario.TableCache)
 	if archive.IsObjectStore(s.Name) {
 		if options.Packed, err = archive.Download(ctx, s.Name, scenario.MaxPacked); err != nil {
+			return nil, storeError(err)
+		}
+		if err := s.LargeTables.Fetch(ctx, options.Packed); err != nil {
 			return nil, storeError(err)
 		}
 	}
@@ -131,7 +119,7 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 		return w, err
 	}
 	if w.fork != nil {
-		w.Spec.From = fmt.Sprintf("%s@%d", where, w.fork.Number)
+		w.warnOfMissingFiles()
 		w.warnOfRules(ctx)
 	}
 	for _, point := range w.trialPoints() {
@@ -146,8 +134,35 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 	return w, nil
 }
 
+// readFork reads the checkpoint s.From into the spec, and returns the bundle of its run.
+func (s *Spec) readFork(ctx context.Context, models []sim.Model) (bundle []byte, err error) {
+	where := s.From
+	var choice saved.Choice
+	if i := strings.LastIndex(where, "@"); i >= 0 && !saved.HoldsRun(where) {
+		if choice, err = saved.ParseChoice(where[i+1:]); err != nil {
+			return nil, err
+		}
+		where = where[:i]
+	}
+	image, err := choice.ReadImage(ctx, where)
+	if err != nil {
+		return nil, err
+	}
+	s.From = fmt.Sprintf("%s@%d", image.Source, image.Number)
+	s.Rules = image.Sample.RuleVersion()
+	s.LargeTables.Stores = append(s.LargeTables.Stores, image.Source)
+	if err := s.LargeTables.Fetch(ctx, image.Bundle); err != nil {
+		return nil, storeError(err)
+	}
+	if s.Fork, s.ForkNote, err = replicate.PackImage(ctx, image, models); err != nil {
+		return nil, err
+	}
+	s.End, err = endAfter(image.At, s.End)
+	return image.Bundle, err
+}
+
 // endAfter turns an end such as "from+10 min" into the time that long after a fork's checkpoint.
-func endAfter(from *replicate.Snapshot, end string) (string, error) {
+func endAfter(from sim.Time, end string) (string, error) {
 	text, relative := strings.CutPrefix(strings.TrimSpace(end), "from+")
 	if !relative {
 		return end, nil
@@ -156,7 +171,7 @@ func endAfter(from *replicate.Snapshot, end string) (string, error) {
 	if err != nil {
 		return "", usage.Errorf("--end: %w", err)
 	}
-	return from.At.Add(sim.Duration(length.Whole)).String(), nil
+	return from.Add(sim.Duration(length.Whole)).String(), nil
 }
 
 // checkSetup finds, before any run, a point that does not fit the checkpoint or lacks the series to
@@ -189,9 +204,12 @@ func openWithCache(s Spec, models []sim.Model, cache *scenario.TableCache) (*Swe
 	if err != nil {
 		return nil, err
 	}
+	if err := s.resolveFork(); err != nil {
+		return nil, err
+	}
 	w := &Sweep{Spec: s, Template: t, Sweep: t.Sweep, Program: "simnode", wanted: slices.Clone(t.Sweep.Outputs)}
 	if s.Fork != nil {
-		if w.fork, err = replicate.Unpack(s.Fork); err != nil {
+		if w.fork, err = replicate.UnpackWith(s.Fork, s.LargeTables.Open); err != nil {
 			return nil, err
 		}
 		w.fork.Cache = cache

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"bufio"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/recovery/tablestore"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -19,7 +21,7 @@ import (
 // Replications run in worker processes, so that a model that overflows its stack, exits or exhausts
 // memory fails only its own run, and no worker waits for another's garbage collector. A worker is
 // this executable with workerVariable set. It reads a workerInit and then rows to fill in from
-// standard input, and writes replies to standard output, all as JSON.
+// standard input, and writes replies to standard output, all as JSON but for the checkpoint.
 const workerVariable = "SIMNODE_SWEEP_WORKER"
 
 // readyLine is the line that a worker prints to mark the end of any output from the program's
@@ -30,6 +32,42 @@ type workerInit struct {
 	Spec    Spec
 	Regions int
 	Tables  tableWriter
+}
+
+// initLine is the form in which a workerInit is sent. The bytes of Spec.Fork follow the line as
+// they are, since JSON would take several times the memory of a checkpoint.
+type initLine struct {
+	Init        workerInit
+	LargeTables tablestore.Places
+	ForkBytes   int
+}
+
+func (g *workerInit) writeTo(w io.Writer) error {
+	line := initLine{*g, g.Spec.LargeTables, len(g.Spec.Fork)}
+	line.Init.Spec.Fork = nil
+	if err := json.NewEncoder(w).Encode(line); err != nil || line.ForkBytes == 0 {
+		return err
+	}
+	_, err := w.Write(g.Spec.Fork)
+	return err
+}
+
+func (g *workerInit) readFrom(r *bufio.Reader) error {
+	text, err := r.ReadBytes('\n')
+	if err != nil {
+		return err
+	}
+	var line initLine
+	if err := json.Unmarshal(text, &line); err != nil {
+		return err
+	}
+	*g = line.Init
+	g.Spec.LargeTables = line.LargeTables
+	if line.ForkBytes > 0 {
+		g.Spec.Fork = make([]byte, line.ForkBytes)
+		_, err = io.ReadFull(r, g.Spec.Fork)
+	}
+	return err
 }
 
 type reply struct {
@@ -56,15 +94,16 @@ func Init(models []sim.Model) {
 	signal.Ignore(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	in, out := os.Stdin, os.Stdout
 	os.Stdout = os.Stderr // for models that print
-	fmt.Fprintln(os.Stderr, work(json.NewDecoder(in), out, models))
+	fmt.Fprintln(os.Stderr, work(bufio.NewReader(in), out, models))
 	os.Exit(1)
 }
 
-func work(in *json.Decoder, out io.Writer, models []sim.Model) error {
+func work(input *bufio.Reader, out io.Writer, models []sim.Model) error {
 	var g workerInit
-	if err := in.Decode(&g); err != nil {
+	if err := g.readFrom(input); err != nil {
 		return err
 	}
+	in := json.NewDecoder(input)
 	s, err := Open(g.Spec, models)
 	if err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
@@ -30,6 +31,8 @@ type Upload struct {
 	// Name is the file's path, relative to the run's location in the store.
 	Name string
 	Data []byte
+	// Tables has the large tables that Data names, if it is a packed scenario. They go beside it.
+	Tables scenario.TableStore
 }
 
 // Outcome is the state in which Apply found the job.
@@ -102,11 +105,8 @@ func (c *Client) launch(ctx context.Context, job *batchv1.Job, others []unstruct
 			missing = append(missing, o)
 		}
 	}
-	if claim := claimOf(job.Spec.Template.Spec); claim != "" && !slices.ContainsFunc(others, isClaim) {
-		// Any other error, such as a missing right, does not keep the pods from using the claim.
-		if apierrors.IsNotFound(c.get(ctx, claims(), claim, new(corev1.PersistentVolumeClaim))) {
-			return usage.Errorf("there is no claim %s in namespace %s: check --claim, or create the claim first", claim, c.Namespace)
-		}
+	if err := c.checkClaimExists(ctx, job, others); err != nil {
+		return err
 	}
 	if err := c.create(ctx, last, dryRun, nil); err != nil {
 		return err
@@ -142,6 +142,47 @@ func (c *Client) launch(ctx context.Context, job *batchv1.Job, others []unstruct
 	}
 	c.own(ctx, &created, others)
 	return nil
+}
+
+// checkClaimExists refuses a job whose claim neither exists nor is among the other objects.
+func (c *Client) checkClaimExists(
+	ctx context.Context, job *batchv1.Job, others []unstructured.Unstructured,
+) error {
+	if claim := claimOf(job.Spec.Template.Spec); claim != "" && !slices.ContainsFunc(others, isClaim) {
+		// Any other error, such as a missing right, does not keep the pods from using the claim.
+		if apierrors.IsNotFound(c.get(ctx, claims(), claim, new(corev1.PersistentVolumeClaim))) {
+			return usage.Errorf("there is no claim %s in namespace %s: check --claim, or create the claim first", claim, c.Namespace)
+		}
+	}
+	return nil
+}
+
+// Upload puts a file into the store of a release without starting its job. objects are as for
+// Apply. Of them it creates only the claim, if that is missing.
+func (c *Client) Upload(ctx context.Context, objects []map[string]any, upload *Upload) error {
+	job, err := identify(unstructured.Unstructured{Object: objects[len(objects)-1]})
+	if err != nil {
+		return err
+	}
+	var own []unstructured.Unstructured
+	for _, object := range objects {
+		if o := (unstructured.Unstructured{Object: object}); isClaim(o) {
+			own = append(own, o)
+		}
+	}
+	if err := c.checkClaimExists(ctx, job, own); err != nil {
+		return err
+	}
+	for _, claim := range own {
+		found, err := c.vet(ctx, claim, job.Name)
+		if err == nil && !found {
+			err = c.create(ctx, claim, forReal, nil)
+		}
+		if err != nil && !apierrors.IsAlreadyExists(err) {
+			return err
+		}
+	}
+	return c.upload(ctx, job, upload)
 }
 
 // identify adds the identityAnnotation to a Job and decodes it. It rejects unknown fields, which

@@ -190,6 +190,11 @@ func (s *server) serveExec(w http.ResponseWriter, r *http.Request) {
 	case command[3] == "put":
 		err = ReceiveFile(r.Context(), where, streams[0])
 		_, _ = io.Copy(io.Discard, streams[0])
+	case command[3] == "put-table":
+		err = ReceiveTable(r.Context(), where, streams[0])
+		_, _ = io.Copy(io.Discard, streams[0])
+	case command[3] == "get-checkpoint" && sends == nil:
+		err = SendCheckpoint(r.Context(), where, command[5], streams[1])
 	case command[3] != "get":
 		err = s.describe(r.Context(), command[3], where, streams[1])
 	case sends != nil:

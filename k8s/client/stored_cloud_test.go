@@ -7,11 +7,15 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/session"
 )
 
 // objectStore serves files as the bucket "b" of S3, to list, read and delete. It returns the query
@@ -79,4 +83,26 @@ func TestObjectStoreNeedsNoJob(t *testing.T) {
 	if e, err := s.Erase(t.Context(), j, false); err != nil || e.Place != "s3://b/team/town" || !slices.Equal(left(), []string{"town/" + summaryKey}) {
 		t.Errorf("%+v, %v; left %q", e, err, left())
 	}
+}
+
+func TestAPodWithoutAHomeFetchesALargeTableOnce(t *testing.T) {
+	o, bundle := largeScenario(t)
+	table := scenario.LargeTables(bundle)[0]
+	content, err := os.ReadFile(table.Shown)
+	must(t, err)
+	t.Setenv("TMPDIR", t.TempDir())
+	t.Setenv("XDG_CACHE_HOME", "")
+	t.Setenv("HOME", "")
+	load := func(files fileSet) error {
+		files["town/s.simnode"] = string(bundle)
+		query, _ := objectStore(t, files)
+		o.File = "s3://b/town/s.simnode" + query
+		_, err := session.Load(t.Context(), o)
+		return err
+	}
+	if err := load(fileSet{}); err == nil || !strings.Contains(err.Error(), "s3://b/town/tables") {
+		t.Errorf("without the table: %v", err)
+	}
+	must(t, load(fileSet{"town/tables/" + table.SHA256: string(content)}))
+	must(t, load(fileSet{}))
 }

@@ -29,6 +29,8 @@ func (s *server) describe(ctx context.Context, verb, where string, w io.Writer) 
 	switch verb {
 	case "list":
 		answer, err = SurveyStore(ctx, where)
+	case "has-table":
+		answer, err = HasTable(ctx, where)
 	case "show":
 		answer, err = DescribePlace(ctx, where)
 	case "delete":

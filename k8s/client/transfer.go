@@ -20,6 +20,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -41,22 +42,12 @@ func (c *Client) Fetch(ctx context.Context, j *Job, dir string) ([]byte, error) 
 	}
 	defer os.RemoveAll(arriving)
 
-	r, w := io.Pipe()
-	sent := make(chan error, 1)
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	go func() {
-		err := c.withTransferPod(ctx, j.place, func(t transfer) error { return t.run(ctx, nil, w, "get", j.Results) })
-		w.CloseWithError(err)
-		sent <- err
-	}()
-	names, err := unpackResults(r, arriving)
-	cancel()
-	r.Close()
-	if failed := <-sent; err != nil {
-		if failed != nil && !errors.Is(failed, context.Canceled) && !errors.Is(failed, io.ErrClosedPipe) {
-			err = failed
-		}
+	var names []string
+	unpack := func(r io.Reader) (err error) {
+		names, err = unpackResults(r, arriving)
+		return err
+	}
+	if err := c.receive(ctx, j.place, unpack, "get", j.Results); err != nil {
 		return nil, fmt.Errorf("fetching the results of job %s: %w", j.Name, err)
 	}
 
@@ -71,6 +62,30 @@ func (c *Client) Fetch(ctx context.Context, j *Job, dir string) ([]byte, error) 
 		return nil, fmt.Errorf("%s of job %s: %w", summary.File, j.Name, err)
 	}
 	return text, replaceResults(names, arriving, dir)
+}
+
+// receive runs a command in a transfer pod, and passes its output to read.
+func (c *Client) receive(
+	ctx context.Context, p place, read func(io.Reader) error, args ...string,
+) error {
+	r, w := io.Pipe()
+	sent := make(chan error, 1)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		err := c.withTransferPod(ctx, p, func(t transfer) error { return t.run(ctx, nil, w, args...) })
+		w.CloseWithError(err)
+		sent <- err
+	}()
+	err := read(r)
+	cancel()
+	r.Close()
+	failed := <-sent
+	wasCutOff := errors.Is(failed, context.Canceled) || errors.Is(failed, io.ErrClosedPipe)
+	if err != nil && failed != nil && !wasCutOff {
+		return failed
+	}
+	return err
 }
 
 // withOutputs makes a run's summary list the local files instead of those in the store.
@@ -110,7 +125,16 @@ func (c *Client) upload(ctx context.Context, job *batchv1.Job, u *Upload) error 
 	c.notify(fmt.Sprintf("uploading %s to %s", bytesize.Format(uint64(len(u.Data))), dir+u.Name))
 	stream, err := packFile(u.Data)
 	if err == nil {
-		err = c.withTransferPod(ctx, place{job: job}, func(t transfer) error { return t.run(ctx, stream, io.Discard, "put", dir+u.Name+query) })
+		err = c.withTransferPod(ctx, place{job: job}, func(t transfer) error {
+			file := dir + u.Name + query
+			parent, _, _ := splitPlace(file)
+			for _, table := range scenario.LargeTables(u.Data) {
+				if err := t.sendTable(ctx, parent+table.SHA256+query, table, u.Tables); err != nil {
+					return err
+				}
+			}
+			return t.run(ctx, stream, io.Discard, "put", file)
+		})
 	}
 	if err != nil {
 		return fmt.Errorf("uploading the scenario: %w", err)

@@ -7,6 +7,12 @@
 //	SIMNODE_IMAGE        an image of that program, present on both nodes
 //	KUBECONFIG           the kubeconfig of a cluster administrator
 //
+// The test of a user's own program also reads these:
+//
+//	SIMNODE_E2E_STUDY        a directory with the programs of examples/population
+//	SIMNODE_E2E_STUDY_IMAGE  an image of the program population, present on both nodes
+//	SIMNODE_PEOPLE           the size of its population, by default 300000
+//
 // The tests need kubectl, a route to the pods' addresses, and permission to signal the pods'
 // processes.
 //

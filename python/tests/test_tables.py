@@ -1,5 +1,6 @@
 import datetime
 import random
+import tracemalloc
 from pathlib import Path
 
 import numpy as np
@@ -68,3 +69,15 @@ def test_inputs_become_a_csv_table():
     assert written.read_text() == "time,entity,participant,sequence\n250 ms,1,,\n"
     with pytest.raises(simnode.UsageError, match="differ in length"):
         _inputs.Frames().write({"time": [1], "entity": []}, "inputs", Path())
+
+
+def test_a_large_frame_is_not_held_cell_by_cell():
+    frame = pd.DataFrame({name: np.arange(100_000, 120_000) for name in "abcde"})
+    tracemalloc.start()
+    try:
+        written = _inputs.Frames().write(frame, "params.people", Path())
+        peak = tracemalloc.get_traced_memory()[1]
+    finally:
+        tracemalloc.stop()
+    assert pd.read_csv(written).equals(frame)
+    assert peak < 8 * written.stat().st_size

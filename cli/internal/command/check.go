@@ -69,8 +69,9 @@ func (e *Env) check(ctx context.Context, f *RunFlags, list, format string) error
 	name := plan.Name
 	bundle := plan.Bundle
 	spec := plan.Spec
+	unpacker := session.Unpacker{Tables: plan.TableStore()}
 	setup := func() (*sim.Program, error) {
-		p, err := session.Unpack(name, bundle, e.Models, spec)
+		p, err := unpacker.Unpack(name, bundle, e.Models, spec)
 		if err != nil {
 			return nil, err
 		}

@@ -13,6 +13,7 @@ func TestANodeCopiesALargeTableFromAnObjectStore(t *testing.T) {
 	dir, digest := censusIn(t)
 	address := daemonAt(t, dir, "n", "--api", "127.0.0.1:0", "--bind", "127.0.0.1:0", "--archive", "mem://").at.API
 	wantFrom(t, dir, Done, digest, "submit", "s.yaml", "--watch", "--cluster", address)
+	wantFrom(t, dir, Done, "", "submit", "s.yaml", "--replications", "2", "--watch", "--cluster", address)
 	if copies := names(t, filepath.Join(dir, "n", "tables")); len(copies) != 1 {
 		t.Errorf("the node has %v", copies)
 	}

@@ -1,15 +1,20 @@
 package command
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/sweep"
 )
 
 // census is a model with an entity for each row of a streamed table. Every cell reaches the digest.
@@ -65,7 +70,7 @@ func censusIn(t *testing.T) (dir, digest string) {
 // wantFrom runs a command in dir, and checks its exit code and a part of what it prints.
 func wantFrom(t *testing.T, dir string, code int, text string, args ...string) {
 	t.Helper()
-	cmd, stdout, stderr := process(t, dir, nil, args...)
+	cmd, stdout, stderr := process(t, dir, []string{"XDG_CACHE_HOME=" + filepath.Join(dir, "cache")}, args...)
 	if got := exitCode(cmd.Run()); got != code || !strings.Contains(stdout.String()+stderr.String(), text) {
 		t.Fatalf("%q: exit %d, want %d and %q:\n%s%s", args, got, code, text, stdout, stderr)
 	}
@@ -89,7 +94,9 @@ func TestRunsKeepTheirLargeTables(t *testing.T) {
 	wantFrom(t, dir, Done, digest, "resume", "a", "--data", "restored", "--pace", "none")
 	wantFrom(t, dir, Done, digest, "run", "nodes/as-run.yaml", "--out", "nodes")
 	wantFrom(t, dir, Done, "", "sweep", "nodes/as-run.yaml", "--replications", "2", "--out", "sweep")
-	wantFrom(t, dir, BadUsage, "no sweep can start from", "sweep", "nodes/as-run.yaml", "--from", "d")
+	for _, from := range []string{"d", "run.zip"} {
+		wantFrom(t, dir, Done, "2 runs", "sweep", "s.yaml", "--from", from, "--replications", "2")
+	}
 	table := names(t, filepath.Join(dir, "d", "tables"))[0]
 	alter(t, filepath.Join(dir, "d", "tables", table), 100)
 	wantFrom(t, dir, BadUsage, table+" cannot be read or has changed", "resume", "d")
@@ -102,6 +109,87 @@ func TestRunsKeepTheirLargeTables(t *testing.T) {
 	wantFrom(t, dir, Failed, "tables/"+table, "checkpoint", "verify", "a")
 }
 
+func TestForksTakeLargeTablesFromTheirRun(t *testing.T) {
+	tier.Full(t)
+	skipIfShort(t)
+	t.Parallel()
+	dir, _ := censusIn(t)
+	want := func(code int, text, line string) {
+		t.Helper()
+		wantFrom(t, dir, code, text, strings.Fields(line)...)
+	}
+	sameRuns := func(out string) {
+		t.Helper()
+		if read(t, filepath.Join(dir, out, "runs.parquet")) != read(t, filepath.Join(dir, "first", "runs.parquet")) {
+			t.Errorf("%s has other runs than the first sweep", out)
+		}
+	}
+	// A busy machine may not archive every checkpoint, so the test takes the first that it sees.
+	run, _, _ := process(t, dir, nil, strings.Fields("run s.yaml --data d --archive a --pace 0.01 "+
+		"--checkpoint-every-sim 10ms --keep-every 1")...)
+	if err := run.Start(); err != nil {
+		t.Fatal(err)
+	}
+	var at sim.Time
+	for end := time.Now().Add(2 * time.Minute); at == 0; time.Sleep(50 * time.Millisecond) {
+		if image, err := saved.ReadImage(t.Context(), filepath.Join(dir, "a"), saved.Latest); err == nil {
+			at = image.At
+		} else if time.Now().After(end) {
+			t.Fatal(err)
+		}
+	}
+	if err := run.Process.Signal(syscall.SIGTERM); err != nil || exitCode(run.Wait()) != Stopped {
+		t.Fatal("the run has not stopped: ", err)
+	}
+	when := fmt.Sprintf("@%dns", int64(at))
+	const sweep = "sweep s.yaml --replications 2 --workers 1 --from "
+	want(Done, "2 runs", sweep+"d"+when+" --out first")
+	want(BadUsage, "no checkpoint at 19s, only", sweep+"a@19s")
+
+	people := filepath.Join(dir, "people.csv")
+	changed := strings.Replace(read(t, people), "p1,1,7,1,", "p1,1,7,2,", 1)
+	if err := os.WriteFile(people, []byte(changed), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	want(BadUsage, "cannot change params.people", sweep+"d")
+	remove(t, people)
+	want(Done, "use their run's copy", sweep+"a"+when+" --out archived")
+	sameRuns("archived")
+
+	node := daemonAt(t, dir, "n", "--api", "127.0.0.1:0", "--bind", "127.0.0.1:0", "--archive", "store")
+	want(Done, "", "submit s.yaml --replications 2 --watch --out job --fork d"+when+" --cluster "+node.at.API)
+	sameRuns("job")
+	if sent := names(t, filepath.Join(dir, "store", "tables")); len(sent) != 2 {
+		t.Errorf("the archive has %q, want the table and the checkpoint", sent)
+	}
+
+	want(Done, "is done", sweep+"d"+when+" --part 0/2 --out parts")
+	remove(t, filepath.Join(dir, "d"))
+	want(Done, "2 runs", "sweep merge parts --complete")
+	sameRuns("parts")
+}
+
+func TestANodeOpensNoPathThatASweepNames(t *testing.T) {
+	skipIfShort(t)
+	t.Parallel()
+	dir, _ := censusIn(t)
+	models := []sim.Model{census()}
+	s, err := sweep.Load(t.Context(), sweep.Spec{Name: filepath.Join(dir, "s.yaml")}, models)
+	if err != nil {
+		t.Fatal(err)
+	}
+	bundle, err := json.Marshal(s.Spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, stores := range [][]string{nil, {t.TempDir()}} {
+		_, err := session.UnpackSweepFrom(stores, bundle, models)
+		if err == nil || !strings.Contains(err.Error(), `"people.csv" cannot be read`) {
+			t.Errorf("with the stores %q: got %v, want a missing table", stores, err)
+		}
+	}
+}
+
 func TestClustersReadLargeTablesFromTheirArchive(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
@@ -111,7 +199,7 @@ func TestClustersReadLargeTablesFromTheirArchive(t *testing.T) {
 	}
 	bare, full := node("bare"), node("full", "--archive", "store")
 	wantFrom(t, dir, Failed, "start all nodes with the same --archive", "submit", "s.yaml", "--cluster", bare)
-	wantFrom(t, dir, BadUsage, "only for single runs", "submit", "s.yaml", "--replications", "2", "--cluster", full)
+	wantFrom(t, dir, Failed, "the same --archive", "submit", "s.yaml", "--replications", "2", "--cluster", bare)
 	wantFrom(t, dir, Done, digest, "submit", "s.yaml", "--watch", "--out", "fetched", "--cluster", full)
 
 	rank := []string{"node", "--job", "s.yaml", "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0", "--data", "rank", "--archive", "ranks"}
@@ -130,6 +218,7 @@ func TestClustersReadLargeTablesFromTheirArchive(t *testing.T) {
 		t.Fatalf("the rank has archived %v", runs)
 	}
 	wantFrom(t, dir, Done, digest, rank...)
+	wantFrom(t, dir, Done, "2 runs", "sweep", "s.yaml", "--from", "ranks", "--replications", "2")
 
 	// An archived run has all that it needs.
 	remove(t, filepath.Join(dir, "people.csv"))

@@ -63,7 +63,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	f.addParticipants(flags)
 	flags.StringVar(&f.From, "from", "", "resume archived run `NAME`; NAME@N selects checkpoint N")
 	design.AddDesign(flags)
-	flags.StringVar(&design.Spec.From, "fork", "", "start every run of a sweep from the newest checkpoint in `DIR`, or from DIR@N")
+	flags.StringVar(&design.Spec.From, "fork", "", "start every run of a sweep from the newest checkpoint in `DIR`, or from DIR@N or DIR@TIME")
 	flags.BoolVar(&once, "once", false, "submit a single run even if the scenario has a sweep section")
 	flags.Var((*priority)(&f.Priority), "priority",
 		"priority from -1000 to 1000: a higher-priority job runs first, and suspends a running job of lower priority (default 0)")

@@ -63,7 +63,7 @@ func (f *SweepFlags) addSpec(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Spec.End, "end", "", "end time `T` of each run; with --from, from+T counts from the checkpoint (default: from the scenario)")
 	flags.StringArrayVar(&f.Spec.Set, "set", nil, "override a scenario value with `path=value`, such as sweep.antithetic=true (repeatable)")
 	addInputsFlag(flags)
-	flags.StringVar(&f.Spec.From, "from", "", "start every run from the newest checkpoint in `DIR`, or from DIR@N")
+	flags.StringVar(&f.Spec.From, "from", "", "start every run from the newest checkpoint in `DIR`, or from DIR@N or DIR@TIME")
 }
 
 func (f *SweepFlags) addMachine(cmd *cobra.Command) {

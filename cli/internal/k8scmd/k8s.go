@@ -18,8 +18,10 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/internal/recovery/tablestore"
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/k8s"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/textfile"
 	"github.com/simnode/simnode/usage"
@@ -43,7 +45,7 @@ func Command(shared *command.Env) *cobra.Command {
 	}
 	cmd.AddCommand(e.k8sRenderCommand(), e.k8sPackCommand(), e.k8sRoleCommand())
 	cmd.AddCommand(e.k8sImageCommand(), e.k8sRunCommand(), e.k8sStatusCommand(), e.k8sLogsCommand(), e.k8sStopCommand(), e.k8sResultsCommand(), e.k8sStoreCommand())
-	cmd.AddCommand(e.k8sListCommand(), e.k8sDeleteCommand())
+	cmd.AddCommand(e.k8sCheckpointCommand(), e.k8sListCommand(), e.k8sDeleteCommand())
 	return cmd
 }
 
@@ -161,8 +163,10 @@ type k8sRelease struct {
 	shape string
 	// packed is the bundle of FILE, or nil if there is no FILE.
 	packed []byte
-	// tooLarge is set if the bundle does not fit into a ConfigMap and is therefore not in the
-	// values. The caller must then put it into the store and set scenario.location.
+	// tables has the large tables that packed names.
+	tables scenario.TableStore
+	// tooLarge is set if the bundle or its tables do not fit into a ConfigMap, so that it is not in
+	// the values. The caller must then call planUpload.
 	tooLarge bool
 }
 
@@ -206,11 +210,12 @@ func (e *env) release(cmd *cobra.Command, f *k8sFlags, args []string) (*k8sRelea
 	if r.packed, err = e.packScenario(cmd, f, r.shape); err != nil {
 		return nil, err
 	}
+	r.tables = tablestore.OfScenario(f.run.File).Open
 	switch {
 	case k8s.Get(all, "scenario.location") != "":
 	case archive.IsObjectStore(f.run.File):
 		k8s.Set(values, "scenario.location", f.run.File)
-	case len(r.packed) > maxInConfigMap:
+	case len(r.packed) > maxInConfigMap, len(scenario.LargeTables(r.packed)) > 0:
 		r.tooLarge = true
 	default:
 		k8s.Set(values, "scenario.packed", base64.StdEncoding.EncodeToString(r.packed))
@@ -362,17 +367,15 @@ func (e *env) packScenario(cmd *cobra.Command, f *k8sFlags, shape string) ([]byt
 		if err != nil {
 			return nil, err
 		}
-		return s.Spec.Bundle, cmp.Or(session.RefuseLargeTables(s.Spec.Bundle, noPackedTables), s.CheckOutput(f.run.Out))
+		return s.Spec.Bundle, s.CheckOutput(f.run.Out)
 	}
 	plan, err := session.PackOutline(cmd.Context(), f.run.Options)
 	if err != nil {
 		return nil, err
 	}
 	e.Warn(plan.Warnings)
-	return plan.Bundle, cmp.Or(session.RefuseLargeTables(plan.Bundle, noPackedTables), plan.Check(), plan.CheckDownload(f.run.Out))
+	return plan.Bundle, cmp.Or(plan.Check(), plan.CheckDownload(f.run.Out))
 }
-
-const noPackedTables = "the pods would not have access to it: submit the scenario to a standing cluster that has an archive"
 
 // releaseName derives a valid Kubernetes name from the name of a scenario file.
 func releaseName(file string) string {

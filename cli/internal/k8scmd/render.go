@@ -15,8 +15,10 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/internal/recovery/tablestore"
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/k8s/client"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/usage"
 )
@@ -34,6 +36,8 @@ those of the Helm chart, and no cluster is contacted:
 
   simnode k8s render airspace-us --ranks 4 --image IMAGE | kubectl apply -f -
 
+With --upload, what is too large for the manifests first goes to the store, through a pod.
+
 A scenario with a sweep section, or any with --replications or --vary, becomes a sweep; --once selects a single run
 instead. --shape cluster needs no FILE and defines a standing cluster for simnode submit.
 
@@ -41,7 +45,7 @@ The output contains new secret keys unless --secret names a Secret, and a new cl
 unless --claim or --store is given. "kubectl delete -f" deletes that claim too; deleting the Job leaves all other
 objects.
 
-Exit codes: 0 done, 2 bad usage, values or scenario.`,
+Exit codes: 0 done, 1 the upload failed, 2 bad usage, values or scenario, 3 the API server is unreachable.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return nil
@@ -54,17 +58,32 @@ Exit codes: 0 done, 2 bad usage, values or scenario.`,
 	shape := command.NewWord("SHAPE", "run", "sweep", "cluster")
 	shape.Text = "" // no default
 	shape.Add(cmd, "shape", "", "run, sweep or cluster (default: run or sweep, according to FILE)")
+	uploads := cmd.Flags().Bool("upload", false,
+		"first put a scenario or tables that are too large for the manifests into the store")
+	kube := newKubeFlags(cmd)
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
+		if flag := command.FirstGiven(cmd.Flags(), "kubeconfig", "context"); flag != "" && !*uploads {
+			return usage.Errorf("--%s needs --upload, without which no cluster is contacted", flag)
+		}
 		r, err := e.release(cmd, f, args)
 		if err != nil {
 			return err
 		}
-		if r.tooLarge {
-			return usage.Errorf("the scenario and its tables are %d KiB when packed, and the ConfigMap limit is %d KiB: "+
-				"write them to the claim or an object store with \"%s k8s pack %s --out WHERE\", "+
-				"and pass that location to --packed-at", len(r.packed)>>10, maxInConfigMap>>10, e.Program, args[0])
+		upload, err := r.planUpload(releaseName(f.run.File), nil)
+		if err != nil {
+			return err
 		}
 		manifests, err := r.Render()
+		if err != nil {
+			return err
+		}
+		if upload != nil && *uploads {
+			err = e.withClient(cmd, kube, func(c *client.Client) error {
+				return uploadFor(cmd.Context(), c, r.Release, upload)
+			})
+		} else {
+			err = e.explainUpload(r, f.run.File)
+		}
 		if err != nil {
 			return err
 		}
@@ -80,6 +99,35 @@ Exit codes: 0 done, 2 bad usage, values or scenario.`,
 		return err
 	})
 	return cmd
+}
+
+func uploadFor(ctx context.Context, c *client.Client, r k8s.Release, upload *client.Upload) error {
+	r.Namespace = c.Namespace
+	objects, err := r.Objects()
+	if err != nil {
+		return err
+	}
+	return c.Upload(ctx, objects, upload)
+}
+
+// explainUpload says how the pods get what is not in the manifests of a release.
+func (e *env) explainUpload(r *k8sRelease, file string) error {
+	large := scenario.LargeTables(r.packed)
+	pack := fmt.Sprintf("%s k8s pack %s --out WHERE", e.Program, usage.Quote(file))
+	switch {
+	case len(large) > 0 && r.tooLarge:
+		e.Notify(fmt.Sprintf("warning: the table %s is too large for the manifests, and the job fails "+
+			"unless it is in the store: before you apply them, repeat this command with --upload",
+			large[0].Shown))
+	case len(large) > 0 && !archive.IsObjectStore(file):
+		e.Notify(fmt.Sprintf("the pods read the table %s from the directory \"tables\" beside the "+
+			"packed scenario: \"%s\" writes both", large[0].Shown, pack))
+	case r.tooLarge:
+		return usage.Errorf("the scenario and its tables are %d KiB when packed, and the ConfigMap "+
+			"limit is %d KiB: add --upload, or write them to the claim or an object store with \"%s\", "+
+			"and pass that location to --packed-at", len(r.packed)>>10, maxInConfigMap>>10, pack)
+	}
+	return nil
 }
 
 func (e *env) k8sRoleCommand() *cobra.Command {
@@ -113,7 +161,8 @@ func (e *env) k8sPackCommand() *cobra.Command {
 		Use:   "pack FILE [flags]",
 		Short: "Pack a scenario and its tables into one file",
 		Long: `Validates the scenario in FILE and packs it with the files that it reads. Every command accepts the packed scenario
-as its FILE, also in an object store, and gives the same results as with the original.
+as its FILE, also in an object store, and gives the same results as with the original. Streamed tables of more than
+4 MiB go into the directory "tables" beside it.
 
 The flags select the files to pack, such as a table that only --set or --vary refers to. They are not stored: pass
 them again when you run it.
@@ -142,6 +191,16 @@ Exit codes: 0 done, 1 the file could not be written, 2 bad usage or scenario.`,
 		packed, err := e.packScenario(cmd, f, shape)
 		if err != nil {
 			return err
+		}
+		large := scenario.LargeTables(packed)
+		store := tablestore.Beside(out)
+		from := tablestore.OfScenario(f.run.File)
+		if err := tablestore.Put(cmd.Context(), store, large, from.Open); err != nil {
+			return err
+		}
+		for _, t := range large {
+			e.Notify(fmt.Sprintf("the table %s is in %s: keep that directory beside the packed scenario",
+				t.Shown, archive.Shown(archive.Join(store, "tables"))))
 		}
 		if err := writePacked(cmd.Context(), out, packed); err != nil {
 			return err

@@ -127,15 +127,9 @@ func (e *env) startRelease(
 ) error {
 	packed, args := c.Scenario(ctx, r.Name)
 	difference := r.keepScenario(packed, scenario.Options{Models: e.Models, Set: f.run.Set}, say)
-	var upload *client.Upload
-	if r.tooLarge {
-		dir, err := uploadDir(r.packed, args)
-		if err != nil {
-			return err
-		}
-		upload = &client.Upload{Name: dir + name + ".simnode", Data: r.packed}
-		place, _ := k8s.Get(r.Values, "storage.path").(string)
-		k8s.Set(r.Values, "scenario.location", cmp.Or(place, r.Name)+"/"+upload.Name)
+	upload, err := r.planUpload(name, args)
+	if err != nil {
+		return err
 	}
 	objects, err := r.Objects()
 	if err != nil {
@@ -154,6 +148,22 @@ func (e *env) startRelease(
 		say(fmt.Sprintf("warning: once the job is gone, k8s results may need --path and --image: %v", err))
 	}
 	return nil
+}
+
+// planUpload gives a bundle that is too large for a ConfigMap its place in the store. It returns
+// nil for any other bundle. args are those of an existing job.
+func (r *k8sRelease) planUpload(name string, args []string) (*client.Upload, error) {
+	if !r.tooLarge {
+		return nil, nil
+	}
+	dir, err := uploadDir(r.packed, args)
+	if err != nil {
+		return nil, err
+	}
+	upload := &client.Upload{Name: dir + name + ".simnode", Data: r.packed, Tables: r.tables}
+	place, _ := k8s.Get(r.Values, "storage.path").(string)
+	k8s.Set(r.Values, "scenario.location", cmp.Or(place, r.Name)+"/"+upload.Name)
+	return upload, nil
 }
 
 func (e *env) k8sResultsCommand() *cobra.Command {

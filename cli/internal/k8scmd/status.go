@@ -36,17 +36,24 @@ func (e *env) k8sClientCommand(cmd *cobra.Command, run func(context.Context, *cl
 		cmd.ValidArgsFunction = cobra.NoFileCompletions
 	}
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
-		c, err := kube.open(cmd, e.NewProgress(true).Say)
-		if err == nil {
-			defer c.Close()
-			err = run(cmd.Context(), c, kube, args)
-		}
-		if errors.As(err, new(*client.UnreachableError)) {
-			return &command.ExitError{Err: err, Code: command.Unreachable}
-		}
-		return err
+		return e.withClient(cmd, kube, func(c *client.Client) error {
+			return run(cmd.Context(), c, kube, args)
+		})
 	})
 	return cmd
+}
+
+// withClient calls use with a client of the cluster that the flags select.
+func (e *env) withClient(cmd *cobra.Command, kube *kubeFlags, use func(*client.Client) error) error {
+	c, err := kube.open(cmd, e.NewProgress(true).Say)
+	if err == nil {
+		defer c.Close()
+		err = use(c)
+	}
+	if errors.As(err, new(*client.UnreachableError)) {
+		return &command.ExitError{Err: err, Code: command.Unreachable}
+	}
+	return err
 }
 
 func (e *env) k8sStatusCommand() *cobra.Command {

@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -16,6 +17,7 @@ import (
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
 )
 
 const k8sGoneHelp = `If the Job has been deleted, the command looks for its data in the claim NAME-store. For another store, pass the
@@ -78,6 +80,38 @@ func (f *storeFlags) inspect(ctx context.Context, c *client.Client, name string)
 
 func storedSize(s *client.Stored) string {
 	return fmt.Sprintf("%s in %s", bytesize.Format(uint64(max(s.Bytes, 0))), command.Counted(s.Files, "file"))
+}
+
+func (e *env) k8sCheckpointCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "checkpoint NAME [flags]",
+		Short: "Fetch a checkpoint of a run on Kubernetes, to fork or resume it",
+		Long: `Fetches one checkpoint of a run from its store, with the scenario and its tables. The run may still be going on.
+The new directory is an archive for sweep --from, submit --fork and resume.
+
+` + k8sGoneHelp + k8sCodes,
+		Args: oneRelease,
+	}
+	store := newStoreFlags(cmd, true)
+	at := cmd.Flags().String("at", "latest", "the `CHECKPOINT`: its number, or its time such as 30d")
+	out := cmd.Flags().String("out", "", "new directory `DIR` (default out/NAME-checkpoint)")
+	fetch := func(ctx context.Context, c *client.Client, _ *kubeFlags, args []string) error {
+		if err := command.NotEmpty(cmd.Flags(), "out"); err != nil {
+			return err
+		}
+		j, err := store.locate(ctx, c, args[0])
+		if err != nil {
+			return err
+		}
+		dir := cmp.Or(*out, filepath.Join("out", j.Name+"-checkpoint"))
+		m, err := c.FetchCheckpoint(ctx, j, *at, dir)
+		if err != nil {
+			return err
+		}
+		return e.Printf("%s has checkpoint %d at %v; fork it with: %s sweep FILE --from %s@%[2]d\n",
+			dir, m.Number, m.At, e.Program, usage.Quote(dir))
+	}
+	return e.k8sClientCommand(cmd, fetch)
 }
 
 func (e *env) k8sListCommand() *cobra.Command {
@@ -198,6 +232,18 @@ func (e *env) k8sStoreCommand() *cobra.Command {
 	})
 	add("put", "Store the file of the tar stream on standard input at WHERE", func(ctx context.Context, where string) error {
 		return client.ReceiveFile(ctx, where, cmd.InOrStdin())
+	})
+	add("has-table", "Say whether the table WHERE is stored", func(ctx context.Context, where string) error {
+		return answer(client.HasTable(ctx, where))
+	})
+	add("put-table", "Like put, for the table WHERE", func(ctx context.Context, where string) error {
+		return client.ReceiveTable(ctx, where, cmd.InOrStdin())
+	})
+	cmd.AddCommand(&cobra.Command{
+		Use: "get-checkpoint WHERE AT", Short: "Like get, for a checkpoint", Args: cobra.ExactArgs(2),
+		RunE: e.WrapRun(func(cmd *cobra.Command, args []string) error {
+			return client.SendCheckpoint(cmd.Context(), args[0], args[1], e.Stdout)
+		}),
 	})
 	add("list", "Describe the places below WHERE in JSON", func(ctx context.Context, where string) error {
 		return answer(client.SurveyStore(ctx, where))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import array
 import bisect
 import csv
 import functools
@@ -11,7 +12,7 @@ import itertools
 import os
 import re
 import warnings
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -87,24 +88,33 @@ class Frames:
         """Write the table at a path of the scenario, and return its file."""
         rows, labels = _rows(table, key)
         text = io.StringIO()
-        csv.writer(text).writerows(rows)
+        writer = csv.writer(text)
+        lines = array.array("q")
+        empty = []
+        line = 1
+        for i, row in enumerate(rows, -1):  # The header comes first.
+            writer.writerow(row)
+            if i >= 0:
+                lines.append(line)
+                if len(row) > 1 and not any(row):
+                    empty.append(i)
+            line += 1 + "".join(row).count("\n")
         data = text.getvalue().encode()
         name = hashlib.sha256(data).hexdigest()[:16]
         path = (directory or self.scratch.path) / "frames" / f"{name}.csv"
         path.parent.mkdir(parents=True, exist_ok=True)
         if not path.exists() or path.read_bytes() != data:
             path.write_bytes(data)
-        heights = (1 + "".join(row).count("\n") for row in rows[:-1])
-        lines = list(itertools.accumulate(heights, initial=1))[1:]
         labels = range(len(lines)) if labels is None else labels
         self.files.append(_File(key, path, lines, labels))
-        if empty := [labels[i] for i, row in enumerate(rows[1:]) if len(row) > 1 and not any(row)]:
-            doubt = f"{key}, row {empty[0]}: rows without any value are skipped ({len(empty)})"
+        if empty:
+            first = labels[empty[0]]
+            doubt = f"{key}, row {first}: rows without any value are skipped ({len(empty)})"
             warnings.warn(doubt, SimnodeWarning, stacklevel=2)
         return path
 
 
-def _rows(table: Any, key: str) -> tuple[list[list[str]], Any]:
+def _rows(table: Any, key: str) -> tuple[Iterator[Sequence[str]], Any]:
     """Return the header and rows of a DataFrame or a dict of columns, and the labels of rows."""
     labels, inputs = None, key in ("inputs", "sweep.vary.inputs")
     if is_frame(table):
@@ -119,17 +129,30 @@ def _rows(table: Any, key: str) -> tuple[list[list[str]], Any]:
     for name, values in table.items():
         if isinstance(values, str) or not hasattr(values, "__iter__"):
             raise UsageError(f"{key}=: column {name!r} must be a list, with a value for each row")
-        try:
-            columns.append([_cell(value, inputs and name == "time") for value in values])
-        except UsageError as error:
-            raise UsageError(f"{key}=: column {name!r}: {error}") from None
+        cells = _cells(values, inputs and name == "time", f"{key}=: column {name!r}")
+        columns.append(cells)
         names.append(str(name))
-    if len(set(map(len, columns))) > 1:
-        raise UsageError(f"{key}=: the columns differ in length")
     # With the columns of a journal, the program expects numbers without units.
     added = [n for n in ("participant", "sequence") if inputs and n not in map(str.lower, names)]
-    rows = ([*row, *[""] * len(added)] for row in zip(*columns, strict=True))
-    return [[*names, *added], *rows], labels
+
+    def rows() -> Iterator[Sequence[str]]:
+        yield [*names, *added]
+        padding = ("",) * len(added)
+        for row in itertools.zip_longest(*columns):
+            if None in row:
+                raise UsageError(f"{key}=: the columns differ in length")
+            yield row + padding
+
+    return rows(), labels
+
+
+def _cells(values: Any, is_time: bool, column: str) -> Iterator[str]:
+    """Yield the texts of a column one by one, since millions of them would fill the memory."""
+    try:
+        for value in values:
+            yield str(value) if type(value) is int and not is_time else _cell(value, is_time)
+    except UsageError as error:
+        raise UsageError(f"{column}: {error}") from None
 
 
 def _cell(value: Any, is_time: bool) -> str:

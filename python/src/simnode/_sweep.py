@@ -143,7 +143,7 @@ def sweep(
             is a list, range or array, or a dict such as {"from": 1, "to": 4, "step": 1} or
             {"distribution": "normal", "mean": 1, "sd": 0.2}.
         replications: the number of runs at each point; by default the scenario's, or 30.
-        from_: a run directory, or "DIR@N", from whose checkpoint every run starts.
+        from_: a run directory, "DIR@N" or "DIR@30d", from whose checkpoint every run starts.
         warm_up: the time at which statistics collection starts, or a list of times to vary it.
         set: can also set values in the sweep section, such as {"sweep.common": True}.
         keep_tables: tables of the model to keep for every run; see `SweepResult.table`.

@@ -1,0 +1,121 @@
+package saved
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/recovery/attempts"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
+)
+
+// Choice names the checkpoint to fork from, by its number or its simulated time. The zero value
+// names the newest one before the run's end.
+type Choice struct {
+	Number uint64
+	At     sim.Time
+}
+
+// ParseChoice reads a checkpoint number, a simulated time with a unit, or "latest".
+func ParseChoice(text string) (Choice, error) {
+	if number, err := ParseNumber(text); err == nil {
+		return Choice{Number: number}, nil
+	}
+	if at, err := sim.ParseDuration(text); err == nil && at > 0 {
+		return Choice{At: sim.Time(at)}, nil
+	}
+	return Choice{}, usage.Errorf("checkpoint %q: expected a checkpoint number, or latest, "+
+		"or a simulated time such as 30d", text)
+}
+
+// among returns the chosen one of a run's checkpoints, which are sorted by time.
+func (c Choice) among(where string, list []*checkpoint.Manifest) (*checkpoint.Manifest, error) {
+	if len(list) == 0 {
+		return nil, usage.Errorf("%s has no checkpoint yet", archive.Shown(where))
+	}
+	if c == (Choice{}) {
+		return forkPoint(where, list)
+	}
+	var have []string
+	for _, m := range list {
+		if m.Number == c.Number || c.Number == Latest && m.At == c.At {
+			return m, nil
+		}
+		have = append(have, fmt.Sprintf("%d at %v", m.Number, m.At))
+	}
+	wanted := fmt.Sprint(c.Number)
+	if c.Number == Latest {
+		wanted = fmt.Sprintf("at %v", c.At)
+	}
+	return nil, usage.Errorf("%s has no checkpoint %s, only %s: choose one of them, or run with "+
+		"--checkpoint-every-sim and --keep-every 1",
+		archive.Shown(where), wanted, strings.Join(have, ", "))
+}
+
+// FindArchived returns the archived run that has the chosen checkpoint, and its number. where is
+// that run or the archive of ranks, in which a run has a new name after each loss of its cluster.
+// The number is Latest if a run's checkpoints cannot be listed, which a restore then reports.
+func (c Choice) FindArchived(ctx context.Context, where string) (string, uint64, error) {
+	runs, err := runsOfRanks(ctx, where)
+	if err != nil {
+		return "", 0, err
+	}
+	isOneRun := len(runs) == 0
+	if isOneRun {
+		runs = []string{where}
+	}
+	var list []*checkpoint.Manifest
+	runOf := map[*checkpoint.Manifest]string{}
+	for _, run := range runs {
+		a, _, err := openArchive(ctx, run)
+		if err != nil {
+			return "", 0, err
+		}
+		all, err := a.Checkpoints(ctx)
+		_ = a.Close() // It was only read.
+		if isOneRun && c.At == 0 && (c.Number != Latest || err != nil || len(all) == 0) {
+			return where, c.Number, nil
+		}
+		// A damaged checkpoint may be the newest, but does not matter if another one is named.
+		if err != nil && (c == Choice{} || !IsDamage(err)) {
+			return "", 0, err
+		}
+		for _, found := range all {
+			list = append(list, found.Manifest)
+			runOf[found.Manifest] = run
+		}
+	}
+	slices.SortStableFunc(list, func(a, b *checkpoint.Manifest) int { return cmp.Compare(a.At, b.At) })
+	m, err := c.among(where, list)
+	if err != nil {
+		return "", 0, err
+	}
+	return runOf[m], m.Number, nil
+}
+
+// runsOfRanks returns the locations of the runs in an archive, if it is one of ranks. The runs of a
+// standing cluster have nothing to do with each other.
+func runsOfRanks(ctx context.Context, where string) (runs []string, _ error) {
+	if !archive.IsURL(where) && len(ArchivesIn(where)) == 0 {
+		return nil, nil
+	}
+	a, err := archive.Open(ctx, where)
+	if err != nil {
+		return nil, usage.Wrap(err)
+	}
+	defer a.Close()
+	dirs, err := a.Dirs(ctx, "")
+	if err != nil || !slices.Contains(dirs, "ranks") && !slices.Contains(dirs, attempts.Dir) {
+		return nil, usage.Wrap(err)
+	}
+	names, err := a.Names(ctx)
+	for _, name := range names {
+		runs = append(runs, archive.Join(where, name))
+	}
+	return runs, usage.Wrap(err)
+}
