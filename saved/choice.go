@@ -18,7 +18,9 @@ import (
 // names the newest one before the run's end.
 type Choice struct {
 	Number uint64
-	At     sim.Time
+	// At names the first checkpoint from that time on, since a run takes one as late as its next
+	// event. A checkpoint that is more than a tenth later cannot be the one that is meant.
+	At sim.Time
 }
 
 // ParseChoice reads a checkpoint number, a simulated time with a unit, or "latest".
@@ -33,6 +35,16 @@ func ParseChoice(text string) (Choice, error) {
 		"or a simulated time such as 30d", text)
 }
 
+// CutChoice splits WHERE or WHERE@CHOICE.
+func CutChoice(text string) (where string, c Choice, err error) {
+	i := strings.LastIndex(text, "@")
+	if i < 0 || HoldsRun(text) {
+		return text, c, nil
+	}
+	c, err = ParseChoice(text[i+1:])
+	return text[:i], c, err
+}
+
 // among returns the chosen one of a run's checkpoints, which are sorted by time.
 func (c Choice) among(where string, list []*checkpoint.Manifest) (*checkpoint.Manifest, error) {
 	if len(list) == 0 {
@@ -43,7 +55,8 @@ func (c Choice) among(where string, list []*checkpoint.Manifest) (*checkpoint.Ma
 	}
 	var have []string
 	for _, m := range list {
-		if m.Number == c.Number || c.Number == Latest && m.At == c.At {
+		isNear := m.At >= c.At && m.At-c.At <= c.At/10
+		if m.Number == c.Number || c.Number == Latest && isNear {
 			return m, nil
 		}
 		have = append(have, fmt.Sprintf("%d at %v", m.Number, m.At))

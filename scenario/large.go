@@ -187,6 +187,3 @@ func (p *pinnedFile) ReadAt(to []byte, at int64) (int, error) {
 	}
 	return copy(to, data[at%pinnedBlock:]), nil
 }
-
-// ValuesHash lets a fork compare two streamed tables without reading them again.
-func (s *streamedTable) ValuesHash() [32]byte { return s.sum }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/internal/base/panicline"
 	"github.com/simnode/simnode/sim"

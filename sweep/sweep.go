@@ -91,8 +91,12 @@ type Sweep struct {
 func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error) {
 	s.LargeTables = tablestore.OfScenario(s.Name)
 	var origin []byte
+	var choice saved.Choice
 	if s.From != "" {
-		if origin, err = s.readFork(ctx, models); err != nil {
+		if s.From, choice, err = saved.CutChoice(s.From); err != nil {
+			return nil, err
+		}
+		if origin, err = s.readFork(ctx, choice, models); err != nil {
 			return nil, err
 		}
 	}
@@ -120,6 +124,7 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 	}
 	if w.fork != nil {
 		w.warnOfMissingFiles()
+		w.warnOfLateStart(choice.At)
 		w.warnOfRules(ctx)
 	}
 	for _, point := range w.trialPoints() {
@@ -134,17 +139,11 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 	return w, nil
 }
 
-// readFork reads the checkpoint s.From into the spec, and returns the bundle of its run.
-func (s *Spec) readFork(ctx context.Context, models []sim.Model) (bundle []byte, err error) {
-	where := s.From
-	var choice saved.Choice
-	if i := strings.LastIndex(where, "@"); i >= 0 && !saved.HoldsRun(where) {
-		if choice, err = saved.ParseChoice(where[i+1:]); err != nil {
-			return nil, err
-		}
-		where = where[:i]
-	}
-	image, err := choice.ReadImage(ctx, where)
+// readFork reads a checkpoint in s.From into the spec, and returns the bundle of its run.
+func (s *Spec) readFork(
+	ctx context.Context, choice saved.Choice, models []sim.Model,
+) ([]byte, error) {
+	image, err := choice.ReadImage(ctx, s.From)
 	if err != nil {
 		return nil, err
 	}
@@ -159,6 +158,15 @@ func (s *Spec) readFork(ctx context.Context, models []sim.Model) (bundle []byte,
 	}
 	s.End, err = endAfter(image.At, s.End)
 	return image.Bundle, err
+}
+
+// warnOfLateStart names a checkpoint that is noticeably later than the time that has chosen it.
+func (s *Sweep) warnOfLateStart(chosen sim.Time) {
+	if chosen > 0 && s.fork.At-chosen > chosen/1000 {
+		warning := fmt.Sprintf("the forks start at %v, from the first checkpoint after %v",
+			s.fork.At, chosen)
+		s.Template.Warnings = append(s.Template.Warnings, warning)
+	}
 }
 
 // endAfter turns an end such as "from+10 min" into the time that long after a fork's checkpoint.
