@@ -364,7 +364,6 @@ class Simulation:
         if self._in_memory and snapshot._handle.connection is not self._live().connection:
             raise UsageError("the snapshot belongs to another simulation: use its fork()")
         self._call("restore", **{"from": snapshot._handle.number})
-        self._frames = snapshot._frames  # Each later fork reads its large tables again.
         self._restores += 1
 
     def fork(self, seed: int | None = None) -> Simulation:
