@@ -1,4 +1,4 @@
-"""Plots each policy's daily cases by age group: python plot.py out/policies cases.png"""
+"""Plots each policy's daily cases by age group: python plot.py out/policies-sweep cases.png"""
 
 import sys
 from pathlib import Path
