@@ -41,15 +41,16 @@ func newOriginal(p *sim.Program, at sim.Time) *original {
 // admit prepares p to continue the original run, or names the changes that keep it from doing so.
 func (o *original) admit(p *sim.Program) error {
 	hooks := &p.Fork
-	plan, err := o.plan(hooks)
+	misfit := o.shape.admits(shapeOf(p))
+	plan, err := o.plan(hooks, misfit == nil)
 	if err != nil {
 		return err
 	}
-	if err := o.shape.admits(shapeOf(p)); err != nil {
+	if misfit != nil {
 		if len(plan.Changed) == 0 {
-			return err
+			return misfit
 		}
-		return fmt.Errorf("with the change of %s, %w", strings.Join(plan.Changed, ", "), err)
+		return fmt.Errorf("with the change of %s, %w", strings.Join(plan.Changed, ", "), misfit)
 	}
 	hooks.Adapters = plan.Adapters
 	p.Warnings = append(p.Warnings, plan.Warnings...)
@@ -61,7 +62,8 @@ func (o *original) admit(p *sim.Program) error {
 	return nil
 }
 
-func (o *original) plan(hooks *sim.ForkHooks) (sim.ForkPlan, error) {
+// plan checks the changes of a fork. If its shape fits, no setup has to look for one that does not.
+func (o *original) plan(hooks *sim.ForkHooks, fits bool) (sim.ForkPlan, error) {
 	if hooks.Planner != nil {
 		return hooks.Planner.Plan(o.hooks.Planner, o.at)
 	}
@@ -73,12 +75,12 @@ func (o *original) plan(hooks *sim.ForkHooks) (sim.ForkPlan, error) {
 	for _, c := range changes {
 		fmt.Fprintf(hash, "%s=%#v;", c.name(), contentOf(c.now))
 	}
-	compute := sync.OnceValues(func() (sim.ForkPlan, error) { return o.planChanges(changes) })
+	compute := sync.OnceValues(func() (sim.ForkPlan, error) { return o.planChanges(changes, fits) })
 	plan, _ := o.plans.LoadOrStore(string(hash.Sum(nil)), compute)
 	return plan.(func() (sim.ForkPlan, error))()
 }
 
-func (o *original) planChanges(changes []change) (sim.ForkPlan, error) {
+func (o *original) planChanges(changes []change, fits bool) (sim.ForkPlan, error) {
 	plan := sim.ForkPlan{Changed: namesOf(changes)}
 	var undeclared []change
 	for _, c := range changes {
@@ -88,6 +90,9 @@ func (o *original) planChanges(changes []change) (sim.ForkPlan, error) {
 		if rest, some := c.undeclared(); some {
 			undeclared = append(undeclared, rest)
 		}
+	}
+	if fits && len(undeclared) == 0 {
+		return plan, nil
 	}
 	if err := o.compareShapes(changes); err != nil {
 		return plan, fmt.Errorf("a fork cannot change %s: %w",

@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -24,6 +25,8 @@ const (
 	firstOptional = 8
 	// costlyRun is the wall time from which a run is not repeated if fresh workers cost less.
 	costlyRun = time.Second
+	// fewRuns is the number of runs for each worker below which a costly run is never repeated.
+	fewRuns = 10
 	// maxDifferences is how many names Row.Unrepeatable and Summary.Unrepeatable hold.
 	maxDifferences = 20
 
@@ -75,6 +78,8 @@ type repetitions struct {
 	last time.Duration
 	// differences is nil as long as all runs have repeated.
 	differences []string
+	// skipped gives the notice of skipsRepetition.
+	skipped sync.Once
 }
 
 func newRepetitions() *repetitions {
@@ -110,11 +115,28 @@ func (c *repetitions) note(r reply, took time.Duration) {
 // only its speed. SetPools must be called before Run.
 func (p *Pool) SetPools(n int) { p.pools = max(n, 1) }
 
+func (p *Pool) runsPerWorker() float64 {
+	runs := float64(p.sweep.Template.Points) * float64(p.sweep.Most)
+	return runs / float64(p.pools*cap(p.idle))
+}
+
+// skipsRepetition reports whether repeating a run like r would be too large a share of the work.
+// The user is told so once.
+func (p *Pool) skipsRepetition(r reply) bool {
+	if r.Wall < costlyRun || r.Row.Error != "" || p.runsPerWorker() >= fewRuns {
+		return false
+	}
+	p.repetitions.skipped.Do(func() {
+		p.guard.notify(fmt.Sprintf("these runs are too few and costly to repeat one in a fresh worker: "+
+			"use %s check to test that the model carries nothing from run to run", p.sweep.Program))
+	})
+	return true
+}
+
 // prefersFreshWorkers reports whether a repetition of a run like r would be a large share of a
 // worker's time, and would cost more than starting a worker for each run.
 func (p *Pool) prefersFreshWorkers(r reply, startup time.Duration) bool {
-	runs := float64(p.sweep.Template.Points) * float64(p.sweep.Most)
-	each := runs / float64(p.pools*cap(p.idle))
+	each := p.runsPerWorker()
 	if each >= smallShare || r.Wall < costlyRun || r.Replayed {
 		return false
 	}
@@ -146,7 +168,7 @@ func (p *Pool) check(ctx context.Context, w **process, task Row, r reply) (Row, 
 	}
 	defer c.turn.Release(1)
 	c.runs++
-	if !c.due(r, time.Since(c.began)) {
+	if !c.due(r, time.Since(c.began)) || p.skipsRepetition(r) {
 		row.Unrepeatable = c.differences
 		return row, nil
 	}

@@ -118,3 +118,17 @@ func TestRepetitionsAreASmallShareOfTheWork(t *testing.T) {
 		}
 	}
 }
+
+func TestFewCostlyRunsAreNotRepeatedAndTheUserIsTold(t *testing.T) {
+	for section, want := range map[string]int{"replications: 9": 1, "replications: 10": 0} {
+		told := 0
+		p := diceSweep(t, section).NewPool(1, 1)
+		p.guard.notify = func(string) { told++ }
+		costly := reply{Wall: time.Minute}
+		p.skipsRepetition(costly)
+		if p.skipsRepetition(costly) != (want == 1) || p.skipsRepetition(reply{}) || told != want {
+			t.Errorf("%s: %d notices, want %d and as many kinds of run skipped", section, told, want)
+		}
+		p.Close()
+	}
+}
