@@ -87,7 +87,7 @@ func (p *step) await(what string, met func() bool) {
 
 // This test is not parallel, because it needs the processors.
 func TestPopulationFromATableToItsForks(t *testing.T) {
-	s := &study{newSpace(t), os.Getenv("SIMNODE_E2E_STUDY"), t.TempDir()}
+	s := &study{newSpace(t), os.Getenv("SIMNODE_E2E_STUDY"), t.ArtifactDir()}
 	for _, name := range []string{"study.yaml", "policies.yaml"} {
 		text, err := os.ReadFile(filepath.Join("../../examples/population", name))
 		s.must("", err)
