@@ -77,7 +77,15 @@ func choose(
 		content.Warnings = append(content.WarningsOf(chosen), leftOut...)
 	}
 	warnOf(b, file, content.Warnings)
+	warnWithoutSpace(b, file)
 	return chosen, nil
+}
+
+func warnWithoutSpace(b *sim.Builder, file sim.File) {
+	if b.Space().Kind == sim.NoSpace {
+		b.Warnf("%s: it is read as metres on a plane, since the model has no space yet: "+
+			"call SetSpace before reading it", file.Name)
+	}
 }
 
 func warnOf(b *sim.Builder, file sim.File, warnings []*geodata.Problem) {

@@ -104,3 +104,16 @@ func TestAChoiceOfNothingIsAnError(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestAFileThatIsReadBeforeTheSpaceIsSetGetsAWarning(t *testing.T) {
+	o := survey(func(b *sim.Builder, _ sim.File) error {
+		const grid = "ncols 2\nnrows 2\nxllcorner 5000\nyllcorner 5000\ncellsize 100\n1 2\n3 4\n"
+		_, err := geo.ReadHeights(b, sim.File{Name: "hill.asc", Data: []byte(grid)})
+		return err
+	})
+	m := o.Models[0]
+	p, err := sim.NewProgram(m, m.NewParams(), sim.Space{}, 1, 1)
+	if err != nil || !strings.Contains(strings.Join(p.Warnings, ""), "call SetSpace before") {
+		t.Errorf("got %q and %v", p.Warnings, err)
+	}
+}

@@ -20,6 +20,7 @@ func ReadHeights(b *sim.Builder, file sim.File) (Heights, error) {
 		return Heights{}, fmt.Errorf("%s: %w", file.Name, err)
 	}
 	warnOf(b, file, grid.Warnings)
+	warnWithoutSpace(b, file)
 	return HeightsOf(b, grid), nil
 }
 

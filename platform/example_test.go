@@ -90,3 +90,25 @@ platforms: [{template: taxi}]
 	fmt.Println(results["income"])
 	// Output: 13
 }
+
+func ExamplePlatform_AtEnd() {
+	bell := platform.DefinePart(platform.About{Name: "bell", Version: 1}, func(s *platform.Slot, _ *struct{}) {
+		faded := platform.DefineSignal[sim.None](s, "faded", "all rules of the stroke have run")
+		platform.Command(s, "ring", "rings it", func(p *platform.Platform, _ sim.None) {
+			p.AtEnd(func() { faded.Raise(p, sim.None{}) })
+		})
+	})
+	results := resultsOf(`
+model: platforms
+end: 1 h
+templates:
+  tower:
+    parts: {chime: {is: bell}}
+    rules:
+      - {on: start, do: chime.ring()}
+      - {on: chime.faded, do: count(echoes)}
+platforms: [{template: tower, count: 2}]
+`, bell)
+	fmt.Println(results["echoes"])
+	// Output: 2
+}

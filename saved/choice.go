@@ -66,7 +66,7 @@ func (c Choice) among(where string, list []*checkpoint.Manifest) (*checkpoint.Ma
 		wanted = fmt.Sprintf("at %v", c.At)
 	}
 	return nil, usage.Errorf("%s has no checkpoint %s, only %s: choose one of them, or run with "+
-		"--checkpoint-every-sim and --keep-every 1",
+		"--checkpoint-every-sim and --keep-every 1; a run that is faster than it can save also needs --pace",
 		archive.Shown(where), wanted, strings.Join(have, ", "))
 }
 

@@ -29,6 +29,21 @@ type asRunSource struct {
 	source
 	inputs   []asRunInput
 	verbatim bool
+	// from is AsRun.From.
+	from string
+}
+
+// ForkedFrom returns the checkpoint that the as-run.yaml of a sweep names, and "" for any other path.
+func ForkedFrom(path string) string {
+	if filepath.Base(path) != asrun.Scenario || !isFile(path) {
+		return ""
+	}
+	f, err := find(path, Options{})
+	if err != nil {
+		return ""
+	}
+	described, _ := f.files.(asRunSource)
+	return described.from
 }
 
 // openAsRun removes the as_run section from a scenario, if it has one, and redirects the input
@@ -49,6 +64,7 @@ func openAsRun(f *scenarioFile, fresh string) (*scenarioFile, error) {
 	var parsed map[string]struct {
 		Inputs   []asRunInput `yaml:"inputs"`
 		Verbatim bool         `yaml:"verbatim"`
+		From     string       `yaml:"from"`
 	}
 	if n := parseYAML(f.path, slices.Concat(blank(before), section), &r); n == nil || r.count > 0 {
 		return nil, r.err()
@@ -60,7 +76,7 @@ func openAsRun(f *scenarioFile, fresh string) (*scenarioFile, error) {
 		return nil, r.err()
 	}
 	copies := slices.DeleteFunc(parsed[asRunKey].Inputs, func(in asRunInput) bool { return in.Name == fresh })
-	files := asRunSource{f.files, copies, parsed[asRunKey].Verbatim}
+	files := asRunSource{f.files, copies, parsed[asRunKey].Verbatim, parsed[asRunKey].From}
 	return &scenarioFile{f.path, slices.Concat(before, blank(section), after), files}, nil
 }
 

@@ -218,7 +218,8 @@ func (f *field) setScalarKind(t reflect.Type) error {
 		f.kind = uintField
 	default:
 		return fmt.Errorf("type %v: use bool, string, integers, float64, sim.Duration, "+
-			"slices or arrays of these, sim.File, a table or a struct of parameters", t)
+			"slices or arrays of these, sim.File, a struct of parameters, or a table: "+
+			`a sim.Rows, or a slice of structs with the tag table:"yes"`, t)
 	}
 	return nil
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/panicline"
+	"github.com/simnode/simnode/internal/base/callsite"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -59,7 +59,7 @@ func (l *loader) newProgram(seed uint64, antithetic bool) (p *sim.Program, err e
 		if failed, ok := r.(*streamError); ok {
 			p, err = nil, failed
 		} else if r != nil {
-			p, err = nil, fmt.Errorf("the model's setup panicked: %s (at %s)", shorten(fmt.Sprint(r)), panicline.Find())
+			p, err = nil, fmt.Errorf("the model's setup panicked: %s (at %s)", shorten(fmt.Sprint(r)), callsite.Find())
 		}
 	}()
 	build := sim.NewProgram

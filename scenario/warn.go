@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/panicline"
+	"github.com/simnode/simnode/internal/base/callsite"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -81,7 +81,7 @@ func (b *binder) modelWarnings() (warnings []Problem) {
 	defer func() {
 		if r := recover(); r != nil {
 			warnings = append(warnings, newWarning(b.place("model"), "model",
-				faultf(modelBugHelp, "its Warnings method panicked: %s (at %s)", shorten(fmt.Sprint(r)), panicline.Find())))
+				faultf(modelBugHelp, "its Warnings method panicked: %s (at %s)", shorten(fmt.Sprint(r)), callsite.Find())))
 		}
 	}()
 	for _, p := range w.Warnings() {

@@ -3,6 +3,8 @@ package sim
 import (
 	"fmt"
 	"slices"
+
+	"github.com/simnode/simnode/internal/base/callsite"
 )
 
 // Roster gives each row of a table the ID of an entity before AddRows adds that entity, so that the
@@ -17,7 +19,9 @@ type Roster[R any] struct {
 type reservation struct {
 	b *Builder
 	// path names the table in errors.
-	path  string
+	path string
+	// made is the line of the model that has reserved the IDs.
+	made  string
 	first EntityID
 	count int
 }
@@ -25,6 +29,7 @@ type reservation struct {
 func (b *Builder) reserve(path string, count int) reservation {
 	b.mustBeInSetup("NewRoster or GroupRows")
 	r := reservation{b: b, path: path, first: EntityID(len(b.prog.EntityKind) + 1), count: count}
+	r.made = callsite.Find()
 	if n := len(b.reserved); n > 0 {
 		last := b.reserved[n-1]
 		r.first = last.first + EntityID(last.count)
@@ -57,21 +62,21 @@ func (r reservation) expect(i int, id EntityID) {
 }
 
 func (r reservation) failOrder() {
-	panic(breach("the entities of %s are added out of turn: add each roster and each set of row "+
-		"groups once, in the order in which they were made, and other entities before or after "+
-		"all of that", r.path))
+	panic(breach("the entities of %s that got their IDs at %s are added out of turn: add each roster "+
+		"and each set of row groups once, in the order in which they were made, and other entities "+
+		"before or after all of that", r.path, r.made))
 }
 
 // checkReserved refuses IDs that were given out for entities which do not exist.
 func (b *Builder) checkReserved() {
 	for _, r := range b.reserved {
-		b.faultf("%d entities of %s have IDs, but are never added: call AddRows or AddRowGroups",
-			r.count, r.path)
+		b.faultf("%d entities got their IDs at %s, but are never added: call AddRows or AddRowGroups",
+			r.count, r.made)
 	}
 }
 
 // NewRoster reserves an ID for each row. path names the table in errors, as in "params.people". For
-// a table that is a slice, pass RowsOf(slice...).
+// a table that is a slice, pass RowsOf(slice...). Errors name rows by their place in rows.
 func NewRoster[R any](b *Builder, path string, rows Rows[R]) *Roster[R] {
 	return &Roster[R]{b.reserve(path, rows.Len()), rows}
 }
@@ -151,7 +156,7 @@ func (k *Keys[K]) ID(key K) EntityID {
 	problem.Reason = fmt.Sprintf("no row of %s has the key %q: correct the key, or add that row",
 		k.of.path, fmt.Sprint(key))
 	if problem.Path == "" {
-		panic(breach("%s", problem.Reason))
+		panic(breach("%s: %s", callsite.Find(), problem.Reason))
 	}
 	b.errs = append(b.errs, &problem)
 	return 0
@@ -185,6 +190,12 @@ func GroupRows[R any, K comparable](r *Roster[R], key func(row R) K, none ...K) 
 			index[k] = group
 		}
 		groupOf[i] = group
+	}
+	var zero K
+	if group, ok := index[zero]; ok && fmt.Sprint(zero) == "" {
+		r.b.warn("%s: all rows of %s with an empty key, such as row %d, form one group: fill in their "+
+			`keys, or pass "" to GroupRows as a key that stands for none`,
+			callsite.Find(), r.path, slices.Index(groupOf, group)+1)
 	}
 	return &RowGroups[R, K]{Keys[K]{r.b.reserve(r.path, len(index)), index, none}, r, groupOf}
 }

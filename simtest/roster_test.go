@@ -90,7 +90,18 @@ func TestBadKeysAndEntitiesOutOfTurnAreRefused(t *testing.T) {
 	wantSaid(t, firm("pt"), staffed(ann, employee{"bo", "anne", 2}), `.csv:3:1: params.people: no row of params.people has the key "anne"`)
 	wantSaid(t, firm("pt"), staffed(ann, ann), `the key "ann" is also that of row 1`)
 	wantSaid(t, firm("px"), staffed(ann), "never added")
+	wantSaid(t, firm("px"), staffed(ann), "at roster_test.go:")
 	for _, order := range []string{"tp", "xpt", "pxt", "ppt", "ptt"} {
 		wantSaid(t, firm(order), staffed(ann), "out of turn")
 	}
+}
+
+func TestRowsWithoutAKeyAreNotGroupedSilently(t *testing.T) {
+	wantSaid(t, defined(func(b *sim.Builder) {
+		kind := sim.DefineKind[int](b, "unit", "")
+		staff := sim.NewRoster(b, "the staff", sim.RowsOf(employee{Boss: "bo"}, employee{}, employee{}))
+		byBoss := sim.GroupRows(staff, func(e employee) string { return e.Boss })
+		sim.AddRows(kind, staff, func(employee) (sim.Vec, int) { return sim.Vec{}, 0 })
+		sim.AddRowGroups(kind, byBoss, func(employee, []sim.EntityID) (sim.Vec, int) { return sim.Vec{}, 0 })
+	}), Scenario{End: "1 s"}, "an empty key, such as row 2")
 }

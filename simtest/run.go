@@ -3,6 +3,7 @@ package simtest
 import (
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/node"
@@ -59,10 +60,11 @@ func Run(t testing.TB, m sim.Model, s Scenario) *Result {
 	return r
 }
 
-// Number returns a result of any numeric type. It ends the test if there is no such result.
+// Number returns a result of any numeric type. A name such as "wait.mean" leads into a map. It ends
+// the test if there is no such result.
 func (r *Result) Number(name string) float64 {
 	r.t.Helper()
-	switch v := reflect.ValueOf(r.Results[name]); {
+	switch v := find(reflect.ValueOf(r.Results), name); {
 	case v.CanFloat():
 		return v.Float()
 	case v.CanInt():
@@ -72,4 +74,19 @@ func (r *Result) Number(name string) float64 {
 	}
 	r.t.Fatalf("there is no number %q among the results %v", name, r.Results)
 	return 0
+}
+
+// find returns the value at a path within maps, or the zero Value.
+func find(in reflect.Value, path string) reflect.Value {
+	if in.Kind() != reflect.Map || in.Type().Key() != reflect.TypeFor[string]() {
+		return reflect.Value{}
+	}
+	if v := in.MapIndex(reflect.ValueOf(path)); v.IsValid() {
+		return reflect.ValueOf(v.Interface())
+	}
+	key, rest, isNested := strings.Cut(path, ".")
+	if !isNested {
+		return reflect.Value{}
+	}
+	return find(find(in, key), rest)
 }

@@ -69,14 +69,16 @@ func TestRunPassesValuesOfEveryKind(t *testing.T) {
 	m := sim.Define(sim.Model{Name: "m"}, func(b *sim.Builder, p *params) error {
 		got = *p
 		every(b, sim.Hour, func(*sim.Context) {})
-		b.Results(func(*sim.Final) (map[string]any, error) { return map[string]any{"seed": b.Seed()}, nil })
+		b.Results(func(*sim.Final) (map[string]any, error) {
+			return map[string]any{"run": map[string]uint64{"seed": b.Seed()}}, nil
+		})
 		return nil
 	})
 	stops := []stop{{`a, "b"`, 1.234, 1, true}, {"ö", 1e-9 / 3, sim.Hour, false}}
 	want := params{2000, "<a>: #1 😀", 7, []sim.Duration{sim.Minute}, stops}
 	r := Run(t, m, Scenario{End: "1 d", Seed: 5,
 		Params: Params{"sight": "2 km", "note": want.Note, "waits": want.Waits, "stops": stops}})
-	if !reflect.DeepEqual(got, want) || r.Number("seed") != 5 || r.Events != 24 || len(r.Warnings) > 0 {
+	if !reflect.DeepEqual(got, want) || r.Number("run.seed") != 5 || r.Events != 24 || len(r.Warnings) > 0 {
 		t.Errorf("got %+v and %+v, want %+v", got, r, want)
 	}
 	wantSaid(t, m, Scenario{End: "1 d", Params: Params{"sigth": "1 m"}}, `did you mean "sight"`)

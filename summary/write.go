@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/atomicfile"
-	"github.com/simnode/simnode/internal/base/panicline"
+	"github.com/simnode/simnode/internal/base/callsite"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -261,7 +261,7 @@ func askModel(f *sim.Final, what string, ask func() error) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = fmt.Errorf("model %s: its %s panicked: %v (at %s)",
-				f.Program.Model.Name, what, v, panicline.Find())
+				f.Program.Model.Name, what, v, callsite.Find())
 		}
 	}()
 	if err := ask(); err != nil {

@@ -2,6 +2,8 @@ package sweep
 
 import (
 	"errors"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -131,4 +133,13 @@ func TestFewCostlyRunsAreNotRepeatedAndTheUserIsTold(t *testing.T) {
 		}
 		p.Close()
 	}
+}
+
+func TestForksThatAreRepeatedWithoutTheirCheckpointGetAWarning(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "as-run.yaml")
+	check(t, os.WriteFile(file, []byte("model: dice\nas_run:\n  from: base@2\n"), 0o600))
+	s, err := Load(t.Context(), Spec{Name: file, Replications: 2}, testModels())
+	check(t, err)
+	got, _ := ran(t, s, Options{})
+	warns(t, got, "start at time 0", "base@2")
 }

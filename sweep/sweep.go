@@ -119,6 +119,9 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 		return nil, err
 	}
 	w, err := openWithCache(s, models, options.Cache)
+	if err == nil && w.fork == nil {
+		w.warnOfLostFork()
+	}
 	if err != nil || w.fork == nil && w.Split == nil {
 		return w, err
 	}
@@ -158,6 +161,15 @@ func (s *Spec) readFork(
 	}
 	s.End, err = endAfter(image.At, s.End)
 	return image.Bundle, err
+}
+
+// warnOfLostFork names the checkpoint of a sweep of forks that is repeated without it.
+func (s *Sweep) warnOfLostFork() {
+	if from := scenario.ForkedFrom(s.Spec.Name); from != "" {
+		warning := fmt.Sprintf("these runs start at time 0, but %s describes forks: to repeat those, "+
+			"add --from %s", s.Spec.Name, usage.Quote(from))
+		s.Template.Warnings = append(s.Template.Warnings, warning)
+	}
 }
 
 // warnOfLateStart names a checkpoint that is noticeably later than the time that has chosen it.

@@ -191,7 +191,7 @@ func (s *server) open(c *call) (run, []string, error) {
 		loaded.Warnings = append(loaded.Warnings, "pace: not used by a run in memory: pass pace= for a paced run")
 	}
 	m := &memory{server: s, source: source}
-	return m, loaded.Warnings, m.start(loaded.Program)
+	return m, append(loaded.Warnings, loaded.Program.Warnings...), m.start(loaded.Program)
 }
 
 func (s *server) load(c *call) (*scenario.Scenario, *scenario.Variant, error) {

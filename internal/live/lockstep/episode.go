@@ -158,6 +158,9 @@ func (m *memory) awaitAgents(last bool) error {
 					return m.fail(fmt.Errorf("OnCutOff of agent %q: %w", a.name, err))
 				}
 			}
+			if !exists {
+				m.warnOfRemoval(a)
+			}
 			a.Terminated = !exists || stopped
 			a.Truncated = over && !a.Terminated
 		}
@@ -165,6 +168,15 @@ func (m *memory) awaitAgents(last bool) error {
 		a.Asked = a.Asked && !a.done()
 	}
 	return nil
+}
+
+// warnOfRemoval names the first agent that has vanished without ending its episode.
+func (m *memory) warnOfRemoval(a *agent) {
+	if s := m.server; !s.warnedOfRemoval && s.Notify != nil {
+		s.warnedOfRemoval = true
+		s.Notify(fmt.Sprintf("warning: the entity of agent %q was removed without Agent.End, so its "+
+			"last step has no new observation or reward: call End before Remove", a.name))
+	}
 }
 
 // cutOff takes the last observations and reward of an agent that has not ended its episode.

@@ -276,7 +276,7 @@ func (m *memory) results() ([]byte, []string, error) {
 	}
 	final := out.Final(finished)
 	results, _, err := summary.Results(final)
-	return results, final.Warnings(), err
+	return results, append(m.prog.RunWarnings(), final.Warnings()...), err
 }
 
 // inputs returns the journal as a table.

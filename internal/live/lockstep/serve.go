@@ -70,6 +70,8 @@ type server struct {
 	current, requests uint64
 	// ahead, unless nil, delivers the next requests in place of in.
 	ahead chan frame
+	// warnedOfRemoval is set by memory.warnOfRemoval.
+	warnedOfRemoval bool
 }
 
 // Serve answers requests until in ends or ctx is done, even if a model's handler never returns. It

@@ -251,6 +251,9 @@ func TestAStepEndsAtTheNextAskAndAnswersOnlyThoseWhoAsked(t *testing.T) {
 			t.Fatalf("after %v: got %s, want %s", step.actions, got, step.want)
 		}
 	}
+	if len(c.notices) != 1 || !strings.Contains(<-c.notices, `"b" was removed without Agent.End`) {
+		t.Error("want one warning, about the first agent that has left")
+	}
 }
 
 func TestAFailureInOneOfManyEnvironmentsNamesItUntilAReset(t *testing.T) {

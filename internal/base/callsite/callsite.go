@@ -1,5 +1,5 @@
-// Package panicline finds the line of a model at which it has panicked.
-package panicline
+// Package callsite finds the line of a model that has called package sim, or has panicked.
+package callsite
 
 import (
 	"fmt"
@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// Find returns the file and line of the innermost call outside the runtime and package sim. The
-// deferred function that has recovered the panic must call Find itself.
+// Find returns the file and line of the innermost call outside the runtime and package sim, leaving
+// out the function that calls Find. After a panic, that is the deferred function which recovers it.
 func Find() string {
 	skipped := []string{"runtime.", "internal/", "github.com/simnode/simnode/sim.",
 		"github.com/simnode/simnode/internal/base/parallel."}
