@@ -104,7 +104,7 @@ func (r *region) Again(d sim.Duration) sim.Ref {
 }
 
 // Send implements sim.Engine. It is a fast path for the common event, whose receiver's place is
-// known without a lookup and whose bucket has room in its last chunk. Other events go through send.
+// known without a lookup. Other events go through send.
 func (r *region) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
 	at := place(to - r.direct.first)
 	if to == r.self.id {
@@ -114,9 +114,13 @@ func (r *region) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Prior
 		return
 	}
 	q, t := r.queue, r.now+sim.Time(d)
-	bucket, ok := q.Room(t)
-	if !ok || t <= r.now || t == sim.Never {
+	if t <= r.now || t == sim.Never {
 		r.send(to, d, event, p, b)
+		return
+	}
+	bucket, ok := q.Room(t)
+	if !ok {
+		r.enqueue(t, sim.MakeKey(p, r.self.id), r.nextSeq()<<16|uint64(event), at, b)
 		return
 	}
 	m := q.Add(bucket, t)

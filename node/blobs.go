@@ -14,6 +14,32 @@ type blobs struct {
 	used int
 	// log is nil unless the region speculates.
 	log *undoLog
+	// made holds, by index, the memory that NewPayload has last made for a small payload.
+	made [][]byte
+}
+
+// The memory of a payload is reused if it has at most reusedSize bytes, and an index below
+// reusedBlobs.
+const reusedSize, reusedBlobs = 512, 256
+
+// reuse returns zeroed memory for the next call of put, or nil. It is that of an earlier payload
+// with the same index, so nothing may refer to a payload after its event.
+func (b *blobs) reuse(size int) []byte {
+	if len(b.free) == 0 || size > reusedSize {
+		return nil
+	}
+	i := int(b.free[len(b.free)-1])
+	if i >= reusedBlobs {
+		return nil
+	}
+	for len(b.made) <= i {
+		b.made = append(b.made, nil)
+	}
+	if len(b.made[i]) < size {
+		b.made[i] = alignedBytes(size)
+	}
+	clear(b.made[i][:size])
+	return b.made[i][:size]
 }
 
 func (b *blobs) put(data []byte) uint64 {
@@ -50,8 +76,14 @@ func (r *region) isLarge(m *sim.Message) bool {
 
 // NewPayload implements sim.Engine.
 func (r *region) NewPayload(b *sim.Body, size int) []byte {
-	// The payload must be aligned for any type.
-	data := alignedBytes(size)
+	var data []byte
+	// Other regions, checkpoints and the undo log keep payloads after this region has freed them.
+	if r.world.regions == 1 && !r.track.on && r.blobs.log == nil {
+		data = r.blobs.reuse(size)
+	}
+	if data == nil {
+		data = alignedBytes(size) // for any type
+	}
 	b.A = r.blobs.put(data)
 	return data
 }

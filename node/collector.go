@@ -176,11 +176,18 @@ func (c *collector) passAlone(
 
 func (c *collector) sortDue(region int) { sortObservations(c.due[region]) }
 
+// sortObservations sorts a list that is in the order of time.
 func sortObservations(list []sim.Observation) {
+	first := 0 // of the observations that share a time
 	for k := 1; k < len(list); k++ {
-		if obsLess(&list[k], &list[k-1]) {
-			slices.SortFunc(list, compareObs)
-			return
+		if t := list[k].Time; t != list[first].Time {
+			first = k
+		} else if obsLess(&list[k], &list[k-1]) {
+			for k < len(list) && list[k].Time == t {
+				k++
+			}
+			slices.SortFunc(list[first:k], compareObs)
+			first = k
 		}
 	}
 }

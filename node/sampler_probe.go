@@ -56,7 +56,7 @@ func withHandlers(plain []regionKind, wrap func(eventType, sim.Handler) sim.Hand
 
 // runProbe runs one event as a probe.
 func (s *Sampler) runProbe(until sim.Time) error {
-	r, next := s.r, s.r.queue.Ahead(0)
+	r, next := s.r, s.r.queue.Upcoming()
 	if s.expected = (expectedEvent{}); next != nil {
 		if slot := place(next.Dst).slot(); slot < r.ents.used {
 			s.expected = expectedEvent{r.ents.at(slot).id, r.ents.at(slot).last}

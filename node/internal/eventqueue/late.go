@@ -16,7 +16,18 @@ func (q *Queue) PushLate(m *sim.Message) {
 		q.lateMsgs = append(q.lateMsgs, *m)
 	}
 	q.late = append(q.late, Ref{m.Time, i})
-	q.siftUp(len(q.late) - 1)
+	if q.isShort {
+		q.insertShort()
+	} else {
+		q.siftUp(len(q.late) - 1)
+	}
+}
+
+func (q *Queue) clearLate() {
+	q.late = q.late[:0]
+	q.lateMsgs = q.lateMsgs[:0]
+	q.lateFree = q.lateFree[:0]
+	q.lateAt = sim.Never
 }
 
 func (q *Queue) lateFirst(m *sim.Message) bool {

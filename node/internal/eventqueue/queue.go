@@ -103,6 +103,8 @@ type Queue struct {
 	disordered bool
 	counts     *[sortGroups]uint32
 	late       []Ref
+	// isShort is set while late is a sorted list of all events, rather than a heap; see short.go.
+	isShort bool
 	// lateAt is the time of the first late event, or Never.
 	lateAt   sim.Time
 	lateMsgs []sim.Message
@@ -132,7 +134,9 @@ type Queue struct {
 	moved, spreads int
 	// narrowCooldown is the number of buckets to open before narrow may shorten the days again.
 	narrowCooldown int
-	_              [128]byte
+	// marks counts the cancelled events by eventID.hash, which spares most lookups in the set.
+	marks [256]uint32
+	_     [128]byte
 }
 
 // eventID identifies an event uniquely, by its key (priority and source) and sequence number.
@@ -310,6 +314,9 @@ func (q *Queue) HoldsAt(t sim.Time) bool {
 
 // DayEnd returns the end of the next event's day. Running up to that time uses whole buckets.
 func (q *Queue) DayEnd() sim.Time {
+	if q.isShort {
+		return sim.Never
+	}
 	return q.endOf(q.Peek())
 }
 
@@ -388,10 +395,9 @@ func (q *Queue) TakeNext() *sim.Message {
 
 func (q *Queue) takeCancelled(m *sim.Message) bool {
 	id := eventID{m.Key, m.Seq}
-	if _, ok := q.cancelled[id]; !ok {
+	if q.marks[id.hash()] == 0 || !q.unmark(id) {
 		return false
 	}
-	delete(q.cancelled, id)
 	if q.Dropped != nil {
 		q.Dropped(m)
 	}
@@ -400,6 +406,9 @@ func (q *Queue) takeCancelled(m *sim.Message) bool {
 
 func (q *Queue) popAny(bound sim.Time) *sim.Message {
 	for {
+		if q.isShort {
+			return q.popShort(bound)
+		}
 		if q.next < len(q.refs) {
 			r := q.refs[q.next]
 			m := q.open.at(r.i)
@@ -480,6 +489,10 @@ func (q *Queue) openNext() bool {
 		return q.openNext()
 	}
 	i := d & (ringDays - 1)
+	if q.follows && q.n <= shortFrom && q.ring[i].n <= sparseDay {
+		q.becomeShort()
+		return true
+	}
 	if q.ring[i].n > burst && q.narrow(&q.ring[i]) {
 		return q.openNext()
 	}

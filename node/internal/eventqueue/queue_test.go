@@ -222,6 +222,8 @@ func TestQueueEqualsSortedSlice(t *testing.T) {
 			switch rapid.IntRange(0, 9).Draw(t, "step") {
 			case 0, 1, 2:
 				w.pushSome()
+			case 8:
+				w.q.FollowEvents(rapid.IntRange(0, 3).Draw(t, "follow") < 3)
 			case 9:
 				w.extract()
 			default:

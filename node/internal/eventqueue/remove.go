@@ -1,6 +1,10 @@
 package eventqueue
 
-import "github.com/simnode/simnode/sim"
+import (
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
 
 // This file cancels queued events, and extracts the events of entities that migrate.
 
@@ -28,7 +32,22 @@ func (s cancelledSet) has(m *sim.Message) bool {
 }
 
 // markCancelled marks a queued event as cancelled.
-func (q *Queue) markCancelled(id eventID, at sim.Time) { q.cancelled[id], q.fastEnd = at, 0 }
+func (q *Queue) markCancelled(id eventID, at sim.Time) {
+	q.cancelled[id], q.fastEnd = at, 0
+	q.marks[id.hash()]++
+}
+
+// unmark undoes markCancelled, and reports whether the event was marked.
+func (q *Queue) unmark(id eventID) bool {
+	before := len(q.cancelled)
+	if delete(q.cancelled, id); len(q.cancelled) == before {
+		return false
+	}
+	q.marks[id.hash()]--
+	return true
+}
+
+func (id eventID) hash() uint8 { return uint8((id.key + id.seq) * 0x9e3779b97f4a7c15 >> 56) }
 
 // pendingNow reports whether an event at the current time is still queued. At any other time, the
 // time stamp alone shows whether the event has run.
@@ -52,7 +71,10 @@ func (q *Queue) pendingNow(id eventID, at sim.Time) bool {
 			return true
 		}
 	}
-	for _, r := range q.late {
+	for _, r := range slices.Backward(q.late) {
+		if q.isShort && r.t > at {
+			break
+		}
 		if m := &q.lateMsgs[r.i]; r.t == at && m.Key == id.key && m.Seq == id.seq {
 			return true
 		}
@@ -73,17 +95,14 @@ func (q *Queue) Extract(wanted func(m *sim.Message) bool, take func(m *sim.Messa
 		rest = append(rest, q.lateMsgs[r.i])
 	}
 	q.close()
-	q.late = q.late[:0]
-	q.lateMsgs = q.lateMsgs[:0]
-	q.lateFree = q.lateFree[:0]
-	q.lateAt = sim.Never
+	q.clearLate()
 	q.n -= len(rest)
 	keep := func(m *sim.Message) {
 		switch gone := q.IsCancelled(m); {
 		case !take(m, gone):
 			q.pushBack(m)
 		case gone:
-			delete(q.cancelled, eventID{m.Key, m.Seq})
+			q.unmark(eventID{m.Key, m.Seq})
 		}
 	}
 	for i := range rest {

@@ -24,7 +24,7 @@ func (q *Queue) Unpop(m *sim.Message, cancelled bool) {
 }
 
 // Uncancel takes back a call of Cancel that has returned true.
-func (q *Queue) Uncancel(event sim.Ref) { delete(q.cancelled, eventID{event.Key, event.Seq}) }
+func (q *Queue) Uncancel(event sim.Ref) { q.unmark(eventID{event.Key, event.Seq}) }
 
 // Unpush removes a queued event that was pushed after the last Freeze. It is fastest for the most
 // recently pushed event.
@@ -73,7 +73,9 @@ func (q *Queue) unpushFrom(b *Bucket, event sim.Ref) {
 
 func (q *Queue) unpushLate(event sim.Ref) bool {
 	i := slices.IndexFunc(q.late, func(r Ref) bool { return r.t == event.At && is(&q.lateMsgs[r.i], event) })
-	if i >= 0 {
+	if i >= 0 && q.isShort {
+		q.removeShort(i)
+	} else if i >= 0 {
 		q.removeLate(i)
 	}
 	return i >= 0

@@ -98,7 +98,12 @@ const mostWidening = 256
 
 // FollowEvents says whether days may be wider than the lookahead allows, if they hold few events.
 // That pays unless the region often stops at a bound.
-func (q *Queue) FollowEvents(on bool) { q.follows = on }
+func (q *Queue) FollowEvents(on bool) {
+	q.follows = on
+	if q.isShort && !on {
+		q.becomeCalendar()
+	}
+}
 
 // fittingDay returns the number of events for a day that follows them. The larger its share of the
 // queued events, the more new events are late.
