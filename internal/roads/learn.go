@@ -229,23 +229,42 @@ func (t *Traffic) plan(c *sim.Context, s *planner, _ sim.None) {
 		s.Journeys = append(s.Journeys, first)
 	}
 	j := &s.Journeys[s.Next]
-	q := t.queryOf(trip)
-	q.delays = &s.Delays
-	found := t.router.find(q, func(fastest []int32, cost int64) {
-		current := t.router.unpack(make([]int32, 0, 256), *j)
-		saving := max(t.router.costOf(q, current)-cost, 0)
-		t.saving.Observe(c, int(s.Iteration)-1, float64(saving)/1000)
-		if c.Rand().IntN(int64(s.Iteration)+1) == 0 && saving > 0 {
-			*j = t.router.pack(fastest)
-		}
+	if t.keepsRoute(c, s, j) || t.reviewRoute(c, s, j, trip) {
 		j.Vehicle.Trip = uint32(trip) | uint32(s.Iteration)<<tripBits
 		t.departure.send(c, t.entityOf(t.trips[trip].From), Reaction, j)
-	})
-	if !found {
+	} else {
 		t.planNoRoute(c, s.Iteration, trip)
 	}
 	s.Next++
 	if int(s.Next) < len(trips) {
 		c.Again(t.trips[trips[s.Next]].Depart.Sub(t.trips[trip].Depart))
 	}
+}
+
+func (s *planner) maySwitch(r *sim.Rand) bool { return r.IntN(int64(s.Iteration)+1) == 0 }
+
+// keepsRoute spares the search for a trip that is sure to have a route, and may not switch. It uses
+// up a random number only then. The last iteration searches for all trips, for the result gap.
+func (t *Traffic) keepsRoute(c *sim.Context, s *planner, j *journey) bool {
+	hasRoute := j.Vehicle.Turns != turnList{} && t.schedule == nil
+	stream := *c.Rand()
+	if !hasRoute || t.isLast(s.Iteration) || s.maySwitch(&stream) {
+		return false
+	}
+	*c.Rand() = stream
+	return true
+}
+
+// reviewRoute compares a journey with the fastest route, and reports whether there is a route.
+func (t *Traffic) reviewRoute(c *sim.Context, s *planner, j *journey, trip int32) bool {
+	q := t.queryOf(trip)
+	q.delays = &s.Delays
+	return t.router.find(q, func(fastest []int32, cost int64) {
+		current := t.router.unpack(make([]int32, 0, 256), *j)
+		saving := max(t.router.costOf(q, current)-cost, 0)
+		t.saving.Observe(c, int(s.Iteration)-1, float64(saving)/1000)
+		if s.maySwitch(c.Rand()) && saving > 0 {
+			*j = t.router.pack(fastest)
+		}
+	})
 }

@@ -83,7 +83,8 @@ func (t *Traffic) defineRecording() {
 		t.iterationTime = sim.DefineLabeledSample(b, prefix+"time_by_iteration", "s",
 			"time of a trip", iterations)
 		t.saving = sim.DefineLabeledSample(b, prefix+"saving", "s",
-			"time that a trip would have saved on the fastest route, by iteration",
+			"time that a trip would have saved on the fastest route, by iteration; "+
+				"of a random sample of the trips in all but the last",
 			iterations[:t.Iterations-1])
 	}
 	t.writeTrip = t.defineTripRows()
