@@ -17,7 +17,7 @@ const module = "github.com/simnode/simnode/"
 // layers lists the packages from the bottom up, as in docs/internals/packages.md. A package may
 // import packages on earlier lines and, on its own line, only packages under the same entry.
 const layers = `
-internal/base/tier internal/base/annex internal/base/declared internal/base/stray internal/base/atomicfile internal/base/bytesize internal/base/numeral internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest internal/base/disksort internal/base/wait internal/base/resultpath internal/base/timeheap internal/base/parallel internal/compat/ruleset
+internal/base/tier internal/base/annex internal/base/condition internal/base/declared internal/base/stray internal/base/atomicfile internal/base/bytesize internal/base/numeral internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest internal/base/disksort internal/base/wait internal/base/resultpath internal/base/timeheap internal/base/parallel internal/compat/ruleset
 internal/base/tagcheck internal/base/callsite internal/base/units internal/reading/flaw internal/reading/filetype internal/base/oserror internal/base/fileurl internal/base/block
 usage limits internal/base/filelock watchdog internal/recovery/stuck hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/profile internal/base/cputime
 internal/reading/asciigrid internal/reading/geotiff internal/reading/csvtext stats picture k8s/image internal/outdir/asrun internal/outdir/dataset
@@ -28,7 +28,7 @@ internal/rules/analysis internal/recovery/arithmetic internal/geo/relief interna
 internal/live/feedstate internal/live/journal internal/orbit internal/reading/quantity spatial design internal/geo/osm internal/geo/netdraw internal/geo/places internal/geo/worldmap internal/rules/script internal/rules/manual internal/sizing/footprint
 internal/recovery/schema internal/edit/rename partition internal/geo/tracks internal/geo/geodata
 internal/geo/streets
-geo internal/roads
+geo swarm internal/roads
 lbts loadbalance internal/live/gate
 internal/sizing/choice internal/setting
 checkpoint internal/sizing/forecast
@@ -105,7 +105,7 @@ func TestArrowsPointUpwards(t *testing.T) {
 // forUsers lists the packages that users are meant to import, as CONTRIBUTING.md does. An entry
 // that ends in /... includes the packages below it.
 const forUsers = `
-sim spatial geo fp picture textfile simtest
+sim swarm spatial geo fp picture textfile simtest
 platform
 cli cli/light models/... scenarios
 scenario session sweep design replicate stats summary record usage

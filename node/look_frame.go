@@ -156,6 +156,10 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 				}
 				f.Passed++
 			}
+			if w.prog.Kinds[e.kind].Dots() != nil {
+				f.addDots(r, e, q)
+				return
+			}
 			at := inspector{r}.drawnAt(slot, t)
 			if _, inside := f.cell(at.X, at.Y); !inside && q.Box != nil {
 				return
@@ -184,6 +188,23 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 		f.Figures = w.figures(selected, figured, t, q.Heights)
 	}
 	return f
+}
+
+// addDots adds the dots of an entity whose kind has called sim.DrawDots.
+func (f *Frame) addDots(r *region, e *entity, q *FrameQuestion) {
+	ofKind := func(names []string) string {
+		if int(e.kind) < len(names) {
+			return names[e.kind]
+		}
+		return ""
+	}
+	dots, state := r.world.prog.Kinds[e.kind].Dots(), r.kinds[e.kind].store.At(e.state)
+	dots(state, ofKind(q.Colour), ofKind(q.Size), func(d sim.Dot) {
+		if _, inside := f.cell(d.At.X, d.At.Y); inside || q.Box == nil {
+			f.add(Dot{ID: e.id, X: d.At.X, Y: d.At.Y, Z: d.At.Z, Kind: uint32(e.kind),
+				Colour: float32(d.Colour), Size: float32(d.Size)})
+		}
+	})
 }
 
 func (f *Frame) climb(id sim.EntityID, rate float64) {

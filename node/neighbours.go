@@ -74,6 +74,9 @@ func (r *region) See(id sim.EntityID) (sim.Seen, bool) {
 
 // Near implements sim.Engine.
 func (r *region) Near(radius float64, kinds sim.KindSet) []sim.Seen {
+	if r.view != nil && r.view.scene.KeepsLists() && r.findsNothing(radius, kinds, nil) {
+		return nil
+	}
 	q := r.queryNear(radius, kinds)
 	return r.untag(r.view.scene.Near(q))
 }
@@ -159,7 +162,8 @@ func (r *region) query(radius float64, kinds sim.KindSet) *spatial.Query {
 	q.Self = 0
 	q.FromSelf = false
 	if v.published(r.slot) {
-		q.Self, q.FromSelf = v.own(r.slot).handle, v.queries.earth && v.inScene(r.slot)
+		q.Self = v.own(r.slot).handle
+		q.FromSelf = (v.queries.earth || v.scene.KeepsLists()) && v.inScene(r.slot)
 	}
 	if !q.FromSelf {
 		q.Center = v.position(r.slot, q.Now)

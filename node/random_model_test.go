@@ -126,6 +126,7 @@ type randomModel struct {
 	breeder sim.Kind[sim.None]
 
 	mood   sim.Public[mood]
+	level  sim.PublicField
 	wealth sim.Public[wealth]
 	size   sim.Public[uint16]
 	riches sim.NearSum[wealth]
@@ -233,7 +234,10 @@ func (m *randomModel) declare(b *sim.Builder) {
 		m.outside.declare(b)
 	}
 	publics := []func(){
-		func() { m.mood = sim.DefinePublic[mood](b) },
+		func() {
+			m.mood = sim.DefinePublic[mood](b)
+			m.level = m.mood.Field(b, "Level")
+		},
 		func() { m.wealth, m.riches = sim.DefinePublic[wealth](b), sim.DefineNearSum[wealth](b) },
 		func() { m.size = sim.DefinePublic[uint16](b) },
 	}

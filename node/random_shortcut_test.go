@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"math"
 	"slices"
 
 	"github.com/simnode/simnode/sim"
@@ -33,6 +34,7 @@ func (a agent) lookByShortcuts(radius float64, kinds sim.KindSet) {
 		}
 	}
 	hasID := func(s sim.Seen, id sim.EntityID) bool { return s.ID == id }
+	//lint:ignore SA1019 Released programs may call it.
 	if !slices.EqualFunc(a.c.NearPassing(radius, kinds, filter), passing, hasID) {
 		a.fold(2)
 	}
@@ -49,4 +51,18 @@ func (a agent) lookByShortcuts(radius float64, kinds sim.KindSet) {
 		}
 	}
 	*last = look{revision, memberships}
+}
+
+// lookWhere sees what some conditions leave. The reference applies them to the result of Near.
+func (a agent) lookWhere(radius float64, kinds sim.KindSet) {
+	level := float64(a.c.Self() % 3)
+	conditions := []sim.Condition{
+		sim.IDAbove(a.c.Self()), a.level.Between(level, math.Inf(1)), sim.NotStopped(), a.level.Is(0),
+	}
+	first := a.Hash % 4
+	where := conditions[first:min(first+a.Hash>>8%4, 4)]
+	a.fold(uint64(a.c.CountNear(radius, kinds, where...)))
+	for _, s := range a.c.NearWhere(radius, kinds, where...) {
+		a.fold(uint64(s.ID) + math.Float64bits(s.Distance))
+	}
 }

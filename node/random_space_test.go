@@ -31,6 +31,9 @@ func (a agent) doInSpace(what action) {
 		if a.Seed%4 == 2 {
 			a.lookByShortcuts(radius, kinds)
 		}
+		if a.Seed%4 == 3 {
+			a.lookWhere(radius, kinds)
+		}
 		near := c.Near(radius, kinds)
 		if a.Seed%2 == 1 { // a later query must leave the first list alone
 			_ = append(c.Nearest(3, sim.AnyKind), sim.Seen{})

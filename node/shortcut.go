@@ -1,11 +1,39 @@
 package node
 
-import "github.com/simnode/simnode/sim"
+import (
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
 
 // NearPassing implements sim.ShortcutEngine.
 func (r *region) NearPassing(radius float64, kinds sim.KindSet, f sim.Filter) []sim.Seen {
+	fails := func(s sim.Seen) bool { return !f.Passes(s.Public.Membership()) }
+	return slices.DeleteFunc(r.Near(radius, kinds), fails)
+}
+
+// NearWhere implements sim.ConditionEngine.
+func (r *region) NearWhere(radius float64, kinds sim.KindSet, where []sim.Condition) []sim.Seen {
+	if r.findsNothing(radius, kinds, where) {
+		return nil
+	}
 	q := r.queryNear(radius, kinds)
-	return r.untag(r.view.scene.NearPassing(q, f))
+	return r.untag(r.view.scene.NearWhere(q, where))
+}
+
+// CountNear implements sim.ConditionEngine.
+func (r *region) CountNear(radius float64, kinds sim.KindSet, where []sim.Condition) int {
+	q := r.queryNear(radius, kinds)
+	return r.view.scene.CountNear(q, where)
+}
+
+// findsNothing reports whether the current entity has made the same query before, which has checked
+// its arguments, and nobody can be within the radius yet.
+func (r *region) findsNothing(radius float64, kinds sim.KindSet, where []sim.Condition) bool {
+	v, now := r.view, r.msg.Time
+	return v != nil && now < v.due && radius <= r.world.usualSight && kinds != 0 &&
+		v.published(r.slot) && v.inScene(r.slot) &&
+		v.scene.FindsNothing(v.own(r.slot).handle, now, radius, kinds, where)
 }
 
 // Revision implements sim.ShortcutEngine.

@@ -16,6 +16,7 @@ type engine interface {
 	sim.TileEngine
 	sim.Logger
 	sim.ShortcutEngine
+	sim.ConditionEngine
 	exactsum.Gatherer[sim.KindSet]
 	Timer() *profile.Timer
 }

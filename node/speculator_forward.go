@@ -36,6 +36,14 @@ func (s *speculator) NearPassing(radius float64, kinds sim.KindSet, f sim.Filter
 	return s.region.NearPassing(radius, kinds, f)
 }
 
+func (s *speculator) NearWhere(radius float64, kinds sim.KindSet, where []sim.Condition) []sim.Seen {
+	return s.region.NearWhere(radius, kinds, where)
+}
+
+func (s *speculator) CountNear(radius float64, kinds sim.KindSet, where []sim.Condition) int {
+	return s.region.CountNear(radius, kinds, where)
+}
+
 func (s *speculator) Revision(kinds sim.KindSet) uint64 { return s.region.Revision(kinds) }
 
 func (s *speculator) MissTile(tile uint32) { s.region.MissTile(tile) }

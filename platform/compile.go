@@ -63,6 +63,8 @@ type compiler struct {
 	dependencies *[]dependency
 	// redrawn holds the exponential draws whose waits a fork draws anew.
 	redrawn map[script.Place]bool
+	// singleUse is set if a part or service in the scenario is not reusable.
+	singleUse bool
 }
 
 // deferred holds the work that must wait for a later step, in the order of those steps.
@@ -140,7 +142,9 @@ func (c *compiler) compile() (*World, error) {
 	c.draw()
 	c.builder.Results(results)
 	c.builder.SetForkPlanner(c.forkPlanner())
-	c.builder.SetReusable()
+	if !c.singleUse {
+		c.builder.SetReusable()
+	}
 	c.excludeCorrections()
 	c.warnOfUnused()
 	c.warnOfHiddenNames()

@@ -17,6 +17,8 @@ type placeReader struct {
 	files *geoFiles
 	// handles holds the positions that were read since the last call of layOutShape.
 	handles [][2]float64
+	// fitsSpace is set if the space is made to fit the positions in the scenario.
+	fitsSpace bool
 }
 
 // readSpace takes the scenario's space, or else a plane whose bounds setSpace will find.
@@ -41,6 +43,7 @@ func (pr *placeReader) setSpace() {
 	if pr.builder.Space().Kind != sim.NoSpace {
 		return
 	}
+	pr.fitsSpace = true
 	size := pr.extent.box.Max.Plus(pr.extent.box.Min.Times(-1))
 	room := max(size.X, size.Y, 1000) / 20
 	pr.builder.SetSpace(sim.Space{Kind: sim.Plane, Dims: 3, Bounds: sim.Box{

@@ -49,6 +49,8 @@ type batch struct {
 	// values set the variables that the entry gives, in the state that is Frame.Self.
 	values []func(i int, f *script.Frame)
 	random *sim.Rand
+	// drawPlace is nil unless the positions are random.
+	drawPlace func(*script.Frame) sim.Vec
 	// tracks holds the recorded track of each platform, if they have any.
 	tracks []*recorded
 }
@@ -182,12 +184,13 @@ func (ros *roster) locate(b *batch) {
 		draw = ros.drawIn(node)
 	}
 	b.unplaced = draw == nil
-	if draw != nil {
-		ros.duringSetup(b, func(f *script.Frame) {
-			for i := range b.positions {
-				b.positions[i], f.Steps = draw(f), 0
-			}
-		})
+	if draw == nil {
+		return
+	}
+	before := *b.random
+	ros.duringSetup(b, func(f *script.Frame) { drawPlaces(b.positions, draw, f) })
+	if *b.random != before {
+		b.drawPlace = draw
 	}
 }
 
@@ -304,19 +307,7 @@ func (ros *roster) addPlatforms() {
 		ros.duringSetup(b, func(f *script.Frame) {
 			for i, at := range b.positions {
 				id := sim.AddWith(b.template.kind, at, func(state *core) {
-					*state = b.template.newCore(at)
-					state.Public = b.publicOf(i)
-					if own := b.template.lineageIn(state); own != nil {
-						own.Key = listedKey(b.index, i)
-					}
-					f.Self = unsafe.Pointer(state)
-					f.Steps = 0
-					for _, set := range b.values {
-						set(i, f)
-					}
-					if b.tracks != nil {
-						b.tracks[i].prepare(state, f)
-					}
+					b.fill(state, i, at, f)
 					if !ros.starts(int(b.first) + i) {
 						state.Absent = true
 					}
@@ -327,8 +318,26 @@ func (ros *roster) addPlatforms() {
 				}
 			}
 		})
+		ros.allowRedraw(b)
 	}
 	ros.batches = nil
+}
+
+// fill sets the initial state of platform i of the batch.
+func (b *batch) fill(state *core, i int, at sim.Vec, f *script.Frame) {
+	*state = b.template.newCore(at)
+	state.Public = b.publicOf(i)
+	if own := b.template.lineageIn(state); own != nil {
+		own.Key = listedKey(b.index, i)
+	}
+	f.Self = unsafe.Pointer(state)
+	f.Steps = 0
+	for _, set := range b.values {
+		set(i, f)
+	}
+	if b.tracks != nil {
+		b.tracks[i].prepare(state, f)
+	}
 }
 
 // placeFromPoints puts the given number of platforms at every point that the batch's key "at"

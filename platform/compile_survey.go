@@ -16,6 +16,8 @@ type survey struct {
 	// inheritances pass prospects on to the templates that are spawned.
 	inheritances []func()
 	once         sync.Once
+	// usesTerrain is set if the altitudes depend on where the platforms start.
+	usesTerrain bool
 }
 
 // prospect is what the scenario says before the run about the platforms of a template. It is only
@@ -104,6 +106,7 @@ func (sv *survey) complete() {
 	altitude := func(at sim.Vec) float64 { return at.Z }
 	for _, s := range sv.services.slots {
 		if terrain, ok := s.provided.(Terrain); ok && sv.world.earth {
+			sv.usesTerrain = true
 			altitude = func(at sim.Vec) float64 { return max(at.Z, terrain.Height(at)) }
 		}
 	}

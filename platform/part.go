@@ -22,6 +22,9 @@ type About struct {
 	// AllowSpeculation declares that the part keeps the rules of sim.Builder.AllowSpeculation. A run
 	// speculates by choice only if all parts and services in its scenario declare that.
 	AllowSpeculation bool
+	// Reusable declares that nothing which the part makes when it is installed changes during a
+	// run. The runs of a sweep share one setup only if all parts and services declare that.
+	Reusable bool
 }
 
 // Part is a kind of part, or of service.

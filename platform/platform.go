@@ -31,8 +31,8 @@ type core struct {
 	Generation uint8
 }
 
-// public is what others see of a platform besides its motion. sim.Body.Membership relies on the
-// places of Groups and Side.
+// public is what others see of a platform besides its motion. Groups and Side come last, where
+// sim.Context.Revision notices a change.
 type public struct {
 	Strength, Signature float64
 	Name, Status        uint32

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/condition"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -136,7 +137,7 @@ func (p *Platform) Near(radius float64, whom Selection) []sim.Seen {
 	if byKindAlone && kinds == p.world.allKinds {
 		near = p.context.Near(radius, kinds)
 	} else {
-		near = p.context.NearPassing(radius, kinds, p.filter(s))
+		near = p.context.NearWhere(radius, kinds, p.appendConditions(make([]sim.Condition, 0, 2), s)...)
 	}
 	if byKindAlone && p.world.boarding == nil {
 		return near
@@ -151,20 +152,27 @@ func (p *Platform) Near(radius float64, whom Selection) []sim.Seen {
 	return near[:n]
 }
 
-// filter returns a filter that all platforms pass which a selection chooses now.
-func (p *Platform) filter(s *selection) sim.Filter {
-	f := sim.Filter{Groups: s.groups}
+// appendConditions appends conditions that all platforms meet which a selection chooses now.
+func (p *Platform) appendConditions(list []sim.Condition, s *selection) []sim.Condition {
+	var otherSides uint32
 	if s.sides != 0 {
-		f.NotSides = ^s.sides
+		otherSides = ^s.sides
 	}
 	if s.relations != 0 {
 		for side := range len(p.world.sides.names) + 1 {
 			if s.relations>>p.Relation(Side(side))&1 == 0 {
-				f.NotSides |= 1 << side
+				otherSides |= 1 << side
 			}
 		}
 	}
-	return f
+	const side, groups = unsafe.Offsetof(public{}.Side), unsafe.Offsetof(public{}.Groups)
+	if otherSides != 0 {
+		list = append(list, sim.Condition(condition.ByteNotIn(side, otherSides)))
+	}
+	if s.groups != 0 {
+		list = append(list, sim.Condition(condition.HasAnyBit(groups, s.groups)))
+	}
+	return list
 }
 
 // See returns a platform as Near would, if it is within the longest radius that the template has

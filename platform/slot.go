@@ -281,6 +281,9 @@ func (s *Slot) runInstall() {
 	if !s.part.AllowSpeculation {
 		s.compiler.limits.conservative = true
 	}
+	if !s.part.Reusable {
+		s.compiler.singleUse = true
+	}
 	settings := s.readSettings()
 	if !s.part.service {
 		s.addSwitches()

@@ -56,7 +56,7 @@ func (p *Platform) tellWatchers() {
 		}
 	}
 	if a.kinds != 0 {
-		for _, s := range p.context.NearPassing(a.reach, a.kinds, sim.Filter{}) {
+		for _, s := range p.context.NearWhere(a.reach, a.kinds) {
 			w.told.Send(p.context, s.ID, w.lookahead, sim.None{})
 		}
 	}

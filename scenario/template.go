@@ -149,6 +149,10 @@ type Variant struct {
 	pattern *atomic.Pointer[setUpResult]
 }
 
+// mostReusedEntities limits the memory that a pattern takes. The episodes of agents are exempt,
+// since they are so short that a setup would cost more than its run.
+const mostReusedEntities = 100_000
+
 // setUpResult is a program with the warnings that its setup has given about the scenario.
 type setUpResult struct {
 	program  *sim.Program
@@ -256,8 +260,11 @@ func (v *Variant) Program(seed uint64, antithetic bool) (*sim.Program, error) {
 // ProgramAndWarnings is like Program. It also returns the warnings about the scenario that arise
 // with the values of this point, as lines of Scenario.Warnings.
 func (v *Variant) ProgramAndWarnings(seed uint64, antithetic bool) (*sim.Program, []string, error) {
-	if first := v.pattern.Load(); first != nil {
-		return first.program.Reseeded(seed, antithetic), slices.Clone(first.warnings), nil
+	first := v.pattern.Load()
+	if first != nil {
+		if p := first.program.Reseeded(seed, antithetic); p != nil {
+			return p, slices.Clone(first.warnings), nil
+		}
 	}
 	l := *v.loader
 	l.params = l.copyParams()
@@ -267,8 +274,7 @@ func (v *Variant) ProgramAndWarnings(seed uint64, antithetic bool) (*sim.Program
 		return nil, nil, err
 	}
 	warnings := warningLines(l.warnings)
-	// The episodes of agents are short and many, so that a setup would cost more than its run.
-	if len(p.Agents) > 0 {
+	if first == nil && (len(p.EntityKind) <= mostReusedEntities || len(p.Agents) > 0) {
 		if q := p.Reseeded(seed, antithetic); q != nil {
 			v.pattern.Store(&setUpResult{p, slices.Clone(warnings)})
 			return q, warnings, nil

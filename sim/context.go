@@ -176,7 +176,10 @@ func (c *Context) Nearest(k int, kinds KindSet) []Seen { return c.eng.Nearest(k,
 func (c *Context) Within(box Box, kinds KindSet) []Seen { return c.eng.Within(box, kinds) }
 
 // See returns the entity with an ID as Near would, and false if it is not visible within the range.
-func (c *Context) See(id EntityID) (Seen, bool) { return c.shared.engine.See(id) }
+func (c *Context) See(id EntityID) (Seen, bool) {
+	c.mustBeWhole("Context.See")
+	return c.shared.engine.See(id)
+}
 
 // Spawn adds an entity of kind k at pos, with the given state, now. Its OnStart handler runs at
 // this time. Its id derives from the parent's id and sequence. It gets its own copy of the state,

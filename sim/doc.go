@@ -33,6 +33,8 @@
 //   - Sum over neighbours: [DefineNearSum], [NearSum], [NearSum.Near], [Summed].
 //   - Look around: [Context.Near], [Context.Nearest], [Context.Within], [Context.See], [Context.Offset],
 //     [Seen], [KindSet], [AnyKind].
+//   - Count and filter: [Context.NearWhere], [Context.CountNear], [Condition], [IDAbove], [NotStopped],
+//     [PublicField].
 //   - Queue for servers: [DefineResource], [ResourceSpec], [Resource], [Queue].
 //   - Run in steps: [Builder.SetSteps], [Activation], [DefinePhase], [Phase], [OnPhase], [Context.Step].
 //   - Live on cells: [Lattice], [Cell], [MaxCells], [Neighbourhood], [Moore], [VonNeumann], [DefineGrid],
@@ -62,6 +64,7 @@
 //     [DrawPayload], [DrawChild], [Builder.DefineTexts].
 //   - Make types at run time: [DefineKindOf], [AddWith], [SpawnWith], [DefineColumnTable], [ColumnTable],
 //     [Column], [DefineInputOf], [DefineAgentOf], [InputField], [InputType], [InputValue], [InputColumns].
+//   - Hold many agents in one entity, as package swarm does: [Context.Restricted], [DrawDots], [Dot].
 //   - Keep an index beside the state: [Memo], [ForgetMemo], [Agenda], [Context.Revision].
 //   - Use all workers in setup and for results: [Team], [Kind.Reserve].
 //   - Read a model's errors: [Fault] in setup, [Breach] in a run.

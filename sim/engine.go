@@ -182,6 +182,8 @@ type KindInfo struct {
 	grid occupancy
 	// ownRange is what Kind.SetRange has set, or nil.
 	ownRange *float64
+	// dots is nil unless DrawDots was called.
+	dots func(state unsafe.Pointer, colour, size string, draw func(Dot))
 }
 
 // EventInfo is a declared type of event.
@@ -297,6 +299,8 @@ type Program struct {
 	again *setupInput
 	// reusable is set if Reseeded may copy it.
 	reusable bool
+	// drawn holds the streams whose draws Reseeded repeats.
+	drawn []givenStream
 	// allowsSpeculation is set by Builder.AllowSpeculation.
 	allowsSpeculation bool
 

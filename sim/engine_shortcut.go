@@ -24,7 +24,8 @@ func (c *Context) shortcuts() (ShortcutEngine, bool) {
 // for each group of the entity, and the next byte holds the entity's side.
 func (b *Body) Membership() uint64 { return b.D }
 
-// Filter rules out entities by their Body.Membership. All entities pass the zero Filter.
+// Filter rules out entities by their Body.Membership. All entities pass the zero Filter. It serves
+// only Context.NearPassing.
 type Filter struct {
 	// NotSides has a bit for each side that does not pass.
 	NotSides uint32
@@ -38,8 +39,9 @@ func (f Filter) Passes(membership uint64) bool {
 	return f.NotSides>>side&1 == 0 && (f.Groups == 0 || f.Groups&groups != 0)
 }
 
-// NearPassing is Near for the entities that pass a filter. Parts reach it through
-// platform.Platform.Near.
+// NearPassing is Near for the entities that pass a filter.
+//
+// Deprecated: Use NearWhere or, in a part, platform.Platform.Near.
 func (c *Context) NearPassing(radius float64, kinds KindSet, f Filter) []Seen {
 	if e, ok := c.shortcuts(); ok {
 		return e.NearPassing(radius, kinds, f)
@@ -49,8 +51,8 @@ func (c *Context) NearPassing(radius float64, kinds KindSet, f Filter) []Seen {
 }
 
 // Revision returns a number that grows whenever an entity of the given kinds appears or disappears,
-// or a platform among them changes its side or groups. The number depends on the region, so it may
-// serve only to tell whether a Memo is still valid.
+// or changes the last 8 of the 32 bytes of its attributes. The number depends on the region, so it
+// may serve only to tell whether a Memo is still valid.
 func (c *Context) Revision(kinds KindSet) uint64 {
 	if e, ok := c.shortcuts(); ok {
 		return e.Revision(kinds)

@@ -166,14 +166,15 @@ type shared struct {
 	partials []partial
 
 	// The rest is memory for reuse.
-	change  Change
-	large   Body
-	encoded []byte
-	lines   []uintptr
-	found   unsafe.Pointer
-	entries []lots.Entry
-	sorter  *lots.Sorter
-	window  *Window
+	change     Change
+	large      Body
+	encoded    []byte
+	conditions [4]Condition
+	lines      []uintptr
+	found      unsafe.Pointer
+	entries    []lots.Entry
+	sorter     *lots.Sorter
+	window     *Window
 	// spare holds memory for the values of tiles, and made counts how much has been allocated.
 	spare  [][]float64
 	made   int

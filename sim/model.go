@@ -161,6 +161,8 @@ type Builder struct {
 	// given holds the streams that it has returned, and seedRead is set by Seed.
 	given    []givenStream
 	seedRead bool
+	// redraws holds the arguments of SetRedraw.
+	redraws map[*Rand]Redraw
 	// streamWarned is set once a repeated call of Stream has been warned of.
 	streamWarned bool
 	// latestEnd is the argument of SetLatestEnd, or 0.
@@ -202,13 +204,9 @@ func (b *Builder) Stream(name string) *Rand {
 	} else {
 		b.countStream(name)
 	}
-	h := b.prog.Seed
-	for _, c := range []byte(name) {
-		h = mix64(h ^ uint64(c))
-	}
-	r := b.prog.stream(h, 1<<60)
+	r := b.prog.setupStream(name)
 	if !b.done {
-		b.given = append(b.given, givenStream{&r, r})
+		b.given = append(b.given, givenStream{name: name, stream: &r, was: r})
 	}
 	return &r
 }
@@ -398,7 +396,7 @@ func build(p *Program, params any, o omitter) (*Program, error) {
 	if len(b.errs) == 0 {
 		b.check()
 	}
-	p.reusable, b.given = p.reusable && !b.usedSeed(), nil
+	b.settleReuse()
 	if p.Limits.Speed > 0 || len(p.Tiles) > 0 {
 		p.input = given
 	}

@@ -82,6 +82,7 @@ func (c *Context) gather(radius float64, kinds KindSet, publicType uint16) (term
 	if publicType == 0 {
 		panic(breach("a NearSum was used that has not been declared: get it from DefineNearSum in setup"))
 	}
+	c.mustBeWhole("NearSum.Near")
 	if g, ok := c.shared.engine.(exactsum.Gatherer[KindSet]); ok {
 		return g.Gather(radius, kinds, publicType)
 	}

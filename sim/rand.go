@@ -47,6 +47,15 @@ func (p *Program) StartStream(r *Rand, id EntityID) {
 // Stream returns the stream with which an entity begins.
 func (p *Program) Stream(id EntityID) Rand { return p.stream(p.Seed, id) }
 
+// setupStream returns the stream of Builder.Stream.
+func (p *Program) setupStream(name string) Rand {
+	h := p.Seed
+	for _, c := range []byte(name) {
+		h = mix64(h ^ uint64(c))
+	}
+	return p.stream(h, 1<<60)
+}
+
 func (p *Program) stream(seed uint64, id EntityID) Rand {
 	r := NewRand(seed, id)
 	if p.Antithetic {

@@ -97,6 +97,21 @@ func (c *Context) Step() int64 {
 	return int64(c.now) / int64(every)
 }
 
+// Next returns the first time after now at which the phase runs. Events of that time run before it.
+func (p Phase) Next(c *Context) Time {
+	s := &c.shared.prog.Steps
+	for _, phase := range s.Phases {
+		if phase.Event == p.event {
+			at := (c.now - c.now%Time(s.Every)).Add(phase.Offset)
+			if at <= c.now {
+				return at.Add(s.Every)
+			}
+			return at
+		}
+	}
+	panic(breach("Next was called for a phase that DefinePhase did not return"))
+}
+
 // settleSteps gives the phases their times, and the limits their values for a model with steps.
 func (b *Builder) settleSteps() {
 	s, l := &b.prog.Steps, &b.prog.Limits

@@ -230,6 +230,18 @@ func (c *candidates) bound(radius float64) float32 {
 	return float32((radius + c.maxError) * (radius + c.maxError))
 }
 
+// certainlyWithin returns a squared distance below which a candidate must be within radius.
+func (sc *Scene) certainlyWithin(radius float64) float32 {
+	inner := radius*(1-float32Error) - sc.candidates.maxError
+	if sc.chart.earth { // a chord is shorter than its arc
+		inner -= radius * radius * radius / (24 * EarthRadius * EarthRadius)
+	}
+	if !(inner > 0 && inner < maxLength) {
+		return 0
+	}
+	return float32(inner * inner)
+}
+
 // radiusOf returns a radius on the chart within which there are k of the candidates.
 func (c *candidates) radiusOf(k int) float64 {
 	least, bound := c.least[:0], float32(math.Inf(1))

@@ -26,6 +26,8 @@ type chart struct {
 	size float64
 	// periodSum is the sum of the finite periods.
 	periodSum float64
+	// halfPeriod is half of the shortest period, and at most maxLength.
+	halfPeriod float64
 	// maxDrift is the largest drift allowed in the cells: at most a quarter of a period, and a
 	// distance over which the earth is nearly flat.
 	maxDrift float64
@@ -65,6 +67,7 @@ func newChart(s *Space) chart {
 			}
 		}
 	}
+	c.halfPeriod = min(c.period[0]/2, c.period[1]/2, c.period[2]/2, maxLength)
 	c.maxMagnitude = min(1e6*c.size, maxLength/10)
 	c.maxDrift = min(c.maxDrift, c.maxMagnitude)
 	return c

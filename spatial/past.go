@@ -11,8 +11,8 @@ import (
 // back in time, so such a query searches the present index, with the radius enlarged by the
 // farthest that any entity can have moved since.
 
-// speedBound bounds the motions of a scene. It is kept only from the first query for the past until
-// the next rebuild.
+// speedBound bounds the motions of a scene. It is kept only from its first use until the next
+// rebuild.
 type speedBound struct {
 	known bool
 	// fastest is the highest speed, in metres per second.
@@ -27,9 +27,7 @@ func (b *speedBound) include(s *Space, m *sim.Motion) {
 	b.magnitude = max(b.magnitude, math.Abs(m.From.X), math.Abs(m.From.Y), math.Abs(m.From.Z), speed*math.Abs(m.Start.Seconds()))
 }
 
-// findPastCandidates is findCandidates for a time before the scene's time.
-func (sc *Scene) findPastCandidates(q *Query, radius float64) {
-	sc.advance(sc.now, radius)
+func (sc *Scene) speedBound() *speedBound {
 	b := &sc.speeds
 	if !b.known {
 		*b = speedBound{known: true}
@@ -38,6 +36,13 @@ func (sc *Scene) findPastCandidates(q *Query, radius float64) {
 			b.include(sc.space, &m)
 		}
 	}
+	return b
+}
+
+// findPastCandidates is findCandidates for a time before the scene's time.
+func (sc *Scene) findPastCandidates(q *Query, radius float64) {
+	sc.advance(sc.now, radius)
+	b := sc.speedBound()
 	magnitude := b.magnitude + fp.Unfused(b.fastest*math.Abs(sc.now.Seconds()))
 	moved := fp.Unfused(b.fastest*(sc.now.Seconds()-q.Now.Seconds())) + fp.Unfused(4*float64Error*magnitude)
 	if !(moved < sc.chart.size) {

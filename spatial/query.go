@@ -27,6 +27,9 @@ type Query struct {
 
 // Near returns the entities within the radius, ordered by (distance, id).
 func (sc *Scene) Near(q *Query) []sim.Seen {
+	if sc.listedCandidates(q, nil) {
+		return sc.sortedAmong(q)
+	}
 	sc.findCandidates(q, q.Radius, nil)
 	seen := sc.byDistance(q, q.Radius)
 	sc.tuning.found(len(seen))

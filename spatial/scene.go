@@ -24,6 +24,7 @@ type Scene struct {
 	boxes   boxes
 	waiting []Handle
 
+	watches    watches
 	tuning     tuning
 	speeds     speedBound
 	sieve      sieve
@@ -33,7 +34,7 @@ type Scene struct {
 
 	// revisions counts changes by kind. It is nil until Revision is called.
 	revisions *[64]uint64
-	// shortlists is nil until NearPassing has met a crowd.
+	// shortlists is nil until NearWhere has met a crowd.
 	shortlists map[search]*shortlist
 }
 
@@ -43,6 +44,7 @@ type Handle uint32
 // NewScene returns an empty scene.
 func NewScene(s *Space) *Scene {
 	sc := &Scene{space: s, chart: newChart(s), tuning: tuning{rebuildSavings: math.Inf(1)}}
+	sc.watches = watches{credit: firstCredit, until: noList}
 	for i, period := range sc.chart.period {
 		sc.sieve.period[i] = float32(period)
 	}
@@ -86,6 +88,10 @@ func (sc *Scene) Show(h Handle, m *sim.Motion, kind uint16, public *sim.Body, no
 	}
 	r := sc.at(h)
 	sc.set(h, r, m, kind, public)
+	sc.watches.credit = max(sc.watches.credit-showCost, -mostDebt)
+	if sc.watches.count > 0 {
+		sc.noteMotion(h)
+	}
 	if sc.speeds.known {
 		sc.speeds.include(sc.space, m)
 	}
@@ -105,6 +111,7 @@ func (sc *Scene) Hide(h Handle) {
 	if sc.revisions != nil {
 		sc.revisions[sc.at(h).kind&63]++
 	}
+	sc.watches.forget(h)
 	sc.unindex(sc.at(h))
 }
 

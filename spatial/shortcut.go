@@ -4,51 +4,38 @@ import (
 	"math"
 	"math/bits"
 
+	"github.com/simnode/simnode/internal/base/condition"
 	"github.com/simnode/simnode/sim"
 )
 
-// NearPassing is Near for the entities that pass a filter. The others are neither located nor
-// sorted. It is for the engine.
-func (sc *Scene) NearPassing(q *Query, f sim.Filter) []sim.Seen {
-	var list *shortlist
-	if sc.shortlists != nil {
-		list = sc.shortlists[searchOf(q, f)]
-	}
-	if list != nil && list.uses > 0 && list.revision == sc.Revision(q.Kinds) {
-		return sc.nearAmong(q, list)
-	}
-	sc.findCandidates(q, q.Radius, nil)
-	c := &sc.candidates
-	if sc.Large() {
-		sc.Expect(c.handles...)
-	}
-	kept := 0
-	for i, h := range c.handles {
-		if r := sc.at(h); r.is(q.Kinds) && f.Passes(sc.membership(h, r)) {
-			c.handles[kept], c.squares[kept] = h, c.squares[i]
-			kept++
-		}
-	}
-	dropped := len(c.handles) - kept
-	c.handles, c.squares = c.handles[:kept], c.squares[:kept]
-	seen := sc.byDistance(q, q.Radius)
-	sc.tuning.found(len(seen) + dropped)
-	if list != nil || dropped >= manyDropped {
-		sc.noteDropped(searchOf(q, f), dropped)
-	}
-	return seen
-}
-
 // search identifies a class of similar queries.
 type search struct {
-	kinds  sim.KindSet
-	filter sim.Filter
+	wanted
 	// scale is the binary exponent of the radius.
 	scale uint64
 }
 
-func searchOf(q *Query, f sim.Filter) search {
-	return search{q.Kinds, f, math.Float64bits(q.Radius) >> 52}
+// searchOf returns false for conditions whose outcome can change without a new Revision.
+func searchOf(q *Query, where []sim.Condition) (search, bool) {
+	for i, w := range where {
+		if i == mostKeptConditions || !condition.Condition(w).ReadsOnlyLastWord() {
+			return search{}, false
+		}
+	}
+	return search{wantedBy(q, where), math.Float64bits(q.Radius) >> 52}, true
+}
+
+// shortlistFor returns the shortlist that can answer a query, or nil.
+func (sc *Scene) shortlistFor(q *Query, where []sim.Condition) *shortlist {
+	if sc.shortlists == nil {
+		return nil
+	}
+	s, ok := searchOf(q, where)
+	list := sc.shortlists[s]
+	if !ok || list == nil || list.uses == 0 || list.revision != sc.Revision(q.Kinds) {
+		return nil
+	}
+	return list
 }
 
 // shortlist lets a search for a few entities in a crowd bypass the index, which would yield the
@@ -72,16 +59,22 @@ const (
 	// usesPerQuery is how many queries a shortlist answers for each query that the index has
 	// answered.
 	usesPerQuery = 256
+	// mostShortlists bounds their memory if conditions vary.
+	mostShortlists = 4096
 )
 
 // noteDropped counts the useless candidates of a search. It rebuilds the search's shortlist once
 // the index has wasted more time than a rebuild costs.
-func (sc *Scene) noteDropped(s search, dropped int) {
-	if sc.shortlists == nil {
-		sc.shortlists = map[search]*shortlist{}
-	}
+func (sc *Scene) noteDropped(q *Query, where []sim.Condition, dropped int) {
+	s, ok := searchOf(q, where)
 	list := sc.shortlists[s]
+	if !ok || list == nil && dropped < manyDropped {
+		return
+	}
 	if list == nil {
+		if sc.shortlists == nil || len(sc.shortlists) == mostShortlists {
+			sc.shortlists = map[search]*shortlist{}
+		}
 		list = new(shortlist)
 		sc.shortlists[s] = list
 	}
@@ -94,7 +87,7 @@ func (sc *Scene) noteDropped(s search, dropped int) {
 	uses := usesPerQuery * list.queries
 	*list = shortlist{handles: list.handles[:0]}
 	for h := Handle(1); h <= sc.last; h++ {
-		if r := sc.at(h); sc.Visible(h) && r.is(s.kinds) && s.filter.Passes(sc.membership(h, r)) {
+		if sc.Visible(h) && sc.isWanted(h, &s.wanted) {
 			if len(list.handles) == longest {
 				return
 			}
@@ -113,23 +106,18 @@ func (sc *Scene) nearAmong(q *Query, list *shortlist) []sim.Seen {
 			c.add(h, 0)
 		}
 	}
-	if len(c.handles) == 0 {
-		return nil
-	}
-	seen := sc.refine(q, q.Radius, c.handles)
-	finishSort(seen)
-	return seen
+	return sc.sortedAmong(q)
 }
 
-func (rs *records) membership(h Handle, r *record) uint64 {
+func (rs *records) lastWord(h Handle, r *record) uint64 {
 	if r.has&hasPublic == 0 {
 		return 0
 	}
-	return rs.publics.at(h).Membership()
+	return rs.publics.at(h).D
 }
 
 // Revision returns a number that grows whenever an entity of some kinds appears, disappears or
-// changes what a filter reads. It is for the engine.
+// changes the last word of its attributes. It is for the engine.
 func (sc *Scene) Revision(kinds sim.KindSet) (sum uint64) {
 	if sc.revisions == nil {
 		sc.revisions = new([64]uint64)
@@ -141,11 +129,11 @@ func (sc *Scene) Revision(kinds sim.KindSet) (sum uint64) {
 }
 
 // revise advances the revisions for a call of Show, unless the call changes only the motion or
-// attributes that no filter reads.
+// the first three words of the attributes.
 func (sc *Scene) revise(h Handle, m *sim.Motion, kind uint16, public *sim.Body) {
 	r := sc.at(h)
 	staysVisible := sc.Visible(h) && sc.space.finiteMotion(m)
-	if !staysVisible || r.kind != kind || sc.membership(h, r) != public.Membership() {
+	if !staysVisible || r.kind != kind || sc.lastWord(h, r) != public.D {
 		sc.revisions[kind&63]++
 	}
 	if sc.Visible(h) && r.kind != kind {

@@ -5,10 +5,11 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/condition"
 	"github.com/simnode/simnode/sim"
 )
 
-func TestNearPassingEqualsAFilteredNearWhileTheFewChange(t *testing.T) {
+func TestNearWhereEqualsAFilteredNearWhileTheFewChange(t *testing.T) {
 	globe := sim.Box{Min: sim.Vec{X: -180, Y: -90}, Max: sim.Vec{X: 180, Y: 90, Z: 1}}
 	space, err := New(sim.Space{Kind: sim.Earth, Dims: 3, Bounds: globe})
 	if err != nil {
@@ -23,6 +24,7 @@ func TestNearPassingEqualsAFilteredNearWhileTheFewChange(t *testing.T) {
 		show(id+1, 1, 0, 0)
 	}
 	filters, shortlisted := []sim.Filter{{NotSides: 1}, {Groups: 2}}, 0
+	conditions := []condition.Condition{condition.ByteNotIn(28, 1), condition.HasAnyBit(24, 2)}
 	for now := sim.Time(0); now < sim.Time(2000*sim.Second); now = now.Add(sim.Second) {
 		id := sim.EntityID(1 + r.IntN(8))
 		switch r.IntN(100) {
@@ -33,14 +35,15 @@ func TestNearPassingEqualsAFilteredNearWhileTheFewChange(t *testing.T) {
 		case 2, 3, 4, 5, 6:
 			show(id, uint16(r.IntN(2)), r.Uint64N(2)<<32|r.Uint64N(2)<<1, now)
 		}
-		f := filters[r.IntN(2)]
+		which := r.IntN(2)
+		f, where := filters[which], []sim.Condition{sim.Condition(conditions[which])}
 		q := &Query{Now: now, Radius: 7e4 + 6e4*r.Float64(), Kinds: 2, Self: sc.Find(id)}
 		want := slices.DeleteFunc(slices.Clone(sc.Near(q)), func(s sim.Seen) bool { return !f.Passes(s.Public.D) })
-		if list := sc.shortlists[searchOf(q, f)]; list != nil && list.uses > 0 && list.revision == sc.Revision(2) {
+		if sc.shortlistFor(q, where) != nil {
 			shortlisted++
 		}
 		same := func(a, b sim.Seen) bool { return a.ID == b.ID && a.Distance == b.Distance }
-		if got := sc.NearPassing(q, f); !slices.EqualFunc(got, want, same) {
+		if got := sc.NearWhere(q, where); !slices.EqualFunc(got, want, same) {
 			t.Fatalf("at %v: %v, want %v", now, got, want)
 		}
 		sc.Release()

@@ -21,6 +21,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/outdir/dataset"
+	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/limits"
 )
 
@@ -51,6 +52,7 @@ func (s *Sweep) NewPool(workers, regions int) *Pool {
 	p := &Pool{sweep: s, regions: max(regions, 1), idle: make(chan *process, max(workers, 1))}
 	p.pools = 1
 	p.repetitions = newRepetitions()
+	p.repetitions.needless = arithmetic.IsBuiltIn(s.Template.Model)
 	p.watch = &stopwatch{running: map[*Row]time.Time{}}
 	p.turns, p.guard = semaphore.NewWeighted(int64(cap(p.idle))), startMemoryGuard(cap(p.idle))
 	for range cap(p.idle) {

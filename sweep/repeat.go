@@ -60,7 +60,9 @@ func (w *process) noteRun(task Row) workerPast {
 
 // repetitions decides which runs of a pool are repeated, and holds the verdict.
 type repetitions struct {
-	// turn guards the other fields. It is held during a repetition, so that no row of a used worker
+	// needless is set if the model has only simnode's own code, whose tests cover this.
+	needless bool
+	// turn guards the fields below. It is held during a repetition, so that no row of a used worker
 	// is stored before the verdict, which a kill would then lose.
 	turn  *semaphore.Weighted
 	began time.Time
@@ -147,6 +149,9 @@ func (p *Pool) prefersFreshWorkers(r reply, startup time.Duration) bool {
 // replicateAndCheck is replicate, with the defences against values that a worker carries over.
 func (p *Pool) replicateAndCheck(ctx context.Context, w **process, task Row) (Row, error) {
 	r, err := p.replicate(ctx, w, task)
+	if p.repetitions.needless {
+		return r.Row, err
+	}
 	if err == nil && r.past > noRuns {
 		r.Row, err = p.check(ctx, w, task, r)
 	}

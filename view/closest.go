@@ -31,6 +31,11 @@ func (v *Viewer) closest(ctx context.Context, d *description, q url.Values) (*Cl
 	} else if question.Kinds, err = d.kinds(q.Get("kind")); err != nil {
 		return nil, err
 	}
+	for i, k := range d.prog.Kinds {
+		if k.Dots() != nil && question.Kinds>>i&1 != 0 && !question.Published {
+			return nil, errorf(Refused, "the dots of %s are not entities: choose another kind", k.Name)
+		}
+	}
 	a, err := v.settledLook(ctx, node.Question{Frame: question})
 	if err != nil {
 		return nil, err

@@ -82,6 +82,7 @@ type airspace struct {
 	aircraftKind sim.Kind[flight]
 	radarKind    sim.Kind[radarState]
 	public       sim.Public[flight]
+	level        sim.PublicField
 
 	depart sim.Event[sim.None]
 	look   sim.Event[sim.None]
@@ -144,6 +145,7 @@ func (m *airspace) declare(b *sim.Builder) {
 	m.arrive = sim.DefineEvent[sim.None](b, "arrive", sim.Planned)
 	m.scan = sim.DefineEvent[sim.None](b, "scan", sim.State)
 	m.public = sim.DefinePublic[flight](b)
+	m.level = m.public.Field(b, "Level")
 
 	m.routeKind = sim.DefineKind[routeState](b, "route", "an airport pair that generates departures")
 	m.aircraftKind = sim.DefineKind[flight](b, "aircraft", "a flight in the air")

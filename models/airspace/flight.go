@@ -129,9 +129,11 @@ func (m *airspace) firstLook(f flight, now sim.Time) sim.Time {
 
 // handleLook looks for others that are too close, while the aircraft is en route.
 func (m *airspace) handleLook(c *sim.Context, f *flight, _ sim.None) {
-	seen := c.Near(m.p.Separation, m.aircraftKind.Set())
+	level, band := float64(f.Level), float64(m.verticalMM/levelMM)
+	seen := c.NearWhere(m.p.Separation, m.aircraftKind.Set(),
+		sim.IDAbove(c.Self()), m.level.Between(level-band, level+band))
 	for i := range seen {
-		if o := &seen[i]; o.ID > c.Self() && o.Distance < m.p.Separation {
+		if o := &seen[i]; o.Distance < m.p.Separation {
 			m.recordConflict(c, *f, o)
 		}
 	}
@@ -171,17 +173,14 @@ func (m *airspace) handleArrive(c *sim.Context, _ *flight, _ sim.None) {
 
 // handleScan detects every visible aircraft in the air and in range.
 func (m *airspace) handleScan(c *sim.Context, s *radarState, _ sim.None) {
-	n := int64(0)
-	seen := c.Near(m.p.RadarRange, m.aircraftKind.Set())
-	for i := range seen {
-		o := &seen[i]
-		if c.Now() >= o.Motion.Stop {
-			continue
-		}
-		n++
-		if m.p.RecordHits {
+	var n int64
+	if m.p.RecordHits {
+		for _, o := range c.NearWhere(m.p.RadarRange, m.aircraftKind.Set(), sim.NotStopped()) {
+			n++
 			m.detectionRows.Write(c, DetectionRow{Radar: m.net.codes[s.Airport], Aircraft: o.ID, Distance: o.Distance})
 		}
+	} else {
+		n = int64(c.CountNear(m.p.RadarRange, m.aircraftKind.Set(), sim.NotStopped()))
 	}
 	if n > 0 {
 		s.Detections += n

@@ -84,6 +84,7 @@ func setup(b *sim.Builder, p *Params) error {
 		return err
 	}
 	b.AllowSpeculation()
+	b.SetReusable()
 	b.SetLimits(sim.Limits{Lookahead: min(p.Latency, p.Islanding, p.Shedding)})
 	b.SetEnd(sim.Time(52 * 7 * sim.Day))
 	m := &model{

@@ -62,7 +62,11 @@ func (m *model) loadAt(t sim.Time) float64 {
 	if len(m.Load) == 0 {
 		return m.Peak
 	}
-	return m.Peak * m.Load[int(t/sim.Time(sim.Hour))%len(m.Load)].Factor
+	hour := int(t / sim.Time(sim.Hour))
+	if hour >= len(m.Load) { // a division is slow
+		hour %= len(m.Load)
+	}
+	return m.Peak * m.Load[hour].Factor
 }
 
 // dailyPeak is recorded in place of the hourly load, which would double the cost of a run.

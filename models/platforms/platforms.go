@@ -28,6 +28,7 @@ func Parts() []platform.Part {
 	}
 	for i := range parts {
 		parts[i].AllowSpeculation = true
+		parts[i].Reusable = true
 	}
 	return parts
 }

@@ -57,14 +57,14 @@ func IsOld(label string) bool { return label == "" && runtime.GOARCH != Referenc
 
 // obstacle returns the reason why a model may not give the results of amd64 here, or nil.
 func obstacle(m sim.Model) error {
-	if runtime.GOARCH == Reference || runtime.GOARCH == "arm64" && isBuiltIn(m) {
+	if runtime.GOARCH == Reference || runtime.GOARCH == "arm64" && IsBuiltIn(m) {
 		return nil
 	}
 	return ownObstacle()
 }
 
-// isBuiltIn reports whether a model runs only simnode's code, which CI scans.
-func isBuiltIn(m sim.Model) bool {
+// IsBuiltIn reports whether a model runs only simnode's code, which CI scans.
+func IsBuiltIn(m sim.Model) bool {
 	return !slices.ContainsFunc(m.SetupFunctions(), func(f any) bool {
 		if f == nil {
 			return false

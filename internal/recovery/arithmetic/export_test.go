@@ -1,3 +1,3 @@
 package arithmetic
 
-var IsBuiltIn = isBuiltIn
+var IsBuiltIn = IsBuiltIn

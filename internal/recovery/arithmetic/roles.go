@@ -28,9 +28,9 @@ const (
 const harmlessCode = `
 	fp
 	spatial/boxes.go spatial/candidates.go spatial/cells.go spatial/chart.go spatial/prefetch.go
-	spatial/rebuild.go spatial/sieve.go
+	spatial/rebuild.go spatial/sieve.go spatial/encounter.go spatial/watch.go
 	api archive checkpoint cli cluster control internal/gateway/dis internal/sizing k8s limits
-	loadbalance server view watchdog`
+	internal/base/cputime loadbalance server view watchdog`
 
 // libraries covers the modules that simnode itself links. A test compares it with go.mod.
 const libraries = `
