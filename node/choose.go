@@ -27,6 +27,8 @@ type Choice struct {
 	Changes int
 	// At is the simulated time of the last change.
 	At sim.Time
+	// Processors is the number that other programs left to the run at its end, or 0 if it had enough.
+	Processors int
 }
 
 // chooser chooses the number of regions of a single-process run. It outlasts rollbacks and changes.
@@ -39,9 +41,10 @@ type chooser struct {
 	// fixedRegions is set if only the synchronization is chosen.
 	fixedRegions bool
 	// prog is the program without its initial states and events. It can still be partitioned.
-	prog sim.Program
-	// workers is the number of workers at the start.
-	workers int
+	prog   sim.Program
+	supply choice.Supply
+	// quiet holds the bounds of the choice on a quiet machine.
+	quiet choice.Chooser
 	// lookahead is the shortest between two regions, from when there last were several.
 	lookahead sim.Duration
 
@@ -68,24 +71,31 @@ type chooser struct {
 }
 
 // startingFor returns the options with the number of regions at the start. A run whose lookaheads
-// are likely to be almost empty starts with the number for speculation, which saves a change.
+// are likely to be almost empty starts with the number for speculation or, if it is small, in one
+// region. That saves a change.
 func (o Options) startingFor(p *sim.Program) Options {
 	likely := o.Sync == lbts.Speculative || o.Sync == lbts.Auto && choice.IsLikelySparse(p)
 	if o.ChooseRegions && o.Workers > 1 && likely {
 		o.Regions = choice.SpeculativeRegions(p, o.Regions, o.Workers)
+		if o.Sync == lbts.Auto && o.Restore == nil && len(p.EntityKind) < choice.SmallSize {
+			o.Regions, o.Workers = 1, 1
+		}
 	}
 	return o
 }
 
 // newChooser returns nil if there is nothing to choose. p must not have been taken yet.
 func newChooser(p *sim.Program, o Options) *chooser {
-	ch := &chooser{workers: o.Workers, fixedRegions: !o.ChooseRegions}
+	ch := &chooser{fixedRegions: !o.ChooseRegions, lookahead: p.Limits.Lookahead}
+	ch.supply = choice.Supply{Most: o.Workers, Allowed: o.Workers}
 	ch.Chooser = choice.Chooser{
 		Costs:              choice.Usual(0),
+		Workers:            o.Workers,
 		MostRegions:        o.Regions,
 		SpeculativeRegions: choice.SpeculativeRegions(p, o.Regions, o.Workers),
 		MaySpeculate:       o.Sync == lbts.Auto && choice.MaySpeculate(p) && (o.Workers > 1 || ch.fixedRegions),
 	}
+	ch.quiet = ch.Chooser
 	if o.Regions == 1 || o.Sync == lbts.Speculative || ch.fixedRegions && !ch.MaySpeculate {
 		return nil
 	}
@@ -130,7 +140,7 @@ func (c *localRun) review(t sim.Time) {
 		c.setSpeculative(ch.MaySpeculate && !c.speculative && w.regions > 1)
 		return
 	}
-	if p := c.period(t); ch.HasEvidence(p) {
+	if p := c.period(t); ch.HasEvidence(p) && !c.followSupply(p) {
 		c.follow(ch.Review(p), p, t)
 	}
 }
@@ -244,6 +254,9 @@ func (c *localRun) isChangeDue() bool {
 // among the final ones.
 func (ch *chooser) complete(out *Outcome, w *world) {
 	out.Choice, out.drawn = new(ch.Choice), ch.drawn
+	if s := &ch.supply; s.Allowed < s.Most {
+		out.Choice.Processors = s.Allowed
+	}
 	n := uint64(len(out.Regions))
 	// After a rollback, the regions have handled some of the earlier events themselves.
 	events := min(ch.earlier.Events, w.past.events)

@@ -24,7 +24,7 @@ func (c *localRun) changeRegions(ctx context.Context, o *Options) (*localRun, er
 	o.Pace, o.Paused = c.speed.Pace, c.speed.Paused
 	changed := *o
 	changed.Regions = ch.wanted
-	changed.Workers = min(ch.workers, ch.wanted)
+	changed.Workers = min(ch.supply.Allowed, ch.wanted)
 	changed.ChooseRegions = false
 
 	// Only a model's own encoding of its states can fail, or lose a part of them.

@@ -106,7 +106,7 @@ func (r *region) observe(series uint16, op sim.Op, v float64, row []byte) {
 	if int(series) < len(r.obs.sieves) && places.Rank(o) >= r.leastRank(series) {
 		r.observePlace(o)
 	}
-	if len(r.obs.obs) >= fullObservations {
+	if len(r.obs.obs) >= r.world.fullBatch {
 		r.sliceEnd.Store(0)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/profile"
 	"github.com/simnode/simnode/internal/live/journal"
+	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/loadbalance"
@@ -32,6 +33,9 @@ type Options struct {
 	Sync lbts.Sync
 	// Workers is the number of workers; 0 means one per processor. It is limited to one per region.
 	Workers int
+	// FreeProcessors, if not nil, tells how many processors other programs have left to the run since
+	// the last call. With too few, workers do not spin, and ChooseRegions uses fewer of them.
+	FreeProcessors func() (processors float64, known bool)
 	// Sink receives the observations in event order. If it is nil, none are collected.
 	Sink sim.Sink
 	// Reducer, if not nil, may take observations in place of Sink.
@@ -213,6 +217,9 @@ func Run(ctx context.Context, p *sim.Program, o Options) (*Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
+	if c.w.regions == 1 && limits.Processors() == 1 {
+		c.w.fullBatch = cachedObservations
+	}
 	return c.runToEnd(ctx, o)
 }
 
@@ -320,8 +327,11 @@ func (c *localRun) execute(ctx context.Context, o Options) error {
 // interrupts, periodic checks and observations.
 func (c *localRun) eventLoop(ctx context.Context, o Options) error {
 	done := ctx.Done()
-	tick := time.NewTicker(100 * time.Millisecond)
+	tick := time.NewTicker(choice.SupplyInterval)
 	defer tick.Stop()
+	if o.FreeProcessors != nil {
+		o.FreeProcessors() // the time of setup does not count
+	}
 	step := c.speed.steps()
 	c.started = time.Now()
 	var waited <-chan time.Time
@@ -346,6 +356,7 @@ func (c *localRun) eventLoop(ctx context.Context, o Options) error {
 		case <-tick.C:
 			c.pollCheckpoint()
 			c.watchLoad()
+			c.readSupply(o.FreeProcessors)
 			if o.Progress != nil {
 				o.Progress(c.progress())
 			}

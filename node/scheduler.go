@@ -30,6 +30,9 @@ const (
 	// fullObservations is the number of pending observations that wakes the goroutine that delivers
 	// them. Workers block at four times this number.
 	fullObservations = 1 << 16
+	// cachedObservations replaces that if one processor runs one region and records, as in a sweep.
+	// They are then still in its cache, and the run allocates little.
+	cachedObservations = 1 << 9
 	// idleSpins is the number of times that an idle worker yields its processor before it sleeps.
 	idleSpins = 20000
 )
@@ -83,7 +86,9 @@ type scheduler struct {
 	own     []*region
 	workers int
 	// spin is set if every worker has its own processor, so that an idle worker may busy-wait.
-	spin    bool
+	spin bool
+	// starved is set while other programs leave the workers too few processors to spin on.
+	starved bool
 	busy    []bool
 	running int
 	// activeCapture is the checkpoint being written, if any. It reserves a region for each batch of
@@ -184,7 +189,7 @@ func (c *scheduler) work(id int, done *bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for !c.over {
-		if c.npending > 4*fullObservations {
+		if c.npending > 4*c.w.fullBatch {
 			c.awaitRecording()
 			continue
 		}
@@ -364,7 +369,7 @@ func (c *scheduler) finishSlice(r *region, report *sliceReport) {
 	c.grants.report(r, next)
 	if obs := report.obs; len(obs) > 0 {
 		c.pending = append(c.pending, pendingObs{r.id, obs})
-		if c.npending += len(obs); c.npending > fullObservations {
+		if c.npending += len(obs); c.npending > c.w.fullBatch {
 			c.notifyFull()
 		}
 	}
@@ -421,7 +426,7 @@ func (c *scheduler) wakeWorker() {
 // comes soon while other workers are running.
 func (c *scheduler) wait(worker int) {
 	ran := c.timeSlices
-	c.crew.wait(worker, c.spin && ran != c.spunInVain, func() { c.spunInVain = ran })
+	c.crew.wait(worker, c.spin && !c.starved && ran != c.spunInVain, func() { c.spunInVain = ran })
 }
 
 func (c *scheduler) wakeSleepers() {

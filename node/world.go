@@ -50,7 +50,9 @@ type world struct {
 	chainLimit uint32
 	trace      bool
 	sink       sim.Sink
-	bins       int
+	// fullBatch is the number of observations that ends a time slice.
+	fullBatch int
+	bins      int
 	// timers is nil unless the run is profiled.
 	timers *timers
 	// tracks is Options.Tracks, or nil without a sink.
@@ -162,8 +164,9 @@ func (w *world) local() (list []*region) {
 // partitioned returns a world without regions yet, and the region of each scenario entity.
 func partitioned(ctx context.Context, p *sim.Program, o Options, m *members) (*world, []uint16, error) {
 	w := &world{
-		members: m,
-		prog:    p, regions: o.Regions, scenarioEntities: len(p.EntityKind), limits: p.Limits,
+		fullBatch: fullObservations,
+		members:   m,
+		prog:      p, regions: o.Regions, scenarioEntities: len(p.EntityKind), limits: p.Limits,
 		lookahead: p.Limits.Lookahead, localSends: p.Limits.LocalSends && (p.Space.Kind != sim.NoSpace || p.Placed != nil),
 		chainLimit: o.ChainLimit, trace: o.Trace && o.Sink != nil, sink: o.Sink, bins: o.Bins,
 		cutEvery: sim.Forever, buffers: make([][]byte, o.Regions),

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/cputime"
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/stopwatch"
 	"github.com/simnode/simnode/internal/base/wait"
@@ -125,6 +126,9 @@ func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 		o.Workers = 1
 	}
 	o.ChooseRegions = p.Spec.Regions == 0
+	if p.Spec.Workers == 0 {
+		o.FreeProcessors = new(cputime.Supply).Read
+	}
 	settings := p.Spec.Values()
 	if o.Balance, err = loadbalance.ParsePolicy(settings[setting.Balance]); err != nil {
 		return o, err

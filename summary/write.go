@@ -132,6 +132,9 @@ func describeChoice(c *node.Choice, regions int) string {
 	if c.PerLookahead > 0 {
 		why = "chosen for " + counted(c.PerLookahead, "event") + " per lookahead"
 	}
+	if c.Processors > 0 {
+		why += ", while other programs left " + counted(uint64(c.Processors), "processor") + " free"
+	}
 	return text + ", " + why + "; override with --regions"
 }
 

@@ -13,6 +13,10 @@ import (
 const (
 	// LeastEvidence is the minimum number of events that a review in one process needs.
 	LeastEvidence = 4096
+	// slowEvidence is the time after which one region is reviewed with fewer events.
+	slowEvidence = 100 * time.Millisecond
+	// SmallSize is the Period.Size below which one region tries speculation only for slow events.
+	SmallSize = 256
 	// leastNodeEvents replaces LeastEvidence on nodes, where each event may cost an exchange.
 	leastNodeEvents = 256
 	// leastNodeWaits is the number of windows or rounds that a review on nodes needs. Members
@@ -118,7 +122,7 @@ func (c *Chooser) HasEvidence(p Period) bool {
 	case p.Windows == 0:
 		return false
 	case c.Nodes == 0:
-		return p.Events+p.Windows >= LeastEvidence
+		return p.Events+p.Windows >= LeastEvidence || p.Regions == 1 && p.Busy >= slowEvidence
 	case p.Speculative:
 		return p.Speculation.Rounds >= leastNodeWaits
 	}
@@ -142,6 +146,7 @@ func (c *Chooser) Review(p Period) Verdict {
 		return c.reviewRegions(p)
 	case p.Regions > 1:
 		v.Speculative = true
+	case p.Size < SmallSize && !p.hasSlowEvents():
 	case p.Movable && p.repays(p.Busy/4) && c.Costs.SavesCheaply(p.Work, p.StateBytes()):
 		v.Layout = Layout{Regions: c.SpeculativeRegions, Speculative: true}
 	}
@@ -239,7 +244,8 @@ func (c *Chooser) timeAlone(p Period) time.Duration {
 	rounds := time.Duration(s.Rounds) * time.Duration(p.Regions) * roundTime
 	logging := time.Duration(s.Kept+s.Undone)*c.Costs.Log + c.Costs.saving(p.SavedBytes)
 	handlers := max(p.Busy-rounds-logging, 0)
-	return time.Duration(float64(handlers) * float64(p.Events) / float64(p.Events+s.Undone))
+	kept := float64(p.Events) / float64(p.Events+s.Undone)
+	return time.Duration(float64(handlers) * kept / (1 + c.Costs.Crowding))
 }
 
 // giveUp notes that speculation has not paid. Each time, the next try waits longer.

@@ -102,10 +102,12 @@ type Work struct {
 	Searches bool
 }
 
+func (w Work) hasSlowEvents() bool { return uint64(w.Busy/slowEvent) > w.Events }
+
 // shares returns the number of shares in all windows together.
 func (w Work) shares() uint64 {
 	timed := uint64(w.Busy / ShareTime)
-	if uint64(w.Busy/slowEvent) > w.Events {
+	if w.hasSlowEvents() {
 		return min(timed, w.Events)
 	}
 	plain := w.Events
