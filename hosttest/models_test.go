@@ -20,6 +20,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 	short := map[string][]string{
 		"airspace-us":      {"--end", "15 min"},
 		"boids":            {"--end", "10 s", "--set", "params.activation=all-at-once"},
+		"vicsek":           {"--end", "10 s"},
 		"schelling":        {"--end", "3 s", "--set", "params.activation=all-at-once"},
 		"traffic":          {"--end", "20 s", "--set", "params.warmup=0s"},
 		"traffic-town":     {"--end", "1 min", "--set", "params.warmup=0s"},
@@ -55,7 +56,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 	counts := []int{1, 2, 3, 4, 8}
 	// To save time.
 	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "exercise", "grid-chain", "grid-fault", "grid-rts79", "harbour", "harbour-live", "pursuit", "rescue", "survey",
-		"cartpole", "city", "dispatch", "emergency", "ising", "lanchester", "radar", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
+		"cartpole", "city", "dispatch", "emergency", "ising", "lanchester", "radar", "schelling", "traffic", "traffic-town", "vicsek", "wildfire", "wolf-sheep"}
 	if tier.IsLong() {
 		threeOnly = nil
 		for name := range short {

@@ -28,6 +28,7 @@ func shipped() map[string]scenario.Options {
 		"schelling":      {End: "3 s", Set: []string{"params.side=20", "params.people=320", "params.activation=all-at-once"}},
 		"wolf-sheep":     {End: "4 s", Set: []string{"params.side=20", "params.sheep=100", "params.wolves=50", "params.activation=all-at-once"}},
 		"traffic-town":   {End: "40 s", Set: []string{"params.warmup=0 s"}},
+		"vicsek":         {End: "3 s", Set: []string{"params.birds=4000"}},
 		"wildfire":       {End: "20 min", Set: []string{"params.side=70", "params.wind=5 m/s", "params.spread=0.9"}},
 		"crowd":          {End: "15 s", Set: []string{"params.people=200", "params.group_radius=5 m"}},
 		"dispatch":       {End: "1 d"},

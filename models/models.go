@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/models/queue"
 	"github.com/simnode/simnode/models/schelling"
 	"github.com/simnode/simnode/models/traffic"
+	"github.com/simnode/simnode/models/vicsek"
 	"github.com/simnode/simnode/models/wildfire"
 	"github.com/simnode/simnode/models/wolfsheep"
 	"github.com/simnode/simnode/sim"
@@ -24,6 +25,7 @@ import (
 func All() []sim.Model {
 	return []sim.Model{
 		airspace.Model(), boids.Model(), cartpole.Model(), crowd.Model(), epidemic.Model(), grid.Model(), ising.Model(), life.Model(),
-		phold.Model(), platforms.Model(), queue.Model(), schelling.Model(), traffic.Model(), wildfire.Model(), wolfsheep.Model(),
+		phold.Model(), platforms.Model(), queue.Model(), schelling.Model(), traffic.Model(), vicsek.Model(),
+		wildfire.Model(), wolfsheep.Model(),
 	}
 }

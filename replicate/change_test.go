@@ -99,6 +99,7 @@ func TestAForkNamesTheParamsOfAGoModelThatShapeItsBeginning(t *testing.T) {
 func TestParamsOfBuiltInModelsTakeEffectOrAreRefused(t *testing.T) {
 	for name, sets := range map[string]string{
 		"airspace-us":      "end=20 min;traffic=0.2;start=empty",
+		"vicsek":           "end=6 s;birds=500",
 		"boids":            "end=6 s;birds=100",
 		"crowd":            "end=10 s;people=200;group_radius=5 m;surveyed=50",
 		"epidemic-world":   "end=4 d;infected=30;exact=100;travel=0.2;decay=1",

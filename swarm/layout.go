@@ -1,0 +1,241 @@
+package swarm
+
+import (
+	"errors"
+	"fmt"
+	"math"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/sim"
+)
+
+const (
+	// By default there are usualBlocks, if that gives each a number of agents within these bounds.
+	// Smaller blocks copy more agents to their neighbours, and larger ones outgrow the cache.
+	usualBlocks                 = 256
+	smallestBlock, largestBlock = 1000, 4000
+	// MaxBlocks is the most blocks in a swarm.
+	MaxBlocks = 1 << 25
+	// maxCoordinate keeps squared distances finite.
+	maxCoordinate = 1e100
+)
+
+// layout divides the space into blocks. It depends on the scenario alone.
+type layout struct {
+	shape
+	// axes has an element for each dimension.
+	axes []axis
+	// reach is the sight with a margin for rounding.
+	reach float64
+}
+
+// shape is what the stored blocks of a run depend on.
+type shape struct {
+	Sight float64
+	// Blocks holds the number of blocks along each axis.
+	Blocks [3]int
+}
+
+// axis is one axis of a layout. Unless it is periodic, its outer blocks have no end.
+type axis struct {
+	low, high, length float64
+	periodic          bool
+	blocks            int
+	// width is that of a block.
+	width float64
+}
+
+func coordinates(v sim.Vec) [3]float64 { return [3]float64{v.X, v.Y, v.Z} }
+
+func vec(x [3]float64) sim.Vec { return sim.Vec{X: x[0], Y: x[1], Z: x[2]} }
+
+func newLayout(space sim.Space, sight float64, blocks, agents int) (l layout, err error) {
+	switch {
+	case space.Kind != sim.Plane && space.Kind != sim.Torus || space.Dims < 2 || space.Dims > 3:
+		return l, errors.New("it needs a plane or a torus of 2 or 3 dimensions: " +
+			"call SetSpace before swarm.Define")
+	case !(sight > 1/maxCoordinate && sight < maxCoordinate):
+		return l, fmt.Errorf("the sight is %g m: it must be above 0, and finite", sight)
+	case blocks < 0 || blocks > MaxBlocks:
+		return l, fmt.Errorf("it has %d blocks: give it up to %d, or 0 for the default", blocks, MaxBlocks)
+	case blocks == 0:
+		blocks = min(agents/min(max(agents/usualBlocks, smallestBlock), largestBlock), MaxBlocks)
+	}
+	low, high := coordinates(space.Bounds.Min), coordinates(space.Bounds.Max)
+	magnitude := sight
+	for i := range space.Dims {
+		a := axis{low: low[i], high: high[i], length: high[i] - low[i], blocks: 1}
+		a.periodic = space.Kind == sim.Torus && space.Periodic[i]
+		a.width = a.length
+		magnitude = max(magnitude, -a.low, a.high)
+		l.axes = append(l.axes, a)
+	}
+	l.shape = shape{Sight: sight, Blocks: [3]int{1, 1, 1}}
+	l.reach = sight + fp.Unfused(1e-13*magnitude)
+	for i, a := range l.axes {
+		if !(a.length > 0 && magnitude < maxCoordinate) {
+			return l, fmt.Errorf("the space reaches from %g to %g m along %c: give it a finite size",
+				a.low, a.high, "xyz"[i])
+		}
+		if a.periodic && 2*l.reach >= a.length {
+			return l, fmt.Errorf("the sight of %g m must be less than half of the torus, which is %g m "+
+				"along %c: shorten it, or enlarge the space", sight, a.length, "xyz"[i])
+		}
+	}
+	l.divide(blocks)
+	return l, nil
+}
+
+// divide adds blocks along the axis on which they are widest, until there are enough or they would
+// be narrower than the sight.
+func (l *layout) divide(wanted int) {
+	for l.count() < wanted {
+		widest := -1
+		for i, a := range l.axes {
+			if a.length/float64(a.blocks+1) >= l.reach && (widest < 0 || a.width > l.axes[widest].width) {
+				widest = i
+			}
+		}
+		if widest < 0 {
+			return
+		}
+		a := &l.axes[widest]
+		a.blocks++
+		a.width = a.length / float64(a.blocks)
+		l.Blocks[widest] = a.blocks
+	}
+}
+
+func (s *shape) count() int { return s.Blocks[0] * s.Blocks[1] * s.Blocks[2] }
+
+// place returns the index of a block along each axis.
+func (s *shape) place(block int) [3]int {
+	row := block / s.Blocks[0]
+	return [3]int{block % s.Blocks[0], row % s.Blocks[1], row / s.Blocks[1]}
+}
+
+// edge returns the coordinate at which block i begins. These numbers alone decide who owns an agent.
+func (a *axis) edge(i int) float64 {
+	if i == a.blocks {
+		return a.high
+	}
+	return a.low + fp.Unfused(float64(i)*a.width)
+}
+
+// wrap returns the equal coordinate within a periodic axis.
+func (a *axis) wrap(x float64) float64 {
+	if !a.periodic || x >= a.low && x < a.high {
+		return x
+	}
+	x -= fp.Unfused(a.length * math.Floor((x-a.low)/a.length))
+	if x < a.low || x >= a.high { // by rounding
+		return a.low
+	}
+	return x
+}
+
+// around returns the first of the blocks that are within reach of a coordinate, and their number.
+// On a periodic axis, they may continue with block 0.
+func (a *axis) around(x, reach float64) (first, count int) {
+	from, to := math.Floor((x-reach-a.low)/a.width), math.Floor((x+reach-a.low)/a.width)
+	if last := float64(a.blocks - 1); !a.periodic {
+		from, to = min(max(from, 0), last), min(max(to, 0), last)
+	}
+	first, count = int(from), min(int(to-from)+1, a.blocks)
+	if first < 0 {
+		first += a.blocks
+	}
+	return first, count
+}
+
+// appendViewers appends the blocks that own or can see a wrapped position.
+func (l *layout) appendViewers(list []int, at sim.Vec) []int {
+	x, columns := l.axes[0].around(at.X, l.reach)
+	y, rows := l.axes[1].around(at.Y, l.reach)
+	z, layers := 0, 1
+	if len(l.axes) == 3 {
+		z, layers = l.axes[2].around(at.Z, l.reach)
+	}
+	for k := range layers {
+		for j := range rows {
+			row := within(z+k, l.Blocks[2])*l.Blocks[1] + within(y+j, l.Blocks[1])
+			for i := range columns {
+				list = append(list, row*l.Blocks[0]+within(x+i, l.Blocks[0]))
+			}
+		}
+	}
+	return list
+}
+
+// within is i % n for an i below 2n, without the cost of a division.
+func within(i, n int) int {
+	if i >= n {
+		return i - n
+	}
+	return i
+}
+
+// box includes its low sides, and excludes its high sides.
+type box struct{ low, high sim.Vec }
+
+func (b *box) contains(at *sim.Vec) bool {
+	return at.X >= b.low.X && at.X < b.high.X && at.Y >= b.low.Y && at.Y < b.high.Y &&
+		at.Z >= b.low.Z && at.Z < b.high.Z
+}
+
+// box returns the positions that a block owns, with a margin that may be negative.
+func (l *layout) box(block int, margin float64) box {
+	low := [3]float64{-maxCoordinate, -maxCoordinate, -maxCoordinate}
+	high := [3]float64{maxCoordinate, maxCoordinate, maxCoordinate}
+	place := l.place(block)
+	for i, a := range l.axes {
+		if a.periodic || place[i] > 0 {
+			low[i] = a.edge(place[i]) - margin
+		}
+		if a.periodic || place[i] < a.blocks-1 {
+			high[i] = a.edge(place[i]+1) + margin
+		}
+	}
+	return box{vec(low), vec(high)}
+}
+
+// appendLaps appends the shifts by which a block sees across the seams of a torus.
+func (l *layout) appendLaps(laps []sim.Vec, block int) []sim.Vec {
+	place := l.place(block)
+	for i, a := range l.axes {
+		earlier := laps
+		add := func(length float64) {
+			var lap [3]float64
+			lap[i] = length
+			laps = append(laps, vec(lap))
+			for _, other := range earlier {
+				laps = append(laps, other.Plus(vec(lap)))
+			}
+		}
+		if a.periodic && place[i] == 0 {
+			add(-a.length)
+		}
+		if a.periodic && place[i] == a.blocks-1 {
+			add(a.length)
+		}
+	}
+	return laps
+}
+
+// seat returns the position of a block's entity, which decides only its region. The seats lie on
+// the diagonal of the space, in an order that gives each region blocks from everywhere. So a crowd
+// keeps all workers busy wherever it gathers.
+func (l *layout) seat(block int) sim.Vec {
+	// The multiples of these numbers are spread evenly (M. Roberts, 2018).
+	steps := [3]float64{0.7548776662466927, 0.5698402909980532, 0.4142135623730951}
+	share := 0.5
+	for i, k := range l.place(block) {
+		share += fp.Unfused(float64(k) * steps[i])
+	}
+	share -= math.Floor(share)
+	var at [3]float64
+	for i, a := range l.axes {
+		at[i] = a.low + fp.Unfused(share*a.length)
+	}
+	return vec(at)
+}

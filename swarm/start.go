@@ -1,0 +1,66 @@
+package swarm
+
+import "github.com/simnode/simnode/sim"
+
+// Setup draws only how many agents start in each block. The blocks create them, so no process ever
+// holds the whole population.
+
+type idRange struct{ First, Count uint64 }
+
+// addBlocks adds the blocks for a total number of initial agents.
+func (s *Swarm[S]) addBlocks(b *sim.Builder, total int) {
+	left := make([]idRange, len(s.spec.Kinds))
+	first := uint64(1)
+	for kind, k := range s.spec.Kinds {
+		left[kind] = idRange{first, uint64(k.Count)}
+		first += uint64(k.Count)
+	}
+	r, blocks := b.Stream("swarm "+s.spec.Name), s.layout.count()
+	for number := range blocks {
+		state := block[S]{Shape: s.layout.shape, NextID: uint64(total + 1 + number)}
+		for kind, ids := range left {
+			n := binomial(r, ids.Count, 1/float64(blocks-number))
+			state.Initial = append(state.Initial, idRange{ids.First, n})
+			left[kind] = idRange{ids.First + n, ids.Count - n}
+		}
+		if id := sim.Add(s.blocks, s.layout.seat(number), state); number == 0 {
+			s.first = id
+		}
+	}
+}
+
+// binomial returns how many of n uniform numbers are below p. It draws the one that is expected to
+// be next to p, which decides for all on one side (D. Knuth, The Art of Computer Programming, 3.4.1).
+func binomial(r *sim.Rand, n uint64, p float64) (below uint64) {
+	for n > 0 && p < 1 {
+		rank := min(uint64(float64(n)*p)+1, n)
+		before, after := r.Gamma(float64(rank), 1), r.Gamma(float64(n+1-rank), 1)
+		if x := before / (before + after); x < p {
+			below += rank
+			n, p = n-rank, (p-x)/(1-x)
+		} else {
+			n, p = rank-1, p/x
+		}
+	}
+	return below + n
+}
+
+func (s *Swarm[S]) start(c *sim.Context, b *block[S]) {
+	t := s.begin(c, b, -1)
+	place := s.layout.place(s.numberOf(c))
+	positions := *c.Rand() // each agent replaces the block's stream
+	for kind, ids := range b.Initial {
+		t.growth[kind] += int(ids.Count)
+		for id := ids.First; id < ids.First+ids.Count; id++ {
+			var at [3]float64
+			for i := range s.layout.axes {
+				a := &s.layout.axes[i]
+				at[i] = positions.Uniform(a.edge(place[i]), a.edge(place[i]+1))
+			}
+			t.next = append(t.next, Agent[S]{key: keyOf(id, kind), Position: vec(at)})
+			t.take(s.spec.Kinds[kind].Start)
+		}
+	}
+	b.Initial = nil
+	s.finish(c, t)
+}
