@@ -38,8 +38,8 @@ type restrictedEngine struct {
 	advice string
 }
 
-func (e *restrictedEngine) refusal(call string) any {
-	return breach("%s cannot be used here: %s", call, e.advice)
+func (e *restrictedEngine) refusal(call string) *Breach {
+	return &Breach{Reason: call + " cannot be used here: " + e.advice}
 }
 
 func (e *restrictedEngine) Schedule(Duration, uint16, Priority, Body) Ref {

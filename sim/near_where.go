@@ -58,7 +58,8 @@ type ConditionEngine interface {
 // NearWhere is Near for the entities that meet all conditions. It is faster than a test of each
 // entity that Near returns.
 func (c *Context) NearWhere(radius float64, kinds KindSet, where ...Condition) []Seen {
-	if e, ok := c.eng.(ConditionEngine); ok {
+	c.mustBeWhole("Context.Near")
+	if e, ok := c.shared.engine.(ConditionEngine); ok {
 		return e.NearWhere(radius, kinds, c.shared.hold(where))
 	}
 	near := c.Near(radius, kinds)
@@ -71,7 +72,8 @@ func (c *Context) NearWhere(radius float64, kinds KindSet, where ...Condition) [
 // CountNear returns the number of entities that NearWhere would return. It needs no list, and
 // exact positions only at the edge of the radius.
 func (c *Context) CountNear(radius float64, kinds KindSet, where ...Condition) int {
-	if e, ok := c.eng.(ConditionEngine); ok {
+	c.mustBeWhole("Context.Near")
+	if e, ok := c.shared.engine.(ConditionEngine); ok {
 		return e.CountNear(radius, kinds, c.shared.hold(where))
 	}
 	return len(c.NearWhere(radius, kinds, where...))
