@@ -177,7 +177,7 @@ func engineFrame(function, file string) bool {
 	if strings.HasSuffix(file, "_test.go") {
 		return false
 	}
-	for _, pkg := range []string{"sim", "node", "spatial", "partition", "lbts"} {
+	for _, pkg := range []string{"sim", "swarm", "node", "spatial", "partition", "lbts"} {
 		if strings.HasPrefix(function, "github.com/simnode/simnode/"+pkg+".") {
 			return true
 		}

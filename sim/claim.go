@@ -113,6 +113,7 @@ func answeredTicket(source EntityID, m *Message) uint64 {
 }
 
 func (c *Context) post(to EntityID, d Duration, key uint64, event uint16, b Body) uint64 {
+	c.mustBeWhole("a claim")
 	if a, ok := c.eng.(*auditor); ok {
 		a.put(entrySend, event, a.payload(a.words(uint64(to), uint64(d)), event, b))
 	}

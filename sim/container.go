@@ -25,8 +25,8 @@ func (k *KindInfo) Dots() func(state unsafe.Pointer, colour, size string, draw f
 	return k.dots
 }
 
-// Restricted returns a context for code that acts for a part of the entity. It can draw, observe,
-// send and spawn, but a call that concerns the entity as a whole fails the run, with the advice.
+// Restricted returns a context for code that acts for a part of the entity. It can draw, observe
+// and send, but a call that concerns the entity as a whole fails the run, with the advice.
 func (c *Context) Restricted(advice string) *Context {
 	own := *c
 	own.eng = &restrictedEngine{c.eng, advice}
@@ -44,6 +44,10 @@ func (e *restrictedEngine) refusal(call string) *Breach {
 
 func (e *restrictedEngine) Schedule(Duration, uint16, Priority, Body) Ref {
 	panic(e.refusal("Event.Schedule"))
+}
+
+func (e *restrictedEngine) Spawn(uint16, Vec) (EntityID, unsafe.Pointer) {
+	panic(e.refusal("sim.Spawn"))
 }
 
 func (e *restrictedEngine) Again(Duration) Ref           { panic(e.refusal("Context.Again")) }

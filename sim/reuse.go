@@ -57,6 +57,9 @@ func (p *Program) Reseeded(seed uint64, antithetic bool) *Program {
 	if !p.reusable || p.taken || p.IsPartial() || p.Journal != nil || p.audit != nil || p.hasCells() {
 		return nil
 	}
+	if len(p.RunWarnings()) > 0 { // copies share them, but they belong to one run
+		return nil
+	}
 	q := *p
 	q.Seed = seed
 	q.Antithetic = antithetic

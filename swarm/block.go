@@ -18,22 +18,40 @@ type block[S any] struct {
 	Parcels [][]Agent[S]
 	// NextID is for the next agent that is born here.
 	NextID uint64
-	// Initial holds, by kind, the agents that the block has yet to create.
-	Initial []idRange
+	// Initial holds, by kind, the agents that the block creates at the start.
+	Initial []share
 }
 
 func (s *Swarm[S]) numberOf(c *sim.Context) int { return int(c.Self() - s.first) }
 
+// checkStored refuses the edits of a model that a stored block cannot follow.
+func (s *Swarm[S]) checkStored(b *block[S]) {
+	const remedy = "undo that change, or start a new run"
+	for kind, k := range s.spec.Kinds {
+		stored := 0
+		if kind < len(b.Initial) {
+			stored = b.Initial[kind].Of
+		}
+		if stored != k.Count {
+			fail("the run started with %d agents of kind %s, but its Count is now %d: %s",
+				stored, k.Name, k.Count, remedy)
+		}
+	}
+	if b.Shape != s.layout.shape {
+		fail("swarm %s was stored with %+v, but now has %+v: %s",
+			s.spec.Name, b.Shape, s.layout.shape, remedy)
+	}
+}
+
 // begin prepares the turns of a block in a step, which is -1 for the start.
 func (s *Swarm[S]) begin(c *sim.Context, b *block[S], step int64) *Turn[S] {
-	if b.Shape != s.layout.shape {
-		fail("swarm %s was stored with %+v, but now has %+v: undo that change, or start a new run",
-			s.spec.Name, b.Shape, s.layout.shape)
-	}
+	s.checkStored(b)
 	t := s.turns.Get().(*Turn[S])
 	t.block = b
 	t.context = c.Restricted("an agent of a swarm is no entity; use its Position and its Turn")
-	t.streams = new(sim.NewRand(uint64(step), s.first)).Uint64()
+	t.streams = new(sim.NewRand(s.salt, sim.EntityID(step))).Uint64()
+	c.RestartStream(t.streams - uint64(s.numberOf(c))) // below those of the agents
+	t.dice = dice(c.Rand().Uint64())
 	t.self = nil
 	t.next, t.born = t.next[:0], t.born[:0]
 	return t
@@ -43,13 +61,19 @@ func (s *Swarm[S]) step(c *sim.Context, b *block[S]) {
 	t := s.begin(c, b, c.Step())
 	own := t.gather(s.numberOf(c))
 	t.buildIndex()
-	kinds := s.spec.Kinds
+	t.order = sized(t.order, own)
 	for i := range t.index.sorted {
-		if t.self = &t.index.sorted[i]; int(t.self.agent) < own {
-			a := &t.seen[t.self.agent]
-			t.next = append(t.next, *a)
-			t.take(kinds[a.key%MaxKinds].Step)
+		if agent := t.index.sorted[i].agent; int(agent) < own {
+			t.order[agent] = int32(i)
 		}
+	}
+	t.dice.shuffle(t.order)
+	kinds := s.spec.Kinds
+	for _, i := range t.order {
+		t.self = &t.index.sorted[i]
+		a := &t.seen[t.self.agent]
+		t.next = append(t.next, *a)
+		t.take(kinds[a.key%MaxKinds].Step)
 	}
 	s.finish(c, t)
 }

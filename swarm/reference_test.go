@@ -73,6 +73,9 @@ func (w world) act(c *creature, impressions uint64) (children []creature, dies b
 		return c.at.Plus(sim.Vec{X: way(), Y: way(), Z: way()})
 	}
 	c.at = jump()
+	if r.IntN(8) == 0 {
+		c.kind = r.IntN(3)
+	}
 	for r.IntN(8) == 0 {
 		children = append(children, creature{r.IntN(3), jump(), memory{Name: r.Uint64(), Hash: r.Uint64()}})
 	}
@@ -127,6 +130,7 @@ func (w world) step(t *swarm.Turn[memory], a *swarm.Agent[memory]) {
 	c := creature{a.Kind(), a.Position, a.State}
 	children, dies := w.act(&c, impressions)
 	*a = swarm.Agent[memory]{Position: c.at, State: c.memory}
+	t.Become(c.kind)
 	for _, child := range children {
 		t.Spawn(child.kind, child.at, child.memory)
 	}

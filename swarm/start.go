@@ -5,14 +5,19 @@ import "github.com/simnode/simnode/sim"
 // Setup draws only how many agents start in each block. The blocks create them, so no process ever
 // holds the whole population.
 
-type idRange struct{ First, Count uint64 }
+// share is a range of the IDs of a kind's initial agents.
+type share struct {
+	First, Count uint64
+	// Of is the number of those agents in all blocks.
+	Of int
+}
 
 // addBlocks adds the blocks for a total number of initial agents.
 func (s *Swarm[S]) addBlocks(b *sim.Builder, total int) {
-	left := make([]idRange, len(s.spec.Kinds))
+	left := make([]share, len(s.spec.Kinds))
 	first := uint64(1)
 	for kind, k := range s.spec.Kinds {
-		left[kind] = idRange{first, uint64(k.Count)}
+		left[kind] = share{first, uint64(k.Count), k.Count}
 		first += uint64(k.Count)
 	}
 	r, blocks := b.Stream("swarm "+s.spec.Name), s.layout.count()
@@ -20,8 +25,8 @@ func (s *Swarm[S]) addBlocks(b *sim.Builder, total int) {
 		state := block[S]{Shape: s.layout.shape, NextID: uint64(total + 1 + number)}
 		for kind, ids := range left {
 			n := binomial(r, ids.Count, 1/float64(blocks-number))
-			state.Initial = append(state.Initial, idRange{ids.First, n})
-			left[kind] = idRange{ids.First + n, ids.Count - n}
+			state.Initial = append(state.Initial, share{ids.First, n, ids.Of})
+			left[kind] = share{ids.First + n, ids.Count - n, ids.Of}
 		}
 		if id := sim.Add(s.blocks, s.layout.seat(number), state); number == 0 {
 			s.first = id
@@ -61,6 +66,5 @@ func (s *Swarm[S]) start(c *sim.Context, b *block[S]) {
 			t.take(s.spec.Kinds[kind].Start)
 		}
 	}
-	b.Initial = nil
 	s.finish(c, t)
 }

@@ -8,6 +8,7 @@ package swarm
 
 import (
 	"fmt"
+	"hash/crc32"
 	"iter"
 	"reflect"
 	"sync"
@@ -80,6 +81,8 @@ type Swarm[S any] struct {
 	parcel     sim.Event[[]Agent[S]]
 	phase      sim.Phase
 	population sim.LabeledGauge
+	// salt keeps the random streams apart from those of other swarms.
+	salt uint64
 	// turns holds the working memory of handlers, since regions run side by side.
 	turns sync.Pool
 }
@@ -87,7 +90,7 @@ type Swarm[S any] struct {
 // Define declares a swarm, and a phase in which its agents step. The model must have set a plane or
 // a torus before, and must have steps.
 func Define[S any](b *sim.Builder, spec Spec[S]) (*Swarm[S], error) {
-	s := &Swarm[S]{spec: spec}
+	s := &Swarm[S]{spec: spec, salt: uint64(crc32.ChecksumIEEE([]byte(spec.Name)))}
 	total, err := spec.check()
 	if err == nil {
 		s.layout, err = newLayout(b.Space(), spec.Sight, spec.Blocks, total)

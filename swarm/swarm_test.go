@@ -7,18 +7,24 @@ import (
 
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stats"
 	"github.com/simnode/simnode/swarm"
 )
 
-func run[S any](t *testing.T, space sim.Space, steps int64, o node.Options, spec swarm.Spec[S]) (
-	s *swarm.Swarm[S], out *node.Outcome, err error,
-) {
+func program[S any](space sim.Space, steps int64, spec swarm.Spec[S]) (s *swarm.Swarm[S], _ *sim.Program, _ error) {
 	model := sim.Define(sim.Model{Name: "test"}, func(b *sim.Builder, _ *struct{}) (err error) {
 		b.SetSteps(sim.Second, sim.AllAtOnce)
 		s, err = swarm.Define(b, spec)
 		return err
 	})
 	p, err := sim.NewProgram(model, &struct{}{}, space, 1, sim.Time(sim.Second.Mul(steps)))
+	return s, p, err
+}
+
+func run[S any](t *testing.T, space sim.Space, steps int64, o node.Options, spec swarm.Spec[S]) (
+	s *swarm.Swarm[S], out *node.Outcome, err error,
+) {
+	s, p, err := program(space, steps, spec)
 	if err == nil {
 		out, err = node.Run(t.Context(), p, o)
 	}
@@ -182,4 +188,51 @@ func TestMistakesAreNamed(t *testing.T) {
 	expect("call SetSpace", err)
 	_, _, err = run(t, torus(), 1, node.Options{}, swarm.Spec[struct{ Friends []int }]{})
 	expect("replace its slices", err)
+}
+
+func TestTurnsAndNeighboursFavourNoDirection(t *testing.T) {
+	var previous float64
+	var isFirstNorth, isTurnEast stats.Moments
+	spec := dots(5000, nil, func(t *turn, a *agent) {
+		isTurnEast.Add(math.Copysign(1, a.Position.X-previous))
+		previous = a.Position.X
+		for first := range t.Near() {
+			isFirstNorth.Add(math.Copysign(1, first.Position.Y-a.Position.Y))
+			break
+		}
+	})
+	spec.Sight = 25
+	finalAgents(t, 2, spec)
+	if math.Abs(isFirstNorth.Mean) > 0.04 || math.Abs(isTurnEast.Mean) > 0.04 {
+		t.Errorf("neighbours have a bias of %.2f, and turns of %.2f; want none", isFirstNorth.Mean, isTurnEast.Mean)
+	}
+}
+
+func TestAStoredSwarmContinuesUnlessItsStartOrSightHasChanged(t *testing.T) {
+	walk := func(t *turn, a *agent) { a.Position.X += t.Rand().Normal(float64(t.CountNear()), 50) }
+	_, p, err := program(torus(), 4, dots(3500, nil, walk))
+	if err != nil {
+		t.Fatal(err)
+	}
+	stepper, err := node.NewStepper(t.Context(), p, nil, nil)
+	if err != nil || stepper.Advance(sim.Time(2*sim.Second)) != nil {
+		t.Fatal(err)
+	}
+	image, err := stepper.Image()
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, want, _ := run(t, torus(), 4, node.Options{}, dots(3500, nil, walk))
+	_, got, err := run(t, torus(), 4, node.Options{Regions: 3, Restore: image.Restore()}, dots(3500, nil, walk))
+	if err != nil || got.Digest != want.Digest {
+		t.Errorf("got %+v and %v, want the digest %d", got, err, want.Digest)
+	}
+	farsighted := dots(3500, nil, walk)
+	farsighted.Sight = 2
+	for want, spec := range map[string]swarm.Spec[float64]{"is now 3600": dots(3600, nil, walk), "Sight:2": farsighted} {
+		_, _, err := run(t, torus(), 4, node.Options{Restore: image.Restore()}, spec)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got the error %v, want one with %q", err, want)
+		}
+	}
 }

@@ -1,3 +1,0 @@
-package arithmetic
-
-var IsBuiltIn = IsBuiltIn
