@@ -84,7 +84,8 @@ func (s *shared) hold(where []Condition) []Condition {
 	if len(where) > len(s.conditions) {
 		return append([]Condition(nil), where...)
 	}
-	for i, w := range where { // for so few, faster than copy
+	//lint:ignore S1001 For so few, a loop is faster than copy.
+	for i, w := range where {
 		s.conditions[i] = w
 	}
 	return s.conditions[:len(where)]
