@@ -64,6 +64,9 @@ for (const layout of [
 test("routes are coloured by their flow, from one end of the scale to the other", async (t) => {
   const view = await open(t, "queue-network.yaml");
   await view.goTo("2d 00:00:00");
+  // The scale covers every frame so far, and one on the way may have had a larger flow.
+  await view.page.reload();
+  await view.shows("paused", "2d 00:00:00");
   await view.page.getByText("expected flow (1/h)").waitFor();
   const ramp = await view.page
     .locator(".legend .ramp")
