@@ -20,6 +20,8 @@ type block[S any] struct {
 	NextID uint64
 	// Initial holds, by kind, the agents that the block creates at the start.
 	Initial []share
+	// Started is set once it has created them.
+	Started bool
 }
 
 func (s *Swarm[S]) numberOf(c *sim.Context) int { return int(c.Self() - s.first) }

@@ -9,8 +9,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// draw makes the live view show the agents instead of their blocks.
-func (s *Swarm[S]) draw() {
+// draw makes the live view show the agents instead of their blocks. Until the total number of
+// initial agents exists, it shows the middle of each block.
+func (s *Swarm[S]) draw(total int) {
 	attributes := map[string]func(Agent[S]) float64{
 		"kind": func(a Agent[S]) float64 { return float64(a.Kind()) },
 	}
@@ -34,6 +35,10 @@ func (s *Swarm[S]) draw() {
 		return func(Agent[S]) float64 { return math.NaN() }
 	}
 	sim.DrawDots(s.blocks, func(b *block[S], colour, size string, draw func(sim.Dot)) {
+		if !b.Started {
+			number := int(b.NextID) - total - 1
+			draw(sim.Dot{At: s.layout.middle(number), Colour: math.NaN(), Size: math.NaN()})
+		}
 		colourOf, sizeOf := reader(colour), reader(size)
 		for _, a := range b.Agents {
 			draw(sim.Dot{At: a.Position, Colour: colourOf(a), Size: sizeOf(a)})

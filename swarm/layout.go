@@ -222,6 +222,15 @@ func (l *layout) appendLaps(laps []sim.Vec, block int) []sim.Vec {
 	return laps
 }
 
+func (l *layout) middle(block int) sim.Vec {
+	var at [3]float64
+	place := l.place(block)
+	for i, a := range l.axes {
+		at[i] = a.edge(place[i]) + fp.Unfused(a.width/2)
+	}
+	return vec(at)
+}
+
 // seat returns the position of a block's entity, which decides only its region. The seats lie on
 // the diagonal of the space, in an order that gives each region blocks from everywhere. So a crowd
 // keeps all workers busy wherever it gathers.

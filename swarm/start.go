@@ -66,5 +66,6 @@ func (s *Swarm[S]) start(c *sim.Context, b *block[S]) {
 			t.take(s.spec.Kinds[kind].Start)
 		}
 	}
+	b.Started = true
 	s.finish(c, t)
 }

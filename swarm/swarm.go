@@ -113,7 +113,7 @@ func Define[S any](b *sim.Builder, spec Spec[S]) (*Swarm[S], error) {
 		to.Parcels = append(to.Parcels, agents)
 	})
 	s.addBlocks(b, total)
-	s.draw()
+	s.draw(total)
 	return s, nil
 }
 
