@@ -65,7 +65,8 @@ test("routes are coloured by their flow, from one end of the scale to the other"
   const view = await open(t, "queue-network.yaml");
   await view.goTo("2d 00:00:00");
   // The scale covers every frame so far, and one on the way may have had a larger flow.
-  await view.page.reload();
+  // So load the page again, without the earlier time that its address may still have.
+  await view.page.goto(new URL(view.page.url()).origin);
   await view.shows("paused", "2d 00:00:00");
   await view.page.getByText("expected flow (1/h)").waitFor();
   const ramp = await view.page
