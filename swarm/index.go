@@ -12,6 +12,9 @@ import (
 // a row are adjacent in memory.
 const columnsPerSight = 4
 
+// overrun is the number of elements that vector code may touch beyond the end of a list.
+const overrun = 12
+
 // point is an agent in an index. z is 0 in two dimensions.
 type point struct {
 	x, y, z     float64
@@ -35,8 +38,8 @@ func sized[T any](list []T, n int) []T { return slices.Grow(list[:0], n)[:n] }
 // build sorts the added points into cells.
 func (ix *index) build(sight float64) {
 	ix.squaredSight = sight * sight
-	ix.sorted = sized(ix.sorted, len(ix.added))
-	ix.found = sized(ix.found, len(ix.added))
+	ix.sorted = sized(ix.sorted, len(ix.added)+overrun)[:len(ix.added)]
+	ix.found = sized(ix.found, len(ix.added)+overrun)
 	low, size := extentOf(ix.added)
 	perMetre := cellsPerMetre(size, sight, len(ix.added))
 	perColumn := columnsPerSight * perMetre
@@ -112,14 +115,19 @@ func cellsPerMetre(size sim.Vec, sight float64, points int) float64 {
 func (ix *index) near(self *point) []int32 {
 	centre := *self
 	self.x = math.Inf(1) // so that it does not find itself
-	n := 0
+	n := ix.search(&centre)
+	self.x = centre.x
+	return ix.found[:n]
+}
+
+// searchPortable puts the agents within sight of a point into ix.found, and returns their number.
+func (ix *index) searchPortable(centre *point) (n int) {
 	for _, row := range ix.rows {
 		cell := centre.cell + row
 		candidates := ix.sorted[ix.starts[cell-columnsPerSight]:ix.starts[cell+columnsPerSight+1]]
-		n = sift(candidates, &centre, ix.squaredSight, ix.found, n)
+		n = sift(candidates, centre, ix.squaredSight, ix.found, n)
 	}
-	self.x = centre.x
-	return ix.found[:n]
+	return n
 }
 
 // sift adds the candidates in sight to the n agents in found, and returns the new number. It has no
