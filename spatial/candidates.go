@@ -232,7 +232,7 @@ func (c *candidates) bound(radius float64) float32 {
 
 // certainlyWithin returns a squared distance below which a candidate must be within radius.
 func (sc *Scene) certainlyWithin(radius float64) float32 {
-	inner := radius*(1-float32Error) - sc.candidates.maxError
+	inner := fp.Unfused(radius*(1-float32Error)) - sc.candidates.maxError
 	if sc.chart.earth { // a chord is shorter than its arc
 		inner -= radius * radius * radius / (24 * EarthRadius * EarthRadius)
 	}

@@ -13,7 +13,7 @@ type course struct {
 	chartMotion
 	// left is the number of seconds until the entity stops.
 	left float64
-	// waits is set if the motion has not begun.
+	// waits is set if the motion has not started.
 	waits bool
 }
 

@@ -28,7 +28,7 @@ const (
 const harmlessCode = `
 	fp
 	spatial/boxes.go spatial/candidates.go spatial/cells.go spatial/chart.go spatial/prefetch.go
-	spatial/rebuild.go spatial/sieve.go spatial/encounter.go spatial/watch.go spatial/where.go
+	spatial/rebuild.go spatial/sieve.go spatial/encounter.go spatial/watch.go
 	api archive checkpoint cli cluster control internal/gateway/dis internal/sizing k8s limits
 	internal/base/cputime loadbalance server view watchdog`
 
