@@ -183,6 +183,7 @@ func (c *localRun) startPeriod(t sim.Time) {
 			ch.lookahead = min(ch.lookahead, window)
 		}
 		r.load.countWindows(window)
+		r.load.skims = w.regions == 1
 	}
 }
 
@@ -211,7 +212,7 @@ func (c *localRun) period(t sim.Time) choice.Period {
 		p.Windows = uint64(length/steps.Every) * uint64(len(steps.Phases))
 	}
 	for _, r := range w.rs {
-		p.Windows = max(p.Windows, r.load.windows)
+		p.Windows = max(p.Windows, r.load.windowsUntil(t, r.events))
 	}
 	p.Layout = choice.Layout{Regions: w.regions, Speculative: c.speculative}
 	p.Searches = choice.Searches(w.prog)

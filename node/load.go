@@ -25,9 +25,23 @@ type load struct {
 	window sim.Duration
 	// windows counts the windows that were opened.
 	windows uint64
+	// skims allows estimates while most events have a window of their own, since counting those
+	// would take a tenth of the run's time.
+	skims bool
+	// burst is where the latest exact count started, and skipped where it ended, or zero.
+	burst, skipped mark
 	// busy is the wall time spent running the region.
 	busy time.Duration
 }
+
+// mark is a moment in the count of windows.
+type mark struct {
+	at              sim.Time
+	events, windows uint64
+}
+
+// A load that skims counts burstWindows, and then skips skipFactor times as long.
+const burstWindows, skipFactor = 1024, 15
 
 func newLoad(bins int, end sim.Time) load {
 	l := load{end: end, bins: make([]uint64, bins), binEnd: sim.Never, windowEnd: sim.Never}
@@ -42,6 +56,7 @@ func newLoad(bins int, end sim.Time) load {
 func (l *load) countWindows(window sim.Duration) {
 	l.window = window
 	l.windows = 0
+	l.burst, l.skipped = mark{}, mark{}
 	l.windowEnd = 0
 	l.next = 0
 }
@@ -60,11 +75,38 @@ func (l *load) open(t sim.Time, events uint64) {
 	if t >= l.windowEnd {
 		l.windows++
 		l.windowEnd = t.Add(l.window)
+		if l.skims {
+			l.skim(t, events)
+		}
 	}
 	if t >= l.binEnd {
 		l.openBin(t, events)
 	}
 	l.next = min(l.binEnd, l.windowEnd)
+}
+
+// skim starts or ends a burst, if that is due at the event that has opened a window.
+func (l *load) skim(t sim.Time, events uint64) {
+	switch {
+	case l.burst.windows == 0 || l.skipped.windows > 0:
+		l.windows = l.windowsUntil(t, events)
+		l.burst, l.skipped = mark{t, events, l.windows}, mark{}
+	case l.windows-l.burst.windows < burstWindows:
+	case events-l.burst.events > 2*burstWindows:
+		l.burst = mark{t, events, l.windows}
+	default:
+		l.skipped = mark{t, events, l.windows}
+		l.windowEnd = t.Add(t.Sub(l.burst.at).Mul(skipFactor))
+	}
+}
+
+// windowsUntil returns the number of windows, including an estimate of those being skipped.
+func (l *load) windowsUntil(t sim.Time, events uint64) uint64 {
+	if l.skipped.windows == 0 {
+		return l.windows
+	}
+	likely := (events - l.skipped.events) * burstWindows / max(l.skipped.events-l.burst.events, 1)
+	return l.windows + min(likely, uint64(t.Sub(l.skipped.at)/l.window))
 }
 
 // estimateWindows counts the windows of so many events from time first to last, as if the events
