@@ -186,6 +186,9 @@ type replicator struct {
 	point   int
 	variant *scenario.Variant
 	tables  tableWriter
+	// memory is the peak memory of a worker process, as of memoryRead.
+	memory     int64
+	memoryRead time.Time
 }
 
 func (r *replicator) run(ctx context.Context, row Row) Row {

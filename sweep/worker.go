@@ -133,10 +133,17 @@ func work(input *bufio.Reader, out io.Writer, models []sim.Model) error {
 	return err
 }
 
+// memoryInterval spares the shortest runs a reading of the peak memory after each.
+const memoryInterval = 50 * time.Millisecond
+
 func (r *replicator) answer(ctx context.Context, task Row) reply {
 	began := time.Now()
 	row := r.run(ctx, task)
-	a := reply{Row: row, Wall: time.Since(began), Memory: summary.PeakRSS()}
+	a := reply{Row: row, Wall: time.Since(began)}
+	if time.Since(r.memoryRead) > memoryInterval {
+		r.memory, r.memoryRead = summary.PeakRSS(), time.Now()
+	}
+	a.Memory = r.memory
 	a.Replayed = r.fork != nil && r.fork.HasReplayed()
 	if r.tables.err != nil {
 		a.Unwritten = r.tables.err.Error()

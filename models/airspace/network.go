@@ -216,6 +216,11 @@ func (pl *airportSet) busiest(n int) ([]int32, error) {
 type network struct {
 	*airportSet
 	routes []route
+	// enRouteFrom and a route's enRouteTo bound the closed interval, measured from departure, that is
+	// outside both terminal areas. It is empty on a short route. Every look reads them, and apart
+	// from the routes they fit into the cache.
+	enRouteFrom sim.Duration
+	enRouteTo   []sim.Duration
 }
 
 // route is a pair of airports with everything about its flights that does not change.
@@ -231,9 +236,6 @@ type route struct {
 	motion sim.Motion
 	// flightTime is the time from departure to arrival.
 	flightTime sim.Duration
-	// enRouteFrom and enRouteTo bound the closed interval, measured from departure, that is outside
-	// both terminal areas. It is empty on a short route.
-	enRouteFrom, enRouteTo sim.Duration
 }
 
 // minRouteLength is the shortest route, in metres: below it a great circle has no course.
@@ -244,7 +246,7 @@ func newNetwork(s *spatial.Space, pl *airportSet, p *Params, peak float64) (*net
 	if err := checkTraffic(s, pl, p); err != nil {
 		return nil, err
 	}
-	terminal := sim.FromSeconds(p.TerminalRadius / p.Speed)
+	n.enRouteFrom = sim.FromSeconds(p.TerminalRadius / p.Speed)
 	for i, q := range pl.pairs {
 		from, to := pl.pos[q.origin], pl.pos[q.destination]
 		length := s.Distance(from, to)
@@ -259,8 +261,8 @@ func newNetwork(s *spatial.Space, pl *airportSet, p *Params, peak float64) (*net
 			levels:    levelsFor(motion.Vel.X, length),
 			perSecond: rate, peakGap: sim.FromSeconds(1 / (rate * peak)),
 			motion: motion, flightTime: flightTime,
-			enRouteFrom: terminal, enRouteTo: flightTime - terminal,
 		}
+		n.enRouteTo = append(n.enRouteTo, flightTime-n.enRouteFrom)
 	}
 	return n, nil
 }

@@ -203,7 +203,7 @@ func TestFirstLook(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		f := flight{Depart: sim.Time(rapid.Int64Range(-2e12, 2e12).Draw(t, "depart"))}
 		now := max(f.Depart, 0)
-		first := f.Depart.Add(m.net.routes[0].enRouteFrom)
+		first := f.Depart.Add(m.net.enRouteFrom)
 		got := m.firstLook(f, now)
 		if got < now || got < first || got.Sub(first)%m.p.LookPeriod != 0 || (got > first && got.Add(-m.p.LookPeriod) >= now) {
 			t.Fatalf("depart %v, now %v: first look %v, en route from %v", f.Depart, now, got, first)

@@ -82,7 +82,10 @@ func (t *Table) Complete() (line int, help, problem string) {
 func (t *Table) place(x float64) (within, turn float64, i int) {
 	if first := t.Rows[0].Key; t.Period > 0 {
 		turn = math.Floor((x + t.Shift - first) / t.Period)
-		x = max(first, min(x+t.Shift-fp.Unfused(turn*t.Period), math.Nextafter(first+t.Period, first)))
+		x = x + t.Shift - fp.Unfused(turn*t.Period)
+		if !(first < x && x < first+t.Period) {
+			x = max(first, min(x, math.Nextafter(first+t.Period, first)))
+		}
 	}
 	return x, turn, sort.Search(len(t.Rows), func(i int) bool { return t.Rows[i].Key > x }) - 1
 }

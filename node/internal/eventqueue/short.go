@@ -19,6 +19,9 @@ const (
 	shortUpTo = 256
 )
 
+// IsShort reports whether the queue is a short list, for which every event is late.
+func (q *Queue) IsShort() bool { return q.isShort }
+
 // becomeShort moves all events to the list. None may be open or late.
 func (q *Queue) becomeShort() {
 	all := q.takeBuckets(nil)
@@ -77,7 +80,10 @@ func (q *Queue) popShort(bound sim.Time) *sim.Message {
 		return nil
 	}
 	first := q.late[len(q.late)-1]
-	q.popped = q.lateMsgs[first.i]
+	m, popped := &q.lateMsgs[first.i], &q.popped // by fields, as AddLate may just have written them
+	popped.Time, popped.Key = m.Time, m.Key
+	popped.Seq, popped.Dst = m.Seq, m.Dst
+	popped.Body = m.Body
 	q.n--
 	q.shorten(first)
 	return &q.popped
