@@ -21,7 +21,7 @@ func (t *template) readCargo() {
 			initial: int64(n),
 			offset:  t.addField(e.Key+"_aboard", reflect.TypeFor[int64]()),
 		})
-		c.spawns(of)
+		c.spawns(t, of)
 	}
 }
 
@@ -56,7 +56,7 @@ func (t *template) readLivingCargo(e scenario.Entry) {
 			"every %s would start with another %[1]s aboard, endlessly, because it starts with %s",
 			t.name, e.Key)
 	case load.initial > 0:
-		c.spawns(load.of)
+		c.spawns(t, load.of)
 		w.templates[load.of-1].spawnedBy(t, c.ownPosition())
 	}
 	c.common.Carries(load.of)
@@ -224,14 +224,14 @@ func (s *scope) spawning(
 	if t == nil {
 		return nil, nil, nil
 	}
-	t.spawned = true
+	s.compiler.spawns(s.template, t.handle)
 	var stores []func(f *script.Frame, child *core)
 	where := s.compiler.ownPosition()
 	for _, name := range names {
 		v := t.variable(name)
 		if v == nil && name == "at" && c.Name == "spawn" {
 			where = c.Arg(name, positionType())
-			s.compiler.limits.spawnRadius.raise(anyDistance, s.at.Path())
+			s.compiler.limits.spawnsWithin(s.template, anyDistance, s.at.Path())
 			continue
 		}
 		cargo, _ := s.template.cargo(t.handle)

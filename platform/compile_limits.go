@@ -2,6 +2,7 @@ package platform
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/rules/script"
@@ -144,7 +145,8 @@ func (lim *engineLimits) set() {
 		}
 		reach := min(t.looks.value, w.everywhere)
 		t.kind.SetRange(reach)
-		// Only a range that stays in its region can be longer than that of the model at no cost.
+		t.declareParents()
+		// The engine narrows this again for all but the regions of a few far-sighted platforms.
 		if t.moves || t.spawned {
 			limits.Range = max(limits.Range, reach)
 		}
@@ -158,4 +160,27 @@ func (lim *engineLimits) set() {
 	if !lim.conservative {
 		lim.builder.AllowSpeculation()
 	}
+}
+
+// spawnsWithin notes how far from themselves the platforms of a template spawn others.
+func (lim *engineLimits) spawnsWithin(parent *template, metres float64, by string) {
+	lim.spawnRadius.raise(metres, by)
+	if parent != nil && metres > 0 {
+		parent.spawnsFar = true
+	}
+}
+
+func (t *template) declareParents() {
+	var near, distant sim.KindSet
+	for _, parent := range t.parents {
+		switch {
+		case !slices.Contains(t.world.templates, parent):
+			return
+		case parent.spawnsFar:
+			distant |= parent.kind.Set()
+		default:
+			near |= parent.kind.Set()
+		}
+	}
+	t.kind.SetParents(near, distant)
 }

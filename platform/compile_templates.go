@@ -104,10 +104,11 @@ func (t *template) useOffspring() {
 	}
 }
 
-// spawns notes that there can be spawned platforms of a template.
-func (c *compiler) spawns(t Template) {
-	if t != 0 {
-		c.world.templates[t-1].spawned = true
+// spawns notes that the platforms of parent can spawn those of a template.
+func (c *compiler) spawns(parent *template, of Template) {
+	if of != 0 {
+		t := c.world.templates[of-1]
+		t.spawned, t.parents = true, append(t.parents, parent)
 	}
 }
 

@@ -26,7 +26,7 @@ func (s *Slot) Looks(radius float64) {
 // Spawns declares how far from its platform the part spawns others, in metres. Infinity stands for
 // the whole space.
 func (s *Slot) Spawns(radius float64) {
-	s.compiler.limits.spawnRadius.raise(min(radius, anyDistance), s.at.Path())
+	s.compiler.limits.spawnsWithin(s.template, min(radius, anyDistance), s.at.Path())
 }
 
 // Delays declares that the part needs a lookahead of at most d, because the part sends events with

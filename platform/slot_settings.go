@@ -199,7 +199,7 @@ func (s *Slot) readSetting(f reflect.StructField, node scenario.Node, to any) {
 		to.idle = !s.Setting(settingName(f)).Exists()
 	case *Template:
 		*to = Template(c.values.handle(node, templateName))
-		c.spawns(*to)
+		c.spawns(s.template, *to)
 	case **MessageType:
 		*to = s.chooseMessage(node)
 	case *Route:

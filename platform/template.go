@@ -67,6 +67,10 @@ type template struct {
 	glances []*derived
 	// listed is set if an entry of platforms names it, and spawned if a part or rule can make one.
 	moves, listed, spawned bool
+	// parents holds the templates that can spawn it. nil stands for any.
+	parents []*template
+	// spawnsFar is set if its platforms can spawn others away from themselves.
+	spawnsFar bool
 	// count is the number of its platforms at the start, and ids holds the first of them.
 	count int
 	ids   []sim.EntityID

@@ -44,6 +44,15 @@ func (k Kind[S]) SetRange(metres float64) {
 	info.ownRange = &metres
 }
 
+// SetParents tells the engine which kinds spawn entities of this one: near at or next to their own
+// positions, and distant anywhere within Limits.SpawnRadius. Both may be empty. The regions of
+// those parents are then ready for the queries of their children, and others hold fewer ghosts.
+// It is a hint. If it is wrong, the results are the same, but the run may have to roll back once.
+func (k Kind[S]) SetParents(near, distant KindSet) {
+	k.b.mustBeInSetup("SetParents")
+	k.b.prog.Kinds[k.id].parents = &[2]KindSet{near, distant}
+}
+
 // StateCodec is the hook for states that are not plain data. AppendState appends a canonical
 // encoding: equal states give equal bytes. LoadState replaces the state by what the bytes say.
 type StateCodec interface {
