@@ -31,7 +31,7 @@ func mergeByID[T any](list, added []T, id func(*T) sim.EntityID) []T {
 // deleteAt removes an element. Near the front of the list, it moves the few elements before the
 // index instead of the many after it.
 func deleteAt[T any](list []T, at int) []T {
-	if at > len(list)/8 {
+	if at >= len(list)/8 {
 		return slices.Delete(list, at, at+1)
 	}
 	copy(list[1:], list[:at])
