@@ -127,6 +127,9 @@ func (c *Coordinator) startBalancing() error {
 		at = max(at, r.job.Restore.At)
 	}
 	r.balance = balancing{Balancer: loadbalance.New(policy, nodes, r.shape.Margin, at), counters: make([]loadbalance.Counters, len(r.job.Owner))}
+	if policy.Mode == loadbalance.Auto {
+		r.balance.SetTimes(slices.Min(r.shape.Lookahead), r.shape.End)
+	}
 	r.balance.stopped = c.clock.now
 	r.balance.Observe(c.clock.now, at, r.counters())
 	if r.shape.Map == nil {
@@ -163,7 +166,7 @@ func (r *run) mapPending() bool {
 // advanceCutForBalance brings the next cut forward if the load urgently needs a plan, or if a map
 // was committed too late for its cut.
 func (r *run) advanceCutForBalance() {
-	if (r.mapPending() || r.balance.Urgent()) && !r.withholding && !r.atHold() && !r.atFence() && !r.stopping && r.failure == nil {
+	if (r.mapPending() || r.balance.CannotWaitFor(r.cap)) && !r.withholding && !r.atHold() && !r.atFence() && !r.stopping && r.failure == nil {
 		r.cutSoon()
 	}
 }

@@ -73,6 +73,7 @@ func appendSamples(dst []byte, regions [][]loadbalance.Sample) []byte {
 		for _, s := range list {
 			dst = float(float(float(dst, s.Pos.X), s.Pos.Y), s.Pos.Z)
 			dst = number(flag(float(dst, s.Entities), s.Active), uint64(s.Pairs))
+			dst = float(dst, s.Seconds)
 		}
 	}
 	return dst
@@ -84,6 +85,7 @@ func (r *reader) samples() [][]loadbalance.Sample {
 			return loadbalance.Sample{
 				Pos:      sim.Vec{X: r.float("x"), Y: r.float("y"), Z: r.float("z")},
 				Entities: r.float("entities"), Active: r.flag("active"), Pairs: r.index("pairs", math.MaxInt32),
+				Seconds: r.float("seconds"),
 			}
 		})
 	})

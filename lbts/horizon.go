@@ -29,6 +29,8 @@ type Horizon struct {
 	since time.Duration
 	// moves counts the advances of the floor in the current measurement.
 	moves int
+	// slowest is the longest recent time slice.
+	slowest time.Duration
 }
 
 // NewHorizon returns the horizon of a run with up to the given number of workers. It starts one
@@ -54,7 +56,8 @@ func (h *Horizon) Move(now time.Duration, floor sim.Time) {
 	h.moves++
 	covered, doubled := floor.Sub(h.from), h.width.Add(h.width)
 	switch {
-	case now-h.since >= h.span && h.moves >= h.minMoves:
+	case now-h.since >= max(h.span, 2*h.slowest) && h.moves >= h.minMoves:
+		h.slowest -= h.slowest / 4
 		h.width = min(covered, doubled) // a jump over idle time says nothing about speed
 	case covered >= h.width:
 		h.width = doubled
@@ -65,3 +68,7 @@ func (h *Horizon) Move(now time.Duration, floor sim.Time) {
 	h.since = now
 	h.moves = 0
 }
+
+// NoteSlice records the wall time of a time slice. While single events take longer than the span,
+// nothing can react sooner anyway, and a narrow horizon would only keep the other workers idle.
+func (h *Horizon) NoteSlice(took time.Duration) { h.slowest = max(h.slowest, took) }

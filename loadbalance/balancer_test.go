@@ -190,3 +190,21 @@ func TestParsePolicy(t *testing.T) {
 		}
 	}
 }
+
+// The crowd is elsewhere in each step, so every map that is fitted to it is worse than the first.
+func TestBalancingDoesNotChaseACrowdThatJumps(t *testing.T) {
+	took := map[string]time.Duration{}
+	for _, policy := range []string{"off", "auto"} {
+		points := scatter(1, 4000, 0, side, 0, side)
+		r := newRig(t, policy, []Node{{16, 16, 0}}, slices.Repeat([]float64{0.1}, 16), points)
+		for step := range uint64(400) {
+			x, y := float64(step%2)*side/2, float64(step/2%2)*side/2
+			copy(points, scatter(step, 3800, x, x+side/2, y, y+side/2))
+			r.step()
+		}
+		took[policy] = r.now
+	}
+	if took["auto"] > took["off"]*105/100 {
+		t.Errorf("the runs took %v", took)
+	}
+}

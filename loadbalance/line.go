@@ -19,13 +19,7 @@ type line struct {
 }
 
 func newLine(axis partition.Split, points []Point, box sim.Box, margin float64) *line {
-	type projected struct{ at, weight, ties float64 }
-	sorted := make([]projected, len(points))
-	for i := range points {
-		p := &points[i]
-		sorted[i] = projected{axis.Coordinate(p.Pos), p.Weight, p.Ties}
-	}
-	slices.SortFunc(sorted, func(a, b projected) int { return cmp.Compare(a.at, b.at) })
+	sorted := project(axis, points)
 	n := len(points)
 	l := &line{axis.Coordinate(box.Min), axis.Coordinate(box.Max), margin, make([]float64, n), make([]float64, n+1), make([]float64, n+1)}
 	for i, p := range sorted {
@@ -34,6 +28,46 @@ func newLine(axis partition.Split, points []Point, box sim.Box, margin float64) 
 		l.ties[i+1] = l.ties[i] + p.ties
 	}
 	return l
+}
+
+type projected struct{ at, weight, ties float64 }
+
+// project returns the points in their order along an axis. All workers wait for a plan, so it first
+// deals them into about as many buckets as there are points.
+func project(axis partition.Split, points []Point) []projected {
+	low, high := math.Inf(1), math.Inf(-1)
+	for i := range points {
+		x := axis.Coordinate(points[i].Pos)
+		low, high = min(low, x), max(high, x)
+	}
+	scale := float64(len(points)) / (high - low)
+	bucketOf := func(x float64) int {
+		if at := (x - low) * scale; at < float64(len(points)) {
+			return int(at)
+		}
+		return len(points) - 1
+	}
+	starts := make([]int32, len(points)+1)
+	for i := range points {
+		starts[bucketOf(axis.Coordinate(points[i].Pos))]++
+	}
+	for i := range points {
+		starts[i+1] += starts[i]
+	}
+	sorted := make([]projected, len(points))
+	for i := range points {
+		p := &points[i]
+		x := axis.Coordinate(p.Pos)
+		start := &starts[bucketOf(x)]
+		*start--
+		sorted[*start] = projected{x, p.Weight, p.Ties}
+	}
+	for i := range points {
+		if bucket := sorted[starts[i]:starts[i+1]]; len(bucket) > 1 {
+			slices.SortFunc(bucket, func(a, b projected) int { return cmp.Compare(a.at, b.at) })
+		}
+	}
+	return sorted
 }
 
 // index returns how many points lie below x.
@@ -86,6 +120,9 @@ func (l *line) nearest(goal, start float64) (best, miss float64) {
 		if off := math.Abs(below - goal); off < miss || off == miss && math.Abs(x-start) < math.Abs(best-start) {
 			best, miss = x, off
 		}
+		if below-goal > miss {
+			break
+		}
 	}
 	return best, miss
 }
@@ -96,6 +133,9 @@ func (l *line) fewestTies(start, least, most float64) float64 {
 	const clearly = 0.7
 	around := func(x float64) float64 { return l.ties[l.index(x+l.margin)] - l.ties[l.index(x-l.margin)] }
 	best, fewest := start, clearly*around(start)
+	if fewest == 0 {
+		return start
+	}
 	for x, below := range l.gaps {
 		if fewest > 0 && least <= below && below <= most && around(x) < fewest {
 			best, fewest = x, around(x)

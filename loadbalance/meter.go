@@ -2,6 +2,7 @@ package loadbalance
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 )
@@ -60,7 +61,10 @@ func (m *meter) restart(now time.Duration, counters []Counters) {
 // add takes a reading, and reduces the weight of all earlier ones by a fifth. Regions run one after
 // another within the same simulated time, so a shorter memory would mostly show which ran last.
 func (m *meter) add(now time.Duration, counters []Counters) {
-	past := m.span / 5 * 4
+	past := m.span
+	if m.hasEvidence() {
+		past = past / 5 * 4
+	}
 	span := past + max(now-m.read, 1)
 	for i, c := range counters {
 		l := &m.loads[i]
@@ -69,6 +73,55 @@ func (m *meter) add(now time.Duration, counters []Counters) {
 	}
 	m.restart(now, counters)
 	m.span = span
+}
+
+// isOutdated reports whether so many entities have left their regions since the last call that the
+// loads no longer apply, as after the first cut of a source that spawns them all.
+func (m *meter) isOutdated(counters []Counters) bool {
+	var all, left, arrived int
+	for i, c := range counters {
+		l := &m.loads[i]
+		all += c.Entities
+		left += max(l.Entities-c.Entities, 0)
+		arrived += max(c.Entities-l.Entities, 0)
+		l.Entities = c.Entities
+	}
+	return 2*min(left, arrived) > all
+}
+
+func (m *meter) clone() meter {
+	c := *m
+	c.loads, c.last = slices.Clone(m.loads), slices.Clone(m.last)
+	return c
+}
+
+// events returns the number of events on which the load of a region is based.
+func (m *meter) events(region int) float64 { return m.loads[region].Events * m.span.Seconds() }
+
+// hasEvidence reports whether the busiest region has had enough events to forget some.
+func (m *meter) hasEvidence() bool {
+	const enough = 64
+	return m.evidence() >= enough
+}
+
+// evidence returns the number of events on which the load of the busiest region is based.
+func (m *meter) evidence() float64 {
+	busiest := slices.MaxFunc(m.loads, func(a, b Load) int { return cmp.Compare(a.Busy, b.Busy) })
+	return busiest.Events * m.span.Seconds()
+}
+
+// certainImbalance is the imbalance without what chance explains among few events.
+func (m *meter) certainImbalance(by Strategy) float64 {
+	const deviations = 2.5
+	weights := m.weights(by)
+	all := sum(weights)
+	if !weighsWork(by) || !(all > 0) {
+		return m.imbalance(weights)
+	}
+	for i := range weights {
+		weights[i] /= 1 + deviations/math.Sqrt(max(m.events(i), 1))
+	}
+	return m.imbalance(weights) * sum(weights) / all
 }
 
 // ghostCost is the approximate cost of a ghost, relative to an entity.

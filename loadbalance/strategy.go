@@ -11,6 +11,8 @@ type Sample struct {
 	Active bool
 	// Pairs is the number of entities that an active entity interacts with.
 	Pairs int
+	// Seconds is the recent time of the entities that it represents, or 0 if that was not measured.
+	Seconds float64
 }
 
 // Strategy defines the quantity that balancing equalizes.
@@ -56,4 +58,13 @@ type ByInteraction struct{ ByLoad }
 func (b ByInteraction) Entity(s Sample) (weight, ties float64) {
 	weight, _ = b.ByLoad.Entity(s)
 	return weight, float64(s.Pairs)
+}
+
+// weighsWork reports whether a strategy evens out measured work.
+func weighsWork(by Strategy) bool {
+	switch by.(type) {
+	case ByLoad, ByInteraction:
+		return true
+	}
+	return false
 }
