@@ -128,13 +128,19 @@ func (w *world) regionAt(id sim.EntityID, kind uint16, at sim.Vec) int {
 	return w.pmap.RegionIn(w.sheets.of(id, kind), at)
 }
 
-// regionFor is regionAt for one of the region's entities, which it reads only if there are sheets.
+// regionFor returns the region that should own one of the region's entities. It reads the entity
+// only if it must.
 func (r *region) regionFor(slot uint32, at sim.Vec) int {
-	if r.world.sheets.ofKind == nil {
-		return r.world.pmap.Region(at)
+	w := r.world
+	if w.sheets.ofKind == nil && !w.margins.SpawnsAway {
+		return w.pmap.Region(at)
 	}
 	e := r.ents.at(slot)
-	return r.world.regionAt(e.id, e.kind, at)
+	home := w.regionAt(e.id, e.kind, at)
+	if w.margins.Follows(e.kind) {
+		return w.margins.Host(e.kind, at, home)
+	}
+	return home
 }
 
 // noteStray notes a child that must migrate although the model has no space.

@@ -15,7 +15,7 @@ import (
 
 // Balanced describes what load balancing did since the run started or last resumed.
 type Balanced struct {
-	// Map is the map in use at the end, or nil without a space or a network. Its version is the
+	// Map is the map in use at the end, or nil for one region without a space. Its version is the
 	// number of changes plus 1.
 	Map *partition.Map
 	// Moved is the number of entities that migrated at cuts that adopted a new map, and MostMoved
@@ -58,7 +58,8 @@ func (c *localRun) newBalancer(p loadbalance.Policy, t sim.Time) *loadbalance.Ba
 	if w.pmap == nil || w.regions == 1 {
 		p = loadbalance.Policy{}
 	}
-	b := loadbalance.New(p.AtLeast(w.lookahead), []loadbalance.Node{{Regions: w.regions, Workers: min(w.team.Size(), w.regions)}}, w.margin, t)
+	b := loadbalance.New(p.AtLeast(w.lookahead), []loadbalance.Node{{Regions: w.regions, Workers: min(w.team.Size(), w.regions)}}, w.margins.Usual, t)
+	b.SetTimes(w.lookahead, w.prog.End)
 	c.recount()
 	b.Observe(c.balancerTime(), t, c.counters())
 	return b
@@ -68,8 +69,11 @@ func (c *localRun) newBalancer(p loadbalance.Policy, t sim.Time) *loadbalance.Ba
 func (c *localRun) watchLoad() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.looking > 0 {
+		return
+	}
 	c.balancer.Observe(c.balancerTime(), c.reached(), c.counters())
-	if c.balancer.Urgent() && !c.interrupted && !c.over {
+	if c.balancer.CannotWaitFor(c.goal) && !c.interrupted && !c.over {
 		c.setHold(true)
 	}
 }
@@ -81,7 +85,11 @@ func (c *localRun) rebalance(t sim.Time) bool {
 		return false
 	}
 	w, started := c.w, c.balancerTime()
-	change := c.balancer.Plan(started, t, w.pmap, c.counters(), w.samples(t))
+	samples := w.samples(t)
+	if w.tolls != nil {
+		w.tolls.forPlan(c.scheduler, samples)
+	}
+	change := c.balancer.Plan(started, t, w.pmap, c.counters(), samples)
 	if change == nil {
 		return false
 	}
@@ -166,7 +174,12 @@ func (w *world) decodeMap(encoded []byte) (*partition.Map, error) {
 // it, before any event runs.
 func (w *world) remap(m *partition.Map) {
 	w.pmap, w.remapped = m, true
-	w.findWideRegions()
+	if w.space != nil {
+		w.margins.SetMap(m)
+	}
+	for _, r := range w.local() {
+		clear(r.costs.seconds) // the entities that arrive would have none
+	}
 }
 
 // remnants lists the removed entities whose removal is not yet visible in some local region. They

@@ -5,6 +5,8 @@ import (
 
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/limits"
+	"github.com/simnode/simnode/node/internal/margins"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -81,7 +83,16 @@ func (o Options) startingFor(p *sim.Program) Options {
 			o.Regions, o.Workers = 1, 1
 		}
 	}
+	if o.Sync != lbts.Speculative && o.copiesMuch(p) {
+		o.Regions = max(choice.CopyingRegions, len(p.Apart)+1)
+		o.Workers = min(o.Workers, o.Regions)
+	}
 	return o
+}
+
+func (o Options) copiesMuch(p *sim.Program) bool {
+	return o.ChooseRegions && choice.Searches(p) && o.Regions > max(choice.CopyingRegions, len(p.Apart)) &&
+		choice.CopiesMuch(margins.Share(p, o.Regions), len(p.EntityKind), o.Regions)
 }
 
 // newChooser returns nil if there is nothing to choose. p must not have been taken yet.
@@ -94,6 +105,9 @@ func newChooser(p *sim.Program, o Options) *chooser {
 		MostRegions:        o.Regions,
 		SpeculativeRegions: choice.SpeculativeRegions(p, o.Regions, o.Workers),
 		MaySpeculate:       o.Sync == lbts.Auto && choice.MaySpeculate(p) && (o.Workers > 1 || ch.fixedRegions),
+	}
+	if o.copiesMuch(p) {
+		ch.CopiesMuch, ch.Memory = true, uint64(limits.Memory())
 	}
 	ch.quiet = ch.Chooser
 	if o.Regions == 1 || o.Sync == lbts.Speculative || ch.fixedRegions && !ch.MaySpeculate {
@@ -191,11 +205,16 @@ func (c *localRun) startPeriod(t sim.Time) {
 func (c *localRun) countsSince(before choice.Period) (p choice.Period) {
 	for _, r := range c.w.rs {
 		p.Busy += r.load.busy
+		if r.view != nil {
+			p.Ghosts += uint64(max(r.view.ghosts(), 0))
+			p.GhostTime += r.view.receiving.total() + r.view.showing.total()
+		}
 	}
 	for _, s := range c.rounds.all {
 		p.SavedBytes += s.savedBytes
 	}
 	p.Busy -= before.Busy
+	p.GhostTime = max(p.GhostTime-before.GhostTime, 0)
 	p.SavedBytes -= before.SavedBytes
 	p.AllEvents = c.w.eventCount()
 	p.Events = p.AllEvents - before.AllEvents

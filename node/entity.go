@@ -13,7 +13,7 @@ import (
 type entity struct {
 	id  sim.EntityID
 	rng sim.Rand
-	// flags holds flagLive and flagRemoving.
+	// flags holds flagLive, flagRemoving and flagAway.
 	flags uint8
 	kind  uint16
 	// gen is the slot's generation, which distinguishes its successive entities. An event that
@@ -35,6 +35,8 @@ type entity struct {
 const (
 	flagLive uint8 = 1 << iota
 	flagRemoving
+	// flagAway marks a child that may be far from its region until the next cut.
+	flagAway
 )
 
 const (

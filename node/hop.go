@@ -37,14 +37,14 @@ func (r *region) checkJump(to sim.Vec, now sim.Time) {
 		far = w.space.Distance(anchor, to)
 	}
 	// A step may move an entity by as much as the speed allows in its length.
-	if far > reach+w.tolerance+fp.Unfused(w.limits.Speed*w.prog.Steps.Every.Seconds()) {
+	if far > reach+w.margins.Tolerance+fp.Unfused(w.limits.Speed*w.prog.Steps.Every.Seconds()) {
 		r.breach("published position jumps %g m in %v, more than the declared speed of %g m/s allows; declare speed 0 if positions may jump",
 			far, now.Sub(before), w.limits.Speed)
 	}
 	lead := max(hop, v.lead(r.slot)+far-reach)
 	r.checkLead(lead)
 	v.setLead(r.slot, lead)
-	if hop > r.warnings.hop && hop > w.limits.Hop+w.freeHop() {
+	if hop > r.warnings.hop && hop > w.limits.Hop+w.margins.FreeHop(w.limits.Range) {
 		r.warnings.hop = hop
 	}
 }
@@ -59,15 +59,20 @@ func (v *view) forgetLeads(t sim.Time) {
 	}
 }
 
-// checkLead aborts the handler if the margins do not cover lead. Otherwise it records the largest
-// lead beyond the declared hop, because a checkpoint may be resumed with narrower margins.
-func (r *region) checkLead(lead float64) {
-	w := r.world
-	if lead > w.maxLead {
+// needLead aborts the handler if the margins do not cover lead.
+func (r *region) needLead(lead float64) {
+	if lead > r.world.margins.MaxLead {
 		r.fail(overshoot(lead, r.now)) // recorded first, in case the model recovers the panic
 		r.breach("%s", r.failure.Reason)
 	}
-	if lead > r.warnings.lead && lead > w.declaredHop()+w.freeHop() {
+}
+
+// checkLead is needLead, and records the largest lead beyond the declared hop, because a checkpoint
+// may be resumed with narrower margins.
+func (r *region) checkLead(lead float64) {
+	w := r.world
+	r.needLead(lead)
+	if lead > r.warnings.lead && lead > w.limits.Hop+w.margins.FreeHop(0) {
 		r.warnings.lead = lead
 	}
 }
@@ -93,7 +98,7 @@ func (c *localRun) overshot(err error) bool {
 // with wider margins. The sink already has all earlier observations, so it receives none from the
 // repeated events. If the run is interrupted and may not wait for the rollback (see
 // Options.StopWait), rollBack returns nil, nil.
-func (c *localRun) rollBack(ctx context.Context, o Options) (*localRun, error) {
+func (c *localRun) rollBack(ctx context.Context, o *Options) (*localRun, error) {
 	t := c.failure.Time
 	if c.solver.Floor() < t {
 		return nil, nil // StopWait has passed
@@ -102,7 +107,7 @@ func (c *localRun) rollBack(ctx context.Context, o Options) (*localRun, error) {
 	if o.StopWait == 0 {
 		ctx = context.WithoutCancel(ctx)
 	}
-	w, err := c.catchUp(ctx, o, t)
+	w, err := c.catchUp(ctx, *o, t)
 	if ctx.Err() != nil {
 		return nil, nil
 	}
@@ -115,7 +120,7 @@ func (c *localRun) rollBack(ctx context.Context, o Options) (*localRun, error) {
 		r.inherit(c.w.rs[i])
 	}
 	o.Pace, o.Paused = c.speed.Pace, c.speed.Paused
-	next, err := newLocalRun(context.WithoutCancel(ctx), w, o, t)
+	next, err := newLocalRun(context.WithoutCancel(ctx), w, *o, t)
 	if err != nil {
 		return nil, err
 	}

@@ -32,6 +32,8 @@ type load struct {
 	burst, skipped mark
 	// busy is the wall time spent running the region.
 	busy time.Duration
+	// lastSlice is the part of it that the last time slice took.
+	lastSlice time.Duration
 }
 
 // mark is a moment in the count of windows.

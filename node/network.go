@@ -15,7 +15,7 @@ import (
 // node has a point on the line, near those of its neighbours, and the map divides the line as it
 // would a space. So balancing, logging and restoring a map need nothing new. The line depends on
 // the number of regions, and no handler or checkpoint sees it. A model without a network gets a
-// line too if it keeps entities apart, with the entities in the order of their IDs.
+// line too, with the scenario's entities in the order of their IDs.
 
 // line holds the points of a network's nodes.
 type line struct {
@@ -28,6 +28,9 @@ type line struct {
 	sheets []uint64
 	// entities is the number of scenario entities.
 	entities int
+	// starts is nil unless the first map gives each region a range of IDs and an equal part of the
+	// line. It holds the index of each region's first entity, followed by the total.
+	starts []uint64
 }
 
 // lineWidth is the width of the strip as which a report draws the line.
@@ -64,11 +67,36 @@ func (l *line) place(id sim.EntityID) sim.Vec {
 		if node, ok := l.net.NodeOf(id); ok {
 			return l.point(node)
 		}
+	} else if id <= sim.EntityID(l.entities) && l.starts != nil {
+		next, _ := slices.BinarySearch(l.starts, uint64(id))
+		first := l.starts[next-1]
+		within := (float64(uint64(id)-first) - 0.5) / float64(l.starts[next]-first)
+		return sim.Vec{X: (float64(next-1) + within) / float64(len(l.starts)-1), Y: lineWidth / 2}
 	} else if id <= sim.EntityID(l.entities) {
 		return sim.Vec{X: (float64(id) - 0.5) / float64(l.entities), Y: lineWidth / 2}
 	}
 	const golden = 0x9e3779b97f4a7c15
 	return sim.Vec{X: float64(uint64(id)*golden>>11) / (1 << 53), Y: lineWidth / 2}
+}
+
+// divideByID sets l.starts from the regions of the scenario's entities, and returns their map.
+func (l *line) divideByID(owner []uint16, regions int) (*partition.Map, error) {
+	l.starts = make([]uint64, regions+1)
+	middles := make([]partition.Point, regions)
+	for r := range regions {
+		end, _ := slices.BinarySearch(owner, uint16(r+1))
+		l.starts[r+1] = uint64(end)
+		middles[r].Pos = sim.Vec{X: (float64(r) + 0.5) / float64(regions), Y: lineWidth / 2}
+	}
+	return partition.Build(l.space, middles, regions)
+}
+
+// shownMap returns the first map, or nil if it divides only IDs, which makes no picture.
+func (w *world) shownMap() *partition.Map {
+	if w.line != nil && w.line.starts != nil {
+		return nil
+	}
+	return w.firstMap
 }
 
 func (l *line) point(node int) sim.Vec { return sim.Vec{X: l.at[node], Y: lineWidth / 2} }
@@ -121,13 +149,15 @@ func (w *world) cutEdges() *lbts.Matrix {
 func (w *world) migrateAlongLine(out []*parcel) (migrated int) {
 	leaving := make([][]migrant, w.regions)
 	clear(w.sheets.strays)
-	for _, r := range w.local() {
+	w.dir.storePlaces(w)
+	w.eachRegion(func(_ int, r *region) {
+		r.direct = idRange{}
 		r.ents.each(func(slot uint32, e *entity) {
 			if to := r.regionFor(slot, w.line.place(e.id)); to != r.id {
 				leaving[r.id] = append(leaving[r.id], migrant{slot, to})
 			}
 		})
-	}
+	})
 	// The last region of a removed entity may now be too far away to send to; see route. So mark
 	// all that the map moves as removed. Migration then enters the live ones again.
 	removed := makePlace(w.local()[0].id, maxSlots, 1)
@@ -205,4 +235,17 @@ func (w *world) otherWays() string {
 		return "send it after at least " + d.String() + ", which is Limits.Distant"
 	}
 	return "declare a delay for such sends as Limits.Distant, or turn LocalSends off"
+}
+
+// storePlaces ends the computing of places, so that the scenario's entities can migrate.
+func (d *directory) storePlaces(w *world) {
+	if d.starts == nil {
+		return
+	}
+	stored := newDirectory(w.scenarioEntities, w.hasOtherMembers())
+	stored.shards = d.shards
+	for i := range uint64(w.scenarioEntities) {
+		stored.set(sim.EntityID(i+1), d.computed(i))
+	}
+	*d = *stored
 }

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/node/internal/margins"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -13,6 +14,8 @@ type parcel struct {
 	// moves lists the sender's migrations, so that the receiver can update its directory. All
 	// members get the same list, so a cut collects it in the sender's own parcel.
 	moves []move
+	// watchers lists those of the sender. It too is the same for all members.
+	watchers []margins.Watcher
 	// ghosts lists the ghosts that the receiver's regions must add.
 	ghosts []ghostIn
 	// gone lists the ghosts that they must remove.
@@ -130,6 +133,10 @@ func (p *parcel) append(dst []byte) []byte {
 		dst = le.AppendUint64(dst, uint64(m.id))
 		dst = le.AppendUint16(dst, uint16(m.to))
 	}
+	dst = le.AppendUint32(dst, uint32(len(p.watchers)))
+	for _, x := range p.watchers {
+		dst = appendWatcher(dst, x)
+	}
 	dst = le.AppendUint32(dst, uint32(len(p.ghosts)))
 	for _, g := range p.ghosts {
 		dst = appendGhost(le.AppendUint16(dst, uint16(g.region)), g.ghost)
@@ -213,6 +220,9 @@ func (w *world) unpack(from int, data []byte, t sim.Time) error {
 		if d.Err() == nil && !w.isLocal(to) {
 			w.dir.set(id, makePlace(to, 0, 0))
 		}
+	}
+	for range d.count(watcherSize) {
+		w.readWatcher(d)
 	}
 	for range d.count(minGhostSize) {
 		region, g := d.localRegion(w), w.readGhost(d)

@@ -97,7 +97,7 @@ func (p *Part) EndRestore() error {
 	p.w.finishRestore(at)
 	p.setCap(at)
 	p.stopAsked = p.w.past.stopAsked
-	if lead := p.w.past.warnings.lead; lead > p.w.maxLead {
+	if lead := p.w.past.warnings.lead; lead > p.w.margins.MaxLead {
 		p.failure, p.changes = overshoot(lead, at), true // the jump may not be visible yet
 	}
 	for _, r := range p.own {

@@ -20,6 +20,8 @@ type reachRecipe struct {
 	Ranges []float64
 	// Watchers, if not 0, is how many entities the first kind has. They stand still.
 	Watchers int
+	// Parents is what the kinds declare with SetParents: nothing, the truth, or a wrong guess.
+	Parents string
 }
 
 // drawReachRecipe draws a model of drawRecipe or drawLayeredRecipe, and adds a reachRecipe.
@@ -47,7 +49,28 @@ func drawReachRecipe(seed uint64) *recipe {
 	if p.Space.Kind != sim.NoSpace && p.Layers == nil && l.Lookahead > 0 && r.Bernoulli(0.4) {
 		l.Visibility = l.Lookahead + oneOf(r, 0, 1, 100*sim.Millisecond, sim.Second)
 	}
+	if p.Space.Kind != sim.NoSpace && l.Speed > 0 && r.Bernoulli(0.6) {
+		x.drawRovers(r, p)
+	}
 	return p
+}
+
+// drawRovers lets the watchers move and spawn, and children be born far away.
+func (x *reachRecipe) drawRovers(r *sim.Rand, p *recipe) {
+	x.Parents = oneOf(r, "", "all", "first", "first")
+	p.Limits.LocalSends, p.Limits.Distant = false, 0
+	if x.Watchers > 0 {
+		p.Kinds[0] = p.Kinds[1]
+		if r.Bernoulli(0.5) { // Limits.Range is then that of the watchers
+			for i := range x.Ranges {
+				x.Ranges[i] = 0.2
+			}
+			x.Ranges[0] = 1
+		}
+	}
+	if r.Bernoulli(0.5) {
+		p.Limits.SpawnRadius = 30 * p.Limits.Range
+	}
 }
 
 // drawNetwork draws a chain or a ring with a few further edges, of which some are slow.
@@ -103,6 +126,10 @@ type reach struct {
 
 // setRange gives a kind the range of behaviour i, and returns it.
 func setRange[S any](m *randomModel, k sim.Kind[S], i int) float64 {
+	if m.Reach != nil && m.Reach.Parents != "" {
+		parents := map[string]sim.KindSet{"all": sim.AnyKind, "first": 1}[m.Reach.Parents]
+		k.SetParents(parents, parents)
+	}
 	if m.Reach == nil || i >= len(m.Reach.Ranges) || m.Reach.Ranges[i] == 1 {
 		return m.Limits.Range
 	}

@@ -250,7 +250,7 @@ func (x *trial) inOneProcess(regions int, taken *memoryStore) ending {
 // coordinator would.
 func (x *trial) inCluster(regions int, taken *memoryStore) ending {
 	members := min(regions, 1+int(x.rand.IntN(4)))
-	balanced := x.rand.Bernoulli(0.4) && (x.recipe.Space.Kind != sim.NoSpace || (x.recipe.Reach != nil || x.recipe.Apart != 0) && regions > 1)
+	balanced := x.rand.Bernoulli(0.4) && (x.recipe.Space.Kind != sim.NoSpace || regions > 1)
 	e := ending{layout: fmt.Sprintf("%d members with %d regions each, balanced %t", members, regions/members, balanced)}
 	x.count("clusters", true)
 	for hop, from, on := 0.0, x.from, x.shelf; ; {

@@ -44,6 +44,7 @@ const (
 	restorePublication                 // a publication that is not visible yet
 	restoreRemnant                     // a remnant, encoded as in a chunk
 	restoreWrites                      // pending writes to one tile
+	restoreWatcher                     // where a watcher is
 )
 
 // fullPiece is the size in bytes at which the records for a member are sent.
@@ -134,12 +135,8 @@ func (x *restorer) home(s *saved) int {
 		return w.regionAt(s.id, s.kind, w.space.Position(s.motion, x.at))
 	case w.space != nil:
 		return w.regionAt(s.id, s.kind, s.pos)
-	case w.line != nil:
-		return w.regionAt(s.id, s.kind, w.line.place(s.id))
-	case len(w.dir.starts) > 0 && uint64(s.id)-1 < uint64(w.scenarioEntities):
-		return w.dir.computed(uint64(s.id) - 1).region()
 	}
-	return int(uint64(s.id) % uint64(w.regions))
+	return w.regionAt(s.id, s.kind, w.line.place(s.id))
 }
 
 // finish turns the remaining records for each other member into its last piece.
@@ -183,6 +180,7 @@ func (x *restorer) setOutput(to int, data []byte) {
 func (x *restorer) entity(d *reader, s *saved) {
 	w := x.w
 	added := x.newInitialEvents(s)
+	x.tellMargins(s)
 	to := x.home(s)
 	if w.isLocal(to) {
 		w.takeEntity(d, s, to, x.at)
@@ -399,6 +397,8 @@ func (w *world) applyRestoreRecord(d *reader, heard map[publicationID]bool, at s
 		if d.Err() == nil && !w.isLocal(to) {
 			w.dir.set(id, makePlace(to, 0, 0))
 		}
+	case restoreWatcher:
+		w.readWatcher(d)
 	case restorePublication:
 		p := d.publication(kinds)
 		if d.Err() == nil {

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -10,16 +11,26 @@ import (
 // samples suffice, since each region's totals are exact.
 const (
 	regionSamples = 384
-	runSamples    = 32 << 10
+	runSamples    = 8 << 10
+	// leastSamples applies to runs with very many regions.
+	leastSamples = 16
+	// mostSamples replaces regionSamples for a region with most of the entities.
+	mostSamples = 2048
 )
 
 // samples returns load samples of each local region, at a cut at time t.
 func (w *world) samples(t sim.Time) [][]loadbalance.Sample {
-	since := t - (t-w.sampled)/2
+	since := t - max((t-w.sampled)/2, sim.Time(w.lookahead))
 	w.sampled = t
 	list := make([][]loadbalance.Sample, len(w.local()))
+	entities := 1
+	for _, r := range w.local() {
+		entities += r.ents.len()
+	}
+	each := min(regionSamples, max(runSamples/w.regions, leastSamples))
 	w.eachView(t, func(k int, r *region) {
-		list[k] = r.samples(t, min(since, r.now), min(regionSamples, runSamples/w.regions))
+		share := each * len(list) * r.ents.len() / entities // one region may have to be spread over all
+		list[k] = r.samples(t, min(since, r.now), min(max(each, share/2), mostSamples))
 	})
 	return list
 }
@@ -30,7 +41,7 @@ func (w *world) samples(t sim.Time) [][]loadbalance.Sample {
 func (r *region) samples(t, since sim.Time, n int) []loadbalance.Sample {
 	active, idle := make([]uint32, 0, r.ents.len()), make([]uint32, 0, r.ents.len())
 	r.ents.each(func(slot uint32, e *entity) {
-		if e.last >= since && e.digest != 0 {
+		if e.last >= since && e.digest != 0 || r.costs.of(slot) > 0 {
 			active = append(active, slot)
 		} else {
 			idle = append(idle, slot)
@@ -49,7 +60,12 @@ func (r *region) pick(slots []uint32, t sim.Time, n int) []loadbalance.Sample {
 	list := make([]loadbalance.Sample, min(n, len(slots)))
 	for i := range list {
 		stretch := slots[i*len(slots)/len(list) : (i+1)*len(slots)/len(list)]
-		slot := stretch[chain(uint64(t), uint64(i))%uint64(len(stretch))]
+		random := chain(uint64(t), uint64(i))
+		slot := stretch[random%uint64(len(stretch))]
+		if seconds := r.costs.of(stretch...); seconds > 0 && r.costs.isWorthwhile {
+			list[i].Seconds = seconds
+			slot = r.costs.draw(stretch, fp.Unfused(seconds*float64(random>>11)/(1<<53)))
+		}
 		if list[i].Entities = float64(len(stretch)); r.view != nil {
 			list[i].Pos = r.world.space.Wrap(r.view.position(slot, t))
 		} else {

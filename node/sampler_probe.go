@@ -155,7 +155,7 @@ func (w *world) timeLocating(probes []probe) time.Duration {
 	list, began := make(regionSet, (w.regions+63)/64), time.Now()
 	for _, p := range probes {
 		at := w.space.Wrap(p.to.at)
-		w.addGhostRegions(at, list)
+		w.margins.AddGhostRegions(at, list)
 		list.add(w.pmap.Region(at))
 	}
 	return time.Since(began) / time.Duration(len(probes))
@@ -173,8 +173,7 @@ func (s *Sampler) inSpace(ctx context.Context, probes []probe, regions int) (*wo
 	}
 	w, owner, err := partitioned(ctx, &few, Options{Regions: regions}, nil)
 	if err == nil {
-		w.listWatchers()
-		w.computeMargins()
+		w.setMargins(0)
 	}
 	return w, owner, err
 }
@@ -197,7 +196,7 @@ func regionsByID(probes []probe, owner []uint16, regions int) (list []uint16) {
 
 // division counts probes by their regions. Each node has a range of regions, as in a cluster.
 func (w *world) division(probes []probe, regions []uint16, l forecast.Layout) forecast.Division {
-	d := forecast.Division{Lookahead: w.apart, CutEvery: w.cutEvery}
+	d := forecast.Division{Lookahead: w.apart, CutEvery: w.margins.CutEvery}
 	nodeOf := func(region int) int { return region * l.Nodes / l.Regions }
 	inRegion, onNode := make([]float64, l.Regions), make([]float64, l.Nodes)
 	list, published := make(regionSet, (l.Regions+63)/64), 0.0
@@ -213,7 +212,7 @@ func (w *world) division(probes []probe, regions []uint16, l forecast.Layout) fo
 		}
 		published++
 		clear(list)
-		w.addGhostRegions(w.space.Wrap(p.to.at), list)
+		w.margins.AddGhostRegions(w.space.Wrap(p.to.at), list)
 		for k, set := range list {
 			for ; set != 0; set &= set - 1 {
 				region := k<<6 + bits.TrailingZeros64(set)

@@ -94,7 +94,7 @@ func (w *world) roundEnds(probes []probe, owner []uint16) (ends []sim.Duration) 
 		} else if p.publishes {
 			clear(list)
 			at := w.space.Wrap(p.to.at)
-			w.addGhostRegions(at, list)
+			w.margins.AddGhostRegions(at, list)
 			if list.add(w.pmap.Region(at)); slotSet(list).len() > 1 {
 				end = w.visibility
 			}

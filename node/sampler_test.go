@@ -211,7 +211,7 @@ func TestSpentTellsHandlersFromRecording(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			want := node.Spent{Wall: out.Elapsed, Handlers: 64 * time.Millisecond}
+			want := node.Spent{Wall: out.Elapsed, Handlers: 64 * time.Millisecond, Entities: 64}
 			if o.Trace {
 				want.Recording = 640 * time.Millisecond
 			}

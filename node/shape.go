@@ -14,8 +14,8 @@ import (
 // is done.
 func (w *world) shape(ctx context.Context) control.Shape {
 	s := control.Shape{
-		End: w.prog.End, CutEvery: w.cutEvery, StopEvery: w.prog.StopEvery,
-		Lookahead: []sim.Duration{w.lookahead}, Digest: w.members.digest, Margin: w.margin,
+		End: w.prog.End, CutEvery: w.margins.CutEvery, StopEvery: w.prog.StopEvery,
+		Lookahead: []sim.Duration{w.lookahead}, Digest: w.members.digest, Margin: w.margins.Usual,
 	}
 	if w.pmap != nil {
 		s.Map, _ = w.pmap.MarshalBinary() // never fails
@@ -39,8 +39,8 @@ func (w *world) computeDigest(owner []uint16) {
 	h = sim.Digest(h, p.Seed, uint64(p.End))
 	h = sim.Digest(h, uint64(w.lookahead), uint64(p.StopEvery))
 	h = sim.Digest(h, math.Float64bits(w.limits.Range), math.Float64bits(w.limits.Speed))
-	h = sim.Digest(h, math.Float64bits(w.margin), uint64(w.cutEvery))
-	if w.limits.Distant > 0 || len(w.watchers) > 0 {
+	h = sim.Digest(h, math.Float64bits(w.margins.Usual), uint64(w.margins.CutEvery))
+	if w.limits.Distant > 0 || p.LongestRange() > w.limits.Range {
 		h = sim.Digest(h, uint64(w.limits.Distant), math.Float64bits(p.LongestRange()))
 	}
 	if w.visibility > w.lookahead {

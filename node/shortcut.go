@@ -31,7 +31,7 @@ func (r *region) CountNear(radius float64, kinds sim.KindSet, where []sim.Condit
 // its arguments, and nobody can be within the radius yet.
 func (r *region) findsNothing(radius float64, kinds sim.KindSet, where []sim.Condition) bool {
 	v, now := r.view, r.msg.Time
-	return v != nil && now < v.due && radius <= r.world.usualSight && kinds != 0 &&
+	return v != nil && now < v.due && r.isUsualQuery(radius) && kinds != 0 &&
 		v.published(r.slot) && v.inScene(r.slot) &&
 		v.scene.FindsNothing(v.own(r.slot).handle, now, radius, kinds, where)
 }

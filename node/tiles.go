@@ -199,9 +199,9 @@ func (w *world) tileReach(t *sim.Tile) float64 {
 		around = fp.Unfused(around * spatial.EarthRadius * math.Pi / 180)
 	}
 	if w.limits.Speed > 0 {
-		return around + w.margin
+		return around + w.margins.Usual
 	}
-	return around + w.limits.Range + w.hop
+	return around + w.limits.Range + w.margins.Hop
 }
 
 // findHolders computes the holders of all tiles for the current map.

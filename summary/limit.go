@@ -28,6 +28,8 @@ type Limit struct {
 	Nodes []NodeShares `json:"nodes,omitempty"`
 	// Sync is set if the run has speculated or would gain from that, or --sync was given.
 	Sync *Sync `json:"sync,omitempty"`
+	// Copies names the cause if the regions held several ghosts for each entity.
+	Copies string `json:"copies,omitempty"`
 }
 
 // Shares divides the wall time of the workers. The parts add up to 1, but for rounding.
@@ -72,7 +74,7 @@ func newLimit(spent []node.Spent, wall time.Duration, outside string) *Limit {
 	if len(spent) == 0 || slices.ContainsFunc(spent, func(s node.Spent) bool { return min(s.Wall, wall) <= 0 }) {
 		return nil
 	}
-	l := &Limit{}
+	l := &Limit{Copies: copies(spent)}
 	for _, s := range spent {
 		shares := sharesOf(s, min(s.Wall, wall))
 		for i, part := range l.parts() {
@@ -90,6 +92,21 @@ func newLimit(spent []node.Spent, wall time.Duration, outside string) *Limit {
 		l.blame(outside)
 	}
 	return l
+}
+
+// copies returns Limit.Copies.
+func copies(spent []node.Spent) string {
+	const leastEach, leastInAll = 2, 10_000
+	entities, ghosts := 0, 0
+	because := ""
+	for _, s := range spent {
+		entities, ghosts = entities+s.Entities, ghosts+s.Copies
+		because = cmp.Or(because, s.CopiesBecause)
+	}
+	if ghosts < max(leastEach*entities, leastInAll) {
+		return ""
+	}
+	return fmt.Sprintf("%.1f ghosts for each entity, because %s", float64(ghosts)/float64(max(entities, 1)), because)
 }
 
 // sharesOf divides wall. Some times are estimates or overlap, so each gets at most what the others leave.

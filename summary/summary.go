@@ -140,6 +140,9 @@ func (s *Summary) facts() []report.Fact {
 	if s.Limit != nil && s.Limit.Sync != nil {
 		facts = append(facts, report.Fact{Name: "sync", Value: s.Limit.Sync.String()})
 	}
+	if s.Limit != nil && s.Limit.Copies != "" {
+		facts = append(facts, report.Fact{Name: "copies", Value: s.Limit.Copies})
+	}
 	if s.Dropped > 0 {
 		facts = append(facts, report.Fact{Name: "dropped", Value: Group(s.Dropped) + " events to removed entities"})
 	}

@@ -71,6 +71,10 @@ type Chooser struct {
 	SpeculativeRegions int
 	// MaySpeculate is set if the run may choose to speculate.
 	MaySpeculate bool
+	// CopiesMuch is the result of that function for MostRegions.
+	CopiesMuch bool
+	// Memory is what the process may use in bytes, or 0 if that is unknown.
+	Memory uint64
 
 	// tries counts how often speculation has been given up.
 	tries int
@@ -95,6 +99,9 @@ type Period struct {
 	AllEvents uint64
 	// Size is the number of entities and pending events, which a change of regions must move.
 	Size uint64
+	// Ghosts is the number of ghosts, and GhostTime the part of Busy that went into them.
+	Ghosts    uint64
+	GhostTime time.Duration
 
 	// Movable is set if the number of regions can change. The fields below are needed only if
 	// Movable is set.
@@ -163,7 +170,7 @@ func (c *Chooser) isSparse(p Period) bool {
 
 // reviewRegions judges the number of conservative regions.
 func (c *Chooser) reviewRegions(p Period) Verdict {
-	best := c.BestRegions(p.Work, p.Regions)
+	best := min(c.BestRegions(p.Work, p.Regions), c.mostWithCopies(p))
 	if best == p.Regions || !p.Movable {
 		return Verdict{Layout: p.Layout, Settled: true}
 	}

@@ -30,8 +30,6 @@ type Supply struct {
 	scarce, ample readings
 	// reductions counts how often Allowed has fallen.
 	reductions int
-	// wasFed is set once a reading has found enough processors.
-	wasFed bool
 }
 
 type readings struct {
@@ -51,7 +49,6 @@ func workersFor(processors float64) int { return max(int(processors+1-fullShare)
 
 // Note adds a reading of the processors that were free while the run had some workers.
 func (s *Supply) Note(workers int, processors float64) {
-	s.wasFed = s.wasFed || !IsStarved(workers, processors)
 	s.scarce.extendIf(IsStarved(workers, processors), processors)
 	s.ample.extendIf(s.Allowed < s.Most && workersFor(processors) > s.Allowed, processors)
 }
@@ -63,9 +60,6 @@ func (s *Supply) Review(p Period) bool {
 		return false
 	}
 	needed := leastReadings + int(2*p.changeTime()/SupplyInterval)
-	if !s.wasFed {
-		needed-- // the other program was there first, so it is no brief disturbance
-	}
 	window := p.Busy / time.Duration(p.Windows) / time.Duration(s.Allowed)
 	switch {
 	case s.scarce.count >= needed && window < longWindow:
