@@ -53,6 +53,9 @@ func (r *rule) compileRate(t *template) {
 	r.when = script.ConstantBool(false)
 	r.await = func(p *Platform) {
 		s, next := state.Of(p), sim.Never
+		if rate.Clocked && rate.Drifts && s.Ceiling == highest && s.Next != (sim.Ref{}) && !r.spent(p) {
+			return
+		}
 		most := max(rate.Number(&p.frame), highest)
 		if r.spent(p) {
 			most = 0
