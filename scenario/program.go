@@ -46,6 +46,7 @@ func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 	program.TraceDetails = l.record.traceDetails
 	program.Profile = l.isProfiled()
 	l.checkProgram(program)
+	program.ExactSums = l.record.exactSums
 	l.recordReader().setTimeline(program)
 	l.readInputs(program)
 	l.setApart(program)

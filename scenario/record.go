@@ -14,7 +14,7 @@ type Record struct {
 
 func recordKeys() []string {
 	keys := []string{"level", "formats", "report", "steady_state", "details", "profile", "interval",
-		"by_label", "tracks"}
+		"by_label", "exact_sums", "tracks"}
 	return append(keys, trackOptions()...)
 }
 
@@ -26,8 +26,17 @@ type recordExtras struct {
 	traceDetails bool
 	profile      bool
 	steadyState  bool
+	exactSums    bool
 	tracks       trackSettings
 	timeline     timelineSettings
+}
+
+// hash adds the keys that change the stored runs of a sweep to its hash, if they are set.
+func (e *recordExtras) hash(h *hasher) {
+	e.timeline.hash(h)
+	if e.exactSums {
+		h.text("exact sums")
+	}
 }
 
 // recordReader reads the section record, and applies its tracks to a program.
@@ -50,6 +59,7 @@ func (rr recordReader) readRecord() Record {
 	rr.bindKey(n, "record", "formats", textList(recordFormats()), &r.Formats)
 	rr.bindKey(n, "record", "report", flag, &r.Report)
 	rr.bindKey(n, "record", "steady_state", flag, &rr.steadyState)
+	rr.bindKey(n, "record", "exact_sums", flag, &rr.exactSums)
 	rr.bindKey(n, "record", "details", flag, &rr.traceDetails)
 	rr.bindKey(n, "record", "profile", flag, &rr.profile)
 	if rr.profile && rr.sweeping {

@@ -318,6 +318,8 @@ func recordSchema() object {
 				"The time that each row of the timeline covers, such as \"1 d\"."),
 			"by_label": object{"type": "array", "items": object{"type": "string"}, "uniqueItems": true,
 				"description": "The series that get a curve over time for each of their labels."},
+			"exact_sums": object{"type": "boolean", "default": false,
+				"description": "Add the values of samples without rounding, so that each node can sum its own."},
 			"steady_state": object{"type": "boolean", "default": false,
 				"description": "The model reaches a steady state, so the report can estimate long-run means."},
 			"details": object{"type": "boolean", "default": false, "description": "At level raw, also write the payload and the log lines of each event."},

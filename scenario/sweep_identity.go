@@ -16,7 +16,7 @@ func (t *Template) Family() [32]byte {
 	}
 	h := l.hashInputs(l.end, l.space)
 	l.hashInputsFile(h)
-	l.record.timeline.hash(h)
+	l.record.hash(h)
 	h.node(l.root.Present("start"))
 	for _, f := range l.factors {
 		h.text(f.Path)

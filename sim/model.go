@@ -437,6 +437,7 @@ func (p *Program) Rebuild() (*Program, error) {
 	q.WarmUp = p.WarmUp
 	q.Interval = p.Interval
 	q.ByLabel = p.ByLabel
+	q.ExactSums = p.ExactSums
 	q.notes = p.notes
 	q.Limits = p.Limits
 	q.Seed = p.Seed
