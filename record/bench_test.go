@@ -1,6 +1,8 @@
 package record
 
 import (
+	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/simnode/simnode/sim"
@@ -77,6 +79,47 @@ func BenchmarkSample(b *testing.B) {
 		}
 	}
 	b.ReportMetric(float64(b.Elapsed())/float64(b.N*len(obs)), "ns/observation")
+}
+
+// BenchmarkJob measures a value on its member and on the recorder of a job with checkpoints, without
+// frames and merging. A region has 20,000 values between two releases.
+func BenchmarkJob(b *testing.B) {
+	for _, name := range []string{"counter", "sample", "exact"} {
+		p := summingProgram(1000)
+		p.ExactSums = name == "exact"
+		obs := slices.Repeat([]sim.Observation{{Time: 100, Value: 1}}, 20_000)
+		if name != "counter" {
+			for i := range obs {
+				obs[i] = sim.Observation{Time: 100, Series: 3, Op: sim.OpSet, Value: rand.ExpFloat64()}
+			}
+		}
+		o := Options{Level: Summary, Dir: b.TempDir(), Resumable: true, Rebin: true, Repeater: new(history)}
+		adder, err := NewAdder(p, o, 2)
+		if err != nil {
+			b.Fatal(err)
+		}
+		sent := adder.Sum(slices.Clone(obs))
+		b.Run(name+"/member", func(b *testing.B) {
+			for b.Loop() {
+				adder.Count(obs)
+				sent = adder.Sum(append(sent[:0], obs...))
+			}
+			b.ReportMetric(float64(b.Elapsed())/float64(b.N*len(obs)), "ns/value")
+		})
+		b.Run(name+"/recorder", func(b *testing.B) {
+			r, err := New(p, o)
+			if err != nil {
+				b.Fatal(err)
+			}
+			for b.Loop() {
+				if err := r.Observe(sent); err != nil {
+					b.Fatal(err)
+				}
+			}
+			b.ReportMetric(float64(b.Elapsed())/float64(b.N*len(obs)), "ns/value")
+			mustClose(b, r)
+		})
+	}
 }
 
 // BenchmarkSave saves 1,000 new rows in a recording that already has a million.

@@ -14,6 +14,8 @@ import (
 type curves struct {
 	kind sim.SeriesKind
 	grid grid
+	// exact is series.exact.
+	exact bool
 	// byLabel has a meter, of which only the bins are used, by the index or key of a label.
 	byLabel map[uint64]meter
 	// since is the time of the fork or resume that first asked for the curves, or 0.
@@ -22,14 +24,14 @@ type curves struct {
 	decoded sim.Observation
 }
 
-func newCurves(kind sim.SeriesKind, g grid) *curves {
-	return &curves{kind: kind, grid: g, byLabel: map[uint64]meter{}}
+func newCurves(kind sim.SeriesKind, g grid, exact bool) *curves {
+	return &curves{kind: kind, grid: g, exact: exact, byLabel: map[uint64]meter{}}
 }
 
 func (c *curves) of(label uint64) meter {
 	m := c.byLabel[label]
 	if m == nil {
-		m = newMeter(&sim.SeriesInfo{Kind: c.kind}, c.grid, 0)
+		m = withSums(newMeter(&sim.SeriesInfo{Kind: c.kind}, c.grid, 0), c.exact)
 		c.byLabel[label] = m
 	}
 	return m
@@ -104,20 +106,28 @@ func (r *Recorder) asksNewCurves(from *saved) bool {
 // restoreCurves continues the curves of a state, and begins those that it lacks. The series must
 // have the meters of that state.
 func (r *Recorder) restoreCurves(from *saved) error {
-	for i, s := range r.series {
-		if s.curves == nil || from.lacks(i) {
-			continue
+	for i := range r.series {
+		if err := r.restoreCurvesOf(i, from); err != nil {
+			return err
 		}
-		if from.curves[s.info.Name] == nil {
-			s.beginCurves(max(r.options.ResumeAt, from.now))
-		} else if !s.loadCurves(from, from.model.matches[i].labels) {
-			return damagedState("the curves of series %s are invalid", s.info.Name)
-		}
-		if s.curves.since > 0 {
-			r.warnings = append(r.warnings, fmt.Sprintf("the curves by label of %q, and their totals "+
-				"over time, begin at %v: for all of them, set record.by_label from the start of the run",
-				s.info.Name, s.curves.since))
-		}
+	}
+	return nil
+}
+
+func (r *Recorder) restoreCurvesOf(i int, from *saved) error {
+	s := r.series[i]
+	if s.curves == nil || from.lacks(i) {
+		return nil
+	}
+	if from.curves[s.info.Name] == nil {
+		s.beginCurves(max(r.options.ResumeAt, from.now))
+	} else if !s.loadCurves(from, from.model.matches[i].labels) {
+		return damagedState("the curves of series %s are invalid", s.info.Name)
+	}
+	if s.curves.since > 0 {
+		r.warnings = append(r.warnings, fmt.Sprintf("the curves by label of %q, and their totals "+
+			"over time, begin at %v: for all of them, set record.by_label from the start of the run",
+			s.info.Name, s.curves.since))
 	}
 	return nil
 }

@@ -106,12 +106,17 @@ func regrid(m meter, from, to grid, until sim.Time) {
 		m.bins, m.cursor = spread(m.bins, from, to, m.since), to.cursor()
 	case *sample:
 		sums, counts := make([]float64, to.n), make([]int64, to.n)
+		exact := m.exact.withNewBins(to.n)
 		for i := range from.bin(until) + 1 {
 			bin := to.bin(from.start(i)/2 + min(from.stop(i), until)/2)
 			sums[bin] += m.sums[i]
 			counts[bin] += m.counts[i]
+			if exact != nil {
+				exact.bins[bin].merge(&m.exact.bins[i])
+			}
 		}
 		m.sums, m.counts = sums, counts
+		m.exact = exact
 	}
 }
 

@@ -112,7 +112,8 @@ func (r *Recorder) Statistics() []byte {
 	bare := &Recorder{options: r.options, cursor: r.cursor, now: r.now, warmUp: r.warmUp,
 		editions: r.editions}
 	for _, s := range r.series {
-		bare.series = append(bare.series, &series{info: s.info, meter: s.meter, name: s.name, curves: s.curves})
+		bare.series = append(bare.series, &series{info: s.info, meter: s.meter, name: s.name,
+			curves: s.curves, exact: s.exact})
 	}
 	return bare.encode(nil, nil)
 }

@@ -27,6 +27,8 @@ type labeled struct {
 	kind  sim.SeriesKind
 	// warmUp is for the meters of new keys.
 	warmUp sim.Time
+	// exact is set if the samples of new keys get exact sums.
+	exact bool
 	// levels is the sum of a gauge's levels over all labels, compensated against rounding drift.
 	levels sum
 	// decoded is the current observation; a local variable would escape to the heap.
@@ -60,7 +62,8 @@ func (l *labeled) labelFor(key uint64) int {
 	if !known {
 		label = len(l.keys)
 		l.byKey[key], l.keys = label, append(l.keys, key)
-		l.each = append(l.each, newMeter(&sim.SeriesInfo{Kind: l.kind}, newGrid(1, sim.Never), l.warmUp))
+		m := newMeter(&sim.SeriesInfo{Kind: l.kind}, newGrid(1, sim.Never), l.warmUp)
+		l.each = append(l.each, withSums(m, l.exact))
 	}
 	return label
 }
@@ -129,6 +132,8 @@ type smallSample struct {
 	moments        moments
 	total          sum
 	min, max, last float64
+	// exact replaces total, and all of moments but the weight, unless it is nil.
+	exact *exactSums
 }
 
 func (s *smallSample) observe(o *sim.Observation, _ int, counts bool) {
@@ -141,6 +146,11 @@ func (s *smallSample) observe(o *sim.Observation, _ int, counts bool) {
 	s.min = min(s.min, o.Value)
 	s.max = max(s.max, o.Value)
 	s.last = o.Value
+	if s.exact != nil {
+		s.moments.weight++
+		s.exact.add(o.Value)
+		return
+	}
 	s.moments.add(o.Value, 1)
 	s.total.add(o.Value)
 }
@@ -150,11 +160,12 @@ func (s *smallSample) stats(sim.Time) sim.Stats {
 	if st.Count > 1 {
 		st.Variance = s.moments.squares / float64(st.Count-1)
 	}
-	return st
+	return s.exact.complete(st)
 }
 
 func (s *smallSample) save(b []byte) []byte {
-	return appendFloats(s.total.save(s.moments.save(b)), []float64{s.min, s.max, s.last})
+	b = appendFloats(s.total.save(s.moments.save(b)), []float64{s.min, s.max, s.last})
+	return s.exact.save(b)
 }
 
 func (s *smallSample) load(r *reader, _ sim.Time) {
@@ -163,6 +174,7 @@ func (s *smallSample) load(r *reader, _ sim.Time) {
 	s.min = r.float()
 	s.max = r.float()
 	s.last = r.float()
+	s.exact.load(r)
 }
 
 func (s *series) hasLabels() bool { return len(s.info.Labels) > 0 || isKeyed(s.info) }

@@ -189,7 +189,7 @@ func (m *seriesMatch) convert(s *savedSeries, g grid, warmUp sim.Time) {
 		return
 	}
 	saved := s.meter.(*labeled)
-	each := newMeter(m.now.info, g, warmUp).(*labeled).each
+	each := withSums(newMeter(m.now.info, g, warmUp), saved.exact).(*labeled).each
 	for i, number := range m.labels {
 		each[number] = saved.each[i]
 	}

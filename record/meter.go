@@ -75,11 +75,17 @@ type sample struct {
 	last      float64
 	sums      []float64
 	counts    []int64
+	// exact replaces moments, total and sums, unless it is nil.
+	exact *exactSums
 }
 
 func (s *sample) observe(o *sim.Observation, bin int, counts bool) { s.add(o.Value, bin, counts) }
 
 func (s *sample) add(v float64, bin int, counts bool) {
+	if s.exact != nil {
+		s.addExactly(v, bin, counts)
+		return
+	}
 	if counts {
 		s.moments.add(v, 1)
 		s.total.add(v)
@@ -102,7 +108,7 @@ func (s *sample) stats(sim.Time) sim.Stats {
 			st.Bins[i] = s.sums[i] / float64(n)
 		}
 	}
-	return st
+	return s.exact.complete(st)
 }
 
 // gauge tracks a level over time. Durations are computed in whole ticks before conversion to float.

@@ -62,6 +62,9 @@ type Options struct {
 	// original values give the exact result. Rebin requires Resumable, and has no effect at level
 	// off, which has no spool.
 	Rebin bool
+	// Repeater lets an Adder sum values in spite of Rebin. If a resume then divides their bins, the
+	// Repeater supplies the values again. Without one, the new bins are estimated, with a warning.
+	Repeater Repeater
 	// Places keeps a sample of where the observations happened, if the engine tells that; see
 	// Recorder.Places.
 	Places bool

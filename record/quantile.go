@@ -47,12 +47,17 @@ func (q *quantiles) add(v float64) {
 		q.exact = append(q.exact, v)
 		return
 	}
+	q.startHistogram()
+	q.count(bucket(v), 1)
+}
+
+// startHistogram moves the exact values into buckets.
+func (q *quantiles) startHistogram() {
 	q.counts = new([pages]*[1 << pageBits]int64)
 	for _, w := range q.exact {
 		q.count(bucket(w), 1)
 	}
 	q.exact = nil
-	q.count(bucket(v), 1)
 }
 
 // count adds n values to bucket b.

@@ -271,11 +271,12 @@ func (r *Recorder) released() string {
 }
 
 // restore loads the saved statistics, and reads the kept rows from the spool. If the bins have
-// changed, it recomputes all statistics from the spool.
+// changed, it recomputes the statistics from the spool, as far as that has the values.
 func (r *Recorder) restore(s *saved) error {
 	recompute := r.changed(s) && len(r.series) > 0 || r.asksNewCurves(s) && r.options.Rebin && !r.late
 	for i, to := range r.series {
-		if !recompute {
+		to.restoreSummed(s)
+		if !recompute || to.summed {
 			to.meter = s.series[i].meter
 		}
 		to.kept, to.recent = s.series[i].rows, s.series[i].recent
@@ -286,10 +287,12 @@ func (r *Recorder) restore(s *saved) error {
 	if r.places != nil && s.places != nil {
 		r.places, r.placedSince = s.places, s.placedSince
 	}
-	if !recompute {
-		if err := r.restoreCurves(s); err != nil {
-			return err
-		}
+	restoreBins := r.restoreCurves
+	if recompute {
+		restoreBins = r.rebinSummed
+	}
+	if err := restoreBins(s); err != nil {
+		return err
 	}
 	if err := r.restoreFurther(s); err != nil {
 		return err
@@ -312,7 +315,7 @@ func (r *Recorder) restoreFromSpool(s *saved, recompute bool) error {
 			return true, nil
 		}
 		to := r.series[o.Series]
-		if recompute {
+		if recompute && !to.summed {
 			r.measure(to, o)
 		}
 		if o.Op == sim.OpRow && len(to.kept.times) < s.series[o.Series].kept {

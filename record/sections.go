@@ -50,6 +50,10 @@ const (
 	tagCurves
 	// tagFurtherRows has, by the name of a full table, the rows after keptRows if no spool has them.
 	tagFurtherRows
+	// tagSummed has series.magnitude, by the name of each series whose values the spool lacks.
+	tagSummed
+	// tagExactSums is empty, and means that the meters of samples have exact sums.
+	tagExactSums
 	knownTags
 )
 

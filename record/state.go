@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"encoding/binary"
 	"math"
 	"path/filepath"
@@ -130,6 +131,7 @@ type saved struct {
 	formats byte
 	delta   bool
 	live    bool
+	exact   bool
 	grid    grid
 	now     sim.Time
 	warmUp  sim.Time
@@ -148,6 +150,8 @@ type saved struct {
 	placedSince sim.Time
 	// curves and further hold the sections tagCurves and tagFurtherRows, by series.
 	curves, further map[string][]byte
+	// summed holds the section tagSummed, by series.
+	summed map[string][]byte
 }
 
 type savedSeries struct {
@@ -192,6 +196,12 @@ func (r *Recorder) encode(files []FileState, further []byte) []byte {
 	if further != nil {
 		b = appendSection(b, tagFurtherRows, further)
 	}
+	if summed := r.encodeSummed(); summed != nil {
+		b = appendSection(b, tagSummed, summed)
+	}
+	if slices.ContainsFunc(r.series, func(s *series) bool { return s.exact }) {
+		b = appendSection(b, tagExactSums, nil)
+	}
 	return sealState(b)
 }
 
@@ -227,7 +237,7 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &saved{live: all[tagInputs] != nil}
+	s := &saved{live: all[tagInputs] != nil, exact: all[tagExactSums] != nil}
 	if s.files, err = readFiles(all[tagFiles]); err != nil {
 		return nil, err
 	}
@@ -253,7 +263,8 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 	}
 	s.curves = readNamed(all[tagCurves])
 	s.further = readNamed(all[tagFurtherRows])
-	return s, all.checkRead()
+	s.summed = readNamed(all[tagSummed])
+	return s, cmp.Or(all.checkRead(), s.compareSums(series))
 }
 
 func (s *saved) readRun(all *sections) error {
@@ -310,7 +321,8 @@ func (s *saved) readSeriesByName(all *sections, present []*series) (err error) {
 	}
 	for i, added := range present {
 		if s.lacks(i) {
-			s.series[i] = savedSeries{at: added.info.At, meter: newMeter(added.info, s.grid, s.warmUp)}
+			m := withSums(newMeter(added.info, s.grid, s.warmUp), added.exact)
+			s.series[i] = savedSeries{at: added.info.At, meter: m}
 		}
 	}
 	return nil
@@ -323,7 +335,7 @@ func (s *saved) readSeries(r *reader, declared *series) (out savedSeries, err er
 	info := *declared.info
 	info.At = readTimes(r, r.count())
 	if r.Err() == nil && r.Len() >= s.grid.n {
-		out.at, out.meter = info.At, newMeter(&info, s.grid, s.warmUp)
+		out.at, out.meter = info.At, withSums(newMeter(&info, s.grid, s.warmUp), s.exact)
 		if out.meter.load(r, s.now); s.formats&formatLasting == 0 {
 			countEveryLevel(out.meter)
 		}
@@ -430,7 +442,7 @@ func (s *sample) save(b []byte) []byte {
 	for _, n := range s.counts {
 		b = binary.AppendUvarint(b, uint64(n))
 	}
-	return b
+	return s.exact.save(b)
 }
 
 func (s *sample) load(r *reader, _ sim.Time) {
@@ -442,6 +454,7 @@ func (s *sample) load(r *reader, _ sim.Time) {
 	for i := range s.counts {
 		s.counts[i] = r.integer(math.MaxInt64)
 	}
+	s.exact.load(r)
 }
 
 func (g *gauge) save(b []byte) []byte {

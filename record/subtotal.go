@@ -2,6 +2,7 @@ package record
 
 import (
 	"encoding/binary"
+	"maps"
 	"math"
 	"slices"
 
@@ -70,19 +71,48 @@ type Adder struct {
 	series []*series
 	// summed marks the counters among the series.
 	summed []bool
-	grid   grid
-	warmUp sim.Time
+	// samples is nil unless the program has samples with exact sums.
+	samples *sampleAdder
+	grid    grid
+	warmUp  sim.Time
 	// room is what is left of the member's share of exactLimit.
 	room float64
 	// subtotals is a buffer that Sum reuses.
 	subtotals []subtotal
-	// latest maps a hash of series and label to the index of the newest subtotal with that hash.
-	latest [256]int32
+	groups    groups
+}
+
+// groups numbers the keys of subtotals from 0, in the order of their first use.
+type groups struct {
+	keys    []subtotalKey
+	numbers map[subtotalKey]int
+	// latest holds the number last used for each hash of series and label. It is faster than numbers.
+	latest [256]int
+}
+
+func (g *groups) reset() {
+	g.keys = g.keys[:0]
+	g.numbers = map[subtotalKey]int{}
+}
+
+func (g *groups) number(key subtotalKey) int {
+	const spread = 0x9e3779b97f4a7c15 // keys may differ only in their high bits
+	latest := &g.latest[uint8(key.series*37)+uint8(key.label*spread>>56)]
+	if *latest < len(g.keys) && g.keys[*latest] == key {
+		return *latest
+	}
+	n, known := g.numbers[key]
+	if !known {
+		n = len(g.keys)
+		g.numbers[key] = n
+		g.keys = append(g.keys, key)
+	}
+	*latest = n
+	return n
 }
 
 // subtotal is a subtotal that Sum is adding up.
 type subtotal struct {
-	of subtotalKey
 	// place is the index of the first increment in the result of Sum.
 	place int
 	count uint64
@@ -99,19 +129,25 @@ type subtotalKey struct {
 }
 
 // NewAdder returns an Adder for one member of a cluster with the given number of members. o holds
-// the Recorder's options. NewAdder returns nil if the program has no counters, or if the spool
-// keeps every increment.
+// the Recorder's options. NewAdder returns nil if the program has nothing to sum, or if the spool
+// must keep every value, as it must with Rebin and without a Repeater.
 func NewAdder(p *sim.Program, o Options, members int) (*Adder, error) {
 	r, err := prepare(p, o)
-	if err != nil || o.Rebin && o.Level > Off {
+	if err != nil || o.Rebin && o.Level > Off && o.Repeater == nil {
 		return nil, err
 	}
-	summed := r.summedSeries()
-	if !slices.Contains(summed, true) {
+	a := &Adder{series: r.series, grid: r.cursor.grid, warmUp: r.warmUp,
+		room: math.Floor(exactLimit / float64(members))}
+	for _, s := range r.series {
+		a.summed = append(a.summed, s.info.Kind == sim.CounterSeries)
+		if s.exact && a.samples == nil {
+			a.samples = newSampleAdder()
+		}
+	}
+	if a.samples == nil && !slices.Contains(a.summed, true) {
 		return nil, nil
 	}
-	room := math.Floor(exactLimit / float64(members))
-	return &Adder{series: r.series, summed: summed, grid: r.cursor.grid, warmUp: r.warmUp, room: room}, nil
+	return a, nil
 }
 
 // CountRecorded makes IsExact allow for what a resumed recording has counted before. One member
@@ -120,10 +156,19 @@ func (a *Adder) CountRecorded(r *Recorder) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for i, s := range r.series {
-		if a.summed[i] && mayRound(s.meter) {
+		if a.summed[i] && s.mayRound() {
 			a.room = -1
 		}
 	}
+}
+
+// mayRound reports whether a counter or one of its curves holds a fraction or a large number.
+func (s *series) mayRound() bool {
+	if s.curves == nil {
+		return mayRound(s.meter)
+	}
+	curves := slices.Collect(maps.Values(s.curves.byLabel))
+	return mayRound(s.meter) || slices.ContainsFunc(curves, mayRound)
 }
 
 // mayRound reports whether the meter of a counter holds a fraction or a number above exactLimit.
@@ -136,16 +181,23 @@ func mayRound(m meter) bool {
 	return isInexact(c.total.total) || slices.ContainsFunc(c.bins, isInexact)
 }
 
-// Count returns the number of increments in obs. It must be given all of the member's observations.
+// Count returns the number of observations in obs that can be summed. It must be given all of the
+// member's observations.
 func (a *Adder) Count(obs []sim.Observation) (increments int) {
+	values := 0
 	for i := range obs {
 		if o := &obs[i]; isIncrement(o, a.summed) {
 			_, value := a.series[o.Series].labelAndValue(o)
 			a.room -= wholeSize(value)
 			increments++
+		} else if a.isExactValue(o) {
+			values++
 		}
 	}
-	return increments
+	if !a.IsExact() {
+		return values
+	}
+	return increments + values
 }
 
 // IsExact reports whether the increments so far are small whole numbers. As long as IsExact is true
@@ -154,8 +206,10 @@ func (a *Adder) IsExact() bool { return a.room >= 0 }
 
 // Sum replaces the increments in obs by subtotals, in place. obs must be in event order. The last
 // observation is kept as it is, since it tells the Recorder what time the recording has reached.
+// Sum includes SumSamples.
 func (a *Adder) Sum(obs []sim.Observation) []sim.Observation {
 	a.subtotals = a.subtotals[:0]
+	a.groups.reset()
 	kept := obs[:0]
 	cursor := a.grid.cursor()
 	for i := range obs {
@@ -178,18 +232,16 @@ func (a *Adder) Sum(obs []sim.Observation) []sim.Observation {
 			t.replace(&kept[t.place])
 		}
 	}
-	return kept
+	return a.SumSamples(kept)
 }
 
 // find returns a subtotal with the given key, which may be a new one.
 func (a *Adder) find(key subtotalKey) *subtotal {
-	const spread = 0x9e3779b97f4a7c15 // keys may differ only in their high bits
-	latest := &a.latest[uint8(key.series*37)+uint8(key.label*spread>>56)]
-	if int(*latest) >= len(a.subtotals) || a.subtotals[*latest].of != key {
-		*latest = int32(len(a.subtotals))
-		a.subtotals = append(a.subtotals, subtotal{of: key})
+	n := a.groups.number(key)
+	if n == len(a.subtotals) {
+		a.subtotals = append(a.subtotals, subtotal{})
 	}
-	return &a.subtotals[*latest]
+	return &a.subtotals[n]
 }
 
 // replace turns the first increment into the subtotal.

@@ -13,9 +13,9 @@ func postponeWarmUp(m meter, warmUp sim.Time) {
 	case *counter:
 		*m = counter{rows: m.rows, bins: m.bins}
 	case *sample:
-		*m = sample{sums: m.sums, counts: m.counts}
+		*m = sample{sums: m.sums, counts: m.counts, exact: m.exact.onlyBins()}
 	case *smallSample:
-		*m = smallSample{}
+		*m = smallSample{exact: m.exact.onlyBins()}
 	case *gauge:
 		*m = gauge{level: m.level, since: m.since, warmUp: warmUp,
 			asked: m.asked, at: m.at, cursor: m.cursor, bins: m.bins}

@@ -1,0 +1,245 @@
+package record
+
+import (
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+	"math/big"
+	"math/rand/v2"
+	"slices"
+	"sort"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// summingProgram has counters and samples: without labels, by label and by key.
+func summingProgram(end sim.Time, byLabel ...string) *sim.Program {
+	p := &sim.Program{End: end, WarmUp: 50, ExactSums: true, ByLabel: byLabel}
+	for _, kind := range []sim.SeriesKind{sim.CounterSeries, sim.SampleSeries} {
+		name := func(key uint64) string { return fmt.Sprint(key) }
+		p.Series = append(p.Series,
+			&sim.SeriesInfo{Name: kind.String(), Kind: kind},
+			&sim.SeriesInfo{Name: "labeled " + kind.String(), Kind: kind, Labels: []string{"a", "b"}},
+			&sim.SeriesInfo{Name: "keyed " + kind.String(), Kind: kind, KeyName: name})
+	}
+	return p
+}
+
+// history holds the observations of a run, and counts how often they are repeated.
+type history struct {
+	obs     []sim.Observation
+	repeats int
+}
+
+// newHistory returns n observations of summingProgram before the time 1000. Label 1 is rare.
+func newHistory(n int) *history {
+	h, random := &history{obs: make([]sim.Observation, n)}, rand.New(rand.NewPCG(1, 2))
+	for i := range h.obs {
+		o := sim.Observation{Time: sim.Time(i * 1000 / n), Seq: uint64(i), Series: uint16(i % 6),
+			Entity: sim.EntityID(random.IntN(2)), Value: float64(random.IntN(9) - 2)}
+		if o.Series >= 3 {
+			o.Op, o.Value = sim.OpSet, o.Value*(1+random.Float64()/100)
+		}
+		if label := byte(random.IntN(10) / 9); o.Series%3 > 0 {
+			o = withLabel(o, label)
+		}
+		h.obs[i] = o
+	}
+	return h
+}
+
+func withLabel(o sim.Observation, label byte) sim.Observation {
+	o.Row = binary.LittleEndian.AppendUint64([]byte{label, 0, 0, 0, byte(o.Op)}, math.Float64bits(o.Value))
+	if o.Series%3 == 2 {
+		o.Row = binary.LittleEndian.AppendUint64(o.Row, uint64(label))
+	}
+	o.Op, o.Value = sim.OpRow, 0
+	return o
+}
+
+func (h *history) between(from, to sim.Time) []sim.Observation {
+	index := func(t sim.Time) int {
+		return sort.Search(len(h.obs), func(i int) bool { return h.obs[i].Time >= t })
+	}
+	return h.obs[index(from):index(to)]
+}
+
+func (h *history) Repeat(until sim.Time, sink sim.Sink) error {
+	h.repeats++
+	return sink.Observe(h.between(0, until))
+}
+
+// recordOnMembers records the time before 900 through two adders. It returns the saved state, and
+// the number of observations that have reached the recorder.
+func (h *history) recordOnMembers(t *testing.T, p *sim.Program, o Options) (state []byte, received int) {
+	r, err := New(p, o)
+	noError(t, err)
+	var sent []sim.Observation
+	for member := range sim.EntityID(2) {
+		adder, err := NewAdder(p, o, 2)
+		noError(t, err)
+		isForeign := func(o sim.Observation) bool { return o.Entity != member }
+		for from := sim.Time(0); from < 900; from += 150 {
+			own := slices.DeleteFunc(slices.Clone(h.between(from, from+150)), isForeign)
+			sent = append(sent, adder.Sum(own)...)
+		}
+	}
+	slices.SortFunc(sent, func(a, b sim.Observation) int { return cmp.Compare(a.Seq, b.Seq) })
+	noError(t, r.Observe(sent))
+	state, err = r.Save()
+	noError(t, err, r.Close())
+	return state, len(sent)
+}
+
+func (h *history) options(t *testing.T) Options {
+	return Options{Level: Summary, Dir: t.TempDir(), Bins: 10, Resumable: true, Rebin: true, Repeater: h}
+}
+
+func finishedStats(t *testing.T, r *Recorder, rest []sim.Observation) (text string) {
+	noError(t, r.Observe(rest), r.Finish(r.prog.End))
+	for i := range r.series {
+		text += fmt.Sprintln(r.Stats(i))
+	}
+	return text
+}
+
+func TestWhatIsReceivedAndSpooledDoesNotGrowWithTheValues(t *testing.T) {
+	measure := func(n int) (received int, spooled int64) {
+		h := newHistory(n)
+		// The rare key would keep its exact quantiles.
+		h.obs = slices.DeleteFunc(h.obs, func(o sim.Observation) bool { return o.Series == 5 })
+		state, received := h.recordOnMembers(t, summingProgram(1000), h.options(t))
+		files, err := Files(state)
+		noError(t, err)
+		return received, files[0].Length
+	}
+	received, spooled := measure(80_000)
+	more, longer := measure(320_000)
+	if more > received+received/20 || max(spooled, longer) > 1000 {
+		t.Errorf("%d observations and %d spooled bytes; for four times the values, %d and %d",
+			received, spooled, more, longer)
+	}
+}
+
+func TestSummedSeriesResumeWithAnyTimeline(t *testing.T) {
+	h := newHistory(90_000)
+	o := h.options(t)
+	curves := []string{"labeled counter", "keyed sample"}
+	state, _ := h.recordOnMembers(t, summingProgram(1000, curves...), o)
+	for name, c := range map[string]struct {
+		program *sim.Program
+		repeats int
+	}{
+		"the same end":   {summingProgram(1000, curves...), 0},
+		"a multiple":     {summingProgram(3000, curves...), 0},
+		"a later end":    {summingProgram(1234, curves...), 1},
+		"an earlier end": {summingProgram(950), 1},
+		"new curves":     {summingProgram(1000, "keyed counter", "labeled sample"), 1},
+	} {
+		h.repeats = 0
+		r, err := Resume(c.program, o, state)
+		noError(t, err)
+		again, err := r.Save()
+		noError(t, err, r.Close())
+		r, err = Resume(c.program, o, again)
+		noError(t, err)
+		plain, err := New(c.program, Options{Bins: o.Bins})
+		noError(t, err)
+		got := finishedStats(t, r, h.between(900, c.program.End))
+		want := finishedStats(t, plain, h.between(0, c.program.End))
+		if got != want || h.repeats != c.repeats {
+			t.Errorf("%s: %d repeats, want %d; got\n%swant\n%s", name, h.repeats, c.repeats, got, want)
+		}
+	}
+	rounding := summingProgram(1000)
+	rounding.ExactSums = false
+	if err := CheckResume(rounding, o, state); !errors.As(err, new(*ChangeError)) {
+		t.Errorf("resuming without exact sums: error %v", err)
+	}
+}
+
+func TestSummedSeriesOfAnEditedModelKeepsItsTotal(t *testing.T) {
+	h := newHistory(6000)
+	o := h.options(t)
+	state, _ := h.recordOnMembers(t, summingProgram(1000), o)
+	want, err := Fork(summingProgram(1234), state)
+	noError(t, err)
+	h.obs[3000].Value++
+	r, err := Resume(summingProgram(1234), o, state)
+	noError(t, err)
+	defer mustClose(t, r)
+	warnings := r.Warnings()
+	if r.Level(0) != want.Level(0) || len(warnings) != 1 || !strings.Contains(warnings[0], "estimated") {
+		t.Errorf("total %v, want %v; warnings %q", r.Level(0), want.Level(0), warnings)
+	}
+}
+
+func TestBinsWithFractionsAreNotJoined(t *testing.T) {
+	h := newHistory(6000)
+	h.obs[5700].Value = 0.1
+	o := h.options(t)
+	state, _ := h.recordOnMembers(t, summingProgram(1000), o)
+	r, err := Resume(summingProgram(1000), o, state)
+	noError(t, err)
+	noError(t, r.Observe(h.between(900, 1000)))
+	state, err = r.Save()
+	noError(t, err, r.Close())
+	r, err = Resume(summingProgram(2000), o, state)
+	noError(t, err)
+	defer mustClose(t, r)
+	if h.repeats != 1 {
+		t.Errorf("%d repeats, want 1", h.repeats)
+	}
+}
+
+func TestExactSumsRoundOnce(t *testing.T) {
+	random := rand.New(rand.NewPCG(3, 4))
+	for _, draw := range []func() float64{
+		random.NormFloat64,
+		func() float64 { return 1e15 + random.Float64() },
+		func() float64 { return math.Ldexp(random.NormFloat64(), random.IntN(1500)-1080) },
+		func() float64 { return math.Ldexp(random.Float64(), -1060) },
+		func() float64 { return -math.MaxFloat64 },
+	} {
+		const n = 50
+		var parts [3]exactSums
+		var values []*big.Rat
+		total, squares := new(big.Rat), new(big.Rat)
+		for i := range n {
+			v := draw()
+			parts[i%2].add(v)
+			values = append(values, new(big.Rat).SetFloat64(v))
+			total.Add(total, values[i])
+		}
+		mean := new(big.Rat).Quo(total, big.NewRat(n, 1))
+		for _, v := range values {
+			v.Sub(v, mean)
+			squares.Add(squares, v.Mul(v, v))
+		}
+		parts[2].load(newReader(parts[1].save(nil)))
+		parts[0].total.terms = maxTerms
+		parts[0].merge(&parts[2])
+		st := parts[0].complete(sim.Stats{Count: n})
+		got := [3]float64{st.Sum, st.Mean, st.Variance}
+		want := [3]float64{nearest(total), nearest(mean), nearest(squares.Quo(squares, big.NewRat(n-1, 1)))}
+		if got != want {
+			t.Errorf("sum, mean and variance are %v, want %v", got, want)
+		}
+	}
+}
+
+func TestTruncatedBatchIsRejected(t *testing.T) {
+	row := newSampleAdder().appendBatch(nil, []float64{1, -2.5, 3})
+	for n := range len(row) + 1 {
+		r, err := New(summingProgram(1000), Options{})
+		noError(t, err)
+		err = r.Observe([]sim.Observation{{Series: 3, Op: sim.OpRow, Row: row[:n]}})
+		if (err == nil) != (n == len(row)) {
+			t.Errorf("%d of %d bytes: error %v", n, len(row), err)
+		}
+	}
+}
