@@ -104,6 +104,7 @@ func (h *executorHost) recordOptions(s *task, dir string) record.Options {
 	temporary := s.job.Unsaved() || h.parent != nil && h.parent.Temporary
 	options := s.plan.RecordOptions(dir, !temporary)
 	options.Resumable = true // any job may be handed over
+	options.Repeater = s.plan.Repeater(s.ctx, func(text string) { h.log.Warn(text, "job", s.job.ID) })
 	return options
 }
 
@@ -113,7 +114,12 @@ func (h *executorHost) setUpAdder(s *task, o *node.PartOptions) (err error) {
 	if s.job.Gate != nil {
 		return nil
 	}
-	s.adder, err = record.NewAdder(s.plan.Program, h.recordOptions(s, ""), len(s.job.Members))
+	options := h.recordOptions(s, "")
+	if h.parent != nil && !s.plan.Program.ExactSums {
+		// One machine can keep every value, and then continues to any end without repeating the run.
+		options.Repeater = nil
+	}
+	s.adder, err = record.NewAdder(s.plan.Program, options, len(s.job.Members))
 	if s.adder != nil {
 		o.Adder = s.adder
 	}

@@ -192,7 +192,8 @@ func sameRun(was, now *scenario.Scenario) error {
 func sameRecording(a, b *Plan) bool {
 	p, q := a.Program, b.Program
 	sameTimeline := p.Interval == q.Interval && slices.Equal(p.ByLabel, q.ByLabel)
-	return sameTimeline && reflect.DeepEqual(a.Record, b.Record) && reflect.DeepEqual(p.Tracks, q.Tracks)
+	return sameTimeline && p.ExactSums == q.ExactSums && reflect.DeepEqual(a.Record, b.Record) &&
+		reflect.DeepEqual(p.Tracks, q.Tracks)
 }
 
 // sameSetup reports whether two programs start with the same limits, entities and events.
