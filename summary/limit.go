@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
 )
 
 // Limit says what limited the speed of a run, since it started or was last resumed or handed over.
@@ -30,6 +32,8 @@ type Limit struct {
 	Sync *Sync `json:"sync,omitempty"`
 	// Copies names the cause if the regions held several ghosts for each entity.
 	Copies string `json:"copies,omitempty"`
+	// ExactSumsWouldPay is set if record.exact_sums would relieve a recorder that slows the run.
+	ExactSumsWouldPay bool `json:"exact_sums_would_pay,omitempty"`
 }
 
 // Shares divides the wall time of the workers. The parts add up to 1, but for rounding.
@@ -66,6 +70,28 @@ func (r Run) limit() *Limit {
 		spent = []node.Spent{s}
 	}
 	return newLimit(spent, r.Wall, outside)
+}
+
+// exactSumsWouldPay reports whether recording takes a tenth of the time on several nodes, and most
+// of what they send are values of samples that they could sum.
+func (r Run) exactSumsWouldPay(l *Limit) bool {
+	p := r.Scenario.Program
+	if len(l.Nodes) < 2 || l.Recording < 0.1 || p.ExactSums || p.Journal.Live() {
+		return false
+	}
+	var values, others int64
+	if r.Level == record.Raw {
+		others = int64(r.Outcome.Events)
+	}
+	for i, s := range p.Series {
+		if s.Kind == sim.SampleSeries {
+			values += r.Recorder.Stats(i).Count
+		} else if s.Kind != sim.CounterSeries {
+			others += r.Recorder.Stats(i).Count
+		}
+	}
+	const leastPerNode = 100_000
+	return values > others && values >= leastPerNode*int64(len(l.Nodes))
 }
 
 // newLimit judges the times of all processes. wall is that of the run without pauses, and outside

@@ -1,10 +1,15 @@
 package summary
 
 import (
+	"cmp"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
 )
 
 func TestLimitNamesWhatHeldTheRunUp(t *testing.T) {
@@ -41,6 +46,36 @@ func TestLimitNamesWhatHeldTheRunUp(t *testing.T) {
 	for _, unmeasured := range [][]node.Spent{nil, {{}}, {spent("a", 1, 0, 0, 0), {Node: "b"}}} {
 		if l := newLimit(unmeasured, 100, ""); l != nil {
 			t.Errorf("%+v: %v", unmeasured, l)
+		}
+	}
+}
+
+func TestExactSumsAreAdvisedOnlyIfSamplesHoldUpNodes(t *testing.T) {
+	obs := slices.Repeat([]sim.Observation{{Op: sim.OpSet}}, 200_000)
+	for _, c := range []struct {
+		kind        sim.SeriesKind
+		nodes       int
+		recording   float64
+		exact, want bool
+	}{
+		{sim.SampleSeries, 2, 0.3, false, true},
+		{sim.SampleSeries, 2, 0.3, true, false},
+		{sim.SampleSeries, 2, 0.05, false, false},
+		{sim.SampleSeries, 0, 0.3, false, false},
+		{sim.GaugeSeries, 2, 0.3, false, false},
+	} {
+		p := &sim.Program{End: 1, ExactSums: c.exact, Series: []*sim.SeriesInfo{{Kind: c.kind}}}
+		recorder, err := record.New(p, record.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := cmp.Or(recorder.Observe(obs), recorder.Finish(1)); err != nil {
+			t.Fatal(err)
+		}
+		r := Run{Scenario: &scenario.Scenario{Program: p}, Recorder: recorder}
+		l := &Limit{Shares: Shares{Recording: c.recording}, Nodes: make([]NodeShares, c.nodes)}
+		if got := r.exactSumsWouldPay(l); got != c.want {
+			t.Errorf("%+v: got %v", c, got)
 		}
 	}
 }

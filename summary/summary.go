@@ -134,6 +134,10 @@ func (s *Summary) facts() []report.Fact {
 	if s.Limit != nil {
 		facts = append(facts, report.Fact{Name: "limited by", Value: s.Limit.String()})
 	}
+	if s.Limit != nil && s.Limit.ExactSumsWouldPay {
+		facts = append(facts, report.Fact{Name: "samples", Value: "all values go to one node; " +
+			"with record.exact_sums, each node would sum its own"})
+	}
 	if s.Layout != "" {
 		facts = append(facts, report.Fact{Name: "layout", Value: s.Layout})
 	}

@@ -102,6 +102,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 	}
 	if s.Limit != nil {
 		s.Limit.Sync = r.sync()
+		s.Limit.ExactSumsWouldPay = r.exactSumsWouldPay(s.Limit)
 	}
 	if program.Profile {
 		s.Profile = newProfile(out.Profile)
