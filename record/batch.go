@@ -37,21 +37,29 @@ func readBatch(data []byte) (b batch, ok bool) {
 	return b, r.Err() == nil
 }
 
-// eachBucket calls add for the buckets of the batch, and reports whether they are valid.
-func (b *batch) eachBucket(add func(bucket uint64, n int64)) bool {
-	r, at, left := newReader(b.buckets), int64(0), b.count
-	for r.Len() > 0 && r.Err() == nil {
-		at += r.integer(pages<<pageBits - 1 - at)
-		n := r.integer(left)
-		add(uint64(at), n)
+// countBuckets reports whether the buckets of the batch are valid, and adds them to q unless that
+// is nil. This is most of the recorder's work for a batch, so it does without a reader.
+func (b *batch) countBuckets(q *quantiles) bool {
+	at, left := uint64(0), uint64(b.count)
+	for data := b.buckets; len(data) > 0; {
+		step, i := binary.Uvarint(data)
+		n, k := binary.Uvarint(data[max(i, 0):])
+		if i <= 0 || k <= 0 || step >= pages<<pageBits-at || n > left {
+			return false
+		}
+		at += step
 		left -= n
+		data = data[i+k:]
+		if q != nil {
+			q.count(at, int64(n))
+		}
 	}
-	return r.Err() == nil && left == 0
+	return left == 0
 }
 
 // checkBatch describes what is wrong with an observation that carries a batch, or returns "".
 func (s *series) checkBatch(o *sim.Observation) string {
-	if b, ok := readBatch(o.Row[s.size:]); !ok || !b.eachBucket(func(uint64, int64) {}) {
+	if b, ok := readBatch(o.Row[s.size:]); !ok || !b.countBuckets(nil) {
 		return "a row is not valid for a sample, unless it sums several values"
 	}
 	first := *o
@@ -94,7 +102,7 @@ func (s *sample) addBatch(b *batch, bin int, counts bool) {
 	}
 	q.n += b.count
 	q.min, q.max = min(q.min, b.min+0), max(q.max, b.max+0) // adding 0 turns -0 into 0
-	b.eachBucket(q.count)
+	b.countBuckets(q)
 }
 
 func (s *smallSample) addBatch(b *batch) {
