@@ -118,6 +118,9 @@ func planResume(p *sim.Program, o Options, state []byte) (*Recorder, *saved, err
 	r.traced = s.traced()
 	r.late = s.late()
 	r.delta = s.delta
+	for _, to := range r.series {
+		to.restoreSummed(s)
+	}
 	if o.Level != Off {
 		r.plan()
 	}
@@ -163,6 +166,11 @@ func (r *Recorder) changed(s *saved) bool {
 		}
 	}
 	return s.grid != r.cursor.grid
+}
+
+// recomputes reports whether a resume replaces the saved bins and curves.
+func (r *Recorder) recomputes(s *saved) bool {
+	return r.changed(s) && len(r.series) > 0 || r.asksNewCurves(s) && r.options.Rebin && !r.late
 }
 
 // String describes the grid in errors.
@@ -273,9 +281,8 @@ func (r *Recorder) released() string {
 // restore loads the saved statistics, and reads the kept rows from the spool. If the bins have
 // changed, it recomputes the statistics from the spool, as far as that has the values.
 func (r *Recorder) restore(s *saved) error {
-	recompute := r.changed(s) && len(r.series) > 0 || r.asksNewCurves(s) && r.options.Rebin && !r.late
+	recompute := r.recomputes(s)
 	for i, to := range r.series {
-		to.restoreSummed(s)
 		if !recompute || to.summed {
 			to.meter = s.series[i].meter
 		}

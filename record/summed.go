@@ -15,6 +15,17 @@ type Repeater interface {
 	Repeat(until sim.Time, sink sim.Sink) error
 }
 
+// NeedsRepeat is CheckResume, and also reports whether Resume would call Options.Repeater.
+func NeedsRepeat(p *sim.Program, o Options, state []byte) (bool, error) {
+	r, s, err := planResume(p, o, state)
+	return err == nil && r.recomputes(s) && r.needsRepeat(s), err
+}
+
+func (r *Recorder) needsRepeat(from *saved) bool {
+	needsValues := func(s *series) bool { return s.summed && !r.canJoinBins(s, from) }
+	return slices.ContainsFunc(r.series, needsValues)
+}
+
 // spoolUnlessSummed spools the observations of a series up to its first subtotal or batch.
 func (r *Recorder) spoolUnlessSummed(s *series, o *sim.Observation) error {
 	if s.info.Kind == sim.CounterSeries {
@@ -48,9 +59,8 @@ func (s *series) restoreSummed(from *saved) {
 // rebinSummed gives the summed series the recorder's bins and curves. They must have the meters of
 // the state.
 func (r *Recorder) rebinSummed(from *saved) error {
-	needsValues := func(s *series) bool { return s.summed && !r.canJoinBins(s, from) }
 	var past *Recorder
-	if r.options.Repeater != nil && slices.ContainsFunc(r.series, needsValues) {
+	if r.options.Repeater != nil && r.needsRepeat(from) {
 		var err error
 		if past, err = r.repeat(); err != nil {
 			return err
@@ -64,7 +74,7 @@ func (r *Recorder) rebinSummed(from *saved) error {
 			s.meter, s.curves = past.series[i].meter, past.series[i].curves
 			continue
 		}
-		if needsValues(s) {
+		if !r.canJoinBins(s, from) {
 			r.warnings = append(r.warnings, fmt.Sprintf("the timeline of %q before %v is estimated "+
 				"from sums for %v, since this program does not reproduce its values",
 				s.info.Name, max(r.options.ResumeAt, r.now), from.grid))

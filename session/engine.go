@@ -138,7 +138,7 @@ func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 	}
 	recording := p.RecordOptions(w.out, w.dir != nil)
 	recording.ResumeAt = w.start.At
-	recording.Repeater = p.Repeater(ctx, w.Notify)
+	recording.Repeater = p.Repeater(ctx)
 	if e.recorder, err = p.OpenRecorder(recording, w.start.Recording); err != nil {
 		if errors.Is(err, ctx.Err()) {
 			return o, ErrNotStarted

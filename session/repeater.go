@@ -8,23 +8,21 @@ import (
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
 )
 
 // Repeater returns the record.Options.Repeater for a packed plan. It repeats the run in this
-// process, and says so through notify.
-func (p *Plan) Repeater(ctx context.Context, notify func(string)) record.Repeater {
-	return &repeater{ctx, p, notify}
+// process.
+func (p *Plan) Repeater(ctx context.Context) record.Repeater {
+	return &repeater{ctx, p}
 }
 
 type repeater struct {
-	ctx    context.Context
-	plan   *Plan
-	notify func(string)
+	ctx  context.Context
+	plan *Plan
 }
 
 func (r *repeater) Repeat(until sim.Time, sink sim.Sink) error {
-	r.notify("repeating the run up to its checkpoint, because its nodes have summed their values " +
-		"for another timeline; the same record.interval, or a multiple of the old end, avoids that")
 	p, err := r.plan.AnotherProgram(nil)
 	if err != nil {
 		return err
@@ -37,4 +35,20 @@ func (r *repeater) Repeat(until sim.Time, sink sim.Sink) error {
 		return fmt.Errorf("repeating the run up to its checkpoint: %w", err)
 	}
 	return nil
+}
+
+// checkRecording refuses a recording that cannot be resumed, and announces a repeat.
+func (w *workspace) checkRecording() error {
+	state := w.start.Recording.State
+	if state == nil {
+		return nil
+	}
+	p, o := w.plan.Program, w.plan.RecordOptions(w.out, true)
+	repeats, err := record.NeedsRepeat(p, o, state)
+	if repeats {
+		w.Notify(fmt.Sprintf("%s: repeating the run up to %v first, because its nodes have summed "+
+			"their values for another timeline; a multiple of the old end usually avoids that",
+			w.Program, w.start.At))
+	}
+	return usage.Wrap(err)
 }

@@ -216,10 +216,8 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	if err := w.spotCheck(ctx, w.plan, w.start.Sample, false); err != nil {
 		return err
 	}
-	if state := w.start.Recording.State; state != nil {
-		if err := record.CheckResume(w.plan.Program, w.plan.RecordOptions(w.out, true), state); err != nil {
-			return usage.Wrap(err)
-		}
+	if err := w.checkRecording(); err != nil {
+		return err
 	}
 	if err := w.readGate(); err != nil {
 		return err
