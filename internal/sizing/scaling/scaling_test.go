@@ -19,7 +19,7 @@ import (
 //	go test ./examples/flock -run XXX -bench Member -benchtime 1x      # the engine
 //	go test ./cluster/transport -run XXX -bench RoundTrip/TLS -cpu 1   # four ends of messages
 //	go test ./node -run XXX -bench 'BenchmarkMove$'
-//	go test ./node ./record -run XXX -bench 'ObservationFrames|Sample$' -cpu 1
+//	go test ./node ./record -run XXX -bench 'ObservationFrames|Job/sample' -cpu 1
 func measured(nodes int) Setting {
 	// The cut was measured after 5 s. It counts twice, for the birds that stray in the time left.
 	// Moves are as many as if all birds flew straight. The deviation between nodes is assumed. The
@@ -47,7 +47,7 @@ func measured(nodes int) Setting {
 	// Each turn of a bird is one value of a sample.
 	recording := Recording{
 		Observations: 1e6, Bytes: 10.65, Cores: 16,
-		Encode: 51 * time.Nanosecond, Merge: 304 * time.Nanosecond, Measure: 23 * time.Nanosecond,
+		Encode: 51 * time.Nanosecond, Merge: 304 * time.Nanosecond, Measure: 155 * time.Nanosecond,
 	}
 	return Setting{
 		Flock: f, Nodes: nodes, Latency: 100 * time.Microsecond, Message: 11600 * time.Nanosecond, Byte: 1.4,
@@ -163,13 +163,13 @@ func TestRelaysRelieveABusyCoordinator(t *testing.T) {
 // Nodes advance on grants alone, and nothing is balanced. Each row is of one seed:
 //
 //	nodes  efficiency  unhindered  recording, s/s  a cut, s  coordinator busy
-//	2      0.85        0.85        0.09            0.9       1%
-//	64     0.67        0.67        2.7             1.5       59%
-//	256    0.38        0.66        11              2.1       66%
-//	1,024  0.09        0.65        44              4.5       49%
-//	4,096  0.02        0.64        176             14        55%
+//	2      0.85        0.85        0.35            0.9       1%
+//	64     0.37        0.67        11              1.5       59%
+//	256    0.09        0.66        45              2.1       66%
+//	1,024  0.02        0.65        179             4.5       49%
+//	4,096  0.005       0.64        717             14        55%
 //
-// The recorder's time grows with the nodes, and sets the speed from about 150 on.
+// The recorder's time grows with the nodes, and sets the speed from about 35 on.
 //
 // At 1,024 nodes, a member with its ghosts takes 1.2 times as long as one region (BenchmarkMember
 // in examples/flock). The protocol, cuts and variation leave 0.78 of that speed. A message costs
