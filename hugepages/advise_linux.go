@@ -24,3 +24,8 @@ func collapse(address, n uintptr) bool {
 	_, _, errno := unix.Syscall(unix.SYS_MADVISE, address, n, unix.MADV_COLLAPSE)
 	return errno != unix.ENOMEM
 }
+
+// release gives up pages, which then read as zero. After an error they only stay in use.
+func release(address, n uintptr) {
+	_, _, _ = unix.Syscall(unix.SYS_MADVISE, address, n, unix.MADV_DONTNEED)
+}

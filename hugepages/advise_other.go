@@ -6,3 +6,5 @@ package hugepages
 func advise(_, _ uintptr) {}
 
 func collapse(_, _ uintptr) bool { return false }
+
+func release(_, _ uintptr) {}

@@ -69,3 +69,20 @@ func (a *Arena) adviseAround(p unsafe.Pointer, n uintptr) {
 	advise(first, n)
 	a.scarce = a.scarce || !collapse(first, n)
 }
+
+// Move appends from to a slice, and meanwhile returns the memory of from to the system, so that a
+// long list is never held twice. T must have no pointers, and from must not be read afterwards.
+func Move[T any](to, from []T) []T {
+	each := unsafe.Sizeof(from[0])
+	// Only whole pages within from are returned.
+	page := (uintptr(unsafe.Pointer(unsafe.SliceData(from))) + size - 1) / size * size
+	for uintptr(len(from))*each > 2*size {
+		n := max(size/each, 1)
+		to = append(to, from[:n]...)
+		for end := uintptr(unsafe.Pointer(&from[0])) + n*each; page+size <= end; page += size {
+			release(page, size)
+		}
+		from = from[n:]
+	}
+	return append(to, from...)
+}

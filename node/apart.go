@@ -101,19 +101,11 @@ func (w *world) setSheets() (err error) {
 // divide returns the first map, which divides each sheet by the weights of its own entities.
 func (w *world) divide(ctx context.Context, space *spatial.Space, position func(i int) sim.Vec) (*partition.Map, error) {
 	var points []partition.Point
-	if w.regions > 1 {
-		points = make([]partition.Point, 0, w.scenarioEntities)
-	}
 	maps := make([]*partition.Map, len(w.sheets.counts))
 	for sheet, regions := range w.sheets.counts {
 		points = points[:0]
-		for i := 0; regions > 1 && i < w.scenarioEntities; i++ {
-			if i&(1<<16-1) == 0 && ctx.Err() != nil {
-				return nil, ctx.Err()
-			}
-			if w.sheets.of(sim.EntityID(i+1), 0) == sheet {
-				points = append(points, partition.Point{Pos: space.Wrap(position(i)), Weight: w.weight(i)})
-			}
+		if regions > 1 {
+			points = w.appendPoints(ctx, points, sheet, func(i int) sim.Vec { return space.Wrap(position(i)) })
 		}
 		var err error
 		if maps[sheet], err = partition.CutWith(ctx, space, points, regions, w.team.Each); err != nil {

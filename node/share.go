@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"runtime/debug"
+	"slices"
 
+	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -50,6 +52,43 @@ func RegionsOfEntities(ctx context.Context, p *sim.Program, regions int) ([]uint
 	return owner, err
 }
 
+// A sample for the first map has about leastPoints, or pointsPerRegion if that makes more. The
+// weight of a region then has a standard error of at most 1.1%.
+const leastPoints, pointsPerRegion = 1 << 18, 1 << 13
+
+// appendPoints appends the points by which a sheet is divided: its entities, or a sample if they
+// are more than twice as many as that. It stops early if ctx is done.
+func (w *world) appendPoints(
+	ctx context.Context, points []partition.Point, sheet int, position func(i int) sim.Vec,
+) []partition.Point {
+	n, total, weight := 0, 0.0, w.weight
+	for i := range w.scenarioEntities {
+		if w.sheets.of(sim.EntityID(i+1), 0) == sheet {
+			n, total = n+1, total+weight(i)
+		}
+	}
+	// An entity that is lighter than unit is drawn in proportion to its weight, and counts as unit.
+	unit := 0.0
+	if wanted := max(leastPoints, pointsPerRegion*w.sheets.counts[sheet]); n > 2*wanted {
+		if total == 0 {
+			total, weight = float64(n), func(int) float64 { return 1 }
+		}
+		n, unit = wanted+wanted/64, total/float64(wanted)
+	}
+	points = slices.Grow(points, n)
+	for i := range w.scenarioEntities {
+		if i&(1<<16-1) == 0 && ctx.Err() != nil {
+			break
+		}
+		id := sim.EntityID(i + 1)
+		lot := float64(sim.Finish(0, id)>>11) / (1 << 53)
+		if w.sheets.of(id, 0) == sheet && weight(i) >= lot*unit {
+			points = append(points, partition.Point{Pos: position(i), Weight: max(weight(i), unit)})
+		}
+	}
+	return points
+}
+
 // roster lists the scenario's entities of the local regions, in the order of IDs.
 type roster struct {
 	kinds  []uint16
@@ -58,12 +97,16 @@ type roster struct {
 	positions []sim.Vec
 }
 
-// takeRoster returns the local entities. A member frees the program's lists of all entities, which
-// on many nodes are as large as the regions that it is about to fill.
+// takeRoster returns the local entities. A member frees what the program has of all others, which
+// on many nodes is as large as the regions that it is about to fill.
 func (w *world) takeRoster(owner []uint16) (roster, error) {
 	p, n := w.prog, 0
+	var mixed sim.KindSet
 	for i, region := range owner {
 		if w.rs[region] == nil {
+			if p.HasState(sim.EntityID(i + 1)) {
+				mixed |= 1 << p.EntityKind[i]
+			}
 			continue
 		}
 		if n++; !p.HasState(sim.EntityID(i + 1)) {
@@ -78,10 +121,31 @@ func (w *world) takeRoster(owner []uint16) (roster, error) {
 	p.EntityState = nil
 	p.EntityPos = nil
 	p.EntityWeight = nil
+	own.dropOtherStates(p, mixed)
+	isRemote := func(e sim.InitialEvent) bool { return w.rs[owner[e.Entity-1]] == nil }
+	if p.Initial = slices.DeleteFunc(p.Initial, isRemote); len(p.Initial) < cap(p.Initial)/2 {
+		p.Initial = slices.Clone(p.Initial)
+	}
 	if len(owner) > manyEntities {
 		debug.FreeOSMemory()
 	}
 	return own, nil
+}
+
+// dropOtherStates leaves only the roster's states in the initial stores of some kinds.
+func (own roster) dropOtherStates(p *sim.Program, kinds sim.KindSet) {
+	all := make([]*sim.Store, len(p.Kinds))
+	for k, kind := range p.Kinds {
+		if kinds>>k&1 != 0 {
+			all[k] = kind.InitialStore().Alias()
+			*kind.InitialStore() = *kind.NewStore()
+		}
+	}
+	for i, kind := range own.kinds {
+		if all[kind] != nil {
+			own.states[i] = p.Kinds[kind].InitialStore().Take(all[kind], own.states[i])
+		}
+	}
 }
 
 // localOf returns the entries of the n local entities in a list of all, which may be empty.

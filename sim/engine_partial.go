@@ -6,6 +6,8 @@ import (
 	"math"
 	"runtime/debug"
 	"unsafe"
+
+	"github.com/simnode/simnode/hugepages"
 )
 
 // A node of a cluster needs the kinds and positions of all entities, to find the partition, but
@@ -103,7 +105,8 @@ func (b *Builder) resizeLists(room int) {
 	}
 }
 
-func withRoom[T any](list []T, room int) []T { return append(make([]T, 0, room), list...) }
+// withRoom moves a list, which must not be used afterwards.
+func withRoom[T any](list []T, room int) []T { return hugepages.Move(make([]T, 0, room), list) }
 
 // leaveOut frees the state of the entity that was added last, unless it must be kept. detached says
 // that the state shares no memory to which setup can still write.
