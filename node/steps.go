@@ -36,6 +36,9 @@ type stepping struct {
 	followUps []sim.Message
 	// followUp is the one that is being handled.
 	followUp sim.Message
+	// sums holds a member's patches of totals until the phase ends. They go to all regions, so the
+	// context keeps adding to them over the time slices of a phase, between which no entity moves.
+	sums []sim.Patch
 	// unfiled holds the latest births and deaths; see record.
 	unfiled []entry
 	// places is memory for prefetchTurns.
@@ -66,7 +69,7 @@ func (r *region) runSteps(bound sim.Time) {
 			r.openPhase()
 		}
 		if r.activate(); s.done == len(s.turns) {
-			s.seek(r.world.prog, s.at+1)
+			r.closePhase()
 		}
 	}
 }
@@ -87,6 +90,7 @@ func (r *region) openPhase() {
 	r.now = s.at
 	s.msg = sim.Message{Time: s.at, Seq: uint64(phase.Event)}
 	r.applyWrites(s.at + 1)
+	r.ctx.Seal() // earlier patches are not in sums
 	r.ctx.ExpectAnew()
 	if r.ents.byKind == nil {
 		r.ents.indexKinds(len(r.kinds))
@@ -104,6 +108,16 @@ func (r *region) openPhase() {
 	}
 	lots.DrawAll(p.LotSeed(s.at), s.turns)
 	s.turns = s.sorter.Sort(s.turns)
+}
+
+// closePhase moves on to the next phase, and passes on the sums of this one.
+func (r *region) closePhase() {
+	s := &r.steps
+	s.seek(r.world.prog, s.at+1)
+	for _, p := range s.sums {
+		r.Patch(p)
+	}
+	s.sums = s.sums[:0]
 }
 
 func makeTurns(n int) []lots.Entry { return hugepages.Resize([]lots.Entry(nil), n) }

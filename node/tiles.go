@@ -167,6 +167,10 @@ func (r *region) Patch(p sim.Patch) {
 	if p.Visible == sim.Never {
 		return
 	}
+	if r.steps.isOpen && r.world.hasOtherMembers() && r.world.prog.Tiles[p.Tile].Side == 0 {
+		r.steps.sums = append(r.steps.sums, p)
+		return
+	}
 	holders := r.world.holdersOf(p.Tile)
 	p.Shared = slotSet(holders).len() > 1
 	for i := range r.world.regions {
