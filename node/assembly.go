@@ -1,13 +1,13 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
-	"unsafe"
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/lbts"
@@ -20,7 +20,7 @@ import (
 const pieceSize, pieceRoom = 60 << 10, 64 << 10
 
 // Result encodes this member's part of the result: first the digest and counts, then the final
-// states and positions if the model's results or pictures read them. The run must have ended at
+// states and positions that the model may read, in the order of IDs. The run must have ended at
 // time at, and no region may be running. Result yields the pieces in order and stops at the first
 // error. The caller may retain them.
 func (p *Part) Result(at sim.Time, yield func(piece []byte, last bool) error) error {
@@ -35,10 +35,8 @@ func (p *Part) Result(at sim.Time, yield func(piece []byte, last bool) error) er
 		return err
 	}
 	if p.w.prog.ReadsStates() {
-		for _, r := range p.own {
-			if piece, err = r.states(piece, min(at, p.w.prog.End), yield); err != nil {
-				return err
-			}
+		if piece, err = p.w.appendStates(piece, min(at, p.w.prog.End), yield); err != nil {
+			return err
 		}
 	}
 	return yield(piece, true)
@@ -120,31 +118,52 @@ func appendLoad(dst []byte, region int, l RegionLoad) []byte {
 	return dst
 }
 
-// states appends the states of the region's entities to piece, each with its position at end if
-// there is a space. It yields each piece that fills up, and returns the unfinished last one.
-func (r *region) states(piece []byte, end sim.Time, yield func([]byte, bool) error) (rest []byte, err error) {
+// finalEntities returns the local entities whose states the model may read, in the order of IDs.
+func (w *world) finalEntities() []entry {
+	most := 0
+	for _, r := range w.local() {
+		most += r.ents.len()
+	}
+	list := make([]entry, 0, most)
+	for _, r := range w.local() {
+		r.ents.each(func(slot uint32, e *entity) {
+			if w.prog.IsFinalKind(e.kind) {
+				list = append(list, entry{e.id, makePlace(r.id, slot, e.gen)})
+			}
+		})
+	}
+	slices.SortFunc(list, func(a, b entry) int { return cmp.Compare(a.id, b.id) })
+	return list
+}
+
+// appendStates appends the final states to piece, each with its position at end if there is a
+// space. It yields each piece that fills up, and returns the unfinished last one.
+func (w *world) appendStates(
+	piece []byte, end sim.Time, yield func([]byte, bool) error,
+) (rest []byte, err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = fmt.Errorf("a state could not be encoded at the end of the run: %v", v)
 		}
 	}()
-	r.ents.each(func(slot uint32, e *entity) {
-		if err != nil {
-			return
+	out := spanWriter{data: piece}
+	var record []byte
+	for _, x := range w.finalEntities() {
+		if len(out.data) >= pieceSize {
+			if err := yield(out.data, false); err != nil {
+				return nil, err
+			}
+			out = spanWriter{data: make([]byte, 0, pieceRoom)}
 		}
-		if len(piece) >= pieceSize {
-			err, piece = yield(piece, false), make([]byte, 0, pieceRoom)
-		}
-		piece = le.AppendUint64(piece, uint64(e.id))
-		piece = le.AppendUint16(piece, e.kind)
-		at := len(piece)
-		piece = r.kinds[e.kind].store.Append(le.AppendUint32(piece, 0), e.state)
-		le.PutUint32(piece[at:], uint32(len(piece)-at-4))
+		r := w.rs[x.at.region()]
+		e := r.ents.at(x.at.slot())
+		record = r.kinds[e.kind].store.Append(record[:0], e.state)
 		if r.view != nil {
-			piece = appendVec(piece, r.view.position(slot, end))
+			record = appendVec(record, r.view.position(x.at.slot(), end))
 		}
-	})
-	return piece, err
+		out.add(e.id, e.kind, 1, record)
+	}
+	return out.data, nil
 }
 
 // Assembly combines the results of all members on the recorder.
@@ -153,18 +172,22 @@ type Assembly struct {
 	started []bool
 	ended   []bool
 	totals  totals
-	// pieces locates the final states in arrived, until Outcome moves them to sorted.
-	pieces  []resultPiece
-	arrived spool
+	// stores has an empty store of each kind, which checks states.
+	stores []*sim.Store
+	// spool holds the blocks of all lists.
+	spool spool
+	// arrived holds the final states by member, until Outcome merges them into sorted.
+	arrived []stateList
 	sorted  stateList
-	err     atomic.Pointer[error]
+	// few is set if the states have needed no file when they arrived.
+	few bool
+	err atomic.Pointer[error]
 
 	// mu guards the remaining fields, since a model's results may use goroutines.
 	mu sync.Mutex
-	// borrowed holds the states that are being yielded, and kept those that stay in memory.
-	borrowed []decodedState
-	kept     map[sim.EntityID]unsafe.Pointer
-	located  locatedBlock
+	// decoded holds the spans that are in memory, by their first IDs.
+	decoded map[sim.EntityID]*decodedSpan
+	located locatedBlock
 }
 
 // NewAssembly returns an Assembly for the given number of members that holds all final states in
@@ -172,32 +195,38 @@ type Assembly struct {
 func NewAssembly(p *sim.Program, members int) *Assembly { return NewAssemblyIn("", p, members) }
 
 // NewAssemblyIn returns an Assembly that holds a few megabytes of final states in memory, and the
-// rest in temporary files in dir. The caller must close it.
+// rest in a temporary file in dir. The caller must close it.
 func NewAssemblyIn(dir string, p *sim.Program, members int) *Assembly {
-	empty := spool{dir: dir, limit: spoolLimit}
-	return &Assembly{
+	a := &Assembly{
 		prog: p, started: make([]bool, members), ended: make([]bool, members),
 		totals:  totals{Outcome: Outcome{Spent: make([]Spent, members)}},
-		arrived: empty, sorted: stateList{spool: &empty}, kept: map[sim.EntityID]unsafe.Pointer{},
+		spool:   spool{dir: dir, limit: spoolLimit},
+		decoded: map[sim.EntityID]*decodedSpan{},
 	}
+	a.sorted.spool = &a.spool
+	a.arrived = slices.Repeat([]stateList{a.sorted}, members)
+	for _, k := range p.Kinds {
+		a.stores = append(a.stores, k.NewStore())
+	}
+	return a
 }
 
-// Close frees the final states and their files. It may be repeated, but not during a read.
+// Close frees the final states and their file. It may be repeated, but not during a read.
 func (a *Assembly) Close() {
 	a.fail(errors.New("the final states are no longer available: the results are complete"))
-	a.arrived.close()
-	a.sorted.spool.close()
-	a.pieces = nil
+	a.spool.close()
+	a.arrived = nil
 	a.sorted.blocks = nil
-	a.borrowed = nil
-	a.kept = nil
+	a.decoded = nil
 }
 
 // Take adds a piece of a member's result, and reports whether all members' results are complete.
-// It only stores the final states, so as to keep up with all members; Outcome checks them.
 func (a *Assembly) Take(from int, piece []byte, last bool) (complete bool, err error) {
 	if from < 0 || from >= len(a.ended) || a.ended[from] {
 		return false, fmt.Errorf("result of member %d of %d, which does not exist or is already complete", from, len(a.ended))
+	}
+	if err := a.Err(); err != nil {
+		return false, err
 	}
 	d := newReader(piece)
 	if !a.started[from] {
@@ -208,13 +237,9 @@ func (a *Assembly) Take(from int, piece []byte, last bool) (complete bool, err e
 	if err := d.done(); err != nil {
 		return false, fmt.Errorf("result of member %d: %w", from, err)
 	}
-	if len(states) > 0 {
-		at, err := a.arrived.add(states)
-		if err != nil {
-			a.fail(err)
-			return false, err
-		}
-		a.pieces = append(a.pieces, resultPiece{at, from})
+	if err := a.addStates(&a.arrived[from], states); err != nil {
+		a.fail(fmt.Errorf("result of member %d: %w", from, err))
+		return false, a.Err()
 	}
 	a.ended[from] = last
 	return !slices.Contains(a.ended, false), nil
@@ -265,7 +290,7 @@ func (a *Assembly) Outcome(at sim.Time, how control.Ending) (*Outcome, error) {
 	if err := a.Err(); err != nil {
 		return nil, err
 	}
-	if err := a.sort(); err != nil {
+	if err := a.merge(); err != nil {
 		a.fail(err)
 		return nil, err
 	}

@@ -1,22 +1,37 @@
 package node
 
 import (
-	"cmp"
-	"slices"
 	"sort"
+	"unsafe"
 
 	"github.com/simnode/simnode/sim"
 )
 
-// This file finds the positions of entities at the end of a run.
+// This file finds the states and positions that a model sees at the end of a run.
 
-// position returns where an entity is at time t, and false if it does not exist. The world must
-// have a space, and hold all regions of the run.
+// finalStates is States without the kinds that members would not send.
+func (o *Outcome) finalStates(yield func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool) {
+	for kind := range o.prog.Kinds {
+		if !o.prog.IsFinalKind(uint16(kind)) {
+			o.states(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
+				return !o.prog.IsFinalKind(kind) || yield(id, kind, state)
+			})
+			return
+		}
+	}
+	o.states(yield)
+}
+
+// position returns where an entity is at time t, and false if it does not exist or is of no final
+// kind. The world must have a space, and hold all regions of the run.
 func (w *world) position(id sim.EntityID, t sim.Time) (sim.Vec, bool) {
 	at := w.dir.find(id)
 	r, slot := w.rs[at.region()], at.slot()
 	// The directory may give nowhere, or the place that a removed entity had.
 	if slot >= r.ents.used || r.ents.at(slot).flags&flagLive == 0 || r.ents.at(slot).id != id {
+		return sim.Vec{}, false
+	}
+	if !w.prog.IsFinalKind(r.ents.at(slot).kind) {
 		return sim.Vec{}, false
 	}
 	return r.view.position(slot, t), true
@@ -27,8 +42,8 @@ func (w *world) position(id sim.EntityID, t sim.Time) (sim.Vec, bool) {
 type locatedBlock struct {
 	number int
 	data   []byte
-	// states lists the states in data. It is empty if no block has been read.
-	states []finalState
+	// spans lists the spans in data. It is empty if no block has been read.
+	spans []stateSpan
 }
 
 // position is world.position for the end of the run, the only time for which members send any.
@@ -41,18 +56,18 @@ func (a *Assembly) position(id sim.EntityID, _ sim.Time) (sim.Vec, bool) {
 	if n < 0 {
 		return sim.Vec{}, false
 	}
-	if n != b.number || len(b.states) == 0 {
-		data, err := a.sorted.spool.read(b.data[:0], blocks[n].spooled)
+	if n != b.number || len(b.spans) == 0 {
+		data, err := a.spool.read(b.data[:0], blocks[n].spooled)
 		a.check(err)
-		*b = locatedBlock{n, data, b.states[:0]}
+		*b = locatedBlock{n, data, b.spans[:0]}
 		for len(data) > 0 {
-			s := a.firstState(data)
-			b.states, data = append(b.states, s), data[len(s):]
+			s := firstSpan(data)
+			b.spans, data = append(b.spans, s), data[len(s):]
 		}
 	}
-	i, ok := slices.BinarySearchFunc(b.states, id, func(s finalState, id sim.EntityID) int { return cmp.Compare(s.id(), id) })
-	if !ok {
+	s := b.spans[sort.Search(len(b.spans), func(i int) bool { return b.spans[i].first() > id })-1]
+	if id > s.last() {
 		return sim.Vec{}, false
 	}
-	return b.states[i].position(), true
+	return s.position(int(id - s.first())), true
 }

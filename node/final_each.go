@@ -3,7 +3,6 @@ package node
 import (
 	"bytes"
 	"fmt"
-	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/sim"
@@ -12,21 +11,25 @@ import (
 // This file decodes the sorted final states for the model, anew in each pass over them.
 //
 // In one process, all passes yield the same memory. To give the same results here, nested passes
-// share the decoded state, and one that a pass has changed is kept for all later passes.
+// share a decoded span, and one that a pass has changed is kept for all later passes.
 // States that are too few to need a file are all decoded only once.
 
-const (
-	// A store serves storeStates states, which is one page, or fewer if their slices and strings
-	// exceed storeBytes. Then it is left to the garbage collector, as the model may keep pointers.
-	storeStates = 256
-	storeBytes  = 1 << 20
-)
+// A store serves spanStates states, or fewer if their slices and strings exceed storeBytes. Then it
+// is left to the garbage collector, as the model may keep pointers.
+const storeBytes = 1 << 20
 
-// decodedState is a final state in memory.
-type decodedState struct {
-	id    sim.EntityID
+// decodedSpan is the states of a span in memory.
+type decodedSpan struct {
+	// first is the first state. The others follow it, each after stride bytes.
+	first  unsafe.Pointer
+	stride int
+	// store has the states from index on. It is nil for a flat kind, whose records are only copied.
 	store *sim.Store
 	index uint32
+	// passes counts the passes that are yielding the states.
+	passes int
+	// kept is set if the states stay in memory.
+	kept bool
 }
 
 // stateDecoder decodes the states of one kind in one pass.
@@ -36,75 +39,91 @@ type stateDecoder struct {
 	states, bytes int
 	// hooked is set if the kind has a StateCodec, which may retain the bytes that it loads.
 	hooked bool
+	// encoded is a buffer.
+	encoded []byte
 }
 
-func (d *stateDecoder) decode(k *sim.KindInfo, s finalState) (decodedState, error) {
-	if d.store == nil || d.states == storeStates || d.bytes > storeBytes {
-		*d = stateDecoder{store: k.NewStore(), hooked: k.HasStateCodec()}
+func (a *Assembly) decode(s stateSpan, d *stateDecoder) (*decodedSpan, error) {
+	k := a.prog.Kinds[s.kind()]
+	if k.IsFlat() {
+		records := s.records()
+		aligned := unsafe.Pointer(&make([]uint64, max((len(records)+7)/8, 1))[0])
+		copy(unsafe.Slice((*byte)(aligned), len(records)), records)
+		return &decodedSpan{first: aligned, stride: s.recordSize()}, nil
 	}
-	data := s.state()
-	if d.hooked {
-		data = bytes.Clone(data)
+	if d.store == nil || d.states+s.count() > spanStates || d.bytes > storeBytes {
+		*d = stateDecoder{store: k.NewStore(), hooked: k.HasStateCodec(), encoded: d.encoded}
 	}
-	d.states++
-	d.bytes += len(data) - int(d.store.Size())
-	i := d.store.Add()
-	if err := d.store.Load(i, data); err != nil {
-		return decodedState{}, fmt.Errorf("final state of entity %d: %w", s.id(), err)
+	index, size := uint32(d.states), int(d.store.Size())
+	for i := range s.count() {
+		data := a.state(s, i)
+		if d.hooked {
+			data = bytes.Clone(data)
+		}
+		d.states++
+		d.bytes += len(data) - size
+		if err := d.store.Load(d.store.Add(), data); err != nil {
+			return nil, fmt.Errorf("final state of entity %d: %w", s.first()+sim.EntityID(i), err)
+		}
 	}
-	return decodedState{s.id(), d.store, i}, nil
+	return &decodedSpan{first: d.store.At(index), stride: size, store: d.store, index: index}, nil
 }
 
 // each yields the final states in the order of ids.
 func (a *Assembly) each(yield func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool) {
 	a.check(a.Err())
 	decoders := make([]stateDecoder, len(a.prog.Kinds))
-	var encoded []byte
-	for c, more := a.cursor(&a.sorted), true; more; {
-		if a.check(c.next()); c.state == nil {
-			return
-		}
-		kind := c.state.kind()
-		s, state, kept, err := a.borrow(c.state, &decoders[kind])
+	for c, more := a.sorted.cursor(), true; more && !c.atEnd(); {
+		s, err := c.take()
 		a.check(err)
-		if more = yield(s.id, kind, state); !kept {
-			encoded = a.giveBack(s, c.state, encoded)
+		id, kind, n := s.first(), s.kind(), s.count()
+		states, err := a.borrow(s, &decoders[kind])
+		a.check(err)
+		for i := 0; more && i < n; i++ {
+			more = yield(id+sim.EntityID(i), kind, unsafe.Add(states.first, i*states.stride))
+		}
+		a.giveBack(states, s, &decoders[kind])
+	}
+}
+
+// borrow returns the states of a span in memory. giveBack must follow.
+func (a *Assembly) borrow(s stateSpan, d *stateDecoder) (states *decodedSpan, err error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if states = a.decoded[s.first()]; states == nil {
+		if states, err = a.decode(s, d); err != nil {
+			return nil, err
+		}
+		states.kept = a.few
+		a.decoded[s.first()] = states
+	}
+	states.passes++
+	return states, nil
+}
+
+// giveBack forgets the states of a span, unless they are in use or the model has changed one.
+func (a *Assembly) giveBack(states *decodedSpan, s stateSpan, d *stateDecoder) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if states.passes--; states.passes > 0 || states.kept {
+		return
+	}
+	if states.kept = a.isChanged(states, s, d); !states.kept {
+		delete(a.decoded, s.first())
+	}
+}
+
+func (a *Assembly) isChanged(states *decodedSpan, s stateSpan, d *stateDecoder) bool {
+	if states.store == nil {
+		return !bytes.Equal(unsafe.Slice((*byte)(states.first), len(s.records())), s.records())
+	}
+	for i := range s.count() {
+		d.encoded = states.store.Append(d.encoded[:0], states.index+uint32(i))
+		if !bytes.Equal(d.encoded, a.state(s, i)) {
+			return true
 		}
 	}
-}
-
-// borrow returns a state in memory. Unless that is kept, giveBack must follow.
-func (a *Assembly) borrow(from finalState, d *stateDecoder) (s decodedState, state unsafe.Pointer, kept bool, err error) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	id := from.id()
-	if state, ok := a.kept[id]; ok {
-		return decodedState{id: id}, state, true, nil
-	}
-	if i := slices.IndexFunc(a.borrowed, func(s decodedState) bool { return s.id == id }); i >= 0 {
-		s = a.borrowed[i]
-	} else if s, err = d.decode(a.prog.Kinds[from.kind()], from); err != nil {
-		return s, nil, false, err
-	}
-	state = s.store.At(s.index)
-	if kept = a.sorted.spool.small(); kept {
-		a.kept[id] = state
-	} else {
-		a.borrowed = append(a.borrowed, s)
-	}
-	return s, state, kept, nil
-}
-
-// giveBack keeps a state if the model has changed it. It returns buffer for reuse.
-func (a *Assembly) giveBack(s decodedState, from finalState, buffer []byte) []byte {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	i := slices.Index(a.borrowed, s)
-	a.borrowed = slices.Delete(a.borrowed, i, i+1)
-	if buffer = s.store.Append(buffer[:0], s.index); !bytes.Equal(buffer, from.state()) {
-		a.kept[s.id] = s.store.At(s.index)
-	}
-	return buffer
+	return false
 }
 
 // check panics with err unless that is nil, since results from only some states would be wrong.

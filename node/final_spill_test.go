@@ -117,7 +117,7 @@ func TestSpilledFinalStatesEqualThoseOfOneProcess(t *testing.T) {
 
 func TestAFailingDiskNeverGivesFewerFinalStates(t *testing.T) {
 	for want, harm := range map[string]func(*os.File) error{
-		"damaged": func(f *os.File) error { _, err := f.WriteAt([]byte("harm"), 5000); return err },
+		"damaged": func(f *os.File) error { _, err := f.WriteAt(make([]byte, 1<<20), 5000); return err },
 		"EOF":     func(f *os.File) error { return f.Truncate(5000) },
 	} {
 		for name, read := range map[string]func(*node.Outcome){
@@ -158,7 +158,7 @@ func TestFinalStatesThatCannotBeStoredOrDecodedAreRefused(t *testing.T) {
 	if _, err := a.Take(0, pieces[0], true); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("without a directory: %v", err)
 	}
-	shortState := slices.Concat([]byte{9, 9, 9, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0}, make([]byte, 24))
+	shortState := slices.Concat([]byte{9, 9, 9, 0, 0, 0, 0, 0, 0, 0, 1, 0, 25, 0, 0, 0}, make([]byte, 25))
 	for want, second := range map[string][]byte{
 		"has two final states":  pieces[0],
 		"result of member 1":    pieces[1][:len(pieces[1])-1],
@@ -166,11 +166,12 @@ func TestFinalStatesThatCannotBeStoredOrDecodedAreRefused(t *testing.T) {
 	} {
 		a := node.NewAssemblyIn(t.TempDir(), prog, 2)
 		a.SpillAt(700)
-		for m, piece := range [][]byte{pieces[0], second} {
-			_, err := a.Take(m, piece, true)
-			c.must(err)
+		_, err := a.Take(0, pieces[0], true)
+		c.must(err)
+		if _, err = a.Take(1, second, true); err == nil {
+			_, err = a.Outcome(prog.End, control.EndStopped)
 		}
-		if _, err := a.Outcome(prog.End, control.EndStopped); !strings.Contains(fmt.Sprint(err), want) {
+		if !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%v, want %s", err, want)
 		}
 		a.Close()

@@ -52,7 +52,7 @@
 //     [Builder.PostponeGauge], [DefineTable], [Table], [DefineFullTable], [FullTable], [Context.Logf].
 //   - Report: [Builder.Results], [Final], [Each], [Stats], [Row], [Series], [Interval], [AutoWarmup],
 //     [Builder.Plot], [Builder.Pictures], [Picture], [EdgeHistory], [Builder.File],
-//     [Builder.DescribeIterations], [Iterations], [Flows], [FlowLink].
+//     [Builder.DescribeIterations], [Iterations], [Flows], [FlowLink], [Builder.SetFinalKinds].
 //   - Leave out the warm-up, and warn of a result: [Final.WarmUp], [Final.Period], [Final.WholeRun],
 //     [Final.LaterWarmUp], [Final.Warnf].
 //   - Style the live view: [Draw], [Style], [Builder.DrawIn], [Builder.DrawCategories],

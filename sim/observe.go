@@ -211,6 +211,10 @@ type Measured interface {
 
 // Each calls yield for every entity of kind k at the end of the run, in the order of ids.
 func Each[S any](f *Final, k Kind[S], yield func(id EntityID, s *S)) {
+	if p := f.Program; p != nil && !p.IsFinalKind(k.id) {
+		panic(breach("the final states of kind %s are read, but SetFinalKinds leaves it out: "+
+			"add it there", p.Kinds[k.id].Name))
+	}
 	f.States(func(id EntityID, kind uint16, state unsafe.Pointer) bool {
 		if kind == k.id {
 			yield(id, (*S)(state))
@@ -227,6 +231,10 @@ func (f *Final) Position(id EntityID) Vec {
 		panic(breach("Position needs a space: the scenario or the model must set one"))
 	}
 	p, ok := f.Positions(id)
+	if !ok && f.Program != nil && f.Program.unread != 0 {
+		panic(breach("entity %d has no position, since it does not exist at the end of the run, or "+
+			"SetFinalKinds leaves out its kind: take IDs from sim.Each", id))
+	}
 	if !ok {
 		panic(breach("entity %d has no position, since it does not exist at the end of the run: "+
 			"take IDs from sim.Each, or call Final.Positions, which reports whether it exists", id))

@@ -97,7 +97,7 @@ func (r *Resource[S, J]) reviewLabels(f *Final, k Kind[S]) {
 		}
 		onlyFirst = onlyFirst && (label == 0 || busy.Count == 0)
 	}
-	if !onlyFirst || !k.b.prog.ReadsStates() {
+	if !onlyFirst || !k.b.prog.ReadsStates() || !k.b.prog.IsFinalKind(k.id) {
 		return
 	}
 	queues := 0

@@ -299,6 +299,36 @@ func (c *Codec) Load(p unsafe.Pointer, data []byte) ([]byte, error) {
 	return data, nil
 }
 
+// Skip returns what Load would, but loads only values with hooks.
+func (c *Codec) Skip(data []byte) (rest []byte, err error) {
+	if c.hook {
+		return c.Load(reflect.New(c.Type).UnsafePointer(), data)
+	}
+	for i := 0; err == nil && i < len(c.fields); i++ {
+		data, err = c.fields[i].skip(data)
+	}
+	return data, err
+}
+
+func (f *Field) skip(data []byte) ([]byte, error) {
+	switch {
+	case f.elem == nil && len(data) < int(f.size):
+		return nil, ErrShort
+	case f.elem == nil:
+		return data[f.size:], nil
+	case f.isHooked():
+		return f.elem.Skip(data)
+	}
+	n, data, err := ReadCount(data, f.elem.MinSize)
+	if f.elem.Plain() {
+		return data[n*f.elem.FixedSize:], err
+	}
+	for i := 0; err == nil && i < n; i++ {
+		data, err = f.elem.Skip(data)
+	}
+	return data, err
+}
+
 // cutLength reads a length in bytes and splits that many bytes from the data.
 func cutLength(data []byte) (body, rest []byte, err error) {
 	n, data, err := ReadCount(data, 1)

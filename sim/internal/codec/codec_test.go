@@ -445,6 +445,9 @@ func FuzzLoad(f *testing.F) {
 		c := st.codec(t)
 		v := reflect.New(st.typ)
 		rest, err := c.Load(v.UnsafePointer(), data)
+		if left, skipErr := c.Skip(data); (skipErr == nil) != (err == nil) || len(left) != len(rest) {
+			t.Fatalf("Skip leaves %d bytes, %v; Load leaves %d, %v", len(left), skipErr, len(rest), err)
+		}
 		// A string header is 16 bytes and its encoding 8; a value of these types is at most 4 times
 		// as large in memory as its least encoding.
 		if got := footprint(v.Elem()); got > 4*len(data) {
