@@ -76,10 +76,10 @@ func (a *Assembly) each(yield func(id sim.EntityID, kind uint16, state unsafe.Po
 	for c, more := a.sorted.cursor(), true; more && !c.atEnd(); {
 		s, err := c.take()
 		a.check(err)
-		id, kind, n := s.first(), s.kind(), s.count()
+		id, kind := s.first(), s.kind()
 		states, err := a.borrow(s, &decoders[kind])
 		a.check(err)
-		for i := 0; more && i < n; i++ {
+		for i, n := 0, s.count(); more && i < n; i++ {
 			more = yield(id+sim.EntityID(i), kind, unsafe.Add(states.first, i*states.stride))
 		}
 		a.giveBack(states, s, &decoders[kind])

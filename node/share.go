@@ -61,7 +61,8 @@ const leastPoints, pointsPerRegion = 1 << 18, 1 << 13
 func (w *world) appendPoints(
 	ctx context.Context, points []partition.Point, sheet int, position func(i int) sim.Vec,
 ) []partition.Point {
-	n, total, weight := 0, 0.0, w.weight
+	weight := w.weight
+	n, total := 0, 0.0
 	for i := range w.scenarioEntities {
 		if w.sheets.of(sim.EntityID(i+1), 0) == sheet {
 			n, total = n+1, total+weight(i)

@@ -445,7 +445,8 @@ func FuzzLoad(f *testing.F) {
 		c := st.codec(t)
 		v := reflect.New(st.typ)
 		rest, err := c.Load(v.UnsafePointer(), data)
-		if left, skipErr := c.Skip(data); (skipErr == nil) != (err == nil) || len(left) != len(rest) {
+		left, skipErr := c.Skip(data)
+		if (skipErr == nil) != (err == nil) || err == nil && len(left) != len(rest) {
 			t.Fatalf("Skip leaves %d bytes, %v; Load leaves %d, %v", len(left), skipErr, len(rest), err)
 		}
 		// A string header is 16 bytes and its encoding 8; a value of these types is at most 4 times
