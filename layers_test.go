@@ -36,7 +36,7 @@ archive
 control cluster/link cluster/logstore cluster/certs internal/recovery/attempts
 cluster/transport nodeloop
 cluster internal/sizing/scaling
-node/internal/eventqueue node/internal/margins scenario/internal/yamltree scenario/internal/parquettext internal/reading/paramstruct
+node/internal/eventqueue node/internal/margins node/internal/placement scenario/internal/yamltree scenario/internal/parquettext internal/reading/paramstruct
 node scenarios
 internal/geo/playback
 record scenario

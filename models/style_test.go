@@ -26,7 +26,7 @@ func TestEveryModelCanBeShown(t *testing.T) {
 			t.Fatal(name, err)
 		}
 		final, labels := out.Final(rec), 0
-		out.States(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
+		final.States(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
 			if p.Kinds[kind].Label(id, state) != "" {
 				labels++
 			}

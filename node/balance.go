@@ -2,8 +2,6 @@ package node
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -55,7 +53,7 @@ func (c *scheduler) recount() {
 // newBalancer returns the balancer of a run in one process that starts at time t.
 func (c *localRun) newBalancer(p loadbalance.Policy, t sim.Time) *loadbalance.Balancer {
 	w := c.w
-	if w.pmap == nil || w.regions == 1 {
+	if w.placement.Map == nil || w.regions == 1 {
 		p = loadbalance.Policy{}
 	}
 	b := loadbalance.New(p.AtLeast(w.lookahead), []loadbalance.Node{{Regions: w.regions, Workers: min(w.team.Size(), w.regions)}}, w.margins.Usual, t)
@@ -89,7 +87,7 @@ func (c *localRun) rebalance(t sim.Time) bool {
 	if w.tolls != nil {
 		w.tolls.forPlan(c.scheduler, samples)
 	}
-	change := c.balancer.Plan(started, t, w.pmap, c.counters(), samples)
+	change := c.balancer.Plan(started, t, w.placement.Map, c.counters(), samples)
 	if change == nil {
 		return false
 	}
@@ -120,7 +118,7 @@ func (p *Part) Remap(encoded []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.remapping = time.Now()
-	m, err := p.w.decodeMap(encoded)
+	m, err := p.w.placement.Decode(encoded)
 	if err != nil {
 		return err
 	}
@@ -154,26 +152,10 @@ func (p *Part) Samples(t sim.Time) [][]loadbalance.Sample {
 	return p.w.samples(t)
 }
 
-// decodeMap decodes a map and checks that it has this run's space, regions and sheets.
-func (w *world) decodeMap(encoded []byte) (*partition.Map, error) {
-	m := new(partition.Map)
-	switch err := m.UnmarshalBinary(encoded); {
-	case err != nil:
-		return nil, err
-	case w.firstMap == nil || m.Space().Spec() != w.firstMap.Space().Spec():
-		return nil, errors.New("internal error: the new map is for a different space")
-	case m.Len() != w.regions:
-		return nil, fmt.Errorf("internal error: a map of %d regions for a run with %d", m.Len(), w.regions)
-	case !slices.Equal(m.Layout(), w.sheets.ofRegion):
-		return nil, errors.New("internal error: the new map keeps different regions apart")
-	}
-	return m, nil
-}
-
 // remap replaces the map. The caller must call reshape, which moves entities and ghosts to match
 // it, before any event runs.
 func (w *world) remap(m *partition.Map) {
-	w.pmap, w.remapped = m, true
+	w.placement.Map, w.remapped = m, true
 	if w.space != nil {
 		w.margins.SetMap(m)
 	}

@@ -126,7 +126,7 @@ func (c *localRun) chooseWith(ch *chooser, t sim.Time) {
 		return
 	}
 	if ch.drawn == nil {
-		ch.drawn = boxes(c.w.firstMap)
+		ch.drawn = boxes(c.w.placement.First)
 	}
 	ch.Workers = max(ch.Workers, c.w.team.Size())
 	// The first review only starts a period, since the start events say nothing about the rest.

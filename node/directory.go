@@ -202,3 +202,16 @@ func (d *directory) forget(id sim.EntityID) {
 		d.setSpawned(entry{id, nowhere})
 	}
 }
+
+// storePlaces ends the computing of places, so that the scenario's entities can migrate.
+func (d *directory) storePlaces(w *world) {
+	if d.starts == nil {
+		return
+	}
+	stored := newDirectory(w.scenarioEntities, w.hasOtherMembers())
+	stored.shards = d.shards
+	for i := range uint64(w.scenarioEntities) {
+		stored.set(sim.EntityID(i+1), d.computed(i))
+	}
+	*d = *stored
+}

@@ -111,7 +111,7 @@ func (in Inside) Ghosts(id sim.EntityID) (list []int) {
 func (in Inside) Shown(region int) int { return in.w.rs[region].view.scene.Len() }
 
 // Region returns the region that holds a position.
-func (in Inside) Region(p sim.Vec) int { return in.w.pmap.Region(p) }
+func (in Inside) Region(p sim.Vec) int { return in.w.placement.Map.Region(p) }
 
 // Pending returns how many events are queued for an entity, by region.
 func (in Inside) Pending(id sim.EntityID) []int {

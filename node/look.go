@@ -253,7 +253,7 @@ func (c *scheduler) regionViews() (list []RegionView) {
 	for _, r := range c.own {
 		v := RegionView{RegionStats: r.stats()}
 		v.Next = c.grants.effective(r.id)
-		if c.w.space != nil && c.w.pmap.SheetOf(r.id) == 0 { // the boxes of other sheets would hide these
+		if c.w.space != nil && c.w.placement.Map.SheetOf(r.id) == 0 { // the boxes of other sheets would hide these
 			v.Box = new(c.w.drawnBox(r.id))
 		}
 		list = append(list, v)

@@ -118,9 +118,9 @@ func (w *world) layout() *sim.Layout {
 // drawnBox returns the box of a region in the live view. If the map has bounds of its own, clipping
 // is left to the page, because those across the antimeridian can cut a region in two.
 func (w *world) drawnBox(region int) sim.Box {
-	b := w.pmap.DrawBox(region)
+	b := w.placement.Map.DrawBox(region)
 	if w.prog.Space.Kind == sim.Earth && netdraw.Space(w.prog) != w.prog.Space {
-		whole := w.pmap.Box(region)
+		whole := w.placement.Map.Box(region)
 		b.Min.X, b.Min.Y = max(whole.Min.X, -180), max(whole.Min.Y, -90)
 		b.Max.X, b.Max.Y = min(whole.Max.X, 180), min(whole.Max.Y, 90)
 	}

@@ -12,8 +12,8 @@ import (
 
 // setMargins sets the margins of a run with a space. The scenario's entities must still be present.
 func (w *world) setMargins(hop float64) {
-	w.margins = margins.New(w.prog, w.firstMap, hop, w.sheets.of)
-	w.margins.SetMap(w.pmap)
+	w.margins = margins.New(w.prog, w.placement.First, hop, w.placement.SheetOf)
+	w.margins.SetMap(w.placement.Map)
 }
 
 // isUsualQuery reports whether the usual margin covers a query of the current entity.
@@ -50,7 +50,7 @@ func (r *region) watchers(t sim.Time) (list []margins.Watcher) {
 }
 
 func (w *world) watcher(id sim.EntityID, kind uint16, at sim.Vec) margins.Watcher {
-	return margins.Watcher{At: at, Kind: kind, Sheet: uint8(w.sheets.of(id, kind))}
+	return margins.Watcher{At: at, Kind: kind, Sheet: uint8(w.placement.SheetOf(id, kind))}
 }
 
 const watcherSize = 24 + 2 + 1

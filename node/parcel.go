@@ -284,7 +284,7 @@ const minPackedSize = 2 + 8 + 2 + 4 + 8 + 8 + 8 + 4 + 24 + 8 + 4 + 1 + 4
 // readPacked decodes a migrating entity and adds it to its new local region.
 func (w *world) readPacked(d *reader) {
 	to := d.region(w.regions)
-	if d.Err() == nil && (!w.isLocal(to) || w.pmap == nil) {
+	if d.Err() == nil && (!w.isLocal(to) || w.placement.Map == nil) {
 		d.fail("region %d does not belong to this member or cannot receive entities", to)
 	}
 	e := entity{id: sim.EntityID(d.Uint64()), kind: d.kind(len(w.prog.Kinds)), flags: flagLive}

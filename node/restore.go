@@ -132,11 +132,11 @@ func (x *restorer) home(s *saved) int {
 	case w.regions == 1:
 		return 0
 	case w.space != nil && s.flags&savedPublished != 0:
-		return w.regionAt(s.id, s.kind, w.space.Position(s.motion, x.at))
+		return w.placement.RegionAt(s.id, s.kind, w.space.Position(s.motion, x.at))
 	case w.space != nil:
-		return w.regionAt(s.id, s.kind, s.pos)
+		return w.placement.RegionAt(s.id, s.kind, s.pos)
 	}
-	return w.regionAt(s.id, s.kind, w.line.place(s.id))
+	return w.placement.RegionAt(s.id, s.kind, w.placement.OnLine(s.id))
 }
 
 // finish turns the remaining records for each other member into its last piece.

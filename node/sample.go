@@ -69,7 +69,7 @@ func (r *region) pick(slots []uint32, t sim.Time, n int) []loadbalance.Sample {
 		if list[i].Entities = float64(len(stretch)); r.view != nil {
 			list[i].Pos = r.world.space.Wrap(r.view.position(slot, t))
 		} else {
-			list[i].Pos = r.world.line.place(r.ents.at(slot).id)
+			list[i].Pos = r.world.placement.OnLine(r.ents.at(slot).id)
 		}
 	}
 	return list

@@ -156,7 +156,7 @@ func (w *world) timeLocating(probes []probe) time.Duration {
 	for _, p := range probes {
 		at := w.space.Wrap(p.to.at)
 		w.margins.AddGhostRegions(at, list)
-		list.add(w.pmap.Region(at))
+		list.add(w.placement.Map.Region(at))
 	}
 	return time.Since(began) / time.Duration(len(probes))
 }

@@ -82,7 +82,7 @@ func (p *probingEngine) Change(ch *sim.Change) {
 func (w *world) roundEnds(probes []probe, owner []uint16) (ends []sim.Duration) {
 	crosses := func(a, b probedEntity) bool {
 		if w.space != nil {
-			return w.pmap.Region(w.space.Wrap(a.at)) != w.pmap.Region(w.space.Wrap(b.at))
+			return w.placement.Map.Region(w.space.Wrap(a.at)) != w.placement.Map.Region(w.space.Wrap(b.at))
 		}
 		return max(a.id, b.id) <= sim.EntityID(len(owner)) && owner[a.id-1] != owner[b.id-1]
 	}
@@ -95,7 +95,7 @@ func (w *world) roundEnds(probes []probe, owner []uint16) (ends []sim.Duration) 
 			clear(list)
 			at := w.space.Wrap(p.to.at)
 			w.margins.AddGhostRegions(at, list)
-			if list.add(w.pmap.Region(at)); slotSet(list).len() > 1 {
+			if list.add(w.placement.Map.Region(at)); slotSet(list).len() > 1 {
 				end = w.visibility
 			}
 		}

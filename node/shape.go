@@ -17,8 +17,8 @@ func (w *world) shape(ctx context.Context) control.Shape {
 		End: w.prog.End, CutEvery: w.margins.CutEvery, StopEvery: w.prog.StopEvery,
 		Lookahead: []sim.Duration{w.lookahead}, Digest: w.members.digest, Margin: w.margins.Usual,
 	}
-	if w.pmap != nil {
-		s.Map, _ = w.pmap.MarshalBinary() // never fails
+	if w.placement.Map != nil {
+		s.Map, _ = w.placement.Map.MarshalBinary() // never fails
 	}
 	if w.regions == 1 {
 		s.CutEvery = sim.Forever

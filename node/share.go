@@ -6,7 +6,6 @@ import (
 	"runtime/debug"
 	"slices"
 
-	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -31,7 +30,7 @@ func (o *PartOptions) Share(ctx context.Context, p *sim.Program) (sim.Keep, erro
 	if err != nil {
 		return nil, err
 	}
-	o.firstMap = w.firstMap
+	o.firstMap = w.placement.First
 	own := make(slotSet, len(owner)/64+1)
 	for i, region := range owner {
 		if w.isLocal(int(region)) {
@@ -50,44 +49,6 @@ func RegionsOfEntities(ctx context.Context, p *sim.Program, regions int) ([]uint
 	}
 	_, owner, err := partitioned(ctx, p, o.withDefaults(), nil)
 	return owner, err
-}
-
-// A sample for the first map has about leastPoints, or pointsPerRegion if that makes more. The
-// weight of a region then has a standard error of at most 1.1%.
-const leastPoints, pointsPerRegion = 1 << 18, 1 << 13
-
-// appendPoints appends the points by which a sheet is divided: its entities, or a sample if they
-// are more than twice as many as that. It stops early if ctx is done.
-func (w *world) appendPoints(
-	ctx context.Context, points []partition.Point, sheet int, position func(i int) sim.Vec,
-) []partition.Point {
-	weight := w.weight
-	n, total := 0, 0.0
-	for i := range w.scenarioEntities {
-		if w.sheets.of(sim.EntityID(i+1), 0) == sheet {
-			n, total = n+1, total+weight(i)
-		}
-	}
-	// An entity that is lighter than unit is drawn in proportion to its weight, and counts as unit.
-	unit := 0.0
-	if wanted := max(leastPoints, pointsPerRegion*w.sheets.counts[sheet]); n > 2*wanted {
-		if total == 0 {
-			total, weight = float64(n), func(int) float64 { return 1 }
-		}
-		n, unit = wanted+wanted/64, total/float64(wanted)
-	}
-	points = slices.Grow(points, n)
-	for i := range w.scenarioEntities {
-		if i&(1<<16-1) == 0 && ctx.Err() != nil {
-			break
-		}
-		id := sim.EntityID(i + 1)
-		lot := float64(sim.Finish(0, id)>>11) / (1 << 53)
-		if w.sheets.of(id, 0) == sheet && weight(i) >= lot*unit {
-			points = append(points, partition.Point{Pos: position(i), Weight: max(weight(i), unit)})
-		}
-	}
-	return points
 }
 
 // roster lists the scenario's entities of the local regions, in the order of IDs.

@@ -137,7 +137,7 @@ func (r *region) TouchTile(tile uint32) { r.touch(r.tiles.slots[tile]) }
 func (r *region) MissTile(tile uint32) {
 	w := r.world
 	t := &w.prog.Tiles[tile]
-	far := max(w.space.BoxDistance(t.Centre, w.pmap.Box(r.id)), w.tileReach(t))
+	far := max(w.space.BoxDistance(t.Centre, w.placement.Map.Box(r.id)), w.tileReach(t))
 	reason := fmt.Sprintf("an entity uses %s %.3g m from its region at %v", w.prog.Kinds[t.Kind].Name, far, r.now)
 	// Record the failure first, in case the model recovers the panic.
 	r.fail(&Failure{Time: r.now, Reason: reason, hop: wider(far)})
@@ -220,7 +220,7 @@ func (w *world) findHolders() {
 			}
 			continue
 		}
-		near = w.pmap.Near(t.Centre, w.tileReach(t), near[:0])
+		near = w.placement.Map.Near(t.Centre, w.tileReach(t), near[:0])
 		for _, region := range near {
 			set.add(region)
 		}
@@ -230,12 +230,12 @@ func (w *world) findHolders() {
 // tileOwner returns the region that owns a tile under the current map.
 func (w *world) tileOwner(tile int) int {
 	switch id := w.prog.FirstTile + sim.EntityID(tile); {
-	case w.line != nil:
-		return w.pmap.Region(w.line.place(id))
-	case w.pmap == nil:
+	case w.placement.HasLine():
+		return w.placement.Map.Region(w.placement.OnLine(id))
+	case w.placement.Map == nil:
 		return w.dir.find(id).region()
 	}
-	return w.pmap.Region(w.prog.Tiles[tile].Centre)
+	return w.placement.Map.Region(w.prog.Tiles[tile].Centre)
 }
 
 // copyInitialTiles gives the local regions their copies of the tiles as setup left them. It must

@@ -89,7 +89,7 @@ func MeasureTolls(ctx context.Context, p *sim.Program, regions int) (t Tolls, er
 		return time.Since(began) / time.Duration(n)
 	}
 	t.Survey = each(func() int {
-		w.remap(w.pmap)
+		w.remap(w.placement.Map)
 		w.reshape(p.End)
 		return w.scenarioEntities
 	})
@@ -106,7 +106,7 @@ func MeasureTolls(ctx context.Context, p *sim.Program, regions int) (t Tolls, er
 		counters[i].Busy = time.Duration(i) * time.Second
 	}
 	t.Sample = each(func() int {
-		w.remap(b.Plan(time.Hour, p.End, w.pmap, counters, samples).Map)
+		w.remap(b.Plan(time.Hour, p.End, w.placement.Map, counters, samples).Map)
 		return len(slices.Concat(samples...))
 	})
 	t.Move = each(func() int { return c.reshape(p.End) })

@@ -55,7 +55,7 @@ type World struct {
 
 	// frameSlots is the number of words that scripts need for their intermediate values.
 	frameSlots int
-	// spare holds values of *Platform.
+	// spare holds values of *Platform for looks.
 	spare sync.Pool
 
 	// compiler serves only the methods in world_setup.go.

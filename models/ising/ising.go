@@ -102,7 +102,6 @@ func setup(b *sim.Builder, p *Params) error {
 				spin{Value: 1, Field: 4})
 		}
 	}
-	b.SetFinalKinds(0)
 	b.Results(func(f *sim.Final) (map[string]any, error) {
 		f.LaterWarmUp("params.warmup", sim.Time(p.Warmup))
 		return map[string]any{"magnetisation": seen.Of(f).Mean, "flips": flips.Of(f).Sum}, nil

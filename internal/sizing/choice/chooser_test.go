@@ -99,3 +99,26 @@ func TestManyWorkersGetSmallerRegionsOfALargeModel(t *testing.T) {
 		}
 	}
 }
+
+func TestRegionsThatCopyAllEntitiesGrowOnlyIfThatPays(t *testing.T) {
+	const entities = 100_000
+	for name, c := range map[string]struct {
+		ghostTime time.Duration
+		memory    uint64
+		want      int
+	}{
+		"cheap ghosts":  {time.Millisecond, 0, 64},
+		"costly ghosts": {5 * time.Second, 0, 8},
+		"little else":   {9 * time.Second, 0, 2},
+		"little memory": {time.Millisecond, 2 << 30, 17},
+	} {
+		chooser := Chooser{Costs: Usual(0), Workers: 64, MostRegions: 128, CopiesMuch: true, Memory: c.memory}
+		got := chooser.Review(Period{
+			Layout: Layout{Regions: 8}, Work: Work{Events: 100 * entities, Windows: 10, Busy: 10 * time.Second},
+			Size: 2 * entities, Ghosts: 7 * entities, GhostTime: c.ghostTime, Movable: true, Rest: 50,
+		})
+		if got.Regions != c.want {
+			t.Errorf("%s: %d regions, want %d", name, got.Regions, c.want)
+		}
+	}
+}
