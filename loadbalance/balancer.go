@@ -71,8 +71,9 @@ type Balancer struct {
 	// window is the least simulated time from which load is judged, and end that of the run.
 	window sim.Duration
 	end    sim.Time
-	// pace is the wall time that a unit of simulated time took in the last reading.
-	pace float64
+	// recentWall is the wall time in which the run has recently advanced by recentTime.
+	recentWall time.Duration
+	recentTime sim.Duration
 	// changed is the simulated time at which the map came into use.
 	changed sim.Time
 	// perMove is the pause for each entity that migrates, and moved their number in the last plan.
@@ -120,15 +121,19 @@ func (b *Balancer) Observe(now time.Duration, floor sim.Time, counters []Counter
 func (b *Balancer) read(now time.Duration, floor sim.Time, counters []Counters) {
 	passed := now - b.meter.read
 	b.meter.add(now, counters)
-	if floor.Sub(b.floor) >= max(b.window, 1) || b.pace == 0 {
-		b.pace = float64(passed) / float64(max(floor.Sub(b.floor), 1))
-	}
+	b.recentWall = b.recentWall/2 + passed
+	b.recentTime = (b.recentTime / 2).Add(max(floor.Sub(b.floor), 0))
 	b.floor = floor
 	if x := b.meter.certainImbalance(b.policy.By); x > uneven {
 		b.wasted += time.Duration((x - 1) * b.meter.utilisation() * float64(passed))
 	} else {
 		b.wasted /= 2
 	}
+}
+
+// wallFor estimates the nanoseconds of wall time that some simulated time takes.
+func (b *Balancer) wallFor(d sim.Duration) float64 {
+	return float64(b.recentWall) * float64(d) / float64(max(b.recentTime, 1))
 }
 
 // isGlaring reports whether part of a lookahead shows that the first map is far off. Either a few
@@ -201,7 +206,7 @@ func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counter
 	}
 	switch {
 	case c == nil && urgent:
-		longest := max(maxBackoff, time.Duration(16*b.pace*float64(b.window)))
+		longest := max(maxBackoff, time.Duration(16*b.wallFor(b.window)))
 		b.wasted, b.threshold = 0, max(b.threshold, min(2*max(b.threshold, b.wasted), longest))
 	case c == nil:
 	case c.Leap && b.leaps < plansBeforeLeap:
@@ -242,7 +247,7 @@ func (b *Balancer) shift(m *partition.Map, points []Point) *Change {
 		return nil
 	}
 	// The pause may be half as long as the waste so far, or as that of the next two lookaheads.
-	ahead := time.Duration(2 * b.averted * b.pace * float64(b.window))
+	ahead := time.Duration(2 * b.averted * b.wallFor(b.window))
 	limits.Moved = float64(max(b.wasted, ahead, b.threshold/2) / 2 / b.perMove)
 	if best.Moved <= limits.Moved || b.margin == 0 {
 		return best
@@ -261,7 +266,7 @@ func (b *Balancer) pays(m *partition.Map, gain, moved float64) bool {
 	if gain < leastGain || b.margin == 0 && m.Version() == 1 && gain < leastFirstGain {
 		return false
 	}
-	rest := b.pace * float64(b.end.Sub(b.planned))
+	rest := b.wallFor(b.end.Sub(b.planned))
 	lasting := 2 * payback * float64(b.plannedWall-b.account.opened)
 	return gain*min(rest, lasting) > 2*float64(b.cost(moved))
 }

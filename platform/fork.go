@@ -99,7 +99,7 @@ func (t *template) runAtFork(c *sim.Context, state *core, steps ...func(*Platfor
 	if len(p.words) > 0 || p.changed || p.removed {
 		p.Fail("a part of %s has raised a signal or changed its platform", t.name)
 	}
-	p.release()
+	p.putBack()
 }
 
 // reviewNow schedules an immediate test of the zone, since a fork may have changed the zone or the

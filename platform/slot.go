@@ -358,7 +358,7 @@ func OnCutOff[O any](s *Slot, a sim.Agent[O], idle O, f func(p *Platform, asked 
 				return idle, 0
 			}
 			p := t.begin(c, state)
-			defer p.release()
+			defer p.putBack()
 			return f(p, asked)
 		})
 	})
