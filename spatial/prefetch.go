@@ -1,10 +1,8 @@
 package spatial
 
 import (
-	"slices"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/condition"
 	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
 )
@@ -39,8 +37,13 @@ func (sc *Scene) Expect(handles ...Handle) {
 		for _, h := range handles {
 			prefetch.Value(sc.circles.make(h))
 		}
-	} else if len(sc.publics.pages) > 0 {
-		sc.expectPublics(handles)
+	} else if pages := len(sc.publics.pages); pages > 0 {
+		for i, h := range handles {
+			if int(h/pageSize) < pages && sc.publics.pages[h/pageSize] != nil {
+				addresses[i] = uintptr(unsafe.Pointer(sc.publics.at(h)))
+			}
+		}
+		prefetch.Lines(addresses)
 	}
 }
 
@@ -85,41 +88,6 @@ func (sc *Scene) ExpectNear(h Handle, radius float64) {
 	for i := range uint32(3) {
 		first := ((row + i) & g.rows.mask) * (g.columns.mask + 1)
 		addresses[2*i], addresses[2*i+1] = uintptr(unsafe.Pointer(&g.start[first+left])), uintptr(unsafe.Pointer(&g.start[first+right]))
-	}
-	prefetch.Lines(addresses)
-}
-
-// expectConditions prefetches what keepMatching will read of the candidates. A scene leaves the
-// cache long before it is Large, if queries are a small part of the events.
-func (sc *Scene) expectConditions(where []sim.Condition) {
-	handles := sc.candidates.handles
-	switch {
-	case sc.count+sc.cacheTaken < largeScene/4 || len(handles) < 2:
-		return
-	case len(where) == 0 || !sc.chart.earth:
-		if sc.Large() {
-			sc.Expect(handles...)
-		}
-		return
-	}
-	handles = handles[:min(len(handles), len(sc.prefetched.addresses))]
-	addresses := sc.prefetched.addresses[:len(handles)]
-	for i, h := range handles {
-		addresses[i] = uintptr(unsafe.Pointer(sc.at(h)))
-	}
-	prefetch.Lines(addresses)
-	isOnAttributes := func(c sim.Condition) bool { return condition.Condition(c).Subject() == condition.Attributes }
-	if slices.ContainsFunc(where, isOnAttributes) {
-		sc.expectPublics(handles)
-	}
-}
-
-func (sc *Scene) expectPublics(handles []Handle) {
-	addresses, pages := sc.prefetched.addresses[:len(handles)], sc.publics.pages
-	for i, h := range handles {
-		if int(h/pageSize) < len(pages) && pages[h/pageSize] != nil {
-			addresses[i] = uintptr(unsafe.Pointer(sc.publics.at(h)))
-		}
 	}
 	prefetch.Lines(addresses)
 }

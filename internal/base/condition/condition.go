@@ -100,11 +100,42 @@ func (c Condition) HoldsForAttributes(public *Public, publicType uint16) bool {
 	case hasAnyBit:
 		return uint32(c.a)&*(*uint32)(at) != 0
 	}
-	x := 0.0
-	if publicType == f.Type || publicType == 0 || f.Type == 0 {
-		x = read(at, reflect.Kind(f.Kind))
-	}
+	x := f.of(public, publicType)
 	return x >= math.Float64frombits(c.a) && x <= math.Float64frombits(c.b)
+}
+
+func (f Field) of(public *Public, publicType uint16) float64 {
+	if publicType == f.Type || publicType == 0 || f.Type == 0 {
+		return read(unsafe.Add(unsafe.Pointer(public), f.Offset), reflect.Kind(f.Kind))
+	}
+	return 0
+}
+
+// NoKey is below the bounds of every condition.
+const NoKey = math.MinInt64
+
+// IsLike reports whether two conditions differ only in their bounds.
+func (c Condition) IsLike(other Condition) bool { return c.head == other.head }
+
+// KeyBounds returns the keys for which a condition of Between holds. ok is false if there are none,
+// and for other conditions.
+func (c Condition) KeyBounds() (low, high int64, ok bool) {
+	a, b := math.Float64frombits(c.a), math.Float64frombits(c.b)
+	return keyOf(a), keyOf(b), c.Subject() == Attributes && c.operator() == between && a <= b
+}
+
+// Key returns the field of a condition of Between as an integer that has the same order.
+func (c Condition) Key(public *Public, publicType uint16) int64 {
+	return keyOf(c.field().of(public, publicType))
+}
+
+// keyOf gives both zeros one key, and puts NaN beyond the infinities.
+func keyOf(x float64) int64 {
+	size := int64(math.Float64bits(x) & math.MaxInt64)
+	if x < 0 {
+		return -size
+	}
+	return size
 }
 
 // CanRead reports whether a Field may be of a kind.
