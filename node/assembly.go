@@ -157,7 +157,7 @@ func (w *world) appendStates(
 		}
 		r := w.rs[x.at.region()]
 		e := r.ents.at(x.at.slot())
-		record = r.kinds[e.kind].store.Append(record[:0], e.state)
+		record = r.kinds[e.kind].store.AppendFinal(record[:0], e.state)
 		if r.view != nil {
 			record = appendVec(record, r.view.position(x.at.slot(), end))
 		}

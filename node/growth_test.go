@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/swarm"
 )
 
 // runCounting runs a cluster, and returns the bytes of one sort that member 0 has received.
@@ -186,5 +187,35 @@ func TestAMapFromASampleDividesTheWeightEvenly(t *testing.T) {
 			t.Errorf("the regions have %.3f of an even share of %g", shares, total)
 		}
 		clear(p.EntityWeight) // then all count as equal
+	}
+}
+
+func TestASwarmThatMergesSendsOneAgentForEachBlock(t *testing.T) {
+	const agents = 20_000
+	type agent = swarm.Agent[float64]
+	var s *swarm.Swarm[float64]
+	program := func() *sim.Program {
+		return steppedProgram(t, 1, func(b *sim.Builder) {
+			b.SetSpace(unitSquare())
+			start := func(_ *swarm.Turn[float64], a *agent) { a.State = float64(a.ID()) }
+			var err error
+			s, err = swarm.Define(b, swarm.Spec[float64]{
+				Name: "dots", Sight: 0.01, Kinds: []swarm.Kind[float64]{{Name: "dot", Count: agents, Start: start}},
+				Merge: func(into *agent, other agent) { into.State += other.State },
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			withResults(b)
+		})
+	}
+	out, sent := runCounting(newTestCluster(t, 1, 3, 1, program, &tape{}), "result")
+	got, sum := slices.Collect(s.All(out.Final(nil))), 0.0
+	for _, a := range got {
+		sum += a.State
+	}
+	alone := mustRun(t, program(), node.Options{})
+	if !slices.Equal(got, slices.Collect(s.All(alone.Final(nil)))) || sum != agents*(agents+1)/2 || sent > agents {
+		t.Errorf("%d bytes sent for %v", sent, got)
 	}
 }

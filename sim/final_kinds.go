@@ -1,5 +1,7 @@
 package sim
 
+import "unsafe"
+
 // SetFinalKinds declares that results, pictures and files read the final states and positions of
 // only these kinds, or with 0 of none. Nodes then do not send the others to the recorder, and Final
 // lacks them in every layout. Grids, fields and totals can always be read.
@@ -12,4 +14,32 @@ func (b *Builder) SetFinalKinds(kinds KindSet) {
 // IsFinalKind reports whether Final has the entities of a kind; see Builder.SetFinalKinds.
 func (p *Program) IsFinalKind(kind uint16) bool {
 	return p.unread>>kind&1 == 0 || p.Kinds[kind].Tiles
+}
+
+// Condense lets nodes send condense(state) in place of each final state of a kind. It must not
+// change its argument, and must return a condensed state as it is. One process does not call it, so
+// whoever reads the states must do so.
+func Condense[S any](k Kind[S], condense func(*S) *S) {
+	k.b.mustBeInSetup("Condense")
+	k.b.prog.Kinds[k.id].condense = func(state unsafe.Pointer) unsafe.Pointer {
+		return unsafe.Pointer(condense((*S)(state)))
+	}
+}
+
+// AppendFinal is Append for a state that goes to the recorder.
+func (s *Store) AppendFinal(dst []byte, i uint32) []byte {
+	if s.kind.condense == nil {
+		return s.Append(dst, i)
+	}
+	return s.kind.codec.Append(dst, s.kind.condensed(s.At(i)))
+}
+
+// condensed returns the whole state after a panic. Its reader then panics, as in one process.
+func (k *KindInfo) condensed(state unsafe.Pointer) (result unsafe.Pointer) {
+	defer func() {
+		if recover() != nil {
+			result = state
+		}
+	}()
+	return k.condense(state)
 }
