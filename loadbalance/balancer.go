@@ -27,8 +27,11 @@ const (
 	// of a run from moving borders.
 	firstPause = 40 * time.Millisecond
 	// A periodic policy weighs no costs. Its changes migrate this fraction of the entities at most,
-	// unless the map is far out of date.
-	movedPart = 0.08
+	// unless the map is far out of date. They migrate at most movedMany, or movedPartOfMany if that
+	// is more.
+	movedPart       = 0.08
+	movedMany       = 12_000
+	movedPartOfMany = 0.012
 	// glaring is the imbalance that justifies a first plan before a whole lookahead has passed.
 	glaring = 3
 	// leastGain is the fraction of time that the best map must promise to save.
@@ -225,8 +228,10 @@ func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counter
 // shift returns a better map, or nil. In mode Auto, regions may be uneven as long as the workers
 // are not.
 func (b *Balancer) shift(m *partition.Map, points []Point) *Change {
-	limits := Limits{Moved: math.Ceil(movedPart * b.entities()), CatchUp: b.entities(), Margin: b.margin}
+	limits := Limits{Margin: b.margin}
 	if b.policy.Mode != Auto {
+		limits.CatchUp = max(movedMany, movedPartOfMany*b.entities())
+		limits.Moved = min(math.Ceil(movedPart*b.entities()), limits.CatchUp)
 		return Shift(m, points, b.meter.capacities(), limits)
 	}
 	now := b.imbalanceUnder(m, points)
@@ -252,7 +257,6 @@ func (b *Balancer) shift(m *partition.Map, points []Point) *Change {
 	if best.Moved <= limits.Moved || b.margin == 0 {
 		return best
 	}
-	limits.CatchUp = 0
 	return Shift(m, points, b.meter.capacities(), limits)
 }
 

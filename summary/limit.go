@@ -132,7 +132,7 @@ func copies(spent []node.Spent) string {
 	if ghosts < max(leastEach*entities, leastInAll) {
 		return ""
 	}
-	return fmt.Sprintf("%.1f ghosts for each entity, because %s", float64(ghosts)/float64(max(entities, 1)), because)
+	return fmt.Sprintf("%.1f of each entity in other regions, because %s", float64(ghosts)/float64(max(entities, 1)), because)
 }
 
 // sharesOf divides wall. Some times are estimates or overlap, so each gets at most what the others leave.

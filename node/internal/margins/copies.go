@@ -3,6 +3,8 @@ package margins
 import (
 	"fmt"
 	"math"
+	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
@@ -33,27 +35,36 @@ func Share(p *sim.Program, regions int) float64 {
 	return along * along
 }
 
-// Cause names what adds most to the margins, and how to change that.
+// Cause names all that adds much to the margins.
 func (m *Margins) Cause() string {
 	l := m.prog.Limits
-	sight := m.UsualSight
-	if len(m.wide) > 0 && (m.Usual < m.width/2 || len(m.wide) > m.regions/2) {
-		sight = m.widest
+	if l.Speed <= 0 {
+		return "the model declares no Limits.Speed"
 	}
-	moving := fp.Unfused(18 * m.Aged())
-	switch most := max(sight, 2*m.Hop, moving); {
-	case l.Speed <= 0:
-		return "the model declares no speed: set Limits.Speed"
-	case math.IsInf(sight, 1) || most == 2*m.Hop && m.Hop <= l.Hop+l.SpawnRadius && l.SpawnRadius > l.Hop:
-		return "entities that look around are spawned far from their parents: let few entities spawn " +
-			"them, and in Go name those with Kind.SetParents"
-	case most == sight:
-		return fmt.Sprintf("%s is %.6g m: shorten it, or give it to fewer entities", m.rangeName(sight), sight)
-	case most == moving:
-		return fmt.Sprintf("the top speed of %.6g m/s covers %.6g m in a lookahead: lower either",
-			l.Speed, m.Aged())
+	var causes []string
+	add := func(applies bool, format string, args ...any) {
+		if applies {
+			causes = append(causes, fmt.Sprintf(format, args...))
+		}
 	}
-	return fmt.Sprintf("entities may jump %.6g m: let them move steadily", m.Hop)
+	much := m.Usual / 8
+	add(m.UsualSight > much, "%s is %.6g m", m.rangeName(m.UsualSight), m.UsualSight)
+	add(16*m.Aged() > much, "all margins grow with the top speed times the lookahead")
+	spawns := !m.SpawnsAway && 2*l.SpawnRadius > much
+	add(spawns, "entities may be spawned far from their parents")
+	add(!spawns && 2*(m.Hop-m.Aged()) > much, "entities may jump %.6g m", m.Hop)
+	for kind, metres := range m.reach {
+		name := m.prog.Kinds[kind].Name
+		switch {
+		case metres <= max(m.UsualSight, m.width/2) || !slices.Contains(m.sight, metres):
+		case math.IsInf(metres, 1):
+			add(true, "%s spawns entities far away that look around", name)
+		case metres == m.prog.Range(uint16(kind)):
+			add(true, "the range of %s is %.6g m", name, metres)
+		}
+	}
+	add(len(causes) == 0, "the regions are small")
+	return strings.Join(causes, "; ")
 }
 
 func (m *Margins) rangeName(metres float64) string {
