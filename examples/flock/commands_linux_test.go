@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -26,7 +27,8 @@ func BenchmarkWholeCommands(b *testing.B) {
 		"sweep dispatch --replications 30", "sweep rescue --replications 100",
 	} {
 		reportMedian(b, "baseline/"+strings.Fields(line)[1], "speedup", func(b *testing.B) float64 {
-			return execute(b, "0", baseline, line).processor / execute(b, "0", program, line).processor
+			seconds := inShortTurns(b, line, baseline, program)
+			return seconds[0] / seconds[1]
 		})
 	}
 	for _, line := range []string{
@@ -101,6 +103,39 @@ func execute(b *testing.B, cores, program, line string) cost {
 		processor: (state.UserTime() + state.SystemTime()).Seconds(),
 		peakBytes: 1024 * float64(state.SysUsage().(*syscall.Rusage).Maxrss),
 	}
+}
+
+// inShortTurns returns the processor seconds of programs that take turns on one core. The speed of
+// a virtual machine varies twofold within seconds, and so all of them meet the same changes.
+func inShortTurns(b *testing.B, line string, programs ...string) []float64 {
+	const turn = 100 * time.Millisecond
+	seconds := make([]float64, len(programs))
+	core := make(chan struct{}, 1)
+	var all sync.WaitGroup
+	for i, program := range programs {
+		cmd := exec.Command("taskset", append([]string{"-c", "0", program}, strings.Fields(line)...)...)
+		cmd.Dir, cmd.SysProcAttr = b.TempDir(), &syscall.SysProcAttr{Setpgid: true}
+		if err := cmd.Start(); err != nil {
+			b.Fatal(err)
+		}
+		ended := make(chan error, 1)
+		all.Go(func() { ended <- cmd.Wait() })
+		all.Go(func() {
+			for len(ended) == 0 {
+				core <- struct{}{}
+				_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGCONT) // it may have ended
+				time.Sleep(turn)
+				_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGSTOP)
+				<-core
+			}
+			if err := <-ended; err != nil {
+				b.Errorf("%s: %v", cmd, err)
+			}
+			seconds[i] = (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()
+		})
+	}
+	all.Wait()
+	return seconds
 }
 
 func occupyACore(b *testing.B) (release func()) {
