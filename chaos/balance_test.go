@@ -32,16 +32,22 @@ func TestOneDigestWithEveryPolicy(t *testing.T) {
 	refs := newReferences()
 	for _, policy := range []string{"off", "auto", "every=cut"} {
 		maps, seed := uint64(0), uint64(0)
+		run := func(seed uint64, regions, nodes int) {
+			w := scene{settings: balanced(regions, nodes, policy)}.world(seed, refs)
+			if w.run(); w.wrong != "" {
+				t.Errorf("%s, %d regions, %d nodes: %s", policy, regions, nodes, w.wrong)
+			}
+			maps += w.balances()
+		}
 		for _, regions := range []int{1, 2, 4, 8, 16} {
 			for _, nodes := range []int{1, 3, 4} {
 				seed++
-				w := scene{settings: balanced(regions, nodes, policy)}.world(seed, refs)
-				if w.run(); w.wrong != "" {
-					t.Errorf("%s, %d regions, %d nodes: %s", policy, regions, nodes, w.wrong)
-				}
-				maps += w.balances()
+				run(seed, regions, nodes)
 			}
 		}
+		// Few programs have enough events for auto to tell an imbalance from chance. These two do.
+		run(11, 16, 8)
+		run(39, 16, 8)
 		if t.Logf("%s: %d maps", policy, maps); (maps == 0) != (policy == "off") {
 			t.Fail()
 		}
