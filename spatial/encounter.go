@@ -15,13 +15,45 @@ type course struct {
 	left float64
 	// waits is set if the motion has not started.
 	waits bool
+	// behind is the most metres that the entity has travelled since the line touched its path.
+	behind float64
 }
 
-func (sc *Scene) course(h Handle, c *course) {
+// cellsSuffice reports whether courses from the cells are faster, and precise enough for a radius.
+func (sc *Scene) cellsSuffice(radius float64) bool {
+	drift := sc.cells.drift(sc.now)
+	return sc.chart.earth && 8*float32Error*sc.chart.size+sc.chart.sag*drift*drift < radius/8
+}
+
+// course fills in c for an entity. With rough, it may read the cells.
+func (sc *Scene) course(h Handle, rough bool, c *course) {
 	r := sc.at(h)
+	if rough && r.location.structure() == inCells {
+		sc.courseInCells(r.location.index(), c)
+		return
+	}
+	c.behind = 0
 	sc.chartMotion(h, r, &c.chartMotion)
 	c.left = max(r.stopTime().Sub(sc.now).Seconds(), 0)
 	c.waits = r.start > sc.now
+}
+
+// courseInCells reads a course on the earth from a slot, which avoids trigonometry.
+func (sc *Scene) courseInCells(slot uint32, c *course) {
+	g := &sc.cells
+	b, d := &g.blocks[slot/lanes], &g.depths[slot/lanes]
+	i := slot % lanes
+	seconds, until := g.age(sc.now), float64(b.until[i])
+	if until < seconds {
+		seconds = until
+	}
+	start := vec3{float64(b.x[i]), float64(b.y[i]), float64(d.z[i])}.plus(sc.chart.middle)
+	c.velocity = vec3{float64(b.vx[i]), float64(b.vy[i]), float64(d.vz[i])}
+	c.point = start.plus(c.velocity.times(seconds))
+	c.speed = math.Sqrt(dot(c.velocity, c.velocity))
+	c.behind = c.speed * seconds
+	c.left, c.waits = until-seconds, false
+	c.magnitude = g.magnitude + float32Error/float64Error*sc.chart.size // for single precision
 }
 
 // velocityAt returns the velocity that begins after some seconds.
@@ -37,7 +69,7 @@ func (c *course) velocityAt(seconds float64) vec3 {
 func (sc *Scene) encounter(a, b *course, radius float64, end sim.Time) (in, out sim.Time, ok bool) {
 	ch := &sc.chart
 	span := end.Sub(sc.now).Seconds()
-	wayA, wayB := a.speed*span, b.speed*span
+	wayA, wayB := a.behind+a.speed*span, b.behind+b.speed*span
 	offset := b.point.minus(a.point)
 	offset.x = shortWay(offset.x, ch.period[0])
 	offset.y = shortWay(offset.y, ch.period[1])
@@ -49,9 +81,13 @@ func (sc *Scene) encounter(a, b *course, radius float64, end sim.Time) (in, out 
 		return sc.now, end, true
 	}
 
+	ends := [...]float64{span, span, span} // of the periods in which no velocity changes
+	if a.left < span || b.left < span {
+		ends[0], ends[1] = min(a.left, b.left), min(max(a.left, b.left), span)
+	}
 	first, last := span, 0.0
 	from := 0.0
-	for _, to := range [...]float64{min(a.left, b.left, span), min(max(a.left, b.left), span), span} {
+	for _, to := range ends {
 		velocity := b.velocityAt(from).minus(a.velocityAt(from))
 		if enter, leave := passage(offset, velocity, radius, to-from); enter <= leave {
 			first, last = min(first, from+enter), from+leave
@@ -62,6 +98,9 @@ func (sc *Scene) encounter(a, b *course, radius float64, end sim.Time) (in, out 
 		}
 		offset = offset.plus(velocity.times(to - from))
 		from = to
+	}
+	if !ok {
+		return 0, 0, false
 	}
 	const ticksPerSecond = float64(sim.Second)
 	in = sc.now.Add(ticks(first * ticksPerSecond * (1 - float32Error)))
