@@ -95,6 +95,8 @@ type balancing struct {
 	// current is the map that the members use; nil without a space.
 	current  *partition.Map
 	counters []loadbalance.Counters
+	// lookahead is the least between any two regions.
+	lookahead sim.Duration
 	// surveyed is the number of the last cut for which load samples were requested, and planned
 	// that of the last cut whose samples were passed to the balancer.
 	surveyed, planned uint64
@@ -112,10 +114,14 @@ func (c *Coordinator) startBalancing() error {
 	if err != nil {
 		return err
 	}
+	var lookahead sim.Duration
+	if len(r.shape.Lookahead) > 0 {
+		lookahead = slices.Min(r.shape.Lookahead)
+	}
 	if r.shape.Map == nil || len(r.job.Owner) == 1 {
 		policy = loadbalance.Policy{}
 	} else {
-		policy = policy.AtLeast(slices.Min(r.shape.Lookahead))
+		policy = policy.AtLeast(lookahead)
 	}
 	nodes := make([]loadbalance.Node, len(r.members))
 	for i := range r.members {
@@ -127,8 +133,9 @@ func (c *Coordinator) startBalancing() error {
 		at = max(at, r.job.Restore.At)
 	}
 	r.balance = balancing{Balancer: loadbalance.New(policy, nodes, r.shape.Margin, at), counters: make([]loadbalance.Counters, len(r.job.Owner))}
+	r.balance.lookahead = lookahead
 	if policy.Mode == loadbalance.Auto {
-		r.balance.SetTimes(slices.Min(r.shape.Lookahead), r.shape.End)
+		r.balance.SetTimes(lookahead, r.shape.End)
 	}
 	r.balance.stopped = c.clock.now
 	r.balance.Observe(c.clock.now, at, r.counters())
@@ -166,7 +173,10 @@ func (r *run) mapPending() bool {
 // advanceCutForBalance brings the next cut forward if the load urgently needs a plan, or if a map
 // was committed too late for its cut.
 func (r *run) advanceCutForBalance() {
-	if (r.mapPending() || r.balance.CannotWaitFor(r.cap)) && !r.withholding && !r.atHold() && !r.atFence() && !r.stopping && r.failure == nil {
+	if r.withholding || r.atHold() || r.atFence() || r.stopping || r.failure != nil {
+		return
+	}
+	if r.mapPending() || r.balance.CannotWaitFor(r.cap) {
 		r.cutSoon()
 	}
 }

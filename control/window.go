@@ -3,6 +3,7 @@ package control
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
@@ -39,6 +40,22 @@ func (r *run) resetWindows(t sim.Time) {
 	}
 }
 
+// promisedWidth returns the width of the next window, or 0. No cut can fall within a window, so it
+// holds only as much work as the horizon. Beside slow events, grants cost nothing anyway.
+func (r *run) promisedWidth(horizon time.Duration) sim.Duration {
+	const fewestLookaheads = 4
+	width := r.windows.width
+	work := r.balance.WorkFor(width)
+	if horizon == 0 || work <= horizon {
+		return width
+	}
+	width /= sim.Duration(work / horizon)
+	if width < r.balance.lookahead.Mul(fewestLookaheads) {
+		return 0
+	}
+	return width
+}
+
 // moveWindow sends a new window if that makes the rest of the last one half as long again, or
 // reaches the cap or the fence.
 func (c *Coordinator) moveWindow() {
@@ -54,7 +71,7 @@ func (c *Coordinator) moveWindow() {
 			c.send(i, &Window{Header: c.header(), Cut: r.cut})
 		}
 	}
-	width := w.width
+	width := r.promisedWidth(c.cfg.Horizon)
 	if r.sync.speculative {
 		width = r.speculativeWidth()
 	}

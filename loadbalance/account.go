@@ -19,6 +19,9 @@ type account struct {
 	restUntil time.Duration
 	// wasWorse is set if the last plan found the map worse than the first.
 	wasWorse bool
+	// hasMovedChildren is set once a plan without a space has found children away from their places.
+	// They would have stayed with their parents, so the first map is no measure of the gain.
+	hasMovedChildren bool
 }
 
 // settle books the time since the last plan. If balancing has lost too much, and the first map has
@@ -29,7 +32,10 @@ func (b *Balancer) settle(now time.Duration, m *partition.Map, points []Point) *
 	if a.first == nil {
 		a.first = m
 	}
-	if b.policy.Mode != Auto || a.first.Version() == m.Version() {
+	if b.margin == 0 && b.changeTo(m, m, points).Moved > leastGain*b.entities() {
+		a.hasMovedChildren = true
+	}
+	if b.policy.Mode != Auto || a.hasMovedChildren || a.first.Version() == m.Version() {
 		a.settled = now
 		return nil
 	}
@@ -44,6 +50,6 @@ func (b *Balancer) settle(now time.Duration, m *partition.Map, points []Point) *
 	if now >= affordable || !isWorseAgain {
 		return nil
 	}
-	a.restUntil = affordable
+	a.restUntil, b.trial = affordable, trial{}
 	return b.changeTo(m, a.first, points)
 }

@@ -83,6 +83,7 @@ type Balancer struct {
 	perMove time.Duration
 	moved   float64
 	account account
+	trial   trial
 }
 
 // New returns a balancer for a run that is at simulated time at. For margin, see Limits.Margin.
@@ -139,6 +140,12 @@ func (b *Balancer) wallFor(d sim.Duration) float64 {
 	return float64(b.recentWall) * float64(d) / float64(max(b.recentTime, 1))
 }
 
+// WorkFor estimates how long the busiest region computes for some simulated time. It is 0 until
+// the load has been read.
+func (b *Balancer) WorkFor(d sim.Duration) time.Duration {
+	return time.Duration(min(b.wallFor(d)*b.meter.busiestShare, math.MaxInt64/2))
+}
+
 // isGlaring reports whether part of a lookahead shows that the first map is far off. Either a few
 // regions have most of the entities too, or the part is large enough to have many events.
 func (b *Balancer) isGlaring(now time.Duration, floor sim.Time, counters []Counters) bool {
@@ -166,8 +173,14 @@ func (b *Balancer) Urgent() bool {
 // CannotWaitFor is Urgent, unless the cut at time next comes soon enough. An extra cut makes all
 // workers wait once more for the slowest events.
 func (b *Balancer) CannotWaitFor(next sim.Time) bool {
+	if !b.Urgent() {
+		return false
+	}
+	if b.needsTrial() {
+		return next.Sub(b.floor) > min(b.window.Mul(trialPatience), b.end.Sub(b.floor)/2)
+	}
 	isEarly := b.floor.Sub(b.changed) < b.window
-	return b.Urgent() && (isEarly || next.Sub(b.floor) > b.window)
+	return isEarly || next.Sub(b.floor) > b.window
 }
 
 // Next returns the first time after t at which a periodic policy needs a cut, or sim.Never.
@@ -204,6 +217,15 @@ func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counter
 		return back
 	}
 	c := b.shift(m, points)
+	if c != nil && b.needsTrial() {
+		b.trial = trial{tested: c.Map, promised: b.gain(m, c.Map, points), began: now}
+		b.meter.restart(now, counters)
+		b.wasted = b.threshold // the next reading with any waste ends the trial
+		return nil
+	}
+	if !b.endTrial(m, points) {
+		c = nil
+	}
 	if b.leaps++; c == nil || !c.Leap {
 		b.leaps = 0
 	}

@@ -43,6 +43,8 @@ type meter struct {
 	// read is the wall time of that reading, and span is the wall time over which loads is
 	// averaged.
 	read, span time.Duration
+	// busiestShare is the highest Load.Busy.
+	busiestShare float64
 }
 
 // restart discards the history. The old loads remain for display until the next reading.
@@ -72,7 +74,7 @@ func (m *meter) add(now time.Duration, counters []Counters) {
 		l.Events = (l.Events*past.Seconds() + float64(c.Events-m.last[i].Events)) / span.Seconds()
 	}
 	m.restart(now, counters)
-	m.span = span
+	m.span, m.busiestShare = span, m.busiest().Busy
 }
 
 // isOutdated reports whether so many entities have left their regions since the last call that the
@@ -105,9 +107,10 @@ func (m *meter) hasEvidence() bool {
 }
 
 // evidence returns the number of events on which the load of the busiest region is based.
-func (m *meter) evidence() float64 {
-	busiest := slices.MaxFunc(m.loads, func(a, b Load) int { return cmp.Compare(a.Busy, b.Busy) })
-	return busiest.Events * m.span.Seconds()
+func (m *meter) evidence() float64 { return m.busiest().Events * m.span.Seconds() }
+
+func (m *meter) busiest() Load {
+	return slices.MaxFunc(m.loads, func(a, b Load) int { return cmp.Compare(a.Busy, b.Busy) })
 }
 
 // certainImbalance is the imbalance without what chance explains among few events.

@@ -56,7 +56,8 @@ func (c *localRun) newBalancer(p loadbalance.Policy, t sim.Time) *loadbalance.Ba
 	if w.placement.Map == nil || w.regions == 1 {
 		p = loadbalance.Policy{}
 	}
-	b := loadbalance.New(p.AtLeast(w.lookahead), []loadbalance.Node{{Regions: w.regions, Workers: min(w.team.Size(), w.regions)}}, w.margins.Usual, t)
+	nodes := []loadbalance.Node{{Regions: w.regions, Workers: min(w.team.Size(), w.regions)}}
+	b := loadbalance.New(p.AtLeast(w.lookahead), nodes, w.margins.Usual, t)
 	b.SetTimes(w.lookahead, w.prog.End)
 	c.recount()
 	b.Observe(c.balancerTime(), t, c.counters())

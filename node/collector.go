@@ -33,6 +33,8 @@ type Reducer interface {
 // The order depends neither on the region of an observation nor on when it arrived.
 type collector struct {
 	team parallel.Team
+	// inOrder is set if the only region's observations stay in the order in which they were made.
+	inOrder bool
 	// reducer is nil if the sink receives every observation.
 	reducer Reducer
 	// waiting holds, by region and in time order, the observations not yet passed to the sink.
@@ -157,6 +159,9 @@ func (c *collector) passAlone(
 	pending []pendingObs, r *region, floor sim.Time, sink sim.Sink,
 ) ([]pendingObs, error) {
 	c.makeRoom(1)
+	if c.inOrder {
+		return nil, c.passInOrder(pending, r, floor, sink)
+	}
 	for ; len(pending) > 0; pending = pending[1:] {
 		obs, next := pending[0].obs, floor
 		if len(pending) > 1 {
@@ -174,7 +179,31 @@ func (c *collector) passAlone(
 	return pending, nil
 }
 
-func (c *collector) sortDue(region int) { sortObservations(c.due[region]) }
+// passInOrder is passAlone for observations that need no sorting. It copies only those from the
+// floor on.
+func (c *collector) passInOrder(pending []pendingObs, r *region, floor sim.Time, sink sim.Sink) error {
+	if _, err := c.take(floor, sink); err != nil {
+		return err
+	}
+	for _, slice := range pending {
+		obs := slice.obs
+		due := sort.Search(len(obs), func(k int) bool { return obs[k].Time >= floor })
+		if due > 0 {
+			if err := c.pass(obs[:due], sink); err != nil {
+				return err
+			}
+		}
+		c.add(0, obs[due:])
+		r.obs.recycle(obs)
+	}
+	return nil
+}
+
+func (c *collector) sortDue(region int) {
+	if !c.inOrder {
+		sortObservations(c.due[region])
+	}
+}
 
 // sortObservations sorts a list that is in the order of time.
 func sortObservations(list []sim.Observation) {

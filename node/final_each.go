@@ -47,9 +47,9 @@ func (a *Assembly) decode(s stateSpan, d *stateDecoder) (*decodedSpan, error) {
 	k := a.prog.Kinds[s.kind()]
 	if k.IsFlat() {
 		records := s.records()
-		aligned := unsafe.Pointer(&make([]uint64, max((len(records)+7)/8, 1))[0])
-		copy(unsafe.Slice((*byte)(aligned), len(records)), records)
-		return &decodedSpan{first: aligned, stride: s.recordSize()}, nil
+		aligned := make([]byte, max((len(records)+7)&^7, 8)) // Go aligns multiples of 8 bytes
+		copy(aligned, records)
+		return &decodedSpan{first: unsafe.Pointer(&aligned[0]), stride: s.recordSize()}, nil
 	}
 	if d.store == nil || d.states+s.count() > spanStates || d.bytes > storeBytes {
 		*d = stateDecoder{store: k.NewStore(), hooked: k.HasStateCodec(), encoded: d.encoded}

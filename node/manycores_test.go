@@ -118,6 +118,25 @@ func TestManyCoresOnNodes(t *testing.T) {
 	})
 }
 
+func TestManyCoresOnNodesLeaveAFastHotSpotAlone(t *testing.T) {
+	for _, cost := range []time.Duration{time.Millisecond, 100 * time.Millisecond} {
+		l := workload{Workers: 32, Entities: 880, Seconds: 20, Cost: cost, Heat: 20, Lap: 20, Publishes: true}
+		if off, auto := l.speedupOnNodes(t, "off"), l.speedupOnNodes(t, "auto"); auto*1.05 < off {
+			t.Errorf("events of %v: speedup %.2f, but %.2f without balancing", cost, auto, off)
+		}
+	}
+}
+
+func TestManyCoresKeepUpWithSteadyBirths(t *testing.T) {
+	l := workload{
+		Workers: 32, Entities: 964, Seconds: 40, Cost: 10 * time.Millisecond, Heat: 5, Lap: 100,
+		Births: 1, BirthSeconds: 10, Irregular: true, NoSpace: true,
+	}
+	if computed := l.computedSpeedup(t); computed < 12 {
+		t.Errorf("speedup %.1f, want about 14", computed)
+	}
+}
+
 func BenchmarkTolls(b *testing.B) {
 	l := workload{Entities: 100_000, Seconds: 5, Publishes: true}
 	for b.Loop() {

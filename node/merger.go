@@ -29,6 +29,7 @@ type Merger struct {
 func NewMerger(p *sim.Program, members int, sink sim.Sink) *Merger {
 	m := &Merger{prog: p, sink: sink, received: make([]uint64, members)}
 	m.collect.team.Workers = limits.Processors()
+	m.collect.inOrder = p.IsSequential()
 	return m
 }
 

@@ -32,6 +32,7 @@ type recipe struct {
 	FaultsFrom sim.Time
 	FaultOdds  int64
 	Antithetic bool
+	Sequential bool
 	// Rush is true for the models of drawRush.
 	Rush bool
 	// Layers is nil but for the models of drawLayeredRecipe.
@@ -142,6 +143,7 @@ func drawRecipe(seed uint64) *recipe {
 	if r.Bernoulli(0.04) {
 		p.Limits.Lookahead = 0
 	}
+	p.Sequential = p.Entities%2 == 0
 	if r.Bernoulli(0.88) {
 		p.drawSpace(r)
 	}

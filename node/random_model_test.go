@@ -172,6 +172,9 @@ func (m *randomModel) setUp(b *sim.Builder) (err error) {
 	b.SetSpace(p.Space)
 	b.SetLimits(p.Limits)
 	b.AllowSpeculation()
+	if p.Sequential {
+		b.SetSequential()
+	}
 	if p.StopEvery > 0 {
 		b.SetStopEvery(p.StopEvery)
 	}

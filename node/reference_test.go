@@ -161,7 +161,10 @@ func (r *reference) finish() refOutcome {
 			}
 		}
 	}
-	slices.SortFunc(r.observed, func(a, b sim.Observation) int {
+	slices.SortStableFunc(r.observed, func(a, b sim.Observation) int {
+		if r.prog.IsSequential() {
+			return 0
+		}
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Key, b.Key), cmp.Compare(a.Seq, b.Seq), cmp.Compare(a.Index, b.Index))
 	})
 	_ = r.tape.Observe(slices.DeleteFunc(r.observed, func(o sim.Observation) bool { return o.Time >= r.end }))

@@ -39,7 +39,7 @@ func ForkAt(p *sim.Program, state []byte, at sim.Time) (*Recorder, error) {
 	r.now = s.now
 	for i, to := range r.series {
 		to.meter, to.kept.lacking = s.series[i].meter, s.series[i].kept > 0
-		if s.warmUp != r.warmUp {
+		if s.warmUp != r.warmUp && !to.throughout {
 			postponeWarmUp(to.meter, r.warmUp)
 		}
 		if g, ok := to.meter.(*gauge); ok {

@@ -16,6 +16,9 @@ const labelsName = "series.labels"
 // maxKeys bounds the labels of a sim.KeyedSeries. The quantiles of each take up to about 100 kB.
 const maxKeys = 1000
 
+// fewKeys is the number of keys up to which a scan is faster than a map.
+const fewKeys = 8
+
 // labeled is the meter of a series with labels. It measures the total like any other series, and
 // each declared label without bins and quantiles, in about 200 bytes.
 type labeled struct {
@@ -58,6 +61,11 @@ func keyOf(o *sim.Observation) uint64 { return binary.LittleEndian.Uint64(o.Row[
 
 // labelFor returns the index of a key's label, which it adds if the key is new.
 func (l *labeled) labelFor(key uint64) int {
+	if len(l.keys) <= fewKeys {
+		if label := slices.Index(l.keys, key); label >= 0 {
+			return label
+		}
+	}
 	label, known := l.byKey[key]
 	if !known {
 		label = len(l.keys)
@@ -86,6 +94,26 @@ func (l *labeled) observe(o *sim.Observation, bin int, counts bool) {
 		l.each[label].observe(d, 0, counts)
 	}
 	l.total.observe(d, bin, counts)
+}
+
+// keyedMeter returns the meter of a valid observation by key that needs nothing but to be measured,
+// and nil for any other observation.
+func (r *Recorder) keyedMeter(o *sim.Observation) *labeled {
+	if o.Op != sim.OpRow || int(o.Series) >= len(r.series) || r.prog.Steps.Every > 0 {
+		return nil
+	}
+	s := r.series[o.Series]
+	l, ok := s.meter.(*labeled)
+	if !ok || l.byKey == nil || len(l.keys) == maxKeys || len(o.Row) != s.size {
+		return nil
+	}
+	if s.curves != nil || r.spool != nil && r.spools(s) {
+		return nil
+	}
+	if _, _, v := o.Labeled(); !(math.Abs(v) <= math.MaxFloat64) {
+		return nil
+	}
+	return l
 }
 
 func (l *labeled) stats(end sim.Time) sim.Stats {

@@ -169,7 +169,9 @@ func (g *gauge) advance(t sim.Time) {
 	if t <= g.since {
 		return
 	}
-	g.min, g.max = g.extremes()
+	if !g.isWithinExtremes() {
+		g.min, g.max = g.extremes()
+	}
 	if t > g.warmUp {
 		span := float64(t.Sub(max(g.since, g.warmUp)))
 		g.integral.add(float64(g.level * span))
@@ -202,4 +204,10 @@ func (g *gauge) stats(end sim.Time) sim.Stats {
 		}
 	}
 	return st
+}
+
+// isWithinExtremes is a quick test that the level is no new extreme, not even by the sign of a zero.
+func (g *gauge) isWithinExtremes() bool {
+	return g.since > g.warmUp && g.min <= g.level && g.level <= g.max &&
+		g.max > 0 && !math.Signbit(g.level)
 }

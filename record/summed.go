@@ -76,7 +76,7 @@ func (r *Recorder) rebinSummed(from *saved) error {
 		}
 		if !r.canJoinBins(s, from) {
 			r.warnings = append(r.warnings, fmt.Sprintf("the timeline of %q before %v is estimated "+
-				"from sums for %v, since this program does not reproduce its values",
+				"from sums for %v, since the model has changed or is too large to repeat here",
 				s.info.Name, max(r.options.ResumeAt, r.now), from.grid))
 		}
 		regrid(s.meter, from.grid, r.cursor.grid, r.now.Add(1))

@@ -178,6 +178,22 @@ func TestSummedSeriesOfAnEditedModelKeepsItsTotal(t *testing.T) {
 	}
 }
 
+func TestSummedSeriesThatCannotBeRepeatedKeepsItsTotal(t *testing.T) {
+	h := newHistory(6000)
+	o := h.options(t)
+	state, _ := h.recordOnMembers(t, summingProgram(1000), o)
+	want, err := Fork(summingProgram(1234), state)
+	noError(t, err)
+	o.Repeater = new(history)
+	r, err := Resume(summingProgram(1234), o, state)
+	noError(t, err)
+	defer mustClose(t, r)
+	warnings := strings.Join(r.Warnings(), "\n")
+	if r.Level(0) != want.Level(0) || !strings.Contains(warnings, "too large to repeat") {
+		t.Errorf("total %v, want %v; warnings %q", r.Level(0), want.Level(0), warnings)
+	}
+}
+
 func TestBinsWithFractionsAreNotJoined(t *testing.T) {
 	h := newHistory(6000)
 	h.obs[5700].Value = 0.1

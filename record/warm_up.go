@@ -1,10 +1,23 @@
 package record
 
-import "github.com/simnode/simnode/sim"
+import (
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
 
 // counts reports whether an observation enters the statistics. One within the warm-up reaches only
 // the bins, the level of a gauge, and the files of tables and events.
-func (r *Recorder) counts(o *sim.Observation) bool { return o.Time >= r.warmUp }
+func (r *Recorder) counts(o *sim.Observation) bool {
+	return o.Time >= r.warmUp || int(o.Series) < len(r.series) && r.series[o.Series].throughout
+}
+
+// countsThroughout reports whether a series is exempt from a warm-up of iterations.
+func countsThroughout(p *sim.Program, series string) bool {
+	return slices.ContainsFunc(p.Iterations(), func(it sim.Iterations) bool {
+		return it.OnlyLast && slices.Contains(it.Throughout, series)
+	})
+}
 
 // postponeWarmUp makes a meter forget what it has counted, and count from a time that is later than
 // all its observations. Bins, levels and keys stay.

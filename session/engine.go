@@ -173,7 +173,7 @@ func (r engineRun) Moves() *tracks.Memory { return r.engine.moves.Load() }
 // regionsAndWorkers returns the numbers of regions and workers at the start, with defaults applied.
 func regionsAndWorkers(spec control.Spec, p *sim.Program) (regions, workers int) {
 	regions, workers = spec.Regions, cmp.Or(spec.Workers, limits.Processors())
-	if regions == 0 {
+	if regions == 0 || p.IsSequential() {
 		regions = min(choice.FirstRegions(p, 1, workers), node.MaxRegions)
 	}
 	return regions, min(workers, regions)

@@ -223,15 +223,22 @@ func (p *Plan) Check() error {
 	if err := p.Spec.Values().Check(); err != nil {
 		return usage.Errorf("the run's setting %w", err)
 	}
-	return usage.Wrap(cmp.Or(p.CheckRun(max(p.Spec.Regions, 1), max(p.Spec.Workers, 1)), journal.CheckFrom(p.Program.Journal, 0),
-		node.Check(p.Program, node.Options{Regions: p.Spec.Regions, Workers: p.Spec.Workers, Pace: p.Pace})))
+	regions := p.Spec.Regions
+	if p.Program.IsSequential() {
+		regions = 1
+	}
+	return usage.Wrap(cmp.Or(p.CheckRun(max(regions, 1), max(p.Spec.Workers, 1)), journal.CheckFrom(p.Program.Journal, 0),
+		node.Check(p.Program, node.Options{Regions: regions, Workers: p.Spec.Workers, Pace: p.Pace})))
 }
 
-// warningsIn returns the scenario's warnings, and one more if --sync asks for speculation in a
-// layout without it. regions is 0 if their number is not known yet.
+// warningsIn returns the scenario's warnings, and one more if the run cannot have the layout or the
+// speculation that was asked for. regions is 0 if their number is not known yet.
 func (p *Plan) warningsIn(regions int, onNodes bool) []string {
 	var why string
 	switch {
+	case p.Program.IsSequential() && max(p.Spec.Regions, p.Spec.Nodes) > 1:
+		return append(slices.Clip(p.Warnings), "the run uses one region on one node, because it has "+
+			"lookahead 0: to use more, sweep it, or set a lookahead such as 1 ms")
 	case p.Spec.Sync != lbts.Speculative.String():
 		return p.Warnings
 	case p.MostRegions() == 1:

@@ -12,7 +12,7 @@ import (
 )
 
 // Repeater returns the record.Options.Repeater for a packed plan. It repeats the run in this
-// process.
+// process. For a run that does not fit there, it supplies nothing, so the timeline is estimated.
 func (p *Plan) Repeater(ctx context.Context) record.Repeater {
 	return &repeater{ctx, p}
 }
@@ -23,6 +23,9 @@ type repeater struct {
 }
 
 func (r *repeater) Repeat(until sim.Time, sink sim.Sink) error {
+	if r.plan.checkRoom() != nil {
+		return nil
+	}
 	p, err := r.plan.AnotherProgram(nil)
 	if err != nil {
 		return err
@@ -45,7 +48,7 @@ func (w *workspace) checkRecording() error {
 	}
 	p, o := w.plan.Program, w.plan.RecordOptions(w.out, true)
 	repeats, err := record.NeedsRepeat(p, o, state)
-	if repeats {
+	if repeats && w.plan.checkRoom() == nil {
 		w.Notify(fmt.Sprintf("%s: repeating the run up to %v first, because its nodes have summed "+
 			"their values for another timeline; a multiple of the old end usually avoids that",
 			w.Program, w.start.At))

@@ -11,8 +11,8 @@
 //
 //   - Declare a model: [Define], [DefineWith], [Model], [Builder], [Builder.SetLimits], [Limits],
 //     [Builder.SetEnd], [Builder.End], [Builder.PeekEnd],
-//     [Builder.SetReusable], [Builder.AllowSpeculation],
-//     [Program.AllowsSpeculation].
+//     [Builder.SetReusable], [Builder.AllowSpeculation], [Builder.SetSequential],
+//     [Program.AllowsSpeculation], [Program.IsSequential].
 //   - Read and refuse parameters: [File], [Rows], [RowsOf], [BadParam], [ParamError], [UnknownName],
 //     [NameError], [DuplicateError], [Warner], [Builder.Warnf], [Builder.UnaffectedBy].
 //   - Make entities: [DefineKind], [Kind], [EntityID], [Add], [Builder.SetWeight], [OnStart], [Spawn],
@@ -52,7 +52,8 @@
 //     [Builder.PostponeGauge], [DefineTable], [Table], [DefineFullTable], [FullTable], [Context.Logf].
 //   - Report: [Builder.Results], [Final], [Each], [Stats], [Row], [Series], [Interval], [AutoWarmup],
 //     [Builder.Plot], [Builder.Pictures], [Picture], [EdgeHistory], [Builder.File],
-//     [Builder.DescribeIterations], [Iterations], [Flows], [FlowLink], [Builder.SetFinalKinds].
+//     [Builder.DescribeIterations], [Iterations], [Flows], [FlowLink], [FlowChange],
+//     [Builder.SetFinalKinds].
 //   - Leave out the warm-up, and warn of a result: [Final.WarmUp], [Final.Period], [Final.WholeRun],
 //     [Final.LaterWarmUp], [Final.Warnf].
 //   - Style the live view: [Draw], [Style], [Builder.DrawIn], [Builder.DrawCategories],

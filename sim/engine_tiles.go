@@ -131,6 +131,8 @@ type TileEngine interface {
 type shared struct {
 	prog   *Program
 	engine TileEngine
+	// conditional is the same engine if it applies conditions, or nil.
+	conditional ConditionEngine
 	// tiles holds the state of each tile, or nil if the region has no copy.
 	tiles []unsafe.Pointer
 	// writable holds the states that a handler may change in place, without telling the engine.
@@ -188,6 +190,7 @@ func (c *Context) Bind(p *Program, e TileEngine) (tiles []unsafe.Pointer) {
 		prog: p, engine: e, lookahead: p.Limits.Lookahead, period: p.Space.period(), partials: make([]partial, p.totals),
 		tiles: make([]unsafe.Pointer, len(p.Tiles)), writable: make([]unsafe.Pointer, len(p.Tiles)),
 	}
+	c.shared.conditional, _ = e.(ConditionEngine)
 	for _, k := range p.Kinds {
 		if k.grid != nil {
 			c.shared.grid = k.grid

@@ -12,6 +12,7 @@ func (c *Context) Redirect(e interface {
 }) {
 	c.eng = e
 	c.shared.engine = e
+	c.shared.conditional, _ = e.(ConditionEngine)
 }
 
 // ForgetUndone drops what the context has noted during events that the engine has undone.

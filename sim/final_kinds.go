@@ -16,9 +16,9 @@ func (p *Program) IsFinalKind(kind uint16) bool {
 	return p.unread>>kind&1 == 0 || p.Kinds[kind].Tiles
 }
 
-// Condense lets nodes send condense(state) in place of each final state of a kind. It must not
-// change its argument, and must return a condensed state as it is. One process does not call it, so
-// whoever reads the states must do so.
+// Condense lets nodes send condense(state) in place of each final state of a kind. The function
+// must not change its argument, and must return a condensed state as it is. A run in one process
+// sends nothing, so results and pictures must also condense each state that they read.
 func Condense[S any](k Kind[S], condense func(*S) *S) {
 	k.b.mustBeInSetup("Condense")
 	k.b.prog.Kinds[k.id].condense = func(state unsafe.Pointer) unsafe.Pointer {

@@ -13,6 +13,25 @@ type Flows struct {
 	Read func(f *Final) []float64
 	// OnEarth, unless nil, converts a position on a plane to longitude and latitude.
 	OnEarth func(x, y float64) (lon, lat float64)
+	// Trips, unless nil, returns the number of trips that have arrived by the end of a run, and
+	// their mean time in seconds. A sweep then reports the delay.
+	Trips func(f *Final) (arrived, seconds float64)
+	// Changes, unless nil, lists what the scenario does to links. A map marks the changes in which a
+	// point differs from the baseline.
+	Changes func() []FlowChange
+	// Affected, unless nil, returns how many trips would use any of the changed links at the time
+	// of its change. The changes may be those of another point.
+	Affected func(changes []FlowChange) float64
+}
+
+// FlowChange is a closure or another change of one link.
+type FlowChange struct {
+	// Key is that of a FlowLink.
+	Key         string
+	From, Until Time
+	Closed      bool
+	// Effect is any text that tells the change from other changes of the link.
+	Effect string
 }
 
 // FlowLink is one direction of a street, or of another line that carries traffic.

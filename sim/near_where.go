@@ -59,7 +59,7 @@ type ConditionEngine interface {
 // entity that Near returns.
 func (c *Context) NearWhere(radius float64, kinds KindSet, where ...Condition) []Seen {
 	c.mustBeWhole("Context.Near")
-	if e, ok := c.shared.engine.(ConditionEngine); ok {
+	if e := c.shared.conditional; e != nil {
 		return e.NearWhere(radius, kinds, c.shared.hold(where))
 	}
 	near := c.Near(radius, kinds)
@@ -73,7 +73,7 @@ func (c *Context) NearWhere(radius float64, kinds KindSet, where ...Condition) [
 // exact positions only at the edge of the radius.
 func (c *Context) CountNear(radius float64, kinds KindSet, where ...Condition) int {
 	c.mustBeWhole("Context.Near")
-	if e, ok := c.shared.engine.(ConditionEngine); ok {
+	if e := c.shared.conditional; e != nil {
 		return e.CountNear(radius, kinds, c.shared.hold(where))
 	}
 	return len(c.NearWhere(radius, kinds, where...))

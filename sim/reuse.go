@@ -5,12 +5,11 @@ import (
 	"unsafe"
 )
 
-// SetReusable says that nothing which setup has made changes during a run, so that the runs of a
-// sweep may share one setup. They do only if setup has neither drawn from a Stream nor asked for
-// the Seed.
+// SetReusable lets the runs of a sweep share one setup. Call it only if no run changes the data
+// that setup has made. A setup that draws from a Stream or asks for the Seed is still repeated.
 func (b *Builder) SetReusable() { b.prog.reusable = true }
 
-// givenStream is a stream that setup was given, and what it was then.
+// givenStream is a stream of setup, with its state before any draw.
 type givenStream struct {
 	name   string
 	stream *Rand

@@ -39,6 +39,9 @@ func (f *Final) Period() Duration { return max(f.End.Sub(f.WarmUp()), 0) }
 func (f *Final) WholeRun(results ...string) {
 	f.remarks.reviewed = true
 	for _, name := range results {
+		if f.WarmUp() > 0 && f.Program.followsWarmUp(name) {
+			continue
+		}
 		if !slices.Contains(f.remarks.wholeRun, name) {
 			f.remarks.wholeRun = append(f.remarks.wholeRun, name)
 		}

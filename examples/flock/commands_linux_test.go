@@ -23,7 +23,7 @@ func BenchmarkWholeCommands(b *testing.B) {
 	}
 	for _, line := range []string{
 		"run airspace-us", "run city",
-		"sweep grid-rts79 --replications 500", "sweep emergency --replications 16",
+		"sweep grid-rts79 --replications 500", "sweep emergency --replications 16 --set lookahead=100ms",
 		"sweep dispatch --replications 30", "sweep rescue --replications 100",
 	} {
 		reportMedian(b, "baseline/"+strings.Fields(line)[1], "speedup", func(b *testing.B) float64 {
@@ -32,7 +32,7 @@ func BenchmarkWholeCommands(b *testing.B) {
 		})
 	}
 	for _, line := range []string{
-		"run airspace-us", "run city", "run emergency --end 1000d",
+		"run airspace-us", "run city", "run emergency --end 1000d --set lookahead=100ms",
 		"run phold --set params.entities=16384 --set params.lookahead=1us --end 600s",
 	} {
 		for _, machine := range []string{"quiet", "busy"} {

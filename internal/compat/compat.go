@@ -39,6 +39,12 @@ const (
 	SettingSteps   = "movers, sensors, stores and failures under step tables"
 )
 
+// WaitsAtHome is a correction of road traffic since release 5e4d374.
+const WaitsAtHome = "trips that wait for a closure to avoid a jam"
+
+// CountPeriods is a correction since release 5e4d374.
+const CountPeriods = "the periods and directions of traffic counts"
+
 // Since returns the entries of p.Model.Corrections[known:] that can affect the program's scenario.
 // It leaves out the rule versions that the program does not follow: they change nothing in its run,
 // and its scenario warns of them.

@@ -40,6 +40,16 @@ func (r Run) Series(name string) string {
 			return one(n, it.Count)
 		}
 	}
+	return r.unlisted(name)
+}
+
+// unlisted names the iterations of a series or result for which no single iteration was declared.
+func (r Run) unlisted(name string) string {
+	for _, it := range r {
+		if it.OnlyLast && !slices.Contains(it.Throughout, name) {
+			return one(it.Count, it.Count)
+		}
+	}
 	return r.All()
 }
 
@@ -51,12 +61,15 @@ func (r Run) Result(path string, sources map[string][]string) string {
 			if n := it.Results[group]; n > 0 {
 				return one(n, it.Count)
 			}
+			if slices.Contains(it.Throughout, group) {
+				return r.All()
+			}
 		}
 		if list, found := sources[group]; found {
 			return r.ofAll(list, sources, group)
 		}
 	}
-	return r.All()
+	return r.unlisted(path)
 }
 
 // ofAll names the iterations of the results from which the result self is computed.

@@ -43,3 +43,21 @@ func TestTheLastIterationLastsUntilTheEnd(t *testing.T) {
 		t.Errorf("5 h is %v of %s", within, name)
 	}
 }
+
+func TestOnlyLastAppliesToAllThatIsNotListed(t *testing.T) {
+	run := Run{{
+		Count: 3, Period: sim.Hour, OnlyLast: true,
+		Results:    map[string]int{"city": 3, "city.gridlocks": 3},
+		Throughout: []string{"city.gridlocks", "city.abandoned"},
+	}}
+	const last, all = "iteration 3 of 3", "all 3 iterations"
+	for name, want := range map[string][2]string{
+		"response":       {last, last},
+		"city.gridlocks": {last, all},
+		"city.abandoned": {all, all},
+	} {
+		if got := [2]string{run.Result(name, nil), run.Series(name)}; got != want {
+			t.Errorf("the result and the series %s cover %q, want %q", name, got, want)
+		}
+	}
+}

@@ -27,12 +27,18 @@ func pictures(f *sim.Final, k sim.Kind[State]) ([]sim.Picture, error) {
 func histogram(f *sim.Final, k sim.Kind[State]) (bars []report.Mark, each int64) {
 	const most = 40
 	least, greatest := int64(math.MaxInt64), int64(0)
-	sim.Each(f, k, func(_ sim.EntityID, s *State) { least, greatest = min(least, s.Count), max(greatest, s.Count) })
+	entities := map[int64]int{}
+	sim.Each(f, k, func(_ sim.EntityID, s *State) { entities[s.Count]++ })
+	for count := range entities {
+		least, greatest = min(least, count), max(greatest, count)
+	}
 	least = min(least, greatest)
 	each = (greatest-least)/most + 1
 	for from := least; from <= greatest; from += each {
 		bars = append(bars, report.Mark{X: float64(2*from+each-1) / 2, Width: float64(each)})
 	}
-	sim.Each(f, k, func(_ sim.EntityID, s *State) { bars[(s.Count-least)/each].Y++ })
+	for count, n := range entities {
+		bars[(count-least)/each].Y += float64(n)
+	}
 	return bars, each
 }

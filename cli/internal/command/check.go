@@ -114,6 +114,9 @@ func regionsToCompare(list string, p *sim.Program) (regions []int, err error) {
 		if err := n.Set(strings.TrimSpace(text)); err != nil {
 			return nil, usage.Errorf("--regions: %q: %w, as in 1,4,8", text, err)
 		}
+		if p.IsSequential() {
+			n.N = 1
+		}
 		if err := node.Check(p, node.Options{Regions: n.N}); err != nil {
 			return nil, usage.Wrap(err)
 		}

@@ -54,42 +54,60 @@ func (s *Sum) Merge(o *Sum) {
 
 // Normalize carries between the digits, so that equal sums are equal as Go values.
 func (s *Sum) Normalize() {
-	carry := int64(0)
-	for i := range digits - 1 {
-		d := s.digit[i] + carry
-		s.digit[i], carry = int64(uint32(d)), d>>32
-	}
-	s.digit[digits-1] += carry
+	normalize(s.digit[:])
 	s.pending = 0
+}
+
+func normalize(digit []int64) {
+	carry := int64(0)
+	for i := range len(digit) - 1 {
+		d := digit[i] + carry
+		digit[i], carry = int64(uint32(d)), d>>32
+	}
+	digit[len(digit)-1] += carry
 }
 
 // Value returns the sum rounded to the nearest number, with ties to even. It is infinite if the sum
 // is too large.
-func (s Sum) Value() float64 {
+func (s *Sum) Value() float64 {
+	// Counts and other everyday numbers use only the digits in the middle.
+	const from, to = 31, 35
+	var zero [digits]int64
+	if *(*[from]int64)(s.digit[:]) == *(*[from]int64)(zero[:]) &&
+		*(*[digits - to]int64)(s.digit[to:]) == *(*[digits - to]int64)(zero[:]) {
+		middle := [to - from + 1]int64(s.digit[from:]) // with a digit for the carry
+		return round(middle[:], leastExponent+32*from)
+	}
+	all := s.digit
+	return round(all[:], leastExponent)
+}
+
+// round returns the value of some digits in units of 2^exponent, and overwrites them.
+func round(digit []int64, exponent int) float64 {
 	sign := 1.0
-	s.Normalize()
-	if s.digit[digits-1] < 0 {
-		for i := range s.digit {
-			s.digit[i] = -s.digit[i]
+	top := len(digit) - 1
+	normalize(digit)
+	if digit[top] < 0 {
+		for i := range digit {
+			digit[i] = -digit[i]
 		}
-		s.Normalize()
+		normalize(digit)
 		sign = -1
 	}
-	top := digits - 1
-	for top > 2 && s.digit[top] == 0 {
+	for top > 2 && digit[top] == 0 {
 		top--
 	}
 	// Take the leading 64 bits. The lowest also stands for all later ones, so that the conversion
 	// rounds as the whole number would.
-	high := uint64(s.digit[top])
-	low := uint64(s.digit[top-1])<<32 | uint64(s.digit[top-2])
+	high := uint64(digit[top])
+	low := uint64(digit[top-1])<<32 | uint64(digit[top-2])
 	extra := bits.Len64(high)
 	leading, rest := high<<(64-extra)|low>>extra, low<<(64-extra)
-	for _, d := range s.digit[:top-2] {
+	for _, d := range digit[:top-2] {
 		rest |= uint64(d)
 	}
 	if rest != 0 {
 		leading |= 1
 	}
-	return sign * math.Ldexp(float64(leading), 32*(top-2)+extra+leastExponent)
+	return sign * math.Ldexp(float64(leading), 32*(top-2)+extra+exponent)
 }

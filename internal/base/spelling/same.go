@@ -8,11 +8,17 @@ import (
 )
 
 // Key returns the form in which names are compared. Unicode writes an accented letter as one
-// character or, as macOS and some exports do, as a letter and a combining mark.
+// character or, as macOS and some exports do, as a letter and a combining mark. A non-breaking
+// space counts as a space.
 //
 // Text is not brought into this form when it is read: a file name must keep its bytes to open, and
 // the text of scenarios and tables is part of the hashes of stored runs.
-func Key(name string) string { return norm.NFC.String(name) }
+func Key(name string) string {
+	for _, space := range []string{"\u00a0", "\u2007", "\u202f"} {
+		name = strings.ReplaceAll(name, space, " ")
+	}
+	return norm.NFC.String(name)
+}
 
 // CaselessKey is like Key, but also ignores letter case. It is for headings.
 func CaselessKey(name string) string {

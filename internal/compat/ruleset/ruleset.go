@@ -41,6 +41,10 @@ const (
 	// TrafficMaps applies RoadNetworks to the maps of the model traffic.
 	TrafficMaps
 
+	// GatesAndNames starts and ends trips on the right carriageway where a road leaves an extract,
+	// and chooses links by any of their names and numbers.
+	GatesAndNames
+
 	// Latest is the version of new runs.
 	Latest Version = iota
 )
@@ -59,6 +63,8 @@ func (v Version) String() string {
 		return "road networks and their trips"
 	case TrafficMaps:
 		return "barriers, bus lanes and one-way streets in maps"
+	case GatesAndNames:
+		return "trips at the border of a map, and roads with several names"
 	}
 	return fmt.Sprint("rule version ", uint8(v))
 }
