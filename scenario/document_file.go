@@ -3,6 +3,7 @@ package scenario
 import (
 	"bytes"
 	"crypto/sha256"
+	"fmt"
 	"path"
 	"path/filepath"
 	"reflect"
@@ -137,7 +138,13 @@ type Table struct {
 	by   Node
 }
 
-// Table reads the table that v names. The fields of row have the tags that sim.Define describes.
+// Table reads the table that v names. The fields of row have the tags that sim.Define describes,
+// and may have these:
+//
+//	any_unit:"yes"   the heading may give any unit; the caller converts by Table.Unit
+//	clock:"yes"      7:00 is a time of day, like 7:00 am
+//	clock_help:"..." how to get that reading, for the warning that 7:00 counts from the start
+//	rare:"yes"       a heading that resembles this optional column gets a warning, not an error
 func (v Node) Table(row reflect.Type) (Table, bool) { return v.table(row, false) }
 
 // Recording is Table for what a receiver or logger wrote. An optional cell that cannot be read, or
@@ -177,6 +184,47 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 	t.by = v
 	return t, true
 }
+
+// FirstCells returns the text of up to n cells at the top of a column of the table that v names, so
+// that the caller can choose a row type. It leaves the table's problems to Table.
+func (v Node) FirstCells(column string, n int) []string {
+	row := reflect.StructOf([]reflect.StructField{{
+		Name: "Cell",
+		Type: reflect.TypeFor[string](),
+		Tag:  reflect.StructTag(fmt.Sprintf(`col:%q first:"%d"`, column, n)),
+	}})
+	declared := &field{kind: tableField}
+	if declared.setColumns(row) != nil {
+		return nil
+	}
+	f := v.read(row, maxTable, func(name string, data []byte, f *parsedFile) bool {
+		r := newTableReader(declared, v.path, name, memoryFile{bytes.NewReader(data)}, &problemList{})
+		r.team = v.doc.Team()
+		f.value = r.firstCells(n)
+		return true
+	})
+	if f == nil {
+		return nil
+	}
+	return slices.Clone(f.value.([]string))
+}
+
+func (t *tableReader) firstCells(n int) (texts []string) {
+	t.begin() // A title may look like data if only one column is known, so problems do not count.
+	if len(t.columns) == 0 {
+		return nil
+	}
+	for row := range t.rows {
+		if len(texts) >= n {
+			break
+		}
+		texts = append(texts, strings.Clone(t.columns[0].in(row).Text))
+	}
+	return texts
+}
+
+// Unit returns the unit in the heading of a column that has the tag any_unit, or "".
+func (t Table) Unit(column string) string { return t.file.units[column] }
 
 // Has reports whether the table has a column with any values.
 func (t Table) Has(column string) bool {

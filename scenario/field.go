@@ -65,6 +65,10 @@ type field struct {
 	step sim.Duration
 	// time is pointInTime, timeOfDay, timeStamp or empty.
 	time string
+	// onClock is set for a column in which 7:00 is a time of day, like 7:00 am.
+	onClock bool
+	// isBearing is set for a column of degrees from north.
+	isBearing bool
 	// needs holds conditions that must all hold for the model to use the field.
 	needs []condition
 	// unless holds conditions under which the model does not use the field, if there are any and
@@ -159,6 +163,8 @@ func newField(sf reflect.StructField, nameTag string) (*field, error) {
 		return nil, err
 	}
 	f.innermost().setNotation()
+	f.onClock = sf.Tag.Get("clock") == "yes"
+	f.isBearing = f.measure.Name == "deg" && hasWord(f.name, "heading", "bearing", "course")
 	return f, f.setStep()
 }
 

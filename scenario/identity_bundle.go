@@ -140,7 +140,7 @@ func Continued(run, given []byte) ([]byte, error) {
 	// An as-run.yaml contains its overrides, so only its files can stand for a built-in scenario.
 	if filepath.Base(was.path) == asrun.Scenario && now.isExample() {
 		was.path = now.path
-		was.scenario = now.scenario
+		was.scenario = now.releasedText()
 	}
 	now.follow(was)
 	now.index.Defaults = was.index.Defaults

@@ -3,11 +3,13 @@ package scenario
 import (
 	"bytes"
 	"fmt"
+	"io/fs"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/scenarios"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -157,6 +159,27 @@ func TestAChangedBuiltInScenarioContinuesFromItsStoredCopy(t *testing.T) {
 	t.Chdir(writeFiles(t, map[string]string{"phold": "seed: 99"}))
 	_, err = Match(identityOf(t, "phold", o), given, SameResults)
 	wantMention(t, err, "seed was 99")
+}
+
+func TestAReleasedSweepContinuesWithTheReleasedTextOfItsScenario(t *testing.T) {
+	o := shopWith(new(struct{}), 1)
+	o.Set = []string{"model=shop", "params={}"}
+	pack := func(path string) []byte {
+		u, _ := unpack(identityOf(t, "phold", o).Bundle, true)
+		u.index.Scenario = path
+		u.scenario, _ = fs.ReadFile(scenarios.Files(), "emergency.yaml")
+		bundle, _ := u.pack()
+		return bundle
+	}
+	continued, err := Continued(pack("as-run.yaml"), pack("emergency"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	u, _ := unpack(continued, true)
+	text := string(u.scenario)
+	if !strings.Contains(text, "doctors") || strings.Contains(text, "lookahead") {
+		t.Errorf("want the released emergency, which sets no lookahead, got\n%s", text)
+	}
 }
 
 // versionedHarbour has a part of some version, and a correction that changes the default end.

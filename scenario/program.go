@@ -41,7 +41,7 @@ func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 	}
 	program.Title = l.scenario.Title
 	program.Rules = l.rules.Version()
-	program.WarmUp = l.warmUp
+	program.WarmUp = max(program.WarmUp, l.warmUp)
 	program.Start = l.calendar.startText()
 	program.TraceDetails = l.record.traceDetails
 	program.Profile = l.isProfiled()

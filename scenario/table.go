@@ -34,6 +34,8 @@ type tableFile struct {
 	headings map[string]place
 	// missing holds column.missing by the column's name.
 	missing map[string][]int
+	// units holds column.writtenUnit by the column's name.
+	units map[string]string
 }
 
 // openTable returns a reader of the table that n names and the file to close, or nil after a problem.
@@ -54,9 +56,10 @@ func (b *binder) openTable(f *field, path string, n *node) (*tableReader, io.Clo
 
 // tableFile returns the positions of what has been read.
 func (t *tableReader) tableFile() *tableFile {
-	table := &tableFile{t.file, t.lines, map[string]place{}, map[string][]int{}}
+	table := &tableFile{t.file, t.lines, map[string]place{}, map[string][]int{}, map[string]string{}}
 	for _, c := range t.columns {
 		table.missing[c.name] = c.missing
+		table.units[c.name] = c.writtenUnit
 		if c.at >= 0 && t.hasValues[c.at] {
 			table.headings[c.name] = t.place(t.header[c.at].Line, t.header[c.at].Column)
 		}

@@ -20,6 +20,8 @@ type column struct {
 	at int
 	// unit is the one that the header gives, if any.
 	unit string
+	// writtenUnit takes the place of unit in a column that has the tag any_unit.
+	writtenUnit string
 	// clockUnit is h or min if the header gives the unit of the first part of a time like 1:30.
 	clockUnit string
 	// unitAssumed is set if neither the header nor the column's name gives the unit of bare
@@ -219,6 +221,11 @@ func (t *tableReader) number(c *column, text string) (reflect.Value, *fault) {
 	decimals, ok := quantity.PlainDecimals(strings.TrimPrefix(text, "-"))
 	if ok && !c.converts() && (decimals != 3 || t.isTyped(c) || t.surveyed && c.proven == quantity.DecimalPoint) {
 		return c.parse(text, true)
+	}
+	if c.isBearing {
+		if degrees, ok := quantity.ReadCompass(text); ok {
+			return c.parse(fmt.Sprint(degrees), true)
+		}
 	}
 	n := cellNumeral(text)
 	var mark quantity.Marks

@@ -162,7 +162,7 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 			c.unit = "km/h"
 		}
 		c.unitAssumed = c.unit == "" && !c.impliesUnit()
-		if c.at < 0 && !t.ofPoints {
+		if c.at < 0 && !t.ofPoints && c.tag.Get("rare") != "yes" {
 			t.checkAbsent(c)
 		}
 		t.refuseUnreadable(c)
@@ -213,6 +213,9 @@ func (t *tableReader) setUnit(c *column, h cell, name string) {
 	u, known := c.headingUnit(name)
 	switch clock := clockFormatUnit(name); {
 	case name == "", c.measure.Own() && name == c.measure.Name:
+	case c.tag.Get("any_unit") == "yes":
+		c.writtenUnit = name
+	case c.measure.Name == "" && isCounted(name):
 	case slices.Contains([]string{"UTC", "GMT", "Z"}, strings.ToUpper(name)) && c.measure.Dimension == quantity.Duration:
 		c.utc = true
 	case clock != "" && c.measure.Dimension == quantity.Duration:
@@ -225,6 +228,12 @@ func (t *tableReader) setUnit(c *column, h cell, name string) {
 	default:
 		c.setKnownUnit(u)
 	}
+}
+
+// isCounted reports whether the unit in a heading merely names what a plain number counts.
+func isCounted(unit string) bool {
+	const nouns = "veh vehicles cars trips people persons staff pcs pieces count number"
+	return slices.Contains(strings.Fields(nouns), strings.ToLower(unit))
 }
 
 func (c *column) setKnownUnit(u quantity.Unit) {
@@ -247,6 +256,7 @@ func (t *tableReader) readUnitRow() {
 		if !known && quantity.NewNumeral(name).Body != "" {
 			return
 		}
+		found = found || known && c.tag.Get("any_unit") == "yes"
 		found = found || known && u.Dimension == c.measure.Dimension || name == c.measure.Name
 	}
 	if !found {

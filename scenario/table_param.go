@@ -72,7 +72,7 @@ func (b *binder) bindTable(f *field, path string, n *node, to reflect.Value) {
 
 // named returns the same positions in a file of another name.
 func (t *tableFile) named(path string) *tableFile {
-	file := &tableFile{path, t.lines, map[string]place{}, t.missing}
+	file := &tableFile{path, t.lines, map[string]place{}, t.missing, t.units}
 	for name, at := range t.headings {
 		at.File = path
 		file.headings[name] = at

@@ -47,6 +47,7 @@ type parsedHead struct {
 	Jumps    [][2]int
 	Headings map[string]place
 	Missing  map[string][]int
+	Units    map[string]string
 	Warnings []Problem
 }
 
@@ -135,7 +136,7 @@ func isPlainRow(row reflect.Type) bool {
 // because gob turns -0 into 0.
 func (t parsedTable) encode() ([]byte, error) {
 	head := parsedHead{
-		Rows: t.Rows.Len(), Path: t.file.path,
+		Rows: t.Rows.Len(), Path: t.file.path, Units: t.file.units,
 		Headings: t.file.headings, Missing: t.file.missing, Warnings: t.warnings,
 	}
 	for _, jump := range t.file.lines.jumps {
@@ -170,7 +171,7 @@ func loadParsed(path string, slice reflect.Type) (parsedTable, error) {
 	if head.Rows < 0 || head.Rows > buffer.Len() {
 		return parsedTable{}, fmt.Errorf("%s has %d rows in %d bytes", path, head.Rows, buffer.Len())
 	}
-	file := &tableFile{head.Path, rowLines{count: head.Rows}, head.Headings, head.Missing}
+	file := &tableFile{head.Path, rowLines{count: head.Rows}, head.Headings, head.Missing, head.Units}
 	for _, jump := range head.Jumps {
 		file.lines.jumps = append(file.lines.jumps, rowLine{row: jump[0], line: jump[1]})
 	}

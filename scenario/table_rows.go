@@ -177,6 +177,8 @@ func (t *tableReader) mayBeTotal(row []cell) bool {
 		case text == "" || c.time != "":
 		case !c.numeric():
 			names++
+		case (c.isPlaneAxis() || c.measure.Compass != "") && t.holdsSum(c, row):
+			// The last corner of a square is the sum of the others.
 		case t.holdsSum(c, row):
 			sums++
 		case !strings.ContainsAny(text, "123456789"):

@@ -193,7 +193,7 @@ func (t *tableReader) assumption(c *column, text string) *fault {
 		return nil
 	}
 	if c.clockUnit != "" && quantity.IsShortClock(text) {
-		if t.calendar.startOfDay() == 0 || c.time != pointInTime {
+		if t.calendar.startOfDay() == 0 || !c.mayMeanClock() {
 			return nil
 		}
 	}
@@ -204,6 +204,9 @@ func (t *tableReader) assumption(c *column, text string) *fault {
 // mw, range_km and latitude do.
 func (f *field) impliesUnit() bool {
 	if f.measure.Dimension == quantity.Plain || f.measure.Compass != "" && f.measure.Name != "rad" {
+		return true
+	}
+	if f.isBearing {
 		return true
 	}
 	list := words(f.name)

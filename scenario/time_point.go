@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"strings"
@@ -43,7 +44,7 @@ func (c *calendar) elapsed(f *field, text string) string {
 	if f.measure.Dimension != quantity.Duration || f.time == timeOfDay {
 		return text
 	}
-	if d, half, ok := quantity.ReadClock(text); ok && half {
+	if d, half, ok := quantity.ReadClock(text); ok && (half || f.onClock) {
 		return c.until(d).String()
 	}
 	return text
@@ -56,6 +57,7 @@ func (c *calendar) assumption(f *field, text string) *fault {
 	}
 	text = strings.TrimSpace(text)
 	d, half, clock := quantity.ReadClock(text)
+	half = half || f.onClock
 	date, dated := c.parseDate(text)
 	_, offset := date.Zone()
 	switch start := c.startOfDay(); {
@@ -70,12 +72,18 @@ func (c *calendar) assumption(f *field, text string) *fault {
 	case clock && half && d < start:
 		return faultf("specify the date, or an earlier start",
 			"%s is earlier in the day than the start, and is read as that time on the next day", quote(text))
-	case clock && !half && start > 0 && (f.time == pointInTime || d >= start):
-		return faultf(fmt.Sprintf("for a time of day add am or pm, or the date; otherwise write %q", d.String()),
+	case clock && half:
+		return nil
+	case clock && start > 0 && (f.mayMeanClock() || d >= start):
+		remedy := cmp.Or(f.tag.Get("clock_help"), "add am or pm, or the date")
+		return faultf(fmt.Sprintf("for a time of day %s; otherwise write %q", remedy, d.String()),
 			"%s is read as %v after the start, not as a time of day", quote(text), d)
 	}
 	return f.measure.Assumption(text)
 }
+
+// mayMeanClock reports whether a user who writes 7:00 may well mean a time of day.
+func (f *field) mayMeanClock() bool { return f.time == pointInTime || f.tag.Get("clock_help") != "" }
 
 // ignoredStart warns of a start beside a time of day that the model takes from a default instead.
 func (b *binder) ignoredStart() (warnings []Problem) {

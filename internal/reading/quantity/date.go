@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/simnode/simnode/textfile"
 )
 
 // DateHelp says how a date is written.
@@ -30,7 +32,7 @@ func ParseDate(text, offset string) (date time.Time, zoned, ok bool) {
 	if len(text) < len("2006/1/2") || text[4] != '-' && text[4] != '/' {
 		return date, false, false
 	}
-	g := datePattern.FindStringSubmatch(text)
+	g := datePattern.FindStringSubmatch(textfile.PlainSpaces(text))
 	if g == nil {
 		return date, false, false
 	}

@@ -1,6 +1,7 @@
 package quantity
 
 import (
+	"cmp"
 	"fmt"
 	"math/big"
 	"regexp"
@@ -49,6 +50,8 @@ var (
 	// Groups: days, the three parts of the time, and a unit or half of the day.
 	clockPattern = regexp.MustCompile(`^(?:(\d+) ?(?:d|days?),? )?(\d+):(\d\d(?:[.,]\d+)?)` +
 		`(?::(\d\d(?:[.,]\d+)?))? ?(h|min|(?i:[ap]\.?m\.?))?$`)
+	// Groups: the hour, the minutes after a point, and the half of the day.
+	hourPattern = regexp.MustCompile(`^(\d\d?)(?:\.(\d\d))?\p{Zs}*((?i:[ap]\.?m\.?))$`)
 	// Groups: weeks, days, hours, minutes, seconds. Years and months have no fixed length.
 	isoDurationPattern = regexp.MustCompile(strings.ReplaceAll(
 		`^P(?:#W)?(?:#D)?(?:T(?:#H)?(?:#M)?(?:#S)?)?$`, "#", "("+decimalPattern+")"))
@@ -108,9 +111,21 @@ func (m Measure) parseCoordinate(text string) (*big.Rat, *flaw.Flaw) {
 	return degrees.Quo(degrees, m.Ratio), nil
 }
 
+// withColon rewrites 6 AM and 6.30 pm as 6:00 AM and 6:30 pm. Other text is unchanged.
+func withColon(text string) string {
+	if !strings.ContainsAny(text, "apAP") {
+		return text
+	}
+	if g := hourPattern.FindStringSubmatch(text); g != nil {
+		return g[1] + ":" + cmp.Or(g[2], "00") + " " + g[3]
+	}
+	return text
+}
+
 // parseClock reads 1:30:00, 8:30 pm, "2 days 01:30:00" or PT1H30M as seconds. It reads 1:30 as
 // hours and minutes, unless the unit min follows. It returns nil, nil for any other text.
 func parseClock(text string) (*big.Rat, *flaw.Flaw) {
+	text = withColon(text)
 	if len(text) > MaxNumberText || !strings.ContainsAny(text, ":P") {
 		return nil, nil
 	}
@@ -159,6 +174,7 @@ func clockDuration(text string) (d sim.Duration, ok bool, _ *flaw.Flaw) {
 // ReadClock returns the time since midnight of text such as 8:30 or 8:30 pm, and whether it has am
 // or pm. It returns false for other text, including lengths such as 8:30 h and 30:00.
 func ReadClock(text string) (d sim.Duration, half, ok bool) {
+	text = withColon(text)
 	if !strings.Contains(text, ":") {
 		return 0, false, false
 	}

@@ -150,6 +150,8 @@ type Expr struct {
 	// Next is the next time at which a condition, or a value that changes in steps, may change. It
 	// may be sim.Never. It draws no random numbers, and does not read Frame.It.
 	Next func(*Frame) sim.Time
+	// RowEnds holds Next of each step table that the value is computed from.
+	RowEnds []func(*Frame) sim.Time
 
 	// adopt is set for a local that has only held a plain 0 or inf. It gives that local a unit.
 	adopt func(Type) *Expr
@@ -250,6 +252,7 @@ func (e *Expr) From(operands ...*Expr) *Expr {
 		constant, e.Drifts = constant && !o.varies(), e.Drifts || o.Drifts
 		e.closed = e.closed && (o.closed || !o.varies())
 		e.Lasting = e.Lasting && o.lasts()
+		e.RowEnds = append(slices.Clip(e.RowEnds), o.RowEnds...)
 		e.usesTimeOfDay = e.usesTimeOfDay || o.usesTimeOfDay && e.Type.Kind == Number
 	}
 	if !constant {

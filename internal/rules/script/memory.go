@@ -124,6 +124,9 @@ func (field Field) Store(in Memory, value *Expr) func(*Frame) {
 		return func(f *Frame) {
 			*(*int64)(unsafe.Add(in(f), at)) = fp.Int64(max(-maxWhole, min(number(f), maxWhole)))
 		}
+	case field.Held == AsTicks && value.Const && number != nil:
+		ticks := sim.FromSeconds(number(nil))
+		return func(f *Frame) { *(*sim.Duration)(unsafe.Add(in(f), at)) = ticks }
 	case field.Held == AsTicks:
 		return func(f *Frame) { *(*sim.Duration)(unsafe.Add(in(f), at)) = sim.FromSeconds(number(f)) }
 	default:

@@ -130,6 +130,7 @@ func (t *Table) Compile(c *Call) *Expr {
 		}
 		if key.Rate != nil && key.Drifts && !key.fleeting && !t.Linear {
 			e.Next = func(f *Frame) sim.Time { return t.endOfRow(f, key) }
+			e.RowEnds = append(e.RowEnds, e.Next)
 		}
 		return e.From(key)
 	}
