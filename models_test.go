@@ -15,6 +15,7 @@ import (
 const modelLibraries = `
 internal/base/spelling internal/geo/streets internal/geo/worldmap internal/orbit internal/roads
 internal/reading/filetype internal/rules/script internal/compat internal/compat/ruleset
+internal/reading/quantity internal/reading/timetable
 `
 
 // libraryHelpers lists what those libraries may import besides: more code of the same sort.
@@ -23,7 +24,7 @@ internal/base/bytesize internal/base/numeral internal/base/stray internal/base/u
 internal/geo/crs internal/geo/geodata internal/geo/netdraw internal/geo/osm internal/geo/raster
 internal/geo/sidefiles
 internal/reading/asciigrid internal/reading/csvtext internal/reading/flaw internal/reading/geotiff
-internal/reading/quantity internal/rules/analysis
+internal/rules/analysis
 `
 
 // publicHelpers lists packages of the engine that anyone can import, and that do not touch a run:

@@ -30,7 +30,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"wolf-sheep":       {"--end", "5 s", "--set", "params.activation=all-at-once"},
 		"crowd":            {"--end", "20 s", "--set", "params.people=1000", "--balance", "every=3s"},
 		"dispatch":         {"--end", "1 d"},
-		"emergency":        {"--end", "1 d", "--set", "warm_up=6h"},
+		"emergency":        {"--end", "1 d", "--set", "warm_up=6h", "--set", "lookahead=100ms"},
 		"epidemic-town":    {"--end", "3 d"},
 		"epidemic-world":   {"--end", "5 d", "--set", "params.infected=200", "--set", "params.travel=0.2"},
 		"exercise":         {"--end", "2 min"},

@@ -27,7 +27,11 @@ func TestBuiltInModelsFitTheirStoredDescriptions(t *testing.T) {
 		}
 	}
 	for _, example := range scenarios.All() {
-		s, err := scenario.Load(example.Name, scenario.Options{Models: All()})
+		o := scenario.Options{Models: All()}
+		if example.Name == "emergency" {
+			o.Set = []string{"lookahead=100 ms"} // as in the stored runs of releases
+		}
+		s, err := scenario.Load(example.Name, o)
 		if err != nil {
 			t.Fatal(err)
 		}

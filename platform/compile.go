@@ -124,6 +124,7 @@ func (c *compiler) compile() (*World, error) {
 	if c.analysis != nil {
 		c.layOutPlatforms()
 	}
+	c.limits.readLookahead()
 	c.assemble()
 	c.readStreams()
 	results := c.outputs.readResults()
@@ -220,6 +221,7 @@ func (c *compiler) defineKinds() {
 	c.limits.deriveLookahead()
 	c.joinWatchers(c.limits.speed.value)
 	c.limits.set()
+	c.findUnseen()
 }
 
 func (c *compiler) defineHandlers() {

@@ -33,9 +33,12 @@ func (c *compiler) excludeCorrections() {
 		{compat.FirstLookahead, c.hasPart("dispatcher")},
 		{compat.Bearings, c.hasSlot(hasRangeError)},
 		{compat.SettingSteps, c.hasSlot(stepsOutsideQueues)},
+		{compat.WaitsAtHome, c.hasSlot(iteratesOverChanges)},
 		{ruleset.RoadNetworks.String(), read.roads || c.hasPart("driver") || c.hasPart("roads")},
 		{ruleset.OSMAreas.String(), read.osmFeatures},
 		{ruleset.MapUnits.String(), read.features || read.heights || read.roads},
+		{ruleset.GatesAndNames.String(), c.hasPart("roads")},
+		{compat.CountPeriods, c.hasSlot(hasCounts)},
 	} {
 		if !correction.used {
 			c.builder.UnaffectedBy(correction.entry)
@@ -54,6 +57,12 @@ func (c *compiler) hasPart(name string) bool {
 }
 
 func watches(t *template) bool { return len(t.watchers) > 0 }
+
+func iteratesOverChanges(s *Slot) bool {
+	return s.part.Name == "roads" && s.Setting("iterations").Exists() && s.Setting("changes").Exists()
+}
+
+func hasCounts(s *Slot) bool { return s.part.Name == "roads" && s.Setting("counts").Exists() }
 
 func hasRangeError(s *Slot) bool { return s.Setting("range_error").Exists() }
 

@@ -234,6 +234,7 @@ func (s *scope) inGroup(c *script.Call) *script.Expr {
 
 func (s *scope) remove(c *script.Call) *script.Expr {
 	c.Takes()
+	s.template.removes = true
 	return script.NewAction(func(f *script.Frame) { platformOf(f).Remove() })
 }
 

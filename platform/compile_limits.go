@@ -14,6 +14,8 @@ import (
 type engineLimits struct {
 	*compilation
 	speed, spawnRadius derived
+	// written is the value of the key lookahead, or 0.
+	written sim.Duration
 	// allowed is the longest lookahead that the parts allow.
 	allowed leastDelay
 	// fastest is the least delay of any event for another platform.
@@ -74,6 +76,25 @@ func farthest(space sim.Space) float64 {
 	return longest
 }
 
+// readLookahead reads the key before the parts are installed, which need to know whether it is 0.
+func (lim *engineLimits) readLookahead() {
+	node := lim.doc.Section("lookahead")
+	if !node.Exists() {
+		return
+	}
+	e := lim.values.fixed(node, script.Want{Type: secondsType()})
+	if !e.OK() {
+		return
+	}
+	d := sim.FromSeconds(e.Number(nil))
+	if d < 0 || d > 365*24*sim.Hour {
+		node.Errorf("expected 0 to a year", "%v is out of range", d)
+		return
+	}
+	lim.written = d
+	lim.world.instant = d == 0
+}
+
 func (lim *engineLimits) deriveLookahead() {
 	w := lim.world
 	by := "default"
@@ -89,18 +110,11 @@ func (lim *engineLimits) deriveLookahead() {
 				longest.value)
 		}
 	}
-	if node := lim.doc.Section("lookahead"); node.Exists() {
-		if e := lim.values.fixed(node, script.Want{Type: secondsType()}); e.OK() {
-			switch d := sim.FromSeconds(e.Number(nil)); {
-			case d <= 0 || d > 365*24*sim.Hour:
-				node.Errorf("expected 1 ns to a year", "%v is out of range", d)
-			case lim.allowed.isBelow(d):
-				node.Errorf("shorten it, or make that part slower",
-					"%v is more than the %v that %s allows", d, lim.allowed.value, lim.allowed.by)
-			default:
-				w.lookahead, by = d, "the key lookahead"
-			}
-		}
+	if lim.allowed.isBelow(lim.written) {
+		lim.doc.Section("lookahead").Errorf("shorten it, or make that part slower",
+			"%v is more than the %v that %s allows", lim.written, lim.allowed.value, lim.allowed.by)
+	} else if lim.written > 0 || w.instant {
+		w.lookahead, by = lim.written, "the key lookahead"
 	}
 	lim.doc.Note("lookahead: %v, set by %s", w.lookahead, by)
 	lim.fastest.lower(w.lookahead, by)
@@ -113,7 +127,7 @@ func (lim *engineLimits) deriveLookahead() {
 func (lim *engineLimits) set() {
 	w := lim.world
 	w.topSpeed = lim.speed.value
-	w.leastDelay = lim.fastest.value
+	w.leastDelay = min(lim.fastest.value, w.lookahead)
 	// The margin allows for rounding. A speed of 0 would tell the engine that positions may jump.
 	const margin, leastSpeed = 1 + 1e-6, 1e-6
 	limits := sim.Limits{
@@ -157,8 +171,28 @@ func (lim *engineLimits) set() {
 		}
 	}
 	lim.builder.SetLimits(limits)
+	if w.instant {
+		lim.builder.SetSequential()
+	}
 	if !lim.conservative {
 		lim.builder.AllowSpeculation()
+	}
+}
+
+// findUnseen spares the customers of a pure study of queues their publications. In such a study
+// all are at one place, nobody looks, and no other program takes part.
+func (c *compiler) findUnseen() {
+	w := c.world
+	isSpatial := func(t *template) bool {
+		return t.moves || t.spawnsFar || t.looks.value > 0 || t.watchers != nil
+	}
+	hasPlaces := c.extent.box != sim.Box{} || c.doc.Section("space").Exists()
+	if !w.instant || hasPlaces || c.inputs != nil || w.boarding != nil ||
+		slices.ContainsFunc(w.templates, isSpatial) {
+		return
+	}
+	for _, t := range w.templates {
+		t.unseen = !t.listed
 	}
 }
 

@@ -1,7 +1,6 @@
 package platform
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"reflect"
@@ -11,12 +10,13 @@ import (
 
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/reading/timetable"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
-const week = 7 * sim.Day
+const week = timetable.Week
 
 // lookup reads an entry of the section tables.
 type lookup struct {
@@ -81,6 +81,8 @@ func (l *lookup) read() {
 	}
 	switch {
 	case c.doc.Problems() > before:
+	case get("file").Exists() && !get("rows").Written() && l.hasTypedTimes(get("columns").Entries()):
+		l.readTypedFile(get("columns").Entries())
 	case get("file").Exists() && len(get("columns").Entries()) == 2 && !get("rows").Written():
 		l.readFile(get("columns").Entries())
 	case len(get("rows").Entries()) > 0 && !get("file").Written() && !get("columns").Written():
@@ -96,41 +98,21 @@ func (l *lookup) read() {
 	if l.daily {
 		l.Shift = c.clock().StartOfDay.Seconds()
 	}
-	if l.weekly && l.Key == textType() && !l.readWeekdays() {
+	if l.daily && l.Key == textType() {
+		l.readRota()
+	} else {
+		l.readManner()
+		l.checkTimes()
+		if get("overlap").Written() {
+			get("overlap").Warnf("remove it", "not used, because the keys are not ranges that repeat")
+		}
+	}
+	if c.doc.Problems() > before {
 		return
 	}
-	l.readManner()
-	l.checkTimes()
 	if line, help, problem := l.Complete(); problem != "" {
 		l.placeOf(line).Errorf(help, "%s", problem)
 	}
-}
-
-// readWeekdays turns keys such as "Fri 18:00" into times, and reports whether all keys have this
-// form.
-func (l *lookup) readWeekdays() bool {
-	if !l.compiler.doc.Section("start").Exists() {
-		l.placeOf(0).Errorf(`set a start date, as in "start: 2025-01-06"`,
-			"days of the week need a start date")
-		return false
-	}
-	firstDay := l.compiler.clock().FirstDay
-	for i, row := range l.Rows {
-		name, clock, _ := strings.Cut(strings.ToLower(row.Name), " ")
-		day := slices.IndexFunc(strings.Fields("monday tuesday wednesday thursday friday saturday sunday"),
-			func(full string) bool { return len(name) >= 3 && strings.HasPrefix(full, name) })
-		at, _, isClock := quantity.ReadClock(cmp.Or(strings.TrimSpace(clock), "0:00"))
-		if day < 0 || !isClock {
-			l.placeOf(i).Errorf(`write all keys like Mon or "Fri 18:00", or all as durations`,
-				"%q is not a valid time of the week", row.Name)
-			return false
-		}
-		at += sim.Duration(7+day-firstDay) * sim.Day
-		l.Rows[i].Name = ""
-		l.Rows[i].Key = (at % week).Seconds()
-	}
-	l.Key = secondsType()
-	return true
 }
 
 // checkTimes reports keys that were meant as hours, or for every day.
@@ -188,13 +170,18 @@ func (l *lookup) readBetween() {
 func (l *lookup) readRows(entries []scenario.Entry) {
 	l.placeOf = func(line int) scenario.Node { return entries[line].KeyNode() }
 	named := slices.ContainsFunc(entries, func(e scenario.Entry) bool {
-		return !startsNumber.MatchString(e.Key) && !strings.Contains(e.Key, "params.")
+		isName := !startsNumber.MatchString(e.Key) && !strings.Contains(e.Key, "params.")
+		return isName || l.daily && timetable.IsRange(e.Key)
 	})
 	var key, value script.Want
 	for i, e := range entries {
 		if e.Value.IsText() && strings.Contains(e.Value.Text(), ": ") {
 			l.placeOf(i).Errorf("put the key in quotes, as in {\"7:00\": 4/h}",
 				"inside { }, YAML ends a key at its first colon")
+			return
+		}
+		if l.weekly && named && !e.Value.Exists() {
+			l.placeOf(i).Errorf(`put a list of days in quotes, as in {"Sat,Sun": 2}`, "%s has no value", e.Key)
 			return
 		}
 		row := script.Row{
@@ -215,13 +202,15 @@ func (l *lookup) readKey(key scenario.Node, want script.Want) *script.Expr {
 	text := l.compiler.source.resolved(key).Text()
 	if d, _, isClock := quantity.ReadClock(text); isClock && l.daily {
 		return script.Constant(secondsType(), d.Seconds())
-	} else if !strings.Contains(text, ":") && !quantity.LooksLikeDate(text) {
+	} else if !isClock && !strings.Contains(text, ":") && !quantity.LooksLikeDate(text) {
 		return l.compiler.values.fixed(key, want)
 	}
 	at, ok := l.compiler.source.resolved(key).Time()
 	if l.daily && quantity.LooksLikeDate(text) {
 		key.Errorf(`write a time of day such as 7:30 or, with "repeat: 1 week", a day such as Mon`,
 			"a table that repeats after whole days cannot have dates")
+	} else if !ok && timetable.IsRange(text) {
+		key.Errorf(rangeHelp, "%q is a range of times, but the table does not repeat", text)
 	} else if !ok {
 		key.Errorf("write a time of day such as 7:30, a date or a duration", "%q is not a valid time", text)
 	}

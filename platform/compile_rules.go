@@ -124,6 +124,7 @@ func (r *rule) compileOn(t *template) {
 	for i, item := range on.Items() {
 		in, s := t.scope(), t.signal(item)
 		t.compiler.refs.trigger(t, item, s)
+		r.triggers = append(r.triggers, s)
 		in.unknownIt = s == nil
 		if s != nil {
 			in.it = s.layout

@@ -154,6 +154,9 @@ func (s *scope) gauge(c *script.Call) *script.Expr {
 func (s *scope) write(c *script.Call, param string, op sim.Op) *script.Expr {
 	value := c.Number(param)
 	o, key := s.seriesOf(c, value)
+	if o != nil && o.function == "observe" && o.typ == secondsType() && value.Drifts {
+		o.timedBy = append(o.timedBy, s.template.handle)
+	}
 	return script.NewAction(func(f *script.Frame) {
 		x := value.Number(f)
 		if math.IsInf(x, 0) {

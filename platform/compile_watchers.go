@@ -31,11 +31,11 @@ func (v *watcher) derive(w *World, speed float64) {
 	if w.earth && period < minReview.Seconds() {
 		period = usual // the reach covers the whole earth, so nobody can come from beyond it
 	}
-	if period < w.lookahead.Seconds() && w.space.Spec().Kind == sim.Torus {
+	if period < max(w.lookahead, 1).Seconds() && w.space.Spec().Kind == sim.Torus {
 		v.at.Errorf("make the space larger, or the distance or the lookahead smaller",
 			"a distance of %g m cannot be watched on so small a torus at %g m/s", v.radius, speed)
 	}
-	period = max(period, w.lookahead.Seconds())
+	period = max(period, max(w.lookahead, 1).Seconds())
 	v.period = sim.FromSeconds(period)
 	v.reach = min(v.radius+fp.Unfused(2*speed*(period+late)), w.everywhere)
 }

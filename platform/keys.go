@@ -45,7 +45,7 @@ func sectionKeys() []key {
 			choiceOf(streamChoices())},
 		key{"lookahead",
 			"the delay with which platforms see and affect each other; by default 100 ms, or less if a part requires it. " +
-				"If it is specified, radios may be faster", single()})
+				"If it is specified, radios may be faster. Use 0 for queues: platforms then exchange at once, in one region", single()})
 }
 
 // publicKeys are those that both templates and entries of platforms have.
@@ -101,7 +101,8 @@ func ruleKeys() []key {
 
 func lookupKeys() []key {
 	return []key{
-		{"rows", "the values by key: a number, a time of day, a date or a name", mappingOf(single())},
+		{"rows", "the values by key: a number, a time of day, a date, a name, " +
+			"or days and hours such as Mon-Fri 06:00-14:00", mappingOf(single())},
 		{"observed", "instead of rows, a list of observed values, from which empirical draws", oneOrMore()},
 		{"file", "instead of rows, a CSV or Parquet file", single()},
 		{"columns", "with file: the headings of the key and of the value, or the heading of the observed values, " +
@@ -109,6 +110,8 @@ func lookupKeys() []key {
 		{"between", "step (the default) keeps each value until the next key; linear interpolates",
 			choiceOf([]string{"step", "linear"})},
 		{"repeat", "the period of the keys, such as 360 deg; if it is whole days, keys are measured from midnight", single()},
+		{"overlap", "where the days and hours of several rows overlap: sum adds their values, " +
+			"and last takes the last row", choiceOf([]string{"sum", "last"})},
 		{"otherwise", "the value for keys out of range and for unknown names, or fail; " +
 			"by default the nearest end value is used, and unknown names fail", single()},
 	}

@@ -16,6 +16,9 @@ func (w *World) String(t Text) string { return w.texts[t] }
 // TemplateName returns the name of a template.
 func (w *World) TemplateName(t Template) string { return w.handleText(templateName, uint64(t)) }
 
+// PlatformName returns the name of a platform or, if it has none, its ID.
+func (w *World) PlatformName(id sim.EntityID) string { return w.handleText(platformName, uint64(id)) }
+
 // handleText returns the name that a handle stands for.
 func (w *World) handleText(typeName string, h uint64) string {
 	nth := func(n int, name func(i int) string) string {

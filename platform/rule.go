@@ -19,12 +19,15 @@ type rule struct {
 	at, every *script.Expr
 	timer     sim.Event[sim.None]
 	when      *script.Expr
-	// await, unless nil, keeps the timer of a rate up to date when an event ends.
+	// await, unless nil, keeps the timer of a rate up to date when an event ends. The condition
+	// of such a rule is never true.
 	await func(*Platform)
 	// fire runs the rule once it is triggered.
 	fire func(*Platform)
 	// period is the wait of every, or nil.
 	period *wait
+	// triggers holds the signals of on.
+	triggers []*signal
 	// delays holds the wait of after for each trigger.
 	delays []*wait
 	once   bool
@@ -72,7 +75,7 @@ func (p *Platform) testConditions() bool {
 	state := p.template.ruling.Of(p)
 	for _, r := range p.template.conditions {
 		switch {
-		case state.Spent&r.bit != 0:
+		case r.await != nil || state.Spent&r.bit != 0:
 		case !r.when.Bool(&p.frame):
 			state.Holding &^= r.bit
 		case state.Holding&r.bit == 0 && first == nil:

@@ -24,6 +24,8 @@ type series struct {
 	keyed   sim.KeyedSeries
 	// inResults is set if the section results uses the series.
 	inResults bool
+	// timedBy holds the templates that observe a time in it, which they compute from now.
+	timedBy []Template
 }
 
 // seriesFunctions names the function that writes each sim.SeriesKind.

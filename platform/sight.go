@@ -182,8 +182,13 @@ func (p *Platform) See(id sim.EntityID) (sim.Seen, bool) {
 	if i := p.berthOf(id); i >= 0 {
 		return p.seeHere(p.berths()[i]), true
 	}
-	if p.context.Now() >= sim.Time(p.world.lookahead) {
+	if p.context.Now() >= sim.Time(max(p.world.lookahead, 1)) {
 		return p.context.See(id)
+	}
+	if p.world.instant { // those that have started are visible already
+		if s, ok := p.context.See(id); ok {
+			return s, true
+		}
 	}
 	n := p.world.named[id]
 	if n == nil || n.template == nil || n.absent || id == p.ID() {

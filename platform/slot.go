@@ -46,7 +46,9 @@ type Slot struct {
 	found    bool
 	start    []func(*Platform)
 	switched []func(*Platform, bool)
-	figures  []func(*Platform) []Figure
+	// restopped is called when a part that is not working gains or loses a second reason.
+	restopped []func(*Platform)
+	figures   []func(*Platform) []Figure
 	// failed and repaired are raised by SetFailed.
 	failed, repaired Signal[sim.None]
 	// adjustable names the settings that a fork may change.

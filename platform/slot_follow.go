@@ -41,6 +41,17 @@ func (s *Slot) Follow(setting string, value Varying, stepped func(p *Platform)) 
 	return true
 }
 
+// BeginsRow reports whether a step table in the number reaches another row at this instant, even
+// if that row has the same value.
+func (n Number) BeginsRow(p *Platform) bool {
+	now := p.Now()
+	p.frame.Now--
+	begins := n.expr != nil && slices.ContainsFunc(n.expr.RowEnds,
+		func(end func(*script.Frame) sim.Time) bool { return end(&p.frame) == now })
+	p.frame.Now = now
+	return begins
+}
+
 // follows reports whether Follow has accepted a setting.
 func (s *Slot) follows(setting string) bool { return slices.Contains(s.followed, setting) }
 

@@ -40,3 +40,11 @@ func (s *Slot) Delays(d sim.Duration) {
 // Unlike Delays it lets the scenario set a longer lookahead, so its events may arrive before their
 // sender can be seen.
 func (s *Slot) Transmits(d sim.Duration) { s.compiler.limits.fastest.lower(d, s.at.Path()) }
+
+// NeedsLookahead declares that the part cannot work with lookahead 0.
+func (s *Slot) NeedsLookahead() {
+	if s.compiler.world.instant {
+		s.Errorf(`set a short one, such as "lookahead: 1 ms"`,
+			"the part %s counts its steps in lookaheads, so the lookahead cannot be 0", s.part.Name)
+	}
+}

@@ -57,6 +57,8 @@ type Use struct {
 	has     func(argument string) bool
 	// rule is nil unless the use is in a rule.
 	rule *rule
+	// trigger is nil unless that rule is on a signal.
+	trigger *signal
 	// boundHelp says how to bound an argument by a value.
 	boundHelp func(argument, example string) string
 }
@@ -210,6 +212,15 @@ func (m *Member) OnDemand() *Member {
 // Used reports whether a script names the member. It is for handlers.
 func (m *Member) Used() bool { return m.used }
 
+// Accepts reports whether the template accepts anything from outside.
+func (s *Slot) Accepts() bool { return s.template.accepts != nil }
+
+// Uses reports whether a script or an input names a member of the part, such as "fail". It is for
+// Slot.Later.
+func (s *Slot) Uses(member string) bool {
+	return slices.ContainsFunc(s.members, func(m *Member) bool { return m.name == member && m.used })
+}
+
 // expr compiles the member's name.
 func (m *Member) expr() *script.Expr {
 	complete := func(c *script.Call) *script.Expr {
@@ -255,6 +266,9 @@ func passed[A any](s *Slot, m *Member, c *script.Call) (compute func(*script.Fra
 	memory := c.Reserve(int(unsafe.Sizeof(*new(A))+7) / 8)
 	use := Use{name: c.Name, values: map[string]*script.Expr{}, has: c.Has}
 	use.rule = s.compiler.currentRule
+	if r := use.rule; r != nil && r.triggers != nil {
+		use.trigger = r.triggers[len(r.triggers)-1]
+	}
 	use.report = func(help, format string, args ...any) { c.Report(help, format, args...) }
 	use.boundHelp = func(_, example string) string { return "limit it, as in min(..., " + example + ")" }
 	var stores []func(*script.Frame)

@@ -85,6 +85,19 @@ func (s *Slot) chooseMessage(node scenario.Node) *MessageType {
 	return s.message
 }
 
+// ShareMessage gives the part the type of message that a setting of another part has chosen: the
+// first of a kind and a name in any template. It returns nil if there is no such type. Call it before
+// declaring anything that has a Message.
+func (s *Slot) ShareMessage(kind, name string) *MessageType {
+	for _, t := range s.compiler.world.templates {
+		if o := t.slot(name); o != nil && o.part.Name == kind && o.install(s.at) {
+			s.message = o.message
+			break
+		}
+	}
+	return s.message
+}
+
 // Inbox declares the part's signals for arriving messages, one for each type of message.
 func (s *Slot) Inbox() *Inbox {
 	in := &Inbox{slot: s}

@@ -15,9 +15,9 @@ type Posting struct {
 	slot *Slot
 	name string
 	get  func(*Platform) int
-	// totals holds, for each platform that posts, the sum of its changes. It is nil unless the
+	// totals holds, for each of platforms, the sum of its changes. It is nil unless the
 	// posting is used.
-	totals    map[sim.EntityID]*sim.Total
+	totals    []*sim.Total
 	platforms []sim.EntityID
 	// posted is the sum of the changes that the platform has added to its total.
 	posted State[int]
@@ -39,13 +39,13 @@ func (o *Posting) Use() {
 		return
 	}
 	s, t := o.slot, o.slot.template
-	o.totals = map[sim.EntityID]*sim.Total{}
+	o.totals = []*sim.Total{}
 	o.posted = DefineState[int](s)
 	s.OnAdd(func(id sim.EntityID, _ string) { o.platforms = append(o.platforms, id) })
 	s.Populate(func() {
 		for _, id := range o.platforms {
 			name := fmt.Sprintf("%s.%s of %d", s, o.name, id)
-			o.totals[id] = sim.DefineTotal(s.Builder(), name, "", "")
+			o.totals = append(o.totals, sim.DefineTotal(s.Builder(), name, "", ""))
 		}
 	})
 	t.needRuling()
@@ -58,10 +58,21 @@ func (o *Posting) Use() {
 
 func (o *Posting) post(p *Platform, value int) {
 	posted := o.posted.Of(p)
-	if total := o.totals[p.ID()]; total != nil && value != *posted {
+	if value == *posted {
+		return
+	}
+	if total := o.totalOf(p.ID()); total != nil {
 		total.Add(p.context, float64(value-*posted))
 		*posted = value
 	}
+}
+
+// totalOf returns nil if the platform does not post.
+func (o *Posting) totalOf(id sim.EntityID) *sim.Total {
+	if i, posts := slices.BinarySearch(o.platforms, id); posts {
+		return o.totals[i]
+	}
+	return nil
 }
 
 // Platforms returns the platforms that post, in the order of their IDs. It is for handlers, which
@@ -70,7 +81,7 @@ func (o *Posting) Platforms() []sim.EntityID { return o.platforms }
 
 // Of returns what a platform has posted. It returns false if that is not among Platforms.
 func (o *Posting) Of(p *Platform, id sim.EntityID) (value int, ok bool) {
-	total := o.totals[id]
+	total := o.totalOf(id)
 	if total == nil || p.context == nil {
 		return 0, total != nil
 	}

@@ -106,6 +106,19 @@ func (s Series[L]) Add(c *sim.Context, label L, x float64) { s.of.write(c, sim.O
 // levels of its labels.
 func (s Series[L]) Set(c *sim.Context, label L, x float64) { s.of.write(c, sim.OpSet, s.key(label), x) }
 
+// Writer returns a function that is Set for a sample, and otherwise Add. The label, if the series
+// has labels, is the platform's ID.
+func (s Series[L]) Writer() func(p *Platform, x float64) {
+	switch o := s.of; {
+	case o.function == "observe":
+		return func(p *Platform, x float64) { o.write(p.context, sim.OpSet, uint64(p.ID()), x) }
+	case o.labeled():
+		return func(p *Platform, x float64) { o.keyed.Add(p.context, uint64(p.ID()), x) }
+	default:
+		return func(p *Platform, x float64) { o.write(p.context, sim.OpAdd, 0, x) }
+	}
+}
+
 // Of returns the statistics of all labels together.
 func (s Series[L]) Of(f *sim.Final) sim.Stats { return f.Measured.Stats(s.of.index(f)) }
 

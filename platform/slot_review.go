@@ -1,6 +1,11 @@
 package platform
 
-import "github.com/simnode/simnode/sim"
+import (
+	"slices"
+	"unsafe"
+
+	"github.com/simnode/simnode/sim"
+)
 
 // This file lets a part look at a finished run, to warn of results that mislead.
 
@@ -23,3 +28,30 @@ func (s *Slot) Each(f *sim.Final, yield func(p *Platform)) {
 
 // InResults reports whether the scenario's section results uses the series. It is for OnResults.
 func (s Series[L]) InResults() bool { return s.of.inResults }
+
+// Describe names a platform for a warning, with its template unless the scenario has named it.
+func (w *World) Describe(f *sim.Final, id sim.EntityID) string {
+	text := w.PlatformName(id)
+	if w.named[id] != nil {
+		return text
+	}
+	f.States(func(other sim.EntityID, kind uint16, _ unsafe.Pointer) bool {
+		if other == id && w.byKind[kind] != nil {
+			text = w.byKind[kind].name + " " + text
+		}
+		return other < id
+	})
+	return text
+}
+
+// MeasuredTimes calls yield for each sample of times that the scripts of the chosen templates compute
+// from now.
+func (w *World) MeasuredTimes(
+	f *sim.Final, chosen func(Template) bool, yield func(name string, s sim.Stats),
+) {
+	for _, o := range w.series {
+		if slices.ContainsFunc(o.timedBy, chosen) {
+			yield(o.name, f.Measured.Stats(o.index(f)))
+		}
+	}
+}

@@ -2,6 +2,7 @@ package platform
 
 import (
 	"reflect"
+	"slices"
 
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/scenario"
@@ -10,13 +11,16 @@ import (
 
 // Roll lists the platforms of one template, wherever they are, and needs no range. Those of the
 // scenario are on it from time 0, and a spawned one at most a lookahead after its start.
-type Roll struct{ group *sim.Group }
+type Roll struct {
+	group    *sim.Group
+	template *template
+}
 
 // Roll returns the roll of the slot's template.
 func (s *Slot) Roll() *Roll {
 	rolls := Shared[[maxTemplates]*Roll](s)
 	if own := s.template; rolls[own.number] == nil {
-		r := &Roll{}
+		r := &Roll{template: own}
 		rolls[own.number] = r
 		s.compiler.deferred.handlers = append(s.compiler.deferred.handlers, func(t *template) {
 			if t == own {
@@ -33,6 +37,24 @@ func (r *Roll) All(p *Platform) []sim.EntityID { return r.group.Members(p.contex
 
 // Has reports whether a platform is on the roll.
 func (r *Roll) Has(p *Platform, id sim.EntityID) bool { return r.group.Has(p.context, id) }
+
+// Reaches reports whether a request that is sent now is sure to find a platform on the roll. That
+// can be known only with lookahead 0; see DefineRequest.
+func (r *Roll) Reaches(p *Platform, id sim.EntityID) bool {
+	switch {
+	case !p.world.instant:
+		return false
+	case id == p.ID():
+		return p.template == r.template
+	case r.template.removes:
+		return false
+	}
+	const few = 16 // for which a scan is faster
+	if all := r.All(p); len(all) <= few {
+		return slices.Contains(all, id)
+	}
+	return r.Has(p, id)
+}
 
 // Single reports whether there can be only one platform of the slot's template. It is for
 // Slot.Later.

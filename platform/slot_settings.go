@@ -10,6 +10,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -182,7 +183,13 @@ func (s *Slot) readSetting(f reflect.StructField, node scenario.Node, to any) {
 			*to = append(*to, c.source.choice(item, words(f.Tag.Get("enum"))))
 		}
 	case *float64:
-		*to = s.fixedNumber(f.Tag, node, s.numberType(f.Tag.Get("unit")))
+		isCompass := false
+		if f.Tag.Get("compass") == "yes" && node.IsText() {
+			*to, isCompass = quantity.ReadCompass(c.source.resolved(node).Text())
+		}
+		if !isCompass {
+			*to = s.fixedNumber(f.Tag, node, s.numberType(f.Tag.Get("unit")))
+		}
 	case *sim.Duration:
 		*to = sim.FromSeconds(s.fixedNumber(f.Tag, node, secondsType()))
 	case *sim.Time:
@@ -387,6 +394,7 @@ func (l limit) enforce(e *script.Expr, fail func(f *script.Frame, problem string
 	low, high := e.Range()
 	tested := &script.Expr{Type: e.Type, Number: test, Drifts: e.Drifts, Memoryless: e.Memoryless}
 	tested.Clocked, tested.Next = e.Clocked, e.Next
+	tested.RowEnds = e.RowEnds
 	tested.Exponential = e.Exponential
 	if math.IsInf(l.high, 1) {
 		tested.Veto = e.Veto

@@ -11,12 +11,21 @@ func (s *Slot) Working(p *Platform) bool {
 	return (p.core.Off|p.core.Failed)&s.bit == 0 && !p.core.Hidden && !(s.moves && p.Aboard())
 }
 
+// On reports whether the part is switched on, whether or not it has failed.
+func (s *Slot) On(p *Platform) bool { return p.core.Off&s.bit == 0 && !p.core.Hidden }
+
 // Failed reports whether the part has failed and is not repaired yet.
 func (s *Slot) Failed(p *Platform) bool { return p.core.Failed&s.bit != 0 }
 
 // OnSwitch calls f when Working changes. It is not called at the start, when the part may be off.
 func (s *Slot) OnSwitch(f func(p *Platform, working bool)) {
 	s.switched = append(s.switched, timedWith(s.label(), f))
+}
+
+// OnOffOrFailed is like OnSwitch, but also calls f when a part fails while it is off, and the like.
+func (s *Slot) OnOffOrFailed(f func(p *Platform)) {
+	s.OnSwitch(func(p *Platform, _ bool) { f(p) })
+	s.restopped = append(s.restopped, timed(s.label(), f))
 }
 
 // SetOn switches the part on or off.
@@ -43,6 +52,10 @@ func (s *Slot) setBit(p *Platform, bits *uint32, set bool) {
 	}
 	if s.Working(p) != worked {
 		s.tellSwitch(p, !worked)
+	} else if !worked {
+		for _, f := range s.restopped {
+			f(p)
+		}
 	}
 }
 

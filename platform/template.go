@@ -69,6 +69,10 @@ type template struct {
 	moves, listed, spawned bool
 	// parents holds the templates that can spawn it. nil stands for any.
 	parents []*template
+	// unseen is set if its platforms do not publish; see findUnseen.
+	unseen bool
+	// removes is set if one of its scripts calls remove.
+	removes bool
 	// spawnsFar is set if its platforms can spawn others away from themselves.
 	spawnsFar bool
 	// count is the number of its platforms at the start, and ids holds the first of them.

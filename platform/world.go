@@ -28,6 +28,8 @@ type World struct {
 	count int
 
 	lookahead sim.Duration
+	// instant is set if the lookahead is 0.
+	instant bool
 	// leastDelay is the least delay of any event for another platform: the engine's lookahead.
 	leastDelay sim.Duration
 	// topSpeed is the highest speed that a part or a recorded track has, in m/s.
@@ -81,3 +83,6 @@ type named struct {
 // Lookahead returns how late platforms see each other. It is also the least delay of an effect on
 // another platform, but see Slot.Transmits. It is known once the run has started.
 func (w *World) Lookahead() sim.Duration { return w.lookahead }
+
+// Instant reports whether the lookahead is 0. Unlike Lookahead, it is known during setup.
+func (w *World) Instant() bool { return w.instant }

@@ -2,6 +2,7 @@ package platform
 
 import (
 	"reflect"
+	"time"
 
 	"github.com/simnode/simnode/geo"
 	"github.com/simnode/simnode/internal/compat/ruleset"
@@ -14,6 +15,9 @@ import (
 
 // Team returns the workers among which setup may divide its work; see scenario.Document.Team.
 func (w *World) Team() sim.Team { return w.compiler.doc.Team() }
+
+// StartDate returns the date at time 0, and whether the scenario gives one.
+func (w *World) StartDate() (time.Time, bool) { return w.compiler.doc.Start() }
 
 // Corrected reports whether an entry of the model's Corrections applies to the run; see
 // scenario.Document.Corrected.

@@ -60,6 +60,8 @@ type Result struct {
 	Early *Result
 	// Flows has the totals of each network that has sim.Flows, by the name of the network.
 	Flows map[string][]float64
+	// Trips has the trips of those networks that report any.
+	Trips map[string]Trips
 }
 
 // Run runs one replication. If ctx is done before the end, it returns the error of ctx.
@@ -98,7 +100,7 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 	r.Results, r.Infinite, r.NullBooleans, err = summary.ResultsAndNulls(final)
 	r.Warnings = slices.Concat(out.Warnings, recorder.Warnings(), final.Warnings())
 	if err == nil {
-		r.Flows, err = flowsOf(final)
+		err = r.readFlows(final)
 	}
 	return r, cmp.Or(m.err, err)
 }
@@ -118,6 +120,9 @@ func seriesOf(p *sim.Program, recorder *record.Recorder) map[string]sim.Stats {
 
 // complete runs a program to its end and finishes the recording.
 func complete(ctx context.Context, p *sim.Program, recorder recording, regions int, from *node.Restore) (*node.Outcome, error) {
+	if p.IsSequential() {
+		regions = 1
+	}
 	out, err := node.Run(ctx, p, node.Options{Regions: regions, Sink: recorder, Restore: from})
 	if err := cmp.Or(err, ctx.Err()); err != nil {
 		return nil, err

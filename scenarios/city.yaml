@@ -18,6 +18,7 @@ services:
     profile: [2, 4, 3]
     scale: params.demand
     iterations: params.mornings
+    statistics: last    # the ambulances' times too are those of the last morning
 
 templates:
   ambulance:
@@ -28,3 +29,5 @@ templates:
       - {on: move.arrived, if: out, do: "observe(response, now - called); out = false; move.go(station)"}
 
 platforms: [{template: ambulance, count: 2, at: station}]
+
+results: {trip_time: city.trip_time, response_time: response.mean, gap: city.last_gap}

@@ -10,6 +10,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -32,6 +33,8 @@ type RunFlows struct {
 	Totals []byte `json:"totals,omitempty"`
 	// Scale is the factor by which the totals were made whole.
 	Scale float64 `json:"scale,omitempty"`
+	// Trips is zero if the model reports none, or none has arrived.
+	Trips replicate.Trips `json:"trips,omitzero"`
 }
 
 // runsWithFlows returns how many of the first replications of a point keep their totals, given the
@@ -45,14 +48,15 @@ func (s *Sweep) runsWithFlows(flows []RunFlows) int {
 }
 
 // setFlows keeps the totals that a run of p has had, by network.
-func (s *Sweep) setFlows(row *Row, p *sim.Program, totals map[string][]float64) error {
+func (s *Sweep) setFlows(row *Row, p *sim.Program, result replicate.Result) error {
+	totals := result.Flows
 	if len(totals) == 0 || len(s.Template.Factors) == 0 {
 		return nil
 	}
 	networks := networksWithFlows(p)
 	flows := make([]RunFlows, len(networks))
 	for i, n := range networks {
-		flows[i] = RunFlows{Network: n.Title, Links: len(totals[n.Title])}
+		flows[i] = RunFlows{Network: n.Title, Links: len(totals[n.Title]), Trips: result.Trips[n.Title]}
 	}
 	if row.Replication >= s.runsWithFlows(flows) {
 		row.Flows = flows
@@ -135,6 +139,8 @@ type pointFlows struct {
 	// keys is the RunFlows.Keys of all runs.
 	keys string
 	runs []runTotals
+	// arrived and tripTime observe the runs that have trips, with or without totals.
+	arrived, tripTime *observed
 	// succeeded counts all successful runs of the point, also those without totals.
 	succeeded int
 	// unkept counts the runs whose rows should have totals, but were stored by another program or
@@ -150,7 +156,7 @@ type runTotals struct {
 // readFlows returns the traffic of a network at a point. It ignores totals that a smaller design
 // has kept beyond runsWithFlows, so that results do not depend on the history of the ledger.
 func (d *Drive) readFlows(ctx context.Context, point int, network string) (*pointFlows, error) {
-	p := &pointFlows{point: point}
+	p := &pointFlows{point: point, arrived: d.Sweep.newObserved(), tripTime: d.Sweep.newObserved()}
 	return p, d.eachRow(ctx, point, int(d.counts[point]), func(r Row) error {
 		if r.Error != "" {
 			return nil
@@ -160,6 +166,10 @@ func (d *Drive) readFlows(ctx context.Context, point int, network string) (*poin
 		if i < 0 {
 			p.unkept++
 			return nil
+		}
+		if trips := r.Flows[i].Trips; trips.Arrived > 0 {
+			p.arrived.observe(r.Replication, trips.Arrived)
+			p.tripTime.observe(r.Replication, trips.Seconds)
 		}
 		p.add(r.Replication, &r.Flows[i], d.Sweep.runsWithFlows(r.Flows))
 		return nil

@@ -39,6 +39,8 @@ type FlowComparison struct {
 	Losses []LinkDifference `json:"losses"`
 	// N counts the runs of the point that enter the differences.
 	N int `json:"n"`
+	// Delay is nil unless the runs of both points have stored the times of their trips.
+	Delay *Delay `json:"delay,omitempty"`
 
 	// figure is nil if the report has no map.
 	figure *report.Figure
@@ -118,7 +120,7 @@ func (c *flowComparer) compareNetwork(ctx context.Context, network string, point
 		return err
 	}
 	first := len(c.comparisons)
-	var lists [][]mapdraw.Difference
+	var lists []mapdraw.Comparison
 	for _, point := range points {
 		here, err := c.load(ctx, point, network, base)
 		if err != nil {
@@ -131,7 +133,12 @@ func (c *flowComparer) compareNetwork(ctx context.Context, network string, point
 		if err != nil {
 			return err
 		}
-		lists = append(lists, list)
+		changes := differingChanges(here.network.Flows(), base.network.Flows())
+		c.comparisons[len(c.comparisons)-1].Delay, err = c.Sweep.delayOf(ctx, here, base, changes)
+		if err != nil {
+			return err
+		}
+		lists = append(lists, mapdraw.Comparison{Links: list, Changes: marksOf(changes, here)})
 	}
 	id := fmt.Sprint("flows-", first)
 	drawn, err := mapdraw.Differences(base.program, base.network, lists, id)
@@ -161,10 +168,10 @@ func (c *flowComparer) load(
 	if c.warnOfGaps(flows, network); len(flows.runs) == 0 {
 		return nil, nil
 	}
-	if base != nil && base.keys == flows.keys {
+	if base != nil && base.keys == flows.keys && base.network.Flows().Changes == nil {
 		return &linkedFlows{flows, base.program, base.network, base.links}, nil
 	}
-	linked, err := c.Sweep.setUpLinks(flows, network)
+	linked, err := c.Sweep.setUpLinks(flows, network, 0)
 	if err != nil {
 		c.warnf("the map of %s omits point %d: %v", network, point, err)
 	}
@@ -190,13 +197,13 @@ func (c *flowComparer) warnOfGaps(p *pointFlows, network string) {
 }
 
 // setUpLinks repeats the setup of a run, because the names and courses of links are too large for
-// a row.
-func (s *Sweep) setUpLinks(flows *pointFlows, network string) (*linkedFlows, error) {
+// a row. run is an index in flows.runs.
+func (s *Sweep) setUpLinks(flows *pointFlows, network string, run int) (*linkedFlows, error) {
 	v, err := s.Template.At(flows.point)
 	if err != nil {
 		return nil, err
 	}
-	p, err := v.Program(s.Seed(flows.point, flows.runs[0].replication))
+	p, err := v.Program(s.Seed(flows.point, flows.runs[run].replication))
 	if err != nil {
 		return nil, err
 	}

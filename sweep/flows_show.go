@@ -25,14 +25,14 @@ func (c *flowComparer) addMap(to *FlowComparison, m report.Map) {
 	}
 }
 
-// maps returns the findings with maps, after the differences in the outputs at their points.
+// maps returns the findings with maps, followed by the differences in the outputs at their points.
 func (p *page) maps() []finding {
 	list := p.flowFindings(maxStreets)
 	if len(list) == 0 {
 		return nil
 	}
 	points := p.Points[:min(len(p.Points), maxMapped+1)]
-	return slices.Insert(list, 0, p.differences(p.firstShown(pageOutputs), points))
+	return append(list, p.differences(p.firstShown(pageOutputs), points))
 }
 
 // flowFindings returns a finding for each map, with up to so many gains and as many losses.

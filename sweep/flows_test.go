@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/stats"
 	"github.com/simnode/simnode/summary"
 )
@@ -244,7 +245,8 @@ func TestRowsKeepFlowsWithinTheirLimits(t *testing.T) {
 	keeping := maxFlowValues / 10 / 2
 	for replication, want := range map[int]bool{keeping - 1: true, keeping: false} {
 		row := Row{Replication: replication}
-		check(t, s.setFlows(&row, p, map[string][]float64{network: make([]float64, 10)}))
+		totals := map[string][]float64{network: make([]float64, 10)}
+		check(t, s.setFlows(&row, p, replicate.Result{Flows: totals}))
 		if hasTotals(row.Flows) != want {
 			t.Errorf("replication %d has %v", replication, row.Flows)
 		}

@@ -43,8 +43,8 @@ type page struct {
 	Sections []template.HTML
 	Script   template.JS
 	Varied   []factor
-	// Answers come before the overview, and Maps and OverTime after it.
-	Answers, Maps, OverTime []template.HTML
+	// Delays, Maps and Answers come before the overview, and OverTime after it.
+	Delays, Maps, Answers, OverTime []template.HTML
 	// sample lists the points in tables and scatter plots.
 	sample []int
 }
@@ -109,6 +109,7 @@ func (s *Summary) Page() ([]byte, error) {
 		answers = append(answers, s.candidates(s.firstShown(pageOutputs)))
 	}
 	answers = append(answers, s.warnedPoints()...)
+	p.Delays = fitting(s.delays())
 	p.Answers = fitting(answers)
 	p.Maps = fitting(p.maps())
 	p.OverTime = fitting(p.overTime())

@@ -221,7 +221,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 		return p, err
 	}, o)
 	if err == nil {
-		err = r.setFlows(&row, program, result.Flows)
+		err = r.setFlows(&row, program, result)
 	}
 	if err == nil {
 		err = r.setCurves(&row, result)

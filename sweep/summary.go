@@ -188,8 +188,12 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	if s.WarmUp > 0 {
 		warmUp = fmt.Sprintf(", each counted after a warm-up of %v", sim.FromSeconds(s.WarmUp))
 	}
-	fmt.Fprintf(t, "%s: model %s, seed %d, %s runs%s%s\n\n", summary.OneLine(s.Scenario),
+	fmt.Fprintf(t, "%s: model %s, seed %d, %s runs%s%s\n", summary.OneLine(s.Scenario),
 		summary.OneLine(s.Model), s.Seed, summary.Group(uint64(s.Runs)), warmUp, s.headingSuffix())
+	for _, f := range s.delays() {
+		f.print(t)
+	}
+	fmt.Fprintln(t)
 	points := s.Points[:min(len(s.Points), maxLines)]
 	outputs := s.firstShown(maxLines / max(len(points), 1))
 	if s.Fit != nil || len(s.Sensitivity) > 0 {

@@ -12,7 +12,9 @@ import (
 type Change struct {
 	Links []int32
 	Window
-	Closed bool
+	// Surprise is set if drivers do not expect the change. It applies only to the last iteration.
+	Surprise bool
+	Closed   bool
 	// Lanes replaces the number of lanes unless it is 0. The capacity changes in proportion.
 	Lanes float64
 	// Capacity replaces the capacity unless it is 0. It is in vehicles a second.
@@ -21,6 +23,8 @@ type Change struct {
 	Speed float64
 	// SpeedLimit lowers any higher speed unless it is 0. It is in m/s.
 	SpeedLimit float64
+	// Again is set for the next occurrence of daily hours that are under way at the start.
+	Again bool
 }
 
 // Window is a span of time that counts from the start of an iteration. Until lies outside the span,
@@ -54,7 +58,7 @@ func (c *Change) apply(l *streets.Link) {
 func Apply(net *streets.Network, changes []Change) (changed *streets.Network, timed []Change) {
 	changed = net
 	for _, c := range changes {
-		if !c.IsWhole() {
+		if !c.IsWhole() || c.Surprise {
 			timed = append(timed, c)
 			continue
 		}

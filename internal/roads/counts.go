@@ -67,6 +67,9 @@ func (c *Counts) Results() []Result {
 			f.WholeRun(c.Traffic.Name + "." + name)
 			simulated, distances := c.Compare(f)
 			c.warnOfUneven(f, simulated)
+			if len(distances) == 0 {
+				return math.NaN()
+			}
 			sum := 0.0
 			for _, d := range distances {
 				sum += value(d)

@@ -226,3 +226,22 @@ func (d *Demand) BusyHours() int {
 	}
 	return max(hours, 1)
 }
+
+// SimulatedHours returns the whole hours from time 0 in which a trip departs, or to which the
+// profile gives a weight.
+func (d *Demand) SimulatedHours() (hours []Window) {
+	isBusy := make([]bool, max(d.Hours(), len(d.Profile)))
+	for hour, weight := range d.Profile {
+		isBusy[hour] = d.followsProfile && weight > 0
+	}
+	for _, trip := range d.Trips {
+		isBusy[trip.Depart/sim.Time(sim.Hour)] = true
+	}
+	for hour, busy := range isBusy {
+		if busy {
+			from := sim.Time(sim.Hour.Mul(int64(hour)))
+			hours = append(hours, Window{from, from.Add(sim.Hour)})
+		}
+	}
+	return hours
+}

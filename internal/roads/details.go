@@ -11,38 +11,17 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// describeIterations tells summaries, reports and the view which iteration each figure covers.
-func (t *Traffic) describeIterations() {
-	last := t.Iterations
-	unrouted := last
-	if t.Rules.Lacks(ruleset.RoadNetworks) {
-		unrouted = 1
-	}
-	t.builder.DescribeIterations(sim.Iterations{
-		Count:  last,
-		Period: t.Period,
-		Results: map[string]int{
-			t.Name:                      last,
-			t.Name + ".first_trip_time": 1,
-			t.Name + ".gap":             last - 1,
-		},
-		Series: map[string]int{
-			t.Name + ".trip_time":     last,
-			t.Name + ".without_route": unrouted,
-			t.Name + ".postponed":     last,
-			t.Name + "_trips":         last,
-			t.Name + "_links":         last,
-		},
-	})
-}
+// linkView describes the links of a Traffic to the view.
+type linkView struct{ traffic *Traffic }
 
-// details describes a link to the view. s is the junction at the link's end, or nil for only the
+// details describes a link. s is the junction at the link's end, or nil for only the
 // facts that never change.
-func (t *Traffic) details(link int32, s *junction, now sim.Time) sim.DetailGroup {
+func (v linkView) details(link int32, s *junction, now sim.Time) sim.DetailGroup {
+	t := v.traffic
 	given := &t.Network.Links[link]
 	var fields []sim.Field
 	if s != nil {
-		fields = t.trafficFields(link, s, now)
+		fields = v.trafficFields(link, s, now)
 	}
 	fields = append(fields,
 		sim.NumberField("length", math.Round(given.Length), "m"),
@@ -64,15 +43,16 @@ func (t *Traffic) details(link int32, s *junction, now sim.Time) sim.DetailGroup
 
 // trafficFields returns a link's flow in the last complete interval, or so far in the first
 // interval, and the link's queue.
-func (t *Traffic) trafficFields(link int32, s *junction, now sim.Time) []sim.Field {
+func (v linkView) trafficFields(link int32, s *junction, now sim.Time) []sim.Field {
+	t := v.traffic
 	k := t.links[link].queue
 	current := t.intervalAt(s, now)
 	left := make([]int32, current+1)
 	total := int32(s.port(k).Passed)
 	left[current] = total
 	for i, one := range s.Queues[k].Tallies {
-		left[min(i, current)] += t.leftIn(s, one)
-		total += t.leftIn(s, one)
+		left[min(i, current)] += v.leftIn(s, one)
+		total += v.leftIn(s, one)
 	}
 	counted := max(current-1, 0)
 	from := sim.Time(t.Interval.Mul(int64(counted)))
@@ -91,8 +71,8 @@ func (t *Traffic) trafficFields(link int32, s *junction, now sim.Time) []sim.Fie
 
 // leftIn returns the number of vehicles that have left a queue in an interval. Before its last
 // iteration, a run of an earlier program counts each vehicle only for the interval of its arrival.
-func (t *Traffic) leftIn(s *junction, one tally) int32 {
-	if t.Rules.Lacks(ruleset.RoadNetworks) && !t.isLast(s.Iteration) {
+func (v linkView) leftIn(s *junction, one tally) int32 {
+	if v.traffic.Rules.Lacks(ruleset.RoadNetworks) && !v.traffic.isLast(s.Iteration) {
 		return one.Came
 	}
 	return one.Left

@@ -6,15 +6,6 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// load returns the share of a link's room that the waiting vehicles take. Without queues, it
-// returns the share of the link's capacity that is used.
-func (t *Traffic) load(link int32, waiting float64) float64 {
-	if a := t.assigned; a != nil {
-		return a.Flows[link] / (t.Network.Links[link].Capacity * a.Seconds)
-	}
-	return min(waiting/float64(t.links[link].room), 1)
-}
-
 // Draw shows the load of the links on a network, whose edge e is a piece of link linkOf[e]. It also
 // adds a GeoJSON file of the links to the run's output.
 func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
@@ -35,7 +26,7 @@ func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 		},
 		Closed: func(a sim.Arc, at sim.Time) bool { return t.IsClosed(int(linkOf[a.Edge]), at) },
 		Details: func(a sim.Arc, s *junction, now sim.Time) sim.DetailGroup {
-			return t.details(linkOf[a.Edge], s, now)
+			return linkView{t}.details(linkOf[a.Edge], s, now)
 		},
 	})
 	net.MapHistory(func(f *sim.Final) sim.EdgeHistory {
@@ -54,7 +45,7 @@ func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 		})
 		return history
 	})
-	t.builder.File(t.FileName("_links.geojson"), t.writeGeoJSON)
+	t.builder.File(t.FileName("_links.geojson"), linkFile{t}.write)
 }
 
 // inFileName replaces the letters that sim.Builder.File refuses.
@@ -63,14 +54,6 @@ func inFileName(r rune) rune {
 		return '_'
 	}
 	return r
-}
-
-// meanQueue estimates the mean length of a queue in an interval by Little's law.
-func (t *Traffic) meanQueue(one tally) float64 {
-	if one.Left == 0 {
-		return float64(one.Longest)
-	}
-	return min(float64(one.LeftWait)/float64(t.Interval), float64(one.Longest))
 }
 
 // FileName returns the name of one of the traffic's output files, given the name's ending.

@@ -46,11 +46,5 @@ func (t *Traffic) leftWithin(tallies []tally, w Window) (vehicles float64) {
 			vehicles += float64(one.Left)
 		}
 	}
-	return vehicles
-}
-
-// windowOf returns the window of an interval.
-func (t *Traffic) windowOf(interval int) Window {
-	from := sim.Time(t.Interval.Mul(int64(interval)))
-	return Window{from, from.Add(t.Interval)}
+	return t.scaledUp(vehicles)
 }

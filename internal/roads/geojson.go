@@ -9,10 +9,12 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
 )
+
+// linkFile is the GeoJSON file of a Traffic's links.
+type linkFile struct{ traffic *Traffic }
 
 type linkFeature struct {
 	Type     string `json:"type"`
@@ -41,6 +43,8 @@ type linkProperties struct {
 	B     *float64 `json:"b,omitempty"`
 	Power *float64 `json:"power,omitempty"`
 	Toll  float64  `json:"toll,omitempty"`
+	// OtherNames is that of streets.Link.
+	OtherNames string `json:"other_names,omitempty"`
 	// AtLights is set if the map has lights at the link's end, but no plan stops its vehicles.
 	AtLights bool  `json:"at_lights,omitempty"`
 	Closed   bool  `json:"closed,omitempty"`
@@ -65,7 +69,8 @@ type linkProperties struct {
 
 func thousandths(x float64) float64 { return math.Round(x*1000) / 1000 }
 
-func (t *Traffic) properties(i int, tallies []tally, intervals int) linkProperties {
+func (g linkFile) properties(i int, tallies []tally, intervals int) linkProperties {
+	t := g.traffic
 	given := &t.Network.Links[i]
 	l := &t.links[i]
 	all := sum(tallies)
@@ -82,6 +87,7 @@ func (t *Traffic) properties(i int, tallies []tally, intervals int) linkProperti
 		FreeTime:   thousandths(given.FreeTime),
 		Signal:     l.signal != nil,
 		Ways:       given.Ways,
+		OtherNames: given.OtherNames,
 		Toll:       given.Toll,
 		AtLights:   given.Signal && l.signal == nil,
 		Closed:     given.Closed,
@@ -122,19 +128,6 @@ func (t *Traffic) properties(i int, tallies []tally, intervals int) linkProperti
 	return p
 }
 
-// overallTime returns the mean travel time in seconds of all vehicles that have left a link.
-func (t *Traffic) overallTime(l *link, tallies []tally) float64 {
-	all := sum(tallies)
-	if l.timetable == 0 || all.Left == 0 {
-		return t.meanTime(l, all, t.windowOf(0))
-	}
-	seconds := 0.0
-	for k, one := range tallies {
-		seconds += fp.Unfused(float64(one.Left) * t.meanTime(l, one, t.windowOf(k)))
-	}
-	return seconds / float64(all.Left)
-}
-
 // forbiddenAfter returns the values of linkProperties.NoRouteAlong, by the index of the link.
 func forbiddenAfter(net *streets.Network) map[int32][][]int32 {
 	after := map[int32][][]int32{}
@@ -148,8 +141,9 @@ func forbiddenAfter(net *streets.Network) map[int32][][]int32 {
 	return after
 }
 
-// writeGeoJSON writes one line for each link, with the link's traffic in the last iteration.
-func (t *Traffic) writeGeoJSON(f *sim.Final, to io.Writer) error {
+// write writes one line for each link, with the link's traffic in the last iteration.
+func (g linkFile) write(f *sim.Final, to io.Writer) error {
+	t := g.traffic
 	w := bufio.NewWriter(to) // keeps its first error for Flush
 	credit, _ := json.Marshal(t.Network.Credit)
 	w.WriteString(`{"type":"FeatureCollection","attribution":` + string(credit))
@@ -174,7 +168,7 @@ func (t *Traffic) writeGeoJSON(f *sim.Final, to io.Writer) error {
 			from := min(first+i*linksPerPiece, len(byLink))
 			piece := byLink[from:min(from+linksPerPiece, len(byLink))]
 			tasks = append(tasks, func() {
-				errs[i] = t.encodeLinks(&next[i], from, piece, intervals, forbidden)
+				errs[i] = g.encodeLinks(&next[i], from, piece, intervals, forbidden)
 			})
 		}
 		f.Team.Do(tasks...)
@@ -189,7 +183,7 @@ func (t *Traffic) writeGeoJSON(f *sim.Final, to io.Writer) error {
 }
 
 // encodeLinks appends a feature for each element of byLink, which starts at the link first.
-func (t *Traffic) encodeLinks(
+func (g linkFile) encodeLinks(
 	to *bytes.Buffer, first int, byLink [][]tally, intervals int, forbidden map[int32][][]int32,
 ) error {
 	encoder := json.NewEncoder(to)
@@ -201,11 +195,11 @@ func (t *Traffic) encodeLinks(
 		if link > 0 {
 			to.WriteByte(',')
 		}
-		feature.Properties = t.properties(link, tallies, intervals)
+		feature.Properties = g.properties(link, tallies, intervals)
 		feature.Properties.NoRouteAlong = forbidden[int32(link)]
 		feature.Geometry.Coordinates = feature.Geometry.Coordinates[:0]
-		for _, at := range t.Network.Links[link].Shape {
-			x, y, _ := streets.ConversionOf(t.Network).OnEarth(at.X, at.Y)
+		for _, at := range g.traffic.Network.Links[link].Shape {
+			x, y, _ := streets.ConversionOf(g.traffic.Network).OnEarth(at.X, at.Y)
 			feature.Geometry.Coordinates = append(feature.Geometry.Coordinates, [2]float64{x, y})
 		}
 		if err := encoder.Encode(&feature); err != nil {

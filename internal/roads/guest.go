@@ -48,16 +48,10 @@ func (t *Traffic) Route(r *Router, from, to int32, now sim.Time) (route []int32,
 		route, ok = r.Between(from, to)
 		return route, 0, ok
 	}
-	q := query{schedule: t.schedule, depart: milliseconds(t.intoIteration(now))}
+	q := query{schedule: t.scheduleAt(now), depart: milliseconds(t.intoIteration(now))}
 	route, ok = r.between(from, to, q)
 	whole := append(slices.Clip(route), to)
 	return route, float64(r.costOf(q, whole)-r.costOf(query{}, whole)) / 1000, ok
-}
-
-// Slowdown returns the ratio of a link's driving time now to its DrivingTime.
-func (t *Traffic) Slowdown(link int, now sim.Time) float64 {
-	l := &t.links[link]
-	return float64(t.timeOn(l, now)) / float64(l.time)
 }
 
 // Ask queues a guest at the end of a link, from where it wants to enter the next. A guest that

@@ -151,19 +151,6 @@ func (t *Traffic) join(c *sim.Context, s *junction, k int32, w *waiter) {
 	}
 }
 
-func (t *Traffic) hasRoom(s *junction, link int32, now sim.Time) bool {
-	return link == noLink || t.freeRoom(s, &t.links[link], now) > 0
-}
-
-// freeRoom returns how many vehicles may take an exit of a junction now.
-func (t *Traffic) freeRoom(s *junction, exit *link, now sim.Time) int32 {
-	room := s.port(exit.exit).Room
-	if exit.timetable != 0 {
-		return t.roomInPhase(exit, room, now)
-	}
-	return room
-}
-
 // linkOf returns the link that ends at queue k, or nil for a driveway. The queue must not be empty.
 func (t *Traffic) linkOf(s *junction, k int32) *link {
 	if k >= s.Entries {
@@ -332,4 +319,72 @@ func (t *Traffic) takeWake(c *sim.Context, s *junction, _ sim.None) {
 		s.Wake = 0
 		t.serve(c, s)
 	}
+}
+
+// detour gives a waiting vehicle whose next link is closed the fastest route from here. The vehicle
+// may turn round, and keeps its route if it is faster to wait. from is nil in a driveway.
+func (t *Traffic) detour(c *sim.Context, w *waiter, from *link) {
+	q := t.plans.queryOf(w.Journey.Vehicle.trip())
+	q.schedule = t.scheduleAt(c.Now())
+	q.depart = milliseconds(t.intoIteration(c.Now()))
+	if from != nil {
+		q.behind = []int32{w.Journey.Vehicle.Link}
+		allowed := t.router.next(w.Journey.Vehicle.Link)
+		q.first = slices.DeleteFunc(slices.Clone(t.router.exits[from.to]), func(exit int32) bool {
+			return t.links[exit].to != from.from && !slices.Contains(allowed, exit)
+		})
+	}
+	t.router.find(q, func(route []int32, _ int64) {
+		if route[0] == w.Next {
+			return
+		}
+		on := w.Journey.Vehicle.Link
+		w.Journey.Vehicle.Link = w.Next
+		w.Journey = t.router.divert(w.Journey, route)
+		w.Journey.Vehicle.Link = on
+		w.Next = route[0]
+	})
+}
+
+// closeIteration clears a junction for the next iteration, and sends its delays to a planner.
+func (t *Traffic) closeIteration(c *sim.Context, s *junction, _ sim.None) {
+	here := t.junctionOf(c.Self())
+	meter := delayMeter{t.Interval, t.intervalsOfPeriod(), t.converges()}
+	var rows []int32
+	t.tallyPassed(s, c.Now())
+	for k, i := range slices.Concat(t.router.entries[here], t.router.exits[here]) {
+		q := &s.Queues[k]
+		from := &t.links[i]
+		number := 2 * i
+		cleared := t.clear(c, s, q)
+		if int32(k) >= s.Entries { // a driveway
+			from = nil
+			number++
+		} else if cleared > 0 {
+			s.port(int32(k)).Queued = len(q.Waiting) > 0
+			t.vacate(c, from, cleared)
+		}
+		rows = meter.appendRow(rows, number, q.Tallies, from)
+		q.Tallies = nil
+	}
+	t.plans.report(c, here, rows)
+	s.Busy = slices.DeleteFunc(s.Busy, func(k int32) bool { return len(s.Queues[k].Waiting) == 0 })
+	s.Iteration++
+	if !t.isLast(s.Iteration) {
+		c.Again(t.Period)
+	}
+	t.serve(c, s)
+}
+
+// clear removes all vehicles except guests from a queue, and returns how many it removed.
+func (t *Traffic) clear(c *sim.Context, s *junction, q *queue) int32 {
+	before := len(q.Waiting)
+	q.Waiting = slices.DeleteFunc(q.Waiting, func(w waiter) bool {
+		if w.Guest == 0 {
+			t.noteWait(s, q, &w, c.Now())
+			t.abandon(c, &w.Journey.Vehicle)
+		}
+		return w.Guest == 0
+	})
+	return int32(before - len(q.Waiting))
 }

@@ -8,6 +8,10 @@ import "github.com/simnode/simnode/sim"
 // longWait is the wait, in seconds, from which postponed trips get a warning.
 const longWait = 300
 
+// shortWait is the longest wait that a trip accepts only to avoid a jam. The jam may be gone in
+// the next iteration, but most trips keep their routes.
+const shortWait = sim.Minute
+
 // postponing is the part of a Traffic that only a schedule needs.
 type postponing struct {
 	// lateStart is the event at which a postponed trip starts.
@@ -23,7 +27,8 @@ func (t *Traffic) definePostponing() {
 
 // postpone reports whether a trip has to wait for a closure, and then schedules its start.
 func (t *Traffic) postpone(c *sim.Context, j *journey) bool {
-	wait := t.waitForClosures(j, t.intoIteration(c.Now()))
+	route := t.router.unpack(make([]int32, 0, 256), *j)
+	wait := t.waitForClosures(route, t.intoIteration(c.Now()))
 	if wait == 0 {
 		return false
 	}
@@ -39,23 +44,6 @@ func (t *Traffic) postpone(c *sim.Context, j *journey) bool {
 	return true
 }
 
-// waitForClosures returns how long a journey that starts at a time of an iteration would wait for
-// closed links, on empty roads.
-func (t *Traffic) waitForClosures(j *journey, at sim.Time) (wait sim.Duration) {
-	for _, link := range t.router.unpack(make([]int32, 0, 256), *j) {
-		l := &t.links[link]
-		driving := l.time
-		if l.timetable != 0 {
-			open := t.schedule.openPhase(l, at)
-			wait += max(open.From.Sub(at), 0)
-			at = max(at, open.From)
-			driving = open.time
-		}
-		at = at.Add(driving + sim.FromSeconds(l.signal.meanWait()))
-	}
-	return wait
-}
-
 func (t *Traffic) startLate(c *sim.Context, s *junction, j journey) {
 	if i := j.Vehicle.iteration(); !t.isLast(i) && c.Now() >= t.closingOf(i) {
 		t.abandon(c, &j.Vehicle)
@@ -64,16 +52,32 @@ func (t *Traffic) startLate(c *sim.Context, s *junction, j journey) {
 	t.start(c, s, &j)
 }
 
-// countPostponed returns the number of trips of the last iteration that waited at their origins.
-func (t *Traffic) countPostponed(f *sim.Final) float64 {
-	if t.schedule == nil {
-		return 0
+// findFastest is Router.find for a trip that has a route. It gives the current route rather than
+// one that waits longer for closures, beyond shortWait.
+func (p *planning) findFastest(q query, current []int32, use func([]int32, int64)) bool {
+	t := p.traffic
+	if q.schedule == nil {
+		return t.router.find(q, use)
 	}
-	waits := t.postponed.Of(f)
-	if waits.Count > 0 && waits.Max > longWait {
-		f.Warnf("%s: %d of %d trips have no faster option than waiting for a closure to end, "+
-			"for up to %.0f s; their waits make up %.0f s of trip_time",
-			t.Name, waits.Count, len(t.trips), waits.Max, waits.Sum/float64(t.tripTime.Of(f).Count))
+	depart := atMillisecond(q.depart)
+	accepted := max(t.waitForClosures(current, depart), shortWait)
+	isUsed := false
+	offer := func(route []int32, cost int64) {
+		isUsed = t.waitForClosures(route, depart) <= accepted
+		if isUsed {
+			use(route, cost)
+		}
 	}
-	return float64(waits.Count)
+	if !t.router.find(q, offer) {
+		return false
+	}
+	if !isUsed {
+		around := q
+		around.shunsClosures = true
+		t.router.find(around, offer)
+	}
+	if !isUsed {
+		use(current, t.router.costOf(q, current))
+	}
+	return true
 }

@@ -1,7 +1,7 @@
 package roads
 
 import (
-	"strconv"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
@@ -67,10 +67,7 @@ func (y *tally) addPassed(p *port, n uint16) {
 
 func (t *Traffic) defineRecording() {
 	b, prefix := t.builder, t.Name+"."
-	iterations := make([]string, t.Iterations)
-	for i := range iterations {
-		iterations[i] = strconv.Itoa(i + 1)
-	}
+	iterations := iterationLabels(t.Iterations)
 	t.driving = sim.DefineGauge(b, prefix+"driving", "",
 		"vehicles that are under way or waiting to start", 0)
 	t.tripTime = sim.DefineSample(b, prefix+"trip_time", "s",
@@ -98,13 +95,6 @@ func (t *Traffic) defineRecording() {
 		truncated := at.Name[:min(len(at.Name), len(name{}))]
 		copy(t.names[j][:], strings.ToValidUTF8(truncated, ""))
 	}
-}
-
-// intervalAt returns the index of the interval that contains a time, within the junction's current
-// iteration.
-func (t *Traffic) intervalAt(s *junction, at sim.Time) int {
-	// One expression keeps the function small enough to be inlined.
-	return int(min(max(at.Sub(t.startOf(s.Iteration)), 0)/t.Interval, MaxIntervals-1))
 }
 
 func (q *queue) tally(interval int) *tally {
@@ -146,8 +136,10 @@ func (t *Traffic) noteQueue(c *sim.Context, s *junction, q *queue) {
 // notePassage counts a vehicle that leaves a queue.
 func (t *Traffic) notePassage(c *sim.Context, s *junction, k int32, w *waiter) {
 	q := &s.Queues[k]
-	if !t.isLast(s.Iteration) {
+	if !t.isLast(s.Iteration) || t.converges() {
 		t.noteWait(s, q, w, c.Now())
+	}
+	if !t.isLast(s.Iteration) {
 		if t.Rules.Has(ruleset.RoadNetworks) { // Only the view reads this count.
 			q.tally(t.intervalAt(s, c.Now())).Left++
 		}
@@ -214,23 +206,42 @@ func (t *Traffic) endInterval(c *sim.Context, s *junction, _ sim.None) {
 	}
 }
 
-// meanTime returns the mean travel time in seconds of the vehicles that have left a link. If all
-// vehicles are still waiting, it assumes a wait of one interval.
-func (t *Traffic) meanTime(l *link, sum tally, w Window) float64 {
-	driving := t.meanDrivingTime(l, w)
-	switch {
-	case sum.Left > 0:
-		return (driving + sum.LeftWait/sim.Duration(sum.Left)).Seconds()
-	case sum.Longest > 0:
-		return (driving + t.Interval).Seconds()
-	}
-	return driving.Seconds()
-}
-
 func (t *Traffic) noteGridlock(c *sim.Context, s *junction, w *waiter, links int32) {
 	t.gridlocks.Add(c, int(s.Iteration), 1)
 	t.gridlockRows.Write(c, gridlockRow{
 		Iteration: s.Iteration + 1, Junction: t.names[t.junctionOf(c.Self())],
 		Link: w.Journey.Vehicle.Link + 1, Links: links, Waited: c.Now().Sub(w.Arrived).Seconds(),
 	})
+}
+
+// tallies returns the tallies of each link at the end of the run, and the length of the longest
+// list. The caller must not modify the tallies.
+func (t *Traffic) tallies(f *sim.Final) (byLink [][]tally, intervals int) {
+	byLink = make([][]tally, len(t.links))
+	sim.Each(f, t.junctions, func(id sim.EntityID, s *junction) {
+		if !t.isLast(s.Iteration) {
+			return
+		}
+		for k, link := range t.router.entries[t.junctionOf(id)] {
+			q := queue{Tallies: s.Queues[k].Tallies}
+			if p := *s.port(int32(k)); p.Passed > 0 { // the run has ended within an interval
+				q.Tallies = slices.Clone(q.Tallies)
+				q.tally(t.intervalAt(s, f.End-1)).addPassed(&p, p.Passed)
+			}
+			// A queue that is not empty has a tally for the interval after the run's last.
+			q.Tallies = q.Tallies[:min(len(q.Tallies), t.intervalAt(s, f.End-1)+1)]
+			byLink[link] = q.Tallies
+			intervals = max(intervals, len(q.Tallies))
+		}
+	})
+	return byLink, intervals
+}
+
+func sum(tallies []tally) (all tally) {
+	for _, one := range tallies {
+		all.Left += one.Left
+		all.LeftWait = all.LeftWait.Add(one.LeftWait)
+		all.Longest = max(all.Longest, one.Longest)
+	}
+	return all
 }

@@ -1,8 +1,11 @@
 package roads
 
 import (
+	"fmt"
 	"math"
 	"slices"
+	"sync/atomic"
+	"weak"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/compat/ruleset"
@@ -15,60 +18,168 @@ type Result struct {
 	Of         func(f *sim.Final) float64
 }
 
+// results computes the results of a Traffic at the end of a run, and warns of those that mislead.
+type results struct {
+	traffic  *Traffic
+	estimate atomic.Pointer[estimate]
+}
+
+// estimate holds the savings at one end of a run, without keeping its states in memory.
+type estimate struct {
+	savings
+	of  weak.Pointer[sim.Final]
+	end sim.Time
+}
+
 // Results lists the results of the traffic. Most describe the last iteration.
-func (t *Traffic) Results() []Result {
-	mean := func(s sim.Stats) float64 { return s.Sum / float64(s.Count) }
+func (t *Traffic) Results() []Result { return (&results{traffic: t}).list() }
+
+func (r *results) list() []Result {
+	t := r.traffic
 	list := []Result{
-		{"trips", "", t.countTrips},
+		{"trips", "", r.countTrips},
 		{"arrived", "", func(f *sim.Final) float64 { return float64(t.tripTime.Of(f).Count) }},
-		{"under_way", "", t.countUnderWay},
-		{"without_route", "", t.countWithoutRoute},
-		{"trip_time", "s", func(f *sim.Final) float64 { return mean(t.tripTime.Of(f)) }},
-		{"distance", "m", t.distance},
-		{"gridlocks", "", func(f *sim.Final) float64 {
-			return t.gridlocks.Of(f).ByLabel[t.Iterations-1].Sum
-		}},
+		{"under_way", "", r.countUnderWay},
+		{"without_route", "", r.countWithoutRoute},
+		{"trip_time", "s", r.tripTime},
+		{"distance", "m", r.distance},
+		{"gridlocks", "", r.countGridlocks},
 	}
 	if t.Rules.Has(ruleset.RoadNetworks) {
 		list = append(list,
-			Result{"not_started", "", t.countNotStarted},
-			Result{"postponed", "", t.countPostponed},
-			Result{"trip_time_median", "s", t.quantileOfTimes(0.5)},
-			Result{"trip_time_p90", "s", t.quantileOfTimes(0.9)},
-			Result{"trip_time_p95", "s", t.quantileOfTimes(0.95)})
+			Result{"not_started", "", r.countNotStarted},
+			Result{"postponed", "", r.countPostponed},
+			Result{"trip_time_median", "s", r.quantileOfTimes(0.5)},
+			Result{"trip_time_p90", "s", r.quantileOfTimes(0.9)},
+			Result{"trip_time_p95", "s", r.quantileOfTimes(0.95)})
 	}
-	if t.assigned != nil {
-		return append(list, Result{"gap", "", func(*sim.Final) float64 { return t.assigned.Gap }})
+	// A run of release 5e4d374 or earlier gets no further results, which its spot check would take for
+	// a change. It lacks no correction because of that, so Rules.Lacks is not asked.
+	isNew := t.Rules.Version() > ruleset.TrafficMaps
+	if isNew || t.Iterations > 1 || t.assigned != nil {
+		list = append(list, Result{"gap", "", r.gap})
+	}
+	if isNew {
+		list = append(list, Result{"last_gap", "", r.lastGap})
+	}
+	if t.UntilGap > 0 {
+		list = append(list, Result{"iterations", "", r.countIterations})
 	}
 	if t.Iterations == 1 {
 		return list
 	}
-	return append(list,
-		Result{"first_trip_time", "s", func(f *sim.Final) float64 {
-			t.warnOfAbandoned(f, 0, "first_trip_time is too short")
-			return mean(t.iterationTime.Of(f).ByLabel[0])
-		}},
-		Result{"gap", "", func(f *sim.Final) float64 {
-			previous := t.Iterations - 2
-			if previous > 0 { // first_trip_time warns of the first iteration
-				t.warnOfAbandoned(f, previous, "gap is based on times that are too short")
-			}
-			return mean(t.saving.Of(f).ByLabel[previous]) / mean(t.iterationTime.Of(f).ByLabel[previous])
+	list = append(list, Result{"first_trip_time", "s", func(f *sim.Final) float64 {
+		return mean(t.iterationTime.Of(f).ByLabel[0])
+	}})
+	if isNew {
+		list = append(list, Result{"abandoned", "", func(f *sim.Final) float64 {
+			return t.abandoned.Of(f).Sum
 		}})
+	}
+	return list
+}
+
+func mean(s sim.Stats) float64 { return s.Sum / float64(s.Count) }
+
+// iterationOfGap returns the iteration that the result gap describes. With a fixed number of
+// iterations, the planners have measured the second-to-last on all trips.
+func (o *Options) iterationOfGap() int {
+	if o.Iterations == 1 || o.converges() {
+		return o.Iterations - 1
+	}
+	return o.Iterations - 2
+}
+
+func (r *results) gap(f *sim.Final) float64 {
+	t := r.traffic
+	i := t.iterationOfGap()
+	if t.isLast(int32(i)) {
+		return r.lastGap(f)
+	}
+	return mean(t.saving.Of(f).ByLabel[i]) / mean(t.iterationTime.Of(f).ByLabel[i])
+}
+
+func (r *results) lastGap(f *sim.Final) float64 {
+	t := r.traffic
+	if t.assigned != nil {
+		return t.assigned.Gap
+	}
+	return r.lastSavings(f).gap()
+}
+
+func (r *results) tripTime(f *sim.Final) float64 {
+	if r.traffic.HasQueues() {
+		r.warnOfGap(f)
+	}
+	return mean(r.traffic.tripTime.Of(f))
+}
+
+func (r *results) warnOfGap(f *sim.Final) {
+	t := r.traffic
+	s := r.lastSavings(f)
+	allowed := max(largeGap, t.UntilGap)
+	remedy := "add \"until_gap: 0.02\" to iterate until drivers avoid the jams"
+	if t.UntilGap > 0 {
+		remedy = "allow more iterations, or raise until_gap"
+		if int(r.countIterations(f)) == t.Iterations {
+			allowed = t.UntilGap
+		}
+	} else if t.Iterations > 1 {
+		remedy = "use more iterations, or replace their number with \"until_gap: 0.02\""
+	}
+	if s.exceed(allowed) {
+		some := ""
+		if s.misleadMany() {
+			share := 100 * float64(s.Misled) / float64(s.Trips)
+			some = fmt.Sprintf(", and several minutes for %.0f %% of the trips", share)
+		}
+		f.Warnf("%s: the routes are not in equilibrium, so comparisons may even have the wrong sign; "+
+			"faster routes would save %.0f s per trip (a gap of %.3f)%s: %s",
+			t.Name, float64(s.Saved)/float64(s.Trips)/1000, s.gap(), some, remedy)
+	}
+}
+
+// lastSavings makes the estimate once, however many results use it.
+func (r *results) lastSavings(f *sim.Final) savings {
+	if e := r.estimate.Load(); e != nil && e.end == f.End && e.of.Value() == f {
+		return e.savings
+	}
+	s := r.traffic.plans.lastSavings(f)
+	r.estimate.Store(&estimate{savings: s, of: weak.Make(f), end: f.End})
+	return s
+}
+
+func (r *results) countIterations(f *sim.Final) float64 {
+	if v := r.traffic.plans.convergence; v != nil {
+		return v.countIterations(f)
+	}
+	return float64(r.traffic.Iterations)
+}
+
+func (r *results) countGridlocks(f *sim.Final) float64 {
+	t := r.traffic
+	count := t.gridlocks.Of(f).ByLabel[t.Iterations-1].Sum
+	if count > 0 {
+		f.Warnf("%s: the results include gridlocks (%.0f), which make travel times erratic: "+
+			"let drivers learn with until_gap or more iterations, or reduce the demand", t.Name, count)
+	}
+	return count
 }
 
 // countTrips returns the number of trips of the demand.
-func (t *Traffic) countTrips(f *sim.Final) float64 {
+func (r *results) countTrips(f *sim.Final) float64 {
+	t := r.traffic
 	f.WholeRun(t.Name + ".trips")
-	if f.WarmUp() > 0 && t.Iterations > 1 {
+	if f.WarmUp() > 0 && t.Iterations > 1 && !t.OnlyLast {
 		f.Warnf("%s: warm_up excludes only the start of the first iteration, not of every iteration: "+
-			"remove it, or use one iteration", t.Name)
+			"replace it with \"statistics: last\", or use one iteration", t.Name)
 	}
 	return float64(len(t.trips))
 }
 
 // countDue returns the number of trips of the last iteration whose departure the run has reached.
-func (t *Traffic) countDue(f *sim.Final) (due float64) {
+func (r *results) countDue(f *sim.Final) (due float64) {
+	t := r.traffic
 	reached := f.End - t.startOf(int32(t.Iterations-1))
 	for i := range t.trips {
 		if t.trips[i].Depart < reached {
@@ -78,8 +189,9 @@ func (t *Traffic) countDue(f *sim.Final) (due float64) {
 	return due
 }
 
-func (t *Traffic) countNotStarted(f *sim.Final) float64 {
-	count := float64(len(t.trips)) - t.countDue(f)
+func (r *results) countNotStarted(f *sim.Final) float64 {
+	t := r.traffic
+	count := float64(len(t.trips)) - r.countDue(f)
 	if count > 0 {
 		f.Warnf("%s: %.0f of %d trips have not started by the end, "+
 			"and trip_time excludes them: %s", t.Name, count, len(t.trips), t.Ending.remedy(f))
@@ -87,12 +199,13 @@ func (t *Traffic) countNotStarted(f *sim.Final) float64 {
 	return count
 }
 
-func (t *Traffic) countUnderWay(f *sim.Final) float64 {
+func (r *results) countUnderWay(f *sim.Final) float64 {
+	t := r.traffic
 	count := t.driving.Of(f).Last
 	if t.Rules.Has(ruleset.RoadNetworks) {
 		// The gauge may still count a vehicle of an earlier iteration, on a very long link.
 		ended := float64(t.tripTime.Of(f).Count) + t.unrouted.Of(f).Sum
-		count = min(count, t.countDue(f)-ended)
+		count = min(count, r.countDue(f)-ended)
 	}
 	if count > 0 {
 		f.Warnf("%s: %.0f of %d trips are still under way at the end, "+
@@ -101,7 +214,8 @@ func (t *Traffic) countUnderWay(f *sim.Final) float64 {
 	return count
 }
 
-func (t *Traffic) countWithoutRoute(f *sim.Final) float64 {
+func (r *results) countWithoutRoute(f *sim.Final) float64 {
+	t := r.traffic
 	count := t.unrouted.Of(f).Sum
 	if count > 0 {
 		f.Warnf("%s: %.0f of %d trips have no route, and trip_time excludes them: "+
@@ -110,21 +224,9 @@ func (t *Traffic) countWithoutRoute(f *sim.Final) float64 {
 	return count
 }
 
-// warnOfAbandoned warns if vehicles were taken off the roads at the end of an iteration.
-func (t *Traffic) warnOfAbandoned(f *sim.Final, iteration int, consequence string) {
-	if t.Rules.Lacks(ruleset.RoadNetworks) {
-		return
-	}
-	if count := t.abandoned.Of(f).ByLabel[iteration].Sum; count > 0 {
-		f.Warnf("%s: %.0f of %d trips had not arrived by the end of iteration %d, so %s: "+
-			"make the period longer than %v, or reduce the demand if that iteration has gridlocks",
-			t.Name, count, len(t.trips), iteration+1, consequence, t.Period)
-	}
-}
-
 // quantileOfTimes returns the result that is a quantile of the times of the trips that have
 // arrived.
-func (t *Traffic) quantileOfTimes(p float64) func(f *sim.Final) float64 {
+func (r *results) quantileOfTimes(p float64) func(f *sim.Final) float64 {
 	return func(f *sim.Final) float64 {
 		recorder, ok := f.Measured.(interface {
 			Quantile(series, label int, p float64) float64
@@ -132,45 +234,14 @@ func (t *Traffic) quantileOfTimes(p float64) func(f *sim.Final) float64 {
 		if !ok {
 			return math.NaN()
 		}
-		isTripTime := func(s *sim.SeriesInfo) bool { return s.Name == t.Name+".trip_time" }
+		isTripTime := func(s *sim.SeriesInfo) bool { return s.Name == r.traffic.Name+".trip_time" }
 		return recorder.Quantile(slices.IndexFunc(f.Program.Series, isTripTime), -1, p)
 	}
 }
 
-// tallies returns the tallies of each link at the end of the run, and the length of the longest
-// list. The caller must not modify the tallies.
-func (t *Traffic) tallies(f *sim.Final) (byLink [][]tally, intervals int) {
-	byLink = make([][]tally, len(t.links))
-	sim.Each(f, t.junctions, func(id sim.EntityID, s *junction) {
-		if !t.isLast(s.Iteration) {
-			return
-		}
-		for k, link := range t.router.entries[t.junctionOf(id)] {
-			q := queue{Tallies: s.Queues[k].Tallies}
-			if p := *s.port(int32(k)); p.Passed > 0 { // the run has ended within an interval
-				q.Tallies = slices.Clone(q.Tallies)
-				q.tally(t.intervalAt(s, f.End-1)).addPassed(&p, p.Passed)
-			}
-			// A queue that is not empty has a tally for the interval after the run's last.
-			q.Tallies = q.Tallies[:min(len(q.Tallies), t.intervalAt(s, f.End-1)+1)]
-			byLink[link] = q.Tallies
-			intervals = max(intervals, len(q.Tallies))
-		}
-	})
-	return byLink, intervals
-}
-
-func sum(tallies []tally) (all tally) {
-	for _, one := range tallies {
-		all.Left += one.Left
-		all.LeftWait = all.LeftWait.Add(one.LeftWait)
-		all.Longest = max(all.Longest, one.Longest)
-	}
-	return all
-}
-
 // distance returns the metres that all vehicles have driven.
-func (t *Traffic) distance(f *sim.Final) (metres float64) {
+func (r *results) distance(f *sim.Final) (metres float64) {
+	t := r.traffic
 	f.WholeRun(t.Name + ".distance")
 	byLink, _ := t.tallies(f)
 	driven := make([]float64, len(byLink))
@@ -183,4 +254,54 @@ func (t *Traffic) distance(f *sim.Final) (metres float64) {
 		metres += onLink
 	}
 	return metres
+}
+
+// countPostponed returns the number of trips of the last iteration that waited at their origins.
+func (r *results) countPostponed(f *sim.Final) float64 {
+	t := r.traffic
+	if t.schedule == nil {
+		return 0
+	}
+	waits := t.postponed.Of(f)
+	if waits.Count > 0 && waits.Max > longWait {
+		f.Warnf("%s: %d of %d trips have no faster option than waiting for a closure to end, "+
+			"for up to %.0f s; their waits make up %.0f s of trip_time",
+			t.Name, waits.Count, len(t.trips), waits.Max, waits.Sum/float64(t.tripTime.Of(f).Count))
+	}
+	return float64(waits.Count)
+}
+
+// describeIterations tells summaries, reports and the view which iteration each figure covers.
+func (t *Traffic) describeIterations() {
+	last := t.Iterations
+	unrouted := last
+	if t.Rules.Lacks(ruleset.RoadNetworks) {
+		unrouted = 1
+	}
+	t.builder.DescribeIterations(sim.Iterations{
+		Count:    last,
+		Period:   t.Period,
+		OnlyLast: t.OnlyLast,
+		Throughout: []string{
+			t.Name + ".abandoned",
+			t.Name + ".gap_by_iteration",
+			t.Name + ".gridlocks",
+			t.Name + ".iterations",
+			t.Name + ".saving",
+			t.Name + ".time_by_iteration",
+		},
+		Results: map[string]int{
+			t.Name:                      last,
+			t.Name + ".gridlocks":       last,
+			t.Name + ".first_trip_time": 1,
+			t.Name + ".gap":             t.iterationOfGap() + 1,
+		},
+		Series: map[string]int{
+			t.Name + ".trip_time":     last,
+			t.Name + ".without_route": unrouted,
+			t.Name + ".postponed":     last,
+			t.Name + "_trips":         last,
+			t.Name + "_links":         last,
+		},
+	})
 }

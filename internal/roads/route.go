@@ -113,6 +113,8 @@ type query struct {
 	depart int64
 	// schedule, if not nil, adds the costs of the changes that last for a time.
 	schedule *schedule
+	// shunsClosures makes a link unreachable if it is closed between depart and the arrival there.
+	shunsClosures bool
 	// surcharges, if not nil, holds a further cost of each link, which need not be whole. It is for
 	// search.reachAll, and takes the place of delays and schedule.
 	surcharges []float64
@@ -154,6 +156,9 @@ func (r *Router) allowsTurns(route []int32) bool {
 func (q *query) withDelays(cost int64, link int32, isFirst bool, elapsed int64) int64 {
 	if q.schedule != nil {
 		cost += q.schedule.extraCost(link, q.depart+elapsed)
+		if q.shunsClosures && q.schedule.closesWithin(link, q.depart, q.depart+elapsed) {
+			cost += unreachable
+		}
 	}
 	if q.delays != nil {
 		cost += q.delays.onLink(link, isFirst, q.depart+elapsed, cost)

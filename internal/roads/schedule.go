@@ -26,36 +26,54 @@ type phase struct {
 	closed bool
 }
 
-// newSchedule gives each link that the changes alter a timetable. The link itself gets the
-// shortest time and the most room of all its phases. The schedule is nil without changes.
-func (t *Traffic) newSchedule() *schedule {
+// addSchedules gives each link that the changes alter a timetable. The link itself gets the
+// shortest time and the most room of all its phases.
+func (ls *linkSet) addSchedules(changes []Change) {
 	changesOf := map[int32][]*Change{}
-	for i := range t.Changes {
-		for _, link := range t.Changes[i].Links {
-			changesOf[link] = append(changesOf[link], &t.Changes[i])
+	for i := range changes {
+		for _, link := range changes[i].Links {
+			changesOf[link] = append(changesOf[link], &changes[i])
 		}
 	}
 	if len(changesOf) == 0 {
-		return nil
+		return
 	}
-	s := &schedule{links: t.links, timetables: [][]phase{nil}}
+	s := &schedule{links: ls.links, timetables: [][]phase{nil}}
+	expected := &schedule{links: ls.links, timetables: [][]phase{nil}}
+	isSurprise := func(c *Change) bool { return c.Surprise }
 	for _, link := range slices.Sorted(maps.Keys(changesOf)) {
-		if t.Network.Links[link].Closed {
+		if ls.net.Links[link].Closed {
 			continue
 		}
-		l := &t.links[link]
-		phases := t.phasesOf(link, changesOf[link])
-		for _, p := range phases {
+		l := &ls.links[link]
+		phases := ls.phasesOf(link, changesOf[link])
+		known := ls.phasesOf(link, slices.DeleteFunc(changesOf[link], isSurprise))
+		for _, p := range slices.Concat(phases, known) {
 			l.time = min(l.time, p.time)
 			l.room = max(l.room, p.room)
 		}
 		l.timetable = int32(len(s.timetables))
 		s.timetables = append(s.timetables, phases)
+		expected.timetables = append(expected.timetables, known)
 	}
-	return s
+	ls.schedule = s
+	ls.expected = s
+	if slices.ContainsFunc(changes, func(c Change) bool { return c.Surprise }) {
+		ls.expected = expected
+	}
 }
 
-func (t *Traffic) phasesOf(link int32, changes []*Change) (phases []phase) {
+func (ls *linkSet) hasSurprises() bool { return ls.expected != ls.schedule }
+
+// scheduleAt returns the schedule that applies at a time of the run.
+func (ls *linkSet) scheduleAt(at sim.Time) *schedule {
+	if ls.isLast(ls.iterationAt(at)) {
+		return ls.schedule
+	}
+	return ls.expected
+}
+
+func (ls *linkSet) phasesOf(link int32, changes []*Change) (phases []phase) {
 	bounds := []sim.Time{0, sim.Never}
 	for _, c := range changes {
 		bounds = append(bounds, c.From, c.Until)
@@ -63,7 +81,7 @@ func (t *Traffic) phasesOf(link int32, changes []*Change) (phases []phase) {
 	slices.Sort(bounds)
 	bounds = slices.Compact(bounds)
 	for i, from := range bounds[:len(bounds)-1] {
-		changed := t.Network.Links[link]
+		changed := ls.net.Links[link]
 		for _, c := range changes {
 			if c.contains(from) {
 				c.apply(&changed)
@@ -72,7 +90,7 @@ func (t *Traffic) phasesOf(link int32, changes []*Change) (phases []phase) {
 		phases = append(phases, phase{
 			Window: Window{from, bounds[i+1]},
 			pace:   paceOf(&changed),
-			room:   t.roomOf(&changed),
+			room:   ls.roomOf(&changed),
 			closed: changed.Closed,
 		})
 	}
@@ -96,7 +114,7 @@ func (s *schedule) extraCost(link int32, enter int64) int64 {
 	if l.timetable == 0 {
 		return 0
 	}
-	at := sim.Time(sim.Millisecond.Mul(enter))
+	at := atMillisecond(enter)
 	open := s.openPhase(l, at)
 	extra := max(open.From.Sub(at), 0) + open.time - l.time
 	return min(int64(extra/sim.Millisecond), unreachable)
@@ -112,57 +130,59 @@ func (s *schedule) openPhase(l *link, at sim.Time) *phase {
 	return &phases[0]
 }
 
-func milliseconds(t sim.Time) int64 { return int64(t) / int64(sim.Millisecond) }
-
-// iterationAt returns the iteration in which a time of the run lies.
-func (t *Traffic) iterationAt(at sim.Time) int32 {
-	return int32(min(int64(at)/int64(t.Period), int64(t.Iterations-1)))
+// closesWithin reports whether a link is closed at any time between two milliseconds of an
+// iteration, both included.
+func (s *schedule) closesWithin(link int32, from, to int64) bool {
+	return slices.ContainsFunc(s.timetables[s.links[link].timetable], func(p phase) bool {
+		return p.closed && milliseconds(p.From) <= to && from < milliseconds(p.Until)
+	})
 }
 
-// intoIteration converts a time of the run to a time of its iteration.
-func (t *Traffic) intoIteration(at sim.Time) sim.Time { return at - t.startOf(t.iterationAt(at)) }
+func atMillisecond(ms int64) sim.Time { return sim.Time(sim.Millisecond.Mul(ms)) }
+
+func milliseconds(t sim.Time) int64 { return int64(t) / int64(sim.Millisecond) }
 
 // phaseAt returns the phase of a link with a timetable at a time of the run.
-func (t *Traffic) phaseAt(l *link, at sim.Time) *phase {
-	return &t.schedule.phasesFrom(l, t.intoIteration(at))[0]
+func (ls *linkSet) phaseAt(l *link, at sim.Time) *phase {
+	return &ls.scheduleAt(at).phasesFrom(l, ls.intoIteration(at))[0]
 }
 
 // nextChange returns the first time of the run after now at which a link may change, or sim.Never.
-func (t *Traffic) nextChange(l *link, now sim.Time) sim.Time {
+func (ls *linkSet) nextChange(l *link, now sim.Time) sim.Time {
 	if l.timetable == 0 {
 		return sim.Never
 	}
-	iteration := t.iterationAt(now)
-	until := t.phaseAt(l, now).Until
-	if !t.isLast(iteration) {
-		until = min(until, sim.Time(t.Period))
+	iteration := ls.iterationAt(now)
+	until := ls.phaseAt(l, now).Until
+	if !ls.isLast(iteration) {
+		until = min(until, sim.Time(ls.period))
 	}
 	if until == sim.Never {
 		return sim.Never
 	}
-	return t.startOf(iteration) + until
+	return ls.startOf(iteration) + until
 }
 
 // IsClosed reports whether no vehicle may enter a link at a time of the run.
-func (t *Traffic) IsClosed(link int, at sim.Time) bool {
-	l := &t.links[link]
+func (ls *linkSet) IsClosed(link int, at sim.Time) bool {
+	l := &ls.links[link]
 	if l.timetable == 0 {
-		return t.Network.Links[link].Closed
+		return ls.net.Links[link].Closed
 	}
-	return t.phaseAt(l, at).closed
+	return ls.phaseAt(l, at).closed
 }
 
 // timeOn returns the driving time of a vehicle that enters a link now.
-func (t *Traffic) timeOn(l *link, now sim.Time) sim.Duration {
+func (ls *linkSet) timeOn(l *link, now sim.Time) sim.Duration {
 	if l.timetable == 0 {
 		return l.time
 	}
-	return t.phaseAt(l, now).time
+	return ls.phaseAt(l, now).time
 }
 
 // roomInPhase returns how much of the room that is left on a link with a timetable may be taken now.
-func (t *Traffic) roomInPhase(l *link, left int32, now sim.Time) int32 {
-	p := t.phaseAt(l, now)
+func (ls *linkSet) roomInPhase(l *link, left int32, now sim.Time) int32 {
+	p := ls.phaseAt(l, now)
 	if p.closed {
 		return 0
 	}
@@ -170,31 +190,31 @@ func (t *Traffic) roomInPhase(l *link, left int32, now sim.Time) int32 {
 }
 
 // meetsClosure reports whether the next link of a vehicle is closed for a time.
-func (t *Traffic) meetsClosure(w *waiter, now sim.Time) bool {
-	return t.schedule != nil && w.Next >= 0 && t.IsClosed(int(w.Next), now)
+func (ls *linkSet) meetsClosure(w *waiter, now sim.Time) bool {
+	return ls.schedule != nil && w.Next >= 0 && ls.IsClosed(int(w.Next), now)
 }
 
 // openAfter returns when the next vehicle may leave a link, if a vehicle leaves now.
-func (t *Traffic) openAfter(l *link, now sim.Time) sim.Time {
+func (ls *linkSet) openAfter(l *link, now sim.Time) sim.Time {
 	if l.timetable == 0 {
 		return l.signal.afterGreen(now, l.headway)
 	}
-	open := l.signal.afterGreen(now, t.phaseAt(l, now).headway)
+	open := l.signal.afterGreen(now, ls.phaseAt(l, now).headway)
 	// A low capacity must not hold vehicles back after its phase has ended.
-	if change := t.nextChange(l, now); open > change {
-		later := l.signal.afterGreen(now, t.phaseAt(l, change).headway)
+	if change := ls.nextChange(l, now); open > change {
+		later := l.signal.afterGreen(now, ls.phaseAt(l, change).headway)
 		return min(open, max(change, later))
 	}
 	return open
 }
 
 // meanDrivingTime returns the mean driving time of a link over a window.
-func (t *Traffic) meanDrivingTime(l *link, w Window) sim.Duration {
+func (ls *linkSet) meanDrivingTime(l *link, w Window) sim.Duration {
 	if l.timetable == 0 {
 		return l.time
 	}
 	var mean sim.Duration
-	for _, p := range t.schedule.timetables[l.timetable] {
+	for _, p := range ls.schedule.timetables[l.timetable] {
 		if overlap := min(p.Until, w.Until) - max(p.From, w.From); overlap > 0 {
 			mean += sim.FromSeconds(p.time.Seconds() * float64(overlap) / float64(w.Until-w.From))
 		}
@@ -202,26 +222,35 @@ func (t *Traffic) meanDrivingTime(l *link, w Window) sim.Duration {
 	return mean
 }
 
-// detour gives a waiting vehicle whose next link is closed the fastest route from here. The vehicle
-// may turn round, and keeps its route if it is faster to wait. from is nil in a driveway.
-func (t *Traffic) detour(c *sim.Context, w *waiter, from *link) {
-	q := t.queryOf(w.Journey.Vehicle.trip())
-	q.depart = milliseconds(t.intoIteration(c.Now()))
-	if from != nil {
-		q.behind = []int32{w.Journey.Vehicle.Link}
-		allowed := t.router.next(w.Journey.Vehicle.Link)
-		q.first = slices.DeleteFunc(slices.Clone(t.router.exits[from.to]), func(exit int32) bool {
-			return t.links[exit].to != from.from && !slices.Contains(allowed, exit)
-		})
-	}
-	t.router.find(q, func(route []int32, _ int64) {
-		if route[0] == w.Next {
-			return
+// waitForClosures returns how long a route that starts at a time of an iteration would wait for
+// closed links, on empty roads.
+func (ls *linkSet) waitForClosures(route []int32, at sim.Time) (wait sim.Duration) {
+	for _, link := range route {
+		l := &ls.links[link]
+		driving := l.time
+		if l.timetable != 0 {
+			open := ls.expected.openPhase(l, at)
+			wait += max(open.From.Sub(at), 0)
+			at = max(at, open.From)
+			driving = open.time
 		}
-		on := w.Journey.Vehicle.Link
-		w.Journey.Vehicle.Link = w.Next
-		w.Journey = t.router.divert(w.Journey, route)
-		w.Journey.Vehicle.Link = on
-		w.Next = route[0]
-	})
+		at = at.Add(driving + sim.FromSeconds(l.signal.meanWait()))
+	}
+	return wait
+}
+
+// isCutOff reports whether a route that is open on empty roads meets a closure under the delays of
+// a query.
+func (ls *linkSet) isCutOff(q query, route []int32) bool {
+	if q.schedule == nil || ls.waitForClosures(route, atMillisecond(q.depart)) > 0 {
+		return false
+	}
+	var elapsed int64
+	for i, link := range route {
+		if q.schedule.closesWithin(link, q.depart+elapsed, q.depart+elapsed) {
+			return true
+		}
+		elapsed += q.withDelays(int64(ls.router.steps[link].cost), link, i == 0, elapsed)
+	}
+	return false
 }

@@ -47,6 +47,16 @@ func (s *Signal) meanWait() float64 {
 	return red * red / (2 * s.Cycle.Seconds())
 }
 
+// badLuck returns by how much the mean wait of so many lone vehicles may exceed meanWait by chance.
+// For one vehicle, it is the rest of the red phase. s may be nil.
+func (s *Signal) badLuck(vehicles int32) sim.Duration {
+	if s == nil {
+		return 0
+	}
+	rest := s.Cycle - s.Green - sim.FromSeconds(s.meanWait())
+	return sim.FromSeconds(rest.Seconds() / math.Sqrt(float64(vehicles)))
+}
+
 // clearance is how long all lights are red between the two phases of UsualSignals.
 const clearance = 3 * sim.Second
 

@@ -8,11 +8,8 @@
 package roads
 
 import (
-	"math"
 	"reflect"
 
-	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
@@ -41,6 +38,8 @@ type Options struct {
 	Changes []Change
 	// Spacing is the length of a lane that a vehicle takes in a jam, in metres.
 	Spacing float64
+	// Sample is the share of the real trips that are simulated, or 0 for all; see Sampled.
+	Sample float64
 	// Patience is how long the first vehicle of a link waits for room before it looks for a
 	// gridlock.
 	Patience sim.Duration
@@ -49,6 +48,10 @@ type Options struct {
 	// Iterations is the number of times that the trips are made. Each iteration lasts for Period.
 	Iterations int
 	Period     sim.Duration
+	// UntilGap, unless it is 0, is the gap at which the run skips to its last iteration.
+	UntilGap float64
+	// OnlyLast limits all statistics of the run to the last iteration.
+	OnlyLast bool
 	// Planners is the number of entities that choose routes, or 0 for a number that suits the
 	// trips.
 	Planners int
@@ -61,19 +64,16 @@ type Options struct {
 	Team sim.Team
 }
 
-// Traffic is the traffic of one run. It does not change once Add has been called.
+// Traffic is the traffic of one run, and moves its vehicles through the junctions. It does not
+// change once Add has been called.
 type Traffic struct {
 	Options
+	linkSet
+	plans   planning
 	builder *sim.Builder
-	links   []link
-	router  *Router
-	// schedule is nil unless links change for a time.
-	schedule *schedule
 	// trips is ordered by origin and departure. The trips from junction j start at firstTrip[j].
 	trips     []Trip
 	firstTrip []int32
-	// assigned is nil unless travel-time functions replace the queues.
-	assigned *Assignment
 	// first is the entity of junction 0.
 	first sim.EntityID
 	// end is the latest time at which the run ends.
@@ -86,119 +86,24 @@ type Traffic struct {
 	vacated            sim.Event[vacancy]
 	asked              sim.Event[request]
 	probed, turned     sim.Event[probe]
-	wake               sim.Event[sim.None]
+	wake, closing      sim.Event[sim.None]
 	permits            []sim.Event[Ticket]
 	accounts
 	postponing
-	learning
 	recording
 }
-
-// link holds what junctions need of a streets.Link.
-type link struct {
-	from, to int32
-	// exit is the link's index among the exits of the junction at its start, and queue is its index
-	// among the queues of the junction at its end.
-	exit, queue int32
-	room        int32
-	// timetable is the link's index in schedule.timetables, or 0 if the link never changes.
-	timetable int32
-	pace
-	// signal is nil without lights.
-	signal *Signal
-}
-
-// pace holds the times in which vehicles pass a link.
-type pace struct {
-	// time is the driving time from the start of the link to its queue.
-	time sim.Duration
-	// headway is the least time between two vehicles that leave the link.
-	headway sim.Duration
-}
-
-func paceOf(l *streets.Link) pace {
-	return pace{time: max(bounded(l.FreeTime), Reaction), headway: max(bounded(1/l.Capacity), 1)}
-}
-
-func (t *Traffic) roomOf(l *streets.Link) int32 {
-	// Even a short link needs room for all vehicles that are under way at full capacity. Otherwise
-	// the room would limit the flow.
-	underWay := math.Ceil(l.Capacity * (paceOf(l).time + Reaction).Seconds())
-	inJam := math.Floor(l.Length * l.Lanes / t.Spacing)
-	return int32(min(max(inJam, underWay+1), MaxTrips))
-}
-
-func bounded(seconds float64) sim.Duration { return sim.FromSeconds(min(seconds, longest)) }
 
 // New prepares the traffic of the trips, and takes ownership of the slice. If assigned is not nil,
 // links have the assignment's travel times and no queues.
 func New(o Options, trips []Trip, assigned *Assignment) *Traffic {
-	net := o.Network
-	t := &Traffic{
-		Options:  o,
-		links:    hugepages.Resize[link](nil, len(net.Links)),
-		trips:    trips,
-		assigned: assigned,
-	}
-	exits := make([]int32, len(net.Junctions))
-	queues := make([]int32, len(net.Junctions))
-	for i := range net.Links {
-		given, l := &net.Links[i], &t.links[i]
-		*l = link{
-			from:  given.From,
-			to:    given.To,
-			exit:  exits[given.From],
-			queue: queues[given.To],
-			room:  1,
-		}
-		exits[l.from]++
-		queues[l.to]++
-		if assigned != nil {
-			l.time = max(bounded(assigned.Times[i]), Reaction)
-			continue
-		}
-		l.pace = paceOf(given)
-		l.room = t.roomOf(given)
-		if len(o.Signals) > 0 && o.Signals[i].Green < o.Signals[i].Cycle {
-			l.signal = &o.Signals[i]
-		}
-	}
-	t.schedule = t.newSchedule()
-	t.router = NewRouter(o.Team, net, func(i int) float64 {
-		if net.Links[i].Closed {
-			return math.Inf(1)
-		}
-		return t.DrivingTime(i) + t.MeanWait(i)
-	})
-	t.router.Follow(o.Rules)
+	t := &Traffic{Options: o, linkSet: newLinkSet(&o, assigned), trips: trips}
+	t.plans.traffic = t
 	t.orderTrips()
 	return t
 }
 
-// DrivingTime returns the seconds that a vehicle takes from the start of a link to its queue. If
-// the link changes for a time, DrivingTime returns the least time.
-func (t *Traffic) DrivingTime(link int) float64 { return t.links[link].time.Seconds() }
-
-// MeanWait returns the seconds that a lone vehicle waits at the lights of a link, on average.
-func (t *Traffic) MeanWait(link int) float64 { return fp.Unfused(t.links[link].signal.meanWait()) }
-
-// HasQueues reports whether vehicles hold each other up.
-func (t *Traffic) HasQueues() bool { return t.assigned == nil }
-
 func (t *Traffic) entityOf(junction int32) sim.EntityID { return t.first + sim.EntityID(junction) }
 func (t *Traffic) junctionOf(id sim.EntityID) int32     { return int32(id - t.first) }
-
-// startOf returns the time at which an iteration starts. Iterations are numbered from 0.
-func (t *Traffic) startOf(iteration int32) sim.Time {
-	return sim.Time(t.Period.Mul(int64(iteration)))
-}
-
-// closingOf returns the time at which the roads are cleared after an iteration.
-func (t *Traffic) closingOf(iteration int32) sim.Time {
-	return t.startOf(iteration+1) - sim.Time(ClosingTime)
-}
-
-func (t *Traffic) isLast(iteration int32) bool { return int(iteration) == t.Iterations-1 }
 
 // Add declares the kinds, events and series, and adds the entities. The builder's end time must be
 // set already.
@@ -239,7 +144,7 @@ func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
 		}
 	}
 	if t.Iterations > 1 {
-		t.addPlanners()
+		t.plans.addPlanners()
 	}
 	if t.Rules.Has(ruleset.RoadNetworks) {
 		t.defineAccounts()

@@ -3,7 +3,6 @@ package roads
 import (
 	"cmp"
 	"slices"
-	"strconv"
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
@@ -38,7 +37,7 @@ func (t *Traffic) tripsFrom(junction int32) []Trip {
 // setOut starts the junction's next trip of the first iteration.
 func (t *Traffic) setOut(c *sim.Context, s *junction, _ sim.None) {
 	here := t.junctionOf(c.Self())
-	if j, ok := t.firstJourney(t.firstTrip[here] + s.Departed); ok {
+	if j, ok := t.plans.firstJourney(t.firstTrip[here] + s.Departed); ok {
 		t.depart(c, s, j)
 	} else if t.Rules.Lacks(ruleset.RoadNetworks) {
 		t.unrouted.Add(c, 1)
@@ -51,33 +50,12 @@ func (t *Traffic) setOut(c *sim.Context, s *junction, _ sim.None) {
 	}
 }
 
-// firstJourney returns the journey of a trip in the first iteration, and whether the trip has a
-// route.
-func (t *Traffic) firstJourney(trip int32) (j journey, ok bool) {
-	if t.assigned == nil {
-		ok = t.router.find(t.queryOf(trip), func(route []int32, _ int64) { j = t.router.pack(route) })
-	} else if route := t.assigned.routes[t.trips[trip].index]; route != nil {
-		j, ok = t.router.pack(route), true
-	}
-	j.Vehicle.Trip = uint32(trip)
-	return j, ok
-}
-
-func (t *Traffic) queryOf(index int32) query {
-	trip := &t.trips[index]
-	return query{
-		first: t.router.exits[trip.From], to: trip.To, onto: noLink,
-		salt: uint32(trip.index+1) * 0x9e3779b9, depart: milliseconds(trip.Depart),
-		schedule: t.schedule,
-	}
-}
-
 // WithoutRoute checks a sample of the trips, and returns the first trip that has no route.
 func (t *Traffic) WithoutRoute() (trip Trip, found bool) {
 	const sample = 200
 	stride := len(t.trips)/sample + 1
 	routed := make([]bool, (len(t.trips)+stride-1)/stride)
-	t.Team.Each(len(routed), func(i int) { _, routed[i] = t.firstJourney(int32(i * stride)) })
+	t.Team.Each(len(routed), func(i int) { _, routed[i] = t.plans.firstJourney(int32(i * stride)) })
 	if i := slices.Index(routed, false); i >= 0 {
 		return t.trips[i*stride], true
 	}
@@ -96,20 +74,9 @@ func (t *Traffic) defineAccounts() {
 		return
 	}
 	t.stranded = defineEvent(t, t.junctions, "no_route", sim.Planned, t.strand)
-	iterations := make([]string, t.Iterations-1)
-	for i := range iterations {
-		iterations[i] = strconv.Itoa(i + 1)
-	}
 	t.abandoned = sim.DefineLabeledCounter(t.builder, t.Name+".abandoned", "",
-		"vehicles that were taken off the roads at the end of an iteration", iterations)
-}
-
-// planNoRoute is called by a planner that has found no route for a trip, which would start after
-// Reaction.
-func (t *Traffic) planNoRoute(c *sim.Context, iteration, trip int32) {
-	if t.isLast(iteration) && t.Rules.Has(ruleset.RoadNetworks) {
-		t.stranded.Send(c, t.entityOf(t.trips[trip].From), Reaction, sim.None{})
-	}
+		"vehicles that were taken off the roads at the end of an iteration",
+		iterationLabels(t.Iterations-1))
 }
 
 // strand counts a trip of the last iteration that has no route, at the time of its departure.

@@ -46,6 +46,9 @@ type journey struct {
 	Rest    []turnList
 }
 
+// hasRoute may be false for a route of one link without a length.
+func (j *journey) hasRoute() bool { return j.Vehicle.Turns != turnList{} }
+
 func turnWidth(turns []int32) int { return bits.Len(uint(len(turns))) }
 
 // pack returns a journey that follows a route, with the vehicle on the first link.

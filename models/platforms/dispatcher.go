@@ -111,7 +111,7 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 	slot.Populate(func() { // the first reports of the responders take a lookahead
 		slot.Builder().PostponeGauge(slot.String()+".capacity", sim.Time(slot.World().Lookahead()))
 	})
-	slot.OnResults(func(f *sim.Final) { d.line.series.warnOfLookahead(f, slot, 1, "") })
+	slot.OnResults(func(f *sim.Final) { d.line.series.warnOfLookahead(f, slot, 1, 1) })
 	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { d.mismatches.Delete(p.ID()) })
 	type addition struct {
 		Task platform.Message `param:"task" unit:"own" doc:"the task, created by calling its message type by name"`
@@ -149,6 +149,11 @@ func (d *dispatcher) load(p *platform.Platform) (busy, capacity int) {
 		return state.Busy, 0
 	}
 	return state.Busy, len(state.Members)
+}
+
+func (d *dispatcher) spare(p *platform.Platform) int {
+	busy, capacity := d.load(p)
+	return capacity - busy
 }
 
 func (d *dispatcher) paused(*platform.Platform) int { return 0 }

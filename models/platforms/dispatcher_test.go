@@ -136,7 +136,7 @@ func TestTheScenariosWithQueuesOfTheManualRun(t *testing.T) {
 }
 
 func TestMoreDoctorsAtNightShortenTheStays(t *testing.T) {
-	usual := example(t, "emergency", "end=21 d").Run(2)
+	usual := example(t, "emergency", "end=21 d").Run()
 	more := example(t, "emergency", "end=21 d", "params.night_doctors=5").Run()
 	usual.Expect("department.doctors.capacity.mean", 4.75, 1e-9)
 	if warnings := usual.Final.Warnings(); len(warnings) > 0 {

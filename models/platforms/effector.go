@@ -106,6 +106,7 @@ func effectorPart() platform.Part {
 }
 
 func installEffector(slot *platform.Slot, set *effectorSettings) {
+	slot.NeedsLookahead()
 	e := &effector{effectorSettings: set, slot: slot, state: platform.DefineState[effectorState](slot)}
 	set.Effect = cmp.Or(set.Effect, slot.Name())
 	set.Exclusive = set.Exclusive || set.Removes && !slot.Setting("exclusive").Exists()

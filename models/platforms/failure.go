@@ -158,3 +158,9 @@ func (f *failure) setDown(p *platform.Platform, down bool) {
 	}
 	f.await(p, repair)
 }
+
+// canFail reports whether a failure part or a command can make a part fail. It is for Slot.Later.
+func canFail(part *platform.Slot) bool {
+	affects := func(f *failure) bool { return slices.Contains(f.parts, part) }
+	return part.Uses("fail") || slices.ContainsFunc(*platform.Shared[[]*failure](part), affects)
+}

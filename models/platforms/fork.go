@@ -136,7 +136,7 @@ func (t *ticket) declareForks(request *platform.Member) {
 	awaitsGrant := func(j *job[loan]) bool { return isOwn(&j.What) && !j.Served }
 	// A hold that may restart has to be remembered, and so is not memoryless.
 	restarts := func(r *resource) bool {
-		return r.Preemption == restartHold || r.ShiftEnd == restartHold
+		return r.Preemption == restartHold || r.ShiftEnd == restartHold || r.OnFailure == restartHold
 	}
 	var hold sim.Duration
 	if !slices.ContainsFunc(t.resources, restarts) {
@@ -168,6 +168,57 @@ func (r *resource) redrawHolds(p *platform.Platform, mean sim.Duration, chosen f
 			jobs[i].What.Hold = random.ExpDuration(mean)
 		}
 	}
+}
+
+// declareForks lets a fork change a capacity that is fixed.
+func (b *buffer) declareForks() {
+	resize := platform.DefineEvent(b.slot, "resize", sim.State,
+		func(p *platform.Platform, _ sim.None) { b.applyCapacity(p) })
+	if _, fixed := b.Capacity.Fixed(); !fixed {
+		return
+	}
+	b.slot.Adjustable("capacity")
+	b.slot.OnFork(func(p *platform.Platform) {
+		if b.state.Of(p).Capacity != b.whole(p, "capacity", b.Capacity) {
+			resize.Schedule(p.Context(), 0, sim.None{})
+		}
+	})
+}
+
+// declareForks makes the porter's buffers redraw the patience of a command at a fork.
+func (o *porter) declareForks(command *platform.Member, direction int) {
+	mean := o.slot.Redraws(command, "patience")
+	if mean == 0 {
+		return
+	}
+	for _, b := range o.buffers {
+		b.slot.OnFork(func(p *platform.Platform) {
+			waiting := b.state.Of(p).Waiting[direction]
+			for i := range waiting {
+				if waiting[i].Errand.By.Porter == o.number {
+					b.expireAfter(p, &waiting[i], p.Context().Rand().ExpDuration(mean))
+				}
+			}
+		})
+	}
+}
+
+// declareForks redraws the work at a fork, unless it may restart and so has to be remembered.
+func (t *tool) declareForks(work *platform.Member) {
+	if t.ShiftEnd == restartHold || t.OnFailure == restartHold {
+		return
+	}
+	mean := t.slot.Redraws(work, "takes")
+	if mean == 0 {
+		return
+	}
+	t.slot.OnFork(func(p *platform.Platform) {
+		state := t.state.Of(p)
+		state.Left = p.Context().Rand().ExpDuration(mean)
+		if t.isBusy(p) {
+			platform.Reschedule(p, t.end, &state.End, p.Now().Add(state.Left))
+		}
+	})
 }
 
 func (d *dispatcher) declareForks(add *platform.Member) {

@@ -177,6 +177,7 @@ templates:
     parts: {resource: resource, dispatcher: {is: dispatcher, task: poke}}
     rules: [{every: 1 s, do: dispatcher.add(poke())}]
   tender: {accepts: {TICKET, RESPONDER}, parts: {ticket: {is: ticket, for: resource}, responder: {is: responder, task: poke}}}
+  shed: {accepts: {BUFFER, PORTER, TOOL}, parts: {buffer: {is: buffer, level: 3}, porter: {is: porter, for: buffer}, tool: tool}}
   post: {accepts: {KALMAN}, parts: {eye: {is: sensor, range: 3 km, every: 2 s, false_alarms: 1}, kalman: {is: kalman, max_speed: 50 m/s}}}
   van: {accepts: {DRIVER}, parts: {driver: {is: driver, roads: roads.geojson, speed: 30 m/s}}}
 platforms:
@@ -186,6 +187,7 @@ platforms:
   - {template: squad, in: bay}
   - {template: noisy, in: bay}
   - {template: depot, in: bay}
+  - {template: shed}
   - {template: tender, count: 2, in: bay}
   - {template: post, in: bay}
   - {template: van, in: bay}`
@@ -204,7 +206,8 @@ func commandsOfParts(flat bool) map[string][]string {
 		}
 		for _, name := range names {
 			switch entry := topic.Name + "." + name; {
-			case entry == "radio.send", entry == "dispatcher.add", entry == "mover.set_altitude" && flat:
+			case entry == "radio.send", entry == "dispatcher.add", entry == "porter.put":
+			case entry == "mover.set_altitude" && flat:
 			case entry == "mover.set_speed":
 				all[topic.Name] = append(all[topic.Name], entry+": {speed: {max: 300 m/s}}")
 			default:

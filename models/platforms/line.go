@@ -93,6 +93,8 @@ type server[T any] interface {
 	refuse(p *platform.Platform, j *job[T], reason platform.Text)
 	// load returns a capacity of 0 while the part is not working.
 	load(p *platform.Platform) (busy, capacity int)
+	// spare returns the capacity that new jobs can use. It is negative if the server is overfull.
+	spare(p *platform.Platform) int
 	// paused counts the jobs in the line that were interrupted. If there are any, they are those
 	// with Served. They do not count as waiting.
 	paused(p *platform.Platform) int
@@ -110,6 +112,9 @@ type line[T any] struct {
 	// expire refuses a job at its deadline. It runs after review, so that the job can still be
 	// served at that instant.
 	expire sim.Event[int64]
+	// hurry, unless nil, does the work of a review at once if the rest of the instant cannot change
+	// its outcome, and reports whether it has.
+	hurry func(p *platform.Platform) bool
 	// full and tooLate are reasons for which a job is refused.
 	full, tooLate platform.Text
 	series        lineStatistics
@@ -154,10 +159,12 @@ func (l *line[T]) declareAttributes() {
 		func(p *platform.Platform) int { return l.levels(p).Busy })
 	l.posted.capacity = l.slot.Post("capacity",
 		"the total capacity, in use or free; 0 while the part is not working",
-		func(p *platform.Platform) int { return l.levels(p).Capacity })
+		func(p *platform.Platform) int {
+			_, capacity := l.server.load(p)
+			return capacity
+		})
 	l.slot.Post("free", "the capacity that is not in use", func(p *platform.Platform) int {
-		busy, capacity := l.server.load(p)
-		return max(capacity-busy, 0)
+		return max(l.server.spare(p), 0)
 	})
 }
 
@@ -182,8 +189,11 @@ func (l *line[T]) add(p *platform.Platform, what T, t terms) {
 func (l *line[T]) insert(p *platform.Platform, j job[T]) {
 	l.scheduleExpiry(p, &j)
 	state := l.state.Of(p)
-	at, _ := slices.BinarySearchFunc(state.Jobs, j, job[T].compare)
-	state.Jobs = slices.Insert(state.Jobs, at, j)
+	at := len(state.Jobs)
+	if at > 0 && j.compare(state.Jobs[at-1]) < 0 {
+		at, _ = slices.BinarySearchFunc(state.Jobs, j, job[T].compare)
+	}
+	state.Jobs = insertAt(state.Jobs, at, j)
 	l.changed(p)
 }
 
@@ -241,7 +251,7 @@ func (l *line[T]) refuse(p *platform.Platform, at int, reason platform.Text) {
 func (l *line[T]) changed(p *platform.Platform) {
 	switch {
 	case l.state.Of(p).Due || p.Removed():
-	case len(l.jobs(p)) > 0:
+	case len(l.jobs(p)) > 0 && (l.hurry == nil || !l.hurry(p)):
 		l.scheduleReview(p)
 	default:
 		l.gauge(p, l.levels(p))
@@ -287,8 +297,8 @@ func (l *line[T]) levels(p *platform.Platform) lineLevels {
 // gauge brings the gauges up to date.
 func (l *line[T]) gauge(p *platform.Platform, now lineLevels) {
 	old := &l.state.Of(p).Gauged
-	l.series.waiting.write(p, float64(now.Waiting-old.Waiting))
-	l.series.busy.write(p, float64(now.Busy-old.Busy))
-	l.series.capacity.write(p, float64(now.Capacity-old.Capacity))
+	l.series.waiting.change(p, now.Waiting-old.Waiting)
+	l.series.busy.change(p, now.Busy-old.Busy)
+	l.series.capacity.change(p, now.Capacity-old.Capacity)
 	*old = now
 }

@@ -9,12 +9,8 @@ import (
 
 // This file has the series of resources and dispatchers, and warns where those mislead.
 
-const (
-	// notableLeftOut is the share of all who came from which a run warns that wait leaves them out.
-	notableLeftOut = 0.05
-	// notableOverhead is the share of the busy time from which a run warns of the lookahead.
-	notableOverhead = 0.005
-)
+// notableLeftOut is the share of all who came from which a run warns that wait leaves them out.
+const notableLeftOut = 0.05
 
 // lineSeries is a series of a part, with a label for each platform if there can be several.
 type lineSeries struct {
@@ -27,38 +23,40 @@ type lineSeries struct {
 // defineLineSeries declares a series. It is for Slot.Later.
 func defineLineSeries(slot *platform.Slot, kind sim.SeriesKind, name, unit, doc string) lineSeries {
 	if slot.Single() {
-		series := platform.DefineSeries[sim.None](slot, kind, name, unit, doc)
-		return labelledBy(series, kind, func(*platform.Platform) sim.None { return sim.None{} })
+		s := platform.DefineSeries[sim.None](slot, kind, name, unit, doc)
+		return lineSeries{s.Writer(), s.Of, s.InResults}
 	}
-	series := platform.DefineSeries[sim.EntityID](slot, kind, name, unit, doc)
-	return labelledBy(series, kind, (*platform.Platform).ID)
+	s := platform.DefineSeries[sim.EntityID](slot, kind, name, unit, doc)
+	return lineSeries{s.Writer(), s.Of, s.InResults}
 }
 
-func labelledBy[L sim.None | sim.EntityID](
-	s platform.Series[L], kind sim.SeriesKind, label func(*platform.Platform) L,
-) lineSeries {
-	write := func(p *platform.Platform, x float64) {
-		if kind == sim.SampleSeries {
-			s.Set(p.Context(), label(p), x)
-		} else if x != 0 {
-			s.Add(p.Context(), label(p), x)
-		}
+// change adds to a gauge, unless the change is 0.
+func (s *lineSeries) change(p *platform.Platform, by int) {
+	if by != 0 {
+		s.write(p, float64(by))
 	}
-	return lineSeries{write: write, stats: s.Of, inResults: s.InResults}
 }
 
-// statsOf returns the statistics of one platform.
-func (s lineSeries) statsOf(f *sim.Final, id sim.EntityID) sim.Stats {
-	all := s.stats(f)
-	if len(all.ByLabel) == 0 {
-		return all
+// platformStats holds statistics by platform. Those of a series without labels have the ID 0.
+type platformStats map[sim.EntityID]sim.Stats
+
+func (all platformStats) of(id sim.EntityID) sim.Stats {
+	if own, ok := all[id]; ok {
+		return own
 	}
-	for _, own := range all.ByLabel {
-		if own.Key == uint64(id) {
-			return own
-		}
+	return all[0]
+}
+
+func (s lineSeries) byPlatform(f *sim.Final) platformStats {
+	total := s.stats(f)
+	if len(total.ByLabel) == 0 {
+		return platformStats{0: total}
 	}
-	return sim.Stats{}
+	all := platformStats{}
+	for _, own := range total.ByLabel {
+		all[sim.EntityID(own.Key)] = own
+	}
+	return all
 }
 
 // lineStatistics holds the series that a resource and a dispatcher share.
@@ -98,21 +96,5 @@ func (s *lineStatistics) warnOfLeftOut(f *sim.Final, slot *platform.Slot) {
 		f.Warnf("%s: %.0f of %.0f are still waiting at the end, and are not counted in wait and delayed: if the queue "+
 			"keeps growing, add capacity; otherwise run for longer",
 			slot, waiting, came)
-	}
-}
-
-// warnOfLookahead warns if the two lookaheads that each service takes matter. A service takes at
-// least the given amount of the capacity. remedy is another remedy than a shorter lookahead.
-func (s *lineStatistics) warnOfLookahead(
-	f *sim.Final, slot *platform.Slot, amount float64, remedy string,
-) {
-	lookahead := slot.World().Lookahead()
-	served := float64(s.wait.stats(f).Count)
-	busy := s.busy.stats(f).Sum
-	share := served * amount * lookahead.Mul(2).Seconds() / busy
-	if busy > 0 && share >= notableOverhead {
-		f.Warnf("%s: each service takes two lookaheads (%v) longer than its user needs, which is up to %.3g %% of the busy "+
-			"time and increases waiting times even more: set \"lookahead: %v\"%s",
-			slot, lookahead.Mul(2), 100*min(share, 1), max(lookahead/100, 1), remedy)
 	}
 }

@@ -66,7 +66,8 @@ func TestARunWarnsWhereTheStatisticsOfAResourceMislead(t *testing.T) {
 		served                    float64
 		want                      []string
 	}{
-		{"timed", "", "pass", "hold=5 s", 20, nil},
+		{"timed", "", "pass", "hold=5 s", 20, []string{"3.85 % of the time from request to release"}},
+		{"no lookahead", "lookahead: 0", "pass", "", 20, nil},
 		{"untimed", "", "pass", "", 20, []string{`two lookaheads (200ms)`}},
 		{"untimed with amounts", "", "pass", "amount=2", 20, []string{`up to 3.85 %`}},
 		{"short lookahead", "lookahead: 1 ms", "pass", "", 20, nil},
@@ -74,7 +75,7 @@ func TestARunWarnsWhereTheStatisticsOfAResourceMislead(t *testing.T) {
 		{"given up", "", "gates.switch_off()", "hold=5 s, patience=1 s", 0, []string{"20 of 20 gave up"}},
 		{"given up and shown", "results: {gone: hall.gates.refused}", "gates.switch_off()",
 			"hold=5 s, patience=1 s", 0, nil},
-		{"too large", "", "pass", "hold=5 s, amount=3 if now == 10 s else 1", 19,
+		{"too large", "lookahead: 0", "pass", "hold=5 s, amount=3 if now == 10 s else 1", 19,
 			[]string{"1 of 20 gave up or were refused"}},
 		{"too large so far", "", "gates.resize(2)", "hold=5 s, amount=3 if now == 10 s else 1", 0,
 			[]string{"still wait", "a request for 3 has waited since 10.1s and blocks the queue"}},
@@ -149,6 +150,7 @@ func TestALongRunWarnsOfASlightOverload(t *testing.T) {
 	for hold, want := range map[string][]string{"1.04 s": {"are still waiting at the end"}, "0.99 s": nil} {
 		r := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
 end: 4000 s
+lookahead: 0
 templates:
   hall:
     parts: {gates: resource}

@@ -28,9 +28,20 @@ func mergeByID[T any](list, added []T, id func(*T) sim.EntityID) []T {
 	return list
 }
 
+// insertAt is slices.Insert, but faster at the end of the list.
+func insertAt[T any](list []T, at int, element T) []T {
+	if at == len(list) {
+		return append(list, element)
+	}
+	return slices.Insert(list, at, element)
+}
+
 // deleteAt removes an element. Near the front of the list, it moves the few elements before the
 // index instead of the many after it.
 func deleteAt[T any](list []T, at int) []T {
+	if at == len(list)-1 {
+		return list[:at]
+	}
 	if at >= len(list)/8 {
 		return slices.Delete(list, at, at+1)
 	}

@@ -56,7 +56,7 @@ func (m *mover) chase(p *platform.Platform, s *moverState, from sim.Vec) (sim.Mo
 	}
 	own.Z = max(-m.climbRate(s), min(own.Z, m.climbRate(s)))
 	until := now.Add(ticksFor(step))
-	if first := sim.Time(m.world.Lookahead()); now < first {
+	if first := sim.Time(max(m.world.Lookahead(), 1)); now < first {
 		until = min(until, first) // all seem to be at rest until then
 	}
 	motion := sim.At(from)

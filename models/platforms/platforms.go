@@ -23,6 +23,7 @@ func Parts() []platform.Part {
 		radioPart(), jammerPart(), heartbeatPart(), monitorPart(),
 		machinePart(), storePart(), effectorPart(), failurePart(), aggregatePart(),
 		resourcePart(), ticketPart(), dispatcherPart(), responderPart(),
+		bufferPart(), porterPart(), toolPart(),
 		trafficPart(), agentPart(),
 		gridService(), roadsService(), steadyService(), outcomePart(), interactionsService(),
 	}
@@ -67,6 +68,9 @@ func Model(own ...platform.Part) sim.Model {
 			ruleset.RoadNetworks.String(),
 			ruleset.OSMAreas.String(),
 			ruleset.MapUnits.String(),
+			ruleset.GatesAndNames.String(),
+			compat.CountPeriods,
+			compat.WaitsAtHome,
 		},
 	}, slices.Concat(Parts(), own)...)
 }

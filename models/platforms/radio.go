@@ -189,7 +189,7 @@ func (r *radio) send(p *platform.Platform, k packet) {
 
 // transmit sends a packet over one link, as soon as the receivers can be seen.
 func (r *radio) transmit(p *platform.Platform, k packet) {
-	if visible := sim.Time(p.World().Lookahead()); !r.wired() && p.Now() < visible {
+	if visible := sim.Time(max(p.World().Lookahead(), 1)); !r.wired() && p.Now() < visible {
 		r.retry.ScheduleAt(p.Context(), visible, waitingPacket{k, p.Now()})
 		return
 	}

@@ -111,6 +111,9 @@ func resumedAt(t *testing.T, c *platformtest.Case, at sim.Time, o node.Options) 
 func TestRandomStudiesHaveOneAnswerInAllLayoutsAndAfterAResume(t *testing.T) {
 	eachStudy(t, queuePattern(t), 15, func(t *testing.T, r *rand.Rand, study randomStudy) {
 		layout := func() node.Options {
+			if strings.Contains(string(study), "lookahead: 0\n") {
+				return node.Options{}
+			}
 			return node.Options{Regions: 2 + r.IntN(5), Workers: 1 + r.IntN(2), Sync: lbts.Sync(r.IntN(3))}
 		}
 		c := study.open(t)
@@ -136,7 +139,7 @@ const firstComePattern = `
 end: 30 h
 seed: <<1|2|3|4|5>>
 streams: stable
-lookahead: <<1 ms|100 ms|1 min>>
+lookahead: <<0|1 ms|100 ms|1 min>>
 params: {more: 0}
 messages: {job: {n: number, work: time}}
 tables:

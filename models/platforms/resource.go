@@ -1,7 +1,6 @@
 package platforms
 
 import (
-	"math"
 	"slices"
 	"sort"
 
@@ -14,7 +13,8 @@ type resourceSettings struct {
 	Capacity platform.Number `min:"0" max:"1e9" default:"1" read:"steps" command:"resize" doc:"the number of units, such as berths or beds"`
 	lineSettings
 	Preemption string `enum:"none,resume,restart" default:"none" doc:"whether a request interrupts holders with a higher priority number, which later resume or restart their hold"`
-	ShiftEnd   string `param:"shift_end" enum:"finish,resume,restart" default:"finish" doc:"whether holders finish when the capacity falls, or are interrupted and later resume or restart their hold"`
+	ShiftEnd   string `param:"shift_end" enum:"finish,overlap,resume,restart" default:"finish" doc:"whether holders finish when the capacity falls, finish while a whole new crew starts, or are interrupted and later resume or restart their hold"`
+	OnFailure  string `param:"on_failure" enum:"finish,resume,restart" optional:"yes" doc:"whether holders finish when the resource fails, or are interrupted and later resume or restart their hold; without it, shift_end decides, and there is a warning"`
 }
 
 // loan is what a ticket has asked for.
@@ -54,7 +54,7 @@ type resourceNews struct {
 	Number int           `param:"number" doc:"the number of the unit held, such as a berth: the lowest that was free, starting at 1"`
 	Waited sim.Duration  `param:"waited" doc:"how long it waited, if granted, resumed or refused"`
 	Held   sim.Duration  `param:"held" doc:"how long it was held without interruption, if released or interrupted"`
-	Reason platform.Text `param:"reason" enum:"full,patience,gone,amount,priority,capacity" doc:"why it was refused: the queue was full, its patience ran out, the owner is gone, or the amount can never fit; or why it was interrupted: by priority, or because the capacity fell"`
+	Reason platform.Text `param:"reason" enum:"full,patience,gone,amount,priority,capacity,failure" doc:"why it was refused: the queue was full, its patience ran out, the owner is gone, or the amount can never fit; or why it was interrupted: by priority, because the capacity fell, or by a failure"`
 }
 
 // resourceSignals holds the signals of a resource or a ticket, indexed by the outcome of a request.
@@ -92,13 +92,18 @@ type resource struct {
 	roll    *platform.Roll
 	end     sim.Event[int]
 	// interrupter is nil unless the resource can interrupt.
-	interrupter  *interrupter
-	postedPaused *platform.Posting
-	resizing     *platform.Member
+	interrupter *interrupter
+	// postedLoad holds the posting of the capacity, and those whose sum is the demand.
+	postedLoad []*platform.Posting
+	resizing   *platform.Member
 	// follows is set if the capacity follows the time.
 	follows bool
 	// tooMuch is the reason given to a request whose amount can never fit.
 	tooMuch platform.Text
+	// crew is defined only if shifts overlap.
+	crew platform.State[crewState]
+	// steady is set if requests have no priorities, and the capacity never falls.
+	steady bool
 }
 
 func resourcePart() platform.Part {
@@ -107,7 +112,7 @@ func resourcePart() platform.Part {
 		Summary: "provides berths, beds or crews that tickets request, wait for and release",
 		Doc: "Requests are granted by priority and then in order of arrival; a small request does not overtake a large " +
 			"one. A resource that is not working has no capacity. A granted request is never interrupted unless the " +
-			"preemption or shift_end setting allows it.",
+			"preemption, shift_end or on_failure setting allows it.",
 		Example: "{is: resource, capacity: 3}",
 	}, installResource)
 }
@@ -122,30 +127,43 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 		roll:             slot.Roll(),
 		tooMuch:          slot.World().Text("amount"),
 	}
-	if interrupts(set.Preemption) || interrupts(set.ShiftEnd) {
+	if interrupts(set.Preemption) || interrupts(set.ShiftEnd) || interrupts(set.OnFailure) {
 		r.interrupter = newInterrupter(r)
 	}
+	if r.overlaps() {
+		r.crew = platform.DefineState[crewState](slot)
+	}
 	r.line = newLine[loan](slot, set.lineSettings, r)
-	r.postedPaused = slot.Post("paused", "the number of interrupted requests that are waiting to resume", r.paused)
+	r.declarePostings()
 	r.lending.resources = append(r.lending.resources, r)
 	r.end = platform.DefineEvent(slot, "end", sim.State, func(p *platform.Platform, number int) {
 		if number == noHolding {
 			r.applyCapacity(p)
 		} else {
-			r.release(p, r.holdingOf(p, number))
+			at := r.holdingOf(p, number)
+			r.state.Of(p).Holdings[at].End = sim.Ref{}
+			r.release(p, at)
 		}
 	})
-	if n, fixed := set.Capacity.Fixed(); fixed && float64(fp.Int64(n)) != n {
-		slot.Setting("capacity").Errorf("use round(...)", "%g is not a whole number", n)
-	}
+	checkWhole(slot, "capacity", set.Capacity)
 	slot.OnStart(r.applyCapacity)
-	r.follows = slot.Follow("capacity", set.Capacity, r.applyCapacity)
-	slot.OnSwitch(func(p *platform.Platform, _ bool) { r.capacityChanged(p) })
+	r.follows = slot.Follow("capacity", set.Capacity, r.step)
+	if set.OnFailure == "" {
+		slot.OnSwitch(func(p *platform.Platform, _ bool) { r.capacityChanged(p) })
+		slot.Later(func() { warnOfUnclearFailure(slot, set.ShiftEnd) })
+	} else {
+		slot.OnOffOrFailed(r.capacityChanged)
+	}
 	type size struct {
 		Capacity float64 `param:"capacity" min:"0" max:"1e9"`
 	}
 	r.resizing = platform.Command(slot, "resize", "changes the capacity until the next step in the capacity setting",
-		func(p *platform.Platform, a size) { r.resize(p, a.Capacity) })
+		func(p *platform.Platform, a size) {
+			if r.overlaps() {
+				r.changeCrew(p)
+			}
+			r.resize(p, a.Capacity)
+		})
 	r.declareForks()
 	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		for len(r.state.Of(p).Holdings) > 0 {
@@ -159,8 +177,17 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 			slot.Setting("is").Warnf(help, "no ticket requests %s", slot)
 		}
 	})
+	slot.Later(r.allowHurry)
 	slot.OnResults(r.warnOfLookahead)
 	slot.OnResults(r.warnOfBlockage)
+	watchForDeadlocks(slot, r.addWaits)
+}
+
+// checkWhole reports a setting that is fixed, and is no whole number.
+func checkWhole(slot *platform.Slot, setting string, value platform.Number) {
+	if n, fixed := value.Fixed(); fixed && float64(fp.Int64(n)) != n {
+		slot.Setting(setting).Errorf("use round(...)", "%g is not a whole number", n)
+	}
 }
 
 func (r *resource) applyCapacity(p *platform.Platform) { r.resize(p, r.Capacity.Of(p)) }
@@ -178,8 +205,10 @@ func (r *resource) resize(p *platform.Platform, capacity float64) {
 // capacityChanged leaves interruptions to the review, so that a hold that ends at this instant is
 // finished.
 func (r *resource) capacityChanged(p *platform.Platform) {
-	if busy, capacity := r.load(p); busy > capacity && interrupts(r.ShiftEnd) {
-		r.line.scheduleReview(p)
+	if r.interrupter != nil {
+		if amount, _, _ := r.interrupter.excess(p); amount > 0 {
+			r.line.scheduleReview(p)
+		}
 	}
 	r.line.changed(p)
 }
@@ -243,7 +272,7 @@ func (r *resource) paused(p *platform.Platform) int {
 
 func (r *resource) serve(p *platform.Platform) {
 	if r.interrupter != nil {
-		r.interrupter.endShift(p)
+		r.interrupter.shed(p)
 	}
 	for len(r.line.jobs(p)) > 0 && r.makeRoom(p, r.line.jobs(p)[0]) {
 		r.grantFirst(p)
@@ -252,8 +281,7 @@ func (r *resource) serve(p *platform.Platform) {
 
 // makeRoom reports whether a request fits, if need be by pre-emption.
 func (r *resource) makeRoom(p *platform.Platform, j job[loan]) bool {
-	busy, capacity := r.load(p)
-	lacking := busy + j.What.Amount - capacity
+	lacking := j.What.Amount - r.spare(p)
 	return lacking <= 0 || r.interrupter != nil && r.interrupter.preempt(p, j.Priority, lacking)
 }
 
@@ -270,7 +298,7 @@ func (r *resource) grantFirst(p *platform.Platform) {
 	})
 	h := holding{Loan: j.What, Number: gap + 1, Since: p.Now()}
 	r.endAfter(p, &h, h.Loan.Hold)
-	state.Holdings = slices.Insert(state.Holdings, h.Number-1, h)
+	state.Holdings = insertAt(state.Holdings, gap, h)
 	state.Busy += h.Loan.Amount
 	if r.interrupter != nil {
 		r.interrupter.started(p, j, h.Number)
@@ -304,8 +332,11 @@ func (r *resource) vacate(p *platform.Platform, at int) holding {
 	state := r.state.Of(p)
 	h := state.Holdings[at]
 	r.endAfter(p, &state.Holdings[at], sim.Forever)
-	state.Holdings = slices.Delete(state.Holdings, at, at+1)
+	state.Holdings = deleteAt(state.Holdings, at)
 	state.Busy -= h.Loan.Amount
+	if r.isOvertime(p, &h) {
+		r.crew.Of(p).Overtime -= h.Loan.Amount
+	}
 	return h
 }
 
@@ -324,19 +355,11 @@ func (r *resource) tell(p *platform.Platform, what int, l loan, news resourceNew
 	news.Owner = p.ID()
 	news.Amount = l.Amount
 	r.signals[what].Raise(p, news)
-	r.lending.answer.Send(p.Context(), l.User, p.World().Lookahead(), resourceAnswer{what, l, news})
-}
-
-// warnOfLookahead warns of short services whose end no hold has timed.
-func (r *resource) warnOfLookahead(f *sim.Final) {
-	amount := math.Inf(1)
-	for _, t := range r.lending.tickets {
-		if t.For == r.slot.Name() && t.untimed {
-			amount = min(amount, t.leastAmount)
-		}
-	}
-	if !math.IsInf(amount, 1) {
-		r.line.series.warnOfLookahead(f, r.slot, amount, ", or time the release with request(hold=...)")
+	switch {
+	case what == refused || !r.lending.tickets[l.Ticket].sleeps:
+		r.lending.answer.Send(p, l.User, resourceAnswer{what, l, news})
+	case what == released:
+		r.lending.wake.Send(p, l.User, holdEnd{l.Ticket, news.Number, news.Held})
 	}
 }
 
@@ -347,13 +370,14 @@ func (r *resource) warnOfBlockage(f *sim.Final) {
 		return
 	}
 	warned := false
+	capacities := r.line.series.capacity.byPlatform(f)
 	r.slot.Each(f, func(p *platform.Platform) {
 		jobs := r.line.jobs(p)
 		if warned || len(jobs) == 0 || jobs[0].What.Amount == 1 {
 			return
 		}
 		amount := jobs[0].What.Amount
-		if most := r.line.series.capacity.statsOf(f, p.ID()).Max; float64(amount) > most {
+		if most := capacities.of(p.ID()).Max; float64(amount) > most {
 			warned = true
 			f.Warnf("%s: a request for %d has waited since %v and blocks the queue, although the capacity has never "+
 				"exceeded %.0f: request less, or set a patience",

@@ -7,7 +7,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The values of the settings preemption and shift_end that interrupt.
+// The values of the settings preemption, shift_end and on_failure that interrupt.
 const (
 	resumeHold  = "resume"
 	restartHold = "restart"
@@ -34,6 +34,7 @@ type interrupter struct {
 	*resource
 	own                    platform.State[interrupterState]
 	byPriority, byCapacity platform.Text
+	byFailure              platform.Text
 	interruptions, pauses  lineSeries
 	pauseLengths           lineSeries
 }
@@ -47,10 +48,11 @@ func newInterrupter(r *resource) *interrupter {
 		own:        platform.DefineState[interrupterState](slot),
 		byPriority: slot.World().Text("priority"),
 		byCapacity: slot.World().Text("capacity"),
+		byFailure:  slot.World().Text("failure"),
 	}
 	slot.Later(func() {
 		in.interruptions = defineLineSeries(slot, sim.CounterSeries, "interrupted", "",
-			"the interruptions, by priority or at the end of a shift")
+			"the interruptions, by priority, by a failure or at the end of a shift")
 		in.pauses = defineLineSeries(slot, sim.GaugeSeries, "paused", "",
 			"the interrupted requests that are waiting to resume")
 		in.pauseLengths = defineLineSeries(slot, sim.SampleSeries, "pause", "s",
@@ -100,12 +102,19 @@ func (in *interrupter) countPaused(p *platform.Platform, change int) {
 	in.pauses.write(p, float64(change))
 }
 
-// endShift interrupts holders until the rest fit into the capacity, if shift_end says so.
-func (in *interrupter) endShift(p *platform.Platform) {
-	if interrupts(in.ShiftEnd) {
-		busy, capacity := in.load(p)
-		in.free(p, busy-capacity, in.ShiftEnd, in.byCapacity)
+// shed interrupts the holders that a failure or the end of a shift stops.
+func (in *interrupter) shed(p *platform.Platform) {
+	amount, manner, reason := in.excess(p)
+	in.free(p, amount, manner, reason)
+}
+
+// yields reports whether a request holds the resource, and can be interrupted for a reason. A crew
+// that is working overtime takes no new request, however urgent.
+func (in *interrupter) yields(p *platform.Platform, b *begun, reason platform.Text) bool {
+	if b.Number == 0 || reason != in.byPriority || !in.overlaps() {
+		return b.Number != 0
 	}
+	return !in.isOvertime(p, &in.state.Of(p).Holdings[in.holdingOf(p, b.Number)])
 }
 
 // preempt frees an amount for a request of some priority, and reports whether it has done so.
@@ -118,7 +127,7 @@ func (in *interrupter) preempt(p *platform.Platform, priority float64, amount in
 		if found >= amount || b.Job.Priority <= priority {
 			break
 		}
-		if b.Number != 0 {
+		if in.yields(p, &b, in.byPriority) {
 			found += b.Job.What.Amount
 		}
 	}
@@ -133,7 +142,7 @@ func (in *interrupter) preempt(p *platform.Platform, priority float64, amount in
 func (in *interrupter) free(p *platform.Platform, amount int, manner string, reason platform.Text) {
 	all := in.own.Of(p).Begun
 	for at := len(all) - 1; amount > 0; at-- {
-		if b := &all[at]; b.Number != 0 {
+		if b := &all[at]; in.yields(p, b, reason) {
 			amount -= b.Job.What.Amount
 			in.interrupt(p, b, manner, reason)
 		}

@@ -326,3 +326,55 @@ platforms: [{template: ward}]
 		}
 	}
 }
+
+// A piece takes 2 h, and the lathe is broken from 1 h to 1.5 h.
+func TestAFailureHasItsOwnSetting(t *testing.T) {
+	for _, c := range []struct {
+		settings string
+		hours    float64
+		warning  string
+	}{
+		{"on_failure: resume", 2.5, ""},
+		{"on_failure: restart, shift_end: resume", 3.5, ""},
+		{"on_failure: finish, shift_end: restart", 2, ""},
+		{"capacity: 1", 2, "goes on while it is broken"},
+		{"shift_end: resume", 2.5, "later resumes"},
+	} {
+		shop := caseOf(t, `
+end: 1 d
+lookahead: 0
+templates:
+  shop:
+    parts:
+      lathe: {is: resource, %s}
+      turn: {is: ticket, for: lathe}
+      wear: {is: failure, after: 1 h if now == 0 s else inf, repair: 30 min}
+    rules: [{on: start, do: turn.request(hold=2 h)}, {on: turn.released, do: "observe(done, now)"}]
+platforms: [{template: shop}]
+`, c.settings)
+		expectWarningOn(t, shop.Load().Warnings, "on_failure", c.warning)
+		shop.Run().Expect("done.sum", 3600*c.hours, 0)
+	}
+}
+
+// No job ends, so each member of each crew starts exactly one.
+func TestANewCrewStartsWhileTheOldOneFinishes(t *testing.T) {
+	for settings, started := range map[string]float64{
+		"capacity: rota(now)":                                     2,
+		"capacity: rota(now), shift_end: overlap":                 1 + 2 + 2 + 1,
+		"capacity: rota(now) * days(weekday), shift_end: overlap": 1 + 2 + 2 + 1,
+		"capacity: 2 if now < 3 h else 1, shift_end: overlap":     2 + 1,
+	} {
+		caseOf(t, `
+start: 2025-03-03 00:00Z
+end: 27 h
+tables:
+  rota: {repeat: 1 d, rows: {"6:00": 2, "14:00": 2, "22:00": 1}}
+  days: {rows: {Sun: 0}, otherwise: 1}
+templates:
+  works: {parts: {fitters: {is: resource, %s}}}
+  job: {parts: {fitter: {is: ticket, for: fitters}}, rules: [{on: start, do: fitter.request(hold=2 d)}]}
+platforms: [{template: works}, {template: job, count: 20}]
+`, settings).Run().Expect("works.fitters.busy.last", started, 0)
+	}
+}

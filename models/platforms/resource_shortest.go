@@ -7,6 +7,20 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+// declarePostings declares what other platforms can read. With a lookahead, the postings that
+// shortest uses and their order are part of released checkpoints.
+func (r *resource) declarePostings() {
+	posted := &r.line.posted
+	paused := r.slot.Post("paused",
+		"the number of interrupted requests that are waiting to resume", r.paused)
+	demand := r.slot.Post("demand", "the sum of waiting, paused and busy",
+		func(p *platform.Platform) int { return len(r.line.jobs(p)) + r.state.Of(p).Busy })
+	r.postedLoad = []*platform.Posting{posted.waiting, posted.busy, posted.capacity, paused}
+	if r.slot.World().Instant() {
+		r.postedLoad = []*platform.Posting{demand, posted.capacity}
+	}
+}
+
 // declareShortest declares the function by which a ticket chooses among several resources.
 func (t *ticket) declareShortest() {
 	const doc = "the platform whose resource had the lowest (waiting + paused + busy) / capacity one lookahead ago; the " +
@@ -19,10 +33,9 @@ func (t *ticket) declareShortest() {
 					u.Errorf("list them under platforms",
 						"platforms with %s are spawned, so other platforms cannot read their queues", r.slot)
 				}
-				r.line.posted.waiting.Use()
-				r.line.posted.busy.Use()
-				r.line.posted.capacity.Use()
-				r.postedPaused.Use()
+				for _, posting := range r.postedLoad {
+					posting.Use()
+				}
 			}
 		})
 	})
@@ -31,7 +44,7 @@ func (t *ticket) declareShortest() {
 func (t *ticket) shortest(p *platform.Platform, _ sim.None) (best sim.EntityID) {
 	least := math.Inf(1)
 	for _, r := range t.resources {
-		for _, id := range r.line.posted.waiting.Platforms() {
+		for _, id := range r.line.posted.capacity.Platforms() {
 			crowding := r.crowding(p, id)
 			if best == 0 || crowding < least || crowding == least && id < best {
 				best, least = id, crowding
@@ -47,8 +60,12 @@ func (r *resource) crowding(p *platform.Platform, id sim.EntityID) float64 {
 	if capacity == 0 {
 		return math.Inf(1)
 	}
-	waiting, _ := r.line.posted.waiting.Of(p, id)
-	paused, _ := r.postedPaused.Of(p, id)
-	busy, _ := r.line.posted.busy.Of(p, id)
-	return float64(waiting+paused+busy) / float64(capacity)
+	demand := 0
+	for _, posting := range r.postedLoad {
+		if posting != r.line.posted.capacity {
+			value, _ := posting.Of(p, id)
+			demand += value
+		}
+	}
+	return float64(demand) / float64(capacity)
 }

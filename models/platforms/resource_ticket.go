@@ -46,8 +46,11 @@ type resourceAnswer struct {
 type lending struct {
 	resources []*resource
 	tickets   []*ticket
-	ask       sim.Event[ticketMessage]
-	answer    sim.Event[resourceAnswer]
+	ask       platform.Exchange[ticketMessage]
+	answer    platform.Exchange[resourceAnswer]
+	// askPlainly and wake are defined only with lookahead 0.
+	askPlainly platform.Exchange[plainRequest]
+	wake       platform.Exchange[holdEnd]
 }
 
 // lendingOf returns the scenario's lending. Each resource and ticket must call it before adding
@@ -55,20 +58,24 @@ type lending struct {
 func lendingOf(slot *platform.Slot) *lending {
 	all := platform.Shared[lending](slot)
 	if all.resources == nil && all.tickets == nil {
-		all.ask = platform.DefineEvent(slot, "ask", sim.Interaction,
-			func(p *platform.Platform, m ticketMessage) {
-				for _, r := range all.tickets[m.Loan.Ticket].resources {
-					if r.slot.Template() == p.Template() {
-						r.receive(p, m)
-					}
-				}
-			})
-		all.answer = platform.DefineEvent(slot, "answer", sim.Interaction,
+		all.ask = platform.DefineRequest(slot, "ask", all.receive)
+		all.answer = platform.DefineAnswer(slot, "answer",
 			func(p *platform.Platform, a resourceAnswer) {
 				all.tickets[a.Loan.Ticket].receive(p, a)
 			})
+		if slot.World().Instant() {
+			all.defineShortForms(slot)
+		}
 	}
 	return all
+}
+
+func (all *lending) receive(p *platform.Platform, m ticketMessage) {
+	for _, r := range all.tickets[m.Loan.Ticket].resources {
+		if r.slot.Template() == p.Template() {
+			r.receive(p, m)
+		}
+	}
 }
 
 type ticket struct {
@@ -83,9 +90,12 @@ type ticket struct {
 	// check finds out whether a request has reached its resource.
 	check sim.Event[sim.None]
 	gone  platform.Text
-	// untimed is set if a request has no hold, and leastAmount bounds the amounts of such requests.
-	untimed     bool
-	leastAmount float64
+	// untimed is set if a request has no hold, and ranks if one has a priority.
+	untimed, ranks bool
+	// sleeps is set if the ticket is told only of the end of a request.
+	sleeps bool
+	// leastAmount bounds the amounts of all requests, and leastUntimed of those without a hold.
+	leastAmount, leastUntimed float64
 }
 
 func ticketPart() platform.Part {
@@ -116,6 +126,7 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 		lending:        lendingOf(slot),
 		gone:           slot.World().Text("gone"),
 		leastAmount:    math.Inf(1),
+		leastUntimed:   math.Inf(1),
 	}
 	t.number = int64(len(t.lending.tickets))
 	t.lending.tickets = append(t.lending.tickets, t)
@@ -133,27 +144,43 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 		if !u.Has("at") {
 			slot.Later(func() { t.checkDefaultOwner(u) })
 		}
+		amount := max(u.Lowest("amount"), 1)
+		t.leastAmount = min(t.leastAmount, amount)
+		t.ranks = t.ranks || u.Has("priority")
 		if !u.Has("hold") {
 			t.untimed = true
-			t.leastAmount = min(t.leastAmount, max(u.Lowest("amount"), 1))
+			t.leastUntimed = min(t.leastUntimed, amount)
 		}
 	})
 	slot.Later(t.warnOfUntimedWork)
+	watchMeasuredTimes(slot)
 	t.declareShortest()
 	slot.Later(func() { t.declareForks(request) })
 	platform.Command(slot, "release", "releases the resource, or stops waiting for it",
 		func(p *platform.Platform, _ sim.None) { t.release(p) })
-	platform.Attribute(slot, "waits", "", "whether it is waiting for a grant or waiting to resume",
+	t.declareAttributes()
+	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { t.release(p) })
+}
+
+func (t *ticket) declareAttributes() {
+	waits := platform.Attribute(t.slot, "waits", "", "whether it is waiting for a grant or waiting to resume",
 		func(p *platform.Platform) bool {
 			return t.state.Of(p).Owner != 0 && t.state.Of(p).Number <= 0
 		})
-	platform.Attribute(slot, "holds", "", "whether it holds the resource",
+	holds := platform.Attribute(t.slot, "holds", "", "whether it holds the resource",
 		func(p *platform.Platform) bool { return t.state.Of(p).Number > 0 })
-	platform.Attribute(slot, "number", "", "the number of the unit that it holds, or 0",
+	number := platform.Attribute(t.slot, "number", "", "the number of the unit that it holds, or 0",
 		func(p *platform.Platform) int { return max(t.state.Of(p).Number, 0) })
-	platform.Attribute(slot, "owner", "", "the platform whose resource it is waiting for or holding, or nobody",
+	platform.Attribute(t.slot, "owner", "", "the platform whose resource it is waiting for or holding, or nobody",
 		func(p *platform.Platform) sim.EntityID { return t.state.Of(p).Owner })
-	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { t.release(p) })
+	t.slot.Later(func() {
+		t.sleeps = t.canSleep()
+		if t.sleeps { // the live view would show stale values
+			waits.OnDemand()
+			holds.OnDemand()
+			number.OnDemand()
+		}
+	})
 }
 
 // checkDefaultOwner reports an error if a request that names no owner is ambiguous.
@@ -236,11 +263,12 @@ func (t *ticket) request(p *platform.Platform, a resourceRequest) {
 		t.miss(p)
 		return
 	}
+	t.lending.request(p, a.At, &state.Loan, a.terms)
 	// The request takes one lookahead. If the owner is removed meanwhile, the roll shows that after
 	// at most one more lookahead.
-	lookahead := p.World().Lookahead()
-	t.lending.ask.Send(p.Context(), a.At, lookahead, ticketMessage{Loan: state.Loan, Terms: a.terms})
-	state.Check = t.check.Schedule(p.Context(), lookahead.Mul(2), sim.None{})
+	if !slices.ContainsFunc(t.resources, func(r *resource) bool { return r.roll.Reaches(p, a.At) }) {
+		state.Check = t.check.Schedule(p.Context(), roundTrip(t.slot), sim.None{})
+	}
 }
 
 // miss refuses a request that has found no resource.
@@ -274,8 +302,6 @@ func (t *ticket) release(p *platform.Platform) {
 		return
 	}
 	t.cancelCheck(p)
-	message := ticketMessage{Loan: state.Loan, Ends: true}
-	t.lending.ask.Send(p.Context(), state.Owner, p.World().Lookahead(), message)
 	news := resourceNews{User: p.ID(), Owner: state.Owner, Amount: state.Loan.Amount}
 	if state.Number > 0 {
 		news.Number = state.Number
@@ -285,6 +311,7 @@ func (t *ticket) release(p *platform.Platform) {
 		t.signals[released].Raise(p, news)
 	}
 	state.Owner, state.Number = 0, 0
+	t.lending.ask.Send(p, news.Owner, ticketMessage{Loan: state.Loan, Ends: true})
 }
 
 func (t *ticket) cancelCheck(p *platform.Platform) {

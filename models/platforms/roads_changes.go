@@ -9,32 +9,6 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// windowSettings holds the keys that limit a change or a flow to a time of each iteration.
-type windowSettings struct {
-	From  sim.Time     `default:"0 s" min:"0 s"`
-	Until sim.Time     `optional:"yes" min:"0 s"`
-	For   sim.Duration `optional:"yes" min:"0 s"`
-}
-
-// window returns the window that a mapping describes. The window is empty after an error.
-func (s *windowSettings) window(mapping scenario.Node) roads.Window {
-	w := roads.Window{From: s.From, Until: sim.Never}
-	until, length := mapping.Get("until"), mapping.Get("for")
-	switch {
-	case until.Exists() && length.Exists():
-		length.Errorf("remove one of the two", "\"until\" already sets the end")
-		w.Until = w.From
-	case until.Exists() && s.Until < s.From:
-		until.Errorf("use a later time, or set the duration with \"for\"", "this is earlier than \"from\" (%v)", s.From)
-		w.Until = w.From
-	case until.Exists():
-		w.Until = s.Until
-	case length.Exists():
-		w.Until = s.From.Add(s.For)
-	}
-	return w
-}
-
 // changeSettings is an entry of the setting changes.
 type changeSettings struct {
 	linkChoice
@@ -44,6 +18,7 @@ type changeSettings struct {
 	Speed      float64 `optional:"yes" unit:"m/s" min:"0 m/s"`
 	SpeedLimit float64 `param:"speed_limit" optional:"yes" unit:"m/s" min:"0 m/s"`
 	windowSettings
+	Known   bool `default:"true"`
 	Enabled bool `default:"true"`
 }
 
@@ -52,9 +27,11 @@ func readChanges(slot *platform.Slot, set *roadsSettings, links *linkChooser) (l
 	for _, item := range mappingsOf(set.Changes, "{name: High Street, closed: true}") {
 		s := platform.ReadMapping[changeSettings](slot, item)
 		place := inMapping(item)
+		windows := clockOf(slot, &set.demandSettings).windows(&s.windowSettings, item)
 		change := roads.Change{
 			Links:      links.choose(&s.linkChoice, place),
-			Window:     s.window(item),
+			Window:     windows[0],
+			Surprise:   !s.Known,
 			Closed:     s.Closed,
 			Lanes:      s.Lanes,
 			Capacity:   s.Capacity,
@@ -70,6 +47,12 @@ func readChanges(slot *platform.Slot, set *roadsSettings, links *linkChooser) (l
 		case !place.has("closed") && !slices.ContainsFunc(keys, place.has):
 			item.Errorf("add closed, lanes, capacity, speed or speed_limit", "this changes nothing")
 		case !s.Enabled || change.From == change.Until:
+		case change.Surprise && set.Delays == "functions":
+			item.Get("known").Errorf("remove it, or use delays: queues",
+				"in the equilibrium of travel-time functions, drivers know of every change")
+		case change.Surprise && change.Closed && change.Until == sim.Never:
+			item.Get("known").Errorf("add \"for\" or \"until\"",
+				"a closure that surprises drivers needs an end, since vehicles may wait for it")
 		case !change.IsWhole() && set.Delays == "functions":
 			item.Errorf("remove \"from\", \"until\" and \"for\", or use delays: queues",
 				"travel-time functions do not depend on time, so a change must last for the whole run")
@@ -77,7 +60,11 @@ func readChanges(slot *platform.Slot, set *roadsSettings, links *linkChooser) (l
 			item.Get("from").Errorf("add \"for\" or \"until\"; without \"from\", the links are always closed",
 				"a closure that starts during the run needs an end, since vehicles may wait for it")
 		default:
-			list = append(list, change)
+			for i, window := range windows {
+				change.Window = window
+				change.Again = i > 0
+				list = append(list, change)
+			}
 		}
 	}
 	return list
@@ -101,7 +88,7 @@ func mappingsOf(setting scenario.Node, example string) (mappings []scenario.Node
 // warnOfLateChanges warns if a change starts when no trip can meet it.
 func warnOfLateChanges(slot *platform.Slot, timed []roads.Change, period sim.Duration) {
 	for _, c := range timed {
-		if c.From >= sim.Time(period) {
+		if c.From >= sim.Time(period) && !c.Again {
 			slot.Setting("changes").Key().Warnf("times count from the start of the run, as departures do",
 				"a change starts at %v, but the traffic is planned for only %v", c.From, period)
 			return

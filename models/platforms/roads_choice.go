@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/simnode/simnode/geo"
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/internal/roads"
 	"github.com/simnode/simnode/platform"
@@ -26,7 +28,7 @@ type linkChoice struct {
 	Link    []string      `optional:"yes"`
 	Area    platform.Area `optional:"yes"`
 	At      sim.Vec       `optional:"yes"`
-	Heading float64       `optional:"yes" unit:"deg"`
+	Heading float64       `optional:"yes" unit:"deg" compass:"yes"`
 }
 
 // choicePlace tells where a linkChoice was written, in a mapping or in a row of a table.
@@ -34,10 +36,13 @@ type choicePlace struct {
 	has func(key string) bool
 	// at returns the place of a key, for reports.
 	at func(key string) scenario.Node
+	// isQuiet is set if the caller deals with a choice that no link matches.
+	isQuiet bool
 }
 
 func inMapping(mapping scenario.Node) choicePlace {
-	return choicePlace{func(key string) bool { return mapping.Get(key).Exists() }, mapping.Get}
+	has := func(key string) bool { return mapping.Get(key).Exists() }
+	return choicePlace{has: has, at: mapping.Get}
 }
 
 const (
@@ -49,11 +54,12 @@ const (
 
 // linkChooser finds the links of a service that a linkChoice stands for.
 type linkChooser struct {
-	world *platform.World
-	roads *roadMap
-	net   *geo.Streets
+	world              *platform.World
+	roads              *roadMap
+	net                *geo.Streets
+	hasWarnedOfHeading bool
 	// These maps are nil until the first choice.
-	byName, byWay, byKey map[string][]int32
+	byName, byAlias, byWay, byKey map[string][]int32
 }
 
 func newLinkChooser(w *platform.World, m *roadMap) *linkChooser {
@@ -63,11 +69,29 @@ func newLinkChooser(w *platform.World, m *roadMap) *linkChooser {
 // streetName returns the form in which the names of streets are compared.
 func streetName(name string) string { return spelling.CaselessKey(strings.TrimSpace(name)) }
 
+// aliasKey is like streetName, but makes the road numbers B9, B 9 and B-9 equal.
+func aliasKey(name string) string {
+	return roadNumber.ReplaceAllString(streetName(name), "$1$2")
+}
+
+var roadNumber = regexp.MustCompile(`^(\pL{1,3})[ -](\d)`)
+
+// named returns the links that have a name among their names and numbers.
+func (c *linkChooser) named(name string) []int32 {
+	all := slices.Compact(slices.Clone(c.byAlias[aliasKey(name)]))
+	main := c.byName[streetName(name)]
+	if len(all) > len(main) && c.world.RoadRules().Lacks(ruleset.GatesAndNames) {
+		return main
+	}
+	return all
+}
+
 func (c *linkChooser) index() {
 	if c.byKey != nil {
 		return
 	}
 	c.byName = map[string][]int32{}
+	c.byAlias = map[string][]int32{}
 	c.byWay = map[string][]int32{}
 	c.byKey = map[string][]int32{}
 	exits := streets.Exits(c.net)
@@ -76,6 +100,11 @@ func (c *linkChooser) index() {
 		c.byKey[spelling.Key(roads.Key(c.net, exits, i))] = []int32{i}
 		if name := streetName(l.Name); name != "" {
 			c.byName[name] = append(c.byName[name], i)
+		}
+		for _, alias := range append(streets.Aliases(l), l.Name) {
+			if key := aliasKey(alias); key != "" {
+				c.byAlias[key] = append(c.byAlias[key], i)
+			}
 		}
 		for _, id := range l.Ways {
 			way := strconv.FormatInt(id, 10)
@@ -92,6 +121,11 @@ func (c *linkChooser) choose(choice *linkChoice, place choicePlace) []int32 {
 	}
 	if place.has("area") && len(c.world.Outline(choice.Area)) == 0 {
 		return nil // the area has an error
+	}
+	if place.has("heading") && c.net.IsArranged && !c.hasWarnedOfHeading {
+		c.hasWarnedOfHeading = true
+		place.at("heading").Warnf("add a file of nodes, or select the link by its key",
+			"the roads have no coordinates, so a direction selects arbitrary links")
 	}
 	c.index()
 	var lists [][]int32
@@ -126,7 +160,7 @@ func (c *linkChooser) choose(choice *linkChoice, place choicePlace) []int32 {
 			chosen = append(chosen, link)
 		}
 	}
-	if chosen == nil {
+	if chosen == nil && !place.isQuiet {
 		keys := []string{"heading", "area", "link", "way", "name"}
 		place.at(keys[slices.IndexFunc(keys, place.has)]).Errorf(
 			"a link must meet all the conditions; the run's links file shows where the links are",
@@ -151,7 +185,7 @@ func (c *linkChooser) lookUp(choice *linkChoice, key string, at scenario.Node) (
 		var found []int32
 		switch key {
 		case "name":
-			found = c.byName[streetName(value)]
+			found = c.named(value)
 		case "way":
 			found = c.byWay[strings.TrimPrefix(value, "way/")]
 		default:
@@ -242,8 +276,11 @@ func (c *linkChooser) near(choice *linkChoice, place choicePlace, meets func(int
 		return meets(link) && (!hasHeading || isAlong(course, choice.Heading))
 	})
 	if first.distance > besideRoad {
-		place.at("at").Errorf("do the position and the roads use the same coordinates? is the heading correct?",
-			"no matching link passes within %d m of this position", besideRoad)
+		if !place.isQuiet {
+			place.at("at").Errorf(
+				"do the position and the roads use the same coordinates? is the heading correct?",
+				"no matching link passes within %d m of this position", besideRoad)
+		}
 		return nil
 	}
 	if hasHeading {

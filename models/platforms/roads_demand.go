@@ -23,6 +23,8 @@ type demandSettings struct {
 	ZoneName string        `param:"zone_name" optional:"yes" doc:"the property that contains the polygons' names, if it is not name, title or id"`
 	Profile  scenario.Node `optional:"yes" doc:"the weight of each hour from the start, for trips without a departure time; by default all depart in the first hour"`
 	Scale    float64       `default:"1" min:"0" doc:"a factor applied to all trip counts"`
+	Sample   float64       `default:"1" min:"0.001" max:"1" doc:"the share of the trips to simulate; the capacity and room of links shrink with it, and flows are scaled back up"`
+	Times    string        `default:"elapsed" enum:"elapsed,clock" doc:"whether 07:00 in trips, changes, flows and counts means seven hours after the start, or that time of day"`
 	Stream   string        `optional:"yes" doc:"the name of the random stream from which the trips are drawn; defaults to the service's name"`
 }
 
@@ -48,9 +50,16 @@ type demandReader struct {
 
 // terminus is the origin or destination of some trips.
 type terminus struct {
-	junctions []int32
+	// origins and destinations hold junctions. They differ only on one-way roads into or out of the
+	// map.
+	origins, destinations []int32
 	// zone is an index in Labels.ZoneNames, where 0 stands for none.
 	zone int32
+}
+
+// terminusAt returns a terminus whose trips start and end at the same junctions.
+func terminusAt(junctions []int32) terminus {
+	return terminus{origins: junctions, destinations: junctions}
 }
 
 // farFromRoads is the distance from the nearest road at which a position gets a warning, in metres.
@@ -68,11 +77,11 @@ func newDemandReader(slot *platform.Slot, m *roadMap, set *demandSettings) *dema
 	}
 	for j, junction := range junctions {
 		r.all[j] = int32(j)
-		r.ends[junction.Name] = &terminus{junctions: r.all[j : j+1 : j+1]}
+		r.ends[junction.Name] = new(terminusAt(r.all[j : j+1 : j+1]))
 	}
 	r.demand = roads.Demand{
 		Profile: []float64{1},
-		Scale:   set.Scale,
+		Scale:   set.Scale * set.Sample,
 		Rand:    slot.Builder().Stream("trips of " + slot.NameOr("stream")),
 		Rules:   slot.World().RoadRules(),
 	}
@@ -117,7 +126,7 @@ func (r *demandReader) read() *roads.Demand {
 			r.fail(r.Trips, "specify a number or a table",
 				"the number of trips must be known before the run, and must not be negative")
 		}
-		anywhere := terminus{junctions: junctionsWhere(r.places.isUsual, r.all)}
+		anywhere := terminusAt(junctionsWhere(r.places.isUsual, r.all))
 		r.add(r.Trips, anywhere, anywhere, count)
 	}
 	switch {
@@ -134,6 +143,9 @@ func (r *demandReader) read() *roads.Demand {
 		return nil
 	}
 	r.slot.Note("%d trips", len(r.demand.Trips))
+	if r.Sample < 1 {
+		r.slot.Note("each vehicle stands for %.4g in capacities, flows and counts", 1/r.Sample)
+	}
 	if r.demand.Circular > 0 {
 		at := r.Trips
 		if r.Matrix.Exists() {
@@ -159,7 +171,7 @@ func namesTable(node scenario.Node) bool {
 // add adds trips that follow the profile.
 func (r *demandReader) add(at scenario.Node, from, to terminus, trips float64) {
 	if !r.failed {
-		r.label(at, from, to, r.demand.Add(from.junctions, to.junctions, trips, roads.ByProfile))
+		r.label(at, from, to, r.demand.Add(from.origins, to.destinations, trips, roads.ByProfile))
 	}
 }
 
@@ -196,10 +208,11 @@ func (r *demandReader) readProfile() {
 func readEither[P, E any](
 	r *demandReader, node scenario.Node, convert func(E) P,
 ) (scenario.Table, []P) {
+	clock := clockOf(r.slot, r.demandSettings)
 	if !r.onEarth() {
-		return readTable[P](node)
+		return readTimedTable[P](clock, node)
 	}
-	table, given := readTable[E](node)
+	table, given := readTimedTable[E](clock, node)
 	rows := make([]P, len(given))
 	for i, row := range given {
 		rows[i] = convert(row)
@@ -253,7 +266,7 @@ func (r *demandReader) readTrips() {
 	if r.onEarth() {
 		x, y = "lon", "lat"
 	}
-	snapped := map[sim.Vec]int32{}
+	snapped := map[sim.Vec]terminus{}
 	far := 0
 	end := func(i int, column, name string, at sim.Vec) terminus {
 		cell := func() scenario.Node { return table.Cell(i, column, name) }
@@ -267,10 +280,8 @@ func (r *demandReader) readTrips() {
 				"the trip has no origin or no destination")
 			return terminus{}
 		}
-		j, known := snapped[at]
-		if !known {
-			var distance float64
-			j, distance = r.places.nearestJunction(at)
+		if _, known := snapped[at]; !known {
+			j, distance := r.places.nearestJunction(at)
 			if distance > farFromRoads {
 				far++
 				if far == 1 {
@@ -279,9 +290,9 @@ func (r *demandReader) readTrips() {
 						distance/1000)
 				}
 			}
-			snapped[at] = j
+			snapped[at] = r.endAt(at, j)
 		}
-		return r.endAt(j)
+		return snapped[at]
 	}
 	// Look up known names in parallel. Any other origin or destination may cause an error or a
 	// warning, so those are resolved in order.
@@ -304,7 +315,7 @@ func (r *demandReader) readTrips() {
 			to = end(i, "to", t.To, sim.Vec{X: t.ToX, Y: t.ToY})
 		}
 		if !r.failed {
-			added := r.demand.AddRow(from.junctions, to.junctions, sim.Time(t.Depart))
+			added := r.demand.AddRow(from.origins, to.destinations, sim.Time(t.Depart))
 			r.label(r.Trips, from, to, added)
 		}
 	}
@@ -316,9 +327,14 @@ func (r *demandReader) readTrips() {
 	}
 }
 
-// endAt returns the end of a trip at a junction.
-func (r *demandReader) endAt(junction int32) terminus {
-	end := terminus{junctions: r.all[junction : junction+1]}
+// endAt returns the end of a trip at a position, given the junction that is nearest to it.
+func (r *demandReader) endAt(position sim.Vec, junction int32) terminus {
+	end := terminusAt(r.all[junction : junction+1])
+	if r.places.isCutOff[junction] {
+		if gate, ok := r.places.dualCarriagewayAt(position, junction); ok && r.demand.Rules.Has(ruleset.GatesAndNames) {
+			end = gate
+		}
+	}
 	if r.zoneOf != nil {
 		end.zone = r.zoneOf[junction]
 	}

@@ -13,7 +13,7 @@ func (r *demandReader) useEarlierZones(areas []zone) {
 	for _, z := range areas {
 		var junctions []int32
 		if end := r.ends[z.name]; end != nil {
-			junctions = end.junctions
+			junctions = end.origins
 		}
 		for _, j := range z.junctions {
 			if !slices.Contains(junctions, j) {
@@ -23,6 +23,6 @@ func (r *demandReader) useEarlierZones(areas []zone) {
 		if junctions == nil {
 			junctions = []int32{r.junctionNear(z)}
 		}
-		r.ends[z.name] = &terminus{junctions: junctions}
+		r.ends[z.name] = new(terminusAt(junctions))
 	}
 }

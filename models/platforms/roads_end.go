@@ -31,7 +31,7 @@ func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool 
 		o.Iterations = started
 	}
 	missesIteration := func(t roads.Trip) bool {
-		return t.Depart >= sim.Time(o.Period-roads.ClosingTime)
+		return t.Depart >= sim.Time(o.Period-o.ClosingTime())
 	}
 	if i := slices.IndexFunc(demand.Trips, missesIteration); i >= 0 && o.Iterations > 1 {
 		slot.Setting("period").Errorf("make it longer, with time for the last trips to arrive",
@@ -53,7 +53,10 @@ func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool 
 			"trip %d, and perhaps others, would start at %v, after the end",
 			demand.Trips[i].Number, demand.Trips[i].Depart)
 	}
-	if o.Iterations > 1 {
+	if o.Iterations > 1 && o.UntilGap > 0 {
+		slot.Note("up to %d iterations of %v each; at a gap of %g, the traffic skips to the last",
+			o.Iterations, o.Period, o.UntilGap)
+	} else if o.Iterations > 1 {
 		slot.Note("%d iterations of %v each", o.Iterations, o.Period)
 	}
 	if o.Ending.Waits() {

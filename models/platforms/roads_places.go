@@ -1,6 +1,7 @@
 package platforms
 
 import (
+	"math"
 	"slices"
 
 	"github.com/simnode/simnode/internal/geo/streets"
@@ -17,6 +18,8 @@ type tripPlaces struct {
 	isUsual []bool
 	// isCutOff is set for the junctions with frontage that no link of the connected part touches.
 	isCutOff []bool
+	// inbound and outbound are the roads into and out of the map.
+	inbound, outbound gateRoads
 }
 
 func newTripPlaces(m *roadMap) *tripPlaces {
@@ -39,6 +42,7 @@ func newTripPlaces(m *roadMap) *tripPlaces {
 			p.isCutOff[j] = (p.isCutOff[j] || p.hasFrontage(l)) && !isConnected[j]
 		}
 	}
+	p.inbound, p.outbound = findGateRoads(m.streets.Streets)
 	return p
 }
 
@@ -52,15 +56,30 @@ func junctionsWhere(is []bool, junctions []int32) []int32 {
 // nearestJunction returns the nearer end of the nearest link with frontage, and the distance to
 // that link. The first link wins a tie, and so the connected part wins over an island.
 func (p *tripPlaces) nearestJunction(position sim.Vec) (junction int32, distance float64) {
+	links := p.roads.streets.Links
+	link, distance := p.nearestLink(position, func(link int32) bool { return p.hasFrontage(&links[link]) })
+	return p.nearerEnd(link, position), distance
+}
+
+// nearestLink returns the nearest link that is accepted. The distance is infinite if there is none.
+func (p *tripPlaces) nearestLink(position sim.Vec, accept func(int32) bool) (link int32, distance float64) {
 	m := p.roads
 	m.buildIndex()
-	spot := m.nearest(position, func(edge int) bool { return p.hasFrontage(m.streets.link(edge)) })[0]
-	l := m.streets.link(spot.edge)
+	spots := m.nearest(position, func(edge int) bool { return accept(m.streets.linkOf[edge]) })
+	if spots == nil {
+		return 0, math.Inf(1)
+	}
+	return m.streets.linkOf[spots[0].edge], m.distanceTo(spots[0], m.flatten(position))
+}
+
+// nearerEnd returns a junction of a link that nearestLink has found.
+func (p *tripPlaces) nearerEnd(link int32, position sim.Vec) int32 {
+	m := p.roads
+	l := &m.streets.Links[link]
 	at := m.flatten(position)
 	away := func(j int32) float64 { return at.Plus(m.flat[j].Times(-1)).Length() }
-	junction = l.From
 	if away(l.To) < away(l.From) {
-		junction = l.To
+		return l.To
 	}
-	return junction, m.distanceTo(spot, at)
+	return l.From
 }

@@ -21,14 +21,16 @@ type roadsSettings struct {
 	For   string        `default:"cars" enum:"cars,bicycles,walking" doc:"the mode of travel, which determines the usable ways of a map and their rules"`
 	tntpSettings
 	demandSettings
-	Changes    scenario.Node `optional:"yes" doc:"a list of changes to links; each selects links by name, way, link, area or at, sets closed, lanes, capacity, speed or speed_limit, and can be limited in time with \"from\", \"until\" or \"for\""`
+	Changes    scenario.Node `optional:"yes" doc:"a list of changes to links; each selects links by name, way, link, area or at, sets closed, lanes, capacity, speed or speed_limit, and can be limited in time with \"from\", \"until\", \"for\" or \"during\"; with \"known: false\", it surprises the drivers"`
 	Flows      scenario.Node `optional:"yes" doc:"links whose vehicle counts are reported as results, by result name; links are selected as in changes"`
 	Counts     scenario.Node `optional:"yes" doc:"a table of observed vehicle counts and their links, to compare with the simulated traffic"`
 	Signals    scenario.Node `optional:"yes" doc:"a table of signal plans with the columns junction, from, cycle, green and start; or none, to ignore the map's traffic lights"`
 	Cycle      sim.Duration  `default:"1 min" min:"10 s" max:"1 h" doc:"the cycle time of traffic lights that have no plan in that table"`
 	Spacing    float64       `default:"7.5 m" unit:"m" min:"0.1 m" doc:"the length of lane that a vehicle occupies in a jam"`
 	Patience   sim.Duration  `default:"10 s" min:"1 s" doc:"how long the first vehicle on a link waits for room before the run checks for a gridlock there"`
-	Iterations int           `default:"1" min:"1" max:"200" doc:"how many times the demand is simulated, with routes based on the previous iteration's travel times"`
+	Iterations int           `default:"1" min:"1" max:"200" doc:"how many times the demand is simulated, with routes based on the previous iteration's travel times; with until_gap, the limit, which is then 50 by default"`
+	UntilGap   float64       `param:"until_gap" optional:"yes" min:"0" max:"1" doc:"iterate until trips could save at most this fraction of their time by other routes, such as 0.02"`
+	Statistics string        `optional:"yes" enum:"all,last" doc:"the iterations that the statistics of platforms cover; by default last with until_gap, and otherwise all"`
 	Planners   int           `optional:"yes" min:"1" max:"512" doc:"with iterations, the number of entities that choose routes, and so of cores used for this; by default one per 2,000 trips, up to 32"`
 	Period     sim.Duration  `optional:"yes" min:"1 min" max:"100 d" doc:"the duration of an iteration; by default the duration of the demand in whole hours, plus one hour"`
 	Interval   sim.Duration  `default:"15 min" min:"1 s" max:"100 d" doc:"the interval over which the traffic on a link is counted"`
@@ -47,8 +49,9 @@ func roadsService() platform.Part {
 			"and holds as many vehicles as fit in its lanes. Jams spill back, and links that compete for room share it in " +
 			"proportion to their capacities. A driver part that uses this service as its roads queues with the traffic.\n\n" +
 			"The service's results are trips, arrived, under_way, without_route, not_started, postponed, trip_time, " +
-			"trip_time_median, trip_time_p90, trip_time_p95, distance and gridlocks. The iterations setting adds " +
-			"first_trip_time and gap, each entry under flows adds a result, and the counts setting adds geh and " +
+			"trip_time_median, trip_time_p90, trip_time_p95, distance, gridlocks, gap and last_gap. " +
+			"Iterations add first_trip_time and abandoned, until_gap adds iterations, " +
+			"each entry under flows adds a result, and the counts setting adds geh and " +
 			"geh_below_5.",
 		Example: "{is: roads, file: town.osm.pbf, trips: 20000}",
 	}, installRoads)
@@ -69,7 +72,7 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 		slot.Errorf("use a plane or the earth", "roads do not wrap around a torus")
 		return
 	}
-	if !set.File.Exists() || set.Interval == 0 || set.Iterations == 0 {
+	if !set.File.Exists() || set.Interval == 0 || set.Iterations == 0 || set.Sample == 0 {
 		return
 	}
 	net, ok := w.ReadStreetsIn(set.units(), set.File, set.Nodes, set.For)
@@ -87,7 +90,10 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 	}
 	reader := newDemandReader(slot, m, &set.demandSettings)
 	links := newLinkChooser(w, m)
-	traffic := newTraffic(slot, set, reader, readChanges(slot, set, links))
+	changes := readChanges(slot, set, links)
+	survey := readSurvey(slot, set, links)
+	set.Interval = survey.fitInterval(set.Interval)
+	traffic := newTraffic(slot, set, reader, changes)
 	if traffic == nil {
 		return
 	}
@@ -99,8 +105,8 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 	maps.services[slot.Name()] = m
 	slot.Delays(roads.Reaction)
 	results := traffic.Results()
-	counts := roads.Counts{Traffic: traffic, List: readCounts(set, links, &reader.demand)}
-	if counts.List != nil {
+	counts := roads.Counts{Traffic: traffic, List: survey.simulated(&reader.demand, set.Interval)}
+	if set.Counts.Exists() {
 		results = append(results, counts.Results()...)
 	}
 	for _, r := range results {
@@ -110,8 +116,8 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 	add = func() {
 		traffic.Add(slot.Builder(), w.Lookahead())
 		traffic.Draw(m.net, m.streets.linkOf)
-		traffic.MapFlows(m.net)
-		if counts.List != nil {
+		traffic.MapFlows(m.net, changes)
+		if set.Counts.Exists() {
 			slot.Builder().File(traffic.FileName("_counts.csv"), func(f *sim.Final, w io.Writer) error {
 				return writeCounts(w, &counts, f)
 			})
@@ -125,26 +131,27 @@ func newTraffic(
 ) *roads.Traffic {
 	net, timed := roads.Apply(reader.roads.streets.Streets, changes)
 	o := roads.Options{
-		Name:       slot.Name(),
-		Network:    net,
-		Changes:    timed,
-		Spacing:    set.Spacing,
-		Patience:   set.Patience,
-		Interval:   set.Interval,
-		Iterations: set.Iterations,
-		Planners:   set.Planners,
-		Rules:      slot.World().RoadRules(),
-		Team:       slot.World().Team(),
+		Name:     slot.Name(),
+		Network:  net,
+		Changes:  timed,
+		Spacing:  set.Spacing,
+		Patience: set.Patience,
+		Interval: set.Interval,
+		Planners: set.Planners,
+		Rules:    slot.World().RoadRules(),
+		Team:     slot.World().Team(),
 	}
+	set.planIterations(slot, &o)
 	demand := reader.read()
 	if demand == nil {
 		return nil
 	}
 	o.Labels = reader.labels
+	o = o.Sampled(set.Sample)
 	var assigned *roads.Assignment
 	lastTrip := sim.Hour
 	if set.Delays == "functions" {
-		assigned = assign(slot, set, net, demand)
+		assigned = assign(slot, set, o.Network, demand)
 		if assigned == nil {
 			return nil
 		}
@@ -177,11 +184,23 @@ func newTraffic(
 	return traffic
 }
 
+// usualLimit is the default of iterations with until_gap.
+const usualLimit = 50
+
+func (set *roadsSettings) planIterations(slot *platform.Slot, o *roads.Options) {
+	o.Iterations = set.Iterations
+	o.UntilGap = set.UntilGap
+	if o.UntilGap > 0 && !slot.Setting("iterations").Exists() {
+		o.Iterations = usualLimit
+	}
+	o.OnlyLast = set.Statistics == "last" || set.Statistics == "" && o.UntilGap > 0
+}
+
 func assign(
 	slot *platform.Slot, set *roadsSettings, net *geo.Streets, demand *roads.Demand,
 ) *roads.Assignment {
 	warnOfUnused(slot, "delays come from functions", "signals", "cycle", "spacing", "patience",
-		"iterations")
+		"iterations", "until_gap")
 	assigned, err := roads.Assign(net, demand, func(l *streets.Link) float64 {
 		if l.Closed {
 			return math.Inf(1)

@@ -171,6 +171,7 @@ func TestGridlockIsReportedAndResolved(t *testing.T) {
 	r := c.Run(4)
 	r.Expect("city.arrived", 3600, 0)
 	r.Expect("city.under_way", 0, 0)
+	expectWarning(t, r.Final.Warnings(), "the results include gridlocks")
 	rows := tablesOf(t, c)("city_gridlocks")
 	r.Expect("city.gridlocks", float64(len(rows)), 0)
 	if len(rows) == 0 {

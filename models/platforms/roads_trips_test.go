@@ -110,14 +110,6 @@ func TestEveryTripHasOneFate(t *testing.T) {
 	}
 }
 
-func TestAbandonedTripsGetAWarning(t *testing.T) {
-	r := town(t, "s,t,600,10,1", "trips: t.csv, iterations: 2", "",
-		"t.csv", tripsHeader+steadyTrips("s", 5, 1)).Run(2)
-	expectFates(t, r, [4]float64{5, 0, 0, 0})
-	expectWarning(t, r.Final.Warnings(),
-		"3 of 5 trips had not arrived by the end of iteration 1, so first_trip_time is too short")
-}
-
 func TestMorningPeakHasTheFlowOfItsHour(t *testing.T) {
 	r := town(t, "s,t,3600,10,100", "matrix: m.csv, profile: [0, 0, 0, 1], delays: functions", "",
 		"m.csv", "from,to,trips\ns,t,200\n").Run()

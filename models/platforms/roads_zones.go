@@ -53,13 +53,33 @@ func (r *demandReader) readZones() {
 	for _, z := range mergeZones(areas) {
 		number := int32(len(r.labels.ZoneNames))
 		r.labels.ZoneNames = append(r.labels.ZoneNames, z.name)
-		r.ends[z.name] = &terminus{junctions: r.junctionsOf(z), zone: number}
+		end, isGate := r.places.gateOf(z)
+		if isGate && r.demand.Rules.Has(ruleset.GatesAndNames) {
+			r.describeGate(z, end)
+		} else {
+			end = terminusAt(r.junctionsOf(z))
+		}
+		end.zone = number
+		r.ends[z.name] = &end
 		for _, j := range z.junctions {
 			if r.zoneOf[j] == 0 {
 				r.zoneOf[j] = number
 			}
 		}
 	}
+}
+
+// describeGate notes that a zone is a gate, and warns if the zone lacks one of the carriageways.
+func (r *demandReader) describeGate(z zone, end terminus) {
+	from, to := end.origins[0], end.destinations[0]
+	if r.places.inbound.has[from] && r.places.outbound.has[to] {
+		r.slot.Note("zone %q uses the one-way roads into and out of the map", z.name)
+		return
+	}
+	junctions := r.roads.streets.Junctions
+	z.at.Warnf("move or enlarge the zone, or use a larger extract",
+		"the roads of zone %q lead only one way, so its trips start near junction %s and end near %s",
+		z.name, junctions[from].Name, junctions[to].Name)
 }
 
 // readAreas returns a zone for each polygon, or for each row of a table.

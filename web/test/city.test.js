@@ -106,7 +106,8 @@ test("the clock names its iteration, and a road shows its traffic", async (t) =>
   await view.enter("Go to", "end");
   await view.tab("Results");
   await page.getByRole("row", { name: /first_trip_time.*iteration 1 of 2/ }).waitFor();
-  await page.getByRole("row", { name: /response.*max.*all 2 iterations/ }).waitFor();
+  await page.getByRole("row", { name: /response.*max.*iteration 2 of 2/ }).waitFor();
+  await page.getByRole("row", { name: /abandoned.*all 2 iterations/ }).waitFor();
   await photograph(page, "spans", "body");
   assert.deepEqual(view.errors, []);
 });

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/geo/worldmap"
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
@@ -61,35 +62,57 @@ func (d Difference) tone() int {
 	return unclearLoss
 }
 
-// Differences draws a map of the network for each list of differences. All maps have one frame and
-// one scale of widths. They have no titles. id must be unique on the page.
-func Differences(
-	p *sim.Program, n sim.DrawnNetwork, lists [][]Difference, id string,
-) ([]report.Map, error) {
+// Comparison is the content of one map of differences.
+type Comparison struct {
+	Links   []Difference
+	Changes []Change
+}
+
+// greatest returns the size of the greatest difference.
+func (c Comparison) greatest() (most float64) {
+	for _, d := range c.Links {
+		most = max(most, math.Abs(d.Value))
+	}
+	return most
+}
+
+// Differences draws a map of the network for each comparison. A map that has changes is cropped to
+// them and their effects. The maps have no titles. id must be unique on the page.
+func Differences(p *sim.Program, n sim.DrawnNetwork, list []Comparison, id string) ([]report.Map, error) {
 	places := placesOf(n)
 	most := 0.0
-	for _, list := range lists {
-		for _, d := range list {
-			most = max(most, math.Abs(d.Value))
+	for _, c := range list {
+		most = max(most, c.greatest())
+		for _, d := range c.Links {
 			if len(d.Course) > 0 { // the link may lie beyond the network
 				places = append(places, d.Course[0], d.Course[len(d.Course)-1])
 			}
 		}
 	}
-	s := &differenceSheet{sheet: newSheet(p, n.Space, places), most: most, unit: n.Flows().Unit}
-	s.outlined = nil // their blue would look like a loss
-	s.widest = 3.2 * s.widthFor(s.edges(n.Network))
+	whole := newSheet(p, n.Space, places)
+	widest := 3.2 * whole.widthFor(whole.edges(n.Network))
 	var maps []report.Map
-	for i, list := range lists {
+	for i, c := range list {
+		s := &differenceSheet{sheet: whole.croppedTo(c), most: most, widest: widest, unit: n.Flows().Unit}
+		caption := fmt.Sprintf("Each direction is drawn on its right-hand side. Differences below %g %% "+
+			"of the largest are not drawn.", 100*leastShare)
+		if s.sheet != whole {
+			s.widest = 3.2 * s.widthFor(s.edges(n.Network))
+			caption += " The map is cropped to the change and the larger differences."
+		}
+		s.outlined = nil // their blue would look like a loss
 		s.omitted = nil
-		ground, err := s.ground(fmt.Sprint(id, "-", i), min(baseBudget, 2*baseBudget/len(lists)))
+		name := fmt.Sprint(id, "-", i)
+		ground, err := s.ground(name, min(baseBudget, 2*baseBudget/len(list)))
 		if err != nil {
 			return nil, err
 		}
+		body := fmt.Sprintf(`%s<clipPath id="%s-links"><rect width="%d" height="%d"/></clipPath>`+
+			`<g clip-path="url(#%[2]s-links)">%[5]s</g>`,
+			ground, name, worldmap.Width, s.Height, s.draw(c.Links)+s.mark(c.Changes))
 		maps = append(maps, report.Map{
-			SVG: s.document(ground+s.draw(list), s.Height, 1, s.legend()),
-			Caption: fmt.Sprintf("Each direction is drawn on its right-hand side. Differences below %g %% "+
-				"of the largest are not drawn.", 100*leastShare) + s.notes(),
+			SVG:     s.document(body, s.Height, 1, s.legend()+legendOfChanges(c.Changes)),
+			Caption: caption + s.notes(),
 		})
 	}
 	return maps, nil

@@ -52,3 +52,22 @@ func TestManyDifferencesAreDrawnAsPixels(t *testing.T) {
 		t.Errorf("got %d bytes that begin with %.20s", len(got), got)
 	}
 }
+
+func TestAMapIsCroppedToAClosureAndItsDetour(t *testing.T) {
+	whole := newSheet(&sim.Program{}, kilometre().space, []sim.Vec{{}, {X: 20_000, Y: 20_000}})
+	bridge := []sim.Vec{{}, {X: 100}}
+	detour := []sim.Vec{{Y: 900}, {X: 100, Y: 900}}
+	far := []sim.Vec{{X: 9000}, {X: 9100}}
+	c := Comparison{Links: []Difference{{detour, 100, true}, {far, 5, true}, {far, 50, false}}}
+	if whole.croppedTo(c) != whole {
+		t.Error("a map without changes is cropped")
+	}
+	c.Changes = []Change{{bridge, true}, {bridge, true}}
+	s := whole.croppedTo(c)
+	if s.trace(nil, detour, 0) == nil || s.trace(nil, far, 0) != nil {
+		t.Error("want a map with the detour, and without the distant link")
+	}
+	if svg := s.mark(c.Changes); strings.Count(svg, closedSign) != 1 {
+		t.Errorf("got %s, want one sign for both directions", svg)
+	}
+}

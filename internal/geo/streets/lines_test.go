@@ -95,7 +95,7 @@ func written(t *testing.T, n *Network) []byte {
 			"type":     "Feature",
 			"geometry": map[string]any{"type": "LineString", "coordinates": points},
 			"properties": map[string]any{
-				"link": i + 1, "key": "k", "name": l.Name, "ways": l.Ways,
+				"link": i + 1, "key": "k", "name": l.Name, "ways": l.Ways, "other_names": l.OtherNames,
 				"from": n.Junctions[l.From].Name, "to": n.Junctions[l.To].Name,
 				"length_m": l.Length, "free_time_s": l.FreeTime, "signal": l.Signal,
 				"lanes": l.Lanes, "capacity_per_h": l.Capacity * hour,

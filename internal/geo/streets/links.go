@@ -76,6 +76,7 @@ func (f *linkFeature) link(b *builder) Link {
 		Island:     f.flag("island", false),
 		NoFrontage: !f.flag("frontage", true),
 		Local:      f.flag("local", false),
+		OtherNames: f.Tag("other_names"),
 	}
 	l.Length = f.number("length_m", b.length(l.Shape...))
 	l.FreeTime = f.number("free_time_s", l.Length/usualSpeed)

@@ -41,13 +41,14 @@ type road struct {
 	lanes [2]lane
 	// ways holds the IDs of the ways of OpenStreetMap that each of the two lanes stands for.
 	ways       [2][]int64
+	otherNames string
 	noFrontage bool
 	motorway   bool
 }
 
 // roadOf returns the road with some lanes, tags and ways.
 func (b *builder) roadOf(lanes [2]lane, tag tags, ways []int64) road {
-	r := road{lanes: lanes, ways: [2][]int64{ways, ways}}
+	r := road{lanes: lanes, ways: [2][]int64{ways, ways}, otherNames: otherNamesOf(tag)}
 	if len(ways) > 1 {
 		r.ways[1] = slices.Clone(ways)
 		slices.Reverse(r.ways[1])
@@ -163,6 +164,7 @@ func (b *builder) addChain(m *mesh, start int32) {
 		if r := m.road(s); r != last {
 			l.Ways = append(l.Ways, r.ways[s&1]...)
 			l.NoFrontage = l.NoFrontage && r.noFrontage
+			l.OtherNames = joinNames(l.OtherNames, r.otherNames)
 			last = r
 		}
 		to := &m.vertices[m.steps[s].to]

@@ -18,6 +18,8 @@ type Network struct {
 	Backdrop []sim.Figure
 	// Credit is the line that the data's licence demands on every map, if any.
 	Credit string
+	// IsArranged is set if the positions are generated, so that directions mean nothing.
+	IsArranged bool
 	// Notes say what was kept and what was dropped.
 	Notes    []string
 	Warnings []*geodata.Problem
@@ -115,6 +117,8 @@ type Link struct {
 	// Local is set if the link is closed to through traffic. A route takes it only where the route
 	// cannot avoid it.
 	Local bool
+	// OtherNames holds the numbers and further names of the road, with semicolons between them.
+	OtherNames string
 
 	// measured is set if Length is that of Shape, because the file gives none.
 	measured bool

@@ -162,6 +162,7 @@ func (b *builder) readOSMnx(text string, places *Places) error {
 					Ways:       road.ways[side],
 					NoFrontage: road.noFrontage,
 					Local:      lane.local,
+					OtherNames: road.otherNames,
 					noSpeed:    lane.noSpeed && given[1] < 1,
 				}
 				if b.Profile == Cars && given[1] >= 1 {

@@ -142,6 +142,7 @@ func (b *builder) arrange() {
 		b.Junctions[i].At = sim.Vec{X: p.X, Y: p.Y}
 	}
 	b.rescale()
+	b.IsArranged = true
 	b.notef("without a node file, the positions are generated and used only for drawing")
 }
 

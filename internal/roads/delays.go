@@ -1,0 +1,158 @@
+package roads
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// delays holds how much longer the vehicles of an iteration waited than they would on empty roads.
+type delays struct {
+	// Rows holds the index in Values of each queue's first delay, or 0 if the queue had no delays.
+	// The queue at the end of link i has the number 2i, and the link's driveway has 2i + 1.
+	Rows   []int32
+	Values []int32
+	// Interval is in milliseconds.
+	Interval, Intervals int64
+}
+
+// onLink returns the delay of a vehicle that enters a link at the time enter. For the first link of
+// a trip, it includes the delay in the driveway. alone is the link's travel time without delays.
+func (d *delays) onLink(link int32, isFirst bool, enter, alone int64) (delay int64) {
+	if isFirst {
+		delay = d.at(2*link+1, enter)
+	}
+	return delay + d.at(2*link, enter+delay+alone)
+}
+
+// at returns the delay of a vehicle that reaches a queue at the given time. It interpolates between
+// the midpoints of the intervals.
+func (d *delays) at(queue int32, reached int64) int64 {
+	if d.Rows[queue] == 0 {
+		return 0
+	}
+	// One more statement would make this function too large to inline into the route search.
+	row, since := d.Values[d.Rows[queue]:], max(reached-d.Interval/2, 0)
+	i := since / d.Interval
+	if i >= d.Intervals-1 {
+		return int64(row[d.Intervals-1])
+	}
+	return int64(row[i]) + int64(row[i+1]-row[i])*(since-i*d.Interval)/d.Interval
+}
+
+// addRows takes the rows of news.
+func (d *delays) addRows(rows []int32) {
+	for row := range slices.Chunk(rows, int(d.Intervals)+1) {
+		d.Rows[row[0]] = int32(len(d.Values)) + 1
+		d.Values = append(d.Values, row...)
+	}
+}
+
+func (ls *linkSet) noDelays(intervals int) delays {
+	return delays{
+		Rows:      make([]int32, 2*len(ls.links)),
+		Interval:  int64(ls.interval / sim.Millisecond),
+		Intervals: int64(intervals),
+	}
+}
+
+// delayMeter turns tallies into delays.
+type delayMeter struct {
+	interval  sim.Duration
+	intervals int
+	// ignoresLuck leaves out waits at lights that may be chance. They give even empty roads a gap.
+	ignoresLuck bool
+}
+
+// appendRow appends a queue's row of news to rows, unless the queue had no delays.
+func (m delayMeter) appendRow(rows []int32, number int32, tallies []tally, from *link) []int32 {
+	if len(tallies) == 0 {
+		return rows
+	}
+	start := len(rows)
+	var usual, delay, longest sim.Duration
+	if from != nil {
+		usual = sim.FromSeconds(from.signal.meanWait())
+	}
+	rows = append(rows, number)
+	for i := range m.intervals {
+		// An interval may have no arrivals because the link was full. A vehicle would then have
+		// left just after the vehicles of the previous interval.
+		delay = max(delay-m.interval, 0)
+		if i < len(tallies) && tallies[i].Came > 0 {
+			delay = max(tallies[i].CameWait/sim.Duration(tallies[i].Came)-usual, 0)
+			if m.ignoresLuck && from != nil {
+				delay = max(delay-from.signal.badLuck(tallies[i].Came), 0)
+			}
+		}
+		rows = append(rows, int32(min(delay/sim.Millisecond, unreachable)))
+		longest = max(longest, delay)
+	}
+	if longest == 0 {
+		return rows[:start]
+	}
+	return rows
+}
+
+// lastDelays returns the delays of the last iteration, which the run must have reached.
+func (t *Traffic) lastDelays(f *sim.Final) delays {
+	intervals := 1
+	sim.Each(f, t.junctions, func(_ sim.EntityID, s *junction) {
+		for k := range s.Queues {
+			intervals = max(intervals, len(s.Queues[k].Tallies)+1)
+		}
+	})
+	d := t.noDelays(intervals)
+	meter := delayMeter{interval: t.Interval, intervals: intervals, ignoresLuck: true}
+	var row []int32
+	var arrivals queue
+	sim.Each(f, t.junctions, func(id sim.EntityID, s *junction) {
+		here := t.junctionOf(id)
+		for k, i := range slices.Concat(t.router.entries[here], t.router.exits[here]) {
+			q := &s.Queues[k]
+			isDriveway := int32(k) >= s.Entries
+			arrivals.Tallies = append(arrivals.Tallies[:0], q.Tallies...)
+			switch {
+			case t.converges(): // the tallies have the arrivals
+			case isDriveway:
+				estimateStarts(arrivals.Tallies, &t.links[i])
+			default:
+				meter.estimateArrivals(arrivals.Tallies)
+			}
+			for w := range q.Waiting {
+				t.noteWait(s, &arrivals, &q.Waiting[w], f.End)
+			}
+			if isDriveway {
+				row = meter.appendRow(row[:0], 2*i+1, arrivals.Tallies, nil)
+			} else {
+				row = meter.appendRow(row[:0], 2*i, arrivals.Tallies, &t.links[i])
+			}
+			d.addRows(row)
+		}
+	})
+	return d
+}
+
+// estimateArrivals sets Came and CameWait from the vehicles that have left, since the last iteration
+// counts only those. Counting both would change the digests of runs.
+func (m delayMeter) estimateArrivals(tallies []tally) {
+	for i, one := range tallies {
+		tallies[i].Came = 0
+		if one.Left > 0 {
+			wait := one.LeftWait / sim.Duration(one.Left)
+			then := &tallies[max(i-int((wait+m.interval/2)/m.interval), 0)]
+			then.Came += one.Left
+			then.CameWait = then.CameWait.Add(one.LeftWait)
+		}
+	}
+}
+
+// estimateStarts is estimateArrivals for the driveway of a link, of which only the longest queue is
+// known. It assumes that half of that queue is ahead of a vehicle, and leaves at full capacity.
+func estimateStarts(tallies []tally, l *link) {
+	for i, one := range tallies {
+		if one.Longest > 0 {
+			tallies[i] = tally{Came: 1, CameWait: l.headway.Mul(int64(one.Longest / 2))}
+		}
+	}
+}

@@ -1,0 +1,127 @@
+package roads
+
+import "github.com/simnode/simnode/sim"
+
+// The gap is the share of their time that trips could have saved by other routes. It is estimated
+// from a sample of the trips, because each takes a search.
+
+const (
+	// largeGap is the gap above which a run warns, unless its scenario asks for another.
+	largeGap = 0.05
+	// A jam that holds up everybody makes any saving look small. So savings are also compared with
+	// longestRatio times the time on empty roads.
+	longestRatio = 3
+	// One jam may be lost in the mean of a large town. So at most one in misledOneIn trips may be
+	// able to save more than largeSaving milliseconds, if that is also a quarter of its time.
+	largeSaving = 180_000
+	misledOneIn = 100
+	// The sample has a tenth of the trips, within these limits.
+	smallestSample = 300
+	largestSample  = 1000
+)
+
+// savings sums what some trips could have saved. Its times are in milliseconds.
+type savings struct {
+	Trips int64
+	// Misled counts the trips with a large saving.
+	Misled int64
+	// Alone is the time that the routes would take without delays.
+	Alone       int64
+	Time, Saved int64
+}
+
+func (s *savings) add(more savings) {
+	s.Trips += more.Trips
+	s.Misled += more.Misled
+	s.Alone += more.Alone
+	s.Time += more.Time
+	s.Saved += more.Saved
+}
+
+// gap is NaN without trips.
+func (s savings) gap() float64 { return float64(s.Saved) / float64(s.Time) }
+
+// exceed reports whether the routes are further from an equilibrium than a gap allows.
+func (s savings) exceed(gap float64) bool {
+	allowed := gap * float64(min(s.Time, longestRatio*s.Alone))
+	return float64(s.Saved) > allowed || s.misleadMany()
+}
+
+func (s savings) misleadMany() bool { return s.Misled*misledOneIn > s.Trips }
+
+// isSampled reports whether a trip is in the sample. Steps of the golden ratio spread the sample
+// evenly, even over a table that repeats a pattern.
+func (p *planning) isSampled(trip int32) bool {
+	t := p.traffic
+	size := min(max(len(t.trips)/10, smallestSample), largestSample)
+	if t.converges() {
+		size = largestSample
+	}
+	place := uint64(uint32(t.trips[trip].index) * 0x9e3779b9)
+	return place*uint64(len(t.trips))>>32 < uint64(size)
+}
+
+// savingsOf returns what one trip could have saved under some delays. j is nil for the journey of
+// the first iteration.
+func (p *planning) savingsOf(trip int32, j *journey, d *delays) savings {
+	t := p.traffic
+	if j == nil {
+		first, _ := p.firstJourney(trip)
+		j = &first
+	}
+	if !j.hasRoute() {
+		return savings{}
+	}
+	route := t.router.unpack(make([]int32, 0, 256), *j)
+	q := p.queryOf(trip)
+	s := savings{Trips: 1, Alone: t.router.costOf(q, route)}
+	q.delays = d
+	if t.isCutOff(q, route) { // the vehicle has left this route for an unknown detour
+		return savings{}
+	}
+	s.Time = t.router.costOf(q, route)
+	p.findFastest(q, route, func(_ []int32, cost int64) { s.Saved = max(s.Time-cost, 0) })
+	if s.Saved > max(largeSaving, s.Time/4) {
+		s.Misled = 1
+	}
+	return s
+}
+
+// lastSavings returns what the trips of the last iteration could have saved. If a change has
+// surprised them, their routes are judged by the delays of the iteration before.
+func (p *planning) lastSavings(f *sim.Final) (all savings) {
+	t := p.traffic
+	reached := f.End - t.startOf(int32(t.Iterations-1))
+	if reached <= 0 {
+		return all
+	}
+	measured := t.lastDelays(f)
+	var trips []int32
+	var journeys []*journey
+	offer := func(trip int32, j *journey) {
+		if t.trips[trip].Depart < reached && p.isSampled(trip) {
+			trips = append(trips, trip)
+			journeys = append(journeys, j)
+		}
+	}
+	if t.Iterations == 1 {
+		for trip := range t.trips {
+			offer(int32(trip), nil)
+		}
+	} else {
+		sim.Each(f, p.planners, func(id sim.EntityID, s *planner) {
+			for i := range s.Journeys {
+				offer(p.tripsOf(id)[i], &s.Journeys[i])
+			}
+			if t.hasSurprises() {
+				measured = s.Delays
+			}
+		})
+	}
+	each := make([]savings, len(trips))
+	f.Team.Each(len(trips), func(i int) { each[i] = p.savingsOf(trips[i], journeys[i], &measured) })
+	for _, one := range each {
+		all.add(one)
+	}
+	return all
+}

@@ -1,0 +1,108 @@
+package platforms_test
+
+import "testing"
+
+func TestShortJobsGetTheResponseTimeOfMM1OrAWarning(t *testing.T) {
+	for lookahead, want := range map[string]string{
+		"0": "", "50 us": "", "150 us": `set "lookahead: 0"`, "100 ms": `set "lookahead: 0"`,
+	} {
+		r := caseOf(t, `
+end: 10 min
+lookahead: %s
+templates:
+  server: {parts: {cpu: resource}, rules: [{rate: 25/s, do: spawn(job)}]}
+  job:
+    vars: {came: now}
+    parts: {turn: {is: ticket, for: cpu}}
+    rules:
+      - {on: start, do: turn.request(hold=exponential(20 ms))}
+      - {on: turn.released, do: "observe(stay, now - came); remove()"}
+platforms: [{template: server}]
+`, lookahead).Run()
+		expectWarningOn(t, r.Final.Warnings(), "server.cpu:", want)
+		expectWarningOn(t, r.Final.Warnings(), "stay:", want)
+		if want == "" {
+			r.Expect("stay.mean", 0.04, 0.003)
+		}
+	}
+}
+
+func TestWithoutALookaheadSimultaneousCustomersSeeEachOther(t *testing.T) {
+	caseOf(t, `
+end: 1 h
+lookahead: 0
+templates:
+  bus: {rules: [{every: 10 min, do: spawn(customer); spawn(customer); spawn(customer)}]}
+  shop: {parts: {tills: resource}}
+  customer:
+    parts: {till: {is: ticket, for: tills}}
+    rules: [{on: start, do: "till.request(at=till.shortest(), hold=1 min)"}]
+platforms: [{template: bus}, {template: shop, count: 3}]
+`).Run().Expect("shop.tills.wait.max", 0, 0)
+}
+
+func TestWithoutALookaheadAGaugeKeepsTheLevelThatWasSetLast(t *testing.T) {
+	caseOf(t, `
+end: 1 h
+lookahead: 0
+templates:
+  shop: {parts: {lathe: resource}}
+  worker:
+    parts: {turn: {is: ticket, for: lathe}}
+    rules:
+      - {on: start, do: turn.request()}
+      - {on: turn.granted, do: "gauge(active, 1)"}
+      - {on: turn.granted, after: 1 min, do: "gauge(active, 0); turn.release(); turn.request()"}
+platforms: [{template: worker}, {template: shop}]
+`).Run().Expect("active.mean", 1, 0)
+}
+
+func TestWithoutALookaheadPlatformsHearAndSeeThoseThatStartAfterThem(t *testing.T) {
+	r := caseOf(t, `
+end: 1 h
+lookahead: 0
+messages: {hello: {}}
+templates:
+  boat:
+    parts: {vhf: {is: radio, range: 9 km, delay: 1 s}, eye: {is: sensor, range: 1 km}, move: {is: mover, speed: 1 m/s}}
+    rules:
+      - {on: start, do: vhf.send(hello()); move.go(west.position if self == east else east.position)}
+      - {on: vhf.hello, do: "observe(heard, now)"}
+      - {on: eye.found, do: "observe(found, now)"}
+platforms: [{template: boat, name: west}, {template: boat, name: east, at: [3 km, 0 km]}]
+`).Run()
+	r.Expect("heard.sum", 2, 0)
+	r.Expect("found.sum", 2000, 1e-6)
+}
+
+func TestWithoutALookaheadTheSamePatientsTakeFewerEvents(t *testing.T) {
+	without := example(t, "emergency", "end=14 d").Run()
+	with := example(t, "emergency", "end=14 d", "lookahead=1 ns").Run(2)
+	for _, name := range []string{"stay.mean", "left_unseen", "department.nurses.wait.mean"} {
+		without.Expect(name, with.Number(name), 1e-6)
+	}
+	if 3*without.Final.Events > 2*with.Final.Events {
+		t.Errorf("got %d events, and %d with a lookahead", without.Final.Events, with.Final.Events)
+	}
+}
+
+// A platform that is removed raises released only if it knows of its grant.
+func TestWithoutALookaheadAPlatformThatCanWakeKnowsOfItsGrant(t *testing.T) {
+	for _, rule := range []string{
+		"{at: 1 s, do: remove()}",
+		"{on: start, after: 1 s, do: remove()}",
+		"{on: bed.granted, do: remove()}",
+		"{on: start, do: cot.request(hold=1 s)}, {on: cot.released, do: remove()}",
+	} {
+		caseOf(t, `
+end: 1 min
+lookahead: 0
+templates:
+  ward: {parts: {beds: {is: resource, capacity: 2}}}
+  guest:
+    parts: {bed: {is: ticket, for: beds}, cot: {is: ticket, for: beds}}
+    rules: [{on: start, do: bed.request(hold=1 h)}, {on: bed.released, do: count(left)}, %s]
+platforms: [{template: ward}, {template: guest}]
+`, rule).Run().Expect("left", 1, 0)
+	}
+}

@@ -1,0 +1,145 @@
+package platforms_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/simnode/simnode/internal/rules/platformtest"
+)
+
+// narrowBridge takes 100 s by a bridge for 600 vehicles an hour, and 130 s by a wide bypass.
+const narrowBridge = "s,a,600,20,4000 a,t,1400,20,600 a,b,1000,20,4000 b,t,1000,20,4000"
+
+// rushHour has 1,200 trips from s to t within an hour.
+func rushHour(t *testing.T, links, settings, more string) *platformtest.Case {
+	return town(t, links, "trips: t.csv, "+settings, more,
+		"t.csv", tripsHeader+steadyTrips("s", 1200, 3))
+}
+
+func expectSoundRun(t *testing.T, r *platformtest.Result) {
+	t.Helper()
+	if warnings := r.Final.Warnings(); len(warnings) > 0 {
+		t.Errorf("got the warnings %q, want none", warnings)
+	}
+}
+
+func TestRoutesThatIgnoreAJamGetAWarning(t *testing.T) {
+	for name, links := range map[string]string{
+		"on the bridge":   narrowBridge,
+		"before the fork": "s,a,600,20,4000 a,t,100,20,600 a,b,300,20,4000 b,t,300,20,4000",
+		"at the origin":   "s,t,20,20,600 s,b,300,20,4000 b,t,300,20,4000",
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := rushHour(t, links, "scale: 1", "").Run(2)
+			expectWarning(t, r.Final.Warnings(), "not in equilibrium")
+			expectSoundRun(t, rushHour(t, links, "scale: 0.1", "").Run())
+		})
+	}
+}
+
+// The bridge holds its whole queue. Trip n waits 3n seconds, and would save all but 30 s of that.
+func TestGapOfOneIterationIsThatOfItsQueue(t *testing.T) {
+	r := rushHour(t, "s,t,20000,20,600 s,b,20000,20,4000 b,t,600,20,4000", "interval: 5 min", "").Run()
+	r.Expect("city.gap", (1800.0-30)/(1800+1000), 0.01)
+	r.Expect("city.last_gap", r.Number("city.gap"), 0)
+}
+
+func TestOneJamInALargeTownGetsAWarning(t *testing.T) {
+	r := town(t, "s,t,2000,20,60 s,b,1000,20,4000 b,t,1600,20,4000 a,t,40000,20,9000",
+		"matrix: m.csv", "", "m.csv", "from,to,trips\ns,t,120\na,t,3000\n").Run()
+	r.Expect("city.gap", 0.03, 0.015)
+	expectWarning(t, r.Final.Warnings(), "not in equilibrium")
+}
+
+func TestLuckAtLightsIsNoGap(t *testing.T) {
+	r := town(t, "s,t,600,20,1800 s,b,400,20,1800 b,t,400,20,1800", "trips: t.csv, signals: l.csv", "",
+		"t.csv", tripsHeader+"1 s,s,t\n", "l.csv", "junction,from,cycle,green\nt,s,60 s,30 s\n").Run()
+	r.Expect("city.trip_time", 59, 0)
+	r.Expect("city.gap", 0, 0)
+}
+
+func TestTroublesOfEarlierIterationsGetNoWarning(t *testing.T) {
+	r := town(t, "s,t,600,10,1", "trips: t.csv, iterations: 2", "",
+		"t.csv", tripsHeader+steadyTrips("s", 5, 1)).Run(2)
+	expectFates(t, r, [4]float64{5, 0, 0, 0})
+	r.Expect("city.abandoned", 3, 0)
+	expectSoundRun(t, r)
+}
+
+func TestTrafficIteratesUntilBothRoutesAreEquallyFast(t *testing.T) {
+	r := rushHour(t, narrowBridge, "until_gap: 0.02, planners: 3", "").Run(2, 3)
+	expectFates(t, r, [4]float64{1200, 0, 0, 0})
+	r.Expect("city.trip_time", 130, 5)
+	r.Expect("city.gap", 0.01, 0.01)
+	if n := r.Number("city.iterations"); n <= 2 || n >= 50 {
+		t.Errorf("got %g iterations, want more than 2 and fewer than the limit", n)
+	}
+	expectSoundRun(t, r)
+
+	for _, scale := range []string{"0", "0.1"} {
+		rushHour(t, narrowBridge, "until_gap: 0.02, scale: "+scale, "").Run(2).
+			Expect("city.iterations", 2, 0)
+	}
+
+	r = rushHour(t, narrowBridge, "until_gap: 0.001, iterations: 4", "").Run(2)
+	r.Expect("city.iterations", 4, 0)
+	expectWarning(t, r.Final.Warnings(), "allow more iterations")
+}
+
+func TestStatisticsOfPlatformsCanCoverTheLastIteration(t *testing.T) {
+	const van = `templates:
+  van:
+    vars: {left: 0 s}
+    parts: {move: {is: driver, roads: city, speed: 30 m/s}}
+    rules:
+      - {at: 30 min, do: "left = now; move.go(point(120 m, 0 m))", if: self == early}
+      - {at: 57.5 h, do: "left = now; move.go(point(120 m, 0 m))", if: self == late}
+      - {on: move.arrived, do: "observe(took, now - left)"}
+platforms: [{template: van, name: early}, {template: van, name: late}]
+`
+	const settings = "iterations: 20, period: 3 h, flows: {bridge: {link: a>t}}"
+	all := rushHour(t, narrowBridge, settings, van).Run()
+	all.Expect("took.count", 2, 0)
+	last := rushHour(t, narrowBridge, settings+", statistics: last", van).Run(2)
+	last.Expect("took.count", 1, 0)
+	last.Expect("took.mean", all.Number("took.min"), 0)
+	for _, name := range []string{"trip_time", "first_trip_time", "gap", "flows.bridge"} {
+		last.Expect("city."+name, all.Number("city."+name), 0)
+	}
+	if got, want := last.Final.Warnings(), all.Final.Warnings(); !slices.Equal(got, want) {
+		t.Errorf("got the warnings %q, want %q", got, want)
+	}
+	rushHour(t, narrowBridge, settings+", until_gap: 0.02", van).Run().Expect("took.count", 1, 0)
+}
+
+// The bridge is closed. Drivers who know take 150 s, and the others turn off at a and take 180 s.
+func TestDriversFindAnUnknownClosureWhenTheyReachIt(t *testing.T) {
+	const links = "s,a,600,10,3600 a,t,600,10,3600 a,b,600,10,3600 s,b,900,10,3600 b,t,600,10,3600"
+	const closure = ", changes: {link: a>t, closed: true, for: 90 min, known: "
+	for _, learning := range []string{"iterations: 1", "iterations: 3", "until_gap: 0.02"} {
+		rushHour(t, links, learning+closure+"true}", "").Run().Expect("city.trip_time", 150, 1e-6)
+		r := rushHour(t, links, learning+closure+"false}", "").Run(2)
+		r.Expect("city.trip_time", 180, 1e-6)
+		expectSoundRun(t, r)
+	}
+
+	// Nobody can learn to avoid the jam of an accident, so that jam is no reason for a warning.
+	r := rushHour(t, links, "until_gap: 0.02, changes: {link: a>t, capacity: 600/h, known: false}", "").Run()
+	r.Expect("city.first_trip_time", 120, 1e-6)
+	r.Expect("city.trip_time", 120+3*1199.0/2, 1e-3)
+	expectSoundRun(t, r)
+
+	rushHour(t, links, "changes: {link: a>t, closed: true, known: false}", "").Refused("needs an end")
+}
+
+// In the first iteration, the queue for the narrow bridge also blocks the way to the bypass.
+func TestNoTripWaitsLongAtHomeBesideAShortDetour(t *testing.T) {
+	const links = "s,t,1600,20,4000 " + narrowBridge
+	const closure = "changes: {link: s>t, closed: true, for: 1 h}"
+	for _, iterations := range []string{"4", "8"} {
+		r := rushHour(t, links, closure+", iterations: "+iterations, "").Run(2)
+		if n := r.Number("city.postponed"); n > 20 {
+			t.Errorf("%g trips wait in iteration %s, want only the 20 of the last minute", n, iterations)
+		}
+	}
+}
