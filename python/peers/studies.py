@@ -9,7 +9,6 @@ from simpy_queues import Rules
 
 DAYS = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"]
 # In nanoseconds.
-LOOKAHEAD = 1000
 MINUTE = 60 * 10**9
 # In minutes. All steps of tables are multiples of it.
 STEP = 30
@@ -97,6 +96,11 @@ class Study:
     # A customer goes away if so many wait at the chosen site.
     puts_off: int
 
+    @property
+    def lookahead(self) -> int:
+        """In nanoseconds."""
+        return 1000 * (self.seed % 2)
+
     def clock(self, nanoseconds: int) -> datetime:
         return self.start + timedelta(microseconds=nanoseconds // 1000)
 
@@ -125,7 +129,7 @@ class Study:
             "seed": self.seed,
             "start": self.start.isoformat(),
             "end": f"{self.end} min",
-            "lookahead": f"{LOOKAHEAD} ns",
+            "lookahead": f"{self.lookahead} ns",
             "streams": "stable",
             "tables": tables,
         }

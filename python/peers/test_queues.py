@@ -12,7 +12,7 @@ import pytest
 import simpy
 from scipy import stats
 from simpy_queues import Customer, SharedStaff, Station, StockStaff
-from studies import DAYS, LOOKAHEAD, MINUTE, RATE, STEP, draw_study
+from studies import DAYS, MINUTE, RATE, STEP, draw_study
 
 import simnode
 
@@ -40,7 +40,7 @@ def choose(study, stations, row):
 
 def street(env, study, stations, rows, counts):
     for row in rows:
-        yield env.timeout(row["time_ns"] + LOOKAHEAD - env.now)
+        yield env.timeout(row["time_ns"] + study.lookahead - env.now)
         clock = study.clock(row["time_ns"])
         station = choose(study, stations, row)
         is_put_off = station.record.levels["waiting"] >= study.puts_off
@@ -128,7 +128,7 @@ def expect_statistics(site, results, wanted):
 
 def expect_fates(study, rows, records):
     """Compare in the order of time, since the first difference causes the others."""
-    got = [(r["time_ns"] - LOOKAHEAD, int(r["number"]), r["site"], r["what"]) for r in rows]
+    got = [(r["time_ns"] - study.lookahead, int(r["number"]), r["site"], r["what"]) for r in rows]
     wanted = [
         (time, number, site.name, what)
         for site, record in zip(study.sites, records, strict=True)
