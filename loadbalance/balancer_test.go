@@ -208,3 +208,25 @@ func TestBalancingDoesNotChaseACrowdThatJumps(t *testing.T) {
 		t.Errorf("the runs took %v", took)
 	}
 }
+
+func TestALoadThatPassedLongAgoDoesNotDelayBalancing(t *testing.T) {
+	r := newRig(t, "auto", []Node{{1, 1, 0}, {1, 1, 0}}, equal(2), scatter(1, 9000, 0, side, 0, side))
+	r.speed[0] = 0.5
+	for r.plans == 0 {
+		r.step()
+	}
+	r.speed[0] = 1
+	for range 500 {
+		r.step()
+	}
+	if r.trial.tested == nil {
+		t.Fatal("no trial has stayed open")
+	}
+	r.speed[1] = 0.5
+	for range 100 {
+		r.step()
+	}
+	if r.Imbalance() > uneven {
+		t.Errorf("the imbalance is still %v", r.Imbalance())
+	}
+}

@@ -47,7 +47,9 @@ func (b *Balancer) endTrial(m *partition.Map, points []Point) bool {
 	}
 	b.trial = trial{passed: b.gain(m, t.tested, points) >= leastKept*t.promised}
 	if !b.trial.passed {
-		b.account.restUntil = b.plannedWall + restAfterTrial*(b.plannedWall-t.began)
+		// A trial stays open while the load is even, and that time has cost nothing.
+		length := min(b.plannedWall-t.began, b.meter.span)
+		b.account.restUntil = b.plannedWall + restAfterTrial*length
 	}
 	return b.trial.passed
 }
