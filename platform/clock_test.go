@@ -20,7 +20,9 @@ tables:
   visits: {rows: {Sat: 9, Sun: 9}, otherwise: 1}
   rota: {repeat: 1 week, rows: {0 d: 1, 5 d: 2}}
   once: {rows: {0 h: 1, 7 h: 4}}
-  long: {rows: {Saturday: 9}, otherwise: 1}
+  typed: {rows: {Mon-Fri: 1, Saturday: 9, sun: 9}}
+  twice: {rows: {Mon-Fri: 1, Wed: 9}}
+  long: {rows: {Caturday: 9}, otherwise: 1}
 functions: {staffed(t): staff(t)}
 platforms: [{template: a}]
 templates:
@@ -51,6 +53,7 @@ func TestConditionsOnTheClockAgreeWithTheCalendar(t *testing.T) {
 		"weekday == Mon":                           func(at time.Time) bool { return at.Weekday() == time.Monday },
 		"weekday != 'Wed'":                         func(at time.Time) bool { return at.Weekday() != time.Wednesday },
 		"weekday in [Sat, Sun]":                    weekend,
+		"typed(weekday) > 5":                       weekend,
 		"visits(weekday) > 5":                      weekend,
 		"weekday not in [Sat, Sun] and time_of_day >= 9 h": func(at time.Time) bool {
 			return !weekend(at) && at.Hour() >= 9
@@ -108,7 +111,8 @@ func TestMistakesWithTheClockAreNamed(t *testing.T) {
 		`at: 0 s, do: "t = time_of_day; print(staff(t))"`: "does not start at midnight",
 		`at: 0 s, do: print(staffed(time_of_day))`:        "does not start at midnight",
 		`at: 0 s, do: print(rota(weekday))`:               "look it up with now",
-		`at: 0 s, do: print(long(weekday))`:               `has the key "Saturday"`,
+		`at: 0 s, do: print(long(weekday))`:               `has the key "Caturday"`,
+		`at: 0 s, do: print(twice(weekday))`:              "share a day",
 		`at: 0 s, do: "count(x, label=time_of_day)"`:      "label",
 	} {
 		t.Run(rule, func(t *testing.T) { onCalendar(t, start, "{"+rule+"}").Refused(want) })

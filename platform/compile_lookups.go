@@ -32,8 +32,9 @@ type lookup struct {
 
 func (c *compiler) readLookups() {
 	for _, e := range c.source.entries("tables") {
-		l, before := &lookup{Table: script.Table{NameOf: c.world.handleText}, compiler: c, node: e.Value},
-			c.doc.Problems()
+		l := &lookup{compiler: c, node: e.Value}
+		l.Table = script.Table{NameOf: c.world.handleText, DaysOf: wholeDays}
+		before := c.doc.Problems()
 		l.read()
 		c.refs.table(l)
 		table := &l.Table

@@ -90,6 +90,14 @@ func (l *lookup) readTypedFile(columns []scenario.Entry) {
 	}
 }
 
+// wholeDays is script.Table.DaysOf.
+func wholeDays(key string) uint8 {
+	if e, problem := timetable.Parse(key); problem == nil && !e.HasTime {
+		return uint8(e.Days)
+	}
+	return 0
+}
+
 // hoursAsClock rewrites 6.5 as 06:30:00. Text that is not a number of hours is unchanged.
 func hoursAsClock(text string) string {
 	d, problem := quantity.ParseDuration(strings.TrimSuffix(text, "h") + " h")
@@ -218,7 +226,7 @@ func (l *lookup) valueOfRows(rows []int, entries []timetable.Entry, at string) (
 	case "last":
 		return l.Rows[rows[len(rows)-1]].Value, true
 	}
-	// Friday's night shift goes on into a Saturday that has one value for the whole day.
+	// Hours take precedence over a whole day, so that Friday's night shift can end on Saturday.
 	timed := slices.DeleteFunc(slices.Clone(rows), func(row int) bool { return !entries[row].HasTime })
 	if len(timed) > 0 {
 		rows = timed

@@ -99,17 +99,28 @@ func (t *Table) numberKey(c *Call) *Expr {
 	return key
 }
 
-// checkWeekdays reports a table that is looked up by the weekday, but has another name as a key. The
-// value otherwise would hide that mistake.
-func (t *Table) checkWeekdays(c *Call, key *Expr) {
-	if !key.isWeekday() {
-		return
-	}
-	for _, name := range t.names {
-		if !slices.Contains(key.Choices.Texts, name) {
-			c.Report("write Mon, Tue, Wed, Thu, Fri, Sat or Sun",
-				"%s is looked up by the weekday, but has the key %q", c.Name, name)
-			return
+// byWeekday returns the rows of a table that is looked up by the weekday, with one for each day of a
+// key such as Mon-Fri. It reports other keys, since the value otherwise would hide that mistake.
+func (t *Table) byWeekday(c *Call, days []string) (rows []Row) {
+	var covered uint8
+	for _, row := range t.Rows[:t.written] {
+		named := t.DaysOf(row.Name)
+		if named == 0 {
+			c.Report(`write days such as Mon, Mon-Fri or weekend; hours need "repeat: 1 week"`,
+				"%s is looked up by the weekday, but has the key %q", c.Name, row.Name)
+			return nil
+		}
+		if named&covered != 0 {
+			c.Report("give each day one value", "%q and another key of %s share a day", row.Name, c.Name)
+			return nil
+		}
+		covered |= named
+		for i, day := range days {
+			if named>>i&1 != 0 {
+				rows = append(rows, Row{Name: day, Value: row.Value})
+			}
 		}
 	}
+	slices.SortFunc(rows, func(a, b Row) int { return a.compareName(b.Name) })
+	return rows
 }

@@ -27,6 +27,8 @@ type Table struct {
 	Otherwise *float64
 	// NameOf returns the name of a handle.
 	NameOf func(typeName string, handle uint64) string
+	// DaysOf returns the days that a key names, with bit 0 for Monday.
+	DaysOf func(name string) uint8
 	// LookedUp, unless nil, is given the key of each call that looks up a name.
 	LookedUp func(key *Expr)
 
@@ -44,6 +46,8 @@ type Row struct {
 	Name       string
 	Line       int
 }
+
+func (r Row) compareName(name string) int { return strings.Compare(r.Name, name) }
 
 // Complete sorts the rows. The table must have at least one row. If a row is invalid, Complete
 // returns its line and the problem; otherwise problem is "".
@@ -139,14 +143,17 @@ func (t *Table) Compile(c *Call) *Expr {
 		return c.Report(`look it up by a name; days of the week need "repeat: 1 week"`,
 			"the keys of %s are names, such as %q, and this is %v", c.Name, t.names[0], key.Type)
 	}
-	t.checkWeekdays(c, key)
+	rows := t.Rows[:t.written]
+	if key.isWeekday() {
+		rows = t.byWeekday(c, key.Choices.Texts)
+	}
 	if t.LookedUp != nil {
 		t.LookedUp(key)
 	}
 	e.Number = func(f *Frame) float64 {
 		name := t.NameOf(key.Type.Name, key.Handle(f))
-		if i, known := slices.BinarySearch(t.names, name); known {
-			return t.Rows[i].Value
+		if i, known := slices.BinarySearchFunc(rows, name, Row.compareName); known {
+			return rows[i].Value
 		} else if t.Otherwise == nil || math.IsNaN(*t.Otherwise) {
 			c.Fail(f, lacks, c.Name, strconv.Quote(name), "")
 		}
