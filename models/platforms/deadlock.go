@@ -44,6 +44,8 @@ type openWait struct {
 type helper struct {
 	who    sim.EntityID
 	amount int
+	// mends is set for the owner of a resource that stays broken until a rule repairs it.
+	mends bool
 }
 
 // waitSources holds a function for each resource and buffer, which appends its standstills.
@@ -82,6 +84,10 @@ func (r *resource) addWaits(f *sim.Final, list []*standstill) []*standstill {
 		if most := capacities.of(p.ID()).Max; r.follows && most > float64(s.room) {
 			s.room = int(most)
 		}
+		if awaitsMending(r.slot, p, *r.failures) {
+			s.helpers = []helper{{who: p.ID(), amount: s.room, mends: true}}
+			s.room = 0
+		}
 		for _, j := range r.line.jobs(p) {
 			if j.Deadline == sim.Never {
 				s.waits = append(s.waits, openWait{j.What.User, j.Since, j.What.Amount})
@@ -89,7 +95,7 @@ func (r *resource) addWaits(f *sim.Final, list []*standstill) []*standstill {
 		}
 		for _, h := range state.Holdings {
 			if h.End == (sim.Ref{}) && !(r.overlaps() && r.follows) {
-				s.helpers = append(s.helpers, helper{h.Loan.User, h.Loan.Amount})
+				s.helpers = append(s.helpers, helper{who: h.Loan.User, amount: h.Loan.Amount})
 				s.room -= h.Loan.Amount
 			}
 		}
@@ -117,14 +123,15 @@ func (b *buffer) addWaits(f *sim.Final, list []*standstill) []*standstill {
 				}
 			}
 			for _, user := range state.Users[1-direction] {
-				s.helpers = append(s.helpers, helper{user.ID, 1})
+				s.helpers = append(s.helpers, helper{who: user.ID, amount: 1})
 				// Two porters of one platform can work side by side.
 				if first := waiting[0].Errand.By; user.ID == first.ID && user != first {
 					s.room++
 				}
 			}
+			// If nobody has used the other end yet, the owner is the likeliest to do so.
 			if s.helpers == nil && waiting[0].Errand.By.ID != p.ID() {
-				s.helpers = []helper{{p.ID(), 1}} // the owner is the likeliest, and has not got that far
+				s.helpers = []helper{{who: p.ID(), amount: 1}}
 			}
 			list = append(list, s)
 		}
@@ -176,7 +183,7 @@ func dropPassingWaits(all []*standstill) {
 type stuckWait struct {
 	openWait
 	at     *standstill
-	helper sim.EntityID
+	helper helper
 }
 
 // warnOfRings follows each stuck platform to its helper, until one comes up again.
@@ -190,7 +197,7 @@ func warnOfRings(f *sim.Final, all []*standstill) {
 		for _, w := range s.waits {
 			other := slices.IndexFunc(s.helpers, func(h helper) bool { return h.who != w.who })
 			stuck = append(stuck, w.who)
-			unvisited[w.who] = stuckWait{w, s, s.helpers[max(other, 0)].who}
+			unvisited[w.who] = stuckWait{w, s, s.helpers[max(other, 0)]}
 		}
 	}
 	rings := 0
@@ -199,7 +206,7 @@ func warnOfRings(f *sim.Final, all []*standstill) {
 		for w := unvisited[who]; w.at != nil; w = unvisited[who] {
 			delete(unvisited, who)
 			path = append(path, w)
-			who = w.helper
+			who = w.helper.who
 		}
 		first := slices.IndexFunc(path, func(w stuckWait) bool { return w.who == who })
 		if first < 0 || !hasLasted(f, path[first:]) {
@@ -233,7 +240,11 @@ func warnOfRing(f *sim.Final, ring []stuckWait) {
 		if !w.at.slot.Single() {
 			part += " of " + world.Describe(f, w.at.owner)
 		}
-		wanted := fmt.Sprintf(w.at.wanted, part, world.Describe(f, w.helper))
+		format := w.at.wanted
+		if w.helper.mends {
+			format = "%s, which is broken until %s mends it"
+		}
+		wanted := fmt.Sprintf(format, part, world.Describe(f, w.helper.who))
 		texts = append(texts,
 			fmt.Sprintf("%s has waited since %v for %s", world.Describe(f, w.who), w.since, wanted))
 	}

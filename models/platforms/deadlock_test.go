@@ -56,3 +56,33 @@ platforms: [{template: station, name: saw}, {template: station, name: mill}, {te
 		expectWarningOn(t, r.Final.Warnings(), "deadlock", want)
 	}
 }
+
+func TestARunNamesARepairThatWaitsForTheUserOfTheMachine(t *testing.T) {
+	for _, c := range []struct {
+		hands      int
+		wear, want string
+	}{
+		{1, "after: 1 h", "which is broken until mill mends it"},
+		{1, "after: 3 h", "which is broken until mill mends it"},
+		{1, "after: 3 h, repair: 2 d", ""},
+		{2, "after: 3 h", ""},
+	} {
+		r := caseOf(t, `
+end: 1 d
+lookahead: 0
+templates:
+  crew: {parts: {hands: {is: resource, capacity: %d}}}
+  station:
+    parts:
+      machine: {is: resource, on_failure: resume}
+      wear: {is: failure, parts: [machine], %s}
+      fitter: {is: ticket, for: hands}
+    rules: [{on: wear.down, do: fitter.request(hold=2 d)}, {on: fitter.released, do: wear.mend()}]
+  job:
+    parts: {hand: {is: ticket, for: hands}, work: {is: ticket, for: machine}}
+    rules: [{on: start, do: hand.request()}, {at: 2 h, do: work.request(hold=2 h)}]
+platforms: [{template: crew}, {template: station, name: mill}, {template: job}]
+`, c.hands, c.wear).Run()
+		expectWarningOn(t, r.Final.Warnings(), "deadlock", c.want)
+	}
+}

@@ -164,3 +164,11 @@ func canFail(part *platform.Slot) bool {
 	affects := func(f *failure) bool { return slices.Contains(f.parts, part) }
 	return part.Uses("fail") || slices.ContainsFunc(*platform.Shared[[]*failure](part), affects)
 }
+
+// awaitsMending reports whether a part has failed, and no timer will repair it.
+func awaitsMending(part *platform.Slot, p *platform.Platform, all []*failure) bool {
+	willRepair := func(f *failure) bool {
+		return slices.Contains(f.parts, part) && f.state.Of(p).Down && f.set.Repair.Given()
+	}
+	return part.Failed(p) && !slices.ContainsFunc(all, willRepair)
+}

@@ -102,6 +102,8 @@ type resource struct {
 	tooMuch platform.Text
 	// crew is defined only if shifts overlap.
 	crew platform.State[crewState]
+	// failures holds all failure parts of the scenario.
+	failures *[]*failure
 	// steady is set if requests have no priorities, and the capacity never falls.
 	steady bool
 }
@@ -180,6 +182,7 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 	slot.Later(r.allowHurry)
 	slot.OnResults(r.warnOfLookahead)
 	slot.OnResults(r.warnOfBlockage)
+	r.failures = platform.Shared[[]*failure](slot)
 	watchForDeadlocks(slot, r.addWaits)
 }
 

@@ -92,7 +92,7 @@ type ticket struct {
 	gone  platform.Text
 	// untimed is set if a request has no hold, and ranks if one has a priority.
 	untimed, ranks bool
-	// sleeps is set if the ticket is told only of the end of a request.
+	// sleeps is set if no script needs the grant, so that only the end of a request takes an event.
 	sleeps bool
 	// leastAmount bounds the amounts of all requests, and leastUntimed of those without a hold.
 	leastAmount, leastUntimed float64
