@@ -156,3 +156,17 @@ func estimateStarts(tallies []tally, l *link) {
 		}
 	}
 }
+
+// steepestWithin returns the most by which the delay of a queue differs between an interval of a
+// window and the one before, in milliseconds.
+func (d *delays) steepestWithin(w Window) (most int32) {
+	first := max(milliseconds(w.From)/d.Interval, 1)
+	last := min(milliseconds(w.Until)/d.Interval, d.Intervals-1)
+	for _, start := range d.Rows {
+		for i := first; start != 0 && i <= last; i++ {
+			row := d.Values[start:]
+			most = max(most, row[i]-row[i-1], row[i-1]-row[i])
+		}
+	}
+	return most
+}

@@ -110,6 +110,7 @@ func (r *results) lastGap(f *sim.Final) float64 {
 func (r *results) tripTime(f *sim.Final) float64 {
 	if r.traffic.HasQueues() {
 		r.warnOfGap(f)
+		r.warnOfShortChanges(f)
 	}
 	return mean(r.traffic.tripTime.Of(f))
 }
@@ -136,6 +137,29 @@ func (r *results) warnOfGap(f *sim.Final) {
 		f.Warnf("%s: the routes are not in equilibrium, so comparisons may even have the wrong sign; "+
 			"faster routes would save %.0f s per trip (a gap of %.3f)%s: %s",
 			t.Name, float64(s.Saved)/float64(s.Trips)/1000, s.gap(), some, remedy)
+	}
+}
+
+// warnOfShortChanges names a jam that comes and goes too quickly for drivers to learn it. The gap
+// does not show that, since it is judged by the same means.
+func (r *results) warnOfShortChanges(f *sim.Final) {
+	const leastIntervals = 4
+	t := r.traffic
+	if t.Iterations == 1 || t.expected == nil || f.End <= t.startOf(int32(t.Iterations-1)) {
+		return
+	}
+	measured := t.lastDelays(f)
+	for _, c := range t.Changes {
+		length := c.Until.Sub(c.From)
+		if c.Surprise || length <= 0 || length >= t.Interval.Mul(leastIntervals) {
+			continue
+		}
+		if step := measured.steepestWithin(c.Window); step > largeSaving {
+			f.Warnf("%s: the effect of the change of %v from %v is rough, because drivers learn the mean "+
+				"waits of each %v, which then differ by up to %d s: set an interval of at most %v",
+				t.Name, length, c.From, t.Interval, step/1000, length/leastIntervals)
+			return
+		}
 	}
 }
 

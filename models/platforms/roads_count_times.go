@@ -176,7 +176,7 @@ func (s *survey) simulated(demand *roads.Demand, interval sim.Duration) (counts 
 					"this count, and perhaps others, lasts %v, of which only %v are simulated", length, covered)
 			}
 		}
-		if !s.table.Has("end") && !hasWholeIntervals(count.Window, interval) {
+		if !s.table.Has("end") && unevenBound(count.Window, interval) != sim.Never {
 			s.warnOnce(count.Row-1, "shorten the service's interval, so that it divides their times",
 				"counts such as this one are ignored, because they do not fill intervals of %v", interval)
 			continue
@@ -200,11 +200,6 @@ func (s *survey) simulated(demand *roads.Demand, interval sim.Duration) (counts 
 				"and are ignored", len(outside), len(s.counts), outside[0].From)
 	}
 	return counts
-}
-
-func hasWholeIntervals(w roads.Window, interval sim.Duration) bool {
-	step := sim.Time(interval)
-	return w.From%step == 0 && (w.Until == sim.Never || w.Until%step == 0)
 }
 
 // overlap returns how much of a span of time lies in some windows.

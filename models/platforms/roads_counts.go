@@ -3,6 +3,7 @@ package platforms
 import (
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strings"
 
@@ -49,15 +50,23 @@ func addFlows(slot *platform.Slot, set *roadsSettings, links *linkChooser, traff
 
 // checkIntervals reports an error unless a window consists of whole intervals.
 func checkIntervals(at scenario.Node, w roads.Window, interval sim.Duration) bool {
+	bound := unevenBound(w, interval)
+	if bound != sim.Never {
+		at.Errorf("shorten the service's interval, so that it divides this time; "+
+			"a plain number such as 0700 is read as seconds, so write 7 am",
+			"vehicles are counted in intervals of %v, and none ends at %v", interval, bound)
+	}
+	return bound == sim.Never
+}
+
+// unevenBound returns the first bound of a window at which no interval ends, or sim.Never.
+func unevenBound(w roads.Window, interval sim.Duration) sim.Time {
 	for _, bound := range []sim.Time{w.From, w.Until} {
-		if bound != sim.Never && bound%sim.Time(interval) != 0 {
-			at.Errorf("shorten the service's interval, so that it divides this time; "+
-				"a plain number such as 0700 is read as seconds, so write 7 am",
-				"vehicles are counted in intervals of %v, and none ends at %v", interval, bound)
-			return false
+		if bound%sim.Time(interval) != 0 {
+			return bound
 		}
 	}
-	return true
+	return sim.Never
 }
 
 // unsetNumber is the value of a number that a row of counts leaves out.
@@ -150,12 +159,24 @@ func readSurvey(slot *platform.Slot, set *roadsSettings, links *linkChooser) *su
 	default:
 		s.table = table
 		s.per = per
+		s.warnOfThousands(rows)
 		rows = s.tidy(rows)
 		if windows := s.periods(rows); windows != nil {
 			s.counts = s.locate(rows, windows, links)
 		}
 	}
 	return s
+}
+
+// warnOfThousands names a count that was probably typed as 1.800. Means have fractions too, but
+// then the larger counts have them as well.
+func (s *survey) warnOfThousands(rows []countRow) {
+	hasFraction := func(r countRow) bool { return r.Count != math.Floor(r.Count) }
+	isAgainst := func(r countRow) bool { return r.Count >= 1000 || r.Count >= 100 && hasFraction(r) }
+	if i := slices.IndexFunc(rows, hasFraction); i >= 0 && !slices.ContainsFunc(rows, isAgainst) {
+		s.warnOnce(i, "write counts as whole numbers, without a mark for thousands",
+			"this count is read as %g vehicles", rows[i].Count)
+	}
 }
 
 // tidy returns a copy of the rows in which a direction has become a heading, and times of day under

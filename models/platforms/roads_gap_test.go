@@ -143,3 +143,16 @@ func TestNoTripWaitsLongAtHomeBesideAShortDetour(t *testing.T) {
 		}
 	}
 }
+
+func TestAJamThatIsTooShortToLearnGetsAWarning(t *testing.T) {
+	const links = "s,t,1600,20,4000 s,a,600,20,4000 a,t,1400,20,600"
+	const closure = "until_gap: 0.02, changes: {link: s>t, closed: true, from: 15 min, for: 30 min}, "
+	for settings, want := range map[string]string{
+		"scale: 1":        "set an interval of at most",
+		"scale: 0.3":      "",
+		"interval: 5 min": "",
+	} {
+		r := rushHour(t, links, closure+settings, "").Run()
+		expectWarningOn(t, r.Final.Warnings(), "is rough", want)
+	}
+}

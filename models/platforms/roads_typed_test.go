@@ -142,3 +142,10 @@ func TestTheLastCornerOfASquareIsNoTotal(t *testing.T) {
 		t.Errorf("got %v, want no warning", warnings)
 	}
 }
+
+func TestACountWithAPointForThousandsIsNamed(t *testing.T) {
+	for other, want := range map[string]string{"720": "as 1.8 vehicles", "720.5": "", "1720": ""} {
+		study := tuesday(t, "counts: c.csv", "name,count\nHigh Street,1.800\nHigh Street,"+other)
+		expectWarningOn(t, []string{fmt.Sprint(study.Load().Warnings)}, "is read as", want)
+	}
+}
