@@ -201,20 +201,34 @@ func (f *federate) awaitFederates() error {
 	}
 	f.host.Say("the run is waiting at %v for %s to join",
 		f.run.Now(), map[bool]string{true: "a federate", false: fmt.Sprint(n, " federates")}[n == 1])
-	var once sync.Once
+	var named rti.OpenPoint
 	return f.await(f.link.box.questioned, func(a attendance) bool {
-		if a.arrived < n || a.preparing > 0 && time.Since(a.prepared) < f.settle {
-			return false
-		}
-		point := f.link.box.openPoint()
-		if point == nil || a.preparing == 0 || a.hasAdvanced {
-			return true
-		}
-		once.Do(func() {
-			f.host.Say("the run is waiting for its federates to achieve the synchronization point %.70q", *point)
-		})
-		return false
+		return a.arrived >= n && (a.preparing == 0 || f.hasSettled(a, &named))
 	})
+}
+
+// hasSettled reports whether the run can start although some federates have not asked to advance,
+// and says why. named is the last point that the run has said it waits for.
+func (f *federate) hasSettled(a attendance, named *rti.OpenPoint) bool {
+	if time.Since(a.prepared) < f.settle {
+		return false
+	}
+	point, isOpen := f.rti.OldestPoint(f.federation)
+	if isOpen && !a.hasAdvanced {
+		if point != *named {
+			f.host.Say("the run is waiting for federate %.70q to achieve the synchronization point "+
+				"%.70q: if that point is not part of the start-up, use federates=0",
+				point.WaitsFor, point.Label)
+			*named = point
+		}
+		return false
+	}
+	if f.lobby.current() != a {
+		return false // the last point may have been reached just now
+	}
+	f.host.Say("the run starts, since its federates have declared nothing for %v: "+
+		"use settle=T to wait longer", f.settle)
+	return true
 }
 
 // await waits until enough returns true. Meanwhile it calls answer whenever questioned, which may

@@ -39,7 +39,7 @@ type attendance struct {
 	// preparing counts the members that have not asked to advance.
 	preparing   int
 	hasAdvanced bool
-	// prepared is the wall time at which one of them last joined or declared something.
+	// prepared is the wall time at which one of them last joined, declared or synchronized.
 	prepared time.Time
 }
 
@@ -98,9 +98,12 @@ type visitor struct {
 }
 
 func (v *visitor) Callback(c *fedpb.CallbackRequest) {
-	if c.GetFederateResigned() != nil {
+	switch c.Callback.(type) {
+	case *fedpb.CallbackRequest_FederateResigned, *fedpb.CallbackRequest_ConnectionLost:
 		v.isMember.Store(false)
 		v.endPreparing(func(a *attendance) { a.arrived-- })
+	case *fedpb.CallbackRequest_FederationSynchronized:
+		v.prepare() // the next phase of a start-up may follow
 	}
 	v.Outlet.Callback(c)
 }
@@ -132,7 +135,14 @@ func (v *visitor) Call(q *fedpb.CallRequest) {
 		v.endPreparing(func(a *attendance) { a.hasAdvanced = true })
 	}
 	begins := func(word string) bool { return strings.HasPrefix(q.Name(), word) }
-	if v.isPreparing.Load() && slices.ContainsFunc([]string{"publish", "subscribe", "enable", "synchronization"}, begins) {
+	if slices.ContainsFunc([]string{"publish", "subscribe", "enable", "synchronization"}, begins) {
+		v.prepare()
+	}
+}
+
+// prepare begins the time to settle anew, unless the federate has asked to advance.
+func (v *visitor) prepare() {
+	if v.isPreparing.Load() {
 		v.lobby.change(func(a *attendance) { a.prepared = time.Now() })
 	}
 }

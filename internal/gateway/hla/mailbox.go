@@ -57,9 +57,6 @@ type mailbox struct {
 	asked, unanswered map[uint32]bool
 	// labels holds the synchronization points that the run has yet to achieve.
 	labels []string
-	// firstPoint is nil until a point is announced.
-	firstPoint      *string
-	hasSynchronized bool
 }
 
 func newMailbox() *mailbox {
@@ -90,11 +87,8 @@ func (b *mailbox) put(c *fedpb.CallbackRequest) {
 	case *fedpb.CallbackRequest_TimeAdvanceGrant, *fedpb.CallbackRequest_TimeRegulationEnabled, *fedpb.CallbackRequest_TimeConstrainedEnabled:
 		wait.Signal(b.granted)
 	case *fedpb.CallbackRequest_AnnounceSynchronizationPoint:
-		label := x.AnnounceSynchronizationPoint.Label
-		b.labels, b.firstPoint = append(b.labels, label), cmp.Or(b.firstPoint, &label)
+		b.labels = append(b.labels, x.AnnounceSynchronizationPoint.Label)
 		wait.Signal(b.announced)
-	case *fedpb.CallbackRequest_FederationSynchronized:
-		b.hasSynchronized = true
 	case *fedpb.CallbackRequest_StartRegistrationForObjectClass:
 		b.objects[x.StartRegistrationForObjectClass.Subject.ID()] = true
 		wait.Signal(b.questioned)
@@ -177,16 +171,6 @@ func (b *mailbox) takeLabels() (labels []string) {
 	defer b.mu.Unlock()
 	labels, b.labels = b.labels, nil
 	return labels
-}
-
-// openPoint returns the first synchronization point, unless the federation has reached any.
-func (b *mailbox) openPoint() *string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.hasSynchronized {
-		return nil
-	}
-	return b.firstPoint
 }
 
 // wanted returns the classes of the run that have subscribers.

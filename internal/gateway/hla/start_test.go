@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
 )
@@ -91,4 +92,61 @@ func TestRunStartsWithoutAFederateThatTheMOMHasResigned(t *testing.T) {
 	if strings.Contains(x.said, "does not use") {
 		t.Error("the run has complained of the interaction")
 	}
+}
+
+// waitsFor returns once the run has said that it waits for a federate to achieve a point.
+func (x *trial) waitsFor(federate, label string) {
+	x.t.Helper()
+	text := `"` + federate + `" to achieve the synchronization point "` + label + `"`
+	for isSaid := false; !isSaid; time.Sleep(5 * time.Millisecond) {
+		must(x.t, x.ctx.Err())
+		x.mu.Lock()
+		isSaid = strings.Contains(x.said, text)
+		x.mu.Unlock()
+	}
+}
+
+func (p *peer) registersPoint(label string, federates ...uint32) {
+	point := &fedpb.Point{Label: label, Federates: fedpb.NewHandleSet(federates...)}
+	p.do(&fedpb.CallRequest_RegisterFederationSynchronizationPointWithSet{
+		RegisterFederationSynchronizationPointWithSet: point})
+}
+
+func (p *peer) achieves(label string) {
+	p.do(&fedpb.CallRequest_SynchronizationPointAchieved{
+		SynchronizationPointAchieved: &fedpb.PointAchieved{Label: label, Successfully: true}})
+}
+
+func TestRunWaitsForEveryPhaseOfAStartUp(t *testing.T) {
+	t.Parallel()
+	x := startWith(t, optionsFor(t, harbour), ",every=1s,federates=2,settle=1ms,linger=1h")
+	leader := x.connect().join("leader")
+	own := leader.do(&fedpb.CallRequest_GetFederateHandle{
+		GetFederateHandle: &fedpb.Name{Name: "leader"}})
+	leader.registersPoint("present")
+	leader.registersPoint("loaded")
+	leader.registersPoint("private", own.Handle.ID()) // which is not announced to the run
+	other := x.connect().join("other")
+	for _, label := range []string{"present", "loaded"} {
+		leader.achieves(label)
+		x.waitsFor("other", label)
+		other.achieves(label)
+	}
+	x.waitsFor("leader", "private")
+	heard := leader.receives("SimnodeRow.heard", "Time")
+	leader.say(5, 1) // in receive order, so at the run's time
+	leader.achieves("private")
+	leader.expect(leader.until("receiveInteractionWithTime"), "1: Time=0", heard)
+	x.end(leader, other)
+	x.hasSaid("use settle=T")
+}
+
+func TestPointForTheEndDoesNotHoldAFederationThatAdvances(t *testing.T) {
+	t.Parallel()
+	x := startWith(t, optionsFor(t, harbour), ",every=1s,federates=2,settle=1ms,linger=1h")
+	leader := x.join("leader")
+	leader.registersPoint("finished")
+	watcher := x.connect().join("watcher")
+	leader.goTo(11)
+	x.end(leader, watcher)
 }

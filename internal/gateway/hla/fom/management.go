@@ -10,7 +10,7 @@ import (
 // object model.
 const Manager = "HLAmanager"
 
-// The attributes of the standard's classes HLAfederate and HLAfederation.
+// The attributes of the standard's classes HLAfederate and HLAfederation, of 2025 and 2010.
 // Reprinted with permission from IEEE 1516.2(TM)-2025.
 const (
 	federateAttributes = `HLAfederateHandle HLAfederateName HLAfederateType HLAfederateHost
@@ -23,7 +23,8 @@ const (
 	HLAobjectInstancesDiscovered HLAtimeGrantedTime HLAtimeAdvancingTime
 	HLAobjectClassRelevanceAdvisory HLAattributeRelevanceAdvisory HLAattributeScopeAdvisory
 	HLAinteractionRelevanceAdvisory HLAconveyRegionDesignatorSets HLAautomaticResignAction
-	HLAserviceReporting HLAexceptionReporting HLAsendServiceReportsToFile HLAreportServiceFile`
+	HLAserviceReporting HLAexceptionReporting HLAsendServiceReportsToFile HLAreportServiceFile
+	HLAconveyProducingFederate`
 
 	federationAttributes = `HLAfederationName HLAfederatesInFederation HLARTIversion HLAMIMdesignator
 	HLAFOMmoduleDesignatorList HLAcurrentFDD HLAtimeImplementationName HLAlastSaveName HLAlastSaveTime
@@ -47,7 +48,11 @@ func Management() *Module {
 	leaf := func(name, parameter string) InteractionClass {
 		return InteractionClass{Name: name, Parameters: []Parameter{{Name: parameter}}}
 	}
-	federate := group("HLAfederate", group("HLAadjust", leaf("HLAsetTiming", "HLAreportPeriod")),
+	switches := InteractionClass{Name: "HLAsetSwitches", Parameters: []Parameter{
+		{Name: "HLAconveyRegionDesignatorSets"}, {Name: "HLAconveyProducingFederate"},
+	}}
+	federate := group("HLAfederate",
+		group("HLAadjust", leaf("HLAsetTiming", "HLAreportPeriod"), switches),
 		group("HLAservice", leaf("HLAresignFederationExecution", "HLAresignAction")))
 	federate.Parameters = []Parameter{{Name: "HLAfederate"}}
 	federation := group("HLAfederation", group("HLAadjust", leaf("HLAsetSwitches", "HLAautoProvide")))

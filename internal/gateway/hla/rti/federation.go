@@ -16,6 +16,8 @@ import (
 type execution struct {
 	name string
 	model
+	// files has the file names of the modules with which it was created. It never changes.
+	files []string
 	scale timing.Scale
 	clock *timing.Federation
 	// federates is in the order of joining, and former in that of resigning.
@@ -80,9 +82,10 @@ func (s *session) connectionServices(c call, out *response) bool {
 		"connectWithConfigurationAndCredentials":
 		require(!s.connected, "AlreadyConnected", "this session has already called connect")
 		s.connected = true
+		s.isEvolved = speaksEvolved(c)
 		out.Connected = &fedpb.Connected{}
 		if c.says("With") {
-			out.Connected.Message = "simnode uses neither configurations nor credentials"
+			out.Connected.Message = "simnode uses no credentials, and no setting except API.version"
 		}
 	case "disconnect":
 		require(s.joined == nil, "FederateIsExecutionMember", "resign before disconnecting")
@@ -160,6 +163,7 @@ func (r *RTI) create(c creation, brought modules) {
 		objects: map[uint32]*object{}, named: map[string]*object{},
 		byClass:  map[class]map[uint32]*object{},
 		reserved: map[string]*federate{}, regions: map[uint32]*region{}}
+	x.files = brought.files()
 	x.manager = &federate{handle: &fedpb.Handle{}, switches: switches{provides: true}}
 	x.managed, r.executions[name] = x.manage(nil), x
 	r.noteIgnored(x, model{fom.New()})

@@ -99,6 +99,7 @@ func (x *execution) managedValues(o *object, withPeriodic bool) map[string][]byt
 		"HLAinteractionRelevanceAdvisory": encodeFlag(p.interactionAdvice),
 		"HLAattributeRelevanceAdvisory":   encodeFlag(p.attributeAdvice),
 		"HLAconveyRegionDesignatorSets":   encodeFlag(p.conveyRegions),
+		"HLAconveyProducingFederate":      encodeFlag(f.conveysProducer()),
 		"HLAautomaticResignAction":        encodeWord(uint32(p.whenLost)),
 		"HLAserviceReporting":             off,
 		"HLAexceptionReporting":           off,
@@ -249,19 +250,32 @@ func (f *federate) obey(k class, name string, values []*fedpb.Value) {
 	case "HLAfederation.HLAadjust.HLAsetSwitches":
 		x.autoProvide = new(word("HLAautoProvide") != 0)
 		x.reportChanges(x.managed)
+	case "HLAfederate.HLAadjust.HLAsetSwitches":
+		g := target()
+		changed := g.switches
+		for _, v := range values {
+			switch parameter := x.memberName(k, v.Handle.ID()); parameter {
+			case "HLAfederate":
+			case "HLAconveyRegionDesignatorSets":
+				changed.conveyRegions = word(parameter) != 0
+			case "HLAconveyProducingFederate":
+				changed.conveyProducer = word(parameter) != 0
+			default:
+				throw(internalError, "simnode does not support its parameter %s", parameter)
+			}
+		}
+		g.switches = changed
 	case "HLAfederate.HLAadjust.HLAsetTiming":
 		g := target()
 		g.reportsTime = word("HLAreportPeriod") != 0
 		x.reportChanges(g.managed)
 	case "HLAfederate.HLAservice.HLAresignFederationExecution":
 		g := target()
-		action := word("HLAresignAction")
+		action := f.managedResignAction(word("HLAresignAction"))
 		require(!g.provides, internalError, "%q is the run: stop the run instead", g.name)
-		require(action <= uint32(fedpb.ResignAction_NO_ACTION), internalError,
-			"unknown resign action %d: expected 0 to 5", action)
 		why := fmt.Sprintf("federate %q requested it", f.name)
 		f.rti.note("federate %q of federation %q was forced to resign: %s", g.name, x.name, why)
-		g.leave(deletes(fedpb.ResignAction(action)))
+		g.leave(deletes(action))
 		g.tell(&fedpb.CallbackRequest_FederateResigned{FederateResigned: &fedpb.Reason{Reason: why}})
 	default:
 		throw(internalError, "simnode does not support it")

@@ -15,11 +15,16 @@ func managedStage(t *testing.T) *stage {
 	x := s.rti.executions["F"]
 	for symbol, name := range map[string]string{"Federate": "HLAfederate", "Federation": "HLAfederation",
 		"Resign": "HLAfederate.HLAservice.HLAresignFederationExecution", "Timing": "HLAfederate.HLAadjust.HLAsetTiming",
+		"Convey":   "HLAfederate.HLAadjust.HLAsetSwitches",
 		"Switches": "HLAfederation.HLAadjust.HLAsetSwitches"} {
 		c := x.tree(strings.Contains(name, ".")).Named("HLAmanager." + name)
 		s.symbols[symbol] = c.Handle
+		suffix := ""
+		if strings.HasSuffix(name, "HLAsetSwitches") {
+			suffix = "To" // its parameters have the names of attributes
+		}
 		for _, m := range c.Members() {
-			s.symbols[strings.TrimPrefix(m.Name, "HLA")+map[bool]string{true: "To"}[symbol == "Switches"]] = m.Handle
+			s.symbols[strings.TrimPrefix(m.Name, "HLA")+suffix] = m.Handle
 		}
 	}
 	for i, symbol := range "FABCD" {

@@ -6,6 +6,8 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/stray"
@@ -42,14 +44,25 @@ func (s *session) load(c call) (m modules) {
 	}
 	s.rti.parsing.Lock()
 	defer s.rti.parsing.Unlock()
+	var files []string
+	s.rti.locked(func() {
+		if x := s.rti.executions[r.GetFederation()]; x != nil {
+			files = x.files
+		}
+	})
 	room := maxModuleBytes
+	add := func(module *fedpb.Module, sort string) {
+		if !refersTo(module, files) {
+			m.list = append(m.list, parse(module, sort, &room))
+		}
+	}
 	if withMIM != nil {
 		require(withMIM.Mim.GetUrl() != "HLAstandardMIM", "DesignatorIsHLAstandardMIM",
 			"create the federation without a MIM")
-		m.list = append(m.list, parse(withMIM.Mim, "MIM", &room))
+		add(withMIM.Mim, "MIM")
 	}
 	for _, module := range list {
-		m.list = append(m.list, parse(module, "FOM", &room))
+		add(module, "FOM")
 	}
 	if c.says("create") {
 		m.list = append(m.list, fom.Management())
@@ -61,6 +74,23 @@ func (s *session) load(c call) (m modules) {
 	})
 	m.merged, m.err = cmp.Or(m.base, fom.New()).With(m.list...)
 	return m
+}
+
+// refersTo reports whether a module is only the URL of one of the files. Clients send no more than
+// that for a module inside a jar file.
+func refersTo(m *fedpb.Module, files []string) bool {
+	path, err := url.PathUnescape(m.GetUrl())
+	return err == nil && path != "" && slices.Contains(files, fileName(path))
+}
+
+// fileName returns the last part of a path of any operating system.
+func fileName(path string) string { return path[strings.LastIndexAny(path, `/\`)+1:] }
+
+func (m modules) files() (names []string) {
+	for _, module := range m.list {
+		names = append(names, fileName(module.Name))
+	}
+	return names
 }
 
 // onto adds the modules to a federation's model. It merges again if that has changed since load.
@@ -86,7 +116,8 @@ func parse(m *fedpb.Module, sort string, room *int) *fom.Module {
 		require(err == nil, "ErrorReading"+sort, "a module cannot be unzipped: %v", err)
 	default:
 		throw("CouldNotOpen"+sort, "the module %.256q came without its content, and simnode opens "+
-			"neither URLs nor its own files; specify a file that the federate can read", m.GetUrl())
+			"neither URLs nor its own files; specify a file that the federate can read, or give the "+
+			"run a copy with the same file name by --hla fom=FILE", m.GetUrl())
 	}
 	name = fmt.Sprintf("%.256s", name)
 	*room -= len(content)

@@ -52,6 +52,30 @@ func (x *execution) point(label string) *point {
 	return nil
 }
 
+// An OpenPoint is a synchronization point that a federation has yet to reach.
+type OpenPoint struct {
+	Label string
+	// WaitsFor names the latest joiner that has not achieved the point.
+	WaitsFor string
+}
+
+// OldestPoint returns the open point of a federation that was registered first, if there is one.
+func (r *RTI) OldestPoint(federation string) (OpenPoint, bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	x := r.executions[federation]
+	if x == nil || len(x.points) == 0 {
+		return OpenPoint{}, false
+	}
+	oldest := OpenPoint{Label: x.points[0].label}
+	for _, f := range x.federates {
+		if x.points[0].members[f.id] == announced {
+			oldest.WaitsFor = f.name
+		}
+	}
+	return oldest, true
+}
+
 func (f *federate) registerPoint(label string, tag []byte, set []uint32) {
 	x := f.x
 	within(len(label), maxNameBytes, "bytes in a label")

@@ -126,7 +126,8 @@ func (d *delivery) stamps(n timing.Notice) (at, retraction *fedpb.Handle, sent, 
 }
 
 func (d *delivery) remove(n timing.Notice) {
-	r := &fedpb.Remove{Subject: d.view.object.handle, Tag: d.tag, Producer: d.producer}
+	r := &fedpb.Remove{Subject: d.view.object.handle, Tag: d.tag,
+		Producer: d.to.shownProducer(d.producer)}
 	r.Time, r.Retraction, r.SentOrder, r.ReceivedOrder = d.stamps(n)
 	if d.timed {
 		d.to.tell(&fedpb.CallbackRequest_RemoveObjectInstanceWithTime{RemoveObjectInstanceWithTime: r})
@@ -139,9 +140,10 @@ func (d *delivery) remove(n timing.Notice) {
 func (d *delivery) handOver(p *part, n timing.Notice) {
 	f, values := d.to, &fedpb.ValueMap{Values: filter(p.values, d.takes)}
 	transportation := fedpb.NewHandle(p.transportation)
+	producer := f.shownProducer(d.producer)
 	if d.kind == directed {
 		r := &fedpb.ReceiveDirected{Subject: fedpb.NewHandle(d.class.id), Object: d.view.object.handle,
-			Values: values, Tag: d.tag, Transportation: transportation, Producer: d.producer}
+			Values: values, Tag: d.tag, Transportation: transportation, Producer: producer}
 		r.Time, r.Retraction, r.SentOrder, r.ReceivedOrder = d.stamps(n)
 		if d.timed {
 			f.tell(&fedpb.CallbackRequest_ReceiveDirectedInteractionWithTime{
@@ -151,7 +153,7 @@ func (d *delivery) handOver(p *part, n timing.Notice) {
 		}
 		return
 	}
-	r := &fedpb.Receive{Values: values, Tag: d.tag, Transportation: transportation, Producer: d.producer}
+	r := &fedpb.Receive{Values: values, Tag: d.tag, Transportation: transportation, Producer: producer}
 	r.Time, r.Retraction, r.SentOrder, r.ReceivedOrder = d.stamps(n)
 	if f.conveyRegions {
 		r.Regions = p.conveyed

@@ -20,9 +20,9 @@ type Options struct {
 	Notify func(string)
 	// AutoProvide is asked about each federate that joins, and must not call the RTI. If it agrees,
 	// the federate is asked for the attributes of its objects whenever they come into anybody's
-	// scope, whatever the FOM's switch says. Its updates without a time are answers, which reach
-	// only those who have asked or have no values yet. It is also essential, as package timing has
-	// it: it is never resigned for lagging, and must enable asynchronous delivery.
+	// scope, whatever the FOM's switch says. Its updates without a time or a tag are answers, which
+	// reach only those who have asked or have no values yet. It is also essential, as package timing
+	// has it: it is never resigned for lagging, and must enable asynchronous delivery.
 	AutoProvide func(federation, federate string) bool
 }
 
@@ -118,10 +118,15 @@ type session struct {
 	rti       *RTI
 	out       fedpro.Outlet
 	connected bool
+	// isEvolved is set if the federate has connected through the API of HLA Evolved.
+	isEvolved bool
 	joined    *federate
 }
 
 func (s *session) tell(callback fedpb.Callback) {
+	if s.isEvolved {
+		callback = evolvedCallback(callback)
+	}
 	s.rti.outbox = append(s.rti.outbox, posted{s.out, &fedpb.CallbackRequest{Callback: callback}})
 }
 
@@ -139,6 +144,9 @@ func (s *session) Call(request *fedpb.CallRequest) {
 		}
 		if f = cmp.Or(f, s.joined); f != nil {
 			f.x.drain()
+		}
+		if s.isEvolved && out.Exception != nil {
+			out.Exception.Name = evolvedException(out.Exception.Name)
 		}
 		s.out.Respond(out)
 	})

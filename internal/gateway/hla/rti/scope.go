@@ -85,7 +85,8 @@ func (f *federate) review(o *object) bool {
 			return false
 		}
 		v, provides = f.learn(o, k), provides || f.x.autoProvides()
-		found := &fedpb.Discover{Subject: o.handle, Class: fedpb.NewHandle(k.id), Name: o.name, Producer: o.owner.handle}
+		found := &fedpb.Discover{Subject: o.handle, Class: fedpb.NewHandle(k.id), Name: o.name,
+			Producer: f.shownProducer(o.owner.handle)}
 		f.tell(&fedpb.CallbackRequest_DiscoverObjectInstance{DiscoverObjectInstance: found})
 	}
 	came, went := minus(scope, v.scope), minus(v.scope, scope)

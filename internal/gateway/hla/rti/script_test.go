@@ -20,7 +20,8 @@ import (
 // A line is a session, a service and its arguments in the order of fedpro.proto, then perhaps
 // "! Exception" or "= field value". The indented lines after it are all the callbacks that it
 // causes, with as many arguments as matter. A handle is a name from testdata/traffic.xml, a
-// federate, or the n-th object (o1) or region (r1). @5 is a time or retraction; - is nothing.
+// federate, or the n-th object (o1) or region (r1). @5 is a time or retraction; - is nothing, and
+// nobody is an empty handle.
 type stage struct {
 	testing.TB
 	rti     *RTI
@@ -94,6 +95,9 @@ func (s *stage) fill(m protoreflect.Message, word string) {
 	case *fedpb.Module:
 		v.File = &fedpb.File{Name: word, Content: s.xml}
 	case *fedpb.Handle:
+		if word == "nobody" {
+			return
+		}
 		n, err := strconv.Atoi(strings.TrimLeft(word, "@or"))
 		if err != nil && s.symbols[word] == 0 {
 			s.Fatalf("%q is no handle", word)

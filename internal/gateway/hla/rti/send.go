@@ -161,7 +161,7 @@ func (f *federate) sendUpdate(o *object, m *message) timing.Retraction {
 	if len(m.parts) == 0 {
 		return 0
 	}
-	isAnswer := f.provides && !m.timed
+	isAnswer := f.provides && !m.timed && len(m.tag) == 0
 	for _, g := range f.x.federates {
 		if v := g.known[o.id]; v != nil && len(v.scope) > 0 && (!isAnswer || v.hasAsked || !v.hasValues) {
 			if d := (&delivery{message: m, to: g, view: v, scope: v.scope}); d.wanted() {

@@ -10,7 +10,7 @@ import (
 type switches struct {
 	classAdvice, interactionAdvice, attributeAdvice, scopeAdvice bool
 
-	conveyRegions bool
+	conveyRegions, conveyProducer bool
 	// provides is the answer of Options.AutoProvide.
 	provides bool
 	whenLost fedpb.ResignAction
@@ -23,6 +23,7 @@ func (m model) initialSwitches() switches {
 		attributeAdvice:   m.enabled("attributeRelevanceAdvisory"),
 		scopeAdvice:       m.enabled("attributeScopeAdvisory"),
 		conveyRegions:     m.enabled("conveyRegionDesignatorSets"),
+		conveyProducer:    m.enabled("conveyProducingFederate"),
 		whenLost:          fedpb.ResignAction_CANCEL_THEN_DELETE_THEN_DIVEST,
 	}
 	// A FOM writes NoAction for NO_ACTION.
