@@ -51,5 +51,9 @@ func (b *Balancer) settle(now time.Duration, m *partition.Map, points []Point) *
 		return nil
 	}
 	a.restUntil, b.trial = affordable, trial{}
-	return b.changeTo(m, a.first, points)
+	back := b.changeTo(m, a.first, points)
+	if (1-ratio)*b.wallFor(b.end.Sub(b.planned)) < float64(b.cost(back.Moved)) {
+		return nil // the run ends too soon
+	}
+	return back
 }

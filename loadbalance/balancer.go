@@ -217,7 +217,7 @@ func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counter
 		return back
 	}
 	c := b.shift(m, points)
-	if c != nil && b.needsTrial() {
+	if c != nil && (b.needsTrial() || b.mayTry() && b.isDispersing(m, points)) {
 		b.trial = trial{tested: c.Map, promised: b.gain(m, c.Map, points), began: now}
 		b.meter.restart(now, counters)
 		b.wasted = b.threshold // the next reading with any waste ends the trial

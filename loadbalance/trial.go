@@ -32,11 +32,18 @@ const (
 // needsTrial reports whether a change has to wait for a trial. Load that follows the number of
 // entities needs none, since those move slowly.
 func (b *Balancer) needsTrial() bool {
-	if b.policy.Mode != Auto || len(b.meter.nodes) == 1 {
-		return false
-	}
 	crowding := b.meter.imbalance(b.meter.weights(ByEntities{}))
-	return b.trial == trial{} && crowding-1 < (b.Imbalance()-1)/2
+	return b.mayTry() && crowding-1 < (b.Imbalance()-1)/2
+}
+
+func (b *Balancer) mayTry() bool {
+	return b.policy.Mode == Auto && len(b.meter.nodes) > 1 && b.trial == trial{}
+}
+
+// isDispersing reports whether this cut ends most of the imbalance even with the same map, as when
+// children leave the region of their parent. That crowd is then no reason to skip a trial.
+func (b *Balancer) isDispersing(m *partition.Map, points []Point) bool {
+	return b.margin > 0 && glaring*b.imbalanceUnder(m, points) < b.Imbalance()
 }
 
 // endTrial ends the trial, if there is one, and returns false if it has failed.

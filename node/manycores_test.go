@@ -127,6 +127,15 @@ func TestManyCoresOnNodesLeaveAFastHotSpotAlone(t *testing.T) {
 	}
 }
 
+// Until the first cut, a third of the entities are in the region of their parent.
+func TestManyCoresOnNodesWaitForChildrenToDisperse(t *testing.T) {
+	tier.Full(t)
+	l := drawWorkload(134)
+	if off, auto := l.speedupOnNodes(t, "off"), l.speedupOnNodes(t, "auto"); auto*1.05 < off {
+		t.Errorf("speedup %.2f, but %.2f without balancing", auto, off)
+	}
+}
+
 func TestManyCoresKeepUpWithSteadyBirths(t *testing.T) {
 	l := workload{
 		Workers: 32, Entities: 964, Seconds: 40, Cost: 10 * time.Millisecond, Heat: 5, Lap: 100,
