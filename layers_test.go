@@ -43,7 +43,8 @@ record scenario
 record/report k8s view participant internal/recovery/tablestore
 internal/geo/mapdraw
 summary internal/live/feed internal/live/gatekeeper platform internal/rules/platformtest internal/gateway/exchange
-models internal/recovery/compare internal/recovery/spotcheck internal/gateway/hla internal/gateway/dis
+models internal/recovery/compare internal/recovery/spotcheck internal/gateway/dis
+internal/gateway/hla
 api saved
 replicate k8s/client
 sweep simtest

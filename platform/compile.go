@@ -238,6 +238,7 @@ func (c *compiler) defineHandlers() {
 	})
 	c.defineRelations()
 	c.defineCarrying()
+	c.defineImpliedInputs()
 	for _, t := range w.templates {
 		sim.OnStart(t.kind, t.start)
 		t.handleForks()

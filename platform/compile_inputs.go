@@ -33,11 +33,15 @@ type acceptance struct {
 	at, limits scenario.Node
 	// message is set for a message, unless there is a problem.
 	message *Accepted
+	// isImplied is set for a command that is always accepted, and that the template does not list.
+	isImplied bool
 }
 
 // input is a type of input. All templates that accept the same name share one input.
 type input struct {
-	name string
+	name, doc string
+	// isImplied postpones its event; see defineImpliedInputs.
+	isImplied bool
 	// by is the first template that accepts the input.
 	by    *template
 	form  *form
@@ -146,7 +150,8 @@ func (t *template) acceptMessage(a *acceptance, m *MessageType) {
 	}
 }
 
-// acceptCommands declares the entries of the key "accepts" that are not messages.
+// acceptCommands declares the entries of the key "accepts" that are not messages, and the commands
+// that are always accepted.
 func (t *template) acceptCommands() {
 	for _, a := range t.accepts {
 		if t.compiler.messages.named(a.name) != nil {
@@ -154,6 +159,16 @@ func (t *template) acceptCommands() {
 		}
 		if s, m := t.command(a); m != nil {
 			t.acceptCommand(a, s, m)
+		}
+	}
+	for _, s := range t.slots {
+		for _, m := range s.members {
+			name := s.name + "." + m.name
+			isListed := func(a *acceptance) bool { return a.name == name }
+			if m.alwaysAccepted && !s.broken && !slices.ContainsFunc(t.accepts, isListed) {
+				at := s.at.Key()
+				t.acceptCommand(&acceptance{name: name, at: at, limits: at.Get(""), isImplied: true}, s, m)
+			}
 		}
 	}
 }
@@ -254,9 +269,9 @@ func (t *template) defineInput(
 	}
 	i := slices.IndexFunc(c.inputs, func(o *input) bool { return o.name == name })
 	if i < 0 {
-		in := &input{name: name, by: t, form: f, event: sim.DefineInputOf(c.builder, name, doc, f.fields)}
-		if f.checks != nil { // a check copies the values of each input
-			sim.CheckInput(c.builder, in.event, f.check)
+		in := &input{name: name, doc: doc, by: t, form: f, isImplied: a.isImplied}
+		if !in.isImplied {
+			in.defineEvent(c.builder)
 		}
 		i = len(c.inputs)
 		c.inputs = append(c.inputs, in)
@@ -278,4 +293,21 @@ func (t *template) defineInput(
 		}
 	})
 	return in
+}
+
+func (in *input) defineEvent(b *sim.Builder) {
+	in.event = sim.DefineInputOf(b, in.name, in.doc, in.form.fields)
+	if in.form.checks != nil { // a check copies the values of each input
+		sim.CheckInput(b, in.event, in.form.check)
+	}
+}
+
+// defineImpliedInputs follows all other events. Digests cover the numbers of events, so a part that
+// only waits for such inputs leaves a scenario's digest as it was.
+func (c *compiler) defineImpliedInputs() {
+	for _, in := range c.inputs {
+		if in.isImplied {
+			in.defineEvent(c.builder)
+		}
+	}
 }

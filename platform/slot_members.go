@@ -33,6 +33,8 @@ type Member struct {
 	uses    []Use
 	// makes is what Makes has set, or 0.
 	makes Template
+	// alwaysAccepted is set by AlwaysAccepted.
+	alwaysAccepted bool
 
 	// run carries out a command, whose arguments have size bytes. It is nil for other members.
 	run  func(p *Platform, args unsafe.Pointer)
@@ -185,6 +187,13 @@ func (m *Member) Choices(texts ...string) *Member {
 // with that name as its only value, from which other simulators learn what the input is for.
 func (m *Member) Makes(of Template) *Member {
 	m.makes = of
+	return m
+}
+
+// AlwaysAccepted makes the command an input of every template that has the part, whether or not the
+// template lists it under accepts.
+func (m *Member) AlwaysAccepted() *Member {
+	m.alwaysAccepted = true
 	return m
 }
 

@@ -1,5 +1,6 @@
 # A coastal radar, a blue frigate and patrol plane, and a red corvette off Monterey. Other simulators add ships and
 # aircraft, by HLA or DIS. The radar records all that it finds, and the frigate takes the commands "go" and "halt".
+# A detonation of another simulator on the frigate, or within 50 m of it, removes it.
 model: platforms
 title: An exercise with other simulators
 end: 1 h
@@ -28,8 +29,12 @@ templates:
   frigate:
     side: blue
     accepts: {move.go: {as: go}, move.stop: {as: halt}}
-    parts: {move: {is: mover, speed: 20 kt}}
-    rules: [{on: start, do: move.head(270 deg)}]
+    parts:
+      move: {is: mover, speed: 20 kt}
+      combat: {is: combat, radius: 50 m}
+    rules:
+      - {on: start, do: move.head(270 deg)}
+      - {on: combat.hit, do: remove()}
   patrol_plane:
     side: blue
     parts: {move: {is: mover, speed: 200 kt, altitude: 1500 m}}

@@ -24,7 +24,7 @@ func Parts() []platform.Part {
 		machinePart(), storePart(), effectorPart(), failurePart(), aggregatePart(),
 		resourcePart(), ticketPart(), dispatcherPart(), responderPart(),
 		bufferPart(), porterPart(), toolPart(),
-		trafficPart(), agentPart(),
+		trafficPart(), combatPart(), agentPart(),
 		gridService(), roadsService(), steadyService(), outcomePart(), interactionsService(),
 	}
 	for i := range parts {

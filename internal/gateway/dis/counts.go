@@ -3,6 +3,8 @@ package dis
 import (
 	"fmt"
 	"slices"
+
+	"github.com/simnode/simnode/internal/gateway/exchange"
 )
 
 // Counts says what a gateway has done.
@@ -28,6 +30,8 @@ type Counts struct {
 	// Inputs counts those that the run was given, and Refused those of them that it did not take.
 	Inputs  int64 `json:"inputs"`
 	Refused int64 `json:"refused"`
+	// NotUsed has the PDUs that are neither Used, Own nor Bad. It is nil if there are none.
+	NotUsed *exchange.ByType `json:"not_used,omitempty"`
 }
 
 func (c Counts) String() string {
@@ -48,7 +52,7 @@ func (c Counts) String() string {
 		some(c.Own, "own") + some(c.Foreign, "from other exercises") + some(c.Stale, "out of order") +
 		some(c.Unmatched, "unmatched") + some(c.OverLimit, "over the limit") +
 		"; " + count(c.Entities, "entity", "entities") + " seen" + some(c.TimedOut, "timed out") + some(c.Destroyed, "destroyed") +
-		"; " + count(c.Inputs, "input", "inputs") + some(c.Refused, "refused")
+		"; " + count(c.Inputs, "input", "inputs") + some(c.Refused, "refused") + c.NotUsed.Clause()
 }
 
 // voice says each sort of message once, so that no peer can fill the terminal.

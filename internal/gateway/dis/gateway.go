@@ -1,5 +1,7 @@
-// Package dis lets a paced run send and receive the Entity State PDUs of IEEE 1278.1 over UDP. A
-// Gateway is a participant, so the journal repeats the run without it. docs/live/dis.md is the manual.
+// Package dis lets a run exchange entities, shots and orders with an exercise, as IEEE 1278.1 defines
+// them. A Gateway carries them as PDUs over UDP, and a Bridge as the RPR FOM of an HLA federation.
+// Both reach the run as a participant, so the journal repeats the run without them.
+// docs/live/dis.md is the manual.
 package dis
 
 import (
@@ -11,8 +13,10 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/gateway/exchange"
 	"github.com/simnode/simnode/internal/live/feed"
 	"github.com/simnode/simnode/participant"
@@ -105,24 +109,32 @@ type player struct {
 	client   *participant.Client
 	reader   *exchange.Reader
 	receiver *receiver
+	shots    *exchange.ShotLog
 	// scenes holds the latest scene that has not been sent, so that no network holds up the run.
-	scenes chan scene
+	scenes       chan news
+	sent, unsent atomic.Int64
+}
+
+// news is a scene, with the shots since the last scene that was sent.
+type news struct {
+	scene
+	shots []shot
 }
 
 // Play takes part in a run until that ends, and then leaves. It may be called once. After an
 // error, the participant still has its place.
 func (g *Gateway) Play(ctx context.Context, h feed.Host) (Counts, error) {
-	p := &player{Gateway: g, host: &h, scenes: make(chan scene, 1)}
+	p := &player{Gateway: g, host: &h, scenes: make(chan news, 1)}
 	first, err := p.join(ctx)
 	if err != nil {
 		return Counts{}, err
 	}
 	var group sync.WaitGroup
-	var sent, unsent int64
+	defer wait.Beside(ctx, p.receiver.steering.serve)()
 	if g.out != nil {
 		p.receiver.ownPort = uint16(g.out.LocalAddr().(*net.UDPAddr).Port)
 		h.Say("sending to %v as site %d, application %d of exercise %d", g.spec.to, g.spec.site, g.spec.application, g.spec.exercise)
-		group.Go(func() { sent, unsent = p.send() })
+		group.Go(p.send)
 	}
 	if g.in != nil {
 		h.Say("listening on %v", g.in.LocalAddr())
@@ -134,8 +146,10 @@ func (g *Gateway) Play(ctx context.Context, h feed.Host) (Counts, error) {
 		g.in.Close()
 	}
 	group.Wait()
+	p.receiver.deliverShots(scene{}) // those that came too late
 	counts := p.receiver.counts
-	counts.Sent, counts.Unsent = sent, unsent
+	counts.Sent, counts.Unsent = p.sent.Load(), p.unsent.Load()
+	counts.NotUsed = p.receiver.unused.Snapshot()
 	return counts, err
 }
 
@@ -149,14 +163,22 @@ func (p *player) join(ctx context.Context) (first scene, err error) {
 		return first, err
 	}
 	m, err := newMapping(p.spec, p.client.Description, inlets)
-	if err != nil {
+	if err = cmp.Or(p.spec.checkPlace(p.client.Description), err); err != nil {
 		return first, usage.Wrap(err)
+	}
+	if len(inlets)+len(m.shotInlets) == 0 && p.spec.to == nil && !p.spec.steers {
+		return first, usage.Errorf("the scenario accepts no external entities, and none are sent: "+
+			"add to=HOST:PORT, or %s", exchange.NoInletHelp)
 	}
 	if first.pace = p.host.Pace(); first.pace == 0 && !p.client.Over() {
 		return first, usage.Errorf("DIS works in real time, but the run has no pace: add --pace 1")
 	}
 	p.reader = exchange.NewReader(p.client.Description)
+	p.reader.AskWhatEntitiesNotice(p.client.Description)
+	p.shots = exchange.FollowShots(p.client)
 	p.receiver = newReceiver(m, p.host.Notify)
+	p.receiver.steering = newSteering(p.spec, p.host)
+	p.receiver.reply = func(pdu []byte) { p.write(pdu, &p.receiver.voice) }
 	step, err := p.client.AdvanceTo(ctx, p.client.Now(), p.reader.Question)
 	if err != nil {
 		return first, err
@@ -166,7 +188,7 @@ func (p *player) join(ctx context.Context) (first scene, err error) {
 	p.receiver.adopt(first.entities, first.wall)
 	for kind, t := range m.typeOf {
 		comes := slices.ContainsFunc(inlets, func(in *exchange.Inlet) bool { return in.Kind == kind })
-		if t == nil || p.out == nil && !comes {
+		if m.shotInlets[kind] == nil && (t == nil || p.out == nil && !comes) {
 			p.reader.Question.Kinds &^= 1 << kind
 		}
 	}
@@ -175,22 +197,24 @@ func (p *player) join(ctx context.Context) (first scene, err error) {
 
 func (p *player) play(ctx context.Context, now scene) error {
 	c, v := p.client, voice{notify: p.host.Notify}
+	gunner := newGunner(p.receiver.mapping, p.host.Notify)
 	for !c.Over() {
 		pace := p.host.Pace()
 		now.pace = cmp.Or(pace, now.pace)
 		if pace == 0 {
 			v.sayOnce("the run is no longer paced, so other simulators cannot follow it: set a pace again")
 		}
-		select {
-		case <-p.scenes:
-		default:
-		}
-		p.scenes <- now
+		p.post(news{now, gunner.take(p.shots, now)})
 		p.receiver.compare(now)
-		for _, in := range p.receiver.step(now.moment) {
-			// A sensor that scans at the instant of a correction would see the reckoner halted, one
-			// lookahead behind. Scans fall on round times, so offset the report by one tick.
-			in.Time = new(min(now.time+1, c.Description.End-1))
+		inputs := p.receiver.step(now.moment)
+		if now.time > 0 { // before that, no entity has published
+			shots, _ := p.receiver.deliverShots(now)
+			inputs = append(inputs, shots...)
+			if err := p.receiver.steering.holdForStart(ctx); err != nil {
+				return err
+			}
+		}
+		for _, in := range inputs {
 			c.Send(in)
 		}
 		step, err := c.AdvanceTo(ctx, feed.NextOnGrid(c.Now(), feed.PacedStep(now.pace), c.Description.End), p.reader.Question)
@@ -203,8 +227,37 @@ func (p *player) play(ctx context.Context, now scene) error {
 			return err
 		}
 	}
+	if shots := gunner.take(p.shots, now); len(shots) > 0 {
+		p.post(news{now, shots})
+	}
 	_, err := c.Leave(ctx)
 	return err
+}
+
+// post replaces a scene that has not been sent, but keeps its shots.
+func (p *player) post(latest news) {
+	if p.out == nil {
+		return
+	}
+	select {
+	case earlier := <-p.scenes:
+		latest.shots = append(earlier.shots, latest.shots...)
+	default:
+	}
+	p.scenes <- latest
+}
+
+// write sends a PDU, if the gateway sends any.
+func (p *player) write(pdu []byte, v *voice) {
+	if p.out == nil {
+		return
+	}
+	if _, err := p.out.WriteTo(pdu, p.spec.to); err != nil {
+		v.sayOnce("cannot send a PDU, but the run continues: %v", err)
+		p.unsent.Add(1)
+		return
+	}
+	p.sent.Add(1)
 }
 
 // receive reads until the socket is closed.
@@ -224,9 +277,9 @@ func (p *player) receive() {
 }
 
 // send sends the scenes, and after the last an empty one, which deactivates all entities.
-func (p *player) send() (sent, unsent int64) {
+func (p *player) send() {
 	s := newSender(p.receiver.mapping, p.host.Notify)
-	var now scene
+	var now news
 	for more, wait := true, standstill; more; {
 		before := now.wall
 		select {
@@ -239,17 +292,15 @@ func (p *player) send() (sent, unsent int64) {
 			now.wall = time.Now()
 		}
 		now.wall = later(now.wall, before) // or receivers would take its PDUs for old ones
-		for i, pdu := range s.update(now) {
-			if _, err := p.out.WriteTo(pdu.encode(), p.spec.to); err != nil {
-				s.sayOnce("cannot send a PDU, but the run continues: %v", err)
-				unsent++
-			} else if sent++; i%burst == burst-1 {
+		for i, pdu := range s.encode(now.scene, now.shots) {
+			p.write(pdu, &s.voice)
+			if i%burst == burst-1 {
 				time.Sleep(time.Millisecond)
 			}
 		}
+		now.shots = nil
 		if more { // a run that makes up for lost time must not flood the others
 			time.Sleep(feed.StepWall / 4)
 		}
 	}
-	return sent, unsent
 }

@@ -12,32 +12,41 @@ import (
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/gateway/exchange"
 	"github.com/simnode/simnode/participant"
+	"github.com/simnode/simnode/sim"
 )
 
-// mapping says what the sides and kinds of a run are in DIS.
+// mapping says what the sides and kinds of a run are in DIS and in the RPR FOM.
 type mapping struct {
 	*spec
 	forceOf map[string]uint8
 	sideOf  [256]string
 	// typeOf and kindNames are indexed by kind. typeOf has nil for one that is left out.
-	typeOf    []*entityType
-	kindNames []string
-	inlets    []*exchange.Inlet
+	typeOf     []*entityType
+	kindNames  []string
+	inlets     []*exchange.Inlet
+	shotInlets map[int][]exchange.ShotInlet
+	numbers    numbers
+	end        sim.Time
+}
+
+// checkPlace returns an error unless the run's space has a place on the earth.
+func (s *spec) checkPlace(d *participant.Description) error {
+	switch {
+	case d.Space == "":
+		return fmt.Errorf("the entities of model %s have no positions: choose a scenario with a space", d.Model)
+	case d.Space == "earth" && s.origin != nil:
+		return errors.New("origin applies only to a flat space, and this scenario is on the earth: omit origin")
+	case d.Space != "earth" && s.origin == nil:
+		return errors.New("the scenario's space is flat: specify its location on the earth, as in origin=36.6:-121.9")
+	}
+	return nil
 }
 
 func newMapping(s *spec, d *participant.Description, inlets []*exchange.Inlet) (*mapping, error) {
-	switch {
-	case d.Space == "":
-		return nil, fmt.Errorf("the entities of model %s have no positions: choose a scenario with a space", d.Model)
-	case d.Space == "earth" && s.origin != nil:
-		return nil, errors.New("origin applies only to a flat space, and this scenario is on the earth: omit origin")
-	case d.Space != "earth" && s.origin == nil:
-		return nil, errors.New("the scenario's space is flat: specify its location on the earth, as in origin=36.6:-121.9")
-	case len(inlets) == 0 && s.to == nil:
-		return nil, errors.New("the scenario accepts no external entities, and none are sent: " +
-			"add to=HOST:PORT, or " + exchange.NoInletHelp)
+	m := &mapping{
+		spec: s, inlets: inlets, shotInlets: exchange.ShotInlets(d),
+		forceOf: maps.Clone(s.forces), end: d.End,
 	}
-	m := &mapping{spec: s, inlets: inlets, forceOf: maps.Clone(s.forces)}
 	for _, k := range d.Kinds {
 		t, given := s.types[k.Name]
 		if !given {

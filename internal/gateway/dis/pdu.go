@@ -124,8 +124,8 @@ func (s entityState) encode() []byte {
 	return data
 }
 
-// errUnknown is the problem of a PDU that may be right, but is not read.
-var errUnknown = errors.New("only Entity State and Entity State Update PDUs of versions 4 to 7 are read")
+// errUnknown is the problem of a PDU that may be right, but that decode does not read.
+var errUnknown = errors.New("it is not the state of an entity in versions 4 to 7")
 
 // decode reads the first PDU of a datagram. rest is empty if there is no telling where the next is.
 func decode(data []byte) (s entityState, rest []byte, err error) {
@@ -137,7 +137,7 @@ func decode(data []byte) (s entityState, rest []byte, err error) {
 	length := int(binary.BigEndian.Uint16(data[8:]))
 	switch {
 	case !isKnown(version):
-		return s, nil, fmt.Errorf("it has version %d: %w", version, errUnknown)
+		return s, nil, errUnknown
 	case length > len(data) || length > 0 && length < headerSize:
 		return s, nil, fmt.Errorf("its length field says %d bytes, but it has %d", length, len(data))
 	case kind != entityStateType && kind != entityUpdateType:
@@ -148,7 +148,7 @@ func decode(data []byte) (s entityState, rest []byte, err error) {
 		if length > 0 {
 			rest = data[length:]
 		}
-		return s, rest, fmt.Errorf("it has type %d: %w", kind, errUnknown)
+		return s, rest, errUnknown
 	}
 	fields, size := data, stateSize
 	if kind == entityUpdateType {

@@ -1,6 +1,7 @@
 package dis
 
 import (
+	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
@@ -22,15 +23,30 @@ type quota struct {
 	spent float64
 }
 
-// quotas holds that of a host under port 0, and that of all under the zero address.
-type quotas map[netip.AddrPort]*quota
+// source is a sender: an address with a port, or a federate.
+type source struct {
+	address  netip.AddrPort
+	federate string
+	// isHost makes it stand for all ports of the address.
+	isHost bool
+}
+
+func (s source) String() string {
+	if s.federate != "" {
+		return fmt.Sprintf("federate %.70q", s.federate)
+	}
+	return s.address.String()
+}
+
+// quotas holds that of all senders under the zero source.
+type quotas map[source]*quota
 
 // account lists the quotas against which an entity counts.
 type account []*quota
 
 // open counts another entity of a sender. It returns nil if there is no room for one.
-func (all quotas) open(from netip.AddrPort) (a account) {
-	keys := []netip.AddrPort{from, netip.AddrPortFrom(from.Addr(), 0), {}}
+func (all quotas) open(from source) (a account) {
+	keys := []source{from, {netip.AddrPortFrom(from.address.Addr(), 0), from.federate, true}, {}}
 	for _, key := range keys {
 		if q := all[key]; q != nil && q.entities >= q.size*maxOfSender {
 			return nil
@@ -48,7 +64,7 @@ func (all quotas) open(from netip.AddrPort) (a account) {
 
 // refill allows each sender some more reports.
 func (all quotas) refill(reports float64) {
-	maps.DeleteFunc(all, func(_ netip.AddrPort, q *quota) bool {
+	maps.DeleteFunc(all, func(_ source, q *quota) bool {
 		q.spent = max(0, q.spent-reports*float64(q.size))
 		return q.spent == 0 && q.entities == 0
 	})

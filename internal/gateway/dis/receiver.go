@@ -2,14 +2,11 @@ package dis
 
 import (
 	"cmp"
-	"errors"
-	"net/netip"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/simnode/simnode/internal/gateway/exchange"
-	"github.com/simnode/simnode/internal/live/feed"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
 )
@@ -39,6 +36,8 @@ type track struct {
 	last    entityState
 	heard   time.Time
 	stands  bool
+	// from is the earliest time at which last holds, if it came with a time stamp of HLA.
+	from sim.Time
 	// told is the last report, and before is the report that preceded it. held is what the run
 	// believes: the last report, or the state that was since read back from the run.
 	told, before, held belief
@@ -62,6 +61,9 @@ type receiver struct {
 	*mapping
 	// ownPort is the one from which the gateway sends.
 	ownPort uint16
+	// steering is nil unless the exercise may steer the run. reply sends an acknowledgement.
+	steering *steering
+	reply    func(pdu []byte)
 
 	mu sync.Mutex
 	voice
@@ -71,10 +73,17 @@ type receiver struct {
 	tracks  map[int64]*track
 	quotas  quotas
 	stepped time.Time
+	unused  exchange.ByType
+
+	shots      []heardShot
+	shotQuotas quotas
 }
 
 func newReceiver(m *mapping, notify func(string)) *receiver {
-	return &receiver{mapping: m, voice: voice{notify: notify}, unknown: voice{notify: notify}, tracks: map[int64]*track{}, quotas: quotas{}}
+	return &receiver{
+		mapping: m, voice: voice{notify: notify}, unknown: voice{notify: notify},
+		tracks: map[int64]*track{}, quotas: quotas{}, shotQuotas: quotas{}, unused: exchange.ByType{},
+	}
 }
 
 // adopt takes over the entities that a resumed run has, so that they go on or time out. It is
@@ -89,57 +98,17 @@ func (r *receiver) adopt(entities []exchange.Entity, now time.Time) {
 	}
 }
 
-// hear takes a datagram.
-func (r *receiver) hear(data []byte, from netip.AddrPort, now time.Time) {
-	for more := true; more; more = len(data) > 0 {
-		s, rest, err := decode(data)
-		r.mu.Lock()
-		r.counts.Received++
-		*r.take(&s, err, from, now)++
-		r.mu.Unlock()
-		data = rest
-	}
-}
-
-// take keeps a PDU if it is of use, and returns the count to which it belongs.
-func (r *receiver) take(s *entityState, err error, from netip.AddrPort, now time.Time) *int64 {
-	t, leaves := r.tracks[s.ID.key()], s.Appearance&deactivated != 0
-	isUpdate := s.PDUType == entityUpdateType
-	if err == nil && !leaves {
-		err = s.check()
-	}
-	switch {
-	case errors.Is(err, errUnknown):
-		if len(r.unknown.said) < maxUnknown {
-			r.unknown.sayOnce("ignoring a PDU from %v: "+err.Error(), from)
-		}
-		return &r.counts.Unknown
-	case err != nil:
-		r.sayOnce("a PDU from %v is invalid: %v; further ones are only counted", from, err)
-		return &r.counts.Bad
-	case s.Exercise != r.exercise:
-		r.sayOnce("%v sends PDUs for exercise %d, which are ignored: to join that exercise, add exercise=%[2]d", from, s.Exercise)
-		return &r.counts.Foreign
-	case s.ID.Site == r.site && s.ID.Application == r.application:
-		if from.Port() != r.ownPort {
-			r.sayOnce("%v uses the same site and application as this run, so its entities are ignored: "+
-				"change yours with application=N", from)
-		}
-		return &r.counts.Own
-	case t != nil && t.account != nil && isBefore(s.Timestamp, t.last.Timestamp) && now.Sub(t.heard) < disorder:
-		r.sayOnce("a PDU of entity %v is ignored because its timestamp is earlier than the previous one; "+
-			"further ones are only counted", s.ID)
-		return &r.counts.Stale
+// keep keeps the state of an entity if it is of use, and returns the count to which it belongs.
+func (r *receiver) keep(key int64, s *entityState, from source, now time.Time) *int64 {
+	t := r.tracks[key]
+	switch leaves := s.Appearance&deactivated != 0; {
 	case leaves && t == nil:
 		return &r.counts.Used
 	case leaves:
-	case isUpdate && (t == nil || t.account == nil):
-		r.sayOnce("an Entity State Update PDU of entity %v is ignored because no Entity State PDU has been accepted for it", s.ID)
-		return &r.counts.Unmatched
 	case len(r.inlets) == 0:
 		r.sayOnce("entity %v is ignored because the scenario accepts no external entities: %s", s.ID, exchange.NoInletHelp)
 		return &r.counts.Unmatched
-	case !isUpdate && r.inletFor(s.Type) == nil:
+	case r.inletFor(s.Type) == nil:
 		r.sayOnce("entity %v is ignored because no external kind matches its type %v: add such a kind, with type.KIND=%d.%d",
 			s.ID, s.Type, s.Type.Kind, s.Type.Domain)
 		return &r.counts.Unmatched
@@ -148,7 +117,7 @@ func (r *receiver) take(s *entityState, err error, from netip.AddrPort, now time
 		return &r.counts.Unmatched
 	}
 	if t == nil {
-		t = &track{key: s.ID.key()}
+		t = &track{key: key}
 	}
 	if t.account == nil {
 		if t.account = r.quotas.open(from); t.account == nil {
@@ -162,9 +131,6 @@ func (r *receiver) take(s *entityState, err error, from netip.AddrPort, now time
 	if r.isWreck(s) && !r.isWreck(&t.last) {
 		r.counts.Destroyed++
 		r.sayOnce("entity %v is destroyed, so it is excluded from the run: to keep such entities, add destroyed=keep", s.ID)
-	}
-	if isUpdate {
-		*s = t.last.updatedBy(s)
 	}
 	t.last = *s
 	t.heard = now
@@ -218,18 +184,20 @@ func (r *receiver) compare(now scene) {
 func (r *receiver) step(now moment) (inputs []participant.Input) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.quotas.refill(r.rate * now.wall.Sub(r.stepped).Seconds())
+	allowance := r.rate * now.wall.Sub(r.stepped).Seconds()
+	r.quotas.refill(allowance)
+	r.shotQuotas.refill(allowance)
 	r.stepped = now.wall
 	var due []*track
 	for _, t := range r.tracks {
-		if r.isDue(t, now) {
+		if r.isDue(t, now.notBefore(t.from)) {
 			due = append(due, t)
 		}
 	}
 	// If a sender's rate does not suffice, its entities take turns.
 	slices.SortFunc(due, func(a, b *track) int { return cmp.Or(cmp.Compare(a.told.time, b.told.time), cmp.Compare(a.key, b.key)) })
 	for _, t := range due {
-		inputs = r.tell(inputs, t, now)
+		inputs = r.tell(inputs, t, now.notBefore(t.from))
 	}
 	r.counts.Inputs += int64(len(inputs))
 	return inputs
@@ -261,14 +229,15 @@ func (r *receiver) isDue(t *track, now moment) bool {
 	}
 	// A report that waits for the next step must still come in time.
 	return b.inlet != told.inlet || b.Side != told.Side || b.time.Sub(told.time) >= refresh || t.lag > 0 ||
-		strays(max(0, t.held.time.Sub(now.time))) || strays(feed.PacedStep(now.pace)+usualDelay)
+		strays(max(0, t.held.time.Sub(now.time))) || strays(now.nextStep()+usualDelay)
 }
 
 // tell appends the inputs for an entity that is due.
 func (r *receiver) tell(inputs []participant.Input, t *track, now moment) []participant.Input {
 	b := r.truth(t, now)
 	if t.told.inlet != nil && (t.told.inlet != b.inlet || t.lag > maxLag) {
-		inputs, t.told.inlet = append(inputs, t.told.inlet.Drop(t.key)), nil
+		inputs = append(inputs, r.timed(t.told.inlet.Drop(t.key), now))
+		t.told.inlet = nil
 		t.account.spend()
 	}
 	timeout, option := r.timeoutOf(t)
@@ -298,9 +267,16 @@ func (r *receiver) tell(inputs []participant.Input, t *track, now moment) []part
 		// near a pole.
 		t.held.time = b.time.Add(usualDelay)
 		t.held.Position = b.After(usualDelay, r.origin == nil)
-		inputs = append(inputs, b.inlet.Report(t.key, b.State))
+		inputs = append(inputs, r.timed(b.inlet.Report(t.key, b.State), now))
 	}
 	return inputs
+}
+
+// timed gives an input its time. A sensor that scans at the instant of a correction would see the
+// reckoner halted, one lookahead behind. Scans fall on round times, so inputs are offset by one tick.
+func (r *receiver) timed(in participant.Input, now moment) participant.Input {
+	in.Time = new(min(now.time+1, r.end-1))
+	return in
 }
 
 // noteRefused takes the refusals of the last step. The next one drops those entities, which have
@@ -310,8 +286,10 @@ func (r *receiver) noteRefused(list []participant.Refused) {
 	defer r.mu.Unlock()
 	for _, x := range list {
 		r.counts.Refused++
-		key, _ := x.Input.Values["key"].(int64)
-		if t := r.tracks[key]; t != nil && t.told.inlet != nil {
+		key, isEntity := x.Input.Values["key"].(int64)
+		if !isEntity {
+			r.sayOnce("the run rejected a shot: %s", x.Reason)
+		} else if t := r.tracks[key]; t != nil && t.told.inlet != nil {
 			t.told.inlet, t.refused = t.before.inlet, r.stepped
 			r.sayOnce("the run rejected entity %v: %s; further rejections are only counted", t.last.ID, x.Reason)
 		}

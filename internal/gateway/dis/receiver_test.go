@@ -27,6 +27,11 @@ func exerciseMapping(t testing.TB, options string) *mapping {
 	return m
 }
 
+// update returns the states that the sender would send for a scene.
+func (s *sender) update(now scene) []entityState {
+	return append(s.refresh(now), s.retire(now.wall)...)
+}
+
 // bench is a receiver with a clock.
 type bench struct {
 	*receiver
@@ -76,12 +81,12 @@ func TestEachPDUIsCountedForWhatItIs(t *testing.T) {
 		"NaN velocity":          {with(36, 255, 255), Counts{Bad: 1}},
 		"earth's centre":        {with(48, make([]byte, 24)...), Counts{Bad: 1}},
 		"version":               {with(0, 8), Counts{Unknown: 1}},
-		"fire, no length":       {with(2, 2, 2, 0, 0, 0, 0, 0, 0), Counts{Unknown: 1}},
-		"padded bundle":         {slices.Concat(with(2, 2, 2, 0, 0, 0, 0, 0, 20)[:24], good, good), Counts{Unknown: 1, Used: 2}},
+		"collision, no length":  {with(2, 4, 1, 0, 0, 0, 0, 0, 0), Counts{Unknown: 1}},
+		"padded bundle":         {slices.Concat(with(2, 4, 1, 0, 0, 0, 0, 0, 20)[:24], good, good), Counts{Unknown: 1, Used: 2}},
 		"version 3":             {with(0, 3), Counts{Unknown: 1}},
 		"versions 4 and 5":      {slices.Concat(with(0, 4), with(0, 5)), Counts{Used: 2}},
-		"padded in version 5":   {slices.Concat(with(0, 5, 1, 2, 2, 0, 0, 0, 0, 0, 20)[:20], make([]byte, 4), good), Counts{Unknown: 1, Used: 1}},
-		"unpadded in version 7": {slices.Concat(with(2, 2, 2, 0, 0, 0, 0, 0, 20)[:20], good), Counts{Unknown: 1, Used: 1}},
+		"padded in version 5":   {slices.Concat(with(0, 5, 1, 4, 1, 0, 0, 0, 0, 0, 20)[:20], make([]byte, 4), good), Counts{Unknown: 1, Used: 1}},
+		"unpadded in version 7": {slices.Concat(with(2, 4, 1, 0, 0, 0, 0, 0, 20)[:20], good), Counts{Unknown: 1, Used: 1}},
 		"updates":               {slices.Concat(updateOf(bandit(1)), good, updateOf(bandit(1)), good), Counts{Unmatched: 1, Used: 3}},
 		"cut update":            {updateOf(bandit(1))[:15], Counts{Bad: 1}},
 		"cut update, no length": {slices.Concat(with(2, 67, 1, 0, 0, 0, 0, 0, 0)[:15]), Counts{Bad: 1}},
@@ -236,11 +241,11 @@ func TestEachUnknownTypeIsNamedUpToALimit(t *testing.T) {
 	var said []string
 	r := newReceiver(exerciseMapping(t, ""), func(text string) { said = append(said, text) })
 	for i := range byte(40) {
-		r.hear([]byte{7, 1, 2 + i/2, 2, 0, 0, 0, 0, 0, 12, 0, 0}, peer(1), time.Time{})
+		r.hear([]byte{7, 1, 22 + i/2, 2, 0, 0, 0, 0, 0, 12, 0, 0}, peer(1), time.Time{})
 	}
-	if len(said) != maxUnknown || !strings.Contains(said[1], "type 3") || r.counts.Unknown != 40 {
+	if len(said) != maxUnknown || !strings.Contains(said[1], "type 23") || r.counts.Unknown != 40 {
 		t.Errorf("got counts %v and messages %q, "+
-			"want 40 unknown and %d messages, the second on type 3",
+			"want 40 unknown and %d messages, the second on type 23",
 			r.counts, said, maxUnknown)
 	}
 }

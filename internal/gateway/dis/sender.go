@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/gateway/exchange"
-	"github.com/simnode/simnode/internal/live/feed"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -41,18 +40,50 @@ type sender struct {
 	voice
 	ghosts []*ghost
 	byID   map[sim.EntityID]*ghost
-	taken  [maxSent + 1]bool
+	// isTheirs tells the keys of the entities that came through this gateway.
+	isTheirs func(key int64) bool
 }
 
 func newSender(m *mapping, notify func(string)) *sender {
-	return &sender{mapping: m, voice: voice{notify: notify}, byID: map[sim.EntityID]*ghost{}}
+	return &sender{
+		mapping: m, voice: voice{notify: notify}, byID: map[sim.EntityID]*ghost{},
+		isTheirs: func(key int64) bool { return key >= firstKey },
+	}
 }
 
-// update returns the PDUs that bring the other simulators up to a scene.
-func (s *sender) update(now scene) (out []entityState) {
+// encode returns the PDUs that bring the other simulators up to a scene. A shot may name an entity
+// that has just appeared or left, so it comes in between.
+func (s *sender) encode(now scene, shots []shot) (out [][]byte) {
+	for _, state := range s.refresh(now) {
+		out = append(out, state.encode())
+	}
+	for _, x := range shots {
+		// A shot in the name of another simulator would come back as that simulator's.
+		by := s.idOf(party{id: x.by.id})
+		out = append(out, s.encodeShot(x, cmp.Or(by, s.address()), s.idOf(x.target), now.wall))
+	}
+	for _, state := range s.retire(now.wall) {
+		out = append(out, state.encode())
+	}
+	return out
+}
+
+// idOf returns zeros for an entity that the exercise does not know.
+func (s *sender) idOf(p party) entityID {
+	if s.isTheirs(p.key) {
+		return idOf(p.key)
+	}
+	if g := s.byID[p.id]; g != nil {
+		return g.last.ID
+	}
+	return entityID{}
+}
+
+// refresh returns the states that are due in a scene.
+func (s *sender) refresh(now scene) (out []entityState) {
 	for i := range now.entities {
 		e := &now.entities[i]
-		if e.Key >= firstKey || s.typeOf[e.Kind] == nil {
+		if s.isTheirs(e.Key) || s.typeOf[e.Kind] == nil {
 			continue
 		}
 		g := s.ghostOf(e.ID)
@@ -67,37 +98,38 @@ func (s *sender) update(now scene) (out []entityState) {
 			out = append(out, next)
 		}
 	}
+	return out
+}
+
+// retire follows refresh, and returns a last state for each entity that was not in the scene.
+func (s *sender) retire(now time.Time) (out []entityState) {
 	left := s.ghosts[:0]
 	for _, g := range s.ghosts {
 		if g.present {
 			g.present, left = false, append(left, g)
 			continue
 		}
-		g.last.Location, _ = g.last.reckon(now.wall.Sub(g.sent).Seconds())
+		g.last.Location, _ = g.last.reckon(now.Sub(g.sent).Seconds())
 		g.last.Appearance = g.last.Appearance&destroyed | deactivated
-		g.last.Timestamp = timestamp(now.wall)
+		g.last.Timestamp = timestamp(now)
 		g.last.Velocity = vec32{}
-		out, s.taken[g.last.ID.Number] = append(out, g.last), false
+		out = append(out, g.last)
+		s.numbers.free(g.last.ID.Number)
 		delete(s.byID, g.id)
 	}
 	s.ghosts = left
 	return out
 }
 
-// ghostOf returns nil if all numbers are taken. A number follows from the ID unless another entity
-// has that, so it outlasts a resume.
+// ghostOf returns nil if all numbers are taken.
 func (s *sender) ghostOf(id sim.EntityID) *ghost {
 	if g := s.byID[id]; g != nil || len(s.ghosts) == maxSent {
 		return g
 	}
-	n := uint16((id-1)%maxSent + 1)
-	for s.taken[n] {
-		n = n%maxSent + 1
-	}
+	n := s.numbers.take(id)
 	g := &ghost{id: id, nose: sim.Vec{Y: 1}, last: entityState{ID: entityID{s.site, s.application, n}}}
 	s.ghosts = append(s.ghosts, g)
 	s.byID[id] = g
-	s.taken[n] = true
 	return g
 }
 
@@ -133,8 +165,13 @@ func (s *sender) isDue(g *ghost, e *exchange.Entity, next *entityState, now mome
 		return true
 	}
 	believed, _ := last.reckon(age.Seconds())
-	soon, _ := last.reckon((age + feed.StepWall).Seconds())
-	return minus(believed, next.Location).Length() > s.threshold ||
-		now.pace > 0 && minus(soon, s.ahead(e.State, feed.PacedStep(now.pace))).Length() > s.threshold ||
-		dot(body(last.Orientation.wide())[0], body(next.Orientation.wide())[0]) < math.Cos(turnThreshold)
+	if minus(believed, next.Location).Length() > s.threshold ||
+		dot(body(last.Orientation.wide())[0], body(next.Orientation.wide())[0]) < math.Cos(turnThreshold) {
+		return true
+	}
+	if now.pace == 0 {
+		return false
+	}
+	soon, _ := last.reckon((age + now.wallTime(now.nextStep())).Seconds())
+	return minus(soon, s.ahead(e.State, now.nextStep())).Length() > s.threshold
 }

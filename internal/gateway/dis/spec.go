@@ -30,8 +30,10 @@ type spec struct {
 	// rate bounds the reports that one sender causes in a second.
 	rate   float64
 	forces map[string]uint8
-	// types has nil for a kind that is left out.
-	types map[string]*entityType
+	// types and munitions have nil for a name that is left out.
+	types, munitions map[string]*entityType
+	// steers lets the exercise start, freeze and stop the run. With awaitsStart it begins frozen.
+	steers, awaitsStart bool
 }
 
 // parseSpec reads LISTEN[,OPTION=VALUE...].
@@ -45,19 +47,36 @@ func parseSpec(text string) (*spec, error) {
 	if _, err := strconv.Atoi(listen); err == nil {
 		listen = ":" + listen
 	}
+	s := readShared(o)
+	s.version = uint8(whole(o, "version", 7, oldestVersion, newestVersion))
+	s.exercise = uint8(whole(o, "exercise", 1, 0, 255))
 	// The standard's time-outs are 2.4 heartbeats: of 5 s, or of a minute for an entity that stands.
-	wall := func(key string) time.Duration { return time.Duration(o.Duration(key, sim.Duration(feed.StepWall))) }
-	timeout := wall("timeout")
+	timeout := wallTime(o, "timeout")
+	s.timeout = cmp.Or(timeout, 12*time.Second)
+	s.standingTimeout = cmp.Or(wallTime(o, "standing_timeout"), timeout, 144*time.Second)
+	to, public := o.Text("to"), o.Word("public", "yes", "no") == "yes"
+	if err := o.Err(); err != nil {
+		return nil, err
+	}
+	return s, s.setAddresses(listen, to, public)
+}
+
+// readShared reads the options that mean the same for DIS and for the RPR FOM.
+func readShared(o *feed.Options) *spec {
+	steer := o.Word("steer", "no", "yes", "wait")
 	s := &spec{
-		version: uint8(whole(o, "version", 7, oldestVersion, newestVersion)), exercise: uint8(whole(o, "exercise", 1, 0, 255)),
-		site: uint16(whole(o, "site", 1, 1, 65534)), application: uint16(whole(o, "application", 7400, 1, 65534)),
-		heartbeat: cmp.Or(wall("heartbeat"), 5*time.Second), timeout: cmp.Or(timeout, 12*time.Second),
-		standingTimeout: cmp.Or(wall("standing_timeout"), timeout, 144*time.Second),
-		keepsDestroyed:  o.Word("destroyed", "remove", "keep") == "keep",
-		threshold:       metres(o, "threshold", "1", 0.001, 1e6),
-		rate:            float64(whole(o, "rate", 100, 1, 100_000)),
-		frame:           frame{readOrigin(o), metres(o, "geoid", "0", -200, 200)},
-		forces:          map[string]uint8{}, types: map[string]*entityType{},
+		site:           uint16(whole(o, "site", 1, 1, 65534)),
+		application:    uint16(whole(o, "application", 7400, 1, 65534)),
+		heartbeat:      cmp.Or(wallTime(o, "heartbeat"), 5*time.Second),
+		keepsDestroyed: o.Word("destroyed", "remove", "keep") == "keep",
+		threshold:      metres(o, "threshold", "1", 0.001, 1e6),
+		rate:           float64(whole(o, "rate", 100, 1, 100_000)),
+		frame:          frame{readOrigin(o), metres(o, "geoid", "0", -200, 200)},
+		forces:         map[string]uint8{},
+		types:          readTypes(o, "type"),
+		munitions:      readTypes(o, "munition"),
+		steers:         steer == "yes" || steer == "wait",
+		awaitsStart:    steer == "wait",
 	}
 	if s.origin != nil {
 		s.origin.Z += s.geoid
@@ -65,14 +84,19 @@ func parseSpec(text string) (*spec, error) {
 	for _, side := range o.Named("force") {
 		s.forces[side] = uint8(whole(o, "force."+side, 0, 0, 255))
 	}
-	for _, kind := range o.Named("type") {
-		s.types[kind] = readType(o, "type."+kind)
+	return s
+}
+
+func wallTime(o *feed.Options, key string) time.Duration {
+	return time.Duration(o.Duration(key, sim.Duration(feed.StepWall)))
+}
+
+func readTypes(o *feed.Options, prefix string) map[string]*entityType {
+	types := map[string]*entityType{}
+	for _, name := range o.Named(prefix) {
+		types[name] = readType(o, prefix+"."+name)
 	}
-	to, public := o.Text("to"), o.Word("public", "yes", "no") == "yes"
-	if err := o.Err(); err != nil {
-		return nil, err
-	}
-	return s, s.setAddresses(listen, to, public)
+	return types
 }
 
 func (s *spec) setAddresses(listen, to string, public bool) (err error) {
@@ -89,6 +113,8 @@ func (s *spec) setAddresses(listen, to string, public bool) (err error) {
 		return errors.New("it would neither receive nor send: add to=HOST:PORT")
 	case listen == "none" && public:
 		return errors.New("public applies only to a listen address")
+	case listen == "none" && s.steers:
+		return errors.New("steer needs an address to listen on")
 	case listen == "none":
 		return nil
 	case !strings.Contains(listen, ":") || strings.ContainsAny(listen, "=/"):

@@ -69,6 +69,8 @@ type Entity struct {
 	Key int64
 	// Strength is the attribute of that name, or 0.
 	Strength float64
+	// Notices is the distance within which it notices shots, after Reader.AskWhatEntitiesNotice.
+	Notices float64
 }
 
 // Kinds returns the numbers of the kinds whose entities may publish.
@@ -93,6 +95,8 @@ type Reader struct {
 	// the index of the attribute key for each inlet's kind.
 	side int
 	keys map[int]int
+	// notices holds the indices of the attributes notices_within.
+	notices []int
 }
 
 // NewReader returns a reader that also asks for some attributes, as the first of Readings.Values.
@@ -116,6 +120,19 @@ func NewReader(d *participant.Description, attributes ...string) *Reader {
 		r.keys[in.Kind] = slices.Index(q.Attributes, in.keyAttribute)
 	}
 	return r
+}
+
+// AskWhatEntitiesNotice makes the reader fill Entity.Notices.
+func (r *Reader) AskWhatEntitiesNotice(d *participant.Description) {
+	q := r.Question
+	for _, kind := range d.Kinds {
+		for _, name := range kind.Attributes {
+			if strings.HasSuffix(name, ".notices_within") && !slices.Contains(q.Attributes, name) {
+				r.notices = append(r.notices, len(q.Attributes))
+				q.Attributes = append(q.Attributes, name)
+			}
+		}
+	}
 }
 
 // attribute returns the full name of a kind's attribute, or "". If a variable and a part's
@@ -148,6 +165,11 @@ func (r *Reader) Entities(x *node.Readings) ([]Entity, error) {
 		}
 		if strength := x.Values[r.side+1][i]; !math.IsNaN(strength) {
 			e.Strength = strength
+		}
+		for _, at := range r.notices {
+			if x.Values[at][i] > e.Notices { // NaN is not
+				e.Notices = x.Values[at][i]
+			}
 		}
 		list[i] = e
 	}

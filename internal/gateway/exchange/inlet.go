@@ -25,10 +25,9 @@ type Inlet struct {
 	// Kind is an index of Description.Kinds, and KindName the name there.
 	Kind     int
 	KindName string
-	Input    *sim.InputInfo
+	form
 
 	receiver     sim.EntityID
-	axes         [3]string
 	keyAttribute string
 	// maxSpeed is 0 until it has been read.
 	maxSpeed float64
@@ -38,12 +37,8 @@ type Inlet struct {
 // can make inputs.
 func Inlets(d *participant.Description) (list []*Inlet) {
 	for _, info := range d.Inputs {
-		in := Inlet{Input: info, axes: [3]string{"at.x", "at.y", "at.z"}}
-		if in.field("at.lon") != nil {
-			in.axes = [3]string{"at.lon", "at.lat", "at.alt"}
-		}
-		lacks := func(name string) bool { return in.field(name) == nil }
-		if slices.ContainsFunc([]string{"kind", "key", "gone", in.axes[0], in.axes[1]}, lacks) {
+		in := Inlet{form: formOf(info)}
+		if !in.has("kind", "key", "gone") {
 			continue
 		}
 		for _, kind := range Kinds(d) {
@@ -89,7 +84,27 @@ func Connect(ctx context.Context, c *participant.Client) ([]*Inlet, error) {
 	return slices.DeleteFunc(inlets, func(in *Inlet) bool { return in.receiver == 0 }), nil
 }
 
-func (in *Inlet) field(name string) *sim.InputField {
+// form is an input, with the names that the coordinates of its field at would have.
+type form struct {
+	Input *sim.InputInfo
+	axes  [3]string
+}
+
+func formOf(info *sim.InputInfo) form {
+	in := form{info, [3]string{"at.x", "at.y", "at.z"}}
+	if in.field("at.lon") != nil {
+		in.axes = [3]string{"at.lon", "at.lat", "at.alt"}
+	}
+	return in
+}
+
+// has reports whether the input has the field at, and some others.
+func (in form) has(fields ...string) bool {
+	lacks := func(name string) bool { return in.field(name) == nil }
+	return !slices.ContainsFunc(fields, lacks) && !slices.ContainsFunc(in.axes[:2], lacks)
+}
+
+func (in form) field(name string) *sim.InputField {
 	if i := slices.IndexFunc(in.Input.Fields, func(f sim.InputField) bool { return f.Name == name }); i >= 0 {
 		return &in.Input.Fields[i]
 	}

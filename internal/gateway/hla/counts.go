@@ -5,15 +5,18 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/simnode/simnode/internal/gateway/exchange"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpro"
 )
 
 // Counts says what has passed between a run and its federation. Received is the sum of Applied,
-// Bad, Dropped and Unreached.
+// Ignored, Bad, Dropped and Unreached.
 type Counts struct {
 	// Received counts interactions, updates and deletions.
 	Received int64 `json:"received"`
 	Applied  int64 `json:"applied"`
+	// Ignored counts those of the RPR FOM that are valid, but have no effect on the run.
+	Ignored int64 `json:"ignored"`
 	// Bad counts those that could not be decoded or that the run refused.
 	Bad int64 `json:"bad"`
 	// Dropped counts those beyond the limits of a step.
@@ -26,6 +29,10 @@ type Counts struct {
 	Updates int64 `json:"updates"`
 	Rows    int64 `json:"rows"`
 	Unsent  int64 `json:"unsent"`
+	// Interactions counts the shots and acknowledgements that the run has sent.
+	Interactions int64 `json:"interactions"`
+	// NotUsed has the Ignored messages, and those of the Unused classes. It is nil if there are none.
+	NotUsed *exchange.ByType `json:"not_used,omitempty"`
 }
 
 func (c Counts) String() string {
@@ -35,9 +42,15 @@ func (c Counts) String() string {
 		}
 		return fmt.Sprintf(format, n)
 	}
-	return fmt.Sprintf("%s received: %d applied, %d bad%s%s; %s and %s sent%s%s",
-		count(c.Received, "message"), c.Applied, c.Bad, some(", %d dropped", c.Dropped), some(", %d at or after the end", c.Unreached),
-		count(c.Updates, "update"), count(c.Rows, "row"), some(", %d not sent", c.Unsent), some("; unused classes: %d", c.Unused))
+	sent := count(c.Updates, "update")
+	if c.Interactions > 0 {
+		sent += ", " + count(c.Interactions, "interaction")
+	}
+	return fmt.Sprintf("%s received: %d applied, %d bad", count(c.Received, "message"), c.Applied, c.Bad) +
+		some(", %d ignored", c.Ignored) + some(", %d dropped", c.Dropped) +
+		some(", %d at or after the end", c.Unreached) +
+		"; " + sent + " and " + count(c.Rows, "row") + " sent" + some(", %d not sent", c.Unsent) +
+		some("; unused classes: %d", c.Unused) + c.NotUsed.Clause()
 }
 
 func count(n int64, noun string) string {

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/simnode/simnode/internal/gateway/exchange"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpro"
 	"github.com/simnode/simnode/internal/gateway/hla/rti"
@@ -36,6 +37,8 @@ type federate struct {
 	receiver *receiver
 	objects  *objects
 	rows     *rows
+	rpr      *rpr
+	census   *census
 }
 
 func newFederate(ctx context.Context, g *Gateway, h feed.Host) *federate {
@@ -51,7 +54,8 @@ func newFederate(ctx context.Context, g *Gateway, h feed.Host) *federate {
 	})
 	box := newMailbox()
 	f.link = &link{ctx: ctx, client: fedpro.Local(&redirection{rti: f.rti, box: box}), box: box, answer: f.answer}
-	f.lobby = &lobby{rti: f.rti, federation: g.federation, clock: g.clock, tally: f.tally,
+	f.census = &census{rti: f.rti, federation: g.federation, sent: map[publication]int64{}}
+	f.lobby = &lobby{rti: f.census, federation: g.federation, clock: g.clock, tally: f.tally,
 		changed: make(chan struct{}, 1), published: map[publication]bool{}}
 	return f
 }
@@ -77,11 +81,17 @@ func (f *federate) enter() (err error) {
 	l.call(&fedpb.CallRequest_EnableAsynchronousDelivery{EnableAsynchronousDelivery: &fedpb.Empty{}})
 	l.advance(f.clock.encode(f.run.Now()))
 	f.objects = newObjects(l, f.model, f.run, f.tally)
+	shots := exchange.FollowShots(f.run) // first, since rows takes all the tables of a reply
 	f.rows = newRows(l, f.model, f.run, f.tally)
 	f.receiver = newReceiver(l, f.model, f.run, f.tally, f.clock)
 	if err := f.receiver.openInlets(f.model); err != nil {
 		return err
 	}
+	if f.rpr, err = newRPR(f, shots); err != nil {
+		return err
+	}
+	f.receiver.rpr = f.rpr
+	f.census.joined = f.rpr.declare
 	f.isQuiet.Store(false)
 	return l.err
 }
@@ -95,6 +105,7 @@ func (f *federate) play(fail context.CancelCauseFunc) error {
 			fail(err)
 		}
 	})
+	attendant.Go(func() { f.rpr.attend(ctx) })
 	err := f.awaitFederates()
 	next := func(t sim.Time) sim.Time { return feed.NextOnGrid(t, f.stepLength(), f.run.Description.End) }
 	// The first step of a resumed run has no length, and only sends the checkpoint's state.
@@ -106,7 +117,7 @@ func (f *federate) play(fail context.CancelCauseFunc) error {
 	}
 	dismiss()
 	attendant.Wait()
-	f.receiver.finish()
+	f.receiver.finish(f.census.counts())
 	if err != nil {
 		return err
 	}
@@ -139,6 +150,8 @@ func (f *federate) step(until sim.Time) error {
 	if f.link.err != nil {
 		return f.link.err
 	}
+	// A message may be the first of the RPR FOM, for which answer must then read the entities.
+	f.receiver.collect(from)
 	if err := f.answer(); err != nil {
 		return err
 	}
@@ -156,6 +169,13 @@ func (f *federate) step(until sim.Time) error {
 	// A row may name an entity that was born or removed in this step, so it comes in between.
 	f.rows.send(from, stamp)
 	f.objects.removeAbsent(stamp)
+	if err := f.lookForRPR(); err != nil {
+		return err
+	}
+	f.rpr.send(f.clock)
+	if err := f.rpr.holdForStart(f.ctx); err != nil {
+		return err
+	}
 	if err := f.receiver.nameTooFast(); err != nil {
 		return err
 	}
@@ -184,7 +204,17 @@ func (f *federate) answer() error {
 		}
 	}
 	f.objects.answer()
+	if err := f.lookForRPR(); err != nil {
+		return err
+	}
+	f.rpr.answer()
 	return f.link.err
+}
+
+func (f *federate) lookForRPR() error {
+	refused, err := f.rpr.look(f.ctx, f.stepLength())
+	f.receiver.noteRefused(refused)
+	return err
 }
 
 // glance is the wall time between two looks at what sends no signal.

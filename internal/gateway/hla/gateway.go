@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/gateway/dis"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
 	"github.com/simnode/simnode/internal/gateway/hla/fom"
 	"github.com/simnode/simnode/internal/live/feed"
@@ -30,6 +31,8 @@ type Gateway struct {
 	federates      int
 	settle, linger time.Duration
 	modules        []*fedpb.Module
+	// rprOptions is nil if the run keeps out of the RPR FOM.
+	rprOptions *dis.Options
 }
 
 // Open listens on [ADDRESS][,OPTION=VALUE...]. Connections wait until Play has made the federation.
@@ -57,6 +60,9 @@ func Open(spec string, insecure bool) (*Gateway, error) {
 		if g.federates, err = strconv.Atoi(text); err != nil || g.federates < 0 {
 			o.Expected("federates", "the number of federates to wait for")
 		}
+	}
+	if o.Word("rpr", "yes", "no") != "no" {
+		g.rprOptions = dis.ReadOptions(o)
 	}
 	for _, path := range filepath.SplitList(o.Text("fom")) {
 		if err := g.addModule(path); err != nil {

@@ -44,6 +44,7 @@ func (r *receiver) openInlets(m *model) error {
 	if err != nil || len(inlets) == 0 {
 		return err
 	}
+	r.connected = inlets
 	reader := exchange.NewReader(r.run.Description)
 	byKind := map[int]*exchange.Inlet{}
 	reader.Question.Kinds, reader.Question.Shown = 0, false

@@ -91,3 +91,19 @@ func (l *link) interact(c *class, stamp *fedpb.Handle, values ...[]byte) error {
 		Subject: fedpb.NewHandle(c.handle), Values: c.valueMap(values), Time: stamp}})
 	return err
 }
+
+// federateName is empty for a federate that the RTI has forgotten.
+func (l *link) federateName(handle uint32) string {
+	answer, _ := l.try(&fedpb.CallRequest_GetFederateName{GetFederateName: subject(handle)})
+	return answer.GetName()
+}
+
+// className returns the full name of a class, or "". It also works after a stop, for the counts.
+func (l *link) className(p publication) string {
+	var call fedpb.Call = &fedpb.CallRequest_GetInteractionClassName{GetInteractionClassName: subject(p.class)}
+	if p.isObject {
+		call = &fedpb.CallRequest_GetObjectClassName{GetObjectClassName: subject(p.class)}
+	}
+	answer, _ := l.client.Call(context.WithoutCancel(l.ctx), &fedpb.CallRequest{Call: call})
+	return answer.GetName()
+}

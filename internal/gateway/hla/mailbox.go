@@ -2,7 +2,9 @@ package hla
 
 import (
 	"cmp"
+	"slices"
 	"sync"
+	"time"
 
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
@@ -19,6 +21,9 @@ const (
 	valueSize   = 128
 )
 
+// maxUrgent bounds the orders that pass those limits, which a long pause may have used up.
+const maxUrgent = 64
+
 // message is an interaction, or an update or the removal of a guest.
 type message struct {
 	// subject is the class of an interaction.
@@ -29,6 +34,7 @@ type message struct {
 	// stamp is, unless isOrdered is set, that of the message before it, which may be its cause.
 	stamp     timing.Time
 	isOrdered bool
+	arrived   time.Time
 	// from is the sender's name, once the message has been collected.
 	from string
 }
@@ -42,6 +48,8 @@ type mailbox struct {
 	announced chan struct{}
 	// questioned is signalled when objects or unanswered has grown.
 	questioned chan struct{}
+	// urgent is signalled when orders, askedOfRPR or discovered has grown.
+	urgent chan struct{}
 
 	mu       sync.Mutex
 	messages []message
@@ -55,6 +63,12 @@ type mailbox struct {
 	// asked holds the objects whose whole state must be sent at the next step. unanswered holds the
 	// objects that must be sent sooner, since a federate may wait for them without advancing.
 	asked, unanswered map[uint32]bool
+	// askedOfRPR is unanswered for the objects of the RPR FOM. discovered holds the class of each new guest.
+	askedOfRPR map[uint32]bool
+	discovered map[uint32]uint32
+	// orders holds the interactions of orderClasses, which do not wait for a step.
+	orders       []message
+	orderClasses []uint32
 	// labels holds the synchronization points that the run has yet to achieve.
 	labels []string
 }
@@ -62,6 +76,7 @@ type mailbox struct {
 func newMailbox() *mailbox {
 	return &mailbox{granted: make(chan struct{}, 1), announced: make(chan struct{}, 1), sizes: map[uint32]int{},
 		questioned: make(chan struct{}, 1), unanswered: map[uint32]bool{},
+		urgent: make(chan struct{}, 1), askedOfRPR: map[uint32]bool{}, discovered: map[uint32]uint32{},
 		guests: map[uint32]*guest{}, objects: map[uint32]bool{}, interactions: map[uint32]bool{}, asked: map[uint32]bool{}}
 }
 
@@ -101,10 +116,14 @@ func (b *mailbox) put(c *fedpb.CallbackRequest) {
 	case *fedpb.CallbackRequest_ProvideAttributeValueUpdate:
 		id := x.ProvideAttributeValueUpdate.Subject.ID()
 		b.asked[id], b.unanswered[id] = true, true
+		b.askedOfRPR[id] = true
+		wait.Signal(b.urgent)
 		wait.Signal(b.questioned)
 	case *fedpb.CallbackRequest_DiscoverObjectInstance:
 		d := x.DiscoverObjectInstance
 		b.guests[d.Subject.ID()] = &guest{class: d.Class.ID(), name: d.Name}
+		b.discovered[d.Subject.ID()] = d.Class.ID()
+		wait.Signal(b.urgent)
 	case *fedpb.CallbackRequest_ReceiveInteraction, *fedpb.CallbackRequest_ReceiveInteractionWithTime:
 		b.receive(cmp.Or(c.GetReceiveInteraction(), c.GetReceiveInteractionWithTime()), nil)
 	case *fedpb.CallbackRequest_ReflectAttributeValues, *fedpb.CallbackRequest_ReflectAttributeValuesWithTime:
@@ -119,12 +138,19 @@ func (b *mailbox) put(c *fedpb.CallbackRequest) {
 			b.add(message{sender: r.Producer.ID(), guest: g, removes: true}, r.ReceivedOrder, r.Time)
 		}
 		delete(b.guests, r.Subject.ID())
+		delete(b.discovered, r.Subject.ID())
 	}
 }
 
 // receive reports whether there was room.
 func (b *mailbox) receive(r *fedpb.Receive, g *guest) bool {
 	m := message{subject: r.Subject.ID(), sender: r.Producer.ID(), guest: g, values: r.Values.GetValues()}
+	m.arrived = time.Now()
+	if g == nil && slices.Contains(b.orderClasses, m.subject) && len(b.orders) < maxUrgent {
+		b.orders = append(b.orders, m)
+		wait.Signal(b.urgent)
+		return true
+	}
 	size := messageSize
 	for _, v := range m.values {
 		size += valueSize + len(v.Value)
@@ -158,7 +184,27 @@ func (b *mailbox) takeMessages() (messages []message, dropped int64) {
 	return messages, dropped
 }
 
-// take empties b.asked or b.unanswered.
+func (b *mailbox) treatAsOrders(class uint32) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.orderClasses = append(b.orderClasses, class)
+}
+
+func (b *mailbox) takeOrders() (orders []message) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	orders, b.orders = b.orders, nil
+	return orders
+}
+
+func (b *mailbox) takeDiscovered() (classes map[uint32]uint32) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	classes, b.discovered = b.discovered, map[uint32]uint32{}
+	return classes
+}
+
+// take empties one of the sets of objects that were asked for.
 func (b *mailbox) take(set *map[uint32]bool) (taken map[uint32]bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/gateway/exchange"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
 	"github.com/simnode/simnode/internal/gateway/hla/fom"
 	"github.com/simnode/simnode/participant"
@@ -22,6 +23,9 @@ type receiver struct {
 	// inputs and inlets hold the classes that the run subscribes to, by their handles.
 	inputs map[uint32]*class
 	inlets map[uint32]inlet
+	// connected lists the inlets in the order of the inputs.
+	connected []*exchange.Inlet
+	rpr       *rpr
 	// taken holds the full names of the interaction classes that the run or the RTI handles.
 	taken []string
 	// held holds the messages that belong to a later step.
@@ -58,8 +62,7 @@ func (r *receiver) collect(now sim.Time) {
 	for _, m := range messages {
 		if _, ok := senders[m.sender]; !ok {
 			// A sender that the RTI has forgotten comes first.
-			answer, _ := r.link.try(&fedpb.CallRequest_GetFederateName{GetFederateName: subject(m.sender)})
-			senders[m.sender] = answer.GetName()
+			senders[m.sender] = r.link.federateName(m.sender)
 		}
 		m.from, m.stamp = senders[m.sender], max(m.stamp, r.clock.stamp(now))
 		r.held = append(r.held, m)
@@ -82,9 +85,9 @@ func compare(a, b message) int {
 	return 0
 }
 
-// deliver queues the inputs of a step. More may come for its very end, so those wait for the next.
+// deliver queues the inputs of a step, after collect. More may come for its very end, so those wait
+// for the next.
 func (r *receiver) deliver(now, until sim.Time) {
-	r.collect(now)
 	slices.SortStableFunc(r.held, compare)
 	r.sent = map[*sim.Time]message{}
 	n := 0
@@ -93,6 +96,9 @@ func (r *receiver) deliver(now, until sim.Time) {
 		at, isDue := r.clock.due(m.stamp, now, until)
 		if !isDue {
 			break
+		}
+		if r.rpr.take(m, at) {
+			continue
 		}
 		in, err := r.decode(m, at)
 		if err != nil {
@@ -106,6 +112,7 @@ func (r *receiver) deliver(now, until sim.Time) {
 		}
 	}
 	r.held = slices.Delete(r.held, 0, n)
+	r.rpr.deliver()
 }
 
 // decode returns nil for a message that needs no input.
@@ -144,6 +151,9 @@ func (r *receiver) decode(m *message, at sim.Time) (*participant.Input, error) {
 
 func (r *receiver) noteRefused(list []participant.Refused) {
 	for _, x := range list {
+		if r.rpr.noteRefused(x) {
+			continue
+		}
 		m, ok := r.sent[x.Input.Time]
 		if !ok {
 			r.tally.name("leftover entities", "an entity from an earlier federation could not be removed: %.400s", x.Reason)
@@ -160,22 +170,36 @@ func (r *receiver) noteRefused(list []participant.Refused) {
 // nameUnused tells of published classes that the run does not take. Other federates may.
 func (r *receiver) nameUnused(list []publication) {
 	for _, p := range list {
-		var call fedpb.Call = &fedpb.CallRequest_GetInteractionClassName{GetInteractionClassName: subject(p.class)}
 		help := "it accepts subclasses of " + inputClass
 		if p.isObject {
-			call = &fedpb.CallRequest_GetObjectClassName{GetObjectClassName: subject(p.class)}
 			help = r.inletHelp()
 		}
-		name := r.link.call(call).GetName()
-		if r.link.err == nil && !slices.ContainsFunc(r.taken, func(taken string) bool { return strings.HasPrefix(name+".", taken+".") }) {
+		if len(r.rpr.taken()) > 0 {
+			help = "its messages are only counted"
+		}
+		if name := r.link.className(p); r.isUnused(name) {
 			r.tally.Unused++
 			r.tally.name("unused classes", "a federate publishes %.200q, which the run does not use: %s", name, help)
 		}
 	}
 }
 
-// finish counts what the run has not come to.
-func (r *receiver) finish() {
+func (r *receiver) isUnused(class string) bool {
+	covers := func(taken string) bool { return strings.HasPrefix(class+".", taken+".") }
+	return class != "" && !slices.ContainsFunc(r.taken, covers) && !slices.ContainsFunc(r.rpr.taken(), covers)
+}
+
+// finish counts what the run has not come to, and what it has not used of all that was sent.
+func (r *receiver) finish(sent map[publication]int64) {
 	r.collect(r.run.Now())
 	r.tally.Unreached = int64(len(r.held))
+	unused := exchange.ByType{}
+	r.rpr.finish(unused)
+	for p, n := range sent {
+		if name := r.link.className(p); r.isUnused(name) {
+			_, belowRoot, _ := strings.Cut(name, ".")
+			unused[fmt.Sprintf("%.200s", cmp.Or(belowRoot, name))] += n
+		}
+	}
+	r.tally.NotUsed = unused.Snapshot()
 }

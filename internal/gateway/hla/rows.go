@@ -79,5 +79,5 @@ func (r *rows) send(from sim.Time, stamp *fedpb.Handle) {
 			r.tally.sent(&r.tally.Rows, c, r.link.interact(c, stamp, values...))
 		}
 	}
-	r.read = nil
+	r.read, r.wanted = nil, nil
 }
