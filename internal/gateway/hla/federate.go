@@ -51,6 +51,7 @@ func newFederate(ctx context.Context, g *Gateway, h feed.Host) *federate {
 				h.Notify(text)
 			}
 		},
+		HideRetractions: g.hideRetractions,
 	})
 	box := newMailbox()
 	f.link = &link{ctx: ctx, client: fedpro.Local(&redirection{rti: f.rti, box: box}), box: box, answer: f.answer}

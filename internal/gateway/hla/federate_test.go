@@ -251,7 +251,7 @@ func TestBadMessagesAreNamedAndNothingIsReadForNobody(t *testing.T) {
 
 func TestFederateThatFloodsTheFutureIsRefusedAndTheRunGoesOn(t *testing.T) {
 	t.Parallel()
-	g := &Gateway{federation: "simnode", name: "simnode"}
+	g := &Gateway{port: &port{}, federation: "simnode", name: "simnode"}
 	run := session.Start(t.Context(), optionsFor(t, harbour))
 	f := newFederate(t.Context(), g, feed.Host{Run: run.(participant.Run), Name: "hla", Pace: func() float64 { return 0 }, Notify: func(string) {}})
 	must(t, f.enter())

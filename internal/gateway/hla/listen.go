@@ -29,6 +29,8 @@ type port struct {
 	listener net.Listener
 	secure   bool
 	silence  time.Duration
+	// hideRetractions is the option of that name for the RTI behind the port.
+	hideRetractions bool
 }
 
 // splitSpec is feed.SplitSpec for a specification that may leave its address out.
@@ -46,6 +48,7 @@ func splitSpec(spec string) (string, *feed.Options, error) {
 // listen opens a port. The caller must have read its own options, since others are refused.
 func listen(address string, o *feed.Options, insecure bool) (*port, error) {
 	p := &port{silence: time.Duration(o.Duration("silence", sim.Millisecond))}
+	p.hideRetractions = o.Word("retraction_handles", "yes", "no") == "no"
 	config, err := loadTLS(o.Path("cert"), o.Path("key"), o.Path("ca"))
 	if err = cmp.Or(o.Err(), err); err != nil {
 		return nil, usage.Wrap(err)
@@ -143,7 +146,10 @@ func OpenRTI(spec string, insecure bool) (*Server, error) {
 	if s.port, err = listen(address, o, insecure); err != nil {
 		return nil, err
 	}
-	s.rti = rti.New(rti.Options{Notify: func(text string) { s.notify(text) }})
+	s.rti = rti.New(rti.Options{
+		Notify:          func(text string) { s.notify(text) },
+		HideRetractions: s.hideRetractions,
+	})
 	return s, nil
 }
 

@@ -60,6 +60,21 @@ func (f *federate) shownProducer(producer *fedpb.Handle) *fedpb.Handle {
 	return &fedpb.Handle{}
 }
 
+// shownRetraction returns a message's retraction handle as the federate sees it. In HLA Evolved the
+// handle selects an overload of the callback, and no call tells which overloads a federate has.
+func (f *federate) shownRetraction(handle *fedpb.Handle) *fedpb.Handle {
+	switch {
+	case !f.isEvolved:
+	case f.rti.options.HideRetractions:
+		return nil
+	case !f.x.hasNotedRetraction:
+		f.x.hasNotedRetraction = true
+		f.rti.note("federate %q of HLA Evolved gets time-stamped messages at the callbacks that have "+
+			"a retraction handle: if it lacks those, use retraction_handles=no", f.name)
+	}
+	return handle
+}
+
 // managedResignAction decodes the MOM's HLAresignAction, which counts from 1 in HLA Evolved.
 func (f *federate) managedResignAction(number uint32) fedpb.ResignAction {
 	var first uint32

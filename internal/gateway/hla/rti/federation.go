@@ -38,6 +38,8 @@ type execution struct {
 	managed *object
 	// autoProvide overrides the FOM's switch, unless it is nil.
 	autoProvide *bool
+	// hasNotedRetraction is set once a federate of HLA Evolved has got a retraction handle.
+	hasNotedRetraction bool
 
 	lastFederate, lastObject, lastRegion uint32
 }

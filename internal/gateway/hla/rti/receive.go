@@ -120,7 +120,7 @@ func (d *delivery) stamps(n timing.Notice) (at, retraction *fedpb.Handle, sent, 
 		at = wide(d.stamp)
 	}
 	if d.ordered {
-		retraction = wide(n.Retraction)
+		retraction = d.to.shownRetraction(wide(n.Retraction))
 	}
 	return at, retraction, orderType(d.ordered), orderType(n.Ordered)
 }

@@ -24,6 +24,8 @@ type Options struct {
 	// reach only those who have asked or have no values yet. It is also essential, as package timing
 	// has it: it is never resigned for lagging, and must enable asynchronous delivery.
 	AutoProvide func(federation, federate string) bool
+	// HideRetractions leaves retraction handles out of messages to federates of HLA Evolved.
+	HideRetractions bool
 }
 
 // RTI is a fedpro.Service with any number of federations.
