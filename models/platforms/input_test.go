@@ -171,6 +171,7 @@ templates:
   raft: {accepts: {DRIFTER}, parts: {drifter: {is: drifter, spread: 1 m/s}}}
   ghost: {accepts: {RECKONER}, parts: {reckoner: {is: reckoner, max_speed: 100 m/s, every: 3 s, course_error: "normal(0 deg, 9 deg)"}}}
   squad: {strength: 3, side: red, accepts: {AGGREGATE}, parts: {aggregate: {is: aggregate, members: raft, split_within: 100 m}}}
+  armed: {accepts: {COMBAT}, parts: {combat: {is: combat, radius: 1 km}}}
   noisy: {accepts: {JAMMER}, parts: {jammer: {is: jammer, power: 1 W, frequency: 1 GHz, bandwidth: 1 MHz}}}
   depot:
     accepts: {RESOURCE, DISPATCHER}

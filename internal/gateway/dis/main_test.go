@@ -3,6 +3,7 @@ package dis
 import (
 	"context"
 	"encoding/hex"
+	"errors"
 	"net"
 	"net/netip"
 	"os"
@@ -85,6 +86,9 @@ func (w *wire) WriteTo(data []byte, _ net.Addr) (int, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	s, _, err := decode(data)
+	if errors.Is(err, errUnknown) { // a shot or an acknowledgement
+		err = nil
+	}
 	w.written = append(w.written, written{s, data, time.Now()})
 	return len(data), err
 }

@@ -310,6 +310,10 @@ func FuzzDatagram(f *testing.F) {
 	for _, data := range append(openDIS(f), append(bandit(1).encode(), turning.encode()...)) {
 		f.Add(data)
 	}
+	for _, v := range disco(f) {
+		f.Add(v["PDU"])
+		f.Add(v["PDU"][:30])
+	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		b := newBench(m)
 		b.hear(data, peer(1), b.now.wall)

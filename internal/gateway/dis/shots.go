@@ -168,12 +168,16 @@ func (r *receiver) reportsOf(s heardShot, now *scene) (inputs []participant.Inpu
 }
 
 // munitionName returns the name whose type fits best.
-func (m *mapping) munitionName(t entityType, names []string) string {
+func (r *receiver) munitionName(t entityType, names []string) string {
 	best, most := exchange.OtherMunition, -1
 	for _, name := range names {
-		if n := fit(m.munitions[name], t); n > most {
+		if n := fit(r.munitions[name], t); n > most {
 			best, most = name, n
 		}
+	}
+	if most < 0 && (len(names) > 1 || len(r.munitions) > 0) {
+		r.sayOnce("a munition of type %v is called other: to name it, list the name under munitions "+
+			"in a combat part, and add munition.NAME=%d.%d", t, t.Kind, t.Domain)
 	}
 	return best
 }

@@ -5,6 +5,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -98,10 +99,11 @@ func startWith(t *testing.T, o session.Options, spec string) *trial {
 	must(t, err)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	x := &trial{t: t, ctx: ctx, options: o, run: session.Start(context.Background(), o), gateway: g, played: make(chan struct{})}
+	pace, _ := strconv.ParseFloat(o.Pace, 64)
 	go func() {
 		defer close(x.played)
 		defer g.Close()
-		x.counts, x.err = g.Play(ctx, feed.Host{Run: x, Name: "hla", Pace: func() float64 { return 0 }, Notify: func(text string) {
+		x.counts, x.err = g.Play(ctx, feed.Host{Run: x, Name: "hla", Pace: func() float64 { return pace }, Notify: func(text string) {
 			x.mu.Lock()
 			defer x.mu.Unlock()
 			x.said += text + "\n"
@@ -130,6 +132,10 @@ func (x *trial) Exchange(ctx context.Context, q participant.Request) (*participa
 	x.mu.Unlock()
 	return x.run.(participant.Run).Exchange(ctx, q)
 }
+
+func (x *trial) Pause(ctx context.Context) error    { return x.run.Pause(ctx) }
+func (x *trial) Continue(ctx context.Context) error { return x.run.Continue(ctx) }
+func (x *trial) Stop(ctx context.Context) error     { return x.run.Stop(ctx) }
 
 // shows waits until the gateway has shown the run such a federation.
 func (x *trial) shows(is func([]participant.Federate) bool) {

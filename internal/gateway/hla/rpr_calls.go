@@ -143,6 +143,13 @@ func (r *rprCalls) do(c *class, call fedpb.Call) *fedpb.CallResponse {
 	return answer
 }
 
+// lacks counts a message whose class the federation does not have.
+func (r *rprCalls) lacks(class string) {
+	r.counts.Unsent++
+	r.tally.name("unsent messages", "a message was not sent, because the federation has no class %s: "+
+		"add its RPR module with fom=FILE", class)
+}
+
 func (r *rprCalls) requestUpdate(object uint32, c *class) {
 	// It fails only for an object that is gone.
 	_, _ = r.link.try(&fedpb.CallRequest_RequestInstanceAttributeValueUpdate{
@@ -158,6 +165,7 @@ func (r *rprCalls) NewKey() int64 {
 func (r *rprCalls) Register(classes []string) string {
 	i := slices.IndexFunc(classes, func(name string) bool { return r.classes[name] != nil })
 	if i < 0 {
+		r.lacks(classes[0])
 		return ""
 	}
 	c := r.classes[classes[i]]
@@ -213,9 +221,7 @@ func (r *rprCalls) Delete(name string, tag []byte) {
 func (r *rprCalls) Interact(class string, parameters dis.Values, tag []byte) {
 	c := r.classes[class]
 	if c == nil {
-		r.counts.Unsent++
-		r.tally.name("unsent messages", "a message was not sent, because the federation has no class %s: "+
-			"add its RPR module with fom=FILE", class)
+		r.lacks(class)
 		return
 	}
 	m := r.message(c.handle, c, parameters, tag)
