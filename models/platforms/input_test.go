@@ -186,6 +186,7 @@ platforms:
   - {template: raft, in: bay}
   - {template: ghost, in: bay}
   - {template: squad, in: bay}
+  - {template: armed, in: bay}
   - {template: noisy, in: bay}
   - {template: depot, in: bay}
   - {template: shed}
@@ -209,6 +210,8 @@ func commandsOfParts(flat bool) map[string][]string {
 			switch entry := topic.Name + "." + name; {
 			case entry == "radio.send", entry == "dispatcher.add", entry == "porter.put":
 			case entry == "mover.set_altitude" && flat:
+			case entry == "combat.fire", entry == "combat.detonate":
+				all[topic.Name] = append(all[topic.Name], entry+": {munition: {values: [shell]}}")
 			case entry == "mover.set_speed":
 				all[topic.Name] = append(all[topic.Name], entry+": {speed: {max: 300 m/s}}")
 			default:

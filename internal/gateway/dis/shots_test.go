@@ -131,7 +131,7 @@ func TestTsharkDecodesShotsAndAcknowledgements(t *testing.T) {
 	for text, want := range map[string]int{
 		"Malformed": 0, "PDU type: Acknowledge": 1, "PDU type: Fire": 2, "PDU type: Detonation": 2,
 		"Request ID: 77": 1, "Entity: 42": 4, "Event Number: 2": 2, "Kind: Munition": 4,
-		"Detonation Result: 1": 1, "X: -2724259.": 2,
+		"Entity impact (1)": 1, "X: -2724259.": 2,
 	} {
 		if n := strings.Count(string(out), text); n != want {
 			t.Errorf("tshark prints %q %d times, want %d", text, n, want)
