@@ -78,7 +78,7 @@ func constantFor(argument manual.Entry) string {
 		"area": "field", "route": "lane", "side": "red", "relation": "neutral", "group": "crew",
 		"course": "90 deg", "distance": "1 km", "high": "2", "true or false": "true",
 		"message": "call()", "state": "chase", "repeat": "once", "name": "tally", "list": "stops",
-		"table": "sizes",
+		"table": "sizes", "munition": `"other"`, "event": "fire", "result": "burst",
 	}
 	return cmp.Or(constants[argument.Type], constants[argument.Name], "1")
 }

@@ -40,7 +40,8 @@ func (o order) verb() string {
 }
 
 func (o order) acknowledgement() acknowledgeBody {
-	const ofStart, ofStop, ableToComply = 3, 4, 1
+	const ofStart, ofStop = 3, 4
+	const ableToComply = 1
 	if o.starts {
 		return acknowledgeBody{ofStart, ableToComply, o.request}
 	}

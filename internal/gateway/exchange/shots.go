@@ -18,9 +18,14 @@ const NoShotInletHelp = "give their targets a combat part, as the scenario exerc
 
 // The events of a shot, the results of a detonation, and the name of a munition that has no other.
 const (
-	Fire, Detonation    = "fire", "detonation"
-	Impact, Burst, Miss = "impact", "burst", "miss"
-	OtherMunition       = "other"
+	Fire       = "fire"
+	Detonation = "detonation"
+
+	Impact = "impact"
+	Burst  = "burst"
+	Miss   = "miss"
+
+	OtherMunition = "other"
 )
 
 // Shot is a fire or a detonation, as a run knows it.
