@@ -49,3 +49,26 @@ func TestAnAddedParameterChangesTheHashOnlyIfUsed(t *testing.T) {
 		t.Error("a used addition does not change the hash")
 	}
 }
+
+func TestAnAdditionThatNeedsAnotherLeavesEarlierScenariosAlone(t *testing.T) {
+	type before struct {
+		Rows []struct {
+			A int `col:"a"`
+		} `table:"yes"`
+	}
+	type after struct {
+		On   bool `default:"false" added:"yes"`
+		Size int  `default:"5" added:"yes" needs:"on"`
+		Rows []struct {
+			A      int `col:"a"`
+			Length int `col:"length" default:"0" added:"yes" needs:"on"`
+		} `table:"yes"`
+	}
+	const rows = "a,line_length\n1,2"
+	if hashWith[after](t, rows) != hashWith[before](t, rows) {
+		t.Error("an unused default changes the hash")
+	}
+	if hashWith[after](t, rows, "params.on=true") == hashWith[after](t, rows, "params.on=true", "params.size=0") {
+		t.Error("a used default does not change the hash")
+	}
+}

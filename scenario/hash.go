@@ -29,7 +29,7 @@ func (l *loader) hashInputs(end sim.Time, space sim.Space) *hasher {
 	}
 	h.value(reflect.ValueOf(space))
 	for _, f := range l.fields {
-		if isUnusedAddition(f.tag, l.valueOf(f)) {
+		if isUnusedAddition(f.tag, l.valueOf(f)) || l.isIdleAddition(f) {
 			continue
 		}
 		h.text(f.name)
@@ -63,6 +63,15 @@ func (l *loader) hashDeclarations() string {
 func isUnusedAddition(tag reflect.StructTag, v reflect.Value) bool {
 	return tag.Get("added") == "yes" && v.IsZero()
 }
+
+// isIdleAddition reports whether a parameter has the tag added, and only a default that the model
+// does not use in this scenario. The hash leaves it out too, so such a default need not be zero.
+func (l *loader) isIdleAddition(f *field) bool {
+	return f.isConditionalAddition() && !l.isGiven("params."+f.name) && l.whyUnused(f) != ""
+}
+
+// isConditionalAddition reports whether f has the tags added and needs.
+func (f *field) isConditionalAddition() bool { return f.tag.Get("added") == "yes" && len(f.needs) > 0 }
 
 type hasher struct {
 	sha hash.Hash

@@ -162,7 +162,8 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 			c.unit = "km/h"
 		}
 		c.unitAssumed = c.unit == "" && !c.impliesUnit()
-		if c.at < 0 && !t.ofPoints && c.tag.Get("rare") != "yes" {
+		// A table from before an addition stays valid, even if one of its headings is similar.
+		if c.at < 0 && !t.ofPoints && c.tag.Get("rare") != "yes" && !c.isConditionalAddition() {
 			t.checkAbsent(c)
 		}
 		t.refuseUnreadable(c)
