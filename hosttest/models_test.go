@@ -36,6 +36,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"exercise":         {"--end", "2 min"},
 		"grid-chain":       nil,
 		"grid-fault":       nil,
+		"grid-rbts2":       {"--end", "3650 d"},
 		"grid-rts79":       {"--end", "1 d", "--set", "params.peak=4500 MW"},
 		"ising":            {"--end", "3 s", "--set", "params.side=16", "--set", "params.warmup=0s"},
 		"lanchester":       {"--end", "220 s", "--set", "params.split=true", "--set", "params.blue=20", "--set", "params.red=12"},
@@ -55,7 +56,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"--set", "params.height=100", "--set", "params.column=48", "--set", "params.row=48")
 	counts := []int{1, 2, 3, 4, 8}
 	// To save time.
-	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "exercise", "grid-chain", "grid-fault", "grid-rts79", "harbour", "harbour-live", "pursuit", "rescue", "survey",
+	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "exercise", "grid-chain", "grid-fault", "grid-rbts2", "grid-rts79", "harbour", "harbour-live", "pursuit", "rescue", "survey",
 		"cartpole", "city", "dispatch", "emergency", "ising", "lanchester", "radar", "schelling", "traffic", "traffic-town", "vicsek", "wildfire", "wolf-sheep"}
 	if tier.IsLong() {
 		threeOnly = nil

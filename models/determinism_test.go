@@ -37,6 +37,7 @@ func shipped() map[string]scenario.Options {
 		"exercise":       {End: "2 min"},
 		"grid-chain":     {},
 		"grid-fault":     {},
+		"grid-rbts2":     {End: "3 d", Set: []string{"params.faults_per_km_year=200", "params.transient=0.3", "params.plan=recloser"}},
 		"grid-rts79":     {End: "10 d", Set: []string{"params.peak=3800 MW"}},
 		"ising":          {End: "3 s", Set: []string{"params.side=12", "params.temperature=3", "params.warmup=0 s"}},
 		"lanchester":     {End: "4 min", Set: []string{"params.split=true", "params.blue=20", "params.red=12"}},

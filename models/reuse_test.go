@@ -28,7 +28,7 @@ func expectSameRun(t *testing.T, name string, copied, fresh *sim.Program) {
 }
 
 func TestAReusedSetupEqualsANewOne(t *testing.T) {
-	mustReuse := []string{"dispatch", "emergency", "grid-rts79", "grid-fault", "rescue"}
+	mustReuse := []string{"dispatch", "emergency", "grid-rbts2", "grid-rts79", "grid-fault", "rescue"}
 	for name := range shipped() {
 		pattern := load(t, name, 1).Program
 		for seed := uint64(2); seed <= 3; seed++ {

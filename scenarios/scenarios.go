@@ -39,6 +39,8 @@ func All() []Example {
 		{"grid-chain", "platforms", "the fault chain of grid-fault, assembled from parts and rules without Go", nil},
 		{"grid-fault", "grid", "a line fault that opens a breaker, splits a power grid and sheds load",
 			[]string{"data/grid-fault/units.csv", "data/grid-fault/buses.csv", "data/grid-fault/lines.csv", "data/grid-fault/faults.csv"}},
+		{"grid-rbts2", "grid", "a century of the distribution network RBTS Bus 2, with a SAIDI of 3.61 h on average",
+			[]string{"data/rbts2/buses.csv", "data/rbts2/lines.csv", "data/rbts2/plans.csv", "data/rbts2/README.md"}},
 		{"grid-rts79", "grid", "a year of the IEEE Reliability Test System, short of power for 9.394 h on average",
 			[]string{"data/rts79/units.csv", "data/rts79/load.csv", "data/rts79/README.md"}},
 		{"harbour", "platforms", "shore radars that track recorded vessels and report to a traffic centre, without Go",

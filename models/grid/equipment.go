@@ -14,6 +14,9 @@ type unit struct {
 func (m *model) addUnits(b *sim.Builder) {
 	units := sim.DefineKind[unit](b, "unit", "a generating unit that fails and is repaired")
 	for row, u := range m.Units {
+		if m.profiles[u.Profile] != nil {
+			continue // The row is a plant.
+		}
 		for range u.Count {
 			m.Place(sim.Add(units, sim.Vec{}, unit{Row: row}), m.unitBus[row])
 		}
@@ -76,7 +79,7 @@ type line struct {
 	Trip   sim.Ref
 }
 
-func (m *model) addLines(b *sim.Builder) {
+func (m *model) addLines(b *sim.Builder) sim.Kind[line] {
 	lines := sim.DefineKind[line](b, "line", "a line with its breaker")
 	for row, edge := range m.Edges() {
 		m.Place(sim.Add(lines, sim.Vec{}, line{Status: lineStatus{Row: row}}), edge.From)
@@ -102,6 +105,20 @@ func (m *model) addLines(b *sim.Builder) {
 			m.switchBreaker(c, s, breakerClosed)
 		} else {
 			c.Cancel(s.Trip)
+		}
+	})
+	return lines
+}
+
+func (m *model) addRandomFaults(b *sim.Builder, lines sim.Kind[line]) {
+	if m.faultsPerYear() == 0 {
+		return
+	}
+	hazardOf := func(s *line) *hazard { return &m.hazards[s.Status.Row] }
+	failAtRandom(b, lines, hazardOf, func(c *sim.Context, s *line, f drawnFault) {
+		if s.Faults == 0 {
+			m.fault.Schedule(c, 0, sim.None{})
+			m.clear.Schedule(c, f.repair-f.age, sim.None{})
 		}
 	})
 }

@@ -1,5 +1,7 @@
 // Package grid simulates the reliability of a power system: generating units that fail, an hourly
-// load, and line faults that split the network into islands.
+// load, and line faults that split the network into islands. A network with sources is a radial
+// distribution network instead, with protection, switching and customer indices; the files
+// distribution*.go hold that study.
 package grid
 
 import (
@@ -10,39 +12,15 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Params are the parameters of the model.
-type Params struct {
-	Units     []Unit       `param:"units" table:"yes" doc:"the generating units"`
-	Peak      float64      `param:"peak" unit:"MW" min:"0 MW" max:"10000 GW" doc:"peak load of the whole system"`
-	Load      []Hour       `param:"load" table:"yes" default:"" step:"1 h" doc:"the hourly load, repeated cyclically; without it the load stays at the peak"`
-	Buses     []Bus        `param:"buses" table:"yes" default:"" fork:"no" doc:"the buses; without them, all units and load are on one bus"`
-	Lines     []Line       `param:"lines" table:"yes" default:"" fork:"no" doc:"the lines between buses"`
-	Faults    []Fault      `param:"faults" table:"yes" default:"" fork:"no" doc:"faults of lines and agents at given times"`
-	Breaker   sim.Duration `param:"breaker_delay" default:"80 ms" min:"0 s" needs:"faults.kind=line" doc:"time from a line fault until its breaker is open"`
-	Islanding sim.Duration `param:"islanding_delay" default:"120 ms" above:"0 s" needs:"faults.kind=line" doc:"time from when a breaker switches until the operator has formed the islands"`
-	Shedding  sim.Duration `param:"shedding_delay" default:"30 ms" above:"0 s" doc:"time from a shortage until the buses have shed load"`
-	Latency   sim.Duration `param:"latency" default:"10 ms" above:"0 s" doc:"time for a heartbeat or a unit's status to reach the operator"`
-	Heartbeat sim.Duration `param:"heartbeat" default:"0 s" min:"0 s" doc:"time between the heartbeats of each bus's agent; 0 means none"`
-	Missed    int64        `param:"missed" default:"3" min:"1" needs:"heartbeat" doc:"number of consecutive missed heartbeats after which an agent is marked as lost"`
-}
-
-// Warnings implements sim.Warner.
-func (p *Params) Warnings() []sim.ParamError {
-	row := slices.IndexFunc(p.Faults, func(f Fault) bool { return f.Kind == "agent" })
-	if row < 0 || p.Heartbeat > 0 {
-		return nil
-	}
-	return []sim.ParamError{{Path: "params.faults", Row: row + 1,
-		Reason: "faults of agents have no effect, because params.heartbeat is 0; set it, or remove them"}}
-}
-
 // Model returns the model.
 func Model() sim.Model {
 	return sim.Define(sim.Model{
 		Name:    "grid",
-		Summary: "reliability of a power system: failing units, hourly load, line faults and islands",
+		Summary: "reliability of a power system: failing units, hourly load, line faults, islands and feeders",
 		Doc: "Generating units fail and are repaired at random. An island whose capacity is below its load sheds the " +
-			"difference. Line faults open breakers and can split the network. Lines have no limits; there is no power flow.",
+			"difference. Line faults open breakers and can split the network. With sources, the network is radial: " +
+			"breakers, reclosers and fuses clear faults, switches and ties restore supply, and the results are " +
+			"SAIFI, SAIDI, CAIDI and MAIFI. Lines have no limits; there is no power flow.",
 		Source:  "IEEE Reliability Test System, IEEE Transactions on Power Apparatus and Systems 98(6), 1979",
 		Check:   "The test system's loss-of-load expectation is 9.394 h per year, as computed from its capacity outage table.",
 		Version: 1,
@@ -51,10 +29,10 @@ func Model() sim.Model {
 	}, setup)
 }
 
-// The operator is added first, then the buses, the lines and the units.
+// The operator is added first, then the buses, the lines, the units and the plants.
 const operatorID sim.EntityID = 1
 
-func (m *model) lineID(i int) sim.EntityID { return operatorID + sim.EntityID(1+len(m.buses)+i) }
+func (n *network) lineID(i int) sim.EntityID { return operatorID + sim.EntityID(1+len(n.buses)+i) }
 
 // model is what the handlers share. It does not change after setup.
 type model struct {
@@ -79,14 +57,25 @@ func setup(b *sim.Builder, p *Params) error {
 	if b.Space().Kind != sim.NoSpace {
 		return sim.BadParam("space", "buses have no positions: omit space")
 	}
+	b.AllowSpeculation()
+	b.SetReusable()
+	if len(p.Sources) > 0 {
+		return new(distribution).setUp(b, p)
+	}
+	if p.Units == nil {
+		return sim.BadParam("params.units", "missing: give a table of generating units or, for a "+
+			"distribution network, name the buses that feed it in params.sources")
+	}
 	n, err := newNetwork(b, p)
 	if err != nil {
 		return err
 	}
-	b.AllowSpeculation()
-	b.SetReusable()
+	if n.shares <= 0 {
+		return errNoShares()
+	}
+	n.warnOfUnsupplied(b, p.Units)
 	b.SetLimits(sim.Limits{Lookahead: min(p.Latency, p.Islanding, p.Shedding)})
-	b.SetEnd(sim.Time(52 * 7 * sim.Day))
+	n.setEnd(b, p, 52*7*sim.Day)
 	m := &model{
 		Params: p, network: n,
 		hour:       sim.DefineEvent[sim.None](b, "hour", sim.Planned),
@@ -103,10 +92,11 @@ func setup(b *sim.Builder, p *Params) error {
 	}
 	operator := m.newOperator()
 	m.defineSeries(b, len(operator.Islands))
-	m.addOperator(b, operator)
+	operators := m.addOperator(b, operator)
 	m.addBuses(b)
-	m.addLines(b)
+	m.addRandomFaults(b, m.addLines(b))
 	m.addUnits(b)
+	m.addPlants(b, operators)
 	b.Results(m.results)
 	b.Pictures(m.pictures)
 	return m.addFaults(b)
@@ -144,6 +134,9 @@ func (m *model) addFaults(b *sim.Builder) error {
 	for row, f := range m.Faults {
 		var id sim.EntityID
 		switch bus, isBus := m.Node(f.Name); {
+		case f.Kind == "transient":
+			return badRow("faults", row, "a transient fault needs a distribution network: set "+
+				"params.sources, or use the kind line with a duration")
 		case f.Kind == "agent" && isBus:
 			id = m.Entity(bus)
 		case f.Kind == "agent":

@@ -3,6 +3,7 @@ package grid
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 )
 
@@ -10,8 +11,10 @@ import (
 // time a unit fails or is repaired.
 type island struct {
 	// buses are in breadth-first order from the lowest. Shares are added in this order.
-	buses    []int
-	shares   float64
+	buses  []int
+	shares float64
+	// positive is the sum of the shares above 0.
+	positive float64
 	capacity watts
 	// deficit is what the buses were last ordered to shed; it is valid if balanced is set.
 	deficit  watts
@@ -25,9 +28,12 @@ type breakers struct {
 	open []bool
 	// islandOf is indexed by bus. It is nil until the islands are derived.
 	islandOf []*island
-	// load is the system's load in MW when all islands were last balanced, or negative.
+	// load is the system's load in MW when all islands were last balanced, or unbalanced.
 	load float64
 }
+
+// unbalanced differs from every load, so that all islands are balanced at the next occasion.
+const unbalanced = math.MaxFloat64
 
 // AppendState implements sim.StateCodec. It uses the encoding of a []bool, which is what stored
 // runs contain.
@@ -56,7 +62,7 @@ func (b breakers) String() string { return fmt.Sprint(b.open) }
 // islandsByBus returns the island of each bus.
 func (m *model) islandsByBus(s *operator) []*island {
 	if s.Open.islandOf == nil {
-		s.Open.islandOf, s.Open.load = make([]*island, len(s.Buses)), -1
+		s.Open.islandOf, s.Open.load = make([]*island, len(s.Buses)), unbalanced
 		for _, buses := range s.Islands {
 			m.formIsland(s, buses[0], len(buses))
 		}
@@ -74,6 +80,7 @@ func (m *model) formIsland(s *operator, first, size int) *island {
 		bus := buses[i]
 		is.capacity += s.Buses[bus].Capacity
 		is.shares += m.buses[bus].Share
+		is.positive += max(0, m.buses[bus].Share)
 		for _, line := range m.Arcs(bus) {
 			if !s.Open.open[line.Edge] && islandOf[line.To] == nil {
 				islandOf[line.To], buses = is, append(buses, line.To)

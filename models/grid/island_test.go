@@ -44,7 +44,8 @@ func TestIslandsFollowFaults(t *testing.T) {
 // is visited, so the buses can be taken away.
 func TestBalancingUsesTheSums(t *testing.T) {
 	p := &Params{Peak: 15, Units: []Unit{{MW: 10, Count: 2, Bus: "a"}},
-		Buses: []Bus{{"a", 1}, {"b", 1}}, Lines: []Line{{"l", "a", "b"}}}
+		Buses: []Bus{{Name: "a", Share: 1}, {Name: "b", Share: 1}},
+		Lines: []Line{{Name: "l", From: "a", To: "b"}}}
 	m := &model{Params: p}
 	spy := sim.Define(Model(), func(b *sim.Builder, _ *Params) (err error) {
 		m.network, err = newNetwork(b, p)

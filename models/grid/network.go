@@ -4,45 +4,12 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
-
-// Unit is a row of the units table.
-type Unit struct {
-	MW    float64      `col:"mw" unit:"MW" above:"0 MW" max:"1000 GW" doc:"capacity of one unit"`
-	Count int          `col:"count" default:"1" min:"0" max:"1000000" doc:"number of such units"`
-	MTTF  sim.Duration `col:"mttf" min:"0 s" fork:"yes" doc:"mean time to failure; 0 means that the unit never fails"`
-	MTTR  sim.Duration `col:"mttr" min:"0 s" fork:"yes" doc:"mean time to repair"`
-	Bus   string       `col:"bus" default:"" needs:"buses" doc:"with a buses table: the bus that the units feed"`
-}
-
-// Hour is a row of the load table.
-type Hour struct {
-	Factor float64 `col:"factor" min:"0" max:"1" doc:"load as a fraction of the peak"`
-}
-
-// Bus is a row of the buses table.
-type Bus struct {
-	Name  string  `col:"name" key:"yes" doc:"name of the bus and of its agent"`
-	Share float64 `col:"share" min:"0" max:"1e15" doc:"its share of the load, relative to the sum of this column"`
-}
-
-// Line is a row of the lines table.
-type Line struct {
-	Name string `col:"name" key:"yes" doc:"name of the line"`
-	From string `col:"from" doc:"bus at one end"`
-	To   string `col:"to" doc:"bus at the other end"`
-}
-
-// Fault is a row of the faults table.
-type Fault struct {
-	At       sim.Duration `col:"at" time:"point" min:"0 s" doc:"time at which the fault begins"`
-	Kind     string       `col:"kind" enum:"line,agent" doc:"what fails"`
-	Name     string       `col:"name" doc:"name of the line, or of the agent's bus"`
-	Duration sim.Duration `col:"duration" default:"0 s" min:"0 s" doc:"how long the fault lasts; 0 means for ever"`
-}
 
 // watts are whole numbers, so that sums do not drift and a capacity equal to the load is no
 // shortage.
@@ -61,10 +28,14 @@ type network struct {
 	buses []Bus
 	// shares is the sum of the buses' shares.
 	shares float64
-	// installed holds the capacity of all units at each bus.
+	// installed holds the capacity of all units at each bus, in the first hour.
 	installed []watts
 	// unitBus holds the bus of each row of the units table.
 	unitBus []int
+	// profiles holds the hourly factors of each profile by its name.
+	profiles map[string]profile
+	// hazards holds the random faults of each line.
+	hazards []hazard
 }
 
 func newNetwork(b *sim.Builder, p *Params) (n *network, err error) {
@@ -77,9 +48,6 @@ func newNetwork(b *sim.Builder, p *Params) (n *network, err error) {
 		spec.Nodes = append(spec.Nodes, bus.Name)
 		n.shares += bus.Share
 	}
-	if n.shares == 0 {
-		return nil, sim.BadParam("params.buses", "no bus has any load: set the share of at least one bus above 0")
-	}
 	for _, l := range p.Lines {
 		spec.Edges = append(spec.Edges, sim.Edge{From: l.From, To: l.To})
 	}
@@ -90,6 +58,12 @@ func newNetwork(b *sim.Builder, p *Params) (n *network, err error) {
 		if l.From == l.To {
 			return nil, badRow("lines", row, "both ends are at bus %q: specify two different buses", l.From)
 		}
+	}
+	if n.hazards, err = newHazards(p); err != nil {
+		return nil, err
+	}
+	if n.profiles, err = newProfiles(p); err != nil {
+		return nil, err
 	}
 	n.installed = make([]watts, len(n.buses))
 	units := 0
@@ -105,16 +79,36 @@ func newNetwork(b *sim.Builder, p *Params) (n *network, err error) {
 			return nil, badRow("units", row, "more than %d units in total: lower the counts", maxUnits)
 		}
 		n.unitBus = append(n.unitBus, bus)
-		n.installed[bus] += watts(u.Count) * fromMW(u.MW)
+		n.installed[bus] += watts(u.Count) * n.output(&u, 0)
 	}
 	return n, nil
 }
 
-func (n *network) busNames() (names []string) {
-	for _, bus := range n.buses {
+func (n *network) busNames() []string { return namesOf(n.buses) }
+
+func namesOf(buses []Bus) (names []string) {
+	for _, bus := range buses {
 		names = append(names, bus.Name)
 	}
 	return names
+}
+
+func errNoShares() error {
+	return sim.BadParam("params.buses", "no bus has any load, or the buses feed in as much as they "+
+		"take: give the column share a sum above 0")
+}
+
+// listNames quotes the names of the first of some rows, and counts the others.
+func listNames(rows []int, most int, name func(row int) string) string {
+	var names []string
+	for _, row := range rows[:min(len(rows), most)] {
+		names = append(names, strconv.Quote(name(row)))
+	}
+	list := strings.Join(names, ", ")
+	if len(rows) > most {
+		list += fmt.Sprintf(" and %d more", len(rows)-most)
+	}
+	return list
 }
 
 func badRow(table string, i int, format string, args ...any) error {

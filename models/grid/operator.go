@@ -36,7 +36,7 @@ func (m *model) newOperator() operator {
 	return s
 }
 
-func (m *model) addOperator(b *sim.Builder, s operator) {
+func (m *model) addOperator(b *sim.Builder, s operator) sim.Kind[operator] {
 	kind := sim.DefineKind[operator](b, "operator", "forms islands, orders load shedding and watches the agents")
 	sim.Draw(kind, sim.Style[operator]{
 		Label: func(sim.EntityID, *operator) string { return "operator" },
@@ -55,6 +55,7 @@ func (m *model) addOperator(b *sim.Builder, s operator) {
 	sim.Handle(kind, m.lineStatus, m.onLineStatus)
 	sim.Handle(kind, m.heartbeat, func(_ *sim.Context, s *operator, bus int) { s.Buses[bus].Heard = true })
 	sim.Handle(kind, m.rollCall, m.onRollCall)
+	return kind
 }
 
 // loadAt returns the load of the whole system in MW.
@@ -70,7 +71,8 @@ func (m *model) loadAt(t sim.Time) float64 {
 }
 
 // dailyPeak is recorded in place of the hourly load, which would double the cost of a run.
-func (m *model) dailyPeak(midnight sim.Time) (peak float64) {
+func (m *model) dailyPeak(midnight sim.Time) float64 {
+	peak := m.loadAt(midnight)
 	for h := range int64(24) {
 		peak = max(peak, m.loadAt(midnight.Add(sim.Hour.Mul(h))))
 	}
@@ -90,12 +92,16 @@ func (m *model) onUnitStatus(c *sim.Context, s *operator, u unit) {
 	if u.Down {
 		change = -change
 	}
-	bus := m.unitBus[u.Row]
+	m.balance(c, s, s.Unserved, m.changeCapacity(c, s, m.unitBus[u.Row], change))
+}
+
+// changeCapacity returns the island of the bus, which has yet to be balanced.
+func (m *model) changeCapacity(c *sim.Context, s *operator, bus int, change watts) *island {
 	is := m.islandsByBus(s)[bus]
 	s.Buses[bus].Capacity += change
 	is.capacity += change
 	m.capacity.Add(c, change.mw())
-	m.balance(c, s, s.Unserved, is)
+	return is
 }
 
 func (m *model) onLineStatus(c *sim.Context, s *operator, l lineStatus) {
@@ -147,16 +153,21 @@ func (m *model) balance(c *sim.Context, s *operator, unserved watts, changed ...
 // balanceIsland returns an island's deficit, and has its buses shed that in proportion to their
 // load.
 func (m *model) balanceIsland(c *sim.Context, s *operator, is *island) watts {
-	deficit := max(0, fromMW(s.Open.load*is.shares/m.shares)-is.capacity)
+	deficit := max(is.capacity, fromMW(s.Open.load*is.shares/m.shares)) - is.capacity
 	if is.balanced && deficit == is.deficit {
 		return deficit
 	}
 	is.deficit, is.balanced = deficit, true
+	// Only the buses that take power shed any.
+	taking := is.positive
+	if s.Open.load < 0 {
+		taking = is.shares - is.positive
+	}
 	ordered := false
 	for _, bus := range is.buses {
 		shed := 0.0
 		if deficit > 0 {
-			shed = deficit.mw() * m.buses[bus].Share / is.shares
+			shed = max(0, deficit.mw()*m.buses[bus].Share/taking)
 		}
 		if shed != s.Buses[bus].Shed {
 			s.Buses[bus].Shed = shed

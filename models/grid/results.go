@@ -67,31 +67,36 @@ func (m *model) results(f *sim.Final) (map[string]any, error) {
 	return results, nil
 }
 
-// pictures draws the first incidents, each with its place in the run.
 func (m *model) pictures(f *sim.Final) ([]sim.Picture, error) {
+	return drawIncidents(f, m.log, m.describe, incident.colour), nil
+}
+
+// drawIncidents draws the first incidents, if there are any, each with its place in the run.
+func drawIncidents[R any](f *sim.Final, log sim.Table[R], describe func(R) string,
+	colour func(R) picture.Colour) []sim.Picture {
 	const (
 		most      = 30
 		rowHeight = 22
 		left      = 520
 		length    = 420
 	)
-	rows := m.log.First(f, most+1)
+	rows := log.First(f, most+1)
 	if len(rows) == 0 {
-		return nil, nil
+		return nil
 	}
 	caption := fmt.Sprintf("Each bar spans the run, from 0 to %v. Orange dots mark problems, and blue dots mark recoveries.", f.End)
 	if len(rows) > most {
-		rows, caption = rows[:most], fmt.Sprintf("The first %d of %d incidents. %s", most, m.log.Count(f), caption)
+		rows, caption = rows[:most], fmt.Sprintf("The first %d of %d incidents. %s", most, log.Count(f), caption)
 	}
 	svg := []byte(picture.Start(picture.Width, rowHeight*(len(rows)+1)))
 	for i, r := range rows {
 		y := rowHeight * (i + 1)
 		svg = fmt.Appendf(svg, `<text x="10" y="%d">%v</text><text x="170" y="%[1]d">%[3]s</text>`,
-			y+4, r.Time-r.Time%sim.Time(sim.Millisecond), html.EscapeString(m.describe(r.Row)))
+			y+4, r.Time-r.Time%sim.Time(sim.Millisecond), html.EscapeString(describe(r.Row)))
 		svg = fmt.Appendf(svg, `<path d="M%d %dh%d" %s stroke-width="3"/><circle cx="%.1f" cy="%[2]d" r="5" %[6]s/>`,
-			left, y, length, picture.Rule.Stroke(), left+length*float64(r.Time)/float64(f.End), r.Row.colour().Fill())
+			left, y, length, picture.Rule.Stroke(), left+length*float64(r.Time)/float64(f.End), colour(r.Row).Fill())
 	}
-	return []sim.Picture{{Name: "incidents", Title: "Sequence of incidents", Caption: caption, SVG: append(svg, "</svg>"...)}}, nil
+	return []sim.Picture{{Name: "incidents", Title: "Sequence of incidents", Caption: caption, SVG: append(svg, "</svg>"...)}}
 }
 
 func (i incident) colour() picture.Colour {

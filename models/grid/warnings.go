@@ -1,0 +1,166 @@
+package grid
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// fewNames is the number of buses or lines that a warning names.
+const fewNames = 5
+
+type warnings []sim.ParamError
+
+func (w *warnings) add(param, reason string) {
+	*w = append(*w, sim.ParamError{Path: "params." + param, Reason: reason})
+}
+
+// warnOfRows warns at the first row that matches, and counts the others.
+func warnOfRows[R any](w *warnings, table string, rows []R, reason string, matches func(R) bool) {
+	var found []int
+	for row := range rows {
+		if matches(rows[row]) {
+			found = append(found, row)
+		}
+	}
+	if len(found) > 1 {
+		reason += fmt.Sprintf(" (and %d more like it)", len(found)-1)
+	}
+	if len(found) > 0 {
+		*w = append(*w, sim.ParamError{Path: "params." + table, Row: found[0] + 1, Reason: reason})
+	}
+}
+
+// Warnings implements sim.Warner.
+func (p *Params) Warnings() []sim.ParamError {
+	var w warnings
+	warnOfRows(&w, "faults", p.Faults,
+		"faults of agents have no effect, because params.heartbeat is 0; set it, or remove them",
+		func(f Fault) bool { return f.Kind == "agent" && p.Heartbeat == 0 })
+	if p.Peak == 0 && (len(p.Sources) == 0 || !p.busesHaveLoads()) {
+		w.add("peak", "there is no load, so no energy is ever missing; set the peak or, in a "+
+			"distribution network, the column load of params.buses")
+	}
+	hasProfile := func(u Unit) bool { return u.Profile != "" }
+	if len(p.Profiles) > 0 && len(p.Units) > 0 && !slices.ContainsFunc(p.Units, hasProfile) {
+		w.add("profiles", "not used, because no unit has a profile; fill in that column of params.units")
+	}
+	if len(p.Lines) > 0 {
+		p.reviewRates(&w)
+	}
+	if len(p.Sources) > 0 {
+		p.reviewDistribution(&w)
+	}
+	return w
+}
+
+func (p *Params) busesHaveLoads() bool {
+	return slices.ContainsFunc(p.Buses, func(b Bus) bool { return b.Load != 0 })
+}
+
+func (p *Params) anyLine(matches func(Line) bool) bool { return slices.ContainsFunc(p.Lines, matches) }
+
+func (p *Params) reviewRates(w *warnings) {
+	hasRate := func(l Line) bool { return l.Faults > 0 || l.FaultsPerKM > 0 }
+	needsRate := func(l Line) bool { return l.Length > 0 && !hasRate(l) }
+	switch {
+	case p.FaultsPerKM == 0 && !p.anyLine(hasRate) && p.anyLine(needsRate):
+		w.add("lines", "the lengths are not used, and no line fails at random; set "+
+			"params.faults_per_km_year, or the column faults_per_km_year or faults_per_year")
+	case p.FaultsPerKM > 0 && !p.anyLine(needsRate):
+		w.add("faults_per_km_year", "not used, because each line has a rate of its own or no "+
+			"length; remove it, or fill in the column length")
+	case p.FaultsPerKM > 0 && p.anyLine(hasRate):
+		warnOfRows(w, "lines", p.Lines, "the rate is empty or 0, so params.faults_per_km_year "+
+			"applies; fill in the rate or, if the line never fails, leave its length empty", needsRate)
+	}
+	warnOfRows(w, "lines", p.Lines, "the line has a rate per km but no length, so it never fails; "+
+		"give it a length", func(l Line) bool { return l.FaultsPerKM > 0 && l.Length == 0 })
+	if p.Repair > 0 && !p.anyLine(func(l Line) bool {
+		return l.Repair == 0 && (hasRate(l) || needsRate(l) && p.FaultsPerKM > 0)
+	}) {
+		w.add("repair_time", "not used, because each line has its own or no rate of faults; remove it")
+	}
+	switch some := p.anyLine(func(l Line) bool { return l.Transformer }); {
+	case some && p.TransformerFaults == 0:
+		w.add("lines", "the transformers never fail at random; set params.transformer_faults_per_year")
+	case !some && p.TransformerFaults > 0:
+		w.add("transformer_faults_per_year", "not used, because no line has yes in the column "+
+			"transformer; fill it in")
+	}
+}
+
+func (p *Params) reviewDistribution(w *warnings) {
+	hasShare := func(b Bus) bool { return b.Share != 0 }
+	if p.busesHaveLoads() && (p.Peak > 0 || slices.ContainsFunc(p.Buses, hasShare)) {
+		w.add("buses", "params.peak and the column share are not used, because the buses have a "+
+			"load; remove them")
+	}
+	warnOfRows(w, "units", p.Units, "units never fail in a distribution network, where they only "+
+		"lower the net load of their bus; set mttf to 0", func(u Unit) bool { return u.MTTF > 0 })
+	warnOfRows(w, "units", p.Units, "a unit at a source has no effect, because a source has no "+
+		"limit; remove it", func(u Unit) bool { return slices.Contains(p.Sources, u.Bus) })
+	warnOfRows(w, "faults", p.Faults, "the duration of a transient fault is not used; remove it",
+		func(f Fault) bool { return f.Kind == "transient" && f.Duration > 0 })
+	if p.Transient > 0 && p.anyLine(func(l Line) bool { return l.Transient > 0 }) {
+		warnOfRows(w, "lines", p.Lines, "transient is empty or 0, so params.transient applies; if "+
+			"the line has no transient faults, use only the column",
+			func(l Line) bool { return l.Transient == 0 })
+	}
+	warnOfRows(w, "lines", p.Lines, "switching_time and device_failure belong to a line's devices, "+
+		"but this line has none; give it a device, or leave them empty", func(l Line) bool {
+		hasDevice := deviceOf(l.Device) != "" || deviceOf(l.FarDevice) != ""
+		return !hasDevice && (l.Switching > 0 || l.DeviceFailure > 0)
+	})
+	warnOfRows(w, "lines", p.Lines, "a device at a source clears every fault, despite its "+
+		"device_failure; put a line with the backup breaker before it", func(l Line) bool {
+		return l.DeviceFailure > 0 && l.Device != "tie" &&
+			(slices.Contains(p.Sources, l.From) || slices.Contains(p.Sources, l.To))
+	})
+}
+
+// warnOfUnsupplied names the buses that are short of power even while nothing has failed, because
+// their part of the network has no unit.
+func (n *network) warnOfUnsupplied(b *sim.Builder, units []Unit) {
+	partOf, parts := n.Components(nil)
+	hasUnit := make([]bool, parts)
+	for row, u := range units {
+		if u.Count > 0 {
+			hasUnit[partOf[n.unitBus[row]]] = true
+		}
+	}
+	shares := make([]float64, parts)
+	for bus, part := range partOf {
+		shares[part] += n.buses[bus].Share
+	}
+	var unsupplied []int
+	for bus, part := range partOf {
+		if !hasUnit[part] && shares[part] > 0 && n.buses[bus].Share > 0 {
+			unsupplied = append(unsupplied, bus)
+		}
+	}
+	if len(unsupplied) > 0 {
+		b.Warnf("params.buses: no line joins %s to any unit, so load is unserved all the time: add "+
+			"the missing lines or transformers to params.lines", listNames(unsupplied, fewNames, n.Name))
+	}
+}
+
+// setEnd sets the default end. If that applies, it names the hourly rows that the run never reaches.
+func (n *network) setEnd(b *sim.Builder, p *Params, end sim.Duration) {
+	if b.PeekEnd() != sim.Never {
+		return
+	}
+	b.SetEnd(sim.Time(end))
+	review := func(what string, rows int) {
+		if hours := int(end / sim.Hour); rows > hours {
+			b.Warnf("%s has %d rows, but the run ends after the default of %d h, so the last %d are "+
+				"not used: to use them all, set end: %[2]d h", what, rows, hours, rows-hours)
+		}
+	}
+	review("params.load", len(p.Load))
+	for _, name := range slices.Sorted(maps.Keys(n.profiles)) {
+		review(fmt.Sprintf("params.profiles: %q", name), len(n.profiles[name]))
+	}
+}
