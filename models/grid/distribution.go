@@ -136,10 +136,7 @@ func (d *distribution) explain(flaw *radial.Flaw) error {
 }
 
 func (d *distribution) findLoads() error {
-	byShare := d.Peak > 0 && !d.busesHaveLoads()
-	if byShare && d.shares <= 0 {
-		return errNoShares()
-	}
+	byShare := d.usesShares()
 	for _, bus := range d.buses {
 		if byShare {
 			bus.Load = d.Peak * bus.Share / d.shares

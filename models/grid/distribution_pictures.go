@@ -26,8 +26,9 @@ func (d *distribution) pictures(f *sim.Final) ([]sim.Picture, error) {
 func (d *distribution) drawLoadPoints(t *tally) sim.Picture {
 	const most = 25
 	buses := d.loadPoints()
-	caption := fmt.Sprintf("The %d of %d load points with the longest time without supply. "+
-		"load_points.csv has all of them.", min(most, len(buses)), len(buses))
+	caption := fmt.Sprintf("Up to %d load points, by their time without supply in this run; "+
+		"load_points.csv has all. A few long repairs decide the order. For means with intervals, "+
+		"run a sweep with params.load_points.", most)
 	slices.SortStableFunc(buses, func(a, b int) int {
 		return cmp.Compare(t.byBus[b].saidi, t.byBus[a].saidi)
 	})

@@ -6,11 +6,7 @@ import (
 	"slices"
 )
 
-const (
-	noPlan = "none"
-	// noRow is the row of an error about a parameter that is no table.
-	noRow = -1
-)
+const noPlan = "none"
 
 // plannedLines returns the lines after params.without and then params.plan. New ties come last.
 func plannedLines(p *Params) ([]Line, error) {

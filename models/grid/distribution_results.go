@@ -119,13 +119,15 @@ func (d *distribution) results(f *sim.Final) (map[string]any, error) {
 	if len(d.reported) > 0 {
 		points := map[string]any{}
 		for _, bus := range d.reported {
-			points[d.Name(bus)] = t.byBus[bus].per(t.years).byName()
+			point := t.byBus[bus].per(t.years).byName()
+			delete(point, "caidi") // One bus has too few interruptions for a sweep to average this ratio.
+			points[d.Name(bus)] = point
 		}
 		results["load_points"] = points
 	}
 	if len(t.byYear) > 1 {
 		years := map[string]any{}
-		for _, index := range []string{"saifi", "saidi", "maifi", "eens"} {
+		for _, index := range []string{"saifi", "saidi"} {
 			values := t.sortedYears(index)
 			years[index] = map[string]any{
 				"p50": stats.Quantile(values, 0.5),

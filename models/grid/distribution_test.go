@@ -295,7 +295,7 @@ func TestFlawsOfADistributionNetworkAreNamed(t *testing.T) {
 	for want, set := range map[string]string{
 		`lines.csv:38.*loop: "S1", "S4", "S7", "S10", "T1", "S14", "S12"`: plan("T1,switch,,"),
 
-		`two sources: "S1", "S4"`:             "params.sources=[B2, B4]",
+		`two sources: "S4", "S1"`:             "params.sources=[B2, B4]",
 		`buses.csv:.*joins "LP7" to a source`: plan("S11,tie,,"),
 		`unknown bus "B22"`:                   "params.sources=[B22]",
 		`did you mean "recloser"`:             "params.plan=reclozer",

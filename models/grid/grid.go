@@ -70,9 +70,6 @@ func setup(b *sim.Builder, p *Params) error {
 	if err != nil {
 		return err
 	}
-	if n.shares <= 0 {
-		return errNoShares()
-	}
 	n.warnOfUnsupplied(b, p.Units)
 	b.SetLimits(sim.Limits{Lookahead: min(p.Latency, p.Islanding, p.Shedding)})
 	n.setEnd(b, p, 52*7*sim.Day)

@@ -11,10 +11,8 @@ import (
 // time a unit fails or is repaired.
 type island struct {
 	// buses are in breadth-first order from the lowest. Shares are added in this order.
-	buses  []int
-	shares float64
-	// positive is the sum of the shares above 0.
-	positive float64
+	buses    []int
+	shares   float64
 	capacity watts
 	// deficit is what the buses were last ordered to shed; it is valid if balanced is set.
 	deficit  watts
@@ -80,7 +78,6 @@ func (m *model) formIsland(s *operator, first, size int) *island {
 		bus := buses[i]
 		is.capacity += s.Buses[bus].Capacity
 		is.shares += m.buses[bus].Share
-		is.positive += max(0, m.buses[bus].Share)
 		for _, line := range m.Arcs(bus) {
 			if !s.Open.open[line.Edge] && islandOf[line.To] == nil {
 				islandOf[line.To], buses = is, append(buses, line.To)

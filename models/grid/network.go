@@ -48,6 +48,10 @@ func newNetwork(b *sim.Builder, p *Params) (n *network, err error) {
 		spec.Nodes = append(spec.Nodes, bus.Name)
 		n.shares += bus.Share
 	}
+	if n.shares <= 0 && p.usesShares() {
+		return nil, sim.BadParam("params.buses", "no bus has any load, or the buses feed in as much "+
+			"as they take: give the column share a sum above 0")
+	}
 	for _, l := range p.Lines {
 		spec.Edges = append(spec.Edges, sim.Edge{From: l.From, To: l.To})
 	}
@@ -93,10 +97,8 @@ func namesOf(buses []Bus) (names []string) {
 	return names
 }
 
-func errNoShares() error {
-	return sim.BadParam("params.buses", "no bus has any load, or the buses feed in as much as they "+
-		"take: give the column share a sum above 0")
-}
+// usesShares reports whether the loads of the buses are shares of the peak.
+func (p *Params) usesShares() bool { return len(p.Sources) == 0 || p.Peak > 0 && !p.busesHaveLoads() }
 
 // listNames quotes the names of the first of some rows, and counts the others.
 func listNames(rows []int, most int, name func(row int) string) string {
@@ -110,6 +112,9 @@ func listNames(rows []int, most int, name func(row int) string) string {
 	}
 	return list
 }
+
+// noRow is the row of an error about a parameter that is no table.
+const noRow = -1
 
 func badRow(table string, i int, format string, args ...any) error {
 	return &sim.ParamError{Path: "params." + table, Row: i + 1, Reason: fmt.Sprintf(format, args...)}

@@ -159,9 +159,11 @@ func (m *model) balanceIsland(c *sim.Context, s *operator, is *island) watts {
 	}
 	is.deficit, is.balanced = deficit, true
 	// Only the buses that take power shed any.
-	taking := is.positive
-	if s.Open.load < 0 {
-		taking = is.shares - is.positive
+	taking := 0.0
+	for _, bus := range is.buses {
+		if share := m.buses[bus].Share; (share > 0) == (s.Open.load > 0) {
+			taking += share
+		}
 	}
 	ordered := false
 	for _, bus := range is.buses {

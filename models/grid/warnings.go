@@ -83,12 +83,33 @@ func (p *Params) reviewRates(w *warnings) {
 	}) {
 		w.add("repair_time", "not used, because each line has its own or no rate of faults; remove it")
 	}
+	if len(p.Sources) == 0 && p.FaultsPerKM == 0 && p.TransformerFaults == 0 && !p.anyLine(hasRate) {
+		p.reviewDelays(w)
+	}
 	switch some := p.anyLine(func(l Line) bool { return l.Transformer }); {
 	case some && p.TransformerFaults == 0:
 		w.add("lines", "the transformers never fail at random; set params.transformer_faults_per_year")
 	case !some && p.TransformerFaults > 0:
 		w.add("transformer_faults_per_year", "not used, because no line has yes in the column "+
 			"transformer; fill it in")
+	}
+}
+
+// reviewDelays is for lines that never fail at random. A tag needs cannot see a column of rates.
+func (p *Params) reviewDelays(w *warnings) {
+	const (
+		defaultBreaker   = 80 * sim.Millisecond
+		defaultIslanding = 120 * sim.Millisecond
+		reason           = "not used, because no line ever fails; remove it"
+	)
+	if slices.ContainsFunc(p.Faults, func(f Fault) bool { return f.Kind == "line" }) {
+		return
+	}
+	if p.Breaker != defaultBreaker {
+		w.add("breaker_delay", reason)
+	}
+	if p.Islanding != defaultIslanding {
+		w.add("islanding_delay", reason)
 	}
 }
 
