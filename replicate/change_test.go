@@ -104,7 +104,7 @@ func TestParamsOfBuiltInModelsTakeEffectOrAreRefused(t *testing.T) {
 		"crowd":            "end=10 s;people=200;group_radius=5 m;surveyed=50",
 		"epidemic-world":   "end=4 d;infected=30;exact=100;travel=0.2;decay=1",
 		"grid-fault":       "",
-		"grid-rbts2":       "end=3650 d;transient=0.3;plan=recloser",
+		"grid-rbts2":       "end=365 d;faults_per_km_year=10;transformer_faults_per_year=1;transient=0.3;plan=recloser",
 		"ising":            "end=3 s;side=12;warmup=1 s;work=1",
 		"life-r-pentomino": "generations=20;report=[20];width=40;height=40;column=9;row=9",
 		"phold":            "end=4 s;entities=600;destinations=spatial",

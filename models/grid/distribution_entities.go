@@ -169,6 +169,7 @@ func (d *distribution) addLines(b *sim.Builder) {
 		Label:   func(_ sim.EntityID, s *feederLine) string { return d.lineName(s.Row) },
 		Derived: map[string]func(*feederLine) float64{"state": (*feederLine).shown},
 		Colour:  "state",
+		Hidden:  true, // The edges show the lines, and the buses get room for their names.
 	})
 	hazardOf := func(s *feederLine) *hazard { return &d.hazards[s.Row] }
 	failAtRandom(b, lines, hazardOf, func(c *sim.Context, s *feederLine, f drawnFault) {

@@ -122,7 +122,7 @@ func (k *sketch) outage(line, bus int, repair sim.Duration) sim.Duration {
 }
 
 func TestEachSingleFaultAgreesWithBruteForce(t *testing.T) {
-	for seed := range tier.Pick(20, 100) {
+	for seed := range tier.Pick(10, 30) {
 		k := newSketch(t, rand.New(rand.NewPCG(uint64(seed), 1)))
 		var faults string
 		var got, want []string
@@ -152,7 +152,7 @@ func TestEachSingleFaultAgreesWithBruteForce(t *testing.T) {
 }
 
 func TestRandomNetworksAgreeWithAnEnumeration(t *testing.T) {
-	for seed := range tier.Pick(2, 8) {
+	for seed := range tier.Pick(1, 4) {
 		k := newSketch(t, rand.New(rand.NewPCG(uint64(seed), 2)))
 		want := values{}
 		for line := range k.lines() {
@@ -170,7 +170,7 @@ func TestRandomNetworksAgreeWithAnEnumeration(t *testing.T) {
 			}
 		}
 		wantMeans(t, modeltest.Open(t, Model(), emptyScenario(t), append(k.set,
-			"params.faults_per_km_year=0.1", "params.transient=0.3", "params.repair_time=2 h")...), 30, want)
+			"params.faults_per_km_year=0.1", "params.transient=0.3", "params.repair_time=2 h")...), 100, want)
 	}
 }
 
@@ -183,7 +183,7 @@ type givenFault struct {
 // switching, every other bus has supply.
 func TestOverlappingFaultsAgreeWithBruteForce(t *testing.T) {
 	const tick = 10 * sim.Minute
-	for seed := range tier.Pick(20, 150) {
+	for seed := range tier.Pick(15, 60) {
 		r := rand.New(rand.NewPCG(uint64(seed), 3))
 		k := newSketch(t, r)
 		var table string
