@@ -84,14 +84,17 @@ func (r *resource) addWaits(f *sim.Final, list []*standstill) []*standstill {
 		if most := capacities.of(p.ID()).Max; r.follows && most > float64(s.room) {
 			s.room = int(most)
 		}
-		if awaitsMending(r.slot, p, *r.failures) {
-			s.helpers = []helper{{who: p.ID(), amount: s.room, mends: true}}
-			s.room = 0
-		}
 		for _, j := range r.line.jobs(p) {
 			if j.Deadline == sim.Never {
 				s.waits = append(s.waits, openWait{j.What.User, j.Since, j.What.Amount})
 			}
+		}
+		if awaitsMending(r.slot, p, *r.failures) {
+			s.helpers = []helper{{who: p.ID(), amount: s.room, mends: true}}
+			s.room = 0
+			s.usual = sim.Duration(f.End) / lastingShare
+			// The owner's wait for its own machine does not keep it from the repair.
+			s.waits = slices.DeleteFunc(s.waits, func(w openWait) bool { return w.who == p.ID() })
 		}
 		for _, h := range state.Holdings {
 			if h.End == (sim.Ref{}) && !(r.overlaps() && r.follows) {

@@ -77,7 +77,10 @@ templates:
       machine: {is: resource, on_failure: resume}
       wear: {is: failure, parts: [machine], %s}
       fitter: {is: ticket, for: hands}
-    rules: [{on: wear.down, do: fitter.request(hold=2 d)}, {on: fitter.released, do: wear.mend()}]
+      own: {is: ticket, for: machine}
+    rules:
+      - {on: wear.down, do: "fitter.request(hold=2 d); own.request(hold=1 h)"}
+      - {on: fitter.released, do: wear.mend()}
   job:
     parts: {hand: {is: ticket, for: hands}, work: {is: ticket, for: machine}}
     rules: [{on: start, do: hand.request()}, {at: 2 h, do: work.request(hold=2 h)}]
