@@ -68,7 +68,11 @@ func TestAnAdditionThatNeedsAnotherLeavesEarlierScenariosAlone(t *testing.T) {
 	if hashWith[after](t, rows) != hashWith[before](t, rows) {
 		t.Error("an unused default changes the hash")
 	}
-	if hashWith[after](t, rows, "params.on=true") == hashWith[after](t, rows, "params.on=true", "params.size=0") {
+	if hashWith[after](t, "a,length\n1,long") != hashWith[before](t, rows) {
+		t.Error("notes under the heading of an added column change the hash")
+	}
+	const clean = "a,length\n1,2"
+	if hashWith[after](t, clean, "params.on=true") == hashWith[after](t, clean, "params.on=true", "params.size=0") {
 		t.Error("a used default does not change the hash")
 	}
 }

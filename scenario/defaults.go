@@ -201,9 +201,9 @@ func (l *loader) reviewNewParams() {
 func paramName(path string) string { return strings.TrimPrefix(path, "params.") }
 
 // isGiven reports whether the scenario sets or varies the parameter at path.
-func (l *loader) isGiven(path string) bool {
-	return l.givenParam(paramName(path)) != nil ||
-		l.root.Present("sweep").Present("vary").Get(path) != nil
+func (t *tree) isGiven(path string) bool {
+	return t.givenParam(paramName(path)) != nil ||
+		t.root.Present("sweep").Present("vary").Get(path) != nil
 }
 
 // canReplace reports whether the values of an earlier declaration keep their meaning in f.

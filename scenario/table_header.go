@@ -162,8 +162,7 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 			c.unit = "km/h"
 		}
 		c.unitAssumed = c.unit == "" && !c.impliesUnit()
-		// A table from before an addition stays valid, even if one of its headings is similar.
-		if c.at < 0 && !t.ofPoints && c.tag.Get("rare") != "yes" && !c.isConditionalAddition() {
+		if c.at < 0 && !t.ofPoints && c.tag.Get("rare") != "yes" {
 			t.checkAbsent(c)
 		}
 		t.refuseUnreadable(c)

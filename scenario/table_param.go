@@ -44,7 +44,7 @@ func (b *binder) bindTable(f *field, path string, n *node, to reflect.Value) {
 	if n.Text == "" && f.hasDefault && f.defaultText == "" {
 		return // The empty default means that there is no table.
 	}
-	r := b.requestTable(f, path, n)
+	r := b.requestTable(b.withColumnsToRead(f), path, n)
 	if r == nil {
 		return
 	}
@@ -68,6 +68,19 @@ func (b *binder) bindTable(f *field, path string, n *node, to reflect.Value) {
 	maps.Copy(b.spellings, table.spellings)
 	b.tables[f.name] = table.file.named(r.shown)
 	to.Set(table.value)
+}
+
+// withColumnsToRead leaves the conditional additions out of a table, unless the scenario sets an
+// added parameter. An older scenario may have notes of any kind under those headings.
+func (b *binder) withColumnsToRead(table *field) *field {
+	isSet := func(f *field) bool { return f.tag.Get("added") == "yes" && b.isGiven("params."+f.name) }
+	if !slices.ContainsFunc(table.columns, (*field).isConditionalAddition) ||
+		slices.ContainsFunc(b.fields, isSet) {
+		return table
+	}
+	older := *table
+	older.columns = slices.DeleteFunc(slices.Clone(table.columns), (*field).isConditionalAddition)
+	return &older
 }
 
 // named returns the same positions in a file of another name.

@@ -69,8 +69,8 @@ type Line struct {
 	To   string `col:"to" doc:"bus at the other end"`
 
 	Length      float64      `col:"length" unit:"km" default:"0 km" min:"0 km" added:"yes" needs:"lines" doc:"length, for a rate per km"`
-	FaultsPerKM float64      `col:"faults_per_km_year" default:"0" min:"0" added:"yes" doc:"replaces params.faults_per_km_year"`
-	Faults      float64      `col:"faults_per_year" default:"0" min:"0" added:"yes" doc:"rate of the whole line, instead of a rate per km"`
+	FaultsPerKM float64      `col:"faults_per_km_year" default:"0" min:"0" added:"yes" needs:"lines" doc:"replaces params.faults_per_km_year"`
+	Faults      float64      `col:"faults_per_year" default:"0" min:"0" added:"yes" needs:"lines" doc:"rate of the whole line, instead of a rate per km"`
 	Repair      sim.Duration `col:"repair_time" unit:"h" default:"0 s" min:"0 s" added:"yes" needs:"lines" doc:"replaces params.repair_time"`
 	Transformer bool         `col:"transformer" default:"false" added:"yes" needs:"lines" doc:"whether a transformer is in series with the line"`
 

@@ -78,7 +78,9 @@ func (p *Params) reviewRates(w *warnings) {
 	}
 	warnOfRows(w, "lines", p.Lines, "the line has a rate per km but no length, so it never fails; "+
 		"give it a length", func(l Line) bool { return l.FaultsPerKM > 0 && l.Length == 0 })
-	if p.Repair > 0 && !p.anyLine(func(l Line) bool {
+	// Without sources, this parameter is what makes the scenario read the lines' own rates.
+	enablesRates := len(p.Sources) == 0 && p.anyLine(hasRate)
+	if p.Repair > 0 && !enablesRates && !p.anyLine(func(l Line) bool {
 		return l.Repair == 0 && (hasRate(l) || needsRate(l) && p.FaultsPerKM > 0)
 	}) {
 		w.add("repair_time", "not used, because each line has its own or no rate of faults; remove it")
