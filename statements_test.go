@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"strings"
 	"testing"
 )
@@ -11,6 +12,18 @@ import (
 // One statement does one thing. Two values are allowed, for swaps and for pairs such as x and y,
 // and so are any number of results from one call.
 func TestNoStatementAssignsMoreThanTwoValues(t *testing.T) {
+	eachNodeOfSource(t, func(node ast.Node) bool { return valuesAssigned(node) > 2 },
+		"more than 2 values in one statement: assign them one by one")
+}
+
+// Of the results of one call, the condition needs to use only one.
+func TestAnIfAssignsOnlyWhatItsConditionUses(t *testing.T) {
+	eachNodeOfSource(t, assignsWithoutAsking,
+		"the condition does not use what the head assigns: give the assignment a line of its own")
+}
+
+// eachNodeOfSource reports the faulty nodes of all Go files but tests.
+func eachNodeOfSource(t *testing.T, isFaulty func(ast.Node) bool, complaint string) {
 	positions := token.NewFileSet()
 	checked := 0
 	for _, name := range filesOfModule(t, ".go") {
@@ -23,9 +36,8 @@ func TestNoStatementAssignsMoreThanTwoValues(t *testing.T) {
 		}
 		checked++
 		for node := range ast.Preorder(file) {
-			if n := valuesAssigned(node); n > 2 {
-				t.Errorf("%s: got %d values in one statement, want at most 2: assign them one by one",
-					positions.Position(node.Pos()), n)
+			if isFaulty(node) {
+				t.Errorf("%s: %s", positions.Position(node.Pos()), complaint)
 			}
 		}
 	}
@@ -43,4 +55,33 @@ func valuesAssigned(node ast.Node) int {
 		return len(node.Values)
 	}
 	return 0
+}
+
+func assignsWithoutAsking(node ast.Node) bool {
+	head, isIf := node.(*ast.IfStmt)
+	if !isIf {
+		return false
+	}
+	switch statement := head.Init.(type) {
+	case *ast.IncDecStmt:
+		return !contains(head.Cond, statement.X)
+	case *ast.AssignStmt:
+		used := 0
+		for _, target := range statement.Lhs {
+			if contains(head.Cond, target) {
+				used++
+			}
+		}
+		return used < len(statement.Rhs)
+	}
+	return false
+}
+
+func contains(whole, part ast.Expr) bool {
+	for node := range ast.Preorder(whole) {
+		if e, ok := node.(ast.Expr); ok && types.ExprString(e) == types.ExprString(part) {
+			return true
+		}
+	}
+	return false
 }

@@ -87,7 +87,8 @@ func (a Access) check(r *http.Request, need Role) (caller, *Error) {
 		return caller{}, nil
 	}
 	c, err := a.authenticate(r)
-	if c.address = r.RemoteAddr; err == nil && c.role < need {
+	c.address = r.RemoteAddr
+	if err == nil && c.role < need {
 		err = Errorf(Forbidden, "this request requires role %v, but the token has role %v", need, c.role)
 	}
 	return c, err

@@ -62,7 +62,8 @@ func (s *Server) logChanges(next connect.UnaryFunc) connect.UnaryFunc {
 			if err == nil && a.Any().(*pb.SubmitResponse).SampleWanted {
 				return a, nil
 			}
-			if about = []any{"name", clip(q.Name), "priority", q.Spec.GetPriority()}; err == nil {
+			about = []any{"name", clip(q.Name), "priority", q.Spec.GetPriority()}
+			if err == nil {
 				about = append([]any{"job", a.Any().(*pb.SubmitResponse).Job}, about...)
 			}
 		case interface{ GetJob() string }:

@@ -171,7 +171,8 @@ func (c *Client) post(ctx context.Context, job, call string, q, reply any) error
 		ctx, cancel := context.WithTimeout(ctx, c.options.Call)
 		defer cancel()
 		status, text, err := c.fetch(ctx, http.MethodPost, node.url+pathJobs+url.PathEscape(job)+call, bytes.NewReader(body))
-		if data, early = text, status == http.StatusTooEarly; early {
+		data, early = text, status == http.StatusTooEarly
+		if early {
 			return nil
 		}
 		return err

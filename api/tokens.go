@@ -117,7 +117,8 @@ func (t *Tokens) reload(log *slog.Logger) {
 		return
 	}
 	now, err := LoadTokens(t.path)
-	if t.read = time.Now(); err != nil {
+	t.read = time.Now()
+	if err != nil {
 		if t.trouble != err.Error() {
 			t.trouble = err.Error()
 			log.Warn("the tokens cannot be reloaded; the previous ones stay valid", "error", err)
@@ -190,7 +191,8 @@ func parseToken(words []string, line int, before []token) (token, error) {
 	k := token{line: line}
 	// The name has a prefix so that it cannot swap places with the token, and become one.
 	if len(words) == 3 && strings.HasPrefix(words[2], "name=") {
-		if k.name, words = words[2][len("name="):], words[:2]; !validName(k.name) {
+		k.name, words = words[2][len("name="):], words[:2]
+		if !validName(k.name) {
 			return k, fmt.Errorf("the name must be 1 to %d bytes of printable text", control.MaxUser)
 		}
 	}

@@ -216,7 +216,8 @@ func (p *randomParams) declare(b *sim.Builder) {
 		h := uint64(0)
 		for _, k := range []sim.Kind[personState]{m.walker, m.post} {
 			sim.Each(f, k, func(id sim.EntityID, s *personState) {
-				if h = sim.Digest(h, uint64(id), s.Hash^uint64(len(s.List))); m.spatial {
+				h = sim.Digest(h, uint64(id), s.Hash^uint64(len(s.List)))
+				if m.spatial {
 					h = sim.DigestBytes(h, fmt.Append(nil, f.Position(id)))
 				}
 			})

@@ -124,7 +124,8 @@ func (p *participant) learned(c *gate.Change, answer control.Answered) {
 	case answer.Error != "":
 		w.fail("the log refuses %s: %s", answer.Key, answer.Error)
 	case c.Gone != "":
-		if p.gone = true; p.committed < len(p.steps) {
+		p.gone = true
+		if p.committed < len(p.steps) {
 			w.inputs.Released++
 			p.steps = p.steps[:p.committed]
 			w.rerunReference(p.job)

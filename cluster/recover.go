@@ -136,7 +136,8 @@ func replay(store opened, m *machine) (term, index uint64, err error) {
 		if err := store.logs.GetLog(index+1, &l); err != nil {
 			return 0, 0, fmt.Errorf("reading entry %d of the log: %w", index+1, err)
 		}
-		if term = l.Term; l.Type == raft.LogCommand {
+		term = l.Term
+		if l.Type == raft.LogCommand {
 			m.Apply(&l)
 		}
 	}

@@ -82,7 +82,8 @@ func (c *Coordinator) awaitsLeaving(end sim.Time) bool {
 	if r.fence() == sim.Never || r.stopping || r.job.Phase == Suspending {
 		return false
 	}
-	if r.endingAt = end; r.floorSent < end {
+	r.endingAt = end
+	if r.floorSent < end {
 		c.sendFloor(end)
 	}
 	return true

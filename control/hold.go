@@ -50,7 +50,8 @@ func (c *Coordinator) steer() {
 	switch wanted := h.Job == r.job.ID; {
 	case wanted:
 		now := min(r.reached(), r.shape.End)
-		if h.reached = max(h.reached, now); h.fresh || !r.steered {
+		h.reached = max(h.reached, now)
+		if h.fresh || !r.steered {
 			c.holdFrom(max(r.maxGranted(), now))
 		}
 	case r.steered:
@@ -69,7 +70,8 @@ func (c *Coordinator) holdFrom(least sim.Time) {
 
 // resetPace replaces the pace, without delaying a cut or stop that has already been decided on.
 func (r *run) resetPace(factor float64, at sim.Time, now time.Duration) {
-	if r.pace = lbts.NewPace(factor, at, now); r.stopping || r.checkpoints.capLowered {
+	r.pace = lbts.NewPace(factor, at, now)
+	if r.stopping || r.checkpoints.capLowered {
 		r.pace.Lift(r.cap)
 	}
 }

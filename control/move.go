@@ -125,7 +125,8 @@ func (s *State) stop(j *Job, c *Move) {
 	default:
 		j.Reason = by + " before it started"
 	}
-	if j.Phase = Done; c.Cause != "" {
+	j.Phase = Done
+	if c.Cause != "" {
 		s.Outcomes.add(OutcomeStopped)
 	}
 }

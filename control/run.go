@@ -525,7 +525,8 @@ func (c *Coordinator) startSolver() {
 	// run before the recorder's floor. Nor before the last cut, which can lie beyond all grants.
 	least := max(r.maxGranted(), r.cutAt, r.members[r.job.Recorder].frozen.Floor)
 	r.resetWindows(least)
-	if r.pace = lbts.NewPace(r.job.Pace, least, c.clock.now); c.hold.Job == r.job.ID {
+	r.pace = lbts.NewPace(r.job.Pace, least, c.clock.now)
+	if c.hold.Job == r.job.ID {
 		c.holdFrom(least)
 	} else if r.repeatsInputs() {
 		r.pace.Lift(r.fence()) // live sources go on meanwhile

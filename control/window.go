@@ -84,7 +84,8 @@ func (c *Coordinator) moveWindow() {
 		return
 	}
 	// If the floor has jumped over a whole window, events are too far apart for promises.
-	if w.end = end; floor > last.Add(width) && !r.sync.speculative {
+	w.end = end
+	if floor > last.Add(width) && !r.sync.speculative {
 		return
 	}
 	w.open, end = true, r.solver.Window(width)

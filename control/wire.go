@@ -203,11 +203,13 @@ func appendAsides(dst []byte, a *Asides) []byte {
 	if a.Window != 0 {
 		dst = appendDuration(dst, a.Window)
 	}
-	if s := &a.Speculated; bits&asideSpeculated != 0 {
+	s := &a.Speculated
+	if bits&asideSpeculated != 0 {
 		dst = number(number(number(dst, s.Counts.Rounds), s.Counts.Kept), s.Counts.Undone)
 		dst = flag(appendTime(dst, s.Reached), s.Promising)
 	}
-	if d := &a.Deferred; bits&asideDeferred != 0 {
+	d := &a.Deferred
+	if bits&asideDeferred != 0 {
 		dst = flag(appendTime(flag(dst, d.Any), d.From), d.Inexact)
 	}
 	return dst

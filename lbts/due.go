@@ -52,7 +52,8 @@ func (r *regionSet) empty() {
 
 // waiting returns the waits. They exist only for callers of Await and Due.
 func (s *Solver) waiting() *waits {
-	if n := s.n; s.waits == nil {
+	n := s.n
+	if s.waits == nil {
 		s.waits = &waits{
 			until: make([]sim.Time, n), low: make(tree, treeSize(n)),
 			held: make([][]hold, n), holder: make([]int32, n), place: make([]int32, n),
@@ -76,7 +77,8 @@ func (w *waits) restart() {
 
 func (w *waits) setUntil(i int, t sim.Time) {
 	if old := w.until[i]; old != t {
-		if w.until[i] = t; len(w.low) > 0 {
+		w.until[i] = t
+		if len(w.low) > 0 {
 			w.low.update(w.until, i, old)
 		}
 	}

@@ -52,7 +52,8 @@ func (m *Matrix) Set(from, to int, d sim.Duration) {
 		}
 		return
 	}
-	if m.closed = false; m.sparse != nil {
+	m.closed = false
+	if m.sparse != nil {
 		m.sparse.set(from, to, d)
 		return
 	}
@@ -99,7 +100,8 @@ func (m *Matrix) Least(to int) sim.Duration {
 // copyOf makes m a copy of a closed matrix, and reuses its memory.
 func (m *Matrix) copyOf(closed *Matrix) {
 	d := append(m.d[:0], closed.d...)
-	if *m = *closed; m.sparse == nil {
+	*m = *closed
+	if m.sparse == nil {
 		m.d = d
 		return
 	}

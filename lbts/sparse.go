@@ -250,7 +250,8 @@ func (m *Matrix) List() []sim.Duration {
 	}
 	list := make([]sim.Duration, m.n*m.n)
 	for k := range list {
-		if list[k] = sim.Forever; k%m.n != k/m.n {
+		list[k] = sim.Forever
+		if k%m.n != k/m.n {
 			list[k] = m.At(k%m.n, k/m.n)
 		}
 	}

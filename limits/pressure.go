@@ -78,7 +78,8 @@ func (c cgroup) watchPressure(stop <-chan struct{}, processes int64, see func(Pr
 		if swap > 0 {
 			p.Used += c.swapped()
 		}
-		if low = min(low, p.Used); age >= growthWindow {
+		low = min(low, p.Used)
+		if age >= growthWindow {
 			lowBefore = low
 			low = p.Used
 			age = 0

@@ -226,7 +226,8 @@ func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counter
 	if !b.endTrial(m, points) {
 		c = nil
 	}
-	if b.leaps++; c == nil || !c.Leap {
+	b.leaps++
+	if c == nil || !c.Leap {
 		b.leaps = 0
 	}
 	switch {

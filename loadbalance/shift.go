@@ -130,7 +130,8 @@ func (s *shifter) plan(points []Point) *Change {
 		from, to := s.m.Region(p.Pos), next.Region(p.Pos)
 		before[from] += p.Weight
 		after[to] += p.Weight
-		if differs = differs || from != to; p.Region != to {
+		differs = differs || from != to
+		if p.Region != to {
 			c.Moved += p.Entities
 		}
 	}

@@ -70,7 +70,8 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 	}
 	piece = le.AppendUint64(piece, uint64(p.balanced.LongestPause))
 	piece = le.AppendUint64(le.AppendUint64(le.AppendUint64(piece, p.speculation.Rounds), p.speculation.Kept), p.speculation.Undone)
-	if piece = append(piece, 0); p.speculative {
+	piece = append(piece, 0)
+	if p.speculative {
 		piece[len(piece)-1] = 1
 	}
 	piece = t.outlook.append(piece)

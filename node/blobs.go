@@ -62,7 +62,8 @@ func (b *blobs) take(i uint64) []byte {
 	data := b.data[i]
 	b.data[i] = nil
 	b.free = append(b.free, uint32(i))
-	if b.used--; b.log != nil {
+	b.used--
+	if b.log != nil {
 		b.log.payloads.add(b.log.logTime, blobChange{taken: true, data: data})
 	}
 	return data

@@ -243,7 +243,8 @@ func (k *Capture) Next(put Put) (more bool, err error) {
 		}
 		fallthrough
 	case eventsPhase:
-		if err = s.writeEvents(put); s.phase != eventsPhase {
+		err = s.writeEvents(put)
+		if s.phase != eventsPhase {
 			k.thaw(s)
 			k.current = (k.current + 1) % len(k.regions)
 		}

@@ -122,7 +122,8 @@ func newChooser(p *sim.Program, o Options) *chooser {
 
 // chooseWith has ch, which may be nil, review the run from time t on. No event may have run yet.
 func (c *localRun) chooseWith(ch *chooser, t sim.Time) {
-	if c.chooser = ch; ch == nil {
+	c.chooser = ch
+	if ch == nil {
 		return
 	}
 	if ch.drawn == nil {

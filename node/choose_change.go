@@ -58,7 +58,8 @@ func (c *localRun) changeRegions(ctx context.Context, o *Options) (*localRun, er
 	}
 	next.takeOver(c, t)
 	if s := next.saver; s != nil {
-		if s.next = c.saver.next; s.isDue(t) {
+		s.next = c.saver.next
+		if s.isDue(t) {
 			next.startCheckpoint(t)
 		}
 		next.setCut(t)

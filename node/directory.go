@@ -178,7 +178,8 @@ func (d *directory) setAll(entries []entry) (replaced sim.EntityID) {
 		prefetch.Lines(lines)
 	}
 	for i, e := range entries {
-		if s := d.shardOf(e.id); d.exclusive {
+		s := d.shardOf(e.id)
+		if d.exclusive {
 			lines[i] = s.places.Address(uint64(e.id))
 		} else {
 			s.RLock()

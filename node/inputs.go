@@ -28,7 +28,8 @@ type inputCursor struct {
 
 // seek moves to the first input at or after t.
 func (c *inputCursor) seek(j *sim.Journal, t sim.Time) {
-	if *c = (inputCursor{at: sim.Never, from: t}); j != nil {
+	*c = (inputCursor{at: sim.Never, from: t})
+	if j != nil {
 		c.at = t
 		c.read(j)
 	}
@@ -54,7 +55,8 @@ func (c *inputCursor) read(j *sim.Journal) {
 }
 
 func (c *inputCursor) settle() {
-	if c.at = max(c.fence, c.from); c.taken < len(c.final) {
+	c.at = max(c.fence, c.from)
+	if c.taken < len(c.final) {
 		c.at = c.final[c.taken].Time
 	}
 }

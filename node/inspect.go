@@ -74,7 +74,8 @@ func (p *Part) Unsent(yield func(to int, data []byte)) {
 func Moves(parcel []byte, yield func(id sim.EntityID, to int)) error {
 	d := newReader(parcel)
 	for range d.count(10) {
-		if id, to := sim.EntityID(d.Uint64()), d.region(MaxRegions); d.Err() == nil {
+		id, to := sim.EntityID(d.Uint64()), d.region(MaxRegions)
+		if d.Err() == nil {
 			yield(id, to)
 		}
 	}

@@ -49,7 +49,8 @@ func (c *localRun) runRounds(worker int) bool {
 func (c *localRun) reportAll() {
 	reports := make([]lbts.Report, len(c.own))
 	for i, r := range c.own {
-		if reports[i] = (lbts.Report{Region: i, Next: r.next()}); r.failure != nil {
+		reports[i] = (lbts.Report{Region: i, Next: r.next()})
+		if r.failure != nil {
 			reports[i].Next = min(r.next(), r.failure.Time)
 		}
 	}

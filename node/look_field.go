@@ -20,7 +20,8 @@ func strides(p *sim.Program, q *FrameQuestion) []int {
 	for _, f := range fields {
 		width, height := float64(f.Width), float64(f.Height)
 		if b := q.Box; b != nil {
-			if height = min(height, (b.Max.Y-b.Min.Y)/f.Size); b.Min.X < b.Max.X {
+			height = min(height, (b.Max.Y-b.Min.Y)/f.Size)
+			if b.Min.X < b.Max.X {
 				width = min(width, (b.Max.X-b.Min.X)/f.Size)
 			}
 		}

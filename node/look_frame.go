@@ -148,7 +148,8 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 				return // an empty cell of a grid
 			}
 			if len(q.Where) > 0 {
-				if f.Tested++; !where.passes(r, slot, t) {
+				f.Tested++
+				if !where.passes(r, slot, t) {
 					if slices.Contains(q.Selected, e.id) {
 						f.Failed = append(f.Failed, e.id)
 					}
@@ -254,7 +255,8 @@ func (f *Frame) condense() {
 func (f *Frame) cell(x, y float64) (i int, inside bool) {
 	x, width := x-f.Box.Min.X, f.Box.Max.X-f.Box.Min.X
 	if width < 0 { // across the antimeridian
-		if width += 360; x < 0 {
+		width += 360
+		if x < 0 {
 			x += 360
 		}
 	}
@@ -277,7 +279,8 @@ func (f *Frame) merge(g *Frame) *Frame {
 	f.Passed += g.Passed
 	f.Failed = append(f.Failed, g.Failed...)
 	f.Arcs, f.Figures = append(f.Arcs, g.Arcs...), f.Figures.merge(g.Figures)
-	if f.Links = append(f.Links, g.Links...); g.Density != nil && f.Density == nil {
+	f.Links = append(f.Links, g.Links...)
+	if g.Density != nil && f.Density == nil {
 		f.condense()
 	}
 	for i := range min(len(f.Density), len(g.Density)) {

@@ -69,7 +69,8 @@ func (c *scheduler) read(q *ReadQuestion, t sim.Time) *Readings {
 		g.attributes, g.readers = slices.Clone(q.Attributes), make([]*kindReader, len(w.prog.Kinds))
 		g.found.Values = make([]Packed[float64], len(q.Attributes)+publishedLists)
 	}
-	if g.found.Values = g.found.Values[:len(q.Attributes)]; q.Published {
+	g.found.Values = g.found.Values[:len(q.Attributes)]
+	if q.Published {
 		g.found.Values = g.found.Values[:len(q.Attributes)+publishedLists]
 	}
 	g.found.IDs = g.found.IDs[:0]
@@ -139,7 +140,8 @@ func (g *reading) addPublished(r *region, t sim.Time) {
 	for _, slot := range g.slots {
 		var at, v sim.Vec
 		if r.view != nil {
-			if at = r.view.position(slot, t); r.view.published(slot) {
+			at = r.view.position(slot, t)
+			if r.view.published(slot) {
 				v = r.world.space.Velocity(r.view.latest(slot), t)
 			}
 		}

@@ -88,7 +88,8 @@ func (r *region) pack(slot uint32, to int) *packedEntity {
 	if r.view == nil {
 		return a
 	}
-	if a.lead = r.view.lead(slot); !r.view.published(slot) {
+	a.lead = r.view.lead(slot)
+	if !r.view.published(slot) {
 		a.anchor = r.view.places[slot]
 		return a
 	}
@@ -114,7 +115,8 @@ func (w *world) encodeParcels(out []*parcel) [][]byte {
 			continue
 		}
 		p.moves = out[w.members.me].moves
-		if encoded[m] = p.append(nil); len(w.prog.Tiles) > 0 {
+		encoded[m] = p.append(nil)
+		if len(w.prog.Tiles) > 0 {
 			encoded[m] = appendShares(encoded[m], p.shares)
 		}
 		if plain {
@@ -360,7 +362,8 @@ func (r *region) queueDecoded(d *reader, m *sim.Message, at place, blob []byte, 
 		d.Fail(err)
 		return
 	}
-	if m.Dst = uint64(at); blob != nil {
+	m.Dst = uint64(at)
+	if blob != nil {
 		m.Body.A = r.blobs.put(append(alignedBytes(len(blob))[:0], blob...))
 	}
 	r.queue.PushPending(m, cancelled)

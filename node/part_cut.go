@@ -14,7 +14,8 @@ import (
 func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.captureBlocked = true; p.reserved > 0 {
+	p.captureBlocked = true
+	if p.reserved > 0 {
 		p.waitForCapture()
 	}
 	if p.running > 0 || p.cutting >= 0 {

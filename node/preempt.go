@@ -44,7 +44,8 @@ func (c *scheduler) preempt() {
 
 // setHold sets or clears the hold flag. Setting it preempts the running regions.
 func (c *scheduler) setHold(on bool) {
-	if c.hold = on; on {
+	c.hold = on
+	if on {
 		c.preempt()
 		c.grants.giveUpRound()
 	}

@@ -281,7 +281,8 @@ func (x *restorer) rest(d *reader, kind byte) {
 			w.past.add(c)
 		}
 	case savedWarnings:
-		if list := d.warnings(); d.Err() == nil {
+		list := d.warnings()
+		if d.Err() == nil {
 			w.past.warnings.add(&list)
 		}
 	case savedWaiting:
@@ -304,7 +305,8 @@ func (x *restorer) rest(d *reader, kind byte) {
 			x.setOutput(to, away.append(append(x.out[to], restoreWrites)))
 		}
 	case savedOrphan:
-		if t := d.time(); d.Err() == nil {
+		t := d.time()
+		if d.Err() == nil {
 			x.orphan(t)
 		}
 	default:
@@ -334,7 +336,8 @@ func (w *world) known(id sim.EntityID) bool {
 // takePublication queues a pending publication in its owner's region if that is local. The
 // publication of a removed entity is queued once in every local region.
 func (w *world) takePublication(heard map[publicationID]bool, p *publication) {
-	if at := w.dir.find(p.id); w.known(p.id) {
+	at := w.dir.find(p.id)
+	if w.known(p.id) {
 		if w.isHere(at, p.id) && w.rs[at.region()].view != nil {
 			w.rs[at.region()].view.receive(p)
 		}

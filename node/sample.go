@@ -66,7 +66,8 @@ func (r *region) pick(slots []uint32, t sim.Time, n int) []loadbalance.Sample {
 			list[i].Seconds = seconds
 			slot = r.costs.draw(stretch, fp.Unfused(seconds*float64(random>>11)/(1<<53)))
 		}
-		if list[i].Entities = float64(len(stretch)); r.view != nil {
+		list[i].Entities = float64(len(stretch))
+		if r.view != nil {
 			list[i].Pos = r.world.space.Wrap(r.view.position(slot, t))
 		} else {
 			list[i].Pos = r.world.placement.OnLine(r.ents.at(slot).id)

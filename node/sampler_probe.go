@@ -42,7 +42,8 @@ func withHandlers(plain []regionKind, wrap func(eventType, sim.Handler) sim.Hand
 	kinds := slices.Clone(plain)
 	for i := range kinds {
 		k := &kinds[i]
-		if k.handlers = slices.Clone(k.handlers); k.start != nil {
+		k.handlers = slices.Clone(k.handlers)
+		if k.start != nil {
 			k.start = wrap(eventType{uint16(i), sim.StartEvent}, k.start)
 		}
 		for event, h := range k.handlers {
@@ -57,7 +58,8 @@ func withHandlers(plain []regionKind, wrap func(eventType, sim.Handler) sim.Hand
 // runProbe runs one event as a probe.
 func (s *Sampler) runProbe(until sim.Time) error {
 	r, next := s.r, s.r.queue.Upcoming()
-	if s.expected = (expectedEvent{}); next != nil {
+	s.expected = (expectedEvent{})
+	if next != nil {
 		if slot := place(next.Dst).slot(); slot < r.ents.used {
 			s.expected = expectedEvent{r.ents.at(slot).id, r.ents.at(slot).last}
 		}
@@ -73,7 +75,8 @@ func (s *Sampler) probed(t eventType, h sim.Handler) sim.Handler {
 	return func(c *sim.Context, state unsafe.Pointer, m *sim.Message) {
 		r, e := s.r, s.r.self
 		p := probe{to: s.describe(r.slot, m.Time)}
-		if p.from = p.to; m.Source() != 0 {
+		p.from = p.to
+		if m.Source() != 0 {
 			if there, slot := r.world.locate(m.Source()); there != nil {
 				p.from = s.describe(slot, m.Time)
 			}
@@ -185,7 +188,8 @@ func regionsByID(probes []probe, owner []uint16, regions int) (list []uint16) {
 		to := uint16(uint64(p.to.id) % uint64(regions))
 		from := to
 		if last := sim.EntityID(len(owner)); p.to.id <= last {
-			if to, from = owner[p.to.id-1], owner[p.to.id-1]; p.from.id <= last {
+			to, from = owner[p.to.id-1], owner[p.to.id-1]
+			if p.from.id <= last {
 				from = owner[p.from.id-1]
 			}
 		}

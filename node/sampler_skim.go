@@ -41,7 +41,8 @@ func (s *Sampler) learn(t eventType, gap sim.Duration, acts bool) {
 		h = &habit{gaps: map[sim.Duration]int{}}
 		s.habits[t] = h
 	}
-	if h.probes, h.acts = h.probes+1, h.acts || acts; gap > 0 && !h.acts {
+	h.probes, h.acts = h.probes+1, h.acts || acts
+	if gap > 0 && !h.acts {
 		h.gaps[gap]++
 	}
 }
@@ -72,7 +73,8 @@ func (s *Sampler) onlookers() map[eventType]sim.Duration {
 		if t.event == sim.StartEvent {
 			continue
 		}
-		if all += h.probes; h.interval() > 0 {
+		all += h.probes
+		if h.interval() > 0 {
 			intervals[t], skipped = h.interval(), skipped+h.probes
 		}
 	}
@@ -94,14 +96,16 @@ func (s *Sampler) skim(ctx context.Context, intervals map[eventType]sim.Duration
 		if err := s.runFor(ctx, from, until, wall); err != nil || left == 1 || until >= s.sample.End {
 			return err
 		}
-		if from = until; s.sample.Reached() == until {
+		from = until
+		if s.sample.Reached() == until {
 			continue
 		}
 		began := time.Now()
 		if err := s.skip(ctx, intervals, until); err != nil {
 			return err
 		}
-		if skipping, s.sample.End = time.Since(began), s.expectedEnd(); s.sample.End <= until {
+		skipping, s.sample.End = time.Since(began), s.expectedEnd()
+		if s.sample.End <= until {
 			break
 		}
 		// A period ends at an event. It must start at one too, or it would seem too quiet.

@@ -268,7 +268,8 @@ func (c *counts) append(dst []byte) []byte {
 	for _, v := range [...]uint64{c.events, c.dropped, c.removedDigest} {
 		dst = le.AppendUint64(dst, v)
 	}
-	if dst = append(dst, 0); c.stopAsked {
+	dst = append(dst, 0)
+	if c.stopAsked {
 		dst[len(dst)-1] = 1
 	}
 	if c.warnings != (warnings{}) {

@@ -71,7 +71,8 @@ func (w *world) takeRoster(owner []uint16) (roster, error) {
 			}
 			continue
 		}
-		if n++; !p.HasState(sim.EntityID(i + 1)) {
+		n++
+		if !p.HasState(sim.EntityID(i + 1)) {
 			return roster{}, fmt.Errorf("model %s: the state of entity %d is missing: setup must add the same entities each time that it runs", p.Model.Name, i+1)
 		}
 	}

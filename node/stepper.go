@@ -113,7 +113,8 @@ func (s *Stepper) counted(_ eventType, h sim.Handler) sim.Handler {
 		*e = Handled{Message: m, Entity: r.self.id, Kind: r.self.kind, r: r}
 		s.watcher.Before(e)
 		h(c, state, m)
-		if e.Observations = r.obs.obs[before:]; s.watcher.After(e) {
+		e.Observations = r.obs.obs[before:]
+		if s.watcher.After(e) {
 			s.stopped = true
 			r.sliceEnd.Store(0)
 		}

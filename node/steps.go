@@ -228,7 +228,8 @@ func (r *region) finishTurn(queued int) {
 	for i := range s.followUps {
 		r.queue.Push(&s.followUps[i])
 	}
-	if s.followUps = s.followUps[:0]; r.queue.Len() != queued && r.queue.HoldsAt(s.at) {
+	s.followUps = s.followUps[:0]
+	if r.queue.Len() != queued && r.queue.HoldsAt(s.at) {
 		s.inTurn = false
 		r.handle(s.at + 1)
 		s.inTurn = true

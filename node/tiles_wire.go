@@ -149,7 +149,8 @@ func (w *world) readShares(d *reader) {
 		var s tileShare
 		for range d.count(4 + 4) {
 			c := tileCopy{d.Uint32(), d.blob()}
-			if s.copies = append(s.copies, c); int(c.tile) >= len(w.prog.Tiles) {
+			s.copies = append(s.copies, c)
+			if int(c.tile) >= len(w.prog.Tiles) {
 				d.fail("tile %d of %d", c.tile, len(w.prog.Tiles))
 			}
 		}

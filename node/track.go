@@ -123,7 +123,8 @@ func (r *rolling) wrote(number uint64, end uint32) {
 		}
 	}
 	r.shares = append(r.shares, rolled{number, end})
-	if r.next = end; end == lastSlot {
+	r.next = end
+	if end == lastSlot {
 		r.next = 0
 	}
 }

@@ -251,7 +251,8 @@ func (s *speculator) undoEvents(edge sim.Time) {
 // commitEvents counts the events that are left in the log, and empties it.
 func (s *speculator) commitEvents() {
 	r, kept := s.region, uint64(len(s.handled))
-	if r.now = s.safeNow; kept > 0 {
+	r.now = s.safeNow
+	if kept > 0 {
 		r.now = s.handled[kept-1].msg.Time
 		r.load.estimateWindows(s.handled[0].msg.Time, r.now, kept)
 	}

@@ -116,7 +116,8 @@ func (s *speculator) settleView(edge sim.Time) {
 				v.scene.Hide(x.inScene)
 			}
 		}
-		if v.due = min(v.due, x.visible); x.isOwn {
+		v.due = min(v.due, x.visible)
+		if x.isOwn {
 			v.sent.unpop(&x.publication)
 		} else {
 			v.remote.push(&x.publication)

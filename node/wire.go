@@ -167,7 +167,8 @@ func (d *reader) message(m *sim.Message) (blob []byte, cancelled bool) {
 func (w *world) checkBlob(m *sim.Message, blob []byte) error {
 	size := 0
 	if e := int(m.Event()); e < len(w.prog.Events) && w.prog.Events[e].Large() {
-		if size = w.prog.Events[e].Size; w.prog.Events[e].Variable {
+		size = w.prog.Events[e].Size
+		if w.prog.Events[e].Variable {
 			size = min(max(len(blob), 1), sim.MaxPayload)
 		}
 	}

@@ -55,7 +55,8 @@ type post struct {
 
 // resetPost starts over for the epoch of a job, which may be nil.
 func (l *Loop) resetPost(job *control.Job) {
-	if l.post = (post{job: job}); job == nil {
+	l.post = (post{job: job})
+	if job == nil {
 		return
 	}
 	p := &l.post
@@ -182,7 +183,8 @@ func (l *Loop) sendUp() {
 // release sends the held reports if their time has come, or if the clock has gone back.
 func (l *Loop) release(now time.Duration) {
 	p := &l.post
-	if p.wait = 0; len(p.up.Letters) == 0 {
+	p.wait = 0
+	if len(p.up.Letters) == 0 {
 		return
 	}
 	if since := now - p.upAt; since >= 0 && since < p.Hold {

@@ -187,7 +187,8 @@ func (c *Client) send(ctx context.Context, last Request) (*Reply, error) {
 			return nil, err
 		}
 		c.noteRefused(r, n)
-		if c.unsent, c.next = c.unsent[n:], c.next+uint64(n); final {
+		c.unsent, c.next = c.unsent[n:], c.next+uint64(n)
+		if final {
 			return r, nil
 		}
 	}
@@ -203,7 +204,8 @@ func (c *Client) dropRepeats(ctx context.Context) error {
 		}
 		compared := min(max(r.Compared, 0), n)
 		c.noteRefused(r, compared)
-		if c.unsent, c.again = c.unsent[compared:], r.Again; compared < n && r.Again != 0 {
+		c.unsent, c.again = c.unsent[compared:], r.Again
+		if compared < n && r.Again != 0 {
 			c.again, c.diverged = 0, true
 		}
 	}

@@ -148,7 +148,8 @@ func (d *Description) Question(kinds, attributes []string) (*node.ReadQuestion, 
 	q := &node.ReadQuestion{Attributes: attributes}
 	var names, known []string
 	for i, k := range d.Kinds {
-		if names = append(names, k.Name); len(kinds) == 0 || slices.Contains(kinds, k.Name) {
+		names = append(names, k.Name)
+		if len(kinds) == 0 || slices.Contains(kinds, k.Name) {
 			q.Kinds, known = q.Kinds|1<<i, append(known, k.Attributes...)
 		}
 	}

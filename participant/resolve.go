@@ -29,7 +29,8 @@ func (in *Input) Resolve(p *sim.Program, bound sim.Time) (sim.Input, error) {
 	if in.Time != nil {
 		out.Time = *in.Time
 	}
-	if out.Entity = in.ID; !in.isBlock() && (in.ID == 0 || in.Entity != "") {
+	out.Entity = in.ID
+	if !in.isBlock() && (in.ID == 0 || in.Entity != "") {
 		out.Entity, err = p.EntityNamed(in.Entity)
 	}
 	switch {
@@ -184,7 +185,8 @@ func (in *Input) UnmarshalJSON(text []byte) error {
 	if err := decodeExactly(text, &v); err != nil {
 		return err
 	}
-	if *in = Input(v.plain); v.Entity != nil {
+	*in = Input(v.plain)
+	if v.Entity != nil {
 		in.SetReceiver(v.Entity)
 	}
 	return nil

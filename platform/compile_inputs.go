@@ -228,7 +228,8 @@ func (t *template) acceptCommand(a *acceptance, s *Slot, m *Member) {
 			s.Refers(limits.Get("values"), string(analysis.ChoiceKind))
 			s.Refers(limits.Get("default"), string(analysis.ChoiceKind))
 		}
-		if allowed := f.add(arg, choices); arg.Type.Kind == script.Number {
+		allowed := f.add(arg, choices)
+		if arg.Type.Kind == script.Number {
 			use.values[arg.Name] = (&script.Expr{Type: arg.Type}).Within(min(allowed.low, allowed.high),
 				allowed.high)
 		}

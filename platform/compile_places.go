@@ -79,7 +79,8 @@ func (pr *placeReader) read() {
 		ValidName(e.Key, e.Value.Key())
 		pr.names.declare(e.Key, e.Value.Key(), script.ConstantPosition(at))
 	}
-	if bounds := pr.builder.Space().Bounds; pr.builder.Space().Kind != sim.NoSpace {
+	bounds := pr.builder.Space().Bounds
+	if pr.builder.Space().Kind != sim.NoSpace {
 		w.areas = append(w.areas, boxArea(w, bounds))
 		w.areas[0].name = everywhereName
 		pr.names.declareHandle(areaName, everywhereName, pr.doc.Section("space"), 1)
@@ -147,7 +148,8 @@ func (pr *placeReader) addArea(name string, node scenario.Node) Area {
 	case pr.source.namesFeatures(node):
 		a = pr.areaFromFile(node)
 	case node.IsList():
-		if corners := pr.positions(node); pr.doc.Problems() == before {
+		corners := pr.positions(node)
+		if pr.doc.Problems() == before {
 			a, err = polygonArea(w, corners)
 		}
 	case node.Get("radius").Written() || node.Get("centre").Written():
@@ -158,7 +160,8 @@ func (pr *placeReader) addArea(name string, node scenario.Node) Area {
 			a, err = circleArea(w, centre, radius)
 		}
 	case node.IsMapping():
-		if box := pr.readBox(node); pr.doc.Problems() == before {
+		box := pr.readBox(node)
+		if pr.doc.Problems() == before {
 			a = boxArea(w, box)
 			pr.handles = [][2]float64{{box.Min.X, box.Min.Y}, {box.Max.X, box.Max.Y}}
 		}

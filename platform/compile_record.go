@@ -173,7 +173,8 @@ func (t *template) thinning(
 		}
 	}
 	for _, e := range node.Entries() {
-		if f, _ := row.Field(e.Key); slices.Contains(names, e.Key) {
+		if slices.Contains(names, e.Key) {
+			f, _ := row.Field(e.Key)
 			tolerances[e.Key] = c.values.number(`min:"0"`, e.Value,
 				cmp.Or(map[script.Kind]script.Type{script.Position: metresType()}[f.Type.Kind], f.Type))
 		} else if !c.doc.Failed() {

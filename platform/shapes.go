@@ -77,7 +77,8 @@ func surroundOf(w *World, corners []sim.Vec) surround {
 		around.extend(corner)
 		reach = max(reach, w.space.Distance(corners[0], corner))
 	}
-	if b := around.box; !w.earth {
+	b := around.box
+	if !w.earth {
 		return surround{(b.Max.X - b.Min.X) * (b.Max.Y - b.Min.Y), inBox(w, b),
 			boxArea(w, b).shape.Contains}
 	}

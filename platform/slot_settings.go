@@ -266,7 +266,8 @@ func (s *Slot) Number(node scenario.Node, unit string) (n Number) {
 // Measure is Number for a value in any unit, which it returns. True and false are 1 and 0.
 func (s *Slot) Measure(node scenario.Node) (n Number, unit string) {
 	e := s.compiler.values.expression(node, s.template.scope(), script.Want{})
-	if holds := e.Bool; e.Type.Kind == script.Bool {
+	holds := e.Bool
+	if e.Type.Kind == script.Bool {
 		e = (&script.Expr{Type: plainType(), Number: func(f *script.Frame) float64 {
 			if holds(f) {
 				return 1

@@ -42,7 +42,8 @@ func (r *Recorder) Peak(index int) *Peak {
 			p.levels[key] = each.(*gauge).level
 		}
 	}
-	if p.Max = r.Level(index); s.info.Kind == sim.SampleSeries {
+	p.Max = r.Level(index)
+	if s.info.Kind == sim.SampleSeries {
 		p.Max = math.Inf(-1)
 	}
 	p.value.total = p.Max

@@ -201,7 +201,8 @@ func readObservation(r *reader, now sim.Time, series []*series) (o sim.Observati
 			kind -= withWall
 			o.Value = float64(r.integer(math.MaxInt64))
 		}
-		if o.Kind = uint16(kind); kind >= withDetails {
+		o.Kind = uint16(kind)
+		if kind >= withDetails {
 			o.Row = r.Bytes(r.count())
 		}
 		if kind >= asMove {

@@ -29,7 +29,8 @@ func (o *Options) withEarly(p *sim.Program, whole *record.Recorder) (_ recording
 		return whole, nil
 	}
 	r := &earlyRecording{whole: whole, short: *p}
-	if r.short.End = o.Early; o.From != nil {
+	r.short.End = o.Early
+	if o.From != nil {
 		r.early, err = record.ForkAt(&r.short, o.From.image.Recording, o.From.At)
 	} else {
 		r.early, err = record.New(&r.short, record.Options{})

@@ -42,7 +42,8 @@ func split(ctx context.Context, setup Setup, o Options) (_ Result, err error) {
 			return Result{}, err
 		}
 		probability *= float64(len(paths)) / float64(o.Split.Effort)
-		if reached[i] = probability; len(paths) == 0 {
+		reached[i] = probability
+		if len(paths) == 0 {
 			break
 		}
 	}

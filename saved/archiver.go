@@ -201,7 +201,8 @@ func (a *archiver) copy(ctx context.Context, m *checkpoint.Manifest) (err error)
 // copied. No checkpoint may be committed afterwards.
 func (w *Writer) CloseArchive(timeout time.Duration) {
 	a := w.archiver
-	if w.archiver = nil; a == nil {
+	w.archiver = nil
+	if a == nil {
 		return
 	}
 	defer a.cancel()

@@ -302,7 +302,8 @@ func (d *Dir) Store() *checkpoint.Store { return d.store }
 
 func (d *Dir) closeStore() error {
 	s := d.store
-	if d.store = nil; s == nil {
+	d.store = nil
+	if s == nil {
 		return nil
 	}
 	return s.Close()

@@ -115,7 +115,8 @@ func copySparse(to, from string) error {
 		if err == nil && !bytes.Equal(block[:n], zeros[:n]) {
 			_, err = out.WriteAt(block[:n], size)
 		}
-		if size += int64(n); err != nil {
+		size += int64(n)
+		if err != nil {
 			return errors.Join(err, out.Close())
 		}
 	}

@@ -44,7 +44,10 @@ func (l *loader) readApart() {
 		path, before := fmt.Sprintf("%s[%d]", apartKey, i), l.count
 		if n.Kind != yamltree.Mapping {
 			l.add(n.At, path, faultf(example, "expected a mapping, not %v", n.Kind))
-		} else if set := l.readApartEntry(n, path); l.count == before {
+			continue
+		}
+		set := l.readApartEntry(n, path)
+		if l.count == before {
 			l.apart = append(l.apart, set)
 		}
 	}
@@ -113,7 +116,8 @@ func (x apartResolver) resolve(entry apartEntry) sim.Apart {
 			if f == nil {
 				f = x.take(&set, entry.path, kinds, ids)
 			}
-			if path := fmt.Sprintf("%s.%s[%d]", entry.path, key, i); f != nil {
+			if f != nil {
+				path := fmt.Sprintf("%s.%s[%d]", entry.path, key, i)
 				x.add(x.place(path), path, f)
 			}
 		}

@@ -171,7 +171,8 @@ func (a *AsRun) overridden() (*loader, error) {
 		flags = append(flags, [2]string{"sweep.replications", strconv.Itoa(o.Replications)})
 	}
 	for _, flag := range flags {
-		if at := (place{File: setFlag}); flag[1] != "" {
+		at := (place{File: setFlag})
+		if flag[1] != "" {
 			if f := l.set(at, flag[0], &node{Kind: yamltree.Scalar, At: at, Text: flag[1]}); f != nil {
 				l.add(at, flag[0], f)
 			}

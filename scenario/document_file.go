@@ -34,13 +34,15 @@ func readAs[T any](v Node, withSideFiles bool, parse func(data []byte) (T, error
 			v.doc.files.mu.Lock()
 			data, failed = packSideFiles(v.doc.files.source, name, data)
 			v.doc.files.mu.Unlock()
-			if f.sum = sha256.Sum256(data); failed != nil {
+			f.sum = sha256.Sum256(data)
+			if failed != nil {
 				v.Errorf(failed.Help, "%s", failed.Text)
 				return false
 			}
 		}
 		value, err := parse(data)
-		if f.value = value; err != nil {
+		f.value = value
+		if err != nil {
 			v.Errorf("", "%s: %s", v.doc.files.shown(name), shorten(err.Error()))
 		}
 		return err == nil

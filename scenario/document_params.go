@@ -109,7 +109,8 @@ func (l *loader) checkedProgram(seed uint64, antithetic bool) *sim.Program {
 		return !l.own.textParams[name] || params.Present(name) == nil || !codePattern.MatchString(params.Present(name).Text)
 	})
 	var program *sim.Program
-	if *l, program = read(codes); l.count == before.count {
+	*l, program = read(codes)
+	if l.count == before.count {
 		return program
 	} else if len(codes) > 0 {
 		*l, program = read(nil)
@@ -161,7 +162,8 @@ func declaredParam(index int, name, text string) reflect.StructField {
 		candidates = append(candidates, as(reflect.TypeFor[float64](), unit))
 	}
 	for _, c := range candidates {
-		if f, _ := newField(c, "param"); number != "" {
+		f, _ := newField(c, "param")
+		if number != "" {
 			if _, fault := f.parse(text, false); fault == nil {
 				return c
 			}

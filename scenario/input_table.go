@@ -86,7 +86,8 @@ func (t *inputTable) declareColumns() map[*sim.InputInfo][]int {
 			at := slices.IndexFunc(columns, func(c *field) bool {
 				return c.name == f.name && c.kind == f.kind && c.measure.Name == f.measure.Name
 			})
-			if f.optional = true; at < 0 {
+			f.optional = true
+			if at < 0 {
 				at, columns = len(columns), append(columns, f)
 			}
 			indexes[info] = append(indexes[info], at)
@@ -142,7 +143,8 @@ func (t *inputTable) readInput(row []cell) bool {
 		in.Sequence = v.Uint()
 	}
 	info, err := t.program.Input(t.inputName(row))
-	if in.Entity = t.readReceiver(row, info); err != nil {
+	in.Entity = t.readReceiver(row, info)
+	if err != nil {
 		t.refuse(t.input, row, faultf("", "%v", err))
 		return false
 	}
@@ -300,7 +302,8 @@ func (t *inputTable) checkOtherCells(row []cell, info *sim.InputInfo) {
 
 // keep adds an input. As in a journal, a participant's input counts once however often it is given.
 func (t *inputTable) keep(in sim.Input, row []cell) {
-	if number := (inputNumber{in.Participant, in.Sequence}); in.Participant != "" && in.Sequence != 0 {
+	number := (inputNumber{in.Participant, in.Sequence})
+	if in.Participant != "" && in.Sequence != 0 {
 		if i, seen := t.numbered[number]; seen && reflect.DeepEqual(t.inputs[i], in) {
 			t.repeats.note(row[0])
 			return

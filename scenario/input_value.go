@@ -16,7 +16,8 @@ func ParseInputValue(p *sim.Program, of *sim.InputField, text string) (sim.Input
 	if of.Type == sim.TextInput {
 		return sim.InputValue{Text: text}, nil
 	}
-	if text = strings.TrimSpace(text); of.Type == sim.EntityInput {
+	text = strings.TrimSpace(text)
+	if of.Type == sim.EntityInput {
 		if text == "0" {
 			return sim.InputValue{}, nil
 		}

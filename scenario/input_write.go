@@ -110,7 +110,8 @@ func (t *InputWriter) row(in *sim.Input) error {
 	if in.Participant != "" {
 		b = appendCell(b, in.Participant)
 	}
-	if b = append(b, ','); in.Sequence != 0 {
+	b = append(b, ',')
+	if in.Sequence != 0 {
 		b = strconv.AppendUint(b, in.Sequence, 10)
 	}
 	for _, name := range t.fields {
@@ -154,7 +155,8 @@ func (t *InputWriter) appendEntity(b []byte, id sim.EntityID) []byte {
 // appendSeconds appends a time that is not negative, without rounding.
 func appendSeconds(b []byte, ticks int64) []byte {
 	const second = int64(sim.Second)
-	if b = strconv.AppendInt(b, ticks/second, 10); ticks%second == 0 {
+	b = strconv.AppendInt(b, ticks/second, 10)
+	if ticks%second == 0 {
 		return b
 	}
 	point := len(b)

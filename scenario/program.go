@@ -17,7 +17,8 @@ const modelBugHelp = "this is a bug in the model"
 // setUp runs the model's setup and checks the resulting program.
 func (l *loader) setUp() {
 	s := l.scenario
-	if s.Program = l.checkedProgram(s.Seed, false); l.count == 0 {
+	s.Program = l.checkedProgram(s.Seed, false)
+	if l.count == 0 {
 		h := l.hashInputs(s.Program.End, s.Program.Space)
 		h.journal(s.Program.Journal)
 		s.Space, s.Hash = s.Program.Space, h.sum()

@@ -92,7 +92,8 @@ func (rr recordReader) setTracks(p *sim.Program) (warnings []Problem) {
 	}
 	t := sim.Tracks{Formats: s.formats, Named: len(s.kinds) > 0, Tolerance: s.tolerance, Origin: s.origin,
 		Start: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
-	if t.Kinds, warnings = rr.trackedKinds(p); rr.count > 0 {
+	t.Kinds, warnings = rr.trackedKinds(p)
+	if rr.count > 0 {
 		return nil
 	}
 	if t.Tolerance == 0 {

@@ -131,7 +131,8 @@ func lengthsField() *field {
 // angleField returns a field for an angle from -most to most degrees.
 func angleField(most float64) *field {
 	degrees := quantity.NewMeasure("deg")
-	if degrees.Compass = quantity.EastWest; most == 90 {
+	degrees.Compass = quantity.EastWest
+	if most == 90 {
 		degrees.Compass = quantity.NorthSouth
 	}
 	return &field{kind: floatField, typ: reflect.TypeFor[float64](), measure: degrees,

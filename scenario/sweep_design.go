@@ -215,7 +215,8 @@ func (sr sweepReader) readLinked(n *node) map[*factor]*factor {
 func (plan *sweepPlan) varied(path, written string) (*factor, *fault) {
 	var paths []string
 	for _, f := range plan.factors {
-		if paths = append(paths, f.Path); samePath(f.Path, path) {
+		paths = append(paths, f.Path)
+		if samePath(f.Path, path) {
 			return f, nil
 		}
 	}

@@ -83,7 +83,8 @@ func (sr sweepReader) readObserved(n *node, series []string) (list []Observed) {
 	good := t.eachSweepRow(func(row []cell) {
 		at := t.readCell(clock, row)
 		for i, c := range t.columns[1:] {
-			if o, v := &list[i], t.readCell(c, row); v.IsValid() && at.IsValid() {
+			if v := t.readCell(c, row); v.IsValid() && at.IsValid() {
+				o := &list[i]
 				o.Times, o.Values = append(o.Times, sim.Duration(at.Int())), append(o.Values, v.Float())
 			}
 		}

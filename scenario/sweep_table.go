@@ -32,7 +32,8 @@ func (sr sweepReader) openSweepTable(path string, n *node, columns []*field) *ta
 		// A start that is assumed here must not reach other tables: a single run would lack it.
 		t.calendar = new(sr.calendar)
 	}
-	if t.ofPoints = path == pointTableKey; !t.begin() {
+	t.ofPoints = path == pointTableKey
+	if !t.begin() {
 		return nil
 	}
 	t.findDates()
@@ -131,7 +132,8 @@ func (sr sweepReader) readPointTable(n *node) {
 	before, items := sr.count, make([][]*node, len(given))
 	t.eachSweepRow(func(row []cell) {
 		for i, c := range given {
-			if v, in := t.readCell(c, row), c.in(row); t.problemCount == 0 {
+			v, in := t.readCell(c, row), c.in(row)
+			if t.problemCount == 0 {
 				f := sr.factors[i]
 				f.Unit = f.field.unitOf("1 "+c.unit, "1 "+cellNumeral(in.Text).Rest)
 				items[i] = append(items[i], sr.cellNode(f, t.place(row[0].Line, in.Column), v))

@@ -237,7 +237,8 @@ func isCounted(unit string) bool {
 }
 
 func (c *column) setKnownUnit(u quantity.Unit) {
-	if c.unit = u.Name; u.Name == "h" || u.Name == "min" {
+	c.unit = u.Name
+	if u.Name == "h" || u.Name == "min" {
 		c.clockUnit = u.Name
 	}
 }
@@ -264,7 +265,8 @@ func (t *tableReader) readUnitRow() {
 	}
 	t.scanner = ahead
 	for _, c := range t.columns {
-		if h := c.in(row); c.numeric() {
+		h := c.in(row)
+		if c.numeric() {
 			t.setUnit(c, h, bareUnit(h.Text))
 		}
 	}

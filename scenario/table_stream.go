@@ -237,7 +237,8 @@ func (s *streamedTable) parseAgain(value reflect.Value, yield func() bool) error
 				value.FieldByIndex(c.path).Set(v)
 			}
 		}
-		if n++; !yield() {
+		n++
+		if !yield() {
 			return nil
 		}
 	}

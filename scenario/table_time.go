@@ -50,7 +50,9 @@ func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
 		date, ok := t.parseDate(c, text)
 		if ok || quantity.LooksLikeDate(text) {
 			lead++
-		} else if lead--; !t.recorded {
+		} else if t.recorded {
+			lead--
+		} else {
 			return earliest, false
 		}
 		if ok && (!found || date.Before(earliest)) {

@@ -36,7 +36,8 @@ func (t *tableReader) readVerbatim() reflect.Value {
 		if row, err = s.Next(row); row == nil {
 			break
 		}
-		if line := row[0].Line; len(row) != len(header) {
+		line := row[0].Line
+		if len(row) != len(header) {
 			err = &csvtext.Error{Line: line, Column: 1,
 				Flaw: faultf("", "the row has %d cells but the header has %d", len(row), len(header))}
 		} else {

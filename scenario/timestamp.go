@@ -52,7 +52,8 @@ func (c *calendar) parseStamp(text, unit string) (time.Time, bool) {
 func ParseInputTime(text, unit string, start time.Time) (d sim.Duration, assumed string, err error) {
 	cal := calendar{start: start, given: !start.IsZero()}
 	c := &column{field: inputField(&sim.InputField{Type: sim.DurationInput}), clockUnit: clockFormatUnit(unit)}
-	if c.time = pointInTime; unit != "" && c.clockUnit == "" {
+	c.time = pointInTime
+	if unit != "" && c.clockUnit == "" {
 		u, known := c.headingUnit(unit)
 		if !known || u.Dimension != quantity.Duration {
 			return 0, "", fmt.Errorf("%s is not a unit of time", quote(unit))

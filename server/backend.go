@@ -71,7 +71,8 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	job.Client = accepted(client)
 	pace := job.Pace
 	if p := b.config.Parent; p != nil {
-		if job.After = p.After; p.Start != nil {
+		job.After = p.After
+		if p.Start != nil {
 			job.From = control.NewOrigin("the run directory", *p.Start)
 		}
 		if p.Paused {
@@ -289,7 +290,8 @@ func (b backend) progressOf(ctx context.Context, job *control.Job) api.Progress 
 		p.Now = c.At
 	}
 	if !job.Active() {
-		if p.Wall, p.Reason = 0, job.Explanation(); job.Waiting() {
+		p.Wall, p.Reason = 0, job.Explanation()
+		if job.Waiting() {
 			p.Reason = b.waits(job)
 		}
 		return p
@@ -420,7 +422,8 @@ func (b backend) ownLogs(ctx context.Context, q api.LogQuery, out chan<- api.Log
 		if !passLines(ctx, lines, out) {
 			return
 		}
-		if at = next; len(lines) == 0 && !(q.Follow && wait.For(ctx, updated)) {
+		at = next
+		if len(lines) == 0 && !(q.Follow && wait.For(ctx, updated)) {
 			return
 		}
 	}

@@ -151,7 +151,8 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 	c.Control.PauseLimit = r.Limit("pause-limit", 0, "none", math.MaxInt64)
 	_ = c.Level.UnmarshalText([]byte(r.Choice("log-level", "info", "debug", "warn", "error")))
 	logFormat = r.Choice("log-format", "text", "json")
-	if insecure := r.Bool("insecure"); c.Certs != nil {
+	insecure := r.Bool("insecure")
+	if c.Certs != nil {
 		c.checkCertificate(r)
 	} else if !insecure {
 		r.RequireLoopback("bind", c.Bind)

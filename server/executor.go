@@ -213,7 +213,8 @@ func (e *executor) prepare(s *task, data []byte) error {
 	if err := s.setUpShare(&o); err != nil {
 		return err
 	}
-	if p := s.plan.Program; s.job.Gate != nil {
+	p := s.plan.Program
+	if s.job.Gate != nil {
 		if p.Journal, err = e.journals.open(s.ctx, s.job.ID, e.job, p.Journal); err != nil {
 			return err
 		}

@@ -120,7 +120,8 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 	}
 	r.config.ownTables = tablesOf(plan.Bundle, plan.TableStore())
 	// Always set the pace, so that an archived run's pace does not apply.
-	if r.run.Spec.Pace = "none"; plan.Pace > 0 {
+	r.run.Spec.Pace = "none"
+	if plan.Pace > 0 {
 		r.run.Spec.Pace = strconv.FormatFloat(plan.Pace, 'f', -1, 64)
 	}
 	r.out = cmp.Or(o.Out, archive.Join(r.config.Archive, "results"))

@@ -55,7 +55,8 @@ func (r *rank) lead(ctx context.Context, n *Node, v *rivals) {
 			r.config.Failed(err)
 			return
 		default:
-			if pause = rankPoll; trouble != err.Error() {
+			pause = rankPoll
+			if trouble != err.Error() {
 				trouble = err.Error()
 				r.log.Warn("cannot start or finish the run; retrying", "error", err)
 			}
@@ -103,7 +104,8 @@ func (r *rank) step(ctx context.Context, b backend, v *rivals) error {
 // as the ending.
 func (r *rank) submit(ctx context.Context, b backend, state *control.State, before *control.Job) (err error) {
 	s := r.run
-	if s.Key = r.store.key(); before != nil {
+	s.Key = r.store.key()
+	if before != nil {
 		s.Key += before.ID
 	}
 	// The ranks have been waited for already, and one of them may be gone before the job starts.

@@ -348,7 +348,8 @@ func (v *rivals) signOff(ctx context.Context, n *Node) {
 	ctx, cancel := context.WithTimeout(ctx, rankPoll)
 	defer cancel()
 	_ = v.inTurn(ctx, func(ctx context.Context) error { // after an error, the heartbeat falls silent
-		if v.silenced = true; !v.wrote || staying {
+		v.silenced = true
+		if !v.wrote || staying {
 			return nil
 		}
 		return v.store.Delete(ctx, clustersDir+"/"+n.machine.state.Load().ID)

@@ -284,7 +284,8 @@ func (r *sweepRun) writeResults(ctx context.Context) ([]byte, error) {
 	if began := r.machine.beganAt(r.job.ID); began > 0 {
 		res.Wall = max(res.Wall, time.Since(time.UnixMilli(began)))
 	}
-	if res.Sweep.Status = summary.Group(uint64(s.Runs)) + " runs"; s.Partial {
+	res.Sweep.Status = summary.Group(uint64(s.Runs)) + " runs"
+	if s.Partial {
 		res.Sweep.Status += " (partial results)"
 		// The drive may have been stopped before it had counted all rows of its ledger.
 		res.Sweep.Left = max(res.Sweep.Left+res.Sweep.Runs-int64(s.Runs), 0)

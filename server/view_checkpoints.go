@@ -108,7 +108,8 @@ func (s remoteStore) Read(number uint64, part, region int, yield func(number uin
 				return err
 			}
 		}
-		if q.Offset += int64(len(a.Chunks)); !a.More {
+		q.Offset += int64(len(a.Chunks))
+		if !a.More {
 			return nil
 		}
 	}

@@ -197,7 +197,8 @@ func (n *Node) viewSource(ctx context.Context, job *control.Job, bundle []byte) 
 			if err != nil {
 				return err
 			}
-			if p = plan.Program; len(job.Spec.Participants) > 0 {
+			p = plan.Program
+			if len(job.Spec.Participants) > 0 {
 				once.Do(func() { journal, noJournal = n.exec.journals.open(ctx, job.ID, n.exec.job, p.Journal) })
 				p.Journal = journal
 			}

@@ -139,7 +139,8 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 // override applies o to the settings. The fields of o take precedence over o.Set, and that over the
 // run's earlier settings.
 func override(s *saved.Settings, o *Options) {
-	if s.Set = slices.Clone(s.Set); s.Record != "" {
+	s.Set = slices.Clone(s.Set)
+	if s.Record != "" {
 		s.Set = append(s.Set, "record.level="+s.Record)
 		s.Record = ""
 	}

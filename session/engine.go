@@ -207,7 +207,8 @@ func (e *engine) runWithinGrace(ctx context.Context, o node.Options) (*node.Outc
 		case err := <-done:
 			return out, err
 		case <-stopping:
-			if stopping = nil; e.w.dir != nil {
+			stopping = nil
+			if e.w.dir != nil {
 				expired = time.After(e.w.policy.Grace)
 			}
 		case <-expired:
@@ -221,7 +222,8 @@ func (e *engine) report(n node.Progress) {
 	e.stopClockIfHeld(n)
 	speed := e.speed.Load()
 	p := Progress{Phase: control.Running, Now: n.Now, End: n.End, Events: n.Events, Pace: speed.Pace, Wall: e.w.start.Wall + time.Since(e.began)}
-	if p.Reason = e.w.gate.waiting(e.lens.Arrival()); speed.Paused {
+	p.Reason = e.w.gate.waiting(e.lens.Arrival())
+	if speed.Paused {
 		p.Phase = control.Paused
 	}
 	if last := e.last.Load(); last.Phase != "" && p.Wall > last.Wall {

@@ -99,7 +99,8 @@ func (g *localGate) close() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.table.close()
-	if g.closed = true; g.file == nil {
+	g.closed = true
+	if g.file == nil {
 		return nil
 	}
 	return g.file.Close()

@@ -41,7 +41,8 @@ func (p *Plan) checkFiles(dir string, stored, keeps bool) error {
 		return err
 	}
 	set := asRun.Inputs()
-	if set.Paths = append(set.Paths, p.Name); !stored {
+	set.Paths = append(set.Paths, p.Name)
+	if !stored {
 		set.Contents = nil
 	}
 	names := saved.EarlierResults(dir)

@@ -71,7 +71,8 @@ func prepare(ctx context.Context, name string, o Options, keep sim.Keep) (s api.
 		return s, nil, err
 	}
 	s = api.Submission{Name: name, Spec: o.spec(), From: o.From}
-	if s.Spec.Checkpoints = policy.Job(); o.From != "" {
+	s.Spec.Checkpoints = policy.Job()
+	if o.From != "" {
 		return s, nil, nil
 	}
 	if p, err = pack(ctx, o, keep); err != nil {

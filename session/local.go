@@ -132,7 +132,8 @@ func (r *local) perform(ctx context.Context, w *workspace) (*summary.Summary, er
 	}
 	w.model.grace.Store(int64(w.policy.Grace))
 	w.warn(w.plan, false)
-	if r.backend = newEngine(w, r.publish); w.plan.Spec.Nodes > 0 {
+	r.backend = newEngine(w, r.publish)
+	if w.plan.Spec.Nodes > 0 {
 		r.backend = &nodes{w: w, publish: r.publish}
 	}
 	if w.View != nil {

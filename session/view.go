@@ -101,7 +101,8 @@ func listen(address string) (net.Listener, error) {
 	default:
 		host = strings.Trim(address, "[]")
 	}
-	if host = cmp.Or(host, "127.0.0.1"); port == "" {
+	host = cmp.Or(host, "127.0.0.1")
+	if port == "" {
 		if l, err := net.Listen("tcp", net.JoinHostPort(host, strconv.Itoa(api.DefaultPort))); err == nil {
 			return l, nil
 		}

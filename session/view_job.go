@@ -79,7 +79,8 @@ func (r *local) show(w *workspace) {
 	j.recipe = recipeOf(w.plan)
 	j.recipe.origin = w.origin
 	source := sourceOf(w.plan, w.Models)
-	if j.spec.Checkpoints = (control.Checkpoints{}); w.dir != nil {
+	j.spec.Checkpoints = (control.Checkpoints{})
+	if w.dir != nil {
 		j.spec.Checkpoints, source.Checkpoints = w.policy.Job(), w.writer.Origins
 	}
 	if e, ok := r.backend.(*engine); ok {

@@ -357,7 +357,8 @@ func (w *workspace) close() (err error) {
 	if w.writer != nil {
 		w.writer.CloseArchive(0)
 	}
-	if err = w.gate.close(); w.outLock != nil {
+	err = w.gate.close()
+	if w.outLock != nil {
 		err = cmp.Or(err, w.outLock.Close())
 	}
 	if w.dir != nil {

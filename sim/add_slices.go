@@ -107,7 +107,8 @@ func (b *Builder) judgeSlices() {
 func (b *Builder) setSigns(group []*addedSlice, found signs) {
 	p := b.prog
 	for _, s := range group {
-		if s.signs = found; found != reused && p.IsPartial() {
+		s.signs = found
+		if found != reused && p.IsPartial() {
 			b.refill |= p.lacking&(1<<s.kind) | b.slices.leftOutAt(s.Extent(), p.lacking)
 		}
 	}
@@ -167,7 +168,8 @@ func (b *Builder) fillSlices() {
 	var filled, watched KindSet
 	for s := range b.slices.all {
 		if s.isFilledIn() {
-			if filled |= 1 << s.kind; isWatched(p.EntityState[s.id-1]) {
+			filled |= 1 << s.kind
+			if isWatched(p.EntityState[s.id-1]) {
 				watched |= 1 << s.kind
 			}
 		}

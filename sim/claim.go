@@ -49,7 +49,8 @@ func (c *Context) waited(d Duration) verdict {
 	if lookahead == 0 || class != phaseClass && (class != answerClass || n == 0) {
 		return 0
 	}
-	if n++; d > lookahead {
+	n++
+	if d > lookahead {
 		n++
 	}
 	if n > lookaheadsPerPhase {

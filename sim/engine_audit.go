@@ -130,7 +130,8 @@ func (a *auditor) handle(h Handler, kind uint16, c *Context, state unsafe.Pointe
 	a.context = c
 	returned := false
 	defer func() {
-		if c.eng = a.Engine; returned || a.keepFailed {
+		c.eng = a.Engine
+		if returned || a.keepFailed {
 			copy(a.Engine.ObserveRow(TraceSeries, len(a.account)), a.account)
 		}
 	}()
@@ -187,7 +188,8 @@ func SameAccounts(a, b []byte) (same, withState bool) {
 func cutState(account []byte) (actions, state []byte) {
 	end := 0
 	eachEntry(account, func(tag byte, _ uint16, data []byte) {
-		if end += entryHeaderSize + len(data); tag == entryStream {
+		end += entryHeaderSize + len(data)
+		if tag == entryStream {
 			actions, state = account[:end], account[end:]
 		}
 	})

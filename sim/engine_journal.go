@@ -117,7 +117,8 @@ func (j *Journal) Extend(inputs []Input, fence Time) {
 		if n > 0 && cap(j.final) == 0 {
 			j.final = make([]Input, 0, max(n, 32)) // enough for a short episode
 		}
-		if j.final = append(j.final, j.waiting[:n]...); n == len(j.waiting) {
+		j.final = append(j.final, j.waiting[:n]...)
+		if n == len(j.waiting) {
 			j.waiting = j.waiting[:0]
 		} else {
 			j.waiting = j.waiting[n:]
@@ -138,11 +139,13 @@ func (j *Journal) insert(inputs []Input) {
 	}
 	first, old := inputs[0].Time, len(j.waiting)
 	for _, in := range inputs {
-		if first = min(first, in.Time); in.Time < j.Fence() {
+		first = min(first, in.Time)
+		if in.Time < j.Fence() {
 			panic("sim: an input before the fence of its journal")
 		}
 		i, _ := slices.BinarySearchFunc(j.waiting[:old], in, compareInputs)
-		if in.listed = false; i == old || !startsWith(j.waiting[i:old], in) {
+		in.listed = false
+		if i == old || !startsWith(j.waiting[i:old], in) {
 			j.waiting = append(j.waiting, in)
 		}
 	}

@@ -114,7 +114,8 @@ func (b *Builder) leaveOut(id EntityID, detached bool) {
 	p := b.prog
 	kind, i := p.EntityKind[id-1], p.EntityState[id-1]
 	k := p.Kinds[kind]
-	if k.added++; !detached || b.whole>>kind&1 != 0 {
+	k.added++
+	if !detached || b.whole>>kind&1 != 0 {
 		return
 	}
 	if b.visit != nil {

@@ -44,7 +44,8 @@ type AddedEntity struct {
 func (p *Program) SetTracks(t Tracks) {
 	t.Added = nil
 	for i, kind := range p.EntityKind {
-		if k, id := p.Kinds[kind], EntityID(i+1); t.Kinds[kind] {
+		k, id := p.Kinds[kind], EntityID(i+1)
+		if t.Kinds[kind] {
 			label := ""
 			if p.HasState(id) {
 				label = k.TrackLabel(id, k.InitialStore().At(p.EntityState[i]))

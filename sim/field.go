@@ -191,7 +191,8 @@ func (f *CellField) change(t *fieldTile, i uint16, op uint8, v float64, now Time
 		}
 		v = old - v
 	}
-	if t.Values[i] = v; f.rate > 0 {
+	t.Values[i] = v
+	if f.rate > 0 {
 		t.Since[i] = now
 	}
 	return true

@@ -185,7 +185,8 @@ func (s *shared) spareValues(cleared bool) []float64 {
 		return allocate[[tileCells]float64](&s.memory)[:]
 	}
 	values := s.spare[n-1]
-	if s.spare = s.spare[:n-1]; cleared {
+	s.spare = s.spare[:n-1]
+	if cleared {
 		clear(values)
 	}
 	return values
@@ -229,7 +230,8 @@ func (f *CellField) gather(c *Context, dst []float64, from Cell, clamp bool) {
 			continue
 		}
 		tile, i := f.locate(cell)
-		if t := (*fieldTile)(c.shared.tile(tile)); f.rate == 0 && n > 1 {
+		t := (*fieldTile)(c.shared.tile(tile))
+		if f.rate == 0 && n > 1 {
 			copy(dst[:n], t.Values[i:])
 		} else {
 			for k := range n {

@@ -101,7 +101,8 @@ func Occupy[A comparable, S any](g *Grid[A], k Kind[S], show func(s *S) A) {
 		g.b.faultf("kind %s occupies %s twice", info.Name, g.what)
 	}
 	info.grid, info.Leave = g, g.leaveAtRemoval
-	if g.kinds |= k.Set(); show != nil {
+	g.kinds |= k.Set()
+	if show != nil {
 		g.show[k.id%maxKinds] = *(*func(unsafe.Pointer) A)(unsafe.Pointer(&show))
 	}
 }
@@ -260,7 +261,8 @@ func (g *Grid[A]) Cell(c *Context) Cell { return g.cellOf(g.self(c).place) }
 // move becomes visible; where entities may want the same cell, use Claim first.
 func (g *Grid[A]) Move(c *Context, to Cell) {
 	// The usual case has no value to show, and goes to another cell of the same writable tile.
-	if s, own := c.shared, &c.shared.own; unsafe.Sizeof(*new(A)) == 0 && own.id == c.self && !g.single && g.inside(to) {
+	s := c.shared
+	if own := &s.own; unsafe.Sizeof(*new(A)) == 0 && own.id == c.self && !g.single && g.inside(to) {
 		from := g.cellOf(own.place)
 		tile, j := g.locate(to)
 		if t := (*gridTile[A])(s.writable[tile]); t != nil && uint((from.X^to.X)|(from.Y^to.Y))-1 < tileSide-1 {
@@ -286,7 +288,6 @@ func (g *Grid[A]) Move(c *Context, to Cell) {
 	if tile == there && i == j {
 		return
 	}
-	s := c.shared
 	*own.place, *(*A)(unsafe.Pointer(&s.shown)) = g.centre(to, g.Size), v
 	if t := (*gridTile[A])(s.writable[tile]); t != nil && tile == there && !g.single {
 		t.removePresent(i, own.id)
@@ -390,14 +391,18 @@ func (g *Grid[A]) expect(s *shared, places []*Vec) {
 		if g.single && unsafe.Sizeof(*new(A)) > 0 {
 			at, row := address(t.values, i), tileSide*unsafe.Sizeof(*new(A))
 			lines = append(lines, at-2*row, at-row, at, at+row, at+2*row)
-		} else if lines = appendRows(lines, t.tags, i); s.lookahead == 0 { // a move takes effect at once
-			lines = appendRows(lines, t.links, i)
+		} else {
+			lines = appendRows(lines, t.tags, i)
+			if s.lookahead == 0 { // a move takes effect at once
+				lines = appendRows(lines, t.links, i)
+			}
 		}
 		if s.besideGrid == 0 {
 			continue
 		}
 		if f := (*fieldTile)(s.tiles[int(tile)+s.besideGrid]); f != nil {
-			if lines = appendRows(lines, f.Values, i); f.Since != nil {
+			lines = appendRows(lines, f.Values, i)
+			if f.Since != nil {
 				lines = appendRows(lines, f.Since, i)
 			}
 		}
@@ -442,7 +447,8 @@ func (g *Grid[A]) Claim(c *Context, cell Cell) { g.claim(c, g.claimable(cell), g
 // handler for the answer. With OneAfterAnother, it takes effect at once.
 func (g *Grid[A]) MoveIfEmpty(c *Context, cell Cell) {
 	g.self(c)
-	if cell = g.claimable(cell); c.shared.lookahead > 0 {
+	cell = g.claimable(cell)
+	if c.shared.lookahead > 0 {
 		g.claim(c, cell, g.moveIfWon)
 	} else if g.Empty(c, cell) {
 		g.Move(c, cell)

@@ -128,7 +128,8 @@ func (t *gridTile[A]) removePresent(i uint16, id EntityID) {
 	} else {
 		before := first
 		for ; e.id != id; e = &t.more[at-1] {
-			if before, at = &e.link, e.next; at == 0 {
+			before, at = &e.link, e.next
+			if at == 0 {
 				return
 			}
 		}
@@ -260,7 +261,8 @@ func (t *gridTile[A]) AppendState(dst []byte) []byte {
 			dst = binary.LittleEndian.AppendUint64(append(dst, byte(e.tag)), uint64(e.id))
 			var value [MaxGridValue]byte
 			codec.PutPlain(unsafe.Pointer(&value), &e.value, padded)
-			if dst = append(dst, value[:unsafe.Sizeof(e.value)]...); e.next == 0 {
+			dst = append(dst, value[:unsafe.Sizeof(e.value)]...)
+			if e.next == 0 {
 				break
 			}
 		}

@@ -133,7 +133,8 @@ func (b *Builder) addInput(info *InputInfo) {
 			b.faultf("input %s: a field is called %q: names must be unique and must not be any of %s",
 				info.Name, f.Name, strings.Join(InputColumns(), ", "))
 		}
-		if taken = append(taken, f.Name); f.Default == nil {
+		taken = append(taken, f.Name)
+		if f.Default == nil {
 			continue
 		}
 		if err := f.Check(*f.Default); err != nil {

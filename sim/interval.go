@@ -61,7 +61,8 @@ func (f *Final) Interval(s Series, warmup Duration, confidence float64) Interval
 
 func (i *Interval) estimate(h history, warmup Duration) error {
 	var warmupErr error
-	if i.Warmup = warmup; warmup == AutoWarmup {
+	i.Warmup = warmup
+	if warmup == AutoWarmup {
 		i.Warmup, warmupErr = h.warmup()
 	}
 	cut, _ := slices.BinarySearch(h.starts, i.Warmup)
@@ -143,7 +144,8 @@ func (i Interval) String() string {
 func (i Interval) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{}
 	for name, x := range map[string]float64{"mean": i.Mean, "low": i.Low, "high": i.High, "confidence": i.Confidence, "warmup_s": i.Warmup.Seconds()} {
-		if fields[name] = x; math.IsNaN(x) || math.IsInf(x, 0) {
+		fields[name] = x
+		if math.IsNaN(x) || math.IsInf(x, 0) {
 			fields[name] = nil
 		}
 	}

@@ -388,7 +388,8 @@ func build(p *Program, params any, o omitter) (*Program, error) {
 		o.whole |= b.refill
 		return build(given.program(p.Model), given.params, o)
 	}
-	if b.omitter = (omitter{}); p.lackingLabels() == 0 {
+	b.omitter = (omitter{})
+	if p.lackingLabels() == 0 {
 		p.again = nil
 	}
 	p.notes = new(runNotes)

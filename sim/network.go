@@ -86,7 +86,8 @@ func (n *Network) Place(id EntityID, node int) {
 		return
 	}
 	n.homes = append(n.homes, make([]int32, max(int(id)-len(n.homes), 0))...)
-	if p.Placed, n.homes[id-1] = n, int32(node+1); n.entities[node] == 0 {
+	p.Placed, n.homes[id-1] = n, int32(node+1)
+	if n.entities[node] == 0 {
 		n.entities[node] = id
 	}
 }

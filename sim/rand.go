@@ -38,7 +38,8 @@ func (r *Rand) seed(seed uint64, id EntityID) {
 
 // StartStream sets r to Stream(id), without a copy.
 func (p *Program) StartStream(r *Rand, id EntityID) {
-	if r.mirror = 0; p.Antithetic {
+	r.mirror = 0
+	if p.Antithetic {
 		r.mirror = -1
 	}
 	r.seed(p.Seed, id)

@@ -131,7 +131,8 @@ func (b *Builder) settleSteps() {
 		s.Phases[i].Offset = unit * Duration(lookaheadsPerPhase*i+1)
 	}
 	s.phasesEnd = unit * Duration(lookaheadsPerPhase*len(s.Phases)+1)
-	if l.Lookahead = unit; s.Activation == OneAfterAnother {
+	l.Lookahead = unit
+	if s.Activation == OneAfterAnother {
 		l.Lookahead = 0
 	}
 	l.Hop = max(l.Hop, l.Speed*s.Every.Seconds())

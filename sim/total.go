@@ -156,7 +156,8 @@ func (t *Total) turn(state *totalTile, now Time) *accumulator {
 	case !t.perStep:
 		state.until = Never
 	default:
-		if state.previous = state.read(0); now.Sub(state.until) >= t.steps.Every {
+		state.previous = state.read(0)
+		if now.Sub(state.until) >= t.steps.Every {
 			state.previous = Tally{}
 		}
 		state.current, state.until = accumulator{}, (now - now%Time(t.steps.Every)).Add(t.steps.Every)
@@ -242,7 +243,8 @@ func (a *accumulator) addOther(v float64) {
 }
 
 func (a *accumulator) merge(o *accumulator) {
-	if a.ones += o.ones; o.count > 0 {
+	a.ones += o.ones
+	if o.count > 0 {
 		a.extend(o.min, o.max)
 		a.count += o.count
 		a.sum.Merge(&o.sum)
@@ -295,7 +297,8 @@ func (t *totalTile) AppendState(dst []byte) []byte {
 
 // LoadState implements StateCodec.
 func (t *totalTile) LoadState(data []byte) error {
-	if *t = (totalTile{}); len(data) != int(totalSize) {
+	*t = (totalTile{})
+	if len(data) != int(totalSize) {
 		return codec.ErrShort
 	}
 	copy(unsafe.Slice((*byte)(unsafe.Pointer(t)), totalSize), data)

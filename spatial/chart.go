@@ -146,7 +146,8 @@ func (sc *Scene) chartMotion(h Handle, r *record, c *chartMotion) {
 		p := sc.Position(h, sc.now)
 		c.point, c.velocity = vec3{p.X, p.Y, 0}, vec3{r.vx, r.vy, 0}
 		if sc.chart.hasZ {
-			if c.point.z = p.Z; r.has&hasHeight != 0 {
+			c.point.z = p.Z
+			if r.has&hasHeight != 0 {
 				c.velocity.z = sc.heights.at(h).vz
 			}
 		}
@@ -185,7 +186,8 @@ func (s *Space) sides(b *sim.Box) area {
 		sides[i] = interval{max(at(b.Min, i), at(s.within.Min, i)), min(at(b.Max, i), at(s.within.Max, i))}
 		if ax := &s.axes[i]; ax.periodic {
 			sp := s.span(b, i)
-			if sides[i] = (interval{sp.lo, sp.hi}); sp.kind == crossing {
+			sides[i] = (interval{sp.lo, sp.hi})
+			if sp.kind == crossing {
 				sides[i].hi += ax.period
 			}
 		}

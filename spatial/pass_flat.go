@@ -148,7 +148,8 @@ func (l *line) stay(n laps, length float64) (enter, leave float64, axis int) {
 			continue
 		}
 		a, b := l.during(i, n[i])
-		if enter = max(enter, a); b < leave {
+		enter = max(enter, a)
+		if b < leave {
 			leave, axis = b, i
 		}
 	}

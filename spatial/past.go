@@ -53,7 +53,8 @@ func (sc *Scene) findPastCandidates(q *Query, radius float64) {
 	sc.probeBall(&p, sc.centre(q), radius+moved)
 	present := Query{Now: sc.now, Self: q.Self}
 	sc.searchCells(&present, &p)
-	if sc.candidates.maxError += moved; sc.boxes.Len() > 0 {
+	sc.candidates.maxError += moved
+	if sc.boxes.Len() > 0 {
 		sc.searchBoxes(&present, &p)
 	}
 }

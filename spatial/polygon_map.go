@@ -72,7 +72,8 @@ func (c *pass) searchMap() bool {
 	for i := range 5 {
 		n := first + float64(i)
 		from, to := top+fp.Unfused(n*quarter), top+fp.Unfused((n+1)*quarter)
-		if m.equator = m.pointAt(from); math.Mod(n, 2) == 0 {
+		m.equator = m.pointAt(from)
+		if math.Mod(n, 2) == 0 {
 			m.equator = m.pointAt(to)
 		}
 		from, to = max(from, m.angleAt(c.start)), min(to, m.angleAt(c.end))

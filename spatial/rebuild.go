@@ -89,7 +89,8 @@ func (sc *Scene) treeIsBetter() bool { return sc.tuning.treeSavings > 2*boxCost*
 func (sc *Scene) insertWaiting() {
 	t := &sc.tuning
 	for _, h := range sc.waiting {
-		if t.entered++; sc.enterCell(h) {
+		t.entered++
+		if sc.enterCell(h) {
 			continue
 		}
 		if sc.cells.closed() {

@@ -95,7 +95,8 @@ func (sc *Scene) refinePlanar(q *Query, centre sim.Vec, radius float64, handles 
 			continue
 		}
 		s, m := &seen[n], &motions[n]
-		if s.Public = (sim.Body{}); r.has != 0 {
+		s.Public = (sim.Body{})
+		if r.has != 0 {
 			if r.has != hasPublic {
 				break
 			}

@@ -52,7 +52,8 @@ func (sc *Scene) refineEarth(q *Query, centre sim.Vec, radius float64, handles [
 		}
 		s, m := &seen[n], &motions[n]
 		sc.read(h, r, s, m)
-		if s.Motion, s.Position = m, m.From; r.has&needsWrap != 0 {
+		s.Motion, s.Position = m, m.From
+		if r.has&needsWrap != 0 {
 			s.Position = sc.space.Wrap(m.From)
 		}
 		dt, omega := elapsed(r.start, r.stop, q.Now), r.vy/EarthRadius
@@ -123,7 +124,8 @@ func (b *batch) positions(circles []*greatCircle, seen []sim.Seen) {
 	}
 	b.atan2(2 * n)
 	for i := range seen {
-		if p := &seen[i].Position; b.moved[i] {
+		if b.moved[i] {
+			p := &seen[i].Position
 			if p.X, p.Y = b.c[i]*radian, b.c[n+i]*radian; p.X*p.X >= 180*180 || p.Y*p.Y >= 90*90 {
 				p.X, p.Y = wrapEarth(p.X, p.Y)
 			}
@@ -151,7 +153,8 @@ func (b *batch) distances(centre sim.Vec, seen []sim.Seen) {
 	b.atan2(n)
 	for i := range seen {
 		s := &seen[i]
-		if s.Distance = 2 * EarthRadius * b.c[i]; b.a[i] > smallSine {
+		s.Distance = 2 * EarthRadius * b.c[i]
+		if b.a[i] > smallSine {
 			s.Distance = earthDistance(centre, cos, s.Position, cosLatitude(s.Position.Y))
 		}
 	}

@@ -82,7 +82,8 @@ func Unweight(values, weights []float64) (mean float64, equal []float64) {
 	}
 	mean, equal = sum/total, make([]float64, len(values))
 	for i, w := range weights {
-		if equal[i] = mean; w > 0 {
+		equal[i] = mean
+		if w > 0 {
 			equal[i] += (values[i] - mean) * w * float64(len(values)) / total
 		}
 	}

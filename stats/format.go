@@ -15,7 +15,8 @@ func Format(mean, low, high float64) (meanText, lowText, highText string) {
 	if high > low && !math.IsInf(high-low, 0) {
 		size := math.Floor(fp.Log10(max(math.Abs(low), math.Abs(high))))
 		decimals := 1 - math.Floor(fp.Log10((high-low)/2))
-		if verb, digits = 'f', max(decimals, 0); size < -4 || size > 9 {
+		verb, digits = 'f', max(decimals, 0)
+		if size < -4 || size > 9 {
 			verb, digits = 'e', max(size+decimals, 1)
 		}
 	}

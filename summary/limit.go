@@ -111,7 +111,8 @@ func newLimit(spent []node.Spent, wall time.Duration, outside string) *Limit {
 		}
 	}
 	l.round()
-	if l.By = "handlers"; l.Handlers < handlersLimit {
+	l.By = "handlers"
+	if l.Handlers < handlersLimit {
 		l.By = slices.MaxFunc(l.parts()[1:], byShare).name
 	}
 	if l.Waiting > 0 {
@@ -158,7 +159,8 @@ func (l *Limit) blame(outside string) {
 		return
 	}
 	busiest := slices.MinFunc(l.Nodes, func(a, b NodeShares) int { return cmp.Compare(a.Waiting, b.Waiting) })
-	if l.WaitingFor = "messages"; busiest.Waiting < l.Waiting/2 {
+	l.WaitingFor = "messages"
+	if busiest.Waiting < l.Waiting/2 {
 		l.WaitingFor, l.Node = "node", busiest.Name
 	}
 }

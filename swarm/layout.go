@@ -138,7 +138,8 @@ func (a *axis) wrap(x float64) float64 {
 // On a periodic axis, they may continue with block 0.
 func (a *axis) around(x, reach float64) (first, count int) {
 	from, to := math.Floor((x-reach-a.low)/a.width), math.Floor((x+reach-a.low)/a.width)
-	if last := float64(a.blocks - 1); !a.periodic {
+	last := float64(a.blocks - 1)
+	if !a.periodic {
 		from, to = min(max(from, 0), last), min(max(to, 0), last)
 	}
 	first, count = int(from), min(int(to-from)+1, a.blocks)

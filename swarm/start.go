@@ -28,7 +28,8 @@ func (s *Swarm[S]) addBlocks(b *sim.Builder, total int) {
 			state.Initial = append(state.Initial, share{ids.First, n, ids.Of})
 			left[kind] = share{ids.First + n, ids.Count - n, ids.Of}
 		}
-		if id := sim.Add(s.blocks, s.layout.seat(number), state); number == 0 {
+		id := sim.Add(s.blocks, s.layout.seat(number), state)
+		if number == 0 {
 			s.first = id
 		}
 	}

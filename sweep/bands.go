@@ -37,7 +37,8 @@ type bandTally struct {
 }
 
 func (t *bandTally) add(replication int, c Curve, antithetic bool) {
-	if n := c.intervals(); t.stats == nil {
+	n := c.intervals()
+	if t.stats == nil {
 		t.first, t.samples = c, make([][]float32, n)
 		t.stats = slices.Repeat([]outputStats{{paired: antithetic, previous: -1}}, n)
 		t.increases = slices.Clone(t.stats)

@@ -220,7 +220,8 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 			return err
 		}
 	}
-	if c.current = s.newObservations(c.summary.Outputs); unmatched {
+	c.current = s.newObservations(c.summary.Outputs)
+	if unmatched {
 		c.unmatched++
 	}
 	return nil
@@ -237,10 +238,12 @@ func (c *comparer) screen(name string, point int, o *Output) {
 			lowest, highest = lowest && !(ends[0] > 0), highest && !(ends[1] < 0)
 		}
 	}
-	if o.MayBeLowest = lowest; lowest {
+	o.MayBeLowest = lowest
+	if lowest {
 		c.Best[name].Lowest.add(point)
 	}
-	if o.MayBeHighest = highest; highest {
+	o.MayBeHighest = highest
+	if highest {
 		c.Best[name].Highest.add(point)
 	}
 }

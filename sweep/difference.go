@@ -55,7 +55,8 @@ func (o *observed) observe(replication int, value any) {
 	for len(o.values) <= at {
 		o.values = append(o.values, math.NaN())
 	}
-	if o.values[at] = o.last; o.paired {
+	o.values[at] = o.last
+	if o.paired {
 		o.values[at] = (partner + o.last) / 2
 	}
 }
@@ -105,7 +106,8 @@ func (s *Sweep) contrast(a, b *observed) contrast {
 	}
 	// Outputs that differ only in their last bits would otherwise differ with certainty.
 	if rounding := 1e-15 * max(math.Abs(a.units.Mean), math.Abs(b.units.Mean)); c.StdErr <= rounding {
-		if c.StdErr = 0; math.Abs(c.Mean) <= rounding {
+		c.StdErr = 0
+		if math.Abs(c.Mean) <= rounding {
 			c.Mean = 0
 		}
 	}

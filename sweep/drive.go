@@ -306,10 +306,12 @@ func (d *Drive) Progress() Progress {
 	for _, point := range slices.Sorted(maps.Keys(d.active)) {
 		t := d.active[point]
 		needed := fewest
-		if excess := s.excessOf(d.Part, t); t.n > 1 {
+		excess := s.excessOf(d.Part, t)
+		if t.n > 1 {
 			needed = max(fewest, min(most, float64(t.n)*excess*excess))
 		}
-		if total += needed; len(p.Estimates) == 0 {
+		total += needed
+		if len(p.Estimates) == 0 {
 			p.Point, p.Estimates = point, map[string]Estimate{}
 			for name, m := range t.outputs {
 				p.Estimates[name] = m.estimate(s.Confidence)

@@ -115,7 +115,8 @@ func (e *execution) agreesWith(ctx context.Context, runs *earlierRuns, was Row) 
 		if err != nil {
 			return false, err
 		}
-		if runs.agrees = &same; !same {
+		runs.agrees = &same
+		if !same {
 			e.Notify(e.Out + " has runs of an earlier design from a program that gets different results: they are ignored")
 		}
 	}

@@ -87,7 +87,8 @@ func (d *Drive) runRound(ctx context.Context, round int, searches []*search) (le
 		if err := d.Sweep.Template.Place(len(d.counts), s.next()); err != nil {
 			return 0, err
 		}
-		if s.points = append(s.points, len(d.counts)); len(d.counts) == d.course.sought {
+		s.points = append(s.points, len(d.counts))
+		if len(d.counts) == d.course.sought {
 			return 0, errPlaced
 		}
 		moving, d.course.steps = append(moving, s), append(d.course.steps, fitStep{round, i + 1})
@@ -103,7 +104,8 @@ func (d *Drive) runRound(ctx context.Context, round int, searches []*search) (le
 		if err != nil {
 			return 0, err
 		}
-		if s.losses = append(s.losses, score.loss); !s.settled(fit.Tolerance) {
+		s.losses = append(s.losses, score.loss)
+		if !s.settled(fit.Tolerance) {
 			left++
 		}
 	}

@@ -124,7 +124,8 @@ func (g *memoryGuard) running(w *process, task Row) (ended func()) {
 	return func() {
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		if w.run = nil; g.suspects != nil && g.suspects.release(run) {
+		w.run = nil
+		if g.suspects != nil && g.suspects.release(run) {
 			g.save()
 		}
 	}
@@ -172,7 +173,8 @@ func (g *memoryGuard) largest(p limits.Pressure) (largest *process) {
 			continue
 		}
 		size := limits.Resident(w.cmd.Process.Pid)
-		if total += size; size > most {
+		total += size
+		if size > most {
 			largest, most = w, size
 		}
 	}

@@ -184,11 +184,13 @@ func (l *fileLedger) Append(r Row) error {
 	if err == nil {
 		_, err = l.file.Write(line)
 	}
-	if l.err = err; err != nil {
+	l.err = err
+	if err != nil {
 		return fmt.Errorf("writing the sweep's ledger: %w; the same command continues once that is fixed", err)
 	}
 	l.addToIndex(r.Point, r.Replication, span{filepath.Base(l.file.Name()), l.size, l.size + int64(len(line))})
-	if l.size += int64(len(line)); !l.syncing {
+	l.size += int64(len(line))
+	if !l.syncing {
 		l.syncing = true
 		time.AfterFunc(syncEvery, l.sync)
 	}
@@ -225,7 +227,8 @@ func (l *fileLedger) sync() {
 
 func (l *fileLedger) closeFile() error {
 	f := l.file
-	if l.file = nil; f == nil {
+	l.file = nil
+	if f == nil {
 		return nil
 	}
 	return errors.Join(f.Sync(), f.Close())

@@ -42,7 +42,8 @@ func (s *Summary) varied() (factors []factor) {
 func (s *Summary) factor(index int) factor {
 	from := s.Factors[index]
 	f := factor{Name: report.Label(strings.TrimPrefix(from.Path, "params.")), unit: from.Unit}
-	if f.axis = (report.Axis{Label: f.Name, Log: from.Log}); f.unit != "" {
+	f.axis = (report.Axis{Label: f.Name, Log: from.Log})
+	if f.unit != "" {
 		f.axis.Label += " (" + f.unit + ")"
 	}
 	categories := map[string]int{}

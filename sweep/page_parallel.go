@@ -76,7 +76,8 @@ func (p *parallel) add(f factor, x, length int, colours bool) {
 	axis := parallelAxis{X: x, Name: report.Shorten(f.Name, length), Ticks: map[int]string{}}
 	for i, position := range positions {
 		l, y := &p.Lines[i], int(math.Round((high-position)/cmp.Or(high-low, 1)*parallelHeight))
-		if l.Path += fmt.Sprintf("%d,%d ", x, y); colours {
+		l.Path += fmt.Sprintf("%d,%d ", x, y)
+		if colours {
 			// The extreme colours would be invisible on a light or a dark page.
 			l.Colour = picture.Quantity(0.95 - 0.8*float64(y)/parallelHeight)
 		}

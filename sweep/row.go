@@ -279,7 +279,8 @@ func (s *Sweep) setOutputs(row *Row, r replicate.Result) {
 		}
 		v, known := map[string]float64{"count": float64(t.Count), "sum": t.Sum, "mean": t.Mean, "min": t.Min, "max": t.Max, "last": t.Last}[rest[dot+1:]]
 		if known {
-			if all[name] = nil; finite(v) {
+			all[name] = nil
+			if finite(v) {
 				all[name] = v
 			} else if !math.IsNaN(v) {
 				row.setInfinite(name, int(math.Copysign(1, v)))

@@ -237,7 +237,8 @@ func (s Sensitivity) finding(measures []string, axis string) finding {
 		if e.Sigma != nil {
 			row = append(row, fmt.Sprintf("%.3g", *e.Sigma))
 		}
-		if f.Rows = append(f.Rows, row); i < pageFactors {
+		f.Rows = append(f.Rows, row)
+		if i < pageFactors {
 			c.X.Names = append(c.X.Names, report.Label(row[0]))
 			c.Curves[0].Marks = append(c.Curves[0].Marks, e.weight().mark(float64(i)))
 			c.Curves[1].Marks = append(c.Curves[1].Marks, e.detail().mark(float64(i)))

@@ -93,7 +93,8 @@ func (s *suspects) name(run runID, alone bool) bool {
 	if s.named[run] != unsuspected {
 		return false
 	}
-	if s.named[run] = suspected; alone {
+	s.named[run] = suspected
+	if alone {
 		s.named[run] = guilty
 	}
 	return true

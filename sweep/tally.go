@@ -31,7 +31,8 @@ func (t *tally) add(r Row) {
 		t.failed++
 		return
 	}
-	if t.n++; r.Own != nil {
+	t.n++
+	if r.Own != nil {
 		t.own = r.Own
 	}
 	if len(r.Warnings) > 0 || len(r.Unrepeatable) > 0 {
@@ -134,7 +135,8 @@ func (m *outputStats) estimate(confidence float64) Estimate {
 	}
 	mean, stderr := m.units.Mean, m.units.StdErr()
 	low, high := m.units.Interval(confidence)
-	if n := float64(m.units.N); m.proportion() {
+	n := float64(m.units.N)
+	if m.proportion() {
 		mean = math.Round(2*n*mean) / (2 * n) // without the rounding errors of a running mean
 		if m.paired && stderr > 0 {
 			// The independent runs that the pairs are worth.

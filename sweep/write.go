@@ -218,7 +218,8 @@ func (w *writer) writeTables(ctx context.Context, dir string) (err error) {
 func (w *writer) key(p Point) []any {
 	cells := []any{p.Point}
 	for i, v := range p.Values {
-		if cells = append(cells, v.Plain()); w.summary.Factors[i].Numeric {
+		cells = append(cells, v.Plain())
+		if w.summary.Factors[i].Numeric {
 			cells[i+1] = v.Number
 		}
 	}
@@ -262,12 +263,15 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 	p.Params = map[string]any{}
 	p.Outputs = map[string]*Output{}
 	for i, f := range w.summary.Factors {
-		if p.Params[f.Path] = key[i+1]; f.Unit != "" {
+		p.Params[f.Path] = key[i+1]
+		if f.Unit != "" {
 			p.Params[f.Path] = p.Values[i].Plain()
 		}
 	}
-	if finished := !w.unfinished[p.Point]; len(s.Until) > 0 {
-		if p.Precise = new(finished && d.precise()); finished {
+	finished := !w.unfinished[p.Point]
+	if len(s.Until) > 0 {
+		p.Precise = new(finished && d.precise())
+		if finished {
 			w.warned.addPrecision(d.tally)
 		}
 	}
@@ -288,7 +292,8 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 			return err
 		}
 	}
-	if w.summary.Points[index] = p; w.excerpt != nil {
+	w.summary.Points[index] = p
+	if w.excerpt != nil {
 		w.summary.Points[index] = w.excerpt.trim(index, p)
 	}
 	return w.json.add(p)

@@ -111,7 +111,8 @@ func fromWindows1252(data []byte) []byte {
 				return data
 			}
 		}
-		if run += size; r < utf8.RuneSelf || r == '\u00a0' {
+		run += size
+		if r < utf8.RuneSelf || r == '\u00a0' {
 			run, foreign = 0, false
 		}
 		if foreign && run > longestRun {

@@ -147,7 +147,8 @@ type cutter struct {
 func (c *cutter) next() ([]byte, error) {
 	rest := bytes.NewBuffer(append(c.buffer[:0], c.buffer[c.cut:]...))
 	_, err := io.CopyN(rest, c.from, pieceSize)
-	if c.buffer = rest.Bytes(); err != nil {
+	c.buffer = rest.Bytes()
+	if err != nil {
 		c.cut = len(c.buffer)
 		return c.buffer, err
 	}

@@ -106,7 +106,8 @@ func (v *Viewer) causes(ctx context.Context, d *description, q url.Values, links
 		return nil, err
 	}
 	slices.Reverse(c.chain)
-	if answer.Occurrences, err = v.occurrences(ctx, d, c.chain[max(0, len(c.chain)-c.limit):]); len(answer.Events) < len(c.chain) {
+	answer.Occurrences, err = v.occurrences(ctx, d, c.chain[max(0, len(c.chain)-c.limit):])
+	if len(answer.Events) < len(c.chain) {
 		answer.Root = "more"
 	}
 	return answer, err
@@ -159,7 +160,8 @@ func (c *chase) findCauses(ctx context.Context, v *Viewer, d *description) (root
 func (c *chase) takeLinks() {
 	for n := 0; n < len(c.links.ring) && len(c.chain) <= c.limit; n++ {
 		l := c.links.back(n)
-		if c.before = (position{l.at.time, l.at.done - 1}); n == 0 || l.made(c.stamp) {
+		c.before = (position{l.at.time, l.at.done - 1})
+		if n == 0 || l.made(c.stamp) {
 			c.chain, c.stamp = append(c.chain, l.at), l.stamp
 		}
 	}

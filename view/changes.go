@@ -34,7 +34,8 @@ func foldRefs(fields []sim.Field) (folded []sim.Field) {
 	for i := 0; i < len(fields); i++ {
 		f := fields[i]
 		if name, ok := strings.CutSuffix(f.Name, ".At"); ok && i+2 < len(fields) && fields[i+1].Name == name+".Key" && fields[i+2].Name == name+".Seq" {
-			if f = (sim.Field{Name: name, Value: "event at " + f.Value}); fields[i+1].Value == "0" && fields[i+2].Value == "0" {
+			f = (sim.Field{Name: name, Value: "event at " + f.Value})
+			if fields[i+1].Value == "0" && fields[i+2].Value == "0" {
 				f.Value = "no event"
 			}
 			i += 2

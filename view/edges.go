@@ -112,7 +112,8 @@ func (e *edges) arcs() [][]uint32 {
 			continue
 		}
 		for _, edge := range e.chosen[i] {
-			if lists[i] = append(lists[i], 2*edge); n.TwoWay[edge] {
+			lists[i] = append(lists[i], 2*edge)
+			if n.TwoWay[edge] {
 				lists[i] = append(lists[i], 2*edge+1)
 			}
 		}

@@ -66,7 +66,8 @@ func (v *Viewer) series(ctx context.Context, d *description) (*Series, error) {
 		s.Times = append(s.Times, t.Seconds())
 	}
 	for i, info := range d.prog.Series {
-		if s.Values[info.Name] = []*float64{}; i < len(g.Bins) {
+		s.Values[info.Name] = []*float64{}
+		if i < len(g.Bins) {
 			s.Values[info.Name] = list(g.Bins[i])
 		}
 	}
@@ -98,7 +99,8 @@ func (v *Viewer) marks(ctx context.Context, d *description, q url.Values) (*Mark
 			table := TableMarks{Name: info.Name, Count: t.Count, Rows: []Row{}}
 			for _, row := range t.Rows {
 				for i, f := range row.Row {
-					if id, _ := strconv.ParseUint(f.Value, 10, 64); f.Entity {
+					id, _ := strconv.ParseUint(f.Value, 10, 64)
+					if f.Entity {
 						row.Row[i].Label = d.prog.EntityLabel(sim.EntityID(id))
 					}
 				}
@@ -249,7 +251,8 @@ func defaultOrigin(origins []Checkpoint) int {
 	const stored, enough = 5, 10
 	work := 0
 	for i, c := range origins {
-		if work++; c.Number != 0 {
+		work++
+		if c.Number != 0 {
 			work += stored - 1
 		}
 		if work >= enough {
@@ -277,7 +280,8 @@ func (v *Viewer) pictures(ctx context.Context, d *description) (*Pictures, error
 			}
 		}()
 		out := r.Outcome()
-		if p.Time = moment(out.End); out.End == 0 {
+		p.Time = moment(out.End)
+		if out.End == 0 {
 			return nil
 		}
 		if err := r.recorder.Finish(out.End); err != nil {

@@ -39,7 +39,8 @@ func (l *laner) begin(e *visit) bool {
 		x.ID = e.Entity
 		x.Kind = e.replay.prog.Kinds[e.Kind].Name
 		x.state = stateBefore(e)
-		if x.since = max(l.from, e.replay.from); e.Entity>>60 == 1 { // it may not have been spawned
+		x.since = max(l.from, e.replay.from)
+		if e.Entity>>60 == 1 { // it may not have been spawned
 			x.since = e.at.time
 		}
 	}
@@ -56,7 +57,8 @@ func (l *laner) end(e *visit) bool {
 			x.note(c, e.at)
 		}
 	}
-	if x.state, x.Label = state, e.Label(); e.Removed() {
+	x.state, x.Label = state, e.Label()
+	if e.Removed() {
 		x.Until = moment(e.at.time)
 	}
 	return false

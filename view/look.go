@@ -249,7 +249,8 @@ func (v *Viewer) search(ctx context.Context, d *description, q url.Values) (*Fou
 func (v *Viewer) load(ctx context.Context) (*Load, error) {
 	l := &Load{Regions: []Region{}}
 	a, err := callError(v.lookAtRun(ctx, node.Question{Regions: true}))
-	if l.Wall = time.Since(v.made).Seconds(); err != nil {
+	l.Wall = time.Since(v.made).Seconds()
+	if err != nil {
 		return l, unlessGone(err)
 	}
 	least := sim.Never

@@ -143,7 +143,8 @@ func (v *Viewer) seek(ctx context.Context, to position) (*replay, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err = v.library.reach(ctx, r, to); ctx.Err() == nil {
+	err = v.library.reach(ctx, r, to)
+	if ctx.Err() == nil {
 		v.show(r)
 	}
 	return r, cmp.Or(err, ctx.Err())

@@ -122,7 +122,8 @@ func (l *library) open(ctx context.Context, origins []Checkpoint, prepare func(*
 		if d.drawing().Place != nil {
 			r.prog.Layout.Space, r.prog.Layout.Place = d.drawing().Space, d.drawing().Place
 		}
-		if r.listener = r.prog.Listen(); prepare != nil {
+		r.listener = r.prog.Listen()
+		if prepare != nil {
 			prepare(r)
 		}
 		if from.Read == nil {
@@ -183,7 +184,8 @@ func (l *library) keep(r *replay) {
 	now, _ := r.Now()
 	i, exists := slices.BinarySearchFunc(l.images, now, func(m image, t sim.Time) int { return cmp.Compare(m.At, t) })
 	since := r.imaged
-	if r.imaged = now; exists || i > 0 && l.images[i-1].At > since {
+	r.imaged = now
+	if exists || i > 0 && l.images[i-1].At > since {
 		return
 	}
 	if d, _ := l.program(); footprint.Check(d.bytes) != nil { // replays exist only if d does

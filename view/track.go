@@ -119,7 +119,8 @@ func (e *tracked) track(to position, replayed bool) Track {
 	track, p := Track{ID: e.id, Points: [][4]float64{}}, e.sighted
 	var end position
 	if replayed {
-		if p, end = e.replayed, e.reached; e.lacks(to) {
+		p, end = e.replayed, e.reached
+		if e.lacks(to) {
 			track.Reached = new(moment(end.time))
 		}
 	} else if n := len(p.points); n > 0 {
@@ -254,7 +255,8 @@ func (t *tracker) activate() error {
 		if err != nil {
 			return err
 		}
-		if e.begun = true; a.Entity != nil {
+		e.begun = true
+		if a.Entity != nil {
 			e.replayed.turn(t.now(), *cmp.Or(a.Entity.Motion, new(sim.At(a.Entity.Position))))
 		}
 	}

@@ -201,7 +201,8 @@ func (v *Viewer) State(ctx context.Context) (*State, error) {
 	v.mu.Lock()
 	s := &State{Replay: v.shown, Pace: v.pace, Hit: v.hit, Problem: v.problem, Breakpoints: []Breakpoint{}}
 	if v.current != nil {
-		if s.Phase = v.phase; len(v.orders) > 0 {
+		s.Phase = v.phase
+		if len(v.orders) > 0 {
 			s.Phase = Moving
 		}
 		if v.target != nil {

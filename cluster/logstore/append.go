@@ -42,7 +42,8 @@ func (l *Log) store(entries []*raft.Log) error {
 		}
 		ends = append(ends, int64(len(buf)))
 	}
-	if l.buf = buf; cap(buf) > 4<<20 {
+	l.buf = buf
+	if cap(buf) > 4<<20 {
 		l.buf = nil
 	}
 

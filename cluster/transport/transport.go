@@ -293,7 +293,8 @@ func (t *Transport) acceptHandshake(raw net.Conn) (conn net.Conn, p preamble, se
 	if err != nil {
 		a.refused = err.Error()
 	}
-	if _, e := conn.Write(a.append(nil)); err == nil {
+	_, e := conn.Write(a.append(nil))
+	if err == nil {
 		err = e
 	}
 	if err == nil {

@@ -78,7 +78,8 @@ func (c *Client) Apply(ctx context.Context, objects []map[string]any, upload *Up
 		}
 		// Whatever stood in the way may be the work of another k8s run that was faster.
 		if faster, none := c.job(ctx, job.Name); none == nil {
-			if old, err = faster, nil; old.Annotations[identityAnnotation] != "" {
+			old, err = faster, nil
+			if old.Annotations[identityAnnotation] != "" {
 				c.own(ctx, old, others) // what this one has added goes with the Job, even if they differ
 			}
 		}

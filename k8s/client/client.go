@@ -159,7 +159,8 @@ func (c *Client) do(ctx context.Context, r *rest.Request, body, answer any) erro
 	if err := result.Error(); err != nil {
 		return c.classify(ctx, err)
 	}
-	if data, _ := result.Raw(); answer != nil {
+	if answer != nil {
+		data, _ := result.Raw()
 		if err := json.Unmarshal(data, answer); err != nil {
 			return &UnreachableError{c.config.Host, fmt.Errorf("the response is not from Kubernetes: %w", err)}
 		}

@@ -76,7 +76,8 @@ func (r *rankLog) refresh(ctx context.Context) error {
 	} else if err != nil {
 		return err
 	}
-	if r.job = j; !r.over() {
+	r.job = j
+	if !r.over() {
 		for _, m := range j.Messages {
 			r.notified.obstacle("", m)
 		}

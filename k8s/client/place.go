@@ -220,7 +220,8 @@ func (c *Client) users(ctx context.Context) (map[string][]user, error) {
 		return nil, err
 	}
 	for _, j := range listed {
-		if name := j.place.String(); j.State == Queued || j.State == Waiting || j.State == Running {
+		name := j.place.String()
+		if j.State == Queued || j.State == Waiting || j.State == Running {
 			all[name] = append(all[name], user{release: j.Name})
 		}
 	}

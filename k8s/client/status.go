@@ -167,7 +167,8 @@ func (c *Client) Status(ctx context.Context, name string) (*Job, error) {
 		j.Messages = append(j.Messages, c.lostMessage(node))
 	}
 	// A pod that outlasts its job may be on a node whose loss Kubernetes has yet to notice.
-	if j.place.avoid = lost; j.State == Done || j.State == Failed {
+	j.place.avoid = lost
+	if j.State == Done || j.State == Failed {
 		j.place.avoid = j.nodesOf(func(p Pod) bool { return p.State != Done && p.State != Failed })
 	}
 	return j, nil

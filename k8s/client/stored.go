@@ -221,7 +221,8 @@ func (c *content) lastJob(ctx context.Context) (last LastJob, err error) {
 		last = LastJob{UID: h.LastJob(), Started: h.Records[len(h.Records)-1].Started.UTC()}
 		last.Succeeded = slices.ContainsFunc(h.Latest(last.UID), func(r attempts.Record) bool { return r.End != nil && r.End.Code == 0 })
 		if cause := h.Cause(last.UID); cause != nil {
-			if last.Reason = cause.Name + ": " + cause.Outcome(); cause.End != nil {
+			last.Reason = cause.Name + ": " + cause.Outcome()
+			if cause.End != nil {
 				last.ExitCode = cause.End.Code
 			}
 		}

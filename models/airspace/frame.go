@@ -22,13 +22,15 @@ func (m *airspace) frame() *worldmap.Map {
 	all, most := slices.Clone(m.net.pos), slices.DeleteFunc(slices.Clone(m.net.pos), distant)
 	for i := range m.net.routes {
 		r, points := &m.net.routes[i], m.greatCircle(int32(i))
-		if all = append(all, points...); !distant(m.net.place(r.origin)) && !distant(m.net.place(r.destination)) {
+		all = append(all, points...)
+		if !distant(m.net.place(r.origin)) && !distant(m.net.place(r.destination)) {
 			most = append(most, points...)
 		}
 	}
 	for _, a := range m.radar {
 		points := m.radarEdge(a)
-		if all = append(all, points...); !distant(m.net.place(a)) {
+		all = append(all, points...)
+		if !distant(m.net.place(a)) {
 			most = append(most, points...)
 		}
 	}

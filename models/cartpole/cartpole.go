@@ -100,7 +100,8 @@ func setup(b *sim.Builder, p *Params) error {
 		f.WholeRun("steps", "fallen")
 		var steps, fallen int64
 		sim.Each(f, kind, func(_ sim.EntityID, s *cart) {
-			if steps += s.Steps; s.Fallen {
+			steps += s.Steps
+			if s.Fallen {
 				fallen++
 			}
 		})

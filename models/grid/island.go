@@ -84,7 +84,8 @@ func (m *model) formIsland(s *operator, first, size int) *island {
 			}
 		}
 	}
-	if is.buses = buses; len(buses) < size {
+	is.buses = buses
+	if len(buses) < size {
 		// A small island must not retain the memory of a large one.
 		is.buses = slices.Clone(buses)
 	}

@@ -188,7 +188,8 @@ func (m *model) balanceIsland(c *sim.Context, s *operator, is *island) watts {
 func (m *model) onRollCall(c *sim.Context, s *operator, _ sim.None) {
 	for i := range s.Buses {
 		b := &s.Buses[i]
-		if b.Missed++; b.Heard {
+		b.Missed++
+		if b.Heard {
 			b.Missed, b.Heard = 0, false
 		}
 		switch {

@@ -249,7 +249,8 @@ func (a *agent) write(p *platform.Platform, row func(*sim.Context, []float64, fl
 // cutOff completes the step that is under way, without a change to the state.
 func (a *agent) cutOff(p *platform.Platform, asked bool) (values []float64, reward float64) {
 	s := a.state.Of(p)
-	if reward = s.Earned; s.Asked > 0 && !asked {
+	reward = s.Earned
+	if s.Asked > 0 && !asked {
 		if x := attempt(a.set.Reward, p); !math.IsNaN(x) && !math.IsInf(x, 0) {
 			reward += x
 		}

@@ -147,7 +147,8 @@ func (a *aggregate) register() {
 		slot.Errorf("keep one", "%s is already an aggregate", other.slot)
 		return
 	}
-	if (*all)[slot.Template()] = a; a.Members == 0 {
+	(*all)[slot.Template()] = a
+	if a.Members == 0 {
 		return
 	}
 	if a.each = w.StrengthOf(a.Members); a.each == 0 {
@@ -272,7 +273,8 @@ func (a *aggregate) wake(p *platform.Platform) {
 	s := a.state.Of(p)
 	platform.Reschedule(p, a.due, &s.Due, sim.Never)
 	platform.Reschedule(p, a.steer, &s.Steer, sim.Never)
-	if *s = (aggregateState{}); p.Strength() == 0 {
+	*s = (aggregateState{})
+	if p.Strength() == 0 {
 		p.Remove()
 		return
 	}
@@ -313,7 +315,8 @@ func (a *aggregate) setEngaged(p *platform.Platform, m *memberEntry, engaged boo
 	if m.Engaged == engaged || s.Stage != aggregateSplit {
 		return
 	}
-	if m.Engaged = engaged; engaged {
+	m.Engaged = engaged
+	if engaged {
 		s.Engaged++
 	} else if s.Engaged--; s.Engaged == 0 {
 		at = p.Now().Add(max(a.MergeAfter-p.World().Lookahead(), 0))

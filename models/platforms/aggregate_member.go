@@ -110,7 +110,8 @@ func (m *aggregateMember) march(p *platform.Platform) {
 
 func (m *aggregateMember) merged(p *platform.Platform, _ sim.None) {
 	s := m.state.Of(p)
-	if s.Stage = memberMerged; !m.of.Keep || p.Strength() == 0 {
+	s.Stage = memberMerged
+	if !m.of.Keep || p.Strength() == 0 {
 		p.Remove()
 		return
 	}
@@ -218,7 +219,8 @@ func (a *aggregate) installKeeper(slot *platform.Slot) {
 	slot.OnChange(func(p *platform.Platform) {
 		for i, kept := 0, *a.kept.Of(p); i < len(kept) && a.state.Of(p).Stage != aggregateMerging; i++ {
 			m := p.Motion()
-			if m.From = a.place(p.World(), m.From, i, float64(len(kept))); m != kept[i].Told {
+			m.From = a.place(p.World(), m.From, i, float64(len(kept)))
+			if m != kept[i].Told {
 				kept[i].Told = m
 				a.carry.Send(p.Context(), kept[i].ID, p.World().Lookahead(), m)
 			}

@@ -80,7 +80,8 @@ func stockingOf(slot *platform.Slot) *stocking {
 		}
 	})
 	all.answer = platform.DefineAnswer(slot, "answer", func(p *platform.Platform, end errandEnd) {
-		if o := all.porters[end.Porter]; end.Reason == 0 {
+		o := all.porters[end.Porter]
+		if end.Reason == 0 {
 			o.finish(p, o.delivered, end)
 		} else {
 			o.finish(p, o.refused, end)

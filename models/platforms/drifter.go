@@ -138,7 +138,8 @@ func (d *drifter) velocity(p *platform.Platform, s *drifterState, at sim.Vec) (s
 		return sim.Vec{X: s.Own[0], Y: s.Own[1]}, sim.Never
 	}
 	if p.Now() >= s.Renew {
-		if s.Renew = p.Now().Add(d.set.Every); d.set.Spread > 0 {
+		s.Renew = p.Now().Add(d.set.Every)
+		if d.set.Spread > 0 {
 			v := courseVector(p.Rand().Uniform(0, 360), d.set.Spread*math.Sqrt(p.Rand().Float64()))
 			s.Random = [2]float64{v.X, v.Y}
 		}
@@ -149,7 +150,8 @@ func (d *drifter) velocity(p *platform.Platform, s *drifterState, at sim.Vec) (s
 	}
 	c := d.weather.At(at, p.Now())
 	velocity = velocity.Plus(c.Current).Plus(c.Wind.Times(s.Leeway))
-	if velocity.Z = 0; c.Until <= p.Now() {
+	velocity.Z = 0
+	if c.Until <= p.Now() {
 		return velocity, s.Renew
 	}
 	return velocity, min(s.Renew, c.Until)

@@ -179,7 +179,8 @@ func (d *driver) Go(p *platform.Platform, target sim.Vec) {
 	state.Leave = roads.position(to)
 	target.Z = state.Leave.Z
 	// A target on the road keeps its altitude, which between two nodes is not that of the ground.
-	if state.Target = onGround(p.World(), d.terrain, target); p.World().Space().Distance(state.Leave, target) <= atNode {
+	state.Target = onGround(p.World(), d.terrain, target)
+	if p.World().Space().Distance(state.Leave, target) <= atNode {
 		state.Target = target
 	}
 	state.Legs = slices.Concat([]roadLeg{{offRoad, toJoin}}, legs, []roadLeg{{int32(to.edge), toLeave}, {offRoad, toTarget}})
@@ -205,7 +206,8 @@ func (d *driver) endLeg(p *platform.Platform, state *driverState) {
 	last := len(state.Legs) - 1
 	d.queueing.forget(p)
 	d.move(p, sim.At(d.end(state, state.Legs[last])))
-	if state.Legs = state.Legs[:last]; last == 0 {
+	state.Legs = state.Legs[:last]
+	if last == 0 {
 		d.arrived.Raise(p, tripEnd{Position: state.Target})
 	}
 }

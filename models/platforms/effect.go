@@ -169,7 +169,8 @@ func (e *effector) findReceivers() {
 		}
 	})
 	e.slot.Later(func() {
-		if at, what := "gives", "store"; len(e.receivers) == 0 {
+		at, what := "gives", "store"
+		if len(e.receivers) == 0 {
 			if e.Into != "" {
 				at, what = "into", fmt.Sprintf("store %q", e.Into)
 			}

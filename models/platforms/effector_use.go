@@ -236,7 +236,8 @@ func (e *effector) strike(p *platform.Platform) {
 		}
 	}
 	if s.Miss == notMissed && e.Gives.Given() {
-		if s.Amount = min(s.Amount, e.unpromised(p)); !e.canPay(p, 0) {
+		s.Amount = min(s.Amount, e.unpromised(p))
+		if !e.canPay(p, 0) {
 			s.Miss = missedEmpty
 		}
 	}
@@ -278,7 +279,8 @@ func (e *effector) leave(p *platform.Platform, _ *sim.None) {
 func (e *effector) finish(p *platform.Platform, r receipt) {
 	s := e.state.Of(p)
 	target := s.Target
-	if *s = (effectorState{}); r.Miss != notMissed {
+	*s = (effectorState{})
+	if r.Miss != notMissed {
 		e.miss(p, target, r.Miss)
 		return
 	}

@@ -129,7 +129,8 @@ func (f *failure) downtime(p *platform.Platform) sim.Duration {
 // await sets the clock to a time from now.
 func (f *failure) await(p *platform.Platform, left sim.Duration) {
 	state, at := f.state.Of(p), sim.Never
-	if state.Left = left; f.slot.Working(p) {
+	state.Left = left
+	if f.slot.Working(p) {
 		at = p.Now().Add(left)
 	}
 	platform.Reschedule(p, f.due, &state.Next, at)

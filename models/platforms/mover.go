@@ -238,8 +238,10 @@ func (m *mover) Stop(p *platform.Platform)           { m.begin(p, moverTask{To: 
 func (m *mover) begin(p *platform.Platform, task moverTask) {
 	m.interrupt(p)
 	t := &m.state.Of(p).Task
-	if *t = task; t.Mode >= modeFollow && t.Mode <= modeOrbit {
-		if t.To = p.Position(); !m.advance(p, t) {
+	*t = task
+	if t.Mode >= modeFollow && t.Mode <= modeOrbit {
+		t.To = p.Position()
+		if !m.advance(p, t) {
 			t.Mode = modeIdle
 		}
 	}

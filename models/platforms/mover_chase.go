@@ -65,7 +65,8 @@ func (m *mover) chase(p *platform.Platform, s *moverState, from sim.Vec) (sim.Mo
 	}
 	if m.helm != nil && speed > 0 {
 		leg, end, straight := m.along(p, vectorCourse(aim), fp.Norm(aim.X, aim.Y), s.Speed, math.Inf(1))
-		if until = min(until, end); !straight {
+		until = min(until, end)
+		if !straight {
 			motion, until = leg, min(end, now.Add(m.set.Review))
 		}
 	}
@@ -129,7 +130,8 @@ func (m *mover) seek(p *platform.Platform, s *moverState, from sim.Vec) (sim.Mot
 	switch {
 	case t.Known && !m.isAt(s, from, t.To, 1):
 		motion, until = m.limitedLeg(p, s, from)
-		if until = min(until, now.Add(m.set.Review)); m.set.Sight > 0 {
+		until = min(until, now.Add(m.set.Review))
+		if m.set.Sight > 0 {
 			until = min(until, now.Add(ticksFor(max(m.set.Sight/s.Speed/4, leastChaseStep))))
 		}
 	case t.Seen || now >= t.Wait:

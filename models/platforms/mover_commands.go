@@ -71,7 +71,8 @@ func (m *mover) declareSetters() {
 		m.steer(p)
 	}).OnUse(func(u platform.Use) {
 		u.Climbs(m.slot, "altitude")
-		if m.climbs = true; m.flat {
+		m.climbs = true
+		if m.flat {
 			u.Errorf(thirdAxisHelp, noThirdAxis)
 		}
 	})

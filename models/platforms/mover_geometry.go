@@ -111,7 +111,8 @@ type patternChart struct {
 
 func (g *geometry) chartOf(t *moverTask) patternChart {
 	c := patternChart{geometry: g, centre: sim.Vec{X: t.Centre[0], Y: t.Centre[1]}, hand: 1}
-	if c.sin, c.cos = fp.Sincos(t.Course * radiansPerDegree); t.Reverse {
+	c.sin, c.cos = fp.Sincos(t.Course * radiansPerDegree)
+	if t.Reverse {
 		c.hand = -1
 	}
 	return c

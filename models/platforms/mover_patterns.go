@@ -132,7 +132,8 @@ func (m *mover) orbitWaypoint(t *moverTask) sim.Vec {
 // squareRings returns the rings of an expanding square that cover a radius, as far as the space
 // has room.
 func (m *mover) squareRings(spacing, radius float64) uint64 {
-	if radius = min(radius, m.period/2); m.earth {
+	radius = min(radius, m.period/2)
+	if m.earth {
 		radius = min(radius, spatial.EarthRadius)
 	}
 	return uint64(min(math.Ceil(radius/spacing), 1<<50))
@@ -225,7 +226,8 @@ func (m *mover) sweepWaypoint(t *moverTask) (sim.Vec, bool) {
 // middleOf returns a position near the middle of an outline, and the distance to its farthest
 // corner.
 func (m *mover) middleOf(outline [][]sim.Vec) (middle sim.Vec, reach float64) {
-	if middle = outline[0][0]; !m.earth {
+	middle = outline[0][0]
+	if !m.earth {
 		return middle, 0 // any origin serves a flat chart
 	}
 	var low, high sim.Vec
@@ -253,7 +255,8 @@ func (m *mover) laySweep(p *platform.Platform, t moverTask, directed bool) (move
 		p.Fail("%s cannot sweep an area that is not set", m.slot)
 	}
 	middle, reach := m.middleOf(outline)
-	if t.Centre = [2]float64{middle.X, middle.Y}; reach > maxSweepReach {
+	t.Centre = [2]float64{middle.X, middle.Y}
+	if reach > maxSweepReach {
 		p.Decline("%s cannot sweep an area that extends more than %d km from its centre: divide the area", m.slot, maxSweepReach/1000)
 		return t, false
 	}

@@ -42,7 +42,8 @@ func (r *radio) declareLimits() {
 	if least, _ := set.Delay.Range(); least >= sim.Duration(1).Seconds() {
 		r.leastDelay = sim.FromSeconds(least)
 		slot.Transmits(r.leastDelay)
-	} else if delay := slot.Setting("delay"); set.Delay.Given() {
+	} else if set.Delay.Given() {
+		delay := slot.Setting("delay")
 		help := fmt.Sprintf("set a lower bound, as in max(10 ms, %s); the larger the bound, the faster the run", delay.Text())
 		if _, fixed := set.Delay.Fixed(); fixed {
 			help = "write, for example, 10 ms"
@@ -105,7 +106,8 @@ func (r *radio) audienceOf(t *platform.MessageType) (a radioAudience) {
 	if !r.wired() {
 		a.platforms = r.slot.World().Select(templates...)
 	}
-	if _, reach := r.set.Range.Range(); r.set.Range.Word() == "" {
+	_, reach := r.set.Range.Range()
+	if r.set.Range.Word() == "" {
 		warnOfHeights(r.slot, a.platforms, reach, "increase the range, or put the two on different networks")
 	}
 	return a

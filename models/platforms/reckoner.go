@@ -193,7 +193,8 @@ func (r *reckoner) lastUpdate(p *platform.Platform) fullFix {
 }
 
 func (r *reckoner) update(p *platform.Platform, u fullFix) {
-	if speed := fp.Norm(u.Fix.Speed, u.Climb); r.flat {
+	speed := fp.Norm(u.Fix.Speed, u.Climb)
+	if r.flat {
 		u.Climb = 0
 	} else if share := r.set.MaxSpeed / speed; share < 1 {
 		u.Fix.Speed, u.Climb = u.Fix.Speed*share, u.Climb*share
@@ -251,7 +252,8 @@ func (r *reckoner) reckon(p *platform.Platform) {
 	}
 	motion, until := sim.At(p.Position()), sim.Never
 	if s.Speed > 0 && r.slot.Working(p) {
-		if motion, until = r.keepCourse(p.Position(), s.Course, s.Speed, p.Now()); errs {
+		motion, until = r.keepCourse(p.Position(), s.Course, s.Speed, p.Now())
+		if errs {
 			until = min(until, s.Draw)
 		}
 	}

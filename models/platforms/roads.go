@@ -107,7 +107,8 @@ func (m *roadMap) place(at sim.Vec) string {
 // flatten projects the earth so that distances and directions from the first node are kept.
 func (m *roadMap) flatten(at sim.Vec) sim.Vec {
 	space, origin := m.world.Space(), m.net.Position(0)
-	if at.Z, origin.Z = 0, 0; space.Spec().Kind != sim.Earth {
+	at.Z, origin.Z = 0, 0
+	if space.Spec().Kind != sim.Earth {
 		return at
 	}
 	return courseVector(m.world.Bearing(origin, at), space.Distance(origin, at))

@@ -131,7 +131,8 @@ func installSensor(slot *platform.Slot, set *sensorSettings) {
 	}
 	slot.OnStart(func(p *platform.Platform) {
 		state := s.state.Of(p)
-		if state.Range, state.Direction = reach, set.Direction.Of(p); set.Range.Given() {
+		state.Range, state.Direction = reach, set.Direction.Of(p)
+		if set.Range.Given() {
 			state.Range = set.Range.Of(p)
 		}
 	})
@@ -362,7 +363,8 @@ func (state *sensorState) keepAll(fresh []platform.Contact) {
 func (s *sensor) blur(p *platform.Platform, c *platform.Contact) {
 	w, own := p.World(), p.Position()
 	level := sim.Vec{X: own.X, Y: own.Y, Z: c.Position.Z}
-	if bearing := p.Rand().Normal(w.Bearing(level, c.Position), s.BearingError); s.errsAlongSight() {
+	bearing := p.Rand().Normal(w.Bearing(level, c.Position), s.BearingError)
+	if s.errsAlongSight() {
 		slant, elevation := w.Sight(own, c.Position)
 		c.Position = alongSight(w, own, bearing, elevation, s.measured(p, slant))
 	} else {
@@ -394,7 +396,8 @@ func (s *sensor) lose(p *platform.Platform, state *sensorState, missed int) {
 		switch {
 		case h.Missed < missed:
 			state.Held[held] = h
-			if held++; kept {
+			held++
+			if kept {
 				state.Last[last] = state.Last[next]
 				last++
 			}

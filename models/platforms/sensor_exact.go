@@ -61,7 +61,8 @@ func (s *sensor) inCover(p *platform.Platform, other *sim.Seen) (inside bool, un
 			a, b := space.Position(own, t), space.Position(*other.Motion, t)
 			return s.sight.horizonOf(a.Z+s.Height, b.Z+s.TargetHeight) - space.Distance(a, b)
 		}
-		if until = nextSignChange(margin, now, until); margin(now) < 0 {
+		until = nextSignChange(margin, now, until)
+		if margin(now) < 0 {
 			return false, until
 		}
 	}

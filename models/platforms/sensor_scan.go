@@ -76,7 +76,8 @@ func (s *sensor) scanned(p *platform.Platform, _ sim.None) {
 		fresh = new([]platform.Contact)
 	}
 	for i := range near {
-		if other := &near[i]; s.equation != nil {
+		other := &near[i]
+		if s.equation != nil {
 			s.measure(p, other, reach, jams, fresh)
 		} else if plain || s.covers(p, state, other, reach) && (!chancy || p.Rand().Bernoulli(s.chance(p, other, period))) {
 			s.detect(p, state, other, fresh)

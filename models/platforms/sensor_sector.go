@@ -38,7 +38,8 @@ func (s *sensor) inSector(edges [2]float64) bool {
 func (s *sensor) keepFacing() {
 	s.facing = platform.DefineState[sim.Motion](s.slot)
 	s.slot.OnChange(func(p *platform.Platform) {
-		if last := s.facing.Of(p); hasCourse(p) {
+		last := s.facing.Of(p)
+		if hasCourse(p) {
 			*last = p.Motion()
 		} else {
 			last.Stop = min(last.Stop, p.Now())

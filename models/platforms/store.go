@@ -54,7 +54,8 @@ func installStore(slot *platform.Slot, set *storeSettings) {
 	slot.Provide(s)
 	slot.WarnIfIdle("set consumption or drain on a mover, or \"uses\" on an effector; " +
 		"or add a rule such as \"on: " + slot.Name() + ".empty\"")
-	if least, _ := set.Level.Range(); set.Capacity.Given() {
+	least, _ := set.Level.Range()
+	if set.Capacity.Given() {
 		if _, most := set.Capacity.Range(); least > most {
 			slot.Setting("level").Errorf("reduce it, or increase the capacity", "the level is more than the capacity")
 		}
@@ -62,7 +63,8 @@ func installStore(slot *platform.Slot, set *storeSettings) {
 	slot.OnStart(func(p *platform.Platform) {
 		state := s.state.Of(p)
 		state.Capacity = set.Capacity.Of(p)
-		if state.Level, state.Since = state.Capacity, p.Now(); set.Level.Given() {
+		state.Level, state.Since = state.Capacity, p.Now()
+		if set.Level.Given() {
 			state.Level = min(set.Level.Of(p), state.Capacity)
 		}
 		state.Drain, state.Working = set.Drain.Of(p), slot.Working(p)

@@ -94,7 +94,8 @@ func installTracker(slot *platform.Slot, set *trackerSettings) {
 		t.listenTo(s, 1<<i)
 	}
 	t.listenToReports()
-	if named := slot.Setting("sensors"); len(sensors) == 0 && len(set.Sensors) == 0 && len(set.Reports) == 0 {
+	named := slot.Setting("sensors")
+	if len(sensors) == 0 && len(set.Sensors) == 0 && len(set.Reports) == 0 {
 		if named.Exists() {
 			named.Errorf("specify a sensor, or list messages under reports", "%s has no source", slot)
 		} else {
@@ -234,7 +235,8 @@ func (state *trackerState) find(id sim.EntityID) (at int, known bool) {
 
 // untold returns a track of which nothing has been told yet.
 func (t *tracker) untold(k track) track {
-	if unknown := math.NaN(); t.Unknowns {
+	unknown := math.NaN()
+	if t.Unknowns {
 		k.Strength = unknown
 		k.Signature = unknown
 		k.Motion = sim.Motion{Stop: sim.Never, Vel: sim.Vec{X: unknown, Y: unknown}}
@@ -245,7 +247,8 @@ func (t *tracker) untold(k track) track {
 func (t *tracker) predicted(p *platform.Platform, k *keptTrack) track {
 	now, space := k.Track, p.World().Space()
 	now.Position = space.Position(now.Motion, p.Now())
-	if now.Distance = p.World().Range(p.Position(), now.Position); k.Followers != 0 {
+	now.Distance = p.World().Range(p.Position(), now.Position)
+	if k.Followers != 0 {
 		now.Time = p.Now()
 	} else if t.Unknowns && k.Fit.Weight > 0 && now.Began == now.Time {
 		now.Motion = t.untold(now).Motion

@@ -30,7 +30,8 @@ func (m *model) results(f *sim.Final) (map[string]any, error) {
 		results["throughput_per_s"] = m.throughput(f, from)
 	}
 	inSystem := f.Interval(m.inSystem, m.Warmup, confidence)
-	if results["in_system"] = inSystem.Mean; math.IsNaN(inSystem.Mean) {
+	results["in_system"] = inSystem.Mean
+	if math.IsNaN(inSystem.Mean) {
 		results["in_system"] = nil
 	}
 	// The intervals are text so that they do not become outputs of a sweep, which computes its own

@@ -80,7 +80,8 @@ func newRoads(b *sim.Builder, p *Params) (*roads, error) {
 		}
 		l := lane{from: e.From, to: e.To, cells: inCells(e.Length, maxCells+1), limit: p.limit(table[i]), unused: review.unused[i]}
 		for back := range 2 {
-			if l.exit, l.approach = exits[l.from], approaches[l.to]; !l.unused {
+			l.exit, l.approach = exits[l.from], approaches[l.to]
+			if !l.unused {
 				exits[l.from]++
 				approaches[l.to]++
 				r.cells += int64(l.cells)

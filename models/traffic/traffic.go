@@ -278,7 +278,8 @@ func (t *traffic) advance(c *sim.Context, s *junction, a *approach) (moved int64
 		v.Cell += v.Speed
 		moved += int64(v.Speed)
 	}
-	if a.Waited += sim.Second; first.Speed > 0 || first.Cell < l.cells-1 {
+	a.Waited += sim.Second
+	if first.Speed > 0 || first.Cell < l.cells-1 {
 		a.Waited = 0
 	}
 	if first.Cell >= l.cells {
@@ -294,7 +295,8 @@ func (t *traffic) pass(c *sim.Context, s *junction, out *exit, v vehicle) {
 	if v.Arriving {
 		steps := c.Step() - v.Departed
 		t.trip.Observe(c, float64(steps))
-		if v.Departed = c.Step(); t.measures(c) {
+		v.Departed = c.Step()
+		if t.measures(c) {
 			s.Measured.Trips++
 			s.Measured.TripSteps += steps
 		}

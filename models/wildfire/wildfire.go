@@ -181,7 +181,8 @@ func (f *fire) results(end *sim.Final) (map[string]any, error) {
 			trees++
 		}
 		if v >= burning {
-			if lost++; i%forest.Width == forest.Width-1 {
+			lost++
+			if i%forest.Width == forest.Width-1 {
 				crossed = 1
 			}
 		}

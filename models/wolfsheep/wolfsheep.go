@@ -52,7 +52,8 @@ func setup(b *sim.Builder, p *Params) error {
 			to := cells.RandomAround(c.Rand(), pasture.Cell(c), sim.Moore(1))
 			pasture.Move(c, to)
 			count.Add(c, 1)
-			if s.Energy--; !claim(c, to) {
+			s.Energy--
+			if !claim(c, to) {
 				settle(c, s, sim.Answer{})
 			}
 		})

@@ -176,7 +176,8 @@ func logTicks(low, high float64) (out []tick) {
 			out = append(out, tick{Value: at, Label: Number(v)})
 		}
 	}
-	if from, to := fp.Pow(10, low), fp.Pow(10, high); high-low < 1 {
+	from, to := fp.Pow(10, low), fp.Pow(10, high)
+	if high-low < 1 {
 		for _, t := range ticks(from, to, niceStep((to-from)/6)) {
 			add(t.Value)
 		}

@@ -34,7 +34,8 @@ func (v *view) addModelPlots(remaining *budget) {
 		if len(series) == 0 {
 			continue
 		}
-		if all++; len(v.OwnPlots) == maxPlots || *remaining < 0 {
+		all++
+		if len(v.OwnPlots) == maxPlots || *remaining < 0 {
 			continue
 		}
 		f := plotTogether(title, series, v.period())

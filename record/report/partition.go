@@ -202,7 +202,8 @@ func (p Partition) SVG() []byte {
 		}
 		s.Gend()
 	}
-	if base := height + edge + 3*line/4; p.Relative() == nil {
+	base := height + edge + 3*line/4
+	if p.Relative() == nil {
 		s.Text(0, base, "no load measured")
 	} else {
 		s.Text(0, base, legendTitle)

@@ -320,7 +320,8 @@ func (v *view) addPlots() {
 		if !drawable(s.Stats.Bins) || v.hasOwnPlot(s) {
 			continue
 		}
-		if all++; shown == maxPlots || remaining < 0 {
+		all++
+		if shown == maxPlots || remaining < 0 {
 			continue
 		}
 		svg, err := plotSeries(s, v.period())

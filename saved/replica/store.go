@@ -72,7 +72,8 @@ func New(dir, job string, o checkpoint.Options, log *slog.Logger, send func(cont
 // and may use the same directory. If fresh is set, k removes the checkpoint store on disk before it
 // opens a new one. Replace must be called before any other method.
 func (k *Store) Replace(old *Store, fresh bool) {
-	if k.fresh = fresh; old != nil {
+	k.fresh = fresh
+	if old != nil {
 		k.prevClosed = old.closedCh
 	}
 }

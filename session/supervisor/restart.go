@@ -46,7 +46,8 @@ func (p *Cluster) Watch(ctx context.Context, lost func(what string), giveUp func
 			return
 		}
 		old := p.list()[i]
-		if short[i]++; time.Since(old.began) > shortLife {
+		short[i]++
+		if time.Since(old.began) > shortLife {
 			short[i] = 1
 		}
 		if short[i] >= maxShortLives {

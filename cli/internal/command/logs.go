@@ -41,7 +41,8 @@ a JSON object.
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		defer context.AfterFunc(e.Unread, cancel)()
-		if err := c.Logs(ctx, q, show); e.Unread.Err() == nil {
+		err := c.Logs(ctx, q, show)
+		if e.Unread.Err() == nil {
 			return err
 		}
 		return nil

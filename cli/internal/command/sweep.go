@@ -285,7 +285,8 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	}
 	if result != nil && f.format.Text != "json" {
 		printed := result.Print(e.Stdout, f.format.Text)
-		if files := strings.Join(append(result.Files(), asrun.Scenario), ", "); printed == nil {
+		files := strings.Join(append(result.Files(), asrun.Scenario), ", ")
+		if printed == nil {
 			took := time.Since(p.made).Round(10 * time.Millisecond)
 			printed = e.Printf("\n%s in %v; %s contains %s\n", runs, took, o.Out, files)
 		}

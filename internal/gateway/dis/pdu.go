@@ -202,7 +202,8 @@ func marking(name string) (m [11]byte) {
 		if r < ' ' || r > '~' {
 			r = '?'
 		}
-		if m[n], n = byte(r), n+1; n == len(m) {
+		m[n], n = byte(r), n+1
+		if n == len(m) {
 			break
 		}
 	}

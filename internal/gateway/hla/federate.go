@@ -102,7 +102,8 @@ func (f *federate) play(fail context.CancelCauseFunc) error {
 	ctx, dismiss := context.WithCancel(f.ctx)
 	var attendant sync.WaitGroup
 	attendant.Go(func() {
-		if err := f.attend(ctx); ctx.Err() == nil {
+		err := f.attend(ctx)
+		if ctx.Err() == nil {
 			fail(err)
 		}
 	})

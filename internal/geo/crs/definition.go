@@ -163,7 +163,8 @@ func (d *Definition) datum(rules ruleset.Rules) *geodesy {
 	g := &geodesy{ellipsoid: flattened(d.SemiMajor, d.InverseFlattening)}
 	if line, found := lookUp("@" + squeeze(strings.TrimPrefix(d.Datum, "D_")) + "@"); found {
 		fields := strings.Split(line, "|")
-		if n := numbers(fields[1]); d.SemiMajor == 0 {
+		if d.SemiMajor == 0 {
+			n := numbers(fields[1])
 			g.ellipsoid = flattened(n[0], n[1])
 			d.Meridian = ruleset.Choose(rules, ruleset.MapUnits, n[2], cmp.Or(d.Meridian, n[2]))
 		}

@@ -200,7 +200,8 @@ func (s *sheet) document(body string, height int, share float64, legend string) 
 		credits = append(credits, worldmap.Credit)
 	}
 	svg := picture.Start(picture.Width, top+footer) + `<g transform="scale(0.1)">` + body + "</g>"
-	if perMetre := s.perMetre() * share / 10; s.HasScale() {
+	perMetre := s.perMetre() * share / 10
+	if s.HasScale() {
 		metres := fp.Pow(10, math.Floor(sim.Log(140/perMetre)/math.Ln10))
 		for _, factor := range []float64{5, 2} {
 			if factor*metres*perMetre <= 140 {

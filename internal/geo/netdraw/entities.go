@@ -40,7 +40,8 @@ func (d *Drawing) placeAll(placed *sim.Network, entities int) {
 		pitch += seedRadius(largest) + seedRadius(largest)
 	}
 	if i := slices.IndexFunc(d.Networks, Network.HasPositions); i >= 0 {
-		if d.Space, unit = d.Networks[i].Space, d.typicalLength()/pitch; d.Space.Kind == sim.NoSpace {
+		d.Space, unit = d.Networks[i].Space, d.typicalLength()/pitch
+		if d.Space.Kind == sim.NoSpace {
 			d.Space = sim.Space{Kind: sim.Plane, Dims: 2}
 		}
 	}

@@ -58,7 +58,8 @@ func (f frame) corner(side int) sim.Vec {
 func (f frame) nearest(p sim.Vec) (sim.Vec, float64) {
 	gaps := []float64{p.X - f.Min.X, f.Max.Y - p.Y, f.Max.X - p.X, p.Y - f.Min.Y}
 	side := slices.Index(gaps, slices.Min(gaps))
-	if c := f.corner(side); side%2 == 0 {
+	c := f.corner(side)
+	if side%2 == 0 {
 		p.X = c.X
 	} else {
 		p.Y = c.Y

@@ -60,7 +60,8 @@ func (r *Reader) MakeSquare() *flaw.Flaw {
 	if c.Warning != nil { // The usual advice is to run on the earth, which a field cannot do.
 		c.Warning.Help = "specify other positions in the same metre coordinates"
 	}
-	if text := r.Reader; r.IsText() {
+	text := r.Reader
+	if r.IsText() {
 		r.cells = func() ([]float64, *flaw.Flaw) {
 			cells, f := text.ReadValues(func(c asciigrid.Cell) (float64, *flaw.Flaw) {
 				if c.Hole {

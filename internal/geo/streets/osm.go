@@ -93,7 +93,8 @@ func (b *builder) meshOf(d *osm.Data) (m *mesh, vertexOf []int32) {
 	m = &mesh{}
 	vertexOf = make([]int32, len(d.Nodes))
 	vertexAt := func(node int64) int32 {
-		if n := &d.Nodes[node]; vertexOf[node] == 0 {
+		n := &d.Nodes[node]
+		if vertexOf[node] == 0 {
 			v := vertex{at: d.At(node), id: n.ID, signal: b.signalOf(n.Tag)}
 			m.vertices = append(m.vertices, v)
 			vertexOf[node] = int32(len(m.vertices))

@@ -104,13 +104,15 @@ func (b *builder) convertTimesAndLengths(head string) {
 		metres = b.guessLengthUnit(candidates)
 	}
 	for i := range b.Links {
-		if l := &b.Links[i]; metres > 0 {
+		l := &b.Links[i]
+		if metres > 0 {
 			l.Length *= metres
 		} else {
 			l.Length = l.FreeTime * usualSpeed
 		}
 	}
-	if speed, _ := b.medians(); metres > 0 {
+	speed, _ := b.medians()
+	if metres > 0 {
 		b.notef("times are read in units of %g s and lengths in units of %g m, "+
 			"so the median link speed is %.0f km/h", seconds, metres, speed/kmh)
 	}

@@ -21,7 +21,8 @@ func (d geoJSON) part(p *part) {
 		d.printf(",")
 	}
 	d.printf("\n"+`{"type":"Feature","properties":{%s`, d.properties(p))
-	if at := p.points[0].pos; p.stands() {
+	at := p.points[0].pos
+	if p.stands() {
 		// A line without length is not drawn. From these two, kepler.gl makes a layer of points.
 		d.printf(`,"longitude":%s,"latitude":%s`, appendRounded(nil, at.X, d.perDegree), appendRounded(nil, at.Y, d.perDegree))
 	}

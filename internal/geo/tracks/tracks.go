@@ -84,7 +84,8 @@ func (s *Set) Write(end sim.Time, files []io.Writer) (warnings []string, err err
 	t := &tracer{globe: g, tolerance: settings.Tolerance, end: end, limit: s.limit, emit: func(p *part) {
 		found[p.kind] = true
 		for _, d := range docs {
-			if err := d.add(p); failed == nil {
+			err := d.add(p)
+			if failed == nil {
 				failed = err
 			}
 		}

@@ -24,7 +24,8 @@ func (m *Map) Begin(name string) (string, error) {
 		return "", err
 	}
 	sea := fmt.Sprintf("M0 0H%dV%dH0z", Width, m.Height)
-	if west, east := m.centre.X-180, m.centre.X+180; m.global {
+	west, east := m.centre.X-180, m.centre.X+180
+	if m.global {
 		sea = m.path([]sim.Vec{{X: west, Y: 90}, {X: east, Y: 90}, {X: east, Y: -90}, {X: west, Y: -90}, {X: west, Y: 90}}, "z")
 	}
 	return fmt.Sprintf(`<clipPath id="%s-frame"><rect width="%d" height="%d"/></clipPath>`+
@@ -73,7 +74,8 @@ func drawAll(lines []line, draw func([]sim.Vec) string) string {
 		x, y := 0, 0
 		for i := 0; i+1 < len(steps); i += 2 {
 			// The points at the pole are no coast: they close Antarctica on a flat map.
-			if x, y = x+steps[i], y+steps[i+1]; y > -8990 {
+			x, y = x+steps[i], y+steps[i+1]
+			if y > -8990 {
 				places = append(places, sim.Vec{X: float64(x) / 100, Y: float64(y) / 100})
 			}
 		}

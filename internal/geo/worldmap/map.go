@@ -165,7 +165,8 @@ func (m *Map) Project(p sim.Vec) (x, y float64) {
 // project is like Project, but puts a longitude beyond the edge of a global map on that edge.
 func (m *Map) project(p sim.Vec) sim.Vec {
 	x, y := p.X, p.Y
-	if east := p.X - m.centre.X; m.global {
+	east := p.X - m.centre.X
+	if m.global {
 		x, y = equalEarth(max(-180, min(east, 180))*degree, p.Y*degree)
 	} else if !m.flat {
 		x, y = m.azimuthal(east*degree, p.Y*degree)

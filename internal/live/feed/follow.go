@@ -76,7 +76,8 @@ func (p *place) isSameFile(other *place) bool {
 		return false
 	}
 	a, err := os.Stat(p.address)
-	if b, _ := os.Stat(other.address); err == nil {
+	b, _ := os.Stat(other.address)
+	if err == nil {
 		return a.Mode().IsRegular() && os.SameFile(a, b)
 	}
 	first, _ := filepath.Abs(p.address)

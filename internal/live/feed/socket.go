@@ -92,7 +92,8 @@ func (s *socket) connect(ctx context.Context, h *Host, use func(net.Conn)) {
 	dialer := net.Dialer{Timeout: lastRetry}
 	for pause := firstRetry; ; pause = min(2*pause, lastRetry) {
 		c, err := dialer.DialContext(ctx, s.network, s.address)
-		if began := time.Now(); err == nil {
+		began := time.Now()
+		if err == nil {
 			use(c)
 			err = errors.New("the connection has ended")
 			if time.Since(began) > time.Second {

@@ -130,7 +130,8 @@ func (p *player) read(s *stream, l line) {
 			p.sayOnce("assumed", "%s: %.400s", whereIs(s.peer, l.number), p.clock.assumed)
 		}
 	}
-	if e.problem, e.timed = err, e.timed && err == nil; e.timed {
+	e.problem, e.timed = err, e.timed && err == nil
+	if e.timed {
 		p.latest = e.at
 	} else if p.step == 0 {
 		e.at = p.latest // without a pace, the present is the time of the line before

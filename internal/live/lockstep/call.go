@@ -333,7 +333,8 @@ func sendAll(r run, c *call, a *answer, inputs []participant.Input) error {
 	}
 	err = r.send(inputs)
 	if j, ok := r.(*joined); ok {
-		if a.Warnings, j.warnings = j.warnings, nil; err != nil && a.Warnings != nil {
+		a.Warnings, j.warnings = j.warnings, nil
+		if err != nil && a.Warnings != nil {
 			j.server.Notify("warning: " + a.Warnings[0]) // an error has no place for it
 		}
 	}

@@ -107,7 +107,8 @@ func (g *group) each(f func(i int, m *memory) error) error {
 	share := func(k int) {
 		i, end := k*n/len(errs), (k+1)*n/len(errs)
 		defer func() {
-			if v := recover(); i < end {
+			v := recover()
+			if i < end {
 				errs[k] = cmp.Or(errs[k], g.in(i, crashed(g.runs[i], v)))
 			}
 		}()

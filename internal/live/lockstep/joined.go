@@ -184,7 +184,8 @@ func (j *joined) arrive(q *node.ReadQuestion) (*participant.Step, error) {
 	}
 	j.subscriptions = withoutClosed(j.subscriptions)
 	for _, s := range j.subscriptions {
-		if r, more := &s.rows, step.Rows[s.table]; more != nil {
+		if more := step.Rows[s.table]; more != nil {
+			r := &s.rows
 			r.Times = append(r.Times, more.Times...)
 			r.Entities = append(r.Entities, more.Entities...)
 			r.Data = append(r.Data, more.Data...)

@@ -136,7 +136,8 @@ func (m *memory) Observe(obs []sim.Observation) error {
 	for _, s := range m.subscriptions {
 		series := slices.IndexFunc(m.prog.Series, func(info *sim.SeriesInfo) bool { return info.Name == s.table })
 		for i := range obs {
-			if o, r := &obs[i], &s.rows; int(o.Series) == series {
+			o, r := &obs[i], &s.rows
+			if int(o.Series) == series {
 				r.Times = append(r.Times, o.Time)
 				r.Entities = append(r.Entities, o.Entity)
 				r.Data = append(r.Data, o.Row...)

@@ -106,7 +106,8 @@ func Write(dir string, scenario []byte, inputs func(io.Writer) error) error {
 	if err != nil {
 		return err
 	}
-	if path := filepath.Join(dir, Inputs); inputs != nil {
+	path := filepath.Join(dir, Inputs)
+	if inputs != nil {
 		err = replace(path, inputs)
 	} else if err = os.Remove(path); errors.Is(err, fs.ErrNotExist) {
 		err = nil

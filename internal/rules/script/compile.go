@@ -219,7 +219,8 @@ func (u *unit) single(want Want) *Expr {
 	if !ok || len(stmts) > 1 {
 		return u.report(0, "to compare, write ==", "expected %v, not a statement", want.Type)
 	}
-	if e := u.value(stmt.X, want); u.faults == 0 {
+	e := u.value(stmt.X, want)
+	if u.faults == 0 {
 		return e
 	}
 	return Failed()

@@ -147,7 +147,8 @@ func (field Field) Variable() *Expr {
 	self := func(f *Frame) unsafe.Pointer { return f.Self }
 	e := field.Load(self)
 	e.Assign = func(value *Expr) func(*Frame) { return field.Store(self, value) }
-	if at := field.Offset; field.Type.Kind == Number && field.Held == AsFloat {
+	at := field.Offset
+	if field.Type.Kind == Number && field.Held == AsFloat {
 		e.Number = func(f *Frame) float64 { return *(*float64)(unsafe.Add(f.Self, at)) } // saves a call
 	}
 	return e

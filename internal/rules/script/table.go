@@ -84,7 +84,8 @@ func (t *Table) Complete() (line int, help, problem string) {
 // place maps x into the first period. It returns the mapped value, the number of the period that
 // contains x, and the index of the last row whose key is at most the mapped value.
 func (t *Table) place(x float64) (within, turn float64, i int) {
-	if first := t.Rows[0].Key; t.Period > 0 {
+	first := t.Rows[0].Key
+	if t.Period > 0 {
 		turn = math.Floor((x + t.Shift - first) / t.Period)
 		x = x + t.Shift - fp.Unfused(turn*t.Period)
 		if !(first < x && x < first+t.Period) {

@@ -129,7 +129,8 @@ func Run(s Setting) (Result, error) {
 	limit := 100 * (time.Duration(warmSteps+s.Steps)*time.Duration(s.Lookahead.Seconds()*float64(s.Alone)) + s.Cut + time.Second)
 	for c.err == nil && c.passed[resumed].members < s.Nodes {
 		next := heap.Pop(&c.due).(*timer) // the coordinator's tick is always there
-		if c.now, next.set = next.at, false; c.now > limit {
+		c.now, next.set = next.at, false
+		if c.now > limit {
 			return Result{}, fmt.Errorf("%d nodes have stalled at %v: %+v", s.Nodes, c.now, c.passed)
 		}
 		next.fire()

@@ -153,7 +153,8 @@ func (h *host) deliver() {
 	to := h.c.hosts[h.sending[0].to]
 	to.arrived = append(to.arrived, h.sending[0])
 	to.needTurn()
-	if h.sending[0], h.sending = (packet{}), h.sending[1:]; len(h.sending) == 0 {
+	h.sending[0], h.sending = (packet{}), h.sending[1:]
+	if len(h.sending) == 0 {
 		h.sending = nil
 		return
 	}

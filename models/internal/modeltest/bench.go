@@ -46,7 +46,8 @@ func TwoWorkers(b *testing.B, v *scenario.Variant) {
 	for seed := 0; b.Loop(); seed++ {
 		alone, want := Elapsed(b, v, seed, 1, 1)
 		together, digest := Elapsed(b, v, seed, 2, 2)
-		if one, two = one+alone, two+together; digest != want {
+		one, two = one+alone, two+together
+		if digest != want {
 			b.Fatalf("digest %x on two workers, %x on one", digest, want)
 		}
 	}

@@ -57,7 +57,8 @@ func (q *Queue) Freeze() *Snapshot {
 }
 
 func (s *Snapshot) add(b *Bucket) {
-	if b.frozen = int32(len(b.chunks)); b.n > 0 {
+	b.frozen = int32(len(b.chunks))
+	if b.n > 0 {
 		s.buckets = append(s.buckets, frozenBucket{chunks: b.chunks[:len(b.chunks):len(b.chunks)], n: uint32(b.n)})
 	}
 }
@@ -67,7 +68,8 @@ func (s *Snapshot) add(b *Bucket) {
 func (q *Queue) Renumber(held uint64) {
 	for m := range q.All {
 		later := m.Dst&LastEra > held
-		if m.Dst &^= LastEra; later {
+		m.Dst &^= LastEra
+		if later {
 			m.Dst |= FirstEra
 		}
 	}

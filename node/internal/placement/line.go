@@ -51,7 +51,8 @@ func (pl *Placement) newLine() (*line, error) {
 		}
 	}
 	for i, e := range net.Edges() {
-		if links[i] = (partition.Link{A: e.From, B: e.To}); pl.prog.Limits.LocalSends {
+		links[i] = (partition.Link{A: e.From, B: e.To})
+		if pl.prog.Limits.LocalSends {
 			links[i].Delay = max(e.Delay, pl.prog.Limits.Lookahead)
 		}
 	}

@@ -128,7 +128,8 @@ func (c *Column) chooseWriter() {
 			}
 		}
 	case *format.TimestampType:
-		if unix := unixIn(t.Unit); whole && t.IsAdjustedToUTC {
+		unix := unixIn(t.Unit)
+		if whole && t.IsAdjustedToUTC {
 			c.write = timeWriter(time.RFC3339Nano, unix)
 		} else if whole {
 			c.write = timeWriter("2006-01-02T15:04:05.999999999", unix)

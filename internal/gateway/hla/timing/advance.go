@@ -32,7 +32,8 @@ func (m *Federate) Request(r Request, t Time) error {
 	if err := m.checkIdle(); err != nil {
 		return err
 	}
-	if scale := m.in.scale; t < m.time {
+	scale := m.in.scale
+	if t < m.time {
 		return refuse("LogicalTimeAlreadyPassed", "%v(%s), but the federate is at %s", r, scale.Format(t), scale.Format(m.time))
 	}
 	m.request, m.target = r, t
