@@ -123,9 +123,8 @@ nodeloop partition prefetch record/report saved saved/replica server session/sup
 view watchdog web
 `
 
-// notRecommended ends the package comment of each package in engine.
-const notRecommended = "This package is part of the engine. Its API is kept compatible, " +
-	"but is not recommended for use outside simnode."
+// notForUsers follows the name at the start of the package comment of each package in engine.
+const notForUsers = " is part of the engine, and is not meant for use outside simnode."
 
 func TestEveryPackageIsForUsersOrSaysThatItIsNot(t *testing.T) {
 	out, err := exec.Command("go", "list", "-f", `{{if and .GoFiles (ne .Name "main")}}{{.ImportPath}}{{end}}`, "./...").Output()
@@ -134,12 +133,13 @@ func TestEveryPackageIsForUsersOrSaysThatItIsNot(t *testing.T) {
 	}
 	for path := range strings.FieldsSeq(string(out)) {
 		name := strings.TrimPrefix(path, module)
-		marked := strings.HasSuffix(packageComment(t, name), notRecommended)
+		opening := "Package " + filepath.Base(name) + notForUsers
+		marked := strings.HasPrefix(packageComment(t, name), opening)
 		switch {
 		case slices.Contains(strings.Split(name, "/"), "internal"):
 		case slices.Contains(strings.Fields(engine), name):
 			if !marked {
-				t.Errorf("the package comment of %s must end with %q", name, notRecommended)
+				t.Errorf("the package comment of %s must start with %q", name, opening)
 			}
 		case !isForUsers(name):
 			t.Errorf("move %s under internal/, or list it in forUsers if users are meant to import it", name)

@@ -1,10 +1,10 @@
-// Package archive keeps copies of a run's checkpoints in a location that outlives the machines that
+// Package archive is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It keeps copies of a run's checkpoints in a location that outlives the machines that
 // ran it: a directory, ideally on another disk or a network file system, or an object store: S3,
 // Google Cloud Storage or Azure Blob Storage.
 //
 // A run does not execute in its archive. Fetch and FetchFiles create, on any machine, the local
 // files from which it resumes. DESIGN.md describes the guarantees and the layout of the objects.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package archive

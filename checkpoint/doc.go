@@ -1,4 +1,7 @@
-// Package checkpoint stores the checkpoints of a run in a directory, so that the run can resume
+// Package checkpoint is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It stores the checkpoints of a run in a directory, so that the run can resume
 // after a process or disk failure.
 //
 // A checkpoint consists of parts, one per process, and a manifest that names them. A part holds
@@ -12,7 +15,4 @@
 //
 // A program that opens a Store must call Probing at the start of main. DESIGN.md describes the
 // guarantees, the use of Badger and the layout of the directory.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package checkpoint

@@ -1,4 +1,7 @@
-// Package control implements the cluster protocol: the coordinator, the agent on each node, and the
+// Package control is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It implements the cluster protocol: the coordinator, the agent on each node, and the
 // state that the Raft log replicates.
 //
 // [Coordinator] and [Agent] are state machines that take messages and ticks as inputs and return
@@ -8,7 +11,4 @@
 // the machine was created, and are never compared between nodes.
 //
 // DESIGN.md describes the guarantees and the message flow.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package control

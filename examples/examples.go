@@ -1,8 +1,8 @@
-// Package examples holds the source of the models that the examples command writes out for users
-// to copy.
+// Package examples is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
 //
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
+// It holds the source of the models that the examples command writes out for users
+// to copy.
 package examples
 
 import (

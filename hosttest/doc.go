@@ -1,4 +1,7 @@
-// Package hosttest tests clusters of real simnode processes, each on its own loopback address or
+// Package hosttest is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It tests clusters of real simnode processes, each on its own loopback address or
 // host. While a job runs, the processes are killed, suspended, partitioned, flooded and sent
 // garbage. The package exports nothing and contains no code that ships.
 //
@@ -23,7 +26,4 @@
 // 8 GB to a tenth.
 //
 // The nodes are the test binary, so -race also applies to them.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package hosttest

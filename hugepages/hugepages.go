@@ -1,12 +1,12 @@
-// Package hugepages backs randomly accessed memory with huge pages, where the system has them.
+// Package hugepages is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It backs randomly accessed memory with huge pages, where the system has them.
 //
 // A processor's TLB caches the addresses of a few thousand pages. With 4 KiB pages, that covers
 // fewer than a hundred thousand entities, so each event waits for an address translation. Many
 // systems provide 2 MiB pages only on request (on Linux, "madvise" in
 // /sys/kernel/mm/transparent_hugepage/enabled). Huge pages affect only speed.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package hugepages
 
 import "unsafe"

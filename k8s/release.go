@@ -1,4 +1,7 @@
-// Package k8s turns settings into Kubernetes manifests. It embeds the Helm chart in the directory
+// Package k8s is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It turns settings into Kubernetes manifests. It embeds the Helm chart in the directory
 // chart and renders it without Helm, so that "helm install" and "simnode k8s" create the same
 // objects:
 //
@@ -7,9 +10,6 @@
 //	manifests, err := r.Render()
 //
 // The templates may use Sprig, and the Helm functions that funcs lists.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package k8s
 
 import (

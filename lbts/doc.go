@@ -1,4 +1,7 @@
-// Package lbts computes how far each region may run: it takes reports and returns grants.
+// Package lbts is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It computes how far each region may run: it takes reports and returns grants.
 //
 // A region's LBTS (lower bound on time stamp) is the earliest time of any event that can still be
 // sent to it. A region with a grant runs every event strictly before that bound. The package
@@ -18,7 +21,4 @@
 //
 // A Solver is not safe for concurrent use. Its methods allocate only in Reopen, Resume, Absent and
 // Describe, for errors, and while the channels in use and the lists of waiting regions grow.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package lbts

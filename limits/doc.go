@@ -1,4 +1,7 @@
-// Package limits keeps a process within the limits of its container, and records why the process
+// Package limits is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It keeps a process within the limits of its container, and records why the process
 // ended.
 //
 // The limits are those of the process's Linux control group (cgroup, v1 or v2) and of its
@@ -6,7 +9,4 @@
 //
 // [KeepWithinMemory] and [OpenTerminationLog] affect the whole process, so only a main function
 // should call them.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package limits

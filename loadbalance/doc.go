@@ -1,4 +1,7 @@
-// Package loadbalance decides when and how the borders between regions move. It takes load
+// Package loadbalance is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It decides when and how the borders between regions move. It takes load
 // measurements and returns a new map, or nothing.
 //
 // A [Balancer] watches counters that the engine keeps anyway, and adds up the time that uneven load
@@ -12,7 +15,4 @@
 //
 // The package is pure: it has no clocks, goroutines or randomness. Its input derives from wall
 // time, which is harmless because the map does not affect results.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package loadbalance

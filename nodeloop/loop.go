@@ -1,12 +1,12 @@
-// Package nodeloop is the message loop of a cluster node. It feeds inputs to the node's
+// Package nodeloop is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It is the message loop of a cluster node. It feeds inputs to the node's
 // control.Agent and control.Coordinator, and performs their outputs.
 //
 // The loop has no goroutine, clock or socket. Package server drives it in real time and package
 // chaos in simulated time, in the same way: they Decode incoming payloads, collect inputs in an
 // Inbox, and call Loop.Turn.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package nodeloop
 
 import (

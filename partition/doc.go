@@ -1,4 +1,7 @@
-// Package partition provides the map that divides space into regions. It is a k-d tree of splits,
+// Package partition is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It provides the map that divides space into regions. It is a k-d tree of splits,
 // built by weighted recursive coordinate bisection (M. Berger, S. Bokhari, "A partitioning strategy
 // for nonuniform problems on multiprocessors", 1987).
 //
@@ -10,7 +13,4 @@
 //   - Gap never exceeds the true distance between two regions, and Near never misses a region.
 //
 // The package is pure: it has no clocks, goroutines or randomness.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package partition

@@ -1,8 +1,8 @@
-// Package prefetch asks the processor to load memory into its cache while other work continues.
-// Prefetching affects only speed, and any address is safe.
+// Package prefetch is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
 //
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
+// It asks the processor to load memory into its cache while other work continues.
+// Prefetching affects only speed, and any address is safe.
 package prefetch
 
 import "unsafe"

@@ -1,4 +1,7 @@
-// Package saved reads and writes saved runs. A run in one process, a run on local nodes and a
+// Package saved is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It reads and writes saved runs. A run in one process, a run on local nodes and a
 // cluster job all store the same data through it, so each can resume what another has saved.
 //
 // A saved run consists of its Settings, its bundle, its checkpoints, and the recorded files up to
@@ -9,7 +12,4 @@
 // WritePart is the only writer of a checkpoint's content; Regions and ReadRecording are its only
 // readers. Checkpoints enter a run directory through a Writer, which local nodes reach over a
 // socket (Serve, Remote).
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package saved

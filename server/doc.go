@@ -1,4 +1,7 @@
-// Package server runs a node of a cluster. It wires together membership, consensus and links
+// Package server is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It runs a node of a cluster. It wires together membership, consensus and links
 // (package cluster), the protocol (control), the engine (node), recording (record, summary) and the
 // API (api).
 //
@@ -16,7 +19,4 @@
 //   - Names received over the network are never used as paths. Directories are named by validated
 //     job IDs, and only files that a job's result lists can be opened.
 //   - Shutdown has a fixed order; see [Node.Shutdown].
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package server

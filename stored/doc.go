@@ -1,7 +1,7 @@
-// Package stored holds what all of simnode's stored data has in common: checksummed JSON ([Seal],
+// Package stored is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It holds what all of simnode's stored data has in common: checksummed JSON ([Seal],
 // [Unseal]), atomic and durable writes ([WriteFile]), and format versions with their migrations
 // ([Format]).
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package stored

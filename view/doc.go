@@ -1,4 +1,7 @@
-// Package view implements the live view, with which users watch and steer a run. A Viewer answers
+// Package view is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It implements the live view, with which users watch and steer a run. A Viewer answers
 // the calls of the page in package web and of commands such as step and inspect.
 //
 // The present is read from the run itself, between the time slices of its regions, and only on
@@ -9,7 +12,4 @@
 // what the run did or will do. Replays are used for going back, for single events and for traces.
 // While there are breakpoints the replay leads, and its time is one more cap on the run. No call
 // writes to the run, so none can change its result.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package view

@@ -1,8 +1,8 @@
-// Package watchdog detects calls that hang without returning an error, such as I/O on a failing
-// disk.
+// Package watchdog is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
 //
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
+// It detects calls that hang without returning an error, such as I/O on a failing
+// disk.
 package watchdog
 
 import (

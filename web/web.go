@@ -1,8 +1,8 @@
-// Package web holds the page of the live view. Its source is TypeScript in src; dist is built from
-// it by npm and committed, so that building simnode needs only Go.
+// Package web is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
 //
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
+// It holds the page of the live view. Its source is TypeScript in src; dist is built from
+// it by npm and committed, so that building simnode needs only Go.
 package web
 
 import (

@@ -1,4 +1,7 @@
-// Package certs creates and loads the certificates of a cluster.
+// Package certs is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It creates and loads the certificates of a cluster.
 //
 // [Create] generates a certificate authority (CA) and one certificate for each node. Certificates
 // use ECDSA P-256 with SHA-256, and are valid for servers and clients. A node's name is the common
@@ -10,7 +13,4 @@
 // sides verified against the CA. Changed files take effect for new connections within a second,
 // without a restart; see [Files.Config]. If the changed files are invalid, the last valid ones stay
 // in use.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package certs

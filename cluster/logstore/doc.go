@@ -1,9 +1,9 @@
-// Package logstore stores the log, term and vote of one Raft node on disk.
+// Package logstore is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It stores the log, term and vote of one Raft node on disk.
 //
 // A write that succeeded survives a crash or power failure. Damage is reported as an error and
 // never mistaken for an older or shorter log. DESIGN.md lists the guarantees, describes the files,
 // and explains why the package does not use bbolt.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package logstore

@@ -1,4 +1,7 @@
-// Package client runs simnode's Jobs on Kubernetes: it applies a release, follows it, stops it and
+// Package client is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It runs simnode's Jobs on Kubernetes: it applies a release, follows it, stops it and
 // fetches its results.
 //
 // The image has no shell and no tar, and the store may be a claim or an object store that only pods
@@ -8,9 +11,6 @@
 // Every program with simnode's command line links this package. It therefore sends plain JSON over
 // client-go's REST client: the typed clientset and discovery would add all of Kubernetes' API
 // groups to the executable.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package client
 
 import (

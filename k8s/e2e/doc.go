@@ -1,4 +1,7 @@
-// Package e2e tests simnode on a real Kubernetes cluster with two nodes, both on this machine. The
+// Package e2e is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It tests simnode on a real Kubernetes cluster with two nodes, both on this machine. The
 // tests evict and kill pods and drain a node, so the cluster must be disposable. They are skipped
 // unless these variables are set, as .ci/kubernetes does:
 //
@@ -15,7 +18,4 @@
 //
 // The tests need kubectl, a route to the pods' addresses, and permission to signal the pods'
 // processes.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package e2e

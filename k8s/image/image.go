@@ -1,12 +1,12 @@
-// Package image builds a container image of a static program, without a container engine.
+// Package image is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It builds a container image of a static program, without a container engine.
 //
 // The image has the same files and settings as the one that deploy/Dockerfile builds. The archive
 // is an OCI image layout, for ctr images import, podman load and skopeo, and also has the
 // manifest.json that docker load reads. It contains no times or host names, so the same executable
 // and certificates always give the same bytes.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package image
 
 import (

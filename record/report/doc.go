@@ -1,4 +1,7 @@
-// Package report writes the report of a run: a single HTML file that needs no network.
+// Package report is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It writes the report of a run: a single HTML file that needs no network.
 //
 // It guarantees the following:
 //
@@ -18,7 +21,4 @@
 //
 // Wall-clock figures, such as the busy time of regions, appear only on the page and are not part of
 // the results.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package report

@@ -1,9 +1,9 @@
-// Package replica keeps a job's checkpoints on a node of a standing cluster. Each part is copied to
+// Package replica is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
+//
+// It keeps a job's checkpoints on a node of a standing cluster. Each part is copied to
 // a partner node while it is written, together with the data recorded since the previous
 // checkpoint, so that the job survives the loss of either node.
-//
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
 package replica
 
 import (

@@ -1,8 +1,8 @@
-// Package supervisor runs a temporary cluster of node processes on this machine, and restarts those
-// that exit. The nodes are this executable, so its main function must call cli.Main.
+// Package supervisor is part of the engine, and is not meant for use outside simnode.
+// Its API is kept compatible.
 //
-// This package is part of the engine. Its API is kept compatible, but is not recommended for use
-// outside simnode.
+// It runs a temporary cluster of node processes on this machine, and restarts those
+// that exit. The nodes are this executable, so its main function must call cli.Main.
 package supervisor
 
 import (
