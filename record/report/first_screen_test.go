@@ -49,7 +49,7 @@ func TestThePageOpensWithWarningsAndResults(t *testing.T) {
 	r := full()
 	r.Pictures = nil
 	r.Series = slices.Concat(r.Series, r.Series)
-	r.Own = []Fact{{"in_time", "72.3 %"}}
+	r.Own = []Fact{{Name: "in_time", Value: "72.3 %"}}
 	r.WarmUp = sim.Time(2 * sim.Hour)
 	for i := range 20 {
 		r.Warnings = append(r.Warnings, fmt.Sprint("w", i))

@@ -67,7 +67,11 @@ type Report struct {
 }
 
 // Fact is one line of the summary.
-type Fact struct{ Name, Value string }
+type Fact struct {
+	Name, Value string
+	// Doc is a sentence that explains the value, or empty.
+	Doc string
+}
 
 // Series is an observed series with its statistics.
 type Series struct {
@@ -246,7 +250,7 @@ func (v *view) addStats() {
 		switch i := s.LongRun; {
 		case s.Stats.Count == 0: // nothing has happened, however long the run
 		case i.Err != nil && remaining.spend(markup, r.Name, i.Err.Error()):
-			v.NoLongRun = append(v.NoLongRun, Fact{r.Name, i.Err.Error()})
+			v.NoLongRun = append(v.NoLongRun, Fact{Name: r.Name, Value: i.Err.Error()})
 		case i.High > i.Low && remaining.spend(markup, r.Name, r.Unit):
 			if s.counts() {
 				r.Unit = join(namedUnit(r.Unit), "per second")

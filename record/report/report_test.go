@@ -33,7 +33,7 @@ func full() Report {
 	gaps[0], gaps[7], gaps[8], gaps[287] = math.NaN(), math.NaN(), math.Inf(1), math.NaN()
 	return Report{
 		Title: "A day", Model: "airspace", Scenario: "us.yaml", End: sim.Time(sim.Day),
-		Facts:   []Fact{{"events", "34,000"}, {"seed", "1"}},
+		Facts:   []Fact{{Name: "events", Value: "34,000"}, {Name: "seed", Value: "1"}},
 		Results: map[string]any{"flights": 19203, "radars": []map[string]any{{"airport": "ATL", "detections": 12345}}},
 		Series: []Series{
 			{Name: "airborne", Unit: "aircraft", Doc: "In the air.", Kind: sim.GaugeSeries, Stats: sim.Stats{Count: 3, Mean: 1126.4, Variance: 4, Bins: wave(288, 1000)}},
@@ -163,7 +163,7 @@ func TestHostileText(t *testing.T) {
 	const evil = "<script>alert(1)</script>\"'&\x00\xff\u202e]]>-->"
 	r := full()
 	r.Title, r.Model, r.Scenario, r.Map = evil, evil, evil, evil
-	r.Facts = []Fact{{evil, evil}}
+	r.Facts = []Fact{{Name: evil, Value: evil, Doc: evil}}
 	r.Results = map[string]any{evil: evil, "list": []any{evil, map[string]any{evil: 1}, nil}}
 	for i := range r.Series {
 		r.Series[i].Name, r.Series[i].Unit, r.Series[i].Doc = evil, evil, evil
@@ -185,7 +185,7 @@ func FuzzText(f *testing.F) {
 		if err != nil || wellFormed(string(svg)) != nil {
 			t.Fatalf("%v %v", err, wellFormed(string(svg)))
 		}
-		page := write(t, Report{Title: name, Map: unit, Facts: []Fact{{name, unit}}, Results: map[string]any{name: unit}})
+		page := write(t, Report{Title: name, Map: unit, Facts: []Fact{{Name: name, Value: unit}}, Results: map[string]any{name: unit}})
 		if strings.Contains(page, "<script") {
 			t.Fatal("text became an element")
 		}
@@ -357,7 +357,7 @@ func TestTicksAreInRange(t *testing.T) {
 
 func TestPathsBreakBetweenTheirParts(t *testing.T) {
 	var b bytes.Buffer
-	err := Write(&b, Report{Scenario: "a/<b>/c.yaml", Facts: []Fact{{"scenario", "x/<y>/z"}}, Results: map[string]any{"file": "p/<q>/r"}})
+	err := Write(&b, Report{Scenario: "a/<b>/c.yaml", Facts: []Fact{{Name: "scenario", Value: "x/<y>/z"}}, Results: map[string]any{"file": "p/<q>/r"}})
 	if err != nil {
 		t.Fatal(err)
 	}
