@@ -40,6 +40,8 @@
 //	  steady_state: false   # the model settles: estimate long-run means in the report
 //	  details: false        # at level raw, also payloads and log lines
 //	  profile: false        # list the wall time of the handlers
+//	titles:                 # how results are shown; see sim.ResultTitle
+//	  flights: {title: Flights flown, rank: 1}
 //
 // A plane takes min (default 0) and max, lists of two or three lengths; a torus takes size, min
 // (default 0) and periodic (a list of x, y, z; default: every axis).

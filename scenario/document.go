@@ -183,7 +183,7 @@ func (l *loader) sections() []string {
 	keys := sections()
 	if r := l.reader(); r != nil {
 		keys = slices.DeleteFunc(keys, func(key string) bool {
-			return (key == inputsKey || key == warmUpKey) && slices.Contains(r.Sections(), key)
+			return (key == inputsKey || key == warmUpKey || key == titlesKey) && l.modelOwns(key)
 		})
 		return slices.Insert(keys, slices.Index(keys, "params")+1, r.Sections()...)
 	}

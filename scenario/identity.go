@@ -123,6 +123,9 @@ func (s *side) read(strictness Strictness) (err error) {
 	if strictness != SameText {
 		s.loader.root.Remove(presentationKeys()...)
 	}
+	if !s.loader.modelOwns(titlesKey) {
+		s.loader.root.Remove(titlesKey)
+	}
 	return nil
 }
 

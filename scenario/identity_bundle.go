@@ -67,7 +67,11 @@ func (l *loader) reviewExample() {
 	if !ok || bundle.index == nil {
 		return
 	}
-	differing := ownFiles(bundle.path, bundle.scenario, bundle.files)
+	text, err := fs.ReadFile(scenarios.Files(), bundle.path+".yaml")
+	if err != nil || !sameButForTitles(text, bundle.scenario) {
+		text = bundle.scenario
+	}
+	differing := ownFiles(bundle.path, text, bundle.files)
 	if len(slices.DeleteFunc(differing, bundle.isOwn)) > 0 {
 		l.warn(place{File: l.file}, "", changedExample(bundle.path))
 	}
@@ -114,8 +118,10 @@ func (u *bundleSource) followExample(run *bundleSource) (changed bool) {
 	if !u.isExample() || run.path != u.path || run.isOwn(run.path) {
 		return false
 	}
-	changed = !bytes.Equal(u.scenario, run.scenario)
-	u.scenario = run.scenario
+	changed = !sameButForTitles(u.scenario, run.scenario)
+	if changed {
+		u.scenario = run.scenario
+	}
 	for name, data := range run.files {
 		u.addFile(run, name)
 		if isEmbedded(name, u.files[name]) && !run.isOwn(name) {
@@ -179,6 +185,9 @@ func EarlierForms(bundle []byte) iter.Seq[[]byte] {
 		u, err := unpack(bundle, true)
 		if err != nil {
 			return
+		}
+		if u.isExample() {
+			u.scenario = u.releasedText()
 		}
 		for index := range u.index.earlierForms() {
 			u.index = index

@@ -69,7 +69,7 @@ func (l *loader) load(data []byte) error {
 // sections returns the top-level keys of a scenario file.
 func sections() []string {
 	return []string{"model", "title", "seed", "start", "end", warmUpKey, "space", "params", inputsKey,
-		apartKey, "pace", "record", "sweep"}
+		apartKey, "pace", "record", "sweep", titlesKey}
 }
 
 func (l *loader) run() {
@@ -96,6 +96,7 @@ func (l *loader) run() {
 	}
 	l.knownKeys(l.root, "", l.sections())
 	l.readTitle()
+	l.readTitles()
 	before := l.count
 	l.scenario.Seed = 1
 	l.readOverridable("seed", l.options.Seed, l.takeSeed)

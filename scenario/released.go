@@ -1,9 +1,13 @@
 package scenario
 
-import "embed"
+import (
+	"bytes"
+	"embed"
+)
 
 // released holds the built-in scenarios that have changed since release 5e4d374, as they were then.
-// The sweeps of that release and earlier ones have stored no copy, and need it to continue.
+// The sweeps of that release and earlier ones have stored no copy, and need it to continue. A
+// scenario that has only gained titles needs no copy.
 //
 //go:embed released
 var released embed.FS
@@ -13,5 +17,14 @@ func (u *bundleSource) releasedText() []byte {
 	if text, err := released.ReadFile("released/" + u.path + ".txt"); err == nil {
 		return text
 	}
-	return u.scenario
+	return withoutTitles(u.scenario)
 }
+
+// withoutTitles returns the text of a built-in scenario without its titles, which stand last.
+func withoutTitles(text []byte) []byte {
+	before, _, _ := bytes.Cut(text, []byte("\n"+titlesKey+":\n"))
+	return before
+}
+
+// sameButForTitles reports whether two texts of a built-in scenario differ at most in their titles.
+func sameButForTitles(a, b []byte) bool { return bytes.Equal(withoutTitles(a), withoutTitles(b)) }

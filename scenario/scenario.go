@@ -54,8 +54,10 @@ type Scenario struct {
 	Path string
 	// Title may be empty.
 	Title string
-	Model sim.Model
-	Seed  uint64
+	// Titles is the section titles, which adds to Model.Titles and overrides it.
+	Titles []sim.ResultTitle
+	Model  sim.Model
+	Seed   uint64
 	// Space is the space of the run: that of the file, or else the model's.
 	Space  sim.Space
 	Record Record
@@ -77,7 +79,7 @@ type Scenario struct {
 	Program *sim.Program
 	// Hash is the SHA-256 of everything that can change a result: model and version, seed, end,
 	// warm-up, space, parameters, and the content of tables, files and inputs. Scenarios that differ
-	// only in spelling, units, comments, title, pace or recording have the same hash.
+	// only in spelling, units, comments, titles, pace or recording have the same hash.
 	Hash [32]byte
 	// Declarations is a hash of how the model declares its parameters. Two values of Hash can be
 	// compared only if their Declarations are equal.

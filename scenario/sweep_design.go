@@ -66,6 +66,9 @@ func (b *binder) steps(path string) []string {
 	if key, ok := strings.CutPrefix(path, baselineKey+"."); ok {
 		return []string{"sweep", "baseline", key}
 	}
+	if key, ok := strings.CutPrefix(path, titlesKey+"."); ok {
+		return titleSteps(key)
+	}
 	key, ok := strings.CutPrefix(path, "sweep.vary.")
 	if !ok {
 		return splitPath(path)

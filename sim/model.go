@@ -33,6 +33,8 @@ type Model struct {
 	// meaning of stored states. Runs and sweeps from before a correction go on, with a warning. They
 	// store the length of the list, so only append to it. See also Builder.UnaffectedBy.
 	Corrections []string
+	// Titles says how the results are shown. A title of a result that a run lacks is ignored.
+	Titles []ResultTitle
 
 	params func() any
 	setup  func(b *Builder, params any) error

@@ -1,0 +1,109 @@
+package scenario
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/scenario/internal/yamltree"
+	"github.com/simnode/simnode/sim"
+)
+
+// titlesKey is the section that says how results are shown.
+const titlesKey = "titles"
+
+func titleKeys() []string { return []string{"title", "unit", "doc", "rank"} }
+
+// modelOwns reports whether the model has a section of its own with this key.
+func (l *loader) modelOwns(key string) bool {
+	r := l.reader()
+	return r != nil && slices.Contains(r.Sections(), key)
+}
+
+func (l *loader) readTitles() {
+	if l.modelOwns(titlesKey) {
+		return
+	}
+	for _, e := range l.section(titlesKey).Entries {
+		l.scenario.Titles = append(l.scenario.Titles, l.readResultTitle(e.Key, e.Value))
+	}
+}
+
+func (l *loader) readResultTitle(result string, n *node) sim.ResultTitle {
+	// Expressions write a label as wait.of(red).mean, and messages an element as stations[0].
+	dotted := strings.NewReplacer(".of(", ".of.", ")", "")
+	path := join(titlesKey, result)
+	if strings.Contains(result, ".of(") {
+		result = dotted.Replace(result)
+	}
+	t := sim.ResultTitle{Result: strings.Join(splitPath(result), ".")}
+	if n.Kind == yamltree.Scalar {
+		t.Title = n.Text
+		return t
+	}
+	if n.Kind != yamltree.Mapping {
+		l.add(n.At, path, faultf("write, for example, {title: Mean wait, rank: 1}",
+			"expected a title or a mapping, not %v", n.Kind))
+		return t
+	}
+	for _, e := range n.Entries {
+		at := join(path, e.Key)
+		switch e.Key {
+		case "title":
+			t.Title, _ = l.text(e, at)
+		case "unit":
+			t.Unit, _ = l.text(e, at)
+		case "doc":
+			t.Doc, _ = l.text(e, at)
+		case "rank":
+			t.Rank = l.readRank(e, at)
+		default:
+			help := choiceHelp(e.Key, "keys", titleKeys())
+			if e.Value.Kind == yamltree.Null {
+				help = "between { and }, put quotes around a text that contains a comma"
+			}
+			l.add(e.At, path, faultf(help, "unknown key %s", quote(e.Key)))
+		}
+	}
+	return t
+}
+
+func (t *tree) readRank(e *entry, path string) int {
+	text, ok := t.text(e, path)
+	rank, err := strconv.Atoi(text)
+	if ok && (err != nil || rank < 1) {
+		t.add(e.Value.At, path, faultf("expected a whole number, with 1 for the first answer",
+			"%s is not a rank", quote(text)))
+	}
+	return rank
+}
+
+// titleSteps splits the path of an override below titles. The path of the result is one key.
+func titleSteps(path string) []string {
+	for _, key := range titleKeys() {
+		if result, ok := strings.CutSuffix(path, "."+key); ok {
+			return []string{titlesKey, result, key}
+		}
+	}
+	return []string{titlesKey, path}
+}
+
+func titlesSchema() object {
+	text := func(doc string) object { return object{"type": scalarTypes(), "description": doc} }
+	full := object{
+		"type":                 "object",
+		"additionalProperties": false,
+		"properties": object{
+			"title": text("A few words that are shown in place of the result's path."),
+			"unit":  text("The unit of a result that has none. The value is not converted."),
+			"doc":   text("A sentence that says what the result means."),
+			"rank": object{"type": "integer", "minimum": 1,
+				"description": "The result's place among the answers, with 1 for the first."},
+		},
+	}
+	return object{
+		"type":                 []string{"object", "null"},
+		"description":          "How results are shown, by paths such as wait.mean. Titles change no result.",
+		"additionalProperties": object{"anyOf": []any{text("The title alone."), full}},
+	}
+}
