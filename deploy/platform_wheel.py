@@ -27,9 +27,6 @@ PLATFORMS = {
     "windows/arm64": "win_arm64",
 }
 
-# The licences that come with the program, by their names in the wheel.
-LICENCES = {"LICENSE-go-math": "fp/LICENSE", "LICENSE-live-view": "web/dist/assets/licences.txt"}
-
 
 def python_version(release: str, untagged: str) -> str:
     """Return the version of a release as PEP 440 spells it.
@@ -57,8 +54,7 @@ def copy_package(directory: Path, release: str) -> None:
     shutil.copytree(ROOT / "python" / "src", directory / "src")
     for name in "pyproject.toml", "README.md", "LICENSE", ".gitignore":
         shutil.copy(ROOT / "python" / name, directory)
-    for name, source in LICENCES.items():
-        shutil.copy(ROOT / source, directory / name)
+    shutil.copy(ROOT / "deploy" / "LICENSES.txt", directory)
     module = directory / "src" / "simnode" / "__init__.py"
     text = re.sub(
         r'(?m)^__version__ = "(.*)"$',

@@ -55,8 +55,9 @@ def test_a_wheel_holds_the_program_its_version_and_its_licences(
         assert wheel.read(script) == program.read_bytes()
         assert script.external_attr >> 16 == 0o100755
         assert b'__version__ = "1.2.3"' in wheel.read("simnode/__init__.py")
-        for licence in "LICENSE", "LICENSE-go-math", "LICENSE-live-view":
-            assert wheel.read(f"simnode-1.2.3.dist-info/licenses/{licence}")
+        assert wheel.read("simnode-1.2.3.dist-info/licenses/LICENSE")
+        licences = wheel.read("simnode-1.2.3.dist-info/licenses/LICENSES.txt")
+        assert licences == Path(__file__).with_name("LICENSES.txt").read_bytes()
 
 
 @pytest.mark.parametrize(

@@ -99,9 +99,13 @@ func (m Image) Write(w io.Writer) (digest string, err error) {
 	if err != nil {
 		return "", err
 	}
+	licences, err := unpackLicences()
+	if err != nil {
+		return "", err
+	}
 	l := layout{entries: []entry{{"blobs/", 0o755, nil}, {"blobs/sha256/", 0o755, nil}}}
 	for i, executable := range m.executables() {
-		if err := l.addPlatform(platforms[i], m.files(executable)); err != nil {
+		if err := l.addPlatform(platforms[i], m.files(executable, licences)); err != nil {
 			return "", err
 		}
 	}
@@ -173,8 +177,9 @@ func encodeIndex(manifests ...descriptor) []byte {
 }
 
 // files returns the file system of one platform.
-func (m Image) files(executable []byte) []entry {
+func (m Image) files(executable, licences []byte) []entry {
 	return []entry{
+		{"LICENSES.txt", 0o644, licences},
 		{"data/", 0o1777, nil},
 		{"etc/", 0o755, nil},
 		{"etc/ssl/", 0o755, nil},

@@ -146,7 +146,8 @@ func (e *Env) writeModel(x example, dir, checkout, format string) (err error) {
 	}
 	if source == (gomod.Source{}) {
 		e.Warn([]string{"the example gets no go.mod without --checkout: this program cannot find " +
-			"its source, since it is a release, was built with -trimpath, or its checkout has moved"})
+			"its source, since it is a release, was built with -trimpath, or its checkout has moved; " +
+			"a release's source archive, once unpacked, serves as the checkout"})
 		return e.copyExample(x, dir, nil, format, fmt.Sprintf(
 			"complete it with: %s examples %s --out %s --checkout PATH/TO/simnode",
 			e.Program, x.Name, usage.Quote(dir)))

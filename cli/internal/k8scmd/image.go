@@ -35,7 +35,9 @@ func (e *env) k8sImageCommand() *cobra.Command {
 to an OCI archive, with this machine's CA certificates. The program must call cli.Main.
 
 Without DIR, it packs this program or --executable, which must be a static Linux binary.
-That image runs on one architecture only.`,
+That image runs on one architecture only.
+
+The image's /LICENSES.txt covers simnode and its libraries, but no library that your model adds.`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	flags := cmd.Flags()

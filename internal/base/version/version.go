@@ -10,8 +10,14 @@ import (
 	"sync"
 )
 
-// release is set by the linker in release builds and never changes at run time. Other builds, such
-// as go install ...@version, report the version that Go records.
+// Number is simnode's version. Many builds share it, so only Build tells programs apart.
+//
+// deploy/version.sh reads this line. Helm and pip need copies, which go test -rewrite writes.
+const Number = "1.0.0"
+
+const module = "github.com/simnode/simnode"
+
+// release replaces the version if the linker sets it, as make release VERSION=v1.2.3 does.
 var release string
 
 // String returns the version, such as "v1.2.0, commit 0123456789ab, go1.26.0 linux/amd64".
@@ -32,7 +38,7 @@ var commit = sync.OnceValue(func() string { return commitOf(buildInfo()) })
 
 func commitOf(info *debug.BuildInfo) string {
 	unmodified := slices.Contains(info.Settings, debug.BuildSetting{Key: "vcs.modified", Value: "false"})
-	if !unmodified || info.Path != "github.com/simnode/simnode/cmd/simnode" {
+	if !unmodified || info.Path != module+"/cmd/simnode" {
 		return ""
 	}
 	for _, s := range info.Settings {
@@ -50,13 +56,22 @@ func buildInfo() *debug.BuildInfo {
 	return &debug.BuildInfo{}
 }
 
+// versionOf returns the version of a program's main module, which may be a user's.
+func versionOf(main debug.Module) string {
+	isDownload := main.Sum != ""
+	switch {
+	case main.Path == module && !isDownload:
+		return "v" + Number
+	case main.Version == "" || main.Version == "(devel)":
+		return "(development)"
+	}
+	return main.Version
+}
+
 func describe(info *debug.BuildInfo) string {
-	version := cmp.Or(release, info.Main.Version)
+	version := cmp.Or(release, versionOf(info.Main))
 	commit := ""
 	changed := ""
-	if version == "" || version == "(devel)" {
-		version = "(development)"
-	}
 	for _, s := range info.Settings {
 		switch {
 		case s.Key == "vcs.revision":

@@ -18,7 +18,8 @@ from ._simulation import Simulation, Snapshot, join
 from ._sweep import SweepResult, sweep
 from ._tables import Tables
 
-__version__ = "0.1.0"
+# Generated from internal/base/version.
+__version__ = "1.0.0"
 
 __all__ = [
     "Entities",

@@ -55,8 +55,8 @@ def find_program(program: StrPath | None = None) -> str:
     )
     if not origin:
         advice = (
-            "install the wheel for this platform, which contains the program (`make release` in "
-            f"simnode's repository builds it), or install simnode on the PATH, or {advice}"
+            "install a release's wheel for this platform, which contains the program, "
+            f"or install simnode on the PATH, or {advice}"
         )
     raise ProgramNotFoundError(f"the program {name!r}{origin} {problem}: {advice}")
 
