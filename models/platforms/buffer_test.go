@@ -125,7 +125,7 @@ platforms: [{template: shed}]
 }
 
 func TestTheLineOfTheManualIsShortAndRuns(t *testing.T) {
-	text := string(yamlBlocks(t, "lines.md")[0])
+	text := string(yamlBlocks(t, "guides/lines.md")[0])
 	if lines := strings.Count(text, "\n"); lines >= 30 {
 		t.Errorf("it has %d lines", lines)
 	}

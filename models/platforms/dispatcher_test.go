@@ -128,7 +128,8 @@ platforms: [{template: centre, count: %d}, {template: car}]
 }
 
 func TestTheScenariosWithQueuesOfTheManualRun(t *testing.T) {
-	for _, block := range yamlBlocks(t, "resources.md") {
+	blocks := append(yamlBlocks(t, "guides/queues.md"), yamlBlocks(t, "reference/queues.md")...)
+	for _, block := range blocks {
 		if warnings := runWithoutWarnings(t, block).Final.Warnings(); len(warnings) > 0 {
 			t.Errorf("got the warnings %q, want none", warnings)
 		}

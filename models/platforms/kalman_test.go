@@ -224,7 +224,7 @@ platforms: [{template: car}]
 }
 
 func TestTheScenarioOfTheManualTracksPlanesAmongFalseAlarms(t *testing.T) {
-	r := runWithoutWarnings(t, yamlBlocks(t, "tracking.md")[0])
+	r := runWithoutWarnings(t, yamlBlocks(t, "guides/sensors.md")[2])
 	t.Log(r.Results)
 	if r.Number("real.sum") < 8 || r.Number("off_by.mean") > 2*r.Number("claimed.mean") {
 		t.Errorf("got %g tracks that are off by %g, want at least 8 within twice the claimed %g",

@@ -25,8 +25,14 @@ func readFile(t *testing.T, path string) []byte {
 	return data
 }
 
-func yamlBlocks(t *testing.T, page string) (blocks [][]byte) {
-	for _, g := range regexp.MustCompile("(?ms)^```yaml\n(.*?)^```$").FindAllSubmatch(readFile(t, "../../docs/yaml/"+page), -1) {
+func yamlBlocks(t *testing.T, page string) [][]byte {
+	return codeBlocks(t, page, "yaml")
+}
+
+// codeBlocks returns the fenced blocks of one language. The path of the page is relative to docs.
+func codeBlocks(t *testing.T, page, language string) (blocks [][]byte) {
+	fenced := regexp.MustCompile("(?ms)^```" + language + "\n(.*?)^```$")
+	for _, g := range fenced.FindAllSubmatch(readFile(t, "../../docs/"+page), -1) {
 		blocks = append(blocks, g[1])
 	}
 	return blocks
@@ -52,7 +58,7 @@ func runWithoutWarnings(t *testing.T, text []byte) *platformtest.Result {
 func TestEveryStepOfTheTutorialRunsAndTheLastIsTheExample(t *testing.T) {
 	var file yaml.MapSlice
 	var text []byte
-	for step, block := range yamlBlocks(t, "platforms-tutorial.md") {
+	for step, block := range yamlBlocks(t, "tutorials/yaml.md") {
 		var more yaml.MapSlice
 		err := yaml.UnmarshalWithOptions(block, &more, yaml.UseOrderedMap())
 		if file = added(file, more); err == nil {
@@ -86,33 +92,45 @@ func added(file, more yaml.MapSlice) yaml.MapSlice {
 }
 
 func TestTheFirstScenarioOfTheManualRuns(t *testing.T) {
-	if runWithoutWarnings(t, yamlBlocks(t, "platforms.md")[0]).Number("found_after.count") == 0 {
+	if runWithoutWarnings(t, yamlBlocks(t, "guides/platforms.md")[0]).Number("found_after.count") == 0 {
 		t.Error("no sheep is found")
 	}
 }
 
 func TestTheScenariosWithCarriersOfTheManualRun(t *testing.T) {
-	blocks := yamlBlocks(t, "carriers.md")
+	blocks := yamlBlocks(t, "reference/carriers.md")
 	if r := runWithoutWarnings(t, blocks[0]); r.Number("sorties") < 4 {
 		t.Error(r.Results)
 	}
 	runWithoutWarnings(t, blocks[1]).Expect("delivered", 1, 0)
 }
 
+func TestTheHelpDeskOfTheManualHasTheWaitsThatItShows(t *testing.T) {
+	const page = "guides/tables.md"
+	text := strings.TrimPrefix(string(yamlBlocks(t, page)[0]), "model: platforms\n")
+	tables := codeBlocks(t, page, "csv")
+	r := platformtest.New(t, platforms.Model(), text,
+		"demand.csv", string(tables[0]),
+		"rota.csv", string(tables[1]),
+		"talks.csv", string(tables[2])).Run()
+	r.Expect("monday_wait", 0.85, 0.005)
+	r.Expect("saturday_wait", 4.6, 0.05)
+}
+
 func TestTheScenarioOfTheReadmeRuns(t *testing.T) {
-	if runWithoutWarnings(t, yamlBlocks(t, "../../README.md")[0]).Number("found_after.count") == 0 {
+	if runWithoutWarnings(t, yamlBlocks(t, "../README.md")[0]).Number("found_after.count") == 0 {
 		t.Error("no sheep is found")
 	}
 }
 
 func TestTheScenariosWithInputsOfTheManualRun(t *testing.T) {
-	for _, block := range yamlBlocks(t, "platforms-inputs.md") {
+	for _, block := range yamlBlocks(t, "reference/platform-inputs.md") {
 		runWithoutWarnings(t, block)
 	}
 }
 
 func TestEveryExampleIsShortAndHasAPicture(t *testing.T) {
-	page := readFile(t, "../../docs/yaml/platforms-examples.md")
+	page := readFile(t, "../../docs/reference/examples.md")
 	for _, e := range scenarios.All() {
 		lines := bytes.Count(readFile(t, "../../scenarios/"+e.Name+".yaml"), []byte("\n"))
 		if e.Model == "platforms" && (lines > 80 || !bytes.Contains(page, []byte("images/view/"+e.Name+".png"))) {

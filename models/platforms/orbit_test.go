@@ -32,7 +32,7 @@ func inOrbit(t *testing.T, text string, files ...string) *platformtest.Case {
 }
 
 func TestTheScenarioOfThePageOnSatellitesRuns(t *testing.T) {
-	blocks := yamlBlocks(t, "satellites.md")
+	blocks := yamlBlocks(t, "reference/satellites.md")
 	r := runWithoutWarnings(t, []byte(strings.Replace(string(blocks[0]), "end: 1 d", "end: 4 h", 1)))
 	if mean := r.Number("revisit.mean"); r.Number("revisit.count") < 300 || mean < 300 || mean > 3600 {
 		t.Errorf("got results %v, want at least 300 revisits with a mean of 300 to 3600 s",

@@ -298,7 +298,7 @@ func TestPeerProbabilitiesOfDetectionEqualThoseOfSciPy(t *testing.T) {
 }
 
 func TestTheRadarOfTheManualFindsEveryJet(t *testing.T) {
-	runWithoutWarnings(t, yamlBlocks(t, "sensors.md")[0]).Expect("first_range.count", 20, 0)
+	runWithoutWarnings(t, yamlBlocks(t, "guides/sensors.md")[0]).Expect("first_range.count", 20, 0)
 }
 
 func TestJammingShortensTheRangesOfTheExampleButNotTheHorizon(t *testing.T) {
