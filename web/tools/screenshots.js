@@ -9,24 +9,6 @@ import { edit, launch, scenarios, servePaused, View } from "../test/harness.js";
 const directory = process.argv[2] ?? fileURLToPath(new URL("../../docs/images/view", import.meta.url));
 const only = process.argv.slice(3);
 
-async function play(view) {
-  await view.choose("Pace", "real time");
-  await view.click("Play");
-  await view.page.waitForTimeout(8000);
-}
-
-async function breakAtFault(view) {
-  await view.choose("Event", "shed");
-  await view.click("Add breakpoint");
-  await view.click("Play");
-  await view.page.getByRole("status", { name: "Last event" }).waitFor();
-}
-
-async function chooseClosest(view) {
-  await view.page.locator(".pair").first().click();
-  await view.page.getByRole("list", { name: "Pending events" }).nth(1).waitFor();
-}
-
 async function askWhy(view) {
   await view.page.getByRole("button", { name: "Why?" }).first().click();
   await view.page.getByRole("list", { name: "Causes" }).waitFor();
@@ -35,18 +17,8 @@ async function askWhy(view) {
 /** Each is a name, an example with its flags, a time, the rest of the address, and what is done then. */
 const pictures = [
   ["airspace", "airspace-us", "14:00:00", "tab=plots"],
-  ["closest", "airspace-us", "14:00:00", "tab=closest&theme=dark", chooseClosest],
-  ["crowd", "crowd", "10 s", "tab=performance&layers=regions", play],
-  ["epidemic", "epidemic-world", "130d 00:00:00", "tab=plots&theme=dark"],
-  ["life", "life-r-pentomino", "200 s", "tab=plots"],
-  ["queue", "queue-network", "2d 00:00:00", "select=3"],
-  ["grid", "grid-fault", "3 s", "tab=breakpoints", breakAtFault],
   ["why", "grid-fault", "6 s", "tab=events&event=shed", askWhy],
-  ["wolf-sheep", "wolf-sheep", "10 s", "tab=plots"],
-  ["wildfire", "wildfire", "0d 05:00:00", ""],
-  ["traffic", "traffic-town", "00:10:00", "theme=dark"],
   ["city", "city", "iteration 1 of 10, 01:40:00", ""],
-  ["phold", "phold", "5 s", "select=8000"],
   ["rescue", "rescue", "00:50:00", "select=1"],
   ["harbour", "harbour", "2024-06-01 08:20:00", "select=1"],
   ["harbour-live", `harbour-live --inputs ${process.env.AIS_INPUTS}`, "2020-06-30 00:15:00", "select=1"],
@@ -58,7 +30,6 @@ const pictures = [
   ["emergency", "emergency --end 14d", "2025-03-16 20:00:00", "tab=plots"],
   ["radar", "radar", "780 s", "select=1"],
   ["grid-chain", "grid-chain", "5.3 s", "select=3"],
-  ["survey-3d", "survey", "720 s", "3d=55,20,0&select=2"],
   ["radar-3d", "radar", "720 s", "3d=68,-30,0&look=-68.6,42,4.5&theme=dark"],
 ];
 
@@ -75,7 +46,7 @@ const browser = await launch();
 for (const [name, example, time, address, then] of pictures) {
   if (only.length > 0 && !only.includes(name)) continue;
   const [scenario, ...flags] = example.split(" ");
-  const server = await servePaused(`${scenario}.yaml`, ...flags, "--regions", example === "wolf-sheep" ? "1" : "4");
+  const server = await servePaused(`${scenario}.yaml`, ...flags, "--regions", "4");
   const view = await View.open(browser, `${server.url}#${address}`, { viewport });
   await view.goTo(time);
   await view.drawn();
