@@ -18,6 +18,7 @@ async function askWhy(view) {
 const pictures = [
   ["airspace", "airspace-us", "14:00:00", "tab=plots"],
   ["why", "grid-fault", "6 s", "tab=events&event=shed", askWhy],
+  ["wolf-sheep", "wolf-sheep", "10 s", "tab=plots"],
   ["city", "city", "iteration 1 of 10, 01:40:00", ""],
   ["rescue", "rescue", "00:50:00", "select=1"],
   ["harbour", "harbour", "2024-06-01 08:20:00", "select=1"],
@@ -46,7 +47,7 @@ const browser = await launch();
 for (const [name, example, time, address, then] of pictures) {
   if (only.length > 0 && !only.includes(name)) continue;
   const [scenario, ...flags] = example.split(" ");
-  const server = await servePaused(`${scenario}.yaml`, ...flags, "--regions", "4");
+  const server = await servePaused(`${scenario}.yaml`, ...flags, "--regions", example === "wolf-sheep" ? "1" : "4");
   const view = await View.open(browser, `${server.url}#${address}`, { viewport });
   await view.goTo(time);
   await view.drawn();
