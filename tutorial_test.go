@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 )
 
-// TestTutorial follows docs/go/tutorial.md in an empty directory. A block of Go or YAML is the file
+// TestTutorial follows docs/tutorials/go.md in an empty directory. A block of Go or YAML is the file
 // that its first line names. A console block holds commands, each followed by its standard output.
 func TestTutorial(t *testing.T) {
 	tier.Full(t)
@@ -28,7 +28,7 @@ func TestTutorial(t *testing.T) {
 	t.Setenv("CHECKOUT", checkout)
 	dir, commands := t.TempDir(), 0
 	block := regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```$")
-	for _, m := range block.FindAllStringSubmatch(read(t, "docs/go/tutorial.md"), -1) {
+	for _, m := range block.FindAllStringSubmatch(read(t, "docs/tutorials/go.md"), -1) {
 		language, text := m[1], m[2]
 		if language != "console" {
 			first, _, _ := strings.Cut(text, "\n")

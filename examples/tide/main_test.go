@@ -42,13 +42,13 @@ func TestEveryNameCanBeRenamed(t *testing.T) {
 }
 
 func TestManualShowsThisProgram(t *testing.T) {
-	page, err := os.ReadFile("../../docs/go/own-parts.md")
+	page, err := os.ReadFile("../../docs/guides/own-parts.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"main.go", "tide.yaml"} {
 		if text, err := os.ReadFile(name); err != nil || !strings.Contains(string(page), "\n"+string(text)+"```") {
-			t.Errorf("docs/go/own-parts.md does not show %s as it is: %v", name, err)
+			t.Errorf("docs/guides/own-parts.md does not show %s as it is: %v", name, err)
 		}
 	}
 }

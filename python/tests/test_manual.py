@@ -6,7 +6,7 @@ import pytest
 PACKAGE = Path(__file__).resolve().parent.parent
 
 
-@pytest.mark.parametrize("page", ["README.md", "../docs/python/python.md"])
+@pytest.mark.parametrize("page", ["README.md", "../docs/tutorials/python.md"])
 def test_the_examples_of_the_manual_run(page):
     if not (PACKAGE / page).exists():
         pytest.skip("an sdist has no docs")

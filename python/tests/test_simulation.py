@@ -314,9 +314,11 @@ def test_another_program_is_named(text, message):
         Simulation("cartpole", program=script("odd", text))
 
 
-@pytest.mark.parametrize("page", ["lockstep.md", "columns.md", "gymnasium.md"])
+@pytest.mark.parametrize(
+    "page", ["guides/controllers.md", "reference/lockstep.md", "reference/columns.md"]
+)
 def test_the_examples_of_the_pages_run(page):
-    path = Path(__file__).resolve().parents[2] / "docs" / "python" / page
+    path = Path(__file__).resolve().parents[2] / "docs" / page
     if not path.exists():
         pytest.skip("an sdist has no docs")
     examples = [part.partition("```")[0] for part in path.read_text().split("```python\n")[1:]]

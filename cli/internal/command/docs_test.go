@@ -84,8 +84,8 @@ func TestExampleInTheDocumentsIsTheExample(t *testing.T) {
 		t.Errorf("the example has %d lines; a newcomer should see it whole in 60", lines)
 	}
 	code = code[strings.Index(code, "type params"):]
-	if !strings.Contains(read(t, "../../../docs/go/your-own-model.md"), "```go\n"+code+"```") {
-		t.Error("docs/go/your-own-model.md shows other code than examples/flock/main.go")
+	if !strings.Contains(read(t, "../../../docs/guides/go-model.md"), "```go\n"+code+"```") {
+		t.Error("docs/guides/go-model.md shows other code than examples/flock/main.go")
 	}
 }
 

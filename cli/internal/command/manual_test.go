@@ -201,7 +201,7 @@ func testFunctions(t *testing.T) map[string][]string {
 
 func TestScenariosOfTheManualAreValid(t *testing.T) {
 	// These pages need a program of their own, and have tests that build it.
-	ownProgram := []string{"docs/go/tutorial.md", "docs/go/own-parts.md"}
+	ownProgram := []string{"docs/tutorials/go.md", "docs/guides/own-parts.md"}
 	complete := regexp.MustCompile(`(?m)^model: `)
 	scenarios := 0
 	for page, text := range manualPages(t) {
