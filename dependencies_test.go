@@ -37,7 +37,7 @@ func TestProgramNeedsNoLinearAlgebra(t *testing.T) {
 func TestModelsAndTheirTestsLinkNothingHeavy(t *testing.T) {
 	const (
 		archives = cloud + `|simnode/(archive|saved)$`
-		extras   = kubernetes + `|simnode/(chaos|internal/gateway/(hla|dis))(/|$)`
+		extras   = kubernetes + `|simnode/(chaos|internal/gateway/(hla|dis))(/|$)|simnode/simnode$`
 	)
 	for pkg, pattern := range map[string]string{
 		"./simtest":        archives + "|" + extras,

@@ -48,7 +48,7 @@ internal/gateway/hla
 api saved
 replicate k8s/client
 sweep simtest
-internal/edit
+internal/edit internal/site internal/refpages
 session
 server internal/live/lockstep
 chaos examples

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode"
 	"github.com/simnode/simnode/cli/internal/chaoscmd"
 	"github.com/simnode/simnode/cli/internal/checkpointcmd"
 	"github.com/simnode/simnode/cli/internal/command"
@@ -59,5 +60,6 @@ func extras() command.Extras {
 	return command.Extras{
 		Commands:     []func(*command.Env) *cobra.Command{checkpointcmd.Command, k8scmd.Command, chaoscmd.Command, gatewaycmd.RTI, gatewaycmd.FOM},
 		OpenGateways: gatewaycmd.Open,
+		Manual:       simnode.Manual(),
 	}
 }

@@ -2,8 +2,8 @@
 //
 //	func main() { light.Main(mymodel.Model()) }
 //
-// The program lacks the commands k8s, chaos, rti and fom and the flags --hla and --dis, which exit
-// with code 2. To get these commands and flags, or to build an image for Kubernetes, call Main of
+// The program lacks the commands docs, k8s, chaos, rti and fom and the flags --hla and --dis, which
+// exit with code 2. To get these commands and flags, or to build an image for Kubernetes, call Main of
 // package [github.com/simnode/simnode/cli] instead. Everything else works as package cli describes.
 package light
 

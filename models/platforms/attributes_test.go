@@ -188,7 +188,7 @@ func TestEveryAttributeOfTheReferenceIsOfferedOrExplained(t *testing.T) {
 	})
 	c := platformtest.New(t, platforms.Model(), "ranges: slant\nspace: "+space.yaml+"\n"+text, space.files(r)...)
 	d := participant.Describe(c.Load().Program)
-	page, checked := string(readFile(t, "../../docs/yaml/parts.md")), 0
+	page, checked := string(readFile(t, "../../docs/reference/parts.md")), 0
 	for _, section := range strings.Split(page, "\n## ") {
 		part, _, _ := strings.Cut(section, "\n")
 		slot := regexp.MustCompile(`(\w+): \{is: ` + regexp.QuoteMeta(part) + `\b`).FindStringSubmatch(text)

@@ -1,5 +1,5 @@
-// Builds dist from src. The same sources and package-lock.json give the same bytes.
-import { copyFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+// Builds dist and manual from src. The same sources and package-lock.json give the same bytes.
+import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { build } from "esbuild";
 import { earth } from "./earth.js";
 
@@ -13,7 +13,8 @@ const bundled = {
 
 function licence([name, note]) {
   const { version } = JSON.parse(readFileSync(`node_modules/${name}/package.json`, "utf8"));
-  return `=== ${name} ${version}\n\n${note}${readFileSync(`node_modules/${name}/LICENSE`, "utf8").trim()}\n`;
+  const file = readdirSync(`node_modules/${name}`).find((file) => /^license/i.test(file));
+  return `=== ${name} ${version}\n\n${note}${readFileSync(`node_modules/${name}/${file}`, "utf8").trim()}\n`;
 }
 
 rmSync("dist", { recursive: true, force: true });
@@ -31,3 +32,17 @@ copyFileSync("src/index.html", "dist/index.html");
 copyFileSync("src/icon.svg", "dist/assets/icon.svg");
 writeFileSync("dist/assets/earth.json", JSON.stringify(earth()));
 writeFileSync("dist/assets/licences.txt", Object.entries(bundled).map(licence).join("\n"));
+
+// The manual's files are apart from dist, which a light program embeds too.
+rmSync("manual", { recursive: true, force: true });
+await build({
+  entryPoints: [{ in: "src/manual/main.tsx", out: "manual" }, { in: "src/manual/manual.css", out: "manual" }],
+  outdir: "manual",
+  bundle: true,
+  minify: true,
+  format: "iife", // browsers load no module from file://
+  target: "es2022",
+  banner: { js: "// The libraries in this file are named in licences.txt." },
+});
+copyFileSync("src/icon.svg", "manual/icon.svg");
+writeFileSync("manual/licences.txt", ["marked", "minisearch", "preact", "stemmer"].map((name) => licence([name, ""])).join("\n"));

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -48,6 +49,8 @@ type Extras struct {
 	// OpenGateways adds the gateways of --hla and --dis to a list. If OpenGateways is nil, those
 	// flags are refused.
 	OpenGateways func(*GatewayFlags, *LiveLines) error
+	// Manual holds the files of the manual. If Manual is nil, the command docs is refused.
+	Manual fs.FS
 }
 
 // Main implements cli.Main.
@@ -221,7 +224,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 cluster unreach
 	root.PersistentPreRunE = expandPaths
 	root.SetFlagErrorFunc(e.flagError)
 	root.AddCommand(e.runCommand(), e.planCommand(), e.viewCommand(), e.editCommand(), e.sweepCommand(), e.nodeCommand(), e.validateCommand(), e.checkCommand(), e.examplesCommand(), e.modelsCommand(), e.partsCommand(), e.schemaCommand(), e.versionCommand(), e.completionCommand())
-	root.AddCommand(e.portableCommand())
+	root.AddCommand(e.portableCommand(), e.docsCommand())
 	root.AddCommand(e.clusterCommands()...)
 	root.AddCommand(e.steeringCommands()...)
 	root.AddCommand(e.certsCommand(), e.recoverCommand(), e.rejoinCommand(), e.serveCommand())

@@ -16,26 +16,31 @@ import (
 // The manual names every command, flag and key.
 
 func TestCommandsAndFlagsAreDocumented(t *testing.T) {
-	index := read(t, "../../../docs/commands/command-line.md")
+	page := read(t, "../../../docs/reference/commands.md")
+	var check func(c *cobra.Command)
+	check = func(c *cobra.Command) {
+		if c.Hidden {
+			return
+		}
+		_, section, found := strings.Cut(page, "## "+c.CommandPath()+"\n")
+		section, _, _ = strings.Cut(section, "\n##")
+		if !found {
+			t.Errorf("%s is missing", c.CommandPath())
+		}
+		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+			if !strings.Contains(section, "--"+f.Name) {
+				t.Errorf("%s: flag --%s is missing", c.CommandPath(), f.Name)
+			}
+		})
+		for _, sub := range c.Commands() {
+			check(sub)
+		}
+	}
 	for _, c := range (&Env{Console: Console{Program: "simnode"}, extras: Everything}).root().Commands() {
-		page, text := "", index
-		if c.GroupID != "other" {
-			page = c.GroupID + ".md"
-			text = read(t, "../../../docs/commands/"+page)
-		}
-		if !strings.Contains(text, "\n## simnode "+c.Name()+"\n") {
-			t.Errorf("command %s is missing from the page of group %s", c.Name(), c.GroupID)
-		}
-		if !strings.Contains(index, "]("+page+"#simnode-"+c.Name()+")") {
+		if !strings.Contains(page, "](#simnode-"+c.Name()+")") {
 			t.Errorf("command %s is missing from the index", c.Name())
 		}
-		for _, c := range append([]*cobra.Command{c}, c.Commands()...) {
-			c.Flags().VisitAll(func(f *pflag.Flag) {
-				if f.Name != "output" && !strings.Contains(text+index, "--"+f.Name) {
-					t.Errorf("%s: flag --%s is missing", c.CommandPath(), f.Name)
-				}
-			})
-		}
+		check(c)
 	}
 }
 
@@ -47,13 +52,13 @@ func TestHelpGroupsCommandsAsTheManualDoes(t *testing.T) {
 			t.Errorf("command %s has no group: add it to groupCommands", c.Name())
 		}
 	}
-	help, index := simnode(t.Context(), "--help").stdout, read(t, "../../../docs/commands/command-line.md")
+	help, index := simnode(t.Context(), "--help").stdout, read(t, "../../../docs/reference/commands.md")
 	for _, g := range root.Groups() {
 		if !strings.Contains(help, "\n"+g.Title+"\n  ") {
 			t.Errorf("the help lists no command under %q:\n%s", g.Title, help)
 		}
-		row := "| [" + strings.TrimSuffix(g.Title, ":") + "](" + g.ID + ".md) |"
-		if g.ID != "other" && !strings.Contains(index, row) {
+		row := "| " + strings.TrimSuffix(g.Title, ":") + " |"
+		if !strings.Contains(index, row) {
 			t.Errorf("the index has no row %q", row)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode"
 	"github.com/simnode/simnode/cli"
 	"github.com/simnode/simnode/cli/internal/chaoscmd"
 	"github.com/simnode/simnode/cli/internal/checkpointcmd"
@@ -19,6 +20,7 @@ func init() {
 	command.Everything = command.Extras{
 		Commands:     []func(*command.Env) *cobra.Command{checkpointcmd.Command, k8scmd.Command, chaoscmd.Command, gatewaycmd.RTI, gatewaycmd.FOM},
 		OpenGateways: gatewaycmd.Open,
+		Manual:       simnode.Manual(),
 	}
 }
 
@@ -45,6 +47,7 @@ func TestLightProgramSaysHowToGetWhatItLacks(t *testing.T) {
 		"k8s --help":                        "the command k8s",
 		"k8s image --out image.tar":         "the command k8s",
 		"k8s store get results":             "the command k8s",
+		"docs install":                      "the command docs",
 		"chaos --seeds 1":                   "the command chaos",
 		"rti 127.0.0.1:0":                   "the command rti",
 		"fom a.yaml":                        "the command fom",
@@ -65,7 +68,7 @@ func TestLightProgramSaysHowToGetWhatItLacks(t *testing.T) {
 
 func TestLightHelpDiffersOnlyInWhatIsLeftOut(t *testing.T) {
 	for line, want := range map[string]string{
-		"--help": "fom rti k8s chaos", "run --help": "--dis --hla --insecure", "resume --help": "--dis --hla --insecure",
+		"--help": "fom rti docs k8s chaos", "run --help": "--dis --hla --insecure", "resume --help": "--dis --hla --insecure",
 		"feed --help": "--dis --hla --insecure", "node --help": "", "checkpoint --help": "",
 	} {
 		var full strings.Builder

@@ -14,7 +14,7 @@ func groupCommands(root *cobra.Command) {
 		{"run", "Run a scenario", "run sweep resume checkpoint serve"},
 		{"federate", "Federate with other simulators", "rti fom"},
 		{"plan", "Plan a run", "plan"},
-		{"scenarios", "Write scenarios and models", "examples models parts edit validate check portable schema"},
+		{"scenarios", "Write scenarios and models", "docs examples models parts edit validate check portable schema"},
 		{"debug", "View and debug a run", "view step goto break continue pace inspect trace"},
 		{"jobs", "Manage the jobs of a cluster",
 			"submit status map watch feed pause save suspend stop results"},
