@@ -117,7 +117,7 @@ security:
   # A Secret with the keys ca.crt, tls.crt, tls.key, gossip.key and tokens. The certificate must allow server and
   # client authentication and list RELEASE-0, RELEASE-1 ... as DNS names, and 127.0.0.1 for "kubectl exec".
   # If empty, the chart creates the Secret RELEASE, with a certificate for 820 days and at least 64 ranks;
-  # docs/operator/kubernetes.md explains how to renew it.
+  # docs/reference/kubernetes.md explains how to renew it.
   # "helm upgrade" keeps it. "helm template" and "simnode k8s render" generate new keys each time, and Kubernetes
   # refuses to replace the keys in use: to apply such output again, set this to RELEASE.
   # The certificate is valid from the time of rendering, so that machine's clock must not be ahead of the cluster's.

@@ -87,7 +87,7 @@ func TestManualListsTheRights(t *testing.T) {
 			fmt.Fprintf(&table, "%s | %s | %s |\n", r.resource, list(r.run), list(r.other))
 		}
 	}
-	if page, err := os.ReadFile("../../docs/operator/kubernetes.md"); err != nil || !strings.Contains(string(page), "|---|\n"+table.String()+"\n") {
-		t.Errorf("docs/operator/kubernetes.md should have these rows (%v):\n%s", err, &table)
+	if page, err := os.ReadFile("../../docs/reference/kubernetes.md"); err != nil || !strings.Contains(string(page), "|---|\n"+table.String()+"\n") {
+		t.Errorf("docs/reference/kubernetes.md should have these rows (%v):\n%s", err, &table)
 	}
 }
