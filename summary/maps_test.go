@@ -182,7 +182,8 @@ func (w town) mustRun(t *testing.T, o node.Options, level record.Level) (map[str
 }
 
 func mapsIn(files map[string]string) string {
-	return regexp.MustCompile(`(?s)<h2>Maps</h2>.*?</section>`).FindString(files[Page])
+	section := regexp.MustCompile(`(?s)<section class="pictures">.*?</section>`)
+	return strings.Join(section.FindAllString(files[Page], -1), "")
 }
 
 func TestMapsAreTheSameInAnyLayoutAndChangeNoOtherFile(t *testing.T) {

@@ -33,7 +33,7 @@ func (g *grid) pictures(f *sim.Final) ([]sim.Picture, error) {
 	})
 	last := min(int64(f.End), int64(g.last)) / int64(generation)
 	start := g.picture("life-start", 0, g.start, f.Regions)
-	return []sim.Picture{start, g.picture("life", last, live, f.Regions)}, nil
+	return []sim.Picture{g.picture("life", last, live, f.Regions), start}, nil
 }
 
 // picture draws live cells, by row and column, and the borders of the regions.

@@ -5,8 +5,8 @@
 //
 // It guarantees the following:
 //
-//   - The page begins with the warnings and the rounded results. The other sections fold away, and
-//     are printed all the same.
+//   - The page begins with the warnings, the rounded answers, the best picture and up to two plots.
+//     The other sections fold away, and are printed all the same.
 //   - The page loads nothing. Styles, pictures and plots are inline, and there is no script.
 //   - All text is escaped, whatever its origin. A model's picture is copied element by element,
 //     from a list of allowed SVG elements. A picture with scripts or external references is

@@ -48,8 +48,8 @@ func unfolded(page string) string {
 func TestThePageOpensWithWarningsAndResults(t *testing.T) {
 	r := full()
 	r.Pictures = nil
-	r.Series = slices.Concat(r.Series, r.Series)
-	r.Own = []Fact{{Name: "in_time", Value: "72.3 %"}}
+	r.Series = r.Series[3:] // its plot is flat
+	r.Own = []Fact{{Name: "in_time", Value: "72.3 %", Doc: "Calls reached in time."}}
 	r.WarmUp = sim.Time(2 * sim.Hour)
 	for i := range 20 {
 		r.Warnings = append(r.Warnings, fmt.Sprint("w", i))
@@ -57,9 +57,10 @@ func TestThePageOpensWithWarningsAndResults(t *testing.T) {
 	page := write(t, r)
 	check(t, page)
 	const want = "A day Model airspace · Scenario us.yaml Warnings w0 w1 w2 w3 w4 w5 w6 w7 w8 and 11 more " +
-		"Results Statistics are collected from 2h, the end of the warm-up. in_time 72.3 % " +
+		"in_time 72.3 % Calls reached in time. Statistics are collected from 2h, the end of the warm-up. " +
 		"Results are rounded; summary.json has them at full precision. " +
-		"More results Over simulated time Series The run Regions"
+		"Tables results and statistics in numbers " +
+		"Plots over time how the series changed during the run The run seed, digest, speed and regions"
 	if got := unfolded(page); got != want {
 		t.Errorf("the page shows\n%s\nwant\n%s", got, want)
 	}
@@ -68,27 +69,39 @@ func TestThePageOpensWithWarningsAndResults(t *testing.T) {
 	}
 }
 
-func TestOneSectionOfFiguresIsOpen(t *testing.T) {
+func TestThePageOpensWithItsBestPictureAndPlots(t *testing.T) {
 	drawing := []byte("<svg></svg>")
 	r := full()
 	r.Pictures = []sim.Picture{{Title: "picture-1", SVG: drawing}, {Title: "picture-2", SVG: drawing}}
 	r.Maps = []Map{{Title: "map-1", SVG: drawing}, {Title: "map-2", SVG: drawing, Bare: true}}
 	r.ModelPlots = []sim.Plot{{Title: "plot-1", Series: []string{"airborne"}}}
 	r.Series[1].Doc = "plot-2"
-	expect := func(want string) {
+	r.Series[2].Doc = "plot-3"
+	r.Series[3].Doc = "plot-4"
+	expect := func(want ...string) {
 		t.Helper()
-		got := regexp.MustCompile(`\w+-\d`).FindAllString(unfolded(write(t, r)), -1)
-		if !slices.Equal(got, []string{want}) {
-			t.Errorf("the page shows %v, want %s", got, want)
+		page := write(t, r)
+		got := regexp.MustCompile(`\w+-\d`).FindAllString(unfolded(page), -1)
+		if !slices.Equal(got, want) {
+			t.Errorf("the page shows %v, want %v", got, want)
+		}
+		for _, name := range append(want, "map-2", "plot-4") {
+			if n := strings.Count(page, ">"+name+"<"); n != 1 {
+				t.Errorf("the page has %s %d times, want once", name, n)
+			}
 		}
 	}
-	expect("picture-1")
+	expect("picture-1", "plot-1")
+	r.Pictures[0].SVG = []byte("<svg>")
+	expect("picture-2", "plot-1")
 	r.Pictures = nil
-	expect("map-1")
+	expect("map-1", "plot-1")
+	r.Series[0].Stats.Bins = []float64{7, math.NaN(), 7}
+	expect("map-1", "plot-2", "plot-3")
+	r.Series[1].Stats.Bins = []float64{0, 1, 0}
+	expect("map-1", "plot-3")
 	r.Maps = r.Maps[1:]
-	expect("plot-1")
-	r.ModelPlots = nil
-	expect("plot-2")
+	expect("plot-3", "plot-2")
 }
 
 func TestPlotsShadeTheWarmUp(t *testing.T) {

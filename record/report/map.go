@@ -27,10 +27,13 @@ type Frame struct {
 	SVG   []byte
 }
 
-// mapFigure is a Map, ready for the template.
+// mapFigure is a Map or a picture, ready for the template.
 type mapFigure struct {
 	Figure
 	Frames []frameFigure
+	// Number tells the buttons of this map from those of other maps.
+	Number int
+	bare   bool
 }
 
 type frameFigure struct {
@@ -42,6 +45,7 @@ type frameFigure struct {
 
 // addMaps adds the maps for which the model's pictures have left room.
 func (v *view) addMaps(remaining budget) {
+	shown := 0
 	for _, m := range v.Maps {
 		left, most := remaining, 0.0
 		f := mapFigure{Figure: drawing(sim.Picture{Title: m.Title, Caption: m.Caption, SVG: m.SVG}, budget(len(m.SVG)+1<<20))}
@@ -55,11 +59,14 @@ func (v *view) addMaps(remaining budget) {
 			left.spend(150+len(svg), frame.Label, frame.Label)
 		}
 		if left.spend(len(f.SVG), f.Title, f.Caption) {
-			v.MapFigures = append(v.MapFigures, f)
+			f.Number = shown
+			f.bare = m.Bare
+			v.Drawings = append(v.Drawings, f)
+			shown++
 			remaining = left
 		}
 	}
-	if n := len(v.Maps) - len(v.MapFigures); n > 0 {
+	if n := len(v.Maps) - shown; n > 0 {
 		v.Omitted.Maps = fmt.Sprintf("%d of %d maps are omitted to keep the page small.", n, len(v.Maps))
 	}
 }

@@ -44,7 +44,7 @@ func (v *view) addModelPlots(remaining *budget) {
 			texts = append(texts, e.Name)
 		}
 		if remaining.spend(len(f.SVG), texts...) {
-			v.OwnPlots = append(v.OwnPlots, f)
+			v.OwnPlots = append(v.OwnPlots, timePlot{f, detailOf(series...)})
 		}
 	}
 	v.Omitted.OwnPlots = omitted(len(v.OwnPlots), all, "plots", v.whereIs("timeline"))

@@ -87,9 +87,17 @@ func quantity(s Series, end sim.Time) string {
 	case sim.TableSeries:
 		return "rows per " + binWidth(len(s.Stats.Bins), end)
 	case sim.GaugeSeries:
-		return join(namedUnit(s.Unit), "(average)")
+		return statistic(s.Unit, "average")
 	}
-	return join(namedUnit(s.Unit), "(mean)")
+	return statistic(s.Unit, "mean")
+}
+
+// statistic returns a label such as "s (mean)", or the name alone for a plain number.
+func statistic(unit, name string) string {
+	if namedUnit(unit) == "" {
+		return name
+	}
+	return unit + " (" + name + ")"
 }
 
 func join(unit, what string) string { return strings.TrimSpace(unit + " " + what) }

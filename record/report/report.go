@@ -60,7 +60,7 @@ type Report struct {
 	Map string
 	// Partitions are drawn after the plots of load.
 	Partitions []Partition
-	// Pictures are the pictures that the model drew.
+	// Pictures are the pictures that the model drew. The page opens with the first.
 	Pictures []sim.Picture
 	// Maps are shown after the pictures.
 	Maps []Map
@@ -140,17 +140,21 @@ func breaks(text string) template.HTML {
 // view is the page's content, ready for the template.
 type view struct {
 	Report
-	Tree       *tree
-	NoTree     string
-	Drawings   []Figure
-	MapFigures []mapFigure
-	OwnPlots   []Figure
-	Plots      []Figure
-	Rates      []Figure
-	Loads      []Figure
-	Regions    []regionRow
-	Stats      []seriesRow
-	LongRun    []longRunRow
+	Tree   *tree
+	NoTree string
+	// Lead is the picture beside the answers, or nil.
+	Lead *mapFigure
+	// LeadPlots follow the answers.
+	LeadPlots []timePlot
+	// Drawings are the model's pictures and then the maps, without Lead.
+	Drawings []mapFigure
+	OwnPlots []timePlot
+	Plots    []timePlot
+	Rates    []Figure
+	Loads    []Figure
+	Regions  []regionRow
+	Stats    []seriesRow
+	LongRun  []longRunRow
 	// NoLongRun holds the series that support no long-run mean, each with the reason.
 	NoLongRun []Fact
 	// MoreWarnings would push the results off the first screen.
@@ -194,29 +198,10 @@ func newView(r Report) *view {
 	v.limitWarnings()
 	v.addDrawings()
 	v.addPlots()
+	v.chooseOpening()
 	v.addLoads()
 	v.addStats()
 	return v
-}
-
-// Lead names the one section of figures that is open at first, if any. Many plots would bury the
-// results, so they are open only on a page without results.
-func (v *view) Lead() string {
-	const fewPlots = 4
-	canLead := func(plots []Figure) bool {
-		return len(plots) > 0 && (len(plots) <= fewPlots || len(v.Own) == 0 && v.Tree == nil)
-	}
-	switch {
-	case len(v.Drawings) > 0:
-		return "pictures"
-	case len(v.Maps) > 0 && !v.Maps[0].Bare:
-		return "maps"
-	case canLead(v.OwnPlots):
-		return "own plots"
-	case canLead(v.Plots):
-		return "plots"
-	}
-	return ""
 }
 
 func (v *view) limitWarnings() {
@@ -266,7 +251,7 @@ func (v *view) addDrawings() {
 	remaining := pictureBudget
 	for _, p := range v.Pictures[:min(len(v.Pictures), maxPictures)] {
 		f := drawing(p, remaining)
-		v.Drawings = append(v.Drawings, f)
+		v.Drawings = append(v.Drawings, mapFigure{Figure: f})
 		if !remaining.spend(len(f.SVG), f.Title, f.Caption, f.Note) {
 			break
 		}
@@ -331,7 +316,7 @@ func (v *view) addPlots() {
 		svg, err := plotSeries(s, v.period())
 		name := spans.Label(clip(s.Name), v.spanOf(s))
 		if doc := clip(s.Doc); remaining.spend(len(svg), name, doc) {
-			v.Plots = append(v.Plots, newFigure(name, doc, svg, err))
+			v.Plots = append(v.Plots, timePlot{newFigure(name, doc, svg, err), detailOf(s)})
 			shown++
 		}
 	}

@@ -105,7 +105,10 @@ func TestWholePage(t *testing.T) {
 			t.Errorf("the page lacks %q", want)
 		}
 	}
-	order := []string{">Results<", ">Pictures<", ">Over simulated time<", ">Series<", `class="facts"`, ">Regions<"}
+	order := []string{
+		">Traffic<", ">Results<", ">Statistics of each series<", ">Plots over time<",
+		`class="facts"`, ">Regions<",
+	}
 	at := -1
 	for _, part := range order {
 		i := strings.Index(page, part)
