@@ -128,7 +128,7 @@ func (b *binder) bindFile(f *field, path string, n *node, to reflect.Value) {
 	}
 	if geo := f.tag.Get("geo"); geo == "yes" || geo == "field" {
 		b.bindGeographic(path, n, to, geo == "field")
-	} else if data, ok := b.readNamed(path, n, maxFile, tooLargeFile(maxFile)); ok {
+	} else if data, ok := b.readNamed(path, n, maxFile, tooLargeFile(n.Text, maxFile)); ok {
 		to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data, Rules: b.rules}))
 	}
 }

@@ -102,7 +102,7 @@ func (v Node) content(name string, limit int64) (data []byte, ok bool) {
 	defer v.doc.adopt(&l.problemList)
 	files.mu.Lock()
 	defer files.mu.Unlock()
-	return l.readNamed(v.path, &node{At: v.place(), Text: name}, limit, tooLargeFile(limit))
+	return l.readNamed(v.path, &node{At: v.place(), Text: name}, limit, tooLargeFile(name, limit))
 }
 
 // Include returns the content of the YAML file that v names. It is missing after a problem.

@@ -191,11 +191,24 @@ func readFile(s source, name string, most int64) ([]byte, *fault) {
 		return nil, f
 	}
 	defer file.Close()
-	return readWhole(file, most, tooLargeFile(most))
+	return readWhole(file, most, tooLargeFile(name, most))
 }
 
-func tooLargeFile(limit int64) *fault {
-	return faultf("put large data into a CSV table", "the file is larger than %s", bytesize.MiB(limit))
+// tooLargeFile returns the fault of a file above its limit, with advice for its kind.
+func tooLargeFile(name string, limit int64) *fault {
+	help := "remove what the scenario does not need"
+	switch {
+	case hasTableExtension(name):
+		help = "remove unused columns and rows"
+	case isYAML(name):
+		help = "put large data into a CSV table"
+	}
+	return faultf(help, "the file is larger than %s", bytesize.MiB(limit))
+}
+
+func hasTableExtension(name string) bool {
+	extension := filepath.Ext(strings.TrimSuffix(strings.ToLower(name), ".gz"))
+	return extension == ".csv" || extension == ".tsv" || extension == ".parquet"
 }
 
 // readScenario reads the scenario file itself, packed or not.
@@ -209,7 +222,11 @@ func readScenario(path string) ([]byte, error) {
 		if head, _ := r.Peek(len(zstdMagic)); isPacked(head) {
 			most = MaxPacked
 		}
-		data, f = readWhole(r, most, tooLargeFile(most))
+		tooLarge := tooLargeFile(path, most)
+		if hasTableExtension(path) {
+			tooLarge.Help = "it is a table: give the YAML scenario that names it"
+		}
+		data, f = readWhole(r, most, tooLarge)
 	}
 	if f != nil {
 		f.Help += exampleHelp(path)
