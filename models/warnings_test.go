@@ -1,6 +1,7 @@
 package models
 
 import (
+	"errors"
 	"os"
 	"regexp"
 	"strings"
@@ -22,10 +23,15 @@ func TestExamplesHaveNoWarnings(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, warning := range template.Warnings {
-			// Like every extract, that of Helsinki is cut off at its edges.
-			if !strings.Contains(warning, "helsinki.osm.pbf: cut off") {
-				t.Errorf("%s: %s", example.Name, warning)
-			}
+			t.Errorf("a sweep of %s: %s", example.Name, warning)
+		}
+		// A template does not run the setup of a Go model, which has warnings of its own.
+		s, err := scenario.Load(example.Name, o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, warning := range s.Warnings {
+			t.Errorf("a run of %s: %s", example.Name, warning)
 		}
 	}
 }
@@ -91,5 +97,23 @@ func TestModelsNameWhatTheyDoNotUse(t *testing.T) {
 			continue
 		}
 		t.Errorf("%s with %q and %q:\n got %q\nwant %s", c.example, c.set, c.table, got, c.want)
+	}
+}
+
+func TestAnOversizedFileGetsAdviceForItsKind(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, c := range []struct{ scenario, key, file, want string }{
+		{"city", "services.city.matrix", "t.CSV", "remove unused columns and rows"},
+		{"life-r-pentomino", "params.pattern", "t.rle", "remove what the scenario does not need"},
+		{"s.csv", "title", "s.csv", "give the YAML scenario that names it"},
+		{"s.yaml", "title", "s.yaml", "put large data into a CSV table"},
+	} {
+		if err := errors.Join(os.WriteFile(c.file, nil, 0o600), os.Truncate(c.file, 300<<20)); err != nil {
+			t.Fatal(err)
+		}
+		o := scenario.Options{Models: All(), Set: []string{c.key + "=" + c.file}}
+		if _, err := scenario.Load(c.scenario, o); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: got %v, want %q", c.file, err, c.want)
+		}
 	}
 }

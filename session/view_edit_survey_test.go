@@ -222,13 +222,6 @@ func TestEveryScenarioThatShipsCanBeSurveyed(t *testing.T) {
 	paths, _ := filepath.Glob("../scenarios/*.yaml")
 	for _, path := range paths {
 		s := openEditor(t, path).survey()
-		if filepath.Base(path) == "city.yaml" {
-			// Like every extract, that of Helsinki is cut off at its edges, and a run must warn of it.
-			if len(s.Problems) == 0 || !strings.Contains(fmt.Sprint(s.Problems[0]), "helsinki.osm.pbf: cut off") {
-				t.Fatalf("%s lacks the warning about its map: %+v", path, s.Problems)
-			}
-			s.Problems = s.Problems[1:]
-		}
 		if len(s.Problems) > 0 || len(s.Templates) > 0 && s.Platforms.Total == 0 {
 			t.Errorf("%s has %d platforms, and %+v", path, s.Platforms.Total, s.Problems)
 		}

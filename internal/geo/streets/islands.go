@@ -7,6 +7,16 @@ import (
 	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
+// islandTag marks a way of OpenStreetMap that the owner of an extract has checked, and knows to lie
+// on an island or in a one-way dead end. Its links are counted in the notes, but not in the warning.
+const islandTag = "simnode:island"
+
+// isKnownIsland reports whether all ways of a link have islandTag.
+func (b *builder) isKnownIsland(l Link) bool {
+	isUnknown := func(way int64) bool { return !b.knownIslands[way] }
+	return len(l.Ways) > 0 && !slices.ContainsFunc(l.Ways, isUnknown)
+}
+
 // keepLargest adds a note about the links outside the longest component. If the network is an
 // extract, keepLargest also sets these links aside.
 func (b *builder) keepLargest(extract bool) error {
@@ -73,11 +83,12 @@ func (b *builder) setIslandsAside() {
 	b.noteKept()
 	dropped := measure(whole.Links[len(kept):])
 	b.notef("dropped %s on islands and in one-way dead ends", dropped)
+	unknown := slices.DeleteFunc(slices.Clone(whole.Links[len(kept):]), b.isKnownIsland)
 	if len(islands) > len(kept) {
 		b.losef("most roads are dropped, because they are not connected: %s "+
 			"(roads join only where they share a vertex)", dropped)
-	} else {
-		b.losef("found %s on islands and in one-way dead ends", dropped)
+	} else if len(unknown) > 0 {
+		b.losef("found %s on islands and in one-way dead ends", measure(unknown))
 	}
 	if b.Rules.Has(ruleset.RoadNetworks) {
 		b.whole = whole

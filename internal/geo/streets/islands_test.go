@@ -126,3 +126,23 @@ func TestARestrictionForLorriesDoesNotBindCars(t *testing.T) {
 		t.Errorf("got turns to %s, want all three", got)
 	}
 }
+
+func TestOnlyIslandsThatTheFileMarksGiveNoWarning(t *testing.T) {
+	const mark = " simnode:island=yes"
+	for want, tags := range map[string][3]string{
+		"found 3 links": {},
+		"found 2 links": {mark, mark, ""},
+		"found 1 link":  {"", mark, mark},
+		"[]":            {mark, mark, mark},
+	} {
+		n := read(t, Cars, extract("way 15 55 95 highway=primary", "way 55 59 highway=primary",
+			"way 95 99 highway=primary oneway=yes"+tags[0],
+			"way 11 12 highway=primary"+tags[1], "way 12 13 highway=primary"+tags[2]))
+		if got := fmt.Sprint(n.Warnings); !strings.Contains(got, want) {
+			t.Errorf("%q: got the warnings %s, want %s", tags, got, want)
+		}
+		if !strings.Contains(fmt.Sprint(n.Notes), "dropped 3 links") {
+			t.Errorf("%q: got the notes %q, want all 3 links in them", tags, n.Notes)
+		}
+	}
+}

@@ -91,6 +91,7 @@ func (b *builder) project(d *osm.Data, sea []osm.Polygon) error {
 // plus 1, or 0 if the node has no vertex.
 func (b *builder) meshOf(d *osm.Data) (m *mesh, vertexOf []int32) {
 	m = &mesh{}
+	b.knownIslands = map[int64]bool{}
 	vertexOf = make([]int32, len(d.Nodes))
 	vertexAt := func(node int64) int32 {
 		n := &d.Nodes[node]
@@ -115,6 +116,9 @@ func (b *builder) meshOf(d *osm.Data) (m *mesh, vertexOf []int32) {
 		open++
 		if w.Cut() {
 			cut++
+		}
+		if w.Tag(islandTag) == "yes" {
+			b.knownIslands[w.ID] = true
 		}
 		b.addWay(d, m, &w, lanes, vertexAt)
 	}

@@ -53,6 +53,8 @@ type builder struct {
 	// blank lists the properties in which 0 means that the value is unknown.
 	blank  []string
 	losses losses
+	// knownIslands holds the IDs of the ways that have islandTag.
+	knownIslands map[int64]bool
 }
 
 // build returns the network that read makes.
