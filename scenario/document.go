@@ -205,6 +205,7 @@ func (l *loader) setUpDocument() {
 		l.scenario.Notes, l.scenario.Warnings = l.document.notes, warningLines(warnings)
 	}
 	if l.sweeping {
+		l.sequential = l.scenario.Program != nil && l.scenario.Program.IsSequential()
 		l.scenario.Program = nil
 		l.setUpVariedLibraries()
 	}

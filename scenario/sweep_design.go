@@ -18,7 +18,9 @@ const maxAnalysed = 1_000_000
 type sweepPlan struct {
 	// sweeping makes the loader read the first point of the sweep and stop before the setup.
 	sweeping bool
-	sweep    Sweep
+	// sequential is Template.Sequential.
+	sequential bool
+	sweep      Sweep
 	// designSeed is the scenario's seed, from which a random design draws its points.
 	designSeed uint64
 	factors    []*factor

@@ -236,10 +236,18 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	if err := w.reopen(); err != nil {
 		return err
 	}
-	if given != nil && w.start.Manifest != nil {
-		w.Notify(fmt.Sprintf("resuming from checkpoint %d at %v", w.start.Manifest.Number, w.start.At))
+	if w.continues == nil { // Otherwise reopen has named the start.
+		w.Notify(w.describeStart())
 	}
 	return usage.Wrap(d.SaveSettings())
+}
+
+// describeStart says from when a resumed run continues.
+func (w *workspace) describeStart() string {
+	if m := w.start.Manifest; m != nil {
+		return fmt.Sprintf("resuming from checkpoint %d at %v", m.Number, w.start.At)
+	}
+	return "resuming from the start, because the run has no usable checkpoint"
 }
 
 func (w *workspace) openWriter(ctx context.Context, needsArchive bool) (err error) {

@@ -31,7 +31,7 @@ func (s *Sweep) Locate(ctx context.Context, point int, o Options) error {
 		return err
 	}
 	defer func() { _ = ledger.flush() }() // it is thrown away
-	o = o.withDefaults()
+	o = s.completeOptions(o)
 	pool := s.NewPool(o.Workers, o.Regions)
 	defer pool.Close()
 	tell := sync.OnceFunc(func() {

@@ -126,7 +126,7 @@ func (p *Parts) Merge(ctx context.Context, o Options) (*Summary, error) {
 	if err := p.Sweep.checkOptions(o, true); err != nil {
 		return nil, err
 	}
-	return p.Sweep.run(ctx, o.withDefaults(), p.stores, true)
+	return p.Sweep.run(ctx, p.Sweep.completeOptions(o), p.stores, true)
 }
 
 // Close closes the directories and object stores.

@@ -41,7 +41,7 @@ type Plan struct {
 // Plan estimates time and memory from trial runs of the first, middle and last point, each limited
 // to the duration patience. It writes nothing.
 func (s *Sweep) Plan(ctx context.Context, o Options, patience time.Duration) (*Plan, error) {
-	o, n := o.withDefaults(), s.Template.Points
+	o, n := s.completeOptions(o), s.Template.Points
 	p := &Plan{Design: s.Design, Points: n, Runs: s.knownPoints() * s.Fewest, MostRuns: n * s.Most, Workers: min(o.Workers, n*s.Most)}
 	if len(s.Until) > 0 {
 		p.Round = s.Round

@@ -80,7 +80,7 @@ func (o Options) withDefaults() Options {
 // unless it has merged. If a whole sweep ends early, because ctx is done or with a *Failure, Run
 // writes partial results and returns their summary along with the error.
 func (s *Sweep) Run(ctx context.Context, o Options) (*Summary, error) {
-	o = o.withDefaults()
+	o = s.completeOptions(o)
 	if err := s.checkOptions(o, false); err != nil {
 		return nil, err
 	}

@@ -204,13 +204,9 @@ func codeOf(err error) int {
 
 func (e *Env) root() *cobra.Command {
 	root := &cobra.Command{
-		Use:   e.Program,
-		Short: "Deterministic parallel discrete-event simulation",
-		Long: `Runs a discrete-event simulation in parallel by partitioning its space into regions. Results depend only on the
-scenario and the seed, never on the number of regions, workers or nodes.
-
-Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 cluster unreachable,
-74 disk or store unresponsive, 75 stopped with a checkpoint, 130 interrupted.`,
+		Use:               e.Program,
+		Short:             "Deterministic parallel discrete-event simulation",
+		Long:              rootHelp(e.Program),
 		Args:              KnownCommand,
 		RunE:              func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 		SilenceErrors:     true,

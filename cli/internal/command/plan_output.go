@@ -187,7 +187,20 @@ func (p *planJSON) advice() string {
 	case chosen == best:
 		return text + " More nodes would not be faster."
 	}
-	return fmt.Sprintf("%s More nodes would gain little: %d nodes would save %s.", text, best.Nodes, roughly(chosen.Wall-best.Wall))
+	return text + " " + whyNot(best, chosen)
+}
+
+// whyNot says why the layout with the shortest time in the table is not the chosen one.
+func whyNot(fastest, chosen layoutJSON) string {
+	text := fmt.Sprintf("%d nodes would take %s instead of %s",
+		fastest.Nodes, roughly(fastest.Wall), roughly(chosen.Wall))
+	setup := fastest.Setup - chosen.Setup
+	saving := chosen.Wall - fastest.Wall - setup
+	if saving <= 0 {
+		return fmt.Sprintf("%s, but their setup would take %s longer.", text, roughly(setup))
+	}
+	return fmt.Sprintf("%s: use them if saving %s, setup included, is worth the extra machines.",
+		text, roughly(saving))
 }
 
 func (l layoutJSON) name() string {

@@ -155,3 +155,19 @@ func TestPlanSaysWhenManyWorkersGainLittle(t *testing.T) {
 		}
 	}
 }
+
+func TestPlanSaysWhatAFasterLayoutWouldSave(t *testing.T) {
+	const start = "Use one process with 2 workers. 4 nodes would take 9.4 s instead of 14.8 s"
+	for setup, want := range map[float64]string{
+		1: ": use them if saving 4.4 s, setup included, is worth the extra machines.",
+		6: ", but their setup would take 6 s longer.",
+	} {
+		p := planJSON{Lookahead: 1, Layouts: []layoutJSON{
+			{Nodes: 1, Workers: 2, Wall: 14.8, Setup: setup},
+			{Nodes: 4, Workers: 2, Wall: 9.4, Setup: 2 * setup},
+		}}
+		if got := p.advice(); got != start+want {
+			t.Errorf("got %q, want %q", got, start+want)
+		}
+	}
+}

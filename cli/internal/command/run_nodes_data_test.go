@@ -309,7 +309,9 @@ func TestFailureOnNodesWithRunDirectory(t *testing.T) {
 		t.Fatalf("exit %d: %s%s", first.code, first.stdout, first.stderr)
 	}
 	for _, more := range [][]string{{"--regions", "2"}, {"--nodes", "1"}} {
-		if r := program(t, append([]string{"resume", data, "--no-progress"}, more...)...); r.code != Failed || r.stderr != first.stderr {
+		r := program(t, append([]string{"resume", data, "--no-progress"}, more...)...)
+		start, failure, _ := strings.Cut(r.stderr, "\n")
+		if r.code != Failed || !strings.HasPrefix(start, "resuming from ") || failure != first.stderr {
 			t.Errorf("%q: exit %d: %s, not %s", more, r.code, r.stderr, first.stderr)
 		}
 	}

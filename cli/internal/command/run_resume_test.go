@@ -20,7 +20,8 @@ func TestRunResumeStartsOrResumes(t *testing.T) {
 	if err := os.MkdirAll(filepath.Join(dir, "d", "lost+found"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	for i, l := range []leg{{args, false}, {append(args, "--nodes", "2"), true}, {args, false}} {
+	plain := leg{[]string{"resume", "d"}, false}
+	for i, l := range []leg{{args, false}, {append(args, "--nodes", "2"), true}, {args, false}, plain} {
 		if code, said := l.run(t, dir); (code == Stopped) == l.kill || strings.Contains(said, "resuming from checkpoint") != (i > 0) {
 			t.Fatalf("start %d: exit %d: %s", i+1, code, said)
 		}

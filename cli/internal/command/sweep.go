@@ -87,9 +87,7 @@ func (e *Env) LoadSweep(cmd *cobra.Command, f *SweepFlags, file string) (*sweep.
 		return nil, usage.Errorf("the design has %s points and at least %s runs: check it with sweep plan, and add --yes to run it",
 			summary.Group(uint64(s.Template.Points)), summary.Group(uint64(s.Template.Points*s.Fewest)))
 	}
-	for _, warning := range s.Template.Warnings {
-		fmt.Fprintf(e.Stderr, "warning: %s\n", summary.OneLine(warning))
-	}
+	e.Warn(s.Template.Warnings)
 	return s, nil
 }
 
@@ -266,7 +264,7 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	hint := sync.OnceFunc(func() { p.Say(slowHint(s, last.Timing)) })
 	o.Workers = f.workers.N
 	o.Regions = f.regions.N
-	o.Notify = p.Say
+	o.Notify = e.notingWarnings(p.Say)
 	o.Progress = func(now sweep.Progress) {
 		last = now
 		if now.Timing.Slow() && now.Timing.Finished > 0 && s.Timeout == 0 && !f.quiet {
@@ -284,6 +282,7 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 		runs += fmt.Sprintf(" (%s already stored)", summary.Group(uint64(last.Reused)))
 	}
 	if result != nil && f.format.Text != "json" {
+		result.Warnings = e.unrepeated(result.Warnings)
 		printed := result.Print(e.Stdout, f.format.Text)
 		files := strings.Join(append(result.Files(), asrun.Scenario), ", ")
 		if printed == nil {
@@ -399,7 +398,8 @@ are estimated from trials of up to three points, of at most 5 s each.`,
 		if err != nil {
 			return err
 		}
-		p, err := s.Plan(cmd.Context(), sweep.Options{Workers: f.workers.N, Regions: f.regions.N}, patience)
+		o := sweep.Options{Workers: f.workers.N, Regions: f.regions.N, Notify: e.Notify}
+		p, err := s.Plan(cmd.Context(), o, patience)
 		if err != nil {
 			return err
 		}

@@ -3,6 +3,7 @@ package command
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/summary"
 )
@@ -42,10 +43,30 @@ func (c *Console) WithoutRepeats(s *summary.Summary, format string) *summary.Sum
 		return s
 	}
 	short := *s
-	short.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(w string) bool {
+	short.Warnings = c.unrepeated(s.Warnings)
+	return &short
+}
+
+// notingWarnings returns a function that prints messages through say, and remembers the warnings
+// among them.
+func (c *Console) notingWarnings(say func(line string)) func(line string) {
+	return func(line string) {
+		if warning, ok := strings.CutPrefix(line, "warning: "); ok {
+			c.warned = append(slices.Clip(c.warned), warning)
+		}
+		say(line)
+	}
+}
+
+// unrepeated returns the warnings for a summary. One line replaces the warnings that have
+// been printed to the same output.
+func (c *Console) unrepeated(warnings []string) []string {
+	rest := slices.DeleteFunc(slices.Clone(warnings), func(w string) bool {
 		return slices.Contains(c.warned, w)
 	})
-	above := fmt.Sprintf("%d about the scenario, shown above", len(c.warned))
-	short.Warnings = slices.Insert(short.Warnings, 0, above)
-	return &short
+	if len(rest) == len(warnings) || !c.sharesOutput() {
+		return warnings
+	}
+	above := fmt.Sprintf("%d about the scenario, shown above", len(warnings)-len(rest))
+	return slices.Insert(rest, 0, above)
 }

@@ -1,11 +1,13 @@
 package command
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -67,6 +69,36 @@ func TestDroppedEventsAreInSummaryAndReport(t *testing.T) {
 		if !strings.Contains(r.stdout, text) || !strings.Contains(read2(t, filepath.Join(out, summary.Page)), text) ||
 			!strings.Contains(read2(t, filepath.Join(out, summary.File)), `"dropped_events": 37`) {
 			t.Errorf("%q: exit %d: %s%s", more, r.code, r.stdout, r.stderr)
+		}
+	}
+}
+
+func TestASweepWarnsOnceOnATerminal(t *testing.T) {
+	terminal, err := os.Create(filepath.Join(t.TempDir(), "terminal"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer terminal.Close()
+	args := strings.Fields("simnode sweep epidemic-town --replications 2 --set params.reach=1km --out")
+	runWithoutProgress(t.Context(), append(args, t.TempDir()), terminal, terminal)
+	text := read2(t, terminal.Name())
+	if strings.Count(text, "not used") != 1 || !strings.Contains(text, "shown above") {
+		t.Errorf("one terminal shows\n%s", text)
+	}
+}
+
+func TestASweepNamesRegionsThatItCannotUse(t *testing.T) {
+	for vary, unused := range map[string]bool{"end=8d,9d": true, "lookahead=0s,1s": false} {
+		line := "sweep plan emergency --regions 64 --replications 1000 -o json --vary " + vary
+		workers := limits.Processors()
+		if !unused {
+			line += " --end 8d"
+			workers = max(workers/64, 1)
+		}
+		r := simnode(t.Context(), strings.Fields(line)...)
+		if strings.Contains(r.stderr, "--regions 64 is not used") != unused ||
+			!strings.Contains(r.stdout, fmt.Sprintf(`"workers": %d,`, workers)) {
+			t.Errorf("%s: got %+v, want %d workers and a warning: %v", vary, r, workers, unused)
 		}
 	}
 }
