@@ -88,15 +88,21 @@ func TestASweepWarnsOnceOnATerminal(t *testing.T) {
 }
 
 func TestASweepNamesRegionsThatItCannotUse(t *testing.T) {
-	for vary, unused := range map[string]bool{"end=8d,9d": true, "lookahead=0s,1s": false} {
-		line := "sweep plan emergency --regions 64 --replications 1000 -o json --vary " + vary
+	t.Chdir(tempDirWith(t, map[string]string{"s.yaml": `model: platforms
+end: 1 min
+params: {delay: 0 s}
+lookahead: params.delay
+templates: {hall: {}}
+platforms: [{template: hall}]
+`}))
+	for vary, unused := range map[string]bool{"end=1h,2h": true, "params.delay=0s,1s": false} {
 		workers := limits.Processors()
 		if !unused {
-			line += " --end 8d"
-			workers = max(workers/64, 1)
+			workers = max(workers/2, 1)
 		}
+		line := "sweep plan s.yaml --regions 2 --replications 1000 -o json --vary " + vary
 		r := simnode(t.Context(), strings.Fields(line)...)
-		if strings.Contains(r.stderr, "--regions 64 is not used") != unused ||
+		if strings.Contains(r.stderr, "--regions 2 is not used") != unused ||
 			!strings.Contains(r.stdout, fmt.Sprintf(`"workers": %d,`, workers)) {
 			t.Errorf("%s: got %+v, want %d workers and a warning: %v", vary, r, workers, unused)
 		}
