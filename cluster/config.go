@@ -65,6 +65,9 @@ type Config struct {
 	Expected int
 	// Disposable is nil unless the cluster may be bootstrapped with fewer nodes than Expected.
 	Disposable *Disposable
+	// Volatile is set if Dir is never used again once this machine has restarted. Writes to the log
+	// then do not wait for the disk. They still outlast the process.
+	Volatile bool
 	// GossipKey encrypts gossip. It has 16, 24 or 32 bytes and is the same on all nodes. If it is
 	// nil, gossip is not encrypted.
 	GossipKey []byte

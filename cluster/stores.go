@@ -56,6 +56,9 @@ func (d *disk) open() (opened, error) {
 	if err != nil {
 		return opened{}, fmt.Errorf("data directory: %w", err)
 	}
+	if d.c.Volatile {
+		dir = volatileDisk{dir}
+	}
 	if d.seam != nil {
 		dir = d.seam(dir)
 	}
@@ -72,6 +75,21 @@ func (d *disk) open() (opened, error) {
 	}
 	return opened{logs: l, stable: l, snaps: snaps, close: l.Close}, nil
 }
+
+// volatileDisk is a disk whose files are never synced.
+type volatileDisk struct{ logstore.Disk }
+
+func (d volatileDisk) Open(name string) (logstore.File, error) {
+	f, err := d.Disk.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	return volatileFile{f}, nil
+}
+
+type volatileFile struct{ logstore.File }
+
+func (volatileFile) Sync() error { return nil }
 
 func (d *disk) trashDir() string { return d.dir() + ".gone" }
 

@@ -35,6 +35,7 @@ func (c *Coordinator) advance() {
 		return
 	}
 	c.steer()
+	r.timekeeper.Note(&r.pace, c.clock.now, r.standing())
 	floor := min(r.reached(), r.closingTime())
 	c.scheduleCheckpoint(floor)
 	r.advanceCutForBalance()
@@ -85,6 +86,7 @@ func (r *run) setStatus(m *member, status Asides) {
 	if status.Backlog {
 		r.backlogs++
 	}
+	r.handled += status.Events - m.status.Events
 	m.status, r.hop = status, max(r.hop, status.Hop)
 	r.inexact = r.inexact || status.Deferred.Inexact
 }
@@ -111,8 +113,7 @@ func (r *run) updateLimit(now time.Duration) {
 		r.pace.Lift(r.cap)
 	}
 	r.advanceCutForCheckpoint()
-	braked := r.job.Phase == Paused && !r.steered || r.job.Phase == Suspending || r.heldForHandover()
-	braked = (braked || r.backlogs > 0) && !r.stopping
+	braked := (r.isBraked() || r.backlogs > 0) && !r.stopping
 	if braked && !r.withholding {
 		r.withholdAt = r.maxGranted()
 	}
@@ -131,6 +132,11 @@ func (r *run) updateLimit(now time.Duration) {
 		r.limit, r.dirty = limit, true
 		r.solver.Cap(limit)
 	}
+}
+
+// isBraked reports whether a pause, a suspension or a handover calls for withholding grants.
+func (r *run) isBraked() bool {
+	return r.job.Phase == Paused && !r.steered || r.job.Phase == Suspending || r.heldForHandover()
 }
 
 // held reports whether a run that has reached its cap must wait there because grants are withheld
@@ -195,6 +201,7 @@ func (c *Coordinator) sendGrants(i int) {
 	r.members[i].awaitsGrants = false
 	r.serial++
 	g := &Grants{Header: c.header(), Serial: r.serial, Cut: r.cut}
+	g.OnPace = !r.steered && r.pace.IsKept(r.solver.Floor())
 	for region := r.first[i]; region < r.first[i+1]; region++ {
 		if wanted, _ := r.needsGrant(region); wanted {
 			if g.Grants == nil {
@@ -307,7 +314,7 @@ func (c *Coordinator) maybeSendFloor(floor sim.Time) {
 	if r.failure != nil {
 		floor = min(floor, r.failure.Time)
 	}
-	if floor <= r.floorSent || c.clock.now-r.floorSentAt < c.cfg.FloorEvery && floor < r.fence() {
+	if floor <= r.floorSent || c.clock.now-r.floorSentAt < c.floorEvery() && floor < r.fence() {
 		return
 	}
 	if c.clock.now-r.releasedAt >= ReportEvery(len(r.members)) { // each member answers with a report
@@ -331,7 +338,7 @@ func (c *Coordinator) sendFloor(at sim.Time) {
 // finishAt ends the run at a time that all regions have reached.
 func (c *Coordinator) finishAt(at sim.Time, how Ending, reason string) {
 	c.release(at)
-	c.run.finish = &Finish{At: at, How: how, Reason: reason}
+	c.run.finish = &Finish{At: at, How: how, Reason: reason, Timing: c.run.timekeeper.Timing()}
 	c.finishRun()
 }
 

@@ -340,6 +340,9 @@ func (a *Agent) grants(m *Grants) {
 			list = append(list, g)
 		}
 	}
+	if p, ok := a.exec.(Pacer); ok {
+		p.SetOnPace(m.OnPace)
+	}
 	a.counts.Grants += uint64(len(list))
 	if len(list) > 0 && !a.try(a.exec.Grant(list)) {
 		return
@@ -525,6 +528,9 @@ func (a *Agent) startFinish() {
 	s.finishStarted = true
 	if s.checkpoint.open && (s.checkpoint.stored == nil || s.checkpoint.stored.Err != "") {
 		a.abandon(s.checkpoint.number)
+	}
+	if p, ok := a.exec.(Pacer); ok {
+		p.SetTiming(s.finishing.Timing)
 	}
 	a.exec.Finish(s.finishing.At, s.finishing.How, s.finishing.Reason)
 	pieces := s.finals

@@ -19,3 +19,6 @@ func (c *clock) step(now time.Duration) {
 	}
 	c.lastInput, c.started = now, true
 }
+
+// mark sets the wall time, in milliseconds, with which the solver stamps subsequent reports.
+func (c *Coordinator) mark() { c.run.solver.Mark(uint64(c.clock.now / time.Millisecond)) }

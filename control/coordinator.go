@@ -120,6 +120,10 @@ func (c *Coordinator) handleInput(in Input) {
 		if c.run != nil && ForCoordinator(in.Message) {
 			c.handleMessage(in)
 		}
+	case Due:
+		if c.run != nil {
+			c.run.keepPace(c.clock.now)
+		}
 	case Tick:
 		if c.run != nil {
 			c.watch()

@@ -46,6 +46,8 @@ type (
 		Serial uint64
 		Cut    uint64
 		Grants []lbts.Grant
+		// OnPace is set while the job has a pace and keeps it.
+		OnPace bool
 	}
 	// Window lets the member advance up to End on its neighbours' promises, once the frames in Needs
 	// have arrived. An End of 0 closes the last window. Cut is as in Grants.
@@ -100,6 +102,8 @@ type (
 		At     sim.Time
 		How    Ending
 		Reason string
+		// Timing covers the time since this coordinator started or took over the epoch.
+		Timing lbts.Timing
 	}
 	// Survey requests load samples (Surveyed). Every region has reached time At, and the cut with
 	// the number Cut is about to start.

@@ -9,8 +9,59 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+// Due is a Coordinator input that says that the time of Coordinator.NextDue has come. Without it,
+// the events of a paced job wait for the next Tick.
+type Due struct{}
+
+func (Due) input() {}
+
+// Pacer is an Executor that wants to know how its job keeps a pace.
+type Pacer interface {
+	// SetOnPace is called before each Grant. While on is set, waiting for a higher bound only makes
+	// events late.
+	SetOnPace(on bool)
+	// SetTiming is called before Finish.
+	SetTiming(lbts.Timing)
+}
+
+// NextDue returns the time, on the clock of Step, at which the coordinator needs the input Due. It
+// reports false if there is no such time. Each step may change the answer.
+func (c *Coordinator) NextDue() (time.Duration, bool) {
+	r := c.run
+	if r == nil || r.step != stepRunning || r.pace.Factor() != r.job.Pace {
+		return 0, false
+	}
+	at, needed := r.pace.NextMove(r.standing())
+	return at - c.clock.now + c.clock.lastInput, needed
+}
+
+// standing returns what the pace needs to know of the run. A backlog is no pause: it makes the run
+// late.
+func (r *run) standing() lbts.Standing {
+	return lbts.Standing{
+		Floor:  r.solver.Floor(),
+		Cut:    r.cap,
+		Fence:  r.fence(),
+		Events: r.handled,
+		Paused: r.steered || r.isBraked() && !r.stopping,
+		Ending: r.endingAt > 0 || r.reached() >= lbts.ClosingTime(r.shape.End),
+	}
+}
+
+// floorEvery returns the least wall time between two floors for the recorder. The participants of
+// a paced run get their rows at once.
+func (c *Coordinator) floorEvery() time.Duration {
+	switch r := c.run; {
+	case r.job.Gate == nil || !r.pace.IsKept(r.solver.Floor()):
+		return c.cfg.FloorEvery
+	case r.solver.Floor() >= r.pace.Line():
+		return 0
+	}
+	return time.Millisecond
+}
+
 // keepPace raises the pace's cap for the wall time that has passed until now, or adopts a changed
-// Job.Pace. Time in which grants are withheld does not count. It does nothing under a Hold.
+// Job.Pace. The time of a pause does not count. It does nothing under a Hold.
 func (r *run) keepPace(now time.Duration) {
 	switch {
 	case r.step != stepRunning, r.steered:
@@ -18,10 +69,8 @@ func (r *run) keepPace(now time.Duration) {
 		if !r.stopping && !r.checkpoints.capLowered { // do not delay a pending stop or cut
 			r.pace = lbts.NewPace(r.job.Pace, max(r.maxGranted(), min(r.reached(), r.shape.End)), now)
 		}
-	case r.withholding:
-		r.pace.Hold(now)
 	default:
-		r.pace.Move(now, r.solver.Floor())
+		r.timekeeper.Move(&r.pace, now, r.standing())
 	}
 }
 

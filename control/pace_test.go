@@ -140,3 +140,24 @@ func TestRecoveryRepeatsWhatParticipantsLetPassAtFullSpeed(t *testing.T) {
 		}
 	}
 }
+
+func TestEventOfAJobIsGrantedWhenItIsDue(t *testing.T) {
+	next := sim.Time(246 * sim.Millisecond)
+	shape := Shape{End: sim.Time(sim.Hour), CutEvery: sim.Forever, Lookahead: []sim.Duration{sim.Minute}}
+	d, _ := newDriverOf(t, Submit{Pace: 2}, shape, next, sim.Never)
+	at, needed := d.c.NextDue()
+	if want := d.now + 123*time.Millisecond + 1; !needed || at != want {
+		t.Fatalf("the coordinator wants to be woken at %v, not at %v", at, want)
+	}
+	for _, now := range []time.Duration{at - 1, at} {
+		d.c.Step(now, Due{})
+		if given := d.c.Status().Regions[0].Given; (given > next) != (now == at) {
+			t.Errorf("at %v, the bound is %v", now, given)
+		}
+	}
+	d.now = at
+	d.become(Paused)
+	if _, needed := d.c.NextDue(); needed {
+		t.Error("a paused job wakes its coordinator")
+	}
+}

@@ -60,7 +60,8 @@ type run struct {
 	// withholdAt is the time that bounds may not exceed while withholding is set.
 	withholdAt sim.Time
 	// pace caps bounds by the elapsed wall time, or by a Hold.
-	pace lbts.Pace
+	pace       lbts.Pace
+	timekeeper lbts.Timekeeper
 	// steered is set while the field pace enforces a Hold instead of the job's pace.
 	steered bool
 	// horizon caps bounds by the speed at which the floor advances.
@@ -72,6 +73,8 @@ type run struct {
 	stoppingSince time.Duration
 	// endingAt is the end of a complete run that waits for its participants to leave, or 0.
 	endingAt sim.Time
+	// handled is the sum of the events that the members have reported.
+	handled uint64
 	// dirty is set when grants must be computed again, as after a report or a change of limit.
 	dirty   bool
 	failure *Failure
@@ -593,6 +596,3 @@ func matrix(regions int, ahead []sim.Duration) (*lbts.Matrix, error) {
 	m := lbts.FromList(regions, ahead)
 	return m, m.Close()
 }
-
-// mark sets the wall time, in milliseconds, with which the solver stamps subsequent reports.
-func (c *Coordinator) mark() { c.run.solver.Mark(uint64(c.clock.now / time.Millisecond)) }

@@ -22,7 +22,7 @@ func Append(dst []byte, m Message) []byte {
 		dst = numbers(dst, m.Frames)
 		return flag(dst, m.Shape)
 	case *Grants:
-		return appendGrants(number(number(dst, m.Serial), m.Cut), m.Grants)
+		return flag(appendGrants(number(number(dst, m.Serial), m.Cut), m.Grants), m.OnPace)
 	case *Window:
 		return flag(appendNeeds(appendTime(number(dst, m.Cut), m.End), m.Needs), m.Speculative)
 	case *Release:
@@ -46,7 +46,7 @@ func Append(dst []byte, m Message) []byte {
 	case *Floor:
 		return numbers(appendTime(dst, m.At), m.Frames)
 	case *Finish:
-		return text(append(appendTime(dst, m.At), byte(m.How)), m.Reason)
+		return appendTiming(text(append(appendTime(dst, m.At), byte(m.How)), m.Reason), m.Timing)
 	case *Frozen:
 		return appendFrozen(dst, m)
 	case *Full:
@@ -224,6 +224,7 @@ func appendFrozen(dst []byte, m *Frozen) []byte {
 	if f := m.Finishing; f != nil {
 		dst = number(number(dst, f.Epoch), f.Term)
 		dst = text(append(appendTime(dst, f.At), byte(f.How)), f.Reason)
+		dst = appendTiming(dst, f.Timing)
 	}
 	return dst
 }
@@ -285,7 +286,7 @@ func (r *reader) message(kind byte) Message {
 	case kindSettle:
 		return &Settle{h, r.numbers("frames"), r.flag("shape")}
 	case kindGrants:
-		return &Grants{h, r.number("serial"), r.number("cut"), r.grants()}
+		return &Grants{h, r.number("serial"), r.number("cut"), r.grants(), r.flag("on pace")}
 	case kindWindow:
 		return &Window{h, r.number("cut"), r.time("end of the window"), r.needs(), r.flag("speculative")}
 	case kindRelease:
@@ -351,6 +352,7 @@ func (r *reader) finish(h Header) *Finish {
 		r.fail("unknown ending %d", f.How)
 	}
 	f.Reason = r.text("reason")
+	f.Timing = r.timing()
 	return f
 }
 

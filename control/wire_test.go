@@ -57,7 +57,8 @@ func drawMessage(t *rapid.T) Message {
 	}
 	h := Header{number(), number()}
 	finish := func() *Finish {
-		return &Finish{h, moment(), Ending(rapid.IntRange(1, 4).Draw(t, "how")), text()}
+		timing := lbts.Timing{Pace: 0.5, Covered: sim.Duration(moment()), Busy: 1, ForPace: 2, ForParticipants: 3, Median: 4, P99: 5, Worst: 6}
+		return &Finish{h, moment(), Ending(rapid.IntRange(1, 4).Draw(t, "how")), text(), timing}
 	}
 	switch rapid.ByteRange(kindAssume, kindRelease).Draw(t, "kind") {
 	case kindRelease:
@@ -235,12 +236,12 @@ func TestMalformedMessagesAllocateLittle(t *testing.T) {
 func FuzzParse(f *testing.F) {
 	for _, m := range []Message{
 		&Assume{Header{1, 2}}, &Settle{Header{1, 2}, []uint64{1, 2}, true},
-		&Grants{Header{1, 2}, 3, 1, []lbts.Grant{{Region: 1, Bound: 5, Needs: []lbts.Need{{From: 0, Batch: 4}}}}},
+		&Grants{Header{1, 2}, 3, 1, []lbts.Grant{{Region: 1, Bound: 5, Needs: []lbts.Need{{From: 0, Batch: 4}}}}, true},
 		&Report{Header{1, 2}, []lbts.Report{{Region: 1, Next: 4, Sent: []lbts.Sent{{To: 0, Batch: 1, Least: 9}}, Received: []lbts.Received{{From: 2, Batch: 7}}}}, Asides{Failure: &Failure{1, 2, 3, "x"}}},
-		&Frozen{Header: Header{1, 2}, Sent: []uint64{0, 4}, Finishing: &Finish{Header{1, 1}, 9, EndFailed, "why"}},
+		&Frozen{Header: Header{1, 2}, Sent: []uint64{0, 4}, Finishing: &Finish{Header{1, 1}, 9, EndFailed, "why", lbts.Timing{Pace: 1, Worst: 2}}},
 		&Full{Header: Header{1, 2}, Regions: []RegionState{{1, 2, 3}}, Shape: Shape{End: 9, Lookahead: []sim.Duration{4}}},
 		&CutDone{Header: Header{1, 2}, Number: 2, Next: []sim.Time{sim.Never}}, &Batch{Header: Header{1, 0}, Number: 4, Data: []byte("data")}, &Final{Header{1, 0}, nil, true},
-		&Finish{Header{1, 2}, 7, EndStopped, ""}, newParcel(Header{1, 0}, 1, 5, Agenda{4, 3, "map"}, []byte("p")),
+		&Finish{Header{1, 2}, 7, EndStopped, "", lbts.Timing{}}, newParcel(Header{1, 0}, 1, 5, Agenda{4, 3, "map"}, []byte("p")),
 		newCut(Header{1, 2}, 3, 50, Agenda{4, 3, "map"}), &Retrieve{Header{1, 2}}, &Retrieved{Header{1, 2}}, &Abandon{Header{1, 2}, 4}, &Unfit{Header{1, 2}, 4, 1, "why"},
 		&Stored{Header{1, 2}, 4, CheckpointPart{Member: "a", Regions: []int{0, 1}, Root: "ab", Base: 3, Digest: 7}, ""}, &Restored{Header{1, 0}, []byte("x"), true},
 	} {

@@ -24,12 +24,18 @@ type Pace struct {
 	line, from sim.Time
 	spent      time.Duration
 	seen       time.Duration
+	// restUntil is the wall time before which the run should not be woken for events again.
+	restUntil time.Duration
+	// lost is the wall time that the run will not make up for.
+	lost time.Duration
+	// lifted is the time before which events did not have to wait until they were due.
+	lifted sim.Time
 }
 
 // NewPace returns the pace of a run that is at simulated time at, at the wall time now. The run may
 // advance by factor simulated seconds per second. A factor of 0 imposes no cap.
 func NewPace(factor float64, at sim.Time, now time.Duration) Pace {
-	return Pace{factor: factor, line: at, from: at, seen: now}
+	return Pace{factor: factor, line: at, from: at, seen: now, lifted: at}
 }
 
 // Line returns the current cap, or Never if there is none.
@@ -54,11 +60,17 @@ func (p *Pace) in(d time.Duration) sim.Duration { return sim.FromSeconds(d.Secon
 func (p *Pace) Move(now time.Duration, reached sim.Time) {
 	// A long gap means that the process was suspended, not that it was slow.
 	p.spent += min(max(now-p.seen, 0), CatchUp)
+	p.lost += max(now-p.seen-CatchUp, 0)
 	p.seen = now
 	next := p.from.Add(p.in(p.spent))
 	if most := reached.Add(p.Room()); next > most {
-		p.restart(max(most, p.line))
+		most = max(most, p.line)
+		p.lost += max(now-p.due(most), 0)
+		p.restart(most)
 		return
+	}
+	if p.line <= reached && reached < next {
+		p.restUntil = now + leastRest
 	}
 	p.line = next
 }
@@ -70,6 +82,7 @@ func (p *Pace) Hold(now time.Duration) { p.seen = now }
 func (p *Pace) Lift(t sim.Time) {
 	if t > p.line {
 		p.restart(t)
+		p.lifted = t
 	}
 }
 

@@ -165,11 +165,20 @@ func (l *Lens) arrive(a Arrival) {
 	}
 }
 
-// restAtFence has the observations delivered at once when the run comes to rest at the fence.
-func (c *localRun) restAtFence() {
-	if fence := c.w.fence(); c.rested != fence && c.reached() >= fence {
-		c.rested = fence
+// rest has the observations delivered at once when the run comes to rest at the fence or its pace.
+func (c *localRun) rest() {
+	at := min(c.reached(), c.w.fence())
+	if c.rested != at && (at == c.w.fence() || c.speed.followsClock()) {
+		c.rested = at
 		c.notifyFull()
+	}
+}
+
+// fenceRaised lets the run go on towards the new fence.
+func (c *localRun) fenceRaised() {
+	c.updateCap()
+	if c.speed.followsClock() {
+		c.notifyFull() // the alarm depends on the fence
 	}
 }
 
@@ -181,6 +190,7 @@ func (c *localRun) awaitsLeaving(end sim.Time) bool {
 	}
 	if c.endingAt != end {
 		c.endingAt = end
+		c.noteStanding()
 		c.notifyFull()
 	}
 	return true

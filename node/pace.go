@@ -3,13 +3,15 @@ package node
 import (
 	"time"
 
+	"github.com/simnode/simnode/internal/base/alarm"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/sim"
 )
 
-// stepEvery is the wall time between advances of a paced run's cap.
-const stepEvery = 10 * time.Millisecond
+// longestSleep is the wall time after which a paced run's time advances although no event is due,
+// for those who watch the run.
+const longestSleep = 50 * time.Millisecond
 
 // horizonSpan is the approximate wall time in which the slowest region should be able to catch up
 // with the fastest.
@@ -36,14 +38,8 @@ func (s Speed) factor() float64 {
 	return s.Pace
 }
 
-// steps returns a channel that ticks whenever the pace should advance. It is nil if the run is
-// unpaced or paused.
-func (s Speed) steps() <-chan time.Time {
-	if s.Pace == 0 || s.Paused {
-		return nil
-	}
-	return time.Tick(stepEvery)
-}
+// followsClock reports whether the run's time advances with wall time.
+func (s Speed) followsClock() bool { return s.Pace > 0 && !s.Paused }
 
 // steer requests a new speed. It takes effect as soon as no region is running, or at once if it
 // only lets a paused run go further. It has no effect after an interrupt or the end.
@@ -59,6 +55,7 @@ func (c *localRun) steer(s Speed) {
 		c.changed()
 	default:
 		c.speedPending = true
+		c.noteStanding()
 		c.setHold(true)
 	}
 }
@@ -71,7 +68,9 @@ func (c *localRun) applySpeed() {
 		c.pace.Lift(s.Until)
 	}
 	c.spin = s.factor() == 0 && limits.Processors() >= c.workers
+	c.noteStanding()
 	c.updateCap()
+	c.notifyFull() // the alarm has to be set
 }
 
 // isHeld reports whether a pause has taken effect.
@@ -79,13 +78,67 @@ func (c *localRun) isHeld() bool {
 	return c.speed.Paused && !c.speedPending && !c.hold && c.running == 0 && c.solver.Floor() >= c.pace.Line() && c.pace.Line() < c.w.prog.End
 }
 
-// advancePace advances the pace to wall time now and updates the cap.
-func (c *localRun) advancePace(now time.Duration) {
+// standing returns what the pace needs to know of the run.
+func (c *localRun) standing() lbts.Standing {
+	return lbts.Standing{
+		Floor:  c.solver.Floor(),
+		Cut:    c.goal,
+		Fence:  c.w.fence(),
+		Events: c.handled,
+		Paused: c.speed.Paused || c.speedPending,
+		Ending: c.endingAt > 0 || c.reached() >= lbts.ClosingTime(c.w.prog.End),
+	}
+}
+
+// noteStanding tells the timekeeper of a change, except during setup.
+func (c *localRun) noteStanding() {
+	if !c.started.IsZero() {
+		c.timekeeper.Note(&c.pace, time.Since(c.started), c.standing())
+	}
+}
+
+// advancePace advances the pace to the present and updates the cap. It reports whether the run was
+// still busy with what had been due before.
+func (c *localRun) advancePace() (wasBusy bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.pace.Move(now, c.solver.Floor())
+	if !c.speed.followsClock() || c.over {
+		return false
+	}
+	wasBusy = c.solver.Floor() < c.pace.Line()
+	c.timekeeper.Move(&c.pace, time.Since(c.started), c.standing())
 	c.updateCap()
 	c.changed()
+	return wasBusy
+}
+
+// setAlarm sets the alarm for the next call of advancePace, if one is needed.
+func (c *localRun) setAlarm(a *alarm.Alarm) {
+	c.mu.Lock()
+	at, needed := c.pace.NextMove(c.standing())
+	c.mu.Unlock()
+	if needed {
+		a.Set(min(at-time.Since(c.started), longestSleep))
+	}
+}
+
+// takeOverPace keeps the schedule of old, so that the time of a change of regions or of a rollback
+// does not make all later events late.
+func (c *localRun) takeOverPace(old *localRun, t sim.Time) {
+	c.speed = old.speed
+	c.started = old.started
+	c.timekeeper = old.timekeeper
+	c.handled = old.handled
+	if c.speed.followsClock() && !old.speedPending {
+		c.pace = old.pace
+		c.pace.Lift(t)
+	} else {
+		c.pace.Hold(time.Since(c.started))
+	}
+	if c.speed.Paused {
+		c.pace.Lift(max(c.speed.Until, min(old.pace.Line(), old.goal)))
+	}
+	c.updateCap()
 }
 
 // reached returns the floor, limited by the pace. In a paced run, time thus advances steadily even
@@ -97,6 +150,9 @@ func (c *localRun) updateCap() {
 	if floor := c.solver.Floor(); floor != c.horizonFloor { // spares most reports the clock
 		c.horizonFloor = floor
 		c.horizon.Move(time.Since(c.created), floor)
+	}
+	if c.speed.followsClock() {
+		c.noteStanding()
 	}
 	c.cap = min(c.goal, c.pace.Line(), c.horizon.Line(), c.w.fence(), c.timedWindow())
 	c.solver.Cap(c.cap)

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -104,4 +105,48 @@ func TestPacedCheckpoints(t *testing.T) {
 			t.Errorf("the other 100 minutes take %v at 60 a second", took)
 		}
 	})
+}
+
+func TestEventsRunWhenTheyAreDue(t *testing.T) {
+	for i, lookahead := range []sim.Duration{0, 1, sim.Millisecond, sim.Hour} {
+		for _, pace := range []float64{0.7, 1, 60} {
+			synctest.Test(t, func(t *testing.T) {
+				began := time.Now()
+				start := func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, 0, 0) }
+				cue := func(c *sim.Context, _ *actorState, p *modelDefs, _ int64) {
+					late := time.Since(began) - time.Duration(float64(c.Now())/pace)
+					if late < 0 || late > time.Millisecond/2 {
+						t.Errorf("lookahead %v, pace %g: the event at %v is %v late", lookahead, pace, c.Now(), late)
+					}
+					p.cue.Schedule(c, sim.FromSeconds(c.Rand().Uniform(0, 0.07)), 0)
+				}
+				a := actor{Start: start, Cue: cue}
+				y := &script{Limits: sim.Limits{Lookahead: lookahead}, Actors: []actor{a, a, a}}
+				o := node.Options{Regions: i + 1, Workers: 2, Pace: pace, ChooseRegions: pace == 1}
+				timing := mustRun(t, y.program(t, 3*sim.Second), o).Timing
+				if timing.Pace != pace || timing.Worst > time.Millisecond/2 || timing.Busy > 0 {
+					t.Errorf("lookahead %v: %+v", lookahead, timing)
+				}
+			})
+		}
+	}
+}
+
+func TestTimingOfARunWhoseEventsTakeAKnownTime(t *testing.T) {
+	const ms, s = time.Millisecond, time.Second
+	for pace, want := range map[float64]lbts.Timing{
+		2: {Busy: 10 * s, ForPace: 40500 * ms, Median: 100 * ms, Worst: 100 * ms},
+		// Event n is due after 50n ms, and ends after 100n + 50 ms.
+		20: {Busy: 10 * s, ForPace: 50 * ms, Median: 2550 * ms, Worst: 5050 * ms},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			p := ticker(t, 101*sim.Second, func(sim.Time) time.Duration { return 100 * ms })
+			got := mustRun(t, p, node.Options{Regions: 2, Pace: pace}).Timing
+			near := func(a, b time.Duration) bool { return (a - b).Abs() <= b/20 }
+			if got.Covered != 101*sim.Second || !near(got.Busy, want.Busy) || !near(got.ForPace, want.ForPace) ||
+				!near(got.Median, want.Median) || !near(got.Worst, want.Worst) {
+				t.Errorf("pace %g: got %+v, not about %+v", pace, got, want)
+			}
+		})
+	}
 }

@@ -56,12 +56,18 @@ func (p *Part) dueRegions(list []int) []int {
 // isPatient implements grantSource.
 func (p *Part) isPatient() bool { return p.running > 0 && !p.hasFewRegions() }
 
+// SetOnPace implements a part of control.Pacer.
+func (p *Part) SetOnPace(on bool) { p.onPace.Store(on) }
+
 // eager implements grantSource. Adding an event to a bucket costs more once the bucket is open, and
 // a higher bound is usually on its way, so a Part waits briefly for the higher bound. If buckets
 // are small compared with the lookahead, some region of the run always has a whole bucket before
 // its bound, unless the pace or the horizon caps the bound.
 func (p *Part) eager(r *region) bool {
-	if !p.workersStarted || p.running == 0 && r.queue.Width() > p.w.apart/2 || time.Since(p.granted) >= boundWait {
+	if !p.workersStarted || p.onPace.Load() {
+		return true
+	}
+	if p.running == 0 && r.queue.Width() > p.w.apart/2 || time.Since(p.granted) >= boundWait {
 		return true
 	}
 	if p.boundTimer == nil {

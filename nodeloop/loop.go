@@ -132,7 +132,7 @@ func (l *Loop) route(in control.Input) {
 			l.forCoord.add(in)
 			return
 		}
-	case control.Lead, control.Follow, control.Members, control.Shrunk, control.Hold:
+	case control.Lead, control.Follow, control.Members, control.Shrunk, control.Hold, control.Due:
 		l.forCoord.add(in)
 		return
 	case control.Applied, control.Tick:

@@ -114,9 +114,24 @@ func (c *Client) Allow(ctx context.Context, t sim.Time) (sim.Time, error) {
 // AdvanceTo sends the queued inputs, and waits until all events before t have run or the run is
 // over. Unless read is nil, the Step has its answer for that time.
 func (c *Client) AdvanceTo(ctx context.Context, t sim.Time, read *node.ReadQuestion) (*Step, error) {
-	q := Request{Until: max(t, c.last.Bound), Wait: true, Read: read, Rows: c.tables}
+	return c.advance(ctx, Request{Until: t, Read: read})
+}
+
+// Approach is like AdvanceTo, but may return as soon as the run is within lead of t. A participant
+// that calls it again in time never holds up a paced run.
+func (c *Client) Approach(ctx context.Context, t sim.Time, lead sim.Duration) (*Step, error) {
+	if !c.Description.Punctual {
+		lead = 0
+	}
+	return c.advance(ctx, Request{Until: t, Lead: lead})
+}
+
+func (c *Client) advance(ctx context.Context, q Request) (*Step, error) {
+	q.Until = max(q.Until, c.last.Bound)
+	q.Wait = true
+	q.Rows = c.tables
 	r, err := c.send(ctx, q)
-	for err == nil && !r.Arrived() {
+	for err == nil && !r.IsWithin(q.Lead) {
 		r, err = c.send(ctx, q)
 	}
 	if err != nil {

@@ -65,6 +65,12 @@ type Request struct {
 	Wait bool               `json:"wait,omitempty"`
 	Read *node.ReadQuestion `json:"read,omitempty"`
 	Rows []RowsFrom         `json:"rows,omitempty"`
+	// Lead counts the run as having come that far when it is within this time of the participant's
+	// bound. The participant can then raise its bound before a paced run has to wait for it.
+	Lead sim.Duration `json:"lead_ns,omitempty"`
+	// Watch asks for rows as soon as there are any, but waits at most for a few seconds. The request
+	// must have no other part, and its reply has only Rows. It may overlap other requests.
+	Watch *RowsFrom `json:"watch,omitempty"`
 	// Leave ends the participant's part. Lost ends it as its terms say for one that has died.
 	Leave bool `json:"leave,omitempty"`
 	Lost  bool `json:"lost,omitempty"`
@@ -107,7 +113,10 @@ type Reply struct {
 }
 
 // Arrived reports whether the run has come as far as the participant lets it.
-func (r *Reply) Arrived() bool { return r.Over || r.Now >= r.Bound }
+func (r *Reply) Arrived() bool { return r.IsWithin(0) }
+
+// IsWithin is Arrived for a request with a Lead.
+func (r *Reply) IsWithin(lead sim.Duration) bool { return r.Over || r.Now.Add(lead) >= r.Bound }
 
 // Refusal says why an input was refused.
 type Refusal struct {

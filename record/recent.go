@@ -1,6 +1,7 @@
 package record
 
 import (
+	"context"
 	"encoding/binary"
 	"maps"
 	"math"
@@ -49,13 +50,47 @@ func (t *Rows) drop(n int) {
 func (r *Recorder) Recent(series int, from int64) *Rows {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	t := r.series[series].recent
-	if from > t.First+int64(len(t.Times)) { // the run is repeating what the reader has seen
-		return &Rows{First: from}
+	return r.series[series].recent.From(from)
+}
+
+// AwaitRecent is like Recent, but first waits until there is such a row or ctx is done.
+func (r *Recorder) AwaitRecent(ctx context.Context, series int, from int64) *Rows {
+	for {
+		r.mu.Lock()
+		s := r.series[series]
+		if s.grown == nil {
+			s.grown = make(chan struct{})
+		}
+		rows, grown := s.recent.From(from), s.grown
+		r.mu.Unlock()
+		if len(rows.Times) > 0 {
+			return rows
+		}
+		select {
+		case <-grown:
+		case <-ctx.Done():
+			return rows
+		}
 	}
-	t.drop(int(max(from, t.First) - t.First))
+}
+
+func (s *series) addRecent(o *sim.Observation) {
+	s.recent.add(o)
+	if s.grown != nil {
+		close(s.grown)
+		s.grown = nil
+	}
+}
+
+// From returns the rows from a number on. They share memory with t.
+func (t *Rows) From(number int64) *Rows {
+	if number > t.First+int64(len(t.Times)) { // the run is repeating what the reader has seen
+		return &Rows{First: number}
+	}
 	// Rows are only ever added behind these, so they need no copy.
-	return &Rows{t.First, slices.Clip(t.Times), slices.Clip(t.Entities), slices.Clip(t.Data)}
+	rest := &Rows{t.First, slices.Clip(t.Times), slices.Clip(t.Entities), slices.Clip(t.Data)}
+	rest.drop(int(max(number, t.First) - t.First))
+	return rest
 }
 
 func (t *Rows) save(b []byte) []byte {

@@ -534,7 +534,7 @@ func (n *Node) serve(ctx context.Context, q *request) (*response, error) {
 		return n.serveSteer(ctx, q.Job, q.To)
 	case askExchange, askRelay:
 		return n.serveGate(ctx, q)
-	case askRows:
+	case askRows, askWatch:
 		return n.exec.rows(ctx, q)
 	case askLook:
 		return n.exec.look(ctx, q)

@@ -258,16 +258,34 @@ func distinct(a *node.Answer) bool {
 func (g *jobGate) Rows(ctx context.Context, series int, from int64, t sim.Time) (rows *record.Rows, err error) {
 	err = g.query(ctx, t, func(job *control.Job, _ control.Position) error {
 		call := &gatekeeper.Call{Rows: &gatekeeper.RowsCall{Series: series, From: from}, Time: t}
-		a, err := g.node.askNode(ctx, job.Members[job.Recorder], request{Ask: askRows, Job: g.id, Epoch: job.Epoch, Gate: call})
-		if err != nil {
-			return err
-		}
-		if rows = a.Gate.Rows; rows == nil {
-			return errIncomplete
-		}
-		return nil
+		rows, err = g.askRecorder(ctx, job, askRows, call)
+		return err
 	})
 	return rows, err
+}
+
+// WatchRows implements gatekeeper.Run. Recorded rows are final, so it need not wait for a cut.
+func (g *jobGate) WatchRows(ctx context.Context, series int, from int64) (*record.Rows, error) {
+	job := g.node.machine.state.Load().Job(g.id)
+	if at := g.position.Get(); job == nil || at.Job != g.id || job.Epoch != at.Epoch || !inProgress(job) {
+		return nil, g.notRunning()
+	}
+	call := &gatekeeper.Call{Rows: &gatekeeper.RowsCall{Series: series, From: from, Watch: true}}
+	return g.askRecorder(ctx, job, askWatch, call)
+}
+
+func (g *jobGate) askRecorder(
+	ctx context.Context, job *control.Job, ask string, call *gatekeeper.Call,
+) (*record.Rows, error) {
+	q := request{Ask: ask, Job: g.id, Epoch: job.Epoch, Gate: call}
+	a, err := g.node.askNode(ctx, job.Members[job.Recorder], q)
+	if err != nil {
+		return nil, err
+	}
+	if a.Gate.Rows == nil {
+		return nil, errIncomplete
+	}
+	return a.Gate.Rows, nil
 }
 
 // Stop implements gatekeeper.Run.
@@ -282,7 +300,8 @@ func (g *jobGate) Stop(ctx context.Context, reason string) error {
 	return err
 }
 
-// rows serves the recent rows of a table, once the recorder has all before the time asked for.
+// rows serves the recent rows of a table, once the recorder has all before the time asked for or,
+// for a watch, once it has any.
 func (e *executor) rows(ctx context.Context, q *request) (*response, error) {
 	if q.Gate == nil || q.Gate.Rows == nil {
 		return nil, errIncomplete
@@ -297,6 +316,13 @@ func (e *executor) rows(ctx context.Context, q *request) (*response, error) {
 	ctx, cancel := context.WithTimeout(ctx, readyWithin)
 	defer cancel()
 	defer context.AfterFunc(s.ctx, cancel)()
+	if rows.Watch {
+		watched := gatekeeper.WatchRows(ctx, s.recording.recorder, rows.Series, rows.From)
+		if s.ctx.Err() != nil {
+			return nil, e.notHere(q.Job)
+		}
+		return &response{Gate: gatekeeper.Answer{Rows: watched}}, nil
+	}
 	if _, ok := s.recording.merged.Await(ctx, func(t sim.Time) bool { return t >= q.Gate.Time }); !ok {
 		return nil, e.notHere(q.Job)
 	}

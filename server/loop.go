@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/alarm"
 	"github.com/simnode/simnode/internal/base/latest"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/nodeloop"
@@ -171,6 +172,8 @@ func (l *loop) run(ctx context.Context) {
 	defer tick.Stop()
 	retry := time.NewTimer(time.Hour)
 	defer retry.Stop()
+	due := alarm.New()
+	defer due.Close()
 	defer l.close()
 	for {
 		select {
@@ -181,6 +184,10 @@ func (l *loop) run(ctx context.Context) {
 				l.turn()
 			}
 			wait.Signal(l.turned)
+		case <-due.C:
+			l.take()
+			l.taken.Add(control.Due{})
+			l.turn()
 		case to := <-l.asks:
 			l.take()
 			l.turn()
@@ -193,6 +200,9 @@ func (l *loop) run(ctx context.Context) {
 			inputs := l.taken.Len()
 			l.turn()
 			l.publish(inputs)
+		}
+		if at, needed := l.coord.NextDue(); needed {
+			due.Set(at - time.Since(l.start))
 		}
 		if l.core.Outbox().Bytes() > 0 {
 			retry.Reset(retryEvery)

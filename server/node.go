@@ -32,7 +32,7 @@ import (
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
-const Protocol = 17
+const Protocol = 18
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {
@@ -287,6 +287,7 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 		Name: c.Name, Cluster: c.Cluster, Boot: boot, Bind: c.Bind, Advertise: c.Advertise, API: advertised, Join: c.Join,
 		Dir: filepath.Join(c.Dir, logDir), Role: c.Role, Workers: c.Workers, Capacity: c.Capacity, Labels: c.Labels, Expected: c.Expected, GossipKey: c.GossipKey,
 		Version: Protocol, Release: c.Version, Log: n.log, FSM: n.machine, Timing: c.Timing, Failed: c.Failed, Disposable: c.disposable,
+		Volatile: c.Parent != nil, // the parent keeps the journal and the checkpoints
 		Events: cluster.Events{
 			Lead:     n.lead,
 			Follow:   n.follow,

@@ -38,8 +38,8 @@ const (
 	// View calls do not count towards maxServed, because they may wait for a replay.
 	maxCalls = 64
 	// maxGateCalls is maxCalls for the calls of participants. Each participant may be waiting in
-	// one.
-	maxGateCalls = 2 * gate.MaxParticipants
+	// one for the run, and in another for rows.
+	maxGateCalls = 3 * gate.MaxParticipants
 	// gateCallTimeout replaces requestTimeout for them.
 	gateCallTimeout = 20 * time.Second
 	// viewCallTimeout replaces requestTimeout for view calls.
@@ -70,6 +70,7 @@ const (
 	askExchange = "exchange"
 	askRelay    = "relay"
 	askRows     = "rows"
+	askWatch    = "watch"
 	askStuck    = "stuck"
 	askUsage    = "usage"
 	askTrend    = "trend"
@@ -124,7 +125,9 @@ type request struct {
 }
 
 // isCall reports whether the request may wait for long, and so can be cancelled.
-func (q *request) isCall() bool { return q.Ask == askView || q.Ask == askExchange || q.Ask == askRelay }
+func (q *request) isCall() bool {
+	return q.Ask == askView || q.Ask == askExchange || q.Ask == askRelay || q.Ask == askWatch
+}
 
 // timeout returns the timeout of the request.
 func (q *request) timeout() time.Duration {

@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/latest"
 	"github.com/simnode/simnode/internal/base/stopwatch"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -71,6 +72,8 @@ type recording struct {
 	reached atomic.Int64
 	// merged is the time before which the recorder has all observations.
 	merged latest.Value[sim.Time]
+	// timing is that of the coordinator, once the run has ended.
+	timing latest.Value[lbts.Timing]
 	// admitted has an element for each piece of final states between awaitRecorder and the assembly.
 	admitted chan struct{}
 	// finished is set once the run has ended.
@@ -474,6 +477,7 @@ func (r *recording) conclude() ([]byte, error) {
 
 func (r *recording) summarise(out *node.Outcome, note string) (*summary.Summary, error) {
 	job := r.task.job
+	out.Timing = r.timing.Get()
 	out.Elapsed = r.task.clock.Elapsed()
 	// The recording may take a processor from one of this node's workers, for which all others wait.
 	each := time.Duration(max(r.workersOf(job)/len(job.Members), 1))

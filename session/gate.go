@@ -28,6 +28,7 @@ type gated interface {
 	arrive(ctx context.Context, t sim.Time, patience time.Duration) (node.Arrival, error)
 	look(ctx context.Context, q node.Question) (*node.Answer, error)
 	rows(ctx context.Context, series int, from int64, t sim.Time) (*record.Rows, error)
+	watchRows(ctx context.Context, series int, from int64) (*record.Rows, error)
 }
 
 // localGate is the gate of a run on this machine. It implements gatekeeper.Run.
@@ -171,6 +172,10 @@ func (g *localGate) Rows(ctx context.Context, series int, from int64, t sim.Time
 	return g.run.backend.rows(ctx, series, from, t)
 }
 
+func (g *localGate) WatchRows(ctx context.Context, series int, from int64) (*record.Rows, error) {
+	return g.run.backend.watchRows(ctx, series, from)
+}
+
 func (g *localGate) Stop(_ context.Context, reason string) error {
 	if g.run.lost.CompareAndSwap(nil, &reason) {
 		g.run.workspace.Notify(reason + "; stopping the run")
@@ -243,6 +248,10 @@ func (e *engine) look(_ context.Context, q node.Question) (*node.Answer, error) 
 
 func (e *engine) rows(_ context.Context, series int, from int64, _ sim.Time) (*record.Rows, error) {
 	return e.recorder.Recent(series, from), nil
+}
+
+func (e *engine) watchRows(ctx context.Context, series int, from int64) (*record.Rows, error) {
+	return gatekeeper.WatchRows(ctx, e.recorder, series, from), ctx.Err()
 }
 
 // hurry lets a resumed run repeat at full speed what its participants had already let pass, since

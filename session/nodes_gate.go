@@ -91,3 +91,9 @@ func (n *nodes) rows(ctx context.Context, series int, from int64, t sim.Time) (*
 	a, err := n.call(ctx, gatekeeper.Call{Rows: &gatekeeper.RowsCall{Series: series, From: from}, Time: t})
 	return a.Rows, err
 }
+
+func (n *nodes) watchRows(ctx context.Context, series int, from int64) (*record.Rows, error) {
+	rows := &gatekeeper.RowsCall{Series: series, From: from, Watch: true}
+	a, err := n.call(ctx, gatekeeper.Call{Rows: rows})
+	return a.Rows, err
+}

@@ -30,6 +30,8 @@ type Limit struct {
 	Nodes []NodeShares `json:"nodes,omitempty"`
 	// Sync is set if the run has speculated or would gain from that, or --sync was given.
 	Sync *Sync `json:"sync,omitempty"`
+	// Pace is set if the run has had a pace.
+	Pace *Pace `json:"pace,omitempty"`
 	// Copies names the cause if the regions held several ghosts for each entity.
 	Copies string `json:"copies,omitempty"`
 	// ExactSumsWouldPay is set if record.exact_sums would relieve a recorder that slows the run.
@@ -57,19 +59,25 @@ const handlersLimit = 2.0 / 3
 
 // limit returns nil if the time was not measured.
 func (r Run) limit() *Limit {
-	spent, outside := r.Outcome.Spent, ""
-	switch {
-	case r.Scenario.Pace > 0:
-		outside = "pace"
-	case r.Scenario.Program.Journal.Live():
-		outside = "participants"
-	case r.Workers == 1 && len(spent) == 1 && spent[0].Node == "":
+	spent, outside := r.Outcome.Spent, r.outside()
+	if outside == "" && r.Workers == 1 && len(spent) == 1 && spent[0].Node == "" {
 		// A single worker waits for no other, so the rest is the engine's loop around the handlers.
 		s := spent[0]
 		s.Handlers = max(s.Handlers, min(s.Wall, r.Wall)-s.Ghosts-s.Cuts-s.Recording)
 		spent = []node.Spent{s}
 	}
 	return newLimit(spent, r.Wall, outside)
+}
+
+// outside names what the run has mostly waited for besides itself, or returns "".
+func (r Run) outside() string {
+	if l := newLimit(r.Outcome.Spent, r.Wall, ""); l != nil && r.Outcome.Timing.Pace > 0 {
+		return awaited(r.Outcome.Timing, l.Waiting)
+	}
+	if r.Scenario.Program.Journal.Live() {
+		return "participants"
+	}
+	return ""
 }
 
 // exactSumsWouldPay reports whether recording takes a tenth of the time on several nodes, and most

@@ -134,6 +134,9 @@ func (s *Summary) facts() []report.Fact {
 	if s.Limit != nil {
 		facts = append(facts, report.Fact{Name: "limited by", Value: s.Limit.String()})
 	}
+	if s.Limit != nil && s.Limit.Pace != nil {
+		facts = append(facts, s.Limit.Pace.facts()...)
+	}
 	if s.Limit != nil && s.Limit.ExactSumsWouldPay {
 		facts = append(facts, report.Fact{Name: "samples", Value: "all values go to one node; " +
 			"with record.exact_sums, each node would sum its own"})

@@ -102,6 +102,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 	}
 	if s.Limit != nil {
 		s.Limit.Sync = r.sync()
+		s.Limit.Pace = newPace(out.Timing, out.Spent)
 		s.Limit.ExactSumsWouldPay = r.exactSumsWouldPay(s.Limit)
 	}
 	if program.Profile {

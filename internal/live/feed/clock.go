@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -94,6 +95,15 @@ const StepWall = 100 * time.Millisecond
 
 // PacedStep returns the simulated time that passes in StepWall.
 func PacedStep(pace float64) sim.Duration { return max(sim.FromSeconds(pace*StepWall.Seconds()), 1) }
+
+// Lead returns how long before the end of a step the next one should begin, so that a paced run
+// does not wait between the two. It is 0 without a pace, and for a step that is too short for that.
+func Lead(pace float64, step sim.Duration) sim.Duration {
+	if lead := sim.FromSeconds(lbts.Notice.Seconds() * pace); lead <= step/2 {
+		return lead
+	}
+	return 0
+}
 
 // NextOnGrid returns the first multiple of step after t, but at most end.
 func NextOnGrid(t sim.Time, step sim.Duration, end sim.Time) sim.Time {

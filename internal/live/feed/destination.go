@@ -19,6 +19,10 @@ import (
 type destination interface {
 	// write reports whether anybody got the lines. It returns errUnread if nobody ever will again.
 	write(ctx context.Context, lines []byte) (delivered bool, err error)
+	// sync makes the lines durable. It may be called during a write.
+	sync() error
+	// isCongested reports whether a reader is behind, and should get lines only once in a step.
+	isCongested() bool
 	close() error
 }
 
@@ -52,15 +56,14 @@ func openFile(path string, f *format, resumed bool) (d *fileDestination, next in
 	return &fileDestination{file}, next, nil
 }
 
-// write makes the lines durable, since the run forgets rows once it has gone on.
 func (d *fileDestination) write(_ context.Context, lines []byte) (bool, error) {
-	if _, err := d.file.Write(lines); err != nil {
-		return false, err
-	}
-	return true, d.file.Sync()
+	_, err := d.file.Write(lines)
+	return err == nil, err
 }
 
-func (d *fileDestination) close() error { return d.file.Close() }
+func (d *fileDestination) sync() error     { return d.file.Sync() }
+func (*fileDestination) isCongested() bool { return false }
+func (d *fileDestination) close() error    { return d.file.Close() }
 
 // pipeDestination is standard output, a named pipe or a device. A reader that is slow holds the run
 // back.
@@ -108,6 +111,9 @@ func (d *pipeDestination) writeNow(lines []byte) (err error) {
 	return err
 }
 
+func (*pipeDestination) sync() error       { return nil }
+func (*pipeDestination) isCongested() bool { return false }
+
 func (d *pipeDestination) close() error {
 	if !d.mu.TryLock() {
 		return nil
@@ -120,8 +126,10 @@ func (d *pipeDestination) close() error {
 }
 
 const (
-	// maxUnread is the number of steps by which a connection may be behind.
-	maxUnread = 64
+	// maxWatched is the number of unread writes from which a connection gets only one for each step.
+	maxWatched = 16
+	// maxUnread is the number of writes by which a connection may be behind.
+	maxUnread = maxWatched + 64
 	// longestStall is how long a run without a pace waits for a connection that is that far behind,
 	// and how long all have at the end to take the rest.
 	longestStall = 10 * time.Second
@@ -203,6 +211,12 @@ func (d *socketDestination) write(ctx context.Context, lines []byte) (delivered 
 		}
 	}
 	return delivered, ctx.Err()
+}
+
+func (*socketDestination) sync() error { return nil }
+
+func (d *socketDestination) isCongested() bool {
+	return slices.ContainsFunc(d.current(), func(r *reader) bool { return len(r.queue) >= maxWatched })
 }
 
 // offer queues lines, unless the connection has gone or has no room within patience.

@@ -73,7 +73,9 @@ func (e *Emitter) Play(ctx context.Context, h Host) (Emitted, error) {
 	if err := w.open(ctx); err != nil {
 		return Emitted{}, err
 	}
+	w.kept = w.next
 	err := w.play(ctx)
+	err = cmp.Or(err, w.keep()) // after a stop, the rows of the step so far are not sent again
 	if errors.Is(err, errUnread) {
 		h.Say("%v; the run continues without it", err)
 		err = nil
@@ -81,19 +83,17 @@ func (e *Emitter) Play(ctx context.Context, h Host) (Emitted, error) {
 	if err == nil {
 		_, err = w.seat.Leave(ctx)
 	}
-	return w.Emitted, cmp.Or(err, w.to.close())
+	return w.counts, cmp.Or(err, w.to.close())
 }
 
 // rowWriter is an emitter at work.
 type rowWriter struct {
 	*Emitter
-	Emitted
-	host   *Host
-	seat   *seat
-	format *format
-	to     destination
-	// next is the number of the next row.
-	next int64
+	outlet
+	host *Host
+	seat *seat
+	// kept is the number of the first row that a crash could make the emitter write again.
+	kept int64
 }
 
 func (w *rowWriter) open(ctx context.Context) (err error) {
@@ -130,35 +130,52 @@ func (w *rowWriter) open(ctx context.Context) (err error) {
 	return usage.Wrap(err)
 }
 
-// A step is halved if it has more rows than manyRows, and doubled if it has under a quarter of
-// them. A run has at least fewestSteps, so that rows which set in suddenly find a short one.
-const manyRows, fewestSteps = record.RecentRows / 10, 500
-
 func (w *rowWriter) play(ctx context.Context) error {
 	if err := w.awaitReader(ctx); err != nil {
 		return err
 	}
+	if w.spec.every == 0 && w.seat.Description.Punctual {
+		defer wait.Beside(ctx, func(ctx context.Context) { w.watch(ctx, w.host, w.spec.table) })()
+	}
 	end := w.seat.Description.End
-	longest := max(sim.Duration(end/fewestSteps), 1)
-	step := min(longest, sim.Millisecond)
+	step, lead := sim.Millisecond, sim.Duration(0)
+	if w.spec.every == 0 && w.host.Pace() > 0 {
+		step = sim.Duration(lbts.Notice) // once doubled, it is long enough for a lead in real time
+	}
 	for until := w.seat.Now(); ; {
-		rows, err := w.advance(ctx, until)
-		if err == nil {
-			err = w.write(ctx, rows)
-		}
-		if err != nil || w.seat.Over() {
+		before := w.kept
+		if err := w.step(ctx, until, lead); err != nil || w.seat.Over() {
 			return err
 		}
-		if n := len(rows.Times); n > manyRows {
-			step = max(step/2, 1)
-		} else if n < manyRows/4 {
-			step = min(2*step, longest)
-		}
-		if pace := w.host.Pace(); pace > 0 {
-			step = min(step, PacedStep(pace))
+		if w.spec.every == 0 {
+			pace := w.host.Pace()
+			step = min(adapted(step, w.kept-before), longestStep(end, pace))
+			lead = Lead(pace, step)
 		}
 		until = NextOnGrid(w.seat.Now(), cmp.Or(w.spec.every, step), end)
 	}
+}
+
+// adapted returns the length of the step after one that had so many rows.
+func adapted(step sim.Duration, rows int64) sim.Duration {
+	const manyRows = record.RecentRows / 10
+	switch {
+	case rows > manyRows:
+		return max(step/2, 1)
+	case rows < manyRows/4:
+		return 2 * step
+	}
+	return step
+}
+
+// longestStep gives a run many steps, so that rows which set in suddenly find a short one. A pace
+// spreads the rows over wall time, unless it is too high to slow the run.
+func longestStep(end sim.Time, pace float64) sim.Duration {
+	const fewestSteps, fewestPacedSteps = 500, 10
+	if pace > 0 && PacedStep(pace) <= sim.Duration(end/fewestPacedSteps) {
+		return PacedStep(pace)
+	}
+	return max(sim.Duration(end/fewestSteps), 1)
 }
 
 // awaitReader waits for a socket's first connection: for a moment in a paced run, and otherwise as
@@ -183,42 +200,44 @@ func (w *rowWriter) awaitReader(ctx context.Context) error {
 	return nil
 }
 
-// advance returns the rows before t that have not been written, as far as the run has them.
-func (w *rowWriter) advance(ctx context.Context, t sim.Time) (*record.Rows, error) {
-	if err := w.seat.Subscribe(w.spec.table, w.next); err != nil {
+// step lets the run go to t, and writes its rows once it is within lead of t.
+func (w *rowWriter) step(ctx context.Context, t sim.Time, lead sim.Duration) error {
+	rows, err := w.advance(ctx, t, lead)
+	if err != nil {
+		return err
+	}
+	if err := w.write(ctx, w.host, rows, w.seat.Over()); err != nil {
+		return err
+	}
+	return w.keep()
+}
+
+// advance returns the rows that have not been written, as far as the run has them.
+func (w *rowWriter) advance(ctx context.Context, t sim.Time, lead sim.Duration) (*record.Rows, error) {
+	next := w.nextRow()
+	if err := w.seat.Subscribe(w.spec.table, next); err != nil {
 		return nil, err
 	}
-	step, err := w.seat.AdvanceTo(ctx, t, nil)
+	step, err := w.seat.Approach(ctx, t, lead)
 	if err == nil {
 		return step.Rows[w.spec.table], nil
 	}
 	got := w.seat.last.Rows
-	if errors.As(err, new(*RunError)) || len(got) != 1 || got[0].First <= w.next {
+	if errors.As(err, new(*RunError)) || len(got) != 1 || got[0].First <= next {
 		return nil, err
 	}
-	if w.Lost == 0 {
-		w.host.Say("rows %d to %d were lost because a run keeps only its last %d: to avoid this, shorten the step with every=T; "+
-			"the table's own file has them all",
-			w.next, got[0].First-1, record.RecentRows)
-	}
-	w.Lost += got[0].First - w.next
 	return got[0], nil
 }
 
-func (w *rowWriter) write(ctx context.Context, rows *record.Rows) error {
-	n := int64(len(rows.Times))
-	if n == 0 && !w.seat.Over() { // a table without rows still gets its header
+// keep makes what has been written durable, since the run forgets rows once it has gone on.
+func (w *rowWriter) keep() error {
+	next := w.nextRow()
+	if next == w.kept {
 		return nil
 	}
-	delivered, err := w.to.write(ctx, w.format.lines(rows))
-	if err != nil {
+	if err := w.to.sync(); err != nil {
 		return err
 	}
-	if delivered {
-		w.Rows += n
-	} else {
-		w.Unread += n
-	}
-	w.next = rows.First + n
-	return feedstate.Write(w.host.State, w.next)
+	w.kept = next
+	return feedstate.Write(w.host.State, next)
 }

@@ -125,7 +125,7 @@ func TestRowsComeAtThePaceAndTheRunOutlastsTheirReader(t *testing.T) {
 			t.Errorf("got %v and %v", got, err)
 		}
 		for i, at := range r.times {
-			if late := at.Sub(began) - time.Duration(i+1)*time.Second; late < 0 || late > 2*StepWall {
+			if late := at.Sub(began) - time.Duration(i+1)*time.Second; late < 0 || late > time.Millisecond {
 				t.Errorf("row %d came after %v", i, at.Sub(began))
 			}
 		}

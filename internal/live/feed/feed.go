@@ -67,6 +67,10 @@ type player struct {
 	// began is when the current step began, and step its length, or 0 without a pace.
 	began time.Time
 	step  sim.Duration
+	// lead is how long before its end the current step is followed by the next.
+	lead sim.Duration
+	// heard is when the source last had lines that had not been read.
+	heard time.Time
 	// stepped is set once time has been let pass.
 	stepped bool
 	// latest is the time of the last line that was read and has one.
@@ -136,8 +140,11 @@ func (p *player) holdBack(ctx context.Context) error {
 	if pace == 0 || p.spec.delay == 0 || !p.clock.followsScenario() {
 		return nil
 	}
-	// The run makes up for a part of the time for which it is held.
-	hold := time.Duration(sim.FromSeconds(p.spec.delay.Seconds()/pace + lbts.CatchUp.Seconds()))
+	extra := lbts.Notice // steps begin that much earlier
+	if p.seat.Now() > 0 {
+		extra += lbts.CatchUp // a run that has begun makes up for that much
+	}
+	hold := time.Duration(sim.FromSeconds(p.spec.delay.Seconds()/pace + extra.Seconds()))
 	for began := time.Now(); time.Since(began) < hold; {
 		_ = wait.Sleep(ctx, min(heartbeat, hold-time.Since(began))) // advance sees the end of ctx
 		if err := p.advance(ctx, p.seat.Now()); err != nil {
@@ -154,8 +161,9 @@ func (p *player) gather(ctx context.Context) (until sim.Time, err error) {
 	if pace > 0 {
 		p.step = cmp.Or(p.spec.every, PacedStep(pace))
 	}
+	p.lead = Lead(pace, p.step)
 	if p.clock.origin == "now" && p.clock.zero == nil {
-		p.clock.anchor(stamp{p.began.UnixNano(), true}, p.seat.Now().Add(p.step).Add(p.spec.delay))
+		p.clock.anchor(stamp{p.began.UnixNano(), true}, p.seat.Now().Add(p.step).Add(p.lead).Add(p.spec.delay))
 		p.explainOrigin()
 	}
 	if pace == 0 {
@@ -217,6 +225,9 @@ func (p *player) gatherPaced(ctx context.Context, until sim.Time) error {
 	for taken := 0; taken < maxPerStep && ctx.Err() == nil; {
 		behind, skipped := p.source.isBehind(), p.Skipped
 		read := p.fill()
+		if read > 0 || slices.ContainsFunc(p.streams, (*stream).isFull) {
+			p.heard = time.Now()
+		}
 		sent, timely, err := p.queueEach(ctx, func(s *stream) int { return s.due(until) })
 		if err != nil {
 			return err
@@ -225,7 +236,7 @@ func (p *player) gatherPaced(ctx context.Context, until sim.Time) error {
 		now := time.Now()
 		switch {
 		case !single:
-		case timely || p.Skipped > skipped:
+		case timely && p.began.Sub(p.heard) < patience || p.Skipped > skipped:
 			expected = now.Add(patience)
 		case sent > 0 && expected.After(now.Add(patience)):
 			expected = now
@@ -292,9 +303,9 @@ func (p *player) gatherUnpaced(ctx context.Context) (until sim.Time, err error) 
 	return max(horizon, 0) - sim.Time(p.spec.delay), cmp.Or(err, ctx.Err())
 }
 
-// advance sends the queued inputs, and waits until the run is at t.
+// advance sends the queued inputs, and waits until the run is within the lead of t.
 func (p *player) advance(ctx context.Context, t sim.Time) error {
-	step, err := p.seat.AdvanceTo(ctx, t, nil)
+	step, err := p.seat.Approach(ctx, t, p.lead)
 	if err == nil {
 		p.answered(step.Refused)
 	}

@@ -145,6 +145,7 @@ func TestTimePassesWithoutLinesAndFollowsPausesAndThePace(t *testing.T) {
 			r, w := io.Pipe()
 			defer w.Close()
 			wait := x.play(x.open("-,late="+late, r))
+			time.Sleep(time.Second) // the pace starts once the feed has waited for a first line
 			time.Sleep(5 * time.Second)
 			fmt.Fprintln(w, `{"n":1}`+"\n"+`{"n":2,"time":2}`)
 			time.Sleep(time.Second)

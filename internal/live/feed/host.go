@@ -3,7 +3,7 @@
 // with any run. docs/live/live-data.md is the manual.
 //
 // Neither has a clock for simulated time. They let a paced run go one step ahead and wait until it
-// has arrived, so the run's own pace, pauses and steps decide how fast time passes.
+// has almost arrived, so the run's own pace, pauses and steps decide how fast time passes.
 package feed
 
 import (

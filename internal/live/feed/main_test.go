@@ -214,6 +214,9 @@ type failing struct {
 }
 
 func (f *failing) Exchange(ctx context.Context, q participant.Request) (*participant.Reply, error) {
+	if q.Watch != nil { // it changes nothing, and comes from another goroutine
+		return f.Run.Exchange(ctx, q)
+	}
 	if f.left--; f.left >= 0 {
 		return f.Run.Exchange(ctx, q)
 	}

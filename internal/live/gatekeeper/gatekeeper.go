@@ -44,6 +44,8 @@ type Run interface {
 	Look(ctx context.Context, q node.Question) (*node.Answer, error)
 	// Rows returns the recent rows of a series, which include all before t. The run has reached t.
 	Rows(ctx context.Context, series int, from int64, t sim.Time) (*record.Rows, error)
+	// WatchRows calls the function of that name with the run's recorder.
+	WatchRows(ctx context.Context, series int, from int64) (*record.Rows, error)
 	// Stop ends the run early, for a reason that the user is told.
 	Stop(ctx context.Context, reason string) error
 }
@@ -80,7 +82,11 @@ type caller struct {
 
 // New returns the keeper of a run of p.
 func New(run Run, p *sim.Program) *Keeper {
-	describe := sync.OnceValue(func() *participant.Description { return participant.Describe(p) })
+	describe := sync.OnceValue(func() *participant.Description {
+		d := participant.Describe(p)
+		d.Punctual = true
+		return d
+	})
 	return &Keeper{Limit: gate.MaxJournal, run: run, prog: p, describe: describe, callers: map[string]*caller{}}
 }
 
@@ -92,6 +98,9 @@ func invalid(format string, args ...any) error {
 func (k *Keeper) Exchange(ctx context.Context, q participant.Request) (*participant.Reply, error) {
 	if err := k.check(&q); err != nil {
 		return nil, err
+	}
+	if q.Watch != nil { // it lets no time pass, so it does not end a silence
+		return k.watchRows(ctx, q)
 	}
 	c := k.called(q.Participant, 1)
 	defer k.called(q.Participant, -1)
@@ -141,6 +150,10 @@ func (k *Keeper) check(q *participant.Request) error {
 	case len(q.Inputs) > 0 && (q.Sequence == 0 || q.Sequence > p.Next):
 		return invalid("the inputs start at number %d, but the next number for participant %s is %d: "+
 			"rejoin and send the missing inputs", q.Sequence, p.Name, p.Next)
+	case q.Lead < 0:
+		return invalid("the lead of %v is negative: omit it to wait until the run is at the bound", q.Lead)
+	case q.Lead > 0 && q.Read != nil:
+		return invalid("entities can be read only while the run stands at the bound: omit the lead")
 	case len(q.Rows) > maxRead || q.Read != nil && len(q.Read.Attributes) > maxRead:
 		return invalid("a request can read at most %d tables and %d attributes", maxRead, maxRead)
 	}
@@ -275,8 +288,8 @@ func (k *Keeper) await(ctx context.Context, p *gate.Participant, q *participant.
 	if q.Wait {
 		patience = longestWait
 	}
-	target := p.Bound
-	if target >= k.prog.End {
+	target := max(p.Bound-sim.Time(q.Lead), 0)
+	if p.Bound >= k.prog.End {
 		target = sim.Never // wait until the run says that it is ending
 	}
 	at, err := k.run.Await(ctx, target, patience)
@@ -290,11 +303,11 @@ func (k *Keeper) await(ctx context.Context, p *gate.Participant, q *participant.
 	for _, holder := range k.run.Gate().Holding(r.Now, r.Over) {
 		r.Waiting = append(r.Waiting, holder.Name)
 	}
-	if !r.Arrived() {
+	if !r.IsWithin(q.Lead) {
 		return nil
 	}
 	for _, t := range q.Rows {
-		rows, err := k.run.Rows(ctx, slices.IndexFunc(k.prog.Series, func(s *sim.SeriesInfo) bool { return s.Name == t.Table }), t.From, r.Now)
+		rows, err := k.run.Rows(ctx, k.seriesOf(t.Table), t.From, r.Now)
 		if err != nil {
 			return err
 		}

@@ -25,6 +25,8 @@ type Call struct {
 type RowsCall struct {
 	Series int   `json:"series"`
 	From   int64 `json:"from"`
+	// Watch calls Run.WatchRows instead.
+	Watch bool `json:"watch,omitempty"`
 }
 
 // Answer holds the result of a Call.
@@ -41,6 +43,8 @@ func (c *Call) On(ctx context.Context, run Run) (a Answer, err error) {
 		err = run.Commit(ctx, *c.Commit)
 	case c.Look != nil:
 		a.Look, err = run.Look(ctx, *c.Look)
+	case c.Rows != nil && c.Rows.Watch:
+		a.Rows, err = run.WatchRows(ctx, c.Rows.Series, c.Rows.From)
 	case c.Rows != nil:
 		a.Rows, err = run.Rows(ctx, c.Rows.Series, c.Rows.From, c.Time)
 	default:

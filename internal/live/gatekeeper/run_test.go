@@ -169,3 +169,7 @@ func refused(r *participant.Reply) (numbers []uint64) {
 func (*fakeRun) Kept() ([]sim.Time, bool) { return nil, false }
 
 func (*fakeRun) Save(context.Context) error { panic("a run without checkpoints is asked for one") }
+
+func (r *fakeRun) WatchRows(ctx context.Context, series int, from int64) (*record.Rows, error) {
+	return r.Rows(ctx, series, from, 0)
+}

@@ -3,6 +3,7 @@ package gatekeeper
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/wait"
@@ -18,6 +19,9 @@ const watchEvery = 50 * time.Millisecond
 func (k *Keeper) Watch(ctx context.Context, notify func(message string)) {
 	defer wait.Beside(ctx, func(ctx context.Context) { k.tend(ctx, notify) })()
 	for tick := time.Tick(watchEvery); wait.For(ctx, tick); {
+		if !limitsSilence(k.run.Gate()) {
+			continue // on nodes, each check is a call of another process
+		}
 		var holding []gate.Participant
 		at, err := k.run.Await(ctx, 0, 0)
 		if err == nil {
@@ -31,6 +35,13 @@ func (k *Keeper) Watch(ctx context.Context, notify func(message string)) {
 			}
 		}
 	}
+}
+
+// limitsSilence reports whether any participant can be lost through silence.
+func limitsSilence(s *gate.State) bool {
+	return s != nil && slices.ContainsFunc(s.Participants, func(p gate.Participant) bool {
+		return p.Silence > 0
+	})
 }
 
 // overdue returns those of the participants that hold the run whose silence has passed their limit.

@@ -1,0 +1,91 @@
+package summary
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+	"time"
+
+	"github.com/simnode/simnode/internal/base/numeral"
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record/report"
+)
+
+// Pace says how well a run has kept its pace.
+type Pace struct {
+	// Asked is the last pace that the run was given.
+	Asked float64 `json:"asked"`
+	// Possible is the simulated time divided by the wall time in which the run waited neither for
+	// its pace nor for participants, or 0 if that was too short to measure.
+	Possible float64  `json:"possible,omitempty"`
+	Lateness Lateness `json:"lateness"`
+}
+
+// Lateness describes the wall time from when events were due until they had run, in seconds.
+type Lateness struct {
+	Median float64 `json:"median_s"`
+	P99    float64 `json:"p99_s"`
+	Max    float64 `json:"max_s"`
+}
+
+// newPace returns nil for a run that never had a pace.
+func newPace(t lbts.Timing, spent []node.Spent) *Pace {
+	if t.Pace == 0 {
+		return nil
+	}
+	p := &Pace{Asked: t.Pace, Lateness: Lateness{t.Median.Seconds(), t.P99.Seconds(), t.Worst.Seconds()}}
+	// Observations are recorded while the run waits, but would take that time at any pace.
+	var recording time.Duration
+	for _, s := range spent {
+		recording = max(recording, s.Recording)
+	}
+	if busy := t.Busy + min(recording, t.ForPace); busy > 0 {
+		p.Possible = threeDigits(t.Covered.Seconds() / busy.Seconds())
+	}
+	return p
+}
+
+// awaited returns "pace" or "participants" if most of the waiting in a paced run was for that, and
+// otherwise "". waiting is the workers' share of all waiting.
+func awaited(t lbts.Timing, waiting float64) string {
+	outside := t.ForPace + t.ForParticipants
+	wall := (outside + t.Busy + t.Unpaced).Seconds()
+	switch {
+	case math.Abs(t.Covered.Seconds()/t.Pace-wall) < wall/50:
+		// The run took as long as its pace demands, even if small batches kept it busy.
+		return "pace"
+	case 2*outside.Seconds() <= waiting*wall:
+		return ""
+	case t.ForPace >= t.ForParticipants:
+		return "pace"
+	}
+	return "participants"
+}
+
+func (p *Pace) facts() []report.Fact {
+	pace := plain(p.Asked)
+	switch {
+	case p.Possible >= p.Asked:
+		pace += "; the run could hold " + plain(p.Possible) + " or more"
+	case p.Possible > 0:
+		pace += "; the run could hold only about " + plain(p.Possible)
+	}
+	late := fmt.Sprintf("median %s, 99th percentile %s, at most %s",
+		shortTime(p.Lateness.Median), shortTime(p.Lateness.P99), shortTime(p.Lateness.Max))
+	return []report.Fact{{Name: "pace", Value: pace}, {Name: "lateness", Value: late}}
+}
+
+func shortTime(seconds float64) string {
+	if seconds >= 1 {
+		return plain(threeDigits(seconds)) + " s"
+	}
+	return plain(threeDigits(1000*seconds)) + " ms"
+}
+
+func plain(x float64) string { return numeral.Group(strconv.FormatFloat(x, 'f', -1, 64)) }
+
+func threeDigits(x float64) float64 {
+	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'e', 2, 64), 64) // never fails
+	return rounded
+}

@@ -1,0 +1,52 @@
+package summary
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+func TestPaceIsBlamedOnlyIfTheRunWaitedForIt(t *testing.T) {
+	for _, c := range []struct {
+		timing lbts.Timing
+		want   string
+	}{
+		{lbts.Timing{Pace: 1, Busy: 50, ForPace: 50}, "pace"},
+		{lbts.Timing{Pace: 2, Covered: 200, Busy: 90, ForPace: 10}, "pace"},
+		{lbts.Timing{Pace: 1e6, Busy: 99, ForPace: 1}, "regions"},
+		{lbts.Timing{Pace: 1, Busy: 40, ForPace: 10, ForParticipants: 50}, "participants"},
+		{lbts.Timing{Pace: 1, ForPace: 5, Unpaced: 95}, "regions"},
+	} {
+		out := &node.Outcome{Timing: c.timing, Spent: []node.Spent{{Wall: 100, Handlers: 40}}}
+		paced := &scenario.Scenario{Pace: 1, Program: &sim.Program{}}
+		r := Run{Scenario: paced, Workers: 2, Wall: 100, Outcome: out}
+		if got := r.limit().WaitingFor; got != c.want {
+			t.Errorf("%+v: waiting for %s, not for %s", c.timing, got, c.want)
+		}
+	}
+}
+
+func TestSummaryGivesLatenessAndThePossiblePace(t *testing.T) {
+	timing := lbts.Timing{
+		Pace: 1800, Covered: sim.Hour, Busy: 7 * time.Second,
+		Median: 123456, P99: 20 * time.Millisecond, Worst: 5 * time.Second,
+	}
+	data, err := (&Summary{Limit: &Limit{Pace: newPace(timing, nil)}, Results: []byte("{}")}).JSON()
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := Parse(data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = "pace       1,800; the run could hold only about 514\n" +
+		"lateness   median 0.123 ms, 99th percentile 20 ms, at most 5 s\n"
+	if text, err := s.Text(); err != nil || !strings.Contains(string(text), want) {
+		t.Errorf("got %v and\n%s", err, text)
+	}
+}
