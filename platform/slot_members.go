@@ -270,9 +270,23 @@ func (s *Slot) arguments(t reflect.Type) []argument {
 
 // passed compiles the arguments of a call, and reports whether one of them drifts.
 func passed[A any](s *Slot, m *Member, c *script.Call) (compute func(*script.Frame) *A, drifts bool) {
+	memory, stores, drifts := s.compileArguments(m, c, unsafe.Sizeof(*new(A)))
+	return func(f *script.Frame) *A {
+		for _, store := range stores {
+			store(f)
+		}
+		return (*A)(memory(f))
+	}, drifts
+}
+
+// compileArguments returns the memory for a call's arguments, and the functions that fill it. It is
+// not generic, so that the program has one copy of it instead of one for each type of arguments.
+func (s *Slot) compileArguments(m *Member, c *script.Call, size uintptr) (
+	memory script.Memory, stores []func(*script.Frame), drifts bool,
+) {
 	c.Takes(namesOf(m.args, func(a argument) string { return a.Name })...)
 	// Only this call writes to its memory, so an argument that is left out stays zero.
-	memory := c.Reserve(int(unsafe.Sizeof(*new(A))+7) / 8)
+	memory = c.Reserve(int(size+7) / 8)
 	use := Use{name: c.Name, values: map[string]*script.Expr{}, has: c.Has}
 	use.rule = s.compiler.currentRule
 	if r := use.rule; r != nil && r.triggers != nil {
@@ -280,7 +294,6 @@ func passed[A any](s *Slot, m *Member, c *script.Call) (compute func(*script.Fra
 	}
 	use.report = func(help, format string, args ...any) { c.Report(help, format, args...) }
 	use.boundHelp = func(_, example string) string { return "limit it, as in min(..., " + example + ")" }
-	var stores []func(*script.Frame)
 	for i, a := range m.args {
 		value := s.argument(c, a, &use, i == 0, m.choices)
 		if value == nil || !value.OK() {
@@ -301,12 +314,7 @@ func passed[A any](s *Slot, m *Member, c *script.Call) (compute func(*script.Fra
 		}
 	}
 	m.addUse(use)
-	return func(f *script.Frame) *A {
-		for _, store := range stores {
-			store(f)
-		}
-		return (*A)(memory(f))
-	}, drifts
+	return memory, stores, drifts
 }
 
 // argument compiles one argument. It returns nil for an optional one that is left out.

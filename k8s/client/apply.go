@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -92,7 +91,7 @@ func (c *Client) Apply(ctx context.Context, objects []map[string]any, upload *Up
 
 // launch creates a Job and the other objects of its release. Only one of several clients can create
 // the Job, and until then each only adds what is missing, so none changes what the Job's pods use.
-func (c *Client) launch(ctx context.Context, job *batchv1.Job, others []unstructured.Unstructured, last unstructured.Unstructured, upload *Upload) error {
+func (c *Client) launch(ctx context.Context, job *batchJob, others []unstructured.Unstructured, last unstructured.Unstructured, upload *Upload) error {
 	// Check everything first, so that a refused release leaves nothing behind.
 	var missing, present []unstructured.Unstructured
 	for _, o := range others {
@@ -130,7 +129,7 @@ func (c *Client) launch(ctx context.Context, job *batchv1.Job, others []unstruct
 			return err
 		}
 	}
-	var created batchv1.Job
+	var created batchJob
 	if err := c.create(ctx, last, forReal, &created); err != nil {
 		return err
 	}
@@ -147,7 +146,7 @@ func (c *Client) launch(ctx context.Context, job *batchv1.Job, others []unstruct
 
 // checkClaimExists refuses a job whose claim neither exists nor is among the other objects.
 func (c *Client) checkClaimExists(
-	ctx context.Context, job *batchv1.Job, others []unstructured.Unstructured,
+	ctx context.Context, job *batchJob, others []unstructured.Unstructured,
 ) error {
 	if claim := claimOf(job.Spec.Template.Spec); claim != "" && !slices.ContainsFunc(others, isClaim) {
 		// Any other error, such as a missing right, does not keep the pods from using the claim.
@@ -188,13 +187,13 @@ func (c *Client) Upload(ctx context.Context, objects []map[string]any, upload *U
 
 // identify adds the identityAnnotation to a Job and decodes it. It rejects unknown fields, which
 // the server would report as an internal error.
-func identify(o unstructured.Unstructured) (*batchv1.Job, error) {
+func identify(o unstructured.Unstructured) (*batchJob, error) {
 	spec, _ := o.Object["spec"].(map[string]any)
 	data, err := json.Marshal([]any{withoutOwnFacts(spec["template"]), spec["completions"]})
 	if err == nil {
 		err = unstructured.SetNestedField(o.Object, stored.Hash(data), "metadata", "annotations", identityAnnotation)
 	}
-	job := new(batchv1.Job)
+	job := new(batchJob)
 	if err == nil {
 		err = runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(o.Object, job, true)
 	}
@@ -227,7 +226,7 @@ func withoutOwnFacts(template any) any {
 	return pod
 }
 
-func (c *Client) attach(ctx context.Context, old, job *batchv1.Job, others []unstructured.Unstructured, resize bool) (Outcome, error) {
+func (c *Client) attach(ctx context.Context, old, job *batchJob, others []unstructured.Unstructured, resize bool) (Outcome, error) {
 	state := newJob(old).State
 	switch identity := old.Annotations[identityAnnotation]; {
 	case old.DeletionTimestamp != nil:

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -127,7 +126,7 @@ func (c *Client) awaitEarlierPods(ctx context.Context, job string) error {
 
 // own makes a Job the owner of the other objects of its release, except the claim. If the Job is
 // gone already, Kubernetes deletes them at once. The job runs either way, so errors are warnings.
-func (c *Client) own(ctx context.Context, job *batchv1.Job, objects []unstructured.Unstructured) {
+func (c *Client) own(ctx context.Context, job *batchJob, objects []unstructured.Unstructured) {
 	owner := metav1.OwnerReference{APIVersion: "batch/v1", Kind: "Job", Name: job.Name, UID: job.UID}
 	for _, o := range slices.DeleteFunc(slices.Clone(objects), isClaim) {
 		old, err := c.existing(ctx, o)
@@ -157,7 +156,7 @@ func (c *Client) replace(ctx context.Context, o unstructured.Unstructured) error
 
 // disown takes a Job's objects from it as far as it can, so that they outlast its pods. Without the
 // network policy, ranks may be unable to take their last checkpoint.
-func (c *Client) disown(ctx context.Context, job *batchv1.Job) {
+func (c *Client) disown(ctx context.Context, job *batchJob) {
 	for _, r := range releaseResources() {
 		var list metav1.PartialObjectMetadataList
 		if err := c.do(ctx, c.request("GET", r).Param("labelSelector", instanceLabel+"="+job.Name), nil, &list); errors.As(err, new(*UnreachableError)) {

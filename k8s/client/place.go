@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -53,7 +52,7 @@ func (a Access) namesStore() bool {
 // A place is where a run or a sweep keeps its work, and how pods get there.
 type place struct {
 	// job is a Job, real or only rendered, whose pods use the place.
-	job *batchv1.Job
+	job *batchJob
 	// image replaces that of the job unless it is empty.
 	image string
 	// avoid lists nodes that may be lost.

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
@@ -77,7 +76,7 @@ type Job struct {
 	Pods []Pod `json:"pods,omitempty"`
 
 	// object is nil for a job that Locate has found to be Gone.
-	object *batchv1.Job
+	object *batchJob
 	place  place
 	// placeNamed is set if the user has asked for the place, whatever the job has done there.
 	placeNamed bool
@@ -121,7 +120,7 @@ func (j *Job) Unit() string {
 
 // List returns the namespace's jobs, by name.
 func (c *Client) List(ctx context.Context) ([]*Job, error) {
-	var list batchv1.JobList
+	var list batchJobList
 	if err := c.do(ctx, c.request("GET", jobs()).Param("labelSelector", nameLabel+"=simnode"), nil, &list); err != nil {
 		return nil, err
 	}
@@ -211,11 +210,11 @@ func (j *Job) reasonOfPods() string {
 }
 
 // job returns the Job of a release.
-func (c *Client) job(ctx context.Context, name string) (*batchv1.Job, error) {
+func (c *Client) job(ctx context.Context, name string) (*batchJob, error) {
 	if err := checkName("name", name); err != nil {
 		return nil, err
 	}
-	object := new(batchv1.Job)
+	object := new(batchJob)
 	switch err := c.get(ctx, jobs(), name, object); {
 	case apierrors.IsNotFound(err):
 		return nil, usage.Wrap(&NotFoundError{name, c.Namespace})
@@ -237,7 +236,7 @@ func (e *NotFoundError) Error() string {
 
 // podsOf returns a selector for the pods of a Job. It excludes those of an earlier Job with the
 // same name.
-func podsOf(job *batchv1.Job) string { return batchv1.ControllerUidLabel + "=" + string(job.UID) }
+func podsOf(job *batchJob) string { return controllerUIDLabel + "=" + string(job.UID) }
 
 // first returns the first pod in a state that is not lost, or nil.
 func (j *Job) first(state State) *Pod {
@@ -254,9 +253,9 @@ func count(n *int32) int {
 	return int(*n)
 }
 
-func suspended(job *batchv1.Job) bool { return job.Spec.Suspend != nil && *job.Spec.Suspend }
+func suspended(job *batchJob) bool { return job.Spec.Suspend != nil && *job.Spec.Suspend }
 
-func newJob(object *batchv1.Job) *Job {
+func newJob(object *batchJob) *Job {
 	j := &Job{
 		Name: object.Name, Namespace: object.Namespace, Shape: object.Labels[componentLabel], State: Waiting,
 		Ranks: count(object.Spec.Completions), Active: int(object.Status.Active), Succeeded: int(object.Status.Succeeded),
@@ -277,14 +276,14 @@ func newJob(object *batchv1.Job) *Job {
 	for _, condition := range object.Status.Conditions {
 		switch {
 		case condition.Status != corev1.ConditionTrue:
-		case condition.Type == batchv1.JobComplete:
+		case condition.Type == conditionComplete:
 			j.State, j.complete = Done, true
 		// FailureTarget becomes Failed when all pods have ended, which a lost one never does.
-		case condition.Type == batchv1.JobFailed || condition.Type == batchv1.JobFailureTarget:
+		case condition.Type == conditionFailed || condition.Type == conditionFailureTarget:
 			j.State = Failed
 			j.ExitCode = codeFailed
 			j.Messages = []string{condition.Reason + ": " + condition.Message}
-			if condition.Reason == batchv1.JobReasonDeadlineExceeded {
+			if condition.Reason == reasonDeadlineExceeded {
 				j.Reason = j.Messages[0]
 			}
 			// The condition outlives the pod, but holds the pod's exit code only in this text.
@@ -310,7 +309,7 @@ func newPod(object *corev1.Pod) Pod {
 		uid: string(object.UID), created: object.CreationTimestamp.Time,
 		deleted: object.DeletionTimestamp != nil,
 	}
-	p.Rank, _ = strconv.Atoi(object.Annotations[batchv1.JobCompletionIndexAnnotation])
+	p.Rank, _ = strconv.Atoi(object.Annotations[completionIndexAnnotation])
 	for _, c := range status.Conditions {
 		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse || c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue {
 			p.Reason, p.Message = c.Reason, c.Message

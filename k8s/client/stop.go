@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	batchv1 "k8s.io/api/batch/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -87,7 +86,7 @@ func (c *Client) Delete(ctx context.Context, name string) (removed []string, err
 	return removed, nil
 }
 
-func (c *Client) checkNotHelm(job *batchv1.Job) error {
+func (c *Client) checkNotHelm(job *batchJob) error {
 	if release := job.Annotations["meta.helm.sh/release-name"]; release != "" {
 		return usage.Errorf("job %s was installed by Helm: remove it with helm uninstall %s -n %s", job.Name, release, c.Namespace)
 	}

@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	batchv1 "k8s.io/api/batch/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/tools/remotecommand"
 	"k8s.io/client-go/util/exec"
@@ -120,7 +119,7 @@ func (c *Client) lockOutput(ctx context.Context, dir string) (lock io.Closer, er
 	return lock, err
 }
 
-func (c *Client) upload(ctx context.Context, job *batchv1.Job, u *Upload) error {
+func (c *Client) upload(ctx context.Context, job *batchJob, u *Upload) error {
 	dir, _, query := splitPlace(job.Annotations[resultsAnnotation])
 	c.notify(fmt.Sprintf("uploading %s to %s", bytesize.Format(uint64(len(u.Data))), dir+u.Name))
 	stream, err := packFile(u.Data)
