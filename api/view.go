@@ -21,6 +21,8 @@ import (
 const (
 	pathPage   = "/"
 	pathAssets = "/assets/"
+	// pathManual is served only if the backend has a method ServeManual.
+	pathManual = pathAssets + "manual"
 	// pathEdit is served only if the backend has a method Edits. Its calls need role Operate.
 	pathEdit = "/edit/"
 	// viewPattern is below pathJobs, so its calls need role Read, except for the control call,
@@ -38,6 +40,10 @@ type Steerer interface {
 	Steer(ctx context.Context, job string, to control.Phase) bool
 }
 
+type manualBackend interface {
+	ServeManual(http.ResponseWriter, *http.Request)
+}
+
 // isViewControl reports whether path is the view's control call, the only one that steers.
 func isViewControl(path string) bool { return isJobCall(path, "/view/"+view.ControlCall) }
 
@@ -53,6 +59,9 @@ func (s *Server) viewRoutes(mux *http.ServeMux) {
 	}
 	mux.HandleFunc("GET "+pathPage+"{$}", page)
 	mux.HandleFunc("GET "+pathAssets+"{name}", page)
+	if b, ok := s.config.Backend.(manualBackend); ok {
+		mux.Handle("GET "+pathManual+"/", http.StripPrefix(pathManual, http.HandlerFunc(b.ServeManual)))
+	}
 	mux.HandleFunc(viewPattern, s.view)
 	if _, edits := s.config.Backend.(interface{ Edits() }); edits {
 		s.rules[pathEdit] = Operate

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"os"
 	"slices"
 	"strconv"
@@ -35,6 +36,7 @@ type View struct {
 	Program string
 
 	server *api.Server
+	manual atomic.Pointer[http.Handler]
 	// ready is called when there is a run to show. Only its first call has an effect.
 	ready   func()
 	shows   atomic.Bool

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -45,6 +46,18 @@ type editBackend struct {
 
 // Edits makes the server pass the editor's calls to View, without a job.
 func (editBackend) Edits() {}
+
+// SetManual sets the handler for the pages of the manual, to which an editor links.
+func (v *View) SetManual(pages http.Handler) { v.manual.Store(&pages) }
+
+// ServeManual serves a page of the manual.
+func (b editBackend) ServeManual(w http.ResponseWriter, r *http.Request) {
+	if pages := b.v.manual.Load(); pages != nil {
+		(*pages).ServeHTTP(w, r)
+		return
+	}
+	http.Error(w, "This program has no manual. The command simnode docs opens it.", http.StatusNotFound)
+}
 
 func (b editBackend) View(ctx context.Context, job string, c view.Call) ([]byte, error) {
 	if job != "" {

@@ -6,15 +6,58 @@
 package web
 
 import (
+	"bytes"
+	"compress/gzip"
 	"embed"
+	"io"
 	"io/fs"
+	"path"
+	"strings"
+	"sync"
+	"testing/fstest"
 )
 
+// dist holds its large files as NAME.gz, which makes the program 0.9 MB smaller.
+//
 //go:embed dist
 var dist embed.FS
 
 // Files returns index.html and the files that it loads.
-func Files() fs.FS {
-	files, _ := fs.Sub(dist, "dist") // the name is valid
-	return files
+func Files() fs.FS { return lazyFiles{} }
+
+// lazyFiles unpacks dist when the first file is opened, which most runs never do.
+type lazyFiles struct{}
+
+func (lazyFiles) Open(name string) (fs.File, error) {
+	files, err := unpacked()
+	if err != nil {
+		return nil, err
+	}
+	return files.Open(name)
+}
+
+var unpacked = sync.OnceValues(func() (fs.FS, error) {
+	files := fstest.MapFS{} // the standard library's file system in memory
+	err := fs.WalkDir(dist, "dist", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		data, err := unpack(name)
+		name = strings.TrimSuffix(strings.TrimPrefix(name, "dist/"), ".gz")
+		files[name] = &fstest.MapFile{Data: data, Mode: 0o444}
+		return err
+	})
+	return files, err
+})
+
+func unpack(name string) ([]byte, error) {
+	data, err := dist.ReadFile(name)
+	if err != nil || path.Ext(name) != ".gz" {
+		return data, err
+	}
+	r, err := gzip.NewReader(bytes.NewReader(data))
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(r)
 }

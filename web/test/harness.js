@@ -1,10 +1,11 @@
 // Starts simnode and Chromium for the tests and the tools.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { gunzipSync } from "node:zlib";
 import { chromium } from "playwright-core";
 
 export const scenarios = fileURLToPath(new URL("../../scenarios", import.meta.url));
@@ -27,7 +28,7 @@ export function launch() {
 /** serve starts simnode with a view on a free port, in a directory of its own for what it writes. */
 export async function serve(...args) {
   const cwd = mkdtempSync(join(tmpdir(), "simnode-web-"));
-  const listen = ["view", "edit"].includes(args[0]) ? "--listen=127.0.0.1:0" : "--view=127.0.0.1:0";
+  const listen = ["view", "edit", "docs"].includes(args[0]) ? "--listen=127.0.0.1:0" : "--view=127.0.0.1:0";
   const child = spawn(simnode(), [...args, listen], { cwd, env: { ...process.env, TMPDIR: cwd }, stdio: ["ignore", "ignore", "pipe"] });
   const closed = once(child, "close").finally(() => rmSync(cwd, { recursive: true, force: true }));
   let printed = "";
@@ -68,11 +69,13 @@ export async function photograph(page, name, selector = "aside") {
 /** weight is in bytes: that of all of dist, or without the scripts and styles that the map of a run does not load. */
 export function weight(all = false) {
   const assets = fileURLToPath(new URL("../dist/assets", import.meta.url));
-  const names = new Set(["../index.html", "page.js", "page.css", ...readdirSync(assets).filter((name) => all || !/\.(js|css)$/.test(name))]);
+  const read = (name) => (existsSync(join(assets, name)) ? readFileSync(join(assets, name)) : gunzipSync(readFileSync(join(assets, `${name}.gz`))));
+  const served = readdirSync(assets).map((name) => name.replace(/\.gz$/, ""));
+  const names = new Set(["../index.html", "page.js", "page.css", ...served.filter((name) => all || !/\.(js|css)$/.test(name))]);
   for (const name of names) {
-    for (const [, imported] of readFileSync(join(assets, name), "utf8").matchAll(/\b(?:from|import)"\.\/([^"]+)"/g)) names.add(imported);
+    for (const [, imported] of read(name).toString().matchAll(/\b(?:from|import)"\.\/([^"]+)"/g)) names.add(imported);
   }
-  return [...names].reduce((total, name) => total + statSync(join(assets, name)).size, 0);
+  return [...names].reduce((total, name) => total + read(name).length, 0);
 }
 
 /** View is a browser tab with the page, and what a user does in it. */

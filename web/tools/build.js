@@ -1,6 +1,7 @@
 // Builds dist and manual from src. The same sources and package-lock.json give the same bytes.
 import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { build } from "esbuild";
+import { gzipSync } from "three/addons/libs/fflate.module.js";
 import { earth } from "./earth.js";
 
 const bundled = {
@@ -32,6 +33,14 @@ copyFileSync("src/index.html", "dist/index.html");
 copyFileSync("src/icon.svg", "dist/assets/icon.svg");
 writeFileSync("dist/assets/earth.json", JSON.stringify(earth()));
 writeFileSync("dist/assets/licences.txt", Object.entries(bundled).map(licence).join("\n"));
+
+// web.go unpacks these files. The zlib of Node.js would give other bytes in other versions.
+for (const name of readdirSync("dist/assets")) {
+  const content = readFileSync(`dist/assets/${name}`);
+  if (content.length < 30_000) continue;
+  writeFileSync(`dist/assets/${name}.gz`, gzipSync(content, { level: 9, mtime: 0 }));
+  rmSync(`dist/assets/${name}`);
+}
 
 // The manual's files are apart from dist, which a light program embeds too.
 rmSync("manual", { recursive: true, force: true });

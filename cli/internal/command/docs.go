@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/site"
 	"github.com/simnode/simnode/usage"
 )
@@ -71,7 +72,7 @@ question, such as: docs how do I resume a run.`,
 
 // manual builds the site of the manual, which the program must have.
 func (e *Env) manual() (*site.Site, error) {
-	return site.New(e.extras.Manual, e.version())
+	return site.New(e.extras.Manual, "version "+version.Number)
 }
 
 func (e *Env) writeManual(manual *site.Site, dir, words string) error {

@@ -96,6 +96,13 @@ programs appear in the page. FILE need not exist yet. No other file is written, 
 		}
 		defer v.Close()
 		v.Program = e.Program
+		if e.extras.Manual != nil {
+			manual, err := e.manual()
+			if err != nil {
+				return err
+			}
+			v.SetManual(manual)
+		}
 		url := "http://" + v.Address + "/#edit"
 		if v.Token != "" {
 			url += "&token=" + v.Token

@@ -40,6 +40,9 @@ export function Header({ editor }: { editor: Editor }): JSX.Element {
         shortcut="D"
         onClick={() => page.toggleTheme()}
       />
+      <a href="assets/manual/docs/guides/editor.md" target="manual">
+        Manual
+      </a>
       <IconButton icon="help" label="Help" shortcut="?" onClick={() => page.help(true)} />
       <button
         type="button"

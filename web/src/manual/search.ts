@@ -22,10 +22,33 @@ const fillers = new Set(
   use want was we what when where which will with would you your`.split(/\s+/),
 );
 
+/** synonyms leads from the stem of a newcomer's word to the stem of the manual's word. */
+const synonyms = new Map(
+  Object.entries({
+    stuck: "hang hung",
+    view: "visualise visualisation",
+    spreadsheet: "excel xlsx",
+    kubernetes: "k8s",
+    memory: "ram",
+    core: "cpu thread",
+    plot: "diagram",
+  }).flatMap(([ours, theirs]) => theirs.split(" ").map((word) => [stemmer(word), stemmer(ours)])),
+);
+
+/** reworded replaces the phrases of a question whose stems would find another topic. */
+function reworded(question: string): string {
+  return question
+    .replace(/get(ting)? started|quick ?start|first steps|beginners?/gi, "tutorial")
+    .replace(/\bcomputers?\b/gi, "machines")
+    .replace(/\b(my|the|a) simulation\b/gi, "run");
+}
+
 /** term returns the form under which a word is indexed, or null for a filler. */
 export function term(word: string): string | null {
   const lower = word.toLowerCase();
-  return fillers.has(lower) ? null : stemmer(lower);
+  if (fillers.has(lower)) return null;
+  const stem = stemmer(lower.replace(/(\w{3}[iy])z(?=[aei])/, "$1s")); // British spelling
+  return synonyms.get(stem) ?? stem;
 }
 
 /** words splits a text. A name such as warm_up counts both as a whole and as its parts. */
@@ -70,9 +93,12 @@ export class Index {
 
   /** search returns the best sections, at most three of one page. */
   search(question: string): Result[] {
+    const count = (stem: string) => this.index.search(stem, { processTerm: (t) => t }).length;
     // Only a word that the manual lacks is taken for unfinished or misspelled.
-    const lacks = (stem: string) => !this.index.search(stem, { processTerm: (t) => t }).length;
-    const hits = this.index.search(question, {
+    const lacks = (stem: string) => count(stem) === 0;
+    const hits = this.index.search(reworded(question), {
+      // A common word must count for little even in a heading, where it may be rare.
+      boostTerm: (stem) => Math.log(1 + this.entries.length / (1 + count(stem))),
       boost: { heading: 2 },
       boostDocument: (id) => this.entries[id].kind.weight,
       prefix: lacks,

@@ -85,7 +85,16 @@ function Slot({ panel, path }: At): JSX.Element {
         <button type="button" onClick={remove}>
           {origin && own ? "Reset" : "Remove"}
         </button>
-        <small>{topic && `${sentence(kind)}: ${topic.summary}`}</small>
+        <small>
+          {topic && (
+            <>
+              <a href={`assets/manual/docs/reference/parts.md#${kind}`} target="manual">
+                {sentence(kind)}
+              </a>
+              : {topic.summary}
+            </>
+          )}
+        </small>
       </div>
       {kind !== "none" && <Mapping panel={panel} path={path} except={topic ? ["is"] : []} />}
     </Fold>

@@ -1,0 +1,104 @@
+// The manual: as files, served by simnode docs, and served by the editor.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { edit, launch, serve, simnode, View } from "./harness.js";
+
+const site = mkdtempSync(join(tmpdir(), "simnode manual "));
+execFileSync(simnode(), ["docs", "--out", site]);
+const browser = await launch();
+after(async () => {
+  await browser.close();
+  rmSync(site, { recursive: true });
+});
+
+const file = (name) => pathToFileURL(join(site, name)).href;
+
+async function open(t, url) {
+  const view = await View.open(browser, url);
+  t.after(async () => {
+    await view.page.close();
+    assert.deepEqual(view.errors, []);
+  });
+  return view.page;
+}
+
+/** search returns the addresses of the results. */
+async function search(page, question) {
+  await page.getByRole("searchbox").fill(question);
+  await page.getByRole("status").getByText(`“${question}”`).waitFor();
+  return page.locator(".results a").evaluateAll((links) => links.map((link) => link.href));
+}
+
+test("one search answers a new user's question", async (t) => {
+  const page = await open(t, file("index.html"));
+  for (const [question, answer] of Object.entries({
+    "How do I install it?": /install/,
+    "how do I resume a run after a crash": /long-runs/,
+    "why is my simulation slow?": /speed|troubleshooting/,
+    "How many replications do I need?": /guides\/sweeps/,
+    "compare two alternatives": /comparisons/,
+    "import roads from OpenStreetMap": /guides\/(maps|traffic)/,
+    "train an agent with reinforcement learning": /controllers/,
+    "write my own model in Go": /go-model|tutorials\/go/,
+    "run on kubernets": /guides\/kubernetes/,
+    "wolves and sheep": /models\/wolfsheep/,
+    simnode_gossip_health: /reference\/metrics/,
+  })) {
+    const best = (await search(page, question)).slice(0, 3);
+    assert.match(best.join(" "), answer, `${question}: ${best}`);
+  }
+  await search(page, "<img src=x> (");
+  assert.equal(await page.locator("main img").count(), 0);
+  assert.deepEqual(await search(page, "qqqqqqqq"), []);
+});
+
+test("links and pictures lead to files of the site", async (t) => {
+  const page = await open(t, file("index.html"));
+  await page.getByRole("navigation", { name: "Contents" }).getByRole("link").first().click();
+  await page.locator("[aria-current=page]").waitFor();
+  for (const name of ["index", "docs/guides/editor", "models/grid/README", "CONTRIBUTING"]) {
+    await page.goto(file(`${name}.html`));
+    const targets = await page
+      .locator("a, img")
+      .evaluateAll((all) => all.map((e) => e.href ?? e.src));
+    assert.ok(targets.length > 40);
+    const missing = targets.filter((url) => url.startsWith("file:") && !existsSync(new URL(url)));
+    assert.deepEqual(missing, []);
+  }
+  await page.getByText("(hosttest/doc.go in the source)").first().waitFor();
+});
+
+test("the command opens a search, to which Back returns", async (t) => {
+  const server = await serve("docs", "wolves", "&", "sheep?");
+  t.after(server.stop);
+  const page = await open(t, server.url);
+  await page.locator(".results a").first().click();
+  await page.locator("h1").waitFor();
+  await page.goBack();
+  await page.getByText("Results for “wolves & sheep?”").waitFor();
+});
+
+test("the command opens a page at a heading", async (t) => {
+  const server = await serve("docs", "docs/reference/commands.md#simnode-docs");
+  t.after(server.stop);
+  const page = await open(t, server.url);
+  await page.waitForFunction(
+    () => document.getElementById("simnode-docs").getBoundingClientRect().top < 100,
+  );
+});
+
+test("the editor links to its guide", async (t) => {
+  const editor = await edit();
+  t.after(editor.stop);
+  const page = await open(t, editor.url);
+  const opened = page.waitForEvent("popup");
+  await page.getByRole("link", { name: "Manual", exact: true }).click();
+  const guide = await opened;
+  await guide.locator("main h1").waitFor();
+  assert.match(guide.url(), /guides\/editor\.html$/);
+});
