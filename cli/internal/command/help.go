@@ -7,8 +7,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// groupCommands sorts the commands of root into the groups that --help shows. The ID of a group
-// names its page in docs/commands; the last group is described in docs/commands/command-line.md.
+// groupCommands sorts the commands of root into the groups that --help shows.
 func groupCommands(root *cobra.Command) {
 	for _, g := range []struct{ id, title, commands string }{
 		{"run", "Run a scenario", "run sweep resume checkpoint serve"},
