@@ -24,7 +24,7 @@ internal/reading/asciigrid internal/reading/geotiff internal/reading/csvtext sta
 internal/recovery/oom internal/outdir/inputs internal/geo/crs internal/geo/sidefiles internal/base/undo
 sim/internal/codec internal/geo/raster
 sim
-internal/rules/analysis internal/recovery/arithmetic internal/geo/relief internal/spans internal/compat
+internal/rules/analysis internal/recovery/arithmetic internal/geo/relief internal/spans internal/titles internal/compat
 internal/live/feedstate internal/live/journal internal/orbit internal/reading/quantity spatial design internal/geo/osm internal/geo/netdraw internal/geo/places internal/geo/worldmap internal/rules/script internal/rules/manual internal/sizing/footprint
 internal/reading/timetable internal/recovery/schema internal/edit/rename partition internal/geo/tracks internal/geo/geodata
 internal/geo/streets

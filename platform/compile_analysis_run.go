@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/scenario"
 )
 
-// addRunSettings notes the names in the sections that every model has: record, apart and sweep.
+// addRunSettings notes the names in the sections that every model has, such as record and sweep.
 func (r *references) addRunSettings() {
 	doc := r.c.doc
 	r.useAll(doc.Section("record").Get("track_kinds"), analysis.TemplateKind)
@@ -17,6 +17,9 @@ func (r *references) addRunSettings() {
 		r.useAll(set.Get("kinds"), analysis.TemplateKind)
 		r.useAll(set.Get("groups"), analysis.GroupKind)
 		r.useAll(set.Get("entities"), analysis.PlatformKind)
+	}
+	for _, e := range doc.Section("titles").Entries() {
+		r.addOutput(e.KeyNode())
 	}
 	sweep := doc.Section("sweep")
 	for _, e := range slices.Concat(sweep.Get("vary").Entries(), sweep.Get("baseline").Entries()) {

@@ -31,3 +31,27 @@ templates:
 platforms: [{template: ambulance, count: 2, at: station}]
 
 results: {trip_time: city.trip_time, response_time: response.mean, gap: city.last_gap}
+
+titles:
+  trip_time:
+    title: Mean trip time
+    rank: 1
+    doc: The time of a trip by car in the last morning.
+  city.trip_time_p90:
+    title: 90 % of trips take at most
+    rank: 2
+    doc: One trip in ten takes longer.
+  response_time:
+    title: Ambulance response
+    rank: 3
+    doc: The mean time from a call until an ambulance arrives.
+  city.arrived:
+    title: Trips completed
+    rank: 4
+    doc: The trips that have reached their destination.
+  gap:
+    title: Gap to equilibrium
+    rank: 5
+    doc: The share of their time that drivers could save on other routes.
+  city: Road traffic
+  response: Response time

@@ -70,3 +70,33 @@ results:
   queued: control.desk.delayed.mean in %
   utilisation: control.desk.busy.mean / control.desk.capacity.mean in %
   wait_at_hospital: hospital.bays.wait.mean in min
+
+titles:
+  urgent_in_time:
+    title: Urgent calls reached in time
+    rank: 1
+    doc: The calls of grade 1 that a crew reached within the target.
+  urgent_p90:
+    title: 90 % of urgent calls reached in
+    rank: 2
+    doc: One call of grade 1 in ten waits longer for its crew.
+  response_p90:
+    title: 90 % of all calls reached in
+    rank: 3
+    doc: One call in ten waits longer for its crew.
+  queued:
+    title: Calls that had to queue
+    rank: 4
+    doc: The calls for which no suitable crew was free.
+  utilisation:
+    title: Crews busy
+    rank: 5
+    doc: The share of their time that crews spend on calls.
+  wait_at_hospital:
+    title: Mean wait at the hospital
+    rank: 6
+    doc: How long a crew waits for a free bay.
+  response: Response time
+  in_time: Reached in time
+  control: Control room
+  hospital: Hospital

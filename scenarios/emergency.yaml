@@ -48,3 +48,28 @@ results:
   stay_p90: stay.p90 in min
   urgent_stay: stay.of(1).mean in min
   utilisation: department.doctors.busy.mean / department.doctors.capacity.mean in %
+
+titles:
+  within_four_hours:
+    title: Treated within four hours
+    rank: 1
+    doc: Patients who leave unseen count as not treated in time.
+  left_unseen:
+    title: Left without being seen
+    rank: 2
+    doc: The patients who gave up waiting for a doctor.
+  stay_p90:
+    title: 90 % of stays end within
+    rank: 3
+    doc: One treated patient in ten stays longer.
+  urgent_stay:
+    title: Mean stay of urgent patients
+    rank: 4
+    doc: The time from arrival to the end of treatment at grade 1.
+  utilisation:
+    title: Doctors busy
+    rank: 5
+    doc: The share of their shifts that doctors spend with patients.
+  stay: Length of stay
+  in_time: Treated in time
+  department: Staff

@@ -57,3 +57,18 @@ platforms:
   - {template: frigate, name: Resolute, at: {lat: 36.7 deg, lon: -122 deg}}
   - {template: patrol_plane, name: Petrel, at: {lat: 36.79 deg, lon: -122.2 deg, alt: 1500 m}}
   - {template: corvette, name: Marlin, at: {lat: 36.5 deg, lon: -122.7 deg}}
+
+titles:
+  outsiders_found:
+    title: Outside platforms found
+    rank: 1
+    doc: How often the radar found a platform of another simulator.
+  strength.blue:
+    title: Blue strength at the end
+    rank: 2
+    doc: What is left of the blue side.
+  strength.red:
+    title: Red strength at the end
+    rank: 3
+    doc: What is left of the red side.
+  declined_inputs: {rank: 4}

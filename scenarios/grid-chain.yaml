@@ -76,3 +76,41 @@ results:
   load_shed_ms: load_shed.min / 1 ms
   agent_lost_ms: agent_lost.min / 1 ms
   max_unserved_mw: unserved.max / 1 MW
+
+titles:
+  line_fault_ms:
+    title: Line fails at
+    unit: ms
+    rank: 1
+    doc: The time of the fault.
+  breaker_opened_ms:
+    title: Breaker opens at
+    unit: ms
+    rank: 2
+    doc: The breaker takes the faulty line out of service.
+  islanded_ms:
+    title: Grid splits at
+    unit: ms
+    rank: 3
+    doc: The first time that a bus knows of the split.
+  load_shed_ms:
+    title: Load is shed at
+    unit: ms
+    rank: 4
+    doc: The first time that a bus sheds load.
+  max_unserved_mw:
+    title: Largest shortfall
+    unit: MW
+    rank: 5
+    doc: The most load that was unserved at once.
+  agent_lost_ms:
+    title: Agent is missed at
+    unit: ms
+    rank: 6
+    doc: The first time that the operator misses a heartbeat.
+  line_fault: Time of a fault
+  breaker_opened: Time of opening
+  islanded: Time of a split
+  load_shed: Time of shedding
+  agent_lost: Time of missing an agent
+  unserved: Unserved load

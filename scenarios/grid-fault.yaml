@@ -17,3 +17,11 @@ params:
   shedding_delay: 30 ms
   heartbeat: 1 s
   missed: 3
+
+titles:
+  line_fault_ms: {rank: 1}
+  breaker_opened_ms: {rank: 2}
+  islanded_ms: {rank: 3}
+  load_shed_ms: {rank: 4}
+  max_unserved_mw: {rank: 5}
+  agent_lost_ms: {rank: 6}

@@ -22,3 +22,6 @@ params:
 sweep:
   replications: 500
   common: true        # all plans meet the same faults
+
+titles:
+  eens: {unit: MWh a year}

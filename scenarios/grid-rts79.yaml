@@ -13,3 +13,9 @@ params:
 sweep:
   until: {output: lole, relative: 0.05, confidence: 0.95}
   fewest: 1000        # many years lose no load and a few lose much, so a small sample misleads
+
+titles:
+  # The results are totals of the run, so these units hold only while a run lasts one year.
+  lole: {unit: hours a year}
+  lolf: {unit: a year}
+  eens: {unit: MWh a year}

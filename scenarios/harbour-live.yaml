@@ -68,3 +68,36 @@ results:
   in_narrows: strait.last
   vessel_lat: lat.last / found.last    # null unless the vessel is there
   vessel_lon: lon.last / found.last
+
+titles:
+  reports:
+    title: Reports received
+    rank: 1
+    doc: The harbour stays empty until live reports arrive.
+  in_upper_bay:
+    title: In the Upper Bay
+    unit: vessels
+    rank: 2
+    doc: The vessels that are there at the end.
+  in_narrows:
+    title: In the Narrows
+    unit: vessels
+    rank: 3
+    doc: The vessels that are there at the end.
+  reckoning_error:
+    title: Error of dead reckoning
+    rank: 4
+    doc: How far a vessel's next report is from its predicted position.
+  vessel_lat:
+    title: Latitude of the chosen vessel
+    rank: 5
+    doc: It has no value unless the vessel is in the harbour.
+  vessel_lon:
+    title: Longitude of the chosen vessel
+    rank: 6
+    doc: It has no value unless the vessel is in the harbour.
+  bay: Vessels in the Upper Bay
+  strait: Vessels in the Narrows
+  found: Chosen vessel present
+  lat: Latitude
+  lon: Longitude

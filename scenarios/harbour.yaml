@@ -72,3 +72,17 @@ platforms:
   - {template: radar, name: Hoboken, at: {lat: 40.745 deg, lon: -74.022 deg}}
   - {template: patrol_boat, name: patrol, at: {lat: 40.62 deg, lon: -74.06 deg}}
   - {template: vessel, tracks: params.ais}
+
+titles:
+  passages:
+    title: Passages of the Narrows
+    rank: 1
+    doc: How often a vessel entered the Narrows.
+  warnings:
+    title: Warnings for speeding
+    rank: 2
+    doc: How often the patrol boat reached a vessel that was too fast.
+  tracked:
+    title: Vessels tracked
+    rank: 3
+    doc: The tracks in the picture of the traffic centre.

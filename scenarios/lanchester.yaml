@@ -71,3 +71,21 @@ platforms:
 
 results:
   battle_s: defeated_at.min - 200 s
+
+titles:
+  strength.blue:
+    title: Blue survivors
+    rank: 1
+    doc: The strength of the blue side at the end.
+  strength.red:
+    title: Red survivors
+    rank: 2
+    doc: The strength of the red side at the end.
+  battle_s:
+    title: Length of the battle
+    rank: 3
+    doc: The time from contact until a force is gone.
+  blue_left: Blue strength
+  red_left: Red strength
+  losses: Size of a loss
+  defeated_at: Time of defeat

@@ -60,3 +60,18 @@ platforms:
   - {template: prey, name: evader, vars: {other: pursuer}}
 
 results: {pursuer_reward: earned.last, duration: end - 15 s}
+
+titles:
+  caught:
+    title: Captures
+    rank: 1
+    doc: 1 if the pursuer has caught the evader.
+  duration:
+    title: Length of the chase
+    rank: 2
+    doc: The time since the head start ended.
+  pursuer_reward:
+    title: Reward of the pursuer
+    rank: 3
+    doc: Each step costs 1 for every 100 m between the two.
+  earned: Reward so far

@@ -70,3 +70,29 @@ results:
   missile_first_detected: first_detection.of(missile).mean
   fighter_first_heard: first_heard.of(fighter).max
   track_error_p90: track_error.p90
+
+titles:
+  bomber_first_detected:
+    title: Bombers detected at
+    rank: 1
+    doc: The mean distance at which the radar finds a bomber.
+  fighter_first_detected:
+    title: Fighters detected at
+    rank: 2
+    doc: The mean distance at which the radar finds a fighter.
+  missile_first_detected:
+    title: Missiles detected at
+    rank: 3
+    doc: The mean distance at which the radar finds a missile.
+  fighter_first_heard:
+    title: Fighters heard at
+    rank: 4
+    doc: The greatest distance at which the passive receiver finds one.
+  track_error_p90:
+    title: 90 % of track errors are below
+    rank: 5
+    doc: The distance between a track and its true target.
+  first_detection: Distance at detection
+  first_heard: Distance when heard
+  confirmed: Distance at confirmation
+  track_error: Track error

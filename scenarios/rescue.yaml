@@ -59,3 +59,18 @@ platforms:
   - {template: raft, count: params.rafts, in: box}
 
 results: {saved: rescued_after.count / params.rafts}
+
+titles:
+  saved:
+    title: Share of rafts rescued
+    rank: 1
+    doc: 1 if the lifeboat has picked up every raft.
+  found_after:
+    title: Time until found
+    rank: 2
+    doc: The time until a raft is on the lifeboat's chart.
+  rescued_after:
+    title: Time until rescue
+    rank: 3
+    doc: The time until a raft is picked up.
+  rescued_after.max: {title: Last rescue after, rank: 4}

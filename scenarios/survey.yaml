@@ -67,3 +67,18 @@ platforms:
   - {template: site, count: params.sites, in: valley}
 
 results: {share_mapped: mapped.last / params.sites}
+
+titles:
+  share_mapped:
+    title: Share of sites mapped
+    rank: 1
+    doc: The sites of which a report has reached the base.
+  mapped.last:
+    title: Sites mapped
+    rank: 2
+    doc: The sites on the map of the base at the end.
+  sightings:
+    title: Sightings
+    rank: 3
+    doc: How often a drone's camera found a site.
+  mapped: Sites on the map

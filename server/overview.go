@@ -19,6 +19,8 @@ type overview struct {
 	// History and Sweep describe the requested job.
 	History []milestone `json:"history,omitempty"`
 	Sweep   *sweepTrend `json:"sweep,omitempty"`
+	// Elapsed is the wall time of that job in milliseconds, across all restarts.
+	Elapsed int64 `json:"elapsed_ms,omitempty"`
 }
 
 // Overview answers the API's path /overview.
@@ -30,8 +32,12 @@ func (b backend) Overview(ctx context.Context, id string, nodes []string) ([]byt
 		Lost:    b.lost.list(time.Now()),
 		History: b.machine.milestones.of(id),
 	}
+	job := b.machine.state.Load().Job(id)
+	if job != nil {
+		o.Elapsed = elapsed(job, o.History, time.Now().UnixMilli())
+	}
 	var group sync.WaitGroup
-	if job := b.machine.state.Load().Job(id); job != nil && job.Spec.Sweep {
+	if job != nil && job.Spec.Sweep {
 		group.Go(func() {
 			if a, err := b.askLeader(ctx, request{Ask: askTrend, Job: id}); err == nil {
 				o.Sweep = a.Trend

@@ -36,6 +36,9 @@ type milestone struct {
 	Text string `json:"text"`
 	// At is the simulated time, if the milestone has one.
 	At *sim.Time `json:"at_ns,omitempty"`
+
+	// starts is set if the job has started or resumed here.
+	starts bool
 }
 
 // milestones holds the history of each job. Every node derives it from the commands that it
@@ -50,6 +53,28 @@ func (m *milestones) of(job string) []milestone {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return slices.Clone(m.byJob[job])
+}
+
+// elapsed returns the milliseconds from a job's first start until its end or now, across all
+// restarts, or 0 if they are not known. If the history lacks the first start, they count from the
+// submission.
+func elapsed(job *control.Job, history []milestone, now int64) int64 {
+	first := slices.IndexFunc(history, func(m milestone) bool { return m.starts || m.Time == 0 })
+	if first < 0 {
+		return 0
+	}
+	from := history[first].Time
+	if from == 0 || history[0] != submission(job) {
+		from = job.Submitted
+	}
+	if job.Phase.Ended() {
+		for _, m := range history {
+			if m.Kind == kindState {
+				now = m.Time
+			}
+		}
+	}
+	return max(now-from, 0)
 }
 
 // apply records the changes that a command has made at a wall time.
@@ -157,7 +182,7 @@ func changesOf(was, job *control.Job) (list []milestone) {
 		} else if seen.Reason != "" {
 			text += ": " + seen.Reason
 		}
-		list = append(list, milestone{Kind: kindState, Text: text})
+		list = append(list, milestone{Kind: kindState, Text: text, starts: begins(was, job)})
 	}
 	return list
 }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/titles"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/sweep"
 )
 
@@ -25,7 +27,9 @@ const (
 // sweepTrend shows how the estimates of one point of a sweep have narrowed, and the first runs of
 // the sweep that have failed.
 type sweepTrend struct {
-	Point      int           `json:"point"`
+	Point int `json:"point"`
+	// Label gives the values of the point.
+	Label      string        `json:"label,omitempty"`
 	Confidence float64       `json:"confidence"`
 	Outputs    []outputTrend `json:"outputs,omitempty"`
 	Failures   []failedRun   `json:"failures,omitempty"`
@@ -34,11 +38,13 @@ type sweepTrend struct {
 // outputTrend holds the estimates of an output at growing numbers of runs.
 type outputTrend struct {
 	Name      string           `json:"name"`
+	Title     sim.ResultTitle  `json:"title"`
 	Estimates []sweep.Estimate `json:"estimates"`
 }
 
 type failedRun struct {
 	Point       int    `json:"point"`
+	Label       string `json:"label,omitempty"`
 	Replication int    `json:"replication"`
 	Error       string `json:"error"`
 }
@@ -82,7 +88,7 @@ func (t *trends) of(job string) (copied *sweepTrend) {
 	return copied
 }
 
-// sample adds the current estimates. The outputs in named are preferred to the others.
+// sample adds the current estimates. The outputs in named come first, and then the answers.
 func (t *sweepTrend) sample(p sweep.Progress, named []string) {
 	if len(p.Estimates) == 0 {
 		return
@@ -91,11 +97,11 @@ func (t *sweepTrend) sample(p sweep.Progress, named []string) {
 		t.Point = p.Point
 		t.Outputs = nil
 	}
-	for _, name := range slices.Concat(named, slices.Sorted(maps.Keys(p.Estimates))) {
+	for _, name := range slices.Concat(named, titles.Answers(p.Titles), slices.Sorted(maps.Keys(p.Estimates))) {
 		_, estimated := p.Estimates[name]
 		listed := slices.ContainsFunc(t.Outputs, func(o outputTrend) bool { return o.Name == name })
 		if estimated && !listed && len(t.Outputs) < trendOutputs {
-			t.Outputs = append(t.Outputs, outputTrend{Name: name})
+			t.Outputs = append(t.Outputs, outputTrend{Name: name, Title: titles.Find(p.Titles, name)})
 		}
 	}
 	for i := range t.Outputs {
@@ -125,7 +131,10 @@ func (r *sweepRun) sampleTrend(ctx context.Context) {
 	named = append(named, r.drive.Sweep.Outputs...)
 	for wait.Sleep(ctx, trendEvery) == nil {
 		p := r.drive.Progress()
-		r.trends.update(r.job.ID, func(t *sweepTrend) { t.sample(p, named) })
+		r.trends.update(r.job.ID, func(t *sweepTrend) {
+			t.sample(p, named)
+			t.Label = r.drive.Sweep.PointLabel(t.Point)
+		})
 	}
 }
 
@@ -134,6 +143,7 @@ type trendLedger struct {
 	sweep.Ledger
 	trends *trends
 	job    string
+	sweep  *sweep.Sweep
 }
 
 // Append implements sweep.Ledger.
@@ -144,7 +154,7 @@ func (l trendLedger) Append(r sweep.Row) error {
 		})
 		if r.Error != "" && len(t.Failures) < trendFailures {
 			text := fmt.Sprintf("%.*s", maxMilestoneText, r.Error)
-			t.Failures = append(t.Failures, failedRun{r.Point, r.Replication, text})
+			t.Failures = append(t.Failures, failedRun{r.Point, l.sweep.PointLabel(r.Point), r.Replication, text})
 		}
 	})
 	return l.Ledger.Append(r)

@@ -55,6 +55,29 @@ func TestOverviewHistoryKeepsALossAmongManyCheckpoints(t *testing.T) {
 	}
 }
 
+func TestOverviewCountsTimeAcrossRestarts(t *testing.T) {
+	var m milestones
+	state := &control.State{}
+	job := control.Job{ID: "job-1", Submitted: 100}
+	enter := func(phase control.Phase, at, want int64) {
+		t.Helper()
+		job.Phase = phase
+		next := &control.State{Jobs: []*control.Job{new(job)}}
+		m.apply(state, next, at)
+		state = next
+		if got := elapsed(&job, m.of(job.ID), at+5); got != want {
+			t.Errorf("%s at %d: %d ms have elapsed, want %d", phase, at, got, want)
+		}
+	}
+	enter(control.Initialising, 100, 0)
+	enter(control.Running, 200, 5)
+	enter(control.Initialising, 300, 105)
+	enter(control.Running, 400, 205)
+	m.restore(state)
+	enter(control.Running, 500, 405)
+	enter(control.Failed, 600, 500)
+}
+
 func TestOverviewRemembersALostNodeUntilItReturns(t *testing.T) {
 	var l lostNodes
 	now := time.UnixMilli(1000)

@@ -203,7 +203,7 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 	scratch, closeFiles := sweep.NewScratchLedger(dir)
 	defer closeFiles()
 	w.trends.begin(job.ID, s.Confidence, w.machine.state.Load())
-	files := trendLedger{scratch, &w.trends, job.ID}
+	files := trendLedger{scratch, &w.trends, job.ID, s}
 	client, err := session.DecodeSubmitter(job.Client)
 	if err != nil {
 		return nil, err

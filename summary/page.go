@@ -30,7 +30,7 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 	horizon := program.Horizon(r.Outcome.End)
 	doc := report.Report{
 		Title: cmp.Or(r.Scenario.Title, title), Model: s.Model, Scenario: s.Scenario, Facts: s.facts(), Overrides: setupOverrides(r.Scenario.Set),
-		Own: own, Results: s.withSpans(others, "", ""), End: horizon, Pictures: drawn.pictures, Maps: drawn.maps, ModelPlots: program.Plots,
+		Own: own, Results: s.labelled(others, "", "", r.titles(s)), End: horizon, Pictures: drawn.pictures, Maps: drawn.maps, ModelPlots: program.Plots,
 		Warnings: s.Warnings, Files: r.Recorder.Outputs(), WarmUp: program.WarmUp,
 		Iterations: program.Iterations(),
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/spans"
+	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -45,17 +46,20 @@ func (s *Summary) commonSpan(path string, value any) (common string) {
 	return common
 }
 
-// withSpans adds spans to the names of results. A member of a group shows its span only if that
-// differs from outer, the span of the group.
-func (s *Summary) withSpans(group map[string]any, prefix, outer string) map[string]any {
-	if len(s.Spans) == 0 {
+// labelled adds titles and spans to the names of results. A member of a group shows its span only
+// if that differs from outer, the span of the group.
+func (s *Summary) labelled(group map[string]any, prefix, outer string, set titles.Set) map[string]any {
+	if len(s.Spans) == 0 && len(s.Titles) == 0 {
 		return group
 	}
 	named := make(map[string]any, len(group))
 	for key, value := range group {
 		span := s.commonSpan(prefix+key, value)
 		if inner, isGroup := value.(map[string]any); isGroup {
-			value = s.withSpans(inner, prefix+key+".", span)
+			value = s.labelled(inner, prefix+key+".", span, set)
+		}
+		if title := set.Declared(prefix + key); title != "" {
+			key = title + " (" + key + ")"
 		}
 		if span != outer {
 			key = spans.Label(key, span)

@@ -62,6 +62,11 @@ type Summary struct {
 	Scaling *Scaling `json:"scaling,omitempty"`
 	// Profile is set only with --profile.
 	Profile *Profile `json:"profile,omitempty"`
+	// Titles says how up to 500 results are shown. The answers come first, in the order of their ranks.
+	Titles []sim.ResultTitle `json:"titles,omitempty"`
+	// SeriesValues holds the statistics of series that have titles, by paths such as
+	// series.sheep.last. A value that is not finite is nil.
+	SeriesValues map[string]*float64 `json:"series_values,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -169,11 +174,14 @@ func formatRSS(n int64) string {
 // Group formats a number with commas between thousands.
 func Group(n uint64) string { return numeral.Group(strconv.FormatUint(n, 10)) }
 
-// Print writes the summary in the given format.
+// Print writes the summary in the format "text", "json" or Short.
 func (s *Summary) Print(w io.Writer, format string) error {
 	text := s.Text
-	if format == "json" {
+	switch format {
+	case "json":
 		text = s.JSON
+	case Short:
+		text = s.shortText
 	}
 	data, err := text()
 	if err != nil {
@@ -202,26 +210,39 @@ func (s *Summary) Text() ([]byte, error) {
 		lines = append(lines, fmt.Sprintf("%-*s %s", width, f.Name, f.Value))
 	}
 	printList(&b, "results", lines)
-	for _, f := range s.facts() {
-		fmt.Fprintf(&b, "%-10s %s\n", f.Name, oneLine(f.Value))
-	}
+	printFacts(&b, s.facts())
 	if len(others) > 0 {
 		fmt.Fprintln(&b, heading)
 		printTree(&b, "  ", others, false)
 	}
-	warnings := s.Warnings
-	if len(warnings) > shownEntries {
-		warnings = append(warnings[:shownEntries:shownEntries], "... more in the JSON summary")
-	}
-	printList(&b, "warnings", warnings)
+	s.printWarnings(&b, shownEntries)
 	printList(&b, "outputs", s.Outputs)
+	s.printMeasurements(&b)
+	return b.Bytes(), nil
+}
+
+func printFacts(b *bytes.Buffer, facts []report.Fact) {
+	for _, f := range facts {
+		fmt.Fprintf(b, "%-10s %s\n", f.Name, oneLine(f.Value))
+	}
+}
+
+func (s *Summary) printWarnings(b *bytes.Buffer, most int) {
+	warnings := s.Warnings
+	if len(warnings) > most {
+		warnings = append(warnings[:most:most], "... more in the JSON summary")
+	}
+	printList(b, "warnings", warnings)
+}
+
+// printMeasurements prints what --profile and --scaling have asked for.
+func (s *Summary) printMeasurements(b *bytes.Buffer) {
 	if s.Profile != nil {
-		s.Profile.print(&b)
+		s.Profile.print(b)
 	}
 	if s.Scaling != nil {
-		s.Scaling.print(&b)
+		s.Scaling.print(b)
 	}
-	return b.Bytes(), nil
 }
 
 func printList(b *bytes.Buffer, title string, lines []string) {

@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/internal/base/numeral"
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/spans"
+	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
 )
@@ -47,32 +48,39 @@ func (s *Summary) describe(results *sim.ResultsInfo) {
 
 // shown returns the user's own results and the others, with their units.
 func (s *Summary) shown() (own []report.Fact, others map[string]any, err error) {
-	others, err = s.withUnits(report.Number, func(x float64) string { return fmt.Sprintf("%.4g", x) })
+	unitOf := func(path string) string { return s.Units[path] }
+	others, err = s.withUnits(unitOf, report.Number, func(x float64) string { return fmt.Sprintf("%.4g", x) })
 	for _, name := range s.OwnResults {
 		own = append(own, report.Fact{Name: spans.Label(name, s.Spans[name]), Value: inline(others[name])})
 		delete(others, name)
 	}
-	return own, s.withSpans(others, "", ""), err
+	return own, s.labelled(others, "", "", titles.Set{}), err
 }
 
-// withUnits returns the results with text in place of each number that has a unit. A large number of
-// seconds is also shown in minutes, hours or days, for which formatLonger is used. The sum of a
+// withUnits returns the results with text in place of each number that has a unit. The sum of a
 // series in decibels is shown as missing, because it is not the total of the series.
-func (s *Summary) withUnits(format, formatLonger func(float64) string) (map[string]any, error) {
+func (s *Summary) withUnits(unitOf func(path string) string,
+	format, formatLonger func(float64) string) (map[string]any, error) {
 	return s.decoded(func(path string, value any) any {
 		n, isNumber := value.(json.Number)
-		unit := s.Units[path]
+		unit := unitOf(path)
 		if !isNumber || unit == "" {
 			return value
 		}
 		if strings.HasSuffix(path, ".sum") && strings.HasPrefix(unit, "dB") {
 			return nil
 		}
-		x, _ := n.Float64()
-		text := format(x) + " " + unit
-		if longer, size := numeral.LongerUnit(x, unit); longer != unit {
-			text += fmt.Sprintf(" (%s %s)", formatLonger(x/size), longer)
-		}
-		return text
+		return withUnit(n, unit, format, formatLonger)
 	})
+}
+
+// withUnit formats a quantity. A large number of seconds is also shown in minutes, hours or days,
+// for which formatLonger is used.
+func withUnit(n json.Number, unit string, format, formatLonger func(float64) string) string {
+	x, _ := n.Float64()
+	text := format(x) + " " + unit
+	if longer, size := numeral.LongerUnit(x, unit); longer != unit {
+		text += fmt.Sprintf(" (%s %s)", formatLonger(x/size), longer)
+	}
+	return text
 }

@@ -97,6 +97,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		s.describe(described)
 	}
 	s.describeSpans(program)
+	r.addTitles(s)
 	if out.Choice != nil {
 		s.Layout = describeChoice(out.Choice, r.Regions)
 	}

@@ -55,7 +55,7 @@ func (s *Summary) differences(outputs []string, points []Point) finding {
 		for _, p := range points {
 			if o := p.Outputs[name]; o != nil && o.Difference != nil {
 				cells := s.differenceCells(p.Point, o.Difference)
-				f.Rows = append(f.Rows, append([]string{name, p.Label()}, cells...))
+				f.Rows = append(f.Rows, append([]string{s.title(name), p.Label()}, cells...))
 			}
 		}
 	}
@@ -73,7 +73,7 @@ func (s *Summary) candidates(outputs []string) finding {
 		if b := s.Comparison.Best[name]; b != nil {
 			lowest := s.setText(b.Lowest) + s.caveat(b.Lowest.Points...)
 			highest := s.setText(b.Highest) + s.caveat(b.Highest.Points...)
-			f.Rows = append(f.Rows, []string{report.Label(name), lowest, highest})
+			f.Rows = append(f.Rows, []string{report.Label(s.title(name)), lowest, highest})
 		}
 	}
 	return f
@@ -133,7 +133,7 @@ func (s *section) comparison() finding {
 	}
 	chart := report.Chart{
 		Title: "Difference from the baseline", Caption: "With joint " + s.Level + " intervals.",
-		X: x, Y: report.Axis{Label: s.Name}, Shape: report.Dots,
+		X: x, Y: report.Axis{Label: s.withUnit(s.Name)}, Shape: report.Dots,
 		Curves: []report.Curve{
 			{Name: "baseline", Marks: marks["baseline"]},
 			{Name: "differs", Marks: append(marks["lower"], marks["higher"]...)},

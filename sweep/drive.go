@@ -14,7 +14,9 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
+	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )
@@ -106,6 +108,8 @@ type Progress struct {
 	Point int
 	// Estimates holds the estimates of Point, by output.
 	Estimates map[string]Estimate
+	// Titles is like Summary.Titles, for Estimates.
+	Titles []sim.ResultTitle `json:"-"`
 	// Timing comes from the pools of workers; Drive.Progress leaves it empty.
 	Timing Timing
 }
@@ -316,6 +320,7 @@ func (d *Drive) Progress() Progress {
 			for name, m := range t.outputs {
 				p.Estimates[name] = m.estimate(s.Confidence)
 			}
+			p.Titles = s.titles(slices.Sorted(maps.Keys(t.outputs)), t.own, t.units)
 		}
 	}
 	each := fewest
@@ -343,7 +348,7 @@ func (s *Sweep) Status(p Progress, timeLeft string) string {
 	if t := p.Timing; t.Slow() {
 		return line + "  " + t.String()
 	}
-	names := s.order(maps.Keys(p.Estimates), nil)
+	names := s.order(maps.Keys(p.Estimates), titles.Answers(p.Titles))
 	if s.Template.Points > 1 && len(names) > 0 {
 		line += fmt.Sprintf("  point %d:", p.Point)
 	}

@@ -57,7 +57,7 @@ func (s *section) parallel(factors []factor, log bool) *parallel {
 
 // outputAxis treats the mean of an output like a factor, at the points in the table.
 func (s *section) outputAxis(o overview, log bool) factor {
-	f := factor{Name: o.Name, axis: report.Axis{Log: log}, at: make([]float64, len(s.Points))}
+	f := factor{Name: s.title(o.Name), axis: report.Axis{Log: log}, at: make([]float64, len(s.Points))}
 	for _, r := range s.Rows {
 		f.at[r.Index] = s.mean(o.Name, r.Index)
 	}

@@ -204,17 +204,17 @@ func (s *Summary) sensitivityFindings() []finding {
 	}}
 	for _, of := range s.Sensitivity[:min(len(s.Sensitivity), pageOutputs)] {
 		if len(of.Effects) > 0 {
-			list[0].Rows = append(list[0].Rows, of.leaders())
-			list = append(list, of.finding(measures, axis))
+			list[0].Rows = append(list[0].Rows, of.leaders(s.title(of.Output)))
+			list = append(list, of.finding(s.title(of.Output), measures, axis))
 		}
 	}
 	return list
 }
 
 // leaders returns the output's row in the overview.
-func (s Sensitivity) leaders() []string {
+func (s Sensitivity) leaders(title string) []string {
 	top := s.Effects[0]
-	row := []string{s.Output, withoutParams(top.Parameter), top.weight().String()}
+	row := []string{title, withoutParams(top.Parameter), top.weight().String()}
 	if len(s.Effects) == 1 {
 		return append(row, "-", "-", "-")
 	}
@@ -228,9 +228,9 @@ func (s Sensitivity) leaders() []string {
 	return append(row, withoutParams(next.Parameter), next.weight().String(), lead)
 }
 
-func (s Sensitivity) finding(measures []string, axis string) finding {
-	f := finding{Title: "What matters for " + s.Output, Output: s.Output, Columns: append([]string{"Parameter"}, measures...)}
-	c := report.Chart{Title: "Effects on " + s.Output, Y: report.Axis{Label: axis}, Shape: report.Dots,
+func (s Sensitivity) finding(title string, measures []string, axis string) finding {
+	f := finding{Title: "What matters for " + title, Output: s.Output, Columns: append([]string{"Parameter"}, measures...)}
+	c := report.Chart{Title: "Effects on " + title, Y: report.Axis{Label: axis}, Shape: report.Dots,
 		Curves: []report.Curve{{Name: measures[0]}, {Name: measures[1]}}}
 	for i, e := range s.Effects[:min(len(s.Effects), maxLines)] {
 		row := []string{withoutParams(e.Parameter), e.weight().String(), e.detail().String()}

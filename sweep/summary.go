@@ -11,7 +11,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/simnode/simnode/internal/base/resultpath"
+	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stats"
@@ -43,7 +43,7 @@ type Summary struct {
 	// Outputs are the names of all outputs: those that the sweep names, and then the others.
 	Outputs []string `json:"output_names"`
 	// Shown, unless nil, has those names in the order of the printout and the report, in which the
-	// scenario's own results precede the others.
+	// scenario's own results precede the others. Where titles are shown, their ranks go before that.
 	Shown  []string `json:"shown_outputs,omitempty"`
 	Points []Point  `json:"points"`
 	// Failures holds the first maxFailures failures. The table lists all of them.
@@ -59,20 +59,14 @@ type Summary struct {
 	// Comparison is nil unless the sweep has a baseline.
 	Comparison *Comparison `json:"comparison,omitempty"`
 	Findings
+	// Titles says how up to 500 outputs are shown. The answers come first, in the order of their ranks.
+	Titles []sim.ResultTitle `json:"titles,omitempty"`
 
 	Factors []scenario.Factor `json:"-"`
 	// bands are those that the report draws.
 	bands  []band
 	opener *opener
 	units  map[string]string
-}
-
-// withUnit returns the name of an output and, if it is known, its unit.
-func (s *Summary) withUnit(name string) string {
-	if key, found := resultpath.Find(s.units, name); found {
-		return name + " (" + s.units[key] + ")"
-	}
-	return name
 }
 
 // Point is the result at one combination of parameters.
@@ -173,7 +167,8 @@ func (e Estimate) String() string {
 // maxLines is how many estimates Print shows as text.
 const maxLines = 60
 
-// Print writes the summary as "json", or else as text with as much as fits on a screen.
+// Print writes the summary as "json", or else as text with as much as fits on a screen. The
+// format summary.Short shows only the answers, if there are any, and uses the titles.
 func (s *Summary) Print(w io.Writer, format string) error {
 	const maxShown, streetsShown = 5, 3
 	if format == "json" {
@@ -182,6 +177,10 @@ func (s *Summary) Print(w io.Writer, format string) error {
 			_, err = w.Write(data)
 		}
 		return err
+	}
+	if format != summary.Short {
+		s = new(*s)
+		s.Titles = nil
 	}
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	warmUp := ""
@@ -196,20 +195,20 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	fmt.Fprintln(t)
 	points := s.Points[:min(len(s.Points), maxLines)]
 	outputs := s.firstShown(maxLines / max(len(points), 1))
-	if s.Fit != nil || len(s.Sensitivity) > 0 {
+	if answers := titles.Answers(s.Titles); len(answers) > 0 {
+		outputs = outputs[:min(len(outputs), len(answers))]
+	}
+	switch {
+	case s.Fit != nil || len(s.Sensitivity) > 0:
 		points = nil // They are only the way to the findings.
-	} else {
-		fmt.Fprintf(t, "OUTPUT\tPOINT\tN\tMEAN [%.6g %% INTERVAL]\n", 100*s.Confidence)
+	case format == summary.Short && s.variesNothing():
+		s.printAnswers(t, outputs)
+	default:
+		s.printEstimates(t, outputs, points)
 	}
-	for _, name := range outputs {
-		for _, p := range points {
-			if o := p.Outputs[name]; o != nil {
-				fmt.Fprintf(t, "%s\t%s\t%d\t%v%s\n", summary.OneLine(s.withUnit(name)),
-					summary.OneLine(p.Label()), o.N, o.Estimate, s.estimateSuffix())
-			}
-		}
-	}
-	if len(points) < len(s.Points) || len(outputs) < len(s.Outputs) {
+	if format == summary.Short && s.variesNothing() && len(outputs) < len(s.Outputs) {
+		fmt.Fprintf(t, "(%s has all %d outputs)\n", pointsFile, len(s.Outputs))
+	} else if len(points) < len(s.Points) || len(outputs) < len(s.Outputs) {
 		fmt.Fprintf(t, "(%s has all %d points and %d outputs)\n", pointsFile, len(s.Points), len(s.Outputs))
 	}
 	if s.Comparison != nil {
@@ -230,6 +229,18 @@ func (s *Summary) Print(w io.Writer, format string) error {
 		fmt.Fprintf(t, "\nwarning: %s\n", summary.OneLine(warning))
 	}
 	return t.Flush()
+}
+
+func (s *Summary) printEstimates(w io.Writer, outputs []string, points []Point) {
+	fmt.Fprintf(w, "OUTPUT\tPOINT\tN\tMEAN [%.6g %% INTERVAL]\n", 100*s.Confidence)
+	for _, name := range outputs {
+		for _, p := range points {
+			if o := p.Outputs[name]; o != nil {
+				fmt.Fprintf(w, "%s\t%s\t%d\t%v%s\n", summary.OneLine(s.withUnit(name)),
+					summary.OneLine(p.Label()), o.N, o.Estimate, s.estimateSuffix())
+			}
+		}
+	}
 }
 
 // headingSuffix returns the suffix of a heading.
@@ -259,5 +270,8 @@ func (s *Summary) firstShown(n int) []string {
 	if s.Shown != nil {
 		names = s.Shown
 	}
+	answers := titles.Answers(s.Titles)
+	isAnswer := func(name string) bool { return slices.Contains(answers, name) }
+	names = slices.Concat(answers, slices.DeleteFunc(slices.Clone(names), isAnswer))
 	return names[:min(len(names), n)]
 }

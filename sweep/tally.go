@@ -20,6 +20,8 @@ type tally struct {
 	outputs map[string]*outputStats
 	// own is Row.Own.
 	own []string
+	// units is Row.Units.
+	units map[string]string
 	// networks names the networks that have flows in any row.
 	networks []string
 }
@@ -32,6 +34,9 @@ func (t *tally) add(r Row) {
 		return
 	}
 	t.n++
+	if r.Units != nil {
+		t.units = r.Units
+	}
 	if r.Own != nil {
 		t.own = r.Own
 	}

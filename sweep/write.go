@@ -81,6 +81,7 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 	if err := w.writeTables(ctx, dir); err != nil {
 		return nil, err
 	}
+	w.summary.Titles = d.Sweep.titles(w.summary.Outputs, d.own, w.summary.units)
 	w.summary.Unrepeatable = w.warned.unrepeatable
 	w.summary.Warnings = w.warnings(ctx)
 	if w.excerpt != nil {

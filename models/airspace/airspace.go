@@ -44,6 +44,7 @@ func Model() sim.Model {
 		Check: "Flights per day and mean airborne (Little's law) within their confidence intervals; " +
 			"detections and conflicts equal a brute-force oracle record for record.",
 		Limits:  fmt.Sprintf("At most %d aircraft airborne on average, and %d departures per day.", maxAirborne, maxDepartures),
+		Titles:  resultTitles(),
 		Version: 1,
 
 		Corrections: []string{compat.GaugeExtremes, compat.ForkWaits},

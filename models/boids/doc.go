@@ -14,6 +14,7 @@ func Model() sim.Model {
 		Source: "C. Reynolds, Flocks, herds and schools: a distributed behavioral model, SIGGRAPH 1987. " +
 			"The rules and the default sizes follow JuliaDynamics/ABMFrameworksComparison.",
 		Check:   "With either activation, every heading matches a simple loop-based implementation.",
+		Titles:  resultTitles(),
 		Version: 1,
 	}, setup)
 }

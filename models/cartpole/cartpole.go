@@ -26,6 +26,7 @@ func Model() sim.Model {
 			"It has fallen when the pole leans by more than 12 degrees, or the cart is more than 2.4 m from the middle.",
 		Source:  "A. Barto, R. Sutton and C. Anderson, \"Neuronlike adaptive elements that can solve difficult learning control problems\", 1983",
 		Check:   "the steps equal those of CartPole-v1 in Gymnasium",
+		Titles:  resultTitles(),
 		Version: 1,
 	}, setup)
 }

@@ -53,6 +53,7 @@ func Model() sim.Model {
 		Check:  "Without groups, 300 people in a box of 7 m with speed 0.03 m/s, radius 1 m and noise 2 have an order parameter of 0.820 +- 0.006.",
 		Limits: fmt.Sprintf("The density of the area, and of a group, may give a person at most %d neighbours. A route has at most %d waypoints. "+
 			"The radius and one step are each less than half the shorter side.", maxNeighbours, maxWaypoints),
+		Titles:  resultTitles(),
 		Version: 1,
 	}, setup)
 }

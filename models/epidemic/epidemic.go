@@ -33,6 +33,7 @@ func Model() sim.Model {
 			"With a latent period, an infected person is first exposed, and not yet infectious.",
 		Source:  "N. Bailey, The total size of a general stochastic epidemic, Biometrika 40, 1953",
 		Check:   "Agrees with the exact distribution of the final size; with beta 2 and gamma 1, a single case infects nobody in 1/3 of the runs.",
+		Titles:  resultTitles(),
 		Version: 1,
 
 		Corrections: []string{compat.GaugeExtremes, compat.ForkWaits},

@@ -23,6 +23,7 @@ func Model() sim.Model {
 			"SAIFI, SAIDI, CAIDI and MAIFI. Lines have no limits; there is no power flow.",
 		Source:  "IEEE Reliability Test System, IEEE Transactions on Power Apparatus and Systems 98(6), 1979",
 		Check:   "The test system's loss-of-load expectation is 9.394 h per year, as computed from its capacity outage table.",
+		Titles:  resultTitles(),
 		Version: 1,
 
 		Corrections: []string{compat.GaugeExtremes, compat.ForkWaits},

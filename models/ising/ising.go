@@ -15,6 +15,7 @@ func Model() sim.Model {
 			"The spin then flips with Glauber's probability, and notifies its four neighbours.",
 		Source:  "R. Glauber, Time-dependent statistics of the Ising model, Journal of Mathematical Physics 4, 1963.",
 		Check:   "The magnetisation agrees with Onsager's formula, which gives 0.9113 at a temperature of 2.",
+		Titles:  resultTitles(),
 		Version: 1,
 
 		Corrections: []string{compat.ForkWaits},

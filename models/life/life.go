@@ -40,6 +40,7 @@ func Model() sim.Model {
 		Check: "The r-pentomino has 121 cells at generation 100 and 116 at 1103; " +
 			"random patterns on planes and tori match a simple array implementation.",
 		Limits:  fmt.Sprintf("A grid has at most %d cells (width times height), a pattern at most %d live cells.", maxCells, MaxLive),
+		Titles:  resultTitles(),
 		Version: 1,
 
 		Corrections: []string{compat.GaugeExtremes},

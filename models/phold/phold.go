@@ -41,6 +41,7 @@ func Model() sim.Model {
 		Source:  "R. Fujimoto, Performance of Time Warp under synthetic workloads, SCS Multiconference on Distributed Simulation, 1990",
 		Check:   "The number of events agrees with renewal theory (D. Cox, 1962) within four standard deviations.",
 		Limits:  fmt.Sprintf("At most %d events in flight (entities times population).", maxInFlight),
+		Titles:  resultTitles(),
 		Version: 1,
 	}, setup)
 }

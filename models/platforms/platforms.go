@@ -47,6 +47,7 @@ func Model(own ...platform.Part) sim.Model {
 		Check:  "Scenarios reproduce those answers within their confidence intervals, and detections match a brute-force search.",
 		Limits: "At most 10 million platforms at the start, and 62 templates, each with at most 32 parts, 64 variables " +
 			"and 64 rules.",
+		Titles:  resultTitles(),
 		Version: 1,
 		Corrections: []string{
 			compat.AreaSides,

@@ -37,6 +37,7 @@ func Model() sim.Model {
 			"Without a stations table there is one station.",
 		Source:  "J. Jackson, Networks of waiting lines, Operations Research 5, 1957",
 		Check:   "Agrees with the formulas for M/M/1, M/M/1/K, M/G/1, Erlang A, B and C, Cobham's priorities, Jackson networks and mean value analysis.",
+		Titles:  resultTitles(),
 		Version: 1,
 
 		Corrections: []string{compat.GaugeExtremes, compat.ForkWaits},

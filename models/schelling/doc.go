@@ -14,6 +14,7 @@ func Model() sim.Model {
 			"The rules and the default sizes follow JuliaDynamics/ABMFrameworksComparison.",
 		Check: "The number of happy people agrees with the hypergeometric distribution in the first step, " +
 			"and with a simple loop-based implementation in later steps.",
+		Titles:  resultTitles(),
 		Version: 1,
 	}, setup)
 }

@@ -23,6 +23,7 @@ func Model() sim.Model {
 		Check: "On a ring, the flow matches the exact solution for a top speed of 1 and for no slowdown, " +
 			"and the published maximum of 0.318 for a top speed of 5 and a slowdown of 0.5.",
 		Limits:  "All lanes together have at most 100 million cells.",
+		Titles:  resultTitles(),
 		Version: 1,
 
 		Corrections: []string{compat.DoubledRoads, ruleset.TrafficMaps.String()},

@@ -49,6 +49,7 @@ func Model() sim.Model {
 		Source: "A. Alexandridis, D. Vakalis, C. Siettos, G. Bafas, A cellular automata model for forest fire spread prediction, " +
 			"Applied Mathematics and Computation 204, 2008.",
 		Check:   "On flat ground without wind, the fire crosses half of all large squares at the threshold of site percolation, a density of 0.5927.",
+		Titles:  resultTitles(),
 		Version: 1,
 
 		Corrections: []string{compat.TerrainSystems, ruleset.MapUnits.String()},

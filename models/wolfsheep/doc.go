@@ -13,6 +13,7 @@ func Model() sim.Model {
 		Source: "U. Wilensky, NetLogo Wolf Sheep Predation model, 1997. " +
 			"The rules and the default sizes follow JuliaDynamics/ABMFrameworksComparison.",
 		Check:   "The mean populations agree with a simple loop-based implementation.",
+		Titles:  resultTitles(),
 		Version: 1,
 	}, setup)
 }

@@ -152,6 +152,13 @@ def test_an_interrupted_run_is_saved_and_resumes_to_the_same_result(caplog):
         assert result.timeline.equals(whole.timeline)
 
 
+def test_the_notebook_view_begins_with_the_answers():
+    title = {"title": "<b>Served", "unit": "people", "doc": "So many.", "rank": 1}
+    result = simnode.run({"model": "queue", "end": "1 h", "titles": {"visits": title}})
+    cells = ["&lt;b&gt;Served", result.results["visits"], "people", "So many.", "visits"]
+    assert "<tbody><tr>" + "".join(f"<td>{cell}</td>" for cell in cells) in result._repr_html_()
+
+
 def test_the_notebook_view_escapes_text():
     Path("<b>.yaml").write_text("model: queue\nend: 1 s\n")
     with pytest.warns(simnode.SimnodeWarning):

@@ -12,6 +12,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
 	"github.com/simnode/simnode/internal/base/oserror"
@@ -33,6 +34,8 @@ type Console struct {
 	stdoutFile *os.File
 	// progressJSON is set by --progress-json.
 	progressJSON bool
+	// full is set by --full.
+	full bool
 	// warned holds the warnings that were printed before the run.
 	warned []string
 }
@@ -98,6 +101,20 @@ func (c *Console) printFacts(facts [][2]string) error {
 func (c *Console) onTerminal() bool {
 	f, ok := c.Stderr.(*os.File)
 	return ok && enableEscapes(f)
+}
+
+// AddFull adds the flag --full to a command that prints the summary of a run or a sweep.
+func (c *Console) AddFull(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&c.full, "full", false,
+		"print the full summary on a terminal too, with results under their paths, as for a pipe or file")
+}
+
+// SummaryFormat returns the format in which a summary is printed, given the value of --output.
+func (c *Console) SummaryFormat(output string) string {
+	if output == "text" && !c.full && c.stdoutFile != nil && term.IsTerminal(int(c.stdoutFile.Fd())) {
+		return summary.Short
+	}
+	return output
 }
 
 // sharesOutput reports whether standard output and standard error go to one terminal, pipe or file.

@@ -72,6 +72,7 @@ func (e *Env) rank(ctx context.Context, config server.Config, f *jobFlags, forma
 	p := e.NewProgress(f.quiet)
 	f.File, f.Warn = e.Locate(f.File), e.warnWith(p.Say)
 	s, err := server.RunRank(ctx, config, f.Options, p.update)
+	e.full = true // the output of a node is a log
 	if err = e.printSummary(s, err, format); errors.Is(err, ErrInterrupted) {
 		return fmt.Errorf("%w by simnode stop at %v; its results so far are written, and new ranks would continue from the last checkpoint", err, s.End)
 	}

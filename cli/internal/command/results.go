@@ -23,6 +23,7 @@ status no longer lists.
 		Args: oneJob,
 	}
 	cmd.Flags().StringVar(&dir, "out", "", "download the files to `DIR`, created if missing; replaces the files of an earlier run and leaves others alone")
+	e.AddFull(cmd)
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		if err := NotEmpty(cmd.Flags(), "out"); err != nil {
 			return err
@@ -42,6 +43,6 @@ status no longer lists.
 		if err != nil {
 			return err
 		}
-		return s.Print(e.Stdout, f.format.Text)
+		return s.Print(e.Stdout, e.SummaryFormat(f.format.Text))
 	})
 }

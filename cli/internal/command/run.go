@@ -62,6 +62,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store 
 	flags.BoolVar(&f.Resume, "resume", false, "continue this run if --data or --archive contains it, and start it otherwise")
 	f.addLocal(flags)
 	e.addProgressJSON(cmd)
+	e.AddFull(cmd)
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		f.File = e.Locate(args[0])
 		if err := cmp.Or(f.Parse(flags), f.checkData(flags)); err != nil {
@@ -164,7 +165,7 @@ func (e *Env) printSummary(s *summary.Summary, err error, format string) error {
 	if err != nil {
 		return err
 	}
-	if err := e.WithoutRepeats(s, format).Print(e.Stdout, format); err != nil || !s.Interrupted {
+	if err := e.WithoutRepeats(s, format).Print(e.Stdout, e.SummaryFormat(format)); err != nil || !s.Interrupted {
 		return err
 	}
 	return ErrInterrupted

@@ -68,7 +68,7 @@ func (e *Env) printSweep(ctx context.Context, job *session.Job, last session.Pro
 	s, err := job.SweepResults(ctx, out)
 	if last.Reason != "" || last.Phase == control.Failed { // it has partial results or none
 		if err == nil {
-			err = s.Print(e.Stdout, format)
+			err = s.Print(e.Stdout, e.SummaryFormat(format))
 		}
 		if told, ok := errors.AsType[*api.Error](err); err != nil && (!ok || told.Kind != api.NotFound) {
 			e.Notify(err.Error())
@@ -82,7 +82,7 @@ func (e *Env) printSweep(ctx context.Context, job *session.Job, last session.Pro
 	if err != nil {
 		return err
 	}
-	if err := s.Print(e.Stdout, format); err != nil || s.Failed < s.Runs {
+	if err := s.Print(e.Stdout, e.SummaryFormat(format)); err != nil || s.Failed < s.Runs {
 		return err
 	}
 	return errors.New("every run failed")

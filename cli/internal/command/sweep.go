@@ -136,6 +136,7 @@ Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a
 		"make the commands for repeating runs refer to as-run.yaml in --out; use it if the input files are temporary")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
 	e.addProgressJSON(cmd)
+	e.AddFull(cmd)
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		return e.sweepFile(cmd, f, args[0])
 	})
@@ -283,7 +284,7 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	}
 	if result != nil && f.format.Text != "json" {
 		result.Warnings = e.unrepeated(result.Warnings)
-		printed := result.Print(e.Stdout, f.format.Text)
+		printed := result.Print(e.Stdout, e.SummaryFormat(f.format.Text))
 		files := strings.Join(append(result.Files(), asrun.Scenario), ", ")
 		if printed == nil {
 			took := time.Since(p.made).Round(10 * time.Millisecond)

@@ -87,6 +87,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 	}
 	f := e.releaseFlags(cmd)
 	format := command.FormatFlag(cmd)
+	e.AddFull(cmd)
 	cmd.Flags().StringVar(&out, "out", "", "fetch the results to `DIR` (default out/NAME)")
 	cmd.Flags().BoolVar(&quiet, "no-progress", false, "do not show progress")
 	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, kube *kubeFlags, args []string) error {
@@ -179,6 +180,7 @@ results so far and exits with 130.
 		Args: oneRelease,
 	}
 	format, store := command.FormatFlag(cmd), newStoreFlags(cmd, true)
+	e.AddFull(cmd)
 	cmd.Flags().StringVar(&out, "out", "", "fetch the results to `DIR` (default out/NAME)")
 	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, kube *kubeFlags, args []string) error {
 		if err := command.NotEmpty(cmd.Flags(), "out"); err != nil {
@@ -240,13 +242,13 @@ func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.J
 		if err != nil {
 			return err
 		}
-		return e.WithoutRepeats(s, format).Print(e.Stdout, format)
+		return e.WithoutRepeats(s, format).Print(e.Stdout, e.SummaryFormat(format))
 	}
 	var s sweep.Summary
 	if err := json.Unmarshal(text, &s); err != nil {
 		return fmt.Errorf("%s is not the summary of a sweep: %w", filepath.Join(dir, summary.File), err)
 	}
-	if err = s.Print(e.Stdout, format); err == nil && format != "json" {
+	if err = s.Print(e.Stdout, e.SummaryFormat(format)); err == nil && format != "json" {
 		err = e.Printf("\n%s has %s\n", dir, strings.Join(s.Files(), ", "))
 	}
 	return err

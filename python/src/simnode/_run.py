@@ -16,6 +16,7 @@ from ._program import StrPath
 from ._progress import Progress, ProgressOption, display_for
 from ._scenario import Scenario
 from ._tables import Table, Tables
+from ._titles import Titles
 from ._values import Duration, duration_text, set_texts, warm_up_texts
 
 
@@ -58,7 +59,13 @@ class RunResult:
         )
         if self.tables:
             facts += f"; tables: {', '.join(self.tables)}"
-        body = _html.table(["result", "value"], list(_html.flatten(self.results)))
+        titles = Titles(self.summary)
+        values = dict(_html.flatten(self.results)) | self.summary.get("series_values", {})
+        rows = [
+            [titles.name(path), values[path], *titles.cells(path)]
+            for path in titles.in_order(values)
+        ]
+        body = _html.table(["result", "value", *titles.header], rows)
         return _html.page(self.model, facts, body, self.warnings)
 
 

@@ -17,6 +17,7 @@ from ._program import StrPath
 from ._progress import Progress, ProgressOption, display_for
 from ._scenario import Scenario
 from ._tables import Table, Tables, as_table
+from ._titles import Titles
 from ._values import Duration, duration_text, set_texts, warm_up_texts, yaml_text
 
 
@@ -107,12 +108,16 @@ class SweepResult:
             f"seed {self.seed}, {self.run_count:,} runs at {len(points):,} points, "
             f"{self.failed_count:,} failed; {100 * self.confidence:g} % confidence intervals"
         )
-        rows = [
-            [*point["params"].values(), name, output["n"], output["mean"], *output["interval"]]
-            for point in points
-            for name, output in point["outputs"].items()
-        ]
+        titles = Titles(self.summary)
+        rows = []
+        for path in titles.in_order(self.summary.get("shown_outputs", self.outputs)):
+            for point in points:
+                output = point["outputs"][path]
+                estimate = [output["n"], output["mean"], *output["interval"]]
+                values = point["params"].values()
+                rows.append([*values, titles.name(path), *estimate, *titles.cells(path)])
         header = [*(points[0]["params"] if points else ()), "output", "n", "mean", "low", "high"]
+        header += titles.header
         return _html.page(self.model, facts, _html.table(header, rows), self.warnings)
 
 

@@ -16,6 +16,7 @@ export function JobDetails(props: { page: Host; watcher: Watcher; job: Job }): J
   const { members = [], progress = {} } = job;
   const nodes = members.length > mostNamedNodes ? formatNumber(members.length) : members.join(", ");
   const rate = Math.round(progress.eventsPerS ?? 0);
+  const wallS = details?.elapsed_ms ? details.elapsed_ms / 1000 : progress.wallS;
   const facts = Object.entries({
     Progress: describeExtent(job),
     "Limited by": limitOf(job, watcher.nodes, watcher.speed(job)),
@@ -23,7 +24,7 @@ export function JobDetails(props: { page: Host; watcher: Watcher; job: Job }): J
     Events:
       progress.events &&
       `${formatNumber(Number(progress.events))} in all, ${formatNumber(rate)} per second`,
-    "Wall time": progress.wallS && formatDuration(progress.wallS),
+    "Wall time": wallS && formatDuration(wallS),
     Nodes: nodes,
     Regions: job.regions,
     Owner: job.owner,

@@ -1,16 +1,28 @@
 import type { JSX } from "preact";
 import { formatNumber } from "../format";
-import type { Estimate, FailedRun, Job, SweepSummary, Trend } from "./answers";
+import { answersFirst, byResult, shortName, type Title } from "../results/outcome";
+import { ResultName } from "../results/Tables";
+import type { Estimate, FailedRun, Job, OutputTrend, SweepSummary, Trend } from "./answers";
 import { List } from "./parts";
 
-function formatEstimate({ mean, interval: [low, high] }: Estimate): string {
+function formatEstimate({ mean, interval: [low, high] }: Estimate, title?: Title): string {
   if (mean === null) return "–";
-  if (low === null || high === null || low >= high) return formatNumber(mean, 6);
+  const unit = title?.unit ? ` ${title.unit}` : "";
+  if (low === null || high === null || low >= high) return formatNumber(mean, 6) + unit;
   // The mean gets as many digits as it takes to show two of the interval's width.
   const needed = Math.ceil(Math.log10(Math.abs(mean) / (high - low))) + 2;
   const digits = Math.min(Math.max(needed, 3), 12);
   const format = (value: number): string => formatNumber(value, digits);
-  return `${format(mean)} [${format(low)}, ${format(high)}]`;
+  return `${format(mean)}${unit} [${format(low)}, ${format(high)}]`;
+}
+
+function describePoint(point: number, label?: string): string {
+  return label ? `${point} (${label})` : String(point);
+}
+
+/** labelOf lists the values of a point, as sweep.Point.Label does. */
+function labelOf(params?: object | null): string {
+  return Object.entries(params ?? {}).map(([path, value]) => `${shortName(path)}=${value}`).join(", ");
 }
 
 function describeConfidence(confidence: number): string {
@@ -19,14 +31,14 @@ function describeConfidence(confidence: number): string {
 
 /** Estimates shows how the intervals of a running sweep have narrowed. */
 export function Estimates({ trend }: { trend: Trend }): JSX.Element {
-  const row = ({ name, estimates }: { name: string; estimates: Estimate[] }): JSX.Element => {
+  const row = ({ name, title, estimates }: OutputTrend): JSX.Element => {
     const last = estimates[estimates.length - 1];
     return (
       <tr key={name}>
         <th scope="row" class="text">
-          {name}
+<ResultName path={name} title={title} />
         </th>
-        <td>{formatEstimate(last)}</td>
+        <td>{formatEstimate(last, title)}</td>
         <td>{formatNumber(last.n)}</td>
         <td>
           <Band estimates={estimates} />
@@ -37,10 +49,10 @@ export function Estimates({ trend }: { trend: Trend }): JSX.Element {
   return (
     <List
       title="Estimates"
-      note={`at point ${trend.point}, with ${describeConfidence(trend.confidence)}`}
+      note={`at point ${describePoint(trend.point, trend.label)}, with ${describeConfidence(trend.confidence)}`}
       columns={["Output", "Mean", "Runs", "As the runs grow"]}
       items={trend.outputs ?? []}
-      text={({ name }) => name}
+      text={({ name, title }) => `${name} ${title?.title ?? ""}`}
       row={row}
       empty="There are no estimates yet."
     />
@@ -75,9 +87,9 @@ function Band({ estimates }: { estimates: Estimate[] }): JSX.Element | null {
 export function FailedRuns({ job, runs }: { job: Job; runs: FailedRun[] }): JSX.Element | null {
   if (!runs.length) return null;
   const failed = Number(job.progress?.sweep?.failed ?? 0);
-  const row = ({ point, replication, error, command }: FailedRun): JSX.Element => (
+  const row = ({ point, label, replication, error, command }: FailedRun): JSX.Element => (
     <tr key={`${point} ${replication}`}>
-      <td>{point}</td>
+      <td class="text">{describePoint(point, label)}</td>
       <td>{replication}</td>
       <td class="text">
         {error}
@@ -98,10 +110,12 @@ export function FailedRuns({ job, runs }: { job: Job; runs: FailedRun[] }): JSX.
 }
 
 export function SweepResults({ job, summary }: { job: Job; summary: SweepSummary }): JSX.Element {
-  const names = summary.shown_outputs ?? summary.output_names;
+  const titles = byResult(summary.titles);
+  const names = answersFirst(titles, summary.shown_outputs ?? summary.output_names);
+  const failures = (summary.failures ?? []).map((run) => ({
+    ...run, label: labelOf(summary.points?.find(({ point }) => point === run.point)?.params) }));
   const rows = (summary.points ?? []).flatMap(({ point, params, outputs }) => {
-    const values = Object.entries(params ?? {}).map(([path, value]) => `${path}=${value}`);
-    const label = [point, ...values].join(" ");
+const label = describePoint(point, labelOf(params));
     return names.flatMap((name) =>
       outputs && Object.hasOwn(outputs, name) ? [{ label, name, estimate: outputs[name] }] : [],
     );
@@ -113,18 +127,18 @@ export function SweepResults({ job, summary }: { job: Job; summary: SweepSummary
         note={`with ${describeConfidence(summary.confidence)}`}
         columns={["Point", "Output", "Mean", "Runs"]}
         items={rows}
-        text={({ label, name }) => `${label} ${name}`}
+        text={({ label, name }) => `${label} ${name} ${titles.get(name)?.title ?? ""}`}
         row={({ label, name, estimate }) => (
           <tr key={`${label} ${name}`}>
             <td class="text">{label}</td>
-            <td class="text">{name}</td>
-            <td>{formatEstimate(estimate)}</td>
+            <td class="text"><ResultName path={name} title={titles.get(name)} /></td>
+            <td>{formatEstimate(estimate, titles.get(name))}</td>
             <td>{formatNumber(estimate.n)}</td>
           </tr>
         )}
         empty="No run has succeeded."
       />
-      <FailedRuns job={job} runs={summary.failures ?? []} />
+      <FailedRuns job={job} runs={failures} />
     </>
   );
 }

@@ -1,4 +1,5 @@
 // What a node answers about its cluster. The API's JSON omits zeros, and has 64-bit integers as text.
+import type { Title } from "../results/outcome";
 
 /** Status mirrors StatusResponse of simnode.proto, as Job, Progress and Node do their messages. */
 export interface Status {
@@ -61,6 +62,7 @@ export interface Details {
   lost?: { name: string; role: string; time_ms: number }[];
   history?: Milestone[];
   sweep?: Trend;
+  elapsed_ms?: number;
 }
 
 export interface Usage {
@@ -80,9 +82,16 @@ export interface Milestone {
 
 export interface Trend {
   point: number;
+  label?: string;
   confidence: number;
-  outputs?: { name: string; estimates: Estimate[] }[];
+  outputs?: OutputTrend[];
   failures?: FailedRun[];
+}
+
+export interface OutputTrend {
+  name: string;
+  title?: Title;
+  estimates: Estimate[];
 }
 
 export interface Estimate {
@@ -93,6 +102,7 @@ export interface Estimate {
 
 export interface FailedRun {
   point: number;
+  label?: string;
   replication: number;
   error: string;
   command?: string;
@@ -103,6 +113,7 @@ export interface SweepSummary {
   confidence: number;
   output_names: string[];
   shown_outputs?: string[];
+  titles?: Title[];
   points:
     | { point: number; params: object | null; outputs: Record<string, Estimate> | null }[]
     | null;

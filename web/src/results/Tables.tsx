@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { formatDuration, formatNumber, minute } from "../format";
-import { flatten, type Outcome, shortName } from "./outcome";
+import { answersFirst, byResult, flatten, type Outcome, shortName, type Title } from "./outcome";
 
 /** mostRows keeps the page quick for a model with a result for each entity. */
 const mostRows = 200;
@@ -25,22 +25,36 @@ function difference(a: unknown, b: unknown): string {
   return (b > a ? "+" : "") + formatNumber(b - a);
 }
 
+/** ResultName shows the title of a result above its path, and its sentence as a tooltip. */
+export function ResultName({ path, title }: { path: string; title?: Title }): JSX.Element {
+  const steps = path.split(/(?=\.)/).flatMap((part, i) => (i ? [<wbr key={part} />, part] : part));
+  const hasTitle = title?.title && title.title !== path;
+  return (
+    <div title={title?.doc}>
+      {hasTitle && title.title}
+      <div class={hasTitle ? "muted" : undefined}>{steps}</div>
+    </div>
+  );
+}
+
 export function ResultTable({ first, second }: Pair): JSX.Element {
   const [filter, setFilter] = useState("");
   const [a, b] = useMemo(
-    () => [first.summary, second.summary].map((s) => new Map(flatten(s?.results))),
+    () => [first.summary, second.summary].map((s) => new Map([...flatten(s?.results), ...flatten(s?.series_values)])),
     [first.summary, second.summary],
   );
   const own = (first.summary ?? second.summary)?.own_results;
+  const listed = (first.summary ?? second.summary)?.titles;
+  const titles = useMemo(() => byResult(listed), [listed]);
   const names = useMemo(
-    () => [...new Set([...(own ?? []), ...a.keys(), ...b.keys()])],
-    [own, a, b],
+    () => answersFirst(titles, [...(own ?? []), ...a.keys(), ...b.keys()]),
+    [titles, own, a, b],
   );
   const units = useMemo(
     () => [first.summary, second.summary].map((s) => new Map(Object.entries(s?.units ?? {}))),
     [first.summary, second.summary],
   );
-  const found = names.filter((name) => name.toLowerCase().includes(filter.toLowerCase()));
+  const found = names.filter((name) => `${name} ${titles.get(name)?.title ?? ""}`.toLowerCase().includes(filter.toLowerCase()));
   const spans = useMemo(
     () => [first.summary, second.summary].map((s) => new Map(Object.entries(s?.spans ?? {}))),
     [first.summary, second.summary],
@@ -48,11 +62,11 @@ export function ResultTable({ first, second }: Pair): JSX.Element {
   const row = (name: string, x: unknown, y: unknown): JSX.Element => (
     <tr key={name}>
       <th scope="row">
-        {name.split(/(?=\.)/).flatMap((part, i) => (i ? [<wbr key={part} />, part] : part))}
+        <ResultName path={name} title={titles.get(name)} />
       </th>
       {(second.id ? [x, y] : [x]).map((value, i) => (
         <td key={i ? "second" : "first"} class={typeof value} title={String(value ?? "")}>
-          {text(value, units[i].get(name))}
+          {text(value, units[i].get(name) ?? titles.get(name)?.unit)}
           {spans[i].has(name) && <div class="muted">{spans[i].get(name)}</div>}
         </td>
       ))}

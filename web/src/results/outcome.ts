@@ -26,10 +26,31 @@ export interface Recipe {
   origin?: string;
 }
 
+/** Title mirrors sim.ResultTitle. In a list of titles, the answers come first. */
+export interface Title {
+  result: string;
+  title?: string;
+  unit?: string;
+  doc?: string;
+  rank?: number;
+}
+
+export function byResult(titles: Title[] = []): Map<string, Title> {
+  return new Map(titles.map((title) => [title.result, title]));
+}
+
+/** answersFirst returns the paths of the answers, followed by the other names. */
+export function answersFirst(titles: Map<string, Title>, names: string[]): string[] {
+  const answers = [...titles.values()].filter(({ rank }) => rank).map(({ result }) => result);
+  return [...new Set([...answers, ...names])];
+}
+
 /** Summary is the part of summary.json that the page shows. */
 export interface Summary {
   results: unknown;
   own_results?: string[];
+  titles?: Title[];
+  series_values?: Record<string, number | null>;
   units?: Record<string, string>;
   spans?: Record<string, string>;
   warnings?: string[];

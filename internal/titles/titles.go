@@ -1,0 +1,217 @@
+// Package titles applies the titles of a model and of a scenario to the results that a run or a
+// sweep has produced.
+package titles
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/base/resultpath"
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/sim"
+)
+
+// mostListed keeps a summary small if a model has a result for each entity.
+const mostListed = 500
+
+// anyKey is the step of a pattern that stands for any one key.
+const anyKey = "*"
+
+// Set is all that decides how results are shown.
+type Set struct {
+	// Model and Scenario are the titles as they were declared. Each field of a scenario's title
+	// overrides the model's.
+	Model, Scenario []sim.ResultTitle
+	// Asked names the results that precede all others, such as the outputs that a sweep names.
+	Asked []string
+	// Own and Units are those of sim.ResultsInfo. No title overrides such a unit.
+	Own   []string
+	Units map[string]string
+}
+
+// Apply returns a title for each of the paths that has one. The answers come first, with ranks
+// from 1: those asked for, those that the scenario ranks, its own results, and those that the model
+// ranks. An answer may have an empty Title. The list is nil if no title applies.
+func (s Set) Apply(paths []string) (list []sim.ResultTitle) {
+	if !slices.ContainsFunc(paths, s.covers) {
+		return nil
+	}
+	unlisted := make(map[string]bool, len(paths))
+	for _, path := range paths {
+		unlisted[path] = true
+	}
+	answers := slices.Concat(s.Asked, ranked(s.Scenario, paths), s.Own, ranked(s.Model, paths))
+	for i, path := range slices.Concat(answers, paths) {
+		isAnswer := i < len(answers)
+		if len(list) == mostListed || !unlisted[path] || !isAnswer && !s.covers(path) {
+			continue
+		}
+		delete(unlisted, path)
+		t := s.of(path)
+		if isAnswer {
+			t.Rank = len(list) + 1
+		}
+		list = append(list, t)
+	}
+	return list
+}
+
+func (s Set) covers(path string) bool {
+	applies := func(t sim.ResultTitle) bool { return within(t.Result, path) }
+	return slices.ContainsFunc(s.Scenario, applies) || slices.ContainsFunc(s.Model, applies)
+}
+
+// of returns the title of a single value, without a rank.
+func (s Set) of(path string) sim.ResultTitle {
+	title := sim.ResultTitle{Result: path}
+	if key, found := resultpath.Find(s.Units, path); found {
+		title.Unit = s.Units[key]
+	}
+	for _, t := range slices.Concat(closestFirst(s.Scenario, path), closestFirst(s.Model, path)) {
+		keys, rest, _ := match(t.Result, path)
+		if title.Title == "" && t.Title != "" {
+			title.Title = memberTitle(t.Title, keys, rest)
+		}
+		if sharesUnit(rest) {
+			title.Unit = cmp.Or(title.Unit, t.Unit)
+		}
+		title.Doc = cmp.Or(title.Doc, t.Doc)
+	}
+	return title
+}
+
+// Declared returns the title that was written for exactly this result or group, or "".
+func (s Set) Declared(path string) string {
+	for _, t := range slices.Concat(closestFirst(s.Scenario, path), closestFirst(s.Model, path)) {
+		if _, rest, _ := match(t.Result, path); rest == "" && t.Title != "" {
+			return t.Title
+		}
+	}
+	return ""
+}
+
+// Warnings names the scenario's titles and units that have no effect on a run with these results.
+func (s Set) Warnings(paths []string) (warnings []string) {
+	for _, t := range s.Scenario {
+		// A label need not occur in every run, and neither need a result that the model titles.
+		series, _, _ := strings.Cut(t.Result, "."+resultpath.ByLabel+".")
+		exists := slices.ContainsFunc(paths, func(path string) bool { return within(series, path) })
+		mayExist := slices.ContainsFunc(s.Model, func(m sim.ResultTitle) bool { return m.Result == series })
+		if !exists && !mayExist {
+			help := "use a path such as wait.mean; --full lists the results"
+			if near := spelling.Nearest(t.Result, paths[:min(len(paths), mostListed)]); near != "" {
+				help = fmt.Sprintf("did you mean %q?", near)
+			}
+			warnings = append(warnings, fmt.Sprintf("titles: the run has no result %q: %s", t.Result, help))
+		}
+		for _, path := range members(t.Result, paths) {
+			if key, found := resultpath.Find(s.Units, path); found && t.Unit != "" && t.Unit != s.Units[key] {
+				warnings = append(warnings, fmt.Sprintf("titles: the unit %q is ignored, because %s is in %s: "+
+					"to convert a value, define a result that ends with \"in UNIT\"", t.Unit, path, s.Units[key]))
+				break
+			}
+		}
+	}
+	return warnings
+}
+
+// Find returns the entry for a path in a list from Apply. Its Title is the path if it has no other.
+func Find(list []sim.ResultTitle, path string) sim.ResultTitle {
+	found := sim.ResultTitle{Result: path}
+	if i := slices.IndexFunc(list, func(t sim.ResultTitle) bool { return t.Result == path }); i >= 0 {
+		found = list[i]
+	}
+	found.Title = cmp.Or(found.Title, path)
+	return found
+}
+
+// Answers returns the paths of the answers in a list from Apply.
+func Answers(list []sim.ResultTitle) (paths []string) {
+	for _, t := range list {
+		if t.Rank > 0 {
+			paths = append(paths, t.Result)
+		}
+	}
+	return paths
+}
+
+// ranked returns the paths to which some titles give a rank, in the order of the ranks.
+func ranked(declared []sim.ResultTitle, paths []string) (answers []string) {
+	byRank := func(a, b sim.ResultTitle) int { return cmp.Compare(a.Rank, b.Rank) }
+	for _, t := range slices.SortedStableFunc(slices.Values(declared), byRank) {
+		if t.Rank > 0 {
+			answers = append(answers, members(t.Result, paths)...)
+		}
+	}
+	return answers
+}
+
+// members returns the paths that stand for a pattern: its mean if it has one, and otherwise all.
+func members(pattern string, paths []string) []string {
+	var all, means []string
+	for _, path := range paths {
+		switch _, rest, ok := match(pattern, path); {
+		case rest == "mean":
+			means = append(means, path)
+		case ok:
+			all = append(all, path)
+		}
+	}
+	if len(means) > 0 {
+		return means
+	}
+	return all
+}
+
+// closestFirst returns the titles that apply to a path. Those with more named steps come first.
+func closestFirst(declared []sim.ResultTitle, path string) (found []sim.ResultTitle) {
+	for _, t := range declared {
+		if within(t.Result, path) {
+			found = append(found, t)
+		}
+	}
+	named := func(t sim.ResultTitle) int { return strings.Count(t.Result, ".") - strings.Count(t.Result, anyKey) }
+	slices.SortStableFunc(found, func(a, b sim.ResultTitle) int { return named(b) - named(a) })
+	return found
+}
+
+func within(pattern, path string) bool {
+	_, _, ok := match(pattern, path)
+	return ok
+}
+
+// match reports whether a pattern names a path or a group that contains it. It returns the keys for
+// which anyKey stands, and the rest of the path within the group.
+func match(pattern, path string) (keys []string, rest string, ok bool) {
+	rest = path
+	for step := range strings.SplitSeq(pattern, ".") {
+		var key string
+		key, rest, _ = strings.Cut(rest, ".")
+		if step == anyKey && key != "" && key != resultpath.ByLabel {
+			keys = append(keys, key)
+		} else if step != key || key == "" {
+			return nil, "", false
+		}
+	}
+	return keys, rest, true
+}
+
+// memberTitle extends a title by what match has returned, as in "Wait (desk), red, mean".
+func memberTitle(title string, keys []string, rest string) string {
+	if len(keys) > 0 {
+		title += " (" + strings.Join(keys, ".") + ")"
+	}
+	if rest != "" {
+		title += ", " + strings.ReplaceAll(strings.TrimPrefix(rest, resultpath.ByLabel+"."), ".", ", ")
+	}
+	return title
+}
+
+// sharesUnit reports whether a member has the unit of its group. Some statistics of series and of
+// intervals have another.
+func sharesUnit(member string) bool {
+	last := member[strings.LastIndex(member, ".")+1:]
+	return !slices.Contains([]string{"count", "sum", "variance", "confidence", "warmup_s"}, last)
+}

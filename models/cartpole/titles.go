@@ -1,0 +1,12 @@
+package cartpole
+
+import "github.com/simnode/simnode/sim"
+
+func resultTitles() []sim.ResultTitle {
+	return []sim.ResultTitle{
+		{Result: "steps", Title: "Time upright", Unit: "steps", Rank: 1,
+			Doc: "The steps until the pole fell or the run ended, averaged over the carts."},
+		{Result: "fallen", Title: "Carts that failed", Rank: 2,
+			Doc: "The carts whose pole fell, or that left the track."},
+	}
+}

@@ -1,0 +1,22 @@
+package traffic
+
+import "github.com/simnode/simnode/sim"
+
+func resultTitles() []sim.ResultTitle {
+	return []sim.ResultTitle{
+		{Result: "speed_km_h", Title: "Mean speed", Unit: "km/h", Rank: 1,
+			Doc: "The speed of all vehicles, including those that stand."},
+		{Result: "flow", Title: "Flow", Unit: "vehicles a second", Rank: 2,
+			Doc: "The vehicles that pass the average point of a lane."},
+		{Result: "density", Title: "Density", Unit: "vehicles a cell", Rank: 3,
+			Doc: "The share of the road that vehicles occupy."},
+		{Result: "trip_s", Title: "Mean trip time", Unit: "s", Rank: 4,
+			Doc: "The duration of the trips that have ended."},
+		{Result: "trips", Title: "Trips", Rank: 5,
+			Doc: "The trips that have ended since the warm-up."},
+		{Result: "speed", Title: "Mean speed in cells", Unit: "cells a step"},
+		{Result: "vehicles", Title: "Vehicles"},
+		{Result: "cells", Title: "Length of all lanes", Unit: "cells"},
+		{Result: "unreachable", Title: "Unreachable destinations"},
+	}
+}

@@ -1,0 +1,89 @@
+package summary
+
+import (
+	"bytes"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"text/tabwriter"
+
+	"github.com/simnode/simnode/record/report"
+)
+
+// Short is the format for a person at a terminal: the answers under their titles, and little else.
+// Unlike the lines of the format "text", its lines may change from release to release.
+const Short = "short"
+
+const (
+	shortAnswers  = 12
+	shortWarnings = 5
+	// worthSaving is the wall time in seconds from which a remark on speed is worth reading.
+	worthSaving = 10
+)
+
+// shortText returns the summary in the format Short.
+func (s *Summary) shortText() ([]byte, error) {
+	values, err := s.values()
+	if err != nil {
+		return nil, err
+	}
+	var b bytes.Buffer
+	fmt.Fprintf(&b, "%s: model %s, seed %d\n\n", oneLine(s.Scenario), oneLine(s.Model), s.Seed)
+	answers := s.answers(shortAnswers)
+	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	for _, path := range answers {
+		f := s.answer(path, values)
+		fmt.Fprintf(table, "  %s:\t%s\n", OneLine(f.Name), OneLine(f.Value))
+	}
+	if more := len(values) - len(answers); more > 0 {
+		fmt.Fprintf(table, "  (%s; see --full)\n", counted(uint64(more), "more result"))
+	}
+	if len(values) > 0 {
+		fmt.Fprintln(table)
+	}
+	_ = table.Flush() // a buffer takes everything
+	s.printWarnings(&b, shortWarnings)
+	printFacts(&b, s.shortFacts())
+	s.printMeasurements(&b)
+	return b.Bytes(), nil
+}
+
+// shortFacts chooses among the facts, and adds where to read on.
+func (s *Summary) shortFacts() []report.Fact {
+	kept := append(s.usefulRemarks(),
+		"end", "warm-up", "events", "digest", "wall", "pace", "lateness", "balance")
+	facts := slices.DeleteFunc(s.facts(), func(f report.Fact) bool { return !slices.Contains(kept, f.Name) })
+	if i := slices.IndexFunc(s.Outputs, func(path string) bool { return filepath.Base(path) == Page }); i >= 0 {
+		return append(facts, report.Fact{Name: "report", Value: s.Outputs[i]})
+	}
+	if n := len(s.Outputs); n > 0 {
+		return append(facts, report.Fact{Name: "outputs", Value: filepath.Dir(s.Outputs[n-1])})
+	}
+	return facts
+}
+
+// usefulRemarks names the facts about speed on which a user could act to save real time.
+func (s *Summary) usefulRemarks() (names []string) {
+	l := s.Limit
+	if l == nil || l.WaitingFor == "pace" || l.WaitingFor == "participants" {
+		return nil
+	}
+	costly := func(share float64) bool { return share*s.Wall >= worthSaving }
+	if l.By != "handlers" && costly(1-l.Handlers) {
+		names = append(names, "limited by")
+		if l.By == "waiting" || l.By == "ghosts" {
+			names = append(names, "regions", "workers", "layout")
+		}
+	}
+	const gainOfSpeculation = 0.5 // that of a second worker, at best
+	if l.Sync != nil && l.Sync.WouldPay && costly(gainOfSpeculation) {
+		names = append(names, "sync")
+	}
+	if costly(l.Ghosts) {
+		names = append(names, "copies")
+	}
+	if costly(l.Recording) {
+		names = append(names, "samples")
+	}
+	return names
+}

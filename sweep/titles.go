@@ -1,0 +1,103 @@
+package sweep
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/simnode/simnode/internal/base/resultpath"
+	"github.com/simnode/simnode/internal/titles"
+	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+)
+
+// titles applies the titles to some outputs. own and units are those of a Row.
+func (s *Sweep) titles(outputs, own []string, units map[string]string) []sim.ResultTitle {
+	set := titles.Set{
+		Model: s.Template.Model.Titles, Scenario: s.Template.Titles, Asked: s.wanted, Own: own, Units: units,
+	}
+	return set.Apply(outputs)
+}
+
+// title returns the title of an output, or else its name.
+func (s *Summary) title(name string) string { return titles.Find(s.Titles, name).Title }
+
+func (s *Summary) unit(name string) string {
+	if key, found := resultpath.Find(s.units, name); found {
+		return s.units[key]
+	}
+	return titles.Find(s.Titles, name).Unit
+}
+
+// withUnit returns the title of an output and, if it is known, its unit.
+func (s *Summary) withUnit(name string) string {
+	if unit := s.unit(name); unit != "" {
+		return s.title(name) + " (" + unit + ")"
+	}
+	return s.title(name)
+}
+
+// answers returns the estimates of some outputs at the first point, such as "9.5 h [9.0, 10.0]".
+func (s *Summary) answers(outputs []string) (facts []report.Fact) {
+	for _, name := range outputs {
+		o := s.Points[0].Outputs[name]
+		if o == nil {
+			continue
+		}
+		text, interval, hasInterval := strings.Cut(o.String(), " [")
+		if o.Proportion {
+			text += " of the runs"
+		} else if unit := s.unit(name); unit != "" && finite(float64(o.Mean)) {
+			text += " " + unit
+		}
+		if hasInterval {
+			text += " [" + interval
+		}
+		if o.N != s.Runs {
+			text += ", n = " + summary.Group(uint64(o.N))
+		}
+		t := titles.Find(s.Titles, name)
+		facts = append(facts, report.Fact{Name: t.Title, Value: text + s.estimateSuffix(), Doc: t.Doc})
+	}
+	return facts
+}
+
+// variesNothing reports whether the sweep only repeats its scenario.
+func (s *Summary) variesNothing() bool { return len(s.Points) == 1 && len(s.Points[0].Params) == 0 }
+
+func (s *Summary) printAnswers(w io.Writer, outputs []string) {
+	for _, f := range s.answers(outputs) {
+		fmt.Fprintf(w, "%s: %s\n", summary.OneLine(f.Name), summary.OneLine(f.Value))
+	}
+	if len(outputs) > 0 {
+		fmt.Fprintf(w, "\nEach value is the mean of the runs, with its %s confidence interval.\n", s.level())
+	}
+}
+
+// Headline returns the answers with which the page of a sweep that varies nothing opens.
+func (p *page) Headline() []report.Fact {
+	const most = 6
+	if !p.variesNothing() {
+		return nil
+	}
+	return p.answers(p.firstShown(min(most, len(titles.Answers(p.Titles)))))
+}
+
+// About explains the section's output, and gives the name that a title has replaced.
+func (s *section) About() string {
+	t := titles.Find(s.Titles, s.Name)
+	if t.Title == s.Name {
+		return t.Doc
+	}
+	return strings.TrimSpace(t.Doc + " In files and settings, this output is " + s.Name + ".")
+}
+
+// PointLabel describes a point by its values, as Point.Label does. It is empty if nothing is varied.
+func (s *Sweep) PointLabel(point int) string {
+	var parts []string
+	for i, v := range s.Template.Point(point) {
+		parts = append(parts, withoutParams(s.Template.Factors[i].Path)+"="+v.Plain())
+	}
+	return strings.Join(parts, ", ")
+}
