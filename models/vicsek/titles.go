@@ -8,5 +8,6 @@ func resultTitles() []sim.ResultTitle {
 			Doc: "The length of the mean heading: 1 if all birds fly the same way."},
 		{Result: "in_sight", Title: "Neighbours at the end", Unit: "birds", Rank: 2,
 			Doc: "The birds that the average bird sees."},
+		{Result: "series.birds.last", Title: "Birds", Rank: 3, Doc: "The size of the swarm."},
 	}
 }

@@ -46,7 +46,7 @@ test("a finished run shows its results, and is run again beside itself", async (
     ({ results }) => results.wait_s,
   );
   assert.deepEqual(
-    (await cells("Results", "wait_s").allTextContents()).map(Number),
+    (await cells("Results", "Mean wait wait_s").allTextContents()).map(Number.parseFloat),
     [a.toPrecision(6), b.toPrecision(6), (b - a).toPrecision(4)].map(Number),
   );
   assert.match(

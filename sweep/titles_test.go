@@ -1,0 +1,44 @@
+package sweep
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/summary"
+)
+
+func TestTitlesReachTheTerminalAndThePageButNotAPipe(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "s.yaml")
+	check(t, os.WriteFile(file, []byte(`
+model: platforms
+end: 1 s
+templates: {coin: {rules: [{on: start, do: "observe(height, 2 m)"}]}}
+platforms: [{template: coin}]
+sweep: {replications: 2}`), 0o600))
+	sweep := func(format string, set ...string) (id, text string, page []byte) {
+		s, err := Load(t.Context(), Spec{Name: file, Set: set}, testModels())
+		check(t, err)
+		result, _ := ran(t, s, Options{Workers: 1})
+		var b strings.Builder
+		check(t, result.Print(&b, format))
+		page, err = result.Page()
+		check(t, err)
+		return s.id, b.String(), page
+	}
+	const title = "titles.height.max={title: <i>Top, doc: <u>Highest., rank: 1}"
+	wantID, want, _ := sweep("text")
+	if id, got, _ := sweep("text", title); id != wantID || got != want {
+		t.Errorf("got sweep %s with\n%s\nwant %s with\n%s", id, got, wantID, want)
+	}
+	_, text, page := sweep(summary.Short, title)
+	if !strings.Contains(text, "\n<i>Top: 2 m\n") || strings.Contains(text, "height") {
+		t.Errorf("want only the answer, got\n%s", text)
+	}
+	for _, want := range []string{`"#output-0">&lt;i&gt;Top (m)`, "&lt;u&gt;Highest."} {
+		if !strings.Contains(string(page), want) {
+			t.Errorf("the page lacks %s", want)
+		}
+	}
+}
