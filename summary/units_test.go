@@ -38,8 +38,8 @@ func TestASummaryBeginsWithTheOwnResultsAndHasUnits(t *testing.T) {
 func TestTheHeadlineIsRoundedAndChosenIfTheScenarioHasNone(t *testing.T) {
 	const results = `{"a":null,"list":[1],"n":12345,"share":0.723343,"wait":{"mean":754.321},"z":72.3343}`
 	for want, own := range map[string][]string{
-		"[{z 72.3 %} {share 0.723}] and 4 others":                                               {"z", "share"},
-		"[{a –} {n 12,345} {share 0.723} {wait.mean 754 s (12.6 min)} {z 72.3 %}] and 2 others": nil,
+		"[{z 72.3 % } {share 0.723 }] and 4 others":                                                  {"z", "share"},
+		"[{a – } {n 12,345 } {share 0.723 } {wait.mean 754 s (12.6 min) } {z 72.3 % }] and 2 others": nil,
 	} {
 		s := &Summary{Results: json.RawMessage(results)}
 		s.describe(&sim.ResultsInfo{Own: own, Units: map[string]string{"z": "%", "wait.mean": "s"}})

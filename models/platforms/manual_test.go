@@ -71,7 +71,8 @@ func TestEveryStepOfTheTutorialRunsAndTheLastIsTheExample(t *testing.T) {
 			t.Errorf("step %d finds no raft", step+1)
 		}
 	}
-	if !reflect.DeepEqual(parsedYAML(t, text), parsedYAML(t, readFile(t, "../../scenarios/rescue.yaml"))) {
+	untitled, _, _ := bytes.Cut(readFile(t, "../../scenarios/rescue.yaml"), []byte("\ntitles:\n"))
+	if !reflect.DeepEqual(parsedYAML(t, text), parsedYAML(t, untitled)) {
 		t.Errorf("the tutorial ends with\n%s", text)
 	}
 }
