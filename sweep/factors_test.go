@@ -152,7 +152,7 @@ func TestLinkedFactorsTakeOneStep(t *testing.T) {
 func TestLeadIsClearOnlyOverAllOthers(t *testing.T) {
 	s := typedSweep(t, 1, "design: morris, points: 10, vary: {params.real.0: [1, 2], params.real.1: {from: 0, to: 1}}")
 	for slope, want := range map[float64]string{12: "clear", 10: "not certain"} {
-		row := ranked(t, s, func(x []float64) float64 { return 10*x[0] + slope*x[1] }).Sensitivity[0].leaders()
+		row := ranked(t, s, func(x []float64) float64 { return 10*x[0] + slope*x[1] }).Sensitivity[0].leaders("y")
 		if row[5] != want || slope == 12 && row[1] != "real.1" {
 			t.Errorf("slope %v: got row %q, want %q in column 5", slope, row, want)
 		}
@@ -160,7 +160,7 @@ func TestLeadIsClearOnlyOverAllOthers(t *testing.T) {
 	effect := func(low, high Number) Effect {
 		return Effect{Total: &Estimate{Mean: (low + high) / 2, Interval: [2]Number{low, high}}}
 	}
-	if row := (Sensitivity{Effects: []Effect{effect(8, 9), effect(6, 7), effect(0, 10)}}).leaders(); row[5] != "not certain" {
+	if row := (Sensitivity{Effects: []Effect{effect(8, 9), effect(6, 7), effect(0, 10)}}).leaders("y"); row[5] != "not certain" {
 		t.Errorf("got row %q, want \"not certain\", since the third may lead", row)
 	}
 }

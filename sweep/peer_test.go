@@ -52,7 +52,7 @@ func (c *peerCase) analyse(t *testing.T, seed uint64) {
 	got := analyse(t, s, y)
 	c.Findings, c.Warnings = got.Findings, got.Warnings
 	if got.Sensitivity != nil {
-		c.Lead = got.Sensitivity[0].leaders()[5]
+		c.Lead = got.Sensitivity[0].leaders("y")[5]
 	}
 }
 

@@ -22,7 +22,9 @@ function describePoint(point: number, label?: string): string {
 
 /** labelOf lists the values of a point, as sweep.Point.Label does. */
 function labelOf(params?: object | null): string {
-  return Object.entries(params ?? {}).map(([path, value]) => `${shortName(path)}=${value}`).join(", ");
+  return Object.entries(params ?? {})
+    .map(([path, value]) => `${shortName(path)}=${value}`)
+    .join(", ");
 }
 
 function describeConfidence(confidence: number): string {
@@ -36,7 +38,7 @@ export function Estimates({ trend }: { trend: Trend }): JSX.Element {
     return (
       <tr key={name}>
         <th scope="row" class="text">
-<ResultName path={name} title={title} />
+          <ResultName path={name} title={title} />
         </th>
         <td>{formatEstimate(last, title)}</td>
         <td>{formatNumber(last.n)}</td>
@@ -113,9 +115,11 @@ export function SweepResults({ job, summary }: { job: Job; summary: SweepSummary
   const titles = byResult(summary.titles);
   const names = answersFirst(titles, summary.shown_outputs ?? summary.output_names);
   const failures = (summary.failures ?? []).map((run) => ({
-    ...run, label: labelOf(summary.points?.find(({ point }) => point === run.point)?.params) }));
+    ...run,
+    label: labelOf(summary.points?.find(({ point }) => point === run.point)?.params),
+  }));
   const rows = (summary.points ?? []).flatMap(({ point, params, outputs }) => {
-const label = describePoint(point, labelOf(params));
+    const label = describePoint(point, labelOf(params));
     return names.flatMap((name) =>
       outputs && Object.hasOwn(outputs, name) ? [{ label, name, estimate: outputs[name] }] : [],
     );
@@ -131,7 +135,9 @@ const label = describePoint(point, labelOf(params));
         row={({ label, name, estimate }) => (
           <tr key={`${label} ${name}`}>
             <td class="text">{label}</td>
-            <td class="text"><ResultName path={name} title={titles.get(name)} /></td>
+            <td class="text">
+              <ResultName path={name} title={titles.get(name)} />
+            </td>
             <td>{formatEstimate(estimate, titles.get(name))}</td>
             <td>{formatNumber(estimate.n)}</td>
           </tr>

@@ -40,7 +40,10 @@ export function ResultName({ path, title }: { path: string; title?: Title }): JS
 export function ResultTable({ first, second }: Pair): JSX.Element {
   const [filter, setFilter] = useState("");
   const [a, b] = useMemo(
-    () => [first.summary, second.summary].map((s) => new Map([...flatten(s?.results), ...flatten(s?.series_values)])),
+    () =>
+      [first.summary, second.summary].map(
+        (s) => new Map([...flatten(s?.results), ...flatten(s?.series_values)]),
+      ),
     [first.summary, second.summary],
   );
   const own = (first.summary ?? second.summary)?.own_results;
@@ -54,7 +57,9 @@ export function ResultTable({ first, second }: Pair): JSX.Element {
     () => [first.summary, second.summary].map((s) => new Map(Object.entries(s?.units ?? {}))),
     [first.summary, second.summary],
   );
-  const found = names.filter((name) => `${name} ${titles.get(name)?.title ?? ""}`.toLowerCase().includes(filter.toLowerCase()));
+  const found = names.filter((name) =>
+    `${name} ${titles.get(name)?.title ?? ""}`.toLowerCase().includes(filter.toLowerCase()),
+  );
   const spans = useMemo(
     () => [first.summary, second.summary].map((s) => new Map(Object.entries(s?.spans ?? {}))),
     [first.summary, second.summary],
