@@ -105,7 +105,17 @@ func (l *loader) setupProblems(err error) {
 		l.reject("model", "", "%s", err.Error())
 		return
 	}
-	l.add(l.rowPlace(p, l.place(p.Path)), p.Path, faultf("", "%s", l.reason(err, p)))
+	l.add(l.rowPlace(p, l.place(p.Path)), p.Path, faultf(l.possibleCause(p), "%s", l.reason(err, p)))
+}
+
+// possibleCause returns the first warning about a table that the model has refused, such as that of
+// an unused column. A refused scenario shows no warnings.
+func (l *loader) possibleCause(p *sim.ParamError) string {
+	i := slices.IndexFunc(l.warnings, func(w Problem) bool { return w.Field == p.Path })
+	if i < 0 || l.tables[paramName(p.Path)] == nil {
+		return ""
+	}
+	return "note that " + l.warnings[i].Text
 }
 
 // reason returns the message for a ParamError. It adds the line numbers of a duplicate, or the

@@ -111,7 +111,8 @@ func (d *distribution) findFeeders(b *sim.Builder) error {
 	d.feeders = feeders
 	if len(feeders.Unprotected) > 0 {
 		b.Warnf("params.lines: a breaker is assumed on %s, since a line that leaves a source must "+
-			"clear faults: set its device to breaker, recloser or fuse",
+			"clear faults: set its device to breaker, recloser or fuse; if its faults interrupt the other "+
+			"feeders too, put a new source and a line with a breaker before them all",
 			listNames(feeders.Unprotected, fewNames, d.lineName))
 	}
 	return nil

@@ -346,3 +346,15 @@ func BenchmarkFault(b *testing.B) {
 		})
 	}
 }
+
+func TestSlipsInTheTableOfLinesAreNamed(t *testing.T) {
+	for want, lines := range map[string]string{
+		`loop.*"protection" is not used`: "protection\nl,a,b,1,breaker\nm,a,b,1,tie",
+		`over 100 km`:                    "device\nl,a,b,750,breaker",
+		`applies to no device`:           "device,switching_time\nl,a,b,1,breaker,2 h",
+	} {
+		wantMessage(t, want, emptyScenario(t), "params.sources=[a]", "params.switching_time=10 min",
+			modeltest.Table(t, "buses", "name,customers\na,0\nb,1"),
+			modeltest.Table(t, "lines", "name,from,to,length_km,"+lines))
+	}
+}

@@ -52,6 +52,8 @@ func (p *Params) Warnings() []sim.ParamError {
 	}
 	if len(p.Sources) > 0 {
 		p.reviewDistribution(&w)
+		p.reviewLengths(&w)
+		p.reviewSwitching(&w)
 	}
 	return w
 }
@@ -134,8 +136,7 @@ func (p *Params) reviewDistribution(w *warnings) {
 	}
 	warnOfRows(w, "lines", p.Lines, "switching_time and device_failure belong to a line's devices, "+
 		"but this line has none; give it a device, or leave them empty", func(l Line) bool {
-		hasDevice := deviceOf(l.Device) != "" || deviceOf(l.FarDevice) != ""
-		return !hasDevice && (l.Switching > 0 || l.DeviceFailure > 0)
+		return !l.hasDevice() && (l.Switching > 0 || l.DeviceFailure > 0)
 	})
 	warnOfRows(w, "lines", p.Lines, "a device at a source clears every fault, despite its "+
 		"device_failure; put a line with the backup breaker before it", func(l Line) bool {
@@ -143,6 +144,25 @@ func (p *Params) reviewDistribution(w *warnings) {
 			(slices.Contains(p.Sources, l.From) || slices.Contains(p.Sources, l.To))
 	})
 }
+
+func (p *Params) reviewLengths(w *warnings) {
+	const longestKM = 100
+	warnOfRows(w, "lines", p.Lines, fmt.Sprintf("the line is over %d km long, which is unusual in a "+
+		`distribution network; for metres, write "length (m)" or "750 m"`, longestKM),
+		func(l Line) bool { return l.Length > longestKM })
+}
+
+func (p *Params) reviewSwitching(w *warnings) {
+	const defaultSwitching = sim.Hour
+	usesParameter := func(l Line) bool { return l.hasDevice() && l.Switching == 0 }
+	if p.Switching != defaultSwitching && p.Plan == "none" && p.anyLine(Line.hasDevice) &&
+		!p.anyLine(usesParameter) {
+		w.add("switching_time", "applies to no device of params.lines, because each has its own; "+
+			"leave that column empty where the parameter is meant")
+	}
+}
+
+func (l Line) hasDevice() bool { return deviceOf(l.Device) != "" || deviceOf(l.FarDevice) != "" }
 
 // warnOfUnsupplied names the buses that are short of power even while nothing has failed, because
 // their part of the network has no unit.
