@@ -14,7 +14,7 @@ import (
 
 const module = "github.com/simnode/simnode/"
 
-// layers lists the packages from the bottom up, as in docs/internals/packages.md. A package may
+// layers lists the packages from the bottom up. A package may
 // import packages on earlier lines and, on its own line, only packages under the same entry.
 const layers = `
 internal/base/tier internal/base/annex internal/base/condition internal/base/declared internal/base/stray internal/base/atomicfile internal/base/bytesize internal/base/numeral internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest internal/base/disksort internal/base/wait internal/base/resultpath internal/base/timeheap internal/base/parallel internal/compat/ruleset
@@ -114,15 +114,6 @@ participant
 api/...
 `
 
-// engine lists the packages that were released outside internal/ but are not meant for users. The
-// list is closed: a new package goes under internal/ or into forUsers.
-const engine = `
-archive chaos checkpoint cluster cluster/certs cluster/link cluster/logstore cluster/transport
-control examples hosttest hugepages k8s k8s/client k8s/e2e k8s/image lbts limits loadbalance node
-nodeloop partition prefetch record/report saved saved/replica server session/supervisor stored
-view watchdog web
-`
-
 // notForUsers follows the name at the start of the package comment of each package in engine.
 const notForUsers = " is part of the engine, and is not meant for use outside simnode."
 
@@ -135,9 +126,10 @@ func TestEveryPackageIsForUsersOrSaysThatItIsNot(t *testing.T) {
 		name := strings.TrimPrefix(path, module)
 		opening := "Package " + filepath.Base(name) + notForUsers
 		marked := strings.HasPrefix(packageComment(t, name), opening)
+		_, isEngine := engine[name]
 		switch {
-		case slices.Contains(strings.Split(name, "/"), "internal"):
-		case slices.Contains(strings.Fields(engine), name):
+		case path+"/" == module, slices.Contains(strings.Split(name, "/"), "internal"):
+		case isEngine:
 			if !marked {
 				t.Errorf("the package comment of %s must start with %q", name, opening)
 			}
@@ -164,6 +156,14 @@ func TestContributingListsThePackagesForUsers(t *testing.T) {
 	}
 	if want := strings.Fields(forUsers); !slices.Equal(listed, want) {
 		t.Errorf("CONTRIBUTING.md lists %q, not %q", listed, want)
+	}
+}
+
+func TestTheRootListsThePackagesForUsers(t *testing.T) {
+	for row := range strings.Lines(strings.TrimPrefix(forUsers, "\n")) {
+		if !strings.Contains(read(t, "doc.go"), "  "+row) {
+			t.Errorf("the table in doc.go has no row %q", row)
+		}
 	}
 }
 

@@ -1,4 +1,4 @@
-package arithmetic_test
+package models_test
 
 import (
 	"testing"

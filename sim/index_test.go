@@ -54,8 +54,12 @@ func TestEveryExportIsIndexedForUsersOrListedForTheEngine(t *testing.T) {
 	listed := strings.Fields(regexp.MustCompile(`(?m)^#.*`).ReplaceAllString(string(text), ""))
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		if !all.forUsers(name, index) && !slices.Contains(listed, name) {
-			t.Errorf("%s is a new export: link it in the index in doc.go if models use it, or else list it in testdata/engine-names.txt", name)
+			t.Errorf("%s is a new export: link it in the index in doc.go if models use it, or else move it under internal/", name)
 		}
+	}
+	const closedAt = 0
+	if len(listed) != closedAt {
+		t.Errorf("testdata/engine-names.txt has %d names, but is closed at %d", len(listed), closedAt)
 	}
 	for _, name := range listed {
 		if slices.Contains(index, name) {
