@@ -47,7 +47,7 @@ type Archive struct {
 //	                  Azure Blob Storage
 //	mem://            a new, empty archive in memory, for tests
 //
-// docs/operator/object-stores.md lists the parameters of each store, and where its credentials come from.
+// docs/reference/object-stores.md lists the parameters of each store, and where its credentials come from.
 // A request that moves no data for the parameter stall_timeout, by default 20s, is tried three times
 // and then fails with ErrStalled.
 //

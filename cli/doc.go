@@ -7,7 +7,7 @@
 //
 // The package guarantees:
 //
-//   - The commands, flags, exit codes and JSON keys remain as documented in docs/commands/command-line.md.
+//   - The commands, flags, exit codes and JSON keys remain as documented in docs/reference/command-line.md.
 //   - Exit code 0 means success, and 1 that the run failed. 2 means bad usage or a bad scenario,
 //     and nothing has run. 130 means interrupted, and the output recorded so far is complete on
 //     disk.

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs one scenario under Slurm, with one rank for each task. See docs/operator/slurm.md.
+# Runs one scenario under Slurm, with one rank for each task. See docs/guides/slurm.md.
 #
 #   sbatch --ntasks 4 --cpus-per-task 8 --time 4:00:00 ranks.sbatch DIR SCENARIO [flags of node --job]
 #

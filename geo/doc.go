@@ -10,5 +10,5 @@
 //
 // Positions are converted to the space that the sim.Builder has at the time: longitudes and
 // latitudes of WGS 84 on the earth, and metres otherwise. Warnings about a file reach the user.
-// docs/running/geography.md describes the formats and coordinate systems.
+// docs/reference/geography.md describes the formats and coordinate systems.
 package geo

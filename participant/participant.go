@@ -1,5 +1,5 @@
 // Package participant lets a program take part in a run: it sends inputs, lets time pass, and reads
-// entities and tables. docs/live/inputs.md describes the rules.
+// entities and tables. docs/reference/inputs.md describes the rules.
 //
 //	p, err := participant.Join(ctx, run, "pilot")
 //	for err == nil && !p.Over() {

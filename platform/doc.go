@@ -1,6 +1,6 @@
 // Package platform runs scenarios whose platforms are assembled from parts, and is the API with
-// which parts and services are written. docs/yaml/platforms.md describes the scenarios, and
-// docs/go/own-parts.md this API. The built-in parts, in models/platforms, use nothing else.
+// which parts and services are written. docs/guides/platforms.md describes the scenarios, and
+// docs/guides/own-parts.md this API. The built-in parts, in models/platforms, use nothing else.
 //
 // A part is a struct of settings and a function that installs it in a Slot of a template:
 //

@@ -1,5 +1,5 @@
 // Package roads simulates road traffic as queues, like MATSim and the mesoscopic mode of SUMO.
-// docs/yaml/roads.md has the rules.
+// docs/guides/traffic.md has the rules.
 //
 // Only junctions are entities. A vehicle is either an event on its way to the end of a link, or an
 // entry in the queue there. The junction at the start of a link tracks the room on the link, and is

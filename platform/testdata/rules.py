@@ -1,6 +1,6 @@
 """Writes a scenario with a random guarded rule for each seed, and what Python makes of the rule.
 
-Usage: rules.py FIRST END. The same text is run by both, except for what docs/yaml/scripts.md lists
+Usage: rules.py FIRST END. The same text is run by both, except for what docs/reference/scripts.md lists
 under "Differences from Python".
 """
 

@@ -1,4 +1,4 @@
-"""Stations with shifts, priorities and pre-emption in SimPy, as in docs/yaml/resources.md.
+"""Stations with shifts, priorities and pre-emption in SimPy, as in docs/guides/queues.md.
 
 Times are whole nanoseconds, so that what coincides in simnode coincides here.
 """

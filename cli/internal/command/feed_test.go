@@ -152,7 +152,7 @@ func readTable(t *testing.T, path string) (rows []map[string]string) {
 	return rows
 }
 
-// The example of docs/live/live-data.md, shorter and without errors of speed and course, so that the
+// The example of docs/guides/live-data.md, shorter and without errors of speed and course, so that the
 // forecast is known: the vessel goes on as it has last reported.
 func TestHarbourIsForecastFromItsLiveFeed(t *testing.T) {
 	tier.Full(t)

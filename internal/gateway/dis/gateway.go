@@ -1,7 +1,7 @@
 // Package dis lets a run exchange entities, shots and orders with an exercise, as IEEE 1278.1 defines
 // them. A Gateway carries them as PDUs over UDP, and a Bridge as the RPR FOM of an HLA federation.
 // Both reach the run as a participant, so the journal repeats the run without them.
-// docs/live/dis.md is the manual.
+// docs/reference/dis.md is the manual.
 package dis
 
 import (

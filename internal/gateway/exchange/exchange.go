@@ -1,5 +1,5 @@
 // Package exchange is what the gateways to other simulators share: it reads the entities that a run
-// has published, and makes the inputs by which theirs come in. docs/yaml/platforms-inputs.md says what a
+// has published, and makes the inputs by which theirs come in. docs/reference/platform-inputs.md says what a
 // model must declare for that.
 package exchange
 

@@ -1,6 +1,6 @@
 // Package hla makes a run one federate of an HLA 4 federation, and listens for the others. To the
 // run it is a participant and nothing more, so it works on any number of nodes and the journal
-// replays it. To the RTI it is an ordinary federate. docs/live/hla.md is the manual.
+// replays it. To the RTI it is an ordinary federate. docs/reference/hla.md is the manual.
 package hla
 
 import (

@@ -2,7 +2,7 @@
 //
 // The engine observes each Move. At the end of the run a sorter groups the moves by entity, a
 // tracer samples and thins each entity's motions, and a writer for each format prints the parts.
-// docs/running/tracks.md states what the files guarantee.
+// docs/reference/tracks.md states what the files guarantee.
 package tracks
 
 import (

@@ -1,6 +1,6 @@
 // Package feed connects a run to live data: a Feed turns lines of JSON or CSV into inputs, and an
 // Emitter writes a table's rows as such lines. Each is a participant and nothing more, so it works
-// with any run. docs/live/live-data.md is the manual.
+// with any run. docs/guides/live-data.md is the manual.
 //
 // Neither has a clock for simulated time. They let a paced run go one step ahead and wait until it
 // has almost arrived, so the run's own pace, pauses and steps decide how fast time passes.

@@ -44,7 +44,7 @@ func newMapping(s *Spec, d *participant.Description) (*mapping, error) {
 	}
 	switch {
 	case len(inputs) == 0:
-		return nil, errors.New("the scenario takes no inputs: `simnode docs docs/live/inputs.md` shows how a model or a platform declares them")
+		return nil, errors.New("the scenario takes no inputs: `simnode docs docs/reference/inputs.md` shows how a model or a platform declares them")
 	case s.input != "" && !slices.Contains(inputs, s.input):
 		return nil, fmt.Errorf("unknown input %q: %s", s.input, spelling.Help(s.input, "inputs", inputs))
 	case len(inputs) == 1:

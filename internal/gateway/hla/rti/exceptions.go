@@ -39,7 +39,7 @@ func try(do func()) (thrown *fedpb.Exception) {
 	return nil
 }
 
-// limits bound what peers can make the RTI hold. docs/live/hla-services.md states them.
+// limits bound what peers can make the RTI hold. docs/reference/hla-services.md states them.
 type limits struct {
 	federations int
 	// These count within one federation.

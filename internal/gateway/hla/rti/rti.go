@@ -181,6 +181,6 @@ func (s *session) serve(c call, brought modules, out *response) {
 		f.modeServices(c) || f.pointServices(c) || f.nameServices(c, out) ||
 		f.supportServices(c, out) || f.switchServices(c, out)
 	if !served {
-		throw(internalError, "simnode does not support %s; `simnode docs docs/live/hla-services.md` lists the supported services", c.name)
+		throw(internalError, "simnode does not support %s; `simnode docs docs/reference/hla-services.md` lists the supported services", c.name)
 	}
 }
