@@ -29,7 +29,7 @@ type batchJob struct {
 	Status            batchJobStatus `json:"status"`
 }
 
-// batchJobSpec has every field that the chart can set, because identify rejects unknown fields.
+// batchJobSpec has every field of a Job's spec, because identify rejects unknown fields.
 type batchJobSpec struct {
 	Template                corev1.PodTemplateSpec `json:"template"`
 	Parallelism             *int32                 `json:"parallelism"`
@@ -42,6 +42,12 @@ type batchJobSpec struct {
 	MaxFailedIndexes        *int32                 `json:"maxFailedIndexes"`
 	PodReplacementPolicy    string                 `json:"podReplacementPolicy"`
 	PodFailurePolicy        any                    `json:"podFailurePolicy"`
+	SuccessPolicy           any                    `json:"successPolicy"`
+	BackoffLimit            any                    `json:"backoffLimit"`
+	Selector                any                    `json:"selector"`
+	ManualSelector          any                    `json:"manualSelector"`
+	ManagedBy               any                    `json:"managedBy"`
+	Scheduling              any                    `json:"scheduling"`
 }
 
 type batchJobStatus struct {

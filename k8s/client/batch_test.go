@@ -35,3 +35,11 @@ func TestBatchJobHasTheNamesOfKubernetes(t *testing.T) {
 		}
 	}
 }
+
+func TestBatchJobAcceptsEveryFieldOfASpec(t *testing.T) {
+	for field := range reflect.TypeFor[batchv1.JobSpec]().Fields() {
+		if _, found := reflect.TypeFor[batchJobSpec]().FieldByName(field.Name); !found {
+			t.Errorf("batchJobSpec lacks %s", field.Name)
+		}
+	}
+}
