@@ -17,7 +17,8 @@ type Pace struct {
 	// Asked is the last pace that the run was given.
 	Asked float64 `json:"asked"`
 	// Possible is the simulated time divided by the wall time in which the run waited neither for
-	// its pace nor for participants, or 0 if that was too short to measure.
+	// its pace nor for participants, or 0 if that was too short to measure. If participants have
+	// kept the run late, their time counts.
 	Possible float64  `json:"possible,omitempty"`
 	Lateness Lateness `json:"lateness"`
 }
@@ -40,7 +41,12 @@ func newPace(t lbts.Timing, spent []node.Spent) *Pace {
 	for _, s := range spent {
 		recording = max(recording, s.Recording)
 	}
-	if busy := t.Busy + min(recording, t.ForPace); busy > 0 {
+	busy := t.Busy + min(recording, t.ForPace)
+	const clearlyLate = 100 * time.Millisecond
+	if t.Median > clearlyLate && t.ForParticipants > t.ForPace {
+		busy += t.ForParticipants // they limit the pace, as an emitter of many rows does
+	}
+	if busy > 0 {
 		p.Possible = threeDigits(t.Covered.Seconds() / busy.Seconds())
 	}
 	return p

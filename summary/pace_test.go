@@ -50,3 +50,14 @@ func TestSummaryGivesLatenessAndThePossiblePace(t *testing.T) {
 		t.Errorf("got %v and\n%s", err, text)
 	}
 }
+
+func TestParticipantsThatKeepARunLateLimitItsPace(t *testing.T) {
+	timing := lbts.Timing{Pace: 100, Covered: 50 * sim.Second, Busy: time.Second}
+	timing.ForParticipants = 4 * time.Second
+	for median, want := range map[time.Duration]float64{time.Millisecond: 50, time.Second: 10} {
+		timing.Median = median
+		if got := newPace(timing, nil).Possible; got != want {
+			t.Errorf("late by %v: the run could hold %v, want %v", median, got, want)
+		}
+	}
+}

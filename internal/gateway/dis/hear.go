@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"strings"
 	"time"
 
 	"github.com/simnode/simnode/internal/gateway/exchange"
@@ -37,7 +38,11 @@ func (r *receiver) take(data []byte, from source, now time.Time) (count *int64, 
 	case !isKnown(data[0]):
 		return r.ignore(from, "it has version %d, and only versions 4 to 7 are read", data[0]), rest
 	case !isShot(data[2]) && !isOrder(data[2]):
-		return r.ignore(from, "it has type %d (%s), which is not read", data[2], typeName(data)), rest
+		name := typeName(data)
+		if int(data[2]) > strings.Count(typeNames, ",") {
+			name = "not in the standard"
+		}
+		return r.ignore(from, "it has type %d (%s), which is not read", data[2], name), rest
 	}
 	e, after, err := decodeEvent(data)
 	size := len(data) - len(after)
