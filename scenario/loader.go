@@ -123,6 +123,7 @@ func (l *loader) run() {
 		l.readParams()
 	}
 	l.checkInputsKey()
+	l.nameYearlyUnits()
 	runnable := hasModel && l.count == before
 	l.readApart()
 	l.readOverridable("pace", l.options.Pace, l.takePace)

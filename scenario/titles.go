@@ -29,6 +29,20 @@ func (l *loader) readTitles() {
 	}
 }
 
+// nameYearlyUnits turns a unit such as "hours per run" into "hours a year" if that is true of all runs.
+func (l *loader) nameYearlyUnits() {
+	varied := l.root.Present("sweep").Present("vary")
+	isYear := sim.Time(364*sim.Day) <= l.end && l.end <= sim.Time(366*sim.Day)
+	if !isYear || varied.Get("end") != nil || l.root.Get("warm_up") != nil {
+		return
+	}
+	for i, t := range l.scenario.Titles {
+		if amount, isTotal := strings.CutSuffix(t.Unit, "per run"); isTotal {
+			l.scenario.Titles[i].Unit = amount + "a year"
+		}
+	}
+}
+
 func (l *loader) readResultTitle(result string, n *node) sim.ResultTitle {
 	// Expressions write a label as wait.of(red).mean, and messages an element as stations[0].
 	dotted := strings.NewReplacer(".of(", ".of.", ")", "")

@@ -47,3 +47,14 @@ func TestTitlesStandLastInBuiltInScenarios(t *testing.T) {
 		}
 	}
 }
+
+func TestATotalIsYearlyOnlyIfTheRunLastsAYear(t *testing.T) {
+	t.Chdir(writeFiles(t, map[string]string{"s.yaml": "model: shop\ntitles: {a: {unit: h per run}}"}))
+	o := shopWith(new(struct{}), 1)
+	for end, want := range map[string]string{"8736 h": "h a year", "87360 h": "h per run"} {
+		o.End = end
+		if got := mustPack(t, "s.yaml", o).Scenario.Titles[0].Unit; got != want {
+			t.Errorf("with the end %s, the unit is %q, want %q", end, got, want)
+		}
+	}
+}

@@ -15,7 +15,7 @@ sweep:
   fewest: 1000        # many years lose no load and a few lose much, so a small sample misleads
 
 titles:
-  # The results are totals of the run, so these units hold only while a run lasts one year.
-  lole: {unit: hours a year}
-  lolf: {unit: a year}
-  eens: {unit: MWh a year}
+  # While a run lasts one year, "per run" is shown as "a year".
+  lole: {unit: hours per run}
+  lolf: {unit: per run}
+  eens: {unit: MWh per run}
