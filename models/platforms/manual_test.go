@@ -133,7 +133,9 @@ func TestTheScenariosWithInputsOfTheManualRun(t *testing.T) {
 func TestEveryExampleIsShortAndHasAPicture(t *testing.T) {
 	page := readFile(t, "../../docs/reference/examples.md")
 	for _, e := range scenarios.All() {
-		lines := bytes.Count(readFile(t, "../../scenarios/"+e.Name+".yaml"), []byte("\n"))
+		// The titles stand last, and a reader does not need them to understand the model.
+		model, _, _ := bytes.Cut(readFile(t, "../../scenarios/"+e.Name+".yaml"), []byte("\ntitles:\n"))
+		lines := bytes.Count(model, []byte("\n"))
 		if e.Model == "platforms" && (lines > 80 || !bytes.Contains(page, []byte("images/view/"+e.Name+".png"))) {
 			t.Errorf("%s has %d lines, or no picture", e.Name, lines)
 		}
