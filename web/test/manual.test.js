@@ -46,6 +46,10 @@ test("one search answers a new user's question", async (t) => {
     "train an agent with reinforcement learning": /controllers/,
     "write my own model in Go": /go-model|tutorials\/go/,
     "run on kubernets": /guides\/kubernetes/,
+    "get the same results every time": /concepts\.\w+#the-seed/,
+    "export results to Excel": /guides\/results\.\w+#export/,
+    "customers give up waiting": /guides\/queues\.\w+#customers/,
+    "use my own data for service times": /guides\/tables\.\w+#use-your-own/,
     "wolves and sheep": /models\/wolfsheep/,
     simnode_gossip_health: /reference\/metrics/,
   })) {
