@@ -1,7 +1,7 @@
 // The manual: as files, served by simnode docs, and served by the editor.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -59,6 +59,19 @@ test("one search answers a new user's question", async (t) => {
   await search(page, "<img src=x> (");
   assert.equal(await page.locator("main img").count(), 0);
   assert.deepEqual(await search(page, "qqqqqqqq"), []);
+});
+
+// Each question has the model-labelled sections that answer it, as pieces of "page#anchor". The
+// keywords were written with these questions in view, so they show a regression, not the quality.
+test("the best three results answer nine in ten known questions", async (t) => {
+  const questions = JSON.parse(readFileSync(new URL("manual-questions.json", import.meta.url)));
+  const page = await open(t, file("index.html"));
+  const missed = [];
+  for (const [question, answers] of Object.entries(questions)) {
+    const best = (await search(page, question)).slice(0, 3).join(" ").replaceAll(".html", "");
+    if (!answers.split(" ").some((answer) => best.includes(answer))) missed.push(question);
+  }
+  assert.ok(missed.length <= Object.keys(questions).length / 10, missed.join("\n"));
 });
 
 test("links and pictures lead to files of the site", async (t) => {

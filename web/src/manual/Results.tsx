@@ -1,6 +1,7 @@
 import { useMemo } from "preact/hooks";
 import { address } from "./pages";
-import { Index, type Result, term } from "./search";
+import { Index, type Result } from "./search";
+import { term } from "./terms";
 
 /** excerptLength counts words and the gaps between them. */
 const excerptLength = 80;
