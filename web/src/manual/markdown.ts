@@ -13,33 +13,24 @@ export interface Section {
 
 const escaped = (text: string) => text.replace(/[&<>"]/g, (c) => `&#${c.charCodeAt(0)};`);
 
-/** source returns a page as Markdown. Any other file becomes one block of code. */
-function source(page: string): string {
-  const { text } = pages[page];
-  return page.endsWith(".md") ? text : `# ${page}\n~~~~~~\n${text}\n~~~~~~`;
-}
-
+/** tokens parses a page. A file that is not Markdown becomes one block of code. */
 export function tokens(page: string): MarkedToken[] {
-  return new Marked().lexer(source(page)) as MarkedToken[];
+  const { text } = pages[page];
+  const source = page.endsWith(".md") ? text : `# ${page}\n~~~~~~\n${text}\n~~~~~~`;
+  return new Marked().lexer(source) as MarkedToken[];
 }
 
-/** plain returns the text of a heading or a link without its markup. */
+/** plain returns the text of a token without its markup. */
 export function plain(of: Token): string {
   const token = of as MarkedToken;
+  const all = (list: Token[]) => list.map(plain).join("");
   if (token.type === "html") return " ";
-  if ("tokens" in token && token.tokens) return token.tokens.map(plain).join("");
+  if (token.type === "list") return ` ${token.items.map(plain).join(" ")}`;
+  if (token.type === "table") {
+    return token.rows.map((row) => row.map((cell) => all(cell.tokens)).join(" · ")).join("; ");
+  }
+  if ("tokens" in token && token.tokens) return all(token.tokens);
   return "text" in token ? token.text : " ";
-}
-
-/** unmarked removes the common markup. It is rougher than parsing, and many times as fast. */
-function unmarked(markdown: string): string {
-  return markdown
-    .replace(/^```.*|^\|.*\n\|[-:| ]+$|<!--.*?-->|<br>/gm, " ") // fences, heads of tables, HTML
-    .replace(/!?\[([^[\]]*)\]\([^\s)]*\)/g, "$1")
-    .replace(/`|\*\*|^\| |^- |\\(?=[^\w\s])/gm, "")
-    .replace(/\*(\w[\w -]*)\*/g, "$1")
-    .replace(/ \|$/gm, ";")
-    .replaceAll(" | ", " · ");
 }
 
 /** anchors returns a function that names the headings of one page, in order, as GitHub does. */
@@ -59,14 +50,16 @@ function anchors() {
 
 export function sections(page: string): Section[] {
   const anchorOf = anchors();
-  const markdown = source(page);
-  const blocksAndHeadings = /^(`{3,}|~{3,})[\s\S]*?^\1|^(#{1,6}) (.*)/gm;
-  const headings = [...markdown.matchAll(blocksAndHeadings)].filter(([, fence]) => !fence);
-  return headings.map(({ 0: line, 2: hashes, 3: name, index }, i) => {
-    const heading = unmarked(name);
-    const text = unmarked(markdown.slice(index + line.length, headings[i + 1]?.index));
-    return { page, anchor: anchorOf(heading), heading, depth: hashes.length, text };
-  });
+  const found: Section[] = [];
+  for (const token of tokens(page)) {
+    const text = plain(token);
+    if (token.type === "heading") {
+      found.push({ page, anchor: anchorOf(text), heading: text, depth: token.depth, text: "" });
+    } else if (found.length) {
+      found[found.length - 1].text += `${text} `;
+    }
+  }
+  return found;
 }
 
 export function toHTML(page: string): string {
