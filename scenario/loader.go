@@ -122,6 +122,9 @@ func (l *loader) run() {
 	if hasModel {
 		l.readParams()
 	}
+	if hasModel && l.count == before {
+		l.checkRequired()
+	}
 	l.checkInputsKey()
 	l.nameYearlyUnits()
 	runnable := hasModel && l.count == before

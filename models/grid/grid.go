@@ -64,8 +64,7 @@ func setup(b *sim.Builder, p *Params) error {
 		return new(distribution).setUp(b, p)
 	}
 	if p.Units == nil {
-		return sim.BadParam("params.units", "missing: give a table of generating units or, for a "+
-			"distribution network, name the buses that feed it in params.sources")
+		return sim.BadParam("params.units", "it is empty: give a table of generating units")
 	}
 	n, err := newNetwork(b, p)
 	if err != nil {

@@ -5,7 +5,7 @@ import "github.com/simnode/simnode/sim"
 // Params are the parameters of the model.
 type Params struct {
 	Units     []Unit       `param:"units" table:"yes" default:"" doc:"the generating units; required without sources"`
-	Peak      float64      `param:"peak" unit:"MW" default:"0 MW" min:"0 MW" max:"10000 GW" doc:"peak load of the whole system; required unless the buses have a load"`
+	Peak      float64      `param:"peak" unit:"MW" default:"0 MW" min:"0 MW" max:"10000 GW" doc:"peak load of the whole system; required without sources"`
 	Load      []Hour       `param:"load" table:"yes" default:"" step:"1 h" doc:"the hourly load, repeated cyclically; without it the load stays at the peak"`
 	Buses     []Bus        `param:"buses" table:"yes" default:"" fork:"no" doc:"the buses; without them, all units and load are on one bus"`
 	Lines     []Line       `param:"lines" table:"yes" default:"" fork:"no" doc:"the lines between buses"`
@@ -35,6 +35,19 @@ type Params struct {
 	Plans                []Change     `param:"plans" table:"yes" default:"" added:"yes" needs:"sources" fork:"no" doc:"changes of devices and new ties, to be compared"`
 	Plan                 string       `param:"plan" default:"none" added:"yes" needs:"sources" fork:"no" doc:"the plan to apply, or none"`
 	LoadPoints           []string     `param:"load_points" default:"" added:"yes" needs:"sources" fork:"yes" doc:"buses whose own indices are among the results, or [all]"`
+}
+
+// RequiredParams implements scenario.Requirer.
+func (p *Params) RequiredParams() []sim.ParamError {
+	if len(p.Sources) > 0 {
+		return nil
+	}
+	const orSources = " or, for a distribution network, name the buses that feed it in " +
+		"params.sources"
+	return []sim.ParamError{
+		{Path: "params.units", Reason: "missing: give a table of generating units" + orSources},
+		{Path: "params.peak", Reason: "missing: give the peak load, such as 2850 MW," + orSources},
+	}
 }
 
 // Unit is a row of the units table.
