@@ -32,8 +32,8 @@ With a later --end, a finished run continues too.
 Given an archive WHERE (a directory or URL used with --archive), restores the run into the new directory
 --data and continues archiving to WHERE.
 
-Given a cluster JOB, resumes that job if it is paused or suspended. JOB is optional if only one job is
-unfinished.
+Given a cluster JOB, resumes that job if it is paused or suspended, and says from which simulated
+time it continues. JOB is optional if only one job is unfinished.
 
 Instead of the argument, use --data DIR, --from WHERE or --job JOB to state which of the three you mean.
 

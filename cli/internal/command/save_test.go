@@ -26,7 +26,7 @@ func TestSaveAndSuspend(t *testing.T) {
 		{"save job-1 --no-wait", "job-1: checkpoint requested\n"},
 		{"suspend job-1", "job-1 is suspended: " + strings.Replace(savedText, "%d", "4", 1) + "\n"},
 		{"suspend job-1", "job-1 is suspended: " + strings.Replace(savedText, "%d", "4", 1) + "\n"},
-		{"resume job-1", "job-1: resume requested\n"},
+		{"resume job-1", "job-1: resume requested; it continues from checkpoint 4 at 1m30s\n"},
 	} {
 		r := simnode(t.Context(), strings.Fields(c.args)...)
 		if r.code != Done || r.stdout != c.want || r.stderr != "" {
@@ -43,6 +43,25 @@ func TestSaveAndSuspend(t *testing.T) {
 	}
 	if r := simnode(t.Context(), "status", "job-1"); !strings.Contains(r.stdout, "\nsaved      checkpoint 4 at 1m30s") {
 		t.Errorf("%+v", r)
+	}
+}
+
+func TestResumeSaysFromWhenAJobContinues(t *testing.T) {
+	k := startCluster(t)
+	for _, c := range []struct {
+		phase control.Phase
+		sweep bool
+		want  string
+	}{
+		{control.Paused, false, "job-1: resume requested; it continues from 7s\n"},
+		{control.Suspended, false, "job-1: resume requested; it continues from the start\n"},
+		{control.Paused, true, "job-1: resume requested\n"},
+	} {
+		job := control.Job{ID: "job-1", Phase: c.phase, Epoch: 1, Spec: control.Spec{Sweep: c.sweep}}
+		k.put(job, api.Progress{Now: sim.Time(7 * sim.Second)})
+		if r := simnode(t.Context(), "resume", "job-1"); r.code != Done || r.stdout != c.want {
+			t.Errorf("got %+v, want %q", r, c.want)
+		}
 	}
 }
 

@@ -39,6 +39,10 @@ func (e *Env) moveCommand(name string, to control.Phase, ask func(*session.Job, 
 func (e *Env) move(name string, to control.Phase, ask func(*session.Job, context.Context) error) clientFunc {
 	return func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		job, err := pickLive(ctx, c, args)
+		start := ""
+		if err == nil && to == control.Running {
+			start, err = describeStart(ctx, session.Attach(c, job))
+		}
 		if err == nil {
 			err = ask(session.Attach(c, job), ctx)
 		}
@@ -51,6 +55,28 @@ func (e *Env) move(name string, to control.Phase, ask func(*session.Job, context
 		if err != nil {
 			return err
 		}
-		return e.printRequested(f, job, string(to), fmt.Sprintf("%s: %s requested", summary.OneLine(job), name))
+		text := fmt.Sprintf("%s: %s requested", summary.OneLine(job), name)
+		if start != "" {
+			text += "; it continues from " + start
+		}
+		return e.printRequested(f, job, string(to), text)
 	}
+}
+
+// describeStart says from when a job would continue if it were resumed now. It returns "" if that
+// is unknown, and for a sweep, whose runs have no common time.
+func describeStart(ctx context.Context, job *session.Job) (string, error) {
+	j, err := job.Status(ctx)
+	if err != nil || j.Spec.Sweep {
+		return "", err
+	}
+	switch {
+	case j.Phase == control.Suspended && j.Checkpoint != nil:
+		return fmt.Sprintf("checkpoint %d at %v", j.Checkpoint.Number, j.Checkpoint.At), nil
+	case j.Phase == control.Paused && j.Progress != nil && j.Progress.Now > 0:
+		return j.Progress.Now.String(), nil
+	case j.Phase == control.Suspended, j.Phase == control.Paused && j.Epoch == 0:
+		return "the start", nil
+	}
+	return "", nil
 }
