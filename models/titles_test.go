@@ -25,7 +25,7 @@ func TestEveryShippedScenarioHasTitledAnswers(t *testing.T) {
 		if err != nil {
 			t.Fatal(name, err)
 		}
-		if answers := titles.Answers(s.Titles); len(answers) < 2 {
+		if answers := titles.Answers(s.Titles); len(answers) < 3 {
 			t.Errorf("%s has the answers %q", name, answers)
 		}
 		for _, title := range s.Titles {

@@ -8,5 +8,7 @@ func resultTitles() []sim.ResultTitle {
 			Doc: "The steps until the pole fell or the run ended, averaged over the carts."},
 		{Result: "fallen", Title: "Carts that failed", Rank: 2,
 			Doc: "The carts whose pole fell, or that left the track."},
+		{Result: "series.balance.count", Title: "Observations", Rank: 3,
+			Doc: "The states that the carts have reported: at the start, and after each step."},
 	}
 }
