@@ -159,5 +159,9 @@ func (r *receiver) keepOrder(o order, from source, now time.Time, acknowledge fu
 		r.sayOnce("an order from %v is ignored because too many others are waiting for their time", from)
 		return &r.counts.OverLimit
 	}
+	for _, wish := range o.unmet() {
+		r.sayOnce("an order from %v to %s is followed, but not its request for "+wish,
+			from, o.verb())
+	}
 	return &r.counts.Used
 }

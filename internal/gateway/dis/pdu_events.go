@@ -86,19 +86,20 @@ type detonationBody struct {
 }
 
 type startBody struct {
-	RealTime, _ clockTime
-	Request     uint32
+	RealTime, Simulated clockTime
+	Request             uint32
 }
 
 type reliableStartBody struct {
-	RealTime, _ clockTime
-	_, Request  uint32
+	RealTime, Simulated clockTime
+	_, Request          uint32
 }
 
 type stopBody struct {
 	RealTime clockTime
 	Reason   uint8
-	_        [3]byte
+	Frozen   uint8
+	_        [2]byte
 	Request  uint32
 }
 
@@ -171,15 +172,16 @@ func decodeEvent(pdu []byte) (e event, rest []byte, err error) {
 	case startType:
 		var b startBody
 		rest, err = unpack(pdu, &e.eventHead, &b)
-		e.order = order{starts: true, at: b.RealTime, request: b.Request}
+		e.order = order{starts: true, at: b.RealTime, simulated: b.Simulated, request: b.Request}
 	case startType + reliable:
 		var b reliableStartBody
 		rest, err = unpack(pdu, &e.eventHead, &b)
-		e.order = order{starts: true, at: b.RealTime, request: b.Request}
+		e.order = order{starts: true, at: b.RealTime, simulated: b.Simulated, request: b.Request}
 	default:
 		var b stopBody
 		rest, err = unpack(pdu, &e.eventHead, &b)
 		e.order = order{at: b.RealTime, reason: b.Reason, request: b.Request}
+		e.order.frozen = frozenBehaviourOf(b.Frozen)
 	}
 	e.order.from, e.order.to = e.From, e.To
 	return e, rest, err

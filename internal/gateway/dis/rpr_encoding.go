@@ -192,8 +192,13 @@ func shotOf(class string, v Values) (shot, error) {
 
 func orderOf(class string, v Values) (order, error) {
 	o := order{starts: class == startClass}
+	sends := true // a parameter that is left out asks for nothing
 	err := cmp.Or(v.read("OriginatingEntity", &o.from), v.read("ReceivingEntity", &o.to),
-		v.read("RealWorldTime", &o.at), v.read("RequestIdentifier", &o.request), v.read("Reason", &o.reason))
+		v.read("RealWorldTime", &o.at), v.read("RequestIdentifier", &o.request),
+		v.read("Reason", &o.reason), v.read("SimulationTime", &o.simulated),
+		v.read("RunInternalSimulationClock", &o.frozen.runsClock),
+		v.read("UpdateAttributes", &sends), v.read("ReflectValues", &o.frozen.takesUpdates))
+	o.frozen.fallsSilent = !sends
 	return o, err
 }
 
@@ -210,7 +215,10 @@ func (s *spec) acknowledgementOf(o order) Values {
 
 // Classes lists the classes that the run uses, if the federation has them.
 func (b *Bridge) Classes() []Class {
-	ofOrders := []string{"OriginatingEntity", "ReceivingEntity", "RealWorldTime", "RequestIdentifier", "Reason"}
+	ofOrders := []string{
+		"OriginatingEntity", "ReceivingEntity", "RealWorldTime", "RequestIdentifier", "Reason",
+		"SimulationTime", "RunInternalSimulationClock", "UpdateAttributes", "ReflectValues",
+	}
 	list := []Class{
 		{Name: startClass, Reads: ofOrders, IsOrder: true},
 		{Name: stopClass, Reads: ofOrders, IsOrder: true},

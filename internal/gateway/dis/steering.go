@@ -13,6 +13,8 @@ import (
 const (
 	// termination is the reason of a Stop/Freeze that ends an exercise. Any other reason freezes it.
 	termination = 2
+	// These reasons of a Stop/Freeze ask for a return to an earlier state.
+	reconstitution, forReset, forRestart = 5, 6, 7
 	// everyone stands for all sites, applications or entities.
 	everyone = 0xFFFF
 	// maxOrders bounds the orders that wait for their time.
@@ -27,6 +29,48 @@ type order struct {
 	at       clockTime
 	reason   uint8
 	request  uint32
+	// simulated is the simulation time of a Start/Resume, or zero.
+	simulated clockTime
+	frozen    frozenBehaviour
+}
+
+// frozenBehaviour is what a Stop/Freeze asks of a frozen simulator. The zero value is what the run
+// does.
+type frozenBehaviour struct {
+	runsClock, fallsSilent, takesUpdates bool
+}
+
+// frozenBehaviourOf reads the field of a PDU.
+func frozenBehaviourOf(bits uint8) frozenBehaviour {
+	const runClock, transmitUpdates, processUpdates = 1, 2, 4
+	return frozenBehaviour{
+		runsClock:    bits&runClock != 0,
+		fallsSilent:  bits&transmitUpdates == 0,
+		takesUpdates: bits&processUpdates != 0,
+	}
+}
+
+// unmet lists what an order asks for in vain, each with what happens instead.
+func (o order) unmet() (list []string) {
+	if o.verb() == "stop" {
+		return nil
+	}
+	if o.simulated != (clockTime{}) {
+		list = append(list, "a simulation time: the run continues from its own time")
+	}
+	if o.reason == reconstitution || o.reason == forReset || o.reason == forRestart {
+		list = append(list, "a reset or restart: the run only pauses, and keeps its state")
+	}
+	if o.frozen.runsClock {
+		list = append(list, "a running clock while frozen: the run's time stands still")
+	}
+	if o.frozen.fallsSilent {
+		list = append(list, "silence while frozen: entities that the run sends stay visible")
+	}
+	if o.frozen.takesUpdates {
+		list = append(list, "updates to be applied while frozen: they wait for the next start")
+	}
+	return list
 }
 
 func (o order) verb() string {

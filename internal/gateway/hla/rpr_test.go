@@ -144,13 +144,16 @@ func TestAnRPRFederateJoinsAPausedRunAndSteersIt(t *testing.T) {
 		t.Errorf("request %x is acknowledged", v)
 	}
 	awaitFrozen(0)
-	stop := p.sends("StopFreeze", "Reason")
-	must(t, p.interact(stop, p.at(0), []byte{1}))
+	stop := p.sends("StopFreeze", "Reason", "RunInternalSimulationClock")
+	must(t, p.interact(stop, p.at(0), []byte{1}, []byte{1}))
 	awaitFrozen(1)
-	_ = p.interact(stop, p.at(0), []byte{2}) // the stop may overtake the answer
+	_ = p.interact(stop, p.at(0), []byte{2}, []byte{0}) // the stop may overtake the answer
 	if s, err := x.run.Wait(x.ctx); err != nil || !s.Interrupted {
 		t.Errorf("the run was not stopped: %v", err)
 	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.hasSaid("not its request for a running clock")
 }
 
 func TestRPRPlatformsStayOutWithoutAnOriginOrIfToldSo(t *testing.T) {

@@ -30,6 +30,7 @@
     </interactionClass>
     <interactionClass><name>StopFreeze</name>
       <parameter><name>Reason</name></parameter>
+      <parameter><name>RunInternalSimulationClock</name></parameter>
     </interactionClass>
     <interactionClass><name>Acknowledge</name>
       <parameter><name>RequestIdentifier</name></parameter>
