@@ -18,7 +18,8 @@ type Pace struct {
 	Asked float64 `json:"asked"`
 	// Possible is the simulated time divided by the wall time in which the run waited neither for
 	// its pace nor for participants, or 0 if that was too short to measure. If participants have
-	// kept the run late, their time counts.
+	// kept the run late, their time counts. From Asked upwards it is only a lower bound: a run
+	// that keeps its pace wakes for small batches, and what large ones would cost is not known.
 	Possible float64  `json:"possible,omitempty"`
 	Lateness Lateness `json:"lateness"`
 }
@@ -49,7 +50,17 @@ func newPace(t lbts.Timing, spent []node.Spent) *Pace {
 	if busy > 0 {
 		p.Possible = threeDigits(t.Covered.Seconds() / busy.Seconds())
 	}
+	if busy > 0 && t.Median <= clearlyLate && tookItsTime(t) {
+		p.Possible = max(p.Possible, t.Pace)
+	}
 	return p
+}
+
+// tookItsTime reports whether a run took as long as its pace demands, even if small batches kept it
+// busy throughout.
+func tookItsTime(t lbts.Timing) bool {
+	wall := (t.ForPace + t.ForParticipants + t.Busy + t.Unpaced).Seconds()
+	return math.Abs(t.Covered.Seconds()/t.Pace-wall) < wall/50
 }
 
 // awaited returns "pace" or "participants" if most of the waiting in a paced run was for that, and
@@ -58,8 +69,7 @@ func awaited(t lbts.Timing, waiting float64) string {
 	outside := t.ForPace + t.ForParticipants
 	wall := (outside + t.Busy + t.Unpaced).Seconds()
 	switch {
-	case math.Abs(t.Covered.Seconds()/t.Pace-wall) < wall/50:
-		// The run took as long as its pace demands, even if small batches kept it busy.
+	case tookItsTime(t):
 		return "pace"
 	case 2*outside.Seconds() <= waiting*wall:
 		return ""
@@ -73,7 +83,8 @@ func (p *Pace) facts() []report.Fact {
 	pace := plain(p.Asked)
 	switch {
 	case p.Possible >= p.Asked:
-		pace += "; the run could hold " + plain(p.Possible) + " or more"
+		pace += "; the run could hold at least " + plain(p.Possible) +
+			" (a lower bound: a run without a pace shows the limit)"
 	case p.Possible > 0:
 		pace += "; the run could hold only about " + plain(p.Possible)
 	}

@@ -61,3 +61,17 @@ func TestParticipantsThatKeepARunLateLimitItsPace(t *testing.T) {
 		}
 	}
 }
+
+func TestPossiblePaceOfARunThatKeptItsPaceIsCalledALowerBound(t *testing.T) {
+	for busy, want := range map[time.Duration]string{
+		time.Second:              "at least 20 (a lower bound",
+		10010 * time.Millisecond: "at least 2 (a lower bound", // small batches left it no rest
+		20 * time.Second:         "only about 1",
+	} {
+		timing := lbts.Timing{Pace: 2, Covered: 20 * sim.Second, Busy: busy}
+		timing.ForPace = max(10*time.Second-busy, 0)
+		if got := newPace(timing, nil).facts()[0].Value; !strings.Contains(got, want) {
+			t.Errorf("busy for %v: got %q, want %q", busy, got, want)
+		}
+	}
+}
