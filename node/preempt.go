@@ -3,6 +3,8 @@ package node
 import (
 	"sync"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // preemptAfter is the interval of wall time at which running time slices are preempted, whatever
@@ -16,7 +18,48 @@ func (c *scheduler) start(group *sync.WaitGroup) {
 	for id := range c.workers {
 		c.startWorker(group, id)
 	}
-	group.Go(func() { c.preemptUntil(c.finished) })
+	group.Go(c.preemptWhileBusy)
+}
+
+// preemptWhileBusy preempts time slices until the run is over. It sleeps while the run is idle.
+func (c *scheduler) preemptWhileBusy() {
+	tick := time.NewTicker(preemptAfter)
+	defer tick.Stop()
+	for {
+		select {
+		case <-c.finished:
+			return
+		case <-c.sliceBegun:
+			tick.Reset(preemptAfter)
+		case <-tick.C:
+			c.preempt()
+			if c.letPreemptionRest() {
+				tick.Stop()
+			}
+		}
+	}
+}
+
+// letPreemptionRest reports whether no time slice has run since its last call. If so, the next time
+// slice signals sliceBegun.
+func (c *scheduler) letPreemptionRest() bool {
+	if !c.mu.TryLock() { // the run is busy, and preemption must not wait for it
+		return false
+	}
+	defer c.mu.Unlock()
+	c.preemptionRests = c.running == 0 && c.timeSlices == c.slicesSeen
+	c.slicesSeen = c.timeSlices
+	return c.preemptionRests
+}
+
+// beginSlice counts a time slice that is about to run. The caller holds mu.
+func (c *scheduler) beginSlice() {
+	c.running++
+	c.timeSlices++
+	if c.preemptionRests {
+		c.preemptionRests = false
+		wait.Signal(c.sliceBegun)
+	}
 }
 
 // preemptUntil preempts time slices until done is closed. Once is not enough even for one time

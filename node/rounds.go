@@ -76,8 +76,7 @@ func (c *scheduler) beginRounds() {
 		c.busy[r.id] = true
 		r.queue.FollowEvents(true)
 	}
-	c.running++
-	c.timeSlices++
+	c.beginSlice()
 	x.preempted.Store(false)
 	x.wantsHelp.Store(true)
 	c.changed()

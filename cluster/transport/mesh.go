@@ -56,8 +56,8 @@ type Mesh struct {
 	sessions uint64
 }
 
-// tick is the interval at which the timers of the links advance.
-const tick = 10 * time.Millisecond
+// drainPoll is the interval at which Drain looks at the links.
+const drainPoll = 10 * time.Millisecond
 
 // Mesh starts serving links. It can be called only once for a Transport.
 func (t *Transport) Mesh(o MeshOptions) (*Mesh, error) {
@@ -150,7 +150,7 @@ func (m *Mesh) Boot(name string) string {
 
 // Drain waits until all nodes have acknowledged all messages sent to them.
 func (m *Mesh) Drain(ctx context.Context) error {
-	for range wait.Poll(ctx, tick) {
+	for range wait.Poll(ctx, drainPoll) {
 		if !slices.ContainsFunc(m.Stats(), func(s PeerStats) bool { return s.Backlog > 0 }) {
 			return nil
 		}
@@ -294,21 +294,13 @@ func (m *Mesh) enter() bool {
 	return !m.closed
 }
 
-// watch advances the timers of all links, and closes dead connections.
+// watch sends keepalives, and closes dead connections.
 func (m *Mesh) watch() {
-	var checked time.Duration
-	for ticks := time.Tick(tick); wait.For(m.ctx, ticks); {
+	for ticks := time.Tick(m.o.Keepalive); wait.For(m.ctx, ticks); {
 		now := m.now()
-		check := now-checked >= m.o.Keepalive
-		if check {
-			checked = now
-		}
 		for _, p := range m.all() {
-			p.tick(now)
-			if check {
-				addr, ok := m.o.Resolve(p.name)
-				p.check(now, addr, ok)
-			}
+			addr, ok := m.o.Resolve(p.name)
+			p.check(now, addr, ok)
 		}
 	}
 }

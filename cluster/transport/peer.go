@@ -42,6 +42,8 @@ type peer struct {
 	full      chan struct{}
 	keepalive bool
 	stats     PeerStats
+	// timerAt is the time, by Mesh.now, at which a timer signals wake. It is 0 without a timer.
+	timerAt time.Duration
 }
 
 // connection carries one direction of a link.
@@ -137,15 +139,15 @@ func (p *peer) room() <-chan struct{} {
 	return p.full
 }
 
-// tick advances the session's timers.
-func (p *peer) tick(now time.Duration) {
-	p.mu.Lock()
-	p.session.Tick(now)
-	ready := p.session.Ready()
-	p.mu.Unlock()
-	if ready {
-		wait.Signal(p.wake)
+// setTimer wakes the writer no later than the session's deadline. No timer is ever stopped: on a
+// busy link, nearly every frame sets or clears the deadline. p.mu must be held.
+func (p *peer) setTimer() {
+	at, needed := p.session.Deadline()
+	if !needed || p.timerAt != 0 && p.timerAt <= at {
+		return
 	}
+	p.timerAt = at
+	time.AfterFunc(at-p.m.now(), func() { wait.Signal(p.wake) })
 }
 
 // check closes connections that are silent or lead to an outdated address, and schedules a
@@ -282,6 +284,10 @@ func (p *peer) collect(b *batch) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.session.Transmitted() // the previous batch has been written
+	p.session.Tick(now)
+	if now >= p.timerAt {
+		p.timerAt = 0
+	}
 	if p.keepalive {
 		p.keepalive = false
 		f := link.Pulse()
@@ -294,6 +300,7 @@ func (p *peer) collect(b *batch) bool {
 		}
 		b.add(&f)
 	}
+	p.setTimer()
 	return b.size > 0
 }
 
@@ -416,6 +423,7 @@ func (p *peer) take(c *connection, frame []byte) error {
 	}
 	before := p.session.Backlog()
 	arrival, err := p.session.Receive(now, frame)
+	p.setTimer()
 	boot, ready := p.session.Peer(), p.session.Ready()
 	cameUp := p.session.Connected() && !p.up && p.out != nil
 	addr := ""

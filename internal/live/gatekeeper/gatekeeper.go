@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/node"
@@ -61,6 +62,8 @@ type Keeper struct {
 	describe func() *participant.Description
 	// full is set while inputs wait for a roll-over.
 	full atomic.Bool
+	// offered is signalled after each request with inputs, whether or not they were accepted.
+	offered chan struct{}
 	// rollFailure is the error of the last attempt at a roll-over, or nil if that did not fail.
 	rollFailure atomic.Pointer[error]
 
@@ -87,7 +90,10 @@ func New(run Run, p *sim.Program) *Keeper {
 		d.Punctual = true
 		return d
 	})
-	return &Keeper{Limit: gate.MaxJournal, run: run, prog: p, describe: describe, callers: map[string]*caller{}}
+	return &Keeper{
+		Limit: gate.MaxJournal, run: run, prog: p, describe: describe,
+		offered: make(chan struct{}, 1), callers: map[string]*caller{},
+	}
 }
 
 func invalid(format string, args ...any) error {
@@ -186,6 +192,9 @@ func (k *Keeper) caller(name string) *caller {
 func (k *Keeper) accept(ctx context.Context, c *caller, q *participant.Request, r *participant.Reply) error {
 	c.sending.Lock()
 	defer c.sending.Unlock()
+	if len(q.Inputs) > 0 {
+		defer wait.Signal(k.offered)
+	}
 	state := k.run.Gate()
 	p := state.Find(q.Participant)
 	refuse := func(sequence uint64, err error) {

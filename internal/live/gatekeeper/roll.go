@@ -54,6 +54,7 @@ func (k *Keeper) tend(ctx context.Context, notify func(message string)) {
 	for tick := time.Tick(watchEvery); wait.For(ctx, tick); {
 		s := k.run.Gate()
 		if s.Size < k.Limit/4 && !k.full.Load() {
+			wait.For(ctx, k.offered) // only inputs fill the journal
 			continue
 		}
 		if _, saves := k.run.Kept(); !saves {

@@ -18,10 +18,11 @@ const watchEvery = 50 * time.Millisecond
 // notify for each participant that it releases. It also rolls the journal over.
 func (k *Keeper) Watch(ctx context.Context, notify func(message string)) {
 	defer wait.Beside(ctx, func(ctx context.Context) { k.tend(ctx, notify) })()
+	if !limitsSilence(k.run.Gate()) { // the terms of participants never change
+		<-ctx.Done()
+		return
+	}
 	for tick := time.Tick(watchEvery); wait.For(ctx, tick); {
-		if !limitsSilence(k.run.Gate()) {
-			continue // on nodes, each check is a call of another process
-		}
 		var holding []gate.Participant
 		at, err := k.run.Await(ctx, 0, 0)
 		if err == nil {
