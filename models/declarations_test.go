@@ -1,4 +1,4 @@
-package models
+package models_test
 
 import (
 	"encoding/json"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/scenarios"
 )
@@ -27,7 +28,7 @@ func TestBuiltInModelsFitTheirStoredDescriptions(t *testing.T) {
 		}
 	}
 	for _, example := range scenarios.All() {
-		o := scenario.Options{Models: All()}
+		o := scenario.Options{Models: models.All()}
 		if example.Name == "emergency" {
 			o.Set = []string{"lookahead=100 ms"} // as in the stored runs of releases
 		}

@@ -4,10 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
@@ -52,6 +54,16 @@ func shipped() map[string]scenario.Options {
 		"life-r-pentomino": {Set: []string{"params.generations=60", "params.report=[60]",
 			"params.width=120", "params.height=120", "params.column=58", "params.row=58"}},
 	}
+}
+
+// sample is like shipped, but gives the usual tier only a few scenarios.
+func sample() map[string]scenario.Options {
+	few := []string{"boids", "dispatch", "grid-fault", "pursuit", "queue-network", "wildfire"}
+	all := shipped()
+	maps.DeleteFunc(all, func(name string, _ scenario.Options) bool {
+		return !tier.IsFull() && !slices.Contains(few, name)
+	})
+	return all
 }
 
 // answer holds everything that must not depend on how a run is executed.
@@ -143,6 +155,9 @@ func TestOneAnswer(t *testing.T) {
 				}
 			}
 		}
+		if !tier.IsFull() {
+			continue
+		}
 		off := run(t, name, 1, record.Off, node.Options{Regions: 3, Workers: 2})
 		if off.digest != want.digest || off.results != want.results {
 			t.Errorf("%s: without recording the digest is %x, not %x", name, off.digest, want.digest)
@@ -177,7 +192,7 @@ func TestSeeds(t *testing.T) {
 // TestResume stops each model just after half time, which in grid-fault is between the breaker and
 // the islands, and continues in three regions.
 func TestResume(t *testing.T) {
-	for name := range shipped() {
+	for name := range sample() {
 		p := load(t, name, 1).Program
 		_, image, err := node.RunUntil(t.Context(), p, node.Until{Every: sim.Duration(p.End) / 100 * 51, Reached: func() bool { return true }})
 		if err != nil || image == nil {

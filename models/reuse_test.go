@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/platform"
@@ -29,9 +30,9 @@ func expectSameRun(t *testing.T, name string, copied, fresh *sim.Program) {
 
 func TestAReusedSetupEqualsANewOne(t *testing.T) {
 	mustReuse := []string{"dispatch", "emergency", "grid-rbts2", "grid-rts79", "grid-fault", "rescue"}
-	for name := range shipped() {
+	for name := range sample() {
 		pattern := load(t, name, 1).Program
-		for seed := uint64(2); seed <= 3; seed++ {
+		for seed := uint64(2); seed <= tier.Pick[uint64](2, 3); seed++ {
 			if copied := pattern.Reseeded(seed, false); copied != nil {
 				expectSameRun(t, name, copied, load(t, name, seed).Program)
 			} else if slices.Contains(mustReuse, name) {

@@ -15,7 +15,7 @@ import (
 // TestEveryModelCanBeShown calls all labels and attributes at the end of a run, and checks the
 // style of the pictures.
 func TestEveryModelCanBeShown(t *testing.T) {
-	for name := range shipped() {
+	for name := range sample() {
 		p := load(t, name, 1).Program
 		rec, err := record.New(p, record.Options{})
 		if err != nil {

@@ -1,4 +1,4 @@
-package models
+package models_test
 
 import (
 	"errors"
@@ -7,12 +7,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/scenarios"
 )
 
 func TestExamplesHaveNoWarnings(t *testing.T) {
-	o := scenario.Options{Models: All()}
+	tier.Full(t)
+	o := scenario.Options{Models: models.All()}
 	for _, example := range scenarios.All() {
 		bundle, err := scenario.PackSweep(example.Name, o)
 		if err != nil {
@@ -44,7 +47,7 @@ func loadMessages(t *testing.T, example, table string, set ...string) []string {
 	if err := os.WriteFile("t.csv", []byte(table), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s, err := scenario.Load(example, scenario.Options{Models: All(), Set: set})
+	s, err := scenario.Load(example, scenario.Options{Models: models.All(), Set: set})
 	if err != nil {
 		return []string{"refused: " + err.Error()}
 	}
@@ -111,7 +114,7 @@ func TestAnOversizedFileGetsAdviceForItsKind(t *testing.T) {
 		if err := errors.Join(os.WriteFile(c.file, nil, 0o600), os.Truncate(c.file, 300<<20)); err != nil {
 			t.Fatal(err)
 		}
-		o := scenario.Options{Models: All(), Set: []string{c.key + "=" + c.file}}
+		o := scenario.Options{Models: models.All(), Set: []string{c.key + "=" + c.file}}
 		if _, err := scenario.Load(c.scenario, o); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got %v, want %q", c.file, err, c.want)
 		}

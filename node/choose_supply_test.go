@@ -5,6 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -27,6 +28,9 @@ func TestRegionsFollowTheFreeProcessors(t *testing.T) {
 		{"busy throughout", time.Hour, 1, 1, 1},
 		{"busy at first", 450 * time.Millisecond, 4, 2, 0},
 	} {
+		if !tier.IsFull() && c.changes != 1 {
+			continue
+		}
 		synctest.Test(t, func(t *testing.T) {
 			o, start := choosing(), time.Now()
 			o.FreeProcessors = func() (float64, bool) {

@@ -58,6 +58,7 @@ func heldBy(t *testing.T, entities int, space sim.Space, regions int) int {
 
 // A run's peak memory is at most what it allocates, whenever the garbage collector runs.
 func TestBytesAllocatedForEachEntity(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("a million entities")
 	}

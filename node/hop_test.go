@@ -9,6 +9,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -194,6 +195,7 @@ func TestChildrenThatHaveNotPublishedChangeRegion(t *testing.T) {
 // In an Earth space, each publication may be 2 m off. Here that adds up to a hundred times the
 // declared speed.
 func TestTheToleranceForRoundingCannotOutrunTheMargins(t *testing.T) {
+	tier.Full(t)
 	y := &script{
 		Space:  sim.Space{Kind: sim.Earth, Dims: 3, Bounds: sim.Box{Max: at(0.1, 0.001)}},
 		Limits: sim.Limits{Lookahead: sim.Millisecond, Range: 100, Speed: 1},

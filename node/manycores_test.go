@@ -72,6 +72,8 @@ func TestManyCoresAreBalanced(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			if name == "large" {
 				tier.Slow(t)
+			} else if name != "slow events" {
+				tier.Full(t)
 			}
 			tolled, _ := c.load.speedup(t, loadbalance.Auto)
 			c.load.TollFree = true
@@ -93,6 +95,7 @@ func eachWorkload(t *testing.T, test func(*testing.T, workload)) {
 }
 
 func TestManyCoresWithRandomLoads(t *testing.T) {
+	tier.Full(t)
 	eachWorkload(t, func(t *testing.T, l workload) {
 		off, want := l.speedup(t, loadbalance.Off)
 		auto, got := l.speedup(t, loadbalance.Auto)
@@ -109,6 +112,7 @@ func TestManyCoresWithRandomLoads(t *testing.T) {
 }
 
 func TestManyCoresOnNodes(t *testing.T) {
+	tier.Full(t)
 	eachWorkload(t, func(t *testing.T, l workload) {
 		off, auto := l.speedupOnNodes(t, "off"), l.speedupOnNodes(t, "auto")
 		t.Logf("off %.2f, auto %.2f: %v", off, auto, l)
@@ -119,6 +123,7 @@ func TestManyCoresOnNodes(t *testing.T) {
 }
 
 func TestManyCoresOnNodesLeaveAFastHotSpotAlone(t *testing.T) {
+	tier.Full(t)
 	for _, cost := range []time.Duration{time.Millisecond, 100 * time.Millisecond} {
 		l := workload{Workers: 32, Entities: 880, Seconds: 20, Cost: cost, Heat: 20, Lap: 20, Publishes: true}
 		if off, auto := l.speedupOnNodes(t, "off"), l.speedupOnNodes(t, "auto"); auto*1.05 < off {

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -89,6 +90,9 @@ func TestOneRareEntityDoesNotWidenAllMargins(t *testing.T) {
 		"children that have radars": {patrol{drops: 2000}, 3},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "radar" && name != "blind children" {
+				tier.Full(t)
+			}
 			program := func() *sim.Program { return c.program(t) }
 			store := &memoryStore{}
 			save := func(k *node.Capture, _ []byte) error { return store.save(k, 0, false) }

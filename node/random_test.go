@@ -53,7 +53,7 @@ func TestRandomModelsEqualReferenceOnManyWorkers(t *testing.T) {
 
 func compareSeeds(t *testing.T, usual uint64, draw func(seed uint64) *recipe) {
 	t.Parallel()
-	first, end := tier.Seeds(usual)
+	first, end := tier.Seeds(tier.Pick(usual/2, usual))
 	met, wrong := map[string]int{}, 0
 	for seed := first; seed < end && wrong < 10; seed++ {
 		if err := compareLayouts(t, draw(seed), met); err != nil {
@@ -306,6 +306,7 @@ func (c *testCluster) remapAtRandom() {
 // These models are too large for the reference engine and for the cache, so they exercise
 // prefetching and the concurrent survey of regions at cuts.
 func TestLargeRandomModelsHaveOneAnswer(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	done := map[sim.SpaceKind]bool{sim.NoSpace: true, sim.Plane: tier.IsReduced(), sim.Earth: tier.IsReduced()}
 	for seed := range uint64(200) {

@@ -58,7 +58,7 @@ func TestOneDigest(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
 	for name, program := range scenarios() {
 		want := mustRun(t, program(t, 1), node.Options{Regions: 1, Workers: 1})
-		for _, procs := range []int{1, 2, 8} {
+		for _, procs := range tier.Pick([]int{2}, []int{1, 2, 8}) {
 			runtime.GOMAXPROCS(procs)
 			for _, regions := range []int{1, 2, 3, 4, 8, 16} {
 				for workers := 1; workers <= min(3, regions); workers++ {
@@ -192,7 +192,8 @@ func TestInterrupted(t *testing.T) {
 	whole := &tape{}
 	mustRun(t, stopped(end, func(sim.Time) {}), node.Options{Sink: whole, Trace: true})
 	interrupted := 0
-	for i := range 39 {
+	runs := tier.Pick(15, 39)
+	for i := range runs {
 		ctx, cancel := context.WithCancel(context.Background())
 		got := &tape{}
 		p := stopped(end, func(at sim.Time) {
@@ -223,8 +224,8 @@ func TestInterrupted(t *testing.T) {
 			t.Fatalf("run %d stopped at %v: digest %x after %d events; a run that ends there: %x, %d", i, out.End, out.Digest, out.Events, there.Digest, there.Events)
 		}
 	}
-	if interrupted < 5 {
-		t.Errorf("%d of 39 runs were interrupted", interrupted)
+	if interrupted < tier.Pick(1, 5) {
+		t.Errorf("%d of %d runs were interrupted", interrupted, runs)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -340,6 +341,7 @@ func TestBackPressure(t *testing.T) {
 
 // TestThousandRuns checks that the heap does not grow over many runs in one process.
 func TestThousandRuns(t *testing.T) {
+	tier.Full(t)
 	run := func(n int) {
 		for i := range n {
 			p := smallPHOLD(t, uint64(i), func(p *phold.Params) { p.Entities = 20 })
@@ -392,7 +394,8 @@ func TestMallocsPerEvent(t *testing.T) {
 		runtime.ReadMemStats(&after)
 		return after.Mallocs - before.Mallocs, out.Events
 	}
-	for _, o := range []node.Options{{}, {Regions: 2, Workers: 1}, {Regions: 4, Workers: 2}} {
+	layouts := []node.Options{{}, {Regions: 2, Workers: 1}, {Regions: 4, Workers: 2}}
+	for _, o := range tier.Pick(layouts[2:], layouts) {
 		m1, e1 := measure(20*sim.Second, o)
 		m2, e2 := measure(60*sim.Second, o)
 		if per := (float64(m2) - float64(m1)) / float64(e2-e1); per > 0.001 {

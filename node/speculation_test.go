@@ -197,7 +197,7 @@ func TestAModelWithoutTheDeclarationOnlyLearnsWhetherSpeculationWouldPay(t *test
 		{"full lookaheads", tickers(1200, always, drawOne), sim.Minute, false},
 		{"nothing can be undone", meters(0, func(*sim.Context, *lossy) {}), sim.Hour, false},
 	} {
-		for _, chooses := range []bool{true, false} {
+		for _, chooses := range tier.Pick([]bool{true}, []bool{true, false}) {
 			synctest.Test(t, func(t *testing.T) {
 				o := node.Options{Regions: 2, Workers: 2, Sync: lbts.Auto, ChooseRegions: chooses}
 				out := mustRun(t, loadProgram(t, c.end, c.setup), o)
@@ -213,7 +213,7 @@ func TestAModelWithoutTheDeclarationOnlyLearnsWhetherSpeculationWouldPay(t *test
 
 func TestTheRunChoosesItsSynchronization(t *testing.T) {
 	chatter := func(c *sim.Context, _ *lossy) { c.Rand().Uint64() }
-	for _, c := range []struct {
+	for i, c := range []struct {
 		name         string
 		setup        func(*sim.Builder)
 		fixed        bool
@@ -230,6 +230,9 @@ func TestTheRunChoosesItsSynchronization(t *testing.T) {
 		{"states too large to save", tickers(200, never, holding(100<<10)), true, 4, true, false},
 		{"turns", turns(400), false, 1, false, false},
 	} {
+		if !tier.IsFull() && i%4 != 0 {
+			continue
+		}
 		synctest.Test(t, func(t *testing.T) {
 			end, o := 60*sim.Second, choosing()
 			o.Sync = lbts.Auto

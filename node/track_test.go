@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -12,7 +13,7 @@ import (
 func TestRollingShares(t *testing.T) {
 	t.Parallel()
 	const checkpoints = 800
-	for seed := range uint64(20) {
+	for seed := range tier.Pick[uint64](3, 20) {
 		draw := sim.NewRand(seed, 1)
 		var k tracker
 		var written []uint64 // by slot, the last checkpoint that holds it

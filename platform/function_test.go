@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/node"
 )
 
@@ -143,6 +144,7 @@ func TestAConditionWithAFunctionIsExactOrRefused(t *testing.T) {
 }
 
 func TestCallsThatDoubleAtEachLevelAreRefusedQuickly(t *testing.T) {
+	tier.Full(t)
 	text := "end: 1 s\nplatforms: [{template: a}]\ntemplates: {a: {rules: [{when: %q, do: pass}]}}\nfunctions:\n  f0(x): x + x\n"
 	for i := 1; i < 18; i++ {
 		text += fmt.Sprintf("  f%d(x): f%d(x) + f%[2]d(x)\n", i, i-1)

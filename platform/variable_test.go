@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/node"
 )
 
@@ -98,6 +99,7 @@ func TestListsDoWhatPythonsDo(t *testing.T) {
 // Cobham's formula gives the waits of two priorities at one server: 0.4 / (1 - 0.4) and that over
 // 1 - 0.8, in service times.
 func TestAQueueByPriorityHasTheWaitsOfItsFormula(t *testing.T) {
+	tier.Full(t)
 	r := scenarioOf(t, `
 end: 60000 s
 messages: {call: {urgency: number}}

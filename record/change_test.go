@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -85,7 +86,7 @@ func TestResumeWithAnotherLevel(t *testing.T) {
 			rt.Fatalf("%+v to %+v: %s", first, second, differ(got, want))
 		}
 	})
-	if changed == 0 || refused == 0 {
+	if tier.IsFull() && (changed == 0 || refused == 0) {
 		t.Errorf("%d changes, %d refusals", changed, refused)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -79,6 +80,7 @@ func TestFullDiskKeepsWholeCSVRows(t *testing.T) {
 }
 
 func TestFullDiskKeepsParquetReadable(t *testing.T) {
+	tier.Full(t)
 	room := 1_000_000
 	for _, groups := range []int{2, 1} {
 		dir := t.TempDir()

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -50,6 +51,7 @@ func wantNumberedRows(t *testing.T, r *Recorder, want int) {
 }
 
 func TestAFullTableKeepsAllRowsThroughAResumeThatWidensIt(t *testing.T) {
+	tier.Full(t)
 	const all = keptRows + 9000
 	for _, levels := range [][2]Level{{Off, Off}, {Off, Summary}, {Summary, Summary}} {
 		for _, cut := range []int{keptRows - 1, keptRows + 5000} {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/design"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/stats"
 )
 
@@ -17,6 +18,7 @@ func sweepWithData(section, data string, set ...string) (*Template, error) {
 }
 
 func TestDistributionsHaveTheirMoments(t *testing.T) {
+	tier.Full(t)
 	for vary, want := range map[string][2]float64{
 		"x: {distribution: normal, mean: -1 km, sd: 100 m}":            {-1000, 100},
 		"x: {distribution: normal, mean: 0 m, sd: 1 m, from: 0 m}":     {0.7979, 0.6028},

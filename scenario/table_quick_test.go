@@ -228,6 +228,7 @@ func TestQuickReaderEqualsTheRulesOnRandomTables(t *testing.T) {
 }
 
 func TestQuickReaderEqualsTheRulesOnTheFilesOfOtherPrograms(t *testing.T) {
+	tier.Full(t)
 	tables := savedTables()
 	for _, name := range slices.Sorted(maps.Keys(tables)) {
 		compareReaders[airport](t, name, []byte(tables[name]))

@@ -198,6 +198,7 @@ func longNames() (table string, names []string) {
 }
 
 func TestNoRowOfAChangedFileReachesTheModel(t *testing.T) {
+	tier.Full(t)
 	table, names := longNames()
 	path, file := mallFiles(t, "")
 	load := func(changed string) (seen []string, err error) {

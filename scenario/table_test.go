@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/reading/csvtext"
 )
 
@@ -77,7 +78,7 @@ func TestTableLongLine(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer file.Close()
-	if err := file.Truncate(100 << 20); err != nil {
+	if err := file.Truncate(tier.Pick[int64](4, 100) << 20); err != nil {
 		t.Fatal(err)
 	}
 	_, err = Load(filepath.Join(dir, "s.yaml"), Options{Models: testModels()})

@@ -202,7 +202,7 @@ func (s *sceneOracle) equal(what string, q Query, got, want []sim.Seen) {
 }
 
 func TestSceneEqualsBruteForce(t *testing.T) {
-	seeds := tier.Pick[uint64](2, 12)
+	seeds := tier.Pick[uint64](1, 12)
 	if os.Getenv("SIMNODE_LONG_TESTS") != "" {
 		seeds = 300
 	}
@@ -288,6 +288,7 @@ func TestCellsFitThePopulation(t *testing.T) {
 // Around a star, each query's radius follows the local density, so no single cell size fits. When
 // all radii are equal, one does.
 func TestTreeServesWhereItIsBetter(t *testing.T) {
+	tier.Full(t)
 	ix, r := NewIndex(mustSpace(t, specs()["plane2"])), rand.New(rand.NewPCG(1, 2))
 	var places []sim.Vec
 	for i := range 50_000 {

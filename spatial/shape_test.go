@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -210,7 +211,7 @@ func TestShapeCrossingsEqualAScan(t *testing.T) {
 	for _, span := range []sim.Duration{300, 10 * sim.Second, 1e7 * sim.Second} {
 		t.Run(span.String(), func(t *testing.T) {
 			cases, crossings := 0, 0
-			forSketches(t, 200, func(t *testing.T, k sketch) {
+			forSketches(t, tier.Pick(40, 200), func(t *testing.T, k sketch) {
 				from := sim.Time(float64(span) * k.oneOf(0, k.Uniform(-0.3, 0.5), k.Uniform(0, 3)))
 				crossings += k.encounter(span).follow(t, from, from.Add(span), sim.Time(span/300))
 				cases++
@@ -233,7 +234,7 @@ func TestPolygonCrossingsOnALatticeEqualAScan(t *testing.T) {
 		{Kind: sim.Torus, Dims: 2, Bounds: bounds, Periodic: [3]bool{false, true}},
 	} {
 		s := mustSpace(t, spec)
-		for range 4000 {
+		for range tier.Pick(800, 4000) {
 			vs := make([]sim.Vec, 3+r.IntN(5))
 			for i := range vs {
 				vs[i] = vec(6+whole(3), whole(3)-5, 0)
@@ -249,7 +250,7 @@ func TestPolygonCrossingsOnALatticeEqualAScan(t *testing.T) {
 			meet(h, m, vs).follow(t, 0, 100, 1)
 		}
 	}
-	if simple < 2000 {
+	if simple < tier.Pick(400, 2000) {
 		t.Errorf("only %d polygons are simple", simple)
 	}
 }

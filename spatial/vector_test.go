@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // These tests compare the assembly with the Go code that it replaces.
@@ -67,7 +68,7 @@ func TestTrigEqualsMath(t *testing.T) {
 		return pick(r, x, -x)
 	}
 	same := func(a, b float64) bool { return math.Float64bits(a) == math.Float64bits(b) || a != a && b != b }
-	for range 500_000 {
+	for range tier.Pick(50_000, 500_000) {
 		var x, y, sin, cos, angle [float64Lanes]float64
 		for i := range float64Lanes {
 			x[i], y[i] = draw(), draw()

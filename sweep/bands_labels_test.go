@@ -9,6 +9,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -46,6 +47,7 @@ func clinic() sim.Model {
 }
 
 func TestBandsHaveEachLabelAndInterval(t *testing.T) {
+	tier.Full(t)
 	out := t.TempDir()
 	file := filepath.Join(t.TempDir(), "s.yaml")
 	check(t, os.WriteFile(file, []byte("model: clinic\nend: 365 d\nsweep: {replications: 50, over_time: [cases]}\n"), 0o600))

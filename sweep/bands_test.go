@@ -9,6 +9,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
@@ -61,6 +62,7 @@ func TestBandsTakeBoundedMemoryAndRunsOfAnyLength(t *testing.T) {
 
 // With enough servers, the number in the system at time t is Poisson with mean 10 (1 - exp(-t)).
 func TestBandsOfAQueueAgreeWithTheory(t *testing.T) {
+	tier.Full(t)
 	out := t.TempDir()
 	ran(t, diceSweep(t, "replications: 400, over_time: [in_system], outputs: [series.in_system.max]", "model=queue", "end=3 s",
 		"params={arrival_rate: 10 1/s, service: 1 s, transit: 0 s, servers: 100}"), Options{Out: out})

@@ -115,7 +115,7 @@ func TestDifferencesOfAQueueCoverTheTruth(t *testing.T) {
 // Student's intervals cover only 87 to 90 % of the paired ones.
 func TestSkewedDifferencesCoverTheTruth(t *testing.T) {
 	for _, keys := range []string{"common: true, antithetic: true", "antithetic: true"} {
-		for _, n := range []int32{20, 40} {
+		for _, n := range tier.Pick([]int32{20}, []int32{20, 40}) {
 			checkCoverage(t, keys, 400, []int32{n, n}, func(r *replicator, row Row) Row {
 				seed, mirrored := r.Seed(row.Point, row.Replication)
 				u := rand.New(rand.NewPCG(seed, 1)).Float64()
@@ -132,6 +132,7 @@ func TestSkewedDifferencesCoverTheTruth(t *testing.T) {
 // The output is normal, so that a miss is due to the pairing and not to skewness. Its terms cancel
 // between points with common seeds, cancel between mirrored runs, and are equal in mirrored runs.
 func TestDifferencesCoverTheTruthWithFailuresAndUnequalCounts(t *testing.T) {
+	tier.Full(t)
 	for _, keys := range []string{"common: false", "common: true", "antithetic: true", "common: true, antithetic: true"} {
 		luck := rand.New(rand.NewPCG(1, 1))
 		checkCoverage(t, keys, 500, []int32{40, 20}, func(r *replicator, row Row) Row {
@@ -152,6 +153,7 @@ func TestDifferencesCoverTheTruthWithFailuresAndUnequalCounts(t *testing.T) {
 
 // Eight points are equal, which is the hardest case for keeping the best, and the ninth is higher.
 func TestJointIntervalsAndCandidatesHoldTogether(t *testing.T) {
+	tier.Full(t)
 	for _, common := range []bool{true, false} {
 		s := diceSweep(t, fmt.Sprint("baseline: 0, vary: {params.mean: {from: 1, to: 9, step: 1}}, common: ", common))
 		dir, noise := t.TempDir(), rand.New(rand.NewPCG(1, 1))
@@ -248,6 +250,7 @@ func TestAnswersAreTheSameHoweverTheSweepRuns(t *testing.T) {
 }
 
 func TestAnswersComeAndGoWithTheirKeys(t *testing.T) {
+	tier.Full(t)
 	plain := diceSweep(t, answering)
 	full := diceSweep(t, answering+", baseline: 0, over_time: [drawn]")
 	for _, how := range []string{"directory", "store", "killed"} {

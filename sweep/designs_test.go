@@ -125,12 +125,13 @@ func TestReleasedLedgersKeepTheirNames(t *testing.T) {
 }
 
 func TestDesignsGiveTheSameFilesHoweverTheyRun(t *testing.T) {
-	for _, section := range []string{
+	sections := []string{
 		"table: data.csv",
 		"design: saltelli, points: 4, vary: {params.mean: {distribution: lognormal, median: 2, sigma: 1}}",
 		"design: morris, points: 4, " + meanRange,
 		"fit: {maximize: x, survey: 3, rounds: 6}, " + meanRange,
-	} {
+	}
+	for _, section := range tier.Pick(sections[:1], sections) {
 		s := designed(t, "model: dice\nsweep: {replications: 2, outputs: [x], "+section+"}", "mean\n1\n5\n1\n")
 		want, out := t.TempDir(), t.TempDir()
 		whole, _ := ran(t, s, Options{Out: want, Workers: 1})
@@ -209,6 +210,7 @@ func TestChanceIsNotTakenForAnEffect(t *testing.T) {
 const fitRanges = "model: formulas\nsweep:\n  replications: 1\n  outputs: [one]\n  vary: {params.a: {from: -3, to: 3}, params.b: {from: -3, to: 3}}\n  fit: "
 
 func TestFitFindsOptimaAndNamesDoubts(t *testing.T) {
+	tier.Full(t)
 	for goal, want := range map[string][2]float64{"{minimize: bowl}": {1, -2}, "{maximize: plane}": {3, -3}} {
 		got, _ := ran(t, designed(t, fitRanges+goal, ""), Options{})
 		at := []float64{got.Fit.Params["params.a"].(float64), got.Fit.Params["params.b"].(float64)}

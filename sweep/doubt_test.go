@@ -19,6 +19,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 	"github.com/parquet-go/parquet-go/format"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
@@ -94,7 +95,7 @@ func warns(t *testing.T, s *Summary, wanted ...string) {
 }
 
 func TestEqualValuesAreNotPrecise(t *testing.T) {
-	for _, output := range []string{"one", "near"} {
+	for _, output := range tier.Pick([]string{"one"}, []string{"one", "near"}) {
 		until := fmt.Sprintf("outputs: [u], round: 10, until: {output: %s, relative: ", output)
 		result, _ := ran(t, oddSweep(t, until+"0.001}, most: 50"), Options{})
 		if p := result.Points[0]; p.N != 50 || *p.Precise {
@@ -240,7 +241,8 @@ func stopWhen(t *testing.T, o Options, reached func(Progress) bool) (context.Con
 const hung = 1
 
 func TestTimeoutFailsRunsThatHang(t *testing.T) {
-	for _, where := range []string{"setup", "handler", "results"} {
+	places := []string{"setup", "handler", "results"}
+	for _, where := range tier.Pick(places[1:2], places) {
 		t.Run(where, func(t *testing.T) {
 			t.Parallel()
 			set, release := hanging(t)

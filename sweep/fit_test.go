@@ -6,9 +6,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 func TestPointsOfAFitAreFoundAgain(t *testing.T) {
+	tier.Full(t)
 	s, out := designed(t, fitRanges+"{minimize: bowl, survey: 4, tolerance: 0.1}", ""), t.TempDir()
 	got, _ := ran(t, s, Options{Out: out, Workers: 1})
 	mentions(t, resultText(t, out, "report.html"), "Open a run")
@@ -44,6 +47,7 @@ func TestFitDoesNotDependOnTheEnd(t *testing.T) {
 }
 
 func TestFitNamesParametersThatDoNotMatter(t *testing.T) {
+	tier.Full(t)
 	for _, c := range [][3]string{
 		{"one", "seed=1", "tie for best, so the goal does not determine params.a and params.b"},
 		{"bowl", "sweep.vary.params.c={from: 0, to: 1}", "changing only params.c made no difference"},

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/replicate"
@@ -176,6 +177,7 @@ func sameFiles(t *testing.T, how string, s *Summary, got, want string) {
 }
 
 func TestDifferencesOfLinksDoNotDependOnHowTheSweepRan(t *testing.T) {
+	tier.Full(t)
 	const section = "vary: {params.demand: [1, 2]}, antithetic: true, common: true, " +
 		"replications: "
 	s, want := townSweep(t, "", section+"6, baseline: 1"), t.TempDir()

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/saved"
 )
 
@@ -52,6 +53,7 @@ func TestPartsThatFinishTogetherMerge(t *testing.T) {
 }
 
 func TestTheLastPartMerges(t *testing.T) {
+	tier.Full(t)
 	s, want, out := diceSweep(t, "until: {output: x, relative: 0.3}, round: 10"), t.TempDir(), t.TempDir()
 	ran(t, s, Options{Out: want, Workers: 1})
 	run := func(ctx context.Context, s *Sweep, o Options) (*Summary, error) {

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -94,6 +95,7 @@ func TestTheMarkSurvivesPartsAndAResume(t *testing.T) {
 }
 
 func TestFewRunsAreRightOrMarked(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	cheap, _ := ran(t, diceSweep(t, "replications: 5", "model=leaky"), Options{Workers: 2})
 	if cheap.Points[0].Outputs["deaths"].Mean != 10 {

@@ -137,10 +137,11 @@ func sameResults(t *testing.T, how, got, want string) {
 }
 
 func TestSameResultsOnAnyWorkersAndParts(t *testing.T) {
-	for _, section := range []string{
+	sections := []string{
 		"replications: 50, vary: {params.mean: [1, 2, 3]}, common: true",
 		"until: [{output: x, relative: 0.1}, {output: high, absolute: 0.1}], round: 20, vary: {params.mean: [1, 2, 3, 4]}, antithetic: true",
-	} {
+	}
+	for _, section := range tier.Pick(sections[:1], sections) {
 		s, want := diceSweep(t, section+", on_error: skip", "params.fault=panic"), t.TempDir()
 		ran(t, s, Options{Out: want, Workers: 1})
 		for _, workers := range tier.Pick([]int{2}, []int{2, 4}) {
@@ -204,8 +205,10 @@ func TestStatisticsAgreeWithGonumAndStopAtTheFirstPreciseRound(t *testing.T) {
 }
 
 func TestVarianceReduction(t *testing.T) {
+	runs := tier.Pick(100, 400)
 	x := func(section string, point int) *Output {
-		result, _ := ran(t, diceSweep(t, "replications: 400, vary: {params.mean: [1, 2]}"+section), Options{})
+		keys := fmt.Sprintf("replications: %d, vary: {params.mean: [1, 2]}", runs)
+		result, _ := ran(t, diceSweep(t, keys+section), Options{})
 		return result.Points[point].Outputs["x"]
 	}
 	plain := x("", 0)
@@ -213,7 +216,8 @@ func TestVarianceReduction(t *testing.T) {
 		t.Error("points share their random numbers if and only if these are common")
 	}
 	// Antithetic exponentials have the correlation 1 - π²/6.
-	if got, want := float64(x(", antithetic: true", 0).StdErr), math.Sqrt((2-math.Pi*math.Pi/6)/400); math.Abs(got/want-1) > 0.25 {
+	want := math.Sqrt((2 - math.Pi*math.Pi/6) / float64(runs))
+	if got := float64(x(", antithetic: true", 0).StdErr); math.Abs(got/want-1) > 0.25 {
 		t.Errorf("standard error %v, not about %v", got, want)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
@@ -108,7 +109,7 @@ func TestTablesAreTheSameFromParts(t *testing.T) {
 }
 
 func TestTablesFollowTheRunsThatCount(t *testing.T) {
-	for _, scheme := range []string{"", "file://"} {
+	for _, scheme := range tier.Pick([]string{""}, []string{"", "file://"}) {
 		out := t.TempDir()
 		o := Options{Out: scheme + out, Workers: 1}
 		const section = "replications: 6, common: true, vary: {params.mean: [2]}"

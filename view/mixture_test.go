@@ -3,11 +3,13 @@ package view
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"reflect"
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -50,7 +52,7 @@ func randomCommand(r *rand.Rand, p *sim.Program) Command {
 
 // Any mixture of commands and looks, awaited or not, ends with the digest of an unwatched run.
 func TestAnyMixtureKeepsTheDigest(t *testing.T) {
-	for name, o := range shipped() {
+	for name, o := range mixed() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := example(name, o)
@@ -88,7 +90,7 @@ func TestAnyMixtureKeepsTheDigest(t *testing.T) {
 // The view of a time is the same whether the run is paused there or a replay has gone back to it,
 // from the start or from an image. It shows the state of a run that ends at that time.
 func TestGoingBackIsExact(t *testing.T) {
-	for name, o := range shipped() {
+	for name, o := range mixed() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := example(name, o)
@@ -147,4 +149,16 @@ func TestGoingBackIsExact(t *testing.T) {
 			}
 		})
 	}
+}
+
+// mixed returns the shipped scenarios that are steered. The usual tier takes one that moves and one
+// with a grid.
+func mixed() map[string]scenario.Options {
+	all := shipped()
+	if !tier.IsFull() {
+		maps.DeleteFunc(all, func(name string, _ scenario.Options) bool {
+			return name != "crowd" && name != "life-r-pentomino"
+		})
+	}
+	return all
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -85,6 +86,9 @@ func TestConditionsTakeTexts(t *testing.T) {
 
 func TestEveryAttributeThatIsOfferedIsAccepted(t *testing.T) {
 	for _, name := range []string{"city", "dispatch", "emergency", "exercise", "grid-chain", "harbour", "lanchester", "pursuit", "radar", "rescue", "survey"} {
+		if !tier.IsFull() && name != "radar" {
+			continue
+		}
 		d := must(describe(&Source{Setup: example(name, scenario.Options{})}))(t)
 		for _, k := range d.about.Kinds {
 			for i, attribute := range slices.Concat(k.Attributes, k.Texts) {

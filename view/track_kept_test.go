@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
@@ -60,6 +61,7 @@ func TestKeptMovesGiveTheTracksOfAReplayWithoutRunningOne(t *testing.T) {
 }
 
 func TestAReplayGoesOnWhereTheMemoryIsFull(t *testing.T) {
+	tier.Full(t)
 	kept := watchKeeping(t, flight(), 2, new(tracks.Memory))
 	replayed := watch(t, flight(), 1)
 	kept.arrive(seconds(3000))

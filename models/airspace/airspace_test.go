@@ -14,6 +14,7 @@ import (
 	"go.uber.org/goleak"
 	"pgregory.net/rapid"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
@@ -311,6 +312,7 @@ const manyDeviations = 3.3
 // is, apart from the ends of the day, the sum of the flight times: a compound Poisson variable with
 // variance rate x day x E[T^2].
 func TestLittlesLaw(t *testing.T) {
+	tier.Full(t)
 	for _, profile := range []string{"flat", "hourly"} {
 		p := cheapParams(t, profile, "steady")
 		m := built(t, p)

@@ -182,6 +182,7 @@ type givenFault struct {
 // No bus ever has supply that brute force denies it. Once the last fault is old enough for all
 // switching, every other bus has supply.
 func TestOverlappingFaultsAgreeWithBruteForce(t *testing.T) {
+	tier.Full(t)
 	const tick = 10 * sim.Minute
 	for seed := range tier.Pick(15, 60) {
 		r := rand.New(rand.NewPCG(uint64(seed), 3))

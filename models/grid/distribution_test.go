@@ -92,6 +92,9 @@ func TestBus2HasThePublishedIndices(t *testing.T) {
 			"load_points.LP7.saifi": 0.25225, "load_points.LP7.saidi": 0.75125},
 	} {
 		t.Run(set, func(t *testing.T) {
+			if set != "without=[]" {
+				tier.Full(t)
+			}
 			v := modeltest.Open(t, Model(), "grid-rbts2", "params."+set, "params.load_points=[all]")
 			wantMeans(t, v, tier.Pick(20, 60), want)
 		})
@@ -100,6 +103,7 @@ func TestBus2HasThePublishedIndices(t *testing.T) {
 
 // The feeder is that of chapter 7 of Billinton and Allan, "Reliability evaluation of power systems".
 func TestDevicesFailAsInTheTextbook(t *testing.T) {
+	tier.Full(t)
 	const buses = "name,customers\nS,0\nN,0\n1,0\n2,0\n3,0\n4,0\nA,1000\nB,800\nC,700\nD,500"
 	const lines = `name,from,to,faults_per_year,repair_time_h,device,device_failure
 1,S,1,0.2,4,breaker,

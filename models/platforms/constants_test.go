@@ -203,6 +203,7 @@ func eachCallOfManual(t *testing.T, test callTest) {
 }
 
 func TestEveryFunctionTakesConstants(t *testing.T) {
+	tier.Full(t)
 	eachCall(t, func(t *testing.T, valid []string, call func([]string) error) {
 		if err := call(valid); err != nil {
 			t.Errorf("with %q from constantFor: got %v, want a run without an error", valid, err)

@@ -37,7 +37,7 @@ func TestIndexesKeepTheDigestsOfFullWalksThroughMigrationAndUndo(t *testing.T) {
 					t.Errorf("in %d regions, %v: digest %x, want %x", o.Regions, o.Sync, r.Digest, want)
 				}
 			}
-			if name == "sky" || tier.IsSlow() {
+			if name == "sky" && tier.IsFull() || tier.IsSlow() {
 				simtest.Same(t, c.Model, c.Path)
 			}
 		})
@@ -45,6 +45,7 @@ func TestIndexesKeepTheDigestsOfFullWalksThroughMigrationAndUndo(t *testing.T) {
 }
 
 func TestALargeFleetGetsTheTasksOfAFullSearch(t *testing.T) {
+	tier.Full(t)
 	_, earth, _ := strings.Cut(string(readFile(t, "testdata/crowds/fleet.yaml")), "model: platforms\n")
 	plane := strings.NewReplacer("space: {kind: earth}\n", "",
 		"{lat: 60 deg, lon: 180 deg}", "[0 m, 0 m]", "{lat: 60 deg, lon: 179.99 deg}", "[9 m, 0 m]").Replace(earth)

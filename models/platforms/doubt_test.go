@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
@@ -74,6 +75,7 @@ func TestReachIncludesAltitudeAndAUseMayTakeTimeByDistance(t *testing.T) {
 }
 
 func TestPlatformsCanBeSpawnedAnywhere(t *testing.T) {
+	tier.Full(t)
 	for _, space := range []string{"{kind: earth}", "{kind: torus, size: [9 km, 9 km]}", "{kind: plane, max: [9 km, 9 km]}"} {
 		r := platformtest.New(t, platforms.Model(), `
 end: 200 s

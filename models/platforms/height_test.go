@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 )
@@ -64,6 +65,7 @@ platforms: [{template: post, side: blue, at: ground}, {template: craft, `+c.star
 }
 
 func TestNoShippedScenarioHasAHeightBeyondARange(t *testing.T) {
+	tier.Full(t)
 	files, _ := filepath.Glob("../../scenarios/*.yaml")
 	for _, file := range files {
 		if text, _ := os.ReadFile(file); bytes.Contains(text, []byte("model: platforms")) {

@@ -6,12 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
 )
 
 func TestTheErrorsOfAFilterMatchItsCovariance(t *testing.T) {
+	tier.Full(t)
 	text := strings.Replace(string(readFile(t, "testdata/answers/kalman-consistency.yaml")), "model: platforms\n", "", 1)
 	const sites = "{west: -179 deg, east: 179 deg, south: -80 deg, north: 89.9 deg}"
 	const second = "      ir: {is: sensor, range: 60 km, every: 7 s, sees: [plane], range_error: 500 m, bearing_error: 0.05 deg}\n      log:"

@@ -1,8 +1,13 @@
 package platforms_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
+)
 
 func TestShortJobsGetTheResponseTimeOfMM1OrAWarning(t *testing.T) {
+	tier.Full(t)
 	for lookahead, want := range map[string]string{
 		"0": "", "50 us": "", "150 us": `set "lookahead: 0"`, "100 ms": `set "lookahead: 0"`,
 	} {

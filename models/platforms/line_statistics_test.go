@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 )
@@ -26,6 +27,7 @@ func erlangA(servers int, load, patience float64) (waits, givesUp float64) {
 }
 
 func TestImpatientCallersGiveErlangA(t *testing.T) {
+	tier.Full(t)
 	if waits, _ := erlangA(5, 4, 2); fmt.Sprintf("%.3f", waits) != "0.415" {
 		t.Fatalf("the formula gives %g, want 0.415", waits)
 	}

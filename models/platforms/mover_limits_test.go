@@ -159,6 +159,7 @@ platforms: [{template: plane, count: 4, in: sky}]
 }
 
 func TestExtremeLimitsAndInputsFailNoRun(t *testing.T) {
+	tier.Full(t)
 	for i, limits := range []string{"turn_rate: 1e6 deg/s", "turn_radius: 1e6 m, acceleration: 1e6 m/s2", "bank: 0.001 deg, climb: 1 m/s",
 		"bank: 89.9 deg, deceleration: 1e-6 m/s2, start_speed: 9 m/s", "turn_radius: 20 m, turn_rate: 9 deg/s, acceleration: 2 m/s2, climb: 3 m/s"} {
 		for _, space := range []string{"{kind: earth}", "{kind: plane, max: [2 km, 2 km, 2 km]}"} {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
@@ -28,7 +29,11 @@ func (s moverSpace) scenario(t *testing.T, text string) *platformtest.Case {
 }
 
 func inEachMoverSpace(t *testing.T, test func(t *testing.T, s moverSpace)) {
-	for _, s := range moverSpaces() {
+	spaces := moverSpaces()
+	if !tier.IsFull() && !testing.Short() { // the tests share the spaces out by their names
+		spaces = spaces[len(t.Name())%len(spaces):][:1]
+	}
+	for _, s := range spaces {
 		if testing.Short() && s.name != "earth" {
 			continue
 		}

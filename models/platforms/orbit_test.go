@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
@@ -43,6 +44,7 @@ func TestTheScenarioOfThePageOnSatellitesRuns(t *testing.T) {
 }
 
 func TestValladosVectorsComeOutOfAScenario(t *testing.T) {
+	tier.Full(t)
 	for number, lines := range valladoSets(t) {
 		rules := ""
 		for _, line := range lines[2:] {
@@ -75,7 +77,7 @@ func TestLegsKeepTheToleranceOverThePolesAndTheDateLineInAllLayouts(t *testing.T
 	for _, number := range []string{"08195", "06251", "28626", "23177", "28129", "14128"} {
 		file += sets[number][0] + "\n" + sets[number][1] + "\n"
 	}
-	for _, tolerance := range []float64{10, 5000} {
+	for _, tolerance := range tier.Pick([]float64{5000}, []float64{10, 5000}) {
 		r := inOrbit(t, fmt.Sprintf(`
 start: 2006-06-25 07:00:00
 end: 2 h
@@ -282,7 +284,7 @@ platforms:
 }
 
 func TestTheLongestGapIncludesThoseThatTheRunCutsShort(t *testing.T) {
-	for _, end := range []string{"5 min", "3 h", "1 d"} {
+	for _, end := range tier.Pick([]string{"5 min", "3 h"}, []string{"5 min", "3 h", "1 d"}) {
 		r := inOrbit(t, `
 end: `+end+`
 templates:

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 )
@@ -141,7 +142,7 @@ func (w *ward) run(stays []*stay, shifts []int, room, end int) {
 }
 
 func TestShiftsAndPreemptionInterruptAsBruteForceDoes(t *testing.T) {
-	for seed := range uint64(18) {
+	for seed := uint64(0); seed < 18; seed += tier.Pick[uint64](4, 1) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		w := ward{
 			preemption: []string{"none", "resume", "restart"}[seed%3],
@@ -199,6 +200,7 @@ results: {came: ward.beds.wait.count + ward.beds.refused + ward.beds.waiting.las
 // With one server and pre-emptive resumption, class k stays for
 // E[S]/(1 - σₖ₋₁) + Σᵢ≤ₖ λᵢE[S²]/2 / ((1 - σₖ₋₁)(1 - σₖ)), where σₖ is the load of the first k classes.
 func TestPreemptivePrioritiesGiveTheirFormula(t *testing.T) {
+	tier.Full(t)
 	for service, square := range map[string]float64{"exponential(1 h)": 2, "1 h": 1} {
 		r := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
 end: 40000 h

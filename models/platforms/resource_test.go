@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
@@ -14,6 +15,7 @@ import (
 
 // Three berths at a load of 2: Erlang C is 4/9 with a queue, and Erlang B is 4/19 without.
 func TestBerthsGiveErlangsFormulas(t *testing.T) {
+	tier.Full(t)
 	const port = `
 end: 15000 h
 templates:

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 )
@@ -34,6 +35,7 @@ func fileOf(t *testing.T, c *platformtest.Case, name string) string {
 }
 
 func TestTripsWaitForAClosedBridgeOrAvoidIt(t *testing.T) {
+	tier.Full(t)
 	for _, window := range []string{"from: 30 min, for: params.closure", "from: '0:30', until: 1:30 am"} {
 		for _, iterations := range []int{1, 2} {
 			settings := fmt.Sprintf("trips: trips.csv, iterations: %d, changes: [{link: a>t, closed: true, %s}]", iterations, window)
@@ -81,6 +83,7 @@ func TestVehiclesThatMeetAClosureTakeADetour(t *testing.T) {
 }
 
 func TestLastingChangesEqualAnEditedFile(t *testing.T) {
+	tier.Full(t)
 	const detour = " s,b,1500,10,3600 b,t,1500,10,3600"
 	for _, delays := range []string{"queues", "functions"} {
 		for change, edited := range map[string]string{
@@ -218,6 +221,7 @@ platforms: [{template: van, at: [0 m, 0 m]}]`
 
 // Trips to t can only wait. Those to b pass the closure's junction, and must not be held up.
 func TestTripsWithoutADetourWaitAtTheirOrigins(t *testing.T) {
+	tier.Full(t)
 	trips := tripsHeader + steadyTrips("s", 100, 10) + "500 s,s,b\n"
 	for _, iterations := range []string{"1", "2", "2, period: 30 min"} {
 		c := town(t, "s,a,600,10,3600 a,t,600,10,3600 a,b,600,10,3600",

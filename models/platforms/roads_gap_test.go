@@ -1,9 +1,11 @@
 package platforms_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 )
 
@@ -30,6 +32,9 @@ func TestRoutesThatIgnoreAJamGetAWarning(t *testing.T) {
 		"at the origin":   "s,t,20,20,600 s,b,300,20,4000 b,t,300,20,4000",
 	} {
 		t.Run(name, func(t *testing.T) {
+			if links != narrowBridge {
+				tier.Full(t)
+			}
 			r := rushHour(t, links, "scale: 1", "").Run(2)
 			expectWarning(t, r.Final.Warnings(), "not in equilibrium")
 			expectSoundRun(t, rushHour(t, links, "scale: 0.1", "").Run())
@@ -67,7 +72,8 @@ func TestTroublesOfEarlierIterationsGetNoWarning(t *testing.T) {
 }
 
 func TestTrafficIteratesUntilBothRoutesAreEquallyFast(t *testing.T) {
-	r := rushHour(t, narrowBridge, "until_gap: 0.02, planners: 3", "").Run(2, 3)
+	regions := tier.Pick(nil, []int{2, 3})
+	r := rushHour(t, narrowBridge, "until_gap: 0.02, planners: 3", "").Run(regions...)
 	expectFates(t, r, [4]float64{1200, 0, 0, 0})
 	r.Expect("city.trip_time", 130, 5)
 	r.Expect("city.gap", 0.01, 0.01)
@@ -87,17 +93,18 @@ func TestTrafficIteratesUntilBothRoutesAreEquallyFast(t *testing.T) {
 }
 
 func TestStatisticsOfPlatformsCanCoverTheLastIteration(t *testing.T) {
-	const van = `templates:
+	iterations := tier.Pick(4, 20)
+	van := fmt.Sprintf(`templates:
   van:
     vars: {left: 0 s}
     parts: {move: {is: driver, roads: city, speed: 30 m/s}}
     rules:
       - {at: 30 min, do: "left = now; move.go(point(120 m, 0 m))", if: self == early}
-      - {at: 57.5 h, do: "left = now; move.go(point(120 m, 0 m))", if: self == late}
+      - {at: %g h, do: "left = now; move.go(point(120 m, 0 m))", if: self == late}
       - {on: move.arrived, do: "observe(took, now - left)"}
 platforms: [{template: van, name: early}, {template: van, name: late}]
-`
-	const settings = "iterations: 20, period: 3 h, flows: {bridge: {link: a>t}}"
+`, 3*float64(iterations)-2.5)
+	settings := fmt.Sprint("iterations: ", iterations, ", period: 3 h, flows: {bridge: {link: a>t}}")
 	all := rushHour(t, narrowBridge, settings, van).Run()
 	all.Expect("took.count", 2, 0)
 	last := rushHour(t, narrowBridge, settings+", statistics: last", van).Run(2)
@@ -109,14 +116,18 @@ platforms: [{template: van, name: early}, {template: van, name: late}]
 	if got, want := last.Final.Warnings(), all.Final.Warnings(); !slices.Equal(got, want) {
 		t.Errorf("got the warnings %q, want %q", got, want)
 	}
-	rushHour(t, narrowBridge, settings+", until_gap: 0.02", van).Run().Expect("took.count", 1, 0)
+	if tier.IsFull() { // the gap needs many iterations
+		rushHour(t, narrowBridge, settings+", until_gap: 0.02", van).Run().
+			Expect("took.count", 1, 0)
+	}
 }
 
 // The bridge is closed. Drivers who know take 150 s, and the others turn off at a and take 180 s.
 func TestDriversFindAnUnknownClosureWhenTheyReachIt(t *testing.T) {
 	const links = "s,a,600,10,3600 a,t,600,10,3600 a,b,600,10,3600 s,b,900,10,3600 b,t,600,10,3600"
 	const closure = ", changes: {link: a>t, closed: true, for: 90 min, known: "
-	for _, learning := range []string{"iterations: 1", "iterations: 3", "until_gap: 0.02"} {
+	learnings := []string{"iterations: 1", "iterations: 3", "until_gap: 0.02"}
+	for _, learning := range tier.Pick(learnings[:1], learnings) {
 		rushHour(t, links, learning+closure+"true}", "").Run().Expect("city.trip_time", 150, 1e-6)
 		r := rushHour(t, links, learning+closure+"false}", "").Run(2)
 		r.Expect("city.trip_time", 180, 1e-6)
@@ -134,6 +145,7 @@ func TestDriversFindAnUnknownClosureWhenTheyReachIt(t *testing.T) {
 
 // In the first iteration, the queue for the narrow bridge also blocks the way to the bypass.
 func TestNoTripWaitsLongAtHomeBesideAShortDetour(t *testing.T) {
+	tier.Full(t)
 	const links = "s,t,1600,20,4000 " + narrowBridge
 	const closure = "changes: {link: s>t, closed: true, for: 1 h}"
 	for _, iterations := range []string{"4", "8"} {
@@ -145,6 +157,7 @@ func TestNoTripWaitsLongAtHomeBesideAShortDetour(t *testing.T) {
 }
 
 func TestAJamThatIsTooShortToLearnGetsAWarning(t *testing.T) {
+	tier.Full(t)
 	const links = "s,t,1600,20,4000 s,a,600,20,4000 a,t,1400,20,600"
 	const closure = "until_gap: 0.02, changes: {link: s>t, closed: true, from: 15 min, for: 30 min}, "
 	for settings, want := range map[string]string{

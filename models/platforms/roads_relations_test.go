@@ -222,7 +222,7 @@ func expectSameTimes(t *testing.T, what string, got, want map[float64]float64, t
 }
 
 func forRandomTowns(t *testing.T, seeds uint64, test func(t *testing.T, town *randomTown)) {
-	for seed, end := tier.Seeds(seeds); seed < end; seed++ {
+	for seed, end := tier.Seeds(tier.Pick(1, seeds)); seed < end; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { test(t, newRandomTown(t, seed)) })
 	}
 }
@@ -253,6 +253,7 @@ func TestRandomRoadsAccountForEveryTrip(t *testing.T) {
 }
 
 func TestRandomRoadsShortenNoFreeTripByAClosure(t *testing.T) {
+	tier.Full(t)
 	forRandomTowns(t, 45, func(t *testing.T, town *randomTown) {
 		roads := strings.ReplaceAll(town.osm(true), `v="destination"`, `v="yes"`)
 		trips := town.table(town.trips(30, 1500), 0)
@@ -267,6 +268,7 @@ func TestRandomRoadsShortenNoFreeTripByAClosure(t *testing.T) {
 }
 
 func TestRandomRoadsDoNotKnowTheHour(t *testing.T) {
+	tier.Full(t)
 	forRandomTowns(t, 30, func(t *testing.T, town *randomTown) {
 		roads, trips := town.osm(true), town.trips(300, 0.5)
 		settings := []string{", signals: none, spacing: 40 m", ", delays: functions"}[town.r.IntN(2)]
@@ -289,6 +291,7 @@ func TestRandomRoadsAreTheSameInEachFormat(t *testing.T) {
 }
 
 func TestRandomRoadsReadBackFromTheirLinks(t *testing.T) {
+	tier.Full(t)
 	forRandomTowns(t, 30, func(t *testing.T, town *randomTown) {
 		trips := town.table(town.trips(30, 100), 0)
 		first := town.study("town.osm", town.osm(true), trips, "", "")

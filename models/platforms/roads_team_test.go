@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -107,6 +108,7 @@ func TestSetupAndResultsDoNotDependOnTheTeam(t *testing.T) {
 }
 
 func TestPlannersCanOutnumberTheDefaultAndTheTrips(t *testing.T) {
+	tier.Full(t)
 	const links = "s,a,100,10,900 a,t,100,10,900 s,b,150,10,900 b,t,150,10,900"
 	for _, planners := range []int{40, 128} {
 		c := town(t, links, fmt.Sprint("trips: t.csv, iterations: 3, planners: ", planners), "",

@@ -159,6 +159,7 @@ func TestSignalHasTheDelayOfWebstersUniformTerm(t *testing.T) {
 }
 
 func TestMergingLinksShareRoomByCapacity(t *testing.T) {
+	tier.Full(t)
 	trips := tripsHeader + steadyTrips("s", 3000, 1) + steadyTrips("b", 3000, 1)
 	links := tablesOf(t, town(t, "s,a,500,10,3600 b,a,500,10,1200 a,t,100,10,1000", "trips: trips.csv, interval: 1 h", "end: 2 h", "trips.csv", trips))("city_links")
 	expectNear(t, "the flow of the wide link", columnWhere(links, "vehicles", "from", "s", "start_s", "3600")[0], 750, 1)
@@ -237,6 +238,7 @@ func TestSiouxFallsHasThePublishedFlows(t *testing.T) {
 }
 
 func TestDriversFeelTheJams(t *testing.T) {
+	tier.Full(t)
 	const van = `end: 2 h
 templates:
   van:

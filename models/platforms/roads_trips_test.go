@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
@@ -38,7 +39,7 @@ func expectFates(t *testing.T, r *platformtest.Result, want [4]float64) {
 func TestRunWithoutAnEndWaitsForItsTraffic(t *testing.T) {
 	const ticking = "templates: {clock: {rules: [{every: 10 min, do: count(ticks)}]}}\n" +
 		"platforms: [{template: clock}]"
-	for _, interval := range []string{"15 min", "7 min", "2 d"} {
+	for _, interval := range tier.Pick([]string{"7 min"}, []string{"15 min", "7 min", "2 d"}) {
 		c := town(t, "s,t,600,10,100", "trips: t.csv, interval: "+interval, ticking,
 			"t.csv", tripsHeader+steadyTrips("s", 1000, 3.6))
 		r := c.Run(2)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 )
@@ -19,7 +20,7 @@ func tuesday(t *testing.T, settings, counts string) *platformtest.Case {
 
 func TestTypedCountsFitLikeCleanOnes(t *testing.T) {
 	const ignored = "1 of 2 counts"
-	for _, c := range []struct{ settings, table, warning string }{
+	for i, c := range []struct{ settings, table, warning string }{
 		{"", "heading,start,end,count|90,1 h,2 h,600", ""},
 		{"", "heading,start,end,count (veh)|E,7 AM,8\u00a0AM,600|westbound,7am,8am,120", ""},
 		{"", "Direction,Time,Count (veh/h)|EB,07:00–07:30,600|both,7:30-8 am,720", ""},
@@ -41,6 +42,9 @@ func TestTypedCountsFitLikeCleanOnes(t *testing.T) {
 		{"", "start,end,count|7 am,8 am,720|6 am,9 am,2000", ignored},
 		{"", "start,end,count|2026-03-03 07:00,2026-03-03 08:00,720|2026-03-01,2026-03-02,5", ignored},
 	} {
+		if !tier.IsFull() && i%4 != 1 {
+			continue
+		}
 		t.Run(c.table, func(t *testing.T) {
 			table := "name," + strings.ReplaceAll(c.table, "|", "\nHigh\u00a0Street,")
 			study := tuesday(t, "counts: c.csv"+c.settings, table)

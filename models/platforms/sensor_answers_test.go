@@ -29,6 +29,7 @@ func TestTheRadarHorizonIsTheKnownOne(t *testing.T) {
 }
 
 func TestARandomSearchFindsTheKnownShare(t *testing.T) {
+	tier.Full(t)
 	expectShare(t, searchAnswer(t, "random-search", "params.rafts=3000"), "share", 0.632121, 3000)
 }
 

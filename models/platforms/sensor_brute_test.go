@@ -151,7 +151,7 @@ func inCrowds(t *testing.T, scans string, check func(t *testing.T, d *diary, c c
 		{settings: "sector: 180 deg, horizon: true, height: 4 mm, target_height: 1 mm", sector: 180, relative: true, horizon: true, slack: near}}
 	for i := range len(spaces) * len(covers) * 2 {
 		space, c, spawned, count := spaces[i%3], covers[i/3%4], "walker", 5
-		if tier.IsReduced() && i%5 != 0 {
+		if tier.IsReduced() && i%5 != 0 || !tier.IsFull() && i > 10 {
 			continue
 		}
 		if i >= 12 {

@@ -3,12 +3,14 @@ package platforms_test
 import (
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
 )
 
 func TestASensorThatReachesHighOrbitsAgreesWithScansAndDoesNotPoll(t *testing.T) {
+	tier.Full(t)
 	site := func(settings string) *platformtest.Case {
 		return platformtest.New(t, platforms.Model(), `
 end: 4 h

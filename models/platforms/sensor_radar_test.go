@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/spatial"
@@ -211,6 +212,7 @@ platforms:
 }
 
 func TestExactEntriesUnderSlantRangesAreThoseOfFastScans(t *testing.T) {
+	tier.Full(t)
 	for _, c := range []struct{ sensor, own, other, speed string }{
 		{"range: 12 km", "0 m", "10 km", "250 m/s"},
 		{"range: 90 km, min_elevation: 8 deg, max_elevation: 50 deg", "0 m", "10 km", "250 m/s"},
@@ -302,6 +304,7 @@ func TestTheRadarOfTheManualFindsEveryJet(t *testing.T) {
 }
 
 func TestJammingShortensTheRangesOfTheExampleButNotTheHorizon(t *testing.T) {
+	tier.Full(t)
 	jammed := example(t, "radar").Run(16)
 	free := example(t, "radar", "params.jamming=false").Run()
 	if jammed.Number("fighter_first_detected") > 0.9*free.Number("fighter_first_detected") || free.Number("missile_first_detected") > 64e3 {

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -69,6 +70,7 @@ func TestWithoutSlowdownTheFlowIsThatOfFreeTrafficOrOfAJam(t *testing.T) {
 }
 
 func TestTopSpeedFiveHasThePublishedMaximum(t *testing.T) {
+	tier.Full(t)
 	const ring = "top_speed=5 slowdown=0.5 cells=10000 stretches=4 warmup=3000s density=%v"
 	wantFlow(t, 0.318, 0.003, 10000, params(ring, 0.086))
 	for _, density := range []float64{0.06, 0.14} {

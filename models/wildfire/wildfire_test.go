@@ -46,7 +46,7 @@ func TestFireCrossesAboveTheThresholdOfPercolation(t *testing.T) {
 // In a single row of trees, the number that catch fire is geometric in the probability of a step.
 func TestWindAndSlopeScaleTheSpread(t *testing.T) {
 	const runs, spread = 400, 0.4
-	for _, c := range []struct {
+	for i, c := range []struct {
 		rise, wind, from, factor float64
 	}{
 		{0, 0, 0, 1},
@@ -56,6 +56,9 @@ func TestWindAndSlopeScaleTheSpread(t *testing.T) {
 		{10 * math.Tan(5*math.Pi/180), 0, 0, math.Exp(0.39)},
 		{-10, 0, 0, math.Exp(-3.51)},
 	} {
+		if !tier.IsFull() && i != 1 && i != 4 {
+			continue
+		}
 		var heights []string
 		for x := range 40 {
 			heights = append(heights, fmt.Sprint(float64(x)*c.rise))

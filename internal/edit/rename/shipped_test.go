@@ -21,8 +21,8 @@ var shorter = map[string][]string{
 	"radar":     {"end=5 min"},
 }
 
-// withLargeData names the scenarios whose files make each compilation slow.
-var withLargeData = []string{"city", "harbour"}
+// small names the scenarios of the usual tier. Each name in a scenario takes a compilation.
+var small = []string{"dispatch", "pursuit"}
 
 func TestEveryNameInEveryShippedScenarioCanBeRenamed(t *testing.T) {
 	dir := t.TempDir()
@@ -33,7 +33,7 @@ func TestEveryNameInEveryShippedScenarioCanBeRenamed(t *testing.T) {
 		if example.Model == "platforms" {
 			path := filepath.Join(dir, example.Name+".yaml")
 			t.Run(example.Name, func(t *testing.T) {
-				if slices.Contains(withLargeData, example.Name) {
+				if !slices.Contains(small, example.Name) {
 					tier.Full(t)
 				}
 				count := renametest.All(t, platforms.Model(), path, shorter[example.Name]...)
