@@ -19,6 +19,9 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
+// packHeader starts a packed image. It is part of the stored format.
+const packHeader = "simnode fork 1, sha256 "
+
 // study is a scenario with its overrides.
 type study struct {
 	t       *testing.T
@@ -65,7 +68,7 @@ func (s study) snapshot(at sim.Duration) *replicate.Snapshot {
 	check(t, err)
 	image.Bundle, err = scenario.PackSweep(s.path, s.options)
 	check(t, err)
-	data, err := stored.SealCompact(replicate.PackHeader, image)
+	data, err := stored.SealCompact(packHeader, image)
 	check(t, err)
 	from, err := replicate.Unpack(data)
 	check(t, err)
