@@ -29,12 +29,14 @@ func dependenciesMatching(t *testing.T, pkg, tags, pattern string) []string {
 }
 
 func TestProgramNeedsNoLinearAlgebra(t *testing.T) {
+	tier.Full(t)
 	if found := dependenciesMatching(t, "./cmd/simnode", "", `^gonum\.org/v1/gonum/(lapack|blas|mat)(/|$)`); len(found) > 0 {
 		t.Errorf("the program depends on %v", found)
 	}
 }
 
 func TestModelsAndTheirTestsLinkNothingHeavy(t *testing.T) {
+	tier.Full(t)
 	const (
 		archives = cloud + `|simnode/(archive|saved)$`
 		extras   = kubernetes + `|simnode/(chaos|internal/gateway/(hla|dis))(/|$)|simnode/simnode$`

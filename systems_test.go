@@ -11,11 +11,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // Building for another system takes minutes. This test checks the types of each package without its
 // imports, apart from those of system calls, and reports the errors that Linux does not have too.
 func TestPackagesAndTheirTestsCompileOnAMac(t *testing.T) {
+	tier.Full(t)
 	linux := newSystem(t, "linux")
 	mac := newSystem(t, "darwin")
 	var dirs []string

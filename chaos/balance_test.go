@@ -55,6 +55,7 @@ func TestOneDigestWithEveryPolicy(t *testing.T) {
 }
 
 func TestNodesLostWhileBalancing(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	list := scene{rare: true, settings: balanced(8, 3, "every=300ms"), plan: func(r *stream, p *plan) {
 		shots(plainNode, inMigrating, inCut, inMigrating)(r, p)

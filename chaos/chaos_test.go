@@ -37,7 +37,7 @@ func TestChaos(t *testing.T) {
 	t.Parallel()
 	o := Options{Seeds: 100, Again: 10}
 	if tier.IsReduced() {
-		o.Seeds = 20
+		o.Seeds = tier.Pick[uint64](5, 20)
 	}
 	r := Campaign(context.Background(), o)
 	check(t, r)
@@ -53,6 +53,7 @@ func TestChaos(t *testing.T) {
 }
 
 func TestCorpus(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	f, err := os.Open("testdata/corpus.txt")
 	if err != nil {
@@ -91,6 +92,7 @@ func FuzzReadCorpus(f *testing.F) {
 
 // The report of a finding is complete, and shrinking removes faults that are not needed.
 func TestFindingReportIsComplete(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	var mutant *Mutant
 	for _, m := range Mutants() {

@@ -41,6 +41,7 @@ func shots(who role, when ...phase) func(*stream, *plan) {
 func (w *world) kills(who role, when phase) uint64 { return w.truth.kills[who][when] }
 
 func TestEveryRoleInEveryPhase(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("it takes long with the race detector")
@@ -107,6 +108,7 @@ func TestNodeKilledDuringCheckpoint(t *testing.T) {
 }
 
 func TestNodeKilledDuringCommit(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	for _, who := range []role{plainNode, coordinatorNode, recorderNode} {
 		list := scene{settings: frequentCheckpoints, plan: shots(who, inCommitting, inCommitting)}.run(t)

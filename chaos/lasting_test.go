@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // lastingScene has a fault that never ends on the first worker, or on its link to the second.
@@ -26,6 +27,9 @@ func TestHealthyNodesFinishBesideALastingFault(t *testing.T) {
 	t.Parallel()
 	begins := map[kind]time.Duration{full: 0, lag: 0, oneWay: 0, cramped: time.Second, apart: time.Second}
 	for k, at := range begins {
+		if !tier.IsFull() && k != full {
+			continue
+		}
 		t.Run(string(k), func(t *testing.T) {
 			list := lastingScene(k, at).run(t)
 			none(t, list, "repairs", func(w *world) uint64 { return w.lastingCounts.Repaired })

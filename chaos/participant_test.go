@@ -23,6 +23,7 @@ func TestParticipantsInChaos(t *testing.T) {
 }
 
 func TestCorpusWithParticipants(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("a seed takes long under the race detector")
@@ -44,6 +45,7 @@ func TestCorpusWithParticipants(t *testing.T) {
 // In this seed, a cut begins while births are on their way to a member that their region cannot
 // reach.
 func TestCutNeedNotWaitForBirthsOutOfReach(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("a seed takes long under the race detector")
@@ -88,6 +90,7 @@ func TestScriptsAreReal(t *testing.T) {
 
 // Each mutant is caught by the check that is meant for it, in a seed that passes without it.
 func TestInputMutantsAreCaught(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	checks := map[string]string{
 		"a member loses an input":                               "where the undisturbed run has",

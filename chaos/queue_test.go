@@ -14,7 +14,7 @@ func TestJobsThatTakeTurnsGiveTheirOwnResults(t *testing.T) {
 	case os.Getenv("SIMNODE_LONG_TESTS") != "":
 		o.Seeds = 1000
 	case tier.IsReduced():
-		o.Seeds = 4
+		o.Seeds = tier.Pick[uint64](1, 4)
 	}
 	r := Campaign(t.Context(), o)
 	check(t, r)

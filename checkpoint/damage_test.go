@@ -137,6 +137,9 @@ func TestBitFlipsAreDetected(t *testing.T) {
 	}
 	crashed, closed := storeToDamage(t)
 	for name, from := range map[string]string{"closed": closed, "crashed": crashed} {
+		if !tier.IsFull() && name == "crashed" {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			noticed, flips := 0, 0
@@ -320,6 +323,7 @@ func TestStaleDirectoryIsRefused(t *testing.T) {
 // TestTornLogLosesNoCommitSilently truncates the log of a crashed store at many offsets.
 // Uncommitted data may be lost; committed data must be intact or reported as damaged.
 func TestTornLogLosesNoCommitSilently(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("slow, and starts no goroutines that other tests do not")
 	}

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // exported returns an exported checkpoint that has two parts and a chain.
@@ -81,6 +83,7 @@ func TestExportAndImport(t *testing.T) {
 }
 
 func TestImportRefusesDamagedFiles(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("slow, and starts no goroutines that other tests do not")
 	}

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"path/filepath"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // increments exports the increments that checkpoint 6 needs. The older ones among them build on
@@ -100,7 +102,7 @@ func TestDamagedIncrementsAreRefused(t *testing.T) {
 			t.Fatalf("%s: its list: %v", what, err)
 		}
 	}
-	for at := 0; at < len(file); at += 1 + len(file)/1000 {
+	for at := 0; at < len(file); at += 1 + len(file)/tier.Pick(100, 1000) {
 		b := bytes.Clone(file)
 		b[at] ^= 1 << (at % 8)
 		bad("altered", b)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/simnode/simnode/cluster/logstore"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // hardware is the speed of a node's disk and of its outgoing network. It may change while the node
@@ -127,6 +128,7 @@ func steady(t *testing.T, tc *testCluster, commands, size int) *testNode {
 }
 
 func TestSlowDisksKeepAndElectALeader(t *testing.T) {
+	tier.Full(t)
 	for _, fsync := range []time.Duration{150 * time.Millisecond, 400 * time.Millisecond, time.Second} {
 		t.Run(fsync.String(), func(t *testing.T) {
 			inBubble(t, func(t *testing.T) {
@@ -186,6 +188,9 @@ func TestLogReplicatesOverASlowNetwork(t *testing.T) {
 		"snapshot":     {20, 20, piece, true},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if !c.snapshot {
+				tier.Full(t)
+			}
 			inBubble(t, func(t *testing.T) {
 				tc, speeds := pacedCluster(t, 3, 0)
 				led := steady(t, tc, c.commands, c.size)

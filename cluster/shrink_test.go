@@ -23,7 +23,7 @@ func eachSeed(t *testing.T, f func(*testing.T, *rand.Rand)) {
 	if long() {
 		seeds = 60
 	} else if tier.IsReduced() {
-		seeds = 2
+		seeds = tier.Pick[uint64](1, 2)
 	}
 	for seed := range seeds {
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {

@@ -212,6 +212,7 @@ func TestMinorityAcceptsNoCommands(t *testing.T) {
 // A one-way or two-way partition between two nodes that leaves the leader a majority causes no
 // election storm.
 func TestPartialPartitionCausesNoElectionStorm(t *testing.T) {
+	tier.Full(t)
 	for _, c := range []struct {
 		name       string
 		from, to   int // 0: the leader, 1 and 2: followers
@@ -320,6 +321,7 @@ func TestVoterThatIsGoneIsReplaced(t *testing.T) {
 }
 
 func TestThreeVotersStayWhenOneIsGone(t *testing.T) {
+	tier.Full(t)
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
@@ -635,6 +637,7 @@ func TestClusterRestartsWithoutItsSeed(t *testing.T) {
 
 // A new node is sent a snapshot when the log does not reach back far enough.
 func TestSnapshotReachesANewNode(t *testing.T) {
+	tier.Full(t)
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 2, nil)
 		defer tc.stop()

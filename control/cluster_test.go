@@ -971,7 +971,7 @@ func TestSchedules(t *testing.T) {
 	t.Parallel()
 	count := uint64(600)
 	if !tier.IsSlow() {
-		count = 150
+		count = tier.Pick[uint64](40, 150)
 	}
 	if os.Getenv("SIMNODE_LONG_TESTS") == "1" {
 		count = 30_000
@@ -1001,7 +1001,7 @@ func TestSchedulesFromAnArchive(t *testing.T) {
 	t.Parallel()
 	count := uint64(400)
 	if !tier.IsSlow() {
-		count = 100
+		count = tier.Pick[uint64](30, 100)
 	}
 	if os.Getenv("SIMNODE_LONG_TESTS") == "1" {
 		count = 20_000
@@ -1058,6 +1058,7 @@ func TestSchedulesFromAnArchive(t *testing.T) {
 }
 
 func TestSchedulesShrinking(t *testing.T) {
+	tier.Full(t)
 	rapid.Check(t, func(t *rapid.T) {
 		r := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "world"), 3))
 		choices := rapid.SliceOfN(rapid.IntRange(0, 1<<20), 0, 200).Draw(t, "choices")

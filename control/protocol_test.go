@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -450,7 +451,7 @@ func repeatable(data []byte) bool {
 
 // Clocks that jump back and forth by hours cause no loss of a member and change no result.
 func TestClockJumpsAreHarmless(t *testing.T) {
-	for seed := range uint64(100) {
+	for seed := range tier.Pick[uint64](20, 100) {
 		r := rand.New(rand.NewPCG(seed, 5))
 		c, m := drawCluster(r)
 		c.jump = true

@@ -24,6 +24,7 @@ import (
 // TestKilledRunsWithInputsEqualTheirReplays has two participants send random inputs to a run, which
 // is killed at random moments and resumed in other layouts. The long test has 200 such runs.
 func TestKilledRunsWithInputsEqualTheirReplays(t *testing.T) {
+	tier.Full(t)
 	lengthy(t)
 	runs := uint64(1)
 	switch {

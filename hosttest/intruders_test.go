@@ -42,6 +42,7 @@ const maxResident = 400 << 20
 // TestJobSurvivesGarbageOnAllPorts sends invalid TCP and UDP data to all ports of the nodes while a
 // job runs.
 func TestJobSurvivesGarbageOnAllPorts(t *testing.T) {
+	tier.Full(t)
 	lengthy(t)
 	c := newCluster(t, nodeSpecs(1, 2, 0))
 	file := c.scenario(pacedPhold(200, 5*time.Second))

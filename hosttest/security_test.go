@@ -44,6 +44,7 @@ func (c *cluster) secure() {
 // TestTLSAndTokens runs a job on nodes that use certificates, encrypted gossip and tokens, and
 // checks what each credential permits.
 func TestTLSAndTokens(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	c := newCluster(t, nodeSpecs(1, 2, 0))
 	c.secure()

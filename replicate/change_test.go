@@ -97,6 +97,7 @@ func TestAForkNamesTheParamsOfAGoModelThatShapeItsBeginning(t *testing.T) {
 
 // Each number among the params of a built-in model is changed in turn.
 func TestParamsOfBuiltInModelsTakeEffectOrAreRefused(t *testing.T) {
+	tier.Full(t)
 	for name, sets := range map[string]string{
 		"airspace-us":      "end=20 min;traffic=0.2;start=empty",
 		"vicsek":           "end=6 s;birds=500",
@@ -160,6 +161,7 @@ func changeEachNumber(t *testing.T, s study) {
 
 // In each scenario a wait with a mean of 1 d is under way, and its end shows in a series.
 func TestBuiltInModelsDrawWaitsAnew(t *testing.T) {
+	tier.Full(t)
 	const closed = "queue, params: {traffic: 0, warmup: 0 s, "
 	for _, c := range []struct {
 		model, series string

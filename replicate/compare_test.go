@@ -8,6 +8,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/sim"
 )
@@ -118,6 +119,7 @@ func (d *diary) LoadState(data []byte) error {
 }
 
 func TestCompareCostsInProportionToTheRun(t *testing.T) {
+	tier.Full(t)
 	cost := func(seconds int) int64 {
 		var encoded atomic.Int64
 		setup := ticking(2, seconds, diary{}, func() func(*sim.Context, *diary) {
@@ -135,6 +137,7 @@ func TestCompareCostsInProportionToTheRun(t *testing.T) {
 
 // The states are too large to be compared after every event, and the fault has no other effect.
 func TestCompareFindsTheFirstDifferenceInALargeState(t *testing.T) {
+	tier.Full(t)
 	for _, seconds := range []int{700, 470, 435} {
 		var setups atomic.Int64
 		setup := ticking(2, seconds, twoSlices{}, func() func(*sim.Context, *twoSlices) {

@@ -59,7 +59,7 @@ func TestSplittingIsUnbiasedAndRepeatable(t *testing.T) {
 	o.Split.Every = 2 * sim.Second
 	var m stats.Moments
 	var last outcome
-	for o.Seed = range uint64(500) {
+	for o.Seed = range tier.Pick[uint64](100, 500) {
 		o.Antithetic = o.Seed%2 == 1
 		last = run(t, setup, o)
 		m.Add(last.Probability)

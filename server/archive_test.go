@@ -350,6 +350,7 @@ func flip(t *testing.T, path string) {
 
 // The recorder's files are damaged while the job is suspended, so its partner's copies are used.
 func TestDamagedRecordingIsReplacedByPartnersCopy(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	path, want := undisturbed(t)
 	dir := t.TempDir()
@@ -388,7 +389,7 @@ func TestDamagedRecordingIsReplacedByPartnersCopy(t *testing.T) {
 // A job fails with the reason if its node cannot set it up.
 func TestSetupThatFails(t *testing.T) {
 	t.Parallel()
-	n := testNode(t, "a", nil)
+	n := testNode(t, "a", func(c *Config) { c.Control.UnableWait = time.Second })
 	c := client(t, n)
 	jobs := filepath.Join(n.config.Dir, "jobs")
 	removeFile(t, jobs)

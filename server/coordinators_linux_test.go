@@ -58,6 +58,7 @@ func TestTakeoverAfterCoordinatorStepsDown(t *testing.T) {
 // The coordinator, which owns regions, is repeatedly cut off from the other nodes until one of them
 // takes the running job over. No node counts as lost.
 func TestTakeoverAfterCoordinatorIsCutOff(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	testTakeovers(t, cutOff)
 }

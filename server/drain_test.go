@@ -170,6 +170,7 @@ func TestDrainOfTheRecorder(t *testing.T) {
 }
 
 func TestDrainFailsIfCheckpointCannotBeStored(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	path, want := undisturbed(t)
 	nodes := testCluster(t, 2, soonHandedOver)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -71,6 +72,7 @@ func hospital[S any](edited bool, fields func(*S) (cured, dead, visits *int)) []
 }
 
 func TestEditedModelResumesOnThreeNodesOfWhichOneIsFull(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	before := hospital(false, func(s *ward) (_, _, _ *int) { return &s.Cured, &s.Dead, new(int) })
 	after := hospital(true, func(s *editedWard) (_, _, _ *int) { return &s.Cured, &s.Dead, &s.Visits })

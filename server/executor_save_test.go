@@ -8,11 +8,13 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // A node that cannot store its checkpoint part does not delay the run. The problem is reported
 // until a checkpoint is committed.
 func TestCheckpointsThatCannotBeStored(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	path, want := undisturbed(t)
 	nodes := testCluster(t, 2, func(c *Config) { c.Control.RetryAfter = 50 * time.Millisecond })

@@ -17,6 +17,7 @@ import (
 // All nodes shut down at once. They take one final checkpoint, and the job resumes from it when
 // they restart with their data directories.
 func TestShutdownOfAllNodesTakesFinalCheckpoint(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	path, want := undisturbed(t)
 	for _, n := range cases(2, 1, 5) { // of five, three only coordinate
@@ -107,6 +108,7 @@ func TestShutdownOfAMemberTakesFinalCheckpoint(t *testing.T) {
 
 // A node shuts down even if it has no coordinator to commit its final checkpoint.
 func TestShutdownWithoutCoordinator(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	nodes := testCluster(t, 2, func(c *Config) { c.Grace = 300 * time.Millisecond })
 	c := client(t, nodes[0])

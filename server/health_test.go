@@ -58,6 +58,7 @@ func finishes(t *testing.T, c *api.Client, job string, want outcome) {
 }
 
 func TestUnwritableNodeIsShownAndLeftOutUntilItHeals(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	nodes := testCluster(t, 2, oneVoter)
 	c := client(t, nodes[0])
@@ -88,6 +89,7 @@ func TestUnwritableNodeIsShownAndLeftOutUntilItHeals(t *testing.T) {
 }
 
 func TestSuspendedJobResumesBesideAFullDisk(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	var free atomic.Uint64
 	free.Store(math.MaxUint64)
@@ -117,6 +119,7 @@ func TestSuspendedJobResumesBesideAFullDisk(t *testing.T) {
 }
 
 func TestJobOutlastsASlowRestartOfItsWorkers(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	nodes := testCluster(t, 3, func(c *Config) {
 		oneVoter(c)
@@ -193,6 +196,7 @@ func TestJobEndsWithoutOneEndOfABrokenLink(t *testing.T) {
 }
 
 func TestSweepOutlastsACoordinatorThatCannotWrite(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	n := testNode(t, "a", withTurnstile)
 	results := filepath.Join(n.config.Dir, "jobs")

@@ -92,6 +92,7 @@ func TestResultsOutliveTheListOfJobs(t *testing.T) {
 }
 
 func TestArchivedResultsOutliveTheRecordersDisk(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	where := t.TempDir()
 	nodes := testCluster(t, 2, func(c *Config) { c.Archive = where })

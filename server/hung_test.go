@@ -10,11 +10,13 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // A member's checkpoint disk hangs. The member reports that and gives up, and the others resume
 // from the last committed checkpoint.
 func TestRecoveryAfterMembersDiskHangs(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	path, want := undisturbed(t)
 	var hangs atomic.Bool

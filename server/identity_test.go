@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
@@ -63,6 +64,7 @@ func wantFirstMetronome(t *testing.T, path string, got *summary.Summary, err err
 }
 
 func TestRanksContinueAfterTheParametersOfTheirModelHaveChanged(t *testing.T) {
+	tier.Full(t)
 	r := newRanked(t)
 	r.options.File = file(t, "model: metronome")
 	r.options.Models = firstMetronome()

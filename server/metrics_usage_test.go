@@ -4,9 +4,12 @@ import (
 	"os"
 	"runtime"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 func TestMetricsFollowASweepAndItsWorkers(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	n := testNode(t, "a", withTurnstile)
 	g := submitGated(t, n)

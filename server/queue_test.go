@@ -93,6 +93,7 @@ func TestOutcomesOfJobs(t *testing.T) {
 }
 
 func TestSuspendedSweepGoesOnWithItsRuns(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	nodes := testCluster(t, 2, withTurnstile)
 	c, g := client(t, nodes[1]), submitGated(t, nodes[1])

@@ -177,6 +177,7 @@ func TestLateRankDoesNotRepeatAStoppedRunButARetryDoes(t *testing.T) {
 }
 
 func TestDamagedHeartbeatOnlyDelaysTheRun(t *testing.T) {
+	tier.Full(t)
 	r := newImpatient(t)
 	r.also(func(c *Config) { c.heartbeat = 200 * time.Millisecond })
 	dir := filepath.Join(r.archive, clustersDir)
@@ -235,6 +236,7 @@ func TestRankWaitSetting(t *testing.T) {
 
 // Only one rank coordinates, so the cluster forms before the other rank is there.
 func TestRunWaitsForARankThatOnlyWorks(t *testing.T) {
+	tier.Full(t)
 	r := newRanked(t)
 	r.change = func(c *Config) {
 		if c.Expected, c.RankWait = 1, time.Hour; c.Name == "b" {

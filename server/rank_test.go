@@ -220,6 +220,7 @@ func TestNextNodeOfARankStartsAlthoughItsPortIsTaken(t *testing.T) {
 }
 
 func TestRankComesBack(t *testing.T) {
+	tier.Full(t)
 	r := newRanked(t)
 	r.start("abc", 3)
 	r.running("abc")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -30,6 +31,7 @@ platforms: [{template: meter, count: 20, in: everywhere}, {template: odd, count:
 `
 
 func TestMembersThatSumIncrementsChangeNoFile(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	c := client(t, testCluster(t, 2, nil)[0])
 	for _, x := range []struct {
@@ -65,6 +67,7 @@ platforms: [{template: meter, count: 100}]
 `
 
 func TestJobWithCheckpointsSendsSumsAndResumesWithAnotherTimeline(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	where, path := t.TempDir(), file(t, summingScenario)
 	nodes := testCluster(t, 2, func(c *Config) { c.Archive = where })

@@ -46,6 +46,7 @@ func restartNode(t *testing.T, old, join *Node) *Node {
 }
 
 func TestRemovalShrinksTheCluster(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	path, want := undisturbed(t)
 	nodes := testCluster(t, 3, soonHandedOver)

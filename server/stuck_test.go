@@ -149,6 +149,7 @@ func (p *trap) digest(user *api.Client, job string) string {
 }
 
 func TestAJobWithASlowHandlerMakesWayAndFinishesLater(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	for _, every := range tier.Pick([]sim.Duration{0}, []sim.Duration{0, 30 * sim.Second}) {
 		p := &trap{t: t, where: "handler"}
@@ -207,6 +208,7 @@ func TestASlowHandlerOnlyGetsAWarning(t *testing.T) {
 // Polls at any moment must neither race with the workers nor name an event that does not exist.
 // The test is not parallel, since each poll would take the stacks of all other tests.
 func TestPollsOfABusyRunNameTheRightEvent(t *testing.T) {
+	tier.Full(t)
 	for _, sync := range []lbts.Sync{lbts.Conservative, lbts.Speculative} {
 		s, err := session.Unpack("s.yaml", packed(t, file(t, "model: probe\nparams: {pause: 1000}\n")), []sim.Model{probe()}, control.Spec{})
 		if err != nil {

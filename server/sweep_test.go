@@ -157,6 +157,7 @@ func (g *gatedSweep) finish(n *Node) {
 func reusing(p sweep.Progress) bool { return p.Reused > 0 }
 
 func TestSweepLosesANode(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	for offset, victim := range cases("coordinator", "worker") {
 		t.Run(victim, func(t *testing.T) {
@@ -248,6 +249,7 @@ func (g *gatedSweep) partial() *sweep.Summary {
 }
 
 func TestStoppedSweepKeepsItsResults(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	a := testNode(t, "a", func(c *Config) { withTurnstile(c); c.Role = control.Coordinates })
 	b := testNode(t, "b", func(c *Config) { withTurnstile(c); c.Role, c.Join = control.Works, []string{a.Address()} })

@@ -210,6 +210,7 @@ func (w *watched) randomCommand(r *rand.Rand) view.Command {
 }
 
 func TestViewKeepsTheDigestOfEveryModel(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	nodes := steadyCluster(t)
 	for name, spec := range map[string]control.Spec{
@@ -329,6 +330,7 @@ func TestViewOfAJobsLife(t *testing.T) {
 // Pause and Resume reach a viewer that has a breakpoint, although the Raft log has the job as
 // paused throughout.
 func TestPauseAndResumeGoThroughTheViewer(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	n := testCluster(t, 1, nil)[0]
 	w := watchJob(t, n, file(t, viewedPhold), control.Spec{})
@@ -351,6 +353,7 @@ func TestPauseAndResumeGoThroughTheViewer(t *testing.T) {
 }
 
 func TestLeaderIsLostWhileStepping(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	nodes := testCluster(t, 3, nil)
 	allVote(t, nodes...)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -35,6 +36,7 @@ func beating(t *testing.T, node string, beats chan<- beat) sim.Model {
 }
 
 func TestWallClockContinuesWhileAJobIsPaused(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	must := func(err error) {
 		t.Helper()

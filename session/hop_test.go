@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 )
@@ -42,6 +43,7 @@ func hoppers(starts *atomic.Int64) sim.Model {
 }
 
 func TestLongJumpsGiveOneAnswerInEveryBackend(t *testing.T) {
+	tier.Full(t)
 	file := filepath.Join(t.TempDir(), "s.yaml")
 	check(t, os.WriteFile(file, []byte("model: hoppers\nend: 2 min\nrecord: {level: raw, report: false}\n"), 0o666))
 	run := func(o session.Options) (result []string, starts int64) {

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -133,6 +134,9 @@ func TestFinishedRunContinuesToALaterEnd(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "in place" && name != "same command" {
+				tier.Full(t)
+			}
 			b := newBelfry(t)
 			next := session.Options{Data: b.first.Data, End: "100 min", Regions: 3}
 			change(b, &next)

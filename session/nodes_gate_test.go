@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/record"
@@ -70,6 +71,7 @@ func leave(t testing.TB, ctx context.Context, p *participant.Client, run session
 // The run is killed after a checkpoint and further inputs. It is resumed, stopped, and resumed
 // again.
 func TestParticipantOutlastsAKilledRunOnNodes(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("starts processes")
 	}

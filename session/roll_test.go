@@ -186,6 +186,7 @@ func rolledAndArchived(t *testing.T) (dir string) {
 }
 
 func TestEveryKeptCheckpointOfARolledRunIsReplayed(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	want := unrolled(t)
 	dir := rolledAndArchived(t)
@@ -249,6 +250,7 @@ func TestEveryKeptCheckpointOfARolledRunIsReplayed(t *testing.T) {
 
 // Each case leaves the files as a crash at one point of a roll-over does.
 func TestCrashAtAnyPointOfARollOverLosesNothing(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	want := unrolled(t)
 	dir := rolledAndArchived(t)

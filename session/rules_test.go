@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/server"
@@ -137,6 +138,7 @@ func TestStoredRunsKeepTheirRulesAndNewRunsGetTheLatest(t *testing.T) {
 }
 
 func TestJobsKeepTheRulesOfTheirArchivedRuns(t *testing.T) {
+	tier.Full(t)
 	config, _, err := server.Settings{}.Config()
 	check(t, err)
 	config.Dir = t.TempDir()

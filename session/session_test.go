@@ -119,6 +119,7 @@ func TestSteeringChangesNoResult(t *testing.T) {
 
 // A run of moving entities is paused, paced, saved, stopped and resumed at random.
 func TestRandomSteeringOfTheEngine(t *testing.T) {
+	tier.Full(t)
 	ctx := t.Context()
 	o := session.Options{Models: models.All(), File: "../scenarios/crowd.yaml", Set: []string{"params.people=200"}, End: "2 min", Out: t.TempDir()}
 	want, err := session.Start(ctx, o).Wait(ctx)

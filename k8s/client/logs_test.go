@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // kubelet serves the log of the running pod "a" through send, which is given the number of the
@@ -103,6 +105,9 @@ func TestLogsEnd(t *testing.T) {
 		"forbidden":   {func(s *server) { s.exit("a", 1) }, 403, []string{"first"}, "administrator"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "done" && name != "replaced" {
+				tier.Full(t)
+			}
 			t.Parallel()
 			s := newServer(t)
 			s.silence, s.logs["b"] = time.Second, "second\n"

@@ -97,6 +97,7 @@ func (j *batchJob) givesUp(args []string, texts ...string) {
 func hasStarted(attempts.Record, string) bool { return true }
 
 func TestPartThatNeverStoresARunGivesUp(t *testing.T) {
+	tier.Full(t)
 	j := newBatchJob(t)
 	endless := partArgs("--end", "10000d")
 	j.evict(endless, hasStarted)
@@ -163,6 +164,7 @@ func TestRankGivesUpOnlyIfItHasWorkAndNeverAdvances(t *testing.T) {
 }
 
 func TestFailuresAreRecordedInTheStore(t *testing.T) {
+	tier.Full(t)
 	for _, c := range []struct {
 		args []string
 		code int

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 )
@@ -46,6 +47,7 @@ func delayedProxy(t *testing.T) (address string, open func(to string)) {
 }
 
 func TestSubmitAndWatchWaitAndCanBeRepeated(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 2 s\n", "me-key.pem": "-----BEGIN PRIVATE KEY-----\n"})
 	file, out := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "fetched")
@@ -96,6 +98,7 @@ func TestSubmitAndWatchWaitAndCanBeRepeated(t *testing.T) {
 }
 
 func TestExitCodesOfARank(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 10 s\n"})
 	rank := func(archive string, more ...string) []string {

@@ -87,6 +87,7 @@ func TestClientWithAnotherModelIsRefusedOrNamed(t *testing.T) {
 }
 
 func TestNodeWithAnotherModelComputesNothing(t *testing.T) {
+	tier.Full(t)
 	b, scenario := withTwoBuilds(t)
 	a := daemonAt(t, b.dir, "a", onLoopback()...)
 	b.node(true, "b", "--role", "worker", "--join", a.at.Address)
@@ -213,6 +214,7 @@ func TestForksAndPartsOfAnotherBuildAreRefusedOrNamed(t *testing.T) {
 }
 
 func TestChildrenAreTheRunningExecutableAfterARebuild(t *testing.T) {
+	tier.Full(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux can start an executable whose file was replaced")
 	}

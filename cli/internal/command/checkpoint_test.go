@@ -101,6 +101,7 @@ func TestCheckpointCommands(t *testing.T) {
 
 // The digest of a checkpoint is that of a run that ends at its time.
 func TestDigestOfACheckpointIsThatOfARunThatEndsThere(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir := suspended(t, endless, 1)
 	c := listed(t, filepath.Join(dir, "d"))[0]
@@ -259,6 +260,7 @@ func badImports(t *testing.T, file, dir string) {
 }
 
 func TestCheckpointRefusals(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	dir := suspended(t, endless, 1)

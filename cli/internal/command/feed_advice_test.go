@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 func TestLiveDataInTheWrongPlaceGetsAHint(t *testing.T) {
@@ -29,6 +31,7 @@ func TestFeedOfOnlyBadLinesFails(t *testing.T) {
 }
 
 func TestStoppedRunIsForkedForAWhileAndFinishedWithoutItsFeed(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"a.csv": "time,right\n0.1,yes\n"})

@@ -75,6 +75,7 @@ func TestBadFeedsAndEmitsAreBadUsage(t *testing.T) {
 }
 
 func TestKilledRunResumesItsFeedAndItsRows(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	dir, flags := pushes(t)

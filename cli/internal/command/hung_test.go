@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -43,6 +44,7 @@ func (d *hangingDisk) hang() (release func()) {
 // When the disk of a run with a checkpoint hangs, the run ends and prints how to resume. The
 // resumed run gives the same results as an uninterrupted one.
 func TestHangingDiskEndsTheRun(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir := scenarioDir(t, endless)
 	data, out := filepath.Join(dir, "d"), filepath.Join(dir, "o")

@@ -16,6 +16,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // inConfigMap extracts the bundle from manifests into a file, and returns its path.
@@ -126,6 +128,7 @@ func TestK8sRenderSaysWhenTheCertificateNeedsANamespace(t *testing.T) {
 }
 
 func TestK8sRenderSaysWhatToDoWithLargeScenarios(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	if r := simnode(t.Context(), "k8s", "render", "airspace-us"); r.code != Done || r.stderr != "" || len(r.stdout) > 256<<10 {
 		t.Errorf("airspace-us: exit code %d, %d bytes, %q", r.code, len(r.stdout), r.stderr)

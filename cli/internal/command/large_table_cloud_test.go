@@ -5,9 +5,12 @@ package command
 import (
 	"path/filepath"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 func TestANodeCopiesALargeTableFromAnObjectStore(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	dir, digest := censusIn(t)

@@ -97,6 +97,7 @@ func TestTerminatedNodesTakeFinalCheckpoint(t *testing.T) {
 
 // A temporary node removes its data directory, so it refuses one that is not empty.
 func TestTemporaryNodeRemovesNothingOfOthers(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"thesis": "x"})
 	for data, name := range map[string]string{dir: "thesis", filepath.Dir(dir): filepath.Base(dir)} {

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -138,6 +139,7 @@ func readBeats(t testing.TB, from io.Reader) (beats []beat) {
 }
 
 func TestPacedRunOnNodesEmitsEachRowOnceAndReportsItsLateness(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	r := startMetronome(t, "--nodes 2 --end 1s")
 	beats, s := r.finish(t)

@@ -19,6 +19,7 @@ const paced = "model: probe\nend: 10 s\npace: 25\nrecord: {formats: [csv, parque
 // A pace slows a run down, with one region, several regions or nodes, and does not change its
 // results.
 func TestPacedRuns(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": paced})
 	plain := simnode(t.Context(), "run", filepath.Join(dir, "s.yaml"), "--out", filepath.Join(dir, "plain"), "--pace", "none", "--no-progress")

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -103,6 +104,7 @@ func TestPlanGivesTheMemoryOfAModelThatDoesNotFit(t *testing.T) {
 }
 
 func TestSummaryNamesTheNodeThatOthersWaitFor(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	// Its one entity sleeps in each of its events, so only one node has work.
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 100 s\nparams: {entities: 1, mode: slow, lookahead: 1 s}\n"})

@@ -89,7 +89,7 @@ func TestFreshProcessesAgree(t *testing.T) {
 	case longTests():
 		processes = 20
 	case !tier.IsSlow():
-		processes = 4
+		processes = tier.Pick(2, 4)
 	}
 	for name, text := range scenarios {
 		t.Run(name, func(t *testing.T) {
@@ -143,6 +143,7 @@ func compare(t *testing.T, how string, got, want map[string]string) {
 }
 
 func TestSignalEndsTheRunCleanly(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	for _, s := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
 		t.Run(s.String(), func(t *testing.T) {

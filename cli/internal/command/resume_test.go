@@ -173,6 +173,7 @@ func dropPace(t testing.TB, data string) {
 // Runs of each model are repeatedly interrupted at random moments, and resumed with other numbers
 // of regions.
 func TestResumedRunsEqualUndisturbedOnes(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	want, least := 2, 5
 	switch {
@@ -237,6 +238,9 @@ func TestKilledRunsEqualUndisturbedOnes(t *testing.T) {
 	}
 	total := 0
 	for model, text := range savedScenarios() {
+		if !tier.IsFull() && model != "probe" {
+			continue
+		}
 		for _, level := range []string{"statistical", "raw"} {
 			if !tier.IsSlow() && level == "raw" {
 				continue
@@ -279,7 +283,7 @@ func TestKilledRunsEqualUndisturbedOnes(t *testing.T) {
 		}
 	}
 	t.Logf("killed %d times", total)
-	if total < 4*want {
+	if total < tier.Pick(1, 4)*want {
 		t.Errorf("killed only %d times", total)
 	}
 }

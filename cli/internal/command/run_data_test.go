@@ -324,6 +324,7 @@ func anyTable(t testing.TB, data string) string {
 // If a recorded file is damaged, resume refuses and names the newest checkpoint that does not need
 // the damaged bytes.
 func TestDamagedRecordingNamesTheNewestIntactCheckpoint(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir := suspended(t, endless, 1)
 	data := filepath.Join(dir, "d")
@@ -366,6 +367,7 @@ func TestDamagedRecordingNamesTheNewestIntactCheckpoint(t *testing.T) {
 // Resuming a finished run prints its summary without running it again. Files that only a resume
 // needs are removed from its output directory.
 func TestResumeOfARunThatHasEnded(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	file, out := probeFile(t, "")
 	data := filepath.Join(filepath.Dir(file), "d")
@@ -415,6 +417,7 @@ func TestResumeOfARunThatHasEnded(t *testing.T) {
 
 // A resume with another end time gives the same results as a run to that time.
 func TestResumeWithAnotherEnd(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	dir := suspended(t, endless, 1)
@@ -455,6 +458,7 @@ func TestSignalTakesFinalCheckpoint(t *testing.T) {
 // A run whose handlers do not return ends after its grace period, or immediately on a second
 // signal.
 func TestGraceAndSecondSignal(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	for _, c := range []struct {
 		grace string
@@ -516,6 +520,7 @@ func TestRefusedDirectoryIsLeftAlone(t *testing.T) {
 // A run that is refused because of its output directory removes nothing, even with --fresh, and
 // leaves no run behind. No run overwrites the output of a resumable run.
 func TestRefusedRunsChangeNothing(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir := suspended(t, endless, 2)
 	data, scenario := filepath.Join(dir, "d"), filepath.Join(dir, "s.yaml")

@@ -300,6 +300,7 @@ func TestGraceOfNodes(t *testing.T) {
 // A run that its model failed can be resumed, and fails in the same way, in one process and on
 // nodes.
 func TestFailureOnNodesWithRunDirectory(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: panic}\n"})
@@ -320,6 +321,7 @@ func TestFailureOnNodesWithRunDirectory(t *testing.T) {
 // Nodes leave the same run directory as one process, with nothing for the next command to import or
 // repair.
 func TestNodesLeaveOneStore(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	dir, _ := leftByNodes(t)

@@ -92,6 +92,7 @@ func TestNodesWithTheirShareOfTheStates(t *testing.T) {
 }
 
 func TestEachProcessSetsALargeRunUpOnce(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: bulky\nend: 1 ms\nparams: {entities: 12000, placed: true}\n"})

@@ -130,6 +130,7 @@ func TestRunNodesEqualsOneProcess(t *testing.T) {
 
 // A run on nodes fails with exactly the same error as a run in one process.
 func TestRunNodesFailsAsOneProcess(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	modes := []string{"panic", "results-error", "breach", "nan", "results-panic", "picture-name"}
 	if !tier.IsSlow() {
@@ -182,6 +183,7 @@ func TestRunNodesFailsBeforeTheEnd(t *testing.T) {
 }
 
 func TestRunNodesInterrupted(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\nrecord: {formats: [csv, parquet]}\n"})
 	cmd, out, errs := process(t, dir, nil, "run", "s.yaml", "--out", "o", "-o", "json", "--nodes", "2")
@@ -206,6 +208,7 @@ func TestRunNodesInterrupted(t *testing.T) {
 
 // A run whose parent process is killed leaves no node processes or node data behind.
 func TestRunNodesKilled(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\n"})
 	cmd, _, _ := process(t, dir, nil, "run", "s.yaml", "--out", "o", "--nodes", "3", "--no-progress")

@@ -8,11 +8,13 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // The same command line starts a run, resumes it after each signal, and prints its summary again
 // once it has finished.
 func TestRunResumeStartsOrResumes(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir := scenarioDir(t, savedScenarios()["phold"])
 	ref, _ := reference(t, dir, "statistical")

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
@@ -70,6 +71,7 @@ func TestEverySettingIsInItsReleasedFieldOrInExtra(t *testing.T) {
 }
 
 func TestEverySettingIsStoredAndResumed(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	for _, layout := range []string{"--regions=2", "--nodes=2"} {
 		want, flags := everySetting()
@@ -91,6 +93,7 @@ func TestEverySettingIsStoredAndResumed(t *testing.T) {
 
 // A rank archives the run, a cluster continues the archived run, and then runs the scenario anew.
 func TestEverySettingReachesRanksArchivesAndJobs(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	want, flags := everySetting()
 	want[setting.Pace] = crawlingPace

@@ -34,6 +34,7 @@ func closedPipe(t *testing.T) *os.File {
 }
 
 func TestHangUpWithClosedOutput(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	// If the tests run under nohup, the program must not inherit that.
 	caught := make(chan os.Signal, 1)

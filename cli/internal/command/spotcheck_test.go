@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // rebuilt is a copy of the test binary that differs from it by one byte.
@@ -56,6 +58,7 @@ func (b rebuilt) says(edited bool, code int, text string, args ...string) {
 }
 
 func TestChangedProgramIsRefusedAndRebuiltOneAccepted(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	const differs, matches = "this program gives different events or states", "found no difference"
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})
@@ -116,6 +119,7 @@ func TestChangedProgramIsRefusedAndRebuiltOneAccepted(t *testing.T) {
 }
 
 func TestSubmitKeepsWhatHandlersPrintOutOfItsOutput(t *testing.T) {
+	tier.Full(t)
 	skipIfShort(t)
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})
 	other := rebuild(t, dir) // only another build makes a spot check

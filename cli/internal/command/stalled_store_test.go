@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // emptyStore returns the URL of a store that accepts all writes and keeps nothing. It never answers
@@ -31,6 +33,7 @@ func emptyStore(t *testing.T, stallsAt string) string {
 }
 
 func TestUnfitStoreEndsACommandWithItsReason(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	const stalled, overwrites = "the store has stopped responding", "ignores conditional writes"
 	sweep := []string{"sweep", "epidemic-town", "--replications", "2", "--no-progress"}

@@ -6,10 +6,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sweep"
 )
 
 func TestSubmitGivesWhatSweepGives(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 2 s\nsweep: {replications: 4, outputs: [series.ticks.sum]}\n"})
 	a := daemonAt(t, dir, "a", "--api", "127.0.0.1:0", "--bind", "127.0.0.1:0")

@@ -65,6 +65,7 @@ func TestASignalEndsASweepWhoseStoreHangs(t *testing.T) {
 }
 
 func TestAPartWhoseStoreFailsHasItsOwnExitCode(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})
 	for _, c := range []struct{ args, refused string }{

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sweep"
 )
 
@@ -65,6 +66,7 @@ func TestFailedReplicationOpensInTheView(t *testing.T) {
 }
 
 func TestRunOfAFitOpensInTheView(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir := scenarioDir(t, "model: queue\nend: 50 s\nparams: {warmup: 0 s}\nsweep: {replications: 2, outputs: [wait_s], "+
 		"vary: {params.traffic: {from: 0.5, to: 1}}, fit: {maximize: wait_s, survey: 2, rounds: 3}}\n")

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -34,6 +35,7 @@ func TestSyncIsUsedOrNamed(t *testing.T) {
 }
 
 func TestSyncReachesNodesAndIsRemembered(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	file, out := probeFile(t, "")
 	data := filepath.Join(t.TempDir(), "d")

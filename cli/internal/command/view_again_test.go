@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/view"
@@ -163,6 +164,7 @@ func TestRunsAgainAreCheckedLimitedAndCancelled(t *testing.T) {
 }
 
 func TestRunAgainTakesNoFilesOrParticipants(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	p := pausedTab(t, "harbour", "--end", "5min", "--record", "off")
 	p.says(Done, "ended", "continue")

@@ -123,6 +123,7 @@ func (v *viewed) steerAround() {
 }
 
 func TestSteeringChangesNoResult(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	dir := scenarioDir(t, "model: probe\n")
 	want, _ := reference(t, dir, "raw")

@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/record"
 )
@@ -88,6 +89,7 @@ func TestForeignFileIsNotContinued(t *testing.T) {
 }
 
 func TestRunWithoutPaceLosesNoRowsUnlessAStepHasTooMany(t *testing.T) {
+	tier.Full(t)
 	if testing.Short() {
 		t.Skip("it writes many rows")
 	}

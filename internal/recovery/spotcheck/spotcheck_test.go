@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -68,6 +69,7 @@ func scenario(t *testing.T, e edit, end sim.Time) *Scenario {
 }
 
 func TestSampleTellsChangedModelsFromRebuiltOnes(t *testing.T) {
+	tier.Full(t)
 	for _, end := range []sim.Time{sim.Time(5 * sim.Second), sim.Time(1000 * sim.Hour)} {
 		was := sampleOf(t, edit{}, end)
 		if was.At == 0 || was.At > sim.Time(100*sim.Hour) {
