@@ -17,7 +17,7 @@ func (c *localRun) readSupply(free func() (float64, bool)) {
 	defer c.mu.Unlock()
 	c.starved = choice.IsStarved(c.workers, processors)
 	if c.chooser != nil {
-		c.chooser.supply.Note(c.workers, processors)
+		c.chooser.supply.Note(processors)
 	}
 }
 

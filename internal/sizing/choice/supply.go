@@ -47,9 +47,10 @@ func (r *readings) extendIf(continues bool, processors float64) {
 
 func workersFor(processors float64) int { return max(int(processors+1-fullShare), 1) }
 
-// Note adds a reading of the processors that were free while the run had some workers.
-func (s *Supply) Note(workers int, processors float64) {
-	s.scarce.extendIf(IsStarved(workers, processors), processors)
+// Note adds a reading of the free processors. It is judged by the allowed workers, even if the run
+// has fewer, so that a run in one region does not try more while other programs take the rest.
+func (s *Supply) Note(processors float64) {
+	s.scarce.extendIf(IsStarved(s.Allowed, processors), processors)
 	s.ample.extendIf(s.Allowed < s.Most && workersFor(processors) > s.Allowed, processors)
 }
 
