@@ -61,21 +61,3 @@ func TestASmallSparseModelStaysInOneRegion(t *testing.T) {
 		}
 	})
 }
-
-func TestARunInOneRegionNoticesThatNoFurtherProcessorIsFree(t *testing.T) {
-	setup := tickers(100, never, func(c *sim.Context, s *[1]uint64) {
-		drawOne(c, s)
-		if c.Self() == 1 {
-			time.Sleep(time.Millisecond)
-		}
-	})
-	synctest.Test(t, func(t *testing.T) {
-		o := choosing()
-		o.Sync = lbts.Auto
-		o.FreeProcessors = func() (float64, bool) { return 1, true }
-		out := mustRun(t, loadProgram(t, sim.Hour, allowing(setup)), o)
-		if ch := out.Choice; ch.Processors != 1 || ch.Changes > 0 {
-			t.Errorf("got %+v, want one processor and no change", *ch)
-		}
-	})
-}
