@@ -63,7 +63,7 @@ func All() []Example {
 		{"traffic", "traffic", "cars on a ring road, with a flow of 0.25 vehicles per second", nil},
 		{"traffic-town", "traffic", "cars that take the fastest routes through a small town",
 			[]string{"data/traffic-town/junctions.csv", "data/traffic-town/roads.csv"}},
-		{"vicsek", "vicsek", "a swarm of 10,000 birds that find a common heading", nil},
+		{"vicsek", "vicsek", "a swarm of 10,000 birds that align with their neighbours", nil},
 		{"wildfire", "wildfire", "a fire that crosses a forest, as a stencil on a field", nil},
 		{"wolf-sheep", "wolf-sheep", "wolves, sheep and grass on a grid", nil},
 	}
