@@ -7,21 +7,17 @@ import (
 	"go/types"
 	"strings"
 	"testing"
-
-	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // One statement does one thing. Two values are allowed, for swaps and for pairs such as x and y,
 // and so are any number of results from one call.
 func TestNoStatementAssignsMoreThanTwoValues(t *testing.T) {
-	tier.Full(t)
 	eachNodeOfSource(t, func(node ast.Node) bool { return valuesAssigned(node) > 2 },
 		"more than 2 values in one statement: assign them one by one")
 }
 
 // Of the results of one call, the condition needs to use only one.
 func TestAnIfAssignsOnlyWhatItsConditionUses(t *testing.T) {
-	tier.Full(t)
 	eachNodeOfSource(t, assignsWithoutAsking,
 		"the condition does not use what the head assigns: give the assignment a line of its own")
 }

@@ -14,7 +14,9 @@ const (
 	// termination is the reason of a Stop/Freeze that ends an exercise. Any other reason freezes it.
 	termination = 2
 	// These reasons of a Stop/Freeze ask for a return to an earlier state.
-	reconstitution, forReset, forRestart = 5, 6, 7
+	reconstitution = 5
+	forReset       = 6
+	forRestart     = 7
 	// everyone stands for all sites, applications or entities.
 	everyone = 0xFFFF
 	// maxOrders bounds the orders that wait for their time.
@@ -42,7 +44,11 @@ type frozenBehaviour struct {
 
 // frozenBehaviourOf reads the field of a PDU.
 func frozenBehaviourOf(bits uint8) frozenBehaviour {
-	const runClock, transmitUpdates, processUpdates = 1, 2, 4
+	const (
+		runClock = 1 << iota
+		transmitUpdates
+		processUpdates
+	)
 	return frozenBehaviour{
 		runsClock:    bits&runClock != 0,
 		fallsSilent:  bits&transmitUpdates == 0,
