@@ -74,6 +74,26 @@ test("the best three results answer nine in ten known questions", async (t) => {
   assert.ok(missed.length <= Object.keys(questions).length / 10, missed.join("\n"));
 });
 
+test("all keywords belong to a section of the manual", async (t) => {
+  const page = await open(t, file("index.html"));
+  const pages = await page.evaluate(() => globalThis.manual.pages);
+  const keywords = JSON.parse(
+    readFileSync(new URL("../src/manual/keywords.json", import.meta.url)),
+  );
+  const anchorOf = ([, heading]) =>
+    heading
+      .toLowerCase()
+      .replace(/[^\p{L}\p{N} _-]/gu, "")
+      .replaceAll(" ", "-");
+  const stale = Object.entries(keywords).flatMap(([name, sections]) => {
+    const anchors = [...pages[name].text.matchAll(/^##+ (.*)/gm)].map(anchorOf);
+    return Object.keys(sections)
+      .filter((anchor) => anchor && !anchors.includes(anchor))
+      .map((anchor) => `${name}#${anchor}`);
+  });
+  assert.deepEqual(stale, []);
+});
+
 test("links and pictures lead to files of the site", async (t) => {
   const page = await open(t, file("index.html"));
   await page.getByRole("navigation", { name: "Contents" }).getByRole("link").first().click();
