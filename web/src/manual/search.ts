@@ -20,7 +20,10 @@ const kinds = [
   { pattern: /internals\/|ARCHITECTURE|DESIGN|CONTRIBUTING/, label: "Internals", weight: 0.4 },
   { pattern: /^(models|scenarios)\//, label: "Built-in model", weight: 0.75 },
 ];
-const otherKind = { label: "Reference", weight: 0.7 };
+const otherKind = { label: "Reference", weight: 0.8 };
+
+/** unaskedWeight lowers the sections without keywords, since newcomers seldom ask for those. */
+const unaskedWeight = 0.85;
 
 /** boost weighs the fields of a section against its text. */
 const boost = { title: 0.3, heading: 2, keywords: 2 };
@@ -118,7 +121,7 @@ export class Index {
     }
     return [...ofSection].map(([entry, own]) => {
       const mixed = (1 - pageShare) * own + pageShare * (ofPage.get(entry.page) ?? 0);
-      return { entry, score: mixed * entry.kind.weight };
+      return { entry, score: mixed * entry.kind.weight * (entry.keywords ? 1 : unaskedWeight) };
     });
   }
 

@@ -31,6 +31,9 @@ export function reworded(question: string): string {
     .replace(/get(ting)? started|quick ?start|first steps/gi, "tutorial")
     .replace(/\b(\w+n['’]t|cannot)\b/gi, "not")
     .replace(/what\S*( is)? the difference between/gi, "")
+    .replace(/\b(i|it|to|we|you) simulate\b/gi, "")
+    .replace(/\bprogramming\b/gi, "coding")
+    .replace(/\bwhat-if\b/gi, "counterfactual")
     .replace(/\bcomputers?\b/gi, "machines")
     .replace(/\b(my|the|a) simulation\b/gi, "run");
 }
