@@ -5,7 +5,7 @@
 // (time, priority, source entity, source sequence), and by publications, which become visible one
 // lookahead after they are made. So the result of a run depends on the scenario and the seed alone,
 // never on regions, workers or nodes. A model keeps no package-level state: two engines may run it
-// in one process. The package's example is a whole model.
+// in one process. The examples of package simtest are whole models.
 //
 // # Index by task
 //

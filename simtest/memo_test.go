@@ -1,4 +1,4 @@
-package simtest
+package simtest_test
 
 import (
 	"os"
@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/simtest"
 )
 
 // storing returns a model whose entities blink, and store what read returns at each tick.
@@ -47,7 +48,7 @@ func TestSameFindsAResultThatDependsOnAMemoOrARevision(t *testing.T) {
 		"revision": func(c *sim.Context) int64 { return int64(c.Revision(sim.AnyKind)) },
 	} {
 		l := &listener{TB: t}
-		Same(l, storing(read), file)
+		simtest.Same(l, storing(read), file)
 		if !strings.Contains(l.said, "leaves its state as") || !strings.Contains(l.said, "a memo") {
 			t.Errorf("%s: got %q, want a difference in a state, with memos among the causes", name, l.said)
 		}

@@ -1,4 +1,4 @@
-package simtest
+package simtest_test
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/simtest"
 )
 
 type employee struct {
@@ -60,7 +61,9 @@ func firm(order string) sim.Model {
 	})
 }
 
-func staffed(rows ...employee) Scenario { return Scenario{End: "1 s", Params: Params{"people": rows}} }
+func staffed(rows ...employee) simtest.Scenario {
+	return simtest.Scenario{End: "1 s", Params: simtest.Params{"people": rows}}
+}
 
 func TestKeysLeadToTheEntitiesThatASearchOfTheTableFinds(t *testing.T) {
 	for seed := range uint64(30) {
@@ -70,7 +73,7 @@ func TestKeysLeadToTheEntitiesThatASearchOfTheTableFinds(t *testing.T) {
 			boss := []string{"", fmt.Sprint("e", draw.IntN(len(rows)))}[draw.IntN(2)]
 			rows[i] = employee{fmt.Sprint("e", i), boss, draw.IntN(1+int(seed)) - 1}
 		}
-		got := Run(t, firm("ptx"), staffed(rows...)).Results
+		got := simtest.Run(t, firm("ptx"), staffed(rows...)).Results
 		for _, e := range rows {
 			want := e.Boss + ":"
 			for _, other := range rows {
@@ -103,5 +106,5 @@ func TestRowsWithoutAKeyAreNotGroupedSilently(t *testing.T) {
 		byBoss := sim.GroupRows(staff, func(e employee) string { return e.Boss })
 		sim.AddRows(kind, staff, func(employee) (sim.Vec, int) { return sim.Vec{}, 0 })
 		sim.AddRowGroups(kind, byBoss, func(employee, []sim.EntityID) (sim.Vec, int) { return sim.Vec{}, 0 })
-	}), Scenario{End: "1 s"}, "an empty key, such as row 2")
+	}), simtest.Scenario{End: "1 s"}, "an empty key, such as row 2")
 }

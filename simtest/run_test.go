@@ -1,4 +1,4 @@
-package simtest
+package simtest_test
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/simtest"
 )
 
 // defined returns a model without parameters.
@@ -37,13 +38,13 @@ func (l *listener) Fatalf(format string, args ...any) {
 }
 
 // wantSaid checks the error or else the warnings of a run. An empty text asks for neither.
-func wantSaid(t *testing.T, m sim.Model, s Scenario, want string) {
+func wantSaid(t *testing.T, m sim.Model, s simtest.Scenario, want string) {
 	t.Helper()
 	l := &listener{TB: t}
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		l.said = strings.Join(Run(l, m, s).Warnings, "\n")
+		l.said = strings.Join(simtest.Run(l, m, s).Warnings, "\n")
 	}()
 	<-done
 	if !strings.Contains(l.said, want) || want == "" && l.said != "" {
@@ -76,12 +77,12 @@ func TestRunPassesValuesOfEveryKind(t *testing.T) {
 	})
 	stops := []stop{{`a, "b"`, 1.234, 1, true}, {"ö", 1e-9 / 3, sim.Hour, false}}
 	want := params{2000, "<a>: #1 😀", 7, []sim.Duration{sim.Minute}, stops}
-	r := Run(t, m, Scenario{End: "1 d", Seed: 5,
-		Params: Params{"sight": "2 km", "note": want.Note, "waits": want.Waits, "stops": stops}})
+	r := simtest.Run(t, m, simtest.Scenario{End: "1 d", Seed: 5,
+		Params: simtest.Params{"sight": "2 km", "note": want.Note, "waits": want.Waits, "stops": stops}})
 	if !reflect.DeepEqual(got, want) || r.Number("run.seed") != 5 || r.Events != 24 || len(r.Warnings) > 0 {
 		t.Errorf("got %+v and %+v, want %+v", got, r, want)
 	}
-	wantSaid(t, m, Scenario{End: "1 d", Params: Params{"sigth": "1 m"}}, `did you mean "sight"`)
+	wantSaid(t, m, simtest.Scenario{End: "1 d", Params: simtest.Params{"sigth": "1 m"}}, `did you mean "sight"`)
 }
 
 func TestResultsReadAllRowsOrTheRunWarns(t *testing.T) {
@@ -107,13 +108,13 @@ func TestResultsReadAllRowsOrTheRunWarns(t *testing.T) {
 			return map[string]any{"odd": odd, "some": len(some.Rows(f)), "first": len(all.First(f, 3))}, nil
 		})
 	})
-	r := Run(t, m, Scenario{End: "300000 s"})
+	r := simtest.Run(t, m, simtest.Scenario{End: "300000 s"})
 	if got := fmt.Sprint(r.Results); got != "map[first:3 odd:150000 some:100000]" || len(r.Warnings) != 1 ||
 		!strings.Contains(r.Warnings[0], `100,000 of the 300,000 rows of table "some"`) {
 		t.Errorf("got %s with %q", got, r.Warnings)
 	}
-	wantSaid(t, m, Scenario{End: "100000 s"}, "")
-	wantSaid(t, m, Scenario{End: "100001 s", Keys: Params{"warm_up": "99990 s"}}, "only 10 of the 11 rows")
+	wantSaid(t, m, simtest.Scenario{End: "100000 s"}, "")
+	wantSaid(t, m, simtest.Scenario{End: "100001 s", Keys: simtest.Params{"warm_up": "99990 s"}}, "only 10 of the 11 rows")
 }
 
 func TestTextIsNeverCutShort(t *testing.T) {
@@ -126,7 +127,7 @@ func TestTextIsNeverCutShort(t *testing.T) {
 		wantSaid(t, defined(func(b *sim.Builder) {
 			table := sim.DefineTable[entry](b, "entries", "")
 			every(b, sim.Second, func(c *sim.Context) { table.Write(c, entry{text}) })
-		}), Scenario{End: "1 s"}, want)
+		}), simtest.Scenario{End: "1 s"}, want)
 	}
 }
 
@@ -135,10 +136,10 @@ func TestEqualDailyCountsReadEqualWithAnIntervalOfADay(t *testing.T) {
 		cases := sim.DefineLabeledCounter(b, "cases", "", "", []string{"young", "old"})
 		every(b, 24*sim.Hour, func(c *sim.Context) { cases.Add(c, 1, 100) })
 	})
-	recording := func(interval, series string) Scenario {
-		return Scenario{End: "365 d", Keys: Params{"record": Params{"interval": interval, "by_label": []string{series}}}}
+	recording := func(interval, series string) simtest.Scenario {
+		return simtest.Scenario{End: "365 d", Keys: simtest.Params{"record": simtest.Params{"interval": interval, "by_label": []string{series}}}}
 	}
-	cases := Run(t, m, recording("1 d", "cases")).Series["cases"]
+	cases := simtest.Run(t, m, recording("1 d", "cases")).Series["cases"]
 	want := slices.Repeat([]float64{100}, 365)
 	if !slices.Equal(cases.Bins, want) || !slices.Equal(cases.ByLabel[1].Bins, want) {
 		t.Errorf("got %v and %v", cases.Bins, cases.ByLabel[1].Bins)

@@ -1,4 +1,4 @@
-package simtest
+package simtest_test
 
 import (
 	"cmp"
@@ -12,6 +12,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/simtest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -125,7 +126,7 @@ func TestSameNamesTheFirstDifference(t *testing.T) {
 		"results":   {"in their results", `"b": 1`, `"b": 2`, "all events agree"},
 	} {
 		l := &listener{TB: t}
-		Same(l, faulty(fault), file, 1, 4, 8)
+		simtest.Same(l, faulty(fault), file, 1, 4, 8)
 		if want == nil && l.said+l.logged != "" {
 			t.Errorf("a sound model: got the messages %q, want none", l.said+l.logged)
 		}
@@ -136,7 +137,7 @@ func TestSameNamesTheFirstDifference(t *testing.T) {
 		}
 	}
 	l := &listener{TB: t}
-	if Same(l, faulty("state"), file); !strings.Contains(l.said, event) {
+	if simtest.Same(l, faulty("state"), file); !strings.Contains(l.said, event) {
 		t.Errorf("without regions: %s", l.said)
 	}
 }
@@ -174,8 +175,8 @@ func TestSameNamesTheFirstEventThatCannotBeRepeated(t *testing.T) {
 		t.Fatal(err)
 	}
 	declared, undeclared := &listener{TB: t}, &listener{TB: t}
-	Same(declared, caching(true), file, 1, 4)
-	Same(undeclared, caching(false), file, 1, 4)
+	simtest.Same(declared, caching(true), file, 1, 4)
+	simtest.Same(undeclared, caching(false), file, 1, 4)
 	for _, text := range []string{"at 2s, when entity 7 of kind clock handles event tick", "{Ticks:3 ", "undone and repeated"} {
 		if !strings.Contains(declared.said, text) || !strings.Contains(undeclared.logged, text) {
 			t.Errorf("want %q in the failure:\n%s\nand in the log:\n%s", text, declared.said, undeclared.logged)

@@ -1,4 +1,4 @@
-package simtest
+package simtest_test
 
 import (
 	"slices"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/internal/recovery/compare"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/simtest"
 )
 
 func TestSlipsOfAModelAreWarnings(t *testing.T) {
@@ -44,7 +45,7 @@ func TestSlipsOfAModelAreWarnings(t *testing.T) {
 		`all 2 queues have the label "north"`: banks(0),
 		`has got the label "south"`:           banks(1),
 	} {
-		wantSaid(t, defined(setup), Scenario{End: "2 s"}, want)
+		wantSaid(t, defined(setup), simtest.Scenario{End: "2 s"}, want)
 	}
 }
 
@@ -76,7 +77,7 @@ func TestAParameterInLowerCaseIsNamed(t *testing.T) {
 		every(b, sim.Second+p.waning, func(*sim.Context) {})
 		return nil
 	})
-	wantSaid(t, m, Scenario{End: "1 s"}, "params.waning: it is unexported")
+	wantSaid(t, m, simtest.Scenario{End: "1 s"}, "params.waning: it is unexported")
 }
 
 func TestCheckNamesAPublicationThatErasesAttributes(t *testing.T) {
@@ -109,7 +110,7 @@ func keepsLists[T comparable](t *testing.T, query func(i int) []T) {
 }
 
 func TestListsStayValidUntilTheHandlerReturns(t *testing.T) {
-	Run(t, defined(func(b *sim.Builder) {
+	simtest.Run(t, defined(func(b *sim.Builder) {
 		b.SetSpace(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 200, Y: 10}}})
 		b.SetLimits(sim.Limits{Range: 20})
 		kinds := []sim.Kind[int]{sim.DefineKind[int](b, "bush", ""), sim.DefineKind[int](b, "wolf", "")}
@@ -121,8 +122,8 @@ func TestListsStayValidUntilTheHandlerReturns(t *testing.T) {
 			keepsLists(t, func(i int) []sim.Seen { return c.Near(4, kinds[i%2].Set()) })
 			keepsLists(t, func(i int) []sim.Seen { return c.Nearest(1, kinds[i%2].Set()) })
 		})
-	}), Scenario{End: "2 s"})
-	Run(t, defined(func(b *sim.Builder) {
+	}), simtest.Scenario{End: "2 s"})
+	simtest.Run(t, defined(func(b *sim.Builder) {
 		grid := sim.DefineGrid[sim.None](b, "meadow", sim.Lattice{Width: 4, Height: 1}, sim.ManyPerCell)
 		sheep := sim.DefineKind[int](b, "sheep", "")
 		sim.Occupy(grid, sheep, nil)
@@ -134,5 +135,5 @@ func TestListsStayValidUntilTheHandlerReturns(t *testing.T) {
 			keepsLists(t, func(i int) list { return grid.In(c, sim.Cell{X: i % 4}, sim.AnyKind) })
 			keepsLists(t, func(i int) list { return grid.Near(c, sim.Cell{X: i % 4}, sim.Moore(1), sim.AnyKind) })
 		})
-	}), Scenario{End: "2 s"})
+	}), simtest.Scenario{End: "2 s"})
 }

@@ -1,4 +1,4 @@
-package sim_test
+package simtest_test
 
 import (
 	"context"
@@ -10,7 +10,7 @@ import (
 )
 
 // A letter travels from office to office by the quickest way.
-func ExampleDefineNetwork() {
+func Example_network() {
 	type letter struct{ To int }
 	model := sim.Define(sim.Model{Name: "post"}, func(b *sim.Builder, _ *struct{}) error {
 		net, err := sim.DefineNetwork(b, sim.NetworkSpec{Name: "post", Edges: []sim.Edge{

@@ -1,4 +1,4 @@
-package sim_test
+package simtest_test
 
 import (
 	"context"
@@ -10,6 +10,9 @@ import (
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
+
+// These examples show package sim. As examples of sim itself, they would have go test compile the
+// engine a second time.
 
 // simulate runs a model without parameters in memory, with seed 1, and prints its results. A real
 // program passes its model to cli.Main instead.
@@ -30,8 +33,6 @@ func simulate(end sim.Duration, setup func(b *sim.Builder)) {
 	fmt.Println(string(line))
 }
 
-// resultsOf does without package replicate, because go test compiles every package that these
-// tests import a second time.
 func resultsOf(model sim.Model, end sim.Time) (map[string]any, error) {
 	program, err := sim.NewProgram(model, model.NewParams(), sim.Space{}, 1, end)
 	if err != nil {
@@ -52,7 +53,7 @@ func resultsOf(model sim.Model, end sim.Time) (map[string]any, error) {
 }
 
 // An entity counts once a second. The end time is exclusive, so the tick at 10 s does not run.
-func Example() {
+func Example_counter() {
 	type counter struct{ N int }
 	simulate(10*sim.Second, func(b *sim.Builder) {
 		counters := sim.DefineKind[counter](b, "counter", "counts once a second")
@@ -75,7 +76,7 @@ func Example() {
 }
 
 // Two players return a ball, which carries the number of hits, until the end of the run.
-func ExampleEvent_Send() {
+func Example_send() {
 	type player struct{ Opponent sim.EntityID }
 	type ball struct{ Hits int32 }
 	simulate(5*sim.Second, func(b *sim.Builder) {
@@ -99,7 +100,7 @@ func ExampleEvent_Send() {
 }
 
 // A lamp goes out 30 s after the last movement: each movement cancels the pending timeout.
-func ExampleContext_Cancel() {
+func Example_cancel() {
 	type lamp struct{ Timeout sim.Ref }
 	simulate(2*sim.Minute, func(b *sim.Builder) {
 		lamps := sim.DefineKind[lamp](b, "lamp", "is lit while something moves")
@@ -124,7 +125,7 @@ func ExampleContext_Cancel() {
 
 // A ship publishes its motion once. A radar at the origin looks every 10 s, and sees where the ship
 // is by then, as long as that is within 100 m.
-func ExampleContext_Near() {
+func Example_near() {
 	type ship struct{}
 	type radar struct{}
 	simulate(sim.Minute, func(b *sim.Builder) {
@@ -154,7 +155,7 @@ func ExampleContext_Near() {
 }
 
 // After an hour, a cell is replaced by two new ones.
-func ExampleSpawn() {
+func Example_spawn() {
 	type cell struct{}
 	simulate(3*sim.Hour+sim.Minute, func(b *sim.Builder) {
 		cells := sim.DefineKind[cell](b, "cell", "divides after an hour")
@@ -176,7 +177,7 @@ func ExampleSpawn() {
 }
 
 // Three customers arrive together at a bank with one teller, who needs a minute for each.
-func ExampleDefineResource() {
+func Example_resource() {
 	type customer struct{ Number int32 }
 	type bank struct{ Line sim.Queue[customer] }
 	simulate(sim.Hour, func(b *sim.Builder) {
@@ -208,7 +209,7 @@ func ExampleDefineResource() {
 
 // Ten sheep share a pasture of four cells, whose grass needs two steps to grow again. In every
 // other step, one sheep in each cell wins a meal.
-func ExampleCellField_Take() {
+func Example_field() {
 	type sheep struct{ Cell sim.Cell }
 	simulate(6*sim.Second, func(b *sim.Builder) {
 		b.SetSteps(sim.Second, sim.AllAtOnce)
