@@ -1,4 +1,4 @@
-package session_test
+package e2e
 
 import (
 	"bufio"
@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/live/gatekeeper"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/replicate"
@@ -49,6 +50,10 @@ const (
 	// smallJournal holds the reports of about eight steps.
 	smallJournal = 24 << 10
 )
+
+func startWithSmallJournal(t *testing.T, o session.Options) session.Run {
+	return session.Start(gatekeeper.WithLimit(t.Context(), smallJournal), o)
+}
 
 func twinIn(t testing.TB, dir string) session.Options {
 	path := filepath.Join(dir, "twin.yaml")
@@ -146,12 +151,12 @@ func TestRolledRunStaysSmallAndKeepsItsDigest(t *testing.T) {
 			o.Regions = 4
 			o.Checkpoints.Keep = 1
 			o.Sync = "speculative"
-			stopAt(t, session.StartWithJournal(t.Context(), o, smallJournal), 20)
+			stopAt(t, startWithSmallJournal(t, o), 20)
 			spool := filepath.Join(o.Out, "observations.rows.partial")
 			before, err := os.Stat(spool)
 			check(t, err)
 			resume := session.Options{Models: o.Models, Data: o.Data, Nodes: nodes}
-			stopAt(t, session.StartWithJournal(t.Context(), resume, smallJournal), 35)
+			stopAt(t, startWithSmallJournal(t, resume), 35)
 			after, err := os.Stat(spool)
 			check(t, err)
 			state, _ := gateIn(t, o.Data)
@@ -162,7 +167,7 @@ func TestRolledRunStaysSmallAndKeepsItsDigest(t *testing.T) {
 					"want at most %d bytes from 20s or later, at most one segment and a spool of %d bytes",
 					state.Size, state.Forgotten.Before, segments, after.Size(), smallJournal, before.Size())
 			}
-			if got := finish(t, session.StartWithJournal(t.Context(), resume, smallJournal)); got != want {
+			if got := finish(t, startWithSmallJournal(t, resume)); got != want {
 				t.Errorf("got %s, want %s", got, want)
 			}
 			again := session.Options{Models: o.Models, File: filepath.Join(o.Out, "as-run.yaml"), Out: t.TempDir()}
@@ -179,8 +184,8 @@ func rolledAndArchived(t *testing.T) (dir string) {
 	o := twinIn(t, dir)
 	o.Record = "off"
 	o.Checkpoints = saved.Policy{Keep: 1, KeepEvery: 1, Archive: filepath.Join(dir, "archive")}
-	stopAt(t, session.StartWithJournal(t.Context(), o, smallJournal), 3)
-	stopAt(t, session.StartWithJournal(t.Context(), session.Options{Models: o.Models, Data: o.Data}, smallJournal), 27)
+	stopAt(t, startWithSmallJournal(t, o), 3)
+	stopAt(t, startWithSmallJournal(t, session.Options{Models: o.Models, Data: o.Data}), 27)
 	stopAt(t, session.Start(t.Context(), session.Options{Models: o.Models, Data: o.Data}), 30)
 	return dir
 }
@@ -211,7 +216,7 @@ func TestEveryKeptCheckpointOfARolledRunIsReplayed(t *testing.T) {
 				o.From = o.Checkpoints.Archive
 				o.Data = filepath.Join(copied, "restored")
 			}
-			run := session.StartWithJournal(t.Context(), o, smallJournal)
+			run := startWithSmallJournal(t, o)
 			if now := report(t, run, 0).Now(); now <= atSecond(29) {
 				t.Errorf("checkpoint %d of the %s: the participant is at %v, so its inputs are not replayed", c.Number, from, now)
 			}
@@ -266,13 +271,13 @@ func TestCrashAtAnyPointOfARollOverLosesNothing(t *testing.T) {
 			archive := filepath.Join(dir, "archive")
 			rollUpTo(t, data, archive, point)
 			o := session.Options{Models: models.All(), Data: data, Out: t.TempDir(), Checkpoints: saved.Policy{Archive: archive}}
-			stopAt(t, session.StartWithJournal(t.Context(), o, smallJournal), 33)
+			stopAt(t, startWithSmallJournal(t, o), 33)
 			o.At = 1
 			if point%2 == 1 {
 				o.From = archive
 				o.Data = filepath.Join(dir, "restored")
 			}
-			if got := finish(t, session.StartWithJournal(t.Context(), o, smallJournal)); got != want {
+			if got := finish(t, startWithSmallJournal(t, o)); got != want {
 				t.Errorf("got %s, want %s", got, want)
 			}
 		})
@@ -321,7 +326,7 @@ func TestFullJournalWithoutCheckpointsSaysWhatToAdd(t *testing.T) {
 	o.Data = ""
 	o.Record = "off"
 	o.Notify = func(message string) { warned <- message }
-	run := session.StartWithJournal(t.Context(), o, smallJournal)
+	run := startWithSmallJournal(t, o)
 	report(t, run, 7)
 	p := join(t, run, "ais")
 	for range 100 {
@@ -342,7 +347,7 @@ func TestRolledRunOutlastsKills(t *testing.T) {
 		o.Resume = true
 		o.Regions = 4
 		o.Checkpoints.Archive = filepath.Join(dir, "archive")
-		run := session.StartWithJournal(t.Context(), o, smallJournal)
+		run := startWithSmallJournal(t, o)
 		for step := int(report(t, run, 0).Now()/atSecond(1)) + 1; step < twinSteps; step++ {
 			report(t, run, step)
 			fmt.Println("step")
@@ -373,7 +378,7 @@ func TestRolledRunOutlastsKills(t *testing.T) {
 	}
 	o := twinIn(t, dir)
 	o.Resume = true
-	if got := finish(t, session.StartWithJournal(t.Context(), o, smallJournal)); got != want {
+	if got := finish(t, startWithSmallJournal(t, o)); got != want {
 		t.Errorf("got outcome %v, want %v", got, want)
 	}
 }

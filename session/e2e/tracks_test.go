@@ -1,4 +1,4 @@
-package session_test
+package e2e
 
 import (
 	"encoding/json"
@@ -53,7 +53,7 @@ func TestTracksAreTheSameInEveryBackend(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts nodes")
 	}
-	airspace := session.Options{Models: models.All(), File: "../scenarios/airspace-us.yaml", End: "1 h", Record: "summary",
+	airspace := session.Options{Models: models.All(), File: "../../scenarios/airspace-us.yaml", End: "1 h", Record: "summary",
 		Set: []string{"params.traffic=0.05", "record.report=false", allTracks}}
 	// Its jumps make several regions roll back.
 	jumps := session.Options{Models: []sim.Model{hoppers(new(atomic.Int64))},
@@ -184,7 +184,7 @@ func TestAResumeMayChangeTheFilesOfTracksButNotTheKinds(t *testing.T) {
 }
 
 func TestAGridHasNoTracks(t *testing.T) {
-	_, err := session.Load(t.Context(), session.Options{Models: models.All(), File: "../scenarios/wolf-sheep.yaml", Set: []string{allTracks}})
+	_, err := session.Load(t.Context(), session.Options{Models: models.All(), File: "../../scenarios/wolf-sheep.yaml", Set: []string{allTracks}})
 	if err == nil || !strings.Contains(err.Error(), "entities on a grid publish no positions (kind sheep, wolf)") {
 		t.Error(err)
 	}

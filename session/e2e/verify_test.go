@@ -1,4 +1,4 @@
-package session_test
+package e2e
 
 import (
 	"errors"
@@ -21,9 +21,9 @@ func storedThreeWays(t *testing.T) (dir string) {
 	dir = t.TempDir()
 	o := twinIn(t, dir)
 	o.Checkpoints = saved.Policy{Keep: 1, KeepEvery: 1, Archive: filepath.Join(dir, "archive")}
-	stopAt(t, session.StartWithJournal(t.Context(), o, smallJournal), 3)
+	stopAt(t, startWithSmallJournal(t, o), 3)
 	again := session.Options{Models: o.Models, Data: o.Data}
-	stopAt(t, session.StartWithJournal(t.Context(), again, smallJournal), 20)
+	stopAt(t, startWithSmallJournal(t, again), 20)
 
 	// A copy of the run directory must share no files with the original.
 	d, err := saved.Inspect(t.Context(), o.Data, true, nil)

@@ -1,4 +1,4 @@
-package exchange_test
+package e2e
 
 import (
 	"os"

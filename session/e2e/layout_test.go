@@ -1,4 +1,4 @@
-package session_test
+package e2e
 
 import (
 	"os"

@@ -1,4 +1,4 @@
-package session_test
+package e2e
 
 import (
 	"fmt"
@@ -219,7 +219,7 @@ func TestASurveyOfASweepTakesItsFirstPoint(t *testing.T) {
 
 func TestEveryScenarioThatShipsCanBeSurveyed(t *testing.T) {
 	tier.Slow(t)
-	paths, _ := filepath.Glob("../scenarios/*.yaml")
+	paths, _ := filepath.Glob("../../scenarios/*.yaml")
 	for _, path := range paths {
 		s := openEditor(t, path).survey()
 		if len(s.Problems) > 0 || len(s.Templates) > 0 && s.Platforms.Total == 0 {

@@ -1,4 +1,7 @@
-package session_test
+// Package e2e tests whole runs through the API of session: in this process, on local nodes and on a
+// standing cluster. As tests of session itself, they would have go test compile server and the
+// commands a second time.
+package e2e
 
 import (
 	"bytes"
@@ -71,7 +74,7 @@ func until(t *testing.T, run session.Run, fits func(session.Progress) bool) {
 
 // Every backend is steered in the same way, and gives the digest of an undisturbed run.
 func TestSteeringChangesNoResult(t *testing.T) {
-	base := session.Options{Models: models.All(), File: "../scenarios/phold.yaml", Set: []string{"params.entities=30"}, End: "20 min", Regions: 4, Record: "off"}
+	base := session.Options{Models: models.All(), File: "../../scenarios/phold.yaml", Set: []string{"params.entities=30"}, End: "20 min", Regions: 4, Record: "off"}
 	want, err := session.Start(t.Context(), base).Wait(t.Context())
 	check(t, err)
 	for name, nodes := range map[string]int{"engine": 0, "local nodes": 2, "standing cluster": 1} {
@@ -121,7 +124,7 @@ func TestSteeringChangesNoResult(t *testing.T) {
 func TestRandomSteeringOfTheEngine(t *testing.T) {
 	tier.Full(t)
 	ctx := t.Context()
-	o := session.Options{Models: models.All(), File: "../scenarios/crowd.yaml", Set: []string{"params.people=200"}, End: "2 min", Out: t.TempDir()}
+	o := session.Options{Models: models.All(), File: "../../scenarios/crowd.yaml", Set: []string{"params.people=200"}, End: "2 min", Out: t.TempDir()}
 	want, err := session.Start(ctx, o).Wait(ctx)
 	check(t, err)
 	seed := rand.Uint64()
@@ -160,7 +163,7 @@ func TestRandomSteeringOfTheEngine(t *testing.T) {
 }
 
 func TestBadOptions(t *testing.T) {
-	const file = "../scenarios/phold.yaml"
+	const file = "../../scenarios/phold.yaml"
 	for _, o := range []session.Options{
 		{}, {From: "a"}, {File: file, At: 3}, {File: file, Resume: true}, {File: file, Nodes: -1}, {File: file, Regions: -1},
 		{File: file, Workers: -1}, {File: file, Record: "all"}, {File: file, Balance: "often"}, {File: file, Sync: "often"},
