@@ -50,7 +50,7 @@ Exit codes: 0 all seeds passed, 1 a seed failed, 2 bad usage, 130 interrupted.`,
 				return usage.Errorf("--seed %d: %d seeds would overflow the seed range", first, o.Seeds)
 			}
 			r := chaos.Campaign(cmd.Context(), o)
-			if err := printChaos(e, r, first, format.Text == "json"); err != nil {
+			if err := Print(e, r, first, format.Text == "json"); err != nil {
 				return err
 			}
 			switch {
@@ -84,8 +84,8 @@ func chaosProgress(e *command.Env) func(chaos.Progress) {
 	}
 }
 
-// chaosJSON is the output of chaos -o json.
-type chaosJSON struct {
+// ReportJSON is the output of chaos -o json.
+type ReportJSON struct {
 	Seed     uint64             `json:"seed"`
 	Seeds    uint64             `json:"seeds"`
 	Twice    uint64             `json:"twice"`
@@ -124,7 +124,7 @@ type chaosCountsJSON struct {
 	Unfit       uint64 `json:"copies_found_bad"`
 	Surrendered uint64 `json:"jobs_without_a_good_copy"`
 	// Kills counts killed processes by their role and by the job's phase.
-	Kills   []chaosKillsJSON `json:"kills"`
+	Kills   []KillsJSON      `json:"kills"`
 	Queue   chaosQueueJSON   `json:"queue"`
 	Inputs  chaosInputsJSON  `json:"inputs"`
 	Lasting chaosLastingJSON `json:"lasting"`
@@ -151,7 +151,8 @@ type chaosQueueJSON struct {
 	OutOfTime  uint64 `json:"out_of_time"`
 }
 
-type chaosKillsJSON struct {
+// KillsJSON counts the processes of one role that were killed in one phase of the job.
+type KillsJSON struct {
 	Role  string `json:"role"`
 	Phase string `json:"phase"`
 	Kills uint64 `json:"kills"`
@@ -169,10 +170,10 @@ type chaosFindingJSON struct {
 	Last    []string `json:"last_events"`
 }
 
-// printChaos prints the report of a campaign.
-func printChaos(e *command.Env, r *chaos.Report, first uint64, asJSON bool) error {
+// Print prints the report of a campaign.
+func Print(e *command.Env, r *chaos.Report, first uint64, asJSON bool) error {
 	if asJSON {
-		return e.PrintJSON(newChaosJSON(r, first))
+		return e.PrintJSON(newReportJSON(r, first))
 	}
 	var b strings.Builder
 	for _, f := range r.Findings {
@@ -221,9 +222,9 @@ func printKills(b *strings.Builder, kills *chaos.Kills) {
 	_ = w.Flush() // writing to a Builder cannot fail
 }
 
-func newChaosJSON(r *chaos.Report, first uint64) *chaosJSON {
+func newReportJSON(r *chaos.Report, first uint64) *ReportJSON {
 	c := &r.Counts
-	out := &chaosJSON{
+	out := &ReportJSON{
 		Seed: first, Seeds: r.Seeds, Twice: r.Again, Steps: r.Steps, Seconds: r.Time.Seconds(), Wall: r.Elapsed.Seconds(),
 		Counts: chaosCountsJSON{
 			c.Nodes, c.Jobs, c.Recoveries, c.Failed, c.Faults, c.Crashes, c.Elections, c.Takeovers, c.Frames, c.FramesLost, c.Turns, c.Bounds, c.Cuts,
@@ -234,7 +235,7 @@ func newChaosJSON(r *chaos.Report, first uint64) *chaosJSON {
 		Findings: []chaosFindingJSON{},
 	}
 	c.Kills.Each(func(role, phase string, n uint64) {
-		out.Counts.Kills = append(out.Counts.Kills, chaosKillsJSON{role, phase, n})
+		out.Counts.Kills = append(out.Counts.Kills, KillsJSON{role, phase, n})
 	})
 	for _, f := range r.Findings {
 		out.Findings = append(out.Findings, chaosFindingJSON{

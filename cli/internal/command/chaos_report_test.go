@@ -1,4 +1,4 @@
-package chaoscmd
+package command_test
 
 import (
 	"bytes"
@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/chaos"
+	"github.com/simnode/simnode/cli/internal/chaoscmd"
 	"github.com/simnode/simnode/cli/internal/command"
 )
 
@@ -21,7 +22,7 @@ func TestChaosPrintsFindings(t *testing.T) {
 	report.Counts.Commits, report.Counts.Kills[1][6] = 4711, 815
 	var b bytes.Buffer
 	e := &command.Env{Console: command.Console{Stdout: &b}}
-	if err := printChaos(e, report, 0, false); err != nil {
+	if err := chaoscmd.Print(e, report, 0, false); err != nil {
 		t.Fatal(err)
 	}
 	text := b.String()
@@ -32,14 +33,14 @@ func TestChaosPrintsFindings(t *testing.T) {
 		}
 	}
 	b.Reset()
-	if err := printChaos(e, report, 0, true); err != nil {
+	if err := chaoscmd.Print(e, report, 0, true); err != nil {
 		t.Fatal(err)
 	}
-	var out chaosJSON
+	var out chaoscmd.ReportJSON
 	if err := json.Unmarshal(b.Bytes(), &out); err != nil {
 		t.Fatal(err)
 	}
-	if c := out.Counts; c.Commits != 4711 || len(c.Kills) != 28 || c.Kills[13] != (chaosKillsJSON{"the coordinator", "migrating", 815}) {
+	if c := out.Counts; c.Commits != 4711 || len(c.Kills) != 28 || c.Kills[13] != (chaoscmd.KillsJSON{Role: "the coordinator", Phase: "migrating", Kills: 815}) {
 		t.Errorf("got %+v, want 4711 commits and 28 kinds of kills, with 815 of a migrating coordinator", c)
 	}
 	if len(out.Findings) != 1 || out.Findings[0].Needed[0] != "fault b" || out.Findings[0].At != 2 || len(out.Findings[0].Last) != 2 {
