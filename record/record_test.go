@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"encoding/csv"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"math"
@@ -26,12 +25,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// Most cases of the properties write files. The command line is parsed later, and prevails.
-	if !tier.IsFull() && os.Getenv("RAPID_CHECKS") == "" {
-		if err := flag.Set("rapid.checks", "20"); err != nil {
-			panic(err)
-		}
-	}
+	tier.FewerCases() // most cases of the properties write files
 	goleak.VerifyTestMain(m)
 }
 

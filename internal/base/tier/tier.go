@@ -2,9 +2,11 @@
 package tier
 
 import (
+	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"strconv"
 	"strings"
 	"testing"
@@ -29,6 +31,34 @@ func Pick[T any](usual, full T) T {
 		return full
 	}
 	return usual
+}
+
+// Size is like Pick for a size that is also small with -short, where the race detector makes all
+// computing many times dearer.
+func Size[T any](reduced, full T) T {
+	if IsReduced() {
+		return reduced
+	}
+	return full
+}
+
+// CollectLess makes garbage collections rarer in the usual tier. It is for the TestMain of a package
+// whose tests make much garbage and keep little.
+func CollectLess() {
+	if !IsFull() {
+		debug.SetGCPercent(400)
+	}
+}
+
+// FewerCases gives each property test a fifth of rapid's cases in the usual tier. It is for TestMain.
+// The command line is parsed later, and prevails.
+func FewerCases() {
+	if IsFull() || os.Getenv("RAPID_CHECKS") != "" {
+		return
+	}
+	if err := flag.Set("rapid.checks", "20"); err != nil {
+		panic(err)
+	}
 }
 
 // Full skips a test unless the full tier runs. The tier is for costly tests of a feature that also
