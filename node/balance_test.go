@@ -45,7 +45,7 @@ func TestBalancedRunsEqualReference(t *testing.T) {
 	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
 		seeds = n
 	} else if tier.IsReduced() {
-		seeds = 6
+		seeds = 4
 	}
 	for seed := range uint64(seeds) {
 		want := runReference(tameProgram(t, seed))

@@ -220,7 +220,7 @@ func equalsReference(t *testing.T, name string, out *node.Outcome, got *tape, wa
 // that the final checkpoint resumes to the same result.
 func TestInterruptedRunResumesToTheSameEnd(t *testing.T) {
 	suspended := 0
-	for seed := range tier.Pick[uint64](12, 60) {
+	for seed := range tier.Pick(12, tier.Size[uint64](24, 60)) {
 		want := runReference(tameProgram(t, seed))
 		s := &memoryStore{}
 		got := &tape{}

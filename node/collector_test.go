@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -17,7 +18,7 @@ func (l *listSink) Observe(obs []sim.Observation) error {
 }
 
 func TestCollectorEqualsOneSortedList(t *testing.T) {
-	for seed := range uint64(24) {
+	for seed := range tier.Size[uint64](12, 24) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		regions := 1 + r.IntN(200>>(seed%8))
 		perInstant := 1 + r.IntN(5000>>(seed%12))

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -12,7 +13,7 @@ import (
 // Random models that are resumed from one image after another, with their original random streams,
 // end like an uninterrupted run.
 func TestImagesHoldTheWholeRun(t *testing.T) {
-	for seed := range uint64(12) {
+	for seed := range tier.Size[uint64](4, 12) {
 		whole, got := &tape{}, &tape{}
 		want := mustRun(t, tameProgram(t, seed), node.Options{Sink: whole})
 		u := node.Until{Sink: got, Every: 1700 * sim.Millisecond, Reached: func() bool { return true }}

@@ -26,7 +26,7 @@ const patrolWalkers = 600
 func (x *patrol) program(t testing.TB) *sim.Program {
 	const side, sight, speed = 10_000, 50, 70
 	anywhere := func(r *sim.Rand) sim.Vec { return sim.Vec{X: r.Uniform(0, side), Y: r.Uniform(0, side)} }
-	return programOf(t, 100*sim.Second, func(b *sim.Builder) error {
+	return programOf(t, tier.Size(40*sim.Second, 100*sim.Second), func(b *sim.Builder) error {
 		x.setUps++
 		b.SetSpace(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: side, Y: side}}})
 		limits := sim.Limits{Lookahead: 100 * sim.Millisecond, Range: max(sight, x.radar, x.drops), Speed: speed}
@@ -97,7 +97,7 @@ func TestOneRareEntityDoesNotWidenAllMargins(t *testing.T) {
 			store := &memoryStore{}
 			save := func(k *node.Capture, _ []byte) error { return store.save(k, 0, false) }
 			want, err := node.RunPatient(t.Context(), program(), node.Options{
-				Checkpoints: &node.Checkpoints{Every: 60 * sim.Second, Number: store.next, Save: save},
+				Checkpoints: &node.Checkpoints{Every: tier.Size(24*sim.Second, 60*sim.Second), Number: store.next, Save: save},
 			})
 			if err != nil {
 				t.Fatal(err)

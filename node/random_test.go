@@ -316,7 +316,8 @@ func TestLargeRandomModelsHaveOneAnswer(t *testing.T) {
 			continue
 		}
 		done[p.Space.Kind] = true
-		p.Entities, p.End, l.Range, l.Hop, p.Kinds = 14_000, sim.Time(6*sim.Second), l.Range/50, 0, p.Kinds[:1]
+		p.Entities, l.Range, l.Hop, p.Kinds = 14_000, l.Range/50, 0, p.Kinds[:1]
+		p.End = sim.Time(tier.Size(3*sim.Second, 6*sim.Second))
 		p.Kinds[0].Weights[spawn] /= 10
 		want := mustRun(t, p.program(t), node.Options{})
 		for _, regions := range []int{2, 16} {
