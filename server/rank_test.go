@@ -48,7 +48,7 @@ type testRank struct {
 
 func newRanked(t *testing.T) *ranked {
 	t.Parallel()
-	path := file(t, "model: phold\nseed: 3\nend: 60 s\nrecord: {level: raw, report: false}\nparams: {entities: 100}\n")
+	path := file(t, "model: phold\nseed: 3\nend: "+tier.Size("25 s", "60 s")+"\nrecord: {level: raw, report: false}\nparams: {entities: 100}\n")
 	return &ranked{t, session.Options{Models: models.All(), File: path, Pace: "0.1", Checkpoints: saved.Policy{Every: 200 * time.Millisecond}}, t.TempDir(), map[string]*testRank{}, func(*Config) {}}
 }
 

@@ -155,7 +155,8 @@ func TestAJobWithASlowHandlerMakesWayAndFinishesLater(t *testing.T) {
 		p := &trap{t: t, where: "handler"}
 		nodes := testCluster(t, 2, p.configure)
 		user := client(t, nodes[0])
-		job := p.submit(user, control.Spec{Checkpoints: control.Checkpoints{EverySim: every}})
+		end := tier.Size("20 min", "1 h")
+		job := p.submit(user, control.Spec{End: end, Checkpoints: control.Checkpoints{EverySim: every}})
 		inState(t, user, job, "running")
 		if every > 0 {
 			committed(t, nodes[0], job, 1)
@@ -163,7 +164,7 @@ func TestAJobWithASlowHandlerMakesWayAndFinishesLater(t *testing.T) {
 		p.arm()
 		inState(t, user, submit(t, user, file(t, "model: probe\n"), control.Spec{Priority: 1}), "done")
 		got := p.finish(user, job, trappedHandler)
-		if want := p.digest(user, p.submit(user, control.Spec{Pace: "none"})); got != want {
+		if want := p.digest(user, p.submit(user, control.Spec{End: end, Pace: "none"})); got != want {
 			t.Errorf("checkpoints every %v: got the digest %s, want %s", every, got, want)
 		}
 	}

@@ -77,8 +77,8 @@ func submitGated(t *testing.T, n *Node, set ...string) *gatedSweep {
 	t.Cleanup(cancel)
 	g := &gatedSweep{T: t, tickets: t.TempDir(), ctx: ctx}
 	path := file(t, "model: turnstile\nparams: {tickets: '"+g.tickets+"'}\n"+
-		"sweep: {vary: {params.mean: [1, 2]}, until: {output: x, relative: 0.1}, fewest: 60, round: 20, on_error: skip,\n"+
-		"  baseline: 0, over_time: [drawn]}\n")
+		"sweep: {vary: {params.mean: [1, 2]}, until: {output: x, relative: "+tier.Size("0.17", "0.1")+"},\n"+
+		"  fewest: 60, round: 20, on_error: skip, baseline: 0, over_time: [drawn]}\n")
 	var err error
 	g.sweep, err = sweep.Load(ctx, sweep.Spec{Name: path, Set: set}, n.config.Models)
 	g.check(err)
