@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"gonum.org/v1/gonum/optimize"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // Stored fits hold the points of gonum's optimiser, also where losses are equal or unbounded.
@@ -16,7 +18,7 @@ func TestSimplexTriesThePointsOfGonum(t *testing.T) {
 		t.Skip("gonum fuses multiplications and additions on other processors")
 	}
 	const points = 300
-	for seed := range uint64(400) {
+	for seed := range tier.Pick[uint64](48, 400) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		start := make([]float64, 1+seed%16)
 		for i := range start {

@@ -103,6 +103,9 @@ func TestDifferencesOfLinksAreThoseOfSingleRuns(t *testing.T) {
 		{"iterations: 1", "common: false", "vehicles", 1e-9},
 		{"delays: functions", "common: true", "equilibrium_vehicles", 0.02},
 	} {
+		if !tier.IsFull() && c.settings != "iterations: 2" {
+			continue
+		}
 		s, out := townSweep(t, c.settings, twoFiles+", baseline: 0, "+c.section), t.TempDir()
 		ran(t, s, Options{Out: out, Workers: 1})
 		var runs [2][]map[string]float64

@@ -97,6 +97,7 @@ func TestMain(m *testing.M) {
 	checkpoint.Probing()
 	Init(testModels())
 	runAsChild()
+	tier.CollectLess()
 	os.Exit(m.Run())
 }
 
@@ -119,6 +120,8 @@ func diceSweep(t testing.TB, section string, set ...string) *Sweep {
 // ran runs a sweep, by default in a new directory, and returns its summary and last progress.
 func ran(t testing.TB, s *Sweep, o Options) (result *Summary, last Progress) {
 	t.Helper()
+	// The start of a worker costs more than most sweeps, so the usual tier has several only on request.
+	o.Workers = cmp.Or(o.Workers, tier.Pick(1, 0))
 	o.Out, o.Progress = cmp.Or(o.Out, t.TempDir()), func(p Progress) { last = p }
 	result, err := s.Run(t.Context(), o)
 	check(t, err)
@@ -232,6 +235,9 @@ func TestAllZerosAreNotPrecise(t *testing.T) {
 func TestACrashTakesOnlyItsOwnRun(t *testing.T) {
 	want, _ := ran(t, diceSweep(t, "replications: 15, on_error: skip", "params.fault=panic"), Options{})
 	for fault, reason := range map[string]string{"panic": "unlucky", "overflow": "stack overflow", "exit": "exit status 0", "goroutine": "panic: elsewhere"} {
+		if !tier.IsFull() && (fault == "overflow" || fault == "exit") {
+			continue
+		}
 		out := t.TempDir()
 		_, err := diceSweep(t, "replications: 15", "params.fault="+fault).Run(t.Context(), Options{Out: out})
 		if f, ok := errors.AsType[*Failure](err); !ok || f.Seed != want.Failures[0].Seed || !strings.Contains(f.Reason, reason) || !strings.HasSuffix(f.Command, fmt.Sprint("--seed ", f.Seed)) {
@@ -266,7 +272,7 @@ func TestStoredRowsAreReusedOnlyIfTheyFit(t *testing.T) {
 		if _, p := ran(t, s, Options{Out: out, Fresh: c.fresh}); p.Reused != c.reused || p.Left != 0 {
 			t.Errorf("step %d: %+v", i, p)
 		}
-		ran(t, s, Options{Out: want})
+		ran(t, s, Options{Out: want, Workers: tier.Size(1, 0)})
 		sameResults(t, fmt.Sprint("step ", i), out, want)
 	}
 	files, _ := filepath.Glob(filepath.Join(out, ledgerDir, "*.rows"))
