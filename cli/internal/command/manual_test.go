@@ -135,10 +135,9 @@ func TestTestsAndBenchmarksOfTheManualExist(t *testing.T) {
 }
 
 // isGoTest reports whether words are a call of go test, or only its arguments, as in some tables.
-func isGoTest(words []string) bool {
-	call := regexp.MustCompile(`^go test |^(\./\S+ )?(-v )?-(run|bench) `)
-	return call.MatchString(strings.Join(words, " "))
-}
+func isGoTest(words []string) bool { return goTestCall.MatchString(strings.Join(words, " ")) }
+
+var goTestCall = regexp.MustCompile(`^go test |^(\./\S+ )?(-v )?-(run|bench) `)
 
 // checkGoTest reports the first package without tests, or pattern without a match, in words.
 // If words name no package, a pattern may match anywhere in the module.
