@@ -219,7 +219,7 @@ func TestSceneEqualsBruteForce(t *testing.T) {
 				for i := range s.shown {
 					s.change(i)
 				}
-				for range 40 {
+				for range tier.Pick(20, 40) {
 					s.time += sim.Time(pick(s.Rand, 0, 1, s.Int64N(1e8), s.Int64N(2e9)))
 					if s.IntN(4) == 0 { // as after events were undone
 						s.time = max(0, s.time-sim.Time(pick(s.Rand, 2, s.Int64N(1e8), s.Int64N(3e9))))

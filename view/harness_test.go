@@ -9,6 +9,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
@@ -17,7 +18,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	tier.CollectLess()
+	goleak.VerifyTestMain(m)
+}
 
 type setup = func() (*sim.Program, error)
 

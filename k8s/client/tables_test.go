@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/recovery/tablestore"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -16,6 +17,7 @@ import (
 
 func TestMain(m *testing.M) {
 	session.Init()
+	tier.CollectLess()
 	os.Exit(m.Run())
 }
 

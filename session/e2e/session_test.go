@@ -33,6 +33,7 @@ func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && (os.Args[1] == "node" || os.Args[1] == "run") {
 		light.Main(append(models.All(), hoppers(new(atomic.Int64)), bells(new(atomic.Int64)))...)
 	}
+	tier.CollectLess()
 	goleak.VerifyTestMain(tier.WithNodes{M: m})
 }
 

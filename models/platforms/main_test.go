@@ -1,0 +1,12 @@
+package platforms_test
+
+import (
+	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
+)
+
+func TestMain(m *testing.M) {
+	tier.CollectLess()
+	m.Run()
+}
