@@ -12,7 +12,8 @@ import (
 
 // Number is simnode's version. Many builds share it, so only Build tells programs apart.
 //
-// deploy/version.sh reads this line. Helm and pip need copies, which go test -rewrite writes.
+// deploy/version.sh reads this line. Helm, pip and the manual need copies, which go test -rewrite
+// writes.
 const Number = "1.0.0"
 
 const module = "github.com/simnode/simnode"

@@ -1,7 +1,9 @@
 package version
 
 import (
+	"bytes"
 	"flag"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -10,25 +12,53 @@ import (
 	"testing"
 )
 
-var rewrite = flag.Bool("rewrite", false, "copy Number to the chart and the Python package")
+var rewrite = flag.Bool("rewrite", false, "copy Number to the chart, the Python package and the manual")
+
+const root = "../../.."
 
 func TestChartAndPythonHaveTheProgramsVersion(t *testing.T) {
 	line := regexp.MustCompile(`(?m)^(version:|appVersion:|__version__ =) "[^"]*"`)
 	for _, name := range []string{"k8s/chart/Chart.yaml", "python/src/simnode/__init__.py"} {
-		path := filepath.Join("../../..", name)
-		got, err := os.ReadFile(path)
-		if err != nil || !line.Match(got) {
-			t.Fatalf("found no version in %s: %v", name, err)
-		}
-		want := line.ReplaceAll(got, []byte(`$1 "`+Number+`"`))
-		if *rewrite {
-			if err := os.WriteFile(path, want, 0o666); err != nil {
-				t.Fatal(err)
-			}
-		} else if string(got) != string(want) {
-			t.Errorf("%s lacks version %s: run go test ./internal/base/version -rewrite", name, Number)
+		if !checkCopies(t, filepath.Join(root, name), line, `$1 "`+Number+`"`) {
+			t.Errorf("found no version in %s", name)
 		}
 	}
+}
+
+func TestManualHasTheProgramsVersion(t *testing.T) {
+	// A version counts where it names a release's file, or a build of one's own.
+	copies := regexp.MustCompile(`(simnode[_-]|VERSION=v)\d+\.\d+\.\d+(-[a-z]+\.\d+)?`)
+	found := checkCopies(t, filepath.Join(root, "README.md"), copies, "${1}"+Number)
+	err := filepath.WalkDir(filepath.Join(root, "docs"), func(path string, _ fs.DirEntry, err error) error {
+		// Upgrading describes earlier releases, whose numbers stay.
+		if filepath.Ext(path) == ".md" && filepath.Base(path) != "upgrading.md" {
+			found = checkCopies(t, path, copies, "${1}"+Number) || found
+		}
+		return err
+	})
+	if err != nil || !found {
+		t.Errorf("found no version in the manual: %v", err)
+	}
+}
+
+// checkCopies checks that each match in a file equals its replacement, or with -rewrite replaces it.
+// It reports whether there is a match.
+func checkCopies(t *testing.T, path string, copies *regexp.Regexp, replacement string) bool {
+	t.Helper()
+	got, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	switch want := copies.ReplaceAll(got, []byte(replacement)); {
+	case bytes.Equal(got, want):
+	case *rewrite:
+		if err := os.WriteFile(path, want, 0o666); err != nil {
+			t.Fatal(err)
+		}
+	default:
+		t.Errorf("%s lacks version %s: run go test ./internal/base/version -rewrite", path, Number)
+	}
+	return copies.Match(got)
 }
 
 func TestOnlySimnodesOwnSourceHasItsNumber(t *testing.T) {
