@@ -70,7 +70,14 @@ func (r Run) draw(f *sim.Final) (d *drawings, err error) {
 		}
 	}
 	d.maps = slices.Concat(d.maps, observed.maps, bare)
-	return d, observedErr
+	if len(d.maps) > 0 || observedErr != nil {
+		return d, observedErr
+	}
+	m, err := mapdraw.Figures(f.Program)
+	if m.SVG != nil {
+		d.maps = []report.Map{m}
+	}
+	return d, err
 }
 
 // networkMap is what mapdraw.Network has made of a network.
@@ -141,7 +148,11 @@ func (d *drawings) addNetwork(title string, m report.Map, peak sim.Picture) {
 		for slices.ContainsFunc(d.files(), func(p sim.Picture) bool { return p.Name == peak.Name }) {
 			peak.Name += "-map"
 		}
-		m.Caption += " The worst interval is in " + peak.Name + ".svg."
+		what := "The worst interval"
+		if len(m.Frames) == 0 {
+			what = "This picture"
+		}
+		m.Caption += " " + what + " is in " + peak.Name + ".svg."
 		d.peaks = append(d.peaks, peak)
 	}
 	d.maps = append(d.maps, m)
@@ -152,11 +163,12 @@ func (d *drawings) addNetwork(title string, m report.Map, peak sim.Picture) {
 func (r Run) addObservations(d *drawings) error {
 	var series []mapdraw.Observed
 	var since sim.Time
+	titled := r.seriesTitles()
 	for i, info := range r.Scenario.Program.Series {
 		if info.Kind == sim.GaugeSeries || r.repeatsCounter(i) {
 			continue
 		}
-		o := mapdraw.Observed{SeriesInfo: info, Stats: r.Recorder.Stats(i)}
+		o := mapdraw.Observed{SeriesInfo: info, Title: titled[info.Name], Stats: r.Recorder.Stats(i)}
 		var places []sim.Vec
 		places, since = r.Recorder.Places(i)
 		for k, value := range r.Recorder.PlaceValues(i) {

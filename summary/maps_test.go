@@ -35,6 +35,8 @@ type town struct {
 	// steady and warmUp are the scenario's record.steady_state and warm_up.
 	steady bool
 	warmUp sim.Time
+	// titles is the scenario's section of that name.
+	titles []sim.ResultTitle
 }
 
 func smallTown() town {
@@ -143,9 +145,11 @@ func (w town) run(t *testing.T, o node.Options, level record.Level) (map[string]
 	p.TraceDetails = true
 	p.WarmUp = w.warmUp
 	r := Run{
-		Scenario: &scenario.Scenario{Program: p, Record: scenario.Record{Report: true}, SteadyState: w.steady},
-		Dir:      t.TempDir(),
-		Level:    level,
+		Scenario: &scenario.Scenario{
+			Program: p, Record: scenario.Record{Report: true}, SteadyState: w.steady, Titles: w.titles,
+		},
+		Dir:   t.TempDir(),
+		Level: level,
 	}
 	if r.Recorder, err = record.New(p, record.Options{Level: level, Dir: r.Dir, Places: o.Places}); err != nil {
 		return nil, nil, err
@@ -286,6 +290,24 @@ func TestTheWorstIntervalIsSavedWithItsScaleAndCredit(t *testing.T) {
 	for text, want := range map[string]int{"<input": 24, " checked": 1, `"07:30 to 07:40" style="--level:100%" checked`: 1, "&lt;b&gt;surveyors": 2, "heard &lt;all&gt;": 1, "omitted": 0} {
 		if got := strings.Count(maps, text); got != want {
 			t.Errorf("the report has %q %d times, want %d", text, got, want)
+		}
+	}
+}
+
+func TestAHistoryOfOneIntervalIsAPlainPicture(t *testing.T) {
+	w := smallTown()
+	w.more = func(_ *sim.Builder, n *sim.Network) {
+		n.MapHistory(func(*sim.Final) sim.EdgeHistory {
+			full := slices.Repeat([]float32{1}, len(n.Edges()))
+			return sim.EdgeHistory{Name: "density", Every: sim.Second, Values: [][]float32{full}}
+		})
+	}
+	files, _ := w.mustRun(t, node.Options{Regions: 1}, record.Summary)
+	for text, want := range map[string]bool{
+		">Map of density<": true, `stroke="#7f0000"`: true, "main-roads.svg": true, "<input": false,
+	} {
+		if got := strings.Contains(mapsIn(files), text); got != want {
+			t.Errorf("the maps have %q: %v, want %v", text, got, want)
 		}
 	}
 }

@@ -2,11 +2,13 @@ package summary
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"path/filepath"
 	"slices"
 	"text/tabwriter"
 
+	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/record/report"
 )
 
@@ -35,6 +37,9 @@ func (s *Summary) shortText() ([]byte, error) {
 		f := s.answer(path, values)
 		fmt.Fprintf(table, "  %s:\t%s\n", OneLine(f.Name), OneLine(f.Value))
 	}
+	if why := s.whyEmpty(answers, values); why != "" {
+		fmt.Fprintf(table, "  %s\n", OneLine(why))
+	}
 	if more := len(values) - len(answers); more > 0 {
 		fmt.Fprintf(table, "  (%s; see --full)\n", counted(uint64(more), "more result"))
 	}
@@ -46,6 +51,16 @@ func (s *Summary) shortText() ([]byte, error) {
 	printFacts(&b, s.shortFacts())
 	s.printMeasurements(&b)
 	return b.Bytes(), nil
+}
+
+// whyEmpty returns the sentence of the first answer if all answers are zero or have no value, as in
+// a scenario that waits for inputs.
+func (s *Summary) whyEmpty(answers []string, values map[string]any) string {
+	hasValue := func(path string) bool { return values[path] != nil && values[path] != json.Number("0") }
+	if len(answers) == 0 || slices.ContainsFunc(answers, hasValue) {
+		return ""
+	}
+	return titles.Find(s.Titles, answers[0]).Doc
 }
 
 // shortFacts chooses among the facts, and adds where to read on.

@@ -62,6 +62,23 @@ report     report.html
 	}
 }
 
+func TestAnswersThatAreAllEmptyGetTheirFirstSentence(t *testing.T) {
+	const why = "Nothing happens without reports."
+	for results, want := range map[string]bool{
+		`{"reports":0,"error":null}`: true,
+		`{"reports":0,"error":0.1}`:  false,
+		`{"reports":3,"error":null}`: false,
+	} {
+		s := Summary{
+			Results: []byte(results),
+			Titles:  []sim.ResultTitle{{Result: "reports", Rank: 1, Doc: why}, {Result: "error", Rank: 2}},
+		}
+		if got := strings.Contains(printed(t, s, Short), why); got != want {
+			t.Errorf("%s: the sentence is shown: %v, want %v", results, got, want)
+		}
+	}
+}
+
 func TestRemarksOnSpeedAppearOnlyIfTheyCanSaveTime(t *testing.T) {
 	waits := Limit{By: "waiting", WaitingFor: "regions", Shares: Shares{Handlers: 0.4, Waiting: 0.6}}
 	paced := Limit{By: "waiting", WaitingFor: "pace", Pace: &Pace{Asked: 1}}

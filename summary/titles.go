@@ -28,7 +28,7 @@ func (r Run) addTitles(s *Summary) {
 	}
 	for i, series := range r.Scenario.Program.Series {
 		for _, t := range declared {
-			if statistic, ok := strings.CutPrefix(t.Result, "series."+series.Name+"."); ok {
+			if statistic, ok := strings.CutPrefix(t.Result, seriesPrefix+series.Name+"."); ok {
 				s.addSeriesValue(t.Result, r.Recorder.Stats(i), statistic)
 			}
 		}
@@ -36,6 +36,9 @@ func (r Run) addTitles(s *Summary) {
 	values, _ := s.values() // Results has just been encoded
 	paths := slices.Sorted(maps.Keys(values))
 	s.Titles = set.Apply(paths)
+	for _, series := range r.Scenario.Program.Series {
+		paths = append(paths, seriesPrefix+series.Name)
+	}
 	s.Warnings = append(s.Warnings, set.Warnings(paths)...)
 }
 

@@ -82,6 +82,9 @@ func (s Set) of(path string) sim.ResultTitle {
 	return title
 }
 
+// Title returns the title of a result, a group or a series, or "" if it has none.
+func (s Set) Title(path string) string { return s.of(path).Title }
+
 // Declared returns the title that was written for exactly this result or group, or "".
 func (s Set) Declared(path string) string {
 	for _, t := range slices.Concat(closestFirst(s.Scenario, path), closestFirst(s.Model, path)) {

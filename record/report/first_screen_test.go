@@ -102,6 +102,10 @@ func TestThePageOpensWithItsBestPictureAndPlots(t *testing.T) {
 	expect("map-1", "plot-3")
 	r.Maps = r.Maps[1:]
 	expect("plot-3", "plot-2")
+	for i := range r.Series {
+		r.Series[i].Stats.Bins = []float64{7, 7}
+	}
+	expect("map-2")
 }
 
 func TestPlotsShadeTheWarmUp(t *testing.T) {

@@ -15,7 +15,7 @@ type Map struct {
 	Frames         []Frame
 	// Shown is the index of the frame that is shown at first.
 	Shown int
-	// Bare says that the map shows no values. The page does not open with such a map.
+	// Bare says that the map shows no values. The page opens with it only for want of anything else.
 	Bare bool
 }
 

@@ -1,6 +1,10 @@
 package report
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
 
 // openingPlots is the number of plots that the page shows without being unfolded. They fill a row.
 const openingPlots = 2
@@ -24,7 +28,7 @@ func detailOf(series ...Series) detail {
 	for _, s := range series {
 		values := slices.DeleteFunc(slices.Clone(s.Stats.Bins), func(v float64) bool { return !fits(v) })
 		switch changes := len(slices.Compact(values)) - 1; {
-		case changes >= changesOfCurve:
+		case changes >= changesOfCurve && s.Kind != sim.TableSeries: // a table's rows are only counted
 			return curve
 		case changes > 0:
 			most = sparse
@@ -41,12 +45,9 @@ type timePlot struct {
 
 // chooseOpening moves the best picture and the best plots from their sections to the top of the
 // page. The model's pictures come before maps, and the model's plots before those of single series.
+// A bare map is shown only if no plot changes.
 func (v *view) chooseOpening() {
-	canLead := func(f mapFigure) bool { return f.Note == "" && !f.bare }
-	if i := slices.IndexFunc(v.Drawings, canLead); i >= 0 {
-		v.Lead = new(v.Drawings[i])
-		v.Drawings = slices.Delete(v.Drawings, i, i+1)
-	}
+	v.takeLead(func(f mapFigure) bool { return !f.bare })
 	v.OwnPlots = v.takeLeadPlots(v.OwnPlots, sparse)
 	if len(v.LeadPlots) > 0 {
 		return
@@ -54,6 +55,18 @@ func (v *view) chooseOpening() {
 	v.Plots = v.takeLeadPlots(v.Plots, curve)
 	if v.Lead == nil {
 		v.Plots = v.takeLeadPlots(v.Plots, sparse)
+	}
+	if v.Lead == nil && len(v.LeadPlots) == 0 {
+		v.takeLead(func(f mapFigure) bool { return f.bare })
+	}
+}
+
+// takeLead opens the page with the first drawing of the wanted sort that could be drawn.
+func (v *view) takeLead(wanted func(mapFigure) bool) {
+	canLead := func(f mapFigure) bool { return f.Note == "" && wanted(f) }
+	if i := slices.IndexFunc(v.Drawings, canLead); i >= 0 {
+		v.Lead = new(v.Drawings[i])
+		v.Drawings = slices.Delete(v.Drawings, i, i+1)
 	}
 }
 

@@ -28,8 +28,9 @@ func loadInks() []picture.Colour {
 	return []picture.Colour{picture.None, 0xf2c14e, 0xf08a24, 0xd7301f, 0x7f0000}
 }
 
-// Network draws a network that has positions. If the history has intervals, the map has frames, and
-// peak is a picture of the interval with the highest values. id must be unique on the page.
+// Network draws a network that has positions. If the history has intervals, peak is a picture of
+// the one with the highest values, and if it has several, the map has frames. id must be unique on
+// the page.
 func Network(p *sim.Program, n sim.DrawnNetwork, h sim.EdgeHistory, id string) (m report.Map, peak sim.Picture, err error) {
 	s := newSheet(p, n.Space, placesOf(n))
 	ground, err := s.ground(id, baseBudget)
@@ -43,7 +44,15 @@ func Network(p *sim.Program, n sim.DrawnNetwork, h sim.EdgeHistory, id string) (
 		return m, peak, err
 	}
 	f := newFilm(s, n.Network, h)
-	m.Title = fmt.Sprintf("%s: %s over time", n.Title, h.Name)
+	worst := slices.Index(f.levels, slices.Max(f.levels))
+	body := ground + `</g>` + f.draw(worst, worst+1, len(f.strokes) > 200_000) + `<g>`
+	peak.SVG = s.document(body, s.Height, 1, f.legend())
+	m.Title = filmTitle(p, n, h)
+	if len(h.Values) == 1 && len(peak.SVG) <= baseBudget+frameBudget {
+		m.Caption = "Each edge has the colour of its value, and is grey if that is low." + s.notes()
+		m.SVG = peak.SVG
+		return m, peak, nil
+	}
 	m.Caption = "Choose a bar, or step with the arrow keys; " +
 		"its height is the mean over the length of all edges. Each direction is drawn on its right-hand side." + s.notes()
 	m.SVG = s.document(ground, s.Height, 1, f.legend())
@@ -53,9 +62,19 @@ func Network(p *sim.Program, n sim.DrawnNetwork, h sim.EdgeHistory, id string) (
 			m.Shown = i
 		}
 	}
-	worst := slices.Index(f.levels, slices.Max(f.levels))
-	body := ground + `</g>` + f.draw(worst, worst+1, len(f.strokes) > 200_000) + `<g>`
-	return m, sim.Picture{SVG: s.document(body, s.Height, 1, f.legend())}, nil
+	return m, peak, nil
+}
+
+// filmTitle names the network only if the run has others.
+func filmTitle(p *sim.Program, n sim.DrawnNetwork, h sim.EdgeHistory) string {
+	title := "Map of " + h.Name
+	if len(h.Values) > 1 {
+		title += " over time"
+	}
+	if len(p.Networks) > 1 {
+		title += " (" + n.Title + ")"
+	}
+	return title
 }
 
 func placesOf(n sim.DrawnNetwork) []sim.Vec {

@@ -21,6 +21,8 @@ const maxObserved = 12
 // Observed is a counter, sample or table, with a sample of its observations.
 type Observed struct {
 	*sim.SeriesInfo
+	// Title is the heading of the series' map.
+	Title string
 	Stats sim.Stats
 	Spots []Spot
 }
@@ -105,7 +107,7 @@ func Observations(p *sim.Program, series []Observed) (report.Map, error) {
 		caption += fmt.Sprintf(" These are %d of %d series.", len(shown), len(series))
 	}
 	return report.Map{
-		Title:   "Series by place",
+		Title:   "Results by place",
 		Caption: caption + s.notes(),
 		SVG:     s.document(body, rows*t.down(), t.share(), ""),
 	}, err
@@ -198,7 +200,7 @@ func (t tiling) tile(i int, o Observed) string {
 	x := i % t.columns * (t.across() + tileGap)
 	y := i/t.columns*t.down() + tileHeading
 	frame := fmt.Sprintf(`x="%d" y="%d" width="%d" height="%d"`, x, y, t.across(), t.mapHeight())
-	svg := text(x+60, y-70, `font-size="130" font-weight="600"`, report.Shorten(o.Name, t.across()/80))
+	svg := text(x+60, y-70, `font-size="130" font-weight="600"`, report.Shorten(o.Title, t.across()/80))
 	svg += fmt.Sprintf(`<svg %s viewBox="%d 0 %d %d"><use href="#observed"/>%s</svg>`,
 		frame, (worldmap.Width-t.width)/2, t.width, t.Height, discs)
 	if span := spans.Run(t.prog.Iterations()).Series(o.Name); span != "" {

@@ -9,7 +9,7 @@ import (
 )
 
 func observed(name string, kind sim.SeriesKind, spots ...Spot) Observed {
-	o := Observed{SeriesInfo: &sim.SeriesInfo{Name: name, Kind: kind, Unit: "kg"}, Spots: spots}
+	o := Observed{SeriesInfo: &sim.SeriesInfo{Name: name, Kind: kind, Unit: "kg"}, Title: name, Spots: spots}
 	for _, s := range spots {
 		o.Stats.Count++
 		o.Stats.Sum += s.Value

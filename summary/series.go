@@ -1,0 +1,96 @@
+package summary
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/titles"
+	"github.com/simnode/simnode/record/report"
+)
+
+// seriesPrefix begins the path of a series, or of one of its statistics.
+const seriesPrefix = "series."
+
+// seriesTitles maps the name of each series to what the report calls it. No two are called the same.
+type seriesTitles map[string]string
+
+func (r Run) seriesTitles() seriesTitles {
+	program := r.Scenario.Program
+	set := titles.Set{Model: r.Scenario.Model.Titles, Scenario: r.Scenario.Titles}
+	titled := seriesTitles{}
+	uses := map[string]int{}
+	for _, series := range program.Series {
+		title := set.Title(seriesPrefix + series.Name)
+		if program.ResultsInfo() != nil { // Its results are named after its series.
+			title = cmp.Or(title, set.Title(series.Name))
+		}
+		title = cmp.Or(title, series.Name)
+		titled[series.Name] = title
+		uses[title]++
+	}
+	for name, title := range titled {
+		if uses[title] > 1 && title != name {
+			titled[name] = title + " (" + name + ")"
+		}
+	}
+	return titled
+}
+
+// all returns the titles of some series.
+func (t seriesTitles) all(names []string) (list []string) {
+	for _, name := range names {
+		list = append(list, cmp.Or(t[name], name))
+	}
+	return list
+}
+
+// apply calls the series of a report by their titles. A caption then starts with the series' name,
+// under which it stands in the output files.
+func (t seriesTitles) apply(doc *report.Report) {
+	for i := range doc.Series {
+		if s := &doc.Series[i]; t[s.Name] != s.Name {
+			s.Doc = strings.TrimSuffix("Series "+s.Name+": "+s.Doc, ": ")
+			s.Name = t[s.Name]
+		}
+	}
+	doc.ModelPlots = slices.Clone(doc.ModelPlots)
+	for i, p := range doc.ModelPlots {
+		doc.ModelPlots[i].Series = t.all(p.Series)
+	}
+	doc.Iterations = slices.Clone(doc.Iterations)
+	for i, it := range doc.Iterations {
+		covered := map[string]int{}
+		for name, iteration := range it.Series {
+			covered[cmp.Or(t[name], name)] = iteration
+		}
+		doc.Iterations[i].Series = covered
+		doc.Iterations[i].Throughout = t.all(it.Throughout)
+	}
+}
+
+// sortSeries orders the series so that the report opens with the plots that matter. Those from
+// which the answers are computed come first, and then those that the scenario has titled.
+func (r Run) sortSeries(series []report.Series, answers []string) {
+	var paths []string
+	for _, answer := range answers {
+		paths = append(paths, answer)
+		if results := r.Scenario.Program.ResultsInfo(); results != nil {
+			paths = append(paths, results.Sources[answer]...)
+		}
+	}
+	for _, title := range r.Scenario.Titles {
+		paths = append(paths, title.Result)
+	}
+	places := map[string]int{}
+	for _, s := range series {
+		places[s.Name] = len(paths)
+		isOfSeries := func(path string) bool {
+			return strings.HasPrefix(strings.TrimPrefix(path, seriesPrefix)+".", s.Name+".")
+		}
+		if i := slices.IndexFunc(paths, isOfSeries); i >= 0 {
+			places[s.Name] = i
+		}
+	}
+	slices.SortStableFunc(series, func(a, b report.Series) int { return places[a.Name] - places[b.Name] })
+}
