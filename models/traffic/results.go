@@ -85,7 +85,29 @@ func (t *traffic) draw(b *sim.Builder) {
 		Entity: func(a sim.Arc) sim.EntityID { return t.net.Entity(a.To) },
 		Value:  t.density,
 	})
+	if t.net.HasPositions() {
+		t.net.MapHistory(t.lastDensities)
+	}
 	b.Plot("Cells moved", "moved")
+}
+
+// lastDensities returns, for each road, the density of its fuller lane in the last step.
+func (t *traffic) lastDensities(f *sim.Final) sim.EdgeHistory {
+	densities := make([]float32, len(t.net.Edges()))
+	sim.Each(f, t.junctions, func(_ sim.EntityID, s *junction) {
+		for _, a := range s.Approaches {
+			road := a.Lane / 2
+			density := float32(len(a.Vehicles)) / float32(t.lanes[a.Lane].cells)
+			densities[road] = max(densities[road], density)
+		}
+	})
+	return sim.EdgeHistory{
+		Name:   "density",
+		Max:    1,
+		Start:  max(f.End.Add(-sim.Second), 0),
+		Every:  sim.Second,
+		Values: [][]float32{densities},
+	}
 }
 
 // density returns the share of a lane's cells that hold a vehicle, or NaN against a one-way road.
