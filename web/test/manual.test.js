@@ -61,6 +61,14 @@ test("one search answers a new user's question", async (t) => {
   assert.deepEqual(await search(page, "qqqqqqqq"), []);
 });
 
+test("the search names the words that the manual lacks", async (t) => {
+  const page = await open(t, file("index.html"));
+  await search(page, "How do I install it on 987654 machines?");
+  assert.equal(await page.getByRole("note").count(), 0);
+  assert.notDeepEqual(await search(page, "install on kubernets with qqqqqqqq"), []);
+  assert.match(await page.getByRole("note").innerText(), /mention “kubernets” or “qqqqqqqq”\./);
+});
+
 // Each question has the model-labelled sections that answer it, as pieces of "page#anchor". The
 // keywords were written with these questions in view, so they show a regression, not the quality.
 test("the best three results answer nine in ten known questions", async (t) => {

@@ -32,9 +32,9 @@ function Excerpt({ result }: { result: Result }) {
 let index: Index | undefined;
 
 export function Results({ question }: { question: string }) {
-  const results = useMemo(() => {
+  const { results, lacking } = useMemo(() => {
     index ??= new Index();
-    return index.search(question);
+    return { results: index.search(question), lacking: index.lacking(question) };
   }, [question]);
   return (
     <main>
@@ -43,6 +43,12 @@ export function Results({ question }: { question: string }) {
           ? `Results for “${question}”`
           : `Nothing matches “${question}”. Try other words, or the table of contents.`}
       </p>
+      {results.length > 0 && lacking.length > 0 && (
+        <p role="note">
+          The manual does not mention {lacking.map((word) => `“${word}”`).join(" or ")}. These
+          results match other or similar words.
+        </p>
+      )}
       <ol class="results">
         {results.map((result) => (
           <li key={address(result.page, result.anchor)}>

@@ -3,7 +3,7 @@ import MiniSearch from "minisearch";
 import keywordsFile from "./keywords.json";
 import { type Section, sections } from "./markdown";
 import { front, pages } from "./pages";
-import { related, reworded, terms } from "./terms";
+import { related, reworded, term, terms, words } from "./terms";
 
 /**
  * keywords has the words in which newcomers ask for a section, by page and anchor. The empty anchor
@@ -122,6 +122,14 @@ export class Index {
     return [...ofSection].map(([entry, own]) => {
       const mixed = (1 - pageShare) * own + pageShare * (ofPage.get(entry.page) ?? 0);
       return { entry, score: mixed * entry.kind.weight * (entry.keywords ? 1 : unaskedWeight) };
+    });
+  }
+
+  /** lacking returns the words of a question that the search has to guess at, or to leave out. */
+  lacking(question: string): string[] {
+    return [...new Set(words(reworded(question)))].filter((word) => {
+      const stem = term(word);
+      return stem && !/^\d/.test(word) && !this.index.search(stem).length;
     });
   }
 

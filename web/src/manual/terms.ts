@@ -65,6 +65,11 @@ export function term(word: string): string | null {
   return stem;
 }
 
+/** words knows Latin and Greek letters. The class of all letters takes several times as long. */
+export function words(text: string): string[] {
+  return text.match(/[\wµÀ-ÖØ-öø-ɏΑ-ω]+/g) ?? [];
+}
+
 /** terms splits a text. A name such as warm_up counts both as a whole and as its parts. */
 export function terms(text: string): string[] {
   const found: string[] = [];
@@ -72,8 +77,7 @@ export function terms(text: string): string[] {
     const stem = term(word);
     if (stem) found.push(stem);
   };
-  // Latin and Greek letters. The class of all letters takes several times as long.
-  for (const word of text.match(/[\wµÀ-ÖØ-öø-ɏΑ-ω]+/g) ?? []) {
+  for (const word of words(text)) {
     add(word);
     if (word.includes("_")) word.split("_").forEach(add);
   }
