@@ -53,5 +53,47 @@ titles:
     title: Gap to equilibrium
     rank: 5
     doc: The share of their time that drivers could save on other routes.
-  city: Road traffic
-  response: Response time
+  city.trips:
+    title: Trips planned
+    doc: The trips of one morning, whether or not they arrive.
+  city.under_way:
+    title: Trips still under way
+    doc: The trips that are on the roads at the end, or wait to enter them.
+  city.not_started:
+    title: Trips not yet started
+    doc: The trips that are due to depart after the end.
+  city.postponed:
+    title: Trips postponed
+    doc: The trips that wait at their origins for a closure to end.
+  city.without_route:
+    title: Trips without a route
+    doc: The trips that could not start, because no route leads to their destination.
+  city.trip_time:
+    title: Mean time of completed trips
+    doc: The time from the planned departure to the arrival, in the last morning.
+  city.trip_time_median:
+    title: Median trip time
+    doc: Half of the completed trips take longer.
+  city.trip_time_p95:
+    title: 95 % of trips take at most
+    doc: One trip in twenty takes longer.
+  city.distance:
+    title: Distance driven
+    doc: The distance of all vehicles together in the last morning.
+  city.gridlocks:
+    title: Gridlocks
+    doc: How often a ring of full roads blocked itself in the last morning.
+  city.gap:
+    title: Gap of the routes
+    doc: The share of their time that drivers could save. Of several mornings, it is that of the last but one.
+  city.last_gap:
+    title: Gap in the last morning
+    doc: The share of their time that drivers could save, estimated from up to 1,000 trips.
+  response:
+    title: Response time
+    doc: The time from a call until an ambulance arrives.
+  series.city.driving: Vehicles under way
+  series.city.trip_time: Trip time in the last morning
+  series.city_trips: Completed trips
+  series.city_links: Records of traffic on links
+  series.city_gridlocks: Records of gridlocks

@@ -96,7 +96,53 @@ titles:
     title: Mean wait at the hospital
     rank: 6
     doc: How long a crew waits for a free bay.
-  response: Response time
-  in_time: Reached in time
+  response:
+    title: Response time
+    doc: The time from a call until a crew arrives at the scene.
+  response.of.1: Response time of urgent calls
+  response.of.2: Response time at grade 2
+  response.of.3: Response time at grade 3
+  in_time:
+    title: Calls reached in time
+    doc: 1 for a call that is reached within the target, and otherwise 0. The mean is the share.
+  in_time.of.1: Urgent calls reached in time
+  in_time.of.2: Calls of grade 2 reached in time
+  in_time.of.3: Calls of grade 3 reached in time
   control: Control room
+  control.desk.wait:
+    title: Wait for a crew
+    doc: The time from a call until a crew is assigned to it.
+  control.desk.delayed:
+    title: Calls that queued
+    doc: 1 for a call that found no suitable crew free, and otherwise 0. The mean is the share.
+  control.desk.refused:
+    title: Calls dropped
+    doc: The calls that left the queue without getting a crew.
+  control.desk.waiting:
+    title: Calls in the queue
+    doc: The calls to which no crew has been assigned yet.
+  control.desk.busy:
+    title: Crews on a call
+    doc: The crews that are on their way to a call, at the scene, or taking a patient to hospital.
+  control.desk.capacity:
+    title: Crews on duty
+    doc: The basic and advanced crews together, busy or free.
   hospital: Hospital
+  hospital.bays.wait:
+    title: Wait for a bay
+    doc: The time from a crew's arrival at the hospital until it gets a bay.
+  hospital.bays.delayed:
+    title: Crews that queued for a bay
+    doc: 1 for a crew that found no bay free, and otherwise 0. The mean is the share.
+  hospital.bays.refused:
+    title: Crews turned away
+    doc: The crews that asked for a bay and left without one.
+  hospital.bays.waiting:
+    title: Crews waiting for a bay
+    doc: The crews that queue at the hospital with a patient.
+  hospital.bays.busy:
+    title: Bays in use
+    doc: The bays in which a crew is handing a patient over.
+  hospital.bays.capacity:
+    title: Bays
+    doc: The bays of the hospital, in use or free.

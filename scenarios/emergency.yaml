@@ -70,6 +70,52 @@ titles:
     title: Doctors busy
     rank: 5
     doc: The share of their shifts that doctors spend with patients.
-  stay: Length of stay
-  in_time: Treated in time
+  stay:
+    title: Length of stay
+    doc: The time from arrival to the end of treatment. Those who leave unseen are left out.
+  stay.of.1: Stay of urgent patients
+  stay.of.2: Stay at grade 2
+  stay.of.3: Stay at grade 3
+  in_time:
+    title: Patients treated in time
+    doc: 1 if treatment ends within four hours of arrival, and otherwise 0. The mean is the share.
+  in_time.of.1: Urgent patients treated in time
+  in_time.of.2: Patients of grade 2 treated in time
+  in_time.of.3: Patients of grade 3 treated in time
   department: Staff
+  department.doctors.wait:
+    title: Wait for a doctor
+    doc: The time from grading until treatment begins. Those who leave unseen are left out.
+  department.doctors.delayed:
+    title: Patients who queued for a doctor
+    doc: 1 for a patient who found no doctor free, and otherwise 0. The mean is the share.
+  department.doctors.refused:
+    title: Patients who left unseen
+    doc: The patients of grade 3 who gave up waiting for a doctor.
+  department.doctors.waiting:
+    title: Patients waiting for a doctor
+    doc: The patients who have been graded, and whose treatment has not begun.
+  department.doctors.busy:
+    title: Doctors with a patient
+    doc: The doctors who are treating a patient.
+  department.doctors.capacity:
+    title: Doctors on duty
+    doc: The doctors of the current shift, busy or free.
+  department.nurses.wait:
+    title: Wait for a nurse
+    doc: The time from arrival until a nurse begins to grade the patient.
+  department.nurses.delayed:
+    title: Patients who queued for a nurse
+    doc: 1 for a patient who found no nurse free, and otherwise 0. The mean is the share.
+  department.nurses.refused:
+    title: Patients who left ungraded
+    doc: The patients who left the queue before a nurse saw them.
+  department.nurses.waiting:
+    title: Patients waiting for a nurse
+    doc: The patients who have arrived, and whom no nurse has seen yet.
+  department.nurses.busy:
+    title: Nurses with a patient
+    doc: The nurses who are grading a patient.
+  department.nurses.capacity:
+    title: Nurses on duty
+    doc: The nurses of the department, busy or free.

@@ -62,7 +62,7 @@ titles:
   outsiders_found:
     title: Outside platforms found
     rank: 1
-    doc: How often the radar found a platform of another simulator.
+    doc: How often the radar found a platform of another simulator. Until one joins, this stays 0.
   strength.blue:
     title: Blue strength at the end
     rank: 2
@@ -72,3 +72,4 @@ titles:
     rank: 3
     doc: What is left of the red side.
   declined_inputs: {rank: 4}
+  series.detections: Platforms found by the radar

@@ -108,9 +108,24 @@ titles:
     unit: ms
     rank: 6
     doc: The first time that the operator misses a heartbeat.
-  line_fault: Time of a fault
-  breaker_opened: Time of opening
-  islanded: Time of a split
-  load_shed: Time of shedding
-  agent_lost: Time of missing an agent
-  unserved: Unserved load
+  line_fault:
+    title: Time of a fault
+    doc: The time at which a line fails.
+  breaker_opened:
+    title: Time of opening a breaker
+    doc: The time at which a breaker takes its line out of service.
+  islanded:
+    title: Time of a split
+    doc: The time at which a bus knows that it is cut off from the dam. Each such bus counts.
+  load_shed:
+    title: Time of shedding
+    doc: The time at which a bus sheds load. Each such bus counts.
+  agent_lost:
+    title: Time of missing an agent
+    doc: The time at which the operator gives up on an agent whose heartbeats have stopped.
+  unserved:
+    title: Unserved load
+    doc: The load that all buses together have shed.
+  series.line.breaker.closed: Lines in service
+  series.line.breaker.faulted: Faulty lines still connected
+  series.line.breaker.open: Lines with an open breaker

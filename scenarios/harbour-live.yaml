@@ -73,7 +73,7 @@ titles:
   reports:
     title: Reports received
     rank: 1
-    doc: The harbour stays empty until live reports arrive.
+    doc: The harbour stays empty until reports arrive. Supply them with --inputs or simnode feed.
   in_upper_bay:
     title: In the Upper Bay
     unit: vessels
@@ -84,10 +84,7 @@ titles:
     unit: vessels
     rank: 3
     doc: The vessels that are there at the end.
-  reckoning_error:
-    title: Error of dead reckoning
-    rank: 4
-    doc: How far a vessel's next report is from its predicted position.
+  reckoning_error.mean: {title: Mean error of dead reckoning, rank: 4}
   vessel_lat:
     title: Latitude of the chosen vessel
     rank: 5
@@ -96,8 +93,21 @@ titles:
     title: Longitude of the chosen vessel
     rank: 6
     doc: It has no value unless the vessel is in the harbour.
-  bay: Vessels in the Upper Bay
-  strait: Vessels in the Narrows
-  found: Chosen vessel present
-  lat: Latitude
-  lon: Longitude
+  reckoning_error:
+    title: Error of dead reckoning
+    doc: How far a vessel's next report is from its predicted position.
+  bay:
+    title: Vessels in the Upper Bay
+    doc: The vessels whose reported or predicted position is in the Upper Bay.
+  strait:
+    title: Vessels in the Narrows
+    doc: The vessels whose reported or predicted position is in the Narrows.
+  found:
+    title: Chosen vessel present
+    doc: 1 while the vessel that params.vessel names is being followed, and otherwise 0.
+  lat:
+    title: Latitude
+    doc: The latest latitude of the chosen vessel. It is 0 until the vessel has reported.
+  lon:
+    title: Longitude
+    doc: The latest longitude of the chosen vessel. It is 0 until the vessel has reported.

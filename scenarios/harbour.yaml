@@ -82,7 +82,11 @@ titles:
     title: Warnings for speeding
     rank: 2
     doc: How often the patrol boat reached a vessel that was too fast.
+  tracked.mean:
+    title: Mean number of vessels tracked
+    rank: 3
+    doc: The tracks in the picture of the traffic centre, averaged over time.
   tracked:
     title: Vessels tracked
-    rank: 3
     doc: The tracks in the picture of the traffic centre.
+  series.detections: Radar detections

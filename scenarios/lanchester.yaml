@@ -85,7 +85,15 @@ titles:
     title: Length of the battle
     rank: 3
     doc: The time from contact until a force is gone.
-  blue_left: Blue strength
-  red_left: Red strength
-  losses: Size of a loss
-  defeated_at: Time of defeat
+  blue_left:
+    title: Blue strength
+    doc: What is left of the blue side as the run goes on.
+  red_left:
+    title: Red strength
+    doc: What is left of the red side as the run goes on.
+  losses:
+    title: Size of a loss
+    doc: The strength that one hit takes from a force or a unit of either side.
+  defeated_at:
+    title: Time of defeat
+    doc: The time from the start of the run until a force is gone.

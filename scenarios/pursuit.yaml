@@ -65,7 +65,7 @@ titles:
   caught:
     title: Captures
     rank: 1
-    doc: 1 if the pursuer has caught the evader.
+    doc: 1 if the pursuer has caught the evader. Without a controller, it heads for the evader, which flees and swerves.
   duration:
     title: Length of the chase
     rank: 2
@@ -74,4 +74,7 @@ titles:
     title: Reward of the pursuer
     rank: 3
     doc: Each step costs 1 for every 100 m between the two.
-  earned: Reward so far
+  earned:
+    title: Reward so far
+    doc: The sum of the pursuer's rewards up to a step. It falls faster the farther the evader is.
+  series.*.mind: Observations    # a pattern, since the evader has none unless it is controlled

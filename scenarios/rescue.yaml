@@ -65,12 +65,21 @@ titles:
     title: Share of rafts rescued
     rank: 1
     doc: 1 if the lifeboat has picked up every raft.
+  found_after.mean:
+    title: Mean time until a raft is found
+    rank: 2
+    doc: The time until a raft is on the lifeboat's chart, averaged over those that were found.
+  rescued_after.mean:
+    title: Mean time until a raft is rescued
+    rank: 3
+    doc: The time until a raft is picked up, averaged over those that were.
+  rescued_after.max:
+    title: Last rescue after
+    rank: 4
+    doc: The time from the start until the last of the rescued rafts was picked up.
   found_after:
     title: Time until found
-    rank: 2
-    doc: The time until a raft is on the lifeboat's chart.
+    doc: The time from the start until a raft is on the lifeboat's chart.
   rescued_after:
     title: Time until rescue
-    rank: 3
-    doc: The time until a raft is picked up.
-  rescued_after.max: {title: Last rescue after, rank: 4}
+    doc: The time from the start until a raft is picked up.

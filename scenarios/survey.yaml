@@ -81,4 +81,9 @@ titles:
     title: Sightings
     rank: 3
     doc: How often a drone's camera found a site.
-  mapped: Sites on the map
+  mapped:
+    title: Sites on the map
+    doc: The sites of which a report has reached the base so far.
+  series.surveyor.task.outbound: Drones on their way out
+  series.surveyor.task.surveying: Drones surveying
+  series.surveyor.task.returning: Drones returning or back

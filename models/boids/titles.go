@@ -10,5 +10,7 @@ func resultTitles() []sim.ResultTitle {
 			Doc: "The same sum when the birds were most scattered."},
 		{Result: "series.neighbours.mean", Title: "Mean neighbours in a step", Rank: 3,
 			Doc: "The same sum, averaged over the steps."},
+
+		{Result: "series.neighbours", Title: "Neighbours of all birds"},
 	}
 }

@@ -16,7 +16,16 @@ func resultTitles() []sim.ResultTitle {
 			Doc: "Whether the first cases infected nobody."},
 		{Result: "ended", Title: "Epidemic over", Rank: 6,
 			Doc: "Whether nobody is exposed or infectious at the end."},
-		{Result: "people", Title: "Population", Unit: "people"},
-		{Result: "journeys", Title: "Journeys"},
+		{Result: "people", Title: "Population", Unit: "people",
+			Doc: "The people of all towns at the end, including those who are travelling."},
+		{Result: "journeys", Title: "Journeys",
+			Doc: "The journeys of infectious people between towns. No others are simulated."},
+
+		{Result: "series.infectious", Title: "Infectious people"},
+		{Result: "series.exposed", Title: "Exposed people"},
+		{Result: "series.infections", Title: "New cases"},
+		{Result: "series.towns_reached", Title: "Towns reached"},
+		{Result: "series.travelling", Title: "Infectious travellers"},
+		{Result: "series.journeys", Title: "Journeys of infectious people"},
 	}
 }

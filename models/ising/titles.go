@@ -10,5 +10,8 @@ func resultTitles() []sim.ResultTitle {
 			Doc: "How often a spin has changed its value."},
 		{Result: "series.magnetisation.count", Title: "Spins sampled", Rank: 3,
 			Doc: "The number of values from which the magnetisation is estimated."},
+
+		{Result: "series.flips", Title: "Flips"},
+		{Result: "series.magnetisation", Title: "Sampled spins"},
 	}
 }

@@ -12,9 +12,17 @@ func resultTitles() []sim.ResultTitle {
 			Doc: "How often a cell has come to life."},
 		{Result: "deaths", Title: "Deaths", Rank: 4,
 			Doc: "How often a cell has died."},
-		{Result: "population_at", Title: "Alive in generation", Unit: "cells"},
-		{Result: "rule", Title: "Rule"},
-		{Result: "width", Title: "Width", Unit: "cells"},
-		{Result: "height", Title: "Height", Unit: "cells"},
+		{Result: "population_at", Title: "Alive in generation", Unit: "cells",
+			Doc: "The live cells in a generation that the parameter report lists."},
+		{Result: "rule", Title: "Rule",
+			Doc: "The numbers of live neighbours with which a cell is born (B) and survives (S)."},
+		{Result: "width", Title: "Width", Unit: "cells",
+			Doc: "The number of columns of the grid."},
+		{Result: "height", Title: "Height", Unit: "cells",
+			Doc: "The number of rows of the grid."},
+
+		{Result: "series.population", Title: "Live cells"},
+		{Result: "series.births", Title: "Births"},
+		{Result: "series.deaths", Title: "Deaths"},
 	}
 }

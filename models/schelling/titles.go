@@ -10,5 +10,7 @@ func resultTitles() []sim.ResultTitle {
 			Doc: "The fewest people who stayed where they were in any step."},
 		{Result: "series.happy.count", Title: "Steps", Rank: 3,
 			Doc: "In each step, every unhappy person tries to move."},
+
+		{Result: "series.happy", Title: "Happy people"},
 	}
 }

@@ -14,9 +14,17 @@ func resultTitles() []sim.ResultTitle {
 			Doc: "The duration of the trips that have ended."},
 		{Result: "trips", Title: "Trips", Rank: 5,
 			Doc: "The trips that have ended since the warm-up."},
-		{Result: "speed", Title: "Mean speed in cells", Unit: "cells a step"},
-		{Result: "vehicles", Title: "Vehicles"},
-		{Result: "cells", Title: "Length of all lanes", Unit: "cells"},
-		{Result: "unreachable", Title: "Unreachable destinations"},
+		{Result: "speed", Title: "Mean speed in cells", Unit: "cells a step",
+			Doc: "The mean speed in the model's own units: cells of 7.5 m, and steps of 1 s."},
+		{Result: "vehicles", Title: "Vehicles",
+			Doc: "The vehicles on the roads. Their number stays the same during a run."},
+		{Result: "cells", Title: "Length of all lanes", Unit: "cells",
+			Doc: "A cell is 7.5 m of one lane, and has room for one vehicle."},
+		{Result: "unreachable", Title: "Unreachable destinations",
+			Doc: "How often a driver gave up a destination because no road leads there."},
+
+		{Result: "series.moved", Title: "Cells moved"},
+		{Result: "series.unreachable", Title: "Unreachable destinations"},
+		{Result: "series.trip", Title: "Trip time"},
 	}
 }

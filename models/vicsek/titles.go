@@ -9,5 +9,8 @@ func resultTitles() []sim.ResultTitle {
 		{Result: "in_sight", Title: "Neighbours at the end", Unit: "birds", Rank: 2,
 			Doc: "The birds that the average bird sees."},
 		{Result: "series.birds.last", Title: "Birds", Rank: 3, Doc: "The size of the swarm."},
+
+		{Result: "series.birds", Title: "Birds"},
+		{Result: "series.neighbours", Title: "Neighbours of all birds"},
 	}
 }

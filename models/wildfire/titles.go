@@ -8,8 +8,11 @@ func resultTitles() []sim.ResultTitle {
 			Doc: "The trees that have caught fire, as a share of all trees."},
 		{Result: "burnt", Title: "Burnt", Unit: "trees", Rank: 2,
 			Doc: "The trees that have burnt or are still burning."},
-		{Result: "crossed", Title: "Fire crossed the forest", Rank: 3,
+		{Result: "crossed", Title: "Fire crossed the forest (1 = yes)", Rank: 3,
 			Doc: "1 if the fire has reached the last column of cells, and otherwise 0."},
-		{Result: "trees", Title: "Forest at the start", Unit: "trees"},
+		{Result: "trees", Title: "Forest at the start", Unit: "trees",
+			Doc: "The cells that held a tree before the fire."},
+
+		{Result: "series.lit", Title: "Trees that catch fire"},
 	}
 }

@@ -12,5 +12,8 @@ func resultTitles() []sim.ResultTitle {
 			Doc: "The number of sheep, averaged over the steps."},
 		{Result: "series.wolves.mean", Title: "Wolves on average", Rank: 4,
 			Doc: "The number of wolves, averaged over the steps."},
+
+		{Result: "series.sheep", Title: "Sheep"},
+		{Result: "series.wolves", Title: "Wolves"},
 	}
 }
