@@ -316,6 +316,16 @@ func (t *inputTable) keep(in sim.Input, row []cell) {
 	t.inputs = append(t.inputs, in)
 }
 
+// lateHelp says what to do about the time of a row that comes after the end of the run.
+func lateHelp(text string) string {
+	const firstUnixTime = 1e9 // in 2001
+	if seconds, err := strconv.ParseFloat(text, 64); err == nil && seconds >= firstUnixTime {
+		return "a plain number counts seconds from the start of the run: " +
+			"write a Unix time as a date such as 2026-03-02 08:05, and give the scenario a start"
+	}
+	return "use an earlier time, or extend the run"
+}
+
 func (t *inputTable) warnOfInputs() {
 	switch {
 	case t.lines.count > 0:
@@ -324,7 +334,7 @@ func (t *inputTable) warnOfInputs() {
 		t.warn(t.header[0], "", faultf("add the rows; was it exported with a filter on?", "the table has a header but no rows"))
 	}
 	if t.late.count > 0 {
-		t.warnOf(t.late, t.time.name, faultf("use an earlier time, or extend the run",
+		t.warnOf(t.late, t.time.name, faultf(lateHelp(t.late.first.Text),
 			"the row is not used, because %s is not before the end of the run, %v", quote(t.late.first.Text), t.program.End))
 	}
 	if t.repeats.count > 0 {

@@ -231,6 +231,15 @@ func TestAModelWithoutInputsTakesOnlyAnEmptyTable(t *testing.T) {
 	}
 }
 
+func TestUnixTimesOfInputsAreNamed(t *testing.T) {
+	for time, want := range map[string]string{"1772438700": "a Unix time", "90000": "extend the run"} {
+		s := mustLoadFleet(t, "time (s),entity,speed (m/s)\n"+time+",anna,1\n", "params.only=true")
+		if len(s.Warnings) != 1 || !strings.Contains(s.Warnings[0], want) {
+			t.Errorf("%s: got the warnings %q, want one with %q", time, s.Warnings, want)
+		}
+	}
+}
+
 func TestUnusedInputsAreWarnedOf(t *testing.T) {
 	s := mustLoadFleet(t, "time,entity,participant,sequence,speed,colour\n1,anna,a,1,1,red\n1,anna,a,1,1,red\n1 d,anna,,,1,\n2 d,anna,,,1,\n", "params.only=true")
 	for i, want := range []string{`in.csv:1:40: inputs: the column "colour" is not used`, "in.csv:3:1: inputs: the row is not used, because it repeats",

@@ -138,6 +138,10 @@ func (t *tableReader) headingsOf(f *field, row []cell) (found []int, best likene
 // readHeader finds the columns by name, and their units. start is at the start of the text.
 func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 	start.Fill()
+	if isJSON(start.Text) {
+		t.problem(1, 1, "", faultf("export it as CSV", "the file is JSON, which cannot be read as a table"))
+		return false
+	}
 	above, err := t.findHeader(start)
 	if err != nil {
 		t.problem(err.Line, err.Column, "", err.Flaw)
@@ -403,4 +407,12 @@ func (t *tableReader) refuseUnreadable(c *column) {
 // isTyped reports whether the file stores a column's values as something other than text.
 func (t *tableReader) isTyped(c *column) bool {
 	return t.parquet != nil && c.at >= 0 && !t.parquet[c.at].IsText
+}
+
+// isJSON reports whether a text begins as a JSON object or a list of them does. No CSV table can,
+// since the quote would be misplaced.
+func isJSON(text string) bool {
+	const blanks = " \t\r\n"
+	members, isObject := strings.CutPrefix(strings.TrimLeft(text, "["+blanks), "{")
+	return isObject && strings.HasPrefix(strings.TrimLeft(members, blanks), `"`)
 }

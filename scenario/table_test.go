@@ -44,6 +44,8 @@ func TestTableProblems(t *testing.T) {
 		{"ragged rows", head + "A,1\nB,1,2,3,4\n", []string{
 			"a.csv:2:1: params.airports: the row has 2 cells but the header has 4",
 			"a.csv:3:1: params.airports: the row has 5 cells"}},
+		{"JSON", "[\n  {\n    \"iata\": \"A\"\n  }\n]\n", []string{"a.csv:1:1: params.airports: the file is JSON"}},
+		{"JSON lines", `{"iata":"A","latitude":1}`, []string{"a.csv:1:1: params.airports: the file is JSON"}},
 		{"bare quote", head + "A\"B,1,2,3\nC,x,2,3\n", []string{"a.csv:2:2: params.airports: misplaced quote", "a.csv:3:3: params.airports.latitude: "}},
 		{"open quote", head + "\"A,1,2,3\nC,1,2,3\n", []string{"a.csv:...params.airports: misplaced quote"}},
 		{"not UTF-8", head + "A\xff,1,2,3\n", []string{`a.csv:2:1: params.airports.iata: "A\xff" is not valid UTF-8`}},
