@@ -21,7 +21,14 @@ import (
 func TestEveryShippedScenarioHasTitledAnswers(t *testing.T) {
 	for _, example := range scenarios.All() {
 		t.Run(example.Name, func(t *testing.T) {
-			s := summarise(t, loadSmall(t, example.Name))
+			loaded := loadSmall(t, example.Name)
+			set := titles.Set{Model: loaded.Model.Titles, Scenario: loaded.Titles}
+			for _, series := range loaded.Program.Series {
+				if set.OfSeries(loaded.Program, series.Name) == "" {
+					t.Errorf("the series %s has no title", series.Name)
+				}
+			}
+			s := summarise(t, loaded)
 			if answers := titles.Answers(s.Titles); len(answers) < 3 {
 				t.Errorf("the answers are %q", answers)
 			}

@@ -9,9 +9,6 @@ import (
 	"github.com/simnode/simnode/record/report"
 )
 
-// seriesPrefix begins the path of a series, or of one of its statistics.
-const seriesPrefix = "series."
-
 // seriesTitles maps the name of each series to what the report calls it. No two are called the same.
 type seriesTitles map[string]string
 
@@ -21,11 +18,7 @@ func (r Run) seriesTitles() seriesTitles {
 	titled := seriesTitles{}
 	uses := map[string]int{}
 	for _, series := range program.Series {
-		title := set.Title(seriesPrefix + series.Name)
-		if program.ResultsInfo() != nil { // Its results are named after its series.
-			title = cmp.Or(title, set.Title(series.Name))
-		}
-		title = cmp.Or(title, series.Name)
+		title := cmp.Or(set.OfSeries(program, series.Name), series.Name)
 		titled[series.Name] = title
 		uses[title]++
 	}
@@ -86,7 +79,7 @@ func (r Run) sortSeries(series []report.Series, answers []string) {
 	for _, s := range series {
 		places[s.Name] = len(paths)
 		isOfSeries := func(path string) bool {
-			return strings.HasPrefix(strings.TrimPrefix(path, seriesPrefix)+".", s.Name+".")
+			return strings.HasPrefix(strings.TrimPrefix(path, titles.SeriesPrefix)+".", s.Name+".")
 		}
 		if i := slices.IndexFunc(paths, isOfSeries); i >= 0 {
 			places[s.Name] = i

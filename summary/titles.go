@@ -28,7 +28,7 @@ func (r Run) addTitles(s *Summary) {
 	}
 	for i, series := range r.Scenario.Program.Series {
 		for _, t := range declared {
-			if statistic, ok := strings.CutPrefix(t.Result, seriesPrefix+series.Name+"."); ok {
+			if statistic, ok := strings.CutPrefix(t.Result, titles.SeriesPrefix+series.Name+"."); ok {
 				s.addSeriesValue(t.Result, r.Recorder.Stats(i), statistic)
 			}
 		}
@@ -37,7 +37,7 @@ func (r Run) addTitles(s *Summary) {
 	paths := slices.Sorted(maps.Keys(values))
 	s.Titles = set.Apply(paths)
 	for _, series := range r.Scenario.Program.Series {
-		paths = append(paths, seriesPrefix+series.Name)
+		paths = append(paths, titles.SeriesPrefix+series.Name)
 	}
 	s.Warnings = append(s.Warnings, set.Warnings(paths)...)
 }

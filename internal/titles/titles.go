@@ -19,6 +19,9 @@ const mostListed = 500
 // anyKey is the step of a pattern that stands for any one key.
 const anyKey = "*"
 
+// SeriesPrefix begins the path of a series, or of one of its statistics.
+const SeriesPrefix = "series."
+
 // Set is all that decides how results are shown.
 type Set struct {
 	// Model and Scenario are the titles as they were declared. Each field of a scenario's title
@@ -82,8 +85,14 @@ func (s Set) of(path string) sim.ResultTitle {
 	return title
 }
 
-// Title returns the title of a result, a group or a series, or "" if it has none.
-func (s Set) Title(path string) string { return s.of(path).Title }
+// OfSeries returns the title of one of a program's series, or "" if it has none.
+func (s Set) OfSeries(p *sim.Program, name string) string {
+	title := s.of(SeriesPrefix + name).Title
+	if title == "" && p.ResultsInfo() != nil { // Its results are named after its series.
+		return s.of(name).Title
+	}
+	return title
+}
 
 // Declared returns the title that was written for exactly this result or group, or "".
 func (s Set) Declared(path string) string {
