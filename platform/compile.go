@@ -119,6 +119,10 @@ func (c *compiler) compile() (*World, error) {
 		return nil, err
 	}
 	c.beginAnalysis()
+	c.source.readLibraries(c.doc.Section("include"), nil)
+	if c.source.incomplete && c.analysis == nil {
+		return nil, errReported // any name that seems unknown may be in the missing file
+	}
 	c.readDeclarations()
 	c.places.setSpace()
 	if c.analysis != nil {
@@ -165,7 +169,6 @@ func (c *compiler) defineCommonSignals() {
 
 // readDeclarations reads the sections that declare names. Each may use the names before it.
 func (c *compiler) readDeclarations() {
-	c.source.readLibraries(c.doc.Section("include"), nil)
 	c.readFunctions()
 	c.places.readRanges()
 	c.readLookups()

@@ -23,8 +23,8 @@ type definition struct {
 	line     []*definition
 	visiting bool
 	extended bool
-	// orphan is set if a problem has hidden an ancestor.
-	orphan bool
+	// incomplete is set if a problem has hidden an ancestor, or some of what the definition declares.
+	incomplete bool
 }
 
 func (defs *definitions) named(name string) *definition {
@@ -53,13 +53,16 @@ func (defs *definitions) trace(d *definition) {
 	}
 	d.visiting = true
 	var line []*definition
-	for _, item := range d.node.Get("extends").Items() {
+	before := defs.source.doc.Problems()
+	parents := d.node.Get("extends").Items()
+	d.incomplete = d.incomplete || defs.source.doc.Problems() > before
+	for _, item := range parents {
 		parent := defs.namedAt(item)
 		if parent != nil && parent.visiting {
 			item.Errorf("remove one extends", "%s extends itself", parent.name)
 		}
 		if parent == nil || parent.visiting {
-			d.orphan = true
+			d.incomplete = true
 			continue
 		}
 		defs.trace(parent)

@@ -54,6 +54,8 @@ func (c *compiler) readFunctions() {
 		if g == nil || !e.Value.IsText() {
 			e.Value.Key().Errorf("write \"eta(to, pace): distance(to) / pace\" on a line of its own, or a script below \"eta(to, pace): |\"",
 				"expected a name with its parameters, and an expression or a script")
+			name, _, _ := strings.Cut(e.Key, "(")
+			c.names.declareFailed(strings.TrimSpace(name), e.Value.Key())
 			continue
 		}
 		d := &script.Definition{Params: words(g[2]), Body: source(e.Value)}

@@ -25,6 +25,8 @@ type symbols struct {
 	bodies map[string]string
 	// givenTexts holds the texts that a value can have, but not those that are only compared.
 	givenTexts map[Text]bool
+	// incomplete is set if a file that may name platforms could not be read.
+	incomplete bool
 }
 
 func newSymbols(w *World) *symbols {
@@ -101,6 +103,13 @@ func (sym *symbols) declare(name string, at scenario.Node, e *script.Expr) {
 		sym.declared = append(sym.declared, name)
 	}
 	sym.globals[name] = append(sym.globals[name], e)
+}
+
+// declareFailed declares a name whose declaration has a problem, so that its uses report no others.
+func (sym *symbols) declareFailed(name string, at scenario.Node) {
+	if sym.globals[name] == nil {
+		sym.declare(name, at, script.Failed())
+	}
 }
 
 // hiddenByAttribute reports whether a declared name of type t would be silently hidden in scripts

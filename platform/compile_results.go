@@ -121,7 +121,48 @@ func (s resultScope) names() []script.Member {
 			return m.Get()
 		}})
 	}
-	return nested(names)
+	return nested(c.withFailedParts(names))
+}
+
+// withFailedParts replaces the names of each part or service that may lack some by its own name,
+// after which anything may follow.
+func (c *compiler) withFailedParts(names []script.Member) []script.Member {
+	for _, t := range append([]*template{c.services}, c.world.templates...) {
+		for _, slot := range t.slots {
+			if !slot.mayLackNames() {
+				continue
+			}
+			path := slot.name
+			if t != c.services {
+				path = t.name + "." + path
+			}
+			names = slices.DeleteFunc(names, func(m script.Member) bool {
+				return strings.HasPrefix(m.Name, path+".")
+			})
+			names = append(names, script.Member{Name: path, Get: script.Failed})
+		}
+	}
+	return names
+}
+
+var seriesPattern = regexp.MustCompile(`\b(?:count|gauge|observe)\s*\(\s*["']?([\pL_][\pL\d_]*)`)
+
+// isBrokenSeries reports whether a problem has kept a series from being declared. The scripts are
+// searched as text, since a rule with a problem may not have been compiled.
+func (c *compiler) isBrokenSeries(name string) bool {
+	if known := slices.Contains(c.outputs.brokenSeries, name); known || !c.doc.Failed() {
+		return known
+	}
+	for _, t := range c.world.templates {
+		for _, d := range t.line {
+			for _, g := range seriesPattern.FindAllStringSubmatch(c.names.scriptsOf(d), -1) {
+				if g[1] == name {
+					return true
+				}
+			}
+		}
+	}
+	return false
 }
 
 func (s resultScope) Names() []string {
@@ -136,7 +177,7 @@ func (s resultScope) Lookup(name string, want script.Type) *script.Expr {
 			return m.Get()
 		}
 	}
-	if slices.Contains(s.compiler.outputs.brokenSeries, name) {
+	if s.compiler.isBrokenSeries(name) {
 		return script.Failed()
 	}
 	if e := s.scope.Lookup(name, want); e != nil || name != warmUpName {

@@ -83,6 +83,7 @@ func (ros *roster) read() {
 		t.readVariables()
 	}
 	for _, b := range append(fromFiles, walkers...) {
+		before := ros.doc.Problems()
 		switch {
 		case b.node.Get("elements").Written():
 			ros.readElements(b)
@@ -93,10 +94,19 @@ func (ros *roster) read() {
 		default:
 			ros.readTable(b)
 		}
+		ros.noteLostNames(b, before)
 		ros.addBatch(b)
 	}
 	for _, b := range ros.batches {
 		ros.readValues(b)
+	}
+}
+
+// noteLostNames notes if reading a file has failed, and left a batch without the platforms that
+// scripts may name. before is the number of problems before the file was read.
+func (ros *roster) noteLostNames(b *batch, before int) {
+	if len(b.positions) == 0 && ros.doc.Problems() > before {
+		ros.names.incomplete = true
 	}
 }
 
@@ -117,7 +127,7 @@ func (ros *roster) newBatch(index int, node scenario.Node, keys []string) *batch
 	t := ros.compiler.use(ros.compiler.definitions.namedAt(node.Get("template")))
 	if t == nil {
 		if name := node.Get("name"); name.IsText() {
-			ros.names.declare(name.Text(), name, script.Failed())
+			ros.names.declareFailed(name.Text(), name)
 		}
 		return nil
 	}
@@ -165,7 +175,9 @@ func (ros *roster) place(b *batch) {
 		b.public.Name = uint32(ros.values.handle(node, script.Text))
 	}
 	if ros.source.namesFeatures(b.node.Get("at")) {
+		before := ros.doc.Problems()
 		ros.placeFromPoints(b, n)
+		ros.noteLostNames(b, before)
 		return
 	}
 	b.positions = make([]sim.Vec, ros.sampled(n))

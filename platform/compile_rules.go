@@ -161,7 +161,7 @@ func (t *template) signal(node scenario.Node) *signal {
 			}
 		}
 	}
-	if s := t.slot(part); s != nil && s.broken || !node.IsText() || t.incomplete() {
+	if s := t.slot(part); s != nil && s.mayLackNames() || !node.IsText() || t.incomplete() {
 		return nil
 	}
 	if ofPart != nil {

@@ -100,8 +100,8 @@ func (s *scope) Lookup(name string, want script.Type) *script.Expr {
 	if global != nil {
 		return global
 	}
-	if e := cmp.Or(s.function(name), s.clockAttribute(name)); e != nil || s.template == nil ||
-		!s.template.incomplete() || script.IsBuiltin(name) {
+	hidden := s.compiler.names.incomplete || s.template != nil && s.template.incomplete()
+	if e := cmp.Or(s.function(name), s.clockAttribute(name)); e != nil || !hidden || script.IsBuiltin(name) {
 		return e
 	}
 	return script.Failed()
@@ -153,6 +153,9 @@ func (s *Slot) object(user scenario.Node) *script.Expr {
 	}
 	e := &script.Expr{Type: script.Type{Kind: script.Object, Name: "part"}}
 	s.compiler.refs.object(s, e)
+	if s.incomplete {
+		e.Unlisted = func(string) *script.Expr { return script.Failed() }
+	}
 	for _, m := range s.members {
 		e.Members = append(e.Members, script.Member{Name: m.name, Get: func() *script.Expr {
 			m.used = true

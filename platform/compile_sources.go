@@ -13,7 +13,9 @@ import (
 type sources struct {
 	doc *scenario.Document
 	// libraries holds the included files, each after the files that it includes.
-	libraries  []scenario.Node
+	libraries []scenario.Node
+	// incomplete is set if an included file could not be read.
+	incomplete bool
 	usedParams map[string]bool
 	// refs is compilation.refs.
 	refs *references
@@ -30,7 +32,9 @@ const (
 // files that are being read.
 func (src *sources) readLibraries(list scenario.Node, open []scenario.Node) {
 	for _, item := range list.Items() {
+		before := src.doc.Problems()
 		file := src.resolved(item).Include()
+		src.incomplete = src.incomplete || !file.Exists() && src.doc.Problems() > before
 		switch {
 		case !file.Exists() || slices.Contains(src.libraries, file) || slices.Contains(open, file):
 		case len(open) == maxIncludeDepth:

@@ -15,10 +15,15 @@ import (
 // readTemplates finds the templates that can have platforms. Other templates may be incomplete: for
 // example, the rules of a base template may use parts that only its descendants have.
 func (c *compiler) readTemplates() {
-	for _, e := range c.source.entries("templates") {
+	before := c.doc.Problems()
+	entries := c.source.entries("templates")
+	dropped := c.doc.Problems() > before // such as the second template of a name
+	for _, e := range entries {
 		ValidName(e.Key, e.Value.Key())
+		before := c.doc.Problems()
 		e.Value.Known(keyNames(templateKeys())...)
-		c.definitions.list = append(c.definitions.list, &definition{name: e.Key, node: e.Value})
+		c.definitions.list = append(c.definitions.list,
+			&definition{name: e.Key, node: e.Value, incomplete: dropped || c.doc.Problems() > before})
 	}
 	for _, d := range c.definitions.list {
 		c.definitions.trace(d)
@@ -114,7 +119,7 @@ func (c *compiler) spawns(parent *template, of Template) {
 
 // incomplete reports whether t may lack names because of a problem that has been reported.
 func (t *template) incomplete() bool {
-	return slices.ContainsFunc(t.line, func(d *definition) bool { return d.orphan })
+	return slices.ContainsFunc(t.line, func(d *definition) bool { return d.incomplete })
 }
 
 // merged returns the entries of a key in the template and all its ancestors. A later entry replaces

@@ -133,7 +133,7 @@ func TestIncludesHaveLimits(t *testing.T) {
 	}
 	scenarioOf(t, text, chain...).Refused("6.yaml:1:10: include: files are included more than 8 levels deep")
 	scenarioOf(t, text, "a.yaml", "platforms: []").Refused("a.yaml:1:1: platforms: unknown key")
-	scenarioOf(t, text, "a.yaml", "templates: {unit: {}}").Refused("unit is already declared at a.yaml:1:13", `unknown name "seen"`, `unknown name "seen"`)
+	scenarioOf(t, text, "a.yaml", "templates: {unit: {}}").Refused("unit is already declared at a.yaml:1:13")
 	scenarioOf(t, text, "a.yaml", "include: [b.yaml, c.yaml]", "b.yaml", "include: c.yaml", "c.yaml", "templates: {spare: {}}").Load()
 }
 

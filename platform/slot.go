@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -34,6 +35,9 @@ type Slot struct {
 	stage   stage
 	// broken is set if the part's names are unknown, so that their uses cannot be checked.
 	broken bool
+	// incomplete is set if a problem, in the part or in one that it needs, may have kept it from
+	// defining some of its names.
+	incomplete bool
 	// moves is set if the part moves its platform, and so rests aboard another.
 	moves bool
 
@@ -154,8 +158,11 @@ func Need[T any](s *Slot, role, setting string) (provided T, ok bool) {
 
 // Lacks reports that the part needs one with a role.
 func (s *Slot) Lacks(role string) {
-	if slices.ContainsFunc(s.template.slots, func(o *Slot) bool { return o.broken && o.mayHave(role) }) {
-		return
+	for _, o := range slices.Concat(s.template.slots, s.compiler.services.slots) {
+		if o != s && (o.broken && o.mayHave(role) || o.incomplete && o.part.Role == role) {
+			s.incomplete = true
+			return
+		}
 	}
 	var names []string
 	where := "the parts of " + s.template.name
@@ -194,7 +201,9 @@ func FindAll[T any](s *Slot, role, setting string) (all []T) {
 		others = s.named(s.Setting(setting), role+"s", others)
 	}
 	for _, o := range others {
-		if !o.install(s.at) {
+		usable := o.install(s.at)
+		s.incomplete = s.incomplete || o.mayLackNames()
+		if !usable {
 			continue
 		}
 		if provided, ok := o.provided.(T); ok {
@@ -225,7 +234,9 @@ func (s *Slot) named(list scenario.Node, what string, among []*Slot) (found []*S
 		if i := slices.Index(names, name); i >= 0 {
 			found = append(found, among[i])
 			s.compiler.refs.value(item, among[i].symbol())
-		} else if o := s.template.slot(name); o == nil || !o.broken {
+		} else if o := cmp.Or(s.template.slot(name), s.compiler.services.slot(name)); o != nil && o.broken {
+			s.incomplete = true
+		} else {
 			item.Errorf(spelling.Help(name, what, names),
 				"%q is not among the %s of %s", name, what, s.template.name)
 		}
@@ -264,11 +275,17 @@ func (s *Slot) install(user scenario.Node) bool {
 		return false
 	case s.stage == declared && !s.broken:
 		s.stage = installing
+		before := s.compiler.doc.Problems()
 		s.compiler.scripts.Under(script.Unguarded, s.runInstall) // the user may be under a guard
+		s.incomplete = s.incomplete || s.compiler.doc.Problems() > before
 		s.stage = installed
 	}
 	return !s.broken
 }
+
+// mayLackNames reports whether a name that the part does not have may yet be right. The problem
+// that hides it has been reported, so its use is not another.
+func (s *Slot) mayLackNames() bool { return s.broken || s.incomplete }
 
 func (s *Slot) runInstall() {
 	defer func() {
@@ -287,10 +304,29 @@ func (s *Slot) runInstall() {
 		s.compiler.singleUse = true
 	}
 	settings := s.readSettings()
+	for _, service := range s.namedServices() {
+		if service.broken {
+			s.broken = true // it would take the name for something else, such as a file
+			return
+		}
+		s.incomplete = s.incomplete || service.incomplete
+	}
 	if !s.part.service {
 		s.addSwitches()
 	}
 	s.part.install(s, settings)
+}
+
+// namedServices returns the services that the part's settings name.
+func (s *Slot) namedServices() (services []*Slot) {
+	for _, f := range settingFields(s.part.settings) {
+		if node := s.Setting(settingName(f)); f.Tag.Get("names") == "service" && node.IsText() {
+			if service := s.compiler.services.slot(node.Text()); service != nil {
+				services = append(services, service)
+			}
+		}
+	}
+	return services
 }
 
 // State is where the platforms of a template hold an S for one part.
