@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/spoken"
 )
 
 // rollback describes why a job is rolling back to its last checkpoint.
@@ -90,7 +92,7 @@ func (c *Coordinator) widenMargins() bool {
 // rollbackTarget describes the point that the job would roll back to.
 func (j *Job) rollbackTarget() string {
 	if n := j.Newest(); n != nil {
-		return fmt.Sprintf("checkpoint %d at %v", n.Number, n.At)
+		return fmt.Sprintf("checkpoint %d at %v", n.Number, spoken.Time(n.At))
 	}
 	return "its beginning, since no checkpoint was committed"
 }
@@ -388,5 +390,5 @@ func missingPart(job *Job, c *Checkpoint, i int, hopeless bool) string {
 	if n := len(p.Regions); n > 0 {
 		regions = fmt.Sprintf("regions %d to %d", p.Regions[0], p.Regions[n-1])
 	}
-	return fmt.Sprintf("%s cannot resume from checkpoint %d at %v: part %d (%s) was held by %s, and %s", job.ID, c.Number, c.At, i, regions, held, why)
+	return fmt.Sprintf("%s cannot resume from checkpoint %d at %v: part %d (%s) was held by %s, and %s", job.ID, c.Number, spoken.Time(c.At), i, regions, held, why)
 }

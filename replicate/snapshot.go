@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"sync"
 
+	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -98,7 +99,7 @@ func (s *Snapshot) open(setup Setup) (p *sim.Program, r *record.Recorder, err er
 		r, err = record.ForkAt(p, s.image.Recording, s.At)
 	}
 	if err != nil {
-		return nil, nil, usage.Errorf("cannot continue from checkpoint %d at %v: %w", s.Number, s.At, err)
+		return nil, nil, usage.Errorf("cannot continue from checkpoint %d at %v: %w", s.Number, spoken.Time(s.At), err)
 	}
 	return p, r, nil
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/internal/recovery/tablestore"
 	"github.com/simnode/simnode/saved"
@@ -31,7 +32,7 @@ func PackChecked(
 func PackImage(
 	ctx context.Context, image *saved.Image, models []sim.Model,
 ) (data []byte, note string, err error) {
-	about := fmt.Sprintf("checkpoint %d at %v", image.Number, image.At)
+	about := fmt.Sprintf("checkpoint %d at %v", image.Number, spoken.Time(image.At))
 	if note, err = spotCheck(ctx, image, models); err != nil {
 		return nil, "", fmt.Errorf("cannot continue from %s: %w", about, err)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/usage"
 )
@@ -162,7 +163,7 @@ func (a *archiver) copyNext(ctx context.Context, previous error) error {
 	case err != nil:
 		a.w.notify(fmt.Sprintf("checkpoint %d was not copied to archive %s: %v; will retry at the next checkpoint", m.Number, a.to, err))
 	case previous != nil:
-		a.w.notify(fmt.Sprintf("archiving recovered: checkpoint %d at %v", m.Number, m.At))
+		a.w.notify(fmt.Sprintf("archiving recovered: checkpoint %d at %v", m.Number, spoken.Time(m.At)))
 	}
 	return err
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/saved"
@@ -194,7 +195,7 @@ func (b backend) checkResumable(sc *scenario.Scenario, from *control.Origin, run
 		b.config.logger().Warn(warning, "run", from.Run)
 	}
 	if from.Checkpoint.At >= sc.Program.End {
-		return api.Errorf(api.Conflict, "checkpoint %d of run %s is at %v, but the run ends at %v: choose an older one", from.Checkpoint.Number, from.Run, from.Checkpoint.At, sc.Program.End)
+		return api.Errorf(api.Conflict, "checkpoint %d of run %s is at %v, but the run ends at %v: choose an older one", from.Checkpoint.Number, from.Run, spoken.Time(from.Checkpoint.At), sc.Program.End)
 	}
 	return nil
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/filelock"
+	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/stuck"
 	"github.com/simnode/simnode/scenario"
@@ -344,7 +345,7 @@ func safeUpTo(job *control.Job) (text string) {
 	}
 	for _, c := range job.Checkpoints {
 		if job.Origin(&c) || c.Number == archivedUpTo(job) {
-			text = fmt.Sprintf("; checkpoint %d at %v is archived", c.Number, c.At)
+			text = fmt.Sprintf("; checkpoint %d at %v is archived", c.Number, spoken.Time(c.At))
 		}
 	}
 	return text

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/stuck"
 )
@@ -198,7 +199,7 @@ func (n *Node) suspendOverdue(job *control.Job, reason string) {
 // take the command, the job stays active and the caller tries again.
 func (n *Node) abort(job *control.Job, reason string) {
 	if c := job.Newest(); c != nil && n.config.Parent == nil {
-		reason += fmt.Sprintf("; checkpoint %d at %v is kept", c.Number, c.At)
+		reason += fmt.Sprintf("; checkpoint %d at %v is kept", c.Number, spoken.Time(c.At))
 	}
 	ctx, cancel := context.WithTimeout(n.ctx, proposeTimeout)
 	defer cancel()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -127,7 +128,7 @@ func (w *workspace) reopen() error {
 	}
 	how := "it is computed again from its stored scenario, because " + why
 	if m := w.start.Manifest; m != nil {
-		how = fmt.Sprintf("it continues from checkpoint %d at %v", m.Number, m.At)
+		how = fmt.Sprintf("it continues from checkpoint %d at %v", m.Number, spoken.Time(m.At))
 	}
 	w.Notify(fmt.Sprintf("%s: the run in %s had finished at %v, and now ends at %v; %s",
 		w.Program, w.Data, w.continues.End, w.plan.Program.End, how))

@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/label"
+	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
@@ -252,7 +253,7 @@ func (n *nodes) report(p Progress) {
 func (n *nodes) reportLoss(what string) {
 	from := "the beginning, since there is no checkpoint yet"
 	if c := n.writer.Newest(); c != nil {
-		from = fmt.Sprintf("checkpoint %d at %v", c.Number, c.At)
+		from = fmt.Sprintf("checkpoint %d at %v", c.Number, spoken.Time(c.At))
 	}
 	n.w.Notify(what + "; restarting it and resuming from " + from)
 }

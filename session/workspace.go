@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/filelock"
+	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -165,7 +166,7 @@ func (w *workspace) restore(ctx context.Context, where, out string) error {
 	if err != nil {
 		return err
 	}
-	w.Notify(fmt.Sprintf("%s: checkpoint %d at %v restored from %s into %s", w.Program, m.Number, m.At, where, w.Data))
+	w.Notify(fmt.Sprintf("%s: checkpoint %d at %v restored from %s into %s", w.Program, m.Number, spoken.Time(m.At), where, w.Data))
 	return w.resume(ctx)
 }
 
@@ -245,7 +246,7 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 // describeStart says from when a resumed run continues.
 func (w *workspace) describeStart() string {
 	if m := w.start.Manifest; m != nil {
-		return fmt.Sprintf("resuming from checkpoint %d at %v", m.Number, w.start.At)
+		return fmt.Sprintf("resuming from checkpoint %d at %v", m.Number, spoken.Time(w.start.At))
 	}
 	return "resuming from the start, because the run has no usable checkpoint"
 }
@@ -345,7 +346,7 @@ func (w *workspace) conclude(s *summary.Summary, err error, grace time.Duration)
 		defer watchSlow("the run's final state is being written", "", w.Notify)()
 		return s, w.dir.Finish(s)
 	case errors.Is(err, errSuspended) && newest != nil:
-		return nil, &StoppedError{fmt.Sprintf("stopped at %v, checkpoint %d", newest.At, newest.Number), w.resumeCommand()}
+		return nil, &StoppedError{fmt.Sprintf("stopped at %v, checkpoint %d", spoken.Time(newest.At), newest.Number), w.resumeCommand()}
 	case errors.Is(err, errSuspended), errors.Is(err, ErrNotStarted):
 		err = errors.New("stopped before the first event")
 	case !errors.As(err, new(unsavedError)):
@@ -353,7 +354,7 @@ func (w *workspace) conclude(s *summary.Summary, err error, grace time.Duration)
 	}
 	next := "there is no checkpoint yet, so the run will start over"
 	if newest != nil {
-		next = fmt.Sprintf("the newest checkpoint is %d at %v", newest.Number, newest.At)
+		next = fmt.Sprintf("the newest checkpoint is %d at %v", newest.Number, spoken.Time(newest.At))
 	}
 	return nil, &StoppedError{fmt.Sprintf("%v; %s", w.model.explain(err), next), w.resumeCommand()}
 }

@@ -153,6 +153,26 @@ func TestFinishedRunContinuesToALaterEnd(t *testing.T) {
 	}
 }
 
+func TestContinuedRunNamesItsFormerEndAsItsStart(t *testing.T) {
+	b := newBelfry(t)
+	b.run(b.first)
+	var told atomic.Int32
+	notify := func(line string) {
+		if strings.Contains(line, "from checkpoint") && strings.HasSuffix(line, "h") {
+			told.Add(1)
+		}
+	}
+	b.run(session.Options{Data: b.first.Data, End: "2 h", Notify: notify})
+	// As after a crash, the closing checkpoint is now the newest of an unfinished run.
+	d, err := saved.Open(b.first.Data, true)
+	check(t, err)
+	check(t, errors.Join(d.Reopen(), d.Close()))
+	b.run(session.Options{Data: b.first.Data, Notify: notify})
+	if n := told.Load(); n != 2 {
+		t.Errorf("%d of 2 resumes say that they start at a full hour", n)
+	}
+}
+
 func TestRunWithoutItsSpoolIsComputedAgainAndSaysSo(t *testing.T) {
 	b := newBelfry(t)
 	b.run(b.first)

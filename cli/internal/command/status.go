@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -177,7 +178,7 @@ func (e *Env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 		}
 		saved := ""
 		if c := j.Checkpoint; c != nil && !j.Phase.Ended() {
-			saved = fmt.Sprintf("%d at %v", c.Number, c.At)
+			saved = fmt.Sprintf("%d at %v", c.Number, spoken.Time(c.At))
 		}
 		rows = append(rows, []string{j.ID, j.Name, j.State, done, events, saved, strings.Join(j.Members, ","),
 			j.Owner, unlessZero(j.Spec.Priority), unlessZero(j.Place), cmp.Or(reason, j.ArchiveTrouble)})

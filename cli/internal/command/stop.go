@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/view"
@@ -72,7 +73,7 @@ func describeStart(ctx context.Context, job *session.Job) (string, error) {
 	}
 	switch {
 	case j.Phase == control.Suspended && j.Checkpoint != nil:
-		return fmt.Sprintf("checkpoint %d at %v", j.Checkpoint.Number, j.Checkpoint.At), nil
+		return fmt.Sprintf("checkpoint %d at %v", j.Checkpoint.Number, spoken.Time(j.Checkpoint.At)), nil
 	case j.Phase == control.Paused && j.Progress != nil && j.Progress.Now > 0:
 		return j.Progress.Now.String(), nil
 	case j.Phase == control.Suspended, j.Phase == control.Paused && j.Epoch == 0:
