@@ -15,6 +15,8 @@ const stepGap = 250 * time.Millisecond
 // jobClock measures on one member how long a job has run, without its pauses.
 type jobClock struct {
 	stopwatch.Stopwatch
+	// pauses measures the time that the Stopwatch leaves out.
+	pauses stopwatch.Stopwatch
 
 	mu                   sync.Mutex
 	begun, paused, ended bool
@@ -22,7 +24,7 @@ type jobClock struct {
 	granted time.Time
 }
 
-// set changes one of the clock's flags, and starts or stops the stopwatch accordingly.
+// set changes one of the clock's flags, and starts or stops the stopwatches accordingly.
 func (c *jobClock) set(flag *bool, to bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -34,6 +36,11 @@ func (c *jobClock) set(flag *bool, to bool) {
 		c.Start()
 	} else {
 		c.Stop()
+	}
+	if c.begun && c.paused && !c.ended {
+		c.pauses.Start()
+	} else {
+		c.pauses.Stop()
 	}
 }
 
@@ -57,6 +64,7 @@ func (c *jobClock) grant() {
 	}
 	if gap := time.Since(c.granted); gap <= stepGap {
 		c.Add(gap)
+		c.pauses.Add(-gap)
 	}
 	c.granted = time.Now()
 }

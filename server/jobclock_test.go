@@ -30,6 +30,9 @@ func TestJobClockCountsStepsButNoPause(t *testing.T) {
 		if got, want := c.Elapsed(), 2*time.Second+2*stepGap; got != want {
 			t.Errorf("%v, not %v", got, want)
 		}
+		if got := c.pauses.Elapsed(); got != 3*time.Hour {
+			t.Errorf("paused for %v, not 3h", got)
+		}
 	})
 }
 

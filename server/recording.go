@@ -491,6 +491,7 @@ func (r *recording) summarise(out *node.Outcome, note string) (*summary.Summary,
 		warned.Warnings, plan.Scenario = append(slices.Clip(warned.Warnings), "apart: "+untied), &warned
 	}
 	run := summary.Run{Path: r.dir, Regions: len(job.Owner), Workers: r.workersOf(job), Recorder: r.recorder, Outcome: out, Wall: out.Elapsed}
+	run.Paused = r.task.clock.pauses.Elapsed()
 	run.Note = note
 	run.Team.Workers = min(cmp.Or(job.Spec.Workers, r.workers), limits.Processors())
 	if p := r.parent; p != nil {

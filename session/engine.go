@@ -78,6 +78,7 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 	stopHurrying()
 	stopWallClock()
 	wall := e.clock.Elapsed()
+	paused := w.start.Wall + time.Since(e.began) - wall
 	var unsaved saveError
 	switch {
 	case w.abandoned:
@@ -105,6 +106,7 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 		Recorder: e.recorder,
 		Outcome:  out,
 		Wall:     wall,
+		Paused:   paused,
 		From:     w.start.At,
 		Team:     teamFor(ctx, w.plan.Spec),
 	})

@@ -51,7 +51,7 @@ warnings
 end        0s
 events     0
 digest     d
-wall       0s
+wall       0s, not counting pauses
 report     report.html
 `
 	if got := printed(t, s, Short); got != want {

@@ -74,11 +74,14 @@ type Summary struct {
 	Planned sim.Time `json:"-"`
 	// Layout says why the engine chose this number of regions. It is empty if it had no choice.
 	Layout string `json:"-"`
+
+	// leftOut names the pauses that Wall leaves out. It is empty if there were none to speak of.
+	leftOut string
 }
 
 // Parse reads the JSON of a summary.
 func Parse(data []byte) (*Summary, error) {
-	s := &Summary{}
+	s := &Summary{leftOut: "pauses"} // the JSON does not say whether there were any
 	if err := json.Unmarshal(data, s); err != nil {
 		return nil, fmt.Errorf("not a run summary: %w", err)
 	}
@@ -116,6 +119,10 @@ func (s *Summary) facts() []report.Fact {
 			end = fmt.Sprintf("%v (interrupted; the scenario ends at %v)", s.End, s.Planned)
 		}
 	}
+	wall := time.Duration(s.Wall * float64(time.Second)).Round(time.Millisecond).String()
+	if s.leftOut != "" {
+		wall += ", not counting " + s.leftOut
+	}
 	facts := []report.Fact{
 		{Name: "scenario", Value: s.Scenario},
 		{Name: "model", Value: s.Model},
@@ -132,7 +139,7 @@ func (s *Summary) facts() []report.Fact {
 		{Name: "events", Value: Group(s.Events)},
 		{Name: "entities", Value: Group(uint64(s.Entities))},
 		{Name: "digest", Value: s.Digest},
-		{Name: "wall", Value: time.Duration(s.Wall * float64(time.Second)).Round(time.Millisecond).String()},
+		{Name: "wall", Value: wall},
 		{Name: "rate", Value: Group(uint64(s.EventsPerSec)) + " events/s"},
 		{Name: "peak RSS", Value: formatRSS(s.PeakRSS)},
 	}...)
@@ -210,7 +217,9 @@ func (s *Summary) Text() ([]byte, error) {
 		lines = append(lines, fmt.Sprintf("%-*s %s", width, f.Name, f.Value))
 	}
 	printList(&b, "results", lines)
-	printFacts(&b, s.facts())
+	bare := *s
+	bare.leftOut = "" // programs read this text, and expect only a duration after "wall"
+	printFacts(&b, bare.facts())
 	if len(others) > 0 {
 		fmt.Fprintln(&b, heading)
 		printTree(&b, "  ", others, false)

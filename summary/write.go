@@ -45,6 +45,8 @@ type Run struct {
 	Outcome  *node.Outcome
 	// Wall is the wall time that the events took.
 	Wall time.Duration
+	// Paused is the wall time for which this process held the run paused. Wall leaves it out.
+	Paused time.Duration
 	// From is the simulated time at which this process resumed the run. The load of the regions
 	// before that time is not known.
 	From sim.Time
@@ -89,7 +91,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		EndTime: out.End.Seconds(), Interrupted: out.Interrupted, Events: out.Events, Entities: out.Entities,
 		Digest: fmt.Sprintf("%016x", out.Digest), Wall: r.Wall.Seconds(), PeakRSS: PeakRSS(),
 		Outputs: []string{}, Results: results, End: out.End, Planned: program.Horizon(out.End), Limit: r.limit(),
-		WarmUp:  program.WarmUp.Seconds(),
+		WarmUp: program.WarmUp.Seconds(), leftOut: describePauses(r.Paused),
 		Dropped: out.Dropped, Warnings: slices.Concat(r.Scenario.Warnings, out.Warnings, r.Recorder.Warnings(), warnings),
 	}
 	s.Warnings = append(s.Warnings, r.programWarnings(s.Digest)...)
@@ -119,6 +121,14 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		s.Outputs = append(s.Outputs, filepath.Join(r.Dir, name))
 	}
 	return s
+}
+
+// describePauses returns Summary.leftOut.
+func describePauses(paused time.Duration) string {
+	if paused < time.Second {
+		return ""
+	}
+	return paused.Round(time.Second).String() + " of pauses"
 }
 
 // describeChoice returns Summary.Layout.

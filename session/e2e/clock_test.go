@@ -1,12 +1,15 @@
 package e2e
 
 import (
+	"errors"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/summary"
 )
 
 func TestWallTimeLeavesOutPauses(t *testing.T) {
@@ -22,6 +25,14 @@ func TestWallTimeLeavesOutPauses(t *testing.T) {
 		check(t, err)
 		if s.Wall < 3 || s.Wall > 5 || s.EventsPerSec < float64(s.Events)/6 {
 			t.Errorf("4 s at pace 1 took %v s, at %v events/s", s.Wall, s.EventsPerSec)
+		}
+		var short, piped strings.Builder
+		check(t, errors.Join(s.Print(&short, summary.Short), s.Print(&piped, "text")))
+		if !strings.Contains(short.String(), "s, not counting 1m0s of pauses\n") {
+			t.Errorf("the terminal does not learn of the pause:\n%s", &short)
+		}
+		if strings.Contains(piped.String(), "pauses") {
+			t.Errorf("the text for programs has changed:\n%s", &piped)
 		}
 	})
 }
