@@ -28,6 +28,13 @@ func TestDifferencesAgreeWithR(t *testing.T) {
 	}
 }
 
+func TestFormatHidesErrorsOfRounding(t *testing.T) {
+	mean, low, high := Format(19.999999999999915, 19.999999999999886, 19.999999999999943)
+	if mean != "20" || low != "20" || high != "20" {
+		t.Errorf("got %s [%s, %s], want 20 for each", mean, low, high)
+	}
+}
+
 func TestFormatHasNoNegativeZero(t *testing.T) {
 	if _, low, _ := Format(0.05, -0.00001, 0.1); low != "0.000" {
 		t.Error(low)

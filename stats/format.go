@@ -12,8 +12,10 @@ import (
 // interval justifies.
 func Format(mean, low, high float64) (meanText, lowText, highText string) {
 	verb, digits := byte('g'), 8.0
-	if high > low && !math.IsInf(high-low, 0) {
-		size := math.Floor(fp.Log10(max(math.Abs(low), math.Abs(high))))
+	const rounding = 1e-12 // a narrower interval comes from the rounding of equal values
+	largest := max(math.Abs(low), math.Abs(high))
+	if (high-low)/rounding > largest && !math.IsInf(high-low, 0) {
+		size := math.Floor(fp.Log10(largest))
 		decimals := 1 - math.Floor(fp.Log10((high-low)/2))
 		verb, digits = 'f', max(decimals, 0)
 		if size < -4 || size > 9 {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stats"
@@ -106,7 +107,9 @@ func (s *Summary) Page() ([]byte, error) {
 	}
 	answers := s.findingsAbout("")
 	if s.Comparison != nil {
-		answers = append(answers, s.candidates(s.firstShown(pageOutputs)))
+		// If the sweep has answers, the other outputs are left to the file of comparisons.
+		ranked := cmp.Or(len(titles.Answers(s.Titles)), pageOutputs)
+		answers = append(answers, s.candidates(s.firstShown(min(ranked, pageOutputs))))
 	}
 	answers = append(answers, s.warnedPoints()...)
 	p.Delays = fitting(s.delays())

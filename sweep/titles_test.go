@@ -42,3 +42,25 @@ sweep: {replications: 2}`), 0o600))
 		}
 	}
 }
+
+func TestThePageComparesPointsByTheirAnswers(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "s.yaml")
+	check(t, os.WriteFile(file, []byte(`
+model: platforms
+end: 1 s
+params: {top: 1}
+templates: {coin: {rules: [{on: start, do: "observe(height, uniform(0, params.top))"}]}}
+platforms: [{template: coin}]
+sweep: {replications: 3, baseline: 0, vary: {params.top: [1, 2]}}
+titles: {height.max: {title: Top, rank: 1}}`), 0o600))
+	s, err := Load(t.Context(), Spec{Name: file}, testModels())
+	check(t, err)
+	result, _ := ran(t, s, Options{Workers: 1})
+	page, err := result.Page()
+	check(t, err)
+	_, table, _ := strings.Cut(string(page), "Points that may be the best")
+	table, _, _ = strings.Cut(table, "</table>")
+	if !strings.Contains(table, "<td>Top") || strings.Contains(table, "height") {
+		t.Errorf("want only the answer, got\n%s", table)
+	}
+}

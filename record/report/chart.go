@@ -74,6 +74,7 @@ func (c Chart) Picture(name string) (sim.Picture, error) {
 func (c Chart) plot() (*plot, error) {
 	p := &plot{}
 	var xs, ys []float64
+	sideBySide := c.sharesCategories()
 	for i, curve := range c.Curves {
 		l := markLayer{shape: c.Shape, colour: picture.Category(i)}
 		for _, m := range curve.Marks {
@@ -84,7 +85,7 @@ func (c Chart) plot() (*plot, error) {
 			if !fits(m.High) {
 				m.Low, m.High = m.Y, m.Y
 			}
-			if c.X.Names != nil { // place the curves side by side within a category
+			if sideBySide {
 				m.X += (float64(i) - fp.Unfused(float64(len(c.Curves)-1)/2)) / 12
 			}
 			l.marks = append(l.marks, m)
@@ -105,6 +106,23 @@ func (c Chart) plot() (*plot, error) {
 		p.y.low = 0
 	}
 	return p, nil
+}
+
+// sharesCategories reports whether two curves have marks in one category, where they would overlap.
+func (c Chart) sharesCategories() bool {
+	if c.X.Names == nil {
+		return false
+	}
+	curveAt := map[float64]int{}
+	for i, curve := range c.Curves {
+		for _, m := range curve.Marks {
+			if other, taken := curveAt[m.X]; taken && other != i {
+				return true
+			}
+			curveAt[m.X] = i
+		}
+	}
+	return false
 }
 
 func fits(x float64) bool { return math.Abs(x) <= largest }

@@ -167,3 +167,16 @@ func TestZeroHasNoSign(t *testing.T) {
 		}
 	}
 }
+
+func TestMarksLeaveTheirTickOnlyToMakeRoom(t *testing.T) {
+	for second, want := range map[float64]bool{1: true, 0: false} {
+		curves := []Curve{{Marks: []Mark{{X: 0}}}, {Marks: []Mark{{X: second}}}}
+		p, err := Chart{X: Axis{Names: []string{"a", "b"}}, Curves: curves}.plot()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if x := p.layers[0].(markLayer).marks[0].X; (x == 0) != want {
+			t.Errorf("beside a mark in category %g, the mark of category 0 is at %g", second, x)
+		}
+	}
+}
