@@ -51,8 +51,9 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 		}
 		doc.Series = append(doc.Series, series)
 	}
-	r.sortSeries(doc.Series, s.answers(maxHeadline))
-	r.seriesTitles().apply(&doc)
+	titled := r.seriesTitles()
+	r.sortSeries(doc.Series, s.answers(maxHeadline), titled)
+	titled.apply(&doc)
 	doc.Load, doc.Rate = loads(r.Outcome, r.From, program.End)
 	doc.Rate = binsUntil(horizon, program.End, doc.Rate)
 	for i, bins := range doc.Load {

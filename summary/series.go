@@ -62,9 +62,10 @@ func (t seriesTitles) apply(doc *report.Report) {
 	}
 }
 
-// sortSeries orders the series so that the report opens with the plots that matter. Those from
-// which the answers are computed come first, and then those that the scenario has titled.
-func (r Run) sortSeries(series []report.Series, answers []string) {
+// sortSeries orders the series so that the report opens with the plots that matter. Titled series
+// precede the others. Among each, those from which the answers are computed come first, and the rest
+// follow in the order of the scenario's titles.
+func (r Run) sortSeries(series []report.Series, answers []string, titled seriesTitles) {
 	var paths []string
 	for _, answer := range answers {
 		paths = append(paths, answer)
@@ -83,6 +84,9 @@ func (r Run) sortSeries(series []report.Series, answers []string) {
 		}
 		if i := slices.IndexFunc(paths, isOfSeries); i >= 0 {
 			places[s.Name] = i
+		}
+		if titled[s.Name] == s.Name {
+			places[s.Name] += len(paths) + 1
 		}
 	}
 	slices.SortStableFunc(series, func(a, b report.Series) int { return places[a.Name] - places[b.Name] })

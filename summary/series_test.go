@@ -23,9 +23,11 @@ func TestTheReportCallsSeriesByTheirTitles(t *testing.T) {
 	w := smallTown()
 	w.space = sim.Space{Kind: sim.Earth}
 	w.titles = []sim.ResultTitle{
+		{Result: "series.heard <all>.sum", Title: "Heard", Rank: 1},
 		{Result: "series.graded", Title: "Wait <b>"},
 		{Result: "series.delay", Title: "Wait <b>"},
 		{Result: "series.cornered", Title: "At the corner"},
+		{Result: "series.delay.max", Rank: 2},
 	}
 	w.more = func(b *sim.Builder, _ *sim.Network) {
 		b.DescribeIterations(sim.Iterations{Count: 2, Period: 50 * sim.Second, Series: map[string]int{"cornered": 1}})
@@ -33,8 +35,8 @@ func TestTheReportCallsSeriesByTheirTitles(t *testing.T) {
 	files, _ := w.mustRun(t, node.Options{Regions: 1, Places: true}, record.Summary)
 	want := []string{
 		"Map of load over time",
-		"Wait &lt;b&gt; (graded) (all 2 iterations)",
 		"Wait &lt;b&gt; (delay) (all 2 iterations)",
+		"Wait &lt;b&gt; (graded) (all 2 iterations)",
 		"At the corner (iteration 1 of 2)",
 		"heard &lt;all&gt; (all 2 iterations)",
 		"Results by place",

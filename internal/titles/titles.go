@@ -121,7 +121,7 @@ func (s Set) Warnings(paths []string) (warnings []string) {
 		for _, path := range members(t.Result, paths) {
 			if key, found := resultpath.Find(s.Units, path); found && t.Unit != "" && t.Unit != s.Units[key] {
 				warnings = append(warnings, fmt.Sprintf("titles: the unit %q is ignored, because %s is in %s: "+
-					"to convert a value, define a result that ends with \"in UNIT\"", t.Unit, path, s.Units[key]))
+					"remove it, or convert the value by ending a result's formula with \"in UNIT\"", t.Unit, path, s.Units[key]))
 				break
 			}
 		}
