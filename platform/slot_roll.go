@@ -60,6 +60,9 @@ func (r *Roll) Reaches(p *Platform, id sim.EntityID) bool {
 // Slot.Later.
 func (s *Slot) Single() bool { return s.template.count == 1 && !s.template.spawned }
 
+// Listed returns the number of platforms of the slot's template at the start. It is for Slot.Later.
+func (s *Slot) Listed() int { return s.template.count }
+
 // Spawned reports whether a part or rule can make platforms of the slot's template. It is for
 // Slot.Later.
 func (s *Slot) Spawned() bool { return s.template.spawned }

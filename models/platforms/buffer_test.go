@@ -136,6 +136,19 @@ func TestTheLineOfTheManualIsShortAndRuns(t *testing.T) {
 }
 
 // A piece takes 3 h, and the tool is closed from 2 h to 4 h.
+func TestMoreToolsThanLabelsHaveATotal(t *testing.T) {
+	for _, platforms := range []string{"{template: job, count: 1001}", "{template: source}"} {
+		r := caseOf(t, `
+end: 2 h
+templates:
+  source: {rules: [{on: start, do: "for i in range(1001): spawn(job)"}]}
+  job: {parts: {saw: tool}, rules: [{on: start, do: saw.work(1 h)}]}
+platforms: [%s]
+`, platforms).Run()
+		r.Expect("job.saw.busy.mean", 1001.0/2, 1e-9)
+	}
+}
+
 func TestShiftsAndFailuresInterruptATool(t *testing.T) {
 	for _, c := range []struct {
 		settings, at1h string

@@ -23,10 +23,15 @@ type lineSeries struct {
 // defineLineSeries declares a series. It is for Slot.Later.
 func defineLineSeries(slot *platform.Slot, kind sim.SeriesKind, name, unit, doc string) lineSeries {
 	if slot.Single() {
-		s := platform.DefineSeries[sim.None](slot, kind, name, unit, doc)
-		return lineSeries{s.Writer(), s.Of, s.InResults}
+		return defineTotalSeries(slot, kind, name, unit, doc)
 	}
 	s := platform.DefineSeries[sim.EntityID](slot, kind, name, unit, doc)
+	return lineSeries{s.Writer(), s.Of, s.InResults}
+}
+
+// defineTotalSeries declares a series that does not tell the platforms apart.
+func defineTotalSeries(slot *platform.Slot, kind sim.SeriesKind, name, unit, doc string) lineSeries {
+	s := platform.DefineSeries[sim.None](slot, kind, name, unit, doc)
 	return lineSeries{s.Writer(), s.Of, s.InResults}
 }
 

@@ -80,12 +80,22 @@ func installTool(slot *platform.Slot, set *toolSettings) {
 	platform.Attribute(slot, "busy", "", "whether work is under way", t.isBusy)
 	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { t.cancel(p) })
 	slot.Later(func() {
-		t.busy = defineLineSeries(slot, sim.GaugeSeries, "busy", "", "the tools that are at work")
+		t.busy = defineBusyTools(slot)
 		t.declareForks(work)
 		if set.OnFailure == "" {
 			warnOfUnclearFailure(slot, resumeHold)
 		}
 	})
+}
+
+// defineBusyTools gives the gauge a label for each platform, unless there may be too many of them.
+func defineBusyTools(slot *platform.Slot) lineSeries {
+	const mostLabels = 1000
+	define := defineLineSeries
+	if slot.Spawned() || slot.Listed() > mostLabels {
+		define = defineTotalSeries
+	}
+	return define(slot, sim.GaugeSeries, "busy", "", "the tools that are at work")
 }
 
 func (t *tool) isBusy(p *platform.Platform) bool { return t.state.Of(p).End != sim.Ref{} }
