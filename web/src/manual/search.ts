@@ -15,6 +15,7 @@ const keywords: Record<string, Record<string, string>> = keywordsFile;
 const kinds = [
   { pattern: /^docs\/troubleshooting/, label: "Troubleshooting", weight: 1 },
   { pattern: /^docs\/(guides\/|install|concepts)/, label: "Guide", weight: 1 },
+  { pattern: /^docs\/reference\/recipes/, label: "Recipe", weight: 0.9 },
   { pattern: /^docs\/tutorials\//, label: "Tutorial", weight: 0.95 },
   { pattern: /^docs\/reference\/go\//, label: "Go API", weight: 0.45 },
   { pattern: /internals\/|ARCHITECTURE|DESIGN|CONTRIBUTING/, label: "Internals", weight: 0.4 },
