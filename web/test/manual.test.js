@@ -65,8 +65,8 @@ test("the search names the words that the manual lacks", async (t) => {
   const page = await open(t, file("index.html"));
   await search(page, "How do I install it on 987654 machines?");
   assert.equal(await page.getByRole("note").count(), 0);
-  assert.notDeepEqual(await search(page, "install on kubernets with qqqqqqqq"), []);
-  assert.match(await page.getByRole("note").innerText(), /mention “kubernets” or “qqqqqqqq”\./);
+  assert.notDeepEqual(await search(page, "export a chekpoint with qqqqqqqq"), []);
+  assert.match(await page.getByRole("note").innerText(), /mention “chekpoint” or “qqqqqqqq”\./);
 });
 
 // Each question has the model-labelled sections that answer it, as pieces of "page#anchor". The
