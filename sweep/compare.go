@@ -94,6 +94,8 @@ type comparer struct {
 	known map[int]observations
 	// unmatched counts the points with a difference that leaves out runs of either side.
 	unmatched int
+	// unmatchedOutputs holds the outputs that have such a difference.
+	unmatchedOutputs []string
 	// baselineWarned counts the runs of the baseline that gave a warning.
 	baselineWarned int
 }
@@ -210,7 +212,10 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 			d.Warned = p.Warned
 			d.BaselineWarned = c.baselineWarned
 			o.Difference = d
-			unmatched = unmatched || c.Paired && x.n > 0 && x.n < max(here.units.N, base.units.N)
+			if c.Paired && x.n > 0 && x.n < max(here.units.N, base.units.N) {
+				unmatched = true
+				c.noteUnmatched(name)
+			}
 			cells = slices.Concat([]any{name, d.N},
 				numberCells(d.Mean, d.StdErr, d.Interval[0], d.Interval[1], d.Joint[0], d.Joint[1]),
 				[]any{d.verdict()})
@@ -225,6 +230,22 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 		c.unmatched++
 	}
 	return nil
+}
+
+func (c *comparer) noteUnmatched(output string) {
+	if at, isKnown := slices.BinarySearch(c.unmatchedOutputs, output); !isKnown {
+		c.unmatchedOutputs = slices.Insert(c.unmatchedOutputs, at, output)
+	}
+}
+
+// unmatchedText names the first few outputs whose differences leave out runs.
+func (c *comparer) unmatchedText() string {
+	const most = 5
+	text := strings.Join(c.unmatchedOutputs[:min(len(c.unmatchedOutputs), most)], ", ")
+	if more := len(c.unmatchedOutputs) - most; more > 0 {
+		text += fmt.Sprintf(" and %d more", more)
+	}
+	return text
 }
 
 // screen keeps a point as a candidate unless a rival beats it in a one-sided test (Nelson, Swann,
@@ -257,8 +278,8 @@ func (c *comparer) finish(context.Context, string) error {
 	}
 	if c.unmatched > 0 {
 		s.Warnings = append(s.Warnings, fmt.Sprintf("at %d of %d points, some runs could not be paired "+
-			"with the baseline's; the differences exclude them, and so do not equal the differences of the means",
-			c.unmatched, c.Comparisons))
+			"with the baseline's; the differences in %s exclude them, and so do not equal the differences of the means",
+			c.unmatched, c.Comparisons, c.unmatchedText()))
 	}
 	return nil
 }

@@ -187,7 +187,7 @@ func TestDifferencesOfAwkwardOutputs(t *testing.T) {
 		values        [2][]any
 		want, warning string
 	}{
-		{[2][]any{{2.0, nil, 31.0, 41.0, 9.0}, {1.0, 20.0, 30.0, 40.0}}, "3 1 - higher", "could not be paired"},
+		{[2][]any{{2.0, nil, 31.0, 41.0, 9.0}, {1.0, 20.0, 30.0, 40.0}}, "3 1 - higher", "could not be paired with the baseline's; the differences in x exclude"},
 		{[2][]any{{1.0, 2.0}, {1.0, 2.0}}, "2 0 - same", ""},
 		{[2][]any{{5.0}, {1.0}}, "1 4 - unclear", ""},
 		{[2][]any{{true, true}, {false, false}}, "2 1.0 [-1.0, 1.0] [-1.0, 1.0] unclear", ""},
