@@ -20,6 +20,7 @@ func statedFigures() map[string]statedFigure {
 		"Give each job its own route through the stations":               {"finished.max", 30 * minute, 0},
 		"Limit the work in progress":                                     {"finished.max", 90 * minute, 0},
 		"Move items on a conveyor with a travel time":                    {"arrived.max", 110, 0},
+		"Batch items that then go on to another step":                    {"finished.min", 82 * minute, 0},
 		"Split a job into parallel parts, and join them again":           {"lead.max", 20 * minute, 1},
 		"Assemble a product from several components":                     {"bicycles", 8 * 3, 1},
 		"Rework, retry or scrap after a failed inspection":               {"scrapped.mean", 1.0 / 8, 0.03},
