@@ -107,3 +107,35 @@ func TestDeathIsReportedAfterAGracePeriod(t *testing.T) {
 		}
 	})
 }
+
+// Neither gossip nor the link reports a death twice, so a revived node would stay alive for ever.
+func TestLateMessageDoesNotReviveANodeThatGossipHasLost(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		tc := memCluster(t, 3, nil)
+		defer tc.stop()
+		leader(t, tc.alive())
+		observer := tc.nodes[0]
+		tc.halt(tc.nodes[2])
+		observer.gossip.processExited("n2")
+		eventually(t, "gossip to take it for dead", func() bool { return observer.gossip.peer("n2").silent })
+		time.Sleep(2 * stragglerWindow)
+		observer.gossip.markHeard("n2") // a message that has waited for room in the inbox
+		time.Sleep(30 * time.Second)
+		if alive, _ := observer.events.alive("n2"); alive {
+			t.Fatal("the node counts as alive")
+		}
+	})
+}
+
+// The table lags behind the queue while the peers' addresses are written to a busy disk.
+func TestExitDoesNotUndoAQueuedAnnouncement(t *testing.T) {
+	g := &gossip{peers: map[string]*peer{}}
+	g.enqueue(peerEvent{name: "b", meta: meta{boot: "b-1"}, alive: true})
+	g.take()
+	g.enqueue(peerEvent{name: "b", meta: meta{boot: "b-1", leaving: true}})
+	g.processExited("b")
+	g.take()
+	if p := g.peer("b"); p.alive || !p.meta.leaving {
+		t.Errorf("alive %v, leaving %v; want a node that has left", p.alive, p.meta.leaving)
+	}
+}

@@ -141,12 +141,13 @@ func (g *gossip) take() (changed bool) {
 		if e.stale(old) {
 			continue
 		}
-		p := &peer{name: e.name, addr: e.addr, meta: e.meta, alive: e.alive, exited: e.hasExited(old), since: now}
-		p.alive = p.alive && !p.exited
-		p.silent = !e.alive
+		p := &peer{name: e.name, addr: e.addr, meta: e.meta, silent: !e.alive, exited: e.hasExited(old), since: now}
 		if e.link {
+			// A link knows only whether the process has exited. Memberlist does not repeat its news.
+			p.meta = old.meta
 			p.silent = old.silent
 		}
+		p.alive = !p.silent && !p.exited
 		if old != nil {
 			p.heard = old.heard
 			if old.alive == p.alive {
@@ -206,7 +207,7 @@ func (g *gossip) settled() (since time.Time, contacted bool) {
 }
 
 // markHeard records that something was received from a node. A node that was marked as exited more
-// than stragglerWindow ago then counts as alive again.
+// than stragglerWindow ago then counts as alive again, unless memberlist considers it dead.
 func (g *gossip) markHeard(name string) {
 	p := g.peer(name)
 	if p == nil {
