@@ -42,9 +42,7 @@ func TestTiedRegionsFollowTheirLabel(t *testing.T) {
 	runsOn(t, a, job, "a")
 	lacks("big")
 	moveJob(t, c, job, control.Running)
-	if p := waitForEnd(t, c, job); p.Phase != control.Done {
-		t.Fatalf("%+v", p)
-	}
+	runToEnd(t, c, job)
 	got := fetch(t, c, job)
 	if w := got.summary.Warnings; len(w) != 1 || !strings.Contains(w[0], "no usable node has the label big") {
 		t.Errorf("warnings %q", w)

@@ -18,11 +18,6 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// slower returns a spec that takes a few seconds, with one checkpoint per simulated second.
-func slower(pause int) control.Spec {
-	return control.Spec{Set: []string{fmt.Sprintf("params.pause=%d", pause)}, Checkpoints: control.Checkpoints{EverySim: sim.Second}}
-}
-
 // undisturbed writes the scenario slowly, and returns its path and its outcome in one process.
 func undisturbed(t *testing.T) (path string, want outcome) {
 	t.Helper()
@@ -90,10 +85,7 @@ func TestSuspendAndResume(t *testing.T) {
 	if err := c.Move(t.Context(), job, control.Running); err != nil {
 		t.Fatal(err)
 	}
-	if p := waitForEnd(t, c, job); p.Phase != control.Done {
-		t.Fatalf("%+v", p)
-	}
-	same(t, fetch(t, c, job), want)
+	finishes(t, c, job, want)
 }
 
 // All nodes are lost with their disks. A new cluster of more or fewer nodes resumes from the
@@ -123,13 +115,13 @@ func TestResumeFromArchiveAfterAllDisksAreLost(t *testing.T) {
 			}
 			from := runs[0].Name
 			newest := runs[0].Checkpoints[len(runs[0].Checkpoints)-1]
-			job, err = c.Submit(t.Context(), api.Submission{From: from, Spec: control.Spec{Checkpoints: control.Checkpoints{EverySim: sim.Second}}})
+			spec := control.Spec{Pace: realTime, Checkpoints: control.Checkpoints{EverySim: sim.Second}}
+			job, err = c.Submit(t.Context(), api.Submission{From: from, Spec: spec})
 			if err != nil {
 				t.Fatal(err)
 			}
-			if p := waitForEnd(t, c, job); p.Phase != control.Done {
-				t.Fatalf("%+v", p)
-			}
+			committed(t, nodes[0], job, newest.Number+1)
+			runToEnd(t, c, job)
 			_, jobs, err := c.Status(t.Context(), job)
 			if err != nil || jobs[0].From != fmt.Sprintf("%s@%d", from, newest.Number) || jobs[0].Checkpoint.Number <= newest.Number {
 				t.Errorf("%+v, %v", jobs, err)
@@ -162,9 +154,7 @@ func TestRecoveryFromArchiveAfterMemberAndPartnerAreLost(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	if p := waitForEnd(t, c, job); p.Phase != control.Done {
-		t.Fatalf("%+v", p)
-	}
+	runToEnd(t, c, job)
 	j := nodes[3].machine.state.Load().Job(job)
 	if j.Restore == nil || !strings.Contains(fmt.Sprint(j.Restore.Sources), "true") {
 		t.Errorf("nothing was read from the archive: %+v", j.Restore)
@@ -191,11 +181,8 @@ func TestArchiveThatCannotBeUsed(t *testing.T) {
 	}
 	removeFile(t, where)
 	archived(t, c, job, 1)
-	await(t, c, job, "no trouble", func(j *api.JobStatus) bool { return j.ArchiveTrouble == "" || j.Phase.Ended() })
-	if p := waitForEnd(t, c, job); p.Phase != control.Done {
-		t.Fatalf("%+v", p)
-	}
-	same(t, fetch(t, c, job), want)
+	await(t, c, job, "no trouble", func(j *api.JobStatus) bool { return j.ArchiveTrouble == "" })
+	finishes(t, c, job, want)
 }
 
 func TestSubmissionFromMissingArchivedRun(t *testing.T) {
@@ -264,7 +251,7 @@ func TestMemberLostAfterResumeFromArchive(t *testing.T) {
 		t.Fatal(runs, err)
 	}
 	from := runs[0].Checkpoints[0]
-	job, err = c.Submit(t.Context(), api.Submission{From: fmt.Sprintf("%s@%d", runs[0].Name, from.Number), Spec: control.Spec{Regions: 5}})
+	job, err = c.Submit(t.Context(), api.Submission{From: fmt.Sprintf("%s@%d", runs[0].Name, from.Number), Spec: control.Spec{Regions: 5, Pace: realTime}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -272,9 +259,7 @@ func TestMemberLostAfterResumeFromArchive(t *testing.T) {
 	if err := nodes[2].Close(); err != nil {
 		t.Error(err)
 	}
-	if p := waitForEnd(t, c, job); p.Phase != control.Done {
-		t.Fatalf("%+v", p)
-	}
+	runToEnd(t, c, job)
 	if j := nodes[0].machine.state.Load().Job(job); j.Recoveries != 1 || j.Restore.Number != from.Number {
 		t.Errorf("%+v", j)
 	}
@@ -377,9 +362,7 @@ func TestDamagedRecordingIsReplacedByPartnersCopy(t *testing.T) {
 	if err := c.Move(t.Context(), job, control.Running); err != nil {
 		t.Fatal(err)
 	}
-	if p := waitForEnd(t, c, job); p.Phase != control.Done {
-		t.Fatalf("%+v", p)
-	}
+	runToEnd(t, c, job)
 	if j := nodes[1].machine.state.Load().Job(job); j.Recorder == recorder || !strings.Contains(j.LastLoss, "has no good copy") {
 		t.Errorf("member %d records, and %q", j.Recorder, j.LastLoss)
 	}
@@ -421,10 +404,7 @@ func TestArchiveThatHangs(t *testing.T) {
 	c := client(t, nodes[0])
 	job := submit(t, c, path, slower(4000))
 	await(t, c, job, "trouble", func(j *api.JobStatus) bool { return j.ArchiveTrouble != "" })
-	if p := waitForEnd(t, c, job); p.Phase != control.Done {
-		t.Fatalf("%+v", p)
-	}
-	same(t, fetch(t, c, job), want)
+	finishes(t, c, job, want)
 	job = submit(t, c, path, slower(8000))
 	committed(t, nodes[0], job, 1)
 	endAll(t, nodes)

@@ -13,7 +13,6 @@ import (
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/sim"
 )
 
 // runsOn waits until a job has exactly these members and no pending checkpoint request.
@@ -39,6 +38,15 @@ func allVote(t testing.TB, nodes ...*Node) {
 // drainNode drains a node and shuts it down, as the commands do.
 func drainNode(t testing.TB, c *api.Client, n *Node) {
 	t.Helper()
+	ended := shutDownWhenDrained(t, n)
+	if err := c.Drain(patient(t), n.Name(), func(string) {}); err != nil {
+		t.Fatalf("drain %s: %v", n.Name(), err)
+	}
+	ended()
+}
+
+// shutDownWhenDrained does what the node command does, and returns a function that waits for it.
+func shutDownWhenDrained(t testing.TB, n *Node) (wait func()) {
 	ended := make(chan error, 1)
 	go func() {
 		select {
@@ -47,17 +55,18 @@ func drainNode(t testing.TB, c *api.Client, n *Node) {
 		case <-t.Context().Done():
 		}
 	}()
-	if err := c.Drain(t.Context(), n.Name(), func(string) {}); err != nil {
-		t.Fatal(err)
-	}
-	if err := <-ended; err != nil {
-		t.Fatal(err)
+	return func() {
+		t.Helper()
+		eventually(t, "the end of node "+n.Name(), func() bool { return len(ended) > 0 })
+		if err := <-ended; err != nil {
+			t.Fatal(err)
+		}
 	}
 }
 
 func drainRefused(t *testing.T, c *api.Client, node, want string) {
 	t.Helper()
-	if err := c.Drain(t.Context(), node, func(string) {}); err == nil || !strings.Contains(err.Error(), want) {
+	if err := c.Drain(patient(t), node, func(string) {}); err == nil || !strings.Contains(err.Error(), want) {
 		t.Fatalf("drain %s: got %v, want %q", node, err, want)
 	}
 }
@@ -69,22 +78,11 @@ func moveJob(t *testing.T, c *api.Client, job string, to control.Phase) {
 	}
 }
 
-// pausedJob starts a job and pauses it, so that it lasts however slow the test is.
-func pausedJob(t *testing.T, c *api.Client, path string, spec control.Spec) string {
-	t.Helper()
-	job := submit(t, c, path, spec)
-	reach(t, c, job, sim.Time(sim.Second))
-	moveJob(t, c, job, control.Paused)
-	return job
-}
-
 func finishesWithoutLoss(t *testing.T, n *Node, job string, want outcome) {
 	t.Helper()
 	c := client(t, n)
 	moveJob(t, c, job, control.Running)
-	if p := waitForEnd(t, c, job); p.Phase != control.Done {
-		t.Fatalf("%+v", p)
-	}
+	runToEnd(t, c, job)
 	if j := n.machine.state.Load().Job(job); j.Recoveries != 0 {
 		t.Errorf("%d recoveries: %s", j.Recoveries, j.LastLoss)
 	}
@@ -162,7 +160,7 @@ func TestDrainOfTheRecorder(t *testing.T) {
 			nodes := testCluster(t, 2, soonHandedOver)
 			allVote(t, nodes...)
 			c := client(t, nodes[1])
-			job := pausedJob(t, c, path, control.Spec{Pace: "5"})
+			job := pausedJob(t, c, path, control.Spec{})
 			drainNode(t, c, nodes[0])
 			finishesWithoutLoss(t, nodes[1], job, want)
 		})
@@ -194,10 +192,7 @@ func TestNewcomerWithoutTheModelDoesNotFailTheJob(t *testing.T) {
 	testNode(t, "b", func(c *Config) { c.Join, c.Models = []string{a.Address()}, c.Models[:1] })
 	await(t, c, job, "the loss of b", func(j *api.JobStatus) bool { return j.Recoveries == 1 })
 	moveJob(t, c, job, control.Running)
-	if p := waitForEnd(t, c, job); p.Phase != control.Done {
-		t.Fatalf("%+v", p)
-	}
-	same(t, fetch(t, c, job), want)
+	finishes(t, c, job, want)
 }
 
 func TestDrainKeepsAMajority(t *testing.T) {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
 )
 
@@ -50,8 +49,5 @@ func TestCheckpointsThatCannotBeStored(t *testing.T) {
 	if _, now := nodes[0].cluster.Leader(); s.Checkpoint == nil && now == term {
 		t.Errorf("the trouble is over without a checkpoint: %+v", s)
 	}
-	if p := waitForEnd(t, c, job); p.Phase != control.Done {
-		t.Fatalf("%+v", p)
-	}
-	same(t, fetch(t, c, job), want)
+	finishes(t, c, job, want)
 }

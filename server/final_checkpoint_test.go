@@ -53,9 +53,7 @@ func TestShutdownOfAllNodesTakesFinalCheckpoint(t *testing.T) {
 			}
 			saved := first.Number
 			c = client(t, nodes[n-1])
-			if p := waitForEnd(t, c, job); p.Phase != control.Done {
-				t.Fatalf("%+v", p)
-			}
+			runToEnd(t, c, job)
 			if j := nodes[0].machine.state.Load().Job(job); j.Restore == nil || j.Restore.Number < saved {
 				t.Errorf("it went on from %+v, checkpoint %d was there", j.Restore, saved)
 			}
@@ -97,9 +95,7 @@ func TestShutdownOfAMemberTakesFinalCheckpoint(t *testing.T) {
 	if j.Newest() == nil || j.Newest().At < sim.Time(2*sim.Second) || archivedUpTo(j) < j.Newest().Number {
 		t.Errorf("%+v", j.Newest())
 	}
-	if p := waitForEnd(t, c, job); p.Phase != control.Done {
-		t.Fatalf("%+v", p)
-	}
+	runToEnd(t, c, job)
 	if j := nodes[0].machine.state.Load().Job(job); j.Restore == nil {
 		t.Error("it went back to its beginning")
 	}

@@ -38,25 +38,6 @@ func shownAs(t *testing.T, c *api.Client, name, state string) (problem string) {
 	return problem
 }
 
-// held returns the settings of a job that barely advances until its pace is lifted.
-func held() control.Spec {
-	spec := slower(0)
-	spec.Pace = "0.01"
-	return spec
-}
-
-// finishes lifts the pace of a job, and compares its results.
-func finishes(t *testing.T, c *api.Client, job string, want outcome) {
-	t.Helper()
-	if err := c.SetPace(t.Context(), job, 0); err != nil {
-		t.Fatal(err)
-	}
-	if p := waitForEnd(t, c, job); p.Phase != control.Done {
-		t.Fatalf("%+v", p)
-	}
-	same(t, fetch(t, c, job), want)
-}
-
 func TestUnwritableNodeIsShownAndLeftOutUntilItHeals(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
@@ -183,7 +164,9 @@ func TestJobEndsWithoutOneEndOfABrokenLink(t *testing.T) {
 		}
 	})
 	b := backend{nodes[0]}
-	id, err := b.Submit(t.Context(), api.Submission{Bundle: packed(t, file(t, slowly)), Spec: slower(0)})
+	spec := slower(0)
+	spec.Pace = ""
+	id, err := b.Submit(t.Context(), api.Submission{Bundle: packed(t, file(t, slowly)), Spec: spec})
 	if err != nil {
 		t.Fatal(err)
 	}

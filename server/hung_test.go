@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
 )
 
@@ -40,6 +39,7 @@ func TestRecoveryAfterMembersDiskHangs(t *testing.T) {
 	job := submit(t, c, path, slower(8000))
 	committed(t, nodes[0], job, 2)
 	hangs.Store(true)
+	eventually(t, "b to give up", func() bool { return len(gaveUp) > 0 })
 	err := <-gaveUp
 	if text := err.Error(); !strings.Contains(text, nodes[1].config.Dir) || !strings.Contains(text, "unresponsive") {
 		t.Errorf("the reason given: %v", err)
@@ -47,9 +47,7 @@ func TestRecoveryAfterMembersDiskHangs(t *testing.T) {
 	saved := nodes[0].machine.state.Load().Job(job).Newest().Number
 	closed := make(chan error)
 	go func() { closed <- nodes[1].Close() }() // a real process would exit here
-	if p := waitForEnd(t, c, job); p.Phase != control.Done {
-		t.Fatalf("%+v", p)
-	}
+	runToEnd(t, c, job)
 	if j := nodes[0].machine.state.Load().Job(job); j.Recoveries != 1 || j.Restore == nil || j.Restore.Number < 2 || j.Restore.Number > saved {
 		t.Errorf("%d recoveries, from %+v; checkpoint %d was the last", j.Recoveries, j.Restore, saved)
 	}

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"errors"
 	"flag"
 	"os"
@@ -62,6 +63,13 @@ func cases[T any](all ...T) []T {
 // patience is the timeout for things that must happen. It is far longer than they take, even when
 // several clusters share one busy processor.
 const patience = 3 * time.Minute
+
+// patient returns a context that ends after patience, for a call that has no timeout of its own.
+func patient(t testing.TB) context.Context {
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	t.Cleanup(cancel)
+	return ctx
+}
 
 // poll calls holds until it returns true, and reports whether it did so within patience.
 func poll(holds func() bool) bool {

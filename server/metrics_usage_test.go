@@ -21,13 +21,16 @@ func TestMetricsFollowASweepAndItsWorkers(t *testing.T) {
 	if runtime.GOOS == "linux" {
 		for _, name := range []string{
 			"process_cpu_seconds_total", "process_resident_memory_bytes",
-			"simnode_sweep_workers_memory_bytes",
 			"simnode_memory_used_bytes", "simnode_memory_limit_bytes",
 		} {
 			if have[name] <= 0 {
 				t.Errorf("%s is %v, want a positive value", name, have[name])
 			}
 		}
+		// There is no worker while one is being replaced.
+		eventually(t, "the memory of the workers", func() bool {
+			return measured(t, n)["simnode_sweep_workers_memory_bytes"] > 0
+		})
 	}
 
 	g.check(os.RemoveAll(g.tickets))

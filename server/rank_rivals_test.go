@@ -129,6 +129,7 @@ func TestYoungerOfTwoGroupsGivesWay(t *testing.T) {
 	r := newImpatient(t)
 	r.start("a", 1)
 	r.running("a")
+	evicted := r.nodes()[0].machine.state.Load().ID
 	r.evict("a")
 	r.start("a", 1)
 	first := r.running("a")
@@ -139,7 +140,10 @@ func TestYoungerOfTwoGroupsGivesWay(t *testing.T) {
 	if job := r.running("abc"); job.Submitted != first.Submitted {
 		t.Errorf("the older group gave way: %q", job.Stops)
 	}
-	if over, _ := filepath.Glob(filepath.Join(r.archive, clustersDir, "*"+overSuffix)); len(over) > 1 {
+	over, _ := filepath.Glob(filepath.Join(r.archive, clustersDir, "*"+overSuffix))
+	// On a busy disk, the evicted rank leaves its heartbeat behind, which is then marked too.
+	over = slices.DeleteFunc(over, func(mark string) bool { return filepath.Base(mark) == evicted+overSuffix })
+	if len(over) > 1 {
 		t.Errorf("the younger group started again after giving way: %q", over)
 	}
 	r.evict("abc")

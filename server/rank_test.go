@@ -68,6 +68,7 @@ func (r *ranked) start(names string, of int) {
 		k := &testRank{done: make(chan struct{})}
 		c := Config{
 			Name: name, Cluster: clusterName(r), Bind: "127.0.0.1:0", API: "127.0.0.1:0", Dir: r.TempDir(), Role: control.Both, Workers: 1,
+			Timing:   patientTiming(),
 			Expected: of, JobNodes: of, Models: r.options.Models, Archive: r.archive, Grace: patience, Probes: &k.probes,
 		}
 		if testing.Verbose() {

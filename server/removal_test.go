@@ -15,25 +15,6 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 )
 
-// shutDownWhenDrained does what the node command does, and returns a function that waits for it.
-func shutDownWhenDrained(t *testing.T, n *Node) (wait func()) {
-	ended := make(chan error, 1)
-	go func() {
-		select {
-		case <-n.Drained():
-			ended <- n.Shutdown(t.Context())
-		case <-t.Context().Done():
-		}
-	}()
-	return func() {
-		t.Helper()
-		eventually(t, "the end of node "+n.Name(), func() bool { return len(ended) > 0 })
-		if err := <-ended; err != nil {
-			t.Fatal(err)
-		}
-	}
-}
-
 // staysOut reports whether a node with this configuration would stay out of its cluster.
 func staysOut(c Config) bool {
 	ctx, cancel := context.WithCancel(context.Background())
@@ -59,14 +40,14 @@ func TestRemovalShrinksTheCluster(t *testing.T) {
 	queued := submit(t, c, path, control.Spec{})
 	for _, n := range nodes[:2] { // the first leads, and has recorded the finished job
 		ended := shutDownWhenDrained(t, n)
-		if err := c.Remove(t.Context(), n.Name(), func(string) {}); err != nil {
+		if err := c.Remove(patient(t), n.Name(), func(string) {}); err != nil {
 			t.Fatal(err)
 		}
 		if ended(); !staysOut(n.config) {
 			t.Errorf("node %s would join again", n.Name())
 		}
 	}
-	if err := c.Remove(t.Context(), stays.Name(), func(string) {}); err == nil || isRemoved(stays.config.Dir) {
+	if err := c.Remove(patient(t), stays.Name(), func(string) {}); err == nil || isRemoved(stays.config.Dir) {
 		t.Errorf("removing the last node: %v", err)
 	}
 	finishesWithoutLoss(t, stays, running, want)
@@ -95,7 +76,7 @@ func TestDrainedNodeIsNotReportedAsRemoved(t *testing.T) {
 	allVote(t, nodes...)
 	c := client(t, nodes[0])
 	drainNode(t, c, nodes[1])
-	if err := c.Remove(t.Context(), "b", func(string) {}); err == nil || staysOut(nodes[1].config) || nodes[0].jobNodes() != 2 {
+	if err := c.Remove(patient(t), "b", func(string) {}); err == nil || staysOut(nodes[1].config) || nodes[0].jobNodes() != 2 {
 		t.Errorf("removal: %v; jobs wait for %d nodes", err, nodes[0].jobNodes())
 	}
 }
@@ -158,7 +139,7 @@ func TestRemovedNodeStaysOutUntilItWasStoppedForLong(t *testing.T) {
 func TestRankCannotBeRemoved(t *testing.T) {
 	r := newRanked(t)
 	r.start("a", 2)
-	if _, err := (backend{r.nodes()[0]}).Remove(t.Context(), "a"); err == nil || !strings.Contains(err.Error(), "it is a rank") {
+	if _, err := (backend{r.nodes()[0]}).Remove(patient(t), "a"); err == nil || !strings.Contains(err.Error(), "it is a rank") {
 		t.Error(err)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
@@ -37,6 +38,7 @@ func testNode(t testing.TB, name string, change func(*Config)) *Node {
 	c := Config{
 		Name: name, Cluster: clusterName(t), Bind: "127.0.0.1:0", API: "127.0.0.1:0", Dir: filepath.Join(t.TempDir(), name), Role: control.Both,
 		Workers: 1, Expected: 1, JobNodes: 1, Models: append(models.All(), probe()), Version: "test",
+		Timing: patientTiming(),
 	}
 	if testing.Verbose() {
 		c.Log, c.Level = slog.NewTextHandler(logWriter{t, name}, &slog.HandlerOptions{Level: slog.LevelInfo}), slog.LevelInfo
@@ -54,6 +56,14 @@ func testNode(t testing.TB, name string, change func(*Config)) *Node {
 		}
 	})
 	return n
+}
+
+// patientTiming lets a node wait for a busy disk. A node that gives up ends the process, and with it
+// all tests.
+func patientTiming() cluster.Timing {
+	timing := cluster.Loopback()
+	timing.WriteLimit = 30 * time.Second
+	return timing
 }
 
 // clusterName keeps tests apart. Nodes go on calling the address of a lost one, whose port a node of
@@ -121,9 +131,7 @@ func file(t testing.TB, text string) string {
 // submit submits a scenario, and returns the job's ID.
 func submit(t testing.TB, c *api.Client, path string, spec control.Spec) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	job, err := c.Submit(ctx, api.Submission{Name: "s.yaml", Bundle: packed(t, path), Spec: spec})
+	job, err := c.Submit(patient(t), api.Submission{Name: "s.yaml", Bundle: packed(t, path), Spec: spec})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -143,10 +151,8 @@ func packed(t testing.TB, path string) []byte {
 // waitForEnd follows a job to its end.
 func waitForEnd(t testing.TB, c *api.Client, job string) api.Progress {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
 	var last api.Progress
-	if err := c.Watch(ctx, job, func(p api.Progress) error { last = p; return nil }); err != nil {
+	if err := c.Watch(patient(t), job, func(p api.Progress) error { last = p; return nil }); err != nil {
 		t.Fatalf("%s: %v, last %+v", job, err, last)
 	}
 	return last
@@ -368,17 +374,15 @@ func TestSubmissionsThatCannotRun(t *testing.T) {
 	}
 }
 
-// reach waits until a job has reached a simulated time.
+// reach waits until a job has reached a simulated time, and the log shows that it has started.
 func reach(t testing.TB, c *api.Client, job string, at sim.Time) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
 	there := errors.New("there")
-	err := c.Watch(ctx, job, func(p api.Progress) error {
+	err := c.Watch(patient(t), job, func(p api.Progress) error {
 		if p.Phase.Ended() {
 			return fmt.Errorf("it has ended: %+v", p)
 		}
-		if p.Now >= at {
+		if p.Now >= at && p.Phase != control.Initialising {
 			return there
 		}
 		return nil
@@ -396,7 +400,7 @@ func TestLeaderChangesKeepResults(t *testing.T) {
 	path, want := undisturbed(t)
 	nodes := testCluster(t, 3, nil)
 	c := client(t, nodes[0])
-	job := submit(t, c, path, control.Spec{Regions: 6})
+	job := submit(t, c, path, control.Spec{Regions: 6, Pace: realTime})
 	for i := range 4 {
 		reach(t, c, job, sim.Time(sim.Duration(i+1)*sim.Second))
 		for _, n := range nodes {
@@ -408,10 +412,7 @@ func TestLeaderChangesKeepResults(t *testing.T) {
 			}
 		}
 	}
-	if p := waitForEnd(t, c, job); p.Phase != control.Done {
-		t.Fatalf("%+v", p)
-	}
-	same(t, fetch(t, c, job), want)
+	finishes(t, c, job, want)
 	took := uint64(0)
 	for _, n := range nodes {
 		took += n.loop.published.Load().coordCounts.Takeovers
@@ -427,22 +428,15 @@ func TestPauseResumeStop(t *testing.T) {
 	nodes := testCluster(t, 2, func(c *Config) { c.Control.Horizon = patience })
 	c := client(t, nodes[0])
 	path, want := undisturbed(t)
-	job := submit(t, c, path, control.Spec{})
-	reach(t, c, job, sim.Time(sim.Second))
-	if err := c.Move(t.Context(), job, control.Paused); err != nil {
-		t.Fatal(err)
-	}
-	if err := c.Move(t.Context(), job, control.Running); err != nil {
-		t.Fatal(err)
-	}
-	if p := waitForEnd(t, c, job); p.Phase != control.Done {
-		t.Fatalf("%+v", p)
-	}
-	same(t, fetch(t, c, job), want)
+	job := pausedJob(t, c, path, control.Spec{})
+	moveJob(t, c, job, control.Running)
+	finishes(t, c, job, want)
 
 	first := submit(t, c, file(t, strings.ReplaceAll(slowly, "20 s", "10000 d")), control.Spec{})
 	second := submit(t, c, path, control.Spec{})
 	reach(t, c, first, sim.Time(sim.Second))
+	moveJob(t, c, first, control.Paused) // this job has no pace
+	moveJob(t, c, first, control.Running)
 	if err := c.Move(t.Context(), second, control.Stopping); err != nil {
 		t.Fatal(err)
 	}
@@ -476,17 +470,12 @@ func TestShutdownOfAMember(t *testing.T) {
 	nodes := testCluster(t, 3, nil)
 	c := client(t, nodes[0])
 	path, want := undisturbed(t)
-	job := submit(t, c, path, control.Spec{})
+	job := submit(t, c, path, control.Spec{Pace: realTime})
 	reach(t, c, job, sim.Time(sim.Second))
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	if err := nodes[2].Shutdown(ctx); err != nil {
+	if err := nodes[2].Shutdown(patient(t)); err != nil {
 		t.Error(err)
 	}
-	if p := waitForEnd(t, c, job); p.Phase != control.Done {
-		t.Errorf("%+v", p)
-	}
-	same(t, fetch(t, c, job), want)
+	finishes(t, c, job, want)
 }
 
 // A job that takes checkpoints survives the loss of any member, including the recorder and the
@@ -501,14 +490,12 @@ func TestRecoveryAfterAnyMemberIsLost(t *testing.T) {
 			nodes := testCluster(t, 3, func(c *Config) { c.Control.LostAfter = 300 * time.Millisecond })
 			rest := slices.Delete(slices.Clone(nodes), lost, lost+1)
 			c := client(t, rest[0])
-			job := submit(t, c, path, control.Spec{Set: []string{"params.pause=8000"}, Checkpoints: control.Checkpoints{EverySim: sim.Second}})
+			job := submit(t, c, path, slower(8000))
 			committed(t, rest[0], job, 2)
 			if err := nodes[lost].Close(); err != nil {
 				t.Error(err)
 			}
-			if p := waitForEnd(t, c, job); p.Phase != control.Done {
-				t.Fatalf("%+v", p)
-			}
+			runToEnd(t, c, job)
 			j := rest[0].machine.state.Load().Job(job)
 			if j.Recoveries != 1 || j.Restore == nil || j.Restore.Number < 2 {
 				t.Errorf("%d recoveries, from %+v", j.Recoveries, j.Restore)

@@ -94,7 +94,8 @@ func (g *gatedSweep) check(err error) {
 	}
 }
 
-// advance admits runs until a node's replicated state has more rows.
+// advance admits runs until a node's replicated state has more rows. It does so ever more slowly, so
+// that the sweep does not end while the rows wait for a busy disk.
 func (g *gatedSweep) advance(n *Node) {
 	batches := func() int {
 		if job := n.machine.state.Load().Job(g.job.ID); job != nil {
@@ -103,10 +104,13 @@ func (g *gatedSweep) advance(n *Node) {
 		return 0
 	}
 	before := batches()
+	pause := 100 * time.Millisecond
+	var next time.Time
 	eventually(g.T, "rows in the log", func() bool {
-		if left, _ := os.ReadDir(g.tickets); len(left) == 0 {
+		if left, _ := os.ReadDir(g.tickets); len(left) == 0 && time.Now().After(next) {
 			g.check(os.Mkdir(filepath.Join(g.tickets, rand.Text()), 0o700))
-			time.Sleep(100 * time.Millisecond)
+			next = time.Now().Add(pause)
+			pause += pause / 2
 		}
 		return batches() > before
 	})
