@@ -43,8 +43,8 @@ func TestHabitsAreAnsweredWithWhatToWrite(t *testing.T) {
 		"{on: start, do: move.speed = 3 m/s}":             "call set_speed(...) instead",
 		"{on: start, do: self.n += 1}":                    "write n without self",
 		"{on: start, if: gap > 0 m, do: pass}":            "write params.gap",
-		"{every: params.gap, do: pass}":                   "expected a duration, not a length",
-		"{at: 5 m, do: pass}":                             "expected a duration, not a length",
+		"{every: params.gap, do: pass}":                   "expected a duration, not a length; m means metres here",
+		"{at: 5 m, do: pass}":                             "expected a duration, not a length; m means metres here",
 		"{at: 1 s, do: move.set_speed(n * 1 kt); n += 1}": "must be known before the run",
 	} {
 		single(t, "{vars: {n: 0}, parts: {move: {is: mover, speed: 1 kt}}, rules: ["+rule+"]}", "params: {gap: 5 m}").Refused(want)

@@ -259,6 +259,8 @@ func (u *unit) fit(e *Expr, want Want, at Place) *Expr {
 		help = fmt.Sprintf("give it a unit, as in %q", to.Dim.Example())
 	case got.Kind == Number && to == Type{Kind: Number}:
 		help = "divide it by its unit, or add a unit to the other value, such as a variable's initial value"
+	case got.Kind == Number && got.Dim.Unit() == "m" && to.Dim.Unit() == "s":
+		help = "m means metres here, so write minutes as min"
 	case got.Kind == Number && to.Kind == Number:
 		help = "check the units"
 	case to.Kind == Bool && got.Kind != Object:
