@@ -98,8 +98,16 @@ func (e *Env) check(ctx context.Context, f *RunFlags, list, format string) error
 	for _, w := range out.Warnings {
 		fmt.Fprintln(e.Stderr, "warning:", w)
 	}
-	return e.Printf("ok: %s events are the same in %s regions and after resumes; digest %s\n",
-		summary.Group(out.Events), strings.ReplaceAll(strings.Trim(fmt.Sprint(out.Regions), "[]"), " ", ", "), out.Digest)
+	return e.Printf("ok: %s events are the same in %s and after resumes; digest %s\n",
+		summary.Group(out.Events), describeCompared(out.Regions), out.Digest)
+}
+
+// describeCompared names the runs that had these numbers of regions.
+func describeCompared(regions []int) string {
+	if slices.Equal(regions, []int{1, 1}) {
+		return "two runs in one region"
+	}
+	return strings.ReplaceAll(strings.Trim(fmt.Sprint(regions), "[]"), " ", ", ") + " regions"
 }
 
 func regionsToCompare(list string, p *sim.Program) (regions []int, err error) {

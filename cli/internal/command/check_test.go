@@ -55,3 +55,11 @@ func TestCheckFindsAVariableThatHandlersShare(t *testing.T) {
 		t.Errorf("exit %d: %s%s", code, &stdout, &stderr)
 	}
 }
+
+func TestCheckWithoutLookaheadComparesTwoRunsInOneRegion(t *testing.T) {
+	t.Parallel()
+	r := simnode(t.Context(), "check", "emergency", "--end", "1d", "--set", "warm_up=0s")
+	if r.code != Done || !strings.Contains(r.stdout, "the same in two runs in one region") {
+		t.Errorf("%+v", r)
+	}
+}

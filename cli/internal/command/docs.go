@@ -97,7 +97,7 @@ func (e *Env) serveManual(ctx context.Context, manual *site.Site, address string
 	defer context.AfterFunc(ctx, func() { server.Close() })()
 	start.Scheme = "http"
 	start.Host = listener.Addr().String()
-	fmt.Fprintf(e.Stderr, "manual: %s\nit stays open until Ctrl-C; without a browser, use --print\n", &start)
+	fmt.Fprintf(e.Stderr, "manual: %s\nit stays open until Ctrl-C; the search needs a browser, but --print PAGE does not\n", &start)
 	if e.onTerminal() {
 		openBrowser(start.String())
 	}
