@@ -15,7 +15,7 @@ type Map struct {
 	Frames         []Frame
 	// Shown is the index of the frame that is shown at first.
 	Shown int
-	// Bare says that the map shows no values. The page opens with it only for want of anything else.
+	// Bare says that the map shows no values. The page opens with it only if it has no other picture.
 	Bare bool
 }
 
