@@ -1,6 +1,8 @@
 package server
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -35,11 +37,32 @@ func allVote(t testing.TB, nodes ...*Node) {
 	}
 }
 
+// isTemporaryRefusal reports whether a drain was refused for a reason that a busy machine can cause:
+// an election, or a voter that gossip takes for dead.
+func isTemporaryRefusal(err error) bool {
+	refusal, ok := errors.AsType[*api.Error](err)
+	return ok && (refusal.Kind == api.Unavailable ||
+		strings.Contains(refusal.Text, "would have no majority") ||
+		strings.Contains(refusal.Text, "has no coordinator"))
+}
+
+// drainCall is Client.Drain or Client.Remove.
+type drainCall func(ctx context.Context, node string, see func(step string)) error
+
+// askUntilDecided repeats a call after a temporary refusal, as an operator would.
+func askUntilDecided(t testing.TB, call drainCall, node string) (err error) {
+	poll(func() bool {
+		err = call(patient(t), node, func(string) {})
+		return !isTemporaryRefusal(err)
+	})
+	return err
+}
+
 // drainNode drains a node and shuts it down, as the commands do.
 func drainNode(t testing.TB, c *api.Client, n *Node) {
 	t.Helper()
 	ended := shutDownWhenDrained(t, n)
-	if err := c.Drain(patient(t), n.Name(), func(string) {}); err != nil {
+	if err := askUntilDecided(t, c.Drain, n.Name()); err != nil {
 		t.Fatalf("drain %s: %v", n.Name(), err)
 	}
 	ended()
@@ -66,7 +89,12 @@ func shutDownWhenDrained(t testing.TB, n *Node) (wait func()) {
 
 func drainRefused(t *testing.T, c *api.Client, node, want string) {
 	t.Helper()
-	if err := c.Drain(patient(t), node, func(string) {}); err == nil || !strings.Contains(err.Error(), want) {
+	var err error
+	poll(func() bool {
+		err = c.Drain(patient(t), node, func(string) {})
+		return !isTemporaryRefusal(err) || strings.Contains(err.Error(), want)
+	})
+	if err == nil || !strings.Contains(err.Error(), want) {
 		t.Fatalf("drain %s: got %v, want %q", node, err, want)
 	}
 }

@@ -40,7 +40,7 @@ func TestRemovalShrinksTheCluster(t *testing.T) {
 	queued := submit(t, c, path, control.Spec{})
 	for _, n := range nodes[:2] { // the first leads, and has recorded the finished job
 		ended := shutDownWhenDrained(t, n)
-		if err := c.Remove(patient(t), n.Name(), func(string) {}); err != nil {
+		if err := askUntilDecided(t, c.Remove, n.Name()); err != nil {
 			t.Fatal(err)
 		}
 		if ended(); !staysOut(n.config) {

@@ -3,7 +3,6 @@ package server
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -184,7 +183,8 @@ func (n *Node) demandOn(state *control.State, job *control.Job) string {
 // after losing a node. If the command is not committed, the job stays active and the caller tries
 // again.
 func (n *Node) suspendOverdue(job *control.Job, reason string) {
-	ctx, cancel := context.WithTimeout(n.ctx, proposeTimeout)
+	// Nothing repeats the note, so both commands must outlast an election on busy disks.
+	ctx, cancel := context.WithTimeout(n.ctx, n.config.OrderFor)
 	defer cancel()
 	move := &control.Move{Job: job.ID, To: control.Suspended, Epoch: job.Epoch, Overdue: true}
 	if n.commitCommand(ctx, control.Command{Move: move}) != nil {
@@ -192,7 +192,9 @@ func (n *Node) suspendOverdue(job *control.Job, reason string) {
 	}
 	n.log.Warn(reason, "job", job.ID)
 	note := &control.NoteStop{Job: job.ID, Text: stopNote("suspended without a final checkpoint: %s", reason)}
-	n.commandQueue.put(control.Command{Key: rand.Text(), NoteStop: note})
+	if err := n.commitCommand(ctx, control.Command{NoteStop: note}); err != nil {
+		n.log.Warn("the job's status will not show this suspension", "job", job.ID, "error", err)
+	}
 }
 
 // abort fails a job without waiting for its members, and keeps its checkpoints. If the log does not
