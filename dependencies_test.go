@@ -39,7 +39,7 @@ func TestModelsAndTheirTestsLinkNothingHeavy(t *testing.T) {
 	tier.Full(t)
 	const (
 		archives = cloud + `|simnode/(archive|saved)$`
-		extras   = kubernetes + `|simnode/(chaos|internal/gateway/(hla|dis))(/|$)|simnode/simnode$`
+		extras   = kubernetes + `|simnode/(chaos|cli/internal/gateway/(hla|dis))(/|$)|simnode/simnode$`
 	)
 	for pkg, pattern := range map[string]string{
 		"./simtest":        archives + "|" + extras,

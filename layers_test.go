@@ -17,40 +17,38 @@ const module = "github.com/simnode/simnode/"
 // layers lists the packages from the bottom up. A package may
 // import packages on earlier lines and, on its own line, only packages under the same entry.
 const layers = `
-internal/base/tier internal/base/annex internal/base/condition internal/base/declared internal/base/stray internal/base/atomicfile internal/base/bytesize internal/base/numeral internal/base/spoken internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest internal/base/disksort internal/base/wait internal/base/resultpath internal/base/timeheap internal/base/parallel internal/compat/ruleset
-internal/base/tagcheck internal/base/callsite internal/base/units internal/reading/flaw internal/reading/filetype internal/base/oserror internal/base/fileurl internal/base/block
+internal/base/tier internal/base/annex internal/base/condition internal/base/declared internal/base/stray internal/base/atomicfile internal/base/bytesize internal/base/numeral internal/base/spoken internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest internal/base/wait internal/base/resultpath internal/base/timeheap internal/base/parallel internal/compat/ruleset
+internal/base/callsite internal/base/units internal/reading/flaw internal/reading/filetype internal/base/oserror internal/base/fileurl internal/base/block
 usage limits internal/base/filelock watchdog internal/recovery/stuck hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/alarm internal/base/profile internal/base/cputime
-internal/reading/asciigrid internal/reading/geotiff internal/reading/csvtext stats picture k8s/image internal/outdir/asrun internal/outdir/dataset
-internal/recovery/oom internal/outdir/inputs internal/geo/crs internal/geo/sidefiles internal/base/undo
+internal/reading/asciigrid internal/reading/csvtext stats picture k8s/image internal/outdir/asrun internal/outdir/dataset
+internal/outdir/inputs internal/geo/crs internal/geo/sidefiles
 sim/internal/codec internal/geo/raster
 sim
 internal/rules/analysis internal/recovery/arithmetic internal/geo/relief internal/spans internal/titles internal/compat
 internal/live/feedstate internal/live/journal internal/orbit internal/reading/quantity spatial design internal/geo/osm internal/geo/netdraw internal/geo/places internal/geo/worldmap internal/rules/script internal/rules/manual internal/sizing/footprint
-internal/reading/timetable internal/recovery/schema internal/edit/rename partition internal/geo/tracks internal/geo/geodata
+internal/reading/timetable internal/recovery/schema internal/rules/rename partition internal/geo/tracks internal/geo/geodata
 internal/geo/streets
-geo swarm internal/roads
+geo swarm
 lbts loadbalance internal/live/gate
 internal/sizing/choice internal/setting
 checkpoint internal/sizing/forecast
 archive
-control cluster/link cluster/logstore cluster/certs internal/recovery/attempts
+control cluster/link cluster/logstore cluster/certs internal/run/attempts
 cluster/transport nodeloop
 cluster internal/sizing/scaling
 node/internal/eventqueue node/internal/margins node/internal/placement scenario/internal/yamltree scenario/internal/parquettext internal/reading/paramstruct
 node scenarios
 internal/geo/playback
 record scenario
-record/report k8s view participant internal/recovery/tablestore
+record/report k8s view participant internal/run/tablestore
 internal/geo/mapdraw
-summary internal/live/feed internal/live/gatekeeper platform internal/rules/platformtest internal/gateway/exchange
-models internal/recovery/compare internal/recovery/spotcheck internal/gateway/dis
-internal/gateway/hla
+summary internal/run/gatekeeper platform internal/rules/platformtest
+models internal/run/compare internal/run/spotcheck internal/rules/renametest
 api saved
 replicate k8s/client
 sweep simtest
-internal/edit internal/site internal/refpages
 session
-server internal/live/lockstep
+server
 chaos examples
 cli
 cmd examples/flock examples/embed examples/tide examples/population hosttest k8s/e2e

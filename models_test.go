@@ -13,7 +13,7 @@ import (
 // modelLibraries lists the internal packages that built-in models and parts may import. Each holds
 // algorithms or readers that a user could write too, and gives no access to the engine.
 const modelLibraries = `
-internal/base/spelling internal/geo/streets internal/geo/worldmap internal/orbit internal/roads
+internal/base/spelling internal/geo/streets internal/geo/worldmap internal/orbit
 internal/reading/filetype internal/rules/script internal/compat internal/compat/ruleset
 internal/reading/quantity internal/reading/timetable
 `
@@ -23,7 +23,7 @@ const libraryHelpers = `
 internal/base/bytesize internal/base/numeral internal/base/stray internal/base/units
 internal/geo/crs internal/geo/geodata internal/geo/netdraw internal/geo/osm internal/geo/raster
 internal/geo/sidefiles
-internal/reading/asciigrid internal/reading/csvtext internal/reading/flaw internal/reading/geotiff
+internal/reading/asciigrid internal/reading/csvtext internal/reading/flaw internal/geo/raster/internal/geotiff
 internal/rules/analysis
 `
 

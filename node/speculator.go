@@ -6,7 +6,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/exactsum"
 	"github.com/simnode/simnode/internal/base/profile"
-	"github.com/simnode/simnode/internal/base/undo"
+	"github.com/simnode/simnode/node/internal/undo"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -1,6 +1,6 @@
 package node
 
-import "github.com/simnode/simnode/internal/base/undo"
+import "github.com/simnode/simnode/node/internal/undo"
 
 // sizeSamples is roughly the maximum number of states that are sampled to estimate the mean size.
 const sizeSamples = 1024

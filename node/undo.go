@@ -5,7 +5,7 @@ import (
 	"slices"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/undo"
+	"github.com/simnode/simnode/node/internal/undo"
 	"github.com/simnode/simnode/sim"
 )
 

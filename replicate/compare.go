@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/simnode/simnode/internal/recovery/compare"
+	"github.com/simnode/simnode/internal/run/compare"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/spoken"
-	"github.com/simnode/simnode/internal/recovery/spotcheck"
-	"github.com/simnode/simnode/internal/recovery/tablestore"
+	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/internal/recovery/attempts"
+	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/recovery/spotcheck"
+	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"

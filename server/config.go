@@ -13,11 +13,11 @@ import (
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/recovery/oom"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/server/internal/oom"
 	"github.com/simnode/simnode/server/internal/settings"
 	"github.com/simnode/simnode/sim"
 )

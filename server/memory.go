@@ -9,7 +9,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/recovery/oom"
+	"github.com/simnode/simnode/server/internal/oom"
 )
 
 const (

@@ -15,7 +15,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
-	"github.com/simnode/simnode/internal/live/gatekeeper"
+	"github.com/simnode/simnode/internal/run/gatekeeper"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/participant"

@@ -12,11 +12,11 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/recovery/oom"
 	"github.com/simnode/simnode/internal/recovery/stuck"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/server/internal/oom"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 )

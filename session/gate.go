@@ -11,7 +11,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
-	"github.com/simnode/simnode/internal/live/gatekeeper"
+	"github.com/simnode/simnode/internal/run/gatekeeper"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/record"

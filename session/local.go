@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/live/gatekeeper"
+	"github.com/simnode/simnode/internal/run/gatekeeper"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/live/gate"
-	"github.com/simnode/simnode/internal/live/gatekeeper"
+	"github.com/simnode/simnode/internal/run/gatekeeper"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/record"

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/recovery/spotcheck"
+	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"

@@ -8,7 +8,7 @@ import (
 	"runtime/debug"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/recovery/spotcheck"
+	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/internal/edit"
 	"github.com/simnode/simnode/scenarios"
+	"github.com/simnode/simnode/session/internal/edit"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 	"github.com/simnode/simnode/view"

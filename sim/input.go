@@ -10,7 +10,7 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/tagcheck"
+	"github.com/simnode/simnode/sim/internal/tagcheck"
 )
 
 // InputType is the type of a field of an input.

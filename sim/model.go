@@ -8,8 +8,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/simnode/simnode/internal/base/tagcheck"
 	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/sim/internal/tagcheck"
 )
 
 // Model is a model that can be run: its description for people, its parameters and its setup.

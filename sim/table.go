@@ -8,8 +8,8 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/numeral"
-	"github.com/simnode/simnode/internal/base/tagcheck"
 	"github.com/simnode/simnode/sim/internal/codec"
+	"github.com/simnode/simnode/sim/internal/tagcheck"
 )
 
 // Table records rows of type R, a struct of numbers, booleans, times, ids, strings and byte arrays,

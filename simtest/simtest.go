@@ -9,7 +9,7 @@ package simtest
 import (
 	"testing"
 
-	"github.com/simnode/simnode/internal/recovery/compare"
+	"github.com/simnode/simnode/internal/run/compare"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

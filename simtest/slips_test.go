@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/recovery/compare"
+	"github.com/simnode/simnode/internal/run/compare"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/simtest"
 )

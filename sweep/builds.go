@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
-	"github.com/simnode/simnode/internal/recovery/spotcheck"
+	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
-	"github.com/simnode/simnode/internal/recovery/spotcheck"
+	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/recovery/spotcheck"
+	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"

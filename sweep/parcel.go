@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/recovery/tablestore"
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"

@@ -22,7 +22,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/compat/ruleset"
-	"github.com/simnode/simnode/internal/recovery/tablestore"
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/simnode/simnode/internal/recovery/spotcheck"
+	"github.com/simnode/simnode/internal/run/spotcheck"
 )
 
 // maxWarningsPerKind limits a summary's warnings about outputs and, separately, its warnings from

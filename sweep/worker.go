@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/recovery/tablestore"
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )

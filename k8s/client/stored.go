@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/recovery/attempts"
+	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/summary"
 )

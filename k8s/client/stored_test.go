@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/recovery/attempts"
+	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/stored"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/recovery/attempts"
+	"github.com/simnode/simnode/internal/run/attempts"
 )
 
 // newBackoffSpace returns a space for a test that waits while Kubernetes backs off.

@@ -1,7 +1,7 @@
 package platforms
 
 import (
-	"github.com/simnode/simnode/internal/roads"
+	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )

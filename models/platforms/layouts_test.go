@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/recovery/compare"
 	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/run/compare"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/models/platforms"

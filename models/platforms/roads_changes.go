@@ -3,7 +3,7 @@ package platforms
 import (
 	"slices"
 
-	"github.com/simnode/simnode/internal/roads"
+	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"

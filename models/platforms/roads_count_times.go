@@ -7,7 +7,7 @@ import (
 
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/reading/timetable"
-	"github.com/simnode/simnode/internal/roads"
+	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/sim"
 )
 

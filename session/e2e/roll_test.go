@@ -18,7 +18,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/live/gate"
-	"github.com/simnode/simnode/internal/live/gatekeeper"
+	"github.com/simnode/simnode/internal/run/gatekeeper"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/replicate"

@@ -1,4 +1,4 @@
-// Renaming in the page. internal/edit/rename tests which uses a new name reaches.
+// Renaming in the page. internal/rules/rename tests which uses a new name reaches.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";

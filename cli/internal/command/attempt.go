@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/simnode/simnode/internal/recovery/attempts"
+	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/server"
 	"github.com/simnode/simnode/usage"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/recovery/attempts"
+	"github.com/simnode/simnode/internal/run/attempts"
 )
 
 // batchJob starts the processes of a job as a scheduler would, with a limit of two starts.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/gateway/dis"
+	"github.com/simnode/simnode/cli/internal/gateway/dis"
 )
 
 // simulator returns a socket, and the value of --dis that sends to it.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/cli/internal/site"
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/site"
 	"github.com/simnode/simnode/usage"
 )
 

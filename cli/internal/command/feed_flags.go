@@ -17,9 +17,9 @@ import (
 	"github.com/spf13/pflag"
 	"golang.org/x/term"
 
+	"github.com/simnode/simnode/cli/internal/feed"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/live/feed"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/saved"

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/cli/internal/feed"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/live/feed"
 	"github.com/simnode/simnode/summary"
 )
 

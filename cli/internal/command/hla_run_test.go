@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/cli/internal/gateway/hla/fedpb"
+	"github.com/simnode/simnode/cli/internal/gateway/hla/fedpro"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
-	"github.com/simnode/simnode/internal/gateway/hla/fedpro"
 	"github.com/simnode/simnode/summary"
 )
 

@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
-	"github.com/simnode/simnode/internal/gateway/hla/fedpro"
-	"github.com/simnode/simnode/internal/gateway/hla/fom"
+	"github.com/simnode/simnode/cli/internal/gateway/hla/fedpb"
+	"github.com/simnode/simnode/cli/internal/gateway/hla/fedpro"
+	"github.com/simnode/simnode/cli/internal/gateway/hla/fom"
 )
 
 // hostileName would clear a terminal and forge a row.

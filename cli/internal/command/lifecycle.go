@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/simnode/simnode/internal/recovery/attempts"
+	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/summary"
 )

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/refpages"
+	"github.com/simnode/simnode/cli/internal/refpages"
 	"github.com/simnode/simnode/internal/rules/manual"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/models/platforms"

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"github.com/simnode/simnode/internal/live/lockstep"
+	"github.com/simnode/simnode/cli/internal/lockstep"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/usage"
 )

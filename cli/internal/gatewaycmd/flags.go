@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/cli/internal/command"
-	"github.com/simnode/simnode/internal/gateway/dis"
-	"github.com/simnode/simnode/internal/gateway/hla"
+	"github.com/simnode/simnode/cli/internal/gateway/dis"
+	"github.com/simnode/simnode/cli/internal/gateway/hla"
 	"github.com/simnode/simnode/usage"
 )
 

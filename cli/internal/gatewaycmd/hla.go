@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/cli/internal/command"
-	"github.com/simnode/simnode/internal/gateway/hla"
+	"github.com/simnode/simnode/cli/internal/gateway/hla"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/geo/crs"
-	"github.com/simnode/simnode/internal/reading/geotiff"
+	"github.com/simnode/simnode/internal/geo/raster/internal/geotiff"
 )
 
 // This file holds the rules before ruleset.MapUnits. Stored runs depend on them.

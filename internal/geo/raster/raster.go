@@ -18,11 +18,11 @@ import (
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/crs"
+	"github.com/simnode/simnode/internal/geo/raster/internal/geotiff"
 	"github.com/simnode/simnode/internal/geo/sidefiles"
 	"github.com/simnode/simnode/internal/reading/asciigrid"
 	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/internal/reading/flaw"
-	"github.com/simnode/simnode/internal/reading/geotiff"
 	"github.com/simnode/simnode/textfile"
 )
 

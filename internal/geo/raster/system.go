@@ -10,7 +10,7 @@ import (
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/crs"
-	"github.com/simnode/simnode/internal/reading/geotiff"
+	"github.com/simnode/simnode/internal/geo/raster/internal/geotiff"
 )
 
 // The GeoKeys that describe a system, other than the parameters of its projection.

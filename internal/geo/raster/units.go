@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/geo/crs"
+	"github.com/simnode/simnode/internal/geo/raster/internal/geotiff"
 	"github.com/simnode/simnode/internal/reading/flaw"
-	"github.com/simnode/simnode/internal/reading/geotiff"
 )
 
 // Lengths in metres.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/disksort"
+	"github.com/simnode/simnode/internal/geo/tracks/internal/disksort"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -29,8 +29,12 @@ const harmlessCode = `
 	fp
 	spatial/boxes.go spatial/candidates.go spatial/cells.go spatial/chart.go spatial/prefetch.go
 	spatial/rebuild.go spatial/sieve.go spatial/encounter.go spatial/watch.go
-	api archive checkpoint cli cluster control internal/gateway/dis internal/sizing k8s limits
+	api archive checkpoint cli cluster control internal/sizing k8s limits
 	internal/base/cputime loadbalance server view watchdog`
+
+// checkedCode lists the exceptions within harmlessCode: packages that compute a run's inputs.
+const checkedCode = `
+	cli/internal/feed cli/internal/gateway/exchange cli/internal/gateway/hla cli/internal/lockstep`
 
 // libraries covers the modules that simnode itself links. A test compares it with go.mod.
 const libraries = `
@@ -61,6 +65,9 @@ func newRoles(info *debug.BuildInfo) roles {
 		modules[m.Path] = true
 	}
 	r := roles{harmless: newPathSet(harmlessCode), libraries: newPathSet(libraries), modules: modules}
+	for name := range strings.FieldsSeq(checkedCode) {
+		r.harmless[name] = false
+	}
 	// The user's module may have the same owner as a library.
 	r.libraries[info.Main.Path] = false
 	return r

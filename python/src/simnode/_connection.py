@@ -1,4 +1,4 @@
-"""The stream to a `simnode serve` process. Package internal/live/lockstep defines the protocol."""
+"""The stream to a `simnode serve` process. Package cli/internal/lockstep defines the protocol."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Environments that one request resets or steps; see group.go in internal/live/lockstep."""
+"""Environments that one request resets or steps; see group.go in cli/internal/lockstep."""
 
 from __future__ import annotations
 

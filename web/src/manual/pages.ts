@@ -1,4 +1,4 @@
-// The pages of the manual, which internal/site puts into the script before this one.
+// The pages of the manual, which cli/internal/site puts into the script before this one.
 
 interface Manual {
   version: string;
