@@ -22,6 +22,11 @@ func TestAnIfAssignsOnlyWhatItsConditionUses(t *testing.T) {
 		"the condition does not use what the head assigns: give the assignment a line of its own")
 }
 
+// A reader should not need to recall which of the two binds more tightly.
+func TestNoConditionMixesAndWithOrWithoutBrackets(t *testing.T) {
+	eachNodeOfSource(t, hasBareAndInOr, "&& stands inside || without brackets: bracket or name it")
+}
+
 // eachNodeOfSource reports the faulty nodes of all Go files but tests.
 func eachNodeOfSource(t *testing.T, isFaulty func(ast.Node) bool, complaint string) {
 	positions := token.NewFileSet()
@@ -75,6 +80,16 @@ func assignsWithoutAsking(node ast.Node) bool {
 		return used < len(statement.Rhs)
 	}
 	return false
+}
+
+func hasBareAndInOr(node ast.Node) bool {
+	or, isBinary := node.(*ast.BinaryExpr)
+	return isBinary && or.Op == token.LOR && (isAnd(or.X) || isAnd(or.Y))
+}
+
+func isAnd(e ast.Expr) bool {
+	binary, isBinary := e.(*ast.BinaryExpr)
+	return isBinary && binary.Op == token.LAND
 }
 
 func contains(whole, part ast.Expr) bool {

@@ -398,7 +398,7 @@ func (c *Client) Results(ctx context.Context, job string) (Results, error) {
 // Unavailable.
 func isTransient(err error) bool {
 	var e *Error
-	return isUnreachable(err) || errors.As(err, &e) && e.Kind == Unavailable
+	return isUnreachable(err) || (errors.As(err, &e) && e.Kind == Unavailable)
 }
 
 // Logs calls see with each log line. If see returns an error, Logs stops and returns it.

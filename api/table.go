@@ -81,7 +81,7 @@ func (c *Client) PutTable(ctx context.Context, hash string, size int64, write fu
 		var answer tableAnswer
 		if status == http.StatusNotFound {
 			return Errorf(Conflict, "%s runs a release that does not support large tables: upgrade the nodes", node.address)
-		} else if err != nil || json.Unmarshal(text, &answer) == nil && answer.Stored {
+		} else if err != nil || (json.Unmarshal(text, &answer) == nil && answer.Stored) {
 			return err
 		}
 		return c.sendTable(ctx, url, size, write)

@@ -50,7 +50,7 @@ func refusal(status int, header http.Header, body []byte) *storeError {
 	e.status, e.code = status, said.Code
 	e.retryAfter = retryAfter(header)
 	e.transient = status == http.StatusRequestTimeout || status == http.StatusTooManyRequests ||
-		status >= http.StatusInternalServerError && status != http.StatusNotImplemented && status != http.StatusInsufficientStorage
+		(status >= http.StatusInternalServerError && status != http.StatusNotImplemented && status != http.StatusInsufficientStorage)
 	return e
 }
 

@@ -26,7 +26,7 @@ func openObjectStore(ctx context.Context, where string) (*Archive, error) {
 	}
 	shown := (&url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path}).String()
 	prefix := strings.Trim(u.Path, "/")
-	if u.Host == "" || u.User != nil || u.Fragment != "" || prefix != "" && path.Clean("/"+prefix) != "/"+prefix {
+	if u.Host == "" || u.User != nil || u.Fragment != "" || (prefix != "" && path.Clean("/"+prefix) != "/"+prefix) {
 		return nil, fmt.Errorf("archive %s: use %s, with credentials in the environment", shown, urlForm(scheme))
 	}
 	query := u.Query()

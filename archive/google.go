@@ -93,7 +93,7 @@ func (l *googleLogin) authorize(r *http.Request, _ []byte) error {
 		return credentialsError{err}
 	}
 	token, err := found.Token(r.Context())
-	if refused, ok := errors.AsType[*auth.Error](err); ok && refused.Temporary() || errors.As(err, new(*net.OpError)) {
+	if refused, ok := errors.AsType[*auth.Error](err); (ok && refused.Temporary()) || errors.As(err, new(*net.OpError)) {
 		return err // it is tried again, like a failure of the store
 	}
 	if err != nil {

@@ -54,7 +54,7 @@ func (a *Archive) Prune(ctx context.Context, last, every int) error {
 
 // keeps reports whether to keep a checkpoint. fromEnd is 1 for the newest.
 func keeps(m *checkpoint.Manifest, fromEnd, last int, every uint64) bool {
-	return fromEnd <= last || every > 0 && m.Number/every != m.Parent/every
+	return fromEnd <= last || (every > 0 && m.Number/every != m.Parent/every)
 }
 
 // pruneParts removes the increments that no kept checkpoint needs, and the temporary files of
@@ -100,7 +100,7 @@ func (a *Archive) prunePieces(ctx context.Context, kept []Checkpoint, newest Che
 	}
 	return a.removeIf(ctx, "files", func(key string) bool {
 		h, ok := parsePiece(finishedKey(key))
-		pending := h.Epoch > epoch || h.Epoch == epoch && h.To > length[h.Name]
+		pending := h.Epoch > epoch || (h.Epoch == epoch && h.To > length[h.Name])
 		return ok && !pending && !needed[key]
 	})
 }

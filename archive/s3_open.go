@@ -143,7 +143,7 @@ func (p s3Place) resolve(ctx context.Context, cfg aws.Config) (a s3Address, err 
 	dualStack := onlyIf(options.UseDualStackEndpoint == aws.DualStackEndpointStateEnabled,
 		".dualstack")
 	endpoint := cmp.Or(p.endpoint, configuredEndpoint(ctx, cfg))
-	if a.region == "" || endpoint == "" && (err != nil || strings.ContainsAny(a.region, "./@:")) {
+	if a.region == "" || (endpoint == "" && (err != nil || strings.ContainsAny(a.region, "./@:"))) {
 		return a, fmt.Errorf("the region is %q: add the bucket's region to the URL, as in ?region=eu-central-1, or set AWS_REGION",
 			a.region)
 	}
@@ -163,7 +163,7 @@ func (p s3Place) resolve(ctx context.Context, cfg aws.Config) (a s3Address, err 
 		host = "s3-accelerate" + dualStack + domain
 	}
 	u, err := url.Parse(cmp.Or(endpoint, "https://"+host))
-	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+	if err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https") {
 		return a, errors.New("the endpoint is malformed: expected https://HOST:PORT")
 	}
 	// A certificate covers only one label in front of the host.
@@ -190,7 +190,7 @@ func (p s3Place) resolve(ctx context.Context, cfg aws.Config) (a s3Address, err 
 // configuredEndpoint returns the endpoint for S3 in the environment or the profile, or "".
 func configuredEndpoint(ctx context.Context, cfg aws.Config) string {
 	ignored, _, _ := config.GetIgnoreConfiguredEndpoints(ctx, cfg.ConfigSources)
-	if ignored || os.Getenv("AWS_ENDPOINT_URL") != "" && os.Getenv("AWS_ENDPOINT_URL_S3") == "" {
+	if ignored || (os.Getenv("AWS_ENDPOINT_URL") != "" && os.Getenv("AWS_ENDPOINT_URL_S3") == "") {
 		return aws.ToString(cfg.BaseEndpoint)
 	}
 	type endpointSource interface {

@@ -15,7 +15,7 @@ type agenda struct {
 	seq  uint64
 }
 
-func (e *event) before(o *event) bool { return e.at < o.at || e.at == o.at && e.seq < o.seq }
+func (e *event) before(o *event) bool { return e.at < o.at || (e.at == o.at && e.seq < o.seq) }
 
 // add schedules an event. Events with equal times run in the order in which they were added.
 func (a *agenda) add(at time.Duration, do func()) {

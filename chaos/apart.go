@@ -48,7 +48,7 @@ func (w *world) checkLabels(job *control.Job) {
 		}
 		l, owner := job.Apart[sheet-1].Label, job.Members[job.Owner[region]]
 		available := slices.ContainsFunc(job.Members, func(member string) bool { return has(member, l) })
-		if available == slices.Contains(job.Lacking, l) || available && !has(owner, l) {
+		if available == slices.Contains(job.Lacking, l) || (available && !has(owner, l)) {
 			w.fail("region %d of %s is tied to %s and runs on %s; the job lacks %q", region, job.ID, l, owner, job.Lacking)
 		}
 	}

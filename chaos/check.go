@@ -45,7 +45,7 @@ func (w *world) checkTransition(before, after *control.State) {
 func (w *world) checkCommit(before, after *control.State) {
 	for _, job := range after.Jobs {
 		was, n := before.Job(job.ID), job.Newest()
-		if was == nil || n == nil || was.Newest() != nil && was.Newest().Number == n.Number {
+		if was == nil || n == nil || (was.Newest() != nil && was.Newest().Number == n.Number) {
 			continue
 		}
 		if old := was.Newest(); old != nil && job.Restore != nil && job.Restore.Number == n.Number && job.Epoch != was.Epoch {
@@ -183,7 +183,7 @@ func (w *world) checkModelFailure(job *control.Job, x *wanted) {
 func (w *world) checkDone(job *control.Job, x *wanted) {
 	if job.Result == nil {
 		setAside := strings.Contains(job.Reason, "without results") // checkSetAside has checked why
-		if !x.stopped || job.Epoch != 0 && !job.Away && !setAside {
+		if !x.stopped || (job.Epoch != 0 && !job.Away && !setAside) {
 			w.fail("%s is done without a result: %s", job.ID, job.Reason)
 		}
 		return
@@ -246,7 +246,7 @@ const maxUnheard = 2 * time.Second
 func (t *truth) checkNote(p *process, text string) {
 	name, rest, _ := strings.Cut(strings.TrimPrefix(text, "node "), " ")
 	m := t.w.byName(name)
-	if m < 0 || !strings.Contains(rest, "the job rolls back") || !strings.Contains(rest, "was last heard") && !strings.Contains(rest, "was never heard") {
+	if m < 0 || !strings.Contains(rest, "the job rolls back") || (!strings.Contains(rest, "was last heard") && !strings.Contains(rest, "was never heard")) {
 		return
 	}
 	now, cfg := t.w.now, &t.w.settings.config

@@ -198,7 +198,7 @@ func (s *task) runSlice() {
 		s.part.Hold(true)
 		s.woken = true
 	}
-	if s.woken || did && w.work.Bernoulli(w.settings.flush) {
+	if s.woken || (did && w.work.Bernoulli(w.settings.flush)) {
 		s.p.exec.wake()
 	}
 	if did {
@@ -250,7 +250,7 @@ func (e *executor) Release(floor sim.Time, summed bool) {
 func (e *executor) Speculate(end sim.Time) {
 	s := e.current("speculate")
 	switch {
-	case end == 0 && (!s.rounds || s.holding && e.w.mutant.says("rounds left running")):
+	case end == 0 && (!s.rounds || (s.holding && e.w.mutant.says("rounds left running"))):
 		return
 	case end > 0 && e.w.mutant.says("long rounds"):
 		end = end.Add(100 * sim.Millisecond)
@@ -288,7 +288,7 @@ func (e *executor) Hold(on bool) {
 // backlogged reports whether the backlog of the links or of the disk exceeds its limit.
 func (e *executor) backlogged() bool {
 	s := e.task
-	return e.p.loop.Outbox().Backlogged() || s != nil && len(s.pendingWrites) > e.w.settings.fullDisk
+	return e.p.loop.Outbox().Backlogged() || (s != nil && len(s.pendingWrites) > e.w.settings.fullDisk)
 }
 
 // Collect implements control.Executor.
@@ -296,7 +296,7 @@ func (e *executor) Collect() control.Collected {
 	s := e.current("collect")
 	s.woken = false
 	c := s.part.Collect()
-	c.Busy = c.Busy || s.activeSlices > 0 && !e.w.mutant.ignoresHold()
+	c.Busy = c.Busy || (s.activeSlices > 0 && !e.w.mutant.ignoresHold())
 	if c.Backlog = e.backlogged(); c.Backlog != e.backlog {
 		e.backlog, c.Changed = c.Backlog, true
 	}

@@ -48,7 +48,7 @@ func (w *world) cause(f *fault, a int) (end func()) {
 	case isolate:
 		return w.separate(func(i, j int) bool { return i == a || j == a })
 	case apart:
-		return w.separate(func(i, j int) bool { return i == a && j == f.b || i == f.b && j == a })
+		return w.separate(func(i, j int) bool { return (i == a && j == f.b) || (i == f.b && j == a) })
 	case oneWay:
 		return w.separate(func(i, j int) bool { return i == a && j == f.b })
 	case flap:
@@ -211,7 +211,7 @@ func (w *world) flap(a int, f *fault) func() {
 			heal()
 			heal = nil
 		} else {
-			heal = w.separate(func(i, j int) bool { return i == a && j == f.b || i == f.b && j == a })
+			heal = w.separate(func(i, j int) bool { return (i == a && j == f.b) || (i == f.b && j == a) })
 		}
 		w.after(f.by, change)
 	}

@@ -57,7 +57,7 @@ func (p *plan) drawLasting(r *stream, s *settings) {
 	f.a = r.n(nodes)
 	f.b = (f.a + 1 + r.n(nodes-1)) % nodes
 	// Gossip needs a third node to get around a broken link.
-	if s.roles[f.a] != control.Works && voters < 3 || f.breaksLink() && nodes < 3 {
+	if (s.roles[f.a] != control.Works && voters < 3) || (f.breaksLink() && nodes < 3) {
 		return
 	}
 	p.faults = append(p.faults, f)
@@ -110,7 +110,7 @@ func (h *host) health() control.Health {
 // doubtful lists the nodes of which a coordinator may rightly avoid one.
 func (w *world) doubtful() []string {
 	switch l := w.lasting; {
-	case l == nil || l.end == nil && w.now-l.ended > 2*maxUnheard:
+	case l == nil || (l.end == nil && w.now-l.ended > 2*maxUnheard):
 		return nil
 	case l.breaksLink():
 		return []string{nodeName(l.a), nodeName(l.b)}
@@ -172,6 +172,6 @@ func (w *world) asksForRepair() bool {
 	if job == nil || w.log.leader < 0 || w.hosts[w.log.leader].p == nil {
 		return false
 	}
-	waits := job.Phase == control.Suspending || job.Asked && job.Gate != nil
+	waits := job.Phase == control.Suspending || (job.Asked && job.Gate != nil)
 	return waits && w.hosts[w.log.leader].p.coord.Status().Unsaved != ""
 }

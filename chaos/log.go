@@ -65,7 +65,7 @@ func (l *replog) reaches(i int) bool {
 	}
 	n := 0
 	for _, v := range l.voters {
-		if v == i || l.w.net.connected(i, v) && l.w.hosts[v].storesLog() {
+		if v == i || (l.w.net.connected(i, v) && l.w.hosts[v].storesLog()) {
 			n++
 		}
 	}
@@ -106,8 +106,8 @@ func (l *replog) checkDeposed(i int) {
 		l.alone[i] = l.w.now
 	}
 	// Every majority includes a voter that knows the later term.
-	learned := deposed && (l.reaches(i) || l.leader >= 0 && l.w.net.connected(i, l.leader))
-	if learned || l.alone[i] >= 0 && l.w.now-l.alone[i] > l.w.settings.lease {
+	learned := deposed && (l.reaches(i) || (l.leader >= 0 && l.w.net.connected(i, l.leader)))
+	if learned || (l.alone[i] >= 0 && l.w.now-l.alone[i] > l.w.settings.lease) {
 		l.stepDown(i)
 	}
 }
@@ -172,7 +172,7 @@ func (l *replog) propose(i int, c control.Command) {
 	}
 	p := proposal{command: c, by: i, term: l.term, spread: len(l.voters) == 1}
 	for _, v := range l.voters {
-		p.spread = p.spread || v != i && l.w.net.connected(i, v)
+		p.spread = p.spread || (v != i && l.w.net.connected(i, v))
 	}
 	l.pending = append(l.pending, p)
 	l.w.after(l.r.exp(l.w.settings.commit), func() { l.complete(i, p.term) })

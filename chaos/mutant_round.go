@@ -31,7 +31,7 @@ func (m *Mutant) stated(frame []byte) []byte {
 	if len(frame) != size {
 		return frame
 	}
-	if frame[0] == floor && m.says("late floor") || frame[0] == edge && m.says("late edge") {
+	if (frame[0] == floor && m.says("late floor")) || (frame[0] == edge && m.says("late edge")) {
 		t := sim.Time(binary.LittleEndian.Uint64(frame[1:]))
 		binary.LittleEndian.PutUint64(frame[1:], uint64(t.Add(sim.Second)))
 	}

@@ -96,14 +96,14 @@ func (p *participant) call() {
 	if p.acknowledged < p.sent {
 		p.send(p.upTo(p.acknowledged, p.sent), p.sent)
 	}
-	if at.Ending || p.sent >= p.quits && !waits {
+	if at.Ending || (p.sent >= p.quits && !waits) {
 		p.send(gate.Change{Participant: p.name, Gone: "it has left, or was released"}, 0)
 	}
 }
 
 // userWaits reports whether a user waits for something that needs no step of a participant.
 func userWaits(job *control.Job) bool {
-	return job.Phase == control.Stopping || job.Phase == control.Suspending || job.Asked && job.Gate.Fence() > 0
+	return job.Phase == control.Stopping || job.Phase == control.Suspending || (job.Asked && job.Gate.Fence() > 0)
 }
 
 // send proposes a change after a delay, so that calls overtake one another. Each has its own key.

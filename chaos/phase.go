@@ -79,7 +79,7 @@ func (w *world) phase() (phase, bool) {
 			continue
 		}
 		writing = writing || !s.open.own
-		copying = copying || s.open.own && !s.open.copied
+		copying = copying || (s.open.own && !s.open.copied)
 		all = all && s.open.reported
 	}
 	switch {
@@ -193,7 +193,7 @@ func (w *world) snipe() {
 		if s.phase == inRestoring && now == inRunning {
 			w.forceRestore(s)
 		}
-		if s.phase != now || s.fault.saved && !saved || !w.shots.Bernoulli(0.4) {
+		if s.phase != now || (s.fault.saved && !saved) || !w.shots.Bernoulli(0.4) {
 			continue
 		}
 		w.after(0, func() { w.shoot(s) })

@@ -482,7 +482,7 @@ func (j *jobTruth) finished(s *task, at sim.Time, how control.Ending, reason str
 		return
 	}
 	for region, next := range j.eff {
-		if next < at || j.ran[region] >= at && reason != control.Uneven {
+		if next < at || (j.ran[region] >= at && reason != control.Uneven) {
 			w.fail("the run ends at %v while region %d has run up to %v and has an event at %v", at, region, j.ran[region], next)
 		}
 	}

@@ -20,7 +20,7 @@ func (j *jobTruth) beginCut(s *task, at sim.Time) {
 	}
 	w.user.noteHold(s.p) // a Hold and the cut that it allows may come in one turn
 	// Only a job that is held or fenced at a cut may cut there again, to take a checkpoint.
-	if at < j.cutAt || at == j.cutAt && !w.user.heldAt[at] && !j.wanted.hadFence(at) {
+	if at < j.cutAt || (at == j.cutAt && !w.user.heldAt[at] && !j.wanted.hadFence(at)) {
 		w.fail("%s cuts at %v after a cut at %v", s.p.boot, at, j.cutAt)
 	}
 	w.triggerAmbush()
@@ -131,7 +131,7 @@ func (t *truth) torn(h *host) {
 	n, m := len(j.job.Members), j.member(h.name)
 	from, to := false, false
 	for k, on := range j.moving {
-		from, to = from || on > 0 && k/n == m, to || on > 0 && k%n == m
+		from, to = from || (on > 0 && k/n == m), to || (on > 0 && k%n == m)
 	}
 	if from {
 		t.sources++

@@ -82,7 +82,7 @@ func (u *user) poll() {
 		if other.Cause == control.LacksNodes {
 			continue // it must resume by itself
 		}
-		if other.Phase == control.Suspended || other.Phase == control.Paused && other != job {
+		if other.Phase == control.Suspended || (other.Phase == control.Paused && other != job) {
 			u.ask(control.Command{Move: &control.Move{Job: other.ID, To: control.Running}}, nil)
 		}
 	}

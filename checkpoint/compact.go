@@ -86,7 +86,7 @@ func (s *Store) compact(floor int64) error {
 	live := s.live()
 	dead := slices.SortedFunc(maps.Keys(s.dead), increment.compare)
 	s.mu.Unlock()
-	if size, _ := s.tables(); len(dead) == 0 || floor > 0 && size-live < max(floor, live) {
+	if size, _ := s.tables(); len(dead) == 0 || (floor > 0 && size-live < max(floor, live)) {
 		return nil
 	}
 	if !s.compactMu.TryLock() {

@@ -170,12 +170,12 @@ func (p *Part) check() error {
 		return errors.New("the region list does not match its root hash")
 	}
 	for i, l := range p.Chain {
-		if l.Number >= p.Number || i > 0 && l.Number <= p.Chain[i-1].Number || l.Number == 0 {
+		if l.Number >= p.Number || (i > 0 && l.Number <= p.Chain[i-1].Number) || l.Number == 0 {
 			return errors.New("the chain is not in ascending order up to the checkpoint")
 		}
 	}
 	for i, g := range p.Regions {
-		if g.Region < 0 || g.Region > maxIndex || i > 0 && g.Region <= p.Regions[i-1].Region {
+		if g.Region < 0 || g.Region > maxIndex || (i > 0 && g.Region <= p.Regions[i-1].Region) {
 			return errors.New("the regions are not in ascending order")
 		}
 		if g.Chunks < 0 || !p.has(g.Base) {
@@ -206,12 +206,12 @@ func (m *Manifest) Check() error {
 		return fmt.Errorf("checkpoint %d: the chain must end with its own number", m.Number)
 	}
 	for i, c := range m.Chain {
-		if i > 0 && c <= m.Chain[i-1] || c == 0 {
+		if (i > 0 && c <= m.Chain[i-1]) || c == 0 {
 			return fmt.Errorf("checkpoint %d: the chain is not in ascending order at %d", m.Number, c)
 		}
 	}
 	for i, p := range m.Parts {
-		if p.Part < 0 || p.Part > maxIndex || i > 0 && p.Part <= m.Parts[i-1].Part {
+		if p.Part < 0 || p.Part > maxIndex || (i > 0 && p.Part <= m.Parts[i-1].Part) {
 			return fmt.Errorf("checkpoint %d: the parts are not in ascending order at %d", m.Number, p.Part)
 		}
 		if !slices.Contains(m.Chain, p.Base) {

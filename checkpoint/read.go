@@ -217,7 +217,7 @@ func (r *reader) chunk(it *badger.Iterator, index uint32) (err error) {
 			return r.damage(int(index), "it is missing")
 		}
 		err := it.Item().Value(func(v []byte) error {
-			if len(v) > maxPiece+chunkHeader || piece > 0 && len(v) == 0 {
+			if len(v) > maxPiece+chunkHeader || (piece > 0 && len(v) == 0) {
 				return errors.New("a piece has an invalid length")
 			}
 			r.data = append(r.data, v...)

@@ -119,7 +119,7 @@ func (s *Store) allowPart(estimate int64) error {
 // spend takes bytes from the allowance, after a trial if one is due. s.room.mu must be held.
 func (w *Writer) spend(bytes int64) error {
 	r := &w.s.room
-	if bytes > r.allowance || !r.costly && time.Since(r.triedAt) > trialLife {
+	if bytes > r.allowance || (!r.costly && time.Since(r.triedAt) > trialLife) {
 		next := min(max(r.allowance, w.spent/2), maxAllowance)
 		if err := w.s.allow(max(next, bytes), trialMargin); err != nil {
 			return err

@@ -85,7 +85,7 @@ func (s *Store) links(number uint64, part int, chain []uint64) ([]Link, error) {
 	defer s.mu.Unlock()
 	links := make([]Link, 0, len(chain))
 	for i, n := range chain {
-		if n >= number || i > 0 && n <= chain[i-1] {
+		if n >= number || (i > 0 && n <= chain[i-1]) {
 			return nil, fmt.Errorf("checkpoint %d: the chain is not in ascending order at %d", number, n)
 		}
 		p := s.parts[increment{n, part}]

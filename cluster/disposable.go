@@ -84,5 +84,5 @@ func (c *Cluster) founding(formation uint64) int {
 // disposable cluster must reckon with another one that competes for new nodes, so it waits until a
 // node can no longer yield.
 func (c *Cluster) outsider(own meta, p *peer) bool {
-	return own.bootstrapped && (foreign(own.formation, p) || c.c.Disposable != nil && !p.meta.bootstrapped)
+	return own.bootstrapped && (foreign(own.formation, p) || (c.c.Disposable != nil && !p.meta.bootstrapped))
 }

@@ -42,7 +42,7 @@ func (l logWriter) Write(b []byte) (int, error) {
 		}
 	}
 	text = strings.TrimPrefix(text, l.name+": ")
-	if l.usual(text) || l.expected != nil && l.expected(text) {
+	if l.usual(text) || (l.expected != nil && l.expected(text)) {
 		level = min(level, slog.LevelDebug)
 	}
 	if level >= slog.LevelInfo && l.throttle.recentlyLogged(stablePart(text)) {

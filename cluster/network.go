@@ -204,7 +204,7 @@ func advertised(c *Config, tcp *net.TCPAddr) (netip.AddrPort, error) {
 // reachable replaces a wildcard host, such as 0.0.0.0, with the address that other nodes use.
 func reachable(address string, own netip.Addr) string {
 	host, port, err := net.SplitHostPort(address)
-	if err != nil || host != "" && !net.ParseIP(host).IsUnspecified() {
+	if err != nil || (host != "" && !net.ParseIP(host).IsUnspecified()) {
 		return address
 	}
 	return net.JoinHostPort(own.String(), port)

@@ -67,7 +67,7 @@ func plan(v view) []change {
 	servers := slices.SortedFunc(slices.Values(v.servers), func(a, b server) int { return cmp.Compare(a.name, b.name) })
 	alive := func(name string) bool {
 		p := peers[name]
-		return name == v.self || p != nil && p.alive && p.meta.running
+		return name == v.self || (p != nil && p.alive && p.meta.running)
 	}
 	voters := 0
 	member := map[string]bool{}
@@ -99,8 +99,8 @@ func plan(v view) []change {
 		p := peers[s.name]
 		switch {
 		case p == nil && v.now.Sub(v.started) < v.gone:
-		case p == nil || !p.alive && !p.meta.leaving && v.now.Sub(p.since) >= v.gone:
-			if !s.voter || rest(s.name) && (voters > 3 || spare > 0) {
+		case p == nil || (!p.alive && !p.meta.leaving && v.now.Sub(p.since) >= v.gone):
+			if !s.voter || (rest(s.name) && (voters > 3 || spare > 0)) {
 				urgent = append(urgent, change{actRemove, s.name, fmt.Sprintf("absent for %v", v.gone), false})
 			}
 		case p.meta.leaving:

@@ -27,7 +27,7 @@ func (c *Cluster) size() int {
 	for _, s := range servers {
 		// A member that gossip does not know yet counts, since it may be restarting.
 		p := c.gossip.peer(s.name)
-		if p == nil || p.meta.role != control.Coordinates && p.meta.capacity != control.NoCapacity && !p.meta.leaving {
+		if p == nil || (p.meta.role != control.Coordinates && p.meta.capacity != control.NoCapacity && !p.meta.leaving) {
 			size++
 		}
 	}

@@ -136,7 +136,7 @@ func (r *run) updateLimit(now time.Duration) {
 
 // isBraked reports whether a pause, a suspension or a handover calls for withholding grants.
 func (r *run) isBraked() bool {
-	return r.job.Phase == Paused && !r.steered || r.job.Phase == Suspending || r.heldForHandover()
+	return (r.job.Phase == Paused && !r.steered) || r.job.Phase == Suspending || r.heldForHandover()
 }
 
 // held reports whether a run that has reached its cap must wait there because grants are withheld
@@ -314,7 +314,7 @@ func (c *Coordinator) maybeSendFloor(floor sim.Time) {
 	if r.failure != nil {
 		floor = min(floor, r.failure.Time)
 	}
-	if floor <= r.floorSent || c.clock.now-r.floorSentAt < c.floorEvery() && floor < r.fence() {
+	if floor <= r.floorSent || (c.clock.now-r.floorSentAt < c.floorEvery() && floor < r.fence()) {
 		return
 	}
 	if c.clock.now-r.releasedAt >= ReportEvery(len(r.members)) { // each member answers with a report

@@ -120,7 +120,7 @@ func (a *Agent) prepared(in Prepared) {
 // assume accepts the sender as the job's coordinator, unless its term is stale.
 func (a *Agent) assume(from string, m *Assume) {
 	s := a.assignment
-	if m.Term < s.term || m.Term == s.term && from != s.coordinator {
+	if m.Term < s.term || (m.Term == s.term && from != s.coordinator) {
 		a.counts.OldTerm++
 		return
 	}
@@ -134,7 +134,7 @@ func (a *Agent) assume(from string, m *Assume) {
 	case s.unfit != nil:
 		a.sendUnfit()
 	case s.stage == Preparing:
-	case again && s.stage == Stopped || s.stage == Finishing:
+	case (again && s.stage == Stopped) || s.stage == Finishing:
 		s.serial, s.froze = 0, true
 		a.answerFrozen()
 	case again && s.froze:
@@ -324,7 +324,7 @@ func (a *Agent) answerFull(whole bool) {
 // wrong stage, and any single grant that would not raise a bound.
 func (a *Agent) grants(m *Grants) {
 	s := a.assignment
-	if s.stage != Settled && s.stage != Going && s.stage != AtCut || m.Cut != s.cut.number || !s.cut.done || m.Serial <= s.serial {
+	if (s.stage != Settled && s.stage != Going && s.stage != AtCut) || m.Cut != s.cut.number || !s.cut.done || m.Serial <= s.serial {
 		a.counts.OldTerm++
 		return
 	}

@@ -210,7 +210,7 @@ func (d *dealer) leastLoaded(among []bool, idleFirst bool) int {
 func (d *dealer) neediest(node int) int {
 	best, shares := -1, d.shares[node]
 	for sheet, set := range d.sets {
-		if !d.suits[sheet][node] || set.Regions > 0 && d.bySheet[sheet] >= set.Regions {
+		if !d.suits[sheet][node] || (set.Regions > 0 && d.bySheet[sheet] >= set.Regions) {
 			continue
 		}
 		if best < 0 || cmp.Or(shares[sheet]-shares[best], d.bySheet[sheet]-d.bySheet[best]) < 0 {

@@ -125,7 +125,7 @@ func (s *State) Job(id string) *Job {
 
 func (s *State) upload(c *Upload) error {
 	b := s.Bundle(c.Hash)
-	if b == nil || !b.Complete && b.Size != c.Size && c.Offset == 0 {
+	if b == nil || (!b.Complete && b.Size != c.Size && c.Offset == 0) {
 		b = &Bundle{Hash: c.Hash, Size: c.Size}
 	}
 	end := c.Offset + len(c.Data)
@@ -475,7 +475,7 @@ func checkMembers(members, boots []string, owner []int, recorder int) error {
 	}
 	at := 0
 	for region, m := range owner {
-		if region == 0 && m != 0 || m != at && m != at+1 || m >= len(members) {
+		if (region == 0 && m != 0) || (m != at && m != at+1) || m >= len(members) {
 			return fmt.Errorf("region %d is owned by member %d of %d: each member must own a block of regions, in order",
 				region, m, len(members))
 		}

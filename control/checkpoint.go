@@ -213,7 +213,7 @@ func (s *Checkpoints) keep(list []Checkpoint) (kept []Checkpoint) {
 	last := cmp.Or(s.KeepLast, DefaultKeepLast)
 	for i := range list {
 		c := &list[i]
-		if i >= len(list)-last || s.KeepEvery > 0 && c.Number/s.KeepEvery > c.Parent/s.KeepEvery {
+		if i >= len(list)-last || (s.KeepEvery > 0 && c.Number/s.KeepEvery > c.Parent/s.KeepEvery) {
 			kept = append(kept, *c)
 		}
 	}
@@ -225,7 +225,7 @@ func (s *Checkpoints) check() error {
 	case s.Every < 0 || s.EverySim < 0:
 		return fmt.Errorf("checkpoints every %d ms and every %v of simulated time: intervals must be positive, or 0 for none",
 			s.Every, s.EverySim)
-	case s.MTBF < 0 || s.MTBF > 0 && s.Every == 0:
+	case s.MTBF < 0 || (s.MTBF > 0 && s.Every == 0):
 		return fmt.Errorf("checkpoints with a mean time between failures of %d ms and an initial interval of %d ms: "+
 			"both must be positive", s.MTBF, s.Every)
 	case s.KeepLast < 0 || s.KeepLast > MostKept:
@@ -396,7 +396,7 @@ func (s *State) recover(c *Recover) error {
 	j.Restore = c.Restore
 	j.Sheets, j.Lacking = c.Sheets, c.Lacking
 	// After a handover, request a checkpoint: the new members need copies of their own.
-	j.Asked = j.Asked || c.Reason == "" && c.Hop == 0 && !j.Away
+	j.Asked = j.Asked || (c.Reason == "" && c.Hop == 0 && !j.Away)
 	j.Hop = max(j.Hop, c.Hop)
 	j.Away, j.Deferred = false, false
 	if c.Reason != "" {

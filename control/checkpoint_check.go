@@ -39,7 +39,7 @@ func (c *Checkpoint) check() error {
 		return fmt.Errorf("chain of %d checkpoints: the limit is %d", len(c.Chain), MaxChain)
 	}
 	for i, n := range c.Chain {
-		if n == 0 || i > 0 && n <= c.Chain[i-1] || i == len(c.Chain)-1 && n != c.Number {
+		if n == 0 || (i > 0 && n <= c.Chain[i-1]) || (i == len(c.Chain)-1 && n != c.Number) {
 			return fmt.Errorf("the chain of checkpoint %d is %v: it must be in ascending order and end with that checkpoint",
 				c.Number, c.Chain)
 		}
@@ -70,7 +70,7 @@ func (p *CheckpointPart) check(number uint64) error {
 		return fmt.Errorf("root %.140q: expected up to 128 hexadecimal digits", p.Root)
 	}
 	for i, r := range p.Regions {
-		if r < 0 || r >= MaxRegions || i > 0 && r <= p.Regions[i-1] {
+		if r < 0 || r >= MaxRegions || (i > 0 && r <= p.Regions[i-1]) {
 			return fmt.Errorf("region %d: regions must be in ascending order, from 0 to %d", r, MaxRegions-1)
 		}
 	}
@@ -152,7 +152,7 @@ func (j *Job) checkSaved() error {
 		if err := c.check(); err != nil {
 			return err
 		}
-		if i > 0 && (c.Number <= j.Checkpoints[i-1].Number || c.Epoch < j.Checkpoints[i-1].Epoch) || c.Number > j.Begun || c.Epoch > j.Epoch || len(c.Chain) == 0 {
+		if (i > 0 && (c.Number <= j.Checkpoints[i-1].Number || c.Epoch < j.Checkpoints[i-1].Epoch)) || c.Number > j.Begun || c.Epoch > j.Epoch || len(c.Chain) == 0 {
 			return fmt.Errorf("checkpoint %d of epoch %d is out of order", c.Number, c.Epoch)
 		}
 	}

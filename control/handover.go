@@ -52,7 +52,7 @@ func (c *Coordinator) candidates() []Node {
 	if settled && len(r.job.Lacking) == 0 {
 		return nil
 	}
-	return slices.DeleteFunc(r.job.Takers(c.nodes), func(n Node) bool { return r.find(n.Name) >= 0 || settled && !r.job.supplies(n) })
+	return slices.DeleteFunc(r.job.Takers(c.nodes), func(n Node) bool { return r.find(n.Name) >= 0 || (settled && !r.job.supplies(n)) })
 }
 
 // movers returns the nodes that are to join and to leave, or none if a handover would achieve
@@ -112,7 +112,7 @@ func (r *run) handoverDue() bool {
 // heldForHandover reports whether the run must stay at its last cut because a handover's next epoch
 // will start from the checkpoint taken there.
 func (r *run) heldForHandover() bool {
-	return r.checkpoints.open != nil && r.checkpoints.open.handover || r.handover.next != nil
+	return (r.checkpoints.open != nil && r.checkpoints.open.handover) || r.handover.next != nil
 }
 
 // postponeHandover delays the next attempt at a handover, with exponential backoff. The job runs in
@@ -128,7 +128,7 @@ func (c *Coordinator) postponeHandover() {
 func (c *Coordinator) advanceHandover() bool {
 	r := c.run
 	h := &r.handover
-	if h.stored || h.next == nil && r.handoverDue() && r.heldAtStart() {
+	if h.stored || (h.next == nil && r.handoverDue() && r.heldAtStart()) {
 		h.stored = false
 		if h.next = c.planHandover(); h.next == nil {
 			c.postponeHandover()
@@ -193,7 +193,7 @@ func (c *Coordinator) exclude(i int, reason string) {
 func (j *Job) Uses(node string) bool {
 	c := j.Newest()
 	return slices.Contains(j.Members, node) ||
-		c != nil && slices.ContainsFunc(c.Parts, func(p CheckpointPart) bool { return p.HeldBy(node) })
+		(c != nil && slices.ContainsFunc(c.Parts, func(p CheckpointPart) bool { return p.HeldBy(node) }))
 }
 
 // HeldBy reports whether a node has stored the part or its copy.

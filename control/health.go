@@ -189,9 +189,9 @@ func (c *Coordinator) watchHealth() {
 // a member has set the job up, it needs the log only for the inputs of participants.
 func (c *Coordinator) holdsUp(m *member, n Node) bool {
 	r := c.run
-	needsLog := r.step == stepAssuming && m.frozen == nil || r.fence() < r.shape.End
+	needsLog := (r.step == stepAssuming && m.frozen == nil) || r.fence() < r.shape.End
 	silent := c.clock.now-m.lastHeard >= c.cfg.SilentAfter
-	return n.Faults&BrokenLink != 0 || n.Faults.Disabling() && (needsLog || silent)
+	return n.Faults&BrokenLink != 0 || (n.Faults.Disabling() && (needsLog || silent))
 }
 
 // worthReplacing reports whether a job that still advances should roll back to do without the

@@ -103,7 +103,7 @@ type Position struct {
 // Position returns the job's progress. It is much cheaper than Status.
 func (c *Coordinator) Position() Position {
 	r := c.run
-	if r == nil || r.step != stepRunning && (r.step != stepCutting || r.cut == 1 && r.job.Restore != nil) {
+	if r == nil || (r.step != stepRunning && (r.step != stepCutting || (r.cut == 1 && r.job.Restore != nil))) {
 		return Position{}
 	}
 	p := Position{Job: r.job.ID, Epoch: r.job.Epoch, Now: min(r.reached(), r.shape.End), Cut: r.cut, Cutting: r.step == stepCutting}

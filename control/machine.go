@@ -116,7 +116,7 @@ const (
 
 // ValidCapacity reports whether x can be a Node's Capacity.
 func ValidCapacity(x float64) bool {
-	return x == 0 || x == NoCapacity || x >= MinCapacity && x <= MaxCapacity
+	return x == 0 || x == NoCapacity || (x >= MinCapacity && x <= MaxCapacity)
 }
 
 // Role determines whether a node votes in Raft, owns regions, or both.

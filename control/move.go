@@ -142,19 +142,19 @@ func movable(j *Job, c *Move) bool {
 	}
 	switch c.To {
 	case Running:
-		return c.Epoch == 0 && (j.Phase == Paused || j.Phase == Suspended) || c.Epoch != 0 && c.Epoch == j.Epoch && j.Phase == Initialising
+		return (c.Epoch == 0 && (j.Phase == Paused || j.Phase == Suspended)) || (c.Epoch != 0 && c.Epoch == j.Epoch && j.Phase == Initialising)
 	case Paused:
 		return j.Phase == Running
 	case Stopping:
 		return !j.Phase.Ended() && j.Phase != Stopping
 	case Suspending:
-		resumesByItself := j.Phase == Suspending && j.Cause == Outranked || j.Cause == LacksNodes
+		resumesByItself := (j.Phase == Suspending && j.Cause == Outranked) || j.Cause == LacksNodes
 		return j.Phase == Running || j.Phase == Paused || resumesByItself
 	case Suspended:
 		if c.Overdue {
 			return j.Active() && c.Epoch == j.Epoch && (j.Phase == Suspending || j.Phase == Initialising)
 		}
-		return j.Phase == Suspending && (j.Spec.Sweep || c.Epoch != 0 && c.Epoch == j.Epoch && (len(j.Checkpoints) > 0 || j.Gate != nil))
+		return j.Phase == Suspending && (j.Spec.Sweep || (c.Epoch != 0 && c.Epoch == j.Epoch && (len(j.Checkpoints) > 0 || j.Gate != nil)))
 	}
 	return false
 }

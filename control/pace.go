@@ -43,7 +43,7 @@ func (r *run) standing() lbts.Standing {
 		Cut:    r.cap,
 		Fence:  r.fence(),
 		Events: r.handled,
-		Paused: r.steered || r.isBraked() && !r.stopping,
+		Paused: r.steered || (r.isBraked() && !r.stopping),
 		Ending: r.endingAt > 0 || r.reached() >= lbts.ClosingTime(r.shape.End),
 	}
 }

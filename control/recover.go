@@ -41,9 +41,9 @@ func (c *Coordinator) handleBroken(i int, x *Broken) {
 	reason := fmt.Sprintf("node %s cannot continue %s: %s", r.members[i].name, r.job.ID, x.Reason)
 	starting := r.solver == nil
 	// A job that has run before is not to blame if a new process cannot set it up.
-	misfit := r.newcomer(i) || c.hasWorkToKeep(r.job) && !r.proven(r.members[i])
+	misfit := r.newcomer(i) || (c.hasWorkToKeep(r.job) && !r.proven(r.members[i]))
 	switch {
-	case x.Elsewhere || starting && misfit:
+	case x.Elsewhere || (starting && misfit):
 		c.exclude(i, reason)
 	case starting:
 		c.giveUp(reason)
@@ -289,7 +289,7 @@ func chooseCheckpoint(job *Job, able []Node, damaged []Damage, wait holderWait) 
 		if missing == nil {
 			return from, r, nil
 		}
-		if first == nil || first.permanent && !missing.permanent {
+		if first == nil || (first.permanent && !missing.permanent) {
 			first = missing
 		}
 		if !missing.permanent && wait.older {

@@ -161,7 +161,7 @@ func (c *Coordinator) advanceCheckpoint() {
 	r := c.run
 	s := &r.checkpoints
 	o := s.open
-	if o == nil || r.step != stepRunning && r.step != stepCutting {
+	if o == nil || (r.step != stepRunning && r.step != stepCutting) {
 		return
 	}
 	if r.job.lastCommitted() >= o.number {
@@ -272,7 +272,7 @@ func (c *Coordinator) inheritCheckpoint() {
 // needless. If so, it also proposes the phase Suspended.
 func (c *Coordinator) suspended() bool {
 	r := c.run
-	if r.job.Phase != Suspending || r.checkpoints.final == 0 && !r.heldAtStart() {
+	if r.job.Phase != Suspending || (r.checkpoints.final == 0 && !r.heldAtStart()) {
 		return false
 	}
 	c.propose(fmt.Sprintf("suspended/%s/%d", r.job.ID, r.job.Epoch), Command{Move: &Move{Job: r.job.ID, To: Suspended, Epoch: r.job.Epoch}})

@@ -32,7 +32,7 @@ func (s *State) sweep(c *Sweep) error {
 		return err
 	}
 	first := s.Current()
-	if !j.Spec.Sweep || (first == nil || first.ID != j.ID) && (j.Phase != Stopping || len(c.Rows) == 0) {
+	if !j.Spec.Sweep || ((first == nil || first.ID != j.ID) && (j.Phase != Stopping || len(c.Rows) == 0)) {
 		return fmt.Errorf("%s is not the current sweep", j.ID)
 	}
 	size := len(c.Rows)

@@ -108,13 +108,13 @@ func (c *Coordinator) endTurn(job *Job) {
 	// A suspension that cannot store its checkpoint must not outlast the time limit.
 	hindered := c.run != nil && (c.abandoned.why != "" || c.run.rollback.lacks != "")
 	switch {
-	case job.Phase == Stopping || job.Phase == Suspending && !hindered:
+	case job.Phase == Stopping || (job.Phase == Suspending && !hindered):
 		return
 	case limit > 0 && spent >= limit:
 		move.To, move.Cause = Stopping, OutOfTime
 	case job.Phase == Running && outranked:
 		move.Cause, move.By = Outranked, t.next.ID
-	case job.Phase == Paused && (outranked || t.next != nil && now-t.busy >= c.cfg.PauseLimit):
+	case job.Phase == Paused && (outranked || (t.next != nil && now-t.busy >= c.cfg.PauseLimit)):
 		move.Cause, move.By = LeftPaused, t.next.ID
 	default:
 		return

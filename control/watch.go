@@ -42,7 +42,7 @@ func (c *Coordinator) watchMember(i int) {
 	if m.lost {
 		return
 	}
-	if silent >= c.cfg.GoneAfter || silent >= c.cfg.LostAfter && c.dead(m) {
+	if silent >= c.cfg.GoneAfter || (silent >= c.cfg.LostAfter && c.dead(m)) {
 		c.lose(i, c.lossReason(m, silent))
 		return
 	}

@@ -80,7 +80,7 @@ func (c *Coordinator) moveWindow() {
 	}
 	floor, last := r.solver.Floor(), w.end
 	end := min(floor.Add(width), r.limit)
-	if end <= max(last, floor) || end < min(r.cap, r.fence()) && end-last < (last-floor)/2 {
+	if end <= max(last, floor) || (end < min(r.cap, r.fence()) && end-last < (last-floor)/2) {
 		return
 	}
 	// If the floor has jumped over a whole window, events are too far apart for promises.

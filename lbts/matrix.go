@@ -204,7 +204,7 @@ func (m *Matrix) shortenTo(to int, least sim.Duration, done, open []bool) (rows 
 		open[k] = false
 		for from, d := range m.d[k*m.n : (k+1)*m.n] {
 			// Neither is negative, so the sum fits a uint64.
-			if sum := uint64(d) + uint64(last); sum < uint64(row[from]) || sum == uint64(row[from]) && done[k] {
+			if sum := uint64(d) + uint64(last); sum < uint64(row[from]) || (sum == uint64(row[from]) && done[k]) {
 				row[from], open[from] = sim.Duration(sum), !done[k]
 			}
 		}

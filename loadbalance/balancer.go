@@ -200,7 +200,7 @@ func (b *Balancer) Due(now time.Duration, t sim.Time) bool {
 		return b.policy.Every == 0 || t >= b.Next(b.planned)
 	}
 	follows := b.policy.Mode == Auto && b.follow > 0 && t.Sub(b.planned) >= b.window
-	return b.Urgent() || follows && b.averted*float64(now-b.plannedWall) >= float64(b.threshold)/payback
+	return b.Urgent() || (follows && b.averted*float64(now-b.plannedWall) >= float64(b.threshold)/payback)
 }
 
 // Plan returns a better map than m, or nil. It takes each region's counters and samples at a cut at
@@ -217,7 +217,7 @@ func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counter
 		return back
 	}
 	c := b.shift(m, points)
-	if c != nil && (b.needsTrial() || b.mayTry() && b.isDispersing(m, points)) {
+	if c != nil && (b.needsTrial() || (b.mayTry() && b.isDispersing(m, points))) {
 		b.trial = trial{tested: c.Map, promised: b.gain(m, c.Map, points), began: now}
 		b.meter.restart(now, counters)
 		b.wasted = b.threshold // the next reading with any waste ends the trial
@@ -290,7 +290,7 @@ func (b *Balancer) pays(m *partition.Map, gain, moved float64) bool {
 	if weighsWork(b.policy.By) && gain < chance {
 		return false
 	}
-	if gain < leastGain || b.margin == 0 && m.Version() == 1 && gain < leastFirstGain {
+	if gain < leastGain || (b.margin == 0 && m.Version() == 1 && gain < leastFirstGain) {
 		return false
 	}
 	rest := b.wallFor(b.end.Sub(b.planned))

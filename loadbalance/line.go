@@ -117,7 +117,7 @@ func (l *line) gaps(yield func(x, below float64) bool) {
 func (l *line) nearest(goal, start float64) (best, miss float64) {
 	miss = math.Inf(1)
 	for x, below := range l.gaps {
-		if off := math.Abs(below - goal); off < miss || off == miss && math.Abs(x-start) < math.Abs(best-start) {
+		if off := math.Abs(below - goal); off < miss || (off == miss && math.Abs(x-start) < math.Abs(best-start)) {
 			best, miss = x, off
 		}
 		if below-goal > miss {

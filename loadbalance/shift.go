@@ -136,7 +136,7 @@ func (s *shifter) plan(points []Point) *Change {
 		}
 	}
 	c.Before, c.After = s.largest(before), s.largest(after)
-	if !differs || c.After > 1+tolerance && s.squares(after) >= s.squares(before) {
+	if !differs || (c.After > 1+tolerance && s.squares(after) >= s.squares(before)) {
 		return nil
 	}
 	return c
@@ -201,7 +201,7 @@ func (s *shifter) place(split partition.Split, points []Point, box sim.Box, lowe
 	has := l.below(split.At)
 	inside := l.from < split.At && split.At < l.to
 	least, most := total-(1+tolerance)*s.mean*upper, (1+tolerance)*s.mean*lower
-	if inside && (lower+upper == 0 || least <= has && has <= most) {
+	if inside && (lower+upper == 0 || (least <= has && has <= most)) {
 		split.At = l.fewestTies(split.At, least, most)
 		return split
 	}
@@ -215,7 +215,7 @@ func (s *shifter) place(split partition.Split, points []Point, box sim.Box, lowe
 	}
 	// If the load lies along the split, or the box is too thin, split across another axis instead.
 	for axis := range s.m.Axes() {
-		if axis == split.Axis || miss <= 2*tolerance*total || !s.changeAxis && !math.IsInf(miss, 1) {
+		if axis == split.Axis || miss <= 2*tolerance*total || (!s.changeAxis && !math.IsInf(miss, 1)) {
 			continue
 		}
 		turned := partition.Split{Axis: axis, Lower: split.Lower}

@@ -76,7 +76,7 @@ type chooser struct {
 // are likely to be almost empty starts with the number for speculation or, if it is small, in one
 // region. That saves a change.
 func (o Options) startingFor(p *sim.Program) Options {
-	likely := o.Sync == lbts.Speculative || o.Sync == lbts.Auto && choice.IsLikelySparse(p)
+	likely := o.Sync == lbts.Speculative || (o.Sync == lbts.Auto && choice.IsLikelySparse(p))
 	if o.ChooseRegions && o.Workers > 1 && likely {
 		o.Regions = choice.SpeculativeRegions(p, o.Regions, o.Workers)
 		if o.Sync == lbts.Auto && o.Restore == nil && len(p.EntityKind) < choice.SmallSize {
@@ -110,7 +110,7 @@ func newChooser(p *sim.Program, o Options) *chooser {
 		ch.CopiesMuch, ch.Memory = true, uint64(limits.Memory())
 	}
 	ch.quiet = ch.Chooser
-	if o.Regions == 1 || o.Sync == lbts.Speculative || ch.fixedRegions && !ch.MaySpeculate {
+	if o.Regions == 1 || o.Sync == lbts.Speculative || (ch.fixedRegions && !ch.MaySpeculate) {
 		return nil
 	}
 	if o.ChooseRegions {
@@ -268,7 +268,7 @@ func (w *world) changeCost() uint64 {
 // that is being written delays that, since it reads the regions.
 func (c *localRun) isChangeDue() bool {
 	s := c.saver
-	return c.chooser != nil && c.chooser.wanted > 0 && (s == nil || !s.saving && s.taken == nil)
+	return c.chooser != nil && c.chooser.wanted > 0 && (s == nil || (!s.saving && s.taken == nil))
 }
 
 // complete adds to an outcome what the run did in earlier regions. Their load is divided evenly

@@ -6,7 +6,7 @@ import "github.com/simnode/simnode/internal/sizing/choice"
 
 // readSupply takes a reading. free is Options.FreeProcessors.
 func (c *localRun) readSupply(free func() (float64, bool)) {
-	if free == nil || c.workers == 1 && c.chooser == nil {
+	if free == nil || (c.workers == 1 && c.chooser == nil) {
 		return
 	}
 	processors, known := free()

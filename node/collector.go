@@ -359,7 +359,7 @@ func (b *batchMerger) siftDown(i int) {
 }
 
 func (b *batchMerger) less(x, y *mergeHead) bool {
-	return x.time < y.time || x.time == y.time && b.lessAtOneTime(x, y)
+	return x.time < y.time || (x.time == y.time && b.lessAtOneTime(x, y))
 }
 
 func (b *batchMerger) lessAtOneTime(x, y *mergeHead) bool {

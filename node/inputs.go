@@ -145,7 +145,7 @@ type lensState struct {
 // Await waits until the run has reached t or is ending, or ctx is done, and says how far the run
 // has come. It returns without delay for the fence, and within a tenth of a second for other times.
 func (l *Lens) Await(ctx context.Context, t sim.Time) Arrival {
-	s, _ := l.state.Await(ctx, func(s lensState) bool { return s.attached && s.Now >= t || s.Ending })
+	s, _ := l.state.Await(ctx, func(s lensState) bool { return (s.attached && s.Now >= t) || s.Ending })
 	return s.Arrival
 }
 

@@ -144,7 +144,7 @@ func (c *scheduler) Look(q Question) (a *Answer, err error) {
 			a, err = nil, fmt.Errorf("%w: %v", ErrStyle, v)
 		}
 	}()
-	for c.running+c.reserved > 0 || c.captureBlocked && !c.over {
+	for c.running+c.reserved > 0 || (c.captureBlocked && !c.over) {
 		c.sleep()
 	}
 	if c.captureBlocked {
@@ -289,5 +289,5 @@ func (r inspector) awaits(at place) bool {
 		return false
 	}
 	e := r.ents.at(at.slot())
-	return e.gen == at.gen() || r.failure != nil && r.failure.Entity == e.id && e.gen == (at.gen()+1)&genMask
+	return e.gen == at.gen() || (r.failure != nil && r.failure.Entity == e.id && e.gen == (at.gen()+1)&genMask)
 }

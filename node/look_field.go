@@ -37,7 +37,7 @@ func strides(p *sim.Program, q *FrameQuestion) []int {
 func (f *Frame) addCells(r *region, e *entity, t sim.Time, clipped bool) {
 	p, stride := r.world.prog, f.Strides[e.kind]
 	tile, block := &p.Tiles[e.id-p.FirstTile], fp.Unfused(p.Kinds[e.kind].Style.Side*float64(stride))
-	if stride == 0 || f.Density != nil || clipped && !f.reaches(tile.Centre, tile.Side+block) {
+	if stride == 0 || f.Density != nil || (clipped && !f.reaches(tile.Centre, tile.Side+block)) {
 		return
 	}
 	tile.EachSample(r.kinds[e.kind].store.At(e.state), t, stride, func(at sim.Vec, v float64) {

@@ -43,7 +43,7 @@ func (w *world) figures(selected, inSight []sim.EntityID, t sim.Time, volumes bo
 	f := &Figures{Count: len(inSight)}
 	for i, id := range slices.Concat(selected, inSight) {
 		r, slot := w.locate(id)
-		if r == nil || i >= len(selected) && f.TooMany() {
+		if r == nil || (i >= len(selected) && f.TooMany()) {
 			continue
 		}
 		x := inspector{r}.figured(slot, t, volumes && (i < len(selected) || f.Count <= maxWithVolumes))

@@ -137,7 +137,7 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 		r.ents.each(func(slot uint32, e *entity) {
 			f.Kinds[e.kind]++
 			public := v != nil && v.published(slot)
-			if q.Kinds&(1<<e.kind) == 0 || public && !v.shows(slot) || q.Published && !public {
+			if q.Kinds&(1<<e.kind) == 0 || (public && !v.shows(slot)) || (q.Published && !public) {
 				return
 			}
 			if w.prog.Kinds[e.kind].Tiles {

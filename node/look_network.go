@@ -57,7 +57,7 @@ func (w *world) arcStates(arcs [][]uint32, t sim.Time) (states ArcStates) {
 			}
 			value, broken := n.Style.Read(a, holder)
 			state := ArcState{Index: index - 1, Value: float32(value)}
-			if broken || n.Style.Closed != nil && n.Style.Closed(a, t) {
+			if broken || (n.Style.Closed != nil && n.Style.Closed(a, t)) {
 				state.Broken = 1
 			}
 			states = append(states, state)

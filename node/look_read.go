@@ -100,7 +100,7 @@ func (g *reading) add(r *region, kind uint16, shown bool, t sim.Time) {
 	g.slots = g.slots[:0]
 	for w, set := range r.ents.byKind[kind] {
 		for ; set != 0; set &= set - 1 {
-			if slot := uint32(w<<6 + bits.TrailingZeros64(set)); !shown || r.view != nil && r.view.shows(slot) {
+			if slot := uint32(w<<6 + bits.TrailingZeros64(set)); !shown || (r.view != nil && r.view.shows(slot)) {
 				g.slots = append(g.slots, slot)
 			}
 		}

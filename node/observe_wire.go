@@ -154,7 +154,7 @@ func (d *reader) observations(p *sim.Program, list []sim.Observation, done sim.T
 	for i := range list {
 		o := &list[i]
 		d.observation(o, before, len(p.Kinds))
-		valid := int(o.Series) < len(p.Series) && (o.Op <= sim.OpRow || o.Op == places.Op) || o.Series == sim.TraceSeries && o.Op <= sim.OpMove
+		valid := (int(o.Series) < len(p.Series) && (o.Op <= sim.OpRow || o.Op == places.Op)) || (o.Series == sim.TraceSeries && o.Op <= sim.OpMove)
 		switch {
 		case d.Err() != nil:
 			return

@@ -67,7 +67,7 @@ func (p *Part) eager(r *region) bool {
 	if !p.workersStarted || p.onPace.Load() {
 		return true
 	}
-	if p.running == 0 && r.queue.Width() > p.w.apart/2 || time.Since(p.granted) >= boundWait {
+	if (p.running == 0 && r.queue.Width() > p.w.apart/2) || time.Since(p.granted) >= boundWait {
 		return true
 	}
 	if p.boundTimer == nil {

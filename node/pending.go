@@ -148,7 +148,7 @@ type publicationHeap struct {
 }
 
 func (h *publicationHeap) less(a, b ref) bool {
-	return a.t < b.t || a.t == b.t && h.list[a.i].seq < h.list[b.i].seq
+	return a.t < b.t || (a.t == b.t && h.list[a.i].seq < h.list[b.i].seq)
 }
 
 // next returns the time at which the first publication becomes visible, or Never.

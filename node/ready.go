@@ -54,7 +54,7 @@ func (c *scheduler) reach(i int) (next, bound sim.Time) {
 	next = c.grants.effective(i)
 	limit := c.w.fence()
 	if c.failure != nil {
-		if r := c.w.rs[i]; next > c.failure.Time || r.failure != nil && r.stopped() {
+		if r := c.w.rs[i]; next > c.failure.Time || (r.failure != nil && r.stopped()) {
 			return sim.Never, 0
 		}
 		limit = min(limit, c.failure.Time.Add(1))

@@ -35,7 +35,7 @@ func wholeSetUp(p *sim.Program) func(sim.Keep) (*sim.Program, error) {
 // edited implements regionVisitor. It changes no region, so it needs no lock.
 func (x *restorer) edited(m *schema.Mapping, isFirst bool) error {
 	x.added.isOwn = x.added.isOwn || isFirst
-	needed := m.HasNewInitialTypes() || isFirst && m.HasNewEntities()
+	needed := m.HasNewInitialTypes() || (isFirst && m.HasNewEntities())
 	if !needed || x.added.events != nil {
 		return nil
 	}

@@ -41,7 +41,7 @@ func (w *world) samples(t sim.Time) [][]loadbalance.Sample {
 func (r *region) samples(t, since sim.Time, n int) []loadbalance.Sample {
 	active, idle := make([]uint32, 0, r.ents.len()), make([]uint32, 0, r.ents.len())
 	r.ents.each(func(slot uint32, e *entity) {
-		if e.last >= since && e.digest != 0 || r.costs.of(slot) > 0 {
+		if (e.last >= since && e.digest != 0) || r.costs.of(slot) > 0 {
 			active = append(active, slot)
 		} else {
 			idle = append(idle, slot)

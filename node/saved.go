@@ -181,7 +181,7 @@ func (s *saved) append(dst []byte, near *deltaBase) []byte {
 func (d *reader) saved(near *deltaBase, kinds kindLimits) (s saved) {
 	s.flags = d.Uint8()
 	slot := int64(near.slot) + d.Varint()
-	if slot < 0 || slot > maxSlots || s.flags&savedLive == 0 && s.flags&^savedGen != 0 {
+	if slot < 0 || slot > maxSlots || (s.flags&savedLive == 0 && s.flags&^savedGen != 0) {
 		d.fail("slot %d with mark %#x", slot, s.flags)
 	}
 	s.slot = uint32(slot)

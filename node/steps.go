@@ -157,7 +157,7 @@ func listSlots(list []lots.Entry, headers *[64]entity, first, set uint64) (n int
 func (r *region) activate() {
 	s := &r.steps
 	s.inTurn = true
-	large := len(s.turns) >= prefetchTurnsFrom || r.ents.used >= prefetchFrom || r.view != nil && r.view.scene.Large()
+	large := len(s.turns) >= prefetchTurnsFrom || r.ents.used >= prefetchFrom || (r.view != nil && r.view.scene.Large())
 	medium := r.world.hasGrid && r.ents.used >= prefetchPlacesFrom
 	for s.done < len(s.turns) && r.events < r.sliceEnd.Load() {
 		if large && uint(s.done)%turnBatch == 0 {
@@ -244,7 +244,7 @@ func (s *stepping) addFollowUp(key, seq uint64) *sim.Message {
 	i := len(s.followUps)
 	s.followUps = slices.Grow(s.followUps, 1)[:i+1]
 	list := s.followUps
-	for ; i > 0 && (list[i-1].Key < key || list[i-1].Key == key && list[i-1].Seq < seq); i-- {
+	for ; i > 0 && (list[i-1].Key < key || (list[i-1].Key == key && list[i-1].Seq < seq)); i-- {
 		list[i] = list[i-1]
 	}
 	list[i].Key, list[i].Seq = key, seq

@@ -143,7 +143,7 @@ func (d *reader) message(m *sim.Message) (blob []byte, cancelled bool) {
 	m.Key = le.Uint64(b[9:])
 	m.Seq = le.Uint64(b[17:])
 	m.Dst = le.Uint64(b[25:])
-	if m.Time < 0 || mask&^(maskWords|maskLarge|maskCancelled) != 0 || mask&maskLarge != 0 && mask&maskWords != 0 {
+	if m.Time < 0 || mask&^(maskWords|maskLarge|maskCancelled) != 0 || (mask&maskLarge != 0 && mask&maskWords != 0) {
 		d.fail("event at %v with mark %#x", m.Time, mask)
 		return nil, false
 	}

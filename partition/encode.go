@@ -70,7 +70,7 @@ func (m *Map) UnmarshalBinary(data []byte) error {
 
 func decode(data []byte) (*Map, error) {
 	stacked := bytes.HasPrefix(data, []byte(stackMagic))
-	if len(data) < headerSize || !stacked && string(data[:len(magic)]) != magic {
+	if len(data) < headerSize || (!stacked && string(data[:len(magic)]) != magic) {
 		return nil, fmt.Errorf("%d bytes do not start with a header", len(data))
 	}
 	data = data[len(magic):]
@@ -96,7 +96,7 @@ func decode(data []byte) (*Map, error) {
 	if m.nodes, data, err = decodeNodes(data, spec); err != nil {
 		return nil, err
 	}
-	if !stacked && len(data) > 0 || len(data) > MaxRegions {
+	if (!stacked && len(data) > 0) || len(data) > MaxRegions {
 		return nil, fmt.Errorf("%d bytes after the last node", len(data))
 	}
 	for _, sheet := range data {

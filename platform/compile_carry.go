@@ -191,7 +191,7 @@ func attributeOf[T any](get func(*Platform) T) func(*compiler) *script.Expr {
 // the name does not apply to the template or has another meaning in the scenario. The name of a
 // template, such as "carrier", does not count as another meaning.
 func (t *template) lacks(name string) bool {
-	applies := t.ride.template != nil || name == "aboard" && t.world.boarding != nil
+	applies := t.ride.template != nil || (name == "aboard" && t.world.boarding != nil)
 	if name == "passengers" {
 		applies = t.deck.template != nil
 	} else if !slices.Contains([]string{"aboard", "carrier", "board", "disembark"}, name) {
@@ -199,7 +199,7 @@ func (t *template) lacks(name string) bool {
 	}
 	global := t.compiler.names.global(name, script.Type{})
 	return !applies || t.variable(name) != nil || t.slot(name) != nil ||
-		global != nil && global.Type != script.HandleOf(templateName)
+		(global != nil && global.Type != script.HandleOf(templateName))
 }
 
 func (t *template) ownAttributes() []attribute {

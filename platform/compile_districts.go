@@ -22,7 +22,7 @@ type District struct {
 // Contains reports whether a position is in the district.
 func (d *District) Contains(at sim.Vec) bool {
 	low, high := d.Bounds.Min, d.Bounds.Max
-	return at.Y >= low.Y && at.Y <= high.Y && (at.X >= low.X && at.X <= high.X || high.X > 180) &&
+	return at.Y >= low.Y && at.Y <= high.Y && ((at.X >= low.X && at.X <= high.X) || high.X > 180) &&
 		d.area.Contains(level(at))
 }
 

@@ -194,7 +194,7 @@ func (t *template) command(a *acceptance) (*Slot, *Member) {
 		}
 	}
 	switch s := t.slot(part); {
-	case s != nil && s.mayLackNames() || t.incomplete():
+	case (s != nil && s.mayLackNames()) || t.incomplete():
 	case !dotted && s == nil:
 		a.at.Errorf(t.compiler.messages.help(a.name, names), "unknown message %q", a.name)
 	case s != nil:

@@ -174,7 +174,7 @@ func (l *lookup) readRows(entries []scenario.Entry) {
 	l.placeOf = func(line int) scenario.Node { return entries[line].KeyNode() }
 	named := slices.ContainsFunc(entries, func(e scenario.Entry) bool {
 		isName := !startsNumber.MatchString(e.Key) && !strings.Contains(e.Key, "params.")
-		return isName || l.daily && timetable.IsRange(e.Key)
+		return isName || (l.daily && timetable.IsRange(e.Key))
 	})
 	var key, value script.Want
 	for i, e := range entries {
@@ -226,7 +226,7 @@ func alike(node scenario.Node, e *script.Expr, want *script.Want, t *script.Type
 	*t = e.Type
 	if !e.OK() {
 		return 0
-	} else if t.Kind != script.Number || want.Type.Kind != script.Invalid && want.Type != *t ||
+	} else if t.Kind != script.Number || (want.Type.Kind != script.Invalid && want.Type != *t) ||
 		math.IsInf(e.Number(nil), 0) {
 		node.Errorf("use the same unit for all; for other values, use a function",
 			"expected a finite number like the others, not %v", *t)
@@ -241,7 +241,7 @@ func alike(node scenario.Node, e *script.Expr, want *script.Want, t *script.Type
 // readFile reads the rows of a file, given the columns of the key and the value.
 func (l *lookup) readFile(columns []scenario.Entry) {
 	l.Key, l.Value = fieldType(columns[0].Value), fieldType(columns[1].Value)
-	if l.Key.Kind != script.Number && l.Key.Kind != script.Handle || l.Value.Kind != script.Number {
+	if (l.Key.Kind != script.Number && l.Key.Kind != script.Handle) || l.Value.Kind != script.Number {
 		l.node.Get("columns").Errorf("give each a unit, a dimension, number or, for the key, text",
 			"a table cannot have these columns")
 		return

@@ -10,7 +10,7 @@ import (
 // hasObserved reports whether the table is written as observed values, without keys.
 func (l *lookup) hasObserved() bool {
 	get := l.node.Get
-	return get("observed").Written() || get("file").Exists() && len(get("columns").Entries()) == 1
+	return get("observed").Written() || (get("file").Exists() && len(get("columns").Entries()) == 1)
 }
 
 // readObserved reads a table of observed values. It leaves Rows nil after a problem.

@@ -196,7 +196,7 @@ func (pr *placeReader) readBox(node scenario.Node) sim.Box {
 		Max: sim.Vec{X: side("east", 0), Y: side("north", 1)},
 	}
 	if pr.doc.Problems() == before &&
-		(b.Min.Y >= b.Max.Y || b.Min.X == b.Max.X || b.Min.X > b.Max.X && !pr.world.earth) {
+		(b.Min.Y >= b.Max.Y || b.Min.X == b.Max.X || (b.Min.X > b.Max.X && !pr.world.earth)) {
 		node.Errorf("west must be less than east, and south less than north", "the area is empty")
 	}
 	return b
@@ -204,8 +204,8 @@ func (pr *placeReader) readBox(node scenario.Node) sim.Box {
 
 func (pr *placeReader) placeFromFile(node scenario.Node) (sim.Vec, bool) {
 	file, f := pr.files.oneFeature(node, pointsOf(node))
-	if f == nil || len(f.Points) > 1 && !pr.files.accepted(file,
-		f.Problemf("make each point a named feature", "it has %d points, not one", len(f.Points))) {
+	if f == nil || (len(f.Points) > 1 && !pr.files.accepted(file,
+		f.Problemf("make each point a named feature", "it has %d points, not one", len(f.Points)))) {
 		return sim.Vec{}, false
 	}
 	at := pr.world.fitted(f.Spots()[0])

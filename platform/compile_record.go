@@ -58,7 +58,7 @@ func (t *template) compileRecord(rule scenario.Node, in *scope) func(*script.Fra
 
 func (out *outputs) readColumns(node scenario.Node, in *scope) (row script.Layout, values []*script.Expr) {
 	entries := node.Entries()
-	if len(entries) == 0 && (node.IsMapping() || !node.Exists()) || len(entries) > maxColumns {
+	if (len(entries) == 0 && (node.IsMapping() || !node.Exists())) || len(entries) > maxColumns {
 		node.Errorf("write, for example, \"columns: {fuel: tank.level}\"",
 			"a table has 1 to %d columns", maxColumns)
 		return row, nil

@@ -239,7 +239,7 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 		}
 		// AIS reports an unknown position as 181 and 91. Such a row must not decide the tracks' order.
 		if table.Missing(row, axes[0]) || table.Missing(row, axes[1]) ||
-			w.earth && at.X == 181 && at.Y == 91 || hasIDs && isNoLabel(id) {
+			(w.earth && at.X == 181 && at.Y == 91) || (hasIDs && isNoLabel(id)) {
 			skipped = append(skipped, row)
 			continue
 		}
@@ -309,14 +309,14 @@ func (ros *roster) heldValues(
 		last := int32(-1)
 		for _, r := range slices.SortedStableFunc(slices.Values(track.Reports), geodata.ByTime) {
 			// An empty cell holds the variable's initial value, if that is constant.
-			if !table.Missing(r.Row, c.name) || last < 0 && c.variable.initial.Const {
+			if !table.Missing(r.Row, c.name) || (last < 0 && c.variable.initial.Const) {
 				last = int32(r.Row)
 			}
 			source[r.Row] = last
 		}
 	}
 	return func(row int, f *script.Frame) {
-		if !table.Missing(row, c.name) || !(*core)(f.Self).Started && source[row] >= 0 {
+		if !table.Missing(row, c.name) || (!(*core)(f.Self).Started && source[row] >= 0) {
 			set(int(source[row]), f)
 		}
 	}

@@ -118,7 +118,7 @@ func (r *rule) compileWhen(t *template) {
 // compileOn compiles the rule once for each of its signals, since their records differ.
 func (r *rule) compileOn(t *template) {
 	on := r.node.Get("on")
-	if !on.Exists() || on.IsList() && len(on.Items()) == 0 {
+	if !on.Exists() || (on.IsList() && len(on.Items()) == 0) {
 		on.Errorf("write, for example, \"on: start\"", "no event is specified")
 	}
 	for i, item := range on.Items() {
@@ -161,7 +161,7 @@ func (t *template) signal(node scenario.Node) *signal {
 			}
 		}
 	}
-	if s := t.slot(part); s != nil && s.mayLackNames() || !node.IsText() || t.incomplete() {
+	if s := t.slot(part); (s != nil && s.mayLackNames()) || !node.IsText() || t.incomplete() {
 		return nil
 	}
 	if ofPart != nil {

@@ -100,7 +100,7 @@ func (s *scope) Lookup(name string, want script.Type) *script.Expr {
 	if global != nil {
 		return global
 	}
-	hidden := s.compiler.names.incomplete || s.template != nil && s.template.incomplete()
+	hidden := s.compiler.names.incomplete || (s.template != nil && s.template.incomplete())
 	if e := cmp.Or(s.function(name), s.clockAttribute(name)); e != nil || !hidden || script.IsBuiltin(name) {
 		return e
 	}

@@ -85,7 +85,7 @@ func (s *scope) seriesOf(call *script.Call, value *script.Expr) (*series, func(*
 	}
 	if o := firstWith(w.series, func(o *series) bool { return o.name == name }); o != nil {
 		switch {
-		case o.function != call.Name || o.typ != value.Type && !script.FitsAnyUnit(value):
+		case o.function != call.Name || (o.typ != value.Type && !script.FitsAnyUnit(value)):
 			call.Report("choose another name, or check the units",
 				"%s is given %v by %s at %v", name, o.typ, o.function, o.first)
 		case o.label != label:

@@ -34,7 +34,7 @@ func (src *sources) readLibraries(list scenario.Node, open []scenario.Node) {
 	for _, item := range list.Items() {
 		before := src.doc.Problems()
 		file := src.resolved(item).Include()
-		src.incomplete = src.incomplete || !file.Exists() && src.doc.Problems() > before
+		src.incomplete = src.incomplete || (!file.Exists() && src.doc.Problems() > before)
 		switch {
 		case !file.Exists() || slices.Contains(src.libraries, file) || slices.Contains(open, file):
 		case len(open) == maxIncludeDepth:

@@ -76,7 +76,7 @@ func (s *Slot) Meets(whom Selection, f func(other Template, least, most float64)
 		for _, t := range w.templates {
 			switch a, b := own.altitudes, t.prospect.altitudes; {
 			case !w.Includes(whom, t.handle) || !c.survey.mayChoose(whom, own, &t.prospect) ||
-				t == s.template && s.Single():
+				(t == s.template && s.Single()):
 			case a == nil || b == nil:
 				f(t.handle, 0, 0)
 			default:
@@ -92,8 +92,8 @@ func (sv *survey) mayChoose(s Selection, own, other *prospect) bool {
 		for to, relation := range row {
 			if own.sides>>from&1 != 0 && other.sides>>to&1 != 0 &&
 				(s.selection == nil ||
-					s.admits(uint32(to), other.groups) &&
-						(s.relations == 0 || s.relations>>relation&1 != 0)) {
+					(s.admits(uint32(to), other.groups) &&
+						(s.relations == 0 || s.relations>>relation&1 != 0))) {
 				return true
 			}
 		}

@@ -110,12 +110,12 @@ func (vc *valueCompiler) textOrExpression(node scenario.Node, in *scope, want sc
 		isWords := !strings.ContainsAny(text, `()."'+*/<>=`) &&
 			(text == "" || script.IsWord(strings.Fields(text + " x")[0]))
 		meaning := in.Lookup(text, want)
-		known := meaning != nil && !meaning.Yields || script.IsBuiltin(text)
+		known := (meaning != nil && !meaning.Yields) || script.IsBuiltin(text)
 		if meaning != nil && meaning.Yields && want != textType() {
 			node.Warnf(fmt.Sprintf(`for its value write (%s), and for the text '"%[1]s"'`, text),
 				"on its own, this word is read as a text value")
 		}
-		if isWords && (want == textType() || !known && !strings.Contains(text, " - ")) {
+		if isWords && (want == textType() || (!known && !strings.Contains(text, " - "))) {
 			return vc.text(node, text)
 		}
 	}

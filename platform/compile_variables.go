@@ -174,5 +174,5 @@ func (c *compiler) warnOfHiddenNames() {
 // interchangeable reports whether values of two types fit the same argument.
 func interchangeable(a, b script.Type) bool {
 	hasPosition := func(t script.Type) bool { return t == positionType() || t == platformType() }
-	return a == b || hasPosition(a) && hasPosition(b)
+	return a == b || (hasPosition(a) && hasPosition(b))
 }

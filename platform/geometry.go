@@ -106,7 +106,7 @@ func (g *geometry) axisRange(axis int) limit {
 		high: [...]float64{b.Max.X, b.Max.Y, b.Max.Z}[axis],
 	}
 	switch {
-	case g.unbounded || g.earth && axis == 2:
+	case g.unbounded || (g.earth && axis == 2):
 		return limit{low: -farthestCoordinate, high: farthestCoordinate}
 	case l.low > l.high: // it lies across the antimeridian
 		return limit{low: -180, high: 180}

@@ -159,7 +159,7 @@ func Need[T any](s *Slot, role, setting string) (provided T, ok bool) {
 // Lacks reports that the part needs one with a role.
 func (s *Slot) Lacks(role string) {
 	for _, o := range slices.Concat(s.template.slots, s.compiler.services.slots) {
-		if o != s && (o.broken && o.mayHave(role) || o.incomplete && o.part.Role == role) {
+		if o != s && ((o.broken && o.mayHave(role)) || (o.incomplete && o.part.Role == role)) {
 			s.incomplete = true
 			return
 		}

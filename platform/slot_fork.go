@@ -68,7 +68,7 @@ func commonMean(uses []Use, argument string) (mean sim.Duration) {
 			return 0
 		}
 		own := sim.FromSeconds(length.Memoryless.Mean)
-		if own <= 0 || own == sim.Forever || i > 0 && own != mean {
+		if own <= 0 || own == sim.Forever || (i > 0 && own != mean) {
 			return 0
 		}
 		mean = own

@@ -92,7 +92,7 @@ func (s *series) blankBefore(added sim.Time, st sim.Stats, g grid) sim.Stats {
 	}
 	st.Bins = slices.Clone(st.Bins)
 	for i := range st.Bins {
-		if g.stop(i) <= added || s.info.Kind == sim.GaugeSeries && g.start(i) < added {
+		if g.stop(i) <= added || (s.info.Kind == sim.GaugeSeries && g.start(i) < added) {
 			st.Bins[i] = math.NaN()
 		}
 	}

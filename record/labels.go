@@ -107,7 +107,7 @@ func (r *Recorder) keyedMeter(o *sim.Observation) *labeled {
 	if !ok || l.byKey == nil || len(l.keys) == maxKeys || len(o.Row) != s.size {
 		return nil
 	}
-	if s.curves != nil || r.spool != nil && r.spools(s) {
+	if s.curves != nil || (r.spool != nil && r.spools(s)) {
 		return nil
 	}
 	if _, _, v := o.Labeled(); !(math.Abs(v) <= math.MaxFloat64) {

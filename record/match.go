@@ -98,7 +98,7 @@ func matchSeries(was, now *series) (*seriesMatch, error) {
 		}
 		to := now.info.Columns[number]
 		isPlain := !hasMeaning(from.Type) && !hasMeaning(to.Type)
-		fits := from.Type == to.Type || isPlain && now.fields[number].canHold(was.fields[i])
+		fits := from.Type == to.Type || (isPlain && now.fields[number].canHold(was.fields[i]))
 		if !fits || from.Unit != to.Unit {
 			return nil, retyped(what, columnType(from), columnType(to))
 		}

@@ -170,7 +170,7 @@ func (r *Recorder) changed(s *saved) bool {
 
 // recomputes reports whether a resume replaces the saved bins and curves.
 func (r *Recorder) recomputes(s *saved) bool {
-	return r.changed(s) && len(r.series) > 0 || r.asksNewCurves(s) && r.options.Rebin && !r.late
+	return (r.changed(s) && len(r.series) > 0) || (r.asksNewCurves(s) && r.options.Rebin && !r.late)
 }
 
 // String describes the grid in errors.
@@ -312,9 +312,9 @@ func (r *Recorder) restoreFromSpool(s *saved, recompute bool) error {
 	toTheEnd := recompute
 	for i, to := range r.series {
 		missing += s.series[i].kept - len(to.kept.times)
-		toTheEnd = toTheEnd || to.info.Full && s.series[i].kept == keptRows && !r.late
+		toTheEnd = toTheEnd || (to.info.Full && s.series[i].kept == keptRows && !r.late)
 	}
-	if r.spool == nil || missing == 0 && !toTheEnd {
+	if r.spool == nil || (missing == 0 && !toTheEnd) {
 		return nil
 	}
 	err := r.spool.read(r.series, func(o *sim.Observation) (bool, error) {

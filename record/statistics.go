@@ -48,7 +48,7 @@ func (s *series) describe(st *sim.Stats) []cell {
 	gauge, values := kind == sim.GaugeSeries, kind == sim.SampleSeries && st.Count > 0
 	row := []cell{textCell([]byte(s.info.Name)), textCell([]byte(kind.String())), textCell([]byte(s.info.Unit)), intCell(st.Count),
 		number(kind != sim.TableSeries, st.Sum),
-		number(gauge || values, st.Mean), number(gauge || values && st.Count > 1, st.Variance),
+		number(gauge || values, st.Mean), number(gauge || (values && st.Count > 1), st.Variance),
 		number(gauge || values, st.Min), number(gauge || values, st.Max),
 		number(kind == sim.CounterSeries || gauge || values, st.Last)}
 	for _, q := range st.Quantiles {

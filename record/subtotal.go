@@ -133,7 +133,7 @@ type subtotalKey struct {
 // must keep every value, as it must with Rebin and without a Repeater.
 func NewAdder(p *sim.Program, o Options, members int) (*Adder, error) {
 	r, err := prepare(p, o)
-	if err != nil || o.Rebin && o.Level > Off && o.Repeater == nil {
+	if err != nil || (o.Rebin && o.Level > Off && o.Repeater == nil) {
 		return nil, err
 	}
 	a := &Adder{series: r.series, grid: r.cursor.grid, warmUp: r.warmUp,

@@ -89,7 +89,7 @@ func (r *Recorder) rebinSummed(from *saved) error {
 
 // canJoinBins reports whether adding up the saved bins of a series gives exactly the new ones.
 func (r *Recorder) canJoinBins(s *series, from *saved) bool {
-	if s.magnitude > exactLimit || s.curves != nil && from.curves[s.info.Name] == nil {
+	if s.magnitude > exactLimit || (s.curves != nil && from.curves[s.info.Name] == nil) {
 		return false
 	}
 	old, g := from.grid, r.cursor.grid

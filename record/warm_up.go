@@ -9,7 +9,7 @@ import (
 // counts reports whether an observation enters the statistics. One within the warm-up reaches only
 // the bins, the level of a gauge, and the files of tables and events.
 func (r *Recorder) counts(o *sim.Observation) bool {
-	return o.Time >= r.warmUp || int(o.Series) < len(r.series) && r.series[o.Series].throughout
+	return o.Time >= r.warmUp || (int(o.Series) < len(r.series) && r.series[o.Series].throughout)
 }
 
 // countsThroughout reports whether a series is exempt from a warm-up of iterations.

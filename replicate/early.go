@@ -25,7 +25,7 @@ type earlyRecording struct {
 
 // withEarly adds to a recorder what Options.Early asks for.
 func (o *Options) withEarly(p *sim.Program, whole *record.Recorder) (_ recording, err error) {
-	if o.Early <= 0 || o.Early >= p.Horizon(0) || o.From != nil && o.Early <= o.From.At {
+	if o.Early <= 0 || o.Early >= p.Horizon(0) || (o.From != nil && o.Early <= o.From.At) {
 		return whole, nil
 	}
 	r := &earlyRecording{whole: whole, short: *p}

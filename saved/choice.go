@@ -56,7 +56,7 @@ func (c Choice) among(where string, list []*checkpoint.Manifest) (*checkpoint.Ma
 	var have []string
 	for _, m := range list {
 		isNear := m.At >= c.At && m.At-c.At <= c.At/10
-		if m.Number == c.Number || c.Number == Latest && isNear {
+		if m.Number == c.Number || (c.Number == Latest && isNear) {
 			return m, nil
 		}
 		have = append(have, fmt.Sprintf("%d at %v", m.Number, m.At))
@@ -123,7 +123,7 @@ func runsOfRanks(ctx context.Context, where string) (runs []string, _ error) {
 	}
 	defer a.Close()
 	dirs, err := a.Dirs(ctx, "")
-	if err != nil || !slices.Contains(dirs, "ranks") && !slices.Contains(dirs, attempts.Dir) {
+	if err != nil || (!slices.Contains(dirs, "ranks") && !slices.Contains(dirs, attempts.Dir)) {
 		return nil, usage.Wrap(err)
 	}
 	names, err := a.Names(ctx)

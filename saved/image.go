@@ -41,7 +41,7 @@ func ReadImage(ctx context.Context, where string, number uint64) (*Image, error)
 
 // ReadImage is like the function ReadImage.
 func (c Choice) ReadImage(ctx context.Context, where string) (image *Image, err error) {
-	if IsArchive(where) || !HoldsRun(where) && len(ArchivesIn(where)) > 0 {
+	if IsArchive(where) || (!HoldsRun(where) && len(ArchivesIn(where)) > 0) {
 		if where, c.Number, err = c.FindArchived(ctx, where); err != nil {
 			return nil, err
 		}

@@ -50,7 +50,7 @@ func readFromCopy(ctx context.Context, where string, c Choice) (_ *Image, err er
 	for i := 0; err == nil && i < len(before); i++ {
 		err = cmp.Or(ctx.Err(), copySparse(filepath.Join(temp, before[i].name), filepath.Join(where, before[i].name)))
 	}
-	if after, _ := forkFiles(where); errors.Is(err, fs.ErrNotExist) || err == nil && !slices.Equal(before, after) {
+	if after, _ := forkFiles(where); errors.Is(err, fs.ErrNotExist) || (err == nil && !slices.Equal(before, after)) {
 		return nil, errChanged
 	}
 	if err != nil {

@@ -181,7 +181,7 @@ func hasBlock(inputs []sim.Input) bool {
 
 // Commit is Append for any change, also a roll-over. next is the state after the change.
 func (j *Journal) Commit(c gate.Change, next *gate.State) error {
-	if c.Forget != 0 || j.file == nil || !j.blocks && hasBlock(c.Inputs) {
+	if c.Forget != 0 || j.file == nil || (!j.blocks && hasBlock(c.Inputs)) {
 		return j.replace(next)
 	}
 	return j.Append(c)

@@ -11,7 +11,7 @@ import (
 
 // IsArchive reports whether where is a URL or a directory that holds an archive.
 func IsArchive(where string) bool {
-	return archive.IsURL(where) || isFile(filepath.Join(where, "run")) && !HoldsRun(where)
+	return archive.IsURL(where) || (isFile(filepath.Join(where, "run")) && !HoldsRun(where))
 }
 
 // ArchivesIn returns the paths of the archived runs in the directory of a cluster or of ranks.
@@ -67,7 +67,7 @@ func isInside(path, dir string) bool {
 	there, _ := os.Stat(dir)
 	for at := path; ; at = filepath.Dir(at) {
 		info, err := os.Stat(at)
-		if at == dir || err == nil && there != nil && os.SameFile(info, there) {
+		if at == dir || (err == nil && there != nil && os.SameFile(info, there)) {
 			return true
 		}
 		if at == filepath.Dir(at) {

@@ -88,7 +88,7 @@ func (d *Dir) pick(number uint64) (*checkpoint.Manifest, error) {
 	var numbers []uint64
 	list := d.usable()
 	for i, m := range list {
-		if m.Number == number || number == Latest && i == len(list)-1 {
+		if m.Number == number || (number == Latest && i == len(list)-1) {
 			return m, nil
 		}
 		numbers = append(numbers, m.Number)

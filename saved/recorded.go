@@ -107,7 +107,7 @@ func (d *Dir) verifyRecording(r Recording) error {
 // does so only if a file is missing from the old output directory.
 func (d *Dir) relocate(out string, r Recording) {
 	err := d.verifyIn(out, r)
-	if err == nil || !errors.Is(err, fs.ErrNotExist) && errors.Is(d.verifyIn(d.Out(), r), fs.ErrNotExist) {
+	if err == nil || (!errors.Is(err, fs.ErrNotExist) && errors.Is(d.verifyIn(d.Out(), r), fs.ErrNotExist)) {
 		d.Settings.Out = out
 	}
 }

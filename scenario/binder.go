@@ -90,7 +90,7 @@ func (b *binder) parse(f *field, text string) (reflect.Value, *fault) {
 }
 
 func (b *binder) bindList(f *field, path string, n *node, to reflect.Value) {
-	mayBeEmpty := !f.isArray() || f.hasDefault && f.defaultText == ""
+	mayBeEmpty := !f.isArray() || (f.hasDefault && f.defaultText == "")
 	if n.Kind == yamltree.Scalar && n.Text == "" && mayBeEmpty {
 		return // An empty default.
 	}

@@ -43,7 +43,7 @@ func Locate(name string) string {
 // examined counts as a file, so that opening it reports the error.
 func isFile(path string) bool {
 	info, err := os.Stat(path)
-	return err == nil && !info.IsDir() || err != nil && !errors.Is(err, fs.ErrNotExist)
+	return (err == nil && !info.IsDir()) || (err != nil && !errors.Is(err, fs.ErrNotExist))
 }
 
 // scenarioFile is a scenario that has been read but not parsed.

@@ -133,7 +133,7 @@ func (l *loader) keepDefaults() {
 	l.newDefaults = map[string]string{}
 	for path, f := range l.declaredFields() {
 		was := l.stored.Fields[path].Default
-		if was == nil || f.optional && *was == f.defaultText {
+		if was == nil || (f.optional && *was == f.defaultText) {
 			continue
 		}
 		l.newDefaults[path] = f.defaultText

@@ -187,7 +187,7 @@ func (v Node) Where() string {
 
 func (v Node) place() place {
 	switch {
-	case v.Exists() || v.node != nil && v.key.File == "":
+	case v.Exists() || (v.node != nil && v.key.File == ""):
 		return v.node.At
 	case v.key.File != "":
 		return v.key

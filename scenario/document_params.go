@@ -120,7 +120,7 @@ func (l *loader) checkedProgram(seed uint64, antithetic bool) *sim.Program {
 		if !isCode && !l.mayNeedText(name, params.Present(name)) {
 			continue
 		}
-		if c, p := read(append(slices.Clip(l.own.asTexts), name)); c.count < l.count || isCode && c.count == before.count {
+		if c, p := read(append(slices.Clip(l.own.asTexts), name)); c.count < l.count || (isCode && c.count == before.count) {
 			*l, program = c, p
 		}
 	}
@@ -130,7 +130,7 @@ func (l *loader) checkedProgram(seed uint64, antithetic bool) *sim.Program {
 // mayNeedText reports whether a problem may come from not reading a param as a text. A mistake in a
 // formula is reported instead.
 func (l *loader) mayNeedText(name string, value *node) bool {
-	if value == nil || strings.Contains(value.Text, "params.") || !l.own.textParams[name] && callPattern.MatchString(value.Text) {
+	if value == nil || strings.Contains(value.Text, "params.") || (!l.own.textParams[name] && callPattern.MatchString(value.Text)) {
 		return false
 	}
 	const textType = "a text" // as script.Type.String writes it in a problem

@@ -24,5 +24,5 @@ func (l *loader) isProfiled() bool { return l.record.profile && !l.sweeping }
 
 // isPaired returns the value of Document.Paired.
 func (l *loader) isPaired() bool {
-	return l.sweeping && (l.sweep.Antithetic || l.sweep.Common && l.points > 1)
+	return l.sweeping && (l.sweep.Antithetic || (l.sweep.Common && l.points > 1))
 }

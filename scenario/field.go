@@ -235,7 +235,7 @@ func (f *field) setColumns(row reflect.Type) error {
 		return fmt.Errorf("rows of a table are structs, not %v", row)
 	}
 	for _, sf := range reflect.VisibleFields(row) {
-		if !sf.IsExported() || sf.Tag.Get("col") == "" || len(sf.Index) > 1 && !lendsColumns(row.Field(sf.Index[0]).Type) {
+		if !sf.IsExported() || sf.Tag.Get("col") == "" || (len(sf.Index) > 1 && !lendsColumns(row.Field(sf.Index[0]).Type)) {
 			continue
 		}
 		c, err := newField(sf, "col")
@@ -429,9 +429,9 @@ func (f *field) parseDuration(text string, bare bool) (v reflect.Value, _ *fault
 
 // excludes reports whether x is outside the limits.
 func (f *field) excludes(x float64) bool {
-	return f.min != nil && x < f.min.value ||
-		f.max != nil && x > f.max.value ||
-		f.above != nil && x <= f.above.value
+	return (f.min != nil && x < f.min.value) ||
+		(f.max != nil && x > f.max.value) ||
+		(f.above != nil && x <= f.above.value)
 }
 
 func (f *field) inRange(x float64, text string) *fault {

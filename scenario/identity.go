@@ -168,7 +168,7 @@ func (c *comparison) compare(strictness Strictness) error {
 	if len(c.differences) == 0 && strictness == SameResults {
 		c.differences = unpaired
 	}
-	if len(c.differences) == 0 || strictness == SameResults && c.haveSameMeaning() {
+	if len(c.differences) == 0 || (strictness == SameResults && c.haveSameMeaning()) {
 		return nil
 	}
 	const most = 5
@@ -193,7 +193,7 @@ func (c *comparison) compareNodes(path string, was, now *node) {
 	alike := was != nil && now != nil && was.Kind == now.Kind
 	switch {
 	case was == nil && now == nil:
-	case path == "params" || c.holdsParams(path) && mayBeGroup(was) && mayBeGroup(now),
+	case path == "params" || (c.holdsParams(path) && mayBeGroup(was) && mayBeGroup(now)),
 		alike && was.Kind == yamltree.Mapping:
 		c.compareMappings(path, was, now)
 	case alike && len(was.Items) != len(now.Items):

@@ -254,7 +254,7 @@ func (t *inputTable) lacks(c *column, row []cell, of *sim.InputField) bool {
 	if of.Type != sim.TextInput || at.Text != "" || !at.Quoted {
 		return c.isMissing(at.Text)
 	}
-	return len(of.Enum) > 0 && !slices.Contains(of.Enum, "") || of.Default != nil && t.time.in(row).Quoted && !t.isJournal()
+	return (len(of.Enum) > 0 && !slices.Contains(of.Enum, "")) || (of.Default != nil && t.time.in(row).Quoted && !t.isJournal())
 }
 
 func missingValueHelp(c *column, of *sim.InputField) string {

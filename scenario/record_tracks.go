@@ -136,7 +136,7 @@ func (rr recordReader) trackedKinds(p *sim.Program) (tracked []bool, warnings []
 			onGrid = append(onGrid, k.Name)
 		case !k.Tiles:
 			possible = append(possible, k.Name)
-			tracked[i] = slices.Contains(named, k.Name) || len(named) == 0 && !k.Style.Hidden && k.Style.Side == 0
+			tracked[i] = slices.Contains(named, k.Name) || (len(named) == 0 && !k.Style.Hidden && k.Style.Side == 0)
 		}
 	}
 	for i, name := range named {

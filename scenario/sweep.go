@@ -187,7 +187,7 @@ func (sr sweepReader) readTarget(n *node, path string, keys *sweepKeys, single b
 // innerOrOuter returns the value of fewest or most, which may be written inside a target or outside
 // it. If it is written in both places, one must be an override.
 func (t *tree) innerOrOuter(target, key string, inside, outside int) int {
-	if inside == 0 || outside != 0 && t.place("sweep."+key).File == setFlag {
+	if inside == 0 || (outside != 0 && t.place("sweep."+key).File == setFlag) {
 		return outside
 	}
 	if path := join(target, key); outside != 0 && t.place(path).File != setFlag {

@@ -113,7 +113,7 @@ func (sr sweepReader) readDesign(section *node, points int) {
 		return
 	}
 	for i, f := range sr.factors {
-		together := func(g *factor) bool { return f.tabled || groups[f] != nil && groups[g] == groups[f] }
+		together := func(g *factor) bool { return f.tabled || (groups[f] != nil && groups[g] == groups[f]) }
 		if k := slices.IndexFunc(sr.factors[:i], together); k >= 0 {
 			f.axis = sr.factors[k].axis
 		} else {
@@ -173,7 +173,7 @@ func (sr sweepReader) warnOfUnorderedLists() {
 	falling := func(a, b level) int { return rising(b, a) }
 	for _, f := range sr.factors {
 		sorted := f.Numeric && (slices.IsSortedFunc(f.list, rising) || slices.IsSortedFunc(f.list, falling))
-		if (len(f.list) > 3 && !sorted || len(f.list) == 3 && !f.Numeric) && sr.sweeping {
+		if ((len(f.list) > 3 && !sorted) || (len(f.list) == 3 && !f.Numeric)) && sr.sweeping {
 			at := func(i float64) string { return quote(f.sample(i / 3).Plain()) }
 			sr.warn(f.at, f.key(), faultf("use design saltelli, or list numbers in order",
 				"of these %d values, design morris compares only %s with %s, and %s with %s", f.size, at(0), at(2), at(1), at(3)))

@@ -181,7 +181,7 @@ const endOfTable = math.MaxInt64
 func (t *tableReader) readRows(typ reflect.Type, end int64, take func(reflect.Value)) {
 	value := reflect.New(typ).Elem()
 	t.eachRowUntil(end, func(row []cell) bool {
-		ok := t.recorded && t.readRecorded(row, value) || !t.recorded && !t.isSummary(row) && t.readRow(row, value)
+		ok := (t.recorded && t.readRecorded(row, value)) || (!t.recorded && !t.isSummary(row) && t.readRow(row, value))
 		if ok {
 			take(value)
 		}

@@ -89,7 +89,7 @@ func (c *cellFindings) noteKey(key any, line int) {
 
 // in returns the column's cell, which is empty if the row has none.
 func (c *column) in(row []cell) cell {
-	if c.at < 0 || c.at >= len(row) || c.applies != nil && !c.applies(row) {
+	if c.at < 0 || c.at >= len(row) || (c.applies != nil && !c.applies(row)) {
 		return cell{}
 	}
 	return row[c.at]
@@ -98,7 +98,7 @@ func (c *column) in(row []cell) cell {
 // isMissing reports whether text denotes a missing value: an empty cell or, in an optional column
 // that is not text, a marker such as R's NA or a database's NULL.
 func (c *column) isMissing(text string) bool {
-	return text == "" || c.optional && c.kind != textField && isMissingMarker(text)
+	return text == "" || (c.optional && c.kind != textField && isMissingMarker(text))
 }
 
 func isMissingMarker(text string) bool {
@@ -121,7 +121,7 @@ func cellNumeral(text string) quantity.Numeral {
 	inner, bracket := strings.CutPrefix(strings.TrimPrefix(text, "'"), "(")
 	n := quantity.NewNumeral(inner)
 	switch {
-	case n.Sign == "" && n.Body != "" && (bracket && n.Rest == ")" || !bracket && n.Rest == "-"):
+	case n.Sign == "" && n.Body != "" && ((bracket && n.Rest == ")") || (!bracket && n.Rest == "-")):
 		return quantity.Numeral{Sign: "-", Body: n.Body}
 	case bracket:
 		return quantity.Numeral{Rest: text}
@@ -171,7 +171,7 @@ func (t *tableReader) value(c *column, text string) (v reflect.Value, _ *fault) 
 			c.parsedDefault = v
 		}
 		return v, fault
-	case c.optional || c.kind == textField && !c.key && len(c.enum) == 0:
+	case c.optional || (c.kind == textField && !c.key && len(c.enum) == 0):
 		return v, nil
 	}
 	return v, faultf(c.cellHelp(), "the cell is empty")
@@ -219,7 +219,7 @@ func (s spellings) first(text string) string {
 func (t *tableReader) number(c *column, text string) (reflect.Value, *fault) {
 	// Fast path for the typical cell of a large table, which the rest would leave as it is.
 	decimals, ok := quantity.PlainDecimals(strings.TrimPrefix(text, "-"))
-	if ok && !c.converts() && (decimals != 3 || t.isTyped(c) || t.surveyed && c.proven == quantity.DecimalPoint) {
+	if ok && !c.converts() && (decimals != 3 || t.isTyped(c) || (t.surveyed && c.proven == quantity.DecimalPoint)) {
 		return c.parse(text, true)
 	}
 	if c.isBearing {
@@ -326,7 +326,7 @@ func (t *tableReader) marksIn(rows iter.Seq[[]cell]) columnMarks {
 
 // unique returns a fault if an earlier row has the same value in a key column.
 func (c *column) unique(v reflect.Value, at cell, line int, lineWord string) *fault {
-	if !c.key || !v.IsValid() || c.suspects != nil && !c.suspects[keyHash(v)] {
+	if !c.key || !v.IsValid() || (c.suspects != nil && !c.suspects[keyHash(v)]) {
 		return nil
 	}
 	key := v.Interface()

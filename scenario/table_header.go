@@ -261,8 +261,8 @@ func (t *tableReader) readUnitRow() {
 		if !known && quantity.NewNumeral(name).Body != "" {
 			return
 		}
-		found = found || known && c.tag.Get("any_unit") == "yes"
-		found = found || known && u.Dimension == c.measure.Dimension || name == c.measure.Name
+		found = found || (known && c.tag.Get("any_unit") == "yes")
+		found = found || (known && u.Dimension == c.measure.Dimension) || name == c.measure.Name
 	}
 	if !found {
 		return
@@ -353,7 +353,7 @@ func (t *tableReader) checkTitle(row []cell) {
 		list := strings.Fields(h.Text)
 		for i, word := range list {
 			announced := i > 0 && slices.Contains([]string{"in", "unit", "units", "x", "×"}, strings.ToLower(strings.Trim(list[i-1], "([:")))
-			if len(list) == 1 || word[0] == '(' || word[0] == '[' || announced || isScale(word) && (i == 0 || quantity.Digits(list[i-1]) == 0) {
+			if len(list) == 1 || word[0] == '(' || word[0] == '[' || announced || (isScale(word) && (i == 0 || quantity.Digits(list[i-1]) == 0)) {
 				t.checkTitleUnit(h, bareUnit(word))
 			}
 		}
@@ -384,7 +384,7 @@ func isScale(word string) bool {
 
 func (t *tableReader) checkTitleUnit(h cell, word string) {
 	u, known := quantity.SpelledUnit(word)
-	scale := isScale(word) || slices.Contains([]string{"thousand", "million", "1000"}, fold(word)) && h.Text != "1000"
+	scale := isScale(word) || (slices.Contains([]string{"thousand", "million", "1000"}, fold(word)) && h.Text != "1000")
 	for _, c := range t.columns {
 		other := known && u.Dimension == c.measure.Dimension && u.Ratio().Cmp(c.measure.Ratio) != 0
 		if c.at >= 0 && c.numeric() && c.unit == "" && (scale || other) {

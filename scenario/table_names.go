@@ -59,7 +59,7 @@ func (f *field) namedBy(heading string) (_ likeness, unit string) {
 			return respelled, ""
 		case unit == "", f.numeric() && (known || bracketed || unit == f.measure.Name):
 			return inflected, unit
-		case !f.numeric() && (bracketed || !f.optional && strings.EqualFold(unit, "code")):
+		case !f.numeric() && (bracketed || (!f.optional && strings.EqualFold(unit, "code"))):
 			return inflected, ""
 		}
 	}
@@ -89,7 +89,7 @@ func cutName(heading, name string) (rest string, ok bool) {
 		heading, last = heading[n:], r
 	}
 	next, _ := utf8.DecodeRuneInString(heading)
-	return heading, isPunctuation(next) || unicode.IsLower(last) && unicode.IsUpper(next)
+	return heading, isPunctuation(next) || (unicode.IsLower(last) && unicode.IsUpper(next))
 }
 
 // bareUnit strips what surrounds a unit in "(km)", "_km", " in km" and R's "..km.".
@@ -133,7 +133,7 @@ func (f *field) resembles(heading string) bool {
 		return false
 	}
 	name := fold(f.name)
-	if _, ok := cutName(heading, name); ok || slices.Contains(words(heading), name) || len(name) > 3 && strings.HasSuffix(fold(heading), name) {
+	if _, ok := cutName(heading, name); ok || slices.Contains(words(heading), name) || (len(name) > 3 && strings.HasSuffix(fold(heading), name)) {
 		return true
 	}
 	if i := strings.IndexAny(heading, "(["); i > 0 {
@@ -145,8 +145,8 @@ func (f *field) resembles(heading string) bool {
 			return true
 		}
 	}
-	if got == "height" && name == "weight" || got == "weight" && name == "height" {
+	if (got == "height" && name == "weight") || (got == "weight" && name == "height") {
 		return false
 	}
-	return len(got) >= 3 && strings.HasPrefix(name, got) || spelling.Distance([]rune(got), []rune(name)) <= min(len(name)/4, 2)
+	return (len(got) >= 3 && strings.HasPrefix(name, got)) || spelling.Distance([]rune(got), []rune(name)) <= min(len(name)/4, 2)
 }

@@ -125,7 +125,7 @@ func isPlainRow(row reflect.Type) bool {
 	for f := range row.Fields() {
 		v := reflect.Zero(f.Type)
 		isNumber := v.CanInt() || v.CanUint() || v.CanFloat()
-		if !f.IsExported() || !isNumber && v.Kind() != reflect.Bool && v.Kind() != reflect.String {
+		if !f.IsExported() || (!isNumber && v.Kind() != reflect.Bool && v.Kind() != reflect.String) {
 			return false
 		}
 	}

@@ -58,7 +58,7 @@ func (t *tableReader) readQuickly(row reflect.Type, take func(reflect.Value)) bo
 }
 
 func (q *quickReader) failed() bool {
-	return q.gaveUp || q.problemCount > 0 || q.stream != nil && q.stream.failure != nil
+	return q.gaveUp || q.problemCount > 0 || (q.stream != nil && q.stream.failure != nil)
 }
 
 func (q *quickReader) readCSV() {

@@ -126,7 +126,7 @@ func (c *quickColumn) setNumber(text string) bool {
 		sign = -1
 	}
 	switch {
-	case !ok || decimals == 3 && !c.hasPoint || len(text) > quantity.MaxNumberText:
+	case !ok || (decimals == 3 && !c.hasPoint) || len(text) > quantity.MaxNumberText:
 		return false
 	case c.whole() && decimals == 0 && len(body) <= intDigits:
 		return c.setInt(sign * digits)
@@ -182,7 +182,7 @@ func (c *quickColumn) setFloat(x float64) bool {
 
 // admit adds a number to the column's findings, unless a message must quote its text.
 func (c *quickColumn) admit(x float64) bool {
-	if c.excludes(x) || c.warns && x != 0 && !c.countWarnings() {
+	if c.excludes(x) || (c.warns && x != 0 && !c.countWarnings()) {
 		return false
 	}
 	c.addToSums(x)
@@ -193,7 +193,7 @@ func (c *quickColumn) admit(x float64) bool {
 func (c *quickColumn) countWarnings() bool {
 	bare := c.unitAssumed
 	nonPercent := c.countsPercents()
-	if bare && c.bare.count == 0 || nonPercent && c.nonPercents.count == 0 {
+	if (bare && c.bare.count == 0) || (nonPercent && c.nonPercents.count == 0) {
 		return false
 	}
 	if bare {

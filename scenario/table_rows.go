@@ -114,14 +114,14 @@ func (t *tableReader) isSummary(row []cell) bool {
 	// SUM in capitals may well be a code.
 	bare := labelled && meansTotal(fold(l.Text)) && l.Text != "SUM"
 	unnamed := slices.ContainsFunc(t.columns, func(c *column) bool { return c.kind == textField && !c.optional && c.in(row).Text == "" })
-	adds := (labelled || unnamed && row[0].Text == "" && t.scanner.AtEnd()) && t.addsUp(row)
+	adds := (labelled || (unnamed && row[0].Text == "" && t.scanner.AtEnd())) && t.addsUp(row)
 	switch {
-	case adds && (labelled && unnamed || bare && t.count > 1 && t.scanner.AtEnd()):
+	case adds && ((labelled && unnamed) || (bare && t.count > 1 && t.scanner.AtEnd())):
 		for _, c := range t.columns {
 			c.subtotal = 0
 		}
 		return true
-	case adds && (t.count > 1 || bare && t.scanner.AtEnd()):
+	case adds && (t.count > 1 || (bare && t.scanner.AtEnd())):
 		t.problem(l.Line, l.Column, "", faultf("remove it or, if it is data, move it elsewhere",
 			"this looks like a totals row: it contains the sum of the rows above it"))
 		return true
@@ -188,7 +188,7 @@ func (t *tableReader) mayBeTotal(row []cell) bool {
 		}
 	}
 	return sums > 0 && (hasWord(label(row).Text, "all", "overall", "combined", "whole", "entire") ||
-		names == 1 && others == 0 && (t.count > 2 || sums+zeros > 2))
+		(names == 1 && others == 0 && (t.count > 2 || sums+zeros > 2)))
 }
 
 // magnitude returns a number as a float, and 0 for anything else.

@@ -204,7 +204,7 @@ func (t *tableReader) checkTimeline(tl timeline) {
 		}
 		taken := step.Mul(int64(n))
 		n++
-		if off := got - offset - taken; ok && (off == 0 || !tl.dated && got <= sim.Day && off%sim.Day == 0) {
+		if off := got - offset - taken; ok && (off == 0 || (!tl.dated && got <= sim.Day && off%sim.Day == 0)) {
 			continue
 		}
 		at.Line = row[0].Line

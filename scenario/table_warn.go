@@ -82,7 +82,7 @@ func (t *tableReader) warnOfTable() {
 	unused, timed := t.checkTimelines(t.unusedColumns())
 	t.warnOfColumns(unused)
 	// In a table of one column, an empty line is an empty cell.
-	if t.gaps.count > 0 && (t.field.step > 0 && !timed || len(t.header) == 1) {
+	if t.gaps.count > 0 && ((t.field.step > 0 && !timed) || len(t.header) == 1) {
 		t.warnOf(t.gaps, "", faultf("fill in the missing value, or remove the line",
 			"this empty row is skipped, which moves the later rows up"))
 	}
@@ -104,7 +104,7 @@ func (t *tableReader) guessesThousands(c *column, text string) bool {
 		return false
 	}
 	n := cellNumeral(text)
-	if n.ValidMarks() != quantity.EitherMark || c.mustBeWhole(n) && !c.converts() {
+	if n.ValidMarks() != quantity.EitherMark || (c.mustBeWhole(n) && !c.converts()) {
 		return false
 	}
 	return t.decimalMark(c, n) != n.AsDecimal()
@@ -189,7 +189,7 @@ func (t *tableReader) assumption(c *column, text string) *fault {
 	if _, offset := t.calendar.start.Zone(); c.utc && offset != 0 && !c.dated && strings.Contains(text, ":") {
 		return faultf("add the date, or specify start in UTC", "%s has no date, and is not read as UTC", quote(text))
 	}
-	if c.unit == "%" || c.clockUnit == "min" && quantity.IsShortClock(text) {
+	if c.unit == "%" || (c.clockUnit == "min" && quantity.IsShortClock(text)) {
 		return nil
 	}
 	if c.clockUnit != "" && quantity.IsShortClock(text) {
@@ -203,7 +203,7 @@ func (t *tableReader) assumption(c *column, text string) *fault {
 // impliesUnit reports whether the column's name leaves no doubt about the unit of a bare number, as
 // mw, range_km and latitude do.
 func (f *field) impliesUnit() bool {
-	if f.measure.Dimension == quantity.Plain || f.measure.Compass != "" && f.measure.Name != "rad" {
+	if f.measure.Dimension == quantity.Plain || (f.measure.Compass != "" && f.measure.Name != "rad") {
 		return true
 	}
 	if f.isBearing {
@@ -212,7 +212,7 @@ func (f *field) impliesUnit() bool {
 	list := words(f.name)
 	for i := range list {
 		ending := strings.Join(list[i:], "_")
-		if u, ok := quantity.SpelledUnit(ending); ok && u.Dimension == f.measure.Dimension && u.Ratio().Cmp(f.measure.Ratio) == 0 ||
+		if u, ok := quantity.SpelledUnit(ending); (ok && u.Dimension == f.measure.Dimension && u.Ratio().Cmp(f.measure.Ratio) == 0) ||
 			ending == strings.ToLower(f.measure.Name) {
 			return true
 		}

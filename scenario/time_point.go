@@ -63,7 +63,7 @@ func (c *calendar) assumption(f *field, text string) *fault {
 	switch start := c.startOfDay(); {
 	case clock && f.time == timeOfDay:
 		return nil
-	case (dated || clock && half) && f.time != pointInTime && f.time != timeStamp:
+	case (dated || (clock && half)) && f.time != pointInTime && f.time != timeStamp:
 		return faultf(`if you mean a duration, write it as one, such as "1 h"`,
 			"%s is a point in time, but the model does not declare one here; it is read as the time since the start",
 			quote(text))
@@ -119,7 +119,7 @@ func (b *binder) latePoints(end sim.Time) (warnings []Problem) {
 			}
 		})
 		for _, c := range f.columns {
-			if s := streamOf(v); c.time != pointInTime || s != nil && sim.Time(s.latest) < end {
+			if s := streamOf(v); c.time != pointInTime || (s != nil && sim.Time(s.latest) < end) {
 				continue
 			}
 			var first, count int

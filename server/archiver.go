@@ -310,7 +310,7 @@ func (e *executor) archived(job string, epoch uint64) (numbers []uint64, trouble
 		return nil, "it has no archive: start it with the same --archive as the other nodes"
 	}
 	a := e.archiver.Load()
-	if a == nil || a.job.ID != job || epoch != 0 && a.job.Epoch != epoch {
+	if a == nil || a.job.ID != job || (epoch != 0 && a.job.Epoch != epoch) {
 		return nil, ""
 	}
 	return a.has()

@@ -443,7 +443,7 @@ func passLines(ctx context.Context, lines []api.LogLine, out chan<- api.LogLine)
 // stream without an error.
 func (b backend) otherLogs(ctx context.Context, q api.LogQuery, a *response, out chan<- api.LogLine) {
 	for {
-		if !passLines(ctx, a.Lines, out) || len(a.Lines) == 0 && !q.Follow {
+		if !passLines(ctx, a.Lines, out) || (len(a.Lines) == 0 && !q.Follow) {
 			return
 		}
 		if len(a.Lines) == 0 && wait.Sleep(ctx, watchEvery) != nil {

@@ -48,7 +48,7 @@ func (b backend) locateResults(ctx context.Context, id string) (node string, _ *
 		return node, nil, nil
 	}
 	record, err := b.archivedRecord(ctx, id)
-	if err != nil || record != nil && record.Result.is(logged) {
+	if err != nil || (record != nil && record.Result.is(logged)) {
 		return "", record, err
 	}
 	return logged.Recorder, nil, nil // asking the recorder tells the user what has become of it

@@ -95,7 +95,7 @@ func (e *executor) prune(state *control.State) error {
 		}
 		// A job that state lacks counts as forgotten only if its ID was assigned. Otherwise this
 		// node may not have read the job from the Raft log yet.
-		if job := state.Job(entry.Name()); job != nil && job.Phase.Ended() || job == nil && wasAssigned(entry.Name(), state) {
+		if job := state.Job(entry.Name()); (job != nil && job.Phase.Ended()) || (job == nil && wasAssigned(entry.Name(), state)) {
 			errs = append(errs, e.discard(entry.Name(), job != nil && job.Phase == control.Failed))
 		}
 	}

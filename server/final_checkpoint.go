@@ -161,7 +161,7 @@ func (n *Node) awaitPropagation(ctx context.Context, id string, number uint64) {
 // one, is committed. It also reports true if the job has ended or is unknown.
 func (n *Node) knows(id string, number uint64) bool {
 	job := n.machine.state.Load().Job(id)
-	return job == nil || job.Phase.Ended() || job.Newest() != nil && job.Newest().Number >= number
+	return job == nil || job.Phase.Ended() || (job.Newest() != nil && job.Newest().Number >= number)
 }
 
 // awaitArchived waits until a checkpoint is archived. It also returns nil if there is no archive,

@@ -229,7 +229,7 @@ func (g *jobGate) Look(ctx context.Context, q node.Question) (a *node.Answer, er
 	for range maxLookAttempts {
 		err = g.query(ctx, q.At, func(job *control.Job, before control.Position) (err error) {
 			a, err = g.node.lookAtMembers(ctx, job, q)
-			if err != nil || q.Read == nil && len(a.Briefs) == len(q.Name) && distinct(a) {
+			if err != nil || (q.Read == nil && len(a.Briefs) == len(q.Name) && distinct(a)) {
 				return err
 			}
 			after, err := g.node.loop.position(ctx)

@@ -39,7 +39,7 @@ func (h *history) catchUp(previous error) error {
 	ids, first := n.store.jobs()
 	for _, id := range ids {
 		job := state.Job(id)
-		if !wasAssigned(id, state) || job != nil && !job.Phase.Ended() {
+		if !wasAssigned(id, state) || (job != nil && !job.Phase.Ended()) {
 			continue
 		}
 		err := h.archive(id, job)

@@ -116,7 +116,7 @@ func (t *sweepTrend) sample(p sweep.Progress, named []string) {
 func (o *outputTrend) add(e sweep.Estimate) {
 	list := o.Estimates
 	n := len(list)
-	if n > 0 && list[n-1].N == e.N || n > 1 && 10*list[n-1].N <= 11*list[n-2].N {
+	if (n > 0 && list[n-1].N == e.N) || (n > 1 && 10*list[n-1].N <= 11*list[n-2].N) {
 		list = list[:n-1]
 	}
 	o.Estimates = append(list, e)

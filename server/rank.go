@@ -208,7 +208,7 @@ func (r *rank) runNode(ctx context.Context) (*ending, error) {
 		}
 		r.store.noteWork(job)
 		leader, _ := n.cluster.Leader()
-		if job != nil && job.Phase.Ended() || (job == nil || leader == "") && time.Since(polled) >= rankPoll {
+		if (job != nil && job.Phase.Ended()) || ((job == nil || leader == "") && time.Since(polled) >= rankPoll) {
 			polled = time.Now()
 			// The error is ignored because the leader makes the same call and reports it.
 			if end, _ := r.store.ending(ctx, state.ID); end != nil {

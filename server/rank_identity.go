@@ -107,7 +107,7 @@ func (r *rank) storedPlan(
 		rules = end.Sample.RuleVersion()
 	}
 	isLatest := ruleset.At(rules).Version() == ruleset.Latest
-	if err != nil || isLatest && bytes.Equal(run.Bundle, own.Bundle) {
+	if err != nil || (isLatest && bytes.Equal(run.Bundle, own.Bundle)) {
 		return own, err
 	}
 	spec := own.Spec

@@ -73,7 +73,7 @@ func (r *rank) step(ctx context.Context, b backend, v *rivals) error {
 	}
 	state := b.machine.state.Load()
 	job := rankJob(state)
-	if state.ID == "" || job != nil && !job.Phase.Ended() {
+	if state.ID == "" || (job != nil && !job.Phase.Ended()) {
 		return nil
 	}
 	if end, err := r.store.ending(ctx, state.ID); end != nil || err != nil {
@@ -82,7 +82,7 @@ func (r *rank) step(ctx context.Context, b backend, v *rivals) error {
 	if job == nil && !v.mayStart(b.nodes.working()) {
 		return nil
 	}
-	if job == nil || job.Unreadable && state.NextJob < maxSubmissions {
+	if job == nil || (job.Unreadable && state.NextJob < maxSubmissions) {
 		return r.submit(ctx, b, state, job)
 	}
 	if may, err := v.mayEnd(ctx, b.Node, job); !may {

@@ -115,7 +115,7 @@ func (v *rivals) waitIsOver() bool {
 // permit returns with which ranks the run may start.
 func (v *rivals) permit() cluster.Permit {
 	switch seen := v.verdict(); {
-	case seen.running != "" || seen.over || seen.missed != nil || v.gaveWay && !seen.clear:
+	case seen.running != "" || seen.over || seen.missed != nil || (v.gaveWay && !seen.clear):
 		return cluster.WithNone
 	case seen.free:
 		return cluster.WithAny
@@ -126,7 +126,7 @@ func (v *rivals) permit() cluster.Permit {
 // mayStart reports whether the run may start with the given number of worker ranks.
 func (v *rivals) mayStart(there int) bool {
 	permit := v.permit()
-	return permit == cluster.WithAny || permit == cluster.WithAll && there >= v.config.JobNodes
+	return permit == cluster.WithAny || (permit == cluster.WithAll && there >= v.config.JobNodes)
 }
 
 // waitsFor describes what keeps the run from starting with the given number of worker ranks. It
@@ -168,7 +168,7 @@ func (v *rivals) watch(n *Node) {
 		if job != nil && leader != "" && !leads { // such a rank only needs to learn that it is over
 			every *= time.Duration(min(v.config.JobNodes, 15))
 		}
-		if leads && !led || time.Since(looked) >= every {
+		if (leads && !led) || time.Since(looked) >= every {
 			looked = time.Now()
 			_, err := v.look(n.ctx, n)
 			if err != nil && !failing && n.ctx.Err() == nil {
@@ -233,7 +233,7 @@ func (v *rivals) exchange(ctx context.Context, n *Node) (seen verdict, err error
 		}
 	}
 	all, err := v.store.List(ctx, clustersDir)
-	if _, seen.over = all[own.id+overSuffix]; err != nil || seen.over || own.job != nil && !own.leads {
+	if _, seen.over = all[own.id+overSuffix]; err != nil || seen.over || (own.job != nil && !own.leads) {
 		return seen, err
 	}
 	if err := v.read(ctx, all, own.id); err != nil {
@@ -266,9 +266,9 @@ func (v *rivals) judge(own standing) (seen verdict, over []string) {
 		r := v.seen[id]
 		switch age := time.Since(r.since); {
 		case r.end != nil && r.end.Final:
-			rivalled, yields = true, yields || hasJob && !own.job.Phase.Ended()
+			rivalled, yields = true, yields || (hasJob && !own.job.Phase.Ended())
 		case r.end != nil && !hasJob:
-			if r.changed || own.waited && v.cameLate(own.Ranks, r) {
+			if r.changed || (own.waited && v.cameLate(own.Ranks, r)) {
 				seen.missed = r.end
 			}
 		case r.end != nil || age >= silentBeats*v.every:

@@ -104,7 +104,7 @@ type recording struct {
 
 // recordOptions returns the options with which the recorder of a task's job writes into dir.
 func (h *executorHost) recordOptions(s *task, dir string) record.Options {
-	temporary := s.job.Unsaved() || h.parent != nil && h.parent.Temporary
+	temporary := s.job.Unsaved() || (h.parent != nil && h.parent.Temporary)
 	options := s.plan.RecordOptions(dir, !temporary)
 	options.Resumable = true // any job may be handed over
 	options.Repeater = s.plan.Repeater(s.ctx)

@@ -225,8 +225,8 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 	if err = run.compute(ctx, ledger); err == nil {
 		return run.writeResults(ctx)
 	}
-	if ctx.Err() != nil || len(job.Rows) == 0 && drive.Progress().Done == 0 ||
-		!errors.As(err, new(*sweepStopped)) && !errors.As(err, new(*sweep.Failure)) && !errors.Is(err, errAllRefused) {
+	if ctx.Err() != nil || (len(job.Rows) == 0 && drive.Progress().Done == 0) ||
+		(!errors.As(err, new(*sweepStopped)) && !errors.As(err, new(*sweep.Failure)) && !errors.Is(err, errAllRefused)) {
 		return nil, err
 	}
 	partial, unwritten := run.writeResults(ctx)

@@ -48,7 +48,7 @@ func (n *Node) removeKeptTables() {
 		state := n.machine.state.Load()
 		for _, e := range entries {
 			job := state.Job(e.Name())
-			if job != nil && job.Phase.Ended() || job == nil && wasAssigned(e.Name(), state) {
+			if (job != nil && job.Phase.Ended()) || (job == nil && wasAssigned(e.Name(), state)) {
 				_ = os.RemoveAll(string(n.keptTables(e.Name())))
 			}
 		}

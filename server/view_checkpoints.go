@@ -21,7 +21,7 @@ const maxChunkBytesPerResponse = 8 << 20
 func (j *viewedJob) checkpoints(context.Context) (list []view.Checkpoint, _ error) {
 	job, _, _ := j.job()
 	// The nodes remove the checkpoints of an ended job, but the parent of a local run keeps them.
-	if job == nil || job.Phase.Ended() && j.node.config.Parent == nil {
+	if job == nil || (job.Phase.Ended() && j.node.config.Parent == nil) {
 		return nil, nil
 	}
 	for _, c := range job.Checkpoints {

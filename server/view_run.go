@@ -194,7 +194,7 @@ func (j *viewedJob) Look(ctx context.Context, q node.Question) (a *node.Answer, 
 			}
 			after, err := j.node.loop.position(ctx)
 			cut := before.Cutting || after.Cut != before.Cut
-			again = cut && (q.Entity != 0 && a.Entity == nil || after.Held)
+			again = cut && ((q.Entity != 0 && a.Entity == nil) || after.Held)
 			return err
 		})
 		if err != nil || !again {

@@ -174,7 +174,7 @@ func (s *views) keep(v *viewer) {
 	defer v.Close()
 	for wait.Sleep(v.ctx, time.Second) == nil {
 		s.mu.Lock()
-		if s.node.machine.state.Load().Job(v.job) == nil || time.Since(v.called) > viewerIdle && !s.needed(v) {
+		if s.node.machine.state.Load().Job(v.job) == nil || (time.Since(v.called) > viewerIdle && !s.needed(v)) {
 			v.close()
 		}
 		s.mu.Unlock()
@@ -229,7 +229,7 @@ func (b *bundles) remember(state *control.State) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	bundle := state.Bundle(job.Bundle)
-	if bundle == nil || len(b.list) > 0 && b.list[len(b.list)-1].Hash == bundle.Hash {
+	if bundle == nil || (len(b.list) > 0 && b.list[len(b.list)-1].Hash == bundle.Hash) {
 		return
 	}
 	b.list = append(slices.DeleteFunc(b.list, func(old *control.Bundle) bool { return old.Hash == bundle.Hash }), bundle)

@@ -49,7 +49,7 @@ func (w *workspace) askLaterEnd(ctx context.Context, given *Plan) error {
 		return nil
 	}
 	finished, err := d.Summary()
-	if err != nil || given != nil && given.Program.End <= finished.End {
+	if err != nil || (given != nil && given.Program.End <= finished.End) {
 		return err
 	}
 	was, err := LoadSavedOutline(ctx, d, w.Models)

@@ -124,7 +124,7 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	}
 	defer service.Close()
 	// Before the start and after the results, the nodes have nothing to finish but their profiles.
-	defer func() { n.cluster.Stop(err == nil && n.w.Profile == "" || errors.Is(err, ErrNotStarted)) }()
+	defer func() { n.cluster.Stop((err == nil && n.w.Profile == "") || errors.Is(err, ErrNotStarted)) }()
 	options := supervisor.Options{
 		Nodes: spec.Nodes, Workers: spec.Workers, Paced: p.Pace > 0, Ticket: service.Ticket(), Labels: strings.Join(labels, " "),
 		Profile: n.w.Profile,
@@ -235,7 +235,7 @@ func (n *nodes) report(p Progress) {
 	}
 	n.reportStuck(p)
 	n.last = p
-	n.steerable = n.steerable || !n.w.Paused || p.Phase == control.Paused && p.Pace == n.w.plan.Pace
+	n.steerable = n.steerable || !n.w.Paused || (p.Phase == control.Paused && p.Pace == n.w.plan.Pace)
 	// The session itself reports the start and the end.
 	if n.steerable && (p.Phase == control.Running || p.Phase == control.Paused) {
 		p.Wall, p.CheckpointTrouble = p.Wall+n.w.start.Wall, ""
@@ -302,7 +302,7 @@ func (n *nodes) suspend(ctx context.Context) error {
 			}
 		case control.Suspended:
 			// A run that a participant holds at its start has nothing to save.
-			if s.Checkpoint == nil || stored != nil && stored.Number >= s.Checkpoint.Number {
+			if s.Checkpoint == nil || (stored != nil && stored.Number >= s.Checkpoint.Number) {
 				return false, errSuspended
 			}
 		}

@@ -112,7 +112,7 @@ func (o *Options) check() error {
 		return usage.Errorf("specify either a scenario file to start, or an archive or checkpoint to resume")
 	case o.Fresh && o.Resume:
 		return usage.Errorf("--fresh starts over and --resume continues: use only one")
-	case o.Data == "" && (o.Fresh || o.Resume || o.Checkpoints.Archive != "" || o.Nodes == 0 && o.Checkpoints != saved.Policy{}):
+	case o.Data == "" && (o.Fresh || o.Resume || o.Checkpoints.Archive != "" || (o.Nodes == 0 && o.Checkpoints != saved.Policy{})):
 		return usage.Errorf("checkpoints and resuming need --data, the directory for checkpoints")
 	case o.Checkpoints.Never && o.Data != "":
 		return usage.Errorf("--checkpoint-every none requires --nodes without --data; to take only a final checkpoint, use a long interval such as 1000d")

@@ -16,7 +16,7 @@ func SpecOf(job *control.Job) control.Spec {
 	spec := job.Spec
 	sample, _ := spotcheck.Decode[spotcheck.Sample](job.Sample) // The spot check reports the error.
 	n := len(job.Checkpoints)
-	hasRun := job.Phase.Ended() || n > 0 && !job.Origin(&job.Checkpoints[n-1])
+	hasRun := job.Phase.Ended() || (n > 0 && !job.Origin(&job.Checkpoints[n-1]))
 	switch {
 	case spec.Rules != 0:
 	case sample != nil:

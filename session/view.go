@@ -143,7 +143,7 @@ func (v *View) Idle() time.Duration {
 func (v *View) Revisited(ctx context.Context) bool {
 	return slices.ContainsFunc(v.list(), func(j *viewJob) bool {
 		r := j.run
-		if r.ended.Err() == nil || errors.As(r.err, new(*StoppedError)) || r.summary != nil && r.summary.Interrupted || !j.viewer().Steers() {
+		if r.ended.Err() == nil || errors.As(r.err, new(*StoppedError)) || (r.summary != nil && r.summary.Interrupted) || !j.viewer().Steers() {
 			return false
 		}
 		s, err := j.viewer().State(ctx)

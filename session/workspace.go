@@ -274,7 +274,7 @@ func (w *workspace) lockOutput() (err error) {
 			return usage.Errorf("--cpuprofile: %w", err)
 		}
 	}
-	if w.outLock != nil || w.plan.Level < record.Summary && !saved.HasResults(w.out) {
+	if w.outLock != nil || (w.plan.Level < record.Summary && !saved.HasResults(w.out)) {
 		return nil
 	}
 	if w.outLock, err = saved.LockOutput(w.out); err != nil {

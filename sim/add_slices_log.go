@@ -156,7 +156,7 @@ func (l *sliceLog) joinIfGrown(s, next *recentSlice, anyOrder bool) {
 	}
 	first, last := now[:size], now[len(now)-size:]
 	if s.Compare(now, moved) == codec.Unchanged ||
-		anyOrder && slices.Max(last) != 0 && isMoved(last) && isMoved(first) {
+		(anyOrder && slices.Max(last) != 0 && isMoved(last) && isMoved(first)) {
 		l.join(s, next, change)
 	}
 }

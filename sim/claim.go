@@ -46,7 +46,7 @@ func (c *Context) waited(d Duration) verdict {
 	class := c.cur.Priority()
 	n := verdict(uint32(c.cur.Body.D) >> verdictBits)
 	lookahead := c.shared.lookahead
-	if lookahead == 0 || class != phaseClass && (class != answerClass || n == 0) {
+	if lookahead == 0 || (class != phaseClass && (class != answerClass || n == 0)) {
 		return 0
 	}
 	n++

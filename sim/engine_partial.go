@@ -124,7 +124,7 @@ func (b *Builder) leaveOut(id EntityID, detached bool) {
 		return
 	}
 	size, sliced := k.size, p.sliced>>kind&1 != 0
-	if k.needsAdd || !k.codec.Plain() && k.HasStateCodec() {
+	if k.needsAdd || (!k.codec.Plain() && k.HasStateCodec()) {
 		b.encoded = k.initial.Append(b.encoded[:0], i)
 		b.contents += uint64(len(b.encoded) - k.codec.MinSize)
 	}
@@ -132,7 +132,7 @@ func (b *Builder) leaveOut(id EntityID, detached bool) {
 		size += uintptr(b.contents / uint64(id))
 	}
 	switch {
-	case b.hasGrid && size < smallOnGrid || b.keep(id, size):
+	case (b.hasGrid && size < smallOnGrid) || b.keep(id, size):
 	case k.needsAdd && k.grid != nil && k.grid.shows(kind): // revisit would hold them all
 		b.whole |= 1 << kind
 	case sliced && isWatched(k.added-1):

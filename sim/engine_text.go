@@ -93,7 +93,7 @@ func appendItems(dst []byte, open, end string, n int, item func(dst []byte, i in
 // textIn returns the printable text that an array or slice of bytes holds before its padding of
 // zeros.
 func textIn(list reflect.Value) (string, bool) {
-	if list.Type().Elem() != reflect.TypeFor[byte]() || list.Kind() == reflect.Array && !list.CanAddr() {
+	if list.Type().Elem() != reflect.TypeFor[byte]() || (list.Kind() == reflect.Array && !list.CanAddr()) {
 		return "", false
 	}
 	text := bytes.TrimRight(list.Bytes(), "\x00")

@@ -68,7 +68,7 @@ func (t tag) in(kinds KindSet) int { return int(kinds>>(t%maxKinds)) & int(t/occ
 
 // isFree reports whether a cell is neither occupied nor reserved at time now.
 func (t *gridTile[A]) isFree(i uint16, now Time) bool {
-	return t.tags[i] == 0 || t.tags[i] == reserved && Time(t.links[i].id) < now
+	return t.tags[i] == 0 || (t.tags[i] == reserved && Time(t.links[i].id) < now)
 }
 
 func (t *gridTile[A]) reserve(i uint16, now, until Time) bool {

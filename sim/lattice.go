@@ -233,6 +233,6 @@ func (l *Lattice) fits(s Space) bool {
 	case Earth:
 		within, s.Periodic = Box{Vec{X: -180, Y: -90}, Vec{X: 180, Y: 90}}, [3]bool{true, true}
 	}
-	return (!s.Periodic[0] || first.X >= within.Min.X && last.X < within.Max.X) &&
-		(!s.Periodic[1] || first.Y >= within.Min.Y && last.Y < within.Max.Y)
+	return (!s.Periodic[0] || (first.X >= within.Min.X && last.X < within.Max.X)) &&
+		(!s.Periodic[1] || (first.Y >= within.Min.Y && last.Y < within.Max.Y))
 }

@@ -218,7 +218,7 @@ type pathRank struct {
 }
 
 func (a pathRank) before(b pathRank) bool {
-	return a.cost < b.cost || a.cost == b.cost && a.arcs < b.arcs
+	return a.cost < b.cost || (a.cost == b.cost && a.arcs < b.arcs)
 }
 
 // pathHeap is a binary heap. With container/heap, each push would allocate.

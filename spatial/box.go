@@ -91,11 +91,11 @@ func (sp span) contains(x float64) bool {
 // the north pole includes it, since nothing lies beyond.
 func latitudes(b *sim.Box) (lo, hi float64, ok bool) {
 	lo, hi = max(b.Min.Y, -90), min(b.Max.Y, 90)
-	return lo, hi, lo < hi || lo == 90 && hi == 90
+	return lo, hi, lo < hi || (lo == 90 && hi == 90)
 }
 
 func holdsLatitude(b *sim.Box, y float64) bool {
-	return b.Min.Y <= y && (y < b.Max.Y || b.Max.Y >= 90 && y <= 90)
+	return b.Min.Y <= y && (y < b.Max.Y || (b.Max.Y >= 90 && y <= 90))
 }
 
 // Contains checks whether p is in b, which is half-open in every used axis. Sides may be infinite.
@@ -107,7 +107,7 @@ func (s *Space) Contains(b sim.Box, p sim.Vec) bool {
 	switch s.spec.Kind {
 	case sim.Plane:
 		return b.Min.X <= p.X && p.X < b.Max.X && b.Min.Y <= p.Y && p.Y < b.Max.Y &&
-			(s.spec.Dims == 2 || b.Min.Z <= p.Z && p.Z < b.Max.Z)
+			(s.spec.Dims == 2 || (b.Min.Z <= p.Z && p.Z < b.Max.Z))
 	case sim.Earth:
 		return s.overGround(&b, p) && b.Min.Z <= p.Z && p.Z < b.Max.Z
 	}

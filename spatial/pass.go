@@ -86,7 +86,7 @@ func (c *pass) probeAround(seconds float64) bool {
 // probeAll probes around each of the sorted times, and halfway between them.
 func (c *pass) probeAll(times []float64) bool {
 	for i, x := range times {
-		if i > 0 && c.probeAround(fp.Unfused((times[i-1]+x)/2)) || c.probeAround(x) {
+		if (i > 0 && c.probeAround(fp.Unfused((times[i-1]+x)/2))) || c.probeAround(x) {
 			return true
 		}
 	}

@@ -46,7 +46,7 @@ func (c *pass) line() line {
 // searchFlat searches a leg on a plane or torus, copy by copy.
 func (c *pass) searchFlat() bool {
 	l, length := c.line(), c.seconds(c.end)
-	if l.vel == [3]float64{} || c.shape.outline == nil && !l.cut(c.shape.radius, c.inside) {
+	if l.vel == [3]float64{} || (c.shape.outline == nil && !l.cut(c.shape.radius, c.inside)) {
 		return false
 	}
 	n := l.copyAt(c.seconds(c.t))
@@ -164,7 +164,7 @@ func (l *line) stay(n laps, length float64) (enter, leave float64, axis int) {
 func (l *line) misses(h *Shape, n laps) (most float64) {
 	a, from := l.lead, l.origin(n)
 	for b := range h.space.spec.Dims {
-		if b == a || h.outline != nil && b == 2 || h.outline == nil && l.vel[b] == 0 {
+		if b == a || (h.outline != nil && b == 2) || (h.outline == nil && l.vel[b] == 0) {
 			continue
 		}
 		slope := l.vel[b] / l.vel[a]

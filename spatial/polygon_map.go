@@ -101,7 +101,7 @@ func (m *mapPass) waypointAt(angle float64) waypoint {
 func (m *mapPass) search(a, b waypoint) bool {
 	o := m.shape.outline
 	near := func(turn float64) bool { return o.nearBox(a.east(turn), b.east(turn)) }
-	if b.angle < m.angleAt(m.t) || !near(0) && !near(-360) && !near(360) {
+	if b.angle < m.angleAt(m.t) || (!near(0) && !near(-360) && !near(360)) {
 		return false
 	}
 	// The second derivative of longitude and latitude by the angle is at most 2 lean sin / cos³.
@@ -134,7 +134,7 @@ func (o *outline) nearBox(p, q point) bool {
 	}
 	a := o.vertices[len(o.vertices)-1]
 	for _, b := range o.vertices {
-		apart := a.x < lo.x && b.x < lo.x || a.x > hi.x && b.x > hi.x || a.y < lo.y && b.y < lo.y || a.y > hi.y && b.y > hi.y
+		apart := (a.x < lo.x && b.x < lo.x) || (a.x > hi.x && b.x > hi.x) || (a.y < lo.y && b.y < lo.y) || (a.y > hi.y && b.y > hi.y)
 		if !apart && (o.hand(a, b, lo)*o.hand(a, b, hi) <= 0 || o.hand(a, b, point{lo.x, hi.y})*o.hand(a, b, point{hi.x, lo.y}) <= 0) {
 			return true
 		}

@@ -68,7 +68,7 @@ const (
 func (sc *Scene) noteDropped(q *Query, where []sim.Condition, dropped int) {
 	s, ok := searchOf(q, where)
 	list := sc.shortlists[s]
-	if !ok || list == nil && dropped < manyDropped {
+	if !ok || (list == nil && dropped < manyDropped) {
 		return
 	}
 	if list == nil {

@@ -207,7 +207,7 @@ func (s *Space) Everywhere() sim.Box {
 	inf := math.Inf(1)
 	b := sim.Box{Min: sim.Vec{X: -inf, Y: -inf, Z: -inf}, Max: sim.Vec{X: inf, Y: inf, Z: inf}}
 	for i, a := range s.axes {
-		if a.periodic || s.spec.Kind == sim.Earth && i == 1 {
+		if a.periodic || (s.spec.Kind == sim.Earth && i == 1) {
 			set(&b.Min, i, a.lo)
 			set(&b.Max, i, a.hi)
 		}
@@ -240,7 +240,7 @@ func (s *Space) canonical(p sim.Vec) bool {
 }
 
 func (a *axis) wrap(x float64) float64 {
-	if !a.periodic || x >= a.lo && x < a.hi {
+	if !a.periodic || (x >= a.lo && x < a.hi) {
 		return x
 	}
 	if a.lo == -a.hi { // exact, as for longitudes

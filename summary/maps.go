@@ -100,7 +100,7 @@ func historyOf(f *sim.Final, n sim.DrawnNetwork) (h sim.EdgeHistory, err error) 
 			return len(values) != len(n.Edges())
 		})
 		validScales := h.Every > 0 && h.Start >= 0 && h.Max >= 0 && !math.IsInf(h.Max, 0)
-		if ragged || len(h.Values) > 0 && !validScales {
+		if ragged || (len(h.Values) > 0 && !validScales) {
 			return fmt.Errorf("it needs an Every above 0, a finite Start and Max of 0 or more, "+
 				"and %d values for each interval",
 				len(n.Edges()))

@@ -16,7 +16,7 @@ func Printable(text string) string {
 	for len(text) > 0 {
 		r, size := utf8.DecodeRuneInString(text)
 		char := text[:size]
-		if isControl(r) || r == utf8.RuneError && size == 1 {
+		if isControl(r) || (r == utf8.RuneError && size == 1) {
 			char = strings.Trim(strconv.Quote(char), `"`)
 		}
 		b.WriteString(char)
@@ -26,7 +26,7 @@ func Printable(text string) string {
 }
 
 func isControl(r rune) bool {
-	return unicode.IsControl(r) && r != '\n' && r != '\t' || r >= '\u202a' && r <= '\u202e' || r >= '\u2066' && r <= '\u2069'
+	return (unicode.IsControl(r) && r != '\n' && r != '\t') || (r >= '\u202a' && r <= '\u202e') || (r >= '\u2066' && r <= '\u2069')
 }
 
 // oneLine is like Printable, but also escapes newlines, so that a name or value cannot start a new

@@ -133,7 +133,7 @@ func (c copier) copy(v reflect.Value) reflect.Value {
 
 // replace substitutes the non-finite numbers in v in place, but copies anything that v refers to.
 func (c copier) replace(v reflect.Value) {
-	if !v.CanSet() && v.Kind() != reflect.Struct || v.IsZero() || encodesItself(v.Type()) {
+	if (!v.CanSet() && v.Kind() != reflect.Struct) || v.IsZero() || encodesItself(v.Type()) {
 		return
 	}
 	switch v.Kind() {

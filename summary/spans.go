@@ -39,7 +39,7 @@ func (s *Summary) commonSpan(path string, value any) (common string) {
 		counts[s.commonSpan(path+"."+key, inner)]++
 	}
 	for span, count := range counts {
-		if count > counts[common] || count == counts[common] && span > common {
+		if count > counts[common] || (count == counts[common] && span > common) {
 			common = span
 		}
 	}

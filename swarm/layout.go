@@ -51,7 +51,7 @@ func vec(x [3]float64) sim.Vec { return sim.Vec{X: x[0], Y: x[1], Z: x[2]} }
 
 func newLayout(space sim.Space, sight float64, blocks, agents int) (l layout, err error) {
 	switch {
-	case space.Kind != sim.Plane && space.Kind != sim.Torus || space.Dims < 2 || space.Dims > 3:
+	case (space.Kind != sim.Plane && space.Kind != sim.Torus) || space.Dims < 2 || space.Dims > 3:
 		return l, errors.New("it needs a plane or a torus of 2 or 3 dimensions: " +
 			"call SetSpace before swarm.Define")
 	case !(sight > 1/maxCoordinate && sight < maxCoordinate):
@@ -124,7 +124,7 @@ func (a *axis) edge(i int) float64 {
 
 // wrap returns the equal coordinate within a periodic axis.
 func (a *axis) wrap(x float64) float64 {
-	if !a.periodic || x >= a.low && x < a.high {
+	if !a.periodic || (x >= a.low && x < a.high) {
 		return x
 	}
 	x -= fp.Unfused(a.length * math.Floor((x-a.low)/a.length))

@@ -219,7 +219,7 @@ func (s *Sweep) checkCurves(r Row) error {
 
 // batch is how many rows of a point are in memory at once.
 func (s *Sweep) batch() int {
-	if len(s.followed) > 1 || len(s.followed) > 0 && s.Template.HasTimeline {
+	if len(s.followed) > 1 || (len(s.followed) > 0 && s.Template.HasTimeline) {
 		return spanSize
 	}
 	return batchSize

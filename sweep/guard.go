@@ -52,7 +52,7 @@ func checkGuardVariable() error {
 // shouldKill applies guardVariable to what is known about the system.
 func shouldKill(wholeGroupSuffers bool) bool {
 	setting := os.Getenv(guardVariable)
-	return setting == "on" || setting != "off" && wholeGroupSuffers
+	return setting == "on" || (setting != "off" && wholeGroupSuffers)
 }
 
 func startMemoryGuard(workers int) *memoryGuard {

@@ -86,7 +86,7 @@ func (e *execution) putOrigin(ctx context.Context) error {
 
 // asStored returns the sweep in o.Out that another program has begun for the same command, or else s.
 func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, error) {
-	if _, err := os.Stat(filepath.Join(o.Out, ledgerDir)); o.Fresh || err != nil && !archive.IsURL(o.Out) {
+	if _, err := os.Stat(filepath.Join(o.Out, ledgerDir)); o.Fresh || (err != nil && !archive.IsURL(o.Out)) {
 		return s, nil
 	}
 	store, err := openOutputStore(ctx, o.Out)
@@ -160,7 +160,7 @@ func (s *Sweep) continuing(began origin, id string) (*Sweep, error) {
 		return nil, err
 	}
 	now := s.withDefaultsOf(began.Spec.Bundle)
-	if now == nil || now.id != was.id || was.id != id && !was.Template.KeepsDefaults {
+	if now == nil || now.id != was.id || (was.id != id && !was.Template.KeepsDefaults) {
 		return nil, nil
 	}
 	now.setID(id)

@@ -81,7 +81,7 @@ func (p *parallel) add(f factor, x, length int, colours bool) {
 			// The extreme colours would be invisible on a light or a dark page.
 			l.Colour = picture.Quantity(0.95 - 0.8*float64(y)/parallelHeight)
 		}
-		if position == low || position == high || y >= labelHeight && y <= parallelHeight-labelHeight {
+		if position == low || position == high || (y >= labelHeight && y <= parallelHeight-labelHeight) {
 			axis.Ticks[y] = report.Shorten(f.text(l.Index), length)
 		}
 	}

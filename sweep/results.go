@@ -57,7 +57,7 @@ func (e *execution) removeResults(ctx context.Context, names map[string]int64, m
 	keys := e.Files()
 	isMark := func(name string) bool { return filepath.Ext(name) == resultsSuffix }
 	swept := slices.ContainsFunc(slices.Collect(maps.Keys(names)), isMark)
-	if e.dir != e.Out || swept && !saved.HasResults(e.dir) {
+	if e.dir != e.Out || (swept && !saved.HasResults(e.dir)) {
 		keys = append(e.leftOver(), keys...)
 	}
 	if err := saved.RemoveResults(e.dir); err != nil { // they may be of a single run

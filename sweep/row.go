@@ -137,7 +137,7 @@ func (r Row) combine(other Row) Row {
 		if len(r.NullBooleans) == 0 {
 			r.NullBooleans = other.NullBooleans
 		}
-		if len(r.Flows) == 0 || !hasTotals(r.Flows) && len(other.Flows) > 0 {
+		if len(r.Flows) == 0 || (!hasTotals(r.Flows) && len(other.Flows) > 0) {
 			r.Flows = other.Flows
 		}
 		if len(r.Warnings) == 0 {
@@ -314,7 +314,7 @@ func flatten(to map[string]any, name string, value any) {
 // shows reports whether an output belongs in the tables.
 func (s *Sweep) shows(name string) bool {
 	hidden := strings.HasPrefix(name, seriesPrefix) || standsForAnyLabel(name)
-	return len(s.Outputs) == 0 && !hidden || slices.Contains(s.wanted, name)
+	return (len(s.Outputs) == 0 && !hidden) || slices.Contains(s.wanted, name)
 }
 
 // standsForAnyLabel reports whether an output only holds the value for labels that never occurred.
@@ -326,7 +326,7 @@ func standsForAnyLabel(name string) bool {
 // the series to follow have changed since, or if the timeout was raised.
 func (s *Sweep) reusable(r Row) bool {
 	if r.Error != "" {
-		return s.Skip && (r.Timeout == 0 || 0 < s.Timeout && s.Timeout <= r.Timeout)
+		return s.Skip && (r.Timeout == 0 || (0 < s.Timeout && s.Timeout <= r.Timeout))
 	}
 	if _, lacks := s.lacksCurve(r); lacks {
 		return false

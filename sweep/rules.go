@@ -38,7 +38,7 @@ func (s *Sweep) Following(ctx context.Context, row Row) *Sweep {
 // mustFollow reports whether other rules than the row's would be refused: because the model lists
 // no correction that explains the difference, or because they do not fit the checkpoint of a fork.
 func (s *Sweep) mustFollow(row Row) bool {
-	return row.Corrections >= len(s.Template.Model.Corrections) || s.fork != nil && s.Spec.Rules == 0
+	return row.Corrections >= len(s.Template.Model.Corrections) || (s.fork != nil && s.Spec.Rules == 0)
 }
 
 // withRules returns s under another rule version, or nil if that is its own or cannot read it.

@@ -122,7 +122,7 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 	if err == nil && w.fork == nil {
 		w.warnOfLostFork()
 	}
-	if err != nil || w.fork == nil && w.Split == nil {
+	if err != nil || (w.fork == nil && w.Split == nil) {
 		return w, err
 	}
 	if w.fork != nil {

@@ -169,7 +169,7 @@ func (t *tally) excess() (worst float64) {
 		tolerance := max(target.Absolute, target.Relative*size)
 		switch {
 		// All zeros say nothing about a rare event.
-		case math.IsNaN(half) || m.constant() && size == 0:
+		case math.IsNaN(half) || (m.constant() && size == 0):
 			return math.Inf(1)
 		case m.constant():
 			// The rule of three: after so many equal values, the share of other values is too

@@ -102,5 +102,5 @@ func plainSpace(r rune) rune {
 // IsSpace reports whether r is white space or one of the invisible marks that come with copied
 // text.
 func IsSpace(r rune) bool {
-	return unicode.IsSpace(r) || r > unicode.MaxASCII && strings.ContainsRune("\u200b\u200e\u200f\u202a\u202c\u202d\u2060\ufeff", r)
+	return unicode.IsSpace(r) || (r > unicode.MaxASCII && strings.ContainsRune("\u200b\u200e\u200f\u202a\u202c\u202d\u2060\ufeff", r))
 }

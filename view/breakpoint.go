@@ -64,7 +64,7 @@ func (v *Viewer) changeBreakpoints(c Command, d *description) error {
 }
 
 func (d *description) breakpoint(asked *Breakpoint) (b *breakpoint, err error) {
-	if asked == nil || asked.Time+asked.Kind+asked.Event+asked.When+asked.Log == "" && asked.Entity == 0 {
+	if asked == nil || (asked.Time+asked.Kind+asked.Event+asked.When+asked.Log == "" && asked.Entity == 0) {
 		return nil, errorf(Invalid, "a breakpoint needs a time, an entity, a kind, an event, a condition or a log text")
 	}
 	b = &breakpoint{Breakpoint: *asked, time: -1, kinds: sim.AnyKind, event: -1}
@@ -118,7 +118,7 @@ func (d *description) breakpoint(asked *Breakpoint) (b *breakpoint, err error) {
 // handles reports whether any of the kinds handles an event.
 func (d *description) handles(kinds sim.KindSet, event int) bool {
 	for i, k := range d.prog.Kinds {
-		if kinds&(1<<i) != 0 && (event == sim.StartEvent && k.Start != nil || event < len(k.Handlers) && k.Handlers[event] != nil) {
+		if kinds&(1<<i) != 0 && ((event == sim.StartEvent && k.Start != nil) || (event < len(k.Handlers) && k.Handlers[event] != nil)) {
 			return true
 		}
 	}
@@ -190,7 +190,7 @@ func (w *watcher) After(e *node.Handled) bool {
 		_ = w.levels.Observe(e.Observations) // the replay's own recorder reports any error
 	}
 	for i, b := range w.breakpoints {
-		if b.concerns(e) && (b.when == nil || !w.held[i] && w.holds(b.when, e, e.Message.Time)) && (b.log == "" || mentions(b.log, w.listener.Log()...)) {
+		if b.concerns(e) && (b.when == nil || (!w.held[i] && w.holds(b.when, e, e.Message.Time))) && (b.log == "" || mentions(b.log, w.listener.Log()...)) {
 			w.hit, w.event = b.ID, e.Event()
 			return true
 		}

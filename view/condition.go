@@ -40,7 +40,7 @@ type condition struct {
 
 // holds reports whether x meets the condition exactly. A filter compares only the digits shown.
 func (c *condition) holds(x float64) bool {
-	return c.Less && x < c.Number || c.Equal && x == c.Number || c.Greater && x > c.Number
+	return (c.Less && x < c.Number) || (c.Equal && x == c.Number) || (c.Greater && x > c.Number)
 }
 
 var conditionSyntax = regexp.MustCompile(`^\s*([^<>=!]*[^<>=!\s])\s*(<=|>=|==|!=|<|>|=)\s*("((?s).*)"|'((?s).*)'|([^<>=!]*[^<>=!\s]))\s*$`)

@@ -223,7 +223,7 @@ func (d *description) entityOf(text string) (sim.EntityID, error) {
 
 // mayExist reports whether id belongs to the scenario, or has the form of a spawned entity's ID.
 func (d *description) mayExist(id sim.EntityID) bool {
-	return id > 0 && (id <= sim.EntityID(d.entities) || d.about.Recording) || id>>60 == 1
+	return (id > 0 && (id <= sim.EntityID(d.entities) || d.about.Recording)) || id>>60 == 1
 }
 
 func (d *description) noEntity(id sim.EntityID) error {

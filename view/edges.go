@@ -86,7 +86,7 @@ func (d *description) roadsBox() *Box {
 			}
 		}
 	}
-	if b[0] > b[2] || d.drawing().Space.Kind == sim.Earth && b[2]-b[0] > 180 {
+	if b[0] > b[2] || (d.drawing().Space.Kind == sim.Earth && b[2]-b[0] > 180) {
 		return nil
 	}
 	return &b

@@ -32,7 +32,7 @@ type filter struct {
 }
 
 func (f *filter) begin(e *visit) bool {
-	if !f.after.before(e.at) || f.kinds&(1<<e.Kind) == 0 || f.event >= 0 && f.event != int(e.Message.Event()) {
+	if !f.after.before(e.at) || f.kinds&(1<<e.Kind) == 0 || (f.event >= 0 && f.event != int(e.Message.Event())) {
 		return false
 	}
 	if len(f.entities) > 0 && !slices.Contains(f.entities, e.Entity) && !(f.sent && slices.Contains(f.entities, e.Message.Sender())) {

@@ -110,7 +110,7 @@ func (d *description) box(text string) (*sim.Box, error) {
 		b[i], err = strconv.ParseFloat(parts[i], 64)
 		valid = err == nil && math.Abs(b[i]) <= math.MaxFloat32
 	}
-	if !valid || b[1] >= b[3] || b[0] == b[2] || b[0] > b[2] && d.prog.DrawnSpace().Kind != sim.Earth {
+	if !valid || b[1] >= b[3] || b[0] == b[2] || (b[0] > b[2] && d.prog.DrawnSpace().Kind != sim.Earth) {
 		return nil, errorf(Invalid, "box %q: expected minimum x, minimum y, maximum x and maximum y", clip(text))
 	}
 	return &sim.Box{Min: sim.Vec{X: b[0], Y: b[1]}, Max: sim.Vec{X: b[2], Y: b[3]}}, nil

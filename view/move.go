@@ -103,7 +103,7 @@ func (v *Viewer) moveTo(ctx context.Context, to sim.Time, seek seeker) error {
 		return err
 	}
 	// the run ended before the target
-	if st.Now == to || st.Now < to && v.shownReplay() == nil && st.Over {
+	if st.Now == to || (st.Now < to && v.shownReplay() == nil && st.Over) {
 		if _, err := v.source.Run.Look(ctx, node.Question{}); err == nil {
 			v.locked(func() { v.shown = false })
 			return nil
@@ -291,7 +291,7 @@ func (v *Viewer) play(ctx context.Context) error {
 // breakpoint can stop the run, and that no paced replay has yet to catch up with it.
 func (v *Viewer) letRunContinue(ctx context.Context, breakpoints []*breakpoint) (bool, error) {
 	at, st, err := v.where(ctx)
-	if err != nil || st.Over || at.time < st.Now && st.Pace > 0 || slices.ContainsFunc(breakpoints, func(b *breakpoint) bool { return b.watches() || b.time > at.time }) {
+	if err != nil || st.Over || (at.time < st.Now && st.Pace > 0) || slices.ContainsFunc(breakpoints, func(b *breakpoint) bool { return b.watches() || b.time > at.time }) {
 		return false, err
 	}
 	v.locked(func() { v.shown = false })

@@ -185,7 +185,7 @@ func (l *library) keep(r *replay) {
 	i, exists := slices.BinarySearchFunc(l.images, now, func(m image, t sim.Time) int { return cmp.Compare(m.At, t) })
 	since := r.imaged
 	r.imaged = now
-	if exists || i > 0 && l.images[i-1].At > since {
+	if exists || (i > 0 && l.images[i-1].At > since) {
 		return
 	}
 	if d, _ := l.program(); footprint.Check(d.bytes) != nil { // replays exist only if d does
@@ -234,7 +234,7 @@ type position struct {
 }
 
 func (p position) before(q position) bool {
-	return p.time < q.time || p.time == q.time && p.done < q.done
+	return p.time < q.time || (p.time == q.time && p.done < q.done)
 }
 
 // reach runs a replay to a position, or to its end if that comes first.

@@ -162,7 +162,7 @@ func arcsAlong(n netdraw.Network, a sim.Arc) (arcs []uint32) {
 	from, to := n.Points[a.From], n.Points[a.To]
 	for e, other := range n.Edges() {
 		start, end := n.Points[other.From], n.Points[other.To]
-		if start == from && end == to || start == to && end == from {
+		if (start == from && end == to) || (start == to && end == from) {
 			arcs = append(arcs, uint32(2*e))
 			if n.TwoWay[e] {
 				arcs = append(arcs, uint32(2*e+1))

@@ -62,7 +62,7 @@ func (s *scanner) After(*node.Handled) bool {
 	defer recoverStyle(&s.err)
 	begun := s.begun
 	s.begun = false
-	return begun && s.end(&s.visit) || s.visit.at == s.to
+	return (begun && s.end(&s.visit)) || s.visit.at == s.to
 }
 
 // recoverStyle, when deferred, keeps a panic in a model's labels or details from passing for a
@@ -123,7 +123,7 @@ func (v *Viewer) positionOf(ctx context.Context, d *description, q url.Values) (
 	if st.Failure != "" && v.shownReplay() == nil { // the run is shown as its failure left it
 		shown.time++
 	}
-	if err != nil || !q.Has("time") && !q.Has("done") {
+	if err != nil || (!q.Has("time") && !q.Has("done")) {
 		return shown, err
 	}
 	if p.time, err = d.timeOf(q.Get("time")); err != nil {

@@ -67,7 +67,7 @@ type tracked struct {
 	sighted path
 }
 
-func (e *tracked) lacks(to position) bool { return !e.begun || !e.removed && e.reached.before(to) }
+func (e *tracked) lacks(to position) bool { return !e.begun || (!e.removed && e.reached.before(to)) }
 
 // tracker is the node.Watcher of the replay for tracks.
 type tracker struct {
@@ -219,7 +219,7 @@ func recall(kept *tracks.Memory, wanted []*tracked, to position) {
 	for _, e := range wanted {
 		moves := slices.Clone(kept.Of(e.id))
 		// Only a replay knows where a spawned entity is that has never published.
-		if e.lacks(to) && (e.id>>60 != 1 || len(moves) > 0 && moves[0].Action == tracks.Publish) {
+		if e.lacks(to) && (e.id>>60 != 1 || (len(moves) > 0 && moves[0].Action == tracks.Publish)) {
 			e.follow(moves, to)
 		}
 	}

@@ -317,8 +317,8 @@ func (v *Viewer) command(c Command, d *description, st Status) error {
 		if err := v.changeBreakpoints(c, d); err != nil {
 			return err
 		}
-		plays := v.current != nil && v.current.plays && len(v.orders) == 0 || slices.ContainsFunc(v.orders, func(o order) bool { return o.plays })
-		if plays || v.current == nil && !v.shown && !st.Paused && !st.Over {
+		plays := (v.current != nil && v.current.plays && len(v.orders) == 0) || slices.ContainsFunc(v.orders, func(o order) bool { return o.plays })
+		if plays || (v.current == nil && !v.shown && !st.Paused && !st.Over) {
 			// restart with the new breakpoints
 			return v.enqueue(order{do: v.play, plays: true}, false)
 		}

@@ -89,7 +89,7 @@ func (f *Files) latest() *material {
 
 func (f *Files) reload() {
 	current, raw, err := f.read()
-	if same(raw, f.raw) || err != nil && f.failed != nil && same(raw, *f.failed) {
+	if same(raw, f.raw) || (err != nil && f.failed != nil && same(raw, *f.failed)) {
 		return
 	}
 	if err != nil {

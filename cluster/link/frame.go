@@ -177,7 +177,7 @@ func parse(frame []byte) (received, error) {
 // Signal recognizes the frames that need no Session: a keepalive, or a refusal with its text.
 // keepalive and refusal are both false for any other frame, including a malformed one.
 func Signal(frame []byte) (keepalive, refusal bool, text string) {
-	if len(frame) <= kindAt || frame[kindAt] != byte(kindKeepalive) && frame[kindAt] != byte(kindRefusal) {
+	if len(frame) <= kindAt || (frame[kindAt] != byte(kindKeepalive) && frame[kindAt] != byte(kindRefusal)) {
 		return false, false, ""
 	}
 	r, err := parse(frame)

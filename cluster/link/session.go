@@ -479,7 +479,7 @@ func (s *Session) handleHello(body []byte) (Arrival, error) {
 		if fresh && !s.confirmed {
 			s.confirm()
 		}
-		s.helloNow = s.helloNow && !s.confirmed || h.asks
+		s.helloNow = (s.helloNow && !s.confirmed) || h.asks
 		return Arrival{}, nil
 	case !alive:
 		s.answer = from

@@ -171,7 +171,7 @@ func (l *Log) write(what string, do func() error) error {
 	if l.o.Trouble != nil && (err != nil || recovered) {
 		l.o.Trouble(err)
 	}
-	l.failing = err != nil || l.failing && !recovered
+	l.failing = err != nil || (l.failing && !recovered)
 	return err
 }
 
@@ -189,7 +189,7 @@ func (l *Log) guarded(do func() error) error {
 	if err == nil {
 		return nil
 	}
-	if errors.As(err, new(*syncError)) || errors.As(err, new(*fs.PathError)) && !IsFull(err) {
+	if errors.As(err, new(*syncError)) || (errors.As(err, new(*fs.PathError)) && !IsFull(err)) {
 		l.abandoned = true
 		return fmt.Errorf("%w (%w)", err, ErrAbandoned)
 	}

@@ -143,7 +143,7 @@ func (p *peer) room() <-chan struct{} {
 // busy link, nearly every frame sets or clears the deadline. p.mu must be held.
 func (p *peer) setTimer() {
 	at, needed := p.session.Deadline()
-	if !needed || p.timerAt != 0 && p.timerAt <= at {
+	if !needed || (p.timerAt != 0 && p.timerAt <= at) {
 		return
 	}
 	p.timerAt = at

@@ -20,7 +20,7 @@ func tlsConfigs(base *tls.Config) (server, client *tls.Config, err error) {
 	if base == nil {
 		return nil, nil, nil
 	}
-	hasOwn := len(base.Certificates) > 0 || base.GetCertificate != nil && base.GetClientCertificate != nil
+	hasOwn := len(base.Certificates) > 0 || (base.GetCertificate != nil && base.GetClientCertificate != nil)
 	if !hasOwn || base.RootCAs == nil || base.ClientCAs == nil {
 		return nil, nil, errors.New("transport: TLS between nodes needs a certificate, RootCAs and ClientCAs")
 	}

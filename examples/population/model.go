@@ -230,8 +230,8 @@ func (m *study) onMeet(c *sim.Context, s *person, _ sim.None) {
 	m.planContact(c, s)
 	rates := m.rates(s)
 	setting := c.Rand().Pick(rates[:])
-	isBanned := m.Policy == "close_work" && setting == atWork ||
-		m.Policy == "shield_old" && setting == inTown+old
+	isBanned := (m.Policy == "close_work" && setting == atWork) ||
+		(m.Policy == "shield_old" && setting == inTown+old)
 	if isBanned && !c.Rand().Bernoulli(m.Leak) {
 		return
 	}

@@ -116,7 +116,7 @@ func Read(data []byte) (f *File, err error) {
 		case isElements && l.text[0] == '2' && first.text != "":
 			f.add(name, first, l)
 			name, first = line{}, line{}
-		case first.text != "" || isElements && l.text[0] == '2':
+		case first.text != "" || (isElements && l.text[0] == '2'):
 			l = cmp.Or(first, l)
 			f.fail(l, `keep each on a separate line; in a scenario, put them below "elements: |"`,
 				"line %c of a set lacks its other line", l.text[0])
@@ -196,7 +196,7 @@ func catalogueNumber(l line) string { return strings.ReplaceAll(l.text[2:7], " "
 // follow the last column.
 func (f *File) whole(l line) bool {
 	n := len(l.text)
-	if n < lineLength || n > lineLength && !textfile.IsSpace(rune(l.text[lineLength])) {
+	if n < lineLength || (n > lineLength && !textfile.IsSpace(rune(l.text[lineLength]))) {
 		f.fail(l, "copy it again in full, including all spaces",
 			"it has %d characters, not %d", n, lineLength)
 		return false

@@ -48,7 +48,7 @@ func (s Set) Apply(paths []string) (list []sim.ResultTitle) {
 	answers := slices.Concat(s.Asked, ranked(s.Scenario, paths), s.Own, ranked(s.Model, paths))
 	for i, path := range slices.Concat(answers, paths) {
 		isAnswer := i < len(answers)
-		if len(list) == mostListed || !unlisted[path] || !isAnswer && !s.covers(path) {
+		if len(list) == mostListed || !unlisted[path] || (!isAnswer && !s.covers(path)) {
 			continue
 		}
 		delete(unlisted, path)

@@ -91,7 +91,7 @@ func Open(o Options) (*Client, error) {
 	overrides.Context.Namespace = o.Namespace
 	chosen := clientcmd.NewNonInteractiveClientConfig(*merged, o.Context, overrides, rules)
 	config, err := chosen.ClientConfig()
-	if clientcmd.IsEmptyConfig(err) || err == nil && config.Host == "" {
+	if clientcmd.IsEmptyConfig(err) || (err == nil && config.Host == "") {
 		return nil, usage.Errorf("no Kubernetes cluster is selected in %s: pass --kubeconfig or --context, or set KUBECONFIG",
 			strings.Join(rules.GetLoadingPrecedence(), ", "))
 	}

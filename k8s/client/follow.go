@@ -133,7 +133,7 @@ func (f *follower) report(p Pod) {
 // look polls the job once, and reports whether it has ended.
 func (f *follower) look(ctx context.Context) (done bool, err error) {
 	j, err := f.Status(ctx, f.job.Name)
-	if errors.As(err, new(*NotFoundError)) || err == nil && j.object.UID != f.job.object.UID {
+	if errors.As(err, new(*NotFoundError)) || (err == nil && j.object.UID != f.job.object.UID) {
 		return true, f.concludeGone(ctx)
 	} else if err != nil {
 		return false, err
@@ -169,8 +169,8 @@ func (f *follower) look(ctx context.Context) (done bool, err error) {
 		default:
 		}
 	}
-	due := f.consulted.IsZero() && time.Since(f.since) > stallPolls*f.poll ||
-		!f.consulted.IsZero() && lost && time.Since(f.consulted) > relookPolls*f.poll
+	due := (f.consulted.IsZero() && time.Since(f.since) > stallPolls*f.poll) ||
+		(!f.consulted.IsZero() && lost && time.Since(f.consulted) > relookPolls*f.poll)
 	if due && j.stalled() {
 		f.consult(ctx, j)
 		f.consulted = time.Now()

@@ -30,7 +30,7 @@ const earlierResults = "the results may be those of an earlier job, since the la
 // Inspect completes a job's status from its store, if the job is Gone or the store may know better.
 func (c *Client) Inspect(ctx context.Context, j *Job) error {
 	if !j.Gone {
-		if j.unexplained() || j.stalled() || j.State == Failed && j.placeNamed {
+		if j.unexplained() || j.stalled() || (j.State == Failed && j.placeNamed) {
 			c.consult(ctx, j)
 		}
 		if j.State == Failed && j.placeNamed && j.Stored != nil && j.Stored.State == Done {
@@ -118,9 +118,9 @@ func (c *Client) consult(ctx context.Context, j *Job) {
 		return
 	}
 	// An earlier job may have left its results or its failure at the same place.
-	own := s.Last.UID == string(j.object.UID) || s.Last.UID == "" && !s.Last.Started.Before(j.Created)
+	own := s.Last.UID == string(j.object.UID) || (s.Last.UID == "" && !s.Last.Started.Before(j.Created))
 	switch {
-	case s.State == Done && (j.Succeeded > 0 || own && s.Last.Succeeded):
+	case s.State == Done && (j.Succeeded > 0 || (own && s.Last.Succeeded)):
 		j.State = Done
 		j.ExitCode = 0
 		j.Reason = ""
@@ -129,7 +129,7 @@ func (c *Client) consult(ctx context.Context, j *Job) {
 		j.Reason = s.Last.Reason
 	case j.Gone:
 		// An attempt without an end was not killed if its pod still runs.
-		if users, err := c.users(ctx); s.Last.ExitCode != 0 || err == nil && len(users[j.place.String()]) == 0 {
+		if users, err := c.users(ctx); s.Last.ExitCode != 0 || (err == nil && len(users[j.place.String()]) == 0) {
 			j.State = Failed
 			j.ExitCode = cmp.Or(s.Last.ExitCode, codeFailed)
 			j.Reason = s.Last.Reason

@@ -71,7 +71,7 @@ func (jobGoneError) Error() string { return "the job is gone" }
 // refresh updates the job's status, and says what the job waits for.
 func (r *rankLog) refresh(ctx context.Context) error {
 	j, err := r.Status(ctx, r.job.Name)
-	if errors.As(err, new(*NotFoundError)) || err == nil && j.object.UID != r.uid {
+	if errors.As(err, new(*NotFoundError)) || (err == nil && j.object.UID != r.uid) {
 		return jobGoneError{}
 	} else if err != nil {
 		return err

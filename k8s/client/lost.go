@@ -25,8 +25,8 @@ func isLost(pod *corev1.Pod, now time.Time) bool {
 			return c.Type == kind && c.Status == status && c.Reason != "ReadinessGatesNotReady"
 		})
 	}
-	return pod.Spec.NodeName != "" && (is(corev1.PodReady, corev1.ConditionFalse) && is(corev1.ContainersReady, corev1.ConditionTrue) ||
-		pod.DeletionTimestamp != nil && now.Sub(pod.DeletionTimestamp.Time) > overdue)
+	return pod.Spec.NodeName != "" && ((is(corev1.PodReady, corev1.ConditionFalse) && is(corev1.ContainersReady, corev1.ConditionTrue)) ||
+		(pod.DeletionTimestamp != nil && now.Sub(pod.DeletionTimestamp.Time) > overdue))
 }
 
 // nodesOf returns the sorted nodes of the job's pods that match.

@@ -54,7 +54,7 @@ func (c *Client) existing(ctx context.Context, o unstructured.Unstructured) (*me
 	}
 	labels := o.GetLabels()
 	if old.Labels[nameLabel] != labels[nameLabel] || old.Labels[instanceLabel] != labels[instanceLabel] ||
-		!isClaim(o) && old.Labels[componentLabel] != labels[componentLabel] {
+		(!isClaim(o) && old.Labels[componentLabel] != labels[componentLabel]) {
 		return nil, usage.Errorf("%s %s in namespace %s belongs to something else: choose another --name", o.GetKind(), o.GetName(), c.Namespace)
 	}
 	return old, nil
@@ -70,7 +70,7 @@ func ownedByJob(o metav1.Object, job string) bool {
 func (c *Client) vet(ctx context.Context, o unstructured.Unstructured, job string) (found bool, err error) {
 	var old *metav1.PartialObjectMetadata
 	err = c.awaitEarlier(ctx, job, o.GetKind()+" "+o.GetName(), func() (gone bool, err error) {
-		if old, err = c.existing(ctx, o); old == nil || old.DeletionTimestamp == nil && !ownedByJob(old, job) {
+		if old, err = c.existing(ctx, o); old == nil || (old.DeletionTimestamp == nil && !ownedByJob(old, job)) {
 			return err == nil, err
 		}
 		if isClaim(o) { // it stays for as long as any pod names it

@@ -40,7 +40,7 @@ type Access struct {
 
 func (a Access) choosesPlace() bool {
 	_, image := a.Values["image"]
-	return len(a.Values) > 1 || len(a.Values) == 1 && !image
+	return len(a.Values) > 1 || (len(a.Values) == 1 && !image)
 }
 
 func (a Access) namesStore() bool {

@@ -54,7 +54,7 @@ func (j *Job) countHeldPods() {
 			j.ExitCode = *p.ExitCode
 			j.Messages = []string{fmt.Sprintf("pod %s failed with exit code %d", p.Name, j.ExitCode)}
 		}
-		if j.Succeeded >= j.Ranks || j.Shape == "run" && j.Succeeded > 0 {
+		if j.Succeeded >= j.Ranks || (j.Shape == "run" && j.Succeeded > 0) {
 			j.State = Done
 			j.ExitCode = 0
 			j.Messages = nil

@@ -311,7 +311,7 @@ func newPod(object *corev1.Pod) Pod {
 	}
 	p.Rank, _ = strconv.Atoi(object.Annotations[completionIndexAnnotation])
 	for _, c := range status.Conditions {
-		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse || c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue {
+		if (c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse) || (c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue) {
 			p.Reason, p.Message = c.Reason, c.Message
 			p.disrupted = c.Type == corev1.DisruptionTarget
 		}

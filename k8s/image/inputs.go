@@ -20,7 +20,7 @@ func architecture(executable []byte) (string, error) {
 	}
 	f, err := elf.NewFile(bytes.NewReader(executable))
 	switch {
-	case err != nil || f.Type != elf.ET_EXEC && f.Type != elf.ET_DYN || f.Entry == 0:
+	case err != nil || (f.Type != elf.ET_EXEC && f.Type != elf.ET_DYN) || f.Entry == 0:
 		return refuse("is not a Linux program")
 	case f.OSABI != elf.ELFOSABI_NONE && f.OSABI != elf.ELFOSABI_LINUX:
 		return refuse("is for another operating system")
@@ -55,7 +55,7 @@ func CheckTag(tag string) error {
 func parseTag(tag string) (name, version string, err error) {
 	const component = `[a-z0-9]+(?:(?:\.|__?|-+)[a-z0-9]+)*`
 	registry, rest, found := strings.Cut(tag, "/")
-	if !found || !strings.ContainsAny(registry, ".:") && registry != "localhost" {
+	if !found || (!strings.ContainsAny(registry, ".:") && registry != "localhost") {
 		registry, rest = "docker.io", tag
 	}
 	path, version, found := strings.Cut(rest, ":")

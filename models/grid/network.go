@@ -98,7 +98,7 @@ func namesOf(buses []Bus) (names []string) {
 }
 
 // usesShares reports whether the loads of the buses are shares of the peak.
-func (p *Params) usesShares() bool { return len(p.Sources) == 0 || p.Peak > 0 && !p.busesHaveLoads() }
+func (p *Params) usesShares() bool { return len(p.Sources) == 0 || (p.Peak > 0 && !p.busesHaveLoads()) }
 
 // listNames quotes the names of the first of some rows, and counts the others.
 func listNames(rows []int, most int, name func(row int) string) string {

@@ -83,7 +83,7 @@ func (p *Params) reviewRates(w *warnings) {
 	// Without sources, this parameter is what makes the scenario read the lines' own rates.
 	enablesRates := len(p.Sources) == 0 && p.anyLine(hasRate)
 	if p.Repair > 0 && !enablesRates && !p.anyLine(func(l Line) bool {
-		return l.Repair == 0 && (hasRate(l) || needsRate(l) && p.FaultsPerKM > 0)
+		return l.Repair == 0 && (hasRate(l) || (needsRate(l) && p.FaultsPerKM > 0))
 	}) {
 		w.add("repair_time", "not used, because each line has its own or no rate of faults; remove it")
 	}

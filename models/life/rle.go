@@ -245,11 +245,11 @@ func (r *reader) skipComments() {
 // noteRule remembers a comment that gives the rule. #R is usually a position, and a rule in older
 // files.
 func (r *reader) noteRule(line string) {
-	if len(line) < 3 || line[1] != 'r' && line[1] != 'R' {
+	if len(line) < 3 || (line[1] != 'r' && line[1] != 'R') {
 		return
 	}
 	rule := strings.TrimSpace(line[2:])
-	if _, err := ParseRule(rule); err == nil || line[1] == 'r' && rule != line[2:] {
+	if _, err := ParseRule(rule); err == nil || (line[1] == 'r' && rule != line[2:]) {
 		r.ruleLine, r.ruleAt = rule, r.place(r.at)
 	}
 }

@@ -115,7 +115,7 @@ func (a *agent) declareNames() {
 
 func (a *agent) readObservations() (fields []sim.InputField) {
 	entries := a.set.Observes.Entries()
-	if len(entries) > maxObservations || len(entries) == 0 && a.set.Observes.IsMapping() {
+	if len(entries) > maxObservations || (len(entries) == 0 && a.set.Observes.IsMapping()) {
 		a.set.Observes.Errorf("", "an agent must have between 1 and %d observations", maxObservations)
 		return nil
 	}
@@ -200,7 +200,7 @@ func (a *agent) askNow(p *platform.Platform) {
 func (a *agent) takeTurn(p *platform.Platform) {
 	s := a.state.Of(p)
 	switch s.Next = (sim.Ref{}); {
-	case s.Ending || a.slot.Working(p) && a.done(p):
+	case s.Ending || (a.slot.Working(p) && a.done(p)):
 		s.Ended = true
 		a.ended.Raise(p, sim.None{})
 	case a.slot.Working(p):

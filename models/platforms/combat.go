@@ -178,7 +178,7 @@ func (c *combat) notice(p *platform.Platform, s shotReport) {
 		distance = fp.Norm(distance, s.At.Z-p.Position().Z)
 	}
 	isTarget := s.Target == p.ID()
-	if p.Hidden() || !isTarget && distance > max(c.Radius, c.Range) {
+	if p.Hidden() || (!isTarget && distance > max(c.Radius, c.Range)) {
 		return
 	}
 	noticed := fireNoticed{s.By, s.Target, s.At, distance, s.Munition}
@@ -187,7 +187,7 @@ func (c *combat) notice(p *platform.Platform, s shotReport) {
 		return
 	}
 	c.detonated.Raise(p, detonationNoticed{noticed, s.Result})
-	if isTarget && s.Result == c.words.impact || distance <= c.Radius && s.Result != c.words.miss {
+	if (isTarget && s.Result == c.words.impact) || (distance <= c.Radius && s.Result != c.words.miss) {
 		c.hit.Raise(p, detonationNoticed{noticed, s.Result})
 	}
 }

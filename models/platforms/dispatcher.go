@@ -134,12 +134,12 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 		d.place = places[0]
 	}
 	cost := slot.Setting("cost")
-	d.nearest = !cost.Exists() || cost.IsText() && cost.Text() == "it.distance"
+	d.nearest = !cost.Exists() || (cost.IsText() && cost.Text() == "it.distance")
 	if d.veto != nil {
 		field, ok := d.veto.Otherwise()
 		d.nearest = ok && field == unsafe.Offsetof(candidate{}.Distance)
 	}
-	d.inTurn = d.nearest && d.place == nil || cost.IsText() && cost.Text() == "-it.idle"
+	d.inTurn = (d.nearest && d.place == nil) || (cost.IsText() && cost.Text() == "-it.idle")
 	d.dispatching.addDispatcher(d)
 }
 
@@ -225,7 +225,7 @@ func (d *dispatcher) bestOfAll(p *platform.Platform, task *platform.Message) (be
 			continue
 		}
 		cost := d.costOf(p, m, task)
-		if cost < least || cost == least && best != nil && m.Since < best.Since {
+		if cost < least || (cost == least && best != nil && m.Since < best.Since) {
 			best, least = m, cost
 		}
 	}

@@ -51,7 +51,7 @@ func (m *member) seniority() seniority { return seniority{m.Since, m.Last.Self.I
 // fleet returns the index of a platform's dispatcher, or nil if an index would not help.
 func (d *dispatcher) fleet(p *platform.Platform) *fleetIndex {
 	members := d.state.Of(p).Members
-	if !d.nearest && !d.inTurn || len(members) < largeFleet {
+	if (!d.nearest && !d.inTurn) || len(members) < largeFleet {
 		return nil
 	}
 	f := sim.Memo[fleetIndex](p.Context(), d)
@@ -135,7 +135,7 @@ func (d *dispatcher) bestNear(p *platform.Platform, f *fleetIndex, task *platfor
 				return best
 			}
 			m, cost := d.firstAble(p, f.byNumber[hit.ID], task)
-			if cost < least || m != nil && cost == least && m.seniority().compare(best.seniority()) < 0 {
+			if cost < least || (m != nil && cost == least && m.seniority().compare(best.seniority()) < 0) {
 				best, least = m, cost
 			}
 		}

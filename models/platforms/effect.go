@@ -53,7 +53,7 @@ func joinEffect(e *effector) *effect {
 			if o.Gives.Given() && o.store == e.store {
 				e.givers = append(e.givers, o)
 			}
-			if o != e && o.slot.Template() == e.slot.Template() && o.Exclusive && e.Exclusive && (o.effect == e.effect || o.Removes && e.Removes) {
+			if o != e && o.slot.Template() == e.slot.Template() && o.Exclusive && e.Exclusive && (o.effect == e.effect || (o.Removes && e.Removes)) {
 				e.rivals = append(e.rivals, o)
 			}
 		}
@@ -139,7 +139,7 @@ func (e *effector) land(p *platform.Platform, s stroke) {
 			p.SetStrength(p.Strength() - r.Amount)
 		}
 		e.felt.Raise(p, effectFelt{by, e.slot.Template(), s.Side, r.Amount})
-		if e.Removes || e.Damage.Given() && s.Amount > 0 && p.Strength() == 0 {
+		if e.Removes || (e.Damage.Given() && s.Amount > 0 && p.Strength() == 0) {
 			p.Remove()
 		}
 	}

@@ -109,7 +109,7 @@ func installEffector(slot *platform.Slot, set *effectorSettings) {
 	slot.NeedsLookahead()
 	e := &effector{effectorSettings: set, slot: slot, state: platform.DefineState[effectorState](slot)}
 	set.Effect = cmp.Or(set.Effect, slot.Name())
-	set.Exclusive = set.Exclusive || set.Removes && !slot.Setting("exclusive").Exists()
+	set.Exclusive = set.Exclusive || (set.Removes && !slot.Setting("exclusive").Exists())
 	e.declareNames()
 	e.declareEvents()
 	e.checkSettings()
@@ -173,7 +173,7 @@ func (e *effector) declareNames() {
 func (e *effector) checkSettings() {
 	written := func(name string) bool { return e.slot.Setting(name).Exists() }
 	actions := slices.DeleteFunc([]string{"removes", "damage", "gives"}, func(name string) bool {
-		return !written(name) || name == "removes" && !e.Removes
+		return !written(name) || (name == "removes" && !e.Removes)
 	})
 	if len(actions) > 1 {
 		e.slot.Setting(actions[1]).Key().Errorf("keep one", "an effector cannot have both %s and %s", actions[0], actions[1])

@@ -129,7 +129,7 @@ func (e *effector) canPay(p *platform.Platform, cost float64) bool {
 		return true
 	}
 	level := e.unpromised(p)
-	return level > cost || !e.Gives.Given() && level >= cost*(1-sliver)
+	return level > cost || (!e.Gives.Given() && level >= cost*(1-sliver))
 }
 
 // unpromised returns what the store holds besides the gifts that are on their way. Those leave it

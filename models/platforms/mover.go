@@ -306,10 +306,10 @@ func (m *mover) passWaypoints(p *platform.Platform, s *moverState, from sim.Vec)
 			m.waypoint.Raise(p, moverWaypoint{m.waypointNumber(t), from})
 		}
 		switch {
-		case t.Mode == modeGo || !rejoins && m.goesNowhere(s) || !m.advance(p, t):
+		case t.Mode == modeGo || (!rejoins && m.goesNowhere(s)) || !m.advance(p, t):
 			t.Mode = modeIdle
 			m.arrived.Raise(p, moverArrival{Position: from})
-		case rejoins || t.Mode != modeFollow && t.Mode != modeWander:
+		case rejoins || (t.Mode != modeFollow && t.Mode != modeWander):
 		case t.Size >= 0:
 			t.Wait = p.Now().Add(sim.FromSeconds(t.Size))
 		default:

@@ -24,7 +24,7 @@ const (
 func (m *mover) chase(p *platform.Platform, s *moverState, from sim.Vec) (sim.Motion, sim.Time) {
 	t, now := &s.Task, p.Now()
 	seen, ok := p.See(sim.EntityID(t.Subject))
-	if !ok || m.set.Sight > 0 && seen.Distance > m.set.Sight {
+	if !ok || (m.set.Sight > 0 && seen.Distance > m.set.Sight) {
 		return m.seek(p, s, from)
 	}
 	t.To = seen.Position
@@ -88,7 +88,7 @@ func (m *mover) blur(target sim.Motion, now sim.Time) float64 {
 // chaseAim returns the offset to head for, and for how many seconds.
 func chaseAim(gap, velocity sim.Vec, speed float64, pure bool, longest float64) (aim sim.Vec, step float64) {
 	meeting := meetingTime(gap, velocity, speed)
-	if meeting <= leastChaseStep || !pure && !math.IsInf(meeting, 1) {
+	if meeting <= leastChaseStep || (!pure && !math.IsInf(meeting, 1)) {
 		return gap.Plus(velocity.Times(meeting)), min(meeting, max(meeting/4, leastChaseStep), longest)
 	}
 	sight := gap.Unit()

@@ -207,7 +207,7 @@ func (m *mover) room(
 		return math.Inf(1), false
 	}
 	_, longest := m.set.Pause.Range()
-	hasPause := t.Size > 0 || t.Size < 0 && longest > 0
+	hasPause := t.Size > 0 || (t.Size < 0 && longest > 0)
 	pauses := (t.Mode == modeFollow || t.Mode == modeWander) && hasPause
 	braking := func(speed float64) float64 { return speed * speed / (2 * m.set.Deceleration) }
 	room = distance
@@ -283,7 +283,7 @@ func (m *mover) brake(
 	if h.Paced != 0 {
 		return motion, until
 	}
-	if h.Speed == 0 || m.set.Deceleration == 0 || p.Aboard() || p.Motion().Moving() && !hasCourse(p) {
+	if h.Speed == 0 || m.set.Deceleration == 0 || p.Aboard() || (p.Motion().Moving() && !hasCourse(p)) {
 		h.Speed, h.Final = 0, 0
 		return motion, until
 	}

@@ -103,7 +103,7 @@ func (o *orbiter) fly(p *platform.Platform, span sim.Time) {
 		span = min(max(span/orbit.Tick*orbit.Tick, shortestLeg), longestLeg)
 		motion, stray := o.leg(p, span)
 		switch {
-		case stray <= 0.95*o.set.Tolerance || span == shortestLeg && !math.IsInf(stray, 1):
+		case stray <= 0.95*o.set.Tolerance || (span == shortestLeg && !math.IsInf(stray, 1)):
 			p.Move(motion)
 			growth := min(0.95*math.Sqrt(o.set.Tolerance/stray), 2)
 			o.renew.ScheduleAt(p.Context(), p.Now()+span, sim.Time(float64(span)*growth))

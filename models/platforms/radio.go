@@ -141,7 +141,7 @@ func (r *radio) declareNames() {
 	}
 	const sendDoc = "sends a message to all platforms in range, or to one platform or group among them"
 	platform.Command(r.slot, "send", sendDoc, func(p *platform.Platform, a send) {
-		if !(a.HasTo && a.To == 0 || a.HasGroup && a.Group == 0) { // nobody is not everybody
+		if !((a.HasTo && a.To == 0) || (a.HasGroup && a.Group == 0)) { // nobody is not everybody
 			r.send(p, packet{Message: a.Message, To: a.To, Group: a.Group})
 		}
 	}).OnUse(func(u platform.Use) {
@@ -260,7 +260,7 @@ func (r *radio) passesOn(k *packet) bool { return r.set.Relay && k.Hops > 0 }
 // wants reports whether the radio of a platform may have a use for a packet.
 func (r *radio) wants(id sim.EntityID, k *packet) bool {
 	return id != k.Flood.Origin && (r.variable != nil || r.network == k.Network) &&
-		(r.passesOn(k) || r.hears[k.Message.Type] && (k.To == 0 || k.To == id))
+		(r.passesOn(k) || (r.hears[k.Message.Type] && (k.To == 0 || k.To == id)))
 }
 
 // onWire returns the platforms with this radio that a packet may be for.
@@ -287,7 +287,7 @@ func (r *radio) inRange(p *platform.Platform, k *packet, a *radioAudience, reach
 
 func (r *radio) receive(p *platform.Platform, k packet) {
 	state := r.state.Of(p)
-	if !r.slot.Working(p) || r.networkOf(p) != k.Network || k.Flood.Origin != 0 && !state.learn(k.Flood, p.Now()) {
+	if !r.slot.Working(p) || r.networkOf(p) != k.Network || (k.Flood.Origin != 0 && !state.learn(k.Flood, p.Now())) {
 		return
 	}
 	mine := r.hears[k.Message.Type] && (k.To == 0 || k.To == p.ID()) && (k.Group == 0 || p.In(k.Group))

@@ -285,7 +285,7 @@ func (r *resource) serve(p *platform.Platform) {
 // makeRoom reports whether a request fits, if need be by pre-emption.
 func (r *resource) makeRoom(p *platform.Platform, j job[loan]) bool {
 	lacking := j.What.Amount - r.spare(p)
-	return lacking <= 0 || r.interrupter != nil && r.interrupter.preempt(p, j.Priority, lacking)
+	return lacking <= 0 || (r.interrupter != nil && r.interrupter.preempt(p, j.Priority, lacking))
 }
 
 // grantFirst gives the resource to the first request in the line.

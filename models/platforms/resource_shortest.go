@@ -46,7 +46,7 @@ func (t *ticket) shortest(p *platform.Platform, _ sim.None) (best sim.EntityID) 
 	for _, r := range t.resources {
 		for _, id := range r.line.posted.capacity.Platforms() {
 			crowding := r.crowding(p, id)
-			if best == 0 || crowding < least || crowding == least && id < best {
+			if best == 0 || crowding < least || (crowding == least && id < best) {
 				best, least = id, crowding
 			}
 		}

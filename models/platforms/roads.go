@@ -153,7 +153,7 @@ func (m *roadMap) nearest(position sim.Vec, accept func(edge int) bool) []roadSp
 			return toBox <= least+atNode
 		}
 		spot, d := m.project(edge, at)
-		if d < least || d == least && edge < best.edge {
+		if d < least || (d == least && edge < best.edge) {
 			best, least = spot, d
 		}
 		if d <= least+atNode {

@@ -40,7 +40,7 @@ func readChanges(slot *platform.Slot, set *roadsSettings, links *linkChooser) (l
 		}
 		keys := []string{"lanes", "capacity", "speed", "speed_limit"}
 		for i, value := range []float64{s.Lanes, s.Capacity, s.Speed, s.SpeedLimit} {
-			change.Closed = change.Closed || value == 0 && place.has(keys[i])
+			change.Closed = change.Closed || (value == 0 && place.has(keys[i]))
 		}
 		slot.Note("%s selects %s", item.Path(), links.describe(change.Links))
 		switch {

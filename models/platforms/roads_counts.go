@@ -172,7 +172,7 @@ func readSurvey(slot *platform.Slot, set *roadsSettings, links *linkChooser) *su
 // then the larger counts have them as well.
 func (s *survey) warnOfThousands(rows []countRow) {
 	hasFraction := func(r countRow) bool { return r.Count != math.Floor(r.Count) }
-	isAgainst := func(r countRow) bool { return r.Count >= 1000 || r.Count >= 100 && hasFraction(r) }
+	isAgainst := func(r countRow) bool { return r.Count >= 1000 || (r.Count >= 100 && hasFraction(r)) }
 	if i := slices.IndexFunc(rows, hasFraction); i >= 0 && !slices.ContainsFunc(rows, isAgainst) {
 		s.warnOnce(i, "write counts as whole numbers, without a mark for thousands",
 			"this count is read as %g vehicles", rows[i].Count)

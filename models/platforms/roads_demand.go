@@ -274,7 +274,7 @@ func (r *demandReader) readTrips() {
 			return r.named(name, cell)
 		}
 		xColumn, yColumn := column+"_"+x, column+"_"+y
-		if !table.Has(xColumn) || !table.Has(yColumn) || r.onEarth() && at == (sim.Vec{}) {
+		if !table.Has(xColumn) || !table.Has(yColumn) || (r.onEarth() && at == (sim.Vec{})) {
 			r.fail(cell(),
 				"specify a zone or junction under "+column+", or specify "+xColumn+" and "+yColumn,
 				"the trip has no origin or no destination")

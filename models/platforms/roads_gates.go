@@ -95,7 +95,7 @@ func (p *tripPlaces) gateNear(position sim.Vec) (end terminus, ok bool) {
 	link, distance := p.nearestLink(position, func(int32) bool { return true })
 	_, leadsIn := p.inbound.outerEnd[link]
 	_, leadsOut := p.outbound.outerEnd[link]
-	if !leadsIn && !leadsOut || distance > farFromRoads {
+	if (!leadsIn && !leadsOut) || distance > farFromRoads {
 		return end, false
 	}
 	end.origins = p.roadNear(position, &p.inbound)
@@ -126,7 +126,7 @@ func (p *tripPlaces) carriagewayNear(position sim.Vec, g *gateRoads) []int32 {
 		_, has := g.outerEnd[link]
 		return has && links[link].Name == links[own].Name
 	})
-	if distance > toOwn+widestGate || links[own].Name == "" && distance > toOwn+widestStreet {
+	if distance > toOwn+widestGate || (links[own].Name == "" && distance > toOwn+widestStreet) {
 		return nil
 	}
 	return []int32{g.outerEnd[link]}

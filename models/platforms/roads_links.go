@@ -165,7 +165,7 @@ func (w roadWays) between(
 			// Treat costs that differ only by rounding as equal, and then prefer fewer edges.
 			costlier := cost > least*(1+1e-9)
 			noCheaper := cost >= least*(1-1e-9)
-			if !found || costlier || noCheaper && len(edges) >= len(legs) {
+			if !found || costlier || (noCheaper && len(edges) >= len(legs)) {
 				continue
 			}
 			least = max(cost, 0)
@@ -196,7 +196,7 @@ func (w roadWays) edgesBetween(
 	}
 	first, last := s.linkOf[from.edge], s.linkOf[to.edge]
 	behind := (from.share - to.share) * w.course(from.edge).Length()
-	if first == last && (from.edge < to.edge || from.edge == to.edge && behind <= atNode) {
+	if first == last && (from.edge < to.edge || (from.edge == to.edge && behind <= atNode)) {
 		add(int32(from.edge), int32(to.edge))
 		return edges, 0, true
 	}

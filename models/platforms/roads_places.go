@@ -38,7 +38,7 @@ func newTripPlaces(m *roadMap) *tripPlaces {
 		l := &links[i]
 		for _, j := range [2]int32{l.From, l.To} {
 			isConnected[j] = isConnected[j] || !l.Island
-			p.isUsual[j] = p.isUsual[j] || p.hasFrontage(l) && !l.Island
+			p.isUsual[j] = p.isUsual[j] || (p.hasFrontage(l) && !l.Island)
 			p.isCutOff[j] = (p.isCutOff[j] || p.hasFrontage(l)) && !isConnected[j]
 		}
 	}

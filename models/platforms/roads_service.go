@@ -193,7 +193,7 @@ func (set *roadsSettings) planIterations(slot *platform.Slot, o *roads.Options) 
 	if o.UntilGap > 0 && !slot.Setting("iterations").Exists() {
 		o.Iterations = usualLimit
 	}
-	o.OnlyLast = set.Statistics == "last" || set.Statistics == "" && o.UntilGap > 0
+	o.OnlyLast = set.Statistics == "last" || (set.Statistics == "" && o.UntilGap > 0)
 }
 
 func assign(

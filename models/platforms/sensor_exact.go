@@ -46,7 +46,7 @@ func (s *sensor) inCover(p *platform.Platform, other *sim.Seen) (inside bool, un
 	state := s.state.Of(p)
 	own := p.Motion()
 	now := p.Now()
-	if inside, until = p.Within(other, s.sight.groundReach(s.rangeOf(state))); !inside || s.Sector == 360 && !s.hasLimits() {
+	if inside, until = p.Within(other, s.sight.groundReach(s.rangeOf(state))); !inside || (s.Sector == 360 && !s.hasLimits()) {
 		return inside, until
 	}
 	until = min(until, steadyUntil(&own, s.Height, now), steadyUntil(other.Motion, s.TargetHeight, now))

@@ -203,7 +203,7 @@ func (s *sensor) measure(
 		signal = q.echo * p.CrossSection(c) / (r * r * r * r)
 	}
 	snr := signal / q.noiseToward(p, c.Position, jams)
-	if snr == 0 || q.detector.below == nil && snr < q.least {
+	if snr == 0 || (q.detector.below == nil && snr < q.least) {
 		return
 	}
 	if q.detector.below != nil {

@@ -60,7 +60,7 @@ func (s *sensor) scanned(p *platform.Platform, _ sim.None) {
 	s.scan.Schedule(p.Context(), period, sim.None{})
 	prefetch.Slice(state.Held)
 	reach := s.reachNow(p, state)
-	chancy := s.Law == inverseCube || s.Probability.Given() || s.equation != nil && s.equation.detector.below != nil
+	chancy := s.Law == inverseCube || s.Probability.Given() || (s.equation != nil && s.equation.detector.below != nil)
 	plain := !chancy && s.Sector == 360 && !s.hasLimits() && !p.Aboard()
 	var jams []jam
 	if s.equation != nil {
@@ -79,7 +79,7 @@ func (s *sensor) scanned(p *platform.Platform, _ sim.None) {
 		other := &near[i]
 		if s.equation != nil {
 			s.measure(p, other, reach, jams, fresh)
-		} else if plain || s.covers(p, state, other, reach) && (!chancy || p.Rand().Bernoulli(s.chance(p, other, period))) {
+		} else if plain || (s.covers(p, state, other, reach) && (!chancy || p.Rand().Bernoulli(s.chance(p, other, period)))) {
 			s.detect(p, state, other, fresh)
 		}
 	}
@@ -128,11 +128,11 @@ func (s *sensor) covers(p *platform.Platform, state *sensorState, other *sim.See
 	if (s.sight.slant || s.limitsElevation()) && !isWithin(s.margins(p.World(), p.Position(), other.Position, reach)) {
 		return false
 	}
-	if p.Rides(other.ID) || s.Sector < 360 && !s.inSector(s.edges(p, state, other.Motion, p.Now())) {
+	if p.Rides(other.ID) || (s.Sector < 360 && !s.inSector(s.edges(p, state, other.Motion, p.Now()))) {
 		return false
 	}
 	// What a passive sensor has in sight depends on the height of each emitter.
-	return !s.sight.horizon && s.sight.terrain == nil || s.Passive ||
+	return (!s.sight.horizon && s.sight.terrain == nil) || s.Passive ||
 		s.sight.clear(s.sight.raised(p.Position(), s.Height), s.sight.raised(other.Position, s.TargetHeight), other.Distance)
 }
 

@@ -118,7 +118,7 @@ func (s *store) Refilled() platform.Signal[sim.None] { return s.refilled }
 func (s *store) rate(p *platform.Platform) float64 {
 	state := s.state.Of(p)
 	rate := -(state.Drain + state.Load)
-	if !state.Working || rate < 0 && state.Level == 0 || rate > 0 && state.Level == state.Capacity {
+	if !state.Working || (rate < 0 && state.Level == 0) || (rate > 0 && state.Level == state.Capacity) {
 		return 0
 	}
 	return rate

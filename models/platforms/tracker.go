@@ -260,7 +260,7 @@ func (t *tracker) predicted(p *platform.Platform, k *keptTrack) track {
 // sensor does not repeat itself, so its hits are kept even while the tracker is not working.
 func (t *tracker) hit(p *platform.Platform, c *platform.Contact, follower uint32, describe func(*track, *platform.Contact)) {
 	state, working := t.state.Of(p), t.slot.Working(p)
-	if !working && follower == 0 || c.Time.Add(t.Timeout) < p.Now() {
+	if (!working && follower == 0) || c.Time.Add(t.Timeout) < p.Now() {
 		return
 	}
 	at, known := state.find(c.ID)

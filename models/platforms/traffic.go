@@ -172,7 +172,7 @@ func (t *traffic) update(p *platform.Platform, a trafficUpdate) {
 func (t *traffic) report(p *platform.Platform, a trafficUpdate, isUpdate bool, stated float64) {
 	s, w := t.state.Of(p), p.World()
 	i, known := s.find(a.Key)
-	if !t.slot.Working(p) || p.Removed() || !known && len(s.Entries) >= t.set.Limit {
+	if !t.slot.Working(p) || p.Removed() || (!known && len(s.Entries) >= t.set.Limit) {
 		s.Ignored++
 		return
 	}

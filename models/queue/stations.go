@@ -74,7 +74,7 @@ func (p *Params) serviceWarnings() (warnings []sim.ParamError) {
 		if len(s.doubts) > 0 {
 			return append(warnings, *p.atStation(i, "service_time", s.doubts[0]))
 		}
-		isDefault := stations[i].Service == 0 || len(p.Stations) == 0 && p.Service == sim.Second
+		isDefault := stations[i].Service == 0 || (len(p.Stations) == 0 && p.Service == sim.Second)
 		if !s.usesValue && !isDefault {
 			return append(warnings, *p.atStation(i, "service", fmt.Sprintf("service is not used, because %s does not refer to it",
 				s.name())))

@@ -204,7 +204,7 @@ func valueScale(title string, low, high float64, zero bool) scale {
 
 // valueRange returns the padded axis range for values in [low, high].
 func valueRange(low, high float64, zero bool) (float64, float64) {
-	if zero || low > 0 && low < high/2 {
+	if zero || (low > 0 && low < high/2) {
 		low, high = min(low, 0), max(high, 0)
 	}
 	pad := (high - low) * 0.05

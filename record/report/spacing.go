@@ -118,7 +118,7 @@ func (s *scale) thin(extent func(label string) float64) {
 	for n, crowded := 1, true; crowded && n <= len(all); n++ {
 		s.ticks, crowded = nil, false
 		for i := zero % n; i < len(all); i += n {
-			s.ticks, crowded = append(s.ticks, all[i]), crowded || i >= n && touch(all[i-n], all[i])
+			s.ticks, crowded = append(s.ticks, all[i]), crowded || (i >= n && touch(all[i-n], all[i]))
 		}
 	}
 }

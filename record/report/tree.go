@@ -56,7 +56,7 @@ func newTree(v any) (*tree, error) {
 	if err := d.Decode(&value); err != nil {
 		return nil, err
 	}
-	if m, ok := value.(map[string]any); value == nil || ok && len(m) == 0 {
+	if m, ok := value.(map[string]any); value == nil || (ok && len(m) == 0) {
 		return nil, nil
 	}
 	remaining := resultBudget

@@ -103,7 +103,7 @@ func processors() (n int) {
 // evenly.
 func shareOf(all *unix.CPUSet, i, n int) (mine unix.CPUSet) {
 	c := all.Count()
-	if c == 0 || c%n != 0 && n%c != 0 {
+	if c == 0 || (c%n != 0 && n%c != 0) {
 		return mine
 	}
 	first, each := i*c/n, c/n

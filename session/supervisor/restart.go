@@ -171,5 +171,5 @@ func (p *Cluster) Ask(ctx context.Context, question func(*api.Client) error) err
 // isTransient reports whether an error may be transient.
 func isTransient(err error) bool {
 	refusal, ok := errors.AsType[*api.Error](err)
-	return errors.As(err, new(*api.Unreachable)) || ok && refusal.Kind == api.Unavailable
+	return errors.As(err, new(*api.Unreachable)) || (ok && refusal.Kind == api.Unavailable)
 }

@@ -155,7 +155,7 @@ func newDiscardingWriter(w io.Writer) *discardingWriter {
 // Write implements io.Writer.
 func (f *discardingWriter) Write(p []byte) (int, error) {
 	n, err := f.w.Write(p)
-	if oserror.IsBrokenPipe(err) || f.terminal && errors.Is(err, syscall.EIO) {
+	if oserror.IsBrokenPipe(err) || (f.terminal && errors.Is(err, syscall.EIO)) {
 		f.gone()
 		return len(p), nil
 	}

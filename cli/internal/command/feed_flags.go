@@ -188,7 +188,7 @@ func (e *Env) openLiveFor(f *RunFlags) (*LiveLines, error) {
 
 // checkDirLacksNoLine applies checkNoLineMissing to a run that resumes from its run directory.
 func checkDirLacksNoLine(o *session.Options) error {
-	if o.File != "" && !o.Resume || o.Data == "" {
+	if (o.File != "" && !o.Resume) || o.Data == "" {
 		return nil
 	}
 	d, err := saved.Open(o.Data, false)

@@ -103,7 +103,7 @@ func findTopics(all []manual.Topic, name string) ([]manual.Topic, error) {
 		}
 		if t.Name == name {
 			found = append(found, t)
-		} else if name != "" && t.Role == name || slices.ContainsFunc(t.Sections(), has) {
+		} else if (name != "" && t.Role == name) || slices.ContainsFunc(t.Sections(), has) {
 			related = append(related, t.Name)
 		}
 	}

@@ -90,7 +90,7 @@ func pickAny(ctx context.Context, c *api.Client, args []string) (string, error) 
 		return args[0], nil
 	}
 	own, err := askOwnJobs(ctx, c)
-	if err != nil || len(own.live) == 0 && own.last != "" {
+	if err != nil || (len(own.live) == 0 && own.last != "") {
 		return own.last, err
 	}
 	return own.onlyLive()

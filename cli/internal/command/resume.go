@@ -115,7 +115,7 @@ func meansJob(cmd *cobra.Command, client *clientFlags, args []string) (bool, err
 		}
 	})
 	name := cmp.Or(args...)
-	isRun := name != "" && (saved.HoldsRun(name) || saved.IsArchive(name)) || flags.Changed("data") || flags.Changed("from")
+	isRun := (name != "" && (saved.HoldsRun(name) || saved.IsArchive(name))) || flags.Changed("data") || flags.Changed("from")
 	switch kept := FirstGiven(flags, tuningNames()...); {
 	case len(args) > 0 && (flags.Changed("job") || flags.Changed("from")):
 		return false, usage.Errorf("--job and --from replace the argument %q: use only one", name)

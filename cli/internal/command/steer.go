@@ -145,7 +145,7 @@ func (v *jobView) move(ctx context.Context, c view.Command) error {
 		v.Notify(fmt.Sprintf("%s is suspended, so this moves only a replay of it; %s resume %[1]s continues the job", v.job, v.Program))
 	}
 	p := v.NewProgress(false)
-	for pause := time.Millisecond; err == nil && (s.Phase == view.Moving || s.Phase == view.Running && c.Action == "continue"); pause = min(2*pause, viewPoll) {
+	for pause := time.Millisecond; err == nil && (s.Phase == view.Moving || (s.Phase == view.Running && c.Action == "continue")); pause = min(2*pause, viewPoll) {
 		if p.bar {
 			p.showLine(stateText(s))
 		}

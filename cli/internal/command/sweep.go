@@ -297,7 +297,7 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 		return stoppedOr(ctx, err, "after "+runs)
 	case errors.As(err, new(*sweep.Failure)):
 		return fmt.Errorf("%w\nfinished runs are stored; to continue past failures, add --set sweep.on_error=skip", err)
-	case err != nil && o.Part.Of > 0 && (errors.As(err, new(*sweep.StoreError)) || !usage.Is(err) && !errors.As(err, new(scenario.Problems))):
+	case err != nil && o.Part.Of > 0 && (errors.As(err, new(*sweep.StoreError)) || (!usage.Is(err) && !errors.As(err, new(scenario.Problems)))):
 		return &server.RankError{Err: err} // the storage failed; another pod may succeed
 	case err != nil:
 		return err

@@ -58,13 +58,13 @@ JOB defaults to your only unfinished job, or to your last if all have finished.
 // if none of the caller's has.
 func hasJob(ctx context.Context, c *api.Client, args []string) error {
 	_, jobs, err := c.Status(ctx, "")
-	if err != nil || len(args) > 0 && !control.IsJobID(args[0]) {
+	if err != nil || (len(args) > 0 && !control.IsJobID(args[0])) {
 		return err
 	}
 	if len(args) == 0 {
 		jobs = slices.DeleteFunc(jobs, func(j api.JobStatus) bool { return j.Foreign })
 	}
-	if len(jobs) == 0 || len(args) > 0 && control.JobNumber(args[0]) > control.JobNumber(jobs[len(jobs)-1].ID) {
+	if len(jobs) == 0 || (len(args) > 0 && control.JobNumber(args[0]) > control.JobNumber(jobs[len(jobs)-1].ID)) {
 		return usage.Wrap(session.ErrNoJob)
 	}
 	return nil
@@ -183,7 +183,7 @@ type checkpointTrouble string
 // is not running or a node is silent, because the state is then unknown.
 func (t *checkpointTrouble) announce(p *progress, now api.Progress) {
 	next := checkpointTrouble(now.CheckpointTrouble)
-	if next == *t || next == "" && (now.Phase != control.Running || now.Reason != "") {
+	if next == *t || (next == "" && (now.Phase != control.Running || now.Reason != "")) {
 		return
 	}
 	*t = next

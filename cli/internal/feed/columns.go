@@ -30,7 +30,7 @@ func (p *player) checkHeader(s *stream) {
 // needs reports whether a line cannot do without one of the columns.
 func (m *mapping) needs(columns []column, r *reading) bool {
 	for _, c := range columns {
-		if c.field == "time" || c.field == "entity" && r.input.Entity == "" || c.field == "input" && r.input.Name == "" {
+		if c.field == "time" || (c.field == "entity" && r.input.Entity == "") || (c.field == "input" && r.input.Name == "") {
 			return true
 		}
 		for _, info := range m.inputs {

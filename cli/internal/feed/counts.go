@@ -53,7 +53,7 @@ func (c *Counts) addWaiting(s *stream) {
 		c.FirstUnreached = s.window[max(slices.IndexFunc(s.window, func(e entry) bool { return e.timed }), 0)].at
 	}
 	c.Unreached += int64(len(s.window))
-	c.Unread = c.Unread || s.isFull() && !s.ended
+	c.Unread = c.Unread || (s.isFull() && !s.ended)
 }
 
 // The numbers of bad lines and of unused columns that are named.

@@ -95,7 +95,7 @@ func (p *player) join(ctx context.Context) (err error) {
 }
 
 func (p *player) play(ctx context.Context) error {
-	follow := p.spec.follow == "yes" || p.spec.follow == "" && p.host.Pace() > 0
+	follow := p.spec.follow == "yes" || (p.spec.follow == "" && p.host.Pace() > 0)
 	defer p.source.start(ctx, p.host, follow)()
 	if p.host.Pace() == 0 && (follow || p.source.socket != nil) {
 		p.host.Say("the run has no pace, so it advances only as far as the times of the lines: " +
@@ -236,7 +236,7 @@ func (p *player) gatherPaced(ctx context.Context, until sim.Time) error {
 		now := time.Now()
 		switch {
 		case !single:
-		case timely && p.began.Sub(p.heard) < patience || p.Skipped > skipped:
+		case (timely && p.began.Sub(p.heard) < patience) || p.Skipped > skipped:
 			expected = now.Add(patience)
 		case sent > 0 && expected.After(now.Add(patience)):
 			expected = now
@@ -262,8 +262,8 @@ func (p *player) gatherPaced(ctx context.Context, until sim.Time) error {
 // isSettled reports whether waiting would bring no more lines for this step: the source has ended,
 // or has lines for later.
 func (p *player) isSettled(behind bool) bool {
-	return p.closed && len(p.streams) == 0 || slices.ContainsFunc(p.streams, func(s *stream) bool {
-		return s.isFull() || len(s.window) > 0 && (s.ended || !behind)
+	return (p.closed && len(p.streams) == 0) || slices.ContainsFunc(p.streams, func(s *stream) bool {
+		return s.isFull() || (len(s.window) > 0 && (s.ended || !behind))
 	})
 }
 
@@ -274,7 +274,7 @@ func (p *player) gatherUnpaced(ctx context.Context) (until sim.Time, err error) 
 		behind := p.source.isBehind()
 		if p.fill() > 0 {
 			got = true
-		} else if got && !behind || p.isSettled(behind) {
+		} else if (got && !behind) || p.isSettled(behind) {
 			break
 		} else {
 			wait.Within(ctx, heartbeat-time.Since(p.began), p.source.wake)
@@ -294,7 +294,7 @@ func (p *player) gatherUnpaced(ctx context.Context) (until sim.Time, err error) 
 		}
 		return s.certain()
 	})
-	if b := &p.bookmark; b.guess != nil || b.skip > 0 && p.source.isBehind() { // the file may yet be refused
+	if b := &p.bookmark; b.guess != nil || (b.skip > 0 && p.source.isBehind()) { // the file may yet be refused
 		return p.seat.Now(), cmp.Or(err, ctx.Err())
 	}
 	if horizon >= end {

@@ -92,7 +92,7 @@ func readLines(r io.Reader, deliver func([]line) bool) error {
 		} else if err != nil {
 			lines = s.end(lines, errors.New("it is truncated"))
 		}
-		if len(lines) > 0 && !deliver(lines) || err == io.EOF {
+		if (len(lines) > 0 && !deliver(lines)) || err == io.EOF {
 			return nil
 		}
 		if err != nil {

@@ -102,7 +102,7 @@ func (m *mapping) addColumns(fields []string) {
 		all = append(all, column{field: name, name: name})
 	}
 	all = slices.DeleteFunc(all, func(c column) bool {
-		return c.field == "time" && m.spec.untimed || c.field == "entity" && m.spec.entity != "" || c.field == "input" && m.spec.input != "" ||
+		return (c.field == "time" && m.spec.untimed) || (c.field == "entity" && m.spec.entity != "") || (c.field == "input" && m.spec.input != "") ||
 			slices.ContainsFunc(m.spec.columns, func(o column) bool { return o.field == c.field || strings.EqualFold(o.name, c.name) })
 	})
 	for _, c := range append(all, m.spec.columns...) {

@@ -46,7 +46,7 @@ func (p *player) checkMarks(s *stream, number int, cells []cell) error {
 func (m *mapping) holdsNumbers(heading string) bool {
 	list, _ := m.meanings(heading)
 	for _, c := range list {
-		if f := m.fields[c.field]; c.field == "time" || f != nil && isNumeric(f) {
+		if f := m.fields[c.field]; c.field == "time" || (f != nil && isNumeric(f)) {
 			return true
 		}
 	}

@@ -37,7 +37,7 @@ func (o *outlet) write(ctx context.Context, h *Host, rows *record.Rows, last boo
 	defer o.mu.Unlock()
 	rows = rows.From(o.next)
 	n := int64(len(rows.Times))
-	if o.failure != nil || n == 0 && !last { // a table without rows still gets its header
+	if o.failure != nil || (n == 0 && !last) { // a table without rows still gets its header
 		return o.failure
 	}
 	if rows.First > o.next && o.counts.Lost == 0 {

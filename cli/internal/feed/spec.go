@@ -38,7 +38,7 @@ func parsePlace(text string, public bool) (p place, err error) {
 	switch {
 	case public && !(isURL && scheme == "listen"):
 		return p, errors.New("public applies only to listen://HOST:PORT")
-	case text == "" || isURL && rest == "":
+	case text == "" || (isURL && rest == ""):
 		return p, errors.New("expected -, a file, tcp://HOST:PORT or listen://HOST:PORT")
 	case !isURL:
 		p.address, err = textfile.ExpandHome(text)
@@ -51,10 +51,10 @@ func parsePlace(text string, public bool) (p place, err error) {
 		return p, fmt.Errorf("%s:// is not supported: use tcp://, listen://, unix:// or listen-unix://, or a pipe with another program", scheme)
 	}
 	host, port, err := net.SplitHostPort(rest)
-	if n, bad := strconv.ParseUint(port, 10, 16); err != nil || bad != nil || n == 0 && !p.listens {
+	if n, bad := strconv.ParseUint(port, 10, 16); err != nil || bad != nil || (n == 0 && !p.listens) {
 		return p, fmt.Errorf("expected %s://HOST:PORT, such as %[1]s://127.0.0.1:9000", scheme)
 	}
-	if host == "" && !public || host == "localhost" && p.listens {
+	if (host == "" && !public) || (host == "localhost" && p.listens) {
 		host = "127.0.0.1"
 	}
 	if ip, _ := netip.ParseAddr(host); p.listens && !public && !ip.IsLoopback() {
@@ -241,7 +241,7 @@ func ParseEmitSpec(text string) (*EmitSpec, error) {
 	s := &EmitSpec{table: strings.TrimSpace(table), every: o.Duration("every", 1), state: o.Path("state")}
 	format := o.Word("format", "json", "csv")
 	s.place, err = parsePlace(strings.TrimSpace(to), o.Word("public", "yes", "no") == "yes")
-	s.csv = format == "csv" || format == "" && s.isFile() && strings.HasSuffix(strings.ToLower(s.address), ".csv")
+	s.csv = format == "csv" || (format == "" && s.isFile() && strings.HasSuffix(strings.ToLower(s.address), ".csv"))
 	switch {
 	case s.table == "":
 		return nil, errors.New("expected the name of a table")
@@ -259,7 +259,7 @@ func CheckTogether(feeds []*Spec, emits []*EmitSpec) error {
 		}
 	}
 	for i, e := range emits {
-		if slices.ContainsFunc(emits[:i], func(o *EmitSpec) bool { return e.IsStandard() && o.IsStandard() || e.isSameFile(&o.place) }) {
+		if slices.ContainsFunc(emits[:i], func(o *EmitSpec) bool { return (e.IsStandard() && o.IsStandard()) || e.isSameFile(&o.place) }) {
 			return fmt.Errorf("two tables go to %s: give each its own destination, as in TABLE=FILE", e.text)
 		}
 		if slices.ContainsFunc(feeds, func(f *Spec) bool { return e.isSameFile(&f.place) }) {

@@ -34,7 +34,7 @@ func (s *stream) isFull() bool { return len(s.window) >= windowLines || s.size >
 // due returns how many entries must be sent before the run goes to until.
 func (s *stream) due(until sim.Time) (n int) {
 	for i := range s.window {
-		if e := &s.window[i]; e.problem != nil && i == n || e.problem == nil && (!e.timed || e.at < until) {
+		if e := &s.window[i]; (e.problem != nil && i == n) || (e.problem == nil && (!e.timed || e.at < until)) {
 			n = i + 1
 		}
 	}
@@ -77,7 +77,7 @@ func (p *player) fill() (read int) {
 			default:
 			}
 		}
-		if s.ended || !behind && len(s.batches) == 0 {
+		if s.ended || (!behind && len(s.batches) == 0) {
 			p.bookmark.atEnd(p)
 		}
 	}
@@ -159,7 +159,7 @@ func (p *player) queueEach(ctx context.Context, count func(*stream) int) (sent i
 			if err := p.bookmark.pass(ctx, p, e); err != nil {
 				return 0, false, err
 			}
-			timely = timely || e.timed && e.at >= p.seat.Now()
+			timely = timely || (e.timed && e.at >= p.seat.Now())
 			s.size -= e.size
 			p.queue(s.peer, e)
 		}

@@ -153,7 +153,7 @@ func (m *memory) awaitAgents(last bool) error {
 			kind, exists := m.stepper.KindOf(a.entity)
 			// An agent that asks in the last step has already given its final observations, as
 			// under Gymnasium's TimeLimit.
-			if exists && (over || last && !a.Asked) {
+			if exists && (over || (last && !a.Asked)) {
 				if err := m.cutOff(a, kind); err != nil {
 					return m.fail(fmt.Errorf("OnCutOff of agent %q: %w", a.name, err))
 				}

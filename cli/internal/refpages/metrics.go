@@ -97,7 +97,7 @@ func (f metricFinder) noteMetric(node ast.Node) {
 		f.metrics[fields["Name"]] = metric{kind: "histogram", help: fields["Help"]}
 	}
 	call, ok := node.(*ast.CallExpr)
-	if !ok || len(call.Args) < 3 || call.Ellipsis.IsValid() && lastName(call.Fun) == "put" {
+	if !ok || len(call.Args) < 3 || (call.Ellipsis.IsValid() && lastName(call.Fun) == "put") {
 		return
 	}
 	kind := lastName(call.Fun)

@@ -23,7 +23,7 @@ func pathOn(system, address string) (string, error) {
 		return "", err
 	}
 	hasDrive := system == "windows" && drive.MatchString(path)
-	if !isFile || !hasDrive && !strings.HasPrefix(rest, "/") {
+	if !isFile || (!hasDrive && !strings.HasPrefix(rest, "/")) {
 		return "", errors.New("a directory URL must be file:/// followed by an absolute path")
 	}
 	if hasDrive {

@@ -20,7 +20,7 @@ const (
 // Check returns an error unless text is one label.
 func Check(text string) error {
 	foreign := func(c rune) bool {
-		return !('a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9' || strings.ContainsRune("._-", c))
+		return !(('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') || ('0' <= c && c <= '9') || strings.ContainsRune("._-", c))
 	}
 	if text == "" || len(text) > MaxLength || strings.ContainsFunc(text, foreign) {
 		return fmt.Errorf("%.40q is not a valid label: use 1 to %d letters, digits, '.', '-' and '_'", text, MaxLength)

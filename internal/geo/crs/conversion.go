@@ -126,7 +126,7 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 			c.x, c.y = c.Forward(x, y)
 		}
 		stretched := c.Stretch(c.x, c.y) > MaxStretch
-		if !stretched || s.Kind == Metres && s.rules.Lacks(ruleset.MapUnits) {
+		if !stretched || (s.Kind == Metres && s.rules.Lacks(ruleset.MapUnits)) {
 			return c, nil
 		}
 	}
@@ -190,7 +190,7 @@ func (s System) scaled() *flaw.Flaw {
 func (s System) toEarth(x, y float64) (c chain, accuracy float64) {
 	g := s.geodesy
 	c = chain{g.fromDegrees.reversed()}
-	if s.WGS84 || len(g.shifts) == 0 && g.isModern() {
+	if s.WGS84 || (len(g.shifts) == 0 && g.isModern()) {
 		return c, 0
 	}
 	if len(g.shifts) == 0 {

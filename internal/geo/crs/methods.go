@@ -62,7 +62,7 @@ func shortName(lines, name string) string {
 // squeeze returns a name in lower case, without anything but letters and digits.
 func squeeze(name string) string {
 	return strings.Map(func(r rune) rune {
-		if 'a' <= r && r <= 'z' || '0' <= r && r <= '9' {
+		if ('a' <= r && r <= 'z') || ('0' <= r && r <= '9') {
 			return r
 		}
 		return -1

@@ -81,7 +81,7 @@ func (f *File) convert() *Problem {
 		for _, list := range feature.lists() {
 			for k, p := range list {
 				list[k].X, list[k].Y = c.Forward(p.X, p.Y)
-				if math.IsNaN(list[k].X+list[k].Y) || f.system.Kind == crs.Degrees && math.Abs(p.Y) > 100 {
+				if math.IsNaN(list[k].X+list[k].Y) || (f.system.Kind == crs.Degrees && math.Abs(p.Y) > 100) {
 					return feature.Problemf(
 						"is the file's coordinate system correct? For a large part of the world, set space: "+
 							"{kind: earth}",

@@ -141,7 +141,7 @@ func (f *Feature) Has(key string, values ...string) bool {
 func (f *Feature) IsCalled(name string) bool { return f.sameText(f.Name, name) }
 
 func (f *Feature) sameText(a, b string) bool {
-	return a == b || spelling.Same(a, b) && f.rules.Has(ruleset.MapUnits)
+	return a == b || (spelling.Same(a, b) && f.rules.Has(ruleset.MapUnits))
 }
 
 // lists returns the points, lines and rings of the feature.

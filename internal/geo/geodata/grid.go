@@ -103,7 +103,7 @@ func ReadGrid(name string, data, prj []byte, earth bool, rules ruleset.Rules) (*
 func (g *Grid) place(r *raster.Reader) (f *flaw.Flaw) {
 	inDegrees := r.System.Kind == crs.Degrees
 	fits := crs.FitsDegrees(r.X, r.Y)
-	g.wraps = inDegrees || g.earth && r.System.Kind == crs.Unnamed
+	g.wraps = inDegrees || (g.earth && r.System.Kind == crs.Unnamed)
 	switch {
 	case min(g.dx, g.dy) < minCell || max(g.dx, g.dy, math.Abs(g.west), math.Abs(g.south)) > maxMetres:
 		return flaw.New("correct the header",

@@ -117,7 +117,7 @@ func (f *File) addShape(feature Feature, g osm.Geometry, centre *sim.Vec) {
 	if centre != nil && (shapeless || g.Cut) {
 		feature.Points = []sim.Vec{*centre}
 	}
-	feature.fromOverpass = g.Drawn || len(feature.Points) > 0 && len(g.Polygons) == 0
+	feature.fromOverpass = g.Drawn || (len(feature.Points) > 0 && len(g.Polygons) == 0)
 	var reason, help string
 	switch {
 	case shapeless && centre != nil:

@@ -92,7 +92,7 @@ func shapeRecords(shp, index []byte) (records [][]byte, problem *Problem) {
 	total := 0 // the bytes of all records so far
 	for {
 		entry := shapeHeader + 8*len(records)
-		if indexed && entry+8 > len(index) || !indexed && at >= end {
+		if (indexed && entry+8 > len(index)) || (!indexed && at >= end) {
 			return records, nil
 		} else if indexed {
 			at = words(index[entry:])

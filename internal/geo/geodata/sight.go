@@ -66,7 +66,7 @@ func (g *Grid) Meets(b sim.Box) bool {
 	}
 	low, high := g.spotOf(b.Min.X, b.Min.Y), g.spotOf(b.Max.X, b.Max.Y)
 	wraps := g.earth && (low.u > high.u || b.Max.X-b.Min.X > 180)
-	return high.v >= -0.5 && low.v <= float64(g.rows)-0.5 && (wraps || high.u >= -0.5 && low.u <= float64(g.columns)-0.5)
+	return high.v >= -0.5 && low.v <= float64(g.rows)-0.5 && (wraps || (high.u >= -0.5 && low.u <= float64(g.columns)-0.5))
 }
 
 // Height returns the height of the ground below or above a position, in metres.

@@ -142,7 +142,7 @@ func Sift(tracks []Track, earth bool) (warnings []*Problem, refusal *Problem) {
 		kept, last := t.Reports[:0], sim.Vec{}
 		for _, r := range t.Reports {
 			at := atKnownAltitude(r.Position)
-			if earth && (at.Y == noLatitude || at.X == noLongitude && !pacific) {
+			if earth && (at.Y == noLatitude || (at.X == noLongitude && !pacific)) {
 				unknown.notef(r.Row, "", "the latitude 91 or longitude 181 means that the position is unavailable, "+
 					"so this row is not used")
 				continue

@@ -61,8 +61,8 @@ func (s *sheet) wrapsBetween(a, b sim.Vec) bool {
 		return false
 	}
 	low, high := s.space.Bounds.Min, s.space.Bounds.Max
-	return s.space.Periodic[0] && 2*math.Abs(b.X-a.X) > high.X-low.X ||
-		s.space.Periodic[1] && 2*math.Abs(b.Y-a.Y) > high.Y-low.Y
+	return (s.space.Periodic[0] && 2*math.Abs(b.X-a.X) > high.X-low.X) ||
+		(s.space.Periodic[1] && 2*math.Abs(b.Y-a.Y) > high.Y-low.Y)
 }
 
 // mayShow reports whether the box around a stroke meets the map, and the stroke is short enough

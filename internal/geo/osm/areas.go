@@ -41,9 +41,9 @@ func (r *Relation) IsArea() bool {
 func (d *Data) WayGeometry(w *Way) Geometry {
 	g := Geometry{Cut: w.Cut()}
 	linear := w.Tag("highway") != "" || w.Tag("natural") == "coastline" ||
-		w.Tag("railway") != "" && w.Tag("gauge") != ""
+		(w.Tag("railway") != "" && w.Tag("gauge") != "")
 	area := w.Tag("area")
-	if closed(w.Nodes) && area != "no" && !linear || area == "yes" && d.endsMeet(w.Nodes) {
+	if (closed(w.Nodes) && area != "no" && !linear) || (area == "yes" && d.endsMeet(w.Nodes)) {
 		g.assemble([][]sim.Vec{d.path(w.Nodes)}, nil)
 		return g
 	}
@@ -59,7 +59,7 @@ func (d *Data) endsMeet(nodes []int64) bool {
 		return false
 	}
 	first, last := nodes[0], nodes[len(nodes)-1]
-	return first == last || !missing(first) && !missing(last) && d.At(first) == d.At(last)
+	return first == last || (!missing(first) && !missing(last) && d.At(first) == d.At(last))
 }
 
 // RelationGeometry returns the area of a relation for which IsArea holds. As in osmium, a ring is a
@@ -161,7 +161,7 @@ func (g *Geometry) assemble(paths [][]sim.Vec, roles map[sim.Vec]int) {
 				role += roles[p]
 			}
 		}
-		if role < 0 || role == 0 && depths[i]%2 == 1 {
+		if role < 0 || (role == 0 && depths[i]%2 == 1) {
 			holes = append(holes, ring)
 		} else {
 			outlines = append(outlines, ring)
@@ -225,7 +225,7 @@ func join(ways [][]int64, turn bool) (chains [][]int64) {
 	// ways that continue no other way.
 	for _, all := range []bool{false, true} {
 		for i, w := range ways {
-			if used[i] || !all && ends[w[0]] {
+			if used[i] || (!all && ends[w[0]]) {
 				continue
 			}
 			chain := slices.Clone(w)

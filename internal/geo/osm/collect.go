@@ -219,7 +219,7 @@ func (s *idSet) has(id int64) bool {
 	if tooLow() {
 		s.last++
 	}
-	if tooLow() || s.last > 0 && s.ids[s.last-1] >= id {
+	if tooLow() || (s.last > 0 && s.ids[s.last-1] >= id) {
 		s.last, _ = slices.BinarySearch(s.ids, id)
 	}
 	return s.last < len(s.ids) && s.ids[s.last] == id

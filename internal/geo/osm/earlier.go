@@ -15,7 +15,7 @@ import (
 func (d *Data) EarlierWayGeometry(w *Way) Geometry {
 	g := Geometry{Cut: w.Cut()}
 	linear := w.Tag("highway") != "" || w.Tag("natural") == "coastline" ||
-		w.Tag("railway") != "" && w.Tag("gauge") != ""
+		(w.Tag("railway") != "" && w.Tag("gauge") != "")
 	if area := w.Tag("area"); closed(w.Nodes) && area != "no" && (area == "yes" || !linear) {
 		g.Polygons = nestByWidth(d.closedRings([][]int64{w.Nodes}), nil)
 		return g

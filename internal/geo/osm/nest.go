@@ -69,7 +69,7 @@ func depthsOf(rings [][]sim.Vec) (depths []int, ok bool) {
 	crossed := false
 	for _, s := range sides {
 		index.search(s.side, func(other ringSide) {
-			crossed = crossed || other.ring > s.ring && s.crosses(other.side)
+			crossed = crossed || (other.ring > s.ring && s.crosses(other.side))
 		})
 	}
 	for i, ring := range rings {

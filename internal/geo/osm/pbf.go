@@ -197,8 +197,8 @@ func (r *reader) openPBF(data []byte) {
 	}
 	r.scan = func(v visitor) {
 		for i, b := range blocks {
-			needed := b.nodes && v.node != nil || b.ways && v.way != nil ||
-				b.relations && v.relation != nil
+			needed := (b.nodes && v.node != nil) || (b.ways && v.way != nil) ||
+				(b.relations && v.relation != nil)
 			if needed && r.err == nil {
 				blocks[i].kinds = r.readBlock(r.inflate(r.message(b.blob)), v)
 			}

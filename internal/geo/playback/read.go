@@ -323,7 +323,7 @@ func (f *File) frame(q *node.FrameQuestion) *node.Frame {
 	}
 	for id, e := range f.shown {
 		frame.Kinds[e.Kind]++
-		if q.Kinds&(1<<e.Kind) == 0 || q.Published && e.Action == tracks.Add {
+		if q.Kinds&(1<<e.Kind) == 0 || (q.Published && e.Action == tracks.Add) {
 			continue
 		}
 		at := f.space.Position(e.Motion, f.now)
@@ -361,5 +361,5 @@ func inside(b *sim.Box, at sim.Vec) bool {
 	east := at.X >= b.Min.X
 	west := at.X <= b.Max.X
 	acrossAntimeridian := b.Min.X > b.Max.X
-	return at.Y >= b.Min.Y && at.Y <= b.Max.Y && (east && west || acrossAntimeridian && (east || west))
+	return at.Y >= b.Min.Y && at.Y <= b.Max.Y && ((east && west) || (acrossAntimeridian && (east || west)))
 }

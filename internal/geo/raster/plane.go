@@ -54,7 +54,7 @@ func (r *Reader) stretchAtEdges(c *crs.Conversion) float64 {
 // conversion stays as it is.
 func (r *Reader) MakeSquare() *flaw.Flaw {
 	c, f := r.Into(false, crs.Raster)
-	if f != nil || r.IsText() && c.IsIdentity() {
+	if f != nil || (r.IsText() && c.IsIdentity()) {
 		return f
 	}
 	if c.Warning != nil { // The usual advice is to run on the earth, which a field cannot do.

@@ -50,7 +50,7 @@ func systemOf(m *geotiff.Image, rules ruleset.Rules) crs.System {
 	code := k[keyProjected]
 	unit := ruleset.Choose(rules, ruleset.MapUnits, earlierLengthOf(k[keyUnit]), lengthOf(k[keyUnit]))
 	unit = cmp.Or(unit, k[keyUnitSize])
-	geographic := k[keyModel] == geographicModel || k[keyModel] == 0 && code == 0 && k[keyGeographic] != 0
+	geographic := k[keyModel] == geographicModel || (k[keyModel] == 0 && code == 0 && k[keyGeographic] != 0)
 	if geographic {
 		code, unit = k[keyGeographic], 0
 	}

@@ -110,7 +110,7 @@ func (b *builder) nodeEntry(tag tags) entry {
 		e = localEntry
 	}
 	// Access through a wall implies an opening, whatever the key.
-	if isSpecific(key) || key != "" && isWall(barrier) {
+	if isSpecific(key) || (key != "" && isWall(barrier)) {
 		return e
 	}
 	return min(e, b.barrierEntry(tag))
@@ -184,7 +184,7 @@ func isTooSmall(tag tags) bool {
 	isRoad := tag("highway") != "" && speed > 0
 	return below(height, "maxheight", "maxheight:physical") ||
 		below(width, "maxwidth", "maxwidth:physical") ||
-		isRoad && below(width, "width", "est_width") ||
+		(isRoad && below(width, "width", "est_width")) ||
 		below(length, "maxlength") || below(tonnes, "maxweight", "maxweightrating")
 }
 

@@ -13,7 +13,7 @@ import (
 // earlierLanes is lanesOf by the earlier rules.
 func (b *builder) earlierLanes(tag tags) (both [2]lane) {
 	speed, _, users := class(tag("highway"))
-	if speed == 0 || tag("area") == "yes" && b.Profile != Walking {
+	if speed == 0 || (tag("area") == "yes" && b.Profile != Walking) {
 		return both
 	}
 	usually := strings.Contains(users, b.Profile)
@@ -38,7 +38,7 @@ func (b *builder) earlierLanes(tag tags) (both [2]lane) {
 func earlierDirection(tag tags, profile string) int {
 	against := tag("oneway:bicycle") == "no" ||
 		strings.HasPrefix(first(tag, "cycleway", "cycleway:left", "cycleway:right"), "opposite")
-	if profile == Walking || profile == Bicycles && against {
+	if profile == Walking || (profile == Bicycles && against) {
 		return geodata.BothWays
 	} else if profile == Bicycles && tag("oneway:bicycle") == "yes" {
 		return geodata.Forward
@@ -54,7 +54,7 @@ func earlierAllowed(tag tags, profile, side string, usually bool) bool {
 			switch value {
 			case "yes", "designated", "permissive", "destination", "official",
 				"customers", "unknown":
-				return usually || isSpecific(key) && value != "destination"
+				return usually || (isSpecific(key) && value != "destination")
 			}
 		}
 		if text != "" {
@@ -67,7 +67,7 @@ func earlierAllowed(tag tags, profile, side string, usually bool) bool {
 // earlierNodeEntry is nodeEntry by the earlier rules.
 func earlierNodeEntry(tag tags, profile string) entry {
 	barrier := tag("barrier")
-	usually := profile != Cars || barrier != "bollard" && barrier != "block"
+	usually := profile != Cars || (barrier != "bollard" && barrier != "block")
 	if barrier == "" || earlierAllowed(tag, profile, "", usually) {
 		return freeEntry
 	}

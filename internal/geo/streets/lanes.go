@@ -110,7 +110,7 @@ func (b *builder) reservedLanes(tag tags, side int, oneWay bool) float64 {
 // busways returns the bus lanes of both directions that the key busway gives.
 func busways(tag tags, oneWay bool) (lanes float64) {
 	has := func(key string) bool { return tag(key) == "lane" || tag(key) == "opposite_lane" }
-	if has("busway:both") || has("busway") && !oneWay {
+	if has("busway:both") || (has("busway") && !oneWay) {
 		return 2
 	}
 	for _, key := range []string{"busway", "busway:left", "busway:right"} {
@@ -143,7 +143,7 @@ func (b *builder) number(tag tags, key string) float64 {
 		return 0
 	}
 	x, err := strconv.ParseFloat(cmp.Or(strings.TrimSpace(text), "0"), 64)
-	if err != nil || x != 0 && !(x >= 1e-3 && x <= 1e6) {
+	if err != nil || (x != 0 && !(x >= 1e-3 && x <= 1e6)) {
 		b.doubt(key, tag(key))
 		return 0
 	}

@@ -89,7 +89,7 @@ func (r *lineReader) addFeatures(features []geodata.Feature, extract bool) {
 		if tag("highway") == "traffic_signals" && len(f.Points) > 0 {
 			v := r.vertexAt(f.Points[0])
 			r.vertices[v].signal = r.signalOf(tag)
-		} else if len(f.Lines) == 0 || extract && tag("highway") == "" && !isPlain(f) {
+		} else if len(f.Lines) == 0 || (extract && tag("highway") == "" && !isPlain(f)) {
 			others++
 		} else if lanes := r.rowLanes(tag); lanes == [2]lane{} {
 			barred++
@@ -116,7 +116,7 @@ func (r *lineReader) addLines(f *geodata.Feature, lanes [2]lane) {
 	}
 	road := r.addRoad(r.roadOf(open, tag, waysOf(f.Tag)))
 	way, _ := geodata.Direction(tag)
-	isTwoWay := lanes[0].speed > 0 && (lanes[1].speed > 0 || isEdge(tag) && way == geodata.BothWays)
+	isTwoWay := lanes[0].speed > 0 && (lanes[1].speed > 0 || (isEdge(tag) && way == geodata.BothWays))
 	r.twoWay = append(r.twoWay, nil)
 	if isTwoWay && r.Rules.Has(ruleset.RoadNetworks) {
 		r.twoWay[road] = f
@@ -222,8 +222,8 @@ func (b *builder) withoutZeros(tag tags, lanes [2]lane) [2]lane {
 	}
 	zero := func(key string) bool { return isZero(tag(key)) && !slices.Contains(b.blank, key) }
 	for side := range lanes {
-		lacksLanes := zero("lanes") || !isEdge(tag) && zero("lanes"+sideSuffix(side))
-		if zero("capacity") || b.Profile == Cars && (lacksLanes || zero("maxspeed")) {
+		lacksLanes := zero("lanes") || (!isEdge(tag) && zero("lanes"+sideSuffix(side)))
+		if zero("capacity") || (b.Profile == Cars && (lacksLanes || zero("maxspeed"))) {
 			lanes[side] = lane{}
 		}
 	}

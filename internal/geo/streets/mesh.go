@@ -126,7 +126,7 @@ func (b *builder) addMesh(m *mesh) error {
 	for _, rings := range []bool{false, true} {
 		for s := range int32(len(m.steps)) {
 			from := &m.vertices[m.steps[s^1].to]
-			if m.linkOf[s] > 0 || m.lane(s).speed == 0 || from.junction == 0 && !rings {
+			if m.linkOf[s] > 0 || m.lane(s).speed == 0 || (from.junction == 0 && !rings) {
 				continue
 			} else if from.junction == 0 { // The lines form a ring that nothing joins.
 				pin(from)

@@ -128,7 +128,7 @@ func (b *builder) readOSMnx(text string, places *Places) error {
 		shape := lineString(cell("geometry"))
 		given, ok := numbers(cell("length"), cmp.Or(cell("speed_kph"), "0"),
 			cmp.Or(cell("travel_time"), "0"))
-		if !ok || slices.Min(given) < 0 || shape == nil && cell("geometry") != "" {
+		if !ok || slices.Min(given) < 0 || (shape == nil && cell("geometry") != "") {
 			return problemf(line, "export the table again",
 				"the length %s, the speed, the time or the geometry cannot be read",
 				flaw.Quote(cell("length")))

@@ -108,7 +108,7 @@ func (b *builder) lanesOf(tag tags) (both [2]lane) {
 	if speed == 0 && !isKnownNonRoad(tag("highway")) {
 		b.doubt("highway", tag("highway"))
 	}
-	if speed == 0 || tag("area") == "yes" && b.Profile != Walking {
+	if speed == 0 || (tag("area") == "yes" && b.Profile != Walking) {
 		return both
 	}
 	usually := b.isMeantFor(tag)
@@ -116,7 +116,7 @@ func (b *builder) lanesOf(tag tags) (both [2]lane) {
 		b.roadEntry(tag, ":forward", usually),
 		b.roadEntry(tag, ":backward", usually),
 	}
-	if entries == [2]entry{} || isImpassable(tag) || b.Profile == Cars && isTooSmall(tag) {
+	if entries == [2]entry{} || isImpassable(tag) || (b.Profile == Cars && isTooSmall(tag)) {
 		return both
 	}
 	allowed := b.directions(tag)

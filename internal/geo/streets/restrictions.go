@@ -38,7 +38,7 @@ func (b *builder) restrictions(
 		r := restrictionOf(d, &d.Relations[i], vertexOf)
 		r.only = strings.HasPrefix(kind, "only_")
 		switch {
-		case !r.only && !strings.HasPrefix(kind, "no_") || strings.HasSuffix(kind, "_on_red"):
+		case (!r.only && !strings.HasPrefix(kind, "no_")) || strings.HasSuffix(kind, "_on_red"):
 			timed++
 		case len(r.viaWays) > 0:
 			var found []passage
@@ -217,8 +217,8 @@ func (b *builder) forbidPassage(m *mesh, p passage) {
 			route = append(route, link)
 			isLast := i == len(via)-1
 			for _, next := range b.Links[link].Next {
-				follows := isLast && slices.Contains(out, next) || !isLast && next == via[i+1]
-				if p.only && !follows || !p.only && isLast && follows {
+				follows := (isLast && slices.Contains(out, next)) || (!isLast && next == via[i+1])
+				if (p.only && !follows) || (!p.only && isLast && follows) {
 					b.forbid(append(slices.Clone(route), next))
 				}
 			}

@@ -68,7 +68,7 @@ func isSquare(header, first []csvtext.Cell) bool {
 // isCorner reports whether a text can be the top left cell of a square table, above the first
 // origin. A number or the same origin in that cell points to a list without a header.
 func isCorner(text, origin string) bool {
-	return text == "" || text != origin && quantity.Digits(text) < len(text)
+	return text == "" || (text != origin && quantity.Digits(text) < len(text))
 }
 
 func isTotal(name string) bool {

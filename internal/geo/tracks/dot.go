@@ -16,7 +16,7 @@ func Drift(space *spatial.Space, m sim.Motion, at sim.Vec, t sim.Time) (dx, dy, 
 	// to publish the next one.
 	earth := space.Spec().Kind == sim.Earth
 	left := m.Stop.Sub(t)
-	if !m.Moving() || m.Stop < t || m.Stop == t && earth {
+	if !m.Moving() || m.Stop < t || (m.Stop == t && earth) {
 		return 0, 0, 0
 	}
 	dx, dy = float32(m.Vel.X), float32(m.Vel.Y)
@@ -34,7 +34,7 @@ func Meets(x, number float64, less, equal, greater bool) bool {
 	if x == number || isShownAs(x, number) {
 		return equal
 	}
-	return less && x < number || greater && x > number
+	return (less && x < number) || (greater && x > number)
 }
 
 // isShownAs reports whether x, if it is not whole, looks like number on the page: x is number as a
@@ -44,5 +44,5 @@ func isShownAs(x, number float64) bool {
 		return false
 	}
 	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'g', 6, 64), 64)
-	return x == float64(float32(number)) || rounded == number && math.Abs(x) < 1e6
+	return x == float64(float32(number)) || (rounded == number && math.Abs(x) < 1e6)
 }

@@ -25,7 +25,7 @@ func (m *Map) Line(places []sim.Vec) string {
 		beyond := func(i int) bool { return m.global && math.Abs(line[i].X-m.centre.X) > 180 }
 		start := 0
 		for i := 1; i <= len(line); i++ {
-			if i == len(line) || beyond(i-1) && beyond(i) {
+			if i == len(line) || (beyond(i-1) && beyond(i)) {
 				b.WriteString(m.path(line[start:i], ""))
 				start = i
 			}

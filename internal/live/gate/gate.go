@@ -246,7 +246,7 @@ func (s *State) Check() error {
 		}
 	}
 	for i, page := range s.Pages {
-		if len(page) == 0 || len(page) > pageSize || len(page) < pageSize && i < len(s.Pages)-1 ||
+		if len(page) == 0 || len(page) > pageSize || (len(page) < pageSize && i < len(s.Pages)-1) ||
 			slices.ContainsFunc(page, func(in sim.Input) bool { return in.Time < 0 }) {
 			return errors.New("the inputs of the participants are damaged")
 		}

@@ -77,7 +77,7 @@ func Check(dir string) error {
 	for _, name := range []string{Scenario, Inputs} {
 		path := filepath.Join(dir, name)
 		info, err := os.Lstat(path)
-		if err != nil || info.Mode().IsRegular() && (IsSealed(path) || isInputs(path)) {
+		if err != nil || (info.Mode().IsRegular() && (IsSealed(path) || isInputs(path))) {
 			continue
 		}
 		return usage.Errorf("%s was edited or is not from a run, and would be replaced: "+

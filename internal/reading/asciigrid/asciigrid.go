@@ -63,7 +63,7 @@ type Cell struct {
 	Hole  bool
 }
 
-func isSpace(r rune) bool { return r <= ' ' || r > unicode.MaxASCII && textfile.IsSpace(r) }
+func isSpace(r rune) bool { return r <= ' ' || (r > unicode.MaxASCII && textfile.IsSpace(r)) }
 
 // word returns the next word, which is empty at the end.
 func (r *Reader) word() []byte {
@@ -144,7 +144,7 @@ func (r *Reader) readKeys() *flaw.Flaw {
 		}
 		word = r.word()
 		value, ok := number(word)
-		if !ok || key != noDataKey && (math.IsNaN(value) || math.IsInf(value, 0)) {
+		if !ok || (key != noDataKey && (math.IsNaN(value) || math.IsInf(value, 0))) {
 			return flaw.New("expected a number", "%s is %s", key, flaw.Quote(string(word)))
 		}
 		r.header[key] = value
@@ -224,7 +224,7 @@ func (r *Reader) ReadValues(take func(Cell) (float64, *flaw.Flaw)) (values []flo
 		hole := x == noData || math.IsNaN(x) || nearNoData
 		c := Cell{Column: n % columns, Row: n / columns, Word: word, Value: x, Hole: hole}
 		switch {
-		case !ok || math.IsInf(x, 0) && !c.Hole:
+		case !ok || (math.IsInf(x, 0) && !c.Hole):
 			return nil, flaw.New("values are separated by spaces",
 				"%s in row %d from the top, column %d is not a finite number",
 				flaw.Quote(string(word)), c.Row+1, c.Column+1)

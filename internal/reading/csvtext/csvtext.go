@@ -128,7 +128,7 @@ func (s *Scanner) Next(buffer []Cell) ([]Cell, *Error) {
 		}
 		counts := s.dialect != Spreadsheet && s.Text[s.at] != '\n'
 		row, err := s.Row(buffer[:0])
-		if err != nil || counts || Filled(row) > 0 || len(row) == 1 && row[0].Quoted {
+		if err != nil || counts || Filled(row) > 0 || (len(row) == 1 && row[0].Quoted) {
 			return row, err
 		}
 		buffer = row
@@ -195,7 +195,7 @@ func (s *Scanner) AtEnd() bool {
 }
 
 // startsCell reports whether c is an ASCII letter or digit, and so cannot be a separator.
-func startsCell(c byte) bool { return '0' <= c && c <= '9' || 'a' <= c|0x20 && c|0x20 <= 'z' }
+func startsCell(c byte) bool { return ('0' <= c && c <= '9') || ('a' <= c|0x20 && c|0x20 <= 'z') }
 
 // Filled returns the number of non-empty cells in a row.
 func Filled(row []Cell) int {
@@ -322,11 +322,11 @@ func (s *Scanner) cutPlain(c *Cell, text string) (n int, ok bool) {
 	quote := strings.IndexByte(c.Text, '"')
 	c.Quoted = quote == 0
 	if !c.Quoted {
-		s.lax = s.lax || quote > 0 && s.dialect == Inches
+		s.lax = s.lax || (quote > 0 && s.dialect == Inches)
 		return n, quote < 0 || s.lax
 	}
 	c.Text, n, ok = s.unquote(text)
-	return n, s.lax || ok && s.endsCell(text[n:])
+	return n, s.lax || (ok && s.endsCell(text[n:]))
 }
 
 // unquote returns the content of the first quotes in text, and the offset after the closing quote.

@@ -29,7 +29,7 @@ func LooksLikeDate(text string) bool { return datePrefix.MatchString(text) }
 // ParseDate reads a date that begins with its year, and may have a time. zoned reports whether the
 // text gives its offset from UTC. Otherwise the date takes offset, which is written as "+0100".
 func ParseDate(text, offset string) (date time.Time, zoned, ok bool) {
-	if len(text) < len("2006/1/2") || text[4] != '-' && text[4] != '/' {
+	if len(text) < len("2006/1/2") || (text[4] != '-' && text[4] != '/') {
 		return date, false, false
 	}
 	g := datePattern.FindStringSubmatch(textfile.PlainSpaces(text))

@@ -72,7 +72,7 @@ func sexagesimal(text string, parts ...string) (*big.Rat, *flaw.Flaw) {
 	sum, weight := new(big.Rat), big.NewRat(1, 1)
 	for i, part := range parts {
 		x := decimal(part)
-		if i > 0 && (x.Cmp(big.NewRat(60, 1)) >= 0 || part != "" && Digits(parts[i-1]) < len(parts[i-1])) {
+		if i > 0 && (x.Cmp(big.NewRat(60, 1)) >= 0 || (part != "" && Digits(parts[i-1]) < len(parts[i-1]))) {
 			return nil, flaw.New("minutes and seconds must be below 60, and only the last part may have decimals",
 				"%s is malformed", flaw.Quote(text))
 		}
@@ -95,7 +95,7 @@ func (m Measure) parseCoordinate(text string) (*big.Rat, *flaw.Flaw) {
 		return nil, nil
 	case m.Compass == "" && letter != g[1]+g[6]:
 		return nil, nil // The angle may not be a coordinate, so a lower-case s may mean seconds.
-	case len(letter) > 1 || letter != "" && sign == "-":
+	case len(letter) > 1 || (letter != "" && sign == "-"):
 		return nil, flaw.New("keep one; south and west are negative", "%s specifies its direction twice", flaw.Quote(text))
 	case m.Compass != "" && !strings.Contains(m.Compass, letter):
 		return nil, flaw.New(fmt.Sprintf("expected %c or %c; are latitude and longitude swapped?", m.Compass[0], m.Compass[1]),
@@ -185,7 +185,7 @@ func ReadClock(text string) (d sim.Duration, half, ok bool) {
 	}
 	d, ok, f := clockDuration(text)
 	half = len(clockSuffix(g[5])) == 2
-	return d, half, ok && f == nil && (half || g[1]+g[5] == "" && d <= sim.Day)
+	return d, half, ok && f == nil && (half || (g[1]+g[5] == "" && d <= sim.Day))
 }
 
 // IsShortClock reports whether text, like 1:30, could be hours and minutes or minutes and seconds.

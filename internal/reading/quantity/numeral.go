@@ -32,7 +32,7 @@ func NewNumeral(text string) Numeral {
 	end := start + Digits(text[start:])
 	for end < len(text) && strings.IndexByte(".,'_ ", text[end]) >= 0 {
 		n := Digits(text[end+1:])
-		if n == 0 || text[end] == ' ' && n != 3 { // "5 1/h" is a number and a unit.
+		if n == 0 || (text[end] == ' ' && n != 3) { // "5 1/h" is a number and a unit.
 			break
 		}
 		end += 1 + n
@@ -43,7 +43,7 @@ func NewNumeral(text string) Numeral {
 // plainSign maps typographic and full-width characters to ASCII.
 func plainSign(r rune) rune {
 	switch {
-	case r == '−' || r >= '‐' && r <= '–':
+	case r == '−' || (r >= '‐' && r <= '–'):
 		return '-'
 	case r == '’':
 		return '\''

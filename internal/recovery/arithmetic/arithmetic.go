@@ -57,7 +57,7 @@ func IsOld(label string) bool { return label == "" && runtime.GOARCH != Referenc
 
 // obstacle returns the reason why a model may not give the results of amd64 here, or nil.
 func obstacle(m sim.Model) error {
-	if runtime.GOARCH == Reference || runtime.GOARCH == "arm64" && IsBuiltIn(m) {
+	if runtime.GOARCH == Reference || (runtime.GOARCH == "arm64" && IsBuiltIn(m)) {
 		return nil
 	}
 	return ownObstacle()

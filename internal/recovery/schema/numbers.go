@@ -20,7 +20,7 @@ func numberFits(was, now *dataType) bool {
 	case formUint, formComplex:
 		return was.Form == now.Form && wider
 	case formFloat:
-		return was.Form == formFloat && wider || isInteger && (wider || now.Size == 8)
+		return (was.Form == formFloat && wider) || (isInteger && (wider || now.Size == 8))
 	}
 	return false
 }

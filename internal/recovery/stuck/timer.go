@@ -43,7 +43,7 @@ func (t *Timer) Note(call Call, stopping bool) (warn bool) {
 	if !stopping {
 		t.stopPolls = 0
 	}
-	slow := call.Age >= slowOther || call.IsHandler && call.Age >= slowHandler || t.Overdue(slowStop)
+	slow := call.Age >= slowOther || (call.IsHandler && call.Age >= slowHandler) || t.Overdue(slowStop)
 	if !slow || call.Age < 2*t.warnedAt {
 		return false
 	}

@@ -99,7 +99,7 @@ func plan(request Request, references []analysis.Reference) (*renaming, error) {
 	}
 	r := &renaming{Request: request, symbols: map[analysis.Symbol]bool{symbol: true}}
 	// A platform may have any name, as long as no script needs that name.
-	if r.To == "" || symbol.Kind != analysis.PlatformKind && !isScriptName(r.To) {
+	if r.To == "" || (symbol.Kind != analysis.PlatformKind && !isScriptName(r.To)) {
 		return nil, fmt.Errorf("%q is not a valid name; %s", r.To, script.NameHelp)
 	}
 	if err := r.addLinkedSymbols(symbol, references); err != nil {

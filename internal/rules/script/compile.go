@@ -237,7 +237,7 @@ func (u *unit) fit(e *Expr, want Want, at Place) *Expr {
 	switch {
 	case e.adopt != nil && to.Kind == Number:
 		return e.adopt(to)
-	case !e.OK() || got == to && to.Kind != Function:
+	case !e.OK() || (got == to && to.Kind != Function):
 		return e
 	case got.Kind == Function:
 		return at.Report("call it with brackets", "this is a function, not a value")
@@ -372,7 +372,7 @@ func (u *unit) lookup(n *syntax.Ident, want Want) *Expr {
 		return u.text(n, n.Name, u.scope.Text(n.Name), want)
 	}
 	e, standard := u.scope.Lookup(n.Name, want.Type), builtin(n.Name)
-	if e == nil || calling && e.OK() && e.Call == nil && standard != nil {
+	if e == nil || (calling && e.OK() && e.Call == nil && standard != nil) {
 		return standard
 	}
 	u.observeName(n, e)
@@ -503,7 +503,7 @@ func (u *unit) match(a, b *Expr, x, y syntax.Expr) (*Expr, *Expr) {
 	aLacksUnit := FitsAnyUnit(a) || a.adopt != nil
 	bHasUnit := b.Type.Kind == Number && b.adopt == nil && !FitsAnyUnit(b)
 	onlyAIsRecord := a.Type.Kind == Record && b.Type.Kind != Record
-	if aLacksUnit && bHasUnit || onlyAIsRecord {
+	if (aLacksUnit && bHasUnit) || onlyAIsRecord {
 		return u.fit(a, Want{Type: b.Type}, u.start(x)), b
 	}
 	a = u.fit(a, Want{}, u.start(x))

@@ -44,7 +44,7 @@ func (u *unit) sum(n *syntax.BinaryExpr) *Expr {
 	b := u.expr(n.Y, Want{Type: a.Type, Choices: a.Choices})
 	result := a.Type
 	switch {
-	case !isLevel(a) && !isLevel(b) || !a.OK() || !b.OK():
+	case (!isLevel(a) && !isLevel(b)) || !a.OK() || !b.OK():
 		a, b = u.match(a, b, n.X, n.Y)
 		return arithmetic(at, n.Op, a, b)
 	case b.Type == ratioType():
@@ -75,7 +75,7 @@ func product(at Place, op syntax.Token, a, b *Expr) *Expr {
 	switch {
 	case !a.OK() || !b.OK():
 	case (isLevel(a) || isLevel(b)) && op == syntax.STAR:
-		valid = isUnit(a) && b.Type == plain || isUnit(b) && a.Type == plain
+		valid = (isUnit(a) && b.Type == plain) || (isUnit(b) && a.Type == plain)
 	case isLevel(a) || isLevel(b):
 		valid = isUnit(b) && a.Type == b.Type
 	case op == syntax.STAR:

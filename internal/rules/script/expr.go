@@ -253,7 +253,7 @@ func (e *Expr) From(operands ...*Expr) *Expr {
 		e.closed = e.closed && (o.closed || !o.varies())
 		e.Lasting = e.Lasting && o.lasts()
 		e.RowEnds = append(slices.Clip(e.RowEnds), o.RowEnds...)
-		e.usesTimeOfDay = e.usesTimeOfDay || o.usesTimeOfDay && e.Type.Kind == Number
+		e.usesTimeOfDay = e.usesTimeOfDay || (o.usesTimeOfDay && e.Type.Kind == Number)
 	}
 	if !constant {
 		e.reads = readsOf(operands)
@@ -267,7 +267,7 @@ func areClocked(operands []*Expr) bool {
 	return !slices.ContainsFunc(operands, func(o *Expr) bool { return o.Drifts && !o.Clocked })
 }
 
-func (e *Expr) lasts() bool { return e.Const || e.Lasting && !e.Drifts }
+func (e *Expr) lasts() bool { return e.Const || (e.Lasting && !e.Drifts) }
 
 func (e *Expr) computed() *Expr {
 	switch {

@@ -204,6 +204,6 @@ func returns(block []syntax.Stmt) bool {
 	return slices.ContainsFunc(block, func(s syntax.Stmt) bool {
 		branch, isIf := s.(*syntax.IfStmt)
 		_, isReturn := s.(*syntax.ReturnStmt)
-		return isReturn || isIf && returns(branch.True) && returns(branch.False)
+		return isReturn || (isIf && returns(branch.True) && returns(branch.False))
 	})
 }

@@ -83,7 +83,7 @@ func (u *unit) readLiterals() string {
 			if isFreed(string(text[start:i])) {
 				text[start] += fullWidth
 			}
-		case isDigit(r) || r == '.' && i+1 < len(text) && isDigit(text[i+1]):
+		case isDigit(r) || (r == '.' && i+1 < len(text) && isDigit(text[i+1])):
 			end := i + u.readLiteral(i, string(text[i:min(len(text), i+maxLiteral)]))
 			e := u.literals[i]
 			if i > 1 && text[i-1] == '/' && isDigit(written[i-2]) && e.Type.Dim != (units.Dim{}) &&
@@ -114,7 +114,7 @@ func (u *unit) readLiteral(at int, text string) int {
 	number := g[1]
 	name := strings.TrimSpace(g[2])
 	operand := strings.TrimSpace(operandPattern.FindString(text[len(whole):]))
-	if followsValue(name) || name == "%" && operand != "" && !followsValue(operand) {
+	if followsValue(name) || (name == "%" && operand != "" && !followsValue(operand)) {
 		whole, name = number, ""
 	}
 	e, help, problem := quantity(number, name)

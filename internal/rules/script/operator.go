@@ -144,7 +144,7 @@ func logic(op syntax.Token, a, b *Expr) *Expr {
 	}
 	p, knowsA := a.decided()
 	q, knowsB := b.decided()
-	if knowsA && p == decides || knowsB && q == decides {
+	if (knowsA && p == decides) || (knowsB && q == decides) {
 		e.outcome = &decides
 	} else if knowsA && knowsB {
 		e.outcome = &p
@@ -230,7 +230,7 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 	case syntax.STAR:
 		e.Type.Dim, possible = a.Type.Dim.Times(b.Type.Dim, 1)
 		e.Memoryless = cmp.Or(a.Memoryless.times(b), b.Memoryless.times(a))
-		e.Exponential = a.Exponential && !b.fleeting || b.Exponential && !a.fleeting
+		e.Exponential = (a.Exponential && !b.fleeting) || (b.Exponential && !a.fleeting)
 		e.Number = func(f *Frame) float64 { return fp.Unfused(x(f) * y(f)) }
 		e.spanning(aLow*bLow, aLow*bHigh, aHigh*bLow, aHigh*bHigh)
 	case syntax.SLASH:

@@ -257,7 +257,7 @@ func (u *unit) assignLocal(id *syntax.Ident, s *syntax.AssignStmt) func(*Frame) 
 	if !value.OK() || l.field.Type != value.Type {
 		return nil
 	}
-	l.open = l.open || isNew && FitsAnyUnit(value)
+	l.open = l.open || (isNew && FitsAnyUnit(value))
 	l.usesTimeOfDay = l.usesTimeOfDay || value.usesTimeOfDay
 	l.read = wasRead // x += 1 alone is no use of x
 	return l.field.Store(l.memory, value)
@@ -279,7 +279,7 @@ func (u *unit) assignedValue(s *syntax.AssignStmt, want Want) *Expr {
 
 // Checked returns e with a test that it is a number, for a value that is stored or passed on.
 func Checked(e *Expr, at Place) *Expr {
-	if e.Type.Kind != Number || e.Const && !math.IsNaN(e.Number(nil)) {
+	if e.Type.Kind != Number || (e.Const && !math.IsNaN(e.Number(nil))) {
 		return e
 	}
 	checked, value := *e, e.Number

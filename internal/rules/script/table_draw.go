@@ -110,7 +110,7 @@ func (t *Table) keyOf(c *Call, r Row) *Expr {
 		return Constant(t.Key, r.Key)
 	}
 	text := ConstantHandle(HandleOf(Text), c.unit.scope.Text(r.Name))
-	if c.want == text.Type || c.want.Kind != Handle && c.want.Kind != Position {
+	if c.want == text.Type || (c.want.Kind != Handle && c.want.Kind != Position) {
 		return text
 	}
 	if named := c.unit.scope.Convert(text, c.want, c.Place); named != nil {

@@ -68,7 +68,7 @@ func withSpans(spans []Span, more ...[]Span) []Span {
 func vetoOfChoice(test, a, b *Expr) *Veto {
 	first, inFirst := vetoOfBranch(a)
 	second, inSecond := vetoOfBranch(b)
-	if test.reads == nil && !test.Const || !inFirst && !inSecond {
+	if (test.reads == nil && !test.Const) || (!inFirst && !inSecond) {
 		return nil
 	}
 	v := &Veto{

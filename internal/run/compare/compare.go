@@ -253,7 +253,7 @@ func eventDifference(runs [2]*audit, events [2]*sim.Observation) *Difference {
 		}
 	}
 	o, p := events[0], runs[0].prog
-	if o == nil || events[1] != nil && message(events[1]).Before(message(o)) {
+	if o == nil || (events[1] != nil && message(events[1]).Before(message(o))) {
 		o = events[1]
 	}
 	m := message(o)

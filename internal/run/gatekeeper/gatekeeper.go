@@ -160,7 +160,7 @@ func (k *Keeper) check(q *participant.Request) error {
 		return invalid("the lead of %v is negative: omit it to wait until the run is at the bound", q.Lead)
 	case q.Lead > 0 && q.Read != nil:
 		return invalid("entities can be read only while the run stands at the bound: omit the lead")
-	case len(q.Rows) > maxRead || q.Read != nil && len(q.Read.Attributes) > maxRead:
+	case len(q.Rows) > maxRead || (q.Read != nil && len(q.Read.Attributes) > maxRead):
 		return invalid("a request can read at most %d tables and %d attributes", maxRead, maxRead)
 	}
 	for _, t := range q.Rows {

@@ -84,7 +84,7 @@ func (k *Keeper) tend(ctx context.Context, notify func(message string)) {
 // forgotten, or 0.
 func (k *Keeper) rollIfDue(ctx context.Context, s *gate.State) (sim.Time, error) {
 	full := k.full.Load()
-	if !full && s.Forgotten.Before == 0 || s.Fence() == sim.Never {
+	if (!full && s.Forgotten.Before == 0) || s.Fence() == sim.Never {
 		return 0, nil
 	}
 	at, err := k.run.Await(ctx, 0, 0)

@@ -125,7 +125,7 @@ func (sc *Scenario) whole(end sim.Time) (*sim.Program, error) {
 
 // takeIfUseful sets s.Start, provided that the sample will be stored and is affordable.
 func (sc *Scenario) takeIfUseful(ctx context.Context, s *Sample, purpose Purpose) (err error) {
-	if purpose != Run || sc.NoRoom != nil || sc.Nodes > 1 && sc.isLarge() {
+	if purpose != Run || sc.NoRoom != nil || (sc.Nodes > 1 && sc.isLarge()) {
 		return nil
 	}
 	s.Start, err = sc.take(ctx)

@@ -118,7 +118,7 @@ func takeUntil(ctx context.Context, p *sim.Program, end sim.Time) (_ Start, shor
 	began = time.Now()
 	tooSlow := func(now sim.Time) bool {
 		took := time.Since(began)
-		return took > limit || took > spareWall && now >= p.End/share
+		return took > limit || (took > spareWall && now >= p.End/share)
 	}
 	var reached atomic.Int64
 	s, err := await(ctx, func() (Start, error) {
@@ -216,7 +216,7 @@ func (r *run) Observe(obs []sim.Observation) error {
 }
 
 func (r *run) hasEnoughEvents(now sim.Time) bool {
-	return r.Events() >= mostEvents || r.Events() >= leastEvents && now >= r.program.End/share
+	return r.Events() >= mostEvents || (r.Events() >= leastEvents && now >= r.program.End/share)
 }
 
 // advance runs the events before until in batches, and stops early once enough returns true.

@@ -129,7 +129,7 @@ func (c *Chooser) HasEvidence(p Period) bool {
 	case p.Windows == 0:
 		return false
 	case c.Nodes == 0:
-		return p.Events+p.Windows >= LeastEvidence || p.Regions == 1 && p.Busy >= slowEvidence
+		return p.Events+p.Windows >= LeastEvidence || (p.Regions == 1 && p.Busy >= slowEvidence)
 	case p.Speculative:
 		return p.Speculation.Rounds >= leastNodeWaits
 	}

@@ -24,7 +24,7 @@ func CopiesMuch(share float64, entities, regions int) bool {
 // mostWithCopies returns the most regions that pay for a run that copies much: as long as each has
 // a worker, spends more time in handlers than on ghosts, and all fit into half of the memory.
 func (c *Chooser) mostWithCopies(p Period) int {
-	if !c.CopiesMuch || p.Regions > 1 && p.Ghosts < p.Size/2 {
+	if !c.CopiesMuch || (p.Regions > 1 && p.Ghosts < p.Size/2) {
 		return c.MostRegions
 	}
 	if p.Regions == 1 {

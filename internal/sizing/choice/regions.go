@@ -123,7 +123,7 @@ func (w Work) shares() uint64 {
 func (w Work) regionsWithShares(most, now int) int {
 	n := most
 	shares := w.shares() / max(w.Windows, 1)
-	for n > 1 && (uint64(n) > shares || n > now && uint64(n+n/2) > shares) {
+	for n > 1 && (uint64(n) > shares || (n > now && uint64(n+n/2) > shares)) {
 		n = (n + 1) / 2
 	}
 	return n

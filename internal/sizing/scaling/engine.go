@@ -139,7 +139,7 @@ func (e *engine) ran() {
 		e.reach(atCut)
 	}
 	since := e.c.now - e.flushed
-	due := since > e.c.ReportEvery || since > flushNext && e.at >= e.flushedAt.Add(e.c.Lookahead/2)
+	due := since > e.c.ReportEvery || (since > flushNext && e.at >= e.flushedAt.Add(e.c.Lookahead/2))
 	if due || e.hold || e.at >= slices.Min(e.bounds) {
 		e.h.wake() // Collect goes on
 		return

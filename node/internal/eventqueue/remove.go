@@ -13,7 +13,7 @@ import (
 // simulated time.
 func (q *Queue) Cancel(event sim.Ref, now sim.Time) bool {
 	id, at := eventID{event.Key, event.Seq}, event.At
-	if _, done := q.cancelled[id]; done || at < now || at == now && !q.pendingNow(id, at) {
+	if _, done := q.cancelled[id]; done || at < now || (at == now && !q.pendingNow(id, at)) {
 		return false
 	}
 	q.markCancelled(id, at)

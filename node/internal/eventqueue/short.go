@@ -52,7 +52,7 @@ func (q *Queue) insertShort() {
 		low, high := 0, last
 		for low < high {
 			middle := int(uint(low+high) / 2)
-			if other := list[middle]; r.t < other.t || r.t == other.t && q.lateLess(r, other) {
+			if other := list[middle]; r.t < other.t || (r.t == other.t && q.lateLess(r, other)) {
 				low = middle + 1
 			} else {
 				high = middle

@@ -101,7 +101,7 @@ func (q *Queue) insertion(refs []Ref) {
 		}
 		r := refs[i]
 		j := i
-		for j > 0 && (r.t < refs[j-1].t || r.t == refs[j-1].t && q.open.at(r.i).Before(q.open.at(refs[j-1].i))) {
+		for j > 0 && (r.t < refs[j-1].t || (r.t == refs[j-1].t && q.open.at(r.i).Before(q.open.at(refs[j-1].i)))) {
 			refs[j] = refs[j-1]
 			j--
 		}

@@ -127,7 +127,7 @@ func (q *Queue) wider(most sim.Duration) sim.Duration {
 // widen lengthens the days, even beyond widest, if the ring spans so little time that far events
 // are redistributed again and again. It reports whether it did.
 func (q *Queue) widen() bool {
-	if q.spreads < 4 && q.opened < 16 || q.Width() == widestDay {
+	if (q.spreads < 4 && q.opened < 16) || q.Width() == widestDay {
 		return false
 	}
 	// The number of far events moved per event run. A late event costs more than a few moves.

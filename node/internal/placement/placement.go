@@ -45,7 +45,7 @@ func New(
 ) (pl *Placement, owner []uint16, err error) {
 	pl = &Placement{prog: p, regions: regions, entities: len(p.EntityKind), team: team}
 	owner = make([]uint16, pl.entities)
-	if err := pl.setSheets(given.Sheets); err != nil || space == nil && regions == 1 {
+	if err := pl.setSheets(given.Sheets); err != nil || (space == nil && regions == 1) {
 		return pl, owner, err
 	}
 	position := func(i int) sim.Vec { return p.EntityPos[i] }

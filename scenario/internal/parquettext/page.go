@@ -97,7 +97,7 @@ func (r *chunkReader) next() (value []byte, given bool, _ error) {
 	if given = r.defined == nil || r.defined() != 0; given {
 		value = r.value()
 	}
-	if r.broken || given && r.width > 0 && len(value) != r.width {
+	if r.broken || (given && r.width > 0 && len(value) != r.width) {
 		return nil, false, errPage
 	}
 	return value, given, nil

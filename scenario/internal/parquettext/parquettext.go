@@ -83,8 +83,8 @@ func IsParquet(file *io.SectionReader) bool {
 	}
 	_, _ = file.ReadAt(tail[:], file.Size()-int64(len(tail))) // Open meets the same error.
 	start := string(head[:len(magic)])
-	return start == magic && head[len(start)] == 0x15 ||
-		(start == magic || start == "PARE") && string(tail[:]) == "\x00"+start
+	return (start == magic && head[len(start)] == 0x15) ||
+		((start == magic || start == "PARE") && string(tail[:]) == "\x00"+start)
 }
 
 // Table is a Parquet file whose metadata has been checked.

@@ -32,7 +32,7 @@ func (v *Value) Int() int64 { return storedInt(v.stored) }
 func (v *Value) Float() float64 { return math.Float64frombits(storedBits(v.stored)) }
 
 // IsEmpty reports whether the value has no text.
-func (v *Value) IsEmpty() bool { return !v.Given || v.Column.IsText && len(v.stored) == 0 }
+func (v *Value) IsEmpty() bool { return !v.Given || (v.Column.IsText && len(v.stored) == 0) }
 
 // Text returns the value as a cell without quotes.
 func (v *Value) Text() string {
@@ -88,7 +88,7 @@ func (r *Rows) Next() bool {
 			continue
 		}
 		stored, given, err := chunk.next()
-		if err != nil || p.left == 1 && chunk.left > 0 {
+		if err != nil || (p.left == 1 && chunk.left > 0) {
 			return false
 		}
 		v := &r.Values[i]

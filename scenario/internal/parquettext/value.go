@@ -87,7 +87,7 @@ func (c *Column) logicalType() any {
 // chooseWriter sets write, unless the column's type has no text.
 func (c *Column) chooseWriter() {
 	whole := c.Type.V == format.Int32 || c.Type.V == format.Int64
-	array := c.Type.V == format.ByteArray || c.Type.V == format.FixedLenByteArray && c.width() > 0
+	array := c.Type.V == format.ByteArray || (c.Type.V == format.FixedLenByteArray && c.width() > 0)
 	switch t := c.logicalType().(type) {
 	case nil, *format.NullType, *format.StringType, *format.EnumType, *format.JsonType:
 		c.write, c.IsText = plainWriter(c.Type.V), array

@@ -166,8 +166,8 @@ func detach(tokens token.Tokens) (rest token.Tokens, further map[*token.Token][]
 			end = entryEnd(tokens, i, first)
 		}
 		rest = append(rest, tokens[i:end]...)
-		for end > i+1 && end < len(tokens) && (flow && tokens[end].Type == token.CollectEntryType ||
-			!flow && tokens[end].Type == first.Type && tokens[end].Position.Column == first.Position.Column) {
+		for end > i+1 && end < len(tokens) && ((flow && tokens[end].Type == token.CollectEntryType) ||
+			(!flow && tokens[end].Type == first.Type && tokens[end].Position.Column == first.Position.Column)) {
 			entry := tokens[end:entryEnd(tokens, end, first)]
 			end, counted = end+len(entry), counted+1
 			if len(entry) > maxEntry {

@@ -86,7 +86,7 @@ func (n *Node) YAML() string {
 	s := n.Text
 	if s == "" || s != strings.TrimSpace(s) || strings.ContainsFunc(s, special) ||
 		strings.EqualFold(s, "null") ||
-		s[0] == '-' && number == "" || strings.HasPrefix(s, "...") {
+		(s[0] == '-' && number == "") || strings.HasPrefix(s, "...") {
 		return strconv.Quote(s)
 	}
 	return n.Text

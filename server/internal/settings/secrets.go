@@ -51,7 +51,7 @@ func (r *Reader) GossipKey(name string, variable Value) []byte {
 
 func decodeKey(text string) ([]byte, error) {
 	key, err := base64.StdEncoding.DecodeString(strings.TrimSpace(text))
-	if n := len(key); err != nil || n != 16 && n != 24 && n != 32 {
+	if n := len(key); err != nil || (n != 16 && n != 24 && n != 32) {
 		return nil, errors.New(`invalid gossip key: expected 16, 24 or 32 bytes in base64, as printed by "openssl rand -base64 32"`)
 	}
 	return key, nil

@@ -123,7 +123,7 @@ func (f *File) Follow(ctx context.Context, known string) SavedFile {
 	for range wait.Poll(ctx, pollEvery) {
 		data, revision, _ := f.read()
 		settled := revision == last && (len(data) > 0 || time.Since(since) > savingTakes)
-		if known == "" || settled && (revision != known || f.inputs() != inputs) {
+		if known == "" || (settled && (revision != known || f.inputs() != inputs)) {
 			break
 		} else if revision != last { // whoever writes may not have finished
 			last, since = revision, time.Now()

@@ -188,7 +188,7 @@ func (p *player) join(ctx context.Context) (first scene, err error) {
 	p.receiver.adopt(first.entities, first.wall)
 	for kind, t := range m.typeOf {
 		comes := slices.ContainsFunc(inlets, func(in *exchange.Inlet) bool { return in.Kind == kind })
-		if m.shotInlets[kind] == nil && (t == nil || p.out == nil && !comes) {
+		if m.shotInlets[kind] == nil && (t == nil || (p.out == nil && !comes)) {
 			p.reader.Question.Kinds &^= 1 << kind
 		}
 	}

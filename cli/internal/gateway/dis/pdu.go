@@ -138,7 +138,7 @@ func decode(data []byte) (s entityState, rest []byte, err error) {
 	switch {
 	case !isKnown(version):
 		return s, nil, errUnknown
-	case length > len(data) || length > 0 && length < headerSize:
+	case length > len(data) || (length > 0 && length < headerSize):
 		return s, nil, fmt.Errorf("its length field says %d bytes, but it has %d", length, len(data))
 	case kind != entityStateType && kind != entityUpdateType:
 		// Version 7 aligns bundled PDUs, but senders differ whatever version they name.

@@ -242,7 +242,7 @@ func (r *receiver) tell(inputs []participant.Input, t *track, now moment) []part
 	}
 	timeout, option := r.timeoutOf(t)
 	switch age, left := now.wall.Sub(t.heard), t.last.Appearance&deactivated != 0; {
-	case left && age > disorder || !left && age > timeout:
+	case (left && age > disorder) || (!left && age > timeout):
 		t.account.close()
 		delete(r.tracks, t.key)
 		if !left && !r.isWreck(&t.last) {

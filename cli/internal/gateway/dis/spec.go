@@ -176,7 +176,7 @@ func readType(o *feed.Options, key string) *entityType {
 	var n [7]uint64
 	for i, part := range strings.Split(strings.ReplaceAll(text, ":", "."), ".") {
 		x, err := strconv.ParseUint(part, 10, 16)
-		if err != nil || i >= len(n) || i != 2 && x > math.MaxUint8 {
+		if err != nil || i >= len(n) || (i != 2 && x > math.MaxUint8) {
 			o.Expected(key, "up to seven numbers of an entity type, such as 1.3.225.6, or none")
 			return nil
 		}

@@ -98,7 +98,7 @@ func FollowShots(c *participant.Client) *ShotLog {
 func holdsShots(t *participant.Table) bool {
 	want := []string{"event text", "target entity", "float", "float", "float", "munition text", "result text"}
 	return slices.EqualFunc(t.Columns, want, func(c participant.Column, want string) bool {
-		return c.Name+" "+c.Type == want || c.Type == want && c.Size == 8
+		return c.Name+" "+c.Type == want || (c.Type == want && c.Size == 8)
 	})
 }
 

@@ -287,7 +287,7 @@ type names map[string]bool
 // add takes the nearest free name that both the standard and generators of code allow.
 func (taken names) add(name string) string {
 	legal := strings.Map(func(r rune) rune {
-		if 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' {
+		if ('a' <= r && r <= 'z') || ('A' <= r && r <= 'Z') || ('0' <= r && r <= '9') {
 			return r
 		}
 		return '_'

@@ -85,7 +85,7 @@ func (x *rpr) look(ctx context.Context, stepLength sim.Duration) ([]participant.
 	now := x.run.Now()
 	x.mu.Lock()
 	// The first RPR federate may join during a pause, when the run cannot be read.
-	isNeeded := x.calls.hasEntities || x.bridge != nil && x.bridge.Steers() && x.bridge.Unplaced == nil
+	isNeeded := x.calls.hasEntities || (x.bridge != nil && x.bridge.Steers() && x.bridge.Unplaced == nil)
 	x.mu.Unlock()
 	if !isNeeded || x.seen == now {
 		return nil, nil

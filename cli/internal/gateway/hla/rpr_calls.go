@@ -63,7 +63,7 @@ func (r *rprCalls) find(wanted dis.Class) *class {
 		}
 	}
 	// The objects of RPR FOM 1 have the same classes, but no Spatial.
-	if len(c.members) == 0 || wanted.IsObject && !slices.Contains(c.members, "Spatial") {
+	if len(c.members) == 0 || (wanted.IsObject && !slices.Contains(c.members, "Spatial")) {
 		return nil
 	}
 	return c

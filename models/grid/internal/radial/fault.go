@@ -75,7 +75,7 @@ func (p *planner) findGuard(section int, live bool) int {
 		}
 		l := p.links[id]
 		section = l.across(section)
-		if section == sourceSection || l.device.clearsFaults() && p.works(l, p.fault.Luck) {
+		if section == sourceSection || (l.device.clearsFaults() && p.works(l, p.fault.Luck)) {
 			return id
 		}
 	}

@@ -139,7 +139,7 @@ func (s *linkSearch) offer(q *query, from int32, links []int32, reached int64) {
 		step := &s.router.steps[link]
 		cost := reached + q.withDelays(int64(step.cost), link, from == noLink, reached)
 		held := &s.labels[link]
-		if step.isClosed || held.isFinal || held.isReached && held.cost <= cost {
+		if step.isClosed || held.isFinal || (held.isReached && held.cost <= cost) {
 			continue
 		}
 		*held = linkLabel{cost: cost, previous: from, isReached: true}

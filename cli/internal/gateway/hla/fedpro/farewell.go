@@ -56,7 +56,7 @@ func (s *session) farewell(c *conn) error {
 		f, err := c.read(1 << 10)
 		s.mu.Lock()
 		switch {
-		case err != nil || f.kind == callbackReply && f.body != nil && f.word(0) == s.last:
+		case err != nil || (f.kind == callbackReply && f.body != nil && f.word(0) == s.last):
 			s.seal(none)
 		case f.kind == terminate:
 			s.seal(following(s.sent))

@@ -46,7 +46,7 @@ func following(seq uint32) uint32 { return (seq + 1) % none }
 
 // after reports whether a is a later sequence number than b. Every number is later than none.
 func after(a, b uint32) bool {
-	return a < none && (b >= none || a != b && (a-b)%none < none/2)
+	return a < none && (b >= none || (a != b && (a-b)%none < none/2))
 }
 
 type header struct {
@@ -106,7 +106,7 @@ func (h header) check() error {
 	default:
 		return violated("it sent a frame of unknown type %d", h.kind)
 	}
-	if h.size < least || h.size > least && !h.durable() {
+	if h.size < least || (h.size > least && !h.durable()) {
 		return violated("it sent a frame of type %d with %d bytes instead of %d", h.kind, h.size, least)
 	}
 	return nil

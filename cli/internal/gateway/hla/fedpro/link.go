@@ -91,7 +91,7 @@ func (l *link) forget(seq uint32) {
 	for l.written > 0 {
 		h := parseHeader(l.log)
 		size := int(h.size)
-		if size > l.written || after(h.seq, seq) && l.written-size < maxHistory {
+		if size > l.written || (after(h.seq, seq) && l.written-size < maxHistory) {
 			return
 		}
 		if h.durable() {

@@ -175,7 +175,7 @@ func (f *federate) reflect(v *view, set []uint32, onlyChanges bool) {
 	for _, a := range set {
 		name := f.x.memberName(o.class, a)
 		value := values[name]
-		if value == nil || !has(v.scope, a) || onlyChanges && bytes.Equal(value, v.reflected[a]) {
+		if value == nil || !has(v.scope, a) || (onlyChanges && bytes.Equal(value, v.reflected[a])) {
 			continue
 		}
 		// Telling a federate its own bounds is a promise, just as if it had queried them.

@@ -49,7 +49,7 @@ func (a box) overlaps(b box) bool {
 // which overlaps every region that has a dimension.
 func (r *region) meets(others []*region) bool {
 	for _, o := range others {
-		if r == nil && len(o.box) > 0 || r != nil && r.box.overlaps(o.box) {
+		if (r == nil && len(o.box) > 0) || (r != nil && r.box.overlaps(o.box)) {
 			return true
 		}
 	}

@@ -151,7 +151,7 @@ func (f *federate) adviseClasses(affected func(class) bool) {
 
 // adviseClass tells a publisher when a class gets its first active subscriber or loses its last.
 func (f *federate) adviseClass(k class) {
-	if k.interaction && !f.interactionAdvice || !k.interaction && !f.classAdvice {
+	if (k.interaction && !f.interactionAdvice) || (!k.interaction && !f.classAdvice) {
 		return
 	}
 	wanted := slices.ContainsFunc(f.x.federates, func(g *federate) bool {

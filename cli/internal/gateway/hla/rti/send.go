@@ -226,7 +226,7 @@ func (f *federate) direct(r *fedpb.SendDirected, m *message) timing.Retraction {
 			continue
 		}
 		for k := sent; k.id != 0; k = x.parent(k) {
-			if ok, universal := x.declared(g.heeds, v.class, k); universal || ok && v.object.owner == g {
+			if ok, universal := x.declared(g.heeds, v.class, k); universal || (ok && v.object.owner == g) {
 				m.add(&delivery{to: g, view: v, class: k})
 				break
 			}

@@ -89,7 +89,7 @@ func (f *federate) supportServices(c call, out *response) bool {
 	case "normalizeObjectInstanceHandle":
 		out.Number = c.subject().ID()
 		isManaged := firstManaged <= out.Number && out.Number <= firstManaged+x.lastFederate
-		require(0 < out.Number && out.Number <= x.lastObject || isManaged, "InvalidObjectInstanceHandle",
+		require((0 < out.Number && out.Number <= x.lastObject) || isManaged, "InvalidObjectInstanceHandle",
 			"no object has had the handle %d", out.Number)
 	default:
 		return false

@@ -102,7 +102,7 @@ func (l *layout) checkCoding(d directory) *flaw.Flaw {
 		}
 		name := cmp.Or(names[l.compression], fmt.Sprint(l.compression))
 		return flaw.New(plainHelp, "the compression %s is not supported", name)
-	case !knownFormat || !usual && (l.bits > 32 || l.format == floatFormat):
+	case !knownFormat || (!usual && (l.bits > 32 || l.format == floatFormat)):
 		return flaw.New("convert it, for example with: gdal_translate -b 1 -ot Float64 FILE out.tif",
 			"samples of %d bits in format %d are not supported", l.bits, l.format)
 	case l.predictor > byteDifferences,

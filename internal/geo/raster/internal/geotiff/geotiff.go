@@ -239,7 +239,7 @@ func (m *Image) Values() ([]float64, *flaw.Flaw) {
 	extreme := math.Abs(m.noData) > 1e38
 	f := m.samples.read(0, absent, func(first int, values []float64) {
 		for i, x := range values {
-			if x == m.noData || extreme && math.Abs(x/m.noData-1) < 1e-5 {
+			if x == m.noData || (extreme && math.Abs(x/m.noData-1) < 1e-5) {
 				x = math.NaN()
 			}
 			cells[first+i] = fp.Unfused(x*m.scale) + m.offset
