@@ -1,4 +1,4 @@
-//go:build !nocloud
+//go:build !nocloud && !noblob
 
 package archive
 
@@ -12,18 +12,15 @@ import (
 
 	"github.com/aws/smithy-go"
 	"gocloud.dev/blob"
-	"gocloud.dev/blob/memblob"
 	"gocloud.dev/gcerrors"
 )
 
 // Over returns an archive stored in an open bucket. Closing the archive closes the bucket. where is
 // the archive's name in error messages. Operations on such a bucket do not time out when they stop
-// making progress. Over does not exist in a program built with the tag nocloud.
+// making progress. Over does not exist in a program built with the tag nocloud or noblob.
 func Over(bucket *blob.Bucket, where string) *Archive {
 	return newArchive(&cloudBucket{blobStore{bucket}, requestPause, minUploadPart}, where)
 }
-
-func openMemory(where string) (*Archive, error) { return Over(memblob.OpenBucket(nil), where), nil }
 
 // blobStore adapts a gocloud.dev bucket to the store interface. Its errors are never transient,
 // because the bucket's driver has its own retries.

@@ -1,4 +1,4 @@
-//go:build !nocloud
+//go:build !nocloud && !noblob
 
 package archive
 
@@ -36,4 +36,10 @@ func TestOverUsesAndClosesTheCallersBucket(t *testing.T) {
 	if _, err := bucket.Exists(ctx, "d/small"); err == nil {
 		t.Error("the bucket is still open")
 	}
+}
+
+func TestOverWritesALargeObjectWholeOrNotAtAll(t *testing.T) {
+	a := Over(memblob.OpenBucket(nil), "my bucket")
+	checkWritesWholeOrNotAtAll(t, a)
+	must(t, a.Close())
 }
