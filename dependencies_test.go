@@ -1,6 +1,8 @@
 package simnode_test
 
 import (
+	"bytes"
+	"os"
 	"os/exec"
 	"regexp"
 	"slices"
@@ -70,5 +72,39 @@ func TestBuildTagsLeaveOutTheirLibraries(t *testing.T) {
 				t.Errorf("with tags %q, the dependencies of cli that match %s are %v", c.tags, pattern, found)
 			}
 		}
+	}
+}
+
+func TestTagNoblobLeavesOutBucketsAndGRPC(t *testing.T) {
+	tier.Full(t)
+	const blob = `^(gocloud\.dev/blob|google\.golang\.org/grpc|go\.opentelemetry\.io/otel/sdk)`
+	if found := dependenciesMatching(t, "./cmd/simnode", "noblob", blob); len(found) > 0 {
+		t.Errorf("the program depends on %v", found)
+	}
+}
+
+// A package compiles each generic type that it can reach through the fields and methods of the
+// types it uses, private ones too. Package cli reaches nearly all of simnode's types.
+func TestImportersDoNotCompileTheGenericTypesOfLibraries(t *testing.T) {
+	tier.Full(t)
+	file, err := exec.Command("go", "list", "-export", "-f", "{{.Export}}", "./cli").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	compiled, err := os.ReadFile(string(bytes.TrimSpace(file)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	// A method of a generic type has a symbol such as example.com/library.(*Type[int]).Method.
+	method := regexp.MustCompile(`[\w./-]+\.\(\*\w+\[`)
+	ofLibrary := regexp.MustCompile(`\w\.(com|org|dev|io|net)/`)
+	found := map[string]bool{}
+	for _, symbol := range method.FindAllString(string(compiled), -1) {
+		if ofLibrary.MatchString(symbol) && !strings.Contains(symbol, "simnode/simnode/") {
+			found[symbol] = true
+		}
+	}
+	for symbol := range found {
+		t.Errorf("package cli compiles %s...]): name that type in no field or method that importers reach", symbol)
 	}
 }

@@ -134,7 +134,7 @@ func NewClient(o ClientOptions) (*Client, error) {
 			return nil, err
 		}
 		client := simnodev1connect.NewClusterClient(c.http, base, connect.WithInterceptors(bearerToken(o.Token)), connect.WithReadMaxBytes(64<<20))
-		c.nodes = append(c.nodes, &endpoint{ClusterClient: client, index: i, address: address, url: base})
+		c.nodes = append(c.nodes, &endpoint{client: client, index: i, address: address, url: base})
 	}
 	return c, nil
 }
@@ -294,26 +294,35 @@ func (c *Client) convertError(ctx context.Context, node *endpoint, err error) er
 	return c.unreachable(node, err)
 }
 
+// unary is a method of clusterClient that has one request and one response.
+type unary[Q, A any] func(clusterClient, context.Context, *connect.Request[Q]) (*connect.Response[A], error)
+
 // call makes a unary call, with failover. The timeout of each attempt is timeoutFactor times
 // ClientOptions.Call.
-func call[Q, A any](ctx context.Context, c *Client, why intent, timeoutFactor int, q *Q, do func(*endpoint, context.Context, *connect.Request[Q]) (*connect.Response[A], error)) (*A, error) {
+func call[Q, A any](ctx context.Context, c *Client, why intent, timeoutFactor int, q *Q, do unary[Q, A]) (*A, error) {
 	var out *A
-	err := c.each(ctx, why, func(node *endpoint) error {
-		callCtx, cancel := context.WithTimeout(ctx, time.Duration(timeoutFactor)*c.options.Call)
-		defer cancel()
-		a, err := do(node, callCtx, connect.NewRequest(q))
-		if err == nil {
-			out = a.Msg
-		}
+	err := c.each(ctx, why, func(node *endpoint) (err error) {
+		out, err = callAt(ctx, node, time.Duration(timeoutFactor)*c.options.Call, q, do)
 		return err
 	})
 	return out, err
 }
 
+// callAt makes one attempt of a unary call.
+func callAt[Q, A any](ctx context.Context, node *endpoint, timeout time.Duration, q *Q, do unary[Q, A]) (*A, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	a, err := do(clientOf(node), ctx, connect.NewRequest(q))
+	if err != nil {
+		return nil, err
+	}
+	return a.Msg, nil
+}
+
 // Status returns the status of the cluster and of one job or, if job is empty, of all jobs in order
 // of submission.
 func (c *Client) Status(ctx context.Context, job string) (ClusterStatus, []JobStatus, error) {
-	a, err := call(ctx, c, reads, 1, &pb.StatusRequest{Job: job}, (*endpoint).Status)
+	a, err := call(ctx, c, reads, 1, &pb.StatusRequest{Job: job}, clusterClient.Status)
 	if err != nil {
 		return ClusterStatus{}, nil, err
 	}
@@ -323,7 +332,7 @@ func (c *Client) Status(ctx context.Context, job string) (ClusterStatus, []JobSt
 
 // Nodes lists the nodes in order of name.
 func (c *Client) Nodes(ctx context.Context) ([]NodeStatus, error) {
-	a, err := call(ctx, c, reads, 1, &pb.NodesRequest{}, (*endpoint).Nodes)
+	a, err := call(ctx, c, reads, 1, &pb.NodesRequest{}, clusterClient.Nodes)
 	return convert(a.GetNodes(), fromNode), err
 }
 
@@ -332,16 +341,17 @@ func (c *Client) Nodes(ctx context.Context) ([]NodeStatus, error) {
 // is safe to repeat.
 func (c *Client) Submit(ctx context.Context, s Submission) (job string, err error) {
 	q := &pb.SubmitRequest{Bundle: s.Bundle, Name: s.Name, Spec: toSpec(s.Spec), From: s.From, Key: s.Key, Client: s.Client}
-	a, err := call(ctx, c, writes, 20, q, func(node *endpoint, callCtx context.Context, r *connect.Request[pb.SubmitRequest]) (*connect.Response[pb.SubmitResponse], error) {
-		a, err := node.Submit(callCtx, r)
+	var a *pb.SubmitResponse
+	err = c.each(ctx, writes, func(node *endpoint) (err error) {
+		a, err = callAt(ctx, node, 20*c.options.Call, q, clusterClient.Submit)
 		if err == nil || isDialError(err) || s.Key != "" {
-			return a, err
+			return err
 		}
 		// The node may have accepted the job, so a retry on another node could duplicate it.
 		if err = c.convertError(ctx, node, err); len(c.nodes) > 1 && isTransient(err) {
 			err = fmt.Errorf("%w; %s may have accepted the job, so it was not sent elsewhere: check simnode status before submitting again", err, node.address)
 		}
-		return nil, final{err}
+		return final{err}
 	})
 	if a.GetSampleWanted() {
 		return "", ErrSampleWanted
@@ -352,14 +362,14 @@ func (c *Client) Submit(ctx context.Context, s Submission) (job string, err erro
 // Save requests a checkpoint of a job, and returns the number of the newest checkpoint before the
 // request. The checkpoint is complete when Status shows a newer one and SaveAsked is false.
 func (c *Client) Save(ctx context.Context, job string) (after uint64, err error) {
-	a, err := call(ctx, c, writes, 1, &pb.SaveRequest{Job: job}, (*endpoint).Save)
+	a, err := call(ctx, c, writes, 1, &pb.SaveRequest{Job: job}, clusterClient.Save)
 	return a.GetAfter(), err
 }
 
 // Archives lists the runs in the responding node's archive. where is the archive's location, or
 // empty if the node has none.
 func (c *Client) Archives(ctx context.Context) (where string, runs []ArchivedRun, err error) {
-	a, err := call(ctx, c, reads, 4, &pb.ArchivesRequest{}, (*endpoint).Archives)
+	a, err := call(ctx, c, reads, 4, &pb.ArchivesRequest{}, clusterClient.Archives)
 	return a.GetWhere(), convert(a.GetRuns(), fromArchivedRun), err
 }
 
@@ -368,13 +378,13 @@ func (c *Client) Move(ctx context.Context, job string, to control.Phase) error {
 	var err error
 	switch to {
 	case control.Paused:
-		_, err = call(ctx, c, writes, 1, &pb.PauseRequest{Job: job}, (*endpoint).Pause)
+		_, err = call(ctx, c, writes, 1, &pb.PauseRequest{Job: job}, clusterClient.Pause)
 	case control.Running:
-		_, err = call(ctx, c, writes, 1, &pb.ResumeRequest{Job: job}, (*endpoint).Resume)
+		_, err = call(ctx, c, writes, 1, &pb.ResumeRequest{Job: job}, clusterClient.Resume)
 	case control.Stopping:
-		_, err = call(ctx, c, writes, 1, &pb.StopRequest{Job: job}, (*endpoint).Stop)
+		_, err = call(ctx, c, writes, 1, &pb.StopRequest{Job: job}, clusterClient.Stop)
 	case control.Suspending:
-		_, err = call(ctx, c, writes, 1, &pb.SuspendRequest{Job: job}, (*endpoint).Suspend)
+		_, err = call(ctx, c, writes, 1, &pb.SuspendRequest{Job: job}, clusterClient.Suspend)
 	default:
 		err = Errorf(Invalid, "phase %q cannot be requested", to)
 	}
@@ -383,7 +393,7 @@ func (c *Client) Move(ctx context.Context, job string, to control.Phase) error {
 
 // Results returns the results of a job that has ended.
 func (c *Client) Results(ctx context.Context, job string) (Results, error) {
-	a, err := call(ctx, c, reads, 1, &pb.ResultsRequest{Job: job}, (*endpoint).Results)
+	a, err := call(ctx, c, reads, 1, &pb.ResultsRequest{Job: job}, clusterClient.Results)
 	if err != nil {
 		return Results{}, err
 	}
@@ -405,7 +415,7 @@ func isTransient(err error) bool {
 func (c *Client) Logs(ctx context.Context, q LogQuery, see func(LogLine) error) error {
 	started := false
 	return c.each(ctx, reads, func(node *endpoint) error {
-		stream, err := node.Logs(ctx, connect.NewRequest(&pb.LogsRequest{Node: q.Node, Follow: q.Follow, Lines: clampCount(q.Lines)}))
+		stream, err := clientOf(node).Logs(ctx, connect.NewRequest(&pb.LogsRequest{Node: q.Node, Follow: q.Follow, Lines: clampCount(q.Lines)}))
 		err = receive(stream, err, func(m *pb.LogsResponse) error {
 			started = true
 			for _, line := range m.Lines {
@@ -423,7 +433,7 @@ func (c *Client) Logs(ctx context.Context, q LogQuery, see func(LogLine) error) 
 func (c *Client) File(ctx context.Context, job, name string, w io.Writer) error {
 	started := false
 	return c.each(ctx, reads, func(node *endpoint) error {
-		stream, err := node.File(ctx, connect.NewRequest(&pb.FileRequest{Job: job, Name: name}))
+		stream, err := clientOf(node).File(ctx, connect.NewRequest(&pb.FileRequest{Job: job, Name: name}))
 		err = receive(stream, err, func(m *pb.FileResponse) error {
 			started = true
 			_, err := w.Write(m.Data)

@@ -66,7 +66,7 @@ func (c *Client) drain(ctx context.Context, node string, remove bool, see func(s
 	var last DrainStatus
 	var heard time.Time
 	for why := writes; ; why = reads {
-		a, err := call(ctx, c, why, 1, &pb.DrainRequest{Node: node, Poll: why == reads, Remove: remove}, (*endpoint).Drain)
+		a, err := call(ctx, c, why, 1, &pb.DrainRequest{Node: node, Poll: why == reads, Remove: remove}, clusterClient.Drain)
 		switch {
 		case err == nil && remove && why == writes && a.Step != removing:
 			return Errorf(Conflict, "the cluster's release does not support removing nodes: it only drains node %s, "+

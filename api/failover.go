@@ -30,10 +30,18 @@ const (
 
 // endpoint is one of a client's addresses.
 type endpoint struct {
-	simnodev1connect.ClusterClient
+	// client is read through clientOf.
+	client       any
 	index        int
 	address, url string
 }
+
+// clusterClient makes the calls of the protocol at one address.
+type clusterClient = simnodev1connect.ClusterClient
+
+// clientOf returns an endpoint's client. No field or method names that type, or each importer would
+// compile its generic requests and responses again.
+func clientOf(node *endpoint) clusterClient { return node.client.(clusterClient) }
 
 // intent says whether a request reads or changes the cluster's state.
 type intent int
@@ -143,7 +151,7 @@ func (c *Client) probe(ctx context.Context, node *endpoint, why intent) (health,
 	}
 	// A node that was cut off a moment ago still reports that it is ready. Status runs a read
 	// barrier, which shows whether the node still reaches its leader.
-	status, err := node.Status(callCtx, connect.NewRequest(&pb.StatusRequest{}))
+	status, err := clientOf(node).Status(callCtx, connect.NewRequest(&pb.StatusRequest{}))
 	if err == nil && status.Msg.Old != "" {
 		return doubtful, Errorf(Unavailable, "%s", status.Msg.Old)
 	}

@@ -11,7 +11,7 @@ import (
 
 // SetPace limits a job to pace simulated seconds per second of wall time. 0 means unlimited.
 func (c *Client) SetPace(ctx context.Context, job string, pace float64) error {
-	_, err := call(ctx, c, writes, 1, &pb.SetPaceRequest{Job: job, Pace: pace}, (*endpoint).SetPace)
+	_, err := call(ctx, c, writes, 1, &pb.SetPaceRequest{Job: job, Pace: pace}, clusterClient.SetPace)
 	return err
 }
 

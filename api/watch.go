@@ -67,7 +67,7 @@ func (c *Client) watchAt(ctx context.Context, node *endpoint, job string, see fu
 			end(errSilent)
 		}
 	})
-	stream, err := node.Watch(streaming, connect.NewRequest(&pb.WatchRequest{Job: job}))
+	stream, err := clientOf(node).Watch(streaming, connect.NewRequest(&pb.WatchRequest{Job: job}))
 	err = receive(stream, err, func(m *pb.WatchResponse) error {
 		messages.Add(1)
 		p := fromProgress(m.GetProgress())

@@ -464,7 +464,7 @@ func TestChunksAreCheckedOneByOne(t *testing.T) {
 		"cut shorter": func(s *Store, a, _ []byte) error { return s.set(2, a, value(s, a)[:5]) },
 		"longer":      func(s *Store, a, _ []byte) error { return s.set(2, a, append(value(s, a), 0)) },
 		"removed": func(s *Store, a, _ []byte) error {
-			txn := s.db.NewTransactionAt(2, true)
+			txn := s.db.newTransaction(2, true)
 			defer txn.Discard()
 			return errors.Join(txn.Delete(a), txn.CommitAt(2, nil))
 		},
@@ -512,9 +512,9 @@ func TestChunksAreCheckedOneByOne(t *testing.T) {
 }
 
 func value(s *Store, key []byte) []byte {
-	txn := s.db.NewTransactionAt(1<<62, false)
+	txn := s.db.newTransaction(1<<62, false)
 	defer txn.Discard()
-	item, err := txn.Get(key)
+	item, err := txn.(badgerTransaction).Get(key)
 	if err != nil {
 		return nil
 	}

@@ -31,7 +31,7 @@ func memtableFor(memory int64) int64 {
 }
 
 // openDatabase opens Badger. It turns a panic on this goroutine into an error.
-func openDatabase(dir string, memory int64, readOnly bool, log *slog.Logger) (db *badger.DB, err error) {
+func openDatabase(dir string, memory int64, readOnly bool, log *slog.Logger) (db database, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			db, err = nil, fmt.Errorf("the database panicked: %v", r)
@@ -64,7 +64,7 @@ func openDatabase(dir string, memory int64, readOnly bool, log *slog.Logger) (db
 	o.MaxLevels = 2
 	o.NumCompactors = 0
 	o.NumLevelZeroTablesStall = math.MaxInt32
-	db, err = badger.OpenManaged(o)
+	opened, err := badger.OpenManaged(o)
 	if err != nil {
 		return nil, err
 	}
@@ -72,9 +72,9 @@ func openDatabase(dir string, memory int64, readOnly bool, log *slog.Logger) (db
 		// Let Badger discard all old versions, since no reader needs one: a chunk or record does
 		// not change once it can be read, and is not deleted while it is being read. keyFiller is
 		// rewritten, but never read.
-		db.SetDiscardTs(math.MaxUint64 - 1)
+		opened.SetDiscardTs(math.MaxUint64 - 1)
 	}
-	return db, nil
+	return badgerDatabase{opened}, nil
 }
 
 // badgerLog forwards Badger's errors and warnings to a slog.Logger.

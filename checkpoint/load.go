@@ -124,14 +124,14 @@ func (s *Store) checkParts(m *manifestRecord) error {
 // key per increment.
 func (s *Store) findGarbage() (err error) {
 	defer catchPanic(&err, s.dir)()
-	txn := s.db.NewTransactionAt(math.MaxUint64, false)
+	txn := s.db.newTransaction(math.MaxUint64, false)
 	defer txn.Discard()
-	it := txn.NewIterator(keysOnly([]byte{keyChunk}))
+	it := txn.newIterator([]byte{keyChunk})
 	defer it.Close()
 	for it.Rewind(); it.Valid(); {
-		i, ok := parseIncrement(it.Item().Key())
+		i, ok := parseIncrement(it.key())
 		if !ok {
-			return damaged(s.dir, "", "a chunk has a key of %d bytes", len(it.Item().Key()))
+			return damaged(s.dir, "", "a chunk has a key of %d bytes", len(it.key()))
 		}
 		if s.parts[i] == nil {
 			s.garbage[i] = true

@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/dgraph-io/badger/v4"
 )
 
 // Badger appends writes to a memory-mapped write-ahead log, and flushes a full log to a table. The
@@ -51,10 +49,10 @@ func (s *Store) rotateLog(version uint64) error {
 	}
 	filler := make([]byte, maxPiece)
 	for range s.memtable/maxPiece + 1 {
-		for _, write := range []func(*badger.Txn) error{
-			func(t *badger.Txn) error { return t.Set([]byte{keyFiller}, filler) },
+		for _, write := range []func(transaction) error{
+			func(t transaction) error { return t.Set([]byte{keyFiller}, filler) },
 			// This write starts the next log if the current one is full.
-			func(t *badger.Txn) error { return t.Delete([]byte{keyFiller}) },
+			func(t transaction) error { return t.Delete([]byte{keyFiller}) },
 		} {
 			if err := s.transact(version, write); err != nil {
 				return err

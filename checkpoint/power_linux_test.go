@@ -227,9 +227,9 @@ func TestFullLogsReachTheDisk(t *testing.T) {
 		return f.Sync()
 	}
 	s = mustOpen(t, o)
-	txn := s.db.NewTransactionAt(1, false)
+	txn := s.db.newTransaction(1, false)
 	defer txn.Discard()
-	defer txn.NewIterator(keysOnly(nil)).Close()
+	defer txn.newIterator(nil).Close()
 	var err error
 	if log, err = newestLog(o.Dir); err != nil {
 		t.Fatal(err)

@@ -4,11 +4,8 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"slices"
-
-	"github.com/dgraph-io/badger/v4"
 )
 
 // Hold protects the increments that a committed checkpoint needs from pruning until release is
@@ -154,7 +151,7 @@ func (s *Store) readRegion(p *Part, region int, f func(kind byte, data []byte) e
 		return nil // the region has nothing in this increment
 	}
 	r := reader{s: s, part: p, want: g}
-	txn := s.db.NewTransactionAt(p.Number, false)
+	txn := s.db.newTransaction(p.Number, false)
 	defer r.discard(txn)
 	it, err := r.begin(txn)
 	if err != nil {
@@ -186,16 +183,16 @@ type reader struct {
 }
 
 // begin returns an iterator at the first piece of the region.
-func (r *reader) begin(txn *badger.Txn) (it *badger.Iterator, err error) {
+func (r *reader) begin(txn transaction) (it iterator, err error) {
 	defer catchPanic(&err, r.s.dir)()
-	it = txn.NewIterator(keysOnly(r.part.increment().regionKey(r.want.Region)))
+	it = txn.newIterator(r.part.increment().regionKey(r.want.Region))
 	it.Rewind()
 	return it, nil
 }
 
 // discard discards txn. Badger panics here if creating the iterator failed; that failure is already
 // reported, so the panic is ignored.
-func (r *reader) discard(txn *badger.Txn) {
+func (r *reader) discard(txn transaction) {
 	var err error
 	defer catchPanic(&err, r.s.dir)()
 	txn.Discard()
@@ -207,24 +204,21 @@ func (r *reader) damage(chunk int, detail string) error {
 
 // chunk reads the chunk at the iterator, which must have the given index, into r.data and verifies
 // its hash.
-func (r *reader) chunk(it *badger.Iterator, index uint32) (err error) {
+func (r *reader) chunk(it iterator, index uint32) (err error) {
 	defer catchPanic(&err, r.s.dir)()
 	key := r.part.increment().chunkKey(r.want.Region, index)
 	r.data = r.data[:0]
 	length := chunkHeader
 	for piece := 0; piece == 0 || len(r.data) < length; piece++ {
-		if !it.Valid() || string(it.Item().Key()) != string(binary.BigEndian.AppendUint16(key, uint16(piece))) {
+		if !it.Valid() || string(it.key()) != string(binary.BigEndian.AppendUint16(key, uint16(piece))) {
 			return r.damage(int(index), "it is missing")
 		}
-		err := it.Item().Value(func(v []byte) error {
-			if len(v) > maxPiece+chunkHeader || (piece > 0 && len(v) == 0) {
-				return errors.New("a piece has an invalid length")
-			}
-			r.data = append(r.data, v...)
-			return nil
-		})
-		if err != nil {
+		before := len(r.data)
+		if r.data, err = it.appendValue(r.data); err != nil {
 			return r.damage(int(index), err.Error())
+		}
+		if size := len(r.data) - before; size > maxPiece+chunkHeader || (piece > 0 && size == 0) {
+			return r.damage(int(index), "a piece has an invalid length")
 		}
 		if piece == 0 {
 			if len(r.data) < chunkHeader {

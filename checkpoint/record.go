@@ -6,8 +6,6 @@ import (
 	"math"
 	"runtime/debug"
 	"slices"
-
-	"github.com/dgraph-io/badger/v4"
 )
 
 // A record is a value in the database other than a chunk, such as a Part or a manifest. A record
@@ -37,7 +35,7 @@ func (s *Store) setRecord(version uint64, key, value []byte) error {
 func (s *Store) setLaterPieces(version uint64, key, rest []byte) error {
 	s.room.mu.Lock()
 	defer s.room.mu.Unlock()
-	batch := s.db.NewWriteBatchAt(version)
+	batch := s.db.newBatch(version)
 	defer batch.Cancel()
 	for piece := uint16(1); len(rest) > 0; piece++ {
 		n := min(len(rest), maxPiece)
@@ -55,22 +53,22 @@ func (s *Store) setLaterPieces(version uint64, key, rest []byte) error {
 
 // set writes one key durably.
 func (s *Store) set(version uint64, key, value []byte) error {
-	if err := s.transact(version, func(txn *badger.Txn) error { return txn.Set(key, value) }); err != nil {
+	if err := s.transact(version, func(txn transaction) error { return txn.Set(key, value) }); err != nil {
 		return err
 	}
 	return s.persist()
 }
 
 // transact commits one transaction, without making it durable.
-func (s *Store) transact(version uint64, write func(*badger.Txn) error) error {
+func (s *Store) transact(version uint64, write func(transaction) error) error {
 	s.room.mu.Lock()
 	defer s.room.mu.Unlock()
 	return s.transactLocked(version, write)
 }
 
 // transactLocked is transact for callers that hold s.room.mu.
-func (s *Store) transactLocked(version uint64, write func(*badger.Txn) error) error {
-	txn := s.db.NewTransactionAt(version, true)
+func (s *Store) transactLocked(version uint64, write func(transaction) error) error {
+	txn := s.db.newTransaction(version, true)
 	defer txn.Discard()
 	if err := write(txn); err != nil {
 		return s.fail(err)
@@ -81,13 +79,13 @@ func (s *Store) transactLocked(version uint64, write func(*badger.Txn) error) er
 // records calls f with the key and newest value of each record of a kind, in key order.
 func (s *Store) records(kind byte, f func(key, value []byte) error) (err error) {
 	defer catchPanic(&err, s.dir)()
-	txn := s.db.NewTransactionAt(math.MaxUint64, false)
+	txn := s.db.newTransaction(math.MaxUint64, false)
 	defer txn.Discard()
-	it := txn.NewIterator(keysOnly([]byte{kind}))
+	it := txn.newIterator([]byte{kind})
 	defer it.Close()
 	var key, value []byte
 	for it.Rewind(); it.Valid(); it.Next() {
-		k := it.Item().KeyCopy(nil)
+		k := slices.Clone(it.key())
 		switch n := recordKeyLen(kind); {
 		case len(k) == n:
 			if key != nil {
@@ -101,23 +99,14 @@ func (s *Store) records(kind byte, f func(key, value []byte) error) (err error) 
 		case !bytes.Equal(key, k[:n]):
 			continue // the first piece was never written
 		}
-		v, err := it.Item().ValueCopy(nil)
-		if err != nil {
+		if value, err = it.appendValue(value); err != nil {
 			return damaged(s.dir, "", "%v", err)
 		}
-		value = append(value, v...)
 	}
 	if key != nil {
 		return f(key, value)
 	}
 	return nil
-}
-
-func keysOnly(prefix []byte) badger.IteratorOptions {
-	o := badger.DefaultIteratorOptions
-	o.Prefix = prefix
-	o.PrefetchValues = false
-	return o
 }
 
 // catchPanic converts a panic during a database read into a *DamageError. That includes a memory
@@ -166,7 +155,7 @@ func (s *Store) delete(keys [][]byte) error {
 	}
 	s.room.mu.Lock()
 	defer s.room.mu.Unlock()
-	batch := s.db.NewWriteBatchAt(s.Next()) // above the version of any key
+	batch := s.db.newBatch(s.Next()) // above the version of any key
 	defer batch.Cancel()
 	for _, k := range keys {
 		if err := batch.Delete(k); err != nil {
@@ -182,12 +171,12 @@ func (s *Store) delete(keys [][]byte) error {
 // keys returns up to most keys that have the prefix.
 func (s *Store) keys(prefix []byte, most int) (keys [][]byte, err error) {
 	defer catchPanic(&err, s.dir)()
-	txn := s.db.NewTransactionAt(math.MaxUint64, false)
+	txn := s.db.newTransaction(math.MaxUint64, false)
 	defer txn.Discard()
-	it := txn.NewIterator(keysOnly(prefix))
+	it := txn.newIterator(prefix)
 	defer it.Close()
 	for it.Rewind(); it.Valid() && len(keys) < most; it.Next() {
-		keys = append(keys, it.Item().KeyCopy(nil))
+		keys = append(keys, slices.Clone(it.key()))
 	}
 	return keys, nil
 }

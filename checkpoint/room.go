@@ -5,8 +5,6 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/dgraph-io/badger/v4"
 )
 
 // The free space that a file system reports ignores quotas, and Badger writes through sparse memory
@@ -64,7 +62,7 @@ func (s *Store) awaitRest() error {
 	s.mu.Unlock()
 	if writing && time.Since(s.room.putAt) < trialLife {
 		// Transactions are written in order, so this one waits for those of the batches.
-		err := s.transactLocked(1, func(t *badger.Txn) error { return t.Delete([]byte{keyFiller}) })
+		err := s.transactLocked(1, func(t transaction) error { return t.Delete([]byte{keyFiller}) })
 		if err != nil {
 			return err
 		}

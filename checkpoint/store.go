@@ -12,8 +12,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/dgraph-io/badger/v4"
-
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/stored"
@@ -63,7 +61,7 @@ type Store struct {
 	job      string
 	node     string
 	lock     *filelock.Lock
-	db       *badger.DB
+	db       database
 	ballast  sync.Mutex
 	room     room
 	// commitMu serializes commits, pruning and compaction. It guards dropped and sums.

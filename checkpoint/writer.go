@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/cespare/xxhash/v2"
-	"github.com/dgraph-io/badger/v4"
 )
 
 const (
@@ -34,7 +33,7 @@ const (
 type Writer struct {
 	s              *Store
 	id             increment
-	batch          *badger.WriteBatch
+	batch          batch
 	links          []Link
 	regions        map[int]*regionWriter
 	uncheckedBytes int   // bytes written since the last check of the free space
@@ -154,7 +153,7 @@ func (s *Store) reserveNumber(w *Writer) error {
 	s.used[w.id] = true
 	s.open[w.id] = w
 	s.usedNumber(w.id.number)
-	w.batch = s.db.NewWriteBatchAt(w.id.number)
+	w.batch = s.db.newBatch(w.id.number)
 	w.batch.SetMaxPendingTxns(2)
 	s.mu.Unlock()
 	err = s.set(w.id.number, w.id.key(keyUsed), nil)

@@ -33,11 +33,21 @@ type peer struct {
 	heard *atomic.Int64
 }
 
+// members is what gossip needs of a Memberlist. With that type in a field, each importer would
+// compile the generic tree inside it again.
+type members interface {
+	Join(addresses []string) (int, error)
+	UpdateNode(timeout time.Duration) error
+	GetHealthScore() int
+	Leave(timeout time.Duration) error
+	Shutdown() error
+}
+
 // gossip maintains a table of the known nodes, alive or dead, using memberlist.
 type gossip struct {
 	c             *Config
 	net           network
-	ml            *memberlist.Memberlist
+	ml            members
 	changed       func() // called when the table changes; must not block
 	own           atomic.Pointer[[]byte]
 	announcedMeta atomic.Pointer[[]byte] // the metadata announced last

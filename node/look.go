@@ -104,26 +104,30 @@ var ErrStyle = errors.New("a label, derived attribute, figure or detail of the m
 // Lens lets other goroutines look at a single-process run once it is set up. It keeps the run's
 // final state in memory.
 type Lens struct {
-	run   atomic.Pointer[localRun]
+	run   atomic.Pointer[shownRun]
 	state latest.Value[lensState]
 }
 
+// shownRun keeps localRun out of a type argument, for which each importer would compile all
+// methods of the embedded scheduler again.
+type shownRun struct{ local *localRun }
+
 // Look answers a question.
 func (l *Lens) Look(q Question) (*Answer, error) {
-	c := l.run.Load()
-	if c == nil {
+	run := l.run.Load()
+	if run == nil {
 		return nil, ErrNotRunning
 	}
-	return c.Look(q)
+	return run.local.Look(q)
 }
 
 // Progress returns the run's current progress, or false if it is not set up yet.
 func (l *Lens) Progress() (Progress, bool) {
-	c := l.run.Load()
-	if c == nil {
+	run := l.run.Load()
+	if run == nil {
 		return Progress{}, false
 	}
-	return c.progress(), true
+	return run.local.progress(), true
 }
 
 // Look answers a question about the regions of this process, as soon as none of them runs. It may

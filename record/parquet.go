@@ -91,7 +91,7 @@ func (r root) Fields() []parquet.Field { return r.order }
 func newRoot(columns []column, delta bool) root {
 	r := root{Group: parquet.Group{}}
 	for _, c := range columns {
-		r.Group[c.name] = c.node(delta)
+		r.Group[c.name] = parquetNode(c, delta)
 	}
 	byName := make(map[string]parquet.Field, len(columns))
 	for _, f := range r.Group.Fields() {
@@ -103,7 +103,9 @@ func newRoot(columns []column, delta bool) root {
 	return r
 }
 
-func (c column) node(delta bool) (n parquet.Node) {
+// parquetNode returns a column's part of the schema. As a method, it would make each importer
+// compile the library's generic types again.
+func parquetNode(c column, delta bool) (n parquet.Node) {
 	whole := func(n parquet.Node) parquet.Node {
 		if delta {
 			return parquet.Encoded(n, &parquet.DeltaBinaryPacked)

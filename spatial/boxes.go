@@ -12,13 +12,23 @@ import (
 // index structure for spatial searching", 1984). Each entity is stored with a chart area that
 // contains it until an expiry time, and is reinserted only when that time has passed.
 type boxes struct {
-	tree rtree.RTreeG[uint32]
+	// tree is read through treeOf.
+	tree any
 	list []treeEntry
 	free []uint32
 	// due is a heap of indexes into list, ordered by until.
 	due []uint32
 	// searches is the number of searches so far.
 	searches uint64
+}
+
+// treeOf returns the R-tree. No field or method names its generic type, or each importer would
+// compile that type again. Behind an interface, the callbacks of each search would be allocated.
+func treeOf(b *boxes) *rtree.RTreeG[uint32] {
+	if b.tree == nil {
+		b.tree = new(rtree.RTreeG[uint32])
+	}
+	return b.tree.(*rtree.RTreeG[uint32])
 }
 
 // treeEntry is an entity in the tree.
@@ -72,7 +82,7 @@ func (sc *Scene) enterBox(h Handle) {
 	a, until := sc.sweptArea(h)
 	lo, hi := a.corners()
 	b.list[index] = treeEntry{min: lo, max: hi, until: until, handle: h, heapIndex: int32(len(b.due))}
-	b.tree.Insert(lo, hi, index)
+	treeOf(b).Insert(lo, hi, index)
 	b.due = append(b.due, index)
 	heap.Fix(b, len(b.due)-1)
 	sc.at(h).location = inBoxes | location(index)
@@ -108,7 +118,7 @@ func (sc *Scene) renewBoxes() {
 func (b *boxes) remove(index uint32) {
 	e := &b.list[index]
 	heap.Remove(b, int(e.heapIndex))
-	b.tree.Delete(e.min, e.max, index)
+	treeOf(b).Delete(e.min, e.max, index)
 	b.free = append(b.free, index)
 }
 
@@ -124,13 +134,14 @@ func (b *boxes) search(c *chart, a area, found func(Handle)) {
 		}
 		return true
 	}
-	lo, hi := b.tree.Bounds()
+	tree := treeOf(b)
+	lo, hi := tree.Bounds()
 	var xs, ys [4]interval
 	rows := a.y.images(c.period[1], interval{lo[1], hi[1]}, ys[:0])
 	for _, x := range a.x.images(c.period[0], interval{lo[0], hi[0]}, xs[:0]) {
 		for _, y := range rows {
 			lo, hi := area{x, y}.corners()
-			b.tree.Search(lo, hi, visit)
+			tree.Search(lo, hi, visit)
 		}
 	}
 }
@@ -139,7 +150,7 @@ func (b *boxes) search(c *chart, a area, found func(Handle)) {
 // seams.
 func (sc *Scene) radiusInBoxes(q *Query, k int) (radius float64) {
 	b, centre := &sc.boxes, sc.centre(q)
-	b.tree.Nearby(func(lo, hi [2]float64, index uint32, entity bool) float64 {
+	treeOf(b).Nearby(func(lo, hi [2]float64, index uint32, entity bool) float64 {
 		sc.tuning.spend(searchCost/4, 0)
 		if entity {
 			h := b.list[index].handle

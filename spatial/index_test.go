@@ -407,8 +407,8 @@ func (sc *Scene) check() error {
 			cells--
 		}
 	}
-	if cells != 0 || boxes != sc.boxes.Len() || boxes != sc.boxes.tree.Len() {
-		return fmt.Errorf("%d in cells only, %d boxes of %d, %d in the tree", -cells, boxes, sc.boxes.Len(), sc.boxes.tree.Len())
+	if cells != 0 || boxes != sc.boxes.Len() || boxes != treeOf(&sc.boxes).Len() {
+		return fmt.Errorf("%d in cells only, %d boxes of %d, %d in the tree", -cells, boxes, sc.boxes.Len(), treeOf(&sc.boxes).Len())
 	}
 	return nil
 }

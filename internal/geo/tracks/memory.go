@@ -17,8 +17,11 @@ type Memory struct {
 	// Until is the time before which no move is missing.
 	Until atomic.Int64
 	count atomic.Int64
-	// moves holds a []Move by entity, ordered by time.
-	moves sync.Map
+
+	// mu guards moves. A sync.Map is generic inside, so each importer would compile it again.
+	mu sync.RWMutex
+	// moves holds the moves of each entity, ordered by time.
+	moves map[sim.EntityID][]Move
 }
 
 // Wants reports whether m is not nil and has room for more. The limit is about 100 MB of moves.
@@ -30,16 +33,25 @@ func (m *Memory) Observe(obs []sim.Observation) error {
 		if o.Op == OpKept {
 			move, _ := Decode(&o) // the row has never left the process
 			move.Public = nil     // even an empty slice would keep the row's buffer alive
-			m.moves.Store(o.Entity, append(m.Of(o.Entity), move))
-			m.count.Add(1)
+			m.keep(o.Entity, move)
 		}
 		return o.Op == OpKept
 	}))
 }
 
+func (m *Memory) keep(id sim.EntityID, move Move) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.moves == nil {
+		m.moves = map[sim.EntityID][]Move{}
+	}
+	m.moves[id] = append(m.moves[id], move)
+	m.count.Add(1)
+}
+
 // Of returns the moves of an entity so far, which must not be changed.
 func (m *Memory) Of(id sim.EntityID) []Move {
-	found, _ := m.moves.Load(id)
-	moves, _ := found.([]Move)
-	return moves
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	return m.moves[id]
 }

@@ -45,7 +45,7 @@ type chunkReader struct {
 }
 
 func newChunkReader(p *tablePass, c *Column, chunk *columnChunk) *chunkReader {
-	r := &chunkReader{pass: p, column: c, width: c.width(), codec: chunk.Pages.Codec}
+	r := &chunkReader{pass: p, column: c, width: c.width, codec: chunk.Pages.Codec}
 	start, size := chunk.Pages.Data, chunk.Pages.Size
 	if at := chunk.Pages.Dictionary; at > 0 && (at < start || start == 0) {
 		start = at
@@ -71,7 +71,7 @@ func (r *chunkReader) fetch(n int) bool {
 }
 
 // readHeader consumes a page header, whose length is known only once it has been decoded.
-func (r *chunkReader) readHeader() (h format.PageHeader, n int, err error) {
+func readHeader(r *chunkReader) (h format.PageHeader, n int, err error) {
 	for size := 256; ; size *= 16 {
 		more := r.fetch(size)
 		h = format.PageHeader{}
@@ -104,7 +104,7 @@ func (r *chunkReader) next() (value []byte, given bool, _ error) {
 }
 
 func (r *chunkReader) readPage() error {
-	h, n, err := r.readHeader()
+	h, n, err := readHeader(r)
 	packed, size := int(h.CompressedPageSize), int(h.UncompressedPageSize)
 	if err != nil || size < 0 || packed < 0 || int64(packed) > int64(len(r.ahead))+r.pages.N {
 		return errPage
@@ -129,25 +129,25 @@ func (r *chunkReader) readPage() error {
 		return errors.New("a page does not match its checksum")
 	}
 	if h.Type == format.DataPageV2 {
-		return r.beginPageV2(&h.DataPageHeaderV2.V, r.over(page), size)
+		return beginPageV2(r, &h.DataPageHeaderV2.V, r.over(page), size)
 	}
 	if page, err = r.pass.unpack(r.codec, page, size); err != nil {
 		return err
 	}
 	switch h.Type {
 	case format.DictionaryPage:
-		if r.column.Type.V == format.Boolean && len(page) > 0 { // The two booleans are stored as bits.
+		if r.column.stored == format.Boolean && len(page) > 0 { // The two booleans are stored as bits.
 			page = []byte{page[0] & 1, page[0] >> 1 & 1}
 		}
 		r.entry = r.over(page).dictionary(r.width)
 	case format.DataPage:
-		return r.beginPageV1(&h.DataPageHeader.V, r.over(page))
+		return beginPageV1(r, &h.DataPageHeader.V, r.over(page))
 	}
 	return nil
 }
 
-func (r *chunkReader) beginPageV1(h *format.DataPageHeader, page *storedBytes) error {
-	if r.column.RepetitionType.V == format.Optional {
+func beginPageV1(r *chunkReader, h *format.DataPageHeader, page *storedBytes) error {
+	if r.column.optional {
 		if h.DefinitionLevelEncoding != format.RLE {
 			return fmt.Errorf("nulls have the encoding %v, which is not supported", h.DefinitionLevelEncoding)
 		}
@@ -157,10 +157,10 @@ func (r *chunkReader) beginPageV1(h *format.DataPageHeader, page *storedBytes) e
 }
 
 // beginPageV2 begins a page whose nulls are stored uncompressed before the values.
-func (r *chunkReader) beginPageV2(h *format.DataPageHeaderV2, page *storedBytes, size int) (err error) {
+func beginPageV2(r *chunkReader, h *format.DataPageHeaderV2, page *storedBytes, size int) (err error) {
 	size -= len(page.take(uint64(h.RepetitionLevelsByteLength)))
 	levels := page.take(uint64(h.DefinitionLevelsByteLength))
-	if r.column.RepetitionType.V == format.Optional {
+	if r.column.optional {
 		r.defined = r.over(levels).runs(1)
 	}
 	if !h.IsCompressed.Valid || h.IsCompressed.V {
@@ -190,7 +190,7 @@ func (r *chunkReader) beginValues(encoding format.Encoding, cells int, page *sto
 // decoder returns the function that yields a page's values in turn, or nil if the column cannot
 // have the encoding.
 func (r *chunkReader) decoder(encoding format.Encoding, page *storedBytes) func() []byte {
-	width, boolean := r.width, r.column.Type.V == format.Boolean
+	width, boolean := r.width, r.column.stored == format.Boolean
 	switch {
 	case encoding == format.Plain && boolean:
 		return asBytes(page.bits(1), 1)

@@ -60,9 +60,15 @@ type columnChunk struct {
 	Encrypted []byte `thrift:"9,optional"`
 }
 
-// Column is a top-level column of a Parquet file.
+// Column is a top-level column of a Parquet file. No field or method of a Column or a chunkReader
+// names a struct with the library's generic types, or each importer would compile those again.
 type Column struct {
-	*format.SchemaElement
+	Name   string
+	stored format.Type
+	// width is the size of a stored value in bytes, or 0 if values differ in size.
+	width int
+	// optional is set if the column can have nulls.
+	optional bool
 	// chunk is the index of the column's chunk in a row group.
 	chunk int
 	// write takes a value in its stored form, and appends it to CSV text.

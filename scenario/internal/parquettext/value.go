@@ -24,21 +24,26 @@ const (
 const otherType = "has a type that tables do not support"
 
 func newColumn(e *format.SchemaElement, chunk int) Column {
-	c := Column{SchemaElement: e, chunk: chunk}
+	c := Column{
+		Name:     e.Name,
+		stored:   e.Type.V,
+		width:    storedWidth(e),
+		optional: e.RepetitionType.V == format.Optional,
+		chunk:    chunk,
+	}
 	if !e.Type.Valid || e.NumChildren.V > 0 || e.RepetitionType.V == format.Repeated {
 		c.Unreadable = "is nested: it contains lists, maps or structs"
 		return c
 	}
-	c.chooseWriter()
+	c.chooseWriter(logicalType(e))
 	if c.write == nil {
 		c.Unreadable = otherType
 	}
 	return c
 }
 
-// width returns the size of a stored value in bytes, or 0 if values differ in size.
-func (c *Column) width() int {
-	switch c.Type.V {
+func storedWidth(e *format.SchemaElement) int {
+	switch e.Type.V {
 	case format.Boolean:
 		return 1
 	case format.Int32, format.Float:
@@ -48,24 +53,24 @@ func (c *Column) width() int {
 	case format.Int96:
 		return 12
 	case format.FixedLenByteArray:
-		return max(int(c.TypeLength.V), 0)
+		return max(int(e.TypeLength.V), 0)
 	}
 	return 0
 }
 
 // logicalType returns the meaning of the values, which older programs give as a converted type.
 // The result is nil if the file gives no meaning.
-func (c *Column) logicalType() any {
-	if c.LogicalType.Value != nil || !c.ConvertedType.Valid {
-		return c.LogicalType.Value
+func logicalType(e *format.SchemaElement) any {
+	if e.LogicalType.Value != nil || !e.ConvertedType.Valid {
+		return e.LogicalType.Value
 	}
 	milli := format.TimeUnit{Value: &format.MilliSeconds{}}
 	micro := format.TimeUnit{Value: &format.MicroSeconds{}}
-	switch c.ConvertedType.V {
+	switch e.ConvertedType.V {
 	case deprecated.UTF8, deprecated.Enum, deprecated.Json:
 		return &format.StringType{}
 	case deprecated.Decimal:
-		return &format.DecimalType{Scale: c.Scale.V}
+		return &format.DecimalType{Scale: e.Scale.V}
 	case deprecated.Date:
 		return &format.DateType{}
 	case deprecated.TimeMillis:
@@ -81,29 +86,29 @@ func (c *Column) logicalType() any {
 	case deprecated.Int8, deprecated.Int16, deprecated.Int32, deprecated.Int64:
 		return &format.IntType{IsSigned: true}
 	}
-	return c.ConvertedType.V
+	return e.ConvertedType.V
 }
 
 // chooseWriter sets write, unless the column's type has no text.
-func (c *Column) chooseWriter() {
-	whole := c.Type.V == format.Int32 || c.Type.V == format.Int64
-	array := c.Type.V == format.ByteArray || (c.Type.V == format.FixedLenByteArray && c.width() > 0)
-	switch t := c.logicalType().(type) {
+func (c *Column) chooseWriter(logical any) {
+	whole := c.stored == format.Int32 || c.stored == format.Int64
+	array := c.stored == format.ByteArray || (c.stored == format.FixedLenByteArray && c.width > 0)
+	switch t := logical.(type) {
 	case nil, *format.NullType, *format.StringType, *format.EnumType, *format.JsonType:
-		c.write, c.IsText = plainWriter(c.Type.V), array
-		c.Kind = plainKind(c.Type.V)
+		c.write, c.IsText = plainWriter(c.stored), array
+		c.Kind = plainKind(c.stored)
 		if array {
 			c.write = appendQuoted
 		}
 	case *format.UUIDType:
-		if c.width() == 16 {
+		if c.width == 16 {
 			c.write = func(text, v []byte) []byte {
 				return fmt.Appendf(text, "%x-%x-%x-%x-%x", v[:4], v[4:6], v[6:8], v[8:10], v[10:])
 			}
 		}
 	case *format.IntType:
 		if whole && t.IsSigned {
-			c.write = plainWriter(c.Type.V)
+			c.write = plainWriter(c.stored)
 			c.Kind = Int
 		} else if whole {
 			c.write = func(text, v []byte) []byte { return strconv.AppendUint(text, storedBits(v), 10) }
@@ -113,7 +118,7 @@ func (c *Column) chooseWriter() {
 			c.write = func(text, v []byte) []byte { return appendDecimal(text, v, whole, int(t.Scale)) }
 		}
 	case *format.DateType:
-		if c.Type.V == format.Int32 {
+		if c.stored == format.Int32 {
 			c.write = timeWriter(time.DateOnly, func(days int64) time.Time { return time.Unix(days*secondsPerDay, 0) })
 		}
 	case *format.TimeType:
