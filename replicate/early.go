@@ -4,38 +4,37 @@ import (
 	"cmp"
 	"sort"
 
+	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
-
-// recording takes the observations of a run.
-type recording interface {
-	sim.Sink
-	Finish(end sim.Time) error
-}
 
 // earlyRecording records the first part of a run a second time. Giving the whole run more bins
 // instead would change the results that a model derives from them.
 type earlyRecording struct {
 	whole, early *record.Recorder
 	// short is the program with the end of that part. It is not run.
-	short  sim.Program
-	result Result
+	short sim.Program
 }
 
-// withEarly adds to a recorder what Options.Early asks for.
-func (o *Options) withEarly(p *sim.Program, whole *record.Recorder) (_ recording, err error) {
-	if o.Early <= 0 || o.Early >= p.Horizon(0) || (o.From != nil && o.Early <= o.From.At) {
-		return whole, nil
+// recordEarly adds to a simulation what Options.Early asks for. It returns nil if that is nothing.
+func (o *Options) recordEarly(whole *host.Simulation) (*earlyRecording, error) {
+	if o.Early <= 0 || o.Early >= whole.Program.Horizon(0) || (o.From != nil && o.Early <= o.From.At) {
+		return nil, nil
 	}
-	r := &earlyRecording{whole: whole, short: *p}
+	r := &earlyRecording{whole: whole.Recorder, short: *whole.Program}
 	r.short.End = o.Early
+	var recording []byte
 	if o.From != nil {
-		r.early, err = record.ForkAt(&r.short, o.From.image.Recording, o.From.At)
-	} else {
-		r.early, err = record.New(&r.short, record.Options{})
+		recording = o.From.image.Recording
 	}
-	return r, err
+	early, err := host.Fork(&r.short, whole.From, recording)
+	if err != nil {
+		return nil, err
+	}
+	r.early = early.Recorder
+	whole.Sink = r
+	return r, nil
 }
 
 func (r *earlyRecording) Observe(obs []sim.Observation) error {
@@ -43,9 +42,14 @@ func (r *earlyRecording) Observe(obs []sim.Observation) error {
 	return cmp.Or(r.whole.Observe(obs), r.early.Observe(obs[:n]))
 }
 
-func (r *earlyRecording) Finish(end sim.Time) error {
+// finish returns Result.Early for a run that has reached end. r may be nil.
+func (r *earlyRecording) finish(end sim.Time) (*Result, error) {
+	if r == nil {
+		return nil, nil
+	}
 	reached := min(end, r.short.End)
-	err := cmp.Or(r.whole.Finish(end), r.early.Finish(reached))
-	r.result = Result{End: reached, Series: seriesOf(&r.short, r.early), Timeline: timelineOf(&r.short, r.early)}
-	return err
+	if err := r.early.Finish(reached); err != nil {
+		return nil, err
+	}
+	return &Result{End: reached, Series: seriesOf(&r.short, r.early), Timeline: timelineOf(&r.short, r.early)}, nil
 }

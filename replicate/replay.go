@@ -11,11 +11,12 @@ func (o Options) Program(setup Setup) (*sim.Program, error) {
 	if o.From != nil {
 		setup = o.From.withInputs(setup)
 	}
-	p, _, image, err := o.open(setup, o.Seed)
-	if err == nil {
-		o.fork(p, image, o.Seed)
+	simulation, image, err := o.open(setup, o.Seed)
+	if err != nil {
+		return nil, err
 	}
-	return p, err
+	o.branch(simulation, image, o.Seed)
+	return simulation.Program, nil
 }
 
 // Start returns the regions with which a fork begins, and the state for record.Fork.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/simnode/simnode/internal/run/host"
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
@@ -44,13 +46,13 @@ func (s *Snapshot) replay(ctx context.Context, fork *sim.Program) (*record.Recor
 		return nil, err
 	}
 	p.End, p.Journal = s.At, p.Journal.With(s.sent)
-	recorder, err := record.New(p, record.Options{})
+	original, err := host.New(p)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := complete(ctx, p, recorder, 1, nil); err != nil {
+	if _, err := original.Complete(ctx, node.Options{}); err != nil {
 		return nil, fmt.Errorf("repeating the run up to checkpoint %d for the rows of its tables: %w", s.Number, err)
 	}
-	s.past = recorder
-	return recorder, nil
+	s.past = original.Recorder
+	return s.past, nil
 }

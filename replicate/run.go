@@ -7,8 +7,8 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"slices"
 
+	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
@@ -72,25 +72,31 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 	if o.Split != nil {
 		return split(ctx, setup, o)
 	}
-	p, recorder, image, err := o.open(setup, o.Seed)
+	simulation, image, err := o.open(setup, o.Seed)
 	if err != nil {
 		return Result{}, err
 	}
+	p, recorder := simulation.Program, simulation.Recorder
 	defer func() { _ = recorder.Discard() }() // for the unfinished tables of a run that fails
 	if err := o.Tables.begin(p, recorder); err != nil {
 		return Result{}, err
 	}
-	sink, err := o.withEarly(p, recorder)
+	early, err := o.recordEarly(simulation)
 	if err != nil {
 		return Result{}, err
 	}
-	out, err := complete(ctx, p, sink, o.Regions, o.fork(p, image, o.Seed))
+	o.branch(simulation, image, o.Seed)
+	regions := o.Regions
+	if p.IsSequential() {
+		regions = 1
+	}
+	out, err := simulation.Complete(ctx, node.Options{Regions: regions})
 	if err != nil {
 		return Result{}, err
 	}
 	r := Result{End: out.End, Events: out.Events, Digest: out.Digest, Series: seriesOf(p, recorder)}
-	if both, is := sink.(*earlyRecording); is {
-		r.Early = &both.result
+	if r.Early, err = early.finish(out.End); err != nil {
+		return Result{}, err
 	}
 	m := &measured{Recorder: recorder, past: func() (*record.Recorder, error) { return o.From.replay(ctx, p) }}
 	r.WarmUp = p.WarmUp
@@ -98,7 +104,7 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 	r.Timeline = timelineOf(p, recorder)
 	final := out.Final(m)
 	r.Results, r.Infinite, r.NullBooleans, err = summary.ResultsAndNulls(final)
-	r.Warnings = slices.Concat(out.Warnings, recorder.Warnings(), final.Warnings())
+	r.Warnings = simulation.Warnings(out, final)
 	if err == nil {
 		err = r.readFlows(final)
 	}
@@ -118,38 +124,24 @@ func seriesOf(p *sim.Program, recorder *record.Recorder) map[string]sim.Stats {
 	return series
 }
 
-// complete runs a program to its end and finishes the recording.
-func complete(ctx context.Context, p *sim.Program, recorder recording, regions int, from *node.Restore) (*node.Outcome, error) {
-	if p.IsSequential() {
-		regions = 1
-	}
-	out, err := node.Run(ctx, p, node.Options{Regions: regions, Sink: recorder, Restore: from})
-	if err := cmp.Or(err, ctx.Err()); err != nil {
-		return nil, err
-	}
-	return out, recorder.Finish(out.End)
-}
-
-// open returns the program, recorder and image for a run. The image is nil unless the run is a
-// fork.
-func (o *Options) open(setup Setup, seed uint64) (p *sim.Program, r *record.Recorder, image *node.Image, err error) {
+// open sets a run up. The image is nil unless the run is a fork.
+func (o *Options) open(setup Setup, seed uint64) (*host.Simulation, *node.Image, error) {
 	if o.From != nil {
-		p, r, err = o.From.open(setup)
-		return p, r, &o.From.image.Image, err
+		simulation, err := o.From.open(setup)
+		return simulation, &o.From.image.Image, err
 	}
-	if p, err = setup(seed, o.Antithetic); err == nil {
-		r, err = record.New(p, record.Options{})
+	p, err := setup(seed, o.Antithetic)
+	if err != nil {
+		return nil, nil, err
 	}
-	return p, r, nil, err
+	simulation, err := host.New(p)
+	return simulation, nil, err
 }
 
-// fork makes the program continue from an image, if there is one, with new random streams.
-func (o *Options) fork(p *sim.Program, from *node.Image, seed uint64) *node.Restore {
-	if from == nil {
-		return nil
+// branch makes a simulation continue from an image, if there is one, with new random streams.
+func (o *Options) branch(simulation *host.Simulation, from *node.Image, seed uint64) {
+	if from != nil {
+		simulation.Branch(from, seed)
+		simulation.Program.Antithetic = o.Antithetic
 	}
-	// Scramble the seed: otherwise the original run's seed would repeat that run's first random
-	// numbers.
-	p.Seed, p.Antithetic = sim.Finish(seed, 1), o.Antithetic
-	return from.Fork()
 }

@@ -7,6 +7,8 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/run/host"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -85,23 +87,24 @@ func (s *Snapshot) HasReplayed() bool {
 
 // Check returns an error if a scenario cannot continue from the snapshot.
 func (s *Snapshot) Check(setup Setup) error {
-	_, _, err := s.open(s.withInputs(setup))
+	_, err := s.open(s.withInputs(setup))
 	return err
 }
 
 // open builds the program with the original run's seed and the parameters of setup, and a recorder
 // that continues the original statistics.
-func (s *Snapshot) open(setup Setup) (p *sim.Program, r *record.Recorder, err error) {
-	if p, err = setup(s.seed, false); err != nil {
-		return nil, nil, err
+func (s *Snapshot) open(setup Setup) (simulation *host.Simulation, err error) {
+	p, err := setup(s.seed, false)
+	if err != nil {
+		return nil, err
 	}
 	if err = s.fits(p); err == nil {
-		r, err = record.ForkAt(p, s.image.Recording, s.At)
+		simulation, err = host.Fork(p, s.image.Restore(), s.image.Recording)
 	}
 	if err != nil {
-		return nil, nil, usage.Errorf("cannot continue from checkpoint %d at %v: %w", s.Number, spoken.Time(s.At), err)
+		return nil, usage.Errorf("cannot continue from checkpoint %d at %v: %w", s.Number, spoken.Time(s.At), err)
 	}
-	return p, r, nil
+	return simulation, nil
 }
 
 func (s *Snapshot) fits(p *sim.Program) error {
@@ -127,12 +130,10 @@ func (s *Snapshot) fits(p *sim.Program) error {
 	return s.original.admit(p)
 }
 
+// originalProgram sets up the run that took the checkpoint. A packed checkpoint has no sample, so
+// the rule version comes from the fork, whose sweep has stored it.
 func (s *Snapshot) originalProgram(fork *sim.Program) (*sim.Program, error) {
-	m := &s.image
-	was, err := scenario.LoadBundle(m.Bundle, scenario.Options{Models: []sim.Model{fork.Model},
-		Rules: fork.Rules, Seed: m.Seed, End: m.End, Set: m.Set, Tables: s.tables, Cache: s.Cache})
-	if err != nil {
-		return nil, fmt.Errorf("this program cannot set up the scenario of its run: %w", err)
-	}
-	return was.Program, nil
+	run := plan.Forked{Image: &s.image, Models: []sim.Model{fork.Model}, Rules: fork.Rules,
+		Tables: s.tables, Cache: s.Cache}
+	return run.Program()
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -75,16 +76,17 @@ func (s *splitter) stage(ctx context.Context, parents []path, level float64) (hi
 
 // root runs a path from the start of the replication.
 func (s *splitter) root(ctx context.Context, seed uint64, level float64) (path, error) {
-	p, recorder, image, err := s.open(s.setup, seed)
+	simulation, image, err := s.open(s.setup, seed)
 	if err != nil {
 		return path{}, err
 	}
+	p := simulation.Program
 	series, err := findSeries(p, s.Split.Series)
 	if err != nil {
 		return path{}, err
 	}
 	s.result.End = p.End
-	return s.extend(ctx, p, path{p.Seed, p.Antithetic, recorder.Peak(series), image}, seed, level)
+	return s.extend(ctx, p, path{p.Seed, p.Antithetic, simulation.Recorder.Peak(series), image}, seed, level)
 }
 
 func (s *splitter) child(ctx context.Context, parent path, seed uint64, level float64) (path, error) {
@@ -101,9 +103,9 @@ func (s *splitter) child(ctx context.Context, parent path, seed uint64, level fl
 // extend runs a copy of a path until it has reached the level or its end.
 func (s *splitter) extend(ctx context.Context, p *sim.Program, from path, seed uint64, level float64) (path, error) {
 	peak := from.peak.Clone()
-	out, image, err := node.RunUntil(ctx, p, node.Until{
-		Restore: s.fork(p, from.image, seed), Sink: peak, Every: s.Split.Every, Reached: func() bool { return peak.Max >= level },
-	})
+	trial := host.Unrecorded(p, nil, peak)
+	s.branch(trial, from.image, seed)
+	out, image, err := trial.RunUntil(ctx, s.Split.Every, func() bool { return peak.Max >= level })
 	if err != nil {
 		return path{}, err
 	}

@@ -79,13 +79,14 @@ func Match(stored, given Identity, strictness Strictness) (note string, err erro
 
 // matchHash is Match for a run of which an earlier release has stored only the hash.
 func matchHash(hash string, given *bundleSource, o Options) error {
+	hasHash := func(rules ruleset.Version) bool {
+		o.Rules = rules
+		return given.hash(o) == hash
+	}
 	for index := range given.index.earlierForms() {
 		given.index = index
-		for _, rules := range []ruleset.Version{ruleset.RoadNetworks, ruleset.Original} {
-			o.Rules = rules
-			if given.hash(o) == hash {
-				return nil
-			}
+		if ruleset.Decide(ruleset.Evidence{Clue: ruleset.HashOfResults, Fits: hasHash}) != 0 {
+			return nil
 		}
 	}
 	return errors.New("the as-run.yaml among its results shows its model, seed, end, parameters " +

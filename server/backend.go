@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -52,14 +53,14 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	if err != nil {
 		return "", api.Errorf(api.Invalid, "%v", err)
 	}
-	job, err := b.trySetup(ctx, s, func(plan *session.Plan) error {
-		if err := b.checkResumable(plan.Scenario, from, archived); err != nil {
+	job, err := b.trySetup(ctx, s, func(p *plan.Plan) error {
+		if err := b.checkResumable(p.Scenario, from, archived); err != nil {
 			return err
 		}
-		if err := plan.CheckClient(ctx, client); err != nil {
+		if err := p.CheckClient(ctx, client); err != nil {
 			return err
 		}
-		return checkOrigin(ctx, plan, from, manifest)
+		return checkOrigin(ctx, p, from, manifest)
 	})
 	if err != nil {
 		return "", err
@@ -127,23 +128,23 @@ func (b backend) enqueue(ctx context.Context, job *control.Submit, bundles ...[]
 
 // trySetup sets up a submission as the job's members will, and returns a command with what
 // follows from the scenario. It calls the function more for additional checks of the plan.
-func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*session.Plan) error) (*control.Submit, error) {
+func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*plan.Plan) error) (*control.Submit, error) {
 	if p := b.config.Parent; p != nil && p.MostRegions > 0 {
 		return &control.Submit{MostRegions: p.MostRegions, Pace: p.Pace}, nil
 	}
 	job := new(control.Submit)
 	err := guardUntil(ctx, "the scenario's setup", func() error {
-		plan, err := b.unpacker().UnpackOutline(s.Name, s.Bundle, b.config.Models, s.Spec)
+		p, err := b.unpacker().UnpackOutline(s.Name, s.Bundle, b.config.Models, s.Spec)
 		if err != nil {
 			return err
 		}
-		if err := plan.Check(); err != nil {
+		if err := p.Check(); err != nil {
 			return err
 		}
-		job.MostRegions = plan.MostRegions()
-		job.Pace = plan.Pace
-		job.Apart = control.ApartOf(plan.Program)
-		return more(plan)
+		job.MostRegions = p.MostRegions()
+		job.Pace = p.Pace
+		job.Apart = control.ApartOf(p.Program)
+		return more(p)
 	})
 	if ctx.Err() != nil {
 		return nil, ctx.Err()

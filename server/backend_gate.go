@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
-	"github.com/simnode/simnode/internal/run/gatekeeper"
+	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/summary"
 )
@@ -92,7 +92,7 @@ func (b backend) Relay(ctx context.Context, id string, call []byte) (any, error)
 	if b.config.Parent == nil {
 		return nil, api.Errorf(api.Forbidden, "only the nodes of a local run accept this call: use /jobs/JOB/exchange")
 	}
-	q := request{Ask: askRelay, Job: id, Gate: new(gatekeeper.Call)}
+	q := request{Ask: askRelay, Job: id, Gate: new(live.Call)}
 	if err := json.Unmarshal(call, q.Gate); err != nil {
 		return nil, api.Errorf(api.Invalid, "cannot read the request: %v", err)
 	}

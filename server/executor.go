@@ -13,13 +13,13 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/saved/replica"
-	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -52,7 +52,7 @@ type executorHost struct {
 	// wake signals the loop to call Collect. It does not block.
 	wake func()
 	// unpacker sets up the bundles of jobs.
-	unpacker session.Unpacker
+	unpacker plan.Unpacker
 	// archive is nil if the node has no archive.
 	archive *lazyArchive
 	// runName returns the name of a job's run in the archive.
@@ -119,7 +119,7 @@ type task struct {
 
 	// prepare sets plan, run, start, part and recording before the Prepared input is sent. The loop
 	// uses them only once ready is set.
-	plan *session.Plan
+	plan *plan.Plan
 	run  *saved.Run
 	// start is the state of the recording at the checkpoint that the epoch resumes from.
 	start        saved.Recording
@@ -192,7 +192,7 @@ func (e *executor) Prepare(job *control.Job, me int) {
 // prepare sets up a task. It may take a long time.
 func (e *executor) prepare(s *task, data []byte) error {
 	spec := s.job.Spec
-	member := session.Member{Job: s.job, Index: s.me, Workers: e.workers}
+	member := plan.Member{Job: s.job, Index: s.me, Workers: e.workers}
 	if e.parent != nil {
 		member.RegionsIn, member.ParsedIn = e.parent.RegionsIn, e.parent.ParsedIn
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
-	"github.com/simnode/simnode/internal/run/gatekeeper"
+	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/participant"
@@ -121,7 +121,7 @@ type request struct {
 	// Exchange is the request of a participant.
 	Exchange *participant.Request `json:"exchange,omitempty"`
 	// Gate is a call of the job's gate, or the rows to ask the recorder for.
-	Gate *gatekeeper.Call `json:"gate,omitempty"`
+	Gate *live.Call `json:"gate,omitempty"`
 }
 
 // isCall reports whether the request may wait for long, and so can be cancelled.
@@ -179,7 +179,7 @@ type response struct {
 	// Reply answers a participant, unless NotRunning says why it has to wait.
 	Reply      *participant.Reply `json:"reply,omitempty"`
 	NotRunning string             `json:"not_running,omitempty"`
-	Gate       gatekeeper.Answer  `json:"gate,omitzero"`
+	Gate       live.Answer        `json:"gate,omitzero"`
 	// Usage and Trend are for the overview.
 	Usage *nodeUsage  `json:"usage,omitempty"`
 	Trend *sweepTrend `json:"trend,omitempty"`

@@ -20,6 +20,7 @@ import (
 	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/stuck"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -112,26 +113,27 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 	defer leave()
 	endWatch := watch.Follow(ctx, func(warning string) { r.log.Warn(warning) }, func(*stuck.Timer) {})
 	defer endWatch()
-	var plan *session.Plan
-	switch r.run, plan, err = session.PrepareOutline(ctx, "", o); {
+	var prepared *session.Plan
+	switch r.run, prepared, err = session.PrepareOutline(ctx, "", o); {
 	case usage.Is(err), errors.As(err, new(scenario.Problems)):
 		return nil, err
 	case err != nil: // for example, an object store does not respond
 		return nil, &RankError{err}
 	}
-	r.config.ownTables = tablesOf(plan.Bundle, plan.TableStore())
+	p := (*plan.Plan)(prepared)
+	r.config.ownTables = tablesOf(p.Bundle, p.TableStore())
 	// Always set the pace, so that an archived run's pace does not apply.
 	r.run.Spec.Pace = "none"
-	if plan.Pace > 0 {
-		r.run.Spec.Pace = strconv.FormatFloat(plan.Pace, 'f', -1, 64)
+	if p.Pace > 0 {
+		r.run.Spec.Pace = strconv.FormatFloat(p.Pace, 'f', -1, 64)
 	}
 	r.out = cmp.Or(o.Out, archive.Join(r.config.Archive, "results"))
-	if r.store, err = openRankStore(ctx, r.config, plan, r.out); err != nil {
+	if r.store, err = openRankStore(ctx, r.config, p, r.out); err != nil {
 		return nil, err
 	}
 	defer r.store.Close()
 	end, _ = r.store.ending(ctx, "")
-	if err := r.spotCheck(ctx, plan, end); err != nil {
+	if err := r.spotCheck(ctx, p, end); err != nil {
 		return nil, err
 	}
 	if end != nil {

@@ -6,9 +6,9 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -97,8 +97,8 @@ func (s *rankStore) storedRun(ctx context.Context, from string, end *ending) (no
 // the rank's own. rules is the version of the checkpoint from. It returns own if nothing is stored,
 // and after an error.
 func (r *rank) storedPlan(
-	ctx context.Context, own *session.Plan, from string, rules ruleset.Version, end *ending,
-) (*session.Plan, error) {
+	ctx context.Context, own *plan.Plan, from string, rules ruleset.Version, end *ending,
+) (*plan.Plan, error) {
 	run, err := r.store.storedRun(ctx, from, end)
 	if run.Bundle == nil {
 		run = own.Identity(r.config.Models)
@@ -115,10 +115,10 @@ func (r *rank) storedPlan(
 	spec.Seed = run.Options.Seed
 	spec.End = run.Options.End
 	spec.Set = run.Options.Set
-	unpacker := session.Unpacker{Tables: r.config.ownTables}
-	plan, err := unpacker.UnpackOutline(own.Name, run.Bundle, r.config.Models, spec)
+	unpacker := plan.Unpacker{Tables: r.config.ownTables}
+	p, err := unpacker.UnpackOutline(own.Name, run.Bundle, r.config.Models, spec)
 	if err != nil {
 		return own, usage.Errorf("%s contains a run that this program cannot continue: %w", r.store, err)
 	}
-	return plan, nil
+	return p, nil
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/run/attempts"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -109,7 +110,7 @@ type rankStore struct {
 
 // openRankStore opens the archive. It checks that the archive and the output are usable, so that a
 // problem shows before the run and not at its end.
-func openRankStore(ctx context.Context, c Config, plan *session.Plan, out string) (*rankStore, error) {
+func openRankStore(ctx context.Context, c Config, p *plan.Plan, out string) (*rankStore, error) {
 	for _, where := range []string{c.Archive, out} {
 		if err := checkWritable(ctx, where, c.Name); err != nil {
 			return nil, &RankError{err}
@@ -120,8 +121,8 @@ func openRankStore(ctx context.Context, c Config, plan *session.Plan, out string
 		return nil, &RankError{err}
 	}
 	s := &rankStore{
-		Archive: a, log: c.logger(), name: c.Name, given: plan.Identity(c.Models),
-		settings: plan.Saved(saved.Policy{}).Settings, until: plan.Program.End,
+		Archive: a, log: c.logger(), name: c.Name, given: p.Identity(c.Models),
+		settings: p.Saved(saved.Policy{}).Settings, until: p.Program.End,
 		attempt: attempts.FromContext(ctx),
 	}
 	if _, err = s.ending(ctx, ""); err == nil {

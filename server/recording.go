@@ -145,9 +145,11 @@ func newRecording(o executorHost, s *task, dir string) (r *recording, err error)
 	if from := s.job.Restore; from != nil {
 		options.ResumeAt = from.At
 	}
-	if r.recorder, err = s.plan.OpenRecorder(options, s.start); err != nil {
+	simulation, err := s.plan.Open(options, s.start)
+	if err != nil {
 		return nil, err
 	}
+	r.recorder = simulation.Recorder
 	if s.adder != nil {
 		s.adder.CountRecorded(r.recorder)
 	}

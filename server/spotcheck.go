@@ -7,9 +7,9 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/saved"
-	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -60,12 +60,12 @@ func (e *executor) startingPoint(s *task) saved.Point {
 }
 
 // checkOrigin refuses to resume an archived run that this program would compute differently.
-func checkOrigin(ctx context.Context, plan *session.Plan, from *control.Origin, m *checkpoint.Manifest) error {
+func checkOrigin(ctx context.Context, p *plan.Plan, from *control.Origin, m *checkpoint.Manifest) error {
 	if from == nil {
 		return nil
 	}
 	// The job may get any number of members, and they log the note.
-	_, err := plan.SpotCheckOn(ctx, control.MaxMembers, saved.PointOf(m).Sample, false)
+	_, err := p.SpotCheckOn(ctx, control.MaxMembers, saved.PointOf(m).Sample, false)
 	if usage.Is(err) {
 		return api.Errorf(api.Conflict, "archived run %s: %v: resume with that program", from.Run, err)
 	}
@@ -75,10 +75,10 @@ func checkOrigin(ctx context.Context, plan *session.Plan, from *control.Origin, 
 // spotCheck returns an error if this program computes differently from the one that wrote the
 // archive's ending or newest checkpoint. end is nil unless the run has finished. If end is nil,
 // spotCheck keeps a sample for the ending to come.
-func (r *rank) spotCheck(ctx context.Context, plan *session.Plan, end *ending) (err error) {
+func (r *rank) spotCheck(ctx context.Context, p *plan.Plan, end *ending) (err error) {
 	from, newest, err := r.store.newest(ctx, nil)
 	if err == nil {
-		plan, err = r.storedPlan(ctx, plan, from, saved.RulesOf(newest), end)
+		p, err = r.storedPlan(ctx, p, from, saved.RulesOf(newest), end)
 	}
 	if usage.Is(err) {
 		return err
@@ -89,16 +89,16 @@ func (r *rank) spotCheck(ctx context.Context, plan *session.Plan, end *ending) (
 	note := ""
 	err = nil
 	if end == nil {
-		note, err = plan.SpotCheckOn(ctx, r.config.JobNodes, saved.PointOf(newest).Sample, false)
-		r.store.sample = plan.Sample()
+		note, err = p.SpotCheckOn(ctx, r.config.JobNodes, saved.PointOf(newest).Sample, false)
+		r.store.sample = p.Sample()
 	} else if end.Sample != nil {
-		note, err = plan.SpotCheck(ctx, end.Sample, true)
+		note, err = p.SpotCheck(ctx, end.Sample, true)
 	}
 	if usage.Is(err) {
 		return usage.Errorf("%s: %v: use that program, or another --archive (on Kubernetes, "+
 			"another --name or --path)", r.store, err)
 	}
-	if note = spotcheck.JoinNotes(note, plan.Uncorrected); note != "" {
+	if note = spotcheck.JoinNotes(note, p.Uncorrected); note != "" {
 		r.log.Warn(note)
 	}
 	return err

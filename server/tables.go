@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
@@ -32,14 +33,14 @@ const (
 var _ api.TableKeeper = backend{}
 
 // unpacker returns what sets up the bundles of jobs on this node.
-func (n *Node) unpacker() session.Unpacker {
+func (n *Node) unpacker() plan.Unpacker {
 	switch c := &n.config; {
 	case c.Parent != nil:
-		return session.Unpacker{Tables: scenario.TablesIn(c.Parent.Tables)}
+		return plan.Unpacker{Tables: scenario.TablesIn(c.Parent.Tables)}
 	case c.ownTables != nil:
-		return session.Unpacker{Tables: c.ownTables}
+		return plan.Unpacker{Tables: c.ownTables}
 	}
-	return session.Unpacker{Tables: n.archivedTable}
+	return plan.Unpacker{Tables: n.archivedTable}
 }
 
 // tablesOf returns the store of a rank, which has the files of the bundle that it has packed. It

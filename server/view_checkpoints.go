@@ -18,7 +18,7 @@ import (
 const maxChunkBytesPerResponse = 8 << 20
 
 // checkpoints is view.Source.Checkpoints.
-func (j *viewedJob) checkpoints(context.Context) (list []view.Checkpoint, _ error) {
+func (j *liveJob) checkpoints(context.Context) (list []view.Checkpoint, _ error) {
 	job, _, _ := j.job()
 	// The nodes remove the checkpoints of an ended job, but the parent of a local run keeps them.
 	if job == nil || (job.Phase.Ended() && j.node.config.Parent == nil) {
@@ -33,7 +33,7 @@ func (j *viewedJob) checkpoints(context.Context) (list []view.Checkpoint, _ erro
 }
 
 // read is view.Checkpoint.Read.
-func (j *viewedJob) read(ctx context.Context, c *control.Checkpoint, restore func(*node.Restore, []byte) error) error {
+func (j *liveJob) read(ctx context.Context, c *control.Checkpoint, restore func(*node.Restore, []byte) error) error {
 	from := &node.Restore{At: c.At}
 	var recording saved.Recording
 	for i := range c.Parts {
@@ -53,7 +53,7 @@ func (j *viewedJob) read(ctx context.Context, c *control.Checkpoint, restore fun
 }
 
 // findPart returns a part of a checkpoint, and a store that has it.
-func (j *viewedJob) findPart(ctx context.Context, c *control.Checkpoint, i int) (p *checkpoint.Part, store saved.PartReader, err error) {
+func (j *liveJob) findPart(ctx context.Context, c *control.Checkpoint, i int) (p *checkpoint.Part, store saved.PartReader, err error) {
 	part := &c.Parts[i]
 	if parent := j.node.config.Parent; parent != nil {
 		p, err = saved.CommittedPart(parent, c.Number, i, part.Root)

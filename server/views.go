@@ -10,7 +10,8 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/internal/run/live"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/view"
 )
@@ -62,9 +63,9 @@ func (v *viewer) Serve(ctx context.Context, c view.Call) ([]byte, error) {
 func (n *Node) parametersOf(job *control.Job, bundle []byte) ([]byte, error) {
 	a := api.Parameters{Fixed: "it is a cluster job; submit it again with --set"}
 	err := guard("the setup of "+job.ID, func() error {
-		plan, err := n.unpacker().UnpackOutline(job.Name, bundle, n.config.Models, session.SpecOf(job))
+		unpacked, err := n.unpacker().UnpackOutline(job.Name, bundle, n.config.Models, plan.SpecOf(job))
 		if err == nil {
-			a.Parameters = plan.Parameters()
+			a.Parameters = unpacked.Parameters()
 		}
 		return err
 	})
@@ -186,18 +187,18 @@ func (s *views) keep(v *viewer) {
 
 // viewSource describes a job to a viewer that lives as long as ctx.
 func (n *Node) viewSource(ctx context.Context, job *control.Job, bundle []byte) view.Source {
-	run := &viewedJob{node: n, id: job.ID, life: ctx}
+	run := n.liveJob(ctx, job.ID)
 	// The replays share one journal, which the first makes from its table of inputs.
 	var once sync.Once
 	var journal *sim.Journal
 	var noJournal error
-	setUp := func(unpack func(string, []byte, []sim.Model, control.Spec) (*session.Plan, error)) (p *sim.Program, err error) {
+	setUp := func(unpack func(string, []byte, []sim.Model, control.Spec) (*plan.Plan, error)) (p *sim.Program, err error) {
 		err = guard("the setup of "+job.ID, func() error {
-			plan, err := unpack(job.Name, bundle, n.config.Models, session.SpecOf(job))
+			unpacked, err := unpack(job.Name, bundle, n.config.Models, plan.SpecOf(job))
 			if err != nil {
 				return err
 			}
-			p = plan.Program
+			p = unpacked.Program
 			if len(job.Spec.Participants) > 0 {
 				once.Do(func() { journal, noJournal = n.exec.journals.open(ctx, job.ID, n.exec.job, p.Journal) })
 				p.Journal = journal
@@ -206,11 +207,13 @@ func (n *Node) viewSource(ctx context.Context, job *control.Job, bundle []byte) 
 		})
 		return p, err
 	}
-	return view.Source{
-		Run: run, Records: run.records, Checkpoints: run.checkpoints, MostEntities: maxReplayEntities,
+	source := view.Source{
+		Checkpoints: run.checkpoints, MostEntities: maxReplayEntities,
 		Setup:   func() (*sim.Program, error) { return setUp(n.unpacker().Unpack) },
 		Outline: func() (*sim.Program, error) { return setUp(n.unpacker().UnpackOutline) },
 	}
+	live.Show(run, &source)
+	return source
 }
 
 // bundles remembers the bundles of recent jobs. The replicated state drops a bundle when its job

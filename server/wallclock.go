@@ -1,7 +1,8 @@
 package server
 
 import (
-	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -12,12 +13,13 @@ func (r *recording) startWallClock() (stop func()) {
 	if from := r.task.job.Restore; from != nil {
 		r.reached.Store(int64(from.At))
 	}
-	progress := func() session.Progress {
-		p := session.Progress{Now: min(sim.Time(r.reached.Load()), r.task.plan.Program.End)}
+	progress := func() api.Progress {
+		p := api.Progress{Now: min(sim.Time(r.reached.Load()), r.task.plan.Program.End)}
 		if job := r.job(id); job != nil {
 			p.Phase, p.Pace = job.Phase, job.Pace
 		}
 		return p
 	}
-	return r.task.plan.StartWallClock(progress, func(warning string) { r.log.Warn(warning, "job", id) })
+	warn := func(warning string) { r.log.Warn(warning, "job", id) }
+	return live.StartWallClock(r.task.plan.Program.WallClock, progress, warn)
 }

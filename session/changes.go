@@ -11,74 +11,17 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
-// LoadSaved sets up the scenario of a run directory. It fails if this program cannot continue the
-// run; see scenario.Scenario.CheckStored.
-func LoadSaved(ctx context.Context, d *saved.Dir, models []sim.Model) (*Plan, error) {
-	return loadSaved(ctx, d, models, nil, parallel.Team{})
-}
-
-// LoadSavedOutline is LoadSaved with a plan like that of Unpacker.UnpackOutline.
-func LoadSavedOutline(ctx context.Context, d *saved.Dir, models []sim.Model) (*Plan, error) {
-	return loadSaved(ctx, d, models, outline, parallel.Team{})
-}
-
-func loadSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim.Keep, team parallel.Team) (*Plan, error) {
-	s := &d.Settings
-	p, err := unpackSaved(ctx, d, models, keep, team)
-	if err == nil && s.Rules == 0 && p.hash() != s.Hash {
-		// Without a checkpoint, only the hash tells the rule version.
-		s.Rules = ruleset.Original
-		if original, err := unpackSaved(ctx, d, models, keep, team); err == nil && original.hash() == s.Hash {
-			return original, nil
-		}
-		s.Rules = 0
-	}
-	corrected := slices.IndexFunc(models, func(m sim.Model) bool { return m.Name == s.Model && len(m.Corrections) > 0 })
-	if corrected >= 0 && errors.As(err, new(scenario.Problems)) {
-		return nil, d.Errorf("this program rejects the run's scenario, and model %s has been corrected (%s): resume with the program "+
-			"that started the run, or fix this and start over with run --fresh: %v", s.Model, strings.Join(models[corrected].Corrections, "; "), err)
-	}
-	if err != nil {
-		return nil, err
-	}
-	if err := p.CheckStored(s.Identity(p.Bundle)); err != nil {
-		return nil, d.Errorf("%v: resume with the program that started it", err)
-	}
-	return p, nil
-}
-
-func unpackSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim.Keep, team parallel.Team) (*Plan, error) {
-	bundle, err := d.Bundle()
-	if err != nil {
-		return nil, err
-	}
-	d.FindRules()
-	name := d.Settings.Name
-	spec := d.Settings.Spec()
-	from := Unpacker{d.Tables()}
-	options := overrides(models, spec)
-	options.Keep, options.Team = keep, team
-	return interruptibly(ctx, name, func() (*Plan, error) {
-		p, err := from.unpackWith(name, bundle, spec, options)
-		if err != nil { // it would blame the user's file for a damaged copy
-			return nil, cmp.Or(d.VerifyTables(bundle), err)
-		}
-		return p, nil
-	})
-}
-
 // replan sets up the run in a run directory, with the changes that o requests. It updates the
 // settings in memory only.
-func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) {
+func replan(ctx context.Context, d *saved.Dir, o *Options) (p *plan.Plan, err error) {
 	s := &d.Settings
 	if err := s.CheckArch(o.Models); err != nil {
 		return nil, d.Errorf("%v", err)
@@ -105,19 +48,19 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 	if o.Regions == 0 { // regions without nodes ask for one process
 		nodes = cmp.Or(nodes, s.Nodes)
 	}
-	var keep sim.Keep
+	loader := plan.Loader{Models: o.Models}
 	if nodes > 0 {
-		keep = outline
+		loader.Keep = plan.Outline
 	}
-	team := teamFor(ctx, control.Spec{Workers: cmp.Or(o.Workers, s.Workers), Regions: cmp.Or(o.Regions, s.Regions)})
-	p, err = loadWithOverrides(ctx, d, before, o.Models, keep, team)
+	loader.Team = plan.TeamFor(ctx, control.Spec{Workers: cmp.Or(o.Workers, s.Workers), Regions: cmp.Or(o.Regions, s.Regions)})
+	p, err = loader.LoadOverridden(ctx, d, before)
 	if err != nil {
 		return nil, err
 	}
 	if o.File == "" && (given.Any(setting.OverridesScenario) || len(o.Set) > 0) {
 		was := p
 		override(s, o)
-		if p, err = unpackSaved(ctx, d, o.Models, keep, team); err != nil {
+		if p, err = loader.Unpack(ctx, d); err != nil {
 			return nil, err
 		}
 		if err := sameRun(was.Scenario, p.Scenario); err != nil {
@@ -127,7 +70,7 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 			p.Warnings = append(p.Warnings, fmt.Sprintf("the setup of model %s depends on the end, which was %v "+
 				"before this resume: a run with the new end from its start may differ", s.Model, was.Program.End))
 		}
-		s.Hash = p.hash()
+		s.Hash = p.HexHash()
 		s.Declarations = p.Declarations
 	}
 	p.Spec.Nodes = nodes
@@ -190,7 +133,7 @@ func sameRun(was, now *scenario.Scenario) error {
 }
 
 // sameRecording reports whether two plans of one run write the same files.
-func sameRecording(a, b *Plan) bool {
+func sameRecording(a, b *plan.Plan) bool {
 	p, q := a.Program, b.Program
 	sameTimeline := p.Interval == q.Interval && slices.Equal(p.ByLabel, q.ByLabel)
 	return sameTimeline && p.ExactSums == q.ExactSums && reflect.DeepEqual(a.Record, b.Record) &&

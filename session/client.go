@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/sweep"
@@ -33,13 +34,11 @@ func (m *ownModel) submit(ctx context.Context, c *api.Client, s api.Submission) 
 
 // modelOfRun returns the model of a plan, which may be nil. Taking the sample runs the plan's
 // program, which cannot be used afterwards.
-func modelOfRun(p *Plan) *ownModel {
+func modelOfRun(p *plan.Plan) *ownModel {
 	if p == nil {
 		return &ownModel{sample: new(spotcheck.Start)} // an archived run has no scenario here to sample
 	}
-	return &ownModel{model: p.Model, take: func(ctx context.Context) spotcheck.Start {
-		return p.lend(ctx).TakeForClient(ctx)
-	}}
+	return &ownModel{model: p.Model, take: p.SampleForClient}
 }
 
 func modelOfSweep(s *sweep.Sweep) *ownModel {
@@ -89,16 +88,6 @@ type Submitter = spotcheck.Client
 
 // DecodeSubmitter reads api.Submission.Client. It returns nil for an empty text.
 func DecodeSubmitter(text string) (*Submitter, error) { return spotcheck.Decode[Submitter](text) }
-
-// CheckClient returns a usage error if the plan's model computes differently from the model of a
-// job's client. client may be nil. Like SpotCheck, CheckClient replaces the plan's Program.
-func (p *Plan) CheckClient(ctx context.Context, client *Submitter) error {
-	lent := p.lend(ctx)
-	if err := lent.CheckClient(ctx, client); err != nil {
-		return err
-	}
-	return p.takeBack(ctx, lent)
-}
 
 // CheckSweepClient is Plan.CheckClient for a sweep.
 func CheckSweepClient(ctx context.Context, s *sweep.Sweep, client *Submitter) error {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
@@ -47,6 +48,11 @@ func TestScheduleOfCheckpoints(t *testing.T) {
 			t.Error("by simulated time only, and one is due by wall time")
 		}
 	})
+}
+
+func regionsAndWorkers(spec control.Spec, p *sim.Program) (regions, workers int) {
+	o := (&plan.Plan{Spec: spec}).Layout(p)
+	return o.Regions, o.Workers
 }
 
 func TestDefaultRegions(t *testing.T) {

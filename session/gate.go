@@ -7,31 +7,21 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/run/gatekeeper"
+	"github.com/simnode/simnode/internal/run/live"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )
 
-// gated is the side of a backend that participants need. Its methods are those of gatekeeper.Run.
-type gated interface {
-	// admit lets a change take effect that is already in the journal.
-	admit(ctx context.Context, c gate.Change) error
-	arrive(ctx context.Context, t sim.Time, patience time.Duration) (node.Arrival, error)
-	look(ctx context.Context, q node.Question) (*node.Answer, error)
-	rows(ctx context.Context, series int, from int64, t sim.Time) (*record.Rows, error)
-	watchRows(ctx context.Context, series int, from int64) (*record.Rows, error)
-}
-
-// localGate is the gate of a run on this machine. It implements gatekeeper.Run.
+// localGate is the gate of a run on this machine. It implements gatekeeper.Owner.
 type localGate struct {
 	run    *local
 	keeper *gatekeeper.Keeper
@@ -43,12 +33,12 @@ type localGate struct {
 	mu sync.Mutex
 	// file is nil without a run directory.
 	file   *saved.Journal
-	table  *liveTable
+	table  *plan.LiveTable
 	closed bool
 }
 
 // openGate gives the run its participants, if it has any.
-func (r *local) openGate(w *workspace) (err error) {
+func (r *local) openGate(w *workspace, run live.Reader) (err error) {
 	g, state := &localGate{run: r}, gate.New(w.plan.Spec.Participants, 0, nil)
 	if state == nil {
 		return nil
@@ -61,10 +51,10 @@ func (r *local) openGate(w *workspace) (err error) {
 	}
 	p := w.plan.Program
 	g.state.Store(state)
-	g.journal, g.keeper = state.Journal(p.Journal), gatekeeper.New(g, p)
+	g.journal, g.keeper = state.Journal(p.Journal), gatekeeper.New(run, g, p)
 	g.keeper.Limit = cmp.Or(w.journalLimit, g.keeper.Limit)
 	p.Journal, w.gate = g.journal, g
-	g.table, err = w.openLiveTable()
+	g.table, err = w.plan.OpenLiveTable(w.out, w.Notify)
 	return err
 }
 
@@ -99,7 +89,7 @@ func (g *localGate) close() error {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.table.close()
+	g.table.Close()
 	g.closed = true
 	if g.file == nil {
 		return nil
@@ -139,13 +129,13 @@ func (g *localGate) Commit(ctx context.Context, c gate.Change) (err error) {
 			return &participant.Error{Text: fmt.Sprintf("the journal cannot be written: %v", err), Temporary: true}
 		}
 	}
-	g.table.add(next.Since(g.journal.Extended()))
+	g.table.Add(next.Since(g.journal.Extended()))
 	g.state.Store(next)
 	next.Update(g.journal)
 	if c.Forget != 0 {
-		g.table.restart()
+		g.table.Restart()
 	}
-	return g.run.backend.admit(ctx, c)
+	return g.run.backend.Admit(ctx, c)
 }
 
 func (g *localGate) Kept() (times []sim.Time, saves bool) {
@@ -159,23 +149,6 @@ func (g *localGate) Save(ctx context.Context) error {
 	return g.run.workspace.writer.Await(ctx, g.run.backend.requestSave)
 }
 
-func (g *localGate) Await(ctx context.Context, t sim.Time, patience time.Duration) (node.Arrival, error) {
-	at, err := g.run.backend.arrive(ctx, t, patience)
-	return at, cmp.Or(err, ctx.Err())
-}
-
-func (g *localGate) Look(ctx context.Context, q node.Question) (*node.Answer, error) {
-	return g.run.backend.look(ctx, q)
-}
-
-func (g *localGate) Rows(ctx context.Context, series int, from int64, t sim.Time) (*record.Rows, error) {
-	return g.run.backend.rows(ctx, series, from, t)
-}
-
-func (g *localGate) WatchRows(ctx context.Context, series int, from int64) (*record.Rows, error) {
-	return g.run.backend.watchRows(ctx, series, from)
-}
-
 func (g *localGate) Stop(_ context.Context, reason string) error {
 	if g.run.lost.CompareAndSwap(nil, &reason) {
 		g.run.workspace.Notify(reason + "; stopping the run")
@@ -186,7 +159,7 @@ func (g *localGate) Stop(_ context.Context, reason string) error {
 
 // Exchange implements participant.Run.
 func (r *local) Exchange(ctx context.Context, q participant.Request) (reply *participant.Reply, err error) {
-	err = r.steer(ctx, func(_ backend, ctx context.Context) (err error) {
+	err = r.WhileRunning(ctx, func(ctx context.Context) (err error) {
 		if r.ended.Err() != nil {
 			return ErrEnded
 		}
@@ -225,37 +198,8 @@ func Join(ctx context.Context, run Run, name string) (*participant.Client, error
 	return participant.Join(ctx, open, name)
 }
 
-// The engine's side. It shares the gate's journal, so a change needs nothing more to take effect.
-
-func (*engine) admit(context.Context, gate.Change) error { return nil }
-
-func (e *engine) arrive(ctx context.Context, t sim.Time, patience time.Duration) (node.Arrival, error) {
-	if patience == 0 {
-		return e.lens.Arrival(), nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	return e.lens.Await(ctx, t), nil
-}
-
-func (e *engine) look(_ context.Context, q node.Question) (*node.Answer, error) {
-	a, err := e.lens.Look(q)
-	if err != nil {
-		return nil, &participant.Error{Text: err.Error(), Temporary: errors.Is(err, node.ErrNotRunning)}
-	}
-	return a, nil
-}
-
-func (e *engine) rows(_ context.Context, series int, from int64, _ sim.Time) (*record.Rows, error) {
-	return e.recorder.Recent(series, from), nil
-}
-
-func (e *engine) watchRows(ctx context.Context, series int, from int64) (*record.Rows, error) {
-	return gatekeeper.WatchRows(ctx, e.recorder, series, from), ctx.Err()
-}
-
 // hurry lets a resumed run repeat at full speed what its participants had already let pass, since
-// live sources go on meanwhile. Any change of speed takes precedence.
+// live sources go on meanwhile.
 func (e *engine) hurry(ctx context.Context) (stop func()) {
 	w := e.w
 	if w.gate == nil || w.plan.Pace == 0 || w.Paused {
@@ -265,12 +209,5 @@ func (e *engine) hurry(ctx context.Context) (stop func()) {
 	if fence <= w.start.At || fence >= w.plan.Program.End {
 		return func() {}
 	}
-	e.steering.Lock() // before the run can be steered
-	return wait.Beside(ctx, func(ctx context.Context) {
-		wait.Send(ctx, e.steer, node.Speed{Paused: true, Until: fence}) // so it stops there, even if the fence rises
-		e.steering.Unlock()
-		if e.lens.Await(ctx, fence); ctx.Err() == nil {
-			_ = e.change(ctx, func(*node.Speed) {}) // it fails only once the run has ended
-		}
-	})
+	return e.Hurry(ctx, fence)
 }

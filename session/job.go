@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -44,28 +45,30 @@ func Attach(c *api.Client, id string) *Job {
 // there. The options for directories on this machine do not apply, and Workers is per node. An
 // empty name is derived from the scenario.
 func Submit(ctx context.Context, c *api.Client, name string, o Options) (*Job, error) {
-	s, p, err := PrepareOutline(ctx, name, o)
+	s, p, err := prepare(ctx, name, o, plan.Outline)
 	if err != nil {
 		return nil, err
 	}
 	var upload tableUpload
 	if p != nil {
-		upload = tableUpload{scenario.LargeTables(p.Bundle), p.tables}
+		upload = tableUpload{scenario.LargeTables(p.Bundle), p.TableStore()}
 	}
 	return submit(ctx, c, s, upload, modelOfRun(p), o)
 }
 
 // Prepare returns what Submit would send, and the plan of the scenario unless o.From is set.
 func Prepare(ctx context.Context, name string, o Options) (s api.Submission, p *Plan, err error) {
-	return prepare(ctx, name, o, nil)
+	s, prepared, err := prepare(ctx, name, o, nil)
+	return s, (*Plan)(prepared), err
 }
 
 // PrepareOutline is Prepare with a plan like that of Unpacker.UnpackOutline.
 func PrepareOutline(ctx context.Context, name string, o Options) (api.Submission, *Plan, error) {
-	return prepare(ctx, name, o, outline)
+	s, prepared, err := prepare(ctx, name, o, plan.Outline)
+	return s, (*Plan)(prepared), err
 }
 
-func prepare(ctx context.Context, name string, o Options, keep sim.Keep) (s api.Submission, p *Plan, err error) {
+func prepare(ctx context.Context, name string, o Options, keep sim.Keep) (s api.Submission, p *plan.Plan, err error) {
 	policy, err := o.Checkpoints.Over(saved.DefaultPolicy())
 	if err != nil {
 		return s, nil, err
@@ -75,7 +78,7 @@ func prepare(ctx context.Context, name string, o Options, keep sim.Keep) (s api.
 	if o.From != "" {
 		return s, nil, nil
 	}
-	if p, err = pack(ctx, o, keep); err != nil {
+	if p, err = o.request().Pack(ctx, keep); err != nil {
 		return s, nil, err
 	}
 	o.warn(p, true)

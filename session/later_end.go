@@ -7,24 +7,20 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
 )
 
 // This file continues a finished run to a later end.
 
-// lacksValues reports whether the recording keeps too little to fill the bins of another end.
-func (p *Plan) lacksValues() bool { return p.Level == record.Off && len(p.Program.Series) > 0 }
-
 // takesClosing reports whether the run takes a closing checkpoint, which it does only if a later
 // end could use it.
 func (w *workspace) takesClosing() bool {
 	p := w.plan
-	return len(p.Spec.Participants) == 0 && !p.Program.DependsOnEnd() && !p.lacksValues()
+	return len(p.Spec.Participants) == 0 && !p.Program.DependsOnEnd() && !p.LacksValues()
 }
 
 // endOptions returns only the options that set the end, or nil if there are none.
@@ -43,7 +39,7 @@ func (o *Options) endOptions() *Options {
 
 // askLaterEnd sets w.continues if the run has finished and the options give it a later end. It
 // changes the end in the settings in memory only. given is the plan of run --resume, or nil.
-func (w *workspace) askLaterEnd(ctx context.Context, given *Plan) error {
+func (w *workspace) askLaterEnd(ctx context.Context, given *plan.Plan) error {
 	d, asked := w.dir, w.endOptions()
 	if !d.Finished() || asked == nil {
 		return nil
@@ -52,13 +48,13 @@ func (w *workspace) askLaterEnd(ctx context.Context, given *Plan) error {
 	if err != nil || (given != nil && given.Program.End <= finished.End) {
 		return err
 	}
-	was, err := LoadSavedOutline(ctx, d, w.Models)
+	was, err := outlines(w.Models).Load(ctx, d)
 	if err != nil {
 		return err
 	}
 	trial := *d
 	override(&trial.Settings, asked)
-	later, err := unpackSaved(ctx, &trial, w.Models, outline, parallel.Team{})
+	later, err := outlines(w.Models).Unpack(ctx, &trial)
 	if err != nil {
 		return err
 	}
@@ -74,7 +70,7 @@ func (w *workspace) askLaterEnd(ctx context.Context, given *Plan) error {
 			"start a new run with that end", finished.End, later.Program.End, why)
 	}
 	d.Settings = trial.Settings
-	d.Settings.Hash = later.hash()
+	d.Settings.Hash = later.HexHash()
 	d.Settings.Declarations = later.Declarations
 	w.continues = finished
 	if !d.HasOutput(finished) {
@@ -84,7 +80,7 @@ func (w *workspace) askLaterEnd(ctx context.Context, given *Plan) error {
 }
 
 // whyNotLater says why a run that has finished at a time cannot get a later end, or returns "".
-func (w *workspace) whyNotLater(was, later *Plan, reached sim.Time) string {
+func (w *workspace) whyNotLater(was, later *plan.Plan, reached sim.Time) string {
 	if len(was.Spec.Participants) > 0 {
 		return "its participants have left"
 	}
@@ -103,7 +99,7 @@ func (w *workspace) whyNotLater(was, later *Plan, reached sim.Time) string {
 	return ""
 }
 
-func dependsOnEnd(p *Plan) string {
+func dependsOnEnd(p *plan.Plan) string {
 	return fmt.Sprintf("the setup of model %s depends on the end", p.Model.Name)
 }
 

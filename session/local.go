@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -13,7 +14,9 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/run/gatekeeper"
+	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 	"github.com/simnode/simnode/view"
@@ -21,13 +24,10 @@ import (
 
 // backend executes a run that has been opened. It can be steered once it has reported progress.
 type backend interface {
-	gated
+	live.Run
 	// execute runs the simulation, and stops it when ctx is done. With a run directory, the error
 	// then is errSuspended, an unsavedError or ErrNotStarted.
 	execute(ctx context.Context) (*summary.Summary, error)
-	SetPace(ctx context.Context, pace float64) error
-	Pause(ctx context.Context) error
-	Continue(ctx context.Context) error
 	// requestSave requests a checkpoint and returns the lowest number that it can have.
 	requestSave(ctx context.Context) (uint64, error)
 	// viewProgress adjusts progress to the state of the run's view. A run that a viewer leads is
@@ -129,15 +129,13 @@ func (r *local) perform(ctx context.Context, w *workspace) (*summary.Summary, er
 		}
 		return s, err
 	}
-	if err := r.openGate(w); err != nil {
+	b := r.newBackend()
+	if err := r.openGate(w, b); err != nil {
 		return nil, err
 	}
+	r.backend = b
 	w.model.grace.Store(int64(w.policy.Grace))
 	w.warn(w.plan, false)
-	r.backend = newEngine(w, r.publish)
-	if w.plan.Spec.Nodes > 0 {
-		r.backend = &nodes{w: w, publish: r.publish}
-	}
 	if w.View != nil {
 		r.show(w)
 	}
@@ -159,6 +157,15 @@ func (r *local) perform(ctx context.Context, w *workspace) (*summary.Summary, er
 		grace -= time.Since(<-stopped)
 	}
 	return w.conclude(s, err, grace)
+}
+
+func (r *local) newBackend() backend {
+	w := r.workspace
+	if w.plan.Spec.Nodes > 0 {
+		return &nodes{w: w, publish: r.publish}
+	}
+	process := live.NewProcess(r, node.Speed{Pace: w.plan.Pace, Paused: w.Paused})
+	return &engine{Process: process, w: w, publish: r.publish}
 }
 
 func (r *local) publish(p Progress) {
@@ -231,13 +238,33 @@ func (r *local) final(p Progress) Progress {
 	return p
 }
 
-// steer calls f once the run is running, with a context that also ends with the run.
-func (r *local) steer(ctx context.Context, f func(backend, context.Context) error) (err error) {
+// Reported implements live.Owner.
+func (r *local) Reported() view.Status {
+	s := view.Status{Over: r.ended.Err() != nil}
+	s.Now = r.latest().Now
+	if !s.Over {
+		return s
+	}
+	if r.err != nil && !errors.As(r.err, new(*StoppedError)) {
+		s.Failure = r.err.Error()
+	}
+	if r.summary != nil && !r.summary.Interrupted {
+		// Without a digest, replays are not compared.
+		s.Digest, _ = strconv.ParseUint(r.summary.Digest, 16, 64)
+	}
+	return s
+}
+
+// Waiting implements live.Owner.
+func (r *local) Waiting(at node.Arrival) string { return r.workspace.gate.waiting(at) }
+
+// WhileRunning implements live.Owner. Once it calls f, r.backend is set.
+func (r *local) WhileRunning(ctx context.Context, f func(context.Context) error) (err error) {
 	ctx, cancel := wait.Either(ctx, r.ended)
 	defer cancel()
 	select {
 	case <-r.running:
-		err = f(r.backend, ctx)
+		err = f(ctx)
 	case <-ctx.Done():
 		err = ctx.Err()
 	}
@@ -247,18 +274,18 @@ func (r *local) steer(ctx context.Context, f func(backend, context.Context) erro
 	return err
 }
 
-func (r *local) Pause(ctx context.Context) error { return r.command(ctx, "pause", backend.Pause) }
+func (r *local) Pause(ctx context.Context) error { return r.command(ctx, "pause", live.Run.Pause) }
 func (r *local) Continue(ctx context.Context) error {
-	return r.command(ctx, "continue", backend.Continue)
+	return r.command(ctx, "continue", live.Run.Continue)
 }
 
 // command steers through the viewer if this process has one for the run, since it may be leading
 // the run.
-func (r *local) command(ctx context.Context, action string, direct func(backend, context.Context) error) error {
-	return r.steer(ctx, func(b backend, ctx context.Context) error {
+func (r *local) command(ctx context.Context, action string, direct func(live.Run, context.Context) error) error {
+	return r.WhileRunning(ctx, func(ctx context.Context) error {
 		j := r.job.Load()
-		if _, here := b.(*engine); !here || j == nil {
-			return direct(b, ctx)
+		if _, here := r.backend.(*engine); !here || j == nil {
+			return direct(r.backend, ctx)
 		}
 		if r.ended.Err() != nil {
 			return ErrEnded
@@ -272,15 +299,15 @@ func (r *local) SetPace(ctx context.Context, pace float64) error {
 	if err := lbts.CheckPace(pace); err != nil {
 		return usage.Wrap(err)
 	}
-	return r.steer(ctx, func(b backend, ctx context.Context) error { return b.SetPace(ctx, pace) })
+	return r.WhileRunning(ctx, func(ctx context.Context) error { return r.backend.SetPace(ctx, pace) })
 }
 
 func (r *local) Save(ctx context.Context) (*Checkpoint, error) {
-	err := r.steer(ctx, func(b backend, ctx context.Context) error {
+	err := r.WhileRunning(ctx, func(ctx context.Context) error {
 		if r.workspace.dir == nil {
 			return usage.Errorf("the run has no run directory to save to: start it with one")
 		}
-		return r.workspace.writer.Await(ctx, b.requestSave)
+		return r.workspace.writer.Await(ctx, r.backend.requestSave)
 	})
 	if err != nil {
 		return nil, err

@@ -9,7 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/models"
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -30,7 +32,8 @@ func opened(t *testing.T, change func(o *Options, dir string)) *workspace {
 }
 
 func executed(ctx context.Context, w *workspace) (*summary.Summary, error) {
-	s, err := newEngine(w, func(Progress) {}).execute(ctx)
+	e := &engine{Process: live.NewProcess(nil, node.Speed{}), w: w, publish: func(Progress) {}}
+	s, err := e.execute(ctx)
 	s, err = w.conclude(s, err, time.Minute)
 	return s, errors.Join(err, w.close())
 }

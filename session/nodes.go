@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
@@ -33,13 +34,16 @@ import (
 // temporary directory, and the files are moved out at the end.
 type nodes struct {
 	*Job
+	live.Relay
 	w       *workspace
 	publish func(Progress)
 	cluster *supervisor.Cluster
 	writer  *saved.Writer
 	last    Progress
 	waits   exchangeWatch
-	relay   relay
+	// alive and giveUp are those of supervise.
+	alive  context.Context
+	giveUp func(error)
 	// recorded is set once the nodes have completed the recorded files.
 	recorded bool
 	// steerable is set once the job can be steered. A job that starts paused is first held by a
@@ -57,7 +61,7 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 	}
 	defer func() { err = cmp.Or(err, n.cluster.Close()) }()
 	if w.plan.Level < record.Summary { // otherwise, earlier results stay until there are new ones
-		if err := w.plan.replaceOutput(w.out); err != nil {
+		if err := w.plan.ReplaceOutput(w.out); err != nil {
 			return nil, err
 		}
 	}
@@ -67,7 +71,7 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 	}
 	run := w.plan.Saved(w.policy)
 	scratch := &saved.Dir{Path: n.cluster.Dir(), Settings: run.Settings}
-	if err := w.plan.keepTables(ctx, scratch); err != nil {
+	if err := w.plan.KeepTables(ctx, scratch); err != nil {
 		return nil, err
 	}
 	if n.writer, err = scratch.NewWriter(run, saved.Point{}, w.Notify); err != nil {
@@ -81,12 +85,12 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 	_ = scratch.Close() // its checkpoints are about to be removed
 	switch {
 	case n.recorded:
-		err = errors.Join(err, w.plan.replaceOutput(w.out), moveResults(scratch.Out(), w.out))
+		err = errors.Join(err, w.plan.ReplaceOutput(w.out), moveResults(scratch.Out(), w.out))
 	case errors.Is(err, ErrNotStarted):
 	case w.plan.Level >= record.Statistical:
-		err = errors.Join(err, w.plan.replaceOutput(w.out), n.salvage(salvager, scratch.Out()))
+		err = errors.Join(err, w.plan.ReplaceOutput(w.out), n.salvage(salvager, scratch.Out()))
 	default:
-		err = errors.Join(err, w.plan.replaceOutput(w.out))
+		err = errors.Join(err, w.plan.ReplaceOutput(w.out))
 	}
 	return s, err
 }
@@ -95,18 +99,14 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, err error) {
 	p := n.w.plan
 	n.waits = newExchangeWatch(p)
-	p.table = p.tableName()
-	brief := saved.Brief{Name: p.Name, Out: n.w.out, Paused: n.w.Paused, MostRegions: p.MostRegions(), Pace: p.Pace}
-	brief.Rules = p.Program.Rules
-	if len(p.Program.Apart) > 0 {
-		brief.MostRegions = 0 // so that the leader reads the sets from the scenario
-	}
+	brief := p.Brief()
+	brief.Out = n.w.out
+	brief.Paused = n.w.Paused
 	labels := label.Deal(control.Labels(control.ApartOf(p.Program)), p.Spec.Nodes)
 	spec := n.spec()
 	n.shareSetup(ctx, &brief, spec.Regions)
-	p.Program = nil // free the program, since the nodes set the scenario up themselves
+	p.FreeProgram() // the nodes set the scenario up themselves
 	brief.Temporary = n.w.dir == nil && n.w.View == nil
-	brief.Note, brief.Repeats = p.note, p.repeats
 	if brief.Gate, err = n.w.gate.packed(); err != nil {
 		return nil, err
 	}
@@ -147,10 +147,10 @@ func (n *nodes) shareSetup(ctx context.Context, brief *saved.Brief, regions int)
 	}
 	p := n.w.plan
 	needsRegions := p.Program.IsPartial() && regions > 0 && n.w.start.Manifest == nil
-	if needsRegions && writeRegions(ctx, p.Program, dir, regions) == nil {
+	if needsRegions && p.WriteRegions(ctx, dir, regions) == nil {
 		brief.RegionsIn = dir
 	}
-	if p.parsed != nil && p.parsed.Write(dir) == nil {
+	if p.WriteParsed(dir) {
 		brief.ParsedIn = dir
 	}
 }
@@ -180,9 +180,9 @@ func (n *nodes) supervise(ctx context.Context, job api.Submission) (s *summary.S
 		}
 		giveUp(nil)
 		watchers.Wait()
-		n.relay.use(nil)
+		n.Relay.Close()
 	}()
-	n.relay.alive, n.relay.giveUp = alive, giveUp
+	n.alive, n.giveUp = alive, giveUp
 	watchers.Go(func() { n.cluster.Watch(alive, n.reportLoss, giveUp) })
 	if err := n.submit(ctx, job); err != nil {
 		return nil, err
@@ -221,6 +221,8 @@ func (n *nodes) submit(ctx context.Context, s api.Submission) error {
 		}
 		if err == nil {
 			n.Job = &Job{ID: id, ask: n.cluster.Ask}
+			n.Relay.JobID = id
+			n.Relay.Ask = n.cluster.Ask
 		}
 		return err
 	})

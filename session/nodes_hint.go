@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -35,7 +36,7 @@ type exchangeWatch struct {
 	done bool
 }
 
-func newExchangeWatch(p *Plan) exchangeWatch {
+func newExchangeWatch(p *plan.Plan) exchangeWatch {
 	w := exchangeWatch{every: p.Program.Limits.Lookahead}
 	w.done = w.every == 0 || p.Spec.Nodes == 1 || p.Spec.Regions == 1
 	if steps := &p.Program.Steps; len(steps.Phases) > 0 {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -35,7 +36,7 @@ func TestNodesThatMostlyWaitGetOneHint(t *testing.T) {
 		{"slow handlers", tenth, 2, 0, sim.Second, 200, 0},
 		{"stalled", tenth, 2, 0, 0, 0, 0},
 	} {
-		w := newExchangeWatch(&Plan{Scenario: &scenario.Scenario{Program: &c.program}, Spec: control.Spec{Nodes: c.nodes}})
+		w := newExchangeWatch(&plan.Plan{Scenario: &scenario.Scenario{Program: &c.program}, Spec: control.Spec{Nodes: c.nodes}})
 		said := ""
 		for i := range 20 {
 			said += w.hint(Progress{
@@ -52,7 +53,7 @@ func TestNodesThatMostlyWaitGetOneHint(t *testing.T) {
 func TestQuietEndOfABusyRunGetsAHintOnlyIfItTakesMostOfTheTime(t *testing.T) {
 	const busySeconds = 30
 	program := sim.Program{Limits: sim.Limits{Lookahead: sim.Second}}
-	w := newExchangeWatch(&Plan{Scenario: &scenario.Scenario{Program: &program}, Spec: control.Spec{Nodes: 2}})
+	w := newExchangeWatch(&plan.Plan{Scenario: &scenario.Scenario{Program: &program}, Spec: control.Spec{Nodes: 2}})
 	progress := Progress{Phase: control.Running}
 	for second := range 3 * busySeconds {
 		if w.hint(progress) != "" {

@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/saved"
@@ -156,6 +157,13 @@ func (o *Options) spec() control.Spec {
 	return spec
 }
 
+func (o *Options) request() plan.Request {
+	return plan.Request{File: o.File, Models: o.Models, Spec: o.spec()}
+}
+
+// outlines returns a loader of run directories for a process that does not run the whole scenario.
+func outlines(models []sim.Model) plan.Loader { return plan.Loader{Models: models, Keep: plan.Outline} }
+
 // policy returns base with the changes in o.Checkpoints applied.
 func (o *Options) policy(base saved.Policy) (saved.Policy, error) {
 	p, err := o.Checkpoints.Over(base)
@@ -170,14 +178,14 @@ func (o *Options) changesResults() bool {
 	return o.Values().Any(setting.ChangesOutput) || len(o.Set) > 0
 }
 
-func (o *Options) accept(p *Plan) error {
+func (o *Options) accept(p *plan.Plan) error {
 	if o.Accept == nil {
 		return nil
 	}
-	return o.Accept(p)
+	return o.Accept((*Plan)(p))
 }
 
-func (o *Options) warn(p *Plan, submitted bool) {
+func (o *Options) warn(p *plan.Plan, submitted bool) {
 	if o.Warn == nil || p == nil {
 		return
 	}
@@ -185,7 +193,7 @@ func (o *Options) warn(p *Plan, submitted bool) {
 	if !onNodes {
 		regions = p.Regions(p.Spec.Workers)
 	}
-	if warnings := p.warningsIn(regions, onNodes); len(warnings) > 0 {
+	if warnings := p.WarningsIn(regions, onNodes); len(warnings) > 0 {
 		o.Warn(warnings)
 	}
 }

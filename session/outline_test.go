@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
@@ -35,7 +36,7 @@ func blocksOnNodes(t *testing.T, bytes int, setups *int) Options {
 }
 
 // openedPlan returns the plan with which a run would start.
-func openedPlan(t *testing.T, o Options) *Plan {
+func openedPlan(t *testing.T, o Options) *plan.Plan {
 	t.Helper()
 	o.Notify = func(string) {}
 	w := &workspace{Options: o}
@@ -50,7 +51,7 @@ func TestNodesTakeNoSampleOfFewButLargeEntities(t *testing.T) {
 	setups := 0
 	p := openedPlan(t, blocksOnNodes(t, spotcheck.MaxBytes, &setups))
 	note, err := p.SpotCheckOn(t.Context(), 2, &spotcheck.Sample{Build: "other"}, false)
-	if err != nil || !strings.Contains(note, "has no sample") || p.note != note {
+	if err != nil || !strings.Contains(note, "has no sample") || p.Brief().Note != note {
 		t.Errorf("after another program: %q, %v", note, err)
 	}
 	if setups != 1 || !p.Program.IsPartial() || !p.Sample().IsOwn() {
@@ -59,7 +60,7 @@ func TestNodesTakeNoSampleOfFewButLargeEntities(t *testing.T) {
 }
 
 func TestAnOutlineRepeatsASampleThatFits(t *testing.T) {
-	p := openedPlan(t, blocksOnNodes(t, outlineBytes, new(int)))
+	p := openedPlan(t, blocksOnNodes(t, plan.OutlineBytes, new(int)))
 	other := &spotcheck.Sample{Build: "other"}
 	other.Start = spotcheck.Start{End: p.Program.End, At: 1, Digest: 1}
 	if note, err := p.SpotCheckOn(t.Context(), 2, other, false); !usage.Is(err) {
@@ -68,7 +69,7 @@ func TestAnOutlineRepeatsASampleThatFits(t *testing.T) {
 }
 
 func TestAResumeOnNodesAndItsViewSetUpOutlines(t *testing.T) {
-	first := blocksOnNodes(t, outlineBytes, new(int))
+	first := blocksOnNodes(t, plan.OutlineBytes, new(int))
 	openedPlan(t, first)
 	for _, c := range []struct {
 		Options
@@ -90,7 +91,7 @@ func TestAResumeOnNodesAndItsViewSetUpOutlines(t *testing.T) {
 }
 
 func TestAnOutputDirectoryIsRunAgainWithAllStates(t *testing.T) {
-	ctx, o := t.Context(), blocksOnNodes(t, outlineBytes, new(int))
+	ctx, o := t.Context(), blocksOnNodes(t, plan.OutlineBytes, new(int))
 	o.Data, o.Nodes = "", 0
 	if _, err := Start(ctx, o).Wait(ctx); err != nil {
 		t.Fatal(err)

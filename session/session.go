@@ -15,10 +15,11 @@ package session
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/run/live"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -54,9 +55,9 @@ type (
 
 var (
 	// ErrNotStarted ends a run that was stopped while it was being set up.
-	ErrNotStarted = errors.New("interrupted before the run started; nothing was written")
+	ErrNotStarted = plan.ErrNotStarted
 	// ErrEnded is returned when a run is steered after its end.
-	ErrEnded = errors.New("the run has ended")
+	ErrEnded = live.ErrEnded
 )
 
 // StoppedError ends a run that was stopped and can be resumed from its run directory.

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -19,7 +20,7 @@ func TestAShareMustRepeatTheSetupOfItsOutline(t *testing.T) {
 	m := sim.Define(sim.Model{Name: "m", Version: 1}, func(b *sim.Builder, _ *struct{}) error {
 		k := sim.DefineKind[[1024]byte](b, "k", "")
 		sim.OnStart(k, func(*sim.Context, *[1024]byte) {})
-		for range outlineBytes / 1024 {
+		for range plan.OutlineBytes / 1024 {
 			sim.Add(k, sim.Vec{}, [1024]byte{})
 		}
 		sim.Add(k, sim.Vec{}, [1024]byte{last})
@@ -41,12 +42,12 @@ func TestAShareMustRepeatTheSetupOfItsOutline(t *testing.T) {
 }
 
 func TestTheFirstSetupOfAMemberHasItsShare(t *testing.T) {
-	o, dir := blocksOnNodes(t, outlineBytes, new(int)), t.TempDir()
+	o, dir := blocksOnNodes(t, plan.OutlineBytes, new(int)), t.TempDir()
 	parent, err := PackOutline(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := writeRegions(t.Context(), parent.Program, dir, 2); err != nil {
+	if err := parent.inner().WriteRegions(t.Context(), dir, 2); err != nil {
 		t.Fatal(err)
 	}
 	last := sim.EntityID(len(parent.Program.EntityKind))

@@ -26,7 +26,7 @@ func TestRunFromBeforeACorrectionGoesOnAndKeepsItsWarning(t *testing.T) {
 	}
 	next := *p.Sample()
 	for _, next.Build = range []string{next.Build, "rebuilt"} {
-		if note, err := check(next, false); err != nil || !strings.HasPrefix(note, warning) || p.note != note || len(p.Sample().Changes) != 1 {
+		if note, err := check(next, false); err != nil || !strings.HasPrefix(note, warning) || p.Brief().Note != note || len(p.Sample().Changes) != 1 {
 			t.Errorf("a later resume of build %s: got %q (%v), want %q to be kept", next.Build, note, err, warning)
 		}
 	}

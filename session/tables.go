@@ -6,44 +6,10 @@ import (
 	"path/filepath"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
-
-// An Unpacker sets up packed scenarios whose large tables are in a store.
-type Unpacker struct{ Tables scenario.TableStore }
-
-// Unpack sets up a packed scenario.
-func (u Unpacker) Unpack(name string, bundle []byte, models []sim.Model, spec control.Spec) (*Plan, error) {
-	return u.unpack(name, bundle, models, spec, nil)
-}
-
-// UnpackOutline is Unpack for a process that does not run the whole scenario. The program of a
-// large one is partial, and cannot run before Plan.SetUpShare.
-func (u Unpacker) UnpackOutline(name string, bundle []byte, models []sim.Model, spec control.Spec) (*Plan, error) {
-	return u.unpack(name, bundle, models, spec, outline)
-}
-
-// options returns those with which the plan's bundle was loaded.
-func (p *Plan) options(models []sim.Model) scenario.Options {
-	options := overrides(models, p.Spec)
-	options.Tables = p.tables
-	return options
-}
-
-// keepTables copies the plan's large tables into a directory, and reads them there from then on, so
-// that the user's files may change.
-func (p *Plan) keepTables(ctx context.Context, d *saved.Dir) error {
-	err := d.KeepTables(ctx, p.Bundle, p.tables)
-	if ctx.Err() != nil {
-		return ErrNotStarted
-	}
-	p.tables = d.Tables()
-	return usage.Wrap(err)
-}
 
 // tableDir returns the directory in which the nodes find the large tables.
 func (n *nodes) tableDir() (string, error) {
@@ -52,9 +18,6 @@ func (n *nodes) tableDir() (string, error) {
 	}
 	return filepath.Abs((&saved.Dir{Path: n.cluster.Dir()}).TableDir())
 }
-
-// TableStore returns the store of the large tables that the plan's bundle names.
-func (p *Plan) TableStore() scenario.TableStore { return p.tables }
 
 // tableUpload is what a cluster needs beside the bundle of a job.
 type tableUpload struct {

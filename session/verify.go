@@ -23,12 +23,12 @@ func Verify(ctx context.Context, where string, models []sim.Model, notify func(s
 			return nil, err
 		}
 		defer func() { err = cmp.Or(err, d.Close()) }()
-		plan, err := LoadSavedOutline(ctx, d, models)
+		p, err := outlines(models).Load(ctx, d)
 		if err != nil {
 			return nil, err
 		}
-		list, err = d.Verify(ctx, plan.Program)
-		if err == nil && !d.Finished() && plan.Level >= record.Summary {
+		list, err = d.Verify(ctx, p.Program)
+		if err == nil && !d.Finished() && p.Level >= record.Summary {
 			err = d.VerifyOutput()
 		}
 		return list, err

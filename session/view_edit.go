@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/scenarios"
 	"github.com/simnode/simnode/session/internal/edit"
 	"github.com/simnode/simnode/sim"
@@ -104,7 +105,7 @@ func (b editBackend) run() (any, error) {
 	b.v.settingUp.Lock()
 	defer b.v.settingUp.Unlock()
 	o := Options{File: b.file.Path, Models: b.file.Models, View: b.v, Paused: true}
-	p, err := inMemory(PackOutline(b.v.life, o))
+	p, err := inMemory(o.request().Pack(b.v.life, plan.Outline))
 	if err != nil {
 		first, _, _ := strings.Cut(err.Error(), "\n")
 		return nil, errors.New(first)

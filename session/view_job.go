@@ -7,15 +7,15 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/run/live"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -44,11 +44,11 @@ type viewJob struct {
 
 // sourceOf returns the part of a view.Source that every view of a plan needs. If the plan is not
 // packed, replays reload the scenario's file.
-func sourceOf(p *Plan, models []sim.Model) view.Source {
+func sourceOf(p *plan.Plan, models []sim.Model) view.Source {
 	path := p.Path
 	hash := p.Hash
 	bundle := p.Bundle
-	options := p.options(models)
+	options := p.OptionsWith(models)
 	load := func(o scenario.Options) (*scenario.Scenario, error) { return scenario.LoadBundle(bundle, o) }
 	if bundle == nil {
 		load = func(o scenario.Options) (*scenario.Scenario, error) { return scenario.Load(path, o) }
@@ -69,7 +69,7 @@ func sourceOf(p *Plan, models []sim.Model) view.Source {
 	}
 	return view.Source{
 		Setup:   func() (*sim.Program, error) { return setUp(nil) },
-		Outline: func() (*sim.Program, error) { return setUp(outline) },
+		Outline: func() (*sim.Program, error) { return setUp(plan.Outline) },
 	}
 }
 
@@ -84,12 +84,12 @@ func (r *local) show(w *workspace) {
 		j.spec.Checkpoints, source.Checkpoints = w.policy.Job(), w.writer.Origins
 	}
 	if e, ok := r.backend.(*engine); ok {
-		run := engineRun{r, e}
-		source.Run, source.Records = run, run.records
+		live.Show(e.Process, &source)
 	}
 	j.viewer = sync.OnceValue(func() *view.Viewer {
 		if source.Run == nil {
-			source.Run, source.Reached = engineRun{r, idleEngine()}, r.latest().Now
+			source.Run = live.NewProcess(r, node.Speed{})
+			source.Reached = r.latest().Now
 		}
 		return view.New(source)
 	})
@@ -100,8 +100,8 @@ func (r *local) show(w *workspace) {
 // serve answers a call of the view, as soon as the run is set up.
 func (j *viewJob) serve(ctx context.Context, c view.Call) (data []byte, err error) {
 	r := j.run
-	err = r.steer(ctx, func(b backend, ctx context.Context) (err error) {
-		if n, ok := b.(*nodes); ok {
+	err = r.WhileRunning(ctx, func(ctx context.Context) (err error) {
+		if n, ok := r.backend.(*nodes); ok {
 			data, err = n.view(ctx, c)
 		}
 		return err
@@ -129,7 +129,7 @@ func isPausedOrEnded(s *view.State) bool { return s.Phase == view.Paused || s.Ph
 // otherwise not have set the scenario up yet.
 func (e *engine) viewProgress(ctx context.Context, j *viewJob, p Progress) Progress {
 	steers := j.viewer().Steers()
-	st, _ := engineRun{j.run, e}.Status(ctx)
+	st, _ := e.Status(ctx)
 	if steers {
 		s, err := j.viewer().State(ctx)
 		st.Paused = err == nil && isPausedOrEnded(s)
@@ -207,78 +207,4 @@ func (j *viewJob) close() {
 	for _, f := range j.files {
 		_ = f.Close() // it was only read
 	}
-}
-
-// idleEngine returns an engine that is never executed, as the engineRun of a run that has ended
-// elsewhere.
-func idleEngine() *engine {
-	e := new(engine)
-	e.speed.Store(new(node.Speed))
-	return e
-}
-
-// engineRun implements view.Run for the engine. The run is over once its files are written.
-type engineRun struct {
-	run    *local
-	engine *engine
-}
-
-func (r engineRun) change(ctx context.Context, edit func(*node.Speed)) error {
-	err := r.run.steer(ctx, func(_ backend, ctx context.Context) error { return r.engine.change(ctx, edit) })
-	if errors.Is(err, ErrEnded) {
-		return view.ErrGone
-	}
-	return err
-}
-
-func (r engineRun) Hold(ctx context.Context, until sim.Time) error {
-	return r.change(ctx, func(s *node.Speed) { s.Paused, s.Until = true, until })
-}
-
-func (r engineRun) Continue(ctx context.Context) error {
-	return r.change(ctx, func(s *node.Speed) { s.Paused, s.Until = false, 0 })
-}
-
-func (r engineRun) SetPace(ctx context.Context, pace float64) error {
-	return r.change(ctx, func(s *node.Speed) { s.Pace = pace })
-}
-
-func (r engineRun) Status(context.Context) (view.Status, error) {
-	s, speed := view.Status{Over: r.run.ended.Err() != nil}, *r.engine.speed.Load()
-	if s.Over && r.run.err != nil && !errors.As(r.run.err, new(*StoppedError)) {
-		s.Failure = r.run.err.Error()
-	}
-	if s.Over && r.run.summary != nil && !r.run.summary.Interrupted {
-		// Without a digest, replays are not compared.
-		s.Digest, _ = strconv.ParseUint(r.run.summary.Digest, 16, 64)
-	}
-	p, here := r.engine.lens.Progress()
-	if !here {
-		p.Now = r.run.latest().Now
-	} else {
-		r.engine.stopClockIfHeld(p) // do not wait for the next progress report
-	}
-	s.Now = p.Now
-	s.Pace = speed.Pace
-	s.Paused = speed.Paused
-	s.Held = p.Held && p.Speed == speed
-	if here && r.engine.w != nil {
-		s.Waiting = r.engine.w.gate.waiting(r.engine.lens.Arrival())
-	}
-	return s, nil
-}
-
-func (r engineRun) Look(_ context.Context, q node.Question) (*node.Answer, error) {
-	a, err := r.engine.lens.Look(q)
-	if errors.Is(err, node.ErrNotRunning) && r.run.ended.Err() != nil {
-		return nil, view.ErrGone
-	}
-	return a, err
-}
-
-func (r engineRun) records(_ context.Context, q record.Query) (*record.Glance, error) {
-	if r.engine.recorder == nil { // the run failed to open its recorder
-		return nil, view.ErrGone
-	}
-	return r.engine.recorder.Glance(q), nil
 }

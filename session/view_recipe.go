@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -30,9 +31,9 @@ type recipe struct {
 	tables scenario.TableStore
 }
 
-func recipeOf(p *Plan) recipe {
+func recipeOf(p *plan.Plan) recipe {
 	r := recipe{parameters: p.Parameters(), file: p.Name, spec: p.Spec, model: p.Model,
-		bundle: p.Bundle, tables: p.tables}
+		bundle: p.Bundle, tables: p.TableStore()}
 	switch {
 	case len(p.Spec.Participants) > 0:
 		r.fixed = "it has live participants or feeds, which would not take part; " +
@@ -60,7 +61,7 @@ func (r *recipe) override(path, value string) {
 
 // plan sets the run up with a client's overrides, unpaced and without output. It loads from the
 // bundle, so that no value can open a file that the first run did not read.
-func (r recipe) plan(set []string) (*Plan, error) {
+func (r recipe) plan(set []string) (*plan.Plan, error) {
 	for _, s := range set {
 		path, value, ok := strings.Cut(s, "=")
 		i := slices.IndexFunc(r.parameters, func(p scenario.Parameter) bool { return p.Path == path })
@@ -75,17 +76,17 @@ func (r recipe) plan(set []string) (*Plan, error) {
 		r.override(path, value)
 	}
 	r.spec.Nodes, r.spec.Pace = 0, scenario.NoPace
-	return inMemory(Unpacker{r.tables}.UnpackOutline(r.file, r.bundle, []sim.Model{r.model}, r.spec))
+	return inMemory(plan.Unpacker{Tables: r.tables}.UnpackOutline(r.file, r.bundle, []sim.Model{r.model}, r.spec))
 }
 
 // inMemory completes the setup of an outline, for a run without output.
-func inMemory(p *Plan, err error) (*Plan, error) {
+func inMemory(p *plan.Plan, err error) (*plan.Plan, error) {
 	if err == nil {
-		err = cmp.Or(p.Check(), p.checkRoom())
+		err = cmp.Or(p.Check(), p.CheckRoom())
 	}
-	if err == nil && p.Program.IsPartial() {
+	if err == nil {
 		// A setup that was abandoned would go on, and hold memory beyond the view's limit.
-		err = p.setUpAgain(context.Background(), p.Spec, nil)
+		err = p.SetUpWhole(context.Background())
 	}
 	if err != nil {
 		return nil, api.Errorf(api.Invalid, "%v", err)

@@ -10,16 +10,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -118,11 +115,11 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 	} else if err != nil {
 		s.Notify(fmt.Sprintf("%s is shown without its checkpoints, which cannot be read: %v", dir, err))
 	}
-	p, err := LoadSavedOutline(ctx, d, s.Models)
+	p, err := outlines(s.Models).Load(ctx, d)
 	if err != nil {
 		return nil, err
 	}
-	if err := p.checkRoom(); err != nil {
+	if err := p.CheckRoom(); err != nil {
 		return nil, tooLargeToShow(dir, err)
 	}
 	sameDigests, err := s.checkReplay(ctx, d, p)
@@ -219,14 +216,14 @@ func (s *Stored) openOutput(ctx context.Context, dir string, plays bool) (*viewJ
 	if s.File == "" && archive.IsObjectStore(o.File) {
 		return nil, refuse(fmt.Errorf("its scenario %s is not on this machine", o.File))
 	}
-	p, err := packIfItFits(ctx, o, outline)
+	p, err := packIfItFits(ctx, o, plan.Outline)
 	if err != nil {
 		return nil, refuse(err)
 	}
 	if p.Model.Name != stored.Model {
 		return nil, refuse(fmt.Errorf("it is a run of model %s, but %s has model %s", stored.Model, o.File, p.Model.Name))
 	}
-	if err := p.checkRoom(); err != nil {
+	if err := p.CheckRoom(); err != nil {
 		return nil, tooLargeToShow(dir, err)
 	}
 	s.Notify(fmt.Sprintf("running %s again to verify that it is the run in %s", o.File, dir))
@@ -257,11 +254,11 @@ func (s *Stored) openOutput(ctx context.Context, dir string, plays bool) (*viewJ
 }
 
 // packIfItFits is Pack, or Load for inputs that are too large for a bundle.
-func packIfItFits(ctx context.Context, o Options, keep sim.Keep) (*Plan, error) {
-	if p, err := pack(ctx, o, keep); err == nil {
+func packIfItFits(ctx context.Context, o Options, keep sim.Keep) (*plan.Plan, error) {
+	if p, err := o.request().Pack(ctx, keep); err == nil {
 		return p, nil
 	}
-	return LoadKeeping(ctx, o, keep)
+	return o.request().Load(ctx, keep)
 }
 
 // isAsRun reports whether an output, which may be a path of another system, is the run's scenario.
@@ -280,42 +277,4 @@ func possibleEnds(planned sim.Time, stored *summary.Summary) []string {
 	default: // the model may also have stopped the run
 		return []string{reached, ""}
 	}
-}
-
-// rerun runs a plan in memory up to the time that a stored run reached, and returns it as a job if
-// the digests match.
-func (s *Stored) rerun(ctx context.Context, p *Plan, stored *summary.Summary) (_ *viewJob, err error) {
-	e := idleEngine()
-	began := time.Now()
-	planned := p.Program.End
-	if e.recorder, err = record.New(p.Program, record.Options{}); err != nil {
-		return nil, err
-	}
-	made := recipeOf(p)
-	if planned.Seconds() > stored.EndTime {
-		p.Program.End = stored.End
-	}
-	o := node.Options{Sink: e.recorder, Lens: &e.lens, StopWait: stopWait, Sync: lbts.Auto}
-	if s.Progress != nil {
-		o.Progress = func(n node.Progress) {
-			if n.Events > 0 {
-				s.Progress(Progress{Phase: control.Running, Now: n.Now, End: n.End, Events: n.Events, Wall: time.Since(began)})
-			}
-		}
-	}
-	o.Regions, o.Workers = regionsAndWorkers(p.Spec, p.Program)
-	o.ChooseRegions = p.Spec.Regions == 0
-	out, err := node.Run(ctx, p.Program, o)
-	if err = cmp.Or(ctx.Err(), err); err != nil {
-		return nil, err
-	}
-	if digest := fmt.Sprintf("%016x", out.Digest); digest != stored.Digest {
-		return nil, digestError{fmt.Errorf("%s gives other events or states than that run had", p.Name)}
-	}
-	j, source := &viewJob{spec: p.Spec, recipe: made, run: endedRun(Progress{End: planned}, stored, nil)}, sourceOf(p, s.Models)
-	run := engineRun{j.run, e}
-	source.Run, source.Records = run, run.records
-	viewer := view.New(source)
-	j.viewer = func() *view.Viewer { return viewer }
-	return j, nil
 }

@@ -11,13 +11,9 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/sim"
 )
-
-func planWith(events ...sim.WallClockEvent) *Plan {
-	return &Plan{Scenario: &scenario.Scenario{Program: &sim.Program{WallClock: events}}}
-}
 
 func TestWallClockReportsTheLag(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -31,7 +27,8 @@ func TestWallClockReportsTheLag(t *testing.T) {
 			}
 			return p
 		}
-		stop := planWith(sim.WallClockEvent{Every: 10 * time.Second, Call: func(c sim.Clock) { behind <- c.Behind.Round(time.Second) }}).StartWallClock(progress, nil)
+		event := sim.WallClockEvent{Every: 10 * time.Second, Call: func(c sim.Clock) { behind <- c.Behind.Round(time.Second) }}
+		stop := live.StartWallClock([]sim.WallClockEvent{event}, progress, nil)
 		got := []time.Duration{<-behind, <-behind, <-behind, <-behind}
 		stop()
 		if want := []time.Duration{0, 5 * time.Second, 10 * time.Second, 2 * time.Second}; !slices.Equal(got, want) {
@@ -46,12 +43,13 @@ func TestWallClockReportsTheLag(t *testing.T) {
 func TestWallClockEventsThatFailOrHangDisturbNoOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		warnings, beats, release := make(chan string, 10), make(chan bool, 10), make(chan bool)
-		stop := planWith(
-			sim.WallClockEvent{Every: time.Second, Call: func(sim.Clock) { panic("no\x1bline") }},
-			sim.WallClockEvent{Every: time.Second, Call: func(sim.Clock) { runtime.Goexit() }},
-			sim.WallClockEvent{Every: time.Second, Call: func(sim.Clock) { <-release; panic("too late to be told") }},
-			sim.WallClockEvent{Every: time.Second, Call: func(sim.Clock) { beats <- true }},
-		).StartWallClock(func() Progress { return Progress{} }, func(w string) { warnings <- w })
+		events := []sim.WallClockEvent{
+			{Every: time.Second, Call: func(sim.Clock) { panic("no\x1bline") }},
+			{Every: time.Second, Call: func(sim.Clock) { runtime.Goexit() }},
+			{Every: time.Second, Call: func(sim.Clock) { <-release; panic("too late to be told") }},
+			{Every: time.Second, Call: func(sim.Clock) { beats <- true }},
+		}
+		stop := live.StartWallClock(events, func() Progress { return Progress{} }, func(w string) { warnings <- w })
 		for range 5 {
 			<-beats
 		}

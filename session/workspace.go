@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session/supervisor"
@@ -28,7 +29,7 @@ type workspace struct {
 	Options
 	model modelWatch
 	// plan is nil for a run that had already finished.
-	plan   *Plan
+	plan   *plan.Plan
 	policy saved.Policy
 	// out is the output directory as it is shown to the user.
 	out     string
@@ -74,16 +75,10 @@ func (w *workspace) open(ctx context.Context) (err error) {
 	if w.policy, err = w.Options.policy(saved.DefaultPolicy()); err != nil {
 		return err
 	}
-	load := Pack
-	if w.Nodes > 0 {
-		load = PackOutline
-	} else if w.Data == "" && w.View == nil {
-		load = Load
-	}
-	if w.plan, err = load(ctx, w.Options); err != nil {
+	if w.plan, err = w.newPlan(ctx); err != nil {
 		return err
 	}
-	w.plan.repeats = w.repeatedDigest()
+	w.plan.Repeats(w.repeatedDigest())
 	w.out = cmp.Or(w.Out, filepath.Join("out", ScenarioName(w.File)))
 	switch err := w.plan.Check(); {
 	case err != nil:
@@ -98,6 +93,17 @@ func (w *workspace) open(ctx context.Context) (err error) {
 		return w.lockOutput()
 	}
 	return w.createRun(ctx)
+}
+
+// newPlan sets up the scenario file, and packs it only if something will set it up again.
+func (w *workspace) newPlan(ctx context.Context) (*plan.Plan, error) {
+	switch {
+	case w.Nodes > 0:
+		return w.request().Pack(ctx, plan.Outline)
+	case w.Data == "" && w.View == nil:
+		return w.request().Load(ctx, nil)
+	}
+	return w.request().Pack(ctx, nil)
 }
 
 // createRun creates the run directory of a new run.
@@ -139,7 +145,7 @@ func (w *workspace) beginDir(ctx context.Context, s saved.Settings, bundle []byt
 		return err
 	}
 	w.dir.Disk = w.Disk
-	if err := w.plan.keepTables(ctx, w.dir); err != nil {
+	if err := w.plan.KeepTables(ctx, w.dir); err != nil {
 		return err
 	}
 	return w.dir.Begin(s, bundle)
@@ -153,9 +159,9 @@ func (w *workspace) restore(ctx context.Context, where, out string) error {
 			return err
 		}
 		trial := *d
-		plan, err := replan(ctx, &trial, &w.Options)
+		p, err := replan(ctx, &trial, &w.Options)
 		if err == nil {
-			err = w.accept(plan)
+			err = w.accept(p)
 		}
 		if err != nil || out == "" {
 			return err
@@ -264,7 +270,7 @@ func (w *workspace) openWriter(ctx context.Context, needsArchive bool) (err erro
 
 // lockOutput checks that the run can write its output directory, and locks other runs out of it.
 func (w *workspace) lockOutput() (err error) {
-	if err := w.plan.checkOutput(w.out, w.File == ""); err != nil {
+	if err := w.plan.CheckOutput(w.out, w.File == ""); err != nil {
 		return err
 	}
 	// Do not truncate the profile yet: it may belong to a run that has the lock.

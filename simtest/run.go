@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -40,20 +40,19 @@ func Run(t testing.TB, m sim.Model, s Scenario) *Result {
 	loaded, err := scenario.Load(s.File(t, m), scenario.Options{Models: []sim.Model{m}})
 	check(err)
 	p := loaded.Program
-	recorder, err := record.New(p, record.Options{})
+	simulation, err := host.New(p)
 	check(err)
-	out, err := node.Run(t.Context(), p, node.Options{Regions: 1, Sink: recorder})
+	out, err := simulation.Complete(t.Context(), node.Options{})
 	check(err)
-	check(recorder.Finish(out.End))
 
 	r := &Result{Series: map[string]sim.Stats{}, End: out.End, Events: out.Events, Digest: out.Digest, t: t}
 	for i, series := range p.Series {
-		r.Series[series.Name] = recorder.Stats(i)
+		r.Series[series.Name] = simulation.Recorder.Stats(i)
 	}
-	final := out.Final(recorder)
+	final := simulation.Final(out)
 	r.Results, err = p.Results(final)
 	check(err)
-	r.Warnings = slices.Concat(loaded.Warnings, out.Warnings, recorder.Warnings(), final.Warnings())
+	r.Warnings = slices.Concat(loaded.Warnings, simulation.Warnings(out, final))
 	for _, warning := range r.Warnings {
 		t.Log("warning:", warning)
 	}

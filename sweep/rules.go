@@ -15,13 +15,11 @@ import (
 
 // ruleVersion returns the rule version of a successful row.
 func (r Row) ruleVersion() ruleset.Version {
-	switch {
-	case r.Rules != 0:
-		return r.Rules
-	case r.Arithmetic != "": // Release 5e4d374 was the first to name it.
-		return ruleset.RoadNetworks
+	evidence := ruleset.Evidence{Named: r.Rules, Clue: ruleset.Unmarked}
+	if r.Arithmetic != "" {
+		evidence.Clue = ruleset.Marked
 	}
-	return ruleset.Original
+	return ruleset.Decide(evidence)
 }
 
 // Following returns the sweep that continues from a successful stored row: s under the row's rule

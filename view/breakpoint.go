@@ -153,7 +153,7 @@ func newWatcher(r *replay, all []*breakpoint) (w *watcher, err error) {
 	if !slices.ContainsFunc(all, func(b *breakpoint) bool { return b.when != nil && b.when.attribute == nil }) {
 		return w, nil
 	}
-	if w.levels, err = record.Fork(r.prog, r.recorder.Statistics()); err != nil {
+	if w.levels, err = r.CopyStatistics(); err != nil {
 		return nil, err
 	}
 	return w, w.levels.Observe(r.Withheld())

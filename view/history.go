@@ -40,7 +40,7 @@ func (v *Viewer) glance(ctx context.Context, q record.Query) (*record.Glance, er
 	})
 	if r != nil {
 		if now, _ := r.now(); recorder == nil || now > q.Now {
-			recorder, q.Now = r.recorder, now
+			recorder, q.Now = r.Recorder, now
 		}
 	}
 	if recorder == nil {
@@ -284,10 +284,10 @@ func (v *Viewer) pictures(ctx context.Context, d *description) (*Pictures, error
 		if out.End == 0 {
 			return nil
 		}
-		if err := r.recorder.Finish(out.End); err != nil {
+		if err := r.Recorder.Finish(out.End); err != nil {
 			return err
 		}
-		pictures, err := r.prog.Pictures(out.Final(r.recorder))
+		pictures, err := r.prog.Pictures(out.Final(r.Recorder))
 		if err != nil {
 			return errorf(Refused, "the model cannot draw its frames at %v: %v", out.End, err)
 		}

@@ -176,7 +176,7 @@ func (v *Viewer) show(r *replay) {
 	v.locked(func() {
 		if old := v.replay; old != nil {
 			if now, _ := old.Now(); now >= v.furthestAt {
-				v.furthest, v.furthestAt = old.recorder, now
+				v.furthest, v.furthestAt = old.Recorder, now
 			}
 		}
 		v.replay, v.shown = r, true

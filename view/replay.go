@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -25,9 +25,8 @@ const (
 // replay is a run of the program in one region. mu guards it while it is shown.
 type replay struct {
 	mu sync.Mutex
-	*node.Stepper
+	*host.Stepped
 	prog     *sim.Program
-	recorder *record.Recorder
 	listener *sim.Listener
 	// from is the time at which the replay started, and imaged the time at which an image was last
 	// due.
@@ -138,16 +137,12 @@ func (l *library) open(ctx context.Context, origins []Checkpoint, prepare func(*
 	return r, err
 }
 
-func (r *replay) initStepper(ctx context.Context, from *node.Restore, recording []byte) (err error) {
-	if recording == nil {
-		r.recorder, err = record.New(r.prog, record.Options{})
-	} else {
-		r.recorder, err = record.ForkAt(r.prog, recording, from.At)
-	}
+func (r *replay) initStepper(ctx context.Context, from *node.Restore, recording []byte) error {
+	simulation, err := host.Fork(r.prog, from, recording)
 	if err != nil {
 		return err
 	}
-	if r.Stepper, err = node.NewStepper(ctx, r.prog, from, r.recorder); err == nil {
+	if r.Stepped, err = simulation.InSteps(ctx); err == nil {
 		r.Count()
 	}
 	return err
@@ -195,7 +190,7 @@ func (l *library) keep(r *replay) {
 	if err != nil {
 		return // the run's own checkpoints report a state that cannot be encoded
 	}
-	recording := r.recorder.Statistics()
+	recording := r.Recorder.Statistics()
 	m := image{Checkpoint{At: now, Read: func(_ context.Context, restore func(*node.Restore, []byte) error) error {
 		return restore(regions.Restore(), recording)
 	}}, len(recording)}

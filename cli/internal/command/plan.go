@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/cputime"
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/internal/sizing/footprint"
@@ -211,12 +212,13 @@ func (r *sampledRun) options(ctx context.Context) (node.Options, error) {
 	if !o.Trace && o.Tracks == nil && len(p.Series) == 0 {
 		return o, nil
 	}
-	recorder, err := record.New(p, record.Options{})
+	simulation, err := host.New(p)
 	if err != nil {
 		return o, err
 	}
-	recorder.SetWorkers(ctx, 1)
-	o.Sink, o.Reducer = recorder, recorder
+	simulation.Recorder.SetWorkers(ctx, 1)
+	o.Sink = simulation.Sink
+	o.Reducer = simulation.Recorder
 	return o, nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/live/journal"
+	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/record"
@@ -26,10 +27,9 @@ type memory struct {
 	server *server
 	source *scenario.Variant
 	// seed is the one that the scenario was set up with. That of prog differs after a fork.
-	seed     uint64
-	prog     *sim.Program
-	stepper  *node.Stepper
-	recorder *record.Recorder
+	seed    uint64
+	prog    *sim.Program
+	stepper *host.Stepped
 	// sent is the number of the last input.
 	sent uint64
 	// failed is the error that has ended the run.
@@ -54,14 +54,14 @@ type snapshot struct {
 
 // start makes m a run of a program from its beginning.
 func (m *memory) start(p *sim.Program) error {
-	recorder, err := record.New(p, record.Options{Resumable: true})
+	simulation, err := host.Open(p, record.Options{Resumable: true}, nil, nil)
 	if err != nil {
 		return err
 	}
 	// The journal is opened last, or the recorder would keep rows for participants.
 	p.Journal = p.Journal.Open(0)
 	m.seed, m.sent = p.Seed, 0
-	return m.begin(p, recorder, nil)
+	return m.begin(simulation)
 }
 
 // restore makes m continue from a snapshot: exactly or, with a seed, as a fork.
@@ -70,30 +70,30 @@ func (m *memory) restore(from *snapshot, seed *uint64) error {
 	if err != nil {
 		return err
 	}
-	recorder, err := record.Resume(p, record.Options{}, from.recording)
+	simulation, err := host.Open(p, record.Options{}, from.image.Restore(), from.recording)
 	if err != nil {
 		return err
 	}
-	image := from.image.Restore()
-	p.Seed, p.Journal = from.streams, from.journal.Open(image.At)
+	p.Seed = from.streams
+	p.Journal = from.journal.Open(from.image.At)
 	if seed != nil {
-		p.Seed, image = sim.Finish(*seed, 1), from.image.Fork() // as the forks of a sweep
+		simulation.Branch(from.image, *seed)
 	}
 	m.source = from.source
 	m.seed = from.seed
 	m.sent = from.sent
 	m.episode = from.episode.clone()
-	return m.begin(p, recorder, image)
+	return m.begin(simulation)
 }
 
-func (m *memory) begin(p *sim.Program, recorder *record.Recorder, from *node.Restore) error {
-	stepper, err := m.stepper.Renew(m.server.life, p, from, m)
+func (m *memory) begin(simulation *host.Simulation) error {
+	simulation.Sink = m
+	stepper, err := simulation.Replace(m.server.life, m.stepper)
 	if err != nil {
 		return m.fail(err)
 	}
-	m.prog = p
+	m.prog = simulation.Program
 	m.stepper = stepper
-	m.recorder = recorder
 	m.failed = nil
 	m.description = nil
 	return nil
@@ -111,7 +111,7 @@ func (m *memory) snapshot() (*snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	recording, err := m.recorder.Save()
+	recording, err := m.stepper.Recorder.Save()
 	return &snapshot{m.source, m.seed, m.prog.Seed, image, recording, m.prog.Journal.Open(now), m.sent, m.episode.clone()}, err
 }
 
@@ -123,7 +123,7 @@ func (m *memory) fail(err error) error {
 
 // Observe implements sim.Sink.
 func (m *memory) Observe(obs []sim.Observation) error {
-	if err := m.recorder.Observe(obs); err != nil {
+	if err := m.stepper.Recorder.Observe(obs); err != nil {
 		return err
 	}
 	if m.episode != nil {
@@ -263,19 +263,13 @@ func (m *memory) outcome() (*outcome, error) {
 
 // results returns the model's results for a run that ends now. The run can go on.
 func (m *memory) results() ([]byte, []string, error) {
-	recording, err := m.recorder.Save()
-	if err := cmp.Or(m.failed, err); err != nil {
-		return nil, nil, err
+	if m.failed != nil {
+		return nil, nil, m.failed
 	}
-	finished, err := record.Resume(m.prog, record.Options{}, recording)
+	final, err := m.stepper.FinalSoFar()
 	if err != nil {
 		return nil, nil, err
 	}
-	out := m.stepper.Outcome()
-	if err := finished.Finish(out.End); err != nil {
-		return nil, nil, err
-	}
-	final := out.Final(finished)
 	results, _, err := summary.Results(final)
 	return results, append(m.prog.RunWarnings(), final.Warnings()...), err
 }

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -95,22 +95,17 @@ func (c *Case) Try(o node.Options) (*Result, error) {
 // TryProgram is like Try for a program that the test has prepared.
 func (c *Case) TryProgram(p *sim.Program, o node.Options) (*Result, error) {
 	c.t.Helper()
-	recorder, err := record.New(p, record.Options{})
+	simulation, err := host.New(p)
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	o.Sink = recorder
-	o.Reducer = recorder
-	out, err := node.Run(c.t.Context(), p, o)
+	o.Reducer = simulation.Recorder
+	out, err := simulation.Complete(c.t.Context(), o)
 	if err != nil {
 		return nil, err
 	}
-	r := &Result{t: c.t, Digest: uint64(out.Digest)}
-	err = recorder.Finish(out.End)
-	if err == nil {
-		r.Final = out.Final(recorder)
-		r.Results, err = p.Results(r.Final)
-	}
+	r := &Result{t: c.t, Final: simulation.Final(out), Digest: out.Digest}
+	r.Results, err = p.Results(r.Final)
 	return r, err
 }
 

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -34,35 +35,37 @@ type audit struct {
 
 func (a *audit) run() {
 	defer close(a.batches)
-	if a.recorder, a.err = record.New(a.prog, record.Options{}); a.err != nil {
+	simulation, err := host.New(a.prog)
+	if err != nil {
+		a.err = err
 		return
 	}
+	a.recorder = simulation.Recorder
+	simulation.Sink = a
 	var out *node.Outcome
 	switch {
 	case a.Resumed:
-		out, a.err = a.runResuming()
+		out, a.err = a.runResuming(simulation)
 	case a.Repeated:
-		out, a.err = a.runRepeating()
+		out, a.err = a.runRepeating(simulation)
 	default:
-		out, a.err = node.Run(a.ctx, a.prog, node.Options{Regions: a.Regions, Workers: 1, Sink: a, Progress: a.progress})
+		out, a.err = simulation.Complete(a.ctx, node.Options{Regions: a.Regions, Workers: 1, Progress: a.progress})
 	}
 	if a.err = cmp.Or(a.err, a.ctx.Err()); a.err != nil {
 		return
 	}
 	a.result = Result{End: out.End, Events: out.Events, Digest: out.Digest, Warnings: out.Warnings}
-	if a.err = a.recorder.Finish(out.End); a.err == nil {
-		a.result.Results, _, a.err = summary.Results(out.Final(a.recorder))
-	}
+	a.result.Results, _, a.err = summary.Results(simulation.Final(out))
 }
 
 // runResuming takes a checkpoint and resumes from it with a new setup each time the event count has
 // grown by a sixteenth plus the number of entities. This tests short and long runs alike, at a cost
 // that grows with the run. If setup is slow, it waits until the event count doubles.
-func (a *audit) runResuming() (*node.Outcome, error) {
+func (a *audit) runResuming(simulation *host.Simulation) (*node.Outcome, error) {
 	const slowSetup = 100 * time.Millisecond
-	p, entities := a.prog, uint64(len(a.prog.EntityKind))
-	for from, due := (*node.Restore)(nil), entities; ; {
-		s, err := node.NewStepper(a.ctx, p, from, a)
+	entities := uint64(len(a.prog.EntityKind))
+	for due := entities; ; {
+		s, err := simulation.InSteps(a.ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -71,19 +74,18 @@ func (a *audit) runResuming() (*node.Outcome, error) {
 			return nil, err
 		}
 		if now, _ := s.Now(); now >= s.End() {
-			out := s.Outcome()
-			out.Digest, err = s.Digest()
-			return out, err
+			return s.Finish()
 		}
 		image, err := s.Image()
 		if err != nil {
 			return nil, err
 		}
 		var took time.Duration
-		if p, took, err = a.setUpAgain(); err != nil {
+		if simulation.Program, took, err = a.setUpAgain(); err != nil {
 			return nil, err
 		}
-		from, due = image.Restore(), s.Events()+max(entities, s.Events()/16)
+		simulation.From = image.Restore()
+		due = s.Events() + max(entities, s.Events()/16)
 		if took > slowSetup {
 			due = 2 * s.Events()
 		}
@@ -102,28 +104,17 @@ func (a *audit) setUpAgain() (*sim.Program, time.Duration, error) {
 }
 
 // stepPast runs to the end of the instant in which the number of events reaches n.
-func stepPast(ctx context.Context, s *node.Stepper, n uint64) error {
-	if err := stepTo(ctx, s, sim.Never, eventLimit{s, n}); err != nil {
+func stepPast(ctx context.Context, s *host.Stepped, n uint64) error {
+	if err := s.StepTo(ctx, sim.Never, eventLimit{s, n}); err != nil {
 		return err
 	}
 	now, _ := s.Now()
-	return stepTo(ctx, s, now.Add(1), nil)
-}
-
-// stepTo runs until a time, the end, or a stop by the watcher, which may be nil.
-func stepTo(ctx context.Context, s *node.Stepper, t sim.Time, w node.Watcher) error {
-	for now, _ := s.Now(); now < min(t, s.End()); now, _ = s.Now() {
-		stopped, err := s.Run(t, w)
-		if err = cmp.Or(err, ctx.Err()); err != nil || stopped {
-			return err
-		}
-	}
-	return nil
+	return s.StepTo(ctx, now.Add(1), nil)
 }
 
 // eventLimit is a watcher that stops a Stepper after its nth event.
 type eventLimit struct {
-	s *node.Stepper
+	s *host.Stepped
 	n uint64
 }
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/internal/run/host"
 )
 
 // chance lists the usual sources of nondeterminism.
@@ -48,12 +48,12 @@ func (c *comparison) stateFlaw(ctx context.Context, d *Difference) string {
 	if err != nil {
 		return ""
 	}
-	s, err := node.NewStepper(ctx, p, nil, nil)
-	if err != nil || stepTo(ctx, s, d.Time, nil) != nil {
+	s, err := host.Unrecorded(p, nil, nil).InSteps(ctx)
+	if err != nil || s.StepTo(ctx, d.Time, nil) != nil {
 		return ""
 	}
 	flaw := p.StateFlaw(d.Entity, s.Outcome().States)
-	if flaw == "" && stepTo(ctx, s, d.Time.Add(1), nil) == nil {
+	if flaw == "" && s.StepTo(ctx, d.Time.Add(1), nil) == nil {
 		flaw = p.StateFlaw(d.Entity, s.Outcome().States)
 	}
 	return flaw

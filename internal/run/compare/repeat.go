@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -40,16 +41,14 @@ func (c *comparison) compareRepeated(ctx context.Context) (warning string, err e
 }
 
 // runRepeating runs each event, undoes it and runs it again.
-func (a *audit) runRepeating() (*node.Outcome, error) {
-	s, err := node.NewStepper(a.ctx, a.prog, nil, a)
+func (a *audit) runRepeating(simulation *host.Simulation) (*node.Outcome, error) {
+	s, err := simulation.InSteps(a.ctx)
 	if err != nil {
 		return nil, err
 	}
 	s.Repeat()
-	if err := stepTo(a.ctx, s, sim.Never, nil); err != nil {
+	if err := s.StepTo(a.ctx, sim.Never, nil); err != nil {
 		return nil, err
 	}
-	out := s.Outcome()
-	out.Digest, err = s.Digest()
-	return out, err
+	return s.Finish()
 }

@@ -12,7 +12,7 @@ import (
 // compare answers Request.Again, and changes nothing. Inputs are compared by what they mean, so
 // "1 min" repeats 60. A bad one is refused as it was before, and does not end the comparison.
 func (k *Keeper) compare(ctx context.Context, q *participant.Request, r *participant.Reply) error {
-	state := k.run.Gate()
+	state := k.owner.Gate()
 	p := state.Find(q.Participant)
 	held := openInputs(state, p, q.Again)
 	for ; r.Compared < len(q.Inputs) && len(held) > 0; r.Compared++ {

@@ -20,7 +20,7 @@ func (k *Keeper) shown(p gate.Participant) []participant.Federate {
 
 // Federates returns those that the participants have shown.
 func (k *Keeper) Federates() (list []participant.Federate) {
-	for _, p := range k.run.Gate().Participants {
+	for _, p := range k.owner.Gate().Participants {
 		list = append(list, k.shown(p)...)
 	}
 	return list
@@ -33,7 +33,7 @@ func (k *Keeper) Explain(waiting string) string {
 		return waiting
 	}
 	var names []string
-	for _, p := range k.run.Gate().Participants {
+	for _, p := range k.owner.Gate().Participants {
 		if list := k.shown(p); len(list) > 0 && slices.Contains(strings.Fields(strings.ReplaceAll(waiting, ",", " ")), p.Name) {
 			names = append(names, list[0].WaitsFor...)
 		}

@@ -15,21 +15,19 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/live/journal"
+	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
-
-// longestWait is the wall time after which a request is answered although the run has not arrived.
-const longestWait = 3 * time.Second
 
 // maxRead bounds the attributes and the tables of one request.
 const maxRead = 256
 
-// Run is the run behind a gate. Its methods are called concurrently. An error that is meant for the
-// participant is a *participant.Error.
-type Run interface {
+// Owner is what stores a run's journal and checkpoints: a session, or the log of a cluster. Its
+// methods are called concurrently. An error that is meant for the participant is a
+// *participant.Error.
+type Owner interface {
 	// Gate returns the current state, with every change that Commit has accepted.
 	Gate() *gate.State
 	// Commit stores a change, and only then lets it take effect. For a roll-over, it first stores
@@ -39,14 +37,6 @@ type Run interface {
 	Kept() (times []sim.Time, saves bool)
 	// Save takes a checkpoint, and waits until it is kept.
 	Save(ctx context.Context) error
-	// Await waits until the run has reached t or is ending, but no longer than patience, and says
-	// how far it has come. It returns an error if the run has failed or was stopped.
-	Await(ctx context.Context, t sim.Time, patience time.Duration) (node.Arrival, error)
-	Look(ctx context.Context, q node.Question) (*node.Answer, error)
-	// Rows returns the recent rows of a series, which include all before t. The run has reached t.
-	Rows(ctx context.Context, series int, from int64, t sim.Time) (*record.Rows, error)
-	// WatchRows calls the function of that name with the run's recorder.
-	WatchRows(ctx context.Context, series int, from int64) (*record.Rows, error)
 	// Stop ends the run early, for a reason that the user is told.
 	Stop(ctx context.Context, reason string) error
 }
@@ -56,7 +46,8 @@ type Keeper struct {
 	// Limit is the size at which the journal is full. It may be lowered before the first call.
 	Limit int
 
-	run Run
+	run   live.Reader
+	owner Owner
 	// prog only describes the model, and need not be the program that runs.
 	prog     *sim.Program
 	describe func() *participant.Description
@@ -84,14 +75,14 @@ type caller struct {
 }
 
 // New returns the keeper of a run of p.
-func New(run Run, p *sim.Program) *Keeper {
+func New(run live.Reader, owner Owner, p *sim.Program) *Keeper {
 	describe := sync.OnceValue(func() *participant.Description {
 		d := participant.Describe(p)
 		d.Punctual = true
 		return d
 	})
 	return &Keeper{
-		Limit: gate.MaxJournal, run: run, prog: p, describe: describe,
+		Limit: gate.MaxJournal, run: run, owner: owner, prog: p, describe: describe,
 		offered: make(chan struct{}, 1), callers: map[string]*caller{},
 	}
 }
@@ -126,13 +117,13 @@ func (k *Keeper) Exchange(ctx context.Context, q participant.Request) (*particip
 	if err := k.accept(ctx, c, &q, r); err != nil {
 		return nil, err
 	}
-	p := *k.run.Gate().Find(q.Participant)
+	p := *k.owner.Gate().Find(q.Participant)
 	if err := k.await(ctx, &p, &q, r); err != nil {
 		return nil, err
 	}
 	switch {
 	case q.Leave:
-		return r, k.run.Commit(ctx, gate.Change{Participant: p.Name, Gone: "it has left"})
+		return r, k.owner.Commit(ctx, gate.Change{Participant: p.Name, Gone: "it has left"})
 	case q.Lost && p.Gone == "":
 		return r, k.lose(ctx, p, r.Over, "has ended without leaving")
 	}
@@ -140,7 +131,7 @@ func (k *Keeper) Exchange(ctx context.Context, q participant.Request) (*particip
 }
 
 func (k *Keeper) check(q *participant.Request) error {
-	state := k.run.Gate()
+	state := k.owner.Gate()
 	p := state.Find(q.Participant)
 	switch {
 	case state == nil:
@@ -195,7 +186,7 @@ func (k *Keeper) accept(ctx context.Context, c *caller, q *participant.Request, 
 	if len(q.Inputs) > 0 {
 		defer wait.Signal(k.offered)
 	}
-	state := k.run.Gate()
+	state := k.owner.Gate()
 	p := state.Find(q.Participant)
 	refuse := func(sequence uint64, err error) {
 		r.Refused = append(r.Refused, participant.Refusal{Sequence: sequence, Reason: err.Error()})
@@ -250,7 +241,7 @@ func (k *Keeper) accept(ctx context.Context, c *caller, q *participant.Request, 
 	if change.Next == p.Next && change.Bound == p.Bound {
 		return nil
 	}
-	return k.run.Commit(ctx, change)
+	return k.owner.Commit(ctx, change)
 }
 
 // kindsOf returns a function that looks up the kind of each input's receiver. Before it treats a
@@ -267,7 +258,7 @@ func (k *Keeper) kindsOf(ctx context.Context, inputs []sim.Input) (func(sim.Enti
 	ids = slices.Compact(ids)
 	kinds := make(map[sim.EntityID]uint16, len(ids))
 	for caughtUp := false; len(kinds) < len(ids); caughtUp = true {
-		a, err := k.run.Look(ctx, node.Question{Name: ids})
+		a, err := k.run.Read(ctx, node.Question{Name: ids})
 		if err != nil {
 			return nil, err
 		}
@@ -277,8 +268,8 @@ func (k *Keeper) kindsOf(ctx context.Context, inputs []sim.Input) (func(sim.Enti
 		if caughtUp || len(kinds) == len(ids) {
 			break
 		}
-		fence := k.run.Gate().Fence()
-		if at, err := k.run.Await(ctx, fence, longestWait); err != nil {
+		fence := k.owner.Gate().Fence()
+		if at, err := k.run.Await(ctx, fence, live.LongestWait); err != nil {
 			return nil, err
 		} else if at.Now < fence && !at.Ending {
 			return nil, &participant.Error{Text: fmt.Sprintf("the run is at %v, and has to reach %v before it can look up an entity",
@@ -295,7 +286,7 @@ func (k *Keeper) kindsOf(ctx context.Context, inputs []sim.Input) (func(sim.Enti
 func (k *Keeper) await(ctx context.Context, p *gate.Participant, q *participant.Request, r *participant.Reply) error {
 	patience := time.Duration(0)
 	if q.Wait {
-		patience = longestWait
+		patience = live.LongestWait
 	}
 	target := max(p.Bound-sim.Time(q.Lead), 0)
 	if p.Bound >= k.prog.End {
@@ -309,7 +300,7 @@ func (k *Keeper) await(ctx context.Context, p *gate.Participant, q *participant.
 	r.Over = at.Ending || at.Now >= k.prog.End
 	r.Bound = p.Bound
 	r.Next = p.Next
-	for _, holder := range k.run.Gate().Holding(r.Now, r.Over) {
+	for _, holder := range k.owner.Gate().Holding(r.Now, r.Over) {
 		r.Waiting = append(r.Waiting, holder.Name)
 	}
 	if !r.IsWithin(q.Lead) {
@@ -325,7 +316,7 @@ func (k *Keeper) await(ctx context.Context, p *gate.Participant, q *participant.
 	if q.Read == nil {
 		return nil
 	}
-	a, err := k.run.Look(ctx, node.Question{At: r.Now, Read: q.Read})
+	a, err := k.run.Read(ctx, node.Question{At: r.Now, Read: q.Read})
 	if err == nil {
 		r.Read = a.Read
 	}

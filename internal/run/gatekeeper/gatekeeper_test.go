@@ -1,6 +1,7 @@
 package gatekeeper
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
@@ -155,7 +157,7 @@ func TestRunWaitsAtTheFenceOfTheSlowestParticipant(t *testing.T) {
 		k, _ := newKeeper(t, pilot, tower)
 		exchange(t, k, request{Participant: "tower", Until: 2 * second})
 		q := request{Participant: "pilot", Until: 5 * second, Rows: []participant.RowsFrom{{Table: "track", From: 7}}, Read: &node.ReadQuestion{}}
-		for wait, want := range map[bool]time.Duration{false: 0, true: longestWait} {
+		for wait, want := range map[bool]time.Duration{false: 0, true: live.LongestWait} {
 			began := time.Now()
 			q.Wait = wait
 			r := exchange(t, k, q)
@@ -265,29 +267,39 @@ func TestExplainNamesTheFederatesOfThoseWhoHoldTheRun(t *testing.T) {
 	}
 }
 
+// relayedRun is a fakeRun at the far end of a relay, which never steers it.
+type relayedRun struct {
+	*fakeRun
+	unsteered
+}
+
+type unsteered struct{ live.Run }
+
+func (r relayedRun) Admit(ctx context.Context, c gate.Change) error { return r.Commit(ctx, c) }
+
 func TestCallsReachTheRunThroughJSON(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, run := newKeeper(t, pilot)
-		call := func(sent Call) Answer {
-			var c Call
+		call := func(sent live.Call) live.Answer {
+			var c live.Call
 			text, err := json.Marshal(sent)
 			err = errors.Join(err, json.Unmarshal(text, &c))
-			a, failed := c.On(t.Context(), run)
+			a, failed := c.On(t.Context(), relayedRun{fakeRun: run})
 			if err := errors.Join(err, failed); err != nil {
 				t.Fatal(err)
 			}
 			return a
 		}
-		call(Call{Commit: &gate.Change{Participant: "pilot", Bound: second}})
+		call(live.Call{Commit: &gate.Change{Participant: "pilot", Bound: second}})
 		began := time.Now()
-		if a := call(Call{Time: end, Patience: time.Hour}); a.Arrival.Now != second || time.Since(began) != longestWait {
+		if a := call(live.Call{Time: end, Patience: time.Hour}); a.Arrival.Now != second || time.Since(began) != live.LongestWait {
 			t.Errorf("got %+v after %v, want the time 1s after %v",
-				a.Arrival, time.Since(began), longestWait)
+				a.Arrival, time.Since(began), live.LongestWait)
 		}
-		if a := call(Call{Rows: &RowsCall{Series: 1, From: 7}, Time: second}); fmt.Sprint(*a.Rows) != "{7 [1s] [] [1]}" {
+		if a := call(live.Call{Rows: &live.RowsCall{Series: 1, From: 7}, Time: second}); fmt.Sprint(*a.Rows) != "{7 [1s] [] [1]}" {
 			t.Errorf("got rows %v, want {7 [1s] [] [1]}", *a.Rows)
 		}
-		if a := call(Call{Look: &node.Question{Name: []sim.EntityID{2}}}); len(a.Look.Briefs) != 1 || a.Look.Briefs[0].Kind != 1 {
+		if a := call(live.Call{Look: &node.Question{Name: []sim.EntityID{2}}}); len(a.Look.Briefs) != 1 || a.Look.Briefs[0].Kind != 1 {
 			t.Errorf("got look %+v, want one entity of kind 1", a.Look)
 		}
 	})

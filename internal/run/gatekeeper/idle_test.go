@@ -11,19 +11,19 @@ import (
 
 // countedRun counts the looks at its gate.
 type countedRun struct {
-	Run
+	*fakeRun
 	looks atomic.Int64
 }
 
 func (r *countedRun) Gate() *gate.State {
 	r.looks.Add(1)
-	return r.Run.Gate()
+	return r.fakeRun.Gate()
 }
 
 func TestWatchSleepsWithoutInputsAndLimitsOfSilence(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		run := &countedRun{Run: &fakeRun{state: gate.New([]gate.Terms{{Name: "a"}}, 0, nil)}}
-		go New(run, carts(t)).Watch(t.Context(), func(string) {})
+		run := &countedRun{fakeRun: &fakeRun{state: gate.New([]gate.Terms{{Name: "a"}}, 0, nil)}}
+		go New(run, run, carts(t)).Watch(t.Context(), func(string) {})
 		time.Sleep(time.Minute)
 		if n := run.looks.Load(); n > 2 {
 			t.Errorf("the keeper has looked at the gate %d times", n)

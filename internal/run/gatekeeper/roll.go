@@ -28,7 +28,7 @@ func (k *Keeper) checkRoom(s *gate.State, inputs []sim.Input) (reason string, er
 		return "", nil
 	}
 	full := fmt.Sprintf("the journal is full: it holds %d MiB", k.Limit>>20)
-	if _, saves := k.run.Kept(); !saves {
+	if _, saves := k.owner.Kept(); !saves {
 		return full + ", and " + noCheckpoints, nil
 	}
 	if size-s.SizeBefore(s.Fence()) > k.Limit {
@@ -52,12 +52,12 @@ func (k *Keeper) tend(ctx context.Context, notify func(message string)) {
 		told = message
 	}
 	for tick := time.Tick(watchEvery); wait.For(ctx, tick); {
-		s := k.run.Gate()
+		s := k.owner.Gate()
 		if s.Size < k.Limit/4 && !k.full.Load() {
 			wait.For(ctx, k.offered) // only inputs fill the journal
 			continue
 		}
-		if _, saves := k.run.Kept(); !saves {
+		if _, saves := k.owner.Kept(); !saves {
 			if s.Size > k.Limit/4*3 {
 				tell(fmt.Sprintf("the journal will refuse inputs once it holds %d MiB, and is nearly full; %s",
 					k.Limit>>20, noCheckpoints))
@@ -98,7 +98,7 @@ func (k *Keeper) rollIfDue(ctx context.Context, s *gate.State) (sim.Time, error)
 	}
 	t := k.oldestThatFrees(s, (passed+1)/2)
 	if t == 0 {
-		if err := k.run.Save(ctx); err != nil {
+		if err := k.owner.Save(ctx); err != nil {
 			return 0, err
 		}
 		t = k.oldestThatFrees(s, (passed+1)/2)
@@ -107,13 +107,13 @@ func (k *Keeper) rollIfDue(ctx context.Context, s *gate.State) (sim.Time, error)
 		}
 	}
 	defer k.full.Store(false)
-	return t, k.run.Commit(ctx, gate.Change{Forget: t})
+	return t, k.owner.Commit(ctx, gate.Change{Forget: t})
 }
 
 // oldestThatFrees returns the time of the oldest checkpoint at which a roll-over would free at
 // least size bytes, or 0.
 func (k *Keeper) oldestThatFrees(s *gate.State, size int) sim.Time {
-	times, _ := k.run.Kept()
+	times, _ := k.owner.Kept()
 	for _, t := range times {
 		if t > s.Forgotten.Before && s.SizeBefore(t) >= size {
 			return t

@@ -22,7 +22,7 @@ func (fullDisk) Save(context.Context) error { return errors.New("no space left o
 func TestInputsThatWaitForARollOverLearnWhyItFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, run := newKeeper(t, pilot)
-		k := New(fullDisk{run}, carts(t))
+		k := New(run, fullDisk{run}, carts(t))
 		first := inputs{push("cart", 0, 1)}
 		exchange(t, k, request{Participant: "pilot", Sequence: 1, Inputs: first, Until: second})
 		k.Limit = run.Gate().Size

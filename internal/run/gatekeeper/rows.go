@@ -10,14 +10,6 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// WatchRows returns the recent rows of a series as soon as there are any, or none after a few
-// seconds.
-func WatchRows(ctx context.Context, r *record.Recorder, series int, from int64) *record.Rows {
-	ctx, cancel := context.WithTimeout(ctx, longestWait)
-	defer cancel()
-	return r.AwaitRecent(ctx, series, from)
-}
-
 // watchRows answers Request.Watch.
 func (k *Keeper) watchRows(ctx context.Context, q participant.Request) (*participant.Reply, error) {
 	if !reflect.DeepEqual(q, participant.Request{Participant: q.Participant, Watch: q.Watch}) {

@@ -66,7 +66,7 @@ type fakeRun struct {
 
 func newKeeper(t *testing.T, terms ...gate.Terms) (*Keeper, *fakeRun) {
 	run := &fakeRun{state: gate.New(terms, 0, nil), reach: end, kinds: map[sim.EntityID]uint16{1: 0, 2: 1}}
-	return New(run, carts(t)), run
+	return New(run, run, carts(t)), run
 }
 
 func (r *fakeRun) locked(f func()) {
@@ -107,7 +107,7 @@ func (r *fakeRun) Await(_ context.Context, t sim.Time, patience time.Duration) (
 	return at, err
 }
 
-func (r *fakeRun) Look(_ context.Context, q node.Question) (*node.Answer, error) {
+func (r *fakeRun) Read(_ context.Context, q node.Question) (*node.Answer, error) {
 	a := &node.Answer{}
 	r.locked(func() {
 		for _, id := range q.Name {

@@ -18,7 +18,7 @@ const watchEvery = 50 * time.Millisecond
 // notify for each participant that it releases. It also rolls the journal over.
 func (k *Keeper) Watch(ctx context.Context, notify func(message string)) {
 	defer wait.Beside(ctx, func(ctx context.Context) { k.tend(ctx, notify) })()
-	if !limitsSilence(k.run.Gate()) { // the terms of participants never change
+	if !limitsSilence(k.owner.Gate()) { // the terms of participants never change
 		<-ctx.Done()
 		return
 	}
@@ -26,7 +26,7 @@ func (k *Keeper) Watch(ctx context.Context, notify func(message string)) {
 		var holding []gate.Participant
 		at, err := k.run.Await(ctx, 0, 0)
 		if err == nil {
-			holding = k.run.Gate().Holding(at.Now, at.Ending)
+			holding = k.owner.Gate().Holding(at.Now, at.Ending)
 		}
 		for _, p := range k.overdue(holding, time.Now()) {
 			what := fmt.Sprintf("was silent for %v at %v", p.Silence, at.Now)
@@ -72,7 +72,7 @@ func (k *Keeper) overdue(holding []gate.Participant, now time.Time) (list []gate
 // lose releases a participant, or stops the run. A run that is complete is never stopped.
 func (k *Keeper) lose(ctx context.Context, p gate.Participant, complete bool, what string) error {
 	if p.Release || complete {
-		return k.run.Commit(ctx, gate.Change{Participant: p.Name, Gone: "it " + what + ", and was released"})
+		return k.owner.Commit(ctx, gate.Change{Participant: p.Name, Gone: "it " + what + ", and was released"})
 	}
-	return k.run.Stop(ctx, "participant "+p.Name+" "+what)
+	return k.owner.Stop(ctx, "participant "+p.Name+" "+what)
 }

@@ -2,15 +2,16 @@ package spotcheck
 
 import "github.com/simnode/simnode/internal/compat/ruleset"
 
-// RuleVersion returns the rule version that the sample's run follows, or 0 if s is nil.
-func (s *Sample) RuleVersion() ruleset.Version {
+// Evidence returns what the sample tells about the rule version of its run. s may be nil.
+func Evidence(s *Sample) ruleset.Evidence {
 	switch {
 	case s == nil:
-		return 0
-	case s.Rules != 0:
-		return s.Rules
-	case s.Model != "": // Release 5e4d374 was the first to name the model.
-		return ruleset.RoadNetworks
+		return ruleset.Evidence{}
+	case s.Model != "":
+		return ruleset.Evidence{Named: s.Rules, Clue: ruleset.Marked}
 	}
-	return ruleset.Original
+	return ruleset.Evidence{Named: s.Rules, Clue: ruleset.Unmarked}
 }
+
+// RuleVersion returns the rule version that the sample's run follows, or 0 if s is nil.
+func (s *Sample) RuleVersion() ruleset.Version { return ruleset.Decide(Evidence(s)) }

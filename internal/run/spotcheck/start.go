@@ -14,8 +14,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/stuck"
-	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -178,20 +177,22 @@ func await(ctx context.Context, f func() (Start, error)) (Start, error) {
 
 // run is a program in one region, and the sink of its observations.
 type run struct {
-	*node.Stepper
-	program  *sim.Program
-	recorder *record.Recorder
+	*host.Stepped
+	recorder sim.Sink
 	observed *xxhash.Digest
 	// series has the sum of the hashes of each series' observations.
 	series []uint32
 }
 
-func newRun(ctx context.Context, p *sim.Program) (r *run, err error) {
-	r = &run{program: p, observed: xxhash.New()}
-	r.series = make([]uint32, min(len(p.Series), maxSeries))
-	if r.recorder, err = record.New(p, record.Options{}); err == nil {
-		r.Stepper, err = node.NewStepper(ctx, p, nil, r)
+func newRun(ctx context.Context, p *sim.Program) (*run, error) {
+	simulation, err := host.New(p)
+	if err != nil {
+		return nil, err
 	}
+	r := &run{recorder: simulation.Sink, observed: xxhash.New()}
+	r.series = make([]uint32, min(len(p.Series), maxSeries))
+	simulation.Sink = r
+	r.Stepped, err = simulation.InSteps(ctx)
 	return r, err
 }
 
@@ -216,7 +217,7 @@ func (r *run) Observe(obs []sim.Observation) error {
 }
 
 func (r *run) hasEnoughEvents(now sim.Time) bool {
-	return r.Events() >= mostEvents || (r.Events() >= leastEvents && now >= r.program.End/share)
+	return r.Events() >= mostEvents || (r.Events() >= leastEvents && now >= r.Program.End/share)
 }
 
 // advance runs the events before until in batches, and stops early once enough returns true.
@@ -243,20 +244,19 @@ func (r *run) finish(ctx context.Context, until sim.Time, most uint64) (Start, e
 	}
 	s := Start{Series: map[string]uint32{}}
 	s.At, _ = r.Now()
-	s.End = r.program.End
+	s.End = r.Program.End
 	s.Events = r.Events()
 	s.Observations = r.observed.Sum64()
 	for i, hash := range r.series {
-		s.Series[r.program.Series[i].Name] = hash
+		s.Series[r.Program.Series[i].Name] = hash
 	}
-	if s.Digest, err = r.Digest(); err == nil {
-		err = r.recorder.Finish(s.At)
-	}
+	out, err := r.Finish()
 	if err != nil {
 		return Start{}, err
 	}
+	s.Digest = out.Digest
 	// Ignore errors, since a model may have no results this early.
-	results, _, _ := summary.Results(r.Outcome().Final(r.recorder))
+	results, _, _ := summary.Results(out.Final(r.Recorder))
 	s.Results = xxhash.Sum64(results)
 	return s, nil
 }

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 )
 
@@ -15,9 +15,9 @@ func Elapsed(t testing.TB, v *scenario.Variant, seed, regions, workers int) (tim
 	t.Helper()
 	p, err := v.Program(uint64(seed), false)
 	check(t, err)
-	rec, err := record.New(p, record.Options{})
+	simulation, err := host.New(p)
 	check(t, err)
-	out, err := node.Run(t.Context(), p, node.Options{Regions: regions, Workers: workers, Sink: rec})
+	out, err := simulation.Run(t.Context(), node.Options{Regions: regions, Workers: workers})
 	check(t, err)
 	return out.Elapsed, out.Digest
 }

@@ -8,9 +8,9 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stats"
@@ -55,12 +55,11 @@ func run(t testing.TB, v *scenario.Variant, seed, regions int, sync lbts.Sync) (
 	t.Helper()
 	p, err := v.Program(uint64(seed), false)
 	check(t, err)
-	rec, err := record.New(p, record.Options{})
+	simulation, err := host.New(p)
 	check(t, err)
-	out, err := node.Run(t.Context(), p, node.Options{Regions: regions, Workers: 1, Sync: sync, Sink: rec})
+	out, err := simulation.Complete(t.Context(), node.Options{Regions: regions, Workers: 1, Sync: sync})
 	check(t, err)
-	check(t, rec.Finish(out.End))
-	final := out.Final(rec)
+	final := simulation.Final(out)
 	results, err := p.Results(final)
 	check(t, err)
 	return results, final, out.Digest

@@ -1,4 +1,4 @@
-package session
+package live
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/lbts"
@@ -23,21 +24,23 @@ type wallClock struct {
 
 	// mu is held during calls of progress and warn, so that neither is called after the stop.
 	mu       sync.Mutex
-	progress func() Progress
+	progress func() api.Progress
 	warn     func(string)
 	lag      lbts.Lag
 }
 
-// StartWallClock starts the model's wall-clock events. progress must set Phase, Now and Pace. stop
+// StartWallClock starts a model's wall-clock events. progress must set Phase, Now and Pace. stop
 // does not wait for a call into the model that is in progress.
-func (p *Plan) StartWallClock(progress func() Progress, warn func(string)) (stop func()) {
-	if len(p.Program.WallClock) == 0 {
+func StartWallClock(
+	events []sim.WallClockEvent, progress func() api.Progress, warn func(string),
+) (stop func()) {
+	if len(events) == 0 {
 		return func() {}
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	w := &wallClock{ctx: ctx, began: time.Now(), progress: progress, warn: warn}
 	go w.repeat(sim.WallClockEvent{Every: lagEvery, Call: func(sim.Clock) {}})
-	for _, e := range p.Program.WallClock {
+	for _, e := range events {
 		go w.repeat(e)
 	}
 	return func() {

@@ -1,4 +1,4 @@
-package session
+package plan
 
 import (
 	"cmp"
@@ -25,11 +25,11 @@ func (p *Plan) CheckDownload(dir string) error {
 	return p.checkFiles(dir, false, false)
 }
 
-// checkOutput returns a usage error if recording into dir would replace or remove the scenario or
+// CheckOutput returns a usage error if recording into dir would replace or remove the scenario or
 // one of its input files. Those of a stored run are also recognized by their content.
-func (p *Plan) checkOutput(dir string, stored bool) error { return p.checkFiles(dir, stored, true) }
+func (p *Plan) CheckOutput(dir string, stored bool) error { return p.checkFiles(dir, stored, true) }
 
-// checkFiles implements checkOutput. keeps says that a table of inputs that the run replays will
+// checkFiles implements CheckOutput. keeps says that a table of inputs that the run replays will
 // stay in dir.
 func (p *Plan) checkFiles(dir string, stored, keeps bool) error {
 	entries, _ := os.ReadDir(dir) // locking the directory reports errors

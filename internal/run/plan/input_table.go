@@ -1,4 +1,4 @@
-package session
+package plan
 
 import (
 	"bytes"
@@ -111,9 +111,9 @@ func (p *Plan) KeepInputs(dir string) error {
 	return p.finishTable(dir)
 }
 
-// liveTable is the table of inputs while a run on this machine takes them, so that a run that dies
-// can be replayed. A nil liveTable writes nothing.
-type liveTable struct {
+// LiveTable is the table of inputs while a run on this machine takes them, so that a run that dies
+// can be replayed. A nil LiveTable writes nothing.
+type LiveTable struct {
 	path    string
 	program *sim.Program
 	file    *os.File
@@ -124,21 +124,20 @@ type liveTable struct {
 	notify  func(string)
 }
 
-// openLiveTable replaces the table in the output directory by one with the inputs so far.
-func (w *workspace) openLiveTable() (*liveTable, error) {
-	p := w.plan
+// OpenLiveTable replaces the table in the output directory by one with the inputs so far.
+func (p *Plan) OpenLiveTable(dir string, notify func(string)) (*LiveTable, error) {
 	if !p.writesTable() {
 		return nil, nil
 	}
 	// Otherwise the recorder would remove the table as one of the earlier results.
-	if err := saved.RemoveResults(w.out); err != nil {
+	if err := saved.RemoveResults(dir); err != nil {
 		return nil, err
 	}
-	t := &liveTable{path: filepath.Join(w.out, p.tableName()), program: p.Program, notify: w.Notify}
+	t := &LiveTable{path: filepath.Join(dir, p.tableName()), program: p.Program, notify: notify}
 	return t, t.open()
 }
 
-func (t *liveTable) open() error {
+func (t *LiveTable) open() error {
 	table, err := replaceTable(t.path, t.program)
 	if err != nil {
 		return err
@@ -151,19 +150,19 @@ func (t *liveTable) open() error {
 	return err
 }
 
-// restart makes the table lose the inputs that the journal has lost.
-func (t *liveTable) restart() {
+// Restart makes the table lose the inputs that the journal has lost.
+func (t *LiveTable) Restart() {
 	if t == nil {
 		return
 	}
-	t.close()
+	t.Close()
 	if err := t.open(); err != nil {
 		t.notify(fmt.Sprintf("%s will not include the latest inputs until the run ends: %v", t.path, err))
 	}
 }
 
-// add appends inputs. After a failure the run goes on, since it writes the whole table at its end.
-func (t *liveTable) add(inputs []sim.Input) {
+// Add appends inputs. After a failure the run goes on, since it writes the whole table at its end.
+func (t *LiveTable) Add(inputs []sim.Input) {
 	if t == nil || t.file == nil || len(inputs) == 0 {
 		return
 	}
@@ -179,11 +178,12 @@ func (t *liveTable) add(inputs []sim.Input) {
 	t.notify(fmt.Sprintf("%s will not include the latest inputs until the run ends: %v", t.file.Name(), err))
 	// A part of a row might be read as another input. Windows cannot truncate a file through a
 	// handle that only appends.
-	t.close()
+	t.Close()
 	_ = os.Truncate(t.path, t.size)
 }
 
-func (t *liveTable) close() {
+// Close ends the appending.
+func (t *LiveTable) Close() {
 	if t != nil && t.file != nil {
 		_ = t.file.Close() // every write has been checked
 		t.file = nil

@@ -1,4 +1,4 @@
-package session
+package plan
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -28,9 +29,9 @@ func regionsFile(dir string, regions int) string {
 	return filepath.Join(dir, fmt.Sprintf("regions-%d", regions))
 }
 
-// writeRegions writes the regionsFile of a program.
-func writeRegions(ctx context.Context, p *sim.Program, dir string, regions int) error {
-	list, err := node.RegionsOfEntities(ctx, p, regions)
+// WriteRegions writes the regionsFile of the program into a directory.
+func (p *Plan) WriteRegions(ctx context.Context, dir string, regions int) error {
+	list, err := node.RegionsOfEntities(ctx, p.Program, regions)
 	if err != nil {
 		return err
 	}
@@ -39,6 +40,24 @@ func writeRegions(ctx context.Context, p *sim.Program, dir string, regions int) 
 		return err
 	}
 	return os.WriteFile(regionsFile(dir, regions), data, 0o600)
+}
+
+// WriteParsed writes the tables that local nodes need not parse again, and reports whether it has.
+func (p *Plan) WriteParsed(dir string) bool { return p.parsed != nil && p.parsed.Write(dir) == nil }
+
+// Brief returns what local nodes need to know of the plan before they have set it up.
+func (p *Plan) Brief() saved.Brief {
+	brief := saved.Brief{Name: p.Name, Pace: p.Pace, Rules: p.Program.Rules, Note: p.note, Repeats: p.repeats}
+	if len(p.Program.Apart) == 0 { // Otherwise the leader reads the sets from the scenario.
+		brief.MostRegions = p.MostRegions()
+	}
+	return brief
+}
+
+// FreeProgram drops the program of a plan that other processes run.
+func (p *Plan) FreeProgram() {
+	p.table = p.tableName()
+	p.Program = nil
 }
 
 // Member names one member of a job.
@@ -69,7 +88,7 @@ func (u Unpacker) UnpackFor(m Member, bundle []byte, models []sim.Model) (*Plan,
 // which is 0 if unknown.
 func (m Member) likelyShare() (keep sim.Keep, entities int) {
 	if m.Job.Restore != nil {
-		return outline, 0
+		return Outline, 0
 	}
 	if m.RegionsIn != "" {
 		if data, err := os.ReadFile(regionsFile(m.RegionsIn, len(m.Job.Owner))); err == nil {
@@ -78,7 +97,7 @@ func (m Member) likelyShare() (keep sim.Keep, entities int) {
 	}
 	// The members may share a machine, and together take at most an eighth of its free memory.
 	room := footprint.Free() / 8 / uint64(max(len(m.Job.Members), 1))
-	room = min(max(room, outlineBytes), spotcheck.MaxBytes)
+	room = min(max(room, OutlineBytes), spotcheck.MaxBytes)
 	return func(id sim.EntityID, size uintptr) bool { return uint64(id)*uint64(size) <= room }, 0
 }
 

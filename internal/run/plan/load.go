@@ -1,0 +1,120 @@
+package plan
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
+)
+
+// ErrNotStarted ends a run that was stopped while it was being set up.
+var ErrNotStarted = errors.New("interrupted before the run started; nothing was written")
+
+// Request is a scenario file with a user's choices.
+type Request struct {
+	// File may be in an object store, or name a built-in scenario.
+	File   string
+	Models []sim.Model
+	Spec   control.Spec
+}
+
+// Load sets the scenario up with the states that keep names; nil keeps all. A program that lacks
+// any cannot run. Load returns ErrNotStarted as soon as ctx is done.
+func (r Request) Load(ctx context.Context, keep sim.Keep) (*Plan, error) {
+	return interruptibly(ctx, r.File, func() (*Plan, error) {
+		options, err := r.fetch(ctx)
+		if err != nil {
+			return nil, err
+		}
+		options.Keep = keep
+		s, asRun, err := scenario.LoadAsRun(r.File, options)
+		if err != nil {
+			return nil, err
+		}
+		p, err := newPlan(r.File, s, nil, r.Spec)
+		p.asRun, p.keep = asRun, keep
+		p.tables = options.Tables
+		return p, err
+	})
+}
+
+// Pack sets the scenario up like Load, and packs it with its input files, for a run that is saved
+// or sent elsewhere.
+func (r Request) Pack(ctx context.Context, keep sim.Keep) (*Plan, error) {
+	return interruptibly(ctx, r.File, func() (*Plan, error) {
+		options, err := r.fetch(ctx)
+		if err != nil {
+			return nil, err
+		}
+		options.Keep = keep
+		if r.Spec.Nodes > 0 {
+			options.Parsed = new(scenario.ParsedTables)
+		}
+		b, err := scenario.Pack(r.File, options)
+		if err != nil {
+			return nil, err
+		}
+		p, err := newPlan(r.File, b.Scenario, b.Data, r.Spec)
+		p.keep, p.tables = keep, options.Tables
+		p.parsed = options.Parsed
+		return p, err
+	})
+}
+
+// IsSweep reports whether the scenario is a sweep; see scenario.IsSweep. It returns false
+// for a file that cannot be read, and leaves the error to Load.
+func (r Request) IsSweep(ctx context.Context) bool {
+	options, err := r.fetch(ctx)
+	return err == nil && scenario.IsSweep(r.File, options)
+}
+
+// fetch returns the options to load the file with, which include its content if it is in an object
+// store.
+func (r Request) fetch(ctx context.Context) (options scenario.Options, err error) {
+	options = overrides(r.Models, r.Spec)
+	options.Team = TeamFor(ctx, r.Spec)
+	places := tablestore.OfScenario(r.File)
+	options.Tables = places.Open
+	if !archive.IsObjectStore(r.File) {
+		return options, nil
+	}
+	if options.Packed, err = archive.Download(ctx, r.File, scenario.MaxPacked); err != nil {
+		return options, err
+	}
+	return options, places.Fetch(ctx, options.Packed)
+}
+
+func overrides(models []sim.Model, spec control.Spec) scenario.Options {
+	return scenario.Options{Models: models, Set: spec.Set, Seed: spec.Seed, End: spec.End, Pace: spec.Pace,
+		Rules: spec.Rules}
+}
+
+func newPlan(name string, s *scenario.Scenario, bundle []byte, spec control.Spec) (*Plan, error) {
+	s.Record.Level = cmp.Or(spec.Record, s.Record.Level)
+	level, err := record.ParseLevel(s.Record.Level)
+	if level == record.Off && s.Program.Tracks != nil {
+		s.Program.Tracks = nil
+		s.Warnings = append(s.Warnings, "record.tracks: not used, because the recording level is off: use summary or a higher level")
+	}
+	return &Plan{Scenario: s, Name: name, Spec: spec, Level: level, Bundle: bundle}, usage.Wrap(err)
+}
+
+// interruptibly calls setUp, but abandons it when ctx is done, because a model's setup may take
+// arbitrarily long.
+func interruptibly(ctx context.Context, name string, setUp func() (*Plan, error)) (*Plan, error) {
+	var p *Plan
+	err := usage.Errorf("%s: the model's setup exited its goroutine (runtime.Goexit): this is a bug in the model", name)
+	wait.For(ctx, wait.Go(func() { p, err = setUp() }))
+	if ctx.Err() != nil {
+		return nil, ErrNotStarted
+	}
+	return p, err
+}

@@ -1,0 +1,142 @@
+// Package plan sets a run up: a scenario with the user's choices, from a file, a packed scenario, a
+// run directory, a job or the checkpoint of a fork. A Plan says what to run, in which layout, and
+// what to record. It checks that this program may continue a stored run, and writes the results.
+package plan
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"slices"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/live/journal"
+	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
+)
+
+// Plan is a scenario that is set up with a user's choices. It determines what to run and what to
+// record, both in this process and on every node of a cluster.
+//
+// session.Plan has the same fields, so an exported field is a promise to users. A method is not.
+type Plan struct {
+	*scenario.Scenario
+	// Name is the scenario as the user gave it.
+	Name  string
+	Spec  control.Spec
+	Level record.Level
+	// Bundle is the scenario packed with its input files. It is nil after Load.
+	Bundle []byte
+	// tables has the large tables that Bundle names.
+	tables scenario.TableStore
+	// parsed has the tables that local nodes need not parse again. It may be nil.
+	parsed *scenario.ParsedTables
+	// asRun is the scenario as it runs, for the output directory. Only Load sets it, since it can
+	// otherwise be derived from Bundle.
+	asRun *scenario.AsRun
+	// keep is what Program was set up with; nil keeps all states.
+	keep sim.Keep
+	// sample is set by SpotCheck.
+	sample *spotcheck.Sample
+	// note and repeats are summary.Run.Note and Repeats.
+	note, repeats string
+	// keptTable is set if the output directory has kept the table of inputs that the run replays.
+	keptTable bool
+	// table is the name of that table once Program has been freed.
+	table string
+}
+
+// Check returns an error if the scenario cannot run with the settings in Spec.
+func (p *Plan) Check() error {
+	if err := p.Spec.Values().Check(); err != nil {
+		return usage.Errorf("the run's setting %w", err)
+	}
+	regions := p.Spec.Regions
+	if p.Program.IsSequential() {
+		regions = 1
+	}
+	return usage.Wrap(cmp.Or(p.CheckRun(max(regions, 1), max(p.Spec.Workers, 1)), journal.CheckFrom(p.Program.Journal, 0),
+		node.Check(p.Program, node.Options{Regions: regions, Workers: p.Spec.Workers, Pace: p.Pace})))
+}
+
+// WarningsIn returns the scenario's warnings, and one more if the run cannot have the layout or the
+// speculation that was asked for. regions is 0 if their number is not known yet.
+func (p *Plan) WarningsIn(regions int, onNodes bool) []string {
+	var why string
+	switch {
+	case p.Program.IsSequential() && max(p.Spec.Regions, p.Spec.Nodes) > 1:
+		return append(slices.Clip(p.Warnings), "the run uses one region on one node, because it has "+
+			"lookahead 0: to use more, sweep it, or set a lookahead such as 1 ms")
+	case p.Spec.Sync != lbts.Speculative.String():
+		return p.Warnings
+	case p.MostRegions() == 1:
+		why = "the model has lookahead 0 here and runs in one region"
+	case regions == 1:
+		why = "the run has one region: use more --workers or --regions"
+	case onNodes && p.Pace > 0:
+		why = "nodes do not speculate when a pace is set: use --pace none, or one process"
+	default:
+		return p.Warnings
+	}
+	return append(slices.Clip(p.Warnings), "--sync speculative: not used, because "+why)
+}
+
+// HexHash returns the hash of the scenario as stored settings have it.
+func (p *Plan) HexHash() string { return hex.EncodeToString(p.Hash[:]) }
+
+// Saved describes the run for its checkpoints and its archive.
+func (p *Plan) Saved(policy saved.Policy) saved.Run {
+	settings := saved.NewSettings(p.Name, p.Scenario, p.Bundle, p.Spec, policy)
+	return saved.Run{Settings: settings, Bundle: p.Bundle, Seed: p.Program.Seed, End: p.Program.End, Level: p.Level, Sample: p.sample, Tables: p.tables}
+}
+
+// OptionsWith returns the options that load the plan's scenario again, among the given models.
+func (p *Plan) OptionsWith(models []sim.Model) scenario.Options {
+	options := overrides(models, p.Spec)
+	options.Tables = p.tables
+	return options
+}
+
+// TableStore returns the store of the large tables that the plan's bundle names.
+func (p *Plan) TableStore() scenario.TableStore { return p.tables }
+
+// KeepTables copies the plan's large tables into a directory, and reads them there from then on, so
+// that the user's files may change.
+func (p *Plan) KeepTables(ctx context.Context, d *saved.Dir) error {
+	err := d.KeepTables(ctx, p.Bundle, p.tables)
+	if ctx.Err() != nil {
+		return ErrNotStarted
+	}
+	p.tables = d.Tables()
+	return usage.Wrap(err)
+}
+
+// Identity returns what identifies the run of a packed plan among the given models.
+func (p *Plan) Identity(models []sim.Model) scenario.Identity {
+	return scenario.Identity{Bundle: p.Bundle, Options: p.OptionsWith(models), Hash: p.HexHash(),
+		ModelVersion: p.Model.Version, Declarations: p.Declarations}
+}
+
+// Match returns an error unless the plan has the results of a stored run, or else a note for the
+// user; see scenario.Match. It returns ErrNotStarted as soon as ctx is done.
+func (p *Plan) Match(ctx context.Context, run scenario.Identity, models []sim.Model) (string, error) {
+	var note string
+	own := p.Identity(models)
+	_, err := interruptibly(ctx, p.Name, func() (_ *Plan, err error) {
+		note, err = scenario.Match(run, own, scenario.SameResults)
+		return nil, err
+	})
+	if err != nil {
+		return "", err
+	}
+	return note, nil
+}
+
+// Repeats notes that the run should end with a digest, which the summary then confirms.
+func (p *Plan) Repeats(digest string) { p.repeats = digest }

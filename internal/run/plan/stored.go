@@ -1,0 +1,133 @@
+package plan
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// SpecOf returns the settings with which a job is set up: its Spec, with the rule version that it
+// began with. It uses only the replicated state, so that all members get the same version.
+func SpecOf(job *control.Job) control.Spec {
+	spec := job.Spec
+	sample, _ := spotcheck.Decode[spotcheck.Sample](job.Sample) // The spot check reports the error.
+	spec.Rules = ruleset.Decide(ruleset.Evidence{Named: spec.Rules}, spotcheck.Evidence(sample),
+		ruleset.Evidence{Clue: clueWithoutSample(job)})
+	return spec
+}
+
+func clueWithoutSample(job *control.Job) ruleset.Clue {
+	n := len(job.Checkpoints)
+	hasRun := job.Phase.Ended() || (n > 0 && !job.Origin(&job.Checkpoints[n-1]))
+	switch {
+	case hasRun: // Since release 5e4d374, a job logs its sample before its first event.
+		return ruleset.Unmarked
+	case job.From != nil:
+		return ruleset.QueuedResume
+	}
+	return ruleset.NoClue
+}
+
+// Loader sets up the runs of run directories.
+type Loader struct {
+	Models []sim.Model
+	// Keep names the states to keep; nil keeps all.
+	Keep sim.Keep
+	Team parallel.Team
+}
+
+// Load sets up the scenario of a run directory. It fails if this program cannot continue the run;
+// see scenario.Scenario.CheckStored.
+func (l Loader) Load(ctx context.Context, d *saved.Dir) (*Plan, error) {
+	s := &d.Settings
+	p, err := l.Unpack(ctx, d)
+	if err == nil && s.Rules == 0 && p.HexHash() != s.Hash {
+		if earlier := l.unpackByHash(ctx, d); earlier != nil {
+			return earlier, nil
+		}
+	}
+	corrected := slices.IndexFunc(l.Models, func(m sim.Model) bool { return m.Name == s.Model && len(m.Corrections) > 0 })
+	if corrected >= 0 && errors.As(err, new(scenario.Problems)) {
+		return nil, d.Errorf("this program rejects the run's scenario, and model %s has been corrected (%s): resume with the program "+
+			"that started the run, or fix this and start over with run --fresh: %v", s.Model, strings.Join(l.Models[corrected].Corrections, "; "), err)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := p.CheckStored(s.Identity(p.Bundle)); err != nil {
+		return nil, d.Errorf("%v: resume with the program that started it", err)
+	}
+	return p, nil
+}
+
+// unpackByHash finds the rule version of a run without a checkpoint, which only its hash tells. It
+// returns nil if no version gives that hash.
+func (l Loader) unpackByHash(ctx context.Context, d *saved.Dir) (found *Plan) {
+	s := &d.Settings
+	hasHash := func(rules ruleset.Version) bool {
+		s.Rules = rules
+		if p, err := l.Unpack(ctx, d); err == nil && p.HexHash() == s.Hash {
+			found = p
+		}
+		return found != nil
+	}
+	s.Rules = ruleset.Decide(ruleset.Evidence{Clue: ruleset.HashOfDirectory, Fits: hasHash})
+	return found
+}
+
+// Unpack sets up the scenario of a run directory with settings that may have been changed, and so
+// does not compare it with the stored run.
+func (l Loader) Unpack(ctx context.Context, d *saved.Dir) (*Plan, error) {
+	bundle, err := d.Bundle()
+	if err != nil {
+		return nil, err
+	}
+	d.FindRules()
+	name := d.Settings.Name
+	spec := d.Settings.Spec()
+	from := Unpacker{d.Tables()}
+	options := overrides(l.Models, spec)
+	options.Keep, options.Team = l.Keep, l.Team
+	return interruptibly(ctx, name, func() (*Plan, error) {
+		p, err := from.unpackWith(name, bundle, spec, options)
+		if err != nil { // it would blame the user's file for a damaged copy
+			return nil, cmp.Or(d.VerifyTables(bundle), err)
+		}
+		return p, nil
+	})
+}
+
+// LoadOverridden loads a run whose overrides a repeated command has replaced. It goes back to the
+// overrides of before unless the results are the same: one may have moved into the file.
+func (l Loader) LoadOverridden(ctx context.Context, d *saved.Dir, before saved.Settings) (*Plan, error) {
+	s := &d.Settings
+	if s.Seed == before.Seed && s.End == before.End && slices.Equal(s.Set, before.Set) {
+		return l.Load(ctx, d)
+	}
+	bundle, err := d.Bundle()
+	if err != nil {
+		return nil, err
+	}
+	given := s.Identity(bundle)
+	given.Options.Models = l.Models
+	if _, err := scenario.Match(before.Identity(bundle), given, scenario.SameValues); err == nil {
+		return l.Load(ctx, d)
+	}
+	if p, err := l.Unpack(ctx, d); err == nil && p.HexHash() == s.Hash {
+		return p, nil
+	}
+	s.Seed = before.Seed
+	s.End = before.End
+	s.Set = before.Set
+	return l.Load(ctx, d)
+}
