@@ -40,11 +40,14 @@ node/internal/eventqueue node/internal/margins node/internal/placement scenario/
 node scenarios
 internal/geo/playback
 record scenario
+internal/run/host
 record/report k8s view participant internal/run/tablestore
 internal/geo/mapdraw
-summary internal/run/gatekeeper platform internal/rules/platformtest
+summary platform internal/rules/platformtest
 models internal/run/compare internal/run/spotcheck internal/rules/renametest
 api saved
+internal/run/plan internal/run/live
+internal/run/gatekeeper
 replicate k8s/client
 sweep simtest
 session

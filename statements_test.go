@@ -5,7 +5,11 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"maps"
+	"path/filepath"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -29,8 +33,35 @@ func TestNoConditionMixesAndWithOrWithoutBrackets(t *testing.T) {
 
 // eachNodeOfSource reports the faulty nodes of all Go files but tests.
 func eachNodeOfSource(t *testing.T, isFaulty func(ast.Node) bool, complaint string) {
-	positions := token.NewFileSet()
-	checked := 0
+	eachFileOfSource(t, func(_ string, file *ast.File) {
+		for node := range ast.Preorder(file) {
+			if isFaulty(node) {
+				t.Errorf("%s: %s", source.positions.Position(node.Pos()), complaint)
+			}
+		}
+	})
+}
+
+// source holds the parsed Go files but tests, by their paths with slashes. The tests share it.
+var source struct {
+	sync.Mutex
+	positions token.FileSet
+	files     map[string]*ast.File
+}
+
+func eachFileOfSource(t *testing.T, visit func(name string, file *ast.File)) {
+	source.Lock()
+	defer source.Unlock()
+	if source.files == nil {
+		source.files = parseSource(t, &source.positions)
+	}
+	for _, name := range slices.Sorted(maps.Keys(source.files)) {
+		visit(name, source.files[name])
+	}
+}
+
+func parseSource(t *testing.T, positions *token.FileSet) map[string]*ast.File {
+	files := map[string]*ast.File{}
 	for _, name := range filesOfModule(t, ".go") {
 		if strings.HasSuffix(name, "_test.go") || strings.Contains(name, "testdata") {
 			continue
@@ -39,16 +70,12 @@ func eachNodeOfSource(t *testing.T, isFaulty func(ast.Node) bool, complaint stri
 		if err != nil {
 			t.Fatal(err)
 		}
-		checked++
-		for node := range ast.Preorder(file) {
-			if isFaulty(node) {
-				t.Errorf("%s: %s", positions.Position(node.Pos()), complaint)
-			}
-		}
+		files[filepath.ToSlash(name)] = file
 	}
-	if checked < 500 {
-		t.Errorf("checked %d files, want at least 500", checked)
+	if len(files) < 500 {
+		t.Fatalf("found %d files, want at least 500", len(files))
 	}
+	return files
 }
 
 // valuesAssigned returns the number of expressions on the right of an assignment or a declaration.

@@ -247,7 +247,9 @@ func cover(list []pieceHeader, length int64) (chosen []Piece, end int64) {
 	for at := int64(0); at < length; {
 		var best *pieceHeader
 		for i := range list {
-			if p := &list[i]; p.From <= at && at < p.To && (best == nil || p.Epoch > best.Epoch || (p.Epoch == best.Epoch && p.To > best.To)) {
+			p := &list[i]
+			isBetter := best == nil || p.Epoch > best.Epoch || (p.Epoch == best.Epoch && p.To > best.To)
+			if p.From <= at && at < p.To && isBetter {
 				best = p
 			}
 		}

@@ -324,7 +324,9 @@ func (a *Agent) answerFull(whole bool) {
 // wrong stage, and any single grant that would not raise a bound.
 func (a *Agent) grants(m *Grants) {
 	s := a.assignment
-	if (s.stage != Settled && s.stage != Going && s.stage != AtCut) || m.Cut != s.cut.number || !s.cut.done || m.Serial <= s.serial {
+	takesGrants := s.stage == Settled || s.stage == Going || s.stage == AtCut
+	isStale := m.Cut != s.cut.number || m.Serial <= s.serial
+	if !takesGrants || isStale || !s.cut.done {
 		a.counts.OldTerm++
 		return
 	}

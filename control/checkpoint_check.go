@@ -152,7 +152,9 @@ func (j *Job) checkSaved() error {
 		if err := c.check(); err != nil {
 			return err
 		}
-		if (i > 0 && (c.Number <= j.Checkpoints[i-1].Number || c.Epoch < j.Checkpoints[i-1].Epoch)) || c.Number > j.Begun || c.Epoch > j.Epoch || len(c.Chain) == 0 {
+		goesBack := i > 0 && (c.Number <= j.Checkpoints[i-1].Number || c.Epoch < j.Checkpoints[i-1].Epoch)
+		isAheadOfJob := c.Number > j.Begun || c.Epoch > j.Epoch
+		if goesBack || isAheadOfJob || len(c.Chain) == 0 {
 			return fmt.Errorf("checkpoint %d of epoch %d is out of order", c.Number, c.Epoch)
 		}
 	}

@@ -119,7 +119,8 @@ func (r *run) heldForHandover() bool {
 // the meantime.
 func (c *Coordinator) postponeHandover() {
 	h := &c.run.handover
-	h.due, h.notBefore = false, c.clock.now+backOff(c.cfg.RetryAfter, h.failures)
+	h.due = false
+	h.notBefore = c.clock.now + backOff(c.cfg.RetryAfter, h.failures)
 	h.failures++
 }
 

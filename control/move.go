@@ -142,7 +142,10 @@ func movable(j *Job, c *Move) bool {
 	}
 	switch c.To {
 	case Running:
-		return (c.Epoch == 0 && (j.Phase == Paused || j.Phase == Suspended)) || (c.Epoch != 0 && c.Epoch == j.Epoch && j.Phase == Initialising)
+		if c.Epoch == 0 {
+			return j.Phase == Paused || j.Phase == Suspended
+		}
+		return c.Epoch == j.Epoch && j.Phase == Initialising
 	case Paused:
 		return j.Phase == Running
 	case Stopping:

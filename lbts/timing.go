@@ -139,7 +139,8 @@ func (h *histogram) percentile(percent uint64) time.Duration {
 		sum += count
 		if 100*sum >= percent*h.total {
 			dropped := max(bin>>binBits-1, 0)
-			return time.Duration(bin-dropped<<binBits+1)<<dropped - 1
+			kept := bin - (dropped << binBits)
+			return (time.Duration(kept+1) << dropped) - 1
 		}
 	}
 	return 0

@@ -27,7 +27,7 @@ func (p *Part) Result(at sim.Time, yield func(piece []byte, last bool) error) er
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.waitForCapture()
-	if p.running > 0 {
+	if p.slices.running > 0 {
 		return errors.New("internal error: the result of a run that has not ended")
 	}
 	piece, err := p.summary(at)
@@ -65,7 +65,7 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 	piece = appendPartition(appendPartition(piece, p.w.placement.Shown()), p.w.placement.Map)
 	piece = le.AppendUint64(piece, uint64(p.balanced.Moved))
 	piece = le.AppendUint64(piece, uint64(p.balanced.MostMoved))
-	if p.sliceEvents > 0 {
+	if p.slices.fixedBudget > 0 {
 		p.balanced.LongestPause = 0 // without wall time, the same calls produce the same frames
 	}
 	piece = le.AppendUint64(piece, uint64(p.balanced.LongestPause))

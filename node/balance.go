@@ -36,7 +36,7 @@ func (c *scheduler) counters() []loadbalance.Counters {
 	for k, r := range c.own {
 		s := &c.stats[r.id]
 		list[k] = loadbalance.Counters{Busy: s.Busy, Events: s.Events, Entities: s.Entities, Ghosts: max(s.Ghosts, 0)}
-		if c.sliceEvents > 0 { // wall time is not measured in this mode
+		if c.slices.fixedBudget > 0 { // wall time is not measured in this mode
 			list[k].Busy = time.Duration(s.Events) * time.Millisecond
 		}
 	}
@@ -68,7 +68,7 @@ func (c *localRun) newBalancer(p loadbalance.Policy, t sim.Time) *loadbalance.Ba
 func (c *localRun) watchLoad() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.looking > 0 {
+	if c.ready.looking > 0 {
 		return
 	}
 	c.balancer.Observe(c.balancerTime(), c.reached(), c.counters())
@@ -143,9 +143,9 @@ func (p *Part) Counters() []loadbalance.Counters {
 func (p *Part) Samples(t sim.Time) [][]loadbalance.Sample {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.captureBlocked = true
+	p.capture.blocked = true
 	p.waitForCapture()
-	p.captureBlocked = false
+	p.capture.blocked = false
 	defer p.changed()
 	for _, r := range p.own {
 		p.takeInbox(r)

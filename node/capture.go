@@ -10,6 +10,20 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+// captureTurns is how the checkpoint being written takes turns with the workers of a scheduler.
+type captureTurns struct {
+	// active is that checkpoint, if any. It reserves a region for each batch of entities that it saves.
+	active *Capture
+	// wanted marks the regions that the capture is waiting for. Workers skip them.
+	wanted []bool
+	// wants and reserved count the regions that the capture is waiting for and has reserved.
+	wants, reserved int
+	// blocked keeps the capture from reserving regions.
+	blocked bool
+	// mayOutlastRun lets a checkpoint finish after the run has ended.
+	mayOutlastRun bool
+}
+
 // Capture is a checkpoint in progress: the state of the local regions at a cut, written while they
 // continue to run. An entity that is about to change is saved first (copy-on-write). The others are
 // saved in small batches between their region's time slices.
@@ -105,11 +119,11 @@ func (w *world) trackChanges() {
 	}
 }
 
-// capture starts checkpoint n at time t. All events before t must have run, and no region may be
-// running.
-func (c *scheduler) capture(n uint64, t sim.Time) (*Capture, error) {
-	if c.activeCapture != nil {
-		return nil, fmt.Errorf("internal error: checkpoint %d at %v while %d is being written", n, t, c.activeCapture.number)
+// beginCapture starts checkpoint n at time t. All events before t must have run, and no region
+// may be running.
+func (c *scheduler) beginCapture(n uint64, t sim.Time) (*Capture, error) {
+	if c.capture.active != nil {
+		return nil, fmt.Errorf("internal error: checkpoint %d at %v while %d is being written", n, t, c.capture.active.number)
 	}
 	k := &Capture{scheduler: c, number: n, at: t}
 	for i, r := range c.own {
@@ -125,7 +139,7 @@ func (c *scheduler) capture(n uint64, t sim.Time) (*Capture, error) {
 		}
 		k.regions = append(k.regions, s)
 	}
-	c.activeCapture = k
+	c.capture.active = k
 	return k, nil
 }
 
@@ -268,7 +282,7 @@ func (k *Capture) obstacle() error {
 	switch {
 	case k.sinkErr != nil:
 		return k.sinkErr
-	case k.ended, k.scheduler.over && !k.final && !k.scheduler.finishCapture:
+	case k.ended, k.scheduler.over && !k.final && !k.scheduler.capture.mayOutlastRun:
 		return ErrOver
 	}
 	return nil
@@ -407,25 +421,25 @@ func (s *regionCapture) writeRest(put Put) error {
 func (c *scheduler) reserve(i int) (waited time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.wanted[i] = true
-	c.wants++
+	c.capture.wanted[i] = true
+	c.capture.wants++
 	c.rounds.preempted.Store(true)
 	c.grants.giveUpRound()
-	for started := time.Now(); c.busy[i] || c.captureBlocked; waited = time.Since(started) {
+	for started := time.Now(); c.ready.busy[i] || c.capture.blocked; waited = time.Since(started) {
 		c.sleep()
 	}
-	c.wanted[i] = false
-	c.wants--
-	c.busy[i] = true
-	c.reserved++
+	c.capture.wanted[i] = false
+	c.capture.wants--
+	c.ready.busy[i] = true
+	c.capture.reserved++
 	return waited
 }
 
 func (c *scheduler) release(i int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.busy[i] = false
-	c.reserved--
+	c.ready.busy[i] = false
+	c.capture.reserved--
 	c.changed()
 }
 
@@ -447,6 +461,6 @@ func (k *Capture) end(how func(*tracker)) {
 	}
 	k.ended = true
 	c.mu.Lock()
-	c.activeCapture = nil
+	c.capture.active = nil
 	c.mu.Unlock()
 }

@@ -71,7 +71,7 @@ func (c *localRun) changeRegions(ctx context.Context, o *Options) (*localRun, er
 func (c *localRun) inSameRegions(ctx context.Context, o Options, t sim.Time) (*localRun, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.captureBlocked = true // looks must not use these regions under the old lock
+	c.capture.blocked = true // looks must not use these regions under the old lock
 	return newLocalRun(ctx, c.w, o, t)
 }
 
@@ -103,7 +103,7 @@ func (c *localRun) image(t sim.Time) (*Image, error) {
 		c.takeInbox(r)
 		r.track.rolling = rolling{}
 	}
-	k, err := c.capture(1, t)
+	k, err := c.beginCapture(1, t)
 	c.mu.Unlock()
 	if err != nil {
 		return nil, err
@@ -128,8 +128,8 @@ func (c *localRun) free() {
 	c.w.rs = nil
 	c.w.dir = nil
 	c.own = nil
-	c.spare = nil
-	c.spareInbox = nil
+	c.mail.spare = nil
+	c.mail.spareInbox = nil
 	c.rounds.all, c.rounds.byRegion = nil, nil
 	if cost >= collectFrom {
 		runtime.GC()

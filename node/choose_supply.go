@@ -15,7 +15,7 @@ func (c *localRun) readSupply(free func() (float64, bool)) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.starved = choice.IsStarved(c.workers, processors)
+	c.pacing.starved = choice.IsStarved(c.workers, processors)
 	if c.chooser != nil {
 		c.chooser.supply.Note(processors)
 	}

@@ -46,7 +46,7 @@ func RunRestless(ctx context.Context, p *sim.Program, o Options, pick func() int
 	if err != nil {
 		return nil, err
 	}
-	c.finishCapture, c.chooser.pick = true, pick
+	c.capture.mayOutlastRun, c.chooser.pick = true, pick
 	c.chooser.interval = sim.Duration(p.End) / 16
 	return c.runToEnd(ctx, o)
 }
@@ -66,7 +66,7 @@ func RunPatient(ctx context.Context, p *sim.Program, o Options) (*Outcome, error
 	if err != nil {
 		return nil, err
 	}
-	c.finishCapture = true
+	c.capture.mayOutlastRun = true
 	if c.saver != nil {
 		c.w.endErasSoon()
 	}
@@ -197,7 +197,7 @@ func RunCountingTurns(p *sim.Program, o Options) (*Outcome, int, error) {
 		return nil, 0, err
 	}
 	out, err := c.runToEnd(context.Background(), o)
-	return out, c.timeSlices, err
+	return out, c.slices.begun, err
 }
 
 // Kept returns how many records of publications the regions keep for entities of their own.
@@ -215,7 +215,7 @@ func (in Inside) Lookahead(from, to int) sim.Duration {
 
 // OverlookedRegions counts the ready regions that only a look at all regions finds.
 func (p *Part) OverlookedRegions() int {
-	if p.rescan {
+	if p.ready.rescan {
 		return 0
 	}
 	for _, i := range p.dueRegions(nil) {

@@ -70,8 +70,8 @@ func (c *localRun) stopForLedger() (resume func()) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.looking++
-	for c.running > 0 {
+	c.ready.looking++
+	for c.slices.running > 0 {
 		c.sleep()
 	}
 	previous := ledger.Enter(parallel.Merging)
@@ -79,7 +79,7 @@ func (c *localRun) stopForLedger() (resume func()) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		ledger.Enter(previous)
-		c.looking--
+		c.ready.looking--
 		c.changed()
 	}
 }

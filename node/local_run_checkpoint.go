@@ -99,7 +99,7 @@ func (c *localRun) cutForClosing() bool {
 	at := s.closeAt
 	s.closeAt = sim.Never
 	s.wanted = true
-	c.finishCapture = true
+	c.capture.mayOutlastRun = true
 	c.cut(at)
 	return true
 }
@@ -135,7 +135,7 @@ func (c *localRun) startCheckpoint(t sim.Time) {
 	s := c.saver
 	s.wanted = false
 	s.next = lbts.NextMultiple(t, s.Every)
-	k, err := c.capture(s.Number(), t)
+	k, err := c.beginCapture(s.Number(), t)
 	if err != nil {
 		c.check(err)
 		return
@@ -196,14 +196,17 @@ func (c *localRun) finishCheckpoints() error {
 		s.taken, s.lost = nil, true
 		k.Abandon()
 	}
-	if !s.Final || !c.interrupted || c.stopped || c.failure != nil || c.fault != nil || c.solver.Floor() < c.cap || c.cap >= c.w.prog.End || c.cap == 0 {
+	if !s.Final || !c.interrupted || c.stopped || c.failure != nil || c.fault != nil {
+		return nil
+	}
+	if at := c.pacing.cap; at == 0 || at >= c.w.prog.End || c.solver.Floor() < at {
 		return nil
 	}
 	c.mu.Lock() // excludes looks
 	for _, r := range c.w.rs {
 		c.takeInbox(r)
 	}
-	k, err := c.capture(s.Number(), c.cap)
+	k, err := c.beginCapture(s.Number(), c.pacing.cap)
 	c.mu.Unlock()
 	if err != nil {
 		return err

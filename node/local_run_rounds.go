@@ -13,12 +13,12 @@ func (c *localRun) inRounds() bool { return c.speculative && c.failure == nil }
 
 // runRounds implements grantSource. It runs rounds until the cap is reached or it is preempted.
 func (c *localRun) runRounds(worker int) bool {
-	if !c.inRounds() || !c.isQuiet() || c.solver.Floor() >= c.cap {
+	if !c.inRounds() || !c.isQuiet() || c.solver.Floor() >= c.pacing.cap {
 		return false
 	}
 	x := &c.rounds
 	floor := c.solver.Floor()
-	end := c.cap
+	end := c.pacing.cap
 	started := time.Now()
 	c.beginRounds()
 	c.mu.Unlock()

@@ -138,20 +138,20 @@ func (c *scheduler) Look(q Question) (a *Answer, err error) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.looking++
+	c.ready.looking++
 	c.preempt()
 	c.grants.giveUpRound()
 	defer func() {
-		c.looking--
+		c.ready.looking--
 		c.changed()
 		if v := recover(); v != nil {
 			a, err = nil, fmt.Errorf("%w: %v", ErrStyle, v)
 		}
 	}()
-	for c.running+c.reserved > 0 || (c.captureBlocked && !c.over) {
+	for c.slices.running+c.capture.reserved > 0 || (c.capture.blocked && !c.over) {
 		c.sleep()
 	}
-	if c.captureBlocked {
+	if c.capture.blocked {
 		return nil, ErrNotRunning
 	}
 	return c.answer(q), nil
@@ -169,7 +169,7 @@ func (c *scheduler) answer(q Question) *Answer {
 		a.Frame = c.frame(q.Frame, a.At)
 	}
 	if r, slot := c.w.locate(q.Entity); r != nil {
-		a.Entity = inspector{r}.inspect(slot, max(a.At, r.now), c.inbox[r.id])
+		a.Entity = inspector{r}.inspect(slot, max(a.At, r.now), c.mail.inbox[r.id])
 	}
 	for _, id := range q.Name {
 		if r, slot := c.w.locate(id); r != nil {

@@ -181,7 +181,7 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 			f.add(d)
 		})
 		if q.Links {
-			f.Links = append(f.Links, inspector{r}.links(c.inbox[r.id], len(c.own))...)
+			f.Links = append(f.Links, inspector{r}.links(c.mail.inbox[r.id], len(c.own))...)
 		}
 	}
 	if q.Figures {

@@ -67,7 +67,7 @@ func (c *localRun) applySpeed() {
 	if s.Paused {
 		c.pace.Lift(s.Until)
 	}
-	c.spin = s.factor() == 0 && limits.Processors() >= c.workers
+	c.pacing.spin = s.factor() == 0 && limits.Processors() >= c.workers
 	c.noteStanding()
 	c.updateCap()
 	c.notifyFull() // the alarm has to be set
@@ -75,7 +75,8 @@ func (c *localRun) applySpeed() {
 
 // isHeld reports whether a pause has taken effect.
 func (c *localRun) isHeld() bool {
-	return c.speed.Paused && !c.speedPending && !c.hold && c.running == 0 && c.solver.Floor() >= c.pace.Line() && c.pace.Line() < c.w.prog.End
+	isAtRest := !c.speedPending && !c.pacing.hold && c.slices.running == 0
+	return c.speed.Paused && isAtRest && c.solver.Floor() >= c.pace.Line() && c.pace.Line() < c.w.prog.End
 }
 
 // standing returns what the pace needs to know of the run.
@@ -84,7 +85,7 @@ func (c *localRun) standing() lbts.Standing {
 		Floor:  c.solver.Floor(),
 		Cut:    c.goal,
 		Fence:  c.w.fence(),
-		Events: c.handled,
+		Events: c.slices.handled,
 		Paused: c.speed.Paused || c.speedPending,
 		Ending: c.endingAt > 0 || c.reached() >= lbts.ClosingTime(c.w.prog.End),
 	}
@@ -128,7 +129,7 @@ func (c *localRun) takeOverPace(old *localRun, t sim.Time) {
 	c.speed = old.speed
 	c.started = old.started
 	c.timekeeper = old.timekeeper
-	c.handled = old.handled
+	c.slices.handled = old.slices.handled
 	if c.speed.followsClock() && !old.speedPending {
 		c.pace = old.pace
 		c.pace.Lift(t)
@@ -154,9 +155,9 @@ func (c *localRun) updateCap() {
 	if c.speed.followsClock() {
 		c.noteStanding()
 	}
-	c.cap = min(c.goal, c.pace.Line(), c.horizon.Line(), c.w.fence(), c.timedWindow())
-	c.solver.Cap(c.cap)
+	c.pacing.cap = min(c.goal, c.pace.Line(), c.horizon.Line(), c.w.fence(), c.timedWindow())
+	c.solver.Cap(c.pacing.cap)
 	if c.advances.see != nil {
-		c.advances.note(min(c.horizonFloor, c.cap)) // the floor may lie beyond the time of a stop
+		c.advances.note(min(c.horizonFloor, c.pacing.cap)) // the floor may lie beyond the time of a stop
 	}
 }

@@ -19,15 +19,15 @@ type RestoredFrom struct {
 func (p *Part) Checkpoint(n uint64, at sim.Time) (*Capture, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.running > 0 || p.cutting >= 0 {
-		return nil, fmt.Errorf("internal error: checkpoint %d at %v while %d regions run", n, at, p.running)
+	if p.slices.running > 0 || p.cutting >= 0 {
+		return nil, fmt.Errorf("internal error: checkpoint %d at %v while %d regions run", n, at, p.slices.running)
 	}
 	for _, r := range p.own {
-		if p.next[r.id] < at || len(p.inbox[r.id]) > 0 {
+		if p.next[r.id] < at || len(p.mail.inbox[r.id]) > 0 {
 			return nil, fmt.Errorf("internal error: checkpoint %d at %v while region %d is at %v", n, at, r.id, p.next[r.id])
 		}
 	}
-	return p.capture(n, at)
+	return p.beginCapture(n, at)
 }
 
 // Restore reads the checkpoint regions for which this member is the source. Records that belong to

@@ -14,13 +14,13 @@ import (
 func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.captureBlocked = true
-	if p.reserved > 0 {
+	p.capture.blocked = true
+	if p.capture.reserved > 0 {
 		p.waitForCapture()
 	}
-	if p.running > 0 || p.cutting >= 0 {
+	if p.slices.running > 0 || p.cutting >= 0 {
 		return nil, fmt.Errorf("internal error: cut at %v while %d regions run and the cut at %v is in progress",
-			t, p.running, p.cutting)
+			t, p.slices.running, p.cutting)
 	}
 	for _, r := range p.own {
 		if p.next[r.id] < t {
@@ -40,13 +40,13 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 
 // takeInbox applies the batches in r's inbox and empties it.
 func (c *scheduler) takeInbox(r *region) {
-	r.applyBatches(c.inbox[r.id])
+	r.applyBatches(c.mail.inbox[r.id])
 	c.emptyInbox(r)
 }
 
 func (c *scheduler) emptyInbox(r *region) {
-	c.spare = append(c.spare, c.inbox[r.id]...)
-	c.inbox[r.id] = c.inbox[r.id][:0]
+	c.mail.spare = append(c.mail.spare, c.mail.inbox[r.id]...)
+	c.mail.inbox[r.id] = c.mail.inbox[r.id][:0]
 }
 
 // TakeParcel applies another member's parcel for the cut in progress.
@@ -71,7 +71,7 @@ func (p *Part) EndCut() ([]sim.Time, error) {
 	p.forgetPromises()
 	p.setCap(p.cutting)
 	p.cutting = -1
-	p.captureBlocked = false
+	p.capture.blocked = false
 	p.cuts++
 	p.delays.endCut()
 	if !p.remapping.IsZero() {
@@ -95,7 +95,7 @@ func (p *Part) refreshRegions() (list []sim.Time) {
 
 // waitForCapture waits until the capture has no region reserved.
 func (c *scheduler) waitForCapture() {
-	for c.reserved > 0 {
+	for c.capture.reserved > 0 {
 		c.sleep()
 	}
 }

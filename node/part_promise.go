@@ -154,7 +154,7 @@ func (p *Part) promise(r *region) sim.Time { return min(p.next[r.id], p.bound(r.
 
 // promiseDue reports whether a region can promise more than it has, as far as the window reaches.
 func (p *Part) promiseDue() bool {
-	if p.hold || p.failure != nil || len(p.neighbours) == 0 {
+	if p.pacing.hold || p.failure != nil || len(p.neighbours) == 0 {
 		return false
 	}
 	for k, r := range p.own {
@@ -193,7 +193,7 @@ func (p *Part) promised(region int, t sim.Time) { p.setNext(region, max(p.next[r
 // so that the coordinator can wait for its reports.
 func (p *Part) inWindow() bool {
 	end := max(p.window, p.exchanges.end)
-	return end > 0 && !p.hold && p.failure == nil && p.slowest() < end
+	return end > 0 && !p.pacing.hold && p.failure == nil && p.slowest() < end
 }
 
 // reportDue reports whether the coordinator should hear of the changes now.

@@ -54,7 +54,7 @@ func (p *Part) dueRegions(list []int) []int {
 }
 
 // isPatient implements grantSource.
-func (p *Part) isPatient() bool { return p.running > 0 && !p.hasFewRegions() }
+func (p *Part) isPatient() bool { return p.slices.running > 0 && !p.hasFewRegions() }
 
 // SetOnPace implements a part of control.Pacer.
 func (p *Part) SetOnPace(on bool) { p.onPace.Store(on) }
@@ -67,7 +67,7 @@ func (p *Part) eager(r *region) bool {
 	if !p.workersStarted || p.onPace.Load() {
 		return true
 	}
-	if (p.running == 0 && r.queue.Width() > p.w.apart/2) || time.Since(p.granted) >= boundWait {
+	if (p.slices.running == 0 && r.queue.Width() > p.w.apart/2) || time.Since(p.granted) >= boundWait {
 		return true
 	}
 	if p.boundTimer == nil {

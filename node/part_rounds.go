@@ -109,7 +109,7 @@ func (p *Part) runRounds(worker int) bool {
 		p.mu.Lock()
 		e.holdsRegions = true
 		p.stateEdge(x.readEdge())
-		if p.hold || p.over || p.wants+p.looking > 0 || e.end == 0 {
+		if p.pacing.hold || p.over || p.capture.wants+p.ready.looking > 0 || e.end == 0 {
 			p.giveUpRound()
 		}
 	}()
@@ -124,7 +124,7 @@ func (p *Part) runRounds(worker int) bool {
 // started.
 func (p *Part) stateFloor() bool {
 	e := &p.exchanges
-	if e.stage != beforeRound || e.end == 0 || p.hold || p.failure != nil {
+	if e.stage != beforeRound || e.end == 0 || p.pacing.hold || p.failure != nil {
 		return false
 	}
 	floor := min(p.slowest(), e.leastSent)
@@ -151,7 +151,7 @@ func (p *Part) tellMembers(segment byte, t sim.Time) {
 	}
 	if p.unsent || p.reportDue() {
 		p.options.Wake()
-		p.yield = true
+		p.slices.yield = true
 	}
 }
 

@@ -3,8 +3,6 @@ package node
 import (
 	"sync"
 	"time"
-
-	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // preemptAfter is the interval of wall time at which running time slices are preempted, whatever
@@ -29,7 +27,7 @@ func (c *scheduler) preemptWhileBusy() {
 		select {
 		case <-c.finished:
 			return
-		case <-c.sliceBegun:
+		case <-c.slices.resumed:
 			tick.Reset(preemptAfter)
 		case <-tick.C:
 			c.preempt()
@@ -40,26 +38,13 @@ func (c *scheduler) preemptWhileBusy() {
 	}
 }
 
-// letPreemptionRest reports whether no time slice has run since its last call. If so, the next time
-// slice signals sliceBegun.
+// letPreemptionRest reports whether the run has been idle since its last call.
 func (c *scheduler) letPreemptionRest() bool {
 	if !c.mu.TryLock() { // the run is busy, and preemption must not wait for it
 		return false
 	}
 	defer c.mu.Unlock()
-	c.preemptionRests = c.running == 0 && c.timeSlices == c.slicesSeen
-	c.slicesSeen = c.timeSlices
-	return c.preemptionRests
-}
-
-// beginSlice counts a time slice that is about to run. The caller holds mu.
-func (c *scheduler) beginSlice() {
-	c.running++
-	c.timeSlices++
-	if c.preemptionRests {
-		c.preemptionRests = false
-		wait.Signal(c.sliceBegun)
-	}
+	return c.slices.letPreemptionRest()
 }
 
 // preemptUntil preempts time slices until done is closed. Once is not enough even for one time
@@ -83,14 +68,4 @@ func (c *scheduler) preempt() {
 	for _, r := range c.own {
 		r.sliceEnd.Store(0)
 	}
-}
-
-// setHold sets or clears the hold flag. Setting it preempts the running regions.
-func (c *scheduler) setHold(on bool) {
-	c.hold = on
-	if on {
-		c.preempt()
-		c.grants.giveUpRound()
-	}
-	c.changed()
 }

@@ -8,7 +8,7 @@ import (
 
 func TestPreemptionSleepsWhileNoTimeSliceRuns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &scheduler{finished: make(chan struct{}), sliceBegun: make(chan struct{}, 1)}
+		c := &scheduler{finished: make(chan struct{}), slices: newTimeSlices()}
 		defer close(c.finished)
 		go c.preemptWhileBusy()
 		preemptions := func() (n int) {
@@ -26,13 +26,13 @@ func TestPreemptionSleepsWhileNoTimeSliceRuns(t *testing.T) {
 				t.Errorf("an idle run is preempted %d times", n)
 			}
 			c.mu.Lock()
-			c.beginSlice()
+			c.slices.begin()
 			c.mu.Unlock()
 			if n := preemptions(); n != 10 {
 				t.Errorf("a long time slice is preempted %d times, want 10", n)
 			}
 			c.mu.Lock()
-			c.running--
+			c.slices.running--
 			c.mu.Unlock()
 		}
 	})

@@ -14,15 +14,15 @@ import (
 // choose returns the region that a worker should run and its bound, or -1 if there is none. It wakes
 // other workers for the remaining regions that are ready.
 func (c *scheduler) choose(worker int) (int, sim.Time) {
-	if c.hold || c.looking > 0 || c.grants.inRounds() {
+	if c.pacing.hold || c.ready.looking > 0 || c.grants.inRounds() {
 		return -1, 0
 	}
-	c.due = c.grants.dueRegions(c.due[:0])
-	if c.rescan {
-		c.rescan = false
-		c.due = c.appendOwn(c.due[:0])
+	c.ready.due = c.grants.dueRegions(c.ready.due[:0])
+	if c.ready.rescan {
+		c.ready.rescan = false
+		c.ready.due = c.appendOwn(c.ready.due[:0])
 	}
-	for _, i := range c.due {
+	for _, i := range c.ready.due {
 		c.enqueueIfReady(i)
 	}
 	for c.ready.count > 0 {
@@ -48,7 +48,7 @@ func (c *scheduler) appendOwn(list []int) []int {
 // reach returns the time of region i's next event, and the bound of a time slice. next is Never if
 // no bound would let the region run now.
 func (c *scheduler) reach(i int) (next, bound sim.Time) {
-	if c.busy[i] || c.wanted[i] {
+	if c.ready.busy[i] || c.capture.wanted[i] {
 		return sim.Never, 0
 	}
 	next = c.grants.effective(i)
@@ -72,7 +72,7 @@ func (c *scheduler) enqueueIfReady(i int) {
 	if next == sim.Never {
 		return
 	}
-	needed := max(min(c.w.rs[i].queue.Worthwhile(next), c.w.fence(), c.cap), next+1)
+	needed := max(min(c.w.rs[i].queue.Worthwhile(next), c.w.fence(), c.pacing.cap), next+1)
 	if bound < needed {
 		c.grants.await(i, needed)
 		return
@@ -102,6 +102,23 @@ func (c *scheduler) chooseEagerly() (best int, bestBound sim.Time) {
 	}
 	c.crew.wakeFor(candidates - 1)
 	return best, bestBound
+}
+
+// readiness knows which local regions run, and which could.
+type readiness struct {
+	readyQueues
+	// busy marks the regions that run, or that a capture or a round has taken.
+	busy []bool
+	// looking counts the looks that are waiting for all regions to stop.
+	looking int
+	// due is the memory for the regions that choose looks at.
+	due []int
+	// rescan makes choose look at all regions, after a change that the grantSource does not track.
+	rescan bool
+}
+
+func newReadiness(own []*region, regions, workers int) readiness {
+	return readiness{readyQueues: newReadyQueues(own, regions, workers), busy: make([]bool, regions)}
 }
 
 // readyQueues holds the regions that can run, in a queue for each worker. A region always joins

@@ -55,7 +55,7 @@ func (x *rounds) lowerEdge(t sim.Time) {
 }
 
 // isQuiet reports whether nothing uses the regions or waits for them, so that rounds can take them.
-func (c *scheduler) isQuiet() bool { return !c.hold && c.running+c.reserved+c.wants+c.looking == 0 }
+func (c *scheduler) isQuiet() bool { return !c.pacing.hold && !c.isOccupied() }
 
 // beginRounds takes all regions for the calling worker, and calls the other workers to assist.
 func (c *scheduler) beginRounds() {
@@ -64,7 +64,7 @@ func (c *scheduler) beginRounds() {
 		x.byRegion = make([]*speculator, c.w.regions)
 		x.workers = c.workers
 		x.created = time.Now()
-		x.safeEvents, x.timed = cmp.Or(c.sliceEvents, singleRegionBudget), c.sliceEvents == 0
+		x.safeEvents, x.timed = cmp.Or(c.slices.fixedBudget, singleRegionBudget), c.slices.fixedBudget == 0
 		x.allowed = c.w.allowance()
 		for _, r := range c.own {
 			x.byRegion[r.id] = newSpeculator(r, x)
@@ -73,10 +73,10 @@ func (c *scheduler) beginRounds() {
 	}
 	for _, r := range c.own {
 		c.takeInbox(r)
-		c.busy[r.id] = true
+		c.ready.busy[r.id] = true
 		r.queue.FollowEvents(true)
 	}
-	c.beginSlice()
+	c.slices.begin()
 	x.preempted.Store(false)
 	x.wantsHelp.Store(true)
 	c.changed()
@@ -95,10 +95,10 @@ func (c *scheduler) endRounds() {
 		}
 		r.sealer.seal(&r.out)
 		r.progressEvents.Store(r.events)
-		c.busy[r.id] = false
+		c.ready.busy[r.id] = false
 		c.speculation = c.speculation.Plus(s.counts)
 	}
-	c.running--
+	c.slices.running--
 	c.changed()
 }
 

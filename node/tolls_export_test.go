@@ -51,13 +51,13 @@ func (t Tolls) forCut(c *scheduler, migrated int) {
 
 // pauseAll releases the lock, since the virtual clock stands still while anybody waits for a lock.
 func pauseAll(c *scheduler, d time.Duration) {
-	c.looking++
-	c.running++
+	c.ready.looking++
+	c.slices.running++
 	c.mu.Unlock()
 	time.Sleep(d)
 	c.mu.Lock()
-	c.running--
-	c.looking--
+	c.slices.running--
+	c.ready.looking--
 }
 
 func (t Tolls) forBatches(in []*outbox) {

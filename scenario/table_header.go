@@ -353,7 +353,9 @@ func (t *tableReader) checkTitle(row []cell) {
 		list := strings.Fields(h.Text)
 		for i, word := range list {
 			announced := i > 0 && slices.Contains([]string{"in", "unit", "units", "x", "×"}, strings.ToLower(strings.Trim(list[i-1], "([:")))
-			if len(list) == 1 || word[0] == '(' || word[0] == '[' || announced || (isScale(word) && (i == 0 || quantity.Digits(list[i-1]) == 0)) {
+			inBrackets := word[0] == '(' || word[0] == '['
+			isBareScale := isScale(word) && (i == 0 || quantity.Digits(list[i-1]) == 0)
+			if len(list) == 1 || inBrackets || announced || isBareScale {
 				t.checkTitleUnit(h, bareUnit(word))
 			}
 		}

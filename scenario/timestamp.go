@@ -39,7 +39,11 @@ func (c *calendar) parseStamp(text, unit string) (time.Time, bool) {
 		return c.parseDate(fmt.Sprintf("%s-%s-%sT%s:%s:%02s%s", g[1], g[2], g[3], g[4], g[5], g[6], g[7]))
 	}
 	g := unixTime.FindStringSubmatch(text)
-	if g == nil || (unit != "" && (g[1] == "" || (len(g[3]) == 6 && unit != "us") || (len(g[3]) == 9 && unit != "ns"))) {
+	if g == nil {
+		return time.Time{}, false
+	}
+	hasOtherUnit := (len(g[3]) == 6 && unit != "us") || (len(g[3]) == 9 && unit != "ns")
+	if unit != "" && (g[1] == "" || hasOtherUnit) {
 		return time.Time{}, false
 	}
 	nanoseconds, _ := strconv.ParseInt((g[1] + g[2] + g[3] + g[4] + g[5] + "0000000000")[:19], 10, 64)

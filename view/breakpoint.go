@@ -190,7 +190,11 @@ func (w *watcher) After(e *node.Handled) bool {
 		_ = w.levels.Observe(e.Observations) // the replay's own recorder reports any error
 	}
 	for i, b := range w.breakpoints {
-		if b.concerns(e) && (b.when == nil || (!w.held[i] && w.holds(b.when, e, e.Message.Time))) && (b.log == "" || mentions(b.log, w.listener.Log()...)) {
+		if !b.concerns(e) {
+			continue
+		}
+		becomesTrue := b.when == nil || (!w.held[i] && w.holds(b.when, e, e.Message.Time))
+		if becomesTrue && (b.log == "" || mentions(b.log, w.listener.Log()...)) {
 			w.hit, w.event = b.ID, e.Event()
 			return true
 		}

@@ -291,7 +291,9 @@ func (v *Viewer) play(ctx context.Context) error {
 // breakpoint can stop the run, and that no paced replay has yet to catch up with it.
 func (v *Viewer) letRunContinue(ctx context.Context, breakpoints []*breakpoint) (bool, error) {
 	at, st, err := v.where(ctx)
-	if err != nil || st.Over || (at.time < st.Now && st.Pace > 0) || slices.ContainsFunc(breakpoints, func(b *breakpoint) bool { return b.watches() || b.time > at.time }) {
+	mustCatchUp := at.time < st.Now && st.Pace > 0
+	canStop := func(b *breakpoint) bool { return b.watches() || b.time > at.time }
+	if err != nil || st.Over || mustCatchUp || slices.ContainsFunc(breakpoints, canStop) {
 		return false, err
 	}
 	v.locked(func() { v.shown = false })

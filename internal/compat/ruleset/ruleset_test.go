@@ -28,3 +28,27 @@ func TestARunMissesOnlyWhatMakesADifference(t *testing.T) {
 		t.Error("want all corrections in the zero value, until Before removes some")
 	}
 }
+
+func TestDecideTakesTheFirstEvidenceThatTells(t *testing.T) {
+	fits := func(versions ...Version) func(Version) bool {
+		return func(v Version) bool { return slices.Contains(versions, v) }
+	}
+	for name, c := range map[string]struct {
+		evidence []Evidence
+		want     Version
+	}{
+		"nothing is stored":         {[]Evidence{{}, {}}, 0},
+		"a name beats its own clue": {[]Evidence{{Named: TrafficMaps, Clue: Marked}}, TrafficMaps},
+		"a clue beats a later name": {[]Evidence{{}, {Clue: Unmarked}, {Named: Latest}}, Original},
+		"data of release 5e4d374":   {[]Evidence{{Clue: Marked}}, RoadNetworks},
+		"a queued resume":           {[]Evidence{{Clue: QueuedResume}}, RoadNetworks},
+		"a directory's hash":        {[]Evidence{{Clue: HashOfDirectory, Fits: fits(Original, RoadNetworks)}}, Original},
+		"the hash of results":       {[]Evidence{{Clue: HashOfResults, Fits: fits(Original, MapUnits)}}, Original},
+		"the newest equal digest":   {[]Evidence{{Clue: DigestOfOutput, Fits: fits(RouteTies, OSMAreas, Latest)}}, OSMAreas},
+		"no equal digest":           {[]Evidence{{Clue: DigestOfOutput, Fits: fits()}}, 0},
+	} {
+		if got := Decide(c.evidence...); got != c.want {
+			t.Errorf("%s: got version %d, want %d", name, got, c.want)
+		}
+	}
+}

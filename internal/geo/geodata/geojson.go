@@ -116,7 +116,9 @@ func (f *File) checkCRS(member *geojson.CRS) *Problem {
 	}
 	before := f.system
 	f.system = crs.Parse([]byte(name), f.rules)
-	if before.Kind == crs.Unnamed || (before.WGS84 && f.system.WGS84) || (!f.earth && before.Kind == crs.Metres && f.system.Kind == crs.Metres) {
+	bothDegrees := before.WGS84 && f.system.WGS84
+	bothPlanar := !f.earth && before.Kind == crs.Metres && f.system.Kind == crs.Metres
+	if before.Kind == crs.Unnamed || bothDegrees || bothPlanar {
 		return nil
 	}
 	return problemf(0, "use a separate file for each", "the file has features in two coordinate systems, %s and %s",

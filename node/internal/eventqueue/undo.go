@@ -91,6 +91,7 @@ func (q *Queue) unpushOpen(event sim.Ref) {
 	}
 	removed := rest[i]
 	copy(rest[1:], rest[:i])
-	rest[0], q.disordered = removed, true
+	rest[0] = removed
+	q.disordered = true
 	q.next++
 }
