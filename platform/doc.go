@@ -1,6 +1,7 @@
 // Package platform runs scenarios whose platforms are assembled from parts, and is the API with
 // which parts and services are written. docs/guides/platforms.md describes the scenarios, and
-// docs/guides/own-parts.md this API. The built-in parts, in models/platforms, use nothing else.
+// docs/guides/own-parts.md this API. The built-in parts, in the packages under
+// models/platforms/internal, reach the engine only as any other part can.
 //
 // A part is a struct of settings and a function that installs it in a Slot of a template:
 //
@@ -44,5 +45,6 @@
 //
 // The files compile*.go turn a scenario into a World; compile.go lists the steps. The files slot*.go
 // have what a part declares meanwhile, and describe*.go and schema.go make the manual from that. The
-// other files are the run, which does not use the compiler.
+// other files are mostly the run. They share types and helpers with the compiler's files, but no
+// handler may use the compiler itself, which is not safe for concurrent use.
 package platform

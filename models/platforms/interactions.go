@@ -1,10 +1,12 @@
 package platforms
 
 import (
-	"cmp"
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/effects"
+	"github.com/simnode/simnode/models/platforms/internal/sensing"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -26,7 +28,7 @@ type interaction struct {
 func interactionsService() platform.Part {
 	return platform.DefineService(platform.About{
 		Name:    "interactions",
-		Author:  author,
+		Author:  common.Author,
 		Version: 1,
 		Example: "{is: interactions, kinds: [told, affected]}",
 		Summary: "writes the interactions table, which records who detected, lost, sent messages to and affected whom",
@@ -50,11 +52,7 @@ func installInteractions(slot *platform.Slot, set *interactionSettings) {
 		for _, part := range guest.Parts("") {
 			name := w.Text(part.Name())
 			if s, ok := part.Provided().(platform.Sensor); ok {
-				found := s.Detected()
-				if builtIn, ok := s.(*sensor); ok {
-					found = builtIn.found.Signal
-				}
-				found.Overhear(part, func(p *platform.Platform, c *platform.Contact) {
+				sensing.Found(s).Overhear(part, func(p *platform.Platform, c *platform.Contact) {
 					write(p, interaction{detected, p.ID(), c.ID, name, 0, c.Distance, none})
 				})
 				s.Lost().Overhear(part, func(p *platform.Platform, c *platform.Contact) {
@@ -71,14 +69,7 @@ func installInteractions(slot *platform.Slot, set *interactionSettings) {
 			}
 		}
 	})
-	slot.Later(func() {
-		for _, e := range platform.Shared[effects](slot).effectors {
-			name, effect := w.Text(e.slot.Name()), w.Text(e.Effect)
-			e.witness = func(p *platform.Platform, r receipt) {
-				what := cmp.Or(e.reasons[r.Miss], effect)
-				write(p,
-					interaction{affected, p.Context().Source(), p.ID(), name, what, none, r.Amount})
-			}
-		}
+	effects.Witness(slot, func(p *platform.Platform, part, what platform.Text, amount float64) {
+		write(p, interaction{affected, p.Context().Source(), p.ID(), part, what, none, amount})
 	})
 }

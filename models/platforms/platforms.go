@@ -1,5 +1,6 @@
-// Package platforms is the model whose scenarios assemble platforms from parts, and holds the
-// built-in parts and services. They use package platform as any other part would.
+// Package platforms is the model whose scenarios assemble platforms from parts, and lists the
+// built-in parts and services. They are in the packages under internal, one for each family, and
+// use package platform as any other part would.
 package platforms
 
 import (
@@ -7,25 +8,30 @@ import (
 
 	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/models/platforms/internal/basics"
+	"github.com/simnode/simnode/models/platforms/internal/driving"
+	"github.com/simnode/simnode/models/platforms/internal/effects"
+	"github.com/simnode/simnode/models/platforms/internal/movement"
+	"github.com/simnode/simnode/models/platforms/internal/queues"
+	"github.com/simnode/simnode/models/platforms/internal/sensing"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
 
-// author is that of the built-in parts and services.
-const author = "simnode"
-
 // Parts returns the built-in parts and services.
 func Parts() []platform.Part {
 	parts := []platform.Part{
-		moverPart(), driverPart(), drifterPart(), reckonerPart(),
-		orbiterPart(), passesPart(),
-		sensorPart(), trackerPart(), kalmanPart(),
-		radioPart(), jammerPart(), heartbeatPart(), monitorPart(),
-		machinePart(), storePart(), effectorPart(), failurePart(), aggregatePart(),
-		resourcePart(), ticketPart(), dispatcherPart(), responderPart(),
-		bufferPart(), porterPart(), toolPart(),
-		trafficPart(), combatPart(), agentPart(),
-		gridService(), roadsService(), steadyService(), outcomePart(), interactionsService(),
+		movement.MoverPart(), driving.DriverPart(), movement.DrifterPart(), movement.ReckonerPart(),
+		movement.OrbiterPart(), movement.PassesPart(),
+		sensing.SensorPart(), sensing.TrackerPart(), sensing.KalmanPart(),
+		sensing.RadioPart(), sensing.JammerPart(), sensing.HeartbeatPart(), sensing.MonitorPart(),
+		basics.MachinePart(), basics.StorePart(), effects.EffectorPart(), basics.FailurePart(),
+		effects.AggregatePart(),
+		queues.ResourcePart(), queues.TicketPart(), queues.DispatcherPart(), queues.ResponderPart(),
+		queues.BufferPart(), queues.PorterPart(), queues.ToolPart(),
+		movement.TrafficPart(), effects.CombatPart(), basics.AgentPart(),
+		movement.GridService(), driving.RoadsService(), movement.SteadyService(),
+		effects.OutcomesService(), interactionsService(),
 	}
 	for i := range parts {
 		parts[i].AllowSpeculation = true
@@ -76,7 +82,9 @@ func Model(own ...platform.Part) sim.Model {
 	}, slices.Concat(Parts(), own)...)
 }
 
-// whom is the argument of a function or command that is about one platform.
-type whom struct {
-	ID sim.EntityID `param:"platform"`
+// Follower is what a platform.Sensor may provide besides, so that trackers use it rightly.
+type Follower interface {
+	// Follows reports whether a detection, with its motion, stays true until the next one or until
+	// the platform is lost. That of a scan does not.
+	Follows() bool
 }

@@ -83,6 +83,9 @@ func outputWith(t *testing.T, path string, team sim.Team) map[string][]byte {
 	return output
 }
 
+// The members of a team set up the roads and write the results concurrently.
+//
+//simnode:race
 func TestSetupAndResultsDoNotDependOnTheTeam(t *testing.T) {
 	path := writeGridCity(t)
 	want := outputWith(t, path, sim.Team{})

@@ -1,0 +1,188 @@
+package basics
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+type storeSettings struct {
+	Capacity platform.Number `unit:"own" above:"0" read:"steps" doc:"the maximum amount that it can hold, in any unit"`
+	Level    platform.Number `unit:"own" min:"0" optional:"yes" read:"start" doc:"its initial level; full by default"`
+	Drain    platform.Number `unit:"own/s" default:"0" read:"steps" command:"set_drain" doc:"the amount lost per unit of time; a negative value fills it"`
+}
+
+type storeState struct {
+	// Level is that at the time Since.
+	Level, Capacity float64
+	Since           sim.Time
+	// Drain is the store's own, and Load that of other parts.
+	Drain, Load float64
+	Working     bool
+	// Bound is the event at which it is empty or full.
+	Bound sim.Ref
+}
+
+type store struct {
+	slot                    *platform.Slot
+	state                   platform.State[storeState]
+	bound                   sim.Event[sim.None]
+	emptied, full, refilled platform.Signal[sim.None]
+}
+
+func StorePart() platform.Part {
+	return platform.DefinePart(platform.About{
+		Name: "store", Role: platform.StoreRole, Author: common.Author, Version: 1,
+		Summary: "holds fuel, charge or goods, and drains or fills steadily",
+		Doc: "The level stays between 0 and the capacity. If the capacity falls below the level, the excess is lost. The " +
+			"store does not drain while it is not working.",
+		Example: "{is: store, capacity: 1 kWh, drain: 1.2 kW}",
+	}, installStore)
+}
+
+func installStore(slot *platform.Slot, set *storeSettings) {
+	s := &store{slot: slot, state: platform.DefineState[storeState](slot),
+		emptied:  platform.DefineSignal[sim.None](slot, "empty", "it has become empty"),
+		full:     platform.DefineSignal[sim.None](slot, "full", "it has become full"),
+		refilled: platform.DefineSignal[sim.None](slot, "refilled", "an amount has been added, or it has become full")}
+	s.bound = platform.DefineEvent(slot, "bound", sim.Interaction, func(p *platform.Platform, _ sim.None) {
+		s.state.Of(p).Bound = sim.Ref{}
+		s.Add(p, 0)
+	})
+	slot.Provide(s)
+	slot.WarnIfIdle("set consumption or drain on a mover, or \"uses\" on an effector; " +
+		"or add a rule such as \"on: " + slot.Name() + ".empty\"")
+	least, _ := set.Level.Range()
+	if set.Capacity.Given() {
+		if _, most := set.Capacity.Range(); least > most {
+			slot.Setting("level").Errorf("reduce it, or increase the capacity", "the level is more than the capacity")
+		}
+	}
+	slot.OnStart(func(p *platform.Platform) {
+		state := s.state.Of(p)
+		state.Capacity = set.Capacity.Of(p)
+		state.Level, state.Since = state.Capacity, p.Now()
+		if set.Level.Given() {
+			state.Level = min(set.Level.Of(p), state.Capacity)
+		}
+		state.Drain, state.Working = set.Drain.Of(p), slot.Working(p)
+		s.Add(p, 0)
+	})
+	slot.OnSwitch(func(p *platform.Platform, working bool) {
+		s.change(p, func(state *storeState) { state.Working = working })
+	})
+	slot.Follow("capacity", set.Capacity, func(p *platform.Platform) {
+		s.change(p, func(state *storeState) {
+			state.Capacity = set.Capacity.Of(p)
+			state.Level = min(state.Level, state.Capacity)
+		})
+	})
+	slot.Follow("drain", set.Drain, func(p *platform.Platform) {
+		s.change(p, func(state *storeState) { state.Drain = set.Drain.Of(p) })
+	})
+	s.declareNames()
+}
+
+func (s *store) declareNames() {
+	type amount struct {
+		Amount float64 `param:"amount" unit:"own" min:"0"`
+	}
+	type drain struct {
+		Drain float64 `param:"drain" unit:"own/s"`
+	}
+	capacity := func(p *platform.Platform) float64 { return s.state.Of(p).Capacity }
+	platform.Attribute(s.slot, "level", "own", "the amount that it holds", s.Level).Linear(s.rate)
+	platform.Attribute(s.slot, "share", "", "the level as a fraction of the capacity",
+		func(p *platform.Platform) float64 { return s.Level(p) / capacity(p) },
+	).Linear(func(p *platform.Platform) float64 { return s.rate(p) / capacity(p) })
+	platform.Attribute(s.slot, "capacity", "own", "the maximum amount that it can hold", capacity)
+	platform.Attribute(s.slot, "drain", "own/s", "the amount lost per unit of time, including what other parts consume",
+		func(p *platform.Platform) float64 { return 0 - s.rate(p) })
+	platform.Command(s.slot, "add", "adds an amount, up to the capacity",
+		func(p *platform.Platform, a amount) { s.Add(p, a.Amount) })
+	platform.Command(s.slot, "take", "removes an amount, or whatever is left if that is less",
+		func(p *platform.Platform, a amount) { s.Add(p, -a.Amount) })
+	platform.Command(s.slot, "fill", "fills it immediately", func(p *platform.Platform, _ sim.None) { s.Add(p, math.Inf(1)) })
+	platform.Command(s.slot, "set_drain", "changes its own drain", func(p *platform.Platform, a drain) {
+		s.change(p, func(state *storeState) { state.Drain = a.Drain })
+	})
+}
+
+func (s *store) Unit() string                        { return s.slot.Unit() }
+func (s *store) Emptied() platform.Signal[sim.None]  { return s.emptied }
+func (s *store) Refilled() platform.Signal[sim.None] { return s.refilled }
+
+// rate returns the change of the level in a second.
+func (s *store) rate(p *platform.Platform) float64 {
+	state := s.state.Of(p)
+	rate := -(state.Drain + state.Load)
+	if !state.Working || (rate < 0 && state.Level == 0) || (rate > 0 && state.Level == state.Capacity) {
+		return 0
+	}
+	return rate
+}
+
+// until returns when the store will be empty or full.
+func (s *store) until(p *platform.Platform) sim.Time {
+	state, rate := s.state.Of(p), s.rate(p)
+	switch {
+	case rate < 0:
+		return state.Since.Add(max(sim.FromSeconds(state.Level/-rate), 1))
+	case rate > 0:
+		return state.Since.Add(max(sim.FromSeconds((state.Capacity-state.Level)/rate), 1))
+	}
+	return sim.Never
+}
+
+func (s *store) Level(p *platform.Platform) float64 {
+	state, rate := s.state.Of(p), s.rate(p)
+	switch {
+	case rate == 0 || p.Now() == state.Since:
+		return state.Level
+	case p.Now() >= s.until(p): // exactly, whatever the rounding
+		return max(0, math.Copysign(state.Capacity, rate))
+	}
+	return max(0, min(state.Level+fp.Unfused(rate*p.Now().Sub(state.Since).Seconds()), state.Capacity))
+}
+
+func (s *store) Add(p *platform.Platform, amount float64) (added float64) {
+	s.change(p, func(state *storeState) {
+		before := state.Level
+		state.Level = max(0, min(before+amount, state.Capacity))
+		added = state.Level - before
+	})
+	if state := s.state.Of(p); added > 0 && state.Level < state.Capacity {
+		s.refilled.Raise(p, sim.None{})
+	}
+	return added
+}
+
+func (s *store) Load(p *platform.Platform, change float64) {
+	s.change(p, func(state *storeState) { state.Load += change })
+}
+
+// change brings the state up to date, changes it, and waits for the store to be empty or full.
+func (s *store) change(p *platform.Platform, apply func(*storeState)) {
+	state := s.state.Of(p)
+	s.setLevel(p, state.Level, s.Level(p))
+	before := state.Level
+	apply(state)
+	s.setLevel(p, before, state.Level)
+	platform.Reschedule(p, s.bound, &state.Bound, s.until(p))
+}
+
+func (s *store) setLevel(p *platform.Platform, from, to float64) {
+	state := s.state.Of(p)
+	state.Level, state.Since = to, p.Now()
+	switch {
+	case from == to:
+	case to == 0:
+		s.emptied.Raise(p, sim.None{})
+	case to == state.Capacity:
+		s.full.Raise(p, sim.None{})
+		s.refilled.Raise(p, sim.None{})
+	}
+}

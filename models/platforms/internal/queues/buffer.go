@@ -1,0 +1,324 @@
+package queues
+
+import (
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+type bufferSettings struct {
+	Capacity platform.Number       `min:"0" max:"1e9" enum:"unlimited" default:"unlimited" read:"steps" doc:"the number of items that it has room for; with 0, a supplier waits until a consumer takes its item"`
+	Item     *platform.MessageType `optional:"yes" doc:"the message type that describes an item; without it, items are only counted"`
+	Level    platform.Number       `min:"0" default:"0" read:"start" doc:"the number of items at the start, whose fields are all zero; with inf, each get makes a new item, and what is put vanishes"`
+}
+
+// The directions of an errand.
+const (
+	putting = iota
+	getting
+)
+
+// errand is a put or a get.
+type errand struct {
+	By        bufferUser
+	Direction int
+	Patience  sim.Duration
+}
+
+// delivery is a put with its item.
+type delivery struct {
+	Errand errand
+	Item   platform.Message
+}
+
+// bufferUser is a porter of one platform.
+type bufferUser struct {
+	ID sim.EntityID
+	// Porter is the index in stocking.porters.
+	Porter int
+}
+
+// waitingErrand is a put that is blocked, or a get that is starved.
+type waitingErrand struct {
+	Errand errand
+	Item   platform.Message
+	Since  sim.Time
+	Expiry sim.Ref
+}
+
+// rememberedUsers is how many suppliers, and how many consumers, a buffer remembers.
+const rememberedUsers = 16
+
+// mostInitialItems limits the memory that the setting level takes.
+const mostInitialItems = 1_000_000
+
+type bufferState struct {
+	Capacity, Level int
+	// Passed counts the items that consumers have taken.
+	Passed int
+	// Endless is set if the level is infinite. Level then stays 0.
+	Endless bool
+	// Items holds the oldest first. It is empty if items are only counted.
+	Items []platform.Message
+	// Waiting holds the errands of each direction, in order of arrival.
+	Waiting [2][]waitingErrand
+	// Users holds the latest users of each direction, among whom a deadlock is looked for.
+	Users [2][]bufferUser
+}
+
+type buffer struct {
+	*bufferSettings
+	slot     *platform.Slot
+	state    platform.State[bufferState]
+	stocking *stocking
+	roll     *platform.Roll
+	expire   sim.Event[bufferUser]
+	level    lineSeries
+	refused  lineSeries
+	// waiting holds the gauges blocked and starved, by direction.
+	waiting [2]lineSeries
+}
+
+func BufferPart() platform.Part {
+	return platform.DefinePart(platform.About{
+		Name: "buffer", Author: common.Author, Version: 1,
+		Summary: "holds items between a supplier, who waits while it is full, " +
+			"and a consumer, who waits while it is empty",
+		Doc: "Suppliers and consumers each use a porter. Items leave in the order in which they " +
+			"came, and porters are served in the order in which they asked. A buffer that is not " +
+			"working keeps its items, and all porters wait.",
+		Example: "{is: buffer, capacity: 5}",
+	}, installBuffer)
+}
+
+func installBuffer(slot *platform.Slot, set *bufferSettings) {
+	b := &buffer{
+		bufferSettings: set,
+		slot:           slot,
+		state:          platform.DefineState[bufferState](slot),
+		stocking:       stockingOf(slot),
+		roll:           slot.Roll(),
+	}
+	b.stocking.buffers = append(b.stocking.buffers, b)
+	b.expire = platform.DefineEvent(slot, "expire", sim.Statistics,
+		func(p *platform.Platform, by bufferUser) { b.turnAway(p, by, b.stocking.tooLate) })
+	checkWhole(slot, "capacity", set.Capacity)
+	if _, most := set.Level.Range(); most > 0 && set.Item != nil {
+		slot.Sends(set.Item)
+	}
+	b.declareAttributes()
+	slot.Later(b.defineSeries)
+	slot.OnStart(b.start)
+	slot.Follow("capacity", set.Capacity, b.applyCapacity)
+	slot.OnSwitch(func(p *platform.Platform, _ bool) { b.serve(p) })
+	b.declareForks()
+	common.Removal(slot).Listen(slot, b.close)
+	slot.Later(func() {
+		isFor := func(o *porter) bool { return o.For == slot.Name() }
+		if !slices.ContainsFunc(b.stocking.porters, isFor) {
+			help := "give its users a part such as {is: porter, for: " + slot.Name() + "}"
+			slot.Setting("is").Warnf(help, "no porter uses %s", slot)
+		}
+	})
+	slot.OnResults(b.warnOfLookahead)
+	watchForDeadlocks(slot, b.addWaits)
+}
+
+func (b *buffer) declareAttributes() {
+	b.slot.Post("level", "the number of items in it",
+		func(p *platform.Platform) int { return b.state.Of(p).Level })
+	b.slot.Post("blocked", "the number of suppliers that are waiting for room",
+		func(p *platform.Platform) int { return len(b.state.Of(p).Waiting[putting]) })
+	b.slot.Post("starved", "the number of consumers that are waiting for an item",
+		func(p *platform.Platform) int { return len(b.state.Of(p).Waiting[getting]) })
+}
+
+func (b *buffer) defineSeries() {
+	define := func(kind sim.SeriesKind, name, doc string) lineSeries {
+		return defineLineSeries(b.slot, kind, name, "", doc)
+	}
+	b.level = define(sim.GaugeSeries, "level", "the items in the buffer")
+	b.waiting[putting] = define(sim.GaugeSeries, "blocked", "the suppliers that wait for room")
+	b.waiting[getting] = define(sim.GaugeSeries, "starved", "the consumers that wait for an item")
+	b.refused = define(sim.CounterSeries, "refused", "the puts and gets that were given up")
+}
+
+func (b *buffer) start(p *platform.Platform) {
+	b.applyCapacity(p)
+	state := b.state.Of(p)
+	level := b.whole(p, "level", b.Level)
+	if level == math.MaxInt {
+		state.Endless = true
+		return
+	}
+	if most := min(state.Capacity, mostInitialItems); level > most {
+		p.Fail("%s: %s starts with %d items, but can start with at most %d: lower its level, or "+
+			"write inf for an endless supply", b.slot.Setting("level").Where(), b.slot, level, most)
+	}
+	state.Level = level
+	if b.Item != nil {
+		state.Items = slices.Repeat([]platform.Message{b.Item.New(p)}, state.Level)
+	}
+	b.level.change(p, state.Level)
+}
+
+// whole computes a setting that is a number of items. It returns math.MaxInt for no limit.
+func (b *buffer) whole(p *platform.Platform, setting string, n platform.Number) int {
+	x := n.Of(p)
+	if n.Word() != "" || x >= math.MaxInt {
+		return math.MaxInt
+	}
+	if x != math.Trunc(x) {
+		p.Fail("%s: the %s of %s is %g, which is not a whole number: use round(...)",
+			b.slot.Setting(setting).Where(), setting, b.slot, x)
+	}
+	return int(x)
+}
+
+func (b *buffer) applyCapacity(p *platform.Platform) {
+	b.state.Of(p).Capacity = b.whole(p, "capacity", b.Capacity)
+	b.serve(p)
+}
+
+// receive handles a new errand. If others of its direction are waiting, it is not possible either.
+// item is nil for a get.
+func (b *buffer) receive(p *platform.Platform, e errand, item *platform.Message) {
+	state := b.state.Of(p)
+	if users := &state.Users[e.Direction]; !slices.Contains(*users, e.By) {
+		if len(*users) == rememberedUsers {
+			*users = slices.Delete(*users, 0, 1)
+		}
+		*users = append(*users, e.By)
+	}
+	if b.isPossible(p, e.Direction) {
+		b.carryOut(p, e, item, 0)
+		return
+	}
+	w := waitingErrand{Errand: e, Since: p.Now()}
+	if item != nil {
+		w.Item = *item
+	}
+	b.expireAfter(p, &w, e.Patience)
+	state.Waiting[e.Direction] = append(state.Waiting[e.Direction], w)
+	b.waiting[e.Direction].write(p, 1)
+}
+
+// expireAfter sets when an errand gives up, and cancels any time that was set before.
+func (b *buffer) expireAfter(p *platform.Platform, w *waitingErrand, patience sim.Duration) {
+	if w.Expiry != (sim.Ref{}) {
+		p.Context().Cancel(w.Expiry)
+		w.Expiry = sim.Ref{}
+	}
+	if p.Now().Add(patience) != sim.Never {
+		w.Expiry = b.expire.Schedule(p.Context(), patience, w.Errand.By)
+	}
+}
+
+// isPossible reports whether an errand could be carried out now.
+func (b *buffer) isPossible(p *platform.Platform, direction int) bool {
+	switch state := b.state.Of(p); {
+	case !b.slot.Working(p):
+		return false
+	case state.Endless:
+		return true
+	case direction == putting:
+		return state.Level < state.Capacity || len(state.Waiting[getting]) > 0
+	default:
+		return state.Level > 0 || len(state.Waiting[putting]) > 0
+	}
+}
+
+// carryOut completes an errand that is possible, and the opposite errand that has waited for it.
+func (b *buffer) carryOut(p *platform.Platform, e errand, item *platform.Message, waited sim.Duration) {
+	state := b.state.Of(p)
+	before := state.Level
+	if e.Direction == getting && len(state.Waiting[putting]) > 0 && state.Level <= state.Capacity {
+		w := b.dequeue(p, putting, 0)
+		b.move(p, w.Errand, &w.Item, p.Now().Sub(w.Since))
+	}
+	b.move(p, e, item, waited)
+	if e.Direction == putting && len(state.Waiting[getting]) > 0 {
+		w := b.dequeue(p, getting, 0)
+		b.move(p, w.Errand, &w.Item, p.Now().Sub(w.Since))
+	}
+	b.level.change(p, state.Level-before)
+}
+
+// move stores or hands out an item, and answers the porter.
+func (b *buffer) move(p *platform.Platform, e errand, item *platform.Message, waited sim.Duration) {
+	end := errandEnd{Porter: e.By.Porter, Waited: waited}
+	if e.Direction == getting {
+		b.state.Of(p).Passed++
+		given := givenItem{End: end}
+		b.takeOldest(p, &given.Item)
+		b.stocking.give.Send(p, e.By.ID, given)
+		return
+	}
+	if state := b.state.Of(p); !state.Endless {
+		state.Level++
+		if b.Item != nil {
+			state.Items = append(state.Items, *item)
+		}
+	}
+	b.stocking.answer.Send(p, e.By.ID, end)
+}
+
+func (b *buffer) takeOldest(p *platform.Platform, item *platform.Message) {
+	state := b.state.Of(p)
+	if !state.Endless {
+		state.Level--
+	}
+	switch {
+	case b.Item == nil:
+	case state.Endless:
+		*item = b.Item.New(p)
+	default:
+		*item = state.Items[0]
+		state.Items = common.DeleteAt(state.Items, 0)
+	}
+}
+
+// serve carries out the errands that a repair or a new capacity has made possible.
+func (b *buffer) serve(p *platform.Platform) {
+	for _, direction := range [...]int{getting, putting} {
+		for len(b.state.Of(p).Waiting[direction]) > 0 && !p.Removed() && b.isPossible(p, direction) {
+			w := b.dequeue(p, direction, 0)
+			b.carryOut(p, w.Errand, &w.Item, p.Now().Sub(w.Since))
+		}
+	}
+}
+
+func (b *buffer) dequeue(p *platform.Platform, direction, at int) waitingErrand {
+	list := &b.state.Of(p).Waiting[direction]
+	w := (*list)[at]
+	*list = common.DeleteAt(*list, at)
+	b.expireAfter(p, &w, sim.Forever)
+	b.waiting[direction].write(p, -1)
+	return w
+}
+
+// turnAway refuses the errand of a user, if that is still waiting.
+func (b *buffer) turnAway(p *platform.Platform, by bufferUser, reason platform.Text) {
+	isOwn := func(w waitingErrand) bool { return w.Errand.By == by }
+	for direction, list := range b.state.Of(p).Waiting {
+		if at := slices.IndexFunc(list, isOwn); at >= 0 {
+			w := b.dequeue(p, direction, at)
+			b.refused.write(p, 1)
+			b.stocking.answer.Send(p, by.ID, errandEnd{by.Porter, p.Now().Sub(w.Since), reason})
+		}
+	}
+}
+
+// close is called when the platform is removed.
+func (b *buffer) close(p *platform.Platform, _ *sim.None) {
+	state := b.state.Of(p)
+	for direction := range state.Waiting {
+		for len(state.Waiting[direction]) > 0 {
+			b.turnAway(p, state.Waiting[direction][0].Errand.By, b.stocking.gone)
+		}
+	}
+	b.level.change(p, -state.Level)
+}

@@ -1,0 +1,305 @@
+package queues
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+
+	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+// lineSettings holds the settings that a resource and a dispatcher share.
+type lineSettings struct {
+	Queue platform.Number `min:"0" enum:"unlimited" default:"unlimited" read:"use" doc:"the maximum queue length; when it is exceeded, the latest arrival is refused"`
+}
+
+// terms are the arguments with which a job joins a line.
+type terms struct {
+	Priority float64      `param:"priority" default:"0" doc:"the lowest number is served first; ties are served in order of arrival"`
+	Patience sim.Duration `param:"patience" min:"0 s" default:"inf" doc:"the maximum time to wait"`
+}
+
+// job is a request or a task.
+type job[T any] struct {
+	What T
+	// Arrival numbers the jobs in the order in which they joined the line.
+	Arrival         int64
+	Priority        float64
+	Since, Deadline sim.Time
+	Expiry          sim.Ref
+	// Served is set once the job's wait has been counted.
+	Served bool
+}
+
+func (j job[T]) compare(o job[T]) int {
+	return cmp.Or(cmp.Compare(j.Priority, o.Priority), cmp.Compare(j.Arrival, o.Arrival))
+}
+
+// endOfPriority returns the index after the last job that has the priority of jobs[first]. It uses
+// exponential search, which is fast for both short and long runs of one priority.
+func endOfPriority[T any](jobs []job[T], first int) int {
+	differs := func(ahead int) bool {
+		return first+ahead >= len(jobs) || cmp.Less(jobs[first].Priority, jobs[first+ahead].Priority)
+	}
+	ahead := 1
+	for !differs(ahead) {
+		ahead *= 2
+	}
+	return first + sort.Search(ahead, differs)
+}
+
+// latestOf returns the index of the job that arrived last.
+func latestOf[T any](jobs []job[T]) (latest int) {
+	for end := 0; end < len(jobs); {
+		end = endOfPriority(jobs, end)
+		if jobs[end-1].Arrival > jobs[latest].Arrival {
+			latest = end - 1
+		}
+	}
+	return latest
+}
+
+// indexOfArrival returns the index of the job with the given Arrival, or -1.
+func indexOfArrival[T any](jobs []job[T], arrival int64) int {
+	for first := 0; first < len(jobs); {
+		equals := jobs[first:endOfPriority(jobs, first)]
+		at := sort.Search(len(equals), func(i int) bool { return equals[i].Arrival >= arrival })
+		if at < len(equals) && equals[at].Arrival == arrival {
+			return first + at
+		}
+		first += len(equals)
+	}
+	return -1
+}
+
+type lineState[T any] struct {
+	// Jobs holds the waiting jobs, sorted by job.compare.
+	Jobs     []job[T]
+	Arrivals int64
+	// Gauged is what the platform has added to the gauges.
+	Gauged lineLevels
+	// Due is set while a review is scheduled.
+	Due bool
+}
+
+type lineLevels struct{ Waiting, Busy, Capacity int }
+
+// server is the part that has a line.
+type server[T any] interface {
+	// serve takes the jobs that can start now. It is also called while the part is not working.
+	serve(p *platform.Platform)
+	// refuse is called for a job that has left the line without being served.
+	refuse(p *platform.Platform, j *job[T], reason platform.Text)
+	// load returns a capacity of 0 while the part is not working.
+	load(p *platform.Platform) (busy, capacity int)
+	// spare returns the capacity that new jobs can use. It is negative if the server is overfull.
+	spare(p *platform.Platform) int
+	// paused counts the jobs in the line that were interrupted. If there are any, they are those
+	// with Served. They do not count as waiting.
+	paused(p *platform.Platform) int
+}
+
+// line holds the jobs that wait for a resource or a dispatcher, and keeps the statistics.
+type line[T any] struct {
+	lineSettings
+	slot   *platform.Slot
+	server server[T]
+	state  platform.State[lineState[T]]
+	// review serves the line after all arrivals of one instant, so that their order does not
+	// matter.
+	review sim.Event[sim.None]
+	// expire refuses a job at its deadline. It runs after review, so that the job can still be
+	// served at that instant.
+	expire sim.Event[int64]
+	// hurry, unless nil, does the work of a review at once if the rest of the instant cannot change
+	// its outcome, and reports whether it has.
+	hurry func(p *platform.Platform) bool
+	// full and tooLate are reasons for which a job is refused.
+	full, tooLate platform.Text
+	series        lineStatistics
+	posted        struct{ waiting, busy, capacity *platform.Posting }
+}
+
+func newLine[T any](slot *platform.Slot, set lineSettings, s server[T]) *line[T] {
+	l := &line[T]{
+		lineSettings: set,
+		slot:         slot,
+		server:       s,
+		state:        platform.DefineState[lineState[T]](slot),
+	}
+	slot.Later(func() { l.series = defineLineStatistics(slot) })
+	slot.OnResults(func(f *sim.Final) { l.series.warnOfLeftOut(f, slot) })
+	w := slot.World()
+	ownerGone := w.Text("gone")
+	l.tooLate = w.Text("patience")
+	l.full = w.Text("full")
+	l.review = platform.DefineEvent(slot, "review", sim.Planned,
+		func(p *platform.Platform, _ sim.None) { l.serve(p) })
+	l.expire = platform.DefineEvent(slot, "expire", sim.Statistics,
+		func(p *platform.Platform, arrival int64) {
+			l.refuse(p, indexOfArrival(l.jobs(p), arrival), l.tooLate)
+			l.changed(p)
+		})
+	l.declareAttributes()
+	slot.Follow("queue", set.Queue, l.changed)
+	slot.OnSwitch(func(p *platform.Platform, _ bool) { l.changed(p) })
+	common.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
+		for len(l.jobs(p)) > 0 {
+			l.refuse(p, 0, ownerGone)
+		}
+		l.gauge(p, lineLevels{})
+	})
+	return l
+}
+
+func (l *line[T]) declareAttributes() {
+	l.posted.waiting = l.slot.Post("waiting", "the length of the queue", l.waiting)
+	l.posted.busy = l.slot.Post("busy", "the capacity in use",
+		func(p *platform.Platform) int { return l.levels(p).Busy })
+	l.posted.capacity = l.slot.Post("capacity",
+		"the total capacity, in use or free; 0 while the part is not working",
+		func(p *platform.Platform) int {
+			_, capacity := l.server.load(p)
+			return capacity
+		})
+	l.slot.Post("free", "the capacity that is not in use", func(p *platform.Platform) int {
+		return max(l.server.spare(p), 0)
+	})
+}
+
+func (l *line[T]) waiting(p *platform.Platform) int { return len(l.jobs(p)) - l.server.paused(p) }
+
+func (l *line[T]) jobs(p *platform.Platform) []job[T] { return l.state.Of(p).Jobs }
+
+// add puts a new job into the line.
+func (l *line[T]) add(p *platform.Platform, what T, t terms) {
+	state := l.state.Of(p)
+	state.Arrivals++
+	l.insert(p, job[T]{
+		What:     what,
+		Arrival:  state.Arrivals,
+		Priority: t.Priority,
+		Since:    p.Now(),
+		Deadline: p.Now().Add(t.Patience),
+	})
+}
+
+// insert puts a job into the line in order. A job that returns to the line gets its old place.
+func (l *line[T]) insert(p *platform.Platform, j job[T]) {
+	l.scheduleExpiry(p, &j)
+	state := l.state.Of(p)
+	at := len(state.Jobs)
+	if at > 0 && j.compare(state.Jobs[at-1]) < 0 {
+		at, _ = slices.BinarySearchFunc(state.Jobs, j, job[T].compare)
+	}
+	state.Jobs = common.InsertAt(state.Jobs, at, j)
+	l.changed(p)
+}
+
+func (l *line[T]) scheduleExpiry(p *platform.Platform, j *job[T]) {
+	if j.Deadline != sim.Never {
+		j.Expiry = l.expire.ScheduleAt(p.Context(), max(j.Deadline, p.Now()), j.Arrival)
+	}
+}
+
+func (j *job[T]) cancelExpiry(p *platform.Platform) {
+	if j.Expiry != (sim.Ref{}) {
+		p.Context().Cancel(j.Expiry)
+		j.Expiry = sim.Ref{}
+	}
+}
+
+// remove takes a job out of the line.
+func (l *line[T]) remove(p *platform.Platform, at int) job[T] {
+	state := l.state.Of(p)
+	j := state.Jobs[at]
+	j.cancelExpiry(p)
+	state.Jobs = common.DeleteAt(state.Jobs, at)
+	return j
+}
+
+// take removes a job in order to serve it, and returns the job and how long it has waited.
+func (l *line[T]) take(p *platform.Platform, at int) (job[T], sim.Duration) {
+	j := l.remove(p, at)
+	waited := p.Now().Sub(j.Since)
+	if !j.Served {
+		j.Served = true
+		l.series.wait.write(p, waited.Seconds())
+		l.series.delayed.write(p, float64(min(waited, 1)))
+	}
+	return j, waited
+}
+
+// drop removes a job that leaves unserved. The job counts as delayed if it has waited, or if its
+// patience has run out, which may be at once.
+func (l *line[T]) drop(p *platform.Platform, at int, outOfPatience bool) job[T] {
+	j := l.remove(p, at)
+	l.series.refused.write(p, 1)
+	if !j.Served && (j.Since < p.Now() || outOfPatience) {
+		l.series.delayed.write(p, 1)
+	}
+	return j
+}
+
+func (l *line[T]) refuse(p *platform.Platform, at int, reason platform.Text) {
+	j := l.drop(p, at, reason == l.tooLate)
+	l.server.refuse(p, &j, reason)
+}
+
+// changed is called after each change of the jobs or of the load.
+func (l *line[T]) changed(p *platform.Platform) {
+	switch {
+	case l.state.Of(p).Due || p.Removed():
+	case len(l.jobs(p)) > 0 && (l.hurry == nil || !l.hurry(p)):
+		l.scheduleReview(p)
+	default:
+		l.gauge(p, l.levels(p))
+	}
+}
+
+func (l *line[T]) scheduleReview(p *platform.Platform) {
+	if state := l.state.Of(p); !state.Due && !p.Removed() {
+		state.Due = true
+		l.review.Schedule(p.Context(), 0, sim.None{})
+	}
+}
+
+func (l *line[T]) serve(p *platform.Platform) {
+	l.server.serve(p)
+	for l.Queue.Word() == "" && float64(l.waiting(p)) > l.Queue.Of(p) {
+		l.refuse(p, l.latestWaiting(p), l.full)
+	}
+	l.state.Of(p).Due = false
+	l.gauge(p, l.levels(p))
+}
+
+// latestWaiting returns the index of the job that arrived last, of those that are not paused.
+func (l *line[T]) latestWaiting(p *platform.Platform) int {
+	jobs := l.jobs(p)
+	if l.server.paused(p) == 0 {
+		return latestOf(jobs)
+	}
+	latest := -1
+	for i := range jobs {
+		if !jobs[i].Served && (latest < 0 || jobs[i].Arrival > jobs[latest].Arrival) {
+			latest = i
+		}
+	}
+	return latest
+}
+
+func (l *line[T]) levels(p *platform.Platform) lineLevels {
+	busy, capacity := l.server.load(p)
+	return lineLevels{l.waiting(p), busy, capacity}
+}
+
+// gauge brings the gauges up to date.
+func (l *line[T]) gauge(p *platform.Platform, now lineLevels) {
+	old := &l.state.Of(p).Gauged
+	l.series.waiting.change(p, now.Waiting-old.Waiting)
+	l.series.busy.change(p, now.Busy-old.Busy)
+	l.series.capacity.change(p, now.Capacity-old.Capacity)
+	*old = now
+}

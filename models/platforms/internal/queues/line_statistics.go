@@ -1,0 +1,105 @@
+package queues
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file has the series of resources and dispatchers, and warns where those mislead.
+
+// notableLeftOut is the share of all who came from which a run warns that wait leaves them out.
+const notableLeftOut = 0.05
+
+// lineSeries is a series of a part, with a label for each platform if there can be several.
+type lineSeries struct {
+	// write observes a value, or adds a change.
+	write     func(p *platform.Platform, x float64)
+	stats     func(f *sim.Final) sim.Stats
+	inResults func() bool
+}
+
+// defineLineSeries declares a series. It is for Slot.Later.
+func defineLineSeries(slot *platform.Slot, kind sim.SeriesKind, name, unit, doc string) lineSeries {
+	if slot.Single() {
+		return defineTotalSeries(slot, kind, name, unit, doc)
+	}
+	s := platform.DefineSeries[sim.EntityID](slot, kind, name, unit, doc)
+	return lineSeries{s.Writer(), s.Of, s.InResults}
+}
+
+// defineTotalSeries declares a series that does not tell the platforms apart.
+func defineTotalSeries(slot *platform.Slot, kind sim.SeriesKind, name, unit, doc string) lineSeries {
+	s := platform.DefineSeries[sim.None](slot, kind, name, unit, doc)
+	return lineSeries{s.Writer(), s.Of, s.InResults}
+}
+
+// change adds to a gauge, unless the change is 0.
+func (s *lineSeries) change(p *platform.Platform, by int) {
+	if by != 0 {
+		s.write(p, float64(by))
+	}
+}
+
+// platformStats holds statistics by platform. Those of a series without labels have the ID 0.
+type platformStats map[sim.EntityID]sim.Stats
+
+func (all platformStats) of(id sim.EntityID) sim.Stats {
+	if own, ok := all[id]; ok {
+		return own
+	}
+	return all[0]
+}
+
+func (s lineSeries) byPlatform(f *sim.Final) platformStats {
+	total := s.stats(f)
+	if len(total.ByLabel) == 0 {
+		return platformStats{0: total}
+	}
+	all := platformStats{}
+	for _, own := range total.ByLabel {
+		all[sim.EntityID(own.Key)] = own
+	}
+	return all
+}
+
+// lineStatistics holds the series that a resource and a dispatcher share.
+type lineStatistics struct {
+	wait, delayed, refused, waiting, busy, capacity lineSeries
+}
+
+func defineLineStatistics(slot *platform.Slot) lineStatistics {
+	define := func(kind sim.SeriesKind, name, unit, doc string) lineSeries {
+		return defineLineSeries(slot, kind, name, unit, doc)
+	}
+	return lineStatistics{
+		wait: define(sim.SampleSeries, "wait", "s",
+			"the queueing time of requests that were served"),
+		delayed: define(sim.SampleSeries, "delayed", "",
+			"1 for each request that had to wait, even if it was never served, and 0 for each served immediately"),
+		refused:  define(sim.CounterSeries, "refused", "", "the requests that were not served"),
+		waiting:  define(sim.GaugeSeries, "waiting", "", "the length of the queue"),
+		busy:     define(sim.GaugeSeries, "busy", "", "the capacity in use"),
+		capacity: define(sim.GaugeSeries, "capacity", "", "the capacity, in use or free"),
+	}
+}
+
+// warnOfLeftOut warns if the series wait leaves out many of those who came.
+func (s *lineStatistics) warnOfLeftOut(f *sim.Final, slot *platform.Slot) {
+	gone := s.refused.stats(f).Sum
+	waiting := s.waiting.stats(f).Last
+	came := float64(s.wait.stats(f).Count) + gone + waiting
+	if gone/came >= notableLeftOut && !s.refused.inResults() {
+		f.Warnf("%s: %.0f of %.0f gave up or were refused, and wait counts only those who were served: also list "+
+			"%s.refused under results", slot, gone, came, slot)
+	}
+	// A slight overload leaves a small share waiting however long the run is. But chance alone
+	// moves a queue by only about the square root of the number of arrivals.
+	keepsGrowing := waiting > 2*math.Sqrt(came)
+	if waiting/came >= notableLeftOut || keepsGrowing {
+		f.Warnf("%s: %.0f of %.0f are still waiting at the end, and are not counted in wait and delayed: if the queue "+
+			"keeps growing, add capacity; otherwise run for longer",
+			slot, waiting, came)
+	}
+}

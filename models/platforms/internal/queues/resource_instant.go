@@ -1,0 +1,93 @@
+package queues
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/models/platforms/internal/basics"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file has the work that resources and tickets save with lookahead 0.
+
+// allowHurry saves reviews with lookahead 0. With a lookahead they are part of released digests.
+func (r *resource) allowHurry() {
+	if !r.slot.World().Instant() {
+		return
+	}
+	ranks := func(t *ticket) bool { return t.For == r.slot.Name() && t.ranks }
+	canFall := r.follows || r.resizing.Used() || r.slot.Uses("switch_off") || basics.CanFail(r.slot)
+	r.steady = !canFall && !slices.ContainsFunc(r.lending.tickets, ranks)
+	r.line.hurry = r.hurry
+}
+
+// hurry implements line.hurry.
+func (r *resource) hurry(p *platform.Platform) bool {
+	for len(r.line.jobs(p)) > 0 {
+		if r.line.jobs(p)[0].What.Amount > r.spare(p) {
+			return r.Queue.Word() != "" && !interrupts(r.Preemption)
+		}
+		if !r.steady {
+			return false
+		}
+		r.grantFirst(p)
+	}
+	return true
+}
+
+// canSleep reports whether nothing in the platform could notice a grant or an interruption.
+func (t *ticket) canSleep() bool {
+	isCurious := func(o *ticket) bool {
+		return o.slot.Template() == t.slot.Template() &&
+			slices.ContainsFunc([]string{"release", "waits", "holds", "number"}, o.slot.Uses)
+	}
+	return t.slot.World().Instant() && !slices.ContainsFunc(t.lending.tickets, isCurious) &&
+		t.slot.SleepsAfter("request", "released", "refused")
+}
+
+// holdEnd is the answer released for a ticket that sleeps, and so has made no other request since.
+// Unlike a resourceAnswer, it fits into an event.
+type holdEnd struct {
+	Ticket int64
+	Number int
+	Held   sim.Duration
+}
+
+// plainRequest is a loan without a priority or a patience. Unlike a ticketMessage, it fits into an
+// event.
+type plainRequest struct {
+	User           sim.EntityID
+	Request        int64
+	Hold           sim.Duration
+	Ticket, Amount int32
+}
+
+func plainTerms() terms { return terms{Patience: sim.Forever} }
+
+func (all *lending) defineShortForms(slot *platform.Slot) {
+	all.askPlainly = platform.DefineRequest(slot, "request", func(p *platform.Platform, r plainRequest) {
+		l := loan{r.User, int64(r.Ticket), r.Request, int(r.Amount), r.Hold}
+		all.receive(p, ticketMessage{Loan: l, Terms: plainTerms()})
+	})
+	all.wake = platform.DefineAnswer(slot, "wake", func(p *platform.Platform, end holdEnd) {
+		all.tickets[end.Ticket].wake(p, end)
+	})
+}
+
+// request sends a request in its shortest form.
+func (all *lending) request(p *platform.Platform, to sim.EntityID, l *loan, t terms) {
+	if !p.World().Instant() || t != plainTerms() {
+		all.ask.Send(p, to, ticketMessage{Loan: *l, Terms: t})
+		return
+	}
+	all.askPlainly.Send(p, to, plainRequest{l.User, l.Request, l.Hold, int32(l.Ticket), int32(l.Amount)})
+}
+
+func (t *ticket) wake(p *platform.Platform, end holdEnd) {
+	state := t.state.Of(p)
+	t.cancelCheck(p)
+	t.signals[released].Raise(p, resourceNews{
+		User: p.ID(), Owner: state.Owner, Amount: state.Loan.Amount, Number: end.Number, Held: end.Held,
+	})
+	state.Owner, state.Number = 0, 0
+}

@@ -1,0 +1,170 @@
+package queues
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+// The values of the settings preemption, shift_end and on_failure that interrupt.
+const (
+	resumeHold  = "resume"
+	restartHold = "restart"
+)
+
+func interrupts(manner string) bool { return manner == resumeHold || manner == restartHold }
+
+// begun is a request that has been granted and not released.
+type begun struct {
+	// Job is the request as it was first granted, with its whole hold.
+	Job job[loan]
+	// Number is that of its holding, or 0 while it is paused, and so waits in the line again.
+	Number int
+}
+
+type interrupterState struct {
+	// Begun is sorted by job.compare, so that the next to be interrupted is the last holder.
+	Begun  []begun
+	Paused int
+}
+
+// interrupter takes a resource back from its holders. Only a resource that can do so has one.
+type interrupter struct {
+	*resource
+	own                    platform.State[interrupterState]
+	byPriority, byCapacity platform.Text
+	byFailure              platform.Text
+	interruptions, pauses  lineSeries
+	pauseLengths           lineSeries
+}
+
+// newInterrupter is called before newLine, so that a resource that is removed releases its paused
+// requests before the line refuses the others.
+func newInterrupter(r *resource) *interrupter {
+	slot := r.slot
+	in := &interrupter{
+		resource:   r,
+		own:        platform.DefineState[interrupterState](slot),
+		byPriority: slot.World().Text("priority"),
+		byCapacity: slot.World().Text("capacity"),
+		byFailure:  slot.World().Text("failure"),
+	}
+	slot.Later(func() {
+		in.interruptions = defineLineSeries(slot, sim.CounterSeries, "interrupted", "",
+			"the interruptions, by priority, by a failure or at the end of a shift")
+		in.pauses = defineLineSeries(slot, sim.GaugeSeries, "paused", "",
+			"the interrupted requests that are waiting to resume")
+		in.pauseLengths = defineLineSeries(slot, sim.SampleSeries, "pause", "s",
+			"the time from an interruption until the request resumes, which is not included in wait")
+	})
+	common.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
+		for at := len(r.line.jobs(p)) - 1; at >= 0; at-- {
+			if r.line.jobs(p)[at].Served {
+				in.releasePaused(p, at)
+			}
+		}
+	})
+	return in
+}
+
+// started notes that a request holds a number, after a grant or a pause.
+func (in *interrupter) started(p *platform.Platform, j job[loan], number int) {
+	own := in.own.Of(p)
+	compare := func(b begun, j job[loan]) int { return b.Job.compare(j) }
+	at, wasPaused := slices.BinarySearchFunc(own.Begun, j, compare)
+	if wasPaused {
+		own.Begun[at].Number = number
+		in.pauseLengths.write(p, p.Now().Sub(j.Since).Seconds())
+		in.countPaused(p, -1)
+	} else {
+		own.Begun = slices.Insert(own.Begun, at, begun{j, number})
+	}
+}
+
+// ended forgets a request that has been released.
+func (in *interrupter) ended(p *platform.Platform, l loan) {
+	own := in.own.Of(p)
+	at := slices.IndexFunc(own.Begun, func(b begun) bool { return b.Job.What.is(l) })
+	own.Begun = common.DeleteAt(own.Begun, at)
+}
+
+// releasePaused ends the paused request at an index of the line.
+func (in *interrupter) releasePaused(p *platform.Platform, at int) {
+	j := in.line.remove(p, at)
+	in.ended(p, j.What)
+	in.countPaused(p, -1)
+	in.tell(p, released, j.What, resourceNews{})
+}
+
+func (in *interrupter) countPaused(p *platform.Platform, change int) {
+	in.own.Of(p).Paused += change
+	in.pauses.write(p, float64(change))
+}
+
+// shed interrupts the holders that a failure or the end of a shift stops.
+func (in *interrupter) shed(p *platform.Platform) {
+	amount, manner, reason := in.excess(p)
+	in.free(p, amount, manner, reason)
+}
+
+// yields reports whether a request holds the resource, and can be interrupted for a reason. A crew
+// that is working overtime takes no new request, however urgent.
+func (in *interrupter) yields(p *platform.Platform, b *begun, reason platform.Text) bool {
+	if b.Number == 0 || reason != in.byPriority || !in.overlaps() {
+		return b.Number != 0
+	}
+	return !in.isOvertime(p, &in.state.Of(p).Holdings[in.holdingOf(p, b.Number)])
+}
+
+// preempt frees an amount for a request of some priority, and reports whether it has done so.
+func (in *interrupter) preempt(p *platform.Platform, priority float64, amount int) bool {
+	if !interrupts(in.Preemption) {
+		return false
+	}
+	found := 0
+	for _, b := range slices.Backward(in.own.Of(p).Begun) {
+		if found >= amount || b.Job.Priority <= priority {
+			break
+		}
+		if in.yields(p, &b, in.byPriority) {
+			found += b.Job.What.Amount
+		}
+	}
+	if found < amount {
+		return false
+	}
+	in.free(p, amount, in.Preemption, in.byPriority)
+	return true
+}
+
+// free interrupts the last holders, who must hold at least the amount.
+func (in *interrupter) free(p *platform.Platform, amount int, manner string, reason platform.Text) {
+	all := in.own.Of(p).Begun
+	for at := len(all) - 1; amount > 0; at-- {
+		if b := &all[at]; in.yields(p, b, reason) {
+			amount -= b.Job.What.Amount
+			in.interrupt(p, b, manner, reason)
+		}
+	}
+}
+
+// interrupt returns a holder to its place in the line.
+func (in *interrupter) interrupt(
+	p *platform.Platform, b *begun, manner string, reason platform.Text,
+) {
+	h := in.vacate(p, in.holdingOf(p, b.Number))
+	b.Number = 0
+	j := b.Job
+	j.Since = p.Now()
+	j.Deadline = sim.Never
+	if manner == resumeHold && h.End != (sim.Ref{}) {
+		j.What.Hold = h.End.At.Sub(p.Now())
+	}
+	in.line.insert(p, j)
+	in.countPaused(p, 1)
+	in.interruptions.write(p, 1)
+	news := resourceNews{Number: h.Number, Held: p.Now().Sub(h.Since), Reason: reason}
+	in.tell(p, interrupted, h.Loan, news)
+}

@@ -1,0 +1,144 @@
+package sensing
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file declares what rules can read of a Kalman tracker, and its commands.
+
+// trackFacts holds the properties of a Kalman track other than its estimate.
+type trackFacts struct {
+	Number    int               `param:"number" doc:"the track number, counted from 1 in order of confirmation"`
+	Hits      int               `param:"hits" doc:"the number of plots that it has received"`
+	Began     sim.Time          `param:"began" doc:"the time of the first plot"`
+	Time      sim.Time          `param:"time" doc:"the time of the last plot"`
+	Side      platform.Side     `param:"side" doc:"unknown until a rule calls identify"`
+	Template  platform.Template `param:"template" doc:"unknown until a rule calls identify"`
+	Truth     sim.EntityID      `param:"truth" doc:"for scoring: the platform that caused its last plot, or nobody if that was a false alarm"`
+	TrueError float64           `param:"true_error" unit:"m" doc:"for scoring: its distance from the true position after that plot, ignoring altitude"`
+	TrueNEES  float64           `param:"true_nees" doc:"for scoring: its normalised squared error of position and velocity (NEES) after that plot; the mean is 4 if the filter is consistent"`
+}
+
+// plotTrack is a Kalman track as rules see it. Unknown values are NaN.
+type plotTrack struct {
+	trackFacts
+	Position      sim.Vec           `param:"position" doc:"its predicted current position, at the altitude of the last plot"`
+	Distance      float64           `param:"distance" unit:"m" doc:"the distance to that position"`
+	Bearing       float64           `param:"bearing" unit:"deg" doc:"the direction to that position"`
+	Speed         float64           `param:"speed" unit:"m/s" doc:"its ground speed; unknown until it has plots from two different times"`
+	Course        float64           `param:"course" unit:"deg" doc:"its course; unknown while the speed is unknown"`
+	PositionError float64           `param:"position_error" unit:"m" doc:"the root mean square position error, according to its own covariance"`
+	VelocityError float64           `param:"velocity_error" unit:"m/s" doc:"the root mean square velocity error, if the velocity is known"`
+	Relation      platform.Relation `param:"relation" doc:"how this platform's side regards the track's side"`
+}
+
+type trackNumber struct {
+	Number int `param:"number"`
+}
+
+// shown returns a track as it is now. For nil, it returns the record that stands for no track.
+func (k *kalman) shown(p *platform.Platform, t *filteredTrack) plotTrack {
+	unknown := math.NaN()
+	it := plotTrack{
+		trackFacts:    trackFacts{TrueError: unknown, TrueNEES: unknown},
+		Position:      sim.Vec{X: unknown, Y: unknown, Z: unknown},
+		Distance:      math.Inf(1),
+		Bearing:       unknown,
+		Speed:         unknown,
+		Course:        unknown,
+		PositionError: unknown,
+		VelocityError: unknown,
+	}
+	if t == nil {
+		return it
+	}
+	e, own := t.Estimate, p.Position()
+	e.predict(&k.Geometry, p.Now(), k.ProcessNoise)
+	it.trackFacts = t.Facts
+	it.Position = e.Position
+	it.PositionError = math.Sqrt(e.PP.trace())
+	it.Distance = k.World.Range(own, e.Position)
+	it.Bearing = k.World.Bearing(own, e.Position)
+	if it.Time > it.Began {
+		it.Speed = e.Velocity.Length()
+		it.Course = math.Mod(common.VectorCourse(e.Velocity)+360, 360)
+		it.VelocityError = math.Sqrt(e.VV.trace())
+	}
+	if it.Side != 0 {
+		it.Relation = p.Relation(it.Side)
+	}
+	return it
+}
+
+// find returns the confirmed track with a number, or nil.
+func (state *kalmanState) find(number int) *filteredTrack {
+	for i := range state.Tracks {
+		if t := &state.Tracks[i]; number > 0 && t.Facts.Number == number {
+			return t
+		}
+	}
+	return nil
+}
+
+func (k *kalman) count(p *platform.Platform) (confirmed int) {
+	tracks := k.state.Of(p).Tracks
+	for i := range tracks {
+		if tracks[i].Facts.Number > 0 {
+			confirmed++
+		}
+	}
+	return confirmed
+}
+
+func (k *kalman) list(p *platform.Platform) (list []plotTrack) {
+	for _, t := range k.state.Of(p).Tracks {
+		if t.Facts.Number > 0 {
+			list = append(list, k.shown(p, &t))
+		}
+	}
+	return list
+}
+
+func (k *kalman) declareNames() {
+	type identity struct {
+		trackNumber
+		Side     platform.Side     `param:"side" optional:"yes"`
+		Template platform.Template `param:"template" optional:"yes"`
+	}
+	const ifNone = "; if there is none, its number is 0 and its distance is inf"
+	platform.Attribute(k.slot, "count", "", "the number of confirmed tracks", k.count)
+	platform.Attribute(k.slot, "tracks", "", "its confirmed tracks, oldest first", k.list).Drifts()
+	platform.Attribute(k.slot, "nearest", "", "the nearest confirmed track"+ifNone, func(p *platform.Platform) plotTrack {
+		best := k.shown(p, nil)
+		for _, t := range k.list(p) {
+			if t.Distance < best.Distance {
+				best = t
+			}
+		}
+		return best
+	}).Drifts()
+	platform.Function(k.slot, "track", "",
+		"the track with the given number"+ifNone, func(p *platform.Platform, a trackNumber) plotTrack {
+			return k.shown(p, k.state.Of(p).find(a.Number))
+		}).Drifts()
+	platform.Command(k.slot, "drop",
+		"drops the track with the given number, if there is one", func(p *platform.Platform, a trackNumber) {
+			k.drop(p, func(t *filteredTrack) bool { return a.Number > 0 && t.Facts.Number == a.Number })
+		})
+	platform.Command(k.slot, "identify",
+		"sets the presumed side and template of a track; an omitted value becomes unknown", func(p *platform.Platform, a identity) {
+			if t := k.state.Of(p).find(a.Number); t != nil {
+				t.Facts.Side, t.Facts.Template = a.Side, a.Template
+			}
+		})
+	k.slot.Draw(func(p *platform.Platform) (lines []platform.Figure) {
+		for _, t := range k.list(p) {
+			lines = append(lines, platform.Figure{Layer: "tracks", Points: []sim.Vec{t.Position}, Side: &t.Side})
+		}
+		return lines
+	})
+}

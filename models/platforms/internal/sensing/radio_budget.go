@@ -1,0 +1,117 @@
+package sensing
+
+import (
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+// budget is the link budget of a radio that has a power. The sender computes the power that reaches
+// a receiver, and the receiver computes its own noise.
+type budget struct {
+	*antenna
+	sends *emitter
+	// reach is the farthest that any peer can hear the radio.
+	reach  float64
+	arrive sim.Event[wave]
+	// snr is the signal-to-noise ratio of the last message received, in dB.
+	snr platform.State[float64]
+}
+
+// wave is a packet together with the signal that carries it to the receiver.
+type wave struct {
+	Packet           packet
+	From             sim.Vec
+	Power, Frequency float64
+}
+
+func (r *radio) installBudget() {
+	slot, set := r.slot, r.set
+	b := &budget{
+		antenna: newAntenna(slot, set.antennaSettings, set.receiverSettings),
+		sends:   newEmitter(slot, set.antennaSettings, set.Antenna),
+		snr:     platform.DefineState[float64](slot),
+	}
+	b.needThreshold()
+	r.budget = b
+	b.sight = r.sight
+	b.height = set.Antenna
+	b.sends.power /= b.losses
+	if set.Beamwidth == 0 {
+		b.beamwidth = 360
+		warnUnless(slot, false, "add a beamwidth", "sidelobes")
+	}
+	b.arrive = platform.DefineEvent(slot, "wave", sim.Interaction,
+		func(p *platform.Platform, w wave) {
+			if !slot.Working(p) || r.networkOf(p) != w.Packet.Network {
+				return
+			}
+			noise := b.noiseToward(p, w.From, b.jams(p, w.Frequency))
+			if snr := w.Power / noise; snr >= b.least {
+				*b.snr.Of(p) = toDecibels(snr)
+				r.receive(p, w.Packet)
+			}
+		})
+	platform.Attribute(slot, "snr", "dB", "the signal-to-noise ratio of the last message that it received",
+		func(p *platform.Platform) float64 { return *b.snr.Of(p) })
+}
+
+// matchBudgets drops the peers that the radio cannot talk to because only one of the two has a
+// power. If the radio has a power, it also derives the radio's range.
+func (r *radio) matchBudgets() {
+	r.peers = slices.DeleteFunc(r.peers, func(o *radio) bool {
+		if r.budget == nil && o.budget != nil && r.variable == nil && o.variable == nil {
+			r.slot.Errorf("set a power for it too, or put it on another network",
+				"%s has no power setting, unlike %s on the same network", r.slot, o.slot)
+		}
+		return (r.budget == nil) != (o.budget == nil)
+	})
+	b := r.budget
+	if b == nil {
+		return
+	}
+	var frequencies []float64
+	for _, o := range r.peers {
+		needed := o.budget.least * o.budget.noise * o.budget.losses / o.budget.gain
+		b.reach = max(b.reach, b.sends.reach(needed))
+		frequencies = append(frequencies, o.budget.sends.frequency)
+	}
+	apart := func(o *radio) bool {
+		return o.variable == nil && o.budget.sends.share(r.set.Frequency, r.set.Bandwidth) == 0
+	}
+	i := slices.IndexFunc(r.peers, apart)
+	if i >= 0 && r.variable == nil && r.peers[i].number < r.number {
+		r.slot.Setting("frequency").Warnf("unless these are the two directions of one link, put the radios on different networks",
+			"%s shares no band with %s, but they hear each other because they are on the same network",
+			r.slot, r.peers[i].slot)
+	}
+	b.findJammers(frequencies...)
+	if r.set.Range.Word() != "" {
+		r.slot.Looks(r.sight.groundReach(b.reach))
+	}
+}
+
+// reachOf returns how far the radio sends.
+func (r *radio) reachOf(p *platform.Platform) float64 {
+	reach := math.Inf(1)
+	if r.set.Range.Word() == "" {
+		reach = common.Bounded(r.set.Range.Of(p), r.set.Range)
+	}
+	if r.budget != nil {
+		reach = min(reach, r.budget.reach)
+	}
+	return reach
+}
+
+// send sends a packet to a receiver, unless the signal would be too weak even without jamming.
+func (b *budget) send(p *platform.Platform, to receiver, delay sim.Duration, k *packet) {
+	theirs := to.radio.budget
+	power := b.sends.at(to.distance) * theirs.gain / theirs.losses
+	if power/theirs.noise >= theirs.least {
+		theirs.arrive.Send(p.Context(), to.id, delay,
+			wave{*k, p.Position(), power, b.sends.frequency})
+	}
+}
