@@ -128,7 +128,10 @@ func compareWithRules(t *testing.T, r *rand.Rand, c *platformtest.Case) (compare
 	if err != nil {
 		t.Fatal(err)
 	}
-	end := sim.Time(69 * sim.Second) // the scenarios may fail at 70 s
+	end := sim.Time(41 * sim.Second) // each rule has recorded twice by then
+	if tier.IsSlow() {
+		end = sim.Time(69 * sim.Second) // the scenarios may fail at 70 s
+	}
 	if err := unread.Advance(end); err != nil {
 		t.Fatal(err)
 	}

@@ -183,14 +183,15 @@ func eachCallOfResults(t *testing.T, test callTest) {
 func eachCallOfManual(t *testing.T, test callTest) {
 	for _, topic := range manual.Of(platforms.Model()) {
 		s := newStage(t, topic)
-		for _, f := range slices.Concat(topic.Functions, topic.Commands) {
+		for i, f := range slices.Concat(topic.Functions, topic.Commands) {
+			isCommand := i >= len(topic.Functions)
 			t.Run(topic.Name+"."+f.Name, func(t *testing.T) {
 				written := func(args []string) string {
 					return s.prefix + f.Name + "(" + strings.Join(args, ", ") + ")"
 				}
 				for _, valid := range argumentLists(f) {
 					statement := "%s"
-					if s.try(t, written(valid)) != nil { // a value must be used
+					if !isCommand && s.try(t, written(valid)) != nil { // a value must be used
 						statement = "print(%s)"
 					}
 					test(t, valid, func(args []string) error {

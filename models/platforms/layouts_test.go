@@ -164,21 +164,38 @@ func TestRandomScenariosHaveOneAnswerInAllLayouts(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
 			c := randomScenario(t, r, randomSpaces()[seed%5])
+			if !tier.IsSlow() {
+				c.Set = []string{"end=75 s"} // just after the rule that may fail
+			}
 			compareLayouts(t, r, c)
-			if seed%7 == 1 { // this also compares the states after each event, and is slow
-				_, err := compare.Runs(t.Context(), func() (*sim.Program, error) { return c.Load().Program, nil }, []int{1, 5}, nil)
-				if _, differs := errors.AsType[*compare.Difference](err); differs {
-					t.Error(err)
-				}
+			if seed%7 == 1 {
+				compareEachEvent(t, c)
 			}
 		})
+	}
+}
+
+// compareEachEvent compares the states after each event between layouts. That is costly, so only
+// the slow tier follows a scenario to its end.
+func compareEachEvent(t *testing.T, c *platformtest.Case) {
+	mayFail := tier.IsSlow() // by the rule at 70 s
+	if !tier.IsSlow() {
+		c.Set = []string{"end=15 s"}
+	}
+	setup := func() (*sim.Program, error) { return c.Load().Program, nil }
+	_, err := compare.Runs(t.Context(), setup, []int{1, 5}, nil)
+	if _, differs := errors.AsType[*compare.Difference](err); differs || (err != nil && !mayFail) {
+		t.Error(err)
 	}
 }
 
 // watchedUntil returns a checkpoint of a run that the live view has looked at, which must leave no
 // trace in it.
 func watchedUntil(t *testing.T, p *sim.Program, until sim.Time) *node.Image {
-	between := tier.Pick(30*sim.Second, 7*sim.Second)
+	between := 30 * sim.Second
+	if tier.IsSlow() {
+		between = 7 * sim.Second
+	}
 	s, err := node.NewStepper(t.Context(), p, nil, nil)
 	for now := sim.Time(0); err == nil && now < until; now, _ = s.Now() {
 		_, err = s.Look(node.Question{At: now, Frame: &node.FrameQuestion{Kinds: sim.AnyKind, Limit: 1000, Figures: true}})
@@ -223,7 +240,7 @@ func compareLayouts(t *testing.T, r *rand.Rand, c *platformtest.Case) {
 	got.results, got.files = want.results, want.files
 	same("a resume", o, got, want)
 
-	c.Set = []string{"seed=1"}
+	c.Set = append(c.Set, "seed=1")
 	o = randomLayout(r, image.Fork())
 	same("a fork", o, answerIn(t, c.Load().Program, o), answerIn(t, c.Load().Program, node.Options{Restore: image.Fork()}))
 }

@@ -221,7 +221,12 @@ func expectSameTimes(t *testing.T, what string, got, want map[float64]float64, t
 	}
 }
 
+// forRandomTowns runs a test on a number of towns in the slow tier, on a third of them in the full
+// tier, and on one otherwise.
 func forRandomTowns(t *testing.T, seeds uint64, test func(t *testing.T, town *randomTown)) {
+	if !tier.IsSlow() {
+		seeds /= 3
+	}
 	for seed, end := tier.Seeds(tier.Pick(1, seeds)); seed < end; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { test(t, newRandomTown(t, seed)) })
 	}
