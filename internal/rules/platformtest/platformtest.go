@@ -99,6 +99,7 @@ func (c *Case) TryProgram(p *sim.Program, o node.Options) (*Result, error) {
 	if err != nil {
 		c.t.Fatal(err)
 	}
+	simulation.From = o.Restore
 	o.Reducer = simulation.Recorder
 	out, err := simulation.Complete(c.t.Context(), o)
 	if err != nil {
