@@ -1,16 +1,52 @@
-.PHONY: build test image release
+.PHONY: build install run test env image release
 
+# The settings of the go command, here and in .ci/run. All targets share them, so each package is
+# compiled once. Your own GOFLAGS come last, and win.
+#   -dwarf=false, -s  leave out what only a debugger reads; stack traces and profiles still have names
+#   noblob            leaves out archive.Over, which the program never calls, and with it gRPC
+#   -vet=off          leaves vet to the stage lint of .ci/run
+FLAGS = -gcflags=all=-dwarf=false -ldflags=-s -tags=noblob -vet=off $(COLLECT_LESS)
+SETTINGS = CGO_ENABLED=$${CGO_ENABLED:-0} GOFLAGS="$(strip $(FLAGS)) $$(go env GOFLAGS)"
+
+# The compiler and the linker, but no test or run, collect garbage less often if there is room for
+# that. One of them runs on each core, and the largest then take about a gigabyte.
+ifndef GOGC
+COLLECT_LESS = $(shell exec 2>/dev/null; \
+	bytes=$$(($$(getconf _PHYS_PAGES) * $$(getconf PAGESIZE) / $$(getconf _NPROCESSORS_ONLN))); \
+	[ $$bytes -ge 1200000000 ] && echo "'-toolexec=env GOGC=400'")
+endif
+
+# The program as ./simnode.
 build:
-	go build -o simnode ./cmd/simnode
+	$(SETTINGS) go build -o simnode ./cmd/simnode
+
+# The program in GOBIN, which is ~/go/bin by default.
+install:
+	$(SETTINGS) go install ./cmd/simnode
+
+# Installs the program, and simulates a day of US air traffic.
+run: install
+	@set -e; \
+	program=$$(go list -f '{{.Target}}' ./cmd/simnode); \
+	"$$program" run airspace-us; \
+	echo; \
+	echo "The report is $$PWD/out/airspace-us/report.html"; \
+	echo "The program is $$program"; \
+	[ "$$(command -v simnode)" -ef "$$program" ] || \
+		echo "To call it as simnode, run: export PATH=\"$$(dirname "$$program"):\$$PATH\""
 
 test:
-	go test ./...
+	$(SETTINGS) go test ./...
+
+# Lets your own go commands reuse what make has compiled: eval "$(make -s env)"
+env:
+	@$(SETTINGS) sh -c 'echo "export CGO_ENABLED=$$CGO_ENABLED GOFLAGS=\"$$GOFLAGS\""'
 
 # A container image in simnode-image.tar, without Docker: make image TAG=example.com/simnode:v1
 TAG = localhost/simnode:dev
 ARCH = amd64,arm64
 image: build
-	GOFLAGS="$$(go env GOFLAGS) -trimpath '-ldflags=-s -w -X github.com/simnode/simnode/internal/base/version.release=$(VERSION)'" \
+	GOFLAGS="-tags=noblob $$(go env GOFLAGS) -trimpath '-ldflags=-s -w -X github.com/simnode/simnode/internal/base/version.release=$(VERSION)'" \
 		./simnode k8s image ./cmd/simnode --arch $(ARCH) --tag $(TAG)
 
 # Archives and wheels for all platforms, and the source, in dist/. For some: make release TARGETS="linux/amd64 source"
