@@ -12,9 +12,19 @@ permissions:
   contents: read
 
 jobs:
+  # Each stage of .ci/run is a job. CONTRIBUTING.md says what they check.
   check:
+    name: ${{ matrix.stage }}
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [format, install, lint, tests, program, python, page, arm64, race, chaos]
+        include:
+          # These Debian packages need root, which the stages do not have here.
+          - {stage: page, packages: fonts-dejavu-core}
+          - {stage: arm64, packages: qemu-user-static}
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 40
     steps:
       - uses: actions/checkout@v5
         with:
@@ -24,15 +34,20 @@ jobs:
         with:
           go-version: 1.26.x
           check-latest: true
-      - uses: actions/setup-node@v5
+          # The first job to end saves the cache of all, and this one compiles nothing.
+          cache: ${{ matrix.stage != 'format' }}
+      - if: matrix.stage == 'page'
+        uses: actions/setup-node@v5
         with:
           node-version: 22
-      - uses: mamba-org/setup-micromamba@v2
-      - name: Install the packages that need root
+      - if: matrix.stage == 'format' || matrix.stage == 'python'
+        uses: mamba-org/setup-micromamba@v2
+      - if: matrix.packages
+        name: Install the packages that need root
         run: |
           sudo apt-get update
-          sudo apt-get install -y --no-install-recommends qemu-user-static zstd fonts-dejavu-core
-      - run: .ci/run
+          sudo apt-get install -y --no-install-recommends ${{ matrix.packages }}
+      - run: .ci/run ${{ matrix.stage }}
         env:
           CHROMIUM: /usr/bin/google-chrome
 
@@ -47,6 +62,7 @@ jobs:
         with:
           go-version: 1.26.x
           check-latest: true
+      # The plain go command, without the settings of the Makefile.
       - run: go test ./...
 
   vulnerabilities:
