@@ -85,6 +85,8 @@ func TestTagNoblobLeavesOutBucketsAndGRPC(t *testing.T) {
 
 // A package compiles each generic type that it can reach through the fields and methods of the
 // types it uses, private ones too. Package cli reaches nearly all of simnode's types.
+//
+//simnode:norace it only runs the go command
 func TestImportersDoNotCompileTheGenericTypesOfLibraries(t *testing.T) {
 	tier.Full(t)
 	file, err := exec.Command("go", "list", "-export", "-f", "{{.Export}}", "./cli").Output()

@@ -57,6 +57,7 @@ cli
 cmd examples/flock examples/embed examples/tide examples/population hosttest k8s/e2e
 `
 
+//simnode:norace it only runs the go command
 func TestArrowsPointUpwards(t *testing.T) {
 	level := map[string]int{}
 	for i, line := range strings.Split(strings.TrimSpace(layers), "\n") {
@@ -118,6 +119,7 @@ api/...
 // notForUsers follows the name at the start of the package comment of each package in engine.
 const notForUsers = " is part of the engine, and is not meant for use outside simnode."
 
+//simnode:norace it only runs the go command
 func TestEveryPackageIsForUsersOrSaysThatItIsNot(t *testing.T) {
 	out, err := exec.Command("go", "list", "-f", `{{if and .GoFiles (ne .Name "main")}}{{.ImportPath}}{{end}}`, "./...").Output()
 	if err != nil {

@@ -67,6 +67,7 @@ func (g *group) admits(token string) bool {
 	return err == nil
 }
 
+//simnode:race
 func TestTokensFollowTheirFile(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, newFake(), "operate "+aliceToken+" name=alice\n")
@@ -116,6 +117,7 @@ func TestStatusSaysWhoseJobsAreTheCallers(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestChangesAreLoggedWithTheirCaller(t *testing.T) {
 	t.Parallel()
 	f := newFake()

@@ -28,6 +28,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+//simnode:race
 func TestClientRoundTrip(t *testing.T) {
 	f := newFake()
 	_, address := serve(t, openConfig(f))
@@ -79,6 +80,8 @@ func TestPhasesOnTheWire(t *testing.T) {
 
 // One port serves gRPC over unencrypted HTTP/2, gRPC-web, and the Connect protocol in binary and
 // JSON.
+//
+//simnode:race
 func TestProtocolsOnOnePort(t *testing.T) {
 	_, address := serve(t, Config{Backend: newFake(), Access: Access{Tokens: testTokens(t)}})
 	protocols := &http.Protocols{}
@@ -168,6 +171,7 @@ func TestJSONAsCurlSendsIt(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestLifecycle(t *testing.T) {
 	f := newFake()
 	_, address := serve(t, openConfig(f))
@@ -324,6 +328,7 @@ func TestTruncatedFileIsAnError(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestWatchEndsWithTheJob(t *testing.T) {
 	f := newFake()
 	config := openConfig(f)
@@ -366,6 +371,8 @@ func TestWatchEndsWithTheJob(t *testing.T) {
 }
 
 // A watch continues on another node when its node shuts down.
+//
+//simnode:race
 func TestWatchContinuesOnAnotherNode(t *testing.T) {
 	f := newFake()
 	first, addressA := serve(t, openConfig(f))
@@ -388,6 +395,7 @@ func TestWatchContinuesOnAnotherNode(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestWatchSaysThatItHasLostTheCluster(t *testing.T) {
 	t.Parallel()
 	f := newFake()
@@ -404,6 +412,7 @@ func TestWatchSaysThatItHasLostTheCluster(t *testing.T) {
 	mustSay(t, err, "running at 1: lost contact with the cluster", address)
 }
 
+//simnode:race
 func TestUnreachable(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -479,6 +488,7 @@ func FuzzAddress(f *testing.F) {
 	})
 }
 
+//simnode:race
 func TestLogs(t *testing.T) {
 	f := newFake()
 	_, address := serve(t, openConfig(f))
@@ -505,6 +515,7 @@ func TestLogs(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestHealthReadyMetrics(t *testing.T) {
 	f := newFake()
 	registry := prometheus.NewRegistry()
@@ -530,6 +541,8 @@ func TestHealthReadyMetrics(t *testing.T) {
 }
 
 // A submission beyond the concurrency limit waits, and is then refused as Exhausted.
+//
+//simnode:race
 func TestConcurrentSubmissionLimit(t *testing.T) {
 	f := newFake()
 	f.hold = make(chan struct{})
@@ -558,6 +571,7 @@ func TestConcurrentSubmissionLimit(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestConcurrentStreamLimit(t *testing.T) {
 	f := newFake()
 	config := openConfig(f)
@@ -581,6 +595,8 @@ func TestConcurrentStreamLimit(t *testing.T) {
 
 // Connections that send nothing, or never finish their request, time out. Other clients are served
 // meanwhile.
+//
+//simnode:race
 func TestHalfOpenConnections(t *testing.T) {
 	config := openConfig(newFake())
 	config.Limits = Limits{Header: time.Second, Body: time.Second} // a real client must meet them too
@@ -621,6 +637,8 @@ func TestHalfOpenConnections(t *testing.T) {
 }
 
 // One address cannot take all connections.
+//
+//simnode:race
 func TestConnectionsAreBounded(t *testing.T) {
 	config := openConfig(newFake())
 	config.Limits = Limits{Connections: 8, Header: time.Minute}
@@ -669,6 +687,8 @@ func TestConnectionsAreBounded(t *testing.T) {
 }
 
 // A client that reads nothing does not hold a stream forever.
+//
+//simnode:race
 func TestSlowReaderIsCutOff(t *testing.T) {
 	f := newFake()
 	endless := make(chan struct{})
@@ -697,6 +717,8 @@ func (endlessFile) Read(p []byte) (int, error) { return len(p), nil }
 func (e endlessFile) Close() error             { close(e.closed); return nil }
 
 // Shutdown ends streams at once and waits for other requests.
+//
+//simnode:race
 func TestShutdown(t *testing.T) {
 	f := newFake()
 	f.hold = make(chan struct{})
@@ -725,6 +747,7 @@ func TestShutdown(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestSubmitIsNotRepeatedAfterTimeout(t *testing.T) {
 	f := newFake()
 	f.hold = make(chan struct{})

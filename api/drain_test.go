@@ -12,6 +12,8 @@ import (
 )
 
 // A node of an earlier release ignores the field remove.
+//
+//simnode:race
 func TestPlainDrainIsNotTakenForARemoval(t *testing.T) {
 	old := httptest.NewUnstartedServer(connect.NewUnaryHandler("/simnode.v1.Cluster/Drain",
 		func(context.Context, *connect.Request[pb.DrainRequest]) (*connect.Response[pb.DrainResponse], error) {

@@ -58,6 +58,7 @@ func mustSay(t *testing.T, err error, parts ...string) {
 	}
 }
 
+//simnode:race
 func TestEveryCallSkipsANodeWithoutLeader(t *testing.T) {
 	bad, good := newFake(), newFake()
 	bad.jobs, bad.err = nil, Errorf(Conflict, "the wrong node was asked")
@@ -81,6 +82,7 @@ func TestEveryCallSkipsANodeWithoutLeader(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestSubmitFindsTheOneNodeThatGetsALeader(t *testing.T) {
 	bad, good := newFake(), newFake()
 	bad.fresh = func(context.Context) error { return errors.New("the leader is silent") }
@@ -94,6 +96,7 @@ func TestSubmitFindsTheOneNodeThatGetsALeader(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestSubmitSkipsASilentNode(t *testing.T) {
 	t.Parallel()
 	silent, err := net.Listen("tcp", "127.0.0.1:0")
@@ -132,6 +135,7 @@ func TestEveryAddressGivesItsReason(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestWatchLeavesANodeThatIsCutOff(t *testing.T) {
 	first, second := newFake(), newFake()
 	first.progress <- Progress{Phase: control.Running, Reason: "no coordinator"}

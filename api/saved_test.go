@@ -53,6 +53,7 @@ func TestStatusReportsCheckpoints(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestSaveAndSuspend(t *testing.T) {
 	f := newFake()
 	f.jobs = savedJobs()

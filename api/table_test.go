@@ -25,6 +25,7 @@ func (k *keeper) PutTable(_ context.Context, _ string, _ int64, content io.Reade
 	return err
 }
 
+//simnode:race
 func TestTablesAreSentOnceAndOnlyByOperators(t *testing.T) {
 	k, hash, table := &keeper{fake: newFake()}, strings.Repeat("a", 64), strings.Repeat("row\n", maxBody)
 	_, address := serve(t, Config{Backend: k, Access: Access{Tokens: testTokens(t)}})

@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
+//simnode:race
 func TestViewIsGuarded(t *testing.T) {
 	config := openConfig(newFake())
 	config.Access = Access{Tokens: testTokens(t)}
@@ -44,6 +45,7 @@ func TestViewIsGuarded(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestViewClient(t *testing.T) {
 	_, address := serve(t, openConfig(newFake()))
 	client := newTestClient(t, ClientOptions{Address: address})

@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
+//simnode:race
 func TestWatchNoticesANodeThatFallsSilent(t *testing.T) {
 	t.Parallel()
 	f := newFake()

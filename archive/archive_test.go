@@ -190,6 +190,8 @@ const storeVariable = "SIMNODE_TEST_ARCHIVE"
 
 // Archived checkpoints can be fetched from a directory, from memory and, if one is configured, from
 // an object store.
+//
+//simnode:race stores
 func TestArchiveAndFetch(t *testing.T) {
 	t.Parallel()
 	locations := []string{"file://" + filepath.Join(t.TempDir(), "deep", "b c"), "mem://"}
@@ -378,6 +380,7 @@ func sameTree(t testing.TB, dir string, before map[string]string) {
 	}
 }
 
+//simnode:race stores
 func TestInvalidLocationsAndNames(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "f")

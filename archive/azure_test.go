@@ -34,6 +34,7 @@ func (s *tokenSource) GetToken(_ context.Context, o policy.TokenRequestOptions) 
 	return azcore.AccessToken{Token: fmt.Sprint(s.issued, o.Claims), ExpiresOn: time.Now().Add(time.Hour)}, nil
 }
 
+//simnode:race stores
 func TestAzureTokenIsKeptUntilItNearlyExpiresOrIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var valid, challenge string
@@ -111,6 +112,7 @@ func (n *namespace) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprint(w, "</Blobs></EnumerationResults>")
 }
 
+//simnode:race stores
 func TestClearInAHierarchicalNamespace(t *testing.T) {
 	for mark, kept := range map[string]string{
 		"<Properties><ResourceType>directory</ResourceType></Properties>": "name2/ name2/files/",

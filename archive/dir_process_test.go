@@ -37,6 +37,7 @@ func raceAsWriter(t *testing.T, dir string) {
 	}
 }
 
+//simnode:race
 func TestOneOfSeveralProcessesCreatesEachName(t *testing.T) {
 	if dir := os.Getenv("WRITER_DIR"); dir != "" {
 		raceAsWriter(t, dir)

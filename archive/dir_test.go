@@ -13,6 +13,7 @@ import (
 	"testing"
 )
 
+//simnode:race
 func TestOneOfSeveralWritersCreatesAnObjectInADirectory(t *testing.T) {
 	dir := t.TempDir()
 	var writers sync.WaitGroup

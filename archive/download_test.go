@@ -31,6 +31,7 @@ func sendWithoutLength(w http.ResponseWriter, r *http.Request, proceed http.Hand
 	panic(http.ErrAbortHandler)
 }
 
+//simnode:race stores
 func TestADownloadWithoutALengthContinuesFromAnyByte(t *testing.T) {
 	const content = "0123"
 	forEachStore(t, func(t *testing.T, a *Archive, s *fakeStore) {
@@ -58,6 +59,7 @@ func TestADownloadWithoutALengthContinuesFromAnyByte(t *testing.T) {
 	})
 }
 
+//simnode:race stores
 func TestADownloadWithoutALengthKeepsItsLimit(t *testing.T) {
 	a := openMocked(t, "gs", "", func(w http.ResponseWriter, r *http.Request) {
 		sendWithoutLength(w, r, answerWith("0123"), "chunked", -1)
@@ -70,6 +72,7 @@ func TestADownloadWithoutALengthKeepsItsLimit(t *testing.T) {
 	}
 }
 
+//simnode:race stores
 func TestAContinuedDownloadIsCheckedAsAWhole(t *testing.T) {
 	for _, scheme := range []string{"s3", "gs"} {
 		for altered := 1; altered <= 3; altered++ {
@@ -91,6 +94,7 @@ func TestAContinuedDownloadIsCheckedAsAWhole(t *testing.T) {
 	}
 }
 
+//simnode:race stores
 func TestAnArchiveIsIntactThroughAProxyThatDropsLengths(t *testing.T) {
 	a, s := openFake(t, "s3", "")
 	s.fault = func(w http.ResponseWriter, r *http.Request, _ int, proceed http.HandlerFunc) {

@@ -9,6 +9,8 @@ import (
 )
 
 // Successive checkpoints fetched into one store accumulate there.
+//
+//simnode:race stores
 func TestFetchInto(t *testing.T) {
 	a := openWithRun(t, "mem://")
 	list := archived(t, a, newSource(t, 2), 1, 7)
@@ -25,6 +27,7 @@ func TestFetchInto(t *testing.T) {
 	}
 }
 
+//simnode:race stores
 func TestReadFile(t *testing.T) {
 	a := openWithRun(t, "mem://")
 	archived(t, a, newSource(t, 1), 1, 3)

@@ -14,6 +14,7 @@ import (
 // Over is released, and .ci/api does not see it.
 var _ func(*blob.Bucket, string) *Archive = Over
 
+//simnode:race stores
 func TestOverUsesAndClosesTheCallersBucket(t *testing.T) {
 	ctx := t.Context()
 	bucket := memblob.OpenBucket(nil)
@@ -38,6 +39,7 @@ func TestOverUsesAndClosesTheCallersBucket(t *testing.T) {
 	}
 }
 
+//simnode:race stores
 func TestOverWritesALargeObjectWholeOrNotAtAll(t *testing.T) {
 	a := Over(memblob.OpenBucket(nil), "my bucket")
 	checkWritesWholeOrNotAtAll(t, a)

@@ -54,6 +54,7 @@ func openMock(t *testing.T, statuses ...int) (*Archive, *mockStore) {
 	return openMocked(t, "s3", "", store.ServeHTTP), store
 }
 
+//simnode:race stores
 func TestConflictsAreRetriedAndMissingFeaturesNamed(t *testing.T) {
 	for _, c := range []struct {
 		statuses []int
@@ -74,6 +75,7 @@ func TestConflictsAreRetriedAndMissingFeaturesNamed(t *testing.T) {
 	}
 }
 
+//simnode:race stores
 func TestConflictRestartsAMultipartUpload(t *testing.T) {
 	a, store := openMock(t, http.StatusConflict)
 	_, err := a.put(t.Context(), "x", 3*minUploadPart, false, writeBytes(make([]byte, 3*minUploadPart)))
@@ -82,6 +84,7 @@ func TestConflictRestartsAMultipartUpload(t *testing.T) {
 	}
 }
 
+//simnode:race stores
 func TestConflictRestartsACopy(t *testing.T) {
 	from := openWithRun(t, "mem://")
 	source := newSource(t, 1)

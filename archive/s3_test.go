@@ -88,6 +88,7 @@ func signedWell(r *http.Request) bool {
 	return err == nil && again.Header.Get("Authorization") == r.Header.Get("Authorization")
 }
 
+//simnode:race stores
 func TestSignaturesSurviveGooglesFrontEnd(t *testing.T) {
 	store := &memoryStore{ignoresConditions: true, objects: map[string][]byte{}}
 	isolate(t)
@@ -112,6 +113,7 @@ func TestSignaturesSurviveGooglesFrontEnd(t *testing.T) {
 	}
 }
 
+//simnode:race stores
 func TestStoreThatOverwritesIsRefusedBeforeARunIsWritten(t *testing.T) {
 	for _, c := range []struct {
 		ignores bool
@@ -132,6 +134,7 @@ func TestStoreThatOverwritesIsRefusedBeforeARunIsWritten(t *testing.T) {
 	}
 }
 
+//simnode:race stores
 func TestNothingIsPrinted(t *testing.T) {
 	printed, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
 	must(t, err)

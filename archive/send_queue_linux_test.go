@@ -14,6 +14,7 @@ import (
 	"time"
 )
 
+//simnode:race stores
 func TestAnUploadMovesAsLongAsTheKernelSendsIt(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)

@@ -20,6 +20,7 @@ import (
 	"time"
 )
 
+//simnode:race stores
 func TestEveryCallToASilentStoreEnds(t *testing.T) {
 	var all sync.WaitGroup
 	released := make(chan struct{})
@@ -79,6 +80,7 @@ func withFakeClock(t *testing.T, scheme string, handler http.HandlerFunc, test f
 	})
 }
 
+//simnode:race stores
 func TestStalledMultipartUploadEnds(t *testing.T) {
 	for _, stallsAt := range []string{http.MethodPut, http.MethodPost} {
 		store := new(mockStore)
@@ -111,6 +113,7 @@ func serveHalf(w http.ResponseWriter, r *http.Request, content []byte, modified 
 	}
 }
 
+//simnode:race stores
 func TestDownloadContinuesWhereItStalledUnlessTheObjectChanged(t *testing.T) {
 	content := []byte("01234567")
 	for _, scheme := range schemes {
@@ -132,6 +135,7 @@ func TestDownloadContinuesWhereItStalledUnlessTheObjectChanged(t *testing.T) {
 	}
 }
 
+//simnode:race stores
 func TestSlowResponseOfEachStoreIsNotCutOff(t *testing.T) {
 	for scheme, listing := range map[string]string{"s3": "<ListBucketResult/>", "gs": "{}", "azblob": "<EnumerationResults><Blobs/></EnumerationResults>"} {
 		withFakeClock(t, scheme, func(w http.ResponseWriter, _ *http.Request) {
@@ -165,6 +169,7 @@ func (r slowReader) Read(p []byte) (int, error) {
 	return iotest.OneByteReader(r.from).Read(p)
 }
 
+//simnode:race stores
 func TestOnlyWaitingForTheStoreWithoutProgressCounts(t *testing.T) {
 	isolate(t)
 	t.Setenv("AZURE_STORAGE_SAS_TOKEN", "sig=x")
@@ -207,6 +212,7 @@ func TestOnlyWaitingForTheStoreWithoutProgressCounts(t *testing.T) {
 	})
 }
 
+//simnode:race stores
 func TestALargeUploadGetsTimeToLeaveTheBuffersOnItsWay(t *testing.T) {
 	for _, scheme := range schemes {
 		for timeouts, want := range map[time.Duration]error{3: nil, 5: ErrStalled} {

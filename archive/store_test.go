@@ -95,6 +95,7 @@ func calls(ctx context.Context, a *Archive) map[string]func() error {
 	}
 }
 
+//simnode:race stores
 func TestRefusalsComeWithAdviceAndAreNoDamage(t *testing.T) {
 	for _, c := range []struct {
 		scheme     string
@@ -126,6 +127,7 @@ func TestRefusalsComeWithAdviceAndAreNoDamage(t *testing.T) {
 	}
 }
 
+//simnode:race stores
 func TestBrokenConnectionShowsNoTokenAndIsNoDamage(t *testing.T) {
 	results := make(chan error)
 	for _, scheme := range schemes {
@@ -189,6 +191,7 @@ func clientOf(a *Archive) *rest {
 	}
 }
 
+//simnode:race stores
 func TestMissingCredentialsAreNamed(t *testing.T) {
 	isolate(t)
 	t.Setenv("AWS_ACCESS_KEY_ID", "")
@@ -206,6 +209,7 @@ func TestMissingCredentialsAreNamed(t *testing.T) {
 	}
 }
 
+//simnode:race stores
 func TestGoogleKeyComesFromAFileOrAVariable(t *testing.T) {
 	isolate(t)
 	var tokens atomic.Int32

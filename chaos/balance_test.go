@@ -42,12 +42,17 @@ func TestOneDigestWithEveryPolicy(t *testing.T) {
 		for _, regions := range []int{1, 2, 4, 8, 16} {
 			for _, nodes := range []int{1, 3, 4} {
 				seed++
-				run(seed, regions, nodes)
+				// A sample of every fourth layout still has each number of nodes.
+				if seed%4 == 1 || tier.IsSlow() {
+					run(seed, regions, nodes)
+				}
 			}
 		}
 		// Few programs have enough events for auto to tell an imbalance from chance. These two do.
-		run(11, 16, 8)
-		run(39, 16, 8)
+		if policy == "auto" || tier.IsSlow() {
+			run(11, 16, 8)
+			run(39, 16, 8)
+		}
 		if t.Logf("%s: %d maps", policy, maps); (maps == 0) != (policy == "off") {
 			t.Fail()
 		}

@@ -359,6 +359,9 @@ func TestNodeKilledDuringMigration(t *testing.T) {
 	t.Parallel()
 	reads := uint64(0)
 	for who := range roles {
+		if who != plainNode && !tier.IsSlow() {
+			continue // TestEveryRoleInEveryPhase kills the other roles during migration too
+		}
 		list := scene{rare: true, settings: allNodesWork, plan: shots(who, inMigrating, inMigrating, inMigrating)}.run(t)
 		some(t, list, "killed", func(w *world) uint64 { return w.kills(who, inMigrating) })
 		some(t, list, "restores", restores)

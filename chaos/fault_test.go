@@ -13,7 +13,7 @@ import (
 // scene tests one kind of fault in isolation. It has three coordinating nodes, three working nodes,
 // one sufficiently long job, and the faults that the test plans.
 type scene struct {
-	// rare makes a reduced test run all seeds, because only some of them cause the tested situation.
+	// rare makes every tier run all seeds, because only some of them cause the tested situation.
 	rare bool
 	// settings and plan adjust the drawn settings and add faults. Either may be nil.
 	settings func(r *stream, s *settings)
@@ -29,9 +29,9 @@ const (
 // run runs a scene with several seeds and returns the worlds. It fails the test if a run fails.
 func (x scene) run(t *testing.T) (list []*world) {
 	t.Helper()
-	seeds := uint64(10)
-	if tier.IsReduced() && !x.rare {
-		seeds = 3
+	seeds := tier.Sizes[uint64](3, 4, 10)
+	if x.rare {
+		seeds = 10
 	}
 	refs := newReferences()
 	for seed := range seeds {

@@ -92,14 +92,13 @@ func child() {
 
 // TestCommitsSurviveKills repeatedly kills a process that writes checkpoints, at random
 // moments. A checkpoint reported as committed must be intact; any other must be intact or absent.
+//
+//simnode:race
 func TestCommitsSurviveKills(t *testing.T) {
 	t.Parallel()
-	kills := 50
-	switch {
-	case long():
+	kills := tier.Sizes(4, 8, 50)
+	if long() {
 		kills = 500
-	case !tier.IsSlow():
-		kills = tier.Pick(4, 16)
 	}
 	seed := uint64(1)
 	if long() {

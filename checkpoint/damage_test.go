@@ -131,7 +131,7 @@ func TestBitFlipsAreDetected(t *testing.T) {
 		t.Skip("slow, and starts no goroutines that other tests do not")
 	}
 	t.Parallel()
-	each := tier.Pick(2, 6)
+	each := tier.Sizes(2, 2, 6)
 	if long() {
 		each = 150
 	}
@@ -400,6 +400,8 @@ func TestReadFaultIsDamage(t *testing.T) {
 }
 
 // TestOneProbeAtATime opens a crashed directory while another repair holds its lock.
+//
+//simnode:race
 func TestOneProbeAtATime(t *testing.T) {
 	t.Parallel()
 	crashed, _ := storeToDamage(t)

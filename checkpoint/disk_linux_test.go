@@ -356,6 +356,7 @@ var tasks = map[string]func(dir string) error{
 	"quota": underQuota, "low limit": underLowLimit,
 }
 
+//simnode:race
 func TestOutOfDescriptors(t *testing.T) {
 	t.Parallel()
 	runChild(t, exec.Command(os.Args[0]), childRequest{Dir: filepath.Join(t.TempDir(), "s"), Task: "descriptors"})
@@ -600,7 +601,7 @@ func TestStoreReopensAfterDiskFailure(t *testing.T) {
 // TestCommitsSurvivePowerLoss shuts down the file system under a process that writes checkpoints,
 // which loses all unsynced data.
 func TestCommitsSurvivePowerLoss(t *testing.T) {
-	if !long() {
+	if !tier.IsLong() {
 		t.Skip("skipped: a long test (SIMNODE_LONG_TESTS=1)")
 	}
 	image := filepath.Join(t.TempDir(), "disk")

@@ -37,7 +37,7 @@ func TestAgainstModel(t *testing.T) {
 	case long():
 		runs = 300
 	case !tier.IsSlow():
-		runs = tier.Pick(1, 2)
+		runs = 1
 	}
 	for seed := range runs {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

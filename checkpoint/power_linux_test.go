@@ -97,12 +97,11 @@ func copyFiles(from, to string, names ...string) error {
 
 // TestCommitsSurviveLossOfUnsyncedPages simulates repeated power losses. Every committed checkpoint
 // must survive, and every part that appears finished must be complete.
+//
+//simnode:race
 func TestCommitsSurviveLossOfUnsyncedPages(t *testing.T) {
 	// Not parallel: it keeps the processors busy for as long as it lasts.
-	losses := 20
-	if !tier.IsSlow() {
-		losses = tier.Pick(2, 8)
-	}
+	losses := tier.Sizes(2, 3, 20)
 	o := small(filepath.Join(t.TempDir(), "s"))
 	d := &volatileDisk{dir: o.Dir, synced: make(map[string][]byte), r: rand.New(rand.NewPCG(25, 1))}
 	o.Disk.Sync = d.sync

@@ -12,6 +12,8 @@ import (
 )
 
 // TestPruningDuringRestore reads checkpoints while newer commits prune them.
+//
+//simnode:race
 func TestPruningDuringRestore(t *testing.T) {
 	// Not parallel: it keeps the processors busy for as long as it lasts.
 	o := small(t.TempDir())
@@ -90,6 +92,7 @@ func readHeld(s *Store, m *Manifest) error {
 	return nil
 }
 
+//simnode:race
 func TestHoldKeeps(t *testing.T) {
 	t.Parallel()
 	o := small(t.TempDir())
@@ -156,6 +159,8 @@ func TestRetention(t *testing.T) {
 }
 
 // TestNoCompactionUnderAWriter checks that pruning does not disturb an open writer.
+//
+//simnode:race
 func TestNoCompactionUnderAWriter(t *testing.T) {
 	t.Parallel()
 	s := mustOpen(t, small(t.TempDir()))

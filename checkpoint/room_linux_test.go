@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 )
 
+//simnode:norace its child process only fills a disk
 func TestQuotaRefusesCheckpointsUntilThereIsRoom(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

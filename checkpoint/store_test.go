@@ -309,6 +309,7 @@ func TestAbortedIsNeverSeen(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestPartsAndCopies(t *testing.T) {
 	t.Parallel()
 	a, b := mustOpen(t, small(t.TempDir())), mustOpen(t, small(t.TempDir()))

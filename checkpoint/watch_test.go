@@ -11,6 +11,8 @@ import (
 )
 
 // TestHungDiskIsDetected makes the disk hang, for an existing and for a missing directory.
+//
+//simnode:race
 func TestHungDiskIsDetected(t *testing.T) {
 	for _, dir := range []string{t.TempDir(), filepath.Join(t.TempDir(), "not", "yet")} {
 		synctest.Test(t, func(t *testing.T) {
@@ -58,6 +60,8 @@ func TestHungDiskIsDetected(t *testing.T) {
 }
 
 // Ending the watch of a hung disk does not block, and suppresses the callback.
+//
+//simnode:race
 func TestWatchOfAHangingDiskEnds(t *testing.T) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {

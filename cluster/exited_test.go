@@ -21,6 +21,8 @@ func (e *events) alive(name string) (alive, known bool) {
 
 // An exited process is detected because its machine refuses connections. Gossip alone would detect
 // it at its next probe, which never comes in this test.
+//
+//simnode:race
 func TestExitedProcessIsDetectedWithoutGossip(t *testing.T) {
 	t.Parallel()
 	nodes := realCluster(t, 3, func(_ int, c *Config, _ *realNode) { c.Timing.Probe = time.Hour })
@@ -81,6 +83,8 @@ func TestRefusingNodeThatIsHeardIsAlive(t *testing.T) {
 }
 
 // A death that gossip declares is reported after a delay, so that a busy node can return first.
+//
+//simnode:race
 func TestDeathIsReportedAfterAGracePeriod(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)

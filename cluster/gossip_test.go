@@ -19,6 +19,8 @@ func (n hookedNet) Addr() netip.AddrPort {
 }
 
 // See packets.listen. The race itself is too narrow to provoke.
+//
+//simnode:race
 func TestGossipIsNotReadBeforeTheNodeIsRegistered(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		w := newMemNet().node("a", "a-2", netip.AddrPort{})

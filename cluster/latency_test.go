@@ -164,6 +164,8 @@ func TestTimeoutsFollowNetworkLatency(t *testing.T) {
 
 // Neither an extended lease nor responses from non-voters let a leader without a majority serve
 // reads.
+//
+//simnode:race
 func TestOnlyVotersConfirmALeader(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc, speeds := pacedCluster(t, 3, 2)
@@ -215,6 +217,7 @@ func TestLogReplicatesOverASlowNetwork(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestStalledSnapshotIsAborted(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc, _ := pacedCluster(t, 2, 0)

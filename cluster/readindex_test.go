@@ -20,6 +20,8 @@ func (n *testNode) read(limit time.Duration) ([]string, error) {
 
 // A command that one node has confirmed is immediately readable on every other node, across
 // elections and restarts from a snapshot.
+//
+//simnode:race
 func TestReadsAfterFreshAreLinearizable(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 4, func(i int, c *Config) { c.snapshotAfter, c.kept = 20, 5 })

@@ -153,6 +153,7 @@ func voters(t testing.TB, n *realNode, count int) {
 	eventually(t, "the voters to be committed", func() bool { return n.Metrics().Committed >= last })
 }
 
+//simnode:race
 func TestRealLeaderIsLostAndComesBack(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -191,6 +192,7 @@ func TestRealLeaderIsLostAndComesBack(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestRealMessages(t *testing.T) {
 	t.Parallel()
 	nodes := realCluster(t, 2, nil)
@@ -308,6 +310,7 @@ func (f slowFile) Sync() error {
 	return f.File.Sync()
 }
 
+//simnode:race
 func TestLeaderWhoseDiskHangsIsReplaced(t *testing.T) {
 	t.Parallel()
 	gates := map[string]*gate{}

@@ -18,6 +18,8 @@ func (f costlyFSM) Apply(index uint64, command []byte) []byte {
 
 // A node that is stopped while it replays its log finishes one command, answers all who wait, and
 // loses nothing.
+//
+//simnode:race
 func TestStopWhileReplayingTheLog(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 1, nil)

@@ -22,6 +22,7 @@ import (
 
 // These tests run the real Raft and memberlist in simulated time, over an in-memory network.
 
+//simnode:race
 func TestThreeNodesForm(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
@@ -125,6 +126,8 @@ func TestTwentyFailoversLoseNoCommand(t *testing.T) {
 }
 
 // Commands from every node succeed across elections, and each appears once in the FSM's list.
+//
+//simnode:race
 func TestApplyThroughElections(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
@@ -277,6 +280,7 @@ func TestClusterSurvivesFlappingNodes(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestVoterThatIsGoneIsReplaced(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 6, nil)
@@ -377,6 +381,7 @@ func TestVoterWithAnEmptyDiskLosesItsVote(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestLeaveAndComeBack(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 4, nil)
@@ -424,6 +429,7 @@ func TestLastVoterLeavesAndKeepsItsLog(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestStepDownTransfersLeadership(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
@@ -466,6 +472,8 @@ func TestSeparatelyBootstrappedClustersDoNotMerge(t *testing.T) {
 }
 
 // Of two separately bootstrapped clusters that accept no commands yet, one yields to the other.
+//
+//simnode:race
 func TestUnusedClusterYields(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 0, nil)
@@ -636,6 +644,8 @@ func TestClusterRestartsWithoutItsSeed(t *testing.T) {
 }
 
 // A new node is sent a snapshot when the log does not reach back far enough.
+//
+//simnode:race
 func TestSnapshotReachesANewNode(t *testing.T) {
 	tier.Full(t)
 	inBubble(t, func(t *testing.T) {
@@ -843,6 +853,8 @@ func (d deafNet) Layer(byte) (net.Listener, error) { return d.network.Layer(99) 
 
 // A node that shuts down gracefully is not treated as crashed: it keeps its vote and returns to its
 // place.
+//
+//simnode:race
 func TestRestAndComeBack(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, func(i int, c *Config) { c.Release = fmt.Sprint("v", i, strings.Repeat("x", 100*i)) })
@@ -890,6 +902,8 @@ func TestRestAndComeBack(t *testing.T) {
 
 // Shutting down all nodes gracefully, one after another, logs no warning, and leadership always
 // passes to a live node.
+//
+//simnode:race
 func TestGracefulShutdownLogsNoWarning(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)

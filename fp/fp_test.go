@@ -75,6 +75,7 @@ func TestBitsStay(t *testing.T) {
 	}
 }
 
+//simnode:norace its child process only computes
 func TestBitsStayWithoutFMA(t *testing.T) {
 	if runtime.GOARCH != "amd64" {
 		t.Skip("only amd64 has processors with and without FMA")

@@ -20,6 +20,7 @@ func TestGarbageFollowsTheMemoryWithPointers(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestCollectEarlyLastsAsLongAsItsContext(t *testing.T) {
 	s := []metrics.Sample{{Name: "/gc/gogc:percent"}}
 	percent := func() uint64 { metrics.Read(s); return s[0].Value.Uint64() }

@@ -97,6 +97,7 @@ func TestAFileThatCannotBeUsed(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestACrashReplacesTheMessage(t *testing.T) {
 	if os.Getenv("CRASH") != "" {
 		l, _ := OpenTerminationLog()

@@ -126,9 +126,11 @@ func run(t *testing.T, name string, seed uint64, level record.Level, o node.Opti
 }
 
 // TestOneAnswer checks that every shipped model gives the same digest, results and recorded bytes
-// for every number of regions, workers and processors. The test takes every sixth combination, the
-// slow tier every third, which pairs each number of regions with each number of workers, and the
-// long tier all.
+// for every number of regions, workers and processors. The full tier takes every sixth combination
+// with 4 or 16 regions. The slow tier takes every third, which pairs each number of regions
+// with each number of workers, and the long tier all.
+//
+//simnode:race
 func TestOneAnswer(t *testing.T) {
 	every := 3
 	switch {
@@ -138,12 +140,14 @@ func TestOneAnswer(t *testing.T) {
 		every = 6
 	}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
+	all := []int{1, 2, 3, 4, 8, 16}
+	taken := tier.Sizes([]int{4}, []int{4, 16}, all)
 	for name := range shipped() {
 		want := run(t, name, 1, record.Raw, node.Options{Regions: 1, Workers: 1})
-		for i, regions := range []int{1, 2, 3, 4, 8, 16} {
+		for i, regions := range all {
 			for j, workers := range []int{1, 2} {
 				for k, procs := range []int{1, 2, 8} {
-					if (i+j+k)%every != 0 || tier.IsReduced() && regions != 4 {
+					if (i+j+k)%every != 0 || !slices.Contains(taken, regions) {
 						continue
 					}
 					runtime.GOMAXPROCS(procs)

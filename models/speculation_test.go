@@ -1,6 +1,8 @@
 package models_test
 
 import (
+	"maps"
+	"slices"
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
@@ -11,15 +13,20 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+// The full tier undoes one scenario of each model, and the slow tier all.
 func TestBuiltInModelsAllowSpeculationAndCanBeUndone(t *testing.T) {
-	for name := range shipped() {
+	undone := map[string]bool{}
+	for _, name := range slices.Sorted(maps.Keys(shipped())) {
+		first := load(t, name, 1)
 		setup := func() (*sim.Program, error) { return load(t, name, 1).Program, nil }
-		if p, _ := setup(); !p.AllowsSpeculation() {
+		if !first.Program.AllowsSpeculation() {
 			t.Errorf("%s does not allow speculation", name)
 		}
-		if tier.IsReduced() {
+		model := first.Model.Name
+		if tier.IsReduced() || (undone[model] && !tier.IsSlow()) {
 			continue
 		}
+		undone[model] = true
 		if _, err := compare.Runs(t.Context(), setup, nil, nil); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -39,13 +39,14 @@ func changes(out *node.Outcome) uint64 {
 // TestBalancedRunsEqualReference checks that, for any sequence of maps, every cut leaves each
 // entity with one owner and the right ghosts, and that the digest and observations match the
 // reference.
+//
+//simnode:race
 func TestBalancedRunsEqualReference(t *testing.T) {
 	t.Parallel()
-	seeds, maps, moved := 40, uint64(0), 0
+	seeds := tier.Sizes(4, 12, 40)
+	maps, moved := uint64(0), 0
 	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
 		seeds = n
-	} else if tier.IsReduced() {
-		seeds = 4
 	}
 	for seed := range uint64(seeds) {
 		want := runReference(tameProgram(t, seed))
@@ -137,6 +138,8 @@ func row(t testing.TB, n, busy int) *sim.Program {
 
 // TestAutoBalance checks, under a fake clock, that uneven load is spread although the model needs
 // no cuts, and that even load is left alone.
+//
+//simnode:race
 func TestAutoBalance(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const workers = 8

@@ -111,13 +111,13 @@ func (c *memoryCheckpoint) digest() (sum uint64) {
 // TestCheckpointsResumeToTheSameEnd takes checkpoints of random models, abandons some, and resumes
 // others with several numbers of regions. The digest, counts and observations must match the
 // uninterrupted run, and a checkpoint's digest must match a run that ends at its time.
+//
+//simnode:race
 func TestCheckpointsResumeToTheSameEnd(t *testing.T) {
 	t.Parallel()
-	seeds := 60
+	seeds := tier.Sizes(5, 20, 60)
 	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
 		seeds = n
-	} else if tier.IsReduced() {
-		seeds = 5
 	}
 	taken, resumed, later := 0, 0, 0
 	// On a busy machine, a run may end before its first checkpoint is written.
@@ -218,6 +218,8 @@ func equalsReference(t *testing.T, name string, out *node.Outcome, got *tape, wa
 
 // TestInterruptedRunResumesToTheSameEnd interrupts random models at arbitrary moments, and checks
 // that the final checkpoint resumes to the same result.
+//
+//simnode:race
 func TestInterruptedRunResumesToTheSameEnd(t *testing.T) {
 	suspended := 0
 	for seed := range tier.Pick(12, tier.Size[uint64](24, 60)) {

@@ -153,6 +153,7 @@ func TestAFaultyEncodingDoesNotReachResults(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestPausesAndCheckpointsSurviveAChangeOfRegions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const until = sim.Time(15 * sim.Second)
@@ -185,6 +186,8 @@ func TestPausesAndCheckpointsSurviveAChangeOfRegions(t *testing.T) {
 }
 
 // Random models change their regions and synchronization again and again, beside checkpoints and rollbacks.
+//
+//simnode:race
 func TestChangesOfRegionsLeaveResultsAlone(t *testing.T) {
 	t.Parallel()
 	changes := 0

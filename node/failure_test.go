@@ -135,6 +135,7 @@ func fail(t *testing.T, p *sim.Program, o node.Options) (*node.Failure, *node.Ou
 	return f, out
 }
 
+//simnode:race
 func TestFailureNamesEverything(t *testing.T) {
 	for _, x := range faults() {
 		t.Run(x.name, func(t *testing.T) {
@@ -240,6 +241,8 @@ func TestFailureLocalSendOutOfRange(t *testing.T) {
 
 // TestFirstFailureIsReported lets many entities fail at several times, some of them simultaneously.
 // The failure that is first in event order must be reported for any schedule.
+//
+//simnode:race
 func TestFirstFailureIsReported(t *testing.T) {
 	t.Parallel()
 	y := &script{Limits: sim.Limits{Lookahead: 10 * sim.Millisecond}}
@@ -425,6 +428,7 @@ func (s *failingSink) Observe([]sim.Observation) error {
 	return nil
 }
 
+//simnode:race
 func TestSinkErrorEndsTheRun(t *testing.T) {
 	for _, w := range failureLayouts() {
 		y := faulty(func(c *sim.Context, _ *actorState, p *modelDefs) {

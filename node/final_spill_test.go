@@ -96,6 +96,7 @@ func readDrifters(out *node.Outcome) (seen []string) {
 	return seen
 }
 
+//simnode:race
 func TestSpilledFinalStatesEqualThoseOfOneProcess(t *testing.T) {
 	one := mustRun(t, steppedProgram(t, 8, drifters), node.Options{})
 	want, positions := readDrifters(one), finalPositions(t, one)

@@ -94,6 +94,7 @@ func TestAResumeJustAfterAJump(t *testing.T) {
 	compareOutcomes(t, "three members", got, want)
 }
 
+//simnode:race
 func TestRollbackStartsFromTheNewestCheckpoint(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		y, s, starts := restThenHop(hopLimits), &memoryStore{}, 0
@@ -112,6 +113,7 @@ func TestRollbackStartsFromTheNewestCheckpoint(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestPauseTimeSurvivesARollback(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const until = sim.Time(55 * sim.Second)
@@ -139,6 +141,7 @@ func TestPauseTimeSurvivesARollback(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestInterruptDuringRollback(t *testing.T) {
 	for _, wait := range []time.Duration{0, time.Minute} {
 		ctx, stop := context.WithCancel(t.Context())

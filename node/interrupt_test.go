@@ -45,6 +45,8 @@ func interruptAfter(t *testing.T, after time.Duration, p *sim.Program, o node.Op
 
 // TestInterruptIsPrompt checks that checkpoints, progress and the interrupt take effect on time,
 // and that all regions end at the same simulated time.
+//
+//simnode:race
 func TestInterruptIsPrompt(t *testing.T) {
 	// With a processor of its own, an idle worker would spin before each step of the fake clock.
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
@@ -88,6 +90,8 @@ func TestInterruptIsPrompt(t *testing.T) {
 
 // TestInterruptWithinALongInstant checks that an interrupted run does not finish the many events at
 // one simulated time, and records exactly those before it.
+//
+//simnode:race
 func TestInterruptWithinALongInstant(t *testing.T) {
 	const n, cost, wait = 2000, 20 * time.Millisecond, 100 * time.Millisecond
 	for _, regions := range []int{1, 2, 5} {

@@ -3,6 +3,7 @@ package node_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -90,7 +91,12 @@ func TestManyCoresAreBalanced(t *testing.T) {
 func eachWorkload(t *testing.T, test func(*testing.T, workload)) {
 	first, end := tier.Seeds(7)
 	for seed := first; seed < end; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { test(t, drawWorkload(seed)) })
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			if slices.Contains([]uint64{0, 1, 6}, seed) { // these take three quarters of the time
+				tier.Slow(t)
+			}
+			test(t, drawWorkload(seed))
+		})
 	}
 }
 

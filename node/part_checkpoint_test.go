@@ -122,11 +122,9 @@ func (c *testCluster) restore(s *memoryStore, k *memoryCheckpoint) {
 // interleave writing with events, and resumes them on other numbers of members.
 func TestPartsResume(t *testing.T) {
 	t.Parallel()
-	seeds := 40
+	seeds := tier.Sizes(5, 10, 40)
 	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
 		seeds = n
-	} else if tier.IsReduced() {
-		seeds = 5
 	}
 	taken, resumed, added := 0, 0, 0
 	for seed := range uint64(seeds) {

@@ -198,6 +198,8 @@ func (c *testCluster) given(i int) sim.Time {
 
 // TestPartsWithWorkers runs random models on several Parts, each with its own workers and
 // goroutine.
+//
+//simnode:race
 func TestPartsWithWorkers(t *testing.T) {
 	seeds := uint64(20)
 	if tier.IsReduced() {

@@ -6,6 +6,7 @@ import (
 	"time"
 )
 
+//simnode:race
 func TestPreemptionSleepsWhileNoTimeSliceRuns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &scheduler{finished: make(chan struct{}), slices: newTimeSlices()}

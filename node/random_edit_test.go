@@ -94,7 +94,7 @@ func TestRandomModelsResumeAfterEdits(t *testing.T) {
 	t.Parallel()
 	withInputs := func(seed uint64) *recipe { return drawInputRecipe(t, seed) }
 	draws := []func(uint64) *recipe{drawRecipe, drawLayeredRecipe, drawReachRecipe, drawLayeredRecipe, withInputs}
-	first, end := tier.Seeds(60)
+	first, end := tier.CostlySeeds(60)
 	met := map[string]int{}
 	for seed := first; seed < end; seed++ {
 		p := draws[seed%uint64(len(draws))](seed)

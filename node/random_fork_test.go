@@ -76,9 +76,10 @@ func runReferenceFork(p *sim.Program, at sim.Time) refOutcome {
 	return r.finish()
 }
 
+//simnode:race
 func TestRandomModelsEqualReferenceInForks(t *testing.T) {
 	t.Parallel()
-	first, end := tier.Seeds(60)
+	first, end := tier.CostlySeeds(60)
 	met := map[string]int{}
 	for seed := first; seed < end; seed++ {
 		draw := []func(uint64) *recipe{drawRecipe, drawLayeredRecipe, drawReachRecipe}[seed%3]

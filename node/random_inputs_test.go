@@ -14,6 +14,8 @@ import (
 
 // TestRandomModelsEqualReferenceWithInputs does the same with inputs and agents. In one process the
 // inputs come while the run goes on.
+//
+//simnode:race
 func TestRandomModelsEqualReferenceWithInputs(t *testing.T) {
 	compareSeeds(t, 150, func(seed uint64) *recipe { return drawInputRecipe(t, seed) })
 }

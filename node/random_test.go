@@ -19,19 +19,25 @@ import (
 
 // TestRandomModelsEqualReference runs each random model in one region, and then in two random
 // layouts, of which one speculates, and the second mostly resumes from a checkpoint of the first.
+//
+//simnode:race
 func TestRandomModelsEqualReference(t *testing.T) { compareSeeds(t, 400, drawRecipe) }
 
 // TestRandomModelsEqualReferenceWithLayers does the same with steps, grids, fields, totals and
 // claims.
+//
+//simnode:race
 func TestRandomModelsEqualReferenceWithLayers(t *testing.T) { compareSeeds(t, 150, drawLayeredRecipe) }
 
 // TestRandomModelsEqualReferenceWithReach does the same with what a reachRecipe adds.
 func TestRandomModelsEqualReferenceWithReach(t *testing.T) { compareSeeds(t, 200, drawReachRecipe) }
 
 // TestRandomModelsEqualReferenceOnManyWorkers has enough regions for cuts to run in parallel.
+//
+//simnode:race
 func TestRandomModelsEqualReferenceOnManyWorkers(t *testing.T) {
 	t.Parallel()
-	first, end := tier.Seeds(24)
+	first, end := tier.CostlySeeds(24)
 	for seed := first; seed < end; seed++ {
 		p := []func(uint64) *recipe{drawRecipe, drawLayeredRecipe, drawReachRecipe}[seed%3](seed)
 		if p.Limits.Lookahead == 0 {
@@ -51,9 +57,9 @@ func TestRandomModelsEqualReferenceOnManyWorkers(t *testing.T) {
 	}
 }
 
-func compareSeeds(t *testing.T, usual uint64, draw func(seed uint64) *recipe) {
+func compareSeeds(t *testing.T, all uint64, draw func(seed uint64) *recipe) {
 	t.Parallel()
-	first, end := tier.Seeds(tier.Pick(usual/2, usual))
+	first, end := tier.CostlySeeds(tier.Size(all/2, all))
 	met, wrong := map[string]int{}, 0
 	for seed := first; seed < end && wrong < 10; seed++ {
 		if err := compareLayouts(t, draw(seed), met); err != nil {
@@ -305,6 +311,8 @@ func (c *testCluster) remapAtRandom() {
 
 // These models are too large for the reference engine and for the cache, so they exercise
 // prefetching and the concurrent survey of regions at cuts.
+//
+//simnode:race
 func TestLargeRandomModelsHaveOneAnswer(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
@@ -317,7 +325,7 @@ func TestLargeRandomModelsHaveOneAnswer(t *testing.T) {
 		}
 		done[p.Space.Kind] = true
 		p.Entities, l.Range, l.Hop, p.Kinds = 14_000, l.Range/50, 0, p.Kinds[:1]
-		p.End = sim.Time(tier.Size(3*sim.Second, 6*sim.Second))
+		p.End = sim.Time(tier.Sizes(3*sim.Second, 3*sim.Second, 6*sim.Second))
 		p.Kinds[0].Weights[spawn] /= 10
 		want := mustRun(t, p.program(t), node.Options{})
 		for _, regions := range []int{2, 16} {

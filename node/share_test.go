@@ -9,6 +9,8 @@ import (
 )
 
 // The shares of the members are disjoint and suffice, and the members agree on the program.
+//
+//simnode:race
 func TestMembersSetUpTheirShares(t *testing.T) {
 	const entities = 500
 	owner := []int{0, 1, 2, 1, 0}
@@ -64,6 +66,8 @@ func TestMembersSetUpTheirShares(t *testing.T) {
 
 // Large states stay in the pages of setup, which all regions then share. Entities that migrate,
 // spawn and go must not disturb each other there.
+//
+//simnode:race
 func TestLargeStatesInSharedPages(t *testing.T) {
 	type state struct{ Words [80]uint64 }
 	m := sim.Define(sim.Model{Name: "m"}, func(b *sim.Builder, _ *struct{}) error {

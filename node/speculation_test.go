@@ -87,6 +87,7 @@ func warned(t *testing.T, warns bool, fail func()) *sim.Program {
 	})
 }
 
+//simnode:race
 func TestAHandlerThatFailsTooEarlyHasNotFailed(t *testing.T) {
 	for reason, end := range map[string]func(){"panicked: unwarned": func() { panic("unwarned") }, "exited its goroutine": runtime.Goexit} {
 		for workers := 1; workers <= 2; workers++ {
@@ -211,6 +212,7 @@ func TestAModelWithoutTheDeclarationOnlyLearnsWhetherSpeculationWouldPay(t *test
 	}
 }
 
+//simnode:race
 func TestTheRunChoosesItsSynchronization(t *testing.T) {
 	chatter := func(c *sim.Context, _ *lossy) { c.Rand().Uint64() }
 	for i, c := range []struct {
@@ -230,7 +232,7 @@ func TestTheRunChoosesItsSynchronization(t *testing.T) {
 		{"states too large to save", tickers(200, never, holding(100<<10)), true, 4, true, false},
 		{"turns", turns(400), false, 1, false, false},
 	} {
-		if !tier.IsFull() && i%4 != 0 {
+		if tier.IsReduced() && i%4 != 0 {
 			continue
 		}
 		synctest.Test(t, func(t *testing.T) {
@@ -260,6 +262,8 @@ func TestTheRunChoosesItsSynchronization(t *testing.T) {
 }
 
 // These regions are large enough for the pipeline, and for days that follow the events.
+//
+//simnode:race
 func TestLargeRegionsSpeculate(t *testing.T) {
 	t.Parallel()
 	program := func() *sim.Program { return pholdWithLookahead(t, 13_000, sim.Microsecond, 6*sim.Second) }

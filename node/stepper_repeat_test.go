@@ -34,7 +34,7 @@ func TestRandomModelsRepeatTheirEvents(t *testing.T) {
 	answer := func(out *node.Outcome, sink *hashedTape) string {
 		return fmt.Sprint(sink.hash, out.Digest, out.Events, out.Dropped, out.End, out.Warnings)
 	}
-	first, end := tier.Seeds(100)
+	first, end := tier.CostlySeeds(100)
 	for seed := first; seed < end; seed++ {
 		p := draws[seed%uint64(len(draws))](seed)
 		plain, repeated := new(hashedTape), new(hashedTape)

@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+//simnode:race
 func TestAStepperIsPreemptedAfterALateStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var s *Stepper

@@ -58,6 +58,7 @@ func TestCatchingUpMayMissATileToo(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestPausedRunShowsTheCellsOfItsLastStep(t *testing.T) {
 	p := steppedProgram(t, 5, func(b *sim.Builder) {
 		f := sim.DefineField(b, "count", "", sim.Lattice{Width: 130, Height: 2})
@@ -133,6 +134,7 @@ func TestPilesOfChangesEqualTheReference(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestCheckpointsLeaveOutUnchangedTiles(t *testing.T) {
 	t.Parallel()
 	p := steppedProgram(t, 1e9, func(b *sim.Builder) {

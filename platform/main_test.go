@@ -7,6 +7,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
+	tier.CollectLess()
 	tier.FewerCases()
 	m.Run()
 }

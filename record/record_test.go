@@ -26,6 +26,7 @@ import (
 
 func TestMain(m *testing.M) {
 	tier.FewerCases() // most cases of the properties write files
+	tier.CollectLess()
 	goleak.VerifyTestMain(m)
 }
 

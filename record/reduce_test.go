@@ -97,6 +97,7 @@ func (s *periodSink) endPeriod() error {
 	return s.Recorder.Observe(rest)
 }
 
+//simnode:race
 func TestReducingChangesNoBit(t *testing.T) {
 	late := func(c *sim.Context) bool { return c.Now() > sim.Time(25*sim.Second) }
 	rarely := func(c *sim.Context) bool { return late(c) && c.Rand().Bernoulli(0.005) }

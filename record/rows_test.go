@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+//simnode:race
 func TestWorkersDoNotChangeTheFiles(t *testing.T) {
 	const n = 4000
 	var obs []sim.Observation

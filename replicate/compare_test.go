@@ -47,6 +47,7 @@ func (f *forgetful) LoadState(data []byte) error {
 	return nil
 }
 
+//simnode:race
 func TestCompareNamesWhatAResumeChanges(t *testing.T) {
 	for name, c := range map[string]struct {
 		setup func() (*sim.Program, error)

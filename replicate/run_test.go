@@ -15,6 +15,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/scenario"
@@ -24,6 +25,7 @@ import (
 
 func TestMain(m *testing.M) {
 	session.Init()
+	tier.CollectLess()
 	goleak.VerifyTestMain(m)
 }
 
@@ -175,6 +177,7 @@ func TestAntitheticMirrorsEveryStream(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestFailuresAreErrors(t *testing.T) {
 	_, err := replicate.Run(t.Context(), load(t, clocks, "params.quirk=results"), replicate.Options{})
 	wantError(t, err, "results panicked")

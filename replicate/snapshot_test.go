@@ -41,6 +41,7 @@ func snapshot(t *testing.T, where string) *replicate.Snapshot {
 	return s
 }
 
+//simnode:race
 func TestForks(t *testing.T) {
 	from := snapshot(t, save(t, clocks, ""))
 	t.Run("streams", func(t *testing.T) {
@@ -117,6 +118,7 @@ func sum(values []float64) (total float64) {
 	return total
 }
 
+//simnode:race
 func TestForksDoNotDependOnRegions(t *testing.T) {
 	for _, text := range []string{queue, crowd} {
 		setup, o := load(t, text), replicate.Options{From: snapshot(t, save(t, text, "")), Antithetic: true}

@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 )
 
+//simnode:race
 func TestRemoteReadsAndRefuses(t *testing.T) {
 	d, service := stoppedRun(t)
 	if _, err := Join("?"+service.Ticket()[1:], "a"); err == nil {
@@ -53,6 +54,7 @@ func TestRemoteReadsAndRefuses(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestHungRecorderIsKilledBeforeAnotherWrites(t *testing.T) {
 	_, service := stoppedRun(t)
 	killed := make(chan string, 1)

@@ -10,6 +10,7 @@ import (
 
 func TestMain(m *testing.M) {
 	tier.FewerCases()
+	tier.CollectLess()
 	goleak.VerifyTestMain(m)
 }
 

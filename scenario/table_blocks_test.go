@@ -67,6 +67,7 @@ func depotReader(t *testing.T, text string) *tableReader {
 	return newTableReader(f, "depots", "t.csv", strings.NewReader(text), &problemList{})
 }
 
+//simnode:race
 func TestTablesDoNotDependOnWorkersOrBlocks(t *testing.T) {
 	accepted := map[bool]int{}
 	for seed, end := tier.Seeds(80); seed < end; seed++ {

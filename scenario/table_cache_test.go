@@ -41,6 +41,7 @@ func setUpSweep(t *testing.T, path string, o Options) {
 	}
 }
 
+//simnode:race
 func TestASweepAndItsOriginalRunParseEachTableOnce(t *testing.T) {
 	type params struct {
 		Streamed sim.Rows[shop]

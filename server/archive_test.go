@@ -56,6 +56,8 @@ func archived(t *testing.T, c *api.Client, job string, least uint64) uint64 {
 
 // A job is suspended while another runs. It then resumes, and gives the digest and files of an
 // undisturbed run.
+//
+//simnode:race
 func TestSuspendAndResume(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
@@ -132,6 +134,8 @@ func TestResumeFromArchiveAfterAllDisksAreLost(t *testing.T) {
 }
 
 // A member and its partner are lost with their disks. The third member resumes from the archive.
+//
+//simnode:race
 func TestRecoveryFromArchiveAfterMemberAndPartnerAreLost(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
@@ -198,6 +202,7 @@ func TestSubmissionFromMissingArchivedRun(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestHungCallsAreAbandoned(t *testing.T) {
 	t.Parallel()
 	stop := make(chan struct{})
@@ -384,6 +389,8 @@ func TestSetupThatFails(t *testing.T) {
 }
 
 // An archive that accepts connections but never responds delays neither the run nor a shutdown.
+//
+//simnode:race
 func TestArchiveThatHangs(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

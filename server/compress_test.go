@@ -8,6 +8,8 @@ import (
 
 // TestCompressedLinks runs a job with and without compression. The results are the same, and
 // compression sends fewer bytes.
+//
+//simnode:race
 func TestCompressedLinks(t *testing.T) {
 	t.Parallel()
 	// Each lookahead has so many events that their frames are worth compressing, and outweigh the

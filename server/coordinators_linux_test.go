@@ -57,6 +57,8 @@ func TestTakeoverAfterCoordinatorStepsDown(t *testing.T) {
 
 // The coordinator, which owns regions, is repeatedly cut off from the other nodes until one of them
 // takes the running job over. No node counts as lost.
+//
+//simnode:race
 func TestTakeoverAfterCoordinatorIsCutOff(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

@@ -150,6 +150,8 @@ func TestRollingRestartLeavesNoNodeIdle(t *testing.T) {
 }
 
 // A job that takes no checkpoints moves to another node, and its results move to a third.
+//
+//simnode:race
 func TestJoinAndDrain(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)

@@ -62,6 +62,8 @@ func TestLastWriterRemovesFetchedData(t *testing.T) {
 
 // An epoch ends while parts are fetched from the archive. Nothing is removed while a fetch uses it,
 // and nothing stays on disk.
+//
+//simnode:race
 func TestEpochEndsWhilePartsAreFetched(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

@@ -16,6 +16,8 @@ import (
 
 // All nodes shut down at once. They take one final checkpoint, and the job resumes from it when
 // they restart with their data directories.
+//
+//simnode:race
 func TestShutdownOfAllNodesTakesFinalCheckpoint(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

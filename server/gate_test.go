@@ -179,6 +179,7 @@ func TestParticipantOutlastsAHandover(t *testing.T) {
 	p.land(first, job)
 }
 
+//simnode:race
 func TestJobIsSteeredWhileAParticipantHoldsTime(t *testing.T) {
 	t.Parallel()
 	nodes := testCluster(t, 2, func(c *Config) {
@@ -225,6 +226,7 @@ func TestJobIsSteeredWhileAParticipantHoldsTime(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestSilentParticipantIsReleasedOrStopsTheJob(t *testing.T) {
 	t.Parallel()
 	c := client(t, testNode(t, "a", nil))

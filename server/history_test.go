@@ -91,6 +91,7 @@ func TestResultsOutliveTheListOfJobs(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestArchivedResultsOutliveTheRecordersDisk(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

@@ -14,6 +14,8 @@ import (
 
 // A member's checkpoint disk hangs. The member reports that and gives up, and the others resume
 // from the last committed checkpoint.
+//
+//simnode:race
 func TestRecoveryAfterMembersDiskHangs(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

@@ -64,6 +64,8 @@ func TestLoopBacklog(t *testing.T) {
 
 // Senders of result pieces and of other nodes' messages block until the loop has emptied a full
 // inbox.
+//
+//simnode:race
 func TestLoopHoldsBackInputs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		loop := quietLoop(&shutLink{})

@@ -56,6 +56,7 @@ func twoPeers(ctx context.Context, serve func(context.Context, *request) (*respo
 	return a, b, w
 }
 
+//simnode:race
 func TestPeersAnswer(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	a, b, _ := twoPeers(ctx, func(_ context.Context, q *request) (*response, error) {
@@ -87,6 +88,8 @@ func TestPeersAnswer(t *testing.T) {
 }
 
 // A request times out if its response never comes or its link stays full.
+//
+//simnode:race
 func TestPeersTimeOut(t *testing.T) {
 	for _, full := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
@@ -108,6 +111,8 @@ func TestPeersTimeOut(t *testing.T) {
 }
 
 // A response from one node is never matched with a request to another.
+//
+//simnode:race
 func TestPeersIgnoreResponsesFromOtherNodes(t *testing.T) {
 	a, _, w := twoPeers(t.Context(), nil)
 	w.lose = true
@@ -201,6 +206,8 @@ func TestLogFieldsOfGroups(t *testing.T) {
 
 // A view call has no short timeout, takes no slot from other requests, and is cancelled on the node
 // that serves it.
+//
+//simnode:race
 func TestCallsOfViewsWaitAndCancel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b, _ := twoPeers(t.Context(), func(ctx context.Context, q *request) (*response, error) {

@@ -22,6 +22,7 @@ func inState(t *testing.T, c *api.Client, job, state string) (s *api.JobStatus) 
 	return s
 }
 
+//simnode:race
 func TestJobsThatTakeTurnsEqualOneProcess(t *testing.T) {
 	t.Parallel()
 	nodes := testCluster(t, 2, func(c *Config) { c.Control.PauseLimit = 200 * time.Millisecond })

@@ -198,6 +198,7 @@ func TestRanksEndWithTheirRun(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestNextNodeOfARankStartsAlthoughItsPortIsTaken(t *testing.T) {
 	t.Parallel()
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
@@ -220,6 +221,7 @@ func TestNextNodeOfARankStartsAlthoughItsPortIsTaken(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestRankComesBack(t *testing.T) {
 	tier.Full(t)
 	r := newRanked(t)
@@ -338,6 +340,7 @@ func TestRankRefusesAnOutputThatCannotBeWritten(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestProbesAnswerWithAndWithoutANode(t *testing.T) {
 	t.Parallel()
 	p, err := ServeProbes("127.0.0.1:0")

@@ -8,6 +8,8 @@ import (
 )
 
 // A piece of final states waits while the recorder has a backlog, but never for long.
+//
+//simnode:race
 func TestFinalStatesWaitForTheRecorder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e, r := new(executor), new(recording)
@@ -35,6 +37,7 @@ func TestFinalStatesWaitForTheRecorder(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestFinalStatesWaitForTheLink(t *testing.T) {
 	e, held := new(executor), maxResultInFlight+3
 	e.unacknowledged = func(string) int { held--; return held }

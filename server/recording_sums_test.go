@@ -66,6 +66,7 @@ templates:
 platforms: [{template: meter, count: 100}]
 `
 
+//simnode:race
 func TestJobWithCheckpointsSendsSumsAndResumesWithAnotherTimeline(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

@@ -99,6 +99,7 @@ func TestInterruptedRemovalIsResumed(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestRemovedNodeStaysOutUntilItWasStoppedForLong(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := Config{Dir: t.TempDir(), Probes: &Probes{}}

@@ -269,6 +269,7 @@ const (
 	phold = "model: phold\nend: 20 s\nparams: {entities: 400, destinations: spatial}\nrecord: {level: raw}\n"
 )
 
+//simnode:race
 func TestRunEqualsOneProcess(t *testing.T) {
 	t.Parallel()
 	path := file(t, phold)
@@ -395,6 +396,8 @@ func reach(t testing.TB, c *api.Client, job string, at sim.Time) {
 const slowly = "model: probe\nend: 20 s\nparams: {mode: slow, pause: 2000}\nrecord: {level: raw}\n"
 
 // Leadership changes repeatedly among nodes that own regions.
+//
+//simnode:race
 func TestLeaderChangesKeepResults(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
@@ -422,6 +425,7 @@ func TestLeaderChangesKeepResults(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestPauseResumeStop(t *testing.T) {
 	t.Parallel()
 	// The digest of a stopped job needs all regions at one time, however long that takes.
@@ -481,6 +485,8 @@ func TestShutdownOfAMember(t *testing.T) {
 // A job that takes checkpoints survives the loss of any member, including the recorder and the
 // coordinator. It resumes from the last checkpoint, and gives the digest and files of an
 // undisturbed run.
+//
+//simnode:race
 func TestRecoveryAfterAnyMemberIsLost(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
@@ -540,6 +546,8 @@ func TestResultsOfAnyNodeAtOnce(t *testing.T) {
 }
 
 // A restarted node still has its jobs and their results.
+//
+//simnode:race
 func TestRestartKeepsResults(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -590,6 +598,8 @@ func TestRunDirectoryIsRefused(t *testing.T) {
 }
 
 // Nodes and clients authenticate with certificates, and tokens have roles.
+//
+//simnode:race
 func TestTLSAndTokens(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -641,6 +651,7 @@ func TestTLSAndTokens(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestLogsOfAnyNode(t *testing.T) {
 	t.Parallel()
 	nodes := testCluster(t, 2, nil)
@@ -692,6 +703,7 @@ func measured(t *testing.T, n *Node) map[string]float64 {
 	return have
 }
 
+//simnode:race
 func TestMetrics(t *testing.T) {
 	t.Parallel()
 	n := testNode(t, "a", nil)

@@ -14,6 +14,7 @@ func TestWhileIdleCallsUntilItIsToldToEnd(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestSpinFollowsTurnsAndEndsWithTheLoop(t *testing.T) {
 	// Without a buffer, a turn is taken only once spin has given up polling.
 	l := &loop{start: time.Now(), turned: make(chan struct{})}

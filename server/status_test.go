@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/partition"
 )
 
+//simnode:race
 func TestEveryNodeReportsTheLoad(t *testing.T) {
 	t.Parallel()
 	nodes := testCluster(t, 2, nil)

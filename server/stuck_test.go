@@ -96,6 +96,7 @@ func wantParts(t *testing.T, text string, parts ...string) {
 	}
 }
 
+//simnode:race
 func TestAStuckJobFailsAtAStopAndKeepsItsCheckpoints(t *testing.T) {
 	t.Parallel()
 	for i, c := range []struct{ where, what string }{
@@ -208,6 +209,8 @@ func TestASlowHandlerOnlyGetsAWarning(t *testing.T) {
 
 // Polls at any moment must neither race with the workers nor name an event that does not exist.
 // The test is not parallel, since each poll would take the stacks of all other tests.
+//
+//simnode:race
 func TestPollsOfABusyRunNameTheRightEvent(t *testing.T) {
 	tier.Full(t)
 	for _, sync := range []lbts.Sync{lbts.Conservative, lbts.Speculative} {

@@ -160,6 +160,7 @@ func (g *gatedSweep) finish(n *Node) {
 
 func reusing(p sweep.Progress) bool { return p.Reused > 0 }
 
+//simnode:race
 func TestSweepLosesANode(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
@@ -276,6 +277,7 @@ func TestStoppedSweepKeepsItsResults(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestSweepIsAJob(t *testing.T) {
 	t.Parallel()
 	n := testNode(t, "a", withTurnstile)

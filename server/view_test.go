@@ -266,6 +266,7 @@ func saveAt(t *testing.T, leader *Node, job string, at sim.Time) {
 	}
 }
 
+//simnode:race
 func TestViewOfAJobsLife(t *testing.T) {
 	t.Parallel()
 	nodes := steadyCluster(t)

@@ -35,6 +35,7 @@ func beating(t *testing.T, node string, beats chan<- beat) sim.Model {
 	})
 }
 
+//simnode:race
 func TestWallClockContinuesWhileAJobIsPaused(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

@@ -38,6 +38,7 @@ func executed(ctx context.Context, w *workspace) (*summary.Summary, error) {
 	return s, errors.Join(err, w.close())
 }
 
+//simnode:race
 func TestStopBeforeTheFirstEvent(t *testing.T) {
 	stopped, stop := context.WithCancel(t.Context())
 	stop()
@@ -57,6 +58,7 @@ func TestStopBeforeTheFirstEvent(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestFailingCheckpointsAreReportedOnceAndTheRunContinues(t *testing.T) {
 	want, err := executed(t.Context(), opened(t, func(*Options, string) {}))
 	if err != nil {

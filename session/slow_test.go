@@ -8,6 +8,8 @@ import (
 )
 
 // A slow checkpoint is reported repeatedly, and no longer once it has ended.
+//
+//simnode:race
 func TestSlowCheckpointIsReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began := time.Now()

@@ -39,6 +39,7 @@ func startSleeper(t *testing.T, where string) (Run, <-chan string) {
 	return Start(t.Context(), Options{Models: []sim.Model{model}, File: file, Record: "off", Notify: notify}), warnings
 }
 
+//simnode:race
 func TestASlowCallIsNamedAndFailsOnlyAStoppedRun(t *testing.T) {
 	for where, want := range map[string]string{
 		"handler": "the handler of entity 1 of kind till for event sell at simulated time 1s has not returned",

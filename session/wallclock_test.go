@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+//simnode:race
 func TestWallClockReportsTheLag(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began, behind := time.Now(), make(chan time.Duration, 10)
@@ -40,6 +41,7 @@ func TestWallClockReportsTheLag(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestWallClockEventsThatFailOrHangDisturbNoOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		warnings, beats, release := make(chan string, 10), make(chan bool, 10), make(chan bool)
@@ -62,6 +64,7 @@ func TestWallClockEventsThatFailOrHangDisturbNoOther(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestWallClockContinuesWhileARunIsPaused(t *testing.T) {
 	clocks := make(chan sim.Clock)
 	model := sim.Define(sim.Model{Name: "beating"}, func(b *sim.Builder, _ *struct{}) error {

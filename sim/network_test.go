@@ -143,6 +143,8 @@ func streets(side int) (spec NetworkSpec) {
 }
 
 // The lengths make sums that are equal but for rounding.
+//
+//simnode:race
 func TestSharedRoutesAnswerAsFreshOnesInBoundedMemory(t *testing.T) {
 	n := mustNetwork(t, streets(12))
 	shared := n.Routes(ByLength)

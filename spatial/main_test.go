@@ -10,5 +10,6 @@ import (
 
 func TestMain(m *testing.M) {
 	tier.FewerCases()
+	tier.CollectLess()
 	goleak.VerifyTestMain(m)
 }

@@ -202,7 +202,7 @@ func (s *sceneOracle) equal(what string, q Query, got, want []sim.Seen) {
 }
 
 func TestSceneEqualsBruteForce(t *testing.T) {
-	seeds := tier.Pick[uint64](1, 12)
+	seeds := tier.Sizes[uint64](1, 3, 12)
 	if os.Getenv("SIMNODE_LONG_TESTS") != "" {
 		seeds = 300
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 )
 
+//simnode:norace its child process only reports its memory
 func TestPeakRSSExcludesTheParent(t *testing.T) {
 	const size, child = 192 << 20, "SIMNODE_TEST_CHILD"
 	if os.Getenv(child) != "" {

@@ -168,6 +168,7 @@ func (w world) run(t *testing.T, o node.Options) (first []creature, last map[uin
 	return slices.Collect(maps.Values(started)), last, out.Digest
 }
 
+//simnode:race
 func TestSwarmsEqualAllPairsInRandomLayouts(t *testing.T) {
 	first, end := tier.Seeds(90)
 	for seed := first; seed < end; seed++ {

@@ -27,6 +27,7 @@ func (c *crew) startShare(t *testing.T) (end func(remove bool)) {
 	return end
 }
 
+//simnode:race
 func TestAShareIsLostAMinuteAfterItsLastBeat(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out, began := t.TempDir(), time.Now()
@@ -61,6 +62,7 @@ func TestTimeWithoutLooksIsNoSilence(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestAtMostThreeFinishedPartsStay(t *testing.T) {
 	for machines, want := range map[string][]int{"aaaaaa": {0, 1}, "abcabc": {0, 1}, "aaabbc": {0, 1, 3}} {
 		synctest.Test(t, func(t *testing.T) {
@@ -94,6 +96,7 @@ func TestAtMostThreeFinishedPartsStay(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestPartsThatDiedWhileWaitingDoNotSendOthersAway(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := t.TempDir()
@@ -111,6 +114,7 @@ func TestPartsThatDiedWhileWaitingDoNotSendOthersAway(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestAWaitingPartGivesUpOnAStoreThatFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := t.TempDir()
@@ -148,6 +152,7 @@ func TestOnlyPartsWithAHeartbeatAreWaitedFor(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestRowsThatCannotBeUploadedAreReported(t *testing.T) {
 	for _, c := range []struct {
 		name           string

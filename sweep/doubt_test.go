@@ -240,6 +240,7 @@ func stopWhen(t *testing.T, o Options, reached func(Progress) bool) (context.Con
 // hanging.
 const hung = 1
 
+//simnode:race
 func TestTimeoutFailsRunsThatHang(t *testing.T) {
 	places := []string{"setup", "handler", "results"}
 	for _, where := range tier.Pick(places[1:2], places) {
@@ -270,6 +271,7 @@ func TestTimeoutFailsRunsThatHang(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestTimeoutAppliesInThisProcess(t *testing.T) {
 	set, _ := hanging(t)
 	s := oddSweep(t, "timeout: 10 ms", set...)
@@ -298,6 +300,7 @@ func TestRowsOfAReplicationCombineInAnyOrder(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestStatusNamesASlowRun(t *testing.T) {
 	s, began := diceSweep(t, ""), time.Now()
 	w := s.NewPool(2, 1).watch
@@ -318,6 +321,7 @@ func TestStatusNamesASlowRun(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestStoppedSweepWritesPartialResults(t *testing.T) {
 	set, release := hanging(t)
 	s, out, want := oddSweep(t, "replications: 6, outputs: [u]", set...), t.TempDir(), t.TempDir()

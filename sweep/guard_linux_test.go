@@ -11,6 +11,8 @@ import (
 )
 
 // The test takes the place of the cgroup, so it runs wherever those with a container do not.
+//
+//simnode:race
 func TestTheGuardRepeatsARunAloneBeforeItFails(t *testing.T) {
 	gate := t.TempDir()
 	t.Setenv(gateVariable, gate)

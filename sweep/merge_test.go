@@ -25,6 +25,7 @@ func rowsIn(t *testing.T, out string) (n int) {
 	return n
 }
 
+//simnode:race
 func TestPartsThatFinishTogetherMerge(t *testing.T) {
 	s, want := diceSweep(t, "replications: 12"), t.TempDir()
 	ran(t, s, Options{Out: want, Workers: 1})

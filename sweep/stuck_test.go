@@ -5,6 +5,7 @@ import (
 	"testing"
 )
 
+//simnode:race
 func TestATimeoutNamesTheStuckHandler(t *testing.T) {
 	t.Parallel()
 	set, _ := hanging(t)

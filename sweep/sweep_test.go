@@ -139,20 +139,21 @@ func sameResults(t *testing.T, how, got, want string) {
 	}
 }
 
+//simnode:race
 func TestSameResultsOnAnyWorkersAndParts(t *testing.T) {
 	sections := []string{
 		"replications: 50, vary: {params.mean: [1, 2, 3]}, common: true",
 		"until: [{output: x, relative: 0.1}, {output: high, absolute: 0.1}], round: 20, vary: {params.mean: [1, 2, 3, 4]}, antithetic: true",
 	}
-	for _, section := range tier.Pick(sections[:1], sections) {
+	for _, section := range tier.Size(sections[:1], sections) {
 		s, want := diceSweep(t, section+", on_error: skip", "params.fault=panic"), t.TempDir()
 		ran(t, s, Options{Out: want, Workers: 1})
-		for _, workers := range tier.Pick([]int{2}, []int{2, 4}) {
+		for _, workers := range tier.Sizes([]int{2}, []int{2}, []int{2, 4}) {
 			out := t.TempDir()
 			ran(t, s, Options{Out: out, Workers: workers})
 			sameResults(t, fmt.Sprint(workers, " workers"), out, want)
 		}
-		for _, n := range tier.Pick([]int{3}, []int{1, 3, 7}) {
+		for _, n := range tier.Sizes([]int{3}, []int{3}, []int{1, 3, 7}) {
 			places, out := []string{t.TempDir(), "file://" + t.TempDir()}[:min(n, 2)], t.TempDir()
 			for i := range n {
 				ran(t, s, Options{Out: places[i%2], Part: Part{i, n}, Workers: 1})
@@ -232,6 +233,7 @@ func TestAllZerosAreNotPrecise(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestACrashTakesOnlyItsOwnRun(t *testing.T) {
 	want, _ := ran(t, diceSweep(t, "replications: 15, on_error: skip", "params.fault=panic"), Options{})
 	for fault, reason := range map[string]string{"panic": "unlucky", "overflow": "stack overflow", "exit": "exit status 0", "goroutine": "panic: elsewhere"} {

@@ -79,6 +79,7 @@ func wantTablesOfRuns(t *testing.T, out string) {
 	}
 }
 
+//simnode:race
 func TestTablesAreTheSameFromParts(t *testing.T) {
 	// The parts perform more runs than count.
 	s, want := diarySweep(t, "until: {output: x, relative: 0.9}, fewest: 8, round: 2"), t.TempDir()

@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/saved"
 )
 
+//simnode:race
 func TestTheShareOfALostPartIsTakenOver(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
@@ -28,6 +29,9 @@ func TestTheShareOfALostPartIsTakenOver(t *testing.T) {
 		{"file://", "replications: 60, antithetic: true", syscall.SIGKILL},
 	} {
 		t.Run(fmt.Sprint(i, " ", c.fault), func(t *testing.T) {
+			if i%3 != 0 { // the first and the last case have both signals and both kinds of store
+				tier.Slow(t)
+			}
 			t.Parallel()
 			s, want, out := hogSweep(t, c.section, "params.every=5"), t.TempDir(), t.TempDir()
 			ran(t, s, Options{Out: want, Workers: 1})

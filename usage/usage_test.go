@@ -6,6 +6,7 @@ import (
 	"testing"
 )
 
+//simnode:norace it only starts a shell
 func TestShellReadsQuotedWordsUnchanged(t *testing.T) {
 	bash, err := exec.LookPath("bash")
 	if err != nil {

@@ -51,6 +51,8 @@ func randomCommand(r *rand.Rand, p *sim.Program) Command {
 }
 
 // Any mixture of commands and looks, awaited or not, ends with the digest of an unwatched run.
+//
+//simnode:race
 func TestAnyMixtureKeepsTheDigest(t *testing.T) {
 	for name, o := range mixed() {
 		t.Run(name, func(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+//simnode:race
 func TestInterruptedStepLeavesTheViewWhereItWas(t *testing.T) {
 	const from = sim.Time(3 * sim.Second)
 	for _, c := range []Command{{}, {Count: -1}, {By: "1ms", Count: -1}} {

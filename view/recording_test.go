@@ -232,6 +232,7 @@ func compareEntities(t *testing.T, run, played *bench) {
 	}
 }
 
+//simnode:race
 func TestARecordingIsSteeredWithoutItsModel(t *testing.T) {
 	b := must(playing(t, recordingOf(t, pirates(pacificSpace(), 2, 10*sim.Minute), 1)))(t)
 	if s := b.do(Command{Action: "pause"}); s.Phase != Paused || s.Now.Seconds != 0 || s.Pace != 5 ||

@@ -7,6 +7,7 @@ import (
 	"time"
 )
 
+//simnode:race
 func TestLateCallIsNoticedOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, limit := range []time.Duration{1, 7, time.Second, time.Minute + 3} {
@@ -32,6 +33,7 @@ func TestLateCallIsNoticedOnce(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestCallThatReturnsIsNotLate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for took := range 8 * steps {
@@ -44,6 +46,8 @@ func TestCallThatReturnsIsNotLate(t *testing.T) {
 }
 
 // A suspension, however long, uses up only one step.
+//
+//simnode:race
 func TestStoppedProcessIsNotLate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const limit = 8 * time.Second

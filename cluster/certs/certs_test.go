@@ -72,6 +72,7 @@ func handshake(client, server *tls.Config, name string) (seen [2]string, err err
 	return seen, errors.Join(err, other.err)
 }
 
+//simnode:race
 func TestNodesVerifyEachOther(t *testing.T) {
 	dir := create(t, []string{"a", "b"}, []string{"10.1.2.3", "b.example.org"})
 	a, b := load(t, dir, "a").Config(), load(t, dir, "b").Config()
@@ -112,6 +113,7 @@ func TestAnotherAuthorityIsRefused(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestChangedFilesAreReloaded(t *testing.T) {
 	dir := create(t, []string{"a", "b"}, nil)
 	peer := load(t, dir, "b").Config()

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
+//simnode:race
 func TestTheLastEntryCanBeReadWhileOthersAreStored(t *testing.T) {
 	l := open(t, newMemDisk())
 	defer l.Close()

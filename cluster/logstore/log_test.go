@@ -464,6 +464,7 @@ func TestFailedWriteIsNeverRetried(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestHangingDiskIsDetected(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := newMemDisk()

@@ -33,6 +33,7 @@ func sendAll(t testing.TB, x *node, to string, n int) {
 	}
 }
 
+//simnode:race
 func TestMessagesArriveInOrder(t *testing.T) {
 	ca := newAuthority(t)
 	for name, c := range map[string]func(name string) change{
@@ -84,6 +85,8 @@ func TestMessagesArriveInOrder(t *testing.T) {
 }
 
 // Random connection resets neither lose nor duplicate messages.
+//
+//simnode:race
 func TestResetsLoseAndDuplicateNothing(t *testing.T) {
 	n := newNetwork()
 	// The small window keeps the senders from finishing before a connection breaks.
@@ -121,6 +124,8 @@ func TestResetsLoseAndDuplicateNothing(t *testing.T) {
 }
 
 // Messages from an old connection are delivered before those from a new one.
+//
+//simnode:race
 func TestOrderAcrossConnections(t *testing.T) {
 	n := newNetwork()
 	blocked, release := make(chan struct{}), make(chan struct{})
@@ -164,6 +169,8 @@ func TestOrderAcrossConnections(t *testing.T) {
 func impatient(_ *Options, m *MeshOptions) { m.DeadAfter = 500 * time.Millisecond }
 
 // A connection that silently discards data is detected and redialled.
+//
+//simnode:race
 func TestHalfOpenConnectionIsRedialled(t *testing.T) {
 	t.Parallel()
 	n := newNetwork()
@@ -184,6 +191,8 @@ func TestHalfOpenConnectionIsRedialled(t *testing.T) {
 }
 
 // On a slow network, a frame may take longer than DeadAfter without breaking the connection.
+//
+//simnode:race
 func TestSlowFrameIsNotMistakenForSilence(t *testing.T) {
 	t.Parallel()
 	n := newNetwork()
@@ -198,6 +207,7 @@ func TestSlowFrameIsNotMistakenForSilence(t *testing.T) {
 	b.wants(t, "a", 1, large)
 }
 
+//simnode:race
 func TestRestartCallsReplaced(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
@@ -225,6 +235,8 @@ func TestRestartCallsReplaced(t *testing.T) {
 }
 
 // Boot creates the link, so a caller that waits for the boot ID need not send anything.
+//
+//simnode:race
 func TestBootCreatesTheLink(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
@@ -236,6 +248,8 @@ func TestBootCreatesTheLink(t *testing.T) {
 }
 
 // A process that another has replaced under the same name is refused, and learns why.
+//
+//simnode:race
 func TestReplacedProcessIsRefused(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
@@ -260,6 +274,7 @@ func TestReplacedProcessIsRefused(t *testing.T) {
 	a.wants(t, "b", 6, sizes)
 }
 
+//simnode:race
 func TestForgottenLinkStartsOver(t *testing.T) {
 	n := newNetwork()
 	a, b := start(t, n, "a", "1"), start(t, n, "b", "1")
@@ -271,6 +286,7 @@ func TestForgottenLinkStartsOver(t *testing.T) {
 	b.wants(t, "a", 7, sizes)
 }
 
+//simnode:race
 func TestOtherVersionIsRefused(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
@@ -295,6 +311,7 @@ func TestOtherVersionIsRefused(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestOtherClusterIsRefused(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
@@ -315,6 +332,8 @@ func TestOtherClusterIsRefused(t *testing.T) {
 }
 
 // The node at an address must be the intended one, and the dialler must be known to it.
+//
+//simnode:race
 func TestWrongNodeIsRefused(t *testing.T) {
 	n := newNetwork()
 	a, b := start(t, n, "a", "1"), start(t, n, "b", "1")
@@ -340,6 +359,7 @@ func TestWrongNodeIsRefused(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestNodeThatMoves(t *testing.T) {
 	n := newNetwork()
 	a, b := start(t, n, "a", "1"), start(t, n, "b", "1")
@@ -359,6 +379,7 @@ func TestNodeThatMoves(t *testing.T) {
 	b.wants(t, "a", 20, sizes)
 }
 
+//simnode:race
 func TestBackPressure(t *testing.T) {
 	n := newNetwork()
 	release := make(chan struct{})
@@ -402,6 +423,7 @@ func TestBackPressure(t *testing.T) {
 	eventually(t, "all messages", func() bool { return got.Load() == int64(sent+1) })
 }
 
+//simnode:race
 func TestCloseEndsWaiters(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1", func(_ *Options, m *MeshOptions) { m.Link.Window = 100 })
@@ -430,6 +452,8 @@ func TestCloseEndsWaiters(t *testing.T) {
 }
 
 // A node that connects is dialled back immediately, regardless of the backoff.
+//
+//simnode:race
 func TestNodeThatComesBackIsDialledAtOnce(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1", func(_ *Options, m *MeshOptions) { m.BackoffMin, m.BackoffMax = time.Hour, time.Hour })
@@ -445,6 +469,7 @@ func TestNodeThatComesBackIsDialledAtOnce(t *testing.T) {
 	a.wants(t, "b", 1, sizes)
 }
 
+//simnode:race
 func TestNothingIsReceivedAfterClose(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")

@@ -57,6 +57,7 @@ func ask(c net.Conn, text string) (string, error) {
 	return string(b), err
 }
 
+//simnode:race
 func TestLayers(t *testing.T) {
 	ca := newAuthority(t)
 	for name, secured := range map[string]bool{"plain": false, "TLS": true} {
@@ -103,6 +104,7 @@ func TestLayers(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestStreamsAreCapped(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
@@ -126,6 +128,7 @@ func TestStreamsAreCapped(t *testing.T) {
 	b.wants(t, "a", 10, sizes)
 }
 
+//simnode:race
 func TestCertificatesNameNodes(t *testing.T) {
 	ca, other := newAuthority(t), newAuthority(t)
 	n := newNetwork()
@@ -189,6 +192,7 @@ func TestCertificatesNameNodes(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestUsersCertificateServesNoNode(t *testing.T) {
 	dir := t.TempDir()
 	// The certificate of "old" lists the host b, because b has no certificate yet.
@@ -224,6 +228,8 @@ func TestUsersCertificateServesNoNode(t *testing.T) {
 }
 
 // A flood of silent, slow or invalid connections does not lock nodes out.
+//
+//simnode:race
 func TestFloodLocksNoNodeOut(t *testing.T) {
 	n := newNetwork()
 	limit := func(o *Options, _ *MeshOptions) { o.MaxPending, o.HandshakeTimeout = 16, 300*time.Millisecond }
@@ -297,6 +303,8 @@ func flood(addr string, way int, ended <-chan struct{}) {
 }
 
 // A malformed frame from an admitted node closes its connection, but not the link.
+//
+//simnode:race
 func TestMalformedFrameClosesOnlyItsConnection(t *testing.T) {
 	n := newNetwork()
 	a, b := start(t, n, "a", "1"), start(t, n, "b", "1")
@@ -356,6 +364,8 @@ func (x *node) dialLink(b *node) (net.Conn, error) {
 }
 
 // Opening and closing 10,000 connections leaks no descriptor or goroutine.
+//
+//simnode:race
 func TestManyConnectionsLeaveNothing(t *testing.T) {
 	n := newNetwork()
 	patient := func(o *Options, _ *MeshOptions) { o.HandshakeTimeout = time.Minute }
@@ -416,6 +426,8 @@ func descriptors(t testing.TB) int {
 
 // A hundred nodes that join and leave leak nothing on the remaining node, once it has forgotten
 // them.
+//
+//simnode:race
 func TestJoinsAndLeavesLeaveNothing(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
@@ -438,6 +450,7 @@ func TestJoinsAndLeavesLeaveNothing(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestDialTimesOut(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")

@@ -27,6 +27,7 @@ func way(t *testing.T, a, b *node) string {
 	return c.RemoteAddr().Network()
 }
 
+//simnode:race
 func TestNodesOfOneMachineUseUnixSockets(t *testing.T) {
 	n := newNetwork()
 	a, b := start(t, n, "a", "1"), start(t, n, "b", "1")

@@ -50,6 +50,7 @@ func (s *server) orphan() {
 	}
 }
 
+//simnode:race kubernetes
 func TestJobOwnsAllButTheClaim(t *testing.T) {
 	s := newServer(t)
 	s.start(Created, everything()...)
@@ -61,6 +62,7 @@ func TestJobOwnsAllButTheClaim(t *testing.T) {
 	s.wantOwned()
 }
 
+//simnode:race kubernetes
 func TestDeleteLeavesThePodsTheirObjectsUntilTheyEnd(t *testing.T) {
 	s := newServer(t)
 	s.start(Created)
@@ -70,6 +72,7 @@ func TestDeleteLeavesThePodsTheirObjectsUntilTheyEnd(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestJobRunsEvenIfItCannotOwn(t *testing.T) {
 	s := newServer(t)
 	s.refuses["PATCH secrets/town"] = http.StatusForbidden
@@ -79,6 +82,7 @@ func TestJobRunsEvenIfItCannotOwn(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestObjectsWithoutAnOwnerAreTakenOver(t *testing.T) {
 	s := newServer(t)
 	s.start(Created)
@@ -97,6 +101,7 @@ func TestObjectsWithoutAnOwnerAreTakenOver(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestJobWaitsForTheObjectsOfTheEarlierOneToGo(t *testing.T) {
 	s := newServer(t)
 	s.start(Created)
@@ -160,6 +165,7 @@ func TestOnlyOneOfTwoCreatesTheJob(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestStorageValuesAreAppliedOrRefused(t *testing.T) {
 	const claim = "persistentvolumeclaims/town-store"
 	for _, outcome := range []Outcome{Attached, Created} {
@@ -196,6 +202,8 @@ func TestStorageValuesAreAppliedOrRefused(t *testing.T) {
 }
 
 // The hashes are those of the releases, whose pods are not told their address.
+//
+//simnode:race kubernetes
 func TestJobsOfOlderChartsKeepTheirIdentity(t *testing.T) {
 	s := newServer(t)
 	for value, want := range map[string]string{
@@ -211,6 +219,7 @@ func TestJobsOfOlderChartsKeepTheirIdentity(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestMissingClaimIsRefusedBeforeAnythingIsCreated(t *testing.T) {
 	s := newServer(t)
 	_, err := s.Apply(t.Context(), s.release("storage.existingClaim=shraed"), nil, true)
@@ -218,6 +227,7 @@ func TestMissingClaimIsRefusedBeforeAnythingIsCreated(t *testing.T) {
 	s.wrote()
 }
 
+//simnode:race kubernetes
 func TestScenarioIsThatOfTheExistingJob(t *testing.T) {
 	s := newServer(t)
 	if packed, args := s.Scenario(t.Context(), "town"); packed != nil || args != nil {

@@ -41,6 +41,7 @@ func TestKubeconfig(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestApplyAgain(t *testing.T) {
 	s := newServer(t)
 	s.start(Created)
@@ -63,6 +64,7 @@ func TestApplyAgain(t *testing.T) {
 	s.wrote("PATCH jobs/town", "PATCH jobs/town")
 }
 
+//simnode:race kubernetes
 func TestParallelismMayChange(t *testing.T) {
 	s := newServer(t)
 	s.start(Created, "shape=sweep")
@@ -75,6 +77,7 @@ func TestParallelismMayChange(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestKueueDecidesOnSuspension(t *testing.T) {
 	s := newServer(t)
 	s.start(Created, "queueName=q")
@@ -86,6 +89,7 @@ func TestKueueDecidesOnSuspension(t *testing.T) {
 	s.wrote()
 }
 
+//simnode:race kubernetes
 func TestRefusedReleaseLeavesNothing(t *testing.T) {
 	for want, prepare := range map[string]func(*server){
 		"belongs to something else": func(s *server) { s.set("services/town", "metadata.name", "town") },
@@ -103,6 +107,7 @@ func TestRefusedReleaseLeavesNothing(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestDeleteKeepsOnlyTheClaim(t *testing.T) {
 	s := newServer(t)
 	s.start(Created, "networkPolicy.enabled=true", "monitoring.podMonitor=true", "scenario.builtin=", "scenario.text=x")
@@ -135,6 +140,7 @@ func (s *server) follow(ctx context.Context) (wait func() (*Job, error)) {
 	}
 }
 
+//simnode:race kubernetes
 func TestFollow(t *testing.T) {
 	s := newServer(t)
 	s.start(Created)
@@ -166,6 +172,7 @@ func TestFollow(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestFollowEndsEarly(t *testing.T) {
 	for want, event := range map[string]func(s *server, cancel func()){
 		"canceled":     func(_ *server, cancel func()) { cancel() },
@@ -192,6 +199,7 @@ func TestFollowEndsEarly(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestLogsContinueInTheNextPod(t *testing.T) {
 	s := newServer(t)
 	s.start(Created)

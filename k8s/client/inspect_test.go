@@ -58,6 +58,7 @@ func lostPod() object {
 	return p
 }
 
+//simnode:race kubernetes
 func TestClaimLeadsToTheWorkOfAJobThatIsGone(t *testing.T) {
 	s := startStored(t, fileSet{summaryKey: sweepSummary}, "image=first:1")
 	s.loseJob()
@@ -101,6 +102,8 @@ func TestClaimLeadsToTheWorkOfAJobThatIsGone(t *testing.T) {
 }
 
 // In the fake server, the UID of every Job is "uid".
+//
+//simnode:race kubernetes
 func TestFollowAsksTheStoreAboutAJobThatIsGone(t *testing.T) {
 	done := fileSet{summaryKey: runSummary}
 	for _, c := range []struct {
@@ -132,6 +135,7 @@ func TestFollowAsksTheStoreAboutAJobThatIsGone(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestResultsCountAlthoughAPodIsLost(t *testing.T) {
 	for name, c := range map[string]struct {
 		shape     string
@@ -153,6 +157,7 @@ func TestResultsCountAlthoughAPodIsLost(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestResultsOfAnEarlierSweepDoNotCount(t *testing.T) {
 	s := startStored(t, union(fileSet{summaryKey: sweepSummary}, attempt(1, "earlier", "part-1", 0, ""), attempt(2, "uid", "part-1", killed, "")), "shape=sweep")
 	s.setPod(lostPod())
@@ -161,6 +166,7 @@ func TestResultsOfAnEarlierSweepDoNotCount(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestOnlyPodsOnSilentNodesAreLost(t *testing.T) {
 	conditions := func(ready, reason, containers string) []object {
 		return []object{{"type": "Ready", "status": ready, "reason": reason}, {"type": "ContainersReady", "status": containers}}
@@ -188,6 +194,7 @@ func TestOnlyPodsOnSilentNodesAreLost(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestStopSaysThatItWaitsForALostPod(t *testing.T) {
 	s := startStored(t, nil)
 	s.setPod(lostPod())
@@ -205,6 +212,7 @@ func TestStopSaysThatItWaitsForALostPod(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestReasonOfAFailureComesFromPodsOrTheStore(t *testing.T) {
 	s := startStored(t, attempt(1, "uid", "town-1", 74, "disk full"))
 	s.set("jobs/town", "status.failedIndexes", "1")
@@ -222,6 +230,7 @@ func TestReasonOfAFailureComesFromPodsOrTheStore(t *testing.T) {
 	s.wrote()
 }
 
+//simnode:race kubernetes
 func TestEraseRefusesAPlaceInUse(t *testing.T) {
 	s := startStored(t, fileSet{summaryKey: runSummary})
 	erase := func(name string, onlyShow bool, want string, assignments ...string) {
@@ -253,6 +262,7 @@ func TestEraseRefusesAPlaceInUse(t *testing.T) {
 	erase("town", false, "no simnode data")
 }
 
+//simnode:race kubernetes
 func TestTransferPodWaitsForNothingOfTheJob(t *testing.T) {
 	s := startStored(t, nil, "schedulerName=volcano", "scenario.builtin=", "scenario.text=x",
 		`podLabels={kueue.x-k8s.io/podset: main, scheduling.x-k8s.io/pod-group: g, azure.workload.identity/use: "true"}`,
@@ -276,6 +286,7 @@ func TestTransferPodWaitsForNothingOfTheJob(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestStatusNeedsNoRightToStartPods(t *testing.T) {
 	s := startStored(t, nil)
 	s.end("Failed", "too often")
@@ -285,6 +296,7 @@ func TestStatusNeedsNoRightToStartPods(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestImageOfAnEarlierReleaseIsNamed(t *testing.T) {
 	s := startStored(t, fileSet{summaryKey: runSummary}, "image=old:1")
 	s.sends = []byte("Copy files from and to a store, inside a pod\n")
@@ -298,6 +310,7 @@ func TestImageOfAnEarlierReleaseIsNamed(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestWorkThatEndsWhileItIsReadHasNotFailed(t *testing.T) {
 	s := startStored(t, attempt(1, "uid", "town-0", killed, ""))
 	s.before = func(_ http.ResponseWriter, _ *http.Request, key string) bool {
@@ -311,6 +324,7 @@ func TestWorkThatEndsWhileItIsReadHasNotFailed(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestRefusedJobDoesNotHideTheResultsAtItsPlace(t *testing.T) {
 	s := startStored(t, fileSet{summaryKey: runSummary})
 	s.end("Failed", "failed with exit code 2")

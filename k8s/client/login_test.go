@@ -105,6 +105,7 @@ func TestLoginMayTakeLongerThanARequest(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestRequestsTimeOut(t *testing.T) {
 	s := newServer(t)
 	s.requestTimeout = 10 * time.Millisecond
@@ -115,6 +116,7 @@ func TestRequestsTimeOut(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestOneRetryAfterA401(t *testing.T) {
 	g := newGuarded(t, "good", plugin(t.TempDir(), "if [ -e asked ]; then give good; else touch asked; give revoked; fi"))
 	if err := g.call(t.Context()); err != nil || g.requests.Load() != 2 {
@@ -126,6 +128,7 @@ func TestOneRetryAfterA401(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestAwaitOutlastsALoginThatFailsForAWhile(t *testing.T) {
 	g := newGuarded(t, "good", plugin(t.TempDir(), "[ -e asked ] || { touch asked; exit 1; }; give good"))
 	g.poll, g.silence = time.Millisecond, time.Hour
@@ -165,6 +168,7 @@ func oidcUser(issuer, refresh string) string {
 		issuer, fmt.Sprint(time.Now().UnixNano()), idToken(time.Unix(1, 0)), refresh) // client-go caches by these
 }
 
+//simnode:race kubernetes
 func TestOIDCTokensAreRenewedAndSaved(t *testing.T) {
 	token := idToken(time.Now().Add(time.Hour))
 	g := newGuarded(t, token, oidcUser(issuer(t, token).URL, "valid"))
@@ -176,6 +180,7 @@ func TestOIDCTokensAreRenewedAndSaved(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestFailedLoginsAreNotBlamedOnTheServer(t *testing.T) {
 	dir, broken := t.TempDir(), httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
 	defer broken.Close()
@@ -196,6 +201,7 @@ func TestFailedLoginsAreNotBlamedOnTheServer(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestRefusedCertificateIsNoOutage(t *testing.T) {
 	web := httptest.NewUnstartedServer(nil)
 	web.TLS, web.Config.ErrorLog = &tls.Config{ClientAuth: tls.RequireAnyClientCert}, log.New(io.Discard, "", 0)

@@ -51,6 +51,8 @@ func (s *server) followLog() (lines []string, err error) {
 }
 
 // The stream is cut after each of its bytes in turn, with and without an error.
+//
+//simnode:race kubernetes
 func TestLogsNeitherRepeatNorLoseLines(t *testing.T) {
 	log := []string{"0.5 one", "0.5 one", "3.001 out", "2.999 err", "3.001 ", "9 last"}
 	for _, abort := range []bool{false, true} {
@@ -72,6 +74,7 @@ func TestLogsNeitherRepeatNorLoseLines(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestLogsGoOnAfterARotation(t *testing.T) {
 	s := newServer(t)
 	s.kubelet([]string{"0.1 old", "0.2 new"}, func(w http.ResponseWriter, _ *http.Request, n int, text string) {
@@ -86,6 +89,8 @@ func TestLogsGoOnAfterARotation(t *testing.T) {
 }
 
 // The first stream brings a line and then stays open, like that of a lost machine.
+//
+//simnode:race kubernetes
 func TestLogsEnd(t *testing.T) {
 	replace := func(s *server) { s.exit("b", 0) }
 	for name, c := range map[string]struct {
@@ -129,6 +134,7 @@ func TestLogsEnd(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestLogsHaveTheLastWordsOfAPodWhoseJobHasFailed(t *testing.T) {
 	s := newServer(t)
 	s.kubelet([]string{"1 first", "2 last"}, func(w http.ResponseWriter, _ *http.Request, n int, text string) {
@@ -145,6 +151,7 @@ func TestLogsHaveTheLastWordsOfAPodWhoseJobHasFailed(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestLogsWaitForAKubeletThatIsAway(t *testing.T) {
 	s := newServer(t)
 	s.kubelet([]string{"1 back"}, func(w http.ResponseWriter, _ *http.Request, n int, text string) {
@@ -162,6 +169,7 @@ func TestLogsWaitForAKubeletThatIsAway(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestLogsEndWithTheirReader(t *testing.T) {
 	s := newServer(t)
 	s.kubelet([]string{"1 first"}, func(w http.ResponseWriter, _ *http.Request, _ int, text string) { fmt.Fprint(w, text) })

@@ -14,6 +14,7 @@ func held(name string, rank, code int) object {
 	}})
 }
 
+//simnode:race kubernetes
 func TestJobEndsBesideASidecar(t *testing.T) {
 	for _, shape := range []string{"run", "sweep"} {
 		for code, want := range map[int]State{0: Done, 1: Failed, 2: Failed, 130: Failed} {
@@ -35,6 +36,7 @@ func TestJobEndsBesideASidecar(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestHeldPodIsDeletedIfTheJobWaitsForIt(t *testing.T) {
 	for _, code := range []int{0, 75, 137} {
 		s := newServer(t)
@@ -53,6 +55,7 @@ func TestHeldPodIsDeletedIfTheJobWaitsForIt(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestHeldPodThatCannotBeDeletedEndsTheWait(t *testing.T) {
 	s := newServer(t)
 	s.start(Created)

@@ -57,6 +57,7 @@ func largeScenario(t *testing.T) (session.Options, []byte) {
 	return o, plan.Bundle
 }
 
+//simnode:race kubernetes
 func TestALargeTableIsUploadedOnce(t *testing.T) {
 	o, bundle := largeScenario(t)
 	table := scenario.LargeTables(bundle)[0]
@@ -82,6 +83,7 @@ func TestALargeTableIsUploadedOnce(t *testing.T) {
 	wantFiles(t, filepath.Join(filepath.Dir(o.File), "tables"))
 }
 
+//simnode:race kubernetes
 func TestFetchCheckpoint(t *testing.T) {
 	s, j, _ := finished(t)
 	dir := filepath.Join(t.TempDir(), "fetched")

@@ -53,6 +53,7 @@ func finished(t *testing.T) (s *server, j *Job, dir string) {
 	return s, j, dir
 }
 
+//simnode:race kubernetes
 func TestFetch(t *testing.T) {
 	s, j, dir := finished(t)
 	if _, err := s.Fetch(t.Context(), j, dir); err == nil || !strings.Contains(err.Error(), "has no summary.json") {
@@ -77,6 +78,7 @@ func TestFetch(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestFetchBringsTheScenarioAsItRan(t *testing.T) {
 	s, j, dir := finished(t)
 	writeFiles(t, dir, map[string]string{asrun.Scenario: string(asrun.Seal([]byte("earlier\n")))})
@@ -92,6 +94,7 @@ func TestFetchBringsTheScenarioAsItRan(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestBadStreamChangesNothing(t *testing.T) {
 	stream := func(headers ...tar.Header) []byte {
 		var b bytes.Buffer
@@ -126,6 +129,7 @@ func TestBadStreamChangesNothing(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestUploadComesBeforeTheJob(t *testing.T) {
 	s := newServer(t)
 	u := &Upload{Name: "large.simnode", Data: bytes.Repeat([]byte{0, 255}, 100_000)}
@@ -152,6 +156,7 @@ func TestSplitPlace(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestTransferPodIsNoRank(t *testing.T) {
 	objects := newServer(t).release("podLabels.identity=store", "storage.url=s3://b/p?region=r", "storage.credentialsSecret=keys")
 	job, err := identify(unstructured.Unstructured{Object: objects[len(objects)-1]})
@@ -172,6 +177,7 @@ func TestTransferPodIsNoRank(t *testing.T) {
 	}
 }
 
+//simnode:race kubernetes
 func TestFetchWaitsForAnotherToTheSameDirectory(t *testing.T) {
 	s, dir := newServer(t), t.TempDir()
 	first, err := saved.LockOutput(dir)

@@ -18,6 +18,8 @@ import (
 
 // The cluster has only IPv4, so two network namespaces stand in for the pods. The processes get the
 // arguments, the variables and the Secret that the chart gives a pod.
+//
+//simnode:norace it needs a real Kubernetes, whose pods run another build
 func TestRanksWithOnlyIPv6(t *testing.T) {
 	program := os.Getenv("SIMNODE_E2E_PROGRAM")
 	if _, err := exec.LookPath("ip"); err != nil || program == "" || os.Getuid() != 0 {

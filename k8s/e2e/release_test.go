@@ -133,6 +133,7 @@ func TestOnlyTheClaimOutlivesItsJob(t *testing.T) {
 	s.sameResults(filepath.Join(s.store, "own", "results"), s.local("run", "queue-network"))
 }
 
+//simnode:norace it needs a real Kubernetes, whose pods run another build
 func TestLogsThroughAProxyThatClosesStreams(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)

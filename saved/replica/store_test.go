@@ -88,6 +88,7 @@ func recordedFile(t *testing.T, text string) Recorded {
 	return Recorded{Dir: dir, Recording: saved.Recording{State: bytes.Repeat([]byte("state"), 100_000), Files: []record.FileState{{Name: "rows.csv.partial", Length: int64(len(text))}}}}
 }
 
+//simnode:race
 func TestPartnerHasAllOfACheckpoint(t *testing.T) {
 	p := newPair(t)
 	prog, c := captured(t, 3)
@@ -179,6 +180,7 @@ func TestDamagedStoreTakesNewCheckpoints(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestCopiesThatCannotBeMade(t *testing.T) {
 	for name, corrupt := range map[string]func([]byte) []byte{
 		"a flipped bit": func(b []byte) []byte {
@@ -213,6 +215,7 @@ func TestCopiesThatCannotBeMade(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestCopyOfAnEarlierEpochIsRefused(t *testing.T) {
 	p := newPair(t)
 	p.b.Begin(8)

@@ -66,6 +66,7 @@ func push(cart string, right any) participant.Input {
 	return participant.Input{Entity: cart, Name: "push", Values: map[string]any{"right": right}}
 }
 
+//simnode:race
 func TestAParticipantThatOnlyStepsGetsTheFreeRun(t *testing.T) {
 	for _, file := range []string{"boids", "wolf-sheep", "traffic-town", "wildfire", "lanchester"} {
 		o := session.Options{Models: models.All(), File: file, Record: "off", Out: t.TempDir(), End: "30 s"}
@@ -117,6 +118,7 @@ func TestBadInputsAreRefusedByNameAndTheRunGoesOn(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestSimultaneousInputsAreOrderedByParticipant(t *testing.T) {
 	digests := map[string]bool{}
 	for _, order := range [][]string{{"a", "b"}, {"b", "a"}} {
@@ -168,6 +170,7 @@ func balance(t *testing.T, c *participant.Client, until sim.Time) (rows []sim.Ti
 	return rows
 }
 
+//simnode:race
 func TestNoInputOrRowIsLostOrRepeatedOverResumesAndLostReplies(t *testing.T) {
 	run := session.Start(t.Context(), carts(t, participant.Terms{Name: "a"}))
 	c := join(t, run, "a")
@@ -242,6 +245,7 @@ func TestAParticipantDoesAnUnfinishedStepAgain(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestASilentParticipantIsNamedAndThenReleasedOrStopsTheRun(t *testing.T) {
 	for _, release := range []bool{true, false} {
 		var mu sync.Mutex

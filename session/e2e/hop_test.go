@@ -42,6 +42,7 @@ func hoppers(starts *atomic.Int64) sim.Model {
 	})
 }
 
+//simnode:race
 func TestLongJumpsGiveOneAnswerInEveryBackend(t *testing.T) {
 	tier.Full(t)
 	file := filepath.Join(t.TempDir(), "s.yaml")

@@ -76,6 +76,7 @@ func checkEntries(t *testing.T, entries []summary.ProfileEntry, want ...string) 
 	}
 }
 
+//simnode:race
 func TestProfileAndTraceHoldTheTimeOfEachEvent(t *testing.T) {
 	plain := runInBubble(t, dozing(t))
 	if plain.Profile != nil {
@@ -201,6 +202,7 @@ func checkAdvances(t *testing.T, times []sim.Time, end sim.Time) {
 	}
 }
 
+//simnode:race
 func TestAdvancedSeesEachCommittedTime(t *testing.T) {
 	o := dozing(t)
 	o.Regions, o.Workers = 2, 2

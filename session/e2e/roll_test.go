@@ -190,6 +190,7 @@ func rolledAndArchived(t *testing.T) (dir string) {
 	return dir
 }
 
+//simnode:race
 func TestEveryKeptCheckpointOfARolledRunIsReplayed(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

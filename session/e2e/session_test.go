@@ -122,6 +122,8 @@ func TestSteeringChangesNoResult(t *testing.T) {
 }
 
 // A run of moving entities is paused, paced, saved, stopped and resumed at random.
+//
+//simnode:race
 func TestRandomSteeringOfTheEngine(t *testing.T) {
 	tier.Full(t)
 	ctx := t.Context()

@@ -198,6 +198,7 @@ func TestEditorKeepsPermissionsAndLinks(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestOnlyOneSaveOfARevisionSucceeds(t *testing.T) {
 	e := openEditor(t, filepath.Join(t.TempDir(), "s.yaml"))
 	missing := e.file()
@@ -220,6 +221,7 @@ func TestOnlyOneSaveOfARevisionSucceeds(t *testing.T) {
 	e.holds("seed: 9")
 }
 
+//simnode:race
 func TestEditorFollowsOtherPrograms(t *testing.T) {
 	e := editText(t, "seed: 1\n")
 	known := e.file().Revision
@@ -301,6 +303,7 @@ func TestEditorNamesWhatIsNoFile(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestARunFromTheEditorHasTheDigestOfTheFile(t *testing.T) {
 	for _, text := range []string{flock, "model: phold\nend: 2 s\nparams: {entities: 20}\n"} {
 		e := editText(t, text)

@@ -23,6 +23,7 @@ func viewedOptions(t *testing.T) session.Options {
 	return session.Options{Models: models.All(), File: "phold", End: "5s", Set: []string{"params.entities=50"}, Out: t.TempDir(), View: v}
 }
 
+//simnode:race
 func TestViewLeadsARunWithoutPausingIt(t *testing.T) {
 	ctx, o := t.Context(), viewedOptions(t)
 	want, err := session.Start(ctx, o).Wait(ctx)
@@ -57,6 +58,8 @@ func TestViewLeadsARunWithoutPausingIt(t *testing.T) {
 
 // A view falls back to the start if a checkpoint cannot be read, so only this test shows that
 // checkpoints are readable.
+//
+//simnode:race
 func TestReplaysStartAtStoredCheckpoints(t *testing.T) {
 	ctx, o := t.Context(), viewedOptions(t)
 	o.Data, o.Regions, o.Paused = filepath.Join(t.TempDir(), "data"), 4, true

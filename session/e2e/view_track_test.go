@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
+//simnode:race
 func TestAViewedRunGivesTracksWithoutHandlingAnEventAgain(t *testing.T) {
 	var handled atomic.Int32
 	model := sim.Define(sim.Model{Name: "walk"}, func(b *sim.Builder, _ *struct{}) error {

@@ -47,6 +47,8 @@ func TestShareOf(t *testing.T) {
 }
 
 // A child process gets its share of the processors, and this process keeps all.
+//
+//simnode:race
 func TestStartOn(t *testing.T) {
 	allowed := func() string {
 		out, err := exec.Command("grep", "Cpus_allowed:", "/proc/self/status").Output()
@@ -100,6 +102,8 @@ func TestBatchPolicyForSharedProcessors(t *testing.T) {
 }
 
 // undo lets the processors sleep again. Without permission, stayAwake does nothing.
+//
+//simnode:race
 func TestStayAwake(t *testing.T) {
 	open := func() (n int) {
 		entries, err := os.ReadDir("/proc/self/fd")

@@ -46,6 +46,7 @@ func delayedProxy(t *testing.T) (address string, open func(to string)) {
 	return l.Addr().String(), func(to string) { target.Store(to) }
 }
 
+//simnode:race
 func TestSubmitAndWatchWaitAndCanBeRepeated(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

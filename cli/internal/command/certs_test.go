@@ -16,6 +16,8 @@ import (
 )
 
 // The generated certificates work for a server and for the client commands.
+//
+//simnode:race
 func TestCerts(t *testing.T) {
 	k := startCluster(t)
 	dir := filepath.Join(t.TempDir(), "certs")

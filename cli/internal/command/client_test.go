@@ -429,6 +429,7 @@ func TestFailedJob(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestClientCommandsReportUnreachableCluster(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -535,6 +536,8 @@ func TestStatusNodesLogs(t *testing.T) {
 }
 
 // Watch prints each phase. An interrupt ends the watching, but not the job.
+//
+//simnode:race
 func TestWatch(t *testing.T) {
 	k := startCluster(t)
 	job := control.Job{ID: "job-1", Phase: control.Initialising, Reason: "waits for 1 more node"}

@@ -44,6 +44,7 @@ func TestRunSendsPDUsAndResumesOnlyWithDISAndAPace(t *testing.T) {
 	succeeds(t, "resume", data, "--dis", spec, "--pace", "20000")
 }
 
+//simnode:race
 func TestFeedConnectsAJobToDISAndHLA(t *testing.T) {
 	t.Parallel()
 	_, spec := simulator(t)

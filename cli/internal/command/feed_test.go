@@ -37,6 +37,7 @@ func summaryOf(t *testing.T, text string) *summary.Summary {
 	return s
 }
 
+//simnode:race
 func TestFeedGivesTheDigestOfItsTableAndRowsKeepStandardOutput(t *testing.T) {
 	t.Parallel()
 	dir, flags := pushes(t)
@@ -117,6 +118,7 @@ func TestKilledRunResumesItsFeedAndItsRows(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestFeedCommandTakesPartInAJob(t *testing.T) {
 	t.Parallel()
 	dir, flags := pushes(t)
@@ -207,6 +209,7 @@ func TestHarbourIsForecastFromItsLiveFeed(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestRunFromAnArchiveAsksForItsFeed(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

@@ -79,6 +79,7 @@ func TestStatusShowsTheFederationsOfAnRTI(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestRunNamesTheFederateItWaitsForAndResumesWithoutIt(t *testing.T) {
 	t.Parallel()
 	data := filepath.Join(t.TempDir(), "data")

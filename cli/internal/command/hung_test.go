@@ -43,6 +43,8 @@ func (d *hangingDisk) hang() (release func()) {
 
 // When the disk of a run with a checkpoint hangs, the run ends and prints how to resume. The
 // resumed run gives the same results as an uninterrupted one.
+//
+//simnode:race
 func TestHangingDiskEndsTheRun(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

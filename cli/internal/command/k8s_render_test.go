@@ -175,6 +175,7 @@ func TestRenderedScenarioGivesTheResultsOfItsSource(t *testing.T) {
 	}
 }
 
+//simnode:norace the race stage leaves out the k8s commands, and its server is a mock
 func TestPackedScenarioInAnObjectStore(t *testing.T) {
 	t.Parallel()
 	var objects sync.Map

@@ -110,8 +110,7 @@ func TestRunsKeepTheirLargeTables(t *testing.T) {
 }
 
 func TestForksTakeLargeTablesFromTheirRun(t *testing.T) {
-	tier.Full(t)
-	skipIfShort(t)
+	tier.Slow(t)
 	t.Parallel()
 	dir, _ := censusIn(t)
 	want := func(code int, text, line string) {

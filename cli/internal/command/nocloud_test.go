@@ -12,6 +12,7 @@ import (
 	"testing"
 )
 
+//simnode:race
 func TestTagNocloudRefusesObjectStoresBeforeAnythingHappens(t *testing.T) {
 	t.Setenv("AWS_ACCESS_KEY_ID", "key")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
@@ -65,6 +66,7 @@ func TestTagNocloudRefusesObjectStoresBeforeAnythingHappens(t *testing.T) {
 	refused(node)
 }
 
+//simnode:race
 func TestTagNocloudKeepsArchivesInDirectories(t *testing.T) {
 	t.Setenv(asProgram, strconv.Itoa(os.Getpid()))
 	file, _ := probeFile(t, "")

@@ -7,6 +7,7 @@ import (
 	"testing"
 )
 
+//simnode:race
 func TestTagNok8sRefusesTheK8sCommands(t *testing.T) {
 	for _, line := range []string{"k8s", "k8s --help", "k8s render --shape cluster", "k8s pack town.yaml --out town.simnode"} {
 		r := simnode(t.Context(), strings.Fields(line)...)

@@ -138,6 +138,7 @@ func readBeats(t testing.TB, from io.Reader) (beats []beat) {
 	return beats
 }
 
+//simnode:race
 func TestPacedRunOnNodesEmitsEachRowOnceAndReportsItsLateness(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

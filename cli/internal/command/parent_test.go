@@ -7,6 +7,7 @@ import (
 	"time"
 )
 
+//simnode:race
 func TestParentStopsWithAByteAndEndsWithThePipe(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pipe, parent := io.Pipe()

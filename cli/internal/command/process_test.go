@@ -205,6 +205,7 @@ func checkInterrupted(t *testing.T, dir string, stdout []byte) {
 	}
 }
 
+//simnode:race
 func TestSecondSignalEndsAtOnce(t *testing.T) {
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: hang}\n"})
@@ -242,6 +243,7 @@ func TestSecondSignalEndsAtOnce(t *testing.T) {
 	t.Fatal("the run continues")
 }
 
+//simnode:race
 func TestContextEndsTheRunCleanly(t *testing.T) {
 	t.Parallel()
 	file, out := probeFile(t, "end: 10000 d\nrecord: {formats: [csv, parquet]}\n")

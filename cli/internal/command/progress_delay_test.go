@@ -6,6 +6,7 @@ import (
 	"time"
 )
 
+//simnode:race
 func TestADelayedCallDoesNotOutlastItsCancel(t *testing.T) {
 	for wait, want := range map[time.Duration]int{0: 0, 2 * time.Second: 1, time.Hour: 1} {
 		synctest.Test(t, func(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+//simnode:race
 func TestProgressWhileSettingUp(t *testing.T) {
 	slow := sim.Define(sim.Model{Name: "slow"}, func(b *sim.Builder, _ *struct{}) error {
 		time.Sleep(12 * time.Second)

@@ -230,6 +230,8 @@ func TestResumedRunsEqualUndisturbedOnes(t *testing.T) {
 }
 
 // Runs of each model are killed at random moments and resumed.
+//
+//simnode:race
 func TestKilledRunsEqualUndisturbedOnes(t *testing.T) {
 	t.Parallel()
 	want := 1
@@ -238,7 +240,7 @@ func TestKilledRunsEqualUndisturbedOnes(t *testing.T) {
 	}
 	total := 0
 	for model, text := range savedScenarios() {
-		if !tier.IsFull() && model != "probe" {
+		if tier.IsReduced() && model != "probe" {
 			continue
 		}
 		for _, level := range []string{"statistical", "raw"} {

@@ -436,6 +436,8 @@ func TestResumeWithAnotherEnd(t *testing.T) {
 }
 
 // SIGINT or SIGTERM causes a final checkpoint, exit code 75, and a line that says how to resume.
+//
+//simnode:race
 func TestSignalTakesFinalCheckpoint(t *testing.T) {
 	t.Parallel()
 	for _, s := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {

@@ -66,6 +66,8 @@ func TestResumeSaysFromWhenAJobContinues(t *testing.T) {
 }
 
 // The wait for a suspension's checkpoint also ends if the job ends or is resumed.
+//
+//simnode:race
 func TestWaitForSuspensionEndsWithPhaseChange(t *testing.T) {
 	k := startCluster(t)
 	cmd := new(cobra.Command)

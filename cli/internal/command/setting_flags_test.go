@@ -92,6 +92,8 @@ func TestEverySettingIsStoredAndResumed(t *testing.T) {
 }
 
 // A rank archives the run, a cluster continues the archived run, and then runs the scenario anew.
+//
+//simnode:race
 func TestEverySettingReachesRanksArchivesAndJobs(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

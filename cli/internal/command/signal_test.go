@@ -8,6 +8,8 @@ import (
 )
 
 // Signals in quick succession count as one. Any later signal counts as the second.
+//
+//simnode:race
 func TestSignalsTogetherAreOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		signals := make(chan os.Signal, 3)

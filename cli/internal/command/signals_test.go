@@ -91,6 +91,7 @@ func TestNohupKeepsTheRunGoing(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestHangUpIsNeverTheSecondSignal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		signals, stops := make(chan os.Signal), 0

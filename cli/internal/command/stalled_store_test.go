@@ -32,6 +32,7 @@ func emptyStore(t *testing.T, stallsAt string) string {
 	return "s3://bucket/name?endpoint=" + store.URL
 }
 
+//simnode:race stores
 func TestUnfitStoreEndsACommandWithItsReason(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

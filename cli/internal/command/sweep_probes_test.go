@@ -9,6 +9,7 @@ import (
 	"testing"
 )
 
+//simnode:race stores
 func TestSweepAnswersProbesAndStopsWhileLoadingOrRunning(t *testing.T) {
 	t.Parallel()
 	silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))

@@ -64,6 +64,7 @@ func TestASignalEndsASweepWhoseStoreHangs(t *testing.T) {
 	}
 }
 
+//simnode:race stores
 func TestAPartWhoseStoreFailsHasItsOwnExitCode(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

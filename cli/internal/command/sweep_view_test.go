@@ -27,6 +27,7 @@ func viewsRun(t *testing.T, file string, from ...string) *viewed {
 	return v
 }
 
+//simnode:race
 func TestAnyReplicationOpensInTheView(t *testing.T) {
 	t.Parallel()
 	dir := scenarioDir(t, "model: queue\nend: 50 s\nparams: {arrival_rate: 0.8 1/s, service: 1 s, warmup: 0 s}\n")

@@ -145,6 +145,7 @@ func TestValidateOK(t *testing.T) {
 	}
 }
 
+//simnode:norace it only starts shells
 func TestCompletion(t *testing.T) {
 	for _, shell := range []string{"bash", "zsh", "fish"} {
 		r := simnode(t.Context(), "completion", shell)

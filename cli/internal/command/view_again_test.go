@@ -97,6 +97,7 @@ func (p resultsTab) equals(job string, args ...string) {
 	}
 }
 
+//simnode:race
 func TestRunAgainEqualsTheCommandLine(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(scenarioDir(t, smallQueue), "s.yaml")
@@ -198,6 +199,7 @@ func TestReplicationShowsItsParametersAndRunsAgain(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestHiddenPagesKeepTheViewOpen(t *testing.T) {
 	t.Parallel()
 	p := openResultsTab(t, time.Millisecond, "run", filepath.Join(scenarioDir(t, smallQueue), "s.yaml"),

@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
+//simnode:race
 func TestViewThatWasTakenBackStaysOpen(t *testing.T) {
 	t.Parallel()
 	file, out := probeFile(t, "")

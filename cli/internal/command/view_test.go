@@ -122,6 +122,7 @@ func (v *viewed) steerAround() {
 	v.says(Done, "pace none requested", "pace", "none")
 }
 
+//simnode:race
 func TestSteeringChangesNoResult(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
@@ -262,6 +263,7 @@ func TestViewClosesWhenNobodyUsesIt(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestViewRefusesBadInput(t *testing.T) {
 	t.Parallel()
 	file, out := probeFile(t, "pace: 1e-6\n")

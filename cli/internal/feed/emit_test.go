@@ -116,6 +116,7 @@ func (r *timedReader) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+//simnode:race
 func TestRowsComeAtThePaceAndTheRunOutlastsTheirReader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := newTrial(t, "end: 6 s\nparams: {rows: 1}").start(1)
@@ -135,6 +136,7 @@ func TestRowsComeAtThePaceAndTheRunOutlastsTheirReader(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestSocketGetsEveryRowOfARunWithoutPace(t *testing.T) {
 	x := newTrial(t, "end: 201 s\nparams: {rows: 5}").start(0)
 	e := x.emitter("heard=listen://:0,format=csv,every=1s", nil)
@@ -155,6 +157,7 @@ func TestSocketGetsEveryRowOfARunWithoutPace(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestConnectionThatDoesNotReadHoldsNoPacedRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		said, began := "", time.Now()

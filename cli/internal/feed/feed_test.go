@@ -22,6 +22,7 @@ import (
 
 const second = sim.Time(sim.Second)
 
+//simnode:race
 func TestLinesAsPeopleWriteThemGiveTheSameInputs(t *testing.T) {
 	const plain = "time,n,speed,text\n1.5,1,2.5,\"é, \"\"b\"\"\"\n3,2,,\n"
 	wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(plain)
@@ -50,6 +51,7 @@ func TestLinesAsPeopleWriteThemGiveTheSameInputs(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestBadLinesAreCountedAndTheFirstNamed(t *testing.T) {
 	x := newTrial(t, "end: 10 s").start(0)
 	text := "a title\ntime,n,colour\n1,1,red\n\n2,2\n2,x,red\nsoon,3,red\n" + strings.Repeat("y", 3*maxLine) + "\n3,\"4,red\n{\"n\":\n" +
@@ -63,6 +65,7 @@ func TestBadLinesAreCountedAndTheFirstNamed(t *testing.T) {
 		"line 8 is bad: it is longer than 16 KiB", "line 9 is bad: its quotes", "only counted", `"colour"`, `"size"`)
 }
 
+//simnode:race
 func TestRefusalsNameTheirLines(t *testing.T) {
 	x := newTrial(t, "end: 10 s").start(0)
 	counts, _ := x.play(x.open("-", strings.NewReader("n,entity\n1,log\n2,lag\nx,log\n")))()
@@ -120,6 +123,7 @@ func (e *endless) Read(p []byte) (int, error) {
 	return n, nil
 }
 
+//simnode:race
 func TestLinesFromTheFutureWaitInTheirSource(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x, source := newTrial(t, "end: 2 h").start(1), &endless{}
@@ -138,6 +142,7 @@ func TestLinesFromTheFutureWaitInTheirSource(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestTimePassesWithoutLinesAndFollowsPausesAndThePace(t *testing.T) {
 	for late, want := range map[string]string{"apply": "1 2 3 4", "drop": "1 3 4"} {
 		synctest.Test(t, func(t *testing.T) {
@@ -173,6 +178,7 @@ func TestTimePassesWithoutLinesAndFollowsPausesAndThePace(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestLiveLinesAreOnTimeWithinTheDelay(t *testing.T) {
 	for _, c := range []struct {
 		options, start string
@@ -201,6 +207,7 @@ func TestLiveLinesAreOnTimeWithinTheDelay(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestGrowingFileIsFollowedThroughTruncationAndRotation(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := newTrial(t, "end: 10 s").start(1)
@@ -250,6 +257,7 @@ func TestNoLineOfAFileIsLostOrAppliedTwiceWhereverTheFeedDies(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestFileThatWasRotatedIsResumedAtItsOwnLine(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := newTrial(t, "end: 20 s").start(1)
@@ -276,6 +284,7 @@ func TestFileThatWasRotatedIsResumedAtItsOwnLine(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestPeersOfAListeningSocketDoNotHoldUpEachOther(t *testing.T) {
 	x := newTrial(t, "end: 1 h").start(0)
 	f := x.open("listen://:0", nil)
@@ -305,6 +314,7 @@ func TestPeersOfAListeningSocketDoNotHoldUpEachOther(t *testing.T) {
 	x.hasSaid("HTTP request", "listening on 127.0.0.1:")
 }
 
+//simnode:race
 func TestFeedConnectsAgain(t *testing.T) {
 	server, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
@@ -351,6 +361,7 @@ func TestBadSpecsAreRefusedByName(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestFeedKnowsThatItHasLeft(t *testing.T) {
 	x := newTrial(t, "end: 1 h").start(1)
 	for _, want := range []bool{false, true} {

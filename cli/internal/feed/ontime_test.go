@@ -51,6 +51,7 @@ func (r *punctualReader) Write(lines []byte) (int, error) {
 	return len(lines), nil
 }
 
+//simnode:race
 func TestRowsAreOnTimeBesideAFeedAndASlowJournal(t *testing.T) {
 	for _, pace := range []float64{0.3, 1, 2} {
 		synctest.Test(t, func(t *testing.T) {
@@ -82,6 +83,7 @@ func TestRowsAreOnTimeBesideAFeedAndASlowJournal(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestPacedEmitterThatFailsWritesEachRowOnce(t *testing.T) {
 	for _, toFile := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {

@@ -57,6 +57,7 @@ func TestFindsTheSourceOfEachKindOfBuild(t *testing.T) {
 	}
 }
 
+//simnode:norace it only runs the go command
 func TestModuleBuildsWhereverItIs(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("needs a shell")

@@ -163,6 +163,7 @@ func toGroup(numbers []float64, rest ...byte) []byte {
 	return append(appendWords([]byte{9, 0, 0, 0, 0, 0, 0, 0}, numbers), rest...)
 }
 
+//simnode:race
 func TestAFailureEndsOnlyItsRunAndASnapshotRevivesIt(t *testing.T) {
 	for what, want := range map[string]string{"panic": "as ordered (in entity 1", "exit": "runtime.Goexit"} {
 		c := serve(t, 0)
@@ -182,6 +183,7 @@ func TestAFailureEndsOnlyItsRunAndASnapshotRevivesIt(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestAHandlerThatHangsIsNamedAndDoesNotKeepTheServer(t *testing.T) {
 	c := serve(t, time.Millisecond)
 	c.order(1, "hang")
@@ -195,6 +197,7 @@ func TestAHandlerThatHangsIsNamedAndDoesNotKeepTheServer(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestAnInterruptedRunTakesInputsFromWhereItStopped(t *testing.T) {
 	c := serve(t, 0)
 	for id := 1; id <= 2; id++ {
@@ -218,6 +221,7 @@ func TestAnInterruptedRunTakesInputsFromWhereItStopped(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestAStepEndsAtTheNextAskAndAnswersOnlyThoseWhoAsked(t *testing.T) {
 	const (
 		count = 0
@@ -256,6 +260,7 @@ func TestAStepEndsAtTheNextAskAndAnswersOnlyThoseWhoAsked(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestAFailureInOneOfManyEnvironmentsNamesItUntilAReset(t *testing.T) {
 	const copies, exit = 16, 4
 	c, numbers := serve(t, 0), make([]float64, copies)
@@ -277,6 +282,7 @@ func TestAFailureInOneOfManyEnvironmentsNamesItUntilAReset(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestAStreamThatIsNoRequestEndsTheServer(t *testing.T) {
 	c := serve(t, 0)
 	if _, err := c.out.Write([]byte("hello, world\n")); err != nil {
@@ -325,6 +331,7 @@ func (c *client) survives(request []byte) {
 	}
 }
 
+//simnode:race
 func TestDamagedRequestsAreAnswered(t *testing.T) {
 	valid := fuzzed()
 	for seed := range uint64(10) {

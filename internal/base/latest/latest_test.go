@@ -7,6 +7,7 @@ import (
 	"time"
 )
 
+//simnode:race
 func TestAwaitEndsWithTheWantedValueOrItsContext(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var l Value[int]

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 )
 
+//simnode:race
 func TestRangesCoverEachIndexOnce(t *testing.T) {
 	for _, team := range []Team{{}, {Workers: 3}, {Workers: 64}, {Ledger: NewLedger(4)}} {
 		for _, n := range []int{0, 1, 7, 100} {
@@ -27,6 +28,7 @@ func TestRangesCoverEachIndexOnce(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestEachEndsAsItsTaskDoes(t *testing.T) {
 	for want, abort := range map[any]func(){"broken": func() { panic("broken") }, nil: runtime.Goexit} {
 		for aborting := range 3 {
@@ -52,6 +54,7 @@ func TestEachEndsAsItsTaskDoes(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestALedgerComputesTheTimeOfATeam(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		tasks := rapid.SliceOf(rapid.IntRange(0, 50)).Draw(r, "tasks")

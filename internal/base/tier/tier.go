@@ -42,10 +42,18 @@ func Size[T any](reduced, full T) T {
 	return full
 }
 
-// CollectLess makes garbage collections rarer in the usual tier. It is for the TestMain of a package
-// whose tests make much garbage and keep little.
+// Sizes is like Size for a test that leaves its largest size to the slow tier.
+func Sizes[T any](reduced, full, slow T) T {
+	if IsSlow() {
+		return Size(reduced, slow)
+	}
+	return Size(reduced, full)
+}
+
+// CollectLess makes garbage collections rarer, except in the slow tier. It is for the TestMain of a
+// package whose tests make much garbage and keep little.
 func CollectLess() {
-	if !IsFull() {
+	if !IsSlow() {
 		debug.SetGCPercent(400)
 	}
 }
@@ -97,7 +105,13 @@ func Peer(t testing.TB, program string) string {
 // Seeds returns the range of seeds for a test. By default the range is [0, full), and a reduced
 // test gets a fifteenth as many seeds. SIMNODE_SEEDS overrides the range, in the form "1000" or
 // "500-1000".
-func Seeds(full uint64) (first, end uint64) {
+func Seeds(full uint64) (first, end uint64) { return seedsOr(Size(full/15+1, full)) }
+
+// CostlySeeds is like Seeds, but only the slow tier gets all seeds. The full tier gets a quarter.
+func CostlySeeds(all uint64) (first, end uint64) { return seedsOr(Sizes(all/15+1, (all+3)/4, all)) }
+
+// seedsOr returns the range in SIMNODE_SEEDS, or else [0, count).
+func seedsOr(count uint64) (first, end uint64) {
 	from, to, isRange := strings.Cut(os.Getenv("SIMNODE_SEEDS"), "-")
 	if !isRange {
 		from, to = "0", from
@@ -106,8 +120,5 @@ func Seeds(full uint64) (first, end uint64) {
 	if end, err := strconv.ParseUint(to, 10, 64); err == nil {
 		return first, end
 	}
-	if IsReduced() {
-		return 0, full/15 + 1
-	}
-	return 0, full
+	return 0, count
 }

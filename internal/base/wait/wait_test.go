@@ -72,6 +72,7 @@ func TestSleepAndPollEndWithTheirContext(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestALoopKeepsItsSchedule(t *testing.T) {
 	for name, c := range map[string]struct {
 		schedule Schedule
@@ -112,6 +113,8 @@ func TestALoopKeepsItsSchedule(t *testing.T) {
 }
 
 // A failed attempt and a tick that is due add no attempt after Stop.
+//
+//simnode:race
 func TestAStoppedLoopMakesOnlyTheAttemptThatWasAskedFor(t *testing.T) {
 	for wakes, want := range []int{1, 2, 2} {
 		for range 20 { // select chooses at random

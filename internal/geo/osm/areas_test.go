@@ -145,7 +145,7 @@ func covering(polygons []Polygon, at sim.Vec) (count int) {
 }
 
 func TestRandomRingsFollowTheEvenOddRule(t *testing.T) {
-	for seed, end := tier.Seeds(450); seed < end; seed++ {
+	for seed, end := tier.CostlySeeds(450); seed < end; seed++ {
 		r := rand.New(rand.NewPCG(seed, 0))
 		rings := nestedRings(r, 0, 0, gridSize, gridSize)
 		if seed%3 == 0 {

@@ -24,6 +24,9 @@ var shorter = map[string][]string{
 // small names the scenarios of the usual tier. Each name in a scenario takes a compilation.
 var small = []string{"dispatch", "pursuit"}
 
+// large names the scenarios that only the slow tier takes.
+var large = []string{"city", "grid-chain", "harbour"}
+
 func TestEveryNameInEveryShippedScenarioCanBeRenamed(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, scenarios.Files()); err != nil {
@@ -33,7 +36,9 @@ func TestEveryNameInEveryShippedScenarioCanBeRenamed(t *testing.T) {
 		if example.Model == "platforms" {
 			path := filepath.Join(dir, example.Name+".yaml")
 			t.Run(example.Name, func(t *testing.T) {
-				if !slices.Contains(small, example.Name) {
+				if slices.Contains(large, example.Name) {
+					tier.Slow(t)
+				} else if !slices.Contains(small, example.Name) {
 					tier.Full(t)
 				}
 				count := renametest.All(t, platforms.Model(), path, shorter[example.Name]...)

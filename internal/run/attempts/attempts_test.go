@@ -180,6 +180,7 @@ func TestNotesOfEarlierReleasesAreRead(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestEndIsStoredIfTheStoreWorksAgain(t *testing.T) {
 	p := newPlace(t)
 	p.write(Dir, "a file is in the way")
@@ -193,6 +194,7 @@ func TestEndIsStoredIfTheStoreWorksAgain(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestStoreThatHangsHoldsUpNeitherStartNorEnd(t *testing.T) {
 	p := newPlace(t)
 	synctest.Test(t, func(t *testing.T) {

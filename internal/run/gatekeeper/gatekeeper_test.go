@@ -110,6 +110,7 @@ func TestRepeatedRequestsHaveNoFurtherEffect(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestConcurrentRepeatsAreCommittedOnce(t *testing.T) {
 	k, run := newKeeper(t, pilot)
 	var calls sync.WaitGroup
@@ -152,6 +153,7 @@ func TestFullJournalRefusesInputsButLetsTimePass(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestRunWaitsAtTheFenceOfTheSlowestParticipant(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k, _ := newKeeper(t, pilot, tower)

@@ -20,6 +20,7 @@ func (r *countedRun) Gate() *gate.State {
 	return r.fakeRun.Gate()
 }
 
+//simnode:race
 func TestWatchSleepsWithoutInputsAndLimitsOfSilence(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		run := &countedRun{fakeRun: &fakeRun{state: gate.New([]gate.Terms{{Name: "a"}}, 0, nil)}}

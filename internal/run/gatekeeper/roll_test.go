@@ -19,6 +19,7 @@ func (fullDisk) Kept() ([]sim.Time, bool) { return nil, true }
 
 func (fullDisk) Save(context.Context) error { return errors.New("no space left on device") }
 
+//simnode:race
 func TestInputsThatWaitForARollOverLearnWhyItFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, run := newKeeper(t, pilot)

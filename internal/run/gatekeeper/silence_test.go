@@ -27,6 +27,7 @@ func pass(d time.Duration) {
 
 func isGone(run *fakeRun, name string) bool { return run.Gate().Find(name).Gone != "" }
 
+//simnode:race
 func TestSilenceStopsTheRunOrReleasesTheParticipant(t *testing.T) {
 	for _, release := range []bool{false, true} {
 		watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second, Release: release}}, func(t *testing.T, _ *Keeper, run *fakeRun, notices chan string) {
@@ -49,6 +50,7 @@ func TestSilenceStopsTheRunOrReleasesTheParticipant(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestCallsRestartTheSilence(t *testing.T) {
 	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second}}, func(t *testing.T, k *Keeper, run *fakeRun, _ chan string) {
 		for range 5 {
@@ -62,6 +64,8 @@ func TestCallsRestartTheSilence(t *testing.T) {
 }
 
 // The tower has no limit, and holds the run.
+//
+//simnode:race
 func TestSilenceCountsOnlyWhileTheRunWaitsForTheParticipant(t *testing.T) {
 	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second}, tower}, func(t *testing.T, k *Keeper, run *fakeRun, _ chan string) {
 		exchange(t, k, request{Participant: "pilot", Until: second})
@@ -78,6 +82,7 @@ func TestSilenceCountsOnlyWhileTheRunWaitsForTheParticipant(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestParticipantInALongCallIsNotSilent(t *testing.T) {
 	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second}}, func(t *testing.T, k *Keeper, run *fakeRun, _ chan string) {
 		k.called("pilot", 1)
@@ -93,6 +98,7 @@ func TestParticipantInALongCallIsNotSilent(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestCompleteRunIsNotStopped(t *testing.T) {
 	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second}}, func(t *testing.T, k *Keeper, run *fakeRun, notices chan string) {
 		exchange(t, k, request{Participant: "pilot", Until: end})
@@ -104,6 +110,7 @@ func TestCompleteRunIsNotStopped(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestReleaseIsRepeatedUntilItIsStored(t *testing.T) {
 	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second, Release: true}}, func(t *testing.T, _ *Keeper, run *fakeRun, notices chan string) {
 		run.locked(func() { run.broken = errors.New("no leader") })

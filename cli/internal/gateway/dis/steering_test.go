@@ -7,6 +7,7 @@ import (
 	"time"
 )
 
+//simnode:race
 func TestWhatAnOrderAsksInVainIsNamedOnce(t *testing.T) {
 	const sends = 2
 	noon := clockTime{Hours: 12}

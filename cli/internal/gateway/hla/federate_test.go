@@ -64,6 +64,7 @@ func showValues(c *class, values []*fedpb.Value) (line string) {
 	return line
 }
 
+//simnode:race
 func TestInputsTakeEffectAtTheirStampsAndRowsComeBack(t *testing.T) {
 	t.Parallel()
 	for _, scale := range []string{"", ",time=integer", ",time=integer,tick=100ms"} {
@@ -82,6 +83,7 @@ func TestInputsTakeEffectAtTheirStampsAndRowsComeBack(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestDigestDependsOnNoArrivalAndIsThatOfTheReplay(t *testing.T) {
 	t.Parallel()
 	var digests []string
@@ -121,6 +123,7 @@ func TestDigestDependsOnNoArrivalAndIsThatOfTheReplay(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestSensorSeesAnObjectThatIsReckonedUntilItIsDeleted(t *testing.T) {
 	t.Parallel()
 	x := start(t, "")
@@ -137,6 +140,7 @@ func TestSensorSeesAnObjectThatIsReckonedUntilItIsDeleted(t *testing.T) {
 	x.end(p)
 }
 
+//simnode:race
 func TestLiveObjectsLeaveTheRecordedOnesTheirKeys(t *testing.T) {
 	t.Parallel()
 	var set []string
@@ -156,6 +160,7 @@ func TestLiveObjectsLeaveTheRecordedOnesTheirKeys(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestLateSubscribersAndRequestsGetWholeStatesAndOthersChanges(t *testing.T) {
 	t.Parallel()
 	x := start(t, ",federates=2")
@@ -172,6 +177,7 @@ func TestLateSubscribersAndRequestsGetWholeStatesAndOthersChanges(t *testing.T) 
 	x.end(early, late)
 }
 
+//simnode:race
 func TestMoreAttributesThanOneRequestReads(t *testing.T) {
 	t.Parallel()
 	scenario := "model: platforms\nend: 2 s\nplatforms: [{template: t4, name: Last}]\ntemplates:\n"
@@ -191,6 +197,7 @@ func TestMoreAttributesThanOneRequestReads(t *testing.T) {
 	x.end(p)
 }
 
+//simnode:race
 func TestRegionGetsAnObjectWhileItIsInside(t *testing.T) {
 	t.Parallel()
 	x := start(t, "")
@@ -209,6 +216,7 @@ func TestRegionGetsAnObjectWhileItIsInside(t *testing.T) {
 	x.end(p)
 }
 
+//simnode:race
 func TestCrashedFederateLosesItsObjectsAndTheOthersGoOn(t *testing.T) {
 	t.Parallel()
 	x := start(t, ",federates=2,silence=2s")
@@ -225,6 +233,7 @@ func TestCrashedFederateLosesItsObjectsAndTheOthersGoOn(t *testing.T) {
 	x.hasSaid("was lost")
 }
 
+//simnode:race
 func TestBadMessagesAreNamedAndNothingIsReadForNobody(t *testing.T) {
 	t.Parallel()
 	x := start(t, "")
@@ -276,6 +285,7 @@ func TestFederateThatFloodsTheFutureIsRefusedAndTheRunGoesOn(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestFederateThatKnowsNeitherTheRunNorTime(t *testing.T) {
 	t.Parallel()
 	module := func(name string) []byte {
@@ -308,6 +318,7 @@ func TestFederateThatKnowsNeitherTheRunNorTime(t *testing.T) {
 	x.hasSaid(`expects "HLAinteger64Time"`)
 }
 
+//simnode:race
 func TestFederateThatStaysIsToldOfTheEnd(t *testing.T) {
 	t.Parallel()
 	x := startWith(t, optionsFor(t, harbour), ",every=5s,settle=1h,linger=1ms")
@@ -319,6 +330,7 @@ func TestFederateThatStaysIsToldOfTheEnd(t *testing.T) {
 	x.hasSaid(`"a" has not resigned`)
 }
 
+//simnode:race
 func TestStoppedRunResumesAtItsTimeWithoutOldRowsAndObjects(t *testing.T) {
 	t.Parallel()
 	o := optionsFor(t, harbour)

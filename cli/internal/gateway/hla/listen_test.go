@@ -55,6 +55,7 @@ func TestBadOptionsAreBadUsage(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestTLSAdmitsOnlyTheAuthoritysClients(t *testing.T) {
 	t.Parallel()
 	create := func() (spec string, config *tls.Config) {

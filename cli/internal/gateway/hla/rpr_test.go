@@ -61,6 +61,7 @@ func (p *peer) next(name string) *fedpb.CallbackRequest {
 	return list[len(list)-1]
 }
 
+//simnode:race
 func TestRPRPlatformsAndShotsPassInLogicalTimeAndAreReplayed(t *testing.T) {
 	t.Parallel()
 	x := startWith(t, optionsFor(t, skirmish), patient+",origin=0:0,fom=testdata/rpr.xml")
@@ -118,6 +119,7 @@ func TestRPRPlatformsAndShotsPassInLogicalTimeAndAreReplayed(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestAnRPRFederateJoinsAPausedRunAndSteersIt(t *testing.T) {
 	t.Parallel()
 	o := optionsFor(t, skirmish)
@@ -156,6 +158,7 @@ func TestAnRPRFederateJoinsAPausedRunAndSteersIt(t *testing.T) {
 	x.hasSaid("not its request for a running clock")
 }
 
+//simnode:race
 func TestRPRPlatformsStayOutWithoutAnOriginOrIfToldSo(t *testing.T) {
 	t.Parallel()
 	for option, want := range map[string]string{"": "as in origin=", ",rpr=no": "which the run does not use"} {

@@ -31,6 +31,7 @@ func (p *peer) requests(c *class) {
 		Subject: fedpb.NewHandle(c.handle), Members: fedpb.NewHandleSet(c.handles...)}})
 }
 
+//simnode:race
 func TestObjectsComeBeforeTheStartPointAndTimeZeroStaysOpen(t *testing.T) {
 	t.Parallel()
 	x := start(t, "")
@@ -47,6 +48,7 @@ func TestObjectsComeBeforeTheStartPointAndTimeZeroStaysOpen(t *testing.T) {
 	x.end(p)
 }
 
+//simnode:race
 func TestLateJoinerThatHoldsTheRunIsAnsweredAndNobodyElse(t *testing.T) {
 	t.Parallel()
 	x := start(t, "")
@@ -66,6 +68,7 @@ func TestLateJoinerThatHoldsTheRunIsAnsweredAndNobodyElse(t *testing.T) {
 	x.end(early, late)
 }
 
+//simnode:race
 func TestTrackThatBeginsLaterIsNoObjectAtTheStart(t *testing.T) {
 	t.Parallel()
 	o := optionsFor(t, "model: platforms\nend: 5 s\ntemplates: {ship: {}}\nplatforms: [{template: ship, tracks: t.csv}]\n")
@@ -78,6 +81,7 @@ func TestTrackThatBeginsLaterIsNoObjectAtTheStart(t *testing.T) {
 	x.end(p)
 }
 
+//simnode:race
 func TestRunStartsWithoutAFederateThatTheMOMHasResigned(t *testing.T) {
 	t.Parallel()
 	x := start(t, "")
@@ -117,6 +121,7 @@ func (p *peer) achieves(label string) {
 		SynchronizationPointAchieved: &fedpb.PointAchieved{Label: label, Successfully: true}})
 }
 
+//simnode:race
 func TestRunWaitsForEveryPhaseOfAStartUp(t *testing.T) {
 	t.Parallel()
 	x := startWith(t, optionsFor(t, harbour), ",every=1s,federates=2,settle=1ms,linger=1h")
@@ -141,6 +146,7 @@ func TestRunWaitsForEveryPhaseOfAStartUp(t *testing.T) {
 	x.hasSaid("use settle=T")
 }
 
+//simnode:race
 func TestPointForTheEndDoesNotHoldAFederationThatAdvances(t *testing.T) {
 	t.Parallel()
 	x := startWith(t, optionsFor(t, harbour), ",every=1s,federates=2,settle=1ms,linger=1h")

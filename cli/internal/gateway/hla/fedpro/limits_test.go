@@ -35,6 +35,7 @@ func TestABadCallGetsAnExceptionAndTheSessionGoesOn(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestHandshakesAreRefusedWithAReason(t *testing.T) {
 	withRig(t, func(r *rig) {
 		p := r.peer(0)
@@ -56,6 +57,7 @@ func TestHandshakesAreRefusedWithAReason(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestIdleConnectionsLockNobodyOutAndFillNoLog(t *testing.T) {
 	withRig(t, func(r *rig) {
 		start := time.Now()
@@ -93,6 +95,7 @@ func TestAPeerThatDoesNotReadIsLostAndNotWaitedFor(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestAFullServerLosesOnlyThoseWhoLag(t *testing.T) {
 	withRig(t, func(r *rig) {
 		r.session()
@@ -137,6 +140,7 @@ func TestAFloodSlowsDownToItsSubscriberAndHoldsUpNobodyElse(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestALocalClientThatDoesNotReadIsLost(t *testing.T) {
 	withRig(t, func(r *rig) {
 		c := Local(r)

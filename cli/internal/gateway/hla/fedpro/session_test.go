@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 )
 
+//simnode:race
 func TestLocalAndRemoteClientsBehaveAlike(t *testing.T) {
 	for _, open := range []func(*rig) *Client{(*rig).client, func(r *rig) *Client { return Local(r) }} {
 		withRig(t, func(r *rig) {
@@ -44,6 +45,7 @@ func TestLocalAndRemoteClientsBehaveAlike(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestAResponseAndItsCallbackAreOneWriteOfTheStandardsBytes(t *testing.T) {
 	withRig(t, func(r *rig) {
 		p := r.session()
@@ -81,6 +83,7 @@ func (b *brittle) Write(p []byte) (int, error) {
 	return len(p), err
 }
 
+//simnode:race
 func TestEverythingArrivesOnceAcrossCutsAndTheWrapOfNumbers(t *testing.T) {
 	seeds := uint64(60)
 	if tier.IsReduced() {
@@ -127,6 +130,8 @@ func TestEverythingArrivesOnceAcrossCutsAndTheWrapOfNumbers(t *testing.T) {
 }
 
 // Clients look the number up among the frames that they keep, and they keep no heartbeats.
+//
+//simnode:race
 func TestResumingNamesTheLastCallAndIgnoresItsRepetition(t *testing.T) {
 	withRig(t, func(r *rig) {
 		p := r.session().resume(none, none)
@@ -147,6 +152,7 @@ func TestResumingNamesTheLastCallAndIgnoresItsRepetition(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestResumingWithAGapLosesTheSession(t *testing.T) {
 	for _, ask := range [][2]uint32{{1, 3}, {9, 1}} {
 		withRig(t, func(r *rig) {
@@ -159,6 +165,7 @@ func TestResumingWithAGapLosesTheSession(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestSilenceLosesASessionEvenInTheMiddleOfAFrame(t *testing.T) {
 	withRig(t, func(r *rig) {
 		p := r.session()
@@ -173,6 +180,7 @@ func TestSilenceLosesASessionEvenInTheMiddleOfAFrame(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestABreachOfTheProtocolLosesTheSession(t *testing.T) {
 	for want, breach := range map[string]func(*peer){
 		"unknown type 99":    func(p *peer) { p.send(99, 1, nil) },
@@ -188,6 +196,7 @@ func TestABreachOfTheProtocolLosesTheSession(t *testing.T) {
 	}
 }
 
+//simnode:race
 func TestAFailedCallbackIsReportedOnceAsText(t *testing.T) {
 	withRig(t, func(r *rig) {
 		p := r.session()
@@ -198,6 +207,7 @@ func TestAFailedCallbackIsReportedOnceAsText(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestStoppingSendsWhatIsQueuedAndOutwaitsNobody(t *testing.T) {
 	withRig(t, func(r *rig) {
 		late := r.session()
@@ -226,6 +236,7 @@ func TestStoppingSendsWhatIsQueuedAndOutwaitsNobody(t *testing.T) {
 	})
 }
 
+//simnode:race
 func TestADismissedPeerIsAnsweredUntilItKnowsAndThenKeptFromResuming(t *testing.T) {
 	withRig(t, func(r *rig) {
 		p, start := r.session(), time.Now()

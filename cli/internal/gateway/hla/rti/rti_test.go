@@ -137,6 +137,7 @@ func TestAFederateThatNeverAdvancesIsResigned(t *testing.T) {
 	s.run(" b federateResigned\nb queryGALT ! FederateNotExecutionMember\nb joinFederationExecution test F")
 }
 
+//simnode:race
 func TestConcurrentJoinersKeepAllModules(t *testing.T) {
 	s := newStage(t)
 	var wg sync.WaitGroup
