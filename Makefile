@@ -5,14 +5,19 @@
 #   -dwarf=false, -s  leave out what only a debugger reads; stack traces and profiles still have names
 #   noblob            leaves out archive.Over, which the program never calls, and with it gRPC
 #   -vet=off          leaves vet to the stage lint of .ci/run
-FLAGS = -gcflags=all=-dwarf=false -ldflags=-s -tags=noblob -vet=off $(COLLECT_LESS)
+FLAGS = '-gcflags=all=-dwarf=false$(ONE_THREAD)' -ldflags=-s -tags=noblob -vet=off $(COLLECT_LESS)
 SETTINGS = CGO_ENABLED=$${CGO_ENABLED:-0} GOFLAGS="$(strip $(FLAGS)) $$(go env GOFLAGS)"
+
+CORES := $(shell getconf _NPROCESSORS_ONLN 2>/dev/null)
+
+# On a few cores, whole packages keep them all busy, and threads within a compiler only add work.
+ONE_THREAD = $(if $(filter 1 2 3 4,$(CORES)), -c=1)
 
 # The compiler and the linker, but no test or run, collect garbage less often if there is room for
 # that. One of them runs on each core, and the largest then take about a gigabyte.
 ifndef GOGC
 COLLECT_LESS = $(shell exec 2>/dev/null; \
-	bytes=$$(($$(getconf _PHYS_PAGES) * $$(getconf PAGESIZE) / $$(getconf _NPROCESSORS_ONLN))); \
+	bytes=$$(($$(getconf _PHYS_PAGES) * $$(getconf PAGESIZE) / $(CORES))); \
 	[ $$bytes -ge 1200000000 ] && echo "'-toolexec=env GOGC=400'")
 endif
 
