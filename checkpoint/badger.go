@@ -41,17 +41,26 @@ type iterator interface {
 	Close()
 }
 
+// badgerDatabase does not embed the DB. The compiler would give it wrappers of Badger's private
+// methods, whose arithmetic "simnode portable" takes for that of a model.
+type badgerDatabase struct{ db *badger.DB }
+
 type (
-	badgerDatabase    struct{ *badger.DB }
 	badgerTransaction struct{ *badger.Txn }
 	badgerIterator    struct{ *badger.Iterator }
 )
 
 func (d badgerDatabase) newTransaction(version uint64, update bool) transaction {
-	return badgerTransaction{d.NewTransactionAt(version, update)}
+	return badgerTransaction{d.db.NewTransactionAt(version, update)}
 }
 
-func (d badgerDatabase) newBatch(version uint64) batch { return d.NewWriteBatchAt(version) }
+func (d badgerDatabase) newBatch(version uint64) batch { return d.db.NewWriteBatchAt(version) }
+
+func (d badgerDatabase) Tables() []badger.TableInfo { return d.db.Tables() }
+
+func (d badgerDatabase) DropPrefix(prefixes ...[]byte) error { return d.db.DropPrefix(prefixes...) }
+
+func (d badgerDatabase) Close() error { return d.db.Close() }
 
 func (t badgerTransaction) newIterator(prefix []byte) iterator {
 	o := badger.DefaultIteratorOptions
