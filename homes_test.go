@@ -70,7 +70,7 @@ func TestAnInternalPackageWithOneUserLivesUnderThatUser(t *testing.T) {
 
 // startsRuns matches the functions that open a recorder or start the engine.
 var startsRuns = regexp.MustCompile(
-	`^(record\.(New|Resume|Fork|ForkAt)|node\.(Run|RunUntil|NewStepper|NewPart|NewSampler))$`)
+	`^(record\.(New|Resume|Fork|ForkAt)|node\.(Run|RunUntil|NewStepper|NewPart|NewSampler)|(?i:.*(stepper|spare))\.Renew)$`)
 
 // mayStartRuns lists what may be called outside internal/run/host, by file.
 var mayStartRuns = map[string]string{

@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/run/live"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -29,7 +30,8 @@ func TestWallClockReportsTheLag(t *testing.T) {
 			return p
 		}
 		event := sim.WallClockEvent{Every: 10 * time.Second, Call: func(c sim.Clock) { behind <- c.Behind.Round(time.Second) }}
-		stop := live.StartWallClock([]sim.WallClockEvent{event}, progress, nil)
+		p := &Plan{Scenario: &scenario.Scenario{Program: &sim.Program{WallClock: []sim.WallClockEvent{event}}}}
+		stop := p.StartWallClock(progress, nil)
 		got := []time.Duration{<-behind, <-behind, <-behind, <-behind}
 		stop()
 		if want := []time.Duration{0, 5 * time.Second, 10 * time.Second, 2 * time.Second}; !slices.Equal(got, want) {

@@ -100,6 +100,7 @@ func (c *Case) TryProgram(p *sim.Program, o node.Options) (*Result, error) {
 		c.t.Fatal(err)
 	}
 	simulation.From = o.Restore
+	o.Restore = nil
 	o.Reducer = simulation.Recorder
 	out, err := simulation.Complete(c.t.Context(), o)
 	if err != nil {

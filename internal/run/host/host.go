@@ -8,6 +8,7 @@ package host
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/simnode/simnode/node"
@@ -73,9 +74,12 @@ func (s *Simulation) Branch(image *node.Image, seed uint64) {
 	s.From = image.Fork()
 }
 
-// Run runs the engine until the program ends or ctx is done; see node.Run. It sets o.Sink and
-// o.Restore, and leaves the recording open.
+// Run runs the engine until the program ends or ctx is done; see node.Run. It leaves the recording
+// open. o.Sink and o.Restore must be nil, since the simulation has both.
 func (s *Simulation) Run(ctx context.Context, o node.Options) (*node.Outcome, error) {
+	if o.Sink != nil || o.Restore != nil {
+		return nil, errors.New("internal error: the options have a sink or a checkpoint: set Simulation.Sink or From")
+	}
 	o.Sink = s.Sink
 	o.Restore = s.From
 	return node.Run(ctx, s.Program, o)

@@ -3,6 +3,7 @@ package plan
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
@@ -35,7 +36,7 @@ func (f Forked) programUntil(end string) (*sim.Program, error) {
 	options.Rules = ruleset.Decide(ruleset.Evidence{Named: f.Rules}, spotcheck.Evidence(f.Image.Sample))
 	s, err := scenario.LoadBundle(f.Image.Bundle, options)
 	if err != nil {
-		return nil, usage.Errorf("this program cannot set up the scenario of its run: %w", err)
+		return nil, fmt.Errorf("this program cannot set up the scenario of its run: %w", err)
 	}
 	return s.Program, nil
 }
@@ -49,10 +50,11 @@ func (f Forked) SpotCheck(ctx context.Context) (note string, err error) {
 		return "", nil // replicate.Snapshot.Check refuses the fork.
 	}
 	original := spotcheck.Scenario{SetUp: func(end sim.Time) (*sim.Program, error) {
-		return f.programUntil(exactly(end))
+		p, err := f.programUntil(exactly(end))
+		return p, usage.Wrap(err)
 	}}
 	if original.Program, err = f.Program(); err != nil {
-		return "", err
+		return "", usage.Wrap(err)
 	}
 	verdict, err := original.Check(ctx, f.Image.Sample, spotcheck.Fork)
 	if errors.As(err, new(*spotcheck.Refusal)) {
