@@ -29,7 +29,7 @@ func check(t *testing.T, r *Report) {
 }
 
 // TestChaos runs seeds, some of them twice. The stage chaos of .ci/run starts at the seeds where
-// the slow tier of this test ends, and where the tests with a queue and with participants end.
+// this test and those with a queue and with participants end.
 //
 // On two EPYC cores, simnode chaos --seeds 1000 takes 21 s. That covers 5 simulated hours, 4,000
 // nodes, 14,000 faults, 1,260 failovers, 5,000 new maps and 190 handovers.
@@ -37,7 +37,7 @@ func check(t *testing.T, r *Report) {
 //simnode:race
 func TestChaos(t *testing.T) {
 	t.Parallel()
-	o := Options{Seeds: tier.Sizes[uint64](4, 20, 100), Again: 10}
+	o := Options{Seeds: tier.Size[uint64](4, 100), Again: 10}
 	r := Campaign(context.Background(), o)
 	check(t, r)
 	t.Logf("%d seeds in %v, %d steps, %v of simulated time: %+v", r.Seeds, r.Elapsed.Round(time.Millisecond), r.Steps, r.Time, r.Counts)
@@ -45,7 +45,7 @@ func TestChaos(t *testing.T) {
 		t.Errorf("%d of %d seeds were run, %d twice", r.Seeds, o.Seeds, r.Again)
 	}
 	for i, n := range r.Counts.all() {
-		if n != &r.Counts.Surrendered && n != &r.Counts.Older && n != &r.Counts.Fetched && *n == 0 && o.Seeds >= 100 {
+		if n != &r.Counts.Surrendered && n != &r.Counts.Older && n != &r.Counts.Fetched && *n == 0 && !tier.IsReduced() {
 			t.Errorf("count %d of %+v is 0: the seeds do not bring it about", i, r.Counts)
 		}
 	}
