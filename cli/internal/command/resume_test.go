@@ -285,7 +285,7 @@ func TestKilledRunsEqualUndisturbedOnes(t *testing.T) {
 		}
 	}
 	t.Logf("killed %d times", total)
-	if total < tier.Pick(1, 4)*want {
+	if total < tier.Size(1, 4)*want {
 		t.Errorf("killed only %d times", total)
 	}
 }
