@@ -16,12 +16,12 @@ type Evidence struct {
 type Clue uint8
 
 const (
-	// NoClue is the clue of missing data, and of a run that has not begun.
+	// NoClue means that the data is missing, or that its run has not begun.
 	NoClue Clue = iota
 	// Marked data has a field that release 5e4d374 has added: the model of a sample, or the
 	// arithmetic of a sweep's row.
 	Marked
-	// Unmarked data lacks that field, although its run has begun.
+	// Unmarked data has neither that model nor that arithmetic, although its run has begun.
 	Unmarked
 	// QueuedResume is a job that an earlier release has queued to continue an archived run. The
 	// spot check tests the guess.

@@ -48,8 +48,8 @@ func Open(
 	return &Simulation{Program: p, Recorder: r, Sink: r, From: from}, nil
 }
 
-// Fork opens a program to continue a checkpoint without its files. The statistics go on, but tables
-// have only later rows; see record.Fork. Without a recording, the statistics start empty.
+// Fork opens a program to continue a checkpoint without its files. The statistics continue, but
+// tables have only later rows; see record.Fork. Without a recording, the statistics start empty.
 func Fork(p *sim.Program, from *node.Restore, recording []byte) (*Simulation, error) {
 	if recording == nil {
 		return Open(p, record.Options{}, from, nil)

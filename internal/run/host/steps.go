@@ -56,7 +56,7 @@ func (s *Stepped) Finish() (out *node.Outcome, err error) {
 }
 
 // FinalSoFar returns what the model would compute its results from if the run ended now. The run
-// can go on, since a copy of the recording is finished. The recorder must be resumable.
+// can continue, since a copy of the recording is finished. The recorder must be resumable.
 func (s *Stepped) FinalSoFar() (*sim.Final, error) {
 	recording, err := s.Recorder.Save()
 	if err != nil {

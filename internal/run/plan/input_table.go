@@ -161,7 +161,7 @@ func (t *LiveTable) Restart() {
 	}
 }
 
-// Add appends inputs. After a failure the run goes on, since it writes the whole table at its end.
+// Add appends inputs. After a failure the run continues: it writes the whole table at its end.
 func (t *LiveTable) Add(inputs []sim.Input) {
 	if t == nil || t.file == nil || len(inputs) == 0 {
 		return

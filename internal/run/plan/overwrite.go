@@ -29,8 +29,8 @@ func (p *Plan) CheckDownload(dir string) error {
 // one of its input files. Those of a stored run are also recognized by their content.
 func (p *Plan) CheckOutput(dir string, stored bool) error { return p.checkFiles(dir, stored, true) }
 
-// checkFiles implements CheckOutput. keeps says that a table of inputs that the run replays will
-// stay in dir.
+// checkFiles returns a usage error if results in dir would replace a user's file. If keeps is set,
+// a table of inputs that the run replays will stay in dir.
 func (p *Plan) checkFiles(dir string, stored, keeps bool) error {
 	entries, _ := os.ReadDir(dir) // locking the directory reports errors
 	if archive.IsURL(dir) || len(entries) == 0 {

@@ -93,7 +93,10 @@ func (p *Plan) HexHash() string { return hex.EncodeToString(p.Hash[:]) }
 // Saved describes the run for its checkpoints and its archive.
 func (p *Plan) Saved(policy saved.Policy) saved.Run {
 	settings := saved.NewSettings(p.Name, p.Scenario, p.Bundle, p.Spec, policy)
-	return saved.Run{Settings: settings, Bundle: p.Bundle, Seed: p.Program.Seed, End: p.Program.End, Level: p.Level, Sample: p.sample, Tables: p.tables}
+	return saved.Run{
+		Settings: settings, Bundle: p.Bundle, Tables: p.tables, Sample: p.sample,
+		Seed: p.Program.Seed, End: p.Program.End, Level: p.Level,
+	}
 }
 
 // OptionsWith returns the options that load the plan's scenario again, among the given models.

@@ -38,7 +38,9 @@ func (u Unpacker) unpack(name string, bundle []byte, models []sim.Model, spec co
 }
 
 // unpackSized is unpack with scenario.Options.Entities.
-func (u Unpacker) unpackSized(name string, bundle []byte, models []sim.Model, spec control.Spec, keep sim.Keep, entities int) (*Plan, error) {
+func (u Unpacker) unpackSized(
+	name string, bundle []byte, models []sim.Model, spec control.Spec, keep sim.Keep, entities int,
+) (*Plan, error) {
 	options := overrides(models, spec)
 	options.Keep, options.Entities = keep, entities
 	// Without a number in the job, the limit is a node's own, which is not known here.
