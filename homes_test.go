@@ -23,7 +23,7 @@ var mayImportTheEngine = map[string]string{
 	"internal/geo/mapdraw":        "it draws the charts of record/report",
 	"internal/rules/platformtest": "it runs scenarios for tests",
 	"internal/rules/renametest":   "it runs scenarios for tests",
-	"internal/sizing/scaling":     "it simulates the protocol for its own tests and benchmarks",
+	"internal/sizing/harness":     "it runs clusters on a virtual clock for tests",
 }
 
 func TestInternalHoldsOnlyLibrariesOutsideItsFolderRun(t *testing.T) {

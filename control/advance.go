@@ -71,7 +71,7 @@ func (c *Coordinator) advance() {
 		return
 	}
 	c.maybeSendFloor(floor)
-	if r.dirty {
+	for r.dirty {
 		r.dirty = false
 		c.grant()
 		c.moveWindow()
@@ -228,7 +228,7 @@ func (r *run) await(region int) {
 	} else if r.room > 0 {
 		t = min(t, max(given, given.Add(r.room)-1))
 	}
-	r.solver.Await(region, t)
+	r.solver.Await(region, max(t, r.promisedTo(region)))
 }
 
 // needsGrant reports whether a larger bound would let a region run more events (wanted), and
@@ -238,6 +238,9 @@ func (r *run) needsGrant(region int) (wanted, now bool) {
 	bound := r.solver.Offer(region)
 	given := r.solver.Given(region)
 	next := r.solver.Effective(region)
+	if bound <= r.promisedTo(region) && !r.members[r.job.Owner[region]].awaitsGrants {
+		return false, false
+	}
 	if bound <= given || bound <= next {
 		// A paced run gets grants even during a long gap between events, because the next
 		// coordinator derives the run's time from the bounds.
@@ -282,6 +285,9 @@ func (c *Coordinator) reopen() {
 	}
 	c.mark()
 	closed, err := c.closeBalance()
+	if shape := r.members[0].done.shape; shape != nil && err == nil {
+		closed, err = c.adoptShape(*shape)
+	}
 	if err == nil {
 		err = r.solver.Reopen(r.cutAt, closed, next)
 	}

@@ -295,7 +295,7 @@ func (a *Agent) handleMessage(h Heard) {
 		a.counts.OtherEpoch++
 	default:
 		switch m := h.Message.(type) {
-		case *Batch, *Parcel, *Observed, *Final, *Restored:
+		case *Batch, *Parcel, *rollCall, *Observed, *Final, *Restored:
 			a.handleMember(h)
 		case *Assume:
 			a.assume(h.From, m)
@@ -380,6 +380,8 @@ func (a *Agent) handleMember(h Heard) {
 		a.batch(from, m)
 	case *Parcel:
 		a.parcel(from, m)
+	case *rollCall:
+		a.rollCall(from, m)
 	case *Observed:
 		a.observed(from, m)
 	case *Final:

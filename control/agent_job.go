@@ -55,24 +55,6 @@ type assignment struct {
 	recorded      *Recorded
 }
 
-// cut is the member's latest cut, which may still be waiting for time slices to end.
-type cut struct {
-	number uint64
-	at     sim.Time
-	agenda Agenda
-	// pending is set while the cut waits for time slices to end. done is set once this member has
-	// completed it.
-	pending, done bool
-	// parcels holds each member's parcel until it is passed to the executor.
-	parcels [][]byte
-	// have[m] is set once the parcel of member m has arrived.
-	have []bool
-	// taken is the next member whose parcel is to be passed to the executor.
-	taken int
-	// next holds each region's next event time at the end of the cut.
-	next []sim.Time
-}
-
 type finalPiece struct {
 	from int
 	data []byte
@@ -317,7 +299,7 @@ func (a *Agent) answerFull(whole bool) {
 	if !whole {
 		shape.Lookahead, shape.Map = nil, nil
 	}
-	a.sendCoordinator(&Full{s.header(), a.exec.State(), shape, a.statusAtRest()})
+	a.sendCoordinator(&Full{s.header(), a.exec.State(), shape, a.memberStatus()})
 }
 
 // grants raises bounds and lets regions run. It ignores a message that is stale or comes in the
@@ -379,123 +361,15 @@ func (a *Agent) batch(from int, m *Batch) {
 	}
 }
 
-// handleCut starts the next cut, or repeats CutDone if the member has already completed the given
-// cut as its latest.
-func (a *Agent) handleCut(number uint64, at sim.Time, agenda Agenda) {
-	s := a.assignment
-	switch {
-	case s.finishing != nil:
-	case number < s.cut.number:
-		// This cut is complete, and another member's parcel has already started a later one: the
-		// parcels overtook the coordinator's message.
-	case number == s.cut.number && at == s.cut.at:
-		if s.cut.done {
-			a.answerCut()
-		}
-	case number == s.cut.number+1 && s.cut.done:
-		a.startCut(number, at, agenda)
-	default:
-		a.fail(fmt.Sprintf("internal error: cut %d at %v after cut %d at %v", number, at, s.cut.number, s.cut.at))
-	}
-}
-
-func (a *Agent) startCut(number uint64, at sim.Time, agenda Agenda) {
-	s := a.assignment
-	n := len(s.sent)
-	s.cut = cut{number: number, at: at, agenda: agenda, pending: true, parcels: make([][]byte, n), have: make([]bool, n)}
-	a.exec.Hold(true)
-	a.collect()
-}
-
-func (a *Agent) performCut() {
-	s := a.assignment
-	s.cut.pending = false
-	if m := s.cut.agenda.Map; m != "" && !a.try(a.exec.Remap([]byte(m))) {
-		return
-	}
-	parcels, err := a.exec.Cut(s.cut.at)
-	if err == nil && len(parcels) != len(s.sent) {
-		err = fmt.Errorf("internal error: %d parcels for %d members", len(parcels), len(s.sent))
-	}
-	if !a.try(err) {
-		return
-	}
-	if s.stage == Going {
-		s.stage = AtCut
-	}
-	for m, data := range parcels {
-		if m != s.me {
-			a.sendMember(m, newParcel(s.memberHeader(), s.cut.number, s.cut.at, s.cut.agenda, data))
-		}
-	}
-	a.takeParcels()
-}
-
-// parcel handles another member's parcel. A parcel that arrives before the coordinator's Cut starts
-// the cut.
-func (a *Agent) parcel(from int, m *Parcel) {
-	s := a.assignment
-	if s.finishing != nil {
-		return
-	}
-	if m.Number == s.cut.number+1 && s.cut.done {
-		a.startCut(m.Number, m.At, m.agenda())
-	}
-	if s.stage == Wrecked {
-		return
-	}
-	if m.Number != s.cut.number || m.At != s.cut.at || s.cut.done || s.cut.have[from] {
-		a.fail(fmt.Sprintf("internal error: parcel from node %s for cut %d at %v arrived at cut %d at %v",
-			s.job.Members[from], m.Number, m.At, s.cut.number, s.cut.at))
-		return
-	}
-	s.cut.parcels[from], s.cut.have[from] = m.Data, true
-	if !s.cut.pending {
-		a.takeParcels()
-	}
-}
-
-// takeParcels passes parcels to the executor in member order, up to the first that has not arrived.
-// After the last member's parcel it ends the cut.
-func (a *Agent) takeParcels() {
-	s := a.assignment
-	c := &s.cut
-	for c.taken < len(c.parcels) && (c.taken == s.me || c.have[c.taken]) {
-		if c.taken != s.me && !a.try(a.exec.TakeParcel(c.taken, c.parcels[c.taken])) {
-			return
-		}
-		c.parcels[c.taken] = nil
-		c.taken++
-	}
-	if c.taken < len(c.parcels) {
-		return
-	}
-	next, err := a.exec.EndCut()
-	if !a.try(err) {
-		return
-	}
-	c.next, c.done = next, true
-	if c.agenda.Save > 0 {
-		a.startCheckpoint(c.at, c.agenda)
-	}
-	a.answerCut()
-}
-
-func (a *Agent) answerCut() {
-	s := a.assignment
-	done := &CutDone{Header: s.header(), Number: s.cut.number, Next: s.cut.next, Asides: a.statusAtRest()}
-	if s.cut.agenda.Map != "" && s.me == 0 {
-		done.Lookahead = a.exec.Shape().Lookahead
-	}
-	a.sendCoordinator(done)
-}
-
 // memberStatus returns the member's current status, to accompany a report.
 func (a *Agent) memberStatus() Asides {
 	asides := a.assignment.status
 	asides.Counters = a.exec.Counters()
 	if s, ok := a.exec.(Speculator); ok {
 		asides.Speculated = s.Speculated()
+	}
+	if p, ok := a.exec.(Promiser); ok {
+		asides.Window = p.WindowWidth()
 	}
 	return asides
 }

@@ -107,7 +107,7 @@ type balancing struct {
 	pause time.Duration
 }
 
-// startBalancing creates the balancer from the members' Full messages.
+// startBalancing creates the balancer for the run's shape.
 func (c *Coordinator) startBalancing() error {
 	r := c.run
 	policy, err := loadbalance.ParsePolicy(r.job.Spec.Balance)
@@ -126,7 +126,7 @@ func (c *Coordinator) startBalancing() error {
 	nodes := make([]loadbalance.Node, len(r.members))
 	for i := range r.members {
 		m := &r.members[i]
-		nodes[i] = loadbalance.Node{Regions: r.first[i+1] - r.first[i], Workers: m.full.Shape.Workers, Capacity: m.full.Shape.Capacity}
+		nodes[i] = loadbalance.Node{Regions: r.first[i+1] - r.first[i], Workers: m.workers, Capacity: m.capacity}
 	}
 	at := r.cutAt
 	if r.job.Restore != nil {
@@ -231,6 +231,17 @@ func (c *Coordinator) closeBalance() (*lbts.Matrix, error) {
 	return matrix(len(r.job.Owner), r.members[0].done.Lookahead)
 }
 
+// adoptShape follows the members, who have dealt their entities out or have undone that. It returns
+// the new lookahead matrix.
+func (c *Coordinator) adoptShape(shape Shape) (*lbts.Matrix, error) {
+	r := c.run
+	r.shape = shape
+	if err := c.startBalancing(); err != nil {
+		return nil, err
+	}
+	return matrix(len(r.job.Owner), shape.Lookahead)
+}
+
 // planBalance proposes a better map, if the samples show one.
 func (c *Coordinator) planBalance(at sim.Time) {
 	r := c.run
@@ -268,4 +279,10 @@ func (b *balancing) status() LoadStatus {
 		return LoadStatus{}
 	}
 	return LoadStatus{b.current, b.Loads(), b.Imbalance(), b.pause}
+}
+
+// matrix builds the lookahead matrix from Shape.Lookahead and closes it over shortest paths.
+func matrix(regions int, ahead []sim.Duration) (*lbts.Matrix, error) {
+	m := lbts.FromList(regions, ahead)
+	return m, m.Close()
 }

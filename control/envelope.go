@@ -25,7 +25,7 @@ func relayed(kind byte) bool {
 	switch kind {
 	case kindPing, kindPong, kindBroken, kindAssume, kindFrozen:
 		return false
-	case kindBatch, kindParcel, kindObserved, kindFinal, kindRestored, kindEnvelope:
+	case kindBatch, kindParcel, kindObserved, kindFinal, kindRestored, kindRollCall, kindEnvelope:
 		return false
 	}
 	return true

@@ -42,7 +42,7 @@ type Executor interface {
 	// regions have reached time t and none is running.
 	Samples(t sim.Time) [][]loadbalance.Sample
 	// Cut starts the member's part of a cut at time t, which every region has reached. It returns
-	// the parcel for each member, with nil for this one. No region runs during the call, nor until
+	// the parcel for each member, with nil for this one. Empty parcels are not sent. No region runs during the call, nor until
 	// the next Hold(false).
 	Cut(t sim.Time) ([][]byte, error)
 	// TakeParcel accepts another member's parcel for the current cut. Parcels are passed in member

@@ -175,6 +175,8 @@ type (
 		// Lookahead is the new Shape.Lookahead. Only member 0 sends it, after a change of map.
 		Lookahead []sim.Duration
 		Asides
+		// shape is set by member 0 if the members have dealt their entities out, or have undone that.
+		shape *Shape
 	}
 	// Recorded is the recorder's report that the results are complete.
 	Recorded struct {
@@ -251,7 +253,7 @@ type Asides struct {
 	// Hop, if not 0, reports that an entity has jumped beyond the ghost margins. It is the value
 	// that Job.Hop must take; see Collected.Hop.
 	Hop float64
-	// Window is the member's Promiser.WindowWidth. Only Full and CutDone state it.
+	// Window is the member's Promiser.WindowWidth.
 	Window sim.Duration
 	// Speculated is zero unless the member is a Speculator.
 	Speculated Speculated
@@ -278,7 +280,8 @@ type (
 		Data   []byte
 		Room   []byte
 	}
-	// Parcel holds the entities and ghost changes that one member sends another at a cut.
+	// Parcel holds the entities and ghost changes that one member sends another at a cut. It is never
+	// empty.
 	Parcel struct {
 		Header
 		Number uint64
@@ -366,6 +369,7 @@ const (
 	kindWindow
 	kindEnvelope
 	kindRelease
+	kindRollCall
 )
 
 func (*Assume) kind() byte    { return kindAssume }
@@ -397,3 +401,4 @@ func (*Surveyed) kind() byte  { return kindSurveyed }
 func (*Window) kind() byte    { return kindWindow }
 func (*Envelope) kind() byte  { return kindEnvelope }
 func (*Release) kind() byte   { return kindRelease }
+func (*rollCall) kind() byte  { return kindRollCall }

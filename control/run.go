@@ -144,6 +144,9 @@ type member struct {
 	// solver starts.
 	frozen *Frozen
 	full   *Full
+	// workers and capacity are those of the member's Shape.
+	workers  int
+	capacity float64
 	// cut is the number of the last cut that the member completed.
 	cut  uint64
 	done *CutDone
@@ -318,7 +321,11 @@ func (c *Coordinator) report(i int, x *Report) error {
 	c.counts.Reports++
 	c.counts.Regions += uint64(len(x.Regions))
 	m := &r.members[i]
+	asksForGrants := x.Window == 0 && m.status.Window > 0
 	r.setStatus(m, x.Asides)
+	for region := r.first[i]; asksForGrants && region < r.first[i+1]; region++ {
+		r.await(region)
+	}
 	r.recordFailure(x.Failure)
 	r.dirty = true
 	return nil
@@ -513,6 +520,7 @@ func (c *Coordinator) startSolver() {
 		r.setStatus(m, m.full.Asides)
 		r.recordFailure(m.status.Failure)
 		m.awaitsGrants = true
+		m.workers, m.capacity = m.full.Shape.Workers, m.full.Shape.Capacity
 	}
 	c.mark()
 	if err := errors.Join(r.solver.Resume(held, next), c.startBalancing()); err != nil {
@@ -589,10 +597,4 @@ func (r *run) findMismatch() (odd int, reason string) {
 		}
 	}
 	return 0, ""
-}
-
-// matrix builds the lookahead matrix from Shape.Lookahead and closes it over shortest paths.
-func matrix(regions int, ahead []sim.Duration) (*lbts.Matrix, error) {
-	m := lbts.FromList(regions, ahead)
-	return m, m.Close()
 }

@@ -24,7 +24,8 @@ type Speculator interface {
 // Speculated describes the rounds of a member in this epoch.
 type Speculated struct {
 	Counts lbts.Speculation
-	// Reached is the time up to which rounds have committed anything. It may exceed all grants.
+	// Reached is the time up to which rounds have committed anything or, once the member is held, up
+	// to which its windows have let it run. It may exceed all grants.
 	Reached sim.Time
 	// Promising is set if the model allows speculation, and may gain from it.
 	Promising bool

@@ -204,7 +204,7 @@ func kindName(kind byte) string {
 		kindBatch: "Batch", kindParcel: "Parcel", kindObserved: "Observed", kindFinal: "Final",
 		kindRetrieve: "Retrieve", kindAbandon: "Abandon", kindRetrieved: "Retrieved", kindUnfit: "Unfit", kindStored: "Stored", kindRestored: "Restored",
 		kindSurvey: "Survey", kindSurveyed: "Surveyed", kindWindow: "Window", kindEnvelope: "Envelope",
-		kindRelease: "Release",
+		kindRelease: "Release", kindRollCall: "RollCall",
 	}
 	if int(kind) < len(names) {
 		return names[kind]

@@ -9,13 +9,14 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file gives members windows, within which they advance on each other's promises instead of
+// This file gives members windows, within which they advance by promises or polls instead of
 // grants. All members get the same windows or none does, since one that makes no promises would
 // hold up its neighbours.
 
 // Promiser is an Executor that can advance on the promises of its neighbours.
 type Promiser interface {
 	// WindowWidth returns the width of the windows that the member can use until the next cut, or 0.
+	// Within a window, 0 also asks for grants, which cross a gap between events at once.
 	WindowWidth() sim.Duration
 	// Open replaces the window. Until its regions reach the end, the member may delay its reports.
 	// An end of 0 closes the window, and so does a cut.
@@ -28,8 +29,17 @@ type windows struct {
 	width sim.Duration
 	// end is that of the last window, whether or not it was worth sending.
 	end sim.Time
-	// open is set if the members have a window.
-	open bool
+	// open is the end of the window that the members have, or 0.
+	open sim.Time
+}
+
+// promisedTo returns the time up to which a region needs no grant, since its member gets there
+// sooner by itself.
+func (r *run) promisedTo(region int) sim.Time {
+	if r.members[r.job.Owner[region]].status.Window == 0 || r.sync.speculative {
+		return 0
+	}
+	return r.windows.open
 }
 
 // resetWindows starts over at time t, after all members have sent Full or CutDone.
@@ -65,8 +75,12 @@ func (c *Coordinator) moveWindow() {
 		w.end = r.solver.Floor()
 	}
 	// A member that has failed promises nothing more, so the others might never report.
-	if (switched || r.failure != nil) && w.open {
-		w.open = false
+	if (switched || r.failure != nil) && w.open > 0 {
+		w.open = 0
+		r.dirty = true // for the grants that the window has replaced
+		for region := range r.job.Owner {
+			r.await(region)
+		}
 		for i := range r.members {
 			c.send(i, &Window{Header: c.header(), Cut: r.cut})
 		}
@@ -83,12 +97,13 @@ func (c *Coordinator) moveWindow() {
 	if end <= max(last, floor) || (end < min(r.cap, r.fence()) && end-last < (last-floor)/2) {
 		return
 	}
-	// If the floor has jumped over a whole window, events are too far apart for promises.
+	// If the floor has jumped over a whole window, events are too far apart for one.
 	w.end = end
-	if floor > last.Add(width) && !r.sync.speculative {
+	if floor-last > end-floor && !r.sync.speculative {
 		return
 	}
-	w.open, end = true, r.solver.Window(width)
+	end = r.solver.Window(width)
+	w.open = end
 	c.counts.Messages += uint64(len(r.members))
 	for i := range r.members {
 		m := &Window{Header: c.header(), Cut: r.cut, End: end, Speculative: r.sync.speculative}
@@ -128,13 +143,4 @@ func (a *Agent) openWindow(m *Window) {
 	if p, ok := a.exec.(Promiser); ok && !m.Speculative {
 		a.try(p.Open(m.End, m.Needs))
 	}
-}
-
-// statusAtRest returns the status for Full or CutDone, with the width of the windows to come.
-func (a *Agent) statusAtRest() Asides {
-	asides := a.memberStatus()
-	if p, ok := a.exec.(Promiser); ok {
-		asides.Window = p.WindowWidth()
-	}
-	return asides
 }

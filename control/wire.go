@@ -54,7 +54,9 @@ func Append(dst []byte, m Message) []byte {
 	case *Report:
 		return appendAsides(appendReports(dst, m.Regions), &m.Asides)
 	case *CutDone:
-		return appendAsides(numbers(numbers(number(dst, m.Number), m.Next), m.Lookahead), &m.Asides)
+		return appendCutDone(dst, m)
+	case *rollCall:
+		return appendRollCall(dst, m)
 	case *Recorded:
 		return blob(dst, m.Result)
 	case *Broken:
@@ -325,7 +327,9 @@ func (r *reader) message(kind byte) Message {
 	case kindReport:
 		return &Report{h, r.reports(), r.asides()}
 	case kindCutDone:
-		return &CutDone{h, r.number("cut"), r.times("next events"), r.lookahead(), r.asides()}
+		return r.cutDone(h)
+	case kindRollCall:
+		return r.rollCall(h)
 	case kindRecorded:
 		return &Recorded{h, r.rest("result")}
 	case kindBroken:

@@ -90,3 +90,20 @@ func (r *reader) samples() [][]loadbalance.Sample {
 		})
 	})
 }
+
+func appendCutDone(dst []byte, m *CutDone) []byte {
+	dst = appendAsides(numbers(numbers(number(dst, m.Number), m.Next), m.Lookahead), &m.Asides)
+	dst = flag(dst, m.shape != nil)
+	if m.shape != nil {
+		dst = appendShape(dst, m.shape)
+	}
+	return dst
+}
+
+func (r *reader) cutDone(h Header) *CutDone {
+	m := &CutDone{Header: h, Number: r.number("cut"), Next: r.times("next events"), Lookahead: r.lookahead(), Asides: r.asides()}
+	if r.flag("new shape") {
+		m.shape = new(r.shape())
+	}
+	return m
+}

@@ -53,7 +53,7 @@ func (c *scheduler) recount() {
 // newBalancer returns the balancer of a run in one process that starts at time t.
 func (c *localRun) newBalancer(p loadbalance.Policy, t sim.Time) *loadbalance.Balancer {
 	w := c.w
-	if w.placement.Map == nil || w.regions == 1 {
+	if w.placement.Map == nil || w.regions == 1 || w.placement.IsDealt {
 		p = loadbalance.Policy{}
 	}
 	nodes := []loadbalance.Node{{Regions: w.regions, Workers: min(w.team.Size(), w.regions)}}
@@ -110,6 +110,7 @@ func (c *localRun) resetSolver(ctx context.Context, t sim.Time) error {
 		return err
 	}
 	c.solver = s
+	c.resetEffects()
 	return s.Resume(slices.Repeat([]sim.Time{t}, c.w.regions), c.nextTimes())
 }
 
@@ -124,11 +125,7 @@ func (p *Part) Remap(encoded []byte) error {
 		return err
 	}
 	p.w.remap(m)
-	p.shape = p.w.shape(context.Background())
-	if p.w.members.lookahead, err = p.w.closedMatrix(context.Background()); err == nil {
-		p.findNeighbours()
-	}
-	return err
+	return p.followMap(context.Background())
 }
 
 // Counters returns the load counters of each of the member's regions.

@@ -57,6 +57,8 @@ type chooser struct {
 	since sim.Time
 	// before holds the counts at that time. It is nil until the first review.
 	before *choice.Period
+	// slices is the number of time slices at that time.
+	slices int
 
 	// wanted is the number of regions to change to, or 0.
 	wanted int
@@ -188,6 +190,7 @@ func (c *localRun) setSpeculative(on bool) { c.speculative, c.chooser.speculativ
 func (c *localRun) startPeriod(t sim.Time) {
 	ch, w := c.chooser, c.w
 	ch.since, ch.before = t, new(c.countsSince(choice.Period{}))
+	ch.slices = c.slices.begun
 	if w.regions > 1 {
 		ch.lookahead = sim.Forever
 	}
@@ -233,6 +236,9 @@ func (c *localRun) period(t sim.Time) choice.Period {
 	}
 	for _, r := range w.rs {
 		p.Windows = max(p.Windows, r.load.windowsUntil(t, r.events))
+	}
+	if w.runsAhead && !c.speculative { // regions wait at most once in each time slice
+		p.Windows = min(p.Windows, uint64((c.slices.begun-ch.slices)/w.regions)+1)
 	}
 	p.Layout = choice.Layout{Regions: w.regions, Speculative: c.speculative}
 	p.Searches = choice.Searches(w.prog)

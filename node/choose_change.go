@@ -26,6 +26,7 @@ func (c *localRun) changeRegions(ctx context.Context, o *Options) (*localRun, er
 	changed.Regions = ch.wanted
 	changed.Workers = min(ch.supply.Allowed, ch.wanted)
 	changed.ChooseRegions = false
+	changed.dealer = c.w.dealer
 
 	// Only a model's own encoding of its states can fail, or lose a part of them.
 	ownCodec := slices.ContainsFunc(c.w.prog.Kinds, hasOwnCodec)

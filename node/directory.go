@@ -199,7 +199,7 @@ func (d *directory) setAll(entries []entry) (replaced sim.EntityID) {
 // forget deletes the entry of a removed spawned entity. A scenario entity keeps its last place; the
 // slot's generation shows that it was removed.
 func (d *directory) forget(id sim.EntityID) {
-	if id >= 1<<60 {
+	if isSpawned(id) {
 		d.setSpawned(entry{id, nowhere})
 	}
 }

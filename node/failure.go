@@ -132,6 +132,7 @@ func modelLine() string {
 		var f runtime.Frame
 		if f, more = frames.Next(); strings.HasSuffix(f.Function, ".(*region).handle") ||
 			strings.HasSuffix(f.Function, ".(*region).activate") ||
+			strings.HasSuffix(f.Function, ".(*region).handleAhead") ||
 			strings.HasSuffix(f.Function, ".(*region).runForkHandlers") {
 			break
 		}

@@ -24,10 +24,17 @@ func Contents(p *sim.Program, data []byte, yield func(Content)) error {
 	for d.Len() > 0 {
 		switch kind := d.Uint8(); kind {
 		case segmentEvents:
-			yield(d.content(kindsOf(p)))
+			yield(d.content(p))
 		case segmentBirths:
 			yield(Content{From: d.region(MaxRegions), To: -1, Events: sim.Never})
 			d.Bytes(8 * d.count(8))
+		case segmentAddresses:
+			d.Bytes(2)
+			d.Bytes(8 * d.count(8))
+		case segmentMark:
+			d.Bytes(1)
+		case segmentBallot:
+			d.ballot(p)
 		case segmentDeaths:
 			d.Bytes(8 * d.count(8))
 		case segmentPromise:
@@ -44,7 +51,7 @@ func Contents(p *sim.Program, data []byte, yield func(Content)) error {
 	return nil
 }
 
-func (d *reader) content(kinds kindLimits) Content {
+func (d *reader) content(p *sim.Program) Content {
 	c := Content{From: d.region(MaxRegions), To: d.region(MaxRegions), Events: sim.Never}
 	for range d.count(minMessageSize) {
 		var m sim.Message
@@ -52,7 +59,10 @@ func (d *reader) content(kinds kindLimits) Content {
 		c.Events = min(c.Events, m.Time)
 	}
 	for range d.count(publicationSize) {
-		d.publication(kinds)
+		d.publication(kindsOf(p))
+	}
+	if len(p.Tiles) > 0 {
+		d.writes(p, anyTile, new(writes))
 	}
 	return c
 }
@@ -72,6 +82,9 @@ func (p *Part) Unsent(yield func(to int, data []byte)) {
 // Moves yields the migrations listed in a parcel from Part.Cut. It returns an error if the list is
 // malformed.
 func Moves(parcel []byte, yield func(id sim.EntityID, to int)) error {
+	if len(parcel) == 0 {
+		return nil
+	}
 	d := newReader(parcel)
 	for range d.count(10) {
 		id, to := sim.EntityID(d.Uint64()), d.region(MaxRegions)

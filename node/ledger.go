@@ -26,6 +26,9 @@ func (c *localRun) timedWindow() sim.Time {
 		} else {
 			ledger.EndWindow() // after so long a gap, a distant region's last window may matter
 		}
+		if c.w.runsAhead {
+			floor = max(floor, c.effects.least())
+		}
 		c.windowEnd = floor.Add(c.w.apart)
 	}
 	return c.windowEnd
@@ -38,7 +41,7 @@ func (w *world) setNeighbours(lookahead *lbts.Matrix) {
 		return
 	}
 	var neighbours [][]int
-	if w.hasLocalLookahead() {
+	if w.hasLocalLookahead() && !w.runsAhead {
 		neighbours = make([][]int, w.regions)
 	}
 	for to := range neighbours {

@@ -142,3 +142,16 @@ func (l *load) close(events uint64) []uint64 {
 	}
 	return l.bins
 }
+
+// countAhead moves the region's last event from the open bin to that of time t.
+func (l *load) countAhead(t sim.Time) {
+	if len(l.bins) == 0 {
+		return
+	}
+	bin := l.bin
+	for bin+1 < len(l.bins) && t >= l.start(bin+1) {
+		bin++
+	}
+	l.bins[bin]++
+	l.from++
+}

@@ -38,6 +38,9 @@ func (c *scheduler) passBatches(r *region) {
 			c.grants.delivered(r.id, j, o.least)
 		}
 		if !o.isEmpty() {
+			if c.w.checksPromises {
+				c.checkDelivery(r.id, j, o)
+			}
 			c.mail.inbox[j] = append(c.mail.inbox[j], o)
 			o = c.mail.newOutbox()
 		}

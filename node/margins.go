@@ -27,8 +27,13 @@ func (r *region) needSight(radius float64) {
 	if r.isUsualQuery(radius) || m.Covers(r.id, r.Position(), radius) {
 		return
 	}
-	reason := fmt.Sprintf("an entity queries a radius of %.3g m at %v, beyond the margin of its region",
-		radius, r.now)
+	r.guessedWrong(fmt.Sprintf("queries a radius of %.3g m", radius), "beyond the margin of its region")
+}
+
+// guessedWrong aborts the handler, and has the run roll back. With wider margins, it guesses no more.
+func (r *region) guessedWrong(does, where string) {
+	m := &r.world.margins
+	reason := fmt.Sprintf("an entity %s at %v, %s", does, r.now, where)
 	// Record the failure first, in case the model recovers the panic.
 	r.fail(&Failure{Time: r.now, Reason: reason, hop: wider(max(m.Hop, m.FreeHop(0)))})
 	r.breach("%s", reason)

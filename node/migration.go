@@ -56,8 +56,12 @@ func (m *migration) departInSpace() {
 	w.eachView(m.at, func(_ int, r *region) {
 		watchers[r.id] = r.watchers(m.at)
 		leaving, renewals := migrator{r}.survey(m.at)
+		addresses := migrator{r}.addresses(leaving, renewals)
 		ghosts := migrator{r}.renewGhostLists(renewals)
-		m.departures[r.id] = transit{ghosts, migrator{r}.depart(leaving)}
+		m.departures[r.id] = transit{ghosts, migrator{r}.depart(leaving), addresses}
+		if r.ahead != nil {
+			r.ahead.forgetQuiet()
+		}
 	})
 	announced := slices.Concat(watchers...)
 	w.margins.Announce(announced...)
@@ -138,18 +142,19 @@ func (m *migration) exchange() (migrated int) {
 		for _, a := range d.entities {
 			m.forward(w.rs[from], a)
 		}
+		m.tellAddresses(d.addresses)
 		migrated += len(d.entities)
 	}
 	w.eachRegion(func(_ int, r *region) { migrator{r}.takeArrivals(m.at) })
 	return migrated
 }
 
-// forward passes a departed entity to its new region or into a parcel, and records the move for the
-// other members.
+// forward passes a departed entity to its new region or into a parcel, and records the move if all
+// other members need it.
 func (m *migration) forward(from *region, a *packedEntity) {
 	w := m.world
 	e := &a.header
-	if w.hasOtherMembers() {
+	if w.hasOtherMembers() && !w.tellsViewers(e.id, a.marks&published != 0) {
 		own := m.parcels[w.members.me]
 		own.moves = append(own.moves, move{e.id, a.to})
 	}
@@ -161,4 +166,7 @@ func (m *migration) forward(from *region, a *packedEntity) {
 	p := m.parcels[w.members.owner[a.to]]
 	p.arrivals = append(p.arrivals, a)
 	w.dir.set(e.id, makePlace(a.to, 0, 0))
+	if w.space == nil && w.tellsViewers(e.id, false) {
+		w.dir.forget(e.id) // it has no viewers
+	}
 }

@@ -11,9 +11,13 @@ import (
 
 // parcel holds the entities and ghost changes that one member sends another at a cut.
 type parcel struct {
-	// moves lists the sender's migrations, so that the receiver can update its directory. All
-	// members get the same list, so a cut collects it in the sender's own parcel.
+	// moves lists the regions of entities, so that the receiver can update its directory. A cut
+	// collects those that all members need in the sender's own parcel.
 	moves []move
+	// forgotten lists the spawned entities that the receiver must remove from its directory.
+	forgotten []sim.EntityID
+	// census holds the sender's encoded counts if the job may deal. It is the same for all members.
+	census []byte
 	// watchers lists those of the sender. It too is the same for all members.
 	watchers []margins.Watcher
 	// ghosts lists the ghosts that the receiver's regions must add.
@@ -100,8 +104,8 @@ func (r *region) pack(slot uint32, to int) *packedEntity {
 	return a
 }
 
-// encodeParcels returns the encoded parcel for each other member. Most members of a large job only
-// hear of the moves, and those share one encoding.
+// encodeParcels returns the encoded parcel for each other member, or nil if that would be empty. Most
+// members of a large job only hear what all do, and those share one encoding.
 func (w *world) encodeParcels(out []*parcel) [][]byte {
 	encoded := make([][]byte, len(out))
 	var shared []byte
@@ -109,12 +113,13 @@ func (w *world) encodeParcels(out []*parcel) [][]byte {
 		if m == w.members.me {
 			continue
 		}
-		plain := len(p.ghosts)+len(p.gone)+len(p.arrivals)+len(p.remnants)+len(p.shares) == 0
-		if plain && shared != nil {
+		plain := len(p.moves)+len(p.forgotten)+len(p.ghosts)+len(p.gone)+len(p.arrivals)+len(p.shares) == 0
+		forAll := out[w.members.me].moves
+		if plain && (shared != nil || len(forAll)+len(p.census)+len(p.watchers)+len(p.remnants) == 0) {
 			encoded[m] = shared
 			continue
 		}
-		p.moves = out[w.members.me].moves
+		p.moves = append(p.moves, forAll...)
 		encoded[m] = p.append(nil)
 		if len(w.prog.Tiles) > 0 {
 			encoded[m] = appendShares(encoded[m], p.shares)
@@ -135,6 +140,11 @@ func (p *parcel) append(dst []byte) []byte {
 		dst = le.AppendUint64(dst, uint64(m.id))
 		dst = le.AppendUint16(dst, uint16(m.to))
 	}
+	dst = le.AppendUint32(dst, uint32(len(p.forgotten)))
+	for _, id := range p.forgotten {
+		dst = le.AppendUint64(dst, uint64(id))
+	}
+	dst = append(dst, p.census...)
 	dst = le.AppendUint32(dst, uint32(len(p.watchers)))
 	for _, x := range p.watchers {
 		dst = appendWatcher(dst, x)
@@ -222,6 +232,10 @@ func (w *world) unpack(from int, data []byte, t sim.Time) error {
 		if d.Err() == nil && !w.isLocal(to) {
 			w.dir.set(id, makePlace(to, 0, 0))
 		}
+	}
+	w.readEntries(d, nowhere)
+	if w.dealer != nil {
+		w.readCensus(d, from)
 	}
 	for range d.count(watcherSize) {
 		w.readWatcher(d)

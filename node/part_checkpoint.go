@@ -96,6 +96,7 @@ func (p *Part) EndRestore() error {
 	p.restoring = nil
 	p.w.finishRestore(at)
 	p.setCap(at)
+	p.polls.phase = p.w.summedPhase(at)
 	p.stopAsked = p.w.past.stopAsked
 	if lead := p.w.past.warnings.lead; lead > p.w.margins.MaxLead {
 		p.failure, p.changes = overshoot(lead, at), true // the jump may not be visible yet

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"time"
@@ -11,6 +12,7 @@ import (
 // This file performs a Part's share of a cut.
 
 // Cut performs the member's share of a cut at time t and returns the parcel for each other member.
+// It is nil if this member has nothing for that one.
 func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -32,8 +34,15 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 	p.cutting = t
 	p.exchanges.end = 0
 	p.exchanges.leastSent = min(p.exchanges.leastSent, t)
+	p.polls.leastSent = min(p.polls.leastSent, t)
 	p.delays.beginCut()
+	if p.w.followDeal() {
+		if err := p.followMap(context.Background()); err != nil {
+			return nil, err
+		}
+	}
 	migrated, out := p.w.reshape(t)
+	p.takeCensus(out)
 	p.migrated, p.leaving = p.migrated+migrated, migrated
 	return p.w.encodeParcels(out), nil
 }
@@ -56,6 +65,9 @@ func (p *Part) TakeParcel(from int, data []byte) error {
 	if p.cutting < 0 {
 		return fmt.Errorf("internal error: parcel of member %d without a cut", from)
 	}
+	if len(data) == 0 {
+		return nil
+	}
 	return p.w.unpack(from, data, p.cutting)
 }
 
@@ -68,7 +80,8 @@ func (p *Part) EndCut() ([]sim.Time, error) {
 		return nil, errors.New("internal error: the end of a cut that was not started")
 	}
 	p.w.linkTiles()
-	p.forgetPromises()
+	p.w.reviewCensus(p.cutting)
+	p.closeWindow()
 	p.setCap(p.cutting)
 	p.cutting = -1
 	p.capture.blocked = false
@@ -87,7 +100,7 @@ func (p *Part) EndCut() ([]sim.Time, error) {
 func (p *Part) refreshRegions() (list []sim.Time) {
 	p.recount()
 	for _, r := range p.own {
-		p.setNext(r.id, r.next())
+		p.setNext(r.id, r.next(), r.nextEffect())
 		list = append(list, r.next())
 	}
 	return list

@@ -1,156 +1,75 @@
 package node
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
 
-// This file lets a Part advance on the promises of its neighbours, within a window from the
-// coordinator. A promise is a time before which a region will run no more events. It follows the
-// events of its frame. lbts/DESIGN.md has the proof.
+// This file lets a Part advance on the promises of its neighbours, within a window. A promise is a
+// time before which a region will affect no other. It follows the events of its frame.
+// lbts/DESIGN.md has the proof.
 
 const (
-	// windowLookaheads is the default of PartOptions.Window.
-	windowLookaheads = 64
-	// reportsPerWindow is how often a member reports while it crosses a window. The coordinator's
-	// floor lags by up to two such strides.
-	reportsPerWindow = 8
-	// mostNeighbours and mostNearRegions limit a neighbourhood. Beyond them, promises would cost more
-	// than reports and grants.
-	mostNeighbours, mostNearRegions = 6, 256
+	// exchangeTime is the processor time for sending a neighbour a frame, and receiving one.
+	exchangeTime = 32 * time.Microsecond
+	// exchangeShare limits that time to a part of the time in handlers: one in exchangeShare.
+	exchangeShare = 3
+	// mostExchanges is the most promises in a lookahead. More would hardly even out the load further.
+	mostExchanges = 4
 )
 
-// promises is a Part's state of promises and windows. What its neighbours have promised is in
-// Part.next.
+// promises is a Part's state of its own promises. Those of its neighbours are in Part.next.
 type promises struct {
-	// neighbours lists the members that can affect this one within a window, or be affected by it.
-	neighbours []int
-	// width is the width of a window. It is 0, and near is nil, if the member makes no promises.
-	width sim.Duration
-	near  *lbts.Promises
 	// made holds the last promise of each local region, in the order of scheduler.own.
 	made []sim.Time
-	// window is the end of the window, or 0 if there is none.
-	window sim.Time
-	// coming is the next window, while it waits for frames; its Region is unused.
-	coming lbts.Grant
-	// stride is how far the regions advance between reports, within the window.
-	stride sim.Duration
-	// reportedAt and reported are the earliest next event time and the wall time at the last report.
-	reportedAt sim.Time
-	reported   time.Time
+	// exchanges is the number of promises in a lookahead. All are rounded down to such intervals, so
+	// that one frame to each neighbour carries the events of an interval, and the promise of its end.
+	exchanges sim.Duration
+	// measuredAt and busy are the member's time and its time in handlers when exchanges was last set.
+	measuredAt sim.Time
+	busy       time.Duration
 }
 
-// findNeighbours chooses the neighbours for the current map.
-func (p *Part) findNeighbours() {
-	m, width := p.w.members, p.w.apart.Mul(int64(cmp.Or(p.options.Window, windowLookaheads)))
-	p.promises = promises{made: make([]sim.Time, len(p.own))}
-	isNear := make([]bool, m.n)
-	isNear[m.me] = true
-	for j, owner := range m.owner {
-		if !isNear[owner] && slices.ContainsFunc(p.own, func(r *region) bool {
-			return min(m.lookahead.At(j, r.id), m.lookahead.At(r.id, j)) < width
-		}) {
-			isNear[owner], p.neighbours = true, append(p.neighbours, owner)
-		}
-	}
-	var near []int
-	for j, owner := range m.owner {
-		if isNear[owner] {
-			near = append(near, j)
-		}
-	}
-	if p.w.regions > 1 && width > 0 && len(p.neighbours) <= mostNeighbours && len(near) <= mostNearRegions {
-		p.width, p.near = width, lbts.NewPromises(m.lookahead, near)
-		for _, j := range near {
-			p.near.SetTime(j, p.next[j])
-		}
-	}
-}
-
-// forgetPromises closes the window at the end of a cut. Promises do not hold for the entities that
-// have migrated. All those from before the cut have arrived, since parcels follow them.
-func (p *Part) forgetPromises() {
-	p.setWindow(0)
-	p.coming = lbts.Grant{}
-	clear(p.made)
-	for j := range p.next {
-		if !p.w.isLocal(j) {
-			p.setNext(j, 0)
-		}
-	}
-}
-
-func (p *Part) setWindow(end sim.Time) {
-	p.window = end
-	if p.near != nil {
-		p.near.SetWindow(end)
-	}
-}
-
-// WindowWidth implements control.Promiser.
-func (p *Part) WindowWidth() sim.Duration {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.width
-}
-
-// Open implements control.Promiser. The window takes effect once the frames that it needs have
-// arrived.
-func (p *Part) Open(end sim.Time, needs []lbts.Need) error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if end > 0 && p.near == nil {
-		return fmt.Errorf("window for member %d, which has not asked for one", p.options.Me)
-	}
-	if err := p.checkNeeds(needs); err != nil {
-		return fmt.Errorf("window: %w", err)
-	}
-	p.coming = lbts.Grant{Bound: end, Needs: slices.Clone(needs)}
-	if end == 0 {
-		p.setWindow(0)
-		if p.changes {
-			p.options.Wake()
-		}
-	}
-	p.retryWindow()
-	p.wakeWorker()
-	return nil
-}
-
-// retryWindow opens the coming window if the frames that it needs have arrived.
-func (p *Part) retryWindow() {
-	if p.coming.Bound <= p.window || !p.needsMet(p.coming) {
+// chooseExchanges sets the number of promises in a lookahead. Several let a member run ahead of a
+// neighbour that is slow for a while, but cost messages.
+func (p *Part) chooseExchanges() {
+	s, now := &p.promises, min(p.slowest(), p.window.end)
+	lookaheads := now.Sub(s.measuredAt) / p.least
+	if lookaheads <= 0 {
 		return
 	}
-	p.setWindow(p.coming.Bound)
-	p.stride = p.window.Sub(min(p.slowest(), p.window)) / reportsPerWindow
-	// The floor is a promise of all regions. Without it, idle ones would creep up from their last.
-	floor := p.window - sim.Time(p.width)
-	for j := range p.next {
-		if !p.w.isLocal(j) {
-			p.promised(j, floor)
-		}
+	var busy time.Duration
+	for _, r := range p.own {
+		busy += p.stats[r.id].Busy
+	}
+	work := (busy - s.busy) / time.Duration(p.workers) / time.Duration(lookaheads)
+	affordable := work / exchangeShare / exchangeTime / time.Duration(max(len(p.neighbours), 1))
+	s.measuredAt, s.busy = now, busy
+	s.exchanges = 1
+	for 2*s.exchanges <= min(sim.Duration(affordable), mostExchanges) {
+		s.exchanges *= 2
 	}
 }
 
-// bound implements grantSource. It is the region's grant, or what the promises allow if that is more.
-func (p *Part) bound(i int) sim.Time {
-	if p.bounds[i] < p.window {
-		if t := p.near.Bound(i); t > p.bounds[i] {
-			p.bounds[i], p.granted = t, time.Now()
-		}
+// rounded returns a time as a promise would state it.
+func (p *Part) rounded(t sim.Time) sim.Time {
+	if t >= p.window.end {
+		return p.window.end
 	}
-	return p.bounds[i]
+	return t - t%sim.Time(max(p.least/p.promises.exchanges, 1))
 }
 
-// promise returns the time before which a local region will run no more events.
-func (p *Part) promise(r *region) sim.Time { return min(p.next[r.id], p.bound(r.id)) }
+// promise returns the time before which a local region will affect no other. It does not exceed the
+// window, so it still holds after the next cut has brought the region other entities.
+func (p *Part) promise(r *region) sim.Time {
+	effect := p.effects.at(r.id)
+	if p.w.runsAhead { // nothing that arrives makes the region act
+		return p.rounded(effect)
+	}
+	return p.rounded(min(effect, p.bound(r.id)))
+}
 
 // promiseDue reports whether a region can promise more than it has, as far as the window reaches.
 func (p *Part) promiseDue() bool {
@@ -158,7 +77,7 @@ func (p *Part) promiseDue() bool {
 		return false
 	}
 	for k, r := range p.own {
-		if p.made[k] < p.window && p.promise(r) > p.made[k] {
+		if made := p.promises.made[k]; made < p.window.end && p.promise(r) > made {
 			return true
 		}
 	}
@@ -167,13 +86,14 @@ func (p *Part) promiseDue() bool {
 
 // addPromises appends the promises of all local regions to the next frame for each neighbour.
 func (p *Part) addPromises() {
+	made := p.promises.made
 	for k, r := range p.own {
-		p.made[k] = max(p.made[k], p.promise(r))
+		made[k] = max(made[k], p.promise(r))
 	}
 	for _, m := range p.neighbours {
 		last := p.lastPiece(m)
 		for k, r := range p.own {
-			last.data = appendPromise(last.data, r.id, p.made[k])
+			last.data = appendPromise(last.data, r.id, made[k])
 		}
 	}
 }
@@ -187,26 +107,18 @@ func (p *Part) lastPiece(member int) *piece {
 }
 
 // promised implements recipient.
-func (p *Part) promised(region int, t sim.Time) { p.setNext(region, max(p.next[region], t)) }
-
-// inWindow reports whether the member is sure to reach the end of its window without another grant,
-// so that the coordinator can wait for its reports.
-func (p *Part) inWindow() bool {
-	end := max(p.window, p.exchanges.end)
-	return end > 0 && !p.pacing.hold && p.failure == nil && p.slowest() < end
+func (p *Part) promised(region int, t sim.Time) {
+	p.next[region] = max(p.next[region], t)
+	if p.near != nil {
+		p.near.SetTime(region, p.next[region])
+	}
 }
 
-// reportDue reports whether the coordinator should hear of the changes now.
-func (p *Part) reportDue() bool {
-	if !p.changes || !p.inWindow() {
-		return p.changes
-	}
-	if p.slowest() >= p.reportedAt.Add(p.stride) || p.npending > fullObservations/4 {
-		return true
-	}
-	if p.workersStarted && time.Since(p.reported) > p.flushAfter() {
-		return true
-	}
-	// Promises cross a gap between events a lookahead at a time, and a grant crosses it at once.
-	return !p.speculative && !slices.ContainsFunc(p.own, func(r *region) bool { return p.next[r.id] <= p.bound(r.id).Add(p.w.apart) })
+// facesGap reports whether promises would take several lookaheads to bring any region to its next
+// event. A grant gets there at once.
+func (p *Part) facesGap() bool {
+	return p.near != nil && !p.speculative && !slices.ContainsFunc(p.own, p.isAboutToRun)
 }
+
+// isAboutToRun reports whether a region's next event is at most a lookahead beyond its bound.
+func (p *Part) isAboutToRun(r *region) bool { return p.next[r.id] <= p.bound(r.id).Add(p.w.apart) }

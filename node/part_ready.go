@@ -19,17 +19,24 @@ const fewRegions = 8
 
 func (p *Part) hasFewRegions() bool { return len(p.own) <= fewRegions }
 
-// setNext sets the next event time of a local region, or the promise of another region.
-func (p *Part) setNext(i int, t sim.Time) {
-	p.next[i] = t
+// setNext sets the times of a local region's next event, and of its next effect on others.
+func (p *Part) setNext(i int, next, effect sim.Time) {
+	p.next[i] = next
+	p.earliest.set(i, next)
+	p.effects.set(i, effect)
+	p.touched.add(i)
 	if p.near != nil {
-		p.near.SetTime(i, t)
-	}
-	if p.w.isLocal(i) {
-		p.earliest.set(i, t)
-		p.touched.add(i)
+		p.near.SetTime(i, effect)
 	}
 }
+
+// expect notes that a local region has received events from time least on.
+func (p *Part) expect(i int, least sim.Time) {
+	p.setNext(i, min(p.next[i], least), min(p.effects.at(i), least))
+}
+
+// reportedNext returns the next event time of a local region for the coordinator; see Part.floor.
+func (p *Part) reportedNext(i int) sim.Time { return min(p.next[i], p.polls.phase) }
 
 // slowest returns the earliest next event time of the member's regions.
 func (p *Part) slowest() sim.Time { return p.earliest.least() }
@@ -66,6 +73,9 @@ func (p *Part) SetOnPace(on bool) { p.onPace.Store(on) }
 func (p *Part) eager(r *region) bool {
 	if !p.workersStarted || p.onPace.Load() {
 		return true
+	}
+	if p.slices.running == 0 && p.holdsFrames() && (p.near == nil || p.promises.exchanges < mostExchanges) {
+		return true // the next bound may well wait for this member's promise or vote
 	}
 	if (p.slices.running == 0 && r.queue.Width() > p.w.apart/2) || time.Since(p.granted) >= boundWait {
 		return true
@@ -116,5 +126,7 @@ func (tree timeTree) set(region int, t sim.Time) {
 		t = min(t, tree[k^1])
 	}
 }
+
+func (tree timeTree) at(region int) sim.Time { return tree[len(tree)/2+region] }
 
 func (tree timeTree) least() sim.Time { return tree[1] }

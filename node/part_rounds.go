@@ -2,6 +2,7 @@ package node
 
 import (
 	"runtime"
+	"slices"
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/sizing/choice"
@@ -64,7 +65,7 @@ func (p *Part) Speculate(end sim.Time) {
 			p.options.Wake()
 		}
 	} else {
-		p.stride = end.Sub(min(p.slowest(), end)) / 2
+		p.window.stride = end.Sub(min(p.slowest(), end)) / 2
 	}
 	p.changed()
 }
@@ -73,7 +74,11 @@ func (p *Part) Speculate(end sim.Time) {
 func (p *Part) Speculated() control.Speculated {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return control.Speculated{Counts: p.speculation, Reached: p.committed, Promising: choice.MaySpeculate(p.w.prog)}
+	reached := p.committed
+	if p.pacing.hold {
+		reached = max(reached, p.ranAheadTo, slices.Max(p.bounds))
+	}
+	return control.Speculated{Counts: p.speculation, Reached: reached, Promising: choice.MaySpeculate(p.w.prog)}
 }
 
 // inRounds implements grantSource.
@@ -90,7 +95,7 @@ func (p *Part) runRounds(worker int) bool {
 	if p.stateFloor() {
 		return true
 	}
-	floor, end := e.floors.least, min(e.end, p.w.fence())
+	floor, end := e.floors.least, min(e.end, p.w.fence(), p.sumsDue())
 	if e.stage != awaitingFloors || e.floors.stated < p.w.members.n || floor >= end || p.failure != nil || !p.isQuiet() {
 		return false
 	}

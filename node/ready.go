@@ -109,6 +109,8 @@ type readiness struct {
 	readyQueues
 	// busy marks the regions that run, or that a capture or a round has taken.
 	busy []bool
+	// bounds holds the bound of each region's last time slice.
+	bounds []sim.Time
 	// looking counts the looks that are waiting for all regions to stop.
 	looking int
 	// due is the memory for the regions that choose looks at.
@@ -118,7 +120,9 @@ type readiness struct {
 }
 
 func newReadiness(own []*region, regions, workers int) readiness {
-	return readiness{readyQueues: newReadyQueues(own, regions, workers), busy: make([]bool, regions)}
+	return readiness{
+		readyQueues: newReadyQueues(own, regions, workers), busy: make([]bool, regions), bounds: make([]sim.Time, regions),
+	}
 }
 
 // readyQueues holds the regions that can run, in a queue for each worker. A region always joins

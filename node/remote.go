@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/node/internal/poll"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -11,9 +12,11 @@ import (
 // members: it encodes one piece for each member. An event frame is a sequence of pieces, and a
 // piece is a sequence of segments. A segment holds the events, publications and writes from one
 // region to another, the entities that a region has spawned (births), the spawned entities that it
-// has removed (deaths), or its promise; or the floor or the edge of a member's round.
+// has removed (deaths), or its promise; or the floor or the edge of a member's round; or a ballot of
+// a poll, or the mark by which a poll counts the frame.
 //
-// Births let every member locate a spawned entity. An ID can only be learned from a message or
+// Births let every member locate a spawned entity. Where only its viewers need that, they get its
+// address with its first publication instead. An ID can only be learned from a message or
 // publication sent after the spawn, so no region can use it before the spawn time plus the
 // lookahead to that region. A birth therefore counts as a message with that sum as its time stamp,
 // and grants wait for it. Deaths only save memory: a message to a removed entity is dropped
@@ -25,6 +28,9 @@ const (
 	segmentPromise
 	segmentFloor
 	segmentEdge
+	segmentAddresses
+	segmentMark
+	segmentBallot
 )
 
 // piece holds the segments from one region to one other member. data starts with control.FrameRoom
@@ -34,6 +40,8 @@ type piece struct {
 	// lastFrameSize is the size of the frame that last took over the piece's buffer.
 	lastFrameSize int
 	sent          []sentTo
+	// leastEvent is the time of the piece's earliest event.
+	leastEvent sim.Time
 }
 
 // sentTo records the earliest time stamp that a piece holds for a region.
@@ -49,7 +57,7 @@ func (p *piece) open() *piece {
 	}
 	if len(p.data) == 0 {
 		var room [control.FrameRoom]byte
-		p.data = append(p.data, room[:]...)
+		p.data, p.leastEvent = append(p.data, room[:]...), sim.Never
 	}
 	return p
 }
@@ -88,6 +96,11 @@ type recipient interface {
 	promised(region int, t sim.Time)
 	// stated receives the floor or the edge of another member's round.
 	stated(segment byte, t sim.Time)
+	// marked receives the mark of the frame, and balloted a vote or the result of a poll.
+	marked(mark uint8)
+	balloted(from int, b poll.Ballot) error
+	// checkArrival returns an error if a batch comes too late.
+	checkArrival(a *arrival, o *outbox) error
 }
 
 // readFrame decodes and applies an event frame from another member, and records births and deaths
@@ -106,39 +119,59 @@ func (w *world) readFrame(from int, data []byte, to recipient) (list []arrival, 
 			}
 			w.readBatch(d, &a, to)
 			list = append(list, a)
-		case segmentBirths:
+		case segmentBirths, segmentAddresses:
 			region := d.region(w.regions)
 			if d.Err() == nil && w.members.owner[region] != from {
 				d.fail("births in region %d in a frame of member %d", region, from)
 			}
 			w.readEntries(d, makePlace(region, 0, 0))
-			births = append(births, region)
+			if kind == segmentBirths {
+				births = append(births, region)
+			}
 		case segmentDeaths:
 			w.readEntries(d, nowhere)
-		case segmentPromise:
-			region, t := d.region(w.regions), sim.Time(d.Uint64())
-			if d.Err() == nil && (w.members.owner[region] != from || t < 0) {
-				d.fail("promise of %v for region %d in a frame of member %d", t, region, from)
-			}
-			if d.Err() == nil {
-				to.promised(region, t)
-			}
-		case segmentFloor, segmentEdge:
-			if t := sim.Time(d.Uint64()); t < 0 {
-				d.fail("a round at %v", t)
-			} else if d.Err() == nil {
-				to.stated(kind, t)
-			}
 		default:
-			if d.Err() == nil {
-				d.fail("segment of kind %d", kind)
-			}
+			w.readSynchronization(d, kind, from, to)
 		}
 	}
 	if err := d.done(); err != nil {
 		return nil, nil, fmt.Errorf("member %d: %w", from, err)
 	}
 	return list, births, nil
+}
+
+// readSynchronization decodes and applies a segment that tells how far a member may run.
+func (w *world) readSynchronization(d *reader, kind byte, from int, to recipient) {
+	switch kind {
+	case segmentPromise:
+		region, t := d.region(w.regions), sim.Time(d.Uint64())
+		if d.Err() == nil && (w.members.owner[region] != from || t < 0) {
+			d.fail("promise of %v for region %d in a frame of member %d", t, region, from)
+		}
+		if d.Err() == nil {
+			to.promised(region, t)
+		}
+	case segmentFloor, segmentEdge:
+		if t := sim.Time(d.Uint64()); t < 0 {
+			d.fail("a round at %v", t)
+		} else if d.Err() == nil {
+			to.stated(kind, t)
+		}
+	case segmentMark:
+		if mark := d.Uint8(); d.Err() == nil {
+			to.marked(mark)
+		}
+	case segmentBallot:
+		b := d.ballot(w.prog)
+		if d.Err() != nil {
+			break
+		}
+		if err := to.balloted(from, b); err != nil {
+			d.Fail(err)
+		}
+	default:
+		d.fail("segment of kind %d", kind)
+	}
 }
 
 // readEntries reads a list of spawned entities, and gives them a place in the directory.
@@ -209,6 +242,11 @@ func (w *world) readBatch(d *reader, a *arrival, to recipient) {
 		}
 		d.writes(w.prog, w.heldBy(a.to), &o.writes)
 		a.published = a.published || o.writes.len() > 0
+	}
+	if w.checksPromises && d.Err() == nil {
+		if err := to.checkArrival(a, o); err != nil {
+			d.Fail(err)
+		}
 	}
 }
 

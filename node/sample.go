@@ -68,7 +68,7 @@ func (r *region) pick(slots []uint32, t sim.Time, n int) []loadbalance.Sample {
 		}
 		list[i].Entities = float64(len(stretch))
 		if r.view != nil {
-			list[i].Pos = r.world.space.Wrap(r.view.position(slot, t))
+			list[i].Pos = r.world.space.Wrap(r.world.placement.Seat(r.ents.at(slot).id, r.view.position(slot, t)))
 		} else {
 			list[i].Pos = r.world.placement.OnLine(r.ents.at(slot).id)
 		}

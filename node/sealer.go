@@ -15,6 +15,10 @@ type sealer struct {
 	births []birth
 	// deaths lists the removals of spawned entities that have not been sealed yet.
 	deaths []sim.EntityID
+	// notices replaces births and deaths if only the viewers of an entity need them.
+	notices []notice
+	// sums holds what completed phases have added to totals, for the member's next vote.
+	sums []sim.Patch
 }
 
 // birth is an entity that was spawned.
@@ -35,7 +39,8 @@ func (s *sealer) seal(out *outboxes) {
 			continue
 		}
 		p := s.pieceFor(w.members.owner[j])
-		p.sent = append(p.sent, sentTo{j, s.least(o, j)})
+		p.sent = append(p.sent, sentTo{j, w.earliestEffect(w.lookaheads, s.region, j, o)})
+		p.leastEvent = min(p.leastEvent, o.least)
 		p.data = appendSegment(p.data, s.region, j, o)
 		if len(w.prog.Tiles) > 0 {
 			p.data = o.writes.append(p.data)
@@ -44,6 +49,9 @@ func (s *sealer) seal(out *outboxes) {
 	}
 	if len(s.births)+len(s.deaths) > 0 {
 		s.sealBirthsAndDeaths()
+	}
+	if len(s.notices) > 0 {
+		s.sealNotices()
 	}
 }
 
@@ -57,20 +65,6 @@ func (s *sealer) pieceFor(member int) *piece {
 		s.sealed = append(s.sealed, member)
 	}
 	return s.pieces[member]
-}
-
-// least returns the earliest time at which the batch o can affect region to. For a publication,
-// this is the time of publishing plus the lookahead between the two regions, which may be after the
-// publication becomes visible. An entity that first publishes while outside its region may have
-// distant regions in its ghost list, but those regions cannot query the entity any sooner.
-func (s *sealer) least(o *outbox, to int) sim.Time {
-	w := s.world
-	least := min(o.least, o.writes.least())
-	for i := range o.pubs {
-		published := o.pubs[i].visible - sim.Time(w.visibility)
-		least = min(least, published.Add(max(w.members.lookahead.At(s.region, to), w.visibility)))
-	}
-	return least
 }
 
 // sealBirthsAndDeaths appends the region's births and deaths to the piece for every other member.
@@ -92,7 +86,7 @@ func (s *sealer) sealBirthsAndDeaths() {
 			for _, b := range s.births {
 				p.data = le.AppendUint64(p.data, uint64(b.id))
 			}
-			p.sent = s.toAll(p.sent, m, first)
+			p.sent = s.toEachRegion(p.sent, m, first)
 		}
 		if len(s.deaths) > 0 {
 			p.data = append(p.data, segmentDeaths)
@@ -105,13 +99,13 @@ func (s *sealer) sealBirthsAndDeaths() {
 	s.births, s.deaths = s.births[:0], s.deaths[:0]
 }
 
-// toAll appends to sent an entry for each region of a member, to account for births. first is the
+// toEachRegion appends to sent an entry for each region of a member, to account for births. first is the
 // time of the earliest birth. Each entry's time stamp is first plus the lookahead to its region.
-func (s *sealer) toAll(sent []sentTo, member int, first sim.Time) []sentTo {
+func (s *sealer) toEachRegion(sent []sentTo, member int, first sim.Time) []sentTo {
 	w := s.world
 	for j, owner := range w.members.owner {
 		if owner == member {
-			sent = append(sent, sentTo{j, first.Add(w.members.lookahead.At(s.region, j))})
+			sent = append(sent, sentTo{j, first.Add(w.lookaheads.At(s.region, j))})
 		}
 	}
 	return sent

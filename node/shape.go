@@ -17,7 +17,7 @@ func (w *world) shape(ctx context.Context) control.Shape {
 		End: w.prog.End, CutEvery: w.margins.CutEvery, StopEvery: w.prog.StopEvery,
 		Lookahead: []sim.Duration{w.lookahead}, Digest: w.members.digest, Margin: w.margins.Usual,
 	}
-	if w.placement.Map != nil {
+	if w.placement.Map != nil && !w.placement.IsDealt {
 		s.Map, _ = w.placement.Map.MarshalBinary() // never fails
 	}
 	if w.regions == 1 {

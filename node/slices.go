@@ -76,7 +76,10 @@ func (c *scheduler) runSlice(i int, bound sim.Time) {
 	r := c.w.rs[i]
 	in := c.mail.inbox[i]
 	c.mail.inbox[i] = c.mail.spareInbox[i][:0]
-	c.ready.busy[i] = true
+	c.ready.busy[i], c.ready.bounds[i] = true, bound
+	if r.ahead != nil {
+		r.ahead.limit = c.grants.aheadLimit()
+	}
 	c.slices.begin()
 	budget, limit := c.budget(r)
 	speculates := c.speculative
@@ -86,6 +89,9 @@ func (c *scheduler) runSlice(i int, bound sim.Time) {
 	c.mu.Unlock()
 	// This is deferred because a handler may exit the goroutine.
 	defer func() {
+		if r.ahead != nil {
+			r.ahead.limit = 0
+		}
 		r.sealer.seal(&r.out)
 		report := r.endSlice()
 		c.mu.Lock()
@@ -153,22 +159,34 @@ func (c *scheduler) budget(r *region) (least, limit uint64) {
 
 // sliceReport is what a region tells the scheduler after a time slice.
 type sliceReport struct {
-	next  sim.Time
-	stats RegionStats
-	obs   []sim.Observation
+	// next is the time of the region's next event, and effect that of its next effect on others.
+	next, effect sim.Time
+	stats        RegionStats
+	obs          []sim.Observation
 }
 
 // endSlice does the part of a report that needs no lock.
 func (r *region) endSlice() sliceReport {
-	return sliceReport{next: r.next(), stats: r.stats(), obs: r.obs.take()}
+	report := sliceReport{next: r.next(), stats: r.stats(), obs: r.obs.take()}
+	if r.world.needsEffects() {
+		report.effect = r.nextEffect()
+	}
+	if r.ahead != nil {
+		report.obs = r.ahead.release(report.obs, report.next)
+	}
+	return report
 }
 
 // finishSlice passes r's batches on, reports to the grantSource, and queues r's observations.
 func (c *scheduler) finishSlice(r *region, report *sliceReport) {
 	c.passBatches(r)
-	next := report.next
+	arrived := sim.Never
 	for _, o := range c.mail.inbox[r.id] {
-		next = min(next, o.least)
+		arrived = min(arrived, o.least)
+	}
+	next := min(report.next, arrived)
+	if c.w.needsEffects() {
+		c.setEffect(r, min(report.effect, arrived))
 	}
 	if r.failure != nil && (c.failure == nil || r.failure.before(c.failure)) {
 		c.failure = r.failure

@@ -64,7 +64,7 @@ func newSpeculator(r *region, x *rounds) *speculator {
 		spareOut:     make([]*outbox, r.world.regions),
 	}
 	s.slowAt = -1
-	if w := r.world; !w.localSends && !w.large && !w.hasOtherMembers() {
+	if w := r.world; !w.localSends && !w.large && !r.hasWatching && !w.hasOtherMembers() {
 		s.unchecked = uint64(w.scenarioEntities)
 	}
 	postpone := func(*sim.Context, unsafe.Pointer, *sim.Message) { s.postpone() }
@@ -103,7 +103,7 @@ func (s *speculator) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.P
 	at := place(to - r.direct.first)
 	t := r.now + sim.Time(d)
 	n := len(s.pushes)
-	if to == r.self.id {
+	if to == r.self.id && !r.hasWatching {
 		at = place(r.msg.Dst).inRegion()
 	} else if uint64(at) >= r.direct.count || d < r.world.lookahead {
 		s.send(to, d, event, p, b)

@@ -34,7 +34,7 @@ func (p *Part) Stats() (list []RegionStats) {
 	defer p.mu.Unlock()
 	for _, r := range p.own {
 		s := p.stats[r.id]
-		s.Next, s.Bound = p.next[r.id], max(p.bounds[r.id], p.committed)
+		s.Next, s.Bound = p.next[r.id], max(min(p.bounds[r.id], p.sumsDue()), p.committed)
 		list = append(list, s)
 	}
 	return list

@@ -36,7 +36,7 @@ type stepping struct {
 	followUps []sim.Message
 	// followUp is the one that is being handled.
 	followUp sim.Message
-	// sums holds a member's patches of totals until the phase ends. They go to all regions, so the
+	// sums holds a member's patches of totals until the phase ends. They go into a poll, so the
 	// context keeps adding to them over the time slices of a phase, between which no entity moves.
 	sums []sim.Patch
 	// unfiled holds the latest births and deaths; see record.
@@ -49,6 +49,24 @@ type stepping struct {
 func (s *stepping) seek(p *sim.Program, t sim.Time) {
 	s.phase, s.at = p.Steps.NextPhase(t)
 	s.isOpen = false
+}
+
+// actingPhase returns the time of the first phase from t on that may affect other regions, or Never.
+// The last phase of a model with totals only records them.
+func (w *world) actingPhase(t sim.Time) sim.Time {
+	steps := &w.prog.Steps
+	if t == sim.Never {
+		return t
+	}
+	phase, at := steps.NextPhase(t)
+	switch {
+	case w.declared.AddSums == nil || phase < len(steps.Phases)-1 || at == sim.Never:
+		return at
+	case phase == 0:
+		return sim.Never
+	}
+	_, at = steps.NextPhase(at + 1)
+	return at
 }
 
 // runSteps does the work of runEvents for a model with phases.
@@ -114,9 +132,7 @@ func (r *region) openPhase() {
 func (r *region) closePhase() {
 	s := &r.steps
 	s.seek(r.world.prog, s.at+1)
-	for _, p := range s.sums {
-		r.Patch(p)
-	}
+	r.sealer.sums = append(r.sealer.sums, s.sums...)
 	s.sums = s.sums[:0]
 }
 

@@ -167,7 +167,7 @@ func (r *region) Patch(p sim.Patch) {
 	if p.Visible == sim.Never {
 		return
 	}
-	if r.steps.isOpen && r.world.hasOtherMembers() && r.world.prog.Tiles[p.Tile].Side == 0 {
+	if r.steps.isOpen && r.world.pollsSums() && r.world.prog.Tiles[p.Tile].Side == 0 {
 		r.steps.sums = append(r.steps.sums, p)
 		return
 	}

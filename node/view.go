@@ -27,6 +27,8 @@ type view struct {
 	due sim.Time
 	// droppedGhosts holds dropped ghosts whose publications have not been purged from remote yet.
 	droppedGhosts map[sim.EntityID]bool
+	// announced counts the publications that were made in this region.
+	announced uint64
 	// receiving and showing time the two steps of a publication from another region.
 	receiving, showing callTimer
 

@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/nodeloop"
@@ -239,7 +240,8 @@ func (e *executor) prepare(s *task, data []byte) error {
 		o.SetUpAgain = s.plan.AnotherProgram
 		s.undelivered.Store(int64(len(s.job.Members)))
 	}
-	if s.part, err = node.NewPart(s.ctx, program, o); err != nil {
+	ctx := choice.WithFreedom(s.ctx, choice.FreedomFor(spec.Balance))
+	if s.part, err = node.NewPart(ctx, program, o); err != nil {
 		return err
 	}
 	if s.records() {

@@ -13,6 +13,13 @@ func (p *Program) Declared() declared.Program {
 	d := declared.Program{
 		Publics:  p.public,
 		Entities: make([]declared.Entities, len(p.Kinds)),
+
+		Watching:    p.watching(),
+		NearbySends: p.nearbySends,
+		Seats:       p.seats,
+	}
+	if p.totals > 0 {
+		d.AddSums = addSums
 	}
 	copy(d.Entities, p.census)
 	for _, k := range p.Kinds {

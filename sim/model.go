@@ -511,6 +511,7 @@ func (b *Builder) check() {
 	if p.Limits.LocalSends && p.Space.Kind == NoSpace && p.Placed == nil {
 		b.warn("Limits.LocalSends has no effect without a space or a network: place the entities with Network.Place, or turn it off")
 	}
+	b.checkWatching()
 	b.checkReserved()
 	b.checkEntities()
 	b.checkDrawing()

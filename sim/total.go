@@ -170,6 +170,11 @@ func (t *Total) patch(_ *shared, state unsafe.Pointer, p *Patch) {
 	t.turn((*totalTile)(state), p.Visible).merge(&sliceAs[accumulator](p.Words)[0])
 }
 
+// addSums adds the numbers in the words of one patch to those in another.
+func addSums(into, from []uint64) {
+	sliceAs[accumulator](into)[0].merge(&sliceAs[accumulator](from)[0])
+}
+
 func (t *Total) apply(state unsafe.Pointer, ch *Change) bool {
 	t.turn((*totalTile)(state), ch.Visible).add(math.Float64frombits(ch.Value[0]))
 	return true

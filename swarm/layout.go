@@ -232,10 +232,23 @@ func (l *layout) middle(block int) sim.Vec {
 	return vec(at)
 }
 
-// seat returns the position of a block's entity, which decides only its region. The seats lie on
-// the diagonal of the space, in an order that gives each region blocks from everywhere. So a crowd
-// keeps all workers busy wherever it gathers.
+// seat returns the place by which many nodes divide the blocks, so that each has adjoining ones. The
+// seats of a row are slightly staggered, or no border could pass between two of them.
 func (l *layout) seat(block int) sim.Vec {
+	var at [3]float64
+	place := l.place(block)
+	for i, a := range l.axes {
+		across := (i + 1) % len(l.axes)
+		stagger := float64(place[across]) / float64(10*l.Blocks[across])
+		at[i] = a.edge(place[i]) + fp.Unfused(a.width*(0.45+stagger))
+	}
+	return vec(at)
+}
+
+// position returns the position of a block's entity, which decides only its region in a smaller run.
+// The positions lie on the diagonal of the space, in an order that gives each region blocks from
+// everywhere. So a crowd keeps all workers busy wherever it gathers.
+func (l *layout) position(block int) sim.Vec {
 	// The multiples of these numbers are spread evenly (M. Roberts, 2018).
 	steps := [3]float64{0.7548776662466927, 0.5698402909980532, 0.4142135623730951}
 	share := 0.5

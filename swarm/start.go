@@ -28,11 +28,12 @@ func (s *Swarm[S]) addBlocks(b *sim.Builder, total int) {
 			state.Initial = append(state.Initial, share{ids.First, n, ids.Of})
 			left[kind] = share{ids.First + n, ids.Count - n, ids.Of}
 		}
-		id := sim.Add(s.blocks, s.layout.seat(number), state)
+		id := sim.Add(s.blocks, s.layout.position(number), state)
 		if number == 0 {
 			s.first = id
 		}
 	}
+	b.SetSeats(s.first, blocks, s.layout.seat)
 }
 
 // binomial returns how many of n uniform numbers are below p. It draws the one that is expected to

@@ -161,6 +161,8 @@ func (m *airspace) declare(b *sim.Builder) {
 	sim.Handle(m.aircraftKind, m.look, m.handleLook)
 	sim.Handle(m.aircraftKind, m.arrive, m.handleArrive)
 	sim.Handle(m.radarKind, m.scan, m.handleScan)
+	m.aircraftKind.SetWatching(m.look)
+	m.radarKind.SetWatching(m.scan)
 
 	m.departures = sim.DefineCounter(b, "departures", "flights", "flights that departed")
 	m.arrivals = sim.DefineCounter(b, "arrivals", "flights", "flights that arrived")

@@ -1,5 +1,5 @@
-// Package declared carries the private parts of a model's declarations from package sim to package
-// schema, so that they need not be part of the API of sim.
+// Package declared carries the private parts of a model's declarations from package sim to the
+// engine, so that they need not be part of the API of sim.
 package declared
 
 import "reflect"
@@ -15,6 +15,20 @@ type Program struct {
 	// Initial is set for the types of event that setup has scheduled.
 	Initial []bool
 	Layers  []Layer
+
+	// Watching tells, by kind and event, whether a handler only watches. It is nil if none does.
+	Watching [][]bool
+	// NearbySends is the distance within which sends are expected to stay, in metres, or nil.
+	NearbySends *float64
+	Seats       []Seats
+	// AddSums adds one patch of a total to another, given their words. It is nil without totals.
+	AddSums func(into, from []uint64)
+}
+
+// Seats gives positions to a range of the scenario's entities, by which many nodes divide them.
+type Seats struct {
+	First, Count uint64
+	At           func(index int) [3]float64
 }
 
 // IsStored reports whether a field belongs to the encoding of its struct. The tag is for

@@ -112,3 +112,7 @@ func (q *Queue) Extract(wanted func(m *sim.Message) bool, take func(m *sim.Messa
 		q.pour(&all[i], keep)
 	}
 }
+
+// PutBack adds an event that Extract or Pop has removed, here or from a queue of the same era. Unlike
+// Push it keeps the event's era, so that the next checkpoint does not save it a second time.
+func (q *Queue) PutBack(m *sim.Message) { q.pushBack(m) }

@@ -42,8 +42,18 @@ type Margins struct {
 	width float64
 	// slack is how far an entity can stray from its region before the next cut.
 	slack float64
+	// bordered holds Usual and CutEvery while entities are dealt out, and is nil otherwise.
+	bordered *bordered
 	watchers
 }
+
+type bordered struct {
+	usual    float64
+	cutEvery sim.Duration
+}
+
+// dealtCuts is the number of cuts in a run whose entities are dealt out, at which it may undo that.
+const dealtCuts = 32
 
 // WithoutSpace returns the margins of a run that has no ghosts.
 func WithoutSpace() Margins { return Margins{CutEvery: sim.Forever} }
@@ -86,7 +96,6 @@ func ofWidth(p *sim.Program, regions int, width, hop float64) Margins {
 // lookahead of local sends and the copies of tiles rely on them, and participants would have to
 // wait for a rollback.
 func mayNarrow(p *sim.Program) bool {
-	hasPlace := func(t sim.Tile) bool { return t.Side > 0 }
 	return !p.Limits.LocalSends && p.Steps.Every == 0 && !p.Journal.Live() &&
 		!slices.ContainsFunc(p.Tiles, hasPlace)
 }
@@ -98,7 +107,32 @@ func (m *Margins) Widen(hop float64) {
 	m.UsualSight = m.prog.LongestRange()
 	m.SpawnsAway, m.Followed = false, 0
 	m.watchers = watchers{}
+	isDealt := m.bordered != nil
+	m.bordered = nil
 	m.compute()
+	m.SetDealt(isDealt)
+}
+
+// SetDealt gives every region a ghost of every entity, or returns to the margins of borders. Jumps
+// are limited as before, so that those margins still hold.
+func (m *Margins) SetDealt(on bool) {
+	switch {
+	case on && m.bordered == nil:
+		m.bordered = &bordered{m.Usual, m.CutEvery}
+		m.Usual = math.Inf(1)
+		m.CutEvery = max(m.CutEvery, sim.Duration(m.prog.End)/dealtCuts)
+	case !on && m.bordered != nil:
+		m.Usual, m.CutEvery = m.bordered.usual, m.bordered.cutEvery
+		m.bordered = nil
+	}
+}
+
+// BorderedCutEvery returns the value of CutEvery for regions with borders.
+func (m *Margins) BorderedCutEvery() sim.Duration {
+	if m.bordered != nil {
+		return m.bordered.cutEvery
+	}
+	return m.CutEvery
 }
 
 // compute derives the other lengths from UsualSight and Hop.
@@ -111,7 +145,9 @@ func (m *Margins) compute() {
 	}
 	if l.Speed <= 0 {
 		m.slack, m.Usual = math.Inf(1), math.Inf(1)
-		m.CutEvery = UsualCutEvery(m.prog)
+		if !allStay(m.prog) {
+			m.CutEvery = UsualCutEvery(m.prog)
+		}
 		return
 	}
 	m.slack = max(m.UsualSight/4, m.width/64, 8*m.Aged())
@@ -125,6 +161,21 @@ func (m *Margins) compute() {
 	m.Usual = m.UsualSight + 2*m.slack + 2*m.Aged() + fp.Unfused(0.1*m.slack) +
 		fp.Unfused(100*m.rounding(sight)) + 2*m.Hop
 }
+
+// allStay reports whether the scenario has only entities with seats, and tiles without a place.
+func allStay(p *sim.Program) bool {
+	d := p.Declared()
+	var all, seated uint64
+	for _, kind := range d.Entities {
+		all += kind.Count
+	}
+	for _, s := range d.Seats {
+		seated += s.Count
+	}
+	return seated > 0 && seated == all && !slices.ContainsFunc(p.Tiles, hasPlace)
+}
+
+func hasPlace(t sim.Tile) bool { return t.Side > 0 }
 
 // UsualCutEvery returns the time between cuts where no speed limit sets it.
 func UsualCutEvery(p *sim.Program) sim.Duration {
@@ -172,7 +223,7 @@ func (m *Margins) Sight(region int) float64 { return m.sight[region] }
 
 // Covers reports whether a region has the ghosts for a query.
 func (m *Margins) Covers(region int, centre sim.Vec, radius float64) bool {
-	return radius+max(m.distance(centre, region)-m.slack-m.MaxLead, 0) <= m.sight[region]
+	return m.bordered != nil || radius+max(m.distance(centre, region)-m.slack-m.MaxLead, 0) <= m.sight[region]
 }
 
 func (m *Margins) distance(p sim.Vec, region int) float64 {

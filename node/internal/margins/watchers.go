@@ -190,7 +190,7 @@ func (m *Margins) findSights() {
 // Host returns the region for a followed watcher whose position belongs to region home. One that
 // was born far from its parent has not been announced yet, and waits where it can see.
 func (m *Margins) Host(kind uint16, at sim.Vec, home int) int {
-	if m.sight[home] >= m.reach[kind] {
+	if m.bordered != nil || m.sight[home] >= m.reach[kind] {
 		return home
 	}
 	for _, i := range m.wide {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
@@ -19,6 +20,8 @@ type Placement struct {
 	// Map is the map in use, and First the one computed from the scenario. They are nil for one
 	// region without a space.
 	Map, First *partition.Map
+	// IsDealt is set while entities are dealt out to the regions, whatever the map says.
+	IsDealt bool
 
 	prog    *sim.Program
 	regions int
@@ -28,7 +31,13 @@ type Placement struct {
 	sheets   sheets
 	// line is nil unless a model without a space runs in several regions.
 	line *line
+	// seats is empty unless the run divides some entities by their seats.
+	seats []declared.Seats
 }
+
+// leastSeatedMembers is the size from which a job divides entities by their seats. In a smaller one,
+// all members adjoin each other anyway.
+const leastSeatedMembers = 5
 
 // Given holds what a member of a cluster knows beforehand. Any field may be nil.
 type Given struct {
@@ -37,18 +46,25 @@ type Given struct {
 	First  *partition.Map
 	// Map is the encoded map with which to start.
 	Map []byte
+	// Members is the number of members.
+	Members int
+	// IsDealt is set if the run starts with its entities dealt out.
+	IsDealt bool
 }
 
 // New divides a program, whose space may be nil. It also returns the region of each scenario entity.
 func New(
 	ctx context.Context, p *sim.Program, space *spatial.Space, regions int, team parallel.Team, given Given,
 ) (pl *Placement, owner []uint16, err error) {
-	pl = &Placement{prog: p, regions: regions, entities: len(p.EntityKind), team: team}
+	pl = &Placement{prog: p, regions: regions, entities: len(p.EntityKind), team: team, IsDealt: given.IsDealt}
+	if given.Members >= leastSeatedMembers && space != nil && p.Limits.Speed == 0 {
+		pl.seats = p.Declared().Seats
+	}
 	owner = make([]uint16, pl.entities)
 	if err := pl.setSheets(given.Sheets); err != nil || (space == nil && regions == 1) {
 		return pl, owner, err
 	}
-	position := func(i int) sim.Vec { return p.EntityPos[i] }
+	position := func(i int) sim.Vec { return pl.Seat(sim.EntityID(i+1), p.EntityPos[i]) }
 	if space == nil {
 		if pl.line, err = pl.newLine(); err != nil {
 			return nil, nil, err
@@ -98,7 +114,31 @@ func (pl *Placement) OnLine(id sim.EntityID) sim.Vec { return pl.line.place(id) 
 
 // RegionAt returns the region that should own an entity at a position in the space or on the line.
 func (pl *Placement) RegionAt(id sim.EntityID, kind uint16, at sim.Vec) int {
-	return pl.Map.RegionIn(pl.SheetOf(id, kind), at)
+	if pl.IsDealt {
+		return pl.dealtTo(id)
+	}
+	return pl.Map.RegionIn(pl.SheetOf(id, kind), pl.Seat(id, at))
+}
+
+// IsByPosition reports whether an entity's region follows from its position alone.
+func (pl *Placement) IsByPosition() bool { return !pl.IsDealt && !pl.HasSheets() && len(pl.seats) == 0 }
+
+// dealtTo deals the IDs out to and fro, which is also fair if a scenario lists its entities by size.
+// The IDs of spawned entities are random.
+func (pl *Placement) dealtTo(id sim.EntityID) int {
+	turn := int(uint64(id-1) % uint64(2*pl.regions))
+	return min(turn, 2*pl.regions-1-turn)
+}
+
+// Seat returns the point by which the map places an entity that is at a position.
+func (pl *Placement) Seat(id sim.EntityID, at sim.Vec) sim.Vec {
+	for _, s := range pl.seats {
+		if index := uint64(id) - s.First; index < s.Count {
+			seat := s.At(int(index))
+			return sim.Vec{X: seat[0], Y: seat[1], Z: seat[2]}
+		}
+	}
+	return at
 }
 
 // Decode decodes a map and checks that it has this run's space, regions and sheets.

@@ -1,0 +1,65 @@
+package choice
+
+import (
+	"context"
+
+	"github.com/simnode/simnode/loadbalance"
+)
+
+// Dealing says when the entities of a run are dealt out to its regions.
+type Dealing uint8
+
+const (
+	// NeverDeal keeps the borders.
+	NeverDeal Dealing = iota
+	// DealByCounts lets a Dealer judge.
+	DealByCounts
+	// DealInTurn deals entities out and undoes that again every few cuts, for tests.
+	DealInTurn
+)
+
+// Freedom holds what a process may choose, beyond the options of its run. All members of a job must
+// have the same. The zero value is that of a job without load balancing.
+type Freedom struct {
+	Dealing Dealing
+	// AlwaysPolls makes members advance by polls even if they have few neighbours, for tests.
+	AlwaysPolls bool
+	// ChecksPromises makes each delivery assert that it breaks no promise, as it does in tests.
+	ChecksPromises bool
+}
+
+// FreedomFor returns the freedom of a job with a policy of load balancing, as a user writes it.
+func FreedomFor(balance string) (f Freedom) {
+	if policy, err := loadbalance.ParsePolicy(balance); err == nil && policy.Mode == loadbalance.Auto {
+		f.Dealing = DealByCounts
+	}
+	return f
+}
+
+type freedomKey struct{}
+
+// WithFreedom returns a context for setting up a run with f.
+func WithFreedom(ctx context.Context, f Freedom) context.Context {
+	return context.WithValue(ctx, freedomKey{}, f)
+}
+
+// FreedomOf returns the argument of WithFreedom, or the zero value.
+func FreedomOf(ctx context.Context) Freedom {
+	f, _ := ctx.Value(freedomKey{}).(Freedom)
+	return f
+}
+
+const (
+	// mostEqualNeighbours is the most neighbours with which a member exchanges promises, if it has the
+	// same lookahead to all members. With more, a poll takes fewer messages.
+	mostEqualNeighbours = 6
+	// mostAdjoiningNeighbours replaces it if far members cannot affect it, so that promises let them
+	// run further apart. A cube adjoins so many others.
+	mostAdjoiningNeighbours = 26
+)
+
+// SuitsPromises reports whether members advance faster on the promises of at most so many
+// neighbours than by polls.
+func SuitsPromises(neighbours, members int) bool {
+	return neighbours <= mostEqualNeighbours || (neighbours <= mostAdjoiningNeighbours && neighbours < members-1)
+}

@@ -1,0 +1,148 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"math"
+
+	"github.com/simnode/simnode/internal/sizing/choice"
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file decides how the members of a job advance within a window: on the promises of their
+// neighbours if each has few, and otherwise by polls. All members decide alike.
+
+const (
+	// windowLookaheads is the default of PartOptions.Window. With steps, it counts those instead.
+	windowLookaheads = 64
+	// aheadWindowLookaheads replaces it where events run ahead, which they do only within a window.
+	aheadWindowLookaheads = 4 * windowLookaheads
+	// mostNearRegions limits the regions of a member and its neighbours, whose bounds it computes.
+	mostNearRegions = 256
+	// leastGuessingMembers is the size from which a job guesses that sends stay nearby. In a smaller
+	// one, all members adjoin each other.
+	leastGuessingMembers = 5
+)
+
+// neighbourhood says whom a member waits for, under the current map.
+type neighbourhood struct {
+	// width is that of a window. It is 0 if the member asks for none.
+	width sim.Duration
+	// least is the least lookahead between any two regions.
+	least sim.Duration
+	// neighbours lists the members that can affect this one directly within a window, or be affected
+	// by it. It is empty, and near is nil, unless the members exchange promises.
+	neighbours []int
+	near       *lbts.Promises
+}
+
+// findNeighbourhood returns the neighbourhood of this member, and sets members.strangers.
+func (w *world) findNeighbourhood(ctx context.Context, lookaheads int) neighbourhood {
+	m := w.members
+	m.strangers = nil
+	n := neighbourhood{least: sim.Forever}
+	for i := range w.regions {
+		n.least = min(n.least, w.lookaheads.Least(i))
+	}
+	if w.regions == 1 || lookaheads < 0 {
+		return n
+	}
+	if w.runsAhead {
+		lookaheads = cmp.Or(lookaheads, aheadWindowLookaheads)
+	}
+	lookaheads = cmp.Or(lookaheads, windowLookaheads)
+	if step := w.prog.Steps.Every; m.n > 1 && (step > 0 || w.freedom.AlwaysPolls) {
+		// Promises would take a step for a gap, and cross it a lookahead at a time.
+		n.width = max(step, w.apart).Mul(int64(lookaheads))
+		return n
+	}
+	n.width = min(w.apart.Mul(int64(lookaheads)), max(w.margins.CutEvery, w.apart))
+
+	adjoin, isGuessed := w.adjoiningMembers(ctx, n.width)
+	if !m.suitPromises(adjoin) {
+		return n
+	}
+	var near []int
+	for region, owner := range m.owner {
+		if adjoin[m.me].has(owner) {
+			near = append(near, region)
+		}
+	}
+	for _, member := range adjoin[m.me].appendWithout(nil, nil) {
+		if member != m.me {
+			n.neighbours = append(n.neighbours, member)
+		}
+	}
+	n.near = lbts.NewPromises(w.lookaheads, near)
+	if isGuessed {
+		m.strangers = &strangers{near: adjoin[m.me], width: n.width}
+	}
+	return n
+}
+
+// adjoiningMembers returns, for each member, the set of its neighbours and itself. Whatever comes by
+// way of a third region passes a neighbour, whose promise covers it. That does not hold for the
+// news of a birth, so where births go to all members, paths count too.
+func (w *world) adjoiningMembers(ctx context.Context, width sim.Duration) (adjoin []regionSet, isGuessed bool) {
+	m, reach := w.members, w.lookaheads
+	switch {
+	case m.addressing == toViewers && w.hasLocalLookahead():
+		reach = w.matrix(ctx)
+	case m.addressing == toViewersByGuess && !math.IsInf(w.margins.Usual, 1):
+		// An entity strays from its region, and its ghosts reach further still.
+		metres := w.margins.Usual + max(w.margins.Usual, *w.declared.NearbySends)
+		reach, isGuessed = w.spatialMatrix(ctx, metres), true
+	}
+	for member := range m.n {
+		adjoin = append(adjoin, make(regionSet, (m.n+63)/64))
+		adjoin[member].add(member)
+	}
+	for to, receiver := range m.owner {
+		for from, sender := range m.owner {
+			if !adjoin[sender].has(receiver) && reach.At(from, to) < width {
+				adjoin[sender].add(receiver)
+				adjoin[receiver].add(sender)
+			}
+		}
+	}
+	return adjoin, isGuessed
+}
+
+// suitPromises reports whether all members have few enough neighbours, with few enough regions.
+func (m *members) suitPromises(adjoin []regionSet) bool {
+	owned := make([]int, m.n)
+	for _, owner := range m.owner {
+		owned[owner]++
+	}
+	var list []int
+	for _, set := range adjoin {
+		list = set.appendWithout(list[:0], nil)
+		regions := 0
+		for _, member := range list {
+			regions += owned[member]
+		}
+		if regions > mostNearRegions || !choice.SuitsPromises(len(list)-1, m.n) {
+			return false
+		}
+	}
+	return true
+}
+
+// strangers describes the members that are no neighbours only because the run guesses that sends
+// stay nearby. See sim.Builder.ExpectNearbySends.
+type strangers struct {
+	// near holds the other members.
+	near regionSet
+	// width is that of a window. An effect with at least that delay may reach a stranger.
+	width sim.Duration
+}
+
+// needNeighbour aborts the handler if a region might have run beyond time t, because its member does
+// not wait for this one.
+func (r *region) needNeighbour(region int, t sim.Time) {
+	m := r.world.members
+	if s := m.strangers; s != nil && !s.near.has(m.owner[region]) && t.Sub(r.now) < s.width {
+		r.guessedWrong("affects another", "in a region that does not adjoin its own")
+	}
+}

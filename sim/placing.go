@@ -1,0 +1,97 @@
+package sim
+
+import (
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/internal/base/declared"
+)
+
+// This file holds the declarations that let a model run faster in parallel. None changes a result.
+
+// EventType is an Event with any payload.
+type EventType interface{ number() uint16 }
+
+func (e Event[P]) number() uint16 { return e.id }
+
+// SetWatching declares that the kind's handlers of these events only watch. Without an event, it
+// declares that of all its handlers but OnStart. The model then promises three things:
+//
+//   - Entities send nothing to one another.
+//   - A handler that watches does not publish, hide, spawn or remove, and schedules only events that
+//     watch. It may query, record, and change the entity's state.
+//   - No other handler makes a query, except before the first publication can be visible.
+//
+// A breach fails the run. In return, regions run the other events ahead of their time, and seldom
+// wait for each other. The model needs a space, and has no steps, layers or claims.
+func (k Kind[S]) SetWatching(events ...EventType) {
+	k.b.mustBeInSetup("SetWatching")
+	info := k.b.prog.Kinds[k.id]
+	info.alwaysWatches = info.alwaysWatches || len(events) == 0
+	for _, e := range events {
+		info.watching = append(info.watching, e.number())
+	}
+}
+
+func (k *KindInfo) watches() bool { return k.alwaysWatches || len(k.watching) > 0 }
+
+// checkWatching reports the declarations that SetWatching excludes.
+func (b *Builder) checkWatching() {
+	p := b.prog
+	i := slices.IndexFunc(p.Kinds, (*KindInfo).watches)
+	switch {
+	case i < 0:
+	case p.Space.Kind == NoSpace:
+		b.errorf("kind %s has events that only watch, which needs a space: call SetSpace, or omit SetWatching",
+			p.Kinds[i].Name)
+	case p.Steps.Every > 0 || len(p.Tiles) > 0 || p.HasClaims:
+		b.errorf("kind %s has events that only watch, but the model has steps, a grid, a field, a group, "+
+			"a total or a claim, through which any event may affect others: omit SetWatching", p.Kinds[i].Name)
+	}
+}
+
+// watching returns declared.Program.Watching.
+func (p *Program) watching() (byKind [][]bool) {
+	if !slices.ContainsFunc(p.Kinds, (*KindInfo).watches) {
+		return nil
+	}
+	for _, k := range p.Kinds {
+		watches := slices.Repeat([]bool{k.alwaysWatches}, len(p.Events))
+		for _, event := range k.watching {
+			watches[event] = true
+		}
+		byKind = append(byKind, watches)
+	}
+	return byKind
+}
+
+// ExpectNearbySends tells the engine that entities send only to those that they can see or that are
+// within a distance, in metres. The nodes of a cluster then wait only for their neighbours. Unlike
+// Limits.LocalSends, it is a hint. If it is wrong, the results are the same, but a job has to roll
+// back once.
+func (b *Builder) ExpectNearbySends(metres float64) {
+	b.mustBeInSetup("ExpectNearbySends")
+	if !(metres >= 0 && metres <= math.MaxFloat64) {
+		b.errorf("the distance of %g m for nearby sends must be 0 or more, and finite", metres)
+	}
+	b.prog.nearbySends = &metres
+}
+
+// SetSeats gives a second position to each of count entities, from first on, that stay where they
+// are. seat is called with their indexes from 0. A job on five or more nodes divides these entities
+// by their seats, so those that send to each other should sit together. Their own positions can
+// then spread each crowd over all workers of a smaller run. It is a hint, replaces no position that
+// a handler sees, and has no effect in a model with a Limits.Speed.
+func (b *Builder) SetSeats(first EntityID, count int, seat func(index int) Vec) {
+	b.mustBeInSetup("SetSeats")
+	if first == 0 || count < 0 || uint64(first)+uint64(count) > uint64(len(b.prog.EntityKind))+1 || seat == nil {
+		b.errorf("SetSeats needs a function, and entities that have been added: it got %d from entity %d on, of %d",
+			count, first, len(b.prog.EntityKind))
+		return
+	}
+	at := func(index int) [3]float64 {
+		v := seat(index)
+		return [3]float64{v.X, v.Y, v.Z}
+	}
+	b.prog.seats = append(b.prog.seats, declared.Seats{First: uint64(first), Count: uint64(count), At: at})
+}
