@@ -2,6 +2,18 @@ package fp
 
 import "math"
 
+// logSeries holds the coefficients of Log, and is never written. An amd64 processor adds a variable
+// straight from memory, while the compiler loads a constant with an instruction of its own.
+var logSeries = [...]float64{
+	6.666666666666735130e-01,
+	3.999999999940941908e-01,
+	2.857142874366239149e-01,
+	2.222219843214978396e-01,
+	1.818357216161805012e-01,
+	1.531383769920937332e-01,
+	1.479819860511658591e-01,
+}
+
 // Log returns the natural logarithm of x. The method and the coefficients are those of fdlibm. Like
 // math.Log on amd64, it returns about -709 for all subnormal numbers, which are below 2.3e-308.
 func Log(x float64) float64 {
@@ -29,11 +41,11 @@ func Log(x float64) float64 {
 	s := f / (2 + f)
 	s2 := s * s
 	s4 := s2 * s2
-	odd := float64(s4*1.479819860511658591e-01) + 1.818357216161805012e-01
-	odd = float64(s4*odd) + 2.857142874366239149e-01
-	odd = float64(s4*odd) + 6.666666666666735130e-01
-	even := float64(s4*1.531383769920937332e-01) + 2.222219843214978396e-01
-	even = float64(s4*even) + 3.999999999940941908e-01
+	odd := float64(s4*logSeries[6]) + logSeries[4]
+	odd = float64(s4*odd) + logSeries[2]
+	odd = float64(s4*odd) + logSeries[0]
+	even := float64(s4*logSeries[5]) + logSeries[3]
+	even = float64(s4*even) + logSeries[1]
 	rest := float64(s2*odd) + float64(s4*even)
 	half := float64(0.5 * f * f)
 	return float64(k*ln2High) - (half - (float64(s*(half+rest)) + float64(k*ln2Low)) - f)

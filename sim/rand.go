@@ -104,7 +104,8 @@ func (r *Rand) Float64() float64 { return float64((r.pcg().Uint64()^uint64(r.mir
 // openFloat64 returns a uniform number in (0, 1).
 func (r *Rand) openFloat64() float64 { return fp.Unfused(openUnit(r.Uint64())) }
 
-func openUnit(x uint64) float64 { return (float64(x>>12) + 0.5) * 0x1p-52 }
+// openUnit returns the middle of one of 2^52 equal parts of (0, 1), which the top bits of x choose.
+func openUnit(x uint64) float64 { return float64(x>>11|1) * 0x1p-53 }
 
 // IntN returns a uniform integer in [0, n); n must be positive. Without bias (D. Lemire, "Fast
 // random integer generation in an interval", 2019).
@@ -167,7 +168,8 @@ func (r *Rand) Exp(mean float64) float64 {
 func (r *Rand) ExpDuration(mean Duration) Duration {
 	requireParam(mean >= 0, "ExpDuration", "the mean must be 0 or more", float64(mean))
 	// The call of r.openFloat64 is inlined by hand.
-	x := fp.Unfused(-float64(mean) * fp.Log(openUnit(r.pcg().Uint64()^uint64(r.mirror))))
+	log := fp.Log(openUnit(r.pcg().Uint64() ^ uint64(r.mirror)))
+	x := fp.Unfused(float64(-mean) * log)
 	if x >= math.MaxInt64 {
 		return Forever
 	}

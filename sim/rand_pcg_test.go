@@ -7,6 +7,18 @@ import (
 	"testing"
 )
 
+func TestOpenUnitIsTheMiddleOfItsPart(t *testing.T) {
+	r := NewRand(1, 1)
+	for i := range 100_000 {
+		small := r.Uint64() >> (i % 65)
+		for _, x := range []uint64{small, ^small} {
+			if got, want := openUnit(x), (float64(x>>12)+0.5)*0x1p-52; got != want {
+				t.Fatalf("openUnit(%#x) is %x, want %x", x, got, want)
+			}
+		}
+	}
+}
+
 func TestRandIsTheStandardPCGOrItsMirror(t *testing.T) {
 	plain, saved := NewRand(3, 5), (&Program{Seed: 3, Antithetic: true}).Stream(5)
 	var mirrored Rand
