@@ -7,22 +7,39 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+// secret holds the keys of the digest, and is never written. An amd64 processor takes a variable
+// straight from memory, while a constant of 64 bits needs an instruction of its own.
+var secret = struct{ time, key, seq, a, b, c, d, chained, event uint64 }{
+	time:    0xa0761d6478bd642f,
+	key:     0xe7037ed1a0b428db,
+	seq:     0x8ebc6af09c88c6e3,
+	a:       0x589965cc75374cc3,
+	b:       0x1d8e4e27c47d124f,
+	c:       0xeb44accab455d165,
+	d:       0x9fb21c651e98df25,
+	chained: 0x9e3779b97f4a7c15,
+	event:   0xd6e8feb86659fd93,
+}
+
 // mixHead, mixRest and chain add a handled event to an entity's running digest. The first two mix
 // the event's fields with independent 64×64 to 128-bit products, as in wyhash, and chain combines
 // the result with the digest so far. Each is small enough to be inlined.
 func mixHead(m *sim.Message, b *sim.Body) uint64 {
-	return mum(uint64(m.Time)^0xa0761d6478bd642f, m.Key^0xe7037ed1a0b428db) ^ mum(m.Seq^0x8ebc6af09c88c6e3, b.A^0x589965cc75374cc3)
+	return mum(uint64(m.Time)^secret.time, m.Key^secret.key) ^ mum(m.Seq^secret.seq, b.A^secret.a)
 }
 
 func mixRest(b *sim.Body) uint64 {
-	if b.B|b.C|b.D == 0 {
+	if !hasRest(b) {
 		return 0
 	}
-	return mum(b.B^0x1d8e4e27c47d124f, b.C^0xeb44accab455d165) ^ b.D*0x9fb21c651e98df25
+	return mum(b.B^secret.b, b.C^secret.c) ^ b.D*secret.d
 }
 
+// hasRest reports whether a body has anything for mixRest. Most payloads are one word or none.
+func hasRest(b *sim.Body) bool { return b.B|b.C|b.D != 0 }
+
 func chain(h, x uint64) uint64 {
-	return mum(h^x^0x9e3779b97f4a7c15, x^0xd6e8feb86659fd93) + bits.RotateLeft64(h, 23)
+	return mum(h^x^secret.chained, x^secret.event) + bits.RotateLeft64(h, 23)
 }
 
 func mum(a, b uint64) uint64 {
