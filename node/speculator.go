@@ -118,7 +118,6 @@ func (s *speculator) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.P
 	m.Time = t
 	m.Dst = uint64(at) | r.queue.Era
 	m.Body = b
-	r.pipeline.pushed = uintptr(unsafe.Pointer(m))
 	e.seq++
 	m.Key, m.Seq = sim.MakeKey(p, e.id), e.seq<<16|uint64(event)
 	s.pushes = s.pushes[:n+1]

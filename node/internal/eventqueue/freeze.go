@@ -46,7 +46,7 @@ func (q *Queue) Freeze() *Snapshot {
 	}
 	s.add(&q.far)
 	if q.next < len(q.refs) {
-		s.buckets = append(s.buckets, frozenBucket{chunks: slices.Clone(q.open.chunks), refs: slices.Clone(q.refs[q.next:])})
+		s.buckets = append(s.buckets, frozenBucket{refs: slices.Clone(q.refs[q.next:])})
 		q.open.frozen = int32(len(q.open.chunks))
 	}
 	for _, r := range q.late {
@@ -79,7 +79,7 @@ func (q *Queue) Renumber(held uint64) {
 // All yields the queued events, cancelled ones included, with the days in order.
 func (q *Queue) All(yield func(m *sim.Message) bool) {
 	for _, r := range q.refs[q.next:] {
-		if !yield(q.open.at(r.i)) {
+		if !yield(r.m) {
 			return
 		}
 	}
@@ -137,14 +137,13 @@ func (s *Snapshot) Read(n int, f func(m *sim.Message) error) (done bool, err err
 }
 
 func (b *frozenBucket) each(f func(m *sim.Message) error) error {
-	at := func(i uint32) *sim.Message { return &b.chunks[i/chunkEvents][i%chunkEvents] }
 	for _, r := range b.refs {
-		if err := f(at(r.i)); err != nil {
+		if err := f(r.m); err != nil {
 			return err
 		}
 	}
 	for i := range b.n {
-		if err := f(at(i)); err != nil {
+		if err := f(b.chunks[i/chunkEvents].at(i)); err != nil {
 			return err
 		}
 	}

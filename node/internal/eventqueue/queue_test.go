@@ -81,7 +81,14 @@ func (w *queueWorld) push(at sim.Time, source uint64) {
 		at--
 	}
 	m := w.message(at, source)
-	w.q.Push(&m)
+	switch b, hasRoom := w.q.Room(at); {
+	case source == 1:
+		w.q.Push(&m)
+	case hasRoom:
+		*w.q.Add(b, at) = m
+	default:
+		w.q.Put(m.Time, m.Key, m.Seq, m.Dst, m.Body)
+	}
 	w.plain.push(m)
 }
 
@@ -118,7 +125,12 @@ func (w *queueWorld) pushSome() {
 func (w *queueWorld) popOne() {
 	bound := w.drawTime()
 	want, ok := w.plain.pop(bound)
-	got := w.q.Pop(bound)
+	var got *sim.Message
+	if w.q.HasNext(bound) {
+		got = w.q.TakeNext()
+	} else {
+		got = w.q.Pop(bound)
+	}
 	if (got != nil) != ok || ok && *got != want {
 		w.t.Fatalf("pop below %d gives %+v, want %+v %v", bound, got, want, ok)
 	}

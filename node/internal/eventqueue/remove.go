@@ -33,7 +33,8 @@ func (s cancelledSet) has(m *sim.Message) bool {
 
 // markCancelled marks a queued event as cancelled.
 func (q *Queue) markCancelled(id eventID, at sim.Time) {
-	q.cancelled[id], q.fastEnd = at, 0
+	q.cancelled[id] = at
+	q.fast = nil
 	q.marks[id.hash()]++
 }
 
@@ -67,7 +68,7 @@ func (q *Queue) pendingNow(id eventID, at sim.Time) bool {
 		if r.t > at {
 			break
 		}
-		if m := q.open.at(r.i); m.Key == id.key && m.Seq == id.seq {
+		if r.m.Key == id.key && r.m.Seq == id.seq {
 			return true
 		}
 	}
@@ -89,7 +90,7 @@ func (q *Queue) Extract(wanted func(m *sim.Message) bool, take func(m *sim.Messa
 	all := q.takeBuckets(wanted)
 	rest := make([]sim.Message, 0, len(q.refs)-q.next+len(q.late))
 	for _, r := range q.refs[q.next:] {
-		rest = append(rest, *q.open.at(r.i))
+		rest = append(rest, *r.m)
 	}
 	for _, r := range q.late {
 		rest = append(rest, q.lateMsgs[r.i])

@@ -97,7 +97,7 @@ func (q *Queue) removeShort(i int) {
 }
 
 // shorten drops the last entry of the list, and frees the event that has left it.
-func (q *Queue) shorten(removed Ref) {
+func (q *Queue) shorten(removed lateRef) {
 	q.lateFree = append(q.lateFree, removed.i)
 	q.late = q.late[:len(q.late)-1]
 	q.lateAt = sim.Never

@@ -19,14 +19,16 @@ func (q *Queue) sort() {
 	q.refs = slices.Grow(q.refs[:0], n)[:n]
 	if n <= smallSort {
 		for i := range q.refs {
-			q.refs[i] = Ref{q.open.tail[i].Time, uint32(i)}
+			m := &q.open.tail[i]
+			q.refs[i] = Ref{m.Time, m}
 		}
-		q.insertion(q.refs)
+		insertion(q.refs)
 		return
 	}
 	k := min(uint(bits.Len(uint(min(n, sortGroups-1)))), q.days.shift)
 	g := grouping{q.counts, q.days.start(q.day), q.days.shift - k}
-	counts := q.counts[:1<<k]
+	lastGroup := (q.days.width - 1) >> g.shift
+	counts := q.counts[:lastGroup+1]
 	clear(counts)
 	for c, ch := range q.open.chunks {
 		g.count(ch[:min(chunkEvents, n-c*chunkEvents)])
@@ -38,10 +40,10 @@ func (q *Queue) sort() {
 		all |= c
 	}
 	for c, ch := range q.open.chunks {
-		g.place(ch[:min(chunkEvents, n-c*chunkEvents)], uint32(c*chunkEvents), q.refs)
+		g.place(ch[:min(chunkEvents, n-c*chunkEvents)], q.refs)
 	}
 	if all <= smallSort {
-		q.insertion(q.refs)
+		insertion(q.refs)
 		return
 	}
 	q.sortEach(counts)
@@ -64,14 +66,15 @@ func (g grouping) count(events []sim.Message) {
 }
 
 //go:noinline
-func (g grouping) place(events []sim.Message, first uint32, refs []Ref) {
+func (g grouping) place(events []sim.Message, refs []Ref) {
 	counts := g.counts[:]
 	for i := range events {
-		t := events[i].Time
+		m := &events[i]
+		t := m.Time
 		group := uint64(t-g.base) >> (g.shift & 63) % sortGroups
 		at := counts[group]
 		counts[group] = at + 1
-		refs[at] = Ref{t, first + uint32(i)}
+		refs[at] = Ref{t, m}
 	}
 }
 
@@ -82,11 +85,11 @@ func (q *Queue) sortEach(ends []uint32) {
 		group := q.refs[start:end]
 		start = end
 		if len(group) <= smallSort {
-			q.insertion(group)
+			insertion(group)
 			continue
 		}
 		slices.SortFunc(group, func(a, b Ref) int {
-			if q.less(a, b) {
+			if a.before(b) {
 				return -1
 			}
 			return 1
@@ -94,24 +97,22 @@ func (q *Queue) sortEach(ends []uint32) {
 	}
 }
 
-func (q *Queue) insertion(refs []Ref) {
-	for i := 1; i < len(refs); i++ {
-		if refs[i-1].t < refs[i].t {
+// insertion sorts refs that are few, or nearly in order.
+func insertion(refs []Ref) {
+	latest := sim.Time(-1)
+	for i, r := range refs {
+		if r.t > latest {
+			latest = r.t
 			continue
 		}
-		r := refs[i]
 		j := i
-		for j > 0 && (r.t < refs[j-1].t || (r.t == refs[j-1].t && q.open.at(r.i).Before(q.open.at(refs[j-1].i)))) {
+		for ; j > 0 && r.before(refs[j-1]); j-- {
 			refs[j] = refs[j-1]
-			j--
 		}
 		refs[j] = r
 	}
 }
 
-func (q *Queue) less(a, b Ref) bool {
-	if a.t != b.t {
-		return a.t < b.t
-	}
-	return q.open.at(a.i).Before(q.open.at(b.i))
+func (r Ref) before(other Ref) bool {
+	return r.t < other.t || (r.t == other.t && r.m.Before(other.m))
 }

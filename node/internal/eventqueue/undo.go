@@ -12,7 +12,7 @@ import (
 // Unpop puts back an event that Pop returned. If cancelled is set, it puts back a cancelled event
 // that Pop discarded.
 func (q *Queue) Unpop(m *sim.Message, cancelled bool) {
-	if q.next > q.recycled*chunkEvents && *q.open.at(q.refs[q.next-1].i) == *m && !q.disordered {
+	if q.next > q.recycled*chunkEvents && *q.refs[q.next-1].m == *m && !q.disordered {
 		q.next--
 		q.n++
 	} else {
@@ -72,7 +72,7 @@ func (q *Queue) unpushFrom(b *Bucket, event sim.Ref) {
 }
 
 func (q *Queue) unpushLate(event sim.Ref) bool {
-	i := slices.IndexFunc(q.late, func(r Ref) bool { return r.t == event.At && is(&q.lateMsgs[r.i], event) })
+	i := slices.IndexFunc(q.late, func(r lateRef) bool { return r.t == event.At && is(&q.lateMsgs[r.i], event) })
 	if i >= 0 && q.isShort {
 		q.removeShort(i)
 	} else if i >= 0 {
@@ -86,7 +86,7 @@ func (q *Queue) unpushLate(event sim.Ref) bool {
 func (q *Queue) unpushOpen(event sim.Ref) {
 	rest := q.refs[q.next:]
 	i := sort.Search(len(rest), func(i int) bool { return rest[i].t >= event.At })
-	for !is(q.open.at(rest[i].i), event) {
+	for !is(rest[i].m, event) {
 		i++
 	}
 	removed := rest[i]
