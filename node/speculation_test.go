@@ -266,7 +266,7 @@ func TestTheRunChoosesItsSynchronization(t *testing.T) {
 //simnode:race
 func TestLargeRegionsSpeculate(t *testing.T) {
 	t.Parallel()
-	program := func() *sim.Program { return pholdWithLookahead(t, 13_000, sim.Microsecond, 6*sim.Second) }
+	program := func() *sim.Program { return pholdWithLookahead(t, 41_000, sim.Microsecond, 3*sim.Second) }
 	got := mustRun(t, program(), node.Options{Regions: 2, Sync: lbts.Speculative})
 	if compareOutcomes(t, "PHOLD", got, mustRun(t, program(), node.Options{})); got.Speculation.Kept < got.Events/2 {
 		t.Errorf("got %+v for %d events, want at least half of them kept",
