@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -30,13 +32,14 @@ var (
 
 // task is a process's part of one job.
 type task struct {
-	p     *process
-	job   *control.Job
-	me    int
-	spec  jobSpec
-	prog  *sim.Program
-	part  *node.Part
-	truth *jobTruth
+	p        *process
+	job      *control.Job
+	me       int
+	spec     jobSpec
+	prog     *sim.Program
+	declared declared.Program
+	part     *node.Part
+	truth    *jobTruth
 	// activeSlices is the number of time slices in progress.
 	activeSlices int
 	// holding is set while no new time slice may start.
@@ -116,6 +119,7 @@ func (e *executor) prepare(s *task, b *control.Bundle) (err error) {
 		return err
 	}
 	keepApart(s.prog, s.job)
+	s.declared = s.prog.Declared()
 	o := node.PartOptions{
 		Checkpoints: true, Map: s.job.Map(), Sheets: s.job.Sheets, Hop: s.job.Hop, Memory: &e.p.frames, Window: e.w.settings.window,
 		Owner: s.job.Owner, Me: s.me, Workers: e.p.workers, Observe: true, Trace: s.spec.trace, TurnEvents: e.w.settings.sliceEvents,
@@ -124,7 +128,7 @@ func (e *executor) prepare(s *task, b *control.Bundle) (err error) {
 	if r := s.job.Restore; r != nil {
 		o.Restore = &node.RestoredFrom{At: r.At}
 	}
-	s.part, err = node.NewPart(context.Background(), s.prog, o)
+	s.part, err = node.NewPart(choice.WithFreedom(context.Background(), e.w.settings.freedom), s.prog, o)
 	if err != nil {
 		return err
 	}

@@ -28,6 +28,7 @@ func newProgram(seed uint64, end sim.Time, journal *sim.Journal, births *[]birth
 
 func newRandom(p *randomParams, seed uint64, end sim.Time) (*sim.Program, error) {
 	p.hops = p.limits.Speed > 0 && newStream(seed, streamHops).Bernoulli(0.2)
+	p.drawStyle(newStream(seed, streamStyle))
 	if end < 0 {
 		end = p.end
 	}
@@ -68,6 +69,7 @@ type randomParams struct {
 	stopper   sim.EntityID
 	// fails maps an entity to the time from which it breaks a rule at its next tick.
 	fails map[sim.EntityID]sim.Time // looked up, never iterated
+	style style
 	// takesInputs declares the input, and births is the argument of newProgram.
 	takesInputs bool
 	births      *[]birth
@@ -183,6 +185,7 @@ type randomDefs struct {
 	distance     sim.Sample
 	sightings    sim.Table[sighting]
 	everybody    sim.KindSet
+	gaze         sim.Event[sim.None]
 }
 
 func (p *randomParams) declare(b *sim.Builder) {
@@ -208,6 +211,7 @@ func (p *randomParams) declare(b *sim.Builder) {
 	for _, k := range []sim.Kind[personState]{m.walker, m.post} {
 		m.handle(k)
 	}
+	m.declareStyle(b)
 	if p.takesInputs {
 		m.declareInput(b)
 	}
@@ -292,6 +296,8 @@ func (m *randomDefs) act(c *sim.Context, s *personState) {
 	switch x := r.IntN(16); {
 	case x < 3 && m.spatial:
 		m.move(c, s)
+	case x < 7 && m.style == watching:
+		m.gaze.Schedule(c, r.ExpDuration(m.step), sim.None{})
 	case x < 7 && m.spatial:
 		m.look(c, s)
 	case x == 7:
@@ -316,7 +322,7 @@ func (m *randomDefs) act(c *sim.Context, s *personState) {
 		if int(c.Self()) <= m.entities {
 			m.poke.Send(c, sim.EntityID(int(c.Self())%m.entities+1), m.limits.Lookahead+m.delay(c), uint32(s.Hash))
 		}
-	case !m.limits.LocalSends:
+	case m.sendsFar(c):
 		to := sim.EntityID(r.IntN(int64(m.entities)) + 1)
 		m.box.Send(c, to, m.delay(c), letter{Words: [6]uint64{s.Hash, 1, 2}, Small: 9})
 		m.poke.Send(c, to, m.delay(c), uint32(s.Hash))
@@ -335,7 +341,7 @@ func (m *randomDefs) spawn(c *sim.Context, s *personState) {
 	if m.births != nil {
 		*m.births = append(*m.births, birth{c.Now(), id})
 	}
-	if !m.limits.LocalSends {
+	if m.sendsFar(c) {
 		m.poke.Send(c, id, m.delay(c), 3)
 	}
 }
@@ -356,6 +362,8 @@ func (m *randomDefs) look(c *sim.Context, s *personState) {
 		m.distance.Observe(c, o.Distance)
 		if i < 2 {
 			m.sightings.Write(c, sighting{o.ID, o.Distance, [5]byte{'a' + byte(i)}})
+		}
+		if i < 2 && m.style != watching {
 			m.poke.Send(c, o.ID, m.delay(c), uint32(o.Kind))
 		}
 	}

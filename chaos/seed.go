@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/nodeloop"
@@ -44,6 +45,8 @@ const (
 	streamRelays
 	streamRollOvers
 	streamLasting
+	streamFreedom
+	streamStyle
 )
 
 func newStream(seed uint64, subsystem sim.EntityID) *stream {
@@ -84,6 +87,8 @@ type settings struct {
 	tick   time.Duration
 	// batched makes a coordinator handle its waiting inputs in one StepAll call, not one Step each.
 	batched bool
+	// freedom lets members deal their entities out, or poll although they are few.
+	freedom choice.Freedom
 	// window is node.PartOptions.Window. The narrower it is, the fewer members are neighbours.
 	window int
 	// adder is node.PartOptions.Adder.
@@ -176,12 +181,20 @@ func drawSettings(seed uint64) *settings {
 	s.drawPace(newStream(seed, streamPace))
 	s.drawCapacities(newStream(seed, streamCapacities))
 	s.window = pick(newStream(seed, streamWindows), -1, 0, 0, 1, 2, 8)
+	s.drawFreedom(newStream(seed, streamFreedom))
 	s.synchronization = [8]lbts.Sync{5: lbts.Speculative, 7: lbts.Auto}[seed%8]
 	s.drawApart(newStream(seed, streamApart))
 	if seed%relayShare == 0 {
 		s.drawRelays(newStream(seed, streamRelays))
 	}
 	return s
+}
+
+func (s *settings) drawFreedom(r *stream) {
+	s.freedom = choice.Freedom{ChecksPromises: true, AlwaysPolls: r.Bernoulli(0.25)}
+	if r.Bernoulli(0.2) {
+		s.freedom.Dealing = choice.DealInTurn
+	}
 }
 
 // countRoles returns the numbers of nodes that work and that vote.

@@ -228,7 +228,7 @@ func (t *truth) checkSender(p *process, s *task, what string) {
 			}
 		}
 	default:
-		if head.Term < p.term {
+		if head.Term != 0 && head.Term < p.term { // a roll call has no term
 			t.w.fail("%s is made to %s by a coordinator of term %d after one of term %d", p.boot, what, head.Term, p.term)
 		}
 	}
@@ -407,6 +407,10 @@ func (j *jobTruth) granted(s *task, grants []lbts.Grant) {
 // checkPromised checks a bound that a member may have derived from promises, as a grant that needs
 // no frames.
 func (j *jobTruth) checkPromised(s *task, region int, bound sim.Time) {
+	// Such a model has events that affect nobody. Its deliveries assert their own timeliness.
+	if d := s.declared; d.Watching != nil || d.AddSums != nil {
+		return
+	}
 	if s.windows && bound > j.checked[region] {
 		j.checked[region] = bound
 		j.granted(s, []lbts.Grant{{Region: region, Bound: bound}})

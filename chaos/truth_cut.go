@@ -40,8 +40,8 @@ func (j *jobTruth) reached(at sim.Time, what string) {
 	}
 	for i, list := range j.flights {
 		for _, f := range list {
-			// A frame that only lists removed entities is harmless.
-			if slices.ContainsFunc(f.contents, func(c node.Content) bool { return j.concerns(c, i%len(j.job.Members)) }) {
+			// A frame without contents only lists removed entities, or tells how far members may run.
+			if len(f.contents) > 0 {
 				w.fail("%s at %v begins while batch %d of member %d is on the way to member %d", what, at, f.number, i/len(j.job.Members), i%len(j.job.Members))
 			}
 		}
@@ -51,17 +51,6 @@ func (j *jobTruth) reached(at sim.Time, what string) {
 			w.fail("%s at %v begins while region %d has run up to %v and has an event at %v", what, at, region, j.ran[region], next)
 		}
 	}
-}
-
-// concerns reports whether a segment of a frame can matter to a member before the next cut. Births
-// do not if their region can reach none of the member's: they still arrive before the parcel.
-func (j *jobTruth) concerns(c node.Content, member int) bool {
-	for to, owner := range j.job.Owner {
-		if owner == member && j.closed[to*len(j.job.Owner)+c.From] != sim.Forever {
-			return true
-		}
-	}
-	return c.To >= 0
 }
 
 // count returns the number of entities of all members, or -1 if a member is missing.
@@ -85,9 +74,7 @@ func (j *jobTruth) endCut(s *task) {
 	if j.completed++; j.completed < len(j.job.Members) {
 		return
 	}
-	if j.adopting != "" {
-		j.closed = closure(len(j.job.Owner), s.part.Shape().Lookahead)
-	}
+	j.closed = closure(len(j.job.Owner), s.part.Shape().Lookahead) // for a new map, or none
 	j.cutting, j.adopting = false, ""
 	j.t.cuts++
 	if n := j.count(); !j.lost && n != j.entities {

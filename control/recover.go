@@ -84,7 +84,7 @@ func (c *Coordinator) widenMargins() bool {
 		return false
 	}
 	r.step, r.rollback.since = stepRecovering, c.clock.now
-	c.note(Warn, "an entity jumps farther than the model declares as Limits.Hop, or looks beyond its region's margin: "+
+	c.note(Warn, "an entity jumps farther than the model declares as Limits.Hop, or does more than its hints expect: "+
 		"the job is rerun with wider margins from "+r.job.rollbackTarget(), "job", r.job.ID)
 	return true
 }

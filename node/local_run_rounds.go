@@ -9,7 +9,7 @@ import (
 
 // inRounds implements grantSource. After a failure, the events that precede the failure run in
 // ordinary time slices.
-func (c *localRun) inRounds() bool { return c.speculative && c.failure == nil }
+func (c *localRun) inRounds() bool { return (c.speculative || c.inPlainRounds) && c.failure == nil }
 
 // runRounds implements grantSource. It runs rounds until the cap is reached or it is preempted.
 func (c *localRun) runRounds(worker int) bool {

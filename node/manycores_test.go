@@ -12,8 +12,10 @@ import (
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/sizing/choice"
+	"github.com/simnode/simnode/internal/sizing/harness"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
 )
 
 // The tests of many cores run the real engine on the clock of synctest, where only sleeps take time.
@@ -166,4 +168,17 @@ func BenchmarkTolls(b *testing.B) {
 		}
 		b.Logf("%+v", measured)
 	}
+}
+
+// speedupOnNodes divides the workers among four members, whose messages take no time.
+func (l workload) speedupOnNodes(t *testing.T, balance string) float64 {
+	const nodes = 4
+	var work atomic.Int64
+	costs := harness.Costs{Cut: tolls.Cut, Survey: tolls.Survey, Sample: tolls.Sample}
+	costs.FrameByte, costs.ParcelByte = 1, harness.Whole(0).ParcelByte
+	result := harness.Run(t, harness.Job{
+		Nodes: nodes, Workers: l.Workers / nodes, Balance: balance, Costs: costs,
+		Program: func(int, harness.Pay) *sim.Program { return l.program(t, &work) },
+	})
+	return float64(work.Load()) / float64(result.Elapsed)
 }

@@ -14,8 +14,9 @@ import (
 const (
 	// exchangeTime is the processor time for sending a neighbour a frame, and receiving one.
 	exchangeTime = 32 * time.Microsecond
-	// exchangeShare limits that time to a part of the time in handlers: one in exchangeShare.
-	exchangeShare = 3
+	// A member makes n promises in a lookahead if its handlers take at least 1.5 n² times as long as one
+	// exchange with all neighbours. The cost grows with n, and the gain falls with it.
+	exchangeWeight = 1.5
 	// mostExchanges is the most promises in a lookahead. More would hardly even out the load further.
 	mostExchanges = 4
 )
@@ -45,11 +46,11 @@ func (p *Part) chooseExchanges() {
 		busy += p.stats[r.id].Busy
 	}
 	work := (busy - s.busy) / time.Duration(p.workers) / time.Duration(lookaheads)
-	affordable := work / exchangeShare / exchangeTime / time.Duration(max(len(p.neighbours), 1))
+	exchange := exchangeWeight * float64(exchangeTime) * float64(len(p.neighbours))
 	s.measuredAt, s.busy = now, busy
 	s.exchanges = 1
-	for 2*s.exchanges <= min(sim.Duration(affordable), mostExchanges) {
-		s.exchanges *= 2
+	for n := sim.Duration(2); n <= mostExchanges && float64(n*n)*exchange <= float64(work); n *= 2 {
+		s.exchanges = n
 	}
 }
 

@@ -27,6 +27,7 @@ type testCluster struct {
 	// windows is set if the members have a PartOptions.Window, and window is the end of the last.
 	windows bool
 	window  sim.Time
+	width   sim.Duration
 	reports int
 	// speculative, if not 0, is the width of windows in which the members speculate.
 	speculative sim.Duration
@@ -63,6 +64,13 @@ func newTestCluster(t testing.TB, seed uint64, members, each int, program func()
 }
 
 func newTestClusterWith(t testing.TB, seed uint64, members, each int, program func() *sim.Program, sink sim.Sink, adjust func(m int, o *node.PartOptions)) *testCluster {
+	return newTestClusterIn(context.Background(), t, seed, members, each, program, sink, adjust)
+}
+
+func newTestClusterIn(
+	ctx context.Context, t testing.TB, seed uint64, members, each int, program func() *sim.Program, sink sim.Sink,
+	adjust func(m int, o *node.PartOptions),
+) *testCluster {
 	r := sim.NewRand(seed, 1234)
 	c := &testCluster{t: t, rand: &r, nextObs: make([]uint64, members)}
 	for m := range members {
@@ -74,7 +82,7 @@ func newTestClusterWith(t testing.TB, seed uint64, members, each int, program fu
 		o := node.PartOptions{Owner: c.owner, Me: m, Workers: 1, Observe: true, Trace: true, Bins: 10}
 		adjust(m, &o)
 		c.windows = o.Window > 0
-		p, err := node.NewPart(context.Background(), program(), o)
+		p, err := node.NewPart(ctx, program(), o)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -142,7 +150,10 @@ func (c *testCluster) must(err error) {
 func (c *testCluster) reopen(at sim.Time) {
 	c.shape = c.parts[0].Shape()
 	c.must(c.solver.Reopen(at, c.matrix(), c.nexts()))
-	c.window = 0
+	c.window, c.width = 0, sim.Forever
+	for _, p := range c.parts {
+		c.width = min(c.width, p.WindowWidth())
+	}
 	c.cap, c.stopAt = lbts.Cuts{Regions: len(c.owner), End: c.shape.End, Every: c.shape.CutEvery, StopEvery: c.shape.StopEvery}.Next(at, at)
 	c.grant()
 }
@@ -170,10 +181,7 @@ func (c *testCluster) moveWindow() {
 	if !c.windows && c.speculative == 0 {
 		return
 	}
-	width, end := sim.Forever, sim.Time(0)
-	for _, p := range c.parts {
-		width = min(width, p.WindowWidth())
-	}
+	width, end := c.width, sim.Time(0)
 	if c.speculative > 0 {
 		width = c.speculative
 	}

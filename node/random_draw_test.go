@@ -39,6 +39,8 @@ type recipe struct {
 	Layers *layerRecipe
 	// Reach is nil but for the models of drawReachRecipe.
 	Reach *reachRecipe
+	// Watching is nil but for the models of drawWatchRecipe.
+	Watching *watchRecipe
 	// Inputs is nil but for the models of drawInputRecipe.
 	Inputs []sim.Input
 	// Apart, if not 0, is the seed of drawApart.

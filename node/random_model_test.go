@@ -183,6 +183,13 @@ func (m *randomModel) setUp(b *sim.Builder) (err error) {
 			return err
 		}
 	}
+	if p.Watching != nil {
+		m.setUpWatching(b)
+		return nil
+	}
+	if p.Seed%3 > 0 { // the hints are often wrong
+		b.ExpectNearbySends(p.Limits.Range)
+	}
 	if m.declare(b); p.Layers != nil {
 		m.declareLayers(b)
 	}
@@ -206,6 +213,13 @@ func (m *randomModel) setUp(b *sim.Builder) (err error) {
 		if r.Bernoulli(0.3) {
 			oneOf(r, m.notes...).Init(b, id, oneOf(r, 0, sim.Time(p.Step), p.End-1, p.End, sim.Never), letter{Small: 5})
 		}
+	}
+	if seats := b.Stream("seats"); p.Seed%2 == 0 {
+		at := make([]sim.Vec, p.Entities)
+		for i := range at {
+			at[i] = m.place(seats)
+		}
+		b.SetSeats(1, len(at), func(i int) sim.Vec { return at[i] })
 	}
 	if p.Layers != nil && p.Layers.HasGrid {
 		m.declareWalkers(b)

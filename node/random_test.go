@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
@@ -88,6 +89,8 @@ type trial struct {
 	got *tape
 	// sync is that of the next layout.
 	sync lbts.Sync
+	// freedom is that of the next layout.
+	freedom choice.Freedom
 	// moreWorkers is added to the few workers of a layout in one process.
 	moreWorkers int
 }
@@ -185,6 +188,7 @@ func (x *trial) next() (e ending) {
 	if x.recipe.Apart != 0 {
 		x.recipe.Apart = x.rand.Uint64() | 1
 	}
+	x.freedom = choice.Freedom{Dealing: oneOf(x.rand, choice.NeverDeal, choice.DealInTurn), AlwaysPolls: x.rand.Bernoulli(0.3)}
 	taken, start := &memoryStore{}, "from the start"
 	if x.count("resumes", x.from != nil); x.from != nil {
 		start = fmt.Sprintf("resumed at %v", x.from.at)
@@ -197,7 +201,7 @@ func (x *trial) next() (e ending) {
 	if x.from, x.shelf = nil, taken; len(taken.taken) > 0 && x.rand.Bernoulli(0.7) {
 		x.from = oneOf(x.rand, taken.taken...)
 	}
-	e.layout += ", " + x.sync.String() + ", " + start
+	e.layout += fmt.Sprintf(", %v, %+v, %s", x.sync, x.freedom, start)
 	return e
 }
 
@@ -245,7 +249,7 @@ func (x *trial) inOneProcess(regions int, taken *memoryStore) ending {
 		}
 		defer sendLive(p, from, sim.NewRand(r.Uint64(), 0))()
 	}
-	out, err := node.RunPatient(x.t.Context(), p, o)
+	out, err := node.RunPatient(choice.WithFreedom(x.t.Context(), x.freedom), p, o)
 	if e.out = out; err != nil {
 		e.failure = err.Error()
 	}
@@ -255,7 +259,7 @@ func (x *trial) inOneProcess(regions int, taken *memoryStore) ending {
 // inCluster runs the model on a simulated cluster. After a long jump it rolls back, as a
 // coordinator would.
 func (x *trial) inCluster(regions int, taken *memoryStore) ending {
-	members := min(regions, 1+int(x.rand.IntN(4)))
+	members := min(regions, oneOf(x.rand, 1, 2, 3, 4, 6, 8))
 	balanced := x.rand.Bernoulli(0.4) && (x.recipe.Space.Kind != sim.NoSpace || regions > 1)
 	e := ending{layout: fmt.Sprintf("%d members with %d regions each, balanced %t", members, regions/members, balanced)}
 	x.count("clusters", true)
@@ -264,7 +268,8 @@ func (x *trial) inCluster(regions int, taken *memoryStore) ending {
 		program := func() *sim.Program { return x.recipe.program(x.t) }
 		sheets := x.drawSheets(members * (regions / members))
 		seed := x.rand.Uint64()
-		c.testCluster = newTestClusterWith(x.t, seed, members, regions/members, program, x.got, func(_ int, o *node.PartOptions) {
+		ctx := choice.WithFreedom(x.t.Context(), x.freedom)
+		c.testCluster = newTestClusterIn(ctx, x.t, seed, members, regions/members, program, x.got, func(_ int, o *node.PartOptions) {
 			if o.Window = []int{-1, 1, 4, 64}[seed%4]; x.sync == lbts.Speculative {
 				o.Window = -1
 			}
@@ -298,7 +303,7 @@ func (x *trial) inCluster(regions int, taken *memoryStore) ending {
 
 // remapAtRandom gives some cuts a map that has nothing to do with the load.
 func (c *testCluster) remapAtRandom() {
-	if c.rand.Bernoulli(0.7) {
+	if c.rand.Bernoulli(0.7) || c.shape.Map == nil { // dealt entities have no map
 		return
 	}
 	old := new(partition.Map)

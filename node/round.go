@@ -72,7 +72,7 @@ func (s *speculator) advance(safe sim.Time) {
 		r.run(safe, x.safeEvents)
 		x.lowerEdge(r.out.earliest())
 	}
-	if next := r.next(); r.failure == nil && next >= safe && next < x.readEdge() {
+	if next := r.next(); !x.isPlain && r.failure == nil && next >= safe && next < x.readEdge() {
 		r.applyWrites(safe)
 		s.speculate(min(leastSpeculated+s.usualKept*x.allowed.percent/100, x.allowed.events, x.safeEvents))
 	}

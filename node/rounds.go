@@ -23,6 +23,9 @@ type rounds struct {
 	// safeEvents is the most events that a region runs before its bound in one round.
 	safeEvents uint64
 	allowed    allowance
+	// isPlain is set while the rounds run only safe events. plain counts the tasks of such rounds.
+	isPlain bool
+	plain   uint64
 	// timed is set if the regions measure their wall time, from created on.
 	timed   bool
 	created time.Time
@@ -74,8 +77,9 @@ func (c *scheduler) beginRounds() {
 	for _, r := range c.own {
 		c.takeInbox(r)
 		c.ready.busy[r.id] = true
-		r.queue.FollowEvents(true)
+		r.queue.FollowEvents(c.speculative)
 	}
+	x.isPlain = !c.speculative
 	c.slices.begin()
 	x.preempted.Store(false)
 	x.wantsHelp.Store(true)
@@ -86,7 +90,7 @@ func (c *scheduler) beginRounds() {
 // their time slices.
 func (c *scheduler) endRounds() {
 	x := &c.rounds
-	c.speculation = lbts.Speculation{Rounds: x.task.Load() / 2}
+	c.speculation = lbts.Speculation{Rounds: (x.task.Load() - x.plain) / 2}
 	for _, s := range x.all {
 		r := s.region
 		s.takeArrived()
@@ -121,6 +125,9 @@ const claimPolls = 2000
 // lead announces the next task, and returns when the task is done for all regions.
 func (x *rounds) lead(worker int, t sim.Time) {
 	x.taskTime = t
+	if x.isPlain {
+		x.plain++
+	}
 	task := x.task.Add(1)
 	x.performOwn(worker, task)
 	polls := 0

@@ -25,17 +25,11 @@ func (t Tolls) On(o Options) Options {
 	return o
 }
 
-// OnPart lets a member pay the toll for ghosts. Its caller pays those for cuts.
-func (t Tolls) OnPart(p *Part) { p.w.tolls = t }
-
 // Pause returns the time of a cut. By a profile, up to a tenth of its work is serial.
 func (t Tolls) Pause(entities, migrated, workers int) time.Duration {
 	work := t.Survey*time.Duration(entities) + t.Move*time.Duration(migrated)
 	return t.Cut + work/10 + 9*work/10/time.Duration(workers)
 }
-
-// Leaving returns the number of entities that leave their regions at the cut in progress.
-func (p *Part) Leaving() int { return p.leaving }
 
 func (t Tolls) forPlan(c *scheduler, samples [][]loadbalance.Sample) {
 	pauseAll(c, t.Sample*time.Duration(len(slices.Concat(samples...))))

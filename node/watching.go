@@ -5,6 +5,24 @@ import "github.com/simnode/simnode/sim"
 // This file enforces what a model promises with sim.Kind.SetWatching, in every layout. ahead.go makes
 // use of it.
 
+// chooseWatching decides whether events run ahead, in a run whose margins allow for jumps of hop. A
+// hint is dropped if it is of no use, and after a rollback, which it may have caused.
+func (w *world) chooseWatching(hop float64) {
+	d := &w.declared
+	w.runsAhead = d.Watching != nil && w.regions > 1 && w.prog.Journal == nil
+	if d.WatchingIsHint && (!w.runsAhead || hop > 0) {
+		d.Watching, w.runsAhead = nil, false
+	}
+}
+
+// breachWatching fails the run or, if the model has given only a hint, rolls it back.
+func (r *region) breachWatching(format string, args ...any) {
+	if r.world.declared.WatchingIsHint {
+		r.guessedWrong("does more than the model expects", "in event "+r.world.prog.EventName(r.msg.Event()))
+	}
+	r.breach(format, args...)
+}
+
 // watches reports whether a kind's handler of an event only watches. The model must have such
 // handlers.
 func (w *world) watches(kind, event uint16) bool {
@@ -20,36 +38,36 @@ func (r *region) isWatching() bool {
 // refuseWatching fails the run if the current handler only watches.
 func (r *region) refuseWatching(action string) {
 	if r.isWatching() {
-		r.breachWatching(action)
+		r.refuseAction(action)
 	}
 }
 
-func (r *region) breachWatching(action string) {
-	r.breach("event %s is declared to only watch, so it cannot %s: leave it out of SetWatching",
+func (r *region) refuseAction(action string) {
+	r.breachWatching("event %s is declared to only watch, so it cannot %s: leave it out of SetWatching",
 		r.world.prog.EventName(r.msg.Event()), action)
 }
 
 // checkScheduled fails the run if a handler that watches schedules one that does not.
 func (r *region) checkScheduled(event uint16) {
 	if r.isWatching() && !r.world.watches(r.self.kind, event) {
-		r.breachWatching("schedule event " + r.world.prog.EventName(event) + ", which does more")
+		r.refuseAction("schedule event " + r.world.prog.EventName(event) + ", which does more")
 	}
 }
 
 // checkQuery fails the run if a handler that does not watch might see something.
 func (r *region) checkQuery() {
 	if r.hasWatching && !r.isWatching() && r.msg.Time >= sim.Time(max(r.world.visibility, 1)) {
-		r.breachQuery()
+		r.refuseQuery()
 	}
 }
 
-func (r *region) breachQuery() {
-	r.breach("event %s makes a query, but the model declares with SetWatching that only other events do: "+
+func (r *region) refuseQuery() {
+	r.breachWatching("event %s makes a query, but the model declares with SetWatching that only other events do: "+
 		"add it there if it only watches, or else remove all calls of SetWatching", r.world.prog.EventName(r.msg.Event()))
 }
 
 // refuseSend fails the run for a send to another entity.
 func (r *region) refuseSend(to sim.EntityID, event uint16) {
-	r.breach("event %s sent to entity %d, but a model that calls SetWatching sends nothing to others: "+
+	r.breachWatching("event %s sent to entity %d, but a model that calls SetWatching sends nothing to others: "+
 		"publish instead, or remove all calls of SetWatching", r.world.prog.EventName(event), to)
 }

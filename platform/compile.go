@@ -97,7 +97,7 @@ func newCompiler(b *sim.Builder, doc *scenario.Document, catalogue []Part) *comp
 		messages:     &messageTypes{compilation: base, sentByParts: map[*MessageType]bool{}},
 		definitions:  &definitions{source: base.source},
 		outputs:      &outputs{compilation: base},
-		limits:       &engineLimits{compilation: base},
+		limits:       &engineLimits{compilation: base, sends: SendsNothing},
 		shared:       map[reflect.Type]any{},
 		ownPositions: map[*script.Expr]bool{},
 	}
@@ -224,6 +224,7 @@ func (c *compiler) defineKinds() {
 	c.limits.deriveLookahead()
 	c.joinWatchers(c.limits.speed.value)
 	c.limits.set()
+	c.limits.giveHints()
 	c.findUnseen()
 }
 

@@ -206,11 +206,12 @@ func (s *scope) relation(c *script.Call) *script.Expr {
 		}}
 }
 
-func (s *scope) join(c *script.Call) *script.Expr { return membership(c, true) }
+func (s *scope) join(c *script.Call) *script.Expr { return s.membership(c, true) }
 
-func (s *scope) leave(c *script.Call) *script.Expr { return membership(c, false) }
+func (s *scope) leave(c *script.Call) *script.Expr { return s.membership(c, false) }
 
-func membership(c *script.Call, member bool) *script.Expr {
+func (s *scope) membership(c *script.Call, member bool) *script.Expr {
+	s.template.mayPublish = true
 	c.Takes("group")
 	group := c.Arg("group", script.HandleOf(groupName)).Handle
 	return script.NewAction(func(f *script.Frame) {

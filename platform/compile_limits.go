@@ -23,6 +23,8 @@ type engineLimits struct {
 	claims  []*sim.Claim
 	// conservative is set if a part or service in the scenario does not allow speculation.
 	conservative bool
+	// sends is the widest of About.Sends among the parts and services in the scenario.
+	sends Sends
 }
 
 // defaultLookahead is how late platforms see each other, unless a part needs less.
@@ -177,6 +179,33 @@ func (lim *engineLimits) set() {
 	if !lim.conservative {
 		lim.builder.AllowSpeculation()
 	}
+}
+
+// giveHints tells the engine if platforms send only to those in sight, or if all that look at others
+// do nothing else. A wrong hint costs a rollback, so it leaves out the cases that are in doubt.
+func (lim *engineLimits) giveHints() {
+	w := lim.world
+	if lim.sends == SendsAnywhere || w.boarding != nil {
+		return
+	}
+	lim.builder.ExpectNearbySends(0)
+
+	isWatched := func(t *template) bool { return t.watchers != nil }
+	looksAndActs := func(t *template) bool { return t.looks.value > 0 && t.mayAct() }
+	if lim.sends != SendsNothing || slices.ContainsFunc(w.templates, isWatched) || slices.ContainsFunc(w.templates, looksAndActs) {
+		return
+	}
+	for _, t := range w.templates {
+		if t.looks.value > 0 {
+			t.kind.ExpectWatching()
+		}
+	}
+}
+
+// mayAct reports whether the platforms of a template may affect others after time 0.
+func (t *template) mayAct() bool {
+	isChild := func(other *template) bool { return slices.Contains(other.parents, t) }
+	return t.moves || t.spawned || t.removes || t.mayPublish || slices.ContainsFunc(t.world.templates, isChild)
 }
 
 // findUnseen spares the customers of a pure study of queues their publications. In such a study

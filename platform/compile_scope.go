@@ -140,10 +140,21 @@ func (s *scope) own(name string) *script.Expr {
 	}
 	for _, a := range s.template.ownAttributes() {
 		if a.name == name {
-			return a.compile(s.compiler)
+			return s.template.notingAssignments(a.compile(s.compiler))
 		}
 	}
 	return nil
+}
+
+// notingAssignments makes an assignment to an attribute set t.mayPublish.
+func (t *template) notingAssignments(attribute *script.Expr) *script.Expr {
+	if assign := attribute.Assign; assign != nil {
+		attribute.Assign = func(value *script.Expr) func(*script.Frame) {
+			t.mayPublish = true
+			return assign(value)
+		}
+	}
+	return attribute
 }
 
 // object compiles the name of a part.

@@ -25,7 +25,22 @@ type About struct {
 	// Reusable declares that nothing which the part makes when it is installed changes during a
 	// run. The runs of a sweep share one setup only if all parts and services declare that.
 	Reusable bool
+	// Sends tells to whom the part sends events. Runs in several regions are faster if no part in the
+	// scenario sends anywhere. It is a hint, which changes no result.
+	Sends Sends
 }
+
+// Sends says to which other platforms a part may send events.
+type Sends uint8
+
+const (
+	// SendsAnywhere is the default.
+	SendsAnywhere Sends = iota
+	// SendsInSight is for a part that sends only to platforms that it sees at that time.
+	SendsInSight
+	// SendsNothing is for a part that sends to none.
+	SendsNothing
+)
 
 // Part is a kind of part, or of service.
 type Part struct {

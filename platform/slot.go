@@ -300,6 +300,7 @@ func (s *Slot) runInstall() {
 	if !s.part.AllowSpeculation {
 		s.compiler.limits.conservative = true
 	}
+	s.compiler.limits.sends = min(s.compiler.limits.sends, s.part.Sends)
 	if !s.part.Reusable {
 		s.compiler.singleUse = true
 	}

@@ -41,6 +41,10 @@ func (s *Slot) Delays(d sim.Duration) {
 // sender can be seen.
 func (s *Slot) Transmits(d sim.Duration) { s.compiler.limits.fastest.lower(d, s.at.Path()) }
 
+// SendsAnywhere replaces About.Sends, for settings with which the part reaches platforms that it does
+// not see.
+func (s *Slot) SendsAnywhere() { s.compiler.limits.sends = SendsAnywhere }
+
 // NeedsLookahead declares that the part cannot work with lookahead 0.
 func (s *Slot) NeedsLookahead() {
 	if s.compiler.world.instant {

@@ -144,6 +144,7 @@ func Command[A any](s *Slot, name, doc string, run func(p *Platform, args A)) *M
 		result: script.Type{Kind: script.Action},
 	}
 	m.compile = func(c *script.Call) *script.Expr {
+		s.template.mayPublish = true
 		args, _ := passed[A](s, m, c)
 		return script.NewAction(func(f *script.Frame) { run(platformOf(f), *args(f)) })
 	}

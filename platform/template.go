@@ -73,6 +73,8 @@ type template struct {
 	unseen bool
 	// removes is set if one of its scripts calls remove.
 	removes bool
+	// mayPublish is set if one of its scripts gives a command, or sets something that others see.
+	mayPublish bool
 	// spawnsFar is set if its platforms can spawn others away from themselves.
 	spawnsFar bool
 	// count is the number of its platforms at the start, and ids holds the first of them.

@@ -14,10 +14,10 @@ func (p *Program) Declared() declared.Program {
 		Publics:  p.public,
 		Entities: make([]declared.Entities, len(p.Kinds)),
 
-		Watching:    p.watching(),
 		NearbySends: p.nearbySends,
 		Seats:       p.seats,
 	}
+	d.Watching, d.WatchingIsHint = p.watching()
 	if p.totals > 0 {
 		d.AddSums = addSums
 	}

@@ -14,8 +14,8 @@ type EventType interface{ number() uint16 }
 
 func (e Event[P]) number() uint16 { return e.id }
 
-// SetWatching declares that the kind's handlers of these events only watch. Without an event, it
-// declares that of all its handlers but OnStart. The model then promises three things:
+// SetWatching declares that the kind's handlers of these events only watch. The model then promises
+// three things:
 //
 //   - Entities send nothing to one another.
 //   - A handler that watches does not publish, hide, spawn or remove, and schedules only events that
@@ -24,16 +24,30 @@ func (e Event[P]) number() uint16 { return e.id }
 //
 // A breach fails the run. In return, regions run the other events ahead of their time, and seldom
 // wait for each other. The model needs a space, and has no steps, layers or claims.
-func (k Kind[S]) SetWatching(events ...EventType) {
+func (k Kind[S]) SetWatching(event EventType, more ...EventType) {
 	k.b.mustBeInSetup("SetWatching")
 	info := k.b.prog.Kinds[k.id]
-	info.alwaysWatches = info.alwaysWatches || len(events) == 0
-	for _, e := range events {
+	for _, e := range append([]EventType{event}, more...) {
+		if e == nil || int(e.number()) >= len(k.b.prog.Events) {
+			k.b.faultf("SetWatching of kind %s needs events that DefineEvent has returned", info.Name)
+			return
+		}
 		info.watching = append(info.watching, e.number())
 	}
 }
 
-func (k *KindInfo) watches() bool { return k.alwaysWatches || len(k.watching) > 0 }
+// ExpectWatching is like SetWatching for all handlers of the kind but OnStart, except that it is a
+// hint. If it is wrong, the results are the same, but a run in several regions has to roll back
+// once. It is ignored without a Limits.Speed, where SetWatching is not allowed, and beside that.
+func (k Kind[S]) ExpectWatching() {
+	k.b.mustBeInSetup("ExpectWatching")
+	k.b.prog.Kinds[k.id].likelyWatches = true
+}
+
+func (k *KindInfo) watches() bool { return len(k.watching) > 0 }
+
+// hasSharedState reports whether entities can affect each other by more than sends and publications.
+func (p *Program) hasSharedState() bool { return p.Steps.Every > 0 || len(p.Tiles) > 0 || p.HasClaims }
 
 // checkWatching reports the declarations that SetWatching excludes.
 func (b *Builder) checkWatching() {
@@ -44,25 +58,28 @@ func (b *Builder) checkWatching() {
 	case p.Space.Kind == NoSpace:
 		b.errorf("kind %s has events that only watch, which needs a space: call SetSpace, or omit SetWatching",
 			p.Kinds[i].Name)
-	case p.Steps.Every > 0 || len(p.Tiles) > 0 || p.HasClaims:
+	case p.hasSharedState():
 		b.errorf("kind %s has events that only watch, but the model has steps, a grid, a field, a group, "+
 			"a total or a claim, through which any event may affect others: omit SetWatching", p.Kinds[i].Name)
 	}
 }
 
-// watching returns declared.Program.Watching.
-func (p *Program) watching() (byKind [][]bool) {
-	if !slices.ContainsFunc(p.Kinds, (*KindInfo).watches) {
-		return nil
+// watching returns the fields Watching and WatchingIsHint of declared.Program.
+func (p *Program) watching() (byKind [][]bool, isHint bool) {
+	if isHint = !slices.ContainsFunc(p.Kinds, (*KindInfo).watches); isHint {
+		isExpected := slices.ContainsFunc(p.Kinds, func(k *KindInfo) bool { return k.likelyWatches })
+		if !isExpected || p.Space.Kind == NoSpace || p.Limits.Speed == 0 || p.hasSharedState() {
+			return nil, false
+		}
 	}
 	for _, k := range p.Kinds {
-		watches := slices.Repeat([]bool{k.alwaysWatches}, len(p.Events))
+		watches := slices.Repeat([]bool{isHint && k.likelyWatches}, len(p.Events))
 		for _, event := range k.watching {
 			watches[event] = true
 		}
 		byKind = append(byKind, watches)
 	}
-	return byKind
+	return byKind, isHint
 }
 
 // ExpectNearbySends tells the engine that entities send only to those that they can see or that are

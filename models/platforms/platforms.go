@@ -36,8 +36,22 @@ func Parts() []platform.Part {
 	for i := range parts {
 		parts[i].AllowSpeculation = true
 		parts[i].Reusable = true
+		parts[i].Sends = sendsOf(parts[i].Name)
 	}
 	return parts
+}
+
+// sendsOf returns About.Sends of a built-in part or service.
+func sendsOf(name string) platform.Sends {
+	switch name {
+	case "mover", "drifter", "orbiter", "passes", "sensor", "tracker", "kalman", "jammer", "machine", "store", "grid", "steady":
+		return platform.SendsNothing
+	case "radio", "heartbeat", "monitor":
+		return platform.SendsInSight
+	case "failure": // it sends nothing, but a failed emitter publishes, so no platform only watches
+		return platform.SendsInSight
+	}
+	return platform.SendsAnywhere
 }
 
 // Model returns the model, with the built-in parts and services and any of a program's own. One of

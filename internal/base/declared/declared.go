@@ -18,6 +18,8 @@ type Program struct {
 
 	// Watching tells, by kind and event, whether a handler only watches. It is nil if none does.
 	Watching [][]bool
+	// WatchingIsHint is set if a breach of Watching is no fault of the model.
+	WatchingIsHint bool
 	// NearbySends is the distance within which sends are expected to stay, in metres, or nil.
 	NearbySends *float64
 	Seats       []Seats

@@ -105,7 +105,9 @@ func installRadio(slot *platform.Slot, set *radioSettings) {
 	}
 	r.arrive = platform.DefineEvent(slot, "arrive", sim.Interaction, r.receive)
 	slot.Provide(r)
-	if !r.wired() {
+	if r.wired() {
+		slot.SendsAnywhere()
+	} else {
 		r.sight.horizon, r.sight.slant = set.Horizon || set.Range.Word() == "horizon", slot.World().Slant()
 		r.retry = platform.DefineEvent(slot, "send", sim.Interaction, func(p *platform.Platform, k waitingPacket) {
 			r.spread(p, k.Packet, k.Since)
