@@ -16,10 +16,11 @@ import (
 // Between two such passes the region has one queue, as always. Only some of its entities are ahead.
 
 const (
-	// aheadLookaheads limits how far a pass reaches, since it holds on to its observations.
-	aheadLookaheads = 128
-	// A pass reads the whole queue. So the next waits until the region has handled a share of as many
-	// events, in eighths. The share doubles, up to mostRest, while passes gain less than worthwhileLead
+	// A pass looks twice as far as the last one got, but within these numbers of lookaheads. It holds
+	// on to its observations, and reads all events in its span.
+	shortestPass, longestPass = 8, 256
+	// The next pass waits until the region has handled a share of as many events as it has queued, in
+	// eighths. The share doubles, up to mostRest, while passes gain less than worthwhileLead
 	// lookaheads.
 	leastRest, mostRest = 1, 256
 	worthwhileLead      = 2
@@ -38,6 +39,8 @@ type ahead struct {
 	retry  sim.Time
 	rested uint64
 	rest   uint64
+	// span is how far the next pass looks.
+	span sim.Duration
 	// held holds the observations of the events that have run ahead, until the region catches up.
 	held []sim.Observation
 
@@ -51,7 +54,8 @@ type ahead struct {
 }
 
 func newAhead(r *region) *ahead {
-	a := &ahead{queue: eventqueue.New(r.world.lookahead.Mul(aheadLookaheads)), rest: leastRest}
+	lookahead := r.world.lookahead
+	a := &ahead{queue: eventqueue.New(lookahead.Mul(shortestPass)), rest: leastRest, span: lookahead.Mul(shortestPass)}
 	a.queue.Dropped = r.discardCancelled
 	return a
 }
@@ -66,8 +70,11 @@ func (r *region) runAhead() sim.Time {
 	if r.failure != nil || r.events < a.rested || now == 0 { // all entities start at 0
 		return sim.Never
 	}
-	if limit := min(a.limit, now.Add(lookahead.Mul(aheadLookaheads))); limit > max(a.quiet, now) {
+	if limit := min(a.limit, now.Add(a.span)); limit > max(a.quiet, now) {
 		r.pass(limit)
+		if a.quiet < a.limit {
+			a.span = min(max(a.quiet.Sub(now).Mul(2), lookahead.Mul(shortestPass)), lookahead.Mul(longestPass))
+		}
 		if a.quiet < min(limit, now.Add(lookahead.Mul(worthwhileLead))) {
 			a.rest = min(2*a.rest, mostRest)
 		} else {
@@ -117,20 +124,14 @@ func (r *region) pass(limit sim.Time) {
 	}
 }
 
-// extractBlind moves the blind events before limit to the queue of the pass. It sets watchesAt, and
-// sets quiet to the first blind event that stays.
+// extractBlind moves the blind events before limit to the queue of the pass, and sets watchesAt for
+// the times before limit.
 func (r *region) extractBlind(limit sim.Time) {
 	a := r.ahead
-	a.quiet, a.watchesAt = sim.Never, a.watchesAt[:0]
+	a.quiet, a.watchesAt = limit, a.watchesAt[:0]
 	a.queue.Era = r.queue.Era
-	isWanted := func(m *sim.Message) bool {
-		isBlind := r.isAlive(m) && r.noteRole(m)
-		if isBlind && m.Time >= limit {
-			a.quiet = min(a.quiet, m.Time)
-		}
-		return isBlind && m.Time < limit
-	}
-	r.queue.Extract(isWanted, func(m *sim.Message, cancelled bool) bool {
+	isWanted := func(m *sim.Message) bool { return m.Time < limit && r.isAlive(m) && r.noteRole(m) }
+	r.queue.ExtractUntil(limit-1, isWanted, func(m *sim.Message, cancelled bool) bool {
 		isTaken := !cancelled && isWanted(m)
 		if isTaken {
 			a.queue.PutBack(m)
@@ -168,7 +169,7 @@ func (r *region) noteRole(m *sim.Message) (isBlind bool) {
 	for len(a.watchesAt) <= int(slot) {
 		a.watchesAt = append(a.watchesAt, sim.Never)
 	}
-	if !r.world.watches(r.ents.at(slot).kind, m.Event()) {
+	if !r.kinds[r.ents.at(slot).kind].watches(m.Event()) {
 		return true
 	}
 	a.watchesAt[slot] = min(a.watchesAt[slot], m.Time)

@@ -40,6 +40,8 @@ type chooser struct {
 	choice.Chooser
 	// speculative is the chosen synchronization, which the next localRun takes over.
 	speculative bool
+	// plain is set if conservative regions should advance in plain rounds.
+	plain bool
 	// fixedRegions is set if only the synchronization is chosen.
 	fixedRegions bool
 	// prog is the program without its initial states and events. It can still be partitioned.
@@ -135,6 +137,7 @@ func (c *localRun) chooseWith(ch *chooser, t sim.Time) {
 	// The first review only starts a period, since the start events say nothing about the rest.
 	ch.before, ch.wanted = nil, 0
 	c.setSpeculative(ch.speculative && c.w.regions > 1)
+	c.setPlainRounds(ch.plain)
 	ch.due, ch.interval = t.Add(1), max(ch.interval, c.w.lookahead)
 	c.setCut(t)
 }
@@ -154,10 +157,12 @@ func (c *localRun) review(t sim.Time) {
 	}
 	if ch.pick != nil {
 		ch.wanted = ch.pick()
+		c.setPlainRounds(ch.wanted%2 == 0)
 		c.setSpeculative(ch.MaySpeculate && !c.speculative && w.regions > 1)
 		return
 	}
 	if p := c.period(t); ch.HasEvidence(p) && !c.followSupply(p) {
+		c.setPlainRounds(ch.SuitsPlainRounds(p))
 		c.follow(ch.Review(p), p, t)
 	}
 }
@@ -241,6 +246,7 @@ func (c *localRun) period(t sim.Time) choice.Period {
 		p.Windows = min(p.Windows, uint64((c.slices.begun-ch.slices)/w.regions)+1)
 	}
 	p.Layout = choice.Layout{Regions: w.regions, Speculative: c.speculative}
+	p.AllowsPlainRounds = c.allowsPlainRounds()
 	p.Searches = choice.Searches(w.prog)
 	p.Size = w.changeCost()
 	p.Movable = !ch.fixedRegions && !ch.stuck

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/simnode/simnode/internal/sizing/choice"
@@ -14,7 +15,7 @@ import (
 
 // newDealer returns the dealer of a run, or nil if its entities keep their places.
 func (w *world) newDealer(o Options) *choice.Dealer {
-	d := &choice.Dealer{Dealing: w.freedom.Dealing, Nodes: 1, Workers: o.Workers}
+	d := &choice.Dealer{Dealing: w.freedom.Dealing, Nodes: 1, Workers: w.team.Size()}
 	if w.members != nil {
 		d.Nodes = w.members.n
 	} else if d.Dealing == choice.NeverDeal && o.Balance.Mode == loadbalance.Auto {
@@ -67,12 +68,10 @@ func (c *localRun) reviewDealing(t sim.Time) {
 	}
 	w.dealer.Movable = ch != nil && !ch.fixedRegions && !ch.stuck
 	w.deal = w.dealer.Review(t, regions)
-	if !w.dealer.Movable || !w.dealer.IsDealt || max(ch.wanted, w.regions) <= ch.supply.Allowed {
+	if !w.dealer.Movable || !w.dealer.IsDealt {
 		return
 	}
-	if ch.wanted == 0 || ch.wanted > ch.supply.Allowed {
-		ch.wanted = ch.supply.Allowed
-	}
+	ch.wanted = min(cmp.Or(ch.wanted, w.regions), ch.Workers)
 	if ch.wanted == w.regions {
 		ch.wanted = 0
 	}

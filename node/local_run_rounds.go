@@ -11,6 +11,30 @@ import (
 // ordinary time slices.
 func (c *localRun) inRounds() bool { return (c.speculative || c.inPlainRounds) && c.failure == nil }
 
+// setPlainRounds starts or ends plain rounds, at a cut. In them, a region stops only once in a lookahead.
+func (c *localRun) setPlainRounds(on bool) {
+	c.chooser.plain = on
+	if on = on && c.w.regions > 1; on == c.inPlainRounds {
+		return
+	}
+	c.inPlainRounds = on
+	widest := c.w.maxDayWidth()
+	if on {
+		widest = c.w.lookahead
+	}
+	for _, r := range c.own {
+		r.queue.SetWidest(widest)
+	}
+}
+
+// allowsPlainRounds reports whether regions would lose nothing by waiting for each other in each
+// lookahead, and whether all workers have a processor to spin on.
+func (c *localRun) allowsPlainRounds() bool {
+	w := c.w
+	isFree := !c.pacing.starved && !c.isPaced() && w.team.Ledger == nil
+	return isFree && !w.hasLocalLookahead() && !w.runsAhead && w.prog.Steps.Every == 0
+}
+
 // runRounds implements grantSource. It runs rounds until the cap is reached or it is preempted.
 func (c *localRun) runRounds(worker int) bool {
 	if !c.inRounds() || !c.isQuiet() || c.solver.Floor() >= c.pacing.cap {

@@ -198,9 +198,34 @@ func regionsByID(probes []probe, owner []uint16, regions int) (list []uint16) {
 	return list
 }
 
+// adjoiningNodes returns Division.Adjoining and Division.IsLocal, as they would be on a regular grid.
+func (w *world) adjoiningNodes() (adjoining int, isLocal bool) {
+	const inPlane, inSpace, onNetwork = 8, 26, 6
+	switch {
+	case w.space != nil && w.prog.Space.Dims == 3 && w.prog.Space.Kind != sim.Earth:
+		adjoining = inSpace
+	case w.space != nil:
+		adjoining = inPlane
+	case w.placement.HasLine():
+		adjoining = onNetwork
+	}
+	isGuessed := w.space != nil && w.declared.NearbySends != nil
+	return adjoining, w.hasLocalLookahead() || isGuessed
+}
+
+// polledPhases returns Division.PolledPhases. See actingPhase.
+func (w *world) polledPhases() float64 {
+	phases := float64(len(w.prog.Steps.Phases))
+	if phases > 1 && w.declared.AddSums != nil {
+		return (phases - 1) / phases
+	}
+	return min(phases, 1)
+}
+
 // division counts probes by their regions. Each node has a range of regions, as in a cluster.
 func (w *world) division(probes []probe, regions []uint16, l forecast.Layout) forecast.Division {
-	d := forecast.Division{Lookahead: w.apart, CutEvery: w.margins.CutEvery}
+	d := forecast.Division{Lookahead: w.apart, CutEvery: w.margins.CutEvery, PolledPhases: w.polledPhases()}
+	d.Adjoining, d.IsLocal = w.adjoiningNodes()
 	nodeOf := func(region int) int { return region * l.Nodes / l.Regions }
 	inRegion, onNode := make([]float64, l.Regions), make([]float64, l.Nodes)
 	list, published := make(regionSet, (l.Regions+63)/64), 0.0
@@ -210,6 +235,9 @@ func (w *world) division(probes []probe, regions []uint16, l forecast.Layout) fo
 		onNode[nodeOf(to)] += share
 		if nodeOf(int(regions[2*i+1])) != nodeOf(to) {
 			d.RemoteEvents += share
+		}
+		if p.spawns && !d.IsLocal {
+			d.Announced += share
 		}
 		if !p.published {
 			continue

@@ -14,8 +14,8 @@ const probedSends = 16
 
 // probedEffects is what an event has done that could end a round.
 type probedEffects struct {
-	sends     []probedSend
-	publishes bool
+	sends             []probedSend
+	publishes, spawns bool
 	// final is set if the event cannot be undone.
 	final bool
 }
@@ -68,7 +68,7 @@ func (p *probingEngine) Post(to sim.EntityID, d sim.Duration, key uint64, event 
 }
 
 func (p *probingEngine) Spawn(kind uint16, at sim.Vec) (sim.EntityID, unsafe.Pointer) {
-	p.effects.final = true
+	p.effects.final, p.effects.spawns = true, true
 	return p.region.Spawn(kind, at)
 }
 

@@ -31,8 +31,8 @@ func (r *region) CountNear(radius float64, kinds sim.KindSet, where []sim.Condit
 // its arguments, and nobody can be within the radius yet.
 func (r *region) findsNothing(radius float64, kinds sim.KindSet, where []sim.Condition) bool {
 	v, now := r.view, r.msg.Time
-	r.checkQuery()
-	return v != nil && now < v.due && r.isUsualQuery(radius) && kinds != 0 &&
+	mayLook := !r.hasWatching || r.isWatching()
+	return v != nil && mayLook && now < v.due && r.isUsualQuery(radius) && kinds != 0 &&
 		v.published(r.slot) && v.inScene(r.slot) &&
 		v.scene.FindsNothing(v.own(r.slot).handle, now, radius, kinds, where)
 }

@@ -23,16 +23,14 @@ func (r *region) breachWatching(format string, args ...any) {
 	r.breach(format, args...)
 }
 
-// watches reports whether a kind's handler of an event only watches. The model must have such
-// handlers.
-func (w *world) watches(kind, event uint16) bool {
-	events := w.declared.Watching[kind]
-	return int(event) < len(events) && events[event]
+// watches reports whether the kind's handler of an event only watches.
+func (k *regionKind) watches(event uint16) bool {
+	return int(event) < len(k.watching) && k.watching[event]
 }
 
 // isWatching reports whether the current handler only watches.
 func (r *region) isWatching() bool {
-	return r.hasWatching && r.world.watches(r.self.kind, r.msg.Event())
+	return r.kinds[r.self.kind].watches(r.msg.Event())
 }
 
 // refuseWatching fails the run if the current handler only watches.
@@ -49,7 +47,7 @@ func (r *region) refuseAction(action string) {
 
 // checkScheduled fails the run if a handler that watches schedules one that does not.
 func (r *region) checkScheduled(event uint16) {
-	if r.isWatching() && !r.world.watches(r.self.kind, event) {
+	if r.isWatching() && !r.kinds[r.self.kind].watches(event) {
 		r.refuseAction("schedule event " + r.world.prog.EventName(event) + ", which does more")
 	}
 }

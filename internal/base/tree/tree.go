@@ -46,6 +46,14 @@ func (t Tree) Children(member int) (list []int) {
 	return list
 }
 
+// Path returns the most links between a member and the root, and the most children of a member.
+func (t Tree) Path() (links, children int) {
+	for member := 0; t.Parent(member) >= 0; member = t.Parent(member) {
+		links++
+	}
+	return links, min(t.children, t.members-1)
+}
+
 // Count is a number of messages for one member.
 type Count struct {
 	Member   int

@@ -36,6 +36,8 @@ const (
 	contention = 2
 	// leastSliceEvents is the least number of events in a window for a region without a share.
 	leastSliceEvents = 8
+	// shortWindow is the work for each worker in a window below which plain rounds pay.
+	shortWindow = time.Millisecond
 )
 
 // Rough times from which a review estimates what another layout would have taken.
@@ -102,6 +104,8 @@ type Period struct {
 	// Ghosts is the number of ghosts, and GhostTime the part of Busy that went into them.
 	Ghosts    uint64
 	GhostTime time.Duration
+	// AllowsPlainRounds is set if all regions have the same lookahead, and nothing else forbids such rounds.
+	AllowsPlainRounds bool
 
 	// Movable is set if the number of regions can change. The fields below are needed only if
 	// Movable is set.
@@ -164,13 +168,16 @@ func (c *Chooser) Review(p Period) Verdict {
 // between their nodes.
 func (c *Chooser) isSparse(p Period) bool {
 	work := time.Duration(p.shares()) * ShareTime / time.Duration(p.Windows)
-	waiting := time.Duration(c.Nodes) * c.Costs.Exchange(c.Nodes, false)
+	waiting := time.Duration(c.Nodes) * c.Costs.Promises(c.Nodes-1)
 	return c.BestRegions(p.Work, p.Regions) == 1 || waitsPerWork*work < waiting
 }
 
 // reviewRegions judges the number of conservative regions.
 func (c *Chooser) reviewRegions(p Period) Verdict {
 	best := min(c.BestRegions(p.Work, p.Regions), c.mostWithCopies(p))
+	if c.hasShortWindows(p, best > p.Regions) { // in a round, a second region cannot fill a wait
+		best = min(best, c.SpeculativeRegions)
+	}
 	if best == p.Regions || !p.Movable {
 		return Verdict{Layout: p.Layout, Settled: true}
 	}
@@ -187,6 +194,23 @@ func (c *Chooser) reviewRegions(p Period) Verdict {
 		return Verdict{Layout: p.Layout}
 	}
 	return Verdict{Layout: Layout{Regions: best}}
+}
+
+// SuitsPlainRounds reports whether conservative regions should advance in rounds of one lookahead.
+// That spares them the scheduler's lock and the solver, but they cannot even out their load.
+func (c *Chooser) SuitsPlainRounds(p Period) bool {
+	return p.Regions > 1 && c.hasShortWindows(p, false)
+}
+
+// hasShortWindows reports whether a period suits plain rounds. If isLenient is set, it allows twice
+// the work, so that a load near the threshold does not change the regions back and forth.
+func (c *Chooser) hasShortWindows(p Period, isLenient bool) bool {
+	most := shortWindow * time.Duration(c.Workers)
+	if isLenient {
+		most *= 2
+	}
+	hasFewWorkers := c.Nodes == 0 && c.Workers > 1 && c.Workers < manyWorkers
+	return p.AllowsPlainRounds && hasFewWorkers && p.Busy/time.Duration(max(p.Windows, 1)) < most
 }
 
 // BestRegions returns the best number of conservative regions for w; now is the current number.

@@ -3,7 +3,11 @@
 // computes: its callers measure the run.
 package choice
 
-import "time"
+import (
+	"time"
+
+	"github.com/simnode/simnode/internal/base/tree"
+)
 
 // Costs holds the time costs of the engine's own operations.
 type Costs struct {
@@ -12,7 +16,7 @@ type Costs struct {
 	// Message is the time from sending a small message until a worker can act on it, besides the
 	// latency.
 	Message time.Duration
-	// Report is the time to take in one node's report or promise, in each window.
+	// Report is the processor time for sending or receiving one report or frame.
 	Report time.Duration
 	// Meeting is what the workers of one process lose by waiting for each other in a window.
 	Meeting time.Duration
@@ -75,19 +79,22 @@ func (c *Costs) SetRoundTrip(took time.Duration) { c.Latency = max(took-2*c.Mess
 // OneWay returns the time that a small message takes between two nodes.
 func (c Costs) OneWay() time.Duration { return c.Message + c.Latency/2 }
 
-// promisingNodes is the largest cluster size at which all nodes are neighbours and advance on each
-// other's promises.
-const promisingNodes = 7
+// Promises returns how long a node loses in each window by exchanging promises with its neighbours.
+func (c Costs) Promises(neighbours int) time.Duration {
+	return c.OneWay() + time.Duration(2*neighbours)*c.Report
+}
 
-// Exchange returns how long nodes wait in each window. They wait either for their neighbours'
-// promises, or for a report to reach the coordinator and a grant to come back. Speculative rounds
-// always wait for the coordinator.
-func (c Costs) Exchange(nodes int, speculative bool) time.Duration {
-	messages := time.Duration(2)
-	if nodes <= promisingNodes && !speculative {
-		messages = 1
-	}
-	return messages*c.OneWay() + time.Duration(nodes)*c.Report
+// Poll returns the same for a poll, which goes up a tree and down again. Meanwhile each node sends
+// frames to so many partners.
+func (c Costs) Poll(nodes, partners int) time.Duration {
+	links, children := tree.Of(nodes).Path()
+	return time.Duration(2*links)*c.OneWay() + time.Duration(2*(links*children+partners))*c.Report
+}
+
+// SpeculativeExchange returns how long nodes wait in each round, for a report to reach the coordinator
+// and a grant to come back.
+func (c Costs) SpeculativeExchange(nodes int) time.Duration {
+	return 2*c.OneWay() + time.Duration(nodes)*c.Report
 }
 
 // saving returns the time needed to save the given number of bytes of state.

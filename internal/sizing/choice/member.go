@@ -51,8 +51,8 @@ func FreedomOf(ctx context.Context) Freedom {
 
 const (
 	// mostEqualNeighbours is the most neighbours with which a member exchanges promises, if it has the
-	// same lookahead to all members. With more, a poll takes fewer messages.
-	mostEqualNeighbours = 6
+	// same lookahead to all members. With more, a poll takes far fewer messages.
+	mostEqualNeighbours = 11
 	// mostAdjoiningNeighbours replaces it if far members cannot affect it, so that promises let them
 	// run further apart. A cube adjoins so many others.
 	mostAdjoiningNeighbours = 26

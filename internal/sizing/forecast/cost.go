@@ -118,15 +118,39 @@ func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
 	}
 	recording += each(float64(p.Observations), c.Merge)
 	if l.Nodes > 1 {
-		t.Waiting = each(windows, c.Exchange(l.Nodes, speculative))
+		t.Waiting = each(windows, d.exchange(l.Nodes, events/windows, c))
+		if speculative {
+			t.Waiting = each(windows, c.SpeculativeExchange(l.Nodes))
+		}
 		t.Messages = each(fp.Unfused(events*d.RemoteEvents)+fp.Unfused(publications*d.RemoteGhosts), c.Item) / workers
-		t.Cuts += each(cuts, cutMessages*c.OneWay())
+		t.Cuts += each(cuts, cutMessages*c.OneWay()+time.Duration(cutMessages*l.Nodes)*c.Report)
 		recording += each(float64(p.Observations), c.Item)
 	}
 	// The recorder shares the processors of one node, and no worker can outrun it.
 	recorder := onWorkers(recording, c.ParallelRecording, l.Workers)
 	t.Recording = max(recording/float64(l.Workers), recorder-t.Total())
 	return t
+}
+
+// exchange returns how long conservative nodes lose in a window with so many events.
+func (d Division) exchange(nodes int, events float64, c choice.Costs) time.Duration {
+	partners := min(d.Adjoining, (5*nodes+7)/8) // in a small grid, no node is an inner one
+	if partners == 0 {
+		partners = int(math.Ceil(min(events*d.RemoteEvents/float64(nodes), float64(nodes))))
+	}
+	births := min(events*d.Announced/float64(nodes), 1)
+	partners = min(max(partners, int(births*float64(nodes))), nodes-1)
+	neighbours := nodes - 1
+	if d.IsLocal {
+		neighbours = partners
+	}
+	switch {
+	case d.PolledPhases > 0:
+		return time.Duration(d.PolledPhases * float64(c.Poll(nodes, partners)))
+	case choice.SuitsPromises(neighbours, nodes):
+		return c.Promises(neighbours)
+	}
+	return c.Poll(nodes, partners)
 }
 
 // each returns the seconds for n things of the given cost.

@@ -67,6 +67,14 @@ type Division struct {
 	Ghosts, RemoteGhosts float64
 	// RemoteEvents is the share of the events that come from another node.
 	RemoteEvents float64
+	// Adjoining is the number of nodes that border on an inner one, or 0 if there are no borders.
+	Adjoining int
+	// IsLocal is set if a node need not wait for any others.
+	IsLocal bool
+	// Announced is the share of the events that spawn an entity of which all nodes must hear.
+	Announced float64
+	// PolledPhases is the share of the phases after which nodes poll. It is 0 for a model without steps.
+	PolledPhases float64
 	// Lookahead is the shortest between two regions.
 	Lookahead sim.Duration
 	// CutEvery is the time between cuts, or sim.Forever.

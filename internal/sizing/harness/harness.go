@@ -60,6 +60,8 @@ type Result struct {
 	Coordinator Counts
 	// Frames counts the event frames of the whole run, by sender and receiver.
 	Frames [][]int
+	// Sent counts the messages that each member has sent in the whole run.
+	Sent []int
 	// Cuts counts those of the whole run, and Checkpoints those that were committed.
 	Cuts, Checkpoints int
 }
@@ -178,7 +180,7 @@ func (c *cluster) result(prog *sim.Program) (r Result) {
 		}
 		took += h.passedAt[1] - h.passedAt[0]
 		r.Members = append(r.Members, h.countsAt[1].since(h.countsAt[0]))
-		r.Frames = append(r.Frames, h.framesTo)
+		r.Frames, r.Sent = append(r.Frames, h.framesTo), append(r.Sent, h.sent)
 	}
 	out, err := assembly.Outcome(c.endedAt, control.EndReached)
 	if err != nil {

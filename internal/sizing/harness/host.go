@@ -39,6 +39,7 @@ type host struct {
 
 	counts   Counts
 	framesTo []int
+	sent     int
 	// passed is how many of Job.From and Job.To the member has passed. passedAt and countsAt hold
 	// the wall time and its counts when it did.
 	passed   int
@@ -178,6 +179,7 @@ func (h *host) Send(name string, payload []byte) error {
 	}
 	eachEnd := c.Costs.Message + forBytes(len(payload), c.Costs.Byte)
 	c.mu.Lock()
+	h.sent++
 	h.counts.Messages++
 	to.counts.Messages++
 	switch decoded.Input.(control.Heard).Message.(type) {

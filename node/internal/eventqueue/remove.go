@@ -87,7 +87,12 @@ func (q *Queue) pendingNow(id eventID, at sim.Time) bool {
 // the event was cancelled, and must copy any event that it keeps. wanted is an optional filter:
 // Extract may skip a bucket in which wanted accepts no event.
 func (q *Queue) Extract(wanted func(m *sim.Message) bool, take func(m *sim.Message, cancelled bool) bool) {
-	all := q.takeBuckets(wanted)
+	q.ExtractUntil(sim.Never, wanted, take)
+}
+
+// ExtractUntil is Extract, but may also skip the events after time last without showing them to wanted.
+func (q *Queue) ExtractUntil(last sim.Time, wanted func(m *sim.Message) bool, take func(m *sim.Message, cancelled bool) bool) {
+	all := q.takeBuckets(last, wanted)
 	rest := make([]sim.Message, 0, len(q.refs)-q.next+len(q.late))
 	for _, r := range q.refs[q.next:] {
 		rest = append(rest, *r.m)

@@ -24,7 +24,7 @@ func (q *Queue) IsShort() bool { return q.isShort }
 
 // becomeShort moves all events to the list. None may be open or late.
 func (q *Queue) becomeShort() {
-	all := q.takeBuckets(nil)
+	all := q.takeBuckets(sim.Never, nil)
 	q.isShort = true
 	q.day = math.MaxInt64
 	for i := range all {

@@ -105,6 +105,11 @@ func (q *Queue) FollowEvents(on bool) {
 	}
 }
 
+// SetWidest replaces the argument of New. Days adapt to it in time.
+func (q *Queue) SetWidest(widest sim.Duration) {
+	q.widest, q.followed = min(max(widest, 1), widestDay), true
+}
+
 // fittingDay returns the number of events for a day that follows them. The larger its share of the
 // queued events, the more new events are late.
 func (q *Queue) fittingDay() int {
@@ -148,7 +153,7 @@ func (q *Queue) widen() bool {
 // first, so the new ring starts with the day that contains the first time after the open day.
 func (q *Queue) setWidth(width sim.Duration) {
 	end := q.openEnd()
-	all := q.takeBuckets(nil)
+	all := q.takeBuckets(sim.Never, nil)
 	q.days = daysOf(width)
 	q.day = q.days.of(end) - 1
 	q.limit = windowEnd(q.day)

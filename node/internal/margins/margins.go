@@ -53,7 +53,7 @@ type bordered struct {
 }
 
 // dealtCuts is the number of cuts in a run whose entities are dealt out, at which it may undo that.
-const dealtCuts = 32
+const dealtCuts = 16
 
 // WithoutSpace returns the margins of a run that has no ghosts.
 func WithoutSpace() Margins { return Margins{CutEvery: sim.Forever} }
