@@ -855,6 +855,14 @@ func TestMutantsAreFound(t *testing.T) {
 				x.Last = 0
 			case *Parcel:
 				x.Last = 0
+			case *rollCall:
+				x.agenda.Last = 0
+			}
+			return m
+		}},
+		{"does not wait for parcels", func(m Message) Message {
+			if x, ok := m.(*rollCall); ok {
+				x.parcels = nil
 			}
 			return m
 		}},
@@ -883,11 +891,11 @@ func TestMutantsAreFound(t *testing.T) {
 	// Few schedules catch these mutants, so the search starts at a seed that does. If the protocol
 	// changes, the search continues from there and logs the seed to put here.
 	first := map[string]uint64{
-		"does not wait for frames on the way at a takeover": 279,
-		"grants without what they need":                     459,
-		"takes a cut for complete at a takeover":            886,
+		"does not wait for frames on the way at a takeover": 292,
+		"grants without what they need":                     461,
+		"takes a cut for complete at a takeover":            903,
 		"forgets bounds that were given at a takeover":      367,
-		"forgets at a cut that a checkpoint was committed":  1251,
+		"forgets at a cut that a checkpoint was committed":  1466,
 	}
 	for _, x := range cases {
 		t.Run(x.name, func(t *testing.T) {
@@ -987,7 +995,7 @@ func TestSchedules(t *testing.T) {
 			tally[k] += n
 		}
 	}
-	for _, k := range []string{"lead", "pause", "stop", "backlog", "Cut", "Parcel", "Batch", "Frozen", "Full", "Grants", "Report", "Floor", "Finish", "Final", "Observed", "depose", "gathered", "save", "crash", "Commit", "Recover", "Retrieve", "Restored", "Abandon", "Stored", "wipe", "suspend", "revive", "recovered from a checkpoint", "archive", "rot"} {
+	for _, k := range []string{"lead", "pause", "stop", "backlog", "Cut", "Parcel", "rollCall", "Batch", "Frozen", "Full", "Grants", "Report", "Floor", "Finish", "Final", "Observed", "depose", "gathered", "save", "crash", "Commit", "Recover", "Retrieve", "Restored", "Abandon", "Stored", "wipe", "suspend", "revive", "recovered from a checkpoint", "archive", "rot"} {
 		if tally[k] < int(count)/100 {
 			t.Errorf("%s came %d times only in all schedules", k, tally[k])
 		}

@@ -99,6 +99,12 @@ func showMessage(m Message) string {
 		return fmt.Sprintf("%s #%d", head, m.Number)
 	case *Parcel:
 		return fmt.Sprintf("%s #%d at %s%s", head, m.Number, showTime(m.At), showSaving(m.Agenda))
+	case *rollCall:
+		var list []string
+		for _, c := range m.parcels {
+			list = append(list, fmt.Sprintf("%d for %d", c.Messages, c.Member))
+		}
+		return fmt.Sprintf("%s #%d at %s%s parcels [%s]", head, m.number, showTime(m.at), showSaving(m.agenda), strings.Join(list, ", "))
 	case *Observed:
 		return fmt.Sprintf("%s #%d", head, m.Number)
 	case *Final:

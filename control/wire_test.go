@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tree"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
@@ -60,7 +61,14 @@ func drawMessage(t *rapid.T) Message {
 		timing := lbts.Timing{Pace: 0.5, Covered: sim.Duration(moment()), Busy: 1, ForPace: 2, ForParticipants: 3, Median: 4, P99: 5, Worst: 6}
 		return &Finish{h, moment(), Ending(rapid.IntRange(1, 4).Draw(t, "how")), text(), timing}
 	}
-	switch rapid.ByteRange(kindAssume, kindRelease).Draw(t, "kind") {
+	switch rapid.ByteRange(kindAssume, kindRollCall).Draw(t, "kind") {
+	case kindRollCall:
+		m := &rollCall{Header: h, number: number(), at: moment(), agenda: Agenda{number(), number(), string(data())}}
+		members := rapid.IntRange(0, MaxMembers-1)
+		for range count() {
+			m.parcels = append(m.parcels, tree.Count{Member: members.Draw(t, "member"), Messages: uint32(members.Draw(t, "parcels"))})
+		}
+		return m
 	case kindRelease:
 		return &Release{h, moment(), flag()}
 	case kindEnvelope:
@@ -158,6 +166,9 @@ func drawMessage(t *rapid.T) Message {
 		for range count() {
 			m.Next = append(m.Next, moment())
 		}
+		if flag() {
+			m.shape = &Shape{moment(), span(), span(), []sim.Duration{span()}, number(), data(), float64(number()), region(), 0.5}
+		}
 		return m
 	case kindRecorded:
 		return &Recorded{h, data()}
@@ -195,6 +206,28 @@ func TestMessageRoundTrip(t *testing.T) {
 			}
 		}
 	})
+}
+
+// drawMessage draws each kind too seldom to be sure of the limits of a roll call.
+func TestRollCallsOfTheLargestJobAreReadAndNoLarger(t *testing.T) {
+	all := &rollCall{Header: Header{Epoch: 1}, number: 2, at: 3}
+	for member := range MaxMembers {
+		all.parcels = append(all.parcels, tree.Count{Member: member, Messages: MaxMembers - 1})
+	}
+	if !reflect.DeepEqual(reparse(t, all), all) {
+		t.Error("the roll call of the largest job was read as another")
+	}
+	for name, parcels := range map[string][]tree.Count{
+		"too many counts":  make([]tree.Count, MaxMembers+1),
+		"no such member":   {{Member: MaxMembers, Messages: 1}},
+		"negative member":  {{Member: -1, Messages: 1}},
+		"too many parcels": {{Messages: MaxMembers}},
+	} {
+		_, err := Parse(Append(nil, &rollCall{parcels: parcels}))
+		if _, ok := errors.AsType[*Malformed](err); !ok {
+			t.Errorf("%s: got %v, want a malformed message", name, err)
+		}
+	}
 }
 
 // Payload gives the same bytes as Append, even when it encodes a Batch in place.
@@ -244,6 +277,8 @@ func FuzzParse(f *testing.F) {
 		&Finish{Header{1, 2}, 7, EndStopped, "", lbts.Timing{}}, newParcel(Header{1, 0}, 1, 5, Agenda{4, 3, "map"}, []byte("p")),
 		newCut(Header{1, 2}, 3, 50, Agenda{4, 3, "map"}), &Retrieve{Header{1, 2}}, &Retrieved{Header{1, 2}}, &Abandon{Header{1, 2}, 4}, &Unfit{Header{1, 2}, 4, 1, "why"},
 		&Stored{Header{1, 2}, 4, CheckpointPart{Member: "a", Regions: []int{0, 1}, Root: "ab", Base: 3, Digest: 7}, ""}, &Restored{Header{1, 0}, []byte("x"), true},
+		&rollCall{Header{1, 0}, 3, 50, Agenda{4, 3, "map"}, []tree.Count{{Member: 1, Messages: 2}}},
+		&CutDone{Header: Header{1, 2}, Number: 2, shape: &Shape{End: 9, Lookahead: []sim.Duration{4}, Map: []byte("map"), Margin: 5}},
 	} {
 		f.Add(Append(nil, m))
 	}
@@ -287,7 +322,7 @@ func TestMessagesOfAnyKindNeverPanic(t *testing.T) {
 // safeForToy reports whether the toy executor can take m. It does not validate payloads.
 func safeForToy(m Message) bool {
 	switch m := m.(type) {
-	case *Batch, *Parcel, *Observed, *Final, *Restored, *Retrieve, *Abandon:
+	case *Batch, *Parcel, *rollCall, *Observed, *Final, *Restored, *Retrieve, *Abandon:
 		return false
 	case *Cut:
 		return m.Save == 0
