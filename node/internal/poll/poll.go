@@ -46,9 +46,10 @@ type Voter struct {
 	// votes counts the member's votes, and hasVoted is set until the last one's poll is complete.
 	votes    uint64
 	hasVoted bool
-	// gathered combines the votes of the member and its children, and heard counts those.
+	// gathered combines the votes of the member and its children.
 	gathered Ballot
-	heard    int
+	// heard lists those of them that have voted, until the result is known.
+	heard []int
 	// result is nil until the result has arrived.
 	result *Ballot
 
@@ -91,16 +92,24 @@ func (v *Voter) Vote(b Ballot) {
 	clear(v.sent)
 	v.votes++
 	v.hasVoted = true
-	v.gather(b)
+	v.gather(v.me, b)
 }
 
-// Take takes the letter of another member.
+// Take takes the letter of another member. After an error, the Voter is as it was.
 func (v *Voter) Take(from int, b Ballot) error {
+	least := 0
+	for _, c := range b.Frames {
+		if c.Member < least || c.Member >= len(v.sent) {
+			return fmt.Errorf("a ballot of member %d counts frames for member %d of %d, which is out of range or order",
+				from, c.Member, len(v.sent))
+		}
+		least = c.Member + 1
+	}
 	switch {
-	case from == v.parent && v.hasVoted && v.result == nil:
+	case from == v.parent && len(v.heard) > len(v.children):
 		v.announce(b)
-	case slices.Contains(v.children, from):
-		v.gather(b)
+	case slices.Contains(v.children, from) && !slices.Contains(v.heard, from):
+		v.gather(from, b)
 	default:
 		return fmt.Errorf("member %d expects no ballot of member %d", v.me, from)
 	}
@@ -108,7 +117,7 @@ func (v *Voter) Take(from int, b Ballot) error {
 }
 
 // gather adds a vote, and passes the sum on once it is the last.
-func (v *Voter) gather(b Ballot) {
+func (v *Voter) gather(from int, b Ballot) {
 	all := &v.gathered
 	all.Floor = min(all.Floor, b.Floor)
 	all.Phase = min(all.Phase, b.Phase)
@@ -122,8 +131,8 @@ func (v *Voter) gather(b Ballot) {
 			all.Sums = append(all.Sums, p)
 		}
 	}
-	v.heard++
-	if v.heard <= len(v.children) {
+	v.heard = append(v.heard, from)
+	if len(v.heard) <= len(v.children) {
 		return
 	}
 	if v.parent >= 0 {
@@ -132,11 +141,11 @@ func (v *Voter) gather(b Ballot) {
 		v.announce(*all)
 	}
 	v.gathered = blank()
-	v.heard = 0
 }
 
 func (v *Voter) announce(result Ballot) {
 	v.result = &result
+	v.heard = v.heard[:0]
 	for _, child := range v.children {
 		letter := Letter{child, result}
 		letter.Frames = v.tree.Below(child, result.Frames)
