@@ -514,6 +514,7 @@ func (b *Builder) check() {
 	b.checkWatching()
 	b.checkReserved()
 	b.checkEntities()
+	b.checkSeats()
 	b.checkDrawing()
 }
 

@@ -82,10 +82,10 @@ func (p *Program) watching() (byKind [][]bool, isHint bool) {
 	return byKind, isHint
 }
 
-// ExpectNearbySends tells the engine that entities send only to those that they can see or that are
-// within a distance, in metres. The nodes of a cluster then wait only for their neighbours. Unlike
-// Limits.LocalSends, it is a hint. If it is wrong, the results are the same, but a job has to roll
-// back once.
+// ExpectNearbySends tells the engine that entities send only to those that they can see, or to
+// entities of the scenario within a distance, in metres. The nodes of a cluster then wait only for
+// their neighbours. Unlike Limits.LocalSends, it is a hint. If it is wrong, the results are the same,
+// but a job has to roll back once.
 func (b *Builder) ExpectNearbySends(metres float64) {
 	b.mustBeInSetup("ExpectNearbySends")
 	if !(metres >= 0 && metres <= math.MaxFloat64) {
@@ -101,7 +101,8 @@ func (b *Builder) ExpectNearbySends(metres float64) {
 // a handler sees, and has no effect in a model with a Limits.Speed.
 func (b *Builder) SetSeats(first EntityID, count int, seat func(index int) Vec) {
 	b.mustBeInSetup("SetSeats")
-	if first == 0 || count < 0 || uint64(first)+uint64(count) > uint64(len(b.prog.EntityKind))+1 || seat == nil {
+	end := uint64(len(b.prog.EntityKind)) + 1
+	if first == 0 || uint64(first) > end || count < 0 || uint64(count) > end-uint64(first) || seat == nil {
 		b.errorf("SetSeats needs a function, and entities that have been added: it got %d from entity %d on, of %d",
 			count, first, len(b.prog.EntityKind))
 		return
@@ -111,4 +112,16 @@ func (b *Builder) SetSeats(first EntityID, count int, seat func(index int) Vec) 
 		return [3]float64{v.X, v.Y, v.Z}
 	}
 	b.prog.seats = append(b.prog.seats, declared.Seats{First: uint64(first), Count: uint64(count), At: at})
+}
+
+// checkSeats reports the first seat that is not finite, which would fail only a job on many nodes.
+func (b *Builder) checkSeats() {
+	for _, s := range b.prog.seats {
+		for i := range s.Count {
+			if at := s.At(int(i)); !finite(at[0]) || !finite(at[1]) || !finite(at[2]) {
+				b.errorf("entity %d: seat %v is not finite", s.First+i, Vec{X: at[0], Y: at[1], Z: at[2]})
+				return
+			}
+		}
+	}
 }
