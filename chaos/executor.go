@@ -300,6 +300,9 @@ func (e *executor) Collect() control.Collected {
 	s := e.current("collect")
 	s.woken = false
 	c := s.part.Collect()
+	if len(c.Batches) > 0 {
+		s.startSlices() // the member's vote may have completed a poll
+	}
 	c.Busy = c.Busy || (s.activeSlices > 0 && !e.w.mutant.ignoresHold())
 	if c.Backlog = e.backlogged(); c.Backlog != e.backlog {
 		e.backlog, c.Changed = c.Backlog, true

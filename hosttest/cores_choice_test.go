@@ -6,6 +6,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/models"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/scenario"
 )
 
 // timedPair makes the same run in two layouts.
@@ -35,7 +39,8 @@ func BenchmarkManyCoresOnNodes(b *testing.B) {
 	})
 }
 
-// BenchmarkManyCoresWithoutFlags compares the layout that a run chooses with one region.
+// BenchmarkManyCoresWithoutFlags compares the layout that a run chooses with one region and, if
+// that takes over a second, with the best fixed number of regions.
 func BenchmarkManyCoresWithoutFlags(b *testing.B) {
 	b.Run("phold-1us", func(b *testing.B) {
 		const flags = "--set params.lookahead=1us --set params.entities=16384 --end 400s"
@@ -52,8 +57,33 @@ func BenchmarkManyCoresWithoutFlags(b *testing.B) {
 			one, chosen := timedPair(b, name, "--pace none", "--regions 1", "")
 			b.ReportMetric(one.elapsed, "s-in-one-region")
 			b.ReportMetric(chosen.elapsed/one.elapsed, "times-as-long")
+			if one.elapsed > 1 {
+				two, four := timedPair(b, name, "--pace none", "--regions 2", "--regions 4")
+				b.ReportMetric(min(one.elapsed, two.elapsed, four.elapsed)/chosen.elapsed, "of-the-best")
+			}
 		})
 	}
+}
+
+// BenchmarkRoadGridEngine compares two workers with one on half an hour of the road grid, without its
+// setup and its statistics.
+func BenchmarkRoadGridEngine(b *testing.B) {
+	if testing.Short() {
+		b.Skip("takes ten seconds")
+	}
+	file := roadGrid(b, 100_000)
+	seconds := func(regions int) float64 {
+		s, err := scenario.Load(file, scenario.Options{Models: models.All(), End: "30 min"})
+		if err != nil {
+			b.Fatal(err)
+		}
+		out, err := node.Run(b.Context(), s.Program, node.Options{Regions: regions, ChooseRegions: true})
+		if err != nil {
+			b.Fatal(err)
+		}
+		return out.Elapsed.Seconds()
+	}
+	b.ReportMetric(seconds(1)/seconds(2), "speedup-on-2")
 }
 
 // BenchmarkManyCoresMemory prints the peak memory of 4 million entities in one region.

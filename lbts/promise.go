@@ -36,7 +36,7 @@ type Promises struct {
 }
 
 // NewPromises returns Promises without a window, in which all times are 0. near must list the
-// process's regions, and every region with a lookahead to one of them that is below the width of a
+// process's regions, and every region that can affect one of them directly within the width of a
 // window.
 func NewPromises(closed *Matrix, near []int) *Promises {
 	p := &Promises{near: near, index: make([]int, closed.n)}

@@ -63,7 +63,8 @@ func newAhead(r *region) *ahead {
 // runAhead makes a pass over the blind events, if one is due. It returns the time at which the time
 // slice should end for the next pass.
 func (r *region) runAhead() sim.Time {
-	a, now, lookahead := r.ahead, r.queue.Peek(), r.world.lookahead
+	a, lookahead := r.ahead, r.world.lookahead
+	now := r.queue.Peek()
 	if now < a.retry {
 		return a.retry
 	}

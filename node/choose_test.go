@@ -78,9 +78,9 @@ func TestRegionsFollowTheEventsPerLookahead(t *testing.T) {
 		per              uint64
 	}{
 		{"distinct times", tickers(2000, never, drawOne), 12, 1, 1, 1},
-		{"shared instants", tickers(2000, always, drawOne), 12, 4, 0, 2000},
+		{"shared instants", tickers(6000, always, drawOne), 12, 4, 0, 6000},
 		{"work for two", tickers(600, always, drawOne), 300, 2, 1, 600},
-		{"busy later", tickers(2000, func(s int64) bool { return s > 8 }, drawOne), 250, 4, 2, 2000},
+		{"busy later", tickers(2000, func(s int64) bool { return s > 8 }, drawOne), 250, 2, 2, 2000},
 		{"quiet later", tickers(2000, func(s int64) bool { return s < 8 }, drawOne), 20, 1, 1, 1},
 		{"too short", tickers(2000, never, drawOne), 2, 4, 0, 0},
 		{"few turns", turns(400), 100, 1, 1, 400},

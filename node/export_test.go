@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/simnode/simnode/node/internal/eventqueue"
@@ -227,3 +228,6 @@ func (p *Part) OverlookedRegions() int {
 	}
 	return p.ready.count - found
 }
+
+// LatestPromise returns the latest time that a region of the member has promised.
+func (p *Part) LatestPromise() sim.Time { return slices.Max(p.promises.made) }

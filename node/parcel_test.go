@@ -51,8 +51,8 @@ func TestMembersThatOnlyHearOfMovesShareAParcel(t *testing.T) {
 	}
 }
 
-// BenchmarkMove measures, for internal/sizing/scaling, what it costs to tell one member of a migration
-// elsewhere: the sender up to the link, and the receiver with a directory far beyond the caches.
+// BenchmarkMove measures what it costs to tell one member of a migration elsewhere:
+// the sender up to the link, and the receiver with a directory far beyond the caches.
 func BenchmarkMove(b *testing.B) {
 	entities, n, each := 1<<27, 256, 22_000
 	if testing.Short() {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/simnode/simnode/sim"
@@ -28,6 +29,9 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 		if p.next[r.id] < t {
 			return nil, fmt.Errorf("internal error: cut at %v while region %d is at %v", t, r.id, p.next[r.id])
 		}
+	}
+	if promised := slices.Max(p.promises.made); p.w.checksPromises && t < promised {
+		return nil, fmt.Errorf("internal error: cut at %v, which could break a promise of %v", t, promised)
 	}
 	p.takeInboxes()
 	// Migrating entities take their events to members that may have stated a floor already.

@@ -76,7 +76,7 @@ func (p *Part) Speculated() control.Speculated {
 	defer p.mu.Unlock()
 	reached := p.committed
 	if p.pacing.hold {
-		reached = max(reached, p.ranAheadTo, slices.Max(p.bounds))
+		reached = max(reached, p.ranAheadTo, slices.Max(p.bounds), slices.Max(p.promises.made))
 	}
 	return control.Speculated{Counts: p.speculation, Reached: reached, Promising: choice.MaySpeculate(p.w.prog)}
 }

@@ -53,6 +53,9 @@ func (m *randomModel) setUpWatching(b *sim.Builder) {
 	sim.OnStart(w.actor, w.startActor)
 	sim.OnStart(w.post, func(c *sim.Context, s *core) {
 		s.fold(uint64(len(c.Near(m.Limits.Range, sim.AnyKind)))) // nothing is visible yet
+		if m.Seed%4 == 0 {
+			c.Near(m.Limits.Range, 0) // this causes a warning
+		}
 		w.gaze.Schedule(c, w.delay(c, m.Watching.Gaze), sim.None{})
 	})
 	sim.Handle(w.actor, w.act, w.onAct)

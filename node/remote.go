@@ -158,7 +158,8 @@ func (w *world) readSynchronization(d *reader, kind byte, from int, to recipient
 			to.stated(kind, t)
 		}
 	case segmentMark:
-		if mark := d.Uint8(); d.Err() == nil {
+		mark := d.Uint8()
+		if d.Err() == nil {
 			to.marked(mark)
 		}
 	case segmentBallot:

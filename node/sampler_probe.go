@@ -200,7 +200,8 @@ func regionsByID(probes []probe, owner []uint16, regions int) (list []uint16) {
 
 // adjoiningNodes returns Division.Adjoining and Division.IsLocal, as they would be on a regular grid.
 func (w *world) adjoiningNodes() (adjoining int, isLocal bool) {
-	const inPlane, inSpace, onNetwork = 8, 26, 6
+	const inPlane, inSpace = 8, 26
+	const onNetwork = 6
 	switch {
 	case w.space != nil && w.prog.Space.Dims == 3 && w.prog.Space.Kind != sim.Earth:
 		adjoining = inSpace

@@ -105,3 +105,21 @@ func TestRunningAheadSavesFrames(t *testing.T) {
 		t.Errorf("%d frames in %d lookaheads", frames, lookaheads)
 	}
 }
+
+// After a takeover, no cut may fall before a promise, since it could bring the region earlier events.
+func TestHeldMemberHasReachedItsPromises(t *testing.T) {
+	program := func() *sim.Program { return sentryProgram(t, nil, nil) }
+	c := newTestClusterWith(t, 1, 2, 1, program, &tape{}, func(_ int, o *node.PartOptions) { o.Window = 256 })
+	checks := 0
+	c.also = append(c.also, func() bool {
+		checks++
+		p := c.parts[checks%2]
+		p.Hold(true)
+		if reached := p.Speculated().Reached; reached < p.LatestPromise() {
+			t.Fatalf("a member has reached %v, but promised %v", reached, p.LatestPromise())
+		}
+		p.Hold(false)
+		return checks < 2000
+	})
+	c.run()
+}

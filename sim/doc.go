@@ -13,6 +13,8 @@
 //     [Builder.SetEnd], [Builder.End], [Builder.PeekEnd],
 //     [Builder.SetReusable], [Builder.AllowSpeculation], [Builder.SetSequential],
 //     [Program.AllowsSpeculation], [Program.IsSequential].
+//   - Help a run on many cores and nodes: [Kind.SetWatching], [Kind.ExpectWatching], [EventType],
+//     [Builder.ExpectNearbySends], [Builder.SetSeats].
 //   - Read and refuse parameters: [File], [Rows], [RowsOf], [BadParam], [ParamError], [UnknownName],
 //     [NameError], [DuplicateError], [Warner], [Builder.Warnf], [Builder.UnaffectedBy].
 //   - Make entities: [DefineKind], [Kind], [EntityID], [Add], [Builder.SetWeight], [OnStart], [Spawn],

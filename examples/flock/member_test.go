@@ -137,9 +137,8 @@ func (m *member) cut(around *member, t sim.Time) time.Duration {
 	return check(m.b, time.Since(begun), err)
 }
 
-// BenchmarkMember measures the costs that internal/sizing/scaling simulates with: what the engine of one
-// member of many takes for a million birds, with its ghosts and all that grows with the regions.
-// It alternates with a flock of that size in one region.
+// BenchmarkMember measures what the engine of one member of many takes for a million birds, with its
+// ghosts and all that grows with the regions. It alternates with a flock of that size in one region.
 func BenchmarkMember(b *testing.B) {
 	birds, sizes := 1_000_000, []int{1, 2, 64, 1024, 4096}
 	if testing.Short() {

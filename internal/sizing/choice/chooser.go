@@ -36,8 +36,8 @@ const (
 	contention = 2
 	// leastSliceEvents is the least number of events in a window for a region without a share.
 	leastSliceEvents = 8
-	// shortWindow is the work for each worker in a window below which plain rounds pay.
-	shortWindow = time.Millisecond
+	// shortWindow is the number of shares for each worker in a window below which plain rounds pay.
+	shortWindow = 10
 )
 
 // Rough times from which a review estimates what another layout would have taken.
@@ -205,12 +205,12 @@ func (c *Chooser) SuitsPlainRounds(p Period) bool {
 // hasShortWindows reports whether a period suits plain rounds. If isLenient is set, it allows twice
 // the work, so that a load near the threshold does not change the regions back and forth.
 func (c *Chooser) hasShortWindows(p Period, isLenient bool) bool {
-	most := shortWindow * time.Duration(c.Workers)
+	most := shortWindow * uint64(c.Workers)
 	if isLenient {
 		most *= 2
 	}
 	hasFewWorkers := c.Nodes == 0 && c.Workers > 1 && c.Workers < manyWorkers
-	return p.AllowsPlainRounds && hasFewWorkers && p.Busy/time.Duration(max(p.Windows, 1)) < most
+	return p.AllowsPlainRounds && hasFewWorkers && p.shares()/max(p.Windows, 1) < most
 }
 
 // BestRegions returns the best number of conservative regions for w; now is the current number.

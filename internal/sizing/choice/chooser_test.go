@@ -38,6 +38,30 @@ func TestSpeculationFollowsTheWorkAndTheLatency(t *testing.T) {
 	}
 }
 
+func TestShortWindowsGetPlainRoundsOfOneRegionForEachWorker(t *testing.T) {
+	for _, c := range []struct {
+		name           string
+		events         uint64
+		allows         bool
+		before, wanted int
+		isPlain        bool
+	}{
+		{"short windows", 2000, true, 4, 2, true},
+		{"lookaheads that differ", 2000, false, 4, 4, false},
+		{"long windows", 20_000, true, 2, 4, false},
+		{"near the threshold in four regions", 6000, true, 4, 4, false},
+		{"near the threshold in two", 6000, true, 2, 2, false},
+	} {
+		chooser := Chooser{Costs: Usual(0), Workers: 2, MostRegions: 4, SpeculativeRegions: 2}
+		p := windowsOf(c.events, 0)
+		p.Regions, p.AllowsPlainRounds = c.before, c.allows
+		p.Movable, p.Rest = true, 10
+		if got, isPlain := chooser.Review(p).Regions, chooser.SuitsPlainRounds(p); got != c.wanted || isPlain != c.isPlain {
+			t.Errorf("%s: %d regions and plain rounds %t, want %d and %t", c.name, got, isPlain, c.wanted, c.isPlain)
+		}
+	}
+}
+
 func TestSpeculationThatFailsIsSeldomTriedAgain(t *testing.T) {
 	for _, nodes := range []int{0, 2} {
 		chooser := Chooser{Costs: Usual(0), Nodes: nodes, MostRegions: 2, MaySpeculate: true}
