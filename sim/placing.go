@@ -2,6 +2,7 @@ package sim
 
 import (
 	"math"
+	"cmp"
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/declared"
@@ -114,9 +115,17 @@ func (b *Builder) SetSeats(first EntityID, count int, seat func(index int) Vec) 
 	b.prog.seats = append(b.prog.seats, declared.Seats{First: uint64(first), Count: uint64(count), At: at})
 }
 
-// checkSeats reports the first seat that is not finite, which would fail only a job on many nodes.
+// checkSeats reports the first entity with two seats, or with one that is not finite. These would fail
+// only a job on many nodes.
 func (b *Builder) checkSeats() {
-	for _, s := range b.prog.seats {
+	byFirst := func(x, y declared.Seats) int { return cmp.Compare(x.First, y.First) }
+	end := uint64(0)
+	for _, s := range slices.SortedFunc(slices.Values(b.prog.seats), byFirst) {
+		if s.Count > 0 && s.First < end {
+			b.errorf("entity %d has two seats: call SetSeats only once for it", s.First)
+			return
+		}
+		end = max(end, s.First+s.Count)
 		for i := range s.Count {
 			if at := s.At(int(i)); !finite(at[0]) || !finite(at[1]) || !finite(at[2]) {
 				b.errorf("entity %d: seat %v is not finite", s.First+i, Vec{X: at[0], Y: at[1], Z: at[2]})

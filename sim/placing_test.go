@@ -65,6 +65,10 @@ func TestBadDeclarationsOfPlacingHaveTheirMessages(t *testing.T) {
 		{"got 1 from entity 4 on, of 3", func(l lookouts) { l.SetSeats(4, 1, seatInARow) }},
 		{"from entity 2 on, of 3", func(l lookouts) { l.SetSeats(2, math.MaxInt, seatInARow) }},
 		{"got 2 from entity 18446744073709551615 on", func(l lookouts) { l.SetSeats(math.MaxUint64, 2, seatInARow) }},
+		{"entity 2 has two seats", func(l lookouts) {
+			l.SetSeats(2, 2, seatInARow)
+			l.SetSeats(1, 2, seatInARow)
+		}},
 		{"entity 3: seat {0 NaN 0} is not finite", func(l lookouts) {
 			l.SetSeats(2, 2, func(i int) Vec { return []Vec{{}, {Y: math.NaN()}}[i] })
 		}},
