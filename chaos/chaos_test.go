@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -44,8 +45,10 @@ func TestChaos(t *testing.T) {
 	if r.Seeds != o.Seeds || r.Again != (o.Seeds+9)/10 {
 		t.Errorf("%d of %d seeds were run, %d twice", r.Seeds, o.Seeds, r.Again)
 	}
+	// About one seed in a hundred has these. The mutant that forgets the end needs a takeover there.
+	rare := []*uint64{&r.Counts.Surrendered, &r.Counts.Older, &r.Counts.Fetched, &r.Counts.AtEnd}
 	for i, n := range r.Counts.all() {
-		if n != &r.Counts.Surrendered && n != &r.Counts.Older && n != &r.Counts.Fetched && *n == 0 && !tier.IsReduced() {
+		if !slices.Contains(rare, n) && *n == 0 && !tier.IsReduced() {
 			t.Errorf("count %d of %+v is 0: the seeds do not bring it about", i, r.Counts)
 		}
 	}

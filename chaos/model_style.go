@@ -25,6 +25,9 @@ func (p *randomParams) drawStyle(r *stream) {
 		p.style = watching
 	case x < 4 && hasSpace && !p.limits.LocalSends:
 		p.style = nearby
+		if p.space.Kind != sim.Earth { // on a long strip, some members are no neighbours
+			p.space.Bounds.Max.X *= 40
+		}
 	}
 }
 

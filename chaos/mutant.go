@@ -177,6 +177,7 @@ func takeoverMutants() []*Mutant {
 			for i := range m.Regions {
 				m.Regions[i].Held = 0
 			}
+			m.Speculated.Reached = 0
 		})},
 		{Name: "a takeover forgets cuts", send: changes(func(_ *process, m *control.Frozen) {
 			m.CutNumber = 0

@@ -42,9 +42,8 @@ func TestCorpusWithParticipants(t *testing.T) {
 	}
 }
 
-// In this seed, a cut begins while births are on their way to a member that their region cannot
-// reach.
-func TestCutNeedNotWaitForBirthsOutOfReach(t *testing.T) {
+// This seed has participants and a queue of jobs, and births that are on their way just before a cut.
+func TestBirthsOnTheirWayBeforeACut(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
 	if testing.Short() {

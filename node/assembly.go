@@ -62,7 +62,7 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 	piece = le.AppendUint64(t.warnings.append(piece), uint64(t.Entities))
 	piece = le.AppendUint64(piece, uint64(p.cuts))
 	piece = le.AppendUint64(piece, uint64(p.migrated))
-	piece = appendPartition(appendPartition(piece, p.w.placement.Shown()), p.w.placement.Map)
+	piece = appendPartition(appendPartition(piece, p.w.placement.Shown()), p.w.lastMap())
 	piece = le.AppendUint64(piece, uint64(p.balanced.Moved))
 	piece = le.AppendUint64(piece, uint64(p.balanced.MostMoved))
 	if p.slices.fixedBudget > 0 {

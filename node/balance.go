@@ -14,10 +14,10 @@ import (
 // Balanced describes what load balancing did since the run started or last resumed.
 type Balanced struct {
 	// Map is the map in use at the end, or nil for one region without a space. Its version is the
-	// number of changes plus 1.
+	// number of changes plus 1. If the entities are dealt out at the end, it is the first map.
 	Map *partition.Map
-	// Moved is the number of entities that migrated at cuts that adopted a new map, and MostMoved
-	// the largest number at one such cut. On several nodes, MostMoved is an upper bound.
+	// Moved is the number of entities that migrated at cuts that adopted a new map or dealt them out,
+	// and MostMoved the largest number at one such cut. On several nodes, MostMoved is an upper bound.
 	Moved, MostMoved int
 	// LongestPause is the wall time of the longest cut that adopted a new map.
 	LongestPause time.Duration

@@ -31,6 +31,7 @@ func (c *localRun) changeRegions(ctx context.Context, o *Options) (*localRun, er
 	// Only a model's own encoding of its states can fail, or lose a part of them.
 	ownCodec := slices.ContainsFunc(c.w.prog.Kinds, hasOwnCodec)
 	load, outlook := c.totalLoad(), c.w.outlook()
+	wasDealt := c.w.placement.IsDealt
 	var next *localRun
 	image, err := c.image(t)
 	if err == nil {
@@ -58,6 +59,9 @@ func (c *localRun) changeRegions(ctx context.Context, o *Options) (*localRun, er
 		return nil, fmt.Errorf("internal error: changing to %d regions at %v: %w; please report it, and set the number of regions", ch.wanted, t, err)
 	}
 	next.takeOver(c, t)
+	if next.w.placement.IsDealt && !wasDealt {
+		next.balanced.add(next.w.entityCount(), 0)
+	}
 	if s := next.saver; s != nil {
 		s.next = c.saver.next
 		if s.isDue(t) {

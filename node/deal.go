@@ -3,9 +3,11 @@ package node
 import (
 	"cmp"
 	"context"
+	"time"
 
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/loadbalance"
+	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -55,6 +57,21 @@ func (w *world) followDeal() bool {
 	return true
 }
 
+// lastMap returns Balanced.Map.
+func (w *world) lastMap() *partition.Map {
+	if w.placement.IsDealt {
+		return w.placement.First
+	}
+	return w.placement.Map
+}
+
+func (w *world) entityCount() (n int) {
+	for _, r := range w.rs {
+		n += r.ents.len()
+	}
+	return n
+}
+
 // reviewDealing asks the dealer at the cut at time t. Regions without borders are evenly busy, so a
 // run that chooses its regions wants no more than it has workers.
 func (c *localRun) reviewDealing(t sim.Time) {
@@ -82,7 +99,9 @@ func (c *localRun) redeal(t sim.Time) bool {
 	if !c.w.followDeal() {
 		return false
 	}
-	c.reshape(t)
+	began := time.Now()
+	moved := c.reshape(t)
+	c.balanced.add(moved, time.Since(began))
 	c.check(c.resetSolver(context.Background(), t))
 	c.balancer = c.newBalancer(c.balance, t)
 	return true

@@ -41,6 +41,7 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 	p.polls.leastSent = min(p.polls.leastSent, t)
 	p.delays.beginCut()
 	if p.w.followDeal() {
+		p.remapping = time.Now()
 		if err := p.followMap(context.Background()); err != nil {
 			return nil, err
 		}

@@ -41,7 +41,8 @@ func (r *region) refuseWatching(action string) {
 }
 
 func (r *region) refuseAction(action string) {
-	r.breachWatching("event %s is declared to only watch, so it cannot %s: leave it out of SetWatching",
+	r.breachWatching("event %s is declared to only watch, so it cannot %s: "+
+		"leave that to events that SetWatching does not name for this kind, or remove all calls of SetWatching",
 		r.world.prog.EventName(r.msg.Event()), action)
 }
 
@@ -67,5 +68,5 @@ func (r *region) refuseQuery() {
 // refuseSend fails the run for a send to another entity.
 func (r *region) refuseSend(to sim.EntityID, event uint16) {
 	r.breachWatching("event %s sent to entity %d, but a model that calls SetWatching sends nothing to others: "+
-		"publish instead, or remove all calls of SetWatching", r.world.prog.EventName(event), to)
+		"let the receiver watch what other events publish, or remove all calls of SetWatching", r.world.prog.EventName(event), to)
 }

@@ -1,8 +1,8 @@
 package sim
 
 import (
-	"math"
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/declared"

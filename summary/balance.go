@@ -25,12 +25,17 @@ func newBalance(b node.Balanced) *Balance {
 	return out
 }
 
+// hasDealt reports whether the run has dealt its entities out, which moves them without a new map.
+func (b *Balance) hasDealt() bool { return b.Changes == 0 && b.Moved > 0 }
+
 func (b *Balance) String() string {
 	changes := Group(b.Changes) + " changes"
-	switch b.Changes {
-	case 0:
+	switch {
+	case b.hasDealt():
+		changes = "dealt out to regions without borders"
+	case b.Changes == 0:
 		return "no changes"
-	case 1:
+	case b.Changes == 1:
 		changes = "1 change"
 	}
 	return fmt.Sprintf("%s, %s entities moved, at most %s at once, longest pause %.1f ms",
@@ -46,6 +51,10 @@ func partitions(out *node.Outcome) []report.Partition {
 		}
 	}
 	balance := newBalance(out.Balanced)
+	if balance.hasDealt() {
+		const caption = "Coloured by the number of events. The run has dealt its entities out to regions without borders, which are drawn as a grid."
+		return []report.Partition{{Title: "Partition", Caption: caption, Load: eventsIn(out, active...)}}
+	}
 	if balance.Changes == 0 {
 		return []report.Partition{{Title: "Partition", Caption: "Coloured by the number of events. No border moved.", Map: out.Map, Load: eventsIn(out, active...)}}
 	}

@@ -77,7 +77,7 @@ func partitionOf(j api.JobStatus) (report.Partition, error) {
 	for _, r := range l.Regions {
 		p.Load, p.Owners = append(p.Load, r.Busy), append(p.Owners, summary.OneLine(r.Node))
 	}
-	noBorders := " The model has no space, so its regions are drawn as a grid."
+	noBorders := " The regions have no borders, as the model has no space or its entities are dealt out, so they are drawn as a grid."
 	switch {
 	case !l.Measured:
 		p.Caption = "The load is not known."
