@@ -11,8 +11,8 @@ import (
 // firstSeeds gives, for some mutants, a starting seed from which they are caught quickly. Two of
 // them need programs that fail or that an entity stops. The other mutants start from seed 0.
 var firstSeeds = map[string]uint64{
-	"what is for one process goes to the one before it": 208,
-	"members take messages of other epochs":             142,
+	"what is for one process goes to the one before it": 268,
+	"members take messages of other epochs":             259,
 	"grants forget what they need":                      24,
 	"regions run while they are held":                   204,
 	"reports state what has not come":                   24,

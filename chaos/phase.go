@@ -241,7 +241,12 @@ func (w *world) shoot(s *sniper) {
 			targets = append(targets, w.member(job, m), w.member(job, (m+1)%n))
 		}
 	case plainNode:
+		// The coordinator's node sends its parcels first, so a shot at once would seldom hit a sender.
+		needsSender := s.phase == inMigrating && w.shots.Bernoulli(0.7)
 		for m := range n {
+			if needsSender && slices.Max(w.truth.jobs[job.Epoch].moving[m*n:(m+1)*n]) <= 0 {
+				continue
+			}
 			if h := w.member(job, m); slices.Equal(w.rolesOf(h), []role{plainNode}) {
 				targets = append(targets, h)
 			}
