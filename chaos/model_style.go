@@ -3,12 +3,12 @@ package chaos
 import "github.com/simnode/simnode/sim"
 
 // style makes the random model use one of the ways in which members avoid waiting for each other.
+// The zero value uses none.
 type style uint8
 
 const (
-	plainStyle style = iota
 	// stepping adds steps, whose phase adds to a total and reads it.
-	stepping
+	stepping style = iota + 1
 	// watching leaves the queries to an event of their own, and sends nothing.
 	watching
 	// nearby expects sends to stay nearby, which most of them do.
