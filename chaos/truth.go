@@ -404,11 +404,18 @@ func (j *jobTruth) granted(s *task, grants []lbts.Grant) {
 	}
 }
 
+// leastGuessingMembers is the size from which a job makes use of sim.Builder.ExpectNearbySends.
+const leastGuessingMembers = 5
+
 // checkPromised checks a bound that a member may have derived from promises, as a grant that needs
 // no frames.
 func (j *jobTruth) checkPromised(s *task, region int, bound sim.Time) {
 	// Such a model has events that affect nobody. Its deliveries assert their own timeliness.
 	if d := s.declared; d.Watching != nil || d.AddSums != nil {
+		return
+	}
+	// Members may ignore far ones on a guess. A send that proves it wrong rolls the job back.
+	if s.declared.NearbySends != nil && len(j.job.Members) >= leastGuessingMembers {
 		return
 	}
 	if s.windows && bound > j.checked[region] {
