@@ -45,8 +45,13 @@ func TestChaos(t *testing.T) {
 	if r.Seeds != o.Seeds || r.Again != (o.Seeds+9)/10 {
 		t.Errorf("%d of %d seeds were run, %d twice", r.Seeds, o.Seeds, r.Again)
 	}
-	// About one seed in a hundred has these. The mutant that forgets the end needs a takeover there.
-	rare := []*uint64{&r.Counts.Surrendered, &r.Counts.Older, &r.Counts.Fetched, &r.Counts.AtEnd}
+	if !tier.IsReduced() {
+		const takeoverAtEnd = 133 // about one seed in a hundred has one
+		late := Campaign(context.Background(), Options{Seed: takeoverAtEnd, Seeds: 1})
+		check(t, late)
+		r.Counts.AtEnd += late.Counts.AtEnd
+	}
+	rare := []*uint64{&r.Counts.Surrendered, &r.Counts.Older, &r.Counts.Fetched}
 	for i, n := range r.Counts.all() {
 		if !slices.Contains(rare, n) && *n == 0 && !tier.IsReduced() {
 			t.Errorf("count %d of %+v is 0: the seeds do not bring it about", i, r.Counts)

@@ -57,7 +57,7 @@ func (p *Part) sumsDue() sim.Time { return p.polls.phase.Add(p.w.lookahead) }
 func (p *Part) floor() sim.Time { return min(p.slowest(), p.polls.phase) }
 
 // voteDue reports whether the member should vote now. All members vote under the same conditions,
-// which each of them is bound to meet, so a poll that one has begun becomes complete.
+// and each meets them in time. So every poll that begins also completes.
 func (p *Part) voteDue() bool {
 	s := &p.polls
 	if !s.MayVote() || p.pacing.hold {

@@ -41,8 +41,7 @@ func TestTableOfSpeedups(t *testing.T) {
 		t.Run(row.String(), func(t *testing.T) {
 			speedup := row.run(t, *tableNodes, costs).Speedup
 			t.Logf("speedup %.1f", speedup)
-			// Goroutines that wake at one virtual instant run in any order, which moves a figure a little.
-			if *tableNodes == 64 && !*wholeCosts && speedup < 0.98*row.target {
+			if *tableNodes == 64 && !*wholeCosts && speedup < row.target {
 				t.Errorf("want at least %v", row.target)
 			}
 		})
