@@ -50,6 +50,8 @@ type Counts struct {
 // Result is what a run has measured.
 type Result struct {
 	Digest uint64
+	// Elapsed is the wall time of the whole run.
+	Elapsed time.Duration
 	// Speedup is the work that was paid from Job.From to Job.To, divided by the mean wall time that the
 	// members took for that span.
 	Speedup float64
@@ -110,11 +112,13 @@ func Run(t *testing.T, job Job) (result Result) {
 		}
 		stall := time.AfterFunc(stallAfter, func() { c.fail("the run has stalled") })
 		<-c.done
+		elapsed := c.now()
 		stall.Stop()
 		hosts.Wait()
 		time.Sleep(time.Minute) // until all timers have fired
 		if !t.Failed() {
 			result = c.result(prog)
+			result.Elapsed = elapsed
 		}
 	})
 	return result
