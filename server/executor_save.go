@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/recovery/storing"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/saved/replica"
@@ -82,6 +83,7 @@ func (e *executor) beginSave(s *task, n uint64, at sim.Time, partner string, don
 			v.part, err = e.save(ctx, s, capture, partner, state)
 			return err
 		})
+		storing.Report(e.log, storing.Attempt{Job: s.job.ID, Member: e.self, Err: v.err})
 		done(v.part, v.err)
 	})
 	return nil

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/recovery/storing"
 )
 
 // incoming is a copy that is being received. One goroutine processes its messages in order.
@@ -75,6 +76,7 @@ func (k *Store) receive(in *incoming) {
 			k.log.Debug("cannot send replication response", "to", in.from, "error", err)
 		}
 		if err != nil || m.op == copyEnd {
+			storing.Report(k.log, storing.Attempt{Job: k.job, Member: in.from, Err: err})
 			k.forget(m.copyID, in)
 			return
 		}
@@ -112,16 +114,12 @@ func (r *receiver) handle(m *copyMessage) error {
 	return r.end(m.body)
 }
 
-func (r *receiver) begin(m *copyMessage) error {
+func (r *receiver) begin(m *copyMessage) (err error) {
 	var start copyStart
 	if err := json.Unmarshal(m.body, &start); err != nil {
 		return err
 	}
-	store, err := r.k.openToWrite()
-	if err != nil {
-		return err
-	}
-	r.w, err = store.Write(m.number, m.part, start.Chain, start.Estimate)
+	r.w, err = r.k.write(m.number, m.part, start.Chain, start.Estimate)
 	return err
 }
 

@@ -122,6 +122,28 @@ func (k *Store) openStore(toWrite bool) (*checkpoint.Store, error) {
 	return s, nil
 }
 
+// write starts a part. If the store's files have vanished or are damaged, it closes the store, so
+// that the next part goes to a new one.
+func (k *Store) write(
+	number uint64, part int, chain []uint64, estimate int64,
+) (*checkpoint.Writer, error) {
+	store, err := k.openToWrite()
+	if err != nil {
+		return nil, err
+	}
+	w, err := store.Write(number, part, chain, estimate)
+	if !errors.Is(err, os.ErrNotExist) && !saved.IsDamage(err) {
+		return w, err
+	}
+	k.openMu.Lock()
+	defer k.openMu.Unlock()
+	if k.store == store {
+		k.store = nil
+		_ = store.Close() // it would repeat err
+	}
+	return nil, err
+}
+
 // setAside renames a damaged store, replacing any that was set aside before. The renamed store
 // remains until the job has ended.
 func (k *Store) setAside(damage error) error {
@@ -189,12 +211,8 @@ type Recorded struct {
 // copies the part and the newly recorded bytes to the partner. It returns when the part and any
 // copy are durable.
 func (k *Store) Save(ctx context.Context, c *node.Capture, epoch uint64, part int, partner string, chain []uint64, rec Recorded) (*checkpoint.Part, error) {
-	store, err := k.openToWrite()
-	if err != nil {
-		return nil, err
-	}
 	const estimate = 16 << 20 // a minimum; free space is also checked while writing
-	w, err := store.Write(c.Number(), part, chain, estimate)
+	w, err := k.write(c.Number(), part, chain, estimate)
 	if err != nil {
 		return nil, err
 	}
