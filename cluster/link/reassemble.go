@@ -8,6 +8,10 @@ import (
 	"github.com/klauspost/compress/s2"
 )
 
+// maxCompressed is the size in bytes of the largest message that is compressed. A larger one takes
+// the receiver's memory only as its bytes arrive.
+const maxCompressed = 64 << 20
+
 // data handles a data frame, and appends the messages that it completes to s.out. A duplicate is
 // dropped, and a frame that is out of order is buffered if there is room.
 func (s *Session) data(now time.Duration, r received) error {
@@ -70,7 +74,7 @@ func (s *Session) accept(now time.Duration, k kind, body []byte) error {
 		}
 		x.fragments, x.size = append(x.fragments, body), x.size+len(body)
 	} else {
-		message, err := x.reassemble(body, k == kindCompressed, s.cfg.MaxMessage)
+		message, err := x.reassemble(body, k == kindCompressed, min(s.cfg.MaxMessage, maxCompressed))
 		if err != nil {
 			return err
 		}
@@ -86,7 +90,8 @@ func (s *Session) accept(now time.Duration, k kind, body []byte) error {
 	return nil
 }
 
-// reassemble joins and decompresses the message whose final fragment is last.
+// reassemble joins and decompresses the message whose final fragment is last. limit is the
+// most bytes that it may decompress to.
 func (x *receiver) reassemble(last []byte, compressed bool, limit int) ([]byte, error) {
 	message := last
 	if len(x.fragments) > 0 {

@@ -3,6 +3,7 @@ package link
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -12,10 +13,10 @@ import (
 // Config configures a Session. Zero fields take their defaults.
 type Config struct {
 	// Window is the maximum number of unacknowledged bytes, whether transmitted or not. The default
-	// is 16 MiB. An empty window accepts one message of any allowed size.
+	// is 16 MiB. A window that is at most half full accepts one message of any allowed size.
 	Window int
 	// MaxMessage is the maximum size of a sent or received message, in bytes. The default and upper
-	// limit is 64 MiB.
+	// limit is a byte less than 2 GiB.
 	MaxMessage int
 	// Fragment is the maximum number of bytes of a message in one frame. The default is 2 MiB. It
 	// must be at least 64 bytes and fit into MaxFrame.
@@ -39,7 +40,8 @@ type Config struct {
 	// Sent method; Take is for the code that reads frames.
 	Memory Memory
 	// CompressAbove is the size in bytes above which a message is compressed with s2, if that saves
-	// more than an eighth. The default, 0, disables compression. A receiver accepts both forms.
+	// more than an eighth and it has at most 64 MiB. The default, 0, disables compression. A
+	// receiver accepts both forms.
 	CompressAbove int
 }
 
@@ -53,7 +55,7 @@ type Memory interface {
 }
 
 const (
-	maxMessage = 64 << 20
+	maxMessage = math.MaxInt32
 	// maxRetired is the number of replaced peers that are remembered. A delayed hello from one of
 	// them is refused as stale.
 	maxRetired = 1024
@@ -238,11 +240,12 @@ func (s *Session) Send(message []byte) error {
 	if len(message) > s.cfg.MaxMessage {
 		return fmt.Errorf("%w: %d bytes, at most %d", ErrTooLarge, len(message), s.cfg.MaxMessage)
 	}
-	if s.tx.backlog > 0 && s.tx.backlog+len(message)+frameCost > s.cfg.Window {
+	// A large message must not wait for an empty window, which small ones could deny it for ever.
+	if s.tx.backlog+min(len(message)+frameCost, s.cfg.Window/2) > s.cfg.Window {
 		return ErrFull
 	}
 	last := kindData
-	if s.cfg.CompressAbove > 0 && len(message) > s.cfg.CompressAbove {
+	if s.cfg.CompressAbove > 0 && len(message) > s.cfg.CompressAbove && len(message) <= maxCompressed {
 		if compressed := s2.Encode(nil, message); len(compressed) < len(message)-len(message)/8 {
 			message, last = compressed, kindCompressed
 		}

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/klauspost/compress/s2"
+
 	"github.com/simnode/simnode/internal/base/tier"
 )
 
@@ -73,7 +75,7 @@ func (h *host) send(t testing.TB, size int) bool {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if before > 0 && before+len(m) > h.s.cfg.Window {
+	if before > h.s.cfg.Window/2 && before+len(m) > h.s.cfg.Window {
 		t.Fatalf("%d bytes taken with a backlog of %d", len(m), before)
 	}
 	h.sent++
@@ -585,8 +587,8 @@ func TestFlippedBitsAreDetected(t *testing.T) {
 }
 
 func TestBackPressure(t *testing.T) {
-	a, b := pair(t, Config{Window: 1000})
-	if err := a.s.Send(make([]byte, maxMessage+1)); !errors.Is(err, ErrTooLarge) {
+	a, b := pair(t, Config{Window: 1000, MaxMessage: 6000})
+	if err := a.s.Send(make([]byte, 6001)); !errors.Is(err, ErrTooLarge) {
 		t.Fatal(err)
 	}
 	if !a.send(t, 5000) {
@@ -601,6 +603,44 @@ func TestBackPressure(t *testing.T) {
 	}
 	if n < 5 || n > 1000/frameCost {
 		t.Fatalf("%d empty messages in a window of 1000 bytes", n)
+	}
+}
+
+func TestSmallMessagesDoNotKeepALargeOneOut(t *testing.T) {
+	a, b := pair(t, Config{Window: 1000, Fragment: 100})
+	if !a.send(t, 10) || !a.send(t, 5000) {
+		t.Fatal("a message larger than the window waits for an empty one")
+	}
+	if a.send(t, 5000) {
+		t.Fatal("a second one is taken")
+	}
+	connect(t, a, b)
+	if b.got != 2 {
+		t.Fatalf("%d messages have arrived", b.got)
+	}
+}
+
+func TestAMessageTooLargeToCompressTravelsInFragments(t *testing.T) {
+	a, b := pair(t, Config{CompressAbove: 100})
+	connect(t, a, b)
+	if _, err := b.s.Receive(0, raw(b.s, kindCompressed, 1, 0, s2.Encode(nil, make([]byte, maxCompressed+1)))); !errors.Is(err, ErrFrame) {
+		t.Fatalf("a small frame that expands beyond the limit: %v", err)
+	}
+	want := make([]byte, maxCompressed+1)
+	want[maxCompressed] = 1
+	if err := a.s.Send(want); err != nil {
+		t.Fatal(err)
+	}
+	var got [][]byte
+	for f, ok := a.s.Next(0); ok; f, ok = a.s.Next(0) {
+		arrival, err := b.s.Receive(0, f.AppendTo(nil))
+		if err != nil {
+			t.Fatal(err)
+		}
+		got = append(got, arrival.Messages...)
+	}
+	if len(got) != 1 || !bytes.Equal(got[0], want) {
+		t.Fatalf("%d messages, or another one", len(got))
 	}
 }
 
