@@ -159,6 +159,9 @@ func (w *world) appendStates(
 		r := w.rs[x.at.region()]
 		e := r.ents.at(x.at.slot())
 		record = r.kinds[e.kind].store.AppendFinal(record[:0], e.state)
+		if err := w.checkSent(e.id, e.kind, record); err != nil {
+			return nil, err
+		}
 		if r.view != nil {
 			record = appendVec(record, r.view.position(x.at.slot(), end))
 		}

@@ -246,7 +246,7 @@ func (k *Capture) Next(put Put) (more bool, err error) {
 	}
 	s, given := k.regions[k.current], put
 	put = func(region int, kind byte, data []byte) error {
-		return given(region, kind, compress(&k.compressBuf, data))
+		return putInPieces(given, region, kind, data, &k.compressBuf)
 	}
 	switch s.phase {
 	case descriptionPhase:

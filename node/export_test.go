@@ -52,6 +52,9 @@ func RunRestless(ctx context.Context, p *sim.Program, o Options, pick func() int
 	return c.runToEnd(ctx, o)
 }
 
+// LimitStates lowers the size in bytes of the largest state that the member sends.
+func (p *Part) LimitStates(size int) { p.w.members.maxState = size }
+
 // EndErasSoon makes the regions renumber their eras at the second checkpoint.
 func (p *Part) EndErasSoon() { p.w.endErasSoon() }
 

@@ -47,6 +47,9 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 		}
 	}
 	migrated, out := p.w.reshape(t)
+	if err := p.w.checkArrivals(out); err != nil {
+		return nil, err
+	}
 	p.takeCensus(out)
 	p.migrated, p.leaving = p.migrated+migrated, migrated
 	return p.w.encodeParcels(out), nil

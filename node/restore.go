@@ -184,6 +184,9 @@ func (x *restorer) entity(d *reader, s *saved) {
 	to := x.home(s)
 	if w.isLocal(to) {
 		w.takeEntity(d, s, to, x.at)
+	} else if err := w.checkSent(s.id, s.kind, s.state); err != nil {
+		d.Fail(err)
+		return
 	} else {
 		w.dir.set(s.id, makePlace(to, 0, 0))
 	}

@@ -24,6 +24,9 @@ const (
 	// chunkDescription names the program's declarations, and is the first chunk of each increment.
 	// Images that a run takes of itself and the checkpoints of earlier releases have none.
 	chunkDescription byte = 5
+	// chunkPiece holds leading bytes of a chunk that exceeds maxChunkPiece. The next chunk of another
+	// kind holds the last bytes, and gives the kind of the whole.
+	chunkPiece byte = 6
 )
 
 // chunkSize is the size in bytes at which a chunk is full.

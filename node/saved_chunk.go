@@ -54,6 +54,56 @@ func expand(buf *[]byte, data []byte) ([]byte, error) {
 	return nil, fmt.Errorf("%w: chunk with unknown encoding %d", errFrame, data[0])
 }
 
+// maxChunkPiece is the most bytes of a chunk that are stored or copied at once. Only a chunk with a
+// large entity has more.
+const maxChunkPiece = 16 << 20
+
+// putInPieces writes a chunk of any size in its stored form. buf is as in compress.
+func putInPieces(put Put, region int, kind byte, data []byte, buf *[]byte) error {
+	for ; len(data) > maxChunkPiece; data = data[maxChunkPiece:] {
+		if err := put(region, chunkPiece, compress(buf, data[:maxChunkPiece])); err != nil {
+			return err
+		}
+	}
+	return put(region, kind, compress(buf, data))
+}
+
+// joinPieces reverses putInPieces: it yields each chunk whole, in a stored form.
+func joinPieces(chunks RegionChunks) RegionChunks {
+	return func(yield func(number uint64, kind byte, data []byte) error) error {
+		var (
+			pieces [][]byte
+			of     uint64 // the increment that holds them
+		)
+		unfinished := func() error {
+			return fmt.Errorf("a chunk of increment %d lacks its last piece", of)
+		}
+		err := chunks(func(number uint64, kind byte, data []byte) error {
+			switch {
+			case pieces == nil && kind != chunkPiece:
+				return yield(number, kind, data)
+			case pieces == nil:
+				pieces, of = [][]byte{{chunkPlain}}, number
+			case number != of:
+				return unfinished()
+			}
+			piece, err := expand(new([]byte), slices.Clone(data))
+			if err != nil {
+				return err
+			}
+			if pieces = append(pieces, piece); kind == chunkPiece {
+				return nil
+			}
+			data, pieces = slices.Concat(pieces...), nil
+			return yield(number, kind, data)
+		})
+		if err == nil && pieces != nil {
+			return unfinished()
+		}
+		return err
+	}
+}
+
 // deltaBase is the base for delta-encoding the records of a chunk, most of which differ little from
 // the previous one. A record outside a chunk uses the zero value.
 type deltaBase struct {

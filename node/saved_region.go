@@ -47,7 +47,7 @@ func (c checkpointReading) readRegion(ctx context.Context, chunks RegionChunks, 
 		kinds:             kindsOf(c.prog),
 		slots:             map[uint32]*[pageOfSlots]slotRead{},
 	}
-	err := chunks(func(number uint64, kind byte, data []byte) error {
+	err := joinPieces(chunks)(func(number uint64, kind byte, data []byte) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}

@@ -237,7 +237,7 @@ func (r *region) save(slot uint32) {
 	t.digests[slot] = digest
 	if len(t.buf) >= chunkSize {
 		t.sealed = append(t.sealed, t.buf)
-		t.buf = make([]byte, 0, cap(t.buf))
+		t.buf = make([]byte, 0, min(cap(t.buf), 4*chunkSize)) // one entity may have made it huge
 	}
 }
 
