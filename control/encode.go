@@ -35,9 +35,10 @@ func UnmarshalState(data []byte) (*State, error) {
 	return s, nil
 }
 
-// MarshalCommand encodes a command as JSON, for an entry of the log.
+// MarshalCommand encodes a command as JSON, for an entry of the log. It shortens reasons that are
+// too long for it.
 func MarshalCommand(c Command) ([]byte, error) {
-	data, err := encodeVersioned(logFormat(), c)
+	data, err := encodeVersioned(logFormat(), c.fitted())
 	if err != nil {
 		return nil, fmt.Errorf("command %q: %w", c.Key, err)
 	}

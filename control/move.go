@@ -57,7 +57,7 @@ func (c *Move) check() error {
 	switch {
 	case c.Cause == "":
 	case c.To == Stopping && c.Cause == ParticipantLost:
-		return errors.Join(checkText("job", c.Job, 1, 64), checkText("reason", c.By, 1, 1024))
+		return errors.Join(checkText("job", c.Job, 1, 64), checkText("reason", c.By, 1, maxParticipantLoss))
 	case c.To == Stopping && (c.Cause == Requested || c.Cause == OutOfTime):
 	case c.To == Suspending && (c.Cause == Outranked || c.Cause == LeftPaused):
 	case c.To == Running && c.Cause == LacksNodes:

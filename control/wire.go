@@ -542,7 +542,7 @@ func readList[T any](r *reader, what string, most, size int, element func() T) (
 }
 
 func (r *reader) blob(what string) []byte {
-	n := r.count(what, math.MaxInt32, 1)
+	n := r.count(what, math.MaxInt, 1)
 	if n == 0 {
 		return nil
 	}
@@ -552,7 +552,7 @@ func (r *reader) blob(what string) []byte {
 // rest reads the length-prefixed bytes that end a message. Unlike the result of blob, its result
 // keeps the buffer's spare capacity, for the receiver to use.
 func (r *reader) rest(what string) []byte {
-	n := r.count(what, math.MaxInt32, 1)
+	n := r.count(what, math.MaxInt, 1)
 	if n == 0 {
 		return nil
 	}

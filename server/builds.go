@@ -30,6 +30,8 @@ const (
 	// editedWait is the head start of the members that have the job's declarations over a member
 	// with an edited model.
 	editedWait = time.Second
+	// maxSampleBytes is the most that control.SetSample takes.
+	maxSampleBytes = 64 << 10
 )
 
 // clientOf returns the client of a submission, or nil if the client has not identified itself. A
@@ -89,7 +91,12 @@ func (e *executor) admitBuild(s *task, from saved.Point) error {
 			}
 			sample = s.plan.Sample()
 		}
-		if e.replaceSample(s, logged, member.Holding(sample)) {
+		next := spotcheck.Encode(member.Holding(sample))
+		if len(next) > maxSampleBytes {
+			return fmt.Errorf("the sample by which nodes compare their programs has %d bytes, but the "+
+				"cluster's log takes %d: give the model's series shorter names", len(next), maxSampleBytes)
+		}
+		if e.replaceSample(s, logged, next) {
 			return nil
 		}
 	}
@@ -107,8 +114,8 @@ func processesOf(job *control.Job) []string {
 
 // replaceSample logs the job's next sample. It returns false if another member has replaced the
 // logged sample first, or if the task is dropped.
-func (e *executor) replaceSample(s *task, logged string, next *spotcheck.Sample) bool {
-	command := &control.SetSample{Job: s.job.ID, Was: logged, Sample: spotcheck.Encode(next)}
+func (e *executor) replaceSample(s *task, logged, next string) bool {
+	command := &control.SetSample{Job: s.job.ID, Was: logged, Sample: next}
 	// After a restart all members get here at once, and one command is enough.
 	pause := time.Duration(s.me) * time.Millisecond
 	for e.sampleStays(s, logged, pause) {

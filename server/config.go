@@ -101,6 +101,8 @@ type Config struct {
 	memory *oom.System
 	// disk replaces the disk operations of the checkpoint store in tests.
 	disk checkpoint.Disk
+	// maxMessage, if not 0, limits the messages of links in tests.
+	maxMessage int
 	// hungAfter, if not 0, replaces the package's constant hungAfter in tests.
 	hungAfter time.Duration
 	// heartbeat, if not 0, replaces the package's constant heartbeat in tests.

@@ -208,7 +208,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		return errors.Join(err, listener.Close())
 	}
 	late.links = n.cluster
-	n.loop.links = n.cluster
+	n.loop.links = &jobLinks{links: n.cluster, node: n}
 	n.exec.unacknowledged = n.cluster.Backlog
 	close(late.ready)
 
@@ -300,7 +300,7 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 			},
 		},
 	}
-	out.Link.Memory = &n.frames
+	out.Link.Memory, out.Link.MaxMessage = &n.frames, c.maxMessage
 	if c.Parent == nil { // the nodes of a local run share one machine, which their parent watches
 		out.Faults = n.ownFaults
 	}

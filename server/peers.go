@@ -273,11 +273,14 @@ func (p *peers) ask(ctx context.Context, node string, q request) (*response, err
 	}
 }
 
-// send encodes and sends a request or response, waiting while the link is full.
+// send encodes and sends a request, waiting while the link is full.
 func (p *peers) send(ctx context.Context, node string, kind byte, v any) error {
 	data, err := json.Marshal(v)
 	if err != nil {
 		return err
+	}
+	if len(data) > maxRequestBytes {
+		return fmt.Errorf("the request has %d bytes and the limit is %d", len(data), maxRequestBytes)
 	}
 	return p.sendRaw(ctx, node, append([]byte{kind}, data...))
 }
