@@ -91,7 +91,8 @@ func joinPieces(chunks RegionChunks) RegionChunks {
 			if err != nil {
 				return err
 			}
-			if pieces = append(pieces, piece); kind == chunkPiece {
+			pieces = append(pieces, piece)
+			if kind == chunkPiece {
 				return nil
 			}
 			data, pieces = slices.Concat(pieces...), nil
