@@ -2,22 +2,34 @@ package checkpoint
 
 import "os"
 
-// The database keeps each table open, and a table is at most as large as a memtable. A store that
-// would otherwise exceed the limit on open files therefore uses larger memtables.
+// The database keeps each table open and mapped into memory, and a table is at most as large as a
+// memtable. A store that would otherwise exceed the limit on open files or on memory mappings
+// therefore uses larger memtables.
 
 const (
 	// spareFiles is the number of file descriptors kept free for the rest of the process.
 	spareFiles = 16
+	// spareMappings is the number of memory mappings that a part leaves to the rest of the process.
+	// The Go runtime does not survive a lack of them either.
+	spareMappings = 64
 	// filesPerMemtable is the most tables for each memtable of live data: two of half its size,
 	// one of dead data, and the two that a compaction writes.
 	filesPerMemtable = 5
 )
 
-// checkDescriptors returns a *FullError unless the process can open need more files. The database
-// must be at rest, because it does not survive a failure to create a file.
+// checkDescriptors returns a *FullError unless the process can open and map need more files. The
+// database must be at rest, because it does not survive a failure to create a file.
 func (s *Store) checkDescriptors(need int) error {
 	if free := freeDescriptors(need); free < need {
 		return &FullError{Dir: s.dir, What: "descriptors", Need: uint64(need), Free: uint64(free)}
+	}
+	return s.checkMappings(need)
+}
+
+// checkMappings returns a *FullError unless the process can make need more memory mappings.
+func (s *Store) checkMappings(need int) error {
+	if free := freeMappings(); free < need {
+		return &FullError{Dir: s.dir, What: "mappings", Need: uint64(need), Free: uint64(free)}
 	}
 	return nil
 }
@@ -39,7 +51,7 @@ func (s *Store) memoryFor(live int64) int64 {
 	if s.options.Memory != 0 {
 		return s.options.Memory
 	}
-	files := int64(descriptorLimit()/4*3 - spareFiles)
+	files := int64(min(descriptorLimit(), mappingLimit())/4*3 - spareFiles)
 	memory := int64(defaultMemory)
 	for memtableFor(memory) < maxMemtable && live/memtableFor(memory)*filesPerMemtable > files {
 		memory *= 2
@@ -75,7 +87,7 @@ func (s *Store) enlargeTables(estimate int64) error {
 	s.db = db
 	s.memtable = memtableFor(memory)
 	s.lastSyncedLog = ""
-	s.log.Info("checkpoints use more memory to stay within the limit on open files",
+	s.log.Info("checkpoints use more memory to stay within the limits on open and mapped files",
 		"dir", s.dir, "bytes", memory)
 	return nil
 }

@@ -1,6 +1,8 @@
 package checkpoint
 
 import (
+	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -8,6 +10,8 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strconv"
+	"strings"
 
 	"golang.org/x/sys/unix"
 
@@ -20,13 +24,20 @@ const syncCoversMaps = true
 func freeSpace(dir string) (bytes, inodes uint64, err error) {
 	var st unix.Statfs_t
 	if err := unix.Statfs(dir, &st); err != nil {
-		return 0, 0, fmt.Errorf("free space of %s: %w", dir, err)
+		return 0, 0, &os.PathError{Op: "free space of", Path: dir, Err: err}
 	}
+	bytes, inodes = available(&st)
+	return bytes, inodes, nil
+}
+
+// available returns the bytes and inodes that st reports as free. Blocks are counted in units of
+// Frsize. Bsize is only the preferred size of a write, which is 1 MiB on virtiofs.
+func available(st *unix.Statfs_t) (bytes, inodes uint64) {
 	inodes = st.Ffree
 	if st.Files == 0 { // the file system has no inode limit
 		inodes = math.MaxUint64
 	}
-	return st.Bavail * uint64(st.Bsize), inodes, nil
+	return st.Bavail * uint64(cmp.Or(st.Frsize, st.Bsize)), inodes
 }
 
 // mayWrite returns an error if the file or directory is not writable.
@@ -125,4 +136,28 @@ func freeDescriptors(most int) int {
 		return openUpTo(most)
 	}
 	return min(max(descriptorLimit()-len(open), 0), most)
+}
+
+// mappingLimit returns the most memory mappings that the process may have.
+func mappingLimit() int {
+	text, _ := os.ReadFile("/proc/sys/vm/max_map_count")
+	limit, err := strconv.Atoi(strings.TrimSpace(string(text)))
+	if err != nil {
+		return math.MaxInt32
+	}
+	return limit
+}
+
+// freeMappings returns how many more memory mappings the process can make.
+func freeMappings() int {
+	free := mappingLimit()
+	maps, err := os.Open("/proc/self/maps")
+	if err != nil {
+		return free
+	}
+	defer maps.Close()
+	for lines := bufio.NewScanner(maps); lines.Scan(); {
+		free--
+	}
+	return max(free, 0)
 }

@@ -353,7 +353,7 @@ func fewDescriptors(dir string) error {
 // tasks maps each childRequest.Task to its function.
 var tasks = map[string]func(dir string) error{
 	"descriptors": fewDescriptors, "failing logs": failingLogs, "failing tables": failingTables,
-	"quota": underQuota, "low limit": underLowLimit,
+	"quota": underQuota, "low limit": underLowLimit, "mappings": fewMappings,
 }
 
 //simnode:race

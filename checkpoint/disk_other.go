@@ -33,3 +33,8 @@ func (s *Store) tryFiles(int64) error { return nil }
 func descriptorLimit() int { return math.MaxInt32 }
 
 func freeDescriptors(most int) int { return openUpTo(most) }
+
+// mappingLimit reports no limit on this system.
+func mappingLimit() int { return math.MaxInt32 }
+
+func freeMappings() int { return math.MaxInt32 }

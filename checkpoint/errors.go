@@ -74,8 +74,8 @@ func damaged(dir, file, format string, a ...any) *DamageError {
 // operation may be retried.
 type FullError struct {
 	Dir string
-	// What is the exhausted resource: "bytes", "inodes", "descriptors", or "quota" for bytes that
-	// cannot be stored although the file system reports them as free.
+	// What is the exhausted resource: "bytes", "inodes", "descriptors", "mappings", or "quota" for
+	// bytes that cannot be stored although the file system reports them as free.
 	What string
 	// Need is the amount required, including the reserve, and Free is the amount available.
 	Need, Free uint64
@@ -91,6 +91,10 @@ func (e *FullError) Error() string {
 		return fmt.Sprintf("too many open files for the checkpoints in %s: %d more descriptors "+
 			"needed, %d available; raise the hard limit (ulimit -n, LimitNOFILE) or keep fewer "+
 			"checkpoints", e.Dir, e.Need, e.Free)
+	case "mappings":
+		return fmt.Sprintf("too many memory mappings for the checkpoints in %s: %d more needed, "+
+			"%d available; raise the limit (sysctl vm.max_map_count) or keep fewer checkpoints",
+			e.Dir, e.Need, e.Free)
 	case "bytes":
 		return fmt.Sprintf("no space for a checkpoint in %s: %.1f MiB needed, %.1f MiB available; free some space or keep fewer checkpoints", e.Dir, float64(e.Need)/(1<<20), float64(e.Free)/(1<<20))
 	}

@@ -88,6 +88,9 @@ func (s *Store) allow(bytes, margin int64) error {
 	if err := s.checkDescriptors(int(need/s.memtable) + spareFiles*3/4); err != nil {
 		return err
 	}
+	if err := s.checkMappings(int(need/s.memtable) + spareMappings); err != nil {
+		return err
+	}
 	if err := s.trial(need); err != nil {
 		return err
 	}

@@ -30,7 +30,7 @@ type Options struct {
 	AtLeast uint64
 	// Memory bounds the database's live memory, in bytes. The default and effective minimum is 64
 	// MiB. Uncollected garbage and the page cache do not count. The default grows, up to 1 GiB, for
-	// a store that would otherwise exceed the limit on open files.
+	// a store that would otherwise exceed the limit on open files or memory mappings.
 	Memory int64
 	// Reserve is the disk space to keep free, in bytes, because the database does not survive a
 	// full disk. The default is 256 MiB.
@@ -481,10 +481,12 @@ func (s *Store) fail(err error) error {
 	if err == nil {
 		return nil
 	}
+	// The database reports many errors as mere text. The type tells callers that the files fail.
+	err = &fs.PathError{Op: "write to checkpoint directory", Path: s.dir, Err: err}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.failed = cmp.Or(s.failed, err)
-	return fmt.Errorf("write to checkpoint directory %s: %w", s.dir, err)
+	return err
 }
 
 // Next returns a checkpoint number larger than any that this store has used.
