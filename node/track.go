@@ -50,6 +50,9 @@ const (
 	// that comes to more than rollingShare requires. A smaller value spreads the state over more
 	// increments.
 	rollingPart = 0.18
+	// fullEvery makes each third attempt in a row a full checkpoint, which succeeds in a store that
+	// has lost the earlier ones. The other attempts stay small, in case the store lacks room.
+	fullEvery = 3
 )
 
 // tracker tracks which entities of a region the next checkpoint must save.
@@ -67,9 +70,12 @@ type tracker struct {
 	due slotSet
 	// scan is the index of the word of due at which the capture continues.
 	scan int
-	// taken is a copy of due from the start of the capture. If the capture is abandoned,
-	// these slots are marked as changed again.
+	// taken is a copy of due from the start of the capture.
 	taken slotSet
+	// owed holds the slots that are marked as changed again if the capture is abandoned.
+	owed slotSet
+	// abandoned counts the checkpoints that were abandoned since the last committed one.
+	abandoned int
 	// digests holds, by slot, the entity's digest when it was last saved, or 0.
 	digests []uint64
 	// sum is the sum of the entries of digests.
@@ -156,8 +162,10 @@ func (t *tracker) startIncrement(n uint64, at sim.Time, queue *eventqueue.Queue,
 	t.grow(used)
 	t.before = t.rolling
 	due := t.changed
-	if len(t.shares) == 0 {
+	t.owed = append(t.owed[:0], due...)
+	if len(t.shares) == 0 || t.abandoned%fullEvery == fullEvery-1 {
 		due.addRange(0, used)
+		t.rolling = rolling{}
 		t.wrote(n, lastSlot)
 	} else {
 		t.roll(due, n, used)
@@ -193,6 +201,7 @@ func (t *tracker) roll(due slotSet, n uint64, used uint32) {
 // keep ends a checkpoint that was committed.
 func (t *tracker) keep() {
 	t.held = t.taking
+	t.abandoned = 0
 	t.dropCapture()
 }
 
@@ -206,7 +215,8 @@ func (t *tracker) dropCapture() {
 // abandon ends a checkpoint that was not committed, and restores the tracking state from before it.
 func (t *tracker) abandon() {
 	t.dropCapture()
-	for i, w := range t.taken {
+	t.abandoned++
+	for i, w := range t.owed {
 		t.changed[i] |= w
 	}
 	t.rolling = t.before

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/node/internal/eventqueue"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -51,5 +52,21 @@ func TestRollingShares(t *testing.T) {
 		if k.base() < checkpoints-3*rollingShare/2 {
 			t.Errorf("seed %d: after %d checkpoints the base is %d", seed, checkpoints, k.base())
 		}
+	}
+}
+
+func TestOnlyEachThirdAttemptInARowIsAFullCheckpoint(t *testing.T) {
+	const used = 1000
+	var k tracker
+	var queue eventqueue.Queue
+	k.startIncrement(1, 1, &queue, used)
+	k.keep()
+	for n := uint64(2); n <= 8; n++ {
+		k.startIncrement(n, sim.Time(n), &queue, used)
+		want := n == 4 || n == 7
+		if (k.base() == n) != want || (k.due.len() == used) != want {
+			t.Errorf("checkpoint %d has %d slots and the base %d", n, k.due.len(), k.base())
+		}
+		k.abandon()
 	}
 }
