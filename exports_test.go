@@ -47,9 +47,25 @@ var engine = map[string]int{
 	"web":                1,
 }
 
+// doors lists, by package, the further names through which the engine's packages pass each other
+// the replicated data of package internal/team, and ask about one of several jobs.
+var doors = map[string][]string{
+	"control": {
+		"Command.Team", "Command.Turn", "Job.Team", "State.Team", "Submit.Team",
+		"Job.Nodes", "State.Claims", "State.JobOn", "Coordinator.PositionOf", "Coordinator.StatusOf",
+	},
+}
+
 func TestTheEngineExportsNoFurtherNames(t *testing.T) {
 	for dir, want := range engine {
-		if got := len(exportsOf(t, dir)); got != want {
+		names := exportsOf(t, dir)
+		for _, door := range doors[dir] {
+			if !names[door] {
+				t.Errorf("%s does not export %s", dir, door)
+			}
+			delete(names, door)
+		}
+		if got := len(names); got != want {
 			t.Errorf("%s exports %d names, want %d: put new ones under internal/", dir, got, want)
 		}
 	}

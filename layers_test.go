@@ -32,6 +32,7 @@ geo swarm
 lbts loadbalance internal/live/gate
 internal/sizing/choice internal/setting
 checkpoint internal/sizing/forecast
+internal/team
 archive
 control cluster/link cluster/logstore cluster/certs internal/run/attempts
 cluster/transport nodeloop

@@ -25,7 +25,7 @@ func (r *run) setCap(t sim.Time) {
 // advance drives a running job. Once all regions have reached the cap, it starts a cut or ends the
 // run; until then it sends grants. A model failure, or a stop that takes too long, ends the run
 // before the cap.
-func (c *Coordinator) advance() {
+func (c *conductor) advance() {
 	r := c.run
 	c.mark()
 	if r.job.Phase == Initialising {
@@ -155,7 +155,7 @@ const fewRegions = 128
 
 // grant sends Grants to each member that needs the message to run again, or that has a region with
 // an urgent grant.
-func (c *Coordinator) grant() {
+func (c *conductor) grant() {
 	r := c.run
 	served := -1
 	for _, region := range r.dueRegions() {
@@ -196,7 +196,7 @@ func (r *run) dueRegions() []int {
 }
 
 // sendGrants sends member i all its useful grants, urgent or not.
-func (c *Coordinator) sendGrants(i int) {
+func (c *conductor) sendGrants(i int) {
 	r := c.run
 	r.members[i].awaitsGrants = false
 	r.serial++
@@ -262,7 +262,7 @@ func (r *run) cutSoon() {
 }
 
 // startCut starts a cut at time t. All regions have reached t, and nothing is in flight.
-func (c *Coordinator) startCut(t sim.Time) {
+func (c *conductor) startCut(t sim.Time) {
 	r := c.run
 	c.release(t)
 	r.cut++
@@ -276,7 +276,7 @@ func (c *Coordinator) startCut(t sim.Time) {
 }
 
 // reopen continues the run after all members have completed a cut.
-func (c *Coordinator) reopen() {
+func (c *conductor) reopen() {
 	r := c.run
 	next := make([]sim.Time, 0, len(r.job.Owner))
 	for i := range r.members {
@@ -308,7 +308,7 @@ func (c *Coordinator) reopen() {
 
 // maybeSendFloor sends the floor to the recorder if it has advanced, at most once per
 // Config.FloorEvery, unless participants are waiting for it.
-func (c *Coordinator) maybeSendFloor(floor sim.Time) {
+func (c *conductor) maybeSendFloor(floor sim.Time) {
 	r := c.run
 	if floor > r.floor {
 		r.floor = floor
@@ -330,7 +330,7 @@ func (c *Coordinator) maybeSendFloor(floor sim.Time) {
 }
 
 // sendFloor lets the recorder advance to a time, or as far as the members have sent observations.
-func (c *Coordinator) sendFloor(at sim.Time) {
+func (c *conductor) sendFloor(at sim.Time) {
 	r := c.run
 	at = min(at, r.firstDeferred())
 	r.floorSent, r.floorSentAt = at, c.clock.now
@@ -342,13 +342,13 @@ func (c *Coordinator) sendFloor(at sim.Time) {
 }
 
 // finishAt ends the run at a time that all regions have reached.
-func (c *Coordinator) finishAt(at sim.Time, how Ending, reason string) {
+func (c *conductor) finishAt(at sim.Time, how Ending, reason string) {
 	c.release(at)
 	c.run.finish = &Finish{At: at, How: how, Reason: reason, Timing: c.run.timekeeper.Timing()}
 	c.finishRun()
 }
 
-func (c *Coordinator) finishRun() {
+func (c *conductor) finishRun() {
 	r := c.run
 	c.sendFloor(r.finish.At)
 	r.step = stepFinishing
@@ -356,7 +356,7 @@ func (c *Coordinator) finishRun() {
 }
 
 // recorded ends the job with its results.
-func (c *Coordinator) recorded(m *Recorded) {
+func (c *conductor) recorded(m *Recorded) {
 	r := c.run
 	end := &End{Job: r.job.ID, Epoch: r.job.Epoch, Phase: Done, Result: m.Result}
 	if r.finish.How == EndFailed {
@@ -368,7 +368,7 @@ func (c *Coordinator) recorded(m *Recorded) {
 
 // fail makes the job end as Failed, without results. It does nothing if the job's End is already
 // decided.
-func (c *Coordinator) fail(reason string) {
+func (c *conductor) fail(reason string) {
 	r := c.run
 	if r.step == stepEnding {
 		return
@@ -377,7 +377,7 @@ func (c *Coordinator) fail(reason string) {
 	r.step = stepEnding
 }
 
-func (c *Coordinator) failed(job *Job, reason string) *End {
+func (c *conductor) failed(job *Job, reason string) *End {
 	reason = reason[:min(len(reason), maxText)]
 	if c.waiting != reason {
 		c.waiting = reason

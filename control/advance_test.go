@@ -20,12 +20,12 @@ func TestNoUrgentGrantIsOverlooked(t *testing.T) {
 				}
 				if len(g.queue) == 0 || step%50 == 0 {
 					g.now += 10 * time.Millisecond
-					g.c.run.dirty = true // a change of pace alone does not call for grants
+					g.c.conductors[0].run.dirty = true // a change of pace alone does not call for grants
 					g.take(g.c.Step(g.now, Tick{}))
 				} else {
 					g.hear(g.runMember())
 				}
-				r := g.c.run
+				r := g.c.conductors[0].run
 				if r.step != stepRunning {
 					t.Fatalf("step %d: waiting for %s: %v", step, r.step, r.end)
 				}

@@ -169,8 +169,8 @@ func (a *Agent) sendCoordinator(m Message) {
 // a new epoch of which this node is a member.
 func (a *Agent) follow(state *State) {
 	a.state = state
-	job := state.Current()
-	if job != nil && (job.Epoch == 0 || job.Away) {
+	job := state.JobOn(a.self)
+	if job != nil && job.Spec.Sweep {
 		job = nil
 	}
 	if s := a.assignment; s != nil && (job == nil || job.Epoch != s.epoch) {
@@ -209,9 +209,6 @@ func (a *Agent) drop(s *assignment) {
 
 func (a *Agent) join(job *Job) {
 	me := slices.Index(job.Members, a.self)
-	if me < 0 {
-		return
-	}
 	a.assignment = newAssignment(job, me)
 	if job.Boots[me] != a.boot {
 		a.assignment.stage = Replaced
@@ -226,6 +223,12 @@ func (a *Agent) lastEpoch() uint64 {
 		return 0
 	}
 	return a.state.LastEpoch
+}
+
+// isUnderWay reports whether an active job is in an epoch.
+func (a *Agent) isUnderWay(epoch uint64) bool {
+	isIn := func(j *Job) bool { return j.Epoch == epoch && j.Active() }
+	return a.state != nil && slices.ContainsFunc(a.state.Jobs, isIn)
 }
 
 // bufferEarly buffers a message whose epoch is not yet in this node's copy of the state, or drops
@@ -289,7 +292,7 @@ func (a *Agent) handleMessage(h Heard) {
 	switch {
 	case epoch > a.lastEpoch():
 		a.bufferEarly(h)
-	case a.assignment == nil && epoch == a.lastEpoch() && h.Message.kind() == kindPing:
+	case a.assignment == nil && h.Message.kind() == kindPing && a.isUnderWay(epoch):
 		a.send(h.From, &Pong{*h.Message.Head(), string(Idle)}) // ready to join
 	case a.at(epoch) == nil:
 		a.counts.OtherEpoch++

@@ -88,9 +88,6 @@ func Untied(lacking []string) string {
 
 func (n Node) has(l string) bool { return label.Has(n.Labels, l) }
 
-// supplies reports whether the node has a label that the job's members lack.
-func (j *Job) supplies(n Node) bool { return slices.ContainsFunc(j.Lacking, n.has) }
-
 // withLabels returns names and, for each of the job's labels that none of those has, the first of
 // the nodes that has it. It also returns the labels that no node has.
 func (j *Job) withLabels(nodes []Node, names []string) (needed, lacking []string) {

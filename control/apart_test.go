@@ -36,7 +36,7 @@ func TestRegionsGoToNodesWithTheirLabel(t *testing.T) {
 		{[]Apart{big}, 1, labelled("", "big"), "a []"},
 	} {
 		job := &Job{ID: "job-1", Apart: x.sets, Spec: Spec{Regions: x.regions}}
-		start, _ := assign(job, x.nodes, 1)
+		start, _ := startAlone(job, x.nodes, 1)
 		var got strings.Builder
 		for region, m := range start.Owner {
 			if got.WriteString(start.Members[m]); start.Sheets != nil {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/stored"
 )
@@ -58,7 +59,7 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 	case cmd.Submit != nil:
 		return s.submit(cmd.Submit, cmd.At)
 	case cmd.Start != nil:
-		return cmd.Start.Job, s.start(cmd.Start)
+		return cmd.Start.Job, s.start(cmd.Start, cmd.Turn)
 	case cmd.Move != nil:
 		return cmd.Move.Job, s.move(cmd.Move)
 	case cmd.Begin != nil:
@@ -68,7 +69,7 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 	case cmd.Save != nil:
 		return cmd.Save.Job, s.save(cmd.Save)
 	case cmd.Recover != nil:
-		return cmd.Recover.Job, s.recover(cmd.Recover)
+		return cmd.Recover.Job, s.recover(cmd.Recover, cmd.Turn)
 	case cmd.SetPace != nil:
 		return cmd.SetPace.Job, s.setPace(cmd.SetPace)
 	case cmd.Rebalance != nil:
@@ -76,7 +77,7 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 	case cmd.SetSample != nil:
 		return cmd.SetSample.Job, s.setSample(cmd.SetSample)
 	case cmd.Sweep != nil:
-		return cmd.Sweep.Job, s.sweep(cmd.Sweep)
+		return cmd.Sweep.Job, s.sweep(cmd.Sweep, cmd.Turn)
 	case cmd.NoteStop != nil:
 		return cmd.NoteStop.Job, s.noteStop(cmd.NoteStop)
 	case cmd.Archived != nil:
@@ -90,6 +91,8 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 		return cmd.Spend.Job, s.spend(cmd.Spend)
 	case cmd.SetAside != nil:
 		return cmd.SetAside.Job, s.setAside(cmd.SetAside)
+	case cmd.Team != nil:
+		return s.applyTeam(cmd.Team, cmd.At)
 	}
 	return cmd.End.Job, s.end(cmd.End)
 }
@@ -200,7 +203,7 @@ func BundleMissing(refusal string) bool { return strings.Contains(refusal, noBun
 
 func (s *State) submit(c *Submit, at int64) (string, error) {
 	if i := slices.IndexFunc(s.Jobs, func(j *Job) bool { return j.Key == c.Key }); i >= 0 && c.Key != "" {
-		if j := s.Jobs[i]; j.Bundle != c.Bundle || !j.Spec.equal(&c.Spec) {
+		if j := s.Jobs[i]; j.Bundle != c.Bundle || !j.Spec.equal(&c.Spec) || j.Team.MaxNodes != c.Team.MaxNodes {
 			return "", fmt.Errorf("key %q belongs to %s, which has a different scenario or settings: choose another key", c.Key, j.ID)
 		}
 		return s.Jobs[i].ID, nil
@@ -217,6 +220,10 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 		ID: fmt.Sprintf("job-%d", s.NextJob), Name: c.Name, User: c.User, Key: c.Key, Bundle: c.Bundle, Spec: c.Spec,
 		MostRegions: c.MostRegions, Apart: c.Apart, Pace: c.Pace, Submitted: at, Phase: Initialising, Client: c.Client,
 		Written: c.Written,
+	}
+	j.Team = team.Job{Request: c.Team, OwnerUse: s.Team.Usage.Owners[c.User]}
+	if err := s.admit(j); err != nil {
+		return "", err
 	}
 	s.setOrigin(j, c.From)
 	j.Gate = gate.New(c.Spec.Participants, c.From.at(), nil)
@@ -250,7 +257,7 @@ func (s *State) put(j *Job) {
 	}
 }
 
-func (s *State) start(c *Start) error {
+func (s *State) start(c *Start, turn *team.Turn) error {
 	j, err := s.find(c.Job)
 	if err != nil {
 		return err
@@ -258,7 +265,11 @@ func (s *State) start(c *Start) error {
 	if j.Phase != Initialising || j.Epoch != 0 || j.Spec.Sweep {
 		return fmt.Errorf("%s is %s in epoch %d: it cannot start", j.ID, j.Phase, j.Epoch)
 	}
-	if first := s.Current(); first.ID != j.ID {
+	if turn != nil {
+		if err := s.takeTurn(j, c.Members, turn); err != nil {
+			return err
+		}
+	} else if first := s.Current(); first.ID != j.ID {
 		return fmt.Errorf("%s cannot start: %s comes before it and has not ended", j.ID, first.ID)
 	}
 	if most := j.MostRegions; most > 0 && len(c.Owner) > most {
@@ -312,7 +323,7 @@ func (c *Command) check() error {
 	n := 0
 	for _, set := range []bool{c.Found != nil, c.Upload != nil, c.Submit != nil, c.Start != nil, c.Move != nil, c.End != nil,
 		c.Begin != nil, c.Commit != nil, c.Save != nil, c.Recover != nil, c.Archived != nil, c.Rebalance != nil, c.SetPace != nil, c.Sweep != nil, c.NoteStop != nil,
-		c.Defer != nil, c.Spend != nil, c.Take != nil, c.SetSample != nil, c.SetAside != nil} {
+		c.Defer != nil, c.Spend != nil, c.Take != nil, c.SetSample != nil, c.SetAside != nil, c.Team != nil} {
 		if set {
 			n++
 		}
@@ -360,6 +371,8 @@ func (c *Command) check() error {
 		return c.Take.check()
 	case c.SetAside != nil:
 		return c.SetAside.check()
+	case c.Team != nil:
+		return c.Team.Check()
 	case c.Spend != nil:
 		return checkText("job", c.Spend.Job, 1, 64)
 	}
@@ -409,7 +422,7 @@ func (c *Submit) check() error {
 	if c.MostRegions < 0 {
 		return fmt.Errorf("invalid region limit %d: use 0 for no limit, or 1 or more", c.MostRegions)
 	}
-	return cmp.Or(lbts.CheckPace(c.Pace), errors.Join(c.From.check(), checkApart(c.Apart)), c.Spec.Check())
+	return cmp.Or(lbts.CheckPace(c.Pace), errors.Join(c.From.check(), checkApart(c.Apart)), c.Spec.Check(), c.Team.Check(c.Spec.Nodes))
 }
 
 // Check validates the settings independently of the scenario.

@@ -47,15 +47,10 @@ func named(nodes []Node, name string) int {
 	return slices.IndexFunc(nodes, func(n Node) bool { return n.Name == name })
 }
 
-// assign chooses the first members and region owners of a job. If there are too few nodes, it
-// returns nil and an explanation.
-func assign(job *Job, nodes []Node, expected int) (*Start, string) {
-	if why := job.Obstacle(nodes, expected); why != "" {
-		return nil, job.ID + " is " + why
-	}
-	working := job.Takers(nodes)
-	p := job.assignRegions(working, nil, job.regionsFor(working))
-	return &Start{Job: job.ID, Members: p.members, Boots: p.boots, Owner: p.owner, Sheets: p.sheets, Lacking: p.lacking}, ""
+// assign chooses the first members and region owners of a job.
+func assign(job *Job, nodes []Node) *Start {
+	p := job.assignRegions(nodes, nil, job.regionsFor(nodes))
+	return &Start{Job: job.ID, Members: p.members, Boots: p.boots, Owner: p.owner, Sheets: p.sheets, Lacking: p.lacking}
 }
 
 func (j *Job) workersAt(n Node) float64 {

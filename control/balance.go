@@ -108,7 +108,7 @@ type balancing struct {
 }
 
 // startBalancing creates the balancer for the run's shape.
-func (c *Coordinator) startBalancing() error {
+func (c *conductor) startBalancing() error {
 	r := c.run
 	policy, err := loadbalance.ParsePolicy(r.job.Spec.Balance)
 	if err != nil {
@@ -184,7 +184,7 @@ func (r *run) advanceCutForBalance() {
 // planned reports whether the cut that all regions have reached may start; it does not block. If a
 // load balancing plan is due, it requests samples and returns false until they have arrived and any
 // new map is committed to the log. It waits at most Config.AskEvery for the commit.
-func (c *Coordinator) planned(floor sim.Time) bool {
+func (c *conductor) planned(floor sim.Time) bool {
 	r := c.run
 	b, cut := &r.balance, r.cut+1
 	if b.surveyed < cut {
@@ -216,7 +216,7 @@ func (a *Agent) survey(m *Survey) {
 
 // closeBalance switches to the map on the agenda of a completed cut, and returns its lookahead
 // matrix. It returns nil if the agenda has no map.
-func (c *Coordinator) closeBalance() (*lbts.Matrix, error) {
+func (c *conductor) closeBalance() (*lbts.Matrix, error) {
 	r := c.run
 	b := &r.balance
 	if r.agenda.Map == "" {
@@ -233,7 +233,7 @@ func (c *Coordinator) closeBalance() (*lbts.Matrix, error) {
 
 // adoptShape follows the members, who have dealt their entities out or have undone that. It returns
 // the new lookahead matrix.
-func (c *Coordinator) adoptShape(shape Shape) (*lbts.Matrix, error) {
+func (c *conductor) adoptShape(shape Shape) (*lbts.Matrix, error) {
 	r := c.run
 	r.shape = shape
 	if err := c.startBalancing(); err != nil {
@@ -243,7 +243,7 @@ func (c *Coordinator) adoptShape(shape Shape) (*lbts.Matrix, error) {
 }
 
 // planBalance proposes a better map, if the samples show one.
-func (c *Coordinator) planBalance(at sim.Time) {
+func (c *conductor) planBalance(at sim.Time) {
 	r := c.run
 	samples := make([][]loadbalance.Sample, len(r.job.Owner))
 	for i := range r.members {

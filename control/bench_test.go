@@ -74,10 +74,10 @@ func newBenchCluster(b testing.TB, nodes, perNode int, spatial bool) *benchClust
 	g.c.Step(0, Applied{g.state})
 	g.c.Step(0, Lead{1})
 	for m := range nodes {
-		g.hear(m, &Frozen{Header: g.c.header(), Sent: make([]uint64, nodes), CutDone: true})
+		g.hear(m, &Frozen{Header: g.c.conductors[0].header(), Sent: make([]uint64, nodes), CutDone: true})
 	}
 	for m := range nodes {
-		full := &Full{Header: g.c.header(), Shape: g.shape}
+		full := &Full{Header: g.c.conductors[0].header(), Shape: g.shape}
 		for i := m * perNode; i < (m+1)*perNode; i++ {
 			full.Regions = append(full.Regions, RegionState{i, g.next[i], 0})
 		}
@@ -142,7 +142,7 @@ func (g *benchCluster) runMember() (m int, r *Report) {
 	g.queue[k] = g.queue[len(g.queue)-1]
 	g.queue = g.queue[:len(g.queue)-1]
 	g.queued[m] = false
-	r = &Report{Header: g.c.header()}
+	r = &Report{Header: g.c.conductors[0].header()}
 	var touched []int
 	for i := m * g.perNode; i < (m+1)*g.perNode; i++ {
 		if g.next[i] >= g.bound[i] && len(g.inbox[i]) == 0 {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -360,7 +361,7 @@ func (s *State) save(c *Save) error {
 	return nil
 }
 
-func (s *State) recover(c *Recover) error {
+func (s *State) recover(c *Recover, turn *team.Turn) error {
 	j, err := s.inEpoch(c.Job, c.Epoch, "a recovery")
 	if err != nil {
 		return err
@@ -368,7 +369,11 @@ func (s *State) recover(c *Recover) error {
 	if j.Phase == Suspended {
 		return fmt.Errorf("%s is suspended: resume it first", j.ID)
 	}
-	if first := s.Current(); j.Away && !c.OutOfTurn && (first == nil || first.ID != j.ID) {
+	if turn != nil {
+		if err := s.takeTurn(j, c.Members, turn); err != nil {
+			return err
+		}
+	} else if first := s.Current(); j.Away && !c.OutOfTurn && (first == nil || first.ID != j.ID) {
 		return fmt.Errorf("%s cannot resume: it is not its turn", j.ID)
 	}
 	if most := j.MostRegions; most > 0 && len(c.Owner) > most {

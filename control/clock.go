@@ -21,4 +21,4 @@ func (c *clock) step(now time.Duration) {
 }
 
 // mark sets the wall time, in milliseconds, with which the solver stamps subsequent reports.
-func (c *Coordinator) mark() { c.run.solver.Mark(uint64(c.clock.now / time.Millisecond)) }
+func (c *conductor) mark() { c.run.solver.Mark(uint64(c.clock.now / time.Millisecond)) }

@@ -459,8 +459,10 @@ func (c *toyCluster) describe() string {
 		fmt.Fprintf(&b, "%s: agent %+v\n", n.name, n.agent.Status())
 		if i == c.leader {
 			fmt.Fprintf(&b, "%s: coordinator %+v\n", n.name, n.coord.Status())
-			if n.coord.run != nil && n.coord.run.solver != nil {
-				b.WriteString(n.coord.run.solver.Describe())
+			for _, j := range n.coord.conductors {
+				if j.run != nil && j.run.solver != nil {
+					b.WriteString(j.run.solver.Describe())
+				}
 			}
 		}
 	}

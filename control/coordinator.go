@@ -2,11 +2,12 @@ package control
 
 import (
 	"fmt"
+	"slices"
 	"time"
 )
 
-// Coordinator assigns members to jobs and grants bounds to regions while its node is the leader. It
-// is not safe for concurrent use.
+// Coordinator gives nodes to jobs and grants bounds to their regions while its node is the leader.
+// It is not safe for concurrent use.
 type Coordinator struct {
 	self  string
 	cfg   Config
@@ -19,27 +20,17 @@ type Coordinator struct {
 	haveGossip bool
 	leading    bool
 	term       uint64
-	run        *run
-	abandoned  abandonedCheckpoint
-	hold       activeHold
-	counts     CoordinatorCounts
-	// losses counts how often each node was lost since the last job started, to delay the return of
-	// a node that keeps failing. It is never iterated.
-	losses map[string]int
-	// proposed is the last proposal made through propose, which uses it to suppress repeats.
-	proposed proposal
+	// conductors has one for each job that has nodes or is about to get them.
+	conductors []*conductor
+	// byEpoch finds the conductor of a message. It is never iterated.
+	byEpoch map[uint64]*conductor
+	counts  CoordinatorCounts
 	// proposals counts the proposals of this term, which makes their keys unique.
 	proposals uint64
-	// resuming is the current job if it waits to resume from a suspension, and resumingSince is
-	// when it was first seen to.
-	resuming      string
-	resumingSince time.Duration
 	// inherited is the last epoch that began before this term.
 	inherited uint64
-	turns     turns
-	// waiting is the text of the last note on why a job waits or fails. It suppresses duplicates.
-	waiting string
-	out     []Output
+	turns
+	out []Output
 }
 
 // CoordinatorCounts holds a Coordinator's counters since its creation.
@@ -65,7 +56,7 @@ type CoordinatorCounts struct {
 // Lead.
 func NewCoordinator(self string, cfg Config) *Coordinator {
 	cfg = cfg.withDefaults()
-	return &Coordinator{self: self, cfg: cfg, clock: clock{maxStep: cfg.SilentAfter / 2}, losses: map[string]int{}}
+	return &Coordinator{self: self, cfg: cfg, clock: clock{maxStep: cfg.SilentAfter / 2}, byEpoch: map[uint64]*conductor{}}
 }
 
 // Counts returns the current counters.
@@ -90,90 +81,125 @@ func (c *Coordinator) StepAll(now time.Duration, ins []Input) []Output {
 }
 
 func (c *Coordinator) handleInput(in Input) {
+	if heard, ok := in.(Heard); ok {
+		c.route(heard)
+		return
+	}
 	switch in := in.(type) {
 	case Applied:
-		c.state, c.turns.known = in.State, false
+		c.planKnown = c.planKnown && sameClaims(c.state, in.State)
+		c.state = in.State
 	case Members:
 		c.nodes = in.Nodes
 		c.haveGossip = true
-		c.turns.known = false
+		c.planKnown = false
 	case Shrunk:
-		c.size, c.turns.known = in.Workers, false
+		c.size, c.planKnown = in.Workers, false
 	case Lead:
+		c.forgetJobs()
 		c.leading = true
 		c.term = in.Term
-		c.run = nil
-		c.abandoned = abandonedCheckpoint{}
-		c.proposed = proposal{}
 		c.proposals = 0
-		c.waiting = ""
-		c.resuming = ""
-		c.hold, c.turns = activeHold{}, turns{}
 		if c.state != nil {
 			c.inherited = c.state.LastEpoch
 		}
 	case Follow:
-		c.leading, c.run = false, nil
+		c.forgetJobs()
+		c.leading = false
 	case Hold:
-		c.hold.replace(in)
-	case Heard:
-		if c.run != nil && ForCoordinator(in.Message) {
-			c.handleMessage(in)
+		if c.leading {
+			c.conduct(in.Job).hold.replace(in)
 		}
 	case Due:
-		if c.run != nil {
-			c.run.keepPace(c.clock.now)
+		for _, j := range c.conductors {
+			if j.run != nil {
+				j.run.keepPace(c.clock.now)
+			}
 		}
 	case Tick:
-		if c.run != nil {
-			c.watch()
-			c.run.keepPace(c.clock.now)
-			c.run.observeLoad(c.clock.now)
-		}
-		if c.leading && c.state != nil && c.haveGossip {
-			c.watchQueue()
-		}
+		c.tick()
+	}
+	for _, j := range c.conductors {
+		j.hasNews = true
 	}
 }
 
-// drive advances the current job as far as the replicated state and the received messages allow.
+func (c *Coordinator) forgetJobs() {
+	c.conductors = nil
+	clear(c.byEpoch)
+	c.turns = turns{}
+}
+
+// route passes a message to the conductor of its epoch.
+func (c *Coordinator) route(h Heard) {
+	if len(c.byEpoch) == 0 || !ForCoordinator(h.Message) {
+		return
+	}
+	j := c.byEpoch[h.Message.Head().Epoch]
+	if j == nil {
+		c.counts.OtherEpoch++
+		return
+	}
+	j.handleMessage(h)
+	j.hasNews = true
+}
+
+func (c *Coordinator) tick() {
+	if !c.leading || c.state == nil {
+		return
+	}
+	c.refreshPlan()
+	for _, j := range c.conductors {
+		j.tick()
+	}
+	if c.haveGossip {
+		c.watchQueue()
+	}
+}
+
+// drive advances the jobs as far as the replicated state and the received messages allow.
 func (c *Coordinator) drive() {
 	if !c.leading || c.state == nil {
 		return
 	}
-	job := c.state.Current()
-	c.hold.expire(c.state, job)
-	if job == nil || !job.Away {
-		c.resuming = ""
-	}
-	if c.run != nil && (job == nil || job.Epoch != c.run.job.Epoch || job.Away) {
-		c.run, c.waiting = nil, ""
-	}
-	switch {
-	case job == nil, job.Spec.Sweep:
-		return
-	case job.Epoch == 0:
-		clear(c.losses)
-		c.startJob(job)
-		return
-	case job.Away:
-		c.resumeSuspended(job)
-		return
-	case c.run == nil:
-		c.run = newRun(job, c.clock.now)
-		if job.Phase != Initialising && job.Epoch <= c.inherited {
-			c.counts.Takeovers++
+	c.schedule()
+	for _, j := range c.conductors {
+		if j.hasNews {
+			j.hasNews = false
+			j.drive()
 		}
-		if untied := Untied(job.Lacking); untied != "" {
-			c.note(Warn, untied, "job", job.ID)
+	}
+	c.conductors = slices.DeleteFunc(c.conductors, func(j *conductor) bool { return j.isDone })
+}
+
+// find returns the conductor of a job, or nil.
+func (c *Coordinator) find(job string) *conductor {
+	for _, j := range c.conductors {
+		if j.id == job {
+			return j
 		}
-		c.ask()
 	}
-	c.run.job = job
-	if c.abandoned.obsolete(job) {
-		c.abandoned = abandonedCheckpoint{}
+	return nil
+}
+
+// conduct returns the conductor of a job, which it makes if necessary.
+func (c *Coordinator) conduct(job string) *conductor {
+	j := c.find(job)
+	if j == nil {
+		j = &conductor{Coordinator: c, id: job, hasNews: true, losses: map[string]int{}}
+		c.conductors = append(c.conductors, j)
 	}
-	c.advanceSteps()
+	return j
+}
+
+// firstRun returns the ID of the run that has had its conductor longest, or "".
+func (c *Coordinator) firstRun() string {
+	for _, j := range c.conductors {
+		if j.run != nil {
+			return j.id
+		}
+	}
+	return ""
 }
 
 // expectedNodes returns the number of worker nodes that a job waits for by default.
@@ -183,39 +209,6 @@ func (c *Coordinator) expectedNodes() int {
 	}
 	return c.cfg.ExpectedNodes
 }
-
-// startJob proposes the first epoch of a job as soon as enough nodes are available.
-func (c *Coordinator) startJob(job *Job) {
-	start, missing := assign(job, c.nodes, c.expectedNodes())
-	if start == nil {
-		if c.waiting != missing && c.haveGossip {
-			c.waiting = missing
-			c.note(Info, missing)
-		}
-		return
-	}
-	if from := job.Newest(); from != nil {
-		start.Restore = &Restore{Number: from.Number, At: from.At, Sources: make([]Source, len(from.Parts))}
-		for i := range from.Parts {
-			start.Restore.Sources[i] = Source{Part: i, Archive: true}
-		}
-		start.Restore.spread(start.Members)
-		start.Recorder = start.Restore.reader(from.Recorder, start.Members)
-	}
-	c.propose("start/"+job.ID, Command{Start: start})
-}
-
-// resumeSuspended proposes a new epoch for a suspended job whose turn has come.
-func (c *Coordinator) resumeSuspended(job *Job) {
-	if c.resuming != job.ID {
-		c.resuming, c.resumingSince = job.ID, c.clock.now
-	}
-	c.recover(job, &rollback{since: c.resumingSince}, func(Node) bool { return false })
-}
-
-// propose proposes cmd under the name what. It does nothing if its previous proposal had the same
-// name and was made less than Config.AskEvery ago.
-func (c *Coordinator) propose(what string, cmd Command) { c.proposeBy(&c.proposed, what, cmd) }
 
 // proposeBy proposes cmd under the name what and notes that in last, unless last shows the same
 // name less than Config.AskEvery ago. Independent proposals each use their own last, so that they
@@ -233,9 +226,3 @@ func (c *Coordinator) proposeBy(last *proposal, what string, cmd Command) {
 func (c *Coordinator) note(level Level, text string, fields ...string) {
 	c.out = append(c.out, Note{level, text, fields})
 }
-
-func (c *Coordinator) send(m int, message Message) {
-	c.out = append(c.out, Send{To: c.run.job.Members[m], Message: message})
-}
-
-func (c *Coordinator) header() Header { return Header{c.run.job.Epoch, c.term} }

@@ -26,6 +26,7 @@ func logFormat() stored.Format[stored.Document] {
 		func(stored.Document) error { return nil }, // version 8 adds the roll-over of a journal, and blocks
 		markUnordered, // version 9 adds the order in which jobs end, and their clients and samples
 		func(stored.Document) error { return nil }, // version 10 adds jobs that are set aside
+		func(stored.Document) error { return nil }, // version 11 adds jobs that run side by side
 	}}
 }
 

@@ -77,7 +77,7 @@ func (r *run) awaitedParticipants() string {
 // awaitsLeaving reports whether a run that is complete at end must wait for its participants to
 // leave, so that they can read its end. It does not keep the nodes for that if it is to give them
 // up.
-func (c *Coordinator) awaitsLeaving(end sim.Time) bool {
+func (c *conductor) awaitsLeaving(end sim.Time) bool {
 	r := c.run
 	if r.fence() == sim.Never || r.stopping || r.job.Phase == Suspending {
 		return false

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/simnode/simnode/loadbalance"
 )
 
 // handover is the coordinator's state for a planned change of members.
@@ -28,44 +26,54 @@ type handover struct {
 	// before the next attempt.
 	failures  int
 	notBefore time.Duration
+	// fixedUntil is when the schedule may again count on the job to give up nodes, after a failure.
+	fixedUntil time.Duration
 }
 
 // backOff doubles d n times, but at most 8 times.
 func backOff(d time.Duration, n int) time.Duration { return d << min(max(n, 0), 8) }
 
-// draining lists the members that want to give up their regions.
-func (c *Coordinator) draining() (names []string) {
-	for _, n := range c.nodes {
-		if n.Draining && n.Able() && c.run.find(n.Name) >= 0 {
-			names = append(names, n.Name)
+// candidates lists the nodes that are not members and that the schedule offers to the job.
+func (c *conductor) candidates() (list []Node) {
+	for _, name := range c.share().Ready {
+		if c.run.find(name) >= 0 {
+			continue
+		}
+		if i := named(c.nodes, name); i >= 0 {
+			list = append(list, c.nodes[i])
+		}
+	}
+	return list
+}
+
+// unwanted lists the members that are draining, or that the schedule takes from the job.
+func (c *conductor) unwanted() []string {
+	kept := make([]bool, len(c.run.members))
+	for _, name := range c.share().Ready {
+		if i := c.run.find(name); i >= 0 {
+			kept[i] = true
+		}
+	}
+	var names []string
+	for i, name := range c.run.job.Members {
+		if !kept[i] {
+			names = append(names, name)
 		}
 	}
 	return names
 }
 
-// candidates lists the nodes that are not members and that the job could use. It can always use
-// one with a label that it lacks.
-func (c *Coordinator) candidates() []Node {
-	r := c.run
-	policy, _ := loadbalance.ParsePolicy(r.job.Spec.Balance) // checked at submission
-	settled := (policy.Mode == loadbalance.Off || len(r.members) >= r.job.RegionLimit()) && len(c.draining()) == 0
-	if settled && len(r.job.Lacking) == 0 {
-		return nil
-	}
-	return slices.DeleteFunc(r.job.Takers(c.nodes), func(n Node) bool { return r.find(n.Name) >= 0 || (settled && !r.job.supplies(n)) })
-}
-
 // movers returns the nodes that are to join and to leave, or none if a handover would achieve
 // nothing. A node joins only if it answers pings, because gossip also lists nodes that this
 // coordinator cannot reach, or that have not caught up with the log.
-func (c *Coordinator) movers() (joining, leaving []string) {
+func (c *conductor) movers() (joining, leaving []string) {
 	r := c.run
 	for _, n := range c.candidates() {
 		if at, ok := r.handover.answered[processID(n)]; ok && c.clock.now-at < c.cfg.SilentAfter {
 			joining = append(joining, n.Name)
 		}
 	}
-	leaving = c.draining()
+	leaving = c.unwanted()
 	if r.job.RegionLimit() == 1 || len(leaving) == len(r.members)+len(joining) {
 		return nil, nil
 	}
@@ -73,7 +81,7 @@ func (c *Coordinator) movers() (joining, leaving []string) {
 }
 
 // watchMovers pings the candidates and decides whether a handover is due.
-func (c *Coordinator) watchMovers() {
+func (c *conductor) watchMovers() {
 	h, now := &c.run.handover, c.clock.now
 	if now-h.pinged >= c.cfg.PingEvery {
 		h.pinged = now
@@ -100,8 +108,22 @@ func (c *Coordinator) watchMovers() {
 		// A node that fails whenever it gets work must not keep stopping the job.
 		steadiest := slices.MinFunc(joining, func(a, b string) int { return c.losses[a] - c.losses[b] })
 		wait = backOff(c.cfg.GatherFor, c.losses[steadiest]-1)
+		if now-c.run.began < c.run.job.growthPause() {
+			h.due = false
+			return
+		}
 	}
 	h.due = now-h.changed >= wait || now-h.since >= 10*wait
+}
+
+// growthPause returns how long an epoch lasts before the job takes further nodes. It keeps a job
+// from spending its time on handovers while short jobs come and go.
+func (j *Job) growthPause() time.Duration {
+	const checkpoints, longest = 10, 10 * time.Minute
+	if newest := j.Newest(); newest != nil {
+		return min(checkpoints*millis(newest.Cost), longest)
+	}
+	return 0
 }
 
 // handoverDue reports whether the next checkpoint is for a handover.
@@ -117,16 +139,18 @@ func (r *run) heldForHandover() bool {
 
 // postponeHandover delays the next attempt at a handover, with exponential backoff. The job runs in
 // the meantime.
-func (c *Coordinator) postponeHandover() {
+func (c *conductor) postponeHandover() {
 	h := &c.run.handover
 	h.due = false
 	h.notBefore = c.clock.now + backOff(c.cfg.RetryAfter, h.failures)
+	h.fixedUntil = h.notBefore
 	h.failures++
+	c.planKnown = false
 }
 
 // advanceHandover proposes the next epoch once the handover's checkpoint is committed or
 // needless, and reports whether the current epoch is over.
-func (c *Coordinator) advanceHandover() bool {
+func (c *conductor) advanceHandover() bool {
 	r := c.run
 	h := &r.handover
 	if h.stored || (h.next == nil && r.handoverDue() && r.heldAtStart()) {
@@ -137,15 +161,25 @@ func (c *Coordinator) advanceHandover() bool {
 		}
 		c.note(Info, fmt.Sprintf("handing over at %v: %d regions on %s", max(r.lastCheckpointTime(), 0), len(h.next.Owner), strings.Join(h.next.Members, ", ")), "job", r.job.ID)
 	}
+	if h.next != nil && !c.mayHave(h.next.Members) {
+		h.next = nil // the log would refuse it
+		c.postponeHandover()
+	}
 	if h.next != nil {
-		c.propose(fmt.Sprintf("hand-over/%s/%d", r.job.ID, r.job.Epoch), Command{Recover: h.next})
+		c.propose(fmt.Sprintf("hand-over/%s/%d", r.job.ID, r.job.Epoch), Command{Recover: h.next, Turn: c.turn()})
 	}
 	return h.next != nil
 }
 
+// mayHave reports whether the log would give these nodes to the job.
+func (c *conductor) mayHave(nodes []string) bool {
+	job := *c.run.job
+	return c.state.takeTurn(&job, nodes, c.turn()) == nil
+}
+
 // planHandover returns the next epoch. It returns nil if the handover is no longer wanted, or if
 // gossip does not show every member as able to work.
-func (c *Coordinator) planHandover() *Recover {
+func (c *conductor) planHandover() *Recover {
 	r := c.run
 	joining, leaving := c.movers()
 	able := slices.DeleteFunc(r.job.usableOf(c.nodes), func(n Node) bool {
@@ -157,15 +191,8 @@ func (c *Coordinator) planHandover() *Recover {
 	if len(joining)+len(leaving) == 0 || len(able) < len(r.members)+len(joining) || r.job.Phase == Stopping || r.failure != nil {
 		return nil
 	}
-	from := r.job.Newest()
-	if from == nil {
-		return nextEpoch(r.job, able, nil, nil, r.job.regionsFor)
-	}
-	restore, missing := sourcesOf(r.job, from, able, nil, holderWait{})
-	if missing != nil {
-		return nil
-	}
-	return nextEpoch(r.job, able, from, restore, r.job.regionsFor)
+	stays := func(n Node) bool { return !slices.Contains(leaving, n.Name) }
+	return planMove(r.job, pool{able, stays})
 }
 
 // proven reports whether the process of member m wrote a part of the newest checkpoint, which shows
@@ -183,7 +210,7 @@ func (r *run) newcomer(i int) bool {
 }
 
 // exclude permanently bars the process of member i from the job, and starts a recovery.
-func (c *Coordinator) exclude(i int, reason string) {
+func (c *conductor) exclude(i int, reason string) {
 	r := c.run
 	r.rollback.excluded = appendNew(r.rollback.excluded, processID(Node{Name: r.members[i].name, Boot: r.members[i].boot}))
 	c.lose(i, reason)

@@ -7,58 +7,6 @@ import (
 	"strings"
 )
 
-// Health is what a node has found wrong with itself. It travels by gossip, which needs neither a
-// disk, nor a certificate, nor a direct link. The zero value is that of a healthy node.
-type Health struct {
-	Faults Faults
-	// Unreached names the live nodes to which this node cannot connect, separated by commas.
-	Unreached string
-}
-
-// Faults is a set of reasons why a node is unhealthy.
-type Faults uint8
-
-const (
-	// DiskFull means that the node has no space for its log or its files.
-	DiskFull Faults = 1 << iota
-	// DiskFails means that the node cannot write to its data directory for another reason.
-	DiskFails
-	// CutOff means that the cluster has a leader, with which the node has no contact.
-	CutOff
-	// BrokenLink marks the end of a broken link that jobs do without. Nodes do not announce it:
-	// Diagnose derives it from Unreached.
-	BrokenLink
-	// LowSpace means that a job takes checkpoints, for which the node has no space.
-	LowSpace
-	// Expired means that a certificate in the node's chain has expired.
-	Expired
-
-	// disabling holds the faults with which a node gets no work. With the others it can still
-	// compute, and gets work as a last resort.
-	disabling = DiskFull | DiskFails | CutOff | BrokenLink
-)
-
-// Disabling reports whether a node with these faults gets no work at all.
-func (f Faults) Disabling() bool { return f&disabling != 0 }
-
-// Problem describes the faults and their remedies. It is empty if there are none.
-func (h Health) Problem() string {
-	const checkLinks = " (check firewalls and certificates)"
-	var texts []string
-	add := func(fault Faults, text string) {
-		if h.Faults&fault != 0 {
-			texts = append(texts, text)
-		}
-	}
-	add(DiskFull, "its disk is full (free some space)")
-	add(DiskFails, "its data directory cannot be written (check its disk)")
-	add(LowSpace, "its disk is too full for checkpoints (free some space)")
-	add(Expired, "its certificate or that of its CA has expired (renew it)")
-	add(CutOff, "it has no link to the coordinator"+checkLinks)
-	add(BrokenLink, "it has no link to "+listed(strings.Split(h.Unreached, ","), ", ")+checkLinks)
-	return strings.Join(texts, ", and ")
-}
-
 // listed joins the first maxListed items.
 func listed(items []string, separator string) string {
 	if len(items) > maxListed {
@@ -160,7 +108,7 @@ func (j *Job) WithUnhealthy(text string, nodes []Node) string {
 
 // watchHealth starts a recovery without a member whose faults have harmed the job for
 // Config.SilentAfter. The delay lets gossip show a fault that all nodes share.
-func (c *Coordinator) watchHealth() {
+func (c *conductor) watchHealth() {
 	r := c.run
 	if r.step == stepRecovering {
 		return
@@ -187,7 +135,7 @@ func (c *Coordinator) watchHealth() {
 
 // holdsUp reports whether the job cannot advance with the unhealthy member m, which is node n. Once
 // a member has set the job up, it needs the log only for the inputs of participants.
-func (c *Coordinator) holdsUp(m *member, n Node) bool {
+func (c *conductor) holdsUp(m *member, n Node) bool {
 	r := c.run
 	needsLog := (r.step == stepAssuming && m.frozen == nil) || r.fence() < r.shape.End
 	silent := c.clock.now-m.lastHeard >= c.cfg.SilentAfter
@@ -197,7 +145,7 @@ func (c *Coordinator) holdsUp(m *member, n Node) bool {
 // worthReplacing reports whether a job that still advances should roll back to do without the
 // unhealthy member m, which endangers its checkpoints. It should not if that would repeat much
 // work: because the job takes no checkpoints, or has long been unable to.
-func (c *Coordinator) worthReplacing(m *member) bool {
+func (c *conductor) worthReplacing(m *member) bool {
 	r := c.run
 	ending := r.job.Phase == Stopping || r.finish != nil
 	if ending || r.job.Spec.Checkpoints == (Checkpoints{}) {
@@ -207,6 +155,7 @@ func (c *Coordinator) worthReplacing(m *member) bool {
 		return false
 	}
 	there := slices.DeleteFunc(slices.Clone(c.nodes), c.absent)
-	next, _ := planRecovery(r.job, there, nil, holderWait{older: true})
+	couldHave := func(n Node) bool { return c.plan.CouldHave(r.job.ID, n.Name) }
+	next, _ := planRecovery(r.job, pool{there, couldHave}, nil, holderWait{older: true})
 	return next != nil && next.Lost == 0 && !slices.Contains(next.Members, m.name)
 }

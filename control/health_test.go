@@ -27,7 +27,7 @@ func TestJobsAvoidUnhealthyNodes(t *testing.T) {
 		"nobody reaches one node":  {[]Health{{}, {Unreached: "a"}, {Unreached: "a"}}, nil, "bc"},
 		"link to an unusable node": {[]Health{{Faults: DiskFull}, {Unreached: "a,z"}, {}}, nil, "bc"},
 	} {
-		start, why := assign(&Job{Members: c.members}, workers(c.health...), 3)
+		start, why := startAlone(&Job{Members: c.members}, workers(c.health...), 3)
 		if start == nil {
 			t.Fatalf("%s: %s", name, why)
 		}

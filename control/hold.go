@@ -31,21 +31,18 @@ type activeHold struct {
 }
 
 func (h *activeHold) replace(by Hold) {
-	if by.Job != h.Job {
-		h.reached = 0
-	}
 	h.Hold, h.fresh = by, true
 }
 
-// expire clears the hold if its job has been resumed or is no longer the current job.
-func (h *activeHold) expire(s *State, current *Job) {
-	if h.Job != "" && s.Applied >= h.Paused && (current == nil || current.ID != h.Job || current.Phase == Running) {
+// expire clears the hold if its job has been resumed or has no nodes. job may be nil.
+func (h *activeHold) expire(s *State, job *Job) {
+	if h.Job != "" && s.Applied >= h.Paused && (job == nil || !job.Active() || job.Phase == Running) {
 		*h = activeHold{}
 	}
 }
 
 // steer applies a new hold, or restores the job's pace after a hold has expired.
-func (c *Coordinator) steer() {
+func (c *conductor) steer() {
 	r, h := c.run, &c.hold
 	switch wanted := h.Job == r.job.ID; {
 	case wanted:
@@ -62,7 +59,7 @@ func (c *Coordinator) steer() {
 
 // holdFrom lets the run go on to the latest of three times, and no further: least, the hold's
 // Until, and the time already reached under a hold. It does so with a pace that is never advanced.
-func (c *Coordinator) holdFrom(least sim.Time) {
+func (c *conductor) holdFrom(least sim.Time) {
 	r, h := c.run, &c.hold
 	r.steered, h.fresh = true, false
 	r.resetPace(1, max(least, h.Until, h.reached), c.clock.now)
@@ -81,7 +78,7 @@ func (r *run) atHold() bool {
 	return r.steered && r.solver.Floor() >= r.pace.Line() && r.pace.Line() < r.shape.End
 }
 
-// Position describes the progress of a Coordinator's job, for callers that watch and steer it.
+// Position describes the progress of a job, for callers that watch and steer it.
 type Position struct {
 	// Job and Epoch are zero unless every member has set up or restored its regions, and the run
 	// has not ended.
@@ -100,8 +97,18 @@ type Position struct {
 	Ending bool
 }
 
-// Position returns the job's progress. It is much cheaper than Status.
-func (c *Coordinator) Position() Position {
+// Position is PositionOf the run that has had its nodes longest.
+func (c *Coordinator) Position() Position { return c.PositionOf(c.firstRun()) }
+
+// PositionOf returns a job's progress. It is much cheaper than StatusOf.
+func (c *Coordinator) PositionOf(job string) Position {
+	if j := c.find(job); j != nil {
+		return j.position()
+	}
+	return Position{}
+}
+
+func (c *conductor) position() Position {
 	r := c.run
 	if r == nil || (r.step != stepRunning && (r.step != stepCutting || (r.cut == 1 && r.job.Restore != nil))) {
 		return Position{}

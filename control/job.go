@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/setting"
+	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -78,8 +79,10 @@ type Job struct {
 	By string `json:"by,omitempty"`
 	// Deferred is set while the job lets others pass because it cannot start.
 	Deferred bool `json:"deferred,omitempty"`
-	// Spent is the wall time in milliseconds for which a job with a time limit has had the nodes.
-	// It lags by up to maxUnspent.
+	// Team holds the job's greatest number of nodes and its account, and the nodes of a sweep.
+	Team team.Job `json:"team,omitzero"`
+	// Spent is the wall time in milliseconds for which the job has had nodes. With a time limit, it
+	// lags by up to maxUnspent.
 	Spent int64 `json:"spent,omitempty"`
 	// Epoch is the job's current epoch, or 0 until it has members.
 	Epoch uint64 `json:"epoch"`
@@ -162,7 +165,8 @@ type Spec struct {
 	Pace string `json:"pace,omitempty"`
 	// Regions is the total number of regions, or 0 for the default of two per worker.
 	Regions int `json:"regions,omitempty"`
-	// Nodes is the number of nodes to wait for, or 0 for the cluster's expected size.
+	// Nodes is the least number of nodes to start on. With 0, one is enough once the cluster has its
+	// expected size.
 	Nodes int `json:"nodes,omitempty"`
 	// Workers is the number of workers on each node, or 0 for one per processor.
 	Workers int `json:"workers,omitempty"`
@@ -179,7 +183,7 @@ type Spec struct {
 	// Sweep is set if the bundle is a sweep. Regions then applies to each run, and Workers is the
 	// number of concurrent runs on a node.
 	Sweep bool `json:"sweep,omitempty"`
-	// Priority orders the queue, highest first. A job that can start suspends one with a lower
+	// Priority orders the queue, highest first. A job that lacks nodes suspends jobs with a lower
 	// priority.
 	Priority int `json:"priority,omitempty"`
 	// TimeLimit is the wall time in milliseconds for which the job may have the nodes before it is

@@ -10,7 +10,7 @@ func TestManyRegionsAdvanceOnASparseLookahead(t *testing.T) {
 		}
 		g.hear(g.runMember())
 	}
-	if s := g.c.Status(); g.c.run.step != stepRunning || s.Floor < 3*benchGap {
+	if s := g.c.Status(); g.c.conductors[0].run.step != stepRunning || s.Floor < 3*benchGap {
 		t.Errorf("at %v, waiting for %s", s.Floor, s.Awaited)
 	}
 }

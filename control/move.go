@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -16,8 +17,8 @@ const (
 	Requested Cause = "requested"
 	// OutOfTime is the cause of a stop at the job's time limit.
 	OutOfTime Cause = "out of time"
-	// Outranked is the cause of a suspension for Job.By, which has a higher priority. The job then
-	// waits in the queue.
+	// Outranked is the cause of a suspension for Job.By, which has a higher priority or which the
+	// job has passed. The job then waits in the queue.
 	Outranked Cause = "outranked"
 	// LeftPaused is the cause of the suspension of a paused job for Job.By. The job stays suspended
 	// until a user resumes it.
@@ -42,6 +43,9 @@ func (j *Job) Explanation() string {
 	case ParticipantLost:
 		return "stopped because " + j.By
 	case Outranked:
+		if slices.Contains(j.Team.Passed, j.By) {
+			return fmt.Sprintf("making way for %s, which it had passed in the queue", j.By)
+		}
 		return fmt.Sprintf("making way for %s, which has a higher priority", j.By)
 	case LeftPaused:
 		return fmt.Sprintf("it was paused while %s waited; simnode resume %s queues it again", j.By, j.ID)

@@ -183,7 +183,7 @@ func TestPlansWithAnArchive(t *testing.T) {
 		{append(gone, Damage{2, 1, Archive}, Damage{2, 1, "b"}, Damage{2, 1, "c"}, Damage{1, 1, Archive}, Damage{1, 1, "b"}, Damage{1, 1, "c"}), []Node{node("a")}, holderWait{false, true}, "hopeless"},
 		{append(gone, Damage{2, 1, "b"}, Damage{2, 1, "c"}), []Node{node("a"), node("b")}, holderWait{true, true}, "2 lost 3 [{0 a false} {1 b true} {2 a false}] recorder 1"},
 	} {
-		rec, missing := planRecovery(job, x.there, x.damaged, x.wait)
+		rec, missing := planRecovery(job, pool{there: x.there}, x.damaged, x.wait)
 		got := ""
 		switch {
 		case missing != nil && missing.permanent:
@@ -201,7 +201,7 @@ func TestPlansWithAnArchive(t *testing.T) {
 	// not have its parts.
 	job = &Job{ID: "job-1", Epoch: 10, Members: []string{"a"}, Boots: []string{"1"}, Owner: []int{0}, Spec: Spec{Regions: 1}, From: NewOrigin("r", at(3, false))}
 	job.Checkpoints = []Checkpoint{job.From.Checkpoint}
-	rec, missing := planRecovery(job, []Node{node("a"), node(Archive)}, nil, holderWait{true, true})
+	rec, missing := planRecovery(job, pool{there: []Node{node("a"), node(Archive)}}, nil, holderWait{true, true})
 	if missing != nil || fmt.Sprint(rec.Restore.Sources) != "[{0 a true} {1 a true} {2 a true}]" {
 		t.Errorf("%+v %+v", rec, missing)
 	}

@@ -27,12 +27,20 @@ type Pacer interface {
 // NextDue returns the time, on the clock of Step, at which the coordinator needs the input Due. It
 // reports false if there is no such time. Each step may change the answer.
 func (c *Coordinator) NextDue() (time.Duration, bool) {
-	r := c.run
-	if r == nil || r.step != stepRunning || r.pace.Factor() != r.job.Pace {
+	first, found := time.Duration(0), false
+	for _, j := range c.conductors {
+		r := j.run
+		if r == nil || r.step != stepRunning || r.pace.Factor() != r.job.Pace {
+			continue
+		}
+		if at, needed := r.pace.NextMove(r.standing()); needed && (!found || at < first) {
+			first, found = at, true
+		}
+	}
+	if !found {
 		return 0, false
 	}
-	at, needed := r.pace.NextMove(r.standing())
-	return at - c.clock.now + c.clock.lastInput, needed
+	return first - c.clock.now + c.clock.lastInput, true
 }
 
 // standing returns what the pace needs to know of the run. A backlog is no pause: it makes the run
@@ -50,7 +58,7 @@ func (r *run) standing() lbts.Standing {
 
 // floorEvery returns the least wall time between two floors for the recorder. The participants of
 // a paced run get their rows at once.
-func (c *Coordinator) floorEvery() time.Duration {
+func (c *conductor) floorEvery() time.Duration {
 	switch r := c.run; {
 	case r.job.Gate == nil || !r.pace.IsKept(r.solver.Floor()):
 		return c.cfg.FloorEvery

@@ -3,11 +3,13 @@ package control
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -62,7 +64,7 @@ func (d *driver) lead(term uint64, held, next []sim.Time) (out []Output) {
 	return out
 }
 
-func (d *driver) head() Header { return d.c.header() }
+func (d *driver) head() Header { return d.c.conductors[0].header() }
 
 func (d *driver) step(in Input) []Output {
 	d.now += time.Millisecond
@@ -717,7 +719,7 @@ func TestAssign(t *testing.T) {
 		{Job{Spec: Spec{Nodes: 2, Regions: 1}}, 9, []Node{node("a", 1), node("b", 1)}, "[a] [0]"},
 	} {
 		x.job.ID = "job-1"
-		start, missing := assign(&x.job, x.nodes, x.expected)
+		start, missing := startAlone(&x.job, x.nodes, x.expected)
 		got := missing
 		if start != nil {
 			got = fmt.Sprint(start.Members, " ", start.Owner)
@@ -758,4 +760,16 @@ func TestSlowAnswerIsNamed(t *testing.T) {
 	if len(notes) != 1 || !strings.Contains(notes[0], "job-1 has waited for 10s") || !strings.Contains(notes[0], "m000, m001") {
 		t.Errorf("told: %q", notes)
 	}
+}
+
+// startAlone returns how a job would start as the only one, or else why it cannot.
+func startAlone(job *Job, nodes []Node, expected int) (*Start, string) {
+	if why := job.Obstacle(nodes, expected); why != "" {
+		return nil, job.ID + " is " + why
+	}
+	job.Phase = Initialising
+	state := &State{Jobs: []*Job{job}}
+	ready := team.Schedule(state.Claims(nodes, expected)).Of(job.ID).Ready
+	isReady := func(n Node) bool { return slices.Contains(ready, n.Name) }
+	return assign(job, pool{nodes, isReady}.members(job)), ""
 }

@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// One job at a time has the nodes. The others wait in a queue whose order follows from the
-// replicated state alone, so that every node shows the same places. The coordinator changes that
-// order, and takes the nodes from a job, only through commands; see turns.go.
+// Active jobs have nodes, no two the same one. The others wait in a queue whose order follows from
+// the replicated state alone, so that every node shows the same places. The coordinator changes
+// that order, and gives and takes nodes, only through commands; see turns.go.
 
 const (
 	// MaxPriority is the highest priority of a job, and -MaxPriority the lowest.
@@ -24,14 +24,14 @@ type (
 	Defer struct {
 		Jobs []string `json:"jobs,omitempty"`
 	}
-	// Spend raises Job.Spent to Millis.
+	// Spend raises Job.Spent to Millis. Logs before version 11 have it in place of a team.Charge.
 	Spend struct {
 		Job    string `json:"job"`
 		Millis int64  `json:"millis"`
 	}
 )
 
-// Active reports whether the job has the nodes. At most one job does.
+// Active reports whether the job has nodes.
 func (j *Job) Active() bool {
 	return !j.Phase.Ended() && !j.Away && (j.Epoch != 0 || j.Phase != Initialising)
 }
@@ -45,11 +45,16 @@ func (j *Job) Waiting() bool {
 func compareTurns(a, b *Job) int {
 	switch {
 	case a.Deferred == b.Deferred:
-		return cmp.Compare(b.Spec.Priority, a.Spec.Priority)
+		return compareRanks(a, b)
 	case a.Deferred:
 		return 1
 	}
 	return -1
+}
+
+// compareRanks orders jobs by priority, and then by how little their owners have used the nodes.
+func compareRanks(a, b *Job) int {
+	return cmp.Or(cmp.Compare(b.Spec.Priority, a.Spec.Priority), cmp.Compare(a.Team.OwnerUse, b.Team.OwnerUse))
 }
 
 // Queue returns the waiting jobs among jobs, which are in order of submission, in the order of
@@ -60,7 +65,8 @@ func Queue(jobs []*Job) []*Job {
 	return queue
 }
 
-// Current returns the job that has the nodes, or else the first in the queue, or else nil.
+// Current returns the oldest active job, or else the first in the queue, or else nil. It suits a
+// cluster that has only one job; for others, see JobOn.
 func (s *State) Current() (current *Job) {
 	for _, j := range s.Jobs {
 		switch {
@@ -92,7 +98,7 @@ func (j *Job) Obstacle(nodes []Node, expected int) string {
 		return ""
 	}
 	// Waiting cannot help a job whose checkpoints are all bad: it needs its turn in order to fail.
-	if _, missing := planRecovery(j, nodes, nil, holderWait{older: true}); missing != nil && !missing.permanent {
+	if _, missing := planRecovery(j, pool{there: nodes}, nil, holderWait{older: true}); missing != nil && !missing.permanent {
 		return j.WithUnhealthy("waiting for a node that holds its checkpoint: it needs "+missing.needs, nodes)
 	}
 	return ""

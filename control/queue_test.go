@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,7 +12,7 @@ import (
 )
 
 // sweepQueue is a coordinator with a log that commits at once. Its jobs are sweeps, which need no
-// members, and it plays the part of the server that starts and suspends them.
+// members, and it plays the part of the server that suspends them.
 type sweepQueue struct {
 	*testing.T
 	coord *Coordinator
@@ -42,8 +43,9 @@ func (q *sweepQueue) do(c Command) {
 	q.state = must(q, q.state, c)
 }
 
+// submit adds a sweep, which needs three nodes unless s says otherwise.
 func (q *sweepQueue) submit(s Spec) {
-	s.Sweep = true
+	s.Sweep, s.Nodes = true, cmp.Or(s.Nodes, 3)
 	q.do(Command{Submit: &Submit{Bundle: q.state.Bundles[0].Hash, Spec: s}})
 }
 
@@ -56,12 +58,10 @@ func (q *sweepQueue) after(d time.Duration, want string) {
 				q.state = must(q, q.state, p.Command)
 			}
 		}
-		switch j := q.state.Current(); {
-		case j == nil:
-		case j.Phase == Suspending:
-			q.do(Command{Move: &Move{Job: j.ID, To: Suspended}})
-		case j.Waiting() && j.Obstacle(q.nodes, 3) == "":
-			q.do(Command{Sweep: &Sweep{Job: j.ID}})
+		for _, j := range q.state.Jobs {
+			if j.Phase == Suspending {
+				q.do(Command{Move: &Move{Job: j.ID, To: Suspended}})
+			}
 		}
 	}
 	var got []string

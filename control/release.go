@@ -25,7 +25,7 @@ type Deferred struct {
 }
 
 // release sends the floor to each member that has a deferred observation earlier than the floor.
-func (c *Coordinator) release(floor sim.Time) {
+func (c *conductor) release(floor sim.Time) {
 	r := c.run
 	r.releasedAt = c.clock.now
 	for i := range r.members {

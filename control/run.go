@@ -31,6 +31,8 @@ type run struct {
 	job     *Job
 	step    step
 	members []member
+	// began is when this coordinator first saw the epoch.
+	began time.Duration
 	// first[m] is the first region of member m, which owns the regions from there to first[m+1]-1.
 	first []int
 	// index gives the index of each member by name. It is never iterated.
@@ -170,7 +172,7 @@ type member struct {
 }
 
 func newRun(job *Job, now time.Duration) *run {
-	r := &run{job: job, step: stepAssuming, members: make([]member, len(job.Members)), first: make([]int, len(job.Members)+1), floorSince: now}
+	r := &run{job: job, step: stepAssuming, members: make([]member, len(job.Members)), first: make([]int, len(job.Members)+1), floorSince: now, began: now}
 	r.checkpoints.since = now
 	r.handover.answered = map[string]time.Duration{}
 	r.index = make(map[string]int, len(r.members))
@@ -189,7 +191,7 @@ func newRun(job *Job, now time.Duration) *run {
 }
 
 // handleMessage handles a message from a node.
-func (c *Coordinator) handleMessage(h Heard) {
+func (c *conductor) handleMessage(h Heard) {
 	r := c.run
 	i := r.find(h.From)
 	head := h.Message.Head()
@@ -238,7 +240,7 @@ func (r *run) find(name string) int {
 }
 
 // handleAnswer handles an answer or a report from member i.
-func (c *Coordinator) handleAnswer(i int, message Message) error {
+func (c *conductor) handleAnswer(i int, message Message) error {
 	r := c.run
 	m := &r.members[i]
 	switch x := message.(type) {
@@ -308,7 +310,7 @@ func (r *run) checkFull(i int, x *Full) error {
 }
 
 // report passes the region reports of member i to the solver.
-func (c *Coordinator) report(i int, x *Report) error {
+func (c *conductor) report(i int, x *Report) error {
 	r := c.run
 	for k := range x.Regions {
 		if region := x.Regions[k].Region; region < r.first[i] || region >= r.first[i+1] {
@@ -374,7 +376,7 @@ func (r *run) unanswered() (list []int) {
 }
 
 // ask sends the current step's request to every member that has not answered it.
-func (c *Coordinator) ask() {
+func (c *conductor) ask() {
 	r := c.run
 	r.asked = c.clock.now
 	for _, i := range r.unanswered() {
@@ -405,7 +407,7 @@ func (r *run) framesTo(i int) []uint64 {
 }
 
 // advanceSteps advances through the steps until one of them has to wait.
-func (c *Coordinator) advanceSteps() {
+func (c *conductor) advanceSteps() {
 	r := c.run
 	c.advanceCheckpoint()
 	for {
@@ -449,7 +451,7 @@ func (c *Coordinator) advanceSteps() {
 // afterFrozen chooses the next step once all members have answered Frozen. It continues an end or a
 // cut that is in progress, or starts or continues a restore. Otherwise it sends Settle, so that
 // members receive the frames in flight.
-func (c *Coordinator) afterFrozen() {
+func (c *conductor) afterFrozen() {
 	r := c.run
 	for i := range r.members {
 		f := r.members[i].frozen
@@ -491,7 +493,7 @@ func (c *Coordinator) afterFrozen() {
 func (r *run) cutComplete() bool { return r.all(func(m *member) bool { return m.cut == r.cut }) }
 
 // startSolver starts the solver from the members' Full messages.
-func (c *Coordinator) startSolver() {
+func (c *conductor) startSolver() {
 	r := c.run
 	if i, reason := r.findMismatch(); reason != "" {
 		if r.newcomer(i) {
@@ -560,7 +562,7 @@ func (c *Coordinator) startSolver() {
 
 // handleUnfit handles a member's report that it cannot read a part of the checkpoint that the epoch
 // resumes from: it notes the copy as damaged and starts a recovery.
-func (c *Coordinator) handleUnfit(m *member, x *Unfit) error {
+func (c *conductor) handleUnfit(m *member, x *Unfit) error {
 	r := c.run
 	from := r.job.Restore
 	if from == nil || x.Number != from.Number || x.Part >= len(from.Sources) {

@@ -92,7 +92,7 @@ func (r *run) nextCheckpointTime(t sim.Time) sim.Time {
 
 // scheduleCheckpoint decides whether a checkpoint is due, and if so proposes to reserve its number
 // in the log. With Checkpoints.EverySim, it reserves the number in advance.
-func (c *Coordinator) scheduleCheckpoint(floor sim.Time) {
+func (c *conductor) scheduleCheckpoint(floor sim.Time) {
 	r := c.run
 	s, spec := &r.checkpoints, &r.job.Spec.Checkpoints
 	if r.stopping || r.failure != nil || s.open != nil || r.job.Phase == Initialising || floor >= r.shape.End || r.heldAtStart() {
@@ -110,7 +110,7 @@ func (c *Coordinator) scheduleCheckpoint(floor sim.Time) {
 }
 
 // reserveNumber proposes to reserve the next checkpoint number.
-func (c *Coordinator) reserveNumber() {
+func (c *conductor) reserveNumber() {
 	r := c.run
 	s := &r.checkpoints
 	if s.number <= max(r.job.Begun, s.used) {
@@ -139,7 +139,7 @@ func (r *run) advanceCutForCheckpoint() {
 
 // startCheckpoint resets the agenda for the cut that is starting, and adds a checkpoint if one is
 // ready.
-func (c *Coordinator) startCheckpoint() {
+func (c *conductor) startCheckpoint() {
 	r := c.run
 	r.agenda = Agenda{Last: r.lastCommittedInEpoch()}
 	if !r.checkpointReady() {
@@ -157,7 +157,7 @@ func (c *Coordinator) startCheckpoint() {
 
 // advanceCheckpoint advances the checkpoint in progress. It proposes the commit once all parts are
 // stored, and abandons the checkpoint on an error or a timeout.
-func (c *Coordinator) advanceCheckpoint() {
+func (c *conductor) advanceCheckpoint() {
 	r := c.run
 	s := &r.checkpoints
 	o := s.open
@@ -204,7 +204,7 @@ func (c *Coordinator) advanceCheckpoint() {
 }
 
 // checkCommit returns an error if the log would refuse the checkpoint's contents.
-func (c *Coordinator) checkCommit(x *Commit) error {
+func (c *conductor) checkCommit(x *Commit) error {
 	if err := x.check(); err != nil {
 		return err
 	}
@@ -217,7 +217,7 @@ func (c *Coordinator) checkCommit(x *Commit) error {
 
 // abandonCheckpoint abandons the checkpoint in progress, whose commit must not have been proposed.
 // The run continues, and no checkpoint is started for Config.RetryAfter.
-func (c *Coordinator) abandonCheckpoint(why string) {
+func (c *conductor) abandonCheckpoint(why string) {
 	r := c.run
 	s := &r.checkpoints
 	number := s.open.number
@@ -239,7 +239,7 @@ func (c *Coordinator) abandonCheckpoint(why string) {
 
 // inheritCheckpoint takes over a checkpoint that the previous coordinator started, as described by
 // the members' Frozen messages.
-func (c *Coordinator) inheritCheckpoint() {
+func (c *conductor) inheritCheckpoint() {
 	r := c.run
 	s := &r.checkpoints
 	newest := r.job.lastCommitted()
@@ -270,7 +270,7 @@ func (c *Coordinator) inheritCheckpoint() {
 
 // suspended reports whether the job is suspending and its final checkpoint is committed or
 // needless. If so, it also proposes the phase Suspended.
-func (c *Coordinator) suspended() bool {
+func (c *conductor) suspended() bool {
 	r := c.run
 	if r.job.Phase != Suspending || (r.checkpoints.final == 0 && !r.heldAtStart()) {
 		return false

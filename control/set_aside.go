@@ -78,13 +78,13 @@ func (j *Job) takeUp(byUser bool) {
 }
 
 // hasWorkToKeep reports whether the job has a checkpoint that would be lost if the job failed.
-func (c *Coordinator) hasWorkToKeep(job *Job) bool {
+func (c *conductor) hasWorkToKeep(job *Job) bool {
 	newest := job.Newest()
 	return newest != nil && !job.Origin(newest) && !c.cfg.Disposable
 }
 
 // setAside returns the command that sets a job aside, with what its rollback has found out.
-func (c *Coordinator) setAside(job *Job, l *rollback, cause Cause, reason string) Command {
+func (c *conductor) setAside(job *Job, l *rollback, cause Cause, reason string) Command {
 	reason = reason[:min(len(reason), maxText/2)]
 	if text := "the job gives up its nodes and keeps its checkpoints: " + reason; c.waiting != text {
 		c.waiting = text
@@ -98,7 +98,7 @@ func (c *Coordinator) setAside(job *Job, l *rollback, cause Cause, reason string
 
 // giveUp ends the epoch for a reason that an operator may be able to remove. The job is suspended
 // if it has work to keep, and fails otherwise.
-func (c *Coordinator) giveUp(reason string) {
+func (c *conductor) giveUp(reason string) {
 	r := c.run
 	if !c.hasWorkToKeep(r.job) {
 		c.fail(reason)
@@ -115,7 +115,7 @@ func firstRecoverable(jobs []*Job, nodes []Node) *Job {
 		if j.Cause != LacksNodes {
 			return false
 		}
-		_, missing := planRecovery(j, nodes, nil, holderWait{})
+		_, missing := planRecovery(j, pool{there: nodes}, nil, holderWait{})
 		return missing == nil || missing.permanent
 	})
 	if i < 0 {

@@ -101,7 +101,7 @@ func TestDamagedCheckpointDoesNotHideAnOlderOneThatIsOutOfReach(t *testing.T) {
 		{Number: 1, Parts: []CheckpointPart{{Member: "z"}}},
 		{Number: 2, Parts: []CheckpointPart{{Member: "a"}}},
 	}}
-	_, missing := planRecovery(job, workers(Health{}), []Damage{{2, 0, "a"}}, holderWait{})
+	_, missing := planRecovery(job, pool{there: workers(Health{})}, []Damage{{2, 0, "a"}}, holderWait{})
 	if missing == nil || missing.permanent || missing.needs != "node z" {
 		t.Errorf("the shortfall is %+v", missing)
 	}

@@ -84,7 +84,7 @@ func (r *run) countsSince(before choice.Period) (p choice.Period) {
 const linkProbes = 32
 
 // probeLink pings member i if the choice still needs a measurement of its link.
-func (c *Coordinator) probeLink(i int) {
+func (c *conductor) probeLink(i int) {
 	if m := &c.run.members[i]; c.run.sync.chooser.MaySpeculate && m.pongs < linkProbes {
 		m.pinged = c.clock.now
 		c.send(i, &Ping{c.header()})
@@ -92,7 +92,7 @@ func (c *Coordinator) probeLink(i int) {
 }
 
 // timePong notes that member i has answered its last Ping.
-func (c *Coordinator) timePong(i int) {
+func (c *conductor) timePong(i int) {
 	m := &c.run.members[i]
 	if took := c.clock.now - m.pinged; m.pongs == 0 || took < m.roundTrip {
 		m.roundTrip = took

@@ -1,5 +1,7 @@
 package control
 
+import "github.com/simnode/simnode/internal/team"
+
 // State is the state that the Raft log replicates to every node. Only commands change it.
 type State struct {
 	// Applied counts the commands that have been applied, including those answered with an error
@@ -23,6 +25,8 @@ type State struct {
 	Keys []Answered `json:"keys"`
 	// Outcomes counts the jobs that have ended.
 	Outcomes Outcomes `json:"outcomes,omitzero"`
+	// Team holds the owners' limits and use, and what finished jobs have measured.
+	Team team.State `json:"team,omitzero"`
 }
 
 // Bundle is a compressed scenario with all its input files. It is uploaded in pieces.
@@ -70,22 +74,27 @@ const (
 	maxText = 64 << 10
 )
 
-// Command changes the State. Exactly one of the pointers is set.
+// Command changes the State. Exactly one of the pointers after Turn is set.
 type Command struct {
 	// Key makes the command idempotent: a command whose key is in State.Keys is not applied again.
 	Key string `json:"key"`
-	// At is the proposer's wall time in Unix milliseconds. It is for display only.
+	// At is the proposer's wall time in Unix milliseconds. No result depends on it.
 	At int64 `json:"at,omitempty"`
 	// Unordered marks an End or Move from a log that dropped jobs in order of submission. A replay
 	// must drop the same jobs, because that frees their keys and so decides the IDs of later jobs.
 	Unordered bool `json:"unordered,omitempty"`
 
-	Found  *Found  `json:"found,omitempty"`
-	Upload *Upload `json:"upload,omitempty"`
-	Submit *Submit `json:"submit,omitempty"`
-	Start  *Start  `json:"start,omitempty"`
-	Move   *Move   `json:"move,omitempty"`
-	End    *End    `json:"end,omitempty"`
+	// Turn accompanies a Start, Recover or Sweep that lets its job run beside others. Without it, as
+	// in a log before version 11, a job can leave the queue only if it is State.Current.
+	Turn *team.Turn `json:"turn,omitempty"`
+
+	Team   *team.Command `json:"team,omitempty"`
+	Found  *Found        `json:"found,omitempty"`
+	Upload *Upload       `json:"upload,omitempty"`
+	Submit *Submit       `json:"submit,omitempty"`
+	Start  *Start        `json:"start,omitempty"`
+	Move   *Move         `json:"move,omitempty"`
+	End    *End          `json:"end,omitempty"`
 
 	Begin   *Begin   `json:"begin,omitempty"`
 	Commit  *Commit  `json:"commit,omitempty"`
@@ -142,6 +151,8 @@ type (
 		// Gate, unless empty, is the hash of a bundle with the packed gate of the run that the job
 		// resumes. It may be too large for a command.
 		Gate string `json:"gate,omitempty"`
+		// Team becomes part of Job.Team.
+		Team team.Request `json:"team,omitzero"`
 	}
 	// Start gives an initialising job its first epoch, members and region owners. Restore is the
 	// checkpoint that it resumes from, if any.

@@ -393,7 +393,7 @@ func TestPlans(t *testing.T) {
 				possible = possible && holder(&n.Parts[i], i)
 			}
 		}
-		rec, missing := planRecovery(job, there, damaged, holderWait{archive: true, older: true})
+		rec, missing := planRecovery(job, pool{there: there}, damaged, holderWait{archive: true, older: true})
 		if (rec != nil) != possible || (missing == nil) != possible {
 			t.Fatalf("possible: %v, planned %+v, missing %+v", possible, rec, missing)
 		}
@@ -424,7 +424,7 @@ func TestPlans(t *testing.T) {
 				t.Fatalf("%+v is damaged", s)
 			}
 		}
-		if again, _ := planRecovery(job, there, damaged, holderWait{archive: true, older: true}); !reflect.DeepEqual(rec, again) {
+		if again, _ := planRecovery(job, pool{there: there}, damaged, holderWait{archive: true, older: true}); !reflect.DeepEqual(rec, again) {
 			t.Fatal("two plans")
 		}
 	})
@@ -456,7 +456,7 @@ func TestRegionsStayWhereTheyWere(t *testing.T) {
 		{[]Node{node("a"), node("b"), node("c"), node("x")}, "[a b c x] [0 0 1 1 2 2 3 3] 1"},
 		{[]Node{node("x")}, "[x] [0 0 0 0 0 0] 0"},
 	} {
-		rec, _ := planRecovery(job, x.there, nil, holderWait{archive: true, older: true})
+		rec, _ := planRecovery(job, pool{there: x.there}, nil, holderWait{archive: true, older: true})
 		if got := fmt.Sprint(rec.Members, " ", rec.Owner, " ", rec.Recorder); got != x.want {
 			t.Errorf("with %d nodes: %s, expected %s", len(x.there), got, x.want)
 		}
@@ -465,21 +465,21 @@ func TestRegionsStayWhereTheyWere(t *testing.T) {
 	job.Checkpoints = []Checkpoint{{Number: 1, Epoch: 1, At: 5, Chain: []uint64{1}, Recorder: 1, Parts: []CheckpointPart{
 		{Member: "a", Partner: "b", Base: 1}, {Member: "b", Partner: "c", Base: 1}, {Member: "c", Partner: "a", Base: 1},
 	}}}
-	rec, _ := planRecovery(job, []Node{node("a"), node("c")}, nil, holderWait{archive: true, older: true})
+	rec, _ := planRecovery(job, pool{there: []Node{node("a"), node("c")}}, nil, holderWait{archive: true, older: true})
 	if got := fmt.Sprint(rec.Members, rec.Recorder, rec.Restore.Sources); got != "[a c] 1 [{0 a false} {1 c false} {2 c false}]" {
 		t.Error(got)
 	}
 	// The error names the missing part.
-	_, missing := planRecovery(job, []Node{node("b")}, []Damage{{1, 1, "b"}}, holderWait{archive: true, older: true})
+	_, missing := planRecovery(job, pool{there: []Node{node("b")}}, []Damage{{1, 1, "b"}}, holderWait{archive: true, older: true})
 	if missing == nil || missing.text != "job-1 cannot resume from checkpoint 1 at 5ns: part 1 (no region) was held by node b and node c, and no such node is available" || missing.permanent || !missing.part {
 		t.Errorf("%+v", missing)
 	}
-	_, missing = planRecovery(job, []Node{node("b")}, []Damage{{1, 1, "b"}, {1, 1, "c"}}, holderWait{archive: true, older: true})
+	_, missing = planRecovery(job, pool{there: []Node{node("b")}}, []Damage{{1, 1, "b"}, {1, 1, "c"}}, holderWait{archive: true, older: true})
 	if missing == nil || !missing.permanent || !strings.Contains(missing.text, "no good copy is left") {
 		t.Errorf("%+v", missing)
 	}
 	job.Checkpoints[0].Parts[1].Archived = true
-	rec, _ = planRecovery(job, []Node{node("b"), node("a")}, []Damage{{1, 1, "b"}, {1, 1, "c"}}, holderWait{archive: true, older: true})
+	rec, _ = planRecovery(job, pool{there: []Node{node("b"), node("a")}}, []Damage{{1, 1, "b"}, {1, 1, "c"}}, holderWait{archive: true, older: true})
 	if got := fmt.Sprint(rec.Restore.Sources); got != "[{0 a false} {1 b true} {2 a false}]" {
 		t.Error(got)
 	}

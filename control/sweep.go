@@ -2,10 +2,13 @@ package control
 
 import (
 	"fmt"
+	"hash/crc32"
 	"slices"
+
+	"github.com/simnode/simnode/internal/team"
 )
 
-// A sweep is a job without members or an epoch. The Coordinator only gives it its turn. The
+// A sweep is a job without members or an epoch. The Coordinator only gives it nodes. The
 // leader's server drives it, and stores finished rows in the state so that they need not be
 // repeated under the next leader or after a suspension.
 
@@ -13,7 +16,7 @@ import (
 const MaxRows = 64 << 20
 
 // Sweep is the command that appends Rows to Job.Rows or, if there are none, gives a sweep the
-// nodes. The sweep must be the current job, or be stopping.
+// nodes of the command's Turn. A sweep that gets rows must be active, or be stopping.
 type Sweep struct {
 	Job  string `json:"job"`
 	Rows []byte `json:"rows,omitempty"`
@@ -26,14 +29,21 @@ func (c *Sweep) check() error {
 	return checkText("job", c.Job, 1, 64)
 }
 
-func (s *State) sweep(c *Sweep) error {
+func (s *State) sweep(c *Sweep, turn *team.Turn) error {
 	j, err := s.find(c.Job)
 	if err != nil {
 		return err
 	}
 	first := s.Current()
-	if !j.Spec.Sweep || ((first == nil || first.ID != j.ID) && (j.Phase != Stopping || len(c.Rows) == 0)) {
+	hasTurn := turn != nil || j.Active() || (first != nil && first.ID == j.ID)
+	if !j.Spec.Sweep || (!hasTurn && (j.Phase != Stopping || len(c.Rows) == 0)) {
 		return fmt.Errorf("%s is not the current sweep", j.ID)
+	}
+	if turn != nil {
+		if err := s.takeTurn(j, turn.Nodes, turn); err != nil {
+			return err
+		}
+		j.Team.Nodes = turn.Nodes
 	}
 	size := len(c.Rows)
 	for _, job := range s.Jobs {
@@ -54,4 +64,36 @@ func (s *State) sweep(c *Sweep) error {
 	}
 	s.put(j)
 	return nil
+}
+
+// need notes for how many nodes a sweep has work, and takes the idle ones from it.
+func (s *State) need(c *team.Need) error {
+	j, err := s.find(c.Job)
+	if err != nil {
+		return err
+	}
+	if !j.Spec.Sweep || !j.Active() {
+		return fmt.Errorf("%s is not an active sweep", j.ID)
+	}
+	j.Team.Need = c.Nodes
+	isIdle := func(node string) bool { return slices.Contains(c.Idle, node) }
+	if busy := slices.DeleteFunc(slices.Clone(j.Team.Nodes), isIdle); len(busy) > 0 {
+		j.Team.Nodes = busy
+	}
+	s.put(j)
+	return nil
+}
+
+// placeSweep proposes the nodes that the schedule has for a sweep. One that is about to give up its
+// nodes keeps them until then.
+func (c *conductor) placeSweep(job *Job) {
+	share := c.share()
+	leaves := share.YieldsTo != "" || job.standing() == team.Leaving
+	if leaves || !c.haveGossip || (job.Active() && slices.Equal(share.Ready, job.Team.Nodes)) {
+		return
+	}
+	turn := c.turn()
+	turn.Nodes = share.Ready
+	what := fmt.Sprintf("sweep/%s/%x", job.ID, crc32.ChecksumIEEE(fmt.Append(nil, job.Nodes(), turn.Nodes)))
+	c.propose(what, Command{Sweep: &Sweep{Job: job.ID}, Turn: turn})
 }

@@ -5,131 +5,153 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/internal/team"
 )
 
-// maxUnspent is the most time that a job with a time limit has the nodes before that is logged. A
-// new coordinator does not know of the rest.
-const maxUnspent = 10 * time.Second
+// replanEvery is the longest that a plan lasts. Some of a claim depends on the time.
+const replanEvery = time.Second
 
 // turns is the coordinator's state for keeping the queue moving.
 type turns struct {
-	// known is set while the fields up to next are valid for the replicated state and the nodes.
-	known bool
+	// planKnown is set while the fields up to recoverable are valid for the state and the nodes.
+	planKnown bool
+	plan      team.Plan
+	plannedAt time.Duration
 	// deferred lists the jobs that should be deferred, and differs is set if others are.
 	deferred []string
 	differs  bool
 	// recoverable is a job that was set aside and whose nodes are back, or nil.
 	recoverable *Job
-	// next is the first job in the queue if it can start, or else nil.
-	next *Job
 
-	// job is the job that had the nodes at the last tick, or nil.
-	job *Job
-	// zero is when the job would have got the nodes, had it never given them up.
-	zero time.Duration
-	// busy is when the job was last seen to do something, or no other job to wait for it. at is its
-	// simulated time then.
-	busy time.Duration
-	at   sim.Time
-
-	deferring, spending, moving, resuming proposal
+	// obstacle is the last note on why the first job in the queue cannot start.
+	obstacle            string
+	deferring, takingUp proposal
 }
 
-// watchQueue runs on each tick. It lets jobs pass those that cannot start, and takes the nodes
-// from the active job if it has had its time.
-func (c *Coordinator) watchQueue() {
-	t, now := &c.turns, c.clock.now
-	if !t.known {
-		t.survey(c.state, c.nodes, c.expectedNodes())
-	}
-	if t.differs {
-		c.proposeBy(&t.deferring, fmt.Sprintf("defer/%d", c.state.Applied), Command{Defer: &Defer{t.deferred}})
-	}
-	if j := t.recoverable; j != nil {
-		resume := Command{Move: &Move{Job: j.ID, To: Running, Cause: LacksNodes}}
-		c.proposeBy(&t.resuming, fmt.Sprintf("resume/%s/%d", j.ID, j.Epoch), resume)
-	}
-	job := c.state.Current()
-	if job != nil && !job.Active() {
-		job = nil
-	}
-	if t.job != nil && (job == nil || job.ID != t.job.ID) {
-		if left := c.state.Job(t.job.ID); left != nil && left.Away && left.Spec.TimeLimit > 0 {
-			c.spend(left)
+// sameClaims reports whether two states are sure to give the same plan. Most commands, such as
+// those with inputs or rows, change nothing that matters to it.
+func sameClaims(a, b *State) bool {
+	same := func(x, y *Job) bool {
+		if x == y {
+			return true
 		}
-		t.job = nil
+		sameTurn := x.ID == y.ID && x.Phase == y.Phase && x.Away == y.Away && x.Deferred == y.Deferred
+		sameNodes := x.Epoch == y.Epoch && x.Team.Need == y.Team.Need && slices.Equal(x.Team.Nodes, y.Team.Nodes)
+		return sameTurn && sameNodes && x.Team.Account == y.Team.Account
 	}
-	if job == nil {
+	return a != nil && b != nil && slices.EqualFunc(a.Jobs, b.Jobs, same)
+}
+
+// refreshPlan runs on each tick, and replaces a plan that is old.
+func (c *Coordinator) refreshPlan() {
+	if c.clock.now-c.plannedAt >= replanEvery {
+		c.planKnown = false
+	}
+	c.schedule()
+}
+
+// schedule makes the plan unless it is known, and gives a conductor to each job that needs one.
+func (c *Coordinator) schedule() {
+	if c.planKnown {
 		return
 	}
-	if t.job == nil {
-		t.zero, t.busy = now-millis(job.Spent), now
-	}
-	// A view may be moving a paused job.
-	if at := c.Position().Now; job.Phase != Paused || t.next == nil || at != t.at {
-		t.busy, t.at = now, at
-	}
-	t.job = job
-	c.endTurn(job)
-}
-
-func millis(n int64) time.Duration { return time.Duration(n) * time.Millisecond }
-
-// survey finds out which of the waiting jobs can start on nodes.
-func (t *turns) survey(s *State, nodes []Node, expected int) {
-	queue := Queue(s.Jobs)
-	t.known = true
-	t.deferred = nil
-	t.next = nil
-	t.recoverable = firstRecoverable(s.Jobs, nodes)
-	for i, j := range queue {
-		if j.Obstacle(nodes, expected) != "" {
-			t.deferred = append(t.deferred, j.ID)
-		} else if i == 0 {
-			t.next = j
+	c.planKnown, c.plannedAt = true, c.clock.now
+	cluster := c.state.Claims(c.nodes, c.expectedNodes())
+	for _, claim := range cluster.Claims {
+		if j := c.find(claim.ID); j != nil && claim.Standing != team.Queued {
+			j.amend(claim)
 		}
 	}
-	if len(t.deferred) == len(queue) {
-		t.deferred = nil // there is nobody to let pass
+	c.plan = team.Schedule(cluster)
+	for _, job := range c.state.Jobs {
+		if job.Active() || len(c.plan.Of(job.ID).Ready) > 0 {
+			c.conduct(job.ID).hasNews = true
+		}
 	}
-	t.differs = slices.ContainsFunc(queue, func(j *Job) bool { return j.Deferred != slices.Contains(t.deferred, j.ID) })
+	c.surveyQueue(cluster.Claims)
 }
 
-// endTurn stops the active job at its time limit, or suspends it for the next job.
-func (c *Coordinator) endTurn(job *Job) {
-	t, now := &c.turns, c.clock.now
-	limit, spent := millis(job.Spec.TimeLimit), now-t.zero
-	if limit > 0 && spent-millis(job.Spent) >= min(maxUnspent, max(limit/10, c.cfg.AskEvery)) {
-		c.spend(job)
+// amend adds to the claim of an active job what only its conductor knows.
+func (c *conductor) amend(claim *team.Claim) {
+	job, r := c.state.Job(c.id), c.run
+	claim.LeftPaused = job.Phase == Paused && c.account.isOpen && c.clock.now-c.account.busy >= c.cfg.PauseLimit
+	switch {
+	case r == nil || r.job.Epoch != job.Epoch:
+	case r.step == stepRecovering:
+		there := slices.DeleteFunc(slices.Clone(c.nodes), func(n Node) bool {
+			return c.absent(n) || r.rollback.excludes(n)
+		})
+		job.chooseUsable(claim, there, nil)
+		claim.Standing = team.Running
+		claim.Most = max(claim.Least, c.state.mostNodes(job, c.nodes, c.expectedNodes()))
+	case c.clock.now < r.handover.fixedUntil, job.Phase == Suspending && c.abandoned.why != "":
+		claim.Standing = team.Fixed
 	}
+}
+
+// surveyQueue finds out which of the waiting jobs cannot start, and so have no claim.
+func (c *Coordinator) surveyQueue(claims []*team.Claim) {
+	queue := Queue(c.state.Jobs)
+	c.recoverable = firstRecoverable(c.state.Jobs, c.nodes)
+	c.deferred = nil
+	for _, j := range queue {
+		if !slices.ContainsFunc(claims, func(claim *team.Claim) bool { return claim.ID == j.ID }) {
+			c.deferred = append(c.deferred, j.ID)
+		}
+	}
+	if len(c.deferred) == len(queue) {
+		c.deferred = nil // there is nobody to let pass
+		c.noteObstacle(queue)
+	}
+	c.differs = slices.ContainsFunc(queue, func(j *Job) bool { return j.Deferred != slices.Contains(c.deferred, j.ID) })
+}
+
+// noteObstacle tells the operator, once, why the first job of a queue cannot start.
+func (c *Coordinator) noteObstacle(queue []*Job) {
+	if len(queue) == 0 || !c.haveGossip {
+		return
+	}
+	if why := queue[0].ID + " is " + queue[0].Obstacle(c.nodes, c.expectedNodes()); why != c.obstacle {
+		c.obstacle = why
+		c.note(Info, why)
+	}
+}
+
+// watchQueue runs on each tick. It moves the jobs that cannot start to the end of the queue, and
+// returns those to it that were set aside for lack of nodes.
+func (c *Coordinator) watchQueue() {
+	if c.differs {
+		c.proposeBy(&c.deferring, fmt.Sprintf("defer/%d", c.state.Applied), Command{Defer: &Defer{c.deferred}})
+	}
+	if j := c.recoverable; j != nil {
+		resume := Command{Move: &Move{Job: j.ID, To: Running, Cause: LacksNodes}}
+		c.proposeBy(&c.takingUp, fmt.Sprintf("resume/%s/%d", j.ID, j.Epoch), resume)
+	}
+}
+
+// endTurn stops an active job at its time limit, or suspends it for another job.
+func (c *conductor) endTurn(job *Job) {
+	limit, next := millis(job.Spec.TimeLimit), c.share().YieldsTo
 	move := &Move{Job: job.ID, To: Suspending}
-	outranked := t.next != nil && t.next.Spec.Priority > job.Spec.Priority
 	// A suspension that cannot store its checkpoint must not outlast the time limit.
 	hindered := c.run != nil && (c.abandoned.why != "" || c.run.rollback.lacks != "")
 	switch {
 	case job.Phase == Stopping || (job.Phase == Suspending && !hindered):
 		return
-	case limit > 0 && spent >= limit:
+	case limit > 0 && c.account.spent >= limit:
 		move.To, move.Cause = Stopping, OutOfTime
-	case job.Phase == Running && outranked:
-		move.Cause, move.By = Outranked, t.next.ID
-	case job.Phase == Paused && (outranked || (t.next != nil && now-t.busy >= c.cfg.PauseLimit)):
-		move.Cause, move.By = LeftPaused, t.next.ID
+	case next != "" && job.Phase == Running:
+		move.Cause, move.By = Outranked, next
+	case next != "" && job.Phase == Paused:
+		move.Cause, move.By = LeftPaused, next
 	default:
 		return
 	}
 	what := fmt.Sprintf("%s/%s/%d", move.Cause, job.ID, job.Epoch)
-	if t.moving.what != what {
+	if c.moving.what != what {
 		moved := *job
 		moved.Cause, moved.By = move.Cause, move.By
 		c.note(Info, fmt.Sprintf("%s is %s: %s", job.ID, move.To, moved.Explanation()), "job", job.ID)
 	}
-	c.proposeBy(&t.moving, what, Command{Move: move})
-}
-
-// spend proposes to log how long a job has had the nodes.
-func (c *Coordinator) spend(job *Job) {
-	t := &c.turns
-	c.proposeBy(&t.spending, fmt.Sprintf("spend/%s/%d/%t", job.ID, job.Spent, job.Away), Command{Spend: &Spend{job.ID, (c.clock.now - t.zero).Milliseconds()}})
+	c.proposeBy(&c.moving, what, Command{Move: move})
 }

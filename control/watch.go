@@ -11,7 +11,7 @@ import (
 
 // watch runs on each tick. It repeats unanswered requests, pings members, detects silent, lost or
 // unhealthy members and a stalled run, and decides whether a handover is due.
-func (c *Coordinator) watch() {
+func (c *conductor) watch() {
 	r := c.run
 	if r.step == stepEnding {
 		return
@@ -31,7 +31,7 @@ func (c *Coordinator) watch() {
 	c.watchStep()
 }
 
-func (c *Coordinator) watchMember(i int) {
+func (c *conductor) watchMember(i int) {
 	r := c.run
 	m := &r.members[i]
 	silent := c.clock.now - m.lastHeard
@@ -55,12 +55,12 @@ func (c *Coordinator) watchMember(i int) {
 
 // dead reports whether gossip suspects a member's process or no longer lists it. It returns false
 // until the first Members input.
-func (c *Coordinator) dead(m *member) bool {
+func (c *conductor) dead(m *member) bool {
 	alive := func(n Node) bool { return n.Name == m.name && n.Boot == m.boot && n.Alive }
 	return c.haveGossip && !slices.ContainsFunc(c.nodes, alive)
 }
 
-func (c *Coordinator) lossReason(m *member, silent time.Duration) string {
+func (c *conductor) lossReason(m *member, silent time.Duration) string {
 	r := c.run
 	ago := silent.Round(100 * time.Millisecond)
 	when := fmt.Sprintf("was last heard from %v ago", ago)
@@ -83,7 +83,7 @@ func (m *member) lastMessage() string {
 
 // watchFloor warns, once for each stall, if the floor has not advanced for five times
 // Config.SilentAfter although the run is not being held back.
-func (c *Coordinator) watchFloor() {
+func (c *conductor) watchFloor() {
 	r := c.run
 	if r.step == stepRunning && r.awaitedParticipants() != "" {
 		r.floorSince = c.clock.now // the wait for a participant is no fault of the regions
@@ -106,7 +106,7 @@ func (c *Coordinator) watchFloor() {
 
 // watchStep warns once if the job has waited a long time for the same answers, for a backlog to
 // clear, or for participants. It ignores pauses, and leaves the wait for reports to watchFloor.
-func (c *Coordinator) watchStep() {
+func (c *conductor) watchStep() {
 	r := c.run
 	at := string(r.step)
 	if r.step == stepRunning {
@@ -134,7 +134,7 @@ func (c *Coordinator) watchStep() {
 const maxListed = 16
 
 // awaited describes what the job is waiting for, and from which nodes.
-func (c *Coordinator) awaited() string {
+func (c *conductor) awaited() string {
 	r := c.run
 	var who []string
 	switch r.step {
@@ -212,7 +212,7 @@ func kindName(kind byte) string {
 	return ""
 }
 
-// CoordinatorStatus is a snapshot of a Coordinator.
+// CoordinatorStatus is a snapshot of what a Coordinator knows of one run.
 type CoordinatorStatus struct {
 	Leading bool
 	Term    uint64
@@ -272,13 +272,20 @@ type RegionStatus struct {
 	Effective, Given sim.Time
 }
 
-// Status returns a snapshot that shares no mutable state with the coordinator.
-func (c *Coordinator) Status() CoordinatorStatus {
+// Status is StatusOf the run that has had its nodes longest.
+func (c *Coordinator) Status() CoordinatorStatus { return c.StatusOf(c.firstRun()) }
+
+// StatusOf returns a snapshot that shares no mutable state with the coordinator.
+func (c *Coordinator) StatusOf(job string) CoordinatorStatus {
+	if j := c.find(job); j != nil && j.run != nil {
+		return j.status()
+	}
+	return CoordinatorStatus{Leading: c.leading, Term: c.term}
+}
+
+func (c *conductor) status() CoordinatorStatus {
 	s := CoordinatorStatus{Leading: c.leading, Term: c.term}
 	r := c.run
-	if r == nil {
-		return s
-	}
 	s.Job = r.job.ID
 	s.Epoch = r.job.Epoch
 	s.Awaited = c.awaited()

@@ -68,7 +68,7 @@ func (r *run) promisedWidth(horizon time.Duration) sim.Duration {
 
 // moveWindow sends a new window if that makes the rest of the last one half as long again, or
 // reaches the cap or the fence.
-func (c *Coordinator) moveWindow() {
+func (c *conductor) moveWindow() {
 	r, w := c.run, &c.run.windows
 	switched := r.job.Pace == 0 && r.reviewSync()
 	if switched {

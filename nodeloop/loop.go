@@ -10,6 +10,7 @@
 package nodeloop
 
 import (
+	"slices"
 	"time"
 
 	"github.com/simnode/simnode/control"
@@ -65,17 +66,16 @@ type Config struct {
 
 // Loop is the message loop of one process. It is not safe for concurrent use.
 type Loop struct {
-	cfg    Config
-	outbox Outbox
-	// epoch is the epoch of the current job in the replicated state, or 0.
-	epoch              uint64
+	cfg                Config
+	outbox             Outbox
 	forAgent, forCoord queue
-	post               post
+	// posts has one for each epoch that is under way in the replicated state.
+	posts []*post
 }
 
 // New returns a loop that has not seen any input.
 func New(cfg Config) *Loop {
-	return &Loop{cfg: cfg, outbox: Outbox{host: cfg.Host, limit: int64(cfg.BacklogBytes), queued: map[lane][][]byte{}}}
+	return &Loop{cfg: cfg, outbox: Outbox{host: cfg.Host, limit: int64(cfg.BacklogBytes), queued: map[lane][]waiting{}}}
 }
 
 // Outbox returns the loop's outbox. While the outbox is not empty, the host must call Turn whenever
@@ -100,23 +100,35 @@ func (l *Loop) Turn(now time.Duration, inbox *Inbox) {
 		l.route(control.Tick{})
 	}
 	inbox.reset()
-	l.release(now)
+	for _, p := range l.posts {
+		p.release(now)
+	}
 	l.step(now)
 	l.outbox.flush()
 }
 
-// follow passes on a new replicated state, and drops the queued messages of an epoch that has
+// follow passes on a new replicated state, and drops the queued messages of epochs that have
 // ended.
 func (l *Loop) follow(state *control.State) {
 	l.route(control.Applied{State: state})
-	epoch, job := uint64(0), state.Current()
-	if job != nil {
-		epoch = job.Epoch
+	var posts []*post
+	l.outbox.epoch = 0
+	for _, job := range state.Jobs {
+		if job.Epoch == 0 || !job.Active() {
+			continue
+		}
+		p := l.postOf(job.Epoch)
+		if p == nil {
+			p = l.newPost(job)
+		}
+		if p.me >= 0 {
+			l.outbox.epoch = job.Epoch
+		}
+		posts = append(posts, p)
 	}
-	if epoch != l.epoch {
-		l.epoch = epoch
-		l.outbox.discard()
-		l.resetPost(job)
+	if !slices.Equal(posts, l.posts) {
+		l.posts = posts
+		l.outbox.discard(func(epoch uint64) bool { return l.postOf(epoch) == nil })
 	}
 }
 
@@ -125,7 +137,10 @@ func (l *Loop) route(in control.Input) {
 	switch v := in.(type) {
 	case control.Heard:
 		if e, ok := v.Message.(*control.Envelope); ok {
-			l.unpack(e)
+			// Nothing is relayed before all members have the epoch, so an unknown one is over.
+			if p := l.postOf(e.Epoch); p != nil {
+				p.unpack(e)
+			}
 			return
 		}
 		if control.ForCoordinator(v.Message) {
@@ -168,7 +183,9 @@ func (l *Loop) perform(outputs []control.Output) {
 			l.cfg.Host.Note(out)
 		}
 	}
-	l.sendDown()
+	for _, p := range l.posts {
+		p.sendDown()
+	}
 }
 
 func (l *Loop) send(s control.Send) {
@@ -176,8 +193,9 @@ func (l *Loop) send(s control.Send) {
 		l.route(control.Heard{From: l.cfg.Self, Boot: l.cfg.Boot, Message: s.Message})
 		return
 	}
-	if !l.sendByRelay(s) {
-		l.outbox.Send(s.To, s.Boot, control.Payload(KindControl, s.Message))
+	epoch := s.Message.Head().Epoch
+	if p := l.postOf(epoch); p == nil || !p.sendByRelay(s) {
+		l.outbox.sendIn(epoch, s.To, s.Boot, control.Payload(KindControl, s.Message))
 	}
 }
 

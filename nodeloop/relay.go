@@ -34,8 +34,8 @@ func defaultRelays(members int) Relays {
 // post is a loop's state of relaying in one epoch.
 type post struct {
 	Relays
-	// job is nil if there is none.
-	job *control.Job
+	loop *Loop
+	job  *control.Job
 	// index gives the index of each member by name. Only a coordinator fills it.
 	index map[string]int
 	// me is this node's index among the members, or -1.
@@ -49,18 +49,28 @@ type post struct {
 	// up holds the reports that this node has yet to pass on, and upAt is when it last did.
 	up   control.Envelope
 	upAt time.Duration
-	// wait is the result of Loop.Wait.
+	// wait is what Loop.Wait returns for this epoch.
 	wait time.Duration
 }
 
-// resetPost starts over for the epoch of a job, which may be nil.
-func (l *Loop) resetPost(job *control.Job) {
-	l.post = (post{job: job})
-	if job == nil {
-		return
+// newPost returns the post for the epoch of a job.
+func (l *Loop) newPost(job *control.Job) *post {
+	return &post{
+		Relays: cmp.Or(l.cfg.Relays, defaultRelays(len(job.Members))),
+		loop:   l,
+		job:    job,
+		me:     slices.Index(job.Members, l.cfg.Self),
 	}
-	p := &l.post
-	p.Relays, p.me = cmp.Or(l.cfg.Relays, defaultRelays(len(job.Members))), slices.Index(job.Members, l.cfg.Self)
+}
+
+// postOf returns the post of an epoch, or nil.
+func (l *Loop) postOf(epoch uint64) *post {
+	for _, p := range l.posts {
+		if p.job.Epoch == epoch {
+			return p
+		}
+	}
+	return nil
 }
 
 // relayOf returns the last member of a group.
@@ -86,82 +96,77 @@ func (p *post) find(name string) (int, bool) {
 }
 
 // sendByRelay sends a message for another node through a relay, or reports that it goes directly.
-func (l *Loop) sendByRelay(s control.Send) bool {
-	p := &l.post
-	if p.Group < 2 || !control.Relayed(s.Message) || s.Message.Head().Epoch != l.epoch {
+func (p *post) sendByRelay(s control.Send) bool {
+	if p.Group < 2 || !control.Relayed(s.Message) {
 		return false
 	}
 	if control.ForCoordinator(s.Message) {
 		if p.me < 0 || p.direct(p.me, s.To) {
 			return false
 		}
-		l.sendLetters(p.relayOf(p.me/p.Group), s.To, control.Letter{Member: p.me, Message: s.Message})
+		p.sendLetters(p.relayOf(p.me/p.Group), s.To, control.Letter{Member: p.me, Message: s.Message})
 		return true
 	}
 	member, ok := p.find(s.To)
-	if !ok || p.direct(member, l.cfg.Self) {
+	if !ok || p.direct(member, p.loop.cfg.Self) {
 		return false
 	}
 	group := member / p.Group
 	if group != p.group {
-		l.sendDown()
+		p.sendDown()
 	}
 	p.group, p.down = group, append(p.down, control.Letter{Member: member, Message: s.Message})
 	switch s.Message.(type) {
 	case *control.Grants, *control.Window, *control.Release:
 	default:
-		l.sendDown() // the others are rare, and can be large
+		p.sendDown() // the others are rare, and can be large
 	}
 	return true
 }
 
 // sendDown sends the letters that the coordinator has collected for a group.
-func (l *Loop) sendDown() {
-	if p := &l.post; len(p.down) > 0 {
-		l.sendLetters(p.relayOf(p.group), l.cfg.Self, p.down...)
+func (p *post) sendDown() {
+	if len(p.down) > 0 {
+		p.sendLetters(p.relayOf(p.group), p.loop.cfg.Self, p.down...)
 		p.down = p.down[:0]
 	}
 }
 
 // sendLetters sends an envelope to the process that is the given member.
-func (l *Loop) sendLetters(member int, coordinator string, letters ...control.Letter) {
-	e := &control.Envelope{Header: control.Header{Epoch: l.epoch}, Coordinator: coordinator, Letters: letters}
-	l.outbox.Send(l.post.job.Members[member], l.post.job.Boots[member], control.Payload(KindControl, e))
+func (p *post) sendLetters(member int, coordinator string, letters ...control.Letter) {
+	e := &control.Envelope{Header: control.Header{Epoch: p.job.Epoch}, Coordinator: coordinator, Letters: letters}
+	p.loop.outbox.sendIn(p.job.Epoch, p.job.Members[member], p.job.Boots[member], control.Payload(KindControl, e))
 }
 
-// unpack delivers or passes on the letters of an envelope. It drops those of another epoch, which
-// is over: nothing is relayed before all members have the epoch.
-func (l *Loop) unpack(e *control.Envelope) {
-	job := l.post.job
-	if job == nil || e.Epoch != l.epoch {
-		return
-	}
+// unpack delivers or passes on the letters of an envelope.
+func (p *post) unpack(e *control.Envelope) {
+	job := p.job
 	for _, x := range e.Letters {
 		switch up := control.ForCoordinator(x.Message); {
 		case x.Member >= len(job.Members):
-		case up && e.Coordinator == l.cfg.Self:
-			l.route(control.Heard{From: job.Members[x.Member], Boot: job.Boots[x.Member], Message: x.Message})
+		case up && e.Coordinator == p.loop.cfg.Self:
+			p.loop.route(control.Heard{From: job.Members[x.Member], Boot: job.Boots[x.Member], Message: x.Message})
 		case up:
-			l.passUp(e.Coordinator, x)
-		case x.Member == l.post.me:
-			l.route(control.Heard{From: e.Coordinator, Message: x.Message})
+			p.passUp(e.Coordinator, x)
+		case x.Member == p.me:
+			p.loop.route(control.Heard{From: e.Coordinator, Message: x.Message})
 		default:
-			l.sendLetters(x.Member, e.Coordinator, x)
+			p.sendLetters(x.Member, e.Coordinator, x)
 		}
 	}
 }
 
 // passUp holds a report for the next envelope. Any other letter leaves at once, after the reports.
-func (l *Loop) passUp(coordinator string, x control.Letter) {
-	up := &l.post.up
+func (p *post) passUp(coordinator string, x control.Letter) {
+	up := &p.up
 	if up.Coordinator != coordinator {
-		l.sendUp()
-		up.Epoch, up.Coordinator = l.epoch, coordinator
+		p.sendUp()
+		up.Epoch, up.Coordinator = p.job.Epoch, coordinator
 	}
 	report, ok := x.Message.(*control.Report)
 	if !ok {
 		up.Letters = append(up.Letters, x)
-		l.sendUp()
+		p.sendUp()
 		return
 	}
 	for _, held := range up.Letters {
@@ -173,16 +178,15 @@ func (l *Loop) passUp(coordinator string, x control.Letter) {
 	up.Letters = append(up.Letters, x)
 }
 
-func (l *Loop) sendUp() {
-	if up := &l.post.up; len(up.Letters) > 0 {
-		l.outbox.Send(up.Coordinator, "", control.Payload(KindControl, up))
+func (p *post) sendUp() {
+	if up := &p.up; len(up.Letters) > 0 {
+		p.loop.outbox.sendIn(p.job.Epoch, up.Coordinator, "", control.Payload(KindControl, up))
 		up.Letters = up.Letters[:0]
 	}
 }
 
 // release sends the held reports if their time has come, or if the clock has gone back.
-func (l *Loop) release(now time.Duration) {
-	p := &l.post
+func (p *post) release(now time.Duration) {
 	p.wait = 0
 	if len(p.up.Letters) == 0 {
 		return
@@ -192,9 +196,14 @@ func (l *Loop) release(now time.Duration) {
 		return
 	}
 	p.upAt = now
-	l.sendUp()
+	p.sendUp()
 }
 
 // Wait returns how long after the last Turn the host must call Turn again, for the reports that
 // this node holds as a relay. It returns 0 if there are none.
-func (l *Loop) Wait() time.Duration { return l.post.wait }
+func (l *Loop) Wait() (longest time.Duration) {
+	for _, p := range l.posts { // a node is a relay of one job at most
+		longest = max(longest, p.wait)
+	}
+	return longest
+}

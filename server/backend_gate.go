@@ -123,8 +123,9 @@ func (n *Node) serveGate(ctx context.Context, q *request) (a *response, err erro
 	if q.Gate != nil && q.Gate.Commit != nil { // the log takes it whether or not the job runs
 		return &response{}, n.take(q.Job, *q.Gate.Commit)
 	}
-	g := n.gates.follow()
-	if g == nil || g.id != q.Job {
+	n.gates.follow()
+	g := n.gates.find(q.Job)
+	if g == nil {
 		return nil, errNoKeeper
 	}
 	ctx, cancel := wait.Either(ctx, g.life)

@@ -156,7 +156,7 @@ func (w *watcher) moves(term uint64, at sim.Time) moment {
 		}
 		latest = moment{}
 		for _, n := range w.nodes {
-			if s := n.loop.published.Load().coord; s.Leading && s.Running && s.Job == w.job && s.Term > latest.term {
+			if s := n.loop.published.Load().run(w.job); s != nil && s.Running && s.Term > latest.term {
 				latest = moment{n, s.Term, s.Floor}
 			}
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/team"
 )
 
 // drainLinger is the longest that a drained node waits for a client to see the end of the drain
@@ -187,7 +188,7 @@ func (n *Node) endDrain() bool {
 	return d.started()
 }
 
-// handOver waits until the running job no longer uses this node, which must have announced that it
+// handOver waits until no running job uses this node, which must have announced that it
 // is draining. permanent is true if the node will not come back. handOver fails if the cluster
 // cannot spare the node or stays without a leader, a checkpoint is abandoned, the job lacks nodes,
 // this node cannot follow the log, or ctx is done.
@@ -198,8 +199,8 @@ func (n *Node) handOver(ctx context.Context, permanent bool) error {
 		if err := errors.Join(n.checkRemovable(state, permanent), led()); err != nil {
 			return err
 		}
-		job := state.Current()
-		if job == nil || job.Epoch == 0 || job.Away || !job.Uses(n.config.Name) {
+		job := n.userOf(state)
+		if job == nil {
 			return nil
 		}
 		if err := cmp.Or(n.checkFollowsLog(), storing(job.ID)); err != nil {
@@ -219,20 +220,46 @@ func (n *Node) handOver(ctx context.Context, permanent bool) error {
 	}
 }
 
+// userOf returns the run of which this node is a member, or else an active run of whose newest
+// checkpoint it holds a copy, or else nil.
+func (n *Node) userOf(state *control.State) *control.Job {
+	if job := state.JobOn(n.config.Name); job != nil && !job.Spec.Sweep {
+		return job
+	}
+	for _, job := range state.Jobs {
+		if job.Active() && job.Uses(n.config.Name) {
+			return job
+		}
+	}
+	return nil
+}
+
+// leavesNoNode reports whether a job would be left without a node if this one drained, because the
+// other jobs need all the rest.
+func (n *Node) leavesNoNode(state *control.State, job *control.Job) bool {
+	nodes := slices.Clone(n.nodes.except(""))
+	for i := range nodes {
+		nodes[i].Draining = nodes[i].Draining || nodes[i].Name == n.config.Name
+	}
+	isStaying := job.Phase == control.Running || job.Phase == control.Paused
+	share := team.Schedule(state.Claims(nodes, n.jobNodes())).Of(job.ID)
+	return isStaying && len(share.Nodes) == 0 && share.YieldsTo == ""
+}
+
 // watchCheckpointErrors returns a function that fails if the job's progress reports an abandoned
 // checkpoint, other than one that it reported when the function first read it. The function also
 // fails if the job cannot recover.
 func (n *Node) watchCheckpointErrors(ctx context.Context) func(job string) error {
-	var first *progress
+	first := map[string]*progress{} // by job
 	return func(job string) error {
 		ctx, cancel := context.WithTimeout(ctx, errorPollInterval)
 		defer cancel()
 		switch p, _ := n.progressSource.progress(ctx, job); {
 		case p != nil && p.LacksNodes:
 			return errors.New(p.Waits)
-		case first == nil:
-			first = p
-		case p != nil && p.Unsaved != "" && p.Unsaved != first.Unsaved:
+		case first[job] == nil:
+			first[job] = p
+		case p != nil && p.Unsaved != "" && p.Unsaved != first[job].Unsaved:
 			return fmt.Errorf("%s: %s", job, p.Unsaved)
 		}
 		return nil
@@ -255,6 +282,8 @@ func (n *Node) checkRemovable(state *control.State, permanent bool) error {
 		case len(takers) == 0:
 			why := job.WithUnhealthy("no other node can take its regions of "+job.ID, others)
 			return fmt.Errorf("%s; start another node or stop the job first", why)
+		case n.leavesNoNode(state, job):
+			return fmt.Errorf("%s has no other node, and other jobs need the rest; start another node, or suspend a job first", job.ID)
 		case job.RegionLimit() == 1 && job.Members[0] == n.config.Name:
 			return fmt.Errorf("%s runs in a single region, which cannot be handed over; let the job finish or stop it first", job.ID)
 		}

@@ -280,8 +280,8 @@ func BenchmarkHandOver(b *testing.B) {
 
 func coordinatorOf(nodes []*Node) (s control.CoordinatorStatus) {
 	for _, n := range nodes {
-		if c := n.loop.published.Load().coord; c.Leading {
-			return c
+		if runs := n.loop.published.Load().runs; len(runs) > 0 {
+			return runs[0].CoordinatorStatus
 		}
 	}
 	return s

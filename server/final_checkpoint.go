@@ -1,12 +1,14 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/simnode/simnode/control"
@@ -37,10 +39,10 @@ func (n *Node) windDown(ctx context.Context, permanent bool) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.config.Grace)
 	defer cancel()
-	job := n.machine.state.Load().Current()
+	job := n.userOf(n.machine.state.Load())
 	n.cluster.SetDraining(true)
 	n.finalCheckpoint(ctx)
-	if !n.concerns(job) || !job.Uses(n.config.Name) {
+	if !n.concerns(job) {
 		return
 	}
 	if err := n.handOver(ctx, permanent); err != nil {
@@ -54,7 +56,19 @@ func (n *Node) windDown(ctx context.Context, permanent bool) {
 	}
 }
 
-// finalCheckpoint takes a final checkpoint of the running job, if the job takes checkpoints. It
+// finalCheckpoint calls saveFinally for the running jobs that concern this node and take
+// checkpoints.
+func (n *Node) finalCheckpoint(ctx context.Context) {
+	var group sync.WaitGroup
+	for _, job := range n.machine.state.Load().Jobs {
+		if n.concerns(job) && job.Spec.Checkpoints != (control.Checkpoints{}) {
+			group.Go(func() { n.saveFinally(ctx, job) })
+		}
+	}
+	group.Wait()
+}
+
+// saveFinally takes a final checkpoint of a job. It
 // waits until the checkpoint is committed and, if there is an archive, archived. If ctx expires
 // first, it logs a warning and returns.
 //
@@ -62,11 +76,7 @@ func (n *Node) windDown(ctx context.Context, permanent bool) {
 // coordinate, since nothing can be committed without them. One checkpoint that starts after the
 // requests serves them all. Each node waits up to propagationTimeout until the others know of the
 // commit, because they might learn of it only through that node.
-func (n *Node) finalCheckpoint(ctx context.Context) {
-	job := n.machine.state.Load().Current()
-	if job == nil || !n.concerns(job) || job.Spec.Checkpoints == (control.Checkpoints{}) {
-		return
-	}
+func (n *Node) saveFinally(ctx context.Context, job *control.Job) {
 	n.log.Info("taking a final checkpoint before shutdown", "job", job.ID, "at_most", n.config.Grace)
 	newest := uint64(0)
 	if c := job.Newest(); c != nil {
@@ -211,10 +221,17 @@ func stopNote(format string, args ...any) string {
 	return strings.ToValidUTF8(text[:min(len(text), control.MaxStop)], "")
 }
 
-// noteStop queues a command that adds a note to the current job's Stops. The note is lost if there
-// is no current job or no leader accepts the command.
+// noteStop queues a command that adds a note to the Stops of this node's job. A node without one
+// may coordinate, or be missed at a start, so its note goes to the current job. The note is lost if
+// there is none or no leader accepts the command.
 func (n *Node) noteStop(note string) {
-	if job := n.machine.state.Load().Current(); job != nil {
+	state := n.machine.state.Load()
+	n.noteStopIn(cmp.Or(state.JobOn(n.config.Name), state.Current()), note)
+}
+
+// noteStopIn is noteStop for a given job, which may be nil.
+func (n *Node) noteStopIn(job *control.Job, note string) {
+	if job != nil {
 		n.commandQueue.put(control.Command{Key: rand.Text(), NoteStop: &control.NoteStop{Job: job.ID, Text: note}})
 	}
 }

@@ -27,6 +27,7 @@ func dataFormat() stored.Format[string] {
 		func(string) error { return nil }, // in version 8 it can hold the roll-over of a journal, and blocks
 		func(string) error { return nil }, // in version 9 it can hold the order in which jobs end, and samples
 		func(string) error { return nil }, // in version 10 it can hold jobs that are set aside
+		func(string) error { return nil }, // in version 11 it can hold jobs that run side by side
 	}}
 }
 

@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -14,14 +15,14 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// gates holds the gate of the active job, if that has participants and this node is the leader.
+// gates holds the gates of the active jobs that have participants, if this node is the leader.
 type gates struct {
 	node  *Node
 	group sync.WaitGroup
 
 	mu      sync.Mutex
 	leading bool
-	current *jobGate
+	open    []*jobGate
 }
 
 // lead records whether this node is the leader.
@@ -32,43 +33,66 @@ func (s *gates) lead(leading bool) {
 	s.follow()
 }
 
-// wait closes the gate, prevents new ones and waits until it has stopped.
+// wait closes the gates, prevents new ones and waits until they have stopped.
 func (s *gates) wait() {
 	s.lead(false)
 	s.group.Wait()
 }
 
-// follow opens or closes the gate according to the replicated state, and returns it or nil.
-func (s *gates) follow() *jobGate {
+// follow opens and closes gates according to the replicated state.
+func (s *gates) follow() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var job *control.Job
-	if s.leading {
-		job = s.node.machine.state.Load().Current()
+	var open []*jobGate
+	var observers []observer
+	for _, job := range s.node.machine.state.Load().Jobs {
+		if !s.leading || job.Gate == nil || !job.Active() {
+			continue
+		}
+		g := gateOf(s.open, job.ID)
+		if g == nil {
+			g = s.openGate(job)
+		}
+		open = append(open, g)
+		observers = append(observers, observer{g.id, &g.position})
 	}
-	wanted := job != nil && job.Gate != nil && job.Active()
-	if g := s.current; g != nil && (!wanted || g.id != job.ID) {
-		g.close()
-		s.node.loop.observer.Store(nil)
-		s.current = nil
-	}
-	if wanted && s.current == nil {
-		life, end := context.WithCancel(s.node.ctx)
-		g := &jobGate{liveJob: s.node.liveJob(life, job.ID), first: job.Gate, close: end, ready: make(chan struct{})}
-		s.node.loop.observer.Store(&g.position)
-		s.current = g
-		if s.node.config.Parent == nil { // otherwise the parent is the keeper
-			s.group.Go(func() { g.keep(job) })
+	for _, g := range s.open {
+		if !slices.Contains(open, g) {
+			g.close()
 		}
 	}
-	return s.current
+	s.open = open
+	s.node.loop.observers.Store(&observers)
+}
+
+func (s *gates) openGate(job *control.Job) *jobGate {
+	life, end := context.WithCancel(s.node.ctx)
+	g := &jobGate{liveJob: s.node.liveJob(life, job.ID), first: job.Gate, close: end, ready: make(chan struct{})}
+	if s.node.config.Parent == nil { // otherwise the parent is the keeper
+		s.group.Go(func() { g.keep(job) })
+	}
+	return g
+}
+
+func gateOf(list []*jobGate, job string) *jobGate {
+	for _, g := range list {
+		if g.id == job {
+			return g
+		}
+	}
+	return nil
+}
+
+// find returns the gate of a job, or nil if this node does not have it.
+func (s *gates) find(job string) *jobGate {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return gateOf(s.open, job)
 }
 
 // keeper returns the keeper of a job, or nil if this node does not have it.
 func (s *gates) keeper(job string) *gatekeeper.Keeper {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if g := s.current; g != nil && g.id == job && wait.IsClosed(g.ready) {
+	if g := s.find(job); g != nil && wait.IsClosed(g.ready) {
 		return g.keeper
 	}
 	return nil

@@ -69,12 +69,12 @@ func (j *liveJob) Status(ctx context.Context) (view.Status, error) {
 	if gone != nil {
 		return j.lastStatus(job), nil
 	}
-	at, err := j.node.loop.position(ctx)
+	at, err := j.node.loop.position(ctx, j.id)
 	if err == nil && at.Job == j.id && job.Phase == control.Paused && !at.Steered {
 		// A job that was paused without the viewer has no exact time, so ask the coordinator for a
 		// hold.
 		j.node.loop.put(control.Hold{Job: j.id, Paused: state.Applied})
-		at, err = j.node.loop.position(ctx)
+		at, err = j.node.loop.position(ctx, j.id)
 	}
 	s := view.Status{Pace: job.Pace, Paused: job.Phase == control.Paused}
 	if at.Job == j.id {

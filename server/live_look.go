@@ -43,7 +43,7 @@ func (j *liveJob) look(ctx context.Context, q node.Question, exact bool) (a *nod
 		if a, err = j.node.lookAtMembers(ctx, job, q); err != nil || (exact && namesEachOnce(q, a)) {
 			return err
 		}
-		after, err := j.node.loop.position(ctx)
+		after, err := j.node.loop.position(ctx, j.id)
 		isDisturbed = overlapsCut(before, after) && (exact || viewerWouldNotice(q, a, after))
 		return err
 	}
@@ -118,7 +118,7 @@ func (j *liveJob) ask(ctx context.Context, do func(*control.Job, control.Positio
 		if err != nil {
 			return err
 		}
-		at, err := j.node.loop.position(ctx)
+		at, err := j.node.loop.position(ctx, j.id)
 		if err != nil {
 			return err
 		}

@@ -52,8 +52,7 @@ type loop struct {
 	signal chan struct{}
 	// turned tells spin that inputs have been handled. It is closed when the loop has exited.
 	turned chan struct{}
-	// asks carries requests for the coordinator's position, each a channel for the reply.
-	asks chan chan control.Position
+	asks   chan positionRequest
 	// ended is closed when the loop has exited.
 	ended chan struct{}
 
@@ -67,31 +66,62 @@ type loop struct {
 	// taken holds the inputs being processed. Only the loop's goroutine uses it.
 	taken      nodeloop.Inbox
 	grantWaits prometheus.Histogram
-	samples    sampler
+	// samples holds a sampler for each run that this node coordinates.
+	samples map[string]*sampler
 
 	published atomic.Pointer[loopStatus]
-	// observer, unless nil, is given the coordinator's position after every turn.
-	observer atomic.Pointer[latest.Value[control.Position]]
+	// state is the last replicated state that was put into the inbox.
+	state atomic.Pointer[control.State]
+	// observers are given the positions of their jobs after every turn.
+	observers atomic.Pointer[[]observer]
+}
+
+// positionRequest asks for the coordinator's position in a job.
+type positionRequest struct {
+	job   string
+	reply chan control.Position
+}
+
+// observer follows the coordinator's position in a job.
+type observer struct {
+	job      string
+	position *latest.Value[control.Position]
+}
+
+// runStatus is what the coordinator knows of a run.
+type runStatus struct {
+	control.CoordinatorStatus
+	// rate is the number of events per second.
+	rate float64
 }
 
 // loopStatus is a snapshot of the loop's state for other goroutines.
 type loopStatus struct {
-	coord       control.CoordinatorStatus
+	// runs holds the runs that this node coordinates, in order of submission.
+	runs        []runStatus
 	coordCounts control.CoordinatorCounts
 	agent       control.AgentStatus
 	agentCounts control.AgentCounts
 	inputs      int
 	outputs     int64
-	// rate is the number of events per second in the job that this node coordinates.
-	rate float64
-	at   time.Time
+	at          time.Time
+}
+
+// run returns the status of a run, or nil if this node does not coordinate it.
+func (s *loopStatus) run(job string) *runStatus {
+	for i := range s.runs {
+		if s.runs[i].Job == job {
+			return &s.runs[i]
+		}
+	}
+	return nil
 }
 
 func newLoop(self, boot string, cfg control.Config, exec *executor, log *slog.Logger) *loop {
 	cfg.Horizon = cmp.Or(cfg.Horizon, 250*time.Millisecond)
 	l := &loop{
 		agent: control.NewAgent(self, boot, cfg, exec), coord: control.NewCoordinator(self, cfg), exec: exec,
-		log: log, start: time.Now(), signal: make(chan struct{}, 1), asks: make(chan chan control.Position), ended: make(chan struct{}),
+		log: log, start: time.Now(), signal: make(chan struct{}, 1), asks: make(chan positionRequest), ended: make(chan struct{}),
 		turned: make(chan struct{}, 1),
 	}
 	l.hasRoom = sync.NewCond(&l.mu)
@@ -102,6 +132,8 @@ func newLoop(self, boot string, cfg control.Config, exec *executor, log *slog.Lo
 	l.core = nodeloop.New(nodeloop.Config{
 		Self: self, Boot: boot, Agent: &timedAgent{agent: l.agent, waits: l.grantWaits}, Coordinator: l.coord, Host: l, BacklogBytes: maxOutboxBytes,
 	})
+	l.state.Store(&control.State{})
+	l.observers.Store(new([]observer))
 	l.publish(0)
 	return l
 }
@@ -123,9 +155,11 @@ func (l *loop) put(in control.Input) {
 }
 
 func (l *loop) add(in control.Input, size int) {
-	switch in.(type) {
+	switch in := in.(type) {
 	case control.FinalPart, control.RestorePiece:
 		l.finals++
+	case control.Applied:
+		l.state.Store(in.State)
 	}
 	l.inbox.Add(in)
 	l.bytes += size
@@ -188,10 +222,10 @@ func (l *loop) run(ctx context.Context) {
 			l.take()
 			l.taken.Add(control.Due{})
 			l.turn()
-		case to := <-l.asks:
+		case ask := <-l.asks:
 			l.take()
 			l.turn()
-			to <- l.coord.Position()
+			ask.reply <- l.coord.PositionOf(ask.job)
 		case <-retry.C:
 			l.turn()
 		case <-tick.C:
@@ -212,11 +246,11 @@ func (l *loop) run(ctx context.Context) {
 	}
 }
 
-// position returns the coordinator's position after it has processed all earlier inputs.
-func (l *loop) position(ctx context.Context) (control.Position, error) {
+// position returns the coordinator's position in a job after it has processed all earlier inputs.
+func (l *loop) position(ctx context.Context, job string) (control.Position, error) {
 	to := make(chan control.Position, 1)
 	select {
-	case l.asks <- to:
+	case l.asks <- positionRequest{job, to}:
 		return <-to, nil
 	case <-l.ended:
 		return control.Position{}, context.Canceled
@@ -249,8 +283,8 @@ func (l *loop) take() bool {
 
 func (l *loop) turn() {
 	l.core.Turn(time.Since(l.start), &l.taken)
-	if o := l.observer.Load(); o != nil {
-		o.Set(l.coord.Position())
+	for _, o := range *l.observers.Load() {
+		o.position.Set(l.coord.PositionOf(o.job))
 	}
 }
 
@@ -290,14 +324,24 @@ func (l *loop) Note(n control.Note) {
 // inputs, for the metrics.
 func (l *loop) publish(inputs int) {
 	s := &loopStatus{
-		coord: l.coord.Status(), coordCounts: l.coord.Counts(), agent: l.agent.Status(), agentCounts: l.agent.Counts(),
+		coordCounts: l.coord.Counts(), agent: l.agent.Status(), agentCounts: l.agent.Counts(),
 		inputs: inputs, outputs: l.core.Outbox().Bytes(), at: time.Now(),
 	}
-	if s.coord.Running {
-		s.rate = l.samples.rate(s.coord.Job, eventsOf(&s.coord), s.at)
-	} else {
-		l.samples = sampler{} // the event count jumps when members restore a checkpoint
+	samples := map[string]*sampler{}
+	for _, job := range l.state.Load().Jobs {
+		if !job.Active() {
+			continue
+		}
+		run := runStatus{CoordinatorStatus: l.coord.StatusOf(job.ID)}
+		if run.Running { // otherwise the sampler starts anew: the count jumps at a restore
+			samples[job.ID] = cmp.Or(l.samples[job.ID], new(sampler))
+			run.rate = samples[job.ID].rate(job.ID, eventsOf(&run.CoordinatorStatus), s.at)
+		}
+		if run.Job != "" {
+			s.runs = append(s.runs, run)
+		}
 	}
+	l.samples = samples
 	l.published.Store(s)
 }
 

@@ -30,9 +30,9 @@ func (n *Node) watchMemory() {
 	defer guard.Close()
 	for n.ctx.Err() == nil {
 		state, updated := n.machine.watch()
-		job := state.Current()
+		job := n.jobToGuard(state, guard, died)
 		// The workers of a sweep have their own guard.
-		if job == nil || !job.Active() || job.Spec.Sweep {
+		if job == nil || job.Spec.Sweep {
 			guard.Rest()
 			wait.For(n.ctx, updated)
 			continue
@@ -41,7 +41,7 @@ func (n *Node) watchMemory() {
 		deaths := guard.Deaths(key)
 		if died && deaths > 0 {
 			died = false
-			n.noteStop(stopNote("node %s %s, and was restarted", n.Name(), ranOutOfMemory))
+			n.noteStopIn(job, stopNote("node %s %s, and was restarted", n.Name(), ranOutOfMemory))
 		}
 		switch {
 		case deaths >= fatalDeaths:
@@ -58,6 +58,18 @@ func (n *Node) watchMemory() {
 		}
 		n.awaitNextSample(job, guard)
 	}
+}
+
+// jobToGuard returns the active job whose deaths this node has yet to report, or else the job that
+// has this node, or else nil. died is set until the last death has been noted.
+func (n *Node) jobToGuard(state *control.State, guard *oom.Guard, died bool) *control.Job {
+	for _, job := range state.Jobs {
+		deaths := guard.Deaths(memoryKey(job))
+		if job.Active() && (deaths >= fatalDeaths || (died && deaths > 0)) {
+			return job
+		}
+	}
+	return state.JobOn(n.Name())
 }
 
 // awaitNextSample waits for the guard's pause, or until the job's epoch is over.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -112,9 +113,9 @@ func boolValue(b bool) float64 {
 	return 0
 }
 
-// coordinator collects the coordinator's metrics. Only the leader has those of the current job.
+// coordinator collects the coordinator's metrics. Only the leader has those of the runs.
 func (c *collector) coordinator(s samples, status *loopStatus) {
-	k, n := &status.coord, &status.coordCounts
+	n := &status.coordCounts
 	const refused = "Messages refused, by reason: wrong epoch, coordinator term or member process."
 	s.counter("refused_total", refused, n.OtherEpoch, "by", "coordinator", "reason", "epoch")
 	s.counter("refused_total", refused, n.OtherTerm, "by", "coordinator", "reason", "term")
@@ -127,22 +128,34 @@ func (c *collector) coordinator(s samples, status *loopStatus) {
 	s.counter("cuts_total", "Cuts made by the coordinator.", n.Cuts)
 	s.counter("balance_changes_total", "New maps adopted under this coordinator.", n.Balances)
 	s.counter("takeovers_total", "Jobs taken over from another coordinator.", n.Takeovers)
-	if !k.Leading || k.Job == "" {
-		return
+	for i := range status.runs {
+		s.run(&status.runs[i].CoordinatorStatus)
 	}
+	if len(status.runs) > 0 && status.runs[0].Running {
+		s.oldestRun(&status.runs[0].CoordinatorStatus)
+	}
+}
+
+// run collects the metrics that tell runs apart by their jobs or nodes.
+func (s samples) run(k *control.CoordinatorStatus) {
 	for _, m := range k.Members {
 		s.gauge("member_silent_seconds", "Time since a member was last heard from.", m.Silent.Seconds(), "node", m.Name)
-		s.counter("member_events_total", "Events that a member has handled in the current job.", m.Events, "node", m.Name)
+		s.counter("member_events_total", "Events that a member has handled in its job.", m.Events, "node", m.Name)
 		s.gauge("member_backlog", "1 if a member is applying backpressure.", boolValue(m.Backlog), "node", m.Name)
 	}
-	s.gauge("checkpoint_trouble", "1 if the last checkpoint of the current job could not be stored.", boolValue(k.Unsaved != ""), jobLabel, k.Job)
+	s.gauge("checkpoint_trouble", "1 if the last checkpoint of a job could not be stored.", boolValue(k.Unsaved != ""), jobLabel, k.Job)
 	if !k.Running {
 		return
 	}
-	s.gauge("simulated_seconds", "Simulated time before which all events have run.", seconds(k.Floor))
-	s.gauge("cap_seconds", "Simulated time that no region passes before the next cut, stop time or end.", seconds(k.Cap))
+	s.gauge("job_simulated_seconds", "Simulated time before which all events of a job have run.", seconds(k.Floor), jobLabel, k.Job)
 	s.gauge("load_imbalance", "Load of the busiest worker relative to the mean.", k.Load.Imbalance, jobLabel, k.Job)
 	s.gauge("balance_pause_seconds", "How long the run stopped for the last new map.", k.Load.Pause.Seconds(), jobLabel, k.Job)
+}
+
+// oldestRun collects the metrics that name no job.
+func (s samples) oldestRun(k *control.CoordinatorStatus) {
+	s.gauge("simulated_seconds", "Simulated time before which all events of the oldest run have run.", seconds(k.Floor))
+	s.gauge("cap_seconds", "Simulated time that no region passes before the next cut, stop time or end.", seconds(k.Cap))
 	for i, l := range k.Load.Regions {
 		s.gauge("region_busy_ratio", "Fraction of recent wall time in which a worker ran a region.", l.Busy, "region", strconv.Itoa(i))
 	}

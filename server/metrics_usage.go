@@ -36,15 +36,14 @@ func collectWorkerProcesses(s samples) {
 // sweeps collects the progress of sweeps. The results of ended sweeps are included, so that a
 // sweep that ends between two scrapes still shows its failures.
 func (c *collector) sweeps(s samples) {
-	running := c.n.sweeper.current.Load()
 	for _, job := range c.n.machine.state.Load().Jobs {
-		switch {
+		switch running := c.n.sweeper.driving(job.ID); {
 		case !job.Spec.Sweep:
 		case job.Phase.Ended():
 			if r, err := decodeResult(job); err == nil && r != nil {
 				s.sweep(job.ID, r.Sweep)
 			}
-		case running != nil && running.job.ID == job.ID:
+		case running != nil:
 			s.sweep(job.ID, running.progress().Sweep)
 		}
 	}

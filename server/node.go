@@ -12,7 +12,6 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -32,7 +31,7 @@ import (
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
-const Protocol = 19
+const Protocol = 20
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {
@@ -62,6 +61,7 @@ type Node struct {
 	refused        refusals
 	drain          *drain
 	sweeper        *sweeper
+	lastPlan       lastPlan
 	history        *history
 	currentWorkers currentWorkers
 	views          views
@@ -456,6 +456,7 @@ func (n *Node) tidy() {
 		if ended := countEnded(state); ended != seen {
 			seen = ended
 			n.history.loop.Wake()
+			n.progressSource.last.forgetEnded(state)
 		}
 		if err := n.exec.prune(state); err != nil {
 			n.log.Warn("checkpoints of finished jobs cannot be removed", "error", err)
@@ -477,7 +478,7 @@ func (n *Node) API() string { return n.apiAt.String() }
 func (n *Node) StepDown(ctx context.Context) error { return n.cluster.StepDown(ctx) }
 
 // Shutdown stops the node gracefully. Within Config.Grace, it takes a final checkpoint of the
-// current job and hands its regions over if other nodes can take them. It then closes the API,
+// running jobs and hands its regions over if other nodes can take them. It then closes the API,
 // resigns from the job, transfers leadership and stops everything as Close does. Steps that are
 // unfinished when ctx is done are abandoned.
 //
@@ -507,15 +508,15 @@ func (n *Node) Shutdown(ctx context.Context) error {
 // resignTimeout is how long a node waits for the others to learn of its resignation.
 const resignTimeout = time.Second
 
-// resign tells the coordinator why this node can no longer work for the current job, so that the
+// resign tells the coordinator why this node can no longer work for its job, so that the
 // others recover at once and not after a timeout. It waits up to resignTimeout until this node is
 // no longer a member.
 func (n *Node) resign(ctx context.Context, why string) {
 	ctx, cancel := context.WithTimeout(ctx, resignTimeout)
 	defer cancel()
 	n.machine.await(ctx, func(state *control.State) bool {
-		job := state.Current()
-		member := job != nil && job.Epoch != 0 && slices.Contains(job.Members, n.config.Name)
+		job := state.JobOn(n.config.Name)
+		member := job != nil && !job.Spec.Sweep
 		if member {
 			n.exec.resign(why)
 		}

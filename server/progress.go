@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"strings"
 	"sync"
 	"time"
@@ -18,18 +19,19 @@ const silenceThreshold = 5 * time.Second
 
 // own returns a job's progress from this node's coordinator, or nil if that does not run the job.
 func (f *progressSource) own(job string) *progress {
-	if r := f.sweeper.current.Load(); r != nil && r.job.ID == job {
+	if r := f.sweeper.driving(job); r != nil {
 		return r.progress()
 	}
-	s := f.loop.published.Load()
-	p := measure(&s.coord, job)
-	if p != nil {
-		p.Rate, p.Load = s.rate, currentLoad(s.coord.Load)
-		if k := f.gates.keeper(job); k != nil {
-			p.Waits, p.Federation = k.Explain(p.Waits), api.FederationOf(k.Federates())
-		}
-		p.Waits = cmp.Or(f.stuckReport.about(job), p.Waits)
+	s := f.loop.published.Load().run(job)
+	if s == nil {
+		return nil
 	}
+	p := measure(&s.CoordinatorStatus, job)
+	p.Rate, p.Load = s.rate, currentLoad(s.Load)
+	if k := f.gates.keeper(job); k != nil {
+		p.Waits, p.Federation = k.Explain(p.Waits), api.FederationOf(k.Federates())
+	}
+	p.Waits = cmp.Or(f.stuckReport.about(job), p.Waits)
 	return p
 }
 
@@ -99,30 +101,45 @@ func describeWait(awaited string) string {
 	return "waiting for " + awaited
 }
 
-// lastKnown remembers the progress of the job that was queried last, because a coordinator does not
+// lastKnown remembers the progress of the jobs that were queried, because a coordinator does not
 // know a job's progress just after a takeover.
 type lastKnown struct {
 	mu    sync.Mutex
-	job   string
+	byJob map[string]knownProgress
+}
+
+type knownProgress struct {
 	epoch uint64
-	p     progress
+	progress
+}
+
+// forgetEnded drops the progress of the jobs that have ended.
+func (l *lastKnown) forgetEnded(state *control.State) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	maps.DeleteFunc(l.byJob, func(id string, _ knownProgress) bool {
+		job := state.Job(id)
+		return job == nil || job.Phase.Ended()
+	})
 }
 
 // fill completes p with the last known values of the same job and epoch, and remembers the result.
 func (l *lastKnown) fill(job string, epoch uint64, p *progress) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if job != l.job || epoch != l.epoch {
-		l.job = job
-		l.epoch = epoch
-		l.p = progress{}
+	last := l.byJob[job]
+	if last.epoch != epoch {
+		last = knownProgress{}
 	}
 	if p.End == 0 {
-		p.Now, p.End = l.p.Now, l.p.End
+		p.Now, p.End = last.Now, last.End
 	}
-	p.Events = max(p.Events, l.p.Events)
-	p.Sweep = cmp.Or(p.Sweep, l.p.Sweep)
-	l.p = *p
+	p.Events = max(p.Events, last.Events)
+	p.Sweep = cmp.Or(p.Sweep, last.Sweep)
+	if l.byJob == nil {
+		l.byJob = map[string]knownProgress{}
+	}
+	l.byJob[job] = knownProgress{epoch, *p}
 }
 
 // keepReached adds a failed job's progress to its End command, so that users can see it afterwards.
@@ -134,9 +151,9 @@ func (n *Node) keepReached(end *control.End) *control.End {
 	if len(end.Result) > 0 && json.Unmarshal(end.Result, r) != nil {
 		return end
 	}
-	p := measure(&n.loop.published.Load().coord, end.Job)
-	if p == nil {
-		p = &progress{}
+	p := &progress{}
+	if s := n.loop.published.Load().run(end.Job); s != nil {
+		p = measure(&s.CoordinatorStatus, end.Job)
 	}
 	n.progressSource.last.fill(end.Job, end.Epoch, p)
 	r.Reached = cmp.Or(r.Reached, p.Now)

@@ -1,12 +1,15 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/team"
 )
 
 // stopWait is how long the stop of a sweep waits for the sweep to write its results and end.
@@ -37,11 +40,28 @@ func (n *Node) waits(job *control.Job) string {
 	if why := n.obstacle(job); why != "" {
 		return why + n.adviceOnMissingNodes(job)
 	}
-	// A first job that cannot start is about to be deferred.
-	if first := n.machine.state.Load().Current(); first != nil && first.ID != job.ID && (first.Active() || n.obstacle(first) == "") {
-		return "queued behind " + first.ID
+	return cmp.Or(n.plan().Of(job.ID).Waits, "waiting for the coordinator")
+}
+
+// plan returns the schedule as far as this node can tell it. The coordinator also knows which
+// members are lost, and which jobs have been paused for long.
+func (n *Node) plan() team.Plan {
+	n.lastPlan.mu.Lock()
+	defer n.lastPlan.mu.Unlock()
+	state, last := n.machine.state.Load(), &n.lastPlan
+	if state != last.state || time.Since(last.at) >= cacheTTL {
+		last.state, last.at = state, time.Now()
+		last.plan = team.Schedule(state.Claims(n.nodes.except(""), n.jobNodes()))
 	}
-	return "waiting for the coordinator"
+	return last.plan
+}
+
+// lastPlan briefly keeps a plan, since a status asks for that of each queued job.
+type lastPlan struct {
+	mu    sync.Mutex
+	state *control.State
+	at    time.Time
+	plan  team.Plan
 }
 
 // adviceOnMissingNodes returns how a job with an obstacle can start on the nodes that are

@@ -33,14 +33,14 @@ const epochsSkipped = 1000
 // Nothing else uses that state, so it is changed in place.
 type recovered struct{ *machine }
 
-// Snapshot skips epochsSkipped epochs and invalidates the boot IDs of the current job's members,
-// because the members drop their regions along with their old log. The job then resumes from its
+// Snapshot skips epochsSkipped epochs and invalidates the boot IDs of the active jobs' members,
+// because the members drop their regions along with their old log. Each job then resumes from its
 // last checkpoint, as after a restart of all nodes.
 func (r recovered) Snapshot() ([]byte, error) {
 	state := r.state.Load()
 	state.LastEpoch += epochsSkipped
-	if job := state.Current(); job != nil {
-		for i := range job.Boots {
+	for _, job := range state.Jobs {
+		for i := 0; i < len(job.Boots) && job.Active(); i++ {
 			job.Boots[i] = "before-recovery"
 		}
 	}

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"maps"
 	"sync"
 	"time"
 )
@@ -37,12 +38,15 @@ func (s *sampler) rate(job string, n uint64, at time.Time) float64 {
 	return rate
 }
 
-// cache briefly keeps the last progress of a job, so that many watchers share one request.
+// cache briefly keeps the last progress of each job, so that many watchers share one request.
 type cache struct {
-	mu  sync.Mutex
-	job string
-	at  time.Time
-	p   *progress
+	mu    sync.Mutex
+	byJob map[string]cachedProgress
+}
+
+type cachedProgress struct {
+	at time.Time
+	p  *progress
 }
 
 // cacheTTL is how long cached progress is valid.
@@ -51,12 +55,14 @@ const cacheTTL = watchEvery / 2
 func (c *cache) get(job string, ask func() *progress) *progress {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.job == job && time.Since(c.at) < cacheTTL {
-		return c.p
+	maps.DeleteFunc(c.byJob, func(_ string, old cachedProgress) bool { return time.Since(old.at) >= cacheTTL })
+	if kept, ok := c.byJob[job]; ok {
+		return kept.p
+	}
+	if c.byJob == nil {
+		c.byJob = map[string]cachedProgress{}
 	}
 	p := ask()
-	c.job = job
-	c.at = time.Now()
-	c.p = p
+	c.byJob[job] = cachedProgress{time.Now(), p}
 	return p
 }

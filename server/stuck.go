@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -170,13 +171,25 @@ func (n *Node) demandOn(state *control.State, job *control.Job) string {
 	case control.Stopping, control.Suspending:
 		return cmp.Or(job.Explanation(), string(job.Phase))
 	case control.Initialising: // the coordinator suspends a job only once it runs
-		queue := control.Queue(state.Jobs)
-		if len(queue) > 0 && queue[0].Spec.Priority > job.Spec.Priority && n.obstacle(queue[0]) == "" {
-			outranked := control.Job{Cause: control.Outranked, By: queue[0].ID}
+		if next := n.awaiterOf(state, job); next != "" {
+			outranked := control.Job{Cause: control.Outranked, By: next, Team: job.Team}
 			return outranked.Explanation()
 		}
 	}
 	return ""
+}
+
+// awaiterOf returns a queued job that waits for the suspension of job, or that has a higher
+// priority and waits for some of its nodes. It returns "" if there is none.
+func (n *Node) awaiterOf(state *control.State, job *control.Job) string {
+	plan := n.plan()
+	isHeld := func(node string) bool { return slices.Contains(job.Members, node) }
+	for _, next := range control.Queue(state.Jobs) {
+		if next.Spec.Priority > job.Spec.Priority && slices.ContainsFunc(plan.Of(next.ID).Nodes, isHeld) {
+			return next.ID
+		}
+	}
+	return plan.Of(job.ID).YieldsTo
 }
 
 // suspendOverdue suspends a job without a final checkpoint, so that the job resumes as it would

@@ -54,7 +54,8 @@ type sweeper struct {
 	terms chan context.Context
 	// endTerm cancels the context of the current term. Only the handlers of cluster events use it.
 	endTerm context.CancelFunc
-	current atomic.Pointer[sweepRun]
+	// runs holds the *sweepRun of each active sweep that is being driven, by job.
+	runs sync.Map
 	// passedOn holds the ID of the last sweep for which this node has stepped down.
 	passedOn atomic.Value
 }
@@ -68,6 +69,13 @@ type sweepRun struct {
 
 func newSweeper(n *Node) *sweeper {
 	return &sweeper{Node: n, terms: make(chan context.Context, 1), endTerm: func() {}}
+}
+
+// driving returns the run of an active sweep, or nil if this node does not drive it.
+func (w *sweeper) driving(job string) *sweepRun {
+	found, _ := w.runs.Load(job)
+	run, _ := found.(*sweepRun)
+	return run
 }
 
 func (w *sweeper) beginTerm() {
@@ -96,8 +104,8 @@ func (w *sweeper) run() {
 	}
 }
 
-// serveTerm starts sweeps when it is their turn, and drives them. A stopped sweep writes its
-// results beside the next job.
+// serveTerm drives the sweeps that the coordinator has given nodes. A stopped sweep writes its
+// results without any.
 func (w *sweeper) serveTerm(ctx context.Context) {
 	var group sync.WaitGroup
 	defer group.Wait()
@@ -117,14 +125,8 @@ func (w *sweeper) serveTerm(ctx context.Context) {
 				})
 			}
 		}
-		next := state.Current()
-		waiting := next != nil && next.Spec.Sweep && next.Waiting()
-		if waiting && w.obstacle(next) == "" {
-			// A failed command is retried in the next round.
-			_ = w.commitCommand(ctx, control.Command{Sweep: &control.Sweep{Job: next.ID}})
-		}
 		var again <-chan time.Time
-		if waiting || len(driven) > 0 {
+		if len(driven) > 0 {
 			again = time.After(sweepTick)
 		}
 		select {
@@ -213,14 +215,14 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 		return nil, fmt.Errorf("restoring finished runs from the cluster log: %w", err)
 	}
 	ledger, d := &loggedLedger{Ledger: files}, newDispatcher(w.Node, job, s, builds)
-	drive := &sweep.Drive{Sweep: s, Ledger: ledger, Runner: d.run, Parallel: max(parallelPoints, 2*d.allWorkers()), Brief: true}
+	drive := &sweep.Drive{Sweep: s, Ledger: ledger, Runner: d.run, Parallel: max(parallelPoints, 2*d.workersOf(job.Takers(w.nodes.all()))), Brief: true}
 	drive.Requester = client.Build()
 	drive.TableDir = string(w.keptTables(job.ID))
 	drive.FetchTable = d.fetchTable
 	run := &sweepRun{d, drive, time.Now()}
 	if job.Active() {
-		w.current.Store(run)
-		defer w.current.CompareAndSwap(run, nil)
+		w.runs.Store(job.ID, run)
+		defer w.runs.CompareAndDelete(job.ID, run)
 	}
 	if err = run.compute(ctx, ledger); err == nil {
 		return run.writeResults(ctx)
@@ -248,6 +250,7 @@ func (r *sweepRun) compute(ctx context.Context, ledger *loggedLedger) error {
 	driving, giveUp := context.WithCancelCause(driving)
 	group.Go(func() { giveUp(r.awaitAllRefused(driving)) })
 	group.Go(func() { r.feedNodes(driving) })
+	group.Go(func() { r.reportNeed(driving) })
 	group.Go(func() { r.sampleTrend(driving) })
 	group.Go(func() {
 		err := ledger.replicate(logging, func(batch []byte) error {

@@ -48,6 +48,8 @@ type dispatcher struct {
 	queue  []runKey
 	// queued is closed and replaced when the queue grows.
 	queued chan struct{}
+	// holding counts the replications that each node holds.
+	holding map[string]int
 	// problems maps a node's name to the error of its last request.
 	problems map[string]string
 	// timings maps a node's name to the timing that it reported last.
@@ -58,6 +60,7 @@ func newDispatcher(n *Node, job *control.Job, s *sweep.Sweep, builds *sweepBuild
 	return &dispatcher{
 		Node: n, job: job, sweep: s, wanted: map[runKey]chan<- deliveredRow{}, queued: make(chan struct{}),
 		problems: map[string]string{}, timings: map[string]sweep.Timing{}, builds: builds,
+		holding:     map[string]int{},
 		tableCopies: semaphore.NewWeighted(parallelTableCopies),
 	}
 }
@@ -101,18 +104,24 @@ func (d *dispatcher) announce() {
 	d.queued = make(chan struct{})
 }
 
-// takers returns the nodes that can work on the sweep. It clears their health, because feedNodes
+// takers returns the sweep's nodes that can work on it. It clears their health, because feedNodes
 // takes a node that differs in any field for a new one.
 func (d *dispatcher) takers() []control.Node {
-	takers := d.job.Takers(d.nodes.all())
+	var own []string
+	if job := d.machine.state.Load().Job(d.job.ID); job != nil {
+		own = job.Nodes()
+	}
+	isOthers := func(n control.Node) bool { return !slices.Contains(own, n.Name) }
+	takers := slices.DeleteFunc(d.job.Takers(d.nodes.all()), isOthers)
 	for i := range takers {
 		takers[i].Health = control.Health{}
 	}
 	return takers
 }
 
-func (d *dispatcher) allWorkers() (n int) {
-	for _, node := range d.takers() {
+// workersOf returns how many replications some nodes run at once.
+func (d *dispatcher) workersOf(nodes []control.Node) (n int) {
+	for _, node := range nodes {
 		n += runsAtOnce(d.job, node.Workers)
 	}
 	return n
@@ -154,6 +163,7 @@ func (d *dispatcher) feedNodes(ctx context.Context) {
 // request fails.
 func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 	held, workers := map[runKey]bool{}, runsAtOnce(d.job, node.Workers)
+	defer d.noteHolding(node.Name, 0)
 	defer d.takeBack(held)
 	defer d.noteTiming(node.Name, sweep.Timing{})
 	defer d.builds.setNode(node, "")
@@ -168,6 +178,7 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 		depth := max(1, int(finished*float64(blockTime)/max(busy, 1)))
 		var queued <-chan struct{}
 		b.Runs, queued = d.handOut(held, workers, depth)
+		d.noteHolding(node.Name, len(held))
 		b.At = d.positions(b.Runs)
 		began, before := time.Now(), len(held)
 		a, err := d.send(ctx, node, request{Ask: askBlock, Job: d.job.ID, Block: b})
@@ -220,7 +231,7 @@ func (d *dispatcher) send(ctx context.Context, node control.Node, q request) (*r
 // fills held up to depth per worker, but not beyond the node's share of the unfinished replications
 // or maxBlock. It moves none unless the job is running.
 func (d *dispatcher) handOut(held map[runKey]bool, workers, depth int) (runs []runKey, queued <-chan struct{}) {
-	job, all := d.machine.state.Load().Job(d.job.ID), max(d.allWorkers(), 1)
+	job, all := d.machine.state.Load().Job(d.job.ID), max(d.workersOf(d.takers()), 1)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if job == nil || job.Phase != control.Running {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -64,11 +65,11 @@ type currentWorkers struct {
 // runs.
 func (n *Node) takeBlock(ctx context.Context, id string, b block) (*response, error) {
 	job := n.machine.state.Load().Job(id)
-	if (job == nil || !job.Active()) && n.catchUp(ctx) == nil {
+	if !n.isGivenTo(job) && n.catchUp(ctx) == nil {
 		job = n.machine.state.Load().Job(id)
 	}
-	if job == nil || !job.Active() {
-		return nil, fmt.Errorf("its copy of the cluster log does not show %s as the active job", id)
+	if !n.isGivenTo(job) {
+		return nil, fmt.Errorf("its copy of the cluster log does not give it to %s", id)
 	}
 	n.currentWorkers.mu.Lock()
 	defer n.currentWorkers.mu.Unlock()
@@ -91,9 +92,14 @@ func (n *Node) takeBlock(ctx context.Context, id string, b block) (*response, er
 	return a, err
 }
 
+// isGivenTo reports whether a job, which may be nil, has this node.
+func (n *Node) isGivenTo(job *control.Job) bool {
+	return job != nil && slices.Contains(job.Nodes(), n.config.Name)
+}
+
 func (n *Node) startSweepWorkers(job *control.Job, id string) *sweepWorkers {
 	c := &sweepWorkers{id: id, workers: runsAtOnce(job, n.config.Workers), todo: make(chan sweepTask, maxBlock), rows: make(chan []byte, maxBlock)}
-	live, cancel := n.while(n.ctx, job.ID, (*control.Job).Active)
+	live, cancel := n.while(n.ctx, job.ID, n.isGivenTo)
 	c.ctx, c.end = context.WithCancelCause(live)
 	c.lease = time.AfterFunc(workersLease, func() { c.end(errors.New("it lost contact with the coordinator")) })
 	n.currentWorkers.group.Go(func() {
@@ -106,7 +112,7 @@ func (n *Node) startSweepWorkers(job *control.Job, id string) *sweepWorkers {
 		pool := s.NewPool(c.workers, job.Spec.Regions)
 		defer pool.Close()
 		pool.SetNotify(func(message string) { n.log.Warn(message, "job", job.ID) })
-		pool.SetPools(len(job.Takers(n.nodes.all())))
+		pool.SetPools(len(job.Nodes()))
 		pool.SetTableDir(string(n.keptTables(job.ID)))
 		c.pool.Store(pool)
 		var group sync.WaitGroup

@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// maxViewers is the maximum number of jobs that are viewed at once.
+	// maxViewers is the number of jobs that are viewed at once, unless more of them have nodes.
 	maxViewers = 3
 	// maxReplayEntities is the maximum number of entities in a replay. With maxViewers, it bounds
 	// the memory that views take on the leader.
@@ -131,11 +131,7 @@ func (s *views) open(id string) (*viewer, error) {
 	if bundle == nil {
 		return nil, api.Errorf(api.Conflict, "%s has ended and the coordinator no longer has its scenario: submit it again to view it", id)
 	}
-	if len(s.list) == maxViewers { // only one job runs at a time, so some viewer is not needed
-		i := max(0, slices.IndexFunc(s.list, func(v *viewer) bool { return !s.needed(v) }))
-		s.list[i].close()
-		s.list = slices.Delete(s.list, i, i+1)
-	}
+	s.makeRoom()
 	v := &viewer{job: id, called: time.Now()}
 	v.ctx, v.close = context.WithCancel(s.node.ctx)
 	v.Viewer = view.New(s.node.viewSource(v.ctx, job, bundle))
@@ -145,10 +141,28 @@ func (s *views) open(id string) (*viewer, error) {
 	return v, nil
 }
 
+// makeRoom closes viewers until there are fewer than maxViewers, but none whose job has nodes: two
+// owners must not take turns in closing each other's. s.mu must be held.
+func (s *views) makeRoom() {
+	state := s.node.machine.state.Load()
+	isIdle := func(v *viewer) bool {
+		job := state.Job(v.job)
+		return job == nil || (!job.Active() && !s.needed(v))
+	}
+	for len(s.list) >= maxViewers {
+		i := slices.IndexFunc(s.list, isIdle)
+		if i < 0 {
+			return
+		}
+		s.list[i].close()
+		s.list = slices.Delete(s.list, i, i+1)
+	}
+}
+
 // viewable returns a job, or an error if it cannot be viewed.
 func (n *Node) viewable(id string) (*control.Job, error) {
 	state := n.machine.state.Load()
-	job, current := state.Job(id), state.Current()
+	job := state.Job(id)
 	switch {
 	case job == nil:
 		return nil, api.Errorf(api.NotFound, "no job %q", id)
@@ -156,7 +170,7 @@ func (n *Node) viewable(id string) (*control.Job, error) {
 		return nil, api.Errorf(api.Conflict, "%s is a sweep, which has no view: submit one of its runs as a job", id)
 	case job.Gate == nil && len(job.Spec.Participants) > 0:
 		return nil, api.Errorf(api.Conflict, "%v", errNoInputs(id))
-	case !job.Phase.Ended() && job.Phase != control.Suspended && current.ID != id:
+	case job.Waiting() && state.Current() != job:
 		return nil, api.Errorf(api.Conflict, "%s is %s: it can be viewed once it is active", id, n.waits(job))
 	}
 	return job, nil
@@ -223,15 +237,19 @@ type bundles struct {
 	list []*control.Bundle // oldest first
 }
 
-// remember adds the current job's bundle and evicts old ones. It is called with every new state.
+// remember adds the bundles of the active runs. It is called with every new state.
 func (b *bundles) remember(state *control.State) {
-	job := state.Current()
-	if job == nil || job.Spec.Sweep {
-		return
+	for _, job := range state.Jobs {
+		if job.Active() && !job.Spec.Sweep {
+			b.add(state.Bundle(job.Bundle))
+		}
 	}
+}
+
+// add makes a bundle, which may be nil, the newest, and evicts old ones.
+func (b *bundles) add(bundle *control.Bundle) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	bundle := state.Bundle(job.Bundle)
 	if bundle == nil || (len(b.list) > 0 && b.list[len(b.list)-1].Hash == bundle.Hash) {
 		return
 	}

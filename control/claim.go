@@ -1,0 +1,131 @@
+package control
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/simnode/simnode/internal/team"
+	"github.com/simnode/simnode/loadbalance"
+)
+
+// Claims describes the active jobs, and the queued ones that nothing but other jobs keeps from
+// starting, for the schedule. A job that names no number of nodes waits until there are expected.
+func (s *State) Claims(nodes []Node, expected int) team.Cluster {
+	jobs := slices.DeleteFunc(slices.Clone(s.Jobs), func(j *Job) bool {
+		return !j.Active() && (!j.Waiting() || j.Obstacle(nodes, expected) != "")
+	})
+	slices.SortStableFunc(jobs, compareRanks)
+	cluster := team.Cluster{Policy: s.Team.Policy}
+	held := s.heldNodes()
+	for _, j := range jobs {
+		cluster.Claims = append(cluster.Claims, s.claim(j, nodes, expected, held))
+	}
+	return cluster
+}
+
+func (s *State) claim(j *Job, nodes []Node, expected int, held map[string]*Job) *team.Claim {
+	c := &team.Claim{ID: j.ID, Owner: j.User, Priority: j.Spec.Priority, Standing: j.standing()}
+	c.Holds, c.Passed = j.Nodes(), j.Team.Passed
+	c.Left = s.Team.History.Predict(&j.Team, j.Pace).Left
+	j.chooseUsable(c, nodes, held)
+	isRun := j.Active() && !j.Spec.Sweep
+	if isRun {
+		c.Usable = j.withStayingMembers(c.Usable, nodes)
+	}
+	c.Most = s.mostNodes(j, nodes, expected)
+	if policy, _ := loadbalance.ParsePolicy(j.Spec.Balance); isRun && policy.Mode == loadbalance.Off {
+		c.Most = min(c.Most, len(c.Holds)+len(j.Lacking))
+	}
+	c.Least = max(min(j.leastNodes(), len(c.Usable), c.Most), 1)
+	return c
+}
+
+func (j *Job) standing() team.Standing {
+	switch {
+	case !j.Active():
+		return team.Queued
+	case j.Phase == Stopping || j.Phase == Suspending:
+		return team.Leaving
+	}
+	return team.Running
+}
+
+// leastNodes returns the number of nodes that the job needs in order to start.
+func (j *Job) leastNodes() int {
+	if j.Spec.Sweep {
+		return max(j.Spec.Nodes, 1)
+	}
+	return max(min(j.Spec.Nodes, j.RegionLimit()), 1)
+}
+
+// mostNodes returns the number of nodes that a job may have and can use.
+func (s *State) mostNodes(j *Job, nodes []Node, expected int) int {
+	most := j.Team.MaxNodes
+	if most == 0 {
+		pays := cmp.Or(s.Team.History.Predict(&j.Team, j.Pace).Pays, MaxMembers)
+		most = max(pays, j.leastNodes(), len(Labels(j.Apart)))
+	}
+	switch {
+	case j.Spec.Sweep:
+		return min(most, cmp.Or(j.Team.Need, most))
+	case j.RegionLimit() == 1:
+		return 1
+	}
+	needed, _ := j.withLabels(nodes, nil)
+	return min(most, max(j.RegionLimit(), len(needed)))
+}
+
+// chooseUsable sets the nodes that a claim can use and wants. held may be nil.
+func (j *Job) chooseUsable(c *team.Claim, nodes []Node, held map[string]*Job) {
+	usable := j.Takers(nodes)
+	if len(usable) == 0 && j.Epoch != 0 {
+		usable = j.usableOf(nodes) // a draining node is better than none
+	}
+	isOthers := func(n Node) bool { return held[n.Name] != nil && held[n.Name] != j }
+	own := j.keepingOrder()
+	place := func(n Node) int {
+		if i := slices.Index(own, n.Name); i >= 0 {
+			return i
+		}
+		return len(own) + 1 - j.reliance(n.Name)
+	}
+	places := make(map[string]int, len(usable)) // looked up, never iterated
+	for _, n := range usable {
+		places[n.Name] = place(n)
+	}
+	slices.SortStableFunc(usable, func(a, b Node) int {
+		return cmp.Or(places[a.Name]-places[b.Name], cmp.Compare(j.weight(b), j.weight(a)))
+	})
+	c.Usable, c.Wanted = nil, nil
+	for _, n := range usable {
+		c.Usable = append(c.Usable, n.Name)
+	}
+	if len(j.Apart) > 0 && j.RegionLimit() > 1 {
+		c.Wanted, _ = j.withLabels(slices.DeleteFunc(usable, isOthers), nil)
+	}
+}
+
+// keepingOrder lists the nodes that the job has or last had, with those first that it would give
+// up last. The recorder has the job's files.
+func (j *Job) keepingOrder() []string {
+	if j.Epoch == 0 {
+		return j.Team.Nodes
+	}
+	return slices.Concat(j.Members[j.Recorder:], j.Members[:j.Recorder])
+}
+
+// withStayingMembers returns the members that are not draining, followed by the others of usable.
+// A member that is unhealthy or seems dead stays until the coordinator decides on a recovery.
+func (j *Job) withStayingMembers(usable []string, nodes []Node) []string {
+	staying := map[string]bool{} // looked up, never iterated
+	for _, name := range j.Members {
+		staying[name] = true
+	}
+	for _, n := range nodes {
+		if n.Draining && n.Able() {
+			delete(staying, n.Name)
+		}
+	}
+	members := slices.DeleteFunc(j.keepingOrder(), func(name string) bool { return !staying[name] })
+	return append(members, slices.DeleteFunc(usable, func(name string) bool { return staying[name] })...)
+}

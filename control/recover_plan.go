@@ -1,0 +1,227 @@
+package control
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/base/spoken"
+)
+
+// holderWait says whether a recovery still waits for the nodes that hold a part, instead of reading
+// the part from the archive (archive) or falling back to an older checkpoint (older).
+type holderWait struct{ archive, older bool }
+
+// pool holds the nodes for the next epoch of a job.
+type pool struct {
+	// there lists the nodes that are within reach, whichever job they have.
+	there []Node
+	// offered reports whether the job may have a node as a member. nil offers all.
+	offered func(Node) bool
+}
+
+// members returns the nodes that the job may have, and that can own its regions together.
+func (p pool) members(job *Job) []Node {
+	usable := job.usableOf(p.there)
+	if p.offered == nil {
+		return usable
+	}
+	return slices.DeleteFunc(usable, func(n Node) bool { return !p.offered(n) })
+}
+
+// planRecovery computes the next epoch of a job from the available nodes: its checkpoint, the
+// reader of each part, the members and the region owners. It falls back to an older checkpoint at
+// once if a part has no good copy left. If good copies are only out of reach, it falls back only
+// when the wait for them is over (wait.older is false). If no epoch is possible, it returns what is
+// missing.
+func planRecovery(job *Job, nodes pool, damaged []Damage, wait holderWait) (*Recover, *shortfall) {
+	able := nodes.members(job)
+	if len(able) == 0 {
+		return nil, &shortfall{text: fmt.Sprintf("%s is waiting for a worker node to resume from %s: none is available", job.ID, job.rollbackTarget())}
+	}
+	regions := job.regionsAfterLoss
+	newest := job.Newest()
+	if newest == nil {
+		return nextEpoch(job, able, nil, nil, regions), nil
+	}
+	from, restore, missing := chooseCheckpoint(job, able, append(slices.Clip(job.Damaged), damaged...), wait)
+	if missing != nil {
+		return nil, missing
+	}
+	rec := nextEpoch(job, able, from, restore, regions)
+	if from != newest {
+		rec.Lost = newest.Number
+	}
+	return rec, nil
+}
+
+// nextEpoch chooses the members, owners and recorder of an epoch that resumes from the checkpoint
+// from, or starts from the scenario if that is nil. A draining or unhealthy node is a member only
+// if it must read a part or if there is no better node.
+func nextEpoch(job *Job, able []Node, from *Checkpoint, restore *Restore, regions func([]Node) int) *Recover {
+	readers := restore.holders()
+	if takers := job.Takers(able); len(takers) > 0 && len(takers) < len(able) {
+		able = slices.DeleteFunc(slices.Clone(able), func(n Node) bool {
+			return named(takers, n.Name) < 0 && !slices.Contains(readers, n.Name)
+		})
+	}
+	p := job.assignRegions(able, readers, regions(able))
+	rec := &Recover{
+		Job: job.ID, Epoch: job.Epoch, Restore: restore,
+		Members: p.members, Boots: p.boots, Owner: p.owner, Sheets: p.sheets, Lacking: p.lacking,
+	}
+	if from == nil {
+		rec.Recorder = max(slices.Index(rec.Members, job.Members[job.Recorder]), 0)
+		return rec
+	}
+	restore.spread(rec.Members)
+	rec.Recorder = restore.reader(from.Recorder, rec.Members)
+	return rec
+}
+
+// holders lists the nodes that read a part from their own store.
+func (r *Restore) holders() (names []string) {
+	if r == nil {
+		return nil
+	}
+	for _, s := range r.Sources {
+		if !s.Archive {
+			names = appendNew(names, s.Node)
+		}
+	}
+	return names
+}
+
+// chooseCheckpoint returns the newest checkpoint of which every part has a readable copy, and the
+// readers of its parts. While wait.older is set, it does not pass over a checkpoint whose missing
+// part may still appear, and returns that shortfall instead. If no checkpoint is readable, it
+// returns the shortfall of the newest that may become readable, or else that of the newest.
+func chooseCheckpoint(job *Job, able []Node, damaged []Damage, wait holderWait) (*Checkpoint, *Restore, *shortfall) {
+	var first *shortfall
+	for i := len(job.Checkpoints) - 1; i >= 0; i-- {
+		from := &job.Checkpoints[i]
+		r, missing := sourcesOf(job, from, able, damaged, wait)
+		if missing == nil {
+			return from, r, nil
+		}
+		if first == nil || (first.permanent && !missing.permanent) {
+			first = missing
+		}
+		if !missing.permanent && wait.older {
+			return nil, nil, missing
+		}
+	}
+	return nil, nil, first
+}
+
+// spread assigns the parts that are read from the archive to the members, round-robin.
+func (r *Restore) spread(members []string) {
+	for i := range r.Sources {
+		if r.Sources[i].Archive {
+			r.Sources[i].Node = members[i%len(members)]
+		}
+	}
+}
+
+// reader returns the index of the member that reads a part.
+func (r *Restore) reader(part int, members []string) int {
+	return max(slices.Index(members, r.Sources[part].Node), 0)
+}
+
+// shortfall describes what blocks a recovery: a missing checkpoint part if part is set, and
+// otherwise the lack of any usable node. permanent is set if waiting cannot help.
+type shortfall struct {
+	text            string
+	part, permanent bool
+	// needs names the holders of all missing parts.
+	needs string
+}
+
+// sourcesOf chooses the source of each part of a checkpoint: the node that stored it, that node's
+// partner, or the archive. It returns a shortfall if a part has no source now.
+func sourcesOf(job *Job, c *Checkpoint, able []Node, damaged []Damage, wait holderWait) (*Restore, *shortfall) {
+	r := &Restore{Number: c.Number, At: c.At}
+	var missing *shortfall
+	var needs []string
+	for i := range c.Parts {
+		p := &c.Parts[i]
+		good := func(node string) bool {
+			return node != "" && !(node == p.Member && job.Origin(c)) && !slices.Contains(damaged, Damage{c.Number, i, node})
+		}
+		archived := p.Archived && !slices.Contains(damaged, Damage{c.Number, i, Archive})
+		holders := slices.DeleteFunc([]string{p.Member, p.Partner}, func(n string) bool { return !good(n) })
+		hopeless := len(holders) == 0
+		source, best := Source{Part: i}, -1
+		for _, name := range holders {
+			k := named(able, name)
+			if k < 0 {
+				continue
+			}
+			rank := 2
+			if able[k].Draining || able[k].unhealthy() { // Readers stay members, so use few of these.
+				rank = isIn(r.holders(), name)
+			}
+			if rank > best {
+				source.Node, best = name, rank
+			}
+		}
+		switch {
+		case source.Node != "":
+		case archived && (hopeless || !wait.archive):
+			source.Archive = true
+		case hopeless:
+			return nil, &shortfall{text: missingPart(job, c, i, true), part: true, permanent: true}
+		default:
+			missing = cmp.Or(missing, &shortfall{text: missingPart(job, c, i, false), part: true})
+			slices.Sort(holders)
+			needs = appendNew(needs, "node "+strings.Join(holders, " or "))
+		}
+		r.Sources = append(r.Sources, source)
+	}
+	if missing != nil {
+		missing.needs = listed(needs, ", and ")
+		return nil, missing
+	}
+	return r, nil
+}
+
+func missingPart(job *Job, c *Checkpoint, i int, hopeless bool) string {
+	p := &c.Parts[i]
+	held := "node " + p.Member
+	if p.Partner != "" {
+		held += " and node " + p.Partner
+	}
+	switch {
+	case job.Origin(c):
+		held = "the archive"
+	case p.Archived:
+		held += " and is in the archive"
+	}
+	why := "no such node is available"
+	if hopeless {
+		why = "no good copy is left"
+	}
+	regions := "no region"
+	if n := len(p.Regions); n > 0 {
+		regions = fmt.Sprintf("regions %d to %d", p.Regions[0], p.Regions[n-1])
+	}
+	return fmt.Sprintf("%s cannot resume from checkpoint %d at %v: part %d (%s) was held by %s, and %s", job.ID, c.Number, spoken.Time(c.At), i, regions, held, why)
+}
+
+// planMove returns the epoch with which a job continues from its newest checkpoint on other nodes,
+// or nil if a part is out of reach.
+func planMove(job *Job, nodes pool) *Recover {
+	from := job.Newest()
+	if from == nil {
+		return nextEpoch(job, nodes.members(job), nil, nil, job.regionsFor)
+	}
+	restore, missing := sourcesOf(job, from, nodes.there, nil, holderWait{})
+	if missing != nil {
+		return nil
+	}
+	able := slices.DeleteFunc(slices.Clone(nodes.there), func(n Node) bool {
+		return !nodes.offered(n) && !slices.Contains(restore.holders(), n.Name)
+	})
+	return nextEpoch(job, able, from, restore, job.regionsFor)
+}

@@ -1,0 +1,115 @@
+package control
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/simnode/simnode/internal/team"
+)
+
+// This file holds the rules by which the log lets jobs share the nodes. The schedule follows them
+// too, so they refuse only a proposal that has come late.
+
+// Nodes returns the nodes that the job has: the members of an active run, or those of an active
+// sweep.
+func (j *Job) Nodes() []string {
+	switch {
+	case !j.Active():
+		return nil
+	case j.Spec.Sweep:
+		return j.Team.Nodes
+	}
+	return j.Members
+}
+
+// JobOn returns the job that has a node, or nil.
+func (s *State) JobOn(node string) *Job {
+	for _, j := range s.Jobs {
+		if slices.Contains(j.Nodes(), node) {
+			return j
+		}
+	}
+	return nil
+}
+
+// heldNodes returns the job that has each node. The map must not be iterated.
+func (s *State) heldNodes() map[string]*Job {
+	held := map[string]*Job{}
+	for _, j := range s.Jobs {
+		for _, node := range j.Nodes() {
+			held[node] = j
+		}
+	}
+	return held
+}
+
+// takeTurn returns an error unless j may have these nodes in place of its present ones, and
+// otherwise notes the turn in j.
+func (s *State) takeTurn(j *Job, nodes []string, turn *team.Turn) error {
+	if !j.Active() && !j.Waiting() {
+		return fmt.Errorf("%s is %s: it cannot have nodes", j.ID, j.Phase)
+	}
+	held := s.heldNodes()
+	for _, node := range nodes {
+		if other := held[node]; other != nil && other.ID != j.ID {
+			return fmt.Errorf("%s cannot have node %s, which %s has", j.ID, node, other.ID)
+		}
+	}
+	owned := len(nodes)
+	for _, other := range s.Jobs {
+		if other.User == j.User && other.ID != j.ID {
+			owned += len(other.Nodes())
+		}
+	}
+	if limit := s.Team.Policy.Of(j.User).Nodes; limit > 0 && owned > limit && len(nodes) > len(j.Nodes()) {
+		return fmt.Errorf("%s cannot have %d nodes: the limit for %s is %d", j.ID, len(nodes), team.Name(j.User), limit)
+	}
+	if !j.Active() {
+		j.Team.Passed = turn.Passed
+	}
+	return nil
+}
+
+// admit returns an error if the limits of its owner refuse a new job.
+func (s *State) admit(j *Job) error {
+	queued := count(s.Jobs, func(other *Job) bool { return other.User == j.User && other.Waiting() })
+	return s.Team.Policy.Of(j.User).Admit(j.User, j.leastNodes(), j.Spec.Priority, queued)
+}
+
+// applyTeam executes a command that was proposed at a wall time.
+func (s *State) applyTeam(c *team.Command, at int64) (job string, err error) {
+	switch {
+	case c.SetLimits != nil:
+		s.Team.Policy, err = s.Team.Policy.With(c.SetLimits)
+		return "", err
+	case c.Protect != nil:
+		s.Team.Policy.OwnersOnly = c.Protect.On
+		return "", nil
+	case c.Charge != nil:
+		return c.Charge.Job, s.charge(c.Charge, at)
+	}
+	return c.Need.Job, s.need(c.Need)
+}
+
+// charge logs a job's account. That of a job which has run to its end goes into the history.
+func (s *State) charge(c *team.Charge, at int64) error {
+	j, err := s.find(c.Job)
+	if err != nil || c.Account.Millis < j.Spent {
+		return err
+	}
+	used := max(c.Account.NodeMillis-j.Team.Account.NodeMillis, 0)
+	j.Spent, j.Team.Account = c.Account.Millis, c.Account
+	s.put(j)
+	if j.Outcome() == OutcomeDone && j.From == nil && j.Recoveries == 0 {
+		s.Team.History = s.Team.History.With(j.Team.Study, c.Account)
+	}
+	s.Team.Usage = s.Team.Usage.With(j.User, used, at)
+	for i, other := range s.Jobs {
+		if use := s.Team.Usage.Owners[other.User]; use != other.Team.OwnerUse && !other.Phase.Ended() {
+			ranked := *other
+			ranked.Team.OwnerUse = use
+			s.Jobs[i] = &ranked // put has cloned the list
+		}
+	}
+	return nil
+}

@@ -1,0 +1,203 @@
+package team
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// A job that cannot get its nodes does not keep the others from idle ones. But a job that passes it
+// is suspended as soon as that lets it start. So no node idles, no job starves, and neither depends
+// on a prediction. Predictions only choose the jobs that pass: first those that end in time.
+
+// maxPassed limits Share.Passes. A job that is farther back in the queue is passed for good, until
+// it has moved up.
+const maxPassed = 8
+
+// admitQueue gives the queued jobs their least numbers of nodes, as far as there are nodes.
+func (s *schedule) admitQueue() {
+	queue := slices.DeleteFunc(slices.Clone(s.jobs), func(j *job) bool { return j.Standing != Queued })
+	var blocked []*job
+	for i := range queue {
+		if !s.admit(queue[i], queue[i].Least) {
+			queue[i].Waits = s.whyBlocked(queue[i])
+			if blocked = append(blocked, queue[i]); len(blocked) == 1 {
+				s.putShortFirst(queue[i+1:], queue[i])
+			}
+		}
+	}
+	for _, j := range queue {
+		if len(j.Nodes) > 0 {
+			j.Passes = passedBy(j, blocked)
+		}
+	}
+}
+
+// passedBy lists the first of the blocked jobs that have j's priority and stand before it.
+func passedBy(j *job, blocked []*job) (ids []string) {
+	passed := slices.DeleteFunc(slices.Clone(blocked), func(other *job) bool {
+		return other.place > j.place || other.Priority != j.Priority
+	})
+	slices.SortFunc(passed, func(a, b *job) int { return cmp.Compare(a.place, b.place) })
+	for _, other := range passed[:min(len(passed), maxPassed)] {
+		ids = append(ids, other.ID)
+	}
+	return ids
+}
+
+// putShortFirst reorders the jobs behind a blocked one. Within each priority, those come first that
+// are predicted to end before it can start.
+func (s *schedule) putShortFirst(behind []*job, blocked *job) {
+	start := s.earliestStart(blocked)
+	endsInTime := func(j *job) bool { return j.Left != nil && j.Left(j.Least) <= start }
+	slices.SortStableFunc(behind, func(a, b *job) int {
+		return cmp.Or(cmp.Compare(b.Priority, a.Priority), firstIf(endsInTime(a), endsInTime(b)))
+	})
+}
+
+// earliestStart predicts after what time enough jobs will have ended for a blocked job to start.
+// It leaves out the jobs whose end is unknown.
+func (s *schedule) earliestStart(blocked *job) (start time.Duration) {
+	left := func(j *job) time.Duration { return j.Left(max(len(j.Holds), len(j.Nodes))) }
+	ending := slices.DeleteFunc(slices.Clone(s.jobs), func(j *job) bool {
+		return len(j.Nodes) == 0 || j.Left == nil
+	})
+	slices.SortStableFunc(ending, func(a, b *job) int { return cmp.Compare(left(a), left(b)) })
+	gone := s.yielders(blocked)
+	for _, j := range ending {
+		start = left(j)
+		if !slices.Contains(gone, j) {
+			gone = append(gone, j)
+		}
+		if s.fits(blocked, blocked.Least, gone) {
+			break
+		}
+	}
+	return start
+}
+
+// admit gives a job without nodes so many, or none, and reports which. It suspends no job that it
+// could spare.
+func (s *schedule) admit(j *job, nodes int) bool {
+	var suspended []*job
+	if !s.fits(j, nodes, nil) {
+		suspended = s.yielders(j)
+		if !s.fits(j, nodes, suspended) {
+			return false
+		}
+		for i := len(suspended) - 1; i >= 0; i-- {
+			if rest := slices.Delete(slices.Clone(suspended), i, i+1); s.fits(j, nodes, rest) {
+				suspended = rest
+			}
+		}
+	}
+	for _, other := range suspended {
+		s.suspend(other, j)
+	}
+	s.giveWanted(j, nodes)
+	for len(j.Nodes) < nodes && s.giveOne(j) {
+	}
+	return true
+}
+
+// yielders lists the running jobs that must make way for j, with the most expendable first.
+func (s *schedule) yielders(j *job) (list []*job) {
+	for _, other := range s.jobs {
+		if other.Standing != Running || other.leaves() || other == j {
+			continue
+		}
+		hasPassed := other.place > j.place && slices.Contains(other.Passed, j.ID)
+		if other.LeftPaused || other.Priority < j.Priority || hasPassed {
+			list = append(list, other)
+		}
+	}
+	slices.SortStableFunc(list, func(a, b *job) int {
+		return cmp.Or(
+			firstIf(a.LeftPaused, b.LeftPaused),
+			cmp.Compare(a.Priority, b.Priority),
+			cmp.Compare(len(a.Nodes), len(b.Nodes)),
+			cmp.Compare(b.place, a.place))
+	})
+	return list
+}
+
+// fits reports whether a job could have so many nodes if the jobs in gone had none.
+func (s *schedule) fits(j *job, nodes int, gone []*job) bool {
+	owned := s.owned[j.Owner]
+	for _, other := range gone {
+		if other.Owner == j.Owner {
+			owned -= len(other.Nodes)
+		}
+	}
+	return s.room(j.Owner, owned) >= nodes && s.countAvailable(j, gone) >= nodes
+}
+
+func (s *schedule) countAvailable(j *job, gone []*job) (n int) {
+	for _, node := range j.Usable {
+		if s.isAvailable(node) || slices.Contains(gone, cmp.Or(s.given[node], s.holder[node])) {
+			n++
+		}
+	}
+	return n
+}
+
+// suspend takes all its nodes from a job, for the sake of another.
+func (s *schedule) suspend(j, other *job) {
+	for _, node := range j.Nodes {
+		delete(s.given, node)
+		if holder := s.holder[node]; holder != nil && holder != j && !holder.leaves() {
+			s.addSpare(node)
+		}
+	}
+	s.owned[j.Owner] -= len(j.Nodes)
+	j.Nodes = nil
+	j.YieldsTo = other.ID
+	for _, x := range s.jobs {
+		x.searched = 0 // j may have been given an unheld node
+	}
+}
+
+// whyBlocked says why a queued job gets no nodes.
+func (s *schedule) whyBlocked(j *job) string {
+	limit := s.policy.Of(j.Owner).Nodes
+	if limit > 0 && j.Least > limit {
+		return fmt.Sprintf("it needs %d nodes, but the limit for %s is %d: "+
+			"stop it and submit it with fewer --nodes, or have the limit raised",
+			j.Least, Name(j.Owner), limit)
+	}
+	if s.room(j.Owner, s.owned[j.Owner]) < j.Least {
+		own := s.names(func(other *job) bool { return other.Owner == j.Owner && len(other.Nodes) > 0 })
+		return fmt.Sprintf("queued behind %s: the limit of nodes for %s is %d", own, Name(j.Owner), limit)
+	}
+	why := "queued behind " + s.names(func(other *job) bool { return len(other.Nodes) > 0 })
+	if n := s.countAvailable(j, nil); n > 0 {
+		why += fmt.Sprintf(": it needs %d nodes, and could have %d", j.Least, n)
+	}
+	return why
+}
+
+// awaitsHandover says why a queued job cannot start on the nodes that it is to have.
+func (s *schedule) awaitsHandover(j *job) string {
+	holds := func(other *job) bool {
+		return slices.ContainsFunc(j.Nodes, func(node string) bool { return s.holder[node] == other })
+	}
+	return "waiting for " + s.names(holds) + " to give up nodes"
+}
+
+// names lists the first few jobs that match.
+func (s *schedule) names(matches func(*job) bool) string {
+	const most = 4
+	var ids []string
+	for _, j := range s.jobs {
+		if !matches(j) {
+			continue
+		}
+		if len(ids) == most {
+			return strings.Join(ids, ", ") + " and others"
+		}
+		ids = append(ids, j.ID)
+	}
+	return cmp.Or(strings.Join(ids, ", "), "other jobs")
+}

@@ -1,0 +1,128 @@
+// Package team decides how the jobs of several owners share the nodes of a cluster. It holds what
+// the replicated state keeps for that, and the schedule. It is pure: package control feeds it, and
+// acts on its answers.
+//
+// Values of this package are part of a control.State, and so are never modified in place.
+package team
+
+import (
+	"errors"
+	"fmt"
+)
+
+// State is what a cluster keeps about its team.
+type State struct {
+	Policy Policy `json:"policy,omitzero"`
+	Usage  Usage  `json:"usage,omitzero"`
+	// History holds what finished jobs have measured.
+	History History `json:"history,omitzero"`
+}
+
+// Request is what a submission says about the nodes for its job, beyond the least number.
+type Request struct {
+	// MaxNodes is the greatest number of nodes, or 0 for as many as pay.
+	MaxNodes int `json:"max_nodes,omitempty"`
+	// Study identifies the job's work, so that its time can be predicted.
+	Study Study `json:"study,omitzero"`
+}
+
+// Check validates a request whose job has at least so many nodes.
+func (r *Request) Check(least int) error {
+	if r.MaxNodes < 0 || (r.MaxNodes > 0 && r.MaxNodes < least) {
+		return fmt.Errorf("at most %d nodes, but at least %d: raise --max-nodes, or lower --nodes",
+			r.MaxNodes, max(least, 1))
+	}
+	return nil
+}
+
+// Job is what a cluster keeps about the share of one job.
+type Job struct {
+	Request
+	// Nodes are the nodes of a sweep, while it is active.
+	Nodes []string `json:"nodes,omitempty"`
+	// Need is the number of nodes that a sweep has work for, or 0 if that is not known.
+	Need int `json:"need,omitempty"`
+	// Passed lists the jobs that stood before this one in the queue when it got its nodes.
+	Passed []string `json:"passed,omitempty"`
+	// OwnerUse is the owner's entry in State.Usage, which orders the queue.
+	OwnerUse int64 `json:"owner_use,omitempty"`
+	// Account is the latest that was logged.
+	Account Account `json:"account,omitzero"`
+}
+
+// Account says what a job has used and done since its submission.
+type Account struct {
+	// Millis is the wall time for which it has had nodes.
+	Millis int64 `json:"millis,omitempty"`
+	// NodeMillis is the sum of those times over its nodes.
+	NodeMillis int64 `json:"node_millis,omitempty"`
+	// Done is the share of its simulated time that a run has behind it, or 0 if that is not known.
+	Done float64 `json:"done,omitempty"`
+	// Delayed is set if the time is no measure of the work, because of a pace, a pause or a
+	// participant.
+	Delayed bool `json:"delayed,omitempty"`
+}
+
+// Turn accompanies a command that gives a job nodes, and lets that job run beside others.
+type Turn struct {
+	// Nodes becomes Job.Nodes. It is empty for a run, whose nodes are its members.
+	Nodes []string `json:"nodes,omitempty"`
+	// Passed becomes Job.Passed if the job leaves the queue.
+	Passed []string `json:"passed,omitempty"`
+}
+
+// Command changes what a cluster keeps about its team. Exactly one of the pointers is set.
+type Command struct {
+	SetLimits *SetLimits `json:"set_limits,omitempty"`
+	Protect   *Protect   `json:"protect,omitempty"`
+	Charge    *Charge    `json:"charge,omitempty"`
+	Need      *Need      `json:"need,omitempty"`
+}
+
+// Charge replaces a job's account by a later one, and adds the difference to its owner's use.
+type Charge struct {
+	Job     string  `json:"job"`
+	Account Account `json:"account"`
+}
+
+// Need sets Job.Need of a sweep, and gives back the nodes that have no work.
+type Need struct {
+	Job   string   `json:"job"`
+	Nodes int      `json:"nodes"`
+	Idle  []string `json:"idle,omitempty"`
+}
+
+// Check validates a command independently of the state.
+func (c *Command) Check() error {
+	var results []error
+	if c.SetLimits != nil {
+		results = append(results, c.SetLimits.Limits.check())
+	}
+	if c.Protect != nil {
+		results = append(results, nil)
+	}
+	if c.Charge != nil {
+		results = append(results, c.Charge.Account.check())
+	}
+	if c.Need != nil {
+		results = append(results, c.Need.check())
+	}
+	if len(results) != 1 {
+		return fmt.Errorf("a command must contain exactly one operation, not %d", len(results))
+	}
+	return results[0]
+}
+
+func (a Account) check() error {
+	if a.Millis < 0 || a.NodeMillis < 0 || !(a.Done >= 0 && a.Done <= 1) {
+		return fmt.Errorf("invalid account %+v", a)
+	}
+	return nil
+}
+
+func (n *Need) check() error {
+	if n.Nodes < 1 {
+		return errors.New("a sweep needs at least one node")
+	}
+	return nil
+}
