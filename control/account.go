@@ -28,7 +28,8 @@ type account struct {
 	nodeTime float64
 	done     float64
 	delayed  bool
-	// busy is when the job was last seen to do something. reached is its simulated time then.
+	// busy is when the job was last seen to do something, or no other job to wait. reached is its
+	// simulated time then.
 	busy     time.Duration
 	reached  sim.Time
 	charging proposal
@@ -60,7 +61,7 @@ func (c *conductor) keepAccount(job *Job) {
 	a, now := &c.account, c.clock.now
 	a.follow(job, now)
 	at := c.position()
-	if job.Phase != Paused || at.Now != a.reached { // a view may be moving a paused job
+	if job.Phase != Paused || !c.isAwaited || at.Now != a.reached { // a view may be moving a paused job
 		a.busy, a.reached = now, at.Now
 	}
 	if at.Job != "" && c.run.shape.End > 0 && c.run.shape.End != sim.Never {

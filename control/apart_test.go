@@ -32,7 +32,7 @@ func TestRegionsGoToNodesWithTheirLabel(t *testing.T) {
 		{[]Apart{{Label: "big", Regions: 1}}, 0, labelled("", "big", "big"), "a0 a0 b0 b1 c0 c0 []"},
 		{[]Apart{big, fast}, 0, labelled("fast,big", ""), "a1 a2 b0 b0 []"},
 		{[]Apart{big, fast}, 0, labelled("big"), "a0 a1 a2 [fast]"},
-		{[]Apart{big}, 2, labelled("", "", "", "big"), "d1 a0 []"},
+		{[]Apart{big}, 2, labelled("", "", "", "big"), "a0 d1 []"},
 		{[]Apart{big}, 1, labelled("", "big"), "a []"},
 	} {
 		job := &Job{ID: "job-1", Apart: x.sets, Spec: Spec{Regions: x.regions}}

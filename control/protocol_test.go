@@ -528,7 +528,9 @@ func TestSilence(t *testing.T) {
 			lost := func(o Output) (reason string, ok bool) {
 				switch o := o.(type) {
 				case Propose:
-					return o.Command.Recover.Reason, true
+					if o.Command.Team == nil { // otherwise it is the job's account
+						return o.Command.Recover.Reason, true
+					}
 				case Note:
 					return o.Text, strings.Contains(o.Text, "rolls back")
 				}

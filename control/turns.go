@@ -17,6 +17,8 @@ type turns struct {
 	planKnown bool
 	plan      team.Plan
 	plannedAt time.Duration
+	// isAwaited is set if a queued job lacks only nodes that other jobs have.
+	isAwaited bool
 	// deferred lists the jobs that should be deferred, and differs is set if others are.
 	deferred []string
 	differs  bool
@@ -93,6 +95,7 @@ func (c *conductor) amend(claim *team.Claim) {
 func (c *Coordinator) surveyQueue(claims []*team.Claim) {
 	queue := Queue(c.state.Jobs)
 	c.recoverable = firstRecoverable(c.state.Jobs, c.nodes)
+	c.isAwaited = slices.ContainsFunc(claims, func(claim *team.Claim) bool { return claim.Standing == team.Queued })
 	c.deferred = nil
 	for _, j := range queue {
 		if !slices.ContainsFunc(claims, func(claim *team.Claim) bool { return claim.ID == j.ID }) {
