@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved/replica"
 	"github.com/simnode/simnode/stored"
 )
@@ -118,7 +119,7 @@ func TestOtherFormatIsNoDamage(t *testing.T) {
 		t.Errorf("to read it: %v", err)
 	}
 	var other *stored.FormatError
-	if _, err := k.Save(t.Context(), nil, 1, 0, "", nil, replica.Recorded{}); !errors.As(err, &other) {
+	if _, err := k.Save(t.Context(), new(node.Capture), 1, 0, "", nil, replica.Recorded{}); !errors.As(err, &other) {
 		t.Errorf("to write to it: %v", err)
 	}
 	if !maps.Equal(contents(t, kept), before) {

@@ -28,7 +28,7 @@ func TestJobsThatTakeTurnsEqualOneProcess(t *testing.T) {
 	nodes := testCluster(t, 2, func(c *Config) { c.Control.PauseLimit = 200 * time.Millisecond })
 	c, ctx, path := client(t, nodes[1]), t.Context(), file(t, "model: probe\n")
 	slow := func(seed string, priority int) control.Spec {
-		return control.Spec{Seed: seed, Pace: "0.01", Priority: priority}
+		return control.Spec{Seed: seed, Pace: "0.01", Priority: priority, Nodes: 2}
 	}
 	tooLarge := submit(t, c, path, control.Spec{Nodes: 30, Priority: 9})
 	low := submit(t, c, path, slow("1", 0))

@@ -121,7 +121,10 @@ func (g *gatedSweep) advance(n *Node) {
 func (g *gatedSweep) driver(nodes []*Node, with func(sweep.Progress) bool) (i int) {
 	g.Helper()
 	eventually(g.T, "a coordinator", func() bool {
-		i = slices.IndexFunc(nodes, func(n *Node) bool { r := n.sweeper.driving("job-1"); return r != nil && with(r.drive.Progress()) })
+		i = slices.IndexFunc(nodes, func(n *Node) bool {
+			r := n.sweeper.driving(g.job.ID)
+			return r != nil && with(r.drive.Progress())
+		})
 		return i >= 0
 	})
 	return i
@@ -261,7 +264,7 @@ func TestStoppedSweepKeepsItsResults(t *testing.T) {
 	g := submitGated(t, b)
 	g.advance(a)
 	eventually(t, "the timing of the runs on b", func() bool {
-		timing := a.sweeper.driving("job-1").timing()
+		timing := a.sweeper.driving(g.job.ID).timing()
 		return timing.Finished > 0 && timing.Running > 0
 	})
 	g.check(g.job.Stop(g.ctx))
@@ -306,7 +309,7 @@ func TestSweepIsAJob(t *testing.T) {
 	}
 	eventually(g.T, "a pause", func() bool { return g.job.Pause(ctx) == nil })
 	g.driver([]*Node{n}, working)
-	if runs, _ := n.sweeper.driving("job-1").handOut(map[runKey]bool{}, 1, 1); runs != nil {
+	if runs, _ := n.sweeper.driving(g.job.ID).handOut(map[runKey]bool{}, 1, 1); runs != nil {
 		t.Fatalf("a paused sweep handed out %v", runs)
 	}
 	g.check(g.job.Continue(ctx))

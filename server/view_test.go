@@ -279,7 +279,7 @@ func TestViewOfAJobsLife(t *testing.T) {
 		}
 	}
 	refused("job-9", "no job")
-	queued := submit(t, w.c, file(t, viewedPhold), control.Spec{})
+	queued := submit(t, w.c, file(t, viewedPhold), control.Spec{Nodes: len(nodes)})
 	refused(queued, "is queued behind "+w.job)
 	made := decoded[api.Parameters](t, w.call(api.ParametersCall, ""), nil)
 	if !strings.Contains(made.Fixed, "cluster") || len(made.Parameters) < 3 || made.Parameters[1].Value != w.prog.End.String() {
