@@ -288,7 +288,7 @@ func TestSweepIsAJob(t *testing.T) {
 	stopped, failing := submitGated(t, n), submitGated(t, n, "sweep.on_error=stop")
 	single, g := submit(t, c, file(t, "model: probe\n"), control.Spec{}), submitGated(t, n)
 	working := func(p sweep.Progress) bool { return p.Left > 0 }
-	g.driver([]*Node{n}, working)
+	stopped.driver([]*Node{n}, working)
 	_, saving := stopped.job.RequestSave(ctx)
 	_, garbage := c.Submit(ctx, api.Submission{Bundle: []byte("x"), Spec: control.Spec{Sweep: true}})
 	_, paced := c.Submit(ctx, api.Submission{Bundle: []byte("{}"), Spec: control.Spec{Sweep: true, Pace: "1"}})
