@@ -55,6 +55,8 @@ func rules() map[string]Role {
 
 		simnodev1connect.ClusterArchivesProcedure: Read,
 
+		simnodev1connect.TeamLimitsProcedure: Read,
+
 		pathHealth:  Public,
 		pathReady:   Public,
 		pathMetrics: Read,

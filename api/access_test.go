@@ -36,6 +36,7 @@ func TestEveryCallHasARule(t *testing.T) {
 		delete(left, path)
 	}
 	want := map[string]Role{pathHealth: Public, pathReady: Public, pathMetrics: Read, pathJobs: Read, pathPage: Public, pathAssets: Public}
+	want[simnodev1connect.TeamLimitsProcedure] = Read
 	if !maps.Equal(left, want) {
 		t.Errorf("rules beside the calls: %v", left)
 	}

@@ -84,6 +84,9 @@ type (
 		// Client describes the submitting program and its model. Package session sets it. If it is
 		// empty, the job runs whatever model of the scenario's name the nodes have.
 		Client string
+		// MaxNodes is the greatest number of nodes for the job, or 0 for as many as pay. Spec.Nodes
+		// is the least.
+		MaxNodes int
 	}
 
 	// ArchivedRun is a run in an archive.
@@ -161,6 +164,8 @@ type (
 		Labels string
 		// Problem says why the node is unhealthy, or is empty.
 		Problem string
+		// Job is the job that has the node, or empty. Owner is that job's owner.
+		Job, Owner string
 	}
 
 	// LogQuery selects log lines.

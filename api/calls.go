@@ -328,7 +328,7 @@ func contentType(name string) string {
 
 func (c calls) Submit(ctx context.Context, r *connect.Request[pb.SubmitRequest]) (*connect.Response[pb.SubmitResponse], error) {
 	s := Submission{Name: r.Msg.Name, Bundle: r.Msg.Bundle, Spec: fromSpec(r.Msg.Spec), From: r.Msg.From, Key: r.Msg.Key}
-	s.Client = r.Msg.Client
+	s.Client, s.MaxNodes = r.Msg.Client, int(r.Msg.MaxNodes)
 	if err := checkSubmission(s); err != nil {
 		return nil, wireError(err)
 	}
@@ -355,7 +355,7 @@ const (
 
 // checkSubmission validates a submission's fields, but does not load its scenario.
 func checkSubmission(s Submission) *Error {
-	if err := checkSpec(s.Spec); err != nil {
+	if err := cmp.Or(checkSpec(s.Spec), checkNodes(s)); err != nil {
 		return err
 	}
 	if err := gate.CheckTerms(s.Spec.Participants); err != nil {

@@ -69,6 +69,18 @@ type JobStatus struct {
 	// EndOrder is higher for a job that ended later. It is 0 if the job has not ended or the order
 	// is unknown.
 	EndOrder uint64
+	// Nodes lists the nodes that the job has now, also if it is a sweep.
+	Nodes []string
+	// MinNodes is the number of nodes that the job needs in order to start.
+	MinNodes int
+	// MaxNodes is the greatest number that it may have, or 0 for as many as pay.
+	MaxNodes int
+	// PredictedStart and PredictedEnd are zero if they are not known.
+	PredictedStart, PredictedEnd time.Time
+	// PredictedFrom says what the predictions rest on.
+	PredictedFrom string
+	// Locked says why the caller may not change the job, if only owners and administrators may.
+	Locked string
 }
 
 // CheckpointStatus is a committed checkpoint.
@@ -341,8 +353,17 @@ func (c *Client) Nodes(ctx context.Context) ([]NodeStatus, error) {
 // is safe to repeat.
 func (c *Client) Submit(ctx context.Context, s Submission) (job string, err error) {
 	q := &pb.SubmitRequest{Bundle: s.Bundle, Name: s.Name, Spec: toSpec(s.Spec), From: s.From, Key: s.Key, Client: s.Client}
+	q.MaxNodes = clampCount(s.MaxNodes)
+	if err := checkNodes(s); err != nil {
+		return "", err
+	}
 	var a *pb.SubmitResponse
 	err = c.each(ctx, writes, func(node *endpoint) (err error) {
+		if s.MaxNodes > 0 {
+			if err := c.checkKnowsMaxNodes(ctx, node); err != nil {
+				return err
+			}
+		}
 		a, err = callAt(ctx, node, 20*c.options.Call, q, clusterClient.Submit)
 		if err == nil || isDialError(err) || s.Key != "" {
 			return err

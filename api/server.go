@@ -149,7 +149,8 @@ const minCompressed = 1024
 // routes returns the handlers of all paths. Their required roles are in rules.
 func (s *Server) routes() *http.ServeMux {
 	mux := probeRoutes(func() error { return s.config.Backend.Ready() }, s.config.Metrics, s.limits)
-	mux.Handle(simnodev1connect.NewClusterHandler(calls{s}, strict(), connect.WithInterceptors(connect.UnaryInterceptorFunc(s.logChanges)),
+	options := connect.WithHandlerOptions(strict(),
+		connect.WithInterceptors(connect.UnaryInterceptorFunc(s.logChanges)),
 		connect.WithCompressMinBytes(minCompressed),
 		connect.WithConditionalHandlerOptions(func(spec connect.Spec) []connect.HandlerOption {
 			return []connect.HandlerOption{connect.WithReadMaxBytes(int(bodyLimit(spec.Procedure)))}
@@ -157,7 +158,9 @@ func (s *Server) routes() *http.ServeMux {
 		connect.WithRecover(func(_ context.Context, spec connect.Spec, _ http.Header, cause any) error {
 			s.log.Error("API call panicked", "call", spec.Procedure, "panic", cause)
 			return connect.NewError(connect.CodeInternal, errInternal)
-		})))
+		}))
+	mux.Handle(simnodev1connect.NewClusterHandler(calls{s}, options))
+	mux.Handle(simnodev1connect.NewTeamHandler(teamCalls{Server: s}, options))
 	mux.HandleFunc("GET "+pathJobs+"{job}/files/{name}", s.download)
 	mux.HandleFunc("POST "+pathJobs+"{job}"+exchangeCall, s.exchange)
 	mux.HandleFunc("POST "+pathJobs+"{job}"+relayCall, s.relay)

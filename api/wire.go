@@ -178,13 +178,13 @@ func fromProgress(p *pb.Progress) Progress {
 func toNode(n NodeStatus) *pb.Node {
 	return &pb.Node{Name: n.Name, Role: string(n.Role), Address: n.Address, Api: n.API, Workers: clampCount(n.Workers), State: n.State,
 		Voter: n.Voter, Leader: n.Leader, HeardMs: toMillis(n.Heard), Version: n.Version, Labels: label.Split(n.Labels),
-		Problem: n.Problem}
+		Problem: n.Problem, Job: n.Job, Owner: n.Owner}
 }
 
 func fromNode(n *pb.Node) NodeStatus {
 	return NodeStatus{Name: n.GetName(), Role: control.Role(n.GetRole()), Address: n.GetAddress(), API: n.GetApi(), Workers: int(n.GetWorkers()),
 		State: n.GetState(), Voter: n.GetVoter(), Leader: n.GetLeader(), Heard: fromMillis(n.GetHeardMs()), Version: n.GetVersion(),
-		Labels: strings.Join(n.GetLabels(), ","), Problem: n.GetProblem()}
+		Labels: strings.Join(n.GetLabels(), ","), Problem: n.GetProblem(), Job: n.GetJob(), Owner: n.GetOwner()}
 }
 
 func toMillis(t time.Time) int64 {
@@ -207,6 +207,8 @@ func toJob(j *control.Job, p *pb.Progress) *pb.Job {
 		Members: j.Members, Regions: clampCount(len(j.Owner)), Epoch: j.Epoch, Reason: j.Reason, Progress: p,
 		Recoveries: clampCount(j.Recoveries), LastLoss: j.LastLoss, SaveAsked: j.Asked, Key: j.Key, Stops: j.Stops, LackingLabels: j.Lacking,
 		Owner: j.User, State: j.Status(), EndOrder: j.EndOrder}
+	out.Nodes = j.Nodes()
+	out.MinNodes, out.MaxNodes = clampCount(leastNodes(j)), clampCount(j.Team.MaxNodes)
 	if n := j.Newest(); n != nil {
 		out.Checkpoint = toCheckpoint(n)
 	}
@@ -231,6 +233,10 @@ func fromJob(j *pb.Job) JobStatus {
 		ArchiveTrouble: j.GetArchiveTrouble(), Archived: j.GetArchived(), From: j.GetFrom(), Key: j.GetKey(), Stops: j.GetStops(),
 		Owner: j.GetOwner(), Place: int(j.GetPlace()), Foreign: j.GetForeign(), EndOrder: j.GetEndOrder()}
 	out.State = cmp.Or(j.GetState(), string(out.Phase)) // an older node sends no state
+	out.Nodes, out.Locked = j.GetNodes(), j.GetLocked()
+	out.MinNodes, out.MaxNodes = int(j.GetMinNodes()), int(j.GetMaxNodes())
+	out.PredictedStart = fromMillis(j.GetPredictedStartMs())
+	out.PredictedEnd, out.PredictedFrom = fromMillis(j.GetPredictedEndMs()), j.GetPredictedFrom()
 	if c := j.GetCheckpoint(); c != nil {
 		out.Checkpoint = fromCheckpoint(c)
 	}

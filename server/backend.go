@@ -68,6 +68,7 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	job.Key = s.Key
 	job.Name = cmp.Or(s.Name, session.ScenarioName(path))
 	job.Spec = s.Spec
+	job.Team.MaxNodes = s.MaxNodes
 	job.From = from
 	job.Client = accepted(client)
 	pace := job.Pace

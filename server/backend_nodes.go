@@ -10,7 +10,7 @@ import (
 // Nodes implements api.Backend.
 func (b backend) Nodes() []api.NodeStatus {
 	var list []api.NodeStatus
-	health := b.health()
+	health, shared := b.health(), b.machine.state.Load()
 	for _, n := range b.cluster.Nodes() {
 		if n.Name == b.config.Name {
 			n.LastHeard = time.Now()
@@ -20,11 +20,15 @@ func (b backend) Nodes() []api.NodeStatus {
 		if state == "alive" && problem != "" {
 			state = "unhealthy"
 		}
-		list = append(list, api.NodeStatus{
+		status := api.NodeStatus{
 			Name: n.Name, Role: n.Role, Address: n.Addr, API: n.API, Workers: n.Workers, State: state,
 			Voter: n.Voter, Leader: n.Leader, Heard: n.LastHeard, Version: n.Release, Labels: n.Labels,
 			Problem: problem,
-		})
+		}
+		if job := shared.JobOn(n.Name); job != nil {
+			status.Job, status.Owner = job.ID, job.User
+		}
+		list = append(list, status)
 	}
 	return list
 }

@@ -105,6 +105,7 @@ func (r *rank) step(ctx context.Context, b backend, v *rivals) error {
 func (r *rank) submit(ctx context.Context, b backend, state *control.State, before *control.Job) (err error) {
 	s := r.run
 	s.Key = r.store.key()
+	s.MaxNodes = control.MaxMembers // the ranks have no other job, so all take part
 	if before != nil {
 		s.Key += before.ID
 	}

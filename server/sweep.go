@@ -337,5 +337,7 @@ func (b backend) submitSweep(ctx context.Context, s api.Submission, client *spot
 		return "", api.Errorf(api.Invalid, "%v", err)
 	}
 	name := cmp.Or(s.Name, session.ScenarioName(w.Spec.Name))
-	return b.enqueue(ctx, &control.Submit{Key: s.Key, Name: name, Spec: s.Spec, Client: accepted(client)}, s.Bundle)
+	job := &control.Submit{Key: s.Key, Name: name, Spec: s.Spec, Client: accepted(client)}
+	job.Team.MaxNodes = s.MaxNodes
+	return b.enqueue(ctx, job, s.Bundle)
 }

@@ -73,7 +73,7 @@ func prepare(ctx context.Context, name string, o Options, keep sim.Keep) (s api.
 	if err != nil {
 		return s, nil, err
 	}
-	s = api.Submission{Name: name, Spec: o.spec(), From: o.From}
+	s = api.Submission{Name: name, Spec: o.spec(), From: o.From, MaxNodes: o.MaxNodes}
 	s.Spec.Checkpoints = policy.Job()
 	if o.From != "" {
 		return s, nil, nil

@@ -33,8 +33,10 @@ type Options struct {
 
 	Regions, Workers int
 	// Nodes is the number of node processes. With Start they are this executable, whose main must
-	// call cli.Main.
+	// call cli.Main. With Submit it is the least number of nodes.
 	Nodes int
+	// MaxNodes is the greatest number of nodes of a submitted job, or 0 for as many as pay.
+	MaxNodes int
 	// Balance is "auto", "off" or "every=T".
 	Balance string
 	// Sync is "auto", "conservative" or "speculative".

@@ -29,8 +29,8 @@ type packedSweep struct {
 }
 
 // SubmitSweep submits a sweep to a cluster. Of the options, only Key, Priority, TimeLimit,
-// Patience, Nodes, Notify, Workers (parallel runs per node) and Regions (per run) apply. An empty
-// name is derived from the scenario.
+// Patience, Nodes, MaxNodes, Notify, Workers (parallel runs per node) and Regions (per run) apply.
+// An empty name is derived from the scenario.
 func SubmitSweep(ctx context.Context, c *api.Client, name string, s *sweep.Sweep, o Options) (*Job, error) {
 	bundle, upload, err := packSweep(s)
 	if err != nil {
@@ -42,6 +42,7 @@ func SubmitSweep(ctx context.Context, c *api.Client, name string, s *sweep.Sweep
 	}
 	spec := control.Spec{Sweep: true, Nodes: o.Nodes, Workers: o.Workers, Regions: o.Regions, Participants: o.Participants}
 	submission := api.Submission{Name: cmp.Or(name, ScenarioName(s.Spec.Name)), Bundle: bundle, Spec: spec}
+	submission.MaxNodes = o.MaxNodes
 	return submit(ctx, c, submission, upload, modelOfSweep(s), o)
 }
 

@@ -115,7 +115,8 @@ type Spec struct {
 	Record string `protobuf:"bytes,4,opt,name=record,proto3" json:"record,omitempty"`
 	// Total number of regions.
 	Regions uint32 `protobuf:"varint,5,opt,name=regions,proto3" json:"regions,omitempty"`
-	// Number of nodes to wait for.
+	// The least number of nodes. With 0, the job waits until the cluster has its expected size, and
+	// then needs one node.
 	Nodes uint32 `protobuf:"varint,6,opt,name=nodes,proto3" json:"nodes,omitempty"`
 	// Workers on each node.
 	Workers uint32 `protobuf:"varint,7,opt,name=workers,proto3" json:"workers,omitempty"`
@@ -486,7 +487,21 @@ type Job struct {
 	// Labels to which the scenario ties regions, and that none of the members has.
 	LackingLabels []string `protobuf:"bytes,25,rep,name=lacking_labels,json=lackingLabels,proto3" json:"lacking_labels,omitempty"`
 	// Higher for a job that ended later; 0 if the job has not ended or the order is unknown.
-	EndOrder      uint64 `protobuf:"varint,26,opt,name=end_order,json=endOrder,proto3" json:"end_order,omitempty"`
+	EndOrder uint64 `protobuf:"varint,26,opt,name=end_order,json=endOrder,proto3" json:"end_order,omitempty"`
+	// The nodes that it has now, also if it is a sweep. No other job has them.
+	Nodes []string `protobuf:"bytes,27,rep,name=nodes,proto3" json:"nodes,omitempty"`
+	// The number of nodes that it needs in order to start.
+	MinNodes uint32 `protobuf:"varint,28,opt,name=min_nodes,json=minNodes,proto3" json:"min_nodes,omitempty"`
+	// The greatest number of nodes that it may have; 0 for as many as pay.
+	MaxNodes uint32 `protobuf:"varint,29,opt,name=max_nodes,json=maxNodes,proto3" json:"max_nodes,omitempty"`
+	// When it is expected to get nodes; 0 if it is not queued or that is not known.
+	PredictedStartMs int64 `protobuf:"varint,30,opt,name=predicted_start_ms,json=predictedStartMs,proto3" json:"predicted_start_ms,omitempty"`
+	// When it is expected to end; 0 if that is not known.
+	PredictedEndMs int64 `protobuf:"varint,31,opt,name=predicted_end_ms,json=predictedEndMs,proto3" json:"predicted_end_ms,omitempty"`
+	// What the predictions rest on, for people.
+	PredictedFrom string `protobuf:"bytes,32,opt,name=predicted_from,json=predictedFrom,proto3" json:"predicted_from,omitempty"`
+	// Why the caller may not change it, if only owners and administrators may; otherwise empty.
+	Locked        string `protobuf:"bytes,33,opt,name=locked,proto3" json:"locked,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -701,6 +716,55 @@ func (x *Job) GetEndOrder() uint64 {
 		return x.EndOrder
 	}
 	return 0
+}
+
+func (x *Job) GetNodes() []string {
+	if x != nil {
+		return x.Nodes
+	}
+	return nil
+}
+
+func (x *Job) GetMinNodes() uint32 {
+	if x != nil {
+		return x.MinNodes
+	}
+	return 0
+}
+
+func (x *Job) GetMaxNodes() uint32 {
+	if x != nil {
+		return x.MaxNodes
+	}
+	return 0
+}
+
+func (x *Job) GetPredictedStartMs() int64 {
+	if x != nil {
+		return x.PredictedStartMs
+	}
+	return 0
+}
+
+func (x *Job) GetPredictedEndMs() int64 {
+	if x != nil {
+		return x.PredictedEndMs
+	}
+	return 0
+}
+
+func (x *Job) GetPredictedFrom() string {
+	if x != nil {
+		return x.PredictedFrom
+	}
+	return ""
+}
+
+func (x *Job) GetLocked() string {
+	if x != nil {
+		return x.Locked
+	}
+	return ""
 }
 
 // Checkpoint is a committed checkpoint.
@@ -1404,7 +1468,11 @@ type Node struct {
 	// The labels by which scenarios tie regions to it.
 	Labels []string `protobuf:"bytes,11,rep,name=labels,proto3" json:"labels,omitempty"`
 	// What is wrong with its disk, log, links or certificates; empty for a healthy node.
-	Problem       string `protobuf:"bytes,12,opt,name=problem,proto3" json:"problem,omitempty"`
+	Problem string `protobuf:"bytes,12,opt,name=problem,proto3" json:"problem,omitempty"`
+	// The job that has it; empty if it is idle.
+	Job string `protobuf:"bytes,13,opt,name=job,proto3" json:"job,omitempty"`
+	// The owner of that job, if it has one.
+	Owner         string `protobuf:"bytes,14,opt,name=owner,proto3" json:"owner,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1519,6 +1587,20 @@ func (x *Node) GetLabels() []string {
 func (x *Node) GetProblem() string {
 	if x != nil {
 		return x.Problem
+	}
+	return ""
+}
+
+func (x *Node) GetJob() string {
+	if x != nil {
+		return x.Job
+	}
+	return ""
+}
+
+func (x *Node) GetOwner() string {
+	if x != nil {
+		return x.Owner
 	}
 	return ""
 }
@@ -2316,7 +2398,10 @@ type SubmitRequest struct {
 	Key string `protobuf:"bytes,5,opt,name=key,proto3" json:"key,omitempty"`
 	// The program and model of the client, as "simnode submit" describes them; at most 8 KiB. A node
 	// with another model refuses the job. If it is empty, the job runs the model that the nodes have.
-	Client        string `protobuf:"bytes,6,opt,name=client,proto3" json:"client,omitempty"`
+	Client string `protobuf:"bytes,6,opt,name=client,proto3" json:"client,omitempty"`
+	// The greatest number of nodes for the job; 0 for as many as pay. A node that does not serve Team
+	// ignores it, except in JSON.
+	MaxNodes      uint32 `protobuf:"varint,7,opt,name=max_nodes,json=maxNodes,proto3" json:"max_nodes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2391,6 +2476,13 @@ func (x *SubmitRequest) GetClient() string {
 		return x.Client
 	}
 	return ""
+}
+
+func (x *SubmitRequest) GetMaxNodes() uint32 {
+	if x != nil {
+		return x.MaxNodes
+	}
+	return 0
 }
 
 type SubmitResponse struct {
@@ -3292,6 +3384,439 @@ func (x *ArchivedCheckpoint) GetCommittedMs() int64 {
 	return 0
 }
 
+// OwnerLimits bound what one owner may have.
+type OwnerLimits struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The nodes of all the owner's jobs together; 0 for no limit.
+	Nodes uint32 `protobuf:"varint,1,opt,name=nodes,proto3" json:"nodes,omitempty"`
+	// The owner's jobs in the queue; 0 for no limit.
+	Queued uint32 `protobuf:"varint,2,opt,name=queued,proto3" json:"queued,omitempty"`
+	// The highest priority of a submission; not set for no limit.
+	Priority      *int32 `protobuf:"varint,3,opt,name=priority,proto3,oneof" json:"priority,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OwnerLimits) Reset() {
+	*x = OwnerLimits{}
+	mi := &file_simnode_proto_msgTypes[47]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OwnerLimits) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OwnerLimits) ProtoMessage() {}
+
+func (x *OwnerLimits) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[47]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OwnerLimits.ProtoReflect.Descriptor instead.
+func (*OwnerLimits) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{47}
+}
+
+func (x *OwnerLimits) GetNodes() uint32 {
+	if x != nil {
+		return x.Nodes
+	}
+	return 0
+}
+
+func (x *OwnerLimits) GetQueued() uint32 {
+	if x != nil {
+		return x.Queued
+	}
+	return 0
+}
+
+func (x *OwnerLimits) GetPriority() int32 {
+	if x != nil && x.Priority != nil {
+		return *x.Priority
+	}
+	return 0
+}
+
+// Owner is somebody who has limits of their own, unfinished jobs or recent use.
+type Owner struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Empty for all jobs that were submitted without a name.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// The limits that apply.
+	Limits *OwnerLimits `protobuf:"bytes,2,opt,name=limits,proto3" json:"limits,omitempty"`
+	// Whether they are the owner's own, and not the default.
+	OwnLimits bool `protobuf:"varint,3,opt,name=own_limits,json=ownLimits,proto3" json:"own_limits,omitempty"`
+	// The number of nodes that the owner's jobs have now.
+	Nodes uint32 `protobuf:"varint,4,opt,name=nodes,proto3" json:"nodes,omitempty"`
+	// The number of the owner's jobs in the queue.
+	Queued uint32 `protobuf:"varint,5,opt,name=queued,proto3" json:"queued,omitempty"`
+	// Recent use in milliseconds of one node. It halves each day.
+	UseMs         int64 `protobuf:"varint,6,opt,name=use_ms,json=useMs,proto3" json:"use_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Owner) Reset() {
+	*x = Owner{}
+	mi := &file_simnode_proto_msgTypes[48]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Owner) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Owner) ProtoMessage() {}
+
+func (x *Owner) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[48]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Owner.ProtoReflect.Descriptor instead.
+func (*Owner) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{48}
+}
+
+func (x *Owner) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Owner) GetLimits() *OwnerLimits {
+	if x != nil {
+		return x.Limits
+	}
+	return nil
+}
+
+func (x *Owner) GetOwnLimits() bool {
+	if x != nil {
+		return x.OwnLimits
+	}
+	return false
+}
+
+func (x *Owner) GetNodes() uint32 {
+	if x != nil {
+		return x.Nodes
+	}
+	return 0
+}
+
+func (x *Owner) GetQueued() uint32 {
+	if x != nil {
+		return x.Queued
+	}
+	return 0
+}
+
+func (x *Owner) GetUseMs() int64 {
+	if x != nil {
+		return x.UseMs
+	}
+	return 0
+}
+
+type LimitsRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LimitsRequest) Reset() {
+	*x = LimitsRequest{}
+	mi := &file_simnode_proto_msgTypes[49]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LimitsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LimitsRequest) ProtoMessage() {}
+
+func (x *LimitsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[49]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LimitsRequest.ProtoReflect.Descriptor instead.
+func (*LimitsRequest) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{49}
+}
+
+type LimitsResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The limits of each owner who has none of their own.
+	DefaultLimits *OwnerLimits `protobuf:"bytes,1,opt,name=default_limits,json=defaultLimits,proto3" json:"default_limits,omitempty"`
+	// Only a job's owner and administrators may change it.
+	OwnersOnly bool `protobuf:"varint,2,opt,name=owners_only,json=ownersOnly,proto3" json:"owners_only,omitempty"`
+	// In order of name.
+	Owners []*Owner `protobuf:"bytes,3,rep,name=owners,proto3" json:"owners,omitempty"`
+	// Why this answer may be stale; empty if it is current.
+	Old           string `protobuf:"bytes,4,opt,name=old,proto3" json:"old,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LimitsResponse) Reset() {
+	*x = LimitsResponse{}
+	mi := &file_simnode_proto_msgTypes[50]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LimitsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LimitsResponse) ProtoMessage() {}
+
+func (x *LimitsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[50]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LimitsResponse.ProtoReflect.Descriptor instead.
+func (*LimitsResponse) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{50}
+}
+
+func (x *LimitsResponse) GetDefaultLimits() *OwnerLimits {
+	if x != nil {
+		return x.DefaultLimits
+	}
+	return nil
+}
+
+func (x *LimitsResponse) GetOwnersOnly() bool {
+	if x != nil {
+		return x.OwnersOnly
+	}
+	return false
+}
+
+func (x *LimitsResponse) GetOwners() []*Owner {
+	if x != nil {
+		return x.Owners
+	}
+	return nil
+}
+
+func (x *LimitsResponse) GetOld() string {
+	if x != nil {
+		return x.Old
+	}
+	return ""
+}
+
+type SetLimitsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Empty for the default.
+	Owner string `protobuf:"bytes,1,opt,name=owner,proto3" json:"owner,omitempty"`
+	// If it is not set, the owner gets the default again, or the default becomes no limits.
+	Limits        *OwnerLimits `protobuf:"bytes,2,opt,name=limits,proto3" json:"limits,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetLimitsRequest) Reset() {
+	*x = SetLimitsRequest{}
+	mi := &file_simnode_proto_msgTypes[51]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetLimitsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetLimitsRequest) ProtoMessage() {}
+
+func (x *SetLimitsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[51]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetLimitsRequest.ProtoReflect.Descriptor instead.
+func (*SetLimitsRequest) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{51}
+}
+
+func (x *SetLimitsRequest) GetOwner() string {
+	if x != nil {
+		return x.Owner
+	}
+	return ""
+}
+
+func (x *SetLimitsRequest) GetLimits() *OwnerLimits {
+	if x != nil {
+		return x.Limits
+	}
+	return nil
+}
+
+type SetLimitsResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetLimitsResponse) Reset() {
+	*x = SetLimitsResponse{}
+	mi := &file_simnode_proto_msgTypes[52]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetLimitsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetLimitsResponse) ProtoMessage() {}
+
+func (x *SetLimitsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[52]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetLimitsResponse.ProtoReflect.Descriptor instead.
+func (*SetLimitsResponse) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{52}
+}
+
+type SetOwnersOnlyRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	On            bool                   `protobuf:"varint,1,opt,name=on,proto3" json:"on,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetOwnersOnlyRequest) Reset() {
+	*x = SetOwnersOnlyRequest{}
+	mi := &file_simnode_proto_msgTypes[53]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetOwnersOnlyRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetOwnersOnlyRequest) ProtoMessage() {}
+
+func (x *SetOwnersOnlyRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[53]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetOwnersOnlyRequest.ProtoReflect.Descriptor instead.
+func (*SetOwnersOnlyRequest) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{53}
+}
+
+func (x *SetOwnersOnlyRequest) GetOn() bool {
+	if x != nil {
+		return x.On
+	}
+	return false
+}
+
+type SetOwnersOnlyResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetOwnersOnlyResponse) Reset() {
+	*x = SetOwnersOnlyResponse{}
+	mi := &file_simnode_proto_msgTypes[54]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetOwnersOnlyResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetOwnersOnlyResponse) ProtoMessage() {}
+
+func (x *SetOwnersOnlyResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[54]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetOwnersOnlyResponse.ProtoReflect.Descriptor instead.
+func (*SetOwnersOnlyResponse) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{54}
+}
+
 var File_simnode_proto protoreflect.FileDescriptor
 
 const file_simnode_proto_rawDesc = "" +
@@ -3331,7 +3856,7 @@ const file_simnode_proto_rawDesc = "" +
 	"\tkeep_last\x18\x03 \x01(\rR\bkeepLast\x12\x1d\n" +
 	"\n" +
 	"keep_every\x18\x04 \x01(\x04R\tkeepEvery\x12\x17\n" +
-	"\amtbf_ms\x18\x05 \x01(\x03R\x06mtbfMs\"\x80\x06\n" +
+	"\amtbf_ms\x18\x05 \x01(\x03R\x06mtbfMs\"\xe7\a\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12'\n" +
@@ -3364,7 +3889,14 @@ const file_simnode_proto_rawDesc = "" +
 	"\x05place\x18\x17 \x01(\rR\x05place\x12\x18\n" +
 	"\aforeign\x18\x18 \x01(\bR\aforeign\x12%\n" +
 	"\x0elacking_labels\x18\x19 \x03(\tR\rlackingLabels\x12\x1b\n" +
-	"\tend_order\x18\x1a \x01(\x04R\bendOrder\"\xd8\x01\n" +
+	"\tend_order\x18\x1a \x01(\x04R\bendOrder\x12\x14\n" +
+	"\x05nodes\x18\x1b \x03(\tR\x05nodes\x12\x1b\n" +
+	"\tmin_nodes\x18\x1c \x01(\rR\bminNodes\x12\x1b\n" +
+	"\tmax_nodes\x18\x1d \x01(\rR\bmaxNodes\x12,\n" +
+	"\x12predicted_start_ms\x18\x1e \x01(\x03R\x10predictedStartMs\x12(\n" +
+	"\x10predicted_end_ms\x18\x1f \x01(\x03R\x0epredictedEndMs\x12%\n" +
+	"\x0epredicted_from\x18  \x01(\tR\rpredictedFrom\x12\x16\n" +
+	"\x06locked\x18! \x01(\tR\x06locked\"\xd8\x01\n" +
 	"\n" +
 	"Checkpoint\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x13\n" +
@@ -3427,7 +3959,7 @@ const file_simnode_proto_rawDesc = "" +
 	"\x05moved\x18\x03 \x01(\rR\x05moved\x12\x16\n" +
 	"\x06before\x18\x04 \x01(\x01R\x06before\x12\x14\n" +
 	"\x05after\x18\x05 \x01(\x01R\x05after\x12\x19\n" +
-	"\bpause_ns\x18\x06 \x01(\x03R\apauseNs\"\x9f\x02\n" +
+	"\bpause_ns\x18\x06 \x01(\x03R\apauseNs\"\xc7\x02\n" +
 	"\x04Node\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x18\n" +
@@ -3441,7 +3973,9 @@ const file_simnode_proto_rawDesc = "" +
 	"\aversion\x18\n" +
 	" \x01(\tR\aversion\x12\x16\n" +
 	"\x06labels\x18\v \x03(\tR\x06labels\x12\x18\n" +
-	"\aproblem\x18\f \x01(\tR\aproblem\"!\n" +
+	"\aproblem\x18\f \x01(\tR\aproblem\x12\x10\n" +
+	"\x03job\x18\r \x01(\tR\x03job\x12\x14\n" +
+	"\x05owner\x18\x0e \x01(\tR\x05owner\"!\n" +
 	"\rStatusRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\tR\x03job\"\xa1\x01\n" +
 	"\x0eStatusResponse\x12\x18\n" +
@@ -3484,14 +4018,15 @@ const file_simnode_proto_rawDesc = "" +
 	"\x03job\x18\x01 \x01(\tR\x03job\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\"\"\n" +
 	"\fFileResponse\x12\x12\n" +
-	"\x04data\x18\x01 \x01(\fR\x04data\"\x9f\x01\n" +
+	"\x04data\x18\x01 \x01(\fR\x04data\"\xbc\x01\n" +
 	"\rSubmitRequest\x12\x16\n" +
 	"\x06bundle\x18\x01 \x01(\fR\x06bundle\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12$\n" +
 	"\x04spec\x18\x03 \x01(\v2\x10.simnode.v1.SpecR\x04spec\x12\x12\n" +
 	"\x04from\x18\x04 \x01(\tR\x04from\x12\x10\n" +
 	"\x03key\x18\x05 \x01(\tR\x03key\x12\x16\n" +
-	"\x06client\x18\x06 \x01(\tR\x06client\"G\n" +
+	"\x06client\x18\x06 \x01(\tR\x06client\x12\x1b\n" +
+	"\tmax_nodes\x18\a \x01(\rR\bmaxNodes\"G\n" +
 	"\x0eSubmitResponse\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\tR\x03job\x12#\n" +
 	"\rsample_wanted\x18\x02 \x01(\bR\fsampleWanted\" \n" +
@@ -3535,7 +4070,34 @@ const file_simnode_proto_rawDesc = "" +
 	"\x12ArchivedCheckpoint\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x13\n" +
 	"\x05at_ns\x18\x02 \x01(\x03R\x04atNs\x12!\n" +
-	"\fcommitted_ms\x18\x03 \x01(\x03R\vcommittedMs*\xbc\x01\n" +
+	"\fcommitted_ms\x18\x03 \x01(\x03R\vcommittedMs\"i\n" +
+	"\vOwnerLimits\x12\x14\n" +
+	"\x05nodes\x18\x01 \x01(\rR\x05nodes\x12\x16\n" +
+	"\x06queued\x18\x02 \x01(\rR\x06queued\x12\x1f\n" +
+	"\bpriority\x18\x03 \x01(\x05H\x00R\bpriority\x88\x01\x01B\v\n" +
+	"\t_priority\"\xb0\x01\n" +
+	"\x05Owner\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12/\n" +
+	"\x06limits\x18\x02 \x01(\v2\x17.simnode.v1.OwnerLimitsR\x06limits\x12\x1d\n" +
+	"\n" +
+	"own_limits\x18\x03 \x01(\bR\townLimits\x12\x14\n" +
+	"\x05nodes\x18\x04 \x01(\rR\x05nodes\x12\x16\n" +
+	"\x06queued\x18\x05 \x01(\rR\x06queued\x12\x15\n" +
+	"\x06use_ms\x18\x06 \x01(\x03R\x05useMs\"\x0f\n" +
+	"\rLimitsRequest\"\xae\x01\n" +
+	"\x0eLimitsResponse\x12>\n" +
+	"\x0edefault_limits\x18\x01 \x01(\v2\x17.simnode.v1.OwnerLimitsR\rdefaultLimits\x12\x1f\n" +
+	"\vowners_only\x18\x02 \x01(\bR\n" +
+	"ownersOnly\x12)\n" +
+	"\x06owners\x18\x03 \x03(\v2\x11.simnode.v1.OwnerR\x06owners\x12\x10\n" +
+	"\x03old\x18\x04 \x01(\tR\x03old\"Y\n" +
+	"\x10SetLimitsRequest\x12\x14\n" +
+	"\x05owner\x18\x01 \x01(\tR\x05owner\x12/\n" +
+	"\x06limits\x18\x02 \x01(\v2\x17.simnode.v1.OwnerLimitsR\x06limits\"\x13\n" +
+	"\x11SetLimitsResponse\"&\n" +
+	"\x14SetOwnersOnlyRequest\x12\x0e\n" +
+	"\x02on\x18\x01 \x01(\bR\x02on\"\x17\n" +
+	"\x15SetOwnersOnlyResponse*\xbc\x01\n" +
 	"\x05Phase\x12\x15\n" +
 	"\x11PHASE_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12PHASE_INITIALISING\x10\x01\x12\x11\n" +
@@ -3562,7 +4124,11 @@ const file_simnode_proto_rawDesc = "" +
 	"\x04Save\x12\x17.simnode.v1.SaveRequest\x1a\x18.simnode.v1.SaveResponse\x12B\n" +
 	"\aSuspend\x12\x1a.simnode.v1.SuspendRequest\x1a\x1b.simnode.v1.SuspendResponse\x12<\n" +
 	"\x05Drain\x12\x18.simnode.v1.DrainRequest\x1a\x19.simnode.v1.DrainResponse\x12E\n" +
-	"\bArchives\x12\x1b.simnode.v1.ArchivesRequest\x1a\x1c.simnode.v1.ArchivesResponseB*Z(github.com/simnode/simnode/api/simnodev1b\x06proto3"
+	"\bArchives\x12\x1b.simnode.v1.ArchivesRequest\x1a\x1c.simnode.v1.ArchivesResponse2\xe7\x01\n" +
+	"\x04Team\x12?\n" +
+	"\x06Limits\x12\x19.simnode.v1.LimitsRequest\x1a\x1a.simnode.v1.LimitsResponse\x12H\n" +
+	"\tSetLimits\x12\x1c.simnode.v1.SetLimitsRequest\x1a\x1d.simnode.v1.SetLimitsResponse\x12T\n" +
+	"\rSetOwnersOnly\x12 .simnode.v1.SetOwnersOnlyRequest\x1a!.simnode.v1.SetOwnersOnlyResponseB*Z(github.com/simnode/simnode/api/simnodev1b\x06proto3"
 
 var (
 	file_simnode_proto_rawDescOnce sync.Once
@@ -3577,62 +4143,70 @@ func file_simnode_proto_rawDescGZIP() []byte {
 }
 
 var file_simnode_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 48)
+var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 56)
 var file_simnode_proto_goTypes = []any{
-	(Phase)(0),                 // 0: simnode.v1.Phase
-	(*Spec)(nil),               // 1: simnode.v1.Spec
-	(*Participant)(nil),        // 2: simnode.v1.Participant
-	(*Checkpoints)(nil),        // 3: simnode.v1.Checkpoints
-	(*Job)(nil),                // 4: simnode.v1.Job
-	(*Checkpoint)(nil),         // 5: simnode.v1.Checkpoint
-	(*Progress)(nil),           // 6: simnode.v1.Progress
-	(*Federate)(nil),           // 7: simnode.v1.Federate
-	(*SweepProgress)(nil),      // 8: simnode.v1.SweepProgress
-	(*Load)(nil),               // 9: simnode.v1.Load
-	(*RegionLoad)(nil),         // 10: simnode.v1.RegionLoad
-	(*MapChange)(nil),          // 11: simnode.v1.MapChange
-	(*Node)(nil),               // 12: simnode.v1.Node
-	(*StatusRequest)(nil),      // 13: simnode.v1.StatusRequest
-	(*StatusResponse)(nil),     // 14: simnode.v1.StatusResponse
-	(*NodesRequest)(nil),       // 15: simnode.v1.NodesRequest
-	(*NodesResponse)(nil),      // 16: simnode.v1.NodesResponse
-	(*WatchRequest)(nil),       // 17: simnode.v1.WatchRequest
-	(*WatchResponse)(nil),      // 18: simnode.v1.WatchResponse
-	(*LogsRequest)(nil),        // 19: simnode.v1.LogsRequest
-	(*LogsResponse)(nil),       // 20: simnode.v1.LogsResponse
-	(*LogLine)(nil),            // 21: simnode.v1.LogLine
-	(*LogField)(nil),           // 22: simnode.v1.LogField
-	(*ResultsRequest)(nil),     // 23: simnode.v1.ResultsRequest
-	(*ResultsResponse)(nil),    // 24: simnode.v1.ResultsResponse
-	(*FileInfo)(nil),           // 25: simnode.v1.FileInfo
-	(*FileRequest)(nil),        // 26: simnode.v1.FileRequest
-	(*FileResponse)(nil),       // 27: simnode.v1.FileResponse
-	(*SubmitRequest)(nil),      // 28: simnode.v1.SubmitRequest
-	(*SubmitResponse)(nil),     // 29: simnode.v1.SubmitResponse
-	(*PauseRequest)(nil),       // 30: simnode.v1.PauseRequest
-	(*PauseResponse)(nil),      // 31: simnode.v1.PauseResponse
-	(*ResumeRequest)(nil),      // 32: simnode.v1.ResumeRequest
-	(*ResumeResponse)(nil),     // 33: simnode.v1.ResumeResponse
-	(*StopRequest)(nil),        // 34: simnode.v1.StopRequest
-	(*StopResponse)(nil),       // 35: simnode.v1.StopResponse
-	(*DrainRequest)(nil),       // 36: simnode.v1.DrainRequest
-	(*DrainResponse)(nil),      // 37: simnode.v1.DrainResponse
-	(*SetPaceRequest)(nil),     // 38: simnode.v1.SetPaceRequest
-	(*SetPaceResponse)(nil),    // 39: simnode.v1.SetPaceResponse
-	(*SaveRequest)(nil),        // 40: simnode.v1.SaveRequest
-	(*SaveResponse)(nil),       // 41: simnode.v1.SaveResponse
-	(*SuspendRequest)(nil),     // 42: simnode.v1.SuspendRequest
-	(*SuspendResponse)(nil),    // 43: simnode.v1.SuspendResponse
-	(*ArchivesRequest)(nil),    // 44: simnode.v1.ArchivesRequest
-	(*ArchivesResponse)(nil),   // 45: simnode.v1.ArchivesResponse
-	(*ArchivedRun)(nil),        // 46: simnode.v1.ArchivedRun
-	(*ArchivedCheckpoint)(nil), // 47: simnode.v1.ArchivedCheckpoint
-	nil,                        // 48: simnode.v1.Spec.SettingsEntry
+	(Phase)(0),                    // 0: simnode.v1.Phase
+	(*Spec)(nil),                  // 1: simnode.v1.Spec
+	(*Participant)(nil),           // 2: simnode.v1.Participant
+	(*Checkpoints)(nil),           // 3: simnode.v1.Checkpoints
+	(*Job)(nil),                   // 4: simnode.v1.Job
+	(*Checkpoint)(nil),            // 5: simnode.v1.Checkpoint
+	(*Progress)(nil),              // 6: simnode.v1.Progress
+	(*Federate)(nil),              // 7: simnode.v1.Federate
+	(*SweepProgress)(nil),         // 8: simnode.v1.SweepProgress
+	(*Load)(nil),                  // 9: simnode.v1.Load
+	(*RegionLoad)(nil),            // 10: simnode.v1.RegionLoad
+	(*MapChange)(nil),             // 11: simnode.v1.MapChange
+	(*Node)(nil),                  // 12: simnode.v1.Node
+	(*StatusRequest)(nil),         // 13: simnode.v1.StatusRequest
+	(*StatusResponse)(nil),        // 14: simnode.v1.StatusResponse
+	(*NodesRequest)(nil),          // 15: simnode.v1.NodesRequest
+	(*NodesResponse)(nil),         // 16: simnode.v1.NodesResponse
+	(*WatchRequest)(nil),          // 17: simnode.v1.WatchRequest
+	(*WatchResponse)(nil),         // 18: simnode.v1.WatchResponse
+	(*LogsRequest)(nil),           // 19: simnode.v1.LogsRequest
+	(*LogsResponse)(nil),          // 20: simnode.v1.LogsResponse
+	(*LogLine)(nil),               // 21: simnode.v1.LogLine
+	(*LogField)(nil),              // 22: simnode.v1.LogField
+	(*ResultsRequest)(nil),        // 23: simnode.v1.ResultsRequest
+	(*ResultsResponse)(nil),       // 24: simnode.v1.ResultsResponse
+	(*FileInfo)(nil),              // 25: simnode.v1.FileInfo
+	(*FileRequest)(nil),           // 26: simnode.v1.FileRequest
+	(*FileResponse)(nil),          // 27: simnode.v1.FileResponse
+	(*SubmitRequest)(nil),         // 28: simnode.v1.SubmitRequest
+	(*SubmitResponse)(nil),        // 29: simnode.v1.SubmitResponse
+	(*PauseRequest)(nil),          // 30: simnode.v1.PauseRequest
+	(*PauseResponse)(nil),         // 31: simnode.v1.PauseResponse
+	(*ResumeRequest)(nil),         // 32: simnode.v1.ResumeRequest
+	(*ResumeResponse)(nil),        // 33: simnode.v1.ResumeResponse
+	(*StopRequest)(nil),           // 34: simnode.v1.StopRequest
+	(*StopResponse)(nil),          // 35: simnode.v1.StopResponse
+	(*DrainRequest)(nil),          // 36: simnode.v1.DrainRequest
+	(*DrainResponse)(nil),         // 37: simnode.v1.DrainResponse
+	(*SetPaceRequest)(nil),        // 38: simnode.v1.SetPaceRequest
+	(*SetPaceResponse)(nil),       // 39: simnode.v1.SetPaceResponse
+	(*SaveRequest)(nil),           // 40: simnode.v1.SaveRequest
+	(*SaveResponse)(nil),          // 41: simnode.v1.SaveResponse
+	(*SuspendRequest)(nil),        // 42: simnode.v1.SuspendRequest
+	(*SuspendResponse)(nil),       // 43: simnode.v1.SuspendResponse
+	(*ArchivesRequest)(nil),       // 44: simnode.v1.ArchivesRequest
+	(*ArchivesResponse)(nil),      // 45: simnode.v1.ArchivesResponse
+	(*ArchivedRun)(nil),           // 46: simnode.v1.ArchivedRun
+	(*ArchivedCheckpoint)(nil),    // 47: simnode.v1.ArchivedCheckpoint
+	(*OwnerLimits)(nil),           // 48: simnode.v1.OwnerLimits
+	(*Owner)(nil),                 // 49: simnode.v1.Owner
+	(*LimitsRequest)(nil),         // 50: simnode.v1.LimitsRequest
+	(*LimitsResponse)(nil),        // 51: simnode.v1.LimitsResponse
+	(*SetLimitsRequest)(nil),      // 52: simnode.v1.SetLimitsRequest
+	(*SetLimitsResponse)(nil),     // 53: simnode.v1.SetLimitsResponse
+	(*SetOwnersOnlyRequest)(nil),  // 54: simnode.v1.SetOwnersOnlyRequest
+	(*SetOwnersOnlyResponse)(nil), // 55: simnode.v1.SetOwnersOnlyResponse
+	nil,                           // 56: simnode.v1.Spec.SettingsEntry
 }
 var file_simnode_proto_depIdxs = []int32{
 	3,  // 0: simnode.v1.Spec.checkpoints:type_name -> simnode.v1.Checkpoints
 	2,  // 1: simnode.v1.Spec.participants:type_name -> simnode.v1.Participant
-	48, // 2: simnode.v1.Spec.settings:type_name -> simnode.v1.Spec.SettingsEntry
+	56, // 2: simnode.v1.Spec.settings:type_name -> simnode.v1.Spec.SettingsEntry
 	0,  // 3: simnode.v1.Job.phase:type_name -> simnode.v1.Phase
 	1,  // 4: simnode.v1.Job.spec:type_name -> simnode.v1.Spec
 	6,  // 5: simnode.v1.Job.progress:type_name -> simnode.v1.Progress
@@ -3652,41 +4226,51 @@ var file_simnode_proto_depIdxs = []int32{
 	1,  // 19: simnode.v1.SubmitRequest.spec:type_name -> simnode.v1.Spec
 	46, // 20: simnode.v1.ArchivesResponse.runs:type_name -> simnode.v1.ArchivedRun
 	47, // 21: simnode.v1.ArchivedRun.checkpoints:type_name -> simnode.v1.ArchivedCheckpoint
-	13, // 22: simnode.v1.Cluster.Status:input_type -> simnode.v1.StatusRequest
-	15, // 23: simnode.v1.Cluster.Nodes:input_type -> simnode.v1.NodesRequest
-	17, // 24: simnode.v1.Cluster.Watch:input_type -> simnode.v1.WatchRequest
-	19, // 25: simnode.v1.Cluster.Logs:input_type -> simnode.v1.LogsRequest
-	23, // 26: simnode.v1.Cluster.Results:input_type -> simnode.v1.ResultsRequest
-	26, // 27: simnode.v1.Cluster.File:input_type -> simnode.v1.FileRequest
-	28, // 28: simnode.v1.Cluster.Submit:input_type -> simnode.v1.SubmitRequest
-	30, // 29: simnode.v1.Cluster.Pause:input_type -> simnode.v1.PauseRequest
-	32, // 30: simnode.v1.Cluster.Resume:input_type -> simnode.v1.ResumeRequest
-	34, // 31: simnode.v1.Cluster.Stop:input_type -> simnode.v1.StopRequest
-	38, // 32: simnode.v1.Cluster.SetPace:input_type -> simnode.v1.SetPaceRequest
-	40, // 33: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
-	42, // 34: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
-	36, // 35: simnode.v1.Cluster.Drain:input_type -> simnode.v1.DrainRequest
-	44, // 36: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
-	14, // 37: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
-	16, // 38: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
-	18, // 39: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
-	20, // 40: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
-	24, // 41: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
-	27, // 42: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
-	29, // 43: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
-	31, // 44: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
-	33, // 45: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
-	35, // 46: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
-	39, // 47: simnode.v1.Cluster.SetPace:output_type -> simnode.v1.SetPaceResponse
-	41, // 48: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
-	43, // 49: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
-	37, // 50: simnode.v1.Cluster.Drain:output_type -> simnode.v1.DrainResponse
-	45, // 51: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
-	37, // [37:52] is the sub-list for method output_type
-	22, // [22:37] is the sub-list for method input_type
-	22, // [22:22] is the sub-list for extension type_name
-	22, // [22:22] is the sub-list for extension extendee
-	0,  // [0:22] is the sub-list for field type_name
+	48, // 22: simnode.v1.Owner.limits:type_name -> simnode.v1.OwnerLimits
+	48, // 23: simnode.v1.LimitsResponse.default_limits:type_name -> simnode.v1.OwnerLimits
+	49, // 24: simnode.v1.LimitsResponse.owners:type_name -> simnode.v1.Owner
+	48, // 25: simnode.v1.SetLimitsRequest.limits:type_name -> simnode.v1.OwnerLimits
+	13, // 26: simnode.v1.Cluster.Status:input_type -> simnode.v1.StatusRequest
+	15, // 27: simnode.v1.Cluster.Nodes:input_type -> simnode.v1.NodesRequest
+	17, // 28: simnode.v1.Cluster.Watch:input_type -> simnode.v1.WatchRequest
+	19, // 29: simnode.v1.Cluster.Logs:input_type -> simnode.v1.LogsRequest
+	23, // 30: simnode.v1.Cluster.Results:input_type -> simnode.v1.ResultsRequest
+	26, // 31: simnode.v1.Cluster.File:input_type -> simnode.v1.FileRequest
+	28, // 32: simnode.v1.Cluster.Submit:input_type -> simnode.v1.SubmitRequest
+	30, // 33: simnode.v1.Cluster.Pause:input_type -> simnode.v1.PauseRequest
+	32, // 34: simnode.v1.Cluster.Resume:input_type -> simnode.v1.ResumeRequest
+	34, // 35: simnode.v1.Cluster.Stop:input_type -> simnode.v1.StopRequest
+	38, // 36: simnode.v1.Cluster.SetPace:input_type -> simnode.v1.SetPaceRequest
+	40, // 37: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
+	42, // 38: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
+	36, // 39: simnode.v1.Cluster.Drain:input_type -> simnode.v1.DrainRequest
+	44, // 40: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
+	50, // 41: simnode.v1.Team.Limits:input_type -> simnode.v1.LimitsRequest
+	52, // 42: simnode.v1.Team.SetLimits:input_type -> simnode.v1.SetLimitsRequest
+	54, // 43: simnode.v1.Team.SetOwnersOnly:input_type -> simnode.v1.SetOwnersOnlyRequest
+	14, // 44: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
+	16, // 45: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
+	18, // 46: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
+	20, // 47: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
+	24, // 48: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
+	27, // 49: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
+	29, // 50: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
+	31, // 51: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
+	33, // 52: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
+	35, // 53: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
+	39, // 54: simnode.v1.Cluster.SetPace:output_type -> simnode.v1.SetPaceResponse
+	41, // 55: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
+	43, // 56: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
+	37, // 57: simnode.v1.Cluster.Drain:output_type -> simnode.v1.DrainResponse
+	45, // 58: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
+	51, // 59: simnode.v1.Team.Limits:output_type -> simnode.v1.LimitsResponse
+	53, // 60: simnode.v1.Team.SetLimits:output_type -> simnode.v1.SetLimitsResponse
+	55, // 61: simnode.v1.Team.SetOwnersOnly:output_type -> simnode.v1.SetOwnersOnlyResponse
+	44, // [44:62] is the sub-list for method output_type
+	26, // [26:44] is the sub-list for method input_type
+	26, // [26:26] is the sub-list for extension type_name
+	26, // [26:26] is the sub-list for extension extendee
+	0,  // [0:26] is the sub-list for field type_name
 }
 
 func init() { file_simnode_proto_init() }
@@ -3694,15 +4278,16 @@ func file_simnode_proto_init() {
 	if File_simnode_proto != nil {
 		return
 	}
+	file_simnode_proto_msgTypes[47].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_simnode_proto_rawDesc), len(file_simnode_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   48,
+			NumMessages:   56,
 			NumExtensions: 0,
-			NumServices:   1,
+			NumServices:   2,
 		},
 		GoTypes:           file_simnode_proto_goTypes,
 		DependencyIndexes: file_simnode_proto_depIdxs,

@@ -34,6 +34,8 @@ const _ = connect.IsAtLeastVersion1_13_0
 const (
 	// ClusterName is the fully-qualified name of the Cluster service.
 	ClusterName = "simnode.v1.Cluster"
+	// TeamName is the fully-qualified name of the Team service.
+	TeamName = "simnode.v1.Team"
 )
 
 // These constants are the fully-qualified names of the RPCs defined in this package. They're
@@ -74,6 +76,12 @@ const (
 	ClusterDrainProcedure = "/simnode.v1.Cluster/Drain"
 	// ClusterArchivesProcedure is the fully-qualified name of the Cluster's Archives RPC.
 	ClusterArchivesProcedure = "/simnode.v1.Cluster/Archives"
+	// TeamLimitsProcedure is the fully-qualified name of the Team's Limits RPC.
+	TeamLimitsProcedure = "/simnode.v1.Team/Limits"
+	// TeamSetLimitsProcedure is the fully-qualified name of the Team's SetLimits RPC.
+	TeamSetLimitsProcedure = "/simnode.v1.Team/SetLimits"
+	// TeamSetOwnersOnlyProcedure is the fully-qualified name of the Team's SetOwnersOnly RPC.
+	TeamSetOwnersOnlyProcedure = "/simnode.v1.Team/SetOwnersOnly"
 )
 
 // ClusterClient is a client for the simnode.v1.Cluster service.
@@ -548,4 +556,132 @@ func (UnimplementedClusterHandler) Drain(context.Context, *connect.Request[simno
 
 func (UnimplementedClusterHandler) Archives(context.Context, *connect.Request[simnodev1.ArchivesRequest]) (*connect.Response[simnodev1.ArchivesResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("simnode.v1.Cluster.Archives is not implemented"))
+}
+
+// TeamClient is a client for the simnode.v1.Team service.
+type TeamClient interface {
+	// Limits returns the rules, and what each owner has and has recently used. Role read.
+	Limits(context.Context, *connect.Request[simnodev1.LimitsRequest]) (*connect.Response[simnodev1.LimitsResponse], error)
+	// SetLimits replaces the default limits, or those of one owner. Role admin.
+	SetLimits(context.Context, *connect.Request[simnodev1.SetLimitsRequest]) (*connect.Response[simnodev1.SetLimitsResponse], error)
+	// SetOwnersOnly decides whether only a job's owner and administrators may change it. Role admin.
+	SetOwnersOnly(context.Context, *connect.Request[simnodev1.SetOwnersOnlyRequest]) (*connect.Response[simnodev1.SetOwnersOnlyResponse], error)
+}
+
+// NewTeamClient constructs a client for the simnode.v1.Team service. By default, it uses the
+// Connect protocol with the binary Protobuf Codec, asks for gzipped responses, and sends
+// uncompressed requests. To use the gRPC or gRPC-Web protocols, supply the connect.WithGRPC() or
+// connect.WithGRPCWeb() options.
+//
+// The URL supplied here should be the base URL for the Connect or gRPC server (for example,
+// http://api.acme.com or https://acme.com/grpc).
+func NewTeamClient(httpClient connect.HTTPClient, baseURL string, opts ...connect.ClientOption) TeamClient {
+	baseURL = strings.TrimRight(baseURL, "/")
+	teamMethods := simnodev1.File_simnode_proto.Services().ByName("Team").Methods()
+	return &teamClient{
+		limits: connect.NewClient[simnodev1.LimitsRequest, simnodev1.LimitsResponse](
+			httpClient,
+			baseURL+TeamLimitsProcedure,
+			connect.WithSchema(teamMethods.ByName("Limits")),
+			connect.WithClientOptions(opts...),
+		),
+		setLimits: connect.NewClient[simnodev1.SetLimitsRequest, simnodev1.SetLimitsResponse](
+			httpClient,
+			baseURL+TeamSetLimitsProcedure,
+			connect.WithSchema(teamMethods.ByName("SetLimits")),
+			connect.WithClientOptions(opts...),
+		),
+		setOwnersOnly: connect.NewClient[simnodev1.SetOwnersOnlyRequest, simnodev1.SetOwnersOnlyResponse](
+			httpClient,
+			baseURL+TeamSetOwnersOnlyProcedure,
+			connect.WithSchema(teamMethods.ByName("SetOwnersOnly")),
+			connect.WithClientOptions(opts...),
+		),
+	}
+}
+
+// teamClient implements TeamClient.
+type teamClient struct {
+	limits        *connect.Client[simnodev1.LimitsRequest, simnodev1.LimitsResponse]
+	setLimits     *connect.Client[simnodev1.SetLimitsRequest, simnodev1.SetLimitsResponse]
+	setOwnersOnly *connect.Client[simnodev1.SetOwnersOnlyRequest, simnodev1.SetOwnersOnlyResponse]
+}
+
+// Limits calls simnode.v1.Team.Limits.
+func (c *teamClient) Limits(ctx context.Context, req *connect.Request[simnodev1.LimitsRequest]) (*connect.Response[simnodev1.LimitsResponse], error) {
+	return c.limits.CallUnary(ctx, req)
+}
+
+// SetLimits calls simnode.v1.Team.SetLimits.
+func (c *teamClient) SetLimits(ctx context.Context, req *connect.Request[simnodev1.SetLimitsRequest]) (*connect.Response[simnodev1.SetLimitsResponse], error) {
+	return c.setLimits.CallUnary(ctx, req)
+}
+
+// SetOwnersOnly calls simnode.v1.Team.SetOwnersOnly.
+func (c *teamClient) SetOwnersOnly(ctx context.Context, req *connect.Request[simnodev1.SetOwnersOnlyRequest]) (*connect.Response[simnodev1.SetOwnersOnlyResponse], error) {
+	return c.setOwnersOnly.CallUnary(ctx, req)
+}
+
+// TeamHandler is an implementation of the simnode.v1.Team service.
+type TeamHandler interface {
+	// Limits returns the rules, and what each owner has and has recently used. Role read.
+	Limits(context.Context, *connect.Request[simnodev1.LimitsRequest]) (*connect.Response[simnodev1.LimitsResponse], error)
+	// SetLimits replaces the default limits, or those of one owner. Role admin.
+	SetLimits(context.Context, *connect.Request[simnodev1.SetLimitsRequest]) (*connect.Response[simnodev1.SetLimitsResponse], error)
+	// SetOwnersOnly decides whether only a job's owner and administrators may change it. Role admin.
+	SetOwnersOnly(context.Context, *connect.Request[simnodev1.SetOwnersOnlyRequest]) (*connect.Response[simnodev1.SetOwnersOnlyResponse], error)
+}
+
+// NewTeamHandler builds an HTTP handler from the service implementation. It returns the path on
+// which to mount the handler and the handler itself.
+//
+// By default, handlers support the Connect, gRPC, and gRPC-Web protocols with the binary Protobuf
+// and JSON codecs. They also support gzip compression.
+func NewTeamHandler(svc TeamHandler, opts ...connect.HandlerOption) (string, http.Handler) {
+	teamMethods := simnodev1.File_simnode_proto.Services().ByName("Team").Methods()
+	teamLimitsHandler := connect.NewUnaryHandler(
+		TeamLimitsProcedure,
+		svc.Limits,
+		connect.WithSchema(teamMethods.ByName("Limits")),
+		connect.WithHandlerOptions(opts...),
+	)
+	teamSetLimitsHandler := connect.NewUnaryHandler(
+		TeamSetLimitsProcedure,
+		svc.SetLimits,
+		connect.WithSchema(teamMethods.ByName("SetLimits")),
+		connect.WithHandlerOptions(opts...),
+	)
+	teamSetOwnersOnlyHandler := connect.NewUnaryHandler(
+		TeamSetOwnersOnlyProcedure,
+		svc.SetOwnersOnly,
+		connect.WithSchema(teamMethods.ByName("SetOwnersOnly")),
+		connect.WithHandlerOptions(opts...),
+	)
+	return "/simnode.v1.Team/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch r.URL.Path {
+		case TeamLimitsProcedure:
+			teamLimitsHandler.ServeHTTP(w, r)
+		case TeamSetLimitsProcedure:
+			teamSetLimitsHandler.ServeHTTP(w, r)
+		case TeamSetOwnersOnlyProcedure:
+			teamSetOwnersOnlyHandler.ServeHTTP(w, r)
+		default:
+			http.NotFound(w, r)
+		}
+	})
+}
+
+// UnimplementedTeamHandler returns CodeUnimplemented from all methods.
+type UnimplementedTeamHandler struct{}
+
+func (UnimplementedTeamHandler) Limits(context.Context, *connect.Request[simnodev1.LimitsRequest]) (*connect.Response[simnodev1.LimitsResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("simnode.v1.Team.Limits is not implemented"))
+}
+
+func (UnimplementedTeamHandler) SetLimits(context.Context, *connect.Request[simnodev1.SetLimitsRequest]) (*connect.Response[simnodev1.SetLimitsResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("simnode.v1.Team.SetLimits is not implemented"))
+}
+
+func (UnimplementedTeamHandler) SetOwnersOnly(context.Context, *connect.Request[simnodev1.SetOwnersOnlyRequest]) (*connect.Response[simnodev1.SetOwnersOnlyResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("simnode.v1.Team.SetOwnersOnly is not implemented"))
 }

@@ -30,6 +30,7 @@ func (e *Env) submitCommand() *cobra.Command {
 	f := e.NewRunFlags()
 	name := ""
 	watch := false
+	maxNodes := Count{Most: control.MaxMembers}
 	design, once := NewSweepFlags(), false
 	f.nodes.Most, f.keep.Most = node.MaxRegions, control.MostKept
 	cmd := &cobra.Command{
@@ -56,7 +57,8 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	f.AddOverrides(flags)
 	f.addRecord(cmd)
 	flags.Var(&f.regions, "regions", "number of regions (default: two per worker; 1 with zero lookahead or in a sweep)")
-	flags.Var(&f.nodes, "nodes", "number of worker nodes to wait for (default: the expected cluster size)")
+	flags.Var(&f.nodes, "nodes", "least number of nodes for the job (default 1, once the cluster has its expected size)")
+	flags.Var(&maxNodes, "max-nodes", "greatest number of nodes for the job (default: as many as pay)")
 	flags.Var(&f.workers, "workers", "number of regions, or runs of a sweep, each node runs in parallel (default: its number of CPUs)")
 	f.addTuning(flags, defaultOfSubmit)
 	f.addSchedule(flags)
@@ -66,7 +68,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	flags.StringVar(&design.Spec.From, "fork", "", "start every run of a sweep from the newest checkpoint in `DIR`, or from DIR@N or DIR@TIME")
 	flags.BoolVar(&once, "once", false, "submit a single run even if the scenario has a sweep section")
 	flags.Var((*priority)(&f.Priority), "priority",
-		"priority from -1000 to 1000: a higher-priority job runs first, and suspends a running job of lower priority (default 0)")
+		"priority from -1000 to 1000: a higher-priority job runs first, and takes nodes from jobs of lower priority (default 0)")
 	flags.Var((*timeLimit)(&f.TimeLimit), "time-limit",
 		"stop the job, with its results so far, after it has used the nodes for wall time T (default: no limit)")
 	flags.BoolVar(&watch, "watch", false, "follow the job until it finishes and print its summary instead of its ID")
@@ -84,6 +86,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 		if err := f.Parse(flags); err != nil {
 			return err
 		}
+		f.MaxNodes = maxNodes.N
 		f.Notify = e.Notify
 		f.Warn = e.Warn
 		f.Patience = cf.wait.Duration

@@ -1,0 +1,41 @@
+package api
+
+import (
+	"context"
+	"errors"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/team"
+)
+
+// checkNodes validates a submission's greatest number of nodes.
+func checkNodes(s Submission) *Error {
+	if s.MaxNodes < 0 || s.MaxNodes > control.MaxMembers {
+		return Errorf(Invalid, "max_nodes: %d; use a number from 1 to %d, or 0 for as many as pay",
+			s.MaxNodes, control.MaxMembers)
+	}
+	request := team.Request{MaxNodes: s.MaxNodes}
+	if err := request.Check(s.Spec.Nodes); err != nil {
+		return Errorf(Invalid, "%v", err)
+	}
+	return nil
+}
+
+// checkKnowsMaxNodes returns an error for a node of a release that runs one job at a time. It would
+// ignore the unknown field, and give the job all nodes.
+func (c *Client) checkKnowsMaxNodes(ctx context.Context, node *endpoint) error {
+	_, err := c.limitsAt(ctx, node)
+	if errors.Is(err, errNoTeam) {
+		return Errorf(Conflict, "%s runs a release that gives each job all nodes: "+
+			"omit --max-nodes, or upgrade the cluster", node.address)
+	}
+	return err
+}
+
+// leastNodes returns the number of nodes that a job needs in order to start.
+func leastNodes(j *control.Job) int {
+	if j.Spec.Sweep {
+		return max(j.Spec.Nodes, 1)
+	}
+	return max(min(j.Spec.Nodes, j.RegionLimit()), 1)
+}
