@@ -16,16 +16,22 @@ import (
 // it has moved up.
 const maxPassed = 8
 
+// shortFirstWithin is how soon a blocked job must be about to start for short jobs to go before
+// longer ones. Otherwise they could keep those waiting for as long as a twin lives.
+const shortFirstWithin = time.Hour
+
 // admitQueue gives the queued jobs their least numbers of nodes, as far as there are nodes.
 func (s *schedule) admitQueue() {
 	queue := slices.DeleteFunc(slices.Clone(s.jobs), func(j *job) bool { return j.Standing != Queued })
 	var blocked []*job
 	for i := range queue {
-		if !s.admit(queue[i], queue[i].Least) {
-			queue[i].Waits = s.whyBlocked(queue[i])
-			if blocked = append(blocked, queue[i]); len(blocked) == 1 {
-				s.putShortFirst(queue[i+1:], queue[i])
-			}
+		j := queue[i]
+		if s.admit(j, j.Least) {
+			continue
+		}
+		j.Waits = s.whyBlocked(j)
+		if blocked = append(blocked, j); len(blocked) == 1 {
+			s.putShortFirst(queue[i+1:], j)
 		}
 	}
 	for _, j := range queue {
@@ -50,7 +56,11 @@ func passedBy(j *job, blocked []*job) (ids []string) {
 // putShortFirst reorders the jobs behind a blocked one. Within each priority, those come first that
 // are predicted to end before it can start.
 func (s *schedule) putShortFirst(behind []*job, blocked *job) {
-	start := s.earliestStart(blocked)
+	start, isKnown := s.earliestStart(blocked)
+	if !isKnown || start > shortFirstWithin {
+		return
+	}
+	s.shortGoFirst = true
 	endsInTime := func(j *job) bool { return j.Left != nil && j.Left(j.Least) <= start }
 	slices.SortStableFunc(behind, func(a, b *job) int {
 		return cmp.Or(cmp.Compare(b.Priority, a.Priority), firstIf(endsInTime(a), endsInTime(b)))
@@ -58,8 +68,7 @@ func (s *schedule) putShortFirst(behind []*job, blocked *job) {
 }
 
 // earliestStart predicts after what time enough jobs will have ended for a blocked job to start.
-// It leaves out the jobs whose end is unknown.
-func (s *schedule) earliestStart(blocked *job) (start time.Duration) {
+func (s *schedule) earliestStart(blocked *job) (start time.Duration, isKnown bool) {
 	left := func(j *job) time.Duration { return j.Left(max(len(j.Holds), len(j.Nodes))) }
 	ending := slices.DeleteFunc(slices.Clone(s.jobs), func(j *job) bool {
 		return len(j.Nodes) == 0 || j.Left == nil
@@ -67,15 +76,14 @@ func (s *schedule) earliestStart(blocked *job) (start time.Duration) {
 	slices.SortStableFunc(ending, func(a, b *job) int { return cmp.Compare(left(a), left(b)) })
 	gone := s.yielders(blocked)
 	for _, j := range ending {
-		start = left(j)
 		if !slices.Contains(gone, j) {
 			gone = append(gone, j)
 		}
 		if s.fits(blocked, blocked.Least, gone) {
-			break
+			return left(j), true
 		}
 	}
-	return start
+	return 0, false
 }
 
 // admit gives a job without nodes so many, or none, and reports which. It suspends no job that it
@@ -109,7 +117,7 @@ func (s *schedule) yielders(j *job) (list []*job) {
 			continue
 		}
 		hasPassed := other.place > j.place && slices.Contains(other.Passed, j.ID)
-		if other.LeftPaused || other.Priority < j.Priority || hasPassed {
+		if other.LeftPaused || other.Priority < j.Priority || (hasPassed && !s.shortGoFirst) {
 			list = append(list, other)
 		}
 	}

@@ -46,6 +46,9 @@ type schedule struct {
 	spareRank map[string]int
 	// owned counts the given nodes by owner.
 	owned map[string]int
+	// shortGoFirst is set once the rest of the queue is out of order. Its jobs then suspend none that
+	// has passed them, which would pass them again.
+	shortGoFirst bool
 }
 
 // job is a claim with its share so far.
