@@ -133,12 +133,10 @@ func (w *world) readableWithout(avoided string, job *control.Job, c *control.Che
 
 // checkNewEpoch counts a job's new epoch by its cause, and checks it if it is a handover.
 func (w *world) checkNewEpoch(before, after *control.State) {
-	job := after.Current()
-	if job == nil {
-		return
-	}
-	if was := before.Job(job.ID); was != nil && was.Epoch != 0 && was.Epoch != job.Epoch {
+	for _, job := range after.Jobs {
+		was := before.Job(job.ID)
 		switch {
+		case was == nil || was.Epoch == 0 || was.Epoch == job.Epoch:
 		case was.Away || job.Recoveries > was.Recoveries:
 			w.recoveries++
 		case job.Hop > was.Hop:
@@ -243,14 +241,16 @@ const maxUnheard = 2 * time.Second
 // checkNote checks a coordinator's note that a node is lost, and ignores other notes. The node must
 // have been silent for long enough, and must not have been running, reachable and yet unheard for
 // more than maxUnheard.
-func (t *truth) checkNote(p *process, text string) {
+func (t *truth) checkNote(p *process, n control.Note) {
+	text := n.Text
 	name, rest, _ := strings.Cut(strings.TrimPrefix(text, "node "), " ")
 	m := t.w.byName(name)
 	if m < 0 || !strings.Contains(rest, "the job rolls back") || (!strings.Contains(rest, "was last heard") && !strings.Contains(rest, "was never heard")) {
 		return
 	}
 	now, cfg := t.w.now, &t.w.settings.config
-	silent := now - t.heard[p.i][m]
+	job := t.w.log.last().Job(n.Fields[slices.Index(n.Fields, "job")+1])
+	silent := now - t.w.user.of(job).heard[p.i][m]
 	least := scaled(cfg.LostAfter, 1/p.rate) - scaled(cfg.SilentAfter, float64(p.clockJumps)/p.rate)
 	if silent < least-t.w.settings.tick {
 		t.w.fail("%s calls %s lost, which it heard %v ago: %s", p.boot, name, silent, text)

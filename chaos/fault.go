@@ -75,13 +75,11 @@ func (w *world) cause(f *fault, a int) (end func()) {
 		h.lag++
 		return func() { h.lag-- }
 	case brake:
-		w.user.brakes++
-		w.user.move(control.Paused)
-		return func() { w.user.brakes-- }
+		return w.user.brake()
 	case steer:
 		return w.user.steer(f.by)
 	case stop:
-		w.user.move(control.Stopping)
+		w.user.move(w.user.aim(), control.Stopping)
 	case snipe:
 		s := &sniper{role: f.role, phase: f.phase, fault: f}
 		w.snipers = append(w.snipers, s)
@@ -91,9 +89,9 @@ func (w *world) cause(f *fault, a int) (end func()) {
 	case wipe, flip, stale, foreign, full:
 		return w.harmDisk(h, f)
 	case save:
-		w.user.save()
+		w.user.save(w.user.aim())
 	case suspend:
-		w.user.move(control.Suspending)
+		w.user.move(w.user.aim(), control.Suspending)
 	default:
 		return w.move(h, f)
 	}
@@ -150,12 +148,16 @@ func (w *world) leave(h *host, f *fault) func() {
 	if p == nil {
 		return nil
 	}
-	w.user.save()
+	if job := w.log.last().JobOn(h.name); job != nil {
+		w.user.save(w.user.of(job))
+	} else {
+		w.user.save(w.user.aim())
+	}
 	p.leaving = true
 	join := func() {}
 	w.await(f.phase, f.by, func() {
 		if h.p == p {
-			w.truth.moved(&w.truth.left)
+			w.truth.moved(h, &w.truth.left)
 			join = w.crash(h, f)
 		}
 	})

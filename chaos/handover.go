@@ -80,11 +80,14 @@ func (w *world) when(holds func() bool, deadline time.Duration, do func()) {
 	}
 }
 
+// inHandover reports whether any job is held for a handover.
 func (w *world) inHandover() bool {
-	return w.log.leader >= 0 && w.hosts[w.log.leader].p != nil && w.hosts[w.log.leader].p.coord.Status().HandingOver
+	return slices.ContainsFunc(activeJobs(w.log.last()), func(job *control.Job) bool {
+		return w.statusOf(job).HandingOver
+	})
 }
 
-// drain marks h's process as draining, and kills it if the job stops using it while the fault
+// drain marks h's process as draining, and kills it if the jobs stop using it while the fault
 // lasts. The returned function ends the draining, and restarts the node if it is dead.
 func (w *world) drain(h *host, f *fault) func() {
 	p := h.p
@@ -94,12 +97,15 @@ func (w *world) drain(h *host, f *fault) func() {
 	p.draining = true
 	used := false
 	w.when(func() bool {
-		job := w.log.last().Current()
-		if job == nil || job.Epoch == 0 || h.p != p {
+		jobs := activeJobs(w.log.last())
+		if len(jobs) == 0 || h.p != p {
 			return false
 		}
-		used = used || job.Uses(h.name)
-		return used && !job.Uses(h.name)
+		isUsed := slices.ContainsFunc(jobs, func(job *control.Job) bool {
+			return job.Uses(h.name) || slices.Contains(job.Nodes(), h.name)
+		})
+		used = used || isUsed
+		return used && !isUsed
 	}, w.now+f.lasts, func() {
 		w.moves.drained++
 		w.crash(h, f)

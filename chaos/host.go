@@ -1,6 +1,10 @@
 package chaos
 
-import "github.com/simnode/simnode/control"
+import (
+	"time"
+
+	"github.com/simnode/simnode/control"
+)
 
 // host is a machine on which the successive processes of one node run.
 type host struct {
@@ -34,6 +38,17 @@ type host struct {
 // running reports whether the host has a process that is not stopped.
 func (h *host) running() bool { return h.p != nil && h.pauses == 0 }
 
+// wallTime returns the host's wall clock in Unix milliseconds. A day ends soon after the start of
+// the cluster, so that the owners' use fades once.
+func (h *host) wallTime() int64 {
+	const start = 20_000*24*time.Hour - 8*time.Second
+	now := start + h.w.now
+	if h.p != nil {
+		now += h.p.shift
+	}
+	return now.Milliseconds()
+}
+
 // start starts a process.
 func (h *host) start() {
 	h.boots++
@@ -42,7 +57,7 @@ func (h *host) start() {
 	h.w.note("%s starts", p.boot)
 	h.w.changed()
 	if h.boots > 1 {
-		h.w.truth.moved(&h.w.truth.joined)
+		h.w.truth.moved(h, &h.w.truth.joined)
 	}
 	h.w.log.started(p, h.durable)
 	for j := range h.w.hosts {

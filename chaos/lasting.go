@@ -168,10 +168,8 @@ func (w *world) asksForRepair() bool {
 			return true
 		}
 	}
-	job := state.Current()
-	if job == nil || w.log.leader < 0 || w.hosts[w.log.leader].p == nil {
-		return false
-	}
-	waits := job.Phase == control.Suspending || (job.Asked && job.Gate != nil)
-	return waits && w.hosts[w.log.leader].p.coord.Status().Unsaved != ""
+	return slices.ContainsFunc(activeJobs(state), func(job *control.Job) bool {
+		waits := job.Phase == control.Suspending || (job.Asked && job.Gate != nil)
+		return waits && w.statusOf(job).Unsaved != ""
+	})
 }

@@ -32,6 +32,8 @@ type replog struct {
 	// alone[i] is the time since which node i has lacked a majority, or negative if it has one.
 	alone     []time.Duration
 	elections int
+	// advances counts the commands other than accounts, which are logged even if nothing goes on.
+	advances uint64
 }
 
 type proposal struct {
@@ -170,6 +172,7 @@ func (l *replog) propose(i int, c control.Command) {
 	if l.believes[i] == 0 || l.believes[i] != l.term || l.leader != i {
 		return
 	}
+	c.At = l.w.hosts[i].wallTime()
 	p := proposal{command: c, by: i, term: l.term, spread: len(l.voters) == 1}
 	for _, v := range l.voters {
 		p.spread = p.spread || (v != i && l.w.net.connected(i, v))
@@ -214,6 +217,9 @@ func (l *replog) commit(c control.Command) {
 	if c, err = control.UnmarshalCommand(data); err != nil {
 		l.w.fail("a command that was proposed is refused: %v", err)
 		return
+	}
+	if c.Team == nil || c.Team.Charge == nil {
+		l.advances++
 	}
 	before := l.last()
 	after, answer := before.Apply(l.w.mutant.logged(c, before))

@@ -53,7 +53,11 @@ func inputMutants() []*Mutant {
 			return j.Gate
 		}},
 		{Name: "the floor at the fence is left out", send: func(p *process, m control.Message) control.Message {
-			if f, ok := m.(*control.Floor); ok && f.At == p.w.truth.jobs[f.Epoch].wanted.fence() && p.coord.Status().Saving == 0 {
+			f, ok := m.(*control.Floor)
+			if !ok {
+				return m
+			}
+			if x := p.w.truth.jobs[f.Epoch].wanted; f.At == x.fence() && p.coord.StatusOf(x.job).Saving == 0 {
 				return nil
 			}
 			return m

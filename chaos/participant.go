@@ -148,7 +148,7 @@ func (w *world) recordedPosition(job *control.Job) control.Position {
 	if j == nil || j.tasks[job.Recorder] == nil || w.log.leader < 0 || !w.hosts[w.log.leader].running() {
 		return control.Position{}
 	}
-	at := w.hosts[w.log.leader].p.coord.Position()
+	at := w.hosts[w.log.leader].p.coord.PositionOf(job.ID)
 	if at.Epoch != job.Epoch {
 		return control.Position{}
 	}

@@ -109,13 +109,11 @@ func (w *world) checkInputs(p *participant) {
 
 // checkPosition checks what a coordinator tells participants: the run has come that far, and if it
 // is said to be complete, the reference ends there too.
-func (w *world) checkPosition(p *process) {
-	at := p.coord.Position()
-	j := w.truth.jobs[at.Epoch]
-	if j == nil || j.job.Gate == nil {
+func (w *world) checkPosition(p *process, x *wanted) {
+	if len(x.participants) == 0 {
 		return
 	}
-	x := j.wanted
+	at := p.coord.PositionOf(x.job)
 	ref := &x.ownReference
 	switch {
 	case at.Now > x.fence():

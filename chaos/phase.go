@@ -52,11 +52,10 @@ func (k *Kills) Each(f func(role, phase string, n uint64)) {
 	}
 }
 
-// phase returns the current job's phase. It returns false if there is no current job, the job is
-// Away, or a member has not yet started to set it up.
-func (w *world) phase() (phase, bool) {
-	job := w.log.last().Current()
-	if job == nil || job.Away {
+// phase returns a job's phase. It returns false if the job has no members at present, or one of them
+// has not yet started to set it up.
+func (w *world) phase(job *control.Job) (phase, bool) {
+	if !job.Active() {
 		return 0, false
 	}
 	j := w.truth.jobs[job.Epoch]
@@ -93,12 +92,8 @@ func (w *world) phase() (phase, bool) {
 	return inRunning, true
 }
 
-// rolesOf returns the roles that a host has in the current job.
-func (w *world) rolesOf(h *host) (list []role) {
-	job := w.log.last().Current()
-	if job == nil {
-		return nil
-	}
+// rolesOf returns the roles that a host has in a job.
+func (w *world) rolesOf(h *host, job *control.Job) (list []role) {
 	if w.log.leader == h.i {
 		list = append(list, coordinatorNode)
 	}
@@ -121,40 +116,44 @@ func (w *world) rolesOf(h *host) (list []role) {
 
 func (w *world) member(job *control.Job, m int) *host { return w.hosts[w.byName(job.Members[m])] }
 
-// killed counts a process that is about to be killed, under each of its roles and the job's phase.
-// It counts nothing if there is no phase.
+// killed counts a process that is about to be killed, under each of its roles in each job, and that
+// job's phase.
 func (w *world) killed(h *host) {
-	p, ok := w.phase()
-	if w.shooting != nil {
-		p, ok = w.shooting.phase, true // the first of two kills has changed the phase
-	}
-	if !ok {
-		return
-	}
-	for _, r := range w.rolesOf(h) {
-		w.truth.kills[r][p]++
-	}
-	if p == inMigrating {
-		w.truth.torn(h)
+	for _, job := range w.log.last().Jobs {
+		p, ok := w.phase(job)
+		if s := w.shooting; s != nil && s.job == job.ID {
+			p, ok = s.phase, true // the first of two kills has changed the phase
+		}
+		if !ok {
+			continue
+		}
+		for _, r := range w.rolesOf(h, job) {
+			w.truth.kills[r][p]++
+		}
+		if p == inMigrating && job == w.log.last().Current() {
+			w.truth.torn(h)
+		}
 	}
 }
 
-// sniper waits for a phase and then kills a process that has a given role.
+// sniper waits until any job is in a phase, and then kills a process that has a given role in it.
 type sniper struct {
 	role  role
 	phase phase
 	fault *fault
+	// job is the job that it has shot at.
+	job string
 	// forcedRestore is set once a process has been killed to force a restore.
 	forcedRestore bool
 }
 
-// awaited is an action that runs when the current job reaches a phase.
+// awaited is an action that runs when any job reaches a phase.
 type awaited struct {
 	phase phase
 	do    func()
 }
 
-// await schedules do to run once: when the job reaches the phase when, or after atMost if that
+// await schedules do to run once: when a job reaches the phase when, or after atMost if that
 // comes first.
 func (w *world) await(when phase, atMost time.Duration, do func()) {
 	a := &awaited{when, do}
@@ -169,41 +168,45 @@ func (w *world) come(a *awaited) {
 	}
 }
 
-// snipe schedules the actions that wait for the job's current phase and, each with some
-// probability, the snipers that do. It is called wherever the phase may have changed.
+// snipe is called wherever the phase of a job may have changed.
 func (w *world) snipe() {
 	if len(w.snipers)+len(w.awaited) == 0 {
 		return
 	}
-	now, ok := w.phase()
-	if !ok {
-		return
+	for _, job := range w.log.last().Jobs {
+		if now, ok := w.phase(job); ok {
+			w.snipeAt(job, now)
+		}
 	}
+}
+
+// snipeAt schedules the actions that wait for the phase that a job is in and, each with some
+// probability, the snipers that do.
+func (w *world) snipeAt(job *control.Job, now phase) {
 	for _, a := range w.awaited {
 		if a.phase == now {
 			w.after(0, func() {
-				if now, ok := w.phase(); ok && now == a.phase {
+				if now, ok := w.phase(w.log.last().Job(job.ID)); ok && now == a.phase {
 					w.come(a)
 				}
 			})
 		}
 	}
-	saved := w.log.last().Current().Newest() != nil
+	saved := job.Newest() != nil
 	for _, s := range slices.Clone(w.snipers) {
 		if s.phase == inRestoring && now == inRunning {
-			w.forceRestore(s)
+			w.forceRestore(s, job)
 		}
 		if s.phase != now || (s.fault.saved && !saved) || !w.shots.Bernoulli(0.4) {
 			continue
 		}
-		w.after(0, func() { w.shoot(s) })
+		w.after(0, func() { w.shoot(s, w.log.last().Job(job.ID)) })
 	}
 }
 
 // forceRestore may kill a random member of a job that has a checkpoint, to cause the restore that
 // sniper s waits for. It does so at most once per sniper.
-func (w *world) forceRestore(s *sniper) {
-	job := w.log.last().Current()
+func (w *world) forceRestore(s *sniper, job *control.Job) {
 	if s.forcedRestore || job.Newest() == nil || !w.shots.Bernoulli(0.2) {
 		return
 	}
@@ -220,12 +223,11 @@ func (w *world) forceRestore(s *sniper) {
 
 // shoot kills a process with the sniper's role, if the job is still in the sniper's phase. For
 // partnerNode, it kills a member and then its partner. The processes restart later.
-func (w *world) shoot(s *sniper) {
-	now, ok := w.phase()
+func (w *world) shoot(s *sniper, job *control.Job) {
+	now, ok := w.phase(job)
 	if !ok || now != s.phase || !slices.Contains(w.snipers, s) {
 		return
 	}
-	job := w.log.last().Current()
 	n := len(job.Members)
 	var targets []*host
 	switch s.role {
@@ -247,7 +249,7 @@ func (w *world) shoot(s *sniper) {
 			if needsSender && slices.Max(w.truth.jobs[job.Epoch].moving[m*n:(m+1)*n]) <= 0 {
 				continue
 			}
-			if h := w.member(job, m); slices.Equal(w.rolesOf(h), []role{plainNode}) {
+			if h := w.member(job, m); slices.Equal(w.rolesOf(h, job), []role{plainNode}) {
 				targets = append(targets, h)
 			}
 		}
@@ -259,10 +261,10 @@ func (w *world) shoot(s *sniper) {
 		return
 	}
 	w.snipers = slices.DeleteFunc(w.snipers, func(x *sniper) bool { return x == s })
-	w.shooting = s
+	w.shooting, s.job = s, job.ID
 	defer func() { w.shooting = nil }()
 	for _, h := range targets {
-		w.note("SHOT: %s (%s in %s)", h.name, s.role, s.phase)
+		w.note("SHOT: %s (%s in %s of %s)", h.name, s.role, s.phase, job.ID)
 		end := w.crash(h, s.fault)
 		w.after(s.fault.lasts, end)
 	}

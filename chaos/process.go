@@ -124,7 +124,9 @@ func (p *process) iterate() {
 	p.armRelay()
 	p.transmit()
 	p.w.user.noteHold(p)
-	p.w.checkPosition(p)
+	for _, x := range p.w.user.wanted {
+		p.w.checkPosition(p, x)
+	}
 	p.w.truth.watch(p)
 }
 
@@ -137,7 +139,7 @@ func (p *process) Note(n control.Note) {
 	if strings.Contains(n.Text, "internal error") {
 		p.w.fail("%s notes: %s", p.boot, n.Text)
 	}
-	p.w.truth.checkNote(p, n.Text)
+	p.w.truth.checkNote(p, n)
 	p.w.note("%s notes: %s %v", p.boot, n.Text, n.Fields)
 }
 

@@ -50,11 +50,8 @@ func (s *settings) drawQueue(r *stream) {
 	s.config.PauseLimit = r.in(50*time.Millisecond, 3*time.Second)
 }
 
-// tendQueue leaves a job paused, or waiting for too many nodes, for as long as others have work to
-// do. Unless the coordinator moves the queue, nothing goes on. tendQueue reports whether the
-// current job is to stay paused.
-func (u *user) tendQueue() (stayPaused bool) {
-	state := u.w.log.last()
+// tendQueue leaves a job waiting for too many nodes for as long as others have work to do.
+func (u *user) tendQueue() {
 	for _, x := range u.wanted {
 		others := slices.ContainsFunc(u.wanted, func(y *wanted) bool { return !y.done && y.nodes != tooManyNodes })
 		if x.nodes == tooManyNodes && x.job != "" && !x.stopped && !others {
@@ -62,30 +59,26 @@ func (u *user) tendQueue() (stayPaused bool) {
 			u.ask(control.Command{Move: &control.Move{Job: x.job, To: control.Stopping, Cause: control.Requested}}, nil)
 		}
 	}
-	x, job := u.current(), state.Current()
-	if x == nil || !x.leftPaused || !job.Active() {
-		return false
-	}
-	if !slices.ContainsFunc(control.Queue(state.Jobs), func(j *control.Job) bool {
-		return j.Phase != control.Paused && j.Spec.Nodes != tooManyNodes
-	}) {
-		return false
-	}
-	if job.Phase == control.Running {
-		u.move(control.Paused)
-	}
-	return true
 }
 
-// checkTurns checks that one job at most has the nodes, and that the coordinator takes them from a
-// job only for a reason.
+// leavesPaused reports whether the user keeps a job paused because another waits. Unless the
+// coordinator moves the queue, nothing may go on.
+func (u *user) leavesPaused(x *wanted, job *control.Job) bool {
+	return x.leftPaused && job.Active() && slices.ContainsFunc(u.w.log.last().Jobs, func(j *control.Job) bool {
+		return j.Waiting() && j.Phase != control.Paused && j.Spec.Nodes != tooManyNodes
+	})
+}
+
+// checkTurns checks that no two jobs have the same node, and that the coordinator takes the nodes
+// from a job only for a reason.
 func (w *world) checkTurns(before, after *control.State) {
-	active := 0
 	for _, job := range after.Jobs {
-		was := before.Job(job.ID)
-		if job.Active() {
-			active++
+		for _, node := range job.Nodes() {
+			if other := after.JobOn(node); other != job {
+				w.fail("%s and %s both have node %s", other.ID, job.ID, node)
+			}
 		}
+		was := before.Job(job.ID)
 		if was == nil {
 			continue
 		}
@@ -96,9 +89,6 @@ func (w *world) checkTurns(before, after *control.State) {
 			w.checkCause(job, after.Job(job.By))
 		}
 	}
-	if active > 1 {
-		w.fail("%d jobs have the nodes", active)
-	}
 }
 
 // checkCause checks why a job is stopped or suspended. next is the job that it makes way for.
@@ -107,7 +97,7 @@ func (w *world) checkCause(job, next *control.Job) {
 	switch job.Cause {
 	case control.Outranked:
 		w.turns.Outranked++
-		if next.Spec.Priority <= job.Spec.Priority {
+		if next.Spec.Priority <= job.Spec.Priority && !slices.Contains(job.Team.Passed, next.ID) {
 			w.fail("%s makes way for %s, whose priority is no higher", job.ID, next.ID)
 		}
 	case control.LeftPaused:

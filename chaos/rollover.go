@@ -29,19 +29,22 @@ func (w *world) startRollOvers() {
 	w.after(0, (&roller{w: w, r: r, every: every}).attempt)
 }
 
-// attempt stores a segment of the current job, and schedules its roll-over and the next attempt.
+// attempt stores a segment of a drawn job, and schedules its roll-over and the next attempt.
 func (o *roller) attempt() {
 	w := o.w
 	w.after(o.r.exp(o.every), o.attempt)
-	job := w.log.last().Current()
-	if job == nil || job.Gate == nil || job.Unsaved() || len(job.Checkpoints) == 0 {
+	x := w.user.aim()
+	if x == nil {
+		return
+	}
+	job := w.log.last().Job(x.job)
+	if job.Gate == nil || job.Unsaved() || len(job.Checkpoints) == 0 {
 		return
 	}
 	at := job.Checkpoints[o.r.n(len(job.Checkpoints))].At
 	if at <= job.Gate.Forgotten.Before {
 		return
 	}
-	x := w.user.of(job)
 	name := fmt.Sprintf("%s/segment/%d", job.ID, len(x.segments))
 	x.segments[name] = job.Gate.Segment(at)
 	take := &control.Take{Job: job.ID, Change: gate.Change{Forget: at, Segment: name}}

@@ -47,6 +47,7 @@ const (
 	streamLasting
 	streamFreedom
 	streamStyle
+	streamAims
 )
 
 func newStream(seed uint64, subsystem sim.EntityID) *stream {

@@ -27,42 +27,60 @@ type steering struct {
 	exact bool
 }
 
-// steer pauses the job and calls step at the given interval. The returned function stops the steps
-// and allows poll to unpause the job.
+// steer pauses a drawn job and calls step at the given interval. Once that job has ended, it draws
+// another. The returned function stops the steps and allows poll to unpause the job.
 func (u *user) steer(every time.Duration) (end func()) {
 	over := false
+	var x *wanted
+	hasJob := func() bool {
+		if x == nil || x.done {
+			if x = u.aim(); x != nil {
+				x.brakes++
+			}
+		}
+		return x != nil
+	}
 	var again func()
 	again = func() {
-		if !over {
-			u.step()
-			u.w.after(every, again)
+		if over {
+			return
+		}
+		if hasJob() {
+			u.step(x)
+		}
+		u.w.after(every, again)
+	}
+	if hasJob() {
+		u.move(x, control.Paused)
+	}
+	again()
+	return func() {
+		over = true
+		if x != nil {
+			x.brakes--
 		}
 	}
-	u.brakes++
-	u.move(control.Paused)
-	again()
-	return func() { over, u.brakes = true, u.brakes-1 }
 }
 
 // step checks where a paused job is held, and randomly advances it a little.
-func (u *user) step() {
+func (u *user) step(x *wanted) {
 	w, r := u.w, u.steps
 	state := w.log.last()
-	job := state.Current()
-	if job != nil && job.Phase == control.Running && r.Bernoulli(0.2) {
-		u.move(control.Paused)
+	job := state.Job(x.job)
+	if job.Phase == control.Running && r.Bernoulli(0.2) {
+		u.move(x, control.Paused)
 	}
-	if job == nil || job.Phase != control.Paused || w.log.leader < 0 {
+	if job.Phase != control.Paused || w.log.leader < 0 {
 		return
 	}
 	p := w.hosts[w.log.leader].p
 	if p == nil || len(p.arrivals) > 0 { // the process may not have seen the last step yet
 		return
 	}
-	at, status := p.coord.Position(), p.coord.Status()
-	held := at.Held && u.steered.to == p && u.steered.term == status.Term
+	at, status := p.coord.PositionOf(job.ID), p.coord.StatusOf(job.ID)
+	held := at.Held && x.steered.to == p && x.steered.term == status.Term
 	if held {
-		w.checkHeld(at, u.steered)
+		w.checkHeld(at, x.steered)
 	}
 	if !status.Leading || r.Bernoulli(0.5) {
 		return
@@ -71,15 +89,17 @@ func (u *user) step() {
 	if r.Bernoulli(0.1) {
 		until = pick(r, 0, at.Now+1, status.Cap, status.Cap, status.End)
 	}
-	u.steered = steering{p, status.Term, until, held && until >= at.Now && until > 0}
+	x.steered = steering{p, status.Term, until, held && until >= at.Now && until > 0}
 	p.put(control.Hold{Job: job.ID, Until: until, Paused: state.Applied})
 }
 
-// noteHold adds the current time of the job that p coordinates to heldAt, if a control.Hold is in
-// force.
+// noteHold adds the current time of each job that p coordinates to its heldAt, if a control.Hold is
+// in force.
 func (u *user) noteHold(p *process) {
-	if at := p.coord.Position(); at.Steered {
-		u.heldAt[at.Now] = true
+	for _, x := range u.wanted {
+		if at := p.coord.PositionOf(x.job); at.Steered {
+			u.heldAt[at.Now] = true
+		}
 	}
 }
 

@@ -16,12 +16,12 @@ type truth struct {
 	w    *world
 	jobs map[uint64]*jobTruth // by epoch; looked up, never iterated
 	list []*jobTruth
-	// heard[i][j] is when node i's coordinator last received a message from node j. well[i][j] is
-	// the time since which both nodes have been running and connected, or negative if they are not.
-	heard, well [][]time.Duration
+	// well[i][j] is the time since which both nodes have been running and connected, or negative if
+	// they are not.
+	well [][]time.Duration
 
 	// slicesRun counts time slices, and taken the inputs that advanced a run. progress is the sum
-	// of both and of the log's length, as world.watchProgress last saw it. progressAt is when the
+	// of both and of the log's advances, as world.watchProgress last saw it. progressAt is when the
 	// sum last changed, or when the faults ended if that is later.
 	slicesRun, taken, progress uint64
 	progressAt                 time.Duration
@@ -50,14 +50,17 @@ type truth struct {
 
 func newTruth(w *world) *truth {
 	n := len(w.hosts)
-	return &truth{w: w, jobs: map[uint64]*jobTruth{}, heard: square[time.Duration](n), well: square[time.Duration](n)}
+	return &truth{w: w, jobs: map[uint64]*jobTruth{}, well: square[time.Duration](n)}
 }
 
-// moved counts a process that leaves or joins, under the job's current phase. It counts nothing if
-// world.phase reports no phase.
-func (t *truth) moved(counts *[phases]uint64) {
-	if p, ok := t.w.phase(); ok {
-		counts[p]++
+// moved counts a process that leaves or joins, under the phase of its job. If it has none, it counts
+// under that of each job.
+func (t *truth) moved(h *host, counts *[phases]uint64) {
+	own := t.w.log.last().JobOn(h.name)
+	for _, job := range t.w.log.last().Jobs {
+		if p, ok := t.w.phase(job); ok && (own == nil || own == job) {
+			counts[p]++
+		}
 	}
 }
 
@@ -237,10 +240,12 @@ func (t *truth) checkSender(p *process, s *task, what string) {
 	}
 }
 
-// noteHeard records when a coordinator receives a message of the current epoch.
+// noteHeard records when a coordinator receives a message of a job's current epoch.
 func (t *truth) noteHeard(p *process, h control.Heard) {
-	if job := t.w.log.last().Current(); job != nil && h.Message.Head().Epoch == job.Epoch {
-		t.heard[p.i][t.w.byName(h.From)] = t.w.now
+	for _, job := range t.w.log.last().Jobs {
+		if job.Active() && h.Message.Head().Epoch == job.Epoch {
+			t.w.user.of(job).heard[p.i][t.w.byName(h.From)] = t.w.now
+		}
 	}
 }
 

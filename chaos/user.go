@@ -16,15 +16,13 @@ type user struct {
 	w    *world
 	r    *stream
 	keys int
-	// brakes counts the active faults that keep the job paused.
-	brakes int
+	// aims is the random stream that decides which job a fault aims at.
+	aims *stream
 	// steps is the random stream that decides when and how far a paused job is advanced.
 	steps *stream
 	// heldAt is the set of times that the job was at while a control.Hold was in force. Only at
 	// these times may the job cut twice. It is never iterated.
 	heldAt map[sim.Time]bool
-	// steered describes the last control.Hold that advanced the paused job.
-	steered steering
 	// wanted lists the jobs that the user submits.
 	wanted []*wanted
 }
@@ -39,6 +37,12 @@ type wanted struct {
 	submitKey string
 	stopped   bool
 	done      bool
+	// brakes counts the active faults that keep the job paused.
+	brakes int
+	// steered describes the last control.Hold that advanced the paused job.
+	steered steering
+	// heard[i][j] is when node i's coordinator last received a message of the job from node j.
+	heard [][]time.Duration
 
 	participants []*participant
 	// ownReference is the reference of a job with participants, which shares none with other seeds.
@@ -53,8 +57,11 @@ type wanted struct {
 
 func newUser(w *world, seed uint64) *user {
 	u := &user{w: w, r: newStream(seed, streamUser), steps: newStream(seed, streamSteps), heldAt: map[sim.Time]bool{}}
+	u.aims = newStream(seed, streamAims)
 	for _, j := range w.settings.jobs {
-		u.wanted = append(u.wanted, &wanted{jobSettings: j, spec: jobSpec{j.program, j.trace}})
+		x := &wanted{jobSettings: j, spec: jobSpec{j.program, j.trace}}
+		x.heard = square[time.Duration](len(w.hosts))
+		u.wanted = append(u.wanted, x)
 	}
 	return u
 }
@@ -71,19 +78,20 @@ func (u *user) begin() {
 	u.w.after(0, u.poll)
 }
 
-// poll unpauses the current job if no fault keeps it paused, resumes all others that are paused or
-// suspended, and schedules the next poll.
+// poll resumes the jobs that are suspended, or that nothing keeps paused, and schedules the next
+// poll.
 func (u *user) poll() {
-	job := u.w.log.last().Current()
-	if !u.tendQueue() && u.brakes == 0 && job != nil && job.Phase == control.Paused {
-		u.move(control.Running)
-	}
-	for _, other := range u.w.log.last().Jobs {
-		if other.Cause == control.LacksNodes {
-			continue // it must resume by itself
-		}
-		if other.Phase == control.Suspended || (other.Phase == control.Paused && other != job) {
-			u.ask(control.Command{Move: &control.Move{Job: other.ID, To: control.Running}}, nil)
+	u.tendQueue()
+	for _, job := range u.w.log.last().Jobs {
+		x := u.of(job)
+		switch {
+		case job.Cause == control.LacksNodes: // it must resume by itself
+		case u.leavesPaused(x, job):
+			if job.Phase == control.Running {
+				u.move(x, control.Paused)
+			}
+		case job.Phase == control.Suspended, job.Phase == control.Paused && x.brakes == 0:
+			u.move(x, control.Running)
 		}
 	}
 	u.w.after(u.r.in(100*time.Millisecond, time.Second), u.poll)
@@ -127,17 +135,22 @@ func (u *user) try(c control.Command, bundle []byte) {
 	u.w.after(u.r.in(50*time.Millisecond, 500*time.Millisecond), func() { u.try(c, bundle) })
 }
 
-// current returns the request for the current job, or nil.
-func (u *user) current() *wanted {
-	if job := u.w.log.last().Current(); job != nil {
-		return u.of(job)
+// aim draws the job that a fault aims at. That is mostly an active one, if there is any. It returns
+// nil if no job is active or in the queue.
+func (u *user) aim() *wanted {
+	state := u.w.log.last()
+	jobs, queue := activeJobs(state), control.Queue(state.Jobs)
+	if len(jobs) == 0 || (len(queue) > 0 && u.aims.Bernoulli(0.1)) {
+		jobs = queue
 	}
-	return nil
+	if len(jobs) == 0 {
+		return nil
+	}
+	return u.of(pick(u.aims, jobs...))
 }
 
-// move asks for the current job to enter another phase. The replicated state may refuse.
-func (u *user) move(to control.Phase) {
-	x := u.current()
+// move asks for a job, which may be nil, to enter another phase. The replicated state may refuse.
+func (u *user) move(x *wanted, to control.Phase) {
 	if x == nil {
 		return
 	}
@@ -147,19 +160,30 @@ func (u *user) move(to control.Phase) {
 	u.ask(control.Command{Move: &control.Move{Job: x.job, To: to}}, nil)
 }
 
-// save asks for a checkpoint of the current job.
-func (u *user) save() {
-	if x := u.current(); x != nil {
+// brake pauses a drawn job. The returned function, which may be nil, allows poll to unpause it.
+func (u *user) brake() (end func()) {
+	x := u.aim()
+	if x == nil {
+		return nil
+	}
+	x.brakes++
+	u.move(x, control.Paused)
+	return func() { x.brakes-- }
+}
+
+// save asks for a checkpoint of a job, which may be nil.
+func (u *user) save(x *wanted) {
+	if x != nil {
 		u.ask(control.Command{Save: &control.Save{Job: x.job}}, nil)
 	}
 }
 
 // learned handles the answer to a newly committed command.
 func (u *user) learned(answer control.Answered) {
-	if job := u.w.log.last().Current(); job == nil || job.Phase != control.Paused {
-		u.steered = steering{}
-	}
 	for _, x := range u.wanted {
+		if job := u.w.log.last().Job(x.job); job == nil || job.Phase != control.Paused {
+			x.steered = steering{}
+		}
 		switch {
 		case x.submitKey != answer.Key:
 		case answer.Error == "":

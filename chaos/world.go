@@ -5,6 +5,8 @@ import (
 	"runtime/debug"
 	"slices"
 	"time"
+
+	"github.com/simnode/simnode/control"
 )
 
 // world is one simulated cluster, with its faults, its user and its checks.
@@ -39,7 +41,7 @@ type world struct {
 	shots *stream
 	// shooting is the sniper that is killing processes right now, or nil.
 	shooting *sniper
-	// awaited holds the actions, other than snipers, that are waiting for a phase of the job.
+	// awaited holds the actions, other than snipers, that are waiting for a phase of a job.
 	awaited []*awaited
 
 	// ambushes is how many more times the start of a cut, or of a run's end, triggers an election.
@@ -192,7 +194,7 @@ func (w *world) play(done func() bool) {
 func (w *world) watchProgress() {
 	w.operate()
 	t := w.truth
-	now := t.slicesRun + t.taken + uint64(len(w.log.states))
+	now := t.slicesRun + t.taken + w.log.advances
 	if now != t.progress || !w.faultsEnded() {
 		t.progress, t.progressAt = now, w.now
 	}
@@ -213,8 +215,29 @@ func (w *world) status() string {
 		a, c := h.p.agent.Status(), h.p.coord.Status()
 		s += fmt.Sprintf("; %s: agent %s in epoch %d under %s in term %d at cut %d", h.p.boot, a.Stage, a.Epoch, a.Coordinator, a.Term, a.Cut)
 		if c.Leading {
-			s += fmt.Sprintf(", leads in term %d and awaits %s", c.Term, c.Awaited)
+			s += fmt.Sprintf(", leads in term %d", c.Term)
+		}
+	}
+	for _, job := range w.log.last().Jobs {
+		if !job.Phase.Ended() {
+			s += fmt.Sprintf("; %s is %s on %v", job.ID, job.Status(), job.Nodes())
+		}
+		if awaited := w.statusOf(job).Awaited; awaited != "" {
+			s += " and awaits " + awaited
 		}
 	}
 	return s
+}
+
+// statusOf returns what the leader's coordinator knows of a job, or nothing if there is no leader.
+func (w *world) statusOf(job *control.Job) control.CoordinatorStatus {
+	if w.log.leader < 0 || w.hosts[w.log.leader].p == nil {
+		return control.CoordinatorStatus{}
+	}
+	return w.hosts[w.log.leader].p.coord.StatusOf(job.ID)
+}
+
+// activeJobs returns the jobs that have nodes.
+func activeJobs(s *control.State) []*control.Job {
+	return slices.DeleteFunc(slices.Clone(s.Jobs), func(j *control.Job) bool { return !j.Active() })
 }
