@@ -290,17 +290,3 @@ func TestLargeJobIsNotStarved(t *testing.T) {
 	})
 }
 
-func BenchmarkSchedule(b *testing.B) {
-	var nodes []string
-	for i := range 256 {
-		nodes = append(nodes, fmt.Sprint("node-", i))
-	}
-	wide := &team.Claim{ID: "wide", Standing: team.Running, Least: 1, Most: 256, Holds: nodes, Usable: nodes}
-	c := team.Cluster{Claims: []*team.Claim{wide}}
-	for i := range 1023 {
-		c.Claims = append(c.Claims, &team.Claim{ID: fmt.Sprint(i), Least: 1 + i%8, Most: 16, Usable: nodes})
-	}
-	for b.Loop() {
-		team.Schedule(c)
-	}
-}
