@@ -11,23 +11,54 @@ import (
 // Claims describes the active jobs, and the queued ones that nothing but other jobs keeps from
 // starting, for the schedule. A job that names no number of nodes waits until there are expected.
 func (s *State) Claims(nodes []Node, expected int) team.Cluster {
-	jobs := slices.DeleteFunc(slices.Clone(s.Jobs), func(j *Job) bool {
-		return !j.Active() && (!j.Waiting() || j.Obstacle(nodes, expected) != "")
-	})
+	jobs := slices.DeleteFunc(slices.Clone(s.Jobs), func(j *Job) bool { return !j.Active() && !j.Waiting() })
 	slices.SortStableFunc(jobs, compareRanks)
 	cluster := team.Cluster{Policy: s.Team.Policy}
-	held := s.heldNodes()
+	all := prospects{nodes: nodes, expected: expected, held: s.heldNodes(), ofNew: map[newJob]*prospect{}}
 	for _, j := range jobs {
-		cluster.Claims = append(cluster.Claims, s.claim(j, nodes, expected, held))
+		if p := all.of(j); p != nil {
+			cluster.Claims = append(cluster.Claims, s.claim(j, p, nodes, expected))
+		}
 	}
 	return cluster
 }
 
-func (s *State) claim(j *Job, nodes []Node, expected int, held map[string]*Job) *team.Claim {
+// prospect holds team.Claim.Usable and Wanted.
+type prospect struct{ usable, wanted []string }
+
+// prospects finds out which nodes jobs could use. Its maps are never iterated.
+type prospects struct {
+	nodes    []Node
+	expected int
+	held     map[string]*Job
+	// ofNew spares a long queue most of the work.
+	ofNew map[newJob]*prospect
+}
+
+// newJob holds all that the prospect depends on if a job has neither run nor labels.
+type newJob struct{ nodes, workers int }
+
+// of returns the prospect of a job, or nil if the job cannot start.
+func (all prospects) of(j *Job) *prospect {
+	like, isNew := newJob{j.Spec.Nodes, j.Spec.Workers}, j.Phase == Initialising && j.Epoch == 0 && len(j.Apart) == 0
+	if p, isKnown := all.ofNew[like]; isKnown && isNew {
+		return p
+	}
+	var p *prospect
+	if j.Active() || j.Obstacle(all.nodes, all.expected) == "" {
+		p = j.prospect(all.nodes, all.held)
+	}
+	if isNew {
+		all.ofNew[like] = p
+	}
+	return p
+}
+
+func (s *State) claim(j *Job, p *prospect, nodes []Node, expected int) *team.Claim {
 	c := &team.Claim{ID: j.ID, Owner: j.User, Priority: j.Spec.Priority, Standing: j.standing()}
 	c.Holds, c.Passed = j.Nodes(), j.Team.Passed
 	c.Left = s.Team.History.Predict(&j.Team, j.Pace).Left
-	j.chooseUsable(c, nodes, held)
+	c.Usable, c.Wanted = p.usable, p.wanted
 	isRun := j.Active() && !j.Spec.Sweep
 	if isRun {
 		c.Usable = j.withStayingMembers(c.Usable, nodes)
@@ -75,8 +106,8 @@ func (s *State) mostNodes(j *Job, nodes []Node, expected int) int {
 	return min(most, max(j.RegionLimit(), len(needed)))
 }
 
-// chooseUsable sets the nodes that a claim can use and wants. held may be nil.
-func (j *Job) chooseUsable(c *team.Claim, nodes []Node, held map[string]*Job) {
+// prospect returns the nodes that the job can use and wants. held may be nil.
+func (j *Job) prospect(nodes []Node, held map[string]*Job) *prospect {
 	usable := j.Takers(nodes)
 	if len(usable) == 0 && j.Epoch != 0 {
 		usable = j.usableOf(nodes) // a draining node is better than none
@@ -96,13 +127,14 @@ func (j *Job) chooseUsable(c *team.Claim, nodes []Node, held map[string]*Job) {
 	slices.SortStableFunc(usable, func(a, b Node) int {
 		return cmp.Or(places[a.Name]-places[b.Name], cmp.Compare(j.weight(b), j.weight(a)))
 	})
-	c.Usable, c.Wanted = nil, nil
+	p := new(prospect)
 	for _, n := range usable {
-		c.Usable = append(c.Usable, n.Name)
+		p.usable = append(p.usable, n.Name)
 	}
 	if len(j.Apart) > 0 && j.RegionLimit() > 1 {
-		c.Wanted, _ = j.withLabels(slices.DeleteFunc(usable, isOthers), nil)
+		p.wanted, _ = j.withLabels(slices.DeleteFunc(usable, isOthers), nil)
 	}
+	return p
 }
 
 // keepingOrder lists the nodes that the job has or last had, with those first that it would give

@@ -2,13 +2,14 @@ package control
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 
 	"github.com/simnode/simnode/internal/team"
 )
 
-// replanEvery is the longest that a plan lasts. Some of a claim depends on the time.
+// replanEvery is the longest that a plan lasts while some claim depends on the time.
 const replanEvery = time.Second
 
 // turns is the coordinator's state for keeping the queue moving.
@@ -39,14 +40,17 @@ func sameClaims(a, b *State) bool {
 		}
 		sameTurn := x.ID == y.ID && x.Phase == y.Phase && x.Away == y.Away && x.Deferred == y.Deferred
 		sameNodes := x.Epoch == y.Epoch && x.Team.Need == y.Team.Need && slices.Equal(x.Team.Nodes, y.Team.Nodes)
-		return sameTurn && sameNodes && x.Team.Account == y.Team.Account
+		return sameTurn && sameNodes && x.Team.Account == y.Team.Account && x.Pace == y.Pace
 	}
-	return a != nil && b != nil && slices.EqualFunc(a.Jobs, b.Jobs, same)
+	if a == nil || b == nil {
+		return false
+	}
+	return slices.EqualFunc(a.Jobs, b.Jobs, same) && reflect.DeepEqual(a.Team.Policy, b.Team.Policy)
 }
 
-// refreshPlan runs on each tick, and replaces a plan that is old.
+// refreshPlan runs on each tick, and replaces a plan that time may have outdated.
 func (c *Coordinator) refreshPlan() {
-	if c.clock.now-c.plannedAt >= replanEvery {
+	if c.clock.now-c.plannedAt >= replanEvery && slices.ContainsFunc(c.conductors, (*conductor).isUnsettled) {
 		c.planKnown = false
 	}
 	c.schedule()
@@ -73,6 +77,14 @@ func (c *Coordinator) schedule() {
 	c.surveyQueue(cluster.Claims)
 }
 
+// isUnsettled reports whether amend may give another claim than for the last plan.
+func (c *conductor) isUnsettled() bool {
+	if job := c.state.Job(c.id); job != nil && (job.Phase == Paused || job.Phase == Suspending) {
+		return true
+	}
+	return c.run != nil && (c.run.step == stepRecovering || c.run.handover.fixedUntil > c.plannedAt)
+}
+
 // amend adds to the claim of an active job what only its conductor knows.
 func (c *conductor) amend(claim *team.Claim) {
 	job, r := c.state.Job(c.id), c.run
@@ -83,7 +95,8 @@ func (c *conductor) amend(claim *team.Claim) {
 		there := slices.DeleteFunc(slices.Clone(c.nodes), func(n Node) bool {
 			return c.absent(n) || r.rollback.excludes(n)
 		})
-		job.chooseUsable(claim, there, nil)
+		p := job.prospect(there, nil)
+		claim.Usable, claim.Wanted = p.usable, p.wanted
 		claim.Standing = team.Running
 		claim.Most = max(claim.Least, c.state.mostNodes(job, c.nodes, c.expectedNodes()))
 	case c.clock.now < r.handover.fixedUntil, job.Phase == Suspending && c.abandoned.why != "":
@@ -97,16 +110,20 @@ func (c *Coordinator) surveyQueue(claims []*team.Claim) {
 	c.recoverable = firstRecoverable(c.state.Jobs, c.nodes)
 	c.isAwaited = slices.ContainsFunc(claims, func(claim *team.Claim) bool { return claim.Standing == team.Queued })
 	c.deferred = nil
+	hasClaim := make(map[string]bool, len(claims)) // looked up, never iterated
+	for _, claim := range claims {
+		hasClaim[claim.ID] = true
+	}
 	for _, j := range queue {
-		if !slices.ContainsFunc(claims, func(claim *team.Claim) bool { return claim.ID == j.ID }) {
+		if !hasClaim[j.ID] {
 			c.deferred = append(c.deferred, j.ID)
 		}
 	}
-	if len(c.deferred) == len(queue) {
+	if !c.isAwaited {
 		c.deferred = nil // there is nobody to let pass
 		c.noteObstacle(queue)
 	}
-	c.differs = slices.ContainsFunc(queue, func(j *Job) bool { return j.Deferred != slices.Contains(c.deferred, j.ID) })
+	c.differs = slices.ContainsFunc(queue, func(j *Job) bool { return j.Deferred != (c.isAwaited && !hasClaim[j.ID]) })
 }
 
 // noteObstacle tells the operator, once, why the first job of a queue cannot start.

@@ -24,12 +24,19 @@ const shortFirstWithin = time.Hour
 func (s *schedule) admitQueue() {
 	queue := slices.DeleteFunc(slices.Clone(s.jobs), func(j *job) bool { return j.Standing != Queued })
 	var blocked []*job
+	// reasons says why jobs were blocked since the last admission. It is never iterated.
+	reasons := map[demand]string{}
 	for i := range queue {
 		j := queue[i]
-		if s.admit(j, j.Least) {
-			continue
+		d := s.demandOf(j)
+		if reasons[d] == "" {
+			if s.admit(j, j.Least) {
+				clear(reasons)
+				continue
+			}
+			reasons[d] = s.whyBlocked(j)
 		}
-		j.Waits = s.whyBlocked(j)
+		j.Waits = reasons[d]
 		if blocked = append(blocked, j); len(blocked) == 1 {
 			s.putShortFirst(queue[i+1:], j)
 		}
@@ -39,6 +46,28 @@ func (s *schedule) admitQueue() {
 			j.Passes = passedBy(j, blocked)
 		}
 	}
+}
+
+// demand holds all that decides whether a queued job is blocked. A long queue has few of them.
+type demand struct {
+	owner           string
+	priority, least int
+	// usable identifies Claim.Usable by its memory, which like jobs share.
+	usable *string
+	count  int
+	// passed is the job's ID if another has passed it.
+	passed string
+}
+
+func (s *schedule) demandOf(j *job) demand {
+	d := demand{owner: j.Owner, priority: j.Priority, least: j.Least, count: len(j.Usable)}
+	if d.count > 0 {
+		d.usable = &j.Usable[0]
+	}
+	if s.isPassed[j.ID] {
+		d.passed = j.ID
+	}
+	return d
 }
 
 // passedBy lists the first of the blocked jobs that have j's priority and stand before it.

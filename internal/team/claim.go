@@ -1,9 +1,6 @@
 package team
 
-import (
-	"slices"
-	"time"
-)
+import "time"
 
 // Standing says whether a job has nodes, and whether it can do without them.
 type Standing byte
@@ -85,10 +82,4 @@ func (p Plan) Of(job string) Share {
 func (p Plan) CouldHave(job, node string) bool {
 	other, isNeeded := p.needs[node]
 	return !isNeeded || other == job
-}
-
-// Strike removes the nodes that match from those that the job could work on.
-func (c *Claim) Strike(matches func(node string) bool) {
-	c.Usable = slices.DeleteFunc(slices.Clone(c.Usable), matches)
-	c.Wanted = slices.DeleteFunc(slices.Clone(c.Wanted), matches)
 }

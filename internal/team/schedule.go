@@ -46,6 +46,8 @@ type schedule struct {
 	spareRank map[string]int
 	// owned counts the given nodes by owner.
 	owned map[string]int
+	// isPassed holds the jobs that an active one has passed.
+	isPassed map[string]bool
 	// shortGoFirst is set once the rest of the queue is out of order. Its jobs then suspend none that
 	// has passed them, which would pass them again.
 	shortGoFirst bool
@@ -69,11 +71,15 @@ func newSchedule(c Cluster) *schedule {
 	s.given = map[string]*job{}
 	s.spareRank = map[string]int{}
 	s.owned = map[string]int{}
+	s.isPassed = map[string]bool{}
 	for place, claim := range c.Claims {
 		j := &job{Claim: claim, place: place}
 		s.jobs = append(s.jobs, j)
 		for _, node := range claim.Holds {
 			s.holder[node] = j
+		}
+		for _, id := range claim.Passed {
+			s.isPassed[id] = true
 		}
 	}
 	return s
@@ -250,7 +256,9 @@ func (s *schedule) markReady() {
 		j.Ready = append(own, unheld[:min(len(unheld), allowed-len(own))]...)
 		if j.Standing == Queued && len(j.Ready) < j.Least {
 			j.Ready = nil
-			j.Waits = cmp.Or(j.Waits, s.awaitsHandover(j))
+			if j.Waits == "" {
+				j.Waits = s.awaitsHandover(j)
+			}
 		}
 		held[j.Owner] += max(len(j.Ready)-len(j.Holds), 0)
 	}
