@@ -98,13 +98,13 @@ func noJob(job string, known []*control.Job, stale string) *Error {
 	return Errorf(NotFound, "no job %q; simnode status lists the jobs", clip(job))
 }
 
-// job looks up a job by ID, after a read barrier. It skips the barrier for a job that has ended,
-// which no longer changes. stale is the reason why the result may be stale, or "".
+// job looks up a job by ID, after a read barrier. It skips the barrier for a job that has ended
+// and cannot be resumed. stale is the reason why the result may be stale, or "".
 func (s *Server) job(ctx context.Context, id string) (j *control.Job, stale string, _ *Error) {
 	if id == "" {
 		return nil, "", Errorf(Invalid, "no job specified; pass a job ID such as job-1")
 	}
-	if j = s.find(id); j == nil || !j.Phase.Ended() {
+	if j = s.find(id); j == nil || !j.Phase.Ended() || j.Team.IsKept() {
 		stale = s.readBarrier(ctx)
 		j = s.find(id)
 	}
@@ -544,9 +544,10 @@ func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
 			b.Steer(ctx, id, to)
 		}
 		return nil
+	case j.Team.IsKept() && to == control.Running:
 	case j.Phase == control.Failed && to == control.Running && !j.Spec.Sweep:
-		return wireError(Errorf(Conflict, "%s has ended (%s) and cannot be %s; if the archive has its checkpoints, "+
-			"use submit --from to continue from them", id, j.Phase, verb))
+		return wireError(Errorf(Conflict, "%s has ended (%s) and cannot be %s, since the nodes keep no checkpoint for it; "+
+			"submit it again or, if the archive has its checkpoints, use submit --from to continue from them", id, j.Phase, verb))
 	case j.Phase.Ended():
 		return wireError(Errorf(Conflict, "%s has ended (%s) and cannot be %s", id, j.Phase, verb))
 	case to == control.Running && j.Phase != control.Paused && j.Phase != control.Suspended,

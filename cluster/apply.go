@@ -2,13 +2,13 @@ package cluster
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/simnode/simnode/internal/base/request"
 	"github.com/simnode/simnode/internal/base/wait"
 )
 
@@ -40,12 +40,12 @@ func (c *Cluster) Announce() {
 }
 
 // applyEntry has the leader append the entry for a request, which is askApply or askShrink.
-func (c *Cluster) applyEntry(ctx context.Context, request byte, command []byte) ([]byte, error) {
+func (c *Cluster) applyEntry(ctx context.Context, kind byte, command []byte) ([]byte, error) {
 	pause := 10 * time.Millisecond
 	var last error
 	for {
 		stateChanged := c.stateChanged()
-		answer, err := c.applyOnce(ctx, request, command)
+		answer, err := c.applyOnce(ctx, kind, command)
 		if err == nil {
 			return answer, nil
 		}
@@ -67,20 +67,19 @@ func (c *Cluster) applyEntry(ctx context.Context, request byte, command []byte) 
 	}
 }
 
-func (c *Cluster) applyOnce(ctx context.Context, request byte, command []byte) ([]byte, error) {
+func (c *Cluster) applyOnce(ctx context.Context, kind byte, command []byte) ([]byte, error) {
 	name, _ := c.Leader()
 	switch name {
 	case "":
 		return nil, c.noLeader()
 	case c.c.Name:
-		return c.applyHere(ctx, request, command)
+		return c.applyHere(ctx, kind, command)
 	}
 	// The leader may have died unnoticed, so each attempt has a short timeout.
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	d, _ := ctx.Deadline()
-	body := binary.LittleEndian.AppendUint32(nil, uint32(max(time.Until(d).Milliseconds(), 0)))
-	answer, err := c.ask(ctx, name, request, append(body, command...))
+	answer, err := c.ask(ctx, name, kind, request.WithTimeout(time.Until(d), command))
 	if err != nil {
 		return nil, fmt.Errorf("leader %s: %w", name, err)
 	}
@@ -89,7 +88,7 @@ func (c *Cluster) applyOnce(ctx context.Context, request byte, command []byte) (
 
 // applyHere appends a command to the log of this node, which must be the leader. Before appending,
 // it waits until the cluster is bootstrapped.
-func (c *Cluster) applyHere(ctx context.Context, request byte, command []byte) ([]byte, error) {
+func (c *Cluster) applyHere(ctx context.Context, kind byte, command []byte) ([]byte, error) {
 	rep := c.replica()
 	if rep == nil || rep.State() != raft.Leader {
 		return nil, errNotLeader
@@ -106,11 +105,11 @@ func (c *Cluster) applyHere(ctx context.Context, request byte, command []byte) (
 			return nil, errNotLeader
 		}
 	}
-	kind := entryCommand
-	if request == askShrink {
-		kind = entryShrunk
+	entry := entryCommand
+	if kind == askShrink {
+		entry = entryShrunk
 	}
-	future := rep.Apply(append([]byte{kind}, command...), applyQueue)
+	future := rep.Apply(append([]byte{entry}, command...), applyQueue)
 	if err := rep.await(ctx, future); err != nil {
 		return nil, err
 	}

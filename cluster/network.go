@@ -14,13 +14,14 @@ import (
 	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/cluster/transport"
 	"github.com/simnode/simnode/internal/base/oserror"
+	"github.com/simnode/simnode/internal/base/request"
 )
 
 // Kinds of streams on the port.
 const (
 	kindRaft    byte = 2
 	kindGossip  byte = 3
-	kindRequest byte = 4
+	kindRequest      = request.Stream
 )
 
 // network is a realNetwork in production, and an in-memory implementation in tests.

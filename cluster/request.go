@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -11,20 +10,21 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/request"
 )
 
-// A request consists of its kind (1 byte), the length of its body (4 bytes, little-endian) and the
-// body. A response has the same layout, with a status in place of the kind.
+// The kinds of request and the statuses of responses; see package request.
 const (
-	askApply  byte = 1 // body: timeout in milliseconds (4 bytes), command
-	askEnter  byte = 2 // body: an invitation
-	askStatus byte = 3 // body: the caller's name
+	askApply       = request.Apply // body: timeout in milliseconds (4 bytes), command
+	askEnter  byte = 2             // body: an invitation
+	askStatus byte = 3             // body: the caller's name
 	// askCommitted asks the leader for its commit index. It has no body; the response is an encoded
 	// commitment.
 	askCommitted byte = 4
 	askShrink    byte = 5 // body: timeout in milliseconds (4 bytes)
 
-	statusOK     byte = 0
+	statusOK          = request.OK
 	statusRetry  byte = 1 // temporary failure; the body is the error text
 	statusRefuse byte = 2 // permanent failure; the body is the error text
 )
@@ -42,30 +42,10 @@ func writeMessage(w io.Writer, kind byte, body []byte) error {
 	if len(body) > maxRequest {
 		return fmt.Errorf("%w: the message has %d bytes; the limit is %d", errRefused, len(body), maxRequest)
 	}
-	b := make([]byte, 0, 5+len(body))
-	b = append(b, kind)
-	b = binary.LittleEndian.AppendUint32(b, uint32(len(body)))
-	_, err := w.Write(append(b, body...))
-	return err
+	return request.Write(w, kind, body)
 }
 
-// readMessage reads a request or response. It allocates memory for the bytes that arrive, not for
-// the length that the header claims.
-func readMessage(r io.Reader) (kind byte, body []byte, err error) {
-	var head [5]byte
-	if _, err := io.ReadFull(r, head[:]); err != nil {
-		return 0, nil, err
-	}
-	n := binary.LittleEndian.Uint32(head[1:])
-	if n > maxRequest {
-		return 0, nil, fmt.Errorf("a message claims %d bytes, at most %d are allowed", n, maxRequest)
-	}
-	var buf bytes.Buffer
-	if _, err := io.CopyN(&buf, r, int64(n)); err != nil {
-		return 0, nil, fmt.Errorf("a message of %d bytes ends after %d: %w", n, buf.Len(), err)
-	}
-	return head[0], buf.Bytes(), nil
-}
+func readMessage(r io.Reader) (kind byte, body []byte, err error) { return request.Read(r, maxRequest) }
 
 // invitation asks a node to join the Raft log.
 type invitation struct {

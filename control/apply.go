@@ -33,7 +33,7 @@ func (s *State) Apply(cmd Command) (*State, Answered) {
 	if err != nil {
 		next = *s
 	} else if ends(s.Job(job), next.Job(job)) {
-		next.retire(job, cmd.Unordered)
+		next.retire(job, &cmd)
 	}
 	answer := Answered{Key: cmd.Key, Job: job}
 	if err != nil {
@@ -164,9 +164,9 @@ func (s *State) dropBundle(hash string) {
 	s.Bundles = slices.DeleteFunc(slices.Clone(s.Bundles), func(b *Bundle) bool { return b.Hash == hash })
 }
 
-// needed reports whether a job that has not ended needs a bundle.
+// needed reports whether a job that may still run needs a bundle.
 func (s *State) needed(hash string) bool {
-	return slices.ContainsFunc(s.Jobs, func(j *Job) bool { return j.Bundle == hash && !j.Phase.Ended() })
+	return slices.ContainsFunc(s.Jobs, func(j *Job) bool { return j.Bundle == hash && j.mayRun() })
 }
 
 // dropIdle drops the oldest bundles that no job needs, until at most MaxIdle of them remain.
@@ -212,8 +212,9 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 	if b == nil || !b.Complete {
 		return "", fmt.Errorf("bundle %s %s: upload it before the job", short(c.Bundle), noBundle)
 	}
-	if waiting := count(s.Jobs, func(j *Job) bool { return !j.Phase.Ended() }); waiting >= MaxJobs {
-		return "", fmt.Errorf("the queue is full (%d jobs are waiting): stop one or try again later", waiting)
+	if waiting := count(s.Jobs, (*Job).mayRun); waiting >= MaxJobs {
+		return "", fmt.Errorf("the queue is full (%d jobs are unfinished, or have failed and are kept): "+
+			"stop or delete one, or try again later", waiting)
 	}
 	s.NextJob++
 	j := &Job{

@@ -9,9 +9,9 @@ import (
 
 // Limits of the inputs in the replicated state, as gate.SizeOf counts them.
 const (
-	// maxGates bounds those of the jobs that have not ended.
+	// maxGates bounds those of the jobs that may still run.
 	maxGates = 2 * gate.MaxJournal
-	// keptGates bounds those of ended jobs, which serve only their views.
+	// keptGates bounds those of other jobs, which serve only their views.
 	keptGates = 32 << 20
 )
 
@@ -19,12 +19,13 @@ const (
 func (s *State) roomFor(j *Job) error {
 	size := j.Gate.Size
 	for _, other := range s.Jobs {
-		if other.Gate != nil && other.ID != j.ID && !other.Phase.Ended() {
+		if other.Gate != nil && other.ID != j.ID && other.mayRun() {
 			size += other.Gate.Size
 		}
 	}
 	if size > maxGates {
-		return fmt.Errorf("the cluster holds at most %d MiB of inputs for all its jobs: stop a job with participants that is queued or suspended", maxGates>>20)
+		return fmt.Errorf("the cluster holds at most %d MiB of inputs for all its jobs: "+
+			"stop a job with participants that is queued or suspended, or delete one that has failed", maxGates>>20)
 	}
 	return nil
 }

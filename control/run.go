@@ -428,7 +428,7 @@ func (c *conductor) advanceSteps() {
 				c.ask()
 			}
 		case stepRecovering:
-			c.recover(r.job, &r.rollback, c.absent)
+			c.recoverRun()
 		case stepSettling:
 			if r.all(func(m *member) bool { return m.full != nil }) {
 				c.startSolver()

@@ -87,6 +87,15 @@ func (s *State) applyTeam(c *team.Command, at int64) (job string, err error) {
 		return "", nil
 	case c.Charge != nil:
 		return c.Charge.Job, s.charge(c.Charge, at)
+	case c.KeepFailed != nil:
+		s.Team.KeepFailed = c.KeepFailed.Millis
+		return "", nil
+	case c.Expire != nil:
+		return c.Expire.Job, s.expire(c.Expire, at)
+	case c.Delete != nil:
+		return c.Delete.Job, s.delete(c.Delete)
+	case c.Crash != nil:
+		return c.Crash.Job, s.crash(c.Crash)
 	}
 	return c.Need.Job, s.need(c.Need)
 }

@@ -51,11 +51,14 @@ func readRecorded(dir string, was record.FileState, w io.Writer) error {
 	return nil
 }
 
-// In reports whether dir has each of r.Files with at least its saved length. It does not read the
-// files.
+// In reports whether dir has each of r.Files with at least its saved length, also under the name
+// that a finished or failed run gives it. It does not read the files.
 func (r Recording) In(dir string) bool {
 	return !slices.ContainsFunc(r.Files, func(f record.FileState) bool {
 		info, err := os.Stat(filepath.Join(dir, f.Name))
+		if err != nil {
+			info, err = os.Stat(filepath.Join(dir, strings.TrimSuffix(f.Name, partialSuffix)))
+		}
 		return err != nil || info.Size() < f.Length
 	})
 }

@@ -257,7 +257,7 @@ func (b backend) job(id string) *control.Job {
 func displayedJob(job *control.Job) *control.Job {
 	r, err := decodeResult(job)
 	if err != nil || r == nil {
-		return job
+		return withAdvice(job)
 	}
 	seen := *job
 	switch {
@@ -266,7 +266,7 @@ func displayedJob(job *control.Job) *control.Job {
 	case r.Interrupted && job.Reason == "":
 		seen.Reason = stopText(job, r.Reached)
 	}
-	return &seen
+	return withAdvice(&seen)
 }
 
 // progressOf returns the progress of a job.

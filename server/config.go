@@ -97,6 +97,10 @@ type Config struct {
 	// KeepCrashOutput lets the node call debug.SetCrashOutput, so that its next process can tell
 	// whether the system has refused it memory.
 	KeepCrashOutput bool
+	// keepFailed is how long a failed job can be resumed. 0 means team.DefaultKeepFailed.
+	keepFailed time.Duration
+	// certFiles names the files of Certs, for the node's monitor.
+	certFiles struct{ ca, cert, key string }
 	// memory, if not nil, replaces the memory of the process in tests.
 	memory *oom.System
 	// disk replaces the disk operations of the checkpoint store in tests.
@@ -151,6 +155,10 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 	}
 	c.JobNodes, c.RankWait = r.Count("job-nodes", c.Expected, control.MaxMembers), r.Limit("rank-wait", defaultRankWait, "all", 0)
 	c.Control.PauseLimit = r.Limit("pause-limit", 0, "none", math.MaxInt64)
+	c.keepFailed = r.Limit("keep-failed", 0, "forever", control.MaxTimeLimit)
+	c.certFiles.ca = r.Text("ca", "")
+	c.certFiles.cert = r.Text("cert", "")
+	c.certFiles.key = r.Text("key", "")
 	_ = c.Level.UnmarshalText([]byte(r.Choice("log-level", "info", "debug", "warn", "error")))
 	logFormat = r.Choice("log-format", "text", "json")
 	insecure := r.Bool("insecure")

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/recovery/crash"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
@@ -154,7 +155,7 @@ func (e *executor) Prepare(job *control.Job, me int) {
 		e.Drop("another job is starting")
 	}
 	s := &task{job: job, me: me, fetched: newFetched(e.store.dir, job.Epoch, e.log)}
-	watched, leave := e.watches.of(job.ID).Include(context.Background())
+	watched, leave := e.watches.of(job.ID).Include(crash.Blame(context.Background(), job))
 	defer leave()
 	s.ctx, s.cancel = context.WithCancel(watched)
 	s.replicaStore = e.replicaStoreFor(job)
@@ -531,6 +532,7 @@ func (e *executor) Drop(reason string) {
 	if s == nil {
 		return
 	}
+	crash.Absolve()
 	e.task = nil
 	e.published.CompareAndSwap(s, nil)
 	e.log.Info("job dropped", "job", s.job.ID, "epoch", s.job.Epoch, "reason", reason)

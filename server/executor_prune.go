@@ -35,7 +35,7 @@ func (e *executor) prune(state *control.State) error {
 	}
 	var errs []error
 	for _, entry := range entries {
-		if brokeOff(state.Job(entry.Name())) {
+		if keepsCheckpoints(state.Job(entry.Name())) {
 			continue
 		}
 		// A job that state lacks counts as forgotten only if its ID was assigned. Otherwise this
@@ -45,6 +45,11 @@ func (e *executor) prune(state *control.State) error {
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// keepsCheckpoints reports whether a job, which may be nil, has ended but keeps its checkpoints.
+func keepsCheckpoints(job *control.Job) bool {
+	return job != nil && (job.Team.IsKept() || brokeOff(job))
 }
 
 // brokeOff reports whether a job, which may be nil, has ended before its recorder could finish. Its

@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/recovery/crash"
 	"github.com/simnode/simnode/internal/run/gatekeeper"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/saved"
@@ -116,6 +117,7 @@ func (g *jobGate) keep(job *control.Job) {
 	if _, ok := g.position.Await(g.life, func(p control.Position) bool { return p.Job == g.id }); !ok {
 		return
 	}
+	crash.Blame(g.life, job)
 	var p *sim.Program
 	if s := g.node.exec.published.Load(); s != nil && s.job.ID == g.id && s.ready.Load() {
 		p = s.plan.Program

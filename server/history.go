@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
@@ -29,6 +30,26 @@ func startHistory(n *Node) *history {
 		<-h.loop.Stop()
 	})
 	return h
+}
+
+// tidy hands the results of ended jobs to the history and removes their checkpoints, until the node
+// stops.
+func (n *Node) tidy() {
+	var seen []*control.Job
+	counted := uint64(0)
+	n.machine.await(n.ctx, func(state *control.State) bool {
+		// A job that is deleted, or resumed to end again, leaves the count as it was.
+		listed := slices.DeleteFunc(slices.Clone(state.Jobs), func(j *control.Job) bool { return !j.Phase.Ended() })
+		if ended := countEnded(state); ended != counted || !slices.Equal(listed, seen) {
+			seen, counted = listed, ended
+			n.history.loop.Wake()
+			n.progressSource.last.forgetEnded(state)
+		}
+		if err := n.exec.prune(state); err != nil {
+			n.log.Warn("checkpoints of finished jobs cannot be removed", "error", err)
+		}
+		return false
+	})
 }
 
 // catchUp archives or removes the results of every ended job. It returns the first error, and logs
@@ -90,7 +111,9 @@ func (h *history) archive(id string, job *control.Job) error {
 			return err
 		}
 	}
-	if err := n.putResults(n.ctx, *job, own); err != nil {
+	recorded := *job // the record outlasts the time in which the job can be resumed
+	recorded.Team.KeptUntil, recorded.Rows = 0, nil
+	if err := n.putResults(n.ctx, recorded, own); err != nil {
 		return err
 	}
 	h.settled[id] = own

@@ -80,13 +80,17 @@ func (n *Node) awaitNextSample(job *control.Job, guard *oom.Guard) {
 	_ = wait.Sleep(epoch, guard.Pause())
 }
 
+// memoryNote returns the path of the note of the node's oom.Guard.
+func (n *Node) memoryNote() string {
+	if n.config.disposable != nil { // a rank empties its directory at each start
+		return n.config.Dir + "." + memoryFile
+	}
+	return filepath.Join(n.config.Dir, memoryFile)
+}
+
 func (n *Node) openMemoryGuard() (guard *oom.Guard, died bool) {
 	c := &n.config
-	path := filepath.Join(c.Dir, memoryFile)
-	if c.disposable != nil { // a rank empties its directory at each start
-		path = c.Dir + "." + memoryFile
-	}
-	guard, died = oom.Open(path, cmp.Or(c.memory, oom.ThisProcess()))
+	guard, died = oom.Open(n.memoryNote(), cmp.Or(c.memory, oom.ThisProcess()))
 	if died {
 		n.log.Warn("the previous process of this node " + ranOutOfMemory)
 	}

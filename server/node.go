@@ -212,12 +212,14 @@ func (n *Node) startComponents(ctx context.Context) error {
 	n.exec.unacknowledged = n.cluster.Backlog
 	close(late.ready)
 
+	n.watchCrashes(ctx)
 	n.group.Go(func() { n.loop.run(n.ctx) })
 	if c.Spin && runtime.GOMAXPROCS(0) == 1 {
 		n.group.Go(n.loop.spin)
 	}
 	n.group.Go(n.propose)
 	n.group.Go(n.tidy)
+	n.group.Go(n.expireFailed)
 	n.group.Go(n.watchModels)
 	n.group.Go(n.watchMemory)
 	n.group.Go(n.sweeper.run)
@@ -336,6 +338,9 @@ func (n *Node) apiConfig() api.Config {
 
 // lead is called when this node becomes the leader.
 func (n *Node) lead(term uint64) {
+	if setting := n.keepFailed(n.machine.state.Load()); setting != nil { // before any job can fail
+		n.commandQueue.put(control.Command{Key: rand.Text(), Team: setting})
+	}
 	n.loop.put(control.Lead{Term: term})
 	n.sweeper.beginTerm()
 	n.views.lead(true)
@@ -447,23 +452,6 @@ func (n *Node) commitCommand(ctx context.Context, cmd control.Command) error {
 // proposeTimeout is the timeout for appending a queued command, or a request for a checkpoint, to
 // the Raft log. If a command of the coordinator times out, the coordinator decides again.
 const proposeTimeout = 5 * time.Second
-
-// tidy hands the results of ended jobs to the history and removes their checkpoints, until the node
-// stops.
-func (n *Node) tidy() {
-	seen := uint64(0)
-	n.machine.await(n.ctx, func(state *control.State) bool {
-		if ended := countEnded(state); ended != seen {
-			seen = ended
-			n.history.loop.Wake()
-			n.progressSource.last.forgetEnded(state)
-		}
-		if err := n.exec.prune(state); err != nil {
-			n.log.Warn("checkpoints of finished jobs cannot be removed", "error", err)
-		}
-		return false
-	})
-}
 
 // Name returns the name of the node.
 func (n *Node) Name() string { return n.config.Name }

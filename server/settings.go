@@ -60,6 +60,8 @@ func SettingsOfNode() []Setting {
 		{Name: "job-nodes", Value: "N", Doc: "number of worker nodes a job waits for by default (default: --expect)"},
 		{Name: "pause-limit", Value: "T", Doc: "how long a job may stay paused while another job could start before it is " +
 			"suspended, or none for no limit (default 1m)"},
+		{Name: "keep-failed", Value: "T", Doc: "how long a failed job keeps its checkpoints and can be resumed, " +
+			"or forever; the leader's value applies (default 7d)"},
 		{Name: "rank-wait", Value: "T", Doc: "with --job: time to wait for all ranks before the run starts with those present, " +
 			"or all to wait indefinitely (default 2m)"},
 		{Name: "ca", Value: "FILE", Doc: "CA certificate of the cluster; see simnode certs"},

@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/recovery/crash"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -139,7 +140,7 @@ func (w *sweeper) serveTerm(ctx context.Context) {
 
 // runTurn runs a sweep and logs its suspension or its end, unless ctx is done first.
 func (w *sweeper) runTurn(ctx context.Context, job *control.Job) {
-	ctx, cancel := w.while(ctx, job.ID, func(j *control.Job) bool { return !j.Phase.Ended() })
+	ctx, cancel := w.while(crash.Blame(ctx, job), job.ID, func(j *control.Job) bool { return !j.Phase.Ended() })
 	defer cancel()
 	w.log.Info("coordinating a sweep", "job", job.ID)
 	end := &control.End{Job: job.ID, Phase: control.Done}

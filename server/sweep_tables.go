@@ -40,7 +40,7 @@ func (n *Node) keptTables(job string) dataset.Store {
 	return dataset.Store(filepath.Join(n.config.Dir, keptTablesDir, job))
 }
 
-// removeKeptTables removes the tables of the jobs that have ended, until the node stops. What
+// removeKeptTables removes the tables of the jobs that will not run again, until the node stops. What
 // fails is tried again.
 func (n *Node) removeKeptTables() {
 	for wait.Sleep(n.ctx, keptTablesCleanup) == nil {
@@ -48,7 +48,7 @@ func (n *Node) removeKeptTables() {
 		state := n.machine.state.Load()
 		for _, e := range entries {
 			job := state.Job(e.Name())
-			if (job != nil && job.Phase.Ended()) || (job == nil && wasAssigned(e.Name(), state)) {
+			if (job != nil && job.Phase.Ended() && !job.Team.IsKept()) || (job == nil && wasAssigned(e.Name(), state)) {
 				_ = os.RemoveAll(string(n.keptTables(e.Name())))
 			}
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/recovery/crash"
 	"github.com/simnode/simnode/sweep"
 )
 
@@ -104,7 +105,7 @@ func (n *Node) startSweepWorkers(job *control.Job, id string) *sweepWorkers {
 	c.lease = time.AfterFunc(workersLease, func() { c.end(errors.New("it lost contact with the coordinator")) })
 	n.currentWorkers.group.Go(func() {
 		defer cancel()
-		s, err := n.openSweep(c.ctx, job)
+		s, err := n.openSweep(crash.Blame(c.ctx, job), job)
 		if err != nil {
 			c.end(err)
 			return

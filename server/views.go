@@ -43,9 +43,11 @@ type views struct {
 // viewer is the view of a job.
 type viewer struct {
 	*view.Viewer
-	job   string
-	ctx   context.Context
-	close context.CancelFunc
+	job string
+	// resumed is how often the job had been resumed after a failure when the viewer was made.
+	resumed int
+	ctx     context.Context
+	close   context.CancelFunc
 	// called is the time of the last call. It is guarded by views.mu.
 	called time.Time
 	// parameters answers api.ParametersCall.
@@ -132,7 +134,7 @@ func (s *views) open(id string) (*viewer, error) {
 		return nil, api.Errorf(api.Conflict, "%s has ended and the coordinator no longer has its scenario: submit it again to view it", id)
 	}
 	s.makeRoom()
-	v := &viewer{job: id, called: time.Now()}
+	v := &viewer{job: id, resumed: job.Team.Resumed, called: time.Now()}
 	v.ctx, v.close = context.WithCancel(s.node.ctx)
 	v.Viewer = view.New(s.node.viewSource(v.ctx, job, bundle))
 	v.parameters = sync.OnceValues(func() ([]byte, error) { return s.node.parametersOf(job, bundle) })
@@ -168,6 +170,9 @@ func (n *Node) viewable(id string) (*control.Job, error) {
 		return nil, api.Errorf(api.NotFound, "no job %q", id)
 	case job.Spec.Sweep:
 		return nil, api.Errorf(api.Conflict, "%s is a sweep, which has no view: submit one of its runs as a job", id)
+	case job.Team.Crashed:
+		return nil, api.Errorf(api.Conflict, "%s has ended the process of a node, and its replay would end "+
+			"the leader's: run its scenario with simnode run --view instead", id)
 	case job.Gate == nil && len(job.Spec.Participants) > 0:
 		return nil, api.Errorf(api.Conflict, "%v", errNoInputs(id))
 	case job.Waiting() && state.Current() != job:
@@ -183,13 +188,16 @@ func (s *views) needed(v *viewer) bool {
 	return job != nil && inProgress(job) && v.Steers()
 }
 
-// keep waits and then closes a viewer: when the viewer is cancelled, its job is forgotten, or it
-// has had no call for viewerIdle and steers no job in progress.
+// keep waits and then closes a viewer: when the viewer is cancelled, its job is forgotten, has
+// crashed or is resumed after a failure, or the viewer has had no call for viewerIdle and steers no
+// job in progress.
 func (s *views) keep(v *viewer) {
 	defer v.Close()
 	for wait.Sleep(v.ctx, time.Second) == nil {
 		s.mu.Lock()
-		if s.node.machine.state.Load().Job(v.job) == nil || (time.Since(v.called) > viewerIdle && !s.needed(v)) {
+		job := s.node.machine.state.Load().Job(v.job)
+		isObsolete := job == nil || job.Team.Resumed != v.resumed || job.Team.Crashed
+		if isObsolete || (time.Since(v.called) > viewerIdle && !s.needed(v)) {
 			v.close()
 		}
 		s.mu.Unlock()

@@ -16,6 +16,8 @@ type State struct {
 	Usage  Usage  `json:"usage,omitzero"`
 	// History holds what finished jobs have measured.
 	History History `json:"history,omitzero"`
+	// KeepFailed is how long a job that fails can be resumed, in milliseconds. With 0, it cannot.
+	KeepFailed int64 `json:"keep_failed,omitempty"`
 }
 
 // Request is what a submission says about the nodes for its job, beyond the least number.
@@ -38,6 +40,7 @@ func (r *Request) Check(least int) error {
 // Job is what a cluster keeps about the share of one job.
 type Job struct {
 	Request
+	Failure
 	// Nodes are the nodes of a sweep, while it is active.
 	Nodes []string `json:"nodes,omitempty"`
 	// Need is the number of nodes that a sweep has work for, or 0 if that is not known.
@@ -77,6 +80,11 @@ type Command struct {
 	Protect   *Protect   `json:"protect,omitempty"`
 	Charge    *Charge    `json:"charge,omitempty"`
 	Need      *Need      `json:"need,omitempty"`
+
+	KeepFailed *KeepFailed `json:"keep_failed,omitempty"`
+	Expire     *Expire     `json:"expire,omitempty"`
+	Delete     *Delete     `json:"delete,omitempty"`
+	Crash      *Crash      `json:"crash,omitempty"`
 }
 
 // Charge replaces a job's account by a later one, and adds the difference to its owner's use.
@@ -106,6 +114,18 @@ func (c *Command) Check() error {
 	}
 	if c.Need != nil {
 		results = append(results, c.Need.check())
+	}
+	if c.KeepFailed != nil {
+		results = append(results, c.KeepFailed.check())
+	}
+	if c.Expire != nil {
+		results = append(results, nil)
+	}
+	if c.Delete != nil {
+		results = append(results, nil)
+	}
+	if c.Crash != nil {
+		results = append(results, c.Crash.check())
 	}
 	if len(results) != 1 {
 		return fmt.Errorf("a command must contain exactly one operation, not %d", len(results))

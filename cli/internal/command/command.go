@@ -20,6 +20,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/recovery/crash"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
@@ -55,6 +56,7 @@ type Extras struct {
 
 // Main implements cli.Main.
 func (x Extras) Main(models ...sim.Model) {
+	crash.Init()
 	models = withOwnParts(models)
 	limits.KeepWithinMemory()
 	session.Init()

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/recovery/crash"
 	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/summary"
@@ -43,6 +45,18 @@ func (l *lifecycle) hasTerminationLog() bool { return l.termination != nil }
 // mayKeepCrashOutput reports whether a node may redirect the crash output. If there is a
 // termination log, the crash output goes to the log instead.
 func (l *lifecycle) mayKeepCrashOutput() bool { return l.ownsProcess && !l.hasTerminationLog() }
+
+// withMonitor returns the context for the start of a node, which then has a monitor if it is a
+// standing node and owns the process. The monitor passes a crash on to the termination log.
+func (l *lifecycle) withMonitor(ctx context.Context) context.Context {
+	switch {
+	case !l.ownsProcess:
+		return ctx
+	case l.hasTerminationLog():
+		return crash.WithMonitor(ctx, cmp.Or(os.Getenv("SIMNODE_TERMINATION_LOG"), "/dev/termination-log"))
+	}
+	return crash.WithMonitor(ctx, "")
+}
 
 // end records how a command has ended, and returns the exit code. It calls report to print err and
 // to get the exit code. The termination log is written first, because printing may block.

@@ -10,6 +10,10 @@ import (
 // crashSuffix is appended to the note's path to name the file that KeepCrashOutput creates.
 const crashSuffix = ".crash"
 
+// CrashFile returns the file in which Open, given path, looks for the previous process's crash
+// output. Open removes it.
+func CrashFile(path string) string { return path + crashSuffix }
+
 // note is what a process leaves for its successor. It is written ahead of time, since a killed
 // process cannot write. I/O errors are ignored: without a note, a death counts as an ordinary loss.
 type note struct {

@@ -1,0 +1,149 @@
+package control
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/simnode/simnode/internal/team"
+)
+
+const keptFor = 1000
+
+// do applies a command under a new key.
+func do(t *testing.T, s *State, c Command) *State {
+	t.Helper()
+	c.Key = fmt.Sprint("command ", s.Applied)
+	return must(t, s, c)
+}
+
+// withCheckpoint returns a state that keeps failed jobs, and whose job-1 has a checkpoint.
+func withCheckpoint(t *testing.T) *State {
+	s := running(t, Checkpoints{Every: 1})
+	s = do(t, s, Command{Team: &team.Command{KeepFailed: &team.KeepFailed{Millis: keptFor}}})
+	s = do(t, s, Command{Begin: &Begin{Job: "job-1", Epoch: 1, Number: 1}})
+	return do(t, s, Command{Commit: saved(1, 1, 10, 1)})
+}
+
+func failing(epoch uint64) Command {
+	return Command{At: 5, End: &End{Job: "job-1", Epoch: epoch, Phase: Failed, Reason: "a bug", Outcome: OutcomeFailed}}
+}
+
+func resuming() Command { return Command{Key: "resume", Move: &Move{Job: "job-1", To: Running}} }
+
+func TestFailedJobOutlastsTheHistoryAndResumes(t *testing.T) {
+	t.Parallel()
+	inResults := failing(1)
+	inResults.End.Phase = Done
+	for _, end := range []Command{failing(1), inResults} {
+		s := do(t, withCheckpoint(t), end)
+		for range KeptJobs + 1 {
+			s = do(t, s, Command{Submit: &Submit{Bundle: s.Job("job-1").Bundle}})
+			s = do(t, s, Command{Move: &Move{Job: fmt.Sprint("job-", s.NextJob), To: Stopping}})
+		}
+		snapshot, err := MarshalState(s)
+		if err == nil {
+			s, err = UnmarshalState(snapshot)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(s.Jobs) != KeptJobs+1 || s.Job("job-1").Team.KeptUntil != 5+keptFor {
+			t.Fatalf("%d jobs, and the first is %+v", len(s.Jobs), s.Jobs[0])
+		}
+		refused(t, s, Command{Key: "late", Move: &Move{Job: "job-1", To: Running, Cause: LacksNodes}}, "cannot become")
+		s = do(t, do(t, s, resuming()), Command{Recover: recovery(1, 1, 10)})
+		if j := s.Job("job-1"); !j.Active() || j.Reason != "" || j.Team.IsKept() || s.Outcomes.Failed != 1 {
+			t.Errorf("after %d failures, the job is %+v", s.Outcomes.Failed, j)
+		}
+	}
+}
+
+func TestFailedJobOfAnEarlierLogIsNotKept(t *testing.T) {
+	t.Parallel()
+	s := withCheckpoint(t)
+	s.Team.KeepFailed = 0
+	s = replayed(t, s, 10, failing(1))
+	refused(t, s, resuming(), "cannot become")
+	if len(s.Bundles) != 0 {
+		t.Error("its bundle is kept")
+	}
+}
+
+func TestResumptionCountsAgainstTheLimitOfQueuedJobs(t *testing.T) {
+	t.Parallel()
+	s := do(t, withCheckpoint(t), failing(1))
+	s = do(t, s, Command{Team: &team.Command{SetLimits: &team.SetLimits{Limits: team.Limits{Queued: 1}}}})
+	s = do(t, s, Command{Submit: &Submit{Bundle: s.Job("job-1").Bundle}})
+	refused(t, s, resuming(), "queue")
+	do(t, do(t, s, Command{Move: &Move{Job: "job-2", To: Stopping}}), resuming())
+}
+
+func TestFailedJobGoesWhenItExpiresOrIsDeleted(t *testing.T) {
+	t.Parallel()
+	remove := Command{Key: "delete", Team: &team.Command{Delete: &team.Delete{Job: "job-1"}}}
+	expire := Command{Key: "expire", At: 4 + keptFor, Team: &team.Command{Expire: &team.Expire{Job: "job-1"}}}
+	s := withCheckpoint(t)
+	refused(t, s, remove, "simnode stop job-1")
+	s = do(t, s, failing(1))
+	refused(t, s, expire, "whose time is over")
+	if gone := do(t, s, remove); len(gone.Jobs)+len(gone.Bundles) != 0 {
+		t.Errorf("%d jobs and %d bundles are left", len(gone.Jobs), len(gone.Bundles))
+	}
+	expire.At++
+	refused(t, do(t, s, resuming()), expire, "whose time is over")
+	s = do(t, s, expire)
+	refused(t, s, resuming(), "cannot become")
+	if err := s.check(); err != nil || s.Job("job-1").Newest() != nil || len(s.Bundles) != 0 {
+		t.Errorf("%v; the job is %+v", err, s.Job("job-1"))
+	}
+}
+
+func TestCrashFailsOnlyTheAttemptThatCausedIt(t *testing.T) {
+	t.Parallel()
+	s := withCheckpoint(t)
+	c := team.Crash{Job: "job-1", Submitted: s.Job("job-1").Submitted, Cause: "stack overflow"}
+	crash := Command{Key: "crash", Team: &team.Command{Crash: &c}}
+	s = do(t, do(t, s, Command{Recover: recovery(1, 1, 10)}), crash) // the report comes late
+	if j := s.Job("job-1"); j.Phase != Failed || !j.Team.IsKept() || s.Outcomes.Failed != 1 {
+		t.Fatalf("after %d failures, the job is %+v", s.Outcomes.Failed, j)
+	}
+	refused(t, s, crash, "already failed")
+	s = do(t, s, resuming())
+	refused(t, s, crash, "an earlier attempt")
+	c.Resumed++
+	if j := do(t, s, crash).Job("job-1"); j.Phase != Failed {
+		t.Errorf("the second crash leaves the job %s", j.Phase)
+	}
+}
+
+// twiceBereaved returns a script whose job has lost a, and c at the same point.
+func twiceBereaved(t *testing.T) *script {
+	s := &script{t: t}
+	s.commands("cluster a b c d e:coordinator ahead=2 end=400 hops=100", "submit nodes=4 regions=4 keep=2")
+	s.commands("lead e", "run Batch", "pause", "save", "run", "resume", "run Grants", "stop a")
+	for epoch := s.c.job().Epoch; s.c.job().Epoch == epoch; {
+		s.commands("beat 100ms", "step 1")
+	}
+	s.commands("run Grants", "stop c")
+	return s
+}
+
+func TestJobThatLosesNodesAtOnePointGetsNoMore(t *testing.T) {
+	s := twiceBereaved(t)
+	epoch := s.c.job().Epoch
+	s.commands("tick 30s")
+	s.expect("suspended", "(a, and then c)")
+	if s.c.job().Epoch != epoch {
+		t.Error("it has run on the remaining nodes")
+	}
+	s.commands("resume")
+	s.expectResults()
+}
+
+func TestJobContinuesWhenANodeLostAtThatPointReturns(t *testing.T) {
+	s := twiceBereaved(t)
+	s.commands("tick 8s")
+	s.expect("running", "")
+	s.commands("restart a", "wake a")
+	s.expectResults()
+}

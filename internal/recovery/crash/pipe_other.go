@@ -1,0 +1,7 @@
+//go:build !linux
+
+package crash
+
+import "os"
+
+func shrink(*os.File) {}
