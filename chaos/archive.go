@@ -74,14 +74,7 @@ func (a *archive) copyPart(id string, c *control.Checkpoint, part int) bool {
 		if !h.running() || h.disk.good(key, p.Root, c.Chain) != nil {
 			continue
 		}
-		for _, n := range c.Chain {
-			if k := (partKey{id, n, part}); n >= p.Base && a.disk.parts[k] == nil {
-				stored := *h.disk.parts[k]
-				// disk.flip alters a clone, so the data can be shared
-				stored.chunks = slices.Clone(stored.chunks)
-				a.disk.parts[k], a.disk.keys = &stored, append(a.disk.keys, k)
-			}
-		}
+		a.disk.take(h.disk, id, part, since(c.Chain, p.Base))
 		return a.disk.good(key, p.Root, c.Chain) == nil
 	}
 	return false

@@ -14,6 +14,8 @@ type saving struct {
 	key     partKey
 	at      sim.Time
 	partner int
+	// holder is the node that has the copy if the member has no partner, or empty.
+	holder  string
 	capture *node.Capture
 	part    *storedPart
 	// written is set once all chunks are written. logged is set once the part holds the tape's
@@ -35,7 +37,7 @@ func (e *executor) Checkpoint(n uint64, at sim.Time, partner int) {
 		return
 	}
 	key := partKey{s.job.ID, n, s.me}
-	v := &saving{key: key, at: at, partner: partner, capture: capture, part: e.p.disk.begin(key), logged: s.recorder == nil, copied: partner < 0}
+	v := &saving{key: key, at: at, partner: partner, capture: capture, part: e.p.disk.begin(key), logged: s.recorder == nil}
 	s.open = v
 	if s.recorder != nil {
 		s.write(func() error { return s.recorder.save(v) })
@@ -99,6 +101,9 @@ func (s *task) seal(v *saving) {
 			return
 		}
 		v.part.synced, v.own = true, true
+		if v.partner < 0 {
+			s.findHolder(v)
+		}
 		s.saved(v)
 		w.snipe()
 	})
@@ -110,7 +115,7 @@ func (s *task) saved(v *saving) {
 		return
 	}
 	v.reported = true
-	part := control.CheckpointPart{Root: v.part.root, Base: v.part.base}
+	part := control.CheckpointPart{Root: v.part.root, Base: v.part.base, Partner: v.holder}
 	if v.partner >= 0 {
 		part.Partner = s.job.Members[v.partner]
 	}
@@ -164,10 +169,11 @@ func (e *executor) Committed(n uint64, kept []control.Checkpoint) {
 			e.w.fail("checkpoint %d is committed, and %s has not stored its part", n, e.p.boot)
 		}
 		s.open, v.over = nil, true
+		s.chain = append(s.chain, n)
 		s.afterCut(v.capture.Keep)
 	}
 	if kept != nil {
-		e.p.disk.prune(s.job.ID, n, control.Needed(kept))
+		e.w.pruneCopies(e.p.host, s.job.ID, n, kept)
 	}
 }
 

@@ -60,6 +60,22 @@ func (d *disk) remove(k partKey) {
 	d.keys = slices.DeleteFunc(d.keys, func(x partKey) bool { return x == k })
 }
 
+// take makes durable copies of those of the numbered increments of a part that another disk has. It
+// keeps an increment that it has already. Damage is copied too.
+func (d *disk) take(from *disk, job string, part int, numbers []uint64) {
+	for _, n := range numbers {
+		k := partKey{job, n, part}
+		p, own := from.parts[k], d.parts[k]
+		if p == nil || (own != nil && own.synced && own.root == p.root) {
+			continue
+		}
+		stored := d.begin(k)
+		*stored = *p
+		stored.chunks = slices.Clone(p.chunks) // flip alters a clone, so the data can be shared
+		stored.synced = true
+	}
+}
+
 // prune removes a job's checkpoints with numbers up to upTo, except for the needed ones.
 func (d *disk) prune(job string, upTo uint64, needed []uint64) {
 	for _, k := range slices.Clone(d.keys) {

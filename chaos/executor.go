@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/internal/recovery/holders"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
@@ -22,6 +23,9 @@ type executor struct {
 	state   *control.State
 	task    *task
 	backlog bool
+	choice  holders.Choice
+	// refused holds when each node last failed to copy a part of this process. It is never iterated.
+	refused map[string]time.Duration
 }
 
 var (
@@ -56,6 +60,10 @@ type task struct {
 	deferred []func()
 	// open is the checkpoint that is neither committed nor abandoned yet, or nil.
 	open *saving
+	// chain lists the committed checkpoints of the epoch.
+	chain []uint64
+	// fetched holds the parts that this member has got from nodes that are no members.
+	fetched *disk
 	// retrieved is set once this member has read the checkpoint parts of which it is the source.
 	retrieved bool
 	// lasts counts the other members that have sent their last piece of the restore.

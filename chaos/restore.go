@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/node"
 )
 
@@ -33,6 +34,36 @@ func restoredFrom(job *control.Job) *control.Checkpoint {
 func (e *executor) Retrieve() {
 	s := e.current("restore a checkpoint")
 	e.w.snipe()
+	s.fetched = newDisk()
+	e.fetch(s, s.job.Restore.Sources)
+}
+
+// fetch gets the parts that this member reads from nodes that are no members, and then restores.
+func (e *executor) fetch(s *task, sources []control.Source) {
+	i := slices.IndexFunc(sources, func(x control.Source) bool { return s.reads(x) && x.Node != e.p.name })
+	if i < 0 {
+		e.restore(s)
+		return
+	}
+	source := sources[i]
+	holder, c := e.w.hosts[e.w.byName(source.Node)], restoredFrom(s.job)
+	e.p.transfer(holder, func(reached bool) {
+		switch {
+		case s.gone:
+		case !reached:
+			e.p.put(control.Unreadable{Epoch: s.job.Epoch, Part: source.Part, Reason: "it does not answer"})
+		default:
+			s.fetched.take(holder.disk, s.job.ID, source.Part, c.Chain)
+			e.fetch(s, sources[i+1:])
+		}
+	})
+}
+
+func (s *task) reads(source control.Source) bool {
+	return team.Reader(source.Node, source.Part, s.job.Members) == s.p.name
+}
+
+func (e *executor) restore(s *task) {
 	e.p.afterDisk(e.w.settings.setup, func() {
 		if s.gone {
 			return
@@ -67,7 +98,7 @@ func (e *executor) retrieve(s *task) error {
 	}
 	var regions []node.RegionChunks
 	for _, source := range s.job.Restore.Sources {
-		if source.Node != e.p.name {
+		if !s.reads(source) {
 			continue
 		}
 		key := partKey{s.job.ID, e.w.mutant.reads(s.job, c.Number), source.Part}
@@ -75,6 +106,8 @@ func (e *executor) retrieve(s *task) error {
 		if source.Archive {
 			from = e.w.archive.disk
 			e.w.archive.read++
+		} else if source.Node != e.p.name {
+			from = s.fetched
 		}
 		part := from.parts[key]
 		if err := from.good(key, c.Parts[source.Part].Root, c.Chain); err != nil && (part == nil || !e.w.mutant.says("no hash check")) {

@@ -110,8 +110,6 @@ func (j *Job) assignRegions(nodes []Node, readers []string, regions int) (p plac
 				cmp.Compare(j.weight(b), j.weight(a)))
 		})
 	}
-	// Each reader must be a member and so needs a region, but an old checkpoint may have more parts
-	// than the job now has regions.
 	needed := readers
 	apart := j.Apart
 	room := max(regions, len(readers))

@@ -53,11 +53,11 @@ type Checkpoint struct {
 
 // CheckpointPart is what one member stored of a checkpoint.
 type CheckpointPart struct {
-	// Member is the name of the node that stored the part.
+	// Member is the name of the node that stored the part, or that has taken its copy over.
 	Member string `json:"member"`
-	// Boot is the boot ID of the node that stored the part.
+	// Boot is the boot ID of the node that stored the part. It is empty after a takeover.
 	Boot string `json:"boot"`
-	// Partner is the name of the node that holds a copy, or empty.
+	// Partner is the name of the node that holds a copy, or empty. It need not be a member.
 	Partner string `json:"partner,omitempty"`
 	// Archived is set if the archive holds a copy.
 	Archived bool `json:"archived,omitempty"`
@@ -83,11 +83,12 @@ type CheckpointPart struct {
 type Restore struct {
 	Number uint64   `json:"number"`
 	At     sim.Time `json:"at"`
-	// Sources holds the reader of each part, in part order.
+	// Sources holds the source of each part, in part order.
 	Sources []Source `json:"sources"`
 }
 
-// Source names the member that reads a checkpoint part, from its own store or from the archive.
+// Source names the node whose copy of a checkpoint part is read, or the member that reads the part
+// from the archive. The parts of a node that is no member are read by the members in turn.
 type Source struct {
 	Part    int    `json:"part"`
 	Node    string `json:"node"`
@@ -428,8 +429,8 @@ func appendBounded[T any](list []T, most int, more ...T) []T {
 	return list[max(0, len(list)-most):]
 }
 
-// fits returns an error unless r refers to the given checkpoint, newest, and assigns a member to
-// read each part. A nil r fits a nil checkpoint.
+// fits returns an error unless r refers to the given checkpoint, newest, and each part comes from
+// a member or a holder. A nil r fits a nil checkpoint.
 func (r *Restore) fits(newest *Checkpoint, members []string) error {
 	switch {
 	case r == nil && newest == nil:
@@ -445,8 +446,9 @@ func (r *Restore) fits(newest *Checkpoint, members []string) error {
 		return fmt.Errorf("the recovery reads %d parts of checkpoint %d, which has %d", len(r.Sources), r.Number, len(newest.Parts))
 	}
 	for i, s := range r.Sources {
-		if s.Part != i || !slices.Contains(members, s.Node) {
-			return fmt.Errorf("part %d of checkpoint %d is read as part %d by node %s: expected the same part, read by a member",
+		isHolder := !s.Archive && newest.Parts[i].HeldBy(s.Node)
+		if s.Part != i || (!isHolder && !slices.Contains(members, s.Node)) {
+			return fmt.Errorf("part %d of checkpoint %d is read as part %d by node %s: expected the same part, read by a member or from a holder",
 				i, r.Number, s.Part, s.Node)
 		}
 	}

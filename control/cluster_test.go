@@ -98,7 +98,10 @@ func newToyCluster(m *toyModel, names []string, roles []Role, cfg Config) *toyCl
 }
 
 func (c *toyCluster) newExec(n *toyNode, m *toyModel) *toyExecutor {
-	return &toyExecutor{model: m, wrong: c.fail, disks: c.disks, self: n.name, early: c.early, committed: func(number uint64) bool {
+	runs := func(name string) bool {
+		return slices.ContainsFunc(c.nodes, func(n *toyNode) bool { return n.name == name && !n.stopped })
+	}
+	return &toyExecutor{model: m, runs: runs, wrong: c.fail, disks: c.disks, self: n.name, early: c.early, committed: func(number uint64) bool {
 		job := c.latest.Job(n.exec.job.ID)
 		return job != nil && slices.ContainsFunc(job.Checkpoints, func(x Checkpoint) bool { return x.Number == number })
 	}, input: func(in Input) {

@@ -57,9 +57,9 @@ type Executor interface {
 	State() []RegionState
 	// Checkpoint starts checkpoint n of the member's regions at the time of the cut that has just
 	// ended. The part and its copy are written while the regions run, and the input Saved reports
-	// completion. The copy goes to member partner, which is -1 if there is none. The recorder's
-	// part holds the recording up to exactly time at: Floor is called with that time before any
-	// later one.
+	// completion. The copy goes to member partner. If that is -1, there is no other member, and the
+	// executor may choose any node. The recorder's part holds the recording up to exactly time at:
+	// Floor is called with that time before any later one.
 	Checkpoint(n uint64, at sim.Time, partner int)
 	// Abandon cancels checkpoint n, which was started and is not committed, whether or not it has
 	// been written. The next checkpoint must include the changes that n would have held.

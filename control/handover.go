@@ -74,7 +74,7 @@ func (c *conductor) movers() (joining, leaving []string) {
 		}
 	}
 	leaving = c.unwanted()
-	if r.job.RegionLimit() == 1 || len(leaving) == len(r.members)+len(joining) {
+	if len(leaving) == len(r.members)+len(joining) {
 		return nil, nil
 	}
 	return joining, leaving

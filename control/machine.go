@@ -73,6 +73,7 @@ type (
 		Elsewhere bool
 	}
 	// Unreadable reports that this member cannot read a checkpoint part from its assigned source.
+	// Number is 0 if the source has not answered, which says nothing about its copy.
 	Unreadable struct {
 		Epoch, Number uint64
 		Part          int

@@ -193,8 +193,8 @@ type (
 	}
 	// Retrieved answers Retrieve once all of the member's regions are restored.
 	Retrieved struct{ Header }
-	// Unfit reports that a checkpoint part which the member must read, from its own store or from
-	// the archive, is unreadable.
+	// Unfit reports that a checkpoint part which the member must read is unreadable at its source.
+	// Number is 0 if the source has not answered.
 	Unfit struct {
 		Header
 		Number uint64

@@ -18,6 +18,8 @@ type rollback struct {
 	excluded []string
 	// damaged lists the copies to add to Job.Damaged.
 	damaged []Damage
+	// unreached is a holder that has not answered a member, or empty.
+	unreached string
 	// hop is the new Job.Hop if a jump beyond the ghost margins caused the rollback, or else 0.
 	hop float64
 	// lacks says what the recovery is waiting for, or is empty.
@@ -51,6 +53,30 @@ func (c *conductor) handleBroken(i int, x *Broken) {
 	default:
 		c.fail(reason)
 	}
+}
+
+// handleUnfit handles a member's report that it cannot read a part of the checkpoint that the epoch
+// resumes from. It starts a recovery, and notes the copy as damaged if its holder has answered.
+func (c *conductor) handleUnfit(m *member, x *Unfit) error {
+	r := c.run
+	from := r.job.Restore
+	if from == nil || (x.Number != from.Number && x.Number != 0) || x.Part >= len(from.Sources) {
+		return fmt.Errorf("part %d of checkpoint %d was reported as unusable, but is not being restored", x.Part, x.Number)
+	}
+	source := from.Sources[x.Part]
+	what := fmt.Sprintf("part %d of checkpoint %d", x.Part, from.Number)
+	if x.Number == 0 {
+		r.rollback.unreached = source.Node
+		c.rollBack(fmt.Sprintf("node %s cannot get %s from node %s: %s", m.name, what, source.Node, x.Reason))
+		return nil
+	}
+	d := Damage{x.Number, x.Part, source.Node}
+	if source.Archive {
+		d.Node = Archive
+	}
+	r.rollback.damaged = appendNew(r.rollback.damaged, d)
+	c.rollBack(fmt.Sprintf("node %s has no good copy of %s: %s", source.Node, what, x.Reason))
+	return nil
 }
 
 // rollBack starts a recovery from the last checkpoint, or gives up after too many recoveries.
@@ -118,7 +144,7 @@ func (c *conductor) recover(job *Job, l *rollback, absent func(Node) bool) {
 		c.awaitOffer(job, l)
 		return
 	}
-	rec, missing := planRecovery(job, nodes, l.damaged, wait)
+	rec, missing := l.plan(job, nodes, wait)
 	if missing != nil && missing.part && !wait.older && !c.hasWorkToKeep(job) {
 		missing.permanent = true
 	}
@@ -138,6 +164,17 @@ func (c *conductor) recover(job *Job, l *rollback, absent func(Node) bool) {
 	rec.Damaged = l.damaged
 	rec.Hop = l.hop
 	c.propose(fmt.Sprintf("recover/%s/%d", job.ID, job.Epoch), Command{Recover: rec, Turn: c.turn()})
+}
+
+// plan is planRecovery. It does without a holder that has not answered, if that loses nothing.
+func (l *rollback) plan(job *Job, nodes pool, wait holderWait) (*Recover, *shortfall) {
+	if i := named(nodes.there, l.unreached); i >= 0 {
+		others := pool{slices.Delete(slices.Clone(nodes.there), i, i+1), nodes.offered}
+		if rec, _ := planRecovery(job, others, l.damaged, holderWait{older: true}); rec != nil && rec.Lost == 0 {
+			return rec, nil
+		}
+	}
+	return planRecovery(job, nodes, l.damaged, wait)
 }
 
 // awaitOffer handles a recovery for which there are nodes, but other jobs have them all. After a
@@ -199,7 +236,7 @@ func (c *conductor) explain(job *Job, l *rollback, missing *shortfall) string {
 	if missing.needs != "" {
 		text += "; it needs " + missing.needs
 	} else if newest := job.Newest(); newest != nil {
-		if _, all := sourcesOf(job, newest, nil, job.Damaged, holderWait{}); all != nil && !all.permanent {
+		if _, all := sourcesOf(job, newest, pool{}.access(job, nil), job.Damaged, holderWait{}); all != nil && !all.permanent {
 			text += "; it needs " + all.needs
 		}
 	}

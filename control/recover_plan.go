@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/team"
 )
 
 // holderWait says whether a recovery still waits for the nodes that hold a part, instead of reading
@@ -30,8 +31,42 @@ func (p pool) members(job *Job) []Node {
 	return slices.DeleteFunc(usable, func(n Node) bool { return !p.offered(n) })
 }
 
+// access says how well the next epoch could read from a node. More is better.
+type access int
+
+const (
+	noAccess access = iota
+	// remoteAccess is to a node that will be no member.
+	remoteAccess
+	// reserveAccess is to a node that is a member only if there is no better one.
+	reserveAccess
+	localAccess
+)
+
+// access returns a function that rates a node as a source for the nodes that the job may have.
+func (p pool) access(job *Job, able []Node) func(name string) access {
+	takers := job.Takers(able)
+	return func(name string) access {
+		switch i := named(p.there, name); {
+		case named(takers, name) >= 0:
+			return localAccess
+		case named(able, name) >= 0:
+			return reserveAccess
+		case i >= 0 && !job.excludes(p.there[i]) && p.there[i].serves(able):
+			return remoteAccess
+		}
+		return noAccess
+	}
+}
+
+// serves reports whether each of readers could read a part from n.
+func (n Node) serves(readers []Node) bool {
+	isCutOff := func(r Node) bool { return !team.Linked(n.Name, n.Unreached, r.Name, r.Unreached) }
+	return n.Alive && !n.Leaving && !n.Faults.Disabling() && !slices.ContainsFunc(readers, isCutOff)
+}
+
 // planRecovery computes the next epoch of a job from the available nodes: its checkpoint, the
-// reader of each part, the members and the region owners. It falls back to an older checkpoint at
+// source of each part, the members and the region owners. It falls back to an older checkpoint at
 // once if a part has no good copy left. If good copies are only out of reach, it falls back only
 // when the wait for them is over (wait.older is false). If no epoch is possible, it returns what is
 // missing.
@@ -45,7 +80,8 @@ func planRecovery(job *Job, nodes pool, damaged []Damage, wait holderWait) (*Rec
 	if newest == nil {
 		return nextEpoch(job, able, nil, nil, regions), nil
 	}
-	from, restore, missing := chooseCheckpoint(job, able, append(slices.Clip(job.Damaged), damaged...), wait)
+	damaged = append(slices.Clip(job.Damaged), damaged...)
+	from, restore, missing := chooseCheckpoint(job, nodes.access(job, able), damaged, wait)
 	if missing != nil {
 		return nil, missing
 	}
@@ -58,15 +94,14 @@ func planRecovery(job *Job, nodes pool, damaged []Damage, wait holderWait) (*Rec
 
 // nextEpoch chooses the members, owners and recorder of an epoch that resumes from the checkpoint
 // from, or starts from the scenario if that is nil. A draining or unhealthy node is a member only
-// if it must read a part or if there is no better node.
+// if there is no better node.
 func nextEpoch(job *Job, able []Node, from *Checkpoint, restore *Restore, regions func([]Node) int) *Recover {
-	readers := restore.holders()
-	if takers := job.Takers(able); len(takers) > 0 && len(takers) < len(able) {
-		able = slices.DeleteFunc(slices.Clone(able), func(n Node) bool {
-			return named(takers, n.Name) < 0 && !slices.Contains(readers, n.Name)
-		})
+	if takers := job.Takers(able); len(takers) > 0 {
+		able = takers
 	}
-	p := job.assignRegions(able, readers, regions(able))
+	n := regions(able)
+	readers := slices.DeleteFunc(restore.holders(), func(name string) bool { return named(able, name) < 0 })
+	p := job.assignRegions(able, readers[:min(len(readers), n)], n)
 	rec := &Recover{
 		Job: job.ID, Epoch: job.Epoch, Restore: restore,
 		Members: p.members, Boots: p.boots, Owner: p.owner, Sheets: p.sheets, Lacking: p.lacking,
@@ -80,7 +115,7 @@ func nextEpoch(job *Job, able []Node, from *Checkpoint, restore *Restore, region
 	return rec
 }
 
-// holders lists the nodes that read a part from their own store.
+// holders lists the nodes whose copies are read.
 func (r *Restore) holders() (names []string) {
 	if r == nil {
 		return nil
@@ -94,14 +129,14 @@ func (r *Restore) holders() (names []string) {
 }
 
 // chooseCheckpoint returns the newest checkpoint of which every part has a readable copy, and the
-// readers of its parts. While wait.older is set, it does not pass over a checkpoint whose missing
+// sources of its parts. While wait.older is set, it does not pass over a checkpoint whose missing
 // part may still appear, and returns that shortfall instead. If no checkpoint is readable, it
 // returns the shortfall of the newest that may become readable, or else that of the newest.
-func chooseCheckpoint(job *Job, able []Node, damaged []Damage, wait holderWait) (*Checkpoint, *Restore, *shortfall) {
+func chooseCheckpoint(job *Job, rate func(string) access, damaged []Damage, wait holderWait) (*Checkpoint, *Restore, *shortfall) {
 	var first *shortfall
 	for i := len(job.Checkpoints) - 1; i >= 0; i-- {
 		from := &job.Checkpoints[i]
-		r, missing := sourcesOf(job, from, able, damaged, wait)
+		r, missing := sourcesOf(job, from, rate, damaged, wait)
 		if missing == nil {
 			return from, r, nil
 		}
@@ -126,7 +161,7 @@ func (r *Restore) spread(members []string) {
 
 // reader returns the index of the member that reads a part.
 func (r *Restore) reader(part int, members []string) int {
-	return max(slices.Index(members, r.Sources[part].Node), 0)
+	return slices.Index(members, team.Reader(r.Sources[part].Node, part, members))
 }
 
 // shortfall describes what blocks a recovery: a missing checkpoint part if part is set, and
@@ -140,7 +175,7 @@ type shortfall struct {
 
 // sourcesOf chooses the source of each part of a checkpoint: the node that stored it, that node's
 // partner, or the archive. It returns a shortfall if a part has no source now.
-func sourcesOf(job *Job, c *Checkpoint, able []Node, damaged []Damage, wait holderWait) (*Restore, *shortfall) {
+func sourcesOf(job *Job, c *Checkpoint, rate func(string) access, damaged []Damage, wait holderWait) (*Restore, *shortfall) {
 	r := &Restore{Number: c.Number, At: c.At}
 	var missing *shortfall
 	var needs []string
@@ -152,18 +187,10 @@ func sourcesOf(job *Job, c *Checkpoint, able []Node, damaged []Damage, wait hold
 		archived := p.Archived && !slices.Contains(damaged, Damage{c.Number, i, Archive})
 		holders := slices.DeleteFunc([]string{p.Member, p.Partner}, func(n string) bool { return !good(n) })
 		hopeless := len(holders) == 0
-		source, best := Source{Part: i}, -1
+		source, best := Source{Part: i}, noAccess
 		for _, name := range holders {
-			k := named(able, name)
-			if k < 0 {
-				continue
-			}
-			rank := 2
-			if able[k].Draining || able[k].unhealthy() { // Readers stay members, so use few of these.
-				rank = isIn(r.holders(), name)
-			}
-			if rank > best {
-				source.Node, best = name, rank
+			if a := rate(name); a > best {
+				source.Node, best = name, a
 			}
 		}
 		switch {
@@ -212,16 +239,16 @@ func missingPart(job *Job, c *Checkpoint, i int, hopeless bool) string {
 // planMove returns the epoch with which a job continues from its newest checkpoint on other nodes,
 // or nil if a part is out of reach.
 func planMove(job *Job, nodes pool) *Recover {
-	from := job.Newest()
-	if from == nil {
-		return nextEpoch(job, nodes.members(job), nil, nil, job.regionsFor)
+	able, from := nodes.members(job), job.Newest()
+	if len(able) == 0 {
+		return nil
 	}
-	restore, missing := sourcesOf(job, from, nodes.there, nil, holderWait{})
+	if from == nil {
+		return nextEpoch(job, able, nil, nil, job.regionsFor)
+	}
+	restore, missing := sourcesOf(job, from, nodes.access(job, able), job.Damaged, holderWait{})
 	if missing != nil {
 		return nil
 	}
-	able := slices.DeleteFunc(slices.Clone(nodes.there), func(n Node) bool {
-		return !nodes.offered(n) && !slices.Contains(restore.holders(), n.Name)
-	})
 	return nextEpoch(job, able, from, restore, job.regionsFor)
 }

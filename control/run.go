@@ -560,23 +560,6 @@ func (c *conductor) startSolver() {
 	}
 }
 
-// handleUnfit handles a member's report that it cannot read a part of the checkpoint that the epoch
-// resumes from: it notes the copy as damaged and starts a recovery.
-func (c *conductor) handleUnfit(m *member, x *Unfit) error {
-	r := c.run
-	from := r.job.Restore
-	if from == nil || x.Number != from.Number || x.Part >= len(from.Sources) {
-		return fmt.Errorf("part %d of checkpoint %d was reported as unusable, but is not being restored", x.Part, x.Number)
-	}
-	d := Damage{x.Number, x.Part, m.name}
-	if from.Sources[x.Part].Archive {
-		d.Node = Archive
-	}
-	r.rollback.damaged = appendNew(r.rollback.damaged, d)
-	c.rollBack(fmt.Sprintf("node %s has no good copy of part %d of checkpoint %d: %s", m.name, x.Part, x.Number, x.Reason))
-	return nil
-}
-
 func appendNew[T comparable](list []T, x T) []T {
 	if slices.Contains(list, x) {
 		return list

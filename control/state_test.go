@@ -292,7 +292,7 @@ func TestRecoveriesInTheLog(t *testing.T) {
 	refused(t, s, Command{Key: "none", Recover: recovery(1, 0, 0)}, "must start from it")
 	refused(t, s, Command{Key: "stale", Recover: recovery(1, 1, 10)}, "the newest is 2")
 	foreign := recovery(1, 2, 20)
-	foreign.Restore.Sources[1].Node = "a"
+	foreign.Restore.Sources[1].Node = "z"
 	refused(t, s, Command{Key: "foreign", Recover: foreign}, "read by a member")
 	s = must(t, s, Command{Key: "r2", Recover: recovery(1, 2, 20)})
 	refused(t, s, Command{Key: "zombie", Commit: saved(3, 1, 30, 1)}, "is in epoch 2")
@@ -373,15 +373,16 @@ func TestPlans(t *testing.T) {
 		for range rapid.IntRange(0, 2).Draw(t, "damages") {
 			damaged = append(damaged, Damage{7, rapid.IntRange(0, 2).Draw(t, "part"), name(rapid.IntRange(0, 7).Draw(t, "node"))})
 		}
-		able := map[string]string{}
+		able, alive := map[string]string{}, map[string]bool{}
 		for _, n := range there {
+			alive[n.Name] = n.Alive
 			if n.Alive && n.Role != Coordinates {
 				able[n.Name] = n.Boot
 			}
 		}
 		holder := func(p *CheckpointPart, i int) bool {
 			for _, x := range []string{p.Member, p.Partner} {
-				if _, ok := able[x]; ok && !slices.Contains(damaged, Damage{7, i, x}) {
+				if alive[x] && !slices.Contains(damaged, Damage{7, i, x}) {
 					return true
 				}
 			}

@@ -85,6 +85,8 @@ func (s *State) applyTeam(c *team.Command, at int64) (job string, err error) {
 	case c.Protect != nil:
 		s.Team.Policy.OwnersOnly = c.Protect.On
 		return "", nil
+	case c.MoveCopy != nil:
+		return c.MoveCopy.Job, s.moveCopy(c.MoveCopy)
 	case c.Charge != nil:
 		return c.Charge.Job, s.charge(c.Charge, at)
 	case c.KeepFailed != nil:

@@ -4,10 +4,12 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sort"
 	"strings"
 
+	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
@@ -185,6 +187,8 @@ type toyRegion struct {
 }
 
 type toyExecutor struct {
+	// runs reports whether a node answers.
+	runs  func(node string) bool
 	model *toyModel
 	input func(Input) // passes an input to the agent
 	wrong func(string, ...any)
@@ -285,7 +289,7 @@ type toyFloor struct {
 }
 
 func (x *toyExecutor) Prepare(job *Job, me int) {
-	*x = toyExecutor{model: x.model, input: x.input, wrong: x.wrong, refuse: x.refuse, elsewhere: x.elsewhere, prepares: x.prepares + 1, disks: x.disks, self: x.self, committed: x.committed, early: x.early}
+	*x = toyExecutor{model: x.model, input: x.input, wrong: x.wrong, refuse: x.refuse, elsewhere: x.elsewhere, prepares: x.prepares + 1, disks: x.disks, self: x.self, committed: x.committed, runs: x.runs, early: x.early}
 	x.job, x.me, x.epoch, x.fence = job, me, job.Epoch, job.Gate.Fence()
 	x.model.regions = len(job.Owner)
 	n := len(job.Members)
@@ -376,11 +380,11 @@ func (x *toyExecutor) write() {
 		if w.own = true; x.early != "own" {
 			x.disks[x.self].parts[key] = whole
 		}
-		if w.partner >= 0 {
+		if x.holder(w) != "" {
 			return
 		}
-	default:
-		part.Partner = x.job.Members[w.partner]
+	case x.holder(w) != "":
+		part.Partner = x.holder(w)
 		if x.early != "copy" {
 			x.disks[part.Partner].parts[key] = whole
 		}
@@ -392,6 +396,19 @@ func (x *toyExecutor) write() {
 	}
 	x.writing = nil
 	x.input(Saved{Epoch: x.epoch, Number: w.number, Part: part})
+}
+
+// holder returns the node for the copy of a part: the partner, or else any other that runs.
+func (x *toyExecutor) holder(w *toyWriting) string {
+	if w.partner >= 0 {
+		return x.job.Members[w.partner]
+	}
+	for _, name := range slices.Sorted(maps.Keys(x.disks)) {
+		if name != x.self && x.runs(name) {
+			return name
+		}
+	}
+	return ""
 }
 
 func (x *toyExecutor) Abandon(n uint64) {
@@ -430,12 +447,15 @@ func (x *toyExecutor) Retrieve() {
 	n := len(x.job.Members)
 	pieces := make([][]byte, n)
 	for _, s := range x.job.Restore.Sources {
-		if x.job.Members[x.me] != s.Node {
+		if team.Reader(s.Node, s.Part, x.job.Members) != x.self {
 			continue
 		}
-		from := x.self
+		from := s.Node
 		if s.Archive {
 			from = Archive
+		} else if from != x.self && !x.runs(from) {
+			x.input(Unreadable{x.epoch, 0, s.Part, "it does not answer"})
+			return
 		}
 		whole, ok := x.disks[from].parts[toyPartOf(x.job, x.job.Restore.Number, s.Part)]
 		if !ok {

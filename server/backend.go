@@ -542,6 +542,8 @@ func (n *Node) serve(ctx context.Context, q *request) (*response, error) {
 		return n.exec.look(ctx, q)
 	case askGlance:
 		return n.exec.glance(q)
+	case askCopy:
+		return n.exec.copies.serveCopy(ctx, q.Copy)
 	case askPart, askChunks:
 		return n.exec.stored(q)
 	}

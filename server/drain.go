@@ -144,14 +144,17 @@ func (n *Node) catchUp(ctx context.Context) error {
 	return backend{n}.Fresh(ctx)
 }
 
-// runDrain moves the node's regions and stored results to other nodes. If that fails, the node
-// stays in service.
+// runDrain moves the node's regions, last copies and stored results to other nodes. If that fails,
+// the node stays in service.
 func (n *Node) runDrain(ctx context.Context, remove bool) {
 	n.log.Info("draining", "node", n.config.Name)
 	n.cluster.SetDraining(true)
 	limited, cancel := context.WithTimeout(ctx, handOverLimit)
 	defer cancel()
 	err := n.handOver(limited, true)
+	if err == nil {
+		err = n.exec.copies.passOn(limited)
+	}
 	if err == nil {
 		err = n.transferResults(ctx)
 	}
@@ -270,32 +273,22 @@ func (n *Node) watchCheckpointErrors(ctx context.Context) func(job string) error
 func (n *Node) checkRemovable(state *control.State, permanent bool) error {
 	isSelf := func(node control.Node) bool { return node.Name == n.config.Name }
 	for _, job := range state.Jobs {
-		if job.Phase.Ended() || job.Epoch == 0 || !job.Uses(n.config.Name) {
+		for _, gap := range n.exec.copies.lastCopies(job) {
+			if permanent && len(n.exec.copies.takers(job, gap.Part)) == 0 {
+				return onlyCopyError(job, "no other node can store it")
+			}
+		}
+		if job.Spec.Sweep || !slices.Contains(job.Nodes(), n.config.Name) {
 			continue
 		}
 		others := slices.DeleteFunc(control.Diagnose(n.nodes.except(""), job), isSelf)
-		switch takers := job.Takers(others); {
-		case job.Away:
-			if permanent && holdsOnlyCopy(n.config.Name, job, takers) {
-				return fmt.Errorf("it holds the only copy of part of the checkpoint of %s, which is %s; let the job run again, or stop it, first", job.ID, job.Status())
-			}
-		case len(takers) == 0:
+		switch {
+		case len(job.Takers(others)) == 0:
 			why := job.WithUnhealthy("no other node can take its regions of "+job.ID, others)
 			return fmt.Errorf("%s; start another node or stop the job first", why)
 		case n.leavesNoNode(state, job):
 			return fmt.Errorf("%s has no other node, and other jobs need the rest; start another node, or suspend a job first", job.ID)
-		case job.RegionLimit() == 1 && job.Members[0] == n.config.Name:
-			return fmt.Errorf("%s runs in a single region, which cannot be handed over; let the job finish or stop it first", job.ID)
 		}
 	}
 	return n.cluster.CheckMajority(permanent)
-}
-
-// holdsOnlyCopy reports whether node holds a part of a job's newest checkpoint that is neither in
-// the archive nor on any node in others.
-func holdsOnlyCopy(node string, job *control.Job, others []control.Node) bool {
-	c := job.Newest()
-	return c != nil && slices.ContainsFunc(c.Parts, func(p control.CheckpointPart) bool {
-		return !p.Archived && p.HeldBy(node) && !slices.ContainsFunc(others, func(n control.Node) bool { return p.HeldBy(n.Name) })
-	})
 }

@@ -85,8 +85,9 @@ type executor struct {
 	task   *task
 	// replicaStore stores the checkpoints of the job that was prepared last. It may be nil.
 	replicaStore atomic.Pointer[replica.Store]
-	// replaced is the previous replicaStore, which may still be closing.
-	replaced atomic.Pointer[replica.Store]
+	stores       stores
+	// copies is nil in some tests.
+	copies *copies
 	// archiver copies the job's checkpoints to the archive. It is nil until a checkpoint to copy is
 	// committed, and again after stopArchiver.
 	archiver atomic.Pointer[archiver]
@@ -582,10 +583,10 @@ func (e *executor) stop(ctx context.Context) error {
 	e.Drop("the node is shutting down")
 	e.stopArchiver()
 	done := wait.Go(func() {
-		if k := e.replicaStore.Load(); k != nil {
-			e.retire(k)
-		}
+		all := func(*openStore) bool { return true }
+		e.closeStores(all)
 		e.group.Wait()
+		e.closeStores(all) // a reader may have opened another
 	})
 	return e.awaitUnlessStuck(ctx, done)
 }

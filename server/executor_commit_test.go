@@ -16,7 +16,7 @@ func TestASlowCommitDoesNotKeepItsEpochInMemory(t *testing.T) {
 	e := &executor{executorHost: executorHost{self: "a", store: store{t.TempDir()}, log: slog.New(slog.DiscardHandler)}}
 	// The commit waits until this store is closed.
 	previous := replica.New(t.TempDir(), "job-1", checkpoint.Options{}, e.log, nil)
-	e.replaced.Store(previous)
+	e.stores.closing = map[string]*replica.Store{"job-2": previous}
 	job := &control.Job{ID: "job-2", Epoch: 2}
 	e.task = &task{job: job, run: new(saved.Run), replicaStore: e.replicaStoreFor(job)}
 	e.task.ready.Store(true)

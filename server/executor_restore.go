@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/stored"
@@ -17,14 +18,14 @@ import (
 // resumes from.
 func (e *executor) record(s *task) (err error) {
 	c, source := restoreCheckpoint(s.job), recordingSource(s.job)
-	archived := false
+	var origin control.Source
 	if from := s.job.Restore; from != nil {
-		if c == nil || source < 0 || from.Sources[source].Node != e.self {
+		if c == nil || source < 0 || !s.reads(from.Sources[source]) {
 			return fmt.Errorf("internal error: this node is the recorder, "+
 				"but is not assigned to read the output recorded up to %v; please report it", from.At)
 		}
-		archived = from.Sources[source].Archive
-		_, store, err := e.open(s, c, c.Recorder, archived)
+		origin = from.Sources[source]
+		_, store, err := e.openSource(s, c, origin)
 		if err != nil {
 			return err
 		}
@@ -32,7 +33,7 @@ func (e *executor) record(s *task) (err error) {
 			return &unreadable{c.Recorder, err}
 		}
 	}
-	dir, err := e.recordedFiles(s, c, archived)
+	dir, err := e.recordedFiles(s, c, origin)
 	if err != nil {
 		return err
 	}
@@ -49,7 +50,7 @@ func (e *executor) record(s *task) (err error) {
 
 // recordedFiles returns the directory to record in. Unless c is nil, the directory holds the
 // recorded files of checkpoint c.
-func (e *executor) recordedFiles(s *task, c *control.Checkpoint, archived bool) (string, error) {
+func (e *executor) recordedFiles(s *task, c *control.Checkpoint, source control.Source) (string, error) {
 	dir, err := e.store.job(s.job.ID)
 	switch dir = filesOf(dir); {
 	case err != nil:
@@ -58,8 +59,10 @@ func (e *executor) recordedFiles(s *task, c *control.Checkpoint, archived bool) 
 		return e.parent.RecordIn, nil
 	case c == nil:
 		return e.store.create(s.job.ID)
-	case archived:
+	case source.Archive:
 		return dir, e.fetchFiles(s, c, dir)
+	case e.isOutsideStore(s, c, source):
+		return dir, e.fetchCopiedFiles(s, c, source, dir)
 	}
 	if err := s.replicaStore.TakeFiles(dir, s.start); err != nil {
 		return "", &unreadable{c.Recorder, err}
@@ -67,7 +70,34 @@ func (e *executor) recordedFiles(s *task, c *control.Checkpoint, archived bool) 
 	return dir, nil
 }
 
-// open returns a checkpoint part that this node is to read, and the store that holds it.
+// reads reports whether this member reads the part of a source.
+func (s *task) reads(source control.Source) bool {
+	return team.Reader(source.Node, source.Part, s.job.Members) == s.job.Members[s.me]
+}
+
+// isOutsideStore reports whether a source is another node, or a copy that this node has made as no
+// member.
+func (e *executor) isOutsideStore(s *task, c *control.Checkpoint, source control.Source) bool {
+	if e.parent != nil || source.Archive {
+		return false
+	}
+	return source.Node != e.self || e.copies.heldOf(s.job.ID).has(partID{s.job.ID, c.Number, source.Part})
+}
+
+// openSource returns a checkpoint part that this node is to read, and the store that holds it.
+func (e *executor) openSource(s *task, c *control.Checkpoint, source control.Source) (*checkpoint.Part, saved.PartReader, error) {
+	if !e.isOutsideStore(s, c, source) {
+		return e.open(s, c, source.Part, source.Archive)
+	}
+	store, err := e.fetchCopy(s, c, source)
+	if err != nil {
+		return nil, nil, err
+	}
+	p, err := store.Part(c.Number, source.Part)
+	return p, store, err
+}
+
+// open is openSource for a part in the archive, or in the store of this node or of its parent.
 func (e *executor) open(s *task, c *control.Checkpoint, part int, archived bool) (p *checkpoint.Part, store saved.PartReader, err error) {
 	switch {
 	case e.parent != nil:
@@ -135,7 +165,7 @@ func (e *executor) Retrieve() {
 	})
 }
 
-// unreadable is the error for a checkpoint part of which this node has no intact copy.
+// unreadable is the error for a checkpoint part whose source has no intact copy, or is *unanswered.
 type unreadable struct {
 	part int
 	err  error
@@ -144,7 +174,11 @@ type unreadable struct {
 func (u *unreadable) Error() string { return u.err.Error() }
 
 func (u *unreadable) asInput(s *task) control.Unreadable {
-	return control.Unreadable{Epoch: s.job.Epoch, Number: s.job.Restore.Number, Part: u.part, Reason: u.err.Error()}
+	in := control.Unreadable{Epoch: s.job.Epoch, Number: s.job.Restore.Number, Part: u.part, Reason: u.err.Error()}
+	if errors.As(u.err, new(*unanswered)) {
+		in.Number = 0
+	}
+	return in
 }
 
 // retrieve reads the parts for which this member is the source, and sends the other members their
@@ -156,10 +190,10 @@ func (e *executor) retrieve(s *task) error {
 	}
 	var regions []node.RegionChunks
 	for _, source := range s.job.Restore.Sources {
-		if source.Node != e.self {
+		if !s.reads(source) {
 			continue
 		}
-		p, store, err := e.open(s, c, source.Part, source.Archive)
+		p, store, err := e.openSource(s, c, source)
 		if err != nil {
 			return err
 		}

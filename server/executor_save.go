@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
@@ -54,8 +55,9 @@ type saving struct {
 var errAbandoned = fmt.Errorf("the checkpoint was abandoned")
 
 // beginSave starts checkpoint n at a cut that has just ended. Unless it returns an error, it calls
-// done once this member's part and any partner's copy are durable, or writing them has failed.
-func (e *executor) beginSave(s *task, n uint64, at sim.Time, partner string, done func(*checkpoint.Part, error)) error {
+// done once this member's part and any copy are durable, or writing them has failed. Without a
+// partner, the copy goes to a node that is no member.
+func (e *executor) beginSave(s *task, n uint64, at sim.Time, partner string, done func(p *checkpoint.Part, holder string, err error)) error {
 	// Wait until the regions have noted the outcome of earlier checkpoints. The wait is short: the
 	// goroutines of endSave need idle regions, and at a cut all regions are idle.
 	s.saves.ending.Wait()
@@ -79,12 +81,17 @@ func (e *executor) beginSave(s *task, n uint64, at sim.Time, partner string, don
 	}
 	e.group.Go(func() {
 		defer close(v.done)
+		began, holder := time.Now(), partner
 		v.err = guard("a checkpoint", func() (err error) {
 			v.part, err = e.save(ctx, s, capture, partner, state)
 			return err
 		})
 		storing.Report(e.log, storing.Attempt{Job: s.job.ID, Member: e.self, Err: v.err})
-		done(v.part, v.err)
+		// The checkpoints of a disposable cluster are kept elsewhere.
+		if c := e.copies; v.err == nil && partner == "" && c != nil && !c.config.Control.Disposable {
+			holder = c.findHolder(ctx, s.job, v.part, began)
+		}
+		done(v.part, holder, v.err)
 	})
 	return nil
 }
@@ -163,7 +170,7 @@ func (e *executor) Checkpoint(n uint64, at sim.Time, partner int) {
 	if partner >= 0 {
 		name = s.job.Members[partner]
 	}
-	told := func(p *checkpoint.Part, err error) {
+	told := func(p *checkpoint.Part, holder string, err error) {
 		if s.ctx.Err() != nil {
 			return
 		}
@@ -172,12 +179,12 @@ func (e *executor) Checkpoint(n uint64, at sim.Time, partner int) {
 			in.Err = err.Error()
 		} else {
 			in.Part = saved.SumUp(p)
-			in.Part.Partner = name
+			in.Part.Partner = holder
 		}
 		e.input(in)
 	}
 	if err := e.beginSave(s, n, at, name, told); err != nil {
-		told(nil, err)
+		told(nil, "", err)
 	}
 }
 

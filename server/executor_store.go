@@ -1,8 +1,12 @@
 package server
 
 import (
+	"errors"
+	"math"
 	"os"
 	"path/filepath"
+	"sync"
+	"time"
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
@@ -13,37 +17,147 @@ import (
 // directory per job.
 const checkpointsDir = "checkpoints"
 
-// replicaStoreFor returns the checkpoint store of a job, set to the job's epoch. If another job's
-// store is open, it closes that store in the background.
-func (e *executor) replicaStoreFor(job *control.Job) *replica.Store {
-	old := e.replicaStore.Load()
-	if old != nil && old.Job() == job.ID {
-		old.Begin(job.Epoch)
-		return old
-	}
-	if old != nil {
-		e.retire(old)
+// storeIdle is how long the store of a job that has left this node stays open after its last use.
+const storeIdle = 10 * time.Second
+
+// stores holds the open checkpoint stores: that of the job which was prepared last, and those of
+// earlier jobs, from which other nodes read.
+type stores struct {
+	mu   sync.Mutex
+	open map[string]*openStore
+	// closing holds, by job, a store for whose end the next store of the job must wait.
+	closing map[string]*replica.Store
+}
+
+type openStore struct {
+	*replica.Store
+	// epoch is the last for which the store was prepared, or 0.
+	epoch   uint64
+	readers int
+	used    time.Time
+}
+
+func (e *executor) checkpointsOf(job string) string {
+	return filepath.Join(e.store.dir, checkpointsDir, job)
+}
+
+// storeOf returns the store of a job. If fresh is set and the store is not open, it discards the
+// data on disk. e.stores.mu must be held.
+func (e *executor) storeOf(job *control.Job, fresh bool) *openStore {
+	s := &e.stores
+	if o := s.open[job.ID]; o != nil {
+		return o
 	}
 	spec := job.Spec.Checkpoints
-	dir := filepath.Join(e.store.dir, checkpointsDir, job.ID)
-	k := replica.New(dir, job.ID, checkpoint.Options{
+	k := replica.New(e.checkpointsOf(job.ID), job.ID, checkpoint.Options{
 		Job: job.ID + " " + job.Bundle, Node: e.self, KeepLast: spec.KeepLast, KeepEvery: int(spec.KeepEvery), Log: e.log, Disk: e.disk,
 	}, e.log, e.deliver)
+	k.Replace(s.closing[job.ID], fresh)
+	if s.open == nil {
+		s.open = map[string]*openStore{}
+	}
+	s.open[job.ID] = &openStore{Store: k}
+	return s.open[job.ID]
+}
+
+// replicaStoreFor returns the checkpoint store of a job, set to the job's epoch.
+func (e *executor) replicaStoreFor(job *control.Job) *replica.Store {
+	e.stores.mu.Lock()
+	defer e.stores.mu.Unlock()
 	// Unless the job has a checkpoint of its own to resume from, any data in the directory is left
 	// over from an earlier cluster.
 	newest := job.Newest()
-	k.Replace(e.replaced.Load(), newest == nil || job.Origin(newest))
-	k.Begin(job.Epoch)
-	e.replicaStore.Store(k)
-	return k
+	o := e.storeOf(job, newest == nil || job.Origin(newest))
+	o.epoch = job.Epoch
+	o.Begin(job.Epoch)
+	if old := e.replicaStore.Swap(o.Store); old != nil && old != o.Store {
+		old.Begin(0)
+		e.stores.open[old.Job()].used = time.Now()
+	}
+	return o.Store
 }
 
-// retire closes the current store k in the background, unless discard is closing it.
-func (e *executor) retire(k *replica.Store) {
-	e.replaced.Store(k) // first, so that discard finds it in one of the two places
-	if e.replicaStore.CompareAndSwap(k, nil) {
-		e.group.Go(func() { e.closeReplicaStore(k) })
+// withStore calls read with the store in which this node has written parts of a job as a member.
+func (e *executor) withStore(id string, read func(*checkpoint.Store) error) error {
+	job := e.job(id)
+	if job == nil {
+		return checkpoint.ErrClosed // this node is behind the log
 	}
+	if _, err := os.Stat(replica.DatabaseDir(e.checkpointsOf(id))); err != nil {
+		return err
+	}
+	e.stores.mu.Lock()
+	o := e.storeOf(job, false)
+	o.readers++
+	e.stores.mu.Unlock()
+	defer func() {
+		e.stores.mu.Lock()
+		defer e.stores.mu.Unlock()
+		o.readers--
+		o.used = time.Now()
+	}()
+	store, err := o.Open()
+	if err != nil {
+		return err
+	}
+	return read(store)
+}
+
+// withoutStore closes the store of a job and calls do, during which no store of the job opens. It
+// does nothing if this node has prepared an epoch of the job after the given one. It may wait for
+// operations in progress.
+func (e *executor) withoutStore(job string, epoch uint64, do func() error) error {
+	s := &e.stores
+	s.mu.Lock()
+	o, before := s.open[job], s.closing[job]
+	if o != nil && o.epoch > epoch {
+		s.mu.Unlock()
+		return nil
+	}
+	gate := replica.New("", job, checkpoint.Options{}, e.log, nil) // it is never opened
+	if s.closing == nil {
+		s.closing = map[string]*replica.Store{}
+	}
+	s.closing[job] = gate
+	if o != nil {
+		delete(s.open, job)
+		e.replicaStore.CompareAndSwap(o.Store, nil)
+	}
+	s.mu.Unlock()
+	if o != nil {
+		e.closeReplicaStore(o.Store)
+	} else if before != nil {
+		<-before.Closed()
+	}
+	err := errors.Join(do(), gate.Close())
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closing[job] == gate {
+		delete(s.closing, job)
+	}
+	return err
+}
+
+// closeStores closes the open stores for which isDue returns true.
+func (e *executor) closeStores(isDue func(*openStore) bool) {
+	due := map[string]uint64{}
+	e.stores.mu.Lock()
+	for job, o := range e.stores.open {
+		if isDue(o) {
+			due[job] = o.epoch
+		}
+	}
+	e.stores.mu.Unlock()
+	for job, epoch := range due {
+		_ = e.withoutStore(job, epoch, func() error { return nil }) // a failure to close is logged
+	}
+}
+
+// closeIdleStores frees the memory and the descriptors of the stores of earlier jobs.
+func (e *executor) closeIdleStores() {
+	e.closeStores(func(o *openStore) bool {
+		return o.Store != e.replicaStore.Load() && o.readers == 0 && time.Since(o.used) > storeIdle
+	})
 }
 
 func (e *executor) closeReplicaStore(k *replica.Store) {
@@ -58,12 +172,8 @@ func (e *executor) closeReplicaStore(k *replica.Store) {
 // removeCheckpoints removes all that this node has of a job's checkpoints. It may wait for
 // operations in progress.
 func (e *executor) removeCheckpoints(job string) error {
-	if k := e.replicaStore.Load(); k != nil && k.Job() == job && e.replicaStore.CompareAndSwap(k, nil) {
-		e.closeReplicaStore(k)
+	if e.copies != nil {
+		e.copies.stopPull(job)
 	}
-	// A store that is closing still writes to its directory.
-	if k := e.replaced.Load(); k != nil {
-		<-k.Closed()
-	}
-	return os.RemoveAll(filepath.Join(e.store.dir, checkpointsDir, job))
+	return e.withoutStore(job, math.MaxUint64, func() error { return os.RemoveAll(e.checkpointsOf(job)) })
 }

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/archive"
@@ -20,10 +22,10 @@ import (
 )
 
 // fetchedDir is the subdirectory of the data directory that temporarily holds data fetched from
-// the archive, in one directory per epoch.
+// the archive or from other nodes, in one directory per epoch.
 const fetchedDir = "fetched"
 
-// fetched holds what a task fetches from the archive: checkpoint parts, each in its own store, and
+// fetched holds what a task fetches from elsewhere: checkpoint parts, each in its own store, and
 // recorded files. After close, the last writer to finish removes the directory, because a hung call
 // may write there long after the task has ended.
 type fetched struct {
@@ -209,4 +211,65 @@ func (e *executor) fetchFiles(s *task, c *control.Checkpoint, dir string) error 
 		return &unreadable{c.Recorder, errors.New("recorded files are missing from the archive")}
 	}
 	return saved.ReplaceDir(dir, got)
+}
+
+// listCopy returns the listing of the copy that a source names.
+func (e *executor) listCopy(s *task, c *control.Checkpoint, source control.Source) (*listing, error) {
+	id := partID{s.job.ID, c.Number, source.Part}
+	l, err := e.copies.list(s.ctx, source.Node, id, c.Parts[source.Part].Root)
+	return l, blameReader(err)
+}
+
+// blameReader turns an error that is not the source's into a *control.Unable.
+func blameReader(err error) error {
+	if err == nil || errors.As(err, new(*unreadable)) {
+		return err
+	}
+	return &control.Unable{Err: err}
+}
+
+// fetchCopy fetches a checkpoint part from its holder, and returns the store that then has it.
+func (e *executor) fetchCopy(s *task, c *control.Checkpoint, source control.Source) (*checkpoint.Store, error) {
+	if store := s.fetched.of(source.Part); store != nil {
+		return store, nil
+	}
+	l, err := e.listCopy(s, c, source)
+	if err != nil {
+		return nil, err
+	}
+	id := partID{s.job.ID, c.Number, source.Part}
+	var store *checkpoint.Store
+	err = s.fetched.write(strconv.Itoa(source.Part), func(dir string) (err error) {
+		if store, err = checkpoint.Open(checkpoint.Options{Dir: dir, Log: e.log, Disk: e.disk}); err != nil {
+			return err
+		}
+		for _, link := range l.Increments {
+			err := e.copies.download(s.ctx, source.Node, id, content{Increment: link.Number}, func(r io.Reader) error {
+				_, err := store.ImportIncrement(r, "the copy of node "+source.Node, link.Root)
+				return err
+			})
+			if err != nil {
+				_ = store.Close() // it is of no use
+				return err
+			}
+		}
+		return s.fetched.add(source.Part, store)
+	})
+	return store, blameReader(err)
+}
+
+// fetchCopiedFiles is fetchFiles for a holder's copy.
+func (e *executor) fetchCopiedFiles(s *task, c *control.Checkpoint, source control.Source, dir string) error {
+	id := partID{s.job.ID, c.Number, source.Part}
+	return blameReader(s.fetched.write(filesDir, func(got string) error {
+		if err := os.MkdirAll(got, 0o700); err != nil {
+			return err
+		}
+		for _, f := range s.start.Files {
+			if err := e.copies.pullFile(s.ctx, source.Node, id, content{File: f}, got, new(atomic.Int64)); err != nil {
+				return err
+			}
+		}
+		return saved.ReplaceDir(dir, got)
+	}))
 }

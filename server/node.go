@@ -172,6 +172,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		readLog:       n.readLog,
 		ask:           n.peers.ask,
 	}}
+	n.exec.copies = newCopies(n)
 	if c.Failed == nil {
 		c.Failed = failed(c.Name)
 	}
@@ -220,6 +221,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 	n.group.Go(n.propose)
 	n.group.Go(n.tidy)
 	n.group.Go(n.expireFailed)
+	n.group.Go(n.exec.copies.tend)
 	n.group.Go(n.watchModels)
 	n.group.Go(n.watchMemory)
 	n.group.Go(n.sweeper.run)

@@ -67,6 +67,7 @@ const (
 	askGlance   = "glance"
 	askPart     = "part"
 	askChunks   = "chunks"
+	askCopy     = "copy"
 	askExchange = "exchange"
 	askRelay    = "relay"
 	askRows     = "rows"
@@ -118,6 +119,8 @@ type request struct {
 	Part int `json:"part,omitempty"`
 	// Region is the region whose chunks askChunks reads from checkpoint part Part.
 	Region int `json:"region,omitempty"`
+	// Copy is set for askCopy.
+	Copy *copyRequest `json:"copy,omitempty"`
 	// Exchange is the request of a participant.
 	Exchange *participant.Request `json:"exchange,omitempty"`
 	// Gate is a call of the job's gate, or the rows to ask the recorder for.
@@ -176,6 +179,8 @@ type response struct {
 	Chunks []node.ImageChunk `json:"chunks,omitempty"`
 	// More is set if further chunks follow.
 	More bool `json:"more,omitempty"`
+	// Copy answers askCopy.
+	Copy copyAnswer `json:"copy,omitzero"`
 	// Reply answers a participant, unless NotRunning says why it has to wait.
 	Reply      *participant.Reply `json:"reply,omitempty"`
 	NotRunning string             `json:"not_running,omitempty"`

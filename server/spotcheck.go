@@ -16,7 +16,10 @@ import (
 // spotCheck returns an error if this program computes differently from the others of a task's job.
 // It also adds the wall time of the checkpoint that the task resumes from to the task's clock.
 func (e *executor) spotCheck(s *task) error {
-	from := e.startingPoint(s)
+	from, err := e.startingPoint(s)
+	if err != nil {
+		return err
+	}
 	s.clock.Add(from.Wall)
 	if e.parent != nil { // the parent has made the check, and all nodes are its executable
 		return nil
@@ -25,20 +28,23 @@ func (e *executor) spotCheck(s *task) error {
 }
 
 // startingPoint returns what this node can learn about the checkpoint that a task resumes from. A
-// node that has just joined knows nothing, unless it reads from the archive.
-func (e *executor) startingPoint(s *task) saved.Point {
+// node that has just joined knows nothing, unless it reads a part.
+func (e *executor) startingPoint(s *task) (saved.Point, error) {
 	c := restoreCheckpoint(s.job)
 	if c == nil {
-		return saved.Point{}
+		return saved.Point{}, nil
 	}
 	if e.parent != nil {
-		return saved.Point{Wall: e.parent.NewestWall()}
+		return saved.Point{Wall: e.parent.NewestWall()}, nil
 	}
-	// Errors are ignored here, because the restore reads the same sources and reports them.
+	// The restore reads the same sources and reports their errors. Only a holder is not awaited twice.
 	var m *checkpoint.Manifest
 	for _, source := range s.job.Restore.Sources {
 		switch {
-		case m != nil || source.Node != e.self:
+		case m != nil || !s.reads(source):
+		case e.isOutsideStore(s, c, source):
+			l, err := e.listCopy(s, c, source)
+			return saved.Point{Wall: l.Wall}, err
 		case source.Archive:
 			var archived *archive.Checkpoint
 			err := e.fromArchive(s, c, source.Part, func(ctx context.Context, a *archive.Archive) (err error) {
@@ -56,7 +62,7 @@ func (e *executor) startingPoint(s *task) saved.Point {
 			}
 		}
 	}
-	return saved.PointOf(m)
+	return saved.PointOf(m), nil
 }
 
 // checkOrigin refuses to resume an archived run that this program would compute differently.

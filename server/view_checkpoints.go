@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/node"
@@ -116,15 +115,15 @@ func (s remoteStore) Read(number uint64, part, region int, yield func(number uin
 }
 
 // stored serves askPart and askChunks.
-func (e *executor) stored(q *request) (*response, error) {
-	k := e.replicaStore.Load()
-	if k == nil || k.Job() != q.Job {
-		return nil, api.Errorf(api.NotFound, "node %s has no checkpoints of %s open", e.self, q.Job)
-	}
-	store, err := k.Open()
-	if err != nil {
-		return nil, err
-	}
+func (e *executor) stored(q *request) (a *response, err error) {
+	err = e.withStore(q.Job, func(store *checkpoint.Store) error {
+		a, err = readStored(store, q)
+		return err
+	})
+	return a, err
+}
+
+func readStored(store *checkpoint.Store, q *request) (_ *response, err error) {
 	a := &response{}
 	if q.Ask == askPart {
 		a.Part, err = store.Part(q.Number, q.Part)

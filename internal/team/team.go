@@ -85,6 +85,8 @@ type Command struct {
 	Expire     *Expire     `json:"expire,omitempty"`
 	Delete     *Delete     `json:"delete,omitempty"`
 	Crash      *Crash      `json:"crash,omitempty"`
+
+	MoveCopy  *MoveCopy  `json:"move_copy,omitempty"`
 }
 
 // Charge replaces a job's account by a later one, and adds the difference to its owner's use.
@@ -126,6 +128,9 @@ func (c *Command) Check() error {
 	}
 	if c.Crash != nil {
 		results = append(results, c.Crash.check())
+	}
+	if c.MoveCopy != nil {
+		results = append(results, c.MoveCopy.check())
 	}
 	if len(results) != 1 {
 		return fmt.Errorf("a command must contain exactly one operation, not %d", len(results))

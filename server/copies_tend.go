@@ -1,0 +1,213 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/stray"
+	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/recovery/holders"
+	"github.com/simnode/simnode/internal/team"
+	"github.com/simnode/simnode/saved/replica"
+)
+
+// hasCopies reports whether a job has a checkpoint that the nodes keep.
+func hasCopies(job *control.Job) bool {
+	return job.Newest() != nil && (!job.Phase.Ended() || keepsCheckpoints(job))
+}
+
+// absence returns how long a holder may be away before it is replaced. It also sets the rhythm in
+// which a node looks after its copies.
+func (c *copies) absence() time.Duration {
+	return cmp.Or(c.config.Control.ArchiveAfter, 5*time.Second)
+}
+
+// tend looks after this node's copies until the node stops. A long copy does not delay removals.
+func (c *copies) tend() {
+	if c.config.Control.Disposable {
+		return
+	}
+	every := max(c.absence()/5, pollInterval)
+	defer wait.Beside(c.ctx, func(ctx context.Context) {
+		var gaps map[team.MoveCopy]time.Time
+		for range wait.Poll(ctx, every) {
+			gaps = c.mend(gaps)
+		}
+	})()
+	for range wait.Poll(c.ctx, every) {
+		c.exec.closeIdleStores()
+		entries, _ := stray.ReadDirWithout(filepath.Join(c.config.Dir, checkpointsDir)) // there may be none
+		for _, entry := range entries {
+			if err := c.removeStale(entry.Name()); err != nil {
+				c.log.Debug("old copies of checkpoints cannot be removed", "job", entry.Name(), "error", err)
+			}
+		}
+	}
+}
+
+// mend gives a second copy to the parts of which this node has long had the only one, and reports
+// the copies that it should have and has not. It returns since when it has seen each gap.
+func (c *copies) mend(seen map[team.MoveCopy]time.Time) map[team.MoveCopy]time.Time {
+	gaps := map[team.MoveCopy]time.Time{}
+	for _, job := range c.machine.state.Load().Jobs {
+		if !hasCopies(job) || c.reportVanished(job) {
+			continue
+		}
+		for _, gap := range holders.Gaps(job, c.config.Name, c.nodes.all()) {
+			gaps[gap] = cmp.Or(seen[gap], time.Now())
+			if time.Since(gaps[gap]) >= c.absence() && c.fill(c.ctx, job, gap) != nil {
+				gaps[gap] = time.Now()
+			}
+		}
+	}
+	return gaps
+}
+
+// reportVanished logs the parts of a job's newest checkpoint that this node has lost with its disk,
+// and reports whether there are any.
+func (c *copies) reportVanished(job *control.Job) (found bool) {
+	self, newest := c.config.Name, job.Newest()
+	isMissing := func(path string) bool {
+		_, err := os.Stat(path)
+		return errors.Is(err, os.ErrNotExist)
+	}
+	for part, p := range newest.Parts {
+		if !p.HeldBy(self) || !slices.Contains(holders.Of(job, part, c.nodes.all()), self) {
+			continue
+		}
+		listed := c.heldOf(job.ID).listingFile(partID{job.ID, newest.Number, part})
+		if job.Origin(newest) || !isMissing(listed) || !isMissing(replica.DatabaseDir(c.exec.checkpointsOf(job.ID))) {
+			continue
+		}
+		found = true
+		gone := team.MoveCopy{Job: job.ID, Number: newest.Number, Part: part, From: self}
+		if c.isCurrent(job) && c.logMove(c.ctx, gone) == nil {
+			c.log.Warn("this node has lost its copy of a checkpoint", "job", job.ID, "checkpoint", newest.Number)
+		}
+	}
+	return found
+}
+
+// isCurrent reports whether the log has nothing newer about a job's epoch and its checkpoints.
+func (c *copies) isCurrent(job *control.Job) bool {
+	if c.catchUp(c.ctx) != nil {
+		return false
+	}
+	now := c.exec.job(job.ID)
+	isSame := now != nil && now.Epoch == job.Epoch && now.Phase.Ended() == job.Phase.Ended()
+	return isSame && reflect.DeepEqual(now.Checkpoints, job.Checkpoints)
+}
+
+// removeStale removes what this node has of a job and no retained checkpoint needs from it.
+func (c *copies) removeStale(id string) error {
+	job := c.exec.job(id)
+	if job == nil || !hasCopies(job) {
+		return nil
+	}
+	return errors.Join(c.removeStaleHeld(job), c.removeStaleStore(job))
+}
+
+// removeStaleHeld prunes the copies that this node holds as no member. Those that may be about to
+// enter the log stay: the increments of the newest checkpoint and of later ones.
+func (c *copies) removeStaleHeld(job *control.Job) error {
+	h, newest := c.heldOf(job.ID), job.Newest()
+	entries, _ := os.ReadDir(string(h)) // there may be none
+	kept := holders.HeldBy(job, c.config.Name)
+	needed, isNeeded := control.Needed(kept), false
+	var errs []error
+	for _, entry := range entries {
+		var number uint64
+		switch _, err := fmt.Sscanf(entry.Name(), "%d-", &number); {
+		case err != nil:
+		case number > newest.Number || slices.Contains(needed, number):
+			isNeeded = true
+		case !slices.Contains(newest.Chain, number):
+			errs = append(errs, os.Remove(filepath.Join(string(h), entry.Name())))
+		}
+	}
+	if isNeeded || len(entries) == 0 || c.hasPulledLately(job.ID) || !c.isCurrent(job) {
+		return errors.Join(errs...)
+	}
+	c.tidying.Lock()
+	defer c.tidying.Unlock()
+	if c.hasPulledLately(job.ID) {
+		return nil
+	}
+	return os.RemoveAll(string(h))
+}
+
+// hasPulledLately reports whether this node is making a copy, or has made one that may not be in
+// the log yet.
+func (c *copies) hasPulledLately(job string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	p := c.pulls[job]
+	return p != nil && (!wait.IsClosed(p.done) || time.Since(p.ended) < holderPatience+proposeTimeout)
+}
+
+// removeStaleStore removes what this node has stored and recorded as a member of an unfinished job,
+// once no retained checkpoint needs it.
+func (c *copies) removeStaleStore(job *control.Job) error {
+	self, dir := c.config.Name, c.exec.checkpointsOf(job.ID)
+	if _, err := os.Stat(replica.DatabaseDir(dir)); err != nil || job.Phase.Ended() || slices.Contains(job.Members, self) {
+		return nil
+	}
+	for _, kept := range holders.HeldBy(job, self) {
+		for part, p := range kept.Parts {
+			if p.HeldBy(self) && !c.heldOf(job.ID).has(partID{job.ID, kept.Number, part}) {
+				return nil
+			}
+		}
+	}
+	own, err := c.store.job(job.ID)
+	if err != nil || !c.isCurrent(job) {
+		return err
+	}
+	// A later epoch's recorder waits for this, as for an earlier recording.
+	removed := make(chan struct{})
+	if _, isRecording := c.exec.recordings.LoadOrStore(job.ID, removed); isRecording {
+		return nil
+	}
+	defer close(removed)
+	defer c.exec.recordings.CompareAndDelete(job.ID, removed)
+	return c.exec.withoutStore(job.ID, job.Epoch, func() error {
+		return errors.Join(os.RemoveAll(own), os.RemoveAll(filepath.Join(dir, mirrorDir)), os.RemoveAll(replica.DatabaseDir(dir)))
+	})
+}
+
+// lastCopies returns the parts of a job's newest checkpoint that would have no copy without this
+// node and the others that are draining, unless the job is active and so takes another checkpoint.
+func (c *copies) lastCopies(job *control.Job) []team.MoveCopy {
+	if job.Active() || job.Newest() == nil || (job.Phase.Ended() && !job.Team.IsKept()) {
+		return nil
+	}
+	self := control.Node{Name: c.config.Name, Alive: true}
+	staying := slices.DeleteFunc(c.nodes.except(self.Name), func(n control.Node) bool { return n.Draining })
+	return holders.Gaps(job, self.Name, append(staying, self))
+}
+
+// passOn copies the last copies of all jobs to other nodes.
+func (c *copies) passOn(ctx context.Context) error {
+	for _, job := range c.machine.state.Load().Jobs {
+		for _, gap := range c.lastCopies(job) {
+			c.drain.report("copying the checkpoint of " + job.ID + " to another node")
+			if err := c.fill(ctx, job, gap); err != nil {
+				return onlyCopyError(job, err.Error())
+			}
+		}
+	}
+	return nil
+}
+
+func onlyCopyError(job *control.Job, why string) error {
+	return fmt.Errorf("it holds the only copy of part of the checkpoint of %s, which is %s, and %s; "+
+		"start another node, or give the job up, first", job.ID, job.Status(), why)
+}
