@@ -20,7 +20,7 @@ type Access struct {
 	// Certificates grants role Operate to clients whose certificate TLS has verified. Config.TLS
 	// must request client certificates.
 	Certificates bool
-	// Open grants role Operate to a request whose Host header names a loopback host. It is for
+	// Open grants role Admin to a request whose Host header names a loopback host. It is for
 	// servers that listen on loopback and have no tokens.
 	Open bool
 }
@@ -55,7 +55,9 @@ func rules() map[string]Role {
 
 		simnodev1connect.ClusterArchivesProcedure: Read,
 
-		simnodev1connect.TeamLimitsProcedure: Read,
+		simnodev1connect.TeamLimitsProcedure:        Read,
+		simnodev1connect.TeamSetLimitsProcedure:     Admin,
+		simnodev1connect.TeamSetOwnersOnlyProcedure: Admin,
 
 		pathHealth:  Public,
 		pathReady:   Public,
@@ -90,7 +92,12 @@ func (a Access) check(r *http.Request, need Role) (caller, *Error) {
 	}
 	c, err := a.authenticate(r)
 	c.address = r.RemoteAddr
-	if err == nil && c.role < need {
+	switch {
+	case err != nil || c.role >= need:
+	case need == Admin:
+		err = Errorf(Forbidden, "this request requires a token with role admin, but you have role %v; %s",
+			c.role, a.adviceOnAdmin())
+	default:
 		err = Errorf(Forbidden, "this request requires role %v, but the token has role %v", need, c.role)
 	}
 	return c, err
@@ -108,7 +115,11 @@ func (a Access) authenticate(r *http.Request) (caller, *Error) {
 		return caller{role: t.role, name: t.name, proof: fmt.Sprintf("token on line %d", t.line)}, nil
 	}
 	if a.Certificates && r.TLS != nil && len(r.TLS.VerifiedChains) > 0 {
-		return caller{role: Operate, name: certificateName(r.TLS.VerifiedChains[0]), proof: "certificate"}, nil
+		c := caller{role: Operate, name: certificateName(r.TLS.VerifiedChains[0]), proof: "certificate"}
+		if a.Open && loopback(r.Host) {
+			c.role = Admin // as without the certificate
+		}
+		return c, nil
 	}
 	if !a.Open {
 		return caller{}, Errorf(Unauthenticated, "this request requires %s", a.acceptedCredentials())
@@ -116,7 +127,7 @@ func (a Access) authenticate(r *http.Request) (caller, *Error) {
 	if !loopback(r.Host) {
 		return caller{}, Errorf(Forbidden, "this node only serves loopback requests, but the request is for host %q; use 127.0.0.1 or localhost, or start the node with --tokens", clip(r.Host))
 	}
-	return caller{role: Operate, proof: "none"}, nil
+	return caller{role: Admin, proof: "none"}, nil
 }
 
 // certificateName returns the common name of the first certificate of a chain, or "" if that

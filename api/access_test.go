@@ -37,6 +37,8 @@ func TestEveryCallHasARule(t *testing.T) {
 	}
 	want := map[string]Role{pathHealth: Public, pathReady: Public, pathMetrics: Read, pathJobs: Read, pathPage: Public, pathAssets: Public}
 	want[simnodev1connect.TeamLimitsProcedure] = Read
+	want[simnodev1connect.TeamSetLimitsProcedure] = Admin
+	want[simnodev1connect.TeamSetOwnersOnlyProcedure] = Admin
 	if !maps.Equal(left, want) {
 		t.Errorf("rules beside the calls: %v", left)
 	}
@@ -90,8 +92,8 @@ func TestRoles(t *testing.T) {
 		"nothing given": {Access{}, Public, Public, Public, "the node has neither tokens nor a CA configured"},
 		"tokens":        {Access{Tokens: testTokens(t)}, Public, Read, Public, "this request requires a token"},
 		"certificates":  {Access{Certificates: true}, Public, Public, Public, "this request requires a client certificate"},
-		"open":          {Access{Open: true}, Operate, Operate, Operate, ""},
-		"open tokens":   {Access{Open: true, Tokens: testTokens(t)}, Operate, Read, Public, ""},
+		"open":          {Access{Open: true}, Admin, Admin, Admin, ""},
+		"open tokens":   {Access{Open: true, Tokens: testTokens(t)}, Admin, Read, Public, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			config := openConfig(newFake())

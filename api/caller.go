@@ -44,11 +44,11 @@ func (s *Server) logChange(ctx context.Context, call string, err error, about ..
 	s.log.Info("a request was accepted", fields...)
 }
 
-// logChanges is the interceptor that logs the RPCs which need role Operate.
+// logChanges is the interceptor that logs the RPCs which change something.
 func (s *Server) logChanges(next connect.UnaryFunc) connect.UnaryFunc {
 	return func(ctx context.Context, r connect.AnyRequest) (connect.AnyResponse, error) {
 		a, err := next(ctx, r)
-		if s.rules[r.Spec().Procedure] != Operate {
+		if s.rules[r.Spec().Procedure] < Operate {
 			return a, err
 		}
 		var about []any
@@ -66,6 +66,10 @@ func (s *Server) logChanges(next connect.UnaryFunc) connect.UnaryFunc {
 			if err == nil {
 				about = append([]any{"job", a.Any().(*pb.SubmitResponse).Job}, about...)
 			}
+		case *pb.SetLimitsRequest:
+			about = []any{"owner", clip(q.Owner), "limits", q.Limits.String()}
+		case *pb.SetOwnersOnlyRequest:
+			about = []any{"on", q.On}
 		case interface{ GetJob() string }:
 			about = []any{"job", clip(q.GetJob())}
 		}

@@ -36,11 +36,8 @@ func (c calls) Status(ctx context.Context, r *connect.Request[pb.StatusRequest])
 	stale := c.readBarrier(ctx)
 	k := b.Cluster()
 	out := &pb.StatusResponse{Cluster: k.Cluster, Node: k.Node, Leader: k.Leader, Term: k.Term, Old: stale}
-	jobs, name := b.Jobs(), Caller(ctx)
-	queue, own := control.Queue(jobs), name
-	if !slices.ContainsFunc(jobs, func(j *control.Job) bool { return j.User == name }) {
-		own = ""
-	}
+	jobs := b.Jobs()
+	queue, ownership := control.Queue(jobs), c.ownershipOf(ctx, jobs)
 	for _, j := range jobs {
 		if r.Msg.Job != "" && r.Msg.Job != j.ID {
 			continue
@@ -50,7 +47,8 @@ func (c calls) Status(ctx context.Context, r *connect.Request[pb.StatusRequest])
 			progress = toProgress(p)
 		}
 		described := toJob(j, progress)
-		described.Place, described.Foreign = clampCount(slices.Index(queue, j)+1), name != "" && j.User != own
+		described.Place = clampCount(slices.Index(queue, j) + 1)
+		ownership.describe(j, described)
 		if j.Newest() != nil && !j.Phase.Ended() {
 			described.ArchiveTrouble = b.ArchiveTrouble(ctx, j.ID)
 		}
@@ -62,7 +60,7 @@ func (c calls) Status(ctx context.Context, r *connect.Request[pb.StatusRequest])
 			return nil, c.clientError("Status", err)
 		}
 		described := toJob(j, toProgress(p))
-		described.Foreign = name != "" && j.User != name && j.User != own
+		ownership.describe(j, described)
 		out.Jobs = append(out.Jobs, described)
 	}
 	return connect.NewResponse(out), nil

@@ -38,6 +38,7 @@ func TestClientRoundTrip(t *testing.T) {
 		t.Fatalf("%+v, %+v, %v", k, jobs, err)
 	}
 	want := JobStatus{ID: "job-1", Name: "first", Phase: control.Done, State: "done", Members: []string{"a", "b"}, Regions: 3, Recorder: "b", Epoch: 7, Submitted: time.UnixMilli(1000)}
+	want.MinNodes = 1
 	if !reflect.DeepEqual(jobs[0], want) {
 		t.Errorf("got %+v\nwant %+v", jobs[0], want)
 	}

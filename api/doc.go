@@ -3,8 +3,9 @@
 //
 // # Guarantees
 //
-//   - One function gives every RPC and path its required role: Public, Read or Operate. Anything
-//     without a role is not served.
+//   - One function gives every RPC and path its required role: Public, Read, Operate or Admin.
+//     Anything without a role is not served.
+//   - In a cluster that protects its jobs, one function decides whether a caller may change a job.
 //   - A request is authenticated before its body is read, by a bearer token (Tokens) or a verified
 //     client certificate. Tokens are compared in constant time and never logged. Without tokens and
 //     certificates, only public paths are served, unless Access.Open is set. That is meant for

@@ -53,7 +53,11 @@ func (s *Server) exchange(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := s.streaming(r.Context())
 	defer cancel()
 	job := r.PathValue("job")
-	reply, err := b.Exchange(ctx, job, q)
+	var reply *participant.Reply
+	err := s.checkMayTakePart(ctx, job, q.Describe)
+	if err == nil {
+		reply, err = b.Exchange(ctx, job, q)
+	}
 	// A participant may call thousands of times a second, so only its first and last call are
 	// logged.
 	action := ""

@@ -2,8 +2,8 @@ package api
 
 import (
 	"context"
-	"errors"
 
+	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/team"
 )
@@ -24,8 +24,8 @@ func checkNodes(s Submission) *Error {
 // checkKnowsMaxNodes returns an error for a node of a release that runs one job at a time. It would
 // ignore the unknown field, and give the job all nodes.
 func (c *Client) checkKnowsMaxNodes(ctx context.Context, node *endpoint) error {
-	_, err := c.limitsAt(ctx, node)
-	if errors.Is(err, errNoTeam) {
+	_, err := callTeamAt(ctx, c, node, &pb.LimitsRequest{}, teamClient.Limits)
+	if lacksTeam(err) {
 		return Errorf(Conflict, "%s runs a release that gives each job all nodes: "+
 			"omit --max-nodes, or upgrade the cluster", node.address)
 	}

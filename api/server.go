@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"sync/atomic"
 	"time"
 
 	"connectrpc.com/connect"
@@ -89,6 +90,10 @@ type Server struct {
 	errors  *connect.ErrorWriter
 	handler http.Handler
 	http    *http.Server
+	// team is nil unless the backend is a node of a cluster.
+	team teamBackend
+	// unprotectedAt is when jobs were last known to be open to others than their owners.
+	unprotectedAt atomic.Pointer[time.Time]
 
 	submits, streams chan struct{}
 	// closing is cancelled at shutdown, which ends all streams.
@@ -100,6 +105,7 @@ type Server struct {
 func New(c Config) *Server {
 	s := &Server{config: c, limits: c.Limits.withDefaults(), log: c.Log, rules: rules(), errors: connect.NewErrorWriter(strict())}
 	s.log = cmp.Or(s.log, slog.New(slog.DiscardHandler))
+	s.team, _ = c.Backend.(teamBackend)
 	s.submits, s.streams = make(chan struct{}, s.limits.Submits), make(chan struct{}, s.limits.Streams)
 	s.closing, s.close = context.WithCancel(context.Background())
 	s.handler = s.guard(s.routes())
@@ -151,6 +157,7 @@ func (s *Server) routes() *http.ServeMux {
 	mux := probeRoutes(func() error { return s.config.Backend.Ready() }, s.config.Metrics, s.limits)
 	options := connect.WithHandlerOptions(strict(),
 		connect.WithInterceptors(connect.UnaryInterceptorFunc(s.logChanges)),
+		connect.WithInterceptors(connect.UnaryInterceptorFunc(s.protectJobs)),
 		connect.WithCompressMinBytes(minCompressed),
 		connect.WithConditionalHandlerOptions(func(spec connect.Spec) []connect.HandlerOption {
 			return []connect.HandlerOption{connect.WithReadMaxBytes(int(bodyLimit(spec.Procedure)))}
@@ -160,7 +167,7 @@ func (s *Server) routes() *http.ServeMux {
 			return connect.NewError(connect.CodeInternal, errInternal)
 		}))
 	mux.Handle(simnodev1connect.NewClusterHandler(calls{s}, options))
-	mux.Handle(simnodev1connect.NewTeamHandler(teamCalls{Server: s}, options))
+	mux.Handle(simnodev1connect.NewTeamHandler(teamCalls{s}, options))
 	mux.HandleFunc("GET "+pathJobs+"{job}/files/{name}", s.download)
 	mux.HandleFunc("POST "+pathJobs+"{job}"+exchangeCall, s.exchange)
 	mux.HandleFunc("POST "+pathJobs+"{job}"+relayCall, s.relay)

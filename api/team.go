@@ -1,82 +1,86 @@
 package api
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"maps"
-	"slices"
-	"time"
 
 	"connectrpc.com/connect"
 
 	pb "github.com/simnode/simnode/api/simnodev1"
-	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/team"
 )
 
 // teamBackend is a Backend whose cluster is shared by several owners.
 type teamBackend interface {
-	// Team returns the replicated state of the team.
-	Team() team.State
+	// Policy returns the rules as this node knows them.
+	Policy() team.Policy
+	// LeadersPolicy asks the leader for the rules. It is for a node whose state may be stale.
+	LeadersPolicy(ctx context.Context) (team.Policy, error)
+	// Owners lists the owners in order of name.
+	Owners() []*team.Owner
 	// ChangeTeam appends a command to the log.
 	ChangeTeam(ctx context.Context, c team.Command) error
 }
 
-// team returns the state of the team, which is empty if the backend has none.
-func (s *Server) team() team.State {
-	if b, ok := s.config.Backend.(teamBackend); ok {
-		return b.Team()
-	}
-	return team.State{}
-}
-
 // teamCalls implements the service Team.
-type teamCalls struct {
-	simnodev1connect.UnimplementedTeamHandler
-	*Server
-}
+type teamCalls struct{ *Server }
 
 func (c teamCalls) Limits(
 	ctx context.Context, _ *connect.Request[pb.LimitsRequest],
 ) (*connect.Response[pb.LimitsResponse], error) {
 	out := &pb.LimitsResponse{Old: c.readBarrier(ctx)}
-	state := c.team()
-	out.DefaultLimits, out.OwnersOnly = toLimits(state.Policy.Default), state.Policy.OwnersOnly
-	out.Owners = ownersOf(state, c.config.Backend.Jobs())
+	if c.team != nil {
+		policy := c.team.Policy()
+		out.DefaultLimits, out.OwnersOnly = toLimits(OwnerLimits(policy.Default)), policy.OwnersOnly
+		out.Owners = convert(c.team.Owners(), toOwner)
+	}
 	return connect.NewResponse(out), nil
 }
 
-// ownersOf lists those who have limits of their own, unfinished jobs or recent use.
-func ownersOf(state team.State, jobs []*control.Job) []*pb.Owner {
-	owners := map[string]*pb.Owner{}
-	owner := func(name string) *pb.Owner {
-		if owners[name] == nil {
-			owners[name] = &pb.Owner{Name: name, Limits: toLimits(state.Policy.Of(name))}
-		}
-		return owners[name]
+func (c teamCalls) SetLimits(
+	ctx context.Context, r *connect.Request[pb.SetLimitsRequest],
+) (*connect.Response[pb.SetLimitsResponse], error) {
+	owner, limits := r.Msg.Owner, fromLimits(r.Msg.Limits)
+	if owner != "" && !validName(owner) {
+		return nil, wireError(Errorf(Invalid, "owner: expected the name of a token or certificate, "+
+			"of at most %d bytes of printable text", control.MaxUser))
 	}
-	for name := range state.Policy.Owners {
-		owner(name).OwnLimits = true
+	if err := limits.check(); err != nil {
+		return nil, wireError(err)
 	}
-	for name, use := range state.Usage.With("", 0, time.Now().UnixMilli()).Owners {
-		if use > 0 {
-			owner(name).UseMs = use
-		}
-	}
-	for _, j := range jobs {
-		if j.Waiting() {
-			owner(j.User).Queued++
-		} else if !j.Phase.Ended() {
-			owner(j.User).Nodes += clampCount(len(j.Nodes()))
-		}
-	}
-	byName := func(a, b *pb.Owner) int { return cmp.Compare(a.Name, b.Name) }
-	return slices.SortedFunc(maps.Values(owners), byName)
+	set := &team.SetLimits{Owner: owner, Limits: team.Limits(limits), Remove: r.Msg.Limits == nil}
+	return answer(&pb.SetLimitsResponse{}, c.change(ctx, team.Command{SetLimits: set}))
 }
 
-func toLimits(l team.Limits) *pb.OwnerLimits {
+func (c teamCalls) SetOwnersOnly(
+	ctx context.Context, r *connect.Request[pb.SetOwnersOnlyRequest],
+) (*connect.Response[pb.SetOwnersOnlyResponse], error) {
+	if err := c.config.Access.checkTellsOwnersApart(); r.Msg.On && err != nil {
+		return nil, wireError(err)
+	}
+	protect := &team.Protect{On: r.Msg.On}
+	return answer(&pb.SetOwnersOnlyResponse{}, c.change(ctx, team.Command{Protect: protect}))
+}
+
+func (c teamCalls) change(ctx context.Context, command team.Command) error {
+	if c.team == nil {
+		return wireError(Errorf(Conflict, "this server shows a local run: only a cluster has limits"))
+	}
+	return c.clientError("Team", c.team.ChangeTeam(ctx, command))
+}
+
+func toOwner(o *team.Owner) *pb.Owner {
+	return &pb.Owner{
+		Name:      o.Name,
+		Limits:    toLimits(OwnerLimits(o.Limits)),
+		OwnLimits: o.OwnLimits,
+		Nodes:     clampCount(o.Nodes),
+		Queued:    clampCount(o.Queued),
+		UseMs:     o.Use.Milliseconds(),
+	}
+}
+
+func toLimits(l OwnerLimits) *pb.OwnerLimits {
 	out := &pb.OwnerLimits{Nodes: clampCount(l.Nodes), Queued: clampCount(l.Queued)}
 	if l.Priority != nil {
 		out.Priority = new(int32(*l.Priority))
@@ -84,28 +88,10 @@ func toLimits(l team.Limits) *pb.OwnerLimits {
 	return out
 }
 
-// errNoTeam means that a node does not serve Team.
-var errNoTeam = errors.New("the cluster's release runs one job at a time, and has no limits: " +
-	"upgrade the cluster first")
-
-// teamCall makes one attempt of a call of the service Team.
-func teamCall[Q, A any](
-	ctx context.Context, c *Client, node *endpoint, q *Q,
-	do func(simnodev1connect.TeamClient, context.Context, *connect.Request[Q]) (*connect.Response[A], error),
-) (*A, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.options.Call)
-	defer cancel()
-	token := connect.WithInterceptors(bearerToken(c.options.Token))
-	a, err := do(simnodev1connect.NewTeamClient(c.http, node.url, token), ctx, connect.NewRequest(q))
-	switch code := connect.CodeOf(err); {
-	case err == nil:
-		return a.Msg, nil
-	case code == connect.CodeNotFound && connect.IsWireError(err):
-		return nil, errNoTeam
+func fromLimits(l *pb.OwnerLimits) OwnerLimits {
+	out := OwnerLimits{Nodes: int(l.GetNodes()), Queued: int(l.GetQueued())}
+	if l != nil && l.Priority != nil {
+		out.Priority = new(int(*l.Priority))
 	}
-	return nil, err
-}
-
-func (c *Client) limitsAt(ctx context.Context, node *endpoint) (*pb.LimitsResponse, error) {
-	return teamCall(ctx, c, node, &pb.LimitsRequest{}, simnodev1connect.TeamClient.Limits)
+	return out
 }

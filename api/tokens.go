@@ -31,6 +31,9 @@ const (
 	Read
 	// Operate also allows changes, such as submitting, pausing, resuming and stopping jobs.
 	Operate
+	// Admin also allows setting the limits for owners, and changing the jobs of others in a cluster
+	// that protects them.
+	Admin
 )
 
 func (r Role) String() string {
@@ -41,6 +44,8 @@ func (r Role) String() string {
 		return "read"
 	case Operate:
 		return "operate"
+	case Admin:
+		return "admin"
 	}
 	return "none"
 }
@@ -139,10 +144,10 @@ func (t *Tokens) all() []token {
 	return *t.list.Load()
 }
 
-// ParseTokens parses lines of the form "role token" or "role token name=NAME". The role is read or
-// operate, and the token has 16 to 256 letters, digits and -._~+/=. A word that starts with #
-// begins a comment. The error lists the invalid lines by number, up to a limit, and never quotes
-// them.
+// ParseTokens parses lines of the form "role token" or "role token name=NAME". The role is read,
+// operate or admin, and the token has 16 to 256 letters, digits and -._~+/=. A word that starts
+// with # begins a comment. The error lists the invalid lines by number, up to a limit, and never
+// quotes them.
 func ParseTokens(data []byte) (*Tokens, error) {
 	if len(data) > maxTokenFile {
 		return nil, fmt.Errorf("more than %d bytes; is this a token file?", maxTokenFile)
@@ -199,8 +204,8 @@ func parseToken(words []string, line int, before []token) (token, error) {
 	if len(words) != 2 {
 		return k, fmt.Errorf("%d words; expected a role, a token and optionally a name, such as \"operate TOKEN name=alice\"", len(words))
 	}
-	if k.role = map[string]Role{"read": Read, "operate": Operate}[strings.ToLower(words[0])]; k.role == 0 {
-		return k, fmt.Errorf("the first word is not a role; expected read or operate, then the token")
+	if k.role = map[string]Role{"read": Read, "operate": Operate, "admin": Admin}[strings.ToLower(words[0])]; k.role == 0 {
+		return k, fmt.Errorf("the first word is not a role; expected read or operate (or admin), then the token")
 	}
 	text := words[1]
 	if strings.HasPrefix(text, "name=") {

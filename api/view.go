@@ -90,7 +90,13 @@ func (s *Server) view(w http.ResponseWriter, r *http.Request) {
 	}
 	ctx, cancel := calls{s}.streaming(r.Context())
 	defer cancel()
-	data, err := s.config.Backend.View(ctx, r.PathValue("job"), c)
+	var data []byte
+	if c.Name == view.ControlCall {
+		err = s.checkMaySteer(ctx, r.PathValue("job"))
+	}
+	if err == nil {
+		data, err = s.config.Backend.View(ctx, r.PathValue("job"), c)
+	}
 	if c.Name == view.ControlCall {
 		var command view.Command
 		_ = json.Unmarshal(c.Body, &command) // err says so if it is not a command

@@ -50,6 +50,7 @@ func (c *collector) Collect(to chan<- prometheus.Metric) {
 	c.health(s)
 	c.resources(s)
 	c.jobs(s)
+	c.owners(s)
 	c.sweeps(s)
 	c.coordinator(s, status)
 	c.agent(s, status)

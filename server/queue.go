@@ -136,12 +136,3 @@ func (c *collector) jobs(s samples) {
 	s.counter("jobs_ended_total", ended, state.Outcomes.TimedOut, "outcome", string(control.OutcomeTimedOut))
 	s.counter("jobs_ended_total", ended, state.Outcomes.Failed, "outcome", string(control.OutcomeFailed))
 }
-
-// Team returns the replicated state of the team, for package api.
-func (b backend) Team() team.State { return b.machine.state.Load().Team }
-
-// ChangeTeam appends a command of an administrator to the log.
-func (b backend) ChangeTeam(ctx context.Context, c team.Command) error {
-	_, err := b.commitCommand(ctx, control.Command{Team: &c})
-	return err
-}

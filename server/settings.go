@@ -68,7 +68,7 @@ func SettingsOfNode() []Setting {
 		{Name: "cert", Value: "FILE", Doc: "certificate of this node"},
 		{Name: "key", Value: "FILE", Doc: "private key of this node"},
 		{Name: "gossip-key-file", Value: "FILE", Doc: "file with the gossip encryption key: 16, 24 or 32 bytes in base64 (or set SIMNODE_GOSSIP_KEY to the key)"},
-		{Name: "tokens", Value: "FILE", Doc: "file of API tokens, one \"role token\" or \"role token name=NAME\" per line; roles are read and operate"},
+		{Name: "tokens", Value: "FILE", Doc: "file of API tokens, one \"role token\" or \"role token name=NAME\" per line; roles are read, operate and admin"},
 		{Name: "compress", Switch: true, Doc: "compress traffic to other nodes; trades CPU time for bandwidth on slow links"},
 		{Name: "insecure", Switch: true, Doc: "allow non-loopback addresses without TLS; anyone who can reach the ports is trusted"},
 		{Name: "log-level", Value: "LEVEL", Doc: "debug, info, warn or error (default info)"},

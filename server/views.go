@@ -175,7 +175,7 @@ func (n *Node) viewable(id string) (*control.Job, error) {
 			"the leader's: run its scenario with simnode run --view instead", id)
 	case job.Gate == nil && len(job.Spec.Participants) > 0:
 		return nil, api.Errorf(api.Conflict, "%v", errNoInputs(id))
-	case job.Waiting() && state.Current() != job:
+	case job.Waiting() && state.Current() != job && len(n.plan().Of(id).Ready) == 0:
 		return nil, api.Errorf(api.Conflict, "%s is %s: it can be viewed once it is active", id, n.waits(job))
 	}
 	return job, nil

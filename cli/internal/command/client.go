@@ -38,7 +38,7 @@ const clientCodes = "Exit codes: 0 done, 1 the request was refused or failed, 2 
 func (e *Env) clusterCommands() []*cobra.Command {
 	return []*cobra.Command{e.submitCommand(), e.statusCommand(), e.mapCommand(), e.watchCommand(), e.feedCommand(), e.pauseCommand(), e.resumeCommand(), e.stopCommand(),
 		e.saveCommand(), e.suspendCommand(), e.archivesCommand(),
-		e.resultsCommand(), e.nodesCommand(), e.drainCommand(), e.logsCommand()}
+		e.resultsCommand(), e.nodesCommand(), e.limitsCommand(), e.drainCommand(), e.logsCommand()}
 }
 
 // clusterCode returns the exit code for a cluster's error, and Failed for any other.

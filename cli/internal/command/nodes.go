@@ -15,7 +15,8 @@ func (e *Env) nodesCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "nodes [flags]",
 		Short: "List the nodes of a cluster",
-		Long: `Lists the nodes of a cluster with their state, role, voting status and addresses.
+		Long: `Lists the nodes of a cluster with their state, the job that has each and its owner, role, voting status and
+addresses.
 
 ` + clientCodes,
 		Args: NoArguments,
@@ -28,7 +29,7 @@ func (e *Env) nodesCommand() *cobra.Command {
 		if f.format.Text == "json" {
 			return e.PrintJSON(map[string]any{"nodes": nodesJSON(nodes)})
 		}
-		rows := [][]string{{"NODE", "STATE", "ROLE", "VOTE", "WORKERS", "ADDRESS", "API", "HEARD", "VERSION", "LABELS", "PROBLEM"}}
+		rows := [][]string{{"NODE", "STATE", "ROLE", "VOTE", "WORKERS", "ADDRESS", "API", "HEARD", "VERSION", "JOB", "OWNER", "LABELS", "PROBLEM"}}
 		for _, n := range nodes {
 			vote := ""
 			switch {
@@ -39,10 +40,10 @@ func (e *Env) nodesCommand() *cobra.Command {
 			}
 			rows = append(rows, []string{
 				n.Name, n.State, string(n.Role), vote, strconv.Itoa(n.Workers), n.Address, n.API,
-				Stamp(n.Heard), n.Version, n.Labels, n.Problem,
+				Stamp(n.Heard), n.Version, n.Job, n.Owner, n.Labels, n.Problem,
 			})
 		}
-		return e.Table(withoutEmpty(rows, "LABELS", "PROBLEM"))
+		return e.Table(withoutEmpty(rows, "JOB", "OWNER", "LABELS", "PROBLEM"))
 	})
 }
 
@@ -60,6 +61,8 @@ type nodeJSON struct {
 	Version string       `json:"version"`
 	Labels  []string     `json:"labels,omitempty"`
 	Problem string       `json:"problem,omitempty"`
+	Job     string       `json:"job,omitempty"`
+	Owner   string       `json:"owner,omitempty"`
 }
 
 func nodesJSON(nodes []api.NodeStatus) []nodeJSON {
@@ -67,7 +70,7 @@ func nodesJSON(nodes []api.NodeStatus) []nodeJSON {
 	for _, n := range nodes {
 		out = append(out, nodeJSON{
 			n.Name, n.State, n.Role, n.Voter, n.Leader, n.Workers, n.Address, n.API,
-			Stamp(n.Heard), n.Version, label.Split(n.Labels), n.Problem,
+			Stamp(n.Heard), n.Version, label.Split(n.Labels), n.Problem, n.Job, n.Owner,
 		})
 	}
 	return out

@@ -105,6 +105,10 @@ type jobJSON struct {
 	Place int `json:"place,omitempty"`
 	// Federates is omitted unless the job takes part in a federation.
 	Federates []participant.Federate `json:"federates,omitempty"`
+	// Nodes are those that the job has now, also if it is a sweep.
+	Nodes    []string `json:"nodes,omitempty"`
+	MinNodes int      `json:"min_nodes,omitempty"`
+	MaxNodes int      `json:"max_nodes,omitempty"`
 }
 
 type progressJSON struct {
@@ -129,6 +133,8 @@ func newStatusJSON(k api.ClusterStatus, jobs []api.JobStatus) statusJSON {
 			Recoveries: j.Recoveries, LastLoss: j.LastLoss, Archived: j.Archived, ArchiveTrouble: j.ArchiveTrouble, From: j.From,
 			LackingLabels: j.LackingLabels, Federates: federatesOf(j),
 			Key: j.Key, Stops: j.Stops, Load: newLoadJSON(jobLoad(j)), State: j.State, Owner: j.Owner, Place: j.Place}
+		job.Nodes = j.Nodes
+		job.MinNodes, job.MaxNodes = j.MinNodes, j.MaxNodes
 		if j.Progress != nil {
 			job.Progress = new(newProgressJSON(*j.Progress))
 			job.CheckpointTrouble = j.Progress.CheckpointTrouble
@@ -180,7 +186,7 @@ func (e *Env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 		if c := j.Checkpoint; c != nil && !j.Phase.Ended() {
 			saved = fmt.Sprintf("%d at %v", c.Number, spoken.Time(c.At))
 		}
-		rows = append(rows, []string{j.ID, j.Name, j.State, done, events, saved, strings.Join(j.Members, ","),
+		rows = append(rows, []string{j.ID, j.Name, j.State, done, events, saved, strings.Join(shownNodes(j), ","),
 			j.Owner, unlessZero(j.Spec.Priority), unlessZero(j.Place), cmp.Or(reason, j.ArchiveTrouble)})
 	}
 	if err := e.Table(withoutEmpty(rows, "OWNER", "PRIORITY", "PLACE")); err != nil {
@@ -273,8 +279,8 @@ func (e *Env) describeJob(j api.JobStatus) error {
 	if limit := j.Spec.TimeLimit; limit > 0 {
 		facts = append(facts, [2]string{"time limit", (sim.Duration(limit) * sim.Millisecond).String()})
 	}
-	facts = append(facts, [2]string{"nodes", strings.Join(j.Members, ", ")}, [2]string{"recorder", j.Recorder},
-		[2]string{"apart", control.Untied(j.LackingLabels)})
+	facts = append(facts, [2]string{"nodes", strings.Join(shownNodes(j), ", ")}, [2]string{"needs", neededNodes(j)},
+		[2]string{"recorder", j.Recorder}, [2]string{"apart", control.Untied(j.LackingLabels)})
 	if j.Regions > 0 {
 		facts = append(facts, [2]string{"regions", strconv.Itoa(j.Regions)})
 	}

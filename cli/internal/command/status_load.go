@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -138,15 +139,18 @@ func (e *Env) describeLoad(j api.JobStatus) error {
 	return e.Table(rows)
 }
 
-// describeCurrentLoad prints the load of the current job, if there is one.
+// describeCurrentLoad prints the load of the run that is under way. With several, the tables would
+// bury the list of jobs, so it says where to find them.
 func (e *Env) describeCurrentLoad(jobs []api.JobStatus) error {
-	for _, j := range jobs {
-		if l := jobLoad(j); l != nil && l.Measured && !j.Phase.Ended() {
-			if err := e.Printf("\nload of %s\n", summary.OneLine(j.ID)); err != nil {
-				return err
-			}
-			return e.describeLoad(j)
-		}
+	runs := slices.DeleteFunc(slices.Clone(jobs), func(j api.JobStatus) bool {
+		l := jobLoad(j)
+		return l == nil || !l.Measured || j.Phase.Ended()
+	})
+	switch len(runs) {
+	case 0:
+		return nil
+	case 1:
+		return cmp.Or(e.Printf("\nload of %s\n", summary.OneLine(runs[0].ID)), e.describeLoad(runs[0]))
 	}
-	return nil
+	return e.Printf("\n%s status JOB shows the load of a job\n", e.Program)
 }

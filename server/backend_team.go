@@ -1,0 +1,59 @@
+package server
+
+import (
+	"context"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/team"
+)
+
+// Policy returns the rules for owners as this node knows them.
+func (b backend) Policy() team.Policy { return b.machine.state.Load().Team.Policy }
+
+// LeadersPolicy returns the rules for owners once this node has caught up with the leader. It waits
+// for an election for as long as a command would.
+func (b backend) LeadersPolicy(ctx context.Context) (team.Policy, error) {
+	ctx, cancel := context.WithTimeout(ctx, b.config.OrderFor)
+	defer cancel()
+	err := b.cluster.Fresh(ctx)
+	return b.Policy(), err
+}
+
+// Owners lists those who have limits of their own, unfinished jobs or recent use.
+func (b backend) Owners() []*team.Owner {
+	state := b.machine.state.Load()
+	var jobs []team.Holding
+	for _, job := range state.Jobs {
+		if !job.Phase.Ended() {
+			jobs = append(jobs, team.Holding{Owner: job.User, Nodes: len(job.Nodes()), Queued: job.Waiting()})
+		}
+	}
+	return state.Team.Owners(jobs, time.Now())
+}
+
+// ChangeTeam appends a command of an administrator to the log.
+func (b backend) ChangeTeam(ctx context.Context, c team.Command) error {
+	_, err := b.commitCommand(ctx, control.Command{Team: &c})
+	return err
+}
+
+// owners collects the metrics of who has which node.
+func (c *collector) owners(s samples) {
+	for _, job := range c.n.machine.state.Load().Jobs {
+		for _, node := range job.Nodes() {
+			s.gauge("node_job", "1 for the job that has a node. An idle node has no series.", 1,
+				"node", node, jobLabel, job.ID, "owner", job.User)
+		}
+	}
+	for _, o := range (backend{c.n}).Owners() {
+		s.gauge("owner_nodes", "Nodes that the jobs of an owner have.", float64(o.Nodes), "owner", o.Name)
+		s.gauge("owner_jobs_queued", "Jobs of an owner in the queue.", float64(o.Queued), "owner", o.Name)
+		s.gauge("owner_recent_use_seconds", "An owner's time on nodes, which halves each day.",
+			o.Use.Seconds(), "owner", o.Name)
+		if o.Limits.Nodes > 0 {
+			s.gauge("owner_nodes_limit", "Greatest number of nodes of an owner, if there is a limit.",
+				float64(o.Limits.Nodes), "owner", o.Name)
+		}
+	}
+}
