@@ -14,7 +14,7 @@ tests:
       - {series: 'simnode_jobs_ended_total{job="well", instance="a", outcome="done"}', values: 0+1x40}
       - {series: 'simnode_jobs_ended_total{job="well", instance="a", outcome="failed"}', values: 2x40}
       - {series: 'simnode_jobs_ended_total{job="well", instance="b", outcome="failed"}', values: 2x20 0 2x18}
-      - {series: 'simnode_simulated_seconds{job="well", instance="a"}', values: 0+60x40}
+      - {series: 'simnode_job_simulated_seconds{job="well", instance="a", job_id="job-1"}', values: 0+60x40}
       - {series: 'simnode_load_imbalance{job="well", instance="a", job_id="job-1"}', values: 3x20 1x20}
 
       - {series: 'up{job="ill", instance="b"}', values: 1x10 0x30}
@@ -28,7 +28,8 @@ tests:
       - {series: 'simnode_archive_trouble{job="ill", instance="a", job_id="job-1"}', values: 1x40}
       - {series: 'simnode_recoveries{job="ill", instance="a", job_id="job-1"}', values: 0x20 1x4 2x4 3x4 4x8}
       - {series: 'simnode_jobs_ended_total{job="ill", instance="a", outcome="failed"}', values: 0x20 1x19}
-      - {series: 'simnode_simulated_seconds{job="ill", instance="a"}', values: 5x40}
+      - {series: 'simnode_job_simulated_seconds{job="ill", instance="a", job_id="job-1"}', values: 0+60x40}
+      - {series: 'simnode_job_simulated_seconds{job="ill", instance="a", job_id="job-2"}', values: 5x40}
       - {series: 'simnode_load_imbalance{job="ill", instance="a", job_id="job-1"}', values: 3x40}
     promql_expr_test:
       - expr: count by (job) (ALERTS{alertstate="firing"})

@@ -85,7 +85,7 @@ function RunChoice({ page }: { page: Page }) {
   if (jobs.every((job) => job.id === address.run)) return null;
   return (
     <select aria-label="Run" value={address.run} onChange={(e) => page.chooseRun(e.currentTarget.value)}>
-      {jobs.map((job) => <option value={job.id}>{job.name && job.name !== job.id ? `${job.id}: ${job.name}` : job.id}</option>)}
+      {jobs.map((job) => <option value={job.id}>{job.name && job.name !== job.id ? `${job.id}: ${job.name}` : job.id}{job.owner && ` (${job.owner})`}</option>)}
     </select>
   );
 }

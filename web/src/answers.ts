@@ -165,7 +165,7 @@ export interface FrameHeader {
 }
 
 /** Job is the part of a job of api/simnode.proto that the page uses. */
-export interface Job { id: string; name?: string; phase?: string; place?: number; recoveries?: number; lastLoss?: string; spec?: { sweep?: boolean }; progress?: { events?: string; federates?: Federate[] } }
+export interface Job { id: string; name?: string; owner?: string; phase?: string; place?: number; recoveries?: number; lastLoss?: string; spec?: { sweep?: boolean }; progress?: { events?: string; federates?: Federate[] } }
 
 export interface Federate {
   name?: string;

@@ -90,16 +90,16 @@ groups:
           summary: "A job of {{ $labels.job }} has failed within the last hour"
           description: simnode status shows the reason.
       - alert: SimnodeJobStalled
-        expr: changes(simnode_simulated_seconds[5m]) == 0
+        expr: changes(simnode_job_simulated_seconds[5m]) == 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Simulated time is not advancing in {{ $labels.job }}"
+          summary: "Simulated time is not advancing in {{ $labels.job_id }} of {{ $labels.job }}"
           description: Unless the job was paused on purpose, use simnode status to see what it is waiting for.
       - alert: SimnodeLoadImbalance
         expr: simnode_load_imbalance > 2
         for: 30m
         labels: {severity: info}
         annotations:
-          summary: "One worker of {{ $labels.job }} has more than twice the mean load"
+          summary: "One worker of {{ $labels.job_id }} of {{ $labels.job }} has more than twice the mean load"
           description: The other workers are waiting for it. Use more regions, or --balance auto.

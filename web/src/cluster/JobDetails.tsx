@@ -13,7 +13,8 @@ const mostNamedNodes = 8;
 export function JobDetails(props: { page: Host; watcher: Watcher; job: Job }): JSX.Element {
   const { page, watcher, job } = props;
   const details = watcher.detailsOf(job);
-  const { members = [], progress = {} } = job;
+  const { progress = {} } = job;
+  const members = (hasEnded(job) ? job.members : job.nodes) ?? [];
   const nodes = members.length > mostNamedNodes ? formatNumber(members.length) : members.join(", ");
   const rate = Math.round(progress.eventsPerS ?? 0);
   const wallS = details?.elapsed_ms ? details.elapsed_ms / 1000 : progress.wallS;
@@ -28,6 +29,7 @@ export function JobDetails(props: { page: Host; watcher: Watcher; job: Job }): J
     Nodes: nodes,
     Regions: job.regions,
     Owner: job.owner,
+    Protected: !hasEnded(job) && job.locked,
     "Last loss": job.lastLoss,
     "Checkpoint error": progress.checkpointTrouble,
     "Archive error": job.archiveTrouble,

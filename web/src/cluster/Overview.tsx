@@ -37,7 +37,7 @@ export function Overview({ page }: { page: Host }): JSX.Element {
         </p>
         <Alerts watcher={watcher} />
         <Jobs page={page} watcher={watcher} />
-        <Nodes watcher={watcher} />
+        <Nodes page={page} watcher={watcher} />
         <Queue page={page} watcher={watcher} />
       </div>
       <div>
@@ -78,6 +78,11 @@ function jobText(job: Job): string {
   return [job.id, job.name, job.state, job.owner].join(" ");
 }
 
+function nodeText(node: Node): string {
+  const { name, role, state, job, owner, version, labels } = node;
+  return [name, role, state, job, owner, version, labels].join(" ");
+}
+
 function JobName({ page, job }: { page: Host; job: Job }): JSX.Element {
   return (
     <th scope="row" class="text">
@@ -99,6 +104,8 @@ function Jobs({ page, watcher }: Props): JSX.Element {
         <td>
           <StateBadge state={job.state} />
         </td>
+        <td class="text">{job.owner}</td>
+        <td title={job.nodes?.join(", ")}>{job.nodes?.length}</td>
         <td>
           {describeExtent(job)}
           {total > 0 && <Bar share={done / total} />}
@@ -114,7 +121,7 @@ function Jobs({ page, watcher }: Props): JSX.Element {
   return (
     <List
       title="Jobs"
-      columns={["Job", "State", "Progress", "Time left", "Problems"]}
+      columns={["Job", "State", "Owner", "Nodes", "Progress", "Time left", "Problems"]}
       items={watcher.started}
       text={jobText}
       row={row}
@@ -159,7 +166,7 @@ function BuildCell({ version }: { version: string | undefined }): JSX.Element {
   );
 }
 
-function Nodes({ watcher }: { watcher: Watcher }): JSX.Element {
+function Nodes({ page, watcher }: Props): JSX.Element {
   const { nodes } = watcher;
   const counts = new Map<string | undefined, number>();
   for (const { state } of nodes) counts.set(state, (counts.get(state) ?? 0) + 1);
@@ -181,6 +188,10 @@ function Nodes({ watcher }: { watcher: Watcher }): JSX.Element {
         <td title={node.problem}>
           <StateBadge state={node.state} />
           {node.lostMs && <div class="muted"> at {formatWall(node.lostMs)}</div>}
+        </td>
+        <td class="text">
+          {node.job ? <a href={linkTo(page, { overview: node.job })}>{node.job}</a> : "–"}
+          <div class="muted">{node.owner}</div>
         </td>
         <BuildCell version={node.version} />
         <td>{node.workers}</td>
@@ -204,9 +215,9 @@ function Nodes({ watcher }: { watcher: Watcher }): JSX.Element {
     <List
       title="Nodes"
       note={notes.join(", ")}
-      columns={["Node", "Role", "Health", "Build", "Workers", "Processors", "Memory"]}
+      columns={["Node", "Role", "Health", "Job", "Build", "Workers", "Processors", "Memory"]}
       items={nodes}
-      text={(node) => [node.name, node.role, node.state, node.version, node.labels].join(" ")}
+      text={nodeText}
       row={row}
       onShow={(shown) => watcher.showNodes(shown.map((node) => node.name))}
     />

@@ -20,6 +20,12 @@ export interface Job {
   epoch?: string;
   endOrder?: string;
   members?: string[];
+  /** nodes are those that the job has now, also if it is a sweep. */
+  nodes?: string[];
+  /** foreign is set unless the job is one of the caller's. */
+  foreign?: boolean;
+  /** locked says why the caller may not change the job. */
+  locked?: string;
   regions?: number;
   reason?: string;
   recoveries?: number;
@@ -52,6 +58,9 @@ export interface Node {
   labels?: string[];
   /** problem says why the node is unhealthy. */
   problem?: string;
+  /** job has the node, and belongs to owner. */
+  job?: string;
+  owner?: string;
   /** lostMs is when the node was lost. The page takes it from Details. */
   lostMs?: number;
 }

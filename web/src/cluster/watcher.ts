@@ -37,10 +37,11 @@ export class Watcher {
     return this.status?.jobs ?? [];
   }
 
-  /** job is the chosen job, or else the one that has the nodes, or else the last to have ended. */
+  /** job is the chosen job, or else one under way, the caller's first, or the last to have ended. */
   get job(): Job | undefined {
     if (this.chosen) return this.jobs.find(({ id }) => id === this.chosen);
-    return this.started[0] ?? this.jobs[0];
+    const own = this.started.find((job) => job.nodes && !job.foreign);
+    return own ?? this.started[0] ?? this.jobs[0];
   }
 
   /** started lists the jobs outside the queue: those under way first, then the latest to end. */
