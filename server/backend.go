@@ -493,6 +493,8 @@ func (n *Node) serve(ctx context.Context, q *request) (*response, error) {
 		return &response{Progress: n.progressSource.own(q.Job)}, nil
 	case askUsage:
 		return &response{Usage: readUsage()}, nil
+	case askPolicy:
+		return n.servePolicy(ctx)
 	case askTrend:
 		return &response{Trend: n.trends.of(q.Job)}, nil
 	case askLogs:

@@ -5,19 +5,35 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/team"
 )
 
 // Policy returns the rules for owners as this node knows them.
 func (b backend) Policy() team.Policy { return b.machine.state.Load().Team.Policy }
 
-// LeadersPolicy returns the rules for owners once this node has caught up with the leader. It waits
-// for an election for as long as a command would.
+// LeadersPolicy asks the leader for the rules for owners. It waits for an election for as long as
+// a command would.
 func (b backend) LeadersPolicy(ctx context.Context) (team.Policy, error) {
 	ctx, cancel := context.WithTimeout(ctx, b.config.OrderFor)
 	defer cancel()
-	err := b.cluster.Fresh(ctx)
-	return b.Policy(), err
+	for {
+		a, err := b.askLeader(ctx, request{Ask: askPolicy})
+		if err == nil {
+			return a.Policy, nil
+		}
+		if wait.Sleep(ctx, watchEvery) != nil {
+			return team.Policy{}, err
+		}
+	}
+}
+
+// servePolicy is the leader's side of LeadersPolicy.
+func (n *Node) servePolicy(ctx context.Context) (*response, error) {
+	if err := n.cluster.Fresh(ctx); err != nil {
+		return nil, err
+	}
+	return &response{Policy: backend{n}.Policy()}, nil
 }
 
 // Owners lists those who have limits of their own, unfinished jobs or recent use.

@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/run/live"
+	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/participant"
@@ -75,6 +76,7 @@ const (
 	askStuck    = "stuck"
 	askUsage    = "usage"
 	askTrend    = "trend"
+	askPolicy   = "policy"
 	// askCancel cancels the call with the same ID. It has no response.
 	askCancel = "cancel"
 )
@@ -151,6 +153,8 @@ type response struct {
 	Progress *progress `json:"progress,omitempty"`
 	Result   *result   `json:"result,omitempty"`
 	Data     []byte    `json:"data,omitempty"`
+	// Policy answers askPolicy.
+	Policy team.Policy `json:"policy,omitzero"`
 	// Timing covers a sweep's runs on the node.
 	Timing sweep.Timing `json:"timing,omitzero"`
 	// Build is the hash of the executable that computes those runs.
