@@ -17,7 +17,7 @@ func groupCommands(root *cobra.Command) {
 		{"debug", "View and debug a run", "view step goto break continue pace inspect trace"},
 		{"jobs", "Manage the jobs of a cluster",
 			"submit status map watch feed pause save suspend stop results"},
-		{"cluster", "Operate a cluster", "node certs nodes drain rejoin logs archives recover"},
+		{"cluster", "Operate a cluster", "node certs nodes limits drain rejoin logs archives recover"},
 		{"kubernetes", "Run on Kubernetes", "k8s"},
 		{"other", "Other", "chaos version completion"},
 	} {
