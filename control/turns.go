@@ -98,6 +98,10 @@ func (c *conductor) amend(claim *team.Claim) {
 		p := job.prospect(there, nil)
 		claim.Usable, claim.Wanted = p.usable, p.wanted
 		claim.Standing = team.Running
+		isHeld := func(node string) bool { return slices.Contains(claim.Holds, node) }
+		if job.Phase == Stopping && slices.ContainsFunc(claim.Usable, isHeld) {
+			claim.Standing = team.Fixed // without nodes, it would end without results
+		}
 		claim.Most = max(claim.Least, c.state.mostNodes(job, c.nodes, c.expectedNodes()))
 	case c.clock.now < r.handover.fixedUntil, job.Phase == Suspending && c.abandoned.why != "":
 		claim.Standing = team.Fixed
@@ -149,13 +153,36 @@ func (c *Coordinator) watchQueue() {
 	}
 }
 
+// recovers reports whether the job is rolling back, and has no new epoch yet.
+func (c *conductor) recovers() bool {
+	job := c.state.Job(c.id)
+	return job != nil && c.run != nil && c.run.job.Epoch == job.Epoch && c.run.step == stepRecovering
+}
+
+// yieldsTo returns the job for which this one is to be suspended now, or "". One that has just lost
+// its nodes waits a little, since gossip may be about to show that they have been restarted.
+func (c *conductor) yieldsTo() string {
+	id := c.share().YieldsTo
+	next := c.find(id)
+	if next != nil && next.recovers() && c.clock.now-next.run.rollback.since < c.cfg.SilentAfter {
+		return ""
+	}
+	return id
+}
+
 // endTurn stops an active job at its time limit, or suspends it for another job.
 func (c *conductor) endTurn(job *Job) {
-	limit, next := millis(job.Spec.TimeLimit), c.share().YieldsTo
+	limit, next := millis(job.Spec.TimeLimit), c.yieldsTo()
 	move := &Move{Job: job.ID, To: Suspending}
 	// A suspension that cannot store its checkpoint must not outlast the time limit.
 	hindered := c.run != nil && (c.abandoned.why != "" || c.run.rollback.lacks != "")
 	switch {
+	case next != "" && c.recovers() && (job.Phase == Suspending || job.Phase == Initialising):
+		// The job gets no nodes to recover on, and has nothing to save.
+		move.To, move.Overdue = Suspended, true
+		move.Epoch = job.Epoch
+		c.proposeBy(&c.moving, fmt.Sprintf("make way/%s/%d", job.ID, job.Epoch), Command{Move: move})
+		return
 	case job.Phase == Stopping || (job.Phase == Suspending && !hindered):
 		return
 	case limit > 0 && c.account.spent >= limit:
