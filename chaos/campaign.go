@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tally"
 	"github.com/simnode/simnode/limits"
 )
 
@@ -26,7 +27,7 @@ type Options struct {
 	Progress func(Progress)
 	// Mutant is a deliberate bug to inject, or nil.
 	Mutant *Mutant
-	// Queue gives every seed several jobs that overtake and suspend one another.
+	// Queue gives every seed several jobs of several owners, which share the nodes.
 	Queue bool
 	// Participants gives every job participants, which send it inputs and hold it back.
 	Participants bool
@@ -37,7 +38,7 @@ func (o *Options) settings(seed uint64) *settings {
 	s := drawSettings(seed)
 	s.participants = o.Participants
 	if o.Queue {
-		s.drawQueue(newStream(seed, streamQueue))
+		s.drawQueue(newStream(seed, streamQueue), newStream(seed, streamTeam))
 	}
 	return s
 }
@@ -135,6 +136,7 @@ func Campaign(ctx context.Context, o Options) *Report {
 		})
 	}
 	group.Wait()
+	tally.Report(ctx, &c.report.Counts.shares)
 	c.report.Elapsed = time.Since(start)
 	slices.SortFunc(c.report.Findings, func(a, b *Finding) int { return cmp.Compare(a.Seed, b.Seed) })
 	return &c.report

@@ -46,10 +46,17 @@ func TestChaos(t *testing.T) {
 		t.Errorf("%d of %d seeds were run, %d twice", r.Seeds, o.Seeds, r.Again)
 	}
 	if !tier.IsReduced() {
-		const takeoverAtEnd = 133 // about one seed in a hundred has one
-		late := Campaign(context.Background(), Options{Seed: takeoverAtEnd, Seeds: 1})
-		check(t, late)
-		r.Counts.AtEnd += late.Counts.AtEnd
+		// Only about one seed in a hundred has a takeover at the end.
+		ambushed := scene{plan: func(r *stream, p *plan) {
+			p.again(r, 40, 10*time.Second, fault{kind: ambush, lasts: time.Second})
+		}}
+		for seed := uint64(0); seed < 100 && r.Counts.AtEnd == 0; seed++ {
+			w := ambushed.world(seed, newReferences())
+			if w.run(); w.wrong != "" {
+				t.Fatalf("seed %d with ambushes: %s", seed, w.wrong)
+			}
+			r.Counts.AtEnd += w.truth.atEnd
+		}
 	}
 	rare := []*uint64{&r.Counts.Surrendered, &r.Counts.Older, &r.Counts.Fetched}
 	for i, n := range r.Counts.all() {

@@ -28,11 +28,11 @@ func (w *world) checkTransition(before, after *control.State) {
 		if job.Phase == control.Failed {
 			w.failed++
 			w.checkFailed(job, x)
-		} else {
+		} else if !x.isSweep() {
 			w.checkDone(job, x)
 		}
 		w.checkLeft(was, job, x)
-		x.done = true
+		x.done = !w.user.resumesFailed(x, was, job)
 	}
 	w.checkNewEpoch(before, after)
 	w.checkCommit(before, after)

@@ -17,19 +17,32 @@ func (w *world) begin(f *fault) {
 			}
 		}
 		w.note("FAULT: %s (%s)", f, nodeName(a))
+		w.disturb(f, 1)
 		if f.lasting {
+			w.after(noticedAfter, func() { w.disturb(f, -1) })
 			w.beginLasting(f)
 			return
 		}
 		end := w.cause(f, a)
 		if end == nil {
+			w.disturb(f, -1)
 			return
 		}
 		w.after(f.lasts, func() {
 			w.note("END of fault: %s (%s)", f, nodeName(a))
 			end()
+			w.disturb(f, -1)
 		})
 	})
+}
+
+// disturb notes that a fault begins (1) or ends (-1). What users do is no disturbance.
+func (w *world) disturb(f *fault, by int) {
+	if !slices.Contains([]kind{brake, steer, stop, save, suspend}, f.kind) {
+		w.begunFaults += max(by, 0)
+		w.activeFaults += by
+		w.disturbedAt = w.now
+	}
 }
 
 // cause starts a fault on node a. It returns a function that ends the fault, or nil if none is

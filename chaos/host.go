@@ -27,6 +27,8 @@ type host struct {
 	// clockJumps counts the clock jumps and pauses so far. For each, truth.checkNote lets this host
 	// declare a node lost somewhat earlier.
 	clockJumps int
+	// backAt is when its process last restarted or continued, and ledAt when it last led the log.
+	backAt, ledAt time.Duration
 	// lag counts the active faults that withhold log entries from the host.
 	lag int
 	// durable is the number of log commands on the host's disk.
@@ -57,6 +59,7 @@ func (h *host) start() {
 	h.w.note("%s starts", p.boot)
 	h.w.changed()
 	if h.boots > 1 {
+		h.backAt = h.w.now
 		h.w.truth.moved(h, &h.w.truth.joined)
 	}
 	h.w.log.started(p, h.durable)
@@ -95,6 +98,7 @@ func (h *host) wake() {
 	if h.pauses--; h.pauses > 0 {
 		return
 	}
+	h.backAt = h.w.now
 	h.w.changed()
 	if p := h.p; p != nil {
 		list := p.stopped

@@ -127,7 +127,7 @@ func (w *world) checkSetAside(c *control.SetAside, was, job *control.Job) {
 	if c.Cause != control.LacksNodes || strings.Contains(c.Reason, "cannot be restored") {
 		w.fail("%s was set aside without need: %s", job.ID, c.Reason)
 	}
-	if newest := job.Newest(); newest != nil && w.readable(job, newest) && w.hasSteadyWorker() {
+	if newest := job.Newest(); newest != nil && w.readable(job, newest) && w.hasWorkerFor(was) {
 		w.fail("%s was set aside, though healthy nodes have its checkpoint: %s", job.ID, c.Reason)
 	}
 	if len(job.Checkpoints) != len(was.Checkpoints) {
@@ -135,9 +135,16 @@ func (w *world) checkSetAside(c *control.SetAside, was, job *control.Job) {
 	}
 }
 
-func (w *world) hasSteadyWorker() bool {
-	return slices.ContainsFunc(w.hosts, func(h *host) bool {
-		return h.role != control.Coordinates && w.steady(h) && !slices.Contains(w.doubtful(), h.name)
+// hasWorkerFor reports whether a steady, healthy worker is the job's own, or has long been idle and
+// is within its owner's limit.
+func (w *world) hasWorkerFor(job *control.Job) bool {
+	state := w.log.last()
+	hasRoom := w.room(w.user.limits[job.User].Nodes) > nodesOf(state, job.User)
+	isSettled := !slices.ContainsFunc(w.user.wanted, func(x *wanted) bool {
+		return x.job != job.ID && w.now-x.epochAt < 2*maxUnheard
+	})
+	return slices.ContainsFunc(w.workersFor(job), func(h *host) bool {
+		return slices.Contains(job.Nodes(), h.name) || (hasRoom && isSettled && state.JobOn(h.name) == nil)
 	})
 }
 
@@ -155,7 +162,7 @@ func (w *world) operate() {
 		w.lastingCounts.Repaired++
 		l.end()
 		l.end = nil
-		l.ended = w.now
+		l.ended, w.disturbedAt = w.now, w.now
 	}
 }
 

@@ -32,7 +32,7 @@ type replog struct {
 	// alone[i] is the time since which node i has lacked a majority, or negative if it has one.
 	alone     []time.Duration
 	elections int
-	// advances counts the commands other than accounts, which are logged even if nothing goes on.
+	// advances counts the accepted commands but accounts, which are logged even if nothing goes on.
 	advances uint64
 }
 
@@ -101,6 +101,7 @@ func (l *replog) checkDeposed(i int) {
 	if l.believes[i] == 0 || !h.running() {
 		return
 	}
+	h.ledAt = l.w.now
 	deposed := l.believes[i] != l.term || l.leader != i
 	if l.reaches(i) {
 		l.alone[i] = -1
@@ -131,6 +132,7 @@ func (l *replog) elect() {
 		return
 	}
 	l.elections++
+	l.w.disturbedAt = l.w.now
 	l.term += 1 + uint64(l.r.n(2))
 	l.leader, l.weak = pick(l.r, able...), -1
 	l.w.note("log: %s leads in term %d", nodeName(l.leader), l.term)
@@ -141,7 +143,7 @@ func (l *replog) elect() {
 	term := l.term
 	i := l.leader
 	p := l.w.hosts[l.leader].p
-	l.believes[i] = term
+	l.believes[i], p.ledAt = term, l.w.now
 	// The new leader applies the whole log before it starts to lead.
 	l.w.after(l.r.exp(l.w.settings.commit), func() {
 		if p.over || l.believes[i] != term {
@@ -218,15 +220,19 @@ func (l *replog) commit(c control.Command) {
 		l.w.fail("a command that was proposed is refused: %v", err)
 		return
 	}
-	if c.Team == nil || c.Team.Charge == nil {
-		l.advances++
-	}
 	before := l.last()
 	after, answer := before.Apply(l.w.mutant.logged(c, before))
+	after = l.w.mutant.applied(before, after)
+	if answer.Error == "" && (c.Team == nil || c.Team.Charge == nil) {
+		l.advances++
+	}
 	l.states, l.answers = append(l.states, after), append(l.answers, answer)
 	l.w.note("log: %d %s %s", len(l.states)-1, c.Key, answer.Error)
 	l.w.trace.fold(uint64(len(l.states)), uint64(len(data)))
-	l.w.user.learned(answer)
+	l.w.user.learned(answer, after == before)
+	if c.Team != nil && c.Team.SetLimits != nil && after != before {
+		l.w.user.limited(c.Team.SetLimits)
+	}
 	if c.Take != nil {
 		l.w.checkTake(c.Take, answer)
 	}
@@ -234,6 +240,7 @@ func (l *replog) commit(c control.Command) {
 		l.w.checkSetAside(c.SetAside, before.Job(answer.Job), after.Job(answer.Job))
 	}
 	l.w.checkTransition(before, after)
+	l.w.checkShares(c.Key, before, after)
 	for i := range l.w.hosts {
 		l.w.after(l.r.exp(l.w.settings.replicate), func() { l.replicateTo(i) })
 	}

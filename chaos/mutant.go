@@ -34,6 +34,12 @@ type Mutant struct {
 	take func(c *gate.Change, p *gate.Participant)
 	// gate replaces the gate that a coordinator sees.
 	gate func(j *control.Job) *gate.State
+	// show alters a copy of a job, which a coordinator then sees.
+	show func(j *control.Job)
+	// command replaces a command before the log applies it to a state.
+	command func(c control.Command, s *control.State) control.Command
+	// start alters a job to which the log has just given its first members, beside those of s.
+	start func(j *control.Job, s *control.State)
 	// noHold lets time slices run while regions are held. toAny sends a message for one boot ID to
 	// any process of that node.
 	noHold, toAny bool

@@ -20,6 +20,9 @@ func (m *Mutant) updates(g *gate.State, s *task) {
 
 // logged returns the command that the log applies in place of c.
 func (m *Mutant) logged(c control.Command, s *control.State) control.Command {
+	if m != nil && m.command != nil {
+		return m.command(c, s)
+	}
 	if m == nil || m.take == nil || c.Take == nil {
 		return c
 	}
@@ -32,14 +35,18 @@ func (m *Mutant) logged(c control.Command, s *control.State) control.Command {
 
 // shown returns the state as a coordinator sees it.
 func (m *Mutant) shown(s *control.State) *control.State {
-	if m == nil || m.gate == nil {
+	if m == nil || (m.gate == nil && m.show == nil) {
 		return s
 	}
 	seen := *s
 	seen.Jobs = nil
 	for _, job := range s.Jobs {
 		j := *job
-		j.Gate = m.gate(job)
+		if m.gate != nil {
+			j.Gate = m.gate(job)
+		} else {
+			m.show(&j)
+		}
 		seen.Jobs = append(seen.Jobs, &j)
 	}
 	return &seen

@@ -11,6 +11,8 @@ type network struct {
 	r *stream
 	// cut[from][to] counts the active faults that block frames in that direction.
 	cut [][]int
+	// healedAt[from][to] is when such a fault last ended, or 0.
+	healedAt [][]time.Duration
 	// conn[a][b], with a < b, is the number of the current connection between two nodes. Frames of
 	// an earlier connection are lost.
 	conn [][]int
@@ -30,6 +32,7 @@ func newNetwork(w *world, seed uint64, nodes int) *network {
 	return &network{
 		w: w, r: newStream(seed, streamNetwork), cut: square[int](nodes), conn: square[int](nodes),
 		line: square[[][]byte](nodes), due: square[int](nodes), last: square[time.Duration](nodes),
+		healedAt: square[time.Duration](nodes),
 	}
 }
 
@@ -130,6 +133,7 @@ func (n *network) heal(from, to int) {
 		return
 	}
 	n.cut[from][to]--
+	n.healedAt[from][to] = n.w.now
 	n.w.changed()
 	if n.cut[from][to] > 0 || !n.w.settings.net.stream {
 		return
@@ -158,6 +162,11 @@ func (n *network) reset(a, b int) {
 	}
 	n.w.hosts[a].reconnected(b)
 	n.w.hosts[b].reconnected(a)
+}
+
+// wasCut reports whether frames between two nodes have been blocked since a time.
+func (n *network) wasCut(a, b int, since time.Duration) bool {
+	return n.cut[a][b]+n.cut[b][a] > 0 || max(n.healedAt[a][b], n.healedAt[b][a]) > max(since, 0)
 }
 
 // connected reports whether two nodes are running and can reach each other.

@@ -32,6 +32,18 @@ func (p probe) Step(now time.Duration, in control.Input) []control.Output {
 
 // StepAll implements nodeloop.Coordinator.
 func (p probe) StepAll(now time.Duration, ins []control.Input) (outputs []control.Output) {
+	if p.w.settings.batched {
+		return p.coordinate(now, ins)
+	}
+	for i := range ins {
+		outputs = append(outputs, p.coordinate(now, ins[i:i+1])...)
+	}
+	return outputs
+}
+
+// coordinate passes inputs to the coordinator in one step.
+func (p probe) coordinate(now time.Duration, ins []control.Input) []control.Output {
+	p.tell(ins)
 	for i, in := range ins {
 		switch v := in.(type) {
 		case control.Heard:
@@ -41,13 +53,13 @@ func (p probe) StepAll(now time.Duration, ins []control.Input) (outputs []contro
 			ins[i] = control.Applied{State: p.w.mutant.shown(v.State)}
 		}
 	}
-	if p.w.settings.batched {
-		return p.inspect(p.coord.StepAll(now, ins))
+	outputs := p.coord.StepAll(now, ins)
+	for _, out := range outputs {
+		if proposal, ok := out.(control.Propose); ok {
+			p.w.checkProposal(p.process, proposal.Command)
+		}
 	}
-	for _, in := range ins {
-		outputs = append(outputs, p.inspect(p.coord.Step(now, in))...)
-	}
-	return outputs
+	return p.inspect(outputs)
 }
 
 // inspect passes the messages among outputs to the trace and the checks, and then lets the mutant

@@ -49,6 +49,9 @@ type process struct {
 	last control.AgentStatus
 	// newest is the highest epoch that the agent has been in.
 	newest uint64
+	// view is what its coordinator knows, and views what it knew at each tick of its last step.
+	view  view
+	views []view
 	// late holds the sent batches that a mutant reports late. It is never iterated.
 	late map[int][]lbts.Sent
 }
@@ -57,7 +60,7 @@ func newProcess(h *host) *process {
 	s := h.w.settings
 	p := &process{host: h, boot: fmt.Sprintf("%s.%d", h.name, h.boots), born: h.w.now}
 	p.exec = &executor{p: p, w: h.w}
-	p.agent = control.NewAgent(h.name, p.boot, s.config, p.exec)
+	p.agent = control.NewAgent(h.name, p.boot, s.config, h.w.mutant.executor(p.exec))
 	p.coord = control.NewCoordinator(h.name, h.w.mutant.config(s.config))
 	p.loop = nodeloop.New(nodeloop.Config{
 		Self: h.name, Boot: p.boot, Agent: probe{p}, Coordinator: probe{p}, Host: p, BacklogBytes: s.fullLinks, Relays: s.relays,

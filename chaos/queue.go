@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -26,7 +27,7 @@ func (t *QueueCounts) add(o QueueCounts) {
 
 // drawQueue adds jobs that compete for the nodes. They have two programs between them, so that a
 // job which resumed from another's checkpoint would be noticed.
-func (s *settings) drawQueue(r *stream) {
+func (s *settings) drawQueue(r, ofTeam *stream) {
 	first := s.jobs[0]
 	for n := 3 + r.n(2); len(s.jobs) < n; {
 		j := first
@@ -44,6 +45,7 @@ func (s *settings) drawQueue(r *stream) {
 			j.timeLimit = r.in(time.Millisecond, pick(r, time.Second, 20*time.Second))
 		}
 	}
+	s.drawTeam(ofTeam)
 	if r.Bernoulli(0.5) {
 		s.jobs = append(s.jobs, jobSettings{program: first.program, nodes: tooManyNodes, priority: pick(r, 0, 9), at: r.in(0, first.at)})
 	}
@@ -69,15 +71,9 @@ func (u *user) leavesPaused(x *wanted, job *control.Job) bool {
 	})
 }
 
-// checkTurns checks that no two jobs have the same node, and that the coordinator takes the nodes
-// from a job only for a reason.
+// checkTurns checks that the coordinator takes the nodes from a job only for a reason.
 func (w *world) checkTurns(before, after *control.State) {
 	for _, job := range after.Jobs {
-		for _, node := range job.Nodes() {
-			if other := after.JobOn(node); other != job {
-				w.fail("%s and %s both have node %s", other.ID, job.ID, node)
-			}
-		}
 		was := before.Job(job.ID)
 		if was == nil {
 			continue
@@ -97,12 +93,17 @@ func (w *world) checkCause(job, next *control.Job) {
 	switch job.Cause {
 	case control.Outranked:
 		w.turns.Outranked++
-		if next.Spec.Priority <= job.Spec.Priority && !slices.Contains(job.Team.Passed, next.ID) {
-			w.fail("%s makes way for %s, whose priority is no higher", job.ID, next.ID)
+		if slices.Contains(x.passed, next.ID) {
+			w.shares.GaveWay++
+		} else if !x.yieldsTo(job, next) {
+			w.fail("%s makes way for %s, whose priority is no higher, and which it has not passed", job.ID, next.ID)
 		}
 	case control.LeftPaused:
 		w.turns.LeftPaused++
 		x.leftPaused = false
+		if !x.yieldsTo(job, next) {
+			w.checkLongPause(job, w.now-x.pausedAt)
+		}
 	case control.OutOfTime:
 		w.turns.OutOfTime++
 		x.stopped = true
@@ -115,4 +116,22 @@ func (w *world) checkCause(job, next *control.Job) {
 	if next != nil && next.Spec.Nodes == tooManyNodes {
 		w.fail("%s makes way for %s, which cannot start", job.ID, next.ID)
 	}
+}
+
+// yieldsTo reports whether a job in this turn must make way for another, even while it runs.
+func (t *turn) yieldsTo(job, next *control.Job) bool {
+	return next.Spec.Priority > job.Spec.Priority || slices.Contains(t.passed, next.ID)
+}
+
+// checkLongPause checks that a job has been paused for Config.PauseLimit by the leader's clock.
+func (w *world) checkLongPause(job *control.Job, paused time.Duration) {
+	cfg := &w.settings.config
+	limit := cmp.Or(cfg.PauseLimit, time.Minute)
+	for _, h := range w.hosts {
+		jumped := time.Duration(h.clockJumps) * cfg.SilentAfter
+		if h.ledAt != never && scaled(paused+w.settings.tick, h.rate)+jumped >= limit {
+			return
+		}
+	}
+	w.fail("%s is suspended after a pause of only %v", job.ID, paused)
 }

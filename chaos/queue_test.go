@@ -19,7 +19,12 @@ func TestJobsThatTakeTurnsGiveTheirOwnResults(t *testing.T) {
 	r := Campaign(t.Context(), o)
 	check(t, r)
 	turns := r.Counts.Queue
-	t.Logf("%d seeds in %v: %+v", r.Seeds, r.Elapsed, turns)
+	t.Logf("%d seeds in %v: %+v, %+v", r.Seeds, r.Elapsed, turns, r.Counts.shares)
+	for _, n := range r.Counts.shares.All() {
+		if *n == 0 && !tier.IsReduced() {
+			t.Errorf("the seeds do not bring about all of %+v", r.Counts.shares)
+		}
+	}
 	if min(turns.Passed, turns.Outranked, turns.LeftPaused, turns.OutOfTime) == 0 && !tier.IsReduced() {
 		t.Errorf("the seeds do not bring about all of %+v", turns)
 	}

@@ -3,6 +3,8 @@ package chaos
 import (
 	"fmt"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/tally"
 )
 
 // Result is the outcome of running one seed.
@@ -64,6 +66,7 @@ type Counts struct {
 	Queue    QueueCounts
 	Inputs   InputCounts
 	Lasting  LastingCounts
+	shares   tally.Shares
 }
 
 // Add adds o to c.
@@ -75,6 +78,7 @@ func (c *Counts) Add(o *Counts) {
 	c.Queue.add(o.Queue)
 	c.Inputs.add(o.Inputs)
 	c.Lasting.add(o.Lasting)
+	c.shares.Add(&o.shares)
 	for r := range c.Kills {
 		for p := range c.Kills[r] {
 			c.Kills[r][p] += o.Kills[r][p]
@@ -120,6 +124,7 @@ func (w *world) count(c *Counts) {
 	c.Older = w.lost
 	c.Widenings = w.widenings
 	c.Queue = w.turns
+	c.shares = w.shares
 	c.Inputs = w.inputs
 	c.Lasting = w.lastingCounts
 	c.HandOvers = w.moves.handovers

@@ -7,6 +7,7 @@ import (
 	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/sizing/choice"
+	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/nodeloop"
@@ -48,6 +49,7 @@ const (
 	streamFreedom
 	streamStyle
 	streamAims
+	streamTeam
 )
 
 func newStream(seed uint64, subsystem sim.EntityID) *stream {
@@ -123,6 +125,10 @@ type settings struct {
 	archive time.Duration
 
 	jobs []jobSettings
+	// limits lists what the operator sets.
+	limits []limitChange
+	// keepsFailed makes the cluster keep failed jobs, and the user resume them.
+	keepsFailed bool
 	// participants gives every job that can start participants.
 	participants bool
 }
@@ -137,6 +143,12 @@ type jobSettings struct {
 	balance        string
 	priority       int
 	timeLimit      time.Duration
+	owner          string
+	// maxNodes is the greatest number of nodes, or 0.
+	maxNodes int
+	study    team.Study
+	// sweepRuns is the number of runs of a sweep, or 0 if the job is a run.
+	sweepRuns int
 	// leftPaused makes the user pause the job while others wait, until it is suspended for that.
 	leftPaused bool
 	// at is the time of submission, relative to the start of the cluster.

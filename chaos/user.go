@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
 )
@@ -23,6 +24,8 @@ type user struct {
 	// heldAt is the set of times that the job was at while a control.Hold was in force. Only at
 	// these times may the job cut twice. It is never iterated.
 	heldAt map[sim.Time]bool
+	// limits holds each owner's limits, as the log has accepted them. It is never iterated.
+	limits map[string]team.Limits
 	// wanted lists the jobs that the user submits.
 	wanted []*wanted
 }
@@ -35,6 +38,8 @@ type wanted struct {
 	job string
 	// submitKey is the key of the command that submits the job.
 	submitKey string
+	// resumeKey is that of the command that resumes the job after a failure.
+	resumeKey string
 	stopped   bool
 	done      bool
 	// brakes counts the active faults that keep the job paused.
@@ -43,6 +48,10 @@ type wanted struct {
 	steered steering
 	// heard[i][j] is when node i's coordinator last received a message of the job from node j.
 	heard [][]time.Duration
+	turn
+	waits waits
+	// swept counts the completed runs of a sweep.
+	swept int
 
 	participants []*participant
 	// ownReference is the reference of a job with participants, which shares none with other seeds.
@@ -57,6 +66,7 @@ type wanted struct {
 
 func newUser(w *world, seed uint64) *user {
 	u := &user{w: w, r: newStream(seed, streamUser), steps: newStream(seed, streamSteps), heldAt: map[sim.Time]bool{}}
+	u.limits = map[string]team.Limits{}
 	u.aims = newStream(seed, streamAims)
 	for _, j := range w.settings.jobs {
 		x := &wanted{jobSettings: j, spec: jobSpec{j.program, j.trace}}
@@ -70,9 +80,15 @@ func (u *user) begin() {
 	r := newStream(u.w.seed, streamParticipants)
 	for _, x := range u.wanted {
 		u.w.at(x.at, func() { u.submit(x) })
-		if u.w.settings.participants && x.nodes != tooManyNodes {
+		if u.w.settings.participants && x.nodes != tooManyNodes && !x.isSweep() {
 			u.w.drawParticipants(r, x)
 		}
+	}
+	for _, c := range u.w.settings.limits {
+		u.w.at(c.at, func() { u.setLimits(c.SetLimits) })
+	}
+	if u.w.settings.keepsFailed {
+		u.keepFailedJobs()
 	}
 	u.w.startRollOvers()
 	u.w.after(0, u.poll)
@@ -82,8 +98,12 @@ func (u *user) begin() {
 // poll.
 func (u *user) poll() {
 	u.tendQueue()
+	u.tendLimits()
 	for _, job := range u.w.log.last().Jobs {
 		x := u.of(job)
+		if x.isSweep() {
+			u.sweep(x, job)
+		}
 		switch {
 		case job.Cause == control.LacksNodes: // it must resume by itself
 		case u.leavesPaused(x, job):
@@ -106,9 +126,10 @@ func (u *user) submit(x *wanted) {
 	x.job = ""
 	x.submitKey = u.ask(control.Command{Submit: &control.Submit{
 		Name: "chaos", Bundle: stored.Hash(x.spec.bundle()), Pace: x.pace, Apart: x.apart,
+		User: x.owner, Team: team.Request{MaxNodes: x.maxNodes, Study: x.study},
 		Spec: control.Spec{
 			Regions: x.regions, Nodes: x.nodes, Checkpoints: x.checkpoints, Balance: x.balance, Priority: x.priority, TimeLimit: x.timeLimit.Milliseconds(),
-			Participants: x.terms(), Sync: u.w.settings.synchronization.String(),
+			Participants: x.terms(), Sync: u.w.settings.synchronization.String(), Sweep: x.isSweep(),
 		},
 	}}, x.spec.bundle())
 }
@@ -179,17 +200,17 @@ func (u *user) save(x *wanted) {
 }
 
 // learned handles the answer to a newly committed command.
-func (u *user) learned(answer control.Answered) {
+func (u *user) learned(answer control.Answered, isRepeat bool) {
 	for _, x := range u.wanted {
 		if job := u.w.log.last().Job(x.job); job == nil || job.Phase != control.Paused {
 			x.steered = steering{}
 		}
 		switch {
-		case x.submitKey != answer.Key:
-		case answer.Error == "":
-			x.job = answer.Job
-		default: // another job with the same bundle ended, which removed the bundle
-			u.w.after(0, func() { u.submit(x) })
+		case isRepeat:
+		case answer.Key == x.submitKey:
+			u.submitted(x, answer)
+		case answer.Key == x.resumeKey:
+			u.resumed(x, answer)
 		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tally"
+
 	"github.com/simnode/simnode/control"
 )
 
@@ -35,6 +37,11 @@ type world struct {
 	// scheduled.
 	healed time.Duration
 
+	// begunFaults and activeFaults count the faults so far and at present, except those of users.
+	begunFaults, activeFaults int
+	// disturbedAt is when such a fault last began or ended, or the leader last changed.
+	disturbedAt time.Duration
+
 	// snipers are the faults that are waiting to kill a process.
 	snipers []*sniper
 	// shots is the random stream for the decisions that faults make while the run is in progress.
@@ -54,6 +61,10 @@ type world struct {
 	moves  moves
 	turns  QueueCounts
 	inputs InputCounts
+	shares tally.Shares
+	// proposedTurns holds, by the key of a command that gives a queued job nodes, which jobs that one
+	// passes. It is never iterated.
+	proposedTurns map[string]turn
 
 	steps uint64
 	// recoveries counts the epochs that followed a loss or a suspension, and failed the failed
@@ -82,13 +93,16 @@ const (
 	// settleFor is how long the simulation continues after all jobs and faults have ended, so that
 	// nodes can drop their jobs before truth.rest checks that they have.
 	settleFor = 2 * time.Second
+	// never is the time of something that has not happened.
+	never = -maxTime
 )
 
 func newWorld(seed uint64, s *settings, p *plan, m *Mutant, refs *references) *world {
 	w := &world{seed: seed, settings: s, plan: p, mutant: m, references: refs, work: newStream(seed, streamWork), shots: newStream(seed, streamShots)}
 	for i, role := range s.roles {
-		w.hosts = append(w.hosts, &host{w: w, i: i, name: nodeName(i), role: role, workers: s.workers[i], rate: s.rates[i], slow: 1, diskSlow: 1, disk: newDisk()})
+		w.hosts = append(w.hosts, &host{w: w, i: i, name: nodeName(i), ledAt: never, backAt: never, role: role, workers: s.workers[i], rate: s.rates[i], slow: 1, diskSlow: 1, disk: newDisk()})
 	}
+	w.proposedTurns = map[string]turn{}
 	w.net = newNetwork(w, seed, len(w.hosts))
 	w.truth = newTruth(w)
 	w.log = newReplog(w, seed)
@@ -120,7 +134,10 @@ func (w *world) fail(format string, args ...any) {
 }
 
 // changed must be called whenever connectivity changes or a process starts or stops running.
-func (w *world) changed() { w.truth.survey() }
+func (w *world) changed() {
+	w.disturbedAt = w.now
+	w.truth.survey()
+}
 
 // run simulates the cluster until settleFor after all jobs and faults have ended, or until a check
 // fails.
@@ -193,6 +210,7 @@ func (w *world) play(done func() bool) {
 // make no progress for longer than patience. It reschedules itself every second.
 func (w *world) watchProgress() {
 	w.operate()
+	w.watchNodes(time.Second)
 	t := w.truth
 	now := t.slicesRun + t.taken + w.log.advances
 	if now != t.progress || !w.faultsEnded() {

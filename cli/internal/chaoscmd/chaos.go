@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/chaos"
 	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/internal/base/tally"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -49,8 +50,9 @@ Exit codes: 0 all seeds passed, 1 a seed failed, 2 bad usage, 130 interrupted.`,
 			if first+o.Seeds < first {
 				return usage.Errorf("--seed %d: %d seeds would overflow the seed range", first, o.Seeds)
 			}
-			r := chaos.Campaign(cmd.Context(), o)
-			if err := Print(e, r, first, format.Text == "json"); err != nil {
+			var shares tally.Shares
+			r := chaos.Campaign(tally.Into(cmd.Context(), &shares), o)
+			if err := Print(e, r, shares, first, format.Text == "json"); err != nil {
 				return err
 			}
 			switch {
@@ -64,7 +66,7 @@ Exit codes: 0 all seeds passed, 1 a seed failed, 2 bad usage, 130 interrupted.`,
 	}
 	cmd.Flags().Var(seeds, "seeds", fmt.Sprintf("number of seeds to run (default %d)", defaultSeeds))
 	cmd.Flags().Uint64Var(&first, "seed", 0, "start at seed `S`")
-	cmd.Flags().BoolVar(&queue, "queue", false, "run several jobs per seed, which overtake and suspend one another")
+	cmd.Flags().BoolVar(&queue, "queue", false, "run several jobs of several owners per seed, which share the nodes")
 	cmd.Flags().BoolVar(&participants, "participants", false, "add participants to every job, which send it inputs and make it wait")
 	format = command.FormatFlag(cmd)
 	return cmd
@@ -126,6 +128,7 @@ type chaosCountsJSON struct {
 	// Kills counts killed processes by their role and by the job's phase.
 	Kills   []KillsJSON      `json:"kills"`
 	Queue   chaosQueueJSON   `json:"queue"`
+	Shares  tally.Shares     `json:"shares"`
 	Inputs  chaosInputsJSON  `json:"inputs"`
 	Lasting chaosLastingJSON `json:"lasting"`
 }
@@ -171,9 +174,9 @@ type chaosFindingJSON struct {
 }
 
 // Print prints the report of a campaign.
-func Print(e *command.Env, r *chaos.Report, first uint64, asJSON bool) error {
+func Print(e *command.Env, r *chaos.Report, shares tally.Shares, first uint64, asJSON bool) error {
 	if asJSON {
-		return e.PrintJSON(newReportJSON(r, first))
+		return e.PrintJSON(newReportJSON(r, shares, first))
 	}
 	var b strings.Builder
 	for _, f := range r.Findings {
@@ -190,8 +193,9 @@ func Print(e *command.Env, r *chaos.Report, first uint64, asJSON bool) error {
 	fmt.Fprintf(&b, "%d entities migrated to other members\n", c.Migrated)
 	fmt.Fprintf(&b, "%d new maps adopted, %d margins widened after a long jump\n", c.Balances, c.Widenings)
 	fmt.Fprintf(&b, "%d hand-overs (%d nodes joined, %d drained), %d kills and elections aimed at them\n", c.HandOvers, c.Joined, c.Drained, c.Upsets)
-	fmt.Fprintf(&b, "%d jobs overtook a blocked job; %d were suspended for a higher priority, %d while paused; %d ran out of time\n",
+	fmt.Fprintf(&b, "%d jobs overtook one that could not start; %d were suspended for another, %d while paused; %d ran out of time\n",
 		c.Queue.Passed, c.Queue.Outranked, c.Queue.LeftPaused, c.Queue.OutOfTime)
+	printShares(&b, shares)
 	fmt.Fprintf(&b, "%d faults did not heal; a job had to wait for the repair of %d; jobs were set aside %d times\n",
 		c.Lasting.Faults, c.Lasting.Repaired, c.Lasting.SetAside)
 	if in := c.Inputs; in != (chaos.InputCounts{}) {
@@ -201,6 +205,15 @@ func Print(e *command.Env, r *chaos.Report, first uint64, asJSON bool) error {
 	}
 	printKills(&b, &c.Kills)
 	return e.Printf("%s", b.String())
+}
+
+// printShares prints what jobs did beside one another.
+func printShares(b *strings.Builder, s tally.Shares) {
+	fmt.Fprintf(b, "%d jobs started beside others, and %d went on while another rolled back; jobs grew %d times and shrank %d times\n",
+		s.Overlapped, s.Spared, s.Grew, s.Shrank)
+	fmt.Fprintf(b, "%d jobs passed one that waited for nodes, and %d made way for it; %d sweeps got nodes; %d failed jobs were resumed\n",
+		s.Passed, s.GaveWay, s.Sweeps, s.Resumed)
+	fmt.Fprintf(b, "%d submissions exceeded a limit; %d limits were set below what their owner had\n", s.Refused, s.Lowered)
 }
 
 // printKills prints a table of killed processes, by their role and by the job's phase.
@@ -222,14 +235,14 @@ func printKills(b *strings.Builder, kills *chaos.Kills) {
 	_ = w.Flush() // writing to a Builder cannot fail
 }
 
-func newReportJSON(r *chaos.Report, first uint64) *ReportJSON {
+func newReportJSON(r *chaos.Report, shares tally.Shares, first uint64) *ReportJSON {
 	c := &r.Counts
 	out := &ReportJSON{
 		Seed: first, Seeds: r.Seeds, Twice: r.Again, Steps: r.Steps, Seconds: r.Time.Seconds(), Wall: r.Elapsed.Seconds(),
 		Counts: chaosCountsJSON{
 			c.Nodes, c.Jobs, c.Recoveries, c.Failed, c.Faults, c.Crashes, c.Elections, c.Takeovers, c.Frames, c.FramesLost, c.Turns, c.Bounds, c.Cuts,
 			c.Migrated, c.Balances, c.HandOvers, c.Joined, c.Drained, c.Upsets, c.Widenings, c.Commits, c.Abandoned, c.Restores, c.Unfit, c.Surrendered, nil,
-			chaosQueueJSON(c.Queue), chaosInputsJSON(c.Inputs),
+			chaosQueueJSON(c.Queue), shares, chaosInputsJSON(c.Inputs),
 			chaosLastingJSON(c.Lasting),
 		},
 		Findings: []chaosFindingJSON{},

@@ -1,0 +1,193 @@
+package chaos
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/team"
+)
+
+// sharing returns a scene in which one owner submits a short job every two seconds.
+func sharing(jobs []jobSettings, faults ...fault) scene {
+	return scene{
+		settings: func(_ *stream, s *settings) {
+			s.jobs = slices.Clone(jobs)
+			for i := range s.jobs {
+				j := &s.jobs[i]
+				j.program, j.owner = 1, "ann"
+				j.at = time.Duration(2*i) * time.Second
+			}
+			s.timeSlice, s.sliceEvents = time.Millisecond, 64
+			s.tick = 100 * time.Millisecond
+			s.config.PauseLimit = 3 * time.Second
+			s.limits = []limitChange{{SetLimits: team.SetLimits{Owner: "ann", Limits: team.Limits{Nodes: 3}}}}
+		},
+		plan: func(_ *stream, p *plan) { p.faults = faults },
+	}
+}
+
+// teamMutant is a bug in how jobs share nodes, with a scene that shows it and the check that must
+// find it.
+type teamMutant struct {
+	Mutant
+	scene   scene
+	finding string
+}
+
+func shareMutants() map[string]teamMutant {
+	one := jobSettings{nodes: 1, maxNodes: 1, pace: 4}
+	twoSmall := sharing([]jobSettings{one, one})
+	limited := sharing([]jobSettings{{nodes: 1}})
+	limitedToOne := scene{settings: func(r *stream, s *settings) {
+		limited.settings(r, s)
+		s.limits[0].Limits.Nodes = 1
+		s.jobs[0].at = 2 * time.Second
+	}}
+	return map[string]teamMutant{
+		"a job gets the node of another": {Mutant{start: func(j *control.Job, s *control.State) {
+			if others := activeJobs(s); len(others) > 0 {
+				j.Members = others[0].Members
+			}
+		}}, twoSmall, "both have node"},
+		"a process keeps its last job": {
+			Mutant{lie: "job not dropped"},
+			sharing([]jobSettings{{nodes: 3}, {nodes: 3}}), "before it dropped another job",
+		},
+		"a member gets no region": {
+			Mutant{start: func(j *control.Job, _ *control.State) { j.Owner = make([]int, len(j.Owner)) }},
+			sharing([]jobSettings{{nodes: 2}}), "no region on it",
+		},
+		"the log forgets limits": {Mutant{command: func(c control.Command, _ *control.State) control.Command {
+			if c.Team != nil && c.Team.SetLimits != nil {
+				c.Team = &team.Command{SetLimits: &team.SetLimits{Owner: "nobody"}}
+			}
+			return c
+		}}, limitedToOne, "beyond the limit of 1"},
+		"the greatest number is ignored": {
+			Mutant{show: func(j *control.Job) { j.Team.MaxNodes = 0 }},
+			twoSmall, "more than its greatest number",
+		},
+		"the least number is ignored": {
+			Mutant{show: func(j *control.Job) { j.Spec.Nodes = 1 }},
+			sharing([]jobSettings{{nodes: 2, maxNodes: 2, pace: 4}, {nodes: 3}}), "though it needs 3 nodes",
+		},
+	}
+}
+
+func turnMutants() map[string]teamMutant {
+	long := jobSettings{nodes: 1, maxNodes: 1, pace: 0.5}
+	all := jobSettings{nodes: 3, pace: 4}
+	return map[string]teamMutant{
+		"jobs run one at a time": {Mutant{command: func(c control.Command, s *control.State) control.Command {
+			if len(activeJobs(s)) > 0 {
+				c.Turn = nil
+			}
+			return c
+		}}, sharing([]jobSettings{long, {nodes: 1}}), "though job-2 could use it"},
+		"jobs do not grow": {
+			Mutant{show: func(j *control.Job) { j.Team.MaxNodes = 1 }},
+			sharing([]jobSettings{{nodes: 1, pace: 0.5}}), "though job-1 could use it",
+		},
+		"a job that has passed another does not make way": {
+			Mutant{show: func(j *control.Job) { j.Team.Passed = nil }},
+			scene{settings: func(r *stream, s *settings) {
+				sharing([]jobSettings{{nodes: 1, maxNodes: 1, pace: 2}, all, long}).settings(r, s)
+			}}, "job-2 has waited for",
+		},
+		"a later job outranks an earlier one": {
+			Mutant{show: func(j *control.Job) { j.Spec.Priority = int(control.JobNumber(j.ID)) }},
+			sharing([]jobSettings{all, all}), "whose priority is no higher",
+		},
+		"a job is suspended where it could shrink": {
+			Mutant{show: func(j *control.Job) { j.Spec.Nodes = max(j.Spec.Nodes, len(j.Members)) }},
+			sharing([]jobSettings{{nodes: 1, pace: 4}, {nodes: 1, priority: 1}}), "could start without that",
+		},
+		"a short pause costs a job its nodes": {
+			Mutant{times: func(c *control.Config) { c.PauseLimit = time.Millisecond }},
+			sharing([]jobSettings{{nodes: 3, pace: 4, leftPaused: true}, all}), "after a pause of only",
+		},
+		"the loss of any node rolls every job back": {Mutant{hear: func(p *process, h control.Heard) control.Heard {
+			isDead := func(h *host) bool { return h.p == nil }
+			if control.ForCoordinator(h.Message) && slices.ContainsFunc(p.w.hosts, isDead) {
+				h.Message = &control.Broken{Header: *h.Message.Head(), Elsewhere: true}
+			}
+			return h
+		}}, sharing(
+			[]jobSettings{{nodes: 1, maxNodes: 1, pace: 2}, {nodes: 1, maxNodes: 1, pace: 2}},
+			fault{kind: crash, a: sceneLeaders, at: 4 * time.Second, lasts: time.Second},
+		), "have had no fault"},
+	}
+}
+
+// Each mutant is caught by the check that is meant for it, in a scene that passes without it.
+func TestMutantsOfSharingAreCaught(t *testing.T) {
+	tier.Full(t)
+	t.Parallel()
+	refs := newReferences()
+	for _, mutants := range []map[string]teamMutant{shareMutants(), turnMutants()} {
+		for name, m := range mutants {
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				for _, mutant := range []*Mutant{&m.Mutant, nil} {
+					w := m.scene.world(1, refs)
+					w.mutant = mutant
+					w.run()
+					if mutant == nil && w.wrong != "" {
+						t.Errorf("the scene goes wrong without the mutant: %s", w.wrong)
+					}
+					if mutant != nil && !strings.Contains(w.wrong, m.finding) {
+						t.Errorf("got the finding %q, want %q", w.wrong, m.finding)
+					}
+				}
+			})
+		}
+	}
+}
+
+func TestRestartOfOneJobsNodeSuspendsNoOtherJob(t *testing.T) {
+	t.Parallel()
+	jobs := []jobSettings{{nodes: 1, maxNodes: 1, pace: 3, priority: 1}, {nodes: 2, pace: 3}}
+	restart := fault{kind: crash, a: sceneLeaders, at: 3 * time.Second, lasts: 10 * time.Millisecond}
+	x := sharing(jobs, restart)
+	list := scene{plan: x.plan, settings: func(r *stream, s *settings) {
+		x.settings(r, s)
+		s.capacities = nil
+		s.gossipEvery, s.config.PingEvery = 400*time.Millisecond, 20*time.Millisecond
+	}}.run(t)
+	some(t, list, "jobs beside a rollback", func(w *world) uint64 { return w.shares.Spared })
+	none(t, list, "suspensions", func(w *world) uint64 { return w.turns.Outranked })
+}
+
+// timeOfJobs returns the time from the submission of so many equal jobs of one node each, on five
+// nodes, until the last has ended.
+func timeOfJobs(t *testing.T, jobs int, seed uint64, refs *references) (took time.Duration) {
+	const submitted = 3 * time.Second // the cluster has formed by then
+	w := scene{settings: func(_ *stream, s *settings) {
+		s.roles = slices.Repeat([]control.Role{control.Both}, 5)
+		s.rates, s.capacities = slices.Repeat([]float64{1}, 5), nil
+		job := jobSettings{program: 1, nodes: 1, maxNodes: 1, at: submitted}
+		s.jobs = slices.Repeat([]jobSettings{job}, jobs)
+	}}.world(seed, refs)
+	w.when(w.user.satisfied, maxTime, func() { took = w.now - submitted })
+	if w.run(); w.wrong != "" {
+		t.Fatal(w.wrong)
+	}
+	return took
+}
+
+func TestFiveJobsOnFiveNodesTakeLittleLongerThanOne(t *testing.T) {
+	t.Parallel()
+	refs := newReferences()
+	for seed := range tier.Pick[uint64](1, 3) {
+		one, five := timeOfJobs(t, 1, seed, refs), timeOfJobs(t, 5, seed, refs)
+		ratio := five.Seconds() / one.Seconds()
+		t.Logf("seed %d: one job takes %v, and five take %v: %.2f times as long", seed, one, five, ratio)
+		if ratio > 1.3 {
+			t.Errorf("seed %d: five jobs take %.2f times as long as one, want at most 1.3", seed, ratio)
+		}
+	}
+}

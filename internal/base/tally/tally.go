@@ -1,0 +1,59 @@
+// Package tally counts how the jobs of simulated clusters have shared their nodes. Package chaos
+// counts, and its command prints the counts. They travel in a context, since chaos exports no
+// further names.
+package tally
+
+import "context"
+
+// Shares counts what jobs did beside one another.
+type Shares struct {
+	// Overlapped counts the times that a job got nodes while another had some.
+	Overlapped uint64 `json:"overlapped"`
+	// Grew and Shrank count the times that a job's number of nodes changed without a rollback.
+	Grew   uint64 `json:"grew"`
+	Shrank uint64 `json:"shrank"`
+	// Passed counts the times that a job got nodes before one that stood before it in the queue.
+	Passed uint64 `json:"passed"`
+	// GaveWay counts the suspensions for a job that had been passed.
+	GaveWay uint64 `json:"gave_way"`
+	// Spared counts the jobs that had nodes while another rolled back.
+	Spared uint64 `json:"spared"`
+	// Refused counts the submissions that a limit refused.
+	Refused uint64 `json:"refused"`
+	// Lowered counts the limits that were set below the nodes that an owner had.
+	Lowered uint64 `json:"lowered"`
+	// Sweeps counts the times that a sweep got nodes.
+	Sweeps uint64 `json:"sweeps"`
+	// Resumed counts the failed jobs that returned to the queue.
+	Resumed uint64 `json:"resumed"`
+}
+
+// All returns the counts.
+func (s *Shares) All() []*uint64 {
+	return []*uint64{
+		&s.Overlapped, &s.Grew, &s.Shrank, &s.Passed, &s.GaveWay, &s.Spared, &s.Refused, &s.Lowered,
+		&s.Sweeps, &s.Resumed,
+	}
+}
+
+// Add adds o to s.
+func (s *Shares) Add(o *Shares) {
+	theirs := o.All()
+	for i, n := range s.All() {
+		*n += *theirs[i]
+	}
+}
+
+type key struct{}
+
+// Into returns a context whose campaign adds its counts to s when it ends.
+func Into(ctx context.Context, s *Shares) context.Context {
+	return context.WithValue(ctx, key{}, s)
+}
+
+// Report adds s to the counts of a context, if it has any.
+func Report(ctx context.Context, s *Shares) {
+	if sum, ok := ctx.Value(key{}).(*Shares); ok {
+		sum.Add(s)
+	}
+}
