@@ -49,6 +49,7 @@ func (c calls) Status(ctx context.Context, r *connect.Request[pb.StatusRequest])
 		described := toJob(j, progress)
 		described.Place = clampCount(slices.Index(queue, j) + 1)
 		ownership.describe(j, described)
+		describeCopies(b, j, described)
 		if j.Newest() != nil && !j.Phase.Ended() {
 			described.ArchiveTrouble = b.ArchiveTrouble(ctx, j.ID)
 		}

@@ -97,6 +97,8 @@ type CheckpointStatus struct {
 	Parts int
 	// Archived is set if all parts are in the archive.
 	Archived bool
+	// Copies is nil unless the nodes of a standing cluster keep the checkpoint.
+	Copies *Copies
 }
 
 // ClientOptions holds a cluster's addresses and the client's credentials.

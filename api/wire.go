@@ -259,7 +259,8 @@ func toCheckpoint(c *control.Checkpoint) *pb.Checkpoint {
 
 func fromCheckpoint(c *pb.Checkpoint) *CheckpointStatus {
 	return &CheckpointStatus{Number: c.GetNumber(), At: sim.Time(c.GetAtNs()), Committed: fromMillis(c.GetCommittedMs()),
-		Bytes: c.GetBytes(), Entities: c.GetEntities(), Events: c.GetEvents(), Parts: int(c.GetParts()), Archived: c.GetArchived()}
+		Bytes: c.GetBytes(), Entities: c.GetEntities(), Events: c.GetEvents(), Parts: int(c.GetParts()), Archived: c.GetArchived(),
+		Copies: fromCopies(c.GetCopies())}
 }
 
 // DescribeCheckpoint returns a checkpoint's status as clients see it, or nil if c is nil.

@@ -24,6 +24,8 @@ type executor struct {
 	task    *task
 	backlog bool
 	choice  holders.Choice
+	// mends is set once the process looks after the copies of its parts.
+	mends bool
 	// refused holds when each node last failed to copy a part of this process. It is never iterated.
 	refused map[string]time.Duration
 }
@@ -102,6 +104,7 @@ func (e *executor) Prepare(job *control.Job, me int) {
 	}
 	s := &task{p: e.p, job: job, me: me, truth: e.w.truth.claim(e.p, job, me)}
 	e.task, e.backlog = s, false
+	e.startMending()
 	b := e.state.Bundle(job.Bundle)
 	e.p.later(e.w.work.exp(e.w.settings.setup), func() {
 		if s.gone {

@@ -1,11 +1,13 @@
 package chaos
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/recovery/holders"
+	"github.com/simnode/simnode/internal/team"
 )
 
 // This file models the copies on nodes that are no members. They travel as requests between nodes
@@ -60,6 +62,7 @@ func (p *process) copyTo(nodes []control.Node, key partKey, root string, chain [
 	p.transfer(h, func(reached bool) {
 		if reached && h.storesCheckpoints() && !h.p.draining && p.disk.good(key, root, chain) == nil {
 			h.disk.take(p.disk, key.job, key.part, chain)
+			h.p.exec.startMending()
 			done(h.name)
 			return
 		}
@@ -111,6 +114,46 @@ func (p *process) steadyHolders() (names []string) {
 func (p *process) wasRefusedLately(node string) bool {
 	at, ok := p.exec.refused[node]
 	return ok && p.w.now-at < holders.Pause
+}
+
+// startMending lets a process that has parts give a second copy to those that have lost one.
+func (e *executor) startMending() {
+	if !e.mends {
+		e.mends = true
+		e.mend(nil)
+	}
+}
+
+// mend fills the first gap that the last round has seen too, and schedules the next round.
+func (e *executor) mend(seen []team.MoveCopy) {
+	p, w := e.p, e.w
+	var gaps []team.MoveCopy
+	again := func() { p.later(w.settings.config.ArchiveAfter, func() { e.mend(gaps) }) }
+	for _, job := range cmp.Or(e.state, new(control.State)).Jobs {
+		if job.Phase.Ended() || job.Newest() == nil {
+			continue
+		}
+		for _, gap := range holders.Gaps(job, p.name, w.gossip.view(p.i)) {
+			if slices.Contains(seen, gap) {
+				e.fill(job, gap, again)
+				return
+			}
+			gaps = append(gaps, gap)
+		}
+	}
+	again()
+}
+
+func (e *executor) fill(job *control.Job, gap team.MoveCopy, done func()) {
+	p, w, c := e.p, e.w, job.Newest()
+	part := &c.Parts[gap.Part]
+	nodes := e.choice.Further(job, gap.Part, p.name, w.gossip.view(p.i), w.now)
+	p.copyTo(nodes, partKey{job.ID, c.Number, gap.Part}, part.Root, since(c.Chain, part.Base), func(holder string) {
+		if gap.To = holder; holder != "" {
+			w.user.ask(control.Command{Team: &team.Command{MoveCopy: &gap}}, nil)
+		}
+		done()
+	})
 }
 
 // pruneCopies removes what the retained checkpoints do not need from a member, and from the running

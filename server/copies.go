@@ -284,3 +284,12 @@ func (c *copies) logMove(ctx context.Context, move team.MoveCopy) error {
 	defer cancel()
 	return c.commitCommand(ctx, control.Command{Team: &team.Command{MoveCopy: &move}})
 }
+
+// Copies says where the newest checkpoint of a job is, for package api.
+func (b backend) Copies(job *control.Job) *api.Copies {
+	if !hasCopies(job) || b.config.Parent != nil {
+		return nil
+	}
+	count, where := holders.Count(job, b.nodes.all())
+	return &api.Copies{Count: count, Holders: where}
+}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -14,7 +15,6 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/recovery/holders"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
@@ -64,9 +64,8 @@ func (x *headAndWorkers) state() *control.Job { return x.head.machine.state.Load
 // heldBy waits until exactly these nodes hold the newest checkpoint.
 func (x *headAndWorkers) heldBy(names ...string) {
 	x.Helper()
-	eventually(x.T, "copies on "+strings.Join(names, ", "), func() bool {
-		_, where := holders.Count(x.state(), x.head.nodes.all())
-		return slices.Equal(where, names)
+	await(x.T, x.c, x.job, "copies on "+strings.Join(names, ", "), func(j *api.JobStatus) bool {
+		return reflect.DeepEqual(j.Checkpoint.Copies, &api.Copies{Count: len(names), Holders: names})
 	})
 }
 

@@ -36,7 +36,9 @@ func TestRemovalShrinksTheCluster(t *testing.T) {
 	c := client(t, stays)
 	done := submit(t, c, path, control.Spec{})
 	waitForEnd(t, c, done)
-	running := pausedJob(t, c, path, slower(2000))
+	onAll := slower(2000)
+	onAll.Nodes = 3
+	running := pausedJob(t, c, path, onAll)
 	queued := submit(t, c, path, control.Spec{})
 	for _, n := range nodes[:2] { // the first leads, and has recorded the finished job
 		ended := shutDownWhenDrained(t, n)

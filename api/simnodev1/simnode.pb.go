@@ -784,7 +784,9 @@ type Checkpoint struct {
 	// How many nodes store a part of it.
 	Parts uint32 `protobuf:"varint,7,opt,name=parts,proto3" json:"parts,omitempty"`
 	// Whether it is in the archive.
-	Archived      bool `protobuf:"varint,8,opt,name=archived,proto3" json:"archived,omitempty"`
+	Archived bool `protobuf:"varint,8,opt,name=archived,proto3" json:"archived,omitempty"`
+	// Absent if the nodes no longer keep it.
+	Copies        *Copies `protobuf:"bytes,9,opt,name=copies,proto3" json:"copies,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -875,6 +877,69 @@ func (x *Checkpoint) GetArchived() bool {
 	return false
 }
 
+func (x *Checkpoint) GetCopies() *Copies {
+	if x != nil {
+		return x.Copies
+	}
+	return nil
+}
+
+// Copies says how often a checkpoint exists at present.
+type Copies struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The least over its parts. The archive counts, and so does each node that is alive, can be read
+	// from and has no known damage.
+	Count uint32 `protobuf:"varint,1,opt,name=count,proto3" json:"count,omitempty"`
+	// Those that have any part; "archive" stands for the archive.
+	Holders       []string `protobuf:"bytes,2,rep,name=holders,proto3" json:"holders,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Copies) Reset() {
+	*x = Copies{}
+	mi := &file_simnode_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Copies) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Copies) ProtoMessage() {}
+
+func (x *Copies) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Copies.ProtoReflect.Descriptor instead.
+func (*Copies) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Copies) GetCount() uint32 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *Copies) GetHolders() []string {
+	if x != nil {
+		return x.Holders
+	}
+	return nil
+}
+
 // Progress reports how far a job has run.
 type Progress struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -906,7 +971,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_simnode_proto_msgTypes[5]
+	mi := &file_simnode_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -918,7 +983,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[5]
+	mi := &file_simnode_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -931,7 +996,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{5}
+	return file_simnode_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Progress) GetPhase() Phase {
@@ -1038,7 +1103,7 @@ type Federate struct {
 
 func (x *Federate) Reset() {
 	*x = Federate{}
-	mi := &file_simnode_proto_msgTypes[6]
+	mi := &file_simnode_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1050,7 +1115,7 @@ func (x *Federate) String() string {
 func (*Federate) ProtoMessage() {}
 
 func (x *Federate) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[6]
+	mi := &file_simnode_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1063,7 +1128,7 @@ func (x *Federate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Federate.ProtoReflect.Descriptor instead.
 func (*Federate) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{6}
+	return file_simnode_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Federate) GetName() string {
@@ -1139,7 +1204,7 @@ type SweepProgress struct {
 
 func (x *SweepProgress) Reset() {
 	*x = SweepProgress{}
-	mi := &file_simnode_proto_msgTypes[7]
+	mi := &file_simnode_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1151,7 +1216,7 @@ func (x *SweepProgress) String() string {
 func (*SweepProgress) ProtoMessage() {}
 
 func (x *SweepProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[7]
+	mi := &file_simnode_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1164,7 +1229,7 @@ func (x *SweepProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SweepProgress.ProtoReflect.Descriptor instead.
 func (*SweepProgress) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{7}
+	return file_simnode_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *SweepProgress) GetRuns() int64 {
@@ -1215,7 +1280,7 @@ type Load struct {
 
 func (x *Load) Reset() {
 	*x = Load{}
-	mi := &file_simnode_proto_msgTypes[8]
+	mi := &file_simnode_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1227,7 +1292,7 @@ func (x *Load) String() string {
 func (*Load) ProtoMessage() {}
 
 func (x *Load) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[8]
+	mi := &file_simnode_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1240,7 +1305,7 @@ func (x *Load) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Load.ProtoReflect.Descriptor instead.
 func (*Load) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{8}
+	return file_simnode_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Load) GetMap() []byte {
@@ -1292,7 +1357,7 @@ type RegionLoad struct {
 
 func (x *RegionLoad) Reset() {
 	*x = RegionLoad{}
-	mi := &file_simnode_proto_msgTypes[9]
+	mi := &file_simnode_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1304,7 +1369,7 @@ func (x *RegionLoad) String() string {
 func (*RegionLoad) ProtoMessage() {}
 
 func (x *RegionLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[9]
+	mi := &file_simnode_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1317,7 +1382,7 @@ func (x *RegionLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionLoad.ProtoReflect.Descriptor instead.
 func (*RegionLoad) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{9}
+	return file_simnode_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *RegionLoad) GetNode() string {
@@ -1375,7 +1440,7 @@ type MapChange struct {
 
 func (x *MapChange) Reset() {
 	*x = MapChange{}
-	mi := &file_simnode_proto_msgTypes[10]
+	mi := &file_simnode_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1387,7 +1452,7 @@ func (x *MapChange) String() string {
 func (*MapChange) ProtoMessage() {}
 
 func (x *MapChange) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[10]
+	mi := &file_simnode_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1400,7 +1465,7 @@ func (x *MapChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MapChange.ProtoReflect.Descriptor instead.
 func (*MapChange) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{10}
+	return file_simnode_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *MapChange) GetNumber() uint64 {
@@ -1479,7 +1544,7 @@ type Node struct {
 
 func (x *Node) Reset() {
 	*x = Node{}
-	mi := &file_simnode_proto_msgTypes[11]
+	mi := &file_simnode_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1491,7 +1556,7 @@ func (x *Node) String() string {
 func (*Node) ProtoMessage() {}
 
 func (x *Node) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[11]
+	mi := &file_simnode_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1504,7 +1569,7 @@ func (x *Node) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Node.ProtoReflect.Descriptor instead.
 func (*Node) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{11}
+	return file_simnode_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Node) GetName() string {
@@ -1615,7 +1680,7 @@ type StatusRequest struct {
 
 func (x *StatusRequest) Reset() {
 	*x = StatusRequest{}
-	mi := &file_simnode_proto_msgTypes[12]
+	mi := &file_simnode_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1627,7 +1692,7 @@ func (x *StatusRequest) String() string {
 func (*StatusRequest) ProtoMessage() {}
 
 func (x *StatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[12]
+	mi := &file_simnode_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1640,7 +1705,7 @@ func (x *StatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusRequest.ProtoReflect.Descriptor instead.
 func (*StatusRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{12}
+	return file_simnode_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *StatusRequest) GetJob() string {
@@ -1668,7 +1733,7 @@ type StatusResponse struct {
 
 func (x *StatusResponse) Reset() {
 	*x = StatusResponse{}
-	mi := &file_simnode_proto_msgTypes[13]
+	mi := &file_simnode_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1680,7 +1745,7 @@ func (x *StatusResponse) String() string {
 func (*StatusResponse) ProtoMessage() {}
 
 func (x *StatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[13]
+	mi := &file_simnode_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1693,7 +1758,7 @@ func (x *StatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusResponse.ProtoReflect.Descriptor instead.
 func (*StatusResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{13}
+	return file_simnode_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *StatusResponse) GetCluster() string {
@@ -1746,7 +1811,7 @@ type NodesRequest struct {
 
 func (x *NodesRequest) Reset() {
 	*x = NodesRequest{}
-	mi := &file_simnode_proto_msgTypes[14]
+	mi := &file_simnode_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1758,7 +1823,7 @@ func (x *NodesRequest) String() string {
 func (*NodesRequest) ProtoMessage() {}
 
 func (x *NodesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[14]
+	mi := &file_simnode_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1771,7 +1836,7 @@ func (x *NodesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodesRequest.ProtoReflect.Descriptor instead.
 func (*NodesRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{14}
+	return file_simnode_proto_rawDescGZIP(), []int{15}
 }
 
 type NodesResponse struct {
@@ -1784,7 +1849,7 @@ type NodesResponse struct {
 
 func (x *NodesResponse) Reset() {
 	*x = NodesResponse{}
-	mi := &file_simnode_proto_msgTypes[15]
+	mi := &file_simnode_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1796,7 +1861,7 @@ func (x *NodesResponse) String() string {
 func (*NodesResponse) ProtoMessage() {}
 
 func (x *NodesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[15]
+	mi := &file_simnode_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1809,7 +1874,7 @@ func (x *NodesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodesResponse.ProtoReflect.Descriptor instead.
 func (*NodesResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{15}
+	return file_simnode_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *NodesResponse) GetNodes() []*Node {
@@ -1828,7 +1893,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_simnode_proto_msgTypes[16]
+	mi := &file_simnode_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1840,7 +1905,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[16]
+	mi := &file_simnode_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1853,7 +1918,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{16}
+	return file_simnode_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *WatchRequest) GetJob() string {
@@ -1872,7 +1937,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_simnode_proto_msgTypes[17]
+	mi := &file_simnode_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1884,7 +1949,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[17]
+	mi := &file_simnode_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1897,7 +1962,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{17}
+	return file_simnode_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *WatchResponse) GetProgress() *Progress {
@@ -1921,7 +1986,7 @@ type LogsRequest struct {
 
 func (x *LogsRequest) Reset() {
 	*x = LogsRequest{}
-	mi := &file_simnode_proto_msgTypes[18]
+	mi := &file_simnode_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1933,7 +1998,7 @@ func (x *LogsRequest) String() string {
 func (*LogsRequest) ProtoMessage() {}
 
 func (x *LogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[18]
+	mi := &file_simnode_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1946,7 +2011,7 @@ func (x *LogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogsRequest.ProtoReflect.Descriptor instead.
 func (*LogsRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{18}
+	return file_simnode_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *LogsRequest) GetNode() string {
@@ -1979,7 +2044,7 @@ type LogsResponse struct {
 
 func (x *LogsResponse) Reset() {
 	*x = LogsResponse{}
-	mi := &file_simnode_proto_msgTypes[19]
+	mi := &file_simnode_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1991,7 +2056,7 @@ func (x *LogsResponse) String() string {
 func (*LogsResponse) ProtoMessage() {}
 
 func (x *LogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[19]
+	mi := &file_simnode_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2004,7 +2069,7 @@ func (x *LogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogsResponse.ProtoReflect.Descriptor instead.
 func (*LogsResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{19}
+	return file_simnode_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *LogsResponse) GetLines() []*LogLine {
@@ -2027,7 +2092,7 @@ type LogLine struct {
 
 func (x *LogLine) Reset() {
 	*x = LogLine{}
-	mi := &file_simnode_proto_msgTypes[20]
+	mi := &file_simnode_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2039,7 +2104,7 @@ func (x *LogLine) String() string {
 func (*LogLine) ProtoMessage() {}
 
 func (x *LogLine) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[20]
+	mi := &file_simnode_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2052,7 +2117,7 @@ func (x *LogLine) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogLine.ProtoReflect.Descriptor instead.
 func (*LogLine) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{20}
+	return file_simnode_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *LogLine) GetTimeMs() int64 {
@@ -2093,7 +2158,7 @@ type LogField struct {
 
 func (x *LogField) Reset() {
 	*x = LogField{}
-	mi := &file_simnode_proto_msgTypes[21]
+	mi := &file_simnode_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2105,7 +2170,7 @@ func (x *LogField) String() string {
 func (*LogField) ProtoMessage() {}
 
 func (x *LogField) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[21]
+	mi := &file_simnode_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2118,7 +2183,7 @@ func (x *LogField) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogField.ProtoReflect.Descriptor instead.
 func (*LogField) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{21}
+	return file_simnode_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *LogField) GetKey() string {
@@ -2144,7 +2209,7 @@ type ResultsRequest struct {
 
 func (x *ResultsRequest) Reset() {
 	*x = ResultsRequest{}
-	mi := &file_simnode_proto_msgTypes[22]
+	mi := &file_simnode_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2156,7 +2221,7 @@ func (x *ResultsRequest) String() string {
 func (*ResultsRequest) ProtoMessage() {}
 
 func (x *ResultsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[22]
+	mi := &file_simnode_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2169,7 +2234,7 @@ func (x *ResultsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResultsRequest.ProtoReflect.Descriptor instead.
 func (*ResultsRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{22}
+	return file_simnode_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ResultsRequest) GetJob() string {
@@ -2191,7 +2256,7 @@ type ResultsResponse struct {
 
 func (x *ResultsResponse) Reset() {
 	*x = ResultsResponse{}
-	mi := &file_simnode_proto_msgTypes[23]
+	mi := &file_simnode_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2203,7 +2268,7 @@ func (x *ResultsResponse) String() string {
 func (*ResultsResponse) ProtoMessage() {}
 
 func (x *ResultsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[23]
+	mi := &file_simnode_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2216,7 +2281,7 @@ func (x *ResultsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResultsResponse.ProtoReflect.Descriptor instead.
 func (*ResultsResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{23}
+	return file_simnode_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ResultsResponse) GetSummary() string {
@@ -2243,7 +2308,7 @@ type FileInfo struct {
 
 func (x *FileInfo) Reset() {
 	*x = FileInfo{}
-	mi := &file_simnode_proto_msgTypes[24]
+	mi := &file_simnode_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2255,7 +2320,7 @@ func (x *FileInfo) String() string {
 func (*FileInfo) ProtoMessage() {}
 
 func (x *FileInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[24]
+	mi := &file_simnode_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2268,7 +2333,7 @@ func (x *FileInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileInfo.ProtoReflect.Descriptor instead.
 func (*FileInfo) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{24}
+	return file_simnode_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *FileInfo) GetName() string {
@@ -2296,7 +2361,7 @@ type FileRequest struct {
 
 func (x *FileRequest) Reset() {
 	*x = FileRequest{}
-	mi := &file_simnode_proto_msgTypes[25]
+	mi := &file_simnode_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2308,7 +2373,7 @@ func (x *FileRequest) String() string {
 func (*FileRequest) ProtoMessage() {}
 
 func (x *FileRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[25]
+	mi := &file_simnode_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2321,7 +2386,7 @@ func (x *FileRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileRequest.ProtoReflect.Descriptor instead.
 func (*FileRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{25}
+	return file_simnode_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *FileRequest) GetJob() string {
@@ -2347,7 +2412,7 @@ type FileResponse struct {
 
 func (x *FileResponse) Reset() {
 	*x = FileResponse{}
-	mi := &file_simnode_proto_msgTypes[26]
+	mi := &file_simnode_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2359,7 +2424,7 @@ func (x *FileResponse) String() string {
 func (*FileResponse) ProtoMessage() {}
 
 func (x *FileResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[26]
+	mi := &file_simnode_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2372,7 +2437,7 @@ func (x *FileResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileResponse.ProtoReflect.Descriptor instead.
 func (*FileResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{26}
+	return file_simnode_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *FileResponse) GetData() []byte {
@@ -2408,7 +2473,7 @@ type SubmitRequest struct {
 
 func (x *SubmitRequest) Reset() {
 	*x = SubmitRequest{}
-	mi := &file_simnode_proto_msgTypes[27]
+	mi := &file_simnode_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2420,7 +2485,7 @@ func (x *SubmitRequest) String() string {
 func (*SubmitRequest) ProtoMessage() {}
 
 func (x *SubmitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[27]
+	mi := &file_simnode_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2433,7 +2498,7 @@ func (x *SubmitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubmitRequest.ProtoReflect.Descriptor instead.
 func (*SubmitRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{27}
+	return file_simnode_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *SubmitRequest) GetBundle() []byte {
@@ -2497,7 +2562,7 @@ type SubmitResponse struct {
 
 func (x *SubmitResponse) Reset() {
 	*x = SubmitResponse{}
-	mi := &file_simnode_proto_msgTypes[28]
+	mi := &file_simnode_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2509,7 +2574,7 @@ func (x *SubmitResponse) String() string {
 func (*SubmitResponse) ProtoMessage() {}
 
 func (x *SubmitResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[28]
+	mi := &file_simnode_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2522,7 +2587,7 @@ func (x *SubmitResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubmitResponse.ProtoReflect.Descriptor instead.
 func (*SubmitResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{28}
+	return file_simnode_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *SubmitResponse) GetJob() string {
@@ -2548,7 +2613,7 @@ type PauseRequest struct {
 
 func (x *PauseRequest) Reset() {
 	*x = PauseRequest{}
-	mi := &file_simnode_proto_msgTypes[29]
+	mi := &file_simnode_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2560,7 +2625,7 @@ func (x *PauseRequest) String() string {
 func (*PauseRequest) ProtoMessage() {}
 
 func (x *PauseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[29]
+	mi := &file_simnode_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2573,7 +2638,7 @@ func (x *PauseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseRequest.ProtoReflect.Descriptor instead.
 func (*PauseRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{29}
+	return file_simnode_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *PauseRequest) GetJob() string {
@@ -2591,7 +2656,7 @@ type PauseResponse struct {
 
 func (x *PauseResponse) Reset() {
 	*x = PauseResponse{}
-	mi := &file_simnode_proto_msgTypes[30]
+	mi := &file_simnode_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2603,7 +2668,7 @@ func (x *PauseResponse) String() string {
 func (*PauseResponse) ProtoMessage() {}
 
 func (x *PauseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[30]
+	mi := &file_simnode_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2616,7 +2681,7 @@ func (x *PauseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseResponse.ProtoReflect.Descriptor instead.
 func (*PauseResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{30}
+	return file_simnode_proto_rawDescGZIP(), []int{31}
 }
 
 type ResumeRequest struct {
@@ -2628,7 +2693,7 @@ type ResumeRequest struct {
 
 func (x *ResumeRequest) Reset() {
 	*x = ResumeRequest{}
-	mi := &file_simnode_proto_msgTypes[31]
+	mi := &file_simnode_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2640,7 +2705,7 @@ func (x *ResumeRequest) String() string {
 func (*ResumeRequest) ProtoMessage() {}
 
 func (x *ResumeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[31]
+	mi := &file_simnode_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2653,7 +2718,7 @@ func (x *ResumeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeRequest.ProtoReflect.Descriptor instead.
 func (*ResumeRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{31}
+	return file_simnode_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ResumeRequest) GetJob() string {
@@ -2671,7 +2736,7 @@ type ResumeResponse struct {
 
 func (x *ResumeResponse) Reset() {
 	*x = ResumeResponse{}
-	mi := &file_simnode_proto_msgTypes[32]
+	mi := &file_simnode_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2683,7 +2748,7 @@ func (x *ResumeResponse) String() string {
 func (*ResumeResponse) ProtoMessage() {}
 
 func (x *ResumeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[32]
+	mi := &file_simnode_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2696,7 +2761,7 @@ func (x *ResumeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeResponse.ProtoReflect.Descriptor instead.
 func (*ResumeResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{32}
+	return file_simnode_proto_rawDescGZIP(), []int{33}
 }
 
 type StopRequest struct {
@@ -2708,7 +2773,7 @@ type StopRequest struct {
 
 func (x *StopRequest) Reset() {
 	*x = StopRequest{}
-	mi := &file_simnode_proto_msgTypes[33]
+	mi := &file_simnode_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2720,7 +2785,7 @@ func (x *StopRequest) String() string {
 func (*StopRequest) ProtoMessage() {}
 
 func (x *StopRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[33]
+	mi := &file_simnode_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2733,7 +2798,7 @@ func (x *StopRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StopRequest.ProtoReflect.Descriptor instead.
 func (*StopRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{33}
+	return file_simnode_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *StopRequest) GetJob() string {
@@ -2751,7 +2816,7 @@ type StopResponse struct {
 
 func (x *StopResponse) Reset() {
 	*x = StopResponse{}
-	mi := &file_simnode_proto_msgTypes[34]
+	mi := &file_simnode_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2763,7 +2828,7 @@ func (x *StopResponse) String() string {
 func (*StopResponse) ProtoMessage() {}
 
 func (x *StopResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[34]
+	mi := &file_simnode_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2776,7 +2841,7 @@ func (x *StopResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StopResponse.ProtoReflect.Descriptor instead.
 func (*StopResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{34}
+	return file_simnode_proto_rawDescGZIP(), []int{35}
 }
 
 type DrainRequest struct {
@@ -2792,7 +2857,7 @@ type DrainRequest struct {
 
 func (x *DrainRequest) Reset() {
 	*x = DrainRequest{}
-	mi := &file_simnode_proto_msgTypes[35]
+	mi := &file_simnode_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2804,7 +2869,7 @@ func (x *DrainRequest) String() string {
 func (*DrainRequest) ProtoMessage() {}
 
 func (x *DrainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[35]
+	mi := &file_simnode_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2817,7 +2882,7 @@ func (x *DrainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainRequest.ProtoReflect.Descriptor instead.
 func (*DrainRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{35}
+	return file_simnode_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *DrainRequest) GetNode() string {
@@ -2853,7 +2918,7 @@ type DrainResponse struct {
 
 func (x *DrainResponse) Reset() {
 	*x = DrainResponse{}
-	mi := &file_simnode_proto_msgTypes[36]
+	mi := &file_simnode_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2865,7 +2930,7 @@ func (x *DrainResponse) String() string {
 func (*DrainResponse) ProtoMessage() {}
 
 func (x *DrainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[36]
+	mi := &file_simnode_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2878,7 +2943,7 @@ func (x *DrainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainResponse.ProtoReflect.Descriptor instead.
 func (*DrainResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{36}
+	return file_simnode_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *DrainResponse) GetState() string {
@@ -2906,7 +2971,7 @@ type SetPaceRequest struct {
 
 func (x *SetPaceRequest) Reset() {
 	*x = SetPaceRequest{}
-	mi := &file_simnode_proto_msgTypes[37]
+	mi := &file_simnode_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2918,7 +2983,7 @@ func (x *SetPaceRequest) String() string {
 func (*SetPaceRequest) ProtoMessage() {}
 
 func (x *SetPaceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[37]
+	mi := &file_simnode_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2931,7 +2996,7 @@ func (x *SetPaceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPaceRequest.ProtoReflect.Descriptor instead.
 func (*SetPaceRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{37}
+	return file_simnode_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *SetPaceRequest) GetJob() string {
@@ -2956,7 +3021,7 @@ type SetPaceResponse struct {
 
 func (x *SetPaceResponse) Reset() {
 	*x = SetPaceResponse{}
-	mi := &file_simnode_proto_msgTypes[38]
+	mi := &file_simnode_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2968,7 +3033,7 @@ func (x *SetPaceResponse) String() string {
 func (*SetPaceResponse) ProtoMessage() {}
 
 func (x *SetPaceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[38]
+	mi := &file_simnode_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2981,7 +3046,7 @@ func (x *SetPaceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPaceResponse.ProtoReflect.Descriptor instead.
 func (*SetPaceResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{38}
+	return file_simnode_proto_rawDescGZIP(), []int{39}
 }
 
 type SaveRequest struct {
@@ -2993,7 +3058,7 @@ type SaveRequest struct {
 
 func (x *SaveRequest) Reset() {
 	*x = SaveRequest{}
-	mi := &file_simnode_proto_msgTypes[39]
+	mi := &file_simnode_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3005,7 +3070,7 @@ func (x *SaveRequest) String() string {
 func (*SaveRequest) ProtoMessage() {}
 
 func (x *SaveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[39]
+	mi := &file_simnode_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3018,7 +3083,7 @@ func (x *SaveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveRequest.ProtoReflect.Descriptor instead.
 func (*SaveRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{39}
+	return file_simnode_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *SaveRequest) GetJob() string {
@@ -3038,7 +3103,7 @@ type SaveResponse struct {
 
 func (x *SaveResponse) Reset() {
 	*x = SaveResponse{}
-	mi := &file_simnode_proto_msgTypes[40]
+	mi := &file_simnode_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3050,7 +3115,7 @@ func (x *SaveResponse) String() string {
 func (*SaveResponse) ProtoMessage() {}
 
 func (x *SaveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[40]
+	mi := &file_simnode_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3063,7 +3128,7 @@ func (x *SaveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveResponse.ProtoReflect.Descriptor instead.
 func (*SaveResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{40}
+	return file_simnode_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *SaveResponse) GetAfter() uint64 {
@@ -3082,7 +3147,7 @@ type SuspendRequest struct {
 
 func (x *SuspendRequest) Reset() {
 	*x = SuspendRequest{}
-	mi := &file_simnode_proto_msgTypes[41]
+	mi := &file_simnode_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3094,7 +3159,7 @@ func (x *SuspendRequest) String() string {
 func (*SuspendRequest) ProtoMessage() {}
 
 func (x *SuspendRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[41]
+	mi := &file_simnode_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3107,7 +3172,7 @@ func (x *SuspendRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SuspendRequest.ProtoReflect.Descriptor instead.
 func (*SuspendRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{41}
+	return file_simnode_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *SuspendRequest) GetJob() string {
@@ -3125,7 +3190,7 @@ type SuspendResponse struct {
 
 func (x *SuspendResponse) Reset() {
 	*x = SuspendResponse{}
-	mi := &file_simnode_proto_msgTypes[42]
+	mi := &file_simnode_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3137,7 +3202,7 @@ func (x *SuspendResponse) String() string {
 func (*SuspendResponse) ProtoMessage() {}
 
 func (x *SuspendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[42]
+	mi := &file_simnode_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3150,7 +3215,7 @@ func (x *SuspendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SuspendResponse.ProtoReflect.Descriptor instead.
 func (*SuspendResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{42}
+	return file_simnode_proto_rawDescGZIP(), []int{43}
 }
 
 type ArchivesRequest struct {
@@ -3161,7 +3226,7 @@ type ArchivesRequest struct {
 
 func (x *ArchivesRequest) Reset() {
 	*x = ArchivesRequest{}
-	mi := &file_simnode_proto_msgTypes[43]
+	mi := &file_simnode_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3173,7 +3238,7 @@ func (x *ArchivesRequest) String() string {
 func (*ArchivesRequest) ProtoMessage() {}
 
 func (x *ArchivesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[43]
+	mi := &file_simnode_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3186,7 +3251,7 @@ func (x *ArchivesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivesRequest.ProtoReflect.Descriptor instead.
 func (*ArchivesRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{43}
+	return file_simnode_proto_rawDescGZIP(), []int{44}
 }
 
 type ArchivesResponse struct {
@@ -3201,7 +3266,7 @@ type ArchivesResponse struct {
 
 func (x *ArchivesResponse) Reset() {
 	*x = ArchivesResponse{}
-	mi := &file_simnode_proto_msgTypes[44]
+	mi := &file_simnode_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3213,7 +3278,7 @@ func (x *ArchivesResponse) String() string {
 func (*ArchivesResponse) ProtoMessage() {}
 
 func (x *ArchivesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[44]
+	mi := &file_simnode_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3226,7 +3291,7 @@ func (x *ArchivesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivesResponse.ProtoReflect.Descriptor instead.
 func (*ArchivesResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{44}
+	return file_simnode_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ArchivesResponse) GetWhere() string {
@@ -3261,7 +3326,7 @@ type ArchivedRun struct {
 
 func (x *ArchivedRun) Reset() {
 	*x = ArchivedRun{}
-	mi := &file_simnode_proto_msgTypes[45]
+	mi := &file_simnode_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3273,7 +3338,7 @@ func (x *ArchivedRun) String() string {
 func (*ArchivedRun) ProtoMessage() {}
 
 func (x *ArchivedRun) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[45]
+	mi := &file_simnode_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3286,7 +3351,7 @@ func (x *ArchivedRun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivedRun.ProtoReflect.Descriptor instead.
 func (*ArchivedRun) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{45}
+	return file_simnode_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ArchivedRun) GetName() string {
@@ -3335,7 +3400,7 @@ type ArchivedCheckpoint struct {
 
 func (x *ArchivedCheckpoint) Reset() {
 	*x = ArchivedCheckpoint{}
-	mi := &file_simnode_proto_msgTypes[46]
+	mi := &file_simnode_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3347,7 +3412,7 @@ func (x *ArchivedCheckpoint) String() string {
 func (*ArchivedCheckpoint) ProtoMessage() {}
 
 func (x *ArchivedCheckpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[46]
+	mi := &file_simnode_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3360,7 +3425,7 @@ func (x *ArchivedCheckpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivedCheckpoint.ProtoReflect.Descriptor instead.
 func (*ArchivedCheckpoint) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{46}
+	return file_simnode_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *ArchivedCheckpoint) GetNumber() uint64 {
@@ -3399,7 +3464,7 @@ type OwnerLimits struct {
 
 func (x *OwnerLimits) Reset() {
 	*x = OwnerLimits{}
-	mi := &file_simnode_proto_msgTypes[47]
+	mi := &file_simnode_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3411,7 +3476,7 @@ func (x *OwnerLimits) String() string {
 func (*OwnerLimits) ProtoMessage() {}
 
 func (x *OwnerLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[47]
+	mi := &file_simnode_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3424,7 +3489,7 @@ func (x *OwnerLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnerLimits.ProtoReflect.Descriptor instead.
 func (*OwnerLimits) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{47}
+	return file_simnode_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *OwnerLimits) GetNodes() uint32 {
@@ -3469,7 +3534,7 @@ type Owner struct {
 
 func (x *Owner) Reset() {
 	*x = Owner{}
-	mi := &file_simnode_proto_msgTypes[48]
+	mi := &file_simnode_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3481,7 +3546,7 @@ func (x *Owner) String() string {
 func (*Owner) ProtoMessage() {}
 
 func (x *Owner) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[48]
+	mi := &file_simnode_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3494,7 +3559,7 @@ func (x *Owner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Owner.ProtoReflect.Descriptor instead.
 func (*Owner) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{48}
+	return file_simnode_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Owner) GetName() string {
@@ -3547,7 +3612,7 @@ type LimitsRequest struct {
 
 func (x *LimitsRequest) Reset() {
 	*x = LimitsRequest{}
-	mi := &file_simnode_proto_msgTypes[49]
+	mi := &file_simnode_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3559,7 +3624,7 @@ func (x *LimitsRequest) String() string {
 func (*LimitsRequest) ProtoMessage() {}
 
 func (x *LimitsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[49]
+	mi := &file_simnode_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3572,7 +3637,7 @@ func (x *LimitsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LimitsRequest.ProtoReflect.Descriptor instead.
 func (*LimitsRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{49}
+	return file_simnode_proto_rawDescGZIP(), []int{50}
 }
 
 type LimitsResponse struct {
@@ -3591,7 +3656,7 @@ type LimitsResponse struct {
 
 func (x *LimitsResponse) Reset() {
 	*x = LimitsResponse{}
-	mi := &file_simnode_proto_msgTypes[50]
+	mi := &file_simnode_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3603,7 +3668,7 @@ func (x *LimitsResponse) String() string {
 func (*LimitsResponse) ProtoMessage() {}
 
 func (x *LimitsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[50]
+	mi := &file_simnode_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3616,7 +3681,7 @@ func (x *LimitsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LimitsResponse.ProtoReflect.Descriptor instead.
 func (*LimitsResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{50}
+	return file_simnode_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *LimitsResponse) GetDefaultLimits() *OwnerLimits {
@@ -3659,7 +3724,7 @@ type SetLimitsRequest struct {
 
 func (x *SetLimitsRequest) Reset() {
 	*x = SetLimitsRequest{}
-	mi := &file_simnode_proto_msgTypes[51]
+	mi := &file_simnode_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3671,7 +3736,7 @@ func (x *SetLimitsRequest) String() string {
 func (*SetLimitsRequest) ProtoMessage() {}
 
 func (x *SetLimitsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[51]
+	mi := &file_simnode_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3684,7 +3749,7 @@ func (x *SetLimitsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLimitsRequest.ProtoReflect.Descriptor instead.
 func (*SetLimitsRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{51}
+	return file_simnode_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *SetLimitsRequest) GetOwner() string {
@@ -3709,7 +3774,7 @@ type SetLimitsResponse struct {
 
 func (x *SetLimitsResponse) Reset() {
 	*x = SetLimitsResponse{}
-	mi := &file_simnode_proto_msgTypes[52]
+	mi := &file_simnode_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3721,7 +3786,7 @@ func (x *SetLimitsResponse) String() string {
 func (*SetLimitsResponse) ProtoMessage() {}
 
 func (x *SetLimitsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[52]
+	mi := &file_simnode_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3734,7 +3799,7 @@ func (x *SetLimitsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLimitsResponse.ProtoReflect.Descriptor instead.
 func (*SetLimitsResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{52}
+	return file_simnode_proto_rawDescGZIP(), []int{53}
 }
 
 type SetOwnersOnlyRequest struct {
@@ -3746,7 +3811,7 @@ type SetOwnersOnlyRequest struct {
 
 func (x *SetOwnersOnlyRequest) Reset() {
 	*x = SetOwnersOnlyRequest{}
-	mi := &file_simnode_proto_msgTypes[53]
+	mi := &file_simnode_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3758,7 +3823,7 @@ func (x *SetOwnersOnlyRequest) String() string {
 func (*SetOwnersOnlyRequest) ProtoMessage() {}
 
 func (x *SetOwnersOnlyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[53]
+	mi := &file_simnode_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3771,7 +3836,7 @@ func (x *SetOwnersOnlyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetOwnersOnlyRequest.ProtoReflect.Descriptor instead.
 func (*SetOwnersOnlyRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{53}
+	return file_simnode_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *SetOwnersOnlyRequest) GetOn() bool {
@@ -3789,7 +3854,7 @@ type SetOwnersOnlyResponse struct {
 
 func (x *SetOwnersOnlyResponse) Reset() {
 	*x = SetOwnersOnlyResponse{}
-	mi := &file_simnode_proto_msgTypes[54]
+	mi := &file_simnode_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3801,7 +3866,7 @@ func (x *SetOwnersOnlyResponse) String() string {
 func (*SetOwnersOnlyResponse) ProtoMessage() {}
 
 func (x *SetOwnersOnlyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[54]
+	mi := &file_simnode_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3814,7 +3879,7 @@ func (x *SetOwnersOnlyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetOwnersOnlyResponse.ProtoReflect.Descriptor instead.
 func (*SetOwnersOnlyResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{54}
+	return file_simnode_proto_rawDescGZIP(), []int{55}
 }
 
 var File_simnode_proto protoreflect.FileDescriptor
@@ -3896,7 +3961,7 @@ const file_simnode_proto_rawDesc = "" +
 	"\x12predicted_start_ms\x18\x1e \x01(\x03R\x10predictedStartMs\x12(\n" +
 	"\x10predicted_end_ms\x18\x1f \x01(\x03R\x0epredictedEndMs\x12%\n" +
 	"\x0epredicted_from\x18  \x01(\tR\rpredictedFrom\x12\x16\n" +
-	"\x06locked\x18! \x01(\tR\x06locked\"\xd8\x01\n" +
+	"\x06locked\x18! \x01(\tR\x06locked\"\x84\x02\n" +
 	"\n" +
 	"Checkpoint\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x13\n" +
@@ -3906,7 +3971,11 @@ const file_simnode_proto_rawDesc = "" +
 	"\bentities\x18\x05 \x01(\x04R\bentities\x12\x16\n" +
 	"\x06events\x18\x06 \x01(\x04R\x06events\x12\x14\n" +
 	"\x05parts\x18\a \x01(\rR\x05parts\x12\x1a\n" +
-	"\barchived\x18\b \x01(\bR\barchived\"\x98\x03\n" +
+	"\barchived\x18\b \x01(\bR\barchived\x12*\n" +
+	"\x06copies\x18\t \x01(\v2\x12.simnode.v1.CopiesR\x06copies\"8\n" +
+	"\x06Copies\x12\x14\n" +
+	"\x05count\x18\x01 \x01(\rR\x05count\x12\x18\n" +
+	"\aholders\x18\x02 \x03(\tR\aholders\"\x98\x03\n" +
 	"\bProgress\x12'\n" +
 	"\x05phase\x18\x01 \x01(\x0e2\x11.simnode.v1.PhaseR\x05phase\x12\x15\n" +
 	"\x06now_ns\x18\x02 \x01(\x03R\x05nowNs\x12\x15\n" +
@@ -4143,7 +4212,7 @@ func file_simnode_proto_rawDescGZIP() []byte {
 }
 
 var file_simnode_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 56)
+var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 57)
 var file_simnode_proto_goTypes = []any{
 	(Phase)(0),                    // 0: simnode.v1.Phase
 	(*Spec)(nil),                  // 1: simnode.v1.Spec
@@ -4151,126 +4220,128 @@ var file_simnode_proto_goTypes = []any{
 	(*Checkpoints)(nil),           // 3: simnode.v1.Checkpoints
 	(*Job)(nil),                   // 4: simnode.v1.Job
 	(*Checkpoint)(nil),            // 5: simnode.v1.Checkpoint
-	(*Progress)(nil),              // 6: simnode.v1.Progress
-	(*Federate)(nil),              // 7: simnode.v1.Federate
-	(*SweepProgress)(nil),         // 8: simnode.v1.SweepProgress
-	(*Load)(nil),                  // 9: simnode.v1.Load
-	(*RegionLoad)(nil),            // 10: simnode.v1.RegionLoad
-	(*MapChange)(nil),             // 11: simnode.v1.MapChange
-	(*Node)(nil),                  // 12: simnode.v1.Node
-	(*StatusRequest)(nil),         // 13: simnode.v1.StatusRequest
-	(*StatusResponse)(nil),        // 14: simnode.v1.StatusResponse
-	(*NodesRequest)(nil),          // 15: simnode.v1.NodesRequest
-	(*NodesResponse)(nil),         // 16: simnode.v1.NodesResponse
-	(*WatchRequest)(nil),          // 17: simnode.v1.WatchRequest
-	(*WatchResponse)(nil),         // 18: simnode.v1.WatchResponse
-	(*LogsRequest)(nil),           // 19: simnode.v1.LogsRequest
-	(*LogsResponse)(nil),          // 20: simnode.v1.LogsResponse
-	(*LogLine)(nil),               // 21: simnode.v1.LogLine
-	(*LogField)(nil),              // 22: simnode.v1.LogField
-	(*ResultsRequest)(nil),        // 23: simnode.v1.ResultsRequest
-	(*ResultsResponse)(nil),       // 24: simnode.v1.ResultsResponse
-	(*FileInfo)(nil),              // 25: simnode.v1.FileInfo
-	(*FileRequest)(nil),           // 26: simnode.v1.FileRequest
-	(*FileResponse)(nil),          // 27: simnode.v1.FileResponse
-	(*SubmitRequest)(nil),         // 28: simnode.v1.SubmitRequest
-	(*SubmitResponse)(nil),        // 29: simnode.v1.SubmitResponse
-	(*PauseRequest)(nil),          // 30: simnode.v1.PauseRequest
-	(*PauseResponse)(nil),         // 31: simnode.v1.PauseResponse
-	(*ResumeRequest)(nil),         // 32: simnode.v1.ResumeRequest
-	(*ResumeResponse)(nil),        // 33: simnode.v1.ResumeResponse
-	(*StopRequest)(nil),           // 34: simnode.v1.StopRequest
-	(*StopResponse)(nil),          // 35: simnode.v1.StopResponse
-	(*DrainRequest)(nil),          // 36: simnode.v1.DrainRequest
-	(*DrainResponse)(nil),         // 37: simnode.v1.DrainResponse
-	(*SetPaceRequest)(nil),        // 38: simnode.v1.SetPaceRequest
-	(*SetPaceResponse)(nil),       // 39: simnode.v1.SetPaceResponse
-	(*SaveRequest)(nil),           // 40: simnode.v1.SaveRequest
-	(*SaveResponse)(nil),          // 41: simnode.v1.SaveResponse
-	(*SuspendRequest)(nil),        // 42: simnode.v1.SuspendRequest
-	(*SuspendResponse)(nil),       // 43: simnode.v1.SuspendResponse
-	(*ArchivesRequest)(nil),       // 44: simnode.v1.ArchivesRequest
-	(*ArchivesResponse)(nil),      // 45: simnode.v1.ArchivesResponse
-	(*ArchivedRun)(nil),           // 46: simnode.v1.ArchivedRun
-	(*ArchivedCheckpoint)(nil),    // 47: simnode.v1.ArchivedCheckpoint
-	(*OwnerLimits)(nil),           // 48: simnode.v1.OwnerLimits
-	(*Owner)(nil),                 // 49: simnode.v1.Owner
-	(*LimitsRequest)(nil),         // 50: simnode.v1.LimitsRequest
-	(*LimitsResponse)(nil),        // 51: simnode.v1.LimitsResponse
-	(*SetLimitsRequest)(nil),      // 52: simnode.v1.SetLimitsRequest
-	(*SetLimitsResponse)(nil),     // 53: simnode.v1.SetLimitsResponse
-	(*SetOwnersOnlyRequest)(nil),  // 54: simnode.v1.SetOwnersOnlyRequest
-	(*SetOwnersOnlyResponse)(nil), // 55: simnode.v1.SetOwnersOnlyResponse
-	nil,                           // 56: simnode.v1.Spec.SettingsEntry
+	(*Copies)(nil),                // 6: simnode.v1.Copies
+	(*Progress)(nil),              // 7: simnode.v1.Progress
+	(*Federate)(nil),              // 8: simnode.v1.Federate
+	(*SweepProgress)(nil),         // 9: simnode.v1.SweepProgress
+	(*Load)(nil),                  // 10: simnode.v1.Load
+	(*RegionLoad)(nil),            // 11: simnode.v1.RegionLoad
+	(*MapChange)(nil),             // 12: simnode.v1.MapChange
+	(*Node)(nil),                  // 13: simnode.v1.Node
+	(*StatusRequest)(nil),         // 14: simnode.v1.StatusRequest
+	(*StatusResponse)(nil),        // 15: simnode.v1.StatusResponse
+	(*NodesRequest)(nil),          // 16: simnode.v1.NodesRequest
+	(*NodesResponse)(nil),         // 17: simnode.v1.NodesResponse
+	(*WatchRequest)(nil),          // 18: simnode.v1.WatchRequest
+	(*WatchResponse)(nil),         // 19: simnode.v1.WatchResponse
+	(*LogsRequest)(nil),           // 20: simnode.v1.LogsRequest
+	(*LogsResponse)(nil),          // 21: simnode.v1.LogsResponse
+	(*LogLine)(nil),               // 22: simnode.v1.LogLine
+	(*LogField)(nil),              // 23: simnode.v1.LogField
+	(*ResultsRequest)(nil),        // 24: simnode.v1.ResultsRequest
+	(*ResultsResponse)(nil),       // 25: simnode.v1.ResultsResponse
+	(*FileInfo)(nil),              // 26: simnode.v1.FileInfo
+	(*FileRequest)(nil),           // 27: simnode.v1.FileRequest
+	(*FileResponse)(nil),          // 28: simnode.v1.FileResponse
+	(*SubmitRequest)(nil),         // 29: simnode.v1.SubmitRequest
+	(*SubmitResponse)(nil),        // 30: simnode.v1.SubmitResponse
+	(*PauseRequest)(nil),          // 31: simnode.v1.PauseRequest
+	(*PauseResponse)(nil),         // 32: simnode.v1.PauseResponse
+	(*ResumeRequest)(nil),         // 33: simnode.v1.ResumeRequest
+	(*ResumeResponse)(nil),        // 34: simnode.v1.ResumeResponse
+	(*StopRequest)(nil),           // 35: simnode.v1.StopRequest
+	(*StopResponse)(nil),          // 36: simnode.v1.StopResponse
+	(*DrainRequest)(nil),          // 37: simnode.v1.DrainRequest
+	(*DrainResponse)(nil),         // 38: simnode.v1.DrainResponse
+	(*SetPaceRequest)(nil),        // 39: simnode.v1.SetPaceRequest
+	(*SetPaceResponse)(nil),       // 40: simnode.v1.SetPaceResponse
+	(*SaveRequest)(nil),           // 41: simnode.v1.SaveRequest
+	(*SaveResponse)(nil),          // 42: simnode.v1.SaveResponse
+	(*SuspendRequest)(nil),        // 43: simnode.v1.SuspendRequest
+	(*SuspendResponse)(nil),       // 44: simnode.v1.SuspendResponse
+	(*ArchivesRequest)(nil),       // 45: simnode.v1.ArchivesRequest
+	(*ArchivesResponse)(nil),      // 46: simnode.v1.ArchivesResponse
+	(*ArchivedRun)(nil),           // 47: simnode.v1.ArchivedRun
+	(*ArchivedCheckpoint)(nil),    // 48: simnode.v1.ArchivedCheckpoint
+	(*OwnerLimits)(nil),           // 49: simnode.v1.OwnerLimits
+	(*Owner)(nil),                 // 50: simnode.v1.Owner
+	(*LimitsRequest)(nil),         // 51: simnode.v1.LimitsRequest
+	(*LimitsResponse)(nil),        // 52: simnode.v1.LimitsResponse
+	(*SetLimitsRequest)(nil),      // 53: simnode.v1.SetLimitsRequest
+	(*SetLimitsResponse)(nil),     // 54: simnode.v1.SetLimitsResponse
+	(*SetOwnersOnlyRequest)(nil),  // 55: simnode.v1.SetOwnersOnlyRequest
+	(*SetOwnersOnlyResponse)(nil), // 56: simnode.v1.SetOwnersOnlyResponse
+	nil,                           // 57: simnode.v1.Spec.SettingsEntry
 }
 var file_simnode_proto_depIdxs = []int32{
 	3,  // 0: simnode.v1.Spec.checkpoints:type_name -> simnode.v1.Checkpoints
 	2,  // 1: simnode.v1.Spec.participants:type_name -> simnode.v1.Participant
-	56, // 2: simnode.v1.Spec.settings:type_name -> simnode.v1.Spec.SettingsEntry
+	57, // 2: simnode.v1.Spec.settings:type_name -> simnode.v1.Spec.SettingsEntry
 	0,  // 3: simnode.v1.Job.phase:type_name -> simnode.v1.Phase
 	1,  // 4: simnode.v1.Job.spec:type_name -> simnode.v1.Spec
-	6,  // 5: simnode.v1.Job.progress:type_name -> simnode.v1.Progress
+	7,  // 5: simnode.v1.Job.progress:type_name -> simnode.v1.Progress
 	5,  // 6: simnode.v1.Job.checkpoint:type_name -> simnode.v1.Checkpoint
-	0,  // 7: simnode.v1.Progress.phase:type_name -> simnode.v1.Phase
-	9,  // 8: simnode.v1.Progress.load:type_name -> simnode.v1.Load
-	8,  // 9: simnode.v1.Progress.sweep:type_name -> simnode.v1.SweepProgress
-	7,  // 10: simnode.v1.Progress.federates:type_name -> simnode.v1.Federate
-	10, // 11: simnode.v1.Load.regions:type_name -> simnode.v1.RegionLoad
-	11, // 12: simnode.v1.Load.last_change:type_name -> simnode.v1.MapChange
-	4,  // 13: simnode.v1.StatusResponse.jobs:type_name -> simnode.v1.Job
-	12, // 14: simnode.v1.NodesResponse.nodes:type_name -> simnode.v1.Node
-	6,  // 15: simnode.v1.WatchResponse.progress:type_name -> simnode.v1.Progress
-	21, // 16: simnode.v1.LogsResponse.lines:type_name -> simnode.v1.LogLine
-	22, // 17: simnode.v1.LogLine.fields:type_name -> simnode.v1.LogField
-	25, // 18: simnode.v1.ResultsResponse.files:type_name -> simnode.v1.FileInfo
-	1,  // 19: simnode.v1.SubmitRequest.spec:type_name -> simnode.v1.Spec
-	46, // 20: simnode.v1.ArchivesResponse.runs:type_name -> simnode.v1.ArchivedRun
-	47, // 21: simnode.v1.ArchivedRun.checkpoints:type_name -> simnode.v1.ArchivedCheckpoint
-	48, // 22: simnode.v1.Owner.limits:type_name -> simnode.v1.OwnerLimits
-	48, // 23: simnode.v1.LimitsResponse.default_limits:type_name -> simnode.v1.OwnerLimits
-	49, // 24: simnode.v1.LimitsResponse.owners:type_name -> simnode.v1.Owner
-	48, // 25: simnode.v1.SetLimitsRequest.limits:type_name -> simnode.v1.OwnerLimits
-	13, // 26: simnode.v1.Cluster.Status:input_type -> simnode.v1.StatusRequest
-	15, // 27: simnode.v1.Cluster.Nodes:input_type -> simnode.v1.NodesRequest
-	17, // 28: simnode.v1.Cluster.Watch:input_type -> simnode.v1.WatchRequest
-	19, // 29: simnode.v1.Cluster.Logs:input_type -> simnode.v1.LogsRequest
-	23, // 30: simnode.v1.Cluster.Results:input_type -> simnode.v1.ResultsRequest
-	26, // 31: simnode.v1.Cluster.File:input_type -> simnode.v1.FileRequest
-	28, // 32: simnode.v1.Cluster.Submit:input_type -> simnode.v1.SubmitRequest
-	30, // 33: simnode.v1.Cluster.Pause:input_type -> simnode.v1.PauseRequest
-	32, // 34: simnode.v1.Cluster.Resume:input_type -> simnode.v1.ResumeRequest
-	34, // 35: simnode.v1.Cluster.Stop:input_type -> simnode.v1.StopRequest
-	38, // 36: simnode.v1.Cluster.SetPace:input_type -> simnode.v1.SetPaceRequest
-	40, // 37: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
-	42, // 38: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
-	36, // 39: simnode.v1.Cluster.Drain:input_type -> simnode.v1.DrainRequest
-	44, // 40: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
-	50, // 41: simnode.v1.Team.Limits:input_type -> simnode.v1.LimitsRequest
-	52, // 42: simnode.v1.Team.SetLimits:input_type -> simnode.v1.SetLimitsRequest
-	54, // 43: simnode.v1.Team.SetOwnersOnly:input_type -> simnode.v1.SetOwnersOnlyRequest
-	14, // 44: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
-	16, // 45: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
-	18, // 46: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
-	20, // 47: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
-	24, // 48: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
-	27, // 49: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
-	29, // 50: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
-	31, // 51: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
-	33, // 52: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
-	35, // 53: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
-	39, // 54: simnode.v1.Cluster.SetPace:output_type -> simnode.v1.SetPaceResponse
-	41, // 55: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
-	43, // 56: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
-	37, // 57: simnode.v1.Cluster.Drain:output_type -> simnode.v1.DrainResponse
-	45, // 58: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
-	51, // 59: simnode.v1.Team.Limits:output_type -> simnode.v1.LimitsResponse
-	53, // 60: simnode.v1.Team.SetLimits:output_type -> simnode.v1.SetLimitsResponse
-	55, // 61: simnode.v1.Team.SetOwnersOnly:output_type -> simnode.v1.SetOwnersOnlyResponse
-	44, // [44:62] is the sub-list for method output_type
-	26, // [26:44] is the sub-list for method input_type
-	26, // [26:26] is the sub-list for extension type_name
-	26, // [26:26] is the sub-list for extension extendee
-	0,  // [0:26] is the sub-list for field type_name
+	6,  // 7: simnode.v1.Checkpoint.copies:type_name -> simnode.v1.Copies
+	0,  // 8: simnode.v1.Progress.phase:type_name -> simnode.v1.Phase
+	10, // 9: simnode.v1.Progress.load:type_name -> simnode.v1.Load
+	9,  // 10: simnode.v1.Progress.sweep:type_name -> simnode.v1.SweepProgress
+	8,  // 11: simnode.v1.Progress.federates:type_name -> simnode.v1.Federate
+	11, // 12: simnode.v1.Load.regions:type_name -> simnode.v1.RegionLoad
+	12, // 13: simnode.v1.Load.last_change:type_name -> simnode.v1.MapChange
+	4,  // 14: simnode.v1.StatusResponse.jobs:type_name -> simnode.v1.Job
+	13, // 15: simnode.v1.NodesResponse.nodes:type_name -> simnode.v1.Node
+	7,  // 16: simnode.v1.WatchResponse.progress:type_name -> simnode.v1.Progress
+	22, // 17: simnode.v1.LogsResponse.lines:type_name -> simnode.v1.LogLine
+	23, // 18: simnode.v1.LogLine.fields:type_name -> simnode.v1.LogField
+	26, // 19: simnode.v1.ResultsResponse.files:type_name -> simnode.v1.FileInfo
+	1,  // 20: simnode.v1.SubmitRequest.spec:type_name -> simnode.v1.Spec
+	47, // 21: simnode.v1.ArchivesResponse.runs:type_name -> simnode.v1.ArchivedRun
+	48, // 22: simnode.v1.ArchivedRun.checkpoints:type_name -> simnode.v1.ArchivedCheckpoint
+	49, // 23: simnode.v1.Owner.limits:type_name -> simnode.v1.OwnerLimits
+	49, // 24: simnode.v1.LimitsResponse.default_limits:type_name -> simnode.v1.OwnerLimits
+	50, // 25: simnode.v1.LimitsResponse.owners:type_name -> simnode.v1.Owner
+	49, // 26: simnode.v1.SetLimitsRequest.limits:type_name -> simnode.v1.OwnerLimits
+	14, // 27: simnode.v1.Cluster.Status:input_type -> simnode.v1.StatusRequest
+	16, // 28: simnode.v1.Cluster.Nodes:input_type -> simnode.v1.NodesRequest
+	18, // 29: simnode.v1.Cluster.Watch:input_type -> simnode.v1.WatchRequest
+	20, // 30: simnode.v1.Cluster.Logs:input_type -> simnode.v1.LogsRequest
+	24, // 31: simnode.v1.Cluster.Results:input_type -> simnode.v1.ResultsRequest
+	27, // 32: simnode.v1.Cluster.File:input_type -> simnode.v1.FileRequest
+	29, // 33: simnode.v1.Cluster.Submit:input_type -> simnode.v1.SubmitRequest
+	31, // 34: simnode.v1.Cluster.Pause:input_type -> simnode.v1.PauseRequest
+	33, // 35: simnode.v1.Cluster.Resume:input_type -> simnode.v1.ResumeRequest
+	35, // 36: simnode.v1.Cluster.Stop:input_type -> simnode.v1.StopRequest
+	39, // 37: simnode.v1.Cluster.SetPace:input_type -> simnode.v1.SetPaceRequest
+	41, // 38: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
+	43, // 39: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
+	37, // 40: simnode.v1.Cluster.Drain:input_type -> simnode.v1.DrainRequest
+	45, // 41: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
+	51, // 42: simnode.v1.Team.Limits:input_type -> simnode.v1.LimitsRequest
+	53, // 43: simnode.v1.Team.SetLimits:input_type -> simnode.v1.SetLimitsRequest
+	55, // 44: simnode.v1.Team.SetOwnersOnly:input_type -> simnode.v1.SetOwnersOnlyRequest
+	15, // 45: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
+	17, // 46: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
+	19, // 47: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
+	21, // 48: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
+	25, // 49: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
+	28, // 50: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
+	30, // 51: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
+	32, // 52: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
+	34, // 53: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
+	36, // 54: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
+	40, // 55: simnode.v1.Cluster.SetPace:output_type -> simnode.v1.SetPaceResponse
+	42, // 56: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
+	44, // 57: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
+	38, // 58: simnode.v1.Cluster.Drain:output_type -> simnode.v1.DrainResponse
+	46, // 59: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
+	52, // 60: simnode.v1.Team.Limits:output_type -> simnode.v1.LimitsResponse
+	54, // 61: simnode.v1.Team.SetLimits:output_type -> simnode.v1.SetLimitsResponse
+	56, // 62: simnode.v1.Team.SetOwnersOnly:output_type -> simnode.v1.SetOwnersOnlyResponse
+	45, // [45:63] is the sub-list for method output_type
+	27, // [27:45] is the sub-list for method input_type
+	27, // [27:27] is the sub-list for extension type_name
+	27, // [27:27] is the sub-list for extension extendee
+	0,  // [0:27] is the sub-list for field type_name
 }
 
 func init() { file_simnode_proto_init() }
@@ -4278,14 +4349,14 @@ func file_simnode_proto_init() {
 	if File_simnode_proto != nil {
 		return
 	}
-	file_simnode_proto_msgTypes[47].OneofWrappers = []any{}
+	file_simnode_proto_msgTypes[48].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_simnode_proto_rawDesc), len(file_simnode_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   56,
+			NumMessages:   57,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

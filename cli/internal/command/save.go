@@ -3,6 +3,7 @@ package command
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -119,13 +120,23 @@ type savedJSON struct {
 	Events    uint64  `json:"events"`
 	Parts     int     `json:"parts"`
 	Archived  bool    `json:"archived"`
+	// Copies is nil if the cluster has not counted them.
+	Copies  *int     `json:"copies,omitempty"`
+	Holders []string `json:"holders,omitempty"`
 }
 
 func newSavedJSON(c *api.CheckpointStatus) *savedJSON {
 	if c == nil {
 		return nil
 	}
-	return &savedJSON{c.Number, c.At.Seconds(), Stamp(c.Committed), c.Bytes, c.Entities, c.Events, c.Parts, c.Archived}
+	out := &savedJSON{
+		Number: c.Number, Time: c.At.Seconds(), Committed: Stamp(c.Committed),
+		Bytes: c.Bytes, Entities: c.Entities, Events: c.Events, Parts: c.Parts, Archived: c.Archived,
+	}
+	if c.Copies != nil {
+		out.Copies, out.Holders = &c.Copies.Count, c.Copies.Holders
+	}
+	return out
 }
 
 // checkpointText describes a checkpoint in one line.
@@ -140,5 +151,24 @@ func checkpointText(c *api.CheckpointStatus) string {
 	if c.Archived {
 		text += ", archived"
 	}
+	if c.Copies != nil {
+		text += ", " + copiesText(c.Copies)
+	}
 	return text
+}
+
+// copiesText says how many copies a checkpoint has, and where.
+func copiesText(c *api.Copies) string {
+	const mostNamed = 8
+	where := strings.Join(c.Holders, ", ")
+	if len(c.Holders) > mostNamed {
+		where = fmt.Sprintf("%s and %d more", strings.Join(c.Holders[:mostNamed], ", "), len(c.Holders)-mostNamed)
+	}
+	switch c.Count {
+	case 0:
+		return "no complete copy within reach"
+	case 1:
+		return fmt.Sprintf("1 copy (%s)", where)
+	}
+	return fmt.Sprintf("%d copies (%s)", c.Count, where)
 }

@@ -1,0 +1,39 @@
+package api
+
+import (
+	pb "github.com/simnode/simnode/api/simnodev1"
+	"github.com/simnode/simnode/control"
+)
+
+// Copies says how often a checkpoint exists at present.
+type Copies struct {
+	// Count is the least over its parts. It counts the archive, and the nodes that are alive, can be
+	// read from and have no known damage.
+	Count int
+	// Holders names those that have any part, with control.Archive for the archive.
+	Holders []string
+}
+
+// copyCounter is a Backend that knows where the checkpoints of its jobs are.
+type copyCounter interface {
+	// Copies describes the newest checkpoint of a job. It returns nil if the nodes keep none.
+	Copies(job *control.Job) *Copies
+}
+
+// describeCopies adds the copies of a job's newest checkpoint to its description.
+func describeCopies(b Backend, job *control.Job, described *pb.Job) {
+	counter, ok := b.(copyCounter)
+	if !ok || described.Checkpoint == nil {
+		return
+	}
+	if c := counter.Copies(job); c != nil {
+		described.Checkpoint.Copies = &pb.Copies{Count: clampCount(c.Count), Holders: c.Holders}
+	}
+}
+
+func fromCopies(c *pb.Copies) *Copies {
+	if c == nil {
+		return nil
+	}
+	return &Copies{Count: int(c.GetCount()), Holders: c.GetHolders()}
+}
