@@ -36,7 +36,7 @@ internal/team
 archive
 control cluster/link cluster/logstore cluster/certs internal/run/attempts
 cluster/transport nodeloop internal/recovery/holders
-cluster internal/recovery/crash
+cluster internal/run/crash
 node/internal/eventqueue node/internal/margins node/internal/placement node/internal/poll scenario/internal/yamltree scenario/internal/parquettext internal/reading/paramstruct
 node scenarios
 internal/geo/playback internal/sizing/harness

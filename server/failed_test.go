@@ -13,7 +13,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/recovery/crash"
+	"github.com/simnode/simnode/internal/run/crash"
 	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/server/internal/oom"

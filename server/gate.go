@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
-	"github.com/simnode/simnode/internal/recovery/crash"
+	"github.com/simnode/simnode/internal/run/crash"
 	"github.com/simnode/simnode/internal/run/gatekeeper"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/saved"

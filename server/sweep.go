@@ -16,7 +16,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/recovery/crash"
+	"github.com/simnode/simnode/internal/run/crash"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"

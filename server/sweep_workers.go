@@ -12,7 +12,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/recovery/crash"
+	"github.com/simnode/simnode/internal/run/crash"
 	"github.com/simnode/simnode/sweep"
 )
 

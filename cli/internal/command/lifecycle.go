@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/simnode/simnode/internal/recovery/crash"
 	"github.com/simnode/simnode/internal/run/attempts"
+	"github.com/simnode/simnode/internal/run/crash"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/summary"
 )

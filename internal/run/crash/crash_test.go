@@ -104,7 +104,7 @@ func TestOnlyTheJobsOwnFaultsAreReported(t *testing.T) {
 		"\nruntime stack:\n" + frames("runtime.throw", "runtime.sysMapOS") + "\n" + header + frames("main.grow"):                       "",
 		"\nruntime stack:\n" + frames("runtime.throw", "runtime.stackalloc", "runtime.newstack") + "\n" + header + frames("main.grow"): "",
 
-		"SIGQUIT: quit\n\n" + header + frames("main.work"):                                                  "",
+		"SIGQUIT: quit\n\n" + header + frames("main.work"):                                                 "",
 		"\n" + header + frames("runtime.throw", "runtime.sigpanic", "github.com/dgraph-io/badger/v4.read"): "",
 		"": "",
 	} {
