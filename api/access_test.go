@@ -37,6 +37,7 @@ func TestEveryCallHasARule(t *testing.T) {
 	}
 	want := map[string]Role{pathHealth: Public, pathReady: Public, pathMetrics: Read, pathJobs: Read, pathPage: Public, pathAssets: Public}
 	want[simnodev1connect.TeamLimitsProcedure] = Read
+	want[simnodev1connect.TeamDeleteProcedure] = Operate
 	want[simnodev1connect.TeamSetLimitsProcedure] = Admin
 	want[simnodev1connect.TeamSetOwnersOnlyProcedure] = Admin
 	if !maps.Equal(left, want) {

@@ -88,7 +88,7 @@ func noJob(job string, known []*control.Job, stale string) *Error {
 	number := control.JobNumber(job)
 	for _, j := range known {
 		if number > 0 && number < control.JobNumber(j.ID) {
-			return Errorf(NotFound, "%s was removed: only the last %d finished jobs are kept", job, control.KeptJobs)
+			return Errorf(NotFound, "%s was deleted, or is not among the last %d finished jobs", job, control.KeptJobs)
 		}
 	}
 	if stale != "" {

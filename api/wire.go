@@ -209,6 +209,7 @@ func toJob(j *control.Job, p *pb.Progress) *pb.Job {
 		Owner: j.User, State: j.Status(), EndOrder: j.EndOrder}
 	out.Nodes = j.Nodes()
 	out.MinNodes, out.MaxNodes = clampCount(leastNodes(j)), clampCount(j.Team.MaxNodes)
+	out.KeptUntilMs = j.Team.KeptUntil
 	if n := j.Newest(); n != nil {
 		out.Checkpoint = toCheckpoint(n)
 	}
@@ -234,6 +235,7 @@ func fromJob(j *pb.Job) JobStatus {
 		Owner: j.GetOwner(), Place: int(j.GetPlace()), Foreign: j.GetForeign(), EndOrder: j.GetEndOrder()}
 	out.State = cmp.Or(j.GetState(), string(out.Phase)) // an older node sends no state
 	out.Nodes, out.Locked = j.GetNodes(), j.GetLocked()
+	out.KeptUntil = fromMillis(j.GetKeptUntilMs())
 	out.MinNodes, out.MaxNodes = int(j.GetMinNodes()), int(j.GetMaxNodes())
 	out.PredictedStart = fromMillis(j.GetPredictedStartMs())
 	out.PredictedEnd, out.PredictedFrom = fromMillis(j.GetPredictedEndMs()), j.GetPredictedFrom()

@@ -48,7 +48,7 @@ func (b backend) Owners() []*team.Owner {
 	return state.Team.Owners(jobs, time.Now())
 }
 
-// ChangeTeam appends a command of an administrator to the log.
+// ChangeTeam appends a command of a user to the log.
 func (b backend) ChangeTeam(ctx context.Context, c team.Command) error {
 	_, err := b.commitCommand(ctx, control.Command{Team: &c})
 	return err

@@ -225,3 +225,35 @@ func TestRestartedNodeReportsTheCrashOfItsPreviousProcess(t *testing.T) {
 	})
 	wantParts(t, inState(t, user, job, "failed").Reason, "panic (a bug) in main.grow (m.go:7), on node b", "simnode resume")
 }
+
+func TestDeleteReachesANodeThatWasDown(t *testing.T) {
+	t.Parallel()
+	o := &orchard{t: t, where: "handler"}
+	head := testNode(t, "a", func(c *Config) {
+		o.configure(c)
+		c.Role = control.Coordinates
+	})
+	dir := t.TempDir()
+	asWorker := func(c *Config) {
+		o.configure(c)
+		c.Dir, c.Role = dir, control.Works
+		c.Join = []string{head.Address()}
+	}
+	worker := testNode(t, "b", asWorker)
+	user := client(t, head)
+	job := session.Attach(user, o.start(user))
+	wantParts(t, fmt.Sprint(job.Delete(t.Context())), "simnode stop job-1")
+	if kept := time.Until(o.finish(user, job.ID, "failed").KeptUntil); kept.Round(time.Hour) != team.DefaultKeepFailed {
+		t.Errorf("the job is kept for %v", kept)
+	}
+	must(t, worker.Close())
+	must(t, job.Delete(t.Context()))
+	wantParts(t, fmt.Sprint(job.Delete(t.Context())), "no job")
+	for _, stored := range []string{checkpointsDir, "jobs"} {
+		_, err := os.Stat(filepath.Join(dir, stored, job.ID))
+		must(t, err)
+	}
+	worker = testNode(t, "b", asWorker)
+	awaitRemoved(t, worker, checkpointsDir, job.ID)
+	awaitRemoved(t, worker, "jobs", job.ID)
+}

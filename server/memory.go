@@ -100,10 +100,14 @@ func (n *Node) openMemoryGuard() (guard *oom.Guard, died bool) {
 	return guard, died
 }
 
-// memoryKey identifies a job across restarts of a node. Ranks may form a new cluster meanwhile.
+// memoryKey identifies a job across restarts of a node. Ranks may form a new cluster meanwhile. A job
+// that is resumed after a failure starts without deaths, since its model may have been mended.
 func memoryKey(job *control.Job) string {
 	if strings.HasPrefix(job.Key, rankKey) {
 		return job.Key
+	}
+	if job.Team.Resumed > 0 {
+		return fmt.Sprintf("%s/%d/%d", job.ID, job.Submitted, job.Team.Resumed)
 	}
 	return fmt.Sprintf("%s/%d", job.ID, job.Submitted)
 }

@@ -134,8 +134,16 @@ func (j *Job) move(ctx context.Context, to control.Phase) error {
 // Pause implements Run. The job must be running.
 func (j *Job) Pause(ctx context.Context) error { return j.move(ctx, control.Paused) }
 
-// Continue implements Run. It also resumes a suspended job.
-func (j *Job) Continue(ctx context.Context) error { return j.move(ctx, control.Running) }
+// Continue implements Run. It also resumes a suspended job, and a failed one that is still kept.
+func (j *Job) Continue(ctx context.Context) error {
+	j.final.Store(nil)
+	return j.move(ctx, control.Running)
+}
+
+// Delete removes a job that has ended, with its checkpoints and results on all nodes.
+func (j *Job) Delete(ctx context.Context) error {
+	return j.ask(ctx, func(c *api.Client) error { return c.Delete(ctx, j.ID) })
+}
 
 // Stop implements Run.
 func (j *Job) Stop(ctx context.Context) error { return j.move(ctx, control.Stopping) }

@@ -501,7 +501,9 @@ type Job struct {
 	// What the predictions rest on, for people.
 	PredictedFrom string `protobuf:"bytes,32,opt,name=predicted_from,json=predictedFrom,proto3" json:"predicted_from,omitempty"`
 	// Why the caller may not change it, if only owners and administrators may; otherwise empty.
-	Locked        string `protobuf:"bytes,33,opt,name=locked,proto3" json:"locked,omitempty"`
+	Locked string `protobuf:"bytes,33,opt,name=locked,proto3" json:"locked,omitempty"`
+	// Until when it can be resumed, if it has failed and is kept; otherwise 0.
+	KeptUntilMs   int64 `protobuf:"varint,34,opt,name=kept_until_ms,json=keptUntilMs,proto3" json:"kept_until_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -765,6 +767,13 @@ func (x *Job) GetLocked() string {
 		return x.Locked
 	}
 	return ""
+}
+
+func (x *Job) GetKeptUntilMs() int64 {
+	if x != nil {
+		return x.KeptUntilMs
+	}
+	return 0
 }
 
 // Checkpoint is a committed checkpoint.
@@ -3882,6 +3891,86 @@ func (*SetOwnersOnlyResponse) Descriptor() ([]byte, []int) {
 	return file_simnode_proto_rawDescGZIP(), []int{55}
 }
 
+type DeleteRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Job           string                 `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DeleteRequest) Reset() {
+	*x = DeleteRequest{}
+	mi := &file_simnode_proto_msgTypes[56]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeleteRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeleteRequest) ProtoMessage() {}
+
+func (x *DeleteRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[56]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DeleteRequest.ProtoReflect.Descriptor instead.
+func (*DeleteRequest) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{56}
+}
+
+func (x *DeleteRequest) GetJob() string {
+	if x != nil {
+		return x.Job
+	}
+	return ""
+}
+
+type DeleteResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DeleteResponse) Reset() {
+	*x = DeleteResponse{}
+	mi := &file_simnode_proto_msgTypes[57]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeleteResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeleteResponse) ProtoMessage() {}
+
+func (x *DeleteResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[57]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DeleteResponse.ProtoReflect.Descriptor instead.
+func (*DeleteResponse) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{57}
+}
+
 var File_simnode_proto protoreflect.FileDescriptor
 
 const file_simnode_proto_rawDesc = "" +
@@ -3921,7 +4010,7 @@ const file_simnode_proto_rawDesc = "" +
 	"\tkeep_last\x18\x03 \x01(\rR\bkeepLast\x12\x1d\n" +
 	"\n" +
 	"keep_every\x18\x04 \x01(\x04R\tkeepEvery\x12\x17\n" +
-	"\amtbf_ms\x18\x05 \x01(\x03R\x06mtbfMs\"\xe7\a\n" +
+	"\amtbf_ms\x18\x05 \x01(\x03R\x06mtbfMs\"\x8b\b\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12'\n" +
@@ -3961,7 +4050,8 @@ const file_simnode_proto_rawDesc = "" +
 	"\x12predicted_start_ms\x18\x1e \x01(\x03R\x10predictedStartMs\x12(\n" +
 	"\x10predicted_end_ms\x18\x1f \x01(\x03R\x0epredictedEndMs\x12%\n" +
 	"\x0epredicted_from\x18  \x01(\tR\rpredictedFrom\x12\x16\n" +
-	"\x06locked\x18! \x01(\tR\x06locked\"\x84\x02\n" +
+	"\x06locked\x18! \x01(\tR\x06locked\x12\"\n" +
+	"\rkept_until_ms\x18\" \x01(\x03R\vkeptUntilMs\"\x84\x02\n" +
 	"\n" +
 	"Checkpoint\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x13\n" +
@@ -4166,7 +4256,10 @@ const file_simnode_proto_rawDesc = "" +
 	"\x11SetLimitsResponse\"&\n" +
 	"\x14SetOwnersOnlyRequest\x12\x0e\n" +
 	"\x02on\x18\x01 \x01(\bR\x02on\"\x17\n" +
-	"\x15SetOwnersOnlyResponse*\xbc\x01\n" +
+	"\x15SetOwnersOnlyResponse\"!\n" +
+	"\rDeleteRequest\x12\x10\n" +
+	"\x03job\x18\x01 \x01(\tR\x03job\"\x10\n" +
+	"\x0eDeleteResponse*\xbc\x01\n" +
 	"\x05Phase\x12\x15\n" +
 	"\x11PHASE_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12PHASE_INITIALISING\x10\x01\x12\x11\n" +
@@ -4193,11 +4286,12 @@ const file_simnode_proto_rawDesc = "" +
 	"\x04Save\x12\x17.simnode.v1.SaveRequest\x1a\x18.simnode.v1.SaveResponse\x12B\n" +
 	"\aSuspend\x12\x1a.simnode.v1.SuspendRequest\x1a\x1b.simnode.v1.SuspendResponse\x12<\n" +
 	"\x05Drain\x12\x18.simnode.v1.DrainRequest\x1a\x19.simnode.v1.DrainResponse\x12E\n" +
-	"\bArchives\x12\x1b.simnode.v1.ArchivesRequest\x1a\x1c.simnode.v1.ArchivesResponse2\xe7\x01\n" +
+	"\bArchives\x12\x1b.simnode.v1.ArchivesRequest\x1a\x1c.simnode.v1.ArchivesResponse2\xa8\x02\n" +
 	"\x04Team\x12?\n" +
 	"\x06Limits\x12\x19.simnode.v1.LimitsRequest\x1a\x1a.simnode.v1.LimitsResponse\x12H\n" +
 	"\tSetLimits\x12\x1c.simnode.v1.SetLimitsRequest\x1a\x1d.simnode.v1.SetLimitsResponse\x12T\n" +
-	"\rSetOwnersOnly\x12 .simnode.v1.SetOwnersOnlyRequest\x1a!.simnode.v1.SetOwnersOnlyResponseB*Z(github.com/simnode/simnode/api/simnodev1b\x06proto3"
+	"\rSetOwnersOnly\x12 .simnode.v1.SetOwnersOnlyRequest\x1a!.simnode.v1.SetOwnersOnlyResponse\x12?\n" +
+	"\x06Delete\x12\x19.simnode.v1.DeleteRequest\x1a\x1a.simnode.v1.DeleteResponseB*Z(github.com/simnode/simnode/api/simnodev1b\x06proto3"
 
 var (
 	file_simnode_proto_rawDescOnce sync.Once
@@ -4212,7 +4306,7 @@ func file_simnode_proto_rawDescGZIP() []byte {
 }
 
 var file_simnode_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 57)
+var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 59)
 var file_simnode_proto_goTypes = []any{
 	(Phase)(0),                    // 0: simnode.v1.Phase
 	(*Spec)(nil),                  // 1: simnode.v1.Spec
@@ -4271,12 +4365,14 @@ var file_simnode_proto_goTypes = []any{
 	(*SetLimitsResponse)(nil),     // 54: simnode.v1.SetLimitsResponse
 	(*SetOwnersOnlyRequest)(nil),  // 55: simnode.v1.SetOwnersOnlyRequest
 	(*SetOwnersOnlyResponse)(nil), // 56: simnode.v1.SetOwnersOnlyResponse
-	nil,                           // 57: simnode.v1.Spec.SettingsEntry
+	(*DeleteRequest)(nil),         // 57: simnode.v1.DeleteRequest
+	(*DeleteResponse)(nil),        // 58: simnode.v1.DeleteResponse
+	nil,                           // 59: simnode.v1.Spec.SettingsEntry
 }
 var file_simnode_proto_depIdxs = []int32{
 	3,  // 0: simnode.v1.Spec.checkpoints:type_name -> simnode.v1.Checkpoints
 	2,  // 1: simnode.v1.Spec.participants:type_name -> simnode.v1.Participant
-	57, // 2: simnode.v1.Spec.settings:type_name -> simnode.v1.Spec.SettingsEntry
+	59, // 2: simnode.v1.Spec.settings:type_name -> simnode.v1.Spec.SettingsEntry
 	0,  // 3: simnode.v1.Job.phase:type_name -> simnode.v1.Phase
 	1,  // 4: simnode.v1.Job.spec:type_name -> simnode.v1.Spec
 	7,  // 5: simnode.v1.Job.progress:type_name -> simnode.v1.Progress
@@ -4319,26 +4415,28 @@ var file_simnode_proto_depIdxs = []int32{
 	51, // 42: simnode.v1.Team.Limits:input_type -> simnode.v1.LimitsRequest
 	53, // 43: simnode.v1.Team.SetLimits:input_type -> simnode.v1.SetLimitsRequest
 	55, // 44: simnode.v1.Team.SetOwnersOnly:input_type -> simnode.v1.SetOwnersOnlyRequest
-	15, // 45: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
-	17, // 46: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
-	19, // 47: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
-	21, // 48: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
-	25, // 49: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
-	28, // 50: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
-	30, // 51: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
-	32, // 52: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
-	34, // 53: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
-	36, // 54: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
-	40, // 55: simnode.v1.Cluster.SetPace:output_type -> simnode.v1.SetPaceResponse
-	42, // 56: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
-	44, // 57: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
-	38, // 58: simnode.v1.Cluster.Drain:output_type -> simnode.v1.DrainResponse
-	46, // 59: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
-	52, // 60: simnode.v1.Team.Limits:output_type -> simnode.v1.LimitsResponse
-	54, // 61: simnode.v1.Team.SetLimits:output_type -> simnode.v1.SetLimitsResponse
-	56, // 62: simnode.v1.Team.SetOwnersOnly:output_type -> simnode.v1.SetOwnersOnlyResponse
-	45, // [45:63] is the sub-list for method output_type
-	27, // [27:45] is the sub-list for method input_type
+	57, // 45: simnode.v1.Team.Delete:input_type -> simnode.v1.DeleteRequest
+	15, // 46: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
+	17, // 47: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
+	19, // 48: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
+	21, // 49: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
+	25, // 50: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
+	28, // 51: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
+	30, // 52: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
+	32, // 53: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
+	34, // 54: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
+	36, // 55: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
+	40, // 56: simnode.v1.Cluster.SetPace:output_type -> simnode.v1.SetPaceResponse
+	42, // 57: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
+	44, // 58: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
+	38, // 59: simnode.v1.Cluster.Drain:output_type -> simnode.v1.DrainResponse
+	46, // 60: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
+	52, // 61: simnode.v1.Team.Limits:output_type -> simnode.v1.LimitsResponse
+	54, // 62: simnode.v1.Team.SetLimits:output_type -> simnode.v1.SetLimitsResponse
+	56, // 63: simnode.v1.Team.SetOwnersOnly:output_type -> simnode.v1.SetOwnersOnlyResponse
+	58, // 64: simnode.v1.Team.Delete:output_type -> simnode.v1.DeleteResponse
+	46, // [46:65] is the sub-list for method output_type
+	27, // [27:46] is the sub-list for method input_type
 	27, // [27:27] is the sub-list for extension type_name
 	27, // [27:27] is the sub-list for extension extendee
 	0,  // [0:27] is the sub-list for field type_name
@@ -4356,7 +4454,7 @@ func file_simnode_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_simnode_proto_rawDesc), len(file_simnode_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   57,
+			NumMessages:   59,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

@@ -82,6 +82,8 @@ const (
 	TeamSetLimitsProcedure = "/simnode.v1.Team/SetLimits"
 	// TeamSetOwnersOnlyProcedure is the fully-qualified name of the Team's SetOwnersOnly RPC.
 	TeamSetOwnersOnlyProcedure = "/simnode.v1.Team/SetOwnersOnly"
+	// TeamDeleteProcedure is the fully-qualified name of the Team's Delete RPC.
+	TeamDeleteProcedure = "/simnode.v1.Team/Delete"
 )
 
 // ClusterClient is a client for the simnode.v1.Cluster service.
@@ -103,7 +105,7 @@ type ClusterClient interface {
 	Submit(context.Context, *connect.Request[simnodev1.SubmitRequest]) (*connect.Response[simnodev1.SubmitResponse], error)
 	// Pause holds a running job at its current time. Role operate.
 	Pause(context.Context, *connect.Request[simnodev1.PauseRequest]) (*connect.Response[simnodev1.PauseResponse], error)
-	// Resume continues a paused or suspended job. Role operate.
+	// Resume continues a paused or suspended job, or a failed one that is kept. Role operate.
 	Resume(context.Context, *connect.Request[simnodev1.ResumeRequest]) (*connect.Response[simnodev1.ResumeResponse], error)
 	// Stop ends a job early. Its results are complete up to that time. Role operate.
 	Stop(context.Context, *connect.Request[simnodev1.StopRequest]) (*connect.Response[simnodev1.StopResponse], error)
@@ -340,7 +342,7 @@ type ClusterHandler interface {
 	Submit(context.Context, *connect.Request[simnodev1.SubmitRequest]) (*connect.Response[simnodev1.SubmitResponse], error)
 	// Pause holds a running job at its current time. Role operate.
 	Pause(context.Context, *connect.Request[simnodev1.PauseRequest]) (*connect.Response[simnodev1.PauseResponse], error)
-	// Resume continues a paused or suspended job. Role operate.
+	// Resume continues a paused or suspended job, or a failed one that is kept. Role operate.
 	Resume(context.Context, *connect.Request[simnodev1.ResumeRequest]) (*connect.Response[simnodev1.ResumeResponse], error)
 	// Stop ends a job early. Its results are complete up to that time. Role operate.
 	Stop(context.Context, *connect.Request[simnodev1.StopRequest]) (*connect.Response[simnodev1.StopResponse], error)
@@ -566,6 +568,9 @@ type TeamClient interface {
 	SetLimits(context.Context, *connect.Request[simnodev1.SetLimitsRequest]) (*connect.Response[simnodev1.SetLimitsResponse], error)
 	// SetOwnersOnly decides whether only a job's owner and administrators may change it. Role admin.
 	SetOwnersOnly(context.Context, *connect.Request[simnodev1.SetOwnersOnlyRequest]) (*connect.Response[simnodev1.SetOwnersOnlyResponse], error)
+	// Delete removes a job that has ended, with its checkpoints and results on all nodes. The archive
+	// keeps its copies. Role operate.
+	Delete(context.Context, *connect.Request[simnodev1.DeleteRequest]) (*connect.Response[simnodev1.DeleteResponse], error)
 }
 
 // NewTeamClient constructs a client for the simnode.v1.Team service. By default, it uses the
@@ -597,6 +602,12 @@ func NewTeamClient(httpClient connect.HTTPClient, baseURL string, opts ...connec
 			connect.WithSchema(teamMethods.ByName("SetOwnersOnly")),
 			connect.WithClientOptions(opts...),
 		),
+		delete: connect.NewClient[simnodev1.DeleteRequest, simnodev1.DeleteResponse](
+			httpClient,
+			baseURL+TeamDeleteProcedure,
+			connect.WithSchema(teamMethods.ByName("Delete")),
+			connect.WithClientOptions(opts...),
+		),
 	}
 }
 
@@ -605,6 +616,7 @@ type teamClient struct {
 	limits        *connect.Client[simnodev1.LimitsRequest, simnodev1.LimitsResponse]
 	setLimits     *connect.Client[simnodev1.SetLimitsRequest, simnodev1.SetLimitsResponse]
 	setOwnersOnly *connect.Client[simnodev1.SetOwnersOnlyRequest, simnodev1.SetOwnersOnlyResponse]
+	delete        *connect.Client[simnodev1.DeleteRequest, simnodev1.DeleteResponse]
 }
 
 // Limits calls simnode.v1.Team.Limits.
@@ -622,6 +634,11 @@ func (c *teamClient) SetOwnersOnly(ctx context.Context, req *connect.Request[sim
 	return c.setOwnersOnly.CallUnary(ctx, req)
 }
 
+// Delete calls simnode.v1.Team.Delete.
+func (c *teamClient) Delete(ctx context.Context, req *connect.Request[simnodev1.DeleteRequest]) (*connect.Response[simnodev1.DeleteResponse], error) {
+	return c.delete.CallUnary(ctx, req)
+}
+
 // TeamHandler is an implementation of the simnode.v1.Team service.
 type TeamHandler interface {
 	// Limits returns the rules, and what each owner has and has recently used. Role read.
@@ -630,6 +647,9 @@ type TeamHandler interface {
 	SetLimits(context.Context, *connect.Request[simnodev1.SetLimitsRequest]) (*connect.Response[simnodev1.SetLimitsResponse], error)
 	// SetOwnersOnly decides whether only a job's owner and administrators may change it. Role admin.
 	SetOwnersOnly(context.Context, *connect.Request[simnodev1.SetOwnersOnlyRequest]) (*connect.Response[simnodev1.SetOwnersOnlyResponse], error)
+	// Delete removes a job that has ended, with its checkpoints and results on all nodes. The archive
+	// keeps its copies. Role operate.
+	Delete(context.Context, *connect.Request[simnodev1.DeleteRequest]) (*connect.Response[simnodev1.DeleteResponse], error)
 }
 
 // NewTeamHandler builds an HTTP handler from the service implementation. It returns the path on
@@ -657,6 +677,12 @@ func NewTeamHandler(svc TeamHandler, opts ...connect.HandlerOption) (string, htt
 		connect.WithSchema(teamMethods.ByName("SetOwnersOnly")),
 		connect.WithHandlerOptions(opts...),
 	)
+	teamDeleteHandler := connect.NewUnaryHandler(
+		TeamDeleteProcedure,
+		svc.Delete,
+		connect.WithSchema(teamMethods.ByName("Delete")),
+		connect.WithHandlerOptions(opts...),
+	)
 	return "/simnode.v1.Team/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case TeamLimitsProcedure:
@@ -665,6 +691,8 @@ func NewTeamHandler(svc TeamHandler, opts ...connect.HandlerOption) (string, htt
 			teamSetLimitsHandler.ServeHTTP(w, r)
 		case TeamSetOwnersOnlyProcedure:
 			teamSetOwnersOnlyHandler.ServeHTTP(w, r)
+		case TeamDeleteProcedure:
+			teamDeleteHandler.ServeHTTP(w, r)
 		default:
 			http.NotFound(w, r)
 		}
@@ -684,4 +712,8 @@ func (UnimplementedTeamHandler) SetLimits(context.Context, *connect.Request[simn
 
 func (UnimplementedTeamHandler) SetOwnersOnly(context.Context, *connect.Request[simnodev1.SetOwnersOnlyRequest]) (*connect.Response[simnodev1.SetOwnersOnlyResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("simnode.v1.Team.SetOwnersOnly is not implemented"))
+}
+
+func (UnimplementedTeamHandler) Delete(context.Context, *connect.Request[simnodev1.DeleteRequest]) (*connect.Response[simnodev1.DeleteResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("simnode.v1.Team.Delete is not implemented"))
 }

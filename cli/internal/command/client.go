@@ -37,7 +37,7 @@ const clientCodes = "Exit codes: 0 done, 1 the request was refused or failed, 2 
 // clusterCommands returns the commands that call a cluster's API.
 func (e *Env) clusterCommands() []*cobra.Command {
 	return []*cobra.Command{e.submitCommand(), e.statusCommand(), e.mapCommand(), e.watchCommand(), e.feedCommand(), e.pauseCommand(), e.resumeCommand(), e.stopCommand(),
-		e.saveCommand(), e.suspendCommand(), e.archivesCommand(),
+		e.saveCommand(), e.suspendCommand(), e.deleteCommand(), e.archivesCommand(),
 		e.resultsCommand(), e.nodesCommand(), e.limitsCommand(), e.drainCommand(), e.logsCommand()}
 }
 

@@ -16,7 +16,7 @@ func groupCommands(root *cobra.Command) {
 		{"scenarios", "Write scenarios and models", "docs examples models parts edit validate check portable schema"},
 		{"debug", "View and debug a run", "view step goto break continue pace inspect trace"},
 		{"jobs", "Manage the jobs of a cluster",
-			"submit status map watch feed pause save suspend stop results"},
+			"submit status map watch feed pause save suspend stop results delete"},
 		{"cluster", "Operate a cluster", "node certs nodes limits drain rejoin logs archives recover"},
 		{"kubernetes", "Run on Kubernetes", "k8s"},
 		{"other", "Other", "chaos version completion"},

@@ -22,7 +22,7 @@ func (e *Env) resumeCommand() *cobra.Command {
 	f := e.NewRunFlags()
 	at := ""
 	job := ""
-	cmd := &cobra.Command{Short: "Resume a run from a checkpoint, or a paused or suspended job", Args: oneJob}
+	cmd := &cobra.Command{Short: "Resume a run from a checkpoint, or a paused, suspended or failed job", Args: oneJob}
 	cmd.Use = "resume DIR|WHERE|JOB [flags]"
 	cmd.Long = `Resumes the run in DIR (created by run --data) from its newest checkpoint and continues checkpointing.
 The results and recorded files are bit-identical to those of an uninterrupted run, on any number of regions
@@ -32,8 +32,8 @@ With a later --end, a finished run continues too.
 Given an archive WHERE (a directory or URL used with --archive), restores the run into the new directory
 --data and continues archiving to WHERE.
 
-Given a cluster JOB, resumes that job if it is paused or suspended, and says from which simulated
-time it continues. JOB is optional if only one job is unfinished.
+Given a cluster JOB, resumes that job if it is paused or suspended, or has failed and is still kept, and
+says from which simulated time it continues. JOB is optional if only one job is unfinished.
 
 Instead of the argument, use --data DIR, --from WHERE or --job JOB to state which of the three you mean.
 
@@ -137,7 +137,8 @@ func meansJob(cmd *cobra.Command, client *clientFlags, args []string) (bool, err
 	return !isRun, nil
 }
 
-// hasLiveJob reports whether a cluster answers promptly that it has an unfinished job with that ID.
+// hasLiveJob reports whether a cluster answers promptly that it has a job with that ID that may
+// still run.
 func hasLiveJob(cmd *cobra.Command, client *clientFlags, id string) bool {
 	c, err := client.connect(cmd)
 	if err != nil {
@@ -147,5 +148,5 @@ func hasLiveJob(cmd *cobra.Command, client *clientFlags, id string) bool {
 	ctx, cancel := context.WithTimeout(cmd.Context(), 2*time.Second)
 	defer cancel()
 	s, err := session.Attach(c, id).Status(ctx)
-	return err == nil && !s.Phase.Ended()
+	return err == nil && (!s.Phase.Ended() || !s.KeptUntil.IsZero())
 }

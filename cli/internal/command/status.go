@@ -109,6 +109,8 @@ type jobJSON struct {
 	Nodes    []string `json:"nodes,omitempty"`
 	MinNodes int      `json:"min_nodes,omitempty"`
 	MaxNodes int      `json:"max_nodes,omitempty"`
+	// KeptUntil is the time until which a failed job can be resumed.
+	KeptUntil string `json:"kept_until,omitempty"`
 }
 
 type progressJSON struct {
@@ -135,6 +137,7 @@ func newStatusJSON(k api.ClusterStatus, jobs []api.JobStatus) statusJSON {
 			Key: j.Key, Stops: j.Stops, Load: newLoadJSON(jobLoad(j)), State: j.State, Owner: j.Owner, Place: j.Place}
 		job.Nodes = j.Nodes
 		job.MinNodes, job.MaxNodes = j.MinNodes, j.MaxNodes
+		job.KeptUntil = Stamp(j.KeptUntil)
 		if j.Progress != nil {
 			job.Progress = new(newProgressJSON(*j.Progress))
 			job.CheckpointTrouble = j.Progress.CheckpointTrouble
@@ -183,7 +186,7 @@ func (e *Env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 			reason = cmp.Or(reason, p.Reason, p.CheckpointTrouble)
 		}
 		saved := ""
-		if c := j.Checkpoint; c != nil && !j.Phase.Ended() {
+		if c := j.Checkpoint; c != nil && (!j.Phase.Ended() || !j.KeptUntil.IsZero()) {
 			saved = fmt.Sprintf("%d at %v", c.Number, spoken.Time(c.At))
 		}
 		rows = append(rows, []string{j.ID, j.Name, j.State, done, events, saved, strings.Join(shownNodes(j), ","),
@@ -258,6 +261,7 @@ func savedFacts(j api.JobStatus) (facts [][2]string) {
 	if j.Checkpoint != nil {
 		facts = append(facts, [2]string{"saved", checkpointText(j.Checkpoint)})
 	}
+	facts = append(facts, [2]string{"kept until", Stamp(j.KeptUntil)})
 	if j.Progress != nil {
 		facts = append(facts, [2]string{"not saved", j.Progress.CheckpointTrouble})
 	}
