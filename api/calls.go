@@ -53,6 +53,7 @@ func (c calls) Status(ctx context.Context, r *connect.Request[pb.StatusRequest])
 		if j.Newest() != nil && !j.Phase.Ended() {
 			described.ArchiveTrouble = b.ArchiveTrouble(ctx, j.ID)
 		}
+		addPrediction(described, b)
 		out.Jobs = append(out.Jobs, described)
 	}
 	if r.Msg.Job != "" && len(out.Jobs) == 0 {

@@ -15,9 +15,10 @@ func (s *State) Claims(nodes []Node, expected int) team.Cluster {
 	slices.SortStableFunc(jobs, compareRanks)
 	cluster := team.Cluster{Policy: s.Team.Policy}
 	all := prospects{nodes: nodes, expected: expected, held: s.heldNodes(), ofNew: map[newJob]*prospect{}}
+	predictor := s.predictor(nodes, expected)
 	for _, j := range jobs {
 		if p := all.of(j); p != nil {
-			cluster.Claims = append(cluster.Claims, s.claim(j, p, nodes, expected))
+			cluster.Claims = append(cluster.Claims, j.claim(p, nodes, j.predict(predictor, nodes)))
 		}
 	}
 	return cluster
@@ -54,21 +55,41 @@ func (all prospects) of(j *Job) *prospect {
 	return p
 }
 
-func (s *State) claim(j *Job, p *prospect, nodes []Node, expected int) *team.Claim {
+func (j *Job) claim(p *prospect, nodes []Node, predicted team.Prediction) *team.Claim {
 	c := &team.Claim{ID: j.ID, Owner: j.User, Priority: j.Spec.Priority, Standing: j.standing()}
 	c.Holds, c.Passed = j.Nodes(), j.Team.Passed
-	c.Left = s.Team.History.Predict(&j.Team, j.Pace).Left
+	c.Left, c.From = predicted.Left, predicted.From
+	c.Pays = predicted.Pays
+	if j.Active() {
+		c.Pays = j.Team.Pays
+		if c.Pays.Pace != j.Pace { // this cannot wait for the next account
+			c.Pays = c.Pays.Revise(predicted)
+		}
+	}
 	c.Usable, c.Wanted = p.usable, p.wanted
 	isRun := j.Active() && !j.Spec.Sweep
 	if isRun {
 		c.Usable = j.withStayingMembers(c.Usable, nodes)
 	}
-	c.Most = s.mostNodes(j, nodes, expected)
+	c.Most = j.mostNodes(nodes, c.Pays)
 	if policy, _ := loadbalance.ParsePolicy(j.Spec.Balance); isRun && policy.Mode == loadbalance.Off {
 		c.Most = min(c.Most, len(c.Holds)+len(j.Lacking))
 	}
 	c.Least = max(min(j.leastNodes(), len(c.Usable), c.Most), 1)
 	return c
+}
+
+func (s *State) predictor(nodes []Node, expected int) *team.Predictor {
+	return s.Team.History.Predictor(count(nodes, Node.Able), expected)
+}
+
+func (j *Job) predict(p *team.Predictor, nodes []Node) team.Prediction {
+	at := team.Situation{Pace: j.Pace, TimeLimit: millis(j.Spec.TimeLimit)}
+	at.IsPaused, at.HasParticipants = j.Phase == Paused, j.Gate != nil
+	if i := slices.IndexFunc(nodes, Node.Able); i >= 0 {
+		at.Workers = int(j.workersAt(nodes[i]))
+	}
+	return p.Predict(&j.Team, at)
 }
 
 func (j *Job) standing() team.Standing {
@@ -90,11 +111,10 @@ func (j *Job) leastNodes() int {
 }
 
 // mostNodes returns the number of nodes that a job may have and can use.
-func (s *State) mostNodes(j *Job, nodes []Node, expected int) int {
+func (j *Job) mostNodes(nodes []Node, pays team.Allowance) int {
 	most := j.Team.MaxNodes
 	if most == 0 {
-		pays := cmp.Or(s.Team.History.Predict(&j.Team, j.Pace).Pays, MaxMembers)
-		most = max(pays, j.leastNodes(), len(Labels(j.Apart)))
+		most = max(cmp.Or(pays.Nodes, MaxMembers), j.leastNodes(), len(Labels(j.Apart)))
 	}
 	switch {
 	case j.Spec.Sweep:

@@ -103,7 +103,13 @@ func (c *conductor) share() team.Share { return c.plan.Of(c.id) }
 func (c *conductor) isOffered(n Node) bool { return slices.Contains(c.share().Ready, n.Name) }
 
 // turn returns what accompanies a command that gives the job nodes.
-func (c *conductor) turn() *team.Turn { return &team.Turn{Passed: c.share().Passes} }
+func (c *conductor) turn() *team.Turn {
+	turn := &team.Turn{Passed: c.share().Passes}
+	if job := c.state.Job(c.id); job != nil && !job.Active() {
+		turn.Pays = job.predict(c.state.predictor(c.nodes, c.expectedNodes()), c.nodes).Pays
+	}
+	return turn
+}
 
 // startJob proposes the first epoch of a run.
 func (c *conductor) startJob(job *Job) {

@@ -65,7 +65,7 @@ func (s *State) takeTurn(j *Job, nodes []string, turn *team.Turn) error {
 		return fmt.Errorf("%s cannot have %d nodes: the limit for %s is %d", j.ID, len(nodes), team.Name(j.User), limit)
 	}
 	if !j.Active() {
-		j.Team.Passed = turn.Passed
+		j.Team.Passed, j.Team.Pays = turn.Passed, turn.Pays
 	}
 	return nil
 }
@@ -89,6 +89,8 @@ func (s *State) applyTeam(c *team.Command, at int64) (job string, err error) {
 		return c.MoveCopy.Job, s.moveCopy(c.MoveCopy)
 	case c.Charge != nil:
 		return c.Charge.Job, s.charge(c.Charge, at)
+	case c.Swept != nil:
+		return c.Swept.Job, s.swept(c.Swept)
 	case c.KeepFailed != nil:
 		s.Team.KeepFailed = c.KeepFailed.Millis
 		return "", nil
@@ -102,7 +104,17 @@ func (s *State) applyTeam(c *team.Command, at int64) (job string, err error) {
 	return c.Need.Job, s.need(c.Need)
 }
 
-// charge logs a job's account. That of a job which has run to its end goes into the history.
+func (s *State) swept(c *team.Swept) error {
+	j, err := s.find(c.Job)
+	if err == nil {
+		j.Team.Swept = c.Done
+		s.put(j)
+	}
+	return err
+}
+
+// charge logs a job's account, and shows it to the history. The time of a job counts there if the
+// job has run from its start to its end, and has repeated nothing.
 func (s *State) charge(c *team.Charge, at int64) error {
 	j, err := s.find(c.Job)
 	if err != nil || c.Account.Millis < j.Spent {
@@ -110,10 +122,11 @@ func (s *State) charge(c *team.Charge, at int64) error {
 	}
 	used := max(c.Account.NodeMillis-j.Team.Account.NodeMillis, 0)
 	j.Spent, j.Team.Account = c.Account.Millis, c.Account
+	j.Team.ChargedAt, j.Team.Pays = at, c.Pays
 	s.put(j)
-	if j.Outcome() == OutcomeDone && j.From == nil && j.Recoveries == 0 {
-		s.Team.History = s.Team.History.With(j.Team.Study, c.Account)
-	}
+	record := team.Record{Job: j.ID, Study: j.Team.Study, Account: c.Account}
+	record.Unfinished = j.Outcome() != OutcomeDone || j.From != nil || j.Recoveries > 0
+	s.Team.History = s.Team.History.With(record)
 	s.Team.Usage = s.Team.Usage.With(j.User, used, at)
 	for i, other := range s.Jobs {
 		if use := s.Team.Usage.Owners[other.User]; use != other.Team.OwnerUse && !other.Phase.Ended() {

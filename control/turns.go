@@ -102,7 +102,7 @@ func (c *conductor) amend(claim *team.Claim) {
 		if job.Phase == Stopping && slices.ContainsFunc(claim.Usable, isHeld) {
 			claim.Standing = team.Fixed // without nodes, it would end without results
 		}
-		claim.Most = max(claim.Least, c.state.mostNodes(job, c.nodes, c.expectedNodes()))
+		claim.Most = max(claim.Least, job.mostNodes(c.nodes, claim.Pays))
 	case c.clock.now < r.handover.fixedUntil, job.Phase == Suspending && c.abandoned.why != "":
 		claim.Standing = team.Fixed
 	}

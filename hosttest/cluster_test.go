@@ -330,13 +330,13 @@ func (c *cluster) file(name, text string) string {
 	return name
 }
 
-// submit submits a scenario, retrying until the cluster accepts it.
+// submit submits a scenario, retrying until the cluster accepts it. The job may have all nodes.
 func (c *cluster) submit(file string, args ...string) (job string) {
 	c.t.Helper()
 	var out []byte
 	var err error
 	if !poll(func() bool {
-		out, err = c.ask(c.t.Context(), append([]string{"submit", file}, args...)...)
+		out, err = c.ask(c.t.Context(), append([]string{"submit", file, "--max-nodes", "4096"}, args...)...)
 		return err == nil
 	}) {
 		c.t.Fatal(err)

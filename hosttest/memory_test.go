@@ -139,7 +139,7 @@ func TestAModelLargerThanItsNodesLosesOne(t *testing.T) {
 	c.leader("")
 
 	// The pace keeps the job from ending before the loss, however long a checkpoint takes.
-	job := client("submit", file, "--pace", "0.00001", "--checkpoint-every", "24h")
+	job := client("submit", file, "--max-nodes", "8", "--pace", "0.00001", "--checkpoint-every", "24h")
 	c.await("the start", func(j *jobStatus) bool { return j.Phase == "running" })
 	client("goto", "2s")
 	c.await("half of the run", func(j *jobStatus) bool { return j.Progress.Time >= 2 })

@@ -70,6 +70,9 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	job.Spec = s.Spec
 	job.Team.MaxNodes = s.MaxNodes
 	job.From = from
+	if study := &job.Team.Study; from != nil {
+		study.Span = max(study.Span-from.Checkpoint.At.Seconds(), 0)
+	}
 	job.Client = accepted(client)
 	pace := job.Pace
 	if p := b.config.Parent; p != nil {
@@ -145,6 +148,7 @@ func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*plan
 		job.MostRegions = p.MostRegions()
 		job.Pace = p.Pace
 		job.Apart = control.ApartOf(p.Program)
+		job.Team.Study = studyOf(p, s)
 		return more(p)
 	})
 	if ctx.Err() != nil {

@@ -62,6 +62,8 @@ type lastPlan struct {
 	state *control.State
 	at    time.Time
 	plan  team.Plan
+	// outlook is kept likewise. It is made only when it is asked for, since it takes many plans.
+	outlook outlook
 }
 
 // adviceOnMissingNodes returns how a job with an obstacle can start on the nodes that are

@@ -128,10 +128,11 @@ func file(t testing.TB, text string) string {
 	return path
 }
 
-// submit submits a scenario, and returns the job's ID.
+// submit submits a scenario, and returns the job's ID. The job may have all nodes, pay as they may.
 func submit(t testing.TB, c *api.Client, path string, spec control.Spec) string {
 	t.Helper()
-	job, err := c.Submit(patient(t), api.Submission{Name: "s.yaml", Bundle: packed(t, path), Spec: spec})
+	s := api.Submission{Name: "s.yaml", Bundle: packed(t, path), Spec: spec, MaxNodes: control.MaxMembers}
+	job, err := c.Submit(patient(t), s)
 	if err != nil {
 		t.Fatal(err)
 	}

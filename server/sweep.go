@@ -253,6 +253,7 @@ func (r *sweepRun) compute(ctx context.Context, ledger *loggedLedger) error {
 	group.Go(func() { r.feedNodes(driving) })
 	group.Go(func() { r.reportNeed(driving) })
 	group.Go(func() { r.sampleTrend(driving) })
+	group.Go(func() { r.reportSwept(driving) })
 	group.Go(func() {
 		err := ledger.replicate(logging, func(batch []byte) error {
 			return r.commitCommand(ctx, control.Command{Sweep: &control.Sweep{Job: r.job.ID, Rows: batch}})
@@ -339,6 +340,6 @@ func (b backend) submitSweep(ctx context.Context, s api.Submission, client *spot
 	}
 	name := cmp.Or(s.Name, session.ScenarioName(w.Spec.Name))
 	job := &control.Submit{Key: s.Key, Name: name, Spec: s.Spec, Client: accepted(client)}
-	job.Team.MaxNodes = s.MaxNodes
+	job.Team.MaxNodes, job.Team.Study = s.MaxNodes, studyOfSweep(w, s.Spec)
 	return b.enqueue(ctx, job, s.Bundle)
 }

@@ -38,6 +38,10 @@ type Claim struct {
 	LeftPaused bool
 	// Left is Prediction.Left.
 	Left func(nodes int) time.Duration
+	// From is Prediction.From.
+	From string
+	// Pays is the allowance that has limited Most, unless the job has a greatest number of its own.
+	Pays Allowance
 }
 
 // Cluster is the input of Schedule.

@@ -34,7 +34,7 @@ func (r *Request) Check(least int) error {
 		return fmt.Errorf("at most %d nodes, but at least %d: raise --max-nodes, or lower --nodes",
 			r.MaxNodes, max(least, 1))
 	}
-	return nil
+	return r.Study.check()
 }
 
 // Job is what a cluster keeps about the share of one job.
@@ -51,6 +51,12 @@ type Job struct {
 	OwnerUse int64 `json:"owner_use,omitempty"`
 	// Account is the latest that was logged.
 	Account Account `json:"account,omitzero"`
+	// ChargedAt is the wall time of Account in Unix milliseconds. It is for display only.
+	ChargedAt int64 `json:"charged_at,omitempty"`
+	// Pays limits the nodes of an active job without MaxNodes.
+	Pays Allowance `json:"pays,omitzero"`
+	// Swept is the share of its runs that a sweep has behind it.
+	Swept float64 `json:"swept,omitempty"`
 }
 
 // Account says what a job has used and done since its submission.
@@ -59,11 +65,16 @@ type Account struct {
 	Millis int64 `json:"millis,omitempty"`
 	// NodeMillis is the sum of those times over its nodes.
 	NodeMillis int64 `json:"node_millis,omitempty"`
-	// Done is the share of its simulated time that a run has behind it, or 0 if that is not known.
+	// SteadyMillis is the longest time for which its number of nodes has stayed the same.
+	SteadyMillis int64 `json:"steady_millis,omitempty"`
+	// Done is the share of its simulated time or its runs that is behind it, or 0 if not known.
 	Done float64 `json:"done,omitempty"`
 	// Delayed is set if the time is no measure of the work, because of a pace, a pause or a
 	// participant.
 	Delayed bool `json:"delayed,omitempty"`
+	// Behind is set if the job has not kept its pace since the account before.
+	Behind bool   `json:"behind,omitempty"`
+	Counts Counts `json:"counts,omitzero"`
 }
 
 // Turn accompanies a command that gives a job nodes, and lets that job run beside others.
@@ -72,6 +83,8 @@ type Turn struct {
 	Nodes []string `json:"nodes,omitempty"`
 	// Passed becomes Job.Passed if the job leaves the queue.
 	Passed []string `json:"passed,omitempty"`
+	// Pays becomes Job.Pays then.
+	Pays Allowance `json:"pays,omitzero"`
 }
 
 // Command changes what a cluster keeps about its team. Exactly one of the pointers is set.
@@ -80,6 +93,7 @@ type Command struct {
 	Protect   *Protect   `json:"protect,omitempty"`
 	Charge    *Charge    `json:"charge,omitempty"`
 	Need      *Need      `json:"need,omitempty"`
+	Swept     *Swept     `json:"swept,omitempty"`
 
 	KeepFailed *KeepFailed `json:"keep_failed,omitempty"`
 	Expire     *Expire     `json:"expire,omitempty"`
@@ -93,6 +107,14 @@ type Command struct {
 type Charge struct {
 	Job     string  `json:"job"`
 	Account Account `json:"account"`
+	// Pays replaces Job.Pays.
+	Pays Allowance `json:"pays,omitzero"`
+}
+
+// Swept sets Job.Swept.
+type Swept struct {
+	Job  string  `json:"job"`
+	Done float64 `json:"done"`
 }
 
 // Need sets Job.Need of a sweep, and gives back the nodes that have no work.
@@ -116,6 +138,9 @@ func (c *Command) Check() error {
 	}
 	if c.Need != nil {
 		results = append(results, c.Need.check())
+	}
+	if c.Swept != nil {
+		results = append(results, Account{Done: c.Swept.Done}.check())
 	}
 	if c.KeepFailed != nil {
 		results = append(results, c.KeepFailed.check())

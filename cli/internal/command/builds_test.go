@@ -110,7 +110,7 @@ func TestNodesThatJoinARunAreLeftOutOrNamed(t *testing.T) {
 	b, scenario := withTwoBuilds(t)
 	a := daemonAt(t, b.dir, "a", onLoopback()...)
 	cluster, join := "--cluster="+a.at.API, "--join="+a.at.Address
-	succeeds(t, "submit", scenario, cluster, "--wait=2m", "--set", longerThanSample, "--pace", "0.001")
+	succeeds(t, "submit", scenario, cluster, "--wait=2m", "--set", longerThanSample, "--pace", "0.001", "--max-nodes", "3")
 	eventually(t, func() bool { return strings.Contains(succeeds(t, "status", "job-1", cluster), "running") })
 
 	b.node(true, "edited", "--role", "worker", join)
@@ -140,7 +140,7 @@ func TestAJobTakesNewDeclarationsOnlyFromAllItsNodes(t *testing.T) {
 		t.Helper()
 		eventually(t, func() bool { return simnode(t.Context(), onJob(command)...).code == Done })
 	}
-	succeeds(t, "submit", scenario, "--cluster", a.at.API, "--wait=2m", "--pace", "0.001")
+	succeeds(t, "submit", scenario, "--cluster", a.at.API, "--wait=2m", "--pace", "0.001", "--max-nodes", "2")
 	awaitStatus("running")
 	joined, _ := b.node(false, "b", "--role", "worker", "--join", a.at.Address)
 	awaitStatus("visits")

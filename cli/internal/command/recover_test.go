@@ -32,7 +32,7 @@ func TestRecoverKeepsTheSurvivorsJobs(t *testing.T) {
 			t.Fatalf("status stays %+v", statusOf(t, api))
 		}
 	}
-	expect(Done, "job-1", "submit", file, "--checkpoint-every", "500ms", "--cluster", c.coords["c0"].at.API)
+	expect(Done, "job-1", "submit", file, "--max-nodes", "8", "--checkpoint-every", "500ms", "--cluster", c.coords["c0"].at.API)
 	c.reach(1)
 	c.coords["c1"].kill()
 	c.coords["c2"].kill()

@@ -111,6 +111,8 @@ type jobJSON struct {
 	MaxNodes int      `json:"max_nodes,omitempty"`
 	// KeptUntil is the time until which a failed job can be resumed.
 	KeptUntil string `json:"kept_until,omitempty"`
+	// Predicted is omitted if neither the start nor the end is known.
+	Predicted predictedJSON `json:"predicted,omitzero"`
 }
 
 type progressJSON struct {
@@ -138,6 +140,7 @@ func newStatusJSON(k api.ClusterStatus, jobs []api.JobStatus) statusJSON {
 		job.Nodes = j.Nodes
 		job.MinNodes, job.MaxNodes = j.MinNodes, j.MaxNodes
 		job.KeptUntil = Stamp(j.KeptUntil)
+		job.Predicted = predictedJSON{Stamp(j.PredictedStart), Stamp(j.PredictedEnd), j.PredictedFrom}
 		if j.Progress != nil {
 			job.Progress = new(newProgressJSON(*j.Progress))
 			job.CheckpointTrouble = j.Progress.CheckpointTrouble
@@ -173,7 +176,7 @@ func (e *Env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 	if len(jobs) == 0 {
 		return e.Printf("no jobs\n")
 	}
-	rows := [][]string{{"JOB", "NAME", "PHASE", "DONE", "EVENTS", "SAVED", "NODES", "OWNER", "PRIORITY", "PLACE", "REASON"}}
+	rows := [][]string{{"JOB", "NAME", "PHASE", "DONE", "EVENTS", "SAVED", "NODES", "OWNER", "PRIORITY", "PLACE", "STARTS", "ENDS", "REASON"}}
 	for _, j := range jobs {
 		done := ""
 		events := ""
@@ -189,10 +192,11 @@ func (e *Env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 		if c := j.Checkpoint; c != nil && (!j.Phase.Ended() || !j.KeptUntil.IsZero()) {
 			saved = fmt.Sprintf("%d at %v", c.Number, spoken.Time(c.At))
 		}
+		starts, ends := predictedCells(j, time.Now())
 		rows = append(rows, []string{j.ID, j.Name, j.State, done, events, saved, strings.Join(shownNodes(j), ","),
-			j.Owner, unlessZero(j.Spec.Priority), unlessZero(j.Place), cmp.Or(reason, j.ArchiveTrouble)})
+			j.Owner, unlessZero(j.Spec.Priority), unlessZero(j.Place), starts, ends, cmp.Or(reason, j.ArchiveTrouble)})
 	}
-	if err := e.Table(withoutEmpty(rows, "OWNER", "PRIORITY", "PLACE")); err != nil {
+	if err := e.Table(withoutEmpty(rows, "OWNER", "PRIORITY", "PLACE", "STARTS", "ENDS")); err != nil {
 		return err
 	}
 	return cmp.Or(e.describeCurrentLoad(jobs), e.describeFederates(jobs...))
@@ -293,6 +297,7 @@ func (e *Env) describeJob(j api.JobStatus) error {
 		facts = append(facts, reached(*p)...)
 		reason = cmp.Or(reason, p.Reason)
 	}
+	facts = append(facts, predictedFacts(j, time.Now())...)
 	facts = append(facts, savedFacts(j)...)
 	if err := e.printFacts(append(facts, [2]string{"reason", reason})); err != nil {
 		return err
