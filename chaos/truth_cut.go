@@ -3,6 +3,7 @@ package chaos
 import (
 	"slices"
 
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -19,8 +20,10 @@ func (j *jobTruth) beginCut(s *task, at sim.Time) {
 		return
 	}
 	w.user.noteHold(s.p) // a Hold and the cut that it allows may come in one turn
-	// Only a job that is held or fenced at a cut may cut there again, to take a checkpoint.
-	if at < j.cutAt || (at == j.cutAt && !w.user.heldAt[at] && !j.wanted.hadFence(at)) {
+	// Only a job that is held or fenced at a cut, or rests just before its end, may cut there again,
+	// to take a checkpoint.
+	stays := w.user.heldAt[at] || j.wanted.hadFence(at) || at == lbts.ClosingTime(s.prog.End)
+	if at < j.cutAt || (at == j.cutAt && !stays) {
 		w.fail("%s cuts at %v after a cut at %v", s.p.boot, at, j.cutAt)
 	}
 	w.triggerAmbush()

@@ -36,7 +36,7 @@ func (c *conductor) advance() {
 	}
 	c.steer()
 	r.timekeeper.Note(&r.pace, c.clock.now, r.standing())
-	floor := min(r.reached(), r.closingTime())
+	floor := min(r.reached(), r.closingTime(), r.restingTime())
 	c.scheduleCheckpoint(floor)
 	r.advanceCutForBalance()
 	r.updateLimit(c.clock.now)
@@ -102,8 +102,8 @@ func (r *run) stopAsked() bool {
 }
 
 // updateLimit gives the solver the time that no bound may exceed. That is the run's cap, or an
-// earlier time because of a stop, withheld grants, a model failure, the pace, the horizon or the
-// fence.
+// earlier time because of a stop, withheld grants, a model failure, the pace, the horizon, the
+// fence or the last instant.
 func (r *run) updateLimit(now time.Duration) {
 	if r.job.Phase == Stopping && !r.stopping {
 		// Some region may already have run to the largest bound granted, so all regions stop there.
@@ -127,7 +127,7 @@ func (r *run) updateLimit(now time.Duration) {
 		limit = min(limit, r.withholdAt)
 	}
 	r.horizon.Move(now, r.solver.Floor())
-	limit = min(limit, r.pace.Line(), r.horizon.Line(), r.fence())
+	limit = min(limit, r.pace.Line(), r.horizon.Line(), r.fence(), r.grantable())
 	if limit != r.limit {
 		r.limit, r.dirty = limit, true
 		r.solver.Cap(limit)
@@ -143,7 +143,13 @@ func (r *run) isBraked() bool {
 // (for a pause, a backlog or a handover). A cut for a checkpoint does not wait, and neither does a
 // suspending job.
 func (r *run) held(floor sim.Time) bool {
-	return r.withholding && (!r.checkpoints.capLowered || floor >= r.shape.End) && r.job.Phase != Suspending
+	if !r.withholding || r.job.Phase == Suspending {
+		return false
+	}
+	if floor >= r.shape.End {
+		return !r.awaitsCheckpoint()
+	}
+	return !r.checkpoints.capLowered
 }
 
 // maxGranted returns the largest bound granted to any region.
@@ -251,9 +257,9 @@ func (r *run) needsGrant(region int) (wanted, now bool) {
 }
 
 // cutSoon brings the next cut forward to the largest bound granted so far. The cut stays later than
-// the previous one, unless the run has reached the time of a Hold or the fence.
+// the previous one, unless the run has reached the time of a Hold, the fence or its resting time.
 func (r *run) cutSoon() {
-	least := r.cutAt.Add(1)
+	least := min(r.cutAt.Add(1), r.restingTime())
 	if (r.atHold() || r.atFence()) && r.cutAt > 0 {
 		least = r.cutAt // a run held at a cut is cut again at the same time, so no event runs
 	}

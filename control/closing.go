@@ -20,3 +20,35 @@ func (r *run) closingTime() sim.Time {
 func (r *run) awaitsClosing() bool {
 	return r.checkpoints.closing && r.checkpoints.open != nil && !r.stopping
 }
+
+// A checkpoint must lie before the end of its run. A run is therefore granted its last instant only
+// once all regions have reached it. A job that is paused during its last events, however long they
+// take, can then still be saved, suspended and handed over.
+
+// grantable returns the largest bound that the rule above allows.
+func (r *run) grantable() sim.Time {
+	last := lbts.ClosingTime(r.shape.End)
+	if r.shape.End == sim.Never || r.solver.Floor() >= last {
+		return sim.Never
+	}
+	return last
+}
+
+// restingTime returns the time at which a paused or suspending run stays for its checkpoints, even
+// if no event is left. It is sim.Never for other runs, and for one that has passed that time. A job
+// does better to end than to be suspended if it only makes way for another, or cannot be saved.
+func (r *run) restingTime() sim.Time {
+	paused := r.job.Phase == Paused && !r.steered
+	suspending := r.job.Phase == Suspending && r.job.Cause != Outranked && !r.checkpoints.failing
+	passed := max(r.maxGranted(), r.floorSent, r.checkpoints.recorded) >= r.shape.End
+	if !(paused || suspending) || passed || r.shape.End == sim.Never {
+		return sim.Never
+	}
+	return lbts.ClosingTime(r.shape.End)
+}
+
+// awaitsCheckpoint reports whether a user or a handover waits for a checkpoint that has not been
+// started. A paused run that is past its resting time can take none, and ends instead.
+func (r *run) awaitsCheckpoint() bool {
+	return (r.job.Asked || r.handoverDue()) && r.checkpoints.open == nil && r.handover.next == nil
+}

@@ -123,7 +123,7 @@ func chain() Shape {
 // A message is still in flight when its sender reports a later time.
 func TestMessageInFlightLimitsBounds(t *testing.T) {
 	d, out := newDriver(t, chain(), 0, sim.Never, 3)
-	d.want(out, "0<1000, 2<6")
+	d.want(out, "0<999, 2<6")
 	d.want(d.report(0, 101, lbts.Sent{To: 1, Batch: 1, Least: 1}), "1<102 after 0#1")
 	d.want(d.report(2, 6), "") // its bound cannot exceed 1 + 5
 	d.want(d.report(1, 1, lbts.Received{From: 0, Batch: 1}), "")
@@ -134,7 +134,7 @@ func TestMessageInFlightLimitsBounds(t *testing.T) {
 func TestReportsAtDifferentMoments(t *testing.T) {
 	f := sim.Forever
 	d, out := newDriver(t, Shape{End: 1000, CutEvery: f, Lookahead: []sim.Duration{f, 1, f, f, f, f, 1, f, f}}, 10, 5, 4)
-	d.want(out, "1<1000, 2<7")
+	d.want(out, "1<999, 2<7")
 	d.want(d.report(1, 20, lbts.Sent{To: 0, Batch: 1, Least: 6}), "0<21 after 1#1")
 	d.want(d.report(2, 7), "")
 	d.want(d.report(0, 6, lbts.Received{From: 1, Batch: 1}), "")

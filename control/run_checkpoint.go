@@ -18,6 +18,10 @@ type checkpointState struct {
 	closing bool
 	// simAt is the simulated time at which the next checkpoint is due, or sim.Never.
 	simAt sim.Time
+	// failing is set from an abandoned checkpoint until the next commit.
+	failing bool
+	// recorded is the floor that the recorder had when this coordinator took over.
+	recorded sim.Time
 	// since is when the last checkpoint was committed, or when this coordinator took over.
 	// notBefore is the earliest time for a retry after an abandoned checkpoint.
 	since, notBefore time.Duration
@@ -167,6 +171,7 @@ func (c *conductor) advanceCheckpoint() {
 	if r.job.lastCommitted() >= o.number {
 		s.open = nil
 		s.since = c.clock.now
+		s.failing = false
 		r.handover.stored = o.handover
 		if o.final {
 			s.final = o.number
@@ -225,6 +230,7 @@ func (c *conductor) abandonCheckpoint(why string) {
 		c.postponeHandover()
 	}
 	s.open, s.notBefore = nil, c.clock.now+c.cfg.RetryAfter
+	s.failing = true
 	c.counts.Abandoned++
 	for i := range r.members {
 		r.members[i].stored = nil
@@ -246,6 +252,7 @@ func (c *conductor) inheritCheckpoint() {
 	for i := range r.members {
 		f := r.members[i].frozen
 		s.used = max(s.used, f.Save, f.agenda().Save)
+		s.recorded = max(s.recorded, f.Floor)
 		if f.CutNumber == r.cut {
 			r.agenda = f.agenda()
 		}

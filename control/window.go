@@ -94,7 +94,8 @@ func (c *conductor) moveWindow() {
 	}
 	floor, last := r.solver.Floor(), w.end
 	end := min(floor.Add(width), r.limit)
-	if end <= max(last, floor) || (end < min(r.cap, r.fence()) && end-last < (last-floor)/2) {
+	farthest := min(r.cap, r.fence(), r.grantable())
+	if end <= max(last, floor) || (end < farthest && end-last < (last-floor)/2) {
 		return
 	}
 	// If the floor has jumped over a whole window, events are too far apart for one.
