@@ -34,13 +34,24 @@ func pauseAtEnd(t *testing.T, last sim.Time) pausedAtEnd {
 }
 
 // settleWithout lets all happen that can, except the actions with the name.
-func (c pausedAtEnd) settleWithout(name string) {
+func (c *toyCluster) settleWithout(name string) {
 	for range 5000 {
 		list := slices.DeleteFunc(c.actions(3), func(a toyAction) bool { return a.name == name })
 		if len(list) == 0 {
 			return
 		}
 		list[0].do()
+	}
+}
+
+// ticksSeeing lets time pass for the leader, to which gossip shows nodes.
+func (c *toyCluster) ticksSeeing(nodes []Node, d time.Duration, settle func()) {
+	const step = 250 * time.Millisecond
+	for range d / step {
+		c.nodes[c.leader].now += step
+		c.give(c.leader, Members{nodes})
+		c.give(c.leader, Tick{})
+		settle()
 	}
 }
 
@@ -90,13 +101,8 @@ func TestJobPausedAtItsEndIsHandedOver(t *testing.T) {
 	c := pauseAtEnd(t, 58)
 	nodes := c.members()
 	nodes[1].Draining = true
-	for range 40 {
-		c.nodes[2].now += 250 * time.Millisecond
-		c.give(2, Members{nodes})
-		c.give(2, Tick{})
-		c.settleWithout("")
-	}
-	if job := c.job(); job.Phase != Paused || job.Uses("b") {
+	c.ticksSeeing(nodes, 10*time.Second, func() { c.settleWithout("") })
+	if job := c.job(); job.Phase != Paused || job.Asked || slices.Contains(job.Members, "b") {
 		t.Fatalf("the job is %s on %v:\n%s", job.Phase, job.Members, c.describe())
 	}
 	c.move(Running)

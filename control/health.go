@@ -26,8 +26,10 @@ func (n Node) describeHealth() string {
 
 // Diagnose returns the nodes with the fault BrokenLink on one end of each broken link between
 // workers, so that the remaining workers all reach each other. It spares the nodes that job uses,
-// and then those with few broken links. job may be nil, and nodes is not modified.
+// and then those with few broken links. It drops a failure to store checkpoints that all workers
+// share. job may be nil, and nodes is not modified.
 func Diagnose(nodes []Node, job *Job) []Node {
+	nodes = excuseSharedFailure(nodes)
 	if !slices.ContainsFunc(nodes, func(n Node) bool { return n.Unreached != "" }) {
 		return nodes
 	}
@@ -157,5 +159,12 @@ func (c *conductor) worthReplacing(m *member) bool {
 	there := slices.DeleteFunc(slices.Clone(c.nodes), c.absent)
 	couldHave := func(n Node) bool { return c.plan.CouldHave(r.job.ID, n.Name) }
 	next, _ := planRecovery(r.job, pool{there, couldHave}, nil, holderWait{older: true})
-	return next != nil && next.Lost == 0 && !slices.Contains(next.Members, m.name)
+	if next == nil || next.Lost != 0 || slices.Contains(next.Members, m.name) {
+		return false
+	}
+	// With a node that cannot store, checkpoints would fail again, and it may have lost its parts.
+	needed := slices.Concat(next.Members, next.Restore.holders())
+	return !slices.ContainsFunc(there, func(n Node) bool {
+		return n.Faults&storeFails != 0 && slices.Contains(needed, n.Name)
+	})
 }

@@ -36,6 +36,8 @@ type access int
 
 const (
 	noAccess access = iota
+	// doubtfulAccess is to a node that has failed to store a part, and may have lost others.
+	doubtfulAccess
 	// remoteAccess is to a node that will be no member.
 	remoteAccess
 	// reserveAccess is to a node that is a member only if there is no better one.
@@ -47,15 +49,19 @@ const (
 func (p pool) access(job *Job, able []Node) func(name string) access {
 	takers := job.Takers(able)
 	return func(name string) access {
-		switch i := named(p.there, name); {
+		i := named(p.there, name)
+		isAble := named(able, name) >= 0
+		switch {
 		case named(takers, name) >= 0:
 			return localAccess
-		case named(able, name) >= 0:
+		case i < 0 || (!isAble && (job.excludes(p.there[i]) || !p.there[i].serves(able))):
+			return noAccess
+		case p.there[i].Faults&storeFails != 0:
+			return doubtfulAccess
+		case isAble:
 			return reserveAccess
-		case i >= 0 && !job.excludes(p.there[i]) && p.there[i].serves(able):
-			return remoteAccess
 		}
-		return noAccess
+		return remoteAccess
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/oserror"
+	"github.com/simnode/simnode/internal/recovery/storing"
 )
 
 const (
@@ -24,25 +25,42 @@ const (
 	probeBytes = 8 << 10
 )
 
-// ownFaults checks this node's disk and certificates. Package cluster adds the faults of the log
-// and the links, and announces them all.
+// ownFaults checks this node's disk, stores and certificates. Package cluster adds the faults of
+// the log and the links, and announces them all.
 func (n *Node) ownFaults() (faults control.Faults) {
 	c := &n.config
-	probe := filepath.Join(c.Dir, probeFile)
-	err := os.WriteFile(probe, make([]byte, probeBytes), 0o600)
-	_ = os.Remove(probe) // the next check overwrites a file that is left
-	switch {
+	switch err := tryToWrite(c.Dir); {
+	case isOutOfFiles(err):
+		faults = control.DiskFails | storing.OutOfFiles
+	case n.wasEmptied():
+		faults = control.DiskFails | storing.Fails
 	case oserror.IsDiskFull(err):
 		faults = control.DiskFull
 	case err != nil:
 		faults = control.DiskFails
 	case n.lacksRoomForCheckpoints():
 		faults = control.LowSpace
+	default:
+		faults = n.storeFaults()
 	}
 	if c.Certs != nil && time.Now().After(c.Certs.Expires()) {
 		faults |= control.Expired
 	}
 	return faults
+}
+
+// tryToWrite writes a file to dir, and removes it.
+func tryToWrite(dir string) error {
+	file := filepath.Join(dir, probeFile)
+	defer os.Remove(file) // the next probe overwrites a file that is left
+	return os.WriteFile(file, make([]byte, probeBytes), 0o600)
+}
+
+// wasEmptied reports whether the files of the data directory have been removed, as by a clean-up of
+// scratch space. Writes to the open log still succeed, but only a restart makes it durable again.
+func (n *Node) wasEmptied() bool {
+	_, err := os.Stat(filepath.Join(n.config.Dir, formatFile))
+	return errors.Is(err, os.ErrNotExist)
 }
 
 // lacksRoomForCheckpoints reports whether an unfinished job takes checkpoints that this node could
@@ -72,7 +90,7 @@ func blameDisk(err error) error {
 	switch {
 	case oserror.IsDiskFull(cause), errors.As(cause, new(*checkpoint.FullError)),
 		errors.Is(cause, os.ErrPermission), errors.As(cause, new(*checkpoint.AccessError)),
-		errors.Is(cause, syscall.EROFS), errors.Is(cause, syscall.EMFILE),
+		errors.Is(cause, syscall.EROFS), isOutOfFiles(cause),
 		errors.Is(cause, syscall.ENOTDIR), errors.Is(cause, checkpoint.ErrInUse):
 		return &control.Unable{Err: cause}
 	}

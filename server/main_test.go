@@ -12,12 +12,14 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/sweep"
 )
 
 func TestMain(m *testing.M) {
+	checkpoint.Probing()
 	sweep.Init([]sim.Model{turnstile()})
 	err := errors.Join(
 		flag.Set("test.parallel", parallelTests()), // the command line overrides this

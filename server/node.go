@@ -56,6 +56,7 @@ type Node struct {
 	commandQueue   commandQueue
 	nodes          roster
 	lost           lostNodes
+	storeFailures  storeFailures
 	trends         trends
 	frames         nodeloop.Frames
 	refused        refusals
@@ -151,7 +152,8 @@ func (n *Node) startComponents(ctx context.Context) error {
 	n.views.node = n
 	n.gates.node = n
 	n.exec = &executor{executorHost: executorHost{
-		models: c.Models, frames: &n.frames, self: c.Name, workers: c.Workers, capacity: max(c.Capacity, 0), workersAt: n.nodes.workers, store: n.store, log: n.log,
+		models: c.Models, frames: &n.frames, self: c.Name, workers: c.Workers, capacity: max(c.Capacity, 0), workersAt: n.nodes.workers, store: n.store,
+		log:     n.watchingLog(),
 		input:   func(in control.Input) { n.loop.put(in) },
 		wake:    func() { n.loop.wake() },
 		deliver: n.peers.sendRaw,
