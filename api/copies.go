@@ -7,8 +7,8 @@ import (
 
 // Copies says how often a checkpoint exists at present.
 type Copies struct {
-	// Count is the least over its parts. It counts the archive, and the nodes that are alive, can be
-	// read from and have no known damage.
+	// Count is the least over its parts. It counts the archive, and the nodes that are alive, can
+	// be read from and have no known damage.
 	Count int
 	// Holders names those that have any part, with control.Archive for the archive.
 	Holders []string

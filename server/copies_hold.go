@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/simnode/simnode/api"
@@ -77,7 +77,7 @@ func (h shelf) hasIncrement(link checkpoint.Link, part int) bool {
 }
 
 // recorded returns the number of bytes of each recorded file that are known to be right: those of
-// the latest retained checkpoint that is held. The rest may stem from an epoch that was rolled back.
+// the latest retained checkpoint that is held. The rest may be from an epoch that was undone.
 func (h shelf) recorded(job *control.Job) map[string]int64 {
 	lengths := map[string]int64{}
 	for _, c := range job.Checkpoints {
@@ -98,6 +98,8 @@ type pull struct {
 	order
 	cancel context.CancelFunc
 	copied atomic.Int64
+	// added lists the files of the increments that it has fetched.
+	added []string
 	// done is closed once err and ended are set.
 	done  chan struct{}
 	err   error
@@ -141,7 +143,8 @@ func (c *copies) pullFor(job *control.Job, q *copyRequest) *pull {
 			p.cancel()
 		}
 		return p
-	case p.partID == q.partID && time.Since(p.ended) < holderPatience:
+	case p.partID != q.partID || time.Since(p.ended) >= holderPatience:
+	case p.err != nil || c.heldOf(q.Job).has(q.partID):
 		return p
 	}
 	ctx, cancel := context.WithCancel(c.ctx)
@@ -151,6 +154,11 @@ func (c *copies) pullFor(job *control.Job, q *copyRequest) *pull {
 		defer close(p.done)
 		defer cancel()
 		p.err = catchPanic("copying a checkpoint", func() error { return c.pull(ctx, job, p) })
+		if errors.Is(p.err, errNoRoom) {
+			for _, path := range p.added {
+				_ = os.Remove(path) // removeStale tries again
+			}
+		}
 		p.ended = time.Now()
 		storing.Report(c.exec.log, storing.Attempt{Job: job.ID, Member: p.From, Err: p.err})
 	})
@@ -239,7 +247,9 @@ func (c *copies) pullIncrement(ctx context.Context, p *pull, link checkpoint.Lin
 	if h.hasIncrement(link, p.Part) {
 		return nil
 	}
-	return atomicfile.Write(h.increment(link.Number, p.Part), c.heldFile(), func(f *os.File) error {
+	path := h.increment(link.Number, p.Part)
+	p.added = append(p.added, path)
+	return atomicfile.Write(path, c.heldFile(), func(f *os.File) error {
 		w := &carefulWriter{c: c, f: f, count: &p.copied}
 		return c.download(ctx, p.From, p.partID, content{Increment: link.Number}, func(r io.Reader) error {
 			got, err := checkpoint.CheckIncrement(io.TeeReader(r, w), "the copy of node "+p.From)
@@ -273,6 +283,9 @@ func (c *copies) pullFile(ctx context.Context, from string, id partID, what cont
 	return cmp.Or(err, f.Close())
 }
 
+// errNoRoom is no fault of the node: its own job may well fit.
+var errNoRoom = errors.New("its disk has no room for the copy; free some space")
+
 // carefulWriter writes a copy, but leaves the disk's reserve to the node's log and its own job.
 type carefulWriter struct {
 	c     *copies
@@ -289,7 +302,7 @@ func (w *carefulWriter) Write(p []byte) (n int, err error) {
 	defer func() { w.err = cmp.Or(w.err, err) }()
 	if w.unchecked -= len(p); w.unchecked < 0 {
 		if w.c.config.disk.LacksRoom(filepath.Dir(w.f.Name())) {
-			return 0, &os.PathError{Op: "write", Path: w.f.Name(), Err: syscall.ENOSPC}
+			return 0, errNoRoom
 		}
 		w.unchecked = pieceBytes
 	}

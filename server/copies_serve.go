@@ -40,7 +40,7 @@ type outflow struct {
 	filling []byte
 
 	mu sync.Mutex
-	// last is the piece that was sent last, and ends at offset. Its response may have come too late.
+	// last is the piece that was sent last, and ends at offset. It may have come too late.
 	last   outPiece
 	offset int64
 }

@@ -26,18 +26,20 @@ type headAndWorkers struct {
 	c    *api.Client
 	job  string
 	want outcome
+	// absence is how long a lost copy is awaited.
+	absence time.Duration
 }
 
-func soonMended(c *Config) {
+func (x *headAndWorkers) configure(c *Config) {
 	soonHandedOver(c)
-	c.Control.LostAfter, c.Control.ArchiveAfter = 300*time.Millisecond, 100*time.Millisecond
+	c.Control.LostAfter, c.Control.ArchiveAfter = 300*time.Millisecond, x.absence
 }
 
 // startOneRegion runs a job with one region on the worker a, until the head holds two checkpoints.
-func startOneRegion(t *testing.T) (x *headAndWorkers, a *Node) {
-	x = &headAndWorkers{T: t}
+func startOneRegion(t *testing.T, absence time.Duration) (x *headAndWorkers, a *Node) {
+	x = &headAndWorkers{T: t, absence: absence}
 	x.head = testNode(t, "head", func(c *Config) {
-		soonMended(c)
+		x.configure(c)
 		c.Role = control.Coordinates
 	})
 	x.c, a = client(t, x.head), x.worker("a")
@@ -52,7 +54,7 @@ func startOneRegion(t *testing.T) (x *headAndWorkers, a *Node) {
 
 func (x *headAndWorkers) worker(name string) *Node {
 	n := testNode(x.T, name, func(c *Config) {
-		soonMended(c)
+		x.configure(c)
 		c.Role, c.Join = control.Works, []string{x.head.Address()}
 	})
 	eventually(x.T, "node "+name, func() bool { return x.head.nodes.isAlive(name) && n.nodes.isAlive("head") })
@@ -83,7 +85,7 @@ func (x *headAndWorkers) lose(n *Node) {
 //simnode:race
 func TestAJobWithOneRegionSurvivesItsNode(t *testing.T) {
 	t.Parallel()
-	x, a := startOneRegion(t)
+	x, a := startOneRegion(t, time.Hour)
 	x.heldBy("a", "head")
 	x.worker("b")
 	x.lose(a)
@@ -98,7 +100,7 @@ func TestAJobWithOneRegionSurvivesItsNode(t *testing.T) {
 func TestAJobWithOneRegionIsHandedOver(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
-	x, a := startOneRegion(t)
+	x, a := startOneRegion(t, 100*time.Millisecond)
 	x.worker("b")
 	eventually(t, "a to know b", func() bool { return a.nodes.isAlive("b") })
 	drainNode(t, x.c, a)
@@ -113,7 +115,7 @@ func TestAJobWithOneRegionIsHandedOver(t *testing.T) {
 func TestASuspendedJobKeepsTwoCopies(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
-	x, a := startOneRegion(t)
+	x, a := startOneRegion(t, 100*time.Millisecond)
 	x.suspend()
 	b := x.worker("b")
 	x.lose(a)
@@ -137,7 +139,7 @@ func TestASuspendedJobKeepsTwoCopies(t *testing.T) {
 func TestDamageIsBlamedOnTheHolder(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
-	x, a := startOneRegion(t)
+	x, a := startOneRegion(t, 100*time.Millisecond)
 	x.suspend()
 	newest := x.state().Newest().Number
 	flip(t, x.head.exec.copies.heldOf(x.job).increment(newest, 0))
@@ -158,7 +160,7 @@ func TestDamageIsBlamedOnTheHolder(t *testing.T) {
 func TestADrainPassesTheLastCopyOn(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
-	x, a := startOneRegion(t)
+	x, a := startOneRegion(t, 100*time.Millisecond)
 	x.suspend()
 	x.head.cluster.SetDraining(true)
 	eventually(t, "the head to drain", func() bool { return len(a.exec.copies.lastCopies(x.state())) == 1 })
@@ -176,7 +178,7 @@ func TestADrainPassesTheLastCopyOn(t *testing.T) {
 func TestAnotherHolderTakesOver(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
-	x, _ := startOneRegion(t)
+	x, _ := startOneRegion(t, 100*time.Millisecond)
 	x.heldBy("a", "head")
 	b := x.worker("b")
 	x.head.cluster.SetDraining(true)
@@ -197,6 +199,27 @@ func TestAnotherHolderTakesOver(t *testing.T) {
 		t.Errorf("%d checkpoints were abandoned", abandoned)
 	}
 	finishesWithoutLoss(t, x.head, x.job, x.want)
+}
+
+func TestAHolderWithoutRoomStaysHealthy(t *testing.T) {
+	tier.Full(t)
+	t.Parallel()
+	x := &headAndWorkers{T: t}
+	x.head = testNode(t, "head", func(c *Config) {
+		c.Role = control.Coordinates
+		c.disk.Free = func(string) (uint64, uint64, error) { return 1 << 20, 1 << 20, nil }
+	})
+	x.c = client(t, x.head)
+	x.worker("a")
+	spec := slower(0)
+	spec.Regions, spec.Checkpoints.EverySim = 1, sim.Second/5
+	x.job = submit(t, x.c, file(t, slowly), spec)
+	committed(t, x.head, x.job, 2)
+	x.heldBy("a")
+	left, _ := filepath.Glob(filepath.Join(string(x.head.exec.copies.heldOf(x.job)), "*-*"))
+	if faults := x.head.ownFaults(); faults != 0 || len(left) > 0 {
+		t.Errorf("the head has the faults %b and the files %v", faults, left)
+	}
 }
 
 func TestAStreamOfSeveralPieces(t *testing.T) {

@@ -37,7 +37,7 @@ func (e *executor) startingPoint(s *task) (saved.Point, error) {
 	if e.parent != nil {
 		return saved.Point{Wall: e.parent.NewestWall()}, nil
 	}
-	// The restore reads the same sources and reports their errors. Only a holder is not awaited twice.
+	// The restore reads the same sources and reports their errors, but a holder is awaited once.
 	var m *checkpoint.Manifest
 	for _, source := range s.job.Restore.Sources {
 		switch {
