@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/simnode/simnode/control"
@@ -72,4 +73,17 @@ func (c *collector) owners(s samples) {
 				float64(o.Limits.Nodes), "owner", o.Name)
 		}
 	}
+}
+
+// allJobsAsOne returns a job whose members are the nodes of all jobs, for control.Diagnose to
+// spare. It has the checkpoints of the first job.
+func allJobsAsOne(state *control.State) *control.Job {
+	all := new(control.Job)
+	if first := state.Current(); first != nil {
+		all.Members, all.Checkpoints = slices.Clone(first.Members), first.Checkpoints
+	}
+	for _, job := range state.Jobs {
+		all.Members = append(all.Members, job.Nodes()...)
+	}
+	return all
 }

@@ -100,7 +100,7 @@ func blameDisk(err error) error {
 // health returns the health of the live nodes by name, as the coordinator judges it.
 func (n *Node) health() map[string]control.Health {
 	byName := map[string]control.Health{}
-	for _, node := range control.Diagnose(n.nodes.all(), n.machine.state.Load().Current()) {
+	for _, node := range control.Diagnose(n.nodes.all(), allJobsAsOne(n.machine.state.Load())) {
 		if node.Alive {
 			byName[node.Name] = node.Health
 		}
