@@ -70,7 +70,8 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	job.Spec = s.Spec
 	job.Team.MaxNodes = s.MaxNodes
 	job.From = from
-	if study := &job.Team.Study; from != nil {
+	if from != nil {
+		study := &job.Team.Study
 		study.Span = max(study.Span-from.Checkpoint.At.Seconds(), 0)
 	}
 	job.Client = accepted(client)
