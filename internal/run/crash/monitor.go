@@ -27,6 +27,8 @@ const (
 	peersMark = 0
 	// maxTrace is the number of bytes of a trace after which a monitor drops the rest.
 	maxTrace = 256 << 10
+	// maxExcerpt is how much of a termination log Kubernetes keeps. It would drop the start.
+	maxExcerpt = 4096
 	// traceWait is how long a monitor collects a trace before it first reads it. Go takes seconds
 	// to print all of a stack that has overflowed, and the job must not move on meanwhile.
 	traceWait = 100 * time.Millisecond
@@ -85,7 +87,8 @@ func (o *Orders) store(trace io.Reader) {
 			files = append(files, f)
 		}
 	}
-	_, _ = io.CopyN(io.MultiWriter(files...), trace, maxTrace)
+	_, _ = io.CopyN(io.MultiWriter(files...), trace, maxExcerpt)
+	_, _ = io.CopyN(io.MultiWriter(files[:min(len(files), 1)]...), trace, maxTrace)
 	_, _ = io.Copy(io.Discard, trace)
 }
 

@@ -21,7 +21,8 @@ type Orders struct {
 	Protocol      int
 	// CA, Cert and Key are the node's files, or empty without TLS.
 	CA, Cert, Key string
-	// Files lists the files that get the trace, if there is a crash.
+	// Files lists the files that get the trace, if there is a crash. All but the first get only
+	// its start.
 	Files []string
 }
 
