@@ -13,7 +13,7 @@ func TestStatusShowsUntilWhenAFailedJobIsKept(t *testing.T) {
 	job.Team.KeptUntil = 3600_000
 	startCluster(t).put(job, api.Progress{})
 	for args, want := range map[string]string{
-		"status job-1":   "\nkept until  1970-01-01T01:00:00Z\n",
+		"status job-1":   "\nkept until 1970-01-01T01:00:00Z\n",
 		"status -o json": `"kept_until": "1970-01-01T01:00:00Z"`,
 	} {
 		if r := simnode(t.Context(), strings.Fields(args)...); !strings.Contains(r.stdout, want) {
