@@ -513,7 +513,7 @@ func TestStatusNodesLogs(t *testing.T) {
 	}{
 		{"status", "cluster small\\x1b[31m, leader a\nJOB    NAME  PHASE    DONE  EVENTS  SAVED  NODES  REASON\njob-1  n     running  25 %  12,345  -      a,b    -\n"},
 		{"status job-1", "job        job-1\nname       n\nphase      running\nsubmitted  1970-01-01T01:00:00Z\nnodes      a, b\nrecorder   a\nregions    2\ntime       1m of 4m\ndone       25 %\n" +
-			"events     12,345\nrate       1 M events/s\nwall       1.5s\n"},
+			"events     12,345\nrate       1 M events/s\nwall       1.5s\nends       not known yet\n"},
 		{"nodes", "NODE  STATE  ROLE    VOTE    WORKERS  ADDRESS  API  HEARD                 VERSION\na     alive  both    leader  2        h:1      h:2  1970-01-01T01:00:00Z  v\nb\\n   gone   worker  -       0        -        -    -                     -\n"},
 		{"logs a --lines 5 --follow", "1970-01-01T00:00:00.001Z INFO  began\\a node=a why=\"a b\"\n1970-01-01T00:00:00.002Z WARN  5 true\n"},
 		{"logs -o json", `{"time":"1970-01-01T00:00:00.001Z","level":"INFO","text":"began\u0007","fields":[{"key":"node","value":""},{"key":"why","value":"a b"}]}` + "\n" +
