@@ -145,7 +145,8 @@ func (e *executor) mend(seen []team.MoveCopy) {
 }
 
 func (e *executor) fill(job *control.Job, gap team.MoveCopy, done func()) {
-	p, w, c := e.p, e.w, job.Newest()
+	p, w := e.p, e.w
+	c := job.Newest()
 	part := &c.Parts[gap.Part]
 	nodes := e.choice.Further(job, gap.Part, p.name, w.gossip.view(p.i), w.now)
 	p.copyTo(nodes, partKey{job.ID, c.Number, gap.Part}, part.Root, since(c.Chain, part.Base), func(holder string) {
