@@ -162,6 +162,50 @@ func TestRestartOfOneJobsNodeSuspendsNoOtherJob(t *testing.T) {
 	none(t, list, "suspensions", func(w *world) uint64 { return w.turns.Outranked })
 }
 
+// outrankedInRollback returns a scene whose first job loses a node just before a job of a higher
+// priority asks for one.
+func outrankedInRollback(setup time.Duration, more ...fault) scene {
+	jobs := []jobSettings{{nodes: 3, pace: 3}, {nodes: 1, priority: 1}}
+	return scene{
+		settings: func(r *stream, s *settings) {
+			sharing(jobs).settings(r, s)
+			s.jobs[1].at = 4 * time.Second
+			s.setup, s.config.HolderWait = setup, time.Hour
+		},
+		plan: func(_ *stream, p *plan) {
+			loss := fault{kind: crash, a: sceneLeaders, at: 3900 * time.Millisecond, lasts: time.Second}
+			p.faults, p.fromJob = append(more, loss), false
+		},
+	}
+}
+
+func TestJobThatRollsBackMakesWayAtOnce(t *testing.T) {
+	tier.Full(t)
+	t.Parallel()
+	for _, phase := range []control.Phase{control.Running, control.Initialising} {
+		setup := map[control.Phase]time.Duration{control.Initialising: 3 * time.Second}[phase]
+		some(t, outrankedInRollback(setup).run(t), "jobs back in the queue while "+string(phase), func(w *world) uint64 {
+			isBack := func(s *control.State) bool {
+				job := s.Job("job-1")
+				return job != nil && job.Away && job.Phase == phase && job.Newest() == nil
+			}
+			if slices.ContainsFunc(w.log.states, isBack) {
+				return 1
+			}
+			return 0
+		})
+	}
+}
+
+func TestStoppingJobThatRollsBackKeepsItsResults(t *testing.T) {
+	t.Parallel()
+	for _, w := range outrankedInRollback(0, fault{kind: stop, at: 3950 * time.Millisecond}).run(t) {
+		if job := w.log.last().Jobs[0]; job.Result == nil || job.Recoveries == 0 {
+			t.Errorf("seed %d: %s has no result after %d rollbacks: %s", w.seed, job.ID, job.Recoveries, job.Reason)
+		}
+	}
+}
+
 // timeOfJobs returns the time from the submission of so many equal jobs of one node each, on five
 // nodes, until the last has ended.
 func timeOfJobs(t *testing.T, jobs int, seed uint64, refs *references) (took time.Duration) {
