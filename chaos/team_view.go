@@ -53,7 +53,11 @@ func (w *world) checkStart(v view, key, id string, nodes []string) {
 	if job.Active() {
 		return
 	}
-	if least := min(w.user.of(job).least(), v.usable(job)); len(nodes) < least {
+	least := min(w.user.of(job).least(), v.usable(job))
+	if need := job.Team.Need; need > 0 {
+		least = min(least, need) // a sweep has work for no more
+	}
+	if len(nodes) < least {
 		w.fail("%s is to start on %v, though it needs %d nodes", id, nodes, least)
 	}
 	var t turn
