@@ -45,6 +45,7 @@ func (s *settings) drawTeam(r *stream) {
 		j := &s.jobs[2]
 		j.sweepRuns = 1 + r.n(30)
 		j.apart, j.regions = nil, 0
+		j.study = team.Study{Model: j.study.Model, Runs: pick(r, 1, j.sweepRuns, 100_000)}
 	}
 	s.keepsFailed = true
 	for range pick(r, 0, 0, 1, 2, 4) {
@@ -70,7 +71,12 @@ func (s *settings) drawLargeJob(r *stream, workers int) {
 
 // drawStudy draws a description that has nothing to do with a job, so its predictions are wrong.
 func drawStudy(r *stream) team.Study {
-	return team.Study{Model: pick(r, "one", "one", "other")}
+	return team.Study{
+		Model:    pick(r, "one", "one", "other"),
+		Variant:  pick(r, "a", "b"),
+		Entities: pick(r, 1, 100, 1_000_000),
+		Span:     pick(r, 0, 0.01, 10, 10, 100_000),
+	}
 }
 
 func drawLimits(r *stream, owner string, workers int) limitChange {

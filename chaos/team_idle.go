@@ -93,14 +93,13 @@ func (w *world) couldStart(job *control.Job) bool {
 	return job.Newest() == nil || w.readable(job, job.Newest())
 }
 
-// couldGrow reports whether an active job has a use for one more node. What pays is unknown if the
-// job has a study and no greatest number.
+// couldGrow reports whether an active job has a use for one more node. Without a greatest number,
+// it has as many as the log says pay.
 func (w *world) couldGrow(job *control.Job) bool {
 	x, has := w.user.of(job), len(job.Nodes())
+	most := cmp.Or(x.maxNodes, job.Team.Pays.Nodes, len(w.hosts))
 	switch {
-	case !job.Active() || (job.Phase != control.Running && job.Phase != control.Paused):
-		return false
-	case x.maxNodes == 0 && x.study.Model != "", x.maxNodes > 0 && has >= x.maxNodes:
+	case has >= most, !job.Active(), job.Phase != control.Running && job.Phase != control.Paused:
 		return false
 	case job.Spec.Sweep:
 		return has < cmp.Or(job.Team.Need, len(w.hosts))
