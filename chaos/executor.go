@@ -294,6 +294,7 @@ func (e *executor) Hold(on bool) {
 	switch {
 	case !on:
 		s.part.Hold(false)
+		s.wakeIfAsked()
 		s.startSlices()
 	case s.activeSlices == 0:
 		s.part.Hold(true)

@@ -130,8 +130,8 @@ func (w *world) killed(h *host) {
 		for _, r := range w.rolesOf(h, job) {
 			w.truth.kills[r][p]++
 		}
-		if p == inMigrating && job == w.log.last().Current() {
-			w.truth.torn(h)
+		if p == inMigrating {
+			w.truth.torn(h, job)
 		}
 	}
 }

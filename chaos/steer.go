@@ -98,7 +98,7 @@ func (u *user) step(x *wanted) {
 func (u *user) noteHold(p *process) {
 	for _, x := range u.wanted {
 		if at := p.coord.PositionOf(x.job); at.Steered {
-			u.heldAt[at.Now] = true
+			x.heldAt[at.Now] = true
 		}
 	}
 }

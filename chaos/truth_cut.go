@@ -3,6 +3,7 @@ package chaos
 import (
 	"slices"
 
+	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -22,7 +23,7 @@ func (j *jobTruth) beginCut(s *task, at sim.Time) {
 	w.user.noteHold(s.p) // a Hold and the cut that it allows may come in one turn
 	// Only a job that is held or fenced at a cut, or rests just before its end, may cut there again,
 	// to take a checkpoint.
-	stays := w.user.heldAt[at] || j.wanted.hadFence(at) || at == lbts.ClosingTime(s.prog.End)
+	stays := j.wanted.heldAt[at] || j.wanted.hadFence(at) || at == lbts.ClosingTime(s.prog.End)
 	if at < j.cutAt || (at == j.cutAt && !stays) {
 		w.fail("%s cuts at %v after a cut at %v", s.p.boot, at, j.cutAt)
 	}
@@ -115,9 +116,9 @@ func (j *jobTruth) migrating() bool {
 	return slices.ContainsFunc(j.moving, func(n int) bool { return n > 0 })
 }
 
-// torn counts the kill of a host while entities or restore pieces are in flight.
-func (t *truth) torn(h *host) {
-	j := t.jobs[t.w.log.last().Current().Epoch]
+// torn counts the kill of a host while a job's entities or restore pieces are in flight.
+func (t *truth) torn(h *host, job *control.Job) {
+	j := t.jobs[job.Epoch]
 	n, m := len(j.job.Members), j.member(h.name)
 	from, to := false, false
 	for k, on := range j.moving {

@@ -21,9 +21,6 @@ type user struct {
 	aims *stream
 	// steps is the random stream that decides when and how far a paused job is advanced.
 	steps *stream
-	// heldAt is the set of times that the job was at while a control.Hold was in force. Only at
-	// these times may the job cut twice. It is never iterated.
-	heldAt map[sim.Time]bool
 	// limits holds each owner's limits, as the log has accepted them. It is never iterated.
 	limits map[string]team.Limits
 	// wanted lists the jobs that the user submits.
@@ -46,6 +43,9 @@ type wanted struct {
 	brakes int
 	// steered describes the last control.Hold that advanced the paused job.
 	steered steering
+	// heldAt is the set of times that the job was at while a control.Hold was in force. Only at
+	// these times may the job cut twice. It is never iterated.
+	heldAt map[sim.Time]bool
 	// heard[i][j] is when node i's coordinator last received a message of the job from node j.
 	heard [][]time.Duration
 	turn
@@ -65,11 +65,11 @@ type wanted struct {
 }
 
 func newUser(w *world, seed uint64) *user {
-	u := &user{w: w, r: newStream(seed, streamUser), steps: newStream(seed, streamSteps), heldAt: map[sim.Time]bool{}}
+	u := &user{w: w, r: newStream(seed, streamUser), steps: newStream(seed, streamSteps)}
 	u.limits = map[string]team.Limits{}
 	u.aims = newStream(seed, streamAims)
 	for _, j := range w.settings.jobs {
-		x := &wanted{jobSettings: j, spec: jobSpec{j.program, j.trace}}
+		x := &wanted{jobSettings: j, spec: jobSpec{j.program, j.trace}, heldAt: map[sim.Time]bool{}}
 		x.heard = square[time.Duration](len(w.hosts))
 		u.wanted = append(u.wanted, x)
 	}
