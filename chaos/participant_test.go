@@ -23,12 +23,17 @@ func TestParticipantsInChaos(t *testing.T) {
 }
 
 func TestCorpusWithParticipants(t *testing.T) {
+	runCorpus(t, "testdata/corpus-participants.txt", Options{Participants: true})
+}
+
+// runCorpus runs each seed of a file with some options.
+func runCorpus(t *testing.T, name string, o Options) {
 	tier.Full(t)
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("a seed takes long under the race detector")
 	}
-	f, err := os.Open("testdata/corpus-participants.txt")
+	f, err := os.Open(name)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -38,7 +43,8 @@ func TestCorpusWithParticipants(t *testing.T) {
 		t.Fatalf("%d seeds, %v", len(seeds), err)
 	}
 	for _, seed := range seeds {
-		check(t, Campaign(context.Background(), Options{Seed: seed, Seeds: 1, Participants: true}))
+		o.Seed, o.Seeds = seed, 1
+		check(t, Campaign(context.Background(), o))
 	}
 }
 

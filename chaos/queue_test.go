@@ -29,3 +29,7 @@ func TestJobsThatTakeTurnsGiveTheirOwnResults(t *testing.T) {
 		t.Errorf("the seeds do not bring about all of %+v", turns)
 	}
 }
+
+func TestCorpusWithQueue(t *testing.T) {
+	runCorpus(t, "testdata/corpus-queue.txt", Options{Queue: true})
+}
