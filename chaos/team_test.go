@@ -156,7 +156,8 @@ func TestRestartOfOneJobsNodeSuspendsNoOtherJob(t *testing.T) {
 	list := scene{plan: x.plan, settings: func(r *stream, s *settings) {
 		x.settings(r, s)
 		s.capacities = nil
-		s.gossipEvery, s.config.PingEvery = 400*time.Millisecond, 20*time.Millisecond
+		s.tick, s.config.PingEvery = 20*time.Millisecond, 20*time.Millisecond
+		s.gossipEvery, s.config.SilentAfter = 900*time.Millisecond, time.Second
 	}}.run(t)
 	some(t, list, "jobs beside a rollback", func(w *world) uint64 { return w.shares.Spared })
 	none(t, list, "suspensions", func(w *world) uint64 { return w.turns.Outranked })
