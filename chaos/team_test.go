@@ -41,11 +41,18 @@ type teamMutant struct {
 func shareMutants() map[string]teamMutant {
 	one := jobSettings{nodes: 1, maxNodes: 1, pace: 4}
 	twoSmall := sharing([]jobSettings{one, one})
-	limited := sharing([]jobSettings{{nodes: 1}})
-	limitedToOne := scene{settings: func(r *stream, s *settings) {
-		limited.settings(r, s)
-		s.limits[0].Limits.Nodes = 1
-		s.jobs[0].at = 2 * time.Second
+	limitedToOne := func(least int) scene {
+		return scene{settings: func(r *stream, s *settings) {
+			sharing([]jobSettings{{nodes: least}}).settings(r, s)
+			s.limits[0].Limits.Nodes = 1
+			s.jobs[0].at = 2 * time.Second
+		}}
+	}
+	forgetsLimits := Mutant{command: func(c control.Command, _ *control.State) control.Command {
+		if c.Team != nil && c.Team.SetLimits != nil {
+			c.Team = &team.Command{SetLimits: &team.SetLimits{Owner: "nobody"}}
+		}
+		return c
 	}}
 	return map[string]teamMutant{
 		"a job gets the node of another": {Mutant{start: func(j *control.Job, s *control.State) {
@@ -61,12 +68,8 @@ func shareMutants() map[string]teamMutant {
 			Mutant{start: func(j *control.Job, _ *control.State) { j.Owner = make([]int, len(j.Owner)) }},
 			sharing([]jobSettings{{nodes: 2}}), "no region on it",
 		},
-		"the log forgets limits": {Mutant{command: func(c control.Command, _ *control.State) control.Command {
-			if c.Team != nil && c.Team.SetLimits != nil {
-				c.Team = &team.Command{SetLimits: &team.SetLimits{Owner: "nobody"}}
-			}
-			return c
-		}}, limitedToOne, "beyond the limit of 1"},
+		"a job grows beyond a limit":       {forgetsLimits, limitedToOne(1), "beyond the limit of 1"},
+		"a job is accepted beyond a limit": {forgetsLimits, limitedToOne(2), "is accepted beyond"},
 		"the greatest number is ignored": {
 			Mutant{show: func(j *control.Job) { j.Team.MaxNodes = 0 }},
 			twoSmall, "more than its greatest number",

@@ -35,7 +35,9 @@ func Command(e *command.Env) *cobra.Command {
 		Long: `Simulates clusters of one to eight nodes in virtual time. Each seed determines a topology, settings, a small
 random model and faults (crashes, pauses, partitions, packet loss, elections, clock jumps). The outcome must
 match a fault-free run event for event, and invariants are checked at every step. Some seeds have a full disk or
-a broken link that never heals, and the healthy nodes must finish all the same.
+a broken link that never heals, and the healthy nodes must finish all the same. With --queue, several owners' jobs
+share the nodes: limits must hold, no node may idle while a job could use it, and a fault of one job must not roll
+back another.
 
 A failing seed is reported with a command to reproduce it, the faults needed to trigger it and the events
 leading up to it.
