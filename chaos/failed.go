@@ -13,8 +13,9 @@ func (u *user) keepFailedJobs() {
 	u.ask(control.Command{Team: &team.Command{KeepFailed: keep}}, nil)
 }
 
-// resumesFailed resumes a job that has just failed and is kept, once, and reports whether it did. The
-// job must then fail in the same way again. Participants do not come back, so theirs is left alone.
+// resumesFailed resumes a job that has just failed and is kept, once, and reports whether it did.
+// The job must then fail in the same way again. Participants do not come back, so theirs is left
+// alone.
 func (u *user) resumesFailed(x *wanted, was, job *control.Job) bool {
 	if !job.Team.IsKept() || job.Team.Resumed > 0 || len(x.participants) > 0 {
 		return false

@@ -52,8 +52,8 @@ func (k *Kills) Each(f func(role, phase string, n uint64)) {
 	}
 }
 
-// phase returns a job's phase. It returns false if the job has no members at present, or one of them
-// has not yet started to set it up.
+// phase returns a job's phase. It returns false if the job has no members at present, or one of
+// them has not yet started to set it up.
 func (w *world) phase(job *control.Job) (phase, bool) {
 	if !job.Active() {
 		return 0, false

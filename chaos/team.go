@@ -53,8 +53,8 @@ func (s *settings) drawTeam(r *stream) {
 	}
 }
 
-// drawLargeJob makes the second job need all nodes, and the others one. The third is slow, so that it
-// must make way once the first has ended.
+// drawLargeJob makes the second job need all nodes, and the others one. The third is slow, so that
+// it must make way once the first has ended.
 func (s *settings) drawLargeJob(r *stream, workers int) {
 	at := s.jobs[0].at
 	for i := range s.jobs {

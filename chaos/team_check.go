@@ -95,8 +95,8 @@ func (w *world) checkNodes(job *control.Job, s *control.State) {
 }
 
 // checkRollback checks that a job which has rolled back has had a fault of its own in that epoch:
-// of a member, of a node that holds the checkpoint which it restores, or of a link from one of these
-// to another or to a coordinator.
+// of a member, of a node that holds the checkpoint which it restores, or of a link from one of
+// these to another or to a coordinator.
 func (w *world) checkRollback(was, job *control.Job) {
 	w.shares.Spared += uint64(max(len(activeJobs(w.log.last()))-1, 0))
 	since := w.user.of(job).epochAt - 2*maxUnheard // gossip may have been old

@@ -63,8 +63,8 @@ func (w *world) watchNodes(every time.Duration) {
 	}
 }
 
-// isOnItsWay reports whether a job cannot change its nodes before it has reached a checkpoint or its
-// end, or before it can store a checkpoint again.
+// isOnItsWay reports whether a job cannot change its nodes before it has reached a checkpoint or
+// its end, or before it can store a checkpoint again.
 func (w *world) isOnItsWay(job *control.Job) bool {
 	s, x := w.statusOf(job), w.user.of(job)
 	isSaving := s.Saving != 0 && s.Saving == x.waits.saving
@@ -120,8 +120,9 @@ func (w *world) growthDelay(job *control.Job) (d time.Duration) {
 	return d + max(w.disturbedAt-w.user.of(job).epochAt, 0)
 }
 
-// isOwedNodes reports whether a job is the first in the queue, and could start if the jobs of a lower
-// priority and those that have passed it were suspended, and the others kept their least numbers.
+// isOwedNodes reports whether a job is the first in the queue, and could start if the jobs of a
+// lower priority and those that have passed it were suspended, and the others kept their least
+// numbers.
 func (w *world) isOwedNodes(job *control.Job) bool {
 	if !w.couldStart(job) {
 		return false

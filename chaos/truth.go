@@ -53,8 +53,8 @@ func newTruth(w *world) *truth {
 	return &truth{w: w, jobs: map[uint64]*jobTruth{}, well: square[time.Duration](n)}
 }
 
-// moved counts a process that leaves or joins, under the phase of its job. If it has none, it counts
-// under that of each job.
+// moved counts a process that leaves or joins, under the phase of its job. If it has none, it
+// counts under that of each job.
 func (t *truth) moved(h *host, counts *[phases]uint64) {
 	own := t.w.log.last().JobOn(h.name)
 	for _, job := range t.w.log.last().Jobs {
