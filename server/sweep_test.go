@@ -73,6 +73,10 @@ type gatedSweep struct {
 }
 
 func submitGated(t *testing.T, n *Node, set ...string) *gatedSweep {
+	return submitGatedBy(t, client(t, n), n, set...)
+}
+
+func submitGatedBy(t *testing.T, c *api.Client, n *Node, set ...string) *gatedSweep {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
 	t.Cleanup(cancel)
 	g := &gatedSweep{T: t, tickets: t.TempDir(), ctx: ctx}
@@ -82,7 +86,7 @@ func submitGated(t *testing.T, n *Node, set ...string) *gatedSweep {
 	var err error
 	g.sweep, err = sweep.Load(ctx, sweep.Spec{Name: path, Set: set}, n.config.Models)
 	g.check(err)
-	g.job, err = session.SubmitSweep(ctx, client(t, n), "", g.sweep, session.Options{})
+	g.job, err = session.SubmitSweep(ctx, c, "", g.sweep, session.Options{})
 	g.check(err)
 	return g
 }
@@ -131,9 +135,11 @@ func (g *gatedSweep) driver(nodes []*Node, with func(sweep.Progress) bool) (i in
 }
 
 // finish admits all runs, and compares the files with those of the same sweep on this machine.
-func (g *gatedSweep) finish(n *Node) {
+func (g *gatedSweep) finish(n *Node) { g.finishBy(client(g.T, n), n) }
+
+func (g *gatedSweep) finishBy(c *api.Client, n *Node) {
 	g.check(os.RemoveAll(g.tickets))
-	c, got, want := client(g.T, n), g.TempDir(), g.TempDir()
+	got, want := g.TempDir(), g.TempDir()
 	last := waitForEnd(g.T, c, g.job.ID)
 	s, err := session.Attach(c, g.job.ID).SweepResults(g.ctx, got)
 	g.check(err)
