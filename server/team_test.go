@@ -57,7 +57,7 @@ func TestTeamSharesFiveNodesAndLosesOne(t *testing.T) {
 		t.Fatal(err)
 	}
 	path, wantLong := undisturbed(t)
-	twinPath := file(t, strings.Replace(slowly, "pause: 2000", "pause: 0, lookahead: 0", 1))
+	twinPath := file(t, strings.Replace(slowly, "pause: 2000", "pause: 0, lookahead: 0 s", 1))
 	wantTwin, err := local(t, twinPath, control.Spec{})
 	if err != nil {
 		t.Fatal(err)
