@@ -48,12 +48,13 @@ var engine = map[string]int{
 }
 
 // doors lists, by package, the further names through which the engine's packages pass each other
-// the replicated data of package internal/team, and ask about one of several jobs.
+// the data of internal packages, and ask about one of several jobs.
 var doors = map[string][]string{
 	"control": {
 		"Command.Team", "Command.Turn", "Job.Team", "State.Team", "Submit.Team",
 		"Job.Nodes", "State.Claims", "State.JobOn", "Coordinator.PositionOf", "Coordinator.StatusOf",
 	},
+	"saved/replica": {"Store.OnAttempt"},
 }
 
 func TestTheEngineExportsNoFurtherNames(t *testing.T) {

@@ -37,5 +37,5 @@ func leastNodes(j *control.Job) int {
 	if j.Spec.Sweep {
 		return max(j.Spec.Nodes, 1)
 	}
-	return max(min(j.Spec.Nodes, j.RegionLimit()), 1)
+	return max(min(max(j.Spec.Nodes, j.Team.Fits), j.RegionLimit()), 1)
 }

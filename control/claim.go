@@ -107,7 +107,7 @@ func (j *Job) leastNodes() int {
 	if j.Spec.Sweep {
 		return max(j.Spec.Nodes, 1)
 	}
-	return max(min(j.Spec.Nodes, j.RegionLimit()), 1)
+	return max(min(max(j.Spec.Nodes, j.Team.Fits), j.RegionLimit()), 1)
 }
 
 // mostNodes returns the number of nodes that a job may have and can use.

@@ -87,6 +87,8 @@ func (s *State) applyTeam(c *team.Command, at int64) (job string, err error) {
 		return "", nil
 	case c.MoveCopy != nil:
 		return c.MoveCopy.Job, s.moveCopy(c.MoveCopy)
+	case c.Outgrow != nil:
+		return c.Outgrow.Job, s.outgrow(c.Outgrow)
 	case c.Charge != nil:
 		return c.Charge.Job, s.charge(c.Charge, at)
 	case c.Swept != nil:
@@ -135,5 +137,23 @@ func (s *State) charge(c *team.Charge, at int64) error {
 			s.Jobs[i] = &ranked // put has cloned the list
 		}
 	}
+	return nil
+}
+
+// outgrow takes its nodes from a run that needs more of them for its memory.
+func (s *State) outgrow(c *team.Outgrow) error {
+	j, err := s.inEpoch(c.Job, c.Epoch, "a lack of memory")
+	if err != nil {
+		return err
+	}
+	if j.standing() != team.Running || c.Nodes <= len(j.Members) {
+		return fmt.Errorf("%s is %s on %d nodes: it cannot wait for %d", j.ID, j.Status(), len(j.Members), c.Nodes)
+	}
+	j.Away = true
+	j.Team.Fits = c.Nodes
+	j.Team.Account.Delayed = true // the work since the checkpoint is done twice
+	j.Recoveries++
+	j.LastLoss = fitText(c.Reason, maxLoss)
+	s.put(j)
 	return nil
 }

@@ -160,7 +160,7 @@ func (c *copies) pullFor(job *control.Job, q *copyRequest) *pull {
 			}
 		}
 		p.ended = time.Now()
-		storing.Report(c.exec.log, storing.Attempt{Job: job.ID, Member: p.From, Err: p.err})
+		c.noteAttempt(storing.Attempt{Job: job.ID, Member: p.From, Err: p.err})
 	})
 	return p
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/recovery/storing"
 	"github.com/simnode/simnode/internal/run/crash"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/sizing/choice"
@@ -63,6 +64,8 @@ type executorHost struct {
 	job func(id string) *control.Job
 	// commitCommand appends a command to the Raft log.
 	commitCommand func(context.Context, control.Command) error
+	// noteAttempt is Node.noteAttempt.
+	noteAttempt func(storing.Attempt)
 	// readLog is Node.readLog.
 	readLog func(context.Context) error
 	// ask sends a request to another node and waits for the response.

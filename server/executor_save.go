@@ -86,7 +86,7 @@ func (e *executor) beginSave(s *task, n uint64, at sim.Time, partner string, don
 			v.part, err = e.save(ctx, s, capture, partner, state)
 			return err
 		})
-		storing.Report(e.log, storing.Attempt{Job: s.job.ID, Member: e.self, Err: v.err})
+		e.noteAttempt(storing.Attempt{Job: s.job.ID, Member: e.self, Err: v.err})
 		// The checkpoints of a disposable cluster are kept elsewhere.
 		if c := e.copies; v.err == nil && partner == "" && c != nil && !c.config.Control.Disposable {
 			holder = c.findHolder(ctx, s.job, v.part, began)

@@ -53,6 +53,7 @@ func (e *executor) storeOf(job *control.Job, fresh bool) *openStore {
 		Job: job.ID + " " + job.Bundle, Node: e.self, KeepLast: spec.KeepLast, KeepEvery: int(spec.KeepEvery), Log: e.log, Disk: e.disk,
 	}, e.log, e.deliver)
 	k.Replace(s.closing[job.ID], fresh)
+	k.OnAttempt(e.noteAttempt)
 	if s.open == nil {
 		s.open = map[string]*openStore{}
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"io/fs"
-	"log/slog"
 	"maps"
 	"os"
 	"path/filepath"
@@ -163,12 +162,10 @@ func (n *Node) tryToStore(job string) error {
 	return errors.Join(err, store.Close())
 }
 
-// watchingLog returns the logger through which the node's stores report their attempts.
-func (n *Node) watchingLog() *slog.Logger {
-	return storing.Observe(n.log, func(a storing.Attempt) {
-		n.storeFailures.note(a)
-		if faultsOf(a.Err) != 0 && a.Member == n.config.Name { // a failed copy is logged already
-			n.log.Warn("cannot store this node's part of a checkpoint", "job", a.Job, "error", a.Err)
-		}
-	})
+// noteAttempt lets the node's health follow how an attempt to store a part has ended.
+func (n *Node) noteAttempt(a storing.Attempt) {
+	n.storeFailures.note(a)
+	if faultsOf(a.Err) != 0 && a.Member == n.config.Name { // a failed copy is logged already
+		n.log.Warn("cannot store this node's part of a checkpoint", "job", a.Job, "error", a.Err)
+	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/server/internal/oom"
 )
 
@@ -23,8 +24,8 @@ const (
 	memoryRemedy   = "give the nodes more memory, use more nodes, or make the model smaller"
 )
 
-// watchMemory runs until the node stops, and fails any job that does not fit into this node's
-// memory.
+// watchMemory runs until the node stops, and finds more nodes for a job that does not fit into this
+// node's memory. If there are none, it fails the job.
 func (n *Node) watchMemory() {
 	guard, died := n.openMemoryGuard()
 	defer guard.Close()
@@ -44,6 +45,7 @@ func (n *Node) watchMemory() {
 			n.noteStopIn(job, stopNote("node %s %s, and was restarted", n.Name(), ranOutOfMemory))
 		}
 		switch {
+		case deaths >= fatalDeaths && n.outgrows(job):
 		case deaths >= fatalDeaths:
 			n.abort(job, fmt.Sprintf("%s %s, which has killed node %s %d times; %s",
 				job.ID, ranOutOfMemory, n.Name(), deaths, memoryRemedy))
@@ -52,12 +54,30 @@ func (n *Node) watchMemory() {
 			wait.For(n.ctx, updated)
 			continue
 		default:
-			if err := guard.Check(key); err != nil && n.isToBlame(job) {
+			if err := guard.Check(key); err != nil && !n.outgrows(job) && n.isToBlame(job) {
 				n.abort(job, fmt.Sprintf("%s %s on node %s: %v; %s", job.ID, ranOutOfMemory, n.Name(), err, memoryRemedy))
 			}
 		}
 		n.awaitNextSample(job, guard)
 	}
+}
+
+// outgrows reports whether a job that lacks memory could have more nodes than the schedule has given
+// it. If so, it proposes that the job wait for twice as many. The caller tries again if that fails.
+func (n *Node) outgrows(job *control.Job) bool {
+	limit := n.machine.state.Load().Team.Policy.Of(job.User).Nodes
+	nodes := min(2*len(job.Members), len(job.Takers(n.nodes.all())), job.RegionLimit())
+	nodes = min(nodes, cmp.Or(job.Team.MaxNodes, nodes), cmp.Or(limit, nodes))
+	isLeaving := job.Phase == control.Stopping || job.Phase == control.Suspending
+	if nodes <= len(job.Members) || isLeaving || n.config.Control.Disposable || n.exec.watches.leftBehind.Load() {
+		return false
+	}
+	reason := fmt.Sprintf("%s %s on node %s, and now needs %d nodes", job.ID, ranOutOfMemory, n.Name(), nodes)
+	outgrow := &team.Outgrow{Job: job.ID, Epoch: job.Epoch, Nodes: nodes, Reason: reason}
+	if n.commitTeam(&team.Command{Outgrow: outgrow}) == nil {
+		n.log.Warn(reason, "job", job.ID)
+	}
+	return true
 }
 
 // jobToGuard returns the active job whose deaths this node has yet to report, or else the job that
@@ -101,13 +121,13 @@ func (n *Node) openMemoryGuard() (guard *oom.Guard, died bool) {
 }
 
 // memoryKey identifies a job across restarts of a node. Ranks may form a new cluster meanwhile. A job
-// that is resumed after a failure starts without deaths, since its model may have been mended.
+// that is resumed after a failure, or with more nodes, starts without deaths.
 func memoryKey(job *control.Job) string {
 	if strings.HasPrefix(job.Key, rankKey) {
 		return job.Key
 	}
-	if job.Team.Resumed > 0 {
-		return fmt.Sprintf("%s/%d/%d", job.ID, job.Submitted, job.Team.Resumed)
+	if job.Team.Resumed > 0 || job.Team.Fits > 0 {
+		return fmt.Sprintf("%s/%d/%d/%d", job.ID, job.Submitted, job.Team.Resumed, job.Team.Fits)
 	}
 	return fmt.Sprintf("%s/%d", job.ID, job.Submitted)
 }

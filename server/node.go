@@ -153,7 +153,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 	n.gates.node = n
 	n.exec = &executor{executorHost: executorHost{
 		models: c.Models, frames: &n.frames, self: c.Name, workers: c.Workers, capacity: max(c.Capacity, 0), workersAt: n.nodes.workers, store: n.store,
-		log:     n.watchingLog(),
+		log:     n.log,
 		input:   func(in control.Input) { n.loop.put(in) },
 		wake:    func() { n.loop.wake() },
 		deliver: n.peers.sendRaw,
@@ -171,6 +171,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		unpacker:      n.unpacker(),
 		job:           func(id string) *control.Job { return n.machine.state.Load().Job(id) },
 		commitCommand: n.commitCommand,
+		noteAttempt:   n.noteAttempt,
 		readLog:       n.readLog,
 		ask:           n.peers.ask,
 	}}

@@ -5,12 +5,14 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/server/internal/oom"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sweep"
 )
@@ -122,7 +124,7 @@ func submitUpTo(t *testing.T, c *api.Client, path string, spec control.Spec, nod
 	return job
 }
 
-// The runs of a sweep wait for tickets, so its last run keeps one node for as long as the test wants.
+// The runs of a sweep wait for tickets, so its last runs last as long as the test wants.
 func TestSweepGivesUpTheNodesThatItHasNoRunsFor(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
@@ -138,16 +140,49 @@ func TestSweepGivesUpTheNodesThatItHasNoRunsFor(t *testing.T) {
 		t.Fatal(err)
 	}
 	hasNodes(t, n, 3)
-	for _, ticket := range []string{"first", "second"} {
+	for _, ticket := range []string{"first", "second"} { // a worker may compute its first run twice
 		if err := os.Mkdir(filepath.Join(tickets, ticket), 0o700); err != nil {
 			t.Fatal(err)
 		}
 	}
-	hasNodes(t, n, 1)
+	await(t, client(t, n), job.ID, "a node for each run that is left", func(j *api.JobStatus) bool {
+		return j.Progress.Sweep.Runs > 0 && len(j.Nodes) == int(j.Progress.Sweep.Left)
+	})
 	if err := os.RemoveAll(tickets); err != nil {
 		t.Fatal(err)
 	}
 	if p := waitForEnd(t, client(t, n), job.ID); p.Sweep.Runs != 3 {
 		t.Errorf("%+v", p)
 	}
+}
+
+// The model fits once it has three nodes. A second job makes the schedule take one of them.
+func TestJobThatIsGivenTooLittleMemoryWaitsForMoreNodes(t *testing.T) {
+	tier.Full(t)
+	t.Parallel()
+	var used atomic.Int64
+	var first atomic.Pointer[Node]
+	read := func() oom.Sample {
+		mib := int64(100)
+		if n := first.Load(); n != nil && len(n.machine.state.Load().Jobs[0].Nodes()) == 2 {
+			mib = min(used.Add(5)+900, 1000)
+		}
+		return oom.Sample{Used: mib << 20, Own: mib << 20, Limit: 1000 << 20}
+	}
+	nodes := testCluster(t, 3, func(c *Config) {
+		soonHandedOver(c)
+		if c.Name == "a" {
+			c.memory = &oom.System{Read: read, Collect: func() {}, Kills: func() int64 { return 0 }}
+		}
+	})
+	n, c := nodes[0], client(t, nodes[0])
+	path, want := undisturbed(t)
+	large := submitUpTo(t, c, path, held(), 3)
+	hasNodes(t, n, 3)
+	first.Store(n)
+	small := submitUpTo(t, c, path, held(), 1)
+	await(t, c, large, "a higher least number of nodes", func(j *api.JobStatus) bool { return j.MinNodes == 3 })
+	hasNodes(t, n, 3, 0)
+	finishes(t, c, large, want)
+	finishes(t, c, small, want)
 }

@@ -45,6 +45,8 @@ type Job struct {
 	Nodes []string `json:"nodes,omitempty"`
 	// Need is the number of nodes that a sweep has work for, or 0 if that is not known.
 	Need int `json:"need,omitempty"`
+	// Fits is the least number of nodes since the job has run out of memory on fewer, or 0.
+	Fits int `json:"fits,omitempty"`
 	// Passed lists the jobs that stood before this one in the queue when it got its nodes.
 	Passed []string `json:"passed,omitempty"`
 	// OwnerUse is the owner's entry in State.Usage, which orders the queue.
@@ -94,13 +96,14 @@ type Command struct {
 	Charge    *Charge    `json:"charge,omitempty"`
 	Need      *Need      `json:"need,omitempty"`
 	Swept     *Swept     `json:"swept,omitempty"`
+	Outgrow   *Outgrow   `json:"outgrow,omitempty"`
 
 	KeepFailed *KeepFailed `json:"keep_failed,omitempty"`
 	Expire     *Expire     `json:"expire,omitempty"`
 	Delete     *Delete     `json:"delete,omitempty"`
 	Crash      *Crash      `json:"crash,omitempty"`
 
-	MoveCopy  *MoveCopy  `json:"move_copy,omitempty"`
+	MoveCopy *MoveCopy `json:"move_copy,omitempty"`
 }
 
 // Charge replaces a job's account by a later one, and adds the difference to its owner's use.
@@ -109,6 +112,15 @@ type Charge struct {
 	Account Account `json:"account"`
 	// Pays replaces Job.Pays.
 	Pays Allowance `json:"pays,omitzero"`
+}
+
+// Outgrow returns a run to the queue that has run out of memory in an epoch, and sets Job.Fits. The
+// run will continue from its last checkpoint.
+type Outgrow struct {
+	Job    string `json:"job"`
+	Epoch  uint64 `json:"epoch"`
+	Nodes  int    `json:"nodes"`
+	Reason string `json:"reason"`
 }
 
 // Swept sets Job.Swept.
@@ -138,6 +150,9 @@ func (c *Command) Check() error {
 	}
 	if c.Need != nil {
 		results = append(results, c.Need.check())
+	}
+	if c.Outgrow != nil {
+		results = append(results, nil)
 	}
 	if c.Swept != nil {
 		results = append(results, Account{Done: c.Swept.Done}.check())

@@ -76,7 +76,7 @@ func (k *Store) receive(in *incoming) {
 			k.log.Debug("cannot send replication response", "to", in.from, "error", err)
 		}
 		if err != nil || m.op == copyEnd {
-			storing.Report(k.log, storing.Attempt{Job: k.job, Member: in.from, Err: err})
+			k.noteAttempt(storing.Attempt{Job: k.job, Member: in.from, Err: err})
 			k.forget(m.copyID, in)
 			return
 		}
