@@ -11,10 +11,16 @@ import (
 // Claims describes the active jobs, and the queued ones that nothing but other jobs keeps from
 // starting, for the schedule. A job that names no number of nodes waits until there are expected.
 func (s *State) Claims(nodes []Node, expected int) team.Cluster {
+	return s.claims(nodes, expected, nil)
+}
+
+// claims is Claims, with a claim also for the overdue jobs, whatever their obstacles.
+func (s *State) claims(nodes []Node, expected int, overdue []string) team.Cluster {
 	jobs := slices.DeleteFunc(slices.Clone(s.Jobs), func(j *Job) bool { return !j.Active() && !j.Waiting() })
 	slices.SortStableFunc(jobs, compareRanks)
 	cluster := team.Cluster{Policy: s.Team.Policy}
 	all := prospects{nodes: nodes, expected: expected, held: s.heldNodes(), ofNew: map[newJob]*prospect{}}
+	all.overdue = overdue
 	predictor := s.predictor(nodes, expected)
 	for _, j := range jobs {
 		if p := all.of(j); p != nil {
@@ -32,6 +38,7 @@ type prospects struct {
 	nodes    []Node
 	expected int
 	held     map[string]*Job
+	overdue  []string
 	// ofNew spares a long queue most of the work.
 	ofNew map[newJob]*prospect
 }
@@ -46,7 +53,7 @@ func (all prospects) of(j *Job) *prospect {
 		return p
 	}
 	var p *prospect
-	if j.Active() || j.Obstacle(all.nodes, all.expected) == "" {
+	if j.Active() || slices.Contains(all.overdue, j.ID) || j.Obstacle(all.nodes, all.expected) == "" {
 		p = j.prospect(all.nodes, all.held)
 	}
 	if isNew {

@@ -15,6 +15,9 @@ type conductor struct {
 	run *run
 	// hasNews is set when an input may let the job advance.
 	hasNews bool
+	// isStranded is set while the job is queued to resume, but lacks the holders of its checkpoint or
+	// any node. It then waits as in a recovery, although it has no nodes.
+	isStranded bool
 	// isDone is set once the job neither has nodes nor is about to get them.
 	isDone    bool
 	abandoned abandonedCheckpoint
@@ -63,7 +66,7 @@ func (c *conductor) drive() {
 		c.closeAccount(job)
 	}
 	switch {
-	case !isActive && len(c.share().Ready) == 0:
+	case !isActive && !c.isStranded && len(c.share().Ready) == 0:
 		c.isDone = c.hold.Job == ""
 		c.resuming = nil
 	case job.Spec.Sweep:

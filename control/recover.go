@@ -140,9 +140,9 @@ func (c *conductor) recover(job *Job, l *rollback, absent func(Node) bool) {
 	waited := c.clock.now - l.since
 	wait := holderWait{archive: waited < c.cfg.ArchiveAfter, older: waited < c.cfg.HolderWait}
 	nodes := pool{there, c.isOffered}
-	if len(nodes.members(job)) == 0 && len(job.usableOf(there)) > 0 {
-		c.awaitOffer(job, l)
-		return
+	hasOffer := len(nodes.members(job)) > 0
+	if !hasOffer {
+		nodes.offered = nil // to find out whether an offer would help
 	}
 	rec, missing := l.plan(job, nodes, wait)
 	if missing != nil && missing.part && !wait.older && !c.hasWorkToKeep(job) {
@@ -156,6 +156,10 @@ func (c *conductor) recover(job *Job, l *rollback, absent func(Node) bool) {
 	}
 	if rec == nil {
 		c.awaitNodes(job, l, missing)
+		return
+	}
+	if !hasOffer {
+		c.awaitOffer(job, l)
 		return
 	}
 	l.lacks = ""

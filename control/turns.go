@@ -62,7 +62,7 @@ func (c *Coordinator) schedule() {
 		return
 	}
 	c.planKnown, c.plannedAt = true, c.clock.now
-	cluster := c.state.Claims(c.nodes, c.expectedNodes())
+	cluster := c.state.claims(c.nodes, c.expectedNodes(), c.surveyStranded())
 	for _, claim := range cluster.Claims {
 		if j := c.find(claim.ID); j != nil && claim.Standing != team.Queued {
 			j.amend(claim)
@@ -77,12 +77,35 @@ func (c *Coordinator) schedule() {
 	c.surveyQueue(cluster.Claims)
 }
 
-// isUnsettled reports whether amend may give another claim than for the last plan.
+// surveyStranded marks the queued runs that cannot resume from their newest checkpoints. It returns
+// those that have waited for long enough to fall back to older ones.
+func (c *Coordinator) surveyStranded() (overdue []string) {
+	for _, j := range c.conductors {
+		j.isStranded = false
+	}
+	for _, job := range c.state.Jobs {
+		resumes := job.Waiting() && job.Away && !job.Spec.Sweep && job.Phase != Paused
+		if !resumes || job.Obstacle(c.nodes, c.expectedNodes()) == "" {
+			continue
+		}
+		j := c.conduct(job.ID)
+		j.isStranded, j.hasNews = true, true
+		if j.resuming != nil && c.clock.now-j.resuming.since >= c.cfg.HolderWait {
+			overdue = append(overdue, job.ID)
+		}
+	}
+	return overdue
+}
+
+// isUnsettled reports whether time may have changed the job's claim since the last plan.
 func (c *conductor) isUnsettled() bool {
 	if job := c.state.Job(c.id); job != nil && (job.Phase == Paused || job.Phase == Suspending) {
 		return true
 	}
-	return c.run != nil && (c.run.step == stepRecovering || c.run.handover.fixedUntil > c.plannedAt)
+	if c.run == nil {
+		return c.isStranded
+	}
+	return c.run.step == stepRecovering || c.run.handover.fixedUntil > c.plannedAt
 }
 
 // amend adds to the claim of an active job what only its conductor knows.
