@@ -35,7 +35,7 @@ checkpoint internal/sizing/forecast
 internal/team
 archive
 control cluster/link cluster/logstore cluster/certs internal/run/attempts
-cluster/transport nodeloop internal/recovery/holders
+cluster/transport nodeloop internal/run/holders
 cluster internal/run/crash
 node/internal/eventqueue node/internal/margins node/internal/placement node/internal/poll scenario/internal/yamltree scenario/internal/parquettext internal/reading/paramstruct
 node scenarios

@@ -8,7 +8,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/declared"
-	"github.com/simnode/simnode/internal/recovery/holders"
+	"github.com/simnode/simnode/internal/run/holders"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/recovery/holders"
+	"github.com/simnode/simnode/internal/run/holders"
 	"github.com/simnode/simnode/internal/team"
 )
 
@@ -150,7 +150,8 @@ func (e *executor) fill(job *control.Job, gap team.MoveCopy, done func()) {
 	part := &c.Parts[gap.Part]
 	nodes := e.choice.Further(job, gap.Part, p.name, w.gossip.view(p.i), w.now)
 	p.copyTo(nodes, partKey{job.ID, c.Number, gap.Part}, part.Root, since(c.Chain, part.Base), func(holder string) {
-		if gap.To = holder; holder != "" {
+		if holder != "" {
+			gap.To = holder
 			w.user.ask(control.Command{Team: &team.Command{MoveCopy: &gap}}, nil)
 		}
 		done()

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/simnode/simnode/sim"
 )
 
 // handover is the coordinator's state for a planned change of members.
@@ -28,6 +30,9 @@ type handover struct {
 	notBefore time.Duration
 	// fixedUntil is when the schedule may again count on the job to give up nodes, after a failure.
 	fixedUntil time.Duration
+	// isStalled is set while the run stands at the floor stalledAt, short of the handover's cut.
+	isStalled bool
+	stalledAt sim.Time
 }
 
 // backOff doubles d n times, but at most 8 times.
@@ -114,6 +119,21 @@ func (c *conductor) watchMovers() {
 		}
 	}
 	h.due = now-h.changed >= wait || now-h.since >= 10*wait
+}
+
+// watchStall notes whether the run fails to reach the cut of a handover, as it does in a handler
+// that does not return. The schedule must then suspend the job, or find nodes elsewhere.
+func (c *conductor) watchStall() {
+	r := c.run
+	h := &r.handover
+	isAwaitingCut := h.due && r.step == stepRunning && !r.heldForHandover()
+	switch {
+	case h.isStalled && r.floor != h.stalledAt:
+		h.isStalled, c.planKnown = false, false
+	case !h.isStalled && isAwaitingCut && c.clock.now-max(h.changed, h.notBefore, r.checkpoints.notBefore) >= 5*c.cfg.SilentAfter:
+		h.isStalled, h.stalledAt = true, r.floor
+		c.planKnown = false
+	}
 }
 
 // growthPause returns how long an epoch lasts before the job takes further nodes. It keeps a job

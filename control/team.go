@@ -155,5 +155,13 @@ func (s *State) outgrow(c *team.Outgrow) error {
 	j.Recoveries++
 	j.LastLoss = fitText(c.Reason, maxLoss)
 	s.put(j)
+	// A later job may have taken the nodes that it lacks, and must not keep it waiting for them.
+	for _, other := range s.Jobs[slices.Index(s.Jobs, j)+1:] {
+		if other.Active() && other.Spec.Priority == j.Spec.Priority {
+			passer := *other
+			passer.Team.Passed = appendNew(slices.Clip(other.Team.Passed), j.ID)
+			s.put(&passer)
+		}
+	}
 	return nil
 }

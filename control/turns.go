@@ -128,6 +128,10 @@ func (c *conductor) amend(claim *team.Claim) {
 		claim.Most = max(claim.Least, job.mostNodes(c.nodes, claim.Pays))
 	case c.clock.now < r.handover.fixedUntil, job.Phase == Suspending && c.abandoned.why != "":
 		claim.Standing = team.Fixed
+	case r.handover.isStalled:
+		kept := count(claim.Holds, func(node string) bool { return slices.Contains(claim.Usable, node) })
+		claim.Least = max(claim.Least, kept)
+		claim.Most = max(claim.Most, kept)
 	}
 }
 

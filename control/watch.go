@@ -27,6 +27,7 @@ func (c *conductor) watch() {
 	}
 	c.watchHealth()
 	c.watchMovers()
+	c.watchStall()
 	c.watchFloor()
 	c.watchStep()
 }

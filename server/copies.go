@@ -15,7 +15,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/recovery/holders"
+	"github.com/simnode/simnode/internal/run/holders"
 	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"

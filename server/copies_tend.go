@@ -14,7 +14,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/recovery/holders"
+	"github.com/simnode/simnode/internal/run/holders"
 	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/saved/replica"
 )

@@ -289,4 +289,3 @@ func TestLargeJobIsNotStarved(t *testing.T) {
 		}
 	})
 }
-

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/recovery/holders"
+	"github.com/simnode/simnode/internal/run/holders"
 )
 
 func alive(names string) (nodes []control.Node) {
