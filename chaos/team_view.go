@@ -62,11 +62,12 @@ func (w *world) checkStart(v view, key, id string, nodes []string) {
 	}
 	var t turn
 	for _, other := range v.state.Jobs {
-		if !other.Waiting() || other.Spec.Priority != job.Spec.Priority || !standsBefore(other, job) {
+		isOlderAndLarge := control.JobNumber(other.ID) < control.JobNumber(id) && w.user.of(other).least() > 1
+		if !other.Waiting() || other.Spec.Priority != job.Spec.Priority || (!standsBefore(other, job) && !isOlderAndLarge) {
 			continue
 		}
 		t.passed = append(t.passed, other.ID)
-		if other.Obstacle(v.nodes, 1) == "" && !w.fits(v, other, true) {
+		if standsBefore(other, job) && other.Obstacle(v.nodes, 1) == "" && !w.fits(v, other, true) {
 			t.owed = append(t.owed, other.ID)
 		}
 	}

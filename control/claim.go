@@ -64,6 +64,7 @@ func (all prospects) of(j *Job) *prospect {
 
 func (j *Job) claim(p *prospect, nodes []Node, predicted team.Prediction) *team.Claim {
 	c := &team.Claim{ID: j.ID, Owner: j.User, Priority: j.Spec.Priority, Standing: j.standing()}
+	c.Number = JobNumber(j.ID)
 	c.Holds, c.Passed = j.Nodes(), j.Team.Passed
 	c.Left, c.From = predicted.Left, predicted.From
 	c.Pays = predicted.Pays

@@ -82,6 +82,9 @@ func (s *State) move(c *Move) error {
 	if !movable(j, c) {
 		return fmt.Errorf("%s is %s: it cannot become %s", j.ID, j.Phase, c.To)
 	}
+	if c.To == Suspending {
+		j.Team.Passed = slices.DeleteFunc(slices.Clone(j.Team.Passed), func(id string) bool { return id != c.By })
+	}
 	switch {
 	case c.To == Stopping:
 		s.stop(j, c)

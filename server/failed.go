@@ -62,6 +62,6 @@ func withAdvice(job *control.Job) *control.Job {
 	}
 	advised := *job
 	advised.Reason += fmt.Sprintf("; once the cause is removed (for a mended model, restart the nodes with it), "+
-		"simnode resume %s continues %s", job.ID, from)
+		"simnode resume %s continues %s; a corrected scenario must be submitted as a new job", job.ID, from)
 	return &advised
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/outdir/dataset"
@@ -21,7 +22,8 @@ import (
 )
 
 // Results returns the summary of a finished job. Unless dir is empty, it also downloads the files
-// there, in place of those of an earlier run.
+// there, in place of those of an earlier run. For a job that has failed, it downloads the files up
+// to the failure, and returns an error with the reason.
 func (j *Job) Results(ctx context.Context, dir string) (*summary.Summary, error) {
 	results, err := j.results(ctx)
 	if err != nil {
@@ -31,6 +33,9 @@ func (j *Job) Results(ctx context.Context, dir string) (*summary.Summary, error)
 	if status.Spec.Sweep {
 		return nil, fmt.Errorf("%s is a sweep: use SweepResults", j.ID)
 	}
+	if len(results.Summary) == 0 && status.Phase == control.Failed {
+		return nil, j.saveFailed(ctx, results.Files, dir, status.Reason)
+	}
 	s, err := SaveResults(ctx, results, j.fetch, dir)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", j.ID, err)
@@ -39,6 +44,23 @@ func (j *Job) Results(ctx context.Context, dir string) (*summary.Summary, error)
 		s.Planned = status.Progress.End
 	}
 	return s, nil
+}
+
+// saveFailed downloads the files of a run that has failed, unless dir is empty. Such a run has no
+// summary, so saveFailed always returns an error, which gives the reason.
+func (j *Job) saveFailed(ctx context.Context, files []api.File, dir, reason string) error {
+	what := ""
+	switch {
+	case len(files) == 0:
+	case dir == "":
+		what = " (--out fetches its files up to the failure)"
+	default:
+		if err := download(ctx, j.fetch, nil, files, dir); err != nil {
+			return fmt.Errorf("%s: %w", j.ID, err)
+		}
+		what = " (its files up to the failure are in " + archive.Shown(dir) + ")"
+	}
+	return fmt.Errorf("%s has failed, and has no summary%s: %s", j.ID, what, reason)
 }
 
 // Fetch copies a file of a finished job to w.

@@ -23,6 +23,8 @@ const shortFirstWithin = time.Hour
 // admitQueue gives the queued jobs their least numbers of nodes, as far as there are nodes.
 func (s *schedule) admitQueue() {
 	queue := slices.DeleteFunc(slices.Clone(s.jobs), func(j *job) bool { return j.Standing != Queued })
+	s.putAwaitedFirst(queue)
+	s.markLacking(queue)
 	var blocked []*job
 	// reasons says why jobs were blocked since the last admission. It is never iterated.
 	reasons := map[demand]string{}
@@ -70,14 +72,69 @@ func (s *schedule) demandOf(j *job) demand {
 	return d
 }
 
-// passedBy lists the first of the blocked jobs that have j's priority and stand before it.
-func passedBy(j *job, blocked []*job) (ids []string) {
-	passed := slices.DeleteFunc(slices.Clone(blocked), func(other *job) bool {
-		return other.place > j.place || other.Priority != j.Priority
+// putAwaitedFirst moves a job for which others have made way to the front of its priority, so that
+// they do not take the nodes back. The older jobs before it move with it.
+func (s *schedule) putAwaitedFirst(queue []*job) {
+	isAwaited := map[string]bool{} // looked up, never iterated
+	for _, j := range s.jobs {
+		if j.Standing == Queued || j.Standing == Leaving {
+			for _, id := range j.Passed {
+				isAwaited[id] = true
+			}
+		}
+	}
+	for i, j := range queue {
+		if !isAwaited[j.ID] {
+			continue
+		}
+		j.isAwaited = true
+		for _, other := range queue[:i] {
+			staysBefore := other.Number < j.Number && !slices.Contains(other.Passed, j.ID)
+			other.isAwaited = other.isAwaited || staysBefore
+		}
+	}
+	slices.SortStableFunc(queue, func(a, b *job) int {
+		return cmp.Or(cmp.Compare(b.Priority, a.Priority), firstIf(a.isAwaited, b.isAwaited))
 	})
-	slices.SortFunc(passed, func(a, b *job) int { return cmp.Compare(a.place, b.place) })
-	for _, other := range passed[:min(len(passed), maxPassed)] {
+}
+
+// markLacking marks the large jobs for which there are too few nodes before any other is admitted.
+func (s *schedule) markLacking(queue []*job) {
+	known := map[demand]bool{} // looked up, never iterated
+	for _, j := range queue {
+		d := s.demandOf(j)
+		if _, isKnown := known[d]; !isKnown {
+			isAllowed := s.room(j.Owner, 0) >= j.Least
+			known[d] = j.Least > 1 && isAllowed && s.countAvailable(j, s.yielders(j)) < j.Least
+		}
+		j.lacksNodes = known[d]
+	}
+}
+
+// passedBy lists the blocked jobs of its priority that j passes: the first that stand before it,
+// and the oldest that lacks nodes. Otherwise owners who have used less would take each node that
+// becomes free, and that job would never have its turn.
+func passedBy(j *job, blocked []*job) (ids []string) {
+	var before []*job
+	var oldest *job
+	for _, other := range blocked {
+		if other.Priority != j.Priority {
+			continue
+		}
+		wasJumped := j.isAwaited && !other.isAwaited // it would take the nodes back at once
+		if other.place < j.place && (other.lacksNodes || !wasJumped) {
+			before = append(before, other)
+		}
+		if other.lacksNodes && other.Number < cmp.Or(oldest, j).Number {
+			oldest = other
+		}
+	}
+	slices.SortFunc(before, func(a, b *job) int { return cmp.Compare(a.place, b.place) })
+	for _, other := range before[:min(len(before), maxPassed)] {
 		ids = append(ids, other.ID)
+	}
+	if oldest != nil && !slices.Contains(ids, oldest.ID) {
+		ids = append(ids, oldest.ID)
 	}
 	return ids
 }
@@ -145,7 +202,7 @@ func (s *schedule) yielders(j *job) (list []*job) {
 		if other.Standing != Running || other.leaves() || other == j {
 			continue
 		}
-		hasPassed := other.place > j.place && slices.Contains(other.Passed, j.ID)
+		hasPassed := j.Standing == Queued && slices.Contains(other.Passed, j.ID)
 		if other.LeftPaused || other.Priority < j.Priority || (hasPassed && !s.shortGoFirst) {
 			list = append(list, other)
 		}

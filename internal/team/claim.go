@@ -19,8 +19,10 @@ const (
 // Claim is what the schedule needs to know of a job.
 type Claim struct {
 	ID, Owner string
-	Priority  int
-	Standing  Standing
+	// Number is higher for a job that was submitted later.
+	Number   uint64
+	Priority int
+	Standing Standing
 	// Least is the number of nodes that the job needs to start, and keeps against others of its
 	// priority. It is at least 1.
 	Least int

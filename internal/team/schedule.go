@@ -61,6 +61,8 @@ type job struct {
 	place int
 	// spare lists the nodes beyond its share that the job would keep, best first.
 	spare []string
+	// isAwaited and lacksNodes are set by putAwaitedFirst and markLacking.
+	isAwaited, lacksNodes bool
 	// searched is the length of the start of Usable in which no unheld node is left.
 	searched int
 }

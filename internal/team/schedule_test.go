@@ -1,6 +1,7 @@
 package team_test
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -18,17 +19,24 @@ type floor struct {
 	nodes string
 	team.Cluster
 	suspensions int
+	submitted   uint64
+	// use orders the owners, least first.
+	use map[string]int
 }
 
-// add queues a job behind those of its priority.
+// add queues a job behind those of its priority whose owners have used no more.
 func (f *floor) add(c team.Claim) *team.Claim {
 	c.Least = max(c.Least, 1)
 	c.Most = max(c.Most, c.Least)
 	if c.Usable == nil {
 		c.Usable = strings.Split(f.nodes, "")
 	}
+	f.submitted++
+	c.Number = f.submitted
 	f.Claims = append(f.Claims, &c)
-	slices.SortStableFunc(f.Claims, func(a, b *team.Claim) int { return b.Priority - a.Priority })
+	slices.SortStableFunc(f.Claims, func(a, b *team.Claim) int {
+		return cmp.Or(b.Priority-a.Priority, f.use[a.Owner]-f.use[b.Owner])
+	})
 	return &c
 }
 
@@ -44,6 +52,7 @@ func (f *floor) follow(c *team.Claim, plan team.Plan) bool {
 		c.Standing, c.Holds = team.Queued, nil
 	case share.YieldsTo != "":
 		c.Standing = team.Leaving
+		c.Passed = slices.DeleteFunc(slices.Clone(c.Passed), func(id string) bool { return id != share.YieldsTo })
 		f.suspensions++
 	case len(share.Ready) == 0 || slices.Equal(sorted(share.Ready), c.Holds):
 		return false
@@ -191,6 +200,20 @@ func TestJobThatPassesMakesWayWhenTheOtherCanStart(t *testing.T) {
 	f.expect(t, "large:abc small:")
 }
 
+func TestLargeJobIsNotStarvedByOwnersWhoHaveUsedLess(t *testing.T) {
+	f := &floor{nodes: "abc", use: map[string]int{"ann": 1}}
+	f.add(team.Claim{ID: "first", Owner: "ann"})
+	f.expect(t, "first:a")
+	f.add(team.Claim{ID: "large", Owner: "ann", Least: 3})
+	f.add(team.Claim{ID: "next", Owner: "ann", Least: 3})
+	f.add(team.Claim{ID: "twin", Owner: "bob"})
+	f.expect(t, "first:a large: next: twin:b")
+	f.end("first")
+	f.expect(t, "large:abc next: twin:")
+	f.end("large")
+	f.expect(t, "next: twin:a") // it is the turn of bob, who has passed nobody that lacked nodes
+}
+
 func TestShortJobPassesBeforeALongOne(t *testing.T) {
 	takes := func(d time.Duration) func(int) time.Duration { return func(int) time.Duration { return d } }
 	f := &floor{nodes: "ab"}
@@ -248,6 +271,7 @@ func drawClaim(t *rapid.T, f *floor, id string) team.Claim {
 func TestAnyJobsComeToRestWithoutAnIdleNode(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		f := &floor{nodes: "abcdefgh"[:rapid.IntRange(1, 8).Draw(t, "nodes")]}
+		f.use = map[string]int{"ann": rapid.IntRange(-1, 1).Draw(t, "use")}
 		for step := range 20 {
 			switch rapid.IntRange(0, 5).Draw(t, "action") {
 			case 0:

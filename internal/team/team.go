@@ -47,7 +47,8 @@ type Job struct {
 	Need int `json:"need,omitempty"`
 	// Fits is the least number of nodes since the job has run out of memory on fewer, or 0.
 	Fits int `json:"fits,omitempty"`
-	// Passed lists the jobs that stood before this one in the queue when it got its nodes.
+	// Passed lists the jobs that this one passed when it got its nodes. From a suspension on, it
+	// holds at most the one for which it has made way.
 	Passed []string `json:"passed,omitempty"`
 	// OwnerUse is the owner's entry in State.Usage, which orders the queue.
 	OwnerUse int64 `json:"owner_use,omitempty"`

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/simnode/simnode/api"
@@ -447,6 +448,9 @@ func TestClientCommandsReportUnreachableCluster(t *testing.T) {
 		if c.Name() == "drain" {
 			args = append(args, "a")
 		}
+		if c.Name() == "delete" {
+			args = append(args, "job-1")
+		}
 		if c.Name() == "feed" {
 			args = append(args, file, "--participant", "p")
 		}
@@ -556,6 +560,23 @@ func TestWatch(t *testing.T) {
 	}
 	if len(k.moves) > 0 {
 		t.Errorf("moves %q", k.moves)
+	}
+}
+
+func TestResultsOfAFailedJobGiveItsFilesAndItsReason(t *testing.T) {
+	k, out := startCluster(t), t.TempDir()
+	k.put(control.Job{ID: "job-1", Phase: control.Failed, Reason: "a bug\nin a rule"}, api.Progress{})
+	k.results["job-1"] = api.Results{Files: []api.File{{Name: "series.csv", Size: 2}}}
+	if err := os.CopyFS(filepath.Join(k.dir, "job-1"), fstest.MapFS{"series.csv": {Data: []byte("t\n")}}); err != nil {
+		t.Fatal(err)
+	}
+	r := simnode(t.Context(), "results", "job-1", "--out", out)
+	data, _ := os.ReadFile(filepath.Join(out, "series.csv"))
+	if r.code != Failed || !strings.Contains(r.stderr, "are in "+out+"): a bug") || string(data) != "t\n" {
+		t.Errorf("%+v, with the file %q", r, data)
+	}
+	if r := simnode(t.Context(), "status"); !strings.Contains(r.stdout, "a bug; in a rule") {
+		t.Errorf("%+v", r)
 	}
 }
 

@@ -194,13 +194,16 @@ func (e *Env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 		}
 		starts, ends := predictedCells(j, time.Now())
 		rows = append(rows, []string{j.ID, j.Name, j.State, done, events, saved, strings.Join(shownNodes(j), ","),
-			j.Owner, unlessZero(j.Spec.Priority), unlessZero(j.Place), starts, ends, cmp.Or(reason, j.ArchiveTrouble)})
+			j.Owner, unlessZero(j.Spec.Priority), unlessZero(j.Place), starts, ends, inOneLine(cmp.Or(reason, j.ArchiveTrouble))})
 	}
 	if err := e.Table(withoutEmpty(rows, "OWNER", "PRIORITY", "PLACE", "STARTS", "ENDS")); err != nil {
 		return err
 	}
 	return cmp.Or(e.describeCurrentLoad(jobs), e.describeFederates(jobs...))
 }
+
+// inOneLine joins the lines of a reason, for a cell of a table.
+func inOneLine(reason string) string { return strings.ReplaceAll(reason, "\n", "; ") }
 
 // unlessZero formats n, or returns "" for 0.
 func unlessZero(n int) string {
@@ -299,7 +302,7 @@ func (e *Env) describeJob(j api.JobStatus) error {
 	}
 	facts = append(facts, predictedFacts(j, time.Now())...)
 	facts = append(facts, savedFacts(j)...)
-	if err := e.printFacts(append(facts, [2]string{"reason", reason})); err != nil {
+	if err := e.printFacts(append(facts, [2]string{"reason", inOneLine(reason)})); err != nil {
 		return err
 	}
 	return cmp.Or(e.describeLoad(j), e.describeFederates(j))
