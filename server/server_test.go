@@ -438,7 +438,7 @@ func TestPauseResumeStop(t *testing.T) {
 	finishes(t, c, job, want)
 
 	first := submit(t, c, file(t, strings.ReplaceAll(slowly, "20 s", "10000 d")), control.Spec{})
-	second := submit(t, c, path, control.Spec{})
+	second := submit(t, c, path, control.Spec{Nodes: 2})
 	reach(t, c, first, sim.Time(sim.Second))
 	moveJob(t, c, first, control.Paused) // this job has no pace
 	moveJob(t, c, first, control.Running)
