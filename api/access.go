@@ -55,7 +55,7 @@ func rules() map[string]Role {
 
 		simnodev1connect.ClusterArchivesProcedure: Read,
 
-		simnodev1connect.TeamDeleteProcedure: Operate,
+		simnodev1connect.TeamDeleteProcedure:        Operate,
 		simnodev1connect.TeamLimitsProcedure:        Read,
 		simnodev1connect.TeamSetLimitsProcedure:     Admin,
 		simnodev1connect.TeamSetOwnersOnlyProcedure: Admin,
