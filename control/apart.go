@@ -82,7 +82,8 @@ func Untied(lacking []string) string {
 	if len(lacking) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("no usable node has the label %s, so those regions run on other nodes until one with --label %s joins",
+	return fmt.Sprintf("no usable node has the label %s, so those regions run on other nodes until one with --label %s joins, "+
+		"or another job can spare it",
 		strings.Join(lacking, " or "), lacking[0])
 }
 

@@ -160,7 +160,8 @@ func (j *Job) prospect(nodes []Node, held map[string]*Job) *prospect {
 		p.usable = append(p.usable, n.Name)
 	}
 	if len(j.Apart) > 0 && j.RegionLimit() > 1 {
-		p.wanted, _ = j.withLabels(slices.DeleteFunc(usable, isOthers), nil)
+		others := slices.DeleteFunc(slices.Clone(usable), func(n Node) bool { return !isOthers(n) })
+		p.wanted, _ = j.withLabels(append(slices.DeleteFunc(usable, isOthers), others...), nil)
 	}
 	return p
 }

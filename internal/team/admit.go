@@ -72,8 +72,9 @@ func (s *schedule) demandOf(j *job) demand {
 	return d
 }
 
-// putAwaitedFirst moves a job for which others have made way to the front of its priority, so that
-// they do not take the nodes back. The older jobs before it move with it.
+// putAwaitedFirst moves some jobs to the front of their priority: one for which others have made
+// way, so that they do not take the nodes back, and the oldest large one that has been passed, so
+// that owners who have used less do not take its turn. The older jobs before them move with them.
 func (s *schedule) putAwaitedFirst(queue []*job) {
 	isAwaited := map[string]bool{} // looked up, never iterated
 	for _, j := range s.jobs {
@@ -83,8 +84,14 @@ func (s *schedule) putAwaitedFirst(queue []*job) {
 			}
 		}
 	}
+	var oldest *job
+	for _, j := range queue {
+		if s.isPassed[j.ID] && j.Least > 1 && (oldest == nil || j.Number < oldest.Number) {
+			oldest = j
+		}
+	}
 	for i, j := range queue {
-		if !isAwaited[j.ID] {
+		if !isAwaited[j.ID] && j != oldest {
 			continue
 		}
 		j.isAwaited = true

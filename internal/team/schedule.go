@@ -20,6 +20,9 @@ func Schedule(c Cluster) Plan {
 	}
 	for _, j := range s.jobs {
 		s.replaceLost(j)
+		if j.Standing == Running && !j.leaves() {
+			s.giveWanted(j, min(j.Most, len(j.Nodes)+s.room(j.Owner, s.owned[j.Owner])))
+		}
 	}
 	s.admitQueue()
 	plan := Plan{shares: map[string]*Share{}, needs: map[string]string{}}
@@ -46,6 +49,8 @@ type schedule struct {
 	spareRank map[string]int
 	// owned counts the given nodes by owner.
 	owned map[string]int
+	// isCoveted holds the nodes that a job wants and another has.
+	isCoveted map[string]bool
 	// isPassed holds the jobs that an active one has passed.
 	isPassed map[string]bool
 	// shortGoFirst is set once the rest of the queue is out of order. Its jobs then suspend none that
@@ -82,6 +87,12 @@ func newSchedule(c Cluster) *schedule {
 		}
 		for _, id := range claim.Passed {
 			s.isPassed[id] = true
+		}
+	}
+	s.isCoveted = map[string]bool{}
+	for _, j := range s.jobs {
+		for _, node := range j.Wanted {
+			s.isCoveted[node] = s.isCoveted[node] || s.holder[node] != j
 		}
 	}
 	return s
@@ -123,10 +134,10 @@ func (s *schedule) keepLeast(j *job) {
 	if j.Standing == Queued || j.Standing == Leaving {
 		return
 	}
-	for _, node := range j.Usable {
-		if s.holder[node] == j {
-			s.addSpare(node)
-		}
+	own := slices.DeleteFunc(slices.Clone(j.Usable), func(node string) bool { return s.holder[node] != j })
+	slices.SortStableFunc(own, func(a, b string) int { return firstIf(!s.isCoveted[a], !s.isCoveted[b]) })
+	for _, node := range own {
+		s.addSpare(node)
 	}
 	if j.Standing == Fixed {
 		for len(j.spare) > 0 {
@@ -134,17 +145,21 @@ func (s *schedule) keepLeast(j *job) {
 		}
 		return
 	}
-	s.giveWanted(j, j.Least)
+	for _, node := range j.Wanted {
+		holder := s.holder[node]
+		if len(j.Nodes) < j.Least && s.given[node] == nil && (holder == nil || holder == j) {
+			s.give(j, node)
+		}
+	}
 	for len(j.Nodes) < j.Least && len(j.spare) > 0 {
 		s.give(j, j.spare[0])
 	}
 }
 
-// giveWanted gives a job the wanted nodes that no other job holds, until it has most nodes.
+// giveWanted gives a job the wanted nodes that other jobs can spare, until it has most nodes.
 func (s *schedule) giveWanted(j *job, most int) {
 	for _, node := range j.Wanted {
-		holder := s.holder[node]
-		if len(j.Nodes) < most && s.given[node] == nil && (holder == nil || holder == j) {
+		if len(j.Nodes) < most && s.isAvailable(node) {
 			s.give(j, node)
 		}
 	}

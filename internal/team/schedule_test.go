@@ -214,6 +214,26 @@ func TestLargeJobIsNotStarvedByOwnersWhoHaveUsedLess(t *testing.T) {
 	f.expect(t, "next: twin:a") // it is the turn of bob, who has passed nobody that lacked nodes
 }
 
+func TestLargeJobIsNotStarvedByABacklog(t *testing.T) {
+	f := &floor{nodes: "ab", use: map[string]int{"ann": 1}}
+	f.add(team.Claim{ID: "s1", Owner: "bob"})
+	f.expect(t, "s1:a")
+	f.add(team.Claim{ID: "large", Owner: "ann", Least: 2})
+	f.add(team.Claim{ID: "s2", Owner: "bob"})
+	f.add(team.Claim{ID: "s3", Owner: "bob"})
+	f.expect(t, "large: s1:a s2:b s3:")
+	f.end("s1")
+	f.expect(t, "large:ab s2: s3:")
+}
+
+func TestJobGetsTheNodeThatItWantsFromOneThatCanSpareIt(t *testing.T) {
+	f := &floor{nodes: "abc"}
+	f.add(team.Claim{ID: "wide", Most: 3})
+	f.expect(t, "wide:abc")
+	f.add(team.Claim{ID: "picky", Wanted: []string{"a"}})
+	f.expect(t, "picky:a wide:bc")
+}
+
 func TestShortJobPassesBeforeALongOne(t *testing.T) {
 	takes := func(d time.Duration) func(int) time.Duration { return func(int) time.Duration { return d } }
 	f := &floor{nodes: "ab"}
@@ -260,6 +280,9 @@ func drawClaim(t *rapid.T, f *floor, id string) team.Claim {
 	}
 	if rapid.IntRange(0, 4).Draw(t, "unfit") == 0 {
 		c.Usable = c.Usable[:max(len(c.Usable)-2, 1)]
+	}
+	if rapid.IntRange(0, 3).Draw(t, "label") == 0 {
+		c.Wanted = c.Usable[len(c.Usable)-1:]
 	}
 	c.Least = rapid.IntRange(1, len(c.Usable)).Draw(t, "least")
 	if minutes := rapid.IntRange(0, 3).Draw(t, "minutes"); minutes > 0 {

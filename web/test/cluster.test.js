@@ -94,6 +94,7 @@ test("the overview follows a sweep, and a job that loses a node", {
   );
   await row(view, "Estimates", "mean_throw").getByRole("img").waitFor();
   await row(view, "Queue", "queued behind job-1").getByText(markup).waitFor();
+  await row(view, "Nodes", "job-1").nth(2).waitFor();
   if (process.platform === "linux")
     await row(view, "Nodes", /\d\.\d\d of \d+.* MB/)
       .nth(2)

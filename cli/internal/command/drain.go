@@ -16,7 +16,7 @@ func (e *Env) drainCommand() *cobra.Command {
 		Use:   "drain NODE [flags]",
 		Short: "Move a node's work to the others and remove it from the cluster",
 		Long: `Hands the node's regions over to the other nodes, copies the results of finished jobs off it, and waits until it
-has left the cluster; its process then exits with 0. The running job pauses briefly and its result does not change.
+has left the cluster; its process then exits with 0. Its job pauses briefly, and the result does not change.
 
 The drain is refused if no other node can take the work, or if the remaining voters would have no majority.
 Interrupting this command does not stop the drain. To restart a node rather than remove it, send it SIGTERM.

@@ -51,8 +51,8 @@ func (e *Env) suspendCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "suspend [JOB] [flags]",
 		Short: "Checkpoint a cluster job and release its nodes",
-		Long: `Takes a final checkpoint of a running or paused job, waits until it is stored and releases the nodes for the
-next job. simnode resume JOB continues from that checkpoint on the nodes available at that time.
+		Long: `Takes a final checkpoint of a running or paused job, waits until it is stored and releases the nodes for
+other jobs. simnode resume JOB continues from that checkpoint on the nodes available at that time.
 JOB is optional if only one of your jobs is unfinished. Ctrl-C stops waiting but does not cancel the suspension.
 
 A sweep keeps its finished runs, and repeats those in progress. Any other job that takes no checkpoints cannot be

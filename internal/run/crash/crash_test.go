@@ -47,7 +47,7 @@ func commit(bug string) {
 	switch bug {
 	case "recursion":
 		debug.SetMaxStack(1 << 20)
-		depth(1)
+		os.Exit(depth(1))
 	case "lock":
 		new(sync.Mutex).Unlock()
 	case "fatal":
