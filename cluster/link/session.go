@@ -241,7 +241,7 @@ func (s *Session) Send(message []byte) error {
 		return fmt.Errorf("%w: %d bytes, at most %d", ErrTooLarge, len(message), s.cfg.MaxMessage)
 	}
 	// A large message must not wait for an empty window, which small ones could deny it for ever.
-	if s.tx.backlog+min(len(message)+frameCost, s.cfg.Window/2) > s.cfg.Window {
+	if s.tx.backlog+min(len(message)+frameCost, (s.cfg.Window+1)/2) > s.cfg.Window {
 		return ErrFull
 	}
 	last := kindData
