@@ -32,7 +32,7 @@ type replog struct {
 	// alone[i] is the time since which node i has lacked a majority, or negative if it has one.
 	alone     []time.Duration
 	elections int
-	// advances counts the accepted commands but accounts, which are logged even if nothing goes on.
+	// advances counts the accepted commands but accounts, which are logged even without progress.
 	advances uint64
 }
 

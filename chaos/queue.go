@@ -64,7 +64,7 @@ func (u *user) tendQueue() {
 }
 
 // leavesPaused reports whether the user keeps a job paused because another waits. Unless the
-// coordinator moves the queue, nothing may go on.
+// coordinator moves the queue, no job may advance.
 func (u *user) leavesPaused(x *wanted, job *control.Job) bool {
 	return x.leftPaused && job.Active() && slices.ContainsFunc(u.w.log.last().Jobs, func(j *control.Job) bool {
 		return j.Waiting() && j.Phase != control.Paused && j.Spec.Nodes != tooManyNodes

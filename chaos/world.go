@@ -100,7 +100,19 @@ const (
 func newWorld(seed uint64, s *settings, p *plan, m *Mutant, refs *references) *world {
 	w := &world{seed: seed, settings: s, plan: p, mutant: m, references: refs, work: newStream(seed, streamWork), shots: newStream(seed, streamShots)}
 	for i, role := range s.roles {
-		w.hosts = append(w.hosts, &host{w: w, i: i, name: nodeName(i), ledAt: never, backAt: never, role: role, workers: s.workers[i], rate: s.rates[i], slow: 1, diskSlow: 1, disk: newDisk()})
+		w.hosts = append(w.hosts, &host{
+			w:        w,
+			i:        i,
+			name:     nodeName(i),
+			ledAt:    never,
+			backAt:   never,
+			role:     role,
+			workers:  s.workers[i],
+			rate:     s.rates[i],
+			slow:     1,
+			diskSlow: 1,
+			disk:     newDisk(),
+		})
 	}
 	w.proposedTurns = map[string]turn{}
 	w.net = newNetwork(w, seed, len(w.hosts))

@@ -58,7 +58,7 @@ func (s *State) endedJobs() []*Job {
 	return ended
 }
 
-// resumeFailed returns a kept job to the queue. State.Outcomes goes on counting its failure.
+// resumeFailed returns a kept job to the queue. State.Outcomes still counts its failure.
 func (s *State) resumeFailed(j *Job) error {
 	if err := s.admit(j); err != nil {
 		return err

@@ -172,7 +172,14 @@ type member struct {
 }
 
 func newRun(job *Job, now time.Duration) *run {
-	r := &run{job: job, step: stepAssuming, members: make([]member, len(job.Members)), first: make([]int, len(job.Members)+1), floorSince: now, began: now}
+	r := &run{
+		job:        job,
+		step:       stepAssuming,
+		members:    make([]member, len(job.Members)),
+		first:      make([]int, len(job.Members)+1),
+		floorSince: now,
+		began:      now,
+	}
 	r.checkpoints.since = now
 	r.handover.answered = map[string]time.Duration{}
 	r.index = make(map[string]int, len(r.members))

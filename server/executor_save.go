@@ -57,7 +57,10 @@ var errAbandoned = fmt.Errorf("the checkpoint was abandoned")
 // beginSave starts checkpoint n at a cut that has just ended. Unless it returns an error, it calls
 // done once this member's part and any copy are durable, or writing them has failed. Without a
 // partner, the copy goes to a node that is no member.
-func (e *executor) beginSave(s *task, n uint64, at sim.Time, partner string, done func(p *checkpoint.Part, holder string, err error)) error {
+func (e *executor) beginSave(
+	s *task, n uint64, at sim.Time, partner string,
+	done func(p *checkpoint.Part, holder string, err error),
+) error {
 	// Wait until the regions have noted the outcome of earlier checkpoints. The wait is short: the
 	// goroutines of endSave need idle regions, and at a cut all regions are idle.
 	s.saves.ending.Wait()

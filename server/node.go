@@ -152,14 +152,20 @@ func (n *Node) startComponents(ctx context.Context) error {
 	n.views.node = n
 	n.gates.node = n
 	n.exec = &executor{executorHost: executorHost{
-		models: c.Models, frames: &n.frames, self: c.Name, workers: c.Workers, capacity: max(c.Capacity, 0), workersAt: n.nodes.workers, store: n.store,
-		log:     n.log,
-		input:   func(in control.Input) { n.loop.put(in) },
-		wake:    func() { n.loop.wake() },
-		deliver: n.peers.sendRaw,
-		room:    func(ctx context.Context, to string) error { return n.loop.room(ctx, to) },
-		full:    func() bool { return n.loop.full() },
-		archive: newLazyArchive(c.Archive, c.ArchiveTiming),
+		models:    c.Models,
+		frames:    &n.frames,
+		self:      c.Name,
+		workers:   c.Workers,
+		capacity:  max(c.Capacity, 0),
+		workersAt: n.nodes.workers,
+		store:     n.store,
+		log:       n.log,
+		input:     func(in control.Input) { n.loop.put(in) },
+		wake:      func() { n.loop.wake() },
+		deliver:   n.peers.sendRaw,
+		room:      func(ctx context.Context, to string) error { return n.loop.room(ctx, to) },
+		full:      func() bool { return n.loop.full() },
+		archive:   newLazyArchive(c.Archive, c.ArchiveTiming),
 		runName: func(job string) string {
 			if id := n.machine.state.Load().ID; id != "" {
 				return fmt.Sprintf("%s-%s-%s", c.Cluster, id, job)

@@ -216,7 +216,13 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 		return nil, fmt.Errorf("restoring finished runs from the cluster log: %w", err)
 	}
 	ledger, d := &loggedLedger{Ledger: files}, newDispatcher(w.Node, job, s, builds)
-	drive := &sweep.Drive{Sweep: s, Ledger: ledger, Runner: d.run, Parallel: max(parallelPoints, 2*d.workersOf(job.Takers(w.nodes.all()))), Brief: true}
+	drive := &sweep.Drive{
+		Sweep:    s,
+		Ledger:   ledger,
+		Runner:   d.run,
+		Parallel: max(parallelPoints, 2*d.workersOf(job.Takers(w.nodes.all()))),
+		Brief:    true,
+	}
 	drive.Requester = client.Build()
 	drive.TableDir = string(w.keptTables(job.ID))
 	drive.FetchTable = d.fetchTable

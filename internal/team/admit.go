@@ -12,8 +12,8 @@ import (
 // is suspended as soon as that lets it start. So no node idles, no job starves, and neither depends
 // on a prediction. Predictions only choose the jobs that pass: first those that end in time.
 
-// maxPassed limits Share.Passes. A job that is farther back in the queue is passed for good, until
-// it has moved up.
+// maxPassed limits Share.Passes. A job that is farther back in the queue cannot suspend the jobs
+// that pass it until it has moved up.
 const maxPassed = 8
 
 // shortFirstWithin is how soon a blocked job must be about to start for short jobs to go before

@@ -30,7 +30,7 @@ type Claim struct {
 	Most int
 	// Holds lists the nodes that the log gives the job.
 	Holds []string
-	// Usable lists the nodes that the job could work on, best first, whoever holds them.
+	// Usable lists the nodes that the job could work on, best first, even if others have them.
 	Usable []string
 	// Wanted lists those of Usable that the job prefers even to nodes that it holds.
 	Wanted []string
