@@ -13,9 +13,15 @@ import (
 // Within a window from the coordinator, a Part needs no grants. It advances on promises
 // (part_promise.go) or by polls (part_poll.go), and reports seldom.
 
-// reportsPerWindow is how often a member reports while it crosses a window. The coordinator's floor
-// lags by up to two such strides.
-const reportsPerWindow = 8
+const (
+	// reportsPerWindow is how often a member reports while it crosses a window. The coordinator's
+	// floor lags by up to two such strides.
+	reportsPerWindow = 8
+	// A narrow window, as before a cut, gets strides of shortStride lookaheads, but at least
+	// fewestReports. A report for each lookahead would cost the coordinator as much as grants do.
+	shortStride   = 2
+	fewestReports = 4
+)
 
 // window is a Part's state of the windows.
 type window struct {
@@ -100,7 +106,8 @@ func (p *Part) retryWindow() {
 		return
 	}
 	p.setWindow(end)
-	p.window.stride = end.Sub(min(p.slowest(), end)) / reportsPerWindow
+	rest := end.Sub(min(p.slowest(), end))
+	p.window.stride = max(rest/reportsPerWindow, min(rest/fewestReports, p.w.apart.Mul(shortStride)))
 	if p.near == nil {
 		p.changed()
 		return
