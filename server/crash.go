@@ -39,6 +39,7 @@ func (n *Node) watchCrashes(ctx context.Context) {
 		return
 	}
 	orders := crash.Orders{Cluster: c.Cluster, Node: c.Name, Protocol: Protocol, Files: []string{file}}
+	orders.Address, orders.API = n.Address(), n.API()
 	orders.CA = c.certFiles.ca
 	orders.Cert = c.certFiles.cert
 	orders.Key = c.certFiles.key

@@ -24,9 +24,15 @@ type daemon struct {
 // daemonAt starts a node process with its data in dir/name, and waits until it listens.
 func daemonAt(t *testing.T, dir, name string, args ...string) *daemon {
 	t.Helper()
+	return daemonWith(t, dir, name, nil, args...)
+}
+
+// daemonWith is daemonAt with further environment variables.
+func daemonWith(t *testing.T, dir, name string, env []string, args ...string) *daemon {
+	t.Helper()
 	d := &daemon{name: name}
 	var errs fmt.Stringer
-	d.cmd, _, errs = process(t, dir, nil, append([]string{"node", "--name", name, "--data", name, "-o", "json", "--log-level", "warn"}, args...)...)
+	d.cmd, _, errs = process(t, dir, env, append([]string{"node", "--name", name, "--data", name, "-o", "json", "--log-level", "warn"}, args...)...)
 	d.cmd.Stdout = nil
 	stdout, err := d.cmd.StdoutPipe()
 	if err != nil {

@@ -20,6 +20,7 @@ import (
 
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/run/crash"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/server"
@@ -99,6 +100,12 @@ func (e *Env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	if err != nil {
 		return usage.Wrap(err)
 	}
+	restart := crash.Resume()
+	if restart != nil {
+		fmt.Fprintf(e.Stderr, "\nnode %s has restarted after the crash above\n", config.Name)
+		config.Bind = crash.KeepPort(config.Bind, restart.Address)
+		config.API = crash.KeepPort(config.API, restart.API)
+	}
 	// Temporary nodes serve no probes: the nodes of a local run share their environment.
 	if config.Health != "" && !f.temporary {
 		if config.Probes, err = server.ServeProbes(config.Health); err != nil {
@@ -143,17 +150,24 @@ func (e *Env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	if err != nil {
 		return err
 	}
-	if err := e.printListening(n, f.format.Text); err != nil {
-		return errors.Join(err, n.Close())
-	}
-	if !f.temporary {
-		select {
-		case <-ctx.Done():
-			fmt.Fprintln(e.Stderr, "shutting down; press Ctrl-C again to quit")
-		case <-n.Drained():
+	if restart == nil {
+		if err := e.printListening(n, f.format.Text); err != nil {
+			return errors.Join(err, n.Close())
 		}
-		return shutDownNode(n, config.Grace)
 	}
+	if f.temporary {
+		e.serveTemporarily(ctx, n, config.Dir)
+	}
+	select {
+	case <-ctx.Done():
+		fmt.Fprintln(e.Stderr, "shutting down; press Ctrl-C again to quit")
+	case <-n.Drained():
+	}
+	return shutDownNode(n, config.Grace)
+}
+
+// serveTemporarily waits until a temporary node is no longer needed, removes its data and exits.
+func (e *Env) serveTemporarily(ctx context.Context, n *server.Node, dir string) {
 	ended := wait.Go(func() { _, _ = io.Copy(io.Discard, os.Stdin) })
 	select {
 	case <-ended:
@@ -164,12 +178,11 @@ func (e *Env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	// Close the node first. A goroutine that still writes would recreate files, or would exit the
 	// process on finding its directory gone.
 	n.CloseWithin(3 * time.Second)
-	if err := supervisor.RemoveNodeDir(config.Dir); err != nil {
+	if err := supervisor.RemoveNodeDir(dir); err != nil {
 		fmt.Fprintf(e.Stderr, "%s: %v\n", e.Program, err)
 		os.Exit(Failed)
 	}
 	os.Exit(Done)
-	return nil
 }
 
 // joinLocalRun completes the configuration of a node that a supervisor has started.

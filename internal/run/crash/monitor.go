@@ -2,12 +2,16 @@ package crash
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"io"
 	"os"
+	"os/signal"
+	"strings"
+	"syscall"
 	"time"
 
 	"github.com/simnode/simnode/cluster/certs"
@@ -29,9 +33,10 @@ const (
 	maxTrace = 256 << 10
 	// maxExcerpt is how much of a termination log Kubernetes keeps. It would drop the start.
 	maxExcerpt = 4096
-	// traceWait is how long a monitor collects a trace before it first reads it. Go takes seconds
-	// to print all of a stack that has overflowed, and the job must not move on meanwhile.
-	traceWait = 100 * time.Millisecond
+	// innermostFrames is how many frames a monitor waits for. Go prints 50 without delay.
+	innermostFrames = 40
+	// readSize limits how far a monitor reads beyond what it needs.
+	readSize = 512
 	// reportFor is how long a monitor looks for a leader, askFor how long it waits for one node, and
 	// askEvery the interval between its rounds.
 	reportFor = 30 * time.Second
@@ -46,13 +51,15 @@ func Init() {
 		return
 	}
 	version.RestoreName()
-	o.monitor(os.Stdin)
+	signal.Ignore(syscall.SIGPIPE) // the node may have ended
+	o.monitor(os.Stdin, os.Stdout)
 	os.Exit(0)
 }
 
-// monitor returns once the node has ended, and any crash is reported.
-func (o *Orders) monitor(node io.Reader) {
-	lines := bufio.NewReader(node)
+// monitor returns once the node has ended or restarted, and any crash is reported. A byte to
+// restart makes the node restart.
+func (o *Orders) monitor(node io.Reader, restart io.Writer) {
+	lines := bufio.NewReaderSize(node, readSize)
 	var peers []Peer
 	for next, _ := lines.Peek(1); len(next) > 0 && next[0] == peersMark; next, _ = lines.Peek(1) {
 		line, _ := lines.ReadBytes('\n')
@@ -61,35 +68,54 @@ func (o *Orders) monitor(node io.Reader) {
 	if _, err := lines.Peek(1); err != nil {
 		return
 	}
-	ended := wait.Go(func() { o.store(lines) })
-	defer func() { <-ended }()
-	for isWhole := false; !isWhole; {
-		isWhole = wait.Within(context.Background(), traceWait, ended)
-		trace, _ := os.ReadFile(o.Files[0])
-		if c := Explain(trace, o.Node); c != nil && (isWhole || hasSettled(trace)) {
-			ctx, cancel := context.WithTimeout(context.Background(), reportFor)
-			defer cancel()
-			_ = o.Report(ctx, c, peers) // the node's next process reports too
-			return
+	trace := readStart(lines)
+	o.store(trace)
+	c := Explain(trace, o.Node)
+	ended := wait.Go(func() {
+		if c != nil && canRestart {
+			orderRestart(restart)
 		}
+		_, _ = io.Copy(io.Discard, lines)
+	})
+	defer func() { <-ended }()
+	if c != nil {
+		ctx, cancel := context.WithTimeout(context.Background(), reportFor)
+		defer cancel()
+		_ = o.Report(ctx, c, peers) // the node reports too, once it has restarted
 	}
 }
 
-// hasSettled reports whether an unfinished trace is long enough to have its innermost frames.
-func hasSettled(trace []byte) bool { return len(trace) >= 2<<10 }
+// orderRestart returns once the node has closed its end of the pipe, by restarting or ending. Until
+// then it cannot exit, since it waits to write the rest of its trace.
+func orderRestart(node io.Writer) {
+	orders := make([]byte, readSize)
+	for err := error(nil); err == nil; {
+		_, err = node.Write(orders)
+	}
+}
 
-// store copies a trace to the files as it comes, and reads on until the node has ended.
-func (o *Orders) store(trace io.Reader) {
-	var files []io.Writer
-	for _, name := range o.Files {
-		if f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600); err == nil {
-			defer f.Close()
-			files = append(files, f)
+// readStart reads a trace until it has the innermost frames of the goroutine that has crashed. Go
+// takes seconds to print all of a stack that has overflowed, and the job must not move on meanwhile.
+func readStart(node io.Reader) (trace []byte) {
+	piece := make([]byte, readSize)
+	for len(trace) < maxTrace {
+		n, err := node.Read(piece)
+		trace = append(trace, piece[:n]...)
+		_, header, stack := firstGoroutine(string(trace))
+		isWhole := header != "" && bytes.Contains(trace, []byte(header+"\n"+stack+"\n\n"))
+		if err != nil || isWhole || strings.Count(stack, "\n") >= 2*innermostFrames {
+			break
 		}
 	}
-	_, _ = io.CopyN(io.MultiWriter(files...), trace, maxExcerpt)
-	_, _ = io.CopyN(io.MultiWriter(files[:min(len(files), 1)]...), trace, maxTrace)
-	_, _ = io.Copy(io.Discard, trace)
+	return trace
+}
+
+// store writes the start of a trace to the files.
+func (o *Orders) store(trace []byte) {
+	for _, name := range o.Files {
+		_ = os.WriteFile(name, trace, 0o600) // the node's output has it too
+		trace = trace[:min(len(trace), maxExcerpt)]
+	}
 }
 
 // Report gives a crash to the leader among peers, as the node would have, with its certificate.

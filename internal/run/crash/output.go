@@ -21,8 +21,10 @@ type Orders struct {
 	Protocol      int
 	// CA, Cert and Key are the node's files, or empty without TLS.
 	CA, Cert, Key string
-	// Files lists the files that get the trace, if there is a crash. All but the first get only
-	// its start.
+	// Address and API are where the node listens.
+	Address, API string
+	// Files lists the files that get the start of the trace, if there is a crash. All but the first
+	// get at most maxExcerpt bytes.
 	Files []string
 }
 
@@ -46,9 +48,10 @@ func Wanted(ctx context.Context) (terminationLog string, wanted bool) {
 // Output is a node's end of the pipe to its monitor.
 type Output struct{ pipe *os.File }
 
-// Start starts a monitor, and sends it the trace of any crash of this process until Close.
+// Start starts a monitor, and sends it the trace of any crash of this process until Close. If a job
+// is to blame, the process runs its command line again, where the system allows that.
 func Start(o Orders) (*Output, error) {
-	cmd, err := version.Command()
+	again, err := version.Command(os.Args[1:]...)
 	if err != nil {
 		return nil, err
 	}
@@ -57,17 +60,19 @@ func Start(o Orders) (*Output, error) {
 		return nil, err
 	}
 	defer r.Close()
-	// The end of a container's first process kills the monitor. A trace of all goroutines does not
-	// fit into a small pipe, so the node cannot end before the monitor has stored the first one.
+	// A trace of all goroutines does not fit into a small pipe, so the node cannot end before the
+	// monitor has stored the first one and has decided about a restart.
 	shrink(w)
 	debug.SetTraceback("all")
-	orders, _ := json.Marshal(o) // never fails
-	cmd.Env = append(os.Environ(), ordersVariable+"="+string(orders), "GOMAXPROCS=1")
-	cmd.Stdin = r
-	if err := cmd.Start(); err != nil {
+	pid, restarts, err := startMonitor(o, r)
+	if err != nil {
 		return nil, errors.Join(err, w.Close())
 	}
-	go func() { _ = cmd.Wait() }()
+	kept, _ := json.Marshal(Restart{Address: o.Address, API: o.API, Monitor: pid}) // never fails
+	again.Env = append(os.Environ(), restartVariable+"="+string(kept))
+	if err := restartOnOrder(restarts, again); err != nil {
+		return nil, errors.Join(err, w.Close())
+	}
 	settings := strings.TrimPrefix(os.Getenv("GODEBUG")+",tracebacklabels=1", ",")
 	err = errors.Join(os.Setenv("GODEBUG", settings), debug.SetCrashOutput(w, debug.CrashOptions{}))
 	if err != nil {
@@ -75,6 +80,27 @@ func Start(o Orders) (*Output, error) {
 	}
 	log.SetOutput(fatalWriter{log.Writer(), w})
 	return &Output{w}, nil
+}
+
+// startMonitor starts a monitor that reads traces. It returns the pipe of its order to restart.
+func startMonitor(o Orders, traces *os.File) (pid int, restarts *os.File, err error) {
+	cmd, err := version.Command()
+	if err != nil {
+		return 0, nil, err
+	}
+	restarts, w, err := os.Pipe()
+	if err != nil {
+		return 0, nil, err
+	}
+	defer w.Close()
+	orders, _ := json.Marshal(o) // never fails
+	cmd.Env = append(os.Environ(), ordersVariable+"="+string(orders), "GOMAXPROCS=1")
+	cmd.Stdin, cmd.Stdout = traces, w
+	if err := cmd.Start(); err != nil {
+		return 0, nil, errors.Join(err, restarts.Close())
+	}
+	go func() { _ = cmd.Wait() }()
+	return cmd.Process.Pid, restarts, nil
 }
 
 // Announce tells the monitor whom to report to. It ignores a monitor that has been killed.
@@ -94,13 +120,15 @@ func (o *Output) Close() {
 type fatalWriter struct{ log, monitor io.Writer }
 
 func (f fatalWriter) Write(line []byte) (int, error) {
+	n, err := f.log.Write(line)
 	var callers [8]uintptr
 	frames := runtime.CallersFrames(callers[:runtime.Callers(2, callers[:])])
 	for frame, more := frames.Next(); more; frame, more = frames.Next() {
 		if strings.HasPrefix(frame.Function, "log.") && strings.Contains(frame.Function, ".Fatal") {
-			_, _ = fmt.Fprintf(f.monitor, "%s%s\n%s", logFatal, line, debug.Stack())
+			all := make([]byte, maxTrace)
+			_, _ = fmt.Fprintf(f.monitor, "%s%s\n%s", logFatal, line, all[:runtime.Stack(all, true)])
 			break
 		}
 	}
-	return f.log.Write(line)
+	return n, err
 }

@@ -2,8 +2,9 @@
 //
 // The goroutines that work for a job carry a label, which Go prints in the trace of a crash. A
 // standing node sends that trace to its monitor, an idle process of the same program. The monitor
-// writes it to a file and reports to the leader. Where the monitor ends with its node, as in a
-// container, the node's next process reports from the file.
+// writes it to a file, and reports to the leader. On Linux it also has the node restart within its
+// process, so that a job cannot take nodes from the cluster. A node that starts reports from the
+// file, because the leader may have crashed too.
 package crash
 
 import (

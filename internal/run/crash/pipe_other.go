@@ -1,7 +1,0 @@
-//go:build !linux
-
-package crash
-
-import "os"
-
-func shrink(*os.File) {}
