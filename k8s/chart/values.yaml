@@ -11,6 +11,16 @@ imagePullPolicy: IfNotPresent
 # Secrets with credentials for the registry, such as [{name: registry}].
 imagePullSecrets: []
 
+# A program in the store, which the pods run in place of the image's. "simnode k8s render --upload --build DIR" puts it
+# there, and prints these values.
+program:
+  # Its name in messages.
+  name: model
+  # The SHA-256 of its executable for amd64, arm64 or both, such as {amd64: 9f86d0...}. Empty means the image's program.
+  sha256: {}
+# Set by "simnode k8s run": describes the program that has started the Job. Pods with another model refuse to run.
+client: ""
+
 # Number of pods of a run or a cluster.
 ranks: 3
 # Threads per rank, or parallel runs per part of a sweep. 0 means the pod's number of CPUs.

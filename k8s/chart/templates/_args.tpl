@@ -40,6 +40,20 @@
 {{- end }}
 {{- end }}
 
+{{/*
+What precedes the command line if the program is in the store. An image that is too old refuses the unknown command, where
+it would ignore a variable and run its own program.
+*/}}
+{{- define "simnode.programArgs" -}}
+- k8s
+- run-stored-program
+- {{ .Values.program.name | quote }}
+{{- range $arch, $hash := .Values.program.sha256 }}
+  {{- include "simnode.arg" (printf "%s=%s" $arch (include "simnode.inStore" (list $ (print ".shared/" $hash)))) }}
+{{- end }}
+- "--"
+{{- end }}
+
 {{/* The command line of a pod. */}}
 {{- define "simnode.args" -}}
 {{- if eq .Values.shape "run" -}}

@@ -20,7 +20,12 @@ spec:
   enableServiceLinks: false
   securityContext:
     {{- toYaml .Values.podSecurityContext | nindent 4 }}
-  {{- range $key, $value := pick .Values "serviceAccountName" "imagePullSecrets" "priorityClassName" "schedulerName" "nodeSelector" "tolerations" "affinity" }}
+  {{- $placement := pick .Values "serviceAccountName" "imagePullSecrets" "priorityClassName" "schedulerName" "nodeSelector" "tolerations" "affinity" }}
+  {{- $built := keys ((.Values.program).sha256 | default dict) }}
+  {{- if eq (len $built) 1 }}
+    {{- $_ := set $placement "nodeSelector" (merge (dict "kubernetes.io/arch" (first $built)) .Values.nodeSelector) }}
+  {{- end }}
+  {{- range $key, $value := $placement }}
     {{- if $value }}
       {{- dict $key $value | toYaml | nindent 2 }}
     {{- end }}
@@ -46,6 +51,9 @@ spec:
   image: {{ .Values.image | quote }}
   imagePullPolicy: {{ .Values.imagePullPolicy }}
   args:
+    {{- if (.Values.program).sha256 }}
+    {{- include "simnode.programArgs" . | nindent 4 }}
+    {{- end }}
     {{- include "simnode.args" . | nindent 4 }}
   {{- if or $advertise $secret .Values.extraEnv (ne .Values.shape "cluster") }}
   env:
@@ -53,6 +61,9 @@ spec:
     # Starts without progress are counted for each Job, so that a recreated Job starts at 0.
     - name: SIMNODE_BATCH_JOB
       valueFrom: {fieldRef: {fieldPath: "metadata.labels['batch.kubernetes.io/controller-uid']"}}
+    {{- end }}
+    {{- with .Values.client }}
+    - {name: SIMNODE_CLIENT, value: {{ replace "$" "$$" . | quote }}}
     {{- end }}
     {{- if $advertise }}
     # A node that listens on all addresses can only guess its own. The brackets also work for IPv4.

@@ -32,6 +32,15 @@
 {{- if and .Values.storage.url .Values.storage.existingClaim }}
   {{- fail "a release has one store: set storage.url or storage.existingClaim, not both" }}
 {{- end }}
+{{- with (.Values.program).sha256 }}
+  {{- if not (or $.Values.storage.url (include "simnode.claim" $)) }}
+    {{- fail "the program needs a store, which this cluster lacks: set cluster.archive=true, storage.existingClaim or storage.url" }}
+  {{- end }}
+  {{- $arch := get $.Values.nodeSelector "kubernetes.io/arch" }}
+  {{- if and $arch (not (hasKey . $arch)) }}
+    {{- fail (printf "nodeSelector asks for nodes with %s, but the program is not built for them: change one of the two" $arch) }}
+  {{- end }}
+{{- end }}
 {{- if eq .Values.run.checkpointEvery "none" }}
   {{- fail "a run needs checkpoints to survive the loss of its pods: instead of none, use a long interval such as 1000d" }}
 {{- end }}
