@@ -110,3 +110,12 @@ func TestImportersDoNotCompileTheGenericTypesOfLibraries(t *testing.T) {
 		t.Errorf("package cli compiles %s...]): name that type in no field or method that importers reach", symbol)
 	}
 }
+
+func TestProgramsHaveTheTimeZonesThatAnImageLacks(t *testing.T) {
+	tier.Full(t)
+	for _, pkg := range []string{"./cli", "./cli/light"} {
+		if len(dependenciesMatching(t, pkg, "", `^time/tzdata$`)) == 0 {
+			t.Errorf("%s does not embed the time zones", pkg)
+		}
+	}
+}
