@@ -26,6 +26,8 @@ type Archive struct {
 	// prefix is prepended to object names. It is empty or ends with a slash.
 	prefix string
 	where  string
+	// url is the location with its parameters, if the bucket is that of an object store.
+	url string
 	// sharedBucket is set by Sub: the bucket belongs to the parent, and Close leaves it open.
 	sharedBucket bool
 	// trusted is set once CheckWrites has nothing to check. Sub shares it.
@@ -77,7 +79,11 @@ func openLocation(ctx context.Context, where string, mode os.FileMode) (*Archive
 		}
 		return openDir(dir, mode)
 	case IsObjectStore(where):
-		return openObjectStore(ctx, where)
+		a, err := openObjectStore(ctx, where)
+		if err == nil {
+			a.url = where
+		}
+		return a, err
 	case scheme == "mem" && rest == "":
 		return openMemory(where)
 	}
@@ -170,6 +176,9 @@ func (a *Archive) Sub(name string) (*Archive, error) {
 	}
 	s := newArchive(a.bucket, strings.TrimSuffix(a.where, "/")+"/"+name)
 	s.dir = a.dir
+	if a.url != "" {
+		s.url = Join(a.url, name)
+	}
 	s.prefix = a.prefix + name + "/"
 	s.sharedBucket = true
 	s.trusted = a.trusted

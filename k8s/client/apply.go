@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
@@ -24,15 +23,6 @@ const (
 	// defaults to the Job itself, so the Job cannot be compared with a rendering.
 	identityAnnotation = "simnode.io/identity"
 )
-
-// Upload is a file that must be in the store before the pods start.
-type Upload struct {
-	// Name is the file's path, relative to the run's location in the store.
-	Name string
-	Data []byte
-	// Tables has the large tables that Data names, if it is a packed scenario. They go beside it.
-	Tables scenario.TableStore
-}
 
 // Outcome is the state in which Apply found the job.
 type Outcome int

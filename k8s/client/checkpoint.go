@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -68,6 +69,9 @@ func SendCheckpoint(ctx context.Context, where, at string, w io.Writer) error {
 	}
 	defer a.Close()
 	out := tar.NewWriter(w)
+	if err := sendSharedTables(ctx, a, out); err != nil {
+		return err
+	}
 	err = a.EachObject(ctx, number, func(key string, size int64, content io.Reader) error {
 		if err := out.WriteHeader(&tar.Header{Name: key, Mode: 0o600, Size: size}); err != nil {
 			return err
@@ -79,6 +83,32 @@ func SendCheckpoint(ctx context.Context, where, at string, w io.Writer) error {
 		return err
 	}
 	return out.Close()
+}
+
+// sendSharedTables writes the tables of which an archive has no copy of its own.
+func sendSharedTables(ctx context.Context, a *archive.Archive, out *tar.Writer) error {
+	bundle, err := a.Bundle(ctx)
+	if err != nil {
+		return err
+	}
+	sent, err := a.List(ctx, filesDir)
+	if err != nil {
+		return err
+	}
+	for _, t := range scenario.LargeTables(bundle) {
+		if _, ok := sent[t.SHA256]; ok {
+			continue
+		}
+		sent[t.SHA256] = t.Bytes
+		header := &tar.Header{Name: filesDir + "/" + t.SHA256, Mode: 0o600, Size: t.Bytes}
+		if err := out.WriteHeader(header); err != nil {
+			return err
+		}
+		if err := a.GetTable(ctx, t.SHA256, out); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // unpackArchive writes the files of a stream from SendCheckpoint to an empty directory.

@@ -252,6 +252,8 @@ type Erased struct {
 	Place string `json:"place"`
 	// Stored is what was there, or nil if there was nothing.
 	Stored *Stored `json:"stored,omitempty"`
+	// Tidied measures the shared files that were removed too, since no other study uses them.
+	Tidied Tidied `json:"shared,omitzero"`
 	// Objects lists the job and its other objects, as "kind/name".
 	Objects []string `json:"objects,omitempty"`
 	// OwnClaim is the name of the claim if the chart made it for this job. Erase keeps it.
@@ -281,7 +283,16 @@ func (c *Client) Erase(ctx context.Context, j *Job, onlyShow bool) (*Erased, err
 		if err := c.checkUnused(ctx, j.place); err != nil {
 			return err
 		}
-		return t.ask(ctx, &e.Stored, verb, j.place.where())
+		err := t.ask(ctx, &e.Stored, verb, j.place.where())
+		if err != nil || onlyShow || e.Stored == nil || e.Stored.Shared == "" {
+			return err
+		}
+		_, _, query := splitPlace(j.place.where())
+		if err := t.ask(ctx, &e.Tidied, "tidy", e.Stored.Shared+query); err != nil {
+			c.notify(fmt.Sprintf("warning: files that no study uses may remain in %s until the next "+
+				"upload or deletion: %v", e.Stored.Shared, err))
+		}
+		return ctx.Err()
 	})
 	switch {
 	case err != nil:

@@ -171,6 +171,14 @@ func (s *server) answer(r *http.Request, key string) (object, int) {
 	return s.objects[key], http.StatusOK
 }
 
+// local returns the location that stands in for one of pods.
+func (s *server) local(where string) string {
+	if strings.HasPrefix(where, s.store) { // the pod has named it
+		return where
+	}
+	return strings.Replace(where, "/store", s.store, 1)
+}
+
 // serveExec does what "simnode k8s store" does in a pod.
 func (s *server) serveExec(w http.ResponseWriter, r *http.Request) {
 	out := wsstream.WriteChannel
@@ -186,7 +194,7 @@ func (s *server) serveExec(w http.ResponseWriter, r *http.Request) {
 	var sends []byte
 	s.locked(func() { sends = s.sends })
 	command := r.URL.Query()["command"]
-	switch where := strings.Replace(command[4], "/store", s.store, 1); {
+	switch where := s.local(command[4]); {
 	case command[3] == "put":
 		err = ReceiveFile(r.Context(), where, streams[0])
 		_, _ = io.Copy(io.Discard, streams[0])
@@ -195,6 +203,11 @@ func (s *server) serveExec(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, streams[0])
 	case command[3] == "get-checkpoint" && sends == nil:
 		err = SendCheckpoint(r.Context(), where, command[5], streams[1])
+	case command[3] == "use" && sends == nil:
+		var granted Granted
+		if granted, err = UseShared(r.Context(), where, command[5]); err == nil {
+			err = json.NewEncoder(streams[1]).Encode(granted)
+		}
 	case command[3] != "get":
 		err = s.describe(r.Context(), command[3], where, streams[1])
 	case sends != nil:

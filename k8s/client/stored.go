@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
 	"path"
 	"regexp"
 	"slices"
@@ -17,6 +16,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/sharing"
 	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/summary"
@@ -62,6 +62,9 @@ type Stored struct {
 	Bytes int64 `json:"bytes"`
 	// Others is the number of other files among those.
 	Others int `json:"other_files,omitempty"`
+	// Shared is the location of the store's shared place, if the work uses files there. Files and
+	// Bytes do not count those.
+	Shared string `json:"shared,omitempty"`
 	// Last is the last job that has worked there.
 	Last LastJob `json:"last_job,omitzero"`
 }
@@ -95,8 +98,7 @@ type content struct {
 
 // openContent lists the files of a place. It returns nil if simnode has written none there.
 func openContent(ctx context.Context, where string) (_ *content, err error) {
-	// Opening a directory would create it.
-	if _, err := os.Stat(where); !archive.IsURL(where) && errors.Is(err, fs.ErrNotExist) {
+	if isMissingDir(where) {
 		return nil, nil
 	}
 	c := &content{where: where, sizes: map[string]int64{}}
@@ -113,7 +115,7 @@ func (c *content) list(ctx context.Context) (err error) {
 	if c.dirs, err = c.Dirs(ctx, ""); err != nil {
 		return err
 	}
-	ownDir := regexp.MustCompile(`^(checkpoints|results|scenario-[0-9a-f]{10})$`)
+	ownDir := regexp.MustCompile(`^(checkpoints|results|scenario-[0-9a-f]{10}|\.uses)$`)
 	c.dirs = slices.DeleteFunc(c.dirs, func(name string) bool { return !ownDir.MatchString(name) })
 	for _, dir := range c.dirs {
 		sizes, err := c.List(ctx, dir)
@@ -131,7 +133,7 @@ func (c *content) list(ctx context.Context) (err error) {
 	}
 	// Tables and pages count only beside files that nothing but simnode writes.
 	certain := regexp.MustCompile(`^(checkpoints/(ranks|attempts|[^/]+-job-\d+)/|results/(ledger|attempts)/|` +
-		`scenario-\w+/([^/]+\.simnode$|tables/[0-9a-f]{64}))`)
+		`scenario-\w+/([^/]+\.simnode$|tables/[0-9a-f]{64})|\.uses/[0-9a-f]{64})`)
 	scratch := regexp.MustCompile(`^(checkpoints|results)/(\.(lock$|probe-|scenario-)|[^/]+\.(tmp|partial)$)`)
 	keys := slices.Sorted(maps.Keys(c.sizes))
 	if c.shape == "" && !slices.ContainsFunc(keys, certain.MatchString) {
@@ -190,6 +192,11 @@ func (c *content) describe(ctx context.Context) (_ *Stored, err error) {
 	s := &Stored{Shape: cmp.Or(c.shape, "run"), State: Stopped, Files: len(c.own), Others: len(c.sizes) - len(c.own)}
 	for _, key := range c.own {
 		s.Bytes += c.sizes[key]
+		if s.Shared == "" && path.Dir(key) == sharing.Notes {
+			if note, err := readNote(ctx, c.Archive, key); err == nil {
+				s.Shared, _ = note.Locate(archive.Shown(c.where))
+			}
+		}
 	}
 	if c.shape == "" && (c.has(resultsDir+"/ledger/") || c.has(resultsDir+"/"+attempts.Dir+"/")) {
 		s.Shape = "sweep"
@@ -270,12 +277,12 @@ func SurveyStore(ctx context.Context, top string) ([]Stored, error) {
 	var visit func(dir string, depth int) error
 	visit = func(dir string, depth int) error {
 		names, err := a.Dirs(ctx, dir)
-		if dir != "" && (slices.Contains(names, checkpointsDir) || slices.Contains(names, resultsDir)) {
+		if dir != "" && slices.ContainsFunc(names, marksPlace) {
 			var s *Stored
 			if s, err = DescribePlace(ctx, archive.Join(top, dir)); s != nil {
 				s.Path = dir
 				found = append(found, *s)
-				names = slices.DeleteFunc(names, func(name string) bool { return name == checkpointsDir || name == resultsDir })
+				names = slices.DeleteFunc(names, marksPlace)
 			}
 		}
 		if dir != "" && errors.Is(err, fs.ErrPermission) { // such as lost+found
@@ -290,6 +297,11 @@ func SurveyStore(ctx context.Context, top string) ([]Stored, error) {
 	}
 	err = visit("", 0)
 	return found, err
+}
+
+// marksPlace reports whether a directory of that name may lie directly in a place.
+func marksPlace(name string) bool {
+	return name == checkpointsDir || name == resultsDir || name == sharing.Notes
 }
 
 // isPathElement reports whether the chart allows name in storage.path.
@@ -314,6 +326,8 @@ func ErasePlace(ctx context.Context, where string) (*Stored, error) {
 			return 0
 		case path.Dir(key) == resultsDir:
 			return 1
+		case path.Dir(key) == sharing.Notes: // what is left may need the shared files
+			return 3
 		}
 		return 2
 	}

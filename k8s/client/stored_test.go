@@ -31,6 +31,8 @@ func (s *server) describe(ctx context.Context, verb, where string, w io.Writer) 
 		answer, err = SurveyStore(ctx, where)
 	case "has-table":
 		answer, err = HasTable(ctx, where)
+	case "tidy":
+		answer, err = TidyShared(ctx, where)
 	case "show":
 		answer, err = DescribePlace(ctx, where)
 	case "delete":

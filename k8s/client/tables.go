@@ -8,30 +8,21 @@ import (
 	"io"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
-	"github.com/simnode/simnode/scenario"
 )
 
-// This file implements both ends of the upload of a large table. Both name the table by
-// STORE/SHA256, where STORE is the path or URL of the packed scenario's directory. Neither holds
-// the table in memory.
+// This file implements both ends of the upload of a large table or another shared file. Both name
+// it by STORE/SHA256, where STORE is a path or URL. Neither holds the file in memory.
 
-// sendTable uploads a table, unless the store has it.
-func (t transfer) sendTable(
-	ctx context.Context, where string, table scenario.LargeTable, from scenario.TableStore,
-) error {
-	var has bool
-	if err := t.ask(ctx, &has, "has-table", where); err != nil || has {
-		return err
-	}
-	size := bytesize.Format(uint64(table.Bytes))
-	t.client.notify(fmt.Sprintf("uploading the table %s (%s)", table.Shown, size))
+// send uploads a file to a store of tables.
+func (t transfer) send(ctx context.Context, store string, f SharedFile) error {
+	t.client.notify(fmt.Sprintf("uploading %s (%s)", f.What, bytesize.Format(uint64(f.Bytes))))
 	r, w := io.Pipe()
 	written := make(chan error, 1)
 	go func() {
-		written <- writeTable(w, table, from)
-		w.Close() // The pod refuses a table that is incomplete.
+		written <- writeTable(w, f)
+		w.Close() // The pod refuses a file that is incomplete.
 	}()
-	err := t.run(ctx, r, io.Discard, "put-table", where)
+	err := t.run(ctx, r, io.Discard, "put-table", within(store, f.SHA256))
 	r.Close()
 	if own := <-written; own != nil && !errors.Is(own, io.ErrClosedPipe) {
 		return own
@@ -39,12 +30,12 @@ func (t transfer) sendTable(
 	return err
 }
 
-func writeTable(w io.Writer, table scenario.LargeTable, from scenario.TableStore) error {
+func writeTable(w io.Writer, f SharedFile) error {
 	out := tar.NewWriter(w)
-	if err := out.WriteHeader(&tar.Header{Name: "table", Mode: 0o644, Size: table.Bytes}); err != nil {
+	if err := out.WriteHeader(&tar.Header{Name: "table", Mode: 0o644, Size: f.Bytes}); err != nil {
 		return err
 	}
-	if err := table.Copy(out, from); err != nil {
+	if err := f.Write(out); err != nil {
 		return err
 	}
 	return out.Close()

@@ -74,13 +74,15 @@ func TestALargeTableIsUploadedOnce(t *testing.T) {
 	must(t, err)
 	_, err = ErasePlace(t.Context(), filepath.Join(s.store, "town"))
 	must(t, err)
-	wantFiles(t, s.store)
+	_, err = TidyShared(t.Context(), filepath.Join(s.store, ".shared"))
+	must(t, err)
+	wantFiles(t, filepath.Join(s.store, ".shared", "tables"))
 
 	err = s.Upload(t.Context(), s.release(), u)
 	if err == nil || !strings.Contains(err.Error(), "has changed") {
 		t.Errorf("with a changed table: %v", err)
 	}
-	wantFiles(t, filepath.Join(filepath.Dir(o.File), "tables"))
+	wantFiles(t, filepath.Join(s.store, ".shared", "tables"))
 }
 
 //simnode:race kubernetes

@@ -17,9 +17,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/streaming/pkg/httpstream"
 
-	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/saved"
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -117,28 +115,6 @@ func (c *Client) lockOutput(ctx context.Context, dir string) (lock io.Closer, er
 		return false, nil
 	})
 	return lock, err
-}
-
-func (c *Client) upload(ctx context.Context, job *batchJob, u *Upload) error {
-	dir, _, query := splitPlace(job.Annotations[resultsAnnotation])
-	c.notify(fmt.Sprintf("uploading %s to %s", bytesize.Format(uint64(len(u.Data))), dir+u.Name))
-	stream, err := packFile(u.Data)
-	if err == nil {
-		err = c.withTransferPod(ctx, place{job: job}, func(t transfer) error {
-			file := dir + u.Name + query
-			parent, _, _ := splitPlace(file)
-			for _, table := range scenario.LargeTables(u.Data) {
-				if err := t.sendTable(ctx, parent+table.SHA256+query, table, u.Tables); err != nil {
-					return err
-				}
-			}
-			return t.run(ctx, stream, io.Discard, "put", file)
-		})
-	}
-	if err != nil {
-		return fmt.Errorf("uploading the scenario: %w", err)
-	}
-	return nil
 }
 
 // exec runs a command in a pod. Like kubectl, it tries WebSocket first and SPDY if a proxy refuses

@@ -59,10 +59,17 @@ func (t transfer) ask(ctx context.Context, answer any, args ...string) error {
 		return err
 	}
 	if json.Unmarshal(out.Bytes(), answer) != nil { // a program that lacks the command prints its help
-		return usage.Errorf("image %s contains another version of the program, which cannot do this: "+
-			"specify an image of this version with --image", t.pod.Spec.Containers[0].Image)
+		return usage.Wrap(&earlierImageError{t.pod.Spec.Containers[0].Image})
 	}
 	return nil
+}
+
+// earlierImageError means that the program in an image lacks a command of "k8s store".
+type earlierImageError struct{ image string }
+
+func (e *earlierImageError) Error() string {
+	return "image " + e.image + " contains another version of the program, which cannot do this: " +
+		"specify an image of this version with --image"
 }
 
 // ask runs one command that prints JSON in a pod of its own.

@@ -195,6 +195,12 @@ func describeErased(c *client.Client, erased *client.Erased, dryRun bool) string
 			fmt.Fprintf(&b, "keeping %s there that simnode did not write\n", command.Counted(s.Others, "file"))
 		}
 	}
+	if t := erased.Tidied; t.Files > 0 {
+		fmt.Fprintf(&b, "deleted %s (%s) that no other study uses\n",
+			command.Counted(t.Files, "shared file"), bytesize.Format(uint64(max(t.Bytes, 0))))
+	} else if dryRun && erased.Stored != nil && erased.Stored.Shared != "" {
+		b.WriteString("would delete its shared files, unless another study uses them\n")
+	}
 	if len(erased.Objects) > 0 {
 		fmt.Fprintf(&b, "%s %s\n", verb, strings.Join(erased.Objects, ", "))
 	}
@@ -244,6 +250,16 @@ func (e *env) k8sStoreCommand() *cobra.Command {
 		RunE: e.WrapRun(func(cmd *cobra.Command, args []string) error {
 			return client.SendCheckpoint(cmd.Context(), args[0], args[1], e.Stdout)
 		}),
+	})
+	cmd.AddCommand(&cobra.Command{
+		Use: "use WHERE FILES", Short: "Use shared files at the place WHERE, and list the missing ones",
+		Args: cobra.ExactArgs(2),
+		RunE: e.WrapRun(func(cmd *cobra.Command, args []string) error {
+			return answer(client.UseShared(cmd.Context(), args[0], args[1]))
+		}),
+	})
+	add("tidy", "Delete the unused files of the shared place WHERE", func(ctx context.Context, where string) error {
+		return answer(client.TidyShared(ctx, where))
 	})
 	add("list", "Describe the places below WHERE in JSON", func(ctx context.Context, where string) error {
 		return answer(client.SurveyStore(ctx, where))

@@ -2,7 +2,8 @@
 //
 // A store is a directory, a place in an object store or a ZIP file that has each table as
 // tables/SHA256. Run directories, archives and exported checkpoints are stores, and so is the
-// directory of a packed scenario.
+// directory of a packed scenario. The stores of a study on Kubernetes also have the tables that it
+// shares with others; see package sharing.
 package tablestore
 
 import (
@@ -15,6 +16,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/sharing"
 	"github.com/simnode/simnode/scenario"
 )
 
@@ -78,7 +80,7 @@ func (p Places) open(ctx context.Context, t scenario.LargeTable) (io.ReaderAt, e
 		return scenario.InPlace(t)
 	}
 	var remote, shown []string
-	for _, store := range p.Stores {
+	for _, store := range withShared(p.Stores, t) {
 		shown = append(shown, archive.Shown(archive.Join(store, tablesDir)))
 		files := scenario.TablesIn(filepath.Join(store, tablesDir))
 		if archive.IsURL(store) || isFile(store) {
@@ -96,6 +98,22 @@ func (p Places) open(ctx context.Context, t scenario.LargeTable) (io.ReaderAt, e
 		}
 	}
 	return nil, fmt.Errorf("its copy is %w in %s", errMissing, strings.Join(shown, " and "))
+}
+
+// withShared adds the shared places that directories among the stores use for a table. Package
+// archive finds those of object stores.
+func withShared(stores []string, t scenario.LargeTable) (all []string) {
+	for _, store := range stores {
+		all = append(all, store)
+		dir, err := filepath.Abs(store)
+		if err != nil || archive.IsURL(store) {
+			continue
+		}
+		if shared := sharing.OnDisk(sharing.PlaceOf(filepath.ToSlash(dir)), t.SHA256); shared != "" {
+			all = append(all, shared)
+		}
+	}
+	return all
 }
 
 func isIntact(t scenario.LargeTable, in scenario.TableStore) bool {

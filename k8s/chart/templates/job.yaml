@@ -8,6 +8,7 @@ kind: Job
     {{- end }}
   annotations:
     simnode.io/results: {{ include "simnode.results" . | quote }}
+    simnode.io/shared: {{ include "simnode.inStore" (list . ".shared") | quote }}
 spec:
   completionMode: Indexed
   completions: {{ $pods }}

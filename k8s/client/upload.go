@@ -1,0 +1,140 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/sharing"
+	"github.com/simnode/simnode/scenario"
+)
+
+// sharedAnnotation holds the location of the shared place of a Job's store, as pods name it.
+const sharedAnnotation = "simnode.io/shared"
+
+// Upload is what must be in the store before the pods start.
+type Upload struct {
+	// Name is the path of a file with Data, relative to the run's location in the store. It is empty
+	// if there is no such file.
+	Name string
+	Data []byte
+	// Tables has the large tables that Data names, if it is a packed scenario. They go to the
+	// store's shared place.
+	Tables scenario.TableStore
+	// Files go to the shared place too.
+	Files []SharedFile
+}
+
+// A SharedFile travels to a store once, and lies in the shared place as tables/SHA256 for as long
+// as a study uses it. A pod reads it like a large table, through tablestore.Places. As the store,
+// it names the study's results or the directory of its uploaded scenario: both lead to the file,
+// even if the study has been refused the store's shared place.
+type SharedFile struct {
+	// What names the file for users, as in "the program for arm64".
+	What   string `json:"-"`
+	SHA256 string `json:"sha256"`
+	Bytes  int64  `json:"bytes"`
+	// Program is set for an executable. A study gives up its earlier programs when it gets new ones.
+	Program bool `json:"program,omitempty"`
+	// Write writes the content. It is called only if the store lacks the file.
+	Write func(io.Writer) error `json:"-"`
+}
+
+// SharedTables describes large tables as shared files.
+func SharedTables(tables []scenario.LargeTable, from scenario.TableStore) (files []SharedFile) {
+	for _, t := range tables {
+		write := func(w io.Writer) error { return t.Copy(w, from) }
+		files = append(files,
+			SharedFile{What: "the table " + t.Shown, SHA256: t.SHA256, Bytes: t.Bytes, Write: write})
+	}
+	return files
+}
+
+func (c *Client) upload(ctx context.Context, job *batchJob, u *Upload) error {
+	p := place{job: job}
+	if err := c.withTransferPod(ctx, p, func(t transfer) error { return t.upload(ctx, p, u) }); err != nil {
+		return fmt.Errorf("uploading to %s: %w", p, err)
+	}
+	return nil
+}
+
+func (t transfer) upload(ctx context.Context, p place, u *Upload) error {
+	file := within(p.where(), u.Name)
+	tables := SharedTables(scenario.LargeTables(u.Data), u.Tables)
+	err := t.share(ctx, p, slices.Concat(tables, u.Files))
+	if errors.As(err, new(*earlierImageError)) && len(u.Files) == 0 {
+		t.client.notify(fmt.Sprintf("image %s is of an earlier release, so this job cannot share "+
+			"its tables with others", t.pod.Spec.Containers[0].Image))
+		err = t.sendBeside(ctx, file, tables)
+	}
+	if err != nil || u.Name == "" {
+		return err
+	}
+	size := bytesize.Format(uint64(len(u.Data)))
+	t.client.notify(fmt.Sprintf("uploading %s to %s", size, archive.Shown(file)))
+	stream, err := packFile(u.Data)
+	if err != nil {
+		return err
+	}
+	return t.run(ctx, stream, io.Discard, "put", file)
+}
+
+// share records that the study at a place uses files, and uploads those that its store lacks.
+func (t transfer) share(ctx context.Context, p place, files []SharedFile) error {
+	if len(files) == 0 {
+		return nil
+	}
+	shared := p.job.Annotations[sharedAnnotation]
+	study := strings.TrimPrefix(archive.Shown(p.where()), archive.Shown(parentOf(shared)))
+	request, err := json.Marshal(needs{Depth: strings.Count(study, "/"), Files: files})
+	if err != nil {
+		return err
+	}
+	var g Granted
+	if err := t.ask(ctx, &g, "use", p.where(), string(request)); err != nil {
+		return err
+	}
+	if g.Refused != "" {
+		t.client.notify("this job cannot share files with others, and keeps its own: " + g.Refused)
+		shared = within(p.where(), sharing.Dir)
+	}
+	missing := g.Missing
+	for _, f := range files {
+		if !slices.Contains(missing, f.SHA256) {
+			continue
+		}
+		if err := t.send(ctx, shared, f); err != nil {
+			return err
+		}
+		missing = slices.DeleteFunc(missing, func(hash string) bool { return hash == f.SHA256 })
+	}
+	return nil
+}
+
+// sendBeside uploads the tables that are missing beside a packed scenario.
+func (t transfer) sendBeside(ctx context.Context, packed string, tables []SharedFile) error {
+	store := parentOf(packed)
+	for _, f := range tables {
+		var has bool
+		err := t.ask(ctx, &has, "has-table", within(store, f.SHA256))
+		if err == nil && !has {
+			err = t.send(ctx, store, f)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// within is like archive.Join for a location of pods, which has slashes on every client.
+func within(where, name string) string {
+	location := archive.Shown(where)
+	return location + "/" + name + where[len(location):]
+}
