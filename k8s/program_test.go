@@ -20,7 +20,7 @@ func TestPodsArePinnedToAStoredProgramAndItsArchitectures(t *testing.T) {
 	amd64, arm64 := "program.sha256.amd64="+a, "program.sha256.arm64="+b
 
 	job := byID(must(withValues("sweep", "program.name=shop", arm64).Objects()))["Job/sim"]
-	want := "[k8s run-stored-program shop arm64=/store/.shared/" + b + " -- sweep "
+	want := "[k8s run-stored-program shop arm64=/store/sim/results/" + b + " -- sweep "
 	if got := fmt.Sprint(container(job)["args"]); !strings.HasPrefix(got, want) {
 		t.Errorf("the arguments are %s, want %s...", got, want)
 	}

@@ -49,7 +49,7 @@ it would ignore a variable and run its own program.
 - run-stored-program
 - {{ .Values.program.name | quote }}
 {{- range $arch, $hash := .Values.program.sha256 }}
-  {{- include "simnode.arg" (printf "%s=%s" $arch (include "simnode.inStore" (list $ (print ".shared/" $hash)))) }}
+  {{- include "simnode.arg" (printf "%s=%s" $arch (include "simnode.inStore" (list $ (printf "%s/results/%s" (include "simnode.path" $) $hash)))) }}
 {{- end }}
 - "--"
 {{- end }}
