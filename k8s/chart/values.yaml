@@ -205,5 +205,7 @@ podLabels: {}
 podAnnotations: {}
 # Extras for the container. Every node setting has a variable, such as {name: SIMNODE_LOG_FORMAT, value: json}.
 extraEnv: []
+# Further flags of the pods' command, "simnode node" or "simnode sweep", such as [--lost-after=5m].
+extraArgs: []
 extraVolumes: []
 extraVolumeMounts: []

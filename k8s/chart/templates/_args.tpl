@@ -83,4 +83,7 @@ it would ignore a variable and run its own program.
 {{- end }}
 {{- include "simnode.flags" (dict "workers" .Values.workers) }}
 - --health=0.0.0.0:7375
+{{- range .Values.extraArgs }}
+  {{- include "simnode.arg" . }}
+{{- end }}
 {{- end }}
