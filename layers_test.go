@@ -42,7 +42,7 @@ node scenarios
 internal/geo/playback internal/sizing/harness
 record scenario
 internal/run/host
-record/report k8s view participant internal/run/tablestore
+record/report k8s view participant internal/run/tablestore internal/run/study
 internal/geo/mapdraw
 summary platform internal/rules/platformtest
 models internal/run/compare internal/run/spotcheck internal/rules/renametest

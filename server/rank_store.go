@@ -171,7 +171,7 @@ func (s *rankStore) isOwn(job *control.Job) bool { return strings.HasPrefix(job.
 
 func (s *rankStore) otherRun(how string) error {
 	return usage.Errorf("%s contains a run with %s: use the original settings, or another --archive (on Kubernetes, "+
-		"another --name or --path)", s, how)
+		"another --name, or k8s run --fresh to start over)", s, how)
 }
 
 // callWithShortTimeout calls f with the timeout for archive calls that transfer little data.
@@ -198,6 +198,9 @@ func (s *rankStore) ending(ctx context.Context, cluster string) (*ending, error)
 	e := new(ending)
 	if err := stored.Unseal(endingHeader, data.Bytes(), e); err != nil {
 		return nil, usage.Errorf("a file in %s/%s is damaged: %v; remove it to repeat the end of the run", s, endingsDir, err)
+	}
+	if !e.Final { // it has no results to protect, and a corrected scenario may follow
+		return e, nil
 	}
 	if err := s.matchEnding(ctx, e); err != nil {
 		return nil, err

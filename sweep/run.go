@@ -176,9 +176,14 @@ func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err
 	}
 	local := dataset.Store(filepath.Join(e.ledger.dir, tablesDir))
 	e.tables = &ledgerTables{local: local, out: e.store, sources: sources}
+	// Which part owns a run depends on the rule, so after a change any part may have it.
+	share := e.Part
+	if slices.ContainsFunc(e.store.stems(".sweep"), func(rule string) bool { return rule != e.rule }) {
+		share = Part{}
+	}
 	var names []string
 	for _, p := range append(sources, e.store) {
-		for _, name := range p.rowFiles(e.id, e.Part) {
+		for _, name := range p.rowFiles(e.id, share) {
 			if err := p.download(ctx, name, e.ledger.dir); err != nil {
 				return err
 			}
@@ -205,11 +210,10 @@ func thisBuild() (string, error) {
 	return "", errors.New("a sweep must read its own executable, and cannot: check its permissions")
 }
 
-// startOver says how to get rid of earlier runs. A part may be a pod, whose flags the user does not
-// choose.
+// startOver says how to get rid of earlier runs. A part may be a pod.
 func (e *execution) startOver() string {
 	if e.Part.Of > 0 {
-		return "start over with sweep --fresh or, on Kubernetes, with another --name or --path"
+		return "start over with sweep --fresh or, on Kubernetes, with k8s run --fresh"
 	}
 	return "start over with sweep --fresh"
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// A part may be a pod, and k8s run has no --fresh.
+// A part may be a pod.
 func TestPartOfAChangedProgramSaysHowToStartOverOnKubernetes(t *testing.T) {
 	for _, part := range []Part{{}, {0, 1}} {
 		t.Setenv("DICE_EDIT", "")
@@ -23,7 +23,7 @@ func TestPartOfAChangedProgramSaysHowToStartOverOnKubernetes(t *testing.T) {
 		}
 		t.Setenv("DICE_EDIT", "yes")
 		_, err = s.Run(t.Context(), o)
-		if !usage.Is(err) || !strings.Contains(err.Error(), "--fresh") || strings.Contains(err.Error(), "--name or --path") != (part.Of > 0) {
+		if !usage.Is(err) || !strings.Contains(err.Error(), "--fresh") || strings.Contains(err.Error(), "k8s run --fresh") != (part.Of > 0) {
 			t.Errorf("part %v: %v", part, err)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
+	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
@@ -41,43 +42,65 @@ const (
 // parallelism. A different job with the same name is a usage error. upload may be nil.
 //
 // The Job owns all other objects except the claim, so they are deleted with it.
+//
+// k8s run passes a study.Order in ctx, with which a different or failed job is replaced instead.
 func (c *Client) Apply(ctx context.Context, objects []map[string]any, upload *Upload, resize bool) (Outcome, error) {
-	var all []unstructured.Unstructured
-	for _, object := range objects {
-		all = append(all, unstructured.Unstructured{Object: object})
-	}
-	others, last := all[:len(all)-1], all[len(all)-1]
-	if last.GetKind() != "Job" {
-		return 0, usage.Errorf("release %s is not a run or sweep: apply the output of k8s render with kubectl", last.GetName())
-	}
-	job, err := identify(last)
+	r, err := newRelease(objects)
 	if err != nil {
 		return 0, err
 	}
+	if order := study.FromContext(ctx); order != nil {
+		return c.carryOut(ctx, order, r, upload, resize)
+	}
+	job := r.job
 	old, err := c.job(ctx, job.Name)
 	absent := errors.As(err, new(*NotFoundError))
 	if absent || apierrors.IsForbidden(err) {
-		if err := c.checkRights(ctx, all); err != nil {
+		if err := c.checkRights(ctx, r.all); err != nil {
 			return 0, err
 		}
 	}
 	if absent {
-		if err = c.launch(ctx, job, all, upload); err == nil {
+		if err = c.launch(ctx, job, r.all, upload); err == nil {
 			return Created, nil
 		}
 		// Whatever stood in the way may be the work of another k8s run that was faster.
 		if faster, none := c.job(ctx, job.Name); none == nil {
 			old, err = faster, nil
-			if old.Annotations[identityAnnotation] != "" {
-				c.own(ctx, old, others) // what this one has added goes with the Job, even if they differ
+			if identityOf(old) != "" {
+				c.own(ctx, old, r.others()) // what this one has added goes with the Job, even if they differ
 			}
 		}
 	}
 	if err != nil {
 		return 0, err
 	}
-	return c.attach(ctx, old, job, others, resize)
+	return c.attach(ctx, old, job, r.others(), resize)
 }
+
+// A release holds the rendered objects of a run or a sweep.
+type release struct {
+	// all has the Job last.
+	all []unstructured.Unstructured
+	job *batchJob
+}
+
+func newRelease(objects []map[string]any) (r release, err error) {
+	for _, object := range objects {
+		r.all = append(r.all, unstructured.Unstructured{Object: object})
+	}
+	last := r.all[len(r.all)-1]
+	if last.GetKind() != "Job" {
+		return r, usage.Errorf("release %s is not a run or sweep: apply the output of k8s render with kubectl", last.GetName())
+	}
+	r.job, err = identify(last)
+	return r, err
+}
+
+func (r release) others() []unstructured.Unstructured { return r.all[:len(r.all)-1] }
+
+// identityOf returns "" for a Job that k8s run has not started.
+func identityOf(job *batchJob) string { return job.Annotations[identityAnnotation] }
 
 // launch creates all objects of a release, of which the Job is the last. Only one of several
 // clients can create the Job, and until then each only adds what is missing, so none changes what
@@ -222,13 +245,13 @@ func withoutOwnFacts(template any) any {
 
 func (c *Client) attach(ctx context.Context, old, job *batchJob, others []unstructured.Unstructured, resize bool) (Outcome, error) {
 	state := newJob(old).State
-	switch identity := old.Annotations[identityAnnotation]; {
+	switch identity := identityOf(old); {
 	case old.DeletionTimestamp != nil:
 		return 0, usage.Errorf("job %s is being deleted: try again when k8s status no longer lists it", job.Name)
 	case identity == "":
 		return 0, usage.Errorf("job %s in namespace %s (%s) was not started by k8s run: inspect it with k8s status and k8s results, "+
 			"or choose another --name", job.Name, c.Namespace, state)
-	case identity != job.Annotations[identityAnnotation]:
+	case identity != identityOf(job):
 		return 0, usage.Errorf("job %s in namespace %s (%s) has a different scenario or different settings, "+
 			"and a job cannot be changed: "+
 			"choose another --name, or remove it with k8s stop %[1]s --delete -n %[2]s", job.Name, c.Namespace, state)

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -15,6 +16,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/run/study"
+	"github.com/simnode/simnode/usage"
 )
 
 // once prints each notification only the first time. It is safe for concurrent use.
@@ -82,8 +85,13 @@ func (c *Client) Follow(ctx context.Context, name string, progress bool) (*Job, 
 	if err != nil {
 		return nil, err
 	}
+	order := study.FromContext(ctx)
+	if order != nil && order.Identity != identityOf(j.object) {
+		return nil, replaced(name)
+	}
 	f := &follower{Client: c, job: j, unit: j.Unit(), notified: newOnce(c.notify), live: make(chan Pod), ended: map[int]Pod{}}
 	f.releases = map[string]int{}
+	f.ordered = order != nil
 	var streams sync.WaitGroup
 	defer streams.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -114,6 +122,10 @@ type follower struct {
 	consulted time.Time
 	// releases counts the attempts to delete each held pod, by UID.
 	releases map[string]int
+	// ordered is set if the job is that of a study.Order, so that the user can correct it.
+	ordered bool
+	// misconfigured is since when no pod can start for lack of its image or a Secret, or zero.
+	misconfigured time.Time
 
 	mu sync.Mutex
 	// ended holds, by exit code, the first pod that was seen to end with it.
@@ -133,6 +145,9 @@ func (f *follower) report(p Pod) {
 // look polls the job once, and reports whether it has ended.
 func (f *follower) look(ctx context.Context) (done bool, err error) {
 	j, err := f.Status(ctx, f.job.Name)
+	if err == nil && f.ordered && identityOf(j.object) != identityOf(f.job.object) {
+		return true, replaced(j.Name) // the store may hold the results of another study by now
+	}
 	if errors.As(err, new(*NotFoundError)) || (err == nil && j.object.UID != f.job.object.UID) {
 		return true, f.concludeGone(ctx)
 	} else if err != nil {
@@ -163,6 +178,9 @@ func (f *follower) look(ctx context.Context) (done bool, err error) {
 	for _, m := range j.Messages {
 		f.notified.obstacle("", m)
 	}
+	if err := f.checkStart(j); err != nil {
+		return false, err
+	}
 	if p := j.first(Running); p != nil {
 		select {
 		case f.live <- *p:
@@ -176,6 +194,37 @@ func (f *follower) look(ctx context.Context) (done bool, err error) {
 		f.consulted = time.Now()
 	}
 	return j.State == Done, nil
+}
+
+func replaced(name string) error {
+	return fmt.Errorf("another command has replaced job %s: see k8s status %[1]s", name)
+}
+
+// checkStart advises the user if the pods lack their image or a Secret, and gives up once that is
+// no passing fault. Kubernetes would try for ever.
+func (f *follower) checkStart(j *Job) error {
+	i := slices.IndexFunc(j.Pods, func(p Pod) bool {
+		return p.State == Waiting && (strings.Contains(p.Reason, "Image") || p.Reason == "CreateContainerConfigError")
+	})
+	hasStarted := slices.ContainsFunc(j.Pods, func(p Pod) bool { return p.State != Waiting })
+	if !f.ordered || i < 0 || hasStarted {
+		f.misconfigured = time.Time{}
+		return nil
+	}
+	check := "--image " + containerOf(j.object).Image + " and the value imagePullSecrets"
+	if !strings.Contains(j.Pods[i].Reason, "Image") {
+		check = "--store-secret and the value extraEnv"
+	}
+	advice := "check " + check + "; a corrected command replaces the job"
+	if f.misconfigured.IsZero() {
+		f.misconfigured = time.Now()
+		f.notified.say(advice, advice)
+	}
+	if time.Since(f.misconfigured) <= setupPolls*f.poll {
+		return nil
+	}
+	return usage.Errorf("the pods of job %s cannot start (%s), and Kubernetes keeps trying: %s",
+		j.Name, j.Pods[i].Why(), advice)
 }
 
 // concludeGone finds out how a job has ended whose Job has gone between two polls, as it does with

@@ -78,9 +78,19 @@ func (c *Client) vet(ctx context.Context, o unstructured.Unstructured, job strin
 		}
 		return false, nil
 	})
+	if err != nil {
+		return false, err
+	}
+	return c.tryOut(ctx, o, old != nil)
+}
+
+// tryOut checks that an object could be created or, if it exists, brought in line with its
+// rendering. It reports whether the object exists after all.
+func (c *Client) tryOut(
+	ctx context.Context, o unstructured.Unstructured, exists bool,
+) (found bool, err error) {
 	switch {
-	case err != nil:
-	case old == nil:
+	case !exists:
 		if err = c.create(ctx, o, dryRun, nil); apierrors.IsAlreadyExists(err) {
 			return true, nil
 		}
@@ -89,7 +99,7 @@ func (c *Client) vet(ctx context.Context, o unstructured.Unstructured, job strin
 	case replaceable(o):
 		err = c.apply(ctx, o, dryRun)
 	}
-	return old != nil, err
+	return exists, err
 }
 
 // awaitEarlier waits until what an earlier Job of this name has left is gone. It fails if

@@ -45,30 +45,14 @@ func (c *Client) Delete(ctx context.Context, name string) (removed []string, err
 		if err := c.checkNotHelm(job); err != nil {
 			return nil, err
 		}
-		c.disown(ctx, job)
-		if err := c.remove(ctx, jobs(), name); err != nil {
-			return nil, err
-		}
-		notified := newOnce(c.notify)
-		err := c.await(ctx, func() (bool, error) {
-			now, err := c.Status(ctx, name)
-			if errors.As(err, new(*NotFoundError)) {
-				return true, nil
-			} else if err != nil {
-				return false, err
-			}
-			c.reportLost(now, notified)
-			return now.object.UID != job.UID, nil
-		})
-		if err != nil {
+		if err := c.removeJob(ctx, job); err != nil {
 			return nil, err
 		}
 		removed = append(removed, "jobs/"+name)
 	}
-	selector := fmt.Sprintf("%s=simnode,%s=%s,%s in (run,sweep)", nameLabel, instanceLabel, name, componentLabel)
 	for _, r := range releaseResources() {
 		var list metav1.PartialObjectMetadataList
-		err := c.do(ctx, c.request("GET", r).Param("labelSelector", selector), nil, &list)
+		err := c.do(ctx, c.request("GET", r).Param("labelSelector", objectsOf(name)), nil, &list)
 		optional := r.apiVersion != "v1" && (apierrors.IsNotFound(err) || apierrors.IsForbidden(err))
 		if err != nil && !optional {
 			return removed, err
@@ -84,6 +68,30 @@ func (c *Client) Delete(ctx context.Context, name string) (removed []string, err
 		return nil, missing
 	}
 	return removed, nil
+}
+
+// objectsOf returns a selector for the objects of a run or a sweep.
+func objectsOf(name string) string {
+	return fmt.Sprintf("%s=simnode,%s=%s,%s in (run,sweep)", nameLabel, instanceLabel, name, componentLabel)
+}
+
+// removeJob deletes a Job, and waits until it is gone with its pods. Its other objects stay.
+func (c *Client) removeJob(ctx context.Context, job *batchJob) error {
+	c.disown(ctx, job)
+	if err := c.removeExactly(ctx, jobs(), job); err != nil {
+		return err
+	}
+	notified := newOnce(c.notify)
+	return c.await(ctx, func() (bool, error) {
+		now, err := c.Status(ctx, job.Name)
+		if errors.As(err, new(*NotFoundError)) {
+			return true, nil
+		} else if err != nil {
+			return false, err
+		}
+		c.reportLost(now, notified)
+		return now.object.UID != job.UID, nil
+	})
 }
 
 func (c *Client) checkNotHelm(job *batchJob) error {
@@ -103,14 +111,25 @@ func releaseResources() []resource {
 	}
 }
 
-// remove deletes an object if it exists. A Job stays until its pods are gone.
+// remove deletes an object if it exists.
 func (c *Client) remove(ctx context.Context, r resource, name string) error {
-	policy := metav1.DeletePropagationBackground
+	return c.removeExactly(ctx, r, &metav1.ObjectMeta{Name: name})
+}
+
+// removeExactly deletes an object, but no later one of the same name if its UID is known. A Job
+// stays until its pods are gone.
+func (c *Client) removeExactly(ctx context.Context, r resource, o metav1.Object) error {
+	options := metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationBackground)}
+	options.APIVersion, options.Kind = "v1", "DeleteOptions"
 	if r == jobs() {
-		policy = metav1.DeletePropagationForeground
+		options.PropagationPolicy = new(metav1.DeletePropagationForeground)
 	}
-	err := c.do(ctx, c.request("DELETE", r, name).Param("propagationPolicy", string(policy)), nil, nil)
-	if apierrors.IsNotFound(err) {
+	if uid := o.GetUID(); uid != "" {
+		options.Preconditions = &metav1.Preconditions{UID: &uid}
+	}
+	request := c.request("DELETE", r, o.GetName()).SetHeader("Content-Type", "application/json")
+	err := c.do(ctx, request, options, nil)
+	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
 		return nil
 	}
 	return err

@@ -57,7 +57,7 @@ func TestK8sClientCommands(t *testing.T) {
 	check("logs", BadUsage, "needs the name of a job")
 	check("stop town", Done, "job town is failed")
 	check("results town", BadUsage, `job town failed: no such model\x1b`)
-	check("results town", BadUsage, "simnode k8s stop town --delete --kubeconfig")
+	check("results town", BadUsage, "repeat or correct the k8s run command")
 	web.Close()
 	check("status", Unreachable, "cannot reach the Kubernetes API server")
 	if err := os.WriteFile(kubeconfig, nil, 0o600); err != nil {

@@ -3,31 +3,93 @@
 package k8scmd
 
 import (
+	"context"
 	"encoding/base64"
+	"fmt"
 	"strings"
 
+	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/k8s"
+	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stored"
 )
 
-// keepScenario gives a release the packed scenario of its existing job, which may be nil, since
-// another program packs the same files into other bytes. If they differ, it returns how.
-func (r *k8sRelease) keepScenario(existing []byte, o scenario.Options, say func(string)) error {
-	if existing == nil || r.packed == nil || k8s.Get(r.Values, "scenario.packed") == nil {
-		return nil
-	}
-	// The overrides are arguments of the pods, which Client.Apply compares.
-	was := scenario.Identity{Bundle: existing, Options: o}
-	note, err := scenario.Match(was, scenario.Identity{Bundle: r.packed, Options: o}, scenario.SameText)
+// startRelease gives the study of a release its job, according to the study.Order in ctx. A bundle
+// that is too large for a ConfigMap is uploaded to the store under name.
+func (e *env) startRelease(
+	ctx context.Context, c *client.Client, r *k8sRelease, f *k8sFlags, name string, say func(string),
+) error {
+	packed, args := c.Scenario(ctx, r.Name)
+	upload, err := r.planUpload(name, args)
 	if err != nil {
 		return err
 	}
-	if note != "" {
+	objects, err := r.Objects()
+	if err != nil {
+		return err
+	}
+	order := study.FromContext(ctx)
+	order.Given = scenario.Identity{Bundle: r.packed, Options: scenario.Options{
+		Models: e.Models, Seed: f.run.Seed, End: f.run.End, Set: f.run.Set, Tables: r.tables,
+	}}
+	var note string
+	if order.AsBefore, note, err = r.objectsWith(packed, order.Given); err != nil {
+		return err
+	}
+	if note != "" && !order.Fresh {
 		say("warning: " + note)
 	}
-	k8s.Set(r.Values, "scenario.packed", base64.StdEncoding.EncodeToString(existing))
+	outcome, err := c.Apply(ctx, objects, upload, k8s.Get(r.Values, "sweep.parallelism") != nil)
+	if err != nil {
+		return err
+	}
+	verb := map[client.Outcome]string{client.Created: "created", client.Attached: "attached to", client.Continued: "continuing"}[outcome]
+	say(fmt.Sprintf("%s job %s in namespace %s", verb, r.Name, c.Namespace))
+	if err := c.Remember(ctx, objects); err != nil && ctx.Err() == nil {
+		say(fmt.Sprintf("warning: once the job is gone, k8s results may need --path and --image: %v", err))
+	}
 	return nil
+}
+
+// objectsWith renders a release with the packed scenario of its existing job, since another program
+// packs the same files into other bytes. It returns nil if there is none, or the files differ. note
+// is that of scenario.Match.
+func (r *k8sRelease) objectsWith(
+	existing []byte, given scenario.Identity,
+) (objects []map[string]any, note string, err error) {
+	own := k8s.Get(r.Values, "scenario.packed")
+	if existing == nil || own == nil {
+		return nil, "", nil
+	}
+	// The overrides are arguments of the pods, which Client.Apply compares.
+	was := scenario.Identity{Bundle: existing, Options: given.Options}
+	note, differs := scenario.Match(was, given, scenario.SameText)
+	if differs != nil {
+		return nil, "", nil
+	}
+	k8s.Set(r.Values, "scenario.packed", base64.StdEncoding.EncodeToString(existing))
+	defer k8s.Set(r.Values, "scenario.packed", own)
+	objects, err = r.Objects()
+	return objects, note, err
+}
+
+// sameCommand names the command that attaches to the job of ctx, or continues it.
+func sameCommand(ctx context.Context) string {
+	if order := study.FromContext(ctx); order != nil && order.Fresh {
+		return "the same command without --fresh (which would start over again)"
+	}
+	return "the same command"
+}
+
+// hintRestart says how to go on after a job has failed or was ended early.
+func (e *env) hintRestart(ctx context.Context) {
+	if order := study.FromContext(ctx); order != nil && order.Fresh {
+		e.Notify("to continue from what is stored, repeat or correct the command, and omit --fresh")
+		return
+	}
+	e.Notify("to continue from what is stored, repeat or correct the k8s run command; " +
+		"to start over, add --fresh")
 }
 
 // uploadDir returns the directory for a packed scenario in the store. It depends on what the user

@@ -15,10 +15,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/saved"
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
@@ -73,12 +73,17 @@ func (e *env) k8sHint(f *kubeFlags, words ...string) string {
 
 func (e *env) k8sRunCommand() *cobra.Command {
 	out, quiet := "", false
+	order := new(study.Order)
 	cmd := &cobra.Command{
 		Use:   "run FILE [flags]",
 		Short: "Run a scenario or a sweep on Kubernetes and fetch its results",
 		Long: `Applies the manifests of k8s render with kubectl's kubeconfig, follows the job, fetches its results and prints its summary.
 
 Ctrl-C leaves the job running. The same command attaches to it again, and continues it after k8s stop.
+
+The name stands for a study, which outlasts its Job. With another image, other resources, ranks, parts or replications,
+or after a failure, the command replaces the Job and continues the study. Another scenario, seed, end or --set is
+refused, unless a sweep has ended or stopped: a new sweep then starts. --fresh starts over; omit it to attach again.
 
 Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server is unreachable,
 75 the job was stopped and can be continued, 130 interrupted.`,
@@ -90,6 +95,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 	e.AddFull(cmd)
 	cmd.Flags().StringVar(&out, "out", "", "fetch the results to `DIR` (default out/NAME)")
 	cmd.Flags().BoolVar(&quiet, "no-progress", false, "do not show progress")
+	cmd.Flags().BoolVar(&order.Fresh, "fresh", false, "delete the checkpoints and results of this study and start over")
 	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, kube *kubeFlags, args []string) error {
 		if err := command.NotEmpty(cmd.Flags(), "out"); err != nil {
 			return err
@@ -106,49 +112,20 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 			}
 			lock.Close()
 		}
+		ctx = study.NewContext(ctx, order)
 		if err := e.startRelease(ctx, c, r, f, releaseName(f.run.File), kube.Notify); err != nil {
 			return err
 		}
 		j, err := c.Follow(ctx, r.Name, !quiet)
 		if err == nil {
-			err = e.k8sResults(ctx, c, kube, j, out, format.Text)
+			err = e.k8sResults(ctx, c, j, out, format.Text)
 		}
 		if errors.Is(err, context.Canceled) || errors.As(err, new(*client.UnreachableError)) {
-			kube.Notify(fmt.Sprintf("job %s stays on the cluster; attach to it again with the same command, or stop it with: %s",
-				r.Name, e.k8sHint(kube, "stop", r.Name)))
+			kube.Notify(fmt.Sprintf("job %s stays on the cluster; attach to it again with %s, or stop it with: %s",
+				r.Name, sameCommand(ctx), e.k8sHint(kube, "stop", r.Name)))
 		}
 		return err
 	})
-}
-
-// startRelease applies a release. A bundle that is too large for a ConfigMap is uploaded to the
-// store under name.
-func (e *env) startRelease(
-	ctx context.Context, c *client.Client, r *k8sRelease, f *k8sFlags, name string, say func(string),
-) error {
-	packed, args := c.Scenario(ctx, r.Name)
-	difference := r.keepScenario(packed, scenario.Options{Models: e.Models, Set: f.run.Set}, say)
-	upload, err := r.planUpload(name, args)
-	if err != nil {
-		return err
-	}
-	objects, err := r.Objects()
-	if err != nil {
-		return err
-	}
-	outcome, err := c.Apply(ctx, objects, upload, k8s.Get(r.Values, "sweep.parallelism") != nil)
-	if usage.Is(err) && difference != nil {
-		return fmt.Errorf("%w (%v)", err, difference)
-	}
-	if err != nil {
-		return err
-	}
-	verb := map[client.Outcome]string{client.Created: "created", client.Attached: "attached to", client.Continued: "continuing"}[outcome]
-	say(fmt.Sprintf("%s job %s in namespace %s", verb, r.Name, c.Namespace))
-	if err := c.Remember(ctx, objects); err != nil && ctx.Err() == nil {
-		say(fmt.Sprintf("warning: once the job is gone, k8s results may need --path and --image: %v", err))
-	}
-	return nil
 }
 
 // planUpload gives a bundle that is too large for a ConfigMap its place in the store. It returns
@@ -202,30 +179,30 @@ results so far and exits with 130.
 		default:
 			return fmt.Errorf("job %s is %s and has no results yet; see %s", j.Name, j.State, e.k8sHint(kube, "status", j.Name))
 		}
-		return e.k8sResults(ctx, c, kube, j, out, format.Text)
+		return e.k8sResults(ctx, c, j, out, format.Text)
 	})
 }
 
 // k8sResults fetches and prints the results of a job that has ended, or returns an error that
 // explains why it has none.
-func (e *env) k8sResults(ctx context.Context, c *client.Client, kube *kubeFlags, j *client.Job, dir, format string) error {
+func (e *env) k8sResults(ctx context.Context, c *client.Client, j *client.Job, dir, format string) error {
 	dir = cmp.Or(dir, filepath.Join("out", j.Name))
 	switch {
 	case j.State == client.Stopped:
-		return &session.StoppedError{State: "job " + j.Name + " is stopped", Command: "the same command"}
+		return &session.StoppedError{State: "job " + j.Name + " is stopped", Command: sameCommand(ctx)}
 	case j.State == client.Done:
 		return e.fetchK8sResults(ctx, c, j, dir, format)
 	case j.ExitCode != command.Interrupted:
-		return e.failureOf(kube, j)
+		return e.failureOf(ctx, j)
 	}
 	if err := e.fetchK8sResults(ctx, c, j, dir, format); err != nil {
 		if ctx.Err() != nil || errors.As(err, new(*client.UnreachableError)) {
 			return err
 		}
 		e.Notify(err.Error())
-		return e.failureOf(kube, j)
+		return e.failureOf(ctx, j)
 	}
-	e.hintRestart(kube, j)
+	e.hintRestart(ctx)
 	return &command.ExitError{
 		Err:  fmt.Errorf("job %s was stopped early by simnode stop; %s contains its results so far", j.Name, dir),
 		Code: command.Interrupted,
@@ -256,22 +233,15 @@ func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.J
 
 // failureOf returns the error of a failed job. It prints the advice first, so that the reason is
 // the last line.
-func (e *env) failureOf(kube *kubeFlags, j *client.Job) error {
+func (e *env) failureOf(ctx context.Context, j *client.Job) error {
 	code := command.Failed
 	if slices.Contains([]int{command.BadUsage, command.Interrupted}, j.ExitCode) {
 		code = j.ExitCode
 	}
-	e.hintRestart(kube, j)
+	e.hintRestart(ctx)
 	why := j.Reason
 	if why == "" && len(j.Messages) > 0 {
 		why = j.Messages[0]
 	}
 	return &command.ExitError{Err: fmt.Errorf("job %s failed: %s", j.Name, cmp.Or(why, "no reason was recorded")), Code: code}
-}
-
-func (e *env) hintRestart(kube *kubeFlags, j *client.Job) {
-	if !j.Gone {
-		e.Notify("the job can be started again once it has been removed, for example with: " +
-			e.k8sHint(kube, "stop", j.Name, "--delete"))
-	}
 }

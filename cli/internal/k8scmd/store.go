@@ -261,6 +261,9 @@ func (e *env) k8sStoreCommand() *cobra.Command {
 	add("tidy", "Delete the unused files of the shared place WHERE", func(ctx context.Context, where string) error {
 		return answer(client.TidyShared(ctx, where))
 	})
+	add("get-scenario", "Write the packed scenario WHERE in JSON", func(ctx context.Context, where string) error {
+		return answer(readPacked(ctx, where))
+	})
 	add("list", "Describe the places below WHERE in JSON", func(ctx context.Context, where string) error {
 		return answer(client.SurveyStore(ctx, where))
 	})

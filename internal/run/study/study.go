@@ -1,0 +1,37 @@
+// Package study carries what k8s run asks of a study to package k8s/client.
+//
+// A study is a run or a sweep in its place in a store. It outlasts the Jobs that work on it.
+package study
+
+import (
+	"context"
+
+	"github.com/simnode/simnode/scenario"
+)
+
+// An Order lets Client.Apply replace the Job of a study, and makes Client.Follow keep to the Job
+// that Apply has started or found.
+type Order struct {
+	// Fresh deletes the checkpoints and results of the study first.
+	Fresh bool
+	// Given is the scenario as the command describes it.
+	Given scenario.Identity
+	// AsBefore, unless nil, holds the objects of the release with the packed scenario of the
+	// existing Job, which another program may have packed into other bytes.
+	AsBefore []map[string]any
+	// Identity is that of the Job which works for this order. Apply sets it.
+	Identity string
+}
+
+type key struct{}
+
+// NewContext returns a context that carries an order.
+func NewContext(ctx context.Context, o *Order) context.Context {
+	return context.WithValue(ctx, key{}, o)
+}
+
+// FromContext returns the order that ctx carries, or nil.
+func FromContext(ctx context.Context) *Order {
+	o, _ := ctx.Value(key{}).(*Order)
+	return o
+}

@@ -1,0 +1,237 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/simnode/simnode/internal/run/study"
+	"github.com/simnode/simnode/usage"
+)
+
+// This file gives a study another Job. All that lasts is in the store, and the old Job is gone with
+// its pods before the new one is created. So a client may be killed after any step, and the next
+// one finds either the old Job, or a Job that is being deleted, or none.
+
+// ranksAnnotation, on the chart's Secret, is the number of ranks that its certificate covers.
+const ranksAnnotation = "simnode.io/ranks"
+
+// carryOut is Apply for an order.
+func (c *Client) carryOut(
+	ctx context.Context, order *study.Order, r release, upload *Upload, resize bool,
+) (Outcome, error) {
+	old, err := c.Status(ctx, r.job.Name)
+	if errors.As(err, new(*NotFoundError)) {
+		err = nil
+	} else if apierrors.IsForbidden(err) {
+		if lacking := c.checkRights(ctx, r.all); lacking != nil {
+			err = lacking
+		}
+	}
+	if err != nil {
+		return 0, err
+	}
+	var news string
+	if old != nil {
+		alike := r
+		if order.AsBefore != nil {
+			if alike, err = newRelease(order.AsBefore); err != nil {
+				return 0, err
+			}
+		}
+		foreign := identityOf(old.object) == "" // attach refuses it
+		if foreign || (!order.Fresh && old.serves(alike.job)) {
+			order.Identity = identityOf(old.object)
+			return c.attach(ctx, old.object, alike.job, alike.others(), resize)
+		}
+		if news, err = c.judge(ctx, order, old, alike.job); err != nil {
+			return 0, err
+		}
+	}
+	if err := c.checkReplacement(ctx, old, r); err != nil {
+		return 0, err
+	}
+	if order.Fresh {
+		err = c.startOver(ctx, old, r.job, news)
+	} else {
+		err = c.retire(ctx, old, news)
+	}
+	if err != nil {
+		return 0, err
+	}
+	order.Identity = identityOf(r.job)
+	return c.succeed(ctx, r, upload, resize)
+}
+
+// serves reports whether a job does what a rendered one would.
+func (j *Job) serves(job *batchJob) bool {
+	return j.State != Failed && j.object.DeletionTimestamp == nil &&
+		identityOf(j.object) == identityOf(job) && len(changedLimits(j.object, job)) == 0
+}
+
+// checkReplacement refuses a release that could not be created, while the study is untouched. old
+// may be nil.
+func (c *Client) checkReplacement(ctx context.Context, old *Job, r release) error {
+	if err := c.checkRights(ctx, r.all); err != nil {
+		return err
+	}
+	if old != nil && c.denied(ctx, right{group: "batch", resource: "jobs"}, "delete", old.Name) {
+		return usage.Errorf("replacing job %s needs the permission to delete jobs in namespace %s: "+
+			"ask the cluster's administrator for the Role that k8s role prints, or choose another --name",
+			old.Name, c.Namespace)
+	}
+	for _, o := range r.others() {
+		found, err := c.existing(ctx, o)
+		if err == nil {
+			_, err = c.tryOut(ctx, o, found != nil)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if err := c.checkClaimExists(ctx, r.job, r.others()); err != nil {
+		return err
+	}
+	// The server looks at the name last.
+	if err := c.create(ctx, r.all[len(r.all)-1], dryRun, nil); !apierrors.IsAlreadyExists(err) {
+		return err
+	}
+	return nil
+}
+
+// retire says news, and deletes a job once its pods have saved their work. old may be nil.
+func (c *Client) retire(ctx context.Context, old *Job, news string) error {
+	if old == nil {
+		return nil
+	}
+	c.notify(news)
+	if old.first(Running) != nil {
+		c.notify(fmt.Sprintf("waiting for the pods of job %s to save their work", old.Name))
+	}
+	return c.removeJob(ctx, old.object)
+}
+
+// startOver retires a job, which may be nil, and deletes the work at the place of the next one.
+func (c *Client) startOver(ctx context.Context, old *Job, next *batchJob, news string) error {
+	p := place{job: next}
+	if c.isEmpty(ctx, p) {
+		return c.retire(ctx, old, news)
+	}
+	all, err := c.users(ctx)
+	if err != nil {
+		return err
+	}
+	names := releasesOf(all[p.String()])
+	names = slices.DeleteFunc(names, func(name string) bool { return name == next.Name })
+	if len(names) > 0 {
+		return usage.Errorf("cannot start over, because %s is in use by %s: stop that with k8s stop, "+
+			"or choose another --path", p, strings.Join(names, ", "))
+	}
+	// The pod comes first, so that a wrong image or store shows while the study is untouched.
+	return c.withTransferPod(ctx, p, func(t transfer) error {
+		if err := c.retire(ctx, old, news); err != nil {
+			return err
+		}
+		if err := c.awaitEarlierPods(ctx, next.Name); err != nil {
+			return err
+		}
+		if err := c.checkUnused(ctx, p); err != nil {
+			return err
+		}
+		var was *Stored
+		if err := t.ask(ctx, &was, "delete", p.where()); err != nil {
+			return err
+		}
+		if was != nil {
+			c.notify(fmt.Sprintf("deleted the %s at %s (%s)", was.Shape, p, was.State))
+		}
+		return nil
+	})
+}
+
+// isEmpty reports whether a place is in a claim that does not exist yet, or has no volume.
+func (c *Client) isEmpty(ctx context.Context, p place) bool {
+	if p.claim() == "" {
+		return false
+	}
+	var claim corev1.PersistentVolumeClaim
+	err := c.get(ctx, claims(), p.claim(), &claim)
+	return apierrors.IsNotFound(err) || (err == nil && claim.Status.Phase == corev1.ClaimPending)
+}
+
+// succeed creates the Job of a release, which takes over what earlier Jobs have left. It never
+// replaces a Job that another client has created meanwhile.
+func (c *Client) succeed(ctx context.Context, r release, upload *Upload, resize bool) (Outcome, error) {
+	err := c.removeOutgrownSecret(ctx, r)
+	if err == nil {
+		err = c.launch(ctx, r.job, r.all, upload)
+	}
+	if err == nil {
+		c.removeLeftovers(ctx, r)
+		return Created, nil
+	}
+	faster, none := c.job(ctx, r.job.Name)
+	if none != nil {
+		return 0, err
+	}
+	if identityOf(faster) == identityOf(r.job) {
+		return c.attach(ctx, faster, r.job, r.others(), resize)
+	}
+	if identityOf(faster) != "" {
+		c.own(ctx, faster, r.others()) // what this client has added goes with the Job
+	}
+	return 0, usage.Errorf("another command has just started job %s with different settings: "+
+		"see k8s status %[1]s, and repeat this command if it should take over", r.job.Name)
+}
+
+// removeOutgrownSecret deletes the keys of an earlier Job if their certificate has too few ranks.
+func (c *Client) removeOutgrownSecret(ctx context.Context, r release) error {
+	i := slices.IndexFunc(r.all, func(o unstructured.Unstructured) bool { return o.GetKind() == "Secret" })
+	if i < 0 {
+		return nil
+	}
+	old, err := c.existing(ctx, r.all[i])
+	if old == nil || ownedByJob(old, r.job.Name) {
+		return err
+	}
+	ranks, err := strconv.Atoi(old.Annotations[ranksAnnotation])
+	if err != nil || ranks >= count(r.job.Spec.Completions) {
+		return nil
+	}
+	return c.removeExactly(ctx, resourceOf(r.all[i]), old)
+}
+
+// removeLeftovers deletes the objects of earlier Jobs that a release does not have, such as the
+// ConfigMap of another scenario. A Secret stays, since --secret may name it. Errors are ignored,
+// because the job runs, and the next replacement tries again.
+func (c *Client) removeLeftovers(ctx context.Context, r release) {
+	for _, kind := range releaseResources() {
+		var list metav1.PartialObjectMetadataList
+		request := c.request("GET", kind).Param("labelSelector", objectsOf(r.job.Name))
+		if kind.plural == "secrets" || c.do(ctx, request, nil, &list) != nil {
+			continue
+		}
+		for _, old := range list.Items {
+			needed := slices.ContainsFunc(r.all, func(o unstructured.Unstructured) bool {
+				return resourceOf(o) == kind && o.GetName() == old.Name
+			})
+			if needed || len(old.OwnerReferences) > 0 {
+				continue
+			}
+			// The object may be that of yet another client, which has replaced this Job already.
+			now, err := c.job(ctx, r.job.Name)
+			if err != nil || now.DeletionTimestamp != nil || identityOf(now) != identityOf(r.job) {
+				return
+			}
+			_ = c.removeExactly(ctx, kind, &old)
+		}
+	}
+}
