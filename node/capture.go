@@ -250,9 +250,8 @@ func (k *Capture) Next(put Put) (more bool, err error) {
 	}
 	switch s.phase {
 	case descriptionPhase:
-		err = put(s.r.id, chunkDescription, s.r.world.description().chunk(s.r.id))
 		s.phase = eventsPhase
-		if err != nil {
+		if err := k.describe(s.r, put); err != nil {
 			return false, err
 		}
 		fallthrough
@@ -273,6 +272,14 @@ func (k *Capture) Next(put Put) (more bool, err error) {
 		return false, err
 	}
 	return k.current < len(k.regions), nil
+}
+
+// describe writes the chunks that let an edited program read a region.
+func (k *Capture) describe(r *region, put Put) error {
+	if err := put(r.id, chunkDescription, r.world.description().chunk(r.id)); err != nil {
+		return err
+	}
+	return put(r.id, chunkSchedule, r.world.schedule().Encode(k.at))
 }
 
 // obstacle returns the error that prevents writing the checkpoint, or nil.

@@ -51,6 +51,8 @@ type recipe struct {
 	Growth int64
 	// Edition is 0 but for the models of TestRandomModelsResumeAfterEdits.
 	Edition edition
+	// Appointments is nil but for the models of TestRandomModelsResumeAfterEditsOfEvents.
+	Appointments []appointment
 }
 
 // behaviour describes the behaviour of the entities of one kind.
@@ -294,7 +296,7 @@ func (p *recipe) program(t testing.TB) *sim.Program {
 	if p.Antithetic {
 		build = sim.NewAntitheticProgram
 	}
-	prog, err := build(sim.Define(sim.Model{Name: "random"}, setUpRandom), p, sim.Space{}, p.Seed, p.End)
+	prog, err := build(sim.Define(sim.Model{Name: "random"}, setUpWithAppointments), p, sim.Space{}, p.Seed, p.End)
 	if err != nil {
 		t.Fatalf("seed %d: %v", p.Seed, err)
 	}

@@ -157,6 +157,9 @@ func (x *restorer) pieces() []restorePiece {
 
 // event queues a pending event for a local receiver, or encodes it for the receiver's member.
 func (x *restorer) event(d *reader, m *sim.Message, blob []byte, cancelled bool) {
+	if x.holdsBack(m, blob, cancelled) {
+		return
+	}
 	region := x.w.dir.find(sim.EntityID(m.Dst)).region()
 	if x.w.isLocal(region) {
 		x.w.takeEvent(d, m, blob, cancelled)
@@ -179,7 +182,7 @@ func (x *restorer) setOutput(to int, data []byte) {
 // region's member. For each remaining member it encodes only the entity's ID and region.
 func (x *restorer) entity(d *reader, s *saved) {
 	w := x.w
-	added := x.newInitialEvents(s)
+	x.beginRescheduling(s)
 	x.tellMargins(s)
 	to := x.home(s)
 	if w.isLocal(to) {
@@ -198,9 +201,6 @@ func (x *restorer) entity(d *reader, s *saved) {
 		default:
 			x.setOutput(m, le.AppendUint16(le.AppendUint64(append(x.out[m], restorePlace), uint64(s.id)), uint16(to)))
 		}
-	}
-	for i := range added {
-		x.event(d, &added[i], nil, false)
 	}
 }
 

@@ -1,24 +1,37 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/sim"
 )
 
-// The setup of an edited model may add entities of new kinds, tiles of new layers and events of new
-// types, which no checkpoint holds. A restore takes these additions from a second setup, since the
-// first has been released by then. What would have started before the checkpoint starts at it.
+// The setup of an edited model may add entities of new kinds and tiles of new layers, and schedule
+// other events. A restore takes these from a second setup, since the first has been released by
+// then. What is new and would have started before the checkpoint starts at it.
 
-// additions is what the setup of an edited model has added.
+// additions is what the setup of an edited model has added or changed. Its maps by ID are looked
+// up, or iterated in the order of their keys.
 type additions struct {
+	// mapping is nil unless the declarations have changed.
+	mapping  *schema.Mapping
 	entities []saved
 	// isOwn is set in the one member that adds the entities: the reader of the first region.
 	isOwn bool
-	// events holds the new initial events by receiver. It is looked up, never iterated.
-	events map[sim.EntityID][]sim.InitialEvent
+	// rescheduling is nil until a region has been begun.
+	rescheduling *schema.Rescheduling
+	// agendas is nil unless there has been a second setup.
+	agendas map[sim.EntityID]*schema.Agenda
+	// expected is nil unless the checkpoint has no schedule.
+	expected    map[sim.EntityID][]sim.InitialEvent
+	rescheduled map[sim.EntityID]*rescheduled
+	// warnings and troubles name what does not take effect.
+	warnings []string
+	troubles map[trouble]bool
 }
 
 // wholeSetUp returns a function that repeats the setup of p. It must be called before p.Release.
@@ -32,23 +45,49 @@ func wholeSetUp(p *sim.Program) func(sim.Keep) (*sim.Program, error) {
 	}
 }
 
-// edited implements regionVisitor. It changes no region, so it needs no lock.
+// edited implements regionVisitor.
 func (x *restorer) edited(m *schema.Mapping, isFirst bool) error {
+	x.added.mapping = m
 	x.added.isOwn = x.added.isOwn || isFirst
-	needed := m.HasNewInitialTypes() || (isFirst && m.HasNewEntities())
-	if !needed || x.added.events != nil {
-		return nil
-	}
-	return x.findAdditions(m)
+	return nil
 }
 
-// addNewEntities follows the reading of the regions.
-func (x *restorer) addNewEntities() error {
-	if !x.added.isOwn {
+// scheduled implements regionVisitor. It changes no region, so it needs no lock.
+func (x *restorer) scheduled(stored *schema.Schedule) error {
+	a := &x.added
+	if a.rescheduling == nil {
+		x.compareSchedules(stored)
+	}
+	needed := a.rescheduling.IsNeeded() || (a.isOwn && a.mapping.HasNewEntities())
+	if !needed || a.agendas != nil {
 		return nil
 	}
+	return x.findAdditions()
+}
+
+func (x *restorer) compareSchedules(stored *schema.Schedule) {
+	w, a := x.w, &x.added
+	timetables := w.declared.Timetables
+	if origin := w.declared.Origin; origin.SetUp != nil {
+		timetables = origin.Timetables
+	}
+	m := cmp.Or(a.mapping, schema.Unchanged(w.description().Description))
+	isCorrected := len(w.prog.Model.Corrections) > 0
+	a.rescheduling = m.Reschedule(stored, schema.OutlineOf(timetables), x.at, isCorrected)
+	a.warnings = a.rescheduling.Warnings
+	if stored != nil || isCorrected {
+		return
+	}
+	a.expected = map[sim.EntityID][]sim.InitialEvent{}
+	for _, e := range a.rescheduling.Expected(schema.ScheduleOf(timetables)) {
+		a.expected[e.Entity] = append(a.expected[e.Entity], e)
+	}
+}
+
+// addNewEntities follows the reading of the regions, and also queues the events that have changed.
+func (x *restorer) addNewEntities() error {
 	d := newReader(nil)
-	for i := range x.added.entities {
+	for i := 0; x.added.isOwn && i < len(x.added.entities); i++ {
 		s := &x.added.entities[i]
 		x.entity(d, s)
 		if x.w.prog.Kinds[s.kind].Start != nil {
@@ -57,25 +96,29 @@ func (x *restorer) addNewEntities() error {
 			x.event(d, start, nil, false)
 		}
 	}
+	x.finishRescheduling(d)
 	return d.done()
 }
 
-func (x *restorer) findAdditions(m *schema.Mapping) error {
-	w := x.w
+func (x *restorer) findAdditions() error {
+	w, a := x.w, &x.added
+	isNew := func(id sim.EntityID) bool { return a.mapping != nil && a.mapping.IsNewEntity(id) }
 	// Setup keeps an entity's initial events only together with its state.
 	p, err := w.setUpAgain(func(id sim.EntityID, _ uintptr) bool {
-		return m.HasNewInitialTypes() || m.IsNewEntity(id)
+		return a.rescheduling.IsNeeded() || isNew(id)
 	})
 	if err != nil {
-		return fmt.Errorf("setting model %s up again for what its edit has added: %w", w.prog.Model.Name, err)
+		return fmt.Errorf("setting model %s up again for what its edit has changed: %w", w.prog.Model.Name, err)
 	}
-	if !schema.OfEntities(p).Equal(w.description().Description) {
+	own := schema.OutlineOf(w.declared.Timetables)
+	if !schema.OfEntities(p).Equal(w.description().Description) ||
+		!schema.OutlineOf(p.Declared().Timetables).HasOutlineOf(own) {
 		return fmt.Errorf("a second setup of model %s differs from the first: setup must depend only on "+
 			"the parameters and the streams of its Builder; simnode check finds the difference", p.Model.Name)
 	}
 	for i, kind := range p.EntityKind {
 		id := sim.EntityID(i + 1)
-		if !m.IsNewEntity(id) {
+		if !isNew(id) {
 			continue
 		}
 		s := saved{
@@ -86,31 +129,29 @@ func (x *restorer) findAdditions(m *schema.Mapping) error {
 		if w.space != nil {
 			s.pos = w.space.Wrap(p.EntityPos[i])
 		}
-		x.added.entities = append(x.added.entities, s)
+		a.entities = append(a.entities, s)
 	}
-	x.added.events = map[sim.EntityID][]sim.InitialEvent{}
-	for _, e := range p.Initial {
-		if m.IsNewInitial(e) {
-			x.added.events[e.Entity] = append(x.added.events[e.Entity], e)
-		}
+	initial, err := x.withoutForkedChanges(p.Initial, own)
+	if err != nil {
+		return err
 	}
+	a.rescheduling.Plan(initial, p.EntityKind)
+	a.agendas, a.warnings = a.rescheduling.Entities, a.rescheduling.Warnings
 	return nil
 }
 
-// newInitialEvents returns the added events of an entity, and advances its sequence number.
-func (x *restorer) newInitialEvents(s *saved) (list []sim.Message) {
-	for _, e := range x.added.events[s.id] {
-		s.seq++
-		if e.At == sim.Never {
-			continue
-		}
-		list = append(list, sim.Message{
-			Time: max(e.At, x.at),
-			Key:  sim.MakeKey(x.w.prog.Events[e.Event].Priority, s.id),
-			Seq:  s.seq<<16 | uint64(e.Event),
-			Dst:  uint64(s.id),
-			Body: e.Body,
-		})
+// withoutForkedChanges returns setup's events. In a fork, those that the checkpoint could hold get
+// the parameters of its run, since the handlers of OnFork apply the fork's own.
+func (x *restorer) withoutForkedChanges(initial []sim.InitialEvent, own *schema.Schedule) ([]sim.InitialEvent, error) {
+	origin, m := x.w.declared.Origin, x.added.mapping
+	if origin.SetUp == nil || schema.OutlineOf(origin.Timetables).HasOutlineOf(own) {
+		return initial, nil
 	}
-	return list
+	p, err := origin.SetUp()
+	if err != nil {
+		return nil, fmt.Errorf("setting up the run that the fork continues: %w", err)
+	}
+	isNew := func(e sim.InitialEvent) bool { return m != nil && m.IsNewInitial(e) }
+	original := slices.DeleteFunc(p.(*sim.Program).Initial, isNew)
+	return append(original, slices.DeleteFunc(initial, func(e sim.InitialEvent) bool { return !isNew(e) })...), nil
 }

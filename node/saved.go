@@ -27,6 +27,9 @@ const (
 	// chunkPiece holds leading bytes of a chunk that exceeds maxChunkPiece. The next chunk of another
 	// kind holds the last bytes, and gives the kind of the whole.
 	chunkPiece byte = 6
+	// chunkSchedule describes the events of setup, and follows the chunkDescription. The checkpoints
+	// of earlier releases have none.
+	chunkSchedule byte = 7
 )
 
 // chunkSize is the size in bytes at which a chunk is full.

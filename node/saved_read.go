@@ -86,6 +86,7 @@ type savedReader struct {
 }
 
 func (r *savedReader) edited(*schema.Mapping, bool) error { return nil }
+func (r *savedReader) scheduled(*schema.Schedule) error   { return nil }
 
 func (r *savedReader) entity(d *reader, s *saved) {
 	stored := cmp.Or(s.stored, s) // the manifest has the digest of what was written

@@ -19,6 +19,9 @@ type regionVisitor interface {
 	// edited comes first, and only if the model was edited after the checkpoint was written. The
 	// other methods then receive converted records. isFirst is set for one region of a checkpoint.
 	edited(m *schema.Mapping, isFirst bool) error
+	// scheduled comes next, unless the checkpoint has no description. stored is nil if it has no
+	// chunkSchedule.
+	scheduled(stored *schema.Schedule) error
 	// entity receives a live entity.
 	entity(d *reader, s *saved)
 	// event receives a pending event, whose Dst is the ID of its receiver.
@@ -52,7 +55,10 @@ func (c checkpointReading) readRegion(ctx context.Context, chunks RegionChunks, 
 			return err
 		}
 		if kind == chunkDescription {
-			return g.described(data) // needs no lock, and may take as long as a setup
+			return g.described(data)
+		}
+		if err := g.passSchedule(kind, data); err != nil || kind == chunkSchedule {
+			return err
 		}
 		return do(func() error { return g.chunk(number, kind, data) })
 	})
@@ -66,6 +72,27 @@ func (c checkpointReading) readRegion(ctx context.Context, chunks RegionChunks, 
 	return err
 }
 
+// passSchedule acts on the chunk that follows the first description. It needs no lock, and may take
+// as long as a setup.
+func (g *regionReading) passSchedule(kind byte, data []byte) error {
+	if !g.isDescribed || g.isScheduled {
+		return nil
+	}
+	g.isScheduled = true
+	if kind != chunkSchedule {
+		return g.to.scheduled(nil)
+	}
+	data, err := expand(&g.buf, data)
+	if err != nil {
+		return err
+	}
+	stored, err := schema.DecodeSchedule(data)
+	if err != nil {
+		return err
+	}
+	return g.to.scheduled(stored)
+}
+
 // runDirectly runs a step of readRegion without taking a lock.
 func runDirectly(f func() error) error { return f() }
 
@@ -76,6 +103,8 @@ type regionReading struct {
 	kinds kindLimits
 	// isDescribed is set once a chunkDescription has been read.
 	isDescribed bool
+	// isScheduled is set once passSchedule has acted.
+	isScheduled bool
 
 	number uint64
 	newest uint64

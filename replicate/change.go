@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/reading/paramstruct"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -25,6 +26,8 @@ import (
 type original struct {
 	shape shape
 	hooks sim.ForkHooks
+	// timetables describes the events of its setup.
+	timetables declared.Timetables
 	// at is the time of the checkpoint.
 	at        sim.Time
 	beginning func() (*node.Beginning, error)
@@ -33,7 +36,7 @@ type original struct {
 }
 
 func newOriginal(p *sim.Program, at sim.Time) *original {
-	o := &original{shape: shapeOf(p), hooks: p.Fork, at: at}
+	o := &original{shape: shapeOf(p), hooks: p.Fork, timetables: p.Declared().Timetables, at: at}
 	o.beginning = sync.OnceValues(func() (*node.Beginning, error) { return o.beginningWith(nil) })
 	return o
 }
@@ -53,6 +56,11 @@ func (o *original) admit(p *sim.Program) error {
 		return fmt.Errorf("with the change of %s, %w", strings.Join(plan.Changed, ", "), misfit)
 	}
 	hooks.Adapters = plan.Adapters
+	// The restore must not take the fork's parameters for an edit of setup.
+	*p.Declared().Origin = declared.Origin{
+		Timetables: o.timetables,
+		SetUp:      func() (any, error) { return o.programWith(nil) },
+	}
 	p.Warnings = append(p.Warnings, plan.Warnings...)
 	if hooks.Planner == nil && len(hooks.Handlers) == 0 && p.Steps.Every == 0 && o.at > 0 {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("all forks share the waits in progress at %v, so they vary too "+

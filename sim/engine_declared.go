@@ -14,6 +14,9 @@ func (p *Program) Declared() declared.Program {
 		Publics:  p.public,
 		Entities: make([]declared.Entities, len(p.Kinds)),
 
+		Timetables: p.timetables,
+		Origin:     &p.origin,
+
 		NearbySends: p.nearbySends,
 		Seats:       p.seats,
 	}

@@ -8,6 +8,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/internal/base/declared"
 )
 
 // A node of a cluster needs the kinds and positions of all entities, to find the partition, but
@@ -168,10 +169,13 @@ func (b *Builder) addInitial(e InitialEvent) {
 	p.Events[e.Event].initial = true
 	h := Digest(p.initialDigest, uint64(e.At), uint64(e.Entity)<<16|uint64(e.Event))
 	p.initialDigest = Digest(Digest(h, e.Body.A, e.Body.B), e.Body.C, e.Body.D)
+	kind := p.EntityKind[e.Entity-1]
+	p.timetables.Of(e.Event, kind).Add(
+		&declared.Planned{uint64(e.Entity), uint64(e.At), e.Body.A, e.Body.B, e.Body.C, e.Body.D})
 	for len(b.begun) <= int(e.Event) {
 		b.begun = append(b.begun, 0)
 	}
-	if kind := p.EntityKind[e.Entity-1]; p.HasState(e.Entity) || b.begun[e.Event]>>kind&1 == 0 {
+	if p.HasState(e.Entity) || b.begun[e.Event]>>kind&1 == 0 {
 		b.begun[e.Event] |= 1 << kind
 		p.Initial = append(p.Initial, e)
 	}

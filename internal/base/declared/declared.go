@@ -15,6 +15,10 @@ type Program struct {
 	// Initial is set for the types of event that setup has scheduled.
 	Initial []bool
 	Layers  []Layer
+	// Timetables describes the events that setup has scheduled.
+	Timetables Timetables
+	// Origin points into the program. A fork sets it before the program runs.
+	Origin *Origin
 
 	// Watching tells, by kind and event, whether a handler only watches. It is nil if none does.
 	Watching [][]bool

@@ -1,0 +1,346 @@
+package schema
+
+import (
+	"bytes"
+	"cmp"
+	"compress/flate"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/sim"
+)
+
+// Schedule describes the events that a setup or the handlers of OnStart have scheduled. It is not
+// part of a Description, since it also depends on the parameters and the seed.
+type Schedule struct {
+	Timetables []timetable `json:"timetables,omitempty"`
+}
+
+// subject says whose events a timetable holds.
+type subject struct {
+	Event uint16 `json:"event"`
+	// Kind is that of the entities that have scheduled the events.
+	Kind uint16 `json:"kind"`
+	// Spawned is set if those entities are not from setup.
+	Spawned bool `json:"spawned,omitempty"`
+}
+
+type timetable struct {
+	subject
+	declared.Outline
+	// List is the compressed declared.Timetable.List, or empty.
+	List []byte `json:"list,omitempty"`
+}
+
+// maxLists limits the bytes of all lists of a Schedule, since every region of a checkpoint has them.
+const maxLists = 4 << 10
+
+// OutlineOf returns the Schedule of a setup, without lists.
+func OutlineOf(all declared.Timetables) *Schedule {
+	s := new(Schedule)
+	for event, byKind := range all {
+		for kind, t := range byKind {
+			if t != nil {
+				of := subject{Event: uint16(event), Kind: uint16(kind)}
+				s.Timetables = append(s.Timetables, timetable{subject: of, Outline: t.Outline})
+			}
+		}
+	}
+	return s
+}
+
+// ScheduleOf returns the Schedule of a setup, with those lists that are short.
+func ScheduleOf(all declared.Timetables) *Schedule {
+	s := OutlineOf(all)
+	for i := range s.Timetables {
+		t := &s.Timetables[i]
+		t.List = pack(all[t.Event][t.Kind].List())
+	}
+	return s
+}
+
+// These are the first bytes of a list.
+const (
+	plainList byte = iota
+	compressedList
+)
+
+// pack returns nil for a list that remains too long.
+func pack(list []byte) []byte {
+	const short = 256 // not worth the megabyte that a compressor takes
+	switch {
+	case list == nil:
+		return nil
+	case len(list) < short:
+		return append([]byte{plainList}, list...)
+	}
+	packed := bytes.NewBuffer([]byte{compressedList})
+	w, _ := flate.NewWriter(packed, flate.DefaultCompression) // fails only for a wrong level
+	_, _ = w.Write(list)                                      // a buffer takes everything
+	if w.Close() != nil || packed.Len() > maxLists {
+		return nil
+	}
+	return packed.Bytes()
+}
+
+// events returns nil unless the timetable has a list.
+func (t *timetable) events() []declared.Planned {
+	if len(t.List) == 0 {
+		return nil
+	}
+	list := t.List[1:]
+	if t.List[0] == compressedList {
+		// ReadList finds any damage.
+		list, _ = io.ReadAll(io.LimitReader(flate.NewReader(bytes.NewReader(list)), 2*declared.MaxList))
+	}
+	return t.ReadList(list)
+}
+
+// Encode returns the stored form for a checkpoint. That has the shortest lists of those with an
+// event still to come.
+func (s *Schedule) Encode(at sim.Time) []byte {
+	kept := Schedule{slices.Clone(s.Timetables)}
+	slices.SortStableFunc(kept.Timetables, func(a, b timetable) int { return len(a.List) - len(b.List) })
+	size := 0
+	for i := range kept.Timetables {
+		t := &kept.Timetables[i]
+		if sim.Time(t.Last) < at || size+len(t.List) > maxLists {
+			t.List = nil
+		}
+		size += len(t.List)
+	}
+	data, _ := json.Marshal(kept) // cannot fail for integers and bytes
+	return data
+}
+
+// DecodeSchedule reads what Encode returned.
+func DecodeSchedule(data []byte) (*Schedule, error) {
+	s := new(Schedule)
+	if err := json.Unmarshal(data, s); err != nil {
+		return nil, unreadable(err)
+	}
+	return s, nil
+}
+
+// HasOutlineOf reports whether two schedules with the same declarations have the same events. Both
+// must come from OutlineOf.
+func (s *Schedule) HasOutlineOf(other *Schedule) bool {
+	return slices.EqualFunc(s.Timetables, other.Timetables, func(a, b timetable) bool {
+		return a.subject == b.subject && a.Outline == b.Outline
+	})
+}
+
+// Unchanged returns the Mapping of a program's events and kinds to themselves, for its schedules.
+func Unchanged(d *Description) *Mapping {
+	const beyondSetup = 1 << 60
+	m := &Mapping{stored: d, now: d, storedFirstTile: beyondSetup, firstTile: beyondSetup}
+	for i := range d.Kinds {
+		m.kinds = append(m.kinds, i)
+	}
+	for i, e := range d.Events {
+		m.events = append(m.events, i)
+		m.payloads = append(m.payloads, conversion{from: e.Payload, to: e.Payload})
+	}
+	return m
+}
+
+// difference is a pair of timetables that may differ. Either may be empty.
+type difference struct {
+	// subject has the numbers of the running program.
+	subject
+	was, now timetable
+	// keepsLayout is set if the bytes of the payloads can be compared.
+	keepsLayout bool
+}
+
+// differences pairs the timetables of two schedules. It leaves out new kinds, whose entities start
+// at the checkpoint, and declarations that the running program lacks.
+func (m *Mapping) differences(stored, now *Schedule) []difference {
+	pairs := map[subject]*difference{}
+	for _, t := range stored.Timetables {
+		if int(t.Event) >= len(m.events) || int(t.Kind) >= len(m.kinds) {
+			continue
+		}
+		if m.events[t.Event] != missing && m.kinds[t.Kind] != missing {
+			of := subject{uint16(m.events[t.Event]), uint16(m.kinds[t.Kind]), t.Spawned}
+			pairs[of] = &difference{subject: of, was: t, keepsLayout: m.keepsLayout(t.Event)}
+		}
+	}
+	for _, t := range now.Timetables {
+		if pairs[t.subject] == nil && slices.Contains(m.kinds, int(t.Kind)) {
+			pairs[t.subject] = &difference{subject: t.subject}
+		}
+		if pair := pairs[t.subject]; pair != nil {
+			pair.now = t
+		}
+	}
+	var list []difference
+	for _, d := range pairs {
+		if !d.isLike(d.now.Outline) || (!d.keepsLayout && len(d.was.List) > 0) {
+			list = append(list, *d)
+		}
+	}
+	slices.SortFunc(list, func(a, b difference) int { return a.compare(b.subject) })
+	return list
+}
+
+func (s subject) compare(other subject) int {
+	return cmp.Or(cmp.Compare(s.Event, other.Event), cmp.Compare(s.Kind, other.Kind),
+		cmp.Compare(s.who(), other.who()))
+}
+
+func (s subject) who() string {
+	if s.Spawned {
+		return "spawned entities of kind"
+	}
+	return "kind"
+}
+
+func (m *Mapping) keepsLayout(storedEvent uint16) bool {
+	c := m.payloads[storedEvent]
+	return c.convert == nil && m.stored.Types[c.from].Size == m.now.Types[c.to].Size
+}
+
+// isLike reports whether an outline has the stored events, as far as that can be told.
+func (d *difference) isLike(o declared.Outline) bool {
+	return o.Count == d.was.Count && o.Times == d.was.Times &&
+		(o.Payloads == d.was.Payloads || !d.keepsLayout)
+}
+
+func (m *Mapping) isNewEvent(event uint16) bool { return !slices.Contains(m.events, int(event)) }
+
+// name names the events of a subject.
+func (m *Mapping) name(s subject) string {
+	return fmt.Sprintf("event %s of %s %s", m.now.Events[s.Event].Name, s.who(), m.now.Kinds[s.Kind].Name)
+}
+
+// describeChange says what has become of some events.
+func describeChange(was, now declared.Outline) string {
+	switch {
+	case was.Count == 0:
+		return "added: " + describeTimes(now)
+	case now.Count == 0:
+		return "dropped: " + describeTimes(was)
+	case was.Times == now.Times:
+		return "other payloads: " + describeTimes(now)
+	case was.Count == now.Count && was.Receivers != now.Receivers:
+		return fmt.Sprintf("other receivers: was %s, now %s", describeTimes(was), describeTimes(now))
+	case was.Count == now.Count:
+		return fmt.Sprintf("moved: was %s, now %s", describeTimes(was), describeTimes(now))
+	}
+	return fmt.Sprintf("another number: was %s, now %s", describeTimes(was), describeTimes(now))
+}
+
+func describeTimes(o declared.Outline) string {
+	first, last := describeTime(o.First), describeTime(o.Last)
+	if o.First == o.Last {
+		return fmt.Sprintf("%d at %v", o.Count, first)
+	}
+	return fmt.Sprintf("%d from %v to %v", o.Count, first, last)
+}
+
+func describeTime(t int64) any {
+	if sim.Time(t) == sim.Never {
+		return "sim.Never"
+	}
+	return spoken.Time(sim.Time(t))
+}
+
+// SetupEdits returns a phrase for each way in which setup schedules the stored types of event
+// differently, and a time before which it has changed none of its events.
+func (m *Mapping) SetupEdits(stored, now *Schedule) (edits []string, from sim.Time) {
+	from = sim.Never
+	for _, d := range m.differences(stored, now) {
+		for _, o := range []declared.Outline{d.was.Outline, d.now.Outline} {
+			if o.Count > 0 {
+				from = min(from, sim.Time(o.First))
+			}
+		}
+		if !m.isNewEvent(d.Event) {
+			change := describeChange(d.was.Outline, d.now.Outline)
+			edits = append(edits, fmt.Sprintf("setup has changed %s (%s)", m.name(d.subject), change))
+		}
+	}
+	return edits, from
+}
+
+// StartEdits returns a phrase for each way in which the handlers of OnStart schedule or send other
+// events. stored is nil if it is unknown. spawnsAlike is false if other entities may be spawned
+// for another reason. A new type of event is an edit in any case.
+func (m *Mapping) StartEdits(stored, now *Schedule, spawnsAlike bool) (edits []string) {
+	for _, d := range m.differences(cmp.Or(stored, new(Schedule)), now) {
+		isComparable := stored != nil && (!d.Spawned || (spawnsAlike && !m.HasNewEntities()))
+		if isComparable || m.isNewEvent(d.Event) {
+			change := describeChange(d.was.Outline, d.now.Outline)
+			edits = append(edits, fmt.Sprintf("%s (%s)", m.name(d.subject), change))
+		}
+	}
+	return edits
+}
+
+// Starts collects the events that the handlers of OnStart schedule or send in one region.
+type Starts struct{ byOrigin, bySpawned outlines }
+
+// outlines is indexed by kind, and then by type of event.
+type outlines [][]declared.Outline
+
+type startsKey struct{}
+
+// WithStarts returns a context in which a node.Stepper reports to s.
+func WithStarts(ctx context.Context, s *Starts) context.Context {
+	return context.WithValue(ctx, startsKey{}, s)
+}
+
+// StartsOf returns what WithStarts was given, or nil.
+func StartsOf(ctx context.Context) *Starts {
+	s, _ := ctx.Value(startsKey{}).(*Starts)
+	return s
+}
+
+// Add notes an event from an entity of the given kind.
+func (s *Starts) Add(kind uint16, spawned bool, e sim.InitialEvent) {
+	all := &s.byOrigin
+	if spawned {
+		all = &s.bySpawned
+	}
+	for len(*all) <= int(kind) {
+		*all = append(*all, nil)
+	}
+	byEvent := &(*all)[kind]
+	for len(*byEvent) <= int(e.Event) {
+		*byEvent = append(*byEvent, declared.Outline{})
+	}
+	(*byEvent)[e.Event].Add(new(planned(e)))
+}
+
+// Schedule returns the events so far.
+func (s *Starts) Schedule() *Schedule {
+	schedule := new(Schedule)
+	for i, all := range []outlines{s.byOrigin, s.bySpawned} {
+		for kind, byEvent := range all {
+			for event, o := range byEvent {
+				if o.Count > 0 {
+					of := subject{uint16(event), uint16(kind), i == 1}
+					schedule.Timetables = append(schedule.Timetables, timetable{subject: of, Outline: o})
+				}
+			}
+		}
+	}
+	return schedule
+}
+
+func planned(e sim.InitialEvent) declared.Planned {
+	return declared.Planned{uint64(e.Entity), uint64(e.At), e.Body.A, e.Body.B, e.Body.C, e.Body.D}
+}
+
+func outlineOf(events []sim.InitialEvent) (o declared.Outline) {
+	for _, e := range events {
+		o.Add(new(planned(e)))
+	}
+	return o
+}
