@@ -91,7 +91,7 @@ func (r *Rescheduling) Plan(initial []sim.InitialEvent, kinds []uint16) {
 	}
 	for _, e := range initial {
 		of := subject{Event: e.Event, Kind: kinds[e.Entity-1]}
-		if list, has := lists[of]; has && !r.mapping.IsNewEntity(e.Entity) {
+		if list, has := lists[of]; has && !r.isNewEntity(e.Entity) {
 			lists[of] = append(list, e)
 		}
 	}
@@ -100,7 +100,7 @@ func (r *Rescheduling) Plan(initial []sim.InitialEvent, kinds []uint16) {
 		r.planTimetable(&d, lists[d.subject])
 	}
 	for _, e := range initial {
-		isNew := r.added[e] > 0 || r.mapping.IsNewEntity(e.Entity)
+		isNew := r.added[e] > 0 || r.isNewEntity(e.Entity)
 		if r.added[e] > 0 {
 			r.added[e]--
 		}
@@ -110,6 +110,10 @@ func (r *Rescheduling) Plan(initial []sim.InitialEvent, kinds []uint16) {
 		}
 	}
 	r.added = nil
+}
+
+func (r *Rescheduling) isNewEntity(id sim.EntityID) bool {
+	return !r.mapping.isUnchanged() && r.mapping.IsNewEntity(id)
 }
 
 func (r *Rescheduling) isPending(e sim.InitialEvent) bool { return e.At >= r.at && e.At != sim.Never }
@@ -185,8 +189,10 @@ func (r *Rescheduling) storedEvents(d *difference, now []sim.InitialEvent) (_ []
 func (m *Mapping) convertListed(event uint16, listed []declared.Planned) (events []sim.InitialEvent, ok bool) {
 	for _, e := range listed {
 		message := sim.Message{Seq: uint64(event), Dst: e[0], Body: sim.Body{A: e[2], B: e[3], C: e[4], D: e[5]}}
-		if _, err := m.Event(&message, nil); err != nil {
-			return nil, false
+		if !m.isUnchanged() {
+			if _, err := m.Event(&message, nil); err != nil {
+				return nil, false
+			}
 		}
 		events = append(events, sim.InitialEvent{
 			At: sim.Time(e[1]), Entity: sim.EntityID(message.Dst), Event: message.Event(), Body: message.Body,
@@ -257,7 +263,7 @@ func (r *Rescheduling) Expected(now *Schedule) (events []sim.InitialEvent) {
 		}
 		for _, listed := range t.events() {
 			e := sim.InitialEvent{At: sim.Time(listed[1]), Entity: sim.EntityID(listed[0]), Event: t.Event}
-			if r.isPending(e) && !r.mapping.IsNewEntity(e.Entity) {
+			if r.isPending(e) && !r.isNewEntity(e.Entity) {
 				events = append(events, e)
 			}
 		}

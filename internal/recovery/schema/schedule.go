@@ -88,17 +88,35 @@ func pack(list []byte) []byte {
 	return packed.Bytes()
 }
 
-// events returns nil unless the timetable has a list.
-func (t *timetable) events() []declared.Planned {
-	if len(t.List) == 0 {
+// unpack reverses pack. Its callers find any damage when they read the result.
+func unpack(packed []byte) []byte {
+	if len(packed) == 0 {
 		return nil
 	}
-	list := t.List[1:]
-	if t.List[0] == compressedList {
-		// ReadList finds any damage.
+	list := packed[1:]
+	if packed[0] == compressedList {
 		list, _ = io.ReadAll(io.LimitReader(flate.NewReader(bytes.NewReader(list)), 2*declared.MaxList))
 	}
-	return t.ReadList(list)
+	return list
+}
+
+// events returns nil unless the timetable has a list.
+func (t *timetable) events() []declared.Planned {
+	return t.ReadList(unpack(t.List))
+}
+
+// Packed returns the stored form for a sample. It is nil if s is nil, or has too many timetables.
+func (s *Schedule) Packed() []byte {
+	if s == nil {
+		return nil
+	}
+	return pack(s.Encode(sim.Never))
+}
+
+// UnpackSchedule returns nil unless it can read what Packed returned.
+func UnpackSchedule(packed []byte) *Schedule {
+	s, _ := DecodeSchedule(unpack(packed))
+	return s
 }
 
 // Encode returns the stored form for a checkpoint. That has the shortest lists of those with an
@@ -137,8 +155,7 @@ func (s *Schedule) HasOutlineOf(other *Schedule) bool {
 
 // Unchanged returns the Mapping of a program's events and kinds to themselves, for its schedules.
 func Unchanged(d *Description) *Mapping {
-	const beyondSetup = 1 << 60
-	m := &Mapping{stored: d, now: d, storedFirstTile: beyondSetup, firstTile: beyondSetup}
+	m := &Mapping{stored: d, now: d}
 	for i := range d.Kinds {
 		m.kinds = append(m.kinds, i)
 	}
@@ -148,6 +165,9 @@ func Unchanged(d *Description) *Mapping {
 	}
 	return m
 }
+
+// isUnchanged reports whether m comes from Unchanged, and so can convert nothing.
+func (m *Mapping) isUnchanged() bool { return m.stored == m.now }
 
 // difference is a pair of timetables that may differ. Either may be empty.
 type difference struct {
@@ -251,30 +271,42 @@ func describeTime(t int64) any {
 	return spoken.Time(sim.Time(t))
 }
 
-// SetupEdits returns a phrase for each way in which setup schedules the stored types of event
-// differently, and a time before which it has changed none of its events.
-func (m *Mapping) SetupEdits(stored, now *Schedule) (edits []string, from sim.Time) {
-	from = sim.Never
+// SetupEdits says how setup schedules the stored types of event differently.
+type SetupEdits struct {
+	Phrases []string
+	// From is a time before which none of these events has changed.
+	From sim.Time
+	// Renumbers is set if entities may have other numbers of events, from which the IDs of the
+	// entities that they spawn follow.
+	Renumbers bool
+}
+
+// SetupEdits compares the schedules of two setups.
+func (m *Mapping) SetupEdits(stored, now *Schedule) SetupEdits {
+	edits := SetupEdits{From: sim.Never}
 	for _, d := range m.differences(stored, now) {
+		if m.isNewEvent(d.Event) {
+			continue
+		}
 		for _, o := range []declared.Outline{d.was.Outline, d.now.Outline} {
 			if o.Count > 0 {
-				from = min(from, sim.Time(o.First))
+				edits.From = min(edits.From, sim.Time(o.First))
 			}
 		}
-		if !m.isNewEvent(d.Event) {
-			change := describeChange(d.was.Outline, d.now.Outline)
-			edits = append(edits, fmt.Sprintf("setup has changed %s (%s)", m.name(d.subject), change))
-		}
+		edits.Renumbers = edits.Renumbers || d.was.Receivers != d.now.Receivers
+		change := describeChange(d.was.Outline, d.now.Outline)
+		edits.Phrases = append(edits.Phrases, fmt.Sprintf("setup has changed %s (%s)", m.name(d.subject), change))
 	}
-	return edits, from
+	return edits
 }
 
 // StartEdits returns a phrase for each way in which the handlers of OnStart schedule or send other
 // events. stored is nil if it is unknown. spawnsAlike is false if other entities may be spawned
 // for another reason. A new type of event is an edit in any case.
 func (m *Mapping) StartEdits(stored, now *Schedule, spawnsAlike bool) (edits []string) {
+	spawnsAlike = spawnsAlike && (m.isUnchanged() || !m.HasNewEntities())
 	for _, d := range m.differences(cmp.Or(stored, new(Schedule)), now) {
-		isComparable := stored != nil && (!d.Spawned || (spawnsAlike && !m.HasNewEntities()))
+		isComparable := stored != nil && (!d.Spawned || spawnsAlike)
 		if isComparable || m.isNewEvent(d.Event) {
 			change := describeChange(d.was.Outline, d.now.Outline)
 			edits = append(edits, fmt.Sprintf("%s (%s)", m.name(d.subject), change))
