@@ -10,6 +10,7 @@
 package sweep
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -87,12 +88,19 @@ type Sweep struct {
 	block int
 }
 
-// Load reads the scenario s.Name and the checkpoint s.From into the spec, and opens it.
+// Load reads the scenario s.Name and the checkpoint s.From into the spec, and opens it. If s.Fork
+// is the reference of a Parcel, the checkpoint is the one in s.LargeTables instead.
 func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error) {
+	given := s.LargeTables.Stores
 	s.LargeTables = tablestore.OfScenario(s.Name)
 	var origin []byte
 	var choice saved.Choice
-	if s.From != "" {
+	if bytes.HasPrefix(s.Fork, []byte(referencePrefix)) {
+		s.LargeTables.Stores = append(s.LargeTables.Stores, given...)
+		if origin, err = s.readSentFork(ctx); err != nil {
+			return nil, err
+		}
+	} else if s.From != "" {
 		if s.From, choice, err = saved.CutChoice(s.From); err != nil {
 			return nil, err
 		}
@@ -161,6 +169,22 @@ func (s *Spec) readFork(
 	}
 	s.End, err = endAfter(image.At, s.End)
 	return image.Bundle, err
+}
+
+// readSentFork is readFork for a checkpoint that another machine has read and checked.
+func (s *Spec) readSentFork(ctx context.Context) ([]byte, error) {
+	if err := s.resolveFork(); err != nil {
+		return nil, err
+	}
+	fork, err := replicate.UnpackWith(s.Fork, s.LargeTables.Open)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.LargeTables.Fetch(ctx, fork.Bundle()); err != nil {
+		return nil, storeError(err)
+	}
+	s.End, err = endAfter(fork.At, s.End)
+	return fork.Bundle(), err
 }
 
 // warnOfLostFork names the checkpoint of a sweep of forks that is repeated without it.

@@ -105,6 +105,11 @@ func (c *Client) otherStudy(
 	}
 	was := flagsOf(old.object)
 	now := flagsOf(next)
+	// The id has the checkpoint's hash. Its name may be spelled in many ways, or have been reused.
+	if lastOf(was["fork-id"]) != lastOf(now["fork-id"]) {
+		return cmp.Or(change("--from", shownFork(was), shownFork(now)),
+			"the checkpoint "+shownFork(now)+" has changed")
+	}
 	bundle, err := c.bundleOf(ctx, old, next, given.Bundle)
 	if err != nil {
 		return fmt.Sprintf("the packed scenario was %s and is now %s",
@@ -122,6 +127,13 @@ func (c *Client) otherStudy(
 	}
 	// Ranks cannot change the recording of a stored run.
 	return change("--"+setting.Record, lastOf(was[setting.Record]), lastOf(now[setting.Record]))
+}
+
+// shownFork returns the checkpoint that pods with the given flags fork from, or "".
+func shownFork(flags map[string][]string) string {
+	from := lastOf(flags["from"])
+	i := max(strings.LastIndex(from, "@"), 0)
+	return archive.Shown(from[:i]) + from[i:]
 }
 
 // bundleOf returns the packed scenario of a job. own is that of next.
@@ -230,7 +242,8 @@ func settingsOf(job *batchJob) map[string]string {
 	container := containerOf(job)
 	settings := map[string]string{}
 	for name, values := range flagsOf(job) {
-		if !slices.Contains([]string{"job", "expect", "part", "out", "archive"}, name) {
+		if !slices.Contains([]string{"job", "expect", "part", "out", "archive"}, name) &&
+			!strings.HasPrefix(name, "fork-") {
 			settings["--"+name] = strings.Join(values, " ")
 		}
 	}

@@ -198,6 +198,20 @@ func TestSweepGrowsAndGivesWayOnlyWhenItRests(t *testing.T) {
 	s.arrives(other, Created, "with a new sweep: seed was 1 and is now 2")
 }
 
+func TestSweepOfForksIsIdentifiedByItsCheckpoint(t *testing.T) {
+	s := newServer(t)
+	fork := func(from, id string) request {
+		return request{values: "shape=sweep; extraArgs=[--from=" + from + ", --fork-id=" + id + "]"}
+	}
+	s.arrives(fork("base@1", "a"), Created, "")
+	s.run()
+	s.arrives(fork("copy@1", "a"), Created, "replacing job town (running)")
+	s.run()
+	s.refused(fork("base@2", "b"), "--from was copy@1 and is now base@2")
+	s.refused(fork("copy@1", "b"), "the checkpoint copy@1 has changed")
+	s.refused(request{values: "shape=sweep"}, "--from was copy@1 and is now not set")
+}
+
 func TestScenarioInTheStoreIsCompared(t *testing.T) {
 	s := newServer(t)
 	_, order := s.prepare(request{})

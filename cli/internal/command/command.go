@@ -84,7 +84,7 @@ func (x Extras) Run(ctx context.Context, args []string, stdout, stderr io.Writer
 
 // execute executes a command line and returns its exit code.
 func (e *Env) execute(ctx context.Context, args []string) int {
-	e.Program = "simnode"
+	e.Program = usualProgram
 	if len(args) > 0 {
 		e.Program = strings.TrimSuffix(filepath.Base(args[0]), ".exe")
 		args = args[1:]
@@ -170,9 +170,9 @@ func (c *Console) printError(err error) {
 	switch {
 	case err == nil, errors.As(err, new(printedError)):
 	case errors.As(err, new(*session.StoppedError)):
-		fmt.Fprintln(c.Stderr, summary.Printable(err.Error()))
+		fmt.Fprintln(c.Stderr, summary.Printable(c.named(err.Error())))
 	case errors.As(err, &problems):
-		fmt.Fprintln(c.Stderr, summary.Printable(problems.Error()))
+		fmt.Fprintln(c.Stderr, summary.Printable(c.named(problems.Error())))
 	default:
 		c.Notify(strings.TrimSpace(err.Error()))
 	}
@@ -239,6 +239,7 @@ func (e *Env) root() *cobra.Command {
 		}
 	}
 	groupCommands(root)
+	e.nameProgram(root)
 	return root
 }
 
@@ -247,6 +248,7 @@ func (e *Env) root() *cobra.Command {
 func (e *Env) WrapRun(run func(cmd *cobra.Command, args []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		e.started = true
+		e.adviseFor(cmd)
 		if err := cmp.Or(checkPlatform(runtime.GOOS, cmd), e.extras.checkGateways(cmd), checkObjectStores(cmd, args)); err != nil {
 			return err
 		}

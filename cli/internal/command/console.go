@@ -38,6 +38,7 @@ type Console struct {
 	full bool
 	// warned holds the warnings that were printed before the run.
 	warned []string
+	naming
 }
 
 // watchStdout wraps Stdout so that writes are discarded once its reader has gone, and sets Unread.
@@ -51,7 +52,7 @@ func (c *Console) watchStdout() {
 
 // Notify prints a message on stderr, prefixed with the program's name.
 func (c *Console) Notify(message string) {
-	fmt.Fprintf(c.Stderr, "%s: %s\n", c.Program, summary.Printable(message))
+	fmt.Fprintf(c.Stderr, "%s: %s\n", c.Program, summary.Printable(c.named(message)))
 }
 
 // Printf prints text as the output of a command.

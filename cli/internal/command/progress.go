@@ -42,6 +42,7 @@ type progress struct {
 	quiet bool
 	// json is set if lines are printed as JSON, for programs.
 	json bool
+	naming
 	// record holds the numbers behind the next line.
 	record progressRecord
 	// pauseShown is set once the current pause has been displayed.
@@ -80,7 +81,7 @@ const speedEvery = 2 * time.Second
 
 // NewProgress returns a progress display. A quiet one is used only for messages.
 func (c *Console) NewProgress(quiet bool) *progress {
-	p := &progress{w: c.Stderr, clock: time.Now, quiet: quiet, json: c.progressJSON}
+	p := &progress{w: c.Stderr, clock: time.Now, quiet: quiet, json: c.progressJSON, naming: c.naming}
 	if f, ok := c.Stderr.(*os.File); ok && !quiet && !p.json && enableEscapes(f) {
 		p.bar = true
 		p.width = func() int {
@@ -223,7 +224,7 @@ func (p *progress) Say(line string) {
 		return
 	}
 	p.clear()
-	fmt.Fprintln(p.w, summary.Printable(line))
+	fmt.Fprintln(p.w, summary.Printable(p.named(line)))
 }
 
 // afterDelay is like time.AfterFunc, but cancel also waits for a call of f that has begun, so that

@@ -51,10 +51,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store 
 	flags.StringVar(&f.Out, "out", "", "output directory `DIR`, created if missing; replaces the files of an earlier run and leaves others alone (default out/NAME for NAME.yaml)")
 	format := FormatFlag(cmd)
 	f.addRecord(cmd)
-	flags.Func("tracks", "write tracks in these comma-separated `FORMATS`: play (for the view command), geojson, czml, kml",
-		func(formats string) error { return flags.Set("set", "record.tracks=["+formats+"]") })
-	flags.BoolFunc("profile", "list the wall time by kind and event, and for platforms by part and rule",
-		func(on string) error { return flags.Set("set", "record.profile="+on) })
+	AddRecordShorthands(flags)
 	flags.StringVar(&f.Profile, "cpuprofile", "", "write a CPU profile of the whole run to `FILE`, and each node's profile to FILE.NAME, for go tool pprof")
 	flags.IntVar(&f.Scaling, "scaling", 0, "measure the work and critical path on one worker, and compute the time on up to `N` cores")
 	flags.StringVar(&f.Data, "data", "", "run directory `DIR` for checkpoints, created if missing; enables resume")
@@ -71,6 +68,14 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store 
 		return e.run(cmd.Context(), f, format.Text)
 	})
 	return cmd
+}
+
+// AddRecordShorthands adds the flags that stand for a --set of a key in the section record.
+func AddRecordShorthands(flags *pflag.FlagSet) {
+	flags.Func("tracks", "write tracks in these comma-separated `FORMATS`: play (for the view command), geojson, czml, kml",
+		func(formats string) error { return flags.Set("set", "record.tracks=["+formats+"]") })
+	flags.BoolFunc("profile", "list the wall time by kind and event, and for platforms by part and rule",
+		func(on string) error { return flags.Set("set", "record.profile="+on) })
 }
 
 // checkData returns an error for a flag that has no effect without --data.

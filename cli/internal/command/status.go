@@ -194,7 +194,7 @@ func (e *Env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 		}
 		starts, ends := predictedCells(j, time.Now())
 		rows = append(rows, []string{j.ID, j.Name, j.State, done, events, saved, strings.Join(shownNodes(j), ","),
-			j.Owner, unlessZero(j.Spec.Priority), unlessZero(j.Place), starts, ends, inOneLine(cmp.Or(reason, j.ArchiveTrouble))})
+			j.Owner, unlessZero(j.Spec.Priority), unlessZero(j.Place), starts, ends, inOneLine(e.named(cmp.Or(reason, j.ArchiveTrouble)))})
 	}
 	if err := e.Table(withoutEmpty(rows, "OWNER", "PRIORITY", "PLACE", "STARTS", "ENDS")); err != nil {
 		return err
@@ -302,7 +302,7 @@ func (e *Env) describeJob(j api.JobStatus) error {
 	}
 	facts = append(facts, predictedFacts(j, time.Now())...)
 	facts = append(facts, savedFacts(j)...)
-	if err := e.printFacts(append(facts, [2]string{"reason", inOneLine(reason)})); err != nil {
+	if err := e.printFacts(append(facts, [2]string{"reason", inOneLine(e.named(reason))})); err != nil {
 		return err
 	}
 	return cmp.Or(e.describeLoad(j), e.describeFederates(j))

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -44,6 +43,7 @@ type SweepFlags struct {
 	part, only, health, lostAfter  string
 	runsCSV, view                  string
 	format                         *Word
+	pinned pinnedFork
 }
 
 func NewSweepFlags() *SweepFlags {
@@ -78,6 +78,7 @@ func (e *Env) LoadSweep(cmd *cobra.Command, f *SweepFlags, file string) (*sweep.
 		return nil, err
 	}
 	f.Spec.Name, f.Spec.Replications = e.Locate(file), f.Replications.N
+	f.pinned.prepare(&f.Spec)
 	s, err := loadUntilDone(cmd.Context(), f.Spec, e.Models)
 	if err != nil {
 		return nil, err
@@ -88,6 +89,9 @@ func (e *Env) LoadSweep(cmd *cobra.Command, f *SweepFlags, file string) (*sweep.
 			summary.Group(uint64(s.Template.Points)), summary.Group(uint64(s.Template.Points*s.Fewest)))
 	}
 	e.Warn(s.Template.Warnings)
+	if err := cmp.Or(f.checkNotOwn(s), f.pinned.check(s)); err != nil {
+		return nil, err
+	}
 	return s, nil
 }
 
@@ -125,13 +129,14 @@ Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a
 	flags.StringVar(&f.options.Out, "out", "", "output directory or object store `WHERE` (default out/NAME-sweep for NAME.yaml)")
 	flags.StringVar(&f.part, "part", "", "run only share `I/N`, counting from 0 or from 1; sweep merge combines the parts")
 	flags.BoolVar(&f.options.Merge, "merge", false, "with --part: also merge, if all other parts have finished in the same --out")
-	flags.StringVar(&f.lostAfter, "lost-after", "", "with --merge: take over the share of a part that has been silent for `D` (default 1m)")
+	flags.StringVar(&f.lostAfter, "lost-after", "", "with --merge: "+lostAfterUsage)
 	flags.StringVar(&f.health, "health", "", "serve /healthz and /readyz for probes at `HOST:PORT`, over plain HTTP")
 	flags.StringVar(&f.only, "only", "", "run only `POINT:REPLICATION`, in this process, and print its row")
 	flags.StringVar(&f.view, "view", "", "with --only: open that run in the live view instead; --view=`HOST:PORT` chooses its address")
 	flags.Lookup("view").NoOptDefVal = "127.0.0.1"
 	flags.BoolVar(&f.options.Fresh, "fresh", false, "discard the runs stored in --out")
-	flags.StringVar(&f.runsCSV, "runs-csv", "", "also write the table of runs to `FILE`, as CSV")
+	f.AddRunsCSV(flags)
+	f.pinned.add(flags)
 	flags.BoolVar(&f.asRun, "repeat-as-run", false,
 		"make the commands for repeating runs refer to as-run.yaml in --out; use it if the input files are temporary")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
@@ -156,7 +161,7 @@ func (e *Env) sweepFile(cmd *cobra.Command, f *SweepFlags, file string) (err err
 	} else if f.options.Merge {
 		err = usage.Errorf("--merge needs --part I/N: a sweep without parts writes its results anyway")
 	}
-	if err = cmp.Or(err, NotEmpty(flags, "health", "lost-after", "runs-csv", "view"), f.parseLostAfter(), f.checkRunsCSV()); err != nil {
+	if err = cmp.Or(err, NotEmpty(flags, "health", "lost-after", "runs-csv", "view"), f.ParseLostAfter(), f.CheckRunsCSV()); err != nil {
 		return err
 	}
 	if ctx, err = e.life.beginPart(ctx, f, e.Notify); err != nil {
@@ -188,16 +193,24 @@ func (e *Env) sweepFile(cmd *cobra.Command, f *SweepFlags, file string) (err err
 	if f.asRun {
 		s.AsRun = strings.TrimRight(f.out(s), "/") + "/" + asrun.Scenario
 	}
-	if slices.Contains(s.Files(), filepath.Base(f.runsCSV)) {
-		return usage.Errorf("--runs-csv %q is one of the sweep's own files: choose another name", f.runsCSV)
-	}
 	if flags.Changed("only") {
 		return e.sweepOnly(ctx, s, f)
 	}
 	return e.runSweep(ctx, s, f, s.Run)
 }
 
-func (f *SweepFlags) parseLostAfter() error {
+const lostAfterUsage = "take over the share of a part that has been silent for `D` (default 1m)"
+
+// AddForPods adds the flags of a sweep whose parts are pods, which always merge.
+func (f *SweepFlags) AddForPods(flags *pflag.FlagSet) {
+	f.options.Merge = true
+	flags.StringVar(&f.lostAfter, "lost-after", "", lostAfterUsage)
+	flags.StringVar(&f.Spec.From, "from", "", "start every run of a sweep from the newest checkpoint of "+
+		"`WHERE`, or from WHERE@N or WHERE@TIME: the name of a job, or what sweep --from takes")
+}
+
+// ParseLostAfter checks and applies --lost-after.
+func (f *SweepFlags) ParseLostAfter() error {
 	if f.lostAfter == "" {
 		return nil
 	}
@@ -275,8 +288,8 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	}
 	result, err := run(ctx, o)
 	p.close()
-	if result != nil && f.runsCSV != "" {
-		err = cmp.Or(err, copyAsCSV(filepath.Join(o.Out, "runs.parquet"), f.runsCSV))
+	if result != nil {
+		err = cmp.Or(err, f.WriteRunsCSV(o.Out))
 	}
 	runs := fmt.Sprintf("%s runs", summary.Group(uint64(last.Done)))
 	if last.Reused > 0 {

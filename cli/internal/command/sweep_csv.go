@@ -5,16 +5,24 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/parquet-go/parquet-go"
+	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sweep"
 	"github.com/simnode/simnode/usage"
 )
 
-// checkRunsCSV refuses a --runs-csv that could not be written, before the sweep runs.
-func (f *SweepFlags) checkRunsCSV() error {
+// AddRunsCSV adds the flag --runs-csv.
+func (f *SweepFlags) AddRunsCSV(flags *pflag.FlagSet) {
+	flags.StringVar(&f.runsCSV, "runs-csv", "", "also write the table of runs to `FILE`, as CSV")
+}
+
+// CheckRunsCSV refuses a --runs-csv that could not be written, before the sweep runs.
+func (f *SweepFlags) CheckRunsCSV() error {
 	switch {
 	case f.runsCSV == "":
 		return nil
@@ -27,6 +35,22 @@ func (f *SweepFlags) checkRunsCSV() error {
 		return usage.Errorf("--runs-csv %q: create its directory first", f.runsCSV)
 	}
 	return nil
+}
+
+// checkNotOwn refuses a --runs-csv that has the name of one of a sweep's files.
+func (f *SweepFlags) checkNotOwn(s *sweep.Sweep) error {
+	if slices.Contains(s.Files(), filepath.Base(f.runsCSV)) {
+		return usage.Errorf("--runs-csv %q is one of the sweep's own files: choose another name", f.runsCSV)
+	}
+	return nil
+}
+
+// WriteRunsCSV writes the file of --runs-csv, if that was given, from the results in dir.
+func (f *SweepFlags) WriteRunsCSV(dir string) error {
+	if f.runsCSV == "" {
+		return nil
+	}
+	return copyAsCSV(filepath.Join(dir, "runs.parquet"), f.runsCSV)
 }
 
 // copyAsCSV writes a sweep's table of runs as CSV, for readers without a Parquet library.

@@ -20,7 +20,7 @@ func (c *Console) warnWith(say func(line string)) func(warnings []string) {
 
 // Warn prints the warnings about a scenario, for commands that show no progress.
 func (c *Console) Warn(warnings []string) {
-	c.warnWith(func(line string) { fmt.Fprintln(c.Stderr, line) })(warnings)
+	c.warnWith(func(line string) { fmt.Fprintln(c.Stderr, c.named(line)) })(warnings)
 }
 
 // warnOfRun prints the warnings that have arisen since the start through say. It is for a summary

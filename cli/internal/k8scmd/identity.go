@@ -40,7 +40,7 @@ func (e *env) startRelease(
 	if note != "" && !order.Fresh {
 		say("warning: " + note)
 	}
-	outcome, err := c.Apply(ctx, objects, upload, k8s.Get(r.Values, "sweep.parallelism") != nil)
+	outcome, err := c.Apply(ctx, objects, r.withFork(upload), k8s.Get(r.Values, "sweep.parallelism") != nil)
 	if err != nil {
 		return err
 	}

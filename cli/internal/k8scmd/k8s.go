@@ -21,8 +21,10 @@ import (
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/k8s"
+	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sweep"
 	"github.com/simnode/simnode/textfile"
 	"github.com/simnode/simnode/usage"
 )
@@ -56,11 +58,17 @@ type k8sFlags struct {
 	once            bool
 	run             *command.RunFlags
 	design          *command.SweepFlags
+	base forkBase
+	// sweep is what packScenario has loaded, or nil for a run.
+	sweep *sweep.Sweep
 }
 
-// valueFlag is a flag that sets a value of the chart.
+// valueFlag is a flag that describes a release.
 type valueFlag struct {
-	flag, key string
+	flag string
+	// key is the value of the chart that the flag sets. With extraArgsKey, the pods get the flag as
+	// it is. It is empty if the flag takes effect in another way.
+	key string
 	// shapes lists the shapes to which the flag applies. It is empty if the flag applies to all.
 	shapes string
 }
@@ -79,6 +87,8 @@ func k8sValueFlags() []valueFlag {
 		{"mtbf", "run.mtbf", "run"}, {"keep", "run.keep", "run"}, {"keep-every", "run.keepEvery", "run"},
 		{"parts", "sweep.parts", "sweep"}, {"parallelism", "sweep.parallelism", "sweep"},
 		{"replications", "sweep.replications", "sweep"}, {"vary", "sweep.vary", "sweep"}, {"yes", "sweep.allowManyPoints", "sweep"},
+		{"lost-after", extraArgsKey, "sweep"}, {"from", "", "sweep"}, {"runs-csv", "", "sweep"},
+		{"tracks", "", "run"}, {"profile", "", "run"},
 	}
 	for _, s := range setting.All() {
 		shapes := "run"
@@ -153,6 +163,7 @@ func (e *env) releaseFlags(cmd *cobra.Command) *k8sFlags {
 	flags.StringArrayVar(&f.files, "values", nil, "YAML `FILE` with values of the Helm chart; other flags override it (repeatable)")
 	flags.StringArrayVar(&f.values, "value", nil, "set a value of the Helm chart with `key=value`, such as storage.size=50Gi (repeatable)")
 	f.run.AddForPods(cmd)
+	e.addSharedFlags(cmd, f)
 	return f
 }
 
@@ -168,13 +179,17 @@ type k8sRelease struct {
 	// tooLarge is set if the bundle or its tables do not fit into a ConfigMap, so that it is not in
 	// the values. The caller must then call planUpload.
 	tooLarge bool
+	// forkFiles has the checkpoint of a sweep of forks and its tables, unless the pods can read them
+	// where they are.
+	forkFiles []client.SharedFile
 }
 
 // release builds the release that the flags describe. args holds FILE, unless the shape or the
 // values make it unnecessary.
 func (e *env) release(cmd *cobra.Command, f *k8sFlags, args []string) (*k8sRelease, error) {
 	flags := cmd.Flags()
-	if err := cmp.Or(f.run.Parse(flags), command.NotEmpty(flags, "namespace")); err != nil {
+	if err := cmp.Or(f.run.Parse(flags), command.NotEmpty(flags, "namespace", "runs-csv"),
+		f.design.ParseLostAfter(), f.design.CheckRunsCSV()); err != nil {
 		return nil, err
 	}
 	// Kubernetes reads 512m as half a byte, and the pod then fails without a useful message.
@@ -202,15 +217,19 @@ func (e *env) release(cmd *cobra.Command, f *k8sFlags, args []string) (*k8sRelea
 	values["shape"] = r.shape
 	e.Warn(unusedStorage(values, all))
 	if len(args) == 0 {
-		if r.shape != "cluster" && values["scenario"] == nil {
+		if r.shape != "cluster" && (values["scenario"] == nil || flags.Changed("from")) {
 			return nil, usage.Errorf("%s needs a scenario: %s", cmd.Name(), cmd.UseLine())
 		}
 		return r, nil
+	}
+	if err := f.findBase(cmd.Context(), r); err != nil {
+		return nil, err
 	}
 	if r.packed, err = e.packScenario(cmd, f, r.shape); err != nil {
 		return nil, err
 	}
 	r.tables = tablestore.OfScenario(f.run.File).Open
+	f.pinFork(r)
 	switch {
 	case k8s.Get(all, "scenario.location") != "":
 	case archive.IsObjectStore(f.run.File):
@@ -254,13 +273,17 @@ func (f *k8sFlags) chartValues(flags *pflag.FlagSet) (map[string]any, error) {
 		k8s.Merge(values, more)
 	}
 	for _, v := range k8sValueFlags() {
-		if !flags.Changed(v.flag) {
+		if !flags.Changed(v.flag) || v.key == "" {
 			continue
 		}
 		if err := command.NotEmpty(flags, v.flag); err != nil {
 			return nil, err
 		}
-		k8s.Set(values, v.key, f.valueOf(flags.Lookup(v.flag)))
+		if flag := flags.Lookup(v.flag); v.key == extraArgsKey {
+			addArgs(values, "--"+flag.Name+"="+flag.Value.String())
+		} else {
+			k8s.Set(values, v.key, f.valueOf(flag))
+		}
 	}
 	for _, assignment := range f.values {
 		more, err := k8s.ParseValue(assignment)
@@ -332,7 +355,8 @@ func (f *k8sFlags) pickShape(ctx context.Context, flags *pflag.FlagSet, shape st
 	case shape != "":
 	case f.once:
 		shape = "run"
-	case f.design.Replications.N > 0, len(f.design.Spec.Vary) > 0, session.IsSweep(ctx, f.run.Options):
+	case f.design.Replications.N > 0, len(f.design.Spec.Vary) > 0, f.design.Spec.From != "",
+		session.IsSweep(ctx, f.run.Options):
 		shape = "sweep"
 	default:
 		shape = "run"
@@ -367,6 +391,7 @@ func (e *env) packScenario(cmd *cobra.Command, f *k8sFlags, shape string) ([]byt
 		if err != nil {
 			return nil, err
 		}
+		f.sweep = s
 		return s.Spec.Bundle, s.CheckOutput(f.run.Out)
 	}
 	plan, err := session.PackOutline(cmd.Context(), f.run.Options)

@@ -36,7 +36,7 @@ those of the Helm chart, and no cluster is contacted:
 
   simnode k8s render airspace-us --ranks 4 --image IMAGE | kubectl apply -f -
 
-With --upload, what is too large for the manifests first goes to the store, through a pod.
+With --upload, what is too large for the manifests, and the checkpoint of --from, first go to the store, through a pod.
 
 A scenario with a sweep section, or any with --replications or --vary, becomes a sweep; --once selects a single run
 instead. --shape cluster needs no FILE and defines a standing cluster for simnode submit.
@@ -65,7 +65,19 @@ Exit codes: 0 done, 1 the upload failed, 2 bad usage, values or scenario, 3 the 
 		if flag := command.FirstGiven(cmd.Flags(), "kubeconfig", "context"); flag != "" && !*uploads {
 			return usage.Errorf("--%s needs --upload, without which no cluster is contacted", flag)
 		}
-		r, err := e.release(cmd, f, args)
+		defer f.base.close()
+		var r *k8sRelease
+		describe := func(c *client.Client) (err error) {
+			f.base.client = c
+			r, err = e.release(cmd, f, args)
+			return err
+		}
+		var err error
+		if *uploads && cmd.Flags().Changed("from") {
+			err = e.withClient(cmd, kube, describe)
+		} else {
+			err = describe(nil)
+		}
 		if err != nil {
 			return err
 		}
@@ -73,6 +85,7 @@ Exit codes: 0 done, 1 the upload failed, 2 bad usage, values or scenario, 3 the 
 		if err != nil {
 			return err
 		}
+		upload = r.withFork(upload)
 		manifests, err := r.Render()
 		if err != nil {
 			return err
@@ -114,6 +127,10 @@ func uploadFor(ctx context.Context, c *client.Client, r k8s.Release, upload *cli
 func (e *env) explainUpload(r *k8sRelease, file string) error {
 	large := scenario.LargeTables(r.packed)
 	pack := fmt.Sprintf("%s k8s pack %s --out WHERE", e.Program, usage.Quote(file))
+	if r.forkFiles != nil {
+		e.Notify("warning: the job fails unless the checkpoint of --from is in the store: " +
+			"before you apply the manifests, repeat this command with --upload")
+	}
 	switch {
 	case len(large) > 0 && r.tooLarge:
 		e.Notify(fmt.Sprintf("warning: the table %s is too large for the manifests, and the job fails "+

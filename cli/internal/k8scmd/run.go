@@ -93,6 +93,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 	f := e.releaseFlags(cmd)
 	format := command.FormatFlag(cmd)
 	e.AddFull(cmd)
+	f.design.AddRunsCSV(cmd.Flags())
 	cmd.Flags().StringVar(&out, "out", "", "fetch the results to `DIR` (default out/NAME)")
 	cmd.Flags().BoolVar(&quiet, "no-progress", false, "do not show progress")
 	cmd.Flags().BoolVar(&order.Fresh, "fresh", false, "delete the checkpoints and results of this study and start over")
@@ -101,6 +102,8 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 			return err
 		}
 		f.namespace, f.run.Out = c.Namespace, out
+		f.base.client = c
+		defer f.base.close()
 		r, err := e.release(cmd, f, args)
 		if err != nil {
 			return err
@@ -119,6 +122,9 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 		j, err := c.Follow(ctx, r.Name, !quiet)
 		if err == nil {
 			err = e.k8sResults(ctx, c, j, out, format.Text)
+		}
+		if err == nil {
+			err = f.design.WriteRunsCSV(resultsDir(out, j))
 		}
 		if errors.Is(err, context.Canceled) || errors.As(err, new(*client.UnreachableError)) {
 			kube.Notify(fmt.Sprintf("job %s stays on the cluster; attach to it again with %s, or stop it with: %s",
@@ -158,18 +164,23 @@ results so far and exits with 130.
 	}
 	format, store := command.FormatFlag(cmd), newStoreFlags(cmd, true)
 	e.AddFull(cmd)
+	design := command.NewSweepFlags()
+	design.AddRunsCSV(cmd.Flags())
 	cmd.Flags().StringVar(&out, "out", "", "fetch the results to `DIR` (default out/NAME)")
 	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, kube *kubeFlags, args []string) error {
-		if err := command.NotEmpty(cmd.Flags(), "out"); err != nil {
+		if err := cmp.Or(command.NotEmpty(cmd.Flags(), "out", "runs-csv"), design.CheckRunsCSV()); err != nil {
 			return err
 		}
 		j, err := store.inspect(ctx, c, args[0])
 		if err != nil {
 			return err
 		}
+		if cmd.Flags().Changed("runs-csv") && j.Shape != "sweep" {
+			return usage.Errorf("--runs-csv does not apply to job %s, which is a single run: omit it", j.Name)
+		}
 		if j.State != client.Failed {
 			for _, m := range j.Messages {
-				e.Notify(m)
+				e.Notify(e.FromPod(m))
 			}
 		}
 		switch {
@@ -179,14 +190,20 @@ results so far and exits with 130.
 		default:
 			return fmt.Errorf("job %s is %s and has no results yet; see %s", j.Name, j.State, e.k8sHint(kube, "status", j.Name))
 		}
-		return e.k8sResults(ctx, c, j, out, format.Text)
+		if err := e.k8sResults(ctx, c, j, out, format.Text); err != nil {
+			return err
+		}
+		return design.WriteRunsCSV(resultsDir(out, j))
 	})
 }
+
+// resultsDir returns --out or its default.
+func resultsDir(out string, j *client.Job) string { return cmp.Or(out, filepath.Join("out", j.Name)) }
 
 // k8sResults fetches and prints the results of a job that has ended, or returns an error that
 // explains why it has none.
 func (e *env) k8sResults(ctx context.Context, c *client.Client, j *client.Job, dir, format string) error {
-	dir = cmp.Or(dir, filepath.Join("out", j.Name))
+	dir = resultsDir(dir, j)
 	switch {
 	case j.State == client.Stopped:
 		return &session.StoppedError{State: "job " + j.Name + " is stopped", Command: sameCommand(ctx)}
@@ -243,5 +260,5 @@ func (e *env) failureOf(ctx context.Context, j *client.Job) error {
 	if why == "" && len(j.Messages) > 0 {
 		why = j.Messages[0]
 	}
-	return &command.ExitError{Err: fmt.Errorf("job %s failed: %s", j.Name, cmp.Or(why, "no reason was recorded")), Code: code}
+	return &command.ExitError{Err: fmt.Errorf("job %s failed: %s", j.Name, cmp.Or(e.FromPod(why), "no reason was recorded")), Code: code}
 }

@@ -1,0 +1,194 @@
+//go:build !nok8s
+
+package command
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/spf13/cobra"
+)
+
+// programNamed returns the command line of a program, and its commands.
+func programNamed(name string) (*Env, *cobra.Command) {
+	e := &Env{Console: Console{Program: name}, extras: Everything}
+	return e, e.root()
+}
+
+// sourceText is a string in the source, with the parts that are joined to it.
+type sourceText struct{ file, text string }
+
+// sourceTexts returns the strings of the program's source that name simnode or a flag.
+var sourceTexts = sync.OnceValues(func() (texts []sourceText, err error) {
+	skipped := []string{"testdata", "node_modules", "hosttest", "e2e", "examples", "python", "web"}
+	err = filepath.WalkDir(moduleRoot, func(path string, entry fs.DirEntry, err error) error {
+		name, _ := filepath.Rel(moduleRoot, path)
+		switch {
+		case err != nil:
+			return err
+		case entry.IsDir() && slices.Contains(skipped, entry.Name()):
+			return fs.SkipDir
+		case !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go"):
+			return nil
+		}
+		source, err := os.ReadFile(path)
+		if err != nil || !isOfInterest(string(source)) {
+			return err
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), path, source, parser.SkipObjectResolution)
+		if err != nil {
+			return err
+		}
+		ast.Inspect(file, func(n ast.Node) bool {
+			text, isText := joinedText(n)
+			if isOfInterest(text) {
+				texts = append(texts, sourceText{filepath.ToSlash(name), text})
+			}
+			return !isText
+		})
+		return nil
+	})
+	return texts, err
+})
+
+func isOfInterest(text string) bool {
+	return strings.Contains(text, " --") || strings.Contains(text, "simnode ")
+}
+
+// joinedText returns the text of a string or of a sum with one, in which %s stands for the rest.
+func joinedText(n ast.Node) (text string, isText bool) {
+	switch n := n.(type) {
+	case *ast.BasicLit:
+		text, _ = strconv.Unquote(n.Value)
+		return text, n.Kind == token.STRING
+	case *ast.BinaryExpr:
+		left, isLeft := joinedText(n.X)
+		right, isRight := joinedText(n.Y)
+		return left + right, n.Op == token.ADD && (isLeft || isRight)
+	}
+	return "%s", false
+}
+
+func textsOfSource(t *testing.T) []sourceText {
+	texts, err := sourceTexts()
+	if err != nil || len(texts) < 200 {
+		t.Fatalf("found %d texts: %v", len(texts), err)
+	}
+	return texts
+}
+
+// strayFlags returns the flags in a text that belong neither to own nor to a command that the text
+// names before them, in the same clause.
+func strayFlags(root, own *cobra.Command, text string) (stray []string) {
+	flag := regexp.MustCompile(`^\(?--([a-z][a-z-]*[a-z])\b`)
+	for _, clause := range regexp.MustCompile(`[;:] |\n`).Split(text, -1) {
+		owners := []*cobra.Command{own}
+		words := strings.Fields(clause)
+		for i, word := range words {
+			if cmd, _, _ := root.Find(words[i:min(i+2, len(words))]); cmd != root && word[0] != '-' {
+				owners = append(owners, cmd)
+			}
+			m := flag.FindStringSubmatch(word)
+			has := func(cmd *cobra.Command) bool { return cmd.Flags().Lookup(m[1]) != nil }
+			if m != nil && !slices.ContainsFunc(owners, has) {
+				stray = append(stray, m[1])
+			}
+		}
+	}
+	return stray
+}
+
+func TestAdviceOfPodsSuitsK8sRun(t *testing.T) {
+	t.Parallel()
+	// Ranks and parts do not run this code, or the chart leaves them no way to these messages.
+	elsewhere := strings.Fields(`api/ chaos/ cli/ k8s/ session/ view/ internal/team/
+		internal/run/gatekeeper/ cluster/transport/mismatch.go saved/image_live.go server/archive.go
+		server/archiver.go server/backend_ server/drain.go server/health.go server/internal/settings/
+		server/settings.go server/tables.go`)
+	// These are no advice of a pod, or name the flags of another program.
+	others := regexp.MustCompile(`osmium extract|^--typeface|--config file$|set --tokens$|^--job needs`)
+	e, root := programNamed("simnode")
+	k8sRun, _, _ := root.Find([]string{"k8s", "run"})
+	e.adviseFor(k8sRun)
+	for _, s := range textsOfSource(t) {
+		isBelow := func(prefix string) bool { return strings.HasPrefix(s.file, prefix) }
+		if slices.ContainsFunc(elsewhere, isBelow) || others.MatchString(s.text) {
+			continue
+		}
+		if stray := strayFlags(root, k8sRun, e.FromPod(s.text)); stray != nil {
+			t.Errorf("%s: k8s run has no --%s: extend podAdvice for %q", s.file, stray[0], s.text)
+		}
+	}
+}
+
+func TestAdviceNamesOnlyFlagsThatItsCommandHas(t *testing.T) {
+	t.Parallel()
+	_, root := programNamed("simnode")
+	// Only after these words is a name such as run certain to be a command.
+	advice := regexp.MustCompile(`\b(?:simnode|use|with|%s) ((?:[a-z0-9]+ ){1,2})--([a-z][a-z-]*[a-z])`)
+	checked := 0
+	for _, s := range textsOfSource(t) {
+		for _, m := range advice.FindAllStringSubmatch(s.text, -1) {
+			cmd, rest, _ := root.Find(strings.Fields(m[1]))
+			if cmd == root || len(rest) > 0 {
+				continue
+			}
+			if checked++; m[2] != "help" && cmd.Flags().Lookup(m[2]) == nil {
+				t.Errorf("%s: %s has no --%s: %q", s.file, cmd.CommandPath(), m[2], s.text)
+			}
+		}
+	}
+	if checked < 30 {
+		t.Errorf("found only %d commands with flags", checked)
+	}
+}
+
+func TestMessagesAndHelpUseTheProgramsName(t *testing.T) {
+	t.Parallel()
+	e, root := programNamed("ward")
+	usual := regexp.MustCompile(`(^|[^\x00\w])simnode (` + strings.Join(e.commands, "|") + `)\b.?`)
+	for _, s := range textsOfSource(t) {
+		for _, found := range usual.FindAllString(e.named(s.text), -1) {
+			t.Errorf("%s: %q stays in %q", s.file, found, s.text)
+		}
+	}
+	var checkHelp func(cmd *cobra.Command)
+	checkHelp = func(cmd *cobra.Command) {
+		if found := usual.FindString(cmd.Short + cmd.Long + cmd.Flags().FlagUsages()); found != "" {
+			t.Errorf("the help of %s has %q", cmd.CommandPath(), found)
+		}
+		for _, sub := range cmd.Commands() {
+			checkHelp(sub)
+		}
+	}
+	checkHelp(root)
+
+	resume, _, _ := root.Find([]string{"resume"})
+	e.adviseFor(resume)
+	if got, want := e.named("start over with --fresh"), "start over with run --fresh"; got != want {
+		t.Errorf("resume says %q, want %q", got, want)
+	}
+
+	var out strings.Builder
+	e.Stderr = &out
+	const own = `this version of simnode reads "simnode check", /a/simnode run and simnode run.yaml`
+	for i, show := range []func(string){
+		e.Notify, e.NewProgress(true).Say, func(text string) { e.Warn([]string{text}) },
+	} {
+		out.Reset()
+		show(own + "; see simnode check.")
+		if want := own + "; see ward check.\n"; !strings.HasSuffix(out.String(), want) {
+			t.Errorf("way %d prints %q, want %q", i, &out, want)
+		}
+	}
+}
