@@ -12,6 +12,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/simnode/simnode/internal/base/sharing"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/stored"
@@ -157,6 +158,9 @@ func uncompressedCopy(path, entry string) (*io.SectionReader, error) {
 	if err != nil {
 		return nil, err
 	}
+	if t, ok := asrun.Gap(file); ok {
+		return sharedCopy(path, t)
+	}
 	if file.Method != zip.Store {
 		return nil, fmt.Errorf("entry %s is compressed", quote(entry))
 	}
@@ -164,11 +168,30 @@ func uncompressedCopy(path, entry string) (*io.SectionReader, error) {
 	return io.NewSectionReader(fileAt(path), at, int64(min(file.UncompressedSize64, maxStreamed+1))), err
 }
 
+var errLeftOut = errors.New("the table was left in the shared place of a store on Kubernetes, " +
+	"from which k8s results fetches it")
+
+// sharedCopy returns a table that the zip file at path has a gap for, if that is still in its store.
+func sharedCopy(path string, t asrun.Table) (*io.SectionReader, error) {
+	results, err := filepath.Abs(filepath.Dir(path))
+	if err != nil || !IsTableHash(t.SHA256) {
+		return nil, errLeftOut
+	}
+	shared := sharing.OnDisk(sharing.PlaceOf(filepath.ToSlash(results)), t.SHA256)
+	if shared == "" {
+		return nil, errLeftOut
+	}
+	return io.NewSectionReader(fileAt(filepath.Join(shared, "tables", t.SHA256)), 0, t.Bytes), nil
+}
+
 // readCopy reads and verifies an input file in the zip file at path.
 func readCopy(path string, in asRunInput) ([]byte, error) {
 	file, err := findCopy(path, in.Copy)
 	if err != nil {
 		return nil, err
+	}
+	if _, ok := asrun.Gap(file); ok {
+		return nil, errLeftOut
 	}
 	r, err := file.Open()
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/outdir/dataset"
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -113,7 +114,12 @@ func download(ctx context.Context, fetch Fetch, text []byte, files []api.File, w
 		if err == nil && f.Name == dataset.Packed {
 			err = downloadDataSets(ctx, fetch, f, out)
 		} else if err == nil && f.Name != summary.File {
-			err = out.write(f.Name, func(to *os.File) error { return downloadFile(ctx, fetch, f, to) })
+			err = out.write(f.Name, func(to *os.File) error {
+				if err := downloadFile(ctx, fetch, f, to); err != nil || f.Name != asrun.Inputs {
+					return err
+				}
+				return tablestore.LeaveOutShared(ctx, where, to)
+			})
 		}
 	}
 	if err != nil || !slices.ContainsFunc(files, func(f api.File) bool { return f.Name == summary.File }) {

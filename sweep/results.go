@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/stored"
@@ -97,11 +98,22 @@ func (e *execution) putScenario(ctx context.Context) error {
 	names, err := e.writeScenario(dir)
 	if err == nil && !slices.Contains(names, asrun.Inputs) {
 		err = e.store.Delete(ctx, asrun.Inputs)
+	} else if err == nil {
+		err = e.leaveOutShared(ctx, filepath.Join(dir, asrun.Inputs))
 	}
 	if err != nil {
 		return err
 	}
 	return e.publish(ctx, dir, names)
+}
+
+// leaveOutShared takes the tables that a store on Kubernetes already has out of a file of inputs.
+func (e *execution) leaveOutShared(ctx context.Context, inputs string) error {
+	f, err := os.OpenFile(inputs, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	return errors.Join(tablestore.LeaveOutShared(ctx, e.Out, f), f.Sync(), f.Close())
 }
 
 // publish moves files from a temporary directory to Out, each atomically.

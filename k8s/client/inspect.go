@@ -284,14 +284,10 @@ func (c *Client) Erase(ctx context.Context, j *Job, onlyShow bool) (*Erased, err
 			return err
 		}
 		err := t.ask(ctx, &e.Stored, verb, j.place.where())
-		if err != nil || onlyShow || e.Stored == nil || e.Stored.Shared == "" {
+		if err != nil || onlyShow {
 			return err
 		}
-		_, _, query := splitPlace(j.place.where())
-		if err := t.ask(ctx, &e.Tidied, "tidy", e.Stored.Shared+query); err != nil {
-			c.notify(fmt.Sprintf("warning: files that no study uses may remain in %s until the next "+
-				"upload or deletion: %v", e.Stored.Shared, err))
-		}
+		e.Tidied = t.tidy(ctx, j.place, e.Stored)
 		return ctx.Err()
 	})
 	switch {
@@ -308,6 +304,23 @@ func (c *Client) Erase(ctx context.Context, j *Job, onlyShow bool) (*Erased, err
 		}
 	}
 	return e, err
+}
+
+// tidy removes the shared files that no study uses, after the work at a place has been erased.
+func (t transfer) tidy(ctx context.Context, p place, erased *Stored) (removed Tidied) {
+	if erased == nil || erased.Shared == "" {
+		// Earlier work may have left files. The pod may not be able to tidy, and need not be.
+		if shared := p.job.Annotations[sharedAnnotation]; shared != "" {
+			_ = t.ask(ctx, &removed, "tidy", shared)
+		}
+		return removed
+	}
+	_, _, query := splitPlace(p.where())
+	if err := t.ask(ctx, &removed, "tidy", erased.Shared+query); err != nil && ctx.Err() == nil {
+		t.client.notify(fmt.Sprintf("warning: files that no study uses may remain in %s until the "+
+			"next upload or deletion: %v", erased.Shared, err))
+	}
+	return removed
 }
 
 func (c *Client) checkUnused(ctx context.Context, p place) error {

@@ -46,6 +46,8 @@ type server struct {
 	refuses map[string]int
 	// sends, if not nil, replaces the output of "k8s store get".
 	sends []byte
+	// earlier makes the pods those of a release without a shared place.
+	earlier bool
 	// lacks holds the rights that the user is told to lack, as in "create pods/exec".
 	lacks []string
 	// keepsGarbage stops the deletion of objects whose Job is gone.
@@ -195,6 +197,8 @@ func (s *server) serveExec(w http.ResponseWriter, r *http.Request) {
 	s.locked(func() { sends = s.sends })
 	command := r.URL.Query()["command"]
 	switch where := s.local(command[4]); {
+	case s.earlier && slices.Contains([]string{"use", "tidy", "inputs"}, command[3]):
+		fmt.Fprintln(streams[1], "Work on a store, inside a pod")
 	case command[3] == "put":
 		err = ReceiveFile(r.Context(), where, streams[0])
 		_, _ = io.Copy(io.Discard, streams[0])
@@ -213,7 +217,7 @@ func (s *server) serveExec(w http.ResponseWriter, r *http.Request) {
 	case sends != nil:
 		_, _ = streams[1].Write(sends)
 	default:
-		err = SendResults(r.Context(), where, streams[1])
+		err = SendResultsWithout(r.Context(), where, command[5:], streams[1])
 	}
 	status := `{"status": "Success"}`
 	if err != nil {

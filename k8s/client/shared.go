@@ -126,7 +126,9 @@ func writeNotes(ctx context.Context, where string, n needs) error {
 			return fmt.Errorf("%.80q is not the SHA-256 of a file", f.SHA256)
 		}
 		hasProgram = hasProgram || f.Program
-		note, err := json.Marshal(sharing.Note{Depth: n.Depth, Program: f.Program, Written: time.Now()})
+		note, err := json.Marshal(sharing.Note{
+			Depth: n.Depth, Program: f.Program, Source: f.Source, Written: time.Now(),
+		})
 		if err == nil {
 			err = put(ctx, place, sharing.Notes+"/"+f.SHA256, note)
 		}
@@ -210,7 +212,7 @@ func TidyShared(ctx context.Context, where string) (removed Tidied, err error) {
 	defer shared.Close()
 	// Files are listed first, so that one which arrives later is not judged by an older register.
 	sizes, err := shared.List(ctx, filesDir)
-	if err != nil {
+	if err != nil || len(sizes) == 0 {
 		return removed, err
 	}
 	sign := fmt.Sprintf("%s/%d-%s", signsDir, time.Now().Unix(), rand.Text())

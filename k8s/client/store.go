@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/sharing"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/saved"
@@ -56,6 +57,12 @@ func openParent(ctx context.Context, where string) (a *archive.Archive, name str
 // SendResults writes the result files in a directory or below a URL to w as a tar stream, the
 // summary last.
 func SendResults(ctx context.Context, where string, w io.Writer) error {
+	return SendResultsWithout(ctx, where, nil, w)
+}
+
+// SendResultsWithout is like SendResults for a client that has the large tables with the given
+// hashes, and puts them into as-run.inputs.zip itself.
+func SendResultsWithout(ctx context.Context, where string, tables []string, w io.Writer) error {
 	a, dir, err := openParent(ctx, where)
 	if err != nil {
 		return err
@@ -68,9 +75,19 @@ func SendResults(ctx context.Context, where string, w io.Writer) error {
 	if _, ok := sizes[summary.File]; !ok {
 		return fmt.Errorf("%s has no %s: the results were removed, or recording was off; k8s logs shows the summary", archive.Shown(where), summary.File)
 	}
+	notes, err := a.List(ctx, sharing.Notes)
+	if err != nil {
+		return err
+	}
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(sizes)), func(name string) bool { return !isResult(name) || name == summary.File })
 	out := tar.NewWriter(w)
 	for _, name := range append(names, summary.File) {
+		if name == asrun.Inputs && (len(tables) > 0 || len(notes) > 0) {
+			if err := sendInputs(ctx, where, tables, out); err != nil {
+				return err
+			}
+			continue
+		}
 		if err := out.WriteHeader(&tar.Header{Name: name, Mode: 0o644, Size: sizes[name]}); err != nil {
 			return err
 		}

@@ -3,7 +3,9 @@
 package client
 
 import (
+	"bytes"
 	"fmt"
+	"io"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -14,12 +16,15 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 )
 
-// objectStore serves files as the bucket "b" of S3, to list, read and delete. It returns the query
-// of its URLs, and a function that lists the files.
+// objectStore serves files as the bucket "b" of S3, to list, read, write and delete. It returns the
+// query of its URLs, and a function that lists the files.
 func objectStore(t *testing.T, files fileSet) (query string, left func() []string) {
 	for name, value := range map[string]string{"AWS_ACCESS_KEY_ID": "key", "AWS_SECRET_ACCESS_KEY": "secret", "AWS_EC2_METADATA_DISABLED": "true"} {
 		t.Setenv(name, value)
@@ -46,6 +51,9 @@ func objectStore(t *testing.T, files fileSet) (query string, left func() []strin
 				}
 			}
 			fmt.Fprintf(w, "<ListBucketResult>%s</ListBucketResult>", strings.Join(slices.Compact(entries), ""))
+		case r.Method == "PUT":
+			data, _ := io.ReadAll(r.Body)
+			files[key] = string(data)
 		case !exists:
 			w.WriteHeader(http.StatusNotFound)
 		case r.Method == "DELETE":
@@ -108,4 +116,41 @@ func TestAPodWithoutAHomeFetchesALargeTableOnce(t *testing.T) {
 	}
 	must(t, load(fileSet{"town/tables/" + table.SHA256: string(content)}))
 	must(t, load(fileSet{}))
+}
+
+//simnode:race kubernetes
+func TestStudiesInABucketShareATable(t *testing.T) {
+	tier.Full(t)
+	o, bundle := largeScenario(t)
+	table := scenario.LargeTables(bundle)[0]
+	query, left := objectStore(t, fileSet{})
+	s := newServer(t)
+	u := &Upload{Name: "scenario-0123456789/s.simnode", Data: bundle, Tables: scenario.InPlace}
+	store := "storage.url=s3://b/team" + query
+	must(t, s.Upload(t.Context(), s.release(store, "storage.path=a/day"), u))
+	whole := storeInputs(t, o, bundle, "s3://b/team/a/day/results"+query)
+
+	u.Tables = nil // It must not be needed again.
+	must(t, s.Upload(t.Context(), s.release(store), u))
+	for _, copier := range []string{"checkpoints/town-a-job-1", "results/ledger/inputs"} {
+		must(t, tablestore.Put(t.Context(), "s3://b/team/town/"+copier+query, []scenario.LargeTable{table}, nil))
+	}
+
+	must(t, os.Remove(table.Shown))
+	access, dir := accessWith(store, "storage.path=a/day"), t.TempDir()
+	_, err := s.Fetch(t.Context(), s.inspected(access), dir)
+	must(t, err)
+	if got, _ := os.ReadFile(filepath.Join(dir, asrun.Inputs)); !bytes.Equal(got, whole) {
+		t.Errorf("got %d of %d bytes", len(got), len(whole))
+	}
+	for _, access := range []Access{access, accessWith(store)} {
+		if !slices.Contains(left(), "team/.shared/tables/"+table.SHA256) {
+			t.Errorf("the table is not among %q", left())
+		}
+		_, err = s.Erase(t.Context(), s.inspected(access), false)
+		must(t, err)
+	}
+	if len(left()) > 0 {
+		t.Errorf("left %q", left())
+	}
 }

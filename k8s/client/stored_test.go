@@ -33,6 +33,8 @@ func (s *server) describe(ctx context.Context, verb, where string, w io.Writer) 
 		answer, err = HasTable(ctx, where)
 	case "tidy":
 		answer, err = TidyShared(ctx, where)
+	case "inputs":
+		answer, err = LargeInputs(ctx, where)
 	case "show":
 		answer, err = DescribePlace(ctx, where)
 	case "delete":

@@ -7,8 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -39,12 +41,8 @@ func (c *Client) Fetch(ctx context.Context, j *Job, dir string) ([]byte, error) 
 	}
 	defer os.RemoveAll(arriving)
 
-	var names []string
-	unpack := func(r io.Reader) (err error) {
-		names, err = unpackResults(r, arriving)
-		return err
-	}
-	if err := c.receive(ctx, j.place, unpack, "get", j.Results); err != nil {
+	names, err := c.receiveResults(ctx, j, dir, arriving)
+	if err != nil {
 		return nil, fmt.Errorf("fetching the results of job %s: %w", j.Name, err)
 	}
 
@@ -61,16 +59,44 @@ func (c *Client) Fetch(ctx context.Context, j *Job, dir string) ([]byte, error) 
 	return text, replaceResults(names, arriving, dir)
 }
 
-// receive runs a command in a transfer pod, and passes its output to read.
+// receiveResults writes the results of a job to the empty directory arriving, and returns their
+// names. It takes large tables from this machine if it can, as from the output directory dir.
+func (c *Client) receiveResults(
+	ctx context.Context, j *Job, dir, arriving string,
+) (names []string, err error) {
+	var local localTables
+	unpack := func(r io.Reader) (err error) {
+		names, err = unpackResults(r, arriving)
+		return err
+	}
+	err = c.withTransferPod(ctx, j.place, func(t transfer) (err error) {
+		if local, err = t.findTables(ctx, j.Results, dir); err != nil {
+			return err
+		}
+		args := append([]string{"get", j.Results}, slices.Sorted(maps.Keys(local))...)
+		return t.receive(ctx, unpack, args...)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return names, local.fillGaps(arriving)
+}
+
+// receive runs a command in a pod of its own, and passes its output to read.
 func (c *Client) receive(
 	ctx context.Context, p place, read func(io.Reader) error, args ...string,
 ) error {
+	return c.withTransferPod(ctx, p, func(t transfer) error { return t.receive(ctx, read, args...) })
+}
+
+// receive runs a command, and passes its output to read.
+func (t transfer) receive(ctx context.Context, read func(io.Reader) error, args ...string) error {
 	r, w := io.Pipe()
 	sent := make(chan error, 1)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
-		err := c.withTransferPod(ctx, p, func(t transfer) error { return t.run(ctx, nil, w, args...) })
+		err := t.run(ctx, nil, w, args...)
 		w.CloseWithError(err)
 		sent <- err
 	}()

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -42,6 +43,8 @@ type SharedFile struct {
 	Bytes  int64  `json:"bytes"`
 	// Program is set for an executable. A study gives up its earlier programs when it gets new ones.
 	Program bool `json:"program,omitempty"`
+	// Source is the path of a table on this machine, where a fetch of results looks for it.
+	Source string `json:"source,omitempty"`
 	// Write writes the content. It is called only if the store lacks the file.
 	Write func(io.Writer) error `json:"-"`
 }
@@ -49,9 +52,11 @@ type SharedFile struct {
 // SharedTables describes large tables as shared files.
 func SharedTables(tables []scenario.LargeTable, from scenario.TableStore) (files []SharedFile) {
 	for _, t := range tables {
-		write := func(w io.Writer) error { return t.Copy(w, from) }
-		files = append(files,
-			SharedFile{What: "the table " + t.Shown, SHA256: t.SHA256, Bytes: t.Bytes, Write: write})
+		source, _ := filepath.Abs(t.Shown) // without one, the table is fetched
+		files = append(files, SharedFile{
+			What: "the table " + t.Shown, SHA256: t.SHA256, Bytes: t.Bytes, Source: source,
+			Write: func(w io.Writer) error { return t.Copy(w, from) },
+		})
 	}
 	return files
 }

@@ -158,6 +158,7 @@ func (e *env) k8sDeleteCommand() *cobra.Command {
 		Short: "Delete the checkpoints and results of a job on Kubernetes",
 		Long: `Permanently deletes the checkpoints and results of a run or a sweep from its store, and then its Job if that still
 exists. Nothing is deleted while pods are using that path. Other paths, other files and the claim itself are kept.
+Large tables and programs go too, unless another run or sweep in the store uses them.
 
 ` + k8sGoneHelp + k8sCodes,
 		Args: oneRelease,
@@ -233,8 +234,15 @@ func (e *env) k8sStoreCommand() *cobra.Command {
 			return nil
 		}),
 	})
-	add("get", "Write the results in WHERE to standard output as a tar stream", func(ctx context.Context, where string) error {
-		return client.SendResults(ctx, where, e.Stdout)
+	cmd.AddCommand(&cobra.Command{
+		Use: "get WHERE [SHA256...]", Args: cobra.MinimumNArgs(1),
+		Short: "Write the results in WHERE to standard output as a tar stream, without these tables",
+		RunE: e.WrapRun(func(cmd *cobra.Command, args []string) error {
+			return client.SendResultsWithout(cmd.Context(), args[0], args[1:], e.Stdout)
+		}),
+	})
+	add("inputs", "List the large input files of the results in WHERE", func(ctx context.Context, where string) error {
+		return answer(client.LargeInputs(ctx, where))
 	})
 	add("put", "Store the file of the tar stream on standard input at WHERE", func(ctx context.Context, where string) error {
 		return client.ReceiveFile(ctx, where, cmd.InOrStdin())

@@ -30,6 +30,8 @@ type Note struct {
 	Depth int `json:"depth"`
 	// Program is set for an executable, which the study needs only until it has another.
 	Program bool `json:"program,omitempty"`
+	// Source is the path of a table on the machine that asked for it.
+	Source string `json:"source,omitempty"`
 	// Written is when the study last asked for the file.
 	Written time.Time `json:"written"`
 }
