@@ -9,6 +9,7 @@ spec:
   {{- else }}
   maxUnavailable: 1
   {{- end }}
+  # The ranks of a run that has long lacked some are not ready, so they block no drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
