@@ -138,7 +138,10 @@ func TestJobSettings(t *testing.T) {
 		`metadata.labels.kueue\.x-k8s\.io/queue-name`: `"batch"`, `metadata.annotations.simnode\.io/results`: `"/store/team/town/results"`,
 		"spec.podFailurePolicy.rules": `[{"action":"Ignore","onPodConditions":[{"status":"True","type":"DisruptionTarget"}]},` +
 			`{"action":"Ignore","onExitCodes":{"containerName":"simnode","operator":"In","values":[75]}},` +
-			`{"action":"FailJob","onExitCodes":{"containerName":"simnode","operator":"In","values":[1,2,130]}}]`,
+			`{"action":"FailJob","onExitCodes":{"containerName":"simnode","operator":"In","values":[1,2,130]}},` +
+			`{"action":"Count","onExitCodes":{"containerName":"simnode","operator":"NotIn","values":[0]}},` +
+			`{"action":"FailIndex","onExitCodes":{"operator":"In","values":[137,143]}}]`,
+		"spec.maxFailedIndexes": "0",
 	} {
 		wantJSON(t, run["Job/sim"], key, want)
 	}
@@ -152,7 +155,7 @@ func TestJobSettings(t *testing.T) {
 		}
 	}
 	wantJSON(t, run["PodDisruptionBudget/sim"], "spec.minAvailable", "99")
-	for key, want := range map[string]string{"completions": "200", "parallelism": "10", "backoffLimitPerIndex": "4", "maxFailedIndexes": "0", "suspend": "null"} {
+	for key, want := range map[string]string{"completions": "200", "parallelism": "10", "backoffLimitPerIndex": "4", "maxFailedIndexes": "199", "suspend": "null"} {
 		wantJSON(t, rendered("sweep-s3")["Job/sim"], "spec."+key, want)
 	}
 }

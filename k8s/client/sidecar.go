@@ -12,6 +12,10 @@ import (
 // A cluster may inject a container into each pod, such as the proxy of a service mesh. If that
 // sidecar outlives simnode, the pod is held: the Job counts it as active, and neither ends nor
 // starts another pod in its place. The client then applies the Job's rules itself.
+//
+// A sidecar that ends with 143 or 137, as most do when they are told to, fails its pod even if
+// simnode is done. The chart's Job then gives up that index rather than repeat it, and the Job of a
+// sweep continues with the others. So its count of failed indexes may include finished parts.
 
 // releasePolls is the number of polls in which Follow tries to delete a held pod.
 const releasePolls = 10
@@ -35,6 +39,31 @@ func (p Pod) failsJob() bool {
 	return !p.disrupted && slices.Contains(fatal, *p.ExitCode)
 }
 
+// countUncounted adds the ranks or parts that are done although their pods have failed.
+func (j *Job) countUncounted() {
+	for _, p := range j.Pods {
+		// Any other index is repeated.
+		if !p.uncounted || !j.indexHasFailed(p.Rank) {
+			continue
+		}
+		later := func(q Pod) bool { return q.Rank == p.Rank && q.created.After(p.created) }
+		if !slices.ContainsFunc(j.Pods, later) {
+			j.Succeeded++
+			j.concludeIfDone()
+		}
+	}
+}
+
+// concludeIfDone marks a job as Done if enough of its pods are.
+func (j *Job) concludeIfDone() {
+	if j.Succeeded >= j.Ranks || (j.Shape == "run" && j.Succeeded > 0) {
+		j.State = Done
+		j.ExitCode = 0
+		j.Reason = ""
+		j.Messages = nil
+	}
+}
+
 // countHeldPods gives a job the state that it would have if its held pods had ended.
 func (j *Job) countHeldPods() {
 	if j.State != Waiting && j.State != Running {
@@ -54,11 +83,7 @@ func (j *Job) countHeldPods() {
 			j.ExitCode = *p.ExitCode
 			j.Messages = []string{fmt.Sprintf("pod %s failed with exit code %d", p.Name, j.ExitCode)}
 		}
-		if j.Succeeded >= j.Ranks || (j.Shape == "run" && j.Succeeded > 0) {
-			j.State = Done
-			j.ExitCode = 0
-			j.Messages = nil
-		}
+		j.concludeIfDone()
 	}
 }
 
@@ -76,7 +101,13 @@ func (j *Job) isBlockedBy(p Pod) bool {
 }
 
 // releaseHeldPods deletes the held pods that block a job. The others stay, with their logs.
+// It also ends a sweep in which a part has really failed too often, which its Job cannot tell.
 func (f *follower) releaseHeldPods(ctx context.Context, j *Job) error {
+	going := j.State == Waiting || j.State == Running
+	if going && j.givenUp() != nil && count(j.object.Spec.MaxFailedIndexes) > 0 {
+		// After an error the other parts finish, and the job fails then.
+		_ = f.patchJob(ctx, j.Name, map[string]any{"maxFailedIndexes": 0})
+	}
 	for _, p := range j.Pods {
 		if p.heldBy == "" || p.deleted {
 			continue

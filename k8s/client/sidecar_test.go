@@ -66,3 +66,38 @@ func TestHeldPodThatCannotBeDeletedEndsTheWait(t *testing.T) {
 		t.Errorf("got %v, want an error that names the sidecar", err)
 	}
 }
+
+//simnode:race kubernetes
+func TestPartIsDoneAlthoughItsSidecarFailedItsPod(t *testing.T) {
+	s := newServer(t)
+	s.start(Created, "shape=sweep", "sweep.parts=2")
+	s.setPod(pod("a", 0, "n1", endedBy("", "", object{"exitCode": 137, "reason": "OOMKilled"})))
+	s.setPod(pod("b", 0, "n1", endedBy("", "", object{"exitCode": 0})))
+	s.set("jobs/town", "status.failedIndexes", "0")
+	if j, err := s.Status(t.Context(), "town"); err != nil || j.Succeeded != 1 || j.givenUp() != nil {
+		t.Errorf("got %+v, %v", j, err)
+	}
+	s.setPod(pod("c", 1, "n1", endedBy("", "", object{"exitCode": 0})))
+	s.set("jobs/town", "status.failedIndexes", "0,1")
+	s.end("Failed", "too many")
+	if all, err := s.List(t.Context()); err != nil || all[0].State != Done {
+		t.Errorf("got %+v, %v", all[0], err)
+	}
+}
+
+//simnode:race kubernetes
+func TestFollowEndsASweepWhosePartFailedTooOften(t *testing.T) {
+	s := newServer(t)
+	s.start(Created, "shape=sweep", "sweep.parts=2")
+	s.setPod(pod("a", 1, "n1", endedBy("", "", object{"exitCode": 137, "reason": "OOMKilled"})))
+	s.set("jobs/town", "status.failedIndexes", "1")
+	wait := s.follow(t.Context())
+	s.awaitLine("part 1 failed too often, most recently with exit code 137: OOMKilled")
+	s.end("Failed", "too many")
+	_, err := wait()
+	must(t, err)
+	job, err := s.job(t.Context(), "town")
+	if err != nil || count(job.Spec.MaxFailedIndexes) != 0 {
+		t.Errorf("the Job still allows %d failed parts; %v", count(job.Spec.MaxFailedIndexes), err)
+	}
+}

@@ -92,11 +92,14 @@ type Pod struct {
 	Node  string `json:"node,omitempty"`
 	// ExitCode is nil until the process has ended.
 	ExitCode *int `json:"exit_code,omitempty"`
-	// Reason is Kubernetes' reason why the pod is waiting or ended, such as Unschedulable or
-	// OOMKilled.
+	// Reason is Kubernetes' reason why the pod is waiting or ended, such as Unschedulable, Evicted
+	// or OOMKilled.
 	Reason string `json:"reason,omitempty"`
-	// Message explains the wait, or is the termination message.
+	// Message explains the wait, or is the termination message. If Kubernetes has ended the pod,
+	// its explanation comes first.
 	Message string `json:"message,omitempty"`
+	// Advice says how to keep Kubernetes from ending further pods for the same reason.
+	Advice string `json:"advice,omitempty"`
 	// Lost is set if the pod has not ended and its node does not answer. State is then outdated.
 	Lost bool `json:"lost,omitempty"`
 
@@ -104,6 +107,8 @@ type Pod struct {
 	created time.Time
 	// heldBy is a container that keeps the pod alive after simnode has ended, or "".
 	heldBy string
+	// uncounted is set if simnode is done, but the Job will not count that: a sidecar has failed.
+	uncounted bool
 	// disrupted is set if the pod was evicted or preempted.
 	disrupted bool
 	// deleted is set once the pod is being deleted.
@@ -127,8 +132,10 @@ func (c *Client) List(ctx context.Context) ([]*Job, error) {
 	all := []*Job{}
 	for i := range list.Items {
 		j := newJob(&list.Items[i])
-		// A held pod is active but not ready. Without the right to list pods, the Job must do.
-		if j.Active > count(j.object.Status.Ready) && c.readPods(ctx, j) == nil {
+		// A held pod is active but not ready, and so are the ranks of a run that lacks some.
+		// Without the right to list pods, the Job must do.
+		unsure := j.Active > count(j.object.Status.Ready) || j.hasFailedIndexes()
+		if unsure && c.readPods(ctx, j) == nil {
 			j.Pods = nil
 		}
 		all = append(all, j)
@@ -148,8 +155,6 @@ func (c *Client) Status(ctx context.Context, name string) (*Job, error) {
 	}
 	lost := j.lostNodes()
 	switch {
-	case j.State == Waiting && j.first(Running) != nil:
-		j.State = Running
 	case j.State == Stopped && (cmp.Or(j.first(Running), j.first(Stopping)) != nil || len(lost) > 0):
 		j.State = Stopping
 	case j.State == Failed:
@@ -160,6 +165,11 @@ func (c *Client) Status(ctx context.Context, name string) (*Job, error) {
 			j.Messages = c.obstacles(ctx, *p, object.Spec.Template.Spec)
 		} else if j.Active < min(j.Ranks-j.Succeeded, count(object.Spec.Parallelism)) {
 			j.Messages = c.lastEvent(ctx, string(object.UID), corev1.EventTypeWarning)
+		}
+		if p := j.givenUp(); p != nil {
+			j.Messages = append(j.Messages, j.failedTooOften(*p))
+		} else if removals := j.removals(); removals != "" {
+			j.Messages = append(j.Messages, removals)
 		}
 	}
 	for _, node := range lost {
@@ -186,27 +196,69 @@ func (c *Client) readPods(ctx context.Context, j *Job) error {
 	slices.SortFunc(j.Pods, func(a, b Pod) int {
 		return cmp.Or(a.Rank-b.Rank, a.created.Compare(b.created), cmp.Compare(a.Name, b.Name))
 	})
+	j.countUncounted()
 	j.countHeldPods()
+	if j.State == Waiting && j.first(Running) != nil {
+		j.State = Running
+	}
 	return nil
 }
 
 // reasonOfPods returns why the pod that failed the job has ended, or "" if it no longer exists.
 func (j *Job) reasonOfPods() string {
-	index := "" // the first one that has failed too often
-	if failed := j.object.Status.FailedIndexes; failed != nil {
-		index = regexp.MustCompile(`^\d+`).FindString(*failed)
-	}
 	for _, p := range j.Pods {
-		if p.ExitCode != nil && *p.ExitCode == j.ExitCode && p.Message != "" {
-			return p.Message
+		if p.ExitCode == nil || *p.ExitCode != j.ExitCode || p.Message == "" {
+			continue
 		}
+		// A rank or part that gives up does not know why its earlier pods were asked to stop.
+		if removals := j.removals(); removals != "" && strings.Contains(p.Message, "giving up") {
+			return p.Message + "\n" + removals
+		}
+		return p.Message
 	}
-	for _, p := range slices.Backward(j.Pods) {
-		if p.State == Failed && p.ExitCode != nil && *p.ExitCode != codeStopped && strconv.Itoa(p.Rank) == index && p.Why() != "" {
-			return fmt.Sprintf("%s %d failed too often, most recently with exit code %d: %s", j.Unit(), p.Rank, *p.ExitCode, p.Why())
-		}
+	if p := j.givenUp(); p != nil && p.Why() != "" {
+		return j.failedTooOften(*p)
 	}
 	return ""
+}
+
+// givenUp returns the last failed pod of the first index that has failed too often, or nil if none
+// is left. An index whose work is done may have failed because of a sidecar.
+func (j *Job) givenUp() (last *Pod) {
+	for i, p := range j.Pods {
+		if last != nil && p.Rank != last.Rank {
+			break
+		}
+		switch {
+		case p.State == Done:
+			last = nil
+		case p.State != Failed || !j.indexHasFailed(p.Rank):
+		case p.ExitCode == nil || *p.ExitCode != codeStopped:
+			last = &j.Pods[i]
+		}
+	}
+	return last
+}
+
+func (j *Job) hasFailedIndexes() bool {
+	failed := j.object.Status.FailedIndexes
+	return failed != nil && *failed != ""
+}
+
+// indexHasFailed reports whether the Job has given up an index. It lists them as in "1,3-5".
+func (j *Job) indexHasFailed(index int) bool {
+	if !j.hasFailedIndexes() {
+		return false
+	}
+	for span := range strings.SplitSeq(*j.object.Status.FailedIndexes, ",") {
+		from, to, _ := strings.Cut(span, "-")
+		first, _ := strconv.Atoi(from)
+		last, _ := strconv.Atoi(cmp.Or(to, from))
+		if first <= index && index <= last {
+			return true
+		}
+	}
+	return false
 }
 
 // job returns the Job of a release.
@@ -284,6 +336,8 @@ func newJob(object *batchJob) *Job {
 			j.ExitCode = codeFailed
 			j.Messages = []string{condition.Reason + ": " + condition.Message}
 			if condition.Reason == reasonDeadlineExceeded {
+				j.Messages[0] += "; to continue, allow more time with " +
+					"--value job.activeDeadlineSeconds=SECONDS"
 				j.Reason = j.Messages[0]
 			}
 			// The condition outlives the pod, but holds the pod's exit code only in this text.
@@ -326,6 +380,7 @@ func newPod(object *corev1.Pod) Pod {
 	case end != nil:
 		p.State = Done
 		p.heldBy = sidecarOf(status)
+		p.uncounted = end.ExitCode == 0 && status.Phase == corev1.PodFailed
 		p.ExitCode = new(int(end.ExitCode))
 		p.Message = cmp.Or(strings.TrimSpace(end.Message), p.Message)
 		if end.ExitCode != 0 {
@@ -343,6 +398,7 @@ func newPod(object *corev1.Pod) Pod {
 	case process.Waiting != nil:
 		p.Reason, p.Message = process.Waiting.Reason, process.Waiting.Message
 	}
+	p.noteRemoval(status, process.Terminated)
 	p.Lost = p.State != Done && p.State != Failed && isLost(object, time.Now())
 	return p
 }

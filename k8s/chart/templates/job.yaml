@@ -21,7 +21,12 @@ spec:
   suspend: true
   {{- end }}
   # Kubernetes doubles the delay before a new pod with each one that ends early. With a limit per index it counts per index too.
+  {{- if eq .Values.shape "run" }}
   maxFailedIndexes: 0
+  {{- else }}
+  # A finished part may count as failed (see the last rule), which must not end the others.
+  maxFailedIndexes: {{ sub $pods 1 }}
+  {{- end }}
   {{- range $key, $value := omit .Values.job "suspend" }}
   {{- if not (kindIs "invalid" $value) }}
   {{ $key }}: {{ int $value }}
@@ -29,7 +34,7 @@ spec:
   {{- end }}
   # Two pods must never have the same index at once.
   podReplacementPolicy: Failed
-  # A failure that matches no rule, such as 137 (killed) or 74 (disk), is retried up to backoffLimitPerIndex times.
+  # A failure that is counted, such as 137 (killed) or 74 (disk), is retried up to backoffLimitPerIndex times.
   podFailurePolicy:
     rules:
       - action: Ignore # evicted or preempted
@@ -38,6 +43,10 @@ spec:
         onExitCodes: {containerName: simnode, operator: In, values: [75]}
       - action: FailJob # the run failed, its settings are wrong, or it was stopped
         onExitCodes: {containerName: simnode, operator: In, values: [1, 2, 130]}
+      - action: Count # killed, whatever the other containers say
+        onExitCodes: {containerName: simnode, operator: NotIn, values: [0]}
+      - action: FailIndex # the work is done, and only an injected sidecar was ended: do not repeat it
+        onExitCodes: {operator: In, values: [137, 143]}
   template:
     {{- include "simnode.pod" . | nindent 4 }}
 {{- end }}
