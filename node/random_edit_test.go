@@ -16,7 +16,7 @@ import (
 )
 
 // edition numbers the versions of an edited model, from 1. All behave alike, but each has its
-// declarations in another order, and some more than the one before.
+// declarations in another order, some more than the one before, and some renamed or dropped.
 type edition uint64
 
 // order returns the order in which this edition makes n declarations.
@@ -48,17 +48,29 @@ func (m *randomModel) inAnyOrder(b *sim.Builder, declarations ...func()) {
 	r := new(sim.NewRand(m.Seed, sim.EntityID(1000+m.gaps)))
 	for e := edition(2); e <= m.Edition; e++ {
 		name := fmt.Sprint("added", m.gaps, "_", e)
-		declarations = append(declarations, oneOf(r,
-			func() { sim.DefineEvent[letter](b, name, sim.State) },
-			func() { sim.DefineEvent[string](b, name, sim.Planned) },
-			func() { sim.DefineKind[core](b, name, "") },
-			func() { sim.DefineCounter(b, name, "1", "") },
-			func() { sim.DefinePublic[[3]float32](b) },
-		))
+		declare := oneOf(r,
+			addition{"event", func() { sim.DefineEvent[letter](b, name, sim.State) }},
+			addition{"event", func() { sim.DefineEvent[string](b, name, sim.Planned) }},
+			addition{"kind", func() { sim.DefineKind[core](b, name, "") }},
+			addition{"series", func() { sim.DefineCounter(b, name, "1", "") }},
+			addition{"", func() { sim.DefinePublic[[3]float32](b) }},
+		)
+		switch isGone := r.Bernoulli(0.5) && e < m.Edition && declare.sort != ""; {
+		case !isGone:
+			declarations = append(declarations, declare.call)
+		case declare.sort != "event": // none of these is pending
+			b.Dropped(declare.sort + " " + name)
+		}
 	}
 	for _, i := range m.order(len(declarations)) {
 		declarations[i]()
 	}
+}
+
+// addition is a declaration that an edition adds. The next may drop it, unless its sort is empty.
+type addition struct {
+	sort string
+	call func()
 }
 
 // addLayers puts new tiles before the others, unless a stencil draws from the stream of a tile's ID.
@@ -68,9 +80,13 @@ func (m *randomModel) addLayers(b *sim.Builder) {
 	}
 }
 
-func (m *randomModel) definePlainKind(b *sim.Builder, name string) sim.Kind[core] {
+func (m *randomModel) definePlainKind(b *sim.Builder, i int) sim.Kind[core] {
+	name := fmt.Sprint("plain", i)
 	if m.Edition == 0 {
 		return sim.DefineKind[core](b, name, "")
+	}
+	if name = m.renamed(b, "kind", name); m.counts(i) {
+		return m.defineCountingKind(b, name)
 	}
 	fields := []reflect.StructField{{Name: "Core", Type: reflect.TypeFor[core]()}}
 	added := []any{int8(0), []string{}, 0.0}
@@ -104,6 +120,10 @@ func TestRandomModelsResumeAfterEdits(t *testing.T) {
 			x.sync = oneOf(x.rand, lbts.Conservative, lbts.Speculative)
 			from := x.from
 			got := x.next()
+			if p.hasShares() && strings.Contains(got.failure, "field Share of kind") {
+				met["refusals"]++ // setup has no value for a spawned entity
+				break
+			}
 			if err := x.compareSince(from, got); err != nil {
 				t.Errorf("SIMNODE_SEEDS=%d-%d, edition %d, %s: %v", seed, seed+1, p.Edition, got.layout, err)
 				break
@@ -143,25 +163,36 @@ func (x *trial) compareSince(from *memoryCheckpoint, got ending) error {
 	if got.failure != "" {
 		return nil
 	}
-	cores := finalCores(got.out, p)
+	states := comparedStates(got.out, p)
 	for _, e := range want.births {
 		if e.gone || p.Kinds[e.kind].Tiles {
 			continue
 		}
-		if right := *(*core)(e.state.At(0)); cores[e.id] != right {
-			return fmt.Errorf("entity %d ends as %+v\nwant %+v", e.id, cores[e.id], right)
+		if right := comparedState(p, e.kind, e.state.At(0)); states[e.id] != right {
+			return fmt.Errorf("entity %d ends as %+v\nwant %+v", e.id, states[e.id], right)
 		}
 	}
 	return nil
 }
 
-func finalCores(out *node.Outcome, p *sim.Program) map[sim.EntityID]core {
-	cores := map[sim.EntityID]core{}
+func comparedStates(out *node.Outcome, p *sim.Program) map[sim.EntityID]any {
+	states := map[sim.EntityID]any{}
 	out.Final(nil).States(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
 		if !p.Kinds[kind].Tiles {
-			cores[id] = *(*core)(state)
+			states[id] = comparedState(p, kind, state)
 		}
 		return true
 	})
-	return cores
+	return states
+}
+
+// comparedState returns the core of a state, or all of one that counts.
+func comparedState(p *sim.Program, kind uint16, state unsafe.Pointer) any {
+	switch p.Declared().States[kind] {
+	case reflect.TypeFor[counting2]():
+		return *(*counting2)(state)
+	case reflect.TypeFor[counting3]():
+		return *(*counting3)(state)
+	}
+	return *(*core)(state)
 }

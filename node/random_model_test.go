@@ -187,6 +187,7 @@ func (m *randomModel) setUp(b *sim.Builder) (err error) {
 		m.setUpWatching(b)
 		return nil
 	}
+	defer m.addBystanders(b)
 	if p.Seed%3 > 0 { // the hints are often wrong
 		b.ExpectNearbySends(p.Limits.Range)
 	}
@@ -233,12 +234,13 @@ func (m *randomModel) setUp(b *sim.Builder) (err error) {
 func (m *randomModel) declare(b *sim.Builder) {
 	m.notes = make([]sim.Event[letter], sim.Statistics+1)
 	m.inAnyOrder(b,
-		func() { m.tick = sim.DefineEvent[sim.None](b, "tick", sim.Planned) },
+		func() { m.tick = sim.DefineEvent[sim.None](b, m.renamed(b, "event", "tick"), sim.Planned) },
 		func() { m.loop = sim.DefineEvent[sim.None](b, "loop", sim.State) },
 		func() { m.orphan = sim.DefineEvent[sim.None](b, "orphan", sim.Interaction) },
 		func() {
 			for _, i := range m.order(len(m.notes)) {
-				m.notes[i] = sim.DefineEvent[letter](b, "note-"+sim.Priority(i).String(), sim.Priority(i))
+				name := m.renamed(b, "event", "note-"+sim.Priority(i).String())
+				m.notes[i] = sim.DefineEvent[letter](b, name, sim.Priority(i))
 			}
 		},
 		func() { m.parcel = sim.DefineEvent[parcel](b, "parcel", sim.State) },
@@ -261,7 +263,7 @@ func (m *randomModel) declare(b *sim.Builder) {
 	m.inAnyOrder(b, publics[:max(m.PublicTypes, 1)]...)
 	keyName := func(key uint64) string { return fmt.Sprint(key) }
 	m.inAnyOrder(b,
-		func() { m.counter = sim.DefineCounter(b, "counter", "1", "") },
+		func() { m.counter = sim.DefineCounter(b, m.renamed(b, "series", "counter"), "1", "") },
 		func() { m.gauge = sim.DefineGauge(b, "gauge", "1", "", 0) },
 		func() { m.sample = sim.DefineSample(b, "sample", "m", "") },
 		func() { m.labeled = sim.DefineLabeledGauge(b, "labeled", "1", "", []string{"a", "b", "c"}) },
@@ -271,7 +273,7 @@ func (m *randomModel) declare(b *sim.Builder) {
 }
 
 func (m *randomModel) declarePlain(b *sim.Builder, i int) {
-	k := m.definePlainKind(b, fmt.Sprint("plain", i))
+	k := m.definePlainKind(b, i)
 	if m.Seed%4 == 1 {
 		k.Reserve(3000, sim.Team{Workers: 2})
 	}
@@ -280,10 +282,11 @@ func (m *randomModel) declarePlain(b *sim.Builder, i int) {
 		if m.Seed%4 == 2 {
 			s.visitMemo(c)
 		}
+		m.countEvent(i, s)
 		return agent{m, s, c, c.Rand(), &m.Kinds[i], nil, nil, false, sight}
 	})
 	m.kinds = append(m.kinds, randomKind{
-		add:   func(at sim.Vec) sim.EntityID { return sim.Add(k, at, core{}) },
+		add:   func(at sim.Vec) sim.EntityID { return m.addPlain(k, i, at) },
 		spawn: func(c *sim.Context, at sim.Vec, s core, _ *rich) sim.EntityID { return sim.Spawn(c, k, at, s) },
 	})
 }

@@ -16,6 +16,8 @@ type restorer struct {
 	w *world
 	// added is empty unless the model was edited.
 	added additions
+	// whole is the result of setUp, or nil.
+	whole *sim.Program
 	// out collects the records for each other member. It is nil in a single process.
 	out [][]byte
 	// seenPublications deduplicates the publications of removed entities, which several regions may

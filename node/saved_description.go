@@ -2,6 +2,7 @@ package node
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"sync"
 
@@ -60,6 +61,13 @@ func (g *regionReading) described(data []byte) error {
 	if err != nil {
 		return fmt.Errorf("model %s was edited: %w", g.prog.Model.Name, err)
 	}
+	if mapping.NeedsSetup() {
+		p, err := g.to.setUp()
+		if err != nil {
+			return fmt.Errorf("setting model %s up again for its new fields: %w", g.prog.Model.Name, err)
+		}
+		mapping.UseSetup(p)
+	}
 	g.kinds = kindLimits{len(stored.Kinds), len(stored.Publics)}
 	if err := g.to.edited(mapping, region == 0); err != nil {
 		return err
@@ -68,17 +76,46 @@ func (g *regionReading) described(data []byte) error {
 		regionVisitor: g.to,
 		mapping:       mapping,
 		seed:          g.prog.Seed,
+		region:        region,
+		at:            g.at,
+		gone:          map[sim.EntityID]bool{},
+		counts:        map[string]uint64{},
 		kinds:         g.kinds,
 		layers:        &sim.Program{Kinds: g.prog.Kinds, Tiles: mapping.StoredTiles(g.prog.Tiles)},
 	}
 	return nil
 }
 
+// setUp implements regionVisitor. It changes no region, so it needs no lock.
+func (x *restorer) setUp() (*sim.Program, error) {
+	if x.whole != nil {
+		return x.whole, nil
+	}
+	p, err := x.w.setUpAgain(func(sim.EntityID, uintptr) bool { return true })
+	if err != nil {
+		return nil, err
+	}
+	if !schema.OfEntities(p).Equal(x.w.description().Description) {
+		return nil, errors.New("it differs from the first: setup must depend only on the parameters " +
+			"and the streams of its Builder; simnode check finds the difference")
+	}
+	x.whole = p
+	return p, nil
+}
+
+func (*restorer) dropped(*saved) {}
+
 // converter passes a region to a visitor as the edited program would have written that region.
 type converter struct {
 	regionVisitor
 	mapping *schema.Mapping
 	seed    uint64
+	region  uint16
+	at      sim.Time
+	// gone holds the entities of dropped kinds.
+	gone map[sim.EntityID]bool
+	// counts holds the numbers of dropped entities and events, by a phrase for them.
+	counts map[string]uint64
 	// kinds and layers stand for the stored program while a record is decoded.
 	kinds  kindLimits
 	layers *sim.Program
@@ -87,6 +124,15 @@ type converter struct {
 }
 
 func (c *converter) entity(d *reader, s *saved) {
+	if name, err := c.mapping.DroppedKind(s.kind); err != nil {
+		d.Fail(err)
+		return
+	} else if name != "" {
+		c.gone[s.id] = true
+		c.counts["entities of kind "+name]++
+		c.dropped(s)
+		return
+	}
 	stored := *s
 	s.stored = &stored
 	// A tile may get another ID, from which its stream would not follow.
@@ -107,7 +153,19 @@ func (c *converter) entity(d *reader, s *saved) {
 }
 
 func (c *converter) event(d *reader, m *sim.Message, blob []byte, cancelled bool) {
-	blob, err := c.mapping.Event(m, blob)
+	if c.gone[sim.EntityID(m.Dst)] {
+		return
+	}
+	name, err := c.mapping.DroppedEvent(m.Event())
+	switch {
+	case name != "" && cancelled:
+		return
+	case name != "" && err == nil:
+		c.counts["pending events "+name]++
+		return
+	case err == nil:
+		blob, err = c.mapping.Event(m, blob)
+	}
 	if err != nil {
 		d.Fail(fmt.Errorf("the event at %v for entity %d: %w", m.Time, m.Dst, err))
 		return
@@ -120,18 +178,32 @@ func (c *converter) rest(d *reader, kind byte) {
 	switch kind {
 	case savedWaiting:
 		p := d.publication(c.kinds)
+		if c.isDropped(p.kind) {
+			return
+		}
 		p.id = c.mapping.Entity(p.id)
 		err = c.convertPublic(&p.kind, &p.public)
 		c.buf = appendPublication(append(c.buf[:0], kind), &p)
 	case savedRemnant:
 		m := d.remnant(c.kinds)
-		err = c.convertPublic(&m.seen.kind, &m.seen.public)
+		if m.visible && c.isDropped(m.seen.kind) {
+			return
+		}
+		m.id = c.mapping.Entity(m.id)
+		if m.visible {
+			err = c.convertPublic(&m.seen.kind, &m.seen.public)
+		}
 		c.buf = m.append(c.buf[:0])
 	case savedWrites:
 		var piece writes
 		d.writes(c.layers, anyTile, &piece)
 		err = c.convertWrites(&piece)
 		c.buf = piece.append(append(c.buf[:0], kind))
+	case savedCounts: // each region has one such record, after its entities and events
+		c.regionVisitor.rest(d, kind)
+		var w warnings
+		w.note(droppedNotes(c.region, c.at, c.counts))
+		c.buf = w.append(append(c.buf[:0], savedWarnings))
 	default:
 		c.regionVisitor.rest(d, kind)
 		return
@@ -147,6 +219,11 @@ func (c *converter) rest(d *reader, kind byte) {
 	if err != nil {
 		d.Fail(err)
 	}
+}
+
+func (c *converter) isDropped(kind taggedKind) bool {
+	name, _ := c.mapping.DroppedKind(kind.kind()) // entity has reported the error
+	return name != ""
 }
 
 func (c *converter) convertPublic(kind *taggedKind, attributes *sim.Body) error {

@@ -88,20 +88,35 @@ type savedReader struct {
 func (r *savedReader) edited(*schema.Mapping, bool) error { return nil }
 func (r *savedReader) scheduled(*schema.Schedule) error   { return nil }
 
-func (r *savedReader) entity(d *reader, s *saved) {
-	stored := cmp.Or(s.stored, s) // the manifest has the digest of what was written
+func (r *savedReader) setUp() (*sim.Program, error) {
+	if r.prog.IsPartial() || len(r.prog.EntityKind) == 0 {
+		return wholeSetUp(r.prog)(nil)
+	}
+	return r.prog, nil
+}
+
+func (r *savedReader) dropped(s *saved) { r.count(s) }
+
+// count adds an entity to the totals, and returns its digest. The manifest has those of what was
+// written, so the entity must not be converted.
+func (r *savedReader) count(stored *saved) uint64 {
 	stored.setStream(r.prog.Seed)
 	r.buf = append(stored.rng.AppendState(r.buf[:0]), stored.state...)
+	digest := digestSaved(&stored.header, r.buf)
+	r.sum.Entities++
+	r.sum.Digest += digest
+	return digest
+}
+
+func (r *savedReader) entity(d *reader, s *saved) {
 	e := SavedEntity{
 		ID: s.id, Kind: s.kind, Sequence: s.seq, Last: s.last, Position: s.pos, State: s.state,
 		Published: s.flags&savedPublished != 0, Hidden: s.flags&savedHidden != 0, Motion: s.motion,
-		Digest: digestSaved(&stored.header, r.buf),
+		Digest: r.count(cmp.Or(s.stored, s)),
 	}
 	if e.Published && r.position != nil {
 		e.Position = r.position(s.motion, r.at)
 	}
-	r.sum.Entities++
-	r.sum.Digest += e.Digest
 	if r.onEntity != nil && d.Err() == nil {
 		if err := r.onEntity(&e); err != nil {
 			d.Fail(err)

@@ -22,6 +22,10 @@ type regionVisitor interface {
 	// scheduled comes next, unless the checkpoint has no description. stored is nil if it has no
 	// chunkSchedule.
 	scheduled(stored *schema.Schedule) error
+	// setUp returns the program with all the states that setup gives it.
+	setUp() (*sim.Program, error)
+	// dropped receives a live entity whose kind the edit has dropped, as it is stored.
+	dropped(s *saved)
 	// entity receives a live entity.
 	entity(d *reader, s *saved)
 	// event receives a pending event, whose Dst is the ID of its receiver.

@@ -86,7 +86,7 @@ func (w *warnings) note(lines []string) {
 
 // lines returns the program's warnings and those in w as text, for Outcome.Warnings.
 func (w *warnings) lines(p *sim.Program) []string {
-	list := append(slices.Clone(p.Warnings), w.notedLines()...)
+	list := append(slices.Clone(p.Warnings), sumDropped(w.notedLines())...)
 	for _, x := range w.first {
 		if x.text != "" {
 			list = append(list, x.text)

@@ -48,7 +48,9 @@ func markAdded(times []sim.Time, known []int, at sim.Time) {
 		times[i] = at
 	}
 	for _, i := range known {
-		times[i] = before[i]
+		if i != undeclared {
+			times[i] = before[i]
+		}
 	}
 }
 

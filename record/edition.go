@@ -24,8 +24,10 @@ type edition struct {
 	until sim.Time
 	// spooled is the length of the spool at that time.
 	spooled int64
+	now     aliases
 
 	// seriesNow, kindsNow and eventsNow hold the present number for each of the edition's numbers.
+	// That of a dropped series is undeclared; for the others, see numberPast.
 	seriesNow, kindsNow, eventsNow []int
 	// matches is indexed by present series, and is nil for a series that the edition lacks.
 	matches []*seriesMatch
@@ -48,6 +50,7 @@ func readEditions(r *reader) (editions []*edition) {
 	for r.Len() > 0 && r.Err() == nil {
 		e := &edition{until: sim.Time(r.integer(math.MaxInt64)), spooled: r.integer(math.MaxInt64)}
 		e.load(r)
+		e.now = e.ownNames()
 		editions = append(editions, e)
 	}
 	return editions
@@ -55,36 +58,30 @@ func readEditions(r *reader) (editions []*edition) {
 
 // matchSeries relates the edition's series to the present ones.
 func (e *edition) matchSeries(present []*series) (err error) {
-	e.seriesNow = matchNames(seriesNames(e.series), seriesNames(present))
+	e.seriesNow = matchNames(e.now.series, seriesNames(present))
 	e.matches = make([]*seriesMatch, len(present))
 	for i, number := range e.seriesNow {
+		name := e.series[i].declaredName()
+		if name.Name = e.now.series[i]; name.Name == "" {
+			continue
+		}
 		if number == undeclared {
-			return removed("series", e.series[i].signature())
+			return missing(name, "series", e.series[i].signature())
 		}
 		// These properties are not saved.
 		e.series[i].unknowns = present[number].unknowns
 		e.series[i].info.From = present[number].info.From
-		if e.matches[number], err = matchSeries(e.series[i], present[number]); err != nil {
+		if e.matches[number], err = matchSeries(e.series[i], present[number], e.now.columns[i]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// matchEvents relates the numbers in the edition's events and moves to the present ones.
-func (e *edition) matchEvents(p *sim.Program) error {
-	e.kindsNow = matchNames(e.kinds, kindNames(p))
-	e.eventsNow = matchNames(e.events, eventNames(p))
-	if len(e.events) == 0 {
-		return nil // compareTracks looks after the kinds that have moves
-	}
-	if i := slices.Index(e.kindsNow, undeclared); i >= 0 {
-		return removed(fmt.Sprintf("kind %q", e.kinds[i]), "recorded for events.parquet")
-	}
-	if i := slices.Index(e.eventsNow, undeclared); i >= 0 {
-		return removed(fmt.Sprintf("event %q", e.events[i]), "recorded for events.parquet")
-	}
-	return nil
+// matchEvents relates the numbers in the edition's events and moves to the recorder's.
+func (e *edition) matchEvents(r *Recorder) {
+	e.kindsNow = numberPast(e.kinds, e.now.kinds, &r.kindNames, len(r.prog.Kinds))
+	e.eventsNow = numberPast(e.events, e.now.events, &r.eventNames, len(r.prog.Events))
 }
 
 func (e *edition) matchPublications(p *sim.Program) error {
@@ -99,6 +96,14 @@ func (e *edition) matchPublications(p *sim.Program) error {
 		return fmt.Errorf("the tracks that were recorded before %v: %w", e.until, err)
 	}
 	return nil
+}
+
+// isDropped reports whether a spooled observation is of a dropped series, or a move of a dropped kind.
+func (e *edition) isDropped(o *sim.Observation) bool {
+	if o.Series != sim.TraceSeries {
+		return e.seriesNow[o.Series] == undeclared
+	}
+	return o.Op == sim.OpMove && int(o.Kind) < len(e.kinds) && e.now.kinds[o.Kind] == ""
 }
 
 // convert puts a spooled observation into the terms of the present program. The row is valid until
@@ -151,7 +156,7 @@ func renumber(number uint16, now []int) uint16 {
 func (r *Recorder) adoptEditions(s *saved) error {
 	r.editions = s.editions
 	present := r.describe()
-	if e := s.model; e != nil && !bytes.Equal(e.save(nil), present.save(nil)) {
+	if e := s.model; e != nil && (e.isRenamed() || !bytes.Equal(e.save(nil), present.save(nil))) {
 		e.until = max(r.options.ResumeAt, s.now)
 		if i := s.find(r.output(spoolName, nil)); i >= 0 {
 			e.spooled = s.files[i].Length
@@ -162,11 +167,14 @@ func (r *Recorder) adoptEditions(s *saved) error {
 		return nil
 	}
 	r.spool.editions = r.editions
+	r.kindNames, r.eventNames = kindNames(r.prog), eventNames(r.prog)
 	for _, e := range r.editions {
-		if err := errors.Join(e.matchEvents(r.prog), e.matchPublications(r.prog)); err != nil {
+		e.matchEvents(r)
+		if err := e.matchPublications(r.prog); err != nil {
 			return err
 		}
 	}
+	s.retireDropped(r)
 	return r.planRemakes(s)
 }
 
@@ -196,7 +204,7 @@ func (e *edition) canContinue(table int, file string) bool {
 		return !slices.Contains(names, file)
 	}
 	sameName := names[slices.Index(e.seriesNow, table)] == file
-	return sameName && slices.Equal(m.was.columns(), m.now.columns())
+	return sameName && m.keepsPlaces() && slices.Equal(m.was.columns(), m.now.columns())
 }
 
 // planRemakes leaves the CSV files that cannot be continued to Finish, which makes them from the
@@ -212,7 +220,7 @@ func (r *Recorder) planRemakes(s *saved) error {
 			continue
 		}
 		if !r.options.Rebin {
-			return &ChangeError{What: "file " + file.name, Saved: "started", Asked: "given other columns",
+			return &ChangeError{What: "file " + file.name, Saved: "started", Asked: "given other columns or another name",
 				Remedy: "without the option Rebin, its rows were not kept: undo the change, or start a new run"}
 		}
 		file.saved = false
@@ -224,6 +232,18 @@ func (r *Recorder) planRemakes(s *saved) error {
 		}
 	}
 	return nil
+}
+
+// retireDropped retires the files of the tables that have been dropped since the state was saved.
+func (s *saved) retireDropped(r *Recorder) {
+	if s.model == nil {
+		return
+	}
+	for i, name := range csvNames(s.model.series) {
+		if name != "" && s.model.seriesNow[i] == undeclared {
+			s.retire(r.output(name, nil))
+		}
+	}
 }
 
 // retire takes a file out of those that the recording continues.

@@ -330,8 +330,6 @@ func TestEditsThatLoseDataAreRefused(t *testing.T) {
 		`was int16 and is now missing`:                      func(p *sim.Program) { p.Series[0].Columns[0].Name = "m" },
 		`label "x" of series "G"`:                           func(p *sim.Program) { p.Series[1].Labels[0] = "y" },
 		`by label and is now counter "G"`:                   func(p *sim.Program) { p.Series[1].Kind = sim.CounterSeries },
-		`event "leave"`:                                     func(p *sim.Program) { p.Events[1].Name = "depart" },
-		`kind "tug"`:                                        func(p *sim.Program) { p.Kinds[1].Name = "pilot" },
 	} {
 		p := firstDraft().program(t)
 		edit(p)

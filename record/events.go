@@ -48,7 +48,7 @@ func (r *Recorder) eventRow(o *sim.Observation, b *rowBuffer) {
 	b.add(uintCell(o.Seq >> 16))
 	b.add(uintCell(uint64(o.Entity)))
 	b.addText(r.kindName(o.Kind))
-	b.addText(r.prog.EventName(m.Event()))
+	b.addText(r.eventName(m.Event()))
 	if r.prog.TraceDetails {
 		payload, log := o.Details()
 		b.add(textOrNull(payload))

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -21,9 +22,10 @@ func ForkAt(p *sim.Program, state []byte, at sim.Time) (*Recorder, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, err := decodeState(state, r.series)
+	s, err := decodeState(state, p, r.series)
 	if change, ok := errors.AsType[*ChangeError](err); ok {
-		change.Remedy = "declare it as it was, and do not change the parameters that determine it"
+		remedy := strings.TrimSuffix(change.Remedy, orNewRun)
+		change.Remedy = "do not change the parameters that determine it; if the model was edited, " + remedy
 	}
 	if err != nil {
 		return nil, err
@@ -69,11 +71,14 @@ func (r *Recorder) LacksRows(series int) bool {
 // The table goes on lacking them if that recording has no matching table.
 func (r *Recorder) PrependRows(series int, past *Recorder) {
 	s := r.series[series]
-	i := slices.Index(seriesNames(past.series), s.info.Name)
+	earlier := &edition{description: description{series: past.series}}
+	earlier.now = earlier.ownNames()
+	earlier.follow(r.prog.Declared().Edits.Since(past.prog.Declared().Edits.Marks()), r.prog)
+	i := slices.Index(earlier.now.series, s.info.Name)
 	if i < 0 {
 		return
 	}
-	m, err := matchSeries(past.series[i], s)
+	m, err := matchSeries(past.series[i], s, earlier.now.columns[i])
 	if err != nil {
 		return
 	}

@@ -110,7 +110,7 @@ func (r *Recorder) Level(series int) float64 {
 // Statistics returns a state for Fork, without the rows of tables.
 func (r *Recorder) Statistics() []byte {
 	bare := &Recorder{options: r.options, cursor: r.cursor, now: r.now, warmUp: r.warmUp,
-		editions: r.editions}
+		editions: r.editions, prog: r.prog}
 	for _, s := range r.series {
 		bare.series = append(bare.series, &series{info: s.info, meter: s.meter, name: s.name,
 			curves: s.curves, exact: s.exact})

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -44,15 +45,13 @@ func (s *series) columnNames() (names []string) {
 	return names
 }
 
-func removed(what, was string) error {
-	return &ChangeError{What: what, Saved: was, Asked: "missing",
-		Remedy: "declare it again under that name, even if it is not used, or start a new run"}
-}
+// orNewRun ends the remedies for an edited model.
+const orNewRun = ", or start a new run"
 
-func retyped(what, was, now string) error {
+func retyped(name declared.Name, what, was, now string) error {
 	return &ChangeError{What: what, Saved: was, Asked: now,
-		Remedy: "its recorded values cannot be converted without loss: " +
-			"declare it as it was and give the new one another name, or start a new run"}
+		Remedy: fmt.Sprintf("its recorded values cannot be converted without loss: declare it as it "+
+			"was, or give it another name and call b.Dropped(%q)", name) + orNewRun}
 }
 
 // signature describes what must stay the same in a series, apart from its labels and columns.
@@ -68,39 +67,49 @@ func (s *series) signature() string {
 	return s.title()
 }
 
-// seriesMatch relates a saved series to the present one of the same name.
+// seriesMatch relates a saved series to the present one that continues it.
 type seriesMatch struct {
 	was, now *series
-	// labels and columns hold the present number of each saved label and column.
+	// labels and columns hold the present number of each saved label and column. That of a
+	// dropped column is undeclared.
 	labels, columns []int
 }
 
-// matchSeries refuses a series that cannot hold all that was recorded for it.
-func matchSeries(was, now *series) (*seriesMatch, error) {
+// matchSeries refuses a series that cannot hold all that was recorded for it. columns holds the
+// aliases of the saved columns.
+func matchSeries(was, now *series, columns []string) (*seriesMatch, error) {
 	if was.name == nil {
 		now.name = nil // Files that were begun without names go on without them.
 	}
-	if was.signature() != now.signature() {
-		return nil, retyped("series", was.signature(), now.signature())
+	renamed := *was
+	renamed.info = new(*was.info)
+	renamed.info.Name = now.info.Name
+	if renamed.signature() != now.signature() {
+		return nil, retyped(renamed.declaredName(), "series", was.signature(), now.signature())
 	}
 	m := &seriesMatch{was: was, now: now}
 	m.labels = matchNames(was.info.Labels, now.info.Labels)
 	if i := slices.Index(m.labels, undeclared); i >= 0 {
 		what := fmt.Sprintf("label %q of series %q", was.info.Labels[i], was.info.Name)
-		return nil, removed(what, "declared")
+		return nil, &ChangeError{What: what, Saved: "declared", Asked: "missing",
+			Remedy: "keep the label in its place, even if it is not used" + orNewRun}
 	}
-	m.columns = matchNames(was.columnNames(), now.columnNames())
+	m.columns = matchNames(columns, now.columnNames())
 	for i, number := range m.columns {
 		from := was.info.Columns[i]
 		what := fmt.Sprintf("column %q of table %q", from.Name, was.info.Name)
+		name := declared.Name{Sort: "column", Name: columns[i], Owner: now.declaredName().String()}
+		if name.Name == "" {
+			continue
+		}
 		if number == undeclared {
-			return nil, removed(what, columnType(from))
+			return nil, missing(name, what, columnType(from))
 		}
 		to := now.info.Columns[number]
 		isPlain := !hasMeaning(from.Type) && !hasMeaning(to.Type)
 		fits := from.Type == to.Type || (isPlain && now.fields[number].canHold(was.fields[i]))
 		if !fits || from.Unit != to.Unit {
-			return nil, retyped(what, columnType(from), columnType(to))
+			return nil, retyped(name, what, columnType(from), columnType(to))
 		}
 	}
 	return m, nil
@@ -153,26 +162,37 @@ func (v cell) smallNumber(t cellType) float64 {
 	return float64(int64(v.bits))
 }
 
+// hasSameRows reports whether each column of a table has kept its name, its type and its place.
+func (m *seriesMatch) hasSameRows() bool {
+	return slices.Equal(m.was.fields, m.now.fields) && m.keepsPlaces()
+}
+
+func (m *seriesMatch) keepsPlaces() bool {
+	return slices.IsSorted(m.columns) && !slices.Contains(m.columns, undeclared)
+}
+
 // appendRow appends the present form of a saved row of a table, or of a series with labels.
 func (m *seriesMatch) appendRow(b, saved []byte) []byte {
 	if len(m.labels) > 0 {
 		label := m.labels[binary.LittleEndian.Uint32(saved)]
 		return append(binary.LittleEndian.AppendUint32(b, uint32(label)), saved[4:]...)
 	}
-	if slices.Equal(m.was.fields, m.now.fields) {
+	if m.hasSameRows() {
 		return append(b, saved...)
 	}
 	b = append(b, make([]byte, m.now.size)...)
 	row := b[len(b)-m.now.size:]
 	for i, from := range m.was.fields {
-		m.now.fields[m.columns[i]].put(row, from.cell(saved), from.cellType())
+		if m.columns[i] != undeclared {
+			m.now.fields[m.columns[i]].put(row, from.cell(saved), from.cellType())
+		}
 	}
 	return b
 }
 
 // convertRows returns the present form of n saved rows of a table.
 func (m *seriesMatch) convertRows(saved []byte, n int) (data []byte) {
-	if slices.Equal(m.was.fields, m.now.fields) {
+	if m.hasSameRows() {
 		return saved
 	}
 	for i := range n {

@@ -69,7 +69,9 @@ func (s *saved) readPlaces(r *reader, hasValues bool) {
 		return
 	}
 	for _, i := range s.model.seriesNow {
-		s.places[i] = readSample(r, hasValues)
+		if sample := readSample(r, hasValues); i != undeclared {
+			s.places[i] = sample
+		}
 	}
 }
 

@@ -54,6 +54,8 @@ const (
 	tagSummed
 	// tagExactSums is empty, and means that the meters of samples have exact sums.
 	tagExactSums
+	// tagRenames has the marks of the model's renames, then the aliases of each earlier edition.
+	tagRenames
 	knownTags
 )
 

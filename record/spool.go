@@ -177,6 +177,9 @@ func readBlock(body []byte, at int64, series []*series, editions []*edition,
 			return false, &DamageError{spoolName + partial, reason(nil, "an observation in the block at byte %d does not match the model", at)}
 		}
 		if writer >= 0 {
+			if editions[writer].isDropped(&o) {
+				continue
+			}
 			if err := editions[writer].convert(&o); err != nil {
 				return false, err
 			}

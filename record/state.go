@@ -177,7 +177,7 @@ func (r *Recorder) encode(files []FileState, further []byte) []byte {
 	}
 	b = appendSection(b, tagSeries, r.appendSeries(nil))
 	if r.tracks != nil {
-		b = appendSection(b, tagTracks, appendString(nil, r.trackedKinds(nil)))
+		b = appendSection(b, tagTracks, appendString(nil, r.trackedKinds(nil, "")))
 	}
 	if r.places != nil {
 		b = appendSection(b, tagPlaces, r.appendPlaces(nil))
@@ -189,6 +189,9 @@ func (r *Recorder) encode(files []FileState, further []byte) []byte {
 	b = appendSection(b, tagModel, r.describe().save(nil))
 	if len(r.editions) > 0 {
 		b = appendSection(b, tagEditions, appendEditions(nil, r.editions))
+	}
+	if renames := r.encodeRenames(); renames != nil {
+		b = appendSection(b, tagRenames, renames)
 	}
 	if curves := r.encodeCurves(); curves != nil {
 		b = appendSection(b, tagCurves, curves)
@@ -231,8 +234,8 @@ func (r *Recorder) appendSeries(b []byte) []byte {
 	return b
 }
 
-// decodeState reads a state, and converts it for a recording of the given series.
-func decodeState(state []byte, series []*series) (*saved, error) {
+// decodeState reads a state, and converts it for a recording of a program with the given series.
+func decodeState(state []byte, p *sim.Program, series []*series) (*saved, error) {
 	all, err := openState(state)
 	if err != nil {
 		return nil, err
@@ -250,7 +253,7 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 	if all[tagModel] == nil {
 		err = s.readSeriesInOrder(all[tagSeries], series)
 	} else {
-		err = s.readSeriesByName(all, series)
+		err = s.readSeriesByName(all, p, series)
 	}
 	if err != nil {
 		return nil, err
@@ -261,9 +264,9 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 	if r := all[tagPlaces]; r != nil {
 		s.readPlaces(r, all[tagPlaceValues] != nil)
 	}
-	s.curves = readNamed(all[tagCurves])
-	s.further = readNamed(all[tagFurtherRows])
-	s.summed = readNamed(all[tagSummed])
+	s.curves = s.model.underPresentNames(readNamed(all[tagCurves]))
+	s.further = s.model.underPresentNames(readNamed(all[tagFurtherRows]))
+	s.summed = s.model.underPresentNames(readNamed(all[tagSummed]))
 	return s, cmp.Or(all.checkRead(), s.compareSums(series))
 }
 
@@ -287,7 +290,7 @@ func (s *saved) readRun(all *sections) error {
 }
 
 // readModels reads the descriptions in a state, and matches their series with the present ones.
-func (s *saved) readModels(all *sections, present []*series) error {
+func (s *saved) readModels(all *sections, p *sim.Program, present []*series) error {
 	s.model = &edition{}
 	s.model.load(all[tagModel])
 	if all[tagModel].Err() != nil || all[tagSeries].count() != len(s.model.series) {
@@ -299,7 +302,10 @@ func (s *saved) readModels(all *sections, present []*series) error {
 			return damagedState("its description of the model before an edit is invalid")
 		}
 	}
+	s.model.now = s.model.ownNames()
+	edits := p.Declared().Edits.Since(readRenames(all[tagRenames], s.editions))
 	for _, e := range append([]*edition{s.model}, s.editions...) {
+		e.follow(edits, p)
 		if err := e.matchSeries(present); err != nil {
 			return err
 		}
@@ -307,17 +313,20 @@ func (s *saved) readModels(all *sections, present []*series) error {
 	return nil
 }
 
-func (s *saved) readSeriesByName(all *sections, present []*series) (err error) {
-	if err := s.readModels(all, present); err != nil {
+func (s *saved) readSeriesByName(all *sections, p *sim.Program, present []*series) error {
+	if err := s.readModels(all, p, present); err != nil {
 		return err
 	}
 	s.series = make([]savedSeries, len(present))
-	for _, i := range s.model.seriesNow {
-		m := s.model.matches[i]
-		if s.series[i], err = s.readSeries(all[tagSeries], m.was); err != nil {
+	for was, i := range s.model.seriesNow {
+		stored, err := s.readSeries(all[tagSeries], s.model.series[was])
+		if err != nil {
 			return err
 		}
-		m.convert(&s.series[i], s.grid, s.warmUp)
+		if i != undeclared {
+			s.series[i] = stored
+			s.model.matches[i].convert(&s.series[i], s.grid, s.warmUp)
+		}
 	}
 	for i, added := range present {
 		if s.lacks(i) {

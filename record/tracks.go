@@ -26,8 +26,8 @@ func tracksOf(p *sim.Program, o Options) *sim.Tracks {
 }
 
 // trackedKinds names the kinds that have tracks. It returns "" without tracks. Given an edition that
-// lists kinds, it names only those, in the edition's order.
-func (r *Recorder) trackedKinds(of *edition) string {
+// lists kinds, it names only those, as the edition does, and its dropped kinds that are in stored.
+func (r *Recorder) trackedKinds(of *edition, stored string) string {
 	if r.tracks == nil {
 		return ""
 	}
@@ -38,8 +38,14 @@ func (r *Recorder) trackedKinds(of *edition) string {
 		}
 	}
 	if of != nil && len(of.kinds) > 0 {
-		isUntracked := func(kind string) bool { return !slices.Contains(names, kind) }
-		names = slices.DeleteFunc(slices.Clone(of.kinds), isUntracked)
+		tracked := names
+		names = nil
+		for i, name := range of.kinds {
+			wasTracked := slices.Contains(strings.Split(strings.Trim(stored, "[]"), ", "), name)
+			if now := of.now.kinds[i]; slices.Contains(tracked, now) || (now == "" && wasTracked) {
+				names = append(names, name)
+			}
+		}
 	}
 	return "[" + strings.Join(names, ", ") + "]"
 }
@@ -47,7 +53,7 @@ func (r *Recorder) trackedKinds(of *edition) string {
 // compareTracks refuses a resume that tracks other kinds. The other settings of tracks apply only
 // in Finish, and may change.
 func (r *Recorder) compareTracks(s *saved) error {
-	now := r.trackedKinds(s.model)
+	now := r.trackedKinds(s.model, s.tracked)
 	switch {
 	case now == s.tracked:
 		return nil

@@ -28,6 +28,7 @@
 //   - Draw random numbers: [Context.Rand], [Rand], [Shuffle], [Builder.Stream], [Builder.Seed], [NewRand],
 //     [Context.RestartStream].
 //   - Draw waits anew in a fork: [OnFork], [Event.Withdraw], [Withdrawn].
+//   - Continue stored runs after an edit: [Builder.Renamed], [Builder.Dropped], [Convert].
 //   - Compute alike everywhere: [Exp], [Log], [Log10], [Pow], [Hypot], [Sin], [Cos], [Sincos],
 //     [Asin], [Acos], [Atan2].
 //   - Move: [Builder.SetSpace], [Builder.Space], [Space], [SpaceKind], [Vec], [Box], [Motion], [At],

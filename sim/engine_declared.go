@@ -12,6 +12,7 @@ import (
 func (p *Program) Declared() declared.Program {
 	d := declared.Program{
 		Publics:  p.public,
+		Edits:    p.edits,
 		Entities: make([]declared.Entities, len(p.Kinds)),
 
 		Timetables: p.timetables,

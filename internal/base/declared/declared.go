@@ -19,6 +19,7 @@ type Program struct {
 	Timetables Timetables
 	// Origin points into the program. A fork sets it before the program runs.
 	Origin *Origin
+	Edits  Edits
 
 	// Watching tells, by kind and event, whether a handler only watches. It is nil if none does.
 	Watching [][]bool

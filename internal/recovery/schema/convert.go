@@ -4,8 +4,9 @@ import (
 	"encoding/binary"
 	"fmt"
 	"reflect"
-	"slices"
+	"strings"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -28,13 +29,30 @@ type place struct {
 	whole string
 	// path leads to a part of that value, or is empty.
 	path string
+	// stored is the path to the same data in the stored value.
+	stored string
+	// goType and tag are those of the part in the running program. They are zero for a column.
+	goType reflect.Type
+	tag    reflect.StructTag
 }
+
+const theState = "the state"
 
 func (p place) field(name string) place {
 	if p.path != "" {
 		p.path += "."
 	}
 	p.path += name
+	f, _ := declared.FieldOf(p.goType, name)
+	p.goType, p.tag = f.Type, f.Tag
+	return p
+}
+
+// element returns the place of the elements of a list.
+func (p place) element() place {
+	p.path += declared.EachElement
+	p.stored += declared.EachElement
+	p.goType, p.tag = declared.Part(p.goType, declared.EachElement), ""
 	return p
 }
 
@@ -51,37 +69,61 @@ func (m *Mapping) converterOf(at place, from, to typeID) converter {
 	was, now := &m.stored.Types[from], &m.now.Types[to]
 	switch {
 	case was.Role != now.Role:
+	case m.stored.Types.isRef(from) && m.now.Types.isRef(to):
+		m.noteSource(at.field("At"), strings.TrimPrefix(at.stored+".At", "."))
+		return m.refConverter(now)
 	case was.Form == formStruct && now.Form == formStruct:
-		return m.structConverter(at, was, now)
+		return m.structConverter(at, from, to)
 	case was.Form == formCodec && now.Form == formCodec:
 		m.checkCodec(at, was, now)
+		m.noteSource(at, at.stored)
 		return nil
 	case was.Form == formStruct && len(was.Fields) == 0:
 		m.change("%v is now %s, and starts from zero", at, m.now.Types.text(to))
-		return func(dst, _ []byte) ([]byte, error) { return m.now.Types.appendZero(dst, to) }
+		return m.firstValue(at, to, true)
 	case listFits(was, now):
 		if was.Form != now.Form || was.Len != now.Len {
 			m.noteConversion(at, from, to)
 		}
 		return m.listConverter(at, was, now)
 	case was.Form == now.Form && was.Size == now.Size && was.Form != formArray:
-		return m.renumberer(now)
+		m.noteSource(at, at.stored)
+		return m.renumberer(at, now)
 	case now.Role == "" && numberFits(was, now):
 		m.noteConversion(at, from, to)
-		return numberConverter(at, was, now)
+		m.noteSource(at, at.stored)
+		return numberConverter(at, was, now, m.isRead(at))
 	}
-	m.refuseType(at.String(), from, to)
+	if m.isRead(at) {
+		return m.firstValue(at, to, false)
+	}
+	m.refuseType(at, from, to)
 	return nil
+}
+
+func (m *Mapping) noteSource(at place, stored string) {
+	if m.sources != nil {
+		m.sources[at.path] = stored
+	}
 }
 
 func (m *Mapping) noteConversion(at place, from, to typeID) {
 	m.change("%v is converted from %s to %s", at, m.stored.Types.text(from), m.now.Types.text(to))
 }
 
-func (m *Mapping) refuseType(what string, from, to typeID) {
-	m.refuse("%s was %s and is now %s, which cannot take the stored values without loss: "+
-		"keep its type, and give the new type another name",
-		what, m.stored.Types.text(from), m.now.Types.text(to))
+func (m *Mapping) refuseType(at place, from, to typeID) {
+	m.refuse("%v was %s and is now %s, which cannot take the stored values without loss: %s",
+		at, m.stored.Types.text(from), m.now.Types.text(to), m.typeAdvice(at))
+}
+
+func (m *Mapping) typeAdvice(at place) string {
+	switch {
+	case m.isReading:
+		return "give it the stored type in the old type of " + m.function
+	case at.goType == nil:
+		return fmt.Sprintf("keep its type, or give the column another name and call b.Dropped(%q)", at)
+	}
+	return fmt.Sprintf("keep its type, or compute the new value with sim.Convert(b, %q, ...)", at.owner)
 }
 
 // checkCodec checks a value that encodes itself. Its bytes go to its LoadState unchanged.
@@ -93,73 +135,9 @@ func (m *Mapping) checkCodec(at place, was, now *dataType) {
 	for _, r := range was.Holds {
 		if numbers, of := m.numbersOf(r); !numbers.isIdentity() {
 			m.refuse("%v has its own AppendState and holds a %s, which cannot follow the new order of "+
-				"the %s: declare them in the earlier order, and new ones last", at, r, of)
+				"the %s: declare all earlier ones in their order, and new ones last", at, r, of)
 		}
 	}
-}
-
-func (m *Mapping) structConverter(at place, was, now *dataType) converter {
-	sources := m.matchFields(at, was.Fields, now.Fields)
-	converters := make([]converter, len(now.Fields))
-	same := len(was.Fields) == len(now.Fields)
-	for i, f := range now.Fields {
-		if sources[i] != missing {
-			converters[i] = m.converterOf(at.field(f.Name), was.Fields[sources[i]].Type, f.Type)
-		}
-		same = same && sources[i] == i && converters[i] == nil
-	}
-	if same {
-		return nil
-	}
-	parts := make([][]byte, len(was.Fields))
-	return func(dst, value []byte) (_ []byte, err error) {
-		for i := 0; i < len(parts) && err == nil; i++ {
-			parts[i], value, err = m.stored.Types.cut(was.Fields[i].Type, value)
-		}
-		for i := 0; i < len(sources) && err == nil; i++ {
-			if sources[i] == missing {
-				dst, err = m.now.Types.appendZero(dst, now.Fields[i].Type)
-			} else {
-				dst, err = converters[i].apply(dst, parts[sources[i]])
-			}
-		}
-		return dst, err
-	}
-}
-
-// matchFields returns the index of the stored field for each field of the program, or missing.
-func (m *Mapping) matchFields(at place, was, now []field) numbering {
-	targets := make(numbering, len(was))
-	for i, stored := range was {
-		targets[i] = successorOf(stored, was, now)
-		switch {
-		case targets[i] == missing || slices.Contains(targets[:i], targets[i]):
-			m.refuse("%v was %s and is now missing: declare it again or, if it has a new name, "+
-				"tag it `was:%q`", at.field(stored.Name), m.stored.Types.text(stored.Type), stored.Name)
-		case now[targets[i]].Name != stored.Name:
-			m.change("%v is now named %s", at.field(stored.Name), now[targets[i]].Name)
-		}
-	}
-	m.noteOrder(targets, "fields of "+at.String())
-	sources := targets.inverse(len(now))
-	for i, f := range now {
-		if sources[i] == missing {
-			m.change("%s has the new field %s, which starts from zero", at.owner, at.field(f.Name).path)
-		}
-	}
-	return sources
-}
-
-// successorOf finds a stored field in now. The tag of a renamed field counts only until a
-// checkpoint holds the new name, so another field may take over the earlier name.
-func successorOf(stored field, was, now []field) int {
-	for i, f := range now {
-		isStored := func(other field) bool { return other.Name == f.Name }
-		if f.Was == stored.Name && !slices.ContainsFunc(was, isStored) {
-			return i
-		}
-	}
-	return slices.IndexFunc(now, func(f field) bool { return f.Name == stored.Name })
 }
 
 // listFits reports whether both types are lists, and the second has room for the first's elements.
@@ -174,8 +152,14 @@ func listFits(was, now *dataType) bool {
 }
 
 func (m *Mapping) listConverter(at place, was, now *dataType) converter {
-	at.path += "[]"
-	convert := m.converterOf(at, was.Elem, now.Elem)
+	convert := m.converterOf(at.element(), was.Elem, now.Elem)
+	var added converter
+	if was.Len < now.Len {
+		added = m.firstValue(at.element(), now.Elem, false)
+		if _, hasDefault := at.tag.Lookup("default"); !hasDefault && !m.hasDefaults(at.element(), now.Elem) {
+			m.noteOpen(at, was.Len)
+		}
+	}
 	if convert == nil && was.Form == now.Form && was.Len == now.Len {
 		return nil
 	}
@@ -199,7 +183,7 @@ func (m *Mapping) listConverter(at place, was, now *dataType) converter {
 			}
 		}
 		for i := was.Len; i < now.Len && err == nil; i++ {
-			dst, err = m.now.Types.appendZero(dst, now.Elem)
+			dst, err = added(dst, nil)
 		}
 		return dst, err
 	}

@@ -2,6 +2,7 @@ package schema
 
 import (
 	"encoding/binary"
+	"reflect"
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/declared"
@@ -19,7 +20,6 @@ type tileMapping struct {
 
 func (m *Mapping) matchLayers() {
 	stored, now := m.stored.Layers, m.now.Layers
-	m.storedFirstTile = m.stored.firstTile()
 	m.firstTile = m.now.firstTile()
 	first := make([]int, len(now)+1)
 	for i, l := range now {
@@ -30,10 +30,10 @@ func (m *Mapping) matchLayers() {
 	numbers := matchNames(stored, now, func(l layer) string { return l.Name })
 	for i, was := range stored {
 		if numbers[i] == missing {
-			m.refuseMissing(was.Name)
+			m.refuseFixed(was.Name)
 			continue
 		}
-		tile := m.matchLayer(was, now[numbers[i]])
+		tile := m.matchLayer(was, now[numbers[i]], m.now.program.Layers[numbers[i]].Value)
 		for number := first[numbers[i]]; number < first[numbers[i]+1]; number++ {
 			tile.number = uint32(number)
 			m.tiles = append(m.tiles, tile)
@@ -49,11 +49,11 @@ func (m *Mapping) matchLayers() {
 	m.noteOrder(numbers, "grids, fields and totals")
 }
 
-func (m *Mapping) matchLayer(was, now layer) (tile tileMapping) {
+func (m *Mapping) matchLayer(was, now layer, value reflect.Type) (tile tileMapping) {
 	mustKeep(m, was.Name, was.Shape, now.Shape)
 	sets := m.matchSets(was.Sets, now.Sets)
 	if was.Value != nil && now.Value != nil {
-		at := place{owner: was.Name, whole: "the value"}
+		at := place{owner: was.Name, whole: "the value", goType: value}
 		tile.value = new(m.conversionOf(at, *was.Value, *now.Value))
 	} else if len(sets) > 0 {
 		tile.groups = sets
@@ -65,7 +65,7 @@ func (m *Mapping) matchSets(stored, now []declared.Set) numbering {
 	numbers := matchNames(stored, now, func(s declared.Set) string { return s.Name })
 	for i, was := range stored {
 		if numbers[i] == missing {
-			m.refuseMissing(was.Name)
+			m.refuseFixed(was.Name)
 			continue
 		}
 		m.checkMembers(was, now[numbers[i]])
@@ -123,7 +123,10 @@ func (m *Mapping) Change(ch *sim.Change) error {
 	if tile.value == nil {
 		return nil
 	}
-	ch.Kind = uint8(m.Kind(uint16(ch.Kind)))
+	// A change that places no occupant has the kind 0, which may be dropped.
+	if int(ch.Kind) < len(m.kinds) {
+		ch.Kind = uint8(max(m.kinds[ch.Kind], 0))
+	}
 	value, err := m.convertBody(*tile.value, sim.Body{A: ch.Value[0], B: ch.Value[1]})
 	ch.Value = [2]uint64{value.A, value.B}
 	return err

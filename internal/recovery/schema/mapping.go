@@ -16,12 +16,30 @@ type Mapping struct {
 	changes, reasons []string
 	// reordered names the lists of declarations that have another order.
 	reordered []string
+	// edits is what the author has said about the edits that the stored run has yet to follow.
+	edits declared.Edits
+	// setup is the argument of UseSetup, or nil.
+	setup *sim.Program
+
+	// open and sources collect those of a conversion.
+	open    []openPart
+	sources map[string]string
+	// function names the conversion that gets the converted values, if there is one.
+	function string
+	// isReading is set if those are its old values.
+	isReading bool
+	// unread holds the stored paths that the old type of the function lacks.
+	unread []string
 
 	// These lists are indexed by stored numbers.
 	kinds, events, publics, series numbering
 	states, payloads, attributes   []conversion
 	tiles                          []tileMapping
+	// columns is indexed by stored series.
+	columns []numbering
 
+	// lastKept is the last of the entities that both setups add.
+	lastKept                   sim.EntityID
 	storedFirstTile, firstTile sim.EntityID
 	// isNewTile is indexed by the program's numbers of tiles.
 	isNewTile []bool
@@ -29,21 +47,15 @@ type Mapping struct {
 	newInitial map[uint16]bool
 }
 
-// conversion converts the whole value of a declaration.
-type conversion struct {
-	from, to typeID
-	convert  converter
-}
-
-func (m *Mapping) conversionOf(at place, from, to typeID) conversion {
-	return conversion{from, to, m.converterOf(at, from, to)}
-}
-
 // Kind converts the number of a kind.
 func (m *Mapping) Kind(stored uint16) uint16 { return uint16(m.kinds.of(uint64(stored))) }
 
-// Entity converts an ID. Only those of tiles can change.
+// Entity converts an ID. Only those of tiles can change, and those that setup gave to a dropped kind.
+// Since others may take these, they become IDs that no entity has.
 func (m *Mapping) Entity(stored sim.EntityID) sim.EntityID {
+	if m.isGone(stored) {
+		return sim.ChildID(stored, 0)
+	}
 	if tile := m.tileOf(stored); tile != nil {
 		return m.firstTile + sim.EntityID(tile.number)
 	}
@@ -62,12 +74,12 @@ func (m *Mapping) IsNewEntity(id sim.EntityID) bool {
 	if i := uint64(id - m.firstTile); i < uint64(len(m.isNewTile)) {
 		return m.isNewTile[i]
 	}
-	return id >= m.storedFirstTile
+	return id > m.lastKept
 }
 
 // HasNewEntities reports whether IsNewEntity holds for any entity.
 func (m *Mapping) HasNewEntities() bool {
-	return m.firstTile > m.storedFirstTile || slices.Contains(m.isNewTile, true)
+	return m.firstTile > m.lastKept+1 || slices.Contains(m.isNewTile, true)
 }
 
 // IsNewInitial reports whether an event of the program's setup was absent from the stored setup.
@@ -78,16 +90,20 @@ func (m *Mapping) IsNewInitial(e sim.InitialEvent) bool {
 // HasNewInitialTypes reports whether setup schedules events of a new type, for any entity.
 func (m *Mapping) HasNewInitialTypes() bool { return len(m.newInitial) > 0 }
 
-// State converts the encoded state of an entity, given its stored ID and kind.
+// State converts the encoded state of an entity, given its stored ID and kind; see DroppedKind.
 func (m *Mapping) State(id sim.EntityID, kind uint16, state []byte) ([]byte, error) {
 	if tile := m.tileOf(id); tile != nil {
 		return m.tileState(tile, state)
 	}
-	return m.convertEncoded(m.states[kind], state)
+	converted, err := m.convertEncoded(m.states[kind], state)
+	if err != nil {
+		return nil, err
+	}
+	return m.fill(m.states[kind], id, converted)
 }
 
 // Event converts a pending event, whose Dst is the ID of its receiver. large is the payload if that
-// is not in the Body, and the result is the same for the converted event.
+// is not in the Body, and the result is the same for the converted event; see DroppedEvent.
 func (m *Mapping) Event(e *sim.Message, large []byte) ([]byte, error) {
 	stored := e.Event()
 	e.Seq = m.sequence(e.Seq)
@@ -120,16 +136,20 @@ func (m *Mapping) Event(e *sim.Message, large []byte) ([]byte, error) {
 
 // Publication converts published attributes and their sim.Seen.PublicType.
 func (m *Mapping) Publication(publicType uint16, attributes sim.Body) (uint16, sim.Body, error) {
-	// A program with one type does not mark its publications. Zero attributes need no mark, since
-	// they read as zero in every type.
-	if len(m.publics) == 1 && attributes != (sim.Body{}) {
+	// A program with one type does not mark its publications.
+	isUnmarked := len(m.publics) == 1
+	if isUnmarked {
 		publicType = 1
 	}
 	if publicType == 0 {
 		return 0, attributes, nil
 	}
+	if m.publics[publicType-1] == missing {
+		return 0, sim.Body{}, nil
+	}
 	converted, err := m.convertBody(m.attributes[publicType-1], attributes)
-	if len(m.now.Publics) == 1 {
+	// Zero attributes need no mark, since they read as zero in every type.
+	if len(m.now.Publics) == 1 || (isUnmarked && converted == sim.Body{}) {
 		return 0, converted, err
 	}
 	return uint16(m.publics[publicType-1] + 1), converted, err

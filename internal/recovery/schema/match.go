@@ -36,11 +36,15 @@ func Compare(stored, now *Description) (changes []string, err error) {
 }
 
 func newMapping(stored, now *Description) *Mapping {
-	m := &Mapping{stored: stored, now: now}
-	// The numbers come first, since any value may refer to a kind, an event or a series.
-	m.kinds = matchNames(stored.Kinds, now.Kinds, func(k kind) string { return k.Name })
-	m.events = matchNames(stored.Events, now.Events, func(e event) string { return e.Name })
-	m.series = matchNames(stored.Series, now.Series, func(s series) string { return s.Name })
+	m := &Mapping{stored: stored, now: now, edits: now.program.Edits.Since(stored.Marks)}
+	// The numbers come first, since any value may refer to a kind, an event, a series or an entity.
+	m.kinds = matchRenamed(m, stored.Kinds, now.Kinds, kind.name)
+	m.events = matchRenamed(m, stored.Events, now.Events, event.name)
+	if !now.omitsSeries {
+		m.series = matchRenamed(m, stored.Series, now.Series, series.name)
+	}
+	m.lastKept = m.keptEntities()
+	m.storedFirstTile = stored.firstTile()
 	return m
 }
 
@@ -84,13 +88,9 @@ func mustKeep[T comparable](m *Mapping, what string, was, now T) bool {
 	return was == now
 }
 
-func (m *Mapping) refuseMissing(what string) {
-	m.refuse("%s is stored but is now missing: declare it again under that name, even if it is unused",
-		what)
-}
-
 func (m *Mapping) noteOrder(numbers numbering, of string) {
-	if !slices.IsSorted(numbers) {
+	isMissing := func(number int) bool { return number == missing }
+	if !slices.IsSorted(slices.DeleteFunc(slices.Clone(numbers), isMissing)) {
 		m.reordered = append(m.reordered, "the "+of)
 	}
 }
@@ -98,13 +98,17 @@ func (m *Mapping) noteOrder(numbers numbering, of string) {
 func (m *Mapping) matchKinds() {
 	m.states = make([]conversion, len(m.kinds))
 	for i, was := range m.stored.Kinds {
-		name := "kind " + was.Name
+		if m.kinds[i] == missing && !was.Tiles {
+			m.dropKind(i)
+			continue
+		}
 		if m.kinds[i] == missing || m.now.Kinds[m.kinds[i]].Tiles != was.Tiles {
-			m.refuseMissing(name)
+			m.refuseFixed("kind " + was.Name)
 			continue
 		}
 		now := m.now.Kinds[m.kinds[i]]
-		m.states[i] = m.conversionOf(place{owner: name, whole: "the state"}, was.State, now.State)
+		at := place{owner: "kind " + now.Name, whole: theState, goType: m.now.program.States[m.kinds[i]]}
+		m.states[i] = m.conversionOf(at, was.State, now.State)
 		m.checkEntities(was, now)
 	}
 	for _, i := range m.kinds.added(len(m.now.Kinds)) {
@@ -138,17 +142,18 @@ func (m *Mapping) checkEntities(was, now kind) {
 func (m *Mapping) matchEvents() {
 	m.payloads = make([]conversion, len(m.events))
 	for i, was := range m.stored.Events {
-		name := "event " + was.Name
 		if m.events[i] == missing {
-			m.refuseMissing(name)
+			m.dropEvent(was)
 			continue
 		}
 		now := m.now.Events[m.events[i]]
+		name := "event " + now.Name
 		if mustKeep(m, "the priority of "+name, was.Class, now.Class) && was.Offset != now.Offset {
 			m.refuse("phase %s came %v after the start of a step and now comes after %v: keep the order "+
 				"of the phases, and declare new ones last", was.Name, was.Offset, now.Offset)
 		}
-		m.payloads[i] = m.conversionOf(place{owner: name, whole: "the payload"}, was.Payload, now.Payload)
+		at := place{owner: name, whole: "the payload", goType: m.now.program.Payloads[m.events[i]]}
+		m.payloads[i] = m.conversionOf(at, was.Payload, now.Payload)
 	}
 	m.newInitial = map[uint16]bool{}
 	for _, i := range m.events.added(len(m.now.Events)) {
@@ -165,21 +170,28 @@ func (m *Mapping) matchEvents() {
 
 func (m *Mapping) matchPublics() {
 	stored, now := m.stored.Publics, m.now.Publics
-	m.publics = matchNames(stored, now, func(p public) string { return p.Name })
+	m.publics = matchRenamed(m, stored, now, public.name)
 	// The name is that of a Go type, so one that disappears while one appears has been renamed.
-	lost := slices.Index(m.publics, missing)
-	if added := m.publics.added(len(now)); lost >= 0 && len(added) == 1 {
-		m.publics[lost] = added[0]
-		m.change("publication %s is taken to be the earlier %s", now[added[0]].Name, stored[lost].Name)
+	var lost []int
+	for i, was := range stored {
+		if m.publics[i] == missing && !m.isDropped(was.name()) {
+			lost = append(lost, i)
+		}
+	}
+	if added := m.publics.added(len(now)); len(lost) == 1 && len(added) == 1 {
+		m.publics[lost[0]] = added[0]
+		m.change("publication %s is taken to be the earlier %s", now[added[0]].Name, stored[lost[0]].Name)
 	}
 	m.attributes = make([]conversion, len(stored))
 	for i, was := range stored {
-		at := place{owner: "publication " + was.Name, whole: "the value"}
-		if m.publics[i] == missing {
-			m.refuseMissing(at.owner)
+		number := m.publics[i]
+		if number == missing {
+			m.mustBeDropped(was.name(), "")
 			continue
 		}
-		m.attributes[i] = m.conversionOf(at, was.Type, now[m.publics[i]].Type)
+		at := place{owner: now[number].name().String(), whole: "the value"}
+		at.goType = m.now.program.Publics[number]
+		m.attributes[i] = m.conversionOf(at, was.Type, now[number].Type)
 	}
 	for _, i := range m.publics.added(len(now)) {
 		m.change("publication %s is new", now[i].Name)

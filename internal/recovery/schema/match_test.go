@@ -102,9 +102,8 @@ func TestEditsWithLossAreRefusedByName(t *testing.T) {
 		{cured[[3]int](), cured[[2]int](), "was [3]int64 and is now [2]int64"},
 		{cured[[]int](), cured[[]string](), "field Cured[] of kind ward was int64 and is now string"},
 		{cured[int](), cured[alarms](), "is now a type with AppendState"},
-		{cured[int](), kindOf[struct{ Healed int }]("ward"), "is now missing: declare it again or, if it has a new name, tag it `was:\"Cured\"`"},
+		{cured[int](), kindOf[struct{ Healed int }]("ward"), "is now missing: if it has a new name or place, tag it `was:\"Cured\"`"},
 		{cured[int](), nothing, "kind ward is stored but is now missing"},
-		{cure, die, "event cure is stored but is now missing"},
 		{cure, eventOf[bool]("cure", sim.Planned), "the payload of event cure was int64 and is now bool"},
 		{cure, eventOf[int]("cure", sim.State), "the priority of event cure was planned and is now state"},
 		{all(cured[alarms](), cure), all(cured[alarms](), die, cure), "holds a sim.Ref"},
@@ -159,9 +158,9 @@ func TestARenamedFieldKeepsItsValue(t *testing.T) {
 	got := expectState(t, kindOf("ward", struct{ Cured int }{-20}), edited)
 	want := []string{
 		"field Cured of kind ward is now named Healed",
-		"kind ward has the new field Cured, which starts from zero",
-		"kind ward has the new field Alarms, which starts from zero",
+		"kind ward has the new field Cured, which starts from zero unless setup gives it a value",
 		"field Healed of kind ward is converted from int64 to float64",
+		"kind ward has the new field Alarms, which starts from zero unless setup gives it a value",
 	}
 	if fmt.Sprint(got) != fmt.Sprint(want) {
 		t.Errorf("%q\nwant %q", got, want)

@@ -30,7 +30,7 @@ func mayRound(was, now *dataType) bool {
 	return was.Role == "" && was.Size == now.Size && numberFits(was, now)
 }
 
-func numberConverter(at place, was, now *dataType) converter {
+func numberConverter(at place, was, now *dataType, allowsRounding bool) converter {
 	if was.Form == formFloat || was.Form == formComplex {
 		return widenFloats
 	}
@@ -49,9 +49,10 @@ func numberConverter(at place, was, now *dataType) converter {
 			converted = -float64(x)
 		}
 		const mantissaBits = 53
-		if bits.Len64(x)-bits.TrailingZeros64(x) > mantissaBits {
+		if bits.Len64(x)-bits.TrailingZeros64(x) > mantissaBits && !allowsRounding {
 			return nil, newRefusal(fmt.Sprintf("%v was %s64 and is now float64, which would round a stored "+
-				"value of about %g: keep its type, and give the new type another name", at, was.Form, converted))
+				"value of about %g: keep its type, or compute the new value with sim.Convert(b, %q, ...)",
+				at, was.Form, converted, at.owner))
 		}
 		if now.Size == 4 {
 			return binary.LittleEndian.AppendUint32(dst, math.Float32bits(float32(converted))), nil
@@ -92,8 +93,13 @@ func (m *Mapping) numbersOf(r role) (numbers numbering, of string) {
 }
 
 // renumberer returns the converter of a value whose type has not changed. It is nil unless the
-// value refers to declarations that have new numbers.
-func (m *Mapping) renumberer(t *dataType) converter {
+// value refers to declarations that have new numbers, or may refer to an entity that is dropped.
+func (m *Mapping) renumberer(at place, t *dataType) converter {
+	if t.Role == roleEntity && m.isGone(m.lastKept+1) {
+		return func(dst, value []byte) ([]byte, error) {
+			return appendUint(dst, uint64(m.Entity(sim.EntityID(readUint(value)))), t.Size), nil
+		}
+	}
 	numbers, _ := m.numbersOf(t.Role)
 	if numbers.isIdentity() {
 		return nil
@@ -103,6 +109,9 @@ func (m *Mapping) renumberer(t *dataType) converter {
 		switch {
 		case t.Role == roleKindSet:
 			x = m.kindSet(x)
+		case t.Role == roleSeries && x < uint64(len(numbers)) && numbers[x] == missing:
+			return nil, newRefusal(fmt.Sprintf("%v refers to %v, which is dropped: declare that again, "+
+				"or drop the field too", at, m.stored.Series[x].name()))
 		case t.Role != roleRef:
 			x = numbers.of(x)
 		case x != 0: // the zero Ref names no event
@@ -124,6 +133,9 @@ func (m *Mapping) kindSet(stored uint64) uint64 {
 		set = uint64(sim.AnyKind)
 	}
 	for was, now := range m.kinds {
+		if now == missing {
+			continue
+		}
 		set &^= 1 << now
 		set |= stored >> was & 1 << now
 	}

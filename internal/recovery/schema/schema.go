@@ -15,7 +15,13 @@ import (
 )
 
 // Description holds the names and types of a program's declarations. It never changes.
-type Description struct{ contents }
+type Description struct {
+	contents
+	// program is empty in a description that was decoded.
+	program declared.Program
+	// omitsSeries is set if the program may have series that are not described.
+	omitsSeries bool
+}
 
 // contents is the stored form of a Description. Its lists are in the order of declaration, and its
 // texts are compared, so their wording must never change.
@@ -33,6 +39,9 @@ type contents struct {
 	Step       sim.Duration   `json:"step,omitempty"`
 	Activation sim.Activation `json:"activation,omitempty"`
 	Space      string         `json:"space"`
+
+	// Marks names the renames and conversions that the program declares, and so has behind it.
+	Marks []string `json:"marks,omitempty"`
 }
 
 type kind struct {
@@ -88,6 +97,7 @@ func describe(p *sim.Program, withSeries bool) *Description {
 		Step:       p.Steps.Every,
 		Activation: p.Steps.Activation,
 		Space:      spaceText(p.Space),
+		Marks:      from.Edits.Marks(),
 	}
 	for i, k := range p.Kinds {
 		state := from.States[i]
@@ -118,13 +128,14 @@ func describe(p *sim.Program, withSeries bool) *Description {
 		}
 		c.Layers = append(c.Layers, own)
 	}
-	if withSeries || types.table.uses(roleSeries) {
+	withSeries = withSeries || types.table.uses(roleSeries)
+	if withSeries {
 		for _, s := range p.Series {
 			c.Series = append(c.Series, describeSeries(s, types))
 		}
 	}
 	c.Types = types.table
-	return &Description{c}
+	return &Description{contents: c, program: from, omitsSeries: !withSeries}
 }
 
 // spaceText leaves out the bounds of a plane and of the earth, which only guide the partition.

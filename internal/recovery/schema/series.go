@@ -1,8 +1,7 @@
 package schema
 
 import (
-	"fmt"
-
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -52,24 +51,20 @@ func hashLabels(labels []string) (hash uint64) {
 	return hash
 }
 
-func (s series) title() string {
-	if s.Columns != nil {
-		return "table " + s.Name
-	}
-	return "series " + s.Name
-}
+func (s series) title() string { return s.name().String() }
 
 func (m *Mapping) matchSeries() {
-	for i, was := range m.stored.Series {
+	m.columns = make([]numbering, len(m.series))
+	for i, was := range m.stored.Series[:len(m.series)] {
 		if m.series[i] == missing {
-			m.refuseMissing(was.title())
+			m.mustBeDropped(was.name(), ", with all that was recorded")
 			continue
 		}
 		now := m.now.Series[m.series[i]]
 		if mustKeep(m, was.title(), was.Sort, now.Sort) {
 			m.checkUnit(was.title(), was.Unit, now.Unit)
 			m.checkLabels(was, now)
-			m.checkColumns(was, now)
+			m.columns[i] = m.matchColumns(was, now)
 		}
 	}
 	for _, i := range m.series.added(len(m.now.Series)) {
@@ -97,19 +92,22 @@ func (m *Mapping) checkLabels(was, now series) {
 		"keep those labels in their order, and add new ones last", was.title(), was.Labels)
 }
 
-func (m *Mapping) checkColumns(stored, table series) {
-	numbers := matchNames(stored.Columns, table.Columns, func(c column) string { return c.Name })
+func (m *Mapping) matchColumns(stored, table series) numbering {
+	nameOf := func(c column) declared.Name {
+		return declared.Name{Sort: "column", Name: c.Name, Owner: table.title()}
+	}
+	numbers := matchRenamed(m, stored.Columns, table.Columns, nameOf)
 	for i, was := range stored.Columns {
-		at := place{owner: stored.title(), whole: "column " + was.Name}
 		if numbers[i] == missing {
-			m.refuseMissing(fmt.Sprintf("%v (%s)", at, m.stored.Types.text(was.Type)))
+			m.mustBeDropped(nameOf(was), "")
 			continue
 		}
 		now := table.Columns[numbers[i]]
+		at := place{owner: table.title(), whole: "column " + now.Name}
 		m.converterOf(at, was.Type, now.Type)
 		// Recorded rows are converted only at the end, which is too late to refuse a value.
 		if mayRound(&m.stored.Types[was.Type], &m.now.Types[now.Type]) {
-			m.refuseType(at.String(), was.Type, now.Type)
+			m.refuseType(at, was.Type, now.Type)
 		}
 		m.checkUnit(at.String(), was.Unit, now.Unit)
 	}
@@ -118,4 +116,5 @@ func (m *Mapping) checkColumns(stored, table series) {
 			table.title(), table.Columns[i].Name)
 	}
 	m.noteOrder(numbers, "columns of "+table.title())
+	return numbers
 }
