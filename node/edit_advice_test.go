@@ -147,7 +147,7 @@ func breeding[S any](state S) part {
 		open := sim.DefineEvent[sim.None](b, "open", sim.Planned)
 		sim.Handle(k, open, func(c *sim.Context, _ *S, _ sim.None) {
 			sim.Spawn(c, k, sim.Vec{}, *new(S))
-			c.Again(3 * sim.Second)
+			c.Again(sim.Second)
 		})
 		open.Init(b, sim.Add(k, sim.Vec{}, state), 0, sim.None{})
 	}
@@ -249,6 +249,10 @@ func adviceOnFields() []advised {
 			}},
 		{advice: "or `was:\"Stats.Cured\"` outside its struct",
 			was: kindWith("ward", nested{}), now: kindWith("ward", struct{ Stats sim.None }{}), remedies: []part{
+				kindWith("ward", struct {
+					Stats sim.None
+					Cured int `was:"Stats.Cured"`
+				}{}),
 				parts(kindWith("ward", struct{ Stats sim.None }{}), dropped("field Stats.Cured of kind ward")),
 			}},
 		{advice: `keep its type, or compute the new value with sim.Convert(b, "kind ward", ...)`,

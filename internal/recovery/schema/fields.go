@@ -57,14 +57,6 @@ func (b *branch) find(path string) *branch {
 	return b
 }
 
-// path is the reverse of find, from the root.
-func (b *branch) path() string {
-	if b.parent == nil || b.parent.parent == nil {
-		return b.Name
-	}
-	return b.parent.path() + "." + b.Name
-}
-
 // earlierNames returns the names in the tag was, newest first.
 func (b *branch) earlierNames() []string {
 	return strings.FieldsFunc(b.Was, func(r rune) bool { return r == ',' || r == ' ' })
@@ -230,8 +222,10 @@ func (m *Mapping) noteMissingField(at place, f *branch) {
 		m.change("%v is dropped", at)
 	default:
 		tag := "`was:\"" + f.Name + "\"`"
-		if f.path() != f.Name {
-			tag += ", or `was:\"" + f.path() + "\"` outside its struct"
+		// A field cannot leave the elements of a list.
+		paths := strings.Split(at.stored, declared.EachElement+".")
+		if path := paths[len(paths)-1]; path != f.Name {
+			tag += ", or `was:\"" + path + "\"` outside its struct"
 		}
 		m.refuse("%v was %s and is now missing: if it has a new name or place, tag it %s, "+
 			"and otherwise call b.Dropped(%q)", at, m.stored.Types.text(f.Type), tag, at.String())
