@@ -29,10 +29,10 @@ func (c *Client) judge(
 	ctx context.Context, order *study.Order, old *Job, next *batchJob,
 ) (news string, err error) {
 	news = fmt.Sprintf("replacing job %s (%s)", old.Name, old.State)
-	if old.State == Failed && old.Reason != "" {
+	changes := changedSettings(old.object, next)
+	if len(changes) == 0 && old.Reason != "" { // the user may not have seen it
 		news = fmt.Sprintf("replacing job %s (failed: %s)", old.Name, old.Reason)
 	}
-	changes := changedSettings(old.object, next)
 	if order.Fresh {
 		return withDetails(news+" to start over", changes), nil
 	}
@@ -63,7 +63,7 @@ func (c *Client) judge(
 	case bothSweeps:
 		return fmt.Sprintf("%s with a new sweep: %s. Its results replace those of the earlier sweep, "+
 			"whose runs stay in the store for its command", news, difference), nil
-	case active || old.State == Done || c.hasWorked(ctx, old, next):
+	case active || old.State == Done || c.storeForbids(ctx, old, next):
 		return "", usage.Errorf("%s belongs to another study: %s; use the earlier settings, "+
 			"choose another --name, or add --fresh to delete that study and start over", refusal, difference)
 	}
@@ -77,18 +77,20 @@ func withDetails(line string, details []string) string {
 	return line + ": " + strings.Join(details, "; ")
 }
 
-// hasWorked reports whether the store shows that the pods of a stopped job have worked there. It
-// looks with the image of next, since that of the job may not exist.
-func (c *Client) hasWorked(ctx context.Context, old *Job, next *batchJob) bool {
+// storeForbids reports whether the store speaks against next, which is another study than old: the
+// pods of a stopped job have worked there, or next has another shape than the results, which its
+// pods would overwrite. It looks with the image of next, since that of old may not exist.
+func (c *Client) storeForbids(ctx context.Context, old *Job, next *batchJob) bool {
 	p := place{job: next}
-	if old.State != Stopped || c.isEmpty(ctx, p) {
+	shape := next.Labels[componentLabel]
+	if (old.State != Stopped && old.Shape == shape) || c.isEmpty(ctx, p) {
 		return false
 	}
 	var s *Stored
 	if err := c.ask(ctx, p, &s, "show", p.where()); err != nil {
 		return true
 	}
-	return s != nil && s.isOf(old)
+	return s != nil && ((old.State == Stopped && s.isOf(old)) || (s.State == Done && s.Shape != shape))
 }
 
 // isOf reports whether a job is the last one that has worked at a place.

@@ -53,8 +53,10 @@ func (c *Client) existing(ctx context.Context, o unstructured.Unstructured) (*me
 		return nil, err
 	}
 	labels := o.GetLabels()
+	// A run and a sweep may follow each other under one name.
+	ofJob := slices.Contains([]string{"run", "sweep"}, old.Labels[componentLabel])
 	if old.Labels[nameLabel] != labels[nameLabel] || old.Labels[instanceLabel] != labels[instanceLabel] ||
-		(!isClaim(o) && old.Labels[componentLabel] != labels[componentLabel]) {
+		(!isClaim(o) && !ofJob) {
 		return nil, usage.Errorf("%s %s in namespace %s belongs to something else: choose another --name", o.GetKind(), o.GetName(), c.Namespace)
 	}
 	return old, nil

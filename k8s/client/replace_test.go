@@ -184,6 +184,16 @@ func TestJobThatHoldsNoStudyIsReplacedByAnyOther(t *testing.T) {
 	s.arrives(request{text: "end: 2 h"}, Continued, "")
 }
 
+func TestSweepTakesThePlaceOfARunOnlyWithFresh(t *testing.T) {
+	s := studyWithResults(t)
+	s.end(conditionFailed, "failed with exit code 2")
+	s.refused(request{values: "shape=sweep"}, "it was a run and is now a sweep")
+	s.arrives(request{values: "shape=sweep", fresh: true}, Created, "deleted the run")
+	if s.objects["services/town"] != nil {
+		t.Error("the Service of the run has stayed")
+	}
+}
+
 func TestSweepGrowsAndGivesWayOnlyWhenItRests(t *testing.T) {
 	s := newServer(t)
 	s.arrives(request{values: "shape=sweep; sweep.replications=4"}, Created, "")
