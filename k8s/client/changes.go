@@ -21,6 +21,9 @@ import (
 
 // This file compares the Job of a study with the one that a command describes.
 
+// scenarioMount is where pods see the ConfigMap with their scenario.
+const scenarioMount = "/scenario/"
+
 // judge returns the line that tells the user why a job is replaced by next, or else the refusal.
 //
 // It refuses another study only for a job that is known to hold one. Any other job says nothing
@@ -145,9 +148,9 @@ func (c *Client) bundleOf(ctx context.Context, old *Job, next *batchJob, own []b
 	switch {
 	case packed != nil:
 		return packed, nil
-	case strings.HasPrefix(where, "/scenario/"):
+	case strings.HasPrefix(where, scenarioMount):
 		return nil, fmt.Errorf("the ConfigMap of job %s cannot be read", old.Name)
-	case where == scenarioOf(next):
+	case where == scenarioOf(next): // if it has been overwritten, only the pods can compare
 		return own, nil
 	}
 	// Unless the job's pods have started, its image may not exist.

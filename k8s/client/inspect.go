@@ -118,7 +118,7 @@ func (c *Client) consult(ctx context.Context, j *Job) {
 		return
 	}
 	// An earlier job may have left its results or its failure at the same place.
-	own := s.Last.UID == string(j.object.UID) || (s.Last.UID == "" && !s.Last.Started.Before(j.Created))
+	own := s.isOf(j)
 	switch {
 	case s.State == Done && (j.Succeeded > 0 || (own && s.Last.Succeeded)):
 		j.State = Done

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/simnode/simnode/internal/run/study"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -21,13 +22,21 @@ import (
 // its pods before the new one is created. So a client may be killed after any step, and the next
 // one finds either the old Job, or a Job that is being deleted, or none.
 
-// ranksAnnotation, on the chart's Secret, is the number of ranks that its certificate covers.
-const ranksAnnotation = "simnode.io/ranks"
+const (
+	// ranksAnnotation, on the chart's Secret, is the number of ranks that its certificate covers.
+	ranksAnnotation = "simnode.io/ranks"
+	// writtenAnnotation, on a Job whose scenario is in a store, is its scenario.Written. Unlike the
+	// name of a ConfigMap, a location stays the same when the scenario is packed there again.
+	writtenAnnotation = "simnode.io/scenario"
+)
 
 // carryOut is Apply for an order.
 func (c *Client) carryOut(
 	ctx context.Context, order *study.Order, r release, upload *Upload, resize bool,
 ) (Outcome, error) {
+	if err := r.noteScenario(order.Given.Bundle); err != nil {
+		return 0, err
+	}
 	old, err := c.Status(ctx, r.job.Name)
 	if errors.As(err, new(*NotFoundError)) {
 		err = nil
@@ -71,8 +80,22 @@ func (c *Client) carryOut(
 	return c.succeed(ctx, r, upload, resize)
 }
 
+// noteScenario gives the Job of a release the writtenAnnotation, if it needs one.
+func (r release) noteScenario(bundle []byte) error {
+	if strings.HasPrefix(scenarioOf(r.job), scenarioMount) {
+		return nil
+	}
+	written, err := scenario.Written(bundle)
+	r.job.Annotations[writtenAnnotation] = written
+	r.all[len(r.all)-1].SetAnnotations(r.job.Annotations)
+	return err
+}
+
 // serves reports whether a job does what a rendered one would.
 func (j *Job) serves(job *batchJob) bool {
+	if was := j.object.Annotations[writtenAnnotation]; was != "" && was != job.Annotations[writtenAnnotation] {
+		return false
+	}
 	return j.State != Failed && j.object.DeletionTimestamp == nil &&
 		identityOf(j.object) == identityOf(job) && len(changedLimits(j.object, job)) == 0
 }

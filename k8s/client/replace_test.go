@@ -232,6 +232,9 @@ func TestScenarioInTheStoreIsCompared(t *testing.T) {
 	s.refused(request{location: "b.simnode", text: "end: 2 h"}, "end was 1 h and is now 2 h")
 	s.arrives(request{location: "b.simnode", text: "end: 60 min"}, Created, "replacing job town (running)")
 	s.run()
+	s.arrives(request{location: "b.simnode", text: "end: 60 min"}, Attached, "")
+	s.arrives(request{location: "b.simnode", text: "end: 3 h"}, Created, "replacing job town")
+	s.run()
 	s.locked(func() { s.sends = []byte("the help of an earlier release") })
 	s.refused(request{location: "c.simnode"}, "was /store/b.simnode and is now /store/c.simnode")
 }
