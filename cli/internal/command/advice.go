@@ -82,8 +82,11 @@ func (n naming) named(text string) string {
 // do instead, who does not write the pods' command line.
 func podAdvice() [][2]string {
 	return [][2]string{
+		{`\(on Kubernetes, another --name or --path\)`,
+			"(on Kubernetes, another --name, or k8s run --fresh to start over)"},
 		{`another --archive \(on Kubernetes, ([^)]*)\)`, "$1"},
-		{` or, on Kubernetes, with `, ", or with "},
+		{`with sweep --fresh or, on Kubernetes, with k8s run --fresh`, "with k8s run --fresh"},
+		{` or, on Kubernetes, with `, ", or with "}, // as the images of earlier releases say it
 		{`with (run |sweep )?--fresh`, "with k8s run --fresh"},
 		{`or with a new job( or archive)?`, "or with another --name"},
 		{`resume with (--set|--end)`, "start over with k8s run --fresh and $1"},
