@@ -100,6 +100,7 @@ func openAs(f format, path string, lock bool) (*Dir, error) {
 	if err := d.readSettings(f, lock); err != nil {
 		return nil, errors.Join(err, d.Close())
 	}
+	d.followMove()
 	return d, nil
 }
 

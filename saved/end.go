@@ -34,13 +34,18 @@ func (e damagedFile) Unwrap() error { return e.error }
 // Finished reports whether the run has reached its end.
 func (d *Dir) Finished() bool { return isFile(d.file(endFile)) }
 
-// Finish marks the run as finished and calls Tidy. The output must be complete.
+// Finish marks the run as finished and calls Tidy. The output must be complete. If the run had
+// finished before, s holds the results that this program has computed anew.
 func (d *Dir) Finish(s *summary.Summary) error {
 	data, err := s.JSON()
 	if err != nil {
 		return err
 	}
-	end := runEnd{s.End, string(data), d.sample, d.closing}
+	end := runEnd{At: s.End, Summary: string(data), Sample: d.sample, Closing: d.closing}
+	if was := d.FinalSample(); d.sample == nil && was != nil {
+		end.Sample = was.WithOwnResults()
+		end.Closing = d.wasClosing()
+	}
 	err = d.write(endFile, end)
 	if oserror.IsDiskFull(err) && d.closeStore() == nil && checkpoint.GiveSpace(d.file(checkpointsName)) == nil {
 		err = d.write(endFile, end)
@@ -62,6 +67,11 @@ func (d *Dir) Summary() (*summary.Summary, error) {
 		return nil, damagedFile{d.Errorf("file %s: %v", endFile, err)}
 	}
 	s.End = end.At
+	for i, path := range s.Outputs {
+		if filepath.IsAbs(path) { // the output directory may have moved since
+			s.Outputs[i] = filepath.Join(d.Out(), filepath.Base(path))
+		}
+	}
 	return s, nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/archive"
@@ -37,8 +38,13 @@ const maxRetryDelay = 30 * time.Second
 type lazyArchive struct {
 	where string
 	times ArchiveTiming
-	mu    sync.Mutex
-	open  *archive.Archive
+	// keepsClosing is set if jobs take a closing checkpoint, as those of ranks do.
+	keepsClosing bool
+	// failing is set if the last attempt to copy a checkpoint has failed.
+	failing atomic.Bool
+
+	mu   sync.Mutex
+	open *archive.Archive
 }
 
 // newLazyArchive returns nil for a node without an archive.

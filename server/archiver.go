@@ -140,6 +140,7 @@ func (a *archiver) note(err error) {
 	if err != nil {
 		text = err.Error()
 	}
+	a.e.archive.failing.Store(err != nil)
 	a.mu.Lock()
 	was := a.trouble
 	a.trouble = text

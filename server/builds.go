@@ -201,10 +201,11 @@ func (e *executorHost) loggedSample(job *control.Job) string {
 	return job.Sample
 }
 
-// withSample returns a copy of run with the job's sample, for the manifest of a committed
+// withSample returns a copy of run that is complete for the manifest of a committed
 // checkpoint. The builds of all members enter the Raft log before the members' checkpoint does.
 func (e *executorHost) withSample(run *saved.Run, job *control.Job) *saved.Run {
 	sampled := *run
+	sampled.Closing = e.takesClosing()
 	sampled.Sample, _ = spotcheck.Decode[spotcheck.Sample](e.loggedSample(job)) // checked by admitBuild
 	return &sampled
 }

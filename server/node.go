@@ -182,6 +182,9 @@ func (n *Node) startComponents(ctx context.Context) error {
 		ask:           n.peers.ask,
 	}}
 	n.exec.copies = newCopies(n)
+	if n.exec.archive != nil {
+		n.exec.archive.keepsClosing = c.Control.Closing
+	}
 	if c.Failed == nil {
 		c.Failed = failed(c.Name)
 	}

@@ -133,7 +133,8 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 	}
 	defer r.store.Close()
 	end, _ = r.store.ending(ctx, "")
-	if err := r.spotCheck(ctx, p, end); err != nil {
+	r.config.Control.Closing = p.TakesClosing() && takesCheckpoints(r.run.Spec)
+	if end, err = r.spotCheck(ctx, p, end); err != nil {
 		return nil, err
 	}
 	if end != nil {

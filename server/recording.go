@@ -446,6 +446,7 @@ func (r *recording) conclude() ([]byte, error) {
 	if err := r.merger.Floor(at, r.frames); err != nil {
 		return nil, err
 	}
+	r.awaitClosing(r.task)
 	if err := r.recorder.Finish(at); err != nil {
 		return nil, err
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/run/plan"
-	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/usage"
 )
@@ -79,33 +78,26 @@ func checkOrigin(ctx context.Context, p *plan.Plan, from *control.Origin, m *che
 }
 
 // spotCheck returns an error if this program computes differently from the one that wrote the
-// archive's ending or newest checkpoint. end is nil unless the run has finished. If end is nil,
-// spotCheck keeps a sample for the ending to come.
-func (r *rank) spotCheck(ctx context.Context, p *plan.Plan, end *ending) (err error) {
+// archive's ending or newest checkpoint. end is nil unless the run has finished, and is returned
+// with this program's results. If end is nil, spotCheck keeps a sample for the ending to come.
+func (r *rank) spotCheck(ctx context.Context, p *plan.Plan, end *ending) (*ending, error) {
 	from, newest, err := r.store.newest(ctx, nil)
 	if err == nil {
 		p, err = r.storedPlan(ctx, p, from, saved.RulesOf(newest), end)
 	}
-	if usage.Is(err) {
-		return err
-	}
-	if err != nil && end == nil { // a finished run does not need its checkpoints
-		return &RankError{err}
-	}
-	note := ""
-	err = nil
-	if end == nil {
-		note, err = p.SpotCheckOn(ctx, r.config.JobNodes, saved.PointOf(newest).Sample, false)
+	switch {
+	case usage.Is(err):
+		return nil, err
+	case end == nil && err != nil: // a finished run does not need its checkpoints
+		return nil, &RankError{err}
+	case end == nil:
+		note, err := p.SpotCheckOn(ctx, r.config.JobNodes, saved.PointOf(newest).Sample, false)
 		r.store.sample = p.Sample()
-	} else if end.Sample != nil {
-		note, err = p.SpotCheck(ctx, end.Sample, true)
+		return nil, r.reportCheck(p, note, err)
+	case end.Sample == nil || end.Sample.HasOwnResults():
+		return end, r.reportCheck(p, "", nil)
+	case err != nil || newest == nil || !newest.Closing:
+		from = ""
 	}
-	if usage.Is(err) {
-		return usage.Errorf("%s: %v: use that program, or another --archive (on Kubernetes, "+
-			"another --name or --path)", r.store, err)
-	}
-	if note = spotcheck.JoinNotes(note, p.Uncorrected); note != "" {
-		r.log.Warn(note)
-	}
-	return err
+	return r.withOwnResults(ctx, p, end, from)
 }

@@ -16,13 +16,6 @@ import (
 
 // This file continues a finished run to a later end.
 
-// takesClosing reports whether the run takes a closing checkpoint, which it does only if a later
-// end could use it.
-func (w *workspace) takesClosing() bool {
-	p := w.plan
-	return len(p.Spec.Participants) == 0 && !p.Program.DependsOnEnd() && !p.LacksValues()
-}
-
 // endOptions returns only the options that set the end, or nil if there are none.
 func (o *Options) endOptions() *Options {
 	var only Options
@@ -104,10 +97,12 @@ func dependsOnEnd(p *plan.Plan) string {
 }
 
 // findStart is Dir.FindPoint, but chooses the beginning for a finished run whose checkpoints lack
-// their recording.
+// their recording, or whose setup depends on the end.
 func (w *workspace) findStart(ctx context.Context, how saved.Resume) (saved.Point, error) {
-	if w.continues != nil && how.Number == saved.Latest && !w.dir.CanContinue() {
-		return saved.Point{}, nil
+	if w.continues != nil && how.Number == saved.Latest {
+		if !w.dir.CanContinue() || w.plan.Program.DependsOnEnd() {
+			return saved.Point{}, nil
+		}
 	}
 	return w.dir.FindPoint(ctx, how)
 }

@@ -29,24 +29,6 @@ func (w *workspace) reportCheck(note string, err error) error {
 	return err
 }
 
-// checkFinished refuses the results of a finished run that this program would not give.
-func (w *workspace) checkFinished(ctx context.Context) error {
-	was := w.dir.FinalSample()
-	if was == nil || was.IsOwn() {
-		return nil
-	}
-	p, err := outlines(w.Models).Load(ctx, w.dir)
-	if err != nil {
-		return err
-	}
-	verdict, err := p.CheckFor(ctx, spotcheck.Report, p.Spec.Nodes, was)
-	w.uncorrected = p.Uncorrected
-	if verdict.Change != nil {
-		w.uncorrected = verdict.Change.String()
-	}
-	return w.reportCheck(verdict.Note, err)
-}
-
 // checkReplay refuses to view a run that this program cannot read. It reports whether the digest of
 // a replay can be compared with the run's digest.
 func (s *Stored) checkReplay(ctx context.Context, d *saved.Dir, p *plan.Plan) (bool, error) {

@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/filelock"
@@ -192,7 +191,7 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	d.Disk = w.Disk
 	w.plan = nil
 	if d.Finished() && w.continues == nil {
-		return w.checkFinished(ctx)
+		return w.openFinished(ctx)
 	}
 	how := saved.Resume{Number: w.At, Program: w.Program}
 	if w.Out != "" {
@@ -229,7 +228,7 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	if err := w.readGate(); err != nil {
 		return err
 	}
-	if err := w.lockOutput(); err != nil {
+	if err := w.lockStoredOutput(); err != nil {
 		return err
 	}
 	if err := d.Rewind(w.start, how.Out); err != nil {
@@ -260,7 +259,7 @@ func (w *workspace) describeStart() string {
 func (w *workspace) openWriter(ctx context.Context, needsArchive bool) (err error) {
 	run := w.plan.Saved(w.policy)
 	run.Settings = w.dir.Settings
-	w.closing = w.takesClosing()
+	w.closing = w.plan.TakesClosing()
 	run.Closing = w.closing
 	if w.writer, err = w.dir.NewWriter(run, w.start, w.Notify); err != nil {
 		return err
@@ -294,6 +293,17 @@ func (w *workspace) lockOutput() (err error) {
 	return nil
 }
 
+// lockStoredOutput is lockOutput for a resume, which takes another run's output directory only if
+// the user names it.
+func (w *workspace) lockStoredOutput() error {
+	owner := w.otherOwner()
+	if w.Out == "" && owner != "" && w.plan.Level >= record.Summary && saved.HasResults(w.out) {
+		return w.dir.Errorf("%s holds the results of the run in %s: choose another directory with --out",
+			w.out, owner)
+	}
+	return w.lockOutput()
+}
+
 // refused returns the error for a run that could not be opened, or was stopped meanwhile.
 func (w *workspace) refused(ctx context.Context, err error) error {
 	if ctx.Err() == nil {
@@ -309,32 +319,6 @@ func (w *workspace) refused(ctx context.Context, err error) error {
 		return &StoppedError{w.Program + ": stopped before the run resumed", w.resumeCommand()}
 	}
 	return ErrNotStarted
-}
-
-// finishedBefore returns the summary of a run that had already finished.
-func (w *workspace) finishedBefore() (*summary.Summary, error) {
-	d := w.dir
-	switch {
-	case w.File == "" && (w.changesResults() || w.At != saved.Latest):
-		return nil, d.Errorf("the run has finished and its files are in %s: continue it with a later --end, or start a new one with run", d.Out())
-	case w.Out != "" && !d.WritesTo(w.Out):
-		return nil, d.Errorf("the run has finished and its files are in %s: copy them from there to %s", d.Out(), w.Out)
-	}
-	s, err := d.Summary()
-	if err != nil {
-		return nil, err
-	}
-	if w.uncorrected != "" && !slices.Contains(s.Warnings, w.uncorrected) {
-		s.Warnings = append(s.Warnings, w.uncorrected)
-	}
-	where := "its results are not in " + d.Out() + " any more"
-	if len(s.Outputs) == 0 {
-		where = "it recorded nothing"
-	} else if d.HasOutput(s) {
-		where, err = "its results are in "+d.Out(), d.Tidy(s)
-	}
-	w.Notify(fmt.Sprintf("%s: the run in %s already finished at %v; %s", w.Program, d.Path, s.End, where))
-	return s, err
 }
 
 // conclude completes the archive within the remaining grace period, and records how the backend

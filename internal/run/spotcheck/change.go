@@ -28,8 +28,14 @@ type Change struct {
 	Differs bool `json:"differs,omitempty"`
 	// Edits lists the changes of declarations.
 	Edits Names `json:"edits,omitzero"`
-	// Series lists the series to which the edited program gives other values in the sample.
+	// Series is what older samples have in place of Values.
 	Series Names `json:"series,omitzero"`
+	// Values lists the fields, events and series that differ in the edited program's sample.
+	Values Names `json:"values,omitzero"`
+	// Excuse says why a harmless edit may have changed those values.
+	Excuse string `json:"excuse,omitempty"`
+	// Unchecked says what the spot check of an edit has not compared, and why.
+	Unchecked string `json:"unchecked,omitempty"`
 	// Purpose is that of the later program. It is Run for every Change that is stored.
 	Purpose Purpose `json:"-"`
 }
@@ -132,6 +138,15 @@ func (c *Change) Cause() string {
 	if len(c.Series.First) > 0 {
 		add("the edit changes the values of existing series (%v)", c.Series)
 	}
+	switch {
+	case c.Excuse != "":
+		add("the start of the run differs (%v), perhaps only because %s", c.Values, c.Excuse)
+	case len(c.Values.First) > 0:
+		add("the start of the run differs (%v)", c.Values)
+	}
+	if c.Unchecked != "" {
+		add("%s", c.Unchecked)
+	}
 	return strings.Join(causes, ", and ")
 }
 
@@ -142,6 +157,9 @@ func (c *Change) String() string {
 	switch {
 	case c.Purpose == View:
 		outcome = "this program computes the replay, which may differ from the run"
+	case c.Purpose == Results:
+		outcome = "the run had finished, so its states and recorded values come from the earlier " +
+			"program: for the results of one program, " + startOver
 	case c.Purpose == Report && len(c.Corrections) > 0:
 		outcome = "the run had finished, so its results are not corrected: for corrected results, " +
 			startOver

@@ -31,6 +31,8 @@ const (
 	Fork
 	// View replays the run.
 	View
+	// Results computes the results of a finished run anew, from its closing checkpoint.
+	Results
 )
 
 // Scenario is the scenario of a run as this program sets it up. It serves for one check.
@@ -92,8 +94,12 @@ func (sc *Scenario) Check(ctx context.Context, was *Sample, purpose Purpose) (Ve
 		return c.verdict(""), nil
 	case was.At == 0:
 		err = sc.takeIfUseful(ctx, now, purpose)
+	case c.skipped == nil && change.IsEdit():
+		return c.decideEdit(ctx, sc)
 	case c.skipped == nil:
-		now.Start, err = sc.repeat(ctx, was.Start)
+		var again Start
+		again, err = sc.repeat(ctx, was.Start)
+		now.setStart(again)
 	}
 	if err != nil {
 		return Verdict{}, err
@@ -124,11 +130,12 @@ func (sc *Scenario) whole(end sim.Time) (*sim.Program, error) {
 }
 
 // takeIfUseful sets s.Start, provided that the sample will be stored and is affordable.
-func (sc *Scenario) takeIfUseful(ctx context.Context, s *Sample, purpose Purpose) (err error) {
+func (sc *Scenario) takeIfUseful(ctx context.Context, s *Sample, purpose Purpose) error {
 	if purpose != Run || sc.NoRoom != nil || (sc.Nodes > 1 && sc.isLarge()) {
 		return nil
 	}
-	s.Start, err = sc.take(ctx)
+	start, err := sc.take(ctx)
+	s.setStart(start)
 	return err
 }
 
@@ -155,11 +162,8 @@ func (c *comparison) decide() (Verdict, error) {
 			v.Sample = was.continuedUnchecked(c.now) // a larger machine can still repeat it
 		}
 		return v, nil
-	case c.change.IsEdit(): // Digests depend on the layout of states and the order of events.
-		c.change.Series = abridge(was.differingSeries(c.now.Start))
-		return c.verdict(""), nil
 	}
-	corrected := was.Corrections < c.now.Corrections || was.hasOldRounding()
+	corrected := c.isCorrected()
 	// A run that continues computes its own results, but a correction may not reach what is recorded.
 	what := was.difference(c.now.Start, corrected || c.change.Purpose == Report)
 	if what != "" && !corrected {
@@ -172,6 +176,10 @@ func (c *comparison) decide() (Verdict, error) {
 	}
 	return c.verdict(fmt.Sprintf("%s; a spot check of the first %s events found no difference, but "+
 		"would miss an edit that acts later", from, summary.Group(was.Events))), nil
+}
+
+func (c *comparison) isCorrected() bool {
+	return c.was.Corrections < c.now.Corrections || c.was.hasOldRounding()
 }
 
 // verdict makes the new sample the successor of the stored sample. note is about this check only.
@@ -190,7 +198,7 @@ func (c *comparison) verdict(note string) Verdict {
 	case !c.was.MayDiffer: // The note names the only other build.
 	case c.change.Purpose == Run:
 		v.Note = JoinNotes(v.Note, now.buildsWarning(nil))
-	case c.change.Purpose == Fork:
+	case c.change.Purpose == Fork, c.change.Purpose == Results:
 		v.Note = JoinNotes(v.Note, c.was.buildsWarning(nil))
 	}
 	return v

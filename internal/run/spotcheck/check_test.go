@@ -101,19 +101,21 @@ func TestTheWarningOfAnOlderSampleIsPassedOn(t *testing.T) {
 
 func TestEditedDeclarationsAreNamedAndGetANewSample(t *testing.T) {
 	was := sampleOf(t, edit{}, short)
-	for _, e := range []edit{{declares: "series"}, {declares: "series", observed: 1}} {
-		v := accepted(t, scenario(t, e, short), was, Run)
-		next := storedBy(t, "next", v.Sample)
-		for _, note := range []string{v.Note, accepted(t, scenario(t, e, short), next, Run).Note} {
-			namesSeries := strings.Contains(note, "existing series (seen)")
-			if strings.Count(note, "visits") != 1 || namesSeries != (e.observed != 0) {
-				t.Errorf("%+v: got %q", e, note)
-			}
+	e := edit{declares: "series"}
+	v := accepted(t, scenario(t, e, short), was, Run)
+	next := storedBy(t, "next", v.Sample)
+	for _, note := range []string{v.Note, accepted(t, scenario(t, e, short), next, Run).Note} {
+		if strings.Count(note, "visits") != 1 || strings.Contains(note, "seen") {
+			t.Errorf("got %q", note)
 		}
-		e.state++
-		if _, err := scenario(t, e, short).Check(t.Context(), next, Run); !usage.Is(err) {
-			t.Errorf("a later edit of a handler: got %v, want a refusal", err)
-		}
+	}
+	e.observed++
+	_, err := scenario(t, e, short).Check(t.Context(), was, Run)
+	if !usage.Is(err) || !strings.Contains(err.Error(), "(series seen)") {
+		t.Errorf("other recorded values as well: got %v, want a refusal that names the series", err)
+	}
+	if _, err := scenario(t, e, short).Check(t.Context(), next, Run); !usage.Is(err) {
+		t.Errorf("a later edit of a handler: got %v, want a refusal", err)
 	}
 }
 

@@ -33,6 +33,17 @@ func declarationsOf(p *sim.Program) *Declarations {
 	return d
 }
 
+// mappingTo returns the mapping of declarations that editsTo has accepted, or nil if they were too
+// many to store.
+func (d *Declarations) mappingTo(now *Declarations) *schema.Mapping {
+	var before schema.Description
+	if json.Unmarshal(d.Packed, &before) != nil {
+		return nil
+	}
+	m, _ := schema.Match(&before, now.own)
+	return m
+}
+
 // editsTo is schema.Compare. It finds no edits if d is nil. now must be from declarationsOf.
 func (d *Declarations) editsTo(now *Declarations) ([]string, error) {
 	if d == nil || d.Hash == now.Hash {

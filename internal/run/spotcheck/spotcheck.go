@@ -4,7 +4,8 @@
 //
 // A Sample describes a program, and holds hashes of the start of the run. It is stored with the
 // run's checkpoints and its end. Another executable first compares the declarations and the
-// corrections of the model, and then repeats the start.
+// corrections of the model, and then repeats the start. If the declarations differ, it compares
+// the two starts by name.
 //
 // A repetition misses an edit that takes effect later, so it can only show that programs differ. A
 // sample therefore also lists the builds that have computed its run, and the summary names them.
@@ -13,6 +14,7 @@ package spotcheck
 import (
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -35,6 +37,9 @@ type Sample struct {
 	// Skipped is set if one of the builds was not compared at all.
 	Skipped bool `json:"skipped,omitempty"`
 	Start
+	// ByName has the hashes of the start that remain comparable after an edit of the declarations.
+	// Older samples and those of clients have none.
+	ByName schema.Hashes `json:"by_name,omitempty"`
 	// Declarations is nil in older samples and in those of clients.
 	Declarations *Declarations `json:"declarations,omitempty"`
 	// Corrections is the length of the model's Corrections.
@@ -47,6 +52,9 @@ type Sample struct {
 	Changes []Change `json:"changes,omitempty"`
 	// Mixed is the warning that older samples have in place of Changes. It is only passed on.
 	Mixed string `json:"mixed,omitempty"`
+	// ResultsBy is set if a program has computed the results of the finished run anew. All else then
+	// still describes the programs that ran the events.
+	ResultsBy *Build `json:"results_by,omitempty"`
 	// Holder has a meaning only in the sample of a job; see Member.
 	Holder string `json:"holder,omitempty"`
 }
@@ -65,3 +73,20 @@ func identify(m sim.Model) *Sample {
 
 // IsOwn reports whether this executable has taken the sample.
 func (s *Sample) IsOwn() bool { return s.Build != "" && s.Build == version.Build() }
+
+// HasOwnResults reports whether the stored results of a finished run come from this executable, or
+// from another build of its commit.
+func (s *Sample) HasOwnResults() bool {
+	by := s.ownBuild()
+	if s.ResultsBy != nil {
+		by = *s.ResultsBy
+	}
+	return by.Hash != "" && by.String() == ThisBuild().String()
+}
+
+// WithOwnResults returns a copy of the sample for which HasOwnResults holds.
+func (s *Sample) WithOwnResults() *Sample {
+	next := *s
+	next.ResultsBy = new(ThisBuild())
+	return &next
+}

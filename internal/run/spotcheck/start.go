@@ -9,10 +9,12 @@ import (
 	"slices"
 	"sync/atomic"
 	"time"
+	"unsafe"
 
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/internal/recovery/stuck"
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/sim"
@@ -47,9 +49,17 @@ type Start struct {
 	Digest       uint64 `json:"digest,omitempty,string"`
 	Observations uint64 `json:"observations,omitempty,string"`
 	Results      uint64 `json:"results,omitempty,string"`
-	// Series has hashes of the times and values of series, by name. Unlike the other hashes, they
-	// do not depend on declarations.
+	// Series has hashes of the times and values of series, by name. They serve where Sample.ByName
+	// is missing or cannot be read.
 	Series map[string]uint32 `json:"series,omitempty"`
+
+	// byName becomes Sample.ByName.
+	byName schema.Hashes
+}
+
+func (s *Sample) setStart(start Start) {
+	s.Start = start
+	s.ByName = start.byName
 }
 
 // difference names what differs in a repetition, or returns "".
@@ -148,17 +158,25 @@ func (sc *Scenario) repeat(ctx context.Context, was Start) (Start, error) {
 	if err != nil {
 		return Start{}, err
 	}
-	again, err := await(ctx, func() (Start, error) {
-		r, err := newRun(ctx, p)
-		if err != nil {
-			return Start{}, err
-		}
-		return r.finish(ctx, was.At, 4*was.Events+leastEvents)
-	})
+	again, err := runUntil(ctx, p, was.At, 4*was.Events+leastEvents)
 	if err != nil {
 		return Start{}, ctx.Err()
 	}
 	return again, nil
+}
+
+// runUntil computes a Start that ends at a given time, and also adds it to the given tallies. It
+// fails once the run has more than most events.
+func runUntil(
+	ctx context.Context, p *sim.Program, at sim.Time, most uint64, tallies ...*schema.Tally,
+) (Start, error) {
+	return await(ctx, func() (Start, error) {
+		r, err := newRun(ctx, p, tallies...)
+		if err != nil {
+			return Start{}, err
+		}
+		return r.finish(ctx, at, most)
+	})
 }
 
 // await returns the result of f. It abandons f when ctx is done, since a handler may never return.
@@ -182,18 +200,42 @@ type run struct {
 	observed *xxhash.Digest
 	// series has the sum of the hashes of each series' observations.
 	series []uint32
+	// tallies begins with the tally that has the program's own names.
+	tallies []*schema.Tally
 }
 
-func newRun(ctx context.Context, p *sim.Program) (*run, error) {
+var errTooManyEvents = errors.New("too many events")
+
+func newRun(ctx context.Context, p *sim.Program, others ...*schema.Tally) (*run, error) {
+	tallies := append([]*schema.Tally{schema.NewTally(schema.Of(p))}, others...)
+	countEvents(p, tallies)
 	simulation, err := host.New(p)
 	if err != nil {
 		return nil, err
 	}
-	r := &run{recorder: simulation.Sink, observed: xxhash.New()}
+	r := &run{recorder: simulation.Sink, observed: xxhash.New(), tallies: tallies}
 	r.series = make([]uint32, min(len(p.Series), maxSeries))
 	simulation.Sink = r
 	r.Stepped, err = simulation.InSteps(ctx)
 	return r, err
+}
+
+// countEvents makes the handlers of a program add their events to the tallies.
+func countEvents(p *sim.Program, tallies []*schema.Tally) {
+	for number, k := range p.Kinds {
+		k.Handlers = slices.Clone(k.Handlers)
+		for event, handle := range k.Handlers {
+			if handle == nil {
+				continue
+			}
+			k.Handlers[event] = func(c *sim.Context, state unsafe.Pointer, m *sim.Message) {
+				for _, t := range tallies {
+					t.AddEvent(uint16(number), c.Self(), m)
+				}
+				handle(c, state, m)
+			}
+		}
+	}
 }
 
 // Observe implements sim.Sink.
@@ -201,6 +243,9 @@ func (r *run) Observe(obs []sim.Observation) error {
 	var b []byte
 	for i := range obs {
 		o := &obs[i]
+		for _, t := range r.tallies {
+			t.AddObservation(o)
+		}
 		b = b[:0]
 		for _, x := range [...]uint64{uint64(o.Time), uint64(o.Series), math.Float64bits(o.Value)} {
 			b = binary.LittleEndian.AppendUint64(b, x)
@@ -240,7 +285,7 @@ func (r *run) finish(ctx context.Context, until sim.Time, most uint64) (Start, e
 		return Start{}, err
 	}
 	if r.Events() > most {
-		return Start{}, errors.New("too many events")
+		return Start{}, errTooManyEvents
 	}
 	s := Start{Series: map[string]uint32{}}
 	s.At, _ = r.Now()
@@ -255,6 +300,13 @@ func (r *run) finish(ctx context.Context, until sim.Time, most uint64) (Start, e
 		return Start{}, err
 	}
 	s.Digest = out.Digest
+	out.States(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
+		for _, t := range r.tallies {
+			t.AddState(kind, id, state)
+		}
+		return true
+	})
+	s.byName = r.tallies[0].Hashes()
 	// Ignore errors, since a model may have no results this early.
 	results, _, _ := summary.Results(out.Final(r.Recorder))
 	s.Results = xxhash.Sum64(results)

@@ -1,0 +1,85 @@
+package spotcheck
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/simnode/simnode/internal/recovery/schema"
+)
+
+// This file compares two samples after an edit of the declarations. Their digests then differ in
+// any case, since they cover the layout of states and the numbers of events.
+
+const intended = "if you mean that, and the stored states keep their meaning, describe the change " +
+	"in the model's Corrections; otherwise"
+
+// decideEdit repeats the stored sample, and compares what both programs have by name.
+func (c *comparison) decideEdit(ctx context.Context, sc *Scenario) (Verdict, error) {
+	was := c.was
+	p, err := sc.whole(was.End)
+	if err != nil {
+		return Verdict{}, err
+	}
+	var common []*schema.Tally
+	mapping := was.Declarations.mappingTo(declarationsOf(p))
+	if mapping != nil {
+		common = append(common, mapping.NewTally())
+	}
+	// New kinds and events may add many events.
+	again, err := runUntil(ctx, p, was.At, 4*(was.Events+mostEvents), common...)
+	c.now.setStart(again)
+	switch {
+	case ctx.Err() != nil:
+		return Verdict{}, ctx.Err()
+	case errors.Is(err, errTooManyEvents):
+		c.change.Unchecked = "the start of the run was not compared, because it now has far more events"
+	case err != nil && c.isCorrected():
+		c.change.Unchecked = "the start of the run was not compared, because this program fails there"
+	case err != nil:
+		return Verdict{}, refuse(fmt.Errorf("the run is from %v, and this program fails in the first "+
+			"%v (%v)", was.author(), was.At, err))
+	case mapping == nil:
+		c.change.Series = abridge(was.differingSeries(again))
+		c.change.Unchecked = "its states and events were not compared"
+	default:
+		return c.compareByName(mapping, common[0])
+	}
+	return c.verdict(""), nil
+}
+
+func (c *comparison) compareByName(m *schema.Mapping, common *schema.Tally) (Verdict, error) {
+	was := c.was
+	var differences []string
+	if was.ByName != nil {
+		differences = common.Differences(was.ByName)
+	} else {
+		differences = was.olderDifferences(c.now.Start, m)
+		c.change.Unchecked = "its states were not compared, because the run's sample is from an " +
+			"earlier release: make sure that the stored fields and your constants keep their meaning"
+	}
+	if len(differences) == 0 {
+		return c.verdict(""), nil
+	}
+	c.change.Values = abridge(differences)
+	c.change.Excuse = common.Excuse(was.ByName)
+	if c.change.Excuse == "" && !c.isCorrected() {
+		return Verdict{}, refuse(fmt.Errorf("the run is from %v, and apart from its edited "+
+			"declarations, this program gives different values in the first %v (%v); %s",
+			was.author(), was.At, c.change.Values, intended))
+	}
+	return c.verdict(""), nil
+}
+
+// olderDifferences compares what a sample without hashes by name has.
+func (s Start) olderDifferences(again Start, m *schema.Mapping) (names []string) {
+	if m.HasSameEvents() && again.Events != s.Events {
+		names = append(names, "the number of events")
+	}
+	for _, name := range s.differingSeries(again) {
+		if !m.HasNewLabels(name) {
+			names = append(names, "series "+name)
+		}
+	}
+	return names
+}

@@ -1,0 +1,214 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/summary"
+)
+
+// This file handles a run that had already finished, and gives it the results of this program.
+
+// newResultsName is the folder in the output directory that holds new results until all are there.
+const newResultsName = ".new-results"
+
+// openFinished makes sure that the stored summary has this program's results, or else says why not.
+func (w *workspace) openFinished(ctx context.Context) error {
+	d := w.dir
+	stored, err := d.Summary()
+	if err != nil {
+		return err
+	}
+	if err := w.checkOptionsOfFinished(stored); err != nil {
+		return err
+	}
+	was := d.FinalSample()
+	if was == nil || was.HasOwnResults() {
+		return nil
+	}
+	p, err := outlines(w.Models).Load(ctx, d)
+	if err != nil {
+		return err
+	}
+	from, why := w.findClosing(ctx, p, stored)
+	if why != nil {
+		return w.keepResults(ctx, p, was, why)
+	}
+	verdict, err := p.CheckNewResults(ctx, was)
+	if err != nil {
+		return w.reportCheck("", err)
+	}
+	if err := w.replaceResults(ctx, p, from, stored, verdict.Change.IsEdit()); err != nil {
+		return fmt.Errorf("%w; the run in %s keeps its stored results", err, w.Data)
+	}
+	return w.reportCheck(verdict.Note, nil)
+}
+
+// checkOptionsOfFinished refuses what a finished run cannot change. It accepts an output directory
+// to which the user has moved or copied the files.
+func (w *workspace) checkOptionsOfFinished(stored *summary.Summary) (err error) {
+	d := w.dir
+	if w.File == "" && (w.changesResults() || w.At != saved.Latest) {
+		return d.Errorf("the run has finished and its files are in %s: continue it with a later --end, "+
+			"or start a new one with run", d.Out())
+	}
+	if w.Out == "" || d.WritesTo(w.Out) {
+		return nil
+	}
+	was := d.Out()
+	if d.Settings.Out, err = saved.ResolveOut(w.Out, w.Data); err != nil || d.HasOutput(stored) {
+		return err
+	}
+	return d.Errorf("the run has finished and its files are in %s: copy them from there to %s",
+		was, w.Out)
+}
+
+// otherOwner returns the run directory to which the output directory belongs, or "" if that is this
+// one or none. A copy of a run directory still names the output directory of the original.
+func (w *workspace) otherOwner() string {
+	owner := saved.OutputOwner(w.dir.Out())
+	theirs, err := os.Stat(owner)
+	if own, _ := os.Stat(w.Data); err != nil || os.SameFile(own, theirs) {
+		return ""
+	}
+	return owner
+}
+
+// findClosing returns the closing checkpoint, and locks the output directory. An error is the
+// reason why the run cannot get new results.
+func (w *workspace) findClosing(
+	ctx context.Context, p *plan.Plan, stored *summary.Summary,
+) (from saved.Point, err error) {
+	d := w.dir
+	hasFiles := len(stored.Outputs) > 0
+	switch owner := w.otherOwner(); {
+	case !d.CanContinue():
+		return from, plan.ErrNoClosing
+	case hasFiles && !d.HasOutput(stored):
+		return from, fmt.Errorf("its files are not in %s any more: name their place with --out", d.Out())
+	case hasFiles && owner != "":
+		return from, fmt.Errorf("%s belongs to the run in %s: copy it, and name the copy with --out",
+			d.Out(), owner)
+	}
+	if from, err = p.FindClosing(ctx, d); err != nil || !hasFiles {
+		return from, err
+	}
+	if err := p.CheckOutput(d.Out(), true); err != nil {
+		return from, err
+	}
+	w.outLock, err = saved.LockOutput(d.Out())
+	return from, err
+}
+
+func (w *workspace) keepResults(
+	ctx context.Context, p *plan.Plan, was *spotcheck.Sample, why error,
+) error {
+	verdict, err := p.KeepResults(ctx, was, why)
+	if err != nil {
+		return w.reportCheck("", err)
+	}
+	w.uncorrected = p.Uncorrected
+	if verdict.Change != nil {
+		w.uncorrected = verdict.Change.String()
+	}
+	return w.reportCheck(verdict.Note, nil)
+}
+
+// replaceResults computes the results beside the stored ones, and replaces those only if that has
+// succeeded. isEdit is set if the model's declarations have changed.
+func (w *workspace) replaceResults(
+	ctx context.Context, p *plan.Plan, from saved.Point, stored *summary.Summary, isEdit bool,
+) error {
+	d := w.dir
+	settings, out := d.Settings, d.Out()
+	scratch, err := scratchFor(out, stored)
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(scratch)
+	var s *summary.Summary
+	var recorded []string
+	if err = d.Rewind(from, scratch); err == nil { // this copies the recorded files
+		s, recorded, err = p.NewResults(ctx, d, from, stored, out)
+	}
+	d.Settings = settings
+	if err != nil {
+		return err
+	}
+	if len(s.Outputs) > 0 {
+		// The checkpoints rely on the bytes of the recorded files.
+		staying := append(recorded, asrun.Names(out)...)
+		err := errors.Join(moveNewFiles(scratch, s, staying), saved.ClaimOutput(out, w.Data))
+		if err != nil {
+			return err
+		}
+		removeOldFiles(out, stored, s, isEdit)
+	}
+	if err := d.SaveSettings(); err != nil {
+		return err
+	}
+	return d.Finish(s)
+}
+
+// scratchFor returns an empty directory from which files can be moved to out.
+func scratchFor(out string, stored *summary.Summary) (string, error) {
+	if len(stored.Outputs) == 0 {
+		return os.MkdirTemp("", "simnode-results-")
+	}
+	scratch := filepath.Join(out, newResultsName)
+	return scratch, errors.Join(os.RemoveAll(scratch), os.Mkdir(scratch, 0o777))
+}
+
+// moveNewFiles moves the files of a summary into their places, the summary last. It does not
+// replace the files that are named in staying.
+func moveNewFiles(from string, s *summary.Summary, staying []string) error {
+	for _, path := range s.Outputs {
+		name := filepath.Base(path)
+		if _, err := os.Stat(path); err == nil && slices.Contains(staying, name) {
+			continue
+		}
+		if err := os.Rename(filepath.Join(from, name), path); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// removeOldFiles removes the pictures and files that the model no longer writes. After an edit of
+// its declarations, any file but a picture may hold a table that was dropped, and stays.
+func removeOldFiles(out string, stored, s *summary.Summary, isEdit bool) {
+	for _, path := range stored.Outputs {
+		path = filepath.Join(out, filepath.Base(path))
+		if !slices.Contains(s.Outputs, path) && (!isEdit || filepath.Ext(path) == ".svg") {
+			_ = os.Remove(path) // the summary does not list it
+		}
+	}
+}
+
+// finishedBefore returns the summary of a run that had already finished.
+func (w *workspace) finishedBefore() (*summary.Summary, error) {
+	d := w.dir
+	s, err := d.Summary()
+	if err != nil {
+		return nil, err
+	}
+	if w.uncorrected != "" && !slices.Contains(s.Warnings, w.uncorrected) {
+		s.Warnings = append(s.Warnings, w.uncorrected)
+	}
+	where := "its results are not in " + d.Out() + " any more"
+	if len(s.Outputs) == 0 {
+		where = "it recorded nothing"
+	} else if d.HasOutput(s) {
+		where, err = "its results are in "+d.Out(), d.Tidy(s)
+	}
+	w.Notify(fmt.Sprintf("%s: the run in %s already finished at %v; %s", w.Program, d.Path, s.End, where))
+	return s, err
+}
