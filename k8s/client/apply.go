@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
+	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
@@ -221,7 +222,7 @@ func identify(o unstructured.Unstructured) (*batchJob, error) {
 }
 
 // withoutOwnFacts returns a pod template without the variables by which the chart tells a pod its
-// address and its Job. Jobs of older charts lack them, and are the same jobs.
+// address, its Job and its client. Jobs of older charts lack them, and are the same jobs.
 func withoutOwnFacts(template any) any {
 	var pod map[string]any
 	if data, err := json.Marshal(template); err != nil || utiljson.Unmarshal(data, &pod) != nil {
@@ -234,7 +235,8 @@ func withoutOwnFacts(template any) any {
 		env, _ := container["env"].([]any)
 		env = slices.DeleteFunc(env, func(v any) bool {
 			variable, _ := v.(map[string]any)
-			return variable["name"] == "SIMNODE_POD_IP" || variable["name"] == "SIMNODE_BATCH_JOB" || variable["value"] == "[$(SIMNODE_POD_IP)]:7374"
+			facts := []any{"SIMNODE_POD_IP", "SIMNODE_BATCH_JOB", spotcheck.Variable}
+			return slices.Contains(facts, variable["name"]) || variable["value"] == "[$(SIMNODE_POD_IP)]:7374"
 		})
 		if delete(container, "env"); len(env) > 0 {
 			container["env"] = env

@@ -238,3 +238,12 @@ func TestScenarioIsThatOfTheExistingJob(t *testing.T) {
 		t.Errorf("got %q and %q", packed, args)
 	}
 }
+
+func TestARebuiltClientAttachesAndFindsTheDescriptionOfTheFirst(t *testing.T) {
+	s := newServer(t)
+	s.start(Created, "client=first")
+	s.start(Attached, "client=second")
+	if _, words := s.Scenario(t.Context(), "town"); !slices.Contains(words, "SIMNODE_CLIENT=first") {
+		t.Errorf("the job has %q", words)
+	}
+}

@@ -20,6 +20,7 @@ import (
 	quantity "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -64,6 +65,21 @@ func (t transfer) ask(ctx context.Context, answer any, args ...string) error {
 	return nil
 }
 
+// host carries out the study.Visit in ctx, if there is one.
+func (t transfer) host(ctx context.Context) error {
+	visit := study.VisitIn(ctx)
+	if visit == nil {
+		return nil
+	}
+	return visit(func(answer any, args ...string) (known bool, err error) {
+		err = t.ask(ctx, answer, args...)
+		if errors.As(err, new(*earlierImageError)) {
+			return false, nil
+		}
+		return err == nil, err
+	})
+}
+
 // earlierImageError means that the program in an image lacks a command of "k8s store".
 type earlierImageError struct{ image string }
 
@@ -92,6 +108,9 @@ func (c *Client) withTransferPod(ctx context.Context, p place, use func(transfer
 		}
 		if err = c.createTransferPod(ctx, pod, p); err == nil {
 			err = c.awaitTransferPod(ctx, pod.Name, patience)
+		}
+		if err == nil {
+			err = transfer{c, pod}.host(ctx)
 		}
 		if err == nil {
 			err = use(transfer{c, pod})

@@ -89,6 +89,7 @@ func (e *Env) execute(ctx context.Context, args []string) int {
 		e.Program = strings.TrimSuffix(filepath.Base(args[0]), ".exe")
 		args = args[1:]
 	}
+	e.args = args
 	e.watchStdout()
 	root := e.root()
 	root.SetArgs(args)
@@ -111,6 +112,8 @@ type Env struct {
 	Console
 	Models []sim.Model
 
+	// args is the command line without the name of the program.
+	args   []string
 	extras Extras
 	life   lifecycle
 	hooks  testHooks

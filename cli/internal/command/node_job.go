@@ -71,6 +71,9 @@ func (e *Env) rank(ctx context.Context, config server.Config, f *jobFlags, forma
 	}
 	p := e.NewProgress(f.quiet)
 	f.File, f.Warn = e.Locate(f.File), e.warnWith(p.Say)
+	if err := e.checkClientOfRank(ctx, f.Options); err != nil {
+		return err
+	}
 	s, err := server.RunRank(ctx, config, f.Options, p.update)
 	e.full = true // the output of a node is a log
 	if err = e.printSummary(s, err, format); errors.Is(err, ErrInterrupted) {

@@ -183,6 +183,9 @@ func (e *Env) sweepFile(cmd *cobra.Command, f *SweepFlags, file string) (err err
 	}
 	f.Yes = f.Yes || flags.Changed("only")
 	s, err := e.LoadSweep(cmd, f, file)
+	if f.options.Part.Of > 0 {
+		err = e.checkClientOfPart(ctx, s, err)
+	}
 	if ctx.Err() == nil && f.options.Part.Of > 0 && errors.As(err, new(*sweep.StoreError)) {
 		return &server.RankError{Err: err}
 	}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/k8s/client"
@@ -25,6 +26,10 @@ func (e *env) startRelease(
 	if err != nil {
 		return err
 	}
+	if upload, err = e.addProgram(ctx, c, r, &f.build, upload, args); err != nil {
+		return err
+	}
+	r.Values["client"] = spotcheck.Encode(e.own.describe(ctx))
 	objects, err := r.Objects()
 	if err != nil {
 		return err
@@ -43,6 +48,11 @@ func (e *env) startRelease(
 	outcome, err := c.Apply(ctx, objects, r.withFork(upload), k8s.Get(r.Values, "sweep.parallelism") != nil)
 	if err != nil {
 		return err
+	}
+	if outcome != client.Created && f.build.dir == "" { // a pinned program is part of the Job
+		if err := e.own.checkStarter(ctx, r.Name, args); err != nil {
+			return err
+		}
 	}
 	verb := map[client.Outcome]string{client.Created: "created", client.Attached: "attached to", client.Continued: "continuing"}[outcome]
 	say(fmt.Sprintf("%s job %s in namespace %s", verb, r.Name, c.Namespace))

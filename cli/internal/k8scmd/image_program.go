@@ -55,7 +55,7 @@ func compileProgram(
 ) (p *program, err error) {
 	p = &program{}
 	for _, arch := range architectures {
-		if p.name, err = (compiler{dir, arch}).checkPackage(ctx); err != nil {
+		if p.name, err = forLinux(dir, arch).checkPackage(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -66,7 +66,7 @@ func compileProgram(
 	defer os.RemoveAll(temp)
 	for _, arch := range architectures {
 		say(fmt.Sprintf("compiling %s for linux/%s, which takes minutes the first time", p.name, arch))
-		executable, err := compiler{dir, arch}.build(ctx, filepath.Join(temp, arch))
+		executable, err := forLinux(dir, arch).build(ctx, filepath.Join(temp, arch))
 		if err != nil {
 			return nil, err
 		}
@@ -105,16 +105,30 @@ func (p *program) warnOfRounding(arm64File string) {
 		"lists, or start jobs with --value 'nodeSelector={kubernetes.io/arch: amd64}'", p.name, err))
 }
 
-// compiler runs the go command on the package in dir, for Linux on one architecture.
-type compiler struct{ dir, arch string }
+// compiler runs the go command on the package in dir, for one system and architecture.
+type compiler struct{ dir, system, arch string }
+
+func forLinux(dir, arch string) compiler { return compiler{dir, "linux", arch} }
+
+func (c compiler) platform() string { return c.system + "/" + c.arch }
 
 // checkPackage returns the package's import path, or an error if the package cannot be a job.
 func (c compiler) checkPackage(ctx context.Context) (string, error) {
-	listing, err := c.run(ctx, "list", "-f", `{{.Name}} {{.ImportPath}} {{join .Deps " "}}`, ".")
+	words, err := c.list(ctx)
 	if err != nil {
 		return "", err
 	}
-	words := strings.Fields(listing)
+	return c.checkListing(words)
+}
+
+// list returns the package's name and import path, followed by the packages that it needs.
+func (c compiler) list(ctx context.Context) ([]string, error) {
+	const format = `{{.Name}} {{.ImportPath}} {{join .Deps " "}}`
+	listing, err := c.run(ctx, "list", "-buildvcs=false", "-f", format, ".")
+	return strings.Fields(listing), err
+}
+
+func (c compiler) checkListing(words []string) (string, error) {
 	imports := func(pkg string) bool { return slices.Contains(words, "github.com/simnode/simnode/"+pkg) }
 	switch {
 	case len(words) < 2 || words[0] != "main":
@@ -132,12 +146,12 @@ func (c compiler) checkPackage(ctx context.Context) (string, error) {
 }
 
 // build compiles the package to file, and returns the file's content.
-func (c compiler) build(ctx context.Context, file string) ([]byte, error) {
+func (c compiler) build(ctx context.Context, file string, flags ...string) ([]byte, error) {
 	usersFlags, err := c.run(ctx, "env", "GOFLAGS")
 	if err != nil {
 		return nil, err
 	}
-	args := []string{"build", "-buildmode=exe", "-o", file}
+	args := append([]string{"build", "-buildmode=exe", "-o", file}, flags...)
 	if !strings.Contains(usersFlags, "-ldflags") { // a second -ldflags would replace the user's
 		args = append(args, "-ldflags=-s")
 	}
@@ -155,18 +169,18 @@ func (c compiler) run(ctx context.Context, args ...string) (string, error) {
 	cmd.Stderr = &stderr
 	// The lowest levels start on every node, and a higher GOAMD64 would change the rounding.
 	cmd.Env = append(cmd.Environ(),
-		"CGO_ENABLED=0", "GOOS=linux", "GOARCH="+c.arch, "GOAMD64=v1", "GOARM64=v8.0")
+		"CGO_ENABLED=0", "GOOS="+c.system, "GOARCH="+c.arch, "GOAMD64=v1", "GOARM64=v8.0")
 	out, err := cmd.Output()
 	switch {
 	case ctx.Err() != nil:
 		return "", ctx.Err()
 	case errors.Is(err, exec.ErrNotFound):
 		return "", usage.Errorf("the go command is not on PATH: install Go to compile a directory, " +
-			"or pack a static Linux program with --executable")
+			"or pack a static Linux program with k8s image --executable")
 	case err != nil:
-		return "", usage.Errorf("the directory %s cannot be compiled for linux/%s (%w): "+
+		return "", usage.Errorf("the directory %s cannot be compiled for %s (%w): "+
 			"expected a main package that builds without cgo\n%s",
-			c.dir, c.arch, err, strings.TrimSpace(stderr.String()))
+			c.dir, c.platform(), err, strings.TrimSpace(stderr.String()))
 	}
 	return string(out), nil
 }

@@ -33,11 +33,15 @@ import (
 const maxInConfigMap = 1000 << 10
 
 // env lets the commands of this package be methods.
-type env struct{ *command.Env }
+type env struct {
+	*command.Env
+	// own is the scenario of FILE as this program sets it up. It is nil until FILE is packed.
+	own *ownModel
+}
 
 // Command returns the parent of the k8s commands.
 func Command(shared *command.Env) *cobra.Command {
-	e := &env{shared}
+	e := &env{Env: shared}
 	cmd := &cobra.Command{
 		Use:   "k8s COMMAND",
 		Short: "Run scenarios on Kubernetes",
@@ -47,7 +51,7 @@ func Command(shared *command.Env) *cobra.Command {
 	}
 	cmd.AddCommand(e.k8sRenderCommand(), e.k8sPackCommand(), e.k8sRoleCommand())
 	cmd.AddCommand(e.k8sImageCommand(), e.k8sRunCommand(), e.k8sStatusCommand(), e.k8sLogsCommand(), e.k8sStopCommand(), e.k8sResultsCommand(), e.k8sStoreCommand())
-	cmd.AddCommand(e.k8sCheckpointCommand(), e.k8sListCommand(), e.k8sDeleteCommand())
+	cmd.AddCommand(e.k8sCheckpointCommand(), e.k8sListCommand(), e.k8sDeleteCommand(), e.k8sStoredProgramCommand())
 	return cmd
 }
 
@@ -58,9 +62,10 @@ type k8sFlags struct {
 	once            bool
 	run             *command.RunFlags
 	design          *command.SweepFlags
-	base forkBase
+	base            forkBase
 	// sweep is what packScenario has loaded, or nil for a run.
 	sweep *sweep.Sweep
+	build buildFlags
 }
 
 // valueFlag is a flag that describes a release.
@@ -145,7 +150,7 @@ func (e *env) releaseFlags(cmd *cobra.Command) *k8sFlags {
 	f := e.newK8sFlags(flags)
 	flags.StringVar(&f.name, "name", "", "`NAME` of the release and its objects (default: derived from FILE)")
 	flags.StringVarP(&f.namespace, "namespace", "n", "", "Kubernetes `NAMESPACE` (default: from the current context)")
-	flags.String("image", "", "container `IMAGE` of this program (default SIMNODE_IMAGE, or localhost/simnode:dev)")
+	flags.String("image", "", "container `IMAGE` of this program, or with --build of any simnode (default SIMNODE_IMAGE, or localhost/simnode:dev)")
 	flags.Var(&command.Count{Most: 1024}, "ranks", "number of pods of a run or a cluster (default 3)")
 	flags.Var(&command.Count{Most: 100_000}, "parts", "number of parts of a sweep, each run by one pod (default 4)")
 	flags.Var(&command.Count{Most: 100_000}, "parallelism", "number of parts of a sweep that run at once (default: all)")
@@ -392,6 +397,7 @@ func (e *env) packScenario(cmd *cobra.Command, f *k8sFlags, shape string) ([]byt
 			return nil, err
 		}
 		f.sweep = s
+		e.own = modelOfSweep(s)
 		return s.Spec.Bundle, s.CheckOutput(f.run.Out)
 	}
 	plan, err := session.PackOutline(cmd.Context(), f.run.Options)
@@ -399,6 +405,7 @@ func (e *env) packScenario(cmd *cobra.Command, f *k8sFlags, shape string) ([]byt
 		return nil, err
 	}
 	e.Warn(plan.Warnings)
+	e.own = e.modelOfRun(plan)
 	return plan.Bundle, cmp.Or(plan.Check(), plan.CheckDownload(f.run.Out))
 }
 

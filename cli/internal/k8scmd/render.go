@@ -37,6 +37,7 @@ those of the Helm chart, and no cluster is contacted:
   simnode k8s render airspace-us --ranks 4 --image IMAGE | kubectl apply -f -
 
 With --upload, what is too large for the manifests, and the checkpoint of --from, first go to the store, through a pod.
+So does the program of --build.
 
 A scenario with a sweep section, or any with --replications or --vary, becomes a sweep; --once selects a single run
 instead. --shape cluster needs no FILE and defines a standing cluster for simnode submit.
@@ -86,17 +87,20 @@ Exit codes: 0 done, 1 the upload failed, 2 bad usage, values or scenario, 3 the 
 			return err
 		}
 		upload = r.withFork(upload)
-		manifests, err := r.Render()
-		if err != nil {
+		if _, err := r.Render(); err != nil { // refuse bad values before anything is uploaded
 			return err
 		}
-		if upload != nil && *uploads {
+		if *uploads && (upload != nil || f.build.dir != "") {
 			err = e.withClient(cmd, kube, func(c *client.Client) error {
-				return uploadFor(cmd.Context(), c, r.Release, upload)
+				return e.uploadWithProgram(cmd.Context(), c, r, &f.build, upload)
 			})
 		} else {
 			err = e.explainUpload(r, f.run.File)
 		}
+		if err != nil {
+			return err
+		}
+		manifests, err := r.Render()
 		if err != nil {
 			return err
 		}
@@ -111,7 +115,7 @@ Exit codes: 0 done, 1 the upload failed, 2 bad usage, values or scenario, 3 the 
 		_, err = e.Stdout.Write(manifests)
 		return err
 	})
-	return cmd
+	return e.addBuildFlags(cmd, &f.build)
 }
 
 func uploadFor(ctx context.Context, c *client.Client, r k8s.Release, upload *client.Upload) error {

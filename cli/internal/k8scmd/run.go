@@ -85,6 +85,9 @@ The name stands for a study, which outlasts its Job. With another image, other r
 or after a failure, the command replaces the Job and continues the study. Another scenario, seed, end or --set is
 refused, unless a sweep has ended or stopped: a new sweep then starts. --fresh starts over; omit it to attach again.
 
+The pods refuse to run if the image has another model than this program. With --build DIR, the main package in DIR is
+compiled, takes over this command, and travels to the pods through the store, so any image of simnode will do.
+
 Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server is unreachable,
 75 the job was stopped and can be continued, 130 interrupted.`,
 		Args:              command.OneFile,
@@ -97,7 +100,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 	cmd.Flags().StringVar(&out, "out", "", "fetch the results to `DIR` (default out/NAME)")
 	cmd.Flags().BoolVar(&quiet, "no-progress", false, "do not show progress")
 	cmd.Flags().BoolVar(&order.Fresh, "fresh", false, "delete the checkpoints and results of this study and start over")
-	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, kube *kubeFlags, args []string) error {
+	e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, kube *kubeFlags, args []string) error {
 		if err := command.NotEmpty(cmd.Flags(), "out"); err != nil {
 			return err
 		}
@@ -132,6 +135,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 		}
 		return err
 	})
+	return e.addBuildFlags(cmd, &f.build)
 }
 
 // planUpload gives a bundle that is too large for a ConfigMap its place in the store. It returns
@@ -227,7 +231,8 @@ func (e *env) k8sResults(ctx context.Context, c *client.Client, j *client.Job, d
 }
 
 func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.Job, dir, format string) error {
-	text, err := c.Fetch(ctx, j, dir)
+	check := &resultsCheck{job: j, own: e.own}
+	text, err := c.Fetch(check.during(ctx), j, dir)
 	if err != nil {
 		return err
 	}
@@ -236,11 +241,17 @@ func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.J
 		if err != nil {
 			return err
 		}
+		if s.Warnings, err = e.finishCheck(ctx, check, s.Model, dir, s.Warnings); err != nil {
+			return err
+		}
 		return e.WithoutRepeats(s, format).Print(e.Stdout, e.SummaryFormat(format))
 	}
 	var s sweep.Summary
 	if err := json.Unmarshal(text, &s); err != nil {
 		return fmt.Errorf("%s is not the summary of a sweep: %w", filepath.Join(dir, summary.File), err)
+	}
+	if s.Warnings, err = e.finishCheck(ctx, check, s.Model, dir, s.Warnings); err != nil {
+		return err
 	}
 	if err = s.Print(e.Stdout, e.SummaryFormat(format)); err == nil && format != "json" {
 		err = e.Printf("\n%s has %s\n", dir, strings.Join(s.Files(), ", "))

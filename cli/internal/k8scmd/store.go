@@ -272,6 +272,7 @@ func (e *env) k8sStoreCommand() *cobra.Command {
 	add("get-scenario", "Write the packed scenario WHERE in JSON", func(ctx context.Context, where string) error {
 		return answer(readPacked(ctx, where))
 	})
+	cmd.AddCommand(e.programQuestions()...)
 	add("list", "Describe the places below WHERE in JSON", func(ctx context.Context, where string) error {
 		return answer(client.SurveyStore(ctx, where))
 	})

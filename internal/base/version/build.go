@@ -22,6 +22,12 @@ var running = findRunning()
 // Build returns a hash of the running executable, or "" if it cannot be read.
 func Build() string { return running.build() }
 
+// BuildOf returns what Build returns in the given executable.
+func BuildOf(executable []byte) string { return fmt.Sprintf("%016x", xxhash.Sum64(executable)) }
+
+// ReadExecutable returns the content of the running executable.
+func ReadExecutable() ([]byte, error) { return os.ReadFile(running.path) }
+
 // Command returns a command that starts the running executable again. It returns an error if the
 // system can start a program only by its path, and another build has replaced the file.
 func Command(args ...string) (*exec.Cmd, error) { return running.command(args) }

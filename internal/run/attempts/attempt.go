@@ -172,6 +172,14 @@ func (a *Attempt) SetWaiting(waiting bool) {
 	})
 }
 
+// SetProgram sets Record.Program, which is stored with the next write.
+func (a *Attempt) SetProgram(program string) {
+	a.update(func(r *Record) bool {
+		r.Program = program
+		return false
+	})
+}
+
 // Note stores a line that starts with the time and says why a rank leaves its cluster.
 func (a *Attempt) Note(note string) {
 	await(a.update(func(r *Record) bool {

@@ -29,6 +29,8 @@ type Record struct {
 	Waiting bool `json:"waiting,omitempty"`
 	// Notes say why a rank left a cluster. Each starts with the time.
 	Notes []string `json:"notes,omitempty"`
+	// Program is the encoded spotcheck.Sample of a part's program, which outlives its pod here.
+	Program string `json:"program,omitempty"`
 	// End is nil if the process is still running, was killed or has crashed.
 	End *End `json:"end,omitempty"`
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
@@ -25,7 +26,44 @@ type Client struct {
 	// Same is set if the build CheckedBy has computed the whole run with the same results as the
 	// client.
 	Same bool `json:"same,omitempty"`
+
+	// compared is set once this program has repeated the sample, and agrees if it got the same.
+	compared, agrees bool
 }
+
+// Difference says how this program's model differs from that of a Client. Its text is for the nodes
+// of a standing cluster.
+type Difference struct {
+	other Sample
+	model sim.Model
+	// what names what differs in the sample. It is empty if the versions differ.
+	what string
+}
+
+func (d *Difference) Error() string {
+	if d.what == "" {
+		return fmt.Sprintf("the client has version %d of model %s, but this node has version %d: %s",
+			d.other.ModelVersion, d.model.Name, d.model.Version, clientRemedy)
+	}
+	return fmt.Sprintf("the client is %s, and model %s gives different %s in the first %v on this "+
+		"node (build %s): %s",
+		d.other.author(), d.model.Name, d.what, d.other.At, version.Build(), clientRemedy)
+}
+
+// Between describes the difference without a remedy, given names for the two programs.
+func (d *Difference) Between(this, other string) string {
+	this += fmt.Sprintf(" (%v)", ThisBuild())
+	other += fmt.Sprintf(" (%v)", d.other.ownBuild())
+	if d.what == "" {
+		return fmt.Sprintf("the programs differ: model %s has version %d in %s, but version %d in %s",
+			d.model.Name, d.model.Version, this, d.other.ModelVersion, other)
+	}
+	return fmt.Sprintf("the programs differ: in the first %v, model %s gives other %s in %s than in %s",
+		d.other.At, d.model.Name, d.what, this, other)
+}
+
+// Variable holds the Client of a Kubernetes Job in its pods, encoded. Earlier releases ignore it.
+const Variable = "SIMNODE_CLIENT"
 
 // NewClient describes this program as the client of a job with model m. start is nil until a node
 // has asked for a sample.
@@ -77,8 +115,7 @@ func (c *Client) Build() *Build {
 func (c *Client) CheckVersion(models []sim.Model) error {
 	for _, m := range models {
 		if c.Sample.checkVersion(m) != nil {
-			return usage.Errorf("the client has version %d of model %s, but this node has version %d: %s",
-				c.Sample.ModelVersion, m.Name, m.Version, clientRemedy)
+			return usage.Wrap(&Difference{other: c.Sample, model: m})
 		}
 	}
 	return nil
@@ -98,11 +135,37 @@ func (c *Client) NeedsRepeat(m sim.Model) bool {
 func (c *Client) compare(again Start, m sim.Model, end sim.Time) error {
 	c.Same = c.Sample.showsSameRun(again, end)
 	what := c.Sample.difference(again, true)
+	c.compared = true
+	c.agrees = what == ""
 	if what == "" || c.Sample.Corrections < len(m.Corrections) {
 		return nil
 	}
-	return usage.Errorf("the client is %s, and model %s gives different %s in the first %v on this node "+
-		"(build %s): %s", c.Sample.author(), m.Name, what, c.Sample.At, version.Build(), clientRemedy)
+	return usage.Wrap(&Difference{other: c.Sample, model: m, what: what})
+}
+
+// OwnSample describes this program, which has model m and works for the client. The sample has the
+// client's Start if this program is known to compute the same. c may be nil.
+func (c *Client) OwnSample(m sim.Model) *Sample {
+	s := identify(m)
+	if c != nil && (c.agrees || c.Sample.IsOwn()) {
+		s.Start = c.Sample.Start
+		s.Arithmetic = c.Sample.Arithmetic
+	}
+	return s
+}
+
+// ResultsWarning returns the warning for a program that hands out results which the program of c
+// has computed, or "". alike lists further builds that are known to have this program's source.
+func (c *Client) ResultsWarning(alike []Build) string {
+	s := &c.Sample
+	isOwn := func(b Build) bool { return b.String() == ThisBuild().String() || slices.Contains(alike, b) }
+	switch {
+	case !slices.ContainsFunc(s.Builds(), func(b Build) bool { return !isOwn(b) }):
+		return ""
+	case c.Same || slices.ContainsFunc(s.Builds(), isOwn):
+		return s.buildsWarning(nil)
+	}
+	return noteSkipped(BuildsWarning(s.Builds(), new(ThisBuild())), !c.compared)
 }
 
 // Encode returns the text in which a sample or a client is sent and logged. It is empty for nil.
