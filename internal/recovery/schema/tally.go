@@ -315,14 +315,12 @@ func (t *Tally) Differences(stored Hashes) (names []string) {
 // stored is nil if the stored program has kept no hashes.
 func (t *Tally) Excuse(stored Hashes) string {
 	m := t.mapping
-	hash, known := stored.find(t.spawned.key())
-	shifts := t.spawned.value != 0 && (!known || hash != t.spawned.hash())
 	switch dropped := m.droppedIn(stored); {
 	case dropped != "":
 		return "the dropped " + dropped + " has acted there"
 	case m.roundsDifferently():
 		return "a wider floating-point type rounds differently"
-	case shifts && !m.HasSameEvents():
+	case t.HasOtherSpawns(stored) && !m.HasSameEvents():
 		return "with other events or kinds, spawned entities get other IDs and random numbers"
 	}
 	return ""
@@ -347,6 +345,12 @@ func (m *Mapping) droppedIn(stored Hashes) string {
 		}
 	}
 	return ""
+}
+
+// HasOtherSpawns reports whether the spawned entities may have other IDs than in the stored start.
+func (t *Tally) HasOtherSpawns(stored Hashes) bool {
+	hash, known := stored.find(t.spawned.key())
+	return t.spawned.value != 0 && (!known || hash != t.spawned.hash())
 }
 
 // HasSameEvents reports whether both programs have the same kinds and events, in any order.

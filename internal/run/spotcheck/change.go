@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -26,8 +27,10 @@ type Change struct {
 	Undone int `json:"undone,omitempty"`
 	// Differs is set if the later program could not reproduce the sample.
 	Differs bool `json:"differs,omitempty"`
-	// Edits lists the changes of declarations.
+	// Edits lists the changes of declarations, and of the events that setup schedules.
 	Edits Names `json:"edits,omitzero"`
+	// Starts lists the events that the handlers of OnStart schedule or send differently.
+	Starts Names `json:"starts,omitzero"`
 	// Series is what older samples have in place of Values.
 	Series Names `json:"series,omitzero"`
 	// Values lists the fields, events and series that differ in the edited program's sample.
@@ -38,6 +41,9 @@ type Change struct {
 	Unchecked string `json:"unchecked,omitempty"`
 	// Purpose is that of the later program. It is Run for every Change that is stored.
 	Purpose Purpose `json:"-"`
+
+	// setup is not stored.
+	setup schema.SetupEdits
 }
 
 // Author is the program that took a sample, as in Sample.
@@ -84,13 +90,15 @@ func (s *Sample) changeTo(now *Sample, p *sim.Program) (Change, error) {
 	if err != nil {
 		return Change{}, fmt.Errorf("%w; the run is from %v", err, s.author())
 	}
+	setup := s.setupEditsTo(now)
 	c := Change{
 		From:        s.author(),
 		Model:       p.Model.Name,
 		Corrections: compat.WithoutForks(compat.Since(p, s.Corrections)),
 		Unsure:      s.omitsCorrections(),
 		Undone:      max(s.Corrections-now.Corrections, 0),
-		Edits:       abridge(edits),
+		Edits:       abridge(append(setup.Phrases, edits...)),
+		setup:       setup,
 	}
 	if s.hasOldRounding() {
 		c.Corrections = append(c.Corrections, Rounding)
@@ -107,12 +115,12 @@ func (s *Sample) omitsCorrections() bool {
 // Rounding names the correction that arithmetic.IsOld describes.
 const Rounding = "floating-point rounding on " + runtime.GOARCH
 
-// IsEdit reports whether the declarations have changed, so that digests cannot be compared. c may
-// be nil.
+// IsEdit reports whether the declarations or setup's events have changed, so that digests cannot be
+// compared. c may be nil.
 func (c *Change) IsEdit() bool { return c != nil && len(c.Edits.First) > 0 }
 
 func (c *Change) matters() bool {
-	return len(c.Corrections) > 0 || c.Undone > 0 || c.Differs || c.IsEdit()
+	return len(c.Corrections) > 0 || c.Undone > 0 || c.Differs || c.IsEdit() || len(c.Starts.First) > 0
 }
 
 // Cause says how the programs differ. It is empty if no difference is known.
@@ -134,6 +142,9 @@ func (c *Change) Cause() string {
 	}
 	if c.IsEdit() {
 		add("model %s has since been edited (%v)", c.Model, c.Edits)
+	}
+	if cause := c.startsCause(); cause != "" {
+		add("%s", cause)
 	}
 	if len(c.Series.First) > 0 {
 		add("the edit changes the values of existing series (%v)", c.Series)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -151,6 +152,7 @@ type comparison struct {
 
 func (c *comparison) decide() (Verdict, error) {
 	was := c.was
+	c.compareStarts()
 	from := "the run is from " + was.author().String()
 	switch {
 	case was.At == 0:
@@ -167,8 +169,8 @@ func (c *comparison) decide() (Verdict, error) {
 	// A run that continues computes its own results, but a correction may not reach what is recorded.
 	what := was.difference(c.now.Start, corrected || c.change.Purpose == Report)
 	if what != "" && !corrected {
-		return Verdict{}, refuse(fmt.Errorf("%s, and this program gives different %s in the first %v",
-			from, what, was.At))
+		reason := fmt.Sprintf("this program gives different %s in the first %v", what, was.At)
+		return Verdict{}, refuse(fmt.Errorf("%s, and %s", from, c.change.withStarts(reason)))
 	}
 	c.change.Differs = what != ""
 	if c.change.matters() {
@@ -210,5 +212,6 @@ func describe(p *sim.Program) *Sample {
 	s.Arithmetic = arithmetic.Of(p.Model)
 	s.Rules = p.Rules
 	s.Declarations = declarationsOf(p)
+	s.SetupEvents = schema.OutlineOf(p.Declared().Timetables).Packed()
 	return s
 }

@@ -1,6 +1,7 @@
 package spotcheck
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,6 +30,7 @@ func (c *comparison) decideEdit(ctx context.Context, sc *Scenario) (Verdict, err
 	// New kinds and events may add many events.
 	again, err := runUntil(ctx, p, was.At, 4*(was.Events+mostEvents), common...)
 	c.now.setStart(again)
+	c.compareStarts()
 	switch {
 	case ctx.Err() != nil:
 		return Verdict{}, ctx.Err()
@@ -62,11 +64,12 @@ func (c *comparison) compareByName(m *schema.Mapping, common *schema.Tally) (Ver
 		return c.verdict(""), nil
 	}
 	c.change.Values = abridge(differences)
-	c.change.Excuse = common.Excuse(was.ByName)
+	c.change.Excuse = cmp.Or(common.Excuse(was.ByName), c.excuseOfSetup(common))
 	if c.change.Excuse == "" && !c.isCorrected() {
-		return Verdict{}, refuse(fmt.Errorf("the run is from %v, and apart from its edited "+
-			"declarations, this program gives different values in the first %v (%v); %s",
-			was.author(), was.At, c.change.Values, intended))
+		reason := fmt.Sprintf("apart from its edited declarations, this program gives different "+
+			"values in the first %v (%v)", was.At, c.change.Values)
+		return Verdict{}, refuse(fmt.Errorf("the run is from %v, and %s; %s",
+			was.author(), c.change.withStarts(reason), intended))
 	}
 	return c.verdict(""), nil
 }

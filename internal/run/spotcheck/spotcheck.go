@@ -40,6 +40,10 @@ type Sample struct {
 	// ByName has the hashes of the start that remain comparable after an edit of the declarations.
 	// Older samples and those of clients have none.
 	ByName schema.Hashes `json:"by_name,omitempty"`
+	// SetupEvents and StartEvents are the packed schedules of setup, and of the handlers of OnStart
+	// within the sample. Older samples and those of clients have none.
+	SetupEvents []byte `json:"setup_events,omitempty"`
+	StartEvents []byte `json:"start_events,omitempty"`
 	// Declarations is nil in older samples and in those of clients.
 	Declarations *Declarations `json:"declarations,omitempty"`
 	// Corrections is the length of the model's Corrections.

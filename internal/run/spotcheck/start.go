@@ -55,11 +55,14 @@ type Start struct {
 
 	// byName becomes Sample.ByName.
 	byName schema.Hashes
+	// startEvents becomes Sample.StartEvents.
+	startEvents []byte
 }
 
 func (s *Sample) setStart(start Start) {
 	s.Start = start
 	s.ByName = start.byName
+	s.StartEvents = start.startEvents
 }
 
 // difference names what differs in a repetition, or returns "".
@@ -202,6 +205,7 @@ type run struct {
 	series []uint32
 	// tallies begins with the tally that has the program's own names.
 	tallies []*schema.Tally
+	starts  schema.Starts
 }
 
 var errTooManyEvents = errors.New("too many events")
@@ -216,7 +220,7 @@ func newRun(ctx context.Context, p *sim.Program, others ...*schema.Tally) (*run,
 	r := &run{recorder: simulation.Sink, observed: xxhash.New(), tallies: tallies}
 	r.series = make([]uint32, min(len(p.Series), maxSeries))
 	simulation.Sink = r
-	r.Stepped, err = simulation.InSteps(ctx)
+	r.Stepped, err = simulation.InSteps(schema.WithStarts(ctx, &r.starts))
 	return r, err
 }
 
@@ -306,6 +310,7 @@ func (r *run) finish(ctx context.Context, until sim.Time, most uint64) (Start, e
 		}
 		return true
 	})
+	s.startEvents = r.starts.Schedule().Packed()
 	s.byName = r.tallies[0].Hashes()
 	// Ignore errors, since a model may have no results this early.
 	results, _, _ := summary.Results(out.Final(r.Recorder))
