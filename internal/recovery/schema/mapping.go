@@ -87,9 +87,6 @@ func (m *Mapping) IsNewInitial(e sim.InitialEvent) bool {
 	return m.newInitial[e.Event] || m.IsNewEntity(e.Entity)
 }
 
-// HasNewInitialTypes reports whether setup schedules events of a new type, for any entity.
-func (m *Mapping) HasNewInitialTypes() bool { return len(m.newInitial) > 0 }
-
 // State converts the encoded state of an entity, given its stored ID and kind; see DroppedKind.
 func (m *Mapping) State(id sim.EntityID, kind uint16, state []byte) ([]byte, error) {
 	if tile := m.tileOf(id); tile != nil {
