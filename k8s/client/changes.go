@@ -105,8 +105,8 @@ func (s *Stored) isOf(j *Job) bool {
 func (c *Client) otherStudy(
 	ctx context.Context, given scenario.Identity, old *Job, next *batchJob,
 ) string {
-	if shape := next.Labels[componentLabel]; shape != old.Shape {
-		return fmt.Sprintf("it was a %s and is now a %s", old.Shape, shape)
+	if text := changedShape(old.object, next); text != "" {
+		return text
 	}
 	was := flagsOf(old.object)
 	now := flagsOf(next)
@@ -222,8 +222,18 @@ func change(name, was, now string) string {
 	return fmt.Sprintf("%s was %s and is now %s", name, cmp.Or(was, "not set"), cmp.Or(now, "not set"))
 }
 
+func changedShape(old, next *batchJob) string {
+	if was, now := old.Labels[componentLabel], next.Labels[componentLabel]; was != now {
+		return fmt.Sprintf("it was a %s and is now a %s", was, now)
+	}
+	return ""
+}
+
 // changedSettings describes how two Jobs differ.
 func changedSettings(old, next *batchJob) []string {
+	if text := changedShape(old, next); text != "" { // nearly all flags then differ
+		return []string{text}
+	}
 	was := settingsOf(old)
 	now := settingsOf(next)
 	names := maps.Clone(was)
