@@ -89,7 +89,7 @@ type Submitter = spotcheck.Client
 // DecodeSubmitter reads api.Submission.Client. It returns nil for an empty text.
 func DecodeSubmitter(text string) (*Submitter, error) { return spotcheck.Decode[Submitter](text) }
 
-// SweepSubmitter describes this program as the client of a sweep. It runs the start of the first run.
+// SweepSubmitter describes this program as the client of a sweep, with a sample of its first run.
 func SweepSubmitter(ctx context.Context, s *sweep.Sweep) *Submitter {
 	return spotcheck.NewClient(s.Template.Model, new(modelOfSweep(s).take(ctx)))
 }
