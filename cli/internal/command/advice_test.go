@@ -87,18 +87,22 @@ func textsOfSource(t *testing.T) []sourceText {
 	return texts
 }
 
+var (
+	flagInText  = regexp.MustCompile(`^\(?--([a-z][a-z-]*[a-z])\b`)
+	endOfClause = regexp.MustCompile(`[;:] |\n`)
+)
+
 // strayFlags returns the flags in a text that belong neither to own nor to a command that the text
 // names before them, in the same clause.
 func strayFlags(root, own *cobra.Command, text string) (stray []string) {
-	flag := regexp.MustCompile(`^\(?--([a-z][a-z-]*[a-z])\b`)
-	for _, clause := range regexp.MustCompile(`[;:] |\n`).Split(text, -1) {
+	for _, clause := range endOfClause.Split(text, -1) {
 		owners := []*cobra.Command{own}
 		words := strings.Fields(clause)
 		for i, word := range words {
 			if cmd, _, _ := root.Find(words[i:min(i+2, len(words))]); cmd != root && word[0] != '-' {
 				owners = append(owners, cmd)
 			}
-			m := flag.FindStringSubmatch(word)
+			m := flagInText.FindStringSubmatch(word)
 			has := func(cmd *cobra.Command) bool { return cmd.Flags().Lookup(m[1]) != nil }
 			if m != nil && !slices.ContainsFunc(owners, has) {
 				stray = append(stray, m[1])
@@ -122,7 +126,8 @@ func TestAdviceOfPodsSuitsK8sRun(t *testing.T) {
 	e.adviseFor(k8sRun)
 	for _, s := range textsOfSource(t) {
 		isBelow := func(prefix string) bool { return strings.HasPrefix(s.file, prefix) }
-		if slices.ContainsFunc(elsewhere, isBelow) || others.MatchString(s.text) {
+		if slices.ContainsFunc(elsewhere, isBelow) || others.MatchString(s.text) ||
+			!strings.Contains(s.text, "--") {
 			continue
 		}
 		if stray := strayFlags(root, k8sRun, e.FromPod(s.text)); stray != nil {

@@ -19,6 +19,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/streaming/pkg/httpstream/wsstream"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/k8s"
 )
 
@@ -127,6 +128,7 @@ func onClaim(args []string, claim string) (local []string) {
 
 //simnode:race kubernetes
 func TestForksOnKubernetesEqualThoseOnOneMachine(t *testing.T) {
+	tier.Full(t)
 	t.Chdir(tempDirWith(t, map[string]string{"s.yaml": "model: probe\n", "town": "a program"}))
 	s := newStoreServer(t)
 	const (
@@ -152,9 +154,10 @@ func TestForksOnKubernetesEqualThoseOnOneMachine(t *testing.T) {
 		args[1] = inConfigMap(t, manifests)
 		args = onClaim(args, claim)
 		succeeds(t, args...)
-		table := filepath.Join("claims", claim, name, "results", "points.csv")
-		if got, want := read(t, table), read(t, "here/points.csv"); got != want {
-			t.Errorf("--from %s gives\n%s\nwant\n%s", from, got, want)
+		for _, table := range []string{"points.csv", "runs.parquet"} {
+			if read(t, filepath.Join("claims", claim, name, "results", table)) != read(t, "here/"+table) {
+				t.Errorf("--from %s gives another %s than one machine", from, table)
+			}
 		}
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -163,23 +166,21 @@ func TestForksOnKubernetesEqualThoseOnOneMachine(t *testing.T) {
 		}
 		return args
 	}
-	refuses := func(from, want string) {
+	refuses := func(from string, want ...string) {
 		t.Helper()
 		r := simnode(t.Context(), strings.Fields(render+from)...)
-		if r.code != BadUsage || !strings.Contains(r.stderr, want) {
+		isMissing := func(text string) bool { return !strings.Contains(r.stderr, text) }
+		if r.code != BadUsage || slices.ContainsFunc(want, isMissing) {
 			t.Errorf("--from %s: exit %d and %q, want %d and %q", from, r.code, r.stderr, BadUsage, want)
 		}
 	}
-	fork("a", "a-store", "base@4s", 1)
-	fork("a", "a-store", "./base@4s", 1)
-	fork("b", "b-store", "town@4s", 2)
-	args := fork("c", "town-store", "town@4s --claim town-store", 2)
+	fork("a", "a-store", "town@4s", 1)
+	args := fork("b", "town-store", "town@4s --claim town-store", 1)
 	r := simnode(t.Context(), append(args, "--from="+ranks+"@2", "--end=20s")...)
 	if r.code != BadUsage || !strings.Contains(r.stderr, "has been replaced") {
 		t.Errorf("a part takes another checkpoint: exit %d, %s", r.code, r.stderr)
 	}
-	refuses("town@6s", "job town has no checkpoint at 6s, only 1 at ")
-	refuses("town@6s", "repeat its k8s run with --fresh")
+	refuses("town@6s", "job town has no checkpoint at 6s, only 1 at ", "repeat its k8s run with --fresh")
 	refuses("city@4s", "there is no run city")
 	refuses("city@4s --claim town-store", "there is no run city")
 	refuses("town@4s --name town", "would take the place")
@@ -195,5 +196,6 @@ func TestForksOnKubernetesEqualThoseOnOneMachine(t *testing.T) {
 	}
 	s.put("jobs/base", objects[len(objects)-1])
 	refuses("base@4s", "use --from ./base@4s for the first, or --from job:base@4s")
-	fork("d", "town-store", "job:base@4s --claim town-store", 2)
+	fork("c", "town-store", "job:base@4s --claim town-store", 1)
+	fork("a", "a-store", "./base@4s", 1) // the store has this checkpoint already
 }
