@@ -45,6 +45,7 @@ func TestK8sRenderTurnsFlagsIntoManifests(t *testing.T) {
 		{[]string{many, "--parts", "9", "--parallelism", "2", "--claim", "c", "--path", "p"},
 			[]string{"- sweep", "completions: 9", "parallelism: 2", `claimName: "c"`, "--out=/store/p/results"}},
 		{[]string{many, "--once"}, []string{"--job=/scenario/many.simnode"}},
+		{[]string{town, "--tracks", "kml"}, []string{"--set=record.tracks=[kml]"}},
 		{[]string{town, "--replications", "3", "--store", "s3://b?region=r", "--packed-at", "in/t.simnode"},
 			[]string{"- sweep", "--replications=3", `"s3://b/in/t.simnode?region=r"`}},
 		{[]string{town, "--store", "gs://b/p", "--packed-at", "azblob://c/t.simnode"}, []string{"--job=azblob://c/t.simnode", "--archive=gs://b/p/"}},
