@@ -89,7 +89,7 @@ func TestEveryFlagOfRunAndSweepWorksOnKubernetesOrIsExplained(t *testing.T) {
 			isTested := slices.ContainsFunc(examples, isExample) || slices.Contains(ofTheClient, flag.Name)
 			for _, verb := range []string{"run", "render"} {
 				k8s, _, _ := root.Find([]string{"k8s", verb})
-				if flag.Hidden || (k8s.Flags().Lookup(flag.Name) != nil && isTested) {
+				if k8s.Flags().Lookup(flag.Name) != nil && isTested {
 					continue
 				}
 				err := k8s.ParseFlags([]string{"--" + flag.Name + "=1"})

@@ -10,7 +10,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// pinnedFork holds the hidden flags by which k8s run ties the parts of a sweep to the checkpoint
+// pinnedFork holds the flags by which k8s run ties the parts of a sweep to the checkpoint
 // that it has checked. A name such as base@7d may come to mean another one.
 type pinnedFork struct {
 	// id is the checkpoint's reference, which has its hash.
@@ -23,13 +23,11 @@ type pinnedFork struct {
 }
 
 func (p *pinnedFork) add(flags *pflag.FlagSet) {
-	own := pflag.NewFlagSet("", pflag.ContinueOnError)
-	own.StringVar(&p.id, "fork-id", "", "the checkpoint that --from must lead to")
-	own.StringVar(&p.store, "fork-store", "", "the store of large tables that has that checkpoint")
-	own.IntVar(&p.rules, "fork-rules", 0, "the rule version of that checkpoint")
-	own.StringVar(&p.note, "fork-note", "", "the warning about that checkpoint")
-	own.VisitAll(func(flag *pflag.Flag) { flag.Hidden = true })
-	flags.AddFlagSet(own)
+	const internal = "set by k8s run for its pods: "
+	flags.StringVar(&p.id, "fork-id", "", internal+"the `ID` of the checkpoint that --from must lead to")
+	flags.StringVar(&p.store, "fork-store", "", internal+"the `PLACE` of a copy of that checkpoint")
+	flags.IntVar(&p.rules, "fork-rules", 0, internal+"the rule version `N` of that copy")
+	flags.StringVar(&p.note, "fork-note", "", internal+"the `TEXT` of a warning about that copy")
 }
 
 // PinFork returns the flags that make a part fork from the checkpoint of a sweep. The part reads it

@@ -55,6 +55,8 @@ func whyLacking(flag, verb string) string {
 		return "the processes of a run are pods: use --ranks"
 	case "part", "merge":
 		return "each pod runs a part, and the last one merges: set their number with --parts"
+	case "fork-id", "fork-store", "fork-rules", "fork-note":
+		return "it gives that flag to the pods itself: use --from"
 	case "health":
 		return "the pods always answer the probes of Kubernetes, on port 7375: omit the flag"
 	case "only":
