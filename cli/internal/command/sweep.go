@@ -43,7 +43,7 @@ type SweepFlags struct {
 	part, only, health, lostAfter  string
 	runsCSV, view                  string
 	format                         *Word
-	pinned pinnedFork
+	pinned                         pinnedFork
 }
 
 func NewSweepFlags() *SweepFlags {

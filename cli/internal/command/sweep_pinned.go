@@ -19,7 +19,7 @@ type pinnedFork struct {
 	store string
 	// rules and note are the Rules and the ForkNote of a Spec, which that copy lacks.
 	rules int
-	note string
+	note  string
 }
 
 func (p *pinnedFork) add(flags *pflag.FlagSet) {

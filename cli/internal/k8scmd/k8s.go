@@ -284,7 +284,8 @@ func (f *k8sFlags) chartValues(flags *pflag.FlagSet) (map[string]any, error) {
 		if err := command.NotEmpty(flags, v.flag); err != nil {
 			return nil, err
 		}
-		if flag := flags.Lookup(v.flag); v.key == extraArgsKey {
+		flag := flags.Lookup(v.flag)
+		if v.key == extraArgsKey {
 			addArgs(values, "--"+flag.Name+"="+flag.Value.String())
 		} else {
 			k8s.Set(values, v.key, f.valueOf(flag))
