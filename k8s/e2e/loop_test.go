@@ -1,0 +1,120 @@
+//go:build linux
+
+package e2e
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/sim"
+)
+
+// shop is a study of testdata/shop. Neither the image nor the program simnode has that model.
+type shop struct {
+	*study
+	// source is a copy of the model's package. It lies in this module, to share its dependencies.
+	source string
+}
+
+func newShop(t *testing.T) *shop {
+	s := &shop{study: &study{newSpace(t), filepath.Dir(os.Getenv("SIMNODE_E2E_PROGRAM")), t.ArtifactDir()}}
+	cache, err := exec.Command("go", "env", "GOCACHE").Output()
+	t.Setenv("GOCACHE", strings.TrimSpace(s.must(string(cache), err)))
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	parent := s.must(os.MkdirTemp(s.must(filepath.Abs("testdata")), "edited-"))
+	t.Cleanup(func() { _ = os.RemoveAll(parent) })
+	s.source = filepath.Join(parent, "shop")
+	s.must("", os.CopyFS(s.source, os.DirFS("testdata/shop")))
+	s.must("", os.WriteFile(filepath.Join(s.dir, "day.yaml"), []byte("model: shop\nend: 20 d\n"), 0o666))
+	return s
+}
+
+// k8sRun starts k8s run with the model as it is now.
+func (s *shop) k8sRun(flags string) *step {
+	return s.start("simnode k8s run day.yaml --build " + s.source + " --claim store --workers 1 -o json " +
+		"--namespace " + s.namespace + " " + flags)
+}
+
+func (s *shop) edit(from, to string) {
+	file := filepath.Join(s.source, "main.go")
+	text, err := os.ReadFile(file)
+	s.must("", err)
+	s.must("", os.WriteFile(file, bytes.Replace(text, []byte(from), []byte(to), 1), 0o666))
+}
+
+// wantTakings waits for a run, in which 100 tills sell once an hour for 20 days.
+func (s *shop) wantTakings(run *step, price int) {
+	s.Helper()
+	run.wait()
+	var got struct{ Results struct{ Takings int } }
+	s.must("", json.Unmarshal(run.stdout.Bytes(), &got))
+	if want := 100 * 24 * 20 * price; got.Results.Takings != want {
+		s.Fatalf("the takings are %d, want %d", got.Results.Takings, want)
+	}
+}
+
+// This test is not parallel, because it needs the processors to compile.
+func TestRunEditForkAndAddReplications(t *testing.T) {
+	s := newShop(t)
+	const base = "--ranks 2 --checkpoint-every-sim 1d --keep-every 1"
+
+	// At a day a second or less, a quarter of a minute is left for the kill.
+	run := s.k8sRun(base + " --pace 86400")
+	run.await("day 2 was archived", func() bool {
+		day2 := saved.Choice{At: sim.Time(2 * sim.Day)}
+		_, _, err := day2.FindArchived(t.Context(), filepath.Join(s.store, "day", "checkpoints"))
+		return err == nil
+	})
+	s.signal(s.podOf("day", "day-1"), syscall.SIGKILL)
+	s.wantTakings(run, 2)
+	ends := s.terminations("day")
+	if !slices.ContainsFunc(ends, func(e termination) bool { return e.ExitCode == 137 }) {
+		t.Errorf("no pod was killed: %+v", ends)
+	}
+
+	s.edit("const price = 2", "const price = 5")
+	again := s.k8sRun(base + " --fresh")
+	s.wantTakings(again, 5)
+
+	const design = " --from day@7d --vary params.share=1,0.5 --replications "
+	for _, want := range []struct {
+		replications string
+		runs         int
+	}{{"2", 4}, {"5", 10}} {
+		forks := s.k8sRun("--name what-if --parts 2" + design + want.replications).summary()
+		if forks.Runs != want.runs || forks.Failed != 0 {
+			t.Fatalf("got %d forks, of which %d have failed; want %d and none", forks.Runs, forks.Failed, want.runs)
+		}
+	}
+
+	build := exec.Command("go", "build", "-trimpath", "-ldflags=-w", "-o", filepath.Join(s.programs, "shop"), s.source)
+	build.Env = append(os.Environ(), "CGO_ENABLED=0")
+	build.Stderr = t.Output()
+	s.must("", build.Run())
+	one := s.start("shop run day.yaml --data day --out one --checkpoint-every-sim 1d --keep-every 1 -o json")
+	if got, want := again.summary().Digest, one.summary().Digest; got == "" || got != want {
+		t.Errorf("the pods have digest %q, and one process %q", got, want)
+	}
+	s.start("shop sweep day.yaml --out here" + design + "5").wait()
+	points := func(dir string) string {
+		text, err := os.ReadFile(filepath.Join(s.dir, dir, "points.csv"))
+		return s.must(string(text), err)
+	}
+	if got, want := points("out/what-if"), points("here"); got != want {
+		t.Errorf("the pods' forks give\n%s\nand those on one machine\n%s", got, want)
+	}
+
+	s.edit("const price = 5", "const price = 7")
+	stale := s.k8sRun(base)
+	if <-stale.ended; exitCode(stale.err) != 2 {
+		t.Errorf("another model got the stored results, or no refusal: %v\n%s", stale.err, &stale.stdout)
+	}
+}
