@@ -67,7 +67,7 @@ func TestSidecarThatExitsWith143RepeatsNothing(t *testing.T) {
 			} else {
 				s.ended("mesh")
 			}
-			if status := s.simnode("k8s", "status", "mesh", "--format", "json"); !strings.Contains(status, "\n  \"state\": \"done\"") {
+			if status := s.simnode("k8s", "status", "mesh", "--output", "json"); !strings.Contains(status, "\n  \"state\": \"done\"") {
 				t.Errorf("the job is not done: %s", status)
 			}
 			s.simnode("k8s", "results", "mesh", "--out", t.TempDir())
