@@ -308,17 +308,24 @@ func (c *Client) Erase(ctx context.Context, j *Job, onlyShow bool) (*Erased, err
 
 // tidy removes the shared files that no study uses, after the work at a place has been erased.
 func (t transfer) tidy(ctx context.Context, p place, erased *Stored) (removed Tidied) {
-	if erased == nil || erased.Shared == "" {
-		// Earlier work may have left files. The pod may not be able to tidy, and need not be.
-		if shared := p.job.Annotations[sharedAnnotation]; shared != "" {
-			_ = t.ask(ctx, &removed, "tidy", shared)
-		}
-		return removed
+	usual := p.job.Annotations[sharedAnnotation]
+	used := ""
+	if erased != nil && erased.Shared != "" {
+		_, _, query := splitPlace(p.where())
+		used = erased.Shared + query
 	}
-	_, _, query := splitPlace(p.where())
-	if err := t.ask(ctx, &removed, "tidy", erased.Shared+query); err != nil && ctx.Err() == nil {
-		t.client.notify(fmt.Sprintf("warning: files that no study uses may remain in %s until the "+
-			"next upload or deletion: %v", erased.Shared, err))
+	// Earlier work may have left files in the usual place, even if this work has used none there.
+	for _, where := range slices.Compact([]string{used, usual}) {
+		if where == "" {
+			continue
+		}
+		var some Tidied
+		if err := t.ask(ctx, &some, "tidy", where); err != nil && where == used && ctx.Err() == nil {
+			t.client.notify(fmt.Sprintf("warning: files that no study uses may remain in %s until the "+
+				"next upload or deletion: %v", erased.Shared, err))
+		}
+		removed.Files += some.Files
+		removed.Bytes += some.Bytes
 	}
 	return removed
 }

@@ -86,7 +86,15 @@ func TestALargeTableIsUploadedOnce(t *testing.T) {
 }
 
 //simnode:race kubernetes
-func TestFetchCheckpoint(t *testing.T) {
+func TestFetchCheckpoint(t *testing.T) { checkFetchCheckpoint(t, false) }
+
+//simnode:race kubernetes
+func TestFetchCheckpointWithASharedTable(t *testing.T) {
+	tier.Full(t)
+	checkFetchCheckpoint(t, true)
+}
+
+func checkFetchCheckpoint(t *testing.T, shared bool) {
 	s, j, _ := finished(t)
 	dir := filepath.Join(t.TempDir(), "fetched")
 	refused := func(at, want string) {
@@ -102,6 +110,9 @@ func TestFetchCheckpoint(t *testing.T) {
 	ranks := filepath.Join(s.store, "town", checkpointsDir)
 	writeFiles(t, ranks, fileSet{"ranks/clusters/a": ""})
 	o, bundle := largeScenario(t)
+	if shared {
+		s.share("town", SharedTables(scenario.LargeTables(bundle), scenario.InPlace)...)
+	}
 	o.Data = t.TempDir()
 	o.Out = t.TempDir()
 	o.Pace = "1"
@@ -113,6 +124,10 @@ func TestFetchCheckpoint(t *testing.T) {
 	_, _ = run.Wait(t.Context()) // The error says that the run was stopped.
 	want, err := saved.ReadImage(t.Context(), o.Data, saved.Latest)
 	must(t, err)
+
+	if copies, _ := os.ReadDir(filepath.Join(o.Checkpoints.Archive, filesDir)); (len(copies) == 0) != shared {
+		t.Errorf("the archive has %d tables of its own", len(copies))
+	}
 
 	// A later cluster has archived the run under another name, but no checkpoint.
 	later := filepath.Join(ranks, "town-b-job-1")
