@@ -119,11 +119,11 @@ func TestRandomModelsResumeAfterEdits(t *testing.T) {
 		for p.Edition = 1; p.Edition <= 3; p.Edition++ {
 			x.sync = oneOf(x.rand, lbts.Conservative, lbts.Speculative)
 			from := x.from
-			got := x.next()
-			if p.hasShares() && strings.Contains(got.failure, "field Share of kind") {
-				met["refusals"]++ // setup has no value for a spawned entity
+			if x.refusesShares() {
+				met["refusals"]++
 				break
 			}
+			got := x.next()
 			if err := x.compareSince(from, got); err != nil {
 				t.Errorf("SIMNODE_SEEDS=%d-%d, edition %d, %s: %v", seed, seed+1, p.Edition, got.layout, err)
 				break
@@ -137,6 +137,19 @@ func TestRandomModelsResumeAfterEdits(t *testing.T) {
 	if t.Log(met); end-first >= 8 && met["resumes"] < int(end-first)/2 {
 		t.Errorf("only %d resumes", met["resumes"])
 	}
+}
+
+// refusesShares reports whether the next resume is refused, since setup has values for a new field,
+// but none for an entity that was spawned.
+func (x *trial) refusesShares() bool {
+	if x.from == nil || !x.recipe.hasShares() {
+		return false
+	}
+	p := x.recipe.program(x.t)
+	return slices.ContainsFunc(x.from.regions, func(region node.CapturedRegion) bool {
+		_, err := node.ReadSaved(x.t.Context(), p, x.from.at, x.shelf.read(x.from, region), nil, nil)
+		return err != nil && strings.Contains(err.Error(), "field Share of kind")
+	})
 }
 
 // compareSince compares the observations since a checkpoint and the final states with those of the
