@@ -199,13 +199,15 @@ func comparedStates(out *node.Outcome, p *sim.Program) map[sim.EntityID]any {
 	return states
 }
 
-// comparedState returns the core of a state, or all of one that counts.
+// comparedState returns the core of a state, or all of one whose fields are edited.
 func comparedState(p *sim.Program, kind uint16, state unsafe.Pointer) any {
 	switch p.Declared().States[kind] {
 	case reflect.TypeFor[counting2]():
 		return *(*counting2)(state)
 	case reflect.TypeFor[counting3]():
 		return *(*counting3)(state)
+	case reflect.TypeFor[bystander]():
+		return *(*bystander)(state)
 	}
 	return *(*core)(state)
 }

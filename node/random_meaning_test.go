@@ -102,6 +102,12 @@ func (m *randomModel) countEvent(kind int, state *core) {
 	}
 }
 
+// bystander is never spawned, so its new field needs no default.
+type bystander struct {
+	Core core
+	Seat int
+}
+
 // addBystanders ends the setup with entities that nobody notices, and that a later edition drops.
 // That changes the IDs of tiles, and is refused for a model with groups.
 func (m *randomModel) addBystanders(b *sim.Builder) {
@@ -110,13 +116,21 @@ func (m *randomModel) addBystanders(b *sim.Builder) {
 	case uint64(m.Edition) > 1+m.Seed%2:
 		b.Dropped("kind bystander")
 	default:
-		k := sim.DefineKind[core](b, "bystander", "")
+		state := reflect.TypeFor[struct{ Core core }]()
+		if m.Edition > 1 {
+			state = reflect.TypeFor[bystander]()
+		}
+		k := sim.DefineKindOf[core](b, "bystander", "", state)
 		yawn := sim.DefineEvent[sim.None](b, "yawn", sim.Planned)
 		sim.OnStart(k, func(c *sim.Context, _ *core) { yawn.Schedule(c, 0, sim.None{}) })
 		sim.Handle(k, yawn, func(c *sim.Context, _ *core, _ sim.None) { c.Again(sim.Second) })
 		places := b.Stream("bystanders")
-		for range 3 {
-			sim.Add(k, m.place(places), core{})
+		for seat := range 3 {
+			sim.AddWith(k, m.place(places), func(s *core) {
+				if m.Edition > 1 {
+					(*bystander)(unsafe.Pointer(s)).Seat = seat
+				}
+			})
 		}
 	}
 }

@@ -23,6 +23,8 @@ func (m *Mapping) newField(at place, id typeID) converter {
 			"names, or remove the conversion if the run does not need it", m.function, at)
 	case m.hasDefaults(at, id):
 		m.change("%s has the new field %s, which starts from its defaults", at.owner, at.path)
+	case m.function != "":
+		m.change("%s has the new field %s, which is zero unless %s sets it", at.owner, at.path, m.function)
 	case at.whole == theState:
 		m.change("%s has the new field %s, which starts from zero unless setup gives it a value",
 			at.owner, at.path)
