@@ -51,6 +51,8 @@ type recipe struct {
 	Growth int64
 	// Edition is 0 but for the models of TestRandomModelsResumeAfterEdits.
 	Edition edition
+	// Shares makes setup give values to a new field that has no default.
+	Shares bool
 	// Appointments is nil but for the models of TestRandomModelsResumeAfterEditsOfEvents.
 	Appointments []appointment
 }

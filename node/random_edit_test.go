@@ -80,6 +80,25 @@ func (m *randomModel) addLayers(b *sim.Builder) {
 	}
 }
 
+func (m *randomModel) declarePlain(b *sim.Builder, i int) {
+	k := m.definePlainKind(b, i)
+	if m.Seed%4 == 1 {
+		k.Reserve(3000, sim.Team{Workers: 2})
+	}
+	sight := setRange(m, k, i)
+	handleAll(m, k, func(c *sim.Context, s *core) agent {
+		if m.Seed%4 == 2 {
+			s.visitMemo(c)
+		}
+		m.countEvent(i, s)
+		return agent{m, s, c, c.Rand(), &m.Kinds[i], nil, nil, false, sight}
+	})
+	m.kinds = append(m.kinds, randomKind{
+		add:   func(at sim.Vec) sim.EntityID { return m.addPlain(k, i, at) },
+		spawn: func(c *sim.Context, at sim.Vec, s core, _ *rich) sim.EntityID { return sim.Spawn(c, k, at, s) },
+	})
+}
+
 func (m *randomModel) definePlainKind(b *sim.Builder, i int) sim.Kind[core] {
 	name := fmt.Sprint("plain", i)
 	if m.Edition == 0 {
@@ -115,6 +134,7 @@ func TestRandomModelsResumeAfterEdits(t *testing.T) {
 	for seed := first; seed < end; seed++ {
 		p := draws[seed%uint64(len(draws))](seed)
 		p.Faults = nil
+		p.Shares = seed%4 == 2
 		x := &trial{t: t, recipe: p, rand: new(sim.NewRand(seed, 7)), met: met, got: &tape{}}
 		for p.Edition = 1; p.Edition <= 3; p.Edition++ {
 			x.sync = oneOf(x.rand, lbts.Conservative, lbts.Speculative)
@@ -142,7 +162,7 @@ func TestRandomModelsResumeAfterEdits(t *testing.T) {
 // refusesShares reports whether the next resume is refused, since setup has values for a new field,
 // but none for an entity that was spawned.
 func (x *trial) refusesShares() bool {
-	if x.from == nil || !x.recipe.hasShares() {
+	if x.from == nil || !x.recipe.Shares {
 		return false
 	}
 	p := x.recipe.program(x.t)

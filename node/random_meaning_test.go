@@ -49,9 +49,6 @@ type (
 // counts reports whether a plain kind has these states.
 func (m *randomModel) counts(kind int) bool { return m.Edition > 0 && (m.Seed/5+uint64(kind))%3 > 0 }
 
-// hasShares reports whether setup gives values to the field Share, which has no default.
-func (p *recipe) hasShares() bool { return p.Seed%2 == 0 }
-
 func (m *randomModel) defineCountingKind(b *sim.Builder, name string) sim.Kind[core] {
 	if m.Edition >= 2 {
 		b.Dropped("field Scrap of kind " + name)
@@ -67,7 +64,7 @@ func (m *randomModel) defineCountingKind(b *sim.Builder, name string) sim.Kind[c
 }
 
 func (m *randomModel) addPlain(k sim.Kind[core], kind int, at sim.Vec) sim.EntityID {
-	if !m.counts(kind) || !m.hasShares() {
+	if !m.counts(kind) || !m.Shares {
 		return sim.Add(k, at, core{})
 	}
 	return sim.AddWith(k, at, func(s *core) {

@@ -272,25 +272,6 @@ func (m *randomModel) declare(b *sim.Builder) {
 	)
 }
 
-func (m *randomModel) declarePlain(b *sim.Builder, i int) {
-	k := m.definePlainKind(b, i)
-	if m.Seed%4 == 1 {
-		k.Reserve(3000, sim.Team{Workers: 2})
-	}
-	sight := setRange(m, k, i)
-	handleAll(m, k, func(c *sim.Context, s *core) agent {
-		if m.Seed%4 == 2 {
-			s.visitMemo(c)
-		}
-		m.countEvent(i, s)
-		return agent{m, s, c, c.Rand(), &m.Kinds[i], nil, nil, false, sight}
-	})
-	m.kinds = append(m.kinds, randomKind{
-		add:   func(at sim.Vec) sim.EntityID { return m.addPlain(k, i, at) },
-		spawn: func(c *sim.Context, at sim.Vec, s core, _ *rich) sim.EntityID { return sim.Spawn(c, k, at, s) },
-	})
-}
-
 // declareRich declares a kind whose entities all start from one template, or from their parent.
 // Every third has a StateCodec, which keeps its events from running speculatively.
 func (m *randomModel) declareRich(b *sim.Builder, i int) {

@@ -98,7 +98,8 @@ func (e *edition) matchPublications(p *sim.Program) error {
 	return nil
 }
 
-// isDropped reports whether a spooled observation is of a dropped series, or a move of a dropped kind.
+// isDropped reports whether a spooled observation is of a dropped series, or a move of a dropped
+// kind.
 func (e *edition) isDropped(o *sim.Observation) bool {
 	if o.Series != sim.TraceSeries {
 		return e.seriesNow[o.Series] == undeclared

@@ -25,8 +25,9 @@ func tracksOf(p *sim.Program, o Options) *sim.Tracks {
 	return p.Tracks
 }
 
-// trackedKinds names the kinds that have tracks. It returns "" without tracks. Given an edition that
-// lists kinds, it names only those, as the edition does, and its dropped kinds that are in stored.
+// trackedKinds names the kinds that have tracks. It returns "" without tracks. Given an edition
+// that lists kinds, it names only those, as the edition does, and its dropped kinds that are in
+// stored.
 func (r *Recorder) trackedKinds(of *edition, stored string) string {
 	if r.tracks == nil {
 		return ""

@@ -16,9 +16,9 @@ import (
 //	b.Renamed("kind ward", "unit")
 //	b.Renamed("column days of table stays", "nights")
 //
-// It takes a kind, an event, a series, a table, a column or a publication, which has the name of its
-// Go type. A field has the tag was:"Earlier" instead. Renames apply in the order of the calls, and
-// only once to each run, so the call may stay in the model.
+// It takes a kind, an event, a series, a table, a column or a publication, which has the name of
+// its Go type. A field has the tag was:"Earlier" instead. Renames apply in the order of the calls,
+// and only once to each run, so the call may stay in the model.
 func (b *Builder) Renamed(was, now string) {
 	b.beginEdit("Renamed")
 	name, ok := b.parseName("Renamed", was, "kind", "event", "series", "table", "column", "publication")
@@ -34,8 +34,8 @@ func (b *Builder) Renamed(was, now string) {
 //	b.Dropped("event flee")
 //	b.Dropped("field Beds[].Since of kind ward")
 //
-// It takes what Renamed takes, and a field of a kind, an event, a publication or a grid. The call may
-// stay in the model.
+// It takes what Renamed takes, and a field of a kind, an event, a publication or a grid. The call
+// may stay in the model.
 func (b *Builder) Dropped(what string) {
 	b.beginEdit("Dropped")
 	name, ok := b.parseName("Dropped", what,

@@ -131,8 +131,9 @@ func (m *Mapping) DroppedKind(stored uint16) (name string, err error) {
 	return name, nil
 }
 
-// DroppedEvent returns the stored name of an event that the program lacks, and otherwise "". Pending
-// events of that type must be left out. The error is a *Refusal unless the author has said so.
+// DroppedEvent returns the stored name of an event that the program lacks, and otherwise "".
+// Pending events of that type must be left out. The error is a *Refusal unless the author has said
+// so.
 func (m *Mapping) DroppedEvent(stored uint16) (name string, err error) {
 	if int(stored) >= len(m.events) || m.events[stored] != missing {
 		return "", nil

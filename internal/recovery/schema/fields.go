@@ -91,8 +91,8 @@ func pair(was, now *branch) {
 	}
 }
 
-// pairMoved looks for the earlier names of the fields that are left, in the stored struct that holds
-// the field and then in those around it. It takes only what no field has taken by its name.
+// pairMoved looks for the earlier names of the fields that are left, in the stored struct that
+// holds the field and then in those around it. It takes only what no field has taken by its name.
 func pairMoved(now *branch) {
 	for _, f := range now.fields {
 		for _, name := range f.earlierNames() {
@@ -190,7 +190,8 @@ func (m *Mapping) builderOf(now *branch) (build converter, same bool) {
 	}, same
 }
 
-// noteLost notes the stored fields that are no longer where they were. at is the present place of was.
+// noteLost notes the stored fields that are no longer where they were. at is the present place of
+// was.
 func (m *Mapping) noteLost(at place, was *branch) {
 	for _, f := range was.fields {
 		here := at.field(f.Name)

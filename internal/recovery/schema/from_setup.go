@@ -10,9 +10,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// An entity that setup adds starts a new part of its state with the value from setup, as the entities
-// of a new kind do. Where setup has values but none clearly belongs to the part, it must not start
-// from zero unless the author says so.
+// An entity that setup adds starts a new part of its state with the value from setup, as the
+// entities of a new kind do. Where setup has values but none clearly belongs to the part, it must
+// not start from zero unless the author says so.
 
 // openPart is a part of a state that was not stored and has no default.
 type openPart struct {
@@ -119,8 +119,8 @@ func (m *Mapping) firstSet(id typeID, state []byte, part *openPart) (value []byt
 	return nil, of
 }
 
-// locate returns the values of a part within a valid encoding, and their type. isFixed is set unless
-// the part lies within a slice. There are none if a later conversion has renamed the part.
+// locate returns the values of a part within a valid encoding, and their type. isFixed is set
+// unless the part lies within a slice. There are none if a later conversion has renamed the part.
 func (types typeTable) locate(id typeID, state []byte, part *openPart) (
 	values [][]byte, of typeID, isFixed bool) {
 	values, isFixed = [][]byte{state}, true
