@@ -69,7 +69,8 @@ func (s *saved) readPlaces(r *reader, hasValues bool) {
 		return
 	}
 	for _, i := range s.model.seriesNow {
-		if sample := readSample(r, hasValues); i != undeclared {
+		sample := readSample(r, hasValues)
+		if i != undeclared {
 			s.places[i] = sample
 		}
 	}

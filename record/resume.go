@@ -56,9 +56,9 @@ func (r *Recorder) Save() ([]byte, error) {
 // The program must have the same warm-up. Other changes are limited, and a refused one gives a
 // *ChangeError:
 //
-//   - Series, labels, columns, kinds and events are matched by name, and new ones may be added. They
-//     follow sim.Builder.Renamed and Dropped. A column may get a type that holds all values of its
-//     old one. Other columns in a CSV file, or another name of it, need Rebin.
+//   - Series, labels, columns, kinds and events are matched by name, and new ones may be added.
+//     They follow sim.Builder.Renamed and Dropped. A column may get a type that holds all values of
+//     its old one. Other columns in a CSV file, or another name of it, need Rebin.
 //   - The level and formats may change if no started file would be left incomplete, and either
 //     Rebin was and is set or the saved level is off. Tables that were not written before are
 //     complete, except after level off, when they start at the resume, as events do. Event

@@ -126,7 +126,8 @@ func parseDefault(t *dataType, text string) ([]byte, error) {
 	case t.Form == formFloat:
 		var f float64
 		f, err = strconv.ParseFloat(text, 8*t.Size)
-		if x = math.Float64bits(f); t.Size == 4 {
+		x = math.Float64bits(f)
+		if t.Size == 4 {
 			x = uint64(math.Float32bits(float32(f)))
 		}
 	default:
