@@ -35,8 +35,6 @@ type Mapping struct {
 	kinds, events, publics, series numbering
 	states, payloads, attributes   []conversion
 	tiles                          []tileMapping
-	// columns is indexed by stored series.
-	columns []numbering
 
 	// lastKept is the last of the entities that both setups add.
 	lastKept                   sim.EntityID

@@ -54,7 +54,6 @@ func hashLabels(labels []string) (hash uint64) {
 func (s series) title() string { return s.name().String() }
 
 func (m *Mapping) matchSeries() {
-	m.columns = make([]numbering, len(m.series))
 	for i, was := range m.stored.Series[:len(m.series)] {
 		if m.series[i] == missing {
 			m.mustBeDropped(was.name(), ", with all that was recorded")
@@ -64,7 +63,7 @@ func (m *Mapping) matchSeries() {
 		if mustKeep(m, was.title(), was.Sort, now.Sort) {
 			m.checkUnit(was.title(), was.Unit, now.Unit)
 			m.checkLabels(was, now)
-			m.columns[i] = m.matchColumns(was, now)
+			m.checkColumns(was, now)
 		}
 	}
 	for _, i := range m.series.added(len(m.now.Series)) {
@@ -92,7 +91,7 @@ func (m *Mapping) checkLabels(was, now series) {
 		"keep those labels in their order, and add new ones last", was.title(), was.Labels)
 }
 
-func (m *Mapping) matchColumns(stored, table series) numbering {
+func (m *Mapping) checkColumns(stored, table series) {
 	nameOf := func(c column) declared.Name {
 		return declared.Name{Sort: "column", Name: c.Name, Owner: table.title()}
 	}
@@ -116,5 +115,4 @@ func (m *Mapping) matchColumns(stored, table series) numbering {
 			table.title(), table.Columns[i].Name)
 	}
 	m.noteOrder(numbers, "columns of "+table.title())
-	return numbers
 }
