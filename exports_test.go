@@ -54,6 +54,7 @@ var doors = map[string][]string{
 		"Command.Team", "Command.Turn", "Job.Team", "State.Team", "Submit.Team",
 		"Job.Nodes", "State.Claims", "State.JobOn", "Coordinator.PositionOf", "Coordinator.StatusOf",
 	},
+	"k8s/client":    {"Upload.Files"},
 	"saved/replica": {"Store.OnAttempt"},
 }
 

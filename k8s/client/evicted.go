@@ -33,7 +33,7 @@ func (p *Pod) noteRemoval(status corev1.PodStatus, end *corev1.ContainerStateTer
 		return
 	}
 	p.Reason, p.Message = reason, message
-	p.Advice = adviceOnRemoval(reason, message)
+	p.advice = adviceOnRemoval(reason, message)
 	if end == nil || end.Reason == "ContainerStatusUnknown" { // the kubelet has made that end up
 		return
 	}
@@ -71,10 +71,10 @@ func adviceOnRemoval(reason, message string) string {
 
 // advised joins Why and the advice.
 func (p Pod) advised() string {
-	if p.Advice == "" {
+	if p.advice == "" {
 		return p.Why()
 	}
-	return strings.TrimSuffix(p.Why(), ".") + "; " + p.Advice
+	return strings.TrimSuffix(p.Why(), ".") + "; " + p.advice
 }
 
 // removals sums up the pods that Kubernetes has ended for a reason that calls for advice, or
@@ -83,7 +83,7 @@ func (j *Job) removals() string {
 	var last Pod
 	n := 0
 	for _, p := range j.Pods {
-		if p.Advice == "" {
+		if p.advice == "" {
 			continue
 		}
 		n++

@@ -46,10 +46,10 @@ func TestStatusSaysWhyKubernetesEndedAPod(t *testing.T) {
 		j, err := s.Status(t.Context(), "town")
 		must(t, err)
 		p := j.Pods[0]
-		if p.Why() != c.why || !strings.Contains(p.Advice, c.advice) || (p.Advice == "") != (c.advice == "") {
-			t.Errorf("got %q and %q, want %q and %q", p.Why(), p.Advice, c.why, c.advice)
+		if p.Why() != c.why || !strings.Contains(p.advice, c.advice) || (p.advice == "") != (c.advice == "") {
+			t.Errorf("got %q and %q, want %q and %q", p.Why(), p.advice, c.why, c.advice)
 		}
-		advises := func(m string) bool { return strings.HasSuffix(m, "; "+p.Advice) }
+		advises := func(m string) bool { return strings.HasSuffix(m, "; "+p.advice) }
 		if slices.ContainsFunc(j.Messages, advises) != (c.advice != "") {
 			t.Errorf("%s: the job says %q", c.why, j.Messages)
 		}

@@ -15,50 +15,13 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/atomicfile"
-	"github.com/simnode/simnode/internal/base/sharing"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/scenario"
 )
 
 // This file implements both ends of the fetch of as-run.inputs.zip. The pod lists its large tables,
 // the client names those that it has, and the pod sends the file with gaps for them.
-
-// minLargeTable is the size in bytes up to which no table is large; see package scenario.
-const minLargeTable = 4 << 20
-
-// LargeInput is a large input file of stored results.
-type LargeInput struct {
-	asrun.Table
-	// Paths are where the file may be on the user's machine.
-	Paths []string `json:"paths"`
-}
-
-// LargeInputs lists the large input files of the results in a directory or below a URL.
-func LargeInputs(ctx context.Context, where string) ([]LargeInput, error) {
-	place, dir, err := openParent(ctx, where)
-	if err != nil {
-		return nil, err
-	}
-	defer place.Close()
-	var text bytes.Buffer
-	err = place.Get(ctx, dir+"/"+asrun.Scenario, &text)
-	if errors.As(err, new(*archive.DamageError)) { // there is none
-		return nil, nil
-	}
-	var large []LargeInput
-	for _, in := range asrun.Listed(text.Bytes()) {
-		if in.Bytes <= minLargeTable {
-			continue
-		}
-		paths := []string{in.Name}
-		note, _ := readNote(ctx, place, sharing.Notes+"/"+in.SHA256) // most tables have one
-		if note.Source != "" && note.Source != in.Name {
-			paths = append(paths, note.Source)
-		}
-		large = append(large, LargeInput{in.Table, paths})
-	}
-	return large, err
-}
 
 // sendInputs writes the as-run.inputs.zip of the results at where. It has gaps for the tables
 // with the given hashes, and for no others.
@@ -133,7 +96,7 @@ type localTables map[string]scenario.LargeTable
 // findTables returns those inputs of the results at where that this machine has: as the user's own
 // files, or in the output directory dir.
 func (t transfer) findTables(ctx context.Context, where, dir string) (localTables, error) {
-	var inputs []LargeInput
+	var inputs []tablestore.LargeInput
 	err := t.ask(ctx, &inputs, "inputs", where)
 	if errors.As(err, new(*earlierImageError)) { // it sends every table
 		return nil, nil
@@ -151,7 +114,7 @@ func (t transfer) findTables(ctx context.Context, where, dir string) (localTable
 		}
 		for _, path := range paths {
 			table := scenario.LargeTable{Shown: path, Bytes: in.Bytes, SHA256: in.SHA256}
-			if in.Bytes > minLargeTable && table.Copy(io.Discard, scenario.InPlace) == nil {
+			if in.Bytes > tablestore.SmallTable && table.Copy(io.Discard, scenario.InPlace) == nil {
 				found[in.SHA256] = table
 				break
 			}

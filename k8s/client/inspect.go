@@ -13,6 +13,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/sharing"
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -252,8 +255,6 @@ type Erased struct {
 	Place string `json:"place"`
 	// Stored is what was there, or nil if there was nothing.
 	Stored *Stored `json:"stored,omitempty"`
-	// Tidied measures the shared files that were removed too, since no other study uses them.
-	Tidied Tidied `json:"shared,omitzero"`
 	// Objects lists the job and its other objects, as "kind/name".
 	Objects []string `json:"objects,omitempty"`
 	// OwnClaim is the name of the claim if the chart made it for this job. Erase keeps it.
@@ -287,7 +288,7 @@ func (c *Client) Erase(ctx context.Context, j *Job, onlyShow bool) (*Erased, err
 		if err != nil || onlyShow {
 			return err
 		}
-		e.Tidied = t.tidy(ctx, j.place, e.Stored)
+		t.tidy(ctx, j.place)
 		return ctx.Err()
 	})
 	switch {
@@ -307,27 +308,24 @@ func (c *Client) Erase(ctx context.Context, j *Job, onlyShow bool) (*Erased, err
 }
 
 // tidy removes the shared files that no study uses, after the work at a place has been erased.
-func (t transfer) tidy(ctx context.Context, p place, erased *Stored) (removed Tidied) {
-	usual := p.job.Annotations[sharedAnnotation]
-	used := ""
-	if erased != nil && erased.Shared != "" {
-		_, _, query := splitPlace(p.where())
-		used = erased.Shared + query
-	}
-	// Earlier work may have left files in the usual place, even if this work has used none there.
-	for _, where := range slices.Compact([]string{used, usual}) {
-		if where == "" {
-			continue
+func (t transfer) tidy(ctx context.Context, p place) {
+	// A study that was refused the store's shared place has one of its own.
+	for _, where := range []string{within(p.where(), sharing.Dir), p.job.Annotations[sharedAnnotation]} {
+		if where == "" { // the Job is of an earlier release
+			return
 		}
-		var some Tidied
-		if err := t.ask(ctx, &some, "tidy", where); err != nil && where == used && ctx.Err() == nil {
-			t.client.notify(fmt.Sprintf("warning: files that no study uses may remain in %s until the "+
-				"next upload or deletion: %v", erased.Shared, err))
+		var removed tablestore.Tidied
+		switch err := t.ask(ctx, &removed, "tidy", where); {
+		case ctx.Err() != nil || errors.As(err, new(*earlierImageError)):
+			return
+		case err != nil:
+			t.client.notify(fmt.Sprintf("warning: files that no study uses may remain in %s: %v",
+				archive.Shown(where), err))
+		case removed.Files > 0:
+			t.client.notify(fmt.Sprintf("deleted %s of shared files that no other study uses",
+				bytesize.Format(uint64(max(removed.Bytes, 0)))))
 		}
-		removed.Files += some.Files
-		removed.Bytes += some.Bytes
 	}
-	return removed
 }
 
 func (c *Client) checkUnused(ctx context.Context, p place) error {

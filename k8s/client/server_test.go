@@ -21,6 +21,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/streaming/pkg/httpstream/wsstream"
 
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/k8s"
 )
 
@@ -208,8 +209,8 @@ func (s *server) serveExec(w http.ResponseWriter, r *http.Request) {
 	case command[3] == "get-checkpoint" && sends == nil:
 		err = SendCheckpoint(r.Context(), where, command[5], streams[1])
 	case command[3] == "use" && sends == nil:
-		var granted Granted
-		if granted, err = UseShared(r.Context(), where, command[5]); err == nil {
+		var granted tablestore.Granted
+		if granted, err = tablestore.UseShared(r.Context(), where, command[5]); err == nil {
 			err = json.NewEncoder(streams[1]).Encode(granted)
 		}
 	case command[3] != "get":
@@ -217,7 +218,7 @@ func (s *server) serveExec(w http.ResponseWriter, r *http.Request) {
 	case sends != nil:
 		_, _ = streams[1].Write(sends)
 	default:
-		err = SendResultsWithout(r.Context(), where, command[5:], streams[1])
+		err = SendResults(tablestore.WithKnown(r.Context(), command[5:]), where, streams[1])
 	}
 	status := `{"status": "Success"}`
 	if err != nil {

@@ -25,17 +25,17 @@ import (
 )
 
 // sharedText returns a file that counts how often it is sent.
-func sharedText(text string, sent *int) SharedFile {
+func sharedText(text string, sent *int) tablestore.SharedFile {
 	write := func(w io.Writer) error {
 		*sent++
 		_, err := io.WriteString(w, text)
 		return err
 	}
-	return SharedFile{What: text, SHA256: stored.Hash([]byte(text)), Bytes: int64(len(text)), Write: write}
+	return tablestore.SharedFile{What: text, SHA256: stored.Hash([]byte(text)), Bytes: int64(len(text)), Write: write}
 }
 
 // share uploads files for the study at a path, and checks that its pods would find them.
-func (s *server) share(path string, files ...SharedFile) {
+func (s *server) share(path string, files ...tablestore.SharedFile) {
 	s.t.Helper()
 	must(s.t, s.Upload(s.t.Context(), s.release("storage.path="+path), &Upload{Files: files}))
 	s.set("persistentvolumeclaims/town-store", "status.phase", "Bound")
@@ -44,19 +44,18 @@ func (s *server) share(path string, files ...SharedFile) {
 	}
 }
 
-func (s *server) find(path string, f SharedFile) error {
+func (s *server) find(path string, f tablestore.SharedFile) error {
 	places := tablestore.Places{Stores: []string{filepath.Join(s.store, path, resultsDir)}, OnlyStores: true}
 	_, err := places.Open(scenario.LargeTable{SHA256: f.SHA256, Bytes: f.Bytes})
 	return err
 }
 
-func (s *server) erase(path string) *Erased {
+func (s *server) erase(path string) {
 	s.t.Helper()
 	j, err := s.Locate(s.t.Context(), "town", accessWith("storage.path="+path))
 	must(s.t, err)
-	e, err := s.Erase(s.t.Context(), j, false)
+	_, err = s.Erase(s.t.Context(), j, false)
 	must(s.t, err)
-	return e
 }
 
 //simnode:race kubernetes
@@ -75,12 +74,10 @@ func TestSharedFileTravelsOnceAndGoesWithItsLastStudy(t *testing.T) {
 	}
 
 	must(t, os.RemoveAll(filepath.Join(s.store, "dusk")))
-	if e := s.erase("day"); e.Tidied.Files != 0 || s.find("a/b/c/night", table) != nil {
-		t.Errorf("the file went with the first study: %+v", e)
-	}
-	if e := s.erase("a/b/c/night"); e.Tidied != (Tidied{1, table.Bytes}) {
-		t.Errorf("the file did not go with the last study: %+v", e)
-	}
+	s.erase("day")
+	must(t, s.find("a/b/c/night", table))
+	s.erase("a/b/c/night")
+	s.awaitLine("deleted 7 B of shared files that no other study uses")
 	wantFiles(t, filepath.Join(s.store, sharing.Dir, filesDir))
 }
 
@@ -94,7 +91,7 @@ func TestSharedPlaceDropsReplacedProgramsAndCutFiles(t *testing.T) {
 	s.share("day", second)
 	must(t, s.find("day", first))
 
-	for _, f := range []SharedFile{table, first} {
+	for _, f := range []tablestore.SharedFile{table, first} {
 		note, err := json.Marshal(sharing.Note{Depth: 1, Program: f.Program, Written: time.Now().Add(-time.Hour)})
 		must(t, err)
 		writeFiles(t, s.store, fileSet{"day/.uses/" + f.SHA256: string(note)})
@@ -110,9 +107,8 @@ func TestStudyThatIsRefusedTheSharedPlaceKeepsItsOwn(t *testing.T) {
 	s := newServer(t)
 	writeFiles(t, s.store, fileSet{sharing.Dir: "not a directory"})
 	s.share("day", sharedText("a table", new(0)))
-	if e := s.erase("day"); e.Tidied.Files != 1 {
-		t.Errorf("the file did not go with the study: %+v", e)
-	}
+	s.erase("day")
+	wantFiles(t, filepath.Join(s.store, "day", sharing.Dir, filesDir))
 }
 
 //simnode:race kubernetes
@@ -122,10 +118,11 @@ func TestStudyWaitsForTidyingThatHasNotSeenIt(t *testing.T) {
 	writeFiles(t, store, fileSet{sign: "", ".shared/tidying/1-killed": "", ".shared/tables/" + f.SHA256: "a table"})
 	answer := make(chan []string)
 	go func() {
-		missing, _ := use(t.Context(), filepath.ToSlash(store)+"/day", needs{1, []SharedFile{f}})
-		answer <- missing
+		request := fmt.Sprintf(`{"depth": 1, "files": [{"sha256": %q, "bytes": %d}]}`, f.SHA256, f.Bytes)
+		granted, _ := tablestore.UseShared(t.Context(), filepath.ToSlash(store)+"/day", request)
+		answer <- granted.Missing
 	}()
-	entry := filepath.Join(store, sharing.Dir, usersDir, "day", f.SHA256)
+	entry := filepath.Join(store, sharing.Dir, "users", "day", f.SHA256)
 	for deadline := time.Now().Add(time.Minute); os.Remove(entry) != nil; time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("the study does not register")
@@ -138,7 +135,7 @@ func TestStudyWaitsForTidyingThatHasNotSeenIt(t *testing.T) {
 	}
 	_, err := os.Stat(entry)
 	must(t, err)
-	wantFiles(t, filepath.Join(store, sharing.Dir, signsDir))
+	wantFiles(t, filepath.Join(store, sharing.Dir, "tidying"))
 }
 
 // storeInputs writes the results of a study with a large table as its pods do, and returns the
@@ -163,7 +160,7 @@ func storeInputs(t *testing.T, o session.Options, bundle []byte, results string)
 	for _, name := range []string{asrun.Scenario, asrun.Inputs, summary.File} {
 		data, err := os.ReadFile(filepath.Join(dir, name))
 		must(t, err)
-		must(t, put(t.Context(), to, name, data))
+		must(t, to.Put(t.Context(), name, bytes.NewReader(data), int64(len(data))))
 	}
 	return whole
 }
@@ -209,13 +206,13 @@ func TestFetchTakesLargeTablesFromThisMachine(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(results, asrun.Inputs), whole, 0o600))
 	fetch(dir, table.SHA256)
 	var stream bytes.Buffer
-	must(t, SendResultsWithout(t.Context(), results, []string{table.SHA256}, &stream))
+	must(t, SendResults(tablestore.WithKnown(t.Context(), []string{table.SHA256}), results, &stream))
 	if int64(stream.Len()) > table.Bytes/10 {
 		t.Errorf("the pod sends %d bytes", stream.Len())
 	}
 }
 
-//simnode:race kubernetes
+//simnode:norace it is slow, and other tests upload in the same way
 func TestEarlierImageGetsItsTablesBesideTheScenario(t *testing.T) {
 	tier.Slow(t)
 	_, bundle := largeScenario(t)
@@ -224,7 +221,7 @@ func TestEarlierImageGetsItsTablesBesideTheScenario(t *testing.T) {
 	u := &Upload{Name: "scenario-0123456789/s.simnode", Data: bundle, Tables: scenario.InPlace}
 	must(t, s.Upload(t.Context(), s.release(), u))
 	wantFiles(t, filepath.Join(s.store, "town", "scenario-0123456789", filesDir), scenario.LargeTables(bundle)[0].SHA256)
-	err := s.Upload(t.Context(), s.release(), &Upload{Files: []SharedFile{sharedText("a program", new(0))}})
+	err := s.Upload(t.Context(), s.release(), &Upload{Files: []tablestore.SharedFile{sharedText("a program", new(0))}})
 	if err == nil || !strings.Contains(err.Error(), "specify an image of this version") {
 		t.Errorf("with a shared file: %v", err)
 	}

@@ -98,8 +98,8 @@ type Pod struct {
 	// Message explains the wait, or is the termination message. If Kubernetes has ended the pod,
 	// its explanation comes first.
 	Message string `json:"message,omitempty"`
-	// Advice says how to keep Kubernetes from ending further pods for the same reason.
-	Advice string `json:"advice,omitempty"`
+	// advice says how to keep Kubernetes from ending further pods for the same reason.
+	advice string
 	// Lost is set if the pod has not ended and its node does not answer. State is then outdated.
 	Lost bool `json:"lost,omitempty"`
 

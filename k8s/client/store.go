@@ -20,6 +20,7 @@ import (
 	"github.com/simnode/simnode/internal/base/sharing"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/outdir/dataset"
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -55,14 +56,10 @@ func openParent(ctx context.Context, where string) (a *archive.Archive, name str
 }
 
 // SendResults writes the result files in a directory or below a URL to w as a tar stream, the
-// summary last.
+// summary last. as-run.inputs.zip has gaps for the large tables that the client has; see
+// tablestore.WithKnown.
 func SendResults(ctx context.Context, where string, w io.Writer) error {
-	return SendResultsWithout(ctx, where, nil, w)
-}
-
-// SendResultsWithout is like SendResults for a client that has the large tables with the given
-// hashes, and puts them into as-run.inputs.zip itself.
-func SendResultsWithout(ctx context.Context, where string, tables []string, w io.Writer) error {
+	tables := tablestore.Known(ctx)
 	a, dir, err := openParent(ctx, where)
 	if err != nil {
 		return err

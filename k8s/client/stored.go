@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/sharing"
 	"github.com/simnode/simnode/internal/run/attempts"
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/summary"
 )
@@ -28,6 +29,7 @@ import (
 const (
 	checkpointsDir = "checkpoints"
 	resultsDir     = "results"
+	filesDir       = "tables"
 	summaryKey     = resultsDir + "/" + summary.File
 )
 
@@ -62,9 +64,6 @@ type Stored struct {
 	Bytes int64 `json:"bytes"`
 	// Others is the number of other files among those.
 	Others int `json:"other_files,omitempty"`
-	// Shared is the location of the store's shared place, if the work uses files there. Files and
-	// Bytes do not count those.
-	Shared string `json:"shared,omitempty"`
 	// Last is the last job that has worked there.
 	Last LastJob `json:"last_job,omitzero"`
 }
@@ -98,7 +97,7 @@ type content struct {
 
 // openContent lists the files of a place. It returns nil if simnode has written none there.
 func openContent(ctx context.Context, where string) (_ *content, err error) {
-	if isMissingDir(where) {
+	if tablestore.IsMissingDir(where) {
 		return nil, nil
 	}
 	c := &content{where: where, sizes: map[string]int64{}}
@@ -192,11 +191,6 @@ func (c *content) describe(ctx context.Context) (_ *Stored, err error) {
 	s := &Stored{Shape: cmp.Or(c.shape, "run"), State: Stopped, Files: len(c.own), Others: len(c.sizes) - len(c.own)}
 	for _, key := range c.own {
 		s.Bytes += c.sizes[key]
-		if s.Shared == "" && path.Dir(key) == sharing.Notes {
-			if note, err := readNote(ctx, c.Archive, key); err == nil {
-				s.Shared, _ = note.Locate(archive.Shown(c.where))
-			}
-		}
 	}
 	if c.shape == "" && (c.has(resultsDir+"/ledger/") || c.has(resultsDir+"/"+attempts.Dir+"/")) {
 		s.Shape = "sweep"

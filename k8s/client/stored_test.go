@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/run/attempts"
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/stored"
 )
 
@@ -32,9 +33,9 @@ func (s *server) describe(ctx context.Context, verb, where string, w io.Writer) 
 	case "has-table":
 		answer, err = HasTable(ctx, where)
 	case "tidy":
-		answer, err = TidyShared(ctx, where)
+		answer, err = tablestore.TidyShared(ctx, where)
 	case "inputs":
-		answer, err = LargeInputs(ctx, where)
+		answer, err = tablestore.LargeInputs(ctx, where)
 	case "show":
 		answer, err = DescribePlace(ctx, where)
 	case "delete":

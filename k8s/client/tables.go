@@ -8,13 +8,14 @@ import (
 	"io"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/run/tablestore"
 )
 
 // This file implements both ends of the upload of a large table or another shared file. Both name
 // it by STORE/SHA256, where STORE is a path or URL. Neither holds the file in memory.
 
 // send uploads a file to a store of tables.
-func (t transfer) send(ctx context.Context, store string, f SharedFile) error {
+func (t transfer) send(ctx context.Context, store string, f tablestore.SharedFile) error {
 	t.client.notify(fmt.Sprintf("uploading %s (%s)", f.What, bytesize.Format(uint64(f.Bytes))))
 	r, w := io.Pipe()
 	written := make(chan error, 1)
@@ -30,7 +31,7 @@ func (t transfer) send(ctx context.Context, store string, f SharedFile) error {
 	return err
 }
 
-func writeTable(w io.Writer, f SharedFile) error {
+func writeTable(w io.Writer, f tablestore.SharedFile) error {
 	out := tar.NewWriter(w)
 	if err := out.WriteHeader(&tar.Header{Name: "table", Mode: 0o644, Size: f.Bytes}); err != nil {
 		return err

@@ -74,7 +74,7 @@ func TestALargeTableIsUploadedOnce(t *testing.T) {
 	must(t, err)
 	_, err = ErasePlace(t.Context(), filepath.Join(s.store, "town"))
 	must(t, err)
-	_, err = TidyShared(t.Context(), filepath.Join(s.store, ".shared"))
+	_, err = tablestore.TidyShared(t.Context(), filepath.Join(s.store, ".shared"))
 	must(t, err)
 	wantFiles(t, filepath.Join(s.store, ".shared", "tables"))
 
@@ -111,7 +111,7 @@ func checkFetchCheckpoint(t *testing.T, shared bool) {
 	writeFiles(t, ranks, fileSet{"ranks/clusters/a": ""})
 	o, bundle := largeScenario(t)
 	if shared {
-		s.share("town", SharedTables(scenario.LargeTables(bundle), scenario.InPlace)...)
+		s.share("town", tablestore.SharedTables(scenario.LargeTables(bundle), scenario.InPlace)...)
 	}
 	o.Data = t.TempDir()
 	o.Out = t.TempDir()

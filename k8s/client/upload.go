@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/sharing"
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/scenario"
 )
 
@@ -29,36 +29,7 @@ type Upload struct {
 	// store's shared place.
 	Tables scenario.TableStore
 	// Files go to the shared place too.
-	Files []SharedFile
-}
-
-// A SharedFile travels to a store once, and lies in the shared place as tables/SHA256 for as long
-// as a study uses it. A pod reads it like a large table, through tablestore.Places. As the store,
-// it names the study's results or the directory of its uploaded scenario: both lead to the file,
-// even if the study has been refused the store's shared place.
-type SharedFile struct {
-	// What names the file for users, as in "the program for arm64".
-	What   string `json:"-"`
-	SHA256 string `json:"sha256"`
-	Bytes  int64  `json:"bytes"`
-	// Program is set for an executable. A study gives up its earlier programs when it gets new ones.
-	Program bool `json:"program,omitempty"`
-	// Source is the path of a table on this machine, where a fetch of results looks for it.
-	Source string `json:"source,omitempty"`
-	// Write writes the content. It is called only if the store lacks the file.
-	Write func(io.Writer) error `json:"-"`
-}
-
-// SharedTables describes large tables as shared files.
-func SharedTables(tables []scenario.LargeTable, from scenario.TableStore) (files []SharedFile) {
-	for _, t := range tables {
-		source, _ := filepath.Abs(t.Shown) // without one, the table is fetched
-		files = append(files, SharedFile{
-			What: "the table " + t.Shown, SHA256: t.SHA256, Bytes: t.Bytes, Source: source,
-			Write: func(w io.Writer) error { return t.Copy(w, from) },
-		})
-	}
-	return files
+	Files []tablestore.SharedFile
 }
 
 func (c *Client) upload(ctx context.Context, job *batchJob, u *Upload) error {
@@ -71,7 +42,7 @@ func (c *Client) upload(ctx context.Context, job *batchJob, u *Upload) error {
 
 func (t transfer) upload(ctx context.Context, p place, u *Upload) error {
 	file := within(p.where(), u.Name)
-	tables := SharedTables(scenario.LargeTables(u.Data), u.Tables)
+	tables := tablestore.SharedTables(scenario.LargeTables(u.Data), u.Tables)
 	err := t.share(ctx, p, slices.Concat(tables, u.Files))
 	if errors.As(err, new(*earlierImageError)) && len(u.Files) == 0 {
 		t.client.notify(fmt.Sprintf("image %s is of an earlier release, so this job cannot share "+
@@ -91,17 +62,17 @@ func (t transfer) upload(ctx context.Context, p place, u *Upload) error {
 }
 
 // share records that the study at a place uses files, and uploads those that its store lacks.
-func (t transfer) share(ctx context.Context, p place, files []SharedFile) error {
+func (t transfer) share(ctx context.Context, p place, files []tablestore.SharedFile) error {
 	if len(files) == 0 {
 		return nil
 	}
 	shared := p.job.Annotations[sharedAnnotation]
 	study := strings.TrimPrefix(archive.Shown(p.where()), archive.Shown(parentOf(shared)))
-	request, err := json.Marshal(needs{Depth: strings.Count(study, "/"), Files: files})
+	request, err := json.Marshal(tablestore.Needs{Depth: strings.Count(study, "/"), Files: files})
 	if err != nil {
 		return err
 	}
-	var g Granted
+	var g tablestore.Granted
 	if err := t.ask(ctx, &g, "use", p.where(), string(request)); err != nil {
 		return err
 	}
@@ -123,7 +94,7 @@ func (t transfer) share(ctx context.Context, p place, files []SharedFile) error 
 }
 
 // sendBeside uploads the tables that are missing beside a packed scenario.
-func (t transfer) sendBeside(ctx context.Context, packed string, tables []SharedFile) error {
+func (t transfer) sendBeside(ctx context.Context, packed string, tables []tablestore.SharedFile) error {
 	store := parentOf(packed)
 	for _, f := range tables {
 		var has bool

@@ -22,6 +22,7 @@ import (
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/run/study"
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/stored"
@@ -170,7 +171,7 @@ func (e *env) addProgram(
 		}
 		hash := stored.Hash(executable)
 		hashes[arch] = hash
-		upload.Files = append(upload.Files, client.SharedFile{
+		upload.Files = append(upload.Files, tablestore.SharedFile{
 			What:   fmt.Sprintf("the program %s for %s", b.name, arch),
 			SHA256: hash, Bytes: int64(len(executable)), Program: true,
 			Write: func(w io.Writer) error {

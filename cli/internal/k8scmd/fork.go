@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/internal/base/sharing"
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/saved"
@@ -225,7 +226,7 @@ func (f *k8sFlags) pinFork(r *k8sRelease) {
 	}
 	addArgs(r.Values, command.PinFork(s, from, r.inStore(sharing.Dir))...)
 	parcel := s.Parcel(0)
-	r.forkFiles = client.SharedTables(parcel.Tables, parcel.From)
+	r.forkFiles = tablestore.SharedTables(parcel.Tables, parcel.From)
 	r.forkFiles[len(r.forkFiles)-1].What = "the checkpoint " + from
 }
 

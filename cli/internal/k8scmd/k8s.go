@@ -21,7 +21,6 @@ import (
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/k8s"
-	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sweep"
@@ -186,7 +185,7 @@ type k8sRelease struct {
 	tooLarge bool
 	// forkFiles has the checkpoint of a sweep of forks and its tables, unless the pods can read them
 	// where they are.
-	forkFiles []client.SharedFile
+	forkFiles []tablestore.SharedFile
 }
 
 // release builds the release that the flags describe. args holds FILE, unless the shape or the

@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -196,12 +197,6 @@ func describeErased(c *client.Client, erased *client.Erased, dryRun bool) string
 			fmt.Fprintf(&b, "keeping %s there that simnode did not write\n", command.Counted(s.Others, "file"))
 		}
 	}
-	if t := erased.Tidied; t.Files > 0 {
-		fmt.Fprintf(&b, "deleted %s (%s) that no other study uses\n",
-			command.Counted(t.Files, "shared file"), bytesize.Format(uint64(max(t.Bytes, 0))))
-	} else if dryRun && erased.Stored != nil && erased.Stored.Shared != "" {
-		b.WriteString("would delete its shared files, unless another study uses them\n")
-	}
 	if len(erased.Objects) > 0 {
 		fmt.Fprintf(&b, "%s %s\n", verb, strings.Join(erased.Objects, ", "))
 	}
@@ -238,11 +233,11 @@ func (e *env) k8sStoreCommand() *cobra.Command {
 		Use: "get WHERE [SHA256...]", Args: cobra.MinimumNArgs(1),
 		Short: "Write the results in WHERE to standard output as a tar stream, without these tables",
 		RunE: e.WrapRun(func(cmd *cobra.Command, args []string) error {
-			return client.SendResultsWithout(cmd.Context(), args[0], args[1:], e.Stdout)
+			return client.SendResults(tablestore.WithKnown(cmd.Context(), args[1:]), args[0], e.Stdout)
 		}),
 	})
 	add("inputs", "List the large input files of the results in WHERE", func(ctx context.Context, where string) error {
-		return answer(client.LargeInputs(ctx, where))
+		return answer(tablestore.LargeInputs(ctx, where))
 	})
 	add("put", "Store the file of the tar stream on standard input at WHERE", func(ctx context.Context, where string) error {
 		return client.ReceiveFile(ctx, where, cmd.InOrStdin())
@@ -263,11 +258,11 @@ func (e *env) k8sStoreCommand() *cobra.Command {
 		Use: "use WHERE FILES", Short: "Use shared files at the place WHERE, and list the missing ones",
 		Args: cobra.ExactArgs(2),
 		RunE: e.WrapRun(func(cmd *cobra.Command, args []string) error {
-			return answer(client.UseShared(cmd.Context(), args[0], args[1]))
+			return answer(tablestore.UseShared(cmd.Context(), args[0], args[1]))
 		}),
 	})
 	add("tidy", "Delete the unused files of the shared place WHERE", func(ctx context.Context, where string) error {
-		return answer(client.TidyShared(ctx, where))
+		return answer(tablestore.TidyShared(ctx, where))
 	})
 	add("get-scenario", "Write the packed scenario WHERE in JSON", func(ctx context.Context, where string) error {
 		return answer(readPacked(ctx, where))

@@ -1,4 +1,4 @@
-package client
+package tablestore
 
 import (
 	"bytes"
@@ -7,26 +7,28 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/sharing"
+	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/scenario"
 )
 
-// This file keeps the shared place of a store; see package sharing. It runs in a transfer pod.
+// This file keeps the shared place of a store; see package sharing. Its functions run in a pod.
 //
 // Object stores have no locks. A study therefore registers before it looks for a sign of tidying,
 // and tidying puts up its sign before it reads the register, so one of them sees the other.
 
 // The directories of the shared place.
 const (
-	filesDir = "tables"
 	// usersDir is the register. PATH/SHA256 in it means that the study at PATH may have a note.
 	usersDir = "users"
 	// signsDir has a file for each process that is tidying, whose name starts with the Unix time.
@@ -41,8 +43,37 @@ const (
 	keepPrograms = 10 * time.Minute
 )
 
-// needs is what a study asks of the shared place.
-type needs struct {
+// A SharedFile travels to a store once, and lies in the shared place as tables/SHA256 for as long
+// as a study uses it. A pod reads it like a large table, through Places. As the store,
+// it names the study's results or the directory of its uploaded scenario: both lead to the file,
+// even if the study has been refused the store's shared place.
+type SharedFile struct {
+	// What names the file for users, as in "the program for arm64".
+	What   string `json:"-"`
+	SHA256 string `json:"sha256"`
+	Bytes  int64  `json:"bytes"`
+	// Program is set for an executable. A study gives up its earlier programs when it gets new ones.
+	Program bool `json:"program,omitempty"`
+	// Source is the path of a table on this machine, where a fetch of results looks for it.
+	Source string `json:"source,omitempty"`
+	// Write writes the content. It is called only if the store lacks the file.
+	Write func(io.Writer) error `json:"-"`
+}
+
+// SharedTables describes large tables as shared files.
+func SharedTables(tables []scenario.LargeTable, from scenario.TableStore) (files []SharedFile) {
+	for _, t := range tables {
+		source, _ := filepath.Abs(t.Shown) // without one, the table is fetched
+		files = append(files, SharedFile{
+			What: "the table " + t.Shown, SHA256: t.SHA256, Bytes: t.Bytes, Source: source,
+			Write: func(w io.Writer) error { return t.Copy(w, from) },
+		})
+	}
+	return files
+}
+
+// Needs is what a study asks of the shared place.
+type Needs struct {
 	// Depth is the number of elements in the study's path.
 	Depth int          `json:"depth"`
 	Files []SharedFile `json:"files"`
@@ -59,7 +90,7 @@ type Granted struct {
 
 // UseShared records that the study at a place uses the shared files that a request names.
 func UseShared(ctx context.Context, where, request string) (g Granted, err error) {
-	var n needs
+	var n Needs
 	if err := json.Unmarshal([]byte(request), &n); err != nil || n.Depth < 1 {
 		return g, fmt.Errorf("%.80q is not a request for shared files", request)
 	}
@@ -73,7 +104,7 @@ func UseShared(ctx context.Context, where, request string) (g Granted, err error
 	return g, err
 }
 
-func use(ctx context.Context, where string, n needs) (missing []string, err error) {
+func use(ctx context.Context, where string, n Needs) (missing []string, err error) {
 	if err := writeNotes(ctx, where, n); err != nil {
 		return nil, err
 	}
@@ -93,7 +124,7 @@ func use(ctx context.Context, where string, n needs) (missing []string, err erro
 	if err := register(ctx, shared, study, n.Files); err != nil {
 		return nil, err
 	}
-	sizes, err := shared.List(ctx, filesDir)
+	sizes, err := shared.List(ctx, tablesDir)
 	if err != nil {
 		return nil, err
 	}
@@ -104,7 +135,7 @@ func use(ctx context.Context, where string, n needs) (missing []string, err erro
 		}
 		missing = append(missing, f.SHA256)
 		if there { // a damaged file would be taken for the upload
-			if err := shared.Delete(ctx, filesDir+"/"+f.SHA256); err != nil {
+			if err := shared.Delete(ctx, tablesDir+"/"+f.SHA256); err != nil {
 				return nil, err
 			}
 		}
@@ -114,7 +145,7 @@ func use(ctx context.Context, where string, n needs) (missing []string, err erro
 }
 
 // writeNotes writes a study's notes, and removes those of the programs that it has replaced.
-func writeNotes(ctx context.Context, where string, n needs) error {
+func writeNotes(ctx context.Context, where string, n Needs) error {
 	place, err := archive.OpenResults(ctx, where)
 	if err != nil {
 		return err
@@ -142,7 +173,7 @@ func writeNotes(ctx context.Context, where string, n needs) error {
 	notes, err := place.List(ctx, sharing.Notes)
 	for hash := range notes {
 		key := sharing.Notes + "/" + hash
-		note, unread := readNote(ctx, place, key)
+		note, unread := ReadNote(ctx, place, key)
 		if err == nil && unread == nil && note.Program && time.Since(note.Written) > keepPrograms {
 			err = place.Delete(ctx, key)
 		}
@@ -150,7 +181,8 @@ func writeNotes(ctx context.Context, where string, n needs) error {
 	return err
 }
 
-func readNote(ctx context.Context, place *archive.Archive, key string) (sharing.Note, error) {
+// ReadNote reads a note of the study whose place is open.
+func ReadNote(ctx context.Context, place *archive.Archive, key string) (sharing.Note, error) {
 	var data bytes.Buffer
 	if err := place.Get(ctx, key, &data); err != nil {
 		return sharing.Note{}, err
@@ -200,7 +232,7 @@ type Tidied struct {
 
 // TidyShared removes the files that no study uses from the shared place at a path or URL.
 func TidyShared(ctx context.Context, where string) (removed Tidied, err error) {
-	if isMissingDir(where) {
+	if IsMissingDir(where) {
 		return removed, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, tidyTimeout)
@@ -211,7 +243,7 @@ func TidyShared(ctx context.Context, where string) (removed Tidied, err error) {
 	}
 	defer shared.Close()
 	// Files are listed first, so that one which arrives later is not judged by an older register.
-	sizes, err := shared.List(ctx, filesDir)
+	sizes, err := shared.List(ctx, tablesDir)
 	if err != nil || len(sizes) == 0 {
 		return removed, err
 	}
@@ -220,7 +252,7 @@ func TidyShared(ctx context.Context, where string) (removed Tidied, err error) {
 		return removed, err
 	}
 	defer func() { err = errors.Join(err, shared.Delete(context.WithoutCancel(ctx), sign)) }()
-	used, err := usedFiles(ctx, shared, parentOf(where))
+	used, err := usedFiles(ctx, shared, Beside(where))
 	if err != nil {
 		return removed, err
 	}
@@ -229,7 +261,7 @@ func TidyShared(ctx context.Context, where string) (removed Tidied, err error) {
 		if used[hash] || !scenario.IsTableHash(hash) {
 			continue
 		}
-		if err := shared.Delete(ctx, filesDir+"/"+name); err != nil {
+		if err := shared.Delete(ctx, tablesDir+"/"+name); err != nil {
 			return removed, err
 		}
 		removed.Files++
@@ -271,8 +303,59 @@ func usedFiles(ctx context.Context, shared *archive.Archive, top string) (map[st
 	return used, nil
 }
 
-// isMissingDir reports whether where is the path of a directory that opening it would create.
-func isMissingDir(where string) bool {
+// IsMissingDir reports whether where is the path of a directory that opening it would create.
+func IsMissingDir(where string) bool {
 	_, err := os.Stat(where)
 	return !archive.IsURL(where) && errors.Is(err, fs.ErrNotExist)
+}
+
+// LargeInput is a large input file of stored results.
+type LargeInput struct {
+	asrun.Table
+	// Paths are where the file may be on the user's machine.
+	Paths []string `json:"paths"`
+}
+
+// SmallTable is the size in bytes up to which no table is large; see package scenario.
+const SmallTable = 4 << 20
+
+// LargeInputs lists the large input files of the results in a directory or below a URL.
+func LargeInputs(ctx context.Context, where string) ([]LargeInput, error) {
+	dir := path.Base(filepath.ToSlash(archive.Shown(where)))
+	place, err := archive.Open(ctx, Beside(where))
+	if err != nil {
+		return nil, err
+	}
+	defer place.Close()
+	var text bytes.Buffer
+	err = place.Get(ctx, dir+"/"+asrun.Scenario, &text)
+	if errors.As(err, new(*archive.DamageError)) { // there is none
+		return nil, nil
+	}
+	var large []LargeInput
+	for _, in := range asrun.Listed(text.Bytes()) {
+		if in.Bytes <= SmallTable {
+			continue
+		}
+		paths := []string{in.Name}
+		note, _ := ReadNote(ctx, place, sharing.Notes+"/"+in.SHA256) // most tables have one
+		if note.Source != "" && note.Source != in.Name {
+			paths = append(paths, note.Source)
+		}
+		large = append(large, LargeInput{in.Table, paths})
+	}
+	return large, err
+}
+
+type knownKey struct{}
+
+// WithKnown returns a context for sending results to a client that has the tables with these hashes.
+func WithKnown(ctx context.Context, hashes []string) context.Context {
+	return context.WithValue(ctx, knownKey{}, hashes)
+}
+
+// Known returns the hashes that WithKnown has put into a context.
+func Known(ctx context.Context) []string {
+	hashes, _ := ctx.Value(knownKey{}).([]string)
+	return hashes
 }
