@@ -95,7 +95,7 @@ func TestRunEditForkAndAddReplications(t *testing.T) {
 		}
 	}
 
-	build := exec.Command("go", "build", "-trimpath", "-ldflags=-w", "-o", filepath.Join(s.programs, "shop"), s.source)
+	build := exec.Command("go", "build", "-trimpath", "-ldflags=-s", "-o", filepath.Join(s.programs, "shop"), s.source)
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	build.Stderr = t.Output()
 	s.must("", build.Run())
