@@ -62,6 +62,8 @@ func (s *shop) wantTakings(run *step, price int) {
 }
 
 // This test is not parallel, because it needs the processors to compile.
+//
+//simnode:norace it needs a real Kubernetes, whose pods run another build
 func TestRunEditForkAndAddReplications(t *testing.T) {
 	s := newShop(t)
 	const base = "--ranks 2 --checkpoint-every-sim 1d --keep-every 1"
