@@ -236,7 +236,9 @@ func adviceOnFields() []advised {
 		narrow = struct{ Cured int8 }
 		real   = struct{ Cured float64 }
 		nested = struct{ Stats old }
+		weekly = struct{ PerWeek int }
 	)
+	toWeekly := func(o old, s *weekly) { s.PerWeek = 7 * o.Cured }
 	ward, huge := cured(1), cured(1<<53+1)
 	narrowed := converted(func(o old, s *narrow) { s.Cured = int8(o.Cured) })
 	return []advised{
@@ -246,6 +248,19 @@ func adviceOnFields() []advised {
 					Healed int `was:"Cured"`
 				}{}),
 				parts(kindWith("ward", struct{ Healed int }{}), dropped("field Cured of kind ward")),
+			}},
+		{advice: `or compute other fields from it with sim.Convert(b, "kind ward", ...)`,
+			was: ward, now: kindWith("ward", weekly{}),
+			remedies: []part{parts(kindWith("ward", weekly{}), converted(toWeekly))}},
+		{advice: `or read it in the old type of conversion "recount"`,
+			was:      kindWith("ward", struct{ Cured, Beds int }{}),
+			now:      parts(kindWith("ward", weekly{}), converted(toWeekly)),
+			remedies: []part{parts(kindWith("ward", weekly{}), converted(func(struct{ Cured, Beds int }, *weekly) {}))}},
+		{advice: "or each of its fields as in `was:\"Stats.Cured\"`",
+			was: kindWith("ward", nested{}), now: ward, remedies: []part{
+				kindWith("ward", struct {
+					Cured int `was:"Stats.Cured"`
+				}{}),
 			}},
 		{advice: "or `was:\"Stats.Cured\"` outside its struct",
 			was: kindWith("ward", nested{}), now: kindWith("ward", struct{ Stats sim.None }{}), remedies: []part{

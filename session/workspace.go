@@ -316,7 +316,7 @@ func (w *workspace) refused(ctx context.Context, err error) error {
 	case w.Resume:
 		return &StoppedError{w.Program + ": stopped while setting up", "the same command"}
 	case w.dir != nil && saved.HoldsRun(w.Data):
-		return &StoppedError{w.Program + ": stopped before the run resumed", w.resumeCommand()}
+		return &StoppedError{w.Program + ": stopped while setting up", w.resumeCommand()}
 	}
 	return ErrNotStarted
 }

@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -222,13 +223,32 @@ func (m *Mapping) noteMissingField(at place, f *branch) {
 	case m.edits.IsDropped(declared.Name{Sort: "field", Name: at.path, Owner: at.owner}):
 		m.change("%v is dropped", at)
 	default:
-		tag := "`was:\"" + f.Name + "\"`"
-		// A field cannot leave the elements of a list.
-		paths := strings.Split(at.stored, declared.EachElement+".")
-		if path := paths[len(paths)-1]; path != f.Name {
-			tag += ", or `was:\"" + path + "\"` outside its struct"
-		}
 		m.refuse("%v was %s and is now missing: if it has a new name or place, tag it %s, "+
-			"and otherwise call b.Dropped(%q)", at, m.stored.Types.text(f.Type), tag, at.String())
+			"and otherwise call b.Dropped(%q), or %s", at, m.stored.Types.text(f.Type), wasTags(at, f),
+			at.String(), m.readingAdvice(at))
 	}
+}
+
+// wasTags lists the tags that lead to a stored field.
+func wasTags(at place, f *branch) string {
+	tag := func(path string) string { return "`was:\"" + path + "\"`" }
+	// A field cannot leave the elements of a list.
+	paths := strings.Split(at.stored, declared.EachElement+".")
+	path := paths[len(paths)-1]
+	tags := tag(f.Name)
+	if path != f.Name {
+		tags += ", or " + tag(path) + " outside its struct"
+	}
+	if len(f.fields) > 0 {
+		tags += ", or each of its fields as in " + tag(path+"."+f.fields[0].Name)
+	}
+	return tags
+}
+
+// readingAdvice says how other fields can take over what a missing field has held.
+func (m *Mapping) readingAdvice(at place) string {
+	if m.function != "" {
+		return "read it in the old type of " + m.function
+	}
+	return fmt.Sprintf("compute other fields from it with sim.Convert(b, %q, ...)", at.owner)
 }

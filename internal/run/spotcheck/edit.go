@@ -12,7 +12,8 @@ import (
 // This file compares two samples after an edit of the declarations. Their digests then differ in
 // any case, since they cover the layout of states and the numbers of events.
 
-const intended = "if you mean that, and the stored states keep their meaning, describe the change " +
+const intended = "if constants have other numbers now, translate the stored ones with sim.Convert; " +
+	"if you mean the change, and the stored states keep their meaning, describe it " +
 	"in the model's Corrections; otherwise"
 
 // decideEdit repeats the stored sample, and compares what both programs have by name.

@@ -209,6 +209,11 @@ func TestASampleOfAnEarlierReleaseSaysThatStatesWereNotCompared(t *testing.T) {
 
 func TestTheComparisonFollowsWhatTheAuthorSays(t *testing.T) {
 	was := storedSample(t, plant[machine]{work: workAt(0), audits: true})
+	renumbered := plant[rebuilt]{work: rebuiltWork(1, -3), audits: true}
+	_, err := renumbered.scenario(t).Check(t.Context(), was, Run)
+	if !usage.Is(err) || !strings.Contains(err.Error(), "translate the stored ones with sim.Convert") {
+		t.Errorf("without a conversion: got %v", err)
+	}
 	converted := plant[machine]{work: workAt(1), audits: true, first: func(b *sim.Builder) {
 		sim.Convert(b, "kind machine", "shifts", func(old struct{ Hours [3]int32 }, s *machine) {
 			s.Hours[0], s.Hours[1] = old.Hours[1], old.Hours[0]

@@ -61,8 +61,8 @@ func (c *Change) startsCause() string {
 		return ""
 	}
 	return fmt.Sprintf("OnStart has changed %v, which does not take effect for the entities that "+
-		"started before the checkpoint (to give them a new event, schedule it with Event.Init in setup)",
-		c.Starts)
+		"started before the checkpoint (they keep their pending events; Event.Init can add one, "+
+		"but only for the entities of setup)", c.Starts)
 }
 
 // withStarts adds startsCause to the reason for a refusal.

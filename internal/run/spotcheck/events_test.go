@@ -94,6 +94,8 @@ func TestChangedEventsOfSetupAndOnStartAreNamedForGood(t *testing.T) {
 			street{bySetup: 9 * s, bySpawned: 20 * s}, street{bySpawned: 20 * s}},
 		"OnStart has changed event closure of kind shop (moved: was 3 at 25s, now 3 at 18s), which does not": {
 			street{byStart: 25 * s}, street{byStart: 18 * s}},
+		"they keep their pending events; Event.Init can add one, but only for the entities of setup": {
+			street{byStart: 25 * s}, street{bySetup: 18 * s}},
 		"(other payloads: 3 at 25s)":                                    {street{byStart: 25 * s}, street{byStart: 25 * s, reason: 1}},
 		"closure of spawned entities of kind stall (moved":              {street{bySpawned: 25 * s}, street{bySpawned: 18 * s}},
 		"OnStart has changed event audit of kind shop (added: 3 at 9s)": {street{}, street{audit: 9 * s}},
