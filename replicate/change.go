@@ -51,7 +51,8 @@ func (o *original) admit(p *sim.Program) error {
 	}
 	if misfit != nil {
 		if len(plan.Changed) == 0 {
-			return misfit
+			return fmt.Errorf("%w; since none has changed, keep the end and the space of the "+
+				"checkpoint's run, or sweep from the start", misfit)
 		}
 		return fmt.Errorf("with the change of %s, %w", strings.Join(plan.Changed, ", "), misfit)
 	}

@@ -23,8 +23,10 @@ func (s *Snapshot) withInputs(setup Setup) Setup {
 				err = info.Check(in.Values)
 			}
 			if err != nil {
-				return nil, usage.Errorf("cannot continue from checkpoint %d at %v: it contains input %s of participant %s for %v, "+
-					"which this scenario does not accept: %w", s.Number, s.At, in.Name, in.Participant, in.Time, err)
+				return nil, usage.Errorf("cannot continue from checkpoint %d at %v: it contains input %s of "+
+					"participant %s for %v, which this scenario does not accept: %w; declare the input as "+
+					"before, or choose a checkpoint after that time",
+					s.Number, s.At, in.Name, in.Participant, in.Time, err)
 			}
 		}
 		p.Journal = p.Journal.With(ahead)

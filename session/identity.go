@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"fmt"
+	"strconv"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/run/plan"
@@ -24,10 +25,14 @@ func (w *workspace) checkSameRun(ctx context.Context, given *plan.Plan) error {
 	run.Options.Tables = d.Tables()
 	note, err := given.Match(ctx, run, w.Models)
 	if err != nil {
+		how := strconv.Quote("resume " + usage.Quote(d.Path))
+		if given.Model.Name == d.Settings.Model && given.Model.Version != d.Settings.ModelVersion {
+			how = "the program that started it"
+		}
 		return d.Errorf("it contains another run, of %s (model %s; %v): --resume needs the same model, "+
-			"seed, end, parameters and input files; continue that run with %q, start over with --fresh, "+
+			"seed, end, parameters and input files; continue that run with %s, start over with --fresh, "+
 			"or choose another directory",
-			d.Settings.Name, d.Settings.Model, err, "resume "+usage.Quote(d.Path))
+			d.Settings.Name, d.Settings.Model, err, how)
 	}
 	if note != "" && d.Finished() { // Any other run has it among its warnings.
 		w.Notify(fmt.Sprintf("%s: %s: %s", w.Program, w.Data, note))

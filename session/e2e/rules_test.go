@@ -26,7 +26,10 @@ type walkParams struct {
 }
 
 // walkModel is a user's model whose state is the number of a link.
-func walkModel() sim.Model {
+func walkModel() sim.Model { return editedWalk[sim.None](func(*sim.Builder) {}) }
+
+// editedWalk is walkModel with a further field, and with further declarations after its own.
+func editedWalk[Field any](more func(*sim.Builder)) sim.Model {
 	about := sim.Model{Name: "walk", Summary: "a van turns at random", Version: 1}
 	return sim.Define(about, func(b *sim.Builder, p *walkParams) error {
 		town, err := geo.ReadStreets(p.Streets, sim.Earth, "cars")
@@ -36,6 +39,7 @@ func walkModel() sim.Model {
 		type van struct {
 			Link   int32
 			Metres float64
+			More   Field
 		}
 		b.SetLimits(sim.Limits{Lookahead: sim.Second})
 		vans := sim.DefineKind[van](b, "van", "turns at random")
@@ -50,6 +54,7 @@ func walkModel() sim.Model {
 			c.Again(sim.FromSeconds(link.FreeTime))
 		})
 		sim.Add(vans, sim.Vec{}, van{})
+		more(b)
 		return nil
 	})
 }
