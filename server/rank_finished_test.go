@@ -41,17 +41,21 @@ func henhouse(result string) []sim.Model {
 	return []sim.Model{sim.Define(sim.Model{Name: "henhouse", Version: 1}, setUp)}
 }
 
-// disown makes the finished run that of another build.
-func (r *ranked) disown() {
-	path := filepath.Join(r.archive, endingsDir, finished)
-	var end ending
-	data, err := os.ReadFile(path)
+func (r *ranked) finalEnding() (end ending) {
+	data, err := os.ReadFile(filepath.Join(r.archive, endingsDir, finished))
 	if err := errors.Join(err, stored.Unseal(endingHeader, data, &end)); err != nil {
 		r.Fatal(err)
 	}
+	return end
+}
+
+// disown makes the finished run that of another build.
+func (r *ranked) disown() {
+	path := filepath.Join(r.archive, endingsDir, finished)
+	end := r.finalEnding()
 	end.Sample.Build = "other"
 	end.Sample.Commit = ""
-	data, err = stored.Seal(endingHeader, &end)
+	data, err := stored.Seal(endingHeader, &end)
 	if err := errors.Join(err, os.WriteFile(path, data, 0o666)); err != nil {
 		r.Fatal(err)
 	}
@@ -93,4 +97,8 @@ func TestARankGivesAFinishedRunNewResults(t *testing.T) {
 		}
 	}
 	wantStored(`"dozens": 40`)
+	end := r.finalEnding()
+	if a := end.Author; a == nil || !a.IsOwn() || a.Digest != end.Sample.Digest || a.Results == end.Sample.Results {
+		t.Errorf("the results are by %+v, and the events by %+v", a, end.Sample)
+	}
 }

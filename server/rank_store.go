@@ -56,6 +56,9 @@ type ending struct {
 	Failure string `json:"failure,omitempty"`
 	// Sample identifies the program. It is nil in endings that earlier releases wrote.
 	Sample *spotcheck.Sample `json:"sample,omitempty"`
+	// Author describes the program that has computed the results anew, if one has. Clients on
+	// Kubernetes compare themselves with it.
+	Author *spotcheck.Sample `json:"author,omitempty"`
 }
 
 func (e *ending) summary() (*summary.Summary, error) {

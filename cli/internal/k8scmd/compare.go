@@ -243,9 +243,11 @@ func authorOfRun(ctx context.Context, results string) (*spotcheck.Sample, error)
 	}
 	var ending struct {
 		Sample *spotcheck.Sample `json:"sample"`
+		// Author is set if the run has got new results since.
+		Author *spotcheck.Sample `json:"author"`
 	}
 	err = stored.Unseal("simnode ending 1 ", data.Bytes(), &ending)
-	return ending.Sample, err
+	return cmp.Or(ending.Author, ending.Sample), err
 }
 
 // authorOfSweep returns the sample of the part that has finished last, with the builds of the
