@@ -70,7 +70,7 @@ func (c *Client) carryOut(
 	}
 	if order.Fresh {
 		err = c.startOver(ctx, old, r.job, news)
-	} else {
+	} else if err = c.checkShape(ctx, old, r.job); err == nil {
 		err = c.retire(ctx, old, news)
 	}
 	if err != nil {
@@ -128,6 +128,35 @@ func (c *Client) checkReplacement(ctx context.Context, old *Job, r release) erro
 		return err
 	}
 	return nil
+}
+
+// checkShape refuses a sweep at the place of a run, and the reverse, since one would overwrite the
+// results of the other. If old, which may be nil, has the same place, judge has decided that.
+func (c *Client) checkShape(ctx context.Context, old *Job, next *batchJob) error {
+	p := place{job: next}
+	if (old != nil && old.place.String() == p.String()) || c.isEmpty(ctx, p) {
+		return nil
+	}
+	var s *Stored
+	err := c.ask(ctx, p, &s, "show", p.where())
+	if errors.As(err, new(*earlierImageError)) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("looking for an earlier study at %s: %w", p, err)
+	}
+	shape := next.Labels[componentLabel]
+	if s == nil || s.Shape == shape {
+		return nil
+	}
+	// A sweep's results would keep an unfinished run from being continued. Without a summary, a place
+	// counts as a run if it has only an upload, and as a sweep if it has been used for both.
+	isUnfinishedRun := s.Shape == "run" && s.State == Stopped && !s.Last.Started.IsZero()
+	if s.State != Done && s.State != Partial && !isUnfinishedRun {
+		return nil
+	}
+	return usage.Errorf("%s holds a %s (%s), whose results this %s would overwrite: choose another "+
+		"--name or --path, or add --fresh to delete the %[2]s and start over", p, s.Shape, s.State, shape)
 }
 
 // retire says news, and deletes a job once its pods have saved their work. old may be nil.

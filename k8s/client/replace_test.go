@@ -194,6 +194,29 @@ func TestSweepTakesThePlaceOfARunOnlyWithFresh(t *testing.T) {
 	}
 }
 
+func TestPlaceWithoutItsJobKeepsItsShape(t *testing.T) {
+	s := studyWithResults(t)
+	forgetJob := func() {
+		_, err := s.Delete(t.Context(), "town")
+		must(t, err)
+	}
+	sweep := request{values: "shape=sweep"}
+	forgetJob()
+	s.refused(sweep, "town in claim town-store holds a run (done), whose results this sweep would overwrite")
+	s.arrives(request{values: "shape=sweep; storage.path=other"}, Created, "")
+	s.refused(sweep, "holds a run (done)")
+	s.arrives(request{}, Created, "")
+	forgetJob()
+	s.arrives(request{values: "shape=sweep", fresh: true}, Created, "deleted the run")
+
+	forgetJob()
+	writeFiles(t, filepath.Join(s.store, "town"), attempt(1, "uid", "town-0", codeStopped, "stopped"))
+	s.refused(sweep, "holds a run (stopped)")
+	writeFiles(t, s.store, fileSet{"town/" + summaryKey: `{"output_names": []}`})
+	s.refused(request{}, "holds a sweep (done)")
+	s.arrives(sweep, Created, "")
+}
+
 func TestSweepGrowsAndGivesWayOnlyWhenItRests(t *testing.T) {
 	s := newServer(t)
 	s.arrives(request{values: "shape=sweep; sweep.replications=4"}, Created, "")

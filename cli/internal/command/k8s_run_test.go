@@ -58,6 +58,7 @@ func TestK8sClientCommands(t *testing.T) {
 	check("stop town", Done, "job town is failed")
 	check("results town", BadUsage, `job town failed: no such model\x1b`)
 	check("results town", BadUsage, "repeat or correct the k8s run command")
+	check("results town", BadUsage, "add --path PATH to fetch them")
 	web.Close()
 	check("status", Unreachable, "cannot reach the Kubernetes API server")
 	if err := os.WriteFile(kubeconfig, nil, 0o600); err != nil {

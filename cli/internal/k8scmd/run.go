@@ -186,6 +186,9 @@ results so far and exits with 130.
 			for _, m := range j.Messages {
 				e.Notify(e.FromPod(m))
 			}
+		} else if j.ExitCode == command.BadUsage && !j.Gone && !cmd.Flags().Changed("path") {
+			// Its pods may have refused what is stored.
+			e.Notify("if k8s list shows results of an earlier job at its path, add --path PATH to fetch them")
 		}
 		switch {
 		case j.State == client.Done || j.State == client.Failed:
