@@ -269,7 +269,7 @@ func (c *Client) Erase(ctx context.Context, j *Job, onlyShow bool) (*Erased, err
 			return nil, err
 		}
 	}
-	if err := c.checkUnused(ctx, j.place); err != nil {
+	if err := cmp.Or(c.checkUnused(ctx, j.place), c.checkNoForks(ctx, j.place)); err != nil {
 		return nil, err
 	}
 	e, verb := &Erased{Place: j.place.String()}, "delete"
@@ -339,4 +339,24 @@ func (c *Client) checkUnused(ctx context.Context, p place) error {
 		return fmt.Errorf("%s; %s", text, c.lostMessage(users[i].lostNode))
 	}
 	return fmt.Errorf("%s: wait until its pods have ended, or stop them with k8s stop", text)
+}
+
+// checkNoForks refuses to delete the checkpoints at a place while a sweep reads its own from there.
+func (c *Client) checkNoForks(ctx context.Context, p place) error {
+	listed, err := c.List(ctx)
+	if err != nil {
+		return err
+	}
+	checkpoints := archive.Shown(within(p.where(), checkpointsDir))
+	for _, j := range listed {
+		from := shownFork(flagsOf(j.object))
+		readsHere := strings.HasPrefix(from, checkpoints+"@") || strings.HasPrefix(from, checkpoints+"/")
+		isActive := j.State == Queued || j.State == Waiting || j.State == Running
+		if isActive && readsHere && j.place.claim() == p.claim() {
+			return fmt.Errorf("nothing was deleted, because the forks of job %s start from a checkpoint "+
+				"at %s: wait until they are done, or give them up with k8s stop %[1]s --delete -n %[3]s",
+				j.Name, p, c.Namespace)
+		}
+	}
+	return nil
 }

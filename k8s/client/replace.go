@@ -187,6 +187,9 @@ func (c *Client) startOver(ctx context.Context, old *Job, next *batchJob, news s
 		return usage.Errorf("cannot start over, because %s is in use by %s: stop that with k8s stop, "+
 			"or choose another --path", p, strings.Join(names, ", "))
 	}
+	if err := c.checkNoForks(ctx, p); err != nil {
+		return err
+	}
 	// The pod comes first, so that a wrong image or store shows while the study is untouched.
 	return c.withTransferPod(ctx, p, func(t transfer) error {
 		if err := c.retire(ctx, old, news); err != nil {

@@ -217,6 +217,26 @@ func TestPlaceWithoutItsJobKeepsItsShape(t *testing.T) {
 	s.arrives(sweep, Created, "")
 }
 
+func TestRunIsNotDeletedWhileForksReadItsCheckpoint(t *testing.T) {
+	s := studyWithResults(t)
+	objects := s.release("shape=sweep", "storage.path=forks", "extraArgs=[--from=/store/town/checkpoints@7d]")
+	forks := objects[len(objects)-1]
+	k8s.Set(forks, "metadata.name", "forks")
+	s.locked(func() { s.objects["jobs/forks"] = forks })
+	base, err := s.Status(t.Context(), "town")
+	must(t, err)
+
+	_, byDelete := s.Erase(t.Context(), base, false)
+	_, byFresh := s.order(request{fresh: true})
+	for _, err := range []error{byDelete, byFresh} {
+		if !strings.Contains(fmt.Sprint(err), "the forks of job forks start from") || !s.hasResults() {
+			t.Fatalf("got %v, and results: %t", err, s.hasResults())
+		}
+	}
+	s.set("jobs/forks", "status.conditions", []object{{"type": conditionComplete, "status": "True"}})
+	s.arrives(request{fresh: true}, Created, "deleted the run")
+}
+
 func TestSweepGrowsAndGivesWayOnlyWhenItRests(t *testing.T) {
 	s := newServer(t)
 	s.arrives(request{values: "shape=sweep; sweep.replications=4"}, Created, "")
