@@ -211,6 +211,11 @@ func TestForksAndPartsOfAnotherBuildAreRefusedOrNamed(t *testing.T) {
 	succeeds(t, append(sweep, "--part", "1/2")...)
 	b.prints(append(sweep, "--part", "2/2")...)
 	wantBuildsNamed(t, succeeds(t, "sweep", "merge", parts, "--out", t.TempDir(), "-o", "json"), true)
+
+	// A part that finds all its runs done by another build says so when it merges.
+	whole := []string{"sweep", scenario, "--replications", "2", "--part", "0/1", "--merge", "--out", t.TempDir(), "-o", "json"}
+	wantBuildsNamed(t, succeeds(t, whole...), false)
+	wantBuildsNamed(t, b.prints(whole...), true)
 }
 
 func TestChildrenAreTheRunningExecutableAfterARebuild(t *testing.T) {

@@ -187,8 +187,9 @@ func (e *env) finishCheck(
 			return warnings, nil
 		}
 		if d := r.own.differenceFrom(ctx, &r.author); d != nil {
-			return nil, usage.Errorf("%s. %s has the files of that program; for this program's, "+
-				"use k8s run with --fresh, and with --build DIR or a new --image", r.describe(d), dir)
+			return nil, usage.Errorf("%s. %s has the files of that program. If this one is outdated, "+
+				"rebuild it; to replace the results by this program's, use k8s run with --fresh, and with "+
+				"--build DIR or a new --image", r.describe(d), dir)
 		}
 	}
 	warning := r.author.ResultsWarning(r.own.alike)
@@ -250,24 +251,18 @@ func authorOfRun(ctx context.Context, results string) (*spotcheck.Sample, error)
 	return cmp.Or(ending.Author, ending.Sample), err
 }
 
-// authorOfSweep returns the sample of the part that has finished last, with the builds of the
-// others, or nil.
+// authorOfSweep returns the sample of the part that has finished last, or nil. Earlier parts may
+// belong to other sweeps, and the summary names the builds whose runs it has.
 func authorOfSweep(ctx context.Context, results string) (*spotcheck.Sample, error) {
 	history, err := attempts.Read(ctx, results)
 	if err != nil {
 		return nil, err
 	}
-	var last *spotcheck.Sample
 	for _, r := range slices.Backward(history.Records) {
 		s, _ := spotcheck.Decode[spotcheck.Sample](r.Program) // a damaged record tells nothing
-		if s == nil || r.End == nil || r.End.Code != command.Done {
-			continue
-		}
-		last = cmp.Or(last, s)
-		if build := s.Builds()[0]; !slices.Contains(last.Builds(), build) {
-			last.Others = append(last.Others, build)
-			last.MayDiffer = true
+		if s != nil && r.End != nil && r.End.Code == command.Done {
+			return s, nil
 		}
 	}
-	return last, nil
+	return nil, nil
 }

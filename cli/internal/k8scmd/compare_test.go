@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/k8s/client"
@@ -106,6 +107,22 @@ func TestTheAuthorOfNewResultsIsTheProgramThatComputedThem(t *testing.T) {
 		t.Fatal(err)
 	}
 	if s, err := authorOfRun(t.Context(), filepath.Join(place, "results")); s == nil || s.Build != "results" {
+		t.Errorf("got %+v, %v", s, err)
+	}
+}
+
+func TestTheProgramsOfEarlierSweepsAreNoAuthors(t *testing.T) {
+	results := t.TempDir()
+	for _, build := range []string{"earlier", "last"} {
+		o := attempts.Options{Where: results, Name: "part-0", Progress: attempts.SweepProgress}
+		a, err := attempts.Begin(t.Context(), o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		a.SetProgram(spotcheck.Encode(&spotcheck.Sample{Build: build}))
+		a.End(command.Done, "done")
+	}
+	if s, err := authorOfSweep(t.Context(), results); s == nil || s.Build != "last" || len(s.Others) > 0 {
 		t.Errorf("got %+v, %v", s, err)
 	}
 }

@@ -107,7 +107,7 @@ The new directory is an archive for sweep --from, submit --fork and resume.
 		dir := cmp.Or(*out, filepath.Join("out", j.Name+"-checkpoint"))
 		m, err := c.FetchCheckpoint(ctx, j, *at, dir)
 		if err != nil {
-			return err
+			return explainMissing(j, err)
 		}
 		return e.Printf("%s has checkpoint %d at %v; fork it with: %s sweep FILE --from %s@%[2]d\n",
 			dir, m.Number, m.At, e.Program, usage.Quote(dir))
