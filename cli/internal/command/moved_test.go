@@ -11,22 +11,22 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 )
 
-// movedAway moves the run directory and the output directory of a run to another place.
+// movedAway moves the run directory and the output directory of a run to two unrelated places.
 func movedAway(t *testing.T, dir string) (data, out string) {
 	t.Helper()
-	to := t.TempDir()
-	for _, name := range []string{"d", "o"} {
-		if err := os.CopyFS(filepath.Join(to, name), os.DirFS(filepath.Join(dir, name))); err != nil {
+	data, out = filepath.Join(t.TempDir(), "d"), filepath.Join(t.TempDir(), "results")
+	for name, to := range map[string]string{"d": data, "o": out} {
+		if err := os.CopyFS(to, os.DirFS(filepath.Join(dir, name))); err != nil {
 			t.Fatal(err)
 		}
 		if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	return filepath.Join(to, "d"), filepath.Join(to, "o")
+	return data, out
 }
 
-// A run whose two directories were moved resumes if the new output directory is named.
+// A run whose two directories were moved apart resumes if the new output directory is named.
 func TestMovedRunResumes(t *testing.T) {
 	tier.Full(t)
 	skipIfShort(t)
