@@ -158,7 +158,7 @@ func misbehave(c *sim.Context, mode string, wait sim.Sample, tick sim.Event[sim.
 	switch mode {
 	case "recursion":
 		debug.SetMaxStack(1 << 20)
-		descend(1)
+		c.Logf("depth %d", descend(1))
 	case "log-fatal":
 		log.Fatal("no way")
 	case "panic":

@@ -190,9 +190,11 @@ func (e *env) addProgram(
 // executableFor returns the program for nodes of one architecture. mixed is set if a job may also
 // have nodes of the other.
 func (e *env) executableFor(ctx context.Context, b *buildFlags, arch string, mixed bool) ([]byte, error) {
-	file, err := os.Executable()
+	var file string
 	var executable []byte
+	var err error
 	if runtime.GOOS == "linux" && runtime.GOARCH == arch {
+		file, _ = os.Executable() // without it, the warning says that the scan has failed
 		executable, err = version.ReadExecutable()
 	} else {
 		file, executable, err = e.compile(ctx, forLinux(b.dir, arch), b.name)

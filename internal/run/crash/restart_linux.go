@@ -22,18 +22,21 @@ func restartOnOrder(orders *os.File, next *exec.Cmd) error {
 	path, errPath := syscall.BytePtrFromString(next.Path)
 	args, errArgs := syscall.SlicePtrFromStrings(next.Args)
 	env, errEnv := syscall.SlicePtrFromStrings(next.Env)
-	waiting, isWaiting, errPipe := os.Pipe()
-	defer waiting.Close()
-	defer isWaiting.Close()
-	if err := errors.Join(errPath, errArgs, errEnv, errPipe); err != nil {
+	if err := errors.Join(errPath, errArgs, errEnv); err != nil {
 		return errors.Join(err, orders.Close())
 	}
+	waiting, isWaiting, err := os.Pipe()
+	if err != nil {
+		return errors.Join(err, orders.Close())
+	}
+	defer waiting.Close()
+	defer isWaiting.Close()
 	from, to := orders.Fd(), isWaiting.Fd()
 	go func() {
 		defer orders.Close()
 		readThenExec(from, to, path, &args[0], &env[0])
 	}()
-	_, err := waiting.Read(make([]byte, 1))
+	_, err = waiting.Read(make([]byte, 1))
 	return err
 }
 
