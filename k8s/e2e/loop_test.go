@@ -66,13 +66,15 @@ func (s *shop) wantTakings(run *step, price int) {
 //simnode:norace it needs a real Kubernetes, whose pods run another build
 func TestRunEditForkAndAddReplications(t *testing.T) {
 	s := newShop(t)
-	const base = "--ranks 2 --checkpoint-every-sim 1d --keep-every 1"
+	// A run that is faster than it can save skips checkpoints, but never its first.
+	const weekly = "--checkpoint-every-sim 7d --keep-every 1"
+	const base = "--ranks 2 " + weekly
 
-	// At a day a second or less, a quarter of a minute is left for the kill.
+	// At a day a second or less, 13 s are left for the kill.
 	run := s.k8sRun(base + " --pace 86400")
-	run.await("day 2 was archived", func() bool {
-		day2 := saved.Choice{At: sim.Time(2 * sim.Day)}
-		_, _, err := day2.FindArchived(t.Context(), filepath.Join(s.store, "day", "checkpoints"))
+	run.await("day 7 was archived", func() bool {
+		day7 := saved.Choice{At: sim.Time(7 * sim.Day)}
+		_, _, err := day7.FindArchived(t.Context(), filepath.Join(s.store, "day", "checkpoints"))
 		return err == nil
 	})
 	s.signal(s.podOf("day", "day-1"), syscall.SIGKILL)
@@ -101,7 +103,7 @@ func TestRunEditForkAndAddReplications(t *testing.T) {
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	build.Stderr = t.Output()
 	s.must("", build.Run())
-	one := s.start("shop run day.yaml --data day --out one --checkpoint-every-sim 1d --keep-every 1 -o json")
+	one := s.start("shop run day.yaml --data day --out one -o json " + weekly)
 	if got, want := again.summary().Digest, one.summary().Digest; got == "" || got != want {
 		t.Errorf("the pods have digest %q, and one process %q", got, want)
 	}
