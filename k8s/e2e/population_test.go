@@ -115,7 +115,7 @@ func TestPopulationFromATableToItsForks(t *testing.T) {
 	if !slices.ContainsFunc(ends, func(e termination) bool { return e.ExitCode == 137 }) {
 		t.Errorf("no pod was killed: %+v", ends)
 	}
-	if tables, _ := filepath.Glob(filepath.Join(place, "scenario-*", "tables", "*")); len(tables) != 1 {
+	if tables, _ := filepath.Glob(filepath.Join(s.store, ".shared", "tables", "*")); len(tables) != 1 {
 		t.Errorf("the store has the large tables %q, want one: is the file larger than 4 MiB?", tables)
 	}
 
