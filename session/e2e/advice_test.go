@@ -236,7 +236,7 @@ func (p project) followInCopies(rows []refusal) {
 }
 
 const (
-	orCorrections = "describe the change in the model's Corrections; otherwise: use that program, or "
+	orCorrections = "describe it in the model's Corrections; otherwise: use that program, or "
 	orFresh       = "start over with --fresh"
 )
 
