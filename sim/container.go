@@ -1,8 +1,80 @@
 package sim
 
-import "unsafe"
+import (
+	"reflect"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/agents"
+)
 
 // This file serves entities that hold many agents as rows of their state, as in package swarm.
+
+// Agents describes the agents that an entity with the state S holds. An agent is a struct A with
+// the fields Position, a Vec, and State. No function may change a state.
+type Agents[S, A any] struct {
+	// Kinds names the kinds of agents, of which there are 1 to 64.
+	Kinds []string
+	// Initial holds the number of agents of each kind at the start.
+	Initial []int
+	// Rows returns the agents of an entity. Between events, each agent is in exactly one entity.
+	Rows func(s *S) []A
+	// Identify returns an ID above 0 that no other of these agents ever has, and an index in Kinds.
+	Identify func(a *A) (id uint64, kind int)
+	// Attributes are numbers that are computed from an agent.
+	Attributes map[string]func(a A) float64
+}
+
+// HoldAgents makes everything outside the model, such as the live view, tracks and Python, show the
+// agents that the entities of a kind hold instead of those entities. Call it after Builder.SetSpace.
+func HoldAgents[S, A any](k Kind[S], held Agents[S, A]) {
+	k.b.mustBeInSetup("HoldAgents")
+	info := k.b.prog.Kinds[k.id]
+	rows, ok := rowsOf(reflect.TypeFor[A]())
+	switch n := len(held.Kinds); {
+	case !ok:
+		k.b.faultf("the agents of kind %s must be structs with the fields Position, a sim.Vec, and State", info.Name)
+	case n == 0 || n > agents.MaxKinds || len(held.Initial) != n:
+		k.b.faultf("the agents of kind %s need 1 to %d Kinds, and an Initial for each", info.Name, agents.MaxKinds)
+	case held.Rows == nil || held.Identify == nil:
+		k.b.faultf("the agents of kind %s need the functions Rows and Identify", info.Name)
+	}
+	rows.Of = func(state unsafe.Pointer) (unsafe.Pointer, int) {
+		list := held.Rows((*S)(state))
+		return unsafe.Pointer(unsafe.SliceData(list)), len(list)
+	}
+	rows.Identify = func(first unsafe.Pointer, ids []uint64, kinds []uint8) {
+		list := unsafe.Slice((*A)(first), len(ids))
+		for i := range list {
+			id, kind := held.Identify(&list[i])
+			ids[i], kinds[i] = id, uint8(kind)
+		}
+	}
+	for name, read := range held.Attributes {
+		if read != nil {
+			rows.Attributes[name] = func(agent unsafe.Pointer) float64 { return read(*(*A)(agent)) }
+		}
+	}
+	table := agents.Table{Name: info.Name, Kinds: held.Kinds, Initial: held.Initial}
+	table.Dims = max(2, k.b.Space().Dims)
+	info.agents = agents.NewTable(table, rows)
+}
+
+// rowsOf returns what the type of an agent says about its rows, or false if it lacks a field.
+func rowsOf(agent reflect.Type) (rows agents.Rows, ok bool) {
+	if agent.Kind() != reflect.Struct {
+		return rows, false
+	}
+	position, _ := agent.FieldByName("Position")
+	state, _ := agent.FieldByName("State")
+	return agents.Rows{
+		Size:       agent.Size(),
+		Position:   position.Offset,
+		State:      state,
+		Attributes: map[string]func(unsafe.Pointer) float64{},
+		Times:      []reflect.Type{reflect.TypeFor[Time](), reflect.TypeFor[Duration]()},
+		EntityID:   reflect.TypeFor[EntityID](),
+	}, position.Type == reflect.TypeFor[Vec]() && len(position.Index) == 1 && len(state.Index) == 1
+}
 
 // DrawDots makes the live view draw each entity of a kind as any number of dots. dots passes each
 // to draw, with its values of the attributes by which the view colours and sizes the kind. Those

@@ -68,7 +68,8 @@
 //     [DrawPayload], [DrawChild], [Builder.DefineTexts].
 //   - Make types at run time: [DefineKindOf], [AddWith], [SpawnWith], [DefineColumnTable], [ColumnTable],
 //     [Column], [DefineInputOf], [DefineAgentOf], [InputField], [InputType], [InputValue], [InputColumns].
-//   - Hold many agents in one entity, as package swarm does: [Context.Restricted], [DrawDots], [Dot].
+//   - Hold many agents in one entity, as package swarm does: [HoldAgents], [Agents],
+//     [Context.Restricted], [DrawDots], [Dot].
 //   - Keep an index beside the state: [Memo], [ForgetMemo], [Agenda], [Context.Revision].
 //   - Use all workers in setup and for results: [Team], [Kind.Reserve].
 //   - Read a model's errors: [Fault] in setup, [Breach] in a run.

@@ -121,7 +121,7 @@ func (b *Builder) checkDrawing() {
 }
 
 func (p *Program) hasAttribute(kind uint16, name string) bool {
-	if p.Kinds[kind].hasDirectAttribute(name) {
+	if k := p.Kinds[kind]; k.hasDirectAttribute(name) || (k.agents != nil && k.agents.Has(name)) {
 		return true
 	}
 	_, ok := p.Attribute(kind, name)

@@ -28,6 +28,7 @@ func (p *Program) Declared() declared.Program {
 	copy(d.Entities, p.census)
 	for _, k := range p.Kinds {
 		d.States = append(d.States, k.codec.Type)
+		d.Agents = append(d.Agents, k.agents)
 	}
 	for _, e := range p.Events {
 		d.Payloads = append(d.Payloads, e.codec.Type)

@@ -27,6 +27,7 @@ func (s *Swarm[S]) draw(total int) {
 		style.Derived[name] = func(b *block[S]) float64 { return mean(b.Agents, read) }
 	}
 	sim.Draw(s.blocks, style)
+	holdAgents(&s.spec, s.blocks, func(b *block[S]) *block[S] { return b })
 
 	reader := func(name string) func(Agent[S]) float64 {
 		if read := attributes[name]; read != nil {

@@ -2,7 +2,11 @@
 // engine, so that they need not be part of the API of sim.
 package declared
 
-import "reflect"
+import (
+	"reflect"
+
+	"github.com/simnode/simnode/internal/base/agents"
+)
 
 // Program is what a setup has declared. The lists are indexed by the numbers of the declarations.
 type Program struct {
@@ -12,6 +16,8 @@ type Program struct {
 	Publics []reflect.Type
 	// Entities describes the scenario's entities of each kind.
 	Entities []Entities
+	// Agents has an entry for each kind, which is nil unless its entities hold agents.
+	Agents []*agents.Table
 	// Initial is set for the types of event that setup has scheduled.
 	Initial []bool
 	Layers  []Layer
