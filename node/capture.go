@@ -349,7 +349,10 @@ func (s *regionCapture) writeEvent(m *sim.Message, put Put) error {
 // then writes the chunks that are full or, after the last batch, all that remain.
 func (k *Capture) writeEntities(s *regionCapture, put Put) error {
 	c := k.scheduler
-	waited := c.reserve(s.r.id)
+	waited, ok := c.reserve(s.r.id)
+	if !ok {
+		return ErrOver
+	}
 	started := time.Now()
 	more, err := s.saveBatch()
 	// With expensive handlers, one batch per time slice would take hours. After a long wait,
@@ -374,9 +377,10 @@ func (k *Capture) writeEntities(s *regionCapture, put Put) error {
 
 // thaw lets the region's queue reuse its frozen chunks.
 func (k *Capture) thaw(s *regionCapture) {
-	k.scheduler.reserve(s.r.id)
-	s.r.queue.Thaw()
-	k.scheduler.release(s.r.id)
+	if _, ok := k.scheduler.reserve(s.r.id); ok {
+		s.r.queue.Thaw()
+		k.scheduler.release(s.r.id)
+	}
 }
 
 // saveBatch saves one batch of entities, and turns a panic of the model's encoder into an error.
@@ -424,22 +428,27 @@ func (s *regionCapture) writeRest(put Put) error {
 }
 
 // reserve waits until no worker runs region i, then reserves the region until release. It returns
-// the time waited.
-func (c *scheduler) reserve(i int) (waited time.Duration) {
+// the time waited. It fails if the run was stopped in the middle of a cut, which then never ends.
+func (c *scheduler) reserve(i int) (waited time.Duration, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.capture.wanted[i] = true
 	c.capture.wants++
 	c.rounds.preempted.Store(true)
 	c.grants.giveUpRound()
-	for started := time.Now(); c.ready.busy[i] || c.capture.blocked; waited = time.Since(started) {
+	started := time.Now()
+	for c.ready.busy[i] || (c.capture.blocked && !c.over) {
 		c.sleep()
+		waited = time.Since(started)
 	}
 	c.capture.wanted[i] = false
 	c.capture.wants--
+	if c.capture.blocked {
+		return waited, false
+	}
 	c.ready.busy[i] = true
 	c.capture.reserved++
-	return waited
+	return waited, true
 }
 
 func (c *scheduler) release(i int) {
@@ -459,7 +468,9 @@ func (k *Capture) Abandon() { k.end((*tracker).abandon) }
 func (k *Capture) end(how func(*tracker)) {
 	c := k.scheduler
 	for _, s := range k.regions {
-		c.reserve(s.r.id)
+		if _, ok := c.reserve(s.r.id); !ok {
+			break
+		}
 		if !k.ended {
 			how(&s.r.track)
 			s.r.queue.Thaw()

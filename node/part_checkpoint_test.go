@@ -9,10 +9,12 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+	"testing/synctest"
 
 	"github.com/klauspost/compress/s2"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/models/phold"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -210,5 +212,33 @@ func FuzzSavedChunk(f *testing.F) {
 		_ = part.Restore(context.Background(), []node.RegionChunks{chunks}, func(int, []byte, bool) error { return nil })
 		_ = part.TakeRestored(1, data)
 		_ = part.EndRestore()
+	})
+}
+
+func TestACheckpointEndsWhenItsPartIsStoppedInTheMiddleOfACut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		program := smallPHOLD(t, 1, func(*phold.Params) {})
+		part, err := node.NewPart(t.Context(), program, node.PartOptions{Owner: []int{0, 0}, Checkpoints: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		capture, err := part.Checkpoint(1, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := part.Cut(0); err != nil {
+			t.Fatal(err)
+		}
+		written := make(chan error)
+		go func() {
+			_, err := capture.Write(func(int, byte, []byte) error { return nil })
+			capture.Abandon()
+			written <- err
+		}()
+		synctest.Wait()
+		part.Stop()
+		if err := <-written; !errors.Is(err, node.ErrOver) {
+			t.Errorf("got %v, want %v", err, node.ErrOver)
+		}
 	})
 }
