@@ -65,7 +65,7 @@ func (c *conductor) advance() {
 		}
 		return
 	case r.checkpoints.due && !r.checkpointReady(): // its number is not reserved yet
-	case floor == r.closingTime() && r.checkpoints.open != nil: // one checkpoint at a time
+	case floor == r.closingTime() && !r.checkpoints.due: // another is open, or the job is not running yet
 	case r.solver.Drained() && c.planned(floor):
 		c.startCut(floor)
 		return

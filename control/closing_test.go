@@ -115,3 +115,27 @@ func TestJobPausedInItsLastInstantEndsRatherThanKeepASaveWaiting(t *testing.T) {
 	c.save("too late")
 	c.wantRightEnd()
 }
+
+func TestAJobThatOutrunsTheLogStillTakesItsClosingCheckpoint(t *testing.T) {
+	m := &toyModel{seed: 5, entities: 2, ahead: 100, end: 60, cutEvery: sim.Forever, stopper: -1}
+	m.first = []toyEvent{{10, 0, 0, 0, 0}, {10, 1, 1, 1, 0}}
+	c := pausedAtEnd{newToyCluster(m, []string{"a", "b"}, []Role{Both, Both}, Config{Closing: true}), t, m}
+	c.submit(Spec{Regions: 2, Nodes: 2}, nil)
+	c.lead(0)
+	for range 10 {
+		if c.job().Phase == Initialising {
+			break
+		}
+		c.ticks(250*time.Millisecond, func() { c.settleWithout("commit") })
+		for _, proposed := range c.uncommitted {
+			c.commit(proposed)
+		}
+		c.uncommitted = nil
+	}
+	c.ticks(time.Second, func() { c.settleWithout("commit") })
+	c.pass()
+	c.wantRightEnd()
+	if saves := c.tally["Commit"]; saves != 1 {
+		t.Errorf("the job has taken %d checkpoints, want the closing one", saves)
+	}
+}
