@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"hash/crc32"
 	"math"
 	"slices"
 	"unsafe"
@@ -17,6 +18,8 @@ type CellField struct {
 	tiling
 	answering
 	b *Builder
+	// hash is that of the name.
+	hash uint32
 	// rate and limit are those of Regrow; rate is 0 without it.
 	rate, limit float64
 	// stencils lists the phases in which a stencil replaces the values.
@@ -36,7 +39,7 @@ type fieldTile struct {
 
 // DefineField declares a field. If there is no space yet, the lattice becomes the space.
 func DefineField(b *Builder, name, doc string, l Lattice) *CellField {
-	f := &CellField{b: b}
+	f := &CellField{b: b, hash: crc32.ChecksumIEEE([]byte(name))}
 	f.tiling = newTiling(b, "field", name, doc, l, f, func() fieldTile { return fieldTile{Values: allocate[[tileCells]float64](&f.memory)[:]} })
 	f.answering = newAnswering(b, name)
 	f.decide = f.succeeded
@@ -119,34 +122,38 @@ func (f *CellField) AtPosition(c *Context, p Vec) float64 { return f.At(c, f.Cel
 
 // Set sets the value of a cell.
 func (f *CellField) Set(c *Context, cell Cell, v float64) {
-	f.write(c, opSet, f.own(cell, f.what), v, 0)
+	f.write(c, c.self, opSet, f.own(cell, f.what), v, 0)
 }
 
 // Add adds to the value of a cell.
 func (f *CellField) Add(c *Context, cell Cell, v float64) {
-	f.write(c, opAdd, f.own(cell, f.what), v, 0)
+	f.write(c, c.self, opAdd, f.own(cell, f.what), v, 0)
 }
 
 // Take claims an amount of a cell's value. The claim is won, and the amount subtracted, if that
 // much is left when its turn comes. The answer comes after one lookahead; see OnAnswer.
 func (f *CellField) Take(c *Context, cell Cell, amount float64) {
-	if !(amount >= 0) {
-		panic(breach("Take of %g from cell %v of %s: the amount must be 0 or more", amount, cell, f.what))
-	}
+	f.checkAmount(cell, amount)
 	cell = f.own(cell, f.what)
 	r := request{Amount: amount, X: int32(cell.X), Y: int32(cell.Y)}
 	switch d := f.visible(c).Sub(c.now); {
 	case d > 0:
-		f.write(c, opTake, cell, amount, f.await(c, d, r, open))
-	case f.write(c, opTake, cell, amount, 0):
+		f.write(c, c.self, opTake, cell, amount, f.await(c, d, r, open))
+	case f.write(c, c.self, opTake, cell, amount, 0):
 		f.await(c, 0, r, won)
 	default:
 		f.await(c, 0, r, lost)
 	}
 }
 
-// write changes a cell, and reports whether that has succeeded already.
-func (f *CellField) write(c *Context, op uint8, cell Cell, v float64, ticket uint64) bool {
+func (f *CellField) checkAmount(cell Cell, amount float64) {
+	if !(amount >= 0) {
+		panic(breach("Take of %g from cell %v of %s: the amount must be 0 or more", amount, cell, f.what))
+	}
+}
+
+// write changes a cell with the lot of source, and reports whether that has succeeded already.
+func (f *CellField) write(c *Context, source EntityID, op uint8, cell Cell, v float64, ticket uint64) bool {
 	if math.IsNaN(v) {
 		panic(breach("NaN was written to cell %v of %s", cell, f.what))
 	}
@@ -157,7 +164,7 @@ func (f *CellField) write(c *Context, op uint8, cell Cell, v float64, ticket uin
 	}
 	ch := &s.change
 	ch.Visible = f.visible(c)
-	ch.Source = c.self
+	ch.Source = source
 	ch.Ticket = ticket
 	ch.Value[0] = math.Float64bits(v)
 	ch.Value[1] = 0

@@ -142,6 +142,14 @@ func (r *Rand) Direction() Vec {
 	return Vec{X: cos, Y: sin}
 }
 
+// Direction3 returns a vector of length 1 in space, with every direction equally likely.
+func (r *Rand) Direction3() Vec {
+	z := r.Uniform(-1, 1) // slices of a sphere that are equally thick have equal areas
+	radius := math.Sqrt((1 - z) * (1 + z))
+	around := r.Direction()
+	return Vec{fp.Unfused(radius * around.X), fp.Unfused(radius * around.Y), z}
+}
+
 // requireParam ends the run with a breach unless ok, the condition on a distribution's parameter,
 // holds. NaN fails every such condition.
 func requireParam(ok bool, distribution, rule string, x float64) {
