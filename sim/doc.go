@@ -14,7 +14,7 @@
 //     [Builder.SetReusable], [Builder.AllowSpeculation], [Builder.SetSequential],
 //     [Program.AllowsSpeculation], [Program.IsSequential].
 //   - Help a run on many cores and nodes: [Kind.SetWatching], [Kind.ExpectWatching], [EventType],
-//     [Builder.ExpectNearbySends], [Builder.SetSeats].
+//     [Builder.ExpectNearbySends], [Builder.SetSeats], [Builder.ExpectAgents].
 //   - Read and refuse parameters: [File], [Rows], [RowsOf], [BadParam], [ParamError], [UnknownName],
 //     [NameError], [DuplicateError], [Warner], [Builder.Warnf], [Builder.UnaffectedBy].
 //   - Make entities: [DefineKind], [Kind], [EntityID], [Add], [Builder.SetWeight], [OnStart], [Spawn],

@@ -20,6 +20,7 @@ func (p *Program) Declared() declared.Program {
 
 		NearbySends: p.nearbySends,
 		Seats:       p.seats,
+		Expected:    p.expected,
 	}
 	d.Watching, d.WatchingIsHint = p.watching()
 	if p.totals > 0 {

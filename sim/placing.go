@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/declared"
 )
 
@@ -93,6 +94,20 @@ func (b *Builder) ExpectNearbySends(metres float64) {
 		b.errorf("the distance of %g m for nearby sends must be 0 or more, and finite", metres)
 	}
 	b.prog.nearbySends = &metres
+}
+
+// ExpectAgents tells the engine that the handlers of OnStart will create count agents, as entities
+// or within states, each of which then takes about so many bytes. The plan command, the spot check
+// and replays can then tell whether the model fits into memory before they create it. It is a
+// hint, and its calls add up. Package swarm calls it for its agents.
+func (b *Builder) ExpectAgents(count, bytesEach int) {
+	b.mustBeInSetup("ExpectAgents")
+	if count < 0 || bytesEach < 0 {
+		b.errorf("ExpectAgents got %d agents of %d bytes: both must be 0 or more", count, bytesEach)
+		return
+	}
+	b.prog.expected.Agents += float64(count)
+	b.prog.expected.Bytes += fp.Unfused(float64(count) * float64(bytesEach))
 }
 
 // SetSeats gives a second position to each of count entities, from first on, that stay where they

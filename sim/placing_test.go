@@ -58,6 +58,7 @@ func TestBadDeclarationsOfPlacingHaveTheirMessages(t *testing.T) {
 		{"distance of NaN m for nearby sends", func(l lookouts) { l.ExpectNearbySends(math.NaN()) }},
 		{"distance of +Inf m for nearby sends", func(l lookouts) { l.ExpectNearbySends(math.Inf(1)) }},
 		{"distance of -Inf m for nearby sends", func(l lookouts) { l.ExpectNearbySends(math.Inf(-1)); l.ExpectNearbySends(1) }},
+		{"got -1 agents of 8 bytes", func(l lookouts) { l.ExpectAgents(-1, 8) }},
 		{"SetSeats needs a function", func(l lookouts) { l.SetSeats(1, 3, nil) }},
 		{"got 1 from entity 0 on, of 3", func(l lookouts) { l.SetSeats(0, 1, seatInARow) }},
 		{"got -1 from entity 2 on, of 3", func(l lookouts) { l.SetSeats(2, -1, seatInARow) }},
@@ -93,6 +94,7 @@ func TestPlacingIsDeclaredOnlyInSetup(t *testing.T) {
 		"SetWatching":       func() { l.post.SetWatching(l.look) },
 		"ExpectWatching":    l.post.ExpectWatching,
 		"ExpectNearbySends": func() { l.ExpectNearbySends(1) },
+		"ExpectAgents":      func() { l.ExpectAgents(1, 1) },
 		"SetSeats":          func() { l.SetSeats(1, 1, seatInARow) },
 	} {
 		func() {

@@ -1,6 +1,11 @@
 package swarm
 
-import "github.com/simnode/simnode/sim"
+import (
+	"unsafe"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/sim"
+)
 
 // Setup draws only how many agents start in each block. The blocks create them, so no process ever
 // holds the whole population.
@@ -34,6 +39,18 @@ func (s *Swarm[S]) addBlocks(b *sim.Builder, total int) {
 		}
 	}
 	b.SetSeats(s.first, blocks, s.layout.seat)
+	b.ExpectAgents(total, s.agentBytes())
+}
+
+// agentBytes estimates the memory for an agent of an even swarm: its row, the spare room of its
+// block, and the copies for other blocks, which are held both as events and as parcels.
+func (s *Swarm[S]) agentBytes() int {
+	viewers := 1.0
+	for _, a := range s.layout.axes {
+		viewers = fp.Unfused(viewers * min(1+2*s.layout.reach/a.width, float64(a.blocks)))
+	}
+	size := int(unsafe.Sizeof(Agent[S]{}))
+	return size + size/16 + int(float64(2*size)*(viewers-1))
 }
 
 // binomial returns how many of n uniform numbers are below p. It draws the one that is expected to

@@ -34,9 +34,13 @@ type Program struct {
 	// NearbySends is the distance within which sends are expected to stay, in metres, or nil.
 	NearbySends *float64
 	Seats       []Seats
+	Expected    Expected
 	// AddSums adds one patch of a total to another, given their words. It is nil without totals.
 	AddSums func(into, from []uint64)
 }
+
+// Expected describes the agents that the handlers of OnStart will create.
+type Expected struct{ Agents, Bytes float64 }
 
 // Seats gives positions to a range of the scenario's entities, by which many nodes divide them.
 type Seats struct {
