@@ -26,6 +26,8 @@ type Description struct {
 	Agents []*sim.AgentInfo `json:"agents"`
 	// Space is plane, torus or earth, or empty if entities have no positions.
 	Space string `json:"space,omitempty"`
+	// Network names the network at whose nodes entities were placed, if any.
+	Network string `json:"network,omitempty"`
 	// Sides names the values of the attribute side.
 	Sides []sim.Category `json:"sides,omitempty"`
 	// LeastKey is the least value of a field called key in the run's table of inputs, or 0 if none
@@ -43,6 +45,9 @@ type Kind struct {
 	Withheld map[string]string `json:"withheld,omitempty"`
 	// Inputs names those that it takes.
 	Inputs []string `json:"inputs"`
+	// Layer is field, grid or table for a kind that only stores one, and so has no entities to read.
+	// The totals and the groups are tables.
+	Layer string `json:"layer,omitempty"`
 }
 
 // Table describes a table. A row holds its columns in order, little endian and without padding.
@@ -66,6 +71,9 @@ func Describe(p *sim.Program) *Description {
 	d := &Description{Model: p.Model.Name, Title: p.Title, Start: p.Start, End: p.End, Inputs: p.Inputs, Names: p.Names, Agents: p.Agents}
 	d.Space = map[sim.SpaceKind]string{sim.Plane: "plane", sim.Torus: "torus", sim.Earth: "earth"}[p.Space.Kind]
 	d.LeastKey = leastKey(p)
+	if p.Placed != nil {
+		d.Network = p.DrawnNetworks()[slices.Index(p.Networks, p.Placed)].Title
+	}
 	for _, a := range p.NamedAttributes() {
 		if strings.TrimPrefix(strings.ToLower(a.Attribute), "public.") == "side" {
 			d.Sides = a.Categories
@@ -73,7 +81,9 @@ func Describe(p *sim.Program) *Description {
 	}
 	for i, k := range p.Kinds {
 		kind := Kind{Name: k.Name, Withheld: k.Withheld()}
-		if !k.Tiles {
+		if k.Tiles {
+			kind.Layer = layerOf(p, uint16(i))
+		} else {
 			// The region is left out, since it depends on the layout.
 			kind.Attributes = node.Attributes(p, uint16(i))
 			if _, own := p.Attribute(uint16(i), "region"); !own {
@@ -98,6 +108,17 @@ func Describe(p *sim.Program) *Description {
 		d.Tables = append(d.Tables, t)
 	}
 	return d
+}
+
+// layerOf returns Kind.Layer for a kind of tiles.
+func layerOf(p *sim.Program, kind uint16) string {
+	switch {
+	case slices.ContainsFunc(p.DrawnFields(), func(f sim.DrawnField) bool { return f.Kind == kind }):
+		return "field"
+	case slices.ContainsFunc(p.Tiles, func(t sim.Tile) bool { return t.Kind == kind && t.Side > 0 }):
+		return "grid"
+	}
+	return "table"
 }
 
 func leastKey(p *sim.Program) (least int64) {
@@ -150,14 +171,16 @@ func (d *Description) Question(kinds, attributes []string) (*node.ReadQuestion, 
 	q := &node.ReadQuestion{Attributes: attributes}
 	var names, known []string
 	for i, k := range d.Kinds {
-		names = append(names, k.Name)
+		if k.Layer == "" {
+			names = append(names, k.Name)
+		}
 		if len(kinds) == 0 || slices.Contains(kinds, k.Name) {
 			q.Kinds, known = q.Kinds|1<<i, append(known, k.Attributes...)
 		}
 	}
 	for _, name := range kinds {
 		if !slices.Contains(names, name) {
-			return nil, fmt.Errorf("unknown kind %.70q: %s", name, spelling.Help(name, "kinds", names))
+			return nil, d.notAKind(name, names)
 		}
 	}
 	slices.Sort(known)
@@ -169,6 +192,16 @@ func (d *Description) Question(kinds, attributes []string) (*node.ReadQuestion, 
 	return q, nil
 }
 
+// notAKind explains why a name is none of those of the kinds that have entities.
+func (d *Description) notAKind(name string, names []string) error {
+	for _, k := range d.Kinds {
+		if k.Name == name {
+			return fmt.Errorf("%s is a %s, not a kind of entities: %s", name, k.Layer, spelling.Help("", "kinds", names))
+		}
+	}
+	return fmt.Errorf("unknown kind %.70q: %s", name, spelling.Help(name, "kinds", names))
+}
+
 // unreadable explains why none of some kinds, which have the known attributes, has another.
 func (d *Description) unreadable(name string, kinds sim.KindSet, known []string) error {
 	for i, k := range d.Kinds {
@@ -176,5 +209,14 @@ func (d *Description) unreadable(name string, kinds sim.KindSet, known []string)
 			return fmt.Errorf("cannot read %.70q of %s: %s", name, k.Name, reason)
 		}
 	}
-	return fmt.Errorf("unknown attribute %.70q: %s", name, spelling.Help(name, "attributes", slices.Compact(known)))
+	help := spelling.Help(name, "attributes", slices.Compact(known))
+	coordinates := []string{"x", "y", "z", "longitude", "latitude", "altitude"}
+	switch {
+	case d.Space != "" || !slices.Contains(coordinates, strings.ToLower(name)):
+		return fmt.Errorf("unknown attribute %.70q: %s", name, help)
+	case d.Network != "":
+		return fmt.Errorf("unknown attribute %q: model %s has no space, and its entities are at the nodes of network %s; %s",
+			name, d.Model, d.Network, help)
+	}
+	return fmt.Errorf("unknown attribute %q: model %s has no space, so its entities have no positions; %s", name, d.Model, help)
 }

@@ -86,8 +86,12 @@ func (rr recordReader) setTracks(p *sim.Program) (warnings []Problem) {
 		return nil
 	}
 	if p.Space.Kind == sim.NoSpace {
-		rr.reject("record.tracks", "remove it",
-			"model %s has no space, so its entities have no positions to track", p.Model.Name)
+		reason := "its entities have no positions to track"
+		if p.Placed != nil {
+			reason = "nothing has a track: its entities stay at the nodes of a network"
+		}
+		rr.reject("record.tracks", "remove it, and watch the run with --view",
+			"model %s has no space, so %s", p.Model.Name, reason)
 		return nil
 	}
 	t := sim.Tracks{Formats: s.formats, Named: len(s.kinds) > 0, Tolerance: s.tolerance, Origin: s.origin,
@@ -123,18 +127,21 @@ func defaultTolerance(s sim.Space) float64 {
 	return min(10, max(side/1000, toleranceField().min.value))
 }
 
+const noPublications = "entities on a grid publish no positions"
+
 // trackedKinds returns, by kind, whether it is tracked: if it is named or, by default, if the live
 // view shows it as dots.
 func (rr recordReader) trackedKinds(p *sim.Program) (tracked []bool, warnings []Problem) {
-	const noPublications = "entities on a grid publish no positions"
-	var possible, onGrid []string
+	var possible, onGrid, layers []string
 	named := rr.tracks.kinds
 	tracked = make([]bool, len(p.Kinds))
 	for i, k := range p.Kinds {
 		switch {
 		case k.Leave != nil:
 			onGrid = append(onGrid, k.Name)
-		case !k.Tiles:
+		case k.Tiles:
+			layers = append(layers, k.Name)
+		default:
 			possible = append(possible, k.Name)
 			tracked[i] = slices.Contains(named, k.Name) || (len(named) == 0 && !k.Style.Hidden && k.Style.Side == 0)
 		}
@@ -143,26 +150,54 @@ func (rr recordReader) trackedKinds(p *sim.Program) (tracked []bool, warnings []
 		path := fmt.Sprintf("record.track_kinds[%d]", i)
 		if slices.Contains(onGrid, name) {
 			rr.reject(path, choiceHelp("", "other kinds", possible), "kind %s cannot be tracked: %s", name, noPublications)
+		} else if slices.Contains(layers, name) {
+			rr.reject(path, choiceHelp("", "other kinds", possible),
+				"kind %s cannot be tracked: grids, fields and totals do not move", name)
 		} else if !slices.Contains(possible, name) {
 			rr.reject(path, choiceHelp(name, "kinds to track", possible), "unknown kind %s", quote(name))
 		}
 	}
-	at, grid := rr.place("record.tracks"), strings.Join(onGrid, ", ")
-	// Roads are worth a recording even without any entity to track.
-	playsRoads := slices.Equal(rr.tracks.formats, []string{tracks.Play}) && p.HasEdgeHistories()
-	switch some := playsRoads || slices.Contains(tracked, true); {
-	case len(named) > 0:
-	case !some && len(onGrid) > 0:
-		rr.add(at, "record.tracks", faultf("remove it", "model %s has nothing to track: %s (kind %s)", p.Model.Name, noPublications, grid))
-	case !some:
-		rr.add(at, "record.tracks",
-			faultf("remove it, or list a kind in record.track_kinds; "+choiceHelp("", "kinds to track", possible),
-				"model %s has nothing to track: its kinds are cells, or hidden", p.Model.Name))
-	case len(onGrid) > 0:
-		warnings = append(warnings, newWarning(at, "record.tracks",
-			faultf("list the other kinds in record.track_kinds", "kind %s is not tracked: %s", grid, noPublications)))
+	if len(named) == 0 {
+		warnings = rr.reportUntracked(p, slices.Contains(tracked, true), possible, onGrid)
 	}
 	return tracked, warnings
+}
+
+// reportUntracked warns of what the live view shows and the tracks lack. If no kind is tracked, it
+// refuses the tracks instead.
+func (rr recordReader) reportUntracked(p *sim.Program, some bool, possible, onGrid []string) []Problem {
+	const path = "record.tracks"
+	at := rr.place(path)
+	// Roads are worth a recording even without any entity to track.
+	playsRoads := slices.Equal(rr.tracks.formats, []string{tracks.Play}) && p.HasEdgeHistories()
+	some = some || playsRoads
+
+	var reasons []string
+	remedy := "remove it, and watch the run with --view"
+	if len(onGrid) > 0 {
+		reasons = append(reasons, fmt.Sprintf("%s (kind %s)", noPublications, strings.Join(onGrid, ", ")))
+	}
+	for _, f := range p.DrawnFields() {
+		reasons = append(reasons, fmt.Sprintf("field %s is not recorded", p.Kinds[f.Kind].Name))
+	}
+	if p.HasEdgeHistories() && !playsRoads {
+		reasons = append(reasons, "the vehicles of road traffic are not entities")
+		remedy = "for the load of the roads, use only the format play"
+	}
+	reason := strings.Join(reasons, ", and ")
+	switch {
+	case some && reason == "":
+	case some:
+		return []Problem{newWarning(at, path, faultf("to accept that, list the kinds to track in record.track_kinds",
+			"the tracks lack part of the model: %s", reason))}
+	case reason != "":
+		rr.add(at, path, faultf(remedy, "model %s has nothing to track: %s", p.Model.Name, reason))
+	default:
+		rr.add(at, path,
+			faultf("remove it, or list a kind in record.track_kinds; "+choiceHelp("", "kinds to track", possible),
+				"model %s has nothing to track: its kinds are cells, or hidden", p.Model.Name))
+	}
+	return nil
 }
 
 // addTrackSchema adds the keys of tracks to the properties of record.

@@ -479,6 +479,7 @@ func (b *Builder) runSetup(params any) (err error) {
 	}
 	b.prog.takeCensus()
 	b.settleTiles()
+	b.prog.drawTiles()
 	b.settleEnd()
 	return nil
 }

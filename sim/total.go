@@ -130,10 +130,14 @@ func (t *Total) Previous(c *Context) Tally {
 	if !t.perStep {
 		panic(breach("Previous: total %s covers the whole run: declare it with DefineStepTotal", t.name))
 	}
-	switch state := (*totalTile)(c.shared.tile(t.tile)); {
-	case c.now < state.until:
+	return t.previous((*totalTile)(c.shared.tile(t.tile)), c.now)
+}
+
+func (t *Total) previous(state *totalTile, now Time) Tally {
+	switch {
+	case now < state.until:
 		return state.previous
-	case c.now.Sub(state.until) < t.steps.Every:
+	case now.Sub(state.until) < t.steps.Every:
 		return state.read(0)
 	}
 	return Tally{}
