@@ -1,10 +1,12 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -18,7 +20,18 @@ type Beginning struct {
 }
 
 // BeginningOf runs only the start handlers of a program. The program cannot be used afterwards.
+// It fails if they would fill the memory.
 func BeginningOf(ctx context.Context, p *sim.Program) (*Beginning, error) {
+	if err := footprint.Check(footprint.Rest(p)); err != nil {
+		return nil, err
+	}
+	ctx, stop := footprint.Watch(ctx, footprint.NewGuard(ctx))
+	defer stop()
+	b, err := beginningOf(ctx, p)
+	return b, cmp.Or(stop(), err)
+}
+
+func beginningOf(ctx context.Context, p *sim.Program) (*Beginning, error) {
 	var observed observationHash
 	s, err := NewStepper(ctx, p, nil, &observed)
 	if err != nil {
@@ -32,8 +45,8 @@ func BeginningOf(ctx context.Context, p *sim.Program) (*Beginning, error) {
 		return func(c *sim.Context, _ unsafe.Pointer, m *sim.Message) { b.count(r, c.Self(), m) }
 	}))
 	for s.now == 0 && s.End() > 0 {
-		if _, err := s.Run(1, nil); err != nil {
-			return nil, err
+		if _, err := s.Run(1, nil); err != nil || ctx.Err() != nil {
+			return nil, cmp.Or(ctx.Err(), err)
 		}
 	}
 	r.queue.Extract(nil, func(m *sim.Message, cancelled bool) bool {

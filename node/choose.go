@@ -11,13 +11,17 @@ import (
 )
 
 // This file measures the periods of a single-process run for a choice.Chooser, and follows its
-// verdicts. The times of the reviews follow from the events alone.
+// verdicts. The times of the reviews follow from the events alone, unless the load rises steeply.
 
 const (
 	// reviews is the number of reviews in a run, after the intervals have grown to their longest.
 	reviews = 64
 	// tileCost is the number of entities that take as long to move to new regions as a tile.
 	tileCost = 64
+	// A review comes early once the regions have been busy steepRise times as long as between the last
+	// two, and for leastBusy. Under an even load, that time at most doubles.
+	steepRise = 4
+	leastBusy = 100 * time.Millisecond
 )
 
 // Choice describes how a run chose its number of regions. See Options.ChooseRegions.
@@ -55,6 +59,10 @@ type chooser struct {
 	// due is the time of the next review, and interval the time from there to the one after.
 	due      sim.Time
 	interval sim.Duration
+	// busy is the time for which the regions had been busy at the last review, and patience how much
+	// may be added before the next is overdue.
+	busy, patience time.Duration
+	isOverdue      bool
 	// since is the start of the period that the next review judges.
 	since sim.Time
 	// before holds the counts at that time. It is nil until the first review.
@@ -146,9 +154,12 @@ func (c *localRun) chooseWith(ch *chooser, t sim.Time) {
 // events. It sets chooser.wanted if a change would pay.
 func (c *localRun) review(t sim.Time) {
 	ch, w := c.chooser, c.w
-	if ch == nil || t < ch.due {
+	if ch == nil || (t < ch.due && !ch.isOverdue) {
 		return
 	}
+	busy := c.busyTime()
+	ch.patience = max(steepRise*(busy-ch.busy), leastBusy)
+	ch.busy, ch.isOverdue = busy, false
 	ch.due = t.Add(ch.interval)
 	ch.interval = min(ch.interval.Add(ch.interval), max(sim.Duration(w.prog.End)/reviews, w.lookahead.Mul(16)))
 	if ch.before == nil {
@@ -165,6 +176,30 @@ func (c *localRun) review(t sim.Time) {
 		c.setPlainRounds(ch.SuitsPlainRounds(p))
 		c.follow(ch.Review(p), p, t)
 	}
+}
+
+// hastenReview asks for a review at once if a run that could have more regions has become much
+// busier. A population that keeps doubling would do most of its work before the next regular review.
+func (c *localRun) hastenReview() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	ch := c.chooser
+	if ch == nil || ch.before == nil || ch.isOverdue || c.ready.looking > 0 || c.interrupted || c.over {
+		return
+	}
+	mayGrow := !ch.fixedRegions && !ch.stuck && ch.pick == nil && c.w.regions < ch.MostRegions
+	if mayGrow && c.busyTime()-ch.busy > ch.patience {
+		ch.isOverdue = true
+		c.setHold(true)
+	}
+}
+
+// busyTime returns the wall time of the time slices that have ended. Regions may be running.
+func (c *localRun) busyTime() (sum time.Duration) {
+	for _, r := range c.own {
+		sum += c.stats[r.id].Busy
+	}
+	return sum
 }
 
 // follow acts on the verdict on the period that ends at time t.

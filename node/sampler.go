@@ -1,12 +1,14 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/cputime"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/sizing/forecast"
 	"github.com/simnode/simnode/sim"
 )
@@ -45,6 +47,7 @@ type Sampler struct {
 	open   []probe
 	habits map[eventType]*habit
 	start  trialStart
+	guard  *footprint.Guard
 }
 
 // NewSampler sets a program up. Of the options it uses Sink, Trace and Tracks.
@@ -73,47 +76,42 @@ func NewSampler(ctx context.Context, p *sim.Program, o Options) (*Sampler, error
 	return s, nil
 }
 
-// Run takes the sample. After the start events it runs for about the wall time limit, and for twice
-// that at most. It may be called once. When ctx is done it returns at once, even from a handler
-// that does not. An error of type *Failure is the model's fault.
+// Run takes the sample. The start events get the wall time limit, or a second if that is more. Then
+// it runs for about the limit, and for twice that at most. It ends earlier if the memory runs out.
+// It may be called once. When ctx is done it returns at once, even from a handler that does not. An
+// error of type *Failure is the model's fault.
 func (s *Sampler) Run(ctx context.Context, limit time.Duration) (*forecast.Sample, error) {
 	s.probeEvery = limit / samplePeriods / periodProbes
-	var err error
-	done := wait.Go(func() { err = s.run(ctx, limit) }) // a handler may exit its goroutine
-	select {
-	case <-done:
-	case <-ctx.Done():
-		s.stepper.Preempt()
+	s.guard = footprint.NewGuard(ctx)
+	err := s.runStart(ctx, max(limit, leastStartTime))
+	if err = cmp.Or(ctx.Err(), err); err != nil {
+		return nil, err
 	}
+	limited, stop := s.limited(ctx, 2*limit)
+	done := wait.Go(func() { err = s.run(limited, limit) }) // a handler may exit its goroutine
+	wait.For(ctx, done)
+	isCut := limited.Err() != nil
+	full := stop()
 	switch {
 	case ctx.Err() != nil:
+		s.stepper.Preempt()
 		return nil, ctx.Err()
 	case s.sample.Skipped != nil:
 		// The model may have failed only for lack of the skipped events.
-	case s.r.failure != nil:
+	case s.r.failure != nil && !isCut: // after a cut, a handler fails if it spawns
 		return nil, s.r.failure
-	case err != nil && !errors.Is(err, context.DeadlineExceeded):
+	case err != nil && !isCut:
 		return nil, err
 	case s.sample.Reached() == 0 && s.stepper.End() > 0:
-		return nil, ErrSampleTooShort
+		return nil, s.unstarted(cmp.Or(full, ErrSampleTooShort))
 	}
+	s.sample.Full = full
 	return &s.sample, nil
 }
 
-func (s *Sampler) run(ctx context.Context, limit time.Duration) error {
-	err := s.runPeriod(ctx, 0, func() sim.Time {
-		if s.r.events < s.starts {
-			return 1
-		}
-		return 0
-	})
-	if err != nil {
-		return err
-	}
+// run runs the periods after that of the start events.
+func (s *Sampler) run(ctx context.Context, limit time.Duration) (err error) {
 	began := time.Now()
-	ctx, cancel := context.WithTimeout(ctx, 2*limit)
-	defer cancel()
-	defer context.AfterFunc(ctx, s.stepper.Preempt)()
 	for err == nil && !s.hasEnded() && time.Since(began) < limit {
 		if time.Since(began) > limit/2 {
 			if repeated := s.onlookers(); repeated != nil {
@@ -181,6 +179,7 @@ func (s *Sampler) runPeriod(ctx context.Context, until sim.Time, bound func() si
 		Events: r.events - events, Publications: s.publications() - sent, Observations: s.sink.observations, Rows: s.sink.rows,
 		Windows: float64(max(r.load.windows-windows, min(r.events-events, 1))), Entities: r.ents.len(), Probes: len(s.open),
 	}
+	p.Population = s.population()
 	for _, probe := range s.open {
 		p.StateBytes += float64(s.plain[probe.to.kind].store.Size()) / float64(p.Probes)
 	}

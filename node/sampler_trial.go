@@ -72,8 +72,10 @@ func (s *Sampler) takeTrialStart() {
 // Try measures the engine's own work in one process of the given layout. limit is the approximate
 // wall time to spend. Try may be called once, after Run. ctx must have a new ledger for the
 // layout's workers. Try uses o.Reducer and the options that NewSampler uses. It returns nil if the
-// sample is too small or cannot be continued, or as soon as ctx is done.
+// sample is too small or cannot be continued, or as soon as ctx is done or the memory runs out.
 func (s *Sampler) Try(ctx context.Context, l forecast.Layout, o Options, limit time.Duration) *forecast.Trial {
+	ctx, stop := footprint.Watch(ctx, footprint.NewGuard(ctx))
+	defer stop()
 	var trial *forecast.Trial
 	if !wait.For(ctx, wait.Go(func() { trial = s.try(ctx, l, o, limit) })) {
 		return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -19,7 +20,7 @@ import (
 // studyOf describes the work of a run from its setup alone. No event is run for it, since a handler
 // could end the process of the node that takes the submission.
 func studyOf(p *plan.Plan, s api.Submission) team.Study {
-	study := team.Study{Entities: len(p.Program.EntityKind), Variant: variantOf(s.Bundle, s.Spec)}
+	study := team.Study{Entities: footprint.Population(p.Program), Variant: variantOf(s.Bundle, s.Spec)}
 	kind := "open run"
 	if p.Program.End != sim.Never {
 		kind, study.Span = "run", p.Program.End.Seconds()

@@ -23,8 +23,9 @@ type description struct {
 	prog *sim.Program
 	// entities is the number of entities in the scenario.
 	entities int
-	// bytes is the memory that they take in a replay.
-	bytes uint64
+	// population also counts the agents at the start, and bytes is what all take in a replay.
+	population int
+	bytes      uint64
 	// about lacks its Space, which may take a drawing.
 	about About
 	// drawing is computed by the first call.
@@ -41,6 +42,7 @@ func describe(source *Source) (*description, error) {
 		return nil, err
 	}
 	d := &description{prog: p, entities: len(p.EntityKind), bytes: footprint.Of(p)}
+	d.population = footprint.Population(p)
 	var starts []sim.Vec
 	if len(p.Networks) > 0 {
 		starts = p.EntityPos

@@ -35,6 +35,8 @@ type replay struct {
 	watcher node.Watcher
 	// worked is the wall time spent since the last image, and imaging the time that the image took.
 	worked, imaging time.Duration
+	// guard stops a replay whose population outgrows the memory.
+	guard *footprint.Guard
 }
 
 // now returns the replay's position. It is safe to call from other goroutines.
@@ -102,19 +104,28 @@ func (l *library) open(ctx context.Context, origins []Checkpoint, prepare func(*
 	if d.about.Recording {
 		return nil, needsModel()
 	}
-	if most := l.source.MostEntities; most > 0 && d.entities > most {
-		return nil, errorf(Refused, "this needs a copy of all %d entities in one process, and a node copies at most %d: "+
-			"restore the run from its archive on a separate machine, and use resume --view or view there", d.entities, most)
+	if most := l.source.MostEntities; most > 0 && d.population > most {
+		return nil, errorf(Refused, "this needs a copy of all %d entities and agents in one process, and a node copies at most %d: "+
+			"restore the run from its archive on a separate machine, and use resume --view or view there", d.population, most)
 	}
 	if err := footprint.Check(d.bytes); err != nil {
-		return nil, errorf(Refused, "this requires a replay, but %v: view the run's directory or output on a machine with more memory",
-			err)
+		return nil, noRoom(err)
 	}
+	guard := footprint.NewGuard(ctx)
+	asked := ctx
+	ctx, stop := footprint.Watch(ctx, guard) // a checkpoint may hold far more than the start
+	defer func() {
+		if full := stop(); full != nil {
+			r, err = nil, noRoom(full)
+		} else if asked.Err() != nil { // the replay counts as abandoned
+			r, err = nil, asked.Err()
+		}
+	}()
 	for _, from := range origins {
 		if err := l.checkInputs(from.At); err != nil {
 			return nil, err
 		}
-		r = &replay{from: from.At, imaged: from.At}
+		r = &replay{from: from.At, imaged: from.At, guard: guard}
 		if r.prog, err = l.source.Setup(); err != nil {
 			return nil, err
 		}
@@ -137,6 +148,11 @@ func (l *library) open(ctx context.Context, origins []Checkpoint, prepare func(*
 	return r, err
 }
 
+func noRoom(why error) error {
+	return errorf(Refused, "this requires a replay, but %v: "+
+		"view the run's directory or output on a machine with more memory", why)
+}
+
 func (r *replay) initStepper(ctx context.Context, from *node.Restore, recording []byte) error {
 	simulation, err := host.Fork(r.prog, from, recording)
 	if err != nil {
@@ -156,6 +172,9 @@ func (l *library) advance(r *replay, until sim.Time, w node.Watcher) (stopped bo
 	now, done := r.Now()
 	if err := l.checkInputs(now); err != nil {
 		return false, err
+	}
+	if err := r.guard.Check(); err != nil {
+		return false, noRoom(err)
 	}
 	if r.worked > max(imageEvery, imageShare*r.imaging) && now < r.End() {
 		if done == 0 {
@@ -183,7 +202,8 @@ func (l *library) keep(r *replay) {
 	if exists || (i > 0 && l.images[i-1].At > since) {
 		return
 	}
-	if d, _ := l.program(); footprint.Check(d.bytes) != nil { // replays exist only if d does
+	d, _ := l.program() // replays exist only if d does
+	if footprint.Check(max(d.bytes, r.guard.Grown())) != nil {
 		return // an image can be as large as the replay, and only saves time
 	}
 	regions, err := r.Image()

@@ -29,8 +29,8 @@ type Source struct {
 	Checkpoints func(context.Context) ([]Checkpoint, error)
 	// Start is where a fork begins, which has no earlier past to show. Other runs leave it zero.
 	Start Checkpoint
-	// MostEntities is the largest number of initial entities for which replays are allowed. 0 means
-	// no limit.
+	// MostEntities is the largest number of initial entities and agents for which replays are
+	// allowed. 0 means no limit.
 	MostEntities int
 
 	// recording is nil unless the viewer comes from OpenRecording.

@@ -52,7 +52,7 @@ func (e *Env) planCommand() *cobra.Command {
 		Long: `Runs the scenario in FILE for a few seconds, and prints its memory, its events per lookahead, and the time that the
 whole run would take in one process and on 2, 4, ... nodes like this machine. It reports how much of the run it has
 sampled and what it assumes about the rest. It writes no files. For a model that does not fit into one process on
-this machine, it estimates only the memory.
+this machine, or does not start within the sample, it estimates only the memory.
 
 Exit codes: 0 done, 1 the model failed, 2 bad usage or scenario, 130 interrupted.`,
 		Args:              OneFile,
@@ -115,8 +115,15 @@ type sampledRun struct {
 	trial *forecast.Trial
 	// sweep describes the sweep of which this is one run, if any.
 	sweep string
-	// tooLarge says why there is no sample, if the model does not fit into this process.
+	// tooLarge says why there is no sample, if the model is too large for this process or the time.
 	tooLarge error
+	// outline is what setup has shown of the model's size.
+	outline outline
+	// resident is the size of the process before setup. Its peak may be inherited from a large parent.
+	resident uint64
+	// unstarted is nil unless a sample has ended in its first instant, having taken grown bytes.
+	unstarted *forecast.Unstarted
+	grown     uint64
 }
 
 func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
@@ -129,8 +136,8 @@ func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 		return nil, err
 	}
 	most, workers := cmp.Or(f.Nodes, plannedNodes), cmp.Or(f.Workers, limits.Processors())
+	r.layouts = layoutsOf(r.plan, most, workers)
 	if r.tooLarge != nil {
-		r.layouts = layoutsOf(r.plan, most, workers)
 		return r.describeMemory(f.latency, footprint.Free()), nil
 	}
 	if !f.quiet {
@@ -138,10 +145,13 @@ func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 		cancel := afterDelay(firstLine, func() { progress.Say(line) })
 		defer cancel()
 	}
+	room, guard := footprint.Free(), footprint.NewGuard(ctx)
 	mark := cputime.Now()
 	r.sample, err = sampler.Run(ctx, f.sample)
 	r.busyNote = forecast.BusyNote(cputime.Since(mark))
-	if errors.Is(err, node.ErrSampleTooShort) {
+	if r.noteUnstarted(err, guard.Grown()) {
+		return r.describeMemory(f.latency, room), nil
+	} else if errors.Is(err, node.ErrSampleTooShort) {
 		return nil, usage.Errorf("%s: %w after %v, so the rest cannot be estimated: use a longer --sample", f.File, err, 2*f.sample)
 	} else if err != nil {
 		return nil, err
@@ -153,7 +163,6 @@ func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 	}
 	peak := uint64(summary.PeakRSS())
 	r.memory.Peak = peak - min(r.sample.ImageBytes, peak)
-	r.layouts = layoutsOf(r.plan, most, workers)
 	process := r.chooseRegions()
 	for _, l := range r.layouts {
 		err := sampler.Divide(ctx, l)
@@ -245,8 +254,8 @@ func (r *sampledRun) setUp(ctx context.Context, o session.Options) (_ *node.Samp
 	}
 	_, r.setup = cputime.Since(mark)
 	r.memory.Undivided = undividedBytes(r.plan.Program)
+	r.outline, r.resident = outlineOf(r.plan.Program), uint64(empty)
 	if r.tooLarge = footprint.Check(footprint.Rest(r.plan.Program)); r.tooLarge != nil {
-		r.memory.Empty = uint64(empty) // the peak so far may be inherited from a large parent
 		return nil, nil
 	}
 	if r.plan.Program.IsPartial() {

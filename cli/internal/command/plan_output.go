@@ -28,6 +28,7 @@ type planJSON struct {
 	Sampled            float64      `json:"sampled_s"`
 	Reached            float64      `json:"reached_s"`
 	Entities           int          `json:"entities"`
+	Agents             int          `json:"agents,omitempty"`
 	Events             float64      `json:"events"`
 	Lookahead          float64      `json:"lookahead_s"`
 	EventsPerLookahead float64      `json:"events_per_lookahead"`
@@ -41,6 +42,10 @@ type planJSON struct {
 	Warnings    []string `json:"warnings,omitempty"`
 
 	run *sampledRun
+	// holders counts those of Entities that only hold agents.
+	holders int
+	// isFull is set if the sample has ended for lack of memory.
+	isFull bool
 }
 
 type layoutJSON struct {
@@ -69,7 +74,10 @@ func (r *sampledRun) describe(costs choice.Costs) *planJSON {
 	p.Events, p.EventsPerLookahead = s.Events()
 	p.Events, p.EventsPerLookahead = math.Round(p.Events), math.Round(p.EventsPerLookahead)
 	for _, period := range s.Periods {
-		p.Entities = max(p.Entities, period.Entities-len(program.Tiles))
+		if entities := period.Entities - len(program.Tiles); entities >= p.Entities {
+			p.Entities, p.holders = entities, period.Holders
+		}
+		p.Agents = max(p.Agents, period.Agents)
 	}
 	var totals []float64
 	for i, l := range r.layouts {
@@ -112,6 +120,7 @@ func (r *sampledRun) describe(costs choice.Costs) *planJSON {
 		first = 1
 	}
 	p.Recommended = first + forecast.Recommend(totals[first:])
+	p.isFull = s.Full != nil
 	p.Advice = p.advice()
 	return p
 }
@@ -137,6 +146,14 @@ func (r *sampledRun) assumptions() (list []string) {
 		case growth < 1/growthToMention:
 			add("But the load was still falling, to %.0f %%: the run may be shorter. Use a longer --sample.", 100*growth)
 		}
+	}
+	// A population that keeps doubling may need most of its memory in the last few steps.
+	if g, ok := s.StillGrowing(); ok && s.Reached() < s.End && s.Skipped == nil {
+		add("The population stops growing. But in the second half of the sample it grew from %s to %s %s: "+
+			"the run may need far more time and memory.", summary.Group(uint64(g.From)), summary.Group(uint64(g.To)), g.What)
+	}
+	if s.Full != nil {
+		add("The model needs no more memory than the sample. But that ended early, because %v.", s.Full)
 	}
 	if p.StopEvery > 0 && s.Reached() < s.End {
 		add("The model does not stop the run before its end.")
@@ -176,6 +193,8 @@ func (p *planJSON) advice() string {
 		text += fmt.Sprintf(" With --sync speculative, a round contains about %s.", Counted(int(chosen.EventsPerRound), "event"))
 	}
 	switch {
+	case p.isFull:
+		return text + " But the model outgrew this machine's memory during the sample, so it may need more nodes."
 	case p.Lookahead == 0:
 		return text + " A model with lookahead 0 runs in one region only."
 	case last.Nodes == 1:
@@ -250,11 +269,17 @@ func (p *planJSON) print(w io.Writer) error {
 	} else if p.Lookahead > 0 {
 		events += fmt.Sprintf("; %s per lookahead of %v", summary.Group(uint64(p.EventsPerLookahead)), p.run.plan.Program.Limits.Lookahead)
 	}
-	for _, fact := range [][2]string{
-		{"scenario", p.Scenario}, {"model", p.Model}, {"sampled", p.sampled()}, {"entities", summary.Group(uint64(p.Entities))},
+	facts := [][2]string{{"scenario", p.Scenario}, {"model", p.Model}, {"sampled", p.sampled()}}
+	if p.Agents > 0 || p.holders > 0 {
+		facts = append(facts, [2]string{"agents", summary.Group(uint64(p.Agents))})
+	}
+	if p.holders == 0 || p.Entities > p.holders {
+		facts = append(facts, [2]string{"entities", summary.Group(uint64(p.Entities - p.holders))})
+	}
+	for _, fact := range append(facts, [][2]string{
 		{"events", events}, {"setup", roughly(p.Setup) + ", in addition to each time below; twice that on nodes"},
 		{"latency", sim.FromSeconds(p.Latency).String() + " for a round trip"},
-	} {
+	}...) {
 		fmt.Fprintf(&b, "%-10s %s\n", fact[0], summary.OneLine(fact[1]))
 	}
 	fmt.Fprint(&b, "\nEstimates for the whole run:")

@@ -91,7 +91,7 @@ func TestPlanGivesTheMemoryOfAModelThatDoesNotFit(t *testing.T) {
 	if err != nil || !outline.Program.IsPartial() {
 		t.Fatal("no outline: ", err)
 	}
-	r := sampledRun{plan: outline, layouts: layoutsOf(outline, 8, 1), tooLarge: errors.New("too large")}
+	r := sampledRun{plan: outline, outline: outlineOf(outline.Program), layouts: layoutsOf(outline, 8, 1), tooLarge: errors.New("too large")}
 	onFour := r.describeMemory(0, 0).Layouts[2].Memory
 	for room, advice := range map[uint64]string{math.MaxUint64: "at least 2 nodes", onFour: "at least 4 nodes", 1: "larger machines"} {
 		var text strings.Builder

@@ -13,8 +13,10 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
 )
 
 // Difference describes where two runs first diverge. replicate.Difference documents the fields.
@@ -68,6 +70,23 @@ type Result struct {
 
 // Runs implements replicate.Compare.
 func Runs(
+	ctx context.Context, setup func() (*sim.Program, error), regions []int, progress func(node.Progress),
+) (Result, error) {
+	ctx, stop := footprint.Watch(ctx, footprint.NewGuard(ctx))
+	defer stop()
+	result, err := compareAll(ctx, setup, regions, progress)
+	if full := stop(); full != nil {
+		return Result{}, tooLarge(full)
+	}
+	return result, err
+}
+
+func tooLarge(why error) error {
+	return usage.Errorf("the comparison holds several runs at once, so %w; "+
+		"compare a smaller or shorter scenario, for example with --set or --end", why)
+}
+
+func compareAll(
 	ctx context.Context, setup func() (*sim.Program, error), regions []int, progress func(node.Progress),
 ) (Result, error) {
 	switch len(regions) {
@@ -140,6 +159,12 @@ func (c *comparison) run(ctx context.Context) (Result, error) {
 		}
 		if err != nil {
 			return Result{}, err
+		}
+		if len(runs) == 0 {
+			others := uint64(len(c.layouts)-1) * footprint.Of(p)
+			if err := footprint.Check(footprint.Rest(p) + others); err != nil {
+				return Result{}, tooLarge(err)
+			}
 		}
 		runs = append(runs, &audit{
 			Side:    layout,

@@ -6,12 +6,13 @@ import (
 	"fmt"
 
 	"github.com/simnode/simnode/internal/run/host"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
 
 // Repeater returns the record.Options.Repeater for a packed plan. It repeats the run in this
-// process. For a run that does not fit there, it supplies nothing, so the timeline is estimated.
+// process. For a run that does not fit there, it supplies too little, so the timeline is estimated.
 func (p *Plan) Repeater(ctx context.Context) record.Repeater {
 	return &repeater{ctx, p}
 }
@@ -30,7 +31,11 @@ func (r *repeater) Repeat(until sim.Time, sink sim.Sink) error {
 		return err
 	}
 	p.End = until
-	_, err = host.Unrecorded(p, nil, sink).Run(r.ctx, r.plan.Layout(p))
+	ctx, stop := footprint.Watch(r.ctx, footprint.NewGuard(r.ctx))
+	_, err = host.Unrecorded(p, nil, sink).Run(ctx, r.plan.Layout(p))
+	if stop() != nil {
+		return nil // the recorder notices that values are missing
+	}
 	if err = cmp.Or(r.ctx.Err(), err); err != nil {
 		return fmt.Errorf("repeating the run up to its checkpoint: %w", err)
 	}

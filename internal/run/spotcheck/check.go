@@ -2,6 +2,7 @@ package spotcheck
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -18,6 +19,8 @@ import (
 const (
 	maxEntities = 500_000
 	MaxBytes    = 128_000_000
+	// sharedRoom limits what the handlers of such a sample may add, with indexes and garbage.
+	sharedRoom = 4 * MaxBytes
 )
 
 // Purpose is what this program is about to do with a run.
@@ -101,6 +104,9 @@ func (sc *Scenario) Check(ctx context.Context, was *Sample, purpose Purpose) (Ve
 		var again Start
 		again, err = sc.repeat(ctx, was.Start)
 		now.setStart(again)
+		if errors.Is(err, footprint.ErrFull) {
+			c.skipped, err = err, nil
+		}
 	}
 	if err != nil {
 		return Verdict{}, err
@@ -117,7 +123,7 @@ func (sc *Scenario) end() sim.Time {
 }
 
 func (sc *Scenario) isLarge() bool {
-	return len(sc.Program.EntityKind) > maxEntities || footprint.Of(sc.Program) > MaxBytes
+	return footprint.Population(sc.Program) > maxEntities || footprint.Of(sc.Program) > MaxBytes
 }
 
 // whole returns a program that has all states and has not run yet.
@@ -134,6 +140,9 @@ func (sc *Scenario) whole(end sim.Time) (*sim.Program, error) {
 func (sc *Scenario) takeIfUseful(ctx context.Context, s *Sample, purpose Purpose) error {
 	if purpose != Run || sc.NoRoom != nil || (sc.Nodes > 1 && sc.isLarge()) {
 		return nil
+	}
+	if sc.Nodes > 1 {
+		ctx = footprint.WithMost(ctx, sharedRoom)
 	}
 	start, err := sc.take(ctx)
 	s.setStart(start)

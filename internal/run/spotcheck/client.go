@@ -3,11 +3,13 @@ package spotcheck
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
@@ -82,7 +84,7 @@ func (sc *Scenario) TakeForClient(ctx context.Context) Start {
 	if sc.NoRoom != nil || sc.isLarge() {
 		return Start{}
 	}
-	start, _ := sc.take(ctx) // the job reports what is wrong with the setup
+	start, _ := sc.take(footprint.WithMost(ctx, sharedRoom)) // the job reports what is wrong with the setup
 	return start
 }
 
@@ -97,7 +99,9 @@ func (sc *Scenario) CheckClient(ctx context.Context, c *Client) error {
 	was := c.Sample.Start
 	was.End = sc.Program.End // the job's own settings count, whatever the client has sent
 	again, err := sc.repeat(ctx, was)
-	if err != nil {
+	if errors.Is(err, footprint.ErrFull) {
+		return nil // as with NoRoom, the results say that nothing was compared
+	} else if err != nil {
 		return err
 	}
 	return c.compare(again, m, end)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 )
 
 // This file compares two samples after an edit of the declarations. Their digests then differ in
@@ -30,6 +31,10 @@ func (c *comparison) decideEdit(ctx context.Context, sc *Scenario) (Verdict, err
 	}
 	// New kinds and events may add many events.
 	again, err := runUntil(ctx, p, was.At, 4*(was.Events+mostEvents), common...)
+	if errors.Is(err, footprint.ErrFull) {
+		c.skipped = err
+		return c.decide()
+	}
 	c.now.setStart(again)
 	c.compareStarts()
 	switch {

@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/internal/recovery/stuck"
 	"github.com/simnode/simnode/internal/run/host"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -94,8 +95,8 @@ func (s Start) showsSameRun(again Start, end sim.Time) bool {
 	return end != sim.Never && s.End == end && s.At >= end && s.difference(again, true) == ""
 }
 
-// take computes the start of the run. If a handler takes too long, take tries again and ends before
-// that handler. If the model fails or is slow from the beginning, the Start is zero.
+// take computes the start of the run. If a handler takes too long or the memory runs out, take tries
+// again and ends before that. If it happens at once, or the model fails, the Start is zero.
 func (sc *Scenario) take(ctx context.Context) (Start, error) {
 	end := sc.Program.End
 	p, err := sc.whole(end)
@@ -113,13 +114,15 @@ func (sc *Scenario) take(ctx context.Context) (Start, error) {
 	return s, nil
 }
 
-// takeUntil computes a Start that ends no later than end. If that takes too long, the Start is
-// zero, and shorter is an end that was reached in time.
+// takeUntil computes a Start that ends no later than end. If that takes too much time or memory,
+// the Start is zero, and shorter is an end that was reached within the limits.
 func takeUntil(ctx context.Context, p *sim.Program, end sim.Time) (_ Start, shorter sim.Time) {
 	ctx, leave := stuck.Exclude(ctx) // a slow sample is left behind, and holds nothing up
 	defer leave()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	ctx, stop := footprint.Watch(ctx, footprint.NewGuard(ctx))
+	defer stop()
 	began := time.Now()
 	r, err := newRun(ctx, p)
 	if err != nil {
@@ -143,7 +146,7 @@ func takeUntil(ctx context.Context, p *sim.Program, end sim.Time) (_ Start, shor
 				return Start{}, err
 			}
 			now, _ = r.Now()
-			if time.Since(began) <= limit {
+			if time.Since(began) <= limit && ctx.Err() == nil {
 				reached.Store(int64(now))
 			}
 		}
@@ -155,31 +158,37 @@ func takeUntil(ctx context.Context, p *sim.Program, end sim.Time) (_ Start, shor
 	return s, 0
 }
 
-// repeat computes was again. If the model fails or has far more events, the Start is zero.
+// repeat computes was again. If the model fails or has far more events, the Start is zero. The error
+// wraps footprint.ErrFull if the memory runs out.
 func (sc *Scenario) repeat(ctx context.Context, was Start) (Start, error) {
 	p, err := sc.whole(was.End) // a resume may have changed the end
 	if err != nil {
 		return Start{}, err
 	}
 	again, err := runUntil(ctx, p, was.At, 4*was.Events+leastEvents)
-	if err != nil {
+	if err != nil && !errors.Is(err, footprint.ErrFull) {
 		return Start{}, ctx.Err()
 	}
-	return again, nil
+	return again, err
 }
 
 // runUntil computes a Start that ends at a given time, and also adds it to the given tallies. It
-// fails once the run has more than most events.
+// fails once the run has more than most events, or the memory runs out.
 func runUntil(
 	ctx context.Context, p *sim.Program, at sim.Time, most uint64, tallies ...*schema.Tally,
 ) (Start, error) {
-	return await(ctx, func() (Start, error) {
+	ctx, stop := footprint.Watch(ctx, footprint.NewGuard(ctx))
+	s, err := await(ctx, func() (Start, error) {
 		r, err := newRun(ctx, p, tallies...)
 		if err != nil {
 			return Start{}, err
 		}
 		return r.finish(ctx, at, most)
 	})
+	if full := stop(); full != nil {
+		return Start{}, full
+	}
+	return s, err
 }
 
 // await returns the result of f. It abandons f when ctx is done, since a handler may never return.

@@ -1,5 +1,6 @@
 // Package footprint tells from an outline whether a whole program would fit into this process, so
-// that what needs one can be refused or skipped before the system kills the process.
+// that what needs one can be refused or skipped before the system kills the process. A Guard stops
+// a model that grows beyond what its outline shows.
 package footprint
 
 import (
@@ -19,11 +20,24 @@ const (
 	entityBytes = 136
 	// negligible is the size in bytes that a process allocates in many places without asking.
 	negligible = 8 << 20
+	// mostBytes is more than any machine has. Small multiples of it do not overflow.
+	mostBytes = 1 << 56
 )
 
-// Of returns the bytes that the entities of a program take in one process, without the contents of
-// their strings and slices. The program may be partial, and must not have run.
-func Of(p *sim.Program) (bytes uint64) {
+// Population returns the number of a program's entities, and of the agents that they will create at
+// the start.
+func Population(p *sim.Program) int { return len(p.EntityKind) + Agents(p) }
+
+// Agents returns the number of agents that a program expects to create at the start.
+func Agents(p *sim.Program) int { return int(min(p.Declared().Expected.Agents, mostBytes)) }
+
+// OfAgents returns the bytes that those take.
+func OfAgents(p *sim.Program) uint64 { return uint64(min(p.Declared().Expected.Bytes, mostBytes)) }
+
+// Of returns the bytes that the Population of a program takes in one process, without the contents
+// of other strings and slices. The program may be partial, and must not have run.
+func Of(p *sim.Program) uint64 {
+	bytes := OfAgents(p)
 	for _, kind := range p.EntityKind {
 		bytes += uint64(p.Kinds[kind].InitialStore().Size()) + entityBytes
 	}
@@ -35,7 +49,7 @@ func Rest(p *sim.Program) uint64 {
 	if p.IsPartial() {
 		return Of(p)
 	}
-	return uint64(len(p.EntityKind)) * entityBytes
+	return uint64(len(p.EntityKind))*entityBytes + OfAgents(p)
 }
 
 // Check returns an error unless this process has room for further entities of the given size, and
@@ -53,17 +67,37 @@ func Check(bytes uint64) error {
 	return nil
 }
 
-// Free returns the bytes that both the machine and the process's cgroup have left, or the largest
-// number if that is not known.
+// Free returns the bytes that the machine, the process's cgroup and its limit of data have left, or
+// the largest number if that is not known.
 func Free() uint64 {
-	text, _ := os.ReadFile("/proc/meminfo") // only Linux has it
-	free := available(string(text))
+	_, released := heap()
+	free := min(available(readProc("meminfo")),
+		belowDataLimit(readProc("self/limits"), readProc("self/status"), released))
 	once := make(chan struct{})
 	close(once)
 	limits.WatchPressure(once, 1, func(p limits.Pressure) {
 		free = min(free, uint64(max(p.Limit-p.Used, 0)))
 	})
 	return free
+}
+
+// readProc returns the text of a file that only Linux has, or "".
+func readProc(name string) string {
+	text, _ := os.ReadFile("/proc/" + name)
+	return string(text)
+}
+
+// belowDataLimit reads what ulimit -d leaves from the texts of a process's limits and status. The
+// released bytes count as data, but can be used again.
+func belowDataLimit(limits, status string, released uint64) uint64 {
+	_, limits, _ = strings.Cut(limits, "Max data size")
+	_, status, _ = strings.Cut(status, "VmData:")
+	var most, kilobytes uint64
+	if _, err := fmt.Sscan(limits, &most); err != nil { // it is "unlimited"
+		return math.MaxUint64
+	}
+	_, _ = fmt.Sscan(status, &kilobytes) // 0 if unknown
+	return most - min(kilobytes<<10, most) + released
 }
 
 // available reads the free memory from the text of /proc/meminfo. Swap space counts, since a

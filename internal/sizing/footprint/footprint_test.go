@@ -44,3 +44,28 @@ func TestSwapSpaceCountsAsFree(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLimitOfDataCounts(t *testing.T) {
+	const status = "VmSize: 90 kB\nVmData:\t 3 kB\n"
+	for limit, want := range map[string]uint64{"unlimited": math.MaxUint64, "4096": 1031, "100": 7} {
+		if got := belowDataLimit("Max data size  "+limit+"  unlimited  bytes\n", status, 7); got != want {
+			t.Errorf("below %s: got %d, want %d", limit, got, want)
+		}
+	}
+}
+
+func TestExpectedAgentsCount(t *testing.T) {
+	m := sim.Define(sim.Model{Name: "test"}, func(b *sim.Builder, _ *struct{}) error {
+		sim.Add(sim.DefineKind[uint64](b, "block", ""), sim.Vec{}, 0)
+		b.ExpectAgents(1000, 50)
+		b.ExpectAgents(10, 100)
+		return nil
+	})
+	p, err := sim.NewProgram(m, m.NewParams(), sim.Space{}, 1, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if Population(p) != 1011 || Of(p) != 51_144 || Rest(p) != 51_136 {
+		t.Errorf("%d take %d bytes, of which %d are to come", Population(p), Of(p), Rest(p))
+	}
+}

@@ -31,6 +31,8 @@ type Sample struct {
 	Skipped []string
 	// ImageBytes is the memory of the state that is kept for a trial.
 	ImageBytes uint64
+	// Full is the lack of memory that has ended the sample early, or nil.
+	Full error
 }
 
 // Period is a stretch of simulated time in which all events were run. That of the start events
@@ -48,6 +50,7 @@ type Period struct {
 	Windows float64
 	// Entities and Published count the entities at the end, and those that have published.
 	Entities, Published int
+	Population
 	// Probes is the number of events from which the divisions were computed.
 	Probes int
 	// StateBytes is the mean size of the state of their receivers, without slices.
