@@ -170,7 +170,10 @@ func (c *scheduler) answer(q Question) *Answer {
 	}
 	if r, slot := c.w.locate(q.Entity); r != nil {
 		a.Entity = inspector{r}.inspect(slot, max(a.At, r.now), c.mail.inbox[r.id])
+	} else {
+		a.Entity = c.inspectAgent(q.Entity)
 	}
+	a.Briefs = c.nameAgents(q.Name)
 	for _, id := range q.Name {
 		if r, slot := c.w.locate(id); r != nil {
 			a.Briefs = append(a.Briefs, inspector{r}.brief(slot, a.At))
@@ -218,7 +221,9 @@ func (r inspector) label(e *entity) string {
 func (c *scheduler) search(text string, a *Answer) {
 	var kinds sim.KindSet
 	for i, k := range c.w.prog.Kinds {
-		if strings.Contains(strings.ToLower(k.Name), text) {
+		if c.w.declared.Agents[i] != nil {
+			c.searchAgents(i, text, a)
+		} else if strings.Contains(strings.ToLower(k.Name), text) {
 			kinds |= 1 << i
 		}
 	}

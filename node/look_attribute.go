@@ -27,8 +27,11 @@ func coordinates(s sim.Space) []string {
 }
 
 // Attributes lists the attribute names of a kind: first the model's, then the engine's built-in
-// ones.
+// ones. A kind that holds agents has theirs.
 func Attributes(p *sim.Program, kind uint16) (names []string) {
+	if table := p.Declared().Agents[kind]; table != nil {
+		return agentAttributes(table)
+	}
 	for _, a := range p.Attributes(kind) {
 		names = append(names, a.Name)
 	}

@@ -18,6 +18,9 @@ type Condition struct {
 // Gauge finds the attribute in a kind, whose name may precede it as in "radar.range". It returns
 // nil if the kind lacks the attribute. A built-in attribute has only a Name and a Unit.
 func (c *Condition) Gauge(p *sim.Program, kind uint16) (Gauge, sim.Attribute) {
+	if table := p.Declared().Agents[kind]; table != nil {
+		return c.agentGauge(table)
+	}
 	name := c.Attribute
 	if prefix, rest, ok := strings.Cut(name, "."); ok && strings.EqualFold(prefix, p.Kinds[kind].Name) && NewGauge(p, kind, name) == nil {
 		name = rest

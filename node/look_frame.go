@@ -23,7 +23,7 @@ const (
 // FrameQuestion asks for the positions of entities. Hidden entities are omitted.
 type FrameQuestion struct {
 	Kinds sim.KindSet
-	// Published omits the entities that have not published.
+	// Published omits the entities that have not published, but no agents.
 	Published bool
 	// Colour and Size hold an attribute name for each kind, or "" for none.
 	Colour, Size []string
@@ -52,7 +52,8 @@ type Frame struct {
 	Density []uint32
 	Box     sim.Box
 	Limit   int
-	// Kinds counts the entities of each kind, including those that the question omits.
+	// Kinds counts the entities of each kind, including those that the question omits. The counts
+	// of agents follow, by the numbers of agents.Set.FirstKind.
 	Kinds []int
 	// Links are the senders and receivers of some pending events.
 	Links [][2]sim.EntityID
@@ -118,8 +119,8 @@ func unmarshalMemory[T any](text []byte, what string) ([]T, error) {
 }
 
 func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
-	w := c.w
-	f := &Frame{Box: Bounds(w.layout().Space, w.scenarioEntities), Limit: q.Limit, Kinds: make([]int, len(w.prog.Kinds))}
+	w, held := c.w, c.w.declared.Agents
+	f := &Frame{Box: Bounds(w.layout().Space, w.scenarioEntities), Limit: q.Limit, Kinds: make([]int, held.FirstKind(len(held)))}
 	if q.Box != nil {
 		f.Box = *q.Box
 	}
@@ -137,7 +138,7 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 		r.ents.each(func(slot uint32, e *entity) {
 			f.Kinds[e.kind]++
 			public := v != nil && v.published(slot)
-			if q.Kinds&(1<<e.kind) == 0 || (public && !v.shows(slot)) || (q.Published && !public) {
+			if q.Kinds&(1<<e.kind) == 0 || held[e.kind] != nil || (public && !v.shows(slot)) || (q.Published && !public) {
 				return
 			}
 			if w.prog.Kinds[e.kind].Tiles {
@@ -184,6 +185,11 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 			f.Links = append(f.Links, inspector{r}.links(c.mail.inbox[r.id], len(c.own))...)
 		}
 	}
+	for kind, table := range held {
+		if table != nil {
+			f.addAgents(c, uint16(kind), q)
+		}
+	}
 	if q.Figures {
 		selected := slices.DeleteFunc(slices.Clone(q.Selected), func(id sim.EntityID) bool { return slices.Contains(f.Failed, id) })
 		f.Figures = w.figures(selected, figured, t, q.Heights)
@@ -193,14 +199,8 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 
 // addDots adds the dots of an entity whose kind has called sim.DrawDots.
 func (f *Frame) addDots(r *region, e *entity, q *FrameQuestion) {
-	ofKind := func(names []string) string {
-		if int(e.kind) < len(names) {
-			return names[e.kind]
-		}
-		return ""
-	}
 	dots, state := r.world.prog.Kinds[e.kind].Dots(), r.kinds[e.kind].store.At(e.state)
-	dots(state, ofKind(q.Colour), ofKind(q.Size), func(d sim.Dot) {
+	dots(state, nameFor(e.kind, q.Colour), nameFor(e.kind, q.Size), func(d sim.Dot) {
 		if _, inside := f.cell(d.At.X, d.At.Y); inside || q.Box == nil {
 			f.add(Dot{ID: e.id, X: d.At.X, Y: d.At.Y, Z: d.At.Z, Kind: uint32(e.kind),
 				Colour: float32(d.Colour), Size: float32(d.Size)})

@@ -12,8 +12,10 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// ReadQuestion asks for attributes of all entities of some kinds. Tiles are left out.
+// ReadQuestion asks for attributes of all entities of some kinds. Tiles are left out. An entity
+// that holds agents gives those instead, which count as not published.
 type ReadQuestion struct {
+	// Kinds may also hold kinds of agents, which are numbered after those of entities.
 	Kinds sim.KindSet
 	// Attributes are names as for NewGauge.
 	Attributes []string
@@ -24,7 +26,8 @@ type ReadQuestion struct {
 	Published bool `json:",omitempty"`
 }
 
-// Readings holds attributes of entities, in the order of their IDs.
+// Readings holds attributes of entities, in the order of their IDs. An agent may have the same ID
+// as an entity or as an agent of another swarm, and they are then in the order of their kinds.
 type Readings struct {
 	IDs   Packed[sim.EntityID]
 	Kinds Packed[uint16]
@@ -84,7 +87,11 @@ func (c *scheduler) read(q *ReadQuestion, t sim.Time) *Readings {
 			r.ents.indexKinds(len(r.kinds))
 		}
 		for kind := range r.ents.byKind {
-			if q.Kinds&^w.tileKinds&(1<<kind) != 0 {
+			if w.declared.Agents[kind] != nil {
+				if !q.Shown {
+					g.addAgents(r, uint16(kind), q)
+				}
+			} else if q.Kinds&^w.tileKinds&(1<<kind) != 0 {
 				if g.add(r, uint16(kind), q.Shown, t); q.Published {
 					g.addPublished(r, t)
 				}
@@ -217,6 +224,11 @@ func (x *Readings) merge(y *Readings) *Readings {
 // sorted returns a copy in the order of the IDs.
 func (x *Readings) sorted(o *idOrder) *Readings {
 	order := o.of(x.IDs)
+	for i := 1; i < len(order); i++ {
+		for j := i; j > 0 && x.IDs[order[j]] == x.IDs[order[j-1]] && x.Kinds[order[j]] < x.Kinds[order[j-1]]; j-- {
+			order[j], order[j-1] = order[j-1], order[j]
+		}
+	}
 	y := &Readings{IDs: x.IDs.inOrder(order), Kinds: x.Kinds.inOrder(order)}
 	for _, values := range x.Values {
 		y.Values = append(y.Values, values.inOrder(order))

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -20,7 +21,7 @@ type Description struct {
 	Names  map[string]sim.EntityID `json:"names"`
 	// Start is the date at time 0 as in RFC 3339, or empty.
 	Start string `json:"start,omitempty"`
-	// Kinds is indexed by the number of the kind.
+	// Kinds is indexed by the number of the kind. The kinds of the agents of swarms come last.
 	Kinds  []Kind           `json:"kinds"`
 	Tables []Table          `json:"tables"`
 	Agents []*sim.AgentInfo `json:"agents"`
@@ -48,6 +49,9 @@ type Kind struct {
 	// Layer is field, grid or table for a kind that only stores one, and so has no entities to read.
 	// The totals and the groups are tables.
 	Layer string `json:"layer,omitempty"`
+	// Swarm is set for a swarm and for each kind of its agents, and names the swarm. Reading either
+	// gives agents, whose IDs are not those of entities.
+	Swarm string `json:"swarm,omitempty"`
 }
 
 // Table describes a table. A row holds its columns in order, little endian and without padding.
@@ -97,6 +101,7 @@ func Describe(p *sim.Program) *Description {
 		}
 		d.Kinds = append(d.Kinds, kind)
 	}
+	d.addAgents(p.Declared().Agents)
 	for _, s := range p.Series {
 		if s.Kind != sim.TableSeries {
 			continue
@@ -119,6 +124,22 @@ func layerOf(p *sim.Program, kind uint16) string {
 		return "grid"
 	}
 	return "table"
+}
+
+func (d *Description) addAgents(tables agents.Set) {
+	for i, t := range tables {
+		if t == nil {
+			continue
+		}
+		d.Kinds[i].Swarm = t.Name
+		d.Kinds[i].Attributes = nil
+		for _, c := range t.Columns()[agents.Kind:] {
+			d.Kinds[i].Attributes = append(d.Kinds[i].Attributes, c.Name)
+		}
+		for _, name := range t.Kinds {
+			d.Kinds = append(d.Kinds, Kind{Name: name, Attributes: d.Kinds[i].Attributes, Swarm: t.Name})
+		}
+	}
 }
 
 func leastKey(p *sim.Program) (least int64) {
@@ -173,6 +194,10 @@ func (d *Description) Question(kinds, attributes []string) (*node.ReadQuestion, 
 	for i, k := range d.Kinds {
 		if k.Layer == "" {
 			names = append(names, k.Name)
+		}
+		if i >= 64 && slices.Contains(kinds, k.Name) && !slices.Contains(kinds, k.Swarm) {
+			return nil, fmt.Errorf("the model has too many kinds to read %s alone: read %s, and select by kind",
+				k.Name, k.Swarm)
 		}
 		if len(kinds) == 0 || slices.Contains(kinds, k.Name) {
 			q.Kinds, known = q.Kinds|1<<i, append(known, k.Attributes...)

@@ -18,7 +18,8 @@ type Agents[S, A any] struct {
 	Initial []int
 	// Rows returns the agents of an entity. Between events, each agent is in exactly one entity.
 	Rows func(s *S) []A
-	// Identify returns an ID above 0 that no other of these agents ever has, and an index in Kinds.
+	// Identify returns an ID from 1 to 1<<58 - 1 that no other of these agents ever has, and an index
+	// in Kinds.
 	Identify func(a *A) (id uint64, kind int)
 	// Attributes are numbers that are computed from an agent.
 	Attributes map[string]func(a A) float64

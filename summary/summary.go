@@ -67,6 +67,9 @@ type Summary struct {
 	// SeriesValues holds the statistics of series that have titles, by paths such as
 	// series.sheep.last. A value that is not finite is nil.
 	SeriesValues map[string]*float64 `json:"series_values,omitempty"`
+	// SwarmAgents counts the agents of all swarms at the end. It is nil without a swarm. Entities
+	// counts their blocks.
+	SwarmAgents *int64 `json:"swarm_agents,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -135,9 +138,14 @@ func (s *Summary) facts() []report.Fact {
 		value := sim.FromSeconds(s.WarmUp).String() + ", excluded from the statistics"
 		facts = append(facts, report.Fact{Name: "warm-up", Value: value})
 	}
+	entities := Group(uint64(s.Entities))
+	if s.SwarmAgents != nil {
+		facts = append(facts, report.Fact{Name: "agents", Value: Group(uint64(*s.SwarmAgents))})
+		entities += ", including the blocks that hold the agents"
+	}
 	facts = append(facts, []report.Fact{
 		{Name: "events", Value: Group(s.Events)},
-		{Name: "entities", Value: Group(uint64(s.Entities))},
+		{Name: "entities", Value: entities},
 		{Name: "digest", Value: s.Digest},
 		{Name: "wall", Value: wall},
 		{Name: "rate", Value: Group(uint64(s.EventsPerSec)) + " events/s"},

@@ -100,6 +100,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 	}
 	s.describeSpans(program)
 	r.addTitles(s)
+	s.SwarmAgents = r.swarmAgents()
 	if out.Choice != nil {
 		s.Layout = describeChoice(out.Choice, r.Regions)
 	}

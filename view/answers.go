@@ -248,7 +248,8 @@ type Brief struct {
 	Position Point `json:"position"`
 }
 
-// Entity is the answer to "entity?id=ID".
+// Entity is the answer to "entity?id=ID". With agents=1, ID may also be an agent's own, as for the
+// command inspect.
 type Entity struct {
 	Brief
 	Time Moment `json:"time"`

@@ -98,6 +98,9 @@ func (d *description) condition(text string, kinds sim.KindSet, ofBreakpoint boo
 			found = append(found, a)
 		}
 	}
+	if d.ofAgentKind(c, unquoted) {
+		return c, nil
+	}
 	if found != nil {
 		c.Number, err = d.valueOf(found, value)
 	}

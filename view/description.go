@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/geo/netdraw"
 	"github.com/simnode/simnode/internal/geo/relief"
 	"github.com/simnode/simnode/internal/reading/quantity"
@@ -30,6 +31,8 @@ type description struct {
 	about About
 	// drawing is computed by the first call.
 	drawing func() *netdraw.Drawing
+	// agents describes the agents that entities hold.
+	agents agents.Set
 }
 
 func describe(source *Source) (*description, error) {
@@ -48,6 +51,7 @@ func describe(source *Source) (*description, error) {
 		starts = p.EntityPos
 	}
 	d.drawing = sync.OnceValue(func() *netdraw.Drawing { return netdraw.New(p, d.entities, starts) })
+	d.agents = p.Declared().Agents
 	p.Release()
 	d.about = About{
 		Title: cmp.Or(p.Title, p.Model.Name), Model: p.Model.Name, Seed: p.Seed, End: moment(p.Horizon(0)), Start: p.Start,
@@ -83,6 +87,13 @@ func describe(source *Source) (*description, error) {
 		})
 		if d.about.Recording { // its range is that of the model as a whole
 			d.about.Kinds[i].Ring = s.Ring
+		}
+		if t := d.agents[i]; t != nil {
+			d.about.Kinds[i].Colour, d.about.Kinds[i].Size = t.ColumnOf(s.Colour), t.ColumnOf(s.Size)
+			for _, c := range t.Columns()[agents.Kind:] {
+				d.about.Kinds[i].Units[c.Name] = c.Unit
+			}
+			continue
 		}
 		for _, a := range p.Attributes(uint16(i)) {
 			d.about.Kinds[i].Units[a.Name] = a.Unit
@@ -229,6 +240,10 @@ func (d *description) mayExist(id sim.EntityID) bool {
 }
 
 func (d *description) noEntity(id sim.EntityID) error {
+	if d.isAgent(id) {
+		return errorf(Refused, "%s has no events of its own: inspect it, and use the entity that holds it",
+			d.agentName(id))
+	}
 	return errorf(NotFound, "there is no entity %d: the scenario's entities have ids 1 to %d, and spawned entities have 19-digit ids",
 		id, d.entities)
 }

@@ -75,7 +75,7 @@ func (d *description) attributes(name string, style func(Kind) string) (names []
 	var known []string
 	exists := name == "" || name == "style"
 	for i, k := range d.about.Kinds {
-		exists, known = exists || node.NewGauge(d.prog, uint16(i), name) != nil, slices.Concat(known, k.Attributes, k.Texts)
+		exists, known = exists || d.hasAttribute(i, name), slices.Concat(known, k.Attributes, k.Texts)
 		if name == "style" {
 			names = append(names, style(k))
 		} else if slices.Contains(k.Texts, name) {
@@ -133,7 +133,7 @@ func (d *description) encodeFrame(at sim.Time, f *node.Frame, shown *edges, figu
 	if shown != nil {
 		h.Edges = shown.counts
 	}
-	header, err := json.Marshal(h)
+	header, err := json.Marshal(d.countAgents(h))
 	if err != nil {
 		return nil, err
 	}

@@ -144,7 +144,10 @@ func (v *Viewer) settle(ctx context.Context) error {
 }
 
 func (v *Viewer) entity(ctx context.Context, d *description, q url.Values) (*Entity, error) {
-	id, err := d.entityOf(q.Get("id"))
+	id, err := d.entityOrAgentOf(q.Get("id"))
+	if q.Get("agents") == "1" {
+		id, err = v.meant(ctx, d, q.Get("id"))
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -153,7 +156,10 @@ func (v *Viewer) entity(ctx context.Context, d *description, q url.Values) (*Ent
 		return nil, err
 	}
 	x := a.Entity
-	if x == nil && v.source.recording != nil {
+	if x == nil && d.isAgent(id) {
+		return nil, errorf(NotFound, "%s does not exist at %v: it has been removed or has not been created yet",
+			d.agentName(id), a.At)
+	} else if x == nil && v.source.recording != nil {
 		return nil, errorf(NotFound, "entity %d is not on the map at %v: it is hidden, has been removed or has not appeared yet",
 			id, a.At)
 	} else if x == nil {
@@ -228,8 +234,8 @@ func (v *Viewer) search(ctx context.Context, d *description, q url.Values) (*Fou
 		return nil, errorf(Invalid, "search for %q: expected an id, or up to 200 bytes of a kind or label", clip(text))
 	}
 	question := node.Question{Search: text}
-	if id, err := d.entityOf(text); err == nil {
-		question = node.Question{Name: []sim.EntityID{id}}
+	if ids := d.numbered(text); ids != nil {
+		question = node.Question{Name: ids}
 	}
 	a, err := v.settledLook(ctx, question)
 	if err != nil {
@@ -237,8 +243,14 @@ func (v *Viewer) search(ctx context.Context, d *description, q url.Values) (*Fou
 	}
 	found := &Found{Entities: []Brief{}, Count: max(a.Found, len(a.Briefs))}
 	rank := func(b node.Brief) int { return node.SearchRank(d.prog.Kinds[b.Kind], b.Label, text) }
+	label := func(b node.Brief) string {
+		if d.isAgent(b.ID) {
+			return "" // each node has sent those with the lowest IDs
+		}
+		return b.Label
+	}
 	slices.SortFunc(a.Briefs, func(a, b node.Brief) int {
-		return cmp.Or(rank(a)-rank(b), strings.Compare(a.Label, b.Label), cmp.Compare(a.ID, b.ID))
+		return cmp.Or(rank(a)-rank(b), strings.Compare(label(a), label(b)), cmp.Compare(a.ID, b.ID))
 	})
 	for _, b := range a.Briefs[:min(len(a.Briefs), most)] {
 		found.Entities = append(found.Entities, d.brief(b))

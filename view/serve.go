@@ -56,7 +56,7 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 	}
 	switch c.Name {
 	case "about":
-		return d.aboutRun(), nil
+		return d.withAgents(d.aboutRun()), nil
 	case "state":
 		return v.State(ctx)
 	case ControlCall:

@@ -60,7 +60,7 @@ export function parseAddress(hash: string): Address {
   const p = new URLSearchParams(hash.replace(/^#/, ""));
   const text = (key: string) => p.get(key) ?? "";
   const list = (key: string) => [...new Set(p.getAll(key).filter(Boolean))];
-  const isID = (id: string) => /^\d{1,19}$/.test(id);
+  const isID = (id: string) => /^\d{1,20}$/.test(id);
   const [x, y, span, z] = text("look").split(",").map(Number);
   const [tilt, heading = 0, exaggeration = 0] = text("3d").split(",").map((v) => (Math.abs(Number(v)) < 1e6 ? Number(v) : 0));
   return {

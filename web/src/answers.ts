@@ -51,6 +51,8 @@ export interface Kind {
   tiles: boolean;
   field?: { cells: number; side: number; categories: Category[] };
   figures: boolean;
+  /** agent_kinds is set for a swarm, whose agents are drawn in place of its entities. */
+  agent_kinds?: string[];
 }
 
 export interface Category { value: number; name: string; colour: string }
@@ -154,6 +156,7 @@ export interface FrameHeader {
   count: number;
   links: number;
   kinds: number[];
+  agents?: Record<string, number[]>;
   width: number;
   height: number;
   box: Box;

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -21,16 +22,23 @@ import (
 func (e *Env) inspectCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "inspect",
-		Short: "Show an entity of a run",
+		Short: "Show an entity or an agent of a run",
 		Long: `Shows the entity with the ID or label ENTITY at the run's current time: its state, what it has published, its
-pending events and what it sees. It does not pause the run.`,
+pending events and what it sees. It does not pause the run.
+
+For an agent of a swarm, give its kind and ID, as in "wolf 17". The ID alone is enough unless another swarm, or an entity
+that is no block, has it too. The name of a swarm or of a kind counts its agents, and lists the first.`,
 	}
 	return e.onView(cmd, "ENTITY", func(ctx context.Context, v *jobView, name string) error {
 		id, err := v.findEntity(ctx, name)
 		if err != nil {
 			return err
 		}
-		x, err := askView[view.Entity](ctx, v, "entity", url.Values{"id": {fmt.Sprint(uint64(id))}})
+		query := url.Values{"id": {fmt.Sprint(uint64(id))}}
+		if isNumber(name) {
+			query.Set("agents", "1")
+		}
+		x, err := askView[view.Entity](ctx, v, "entity", query)
 		if err != nil {
 			return err
 		}
@@ -73,7 +81,7 @@ period.`,
 // the page's search.
 func (v *jobView) findEntity(ctx context.Context, text string) (sim.EntityID, error) {
 	const listed = 10
-	if text = strings.TrimSpace(text); strings.Trim(text, "0123456789") == "" {
+	if text = strings.TrimSpace(text); isNumber(text) {
 		return parseEntity(text)
 	}
 	found, err := askView[view.Found](ctx, v, "search", url.Values{"text": {text}})
@@ -97,8 +105,14 @@ func (v *jobView) findEntity(ctx context.Context, text string) (sim.EntityID, er
 	if found.Count > len(names) {
 		names = append(names, "…")
 	}
+	if first := found.Entities[0]; agents.IsAddress(uint64(first.ID)) {
+		return 0, usage.Errorf("%d agents or entities match %q; specify one, as in %q: %s",
+			found.Count, text, first.Label, strings.Join(names, ", "))
+	}
 	return 0, usage.Errorf("%d entities match %q; specify one by its ID: %s", found.Count, text, strings.Join(names, ", "))
 }
+
+func isNumber(text string) bool { return strings.Trim(strings.TrimSpace(text), "0123456789") == "" }
 
 func parseEntity(text string) (sim.EntityID, error) {
 	id, err := strconv.ParseUint(text, 10, 64)
@@ -108,8 +122,11 @@ func parseEntity(text string) (sim.EntityID, error) {
 	return sim.EntityID(id), nil
 }
 
-// briefText formats an entity, as in "aircraft 17 (ATL-BOS)".
+// briefText formats an entity, as in "aircraft 17 (ATL-BOS)", or an agent, as in "wolf 17".
 func briefText(b view.Brief) string {
+	if b.Label != "" && agents.IsAddress(uint64(b.ID)) {
+		return b.Label
+	}
 	if b.Label == "" {
 		return fmt.Sprintf("%s %d", b.Kind, b.ID)
 	}

@@ -53,6 +53,9 @@ Exit codes: 0 valid, 2 invalid.`,
 			if len(s.Program.EntityKind) == 1 {
 				entities = "1 entity"
 			}
+			if held := s.Program.Declared().Agents; held.Any() {
+				entities += " including blocks, agents " + summary.Group(uint64(held.Initial()))
+			}
 			err = e.Printf("ok: %s: model %s, %s, end %v, %s\n", file, s.Model.Name,
 				entities, s.Program.Horizon(0), possibleRegions(s))
 			for _, note := range s.Notes {
@@ -133,6 +136,8 @@ type verdict struct {
 	Visibility float64 `json:"visibility_s,omitempty"`
 	// Notes says what the model has derived from the scenario.
 	Notes []string `json:"notes,omitempty"`
+	// SwarmAgents counts the agents of all swarms at the start. Entities counts their blocks.
+	SwarmAgents int `json:"swarm_agents,omitempty"`
 	outsideJSON
 }
 
@@ -155,6 +160,7 @@ func (e *Env) validateJSON(file string, s *session.Plan, warnings []string, err 
 		p := s.Program
 		v.Model = s.Model.Name
 		v.Entities = len(p.EntityKind)
+		v.SwarmAgents = p.Declared().Agents.Initial()
 		v.EndTime = p.Horizon(0).Seconds()
 		v.Lookahead = new(p.Limits.Lookahead.Seconds())
 		v.Visibility = p.Limits.Visibility.Seconds()

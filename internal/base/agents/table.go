@@ -78,6 +78,8 @@ type Column struct {
 	IsAttribute bool
 
 	offset uintptr
+	// declared is the type of the value at the offset.
+	declared reflect.Type
 	// compute is nil if the value lies at the offset.
 	compute func(agent unsafe.Pointer) float64
 }
@@ -103,9 +105,6 @@ func (c *Column) Size() int {
 // "attribute.", and a field whose name is taken, also by an attribute, gets "state.".
 func (t *Table) Columns() []Column { return t.columns() }
 
-// AttributePrefix precedes the name of an attribute that clashes with another.
-const AttributePrefix = "attribute."
-
 // Find returns the index of the column with a name, ignoring case, or -1.
 func (t *Table) Find(name string) int {
 	return slices.IndexFunc(t.Columns(), func(c Column) bool { return strings.EqualFold(c.Name, name) })
@@ -114,6 +113,16 @@ func (t *Table) Find(name string) int {
 // Has reports whether Find would succeed. It finds the common names without listing the columns.
 func (t *Table) Has(name string) bool {
 	return name == "kind" || t.rows.Attributes[name] != nil || t.Find(name) >= 0
+}
+
+// ColumnOf returns the name of the column that holds an attribute, or name if there is none.
+func (t *Table) ColumnOf(name string) string {
+	if t.rows.Attributes[name] == nil {
+		return name
+	}
+	names := slices.Sorted(maps.Keys(t.rows.Attributes))
+	columns := t.Columns()
+	return columns[len(columns)-len(names)+slices.Index(names, name)].Name
 }
 
 // FindKind returns the number of the kind of agents with a name, or -1.
@@ -129,7 +138,8 @@ func (t *Table) listColumns() []Column {
 	list := []Column{{Name: "id", Type: reflect.Uint64}, {Name: "kind", Type: reflect.Uint8}}
 	for axis, name := range []string{"x", "y", "z"}[:t.Dims] {
 		offset := t.rows.Position + uintptr(8*axis)
-		list = append(list, Column{Name: name, Unit: "m", Type: reflect.Float64, offset: offset})
+		list = append(list, Column{Name: name, Unit: "m", Type: reflect.Float64,
+			offset: offset, declared: reflect.TypeFor[float64]()})
 	}
 	taken := map[string]bool{}
 	unique := func(name, prefix string) string {
@@ -144,7 +154,7 @@ func (t *Table) listColumns() []Column {
 	}
 	var attributes []Column
 	for _, name := range slices.Sorted(maps.Keys(t.rows.Attributes)) {
-		attributes = append(attributes, Column{Name: unique(name, AttributePrefix),
+		attributes = append(attributes, Column{Name: unique(name, "attribute."),
 			Type: reflect.Float64, IsAttribute: true, compute: t.rows.Attributes[name]})
 	}
 	state, whole := t.rows.State.Type, Column{offset: t.rows.State.Offset}
@@ -201,6 +211,6 @@ func (r *Rows) appendFields(list []Column, t reflect.Type, c Column) []Column {
 			return float64(*(*int64)(unsafe.Add(agent, offset))) / 1e9
 		}
 	}
-	c.IsEntity = t == r.EntityID
+	c.declared, c.IsEntity = t, t == r.EntityID
 	return append(list, c)
 }

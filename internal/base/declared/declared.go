@@ -17,7 +17,7 @@ type Program struct {
 	// Entities describes the scenario's entities of each kind.
 	Entities []Entities
 	// Agents has an entry for each kind, which is nil unless its entities hold agents.
-	Agents []*agents.Table
+	Agents agents.Set
 	// Initial is set for the types of event that setup has scheduled.
 	Initial []bool
 	Layers  []Layer

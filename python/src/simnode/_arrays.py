@@ -9,11 +9,14 @@ import numpy as np
 from numpy.typing import NDArray
 
 from ._connection import Handle
-from ._errors import UsageError
+from ._errors import InputError, UsageError
 
 
 class Entities(dict[str, NDArray[np.float64]]):
-    """Entity attributes by case-insensitive name, in the order of `ids`. NaN where missing."""
+    """Entity attributes by case-insensitive name, in the order of `ids`. NaN where missing.
+
+    A swarm has a row for each of its agents, with the agent's own ID and kind.
+    """
 
     def __init__(
         self, data: memoryview, count: int, attributes: Sequence[str], kinds: Sequence[str]
@@ -39,6 +42,20 @@ class Entities(dict[str, NDArray[np.float64]]):
 
     def __repr__(self) -> str:
         return f"<{len(self.ids):,} entities with {', '.join(self) or 'no attributes'}>"
+
+
+def refuse_agents(input: str, receivers: object, kinds: Sequence[Mapping[str, Any]]) -> None:
+    """Keep the IDs of a swarm's agents from being taken for those of entities."""
+    for number, kind in enumerate(kinds):
+        if "swarm" in kind and (
+            number in receivers._kinds
+            if isinstance(receivers, Entities)
+            else isinstance(receivers, str) and receivers == kind["name"]
+        ):
+            raise InputError(
+                f"input {input}: the agents of swarm {kind['swarm']} take no inputs: "
+                "write to a kind of entities"
+            )
 
 
 class Subscription:

@@ -15,7 +15,7 @@ from typing import Any, Literal, TypeVar
 
 import numpy as np
 
-from ._arrays import Entities, Subscription
+from ._arrays import Entities, Subscription, refuse_agents
 from ._command import inputs_file, local_path
 from ._connection import Connection, Handle, connect
 from ._errors import InputError, SimnodeError, SimnodeWarning, UsageError
@@ -285,6 +285,7 @@ class Simulation:
 
         `entities` is a kind or template, a result of `Simulation.entities`, or IDs.
         """
+        refuse_agents(input, entities, self.description["kinds"])
         if isinstance(entities, str):
             answer, data = self._call("read", kinds=[entities])
             entities = Entities(data, answer.get("count", 0), [], [])
@@ -327,7 +328,10 @@ class Simulation:
     def entities(
         self, kind: str | Sequence[str] | None = None, attributes: str | Sequence[str] | None = None
     ) -> Entities:
-        """Return the entities of one, several or all kinds, with some or all attributes."""
+        """Return the entities of one, several or all kinds, with some or all attributes.
+
+        The name of a swarm, or of a kind of its agents, gives a row for each agent.
+        """
         known = self.description["kinds"]
         kinds = [kind] if isinstance(kind, str) else list(kind or ())
         if attributes is None:
@@ -343,6 +347,12 @@ class Simulation:
         else:
             answer, data = self._call("read", **question)
             count = answer.get("count", 0)
+        if (
+            any("swarm" in k and (not kinds or k["name"] in kinds) for k in known)
+            and not self.now_ns
+        ):
+            text = "a swarm has no agents until its first events have run: call advance first"
+            warnings.warn(text, SimnodeWarning, stacklevel=2)
         return Entities(data, count, names, [k["name"] for k in known])
 
     def subscribe(self, table: str) -> Subscription:

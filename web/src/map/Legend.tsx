@@ -29,19 +29,23 @@ export function Legend({ scene }: { scene: Scene }) {
   const { run, styling, frame } = scene;
   const { page, about } = run;
   const colours = palette(page.dark);
-  const used = (scales: (Scale | undefined)[]) => [...new Set(scales.filter((s, k): s is Scale => !!s && !s.empty && scene.shown(k)))];
+  const used = (scales: (Scale | undefined)[]) => [...new Set(scales.filter((s, k): s is Scale => !!s && !s.empty && !s.ofAgentKinds && scene.shown(k)))];
   const shape = (k: number) => (about.kinds[k].side_m ? square : shapeOf(styling.ranks[k], scene.moving[k]));
   const offered = (layer: Layer) => (layer === "rings" ? about.kinds.some((kind) => kind.ring_m) : layer === "trails" || !about.recording);
   const dense = !!frame?.density.length;
+  const dots = about.kinds.some((kind, k) => kind.agent_kinds && scene.shown(k)) ? "Agents" : "Entities";
   return (
     <details class="legend" open={scene.legendOpen} onToggle={(e) => ((scene.legendOpen = e.currentTarget.open), page.changed())}>
       <summary>Legend{page.address.where.length > 0 && " (filtered)"}</summary>
       {about.kinds.map((kind, k) => (!kind.tiles || kind.field) && !(about.recording && kind.hidden) && (
-        <Check checked={scene.shown(k)} title={kind.doc} onChange={() => page.set({ flipped: toggled(page.address.flipped, kind.name) })}>
-          <Swatch shape={shape(k)} colour={(!kind.field && colours[styling.kindColours[k]]) || grey} />
-          <span class="grow">{kind.name}</span>
-          <span class="muted">{frame && formatNumber(kind.field?.cells ?? frame.header.kinds[k])}</span>
-        </Check>
+        <>
+          <Check checked={scene.shown(k)} title={kind.doc} onChange={() => page.set({ flipped: toggled(page.address.flipped, kind.name) })}>
+            <Swatch shape={shape(k)} colour={(!kind.field && !kind.agent_kinds && colours[styling.kindColours[k]]) || grey} />
+            <span class="grow">{kind.name}</span>
+            <span class="muted">{frame && formatNumber(kind.field?.cells ?? frame.header.kinds[k])}</span>
+          </Check>
+          {kind.agent_kinds && scene.shown(k) && <AgentKinds scene={scene} k={k} shape={shape(k)} />}
+        </>
       ))}
       {about.networks.map((network, n) => network.edges > 0 && <NetworkKey scene={scene} n={n} />)}
       <FigureKeys scene={scene} />
@@ -57,8 +61,8 @@ export function Legend({ scene }: { scene: Scene }) {
           <span class="grow">terrain</span>
         </Check>
       )}
-      {dense && <Ramp title="Entities in a cell (log scale)" least={1} most={scene.density?.most ?? 1} dark={page.dark} />}
-      {dense && <p class="muted">Zoom in to see single entities.</p>}
+      {dense && <Ramp title={`${dots} in a cell (log scale)`} least={1} most={scene.density?.most ?? 1} dark={page.dark} />}
+      {dense && <p class="muted">Zoom in to see single {dots.toLowerCase()}.</p>}
       {!dense && used(styling.colourScales).map((scale) => (
         <ColourKey key={scale.attribute} run={run} scale={scale} shape={shape(styling.colourScales.indexOf(scale))} />
       ))}
@@ -76,6 +80,24 @@ export function Legend({ scene }: { scene: Scene }) {
         {!scene.dots.few && <p class="muted">Zoom in for trails and rings.</p>}
       </details>
     </details>
+  );
+}
+
+/** AgentKinds names and counts the kinds of a swarm's agents, with their colours if they are drawn in those. */
+function AgentKinds({ scene: { run, styling, frame }, k, shape }: { scene: Scene; k: number; shape: number[] }) {
+  const [names, scale] = [run.about.kinds[k].agent_kinds ?? [], styling.colourScales[k]];
+  const coloured = scale?.ofAgentKinds && !frame?.density.length;
+  if (names.length < 2 && !coloured) return null;
+  return (
+    <div class="key agent-kinds">
+      {names.map((name, i) => (
+        <div>
+          <Swatch shape={shape} colour={coloured ? palette(run.page.dark)[scale.paletteIndex(i)] : grey} />
+          <span class="grow">{name}</span>
+          <span class="muted">{frame?.header.agents && formatNumber(frame.header.agents[k][i])}</span>
+        </div>
+      ))}
+    </div>
   );
 }
 
@@ -109,7 +131,7 @@ function Stroke({ colour, dashes }: { colour: string; dashes?: string }) {
 function AttributeChoice({ run, what, label, alike }: { run: Run; what: "colour" | "size"; label: string; alike: string }) {
   const { kinds, named } = run.about;
   const isAmount = (name: string) => !kinds.some((kind) => kind.texts?.includes(name)) && !named.some((n) => plain(n.attribute) === plain(name));
-  const attributes = attributesOf(kinds, run.about.recording).filter((name) => what === "colour" || isAmount(name));
+  const attributes = attributesOf(kinds, run.about.recording).filter((name) => name !== "kind" && (what === "colour" || isAmount(name)));
   return (
     <label class="choice">
       <span>{label}</span>

@@ -1,4 +1,5 @@
 import { useEffect, useLayoutEffect, useMemo, useReducer, useRef, useState } from "preact/hooks";
+import { isAgent, ownID } from "../agents";
 import type { Entity } from "../answers";
 import { query } from "../client";
 import { useFeed } from "../feed";
@@ -87,7 +88,7 @@ function Tip({ scene, id, at }: { scene: Scene; id: string; at: [number, number]
   const text = (name: string, value: number) => (name === styling.colourScales[k]?.attribute && styling.colourScales[k].nameOf(value)) || formatNumber(value);
   return (
     <div class="tip" role="tooltip" style={beside(scene, at)}>
-      <b>{nameOf(answer ?? { id, kind: run.about.kinds[k].name })}</b>
+      <b>{nameOf(answer ?? { id: isAgent(run.about, id) ? ownID(id) : id, kind: run.about.kinds[k].name })}</b>
       {cell && <div>{cell.join(" ")}</div>}
       {[...values].map(([name, value]) => name && Number.isFinite(value) && <div>{name} {text(name, value)}</div>)}
     </div>
@@ -121,6 +122,9 @@ function Emptiness({ scene }: { scene: Scene }) {
   else if (!scene.roadsShown && !run.about.kinds.some((_, k) => scene.shown(k))) text = "Every kind is switched off.";
   else if (!frame) text = "Loading…";
   else if (frame.header.filtered?.passed === 0) text = "No entity passes the filter.";
-  else if (run.still && !frame.header.kinds.some((count, k) => count && scene.shown(k))) text = "There is nothing to show at this time.";
+  else if (run.still && !frame.header.kinds.some((count, k) => count && scene.shown(k))) {
+    const unborn = frame.header.agents && frame.header.time.s === 0;
+    text = unborn ? "The agents appear with the first events. Step or play to see them." : "There is nothing to show at this time.";
+  }
   return text ? <p class="emptiness">{text}</p> : null;
 }

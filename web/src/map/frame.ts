@@ -39,6 +39,8 @@ export class Frame {
   constructor(buffer: ArrayBuffer) {
     const length = new DataView(buffer).getUint32(0, true);
     this.header = JSON.parse(new TextDecoder().decode(new Uint8Array(buffer, 4, length)));
+    // The page counts what it draws, and so the agents of a swarm instead of its blocks.
+    for (const [k, counts] of Object.entries(this.header.agents ?? {})) this.header.kinds[Number(k)] = counts.reduce((a, b) => a + b);
     const { count, links, width, height } = this.header;
     let offset = 4 + length;
     const next = <T extends { byteLength: number }>(type: new (b: ArrayBuffer, offset: number, n: number) => T, n: number) => {

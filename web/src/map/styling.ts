@@ -26,6 +26,8 @@ export class Scale {
   pale = false;
   /** ofTexts is set if the values stand for texts, which become categories as they appear. */
   ofTexts = false;
+  /** ofAgentKinds is set if the values are the kinds of the agents of one swarm. */
+  ofAgentKinds = false;
 
   /** A continuous scale has no categories, even if all its values are whole numbers. */
   constructor(readonly attribute: string, continuous = false) {
@@ -162,12 +164,18 @@ export function attributesOf(kinds: Kind[], recording = false): string[] {
   return [...all].sort((a, b) => Number(a.includes(".")) - Number(b.includes(".")));
 }
 
-function scales(kinds: Kind[], choice: string, styled: (kind: Kind) => string, named: Named[] = []): (Scale | undefined)[] {
+/** scales gives colours if it has the named attributes, and otherwise sizes. */
+function scales(kinds: Kind[], choice: string, styled: (kind: Kind) => string, named?: Named[]): (Scale | undefined)[] {
+  let agentKinds = 0;
   const byName = new Map<string, Scale>();
   return kinds.map((kind) => {
     const name = choice === "style" ? styled(kind) : choice !== "kind" && attributesOf([kind]).find((a) => a === choice);
+    if (named && kind.agent_kinds && (name || choice) === "kind" && !named.some((n) => n.attribute === "kind")) {
+      const categories = kind.agent_kinds.map((name, value) => ({ value, name, colour: colourNames[agentKinds++ % (colourNames.length - 1)] }));
+      return Object.assign(new Scale("kind"), { named: categories, ofAgentKinds: true });
+    }
     if (!name || kind.tiles) return undefined;
-    const { attribute = name, categories = [] } = named.find((n) => plain(n.attribute) === plain(name)) ?? {};
+    const { attribute = name, categories = [] } = named?.find((n) => plain(n.attribute) === plain(name)) ?? {};
     if (!byName.has(attribute)) byName.set(attribute, Object.assign(new Scale(attribute), { named: categories, ofTexts: !!kind.texts?.includes(name) }));
     return byName.get(attribute);
   });

@@ -1,3 +1,4 @@
+import { isAgent } from "../agents";
 import type { Box, Moment } from "../answers";
 import { query } from "../client";
 import type { Theme } from "../colours";
@@ -53,13 +54,14 @@ export class Tracks {
         address: { selected },
       },
     } = this.run;
+    const entities = selected.filter((id) => !isAgent(about, id));
     const asks =
       about.space.kind !== "none" &&
       state.phase !== "moving" &&
-      selected.length > 0 &&
+      entities.length > 0 &&
       selected.length <= mostNamed;
     this.feed.want(
-      asks ? query("tracks", { entity: selected.join(",") }) : undefined,
+      asks ? query("tracks", { entity: entities.join(",") }) : undefined,
       version + this.round,
     );
   }

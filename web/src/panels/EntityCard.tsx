@@ -1,5 +1,6 @@
 import { useEffect, useRef } from "preact/hooks";
 import { toggled } from "../address";
+import { isAgent, ownID } from "../agents";
 import type { Entity } from "../answers";
 import { query } from "../client";
 import { useFeed } from "../feed";
@@ -25,27 +26,29 @@ export function EntityCard({ run, id, scene, whole = false }: { run: Run; id: st
   }, [entity, error?.status]);
 
   // It keeps its name after its removal.
-  const lastName = useRef(`Entity ${id}`);
+  const agent = isAgent(run.about, id);
+  const lastName = useRef(agent ? `Agent ${ownID(id)}` : `Entity ${id}`);
   if (entity) lastName.current = nameOf(entity);
   const name = lastName.current;
   const { recording } = run.about;
+  const withEvents = whole && !recording && !agent;
   const following = page.address.follow === id;
   return (
     <article aria-label={name} aria-busy={run.still && feed.busy}>
       <div class="row">
         <h2 class="grow">{name}</h2>
         {entity && <button aria-pressed={following} onClick={() => page.set({ follow: following ? "" : id })}>Follow</button>}
-        {whole && !recording && <button title="Pause after each of its events" onClick={() => breakAt(run, id)}>Break</button>}
+        {withEvents && <button title="Pause after each of its events" onClick={() => breakAt(run, id)}>Break</button>}
         {!whole && <button onClick={() => run.inspect(id, "inspect")}>Inspect</button>}
         <IconButton icon="close" label="Deselect" onClick={() => page.select(toggled(page.address.selected, id))} />
       </div>
       {scene?.filteredOut(id) && <p class="muted">The filter hides it on the map.</p>}
-      {whole && !recording && <EntitySteps run={run} id={id} />}
+      {withEvents && <EntitySteps run={run} id={id} />}
       {entity ? <Next run={run} entity={entity} /> : <Pending feed={feed} />}
-      {scene && run.about.space.kind !== "none" && <Section title="Track" open><TrackProfile run={run} tracks={scene.tracks} id={id} /></Section>}
+      {scene && !agent && run.about.space.kind !== "none" && <Section title="Track" open><TrackProfile run={run} tracks={scene.tracks} id={id} /></Section>}
       {whole && entity && <Present run={run} entity={entity} />}
       {whole && recording && <p class="muted">A recording has no states or events. For those, open it with <code>view --replay</code>.</p>}
-      {whole && !recording && <Section title="History" open><History run={run} id={id} /></Section>}
+      {withEvents && <Section title="History" open><History run={run} id={id} /></Section>}
     </article>
   );
 }
@@ -61,10 +64,12 @@ function some(shown: number, count: number): string {
 function Next({ run, entity }: { run: Run; entity: Entity }) {
   const { pending, region, node } = entity;
   if (run.about.recording) return <p class="muted">{entity.kind} {entity.id}</p>;
+  const where = <>{region !== undefined && ` · region ${region}`}{node && ` on ${node}`}</>;
+  if (isAgent(run.about, entity.id)) return <p class="muted">an agent of {entity.kind}{where}</p>;
   const why = ({ stamp, time, event }: Entity["pending"][number]) => (run.still ? [run.state.now.text, run.state.done, stamp, entity.id, time.s, event].join() : undefined);
   return (
     <>
-      <p class="muted">{entity.kind} {entity.id}{region !== undefined && ` · region ${region}`}{node && ` on ${node}`}</p>
+      <p class="muted">{entity.kind} {entity.id}{where}</p>
       <Section title="About to do" note={some(pending.length, entity.pending_count)} open>
         {!pending.length && <p class="muted">No event is pending.</p>}
         <ol class="events pending" aria-label="Pending events">{pending.map((event) => <EventItem run={run} event={event} now={entity.time.s} why={why(event)} />)}</ol>

@@ -76,7 +76,7 @@ type Entity struct {
 // Kinds returns the numbers of the kinds whose entities may publish.
 func Kinds(d *participant.Description) (kinds []int) {
 	for i, k := range d.Kinds {
-		if d.Space != "" && len(k.Attributes) > 0 { // tiles have none
+		if d.Space != "" && len(k.Attributes) > 0 && k.Swarm == "" { // tiles have no attributes
 			kinds = append(kinds, i)
 		}
 	}
