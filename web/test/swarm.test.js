@@ -12,7 +12,7 @@ test("a swarm is counted, named and inspected by its agents", async (t) => {
   const view = await View.open(browser, server.url);
   const { page } = view;
   await page.getByText("The agents appear with the first events").waitFor();
-  await view.goTo("00:00:02");
+  await view.goTo("2 s");
   await view.drawn();
   await page.locator(".legend .check", { hasText: /birds\s*3,000/ }).waitFor();
 
