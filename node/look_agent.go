@@ -22,7 +22,9 @@ func (c *scheduler) inspectAgent(address sim.EntityID) (x *Inspection) {
 	for _, r := range c.own {
 		r.eachBatch(uint16(kind), agents.Selection{ID: id}, func(holder sim.EntityID, b *agents.Batch) {
 			x = &Inspection{Brief: c.agentBriefs(nil, kind, b)[0], Region: r.id}
-			x.State = append(agentFields(b), sim.EntityField("held by", holder))
+			heldBy := sim.EntityField("held by", holder)
+			heldBy.Label = inspector{r}.label(r.ents.at(c.w.dir.find(holder).slot()))
+			x.State = append(agentFields(b), heldBy)
 		})
 	}
 	return x
@@ -35,7 +37,8 @@ func agentFields(b *agents.Batch) (list []sim.Field) {
 			continue
 		}
 		f := sim.NumberField(c.Name, agents.Append[float64](nil, b, i)[0], c.Unit)
-		if f.Value = b.Text(0, i); c.IsEntity {
+		f.Value = b.Text(0, i)
+		if c.IsEntity {
 			f = sim.EntityField(c.Name, sim.EntityID(agents.Append[uint64](nil, b, i)[0]))
 		}
 		list = append(list, f)

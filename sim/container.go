@@ -16,7 +16,7 @@ type Agents[S, A any] struct {
 	Kinds []string
 	// Initial holds the number of agents of each kind at the start.
 	Initial []int
-	// Rows returns the agents of an entity. Between events, each agent is in exactly one entity.
+	// Rows returns the agents of an entity. Between steps, each agent is in exactly one entity.
 	Rows func(s *S) []A
 	// Identify returns an ID from 1 to 1<<58 - 1 that no other of these agents ever has, and an index
 	// in Kinds.

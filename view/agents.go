@@ -110,6 +110,21 @@ func (d *description) entityOrAgentOf(text string) (sim.EntityID, error) {
 	return d.entityOf(text)
 }
 
+// lookFor asks for an entity or an agent. While the run goes on, it asks again for a missing agent,
+// which one block may have given up before another has taken it.
+func (v *Viewer) lookFor(ctx context.Context, d *description, id sim.EntityID) (*node.Answer, error) {
+	const attempts = 3
+	for attempt := 1; ; attempt++ {
+		a, err := v.settledLook(ctx, node.Question{Entity: id})
+		if err != nil || a.Entity != nil || !d.isAgent(id) || attempt == attempts {
+			return a, err
+		}
+		if s, err := v.State(ctx); err != nil || s.Phase != Running {
+			return a, err
+		}
+	}
+}
+
 // numbered returns what a number may stand for: an entity, an address, and an agent of each swarm.
 func (d *description) numbered(text string) (ids []sim.EntityID) {
 	if id, err := d.entityOrAgentOf(text); err == nil {

@@ -151,14 +151,14 @@ func (v *Viewer) entity(ctx context.Context, d *description, q url.Values) (*Ent
 	if err != nil {
 		return nil, err
 	}
-	a, err := v.settledLook(ctx, node.Question{Entity: id})
+	a, err := v.lookFor(ctx, d, id)
 	if err != nil {
 		return nil, err
 	}
 	x := a.Entity
 	if x == nil && d.isAgent(id) {
-		return nil, errorf(NotFound, "%s does not exist at %v: it has been removed or has not been created yet",
-			d.agentName(id), a.At)
+		return nil, errorf(NotFound, "%s does not exist at %v: it has been removed, has not been created yet, "+
+			"or is passing between blocks in the middle of a step", d.agentName(id), a.At)
 	} else if x == nil && v.source.recording != nil {
 		return nil, errorf(NotFound, "entity %d is not on the map at %v: it is hidden, has been removed or has not appeared yet",
 			id, a.At)

@@ -205,7 +205,8 @@ func (r *Rows) appendFields(list []Column, t reflect.Type, c Column) []Column {
 	if c.Type > reflect.Float64 {
 		return list // no number
 	}
-	if offset := c.offset; slices.Contains(r.Times, t) {
+	if slices.Contains(r.Times, t) {
+		offset := c.offset
 		c.Type, c.Unit = reflect.Float64, "s"
 		c.compute = func(agent unsafe.Pointer) float64 {
 			return float64(*(*int64)(unsafe.Add(agent, offset))) / 1e9
